@@ -78,7 +78,7 @@ func (b *Firefox) launch(ctx context.Context, c FirefoxConfig) error {
 	if err != nil {
 		return err
 	}
-	start, cancel := context.WithTimeout(ctx, 3*time.Minute) // on a busy machine one minute isn't enough
+	start, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	if err := b.process.Log().Wait(start, bidiListens.MatchString); err != nil {
 		return err
