@@ -14,7 +14,9 @@ import (
 // of data keeps its turns short.
 
 const (
-	pauseOf = 1500 * time.Millisecond // data may begin after such a silence
+	// Ordinary data may begin after such a silence. Another station's modem needs half of it to notice the
+	// silence, so its urgent data begins first, and the two don't collide.
+	pauseOf = 3 * time.Second
 	// Ordinary data waits for a pause this long at most, and then goes between two talkers.
 	patience  = 20 * time.Second
 	deafTo    = time.Minute            // a carrier that stays for longer is noise, not a talker

@@ -37,7 +37,7 @@ func TestDataWaitsForAPauseInTheTalkAndSpeechForTheEndOfData(t *testing.T) {
 		}
 		go desk.say(50, false) // 3 s
 		time.Sleep(time.Second)
-		if waited := w.sends("s", false, 4*time.Second); waited < 3*time.Second || waited > 5*time.Second {
+		if waited := w.sends("s", false, 4*time.Second); waited < 5*time.Second || waited > 6*time.Second {
 			t.Errorf("data waited %v while somebody talked for 2 s more", waited)
 		}
 		e.forget("s")
