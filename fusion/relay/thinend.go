@@ -53,17 +53,29 @@ type path struct {
 // turnOctets is how many octets may be on their way without an answer.
 const turnOctets = 16 * link.FrameSize
 
-func (p *path) Window() int                 { return turnOctets }
-func (p *path) Back()                       {} // the other end will ask for it
-func (p *path) More(fusion.Precedence) bool { return false }
+func (p *path) Window() int                       { return turnOctets }
+func (p *path) Back()                             {} // the other end will ask for it
+func (p *path) More(level fusion.Precedence) bool { return p.level().Above(level) }
 
-func (p *path) Next(now time.Time) ([]byte, fusion.Precedence) {
+func (p *path) Next(now time.Time) ([]byte, fusion.Precedence) { return p.pack(now), p.level() }
+
+// level is the precedence of the next packet. While flash waits, every packet is flash, because a hello or a
+// report may have to go first.
+func (p *path) level() fusion.Precedence {
+	if p.Urgent() {
+		return fusion.Flash
+	}
+	return fusion.Immediate
+}
+
+// pack returns the next packet, or nil.
+func (p *path) pack(now time.Time) []byte {
 	air := func(octets int) time.Duration {
 		return time.Duration(octets) * 8 * time.Second / time.Duration(max(p.rate, 1))
 	}
 	first := p.Machine.Next(now, link.FrameSize)
 	if first == nil || p.packet <= 2*link.FrameSize+2 {
-		return first, fusion.Immediate
+		return first
 	}
 	packet := append([]byte{byte(len(first))}, first...)
 	for room := p.packet - len(packet) - 1; room >= link.FrameSize; room = p.packet - len(packet) - 1 {
@@ -74,12 +86,12 @@ func (p *path) Next(now time.Time) ([]byte, fusion.Precedence) {
 		packet = append(append(packet, byte(len(f))), f...)
 	}
 	if len(packet) == 1+len(first) {
-		return first, fusion.Immediate
+		return first
 	}
 	for len(packet) <= link.FrameSize { // a shorter packet would count as a single frame
 		packet = append(packet, 0)
 	}
-	return packet, fusion.Immediate
+	return packet
 }
 
 func (p *path) Receive(now time.Time, packet []byte) (messages [][]byte) {

@@ -326,11 +326,7 @@ func (m *modem) unanswered(to *link, level fusion.Precedence) {
 	m.change(func() {
 		patient := m.r.cfg.Call > to.station.Call
 		m.pause[to.call] = m.pause[to.call].longer(lastAgain, patient)
-		switch {
-		case fusion.Flash.Above(level):
-		case m.r.cfg.Nets != nil: // people talk on this frequency, and may have drowned the call
-			m.urgent[to.call] = m.urgent[to.call].longer(firstAgain, patient)
-		default:
+		if !fusion.Flash.Above(level) {
 			m.urgent[to.call] = m.urgent[to.call].longer(lastAgain, patient)
 		}
 	})

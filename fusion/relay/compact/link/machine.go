@@ -164,6 +164,11 @@ func (m *Machine) Done() []uint64 {
 // Idle reports whether no message is queued or being sent.
 func (m *Machine) Idle() bool { return len(m.active) == 0 && !m.queued() }
 
+// Urgent reports whether a message of flash or above is queued or being sent.
+func (m *Machine) Urgent() bool {
+	return len(m.queue[fusion.FlashOverride])+len(m.queue[fusion.Flash]) > 0 || len(m.active) > 0 && m.active[0].level <= fusion.Flash
+}
+
 // Stats returns the counters.
 func (m *Machine) Stats() Stats { return m.stats }
 
