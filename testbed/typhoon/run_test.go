@@ -30,7 +30,7 @@ func bulletin() string {
 
 // Run runs the scenario.
 func Run(ctx context.Context, c Config) (*Report, error) {
-	s, err := begin(ctx, c.Seed)
+	s, err := begin(ctx, c.Seed, 0.2)
 	defer s.end()
 	if err != nil {
 		return nil, err

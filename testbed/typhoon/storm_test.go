@@ -49,10 +49,10 @@ type storm struct {
 	running sync.WaitGroup
 }
 
-// begin starts both sites with their devices.
-func begin(ctx context.Context, seed uint64) (*storm, error) {
+// begin starts both sites with their devices. Fading is the share of the time in which shortwave is gone.
+func begin(ctx context.Context, seed uint64, fading float64) (*storm, error) {
 	ctx, stop := context.WithCancel(ctx)
-	s := &storm{stop: stop, air: hf.New(hf.Config{Rate: 300, Loss: 0.2, Fade: 10 * time.Second, Seed: seed}),
+	s := &storm{stop: stop, air: hf.New(hf.Config{Rate: 300, Loss: fading, Fade: 10 * time.Second, Seed: seed}),
 		sky: peer.NewBeidouSky(peer.BeidouSkyConfig{DelayMin: 5 * time.Second, DelayMax: time.Minute, Loss: 0.004, Seed: seed}), mobile: peer.NewATNetwork(seed, 0.2, 15*time.Second)}
 	texts := new(relay.Texts)
 	for i, n := range []fusion.Site{city, county} {

@@ -143,6 +143,9 @@ func (l *link) piece(t *outgoing) *frame {
 func (m *Machine) whole(l *link, t *outgoing) {
 	l.current[t.e.Precedence] = nil
 	if !l.profile.OneWay || l.profile.Packet > 0 {
+		if len(l.sent) == 0 {
+			l.moved = m.now
+		}
 		t.whole = m.now
 		l.sent[t.number] = t
 		return

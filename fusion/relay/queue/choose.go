@@ -56,7 +56,8 @@ func (m *Machine) choices(e *letter) []Choice {
 			}
 			up[l.profile.Name] = true
 			ahead := l.before(e.Precedence)
-			all = append(all, Choice{Neighbour: n, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: hop + l.reckoned.expected(ahead, e.Size)})
+			expected := hop + l.penalty(e) + l.reckoned.expected(ahead, e.Size)
+			all = append(all, Choice{Neighbour: n, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: expected})
 		}
 		for _, c := range m.contacts {
 			p := profile(c.Profile)

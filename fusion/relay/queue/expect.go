@@ -41,7 +41,7 @@ func (m *Machine) Expect(k Key) (Decision, bool) {
 }
 
 func (l *link) choice(ahead int64, size int) Choice {
-	return Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: l.profile.expected(ahead, size)}
+	return Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: l.stall + l.profile.expected(ahead, size)}
 }
 
 // urgent returns how many octets of higher precedence go before a letter.

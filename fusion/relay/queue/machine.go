@@ -52,7 +52,8 @@ type letter struct {
 	choice Decision
 	sent   time.Time // when a link of bundles last sent it without a confirmation; zero: never
 
-	refusals int // consecutive answers of "later"
+	refusals int    // consecutive answers of "later"
+	missed   LinkID // the card that last sent it in vain; 0: none
 }
 
 // slot is an entry in a queue. It is void once the entry's round has changed.
@@ -106,6 +107,9 @@ type link struct {
 	served    []*served          // contents that it has requested, in order
 	posts     map[uint64]bool    // bundles with pieces of contents that have no answer yet
 	fill      time.Time          // no more of a recording is sent before this time
+
+	moved time.Time     // thin: when a transfer last left it, or it got one after having none
+	stall time.Duration // thin: for how long its transfers are overdue; see reckonStall
 }
 
 // Machine holds the queues and links of one node. Not safe for concurrent use.
@@ -225,7 +229,7 @@ func (l *link) line(e *letter) {
 }
 
 // requeue chooses bearers again, in the original order, for everything that is neither being sent nor with a
-// neighbour. What only thin links have carried goes by a fast link too.
+// neighbour. What only thin links have carried goes by a fast link too, and what is stuck by any better one.
 func (m *Machine) requeue() {
 	var all []*letter
 	for _, e := range m.letters {
@@ -239,9 +243,11 @@ func (m *Machine) requeue() {
 	}
 	slices.SortFunc(all, func(a, b *letter) int { return cmp.Compare(a.order, b.order) })
 	for _, e := range all {
-		if e.thinly() {
+		thinly := e.thinly()
+		if thinly {
 			m.widen(e)
-		} else {
+		}
+		if !thinly || e.stuck() {
 			m.enqueue(e)
 		}
 	}
@@ -379,6 +385,9 @@ func (m *Machine) scan() {
 		case !e.retry.IsZero() && !m.now.Before(e.retry):
 			if l := m.link(e.left.Link); l != nil {
 				l.doubt = true
+				if l.profile.Period > 0 { // unlike a modem, a card can't tell whether its packets arrive
+					e.missed = l.id
+				}
 			}
 			e.handed = 0
 			due = append(due, e)
@@ -391,6 +400,7 @@ func (m *Machine) scan() {
 	changed := false
 	for _, l := range m.links {
 		changed = l.reckon(m.now) || changed
+		changed = l.reckonStall(m.now) || changed
 	}
 	if changed {
 		m.requeue()

@@ -157,6 +157,9 @@ func (in Left) happen(m *Machine) {
 	}
 	if t := l.sent[in.Transfer]; t != nil {
 		l.done(t)
+		if !t.e.gone { // a withdrawn letter leaves a dead link too
+			l.moved = m.now
+		}
 		m.unheard(l, t.e)
 	}
 }

@@ -1,0 +1,44 @@
+package queue
+
+import (
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// A thin link stays up while its device is plugged in, even if the card is under a roof or the other station
+// is off. So the time that was lost on it counts against it when a bearer is chosen.
+
+// reckonStall updates how long a thin link has been stalled, and reports whether that has changed. It grows
+// in doubling steps, because each change has all bearers chosen again.
+func (l *link) reckonStall(now time.Time) bool {
+	overdue := time.Duration(0)
+	if l.profile.Packet > 0 && len(l.sent) > 0 {
+		overdue = now.Sub(l.moved) - l.profile.expected(l.below(fusion.Routine), 0)
+	}
+	switch {
+	case overdue >= max(2*l.stall, swallowed):
+		l.stall = overdue
+	case l.stall > 0 && (len(l.sent) == 0 || now.Sub(l.moved) < l.stall):
+		l.stall = 0
+	default:
+		return false
+	}
+	return true
+}
+
+// stuck reports whether only stalled links have a letter, and nothing else is going to send it.
+func (e *letter) stuck() bool {
+	works := func(l *link) bool { return l.stall == 0 }
+	return len(e.active) > 0 && !slices.ContainsFunc(e.active, works) && len(e.queued) == 0 && e.retry.IsZero()
+}
+
+// penalty returns the time that is added to a link's estimate for a letter: its stall, and the wait for an
+// acknowledgement that never came after this link had sent the letter.
+func (l *link) penalty(e *letter) time.Duration {
+	if e.missed == l.id {
+		return l.stall + min(firstRetry<<min(e.tries, 20), maxRetry)
+	}
+	return l.stall
+}
