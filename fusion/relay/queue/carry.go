@@ -178,8 +178,7 @@ func (m *Machine) await(l *link, e *letter) {
 	if l.profile.Packet == 0 { // nobody confirms thin transfers, so other links may carry the letter too
 		m.unqueue(e)
 	}
-	wait := firstRetry << min(e.tries, 20)
-	wait = max(min(wait, m.patience(l, e)), l.profile.answer(e))
+	wait := max(m.retryAfter(l, e), l.profile.answer(e))
 	e.retry, e.narrow = m.now.Add(wait), l.profile.Packet > 0
 	if l.profile.Packet == 0 {
 		e.handed, e.left, e.refusals = l.neighbour, Choice{}, 0
@@ -197,12 +196,13 @@ const urgentRetry = 4 * time.Minute
 // has room again.
 const calmRetry = 15 * time.Minute
 
-// patience returns how long a letter may wait before it is sent again.
-func (m *Machine) patience(l *link, e *letter) time.Duration {
+// retryAfter returns how long a letter waits before it is sent again. The wait doubles with each try.
+func (m *Machine) retryAfter(l *link, e *letter) time.Duration {
+	most := maxRetry
 	if l.profile.Packet > 0 && e.Precedence.Above(fusion.Immediate) && m.now.Sub(l.heard) < proof {
-		return urgentRetry
+		most = urgentRetry
 	}
-	return maxRetry
+	return min(firstRetry<<min(e.tries, 20), most)
 }
 
 func (in Received) happen(m *Machine) {

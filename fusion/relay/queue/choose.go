@@ -56,7 +56,7 @@ func (m *Machine) choices(e *letter) []Choice {
 			}
 			up[l.profile.Name] = true
 			ahead := l.before(e.Precedence)
-			expected := hop + l.penalty(e) + l.reckoned.expected(ahead, e.Size)
+			expected := hop + m.penalty(l, e) + l.reckoned.expected(ahead, e.Size)
 			all = append(all, Choice{Neighbour: n, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: expected})
 		}
 		for _, c := range m.contacts {

@@ -36,9 +36,9 @@ func (e *letter) stuck() bool {
 
 // penalty returns the time that is added to a link's estimate for a letter: its stall, and the wait for an
 // acknowledgement that never came after this link had sent the letter.
-func (l *link) penalty(e *letter) time.Duration {
+func (m *Machine) penalty(l *link, e *letter) time.Duration {
 	if e.missed == l.id {
-		return l.stall + min(firstRetry<<min(e.tries, 20), maxRetry)
+		return l.stall + m.retryAfter(l, e)
 	}
 	return l.stall
 }
