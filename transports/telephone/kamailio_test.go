@@ -90,6 +90,15 @@ func (o *town) do(command, event string) {
 	o.board.wait(event, func() bool { return o.board.count(event) > before })
 }
 
+// change is like do for a command that changes a call, and also waits for the telephone's ACK. Until then the
+// telephone rightly refuses a change of ours with 491.
+func (o *town) change(c *call, command, event string) {
+	o.Helper()
+	before := c.reack.Load()
+	o.do(command, event)
+	o.until("done with "+command, func() bool { return c.reack.Load() > before })
+}
+
 // seen counts an event.
 func (b *board) seen(event string) int {
 	b.mu.Lock()
@@ -112,9 +121,10 @@ func (o *town) callIn() {
 		o.Errorf("the number is lost: %v", o.board.events)
 	}
 	o.board.wait("speech", o.board.has("pushed 50"))
-	o.do("hold", "held")
-	o.do("resume", "resumed")
 	c := o.board.last()
+	o.until("told that the call is up", func() bool { return c.reack.Load() > 0 })
+	o.change(c, "hold", "held")
+	o.change(c, "resume", "resumed")
 	res, err := o.server.ask(o.ctx, c.d, func() *sip.Request { return c.renewal(c.d, sip.INVITE, sessionTimer{}) })
 	if err != nil || !res.IsSuccess() {
 		o.Errorf("our re-INVITE: %v, %v", res, err)
