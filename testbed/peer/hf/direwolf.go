@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // ErrNoDirewolf means that the modem isn't installed.
@@ -82,13 +82,12 @@ func startDirewolf(ctx context.Context, dir string, baud int) (*soundEnd, string
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, "", err
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	ports, err := peer.FreePorts(1)
 	if err != nil {
 		return nil, "", err
 	}
-	address := l.Addr().String()
-	port := l.Addr().(*net.TCPAddr).Port
-	_ = l.Close()
+	port := ports[0]
+	address := fmt.Sprint("127.0.0.1:", port)
 	pipe, conf, alsa := filepath.Join(dir, "sound"), filepath.Join(dir, "direwolf.conf"), filepath.Join(dir, "asound.conf")
 	err = errors.Join(unix.Mkfifo(pipe, 0o600),
 		os.WriteFile(conf, fmt.Appendf(nil, "ADEVICE stdin joined\nARATE %d\nACHANNELS 1\nCHANNEL 0\nMYCALL N0CALL\nMODEM %d\nAGWPORT 0\nKISSPORT %d\nTXDELAY 20\nTXTAIL 5\n", soundRate, baud, port), 0o600),
