@@ -132,8 +132,8 @@ func TestUnreachableNodeMeansNotProposed(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := l.Addr().String()
-	_ = l.Close()
 	_, c, _ := serve(t, leader{})
+	_ = l.Close() // only now, or that server could get the port
 	if _, err := c.Propose(t.Context(), "node-1", at, encoded(t, 1)); fusion.ReasonOf(err) != "no_leader" {
 		t.Error(err)
 	}
