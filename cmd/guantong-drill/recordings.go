@@ -24,12 +24,12 @@ import (
 // The bench records 16 cameras of 2 Mbit/s at once. The files are short, and the disk becomes full in the
 // middle.
 const (
-	filmed     = 16
-	filmedRate = 25 // pictures a second
-	filmedMbit = 2
-	filmLength = 10 * time.Second
+	benchCameras    = 16
+	benchPictures   = 25 // pictures a second
+	benchMbit       = 2  // Mbit/s of each
+	benchFileLength = 10 * time.Second
 	// Free octets at which the oldest files are removed: disk.warn and what the server has allocated ahead.
-	filmMargin = 96 << 20
+	diskMargin = 96 << 20
 )
 
 // benchRecordings records 16 cameras over RTSP, and counts missing pictures.
@@ -38,15 +38,15 @@ func benchRecordings(d *drill, fs *flag.FlagSet) run {
 	return func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, 8*time.Minute)
 		defer cancel()
-		b, err := d.newFilming(ctx, *seconds)
+		b, err := d.newRecordingBench(ctx, *seconds)
 		if err != nil {
 			return err
 		}
-		first, err := recorded(ctx, b.api, filmed, 4*time.Second)
+		first, err := recorded(ctx, b.api, benchCameras, 4*time.Second)
 		if err != nil {
 			return err
 		}
-		if err := b.fill(int64(filmed*filmedMbit*1e6/8) * int64(*seconds) / 2); err != nil {
+		if err := b.fill(int64(benchCameras*benchMbit*1e6/8) * int64(*seconds) / 2); err != nil {
 			return err
 		}
 		cpu, took, err := cpuDuring(b.server, func() error { return pause(ctx, time.Duration(*seconds)*time.Second) })
@@ -56,19 +56,19 @@ func benchRecordings(d *drill, fs *flag.FlagSet) run {
 		end := time.Now()
 		d.figure("recording_millicores", cpu.Seconds()/took.Seconds()*1000)
 		// The disk has room only for the last part.
-		list, err := unbroken(ctx, b.api, end.Add(-time.Duration(*seconds)*time.Second/4), end)
+		list, err := awaitUnbroken(ctx, b.api, end.Add(-time.Duration(*seconds)*time.Second/4), end)
 		if err != nil {
 			return err
 		}
 		b.stop()
-		d.check("cameras that were recorded without a break", strconv.Itoa(filmed), strconv.Itoa(len(list)), len(list) == filmed)
+		d.check("cameras that were recorded without a break", strconv.Itoa(benchCameras), strconv.Itoa(len(list)), len(list) == benchCameras)
 		gone := 0
 		for _, r := range list {
 			if slices.ContainsFunc(first, func(f wire.VideoRecording) bool { return f.Source == r.Source && f.From < r.From }) {
 				gone++
 			}
 		}
-		d.check("cameras whose oldest recordings made room", strconv.Itoa(filmed), strconv.Itoa(gone), gone == filmed)
+		d.check("cameras whose oldest recordings made room", strconv.Itoa(benchCameras), strconv.Itoa(gone), gone == benchCameras)
 		for _, name := range []string{"failed", "dropped"} {
 			n, err := metricOf(ctx, b.api, "video_recording_"+name+"_total")
 			if err != nil {
@@ -83,8 +83,8 @@ func benchRecordings(d *drill, fs *flag.FlagSet) run {
 	}
 }
 
-// filming is a server with a small disk, and its cameras.
-type filming struct {
+// recordingBench is a server with a small disk, and its cameras.
+type recordingBench struct {
 	d       *drill
 	disk    *powercut.Disk // nil without root
 	server  *peer.Server
@@ -92,13 +92,13 @@ type filming struct {
 	cameras []*peer.Process
 }
 
-func (d *drill) newFilming(ctx context.Context, seconds int) (b *filming, err error) {
+func (d *drill) newRecordingBench(ctx context.Context, seconds int) (b *recordingBench, err error) {
 	film := filepath.Join(d.dir, "film.ts")
-	if out, err := exec.CommandContext(ctx, "ffmpeg", "-hide_banner", "-loglevel", "error", "-nostdin", "-f", "lavfi", "-i", fmt.Sprintf("testsrc2=size=1280x720:rate=%d:duration=20", filmedRate),
+	if out, err := exec.CommandContext(ctx, "ffmpeg", "-hide_banner", "-loglevel", "error", "-nostdin", "-f", "lavfi", "-i", fmt.Sprintf("testsrc2=size=1280x720:rate=%d:duration=20", benchPictures),
 		"-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency", "-g", "50", "-b:v", "2M", "-minrate", "2M", "-maxrate", "2M", "-bufsize", "1M", "-x264-params", "nal-hrd=cbr", "-f", "mpegts", film).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("ffmpeg: %w: %s", err, out)
 	}
-	b = &filming{d: d}
+	b = &recordingBench{d: d}
 	d.atEnd(b.stop)
 	data, space := filepath.Join(d.dir, "data"), "100GB"
 	if os.Geteuid() == 0 {
@@ -107,18 +107,18 @@ func (d *drill) newFilming(ctx context.Context, seconds int) (b *filming, err er
 		}
 		data = filepath.Join(b.disk.Path(), "data")
 	} else {
-		space = fmt.Sprintf("%dMB", filmed*filmedMbit*seconds/8/2)
+		space = fmt.Sprintf("%dMB", benchCameras*benchMbit*seconds/8/2)
 	}
 	ports, err := peer.FreePorts(1)
 	if err != nil {
 		return nil, err
 	}
-	more := fmt.Sprintf("cameras:\n  rtsp: {listen: \"127.0.0.1:%d\"}\n  recording: {always: [drone], film: %s, space: %s, kept: 1MB}\n", ports[0], filmLength, space)
+	more := fmt.Sprintf("cameras:\n  rtsp: {listen: \"127.0.0.1:%d\"}\n  recording: {always: [drone], film: %s, space: %s, kept: 1MB}\n", ports[0], benchFileLength, space)
 	if b.server, b.api, err = d.startServer(ctx, peer.ServerConfig{Data: data, More: more}); err != nil {
 		return nil, err
 	}
 	phone := b.server.Phones[0]
-	for i := range filmed {
+	for i := range benchCameras {
 		to := fmt.Sprintf("rtsp://%s@127.0.0.1:%d/drone/%02d", url.UserPassword(phone.User, phone.Password), ports[0], i+1)
 		p, err := peer.StartProcess(d.life, "", nil, "ffmpeg", "-hide_banner", "-loglevel", "error", "-nostdin", "-re", "-stream_loop", "-1", "-i", film, "-c", "copy", "-f", "rtsp", "-rtsp_transport", "tcp", to)
 		if err != nil {
@@ -130,7 +130,7 @@ func (d *drill) newFilming(ctx context.Context, seconds int) (b *filming, err er
 }
 
 // fill writes a large file, so that this many octets remain until the oldest recordings must be removed.
-func (b *filming) fill(room int64) error {
+func (b *recordingBench) fill(room int64) error {
 	if b.disk == nil {
 		b.d.say("not root: the server has little space for recordings on a large disk")
 		return nil
@@ -143,22 +143,22 @@ func (b *filming) fill(room int64) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(unix.Fallocate(int(f.Fd()), 0, 0, int64(free)-filmMargin-room), f.Close())
+	return errors.Join(unix.Fallocate(int(f.Fd()), 0, 0, int64(free)-diskMargin-room), f.Close())
 }
 
-func (b *filming) stop() {
+func (b *recordingBench) stop() {
 	for _, p := range b.cameras {
 		p.Kill()
 	}
 }
 
-// unbroken waits until each source has one recording that covers this period, and returns these. After 20 s
-// it returns those that exist.
-func unbroken(ctx context.Context, api *peer.API, from, to time.Time) (all []wire.VideoRecording, err error) {
+// awaitUnbroken waits until each source has one recording that covers this period, and returns these. After
+// 20 s it returns those that exist.
+func awaitUnbroken(ctx context.Context, api *peer.API, from, to time.Time) (all []wire.VideoRecording, err error) {
 	_, _, err = pollFor(ctx, 20*time.Second, 250*time.Millisecond, func() (bool, error) {
 		list, err := firstPage[wire.VideoRecording](ctx, api, "/video/recordings")
 		all = covering(list, from, to)
-		return len(all) >= filmed, err
+		return len(all) >= benchCameras, err
 	})
 	return all, err
 }
@@ -183,9 +183,9 @@ func (d *drill) countPictures(ctx context.Context, api *peer.API, list []wire.Vi
 			return err
 		}
 		octets, seconds = octets+p.Format.Octets, seconds+p.Format.Seconds
-		missing += max(0, int(p.Format.Seconds*filmedRate+0.5)-p.Streams[0].Packets)
+		missing += max(0, int(p.Format.Seconds*benchPictures+0.5)-p.Streams[0].Packets)
 	}
-	d.atLeast("recorded_mbit_s", octets*8/1e6/seconds, 0.95*filmedMbit) // of each camera
+	d.atLeast("recorded_mbit_s", octets*8/1e6/seconds, 0.95*benchMbit) // of each camera
 	d.figure("recorded_s", seconds/float64(len(list)))
 	d.atMost("pictures_missing", float64(missing), 0)
 	return nil

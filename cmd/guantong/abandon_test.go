@@ -26,7 +26,7 @@ func TestAServerThatCouldNotBeBuiltLeavesNothingBehind(t *testing.T) {
 	log := slog.New(slog.DiscardHandler)
 	var shown bytes.Buffer
 	for range 2 {
-		if s, err := newServer(t.Context(), c, origin{}, log, &shown); err == nil {
+		if s, err := newServer(t.Context(), c, siteSource{}, log, &shown); err == nil {
 			t.Fatal("built on a port that is taken", s.close())
 		}
 	}
@@ -37,7 +37,7 @@ func TestAServerThatCouldNotBeBuiltLeavesNothingBehind(t *testing.T) {
 	if err := taken.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s, err := newServer(t.Context(), c, origin{}, log, &shown)
+	s, err := newServer(t.Context(), c, siteSource{}, log, &shown)
 	if err != nil {
 		t.Fatal(err)
 	}

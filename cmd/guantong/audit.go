@@ -21,7 +21,7 @@ func auditCommand(ctx context.Context, args []string, out io.Writer) error {
 		return fmt.Errorf("audit: %w", errUsage)
 	}
 	var since audit.Head
-	c, _, err := options("audit verify", args[1:], func(fs *flag.FlagSet) {
+	c, _, err := parseCommand("audit verify", args[1:], func(fs *flag.FlagSet) {
 		fs.Func("since", "head that an earlier check has told, NUMBER:HASH", func(s string) (err error) {
 			since, err = audit.ParseHead(s)
 			return err

@@ -30,7 +30,7 @@ import (
 // machine and writable for the server's user. With "-to -" the backup goes to out, and messages to errOut.
 func backupCommand(ctx context.Context, args []string, out, errOut io.Writer) (err error) {
 	var to, keyFile string
-	c, rest, err := options("backup", args, func(fs *flag.FlagSet) {
+	c, rest, err := parseCommand("backup", args, func(fs *flag.FlagSet) {
 		fs.StringVar(&to, "to", "", "directory; or a pipe or a tape; or - for standard output")
 		fs.StringVar(&keyFile, "key", "", "file with the key that seals the backup")
 	})

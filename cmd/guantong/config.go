@@ -236,9 +236,9 @@ func loopback(address string) bool {
 	return err == nil && (host == "localhost" || ip != nil && ip.IsLoopback())
 }
 
-// idle reports settings that can't take effect. "guantong config check" refuses them; the server starts
+// unused reports settings that can't take effect. "guantong config check" refuses them; the server starts
 // without them.
-func (c config) idle() error {
+func (c config) unused() error {
 	errs := c.DMR.Idle()
 	if c.VSAT.Listen != "" && c.Nodes.Listen == "" {
 		errs = append(errs, errors.New("vsat.listen: other sites need nodes.listen too; write, for example, \"[::]:7400\" there"))

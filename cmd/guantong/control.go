@@ -224,7 +224,7 @@ func (c *control) carryOut(ctx context.Context, words []string) told {
 
 // statusCommand prints the running server's status, and fails if the server reports a fault.
 func statusCommand(ctx context.Context, args []string, out io.Writer) error {
-	c, _, err := options("status", args)
+	c, _, err := parseCommand("status", args)
 	if err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ func courierCommand(ctx context.Context, args []string, out io.Writer) error {
 	if len(args) == 0 {
 		return fmt.Errorf("courier: %w", errUsage)
 	}
-	c, rest, err := options("courier "+args[0], args[1:])
+	c, rest, err := parseCommand("courier "+args[0], args[1:])
 	if err != nil {
 		return err
 	}

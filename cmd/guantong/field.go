@@ -19,7 +19,7 @@ import (
 // fieldCommand carries out an operator's command for field terminals. A terminal's credential holds its keys,
 // so it is written to a file that only the owner can read, not to the screen.
 func fieldCommand(ctx context.Context, args []string, out io.Writer) error {
-	c, rest, err := options("field", args)
+	c, rest, err := parseCommand("field", args)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ func gatewayCommand(ctx context.Context, args []string, out io.Writer) error {
 	}
 	var t transports.Trial
 	var report string
-	c, rest, err := options("gateway "+args[0], args[1:], func(fs *flag.FlagSet) {
+	c, rest, err := parseCommand("gateway "+args[0], args[1:], func(fs *flag.FlagSet) {
 		fs.DurationVar(&t.Listen, "for", 5*time.Second, "how long what comes in is watched")
 		fs.BoolVar(&t.Transmit, "transmit", false, "also transmit")
 		fs.StringVar(&report, "report", "", "file for the report")

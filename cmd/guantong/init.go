@@ -18,19 +18,19 @@ var errNoSite = errors.New(`there is no site yet: "guantong init" sets one up`)
 // initCommand sets up a site for production or for a trial, or joins this node to an existing site.
 func initCommand(ctx context.Context, args []string, out io.Writer) error {
 	var trial bool
-	var invited string
-	c, rest, err := options("init", args, func(fs *flag.FlagSet) {
+	var invitation string
+	c, rest, err := parseCommand("init", args, func(fs *flag.FlagSet) {
 		fs.BoolVar(&trial, "trial", false, "one administrator, some groups and telephones")
-		fs.StringVar(&invited, "join", "", "TOKEN@HOST:PORT")
+		fs.StringVar(&invitation, "join", "", "TOKEN@HOST:PORT")
 	})
 	if err != nil {
 		return err
 	}
-	if len(rest) > 0 || trial && invited != "" {
+	if len(rest) > 0 || trial && invitation != "" {
 		return fmt.Errorf("init: %w", errUsage)
 	}
-	s := &server{cfg: c, origin: origin{invited: invited}, log: slog.New(slog.DiscardHandler)}
-	if invited != "" {
+	s := &server{cfg: c, siteSource: siteSource{invitation: invitation}, log: slog.New(slog.DiscardHandler)}
+	if invitation != "" {
 		err = errors.Join(s.openData(ctx), s.joinSite(ctx))
 	} else {
 		err = s.initSite(ctx, trial, out)

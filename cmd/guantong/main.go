@@ -137,8 +137,8 @@ func run(ctx context.Context, args []string, out, errOut io.Writer) error {
 	return fmt.Errorf("unknown command %q: %w", name, errUsage)
 }
 
-// options parses the flags and words of a command, and loads its configuration.
-func options(name string, args []string, more ...func(*flag.FlagSet)) (c config, rest []string, err error) {
+// parseCommand parses the flags and words of a command, and loads its configuration.
+func parseCommand(name string, args []string, more ...func(*flag.FlagSet)) (c config, rest []string, err error) {
 	fs := flag.NewFlagSet("guantong "+name, flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	path := fs.String("config", "", "configuration file")
@@ -182,7 +182,7 @@ func configCommand(ctx context.Context, args []string, out io.Writer) error {
 		path = args[1]
 	}
 	c, err := loadConfig(path)
-	if err = errors.Join(err, c.idle()); err != nil {
+	if err = errors.Join(err, c.unused()); err != nil {
 		return err
 	}
 	asked, err := c.missing(ctx)

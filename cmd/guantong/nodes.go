@@ -54,13 +54,13 @@ func (s *server) hasJoined() bool {
 // joinSite joins this node to a site, once. A later start with the same invitation finds that it has joined
 // already.
 func (s *server) joinSite(ctx context.Context) error {
-	if s.invited == "" || s.hasJoined() {
+	if s.invitation == "" || s.hasJoined() {
 		return nil
 	}
 	if _, err := os.Stat(s.keyFile("ca.pem")); err == nil {
 		return fmt.Errorf("%s belongs to a site already; a node joins with an empty data directory", s.cfg.Data)
 	}
-	token, address, err := member.ParseInvitation(s.invited)
+	token, address, err := member.ParseInvitation(s.invitation)
 	if err != nil {
 		return err
 	}

@@ -67,7 +67,7 @@ func (s *server) newToken(ctx context.Context, seconds string) (string, error) {
 // nodeCommand passes a command about nodes, other sites or the state to the running server.
 func nodeCommand(ctx context.Context, name string, args []string, out io.Writer) error {
 	valid := time.Hour
-	c, rest, err := options(name, args, func(fs *flag.FlagSet) {
+	c, rest, err := parseCommand(name, args, func(fs *flag.FlagSet) {
 		if name == "token" {
 			fs.DurationVar(&valid, "valid", valid, "how long")
 		}

@@ -38,7 +38,7 @@ func (s *server) howItBegan() (began state.Recovery, version uint32, err error) 
 // repeated.
 func recoverCommand(ctx context.Context, args []string, out io.Writer) error {
 	var force bool
-	c, rest, err := options("recover", args, func(fs *flag.FlagSet) {
+	c, rest, err := parseCommand("recover", args, func(fs *flag.FlagSet) {
 		fs.BoolVar(&force, "force", false, "the other nodes will not come back, or only to rejoin")
 	})
 	if err != nil {

@@ -32,19 +32,19 @@ const rejoinName = "guantong rejoin"
 // rejoinCommand brings back a stopped node that is still of the incarnation before a recovery. It proposes
 // again what the site may lack from the node's log and outbox. Then the site's record replaces the node's.
 func rejoinCommand(ctx context.Context, args []string, out io.Writer) error {
-	var invited string
-	c, rest, err := options("rejoin", args, func(fs *flag.FlagSet) { fs.StringVar(&invited, "join", "", "TOKEN@HOST:PORT") })
+	var invitation string
+	c, rest, err := parseCommand("rejoin", args, func(fs *flag.FlagSet) { fs.StringVar(&invitation, "join", "", "TOKEN@HOST:PORT") })
 	if err != nil {
 		return err
 	}
-	if invited == "" || len(rest) > 0 {
+	if invitation == "" || len(rest) > 0 {
 		return fmt.Errorf("rejoin: -join TOKEN@HOST:PORT: %w", errUsage)
 	}
 	log, err := logger(io.Discard, c.Log)
 	if err != nil {
 		return err
 	}
-	s := &server{cfg: c, log: log, origin: origin{invited: invited}, repairing: true}
+	s := &server{cfg: c, log: log, siteSource: siteSource{invitation: invitation}, repairing: true}
 	return errors.Join(s.rejoin(ctx, out), s.close())
 }
 
@@ -88,7 +88,7 @@ func (s *server) rejoin(ctx context.Context, out io.Writer) error {
 
 // askBack presents the token to the site, and returns what the site grants.
 func (s *server) askBack(ctx context.Context) (g member.Grant, address string, err error) {
-	token, address, err := member.ParseInvitation(s.invited)
+	token, address, err := member.ParseInvitation(s.invitation)
 	if err != nil {
 		return g, "", err
 	}

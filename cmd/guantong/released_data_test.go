@@ -63,7 +63,7 @@ func opened(t *testing.T, all texts) *server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := newServer(t.Context(), c, origin{}, slog.New(slog.DiscardHandler), io.Discard)
+	s, err := newServer(t.Context(), c, siteSource{}, slog.New(slog.DiscardHandler), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

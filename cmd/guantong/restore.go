@@ -28,7 +28,7 @@ import (
 func restoreCommand(ctx context.Context, args []string, out io.Writer) (err error) {
 	var from, keyFile string
 	var check bool
-	c, rest, err := options("restore", args, func(fs *flag.FlagSet) {
+	c, rest, err := parseCommand("restore", args, func(fs *flag.FlagSet) {
 		fs.StringVar(&from, "from", "", "directory of the backup; or the file, pipe or tape that it is in; or - for standard input")
 		fs.StringVar(&keyFile, "key", "", "file with the key that sealed the backup")
 		fs.BoolVar(&check, "check", false, "hold everything against its hash, and write nothing")

@@ -69,7 +69,7 @@ func (s *server) loadPair(chainFile, keyFile string) (tls.Certificate, error) {
 
 // rekeyCommand puts the sealed data directory of a stopped server under another key.
 func rekeyCommand(ctx context.Context, args []string, out io.Writer) error {
-	c, rest, err := options("rekey", args)
+	c, rest, err := parseCommand("rekey", args)
 	if err != nil {
 		return err
 	}

@@ -17,9 +17,9 @@ import (
 )
 
 func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) error {
-	var from origin
-	c, rest, err := options("serve", args, func(fs *flag.FlagSet) {
-		fs.StringVar(&from.invited, "join", "", "TOKEN@HOST:PORT")
+	var from siteSource
+	c, rest, err := parseCommand("serve", args, func(fs *flag.FlagSet) {
+		fs.StringVar(&from.invitation, "join", "", "TOKEN@HOST:PORT")
 		fs.BoolVar(&from.noTrial, "no-trial", false, "end when there is no site yet, instead of setting a trial site up")
 	})
 	if err != nil {
@@ -28,7 +28,7 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 	if len(rest) > 0 {
 		return fmt.Errorf("serve: %q: %w", rest[0], errUsage)
 	}
-	if _, err := os.Stat(filepath.Join(c.Data, "keys", "ca.pem")); from.noTrial && from.invited == "" && errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(c.Data, "keys", "ca.pem")); from.noTrial && from.invitation == "" && errors.Is(err, fs.ErrNotExist) {
 		// Before anything is written there, because only an empty directory can join a site.
 		return fmt.Errorf("%s: %w", c.Data, errNoSite)
 	}
@@ -36,10 +36,10 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 	if err != nil {
 		return err
 	}
-	if err := c.idle(); err != nil {
+	if err := c.unused(); err != nil {
 		log.Warn("a part of the configuration is not used", "error", err)
 	}
-	return serveAgain(ctx, log, func(ctx context.Context) error {
+	return keepServing(ctx, log, func(ctx context.Context) error {
 		return power.Await(ctx, power.Config{UPS: c.Power.UPS, Log: log}, c.Power.Settle)
 	}, func(ctx context.Context, first bool) (bool, error) {
 		return serveOnce(ctx, c, from, log, out, first)
@@ -49,10 +49,10 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 // restartAfter is the pause before a failed server starts again.
 const restartAfter = time.Second
 
-// serveAgain restarts a server that failed while it served: a disk that hung for a moment must not silence a
+// keepServing restarts a server that failed while it served: a disk that hung for a moment must not silence a
 // site until somebody comes. After a stop for lack of power it waits for powered first. If the very first
 // start fails, it returns the error, because the operator must act.
-func serveAgain(ctx context.Context, log *slog.Logger, powered func(context.Context) error, serve func(ctx context.Context, first bool) (served bool, err error)) error {
+func keepServing(ctx context.Context, log *slog.Logger, powered func(context.Context) error, serve func(ctx context.Context, first bool) (served bool, err error)) error {
 	for first := true; ; first = false {
 		served, err := serve(ctx, first)
 		if ctx.Err() != nil || err == nil || first && !served {
@@ -72,7 +72,7 @@ func serveAgain(ctx context.Context, log *slog.Logger, powered func(context.Cont
 }
 
 // serveOnce creates a server and serves until ctx ends or a part fails.
-func serveOnce(ctx context.Context, c config, from origin, log *slog.Logger, out io.Writer, first bool) (served bool, err error) {
+func serveOnce(ctx context.Context, c config, from siteSource, log *slog.Logger, out io.Writer, first bool) (served bool, err error) {
 	s, err := newServer(ctx, c, from, log, out)
 	if err != nil {
 		return false, err

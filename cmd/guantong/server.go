@@ -56,12 +56,12 @@ import (
 
 // server is one node with all its parts. newServer creates them.
 type server struct {
-	cfg       config
-	log       *slog.Logger
-	began     time.Time
-	out       io.Writer // shows the passwords of a new site
-	origin              // how the node gets its site
-	repairing bool      // true: a command that restores, recovers, rejoins or rekeys the data directory
+	cfg        config
+	log        *slog.Logger
+	began      time.Time
+	out        io.Writer // shows the passwords of a new site
+	siteSource           // how the node gets its site
+	repairing  bool      // true: a command that restores, recovers, rejoins or rekeys the data directory
 
 	lock       *os.File
 	key        []byte       // seals the data directory; nil: it isn't sealed
@@ -126,15 +126,15 @@ type server struct {
 	control    *control
 }
 
-// origin says how a node without data gets its site.
-type origin struct {
-	invited string // TOKEN@host:port of the site to join
-	noTrial bool   // without an invitation, fail if there is no site instead of setting up a trial site
+// siteSource says how a node without data gets its site.
+type siteSource struct {
+	invitation string // TOKEN@host:port of the site to join
+	noTrial    bool   // without an invitation, fail if there is no site instead of setting up a trial site
 }
 
 // newServer creates the parts in the order in which they need one another. Nothing is served yet.
-func newServer(ctx context.Context, c config, from origin, log *slog.Logger, out io.Writer) (*server, error) {
-	s := &server{cfg: c, log: log, out: out, began: time.Now(), origin: from}
+func newServer(ctx context.Context, c config, from siteSource, log *slog.Logger, out io.Writer) (*server, error) {
+	s := &server{cfg: c, log: log, out: out, began: time.Now(), siteSource: from}
 	for _, step := range []struct {
 		name string
 		make func(context.Context) error

@@ -90,7 +90,7 @@ func (c config) checkACME() error {
 // caCommand prints the site's CA certificate, or its fingerprints.
 func caCommand(args []string, out io.Writer) error {
 	var fingerprint bool
-	c, _, err := options("ca", args, func(fs *flag.FlagSet) {
+	c, _, err := parseCommand("ca", args, func(fs *flag.FlagSet) {
 		fs.BoolVar(&fingerprint, "fingerprint", false, "print what people compare with their devices")
 	})
 	if err != nil {

@@ -22,7 +22,7 @@ func TestThePlainPortLeadsToATrustedConsole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := newServer(t.Context(), c, origin{}, slog.New(slog.DiscardHandler), io.Discard)
+	s, err := newServer(t.Context(), c, siteSource{}, slog.New(slog.DiscardHandler), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

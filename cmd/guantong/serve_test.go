@@ -13,7 +13,7 @@ func TestAServerThatFailsWhileItServesStartsOver(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		starts := 0
-		err := serveAgain(ctx, slog.New(slog.DiscardHandler), nil, func(_ context.Context, first bool) (bool, error) {
+		err := keepServing(ctx, slog.New(slog.DiscardHandler), nil, func(_ context.Context, first bool) (bool, error) {
 			starts++
 			if first != (starts == 1) {
 				t.Errorf("start %d: first %v", starts, first)
@@ -32,7 +32,7 @@ func TestAServerThatFailsWhileItServesStartsOver(t *testing.T) {
 
 func TestAServerThatCannotBeStartedSaysSo(t *testing.T) {
 	starts := 0
-	err := serveAgain(t.Context(), slog.New(slog.DiscardHandler), nil, func(context.Context, bool) (bool, error) {
+	err := keepServing(t.Context(), slog.New(slog.DiscardHandler), nil, func(context.Context, bool) (bool, error) {
 		starts++
 		return false, errors.New("the port is taken")
 	})
