@@ -177,10 +177,9 @@ func (d *drill) judge(ctx context.Context, where string, talker, s *station, m m
 	}
 	v := hearing.Compare(talker.says, got.Sound, band)
 	clipped := max(v.Head-said.early, v.Tail)
-	spared, syllables := sparedSyllables(s.mark().lost - m.lost)
-	ok := v.Spectral >= wantSpectral && v.STOI >= wantSTOI && len(v.Missing) <= spared && clipped <= wantClipped
+	ok := v.Spectral >= wantSpectral && v.STOI >= wantSTOI && len(v.Missing) == 0 && clipped <= wantClipped
 	d.check(fmt.Sprintf("%s: %s hears %s", where, s.name, talker.name),
-		fmt.Sprintf("spectral ≥ %g, STOI ≥ %g, %s, clipped ≤ %g ms of what is said from %s on", wantSpectral, wantSTOI, syllables, wantClipped, talker.begins()), v.String(), ok)
+		fmt.Sprintf("spectral ≥ %g, STOI ≥ %g, every syllable, clipped ≤ %g ms of what is said from %s on", wantSpectral, wantSTOI, wantClipped, talker.begins()), v.String(), ok)
 	if t.heard == 0 || v.STOI < t.stoi {
 		t.stoi = v.STOI
 	}
@@ -193,15 +192,6 @@ func (d *drill) judge(ctx context.Context, where string, talker, s *station, m m
 		t.mouth = append(t.mouth, mouthToEar(said, got, v)...)
 	}
 	return nil
-}
-
-// sparedSyllables returns how many syllables may be missing after a link lost packets during a sentence, and
-// says so in words. The satellite bearer repairs one lost packet; more may leave a gap.
-func sparedSyllables(lost uint64) (int, string) {
-	if lost <= 1 {
-		return 0, "every syllable"
-	}
-	return 1, fmt.Sprintf("every syllable but one (the link lost %d packets)", lost)
 }
 
 // mouthToEar returns a delay for each 320 ms of speech that is recognised in both recordings. It runs from

@@ -26,8 +26,6 @@ type station struct {
 	account peer.Account
 	lead    float64 // ms from the key to the first sound of a console's sentence
 	dir     string  // for a telephone's files
-	// lost counts the packets that a link between sites has lost on the way to this station. It may be nil.
-	lost func() uint64
 }
 
 // These sounds are played into the devices. A console's microphone repeats a sentence with silence between. A
@@ -200,14 +198,10 @@ type mark struct {
 	at   float64 // ms of the monotonic clock
 	file string
 	size int64
-	lost uint64 // see station.lost
 }
 
 func (s *station) mark() mark {
 	m := mark{at: peer.Monotonic()}
-	if s.lost != nil {
-		m.lost = s.lost()
-	}
 	if s.phone != nil {
 		if files := s.phone.Heard(); len(files) > 0 {
 			m.file = files[len(files)-1]

@@ -39,8 +39,6 @@ func (s *twoSiteTalk) consoles(ctx context.Context, a *twoSiteFigures) error {
 			return err
 		}
 	}
-	at[0].lost = func() uint64 { _, down := s.u.wire.Stats(); return down.Lost }
-	at[1].lost = func() uint64 { up, _ := s.u.wire.Stats(); return up.Lost }
 	var t timing
 	for range a.rounds {
 		for i := range at {
