@@ -14,8 +14,8 @@ import (
 // of data keeps its turns short.
 
 const (
-	// Ordinary data may begin after such a silence. Another station's modem needs half of it to notice the
-	// silence, so its urgent data begins first, and the two don't collide.
+	// Ordinary data may begin after such a silence. Another station calls with urgent data after 1.5 s of
+	// silence, so it goes first, and the two don't collide.
 	pauseOf = 3 * time.Second
 	// Ordinary data waits for a pause this long at most, and then goes between two talkers.
 	patience  = 20 * time.Second

@@ -229,7 +229,8 @@ func (l *link) line(e *letter) {
 }
 
 // requeue chooses bearers again, in the original order, for everything that is neither being sent nor with a
-// neighbour. What only thin links have carried goes by a fast link too, and what is stuck by any better one.
+// neighbour. A letter that only thin links have carried goes by a fast link too. A stuck letter also goes by
+// the link that is best now.
 func (m *Machine) requeue() {
 	var all []*letter
 	for _, e := range m.letters {
