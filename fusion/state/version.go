@@ -11,7 +11,7 @@ import (
 //
 // The site has a version of its own, in its state. It is raised when every node has announced that it knows
 // the new one; until then nobody proposes the new commands, since an old node would have to stop.
-const ClusterVersion = 9
+const ClusterVersion = 10
 
 // VersionChange raises the site's cluster version.
 type VersionChange struct {
