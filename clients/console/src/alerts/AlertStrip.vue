@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import Icon from '../ui/Icon.vue'
 import LongList from '../ui/LongList.vue'
-import { computed, ref, toRef } from 'vue'
+import { computed, ref, toRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useCalls } from '../calls/store'
 import { useFloor } from '../floor/store'
@@ -51,6 +51,8 @@ function show(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; g
 const join = (a: Alert) => floor.select(String(a.group), true, true)
 /** "Take" was here a moment ago. The dialog keeps a double click from closing the alert. */
 const ending = ref<Alert>()
+// The dialog ends with its alert, wherever that was closed. Otherwise the next alert would bring it back.
+watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (!open) ending.value = undefined })
 </script>
 
 <template>
