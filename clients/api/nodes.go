@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/situation"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -51,7 +52,7 @@ func (s *Server) listNodes(_ *http.Request) (any, error) {
 	list := s.nodeStates()
 	for i, n := range list {
 		if n.Here {
-			st := s.status()
+			st := situation.WithoutFaults(s.status())
 			list[i].Status, list[i].Heard = &st, st.Time
 		}
 	}

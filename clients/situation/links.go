@@ -42,9 +42,7 @@ func (g *gathering) sites() {
 func (g *gathering) nodes() {
 	var ill, troubles []wire.SituationItem
 	for _, n := range g.Nodes {
-		switch n.State {
-		case "removed", "joining", "draining", "serving":
-		default:
+		if n.State != "serving" && n.State != "removed" {
 			// Heard is 0 for the node that answers.
 			ill = append(ill, wire.SituationItem{ID: n.Node, State: n.State, Who: n.Node, Since: n.Heard})
 		}

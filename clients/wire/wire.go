@@ -260,7 +260,8 @@ type Status struct {
 	// Degraded gives reasons: disk_low, disk_reserve, no_quorum, clock_untrusted, recorder_failed,
 	// pictures_not_recorded, no_codec2 (there are thin links, but the Codec 2 programs aren't installed),
 	// on_battery, battery_low, ups_unknown, video_off, text_soon (speech ends within a minute), text_only,
-	// stop_soon (this node stops). It is empty if all is well.
+	// stop_soon (this node stops). In the status of the answering node, these stand for Faults: node_down,
+	// site_cut_off, gateway_down, link_down, node_degraded. It is empty if all is well.
 	Degraded   []string   `json:"degraded"`
 	DiskFree   int64      `json:"disk_free"`
 	DiskTotal  int64      `json:"disk_total"`
@@ -276,6 +277,10 @@ type Status struct {
 	// fetch.
 	FilesLacking int    `json:"files_lacking,omitempty"`
 	Power        *Power `json:"power,omitempty"` // absent: no UPS is configured
+
+	// Faults are the site's nodes, other sites, gateways and links that should work and don't, the most
+	// serious first.
+	Faults []SituationItem `json:"faults,omitempty"`
 }
 
 // Held answers a request that a node has accepted without a quorum. The request is on that node's disk, and

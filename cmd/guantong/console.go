@@ -90,7 +90,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		Files: s.library(), Journal: s.recorder, FloorLog: s.floorLog, Warnings: s.sender.Receive,
 		Hasher: s.hasher, Sessions: sessions, Throttle: identity.NewThrottle(identity.ThrottleConfig{Now: time.Now}),
 		Presence: s.presence, Nodes: s.nodes.All, Sites: s.sites.All, Ways: s.sites.Fill, Gateways: s.gateways.All, Registrations: s.telephones.All,
-		Stamp: s.stamp, Status: s.status, Ready: s.ready, Away: s.nodes.Away,
+		Stamp: s.stamp, Status: s.siteStatus, Ready: s.ready, Away: s.nodes.Away,
 		Console: s.ways.routes.Beside(c.trust.page.Beside(pages)), Metrics: s.metrics(), NewID: newID, Rand: rand.Reader, Secret: secret, Now: time.Now, Log: s.log,
 	})
 	if err != nil {
@@ -125,6 +125,7 @@ func (c *console) Run(ctx context.Context) error {
 	})
 	g.Go(func() error { return c.trust.servePlain(ctx) })
 	g.Go(func() error { return c.trust.acme.Run(ctx) })
+	g.Go(func() error { return c.s.watchFaults(ctx) })
 	g.Go(func() error { return c.ladder.Run(ctx) })
 	g.Go(func() error { return c.duty.Run(ctx) })
 	g.Go(func() error { return outage.New(c.s.node, c.s.things, c.s.log).Run(ctx) })

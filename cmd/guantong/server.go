@@ -8,10 +8,12 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/hls"
 	"github.com/guantong-net/guantong/clients/webrtc"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/cluster/overview"
@@ -100,6 +102,7 @@ type server struct {
 	origins    *overview.Origins
 	nodes      *overview.Nodes
 	sites      *overview.Sites
+	faults     atomic.Pointer[[]wire.SituationItem] // see watchFaults
 	telephones *overview.Telephones
 	talkTopic  *live.Topic
 	others     func() map[string]string // addresses of the other nodes, by name

@@ -1,6 +1,7 @@
 import { en as audit } from './audit'
 import { en as conference } from './conference'
 import { en as duty } from './duty'
+import { en as faults } from './faults'
 import { en as folders } from './folders'
 import { en as imports } from './imports'
 import { en as invite } from './invite'
@@ -20,7 +21,7 @@ type Texts<T> = { [K in keyof T]: T[K] extends string ? string : Texts<T[K]> }
 
 const en: Texts<typeof zh> = {
   reports, duty: { ...duty, ...reports.entry },
-  audit, conference, folders, imports, invite, keys, layers, notify, people, phones, plans, situation, video,
+  audit, conference, faults, folders, imports, invite, keys, layers, notify, people, phones, plans, situation, video,
   warnings,
   app: { title: 'Emergency dispatch console' },
   ui: {
@@ -239,6 +240,7 @@ const en: Texts<typeof zh> = {
     text_soon: 'speech will end', text_only: 'text only to save power', stop_soon: 'will stop',
   },
   notice: {
+    faults: faults.notice, do_status: faults.see,
     degraded_no_codec2: 'The programs of Codec2 are not installed on the server: no speech goes over shortwave and other thin links, text does. Have operations install the package codec2.',
     degraded_video_off: 'The server’s battery runs down: video is off, speech and messages go on.',
     degraded_text_soon: 'The server’s battery is low: speech ends in about a minute. Come to an end, and go on in writing.',

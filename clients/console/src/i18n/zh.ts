@@ -2,6 +2,7 @@
 import { zh as audit } from './audit'
 import { zh as conference } from './conference'
 import { zh as duty } from './duty'
+import { zh as faults } from './faults'
 import { zh as folders } from './folders'
 import { zh as imports } from './imports'
 import { zh as invite } from './invite'
@@ -18,7 +19,7 @@ import { zh as warnings } from './warnings'
 
 export default {
   reports, duty: { ...duty, ...reports.entry },
-  audit, conference, folders, imports, invite, keys, layers, notify, people, phones, plans, situation, video,
+  audit, conference, faults, folders, imports, invite, keys, layers, notify, people, phones, plans, situation, video,
   warnings,
   app: { title: '应急通信调度台' },
   ui: {
@@ -179,6 +180,7 @@ export default {
     text_soon: '即将停止话音', text_only: '为省电只保留文字', stop_soon: '即将关机',
   },
   notice: {
+    faults: faults.notice, do_status: faults.see,
     degraded_no_codec2: '服务器未安装 Codec2 程序：短波等窄带链路上不能传话音，文字照常。请通知运维安装 codec2 软件包。',
     degraded_video_off: '服务器电池电量不足，视频已停，话音和消息照常。', degraded_text_soon: '服务器电池电量低，约一分钟后停止话音：请尽快说完，其后改发文字消息。', degraded_text_only: '服务器为省电只保留文字：请发消息；紧急呼叫仍可使用。',
     degraded_stop_soon: '服务器电池即将耗尽，约一分钟后关机：请立即改用备用电话或电台。市电恢复后服务器自动启动，已发的消息不会丢失。',

@@ -21,6 +21,7 @@ function act(n: Notice) {
   else if (n.action === 'mic') void voice.openMic()
   else if (n.action === 'reload') void record.load()
   else if (n.action === 'nodes') go('nodes')
+  else if (n.action === 'status') ui.status = true
   else if (n.action === 'trust') window.open(next.shut[0]?.url, '_blank', 'noopener')
   else if (n.action === 'renew') renewing.value = true
   else { ui.settings = true; voice.unplugged = '' }

@@ -1,9 +1,11 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useLink } from '../session/link'
+import { since, title } from '../situation/words'
 import Modal from '../ui/Modal.vue'
 import { octets, span, stamp } from '../ui/time'
 import { diskLow } from './disk'
+import { cause, ownTroubles } from './faults'
 import { useStatus } from './store'
 
 defineEmits<{ close: [] }>()
@@ -19,8 +21,13 @@ const low = computed(() => diskLow(s.value))
     <p v-if="!s" class="dim">{{ $t('status.none') }}</p>
     <dl v-else>
       <dt>{{ $t('status.health') }}</dt>
-      <dd :class="s.degraded?.length ? 'bad' : 'good'">
-        {{ s.degraded?.length ? s.degraded.map((d) => ($te(`degraded.${d}`) ? $t(`degraded.${d}`) : d)).join('；') : $t('status.well') }}
+      <dd>
+        <div v-if="!s.degraded?.length" class="good">{{ $t('status.well') }}</div>
+        <div v-else-if="!s.faults && !ownTroubles(s).length" class="warn">{{ cause(s) }}</div>
+        <div v-for="d in ownTroubles(s)" :key="d" class="bad">{{ $te(`degraded.${d}`) ? $t(`degraded.${d}`) : d }}</div>
+        <div v-for="f in s.faults" :key="f.kind + f.id" class="warn">
+          {{ title(f) }} <small v-if="f.since" class="dim">{{ since(f.since, s.time) }}</small>
+        </div>
       </dd>
       <dt>{{ $t('status.disk') }}</dt>
       <dd>

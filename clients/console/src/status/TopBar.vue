@@ -22,6 +22,7 @@ import { go, view } from '../ui/view'
 import { useVoice } from '../voice/store'
 import { useWarnings } from '../warnings/store'
 import { diskLow } from './disk'
+import { cause } from './faults'
 import StatusPanel from './StatusPanel.vue'
 import { useStatus } from './store'
 
@@ -58,9 +59,9 @@ const tabs = computed(() => {
     { id: 'callboard', show: warnings.reads, badge: warnings.overdue || warnings.toCall, urgent: warnings.overdue > 0 },
     { id: 'reports', show: duty.reads, badge: reports.asking, urgent: reports.urgent },
     { id: 'plans', show: plans.reads, badge: plans.trouble || plans.running.length, urgent: plans.trouble > 0 },
-    { id: 'sites', show: session.has('see_status'), badge: edits.value.length + lost.value, urgent: lost.value > 0 },
+    { id: 'sites', show: session.has('see_status'), badge: edits.value.length + Math.max(lost.value, faults('site').length), urgent: lost.value > 0 },
     { id: 'gateways', show: session.has('see_status'), badge: gateways.faulty, urgent: true },
-    { id: 'nodes', show: session.has('see_status') },
+    { id: 'nodes', show: session.has('see_status'), badge: illNodes.value },
     { id: 'admin', show: session.has('admin_objects') || session.has('admin_users') },
     { id: 'audit', show: session.has('read_audit') },
   ]
@@ -71,10 +72,13 @@ const edits = computed(() => [
   ...[...record.requests.values()].filter((r) => r.state === 'pending'), ...[...record.overlays.values()].filter((o) => o.state === 'refused'),
 ])
 const lost = computed(() => [...record.lost.values()].filter((l) => !l.heard).length)
+const faults = (...kinds: string[]) => (status.status?.faults ?? []).filter((f) => kinds.includes(f.kind))
+const illNodes = computed(() => new Set(faults('node', 'trouble').map((f) => f.who ?? f.where)).size)
+const trouble = computed(() => cause(status.status))
 const low = computed(() => diskLow(status.status))
 const diskPart = computed(() => (status.status?.disk_total ? Math.round((100 * status.status.disk_free) / status.status.disk_total) : undefined))
 /** One light while everything works, else one for each problem. */
-const allWorks = computed(() => link.up && voice.connected && voice.mic === 'ready')
+const allWorks = computed(() => link.up && voice.connected && voice.mic === 'ready' && !trouble.value)
 </script>
 
 <template>
@@ -100,6 +104,7 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
     </button>
     <button class="lights plain" data-testid="status-open" :title="$t('status.title')" @click="ui.status = true">
       <span v-if="allWorks" class="good">● {{ $t('light.well') }}</span>
+      <span v-if="link.up && trouble" class="warn" data-testid="trouble">▲ {{ trouble }}</span>
       <span v-if="!link.up" class="bad">✖ {{ $t('light.link') }}</span>
       <span
         data-testid="media-state" :data-connected="voice.connected" :data-connected-at="voice.connectedAt || undefined"
@@ -135,7 +140,7 @@ nav button.on { background: var(--on); border-color: var(--accent); }
 nav b { margin-left: .35rem; background: var(--wait); color: var(--wait-ink); border-radius: 1rem; padding: 0 .4rem; font-size: .85rem; }
 nav b.urgent { background: var(--bad); color: var(--bad-ink); }
 .help { font-weight: 700; padding: .3rem .5rem; }
-.lights { display: flex; align-items: center; gap: .45rem; font-size: .95rem; padding: .2rem .4rem; } .lights span:empty { display: none; }
+.lights { white-space: nowrap; display: flex; align-items: center; gap: .45rem; font-size: .95rem; padding: .2rem .4rem; } .lights span:empty { display: none; }
 .who { display: grid; line-height: 1.15; text-align: left; padding: .15rem .6rem; }
 .who small { color: var(--dim); }
 .clock { display: grid; text-align: right; line-height: 1.1; } .clock b { font-size: 1.25rem; } .clock small { color: var(--dim); font-size: .8rem; }

@@ -9,9 +9,11 @@ import { get } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type { Num, Presence, Status } from '../wire/types'
 import { local, now } from '../ui/time'
+import { faultLine, ownTroubles } from './faults'
 
 export interface Notice {
-  id: string; level: 'bad' | 'warn' | 'info'; args?: Record<string, unknown>; action?: 'unblock' | 'mic' | 'settings' | 'reload' | 'nodes' | 'renew' | 'trust'
+  id: string; level: 'bad' | 'warn' | 'info'; args?: Record<string, unknown>
+  action?: 'unblock' | 'mic' | 'settings' | 'reload' | 'nodes' | 'renew' | 'trust' | 'status'
   /** Installing the site's certificate may help. */
   certificate?: boolean
 }
@@ -63,7 +65,9 @@ export const useStatus = defineStore('status', () => {
     else if (link.moved && local.value - link.moved.at < MOVED_MS) out.push({ id: 'moved', level: 'info', args: { ...link.moved }, action: 'nodes' })
     if (link.up && voice.absent) out.push({ id: 'media_absent', level: 'bad' })
     else if (link.up && !voice.connected && voice.secure && local.value - link.since > 3000) out.push({ id: 'media_down', level: 'bad' })
-    for (const d of status.value?.degraded ?? []) out.push({ id: `degraded_${d}`, level: 'bad' })
+    for (const d of ownTroubles(status.value)) out.push({ id: `degraded_${d}`, level: 'bad' })
+    const what = faultLine(status.value)
+    if (link.up && what) out.push({ id: 'faults', level: 'warn', args: { what }, action: 'status' })
     if (link.up && record.failed) out.push({ id: 'load_failed', level: 'bad', action: 'reload' })
     if (voice.secure && ['denied', 'missing', 'lost', 'busy'].includes(voice.mic)) {
       out.push({ id: `mic_${voice.mic}`, level: 'bad', action: 'mic', certificate: voice.mic === 'denied' })

@@ -1,5 +1,6 @@
 // The objects of the client protocol (clients/wire, fusion/state) by their JSON names. Times are in
 // milliseconds UTC.
+import type { Item as SituationItem } from '../situation/types'
 
 export type Num = number
 export type ID = string
@@ -165,7 +166,7 @@ export interface Presence { unit: Num; online: boolean; via?: string; ways?: str
 export interface Status {
   node: string; version: string; uptime_s: number; time: number; leader: boolean; quorum: boolean; degraded: string[]; disk_free: number; disk_total: number
   consoles: number; phones: number; calls: number; talking: number; rss: number; clock_error_ms: number; files_lacking?: number; power?: Power
-  nodes?: NodeInfo[]
+  nodes?: NodeInfo[]; faults?: SituationItem[]
 }
 export interface Power {
   ups: string; known: boolean; on_battery?: boolean; low?: boolean; replace?: boolean; charge?: number; runtime_s?: number; since?: number; text?: string;

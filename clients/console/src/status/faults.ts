@@ -1,0 +1,25 @@
+import { i18n } from '../i18n'
+import { title } from '../situation/words'
+import type { Status } from '../wire/types'
+
+/** The words of `degraded` that stand for entries of `faults`, the most serious first. */
+const OF_SITE = ['node_down', 'site_cut_off', 'gateway_down', 'link_down', 'node_degraded']
+/** How many faults fit into one line. */
+const NAMED = 3
+const { t } = i18n.global as unknown as { t: (key: string, args?: Record<string, unknown>) => string }
+
+/** The troubles of the node that serves this page. */
+export const ownTroubles = (s: Status | undefined): string[] => (s?.degraded ?? []).filter((d) => !OF_SITE.includes(d))
+
+/** The cause that the top bar names, or '' while everything works. */
+export function cause(s: Status | undefined): string {
+  if (!s?.degraded?.length) return ''
+  return t(`faults.light.${OF_SITE.find((d) => s.degraded.includes(d)) ?? 'other'}`)
+}
+
+/** The site's faults in one line. */
+export function faultLine(s: Status | undefined): string {
+  const all = s?.faults ?? []
+  const names = all.slice(0, NAMED).map(title).join('；')
+  return all.length > NAMED ? t('faults.more', { names, n: all.length }) : names
+}

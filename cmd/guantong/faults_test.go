@@ -1,0 +1,71 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// awaitText waits until an element of a page contains a text.
+func awaitText(t *testing.T, b *peer.Chromium, selector, text string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	shown := fmt.Sprintf(`[...document.querySelectorAll(%q)].some((e) => e.textContent.includes(%q))`, selector, text)
+	if err := b.Until(ctx, shown); err != nil {
+		t.Fatalf("%s doesn't show %s: %v\n%s", selector, text, err, b.Describe(t.Context()))
+	}
+}
+
+// openLargeScreen turns a page into a situation screen.
+func openLargeScreen(t *testing.T, b *peer.Chromium, n *siteNode) {
+	t.Helper()
+	var link wire.SituationLinkReply
+	ask := wire.SituationLinkRequest{Name: "指挥大厅"}
+	if err := n.session.Load().Call(t.Context(), http.MethodPost, "/situation/links", ask, &link); err != nil {
+		t.Fatal(err)
+	}
+	if err := b.Open(t.Context(), "https://"+n.HTTP+"/situation.html#"+link.Secret); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestTopBarIsYellowWhileANodeIsDead(t *testing.T) {
+	r := three(t)
+	stays, dies := r.nodes[0], r.nodes[2]
+	b := r.browse(t, stays)
+	if b == nil {
+		t.Fatal("no browser")
+	}
+	const lights = `[data-testid="status-open"]`
+	awaitText(t, b, lights+" .good", "正常")
+
+	dies.Kill()
+	awaitText(t, b, lights+" .warn", "节点异常")
+	awaitText(t, b, `.warn[data-notice="faults"]`, "节点 node-3")
+	awaitText(t, b, `[data-testid="nav-nodes"] b`, "1")
+	if green, err := peer.Eval[bool](t.Context(), b, `document.querySelector('`+lights+`').textContent.includes('正常')`); green || err != nil {
+		t.Errorf("the top bar still says 正常 (%v)", err)
+	}
+	var st wire.Status
+	if err := stays.session.Load().Call(t.Context(), http.MethodGet, "/status", nil, &st); err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Contains(st.Degraded, "node_down") || !slices.Contains(r.status(stays).Node.Degraded, "node_down") {
+		t.Errorf("the API says %v, the command %v", st.Degraded, r.status(stays).Node.Degraded)
+	}
+
+	r.again(dies)
+	awaitText(t, b, lights+" .good", "正常")
+
+	openLargeScreen(t, b, stays)
+	dies.Kill()
+	awaitText(t, b, `header.warn [data-testid="verdict"]`, "有情况")
+	awaitText(t, b, "aside", "节点 node-3")
+}
