@@ -69,7 +69,7 @@ satphones:
 		}
 		err := admin.Call(t.Context(), http.MethodGet, "/messages", nil, &page)
 		for _, m := range page.Items {
-			if want[m.Text] == m.From && m.Precedence == fusion.Routine {
+			if want[m.Text] == m.From && m.Precedence == fusion.Immediate {
 				delete(want, m.Text)
 			}
 		}

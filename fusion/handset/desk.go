@@ -20,7 +20,7 @@ type Config struct {
 	Name   string        `yaml:"-"`     // the gateway's name
 	By     string        `yaml:"-"`     // how people see it: 短信, 北斗
 	Via    string        `yaml:"-"`     // the same for package presence: satellite, beidou
-	Unit   fusion.Number `yaml:"unit"`  // in whose name strangers write; 0: their texts are refused
+	Unit   fusion.Number `yaml:"unit"`  // in whose name strangers write; 0: in nobody's
 	Inbox  fusion.Number `yaml:"inbox"` // gets the texts; 0: Deps.Inbox
 	People []Person      `yaml:"handsets"`
 }
@@ -52,6 +52,8 @@ type Deps struct {
 
 	// Replied reports whether a text confirms a warning (see notify.Sender). It may be nil.
 	Replied func(ctx context.Context, number, text string) (bool, error)
+	// Owners returns the units that have a number in the address book. It may be nil.
+	Owners func(number string) []fusion.Number
 }
 
 // Text is a text for a person.
@@ -69,6 +71,8 @@ type Desk struct {
 	d     Deps
 	units map[string]fusion.Number // by number, without leading zeros
 	work  chan func(context.Context) error
+
+	untaken []incoming // only Run uses it
 
 	mu   sync.Mutex
 	sent map[string]int64 // by "message unit": when it was sent or given up, in Unix seconds
@@ -114,6 +118,7 @@ func (o *Desk) Run(ctx context.Context) {
 			}
 			cancel()
 		case <-tick.C:
+			o.takeAgain(ctx)
 			o.look()
 		}
 	}

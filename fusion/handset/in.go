@@ -5,62 +5,75 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Later queues a text of a device that doesn't store texts.
-func (o *Desk) Later(from, text string) {
-	at := time.Now()
-	o.do(func(ctx context.Context) error { return o.Take(ctx, from, text, at) })
+// incoming is a text from outside.
+type incoming struct {
+	from, text string
+	at         time.Time
 }
 
-// bareReply is how many characters a confirmation may have without telling dispatchers anything more:
-// 收到，谢谢。
-const bareReply = 6
+// Later queues a text of a device that doesn't store texts. It is tried until the record has it.
+func (o *Desk) Later(from, text string) {
+	x := incoming{from, text, time.Now()}
+	o.do(func(ctx context.Context) error {
+		err := o.Take(ctx, x.from, x.text, x.at)
+		if err != nil && len(o.untaken) < maxWork {
+			o.untaken = append(o.untaken, x)
+		}
+		return err
+	})
+}
 
-// Take takes a text as the confirmation of a warning, as a message, or as both. After an error the same text
-// may be taken again.
+// takeAgain tries the queued texts that the record didn't take.
+func (o *Desk) takeAgain(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+	defer cancel()
+	o.untaken = slices.DeleteFunc(o.untaken, func(x incoming) bool {
+		return time.Since(x.at) > maxAge || o.Take(ctx, x.from, x.text, x.at) == nil
+	})
+}
+
+// Take takes a text as the confirmation of a warning, as a message, or as both. It returns nil only if the text
+// is kept. After an error the same text may be taken again.
 func (o *Desk) Take(ctx context.Context, from, text string, at time.Time) error {
-	if o.d.Replied == nil {
-		return o.post(ctx, from, text, at)
+	var confirmed bool
+	var unknown error
+	if o.d.Replied != nil {
+		confirmed, unknown = o.d.Replied(ctx, from, text)
 	}
-	confirmed, unknown := o.d.Replied(ctx, from, text)
-	if confirmed && utf8.RuneCountInString(strings.TrimSpace(text)) <= bareReply {
+	if confirmed && notify.OnlyAcknowledges(text) {
 		o.heard(from)
 		return nil
 	}
-	err := o.post(ctx, from, text, at)
-	if confirmed && fusion.FaultOf(err) == fusion.NotAllowed {
-		return nil // strangers may confirm even where they may not write
-	}
-	return cmp.Or(unknown, err)
+	return cmp.Or(unknown, o.post(ctx, incoming{from, text, at}))
 }
 
 // post turns a text into a message. The message's ID is derived from the text and its time.
-func (o *Desk) post(ctx context.Context, from, text string, at time.Time) error {
-	unit := o.heard(from)
-	if unit == 0 {
-		if unit = o.cfg.Unit; unit == 0 {
-			return fusion.E(fusion.NotAllowed, "stranger", "%s wrote, and %s has no unit for strangers", from, o.cfg.Name)
-		}
+func (o *Desk) post(ctx context.Context, x incoming) error {
+	const longest = state.MaxText - 4*state.MaxName // leaves room for the label
+	var units []fusion.Number
+	if unit := o.heard(x.from); unit != 0 {
+		units = append(units, unit)
+	} else if o.d.Owners != nil {
+		units = o.d.Owners(x.from)
 	}
-	inbox := o.cfg.Inbox
-	if inbox == 0 {
-		var there bool
-		if inbox, there = o.d.Inbox(); !there {
-			return fusion.E(fusion.NotFound, "no_position", "no position is there yet to which it could go")
-		}
+	x.from, x.text = notify.Label(x.from), fusion.Shorten(printable(strings.ToValidUTF8(x.text, "")), longest)
+	m, err := state.Look(o.d.Record, func(v *state.View) (state.Message, error) { return o.message(v, x, units) })
+	if err != nil {
+		return err
 	}
-	from, text = printable(from), printable(strings.ToValidUTF8(text, ""))
-	m := state.Message{From: unit, To: []fusion.Number{inbox}, Text: fmt.Sprintf("【%s %s 未鉴权】%s", o.cfg.By, from, text), Precedence: fusion.Routine}
-	sum := sha256.Sum256(fmt.Appendf(nil, "text from outside/1\x00%s\x00%s\x00%d\x00%s", o.cfg.Name, from, at.UnixMilli(), text))
+	sum := sha256.Sum256(fmt.Appendf(nil, "text from outside/1\x00%s\x00%s\x00%d\x00%s",
+		o.cfg.Name, x.from, x.at.UnixMilli(), x.text))
 	return o.d.Record.WriteOrHold(ctx, command.MessagePost, fusion.ID(sum[:16]), m)
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
+	"sync/atomic"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -18,6 +18,24 @@ import (
 // owners drive, "1人被困" is a call for help, and "确认不了" says the opposite. In doubt the person is called.
 var confirming = regexp.MustCompile(`^((1|ok|好|好的|明白|知道了)[.。!,~]*$|` +
 	`已?(收到|收悉|确认){1,2}了?($|[.。!,~;:、]|已|谢|马上|立即|正在))`)
+
+// acknowledging matches the replies that say "received" and nothing else. Their length is no guide: 收到，救命.
+var acknowledging = regexp.MustCompile(`^(1|ok|好的?|明白了?|知道了|谢谢|已?(收到|收悉|确认)了?)` +
+	`(ok|好的?|明白了?|知道了|谢谢|已?(收到|收悉|确认)了?|[.。!,~;:、])*$`)
+
+// OnlyAcknowledges reports whether a text tells dispatchers no more than that something was received.
+func OnlyAcknowledges(text string) bool {
+	return acknowledging.MatchString(strings.ToLower(typed.Compact(text)))
+}
+
+// Owners returns the units that have a number, including revoked ones. If the address book can't be read, the
+// number is a stranger's.
+func (s *Sender) Owners(number string) []fusion.Number {
+	units, _ := state.Look(s.d.Record, func(v *state.View) ([]fusion.Number, error) {
+		return s.numbers.find(v, s.d.Means.Texters, number)
+	})
+	return units
+}
 
 // Replied takes a text from a number, and reports whether it confirmed a notice. That is the latest one that was
 // texted there, or one that the person still has to confirm. People who share a number confirm together.
@@ -48,6 +66,9 @@ func texted(v *state.View, units []fusion.Number) (found []state.Finding, err er
 	}
 	owes := func(r state.Recipient) bool { return r.MustConfirm && r.Confirmed.At == 0 }
 	for _, unit := range units {
+		if u, _ := v.Unit(unit); u.Revoked {
+			continue
+		}
 		var best state.Recipient
 		var notice fusion.ID
 		for _, id := range ids {
@@ -70,7 +91,7 @@ func texted(v *state.View, units []fusion.Number) (found []state.Finding, err er
 type numberIndex struct {
 	mu    sync.Mutex
 	units map[string][]fusion.Number
-	built time.Time
+	stale atomic.Bool // the address book has changed
 }
 
 // sameNumber returns a number without what networks put before it.
@@ -83,23 +104,25 @@ func sameNumber(number string) string {
 func (x *numberIndex) find(v *state.View, texters []Texter, number string) ([]fusion.Number, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.units == nil || time.Since(x.built) >= lookAgain {
-		people, err := residents(v)
-		if err != nil {
+	if x.stale.Swap(false) || x.units == nil {
+		x.units = make(map[string][]fusion.Number)
+		contacts, err1 := v.Contacts()
+		err2 := v.EachUnit(func(u state.Unit) {
+			contact := byUnit(contacts, u.Number, func(c state.Contact) fusion.Number { return c.Unit })
+			x.add(Person{Unit: u.Number, Name: u.Name, Mobiles: contact.Mobiles}, texters)
+		})
+		if err := cmp.Or(err1, err2); err != nil {
+			x.units = nil
 			return nil, err
-		}
-		x.units, x.built = make(map[string][]fusion.Number), time.Now()
-		for _, p := range people {
-			x.add(p, texters)
 		}
 	}
 	return x.units[sameNumber(number)], nil
 }
 
-func (x *numberIndex) add(p resident, texters []Texter) {
+func (x *numberIndex) add(p Person, texters []Texter) {
 	numbers := slices.Clone(p.Mobiles)
 	for _, t := range texters {
-		number, _ := t.Address(Person{Unit: p.Unit, Name: p.name, Mobiles: p.Mobiles}, "")
+		number, _ := t.Address(p, "")
 		numbers = append(numbers, number)
 	}
 	for _, number := range numbers {

@@ -85,6 +85,9 @@ func New(cfg Config, d Deps) *Sender {
 
 // Follow takes an event of the record, so that the Sender acts on it at once. It doesn't block.
 func (s *Sender) Follow(e state.Event) {
+	if e.Type == "unit" || e.Type == "contact" {
+		s.numbers.stale.Store(true)
+	}
 	switch e.Data.(type) {
 	case state.Notice, state.Peer:
 		s.stale.Store(true)

@@ -40,6 +40,11 @@ func (c *change) acceptMessage(m Message, files func(Message) error) error {
 	if err := c.checkMessage(&m); err != nil {
 		return err
 	}
+	if m.Outside != nil {
+		if gathered, err := c.acceptOutside(&m); gathered || err != nil {
+			return err
+		}
+	}
 	kinds, err := c.checkSender(m)
 	if err != nil {
 		return err
@@ -50,12 +55,13 @@ func (c *change) acceptMessage(m Message, files func(Message) error) error {
 	c.stampMessage(&m)
 	c.object = true
 	c.indexMessage(m)
-	c.Save(tMessage.OfID(m.ID), m)
-	c.emit("message", m.ID.String(), m)
+	c.saveMessage(m)
 	c.accept(m, kinds)
 	c.index().Fill()
 	c.fileFromPosition(m.Position, MessageItem, m.ID)
-	c.relayMessage(m)
+	if m.Outside == nil || m.From.Valid() { // other sites can't be told of a sender without a number
+		c.relayMessage(m)
+	}
 	return c.takeCoded(m)
 }
 
@@ -90,7 +96,7 @@ func (c *change) checkMessage(m *Message) error {
 // checkSender checks the sender and the recipients, and returns each recipient's kind.
 func (c *change) checkSender(m Message) (kinds []string, err error) {
 	from, there := kv.Get[Unit](c, tUnit.Of(m.From))
-	if !there {
+	if !there && m.Outside == nil {
 		return nil, missing("unit_unknown", "no unit %s", m.From)
 	}
 	if from.Revoked {
@@ -148,7 +154,9 @@ func (c *change) checkFiles(m Message) error {
 
 func (c *change) stampMessage(m *Message) {
 	site, _ := kv.Get[Site](c, tSite.Key())
-	m.Exercise = cmp.Or(m.Exercise, site.Exercise)
+	if m.Outside == nil { // the gateway says whether a text from outside belongs to the exercise
+		m.Exercise = cmp.Or(m.Exercise, site.Exercise)
+	}
 	c.n.Message++
 	m.Seq, m.By, m.Expired, m.Keep = c.n.Message, c.cmd.By, false, false
 	m.HLC = cmp.Or(m.HLC, c.cmd.HLC)
@@ -221,10 +229,14 @@ func (c *change) addReceipt(x ReceiptChange) error {
 		c.Delete(tUnsigned.Of(x.Recipient).U64(m.Seq))
 	}
 	c.relayReceipt(m, c.saveReceipt(r, x.State))
+	c.readOutside(m, x.State)
 	return nil
 }
 
 func (c *change) checkRecipient(m Message, n fusion.Number) error {
+	if m.Outside != nil && kindOf(c, n) != "" {
+		return nil // every dispatcher may read it
+	}
 	for _, to := range m.To {
 		g, isGroup := kv.Get[Group](c, tGroup.Of(to))
 		if !isGroup {

@@ -168,6 +168,7 @@ type Message struct {
 	Seq         uint64            `json:"seq"` // in the order in which this site accepted messages
 	Expired     bool              `json:"expired,omitempty"`
 	Keep        bool              `json:"keep,omitempty"` // flagged: retention doesn't delete it
+	Outside     *Outside          `json:"outside,omitempty"`
 }
 
 // ReceiptState is how far a message has come at a recipient. It only grows.

@@ -42,6 +42,10 @@ func (m *Machine) Since(cmd command.Command) uint32 {
 		if x, err := payload[AlertChange](cmd); err == nil && x.Result != "" {
 			return DutyLogSince
 		}
+	case command.MessagePost:
+		if x, err := payload[Message](cmd); err == nil && x.Outside != nil {
+			return OutsideSince
+		}
 	case command.CallLog:
 		if r, err := payload[CallRecord](cmd); err == nil && r.Exercise != "" {
 			return PlansSince

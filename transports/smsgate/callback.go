@@ -90,10 +90,5 @@ func (g *Gateway) take(ctx context.Context, item any) error {
 	}
 	g.Count("received")
 	// The same text within a minute is the same reply, so the gateway may repeat its request.
-	err := g.d.Reply(ctx, from, text, time.Now().Truncate(time.Minute))
-	if err != nil && !web.Passing(err) {
-		g.Refused("a reply", err)
-		return nil // sending it again wouldn't help
-	}
-	return err
+	return g.d.Reply(ctx, from, text, time.Now().Truncate(time.Minute))
 }

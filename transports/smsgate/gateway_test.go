@@ -109,6 +109,10 @@ func TestRepliesArriveOrAreAskedForAgain(t *testing.T) {
 	if failure = errors.New("no quorum"); callBack(g, "/", "from=1&text=1") != http.StatusServiceUnavailable {
 		t.Error("a reply that wasn't stored was acknowledged")
 	}
+	failure = fusion.E(fusion.NotAllowed, "refused", "for good")
+	if callBack(g, "/", "from=1&text=1") == http.StatusOK {
+		t.Error("a reply that was refused was acknowledged")
+	}
 }
 
 func FuzzCallbacksStayWithinTheLimit(f *testing.F) {

@@ -22,8 +22,8 @@ type Settings struct {
 	Rate       int               `yaml:"rate"`       // texts a second [20]
 	Answer     AnswerSettings    `yaml:"answer"`
 	Callback   CallbackSettings  `yaml:"callback"`
-	Unit       fusion.Number     `yaml:"unit"`  // in whose name replies are shown that confirm nothing; 0: they are refused
-	Inbox      fusion.Number     `yaml:"inbox"` // gets those replies
+	Unit       fusion.Number     `yaml:"unit"`  // in whose name strangers write; 0: in nobody's
+	Inbox      fusion.Number     `yaml:"inbox"` // gets the replies that say more than 收到
 }
 
 // AnswerSettings describe the JSON with which a gateway answers. A field within an object or a list is named

@@ -24,6 +24,7 @@ import SitesPage from './sites/SitesPage.vue'
 import LoginPage from './session/LoginPage.vue'
 import PasswordPage from './session/PasswordPage.vue'
 import Messages from './messages/MessagePage.vue'
+import OutsideStrip from './messages/OutsideStrip.vue'
 import Positions from './positions/PositionPage.vue'
 import NotifyHint from './notify/NotifyHint.vue'
 import PttBar from './floor/PttBar.vue'
@@ -96,6 +97,7 @@ watch(() => settings.locale, (l) => { locale.value = l; document.documentElement
       <OnAir />
       <NotifyHint />
       <AlertStrip />
+      <OutsideStrip />
       <CalledStrip />
       <TaskStrip />
       <DutyStrip v-if="!ui.bare" />

@@ -17,6 +17,7 @@ import CarriageLine from './CarriageLine.vue'
 import LongText from './LongText.vue'
 import SignList from './SignList.vue'
 import FileButton from '../duty/FileButton.vue'
+import { useOutside } from './outside'
 import { useMessages } from './store'
 
 const props = defineProps<{ message: Message; showTo?: boolean }>()
@@ -35,6 +36,9 @@ const best = computed(() => {
   if (!mine.value) return messages.receiptOf(m.value, messages.recipientOf(m.value))?.state ?? 'accepted'
   return count.value.at(-1)?.s ?? 'accepted'
 })
+const sender = computed(() => (m.value.outside
+  ? useOutside().senderOf(m.value)
+  : record.nameOf(m.value.from) || record.personOf(m.value.by)))
 const must = computed(() => messages.mustSign(m.value))
 const path = (a: Attachment) => `/files/${encodeURIComponent(a.hash)}?name=${encodeURIComponent(a.name)}&type=${encodeURIComponent(a.type)}`
 const url = (a: Attachment) => base + path(a)
@@ -65,7 +69,8 @@ async function details() {
   >
     <header class="row">
       <b>
-        {{ m.from_position ? record.nameOf(m.from_position) + ' · ' : '' }}{{ record.nameOf(m.from) || record.personOf(m.by) }} <HomeSite :number="m.from" />
+        {{ m.from_position ? record.nameOf(m.from_position) + ' · ' : '' }}{{ sender }}
+        <HomeSite v-if="m.from" :number="m.from" />
       </b>
       <span v-if="showTo || m.to.length > 1" class="dim">→ {{ m.to.map(record.nameOf).join('、') }}</span>
       <Precedence :value="m.precedence" />

@@ -68,7 +68,7 @@ export const useMessages = defineStore('messages', () => {
   function threadsOf(m: Message): Num[] {
     const out = new Set<Num>()
     for (const to of m.to ?? []) {
-      if (mineNumbers.value.includes(to)) out.add(isMine(m) ? to : m.from)
+      if (mineNumbers.value.includes(to)) out.add(isMine(m) || !m.from ? to : m.from)
       else out.add(to)
     }
     return [...out]
@@ -213,7 +213,7 @@ export const useMessages = defineStore('messages', () => {
     const shown = held.delete(ev.key)
     const m = ev.data as Message
     if (isMine(m)) return
-    if (!shown) voice.tones.sound('message')
+    if (!shown && !m.outside?.read_by) voice.tones.sound('message')
     void delivered([m])
   })
 

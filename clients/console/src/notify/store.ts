@@ -4,6 +4,7 @@ import { useAlerts } from '../alerts/store'
 import { useCalls } from '../calls/store'
 import { useOrdered } from '../groups/ordered'
 import { i18n } from '../i18n'
+import { useOutside } from '../messages/outside'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -38,7 +39,7 @@ export const useNotify = defineStore('notify', () => {
   const session = useSession()
   const link = useLink()
   const [alerts, calls, ordered] = [useAlerts(), useCalls(), useOrdered()]
-  const mine = useMine()
+  const [mine, outside] = [useMine(), useOutside()]
   const { t } = i18n.global
   const obstacle = ref(obstacleOf())
   /** The first notice that would have been shown before the person was asked about notifications. */
@@ -55,6 +56,9 @@ export const useNotify = defineStore('notify', () => {
     })),
     ...mine.open.map((n) => ({
       tag: `warning-${n.id}`, title: (n.exercise ? t('warnings.drill') : '') + n.title, body: n.instruction ?? '', open: () => window.focus(),
+    })),
+    ...outside.unread.map((m) => ({
+      tag: `outside-${m.id}`, title: outside.senderOf(m), body: m.text, open: () => void bring(`outside-${m.id}`),
     })),
     ...calls.ringing.map((c) => ({
       tag: `call-${c.id}`, title: t('notify.call', { who: calls.partyOf(c) }), body: record.nameOf(c.position ?? c.to),

@@ -5,6 +5,7 @@ import { useAlerts } from '../alerts/store'
 import { useCalls } from '../calls/store'
 import { useCalled } from '../conference/called'
 import { useOrdered } from '../groups/ordered'
+import { useOutside } from '../messages/outside'
 import { useRecord } from '../record/store'
 import { useMine } from '../warnings/mine'
 import { useStatus } from './store'
@@ -19,6 +20,7 @@ const calls = useCalls()
 const called = useCalled()
 const ordered = useOrdered()
 const mine = useMine()
+const outside = useOutside()
 const status = useStatus()
 const { t, te } = useI18n()
 const MOST = 5
@@ -30,6 +32,7 @@ const news = () => [
   ...alerts.open.filter((a) => a.state === 'raised').map((a) => ({
     id: a.id, text: `${t('alerts.title')}：${record.nameOf(a.unit)} ${record.nameOf(a.group)}`,
   })),
+  ...outside.unread.map((m) => ({ id: m.id, text: `${outside.senderOf(m)}：${m.text}` })),
   ...calls.ringing.map((c) => ({ id: c.id, text: `${t('calls.incoming')}：${calls.partyOf(c)}` })),
   ...called.list.map((c) => ({ id: c.id, text: t('conference.called', { name: c.name }) })),
   ...status.notices.filter((n) => n.level !== 'info').map((n) => ({ id: n.id, text: te(`notice.${n.id}`) ? t(`notice.${n.id}`, n.args ?? {}) : n.id })),

@@ -1,0 +1,48 @@
+import { defineStore } from 'pinia'
+import { computed, onScopeDispose, reactive, watch } from 'vue'
+import { i18n } from '../i18n'
+import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
+import { attempt } from '../ui/fault'
+import { useVoice } from '../voice/store'
+import { post } from '../wire/http'
+import type { ID, Message } from '../wire/types'
+import { useMessages } from './store'
+
+const SOUND_EVERY_MS = 10_000
+
+/** The texts from outside that no dispatcher has read. They concern every dispatcher, whatever their position. */
+export const useOutside = defineStore('outside', () => {
+  const [record, session, messages, voice] = [useRecord(), useSession(), useMessages(), useVoice()]
+  const { t } = i18n.global
+  /** Messages that were read here while the node had no quorum, so that the record doesn't show it yet. */
+  const readHere = reactive(new Set<ID>())
+  const waits = (m: Message) => !!m.outside && !m.outside.read_by && m.precedence !== 'routine' && !readHere.has(m.id)
+  const unread = computed(() => {
+    if (!session.has('talk_anywhere')) return []
+    const held = [...messages.held.values()].filter((m) => !record.messages.has(m.id))
+    return [...record.messages.values(), ...held].filter(waits).sort((a, b) => b.at - a.at)
+  })
+
+  function senderOf({ outside }: Message): string {
+    const name = outside?.name || t('warnings.outside.stranger')
+    return (outside?.texts ?? 1) > 1 ? t('warnings.outside.gathered', { name, n: outside?.texts }) : name
+  }
+  async function read(m: Message): Promise<void> {
+    if (m.held) { readHere.add(m.id); return }
+    await attempt(async () => {
+      const body = { recipient: messages.recipientOf(m), state: 'read' }
+      if ((await post<{ held?: boolean }>(`/messages/${m.id}/receipts`, body)).held) readHere.add(m.id)
+    })
+  }
+
+  let sounding: ReturnType<typeof setInterval> | undefined
+  watch(() => unread.value.length > 0, (on) => {
+    clearInterval(sounding)
+    if (on) sounding = setInterval(() => voice.tones.sound('message'), SOUND_EVERY_MS)
+  }, { immediate: true })
+  onScopeDispose(() => clearInterval(sounding))
+  session.whenOther(() => readHere.clear())
+
+  return { unread, senderOf, read }
+})

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/outside"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// enter gives a unit its entry in the address book. A new site refuses that for its first seconds.
+func (o *outsiders) enter(unit int, c state.Contact) {
+	o.t.Helper()
+	o.until(time.Minute, "the address book to take an entry", func() bool {
+		return o.admin.Call(o.t.Context(), http.MethodPut, fmt.Sprint("/contacts/", unit), c, nil) == nil
+	})
+}
+
+// console opens the dispatcher's page.
+func (o *outsiders) console() *peer.Chromium {
+	o.t.Helper()
+	b := o.browse(o.t, o.node)
+	if b == nil {
+		o.t.Fatal("no browser")
+	}
+	return b
+}
+
+func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
+	t.Parallel()
+	o := &outsiders{realSite: newRealSite(t), sms: outside.NewSMSGateway(nil)}
+	t.Cleanup(o.sms.Close)
+	token, err := outside.TokenFile(t.TempDir())
+	o.check(err)
+	o.node = o.foundWith(fmt.Sprintf("warnings_out: {sms_gateways: [%s]}\n", o.sms.Settings("sms", token)))
+	o.admin = o.node.session.Load()
+	o.enter(10802, state.Contact{Mobiles: []string{"13900001111"}, Division: "331124100000"})
+	b := o.console()
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	draft := map[string]string{"hazard": "11B03", "colour": "red"}
+	o.check(o.admin.Call(ctx, http.MethodPost, "/warnings", draft, nil))
+	o.until(time.Minute, "the warning's text", func() bool { return len(o.sms.Got()) > 0 })
+
+	const strip = `[data-testid="outside-strip"] article`
+	o.check(o.gateway("sms").Reply(ctx, "+8613900001111", "收到，后山村有3人被困"))
+	o.check(o.gateway("sms").Reply(ctx, "13700002222", "救命 我家进水了"))
+	awaitText(t, b, strip, "会商室电话【短信 +8613900001111 未鉴权】收到，后山村有3人被困")
+	awaitText(t, b, strip, "陌生号码【短信 13700002222 未鉴权】救命 我家进水了")
+	awaitText(t, b, `[data-testid="urgent-news"]`, "救命")
+	o.check(b.Click(ctx, "outside-read"))
+	o.check(b.Until(ctx, `document.querySelectorAll('`+strip+`').length === 1`))
+	o.says("/messages", `"read_by":"admin"`)
+}
