@@ -64,7 +64,7 @@ test-console:
 	cd $(CONSOLE) && npm ci --no-audit --no-fund --silent && npm run build -- --logLevel warn --outDir ../../bin/page
 	@diff -rq bin/page $(CONSOLE)/dist && cmp bin/page.sha256 $(CONSOLE)/dist.sha256 || \
 	  { echo 'The committed page is not what its sources give. Run "make console" and commit $(CONSOLE)/dist and dist.sha256.'; exit 1; }
-	cd $(CONSOLE) && npm run --silent lint && npm test
+	cd $(CONSOLE) && npm run --silent compat && npm run --silent lint && npm test
 
 # These packages and their tests start no goroutine (a test of package fusion sees to it): the race detector has nothing to find there, and makes what calculates slow.
 CALM := fusion/audit fusion/bearer fusion/capxml fusion/clock fusion/command fusion/drawing fusion/floor fusion/journal/ogg fusion/kv fusion/ledger fusion/relay/op fusion/relay/bundle fusion/relay/compact \

@@ -23,6 +23,7 @@ export default defineConfig(
     // The pages of tests use what these scripts declare.
     rules: { 'no-unused-vars': ['error', { vars: 'local' }] },
   },
+  { files: ['clients/console/public/browser.js'], languageOptions: { ecmaVersion: 3, sourceType: 'script' } },
   { files: ['**/*worker.js'], languageOptions: { globals: globals.serviceworker } },
   {
     files: ['clients/console/**/*.{ts,vue}'],

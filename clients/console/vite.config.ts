@@ -1,5 +1,6 @@
 import vue from '@vitejs/plugin-vue'
 import { defineConfig } from 'vitest/config'
+import { target } from './build/browsers'
 import { sources } from './build/sources'
 
 // The built page is committed, so that "go install" gives a complete server. Constant file names and readable
@@ -17,7 +18,7 @@ export default defineConfig({
   esbuild: { minifyWhitespace: true, minifySyntax: true, minifyIdentifiers: false },
   define: { __VUE_I18N_LEGACY_API__: false, __INTLIFY_PROD_DEVTOOLS__: false },
   build: {
-    target: 'es2022', assetsInlineLimit: 0, modulePreload: { polyfill: false }, chunkSizeWarningLimit: 900, emptyOutDir: true, sourcemap: false,
+    target, assetsInlineLimit: 0, modulePreload: { polyfill: false }, chunkSizeWarningLimit: 900, emptyOutDir: true, sourcemap: false,
     rollupOptions: { input: ['index.html', 'situation.html', 'm.html'], output },
   },
   server: { proxy: { '^/(api|trust)/': { target: process.env.GUANTONG_URL ?? 'https://localhost:8443', secure: false, ws: true } } },

@@ -120,5 +120,5 @@ watch(() => settings.locale, (l) => { locale.value = l; document.documentElement
 .app { height: 100vh; display: flex; flex-direction: column; }
 .app.exercise { border: .3rem solid var(--drill); border-top: 0; }
 .main { outline: none; flex: 1; min-height: 0; overflow: hidden; position: relative; }
-@media print { .app.exercise { border: 0; } .main:has(#dialogs:not(:empty)) > :first-child { display: none !important; } }
+@media print { .app.exercise { border: 0; } .with-dialog .main > :first-child { display: none !important; } }
 </style>

@@ -1,3 +1,5 @@
+import { Listeners } from '../ui/listeners'
+
 /**
  * The source of a key press. 'enter' is the Enter key on the talk button. A pedal reports its own release, so
  * it survives a loss of focus; the others don't.
@@ -9,15 +11,19 @@ export function isSilentKey(code: string): boolean {
   return /^(F([1-9]|1\d|2[0-4])|Pause|ScrollLock|Insert|ContextMenu|Launch\w+|Media\w+|BrowserHome)$/.test(code)
 }
 
+/** Safari before 15.4 can't tell, and then the key talks. */
+function focusedByKeyboard(control: HTMLElement): boolean {
+  try { return control.matches(':focus-visible') } catch { return false }
+}
+
 /** Whether a key press is meant for this element: for typing, or for a control that the key works. */
 export function isTyping(target: EventTarget | null): boolean {
   if (!(target instanceof HTMLElement)) return false
   if (target.isContentEditable || target.closest('[contenteditable=""],[contenteditable="true"]')) return true
   const tag = target.tagName
   if (tag === 'TEXTAREA') return true
-  // After a click these controls keep the focus, but the person wants to talk. :focus-visible means keyboard
-  // use.
-  if (tag === 'SELECT' || (tag === 'INPUT' && ['checkbox', 'radio'].includes((target as HTMLInputElement).type))) return target.matches(':focus-visible')
+  // After a click these controls keep the focus, but the person wants to talk.
+  if (tag === 'SELECT' || (tag === 'INPUT' && ['checkbox', 'radio'].includes((target as HTMLInputElement).type))) return focusedByKeyboard(target)
   return tag === 'INPUT' && (target as HTMLInputElement).type !== 'range'
 }
 
@@ -58,29 +64,28 @@ const opens = 'select, input[type^=date], input[type=time], input[type=month], i
 
 /** Listens to the keyboard and to the loss of focus. Returns a function that stops it. */
 export function listenKeys(held: Held, code: () => string, blocked: () => boolean): () => void {
-  const listening = new AbortController()
-  const options = { capture: true, signal: listening.signal }
-  window.addEventListener('keydown', (e) => {
+  const listeners = new Listeners({ capture: true })
+  listeners.add(window, 'keydown', (e) => {
     if (e.code !== code() || blocked()) return
     if (e.repeat && held.has('key')) { e.preventDefault(); return } // the key must not type into a field that got the focus meanwhile
     held.release('key') // a new press means that the page missed the release
     if (modified(e) || (isTyping(e.target) && !isSilentKey(e.code))) return
     e.preventDefault()
     if (!e.repeat) held.press('key')
-  }, options)
-  window.addEventListener('keyup', (e) => {
+  })
+  listeners.add(window, 'keyup', (e) => {
     if (held.has('key') && e.code === code()) e.preventDefault()
     if (lifts(e, code())) held.release('key')
     if (lifts(e, 'Enter')) held.release('enter')
-  }, options)
+  })
   // After these events the release may go to an input method, a menu, another window or the lock screen.
   // During a drag, browsers report no keys at all.
   const letGo = () => { held.release('key'); held.release('enter') }
-  window.addEventListener('compositionstart', () => { if (!isSilentKey(code())) letGo() }, options)
-  for (const type of ['contextmenu', 'dragstart']) window.addEventListener(type, letGo, options)
-  window.addEventListener('mousedown', (e) => { if (e.target instanceof Element && e.target.closest(opens)) letGo() }, options)
-  window.addEventListener('blur', () => held.drop(), { signal: listening.signal })
-  document.addEventListener('visibilitychange', () => { if (document.visibilityState === 'hidden') held.drop() }, options)
-  for (const type of ['beforeprint', 'pagehide']) window.addEventListener(type, () => held.stop(), options)
-  return () => listening.abort()
+  listeners.add(window, 'compositionstart', () => { if (!isSilentKey(code())) letGo() })
+  for (const type of ['contextmenu', 'dragstart'] as const) listeners.add(window, type, letGo)
+  listeners.add(window, 'mousedown', (e) => { if (e.target instanceof Element && e.target.closest(opens)) letGo() })
+  listeners.add(window, 'blur', () => held.drop(), { capture: false })
+  listeners.add(document, 'visibilitychange', () => { if (document.visibilityState === 'hidden') held.drop() })
+  for (const type of ['beforeprint', 'pagehide'] as const) listeners.add(window, type, () => held.stop())
+  return () => listeners.remove()
 }

@@ -25,5 +25,8 @@ const recent = computed(() => [...record.bursts.values()].sort((a, b) => b.start
 <style scoped>
 .queue { margin: 0; padding: .2rem .5rem; border-left: .25rem solid var(--wait); background: var(--wait-bg); }
 /* Calls and orders need the room first. */
-.room { flex: 1 1 0; min-height: 0; container-type: size; } @container (max-height: 7rem) { .recent { display: none; } }
+.room { flex: 1 1 0; min-height: 0; overflow: hidden; }
+@supports (container-type: size) {
+  .room { container-type: size; } @container (max-height: 7rem) { .recent { display: none; } }
+}
 .recent { height: 100%; display: flex; flex-direction: column; gap: .4rem; }</style>

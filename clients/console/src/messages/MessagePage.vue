@@ -80,7 +80,7 @@ watch(q, () => { if (!q.value) messages.found = undefined })
         <p v-if="filter.trim() && !list.length" class="empty">{{ $t('ui.nobody') }}</p>
       </div>
     </aside>
-    <section class="panel col thread">
+    <section class="panel col thread" :class="{ reading: messages.current && !messages.found && !messages.several }">
       <form class="row" @submit.prevent="attempt(() => messages.search(q))">
         <input v-model="q" class="grow" type="search" data-testid="message-search" :placeholder="$t('messages.search')" /><button>{{ $t('ui.search') }}</button>
         <button v-if="session.has('export') && (messages.found || messages.current)" type="button" data-testid="message-export" @click="save">

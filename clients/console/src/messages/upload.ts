@@ -53,7 +53,7 @@ export async function upload(
   let at: Upload | undefined
   let sure = false
   for (;;) {
-    signal?.throwIfAborted()
+    if (signal?.aborted) throw new DOMException('The upload was cancelled', 'AbortError')
     if (!at) { at = await patient(() => store.begin(meta)); sure = !!at; continue }
     if (at.done) break
     if (!sure) { const seen: Upload | undefined = await patient(() => store.state(at!.id)); if (seen) { at = seen; sure = true } continue }

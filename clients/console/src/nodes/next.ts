@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
+import { deadline } from '../wire/deadline'
 import { base } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import { reach, widen } from '../wire/reach'
@@ -59,7 +60,7 @@ const urls = (list: NodeInfo[]): string => list.map((n) => n.url).join()
 /** Any answer shows that the browser allows requests to the node and reads its replies. */
 async function answers(n: NodeInfo): Promise<boolean> {
   try {
-    await reach().fetch(n.url + base + '/me', { headers: nodes.headers(), credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(ANSWER_MS) })
+    await reach().fetch(n.url + base + '/me', { headers: nodes.headers(), credentials: 'omit', cache: 'no-store', signal: deadline(ANSWER_MS) })
     return true
   } catch { return false }
 }

@@ -35,7 +35,8 @@ const ASK_MS = 200
 const here = () => document.visibilityState === 'visible' && document.hasFocus()
 
 /** Returns a check of whether any page of the console in this browser is in front. */
-export function front(channel: BroadcastChannel): () => Promise<boolean> {
+export function front(channel: BroadcastChannel | undefined): () => Promise<boolean> {
+  if (!channel) return () => Promise.resolve(here()) // Safari before 15.4 can't ask the other pages
   const waiting = new Set<() => void>()
   channel.onmessage = (e) => { if (e.data === 'front?' && here()) channel.postMessage('front'); else if (e.data === 'front') for (const f of waiting) f() }
   return () => here() ? Promise.resolve(true) : new Promise((resolve) => {

@@ -78,7 +78,7 @@ export const useNotify = defineStore('notify', () => {
     } catch { obstacle.value = 'unsupported'; return undefined } // some mobile browsers define Notification but can't show any
   }
 
-  const desktop = new Desktop({ show, front: front(new BroadcastChannel('guantong.front')) })
+  const desktop = new Desktop({ show, front: front(typeof BroadcastChannel === 'undefined' ? undefined : new BroadcastChannel('guantong.front')) })
   const settled = ref(false)
   let timer = 0
   watch(() => link.up, (up) => {

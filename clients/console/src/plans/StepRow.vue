@@ -108,5 +108,5 @@ article {
 }
 .trouble { background: var(--bad-bg); } .time { white-space: nowrap; } .deeds { justify-content: flex-end; flex-wrap: nowrap; gap: .3rem; }
 summary { cursor: pointer; width: fit-content; } .people { gap: .3rem; margin-top: .2rem; }
-.cameras { display: grid; grid-template-columns: repeat(auto-fill, 15rem); gap: .3rem; margin-top: .3rem; } .cameras > div { aspect-ratio: 16 / 9; }
+.cameras { display: grid; grid-template-columns: repeat(auto-fill, 15rem); gap: .3rem; margin-top: .3rem; } .cameras > div { height: calc(15rem * 9 / 16); }
 </style>

@@ -3,7 +3,7 @@ import type { Drawing } from './drawing'
 import { corners, read } from './drawing'
 import type { Frame, Place } from './geo'
 import { way } from './geo'
-import type { Look } from './paint'
+import type { Canvas, Look } from './paint'
 import { paint } from './paint'
 
 /** Jobs for the worker. With a million points, each of them would interrupt speech if the page did it. */
@@ -11,7 +11,7 @@ export type Job =
   | { do: 'read'; id: ID; data: ArrayBuffer }
   | { do: 'drop'; id: ID }
   | { do: 'find'; names: string[] }
-  | { do: 'paint'; canvas?: OffscreenCanvas; frame: Frame; look: Look }
+  | { do: 'paint'; canvas?: Canvas; frame: Frame; look: Look }
 export interface Answer { n: number; result?: unknown; error?: string }
 
 /**
@@ -40,7 +40,7 @@ function find(drawings: Drawing[], names: string[]): Record<string, Place> {
 /** Carries out one job after the other. Reading returns the drawing's corners. */
 export function worker(): (job: Job) => Place[] | Record<string, Place> | undefined {
   const drawings = new Map<ID, Drawing>()
-  let canvas: OffscreenCanvas | undefined
+  let canvas: Canvas | undefined
   return (job) => {
     switch (job.do) {
       case 'read': {

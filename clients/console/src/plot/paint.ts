@@ -5,6 +5,7 @@ import { place, spot } from './geo'
 
 /** Values from the page's styles, which a worker can't read. */
 export interface Look { ratio: number; size: number; font: string; area: string; line: string; name: string }
+export type Canvas = OffscreenCanvas | HTMLCanvasElement
 /** The time for one stroke grows faster than its number of points. */
 const MOST_POINTS = 5000
 const DOT = 3 // pixels
@@ -13,10 +14,10 @@ const DOT = 3 // pixels
  * Paints the drawings as a quiet background: dim outlines for areas, lines for roads and rivers. Anything out
  * of sight or smaller than a pixel is skipped.
  */
-export function paint(canvas: OffscreenCanvas, f: Frame, drawings: Drawing[], look: Look): void {
+export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look): void {
   canvas.width = Math.round(f.width * look.ratio)
   canvas.height = Math.round(f.height * look.ratio)
-  const ctx = canvas.getContext('2d')
+  const ctx = canvas.getContext('2d') as CanvasRenderingContext2D | null
   if (!ctx) return
   ctx.scale(look.ratio, look.ratio)
   const [low, high] = [place(f, { x: 0, y: f.height }), place(f, { x: f.width, y: 0 })]

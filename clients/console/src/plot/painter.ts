@@ -18,7 +18,7 @@ export function usePainter(canvas: Ref<HTMLCanvasElement | undefined>, frame: Re
     painting = true
     while (stale && canvas.value) {
       stale = false
-      const off = given ? undefined : canvas.value.transferControlToOffscreen()
+      const off = given ? undefined : canvas.value.transferControlToOffscreen?.() ?? canvas.value
       given = true
       const job = { do: 'paint' as const, frame: { ...frame.value, centre: { ...frame.value.centre } }, look: look(canvas.value) }
       await plot.work({ ...job, ...(off ? { canvas: off } : {}) }, off ? [off] : []).catch(() => undefined)

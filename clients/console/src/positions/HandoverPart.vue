@@ -7,8 +7,8 @@ defineOptions({ inheritAttrs: false })
 </script>
 
 <template>
-  <h3 :class="rows.length ? level : ''"><Icon :name="icon" /> {{ title }}</h3>
-  <ul v-bind="$attrs">
+  <h3 v-if="rows.length" :class="level"><Icon :name="icon" /> {{ title }}</h3>
+  <ul v-bind="$attrs" :class="{ none: !rows.length }">
     <li v-for="(row, i) in rows" :key="i"><slot :row="row"></slot></li>
     <li v-if="!rows.length" class="dim">{{ none }}</li>
   </ul>
@@ -17,5 +17,5 @@ defineOptions({ inheritAttrs: false })
 <style scoped>
 h3 { margin-top: .7rem; } ul { margin: .2rem 0; padding-left: 1.4rem; }
 /* Empty sections take one line, so that the rest and the note are visible without scrolling. */
-h3:has(+ ul > .dim:only-child) { display: none; } ul:has(> .dim:only-child) { margin: .1rem 0; padding: 0; list-style: none; }
+.none { margin: .1rem 0; padding: 0; list-style: none; }
 </style>

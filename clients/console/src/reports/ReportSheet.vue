@@ -1,11 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { useBodyClass } from '../ui/element'
 import { date, moment, sections, stageName } from './prose'
 import ReportPhoto from './ReportPhoto.vue'
 import type { Kind, Report, Rules } from './types'
 
 /** A report on A4, as duty rooms print it: a red masthead, the issue, office and signer over a red rule, and the imprint at the end. */
 const props = defineProps<{ report: Report; rules?: Rules; kinds: Kind[] }>()
+useBodyClass('with-paper')
 const r = computed(() => props.report)
 /** Our rules say nothing about another office's paper. */
 const own = computed(() => (r.value.incoming ? undefined : props.rules))
@@ -59,7 +61,7 @@ h3, .marks { font: 500 16pt/28.9pt SimHei, "Noto Sans CJK SC", sans-serif; } h3 
 .text { text-indent: 2em; text-align: justify; orphans: 2; widows: 2; }
 .photos { --photo: 52mm; display: flex; flex-wrap: wrap; gap: 3mm; justify-content: center; margin-top: 4mm; } .photos > * { break-inside: avoid; }
 .end { break-inside: avoid; } .seal { width: fit-content; margin: 10mm 4em 8mm auto; text-align: center; }
-footer { font-size: 14pt; line-height: 24pt; border-block: .35mm solid var(--code); } footer p { padding: 0 1em; }
+footer { font-size: 14pt; line-height: 24pt; border: solid var(--code); border-width: .35mm 0; } footer p { padding: 0 1em; }
 .imprint { display: flex; flex-wrap: wrap; justify-content: space-between; column-gap: 1em; } p + .imprint { border-top: .25mm solid var(--code); }
 /* On a low screen the signer must see the figures without scrolling. */
 @media screen and (max-height: 950px) { .paper { zoom: .7; width: 290mm; padding-top: 4mm; } h1 { font-size: 30pt; } }
@@ -70,8 +72,8 @@ footer { font-size: 14pt; line-height: 24pt; border-block: .35mm solid var(--cod
 @page report { size: A4; margin: 37mm 26mm 35mm 28mm; @bottom-center { content: "— " counter(page) " —"; font: 14pt SimSun, serif; } }
 @media print {
   /* The sheet alone is printed, and every box around it is on its kind of page, so that no empty page comes first. */
-  body:has(.paper) { page: report; }
-  .app:has(.paper) > :not(.main), .dialog:has(.paper) > header { display: none !important; }
-  .dialog:has(.paper), .dialog:has(.paper) > .body { padding: 0 !important; margin: 0 !important; width: auto !important; }
+  .with-paper { page: report; }
+  .with-paper .app > :not(.main), .with-paper .dialog > header { display: none !important; }
+  .with-paper .dialog, .with-paper .dialog > .body { padding: 0 !important; margin: 0 !important; width: auto !important; }
 }
 </style>

@@ -1,4 +1,5 @@
 import { ref, shallowRef } from 'vue'
+import { deadline } from '../wire/deadline'
 import { WireError, send } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import { now, setServerTime } from '../ui/time'
@@ -68,7 +69,7 @@ export function follow(secret: string, reload: () => void = () => location.reloa
   async function renew(newer: boolean): Promise<void> {
     if ((!newer && !nodes.away) || performance.now() - renewed < RENEW_MS) return
     renewed = performance.now()
-    const there = await fetch(location.pathname, { cache: 'no-store', signal: AbortSignal.timeout(TIMEOUT_MS) }).then((r) => r.ok, () => false)
+    const there = await fetch(location.pathname, { cache: 'no-store', signal: deadline(TIMEOUT_MS) }).then((r) => r.ok, () => false)
     if (there) reload()
   }
   const loop = async () => { const wait = await ask(); if (timer >= 0) timer = window.setTimeout(() => void loop(), wait) }

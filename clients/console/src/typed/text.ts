@@ -23,7 +23,7 @@ export function plain(text: string): string {
 export const compact = (text: string): string => plain(text).replaceAll(' ', '')
 
 /** A name without the blanks that only align Chinese characters: 张　三 becomes 张三. */
-export const cleanName = (text: string): string => visible(text).replace(/(?<=\p{Script=Han}) (?=\p{Script=Han})/gu, '')
+export const cleanName = (text: string): string => visible(text).replace(/(\p{Script=Han}) (?=\p{Script=Han})/gu, '$1')
 
 /** The characters to dial for a telephone number in any notation, or ''. */
 export function telephone(text: string): string {

@@ -1,10 +1,12 @@
 <script setup lang="ts">
 import { onMounted, onUnmounted, ref } from 'vue'
-import { useEvent } from './element'
+import { useBodyClass, useEvent } from './element'
 import { focusSafely } from './focus'
-defineProps<{ title: string; wide?: boolean }>()
+/** long: the buttons stay in sight on a low screen. */
+defineProps<{ title: string; wide?: boolean; long?: boolean }>()
 const emit = defineEmits<{ close: [] }>()
 const dialog = ref<HTMLElement>()
+useBodyClass('with-dialog')
 const opener = document.activeElement
 // Not a native modal dialog, because the alerts above and the talk key below must stay usable. Escape is
 // handled by the window, since the focused element may have disappeared.
@@ -24,7 +26,7 @@ onMounted(() => {
 <template>
   <Teleport to="#dialogs">
     <div class="veil" @click.self="emit('close')">
-      <section ref="dialog" class="dialog" :class="{ wide }" role="dialog" tabindex="-1" :aria-label="title">
+      <section ref="dialog" class="dialog" :class="{ wide, long }" role="dialog" tabindex="-1" :aria-label="title">
         <header class="row">
           <h2 class="grow">{{ title }}</h2>
           <button class="plain noprint" :aria-label="$t('ui.close')" @click="emit('close')">✕</button>
@@ -45,6 +47,7 @@ onMounted(() => {
 .dialog.wide { width: min(64rem, 96vw); }
 .body { margin: .8rem 0; }
 footer { justify-content: flex-end; }
+.long > footer { position: sticky; bottom: -1rem; margin-bottom: -1rem; padding: .5rem 0; background: var(--panel); }
 @media print {
   .veil { position: static; display: block; background: none; padding: 0; }
   .dialog { position: static; width: auto; max-height: none; border: 0; overflow: visible; }

@@ -8,6 +8,19 @@ export function useEvent<K extends keyof Events>(type: K, f: (e: Events[K]) => v
   onUnmounted(() => on.removeEventListener(type, f as EventListener))
 }
 
+const bodyClassUsers = new Map<string, number>()
+
+/** Gives the body a class while the component is on the page, for styles of the elements around it. */
+export function useBodyClass(name: string): void {
+  const count = (change: number) => {
+    const users = (bodyClassUsers.get(name) ?? 0) + change
+    bodyClassUsers.set(name, users)
+    document.body.classList.toggle(name, users > 0)
+  }
+  onMounted(() => count(1))
+  onUnmounted(() => count(-1))
+}
+
 /** Calls f with the size of a component's element, at first and after each change. */
 export function useSize(element: Ref<HTMLElement | undefined>, f: (size: DOMRectReadOnly) => void): void {
   let sized: ResizeObserver | undefined

@@ -1,3 +1,5 @@
+import { Listeners } from './listeners'
+
 /** How long a button ignores clicks after it has moved under the pointer. */
 export const STILL_MS = 500
 /** The distance from the pointer within which a button could be hit by mistake. */
@@ -37,13 +39,12 @@ export function keepStill(root: HTMLElement): () => void {
   const scrolled = () => look(false)
   const watcher = new MutationObserver(() => { frame ||= requestAnimationFrame(() => look(true)) })
   watcher.observe(root, { childList: true, characterData: true, attributes: true, attributeFilter: ['class', 'style', 'open'], subtree: true })
-  const ends = new AbortController()
-  const how = { capture: true, passive: true, signal: ends.signal }
-  window.addEventListener('pointermove', follow, how)
-  window.addEventListener('pointerdown', press, how)
-  window.addEventListener('scroll', scrolled, how)
-  window.addEventListener('resize', scrolled, how)
-  return () => { watcher.disconnect(); ends.abort(); cancelAnimationFrame(frame) }
+  const listeners = new Listeners({ capture: true, passive: true })
+  listeners.add(window, 'pointermove', follow)
+  listeners.add(window, 'pointerdown', press)
+  listeners.add(window, 'scroll', scrolled)
+  listeners.add(window, 'resize', scrolled)
+  return () => { watcher.disconnect(); listeners.remove(); cancelAnimationFrame(frame) }
 }
 
 const shifted = (was: Spot, r: DOMRect) => Math.abs(was.x - r.left) > SHIFT_PX || Math.abs(was.y - r.top) > SHIFT_PX

@@ -53,7 +53,7 @@ function painted(): void {
   before = fresh.value ? last : 0 // the first picture of a stream may be old, so it proves no movement
   last = now.value
   fresh.value = true
-  el.value?.requestVideoFrameCallback(painted)
+  el.value?.requestVideoFrameCallback?.(painted)
 }
 /** Keeps the last picture while a new connection is made. */
 function keep(): void {
@@ -152,23 +152,29 @@ defineExpose({ element: el, how, replayed })
 
 <style scoped>
 .picture {
-  container: picture / inline-size; margin: 0; width: 100%; height: 100%; min-height: 0; background: var(--film); overflow: hidden; display: grid;
+  margin: 0; width: 100%; height: 100%; min-height: 0; background: var(--film); overflow: hidden; display: grid;
   grid-template-rows: minmax(0, 1fr) auto;
 }
-.view { container: view / size; position: relative; overflow: hidden; }
+.view { position: relative; overflow: hidden; }
 canvas, video { position: absolute; inset: 0; width: 100%; height: 100%; object-fit: contain; } video { opacity: 0; } video.fresh { opacity: 1; }
 .stopped canvas, .stopped video { filter: grayscale(1) brightness(.6); }
 .middle { position: absolute; inset: 0 .6rem; display: grid; place-content: center; text-align: center; gap: .2rem; margin: 0; color: var(--dim); }
-.middle { font-size: clamp(.85rem, calc(3.6cqi * var(--caption, 1)), calc(2rem * var(--caption, 1))); } .middle small { font-size: .8em; }
+.middle { font-size: calc(1rem * var(--caption, 1)); } .middle small { font-size: .8em; }
 .none .middle b { color: var(--bad); }
-/* The text has to be readable from two metres, so it grows with the picture. */
 figcaption {
-  display: grid; background: var(--panel); font-size: clamp(.92rem, calc(4cqi * var(--caption, 1)), calc(2rem * var(--caption, 1))); line-height: 1.3;
+  display: grid; background: var(--panel); font-size: calc(1rem * var(--caption, 1)); line-height: 1.3;
   text-align: left;
 }
 .line { display: flex; gap: .5rem; padding: .05rem .5rem; } .line b { flex: 1; min-width: 3rem; } .says { white-space: nowrap; color: var(--talk); }
 .why { padding: .05rem .5rem; color: var(--wait); font-size: .75em; }
-.says span { margin-left: .3em; } .long { display: none; } @container picture (min-width: 60rem) { .long { display: inline; } .brief { display: none; } }
+.says span { margin-left: .3em; } .long { display: none; }
+/* The text has to be readable from two metres, so it grows with the picture. */
+@supports (container-type: size) {
+  .picture { container: picture / inline-size; } .view { container: view / size; }
+  .middle { font-size: clamp(.85rem, calc(3.6cqi * var(--caption, 1)), calc(2rem * var(--caption, 1))); }
+  figcaption { font-size: clamp(.92rem, calc(4cqi * var(--caption, 1)), calc(2rem * var(--caption, 1))); }
+  @container picture (min-width: 60rem) { .long { display: inline; } .brief { display: none; } }
+}
 .ear {
   display: inline-flex; align-items: center; gap: .25rem; padding: 0 .35rem; min-height: 0; border: 0; border-radius: .2rem; background: none; line-height: 1.3;
   color: var(--dim); font-size: inherit; white-space: nowrap;

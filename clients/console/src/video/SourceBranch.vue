@@ -39,5 +39,5 @@ const rest = computed(() => props.branch.sources.length - MOST)
 ul { list-style: none; margin: 0; padding: 0 0 0 .8rem; } .head { display: flex; }
 .head > .grow { display: flex; gap: .4rem; text-align: left; padding: .2rem .3rem; align-items: baseline; } .head b { flex: 1; font-weight: 600; }
 i { width: .9rem; font-style: normal; color: var(--dim); } .rest { padding: .2rem .5rem; }
-.round { opacity: .45; padding: 0 .35rem; } .head:hover .round, .round:focus-visible { opacity: 1; }
+.round { opacity: .45; padding: 0 .35rem; } .head:hover .round, .round:focus { opacity: 1; }
 </style>

@@ -101,10 +101,14 @@ path { stroke: var(--accent); stroke-width: 5; vector-effect: non-scaling-stroke
   box-shadow: 0 0 3px var(--bg);
 }
 .how {
-  position: absolute; inset: 2.4rem 4rem auto .4rem; margin: 0; font-size: .9rem; text-shadow: 0 0 4px var(--bg), 0 0 2px var(--bg); pointer-events: none;
+  position: absolute; top: 2.4rem; right: 4rem; left: .4rem; margin: 0; font-size: .9rem;
+  text-shadow: 0 0 4px var(--bg), 0 0 2px var(--bg); pointer-events: none;
 }
 .zoom { position: absolute; right: .4rem; top: 50%; transform: translateY(-50%); display: grid; gap: .3rem; }
 .zoom button { width: 2.6rem; height: 2.6rem; padding: 0; font-size: 1.3rem; opacity: .85; touch-action: none; }
-.presets { position: absolute; inset: auto 3.4rem 2.1rem .4rem; display: flex; flex-wrap: wrap; gap: .25rem; max-height: 35%; overflow: auto; }
+.presets {
+  position: absolute; right: 3.4rem; bottom: 2.1rem; left: .4rem; display: flex; flex-wrap: wrap; gap: .25rem;
+  max-height: 35%; overflow: auto;
+}
 .presets span { display: inline-flex; } .presets .plain { padding: 0 .3rem; }
 </style>

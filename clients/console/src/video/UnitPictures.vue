@@ -21,4 +21,7 @@ onUnmounted(video.follow())
   </button>
 </template>
 
-<style scoped>.spot { display: block; width: 100%; aspect-ratio: 16 / 9; padding: 0; margin-bottom: .3rem; overflow: hidden; }</style>
+<style scoped>
+.spot { display: block; width: 100%; height: 10rem; padding: 0; margin-bottom: .3rem; overflow: hidden; }
+@supports (aspect-ratio: 1) { .spot { height: auto; aspect-ratio: 16 / 9; } }
+</style>

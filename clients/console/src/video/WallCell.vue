@@ -141,13 +141,20 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
 .large { grid-area: 1 / 1 / -1 / -1 !important; z-index: 2; }
 .free { display: grid; place-items: center; height: 100%; margin: 0; padding: .5rem; text-align: center; color: var(--dim); }
 .over .free { color: var(--accent); font-weight: 600; }
-.tools { position: absolute; inset: .25rem .25rem auto auto; display: flex; flex-wrap: wrap; justify-content: flex-end; gap: .2rem; opacity: 0; }
+.tools { position: absolute; top: .25rem; right: .25rem; display: flex; flex-wrap: wrap; justify-content: flex-end; gap: .2rem; opacity: 0; }
 .tools button { padding: .1rem .45rem; background: var(--raised); } .tools button.on { background: var(--on); }
 .cell:hover .tools, .cell:focus-within .tools, .busy .tools, .large .tools { opacity: 1; } @media (hover: none) { .tools { opacity: 1; } }
-@media (hover: none) { @container view (max-height: 8rem) { .cell:not(:hover, .busy, .large) .tools { visibility: hidden; } } } /* a tap shows them */
 .steerer { position: absolute; left: .3rem; top: .3rem; background: var(--wait-bg); }
-.remedies { position: absolute; inset: auto .3rem 3.4rem; display: flex; flex-wrap: wrap; justify-content: center; gap: .3rem; pointer-events: none; }
+.remedies {
+  position: absolute; left: .3rem; right: .3rem; bottom: .3rem; display: flex; flex-wrap: wrap; justify-content: center;
+  gap: .3rem; pointer-events: none;
+}
 .remedies button { pointer-events: auto; }
-@container view (max-height: 14rem) { .remedies { bottom: .3rem; } }
-@container view (max-height: 4rem) { .remedies { display: none; } } /* an enlarged picture has them */
+@supports (container-type: size) {
+  @container view (min-height: 14rem) { .remedies { bottom: 3.4rem; } }
+  @container view (max-height: 4rem) { .remedies { display: none; } } /* an enlarged picture has them */
+  @media (hover: none) { /* a tap shows them */
+    @container view (max-height: 8rem) { .cell:not(:hover):not(.busy):not(.large) .tools { visibility: hidden; } }
+  }
+}
 </style>

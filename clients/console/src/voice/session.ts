@@ -15,7 +15,7 @@ export class MediaSession {
     const codecs = voiceCodecs(RTCRtpReceiver.getCapabilities('audio')?.codecs ?? [])
     for (let slot = 0; slot < slots; slot++) {
       const t = this.pc.addTransceiver('audio', { direction: slot === 0 ? 'sendrecv' : 'recvonly' })
-      if (codecs.length) t.setCodecPreferences(codecs)
+      if (codecs.length) t.setCodecPreferences?.(codecs) // Firefox before 128 offers all its codecs, Opus among them
       // The smallest possible delay, since this is a conversation.
       if ('jitterBufferTarget' in t.receiver) (t.receiver as { jitterBufferTarget: number | null }).jitterBufferTarget = 0
       onTrack(slot, t.receiver.track)

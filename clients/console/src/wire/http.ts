@@ -1,3 +1,4 @@
+import { deadline } from './deadline'
 import { newID } from './id'
 import { nodes } from './nodes'
 import { reach } from './reach'
@@ -30,7 +31,7 @@ async function refusal(res: Response): Promise<WireError> {
 }
 
 async function call(method: string, path: string, body: BodyInit | undefined, headers: Record<string, string>, timeoutMs: number): Promise<Response> {
-  const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), nodes.lost(nodes.at)])
+  const signal = deadline(timeoutMs, nodes.lost(nodes.at))
   return await reach().fetch(nodes.prefix + base + path, {
     method, body, headers: { ...headers, ...nodes.headers() }, credentials: nodes.byToken ? 'omit' : 'same-origin', cache: 'no-store', signal,
   })

@@ -1,3 +1,5 @@
+import { deadline } from './deadline'
+
 /** An empty page of the server. Its content policy names the site's nodes at the time of loading. */
 const PAGE = '/reach.html'
 const LOAD_MS = 5000
@@ -13,7 +15,7 @@ export const reach = (): Reach => latest ?? globalThis
 
 /** Whether a node answers by HTTP at all. */
 export const answers = (origin: string, ms: number): Promise<boolean> =>
-  reach().fetch(`${origin}/healthz`, { mode: 'no-cors', credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(ms) }).then(() => true, () => false)
+  reach().fetch(`${origin}/healthz`, { mode: 'no-cors', credentials: 'omit', cache: 'no-store', signal: deadline(ms) }).then(() => true, () => false)
 
 /** Loads a frame with the current policy. Older frames stay: a WebSocket may be open there. */
 export async function widen(): Promise<boolean> {
