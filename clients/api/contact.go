@@ -101,7 +101,7 @@ func (s *Server) replaceInBook(r *http.Request, u state.Unit, from fusion.Number
 
 // divisionOf reads a division's code as people write it. It may be empty.
 func divisionOf(written string) (warning.Division, error) {
-	d, ok := warning.ParseDivision(typed.Code(written))
+	d, ok := warning.ParseDivision(typed.Number(written))
 	if !ok && written != "" {
 		return "", bad("bad_code", "%q is no division's code of 6, 9 or 12 digits", clip(written))
 	}

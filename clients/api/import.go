@@ -91,11 +91,11 @@ func (s *Server) importRows(ctx context.Context, ps importPass, checkOnly bool) 
 		}
 		note(plans)
 	}
-	out.Rows = []wire.ImportRow{}
+	out.Rows, out.Omitted = []wire.ImportRow{}, ps.list.Omitted()
 	if err := ps.check(ctx, hide); err != nil || out.Errors > 0 || checkOnly {
 		return out, err
 	}
-	out = wire.ImportReply{Rows: []wire.ImportRow{}, Applied: true}
+	out = wire.ImportReply{Rows: []wire.ImportRow{}, Applied: true, Omitted: out.Omitted}
 	err = ps.apply(ctx, nil, note)
 	s.audit.did(ps.c, "import", "", "")
 	return out, err

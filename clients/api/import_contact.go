@@ -26,9 +26,7 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, x *roster.Person) 
 			return err
 		}
 	}
-	if duty := typed.Visible(x.Cells[roster.Duty]); duty != "" {
-		now.Duty = duty
-	}
+	now.Duty = cmp.Or(typed.Visible(x.Cells[roster.Duty]), now.Duty, x.Role)
 	if cell := x.Cells[roster.Division]; cell != "" {
 		if now.Division, err = divisionOf(cell); err != nil {
 			return err

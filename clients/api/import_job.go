@@ -70,7 +70,11 @@ func (j *importJob) check(file []byte) {
 		return
 	}
 	j.change(func(i *wire.Import) {
-		i.Sheet, i.Ignored, j.list, j.rows = list.Sheet, list.Ignored, list, make([]verdict, 0, list.Len())
+		i.Worksheets, i.Ignored, i.Omitted = list.Sheets, list.Ignored, list.Omitted()
+		if len(list.Sheets) > 0 {
+			i.Sheet = list.Sheets[0]
+		}
+		j.list, j.rows = list, make([]verdict, 0, list.Len())
 	})
 	if err := j.pass().check(j.ctx, j.note); err != nil {
 		j.refuse(err)
@@ -98,7 +102,7 @@ func (j *importJob) verdict(r *wire.ImportRow) verdict {
 func (j *importJob) row(i int) wire.ImportLine {
 	x, v := j.list.At(i), j.rows[i]
 	out := wire.ImportLine{ImportRow: *v.said, Cells: x.Named()}
-	out.Line, out.Number, out.Name = x.Line, v.number, x.Name()
+	out.Sheet, out.Line, out.Number, out.Name = x.Sheet, x.Line, v.number, x.Name()
 	return out
 }
 
@@ -196,7 +200,7 @@ func (j *importJob) record(more int, ended bool) state.PeopleImport {
 func (j *importJob) step(plans []*rowPlan) (command.Command, error) {
 	x := state.ImportStep{Import: j.record(len(plans), false)}
 	for _, p := range plans {
-		sheet := state.AccountSheet{Line: p.reply.Line, Unit: p.reply.Number, Request: p.rowID()}
+		sheet := state.AccountSheet{Line: p.person.Serial, Unit: p.reply.Number, Request: p.rowID()}
 		if p.phc != "" {
 			sheet.User = p.user.Name
 		}

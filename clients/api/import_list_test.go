@@ -55,6 +55,11 @@ func TestListsAsPeopleMakeThem(t *testing.T) {
 		{"sums below the people", "", "姓名,单位,手机\n孟川,交通局,\n合计,1 个,1 人\n", "2 create", "12006 孟川 交通局"},
 		{"a person whose remark is the word for a sum", "", "姓名,职务\n孟川,合计\n小计,\n", "2 create", "12006 孟川"},
 		{"signs instead of a name", "", "姓名,单位\n```,\n", "2 refused no_name", ""},
+		{"thousands separators and a division with decimals", "", "号码,姓名,区划代码\n\"11,483\",孟川,331124101.0\n", "2 create", "11483 孟川"},
+		{"two people in a row", "", "姓名,手机,姓名,手机\n孟川,13900001111,江河,13900002222\n", "2 create, 2 create", "12006 孟川, 12007 江河"},
+		{"a number twice in a row", "", "号码,姓名,号码,姓名\n3001,孟川,3001,江河\n", "2 create, 2 refused twice", ""},
+		{"namesakes again", "姓名,手机\n孟川,13900001111\n孟川,13900002222\n", "姓名,手机\n孟川,13900002222\n", "2 same", "12006 孟川, 12007 孟川"},
+		{"a namesake in another part of the list", "号码,姓名,手机\n东村,,\n,孟川,13900001111\n", "号码,姓名,手机\n西村,,\n,孟川,13900002222\n", "3 create", "12006 孟川 东村, 12007 孟川 西村"},
 		{"a number twice", "", "号码,姓名\n3001,孟川\n13001,江河\n", "2 create, 3 refused twice", ""},
 		{"tabs, and a comma in a cell", "", "号码\t姓名\t单位\n3001\t孟川\t\"交通局,路政科\"\n", "2 create", "13001 孟川 交通局,路政科"},
 		{"an extension that has lost its zero", heads + "3001,孟川,,,,,0301,,\n", heads + "3001,孟川,,,,,301,,\n", "2 same", "13001 孟川"},
@@ -88,6 +93,22 @@ func TestListsAsPeopleMakeThem(t *testing.T) {
 				t.Errorf("the record has %s, want %s", got, test.units)
 			}
 		})
+	}
+}
+
+func TestPeopleOfOneRowGetTheirOwnSheetsAndOmissionsAreNamed(t *testing.T) {
+	dave := login(t, listHouse(t), "dave")
+	file := strings.NewReader("姓名,手机,登录名,姓名,手机,登录名\n孟川,13900001111/661111,mc,江河,13900002222,jh\n")
+	list := until(t, dave, must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", file)).ID, "reading")
+	want := wire.ImportOmission{Reason: "short_number", Column: "B", Head: "手机", Line: 2, Example: "661111", Count: 1}
+	if len(list.Omitted) != 1 || list.Omitted[0] != want {
+		t.Errorf("omitted: %+v", list.Omitted)
+	}
+	must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
+	until(t, dave, list.ID, "running", "waiting")
+	sheets := must[[]wire.AccountSheet](t)(dave.AccountSheets(t.Context(), list.ID))
+	if len(sheets) != 2 || sheets[0].User != "mc" || sheets[1].User != "jh" {
+		t.Errorf("sheets: %+v", sheets)
 	}
 }
 

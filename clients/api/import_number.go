@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/fusion"
@@ -131,9 +132,11 @@ func (m *numbering) nextInBook(v *state.View) (fusion.Number, error) {
 }
 
 // known finds the person that a row without a number means. The name must match, the organisation and
-// telephone numbers must not contradict, and there must be only one such person.
-func (m *numbering) known(v *state.View, x *roster.Person) (found fusion.Number, err error) {
+// telephone numbers must not contradict, and there must be only one such person. A shared telephone number
+// decides between namesakes.
+func (m *numbering) known(v *state.View, x *roster.Person) (fusion.Number, error) {
 	mobiles, _ := typed.Telephones(x.Cells[roster.Mobile])
+	var sure, possible []fusion.Number
 	for _, n := range m.units[x.Name()] {
 		if m.taken[n] {
 			continue
@@ -147,14 +150,21 @@ func (m *numbering) known(v *state.View, x *roster.Person) (found fusion.Number,
 			return 0, cmp.Or(err, noContact)
 		}
 		same := slices.ContainsFunc(mobiles, func(t string) bool { return slices.Contains(c.Mobiles, t) })
-		moved := u.Org != "" && x.Org(u.Org) != u.Org || len(mobiles) > 0 && len(c.Mobiles) > 0 && u.Org == ""
-		if u.Kind != x.UnitKind() || !same && moved {
-			continue
+		elsewhere := u.Org == "" || x.Org("") == "" && !strings.Contains(u.Org, x.SectionOrg())
+		moved := u.Org != "" && x.Org(u.Org) != u.Org || len(mobiles) > 0 && len(c.Mobiles) > 0 && elsewhere
+		switch {
+		case u.Kind != x.UnitKind():
+		case same:
+			sure = append(sure, n)
+		case !moved:
+			possible = append(possible, n)
 		}
-		if found != 0 {
-			return 0, fusion.E(fusion.Conflict, "several_people", "%s and %s have this name: add the number", found, u.Number)
-		}
-		found = u.Number
 	}
-	return found, nil
+	if sure != nil {
+		possible = sure
+	}
+	if len(possible) > 1 {
+		return 0, fusion.E(fusion.Conflict, "several_people", "%s and %s have this name: add the number", possible[0], possible[1])
+	}
+	return cmp.Or(possible...), nil
 }

@@ -20,10 +20,11 @@ type planner struct {
 	id        fusion.ID // the import's ID, from which passwords are made
 	own       bool      // leave the parts that the caller may not change to other administrators
 	site      state.Site
+	list      *roster.List
 	numbering *numbering
 	named     map[string][]fusion.Number // groups by name
-	numbers   map[fusion.Number]int32    // the row in which each number is
-	names     map[string]int32           // the row in which each log-in or telephone is
+	numbers   map[fusion.Number]int32    // the serial of the person who has each number
+	names     map[string]int32           // the same for each log-in or telephone
 	members   map[fusion.Number]int      // how many members each group would have
 }
 
@@ -51,8 +52,9 @@ func (s *Server) newPlanner(v *state.View, c *caller, id fusion.ID, own bool, li
 	if err != nil {
 		return nil, err
 	}
-	pl := &planner{s: s, c: c, id: id, own: own, site: site, numbering: numbers, named: make(map[string][]fusion.Number), numbers: make(map[fusion.Number]int32), names: make(map[string]int32),
-		members: make(map[fusion.Number]int)}
+	pl := &planner{s: s, c: c, id: id, own: own, site: site, list: list, numbering: numbers,
+		named: make(map[string][]fusion.Number), numbers: make(map[fusion.Number]int32),
+		names: make(map[string]int32), members: make(map[fusion.Number]int)}
 	groups, err := v.Groups()
 	for _, g := range groups {
 		name := typed.Compact(g.Name)
@@ -64,7 +66,7 @@ func (s *Server) newPlanner(v *state.View, c *caller, id fusion.ID, own bool, li
 // plan plans what to do for a person. Refusals are noted in the plan's reply; an error means that the record
 // can't be read.
 func (pl *planner) plan(v *state.View, x *roster.Person) (*rowPlan, error) {
-	p := &rowPlan{planner: pl, person: x, reply: wire.ImportRow{Line: x.Line, Name: x.Name()}}
+	p := &rowPlan{planner: pl, person: x, reply: wire.ImportRow{Sheet: x.Sheet, Line: x.Line, Name: x.Name()}}
 	err := p.read(v, x)
 	if err == nil {
 		err = p.unique()
@@ -85,12 +87,18 @@ func (p *rowPlan) read(v *state.View, x *roster.Person) error {
 	if x.Wide {
 		return bad("too_many_cells", "the row has more cells than there are heads")
 	}
+	switch x.Naming {
+	case roster.SplitNames:
+		p.warn("names_split", "the cell has several names: check whose telephone is whose")
+	case roster.UnclearNames:
+		p.warn("names_unclear", "%q may be several people, and is taken as one", clip(x.Cells[roster.Name]))
+	}
 	n, from, err := p.numbering.of(v, x)
 	if err != nil {
 		return err
 	}
 	p.reply.Number, p.from = n, from
-	if err := first(p.numbers, n, int32(x.Line), "the number"); err != nil {
+	if err := first(p, p.numbers, n, "the number"); err != nil {
 		return err
 	}
 	if digits, instead := p.s.cfg.Emergency.Hidden(n); digits != "" {
@@ -113,14 +121,13 @@ func (p *rowPlan) read(v *state.View, x *roster.Person) error {
 
 // unique refuses a log-in or a telephone that an earlier row of the list has.
 func (p *rowPlan) unique() error {
-	line := int32(p.reply.Line)
 	if p.user != nil {
-		if err := first(p.names, "user "+p.user.Name, line, "the log-in"); err != nil {
+		if err := first(p, p.names, "user "+p.user.Name, "the log-in"); err != nil {
 			return err
 		}
 	}
 	if p.ext != nil {
-		return first(p.names, "extension "+p.ext.Username, line, "the telephone")
+		return first(p, p.names, "extension "+p.ext.Username, "the telephone")
 	}
 	return nil
 }
@@ -131,19 +138,24 @@ func (p *rowPlan) overtaken() bool {
 	return chosen && (p.reply.Error == "already_exists" || p.reply.Error == "number_taken")
 }
 
-// first notes the row in which something is. It refuses what an earlier row has already.
-func first[T comparable](seen map[T]int32, key T, line int32, what string) error {
-	if before, there := seen[key]; there && before != line {
-		return fusion.E(fusion.Conflict, "twice", "%s is in row %d already", what, before)
+// first notes the person who has something. It refuses what an earlier person of the list has already.
+func first[T comparable](p *rowPlan, seen map[T]int32, key T, what string) error {
+	serial, there := seen[key]
+	if !there || int(serial) == p.person.Serial {
+		seen[key] = int32(p.person.Serial)
+		return nil
 	}
-	seen[key] = line
-	return nil
+	earlier := p.list.BySerial(int(serial))
+	if earlier.Sheet != p.person.Sheet {
+		return fusion.E(fusion.Conflict, "twice_in_sheets", "%s is in row %d of %q already", what, earlier.Line, earlier.Sheet)
+	}
+	return fusion.E(fusion.Conflict, "twice", "%s is in row %d already", what, earlier.Line)
 }
 
 func (p *rowPlan) fail(err error) {
 	f := shown(err)
-	p.reply = wire.ImportRow{Line: p.reply.Line, Number: p.reply.Number, Name: p.reply.Name, User: p.reply.User, Username: p.reply.Username,
-		Action: "refused", Error: f.Reason, Detail: f.Detail}
+	p.reply = wire.ImportRow{Sheet: p.reply.Sheet, Line: p.reply.Line, Number: p.reply.Number, Name: p.reply.Name,
+		User: p.reply.User, Username: p.reply.Username, Action: "refused", Error: f.Reason, Detail: f.Detail}
 }
 
 // warn notes something that is done but may be a mistake.

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -44,7 +45,7 @@ func newHeads() heads {
 		Org:        "org 单位 工作单位 单位名称 所在单位 所属单位 组织 组织机构 机构 机构名称",
 		Department: "department 部门 科室 处室 股室 部门名称 所在部门 所属部门 科室名称 内设机构",
 		Duty:       "duty 职务 职位 岗位 职务名称 职务/岗位",
-		Mobile:     "mobile 手机 手机号 手机号码 手机1 手机2 移动电话 联系手机",
+		Mobile:     "mobile 手机 手机号 手机号码 移动电话 联系手机",
 		Telephone:  "telephone phone 联系电话 联系方式 电话 电话号码",
 		Landline:   "办公电话 办公室电话 固定电话 座机 值班电话",
 		User:       "user 登录名 账号 帐号 登录账号 登录帐号 用户名",
@@ -61,19 +62,53 @@ func newHeads() heads {
 	return h
 }
 
-// of gives the column for a heading. Lists often decorate it: "*姓名", "手机（必填）", "单位：".
-func (h heads) of(cell string) column {
-	word, _, _ := strings.Cut(strings.ToLower(typed.Compact(cell)), "(")
-	return h[strings.Trim(word, "*:")]
+func (c column) telephone() bool { return c >= Mobile && c <= Landline }
+
+// common reports whether one cell of this column can apply to several people.
+func (c column) common() bool {
+	return slices.Contains([]column{Kind, Org, Department, Roles, Class, Groups, Division}, c)
 }
 
-// row reads a row of headings. It gives their columns, and the headings that it doesn't know.
-func (h heads) row(cells []string) (found []column, unknown []string) {
-	found = make([]column, len(cells))
-	for i, c := range cells {
-		if found[i] = h.of(c); found[i] == noColumn && c != "" && !slices.Contains(unknown, typed.Visible(c)) {
-			unknown = append(unknown, typed.Visible(c))
-		}
+// headWord removes what lists put around a heading: "*姓名", "手机（必填）", "单位：", "姓名2".
+func headWord(cell string) string {
+	word, _, _ := strings.Cut(strings.ToLower(typed.Compact(cell)), "(")
+	return strings.TrimRight(strings.Trim(word, "*:"), "123456789")
+}
+
+// role finds a heading that begins with somebody's role, and what follows that: 巡查责任人, 巡查责任人电话.
+var role = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|联络人|值班人员|领导|干部|书记|支书|主任|户主|` +
+	`[镇乡村队组站局所]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测)员)|[ab]角)(.*)$`)
+
+// roleIn returns the role that a heading names, or "".
+func roleIn(cell string) string {
+	if m := role.FindStringSubmatch(headWord(cell)); m != nil && (m[2] == "" || withName(m[2])) {
+		return m[1]
 	}
-	return found, unknown
+	return ""
+}
+
+// withName reports whether the words behind a role say that the column has the name: 姓名, 及电话.
+func withName(rest string) bool {
+	return strings.HasPrefix(rest, "姓名") || strings.HasPrefix(rest, "及")
+}
+
+// of gives the column for a heading.
+func (h heads) of(cell string) column {
+	word := headWord(cell)
+	if c, known := h[word]; known || strings.ContainsAny(cell, "\t,;，") { // CSV, read with the wrong separator
+		return c
+	}
+	if strings.HasPrefix(word, "姓名及") {
+		return Name
+	}
+	m := role.FindStringSubmatch(word)
+	switch {
+	case m == nil:
+		return noColumn
+	case withName(m[2]):
+		return Name
+	case h[m[2]].telephone(), h[m[2]] == Duty, h[m[2]] == Org:
+		return h[m[2]]
+	}
+	return noColumn
 }

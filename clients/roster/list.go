@@ -1,22 +1,31 @@
 package roster
 
 import (
-	"cmp"
+	"hash/fnv"
+	"regexp"
+	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/spreadsheet"
 )
 
 // List is a list of people from a file. Its rows are packed to save memory, since there may be 100,000.
 type List struct {
-	Sheet   string   // the workbook's sheet that has the list
+	Sheets  []string // the workbook's sheets that have people
 	Ignored []string // unknown headings
 
-	two      bool // it has columns for organisation and for department
-	rows     []packedRow
-	sections []string // titles above parts of the list
-	size     int      // octets of the rows' texts
+	rows    []packedRow
+	parts   []part
+	size    int              // octets of the rows' texts
+	listed  map[uint64]int32 // rows by the hash of their identity
+	omitted omissions
+}
+
+// part is what a run of rows has in common.
+type part struct {
+	sheet, section string
+	two            bool // it has columns for organisation and for department
 }
 
 // rowText is how many octets a row may have on average. This limits memory, since all cells of a workbook may
@@ -25,31 +34,69 @@ const rowText = 1 << 10
 
 // packedRow is a person with all cells in one text.
 type packedRow struct {
-	text    string
-	line    int32
-	section int32
-	wide    bool
+	text               string
+	line, serial, part int32
+	wide               bool
+	naming             Naming
 }
 
 // cellEnd separates the cells of a packedRow. It is a control character, which add removes from the cells
 // themselves.
 const cellEnd = "\x1f"
 
-func (l *List) add(x *Person) {
-	if len(l.sections) == 0 || l.sections[len(l.sections)-1] != x.Section {
-		l.sections = append(l.sections, x.Section)
-	}
+// add adds a person, unless the list has that person already.
+func (l *List) add(x *Person) (added bool) {
 	x.joinTelephones()
-	row := packedRow{line: int32(x.Line), section: int32(len(l.sections) - 1), wide: x.Wide}
+	if l.repeats(x) {
+		return false
+	}
+	if p := (part{x.Sheet, x.Section, x.two}); len(l.parts) == 0 || l.parts[len(l.parts)-1] != p {
+		l.parts = append(l.parts, p)
+	}
+	if x.Sheet != "" && (len(l.Sheets) == 0 || l.Sheets[len(l.Sheets)-1] != x.Sheet) {
+		l.Sheets = append(l.Sheets, x.Sheet)
+	}
+	row := packedRow{line: int32(x.Line), serial: int32(x.Line), part: int32(len(l.parts) - 1), wide: x.Wide, naming: x.Naming}
+	if len(l.rows) > 0 {
+		row.serial = max(row.serial, l.rows[len(l.rows)-1].serial+1)
+	}
 	for i := range x.Cells {
 		x.Cells[i] = strings.ReplaceAll(x.Cells[i], cellEnd, "")
 	}
-	row.text = strings.Join(x.Cells[1:], cellEnd)
+	row.text = x.Role + cellEnd + strings.Join(x.Cells[1:], cellEnd)
 	l.rows = append(l.rows, row)
 	l.size += len(row.text)
+	return true
 }
 
-// check refuses a list with too many rows or too much text.
+// identity is the same for two entries of one person, such as a town head who answers for three reservoirs.
+// It is empty if the entry says too little to tell.
+func (x *Person) identity() string {
+	if x.Cells[Mobile] == "" || x.Wide {
+		return ""
+	}
+	same := []string{x.Name()}
+	for _, c := range []column{Mobile, Number, Kind, User, Roles, Extension, Class, Groups, Division} {
+		same = append(same, x.Cells[c])
+	}
+	return strings.Join(same, cellEnd)
+}
+
+func (l *List) repeats(x *Person) bool {
+	identity := x.identity()
+	if identity == "" {
+		return false
+	}
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(identity)) // it does not fail
+	if i, there := l.listed[h.Sum64()]; there {
+		return l.At(int(i)).identity() == identity
+	}
+	l.listed[h.Sum64()] = int32(len(l.rows))
+	return false
+}
+
+// check refuses a list with too many people or too much text.
 func (l *List) check(rows int) error {
 	switch {
 	case len(l.rows) > rows:
@@ -63,88 +110,31 @@ func (l *List) check(rows int) error {
 // Len gives the number of people.
 func (l *List) Len() int { return len(l.rows) }
 
-// At gives one of them.
+// Omitted names the sheets, columns and cells that may hold names or numbers and aren't imported.
+func (l *List) Omitted() []wire.ImportOmission { return l.omitted.list }
+
+// unnamedSheet is a sheet's name as the spreadsheet gave it.
+var unnamedSheet = regexp.MustCompile(`(?i)^(sheet|table|工作表|表)\s*\d*`)
+
+// At gives one of the people.
 func (l *List) At(i int) *Person {
 	r := l.rows[i]
-	x := &Person{Line: int(r.line), Section: l.sections[r.section], Wide: r.wide, two: l.two}
+	p := l.parts[r.part]
+	x := &Person{Line: int(r.line), Serial: int(r.serial), Section: p.section, Wide: r.wide, Naming: r.naming, two: p.two}
+	if len(l.Sheets) > 1 {
+		if x.Sheet = p.sheet; x.Section == "" && !unnamedSheet.MatchString(p.sheet) {
+			x.Section = p.sheet
+		}
+	}
+	x.Role, r.text, _ = strings.Cut(r.text, cellEnd)
 	for c := range x.Cells[1:] {
 		x.Cells[c+1], r.text, _ = strings.Cut(r.text, cellEnd)
 	}
 	return x
 }
 
-// Person is a row of a list. It may also be a telephone or a terminal.
-type Person struct {
-	Line    int             // the row in the spreadsheet
-	Cells   [columns]string // as people wrote them
-	Section string          // the title above this part of the list
-	Wide    bool            // it has more cells than headings: a comma in one may have moved the others
-
-	two  bool // the list has columns for organisation and for department
-	told bool // the row itself has something in a known column
+// BySerial gives the person with a serial of this list.
+func (l *List) BySerial(serial int) *Person {
+	i, _ := slices.BinarySearchFunc(l.rows, serial, func(r packedRow, s int) int { return int(r.serial) - s })
+	return l.At(i)
 }
-
-// add sets a cell. Several telephone numbers are joined; of other repeated columns the first filled cell
-// counts.
-func (x *Person) add(c column, cell string) {
-	old := x.Cells[c]
-	if c >= Mobile && c <= Landline && cell != "" && old != "" && cell != old && len(old) < rowText {
-		x.Cells[c] = old + ";" + cell
-		return
-	}
-	x.Cells[c] = cmp.Or(old, cell)
-}
-
-// joinTelephones moves all telephone numbers to Mobile, the mobile ones first: a person's first number is
-// called first.
-func (x *Person) joinTelephones() {
-	for _, c := range []column{Telephone, Landline} {
-		x.add(Mobile, x.Cells[c])
-		x.Cells[c] = ""
-	}
-}
-
-// Read reads the first table of a file that has headings. It refuses more than limit rows, and reports
-// progress.
-func Read(file []byte, limit int, progress func(rows int)) (*List, error) {
-	sheets, err := spreadsheet.Open(file)
-	if err != nil {
-		return nil, err
-	}
-	heads := newHeads()
-	none := error(errNoHeads) // the error if no table is the list
-	for _, sheet := range sheets {
-		r := &listReader{heads: heads, text: sheet.Name == "", list: List{Sheet: sheet.Name}}
-		for row, err := range sheet.Rows() {
-			if err == nil {
-				err = r.take(row)
-			}
-			if err != nil && r.found != nil {
-				return nil, err
-			}
-			if err != nil { // another table may be the list
-				if none == errNoHeads {
-					none = err
-				}
-				break
-			}
-			if err := r.list.check(limit); err != nil {
-				return nil, err
-			}
-			progress(len(r.list.rows))
-		}
-		if r.found == nil {
-			continue
-		}
-		r.end()
-		if err := r.list.check(limit); err != nil {
-			return nil, err
-		}
-		progress(len(r.list.rows))
-		return &r.list, nil
-	}
-	return nil, none
-}
-
-// errNoHeads says that a table is no list of people.
-var errNoHeads = fusion.E(fusion.BadRequest, "missing_column", "no row has the head 姓名 (name): the heads stand above the people")

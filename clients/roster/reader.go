@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/spreadsheet"
 	"github.com/guantong-net/guantong/fusion/typed"
 )
@@ -14,77 +15,139 @@ const (
 	maxHeads = 200 // columns that are read
 )
 
-// listReader finds the people in the rows of a table.
-type listReader struct {
-	heads   heads
-	text    bool     // the table is CSV
-	found   []column // the meaning of each column; nil before the headings
-	above   int
-	section string
-	last    *Person // more rows of this person may follow
-	list    List
+// tableReader finds the headings, titles and people in the rows of one table.
+type tableReader struct {
+	heads heads
+	sheet string // empty for CSV
+	list  *List
+
+	layout *layout           // nil before the headings
+	above  []spreadsheet.Row // the rows before the headings
+	upper  []string          // the row above the headings
+	headed bool              // the last row had headings
+
+	section     spreadsheet.Row // the last title, in its only cell
+	sectionUsed bool
+	last        []*Person // for each column of names; more rows of these people may follow
+	previous    []string  // the last filled cell of each column, which 同上 means
+}
+
+func (r *tableReader) read(sheet spreadsheet.Sheet, limit int, progress func(people int)) error {
+	for row, err := range sheet.Rows() {
+		if err == nil {
+			err = r.take(row)
+		}
+		if err == nil {
+			err = r.list.check(limit)
+		}
+		if err != nil {
+			return err
+		}
+		progress(r.list.Len())
+	}
+	r.endPeople()
+	r.endSection()
+	progress(r.list.Len())
+	return r.list.check(limit)
 }
 
 // take reads the next row.
-func (r *listReader) take(row spreadsheet.Row) error {
-	cells := row.Cells[:min(len(row.Cells), maxHeads)]
-	switch {
-	case r.found == nil || r.heads.of(r.cell(cells, Name)) == Name: // long lists repeat their headings
-		return r.begin(cells)
-	case r.last == nil && r.lower(cells), r.sums(cells):
+func (r *tableReader) take(row spreadsheet.Row) error {
+	if r.layout == nil {
+		return r.seekHeads(row)
+	}
+	cells := headCells(row)
+	if r.headed && r.lower(cells) && r.begin(r.layout.labels, cells) {
 		return nil
 	}
+	if r.repeatsHeads(cells) {
+		return nil
+	}
+	r.headed = false
 	if title := r.title(cells); title != "" {
-		r.section = title
-		return nil
+		r.endSection()
+		r.section, r.sectionUsed = spreadsheet.Row{Number: row.Number, Cells: []string{title}}, false
+	} else if r.sums(cells) {
+		r.omitTelephones(row, "note")
+	} else {
+		r.add(row)
 	}
-	r.add(row, cells)
 	return nil
 }
 
-// begin takes a row as the headings if one of them means the name.
-func (r *listReader) begin(cells []string) error {
-	found, unknown := r.heads.row(cells)
-	if !slices.Contains(found, Name) {
-		if r.above++; r.above > maxAbove {
+func headCells(row spreadsheet.Row) []string { return row.Cells[:min(len(row.Cells), maxHeads)] }
+
+// seekHeads takes a row as the headings if one of them means a name.
+func (r *tableReader) seekHeads(row spreadsheet.Row) error {
+	if !r.begin(r.upper, headCells(row)) {
+		if r.upper, r.above = headCells(row), append(r.above, row); len(r.above) > maxAbove {
 			return errNoHeads
 		}
 		return nil
 	}
-	r.found, r.list.Ignored = found, unknown
-	r.list.two = slices.Contains(found, Org) && slices.Contains(found, Department)
+	for _, above := range r.above {
+		r.omitTelephones(above, "above_heads")
+	}
 	return nil
 }
 
-// lower reads a second row of headings, such as 手机 and 办公电话 below 联系方式.
-func (r *listReader) lower(cells []string) bool {
-	found, unknown := r.heads.row(cells)
-	if len(unknown) > 0 || len(found) > len(r.found) || r.cell(cells, Name) != "" {
+// begin takes a row as the headings from here on, if it has a column of names.
+func (r *tableReader) begin(upper, cells []string) bool {
+	if !r.headed && !r.overHeads(upper) {
+		upper = nil
+	}
+	l := r.heads.newLayout(upper, cells)
+	if l == nil {
 		return false
 	}
-	for i, c := range found {
-		if c != noColumn {
-			r.found[i] = c
-		}
-	}
+	r.endPeople()
+	r.layout, r.headed = l, true
+	r.last, r.previous = make([]*Person, len(l.names)), make([]string, len(l.columns))
 	return true
 }
 
-// cell gives the first filled cell of a column.
-func (r *listReader) cell(cells []string, c column) string {
-	for i, found := range r.found {
-		if found == c && i < len(cells) && cells[i] != "" {
-			return cells[i]
+// overHeads reports whether a row is the upper of two rows of headings, and no title.
+func (r *tableReader) overHeads(cells []string) bool {
+	return slices.ContainsFunc(cells, func(c string) bool { return roleIn(c) != "" || r.heads.of(c) != noColumn })
+}
+
+// lower recognises a second row of headings, such as 手机 and 办公电话 below 联系方式.
+func (r *tableReader) lower(cells []string) bool {
+	known := false
+	for i, c := range cells {
+		is := r.heads.of(c) != noColumn
+		if c != "" && !is && typed.Visible(c) != cellAt(r.layout.labels, i) {
+			return false
 		}
+		known = known || is
 	}
-	return ""
+	return known
+}
+
+// repeatsHeads recognises headings within a long list, also those of a second table with other columns.
+func (r *tableReader) repeatsHeads(cells []string) bool {
+	at := r.layout.names[0]
+	name := cellAt(cells, at)
+	if name != "" && name == cellAt(r.upper, at) && slices.Equal(cells, r.upper) {
+		return true
+	}
+	again := name != "" && name == r.layout.labels[at] || r.heads[headWord(name)] == Name ||
+		slices.ContainsFunc(cells, func(c string) bool { return strings.Contains(c, "姓") && r.heads.of(c) == Name })
+	if !again || slices.ContainsFunc(cells, holdsTelephone) {
+		return false
+	}
+	upper := r.upper
+	if !slices.EqualFunc(cells, r.layout.labels, func(c, label string) bool { return c == "" || c == label }) {
+		upper = nil
+	}
+	return r.begin(upper, cells)
 }
 
 var chinese = regexp.MustCompile(`\p{Han}`)
 
 // title gives the text of a row that has nothing else, such as 水利局 above its people, or a note below the
 // list. Such a text fills several merged columns, or is in a column where it can't be a value.
-func (r *listReader) title(cells []string) string {
+func (r *tableReader) title(cells []string) string {
 	text, filled, odd := "", 0, false
 	for i, c := range cells {
 		if c == "" {
@@ -94,7 +157,7 @@ func (r *listReader) title(cells []string) string {
 			return ""
 		}
 		text, filled = c, filled+1
-		odd = odd || i >= len(r.found) || r.found[i] == noColumn || r.found[i] == Number
+		odd = odd || i >= len(r.layout.columns) || r.layout.columns[i] == noColumn || r.layout.columns[i] == Number
 	}
 	if filled > 2 || odd && filled == 1 && chinese.MatchString(text) {
 		return text
@@ -102,52 +165,37 @@ func (r *listReader) title(cells []string) string {
 	return ""
 }
 
-// add adds a row's person. Rows that share a merged name cell are one person.
-func (r *listReader) add(row spreadsheet.Row, cells []string) {
-	copied := func(i int) bool { return i < len(row.Copied) && row.Copied[i] }
-	more := copied(slices.Index(r.found, Name)) && r.last != nil
-	if !more {
-		r.end()
-		r.last = &Person{Line: row.Number, Section: r.section}
-	}
-	for i, cell := range cells {
-		switch {
-		case i >= len(r.found):
-			r.last.Wide = r.last.Wide || r.text && cell != ""
-		case more && copied(i):
-		case saysNothing(r.found[i], cell):
-		default:
-			r.last.add(r.found[i], typed.FromCell(cell))
-			r.last.told = r.last.told || cell != "" && r.found[i] != noColumn && !copied(i)
-		}
+// endSection names a title that may be somebody: it has a telephone number, or it looks like a name and has
+// no people below it.
+func (r *tableReader) endSection() {
+	text := cellAt(r.section.Cells, 0)
+	if holdsTelephone(text) || !r.sectionUsed && personalName.MatchString(typed.Name(text)) {
+		r.omit("note", r.section.Number, noCell, text)
 	}
 }
 
 // sums recognises a row of totals by its first word or its name. Other cells don't count, since a remark may
 // contain the same word.
-func (r *listReader) sums(cells []string) bool {
+func (r *tableReader) sums(cells []string) bool {
 	first := slices.IndexFunc(cells, func(cell string) bool { return cell != "" })
-	return first >= 0 && (isTotal(cells[first]) || isTotal(r.cell(cells, Name)))
+	return first >= 0 && (isTotal(cells[first]) || isTotal(cellAt(cells, r.layout.names[0])))
 }
 
 func isTotal(cell string) bool {
 	return slices.Contains([]string{"合计", "总计", "小计", "共计", "total"}, strings.ToLower(typed.Compact(cell)))
 }
 
-// saysNothing reports whether a cell is blank, or says that nothing is known. A number with a spreadsheet's
-// error isn't ignored: its person would get another number.
-func saysNothing(c column, cell string) bool {
-	word := strings.ToLower(typed.Compact(cell))
-	if strings.Trim(word, `-/\`) == "" || slices.Contains([]string{"无", "暂无", "没有"}, word) {
-		return c != Name
+// omitTelephones names a row that isn't read, if it has a telephone number.
+func (r *tableReader) omitTelephones(row spreadsheet.Row, reason string) {
+	if slices.ContainsFunc(row.Cells, holdsTelephone) {
+		r.omit(reason, row.Number, noCell, strings.Join(slices.Compact(slices.Clone(row.Cells)), " "))
 	}
-	failed := []string{"n/a", "nan", "null", "#n/a", "#ref!", "#div/0!", "#value!", "#name?", "#null!", "#num!"}
-	return c != Name && c != Number && slices.Contains(failed, word)
 }
 
-// end adds the last person to the list. Rows of a template that only have a row number are left out.
-func (r *listReader) end() {
-	if r.last != nil && (r.last.told || r.last.Wide) {
-		r.list.add(r.last)
+func (r *tableReader) omit(reason string, line, column int, text string) {
+	kind := wire.ImportOmission{Sheet: r.sheet, Reason: reason, Column: columnName(column)}
+	if column != noCell {
+		kind.Head = shorten(cellAt(r.layout.labels, column))
 	}
+	r.list.omitted.note(kind, line, text)
 }

@@ -10,10 +10,27 @@ type ImportReply struct {
 	Rows    []ImportRow `json:"rows"`
 	Errors  int         `json:"errors"`
 	Applied bool        `json:"applied"`
+	// Omitted names the parts of the file that may hold names or numbers and aren't imported.
+	Omitted []ImportOmission `json:"omitted,omitempty"`
 }
 
-// ImportRow is the result for one row of the file. Passwords are shown here only once.
+// ImportOmission names a sheet, or cells of one kind in a sheet or column, that an import leaves out.
+type ImportOmission struct {
+	// Reason is sheet_hidden, sheet_without_heads, sheet_unreadable, column_unknown, column_without_head,
+	// above_heads, note, short_number, second_value, ditto_first, repeated (the person is imported from an
+	// earlier row), or more (further omissions, only counted).
+	Reason  string `json:"reason"`
+	Sheet   string `json:"sheet,omitempty"`
+	Column  string `json:"column,omitempty"` // its letters
+	Head    string `json:"head,omitempty"`
+	Line    int    `json:"line"`    // the first row
+	Example string `json:"example"` // the beginning of the first text
+	Count   int    `json:"count"`
+}
+
+// ImportRow is the result for one person of the file. Passwords are shown here only once.
 type ImportRow struct {
+	Sheet   string        `json:"sheet,omitempty"` // if people come from several sheets
 	Line    int           `json:"line"`
 	Number  fusion.Number `json:"number,omitempty"`
 	Name    string        `json:"name,omitempty"`
@@ -22,7 +39,7 @@ type ImportRow struct {
 	Detail  string        `json:"detail,omitempty"`
 	Warning string        `json:"warning,omitempty"` // the first of Warnings, whose detail is in Detail
 	// Warnings are emergency_number (the number's short form is an emergency number), other_site,
-	// class_unknown, zero_lost and telephone_renamed.
+	// class_unknown, zero_lost, telephone_renamed, names_split and names_unclear.
 	Warnings []ImportWarning `json:"warnings,omitempty"`
 	// Left are the parts that another administrator must import: unit, contact, extension, groups, user.
 	Left     []string `json:"left,omitempty"`
@@ -46,7 +63,7 @@ type Import struct {
 	At   state.Millis `json:"at"`
 	// State is reading, checked, refused, running, waiting (for a quorum), done or stopped.
 	State   string   `json:"state"`
-	Sheet   string   `json:"sheet,omitempty"`   // the workbook's sheet with the list
+	Sheet   string   `json:"sheet,omitempty"`   // the first sheet with people
 	Ignored []string `json:"ignored,omitempty"` // unknown headings
 	Rows    int      `json:"rows"`
 	Done    int      `json:"done"` // rows that are checked or imported
@@ -58,6 +75,9 @@ type Import struct {
 	Error   string   `json:"error,omitempty"`  // why the whole list is refused
 	Detail  string   `json:"detail,omitempty"` // explains Error
 	Sheets  int      `json:"sheets"`           // account sheets that the caller can print
+
+	Worksheets []string         `json:"worksheets,omitempty"` // all sheets with people
+	Omitted    []ImportOmission `json:"omitted,omitempty"`
 }
 
 // ImportLine is a row of a list with its result.

@@ -33,9 +33,9 @@ func builtIn(id int) format {
 }
 
 // readStyles reads the number format of each style.
-func (b *workbook) readStyles() error {
+func (b *workbook) readStyles(part string) error {
 	codes, cells := make(map[int]format), false
-	return b.each("xl/styles.xml", func(_ *xml.Decoder, e xml.StartElement) error {
+	return b.each(part, func(_ *decoder, e xml.StartElement) error {
 		id, _ := strconv.Atoi(attribute(e, "numFmtId"))
 		switch e.Name.Local {
 		case "numFmt":
@@ -58,13 +58,13 @@ func (b *workbook) readStyles() error {
 }
 
 // shown formats a number the way a person would copy it: with all digits, and without decimals that are zero.
-func (f format) shown(value string) string {
+func (f format) shown(value string, epoch time.Time) string {
 	v, err := strconv.ParseFloat(value, 64)
 	if err != nil {
 		return value
 	}
 	if f.date && v >= 1 && v < 2958466 { // up to the year 9999
-		return time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC).AddDate(0, 0, int(v)).Format("2006年1月2日")
+		return epoch.AddDate(0, 0, int(v)).Format("2006年1月2日")
 	}
 	text := strconv.FormatFloat(v, 'f', -1, 64)
 	if len(text) < f.digits && v >= 0 {

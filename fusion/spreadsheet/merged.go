@@ -1,13 +1,13 @@
 package spreadsheet
 
 import (
+	"archive/zip"
 	"bufio"
 	"bytes"
 	"cmp"
 	"io"
 	"regexp"
 	"slices"
-	"strings"
 )
 
 // region is a block of merged cells. Its text is in the first cell.
@@ -26,7 +26,10 @@ var mergedCells = regexp.MustCompile(`<(?:\w+:)?mergeCell [^>]*ref="([A-Z]+\d+):
 // readMerged finds the merged cells. The file lists them after the rows, so the sheet is read twice. This
 // first pass only searches for tags, which is fast.
 func (b *workbook) readMerged(part string) (*regions, error) {
-	f := b.parts[strings.ToLower(part)]
+	f := b.parts[part]
+	if f == nil {
+		return nil, damaged(zip.ErrFormat)
+	}
 	r, err := f.Open()
 	if err != nil {
 		return nil, damaged(err)

@@ -18,8 +18,10 @@ type Row struct {
 
 // Sheet is a table in a file.
 type Sheet struct {
-	Name string // the name of a workbook's sheet; empty for CSV
-	rows func(yield func(Row, error) bool)
+	Name   string // the name of a workbook's sheet; empty for CSV
+	Hidden bool
+	part   string
+	rows   func(yield func(Row, error) bool)
 }
 
 // Rows returns all rows. It stops after an error.

@@ -22,7 +22,7 @@ func (b *workbook) rows(part string, yield func(Row, error) bool) {
 		return
 	}
 	last, filled := 0, 0
-	err = b.each(part, func(d *xml.Decoder, e xml.StartElement) error {
+	err = b.each(part, func(d *decoder, e xml.StartElement) error {
 		if e.Name.Local != "row" {
 			return nil
 		}
@@ -52,9 +52,9 @@ func (b *workbook) rows(part string, yield func(Row, error) bool) {
 	}
 }
 
-// cells reads the cells of a row. Empty cells are missing in the file.
-func (b *workbook) cells(d *xml.Decoder, row *Row) error {
-	for {
+// cells reads the cells of a row. Most empty cells are missing in the file.
+func (b *workbook) cells(d *decoder, row *Row) error {
+	for column := -1; ; {
 		t, err := d.RawToken()
 		if err != nil {
 			return err
@@ -64,7 +64,7 @@ func (b *workbook) cells(d *xml.Decoder, row *Row) error {
 			if t.Name.Local != "c" {
 				continue
 			}
-			column := len(row.Cells)
+			column++ // a cell without an address follows the last one, even if that was empty
 			if _, n, ok := place(attribute(t, "r")); ok {
 				column = n
 			}
@@ -92,7 +92,7 @@ func (r *Row) set(column int, text string) {
 }
 
 // cell reads the text of a cell. A cell that shows an error, such as #N/A, counts as empty.
-func (b *workbook) cell(d *xml.Decoder, c xml.StartElement) (string, error) {
+func (b *workbook) cell(d *decoder, c xml.StartElement) (string, error) {
 	value, kind := "", attribute(c, "t")
 	for {
 		t, err := d.RawToken()
@@ -118,7 +118,7 @@ func (b *workbook) cell(d *xml.Decoder, c xml.StartElement) (string, error) {
 }
 
 // plainText reads a value, or a text that isn't in the list of shared texts.
-func plainText(d *xml.Decoder, name string) (string, error) {
+func plainText(d *decoder, name string) (string, error) {
 	if name == "is" {
 		return textOf(d, name)
 	}
@@ -130,7 +130,9 @@ func plainText(d *xml.Decoder, name string) (string, error) {
 		}
 		switch t := t.(type) {
 		case xml.CharData:
-			text += string(t)
+			if text += string(t); len(text) > maxCell {
+				return "", longCell()
+			}
 		case xml.EndElement:
 			return text, nil
 		}
@@ -147,14 +149,16 @@ func (b *workbook) shown(kind, value string, style int) string {
 		return ""
 	case "e":
 		return ""
+	case "inlineStr":
+		return value
 	case "", "n":
 		f := format{}
 		if style >= 0 && style < len(b.formats) {
 			f = b.formats[style]
 		}
-		return f.shown(value)
+		return f.shown(value, b.epoch)
 	}
-	return value
+	return unescape(value)
 }
 
 // place reads the reference of a cell: "B3" is row 3, column 1 (counted from 0).

@@ -20,6 +20,9 @@ func shown(t *testing.T, file []byte) string {
 	}
 	var out []string
 	for _, s := range sheets {
+		if s.Hidden {
+			continue
+		}
 		for r, err := range s.Rows() {
 			if err != nil {
 				return fusion.ReasonOf(err)
@@ -115,10 +118,42 @@ func TestOtherFilesAreRefusedByTheirName(t *testing.T) {
 			t.Errorf("%s: %.200s", want, got)
 		}
 	}
-	for name, parts := range map[string]map[string]string{"broken XML": broken, "CDATA": hidden} {
-		if got := shown(t, workbook(t, parts)); got != "damaged_workbook" {
-			t.Errorf("%s: %.200s", name, got)
+	for want, parts := range map[string]map[string]string{"damaged_workbook": broken, "large_cell": hidden} {
+		if got := shown(t, workbook(t, parts)); got != want {
+			t.Errorf("%s: %.200s", want, got)
 		}
+	}
+}
+
+func TestCellsAsOtherProgramsWriteThem(t *testing.T) {
+	for cells, want := range map[string]string{
+		`<c t="inlineStr"><is><t><![CDATA[石<磊]]></t></is></c><!-- a comment -->`:        "石<磊",
+		`<c><v>1</v></c><c s="0"/><c><v>3</v></c><c r="E1"><v>5</v></c><c><v>6</v></c>`: "1||3||5|6",
+		`<c t="inlineStr"><is><t>石_x000d_磊_x0020__x005F_x000D_</t></is></c>`:            "石磊 _x000D_",
+		`<c t="str"><v>石_x000D_磊</v></c>`:                                               "石磊",
+	} {
+		p := parts()
+		p["xl/worksheets/c.xml"] = "<worksheet><sheetData><row>" + cells + "</row></sheetData></worksheet>"
+		if got := shown(t, workbook(t, p)); got != "说明1: 填表说明\n名单1: "+want {
+			t.Errorf("%s: %s, want %s", cells, got, want)
+		}
+	}
+}
+
+func TestPartsMayHaveOtherNamesAndDatesMayCountFrom1904(t *testing.T) {
+	const types = "http://schemas.openxmlformats.org/officeDocument/2006/relationships/"
+	file := workbook(t, map[string]string{
+		"_rels/.rels":    `<Relationships><Relationship Id="a" Type="` + types + `officeDocument" Target="/data/book2.xml"/></Relationships>`,
+		`data\Book2.xml`: `<workbook><workbookPr date1904="1"/><sheets><sheet name="名单" r:id="r1"/></sheets></workbook>`,
+		"data/_rels/book2.xml.rels": `<Relationships><Relationship Id="r1" Target="one.xml"/>
+			<Relationship Id="r2" Type="` + types + `sharedStrings" Target="texts.xml"/>
+			<Relationship Id="r3" Type="` + types + `styles" Target="../looks.xml"/></Relationships>`,
+		"data/texts.xml": stringsPart,
+		"looks.xml":      stylesPart,
+		"data/one.xml":   `<worksheet><sheetData><row><c t="s"><v>1</v></c><c s="2"><v>44742</v></c></row></sheetData></worksheet>`,
+	})
+	if got, want := shown(t, file), "名单1: 石磊|2026年7月1日"; got != want {
+		t.Errorf("%s, want %s", got, want)
 	}
 }
 

@@ -3,11 +3,16 @@ package spreadsheet
 import (
 	"archive/zip"
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"io"
 	"path"
+	"regexp"
+	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 )
@@ -23,8 +28,9 @@ const (
 // workbook is an .xlsx file (ECMA-376): a ZIP archive of XML parts.
 type workbook struct {
 	parts   map[string]*zip.File
-	strings []string // shared texts, to which cells refer by index
-	formats []format // number formats, by style
+	strings []string  // shared texts, to which cells refer by index
+	formats []format  // number formats, by style
+	epoch   time.Time // day 0 of its dates
 }
 
 func openWorkbook(file []byte) ([]Sheet, error) {
@@ -35,21 +41,52 @@ func openWorkbook(file []byte) ([]Sheet, error) {
 	b := &workbook{parts: make(map[string]*zip.File)}
 	total := uint64(0)
 	for _, f := range archive.File {
-		b.parts[strings.ToLower(f.Name)] = f
+		b.parts[partName(f.Name)] = f
 		total += min(f.UncompressedSize64, maxUnpacked)
 		if total >= maxUnpacked || len(b.parts) > maxParts {
 			return nil, refuse("large_workbook", "the workbook unpacks to more than %d MB", maxUnpacked>>20)
 		}
 	}
-	if b.parts["xl/workbook.xml"] == nil {
-		return nil, refuse("not_a_table", "this archive is no workbook: save the list as .xlsx or CSV")
+	top, err := b.relations("")
+	if err != nil {
+		return nil, err
 	}
-	return b.sheets()
+	main := cmp.Or(top["officeDocument"], "xl/workbook.xml")
+	var sheets []Sheet
+	if !strings.HasSuffix(main, ".bin") { // .xlsb has no XML
+		sheets, err = b.sheets(main)
+	}
+	if err == nil && sheets == nil {
+		err = refuse("not_a_table", "this archive is no workbook: save the list as .xlsx or CSV")
+	}
+	return sheets, err
+}
+
+// relations finds the parts to which a part refers, by their IDs and by their types. Programs name the parts
+// as they like.
+func (b *workbook) relations(part string) (map[string]string, error) {
+	dir, name := path.Split(part)
+	targets := make(map[string]string)
+	return targets, b.each(dir+"_rels/"+name+".rels", func(_ *decoder, e xml.StartElement) error {
+		target := partName(attribute(e, "Target"))
+		if written := attribute(e, "Target"); !strings.HasPrefix(written, "/") {
+			target = path.Join(dir, target)
+		}
+		if len(targets) < 2*maxParts {
+			targets[attribute(e, "Id")], targets[path.Base(attribute(e, "Type"))] = target, target
+		}
+		return nil
+	})
+}
+
+// partName writes the name of a part in one way. Some programs use backslashes, or begin with a slash.
+func partName(name string) string {
+	return strings.TrimPrefix(strings.ToLower(strings.ReplaceAll(name, `\`, "/")), "/")
 }
 
 // each calls visit for the elements of a part. visit may read further from the decoder.
-func (b *workbook) each(part string, visit func(*xml.Decoder, xml.StartElement) error) error {
-	f := b.parts[strings.ToLower(part)]
+func (b *workbook) each(part string, visit func(*decoder, xml.StartElement) error) error {
+	f := b.parts[partName(part)]
 	if f == nil {
 		return nil // the parts for styles and shared texts are optional
 	}
@@ -58,7 +95,7 @@ func (b *workbook) each(part string, visit func(*xml.Decoder, xml.StartElement) 
 		return damaged(err)
 	}
 	defer r.Close()
-	d := xml.NewDecoder(&shortTexts{r: io.LimitReader(r, maxUnpacked)})
+	d := newDecoder(io.LimitReader(r, maxUnpacked))
 	for {
 		t, err := d.RawToken()
 		if errors.Is(err, io.EOF) {
@@ -87,34 +124,40 @@ func damaged(err error) error {
 	return refuse("damaged_workbook", "the workbook is damaged: open it and save it again")
 }
 
-// sheets returns the visible sheets in the order of their tabs.
-func (b *workbook) sheets() ([]Sheet, error) {
-	targets := make(map[string]string)
-	err := b.each("xl/_rels/workbook.xml.rels", func(_ *xml.Decoder, e xml.StartElement) error {
-		if target := attribute(e, "Target"); strings.HasPrefix(target, "/") {
-			targets[attribute(e, "Id")] = strings.TrimPrefix(target, "/")
-		} else {
-			targets[attribute(e, "Id")] = path.Join("xl", target)
-		}
-		return nil
-	})
+// sheets returns the sheets in the order of their tabs.
+func (b *workbook) sheets(main string) ([]Sheet, error) {
+	targets, err := b.relations(main)
 	if err != nil {
 		return nil, err
 	}
 	var sheets []Sheet
-	err = b.each("xl/workbook.xml", func(_ *xml.Decoder, e xml.StartElement) error {
-		part := targets[attribute(e, "id")]
-		if e.Name.Local != "sheet" || attribute(e, "state") != "" && attribute(e, "state") != "visible" || b.parts[strings.ToLower(part)] == nil {
+	b.epoch = time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)
+	err = b.each(main, func(_ *decoder, e xml.StartElement) error {
+		if from1904, _ := strconv.ParseBool(attribute(e, "date1904")); from1904 {
+			b.epoch = time.Date(1904, 1, 1, 0, 0, 0, 0, time.UTC)
+		}
+		if e.Name.Local != "sheet" {
 			return nil
 		}
-		sheets = append(sheets, Sheet{Name: attribute(e, "name"), rows: func(yield func(Row, error) bool) { b.rows(part, yield) }})
+		if len(sheets) == maxParts {
+			return refuse("large_workbook", "the workbook has more than %d sheets", maxParts)
+		}
+		id, state := attribute(e, "id"), attribute(e, "state")
+		part := targets[id]
+		if slices.ContainsFunc(sheets, func(s Sheet) bool { return s.part == part }) {
+			part = "" // reading one part for many sheets would pass the limit of the unpacked size
+		}
+		sheets = append(sheets, Sheet{
+			Name: cmp.Or(attribute(e, "name"), "Sheet"), Hidden: state != "" && state != "visible", part: part,
+			rows: func(yield func(Row, error) bool) { b.rows(part, yield) },
+		})
 		return nil
 	})
 	if err == nil {
-		err = b.readStyles()
+		err = b.readStyles(cmp.Or(targets["styles"], "xl/styles.xml"))
 	}
 	if err == nil {
-		err = b.readStrings()
+		err = b.readStrings(cmp.Or(targets["sharedStrings"], "xl/sharedStrings.xml"))
 	}
 	return sheets, err
 }
@@ -129,9 +172,9 @@ func attribute(e xml.StartElement, name string) string {
 }
 
 // readStrings reads the shared texts.
-func (b *workbook) readStrings() error {
+func (b *workbook) readStrings(part string) error {
 	size := 0
-	return b.each("xl/sharedStrings.xml", func(d *xml.Decoder, e xml.StartElement) error {
+	return b.each(part, func(d *decoder, e xml.StartElement) error {
 		if e.Name.Local != "si" {
 			return nil
 		}
@@ -145,7 +188,7 @@ func (b *workbook) readStrings() error {
 }
 
 // textOf reads the text up to the end of an element. It skips phonetic guides (拼音).
-func textOf(d *xml.Decoder, name string) (string, error) {
+func textOf(d *decoder, name string) (string, error) {
 	text, aid, inside := "", false, false
 	for {
 		t, err := d.RawToken()
@@ -165,7 +208,7 @@ func textOf(d *xml.Decoder, name string) (string, error) {
 			}
 		case xml.EndElement:
 			if t.Name.Local == name {
-				return strings.ReplaceAll(text, "_x000D_", ""), nil
+				return unescape(text), nil
 			}
 			aid = aid && t.Name.Local != "rPh"
 			inside = false
@@ -173,29 +216,45 @@ func textOf(d *xml.Decoder, name string) (string, error) {
 	}
 }
 
-// shortTexts refuses XML with a text or tag that is longer than any cell, before the decoder stores it. It
-// also refuses comments and CDATA, which spreadsheets don't write, because there a "<" doesn't begin a tag.
-type shortTexts struct {
-	r    io.Reader
-	run  int // octets since the last tag began
-	open bool
+var escaped = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
+
+// unescape decodes characters that are written as _xHHHH_ (ECMA-376 part 1, 22.9.2.19). A carriage return
+// is dropped, since a line feed follows it.
+func unescape(text string) string {
+	if !strings.Contains(text, "_x") {
+		return text
+	}
+	return escaped.ReplaceAllStringFunc(text, func(code string) string {
+		r, _ := strconv.ParseUint(code[2:6], 16, 16)
+		return strings.TrimSuffix(string(rune(r)), "\r")
+	})
 }
 
-func (s *shortTexts) Read(p []byte) (int, error) {
-	n, err := s.r.Read(p)
-	if n == 0 {
-		return n, err
-	}
-	if s.open && p[0] == '!' || bytes.Contains(p[:n], []byte("<!")) {
-		return 0, zip.ErrFormat
-	}
-	s.open = p[n-1] == '<'
-	if i := bytes.LastIndexByte(p[:n], '<'); i >= 0 {
-		s.run = n - i
-	} else if s.run += n; s.run > maxCell {
+// decoder reads XML, and refuses a text or tag that is longer than any cell before it is stored.
+type decoder struct {
+	tokens *xml.Decoder
+	r      io.Reader
+	run    int // octets read since the last token
+}
+
+func newDecoder(r io.Reader) *decoder {
+	d := &decoder{r: r}
+	d.tokens = xml.NewDecoder(d)
+	return d
+}
+
+func (d *decoder) Read(p []byte) (int, error) {
+	if d.run > maxCell {
 		return 0, longCell()
 	}
+	n, err := d.r.Read(p)
+	d.run += n
 	return n, err
+}
+
+func (d *decoder) RawToken() (xml.Token, error) {
+	d.run = 0
+	return d.tokens.RawToken()
 }
 
 func longCell() error {

@@ -14,6 +14,7 @@ var (
 	wholeTable = regexp.MustCompile(`^(\d+)\.0+$`)        // a spreadsheet's number format may add decimals
 	// The same for a telephone number; 6700.0000 is a number with eight digits.
 	decimals      = regexp.MustCompile(`^(\d+)\.0{1,3}$`)
+	thousands     = regexp.MustCompile(`^[1-9]\d{0,2}(,\d{3})+(\.0+)?$`)
 	groupedDigits = regexp.MustCompile(`^\d[\d-]*$`)
 )
 
@@ -32,7 +33,9 @@ func Telephone(s string) string {
 
 // Number returns the digits of a unit's, group's or position's number with leading zeros, or "".
 func Number(s string) string {
-	s = Compact(s)
+	if s = Compact(s); thousands.MatchString(s) {
+		s = strings.ReplaceAll(s, ",", "")
+	}
 	if m := wholeTable.FindStringSubmatch(s); m != nil {
 		return m[1]
 	}
@@ -47,7 +50,14 @@ func Code(s string) string { return strings.ReplaceAll(Compact(s), "-", "") }
 
 // Telephones reads one or more numbers from a cell. ok is false if a part of the text isn't a number.
 func Telephones(s string) (list []string, ok bool) {
-	for _, part := range strings.FieldsFunc(severalNumbers.ReplaceAllString(Plain(s), "$1;$2"), func(r rune) bool { return strings.ContainsRune(",;|", r) }) {
+	s, short := CutShortNumbers(s)
+	if s = Plain(s); thousands.MatchString(s) && len(s) > len("110,119,120") {
+		s = strings.ReplaceAll(s, ",", "")
+	}
+	for range 2 { // a match takes the beginning of the next number with it
+		s = severalNumbers.ReplaceAllString(s, "$1;$2")
+	}
+	for _, part := range strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune(",;|", r) }) {
 		if number := Telephone(part); number != "" {
 			list = append(list, number)
 			continue
@@ -60,11 +70,32 @@ func Telephones(s string) (list []string, ok bool) {
 			list = append(list, number)
 		}
 	}
-	return list, true
+	return append(list, short...), true
 }
+
+// shortNumber finds the short number of an operator's group plan (虚拟网短号) behind a full one.
+var shortNumber = regexp.MustCompile(`(?:(1[3-9]\d[ -]?\d{4}[ -]?\d{4})\s*[ (/-]|(\d{7})\s*[(/])\s*(?:短号:?\s*)?` +
+	`(\d{3,6})(?:\)|$|[,;|/]| \D| \d{7}\d{4})`)
+
+// CutShortNumbers takes short numbers out of a cell such as 13900000001(660001). They work only between the
+// members of the plan, and must never become part of the full number.
+func CutShortNumbers(s string) (rest string, short []string) {
+	plain := Plain(s)
+	for m := shortNumber.FindStringSubmatchIndex(plain); m != nil; m = shortNumber.FindStringSubmatchIndex(plain) {
+		short = append(short, plain[m[6]:m[7]])
+		plain = plain[:max(m[3], m[5])] + strings.TrimPrefix(plain[m[7]:], ")")
+		if s = plain; len(short) == maxShortNumbers {
+			break
+		}
+	}
+	return s, short
+}
+
+// maxShortNumbers keeps the work for one cell small.
+const maxShortNumbers = 16
 
 // shortest is the minimum number of digits if only a blank or a slash separates two numbers. 0577/67222222 is
 // a single number.
 const shortest = 7
 
-var severalNumbers = regexp.MustCompile(`(\d{7})\s*/\s*(\+?\d[\d -]{6})`)
+var severalNumbers = regexp.MustCompile(`(\d{7}|1[3-9]\d[ -]\d{4}[ -]\d{4})\s*[/ (]\s*(\+?\d[\d -]{6})`)

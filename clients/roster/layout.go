@@ -1,0 +1,152 @@
+package roster
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion/typed"
+)
+
+// everybody is the owner of a column that applies to all people of a row, such as their township.
+const everybody = -1
+
+// layout says what each column of a table means, and to which of a row's people it belongs.
+type layout struct {
+	labels  []string // the headings as written
+	columns []column
+	owners  []int    // an index of names, or everybody
+	names   []int    // the column of each person's name
+	roles   []string // for each person, a role that the headings name: 巡查责任人
+}
+
+// newLayout reads a row of headings, and the row above it for what that leaves open. It returns nil if no
+// column has names.
+func (h heads) newLayout(upper, cells []string) *layout {
+	l := &layout{}
+	for i := range max(len(upper), len(cells)) {
+		label := cellAt(cells, i)
+		if label == "" && distinct(upper) > 1 {
+			label = cellAt(upper, i)
+		}
+		l.labels, l.columns = append(l.labels, typed.Visible(label)), append(l.columns, h.of(label))
+	}
+	l.findNames()
+	if len(l.names) == 0 {
+		return nil
+	}
+	for _, at := range l.names {
+		l.roles = append(l.roles, cmp.Or(roleIn(l.labels[at]), roleIn(cellAt(upper, at))))
+	}
+	l.owners = make([]int, len(l.columns))
+	for c := Number; c < columns; c++ {
+		l.share(c)
+	}
+	l.dropStrangersTelephones()
+	return l
+}
+
+// findNames finds the columns of names. A role counts if a telephone of its own follows: 巡查员, 电话.
+func (l *layout) findNames() {
+	served := true // the last person has a telephone's column
+	for i, c := range l.columns {
+		switch {
+		case c == noColumn && served && roleIn(l.labels[i]) != "" && l.telephoneFollows(i):
+			l.columns[i] = Name
+			fallthrough
+		case c == Name:
+			l.names, served = append(l.names, i), false
+		case c.telephone():
+			served = true
+		}
+	}
+	// Beside a column of people, 名称 is the name of their organisation.
+	things := slices.DeleteFunc(slices.Clone(l.names), func(i int) bool { return headWord(l.labels[i]) != "名称" })
+	if len(things) < len(l.names) {
+		for _, i := range things {
+			l.columns[i] = Org
+		}
+		l.names = l.all(Name)
+	}
+}
+
+func (l *layout) telephoneFollows(at int) bool {
+	next := slices.IndexFunc(l.columns[at+1:], func(c column) bool { return c != Duty && c != Org })
+	return next >= 0 && l.columns[at+1+next].telephone()
+}
+
+func (l *layout) all(c column) (at []int) {
+	for i, found := range l.columns {
+		if found == c {
+			at = append(at, i)
+		}
+	}
+	return at
+}
+
+// share gives each column of one kind to a person, mostly the one whose name is next on its left.
+func (l *layout) share(c column) {
+	at := l.all(c)
+	paired := l.pairs(at)
+	for k, i := range at {
+		before, _ := slices.BinarySearch(l.names, i+1)
+		switch {
+		case paired:
+			l.owners[i] = k
+		case c.common() && (before == 0 || len(at) == 1 && before == len(l.names)):
+			l.owners[i] = everybody
+		default:
+			l.owners[i] = max(before-1, 0)
+		}
+	}
+}
+
+// pairs reports whether there is a column for each name, and each stands before its name or all stand behind
+// the last one.
+func (l *layout) pairs(at []int) bool {
+	if len(at) != len(l.names) {
+		return false
+	}
+	leading := true
+	for k, i := range at {
+		leading = leading && i < l.names[k] && (k == 0 || i > l.names[k-1])
+	}
+	return leading || at[0] > l.names[len(l.names)-1]
+}
+
+// dropStrangersTelephones leaves out a person's second telephone if it follows an unknown heading, as in 姓名,
+// 电话, 家属, 电话. A reply from that number would confirm for the wrong person.
+func (l *layout) dropStrangersTelephones() {
+	served := map[int]bool{}
+	for i, c := range l.columns {
+		if !c.telephone() {
+			continue
+		}
+		if served[l.owners[i]] && c != Landline && l.columns[i-1] == noColumn && l.labels[i-1] != "" {
+			l.columns[i] = noColumn
+		}
+		served[l.owners[i]] = true
+	}
+}
+
+// unknown lists the headings whose columns aren't read.
+func (l *layout) unknown() (labels []string) {
+	for _, i := range l.all(noColumn) {
+		if l.labels[i] != "" {
+			labels = append(labels, l.labels[i])
+		}
+	}
+	return labels
+}
+
+func cellAt(cells []string, i int) string {
+	if i < len(cells) {
+		return cells[i]
+	}
+	return ""
+}
+
+// distinct counts the different texts of a row. A title has one, however many columns it is merged over.
+func distinct(cells []string) int {
+	filled := slices.DeleteFunc(slices.Clone(cells), func(c string) bool { return c == "" })
+	return len(slices.Compact(filled))
+}

@@ -1,0 +1,123 @@
+package roster
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/typed"
+)
+
+// Person is one person of a list. It may also be a telephone or a terminal.
+type Person struct {
+	Sheet string // the sheet, if the list has several
+	Line  int    // the row in the spreadsheet
+	// Serial tells people apart. It is Line while each row of one sheet has one person.
+	Serial  int
+	Cells   [columns]string // as people wrote them
+	Section string          // the title above this part of the list
+	Role    string          // what the headings call this person: 巡查责任人
+	Wide    bool            // it has more cells than headings: a comma in one may have moved the others
+	Naming  Naming
+
+	two  bool // the list has columns for organisation and for department
+	told bool // the row itself has something in a known column
+}
+
+// Naming says how many names a person's cell had.
+type Naming uint8
+
+// The namings.
+const (
+	OneName      Naming = iota
+	SplitNames          // the cell had several names, and this person is one of them
+	UnclearNames        // the cell may have several names, but the rest of the row doesn't fit that
+)
+
+// add sets a cell. Several telephone numbers are joined; of other repeated columns the first filled cell
+// counts. It reports whether the cell was kept.
+func (x *Person) add(c column, cell string) bool {
+	old := x.Cells[c]
+	if c.telephone() && cell != "" && old != "" && cell != old && len(old) < rowText {
+		x.Cells[c] = old + ";" + cell
+		return true
+	}
+	x.Cells[c] = cmp.Or(old, cell)
+	return cell == "" || x.Cells[c] == cell
+}
+
+// joinTelephones moves all telephone numbers to Mobile, the mobile ones first: a person's first number is
+// called first.
+func (x *Person) joinTelephones() {
+	for _, c := range []column{Telephone, Landline} {
+		x.add(Mobile, x.Cells[c])
+		x.Cells[c] = ""
+	}
+}
+
+var mobileInName = regexp.MustCompile(`[(（:：]?\s*\b(1[3-9]\d{9}|0\d{2,3}-?\d{7,8})\b\s*[)）]?`)
+
+// takeTelephonesFromName moves numbers that stand beside the name, as in "张三 13900000001".
+func (x *Person) takeTelephonesFromName() {
+	rest := strings.Trim(mobileInName.ReplaceAllString(x.Cells[Name], " "), " \n、,，;；")
+	if rest == "" || x.UnitKind() != state.PersonUnit {
+		return
+	}
+	for _, m := range mobileInName.FindAllStringSubmatch(x.Cells[Name], -1) {
+		x.add(Mobile, m[1])
+		x.Cells[Name] = rest
+	}
+}
+
+var personalName = regexp.MustCompile(`^(\p{Han}{2,4}|\p{Han}+[·•.]\p{Han}+)$`)
+
+// namesIn returns the names in a cell if there are several. Sure is false if only blanks or line breaks part
+// them, since those also stand within one long name.
+func namesIn(cell string) (names []string, sure bool) {
+	for _, part := range strings.FieldsFunc(cell, Separator) {
+		words := strings.Fields(part)
+		if slices.ContainsFunc(words, func(w string) bool { return !personalName.MatchString(w) }) {
+			words = []string{typed.Name(part)}
+		}
+		names = append(names, words...)
+	}
+	if len(names) < 2 || slices.ContainsFunc(names, func(n string) bool { return !personalName.MatchString(n) }) {
+		return nil, false
+	}
+	return names, strings.ContainsFunc(cell, func(r rune) bool { return r != '\n' && Separator(r) })
+}
+
+// split returns one person for each name in the cell, if each telephone number has its owner.
+func (x *Person) split() []*Person {
+	names, sure := namesIn(x.Cells[Name])
+	if names == nil || x.UnitKind() != state.PersonUnit {
+		return []*Person{x}
+	}
+	first := cmp.Or(x.Cells[Mobile], x.Cells[Telephone])
+	numbers, _ := typed.Telephones(first)
+	fits := len(numbers) == len(names) || sure && first == ""
+	if !fits || x.Cells[Number]+x.Cells[User]+x.Cells[Extension] != "" {
+		x.Naming = UnclearNames
+		return []*Person{x}
+	}
+	people := make([]*Person, len(names))
+	for i, name := range names {
+		each := *x
+		each.Cells[Name], each.Naming = name, SplitNames
+		people[i] = &each
+	}
+	for _, c := range []column{Org, Department, Duty, Mobile, Telephone, Landline} {
+		values := strings.FieldsFunc(x.Cells[c], Separator)
+		if c.telephone() {
+			values, _ = typed.Telephones(x.Cells[c])
+		} else if c != Duty { // a slash parts the levels of one organisation
+			values = strings.Split(x.Cells[c], "\n")
+		}
+		for i := 0; len(values) == len(people) && i < len(people); i++ {
+			people[i].Cells[c] = strings.TrimSpace(values[i])
+		}
+	}
+	return people
+}

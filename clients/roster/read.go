@@ -1,0 +1,65 @@
+package roster
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/spreadsheet"
+)
+
+// errNoHeads says that a table is no list of people.
+var errNoHeads = fusion.E(fusion.BadRequest, "missing_column", "no row has the head 姓名 (name): the heads stand above the people")
+
+// Read reads every table of a file that has headings. It refuses more than limit people, and reports progress.
+func Read(file []byte, limit int, progress func(people int)) (*List, error) {
+	sheets, err := spreadsheet.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	heads, list := newHeads(), &List{listed: make(map[uint64]int32)}
+	var cause error // why a table couldn't be read
+	found := false
+	for _, sheet := range sheets {
+		if sheet.Hidden {
+			list.omit(sheet, "sheet_hidden")
+			continue
+		}
+		r := &tableReader{heads: heads, sheet: sheet.Name, list: list}
+		err := r.read(sheet, limit, progress)
+		switch {
+		case r.layout != nil && err != nil:
+			return nil, err
+		case r.layout != nil:
+			found = true
+		case sheet.Name == "": // CSV has a table for each separator, and only one is right
+			list.omitted = omissions{}
+		case err == nil || err == errNoHeads:
+			list.omit(sheet, "sheet_without_heads")
+		default:
+			list.omit(sheet, "sheet_unreadable")
+		}
+		if err != errNoHeads {
+			cause = cmp.Or(cause, err)
+		}
+		if found && sheet.Name == "" {
+			break
+		}
+	}
+	if !found {
+		return nil, cmp.Or(cause, error(errNoHeads))
+	}
+	list.listed = nil
+	return list, nil
+}
+
+// omit names a sheet that isn't read, unless it is empty.
+func (l *List) omit(sheet spreadsheet.Sheet, reason string) {
+	for row := range sheet.Rows() {
+		text := strings.Join(slices.Compact(row.Cells), " ")
+		l.omitted.note(wire.ImportOmission{Sheet: sheet.Name, Reason: reason}, row.Number, text)
+		return
+	}
+}

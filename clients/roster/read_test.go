@@ -1,0 +1,132 @@
+package roster
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// workbook makes an .xlsx file from names and tables in turn. A table is CSV in which ↵ breaks a line within
+// a cell, and may end with its merged cells: "#A1:A2 B1:D1". A name that begins with a dot is hidden.
+func workbook(t *testing.T, sheets ...string) string {
+	t.Helper()
+	parts := map[string]string{}
+	var book, relations string
+	for i := 0; i < len(sheets); i += 2 {
+		name, hidden := strings.CutPrefix(sheets[i], ".")
+		state := map[bool]string{true: "hidden", false: "visible"}[hidden]
+		book += fmt.Sprintf(`<sheet name="%s" state="%s" r:id="r%d"/>`, name, state, i)
+		relations += fmt.Sprintf(`<Relationship Id="r%d" Target="%d.xml"/>`, i, i)
+		table, merged, _ := strings.Cut(sheets[i+1], "#")
+		xml := "<worksheet><sheetData>"
+		for line := range strings.Lines(table) {
+			xml += "<row>"
+			for cell := range strings.SplitSeq(strings.TrimSpace(line), ",") {
+				xml += `<c t="inlineStr"><is><t>` + strings.ReplaceAll(cell, "↵", "\n") + "</t></is></c>"
+			}
+			xml += "</row>"
+		}
+		xml += "</sheetData>"
+		for _, ref := range strings.Fields(merged) {
+			xml += `<mergeCell ref="` + ref + `"/>`
+		}
+		parts[fmt.Sprintf("xl/%d.xml", i)] = xml + "</worksheet>"
+	}
+	parts["xl/workbook.xml"] = "<workbook><sheets>" + book + "</sheets></workbook>"
+	parts["xl/_rels/workbook.xml.rels"] = "<Relationships>" + relations + "</Relationships>"
+	var file bytes.Buffer
+	z := zip.NewWriter(&file)
+	for name, text := range parts {
+		w, err := z.Create(name)
+		if err == nil {
+			_, err = w.Write([]byte(text))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return file.String()
+}
+
+// read describes the people and the omissions of a file. Mobile numbers are shortened: 13900000001 is …1.
+func read(t *testing.T, file string) (people, omitted string) {
+	t.Helper()
+	list, err := Read([]byte(strings.ReplaceAll(file, "…", "1390000000")), 100, func(int) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all, left []string
+	words := func(parts ...string) string {
+		return strings.ReplaceAll(strings.Join(strings.Fields(strings.Join(parts, " ")), " "), "1390000000", "…")
+	}
+	for i := range list.Len() {
+		x := list.At(i)
+		if list.BySerial(x.Serial).Name() != x.Name() {
+			t.Errorf("%s shares the serial %d", x.Name(), x.Serial)
+		}
+		naming := [...]string{"", "split", "unclear"}[x.Naming]
+		all = append(all, words(x.Name(), x.Org(x.SectionOrg()), x.Role, x.Cells[Duty], x.Cells[Mobile], naming))
+	}
+	for _, o := range list.Omitted() {
+		left = append(left, words(o.Reason, o.Sheet, o.Column+fmt.Sprint(o.Line), o.Example, fmt.Sprint("×", o.Count)))
+	}
+	return strings.Join(all, ", "), strings.Join(left, ", ")
+}
+
+func TestEverybodyIsImportedOrNamedAsLeftOut(t *testing.T) {
+	book := func(sheets ...string) string {
+		for i := range sheets {
+			sheets[i] = strings.ReplaceAll(sheets[i], "…", "1390000000")
+		}
+		return workbook(t, sheets...)
+	}
+	for _, test := range []struct{ name, file, people, omitted string }{
+		{"two people in a row", "姓名,职务,手机,姓名,职务,手机\n测试甲,局长,…1,测试丙,镇长,…3\n测试乙,科长,…2,,,\n",
+			"测试甲 局长 …1, 测试丙 镇长 …3, 测试乙 科长 …2", ""},
+		{"duties before the names", "单位,职务,姓名,手机,职务,姓名,手机\n古市镇,镇长,测试甲,…1,书记,测试乙,…2\n西屏镇,镇长,测试丙,…3,书记,暂缺,/\n",
+			"测试甲 古市镇 镇长 …1, 测试乙 古市镇 书记 …2, 测试丙 西屏镇 镇长 …3", ""},
+		{"all names first", "姓名1,姓名2,手机1,手机2\n测试甲,测试乙,…1,…2\n", "测试甲 …1, 测试乙 …2", ""},
+		{"two telephones for the first", "姓名,手机1,手机2,姓名,电话\n测试甲,…1,…2,测试乙,…3\n", "测试甲 …1;…2, 测试乙 …3", ""},
+		{"three responsible under merged heads", book("表", "水库名称,行政责任人,,,技术责任人,,,巡查责任人,,\n"+
+			",姓名,职务,手机,姓名,职务,手机,姓名,职务,手机\n东溪水库,测试甲,镇长,…1,测试乙,工程师,…2,测试丙,巡查员,…3\n#A1:A2 B1:D1 E1:G1 H1:J1"),
+			"测试甲 行政责任人 镇长 …1, 测试乙 技术责任人 工程师 …2, 测试丙 巡查责任人 巡查员 …3", ""},
+		{"the same as CSV, with the heads again", "单位,行政责任人,,巡查责任人,\n,姓名,手机,姓名,手机\n古市镇,测试甲,…1,测试乙,…2\n" +
+			"单位,行政责任人,,巡查责任人,\n,姓名,手机,姓名,手机\n西屏镇,测试丙,…3,,\n",
+			"测试甲 古市镇 行政责任人 …1, 测试乙 古市镇 巡查责任人 …2, 测试丙 西屏镇 行政责任人 …3", ""},
+		{"roles as heads", "水库,行政责任人,联系电话,巡查员,巡查员手机\n东溪水库,测试甲,…1,测试乙,…2\n西溪水库,测试甲,…1,测试丙,…3\n",
+			"测试甲 行政责任人 …1, 测试乙 巡查员 …2, 测试丙 巡查员 …3", "repeated 3 测试甲 ×1"},
+		{"a name merged over two rows", book("表", "姓名,手机,姓名,手机\n测试甲,…1,测试乙,…2\n,,测试丙,…3\n#A2:A3 B2:B3"),
+			"测试乙 …2, 测试甲 …1, 测试丙 …3", ""},
+		{"a leader without a telephone's column", "姓名,分管领导,手机\n测试甲,测试乙,…1\n", "测试甲 …1", "column_unknown B2 测试乙 ×1"},
+		{"somebody else's telephone", "姓名,电话,家属,电话\n测试甲,…1,测试乙,…2\n", "测试甲 …1", "column_unknown D2 …2 ×1"},
+		{"an organisation and its contact", "名称,联系人,电话\n东溪水库,测试甲,…1\n", "测试甲 东溪水库 联系人 …1", ""},
+		{"a sheet for each township", book("古市镇", "姓名,手机\n测试甲,…1", "西屏镇", "手机,姓名\n…2,测试乙", "Sheet3", "姓名\n测试丙", "空", ""),
+			"测试甲 古市镇 …1, 测试乙 西屏镇 …2, 测试丙", ""},
+		{"sheets that aren't read", book("名单", "姓名\n测试甲", "续", "测试乙,…2", ".去年", "姓名\n测试丙"),
+			"测试甲", "sheet_without_heads 续 1 测试乙 …2 ×1, sheet_hidden 去年 1 姓名 ×1"},
+		{"a second table with other columns", "姓名,手机,\n测试甲,…1,\n职务,姓名,手机\n镇长,测试乙,…2\n", "测试甲 …1, 测试乙 镇长 …2", ""},
+		{"short numbers", "姓名,手机\n测试甲,…1(660001)\n测试乙,…2/660002\n", "测试甲 …1, 测试乙 …2", "short_number B2 660001 ×2"},
+		{"two names in a cell", book("表", "姓名,职务,手机\n测试甲↵测试乙,镇长↵副镇长,…1↵…2\n测试丙、测试丁,委员,"),
+			"测试甲 镇长 …1 split, 测试乙 副镇长 …2 split, 测试丙 委员 split, 测试丁 委员 split", ""},
+		{"two names and one telephone", "姓名,手机\n测试甲、测试乙,…1\n", "测试甲、测试乙 …1 unclear", ""},
+		{"telephones beside the names", "村,责任人及电话\n东村,测试甲 …1\n西村,测试乙（…2）、测试丙（…3）\n",
+			"测试甲 责任人 …1, 测试乙 责任人 …2 split, 测试丙 责任人 …3 split", ""},
+		{"ditto", "单位,姓名,职务\n古市镇,测试甲,同上\n同上,测试乙,委员\n〃,测试丙,同上\n",
+			"测试甲 古市镇, 测试乙 古市镇 委员, 测试丙 古市镇 委员", "ditto_first C2 同上 ×1"},
+		{"cells beside the table", book("表", "姓名,手机\n测试甲,…1,,测试乙,…2"), "测试甲 …1",
+			"column_without_head 表 D2 测试乙 ×1, column_without_head 表 E2 …2 ×1"},
+		{"numbers in notes", "总联络 测试丁 …4,,\n序号,姓名,备注\n1,测试甲,备用 …2\n值班电话：0578-8061234,,\n", "测试甲",
+			"above_heads 1 总联络 测试丁 …4 ×1, column_unknown C3 备用 …2 ×1, note 4 值班电话：0578-8061234 ×1"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			if people, omitted := read(t, test.file); people != test.people || omitted != test.omitted {
+				t.Errorf("people: %s\n  want: %s\nomitted: %s\n   want: %s", people, test.people, omitted, test.omitted)
+			}
+		})
+	}
+}

@@ -1,0 +1,132 @@
+package roster
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/spreadsheet"
+	"github.com/guantong-net/guantong/fusion/typed"
+)
+
+// add reads the people of a row. Rows that share a merged name cell are one person.
+func (r *tableReader) add(row spreadsheet.Row) {
+	l := r.layout
+	if r.last[0] == nil {
+		r.noteUnknownHeads()
+	}
+	copied := func(i int) bool { return i < len(row.Copied) && row.Copied[i] }
+	goesOn := make([]bool, len(l.names))
+	for k, at := range l.names {
+		if goesOn[k] = r.last[k] != nil && (copied(at) || isDitto(cellAt(row.Cells, at))); !goesOn[k] {
+			r.endPerson(k)
+			r.last[k] = r.newPerson(row.Number, k)
+		}
+	}
+	for i, cell := range row.Cells {
+		if cell = r.meant(row.Number, i, cell); cell == "" {
+			continue
+		}
+		for k, x := range r.last {
+			if l.owners[i] != k && l.owners[i] != everybody || goesOn[k] && copied(i) {
+				continue
+			}
+			if !x.add(l.columns[i], cell) {
+				r.omit("second_value", row.Number, i, cell)
+			}
+			x.told = x.told || !copied(i) && (len(l.names) == 1 || !l.columns[i].common() && l.columns[i] != Duty)
+		}
+	}
+}
+
+func (r *tableReader) newPerson(line, k int) *Person {
+	r.sectionUsed = true
+	two := slices.Contains(r.layout.columns, Org) && slices.Contains(r.layout.columns, Department)
+	return &Person{Sheet: r.sheet, Line: line, Section: cellAt(r.section.Cells, 0), Role: r.layout.roles[k], two: two}
+}
+
+func (r *tableReader) noteUnknownHeads() {
+	for _, label := range r.layout.unknown() {
+		if !slices.Contains(r.list.Ignored, label) && len(r.list.Ignored) < maxHeads {
+			r.list.Ignored = append(r.list.Ignored, label)
+		}
+	}
+}
+
+// meant returns what a cell says for its person, or "". It names what it leaves out.
+func (r *tableReader) meant(line, i int, cell string) string {
+	l := r.layout
+	switch {
+	case cell == "":
+		return ""
+	case i >= len(l.columns) && r.sheet == "":
+		r.last[0].Wide = true
+		return ""
+	case i >= len(l.columns) || l.columns[i] == noColumn:
+		r.omitUnknown(line, i, cell)
+		return ""
+	case saysNothing(l.columns[i], cell), l.columns[i] == Name && len(l.names) > 1 && saysNothing(Duty, cell):
+		return ""
+	case isDitto(cell) && r.previous[i] == "":
+		r.omit("ditto_first", line, i, cell)
+		return ""
+	case isDitto(cell):
+		return r.previous[i]
+	}
+	cell = typed.FromCell(cell)
+	if l.columns[i].telephone() {
+		var short []string
+		if cell, short = typed.CutShortNumbers(cell); short != nil {
+			r.omit("short_number", line, i, strings.Join(short, " "))
+		}
+	}
+	r.previous[i] = cell
+	return cell
+}
+
+// omitUnknown names a cell in a column that isn't read, if it may be somebody's name or number. Other unknown
+// columns are named by their headings alone.
+func (r *tableReader) omitUnknown(line, i int, cell string) {
+	label := cellAt(r.layout.labels, i)
+	switch {
+	case label == "" && (chinese.MatchString(cell) || holdsTelephone(cell)):
+		r.omit("column_without_head", line, i, cell)
+	case label != "" && (holdsTelephone(cell) || personalName.MatchString(cell) && roleIn(label) != ""):
+		r.omit("column_unknown", line, i, cell)
+	}
+}
+
+func isDitto(cell string) bool {
+	return len(cell) < 10 && slices.Contains([]string{"同上", "同前", "〃", "″", "々", `"`, "”", "“"}, typed.Name(cell))
+}
+
+// saysNothing reports whether a cell is blank, or says that nothing is known. A number with a spreadsheet's
+// error isn't ignored: its person would get another number.
+func saysNothing(c column, cell string) bool {
+	word := strings.ToLower(typed.Compact(cell))
+	if strings.Trim(word, `-/\`) == "" || slices.Contains([]string{"无", "暂无", "没有", "暂缺", "空缺", "待定"}, word) {
+		return c != Name
+	}
+	failed := []string{"n/a", "nan", "null", "#n/a", "#ref!", "#div/0!", "#value!", "#name?", "#null!", "#num!"}
+	return c != Name && c != Number && slices.Contains(failed, word)
+}
+
+// endPerson adds a finished person to the list. Rows of a template that only have a row number are left out.
+func (r *tableReader) endPerson(k int) {
+	x := r.last[k]
+	if x == nil || !x.told && !x.Wide {
+		return
+	}
+	x.takeTelephonesFromName()
+	for _, each := range x.split() {
+		if !r.list.add(each) {
+			r.omit("repeated", each.Line, noCell, each.Name())
+		}
+	}
+}
+
+func (r *tableReader) endPeople() {
+	for k := range r.last {
+		r.endPerson(k)
+	}
+	r.last = nil
+}
