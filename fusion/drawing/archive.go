@@ -165,7 +165,8 @@ func (d *Drawing) archive(f io.ReadSeeker, o Options) error {
 			return err
 		}
 	}
-	d.plain = false // consoles can't unpack archives
+	d.Links = max(0, d.Links-len(maps)+1) // a KMZ links to its own other files, which were read
+	d.plain = false                       // consoles can't unpack archives
 	return nil
 }
 

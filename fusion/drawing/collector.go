@@ -26,21 +26,23 @@ func newShapeCollector(folders []string) *shapeCollector {
 
 // shapeCollector collects what a format's reader finds in a file.
 type shapeCollector struct {
-	ink     shapeStore
-	ranks   ranks
-	folders []string
-	folder  uint16
-	crs     *projection.Projection // the projection that the file names
-	strange string                 // the name of a projection that isn't supported
-	first   int                    // the first shape without a name yet
-	begun   bool                   // a shape has been begun
-	fresh   bool                   // the next part begins a new area
-	linked  bool                   // the file has links to other files, which aren't fetched
-	foreign bool                   // consoles can't read the file without a conversion
-	skipped int                    // points and objects that can't be drawn
-	points  int
-	every   int // one in so many points is a sample
-	sample  [][2]float64
+	ink      shapeStore
+	ranks    ranks
+	folders  []string
+	folder   uint16
+	crs      *projection.Projection // the projection that the file names
+	strange  string                 // the name of a projection that isn't supported
+	first    int                    // the first shape without a name yet
+	begun    bool                   // a shape has been begun
+	fresh    bool                   // the next part begins a new area
+	foreign  bool                   // consoles can't read the file without a conversion
+	skipped  int                    // points and objects that can't be drawn
+	deleted  int                    // objects that a shapefile's table marks as deleted
+	pictures int
+	links    int // links to other files, which aren't fetched
+	points   int
+	every    int // one in so many points is a sample
+	sample   [][2]float64
 }
 
 // point adds a point to the current line, ring or group of points.

@@ -12,7 +12,6 @@ type coordinateSystem struct {
 	projection.Projection
 	swapped  bool // the northing or latitude comes first
 	numbered bool // each easting begins with the number of its zone
-	shifted  bool // GCJ-02
 }
 
 func (g coordinateSystem) place(x, y float64) projection.Degrees {
@@ -22,11 +21,7 @@ func (g coordinateSystem) place(x, y float64) projection.Degrees {
 	if g.numbered {
 		g.Lon0 = projection.Meridian(int(x / 1e6))
 	}
-	p := g.Place(x, y)
-	if g.shifted {
-		p = projection.Unshift(p)
-	}
-	return p
+	return g.Place(x, y)
 }
 
 // inZone reports whether a point is in or near China, and not farther from its zone than real maps reach.

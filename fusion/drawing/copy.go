@@ -37,8 +37,11 @@ func nameReader(all []byte) func([]byte) string {
 	}
 }
 
+// placing converts coordinates of a file to WGS 84.
+type placing func(stated datum, x, y float64) projection.Degrees
+
 // copy copies and counts everything that can be drawn, and converts its coordinates.
-func (d *Drawing) copy(from *shapeStore, name func([]byte) string, place func(x, y float64) (projection.Degrees, bool)) {
+func (d *Drawing) copy(from *shapeStore, name func([]byte) string, place placing) {
 	d.ink.steps = placeSteps
 	for i, s := range from.shapes {
 		text := name(from.nameOf(i))
@@ -48,7 +51,7 @@ func (d *Drawing) copy(from *shapeStore, name func([]byte) string, place func(x,
 		for fresh := false; r.more(); {
 			n, first := r.part()
 			fresh = fresh || first
-			if d.part(&r, s.kind, n, fresh, place) {
+			if d.part(&r, s, n, fresh, place) {
 				fresh = false
 			}
 		}
@@ -56,6 +59,9 @@ func (d *Drawing) copy(from *shapeStore, name func([]byte) string, place func(x,
 			d.ink.shapes = d.ink.shapes[:len(d.ink.shapes)-1]
 			d.ink.names = d.ink.names[:len(d.ink.names)-len(text)]
 			continue
+		}
+		if s.datum == gcj02 || s.datum == bd09 {
+			d.Corrected++
 		}
 		if text != "" {
 			d.Named++
@@ -70,13 +76,13 @@ func (d *Drawing) copy(from *shapeStore, name func([]byte) string, place func(x,
 }
 
 // part copies a line, a ring or points. It returns false if too few of the points have a valid position.
-func (d *Drawing) part(r *reader, k kind, n int, fresh bool, place func(x, y float64) (projection.Degrees, bool)) bool {
-	data := len(d.ink.data)
+func (d *Drawing) part(r *reader, s shape, n int, fresh bool, place placing) bool {
+	k, data := s.kind, len(d.ink.data)
 	kept := 0
 	for range n {
 		x, y := r.point()
-		p, there := place(x, y)
-		if !there || unknown(p.Lon, p.Lat) {
+		p := place(s.datum, x, y)
+		if !valid(p) || unknown(p.Lon, p.Lat) {
 			d.Skipped++
 			continue
 		}

@@ -14,7 +14,7 @@ import (
 
 // Options are what a person knows about a file.
 type Options struct {
-	Shifted bool // its coordinates were taken from a public map of China (GCJ-02)
+	Shifted bool // its coordinates were taken from a public map of China (GCJ-02), unless it says otherwise
 	// Meridian is the central meridian of coordinates in metres that have no zone number; 0: unknown.
 	Meridian float64
 }
@@ -25,7 +25,6 @@ type Drawing struct {
 	ink     shapeStore
 	folders []string
 	sample  []projection.Degrees
-	linked  bool // a file has links to other files
 	plain   bool // the file can be kept unchanged
 }
 
@@ -54,6 +53,12 @@ type Summary struct {
 	// number of points whose names were left out.
 	Within  float64 `json:"within,omitempty"`
 	Unnamed int     `json:"unnamed,omitempty"`
+	// Corrected counts the objects that the file marks as GCJ-02 or BD-09. They were moved to their true places.
+	Corrected int `json:"corrected,omitempty"`
+	// These parts of the file are left out: rows marked as deleted, pictures, and links to other files.
+	Deleted  int `json:"deleted,omitempty"`
+	Pictures int `json:"pictures,omitempty"`
+	Links    int `json:"links,omitempty"`
 }
 
 // MaxFile is the maximum size of a map, both packed and unpacked.
@@ -81,15 +86,25 @@ func Read(f io.ReadSeeker, o Options) (*Drawing, error) {
 		err = d.text(f, newShapeCollector(d.folders), o)
 	}
 	if err == nil && d.Points+d.Lines+d.Areas == 0 {
-		if err = errEmpty(); d.linked {
-			err = fusion.E(fusion.BadRequest, "layer_linked", "the file has nothing but links to other files")
-		}
+		err = d.whyEmpty()
 	}
 	if err != nil {
 		return nil, err
 	}
 	d.Near = nearest(middle(d.sample))
 	return d, nil
+}
+
+func (d *Drawing) whyEmpty() error {
+	switch {
+	case d.Pictures > 0:
+		return fusion.E(fusion.BadRequest, "layer_picture", "the file has only pictures, and a layer has points, lines and areas")
+	case d.Deleted > 0:
+		return fusion.E(fusion.BadRequest, "layer_deleted", "all objects of the file are marked as deleted")
+	case d.Links > 0:
+		return fusion.E(fusion.BadRequest, "layer_linked", "the file has nothing but links to other files")
+	}
+	return errEmpty()
 }
 
 func errEmpty() error {
@@ -138,7 +153,7 @@ func (d *Drawing) text(f io.ReadSeeker, p *shapeCollector, o Options) error {
 func (d *Drawing) add(p *shapeCollector, o Options) error {
 	d.folders = p.folders
 	d.Skipped += p.skipped
-	d.linked = d.linked || p.linked
+	d.Deleted, d.Pictures, d.Links = d.Deleted+p.deleted, d.Pictures+p.pictures, d.Links+p.links
 	if len(p.sample) == 0 {
 		return nil
 	}
@@ -149,18 +164,20 @@ func (d *Drawing) add(p *shapeCollector, o Options) error {
 	if err != nil {
 		return err
 	}
-	g.shifted = o.Shifted
+	assumed := unshifted
+	if o.Shifted {
+		assumed = gcj02
+	}
 	if !d.Metres { // if an archive has several maps, show the one in metres, since it needs checking most
 		d.Projection, d.Metres = g.Name, g.Flat
 	}
 	d.Datum = cmp.Or(d.Datum, g.Datum)
-	d.plain = !g.Flat && !g.swapped && !g.shifted && !p.foreign
+	d.plain = !g.Flat && !g.swapped && !o.Shifted && !p.foreign
 	for _, at := range p.sample {
-		d.sample = append(d.sample, g.place(at[0], at[1]))
+		d.sample = append(d.sample, assumed.correct(g.place(at[0], at[1])))
 	}
-	d.copy(&p.ink, nameReader(p.ink.names), func(x, y float64) (projection.Degrees, bool) {
-		at := g.place(x, y)
-		return at, valid(at)
+	d.copy(&p.ink, nameReader(p.ink.names), func(stated datum, x, y float64) projection.Degrees {
+		return cmp.Or(stated, assumed).correct(g.place(x, y))
 	})
 	return nil
 }

@@ -31,6 +31,7 @@ type shapeStore struct {
 // shape is an object of a map, or a part of one. Its data and name end where those of the next shape begin.
 type shape struct {
 	kind   kind
+	datum  datum // as the file states it for this object
 	folder uint16
 	data   uint32
 	name   uint32

@@ -36,9 +36,11 @@ func readShapefile(r io.Reader, p *shapeCollector, names *table) error {
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		name := names.next()
-		if err == nil {
-			s.left = 2 * int64(binary.BigEndian.Uint32(record[4:]))
+		name, deleted := names.next()
+		s.left = 2 * int64(binary.BigEndian.Uint32(record[4:]))
+		if deleted {
+			p.deleted++
+		} else if err == nil {
 			err = s.record()
 		}
 		if err == nil {

@@ -70,15 +70,20 @@ func headOf(name []byte) string {
 	return string(text)
 }
 
-// next returns the name in the next row, in the table's encoding.
-func (t *table) next() string {
+// next returns the name in the next row, in the table's encoding. GIS programs only mark a row as deleted
+// until the file is packed.
+func (t *table) next() (name string, deleted bool) {
 	if t == nil || len(t.row) == 0 {
-		return ""
+		return "", false
 	}
 	if _, err := io.ReadFull(t.r, t.row); err != nil {
 		t.row = nil
-		return ""
+		return "", false
 	}
+	return t.name(), t.row[0] == '*'
+}
+
+func (t *table) name() string {
 	var n naming
 	for _, c := range t.columns {
 		if value := bytes.Trim(t.row[c.from:c.to], " \x00"); c.rank > 0 && len(value) > 0 {

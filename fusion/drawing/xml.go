@@ -20,6 +20,8 @@ type markup struct {
 	path     []string // names of the elements around the next token
 	folders  []uint16 // the folders around the present one
 	naming   naming
+	datum    datum  // of the present placemark
+	before   int    // points before the present shape
 	property string // the property whose value comes next
 	text     []byte
 	tuple    tuple
@@ -77,11 +79,15 @@ func (m *markup) start(e xml.StartElement) error {
 	case "Folder", "Document":
 		m.folders = append(m.folders, m.folder)
 	case "Placemark", "wpt", "rte", "trk":
-		m.naming = naming{}
+		m.naming, m.datum, m.before = naming{}, unstated, m.points
+	case "LineString", "Track":
+		m.before = m.points
 	case "Data", "SimpleData":
 		m.property = attribute("name")
 	case "NetworkLink":
-		m.linked = true
+		m.links++
+	case "GroundOverlay", "PhotoOverlay":
+		m.pictures++
 	}
 	if name == "wpt" || name == "rtept" || name == "trkpt" {
 		lon, err1 := strconv.ParseFloat(strings.TrimSpace(attribute("lon")), 64)
@@ -134,7 +140,11 @@ func (m *markup) end(name string) error {
 	case "Point":
 		return m.endShape(dots)
 	case "LineString", "Track":
-		return m.endShape(lines)
+		return m.endLine()
+	case "OvCoordType":
+		var err error
+		m.datum, err = datumNamed(text)
+		return err
 	case "LinearRing":
 		if parent != "outerBoundaryIs" && parent != "innerBoundaryIs" {
 			return m.endShape(lines)
@@ -146,15 +156,22 @@ func (m *markup) end(name string) error {
 	case "Folder", "Document":
 		m.folder, m.folders = m.folders[len(m.folders)-1], m.folders[:len(m.folders)-1]
 	case "Placemark", "wpt", "rte", "trk":
-		k := lines
-		if name == "wpt" {
-			k = dots
+		err := m.endLine()
+		for i := m.first; i < len(m.ink.shapes); i++ {
+			m.ink.shapes[i].datum = m.datum
 		}
-		err := m.endShape(k)
 		m.endObject(m.naming.name)
 		return err
 	}
 	return nil
+}
+
+// endLine ends a line or a track. With only one point it is drawn as that point.
+func (m *markup) endLine() error {
+	if m.points == m.before+1 {
+		return m.endShape(dots)
+	}
+	return m.endShape(lines)
 }
 
 func (m *markup) named(parent, text string) {

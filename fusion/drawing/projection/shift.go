@@ -32,3 +32,12 @@ func shift(p Degrees) Degrees {
 		Lat: p.Lat + degrees(north/(krasovsky.a*(1-squared)/(w*math.Sqrt(w)))),
 	}
 }
+
+// UnshiftBaidu converts a position from Baidu's maps (BD-09), which shift GCJ-02 once more, to the true one.
+func UnshiftBaidu(p Degrees) Degrees {
+	const wave = math.Pi * 3000 / 180
+	x, y := p.Lon-0.0065, p.Lat-0.006
+	radius := math.Hypot(x, y) - 0.00002*math.Sin(y*wave)
+	angle := math.Atan2(y, x) - 0.000003*math.Cos(x*wave)
+	return Unshift(Degrees{Lon: radius * math.Cos(angle), Lat: radius * math.Sin(angle)})
+}

@@ -6,6 +6,7 @@ const reasonZh = {
   layer_format: '不认识这种文件。可以用 GeoJSON、KML、KMZ、GPX，以及打包成 ZIP 的 Shapefile。', layer_packed: '只能打开 ZIP 压缩包。请解压后用 ZIP 格式重新压缩。',
   layer_shapefile: 'Shapefile 由几个文件组成：请把同名的 .shp、.dbf、.prj 一起打包成 ZIP 再选。', bad_archive: '压缩包已损坏，打不开。', layer_locked: '压缩包有密码。请去掉密码后重新压缩。',
   layer_projection: '这种投影无法换算。请在制图软件中转成 CGCS2000 经纬度后导出。', layer_linked: '文件里只有指向其他文件的链接，没有内容。请另存为完整的 KMZ。',
+  layer_picture: '文件里只有图片，没有点、线、面。底图暂不支持影像图片。', layer_deleted: '文件里的对象都已标记为删除。',
   layer_meridian: '坐标以米为单位，但没有带号，不知道在哪里。请选择中央经线，浙江一般是 120°。', layer_coordinates: '坐标既不是经纬度，也不是带号加米，不知道在哪里。请在制图软件中转成 CGCS2000 经纬度后导出。',
 }
 const reasonEn: Record<keyof typeof reasonZh, string> = {
@@ -20,6 +21,8 @@ const reasonEn: Record<keyof typeof reasonZh, string> = {
   layer_locked: 'The archive has a password.',
   layer_projection: 'This projection is not known. Convert the map to degrees of CGCS2000 or WGS 84.',
   layer_linked: 'The file has nothing but links to other files. Save it as a whole KMZ.',
+  layer_picture: 'The file has only pictures. A layer has points, lines and areas.',
+  layer_deleted: 'All objects of the file are marked as deleted.',
   layer_meridian: 'The coordinates are metres without the number of a zone. Choose the central meridian.',
   layer_coordinates: 'The coordinates are neither degrees nor those of a zone. Convert them to degrees of CGCS2000 or WGS 84.',
 }
@@ -33,6 +36,8 @@ export const zh = {
   lies: '位于{city}以{wind}约 {far}', lies_at: '位于{city}', size: '，东西 {wide}、南北 {high}', far_out: '位于 {at}，不在国内',
   taken: '坐标按 {how} 换算', datum_off: '{name}坐标与现行坐标可能相差几十米到一百多米。', skipped: '有 {n} 处没有坐标或无法绘制，已略去。', within: '为使各席位显示流畅，线条已按 {n} 米精度简化。',
   unnamed: '点太多，有 {n} 个点只画位置、不显示名称。',
+  corrected: '文件注明有 {n} 处是 GCJ-02 或百度坐标，已自动纠偏。', deleted: '有 {n} 处在文件里已标记为删除，未导入。',
+  pictures: '文件里的 {n} 张图片未导入。', links: '文件里有 {n} 个指向其他文件的链接，其内容未导入。',
   away: '离人员所在位置最近也有 {far}，请核对坐标系和中央经线。', reason: reasonZh,
 }
 
@@ -50,5 +55,8 @@ export const en: { [K in keyof typeof zh]: (typeof zh)[K] extends string ? strin
   taken: 'Coordinates are taken for {how}', datum_off: 'Places in {name} may be some ten to 150 m off.',
   skipped: '{n} parts have no coordinates or cannot be drawn, and are left out.',
   within: 'Lines are drawn to within {n} m, so that every console can show them.', unnamed: '{n} points are drawn without their names, as there are so many.',
+  corrected: 'The file marks {n} objects as GCJ-02 or BD-09. They were corrected.',
+  deleted: '{n} objects are marked as deleted, and are left out.', pictures: '{n} pictures are left out.',
+  links: '{n} links to other files are left out.',
   away: 'It is {far} from the nearest unit: check the datum and the central meridian.', reason: reasonEn,
 }

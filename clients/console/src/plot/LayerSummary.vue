@@ -55,6 +55,10 @@ const away = computed(() => {
     <p v-if="file.metres" class="dim">{{ $t('layers.taken', { how: file.projection }) }}</p>
     <p v-if="file.datum" class="warn">{{ $t('layers.datum_off', { name: file.datum }) }}</p>
     <p v-if="file.skipped" class="warn">{{ $t('layers.skipped', { n: file.skipped }) }}</p>
+    <p v-if="file.corrected">{{ $t('layers.corrected', { n: file.corrected }) }}</p>
+    <p v-if="file.deleted" class="warn">{{ $t('layers.deleted', { n: file.deleted }) }}</p>
+    <p v-if="file.pictures" class="warn">{{ $t('layers.pictures', { n: file.pictures }) }}</p>
+    <p v-if="file.links" class="warn">{{ $t('layers.links', { n: file.links }) }}</p>
     <p v-if="file.within" class="dim">{{ $t('layers.within', { n: file.within }) }}</p>
     <p v-if="file.unnamed" class="dim">{{ $t('layers.unnamed', { n: file.unnamed }) }}</p>
   </div>

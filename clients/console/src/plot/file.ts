@@ -8,6 +8,7 @@ export interface LayerFile {
   hash: string; size: number; points: number; lines: number; areas: number; named: number; skipped?: number; some?: string[]; folders?: string[]
   south: number; west: number; north: number; east: number; near?: { name: string; metres: number; bearing: number }
   projection: string; datum?: string; metres?: boolean; within?: number; unnamed?: number
+  corrected?: number; deleted?: number; pictures?: number; links?: number
 }
 /** The user's corrections: that positions are shifted (GCJ-02), or the central meridian as typed. */
 export interface Said { datum?: 'gcj02'; meridian?: string }

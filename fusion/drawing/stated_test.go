@@ -1,0 +1,67 @@
+package drawing_test
+
+import (
+	"encoding/json"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/drawing"
+)
+
+func TestEachPlacemarkIsReadInTheDatumThatItStates(t *testing.T) {
+	const at = "<Point><coordinates>119.4812,28.4491,0</coordinates></Point>"
+	const file = "<kml><Document>" +
+		"<Placemark><name>甲</name><OvCoordType>GCJ02</OvCoordType>" + at + "</Placemark>" +
+		"<Placemark><name>乙</name>" + at + "<OvCoordType>CGCS2000</OvCoordType></Placemark>" +
+		"<Placemark><name>丙</name><Point><coordinates>119.487747,28.454943</coordinates></Point><OvCoordType>BD09</OvCoordType></Placemark>" +
+		"<Placemark><name>丁</name>" + at + "</Placemark></Document></kml>"
+	corrected, written84 := [2]float64{119.47622, 28.45227}, [2]float64{119.4812, 28.4491}
+	// A person's choice applies only where the file says nothing, so no place is corrected twice.
+	for shifted, unstated := range map[bool][2]float64{false: written84, true: corrected} {
+		d, err := drawing.Read(strings.NewReader(file), drawing.Options{Shifted: shifted})
+		if err != nil || d.Corrected != 2 {
+			t.Fatalf("%+v, %v", d, err)
+		}
+		_, features := written(t, d)
+		for i, want := range [][2]float64{corrected, written84, corrected, unstated} {
+			var got [][2]float64
+			if err := json.Unmarshal(features[i].Geometry.Coordinates, &got); err != nil {
+				t.Fatal(err)
+			}
+			if math.Hypot(got[0][0]-want[0], got[0][1]-want[1]) > 2e-5 {
+				t.Errorf("placemark %d lies at %v, want %v", i, got, want)
+			}
+		}
+	}
+}
+
+func TestADeletedObjectIsNotDrawn(t *testing.T) {
+	shp := shapes(1, [][2]float64{{120, 28}}) + shapes(1, [][2]float64{{121, 29}})[100:]
+	dbf := strings.Replace(rows("NAME", "旧安置点", "新安置点"), "\r ", "\r*", 1)
+	d := read(t, packed(t, "a.shp", shp, "a.dbf", dbf))
+	if d.Points != 1 || d.Deleted != 1 || d.West != 121 || !slices.Equal(d.Some, []string{"新安置点"}) {
+		t.Errorf("%+v", d.Summary)
+	}
+}
+
+func TestATrackOfOnePointIsAPointAndPicturesAreNamed(t *testing.T) {
+	const picture = "<GroundOverlay><Icon><href>a.png</href></Icon></GroundOverlay>"
+	if d := read(t, `<gpx><trk><trkseg><trkpt lat="28.1" lon="120.1"/></trkseg></trk></gpx>`); d.Points != 1 {
+		t.Errorf("GPX: %+v", d.Summary)
+	}
+	d := read(t, "<kml>"+picture+"<NetworkLink/><Placemark><gx:Track><gx:coord>120.1 28.1 5</gx:coord></gx:Track></Placemark></kml>")
+	if d.Points != 1 || d.Pictures != 1 || d.Links != 1 {
+		t.Errorf("KML: %+v", d.Summary)
+	}
+	for file, reason := range map[string]string{
+		"<kml>" + picture + "</kml>":                                        "layer_picture",
+		"<kml><Placemark><OvCoordType>BJ54</OvCoordType></Placemark></kml>": "layer_projection",
+	} {
+		if _, err := drawing.Read(strings.NewReader(file), drawing.Options{}); fusion.ReasonOf(err) != reason {
+			t.Errorf("%v, want %s", err, reason)
+		}
+	}
+}
