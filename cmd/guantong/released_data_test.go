@@ -89,7 +89,8 @@ func TestTheDataOfEveryReleaseOpensWhole(t *testing.T) {
 	for _, name := range released.Files(t, "data.tar.gz") {
 		all := listening(t, unpack(t, name))
 		s := opened(t, all)
-		now := answers(t, s)
+		file := filepath.Join(filepath.Dir(name), "expect.json")
+		now := answers(t, s, expected(t, file))
 		if released.Making(filepath.Base(filepath.Dir(name))) {
 			text, err := json.MarshalIndent(now, "", " ")
 			if err != nil {
@@ -97,7 +98,7 @@ func TestTheDataOfEveryReleaseOpensWhole(t *testing.T) {
 			}
 			released.Write(t, "expect.json", append(text, '\n'))
 		}
-		want := expected(t, filepath.Join(filepath.Dir(name), "expect.json"))
+		want := expected(t, file)
 		holds(t, name, want, now)
 		if err := errors.Join(s.abandon(), s.close(), os.RemoveAll(filepath.Join(all["data"], "record", "state"))); err != nil {
 			t.Fatal(err)
@@ -132,8 +133,8 @@ func expected(t *testing.T, name string) (want map[string]any) {
 }
 
 // answers returns all that a site shows of its data: the hash of its state, the API's answers to the
-// questions of every release, and the hashes of its recordings and files.
-func answers(t *testing.T, s *server) map[string]any {
+// paths in asked, and the hashes of its recordings and files.
+func answers(t *testing.T, s *server, asked map[string]any) map[string]any {
 	t.Helper()
 	user, there := state.Find(s.node, (*state.View).User, "admin")
 	token, _, err := s.api.sessions.Open("admin", user.Epoch)
@@ -152,17 +153,15 @@ func answers(t *testing.T, s *server) map[string]any {
 	}
 	sum := func(path string) any { return fmt.Sprintf("%x", sha256.Sum256(get(path))) }
 	out, bursts, contents := map[string]any{"state": s.stateHash(t)}, map[string]any{}, map[string]any{}
-	for _, name := range released.Files(t, "expect.json") {
-		for path := range expected(t, name) {
-			if !strings.HasPrefix(path, "/") {
-				continue
-			}
-			var answer any
-			if err := exactly(get(path), &answer); err != nil {
-				t.Errorf("%s: %v", path, err)
-			}
-			out[path] = answer
+	for path := range asked {
+		if !strings.HasPrefix(path, "/") {
+			continue
 		}
+		var answer any
+		if err := exactly(get(path), &answer); err != nil {
+			t.Errorf("%s: %v", path, err)
+		}
+		out[path] = answer
 	}
 	list, _ := state.Look(s.node, func(v *state.View) ([]state.Burst, error) { return v.Bursts(state.BurstFilter{}) })
 	for _, b := range list {
