@@ -155,6 +155,10 @@ const (
 	ExerciseEnd   Type = 429 // state.IDKey
 	InjectPlay    Type = 430 // state.InjectChange
 
+	PeerHeard  Type = 460 // state.IncarnationHearing
+	PeerFollow Type = 461 // state.IncarnationChoice
+	ReleaseSet Type = 462 // state.ReleaseName
+
 	PeopleImport  Type = 250 // state.ImportStep: progress of an import of people
 	SheetsPrinted Type = 251 // state.SheetsPrinted
 )

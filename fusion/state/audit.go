@@ -89,6 +89,8 @@ func audited(t command.Type) string {
 		return "peer.set"
 	case command.PeerCut:
 		return "peer.cut"
+	case command.PeerFollow:
+		return "peer.follow"
 	case command.GroupShare:
 		return "group.share"
 	}

@@ -99,6 +99,14 @@ const (
 // "a", incident of an active chain; "n", year → last issue; "s" → ReportRules.
 const tReport kv.Table = 0xA0
 
+// The tables of other sites' incarnations and releases.
+const (
+	tLineage kv.Table = 0xC6 // "l", site → Lineage; "r", site → RivalReport
+	// tRelease: "o" → our Release; "p", site, incarnation → Release; "u", site → Unshown; "m", site, ID of a long
+	// message → nothing; "f" → flashRoute.
+	tRelease kv.Table = 0xC7
+)
+
 // The tables of notices.
 const (
 	// tNotice: "n", ID → Notice; "o", ID of an open one; "d", ID of one with evidence to report; "c", unit →
