@@ -20,8 +20,8 @@ import (
 
 const (
 	authorityLife = 20 * 365 * 24 * time.Hour
-	// leafLife is the longest that browsers accept from a private CA.
-	leafLife = 825 * 24 * time.Hour
+	// leafLife and backdate together stay well below 825 days, the most that Apple's devices accept.
+	leafLife = 729 * 24 * time.Hour
 	// renewBefore is how long before its end a certificate is replaced.
 	renewBefore = 30 * 24 * time.Hour
 	// backdate makes a new certificate valid for clocks that are slow.
@@ -132,14 +132,17 @@ func (a *Authority) Issue(names []string, now time.Time) (chain, key []byte, err
 	return append(chain, a.Certificate()...), key, err
 }
 
-// Fits reports whether a certificate comes from this CA, is valid for all names, has begun, and doesn't end
-// soon. A certificate that was made while the clock was ahead hasn't begun.
+// Fits reports whether a certificate comes from this CA, is valid for all names, has begun, doesn't end soon,
+// and lives no longer than a new one. A certificate that was made while the clock was ahead hasn't begun.
 func (a *Authority) Fits(c tls.Certificate, names []string, now time.Time) bool {
 	if len(c.Certificate) == 0 {
 		return false
 	}
 	leaf, err := x509.ParseCertificate(c.Certificate[0])
 	if err != nil || leaf.CheckSignatureFrom(a.cert) != nil || now.Before(leaf.NotBefore) || now.After(leaf.NotAfter.Add(-renewBefore)) {
+		return false
+	}
+	if leaf.NotAfter.Sub(leaf.NotBefore) > backdate+leafLife {
 		return false
 	}
 	return !slices.ContainsFunc(names, func(n string) bool { return leaf.VerifyHostname(n) != nil })
