@@ -57,20 +57,33 @@ func TestOnePressesAndTheOthersAreTold(t *testing.T) {
 	heard(t, toBob, talk.Revoked)
 }
 
-// A press for several groups is refused as a whole, so the floor of the first stays free.
-func TestARefusedPressAsksInNoGroup(t *testing.T) {
+func TestOneRefusedGroupDoesNotBlockTheOthersOfAPress(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	h.Do(command.GroupSet, state.Group{Number: 11003, Name: "抢险", Kind: state.TalkGroup, Precedence: fusion.Immediate})
 	h.Do(command.MemberSet, state.Member{Group: 11003, Unit: 12001, Talk: true})
-	urgent, routine := fusion.GroupTalk(11003), fusion.GroupTalk(11001)
-	alice := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), -1, sdk.Handler{}))
+	urgent, routine, gone := fusion.GroupTalk(11003), fusion.GroupTalk(11001), fusion.GroupTalk(11009)
+	floor := make(chan talk.Indication, 64)
+	handler := sdk.Handler{Floor: func(i talk.Indication) { floor <- i }}
+	alice := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), -1, handler))
 	must[wire.TalkState](t)(alice.Join(t.Context(), urgent, false))
 	must[wire.TalkState](t)(alice.Join(t.Context(), routine, false))
 	immediate := fusion.Immediate
-	_, err := alice.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{urgent, routine}, Precedence: &immediate})
+
+	_, err := alice.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{routine, gone}, Precedence: &immediate})
 	wants(t, err, "precedence")
-	if st, _ := h.Talks.State(urgent); !st.Burst.IsZero() {
-		t.Errorf("%s talks after a refused press", st.Name)
+
+	all := sdk.Press{Talks: []fusion.Talk{gone, routine, urgent}, Precedence: &immediate}
+	press := must[fusion.ID](t)(alice.Press(t.Context(), all))
+	for _, want := range []talk.Indication{{Talk: gone, Cause: "not_joined"}, {Talk: routine, Cause: "precedence"}} {
+		if i := heard(t, floor, talk.Denied); i.Talk != want.Talk || i.Cause != want.Cause || i.Request != press {
+			t.Errorf("denied: %+v, want %s for %s", i, want.Cause, want.Talk)
+		}
+	}
+	if st, _ := h.Talks.State(urgent); st.Talker != 12001 {
+		t.Errorf("the talker in the group that may be asked is %d", st.Talker)
+	}
+	if st, _ := h.Talks.State(routine); !st.Burst.IsZero() {
+		t.Errorf("%s talks where the press was refused", st.Name)
 	}
 }
 

@@ -132,9 +132,16 @@ func (c *conn) press(_ context.Context, f clientFrame, st *sight) error {
 	if f.Request.IsZero() {
 		f.Request = c.s.d.NewID()
 	}
-	err := c.speech.Press(f.Request, f.Talks, func(t fusion.Talk) (talk.Request, error) { return c.s.floorRequest(st, t, f) })
-	if err == nil && f.BreakIn {
-		for _, t := range f.Talks {
+	var asked []fusion.Talk
+	err := c.speech.Press(f.Request, f.Talks, func(t fusion.Talk) (talk.Request, error) {
+		q, err := c.s.floorRequest(st, t, f)
+		if err == nil {
+			asked = append(asked, t)
+		}
+		return q, err
+	})
+	if f.BreakIn {
+		for _, t := range asked {
 			c.s.audit.used(st.caller, identity.BreakIn, t.String())
 		}
 	}

@@ -1,6 +1,7 @@
 package participant
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -234,24 +235,39 @@ func (p *Participant) Mic(t fusion.Talk, on bool) error {
 }
 
 // Press asks for the floor in one conversation or in several at once (多选). request makes the request for
-// each. A press that is refused asks nowhere.
+// each. A conversation that can't be asked is answered with Denied, and doesn't block the others. If none can
+// be asked, Press only returns the first reason.
 func (p *Participant) Press(press fusion.ID, talks []fusion.Talk, request func(fusion.Talk) (talk.Request, error)) error {
 	p.key.Lock()
 	defer p.key.Unlock()
-	legs, requests := make([]*leg, len(talks)), make([]talk.Request, len(talks))
-	for i, t := range talks {
-		if legs[i] = p.find(t); legs[i] == nil {
-			return fusion.E(fusion.Conflict, "not_joined", "join %s first", t)
-		}
-		var err error
-		if requests[i], err = request(t); err != nil {
-			return err
+	var first error
+	var denials []talk.Indication
+	for _, t := range talks {
+		if err := p.ask(t, press, request); err != nil {
+			first = cmp.Or(first, err)
+			denials = append(denials, talk.Indication{Talk: t, Kind: talk.Denied, Request: press, Cause: fusion.ReasonOf(err)})
 		}
 	}
-	for i, l := range legs {
-		l.ask(requests[i], press)
+	if len(denials) == len(talks) {
+		return first
+	}
+	for _, i := range denials {
+		p.client.Floor(i)
 	}
 	return nil
+}
+
+// ask asks for the floor in one conversation. p.key is held.
+func (p *Participant) ask(t fusion.Talk, press fusion.ID, request func(fusion.Talk) (talk.Request, error)) error {
+	l := p.find(t)
+	if l == nil {
+		return fusion.E(fusion.Conflict, "not_joined", "join %s first", t)
+	}
+	q, err := request(t)
+	if err == nil {
+		l.ask(q, press)
+	}
+	return err
 }
 
 // Release releases the floor in the given conversations, or in all if there are none.
