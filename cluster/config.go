@@ -36,6 +36,8 @@ type Config struct {
 	Join      bool
 	// ReadOnly opens the applied state for View only. The node doesn't run Raft.
 	ReadOnly bool
+	// Serves marks a server's node, as opposed to a tool's. It keeps a ballast file, and opens on a full disk.
+	Serves bool
 	// Peers sends requests to other nodes; nil if the node is alone. Hold is how long a proposal waits for a
 	// leader; default 10 s.
 	Peers Peers

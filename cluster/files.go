@@ -95,6 +95,9 @@ func (n *Node) local(cmd command.Command) error {
 // HeldFiles returns the files named by commands in this node's outbox. The state doesn't name them yet, so
 // they must be kept for the outbox.
 func (n *Node) HeldFiles() (map[string]bool, error) {
+	if n.full != nil {
+		return nil, n.full // the outbox isn't open
+	}
 	if n.outbox == nil || n.Held() == 0 {
 		return map[string]bool{}, nil
 	}

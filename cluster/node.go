@@ -50,6 +50,10 @@ type Node struct {
 	outbox    *outbox
 	restoring atomic.Bool // a snapshot is being loaded while the node serves an older state
 
+	shares    shares
+	noBallast sync.Once // logs that the ballast file can't be created
+	full      error     // set if the node was opened without writing: see openFull
+
 	closing sync.Once
 	done    chan struct{}
 }
@@ -73,6 +77,11 @@ func Open(ctx context.Context, cfg Config) (*Node, error) {
 }
 
 func (n *Node) open(ctx context.Context) error {
+	if n.cfg.Serves {
+		if full := n.critical(); full != nil {
+			return n.openFull(full)
+		}
+	}
 	if err := n.openStore(); err != nil || n.cfg.ReadOnly {
 		return err
 	}
@@ -107,6 +116,11 @@ func (n *Node) openStore() error {
 	if err != nil {
 		return err
 	}
+	return n.readState()
+}
+
+// readState prepares the events, the clocks and the fsm from the open store.
+func (n *Node) readState() error {
 	applied, last, err := readApplied(n.store)
 	if err != nil {
 		return err
@@ -118,7 +132,7 @@ func (n *Node) openStore() error {
 	n.turn.next()
 	n.fsm = &fsm{
 		observe: n.clock.observe, alone: n.alone, machine: n.machine, store: n.store, events: n.events, applied: applied,
-		room:    func(full error) bool { return n.awaitRoom(full, n.guard.Critical) },
+		room:    func(full error) bool { return n.awaitRoom(full, n.critical) },
 		stopped: make(chan struct{}), closed: n.done,
 	}
 	return n.islandOr(n.fsm.readVersion())
@@ -278,6 +292,10 @@ func (n *Node) lead(ctx context.Context) error {
 // returns an error when the node can no longer serve because its log failed or the state can't be applied.
 // The caller then reopens the node, or goes on as an island.
 func (n *Node) Run(ctx context.Context) error {
+	if n.full != nil {
+		return n.runFull(ctx)
+	}
+	n.mindReserve()
 	ticker := time.NewTicker(n.cfg.Retention.Every)
 	defer ticker.Stop()
 	var minding sync.WaitGroup
@@ -309,6 +327,7 @@ func (n *Node) Run(ctx context.Context) error {
 			n.log.ErrorContext(ctx, "this node goes on as an island until it is upgraded", "error", n.fsm.failed())
 			stopped = nil
 		case <-ticker.C:
+			n.mindReserve()
 			if err := n.retain(ctx); err != nil {
 				n.log.WarnContext(ctx, "retention waits", "error", err)
 			}

@@ -63,7 +63,7 @@ func (n *Node) Propose(ctx context.Context, cmd command.Command) (state.Result, 
 	if err != nil {
 		return state.Result{}, err
 	}
-	if err := n.spread(ctx, cmd); err != nil {
+	if err := n.spread(ctx, cmd); err != nil && !n.goesWithoutFiles(cmd, err) {
 		return state.Result{}, err
 	}
 	if n.cfg.Peers == nil {
@@ -177,6 +177,9 @@ func (n *Node) serving() error {
 	case <-n.done:
 		return fusion.E(fusion.Broken, "closed", "%v", ErrClosed)
 	default:
+	}
+	if n.full != nil {
+		return n.full
 	}
 	if err := n.raftlog.Err(); err != nil {
 		return fusion.E(fusion.Broken, "log_failed", "%v", err)

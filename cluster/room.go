@@ -41,16 +41,6 @@ func (n *Node) room(data []byte) error {
 	return fusion.E(fusion.CutOff, "no_leader", "this node's disk is full, and it hands leadership over: %v", full)
 }
 
-// pressing lists the commands that may use the reserve: alerts must get through, and removing things makes
-// room.
-var pressing = []command.Type{command.AlertRaise, command.AlertAck, command.AlertClear, command.AlertEscalate, command.Expire, command.EventsTrim}
-
-// presses reports whether an encoded command may use the reserve now.
-func (n *Node) presses(data []byte) bool {
-	cmd, err := command.Decode(data)
-	return err == nil && slices.Contains(pressing, cmd.Type) && n.guard.Critical() == nil
-}
-
 // guardRoom hands leadership over when this node's disk is down to its reserve and another voter's is not.
 func (n *Node) guardRoom(ctx context.Context) {
 	full := n.guard.Check(0)

@@ -22,11 +22,13 @@ type Status struct {
 	Pending    int          `json:"pending"`    // proposals under way
 	DiskFree   uint64       `json:"disk_free"`  // octets
 	Reserve    uint64       `json:"disk_reserve"`
-	StateSize  int64        `json:"state_size"`     // octets on the disk
-	ClockAhead uint64       `json:"clock_ahead"`    // stamps of other nodes that were more than 5 minutes ahead
-	ClockJump  bool         `json:"clock_jump"`     // the wall clock jumped ahead by over a week (Node.TrustClock)
-	Age        int64        `json:"age_ms"`         // how outdated a view on this node may be, ms
-	Held       int          `json:"held,omitempty"` // accepted here without a quorum, not replicated yet
+	Ballast    int64        `json:"disk_ballast"`        // octets that the node can free by itself
+	DiskFull   bool         `json:"disk_full,omitempty"` // not even alerts can be recorded
+	StateSize  int64        `json:"state_size"`          // octets on the disk
+	ClockAhead uint64       `json:"clock_ahead"`         // stamps of other nodes that were more than 5 minutes ahead
+	ClockJump  bool         `json:"clock_jump"`          // the wall clock jumped ahead by over a week (Node.TrustClock)
+	Age        int64        `json:"age_ms"`              // how outdated a view on this node may be, ms
+	Held       int          `json:"held,omitempty"`      // accepted here without a quorum, not replicated yet
 	Version    uint32       `json:"cluster_version"`
 	Knows      uint32       `json:"knows_version"` // the highest cluster version that this program knows
 	FsyncP50   float64      `json:"fsync_p50_ms"`  // of the log's writes in the last minute
@@ -66,6 +68,8 @@ func (n *Node) Status() Status {
 	n.reign.mu.Unlock()
 	s.Nodes, _ = n.Nodes() // an unreadable state shows in Fault
 	s.DiskFree, _ = n.guard.Free()
+	s.Ballast = n.ballastSize()
+	s.DiskFull = n.full != nil || s.DiskFree+uint64(s.Ballast) < s.Reserve/4
 	if err := n.serving(); err != nil {
 		s.Fault = err.Error()
 	} else if err := n.guard.Check(0); err != nil {

@@ -53,6 +53,9 @@ func (c *caller) actor() Actor {
 	return a
 }
 
+// onPhone reports whether the caller is an enrolled phone.
+func (c *caller) onPhone() bool { return c.session != nil && !c.session.Phone.IsZero() }
+
 // mustChange reports whether the caller must change its password first. An enrolled phone knows none.
 func (c *caller) mustChange() bool { return c.user.MustChange && c.session.Phone.IsZero() }
 

@@ -115,6 +115,9 @@ func (s *Server) keep(r *http.Request, t command.Type, payload any) (id fusion.I
 }
 
 func (s *Server) keepAs(r *http.Request, id fusion.ID, t command.Type, payload any) (held bool, err error) {
+	if err := s.perPhone.write(callerOf(r), t); err != nil {
+		return false, err
+	}
 	cmd, err := s.build(callerOf(r), id, t, payload)
 	if err != nil {
 		return false, err

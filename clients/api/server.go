@@ -42,6 +42,7 @@ type Server struct {
 	exports  *tally  // running exports
 	outside  outsiders
 	flash    quota
+	perPhone *phoneQuota
 	tasks    jobs.Group // requests, WebSockets and the goroutines that they started
 	machine  *state.Machine
 	drawing  chan struct{} // full while a map is being read
@@ -66,6 +67,7 @@ func New(cfg Config, d Deps) (*Server, error) {
 	}
 	s.imports = imports{jobs: make(map[fusion.ID]*importJob), sheets: make(map[fusion.ID]sheetCount)}
 	s.maps.all = make(map[string]sentMap)
+	s.perPhone = newPhoneQuota(d.Now)
 	s.flash.each = s.cfg.FlashHour
 	s.rate = newLimiter(s.cfg.RatePerSource, s.cfg.Burst, d.Now)
 	s.situations.rate = newLimiter(situationRate, situationBurst, d.Now)

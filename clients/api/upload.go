@@ -20,8 +20,13 @@ import (
 const maxChunk = state.MaxFileSize + 1
 
 func (s *Server) beginUpload(r *http.Request, id fusion.ID, p files.Promise) (any, error) {
+	undo, err := s.perPhone.upload(callerOf(r), p, s.d.Now())
+	if err != nil {
+		return nil, err
+	}
 	u, err := s.d.Files.Begin(id, callerOf(r).user.Name, p)
 	if err != nil {
+		undo()
 		return nil, err
 	}
 	return s.uploaded(r, u)

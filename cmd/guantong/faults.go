@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/situation"
@@ -21,17 +23,25 @@ func (s *server) watchFaults(ctx context.Context) error {
 		} else {
 			live.Sites = sites
 		}
-		live.Nodes, live.Gateways = s.nodes.All(), s.gateways.All()
+		live.Nodes, live.Gateways = slices.DeleteFunc(s.nodes.All(), ownDisk), s.gateways.All()
 		faults := situation.Faults(live)
 		s.faults.Store(&faults)
 	}
 	return nil
 }
 
+// ownDisk reports whether the fault is this node's full disk, which its status names more exactly.
+func ownDisk(n wire.NodeState) bool { return n.Here && strings.Contains(n.Fault, "disk_reserve") }
+
 // siteStatus returns this node's status with the faults of the whole site.
 func (s *server) siteStatus() wire.Status {
-	if faults := s.faults.Load(); faults != nil {
-		return situation.WithFaults(s.status(), *faults)
+	st := s.status()
+	if s.node.Status().DiskFull { // a node that was opened on a full disk has no leader for that reason alone
+		st.Degraded = slices.DeleteFunc(st.Degraded, func(word string) bool { return word == "no_quorum" })
+		st.Degraded = append(st.Degraded, "disk_full")
 	}
-	return s.status()
+	if faults := s.faults.Load(); faults != nil {
+		return situation.WithFaults(st, *faults)
+	}
+	return st
 }

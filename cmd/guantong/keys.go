@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/folder"
@@ -75,7 +76,8 @@ func (s *server) certificate() (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	if err := errors.Join(s.vault.WriteFile(keyFile, key), folder.WriteFile(chainFile, chain)); err != nil {
+	err = errors.Join(s.vault.WriteFile(keyFile, key), folder.WriteFile(chainFile, chain))
+	if err != nil && !errors.Is(err, syscall.ENOSPC) { // on a full disk it serves from memory
 		return tls.Certificate{}, err
 	}
 	return tls.X509KeyPair(chain, key)

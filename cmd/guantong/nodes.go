@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster"
@@ -157,7 +158,7 @@ func (s *server) nodeCertificate(self trust.NodeName) (tls.Certificate, error) {
 	if err != nil {
 		return cert, err
 	}
-	if err := folder.WriteFile(chainFile, chain); err != nil {
+	if err := folder.WriteFile(chainFile, chain); err != nil && !errors.Is(err, syscall.ENOSPC) {
 		return cert, err
 	}
 	return tls.X509KeyPair(chain, key)

@@ -56,7 +56,7 @@ func (s *server) openKeys(context.Context) (err error) {
 func (s *server) openRecord(ctx context.Context) (err error) {
 	c := cluster.Config{
 		Dir: filepath.Join(s.cfg.Data, "record"), NodeID: s.cfg.Node, Key: s.recordKey(), Logger: s.log, Reserve: uint64(s.cfg.Disk.Reserve),
-		Files: siteFiles{s}, Low: s.lowPower,
+		Files: siteFiles{s}, Low: s.lowPower, Serves: s.serves,
 		Retention: s.cfg.Retention,
 	}
 	if s.port != nil {
@@ -115,11 +115,18 @@ func (s *server) openFiles(context.Context) (err error) {
 	s.files, err = files.Open(files.Config{
 		Dir: filepath.Join(s.cfg.Data, "files"), Vault: s.vault, Now: time.Now, Rand: rand.Reader,
 		Room: func(octets int64) error { return s.node.Guard().Check(int(octets)) },
+		UploadRoom: s.uploadRoom,
 	})
 	if err == nil {
 		s.shelf = s.newShelf()
 	}
 	return err
+}
+
+// uploadRoom stops uploads halfway from disk.warn down to the reserve. The rest is for messages and speech.
+func (s *server) uploadRoom(octets int64) error {
+	guard := s.node.Guard()
+	return guard.Check(int(octets) + max(int(s.cfg.Disk.Warn)/2, int(guard.Reserve()/4)))
 }
 
 func (s *server) openJournal(context.Context) (err error) {

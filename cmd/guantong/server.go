@@ -63,6 +63,7 @@ type server struct {
 	began      time.Time
 	out        io.Writer // shows the passwords of a new site
 	siteSource           // how the node gets its site
+	serves     bool      // false: a command that only opens the data directory
 	repairing  bool      // true: a command that restores, recovers, rejoins or rekeys the data directory
 
 	lock       *os.File
@@ -137,7 +138,7 @@ type siteSource struct {
 
 // newServer creates the parts in the order in which they need one another. Nothing is served yet.
 func newServer(ctx context.Context, c config, from siteSource, log *slog.Logger, out io.Writer) (*server, error) {
-	s := &server{cfg: c, log: log, out: out, began: time.Now(), siteSource: from}
+	s := &server{cfg: c, log: log, out: out, began: time.Now(), siteSource: from, serves: true}
 	for _, step := range []struct {
 		name string
 		make func(context.Context) error

@@ -35,6 +35,8 @@ type Config struct {
 	Vault      sealed.Vault // encrypts the contents; the zero Vault doesn't
 	// Room returns an error (fusion.Full) if so many more octets would use the disk's reserve. May be nil.
 	Room func(octets int64) error
+	// UploadRoom is the same for users' uploads, which stop earlier. May be nil.
+	UploadRoom func(octets int64) error
 }
 
 func (c Config) withDefaults() Config {
@@ -55,6 +57,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.Room == nil {
 		c.Room = func(int64) error { return nil }
+	}
+	if c.UploadRoom == nil {
+		c.UploadRoom = func(int64) error { return nil }
 	}
 	return c
 }

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -173,7 +174,11 @@ func (s *Store) allow(owner string, size int64) error {
 	case all > s.cfg.Total:
 		return fusion.E(fusion.Busy, "upload_quota", "too many uploads at once on this node")
 	}
-	return s.cfg.Room(all)
+	return s.uploadRoom(all)
+}
+
+func (s *Store) uploadRoom(octets int64) error {
+	return cmp.Or(s.cfg.Room(octets), s.cfg.UploadRoom(octets))
 }
 
 func (s *Store) file(id fusion.ID, ext string) string { return s.path(uploadDir, id.String()+ext) }
@@ -268,7 +273,7 @@ func (s *Store) Append(ctx context.Context, id fusion.ID, owner string, offset i
 	if offset != at {
 		return Upload{}, fusion.E(fusion.Conflict, "wrong_offset", "the upload goes on at %d, not at %d", at, offset)
 	}
-	if err := s.cfg.Room(u.Size - at); err != nil {
+	if err := s.uploadRoom(u.Size - at); err != nil {
 		return Upload{}, err
 	}
 	n, readErr, err := s.append(ctx, u, at, r)

@@ -434,6 +434,9 @@ func (q *Letters) Settled(now time.Time, p *Proposal, failed error) []Output {
 		x.left = left
 		rest = append(rest, x)
 	}
+	if fusion.FaultOf(failed) == fusion.Full && q.keepVital(b, rest) {
+		return q.out
+	}
 	alone := b.narrow(len(p.letters), moved, len(rest), failed)
 	for _, x := range rest {
 		if moved == 0 {
@@ -451,6 +454,23 @@ func (q *Letters) Settled(now time.Time, p *Proposal, failed error) []Output {
 		q.acknowledgeContent(c, false)
 	}
 	return q.out
+}
+
+// keepVital handles letters that a full disk has refused. Those that may not use its reserve go back to the
+// neighbour for later, because they would hold up alerts and warnings. It returns false if there were none.
+func (q *Letters) keepVital(b *batch, refused []arrival) bool {
+	if !slices.ContainsFunc(refused, func(x arrival) bool { return !state.VitalLetter(x.content) }) {
+		return false
+	}
+	for _, x := range refused {
+		if state.VitalLetter(x.content) {
+			b.add(x)
+			continue
+		}
+		q.rejected["disk_reserve"]++
+		q.feed(Reject{Link: x.link, Transfer: x.transfer, Later: true})
+	}
+	return true
 }
 
 // narrow makes the proposals smaller while the record refuses them for their size or has no room for all

@@ -104,7 +104,7 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
     </button>
     <button class="lights plain" data-testid="status-open" :title="$t('status.title')" @click="ui.status = true">
       <span v-if="allWorks" class="good">● {{ $t('light.well') }}</span>
-      <span v-if="link.up && trouble" class="warn" data-testid="trouble">▲ {{ trouble }}</span>
+      <span v-if="link.up && trouble" class="warn trouble" data-testid="trouble">▲ {{ trouble }}</span>
       <span v-if="!link.up" class="bad">✖ {{ $t('light.link') }}</span>
       <span
         data-testid="media-state" :data-connected="voice.connected" :data-connected-at="voice.connectedAt || undefined"
@@ -141,6 +141,8 @@ nav b { margin-left: .35rem; background: var(--wait); color: var(--wait-ink); bo
 nav b.urgent { background: var(--bad); color: var(--bad-ink); }
 .help { font-weight: 700; padding: .3rem .5rem; }
 .lights { white-space: nowrap; display: flex; align-items: center; gap: .45rem; font-size: .95rem; padding: .2rem .4rem; } .lights span:empty { display: none; }
+/* On two lines it is as narrow as 正常, so that the menu keeps its one line. */
+.trouble { max-width: 3.4em; white-space: normal; line-height: 1.15; font-weight: 600; }
 .who { display: grid; line-height: 1.15; text-align: left; padding: .15rem .6rem; }
 .who small { color: var(--dim); }
 .clock { display: grid; text-align: right; line-height: 1.1; } .clock b { font-size: 1.25rem; } .clock small { color: var(--dim); font-size: .8rem; }

@@ -9,7 +9,11 @@ const NAMED = 3
 const { t } = i18n.global as unknown as { t: (key: string, args?: Record<string, unknown>) => string }
 
 /** The troubles of the node that serves this page. */
-export const ownTroubles = (s: Status | undefined): string[] => (s?.degraded ?? []).filter((d) => !OF_SITE.includes(d))
+export const ownTroubles = (s: Status | undefined): string[] => {
+  const own = (s?.degraded ?? []).filter((d) => !OF_SITE.includes(d))
+  // The text for the reserve says that alerts and warnings still pass.
+  return own.includes('disk_full') ? own.filter((d) => d !== 'disk_reserve') : own
+}
 
 /** The cause that the top bar names, or '' while everything works. */
 export function cause(s: Status | undefined): string {

@@ -1,0 +1,53 @@
+package cluster
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// ballastFile occupies half a reserve of disk space. Other programs ignore the reserve, but can't take this.
+const ballastFile = "ballast"
+
+func (n *Node) ballastPath() string { return filepath.Join(n.cfg.Dir, ballastFile) }
+
+// ballastSize returns the octets of the ballast file, or 0 if there is none.
+func (n *Node) ballastSize() int64 {
+	info, err := os.Stat(n.ballastPath())
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
+// layBallast creates the ballast file if it is missing and twice the reserve is free.
+func (n *Node) layBallast() {
+	size := int64(n.guard.Reserve() / 2)
+	if !n.cfg.Serves || n.ballastSize() == size || n.guard.Check(int(n.guard.Reserve())) != nil {
+		return
+	}
+	f, err := os.OpenFile(n.ballastPath(), os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
+	if err == nil {
+		err = errors.Join(allocate(f, size), f.Close())
+	}
+	n.guard.Forget()
+	if err != nil {
+		n.noBallast.Do(func() { n.log.Warn("the ballast file can't be created", "error", err) })
+	}
+}
+
+// dropBallast deletes the ballast file, and reports whether there was one.
+func (n *Node) dropBallast() bool {
+	err := os.Remove(n.ballastPath())
+	if errors.Is(err, fs.ErrNotExist) {
+		return false
+	}
+	if err != nil {
+		n.log.Error("the disk is full, and the ballast file can't be deleted", "error", err)
+		return false
+	}
+	n.guard.Forget()
+	n.log.Error("the disk is full: the ballast file was deleted to make room for alerts and warnings")
+	return true
+}
