@@ -34,11 +34,12 @@ type Session struct {
 	paths []*path     // those that passed a STUN check; guarded by Server.mu
 	dtls  association // guarded by Server.mu
 
-	in     sync.Mutex
-	inCtx  *srtp.Context
-	ssrcs  []uint32 // the client's sources, up to the capacity
-	uplink uplinkState
-	video  *VideoSession // nil: the session is for speech
+	in      sync.Mutex
+	inCtx   *srtp.Context
+	ssrcs   []uint32 // the client's sources, up to the capacity
+	uplink  uplinkState
+	splicer voice.Splicer
+	video   *VideoSession // nil: the session is for speech
 
 	slotMu sync.Mutex
 

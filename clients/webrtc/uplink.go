@@ -75,7 +75,9 @@ func (x *Session) handleSRTP(r *reader, data []byte) {
 			p.Level = max(level[0]&0x7f, 1) // the highest bit says whether the device detected speech
 		}
 	}
-	x.events.Packet(p)
+	if x.splicer.Splice(p, h.SSRC) {
+		x.events.Packet(p)
+	}
 }
 
 // speech gives the payload of a decrypted packet, without header, extension and padding (RFC 3550 §5.1).

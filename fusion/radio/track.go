@@ -172,7 +172,7 @@ const lostMost = 10
 func (f *frames) put(p *voice.Packet) {
 	if f.since.IsZero() {
 		f.since = p.Arrived
-	} else if lost := p.Seq - f.seq - 1; !p.Marker && lost >= 0x8000 {
+	} else if lost := p.Seq - f.seq - 1; !p.Marker && voice.Late(p.Seq, f.seq) {
 		return // late, or a duplicate
 	} else if !p.Marker && lost <= lostMost {
 		for range int(lost) * f.run {

@@ -27,6 +27,8 @@ type media struct {
 	signal netip.Addr
 	on     receiver
 
+	splicer voice.Splicer // belongs to the goroutine that reads RTP
+
 	epoch    time.Time
 	heard    atomic.Int64 // time of the last RTP or RTCP, as at gives it
 	lastSent atomic.Int64 // time of the last RTP sent, as at gives it
@@ -259,7 +261,9 @@ func (m *media) datagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 		m.on.event(e, r.time)
 	case recv && speech && len(r.payload) > 0:
 		*p = voice.Packet{Codec: f.id, Marker: r.marker, Seq: seq, Time: r.time, Payload: r.payload, Arrived: now}
-		m.on.audio(p)
+		if m.splicer.Splice(p, r.ssrc) {
+			m.on.audio(p)
+		}
 	}
 }
 
@@ -311,7 +315,8 @@ func (m *media) loosen(now time.Time) {
 
 // take counts a packet and reports whether it is the newest.
 func (s *mediaStats) take(r rtpPacket) (newest bool) {
-	if s.received == 0 || s.peerSSRC != r.ssrc {
+	anew := int16(r.seq-uint16(s.highest)) < 0 && !voice.Late(r.seq, uint16(s.highest))
+	if s.received == 0 || s.peerSSRC != r.ssrc || anew {
 		*s = mediaStats{packets: s.packets, octets: s.octets, peerSSRC: r.ssrc, base: uint32(r.seq), highest: uint32(r.seq)}
 		newest = true
 	}

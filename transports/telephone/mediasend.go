@@ -29,10 +29,10 @@ func (m *media) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 	step, advance := uint16(1), uint32(0)
 	marker := !m.src.running || p.Marker
 	if !marker {
-		step, advance = p.Seq-m.src.seq, p.Time-m.src.time
-		if step == 0 || step > 0x8000 { // late or repeated: newer packets have been sent
+		if voice.Late(p.Seq, m.src.seq) { // newer packets have been sent
 			return
 		}
+		step, advance = p.Seq-m.src.seq, p.Time-m.src.time
 		marker = step > 100 || advance > 48000*5
 	}
 	if marker {

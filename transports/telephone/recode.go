@@ -45,11 +45,11 @@ func (m *media) recode(p *voice.Packet, now time.Time) {
 		}
 		m.recoder = r
 	}
-	step := p.Seq - m.src.seq
-	begins := !m.src.running || p.Marker || step > 100 && step <= 0x8000
-	if !begins && (step == 0 || step > 0x8000) { // late or repeated
+	begins := !m.src.running || p.Marker
+	if !begins && voice.Late(p.Seq, m.src.seq) {
 		return
 	}
+	begins = begins || p.Seq-m.src.seq > 100
 	m.src = stream{running: true, seq: p.Seq, time: p.Time}
 	if !r.decode(p, begins) {
 		m.counters.SendFailed.Add(1)
