@@ -132,13 +132,16 @@ func (v *Voice) drain(dst []int16) []int16 {
 	return dst
 }
 
-// Level returns the level of PCM in dBm0, or -96 for silence.
+// Level returns the level of PCM in dBm0, or -96 for silence. A constant offset isn't sound and doesn't count:
+// cheap sound cards have one.
 func Level(pcm []int16) float64 {
-	sum := 0.0
+	total, squares := 0.0, 0.0
 	for _, s := range pcm {
-		sum += float64(s) * float64(s)
+		total += float64(s)
+		squares += float64(s) * float64(s)
 	}
-	if sum == 0 {
+	sum := squares - total*total/float64(max(1, len(pcm)))
+	if sum <= 0 {
 		return -96
 	}
 	// A full-scale sine has an RMS of 32767/√2 and is +3.14 dBm0.

@@ -1,0 +1,28 @@
+package analogue
+
+import (
+	"math"
+	"testing"
+)
+
+func TestASoundCardsOffsetIsNoSignal(t *testing.T) {
+	for _, kind := range []string{"level", "voice"} {
+		s, _, err := newSquelch(Config{Level: -40, Hold: 5 * frameTime}, toggle{kind: kind}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		opens := func(amplitude float64) (open bool) {
+			var pcm frame
+			for i := range pcm {
+				pcm[i] = 330 + int16(amplitude*math.Sin(float64(i)*math.Pi/8))
+			}
+			for range 25 {
+				open, _ = s.heard(&pcm) // these squelches never fail
+			}
+			return open
+		}
+		if before, talker, after := opens(0), opens(600), opens(0); before || !talker || after {
+			t.Errorf("%s: open in silence %v, for a quiet talker %v, afterwards %v", kind, before, talker, after)
+		}
+	}
+}
