@@ -7,9 +7,12 @@ import (
 )
 
 // Parser returns a parser that knows all short header names. The stack's own parser knows only some, so it
-// would miss a transfer or a session timer that is written with a short name.
+// would miss a transfer or a session timer that is written with a short name. It accepts every display name.
 func Parser() *sip.Parser {
 	parsers := maps.Clone(sip.DefaultHeadersParser())
+	for _, name := range []string{"from", "f", "to", "t", "contact", "m", "refer-to", "referred-by"} {
+		parsers[name] = anyName(parsers[name])
+	}
 	for short, long := range map[string]string{"r": "refer-to", "b": "referred-by"} {
 		parsers[short] = parsers[long]
 	}

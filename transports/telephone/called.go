@@ -15,7 +15,7 @@ func (t *trunk) called(req *sip.Request) string {
 	}
 	var party sip.Uri
 	if h := req.GetHeader("P-Called-Party-ID"); h != nil {
-		_, _ = sip.ParseAddressValue(h.Value(), &party, nil) // An unreadable header leaves party empty.
+		party, _ = sipdoor.AddressURI(h.Value()) // An unreadable header leaves party empty.
 	}
 	for _, u := range []sip.Uri{party, req.To().Address} {
 		if digits := sipdoor.User(u); dialable(digits) {

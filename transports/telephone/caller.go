@@ -21,7 +21,8 @@ func (s *Server) callerOf(req *sip.Request, acc Account, t *trunk) desk.Caller {
 		return desk.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: addr}
 	}
 	from := req.From()
-	who := desk.Caller{Name: clean(from.DisplayName), Digits: clean(callerID(from.Address)), Trunk: t.cfg.Name, Addr: addr}
+	name := clean(sipdoor.DisplayName(from.DisplayName))
+	who := desk.Caller{Name: name, Digits: clean(callerID(from.Address)), Trunk: t.cfg.Name, Addr: addr}
 	hidden := unnamed(who.Digits)
 	who.Withheld = hidden || wantsPrivacy(req)
 	if hidden {
@@ -57,8 +58,8 @@ func asserted(req *sip.Request) (name string) {
 	for _, header := range []string{"P-Asserted-Identity", "Remote-Party-ID"} {
 		for _, h := range req.GetHeaders(header) {
 			for _, one := range addresses(h.Value()) {
-				var u sip.Uri
-				if _, err := sip.ParseAddressValue(one, &u, nil); err != nil {
+				u, err := sipdoor.AddressURI(one)
+				if err != nil {
 					continue
 				}
 				id := clean(callerID(u))

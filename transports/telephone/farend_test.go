@@ -12,6 +12,7 @@ import (
 	"github.com/icholy/digest"
 
 	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/transports/sipdoor"
 )
 
 // farEnd is a telephone or an exchange whose messages the test writes itself. It has one call and accepts
@@ -24,6 +25,7 @@ type farEnd struct {
 	to     string           // the address it calls; empty: 110
 	user   string           // the user it logs in as; empty: 1001
 	id     string           // Call-ID; empty: far
+	name   string           // the display name in From, as it is written
 	manual bool             // the test answers INVITEs itself
 }
 
@@ -53,7 +55,7 @@ func newFarEnd(t testing.TB, network, addr, from string) *farEnd {
 
 func (f *farEnd) read() {
 	defer close(f.heard)
-	stream, buf := sip.NewParser().NewSIPStream(), make([]byte, 8192)
+	stream, buf := sipdoor.Parser().NewSIPStream(), make([]byte, 8192)
 	for {
 		n, err := f.conn.Read(buf)
 		if err != nil {
@@ -93,9 +95,9 @@ func (f *farEnd) ask(method string, seq int, headers, body string) {
 	if body != "" && !strings.Contains(headers, "Content-Type: ") {
 		headers += "Content-Type: application/sdp\r\n"
 	}
-	_, err := fmt.Fprintf(f.conn, "%s %s SIP/2.0\r\nVia: SIP/2.0/%s %s;rport;branch=z9hG4bK%s%d%d\r\nFrom: <sip:%s@127.0.0.1>;tag=far\r\nTo: %s\r\n"+
+	_, err := fmt.Fprintf(f.conn, "%s %s SIP/2.0\r\nVia: SIP/2.0/%s %s;rport;branch=z9hG4bK%s%d%d\r\nFrom: %s<sip:%s@127.0.0.1>;tag=far\r\nTo: %s\r\n"+
 		"Call-ID: %s\r\nCSeq: %d %s\r\nContact: <sip:%s@%s>\r\nMax-Forwards: 70\r\n%sContent-Length: %d\r\n\r\n%s",
-		method, f.target(), strings.ToUpper(local.Network()), local, method, seq, time.Now().UnixNano(), user, to, cmp.Or(f.id, "far"), seq, method, user, local, headers, len(body), body)
+		method, f.target(), strings.ToUpper(local.Network()), local, method, seq, time.Now().UnixNano(), f.name, user, to, cmp.Or(f.id, "far"), seq, method, user, local, headers, len(body), body)
 	if err != nil {
 		f.t.Fatalf("%s: %v", method, err)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/netip"
 	"time"
+	"unicode/utf8"
 
 	"github.com/emiago/sipgo/sip"
 
@@ -56,6 +57,14 @@ type end struct {
 	URI  string `json:"uri"`
 }
 
+// endOf leaves out a name in GBK, which JSON can't carry. The tags identify a dialog.
+func endOf(p party) end {
+	if !utf8.ValidString(p.name) {
+		p.name = ""
+	}
+	return end{p.name, p.uri.String()}
+}
+
 const (
 	// Room for the requests that the lost node may have sent since its last report: CSeq may only grow (RFC
 	// 3261 §12.2.1.1).
@@ -84,7 +93,7 @@ func (c *call) Carry() string {
 	}
 	d.mu.Lock()
 	st.CallID, st.LocalTag, st.RemoteTag, st.Contact = d.callID, d.localTag, d.remoteTag, d.contact
-	st.Local, st.Remote = end{d.local.name, d.local.uri.String()}, end{d.remote.name, d.remote.uri.String()}
+	st.Local, st.Remote = endOf(d.local), endOf(d.remote)
 	st.Target, st.Routes, st.Transport, st.Hop, st.LocalSeq, st.RemoteSeq = d.target.String(), d.routes, d.transport, d.dest, d.lseq, d.rseq
 	d.mu.Unlock()
 	if _, err := c.s.revive(st); err != nil {
