@@ -72,6 +72,8 @@ type Status struct {
 	Resets    uint64 // how often the modem hung
 	Bad       uint64 // unreadable PDUs, and packets from unknown numbers
 	Fault     string
+
+	Incomplete int // received texts that wait for further parts
 }
 
 // Phone is one satellite phone, or another modem with AT commands, at this machine. It is a desk.Dialler with

@@ -150,11 +150,11 @@ func TestTextStaysOnTheCardUntilAccepted(t *testing.T) {
 		if err := s.modem.Text("139", strings.Repeat("水", 150), 1); err != nil { // its second part is lost
 			t.Fatal(err)
 		}
-		time.Sleep(10 * time.Minute)
+		time.Sleep(50 * time.Second)
 		if texts, _ := s.got(); texts != "139: 救命" {
 			t.Errorf("%q came", texts)
 		}
-		time.Sleep(30 * time.Minute)
+		time.Sleep(40 * time.Minute)
 		if texts, _ := s.got(); texts != "139: 救命|139: "+strings.Repeat("水", 67)+"…"+strings.Repeat("水", 16) || s.modem.Stored() != 0 {
 			t.Errorf("%q came", texts)
 		}

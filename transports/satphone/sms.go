@@ -107,9 +107,10 @@ func decode(pdu string) (t *tpdu.TPDU, err error) {
 // stored is a message in the modem's memory.
 type stored struct {
 	place
-	pdu  string
-	t    *tpdu.TPDU
-	came time.Time
+	pdu   string
+	t     *tpdu.TPDU
+	came  time.Time
+	shown bool // it was passed on, in a text that is still incomplete
 }
 
 // joinKey identifies a text that may consist of several messages.
@@ -119,9 +120,13 @@ type joinKey struct {
 	alone    place // of a text in one message
 }
 
-// patience is how long an incomplete text waits for the rest. Then it is passed on as it is, because half a
-// call for help is still one.
-const patience = 30 * time.Minute
+const (
+	// showAfter is how long a part waits for the rest. Then the text is passed on as it is, because half a call
+	// for help is still one.
+	showAfter = time.Minute
+	// patience is how long the parts stay on the card, so that the text can be passed on again when it is whole.
+	patience = 30 * time.Minute
+)
 
 // text is a received text, with the messages that it came in.
 type text struct {
@@ -129,9 +134,13 @@ type text struct {
 	words string
 	at    time.Time // when the network accepted it
 	parts []place   // where they are stored
+
+	missing int  // parts that haven't come
+	due     bool // it is to be passed on now
+	final   bool // no further part is awaited
 }
 
-// join returns the texts that are complete, or have waited too long for the rest.
+// join puts the stored messages together into texts.
 func join(have []stored, now time.Time) (out []text) {
 	joins := make(map[joinKey][]stored)
 	var order []joinKey
@@ -147,8 +156,8 @@ func join(have []stored, now time.Time) (out []text) {
 		joins[k] = append(joins[k], s)
 	}
 	for _, k := range order {
-		parts, oldest := make([]*stored, k.all), now
-		x, here := text{from: k.from}, 0
+		parts := make([]*stored, k.all)
+		x, unshown := text{from: k.from, missing: k.all}, false
 		for i, s := range joins[k] {
 			n := 0
 			if k.ref >= 0 {
@@ -156,18 +165,18 @@ func join(have []stored, now time.Time) (out []text) {
 				n = part - 1
 			}
 			if parts[n] == nil {
-				here++
+				x.missing--
 			}
 			parts[n] = &joins[k][i]
 			x.parts = append(x.parts, s.place)
-			if s.came.Before(oldest) {
-				oldest = s.came
-			}
+			unshown = unshown || !s.shown
+			x.due = x.due || !s.shown && now.Sub(s.came) >= showAfter
+			x.final = x.final || now.Sub(s.came) > patience
 		}
-		if here == k.all || now.Sub(oldest) > patience {
-			x.words, x.at = words(parts)
-			out = append(out, x)
-		}
+		x.final = x.final || x.missing == 0
+		x.due = x.due || x.final && unshown
+		x.words, x.at = words(parts)
+		out = append(out, x)
 	}
 	return out
 }

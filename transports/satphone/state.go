@@ -19,6 +19,9 @@ func (p *Phone) State() transports.GatewayState {
 		out.Signal, out.Bars = fmt.Sprintf("%d dBm", 2*s.Signal-113), min(s.Signal/5, 5)
 	}
 	out.Facts = []transports.Fact{{Name: "waiting", Value: fmt.Sprint(s.Waiting)}, {Name: "sent", Value: fmt.Sprint(s.Sent)}, {Name: "received", Value: fmt.Sprint(s.Received)}}
+	if s.Incomplete > 0 {
+		out.Facts = append(out.Facts, transports.Fact{Name: "incomplete", Value: fmt.Sprint(s.Incomplete)})
+	}
 	if s.InCall {
 		out.Facts = append(out.Facts, transports.Fact{Name: "in_call", Value: "1"})
 	}

@@ -58,8 +58,8 @@ func (s *session) readAll(ctx context.Context) error {
 	}
 	for i := range s.stored {
 		x := &s.stored[i]
-		if j := slices.IndexFunc(before, func(o stored) bool { return o.place == x.place }); j >= 0 {
-			x.came = before[j].came
+		if j := slices.IndexFunc(before, func(o stored) bool { return o.place == x.place && o.pdu == x.pdu }); j >= 0 {
+			x.came, x.shown = before[j].came, before[j].shown
 		}
 	}
 	return nil
@@ -106,7 +106,7 @@ func (s *session) keep(ctx context.Context, at place, pdu string) error {
 	// Some modems have two names for one memory.
 	same := func(o stored) bool { return o.index == at.index && o.pdu == pdu }
 	if !slices.ContainsFunc(s.stored, same) {
-		s.stored = append(s.stored, stored{at, pdu, t, time.Now()})
+		s.stored = append(s.stored, stored{place: at, pdu: pdu, t: t, came: time.Now()})
 	}
 	return nil
 }
@@ -119,25 +119,26 @@ func (s *session) remove(ctx context.Context, at place) error {
 	return err
 }
 
-// deliver passes on the complete texts and deletes them from the card. A text that isn't accepted doesn't
-// delay the ones behind it.
+// deliver passes on the texts that are due, and deletes from the card those that await no further part. A text
+// that isn't accepted doesn't delay the ones behind it.
 func (s *session) deliver(ctx context.Context) error {
 	began := time.Now()
-	for _, x := range join(s.stored, began) {
-		taking, cancel := context.WithTimeout(ctx, takeWithin)
-		err := s.cfg.Message(taking, x.from, x.words, x.at)
-		cancel()
-		switch {
-		case err == nil:
-			s.set(func(x *Status) { x.Received++ })
-		case untakeable(err):
-			s.set(func(x *Status) { x.Refused++ })
-			s.log.WarnContext(ctx, "a short message can never be taken, and is deleted", "from", x.from, "error", err)
-		default:
-			s.log.WarnContext(ctx, "a short message stays on the card", "error", err)
+	texts := join(s.stored, began)
+	incomplete := 0
+	for _, x := range texts {
+		if !x.final {
+			incomplete++
+		}
+	}
+	s.set(func(x *Status) { x.Incomplete = incomplete })
+	for _, x := range texts {
+		if x.due && !s.pass(ctx, x) {
 			if time.Since(began) >= takeWithin {
 				return nil // accepting texts is slow at the moment, and calls mustn't wait
 			}
+			continue
+		}
+		if !x.final {
 			continue
 		}
 		for _, at := range x.parts {
@@ -148,6 +149,29 @@ func (s *session) deliver(ctx context.Context) error {
 		s.stored = slices.DeleteFunc(s.stored, func(have stored) bool { return slices.Contains(x.parts, have.place) })
 	}
 	return nil
+}
+
+// pass passes a text on. It reports false if that has to be tried again.
+func (s *session) pass(ctx context.Context, x text) bool {
+	taking, cancel := context.WithTimeout(ctx, takeWithin)
+	defer cancel()
+	switch err := s.cfg.Message(taking, x.from, x.words, x.at); {
+	case err == nil:
+		s.set(func(x *Status) { x.Received++ })
+		if x.missing > 0 {
+			s.log.WarnContext(ctx, "a text is shown without some of its parts", "from", x.from, "missing", x.missing)
+		}
+	case untakeable(err):
+		s.set(func(x *Status) { x.Refused++ })
+		s.log.WarnContext(ctx, "a short message can never be taken, and is deleted", "from", x.from, "error", err)
+	default:
+		s.log.WarnContext(ctx, "a short message stays on the card", "error", err)
+		return false
+	}
+	for i := range s.stored {
+		s.stored[i].shown = s.stored[i].shown || slices.Contains(x.parts, s.stored[i].place)
+	}
+	return true
 }
 
 // untakeable reports whether another attempt would fail the same way. Other errors and time-outs pass, and
