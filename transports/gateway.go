@@ -61,6 +61,7 @@ const (
 	FaultWrongDevice = "wrong_device" // the port belongs to another kind of device
 	FaultOverloaded  = "overloaded"   // it gets more than it can carry
 	FaultNoPictures  = "no_pictures"  // a camera is connected, but what it sends can't be shown
+	FaultMissedCall  = "missed_call"  // a call from outside couldn't be taken lately
 )
 
 // Tester may be implemented by a Gateway. It allows testing a device before people rely on it (guantong

@@ -68,6 +68,8 @@ func (c Call) record(now time.Time) state.CallRecord {
 	r.FromName = fusion.Shorten(r.FromName, state.MaxName)
 	switch {
 	case !c.Answered.IsZero():
+	case c.turnedAway(): // the caller may need help, so dispatchers must call back
+		r.Result = "missed"
 	case c.Cause == BusyHere:
 		r.Result = "busy"
 	case c.Cause == Failed || c.Cause == NotFound || c.Cause == Overloaded:

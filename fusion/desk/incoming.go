@@ -15,6 +15,9 @@ func (s *Switchboard) Incoming(line Line, digits string) {
 		from := line.Caller()
 		if s.full(digits) || s.closed {
 			s.refuse(line, Overloaded)
+			if from.Unit == 0 {
+				s.miss(from, digits, string(Overloaded))
+			}
 			return
 		}
 		c := s.begin(from, StatusRinging)
@@ -286,6 +289,7 @@ func causeOf(err error) Cause {
 // admitTo puts a new call into a position's queue (席位), unless too many wait there.
 func (s *Switchboard) admitTo(c *live, pos fusion.Number) {
 	if s.waiting(pos) >= s.cfg.Queue {
+		c.Position = pos
 		s.finish(c, BusyHere)
 		return
 	}
@@ -541,6 +545,9 @@ func (s *Switchboard) gone(p *party, cause Cause) {
 		c.b = nil
 		s.missedRing(c, cause)
 		return
+	}
+	if p == c.a && !p.up && cause == Failed { // our answer didn't set the call up, so nobody has spoken
+		c.Answered = time.Time{}
 	}
 	s.finish(c, cause)
 }

@@ -88,6 +88,8 @@ type Switchboard struct {
 	dialing int             // Dial calls that haven't returned
 	early   map[Line]*early // events of lines that Dial hasn't returned yet
 	wg      sync.WaitGroup
+
+	refused map[outsideCaller]time.Time // when callers from outside were last recorded by miss
 }
 
 // early is what a line did before Dial returned it.
@@ -104,6 +106,7 @@ func New(cfg Config, d Deps) *Switchboard {
 	s := &Switchboard{
 		cfg: cfg.withDefaults(), d: d, calls: make(map[fusion.ID]*live), lines: make(map[Line]*party),
 		out: make(map[string]int), lineups: make(map[string]*lineup), early: make(map[Line]*early),
+		refused: make(map[outsideCaller]time.Time),
 	}
 	s.ctx, s.end = context.WithCancel(context.Background())
 	return s
@@ -277,6 +280,9 @@ func (s *Switchboard) finish(c *live, cause Cause) {
 		return
 	}
 	s.set(c, StatusEnded)
+	if c.turnedAway() {
+		s.logMissed(c.From, string(cause))
+	}
 	rec := c.record(time.Now())
 	s.background(func(context.Context) { s.d.Record(rec) })
 }

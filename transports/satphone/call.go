@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/transports"
 )
 
 const (
@@ -85,10 +86,12 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 			}
 		}
 	}
+	from := desk.Caller{Digits: number, Trunk: s.cfg.Name}
 	if s.cfg.Sound == nil {
+		s.missed(from)
 		return s.hook(ctx)
 	}
-	l := s.newLine(desk.Caller{Digits: number, Trunk: s.cfg.Name}, false)
+	l := s.newLine(from, false)
 	s.mu.Lock()
 	taken := s.call != nil // a call was dialled in the meantime
 	if !taken {
@@ -100,6 +103,15 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 	}
 	s.cfg.Incoming.Incoming(l, "")
 	return nil
+}
+
+// missed reports a call to a phone without sound, so that dispatchers can call back in another way.
+func (s *session) missed(from desk.Caller) {
+	m := transports.MissedCall{At: time.Now(), Number: from.Digits, Cause: transports.MissedNoSound}
+	s.set(func(x *Status) { x.Missed = m })
+	if board, ok := s.cfg.Incoming.(desk.MissedCalls); ok {
+		board.Missed(from, "", string(m.Cause))
+	}
 }
 
 // clear ends a call that was left over from a crash or a disconnected port, because it would cost money. A

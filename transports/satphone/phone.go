@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/transports"
 )
 
 // Config configures a Phone.
@@ -74,6 +75,7 @@ type Status struct {
 	Fault     string
 
 	Incomplete int // received texts that wait for further parts
+	Missed     transports.MissedCall
 }
 
 // Phone is one satellite phone, or another modem with AT commands, at this machine. It is a desk.Dialler with

@@ -2,6 +2,7 @@ package satphone
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/guantong-net/guantong/transports"
 )
@@ -35,5 +36,6 @@ func (p *Phone) State() transports.GatewayState {
 	case Searching:
 		out.Fault, out.Why = transports.FaultNoSignal, "no network: the antenna needs a free view to the south"
 	}
+	s.Missed.Show(&out, time.Now())
 	return out
 }

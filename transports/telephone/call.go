@@ -215,6 +215,9 @@ func (c *call) finish(cause desk.Cause, tell bool) {
 	tr := c.transfer
 	c.mu.Unlock()
 	c.cancel()
+	if was == ringing && c.invite != nil {
+		c.trunk.turnedAway(c.caller, cause)
+	}
 	if seat != nil {
 		seat.Leave()
 	}

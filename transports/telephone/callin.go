@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/sipdoor"
 )
 
@@ -26,6 +27,7 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	if req.GetHeader("Require") != nil && !onlyRequires(req) {
+		s.trunkOf(req).missed(req, 420)
 		res := sip.NewResponseFromRequest(req, 420, "Bad Extension", nil)
 		res.AppendHeader(sip.NewHeader("Unsupported", req.GetHeader("Require").Value()))
 		s.respond(tx, res)
@@ -38,7 +40,9 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	old, code, reason := s.replaced(req, acc, t)
 	var c *call
 	if code == 0 {
-		c, code, reason = s.incoming(req, tx, acc, t)
+		if c, code, reason = s.incoming(req, tx, acc, t); c == nil {
+			t.missed(req, code)
+		}
 	}
 	if c == nil {
 		s.counters.CallsRefused.Add(1)
@@ -103,20 +107,28 @@ func onlyRequires(req *sip.Request) bool {
 // whoCalls finds the extension by its digest, or the trunk by its address. If it finds neither, it has
 // answered the request.
 func (s *Server) whoCalls(req *sip.Request, tx sip.ServerTransaction) (Account, *trunk, bool) {
-	src := sourceOf(req).Addr()
-	if c, _ := sipdoor.CredentialsFor(req, s.cfg.Realm); c.Realm != s.cfg.Realm {
-		for _, t := range s.trunks {
-			if t.owns(src) && !s.besideTrunk(req, t) {
-				s.conns.Trust(sourceOf(req)) // the trunk may have connected before its name was resolved
-				return Account{}, t, true
-			}
-		}
+	if t := s.trunkOf(req); t != nil {
+		s.conns.Trust(sourceOf(req)) // the trunk may have connected before its name was resolved
+		return Account{}, t, true
 	}
 	acc, ok := s.authenticate(req, tx)
 	if ok {
 		s.conns.Trust(sourceOf(req))
 	}
 	return acc, nil, ok
+}
+
+// trunkOf returns the trunk that a request comes from, or nil.
+func (s *Server) trunkOf(req *sip.Request) *trunk {
+	if c, _ := sipdoor.CredentialsFor(req, s.cfg.Realm); c.Realm == s.cfg.Realm {
+		return nil
+	}
+	for _, t := range s.trunks {
+		if t.owns(sourceOf(req).Addr()) && !s.besideTrunk(req, t) {
+			return t
+		}
+	}
+	return nil
 }
 
 // besideTrunk reports whether a request from a trunk's address comes from a telephone. Small sites run the
@@ -437,6 +449,7 @@ func (s *Server) firstAck(c *call, req *sip.Request) {
 			err = c.takeAnswer(body, c.secure)
 		}
 		if err != nil {
+			c.trunk.noteMissed(c.caller, transports.MissedCodec, codecNames(body))
 			c.finish(desk.Failed, true)
 			return
 		}

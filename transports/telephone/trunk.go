@@ -17,6 +17,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/sipdoor"
 )
 
@@ -32,6 +33,8 @@ type trunk struct {
 	deaf  map[netip.AddrPort]time.Time // addresses that refused TCP for long requests, and when
 	fault fault
 	last  outage
+
+	lastMissed transports.MissedCall
 
 	greeting greeting // belongs to run
 }

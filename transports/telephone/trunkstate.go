@@ -108,7 +108,7 @@ func (t *trunk) judge(code int, heard bool) {
 func (s *Server) Trunks() (list []transports.GatewayState) {
 	for _, t := range s.trunks {
 		t.mu.Lock()
-		f, last := t.fault, t.last
+		f, last, missed := t.fault, t.last, t.lastMissed
 		t.mu.Unlock()
 		st := transports.GatewayState{Name: t.cfg.Name, Kind: "trunk", Port: t.cfg.Transport + " " + strings.Join(t.cfg.Hosts, ", "), Since: f.since, Bars: -1,
 			Up: f.err == nil && s.TrunkUp(t.cfg.Name)}
@@ -124,6 +124,7 @@ func (s *Server) Trunks() (list []transports.GatewayState) {
 		if last.err != nil {
 			st.Facts = []transports.Fact{last.fact()}
 		}
+		missed.Show(&st, s.now())
 		list = append(list, st)
 	}
 	return list

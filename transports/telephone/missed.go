@@ -1,0 +1,93 @@
+package telephone
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/emiago/sipgo/sip"
+
+	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/transports"
+)
+
+// missed reports a trunk's call that is refused before the switchboard sees it. A 422 isn't one: it only makes
+// the caller ask again with a longer session interval (RFC 4028 §7.3).
+func (t *trunk) missed(req *sip.Request, code int) {
+	if t == nil || code == 422 {
+		return
+	}
+	from := t.s.callerOf(req, Account{}, t)
+	cause, detail := transports.MissedRequest, ""
+	switch code {
+	case 488:
+		body, _ := described(req) // it was read before
+		cause, detail = transports.MissedCodec, codecNames(body)
+		if d, err := parseSDP(body); err == nil && d.secure && t.takesCodecOf(d) {
+			cause = transports.MissedEncryption
+		}
+	case 503:
+		cause = transports.MissedFull
+	case 500:
+		cause = transports.MissedFailed
+	}
+	t.noteMissed(from, cause, detail)
+	if board, ok := t.s.deps.Incoming.(desk.MissedCalls); ok {
+		board.Missed(from, t.called(req), strings.TrimSpace(string(cause)+" "+detail))
+	}
+}
+
+func (t *trunk) takesCodecOf(d description) bool {
+	return slices.ContainsFunc(d.formats, func(f format) bool { return slices.Contains(t.cfg.Codecs, f.id) })
+}
+
+// turnedAway notes a trunk's call that the switchboard ends unanswered, if the cause is ours.
+func (t *trunk) turnedAway(from desk.Caller, cause desk.Cause) {
+	switch cause {
+	case desk.BusyHere, desk.Overloaded:
+		t.noteMissed(from, transports.MissedFull, "")
+	case desk.NotFound:
+		t.noteMissed(from, transports.MissedNoPosition, "")
+	case desk.Failed:
+		t.noteMissed(from, transports.MissedFailed, "")
+	}
+}
+
+// noteMissed keeps a missed call for the trunk's state.
+func (t *trunk) noteMissed(from desk.Caller, cause transports.MissCause, detail string) {
+	if t == nil {
+		return
+	}
+	m := transports.MissedCall{At: t.s.now(), Number: from.Digits, Cause: cause, Detail: detail}
+	if from.Withheld {
+		m.Number = withheldName
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lastMissed = m
+}
+
+var (
+	audioLine = regexp.MustCompile(`(?m)^m=audio +\S+ +\S+((?: +\d{1,3}){1,16})`)
+	rtpmap    = regexp.MustCompile(`(?m)^a=rtpmap:(\d{1,3}) +([\w.-]{1,20})/`)
+)
+
+// codecNames lists the first 16 codecs of a session description for people, also those that we don't have.
+func codecNames(body []byte) string {
+	line := audioLine.FindSubmatch(body)
+	if line == nil {
+		return ""
+	}
+	// Static payload types need no rtpmap (RFC 3551 §6).
+	names := map[string]string{"0": "PCMU", "3": "GSM", "4": "G723", "8": "PCMA", "9": "G722", "15": "G728", "18": "G729"}
+	for _, m := range rtpmap.FindAllSubmatch(body, -1) {
+		names[string(m[1])] = string(m[2])
+	}
+	var list []string
+	for pt := range strings.FieldsSeq(string(line[1])) {
+		if name := names[pt]; name != "" && !strings.EqualFold(name, "telephone-event") && !slices.Contains(list, name) {
+			list = append(list, name)
+		}
+	}
+	return strings.Join(list, ", ")
+}
