@@ -69,7 +69,7 @@ func (s *server) follower() *changes.Follower {
 			if s.far != nil {
 				s.far.Changed()
 			}
-		}, Log: s.log,
+		}, Recheck: s.phones.Recheck, Log: s.log,
 	}
 }
 

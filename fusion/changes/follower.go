@@ -35,6 +35,10 @@ type Follower struct {
 	Requested func() // somebody has requested pictures
 	Shown     func() // a conference may show other cameras to other sites
 	Log       *slog.Logger
+
+	// Recheck shuts out a unit's telephones if their account is gone or has a new password. Unit 0 stands for all.
+	// It may be nil.
+	Recheck func(unit fusion.Number)
 }
 
 // Run follows the record until ctx ends. It returns an error after it has missed events.
@@ -48,6 +52,7 @@ func (s *Follower) standing() error {
 	if err := LoadConferences(s.Record, s.House); err != nil {
 		return err
 	}
+	s.recheck(0) // events may have been missed
 	patches, _ := state.Look(s.Record, (*state.View).Patches)
 	for _, p := range patches {
 		if err := s.Talks.Patch(p.ID, p.Groups); err != nil {
@@ -77,6 +82,11 @@ func (s *Follower) one(e state.Event) {
 		if n, err := fusion.ParseNumber(e.Key, s.Site); err == nil && (u.Revoked || e.Gone) {
 			s.Board.Revoke(n, 0)
 			s.Talks.Revoke(n, fusion.Talk{}, "revoked")
+			s.recheck(n)
+		}
+	case "extension":
+		if n, err := fusion.ParseNumber(e.Key, s.Site); err == nil {
+			s.recheck(n)
 		}
 	case "conference", "attendee":
 		s.followConference(e)
@@ -92,6 +102,12 @@ func (s *Follower) one(e state.Event) {
 		if a, ok := e.Data.(state.Alert); ok {
 			s.followAlert(a)
 		}
+	}
+}
+
+func (s *Follower) recheck(unit fusion.Number) {
+	if s.Recheck != nil {
+		s.Recheck(unit)
 	}
 }
 

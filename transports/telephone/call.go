@@ -25,6 +25,7 @@ type call struct {
 	id      fusion.ID
 	caller  desk.Caller
 	account Account // the extension; zero for a trunk's call
+	login   string  // of account, see loginOf
 	trunk   *trunk
 	m       *media
 	secure  bool // signalling runs over TLS
@@ -94,7 +95,7 @@ func (s *Server) newCall(acc Account, t *trunk) (*call, error) {
 	m.bitrate = s.cfg.OpusBitrate
 	return &call{
 		s: s, id: newID(), account: acc, trunk: t, m: m, settled: make(chan struct{}), acked: make(chan struct{}), acks: make(chan struct{}, 1),
-		cancel: func() {},
+		cancel: func() {}, login: loginOf(acc),
 	}, nil
 }
 

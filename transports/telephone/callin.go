@@ -61,6 +61,11 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		c.finish(desk.Normal, false)
 		return
 	}
+	if s.outdated(acc) {
+		c.finish(desk.NotAllowed, true)
+		<-c.settled
+		return
+	}
 	s.respond(tx, c.response(c.d, 100, "Trying"))
 	if old != nil {
 		s.deps.Events.TakeOver(c, old)

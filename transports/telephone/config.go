@@ -144,6 +144,8 @@ type Contact struct {
 	Transport string         `json:"transport"` // UDP, TCP, TLS
 	Flow      netip.AddrPort `json:"flow"`      // where it registered from
 	Expires   time.Time      `json:"expires"`
+	// Login changes with the password that the telephone registered with. Earlier releases leave it empty.
+	Login string `json:"login,omitempty"`
 }
 
 // withDefaults fills in the defaults and checks the configuration.

@@ -26,6 +26,9 @@ func (s *Server) contacts(unit fusion.Number) []*binding {
 	others := s.deps.Elsewhere(unit)
 	slices.SortStableFunc(others, func(a, b Contact) int { return b.Expires.Compare(a.Expires) })
 	for _, c := range others {
+		if c.Login != "" && c.Login != s.currentLogin(unit) { // a node that is gone can't withdraw its contacts
+			continue
+		}
 		b, ok := s.foreign(unit, c)
 		if !ok || !now.Before(c.Expires) || len(list) >= s.cfg.Limits.Contacts {
 			continue

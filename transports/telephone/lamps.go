@@ -39,7 +39,10 @@ func (s *Server) onLamp(req *sip.Request, tx sip.ServerTransaction, owner Accoun
 		return
 	}
 	if x == nil {
-		x = &lamp{d: d, owner: owner.Unit, phone: phoneOf(req), shows: shown.Unit, user: shown.User, expires: until}
+		x = &lamp{
+			d: d, owner: owner.Unit, login: loginOf(owner), phone: phoneOf(req), shows: shown.Unit, user: shown.User,
+			expires: until,
+		}
 		if !s.lamps.add(x) {
 			s.respond(tx, sip.NewResponseFromRequest(req, 503, "Service Unavailable", nil))
 			return

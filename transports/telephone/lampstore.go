@@ -22,6 +22,7 @@ const (
 type lamp struct {
 	d     *dialog
 	owner fusion.Number // the extension that the key belongs to
+	login string        // of that extension, see loginOf
 	phone string        // which of the extension's telephones it belongs to
 	shows fusion.Number
 	user  string // user name of the extension shown
@@ -122,9 +123,13 @@ func (l *lamps) of(unit fusion.Number) (list []*lamp) {
 
 // sweep removes lamps that were not renewed.
 func (l *lamps) sweep(now time.Time) {
+	l.removeIf(func(x *lamp) bool { return now.After(x.expires) })
+}
+
+func (l *lamps) removeIf(match func(*lamp) bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	maps.DeleteFunc(l.all, func(_ string, x *lamp) bool { return now.After(x.expires) })
+	maps.DeleteFunc(l.all, func(_ string, x *lamp) bool { return match(x) })
 }
 
 // missed has a notification repeated that wasn't confirmed. The telephone may be cut off for long, so the wait

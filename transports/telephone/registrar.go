@@ -27,6 +27,7 @@ type registrar struct {
 // binding is one contact of an extension. Requests for it go the way that it registered (RFC 5626).
 type binding struct {
 	unit      fusion.Number
+	login     string // see loginOf
 	contact   sip.Uri
 	key       string
 	transport string         // "UDP", "TCP", "TLS"
@@ -122,7 +123,9 @@ func (r *registrar) tell(unit fusion.Number) {
 	}
 	list := make([]Contact, 0, len(r.bindings[unit]))
 	for _, b := range r.bindings[unit] {
-		list = append(list, Contact{Key: b.key, URI: b.contact.String(), Transport: b.transport, Flow: b.flow, Expires: b.expires})
+		list = append(list, Contact{
+			Key: b.key, URI: b.contact.String(), Transport: b.transport, Flow: b.flow, Expires: b.expires, Login: b.login,
+		})
 	}
 	r.told(unit, list)
 }
@@ -225,7 +228,7 @@ func (s *Server) bind(acc Account, c *sip.ContactHeader, req *sip.Request) (code
 	b := &binding{
 		unit: acc.Unit, contact: *c.Address.Clone(), key: key, transport: sip.NetworkToUpper(req.Transport()),
 		flow: hopOf(req), source: sourceOf(req), by: sipdoor.RegistrationOf(req, s.cfg.Realm),
-		expires: now.Add(min(expires, s.cfg.Timers.MaxExpires)),
+		expires: now.Add(min(expires, s.cfg.Timers.MaxExpires)), login: loginOf(acc),
 	}
 	err := s.registrar.add(b, s.cfg.Limits.Contacts, s.cfg.Limits.Registrations)
 	switch fusion.FaultOf(err) {
@@ -234,6 +237,10 @@ func (s *Server) bind(acc Account, c *sip.ContactHeader, req *sip.Request) (code
 	case fusion.Busy:
 		s.refused(req, acc.User, RefusedFull)
 		return 503, "Service Unavailable"
+	}
+	if s.outdated(acc) {
+		s.Recheck(acc.Unit)
+		return 403, "Forbidden"
 	}
 	return 0, ""
 }

@@ -23,7 +23,8 @@ import (
 
 // carriedCall is an answered call as another node needs it: the dialog (RFC 3261 §12) and what was agreed on.
 type carriedCall struct {
-	Unit      fusion.Number  `json:"unit"` // the extension
+	Unit      fusion.Number  `json:"unit"`            // the extension
+	Login     string         `json:"login,omitempty"` // see loginOf; earlier releases leave it empty
 	Addr      string         `json:"addr"`
 	CallID    string         `json:"call_id"`
 	LocalTag  string         `json:"local_tag"`
@@ -80,6 +81,7 @@ const (
 func (c *call) Carry() string {
 	c.mu.Lock()
 	d, st := c.d, carriedCall{Unit: c.account.Unit, Addr: c.caller.Addr, Origin: c.origin, Interval: int64(c.timer.interval / time.Second)}
+	st.Login = c.login
 	able := c.state == up && c.trunk == nil && !c.secure && d != nil
 	c.mu.Unlock()
 	if !able {
@@ -154,7 +156,7 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (desk.Line, error) 
 		return nil, fusion.E(fusion.BadRequest, "bad_dialog", "%v", err)
 	}
 	acc, ok := s.deps.Accounts.ByUnit(st.Unit)
-	if !ok {
+	if !ok || st.Login != "" && st.Login != loginOf(acc) {
 		return nil, fusion.E(fusion.NotFound, "extension_unknown", "")
 	}
 	d, err := s.revive(st)
