@@ -15,6 +15,15 @@ import (
 // gives them up.
 const lineGrace = 4
 
+// doubtSelf is called when a node has gone. If all others went at once, this node was probably stalled itself,
+// and they still serve their telephones. So it waits for them longer. mu is held.
+func (s *Site) doubtSelf(now time.Time) {
+	if len(s.up) == 0 && now.Sub(s.lastDown) < s.cfg.Grace/lineGrace {
+		s.doubt = now.Add(3 * s.cfg.Grace)
+	}
+	s.lastDown = now
+}
+
 // orphaned makes orphans of a node's calls if it is still away; if lines is set, only of those whose line can
 // be taken over.
 func (s *Site) orphaned(node string, lines bool) {
@@ -23,8 +32,16 @@ func (s *Site) orphaned(node string, lines bool) {
 		s.mu.Unlock()
 		return
 	}
+	doubt := time.Until(s.doubt)
+	if doubt > 0 && lines {
+		time.AfterFunc(doubt, func() { s.orphaned(node, true) })
+	}
 	for _, c := range s.copies {
-		c.orphan = c.orphan || c.Owner == node && (!lines || c.Call.Carried != "")
+		due := !lines
+		if c.Call.Carried != "" {
+			due = doubt <= 0
+		}
+		c.orphan = c.orphan || c.Owner == node && due
 	}
 	s.mu.Unlock()
 	s.settle(false)

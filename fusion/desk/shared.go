@@ -152,6 +152,7 @@ func (s *Site) Down(node string) {
 			delete(s.asked, n)
 		}
 	}
+	s.doubtSelf(time.Now())
 	time.AfterFunc(s.cfg.Grace/lineGrace, func() { s.orphaned(node, true) })
 	time.AfterFunc(s.cfg.Grace, func() { s.orphaned(node, false) })
 }

@@ -52,6 +52,9 @@ type Site struct {
 	asks    uint64
 	watch   jobs.Watchers[func(Call)]
 	closed  bool
+
+	lastDown time.Time // when a node last went away
+	doubt    time.Time // until then this node takes over no lines, see doubtSelf
 }
 
 // remoteCall is a call that another node serves, or served.

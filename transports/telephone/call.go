@@ -30,6 +30,7 @@ type call struct {
 	m       *media
 	secure  bool // signalling runs over TLS
 	urgent  bool // an emergency call: it may use the capacity that is kept free
+	adopted bool // it was taken over from another node
 
 	invite     *sip.Request          // the INVITE that called us; nil for an outgoing call
 	tx         sip.ServerTransaction // of invite

@@ -43,13 +43,17 @@ func (t *calls) admit(c *call, l Limits, reserved bool) bool {
 		return false
 	}
 	t.set[c] = struct{}{}
-	t.perUnit[c.account.Unit]++
+	if !c.adopted {
+		t.perUnit[c.account.Unit]++
+	}
 	if c.trunk != nil {
 		t.perTrunk[c.trunk.cfg.Name]++
 	}
 	return true
 }
 
+// room doesn't hold a call that is taken over against its extension's limit. The extension's other calls may
+// have ended at the node that is gone, and it takes a minute to find that out.
 func (t *calls) room(c *call, l Limits, reserved bool) bool {
 	room, own := l.Calls-l.DutyCalls, l.CallsPerAccount
 	if reserved || c.urgent {
@@ -61,7 +65,7 @@ func (t *calls) room(c *call, l Limits, reserved bool) bool {
 	switch {
 	case t.closed || len(t.set) >= room:
 		return false
-	case c.account.Unit != 0 && t.perUnit[c.account.Unit] >= own:
+	case c.account.Unit != 0 && !c.adopted && t.perUnit[c.account.Unit] >= own:
 		return false
 	case c.trunk != nil && t.perTrunk[c.trunk.cfg.Name] >= c.trunk.cfg.MaxCalls:
 		return false
@@ -76,6 +80,9 @@ func (t *calls) remove(c *call) {
 		return
 	}
 	delete(t.set, c)
+	if c.adopted {
+		return
+	}
 	if t.perUnit[c.account.Unit]--; t.perUnit[c.account.Unit] <= 0 {
 		delete(t.perUnit, c.account.Unit)
 	}

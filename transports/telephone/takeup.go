@@ -168,7 +168,7 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (desk.Line, error) 
 		return nil, err
 	}
 	c.caller = desk.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: st.Addr}
-	c.m.signal, c.state, c.d, c.origin = d.dest.Addr(), up, d, st.Origin
+	c.m.signal, c.state, c.d, c.origin, c.adopted = d.dest.Addr(), up, d, st.Origin, true
 	c.timer.interval, c.timer.ours = time.Duration(st.Interval)*time.Second, true
 	c.timer.refreshed(s.now())
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {

@@ -74,3 +74,25 @@ func FuzzTakeUp(f *testing.F) {
 		}
 	})
 }
+
+// A telephone that hangs up at a node that is gone leaves a call behind. Such calls must cost it neither the
+// call that it is in, nor a new one.
+func TestCallsThatAreTakenOverDontCountAgainstTheirExtension(t *testing.T) {
+	old, next := newBoard(t), newBoard(t)
+	accounts := book{extension(11001, "1001")}
+	a := serve(t, Config{UDP: "127.0.0.1:0"}, accounts, old, old)
+	b := serve(t, Config{UDP: "127.0.0.1:0", Limits: Limits{CallsPerAccount: 1}}, accounts, next, next)
+	takeOver := func(n int) {
+		handset(t, a)
+		old.wait("a seat", func() bool { return old.count("seated") == n+1 })
+		carried := old.lines[n].(desk.Carrier).Carry()
+		old.lines[n].Hang(desk.Moved)
+		if _, err := b.TakeUp(t.Context(), carried); err != nil {
+			t.Fatalf("call %d isn't taken over: %v", n+1, err)
+		}
+	}
+	takeOver(0)
+	handset(t, b)
+	takeOver(1)
+	hangUp(t, b)
+}

@@ -1,0 +1,28 @@
+package desk_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/testbed/bubble"
+)
+
+// A node that wakes from a stall finds all others gone, and meets them again one by one.
+func TestANodeThatWasStalledLeavesTheOthersTheirTelephones(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c, there := newCounty(t, "n1", "n2", "n3"), true
+		owner := c.carries(&there)
+		line := c.nodes["n2"].callsGroup(owner)
+		c.part("n1", "n2")
+		c.part("n1", "n3")
+		time.Sleep(100 * time.Millisecond)
+		c.meet("n1", "n3")
+		time.Sleep(1200 * time.Millisecond)
+		c.meet("n1", "n2")
+		time.Sleep(10 * time.Second)
+		if c.same(desk.StatusInGroup); *owner != "n2" || line.cause() != "" {
+			t.Errorf("the telephone is at %s, and its line was hung up as %q", *owner, line.cause())
+		}
+	})
+}
