@@ -114,7 +114,7 @@ func siteOf(r state.Record) (site state.Site, err error) {
 func (s *server) openFiles(context.Context) (err error) {
 	s.files, err = files.Open(files.Config{
 		Dir: filepath.Join(s.cfg.Data, "files"), Vault: s.vault, Now: time.Now, Rand: rand.Reader,
-		Room: func(octets int64) error { return s.node.Guard().Check(int(octets)) },
+		Room:       func(octets int64) error { return s.node.Guard().Check(int(octets)) },
 		UploadRoom: s.uploadRoom,
 	})
 	if err == nil {
