@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -44,6 +43,9 @@ func New(s Settings, d Deps) (g *Gateway, err error) {
 	if g.Link, err = web.NewLink(s.Peer, "sms_gateway", d.Log); err != nil {
 		return nil, err
 	}
+	if flaw := s.Flaw(); flaw != nil {
+		d.Log.Warn("a text that this gateway refuses may count as sent", "gateway", s.Name, "mend", fusion.DetailOf(flaw))
+	}
 	if g.secret, err = transports.PasswordBy(s.SecretFile, ""); err != nil {
 		return nil, fmt.Errorf("secret_file: %w", err)
 	}
@@ -72,10 +74,7 @@ func (g *Gateway) Send(ctx context.Context, t notify.Text) error {
 	g.reports.forget(t.ID.String()) // a late report on an earlier attempt says nothing about this one
 	header, body := g.request(t)
 	answer, err := g.Client.Post(ctx, header, body)
-	id := t.ID.String()
-	if err == nil {
-		id, err = g.accepted(answer.Body, id)
-	}
+	id, err := g.accepted(answer, err, t.ID.String())
 	g.Sent(ctx, err)
 	if err == nil && t.Delivered != nil && g.door != nil && id != "" {
 		g.reports.expect(id, t.Delivered)
@@ -96,24 +95,4 @@ func (g *Gateway) request(t notify.Text) (http.Header, []byte) {
 	}
 	body, _ := json.Marshal(object) // strings always encode
 	return http.Header{"Content-Type": {"application/json; charset=utf-8"}}, body
-}
-
-// accepted reads an answer, and returns the ID that reports will name. Many gateways refuse with status 200.
-func (g *Gateway) accepted(body []byte, ourID string) (id string, err error) {
-	want := g.cfg.Answer
-	answer, _ := parseJSON(body) // an answer that isn't JSON has no fields
-	switch status := field(answer, want.Status); {
-	case want.Status == "" || slices.Contains(want.Taken, status):
-	case slices.Contains(want.Later, status):
-		return "", fusion.E(fusion.Busy, "sms_later", "%s answered %s = %.40q", g.Name(), want.Status, status)
-	default:
-		if g.secret != "" {
-			status = strings.ReplaceAll(status, g.secret, "…")
-		}
-		return "", fusion.E(fusion.BadRequest, "sms_refused", "%s answered %s = %.40q", g.Name(), want.Status, status)
-	}
-	if want.ID == "" {
-		return ourID, nil
-	}
-	return field(answer, want.ID), nil
 }

@@ -26,13 +26,15 @@ type Settings struct {
 	Inbox      fusion.Number     `yaml:"inbox"` // gets the replies that say more than 收到
 }
 
-// AnswerSettings describe the JSON with which a gateway answers. A field within an object or a list is named
-// as in "data.0.id".
+// AnswerSettings describe a gateway's answer. A field within JSON or XML is named as in "data.0.id", and a
+// part of a plain answer such as "0,123" by its position, from 0.
 type AnswerSettings struct {
-	Status string   `yaml:"status"` // the field that says whether the text was taken; empty: HTTP's status says it
+	Status string   `yaml:"status"` // the field that says whether the text was taken
 	Taken  []string `yaml:"taken"`  // its values for success
 	Later  []string `yaml:"later"`  // its values for "try again later"
 	ID     string   `yaml:"id"`     // the field with the ID that reports name; empty: they name our {id}
+	Words  string   `yaml:"words"`  // the field with the operator's reason [msg, message, errmsg and the like]
+	HTTP   bool     `yaml:"http"`   // instead of status: the operator never refuses with an HTTP status of 2xx
 }
 
 // CallbackSettings describe the requests with which a gateway reports deliveries and replies.
@@ -83,4 +85,13 @@ func (s Settings) Check() error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// Flaw reports a gateway whose refusals would count as sent. The server starts anyway, and logs it.
+func (s Settings) Flaw() error {
+	if s.Answer.Status == "" && !s.Answer.HTTP {
+		return fusion.E(fusion.BadRequest, "sms_answer_missing", "answer: name the field and the values by which the "+
+			"operator takes a text (status, taken), or write http: true if it never refuses with status 200")
+	}
+	return nil
 }

@@ -13,9 +13,11 @@ import (
 	"net/url"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/typed"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -26,6 +28,8 @@ const (
 	requestWithin = time.Minute
 	maxRedirects  = 5
 	maxAnswer     = 1 << 20 // to a POST
+	maxRefusal    = 16 << 10
+	maxQuote      = 120 // octets
 	connections   = 8
 )
 
@@ -73,10 +77,20 @@ func readRoots(file string) (*x509.CertPool, error) {
 // Host returns the peer's host, which may be shown to people.
 func (c *Client) Host() string { return c.home.Host }
 
+// Quote makes a peer's own words fit for a page or a log: one short line without our secrets.
+func (c *Client) Quote(words string, secrets ...string) string {
+	for _, secret := range append(secrets, c.token) {
+		if secret != "" {
+			words = strings.ReplaceAll(words, secret, "…")
+		}
+	}
+	return fusion.Shorten(typed.Visible(words), maxQuote)
+}
+
 // Close closes the connections that aren't in use.
 func (c *Client) Close() { c.transport.CloseIdleConnections() }
 
-// Answer is a successful answer, or 304 (not modified).
+// Answer is a peer's answer. It also comes with the error for its status, since a refusal's body says why.
 type Answer struct {
 	Status int
 	Header http.Header
@@ -109,7 +123,8 @@ func (c *Client) do(ctx context.Context, method, address string, header http.Hea
 	}
 	defer func() { _ = res.Body.Close() }()
 	if err := statusError(res, method); err != nil {
-		return Answer{}, err
+		body, _ := io.ReadAll(io.LimitReader(res.Body, maxRefusal)) // the status says enough if this fails
+		return Answer{Status: res.StatusCode, Header: res.Header, Body: body}, err
 	}
 	data, err := io.ReadAll(io.LimitReader(res.Body, int64(limit)+1))
 	switch {

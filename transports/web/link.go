@@ -1,10 +1,16 @@
 package web
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"net/http"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // Link is the part of a gateway that posts to a peer and shows how that went.
@@ -31,9 +37,28 @@ func (l Link) Run(ctx context.Context) error {
 
 // Post posts one message, and counts it as sent or refused.
 func (l Link) Post(ctx context.Context, header http.Header, body []byte) error {
-	_, err := l.Client.Post(ctx, header, body)
+	answer, err := l.Client.Post(ctx, header, body)
+	if words, refused := refusalIn(answer.Body); refused && !Passing(err) {
+		err = fusion.E(fusion.BadRequest, "peer_refused", "%s refused: %s", l.Client.Host(), l.Client.Quote(words))
+	}
 	l.Sent(ctx, err)
 	return err
+}
+
+// refusalIn finds a refusal in the body of an answer, where many services put it even with status 200. A field
+// "code" says nothing, because its value for success differs between them.
+func refusalIn(body []byte) (words string, refused bool) {
+	text, _ := typed.Text(body)
+	var answer struct {
+		Errcode, Success, OK json.RawMessage
+		Errmsg, Msg, Message string
+	}
+	_ = json.Unmarshal([]byte(text), &answer) // other answers leave the fields empty
+	words = cmp.Or(answer.Errmsg, answer.Msg, answer.Message)
+	if code := strings.Trim(string(answer.Errcode), `"`); strings.Trim(code, "0") != "" && code != "null" {
+		return "errcode " + code + " " + words, true
+	}
+	return words, string(answer.Success) == "false" || string(answer.OK) == "false"
 }
 
 // Sent shows the result of one message, unless its sender has given up.

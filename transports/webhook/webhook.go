@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -10,10 +11,13 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/outward"
 	"github.com/guantong-net/guantong/transports/web"
@@ -34,11 +38,24 @@ func (s Settings) Check() (err error) {
 	return errors.Join(s.Peer.Check(), s.Filter.Check(), err)
 }
 
+// robotHosts take only their own form of a message, and refuse ours with status 200.
+var robotHosts = []string{"oapi.dingtalk.com", "qyapi.weixin.qq.com", "open.feishu.cn", "open.larksuite.com"}
+
+// Flaw reports a webhook that would take no warning. The server starts anyway, with this gateway down.
+func (s Settings) Flaw() error {
+	if u, err := url.Parse(s.URL); err == nil && slices.Contains(robotHosts, strings.ToLower(u.Hostname())) {
+		return fusion.E(fusion.BadRequest, "robot_webhook",
+			"url: the group robots of %s don't take this webhook's JSON: put an adapter in between", u.Hostname())
+	}
+	return nil
+}
+
 // Hook is a notify.Outlet and a transports.Gateway.
 type Hook struct {
 	web.Link
 	outward.Filter
-	key []byte
+	key  []byte
+	flaw error
 }
 
 // New reads the webhook's secret.
@@ -52,13 +69,18 @@ func New(s Settings, log *slog.Logger) (*Hook, error) {
 		return nil, fmt.Errorf("secret_file: %w", err)
 	}
 	link, err := web.NewLink(s.Peer, "webhook", log)
-	return &Hook{link, s.Filter, key}, err
+	if err != nil {
+		return nil, err
+	}
+	h := &Hook{link, s.Filter, key, s.Flaw()}
+	h.Result(h.flaw)
+	return h, nil
 }
 
 // Publish implements notify.Outlet.
 func (h *Hook) Publish(ctx context.Context, p notify.Publication) ([]string, error) {
 	e, err := eventOf(p)
-	if err != nil {
+	if err = cmp.Or(h.flaw, err); err != nil {
 		return nil, err
 	}
 	body, err := json.Marshal(e)

@@ -6,8 +6,11 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,5 +47,48 @@ func TestAWebhookIsSignedAndHasTheWarning(t *testing.T) {
 	}
 	if read, err := capxml.Read([]byte(e.Data.CAP)); err != nil || !read[0].Warning.Repeats(p.Warning) {
 		t.Errorf("its CAP: %v", err)
+	}
+}
+
+func hookTo(t *testing.T, url string) *Hook {
+	t.Helper()
+	secret, err := outside.TokenFile(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, err := New(Settings{Peer: web.Peer{Name: "hook", URL: url}, SecretFile: secret}, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(h.Client.Close)
+	return h
+}
+
+func TestARefusalInTheBodyIsAFailure(t *testing.T) {
+	for body, words := range map[string]string{
+		`{"errcode":40008,"errmsg":"invalid message type"}`: "errcode 40008 invalid message type",
+		`{"success":false,"msg":"签名错误"}`:                    "签名错误",
+		`{"errcode":0,"errmsg":"ok"}`:                       "",
+		`{"code":200}`:                                      "",
+		"ok":                                                "",
+	} {
+		receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = w.Write([]byte(body))
+		}))
+		h := hookTo(t, receiver.URL)
+		_, err := h.Publish(t.Context(), notify.Publication{Warning: outside.Rainstorm("a", time.Now())})
+		if s := h.State(); (err == nil) != (words == "") || s.Up != (words == "") || !strings.Contains(s.Why, words) {
+			t.Errorf("%s: %v, %+v", body, err, s)
+		}
+		receiver.Close()
+	}
+}
+
+// Nothing is sent to these hosts: the webhooks are only made.
+func TestAGroupRobotIsDownFromTheStart(t *testing.T) {
+	for _, host := range robotHosts {
+		if h := hookTo(t, "https://"+host+"/robot/send"); h.State().Up || fusion.ReasonOf(h.flaw) != "robot_webhook" {
+			t.Errorf("%s: %+v", host, h.State())
+		}
 	}
 }

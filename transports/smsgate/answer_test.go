@@ -1,0 +1,48 @@
+package smsgate
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/testbed/outside"
+	"github.com/guantong-net/guantong/transports/web"
+)
+
+func TestAnAnswerIsReadAtAnyStatusAndInAnyForm(t *testing.T) {
+	for _, c := range []struct {
+		status                     int
+		body, field, reason, words string
+	}{
+		{400, `{"code":22,"msg":"发送太频繁"}`, "code", "sms_later", "22 发送太频繁"},
+		{400, `{"code":3,"msg":"账户余额不足"}`, "code", "sms_refused", "3 账户余额不足"},
+		{200, "{\"code\":3,\"msg\":\"\xd3\xe0\xb6\xee\xb2\xbb\xd7\xe3\"}", "code", "sms_refused", "3 余额不足"},
+		{401, `{"code":9,"msg":"key ` + outside.Token + ` is wrong"}`, "code", "peer_denied", "key … is wrong"},
+		{503, `{"code":0}`, "code", "peer_busy", "503"},
+		{200, `<?xml version="1.0"?><r><head><code>0</code></head></r>`, "head.code", "", ""},
+		{200, `<r><code>5</code><message>签名未报备</message></r>`, "code", "sms_refused", "5 签名未报备"},
+		{200, `<string>0,771</string>`, "0", "", ""},
+		{200, "20260701080000,0\n771", "1", "", ""},
+		{200, "result=0&id=771", "result", "", ""},
+		{200, "-4:余额不足", "0", "sms_refused", "余额不足"},
+		{200, "", "code", "sms_refused", ""},
+	} {
+		operator := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(c.status)
+			_, _ = w.Write([]byte(c.body))
+		}))
+		g := start(t, Settings{
+			Peer:   web.Peer{Name: "sms", URL: operator.URL, TokenFile: must(outside.TokenFile(t.TempDir()))},
+			Answer: AnswerSettings{Status: c.field, Taken: []string{"0"}, Later: []string{"22"}},
+		}, nil)
+		err := g.Send(t.Context(), notify.Text{To: "13900001111", Text: "撤离"})
+		wrong := (err == nil) != (c.reason == "") || err != nil && fusion.ReasonOf(err) != c.reason
+		if wrong || !strings.Contains(g.State().Why, c.words) {
+			t.Errorf("%d %s: %v, want %s with %q", c.status, c.body, err, c.reason, c.words)
+		}
+		operator.Close()
+	}
+}
