@@ -32,9 +32,19 @@ func (c *Client) Groups(ctx context.Context) ([]state.Group, error) {
 	return list[state.Group](ctx, c, "/groups", nil, 0)
 }
 
-// PutGroup creates (Revision 0) or changes a group.
+// NewGroup describes a group whose talk is routine. In a bare state.Group the precedence is the highest.
+func NewGroup(n fusion.Number, name string) state.Group {
+	return state.Group{Number: n, Name: name, Kind: state.TalkGroup, Precedence: fusion.Routine}
+}
+
+// PutGroup creates (Revision 0) or changes a group. NewGroup makes the value for a new one.
 func (c *Client) PutGroup(ctx context.Context, g state.Group) (state.Group, error) {
 	return put[state.Group](ctx, c, "/groups/"+g.Number.String(), g)
+}
+
+// DeleteGroup deletes a group.
+func (c *Client) DeleteGroup(ctx context.Context, n fusion.Number) error {
+	return c.delete(ctx, "/groups/"+n.String())
 }
 
 func (c *Client) delete(ctx context.Context, path string) error {
@@ -49,6 +59,11 @@ func (c *Client) Members(ctx context.Context, group fusion.Number) ([]state.Memb
 // PutMember adds a unit to a group, or changes its right there.
 func (c *Client) PutMember(ctx context.Context, m state.Member) (state.Member, error) {
 	return put[state.Member](ctx, c, "/groups/"+m.Group.String()+"/members/"+m.Unit.String(), m)
+}
+
+// DeleteMember takes a unit out of a group.
+func (c *Client) DeleteMember(ctx context.Context, group, unit fusion.Number) error {
+	return c.delete(ctx, "/groups/"+group.String()+"/members/"+unit.String())
 }
 
 // Units lists the units.
@@ -84,9 +99,19 @@ func (c *Client) Positions(ctx context.Context) ([]state.Position, error) {
 	return list[state.Position](ctx, c, "/positions", nil, 0)
 }
 
+// PutPosition creates or changes a position.
+func (c *Client) PutPosition(ctx context.Context, p state.Position) (state.Position, error) {
+	return put[state.Position](ctx, c, "/positions/"+p.Number.String(), p)
+}
+
 // TakePosition takes a position for the user.
 func (c *Client) TakePosition(ctx context.Context, n fusion.Number, note string) (state.Position, error) {
 	return post[state.Position](ctx, c, "/positions/"+n.String()+"/take", NewID(), map[string]string{"note": note})
+}
+
+// LeavePosition leaves a position, with a note for the next shift.
+func (c *Client) LeavePosition(ctx context.Context, n fusion.Number, note string) (state.Position, error) {
+	return post[state.Position](ctx, c, "/positions/"+n.String()+"/leave", NewID(), map[string]string{"note": note})
 }
 
 // PositionGroups gives the groups that belong to a position.
@@ -123,13 +148,6 @@ func (c *Client) Import(ctx context.Context, csv io.Reader, check bool) (wire.Im
 		q.Set("check", "1")
 	}
 	return call[wire.ImportReply](ctx, c, request{method: "POST", path: v1 + "/import", query: q, body: csv, kind: "text/csv", key: NewID()})
-}
-
-// Post sends a message, whose ID is given. Sent again with the same ID, it is posted once. If the result's
-// Seq is 0, the message is held: a node without a quorum has it on disk and commits it when there is a
-// quorum.
-func (c *Client) Post(ctx context.Context, id fusion.ID, m wire.MessageRequest) (state.Message, error) {
-	return post[state.Message](ctx, c, "/messages", id, m)
 }
 
 // Messages lists messages, the newest first: those of one number, or (0) all that the user may see.
