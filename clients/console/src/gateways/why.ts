@@ -1,5 +1,7 @@
 /** Messages from devices and drivers, with the keys under gateways.why. Specific patterns come first. */
 const known: [RegExp, string][] = [
+  ...['codec', 'encryption', 'request', 'full', 'no_position', 'no_sound', 'failed']
+    .map((cause): [RegExp, string] => [new RegExp(`^a call couldn't be taken: ${cause}$`), `missed_${cause}`]),
   [/^the exchange refuses user/, 'trunk_password'], [/^the exchange doesn't know/, 'trunk_user'], [/^the exchange's name/, 'trunk_name'],
   [/^the exchange doesn't answer/, 'trunk_silent'], [/the exchange refuses us/, 'trunk_denied'],
   [/^the bundle node doesn't answer/, 'dtn_silent'], [/^the bundle node closes/, 'dtn_closed'], [/^the bundle node speaks another version/, 'dtn_version'],

@@ -7,6 +7,7 @@ import { en as imports } from './imports'
 import { en as invite } from './invite'
 import { en as keys } from './keys'
 import { en as layers } from './layers'
+import { en as missedCalls } from './missed_calls'
 import { en as notify } from './notify'
 import { en as people } from './people'
 import { en as phones } from './phones'
@@ -465,10 +466,12 @@ const en: Texts<typeof zh> = {
       shortwave: 'shortwave', hf: 'shortwave', kiss: 'KISS modem', rtsp: 'camera (RTSP)', rtsp_door: 'RTSP door', srt: 'picture link (SRT)',
       srt_door: 'SRT door' },
     fault: {
+      ...missedCalls.fault,
       unplugged: 'unplugged', no_answer: 'no answer', refused: 'refused', no_card: 'no card', no_signal: 'no signal', transmitter: 'cannot transmit',
       doubled: 'identity twice', wrong_device: 'wrong device', overloaded: 'overloaded', node_gone: 'its node is gone', no_pictures: 'no usable pictures',
     },
     why: {
+      ...missedCalls.why,
       dtn_silent: 'The DTN node does not answer', dtn_closed: 'The DTN node closes the connection: does it know this site?',
       dtn_version: 'The DTN node speaks another version of TCPCL than 4', dtn_no_tls: 'The DTN node has no TLS',
       dtn_tls: 'TLS with the DTN node fails: check the certificates',
@@ -491,6 +494,7 @@ const en: Texts<typeof zh> = {
       in_use: 'Another program has the port', io: 'The port reads and writes with errors: a loose plug?', refused: 'Nobody serves at the far end',
       timeout: 'No answer in time' },
     todo: {
+      ...missedCalls.todo,
       ...warnings.gateway.todo,
       dtn_refused: 'It cannot be used as it is configured: compare versions and certificates.',
       dtn_no_answer: 'It is not reached. What waits goes by itself when it is there again.',
@@ -506,6 +510,7 @@ const en: Texts<typeof zh> = {
       node_gone: 'The server that it is plugged into does not answer; nothing is known of it.',
     },
     fact: {
+      ...missedCalls.fact,
       ...warnings.gateway.fact,
       devices: 'Devices', cameras: 'Cameras', lost_last: 'Lost last', refused_last: 'Refused last', silent_last: 'Silent last',
       nameless_last: 'Without an address last', alarm_of_nobody: 'Last alarm without a unit', platform: 'Higher platform', call: 'Call sign',

@@ -8,6 +8,7 @@ import { zh as imports } from './imports'
 import { zh as invite } from './invite'
 import { zh as keys } from './keys'
 import { zh as layers } from './layers'
+import { zh as missedCalls } from './missed_calls'
 import { zh as notify } from './notify'
 import { zh as people } from './people'
 import { zh as phones } from './phones'
@@ -334,10 +335,12 @@ export default {
       dmr: 'DMR 中继台', dmr_master: 'DMR 登录口', mmdvm: 'MMDVM', analogue: '模拟电台', beidou: '北斗终端', satphone: '卫星电话', shortwave: '短波电台', hf: '短波电台',
       kiss: 'KISS 调制解调器', rtsp: '摄像头（RTSP）', rtsp_door: 'RTSP 接入口', srt: '图传（SRT）', srt_door: 'SRT 接入口' },
     fault: {
+      ...missedCalls.fault,
       unplugged: '未接上', no_answer: '没有应答', refused: '对端拒绝', no_card: '无卡', no_signal: '无信号', transmitter: '不能发射', doubled: '身份重复', wrong_device: '设备不符',
       overloaded: '超出容量', node_gone: '所在节点中断', no_pictures: '没有可用画面',
     },
     why: {
+      ...missedCalls.why,
       dtn_silent: '对方 DTN 节点没有应答，请检查网络和对方程序', dtn_closed: '对方 DTN 节点断开了连接，请确认对方已登记本站点', dtn_version: '对方 DTN 节点使用其他版本的 TCPCL，本站点只支持第 4 版',
       dtn_no_tls: '对方 DTN 节点不支持 TLS 加密', dtn_tls: '与对方 DTN 节点的 TLS 加密握手失败，请核对双方证书',
       dtn_other: '应答的不是所登记的 DTN 节点，请核对节点号', dtn_foreign: '此地址上不是 DTN（TCPCL）程序', dtn_nobody: '对方地址上没有 DTN 程序在接收',
@@ -351,6 +354,7 @@ export default {
       not_keyed: '不能控制发射机', still_on: '发射机可能仍在发射，请立即到现场查看', node_silent: '它所接的节点没有消息', absent: '找不到此端口或程序', permission: '没有权限打开此端口', in_use: '端口被其他程序占用',
       io: '端口读写出错，可能接触不良', refused: '对端没有开启服务', timeout: '等待应答超时' },
     todo: {
+      ...missedCalls.todo,
       ...warnings.gateway.todo,
       dtn_refused: '不能与对方 DTN 节点互通。请运维核对双方的配置和证书。', dtn_no_answer: '联系不上对方 DTN 节点。恢复后自动补发，无需操作。', trunk_no_answer: '联系不上对方交换机，电话暂时不能经它进出。恢复后自动接通，无需操作。',
       unplugged: '请检查插头和供电。插回后自动恢复，无需操作。', no_answer: '设备在，但没有应答或数据无法识别。请检查电源、接线和波特率。', refused: '对端不接受本站点。请核对口令和身份号码。', no_card: '没有插卡，或卡已锁定。请检查卡。',
@@ -359,6 +363,7 @@ export default {
       node_gone: '它所接的服务器没有应答，情况不明。请通知运维。',
     },
     fact: {
+      ...missedCalls.fact,
       ...warnings.gateway.fact,
       devices: '在线设备', cameras: '摄像机', lost_last: '最近掉线', refused_last: '最近被拒', silent_last: '最近没有应答', nameless_last: '最近查不到地址', alarm_of_nobody: '最近无归属告警',
       platform: '上级平台', call: '呼号',
