@@ -10,6 +10,7 @@ import type { Condition } from './condition'
 import { condition } from './condition'
 import { useEar } from './ear'
 import Figures from './Figures.vue'
+import { watchFrames } from './frames'
 import { layerFor } from './source'
 import { useVideo } from './store'
 
@@ -53,7 +54,6 @@ function painted(): void {
   before = fresh.value ? last : 0 // the first picture of a stream may be old, so it proves no movement
   last = now.value
   fresh.value = true
-  el.value?.requestVideoFrameCallback?.(painted)
 }
 /** Keeps the last picture while a new connection is made. */
 function keep(): void {
@@ -104,14 +104,15 @@ const marks = { live: '●', still: '▣', stopped: '❚❚', waiting: '…', no
 
 useSize(box, (size) => { width.value = size.width })
 let letGo = (): void => undefined
+let stopWatching = (): void => undefined
 let sighted: IntersectionObserver | undefined
 onMounted(() => {
   letGo = video.hold()
   sighted = new IntersectionObserver(([e]) => { seen.value = e.isIntersecting })
   sighted.observe(box.value!)
-  el.value?.requestVideoFrameCallback?.(painted)
+  stopWatching = watchFrames(el.value!, { painted, fresh: () => fresh.value, counted: () => video.counted(at.value) })
 })
-onUnmounted(() => { sighted?.disconnect(); video.slots.drop(frame); letGo() })
+onUnmounted(() => { sighted?.disconnect(); stopWatching(); video.slots.drop(frame); letGo() })
 defineExpose({ element: el, how, replayed })
 </script>
 

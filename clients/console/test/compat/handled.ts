@@ -31,6 +31,8 @@ export const harmless: Harmless[] = [
   { feature: /^api\.Notification$|\.showNotification$/, where: /^(useNotify|useNotices)$/ },
   // A browser without notifications sends the service worker no push message.
   { feature: /\.showNotification$/, where: /^top level$/ },
+  // The failure is caught: the phone then shows notifications only while its page is open.
+  { feature: /\.pushManager$/, where: /^useNotices$/ },
   // The failure is caught: the phone says that it can't stay awake, and the wall keeps the browser's frame.
   { feature: /^api\.Navigator\.wakeLock$/, where: /^keepAwake$/ },
   { feature: /^api\.(Element\.request|Document\.exit)Fullscreen$/, where: /^_sfc_main$/ },

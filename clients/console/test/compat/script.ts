@@ -35,7 +35,7 @@ function isTested(n: ts.Node): boolean {
   if (ts.isBinaryExpression(p)) {
     const operator = p.operatorToken.getText()
     // The build writes "a.b?.()" as "(_a = a.b) == null || …".
-    return p.left === n ? ['&&', '||', '??', '=', '==', '!='].includes(operator) : operator === '=' && isTested(p)
+    return p.left === n ? ['&&', '||', '??', '=', '==', '!='].includes(operator) : ['=', '&&', '||'].includes(operator) && isTested(p)
   }
   return ts.isTypeOfExpression(p) || ts.isIfStatement(p)
 }

@@ -1,0 +1,31 @@
+import type { Counted } from './stats'
+
+const POLL_MS = 250
+
+interface Watcher {
+  painted: () => void
+  /** Whether a frame of the element's current stream has been reported. */
+  fresh: () => boolean
+  counted: () => Promise<Counted | undefined>
+}
+
+/** Reports the new frames of a video. Returns a function that stops it. */
+export function watchFrames(video: HTMLVideoElement, w: Watcher): () => void {
+  if (!video.requestVideoFrameCallback) return pollFrames(video, w)
+  const next = (): number => video.requestVideoFrameCallback(() => { w.painted(); request = next() })
+  let request = next()
+  return () => video.cancelVideoFrameCallback?.(request)
+}
+
+/** Firefox before 132 and Safari before 15.4 report no frames, so the receiver's count has to tell. */
+function pollFrames(video: HTMLVideoElement, w: Watcher): () => void {
+  let before: number | undefined
+  async function look(): Promise<void> {
+    const frames = (await w.counted())?.frames
+    const hasPicture = video.readyState >= video.HAVE_CURRENT_DATA && video.videoWidth > 0
+    if (hasPicture && (!w.fresh() || (frames ?? 0) > (before ?? Infinity))) w.painted()
+    before = frames
+  }
+  const timer = setInterval(() => void look().catch(() => undefined), POLL_MS)
+  return () => clearInterval(timer)
+}
