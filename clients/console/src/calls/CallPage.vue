@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { useRecord } from '../record/store'
-import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import { span, stamp } from '../ui/time'
 import type { CallRecord } from '../wire/types'
@@ -8,15 +7,15 @@ import CallList from './CallList.vue'
 import DialForm from './DialForm.vue'
 import RollCall from './RollCall.vue'
 import FileButton from '../duty/FileButton.vue'
+import { isOutgoing, resultOf } from './direction'
 import { useCallLog } from './log'
 import { callerID, useCalls } from './store'
 
 const calls = useCalls()
 const record = useRecord()
-const session = useSession()
 const { only, log, more, older } = useCallLog()
 /** For an outgoing call the other party is the called one, and "call back" redials it. */
-const outgoing = (c: CallRecord) => !!c.to_digits || (!!c.from && c.from === session.unit)
+const outgoing = (c: CallRecord) => !!c.to_digits || isOutgoing(c)
 const other = (c: CallRecord) => (outgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
 const back = (c: CallRecord) => attempt(() => calls.place(outgoing(c) ? { to: c.to } : c.from ? { to: c.from } : { digits: callerID(c.from_name) }))
 </script>
@@ -49,8 +48,8 @@ const back = (c: CallRecord) => attempt(() => calls.place(outgoing(c) ? { to: c.
               <td>{{ stamp(c.start) }}</td>
               <td>{{ outgoing(c) ? '↗' : '↙' }} {{ other(c) }} <span v-if="c.outside" class="chip warn">{{ $t('calls.unverified') }}</span></td>
               <td>{{ record.nameOf(c.position ?? c.to) }} <span class="dim">{{ record.personOf(c.by) }}</span></td>
-              <td :class="{ bad: c.result === 'missed' && !c.returned }">
-                {{ $t(`calls.result.${c.result}`) }}<span v-if="c.returned" class="good"> · {{ $t('calls.returned') }}</span>
+              <td :class="{ bad: c.result === 'missed' && !c.returned && !isOutgoing(c) }">
+                {{ resultOf(c) }}<span v-if="c.returned && !isOutgoing(c)" class="good"> · {{ $t('calls.returned') }}</span>
                 <span v-if="c.exercise" class="chip">{{ $t('exercise.mark', { name: c.exercise }) }}</span>
               </td>
               <td>{{ c.answered ? span(c.end - c.answered) : $t('calls.waited', { t: span(c.end - c.start) }) }}</td>

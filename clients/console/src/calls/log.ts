@@ -1,7 +1,8 @@
 import { computed, ref, watch } from 'vue'
 import { useRecord } from '../record/store'
 import { get, query } from '../wire/http'
-import type { CallRecord, List } from '../wire/types'
+import type { CallRecord, ID, List } from '../wire/types'
+import { isOutgoing } from './direction'
 
 const PAGE = 200
 
@@ -12,16 +13,20 @@ export function useCallLog() {
   const rows = ref(PAGE)
   /** The oldest call is loaded. */
   const whole = ref(false)
-  watch(only, () => { whole.value = false; rows.value = PAGE })
-  const log = computed(() => [...record.calls.values()].filter((c) => only.value === 'all' || c.result === 'missed')
+  /** The last call of the last page. The server's missed calls include outgoing ones, which aren't shown. */
+  let cursor: ID | undefined
+  watch(only, () => { whole.value = false; rows.value = PAGE; cursor = undefined })
+  const log = computed(() => [...record.calls.values()]
+    .filter((c) => only.value === 'all' || (c.result === 'missed' && !isOutgoing(c)))
     .sort((a, b) => b.start - a.start)
     .slice(0, rows.value))
   const more = computed(() => record.calls.size >= PAGE && !whole.value)
   async function older(): Promise<void> {
     const page = await get<List<CallRecord>>(`/calls/log${query({
-      limit: PAGE, cursor: log.value.at(-1)?.id, result: only.value === 'missed' ? 'missed' : undefined,
+      limit: PAGE, cursor: cursor ?? log.value.at(-1)?.id, result: only.value === 'missed' ? 'missed' : undefined,
     })}`)
     for (const c of page.items ?? []) if (!record.calls.has(c.id)) record.calls.set(c.id, c)
+    cursor = page.items?.at(-1)?.id
     whole.value = !page.next
     rows.value = log.value.length + PAGE
   }

@@ -9,6 +9,7 @@ import { toast } from '../ui/toast'
 import { ringWhile } from '../voice/ringer'
 import { all, post } from '../wire/http'
 import type { CallInfo, ID, Num } from '../wire/types'
+import { isMissed } from './direction'
 
 export interface Placing { to?: Num; digits?: string; trunk?: string; group?: Num; floor?: boolean }
 
@@ -46,7 +47,7 @@ export const useCalls = defineStore('calls', () => {
     || (!!session.position && waitsOutside(c) && !c.by)))
   const active = computed(() => list.value.filter((c) => mine(c) && !waiting.value.includes(c)
     && ['answered', 'held', 'dialling', 'queued', 'in_group'].includes(c.state)))
-  const missed = computed(() => [...record.calls.values()].filter((c) => c.result === 'missed' && !c.returned && (c.outside || c.position)))
+  const missed = computed(() => [...record.calls.values()].filter((c) => isMissed(c) && !c.returned))
 
   /** An emergency call that waits for a free trunk. */
   const waitsOutside = (c: CallInfo): boolean => c.state === 'queued' && !c.position

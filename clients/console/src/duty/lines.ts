@@ -1,3 +1,4 @@
+import { isOutgoing, resultOf } from '../calls/direction'
 import { i18n } from '../i18n'
 import { confirmed, groupsOf, how, missing } from '../groups/orders'
 import { useRecord } from '../record/store'
@@ -66,10 +67,9 @@ function alertText(a: Alert): string {
 }
 
 function callText(c: CallRecord): string {
-  const { t } = i18n.global
   const n = useRecord().nameOf
   const length = c.answered ? ` ${span(c.end - c.answered)}` : ''
-  return `${c.from_name || n(c.from)} → ${c.to_digits || n(c.position ?? c.to)} ${t(`calls.result.${c.result}`)}${length}`
+  return `${c.from_name || n(c.from)} → ${c.to_digits || n(isOutgoing(c) ? c.to : c.position ?? c.to)} ${resultOf(c)}${length}`
 }
 
 /** A roll-call or an order with its whole list, because the log is printed and signed. */

@@ -1,5 +1,6 @@
 // Texts of the duty log and of incidents.
 export const zh = {
+  unanswered: '对方未接',
   incident: '警情', incidents: '警情', open: '新建警情', open_from: '新建警情', title: '警情名称', title_hint: '如：张村桥梁垮塌', place: '地点', level: '等级', level_0: '未定级',
   level_1: '特别重大', level_2: '重大', level_3: '较大', level_4: '一般',
   state_open: '处置中', state_closed: '已办结', opened: '{at} {by} 立案', result: '处置结果', result_hint: '如：三人获救，道路恢复通行', close: '办结', reopen: '重新处置', people: '相关人员',
@@ -22,6 +23,7 @@ export const zh = {
 }
 
 export const en: typeof zh = {
+  unanswered: 'not answered',
   incident: 'Incident', incidents: 'Incidents', open: 'New incident', open_from: 'New incident', title: 'Title', title_hint: 'Bridge at Zhangcun down',
   place: 'Place', level: 'Level', level_0: 'not rated', level_1: 'I', level_2: 'II', level_3: 'III', level_4: 'IV',
   state_open: 'under way', state_closed: 'closed', opened: 'opened {at} by {by}', result: 'Result', result_hint: 'Three people saved, road open again',

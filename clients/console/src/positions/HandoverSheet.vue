@@ -3,6 +3,7 @@ import Icon from '../ui/Icon.vue'
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useAlerts } from '../alerts/store'
+import { isMissedAt } from '../calls/direction'
 import { useCalls } from '../calls/store'
 import { missing, openOrders } from '../groups/orders'
 import { useRecord } from '../record/store'
@@ -38,7 +39,7 @@ const unsigned = computed(() => toSign(signing.value, props.position))
 const awaited = computed(() => unsignedOf(signing.value, props.position))
 const failed = ref<Awaited<ReturnType<typeof failures>>>([])
 const before = ref<Handover[]>([])
-const missed = computed(() => calls.missed.filter((c) => c.position === props.position.number))
+const missed = computed(() => [...record.calls.values()].filter((c) => isMissedAt(c, props.position.number) && !c.returned))
 const unconfirmed = (m: Message) => t('duty.unconfirmed', { n: notSigned(m).length, names: notSigned(m).map(record.nameOf).join('、') })
 function confirmations(r: RollCall): string {
   const some = missing(r)
@@ -119,6 +120,7 @@ async function confirm() {
       </HandoverPart>
       <HandoverPart
         v-slot="{ row: c }" icon="phone" level="warn" :title="$t('calls.missed_n', { n: missed.length })" :rows="missed" :none="$t('handover.no_missed')"
+        data-testid="handover-missed"
       >
         {{ stamp(c.start) }} · {{ c.from_name }}
       </HandoverPart>
