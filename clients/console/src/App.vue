@@ -100,7 +100,7 @@ watch(() => settings.locale, (l) => { locale.value = l; document.documentElement
       <OutsideStrip />
       <CalledStrip />
       <TaskStrip />
-      <DutyStrip v-if="!ui.bare" />
+      <DutyStrip />
       <CallStrip :class="{ beside_cards: ['dispatch', 'calls'].includes(view) && !mine.open.length }" />
       <main class="main" tabindex="-1">
         <component :is="page" /><div id="dialogs"></div>

@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import ReportHint from '../reports/ReportHint.vue'
 import { useEvent } from '../ui/element'
 import { now, span } from '../ui/time'
+import { useUi } from '../ui/ui'
 import EntryDialog from './EntryDialog.vue'
 import IncidentDialog from './IncidentDialog.vue'
 import ListDialog from './ListDialog.vue'
@@ -11,6 +12,8 @@ import { useDuty } from './store'
 
 /** The open incidents with their running time, on every page. Alt+J opens the duty log's dialog. */
 const duty = useDuty()
+/** A full-screen wall hides the strip, but not its dialogs: they would open later, unasked. */
+const ui = useUi()
 const MOST = 12
 /** The most serious incidents, and always this position's own. */
 const shown = computed(() => duty.open.filter((x, i) => i < MOST || x === duty.current))
@@ -23,7 +26,7 @@ useEvent('keydown', key)
 </script>
 
 <template>
-  <section v-if="duty.open.length" class="strip noprint" :aria-label="$t('duty.incidents')" data-testid="incidents">
+  <section v-if="duty.open.length && !ui.bare" class="strip noprint" :aria-label="$t('duty.incidents')" data-testid="incidents">
     <b>{{ $t('duty.incidents') }}</b>
     <div class="grow">
       <button

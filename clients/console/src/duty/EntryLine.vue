@@ -2,6 +2,7 @@
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { attempt } from '../ui/fault'
+import { offerFocus } from '../ui/focus'
 import { toast } from '../ui/toast'
 import { newID } from '../wire/id'
 import type { ID } from '../wire/types'
@@ -19,7 +20,7 @@ const under = computed({ get: () => props.incident ?? (props.corrects ? '' : cho
 const input = ref<HTMLInputElement>()
 const busy = ref(false)
 let id = newID()
-onMounted(() => { if (props.focus) input.value?.focus() })
+onMounted(() => { if (props.focus) offerFocus(input.value) })
 
 async function write() {
   if (busy.value || !text.value.trim()) return

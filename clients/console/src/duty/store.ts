@@ -72,7 +72,14 @@ export const useDuty = defineStore('duty', () => {
     for (const i of await all<IncidentItem>('/incidents/items?limit=1000', Infinity)) mark(`${i.incident}/${i.kind}/${i.key}`, false)
   }
   watch(() => record.loaded && reads.value, (ready) => {
-    if (!ready) { incidents.clear(); filed.clear(); return }
+    if (!ready) {
+      incidents.clear()
+      filed.clear()
+      // Open dialogs aren't for the next user.
+      opening.value = shown.value = choosing.value = undefined
+      writing.value = false
+      return
+    }
     void load().catch(() => undefined)
   }, { immediate: true })
 

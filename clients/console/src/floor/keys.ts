@@ -1,3 +1,4 @@
+import { isOffered } from '../ui/focus'
 import { Listeners } from '../ui/listeners'
 
 /**
@@ -62,14 +63,38 @@ export class Held {
 /** Fields whose pop-up list or calendar takes over the keyboard. */
 const opens = 'select, input[type^=date], input[type=time], input[type=month], input[type=week], input[type=color]'
 
+/** Whether a dialog, or the user's own warning, lies over the page. */
+const isCovered = (): boolean => !!document.querySelector('[role=dialog], [role=alertdialog]')
+
+/** Returns a function that takes back the character that a key is about to type into a field. */
+function undoing(field: EventTarget | null): () => void {
+  if (!(field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement)) return () => undefined
+  const { value, selectionStart, selectionEnd } = field
+  return () => {
+    if (field.value === value) return
+    field.value = value
+    if (selectionStart !== null) field.setSelectionRange(selectionStart, selectionEnd)
+    field.dispatchEvent(new Event('input', { bubbles: true }))
+  }
+}
+
 /** Listens to the keyboard and to the loss of focus. Returns a function that stops it. */
 export function listenKeys(held: Held, code: () => string, blocked: () => boolean): () => void {
   const listeners = new Listeners({ capture: true })
+  /** Set while the key is down in a field of a dialog. There a tap types, and holding the key talks. */
+  let untype: (() => void) | undefined
   listeners.add(window, 'keydown', (e) => {
+    const undo = untype
+    untype = undefined
     if (e.code !== code() || blocked()) return
+    if (e.repeat && undo) { undo(); held.press('key') }
     if (e.repeat && held.has('key')) { e.preventDefault(); return } // the key must not type into a field that got the focus meanwhile
     held.release('key') // a new press means that the page missed the release
-    if (modified(e) || (isTyping(e.target) && !isSilentKey(e.code))) return
+    if (modified(e)) return
+    if (isTyping(e.target) && !isSilentKey(e.code) && !isOffered(e.target)) {
+      if (!e.repeat && !e.isComposing && isCovered()) untype = undoing(e.target)
+      return
+    }
     e.preventDefault()
     if (!e.repeat) held.press('key')
   })

@@ -102,6 +102,7 @@ const en: Texts<typeof zh> = {
     answer: { requesting: 'asking', granted: 'through', queued: 'queued', denied: 'refused' },
   },
   cause: {
+    not_joined: 'The selected group is not joined', group_gone: 'The group has expired or was deleted',
     other: 'You cannot talk ({c})', nothing_selected: 'Select a group first', no_answer: 'The server does not answer',
     link_lost: 'Connection to the server lost', media_down: 'Voice is not connected', media_absent: 'This server has no speech for browsers',
     mic_denied: 'The browser does not allow the microphone', mic_missing: 'No microphone found', mic_lost: 'Microphone disconnected',

@@ -84,7 +84,7 @@ export default {
     only_one_participant: '组内只有您一人', retry_after: '请稍等再按', receive_only: '您在此组只能收听', no_resources: '服务器资源不足', queue_full: '排队已满', other_cause: '请求被拒绝',
     other_site: '另一站点同时讲话，以其为准；您的话已录音，对方未实时听到', only_one_client: '组内已无他人', burst_too_long: '已到讲话时限', too_long: '已到讲话时限', no_permission: '没有讲话权限',
     burst_preempted: '被更紧急的讲话抢占', preempted: '被更紧急的讲话抢占', pre_empted: '被更紧急的讲话抢占', no_resources_left: '服务器资源不足', revoked_by_another: '话权被调度员收回',
-    forced: '话权被调度员收回', cleared: '话权被调度员收回',
+    forced: '话权被调度员收回', cleared: '话权被调度员收回', not_joined: '没有接入所选的通话组', group_gone: '通话组已到期或被删除',
     withdrawn: '讲话权限已取消', silent: '没有收到您的声音', limit: '已到讲话时限', denied: '请求被拒绝', revoked: '话权被收回', ended: '通话已结束', unqueued: '已退出排队', left: '已离开',
     interrupted: '讲话中断', superseded: '另一处讲话优先',
   },

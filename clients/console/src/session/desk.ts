@@ -7,6 +7,7 @@ import { choosePedal, listenPedals } from '../floor/pedal'
 import { useFloor } from '../floor/store'
 import { keepDeskGroups } from '../groups/desk'
 import { useFolders } from '../groups/folders'
+import { dropLostGroups } from '../groups/lost'
 import { useOrdered } from '../groups/ordered'
 import { useGateways } from '../gateways/store'
 import { useLate } from '../journal/late'
@@ -16,6 +17,7 @@ import { useRecord } from '../record/store'
 import { useSites } from '../sites/store'
 import { useStatus } from '../status/store'
 import { question } from '../ui/ask'
+import { followCommands } from '../ui/focus'
 import { useSettings } from '../ui/settings'
 import { useUi } from '../ui/ui'
 import { useFilm } from '../video/film'
@@ -40,6 +42,7 @@ export const useDesk = defineStore('desk', () => {
   record.connect()
   keepSeat()
   keepDeskGroups()
+  dropLostGroups()
 
   function start(): void {
     if (running) return
@@ -47,6 +50,7 @@ export const useDesk = defineStore('desk', () => {
     floor.start()
     link.start(record.after)
     stops.push(listenKeys(floor.held, () => settings.pttKey, () => ui.learning))
+    stops.push(followCommands())
     void watchPedals()
     // The microphone comes first: Firefox shows one question at a time, and the other would cover it.
     stops.push(watch(() => voice.mic !== 'unknown', (answered) => { if (answered) void askForPlace().catch(() => undefined) }, { immediate: true }))

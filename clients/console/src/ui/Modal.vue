@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { onMounted, onUnmounted, ref } from 'vue'
 import { useBodyClass, useEvent } from './element'
-import { focusSafely } from './focus'
+import { focusSafely, offerFocus } from './focus'
 /** long: the buttons stay in sight on a low screen. */
 defineProps<{ title: string; wide?: boolean; long?: boolean }>()
 const emit = defineEmits<{ close: [] }>()
@@ -18,8 +18,8 @@ onUnmounted(() => { if (opener instanceof HTMLElement && opener !== document.bod
   && opener.isConnected && (!document.activeElement || document.activeElement === document.body)) focusSafely(opener) })
 onMounted(() => {
   const first = dialog.value?.querySelector<HTMLElement>('[autofocus], input:not([type=checkbox]), textarea')
-  first?.focus()
-  if (!first || document.activeElement !== first) dialog.value?.focus() // an element in a closed <details> takes no focus
+  offerFocus(first)
+  if (!first || document.activeElement !== first) offerFocus(dialog.value) // an element in a closed <details> takes no focus
 })
 </script>
 

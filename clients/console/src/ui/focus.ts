@@ -1,3 +1,5 @@
+import { Listeners } from './listeners'
+
 const places = 'article, section, aside, [role=dialog], main'
 
 /**
@@ -9,6 +11,39 @@ export function focusSafely(on: HTMLElement): void {
   if (!to) return
   if (to.tabIndex < 0) to.tabIndex = -1 // only elements with a tab index take the focus
   to.focus({ preventScroll: true })
+}
+
+/** A dialog that opens later than this after the user's last command wasn't asked for. */
+const ASKED_WITHIN_MS = 3000
+let commandedAt = -Infinity
+/** The element that the page has focused, until the user types or clicks. */
+let offered: EventTarget | undefined
+
+/**
+ * Focuses an element of a dialog or tool that has just appeared, if the user asked for it. Something that
+ * appears by itself leaves the focus where it is.
+ */
+export function offerFocus(to: HTMLElement | null | undefined): void {
+  if (!to || performance.now() - commandedAt > ASKED_WITHIN_MS) return
+  to.focus()
+  if (document.activeElement === to) offered = to
+}
+
+/** Whether the page has focused this element, and the user hasn't used it yet. The talk key works there. */
+export const isOffered = (target: EventTarget | null): boolean => target === offered
+
+/** Follows the user's commands for offerFocus. Returns a function that stops it. */
+export function followCommands(): () => void {
+  const listeners = new Listeners({ capture: true })
+  const command = () => { commandedAt = performance.now() }
+  listeners.add(window, 'click', command)
+  listeners.add(window, 'change', command)
+  listeners.add(window, 'keydown', (e) => { if (e.altKey || e.key === 'Enter' || e.key === '?') command() })
+  listeners.add(window, 'input', () => { commandedAt = -Infinity })
+  for (const type of ['input', 'compositionstart', 'pointerdown', 'focusin'] as const) {
+    listeners.add(window, type, () => { offered = undefined })
+  }
+  return () => listeners.remove()
 }
 
 /** When the focused element disappears, the area around it gets the focus, for users of the keyboard. */

@@ -5,6 +5,7 @@ import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
 import { attempt, explain } from '../ui/fault'
+import { offerFocus } from '../ui/focus'
 import { toast } from '../ui/toast'
 import { get, post } from '../wire/http'
 import type { ID, List, VideoPreset } from '../wire/types'
@@ -59,7 +60,7 @@ async function forget(n: number): Promise<void> {
 }
 /** A distant camera reports its presets a moment after the request. */
 let later: ReturnType<typeof setTimeout> | undefined
-onMounted(() => { pad.value?.focus(); void load(); later = setTimeout(() => void load(), 3000) })
+onMounted(() => { offerFocus(pad.value); void load(); later = setTimeout(() => void load(), 3000) })
 onUnmounted(() => { clearTimeout(later); steering.release() })
 </script>
 

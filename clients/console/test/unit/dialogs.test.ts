@@ -1,9 +1,12 @@
 import { createPinia, setActivePinia } from 'pinia'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { nextTick } from 'vue'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { h, nextTick } from 'vue'
 import AlertStrip from '../../src/alerts/AlertStrip.vue'
+import { Held, listenKeys } from '../../src/floor/keys'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
+import { followCommands } from '../../src/ui/focus'
+import Modal from '../../src/ui/Modal.vue'
 import type { Alert, Me } from '../../src/wire/types'
 import { at, show } from './page'
 
@@ -37,5 +40,54 @@ describe('the dialog that closes an alert', () => {
     expect(dialog()).not.toBeNull()
     await put('a', 'cleared')
     expect(dialog()).toBeNull()
+  })
+})
+
+describe('the talk key while a dialog is open', () => {
+  let held: Held
+  let stops: (() => void)[]
+  const field = () => at('field') as HTMLInputElement
+  const open = () => { hide = show(() => h(Modal, { title: '' }, () => h('input', { 'data-testid': 'field' }))) }
+  function type(text: string) {
+    field().value += text
+    field().dispatchEvent(new Event('input', { bubbles: true }))
+  }
+  /** Presses the space bar as a browser does: it types unless the page prevents that. */
+  function space(init: KeyboardEventInit = {}) {
+    const e = new KeyboardEvent('keydown', { code: 'Space', bubbles: true, cancelable: true, ...init })
+    if (field().dispatchEvent(e)) type(' ')
+    return [held.has('key'), field().value]
+  }
+  beforeEach(() => {
+    vi.useFakeTimers({ toFake: ['performance'] })
+    held = new Held(() => undefined, () => undefined)
+    stops = [followCommands(), listenKeys(held, () => 'Space', () => false)]
+    document.body.click()
+  })
+  afterEach(() => { stops.forEach((stop) => stop()); vi.useRealTimers() })
+
+  it('talks at once in the field that the dialog has focused', () => {
+    open()
+    expect(document.activeElement).toBe(field())
+    expect(space()).toEqual([true, ''])
+  })
+  it('types with a tap once the user types, and talks when it is held', () => {
+    open()
+    type('a')
+    expect(space()).toEqual([false, 'a '])
+    expect(space()).toEqual([false, 'a  '])
+    expect(space({ repeat: true })).toEqual([true, 'a '])
+    expect(space({ repeat: true })).toEqual([true, 'a '])
+  })
+  it('belongs to the input method while that offers a choice', () => {
+    open()
+    type('a')
+    space({ isComposing: true })
+    expect(space({ repeat: true })[0]).toBe(false)
+  })
+  it('keeps the focus away from a dialog that nobody asked for', () => {
+    vi.advanceTimersByTime(4000)
+    open()
+    expect(document.activeElement).toBe(document.body)
   })
 })
