@@ -37,6 +37,7 @@ func (s *Server) notices() []route {
 
 		{method: "GET", path: v1 + "/divisions", guard: settled, serve: answer(s.listDivisions)},
 		{method: "GET", path: v1 + "/notices", guard: settled, serve: answer(s.listNotices)},
+		{method: "GET", path: v1 + "/notice-gaps", guard: settled, serve: answer(s.listNoticeGaps)},
 		{method: "GET", path: v1 + "/notices/{id}", guard: settled, serve: withID(s.getNotice)},
 		{method: "POST", path: v1 + "/notices/{id}/stop", guard: settled, right: warn, limit: 1 << 10, serve: withID(s.stopNotice)},
 		{method: "GET", path: v1 + "/notices/{id}/places", guard: settled, serve: withID(s.listNoticePlaces)},
@@ -129,7 +130,16 @@ func (s *Server) getNotice(r *http.Request, id fusion.ID) (any, error) {
 	if err := callerOf(r).needSight(); err != nil {
 		return nil, err
 	}
-	return object(s, noticeInfo, id)
+	links, err := s.d.Sites()
+	if err != nil {
+		return nil, err
+	}
+	return view(s, func(v *state.View) (x wire.NoticeInfo, err error) {
+		if x, err = noticeInfo(v, id); err == nil {
+			x.Silent, err = s.silentSites(v, x.Notice, links)
+		}
+		return x, err
+	})
 }
 
 func (s *Server) listNotices(r *http.Request) (any, error) {

@@ -21,6 +21,8 @@ const recipientsRead = 50_000
 var recipientStates = map[string]func(state.Recipient) bool{
 	"":            func(state.Recipient) bool { return true },
 	"unreached":   func(r state.Recipient) bool { return !r.Reached() },
+	"unreachable": func(r state.Recipient) bool { return r.Unreachable != "" },
+	"answered":    func(r state.Recipient) bool { return r.Confirmed.At != 0 || r.Covered != 0 },
 	"reached":     state.Recipient.Reached,
 	"unconfirmed": func(r state.Recipient) bool { return r.MustConfirm && !r.Settled() },
 	"confirmed":   func(r state.Recipient) bool { return r.Confirmed.At != 0 },

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -39,9 +40,13 @@ func (s *sight) ownNoticeEvent(v *state.View, e state.Event) (state.Event, bool,
 	if !is || !c.Includes(s.unit.Number) {
 		return e, false, nil
 	}
-	own, there, err := ownNotice(v, c.Notice, s.unit.Number)
+	read := ownNotice
+	if c.StandIn {
+		read = ownStandIn
+	}
+	own, there, err := read(v, c.Notice, s.unit.Number)
 	if there {
-		e.Data = own
+		e.Key, e.Data = own.ID.String(), own
 	}
 	return e, there, err
 }
@@ -50,12 +55,16 @@ func (s *Server) listOwnNotices(r *http.Request) (any, error) {
 	list, err := view(s, func(v *state.View) (list []wire.OwnNotice, err error) {
 		ids, err := v.OpenNotices()
 		for _, id := range ids {
-			x, there, err := ownNotice(v, id, callerOf(r).unit.Number)
-			if err != nil {
+			x, there, err1 := ownNotice(v, id, callerOf(r).unit.Number)
+			request, asked, err2 := ownStandIn(v, id, callerOf(r).unit.Number)
+			if err := cmp.Or(err1, err2); err != nil {
 				return nil, err
 			}
 			if there {
 				list = append(list, x)
+			}
+			if asked && request.Cause == "" {
+				list = append(list, request)
 			}
 		}
 		return list, err
@@ -66,6 +75,16 @@ func (s *Server) listOwnNotices(r *http.Request) (any, error) {
 
 func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeReceipt) (any, error) {
 	unit := callerOf(r).unit.Number
+	notice, err := view(s, func(v *state.View) (fusion.ID, error) { return standInNotice(v, id, unit) })
+	switch {
+	case err != nil:
+		return nil, err
+	case !notice.IsZero() && q.State == state.FoundConfirmed:
+		agreed := state.Finding{Notice: notice, Unit: unit, What: state.FoundAgreed, Means: state.ByPage, Attempt: id}
+		return nil, s.findings.Add(r.Context(), agreed)
+	case !notice.IsZero():
+		id = notice
+	}
 	x, err := view(s, func(v *state.View) (state.Recipient, error) { return ownRecipient(v, id, unit) })
 	if err != nil {
 		return nil, err

@@ -128,3 +128,21 @@ func TestMistakesInADraftAreNamed(t *testing.T) {
 		wants(t, err, reason)
 	}
 }
+
+func TestADeputysPageAgreesOnlyByTheRequestsOwnID(t *testing.T) {
+	h, dora, n := warned(t)
+	ctx, alice := t.Context(), login(t, h, "alice")
+	h.Do(command.NoticeFind, state.Findings{Items: []state.Finding{{Notice: n.ID, Unit: 12001, What: state.FoundStandIn, Other: 12002}}})
+	own := must[[]wire.OwnNotice](t)(alice.OwnNotices(ctx))
+	if len(own) != 2 || own[1].Title != "联系不上bob，请您代为处置" {
+		t.Fatalf("%+v", own)
+	}
+	for _, x := range own {
+		if err := alice.NoticeReceipt(ctx, x.ID, state.FoundConfirmed); err != nil {
+			t.Fatal(err)
+		}
+		if r := must[[]state.Recipient](t)(dora.Recipients(ctx, n.ID, nil))[0]; r.StandIn.Open != (x.ID == n.ID) {
+			t.Errorf("after confirming %q: %+v", x.Title, r)
+		}
+	}
+}

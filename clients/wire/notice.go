@@ -2,16 +2,31 @@ package wire
 
 import (
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// NoticeInfo is a warning or a call list with how far it got. Lists leave Sites and Outlets out.
+// NoticeInfo is a warning or a call list with how far it got. Lists leave Sites, Outlets and Silent out.
 type NoticeInfo struct {
 	state.Notice
 	Tally   state.Tally          `json:"tally"`
 	Sites   []state.SiteTally    `json:"sites,omitempty"`
 	Outlets []state.NoticeOutlet `json:"outlets,omitempty"`
+	Silent  []SilentSite         `json:"silent,omitempty"` // Tally lacks their people
+}
+
+// SilentSite is a site at any depth below that was sent a notice, and hasn't said that it has it.
+type SilentSite struct {
+	state.SentSite
+	Reason string `json:"reason,omitempty"` // link_down or no_word; empty: it was sent only just now
+}
+
+// NoticeGaps names the sites and outlets that lack an open notice.
+type NoticeGaps struct {
+	Notice  fusion.ID            `json:"notice"`
+	Silent  []SilentSite         `json:"silent,omitempty"`
+	Outlets []state.NoticeOutlet `json:"outlets,omitempty"` // those that have failed, or can't be reached
 }
 
 // OwnNotice is a notice as one of its recipients sees it. A page shows it until it is confirmed or has ended.
@@ -59,6 +74,7 @@ type WarningPreview struct {
 	Notes    warning.Notes   `json:"notes,omitempty"`
 	People   int             `json:"people"`
 	Unknown  int             `json:"unknown"` // those of them who get it because nothing shows that they are outside
+	notify.Forecast
 }
 
 // ImportedWarning says what became of one message of a file.

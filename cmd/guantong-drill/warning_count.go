@@ -139,7 +139,8 @@ func (w *warningDrill) compareSites(ctx context.Context) error {
 			return false, err
 		}
 		for i := range ours {
-			ours[i].Attempts = nil // they stay at the county
+			r := &ours[i] // these stay at the county
+			r.Attempts, r.StandIn, r.Calls, r.Unplaced = nil, state.StandIn{}, r.Calls-r.Unplaced, 0
 		}
 		theirs, err := w.atProvince.Recipients(ctx, w.id, nil)
 		sleep(ctx, time.Second)

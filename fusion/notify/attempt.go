@@ -27,19 +27,21 @@ type attempt struct {
 // result is how an attempt ended.
 type result struct {
 	outcome    state.AttemptEnd
+	reason     string // the code of a failure, which pages translate
 	detail     string
 	references []string
 }
 
 // resultOf returns the result of an attempt that ended with an error, or with success.
 func resultOf(success state.AttemptEnd, err error) result {
-	switch {
-	case err == nil:
+	if err == nil {
 		return result{outcome: success}
-	case fusion.FaultOf(err) == fusion.Busy || fusion.FaultOf(err) == fusion.CutOff:
-		return result{outcome: state.AttemptPostponed, detail: Label(fusion.DetailOf(err))}
 	}
-	return result{outcome: state.AttemptFailed, detail: Label(fusion.DetailOf(err))}
+	r := result{outcome: state.AttemptFailed, reason: Label(fusion.ReasonOf(err)), detail: Label(fusion.DetailOf(err))}
+	if fusion.FaultOf(err) == fusion.Busy || fusion.FaultOf(err) == fusion.CutOff {
+		r.outcome = state.AttemptPostponed
+	}
+	return r
 }
 
 // start makes an attempt in the background, and records its outcome.
@@ -57,9 +59,9 @@ func (s *Sender) start(ctx context.Context, a *attempt, limit time.Duration, do 
 		achieved := slices.Contains([]state.AttemptEnd{state.AttemptSent, state.AttemptAnswered, state.AttemptConfirmed, state.AttemptTakenOver}, r.outcome)
 		switch {
 		case !achieved && ctx.Err() != nil:
-			r.outcome, r.detail = state.AttemptInterrupted, ""
+			r.outcome, r.reason, r.detail = state.AttemptInterrupted, "", ""
 		case !achieved && wanted.Err() != nil:
-			r.outcome, r.detail = state.AttemptDropped, ""
+			r.outcome, r.reason, r.detail = state.AttemptDropped, "", ""
 		}
 		s.persist(ctx, func(ctx context.Context) error { return s.record(ctx, a, r) })
 		s.mu.Lock()
@@ -72,10 +74,20 @@ func (s *Sender) start(ctx context.Context, a *attempt, limit time.Duration, do 
 
 func (s *Sender) record(ctx context.Context, a *attempt, r result) error {
 	if a.unit != 0 {
-		return s.findings.Add(ctx, state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundEnded, Attempt: a.id, Outcome: r.outcome, Note: r.detail})
+		return s.findings.Add(ctx, state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundEnded, Attempt: a.id, Outcome: r.outcome,
+			Note: r.detail, Reason: s.reason(r.reason)})
 	}
 	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: a.notice.ID, References: r.references,
-		Attempt: state.Attempt{ID: a.id, Means: a.means, Via: a.via, Node: s.d.Node, Outcome: r.outcome, Detail: r.detail}})
+		Attempt: state.Attempt{ID: a.id, Means: a.means, Via: a.via, Node: s.d.Node, Outcome: r.outcome, Detail: r.detail,
+			Reason: s.reason(r.reason)}})
+}
+
+// reason returns the code of a failure if the record can hold it.
+func (s *Sender) reason(code string) string {
+	if !s.knowsObstacles.Load() {
+		return ""
+	}
+	return code
 }
 
 // persist tries a write until the record takes or refuses it. When the node stops, it tries once more.

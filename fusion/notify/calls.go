@@ -18,19 +18,29 @@ const (
 )
 
 // telephones lists a person's telephones in the order in which they ring. "" is the extension.
-func (s *Sender) telephones(p *person) []string {
+func (s *Sender) telephones(exercise string, p *person) (numbers []string) {
 	if !p.Unit.InBook() && s.d.Registered(p.Unit) {
-		return append([]string{""}, p.contact.Mobiles...)
+		numbers = []string{""}
 	}
-	return p.contact.Mobiles
+	if noTrunk := s.d.Means.NoTrunk; noTrunk != nil && noTrunk(exercise) {
+		return numbers
+	}
+	return append(numbers, p.contact.Mobiles...)
 }
+
+func (s *Sender) noSpeech() bool { return s.d.Means.NoSpeech != nil && s.d.Means.NoSpeech() }
+
+// callsMade counts a person's calls. A request to stand in begins the rounds anew.
+func (p *person) callsMade() int { return max(0, p.Calls-p.StandIn.Calls) }
 
 // firstCall returns when a person is called for the first time.
 func (l *live) firstCall(p *person) time.Time {
 	rule := l.rule(p)
 	switch wait := duration(rule.Unread); {
-	case p.Why == state.AsDeputy:
+	case p.Why == state.AsDeputy || p.StandIn.Open:
 		return p.listed
+	case p.Overdue != 0: // for the message that this one replaces
+		return p.listed.Add(min(wait, unsentWait))
 	case p.Read.At != 0:
 		return p.listed.Add(duration(rule.Read))
 	case p.Sent.At == 0 && !p.text.UnderWay():
@@ -42,18 +52,22 @@ func (l *live) firstCall(p *person) time.Time {
 
 // callDue returns when a person with so many telephones is called next, if they are.
 func (l *live) callDue(p *person, telephones int) (time.Time, bool) {
-	rule, last := l.rule(p), p.call
+	rule, last, calls := l.rule(p), p.call, p.callsMade()
 	switch {
 	case !p.OnCallList() || last.UnderWay() || p.Taken.By != "" || telephones == 0:
 		return time.Time{}, false
 	case last.ID.IsZero():
 		return l.firstCall(p), true
+	case p.StandIn.Open && !last.StandIn:
+		return last.ended.Add(nextNumber), true
+	case last.Outcome == state.AttemptConfirmed: // the request couldn't be read out, so another call is no use
+		return time.Time{}, false
 	case last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
-		return last.ended.Add(callAgain), p.Calls <= rule.Rounds*telephones
-	case p.Calls%telephones != 0:
-		return last.ended.Add(nextNumber), p.Calls < rule.Rounds*telephones
+		return last.ended.Add(callAgain), calls <= rule.Rounds*telephones
+	case calls%telephones != 0:
+		return last.ended.Add(nextNumber), calls < rule.Rounds*telephones
 	}
-	return last.ended.Add(duration(rule.Again)), p.Calls < rule.Rounds*telephones
+	return last.ended.Add(duration(rule.Again)), calls < rule.Rounds*telephones
 }
 
 // plannedCall is a call that is due.
@@ -135,12 +149,12 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 			if err := p.look(v); err != nil {
 				return nil, err
 			}
-			numbers := s.telephones(p)
+			numbers := s.telephones(l.Exercise, p)
 			if len(numbers) == 0 {
 				p.noCall = time.Now().Add(callAgain)
 			}
 			if at, wanted := l.callDue(p, len(numbers)); wanted && !now.Before(at) {
-				best.add(plannedCall{l, p, at, numbers[p.Calls%len(numbers)]})
+				best.add(plannedCall{l, p, at, numbers[p.callsMade()%len(numbers)]})
 			}
 		}
 	}
@@ -191,9 +205,15 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 	counts := p.postponed >= maxPostponed
 	call := Call{ID: a.id, Unit: a.unit, Digits: c.digits, Ring: s.cfg.Ring,
 		Speech: Speech{Text: SpokenText(n, p.Part), Recording: recording, Level: n.Level(), Exercise: n.Exercise}}
-	if p.standsFor != "" {
-		call.Text += "联系不上" + p.standsFor + "，请您代为处置。"
+	var unspoken bool
+	if names := c.l.standsFor(p); names != "" {
+		call.Text = StandInText(names) + "。" + call.Text
+		// A recording lacks the request, so it is played only if the text can't be read out.
+		if unspoken = s.noSpeech(); !unspoken {
+			call.Recording = ""
+		}
 	}
+	call.Unspoken = func() { unspoken = true }
 	call.Answered = func() {
 		a.answered.Store(true)
 		s.later(ctx, state.Finding{Notice: n.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByCall, Via: a.via})
@@ -203,6 +223,9 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 		r := resultOf(state.AttemptEnd(outcome), err)
 		if r.outcome == state.AttemptPostponed && counts {
 			r.outcome = state.AttemptFailed
+		}
+		if unspoken && err == nil {
+			r.reason = state.NoSpeech
 		}
 		return r
 	})

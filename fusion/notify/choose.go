@@ -110,6 +110,11 @@ type earlierNews struct {
 	got     bool           // something was sent to them
 	settled bool           // they confirmed it, or were reached if that was enough
 	colour  warning.Colour // of the latest message that they settled
+	byVoice bool           // a message reached them by telephone, and no text had left
+
+	listed     bool         // the rest is of the latest message that listed them
+	overdue    state.Millis // they are still overdue for it
+	lateColour warning.Colour
 }
 
 // Choose returns the people whom a notice concerns now, by unit. Their rules are those of cfg.
@@ -164,13 +169,24 @@ func (c *chooser) readEarlier(v *state.View) error {
 			}
 			news := c.earlier[r.Unit]
 			news.got = news.got || r.Sent.At != 0 || r.Texts+r.Calls > 0
-			if !news.settled && r.Settled() && (r.Rule != 0 || r.Confirmed.At != 0) {
+			news.byVoice = news.byVoice || onlyByVoice(r)
+			if !news.listed && r.Late() {
+				news.overdue, news.lateColour = r.Overdue, old.Part(r.Part).Colour
+			}
+			news.listed = true
+			if !news.settled && r.Answered() && (r.Rule != 0 && r.Why != state.GotEarlier || r.Confirmed.At != 0) {
 				news.settled, news.colour = true, old.Part(r.Part).Colour
 			}
 			c.earlier[r.Unit] = news
 			return true
 		})
 	})
+}
+
+// onlyByVoice reports whether somebody had to be told a message by telephone.
+func onlyByVoice(r state.Recipient) bool {
+	spoken := r.Delivered.Means == state.ByCall || r.Delivered.Means == state.ByOperator
+	return spoken && r.Last(state.ByText).Outcome != state.AttemptSent
 }
 
 // maxEarlier limits how far back the messages of a warning are followed.
@@ -227,13 +243,27 @@ func (c *chooser) recipient(p resident) state.Recipient {
 		r.Why = state.MaybeInArea
 	case news.got:
 		r.Why = state.GotEarlier
-		return r
 	}
-	// Nobody is called again for a warning that they know of, unless it has become more severe.
-	if n.Kind.Warns() && (!news.settled || part.Colour.Above(news.colour)) {
-		r.Rule = c.cfg.ruleFor(part.Colour, p.Duty)
+	if n.Kind.Warns() && r.Why != state.GotEarlier {
+		r.Rule, r.Overdue = c.rule(part.Colour, p.Duty, news), news.overdue
+	}
+	if r.Rule == 0 && news.byVoice {
+		r.Rule = c.cfg.followUpNumber(n.Kind)
 	}
 	return r
+}
+
+// rule returns the number of the rule for somebody in a warning's area, or 0. An overdue person has to confirm
+// even a milder update. Nobody else is called again for a warning that they know of, unless it is more severe.
+func (c *chooser) rule(colour warning.Colour, duty string, news earlierNews) int {
+	rule := c.cfg.ruleFor(colour, duty)
+	switch {
+	case news.overdue != 0 && (rule == 0 || !c.cfg.Rules[rule-1].Confirm):
+		return cmp.Or(c.cfg.ruleFor(news.lateColour, duty), 1+slices.IndexFunc(c.cfg.Rules, func(r Rule) bool { return r.Confirm }))
+	case news.overdue == 0 && news.settled && !colour.Above(news.colour):
+		return 0
+	}
+	return rule
 }
 
 // confidential reports whether a warning isn't for the public. Only people with a duty get it then.

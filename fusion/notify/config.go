@@ -48,11 +48,13 @@ type Times struct {
 }
 
 const (
-	defaultAgain  = 2 * time.Minute
-	defaultRounds = 10
-	listRuleName  = "叫应"
-	maxLines      = 500
-	maxRing       = 3 * time.Minute
+	defaultAgain   = 2 * time.Minute
+	defaultRounds  = 10
+	listRuleName   = "叫应"
+	followUpName   = "只能电话通知"
+	followUpRounds = 3
+	maxLines       = 500
+	maxRing        = 3 * time.Minute
 )
 
 // Check reports what is wrong with the configuration.
@@ -82,6 +84,32 @@ func (c Config) warningRules() (rules []state.CallRule) {
 		rules = append(rules, r.rule(r.Name, r.Confirm))
 	}
 	return rules
+}
+
+// followUp is the rule for people who got an earlier message only by telephone.
+func (c Config) followUp() state.CallRule {
+	return Times{Unread: c.PageWait, Rounds: followUpRounds}.rule(followUpName, false)
+}
+
+// rulesOf returns the rules for a kind of notice.
+func (c Config) rulesOf(kind state.NoticeKind) []state.CallRule {
+	switch kind {
+	case state.CallList:
+		return c.listRules()
+	case state.WarningIssued:
+		return c.warningRules()
+	case state.WarningExpired:
+		return nil
+	case state.WarningCancelled:
+		return []state.CallRule{c.followUp()}
+	}
+	rules := append(c.warningRules(), c.followUp())
+	return rules[:min(len(rules), state.MaxCallRules)]
+}
+
+// followUpNumber returns the number of the follow-up among the rules for a kind of notice, or 0.
+func (c Config) followUpNumber(kind state.NoticeKind) int {
+	return 1 + slices.Index(c.rulesOf(kind), c.followUp())
 }
 
 func (c Config) listRules() []state.CallRule {

@@ -20,7 +20,7 @@ const takenFor = 5 * time.Minute
 func (s *Sender) keepDeadlines(ctx context.Context) (err error) {
 	for _, l := range s.notices {
 		if s.d.Leads() && !l.behind {
-			err = cmp.Or(err, s.keepDeadlinesOf(ctx, l))
+			err = cmp.Or(err, s.keepDeadlinesOf(ctx, l), s.noteObstacles(ctx, l))
 		}
 	}
 	return err
@@ -35,10 +35,11 @@ func (s *Sender) keepDeadlinesOf(ctx context.Context, l *live) error {
 		return err
 	}
 	d := deadlines{live: l, now: time.Now(), superiors: make(map[fusion.Number][]*person)}
+	d.relieveDeputies()
 	err = s.d.Record.View(func(v *state.View) (err error) {
 		for i := 0; i < len(l.people) && err == nil && len(d.found) < state.MaxListed; i++ {
 			p := l.people[i]
-			if p.text.Via == terminalsName && p.Confirmed.At == 0 {
+			if p.text.Via == terminalsName && (p.Confirmed.At == 0 || p.StandIn.Open) {
 				err = d.readReceipt(v, p)
 			}
 			if !p.Settled() && err == nil {
@@ -72,11 +73,45 @@ func (s *Sender) ending(l *live) (state.NoticeEnd, error) {
 	case l.Kind != state.CallList || l.Listed == 0:
 		return "", nil
 	}
+	if !l.About.IsZero() {
+		needed, err := state.Look(s.d.Record, func(v *state.View) (bool, error) { return s.needsSuperior(v, l) })
+		if err != nil {
+			return "", err
+		}
+		if !needed {
+			return state.NoticeDone, nil
+		}
+	}
 	tally, err := state.Look(s.d.Record, func(v *state.View) (state.Tally, error) { return v.NoticeTally(l.ID) })
 	if err != nil || tally.ToCall > 0 {
 		return "", err
 	}
 	return state.NoticeDone, nil
+}
+
+// needsSuperior reports whether a call to a superior still has a reason: one of the superior's people has to confirm
+// the notice that it is about, or the latest update of that.
+func (s *Sender) needsSuperior(v *state.View, call *live) (bool, error) {
+	n, err := v.Notice(call.About)
+	for i := 0; i < maxEarlier && err == nil && !n.ReplacedBy.IsZero(); i++ {
+		n, err = v.Notice(n.ReplacedBy)
+	}
+	if err != nil || !n.Open() || n.Kind == state.WarningCancelled {
+		return false, err
+	}
+	i := slices.IndexFunc(s.notices, func(l *live) bool { return l.ID == n.ID })
+	if i < 0 || s.notices[i].Listed == 0 || s.notices[i].behind {
+		return true, nil // the list isn't known yet
+	}
+	for _, p := range s.notices[i].people {
+		if !p.MustConfirm || p.Answered() {
+			continue
+		}
+		if err := p.look(v); err != nil || slices.Contains(call.Audience.Units, p.contact.Superior) {
+			return true, err
+		}
+	}
+	return false, nil
 }
 
 // deadlines collects what is due for one notice.
@@ -96,21 +131,22 @@ func (s *Sender) check(v *state.View, d *deadlines, p *person) error {
 	if p.Taken.By != "" && d.now.Sub(p.taken) >= takenFor {
 		d.find(p.Unit, state.FoundReleased, 0)
 	}
-	if !p.MustConfirm {
+	if !p.MustConfirm || p.Answered() {
 		return nil
 	}
-	if deputy := d.byUnit[p.Deputy]; deputy != nil && deputy.Confirmed.At != 0 {
+	if deputy := d.byUnit[p.Deputy]; deputy != nil && deputy.hasAgreed() {
 		d.find(p.Unit, state.FoundCovered, 0)
 		return nil
 	}
-	if p.Why == state.AsDeputy || d.now.Before(d.firstCall(p)) && !d.isOverdue(p) {
+	if p.onlyDeputy() || d.now.Before(d.firstCall(p)) && !d.isOverdue(p) {
 		return nil
 	}
 	if err := p.look(v); err != nil {
 		return err
 	}
 	// The deputy is called when each of the person's telephones has rung once, or if there is no time for that.
-	if unanswered := p.Calls >= len(s.telephones(p)) && !p.Calling && p.Taken.By == ""; p.Deputy == 0 && (unanswered || d.isOverdue(p)) {
+	unanswered := p.Calls >= len(s.telephones(d.Exercise, p)) && !p.Calling && p.Taken.By == ""
+	if p.Deputy == 0 && (unanswered || d.isOverdue(p)) {
 		if err := d.addDeputy(v, p); err != nil {
 			return err
 		}
@@ -126,23 +162,7 @@ func (s *Sender) check(v *state.View, d *deadlines, p *person) error {
 
 func (d *deadlines) isOverdue(p *person) bool {
 	limit := duration(d.rule(p).Overdue)
-	return limit > 0 && d.now.Sub(p.listed) >= limit
-}
-
-func (d *deadlines) addDeputy(v *state.View, p *person) error {
-	if p.contact.Deputy == 0 {
-		return nil
-	}
-	u, err := v.Unit(p.contact.Deputy)
-	if u.Revoked || err != nil && fusion.FaultOf(err) == fusion.NotFound {
-		return nil
-	}
-	contact, err2 := v.Contact(u.Number)
-	d.deputies = append(d.deputies, state.Recipient{Unit: u.Number, Name: u.Name, Duty: contact.Duty, Division: cmp.Or(contact.Division, p.Division),
-		Why: state.AsDeputy, Part: p.Part, Rule: p.Rule})
-	d.find(u.Number, state.FoundStandIn, p.Unit)
-	d.find(p.Unit, state.FoundDeputy, u.Number)
-	return cmp.Or(err, err2)
+	return p.Overdue != 0 || limit > 0 && d.now.Sub(p.owes) >= limit
 }
 
 // callSuperior starts a call list that tells a superior who is overdue.

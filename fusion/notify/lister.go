@@ -161,15 +161,10 @@ func (x *listing) readUnits(v *state.View) error {
 }
 
 func (l *lister) rules(n state.Notice) []state.CallRule {
-	switch {
-	case len(n.Rules) > 0:
+	if len(n.Rules) > 0 {
 		return n.Rules
-	case n.Kind == state.CallList:
-		return l.cfg.listRules()
-	case n.Kind.Warns():
-		return l.cfg.warningRules()
 	}
-	return nil
+	return l.cfg.rulesOf(n.Kind)
 }
 
 func (l *lister) list(ctx context.Context, x *listing, fresh []state.Recipient) error {

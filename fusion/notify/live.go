@@ -21,6 +21,8 @@ type live struct {
 	byUnit map[fusion.Number]*person
 	tally  state.Tally
 	people []*person // those who must confirm come first
+	// owing says since when people have had to confirm the messages that this one replaces.
+	owing map[fusion.Number]time.Time
 
 	outlets   map[string]seenAttempt // by medium and name
 	published bool                   // this node has nothing more to announce or publish
@@ -30,6 +32,7 @@ type live struct {
 type person struct {
 	state.Recipient
 	listed, taken time.Time
+	owes          time.Time   // since when the person has had to confirm this message, or one that it replaces
 	text, call    seenAttempt // the latest ones
 
 	contact   state.Contact
@@ -37,7 +40,7 @@ type person struct {
 	gateways  []string  // this node's gateways that reach the person by that contact; nil: not known yet
 	noCall    time.Time // until then, this node needn't look for a telephone again
 	postponed int       // calls in a row that didn't get through
-	standsFor string    // the name of the person whose deputy this one is
+	judged    time.Time // when the leader last looked for an obstacle; zero after each change
 }
 
 // seenAttempt is an attempt, and when it ended.
@@ -76,6 +79,11 @@ func (s *Sender) refresh() error {
 				return err
 			}
 		}
+		version, err := v.ClusterVersion()
+		if err != nil {
+			return err
+		}
+		s.knowsObstacles.Store(version >= state.ObstaclesSince)
 		ids, err := v.OpenNotices()
 		if err != nil || len(ids) == 0 {
 			s.notices = nil
@@ -117,7 +125,7 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 				l.Notice, l.published = n, l.published && n.Elsewhere == was.Elsewhere
 			}
 			if l.At != was.At {
-				l.came = s.steady(l.At)
+				l.came, l.owing = s.steady(l.At), owing(known, l.Replaces)
 			}
 		}
 	}
@@ -126,6 +134,19 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 		s.site, s.notices = site.Number, notices
 	}
 	return err
+}
+
+// owing returns since when people have had to confirm some notices. An update must not restart their deadlines.
+func owing(known map[fusion.ID]*live, ids []fusion.ID) map[fusion.Number]time.Time {
+	since := make(map[fusion.Number]time.Time)
+	for _, id := range ids {
+		for _, p := range cmp.Or(known[id], &live{}).people {
+			if p.MustConfirm && !p.Answered() && !p.onlyDeputy() {
+				since[p.Unit] = p.owes
+			}
+		}
+	}
+	return since
 }
 
 // moreUrgent orders notices: real ones before exercises, then by precedence, and danger before its end.
@@ -158,6 +179,7 @@ func (s *Sender) readChanges(v *state.View, l *live) error {
 		p := l.byUnit[r.Unit]
 		if p == nil {
 			p = &person{listed: s.steady(r.Listed)}
+			p.owes = cmp.Or(l.owing[r.Unit], p.listed)
 			l.byUnit[r.Unit], l.people = p, append(l.people, p)
 		}
 		if r.Taken != p.Taken {
@@ -165,17 +187,12 @@ func (s *Sender) readChanges(v *state.View, l *live) error {
 		}
 		l.tally.Add(p.Tally(), -1)
 		l.tally.Add(r.Tally(), 1)
-		p.Recipient = r
+		p.Recipient, p.judged = r, time.Time{}
 		if a := r.Last(state.ByText); a.ID != p.text.ID && a.Node != s.d.Node && a.Outcome != state.AttemptPostponed {
 			s.texted[a.Via] = time.Now()
 		}
 		s.see(&p.text, r.Last(state.ByText))
 		s.see(&p.call, r.Last(state.ByCall))
-	}
-	for _, r := range changes {
-		if deputy := l.byUnit[r.Deputy]; deputy != nil && r.Site == s.site {
-			deputy.standsFor = r.Name
-		}
 	}
 	if len(l.people) > before {
 		slices.SortStableFunc(l.people, func(a, b *person) int { return firstIf(a.MustConfirm, b.MustConfirm) })

@@ -17,6 +17,10 @@ type Means struct {
 	Caller    Caller
 	Announcer Announcer
 	Outlets   []Outlet
+	// NoTrunk reports that the Caller reaches only extensions, for the mark of an exercise (empty: none).
+	NoTrunk func(exercise string) bool
+	// NoSpeech reports that texts can't be read out.
+	NoSpeech func() bool
 }
 
 // Person is somebody to reach.
@@ -64,6 +68,7 @@ type Call struct {
 	Speech
 	Ring     time.Duration // how long it may ring
 	Answered func()        // is called when somebody picks up
+	Unspoken func()        // is called before Call returns, if a built-in sentence replaces the speech
 }
 
 // Speech is what a call or an announcement says.

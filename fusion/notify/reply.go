@@ -64,7 +64,7 @@ func texted(v *state.View, units []fusion.Number) (found []state.Finding, err er
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
-	owes := func(r state.Recipient) bool { return r.MustConfirm && r.Confirmed.At == 0 }
+	owes := func(r state.Recipient) bool { return r.MustConfirm && r.Confirmed.At == 0 || r.StandIn.Open }
 	for _, unit := range units {
 		if u, _ := v.Unit(unit); u.Revoked {
 			continue

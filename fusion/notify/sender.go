@@ -53,6 +53,8 @@ type Sender struct {
 	news     chan struct{} // wakes the lister
 	stale    atomic.Bool   // a notice itself has changed, or which terminals there are
 
+	knowsObstacles atomic.Bool // the site has reached state.ObstaclesSince
+
 	// Only the goroutine of the rounds uses these.
 	began    time.Time
 	reviewed time.Time

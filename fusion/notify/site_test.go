@@ -36,11 +36,13 @@ type site struct {
 	memory  *kv.Memory
 	nodes   []*node
 
-	mu     sync.Mutex
-	pages  []fusion.Number
-	deeds  []deed
-	text   func(gateway string, t notify.Text) error               // nil: every text leaves
-	answer func(ctx context.Context, c notify.Call) notify.Outcome // nil: nobody answers
+	mu         sync.Mutex
+	pages      []fusion.Number
+	extensions []fusion.Number // those that are registered
+	noTrunk    bool
+	deeds      []deed
+	text       func(gateway string, t notify.Text) error               // nil: every text leaves
+	answer     func(ctx context.Context, c notify.Call) notify.Outcome // nil: nobody answers
 }
 
 // deed is something that left the site.
@@ -58,6 +60,7 @@ func county(t *testing.T) *site {
 			{Colours: severe, Times: notify.Times{Unread: 3 * time.Minute, Rounds: 1}},
 		}}}
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "松阳县", Realm: "test", Incarnation: 1})
+	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.do(command.SitePlaceSet, state.SitePlace{Code: "331124"})
 	s.do(command.GroupSet, state.Group{Number: 11001, Name: "防汛", Kind: state.TalkGroup, Precedence: fusion.Routine})
 	return s
@@ -217,6 +220,7 @@ func (s *site) alive(is func(*node) bool) *node {
 func (s *site) start(name string, gateways ...string) *node {
 	n := &node{site: s, name: name}
 	means := notify.Means{Caller: world{s, "call"}, Announcer: world{s, "radio"}, Outlets: []notify.Outlet{world{s, "broadcast"}}}
+	means.NoTrunk = func(string) bool { return s.noTrunk }
 	for _, g := range gateways {
 		means.Texters = append(means.Texters, world{s, g})
 	}
@@ -225,7 +229,7 @@ func (s *site) start(name string, gateways ...string) *node {
 		Leads:      func() bool { return s.alive(func(*node) bool { return true }) == n },
 		Alive:      func(name string) bool { return s.alive(func(n *node) bool { return n.name == name }) != nil },
 		Listening:  func(unit fusion.Number) bool { return slices.Contains(s.pages, unit) },
-		Registered: func(fusion.Number) bool { return false },
+		Registered: func(unit fusion.Number) bool { return slices.Contains(s.extensions, unit) },
 		Push: func(_ context.Context, unit fusion.Number, _ fusion.ID, text, _ string) {
 			s.did("push", unit.String(), text)
 		},

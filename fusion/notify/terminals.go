@@ -63,7 +63,7 @@ func (t *terminals) Send(ctx context.Context, x Text) error {
 
 // readReceipt turns a terminal's receipt for its message into evidence.
 func (d *deadlines) readReceipt(v *state.View, p *person) error {
-	receipts, err := v.Receipts(textID(d.ID, p.Unit))
+	receipts, err := v.Receipts(textID(d.ID, p.Recipient))
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
 		return nil // the message isn't there yet
 	}

@@ -28,7 +28,9 @@ type gateway struct {
 // textDue returns when a person should get a text, if they should.
 func (s *Sender) textDue(p *person) (time.Time, bool) {
 	switch last := p.text; {
-	case p.Reached() || p.Settled() || p.Texts >= maxTexts:
+	case p.StandIn.Open && !last.StandIn && !last.UnderWay():
+		return p.listed, true
+	case p.Reached() && !p.StandIn.Open || p.Settled() || p.Texts >= maxTexts:
 	case last.ID.IsZero() && p.Sent.Means == state.ByPage:
 		return p.listed.Add(s.cfg.PageWait), true
 	case last.ID.IsZero():
@@ -50,7 +52,7 @@ type plannedText struct {
 func (s *Sender) sendTexts(ctx context.Context, now time.Time) error {
 	room := s.room()
 	for _, l := range s.notices {
-		if len(room) == 0 || len(l.people) == 0 || l.over || l.Kind == state.WarningExpired && !s.cfg.TextExpiry {
+		if len(room) == 0 || len(l.people) == 0 || l.over || !s.texts(l.Notice) {
 			continue
 		}
 		texts, err := state.Look(s.d.Record, func(v *state.View) ([]plannedText, error) { return s.planTexts(v, l, now, room) })
@@ -62,6 +64,11 @@ func (s *Sender) sendTexts(ctx context.Context, now time.Time) error {
 		}
 	}
 	return nil
+}
+
+// texts reports whether a notice is sent as a text at all.
+func (s *Sender) texts(n state.Notice) bool {
+	return n.Kind != state.WarningExpired || s.cfg.TextExpiry
 }
 
 // room returns how many more texts each gateway takes now, if it takes any. A node that doesn't lead leaves a
@@ -134,13 +141,18 @@ func (s *Sender) route(l *live, p *person, room map[string]int) (t plannedText, 
 	if !ok {
 		return t, false
 	}
-	t.unit, t.ID, t.Level, t.Exercise = p.Unit, textID(l.ID, p.Unit), l.Level(), l.Exercise
+	t.unit, t.ID, t.Level, t.Exercise = p.Unit, textID(l.ID, p.Recipient), l.Level(), l.Exercise
 	t.Text.Text, t.Expires = ShortText(l.Notice, p.Recipient, characters), time.Now().Add(textWithin)
 	return t, true
 }
 
-func textID(notice fusion.ID, unit fusion.Number) fusion.ID {
-	return notice.Derive("text " + unit.String())
+// textID returns the ID of a person's text. A request to stand in is a new text, which gateways must not take for
+// a repetition.
+func textID(notice fusion.ID, r state.Recipient) fusion.ID {
+	if r.StandIn.Round > 0 {
+		notice = state.StandInID(notice, r.StandIn.Round)
+	}
+	return notice.Derive("text " + r.Unit.String())
 }
 
 func (s *Sender) claimTexts(ctx context.Context, l *live, texts []plannedText) error {
@@ -165,6 +177,7 @@ func (s *Sender) sendText(ctx context.Context, a *attempt, t plannedText) {
 	t.Delivered = func(ok bool) {
 		if !ok {
 			f.What, f.Attempt, f.Outcome, f.Note = state.FoundEnded, a.id, state.AttemptFailed, "the network couldn't deliver the text"
+			f.Reason = s.reason("undeliverable")
 		}
 		s.later(ctx, f)
 	}

@@ -25,11 +25,18 @@ func ShortText(n state.Notice, r state.Recipient, characters int) string {
 	if n.Exercise != "" {
 		mark = exerciseMark
 	}
+	if r.StandIn.Open {
+		names := []rune(r.StandIn.For)
+		mark += StandInText(string(names[:min(len(names), characters/4)])) + "。"
+	}
 	if r.MustConfirm && characters >= OneSMS/2 {
 		ask = " " + askReply
 	}
 	return mark + plain(n.Part(r.Part).Text().Short(characters-utf8.RuneCountInString(mark+ask))) + ask
 }
+
+// StandInText asks a deputy to act for some people.
+func StandInText(names string) string { return "联系不上" + names + "，请您代为处置" }
 
 // SpokenText returns what a call or an announcement says for a part of a notice.
 func SpokenText(n state.Notice, part int) string {

@@ -3,6 +3,7 @@ package spoken
 import (
 	"cmp"
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/outward"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/typed"
 )
 
@@ -55,6 +57,12 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 		return "", err
 	}
 	speech, err := c.d.Voice.sound(ctx, call.Speech)
+	if err != nil && fusion.ReasonOf(err) == state.NoSpeech { // the telephone must still ring
+		speech, err = c.d.Voice.marked(c.d.Voice.prompts.unspoken, call.Exercise != ""), nil
+		if call.Unspoken != nil {
+			call.Unspoken()
+		}
+	}
 	if err != nil {
 		return "", err
 	}
@@ -75,6 +83,11 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 
 func unsent(err error) bool {
 	return fusion.FaultOf(err) == fusion.Busy || fusion.FaultOf(err) == fusion.CutOff
+}
+
+// NoTrunk reports that no outside number can be called with the mark of an exercise (empty: none).
+func (c *Caller) NoTrunk(exercise string) bool {
+	return !slices.ContainsFunc(c.cfg.Trunks, func(trunk string) bool { return c.d.Admits.Check(trunk, exercise) == nil })
 }
 
 // targets returns the extension, or the outside number by each trunk that may be used.

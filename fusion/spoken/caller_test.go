@@ -106,13 +106,32 @@ func TestSomeCallsAreNeverDialled(t *testing.T) {
 		s := newSite(t, 0)
 		for reason, c := range map[string]notify.Call{
 			"emergency_number": {Digits: "119"},
-			"no_speech":        {Unit: 10801, Speech: notify.Speech{Text: "转移"}},
 			"not_in_exercise":  {Digits: "139", Speech: notify.Speech{Recording: "1s", Exercise: "another"}},
 			"calls_full":       {Digits: "139", Speech: notify.Speech{Recording: "1s", Exercise: "full"}},
 		} {
 			if got := <-s.call(t.Context(), c); got != reason || len(s.dialled) > 0 {
 				t.Errorf("%s: %s", reason, got)
 			}
+		}
+	})
+}
+
+func TestWithoutASpeechProgramTheTelephoneStillRings(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, unspoken := newSite(t, 0), false
+		s.caller.d.Voice.prompts.unspoken = silence(time.Second)
+		result := s.call(t.Context(), notify.Call{Unit: 10801, Speech: notify.Speech{Text: "转移"}, Unspoken: func() { unspoken = true }})
+		l := <-s.dialled
+		s.board.Answered(l, false)
+		synctest.Wait()
+		s.board.Keyed(l, '1')
+		got := <-result
+		synctest.Wait()
+		if got != string(notify.Confirmed) || !unspoken || l.listened() < time.Second || newVoice().Check() == nil {
+			t.Errorf("%s; the sender knows that the text wasn't read: %v", got, unspoken)
+		}
+		if said := len(newVoice().prompts.unspoken); said < samples(3*time.Second) {
+			t.Errorf("the built-in sentence has %d samples", said)
 		}
 	})
 }

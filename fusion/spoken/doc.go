@@ -7,7 +7,7 @@
 //
 // Invariants:
 //
-//   - Nobody is called before there is something to say.
+//   - A telephone rings even if the text can't be read out. It then plays a built-in sentence.
 //   - Only the key confirms, because a voice mailbox answers too.
 //   - The speech of an exercise begins and ends with 这是演练, whatever its text or recording says.
 //

@@ -20,10 +20,12 @@ type prompts struct {
 	exercise  []int16 // 这是演练
 	keys      []int16 // 确认收到请按一，再听一遍请按二
 	confirmed []int16 // 已确认，谢谢
+	unspoken  []int16 // 这里是应急值班室…: replaces a text that can't be read out
 }
 
 func loadPrompts() (p prompts, err error) {
-	for name, pcm := range map[string]*[]int16{"exercise": &p.exercise, "keys": &p.keys, "confirmed": &p.confirmed} {
+	files := map[string]*[]int16{"exercise": &p.exercise, "keys": &p.keys, "confirmed": &p.confirmed, "unspoken": &p.unspoken}
+	for name, pcm := range files {
 		data, unread := promptFiles.ReadFile("prompts/" + name + ".g722")
 		decoder, missing := codec.NewDecoder(codec.G722)
 		if err := errors.Join(unread, missing); err != nil {

@@ -8,11 +8,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 	"unicode"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 const (
@@ -37,6 +39,7 @@ type Voice struct {
 	d       VoiceDeps
 	prompts prompts
 	making  chan struct{} // full while a program runs
+	broken  atomic.Bool   // the program's last run has failed
 
 	mu   sync.Mutex
 	kept []sound // the newest last
@@ -111,13 +114,18 @@ func (v *Voice) make(ctx context.Context, of source) (pcm []int16, err error) {
 	if len(pcm) == 0 {
 		var unread error
 		if pcm, unread = v.read(ctx, of.text); unread != nil {
-			return nil, fusion.E(fusion.Broken, "no_speech", "%v", errors.Join(err, unread))
+			return nil, fusion.E(fusion.Broken, state.NoSpeech, "%v", errors.Join(err, unread))
 		}
 	}
-	if of.exercise {
-		pcm = slices.Concat(v.prompts.exercise, pcm, v.prompts.exercise)
+	return v.marked(pcm, of.exercise), nil
+}
+
+// marked puts 这是演练 around the speech of an exercise.
+func (v *Voice) marked(pcm []int16, exercise bool) []int16 {
+	if exercise {
+		return slices.Concat(v.prompts.exercise, pcm, v.prompts.exercise)
 	}
-	return pcm, nil
+	return pcm
 }
 
 func (v *Voice) recording(ctx context.Context, hash string) ([]int16, error) {
@@ -140,11 +148,15 @@ func (v *Voice) read(ctx context.Context, text string) ([]int16, error) {
 	case text == "":
 		return nil, errors.New("the warning has no text to read")
 	}
+	var pcm []int16
 	file, err := run(ctx, v.d.Program, []byte(text+"\n"))
-	if err != nil {
-		return nil, err
+	if err == nil {
+		pcm, err = decode(ctx, file)
 	}
-	return decode(ctx, file)
+	if !errors.Is(ctx.Err(), context.Canceled) {
+		v.broken.Store(err != nil)
+	}
+	return pcm, err
 }
 
 // sayable returns one line without what speech programs take for commands: control characters, SSML and

@@ -39,6 +39,8 @@ type Notice struct {
 	Below  []fusion.Site `json:"below,omitempty"`  // the sites that we sent it to
 	// Watched is the site below that distributes it, and has told us because somebody is overdue there.
 	Watched fusion.Site `json:"watched,omitempty"`
+	// Escalated says that the parent site was told for that reason. It gets the later messages too.
+	Escalated bool `json:"escalated,omitempty"`
 
 	Replaces   []fusion.ID `json:"replaces,omitempty"` // the earlier messages, whose recipients get this one too
 	ReplacedBy fusion.ID   `json:"replaced_by,omitzero"`

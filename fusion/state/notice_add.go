@@ -79,14 +79,16 @@ func (c *change) beginNotice(n, watched Notice) {
 		c.Delete(tNoticeTime.At(int64(watched.At), n.ID))
 	}
 	c.Set(tNoticeTime.At(int64(n.At), n.ID), kv.Present)
+	var earlier []Notice
 	if n.Warning != nil && n.Watched == 0 {
-		earlier := c.relate(&n)
+		earlier = c.relate(&n)
 		if n.Warning.Status == warning.Test {
 			n.Ended, n.Cause = c.at(), NoticeTest
 		}
 		c.sendDown(&n, earlier)
 	}
 	c.saveNotice(n)
+	c.followEscalated(n, earlier)
 }
 
 func (c *change) saveNotice(n Notice) {
@@ -218,6 +220,9 @@ func (c *change) closeNotice(n Notice) {
 	l.progress.Changes++
 	l.close()
 	c.emit("own_notice", n.ID.String(), Concerned{Notice: n.ID})
+	if l.progress.StandIns {
+		c.emit("own_notice", n.ID.String(), Concerned{Notice: n.ID, StandIn: true})
+	}
 }
 
 // endNotice ends a notice at this site. A warning that expires leaves a notice that tells its recipients so.

@@ -37,7 +37,8 @@ func outletKey(id fusion.ID, m Medium, via string) kv.Key {
 func (c *change) stepOutlet(x OutletStep) error {
 	n, err := c.notice(x.Notice)
 	a := x.Attempt
-	if err = cmp.Or(err, checkName("outlet's name", a.Via), checkName("node's name", a.Node), checkLabel("detail", a.Detail)); err != nil {
+	if err = cmp.Or(err, checkName("outlet's name", a.Via), checkName("node's name", a.Node), checkLabel("detail", a.Detail),
+		checkLabel("reason", a.Reason)); err != nil {
 		return err
 	}
 	if a.Means != ByOutlet && a.Means != ByRadio || a.ID.IsZero() || !a.UnderWay() && !a.Outcome.valid() {
@@ -45,6 +46,7 @@ func (c *change) stepOutlet(x OutletStep) error {
 	}
 	k := outletKey(n.ID, a.Means, a.Via)
 	o, _ := kv.Get[NoticeOutlet](c, k)
+	refusedLater := o.Outcome == AttemptSent && a.Outcome == AttemptFailed && c.knowsObstacles()
 	switch {
 	case a.UnderWay() && (!n.Open() || o.UnderWay() || o.ID != x.After):
 		return conflict("claimed", "the notice has ended, or another node sends it there")
@@ -53,8 +55,8 @@ func (c *change) stepOutlet(x OutletStep) error {
 		o.Notice, o.Attempt, o.Tries = n.ID, a, o.Tries+1
 	case o.ID.IsZero():
 		return nil
-	case o.ID == a.ID && (o.UnderWay() || o.Outcome == AttemptInterrupted):
-		o.Ended, o.Outcome, o.Detail = c.at(), a.Outcome, a.Detail
+	case o.ID == a.ID && (o.UnderWay() || o.Outcome == AttemptInterrupted || refusedLater):
+		o.Ended, o.Outcome, o.Detail, o.Reason = c.at(), a.Outcome, a.Detail, a.Reason
 	}
 	for _, ref := range x.References { // also of an attempt that was given up: its broadcast must be cancelled too
 		if len(ref) <= maxIdentifier && len(o.References) < MaxOutletReferences && !slices.Contains(o.References, ref) {

@@ -89,6 +89,7 @@ func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d isn't above this one, so it can't warn its people", o.Origin)
 	case !there:
 		n.Watched, n.Recording = o.Origin, nil
+		c.replaceWatched(&n)
 		c.beginNotice(n, old)
 	}
 	return nil
@@ -113,6 +114,7 @@ func (l *recipientList) escalate() {
 	parent := l.c.place().Parent
 	if parent != 0 && !slices.Contains(l.notice.Above, parent) && l.c.peerOf(parent).live() {
 		l.c.sendNotice(l.notice, []fusion.Site{parent})
+		l.notice.Escalated = l.c.knowsObstacles()
 		l.reportTo(parent)
 	}
 }

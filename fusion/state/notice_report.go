@@ -91,7 +91,7 @@ func (c *change) sendTallies(n Notice, dest fusion.Site, total Tally) {
 		level = fusion.Immediate
 	}
 	o := op.Op{ID: c.ownOpID(about, dest), Type: op.EvidenceSent, Precedence: uint8(level), Exercise: n.Exercise}
-	x := evidenceOp{Notice: n.ID, Sites: kv.List[SiteTally](c, listKey(n.ID, "s")), Cause: n.Cause}
+	x := evidenceOp{Notice: n.ID, Sites: c.talliesForSitesAbove(n), Cause: n.Cause}
 	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{dest})
 }
 
@@ -105,8 +105,8 @@ func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 	for _, level := range []fusion.Precedence{fusion.Immediate, fusion.Routine} {
 		x := evidenceOp{Notice: n.ID}
 		for _, r := range changed {
-			if r.Attempts, r.Change = nil, 0; r.Late() == (level == fusion.Immediate) {
-				x.Recipients = append(x.Recipients, r)
+			if r.Late() == (level == fusion.Immediate) {
+				x.Recipients = append(x.Recipients, r.forSitesAbove())
 			}
 		}
 		if len(x.Recipients) > 0 {
@@ -174,6 +174,9 @@ func (l *recipientList) takeTally(t SiteTally) error {
 	if slices.ContainsFunc(t.counts(), func(n *int) bool { return *n < 0 || *n > most }) {
 		return bad("bad_evidence", "site %d has an impossible number of recipients", t.Site)
 	}
+	if t.Tally = t.withoutObstacles(); t.Version == 0 {
+		l.takeSilent(SentSite{Site: t.Site, Name: t.Name})
+	}
 	k := siteTallyKey(l.notice.ID, t.Site)
 	if old, _ := kv.Get[SiteTally](l.c, k); t.Version > old.Version {
 		l.c.Save(k, t)
@@ -188,6 +191,9 @@ func (l *recipientList) takeRecipient(r Recipient) error {
 		return err
 	}
 	if old, _ := kv.Get[Recipient](l.c, recipientKey(l.notice.ID, r.Site, r.Unit)); r.Version > old.Version {
+		if r.Unreachable, r.StandIn = "", (StandIn{}); l.c.knowsObstacles() && !r.Reached() {
+			r.Unreachable = r.sentObstacle()
+		}
 		r.Attempts = nil
 		l.put(old, r)
 	}

@@ -39,6 +39,10 @@ type Recipient struct {
 	// Version grows with each change. It is a stamp, so that it also grows after a restore from a backup.
 	Version uint64 `json:"-" cbor:"23,keyasint,omitempty"`
 	Change  uint64 `json:"-" cbor:"24,keyasint,omitempty"` // its number among this site's changes of the list
+
+	Unreachable Obstacle `json:"unreachable,omitempty" cbor:"25,keyasint,omitempty"`
+	Unplaced    int      `json:"unplaced,omitempty" cbor:"26,keyasint,omitempty"` // those of the calls that failed
+	StandIn     StandIn  `json:"stand_in,omitzero" cbor:"27,keyasint,omitzero"`
 }
 
 // Why says why somebody is a recipient.
@@ -91,7 +95,13 @@ type Attempt struct {
 	Ended   Millis     `json:"ended,omitempty" cbor:"6,keyasint,omitempty"`
 	Outcome AttemptEnd `json:"outcome,omitempty" cbor:"7,keyasint,omitempty"` // empty while it is under way
 	Detail  string     `json:"detail,omitempty" cbor:"8,keyasint,omitempty"`
+	// Reason is the code of the failure, or NoSpeech for a call that played only the built-in sentence.
+	Reason  string `json:"reason,omitempty" cbor:"9,keyasint,omitempty"`
+	StandIn bool   `json:"stand_in,omitempty" cbor:"10,keyasint,omitempty"` // it asks the person to stand in
 }
+
+// NoSpeech is the Reason of an attempt whose text couldn't be read out.
+const NoSpeech = "no_speech"
 
 // AttemptEnd is the outcome of an attempt.
 type AttemptEnd string
@@ -118,8 +128,11 @@ func (e AttemptEnd) valid() bool {
 // Reached reports whether the notice has arrived at the person's page, telephone or radio.
 func (r Recipient) Reached() bool { return r.Delivered.At != 0 }
 
-// Settled reports whether nothing more needs to be done for the person.
-func (r Recipient) Settled() bool {
+// Settled reports whether nothing more needs to be done for the person, also as a deputy.
+func (r Recipient) Settled() bool { return r.Answered() && !r.StandIn.Open }
+
+// Answered reports whether the person or their deputy has confirmed, or the person is reached if that is enough.
+func (r Recipient) Answered() bool {
 	return r.Confirmed.At != 0 || r.Covered != 0 || r.Reached() && !r.MustConfirm
 }
 
@@ -127,7 +140,7 @@ func (r Recipient) Settled() bool {
 func (r Recipient) OnCallList() bool { return r.Rule != 0 && !r.Settled() }
 
 // Late reports whether the person is overdue and still hasn't confirmed.
-func (r Recipient) Late() bool { return r.Overdue != 0 && !r.Settled() }
+func (r Recipient) Late() bool { return r.Overdue != 0 && !r.Answered() }
 
 // Last returns the latest attempt by a medium, or the zero Attempt.
 func (r Recipient) Last(m Medium) Attempt {
@@ -153,10 +166,13 @@ type Tally struct {
 	ToCall      int `json:"to_call" cbor:"7,keyasint,omitempty"` // on the call list, including the next two
 	Calling     int `json:"calling" cbor:"8,keyasint,omitempty"`
 	Overdue     int `json:"overdue" cbor:"9,keyasint,omitempty"`
+	Unreachable int `json:"unreachable,omitempty" cbor:"10,keyasint,omitempty"`
+	Bounced     int `json:"bounced,omitempty" cbor:"11,keyasint,omitempty"` // are both sent and unreachable
 }
 
 func (t *Tally) counts() []*int {
-	return []*int{&t.Listed, &t.Sent, &t.Delivered, &t.Read, &t.Confirmed, &t.MustConfirm, &t.ToCall, &t.Calling, &t.Overdue}
+	return []*int{&t.Listed, &t.Sent, &t.Delivered, &t.Read, &t.Confirmed, &t.MustConfirm, &t.ToCall, &t.Calling, &t.Overdue,
+		&t.Unreachable, &t.Bounced}
 }
 
 // Add adds another tally so many times; -1 subtracts it.
@@ -171,7 +187,7 @@ func (t *Tally) Add(other Tally, times int) {
 func (r Recipient) Tally() (t Tally) {
 	counts := t.counts()
 	for i, is := range []bool{r.Unit != 0, r.Sent.At != 0, r.Reached(), r.Read.At != 0, r.Confirmed.At != 0, r.MustConfirm,
-		r.OnCallList(), r.Calling || r.Taken.By != "", r.Late()} {
+		r.OnCallList(), r.Calling || r.Taken.By != "", r.Late(), r.Unreachable != "", r.Unreachable != "" && r.Sent.At != 0} {
 		if is {
 			*counts[i] = 1
 		}

@@ -26,7 +26,8 @@ type Finding struct {
 	Note    string        `json:"note,omitempty"` // as in Proof, or the Detail of an attempt
 	Attempt fusion.ID     `json:"attempt,omitzero"`
 	Outcome AttemptEnd    `json:"outcome,omitempty"`
-	Other   fusion.Number `json:"other,omitempty"` // the deputy, or the dispatcher's unit
+	Other   fusion.Number `json:"other,omitempty"`  // the deputy, or the dispatcher's unit
+	Reason  string        `json:"reason,omitempty"` // an Obstacle, or as in Attempt
 }
 
 // FindingKind says what was found.
@@ -44,6 +45,9 @@ const (
 	FoundOverdue   FindingKind = "overdue"
 	FoundTaken     FindingKind = "taken"
 	FoundReleased  FindingKind = "released" // the system may call again
+	FoundObstacle  FindingKind = "obstacle" // the person can't be reached; without a Reason: a way is open again
+	FoundAgreed    FindingKind = "agreed"   // a deputy's page confirms the request whose StandInID is in Attempt
+	FoundRelieved  FindingKind = "relieved" // the deputy isn't needed any more
 )
 
 // Check returns the refusal that the record would give for a batch with this finding.
@@ -51,7 +55,8 @@ func (f Finding) Check() error {
 	if f.What == FoundEnded && !f.Outcome.valid() {
 		return bad("bad_outcome", "no outcome %.20q", string(f.Outcome))
 	}
-	return cmp.Or(checkLabel("means", string(f.Means)), checkLabel("gateway", f.Via), checkLabel("note", f.Note))
+	return cmp.Or(checkLabel("means", string(f.Means)), checkLabel("gateway", f.Via), checkLabel("note", f.Note),
+		checkLabel("reason", f.Reason))
 }
 
 // lists opens the lists that one command changes, each once.
@@ -105,7 +110,13 @@ func (l *recipientList) note(f Finding) {
 	if r.Settled() {
 		r.Taken = Taking{}
 	}
+	if r.Reached() {
+		r.Unreachable = ""
+	}
 	l.put(old, r)
+	if r.StandIn != old.StandIn {
+		l.deputies = append(l.deputies, r.Unit)
+	}
 	if r.Confirmed != old.Confirmed || r.MustConfirm != old.MustConfirm {
 		l.concerned = append(l.concerned, r.Unit)
 	}
@@ -121,20 +132,30 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 	case FoundRead:
 		return prove(proof, &r.Read, &r.Delivered, &r.Sent)
 	case FoundConfirmed:
-		return prove(proof, &r.Confirmed, &r.Read, &r.Delivered, &r.Sent)
+		return r.confirm(proof, r.toldBy(f.Means))
+	case FoundAgreed:
+		return r.StandIn.Open && f.Attempt == StandInID(l.notice.ID, r.StandIn.Round) && r.confirm(proof, true)
+	case FoundRelieved:
+		return setOnce(&r.StandIn.Open, false, r.StandIn.Open)
+	case FoundObstacle:
+		return setOnce(&r.Unreachable, Obstacle(f.Reason), !r.Reached() && r.Unreachable != Obstacle(f.Reason))
 	case FoundEnded:
-		return r.endAttempt(f, at)
+		ended := r.endAttempt(f, at)
+		if ended && f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt && l.c.knowsObstacles() {
+			r.Unplaced++
+		}
+		return ended
 	case FoundReleased:
 		return setOnce(&r.Taken, Taking{}, r.Taken.By != "")
 	case FoundStandIn:
 		principal, _ := l.get(f.Other)
-		return setOnce(&r.Rule, principal.Rule, principal.MustConfirm && !r.MustConfirm) && setOnce(&r.MustConfirm, true, true)
+		return l.askToStandIn(r, principal)
 	case FoundDeputy:
-		return setOnce(&r.Deputy, f.Other, r.Deputy == 0 && !r.Settled())
+		return setOnce(&r.Deputy, f.Other, r.Deputy == 0 && !r.Answered())
 	case FoundCovered:
-		return setOnce(&r.Covered, at, !r.Settled())
+		return setOnce(&r.Covered, at, !r.Answered())
 	case FoundOverdue:
-		late := setOnce(&r.Overdue, at, r.Overdue == 0 && !r.Settled())
+		late := setOnce(&r.Overdue, at, r.Overdue == 0 && !r.Answered())
 		if late {
 			l.escalate()
 		}
@@ -143,6 +164,12 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 		return setOnce(&r.Taken, Taking{By: f.Via, Unit: f.Other, At: at}, r.Taken.By == "" && !r.Settled())
 	}
 	return false
+}
+
+// confirm notes a confirmation, and reports whether it was news. told says that it answers a request to stand in.
+func (r *Recipient) confirm(p Proof, told bool) bool {
+	agreed := r.agree(told, p.At)
+	return prove(p, &r.Confirmed, &r.Read, &r.Delivered, &r.Sent) || agreed
 }
 
 // setOnce sets a field if a condition holds, and returns the condition.
@@ -177,7 +204,7 @@ func (r *Recipient) endAttempt(f Finding, at Millis) bool {
 	if !a.UnderWay() && !corrects {
 		return false
 	}
-	a.Ended, a.Outcome, a.Detail = at, f.Outcome, f.Note
+	a.Ended, a.Outcome, a.Detail, a.Reason = at, f.Outcome, f.Note, f.Reason
 	proof := Proof{At: at, Means: a.Means, Via: a.Via}
 	switch f.Outcome {
 	case AttemptPostponed:
@@ -187,7 +214,7 @@ func (r *Recipient) endAttempt(f Finding, at Millis) bool {
 	case AttemptAnswered:
 		prove(proof, &r.Delivered, &r.Sent)
 	case AttemptConfirmed:
-		prove(proof, &r.Confirmed, &r.Read, &r.Delivered, &r.Sent)
+		r.confirm(proof, a.StandIn && a.Reason != NoSpeech)
 	}
 	r.Calling = r.Last(ByCall).UnderWay()
 	return true
@@ -262,6 +289,7 @@ func (c *change) claimAttempts(x Claims) error {
 // attempting returns the recipient with a new attempt. The latest attempt by the other medium is always kept.
 func (r Recipient) attempting(a Attempt) Recipient {
 	r.Attempts = slices.DeleteFunc(slices.Clone(r.Attempts), func(old Attempt) bool { return old.Means == a.Means && old.Outcome == AttemptPostponed })
+	a.StandIn = r.StandIn.Open
 	r.Attempts = append(r.Attempts, a)
 	if len(r.Attempts) > maxAttempts {
 		i := slices.IndexFunc(r.Attempts, func(old Attempt) bool { return old.ID != r.Last(old.Means).ID })

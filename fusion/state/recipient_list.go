@@ -45,13 +45,16 @@ type NoticeProgress struct {
 type Concerned struct {
 	Notice fusion.ID       `json:"notice"`
 	Units  []fusion.Number `json:"units,omitempty"` // sorted; empty: all recipients
+	// StandIn says that the event is about their requests to stand in, and not about the notice itself.
+	StandIn bool `json:"stand_in,omitempty"`
 }
 
 // listProgress is the head of a notice's list.
 type listProgress struct {
-	Changes uint64   `cbor:"1,keyasint"` // the number of the last change
-	Total   Tally    `cbor:"2,keyasint"`
-	Uplinks []uplink `cbor:"3,keyasint,omitempty"`
+	Changes  uint64   `cbor:"1,keyasint"` // the number of the last change
+	Total    Tally    `cbor:"2,keyasint"`
+	Uplinks  []uplink `cbor:"3,keyasint,omitempty"`
+	StandIns bool     `cbor:"4,keyasint,omitempty"` // a deputy was asked
 }
 
 // recipientList changes a notice's list during one command, and keeps its tallies and its index of changes.
@@ -63,6 +66,7 @@ type recipientList struct {
 	own       SiteTally
 	changed   []Recipient
 	concerned []fusion.Number
+	deputies  []fusion.Number // whose request to stand in has changed
 }
 
 func (c *change) openList(n Notice) *recipientList {
@@ -91,6 +95,8 @@ func (l *recipientList) put(old, r Recipient) {
 		l.own.Add(old.Tally(), -1)
 		l.own.Add(r.Tally(), 1)
 		l.retally(own, l.own.Tally)
+	} else {
+		l.retally(old.Tally().obstacles(), r.Tally().obstacles())
 	}
 	if old.Unit != 0 {
 		l.c.Delete(changeKey(id, old.Change))
@@ -136,6 +142,10 @@ func (l *recipientList) close() {
 		slices.Sort(l.concerned)
 		c.emit("own_notice", id.String(), Concerned{Notice: id, Units: slices.Compact(l.concerned)})
 	}
+	if len(l.deputies) > 0 {
+		slices.Sort(l.deputies)
+		c.emit("own_notice", id.String(), Concerned{Notice: id, Units: slices.Compact(l.deputies), StandIn: true})
+	}
 }
 
 // listRecipients adds recipients. The proposing node has chosen them: processors may disagree about a point
@@ -161,6 +171,7 @@ func (c *change) listRecipients(x NoticeListing) error {
 			return err
 		}
 	}
+	n = l.notice // it may have gone to the parent site
 	if x.Complete && n.Listed == 0 || n.Elsewhere && l.own.Listed > 0 {
 		news, n.Listed = true, cmp.Or(n.Listed, c.at())
 		n.Elsewhere = l.own.Listed == 0 && n.Warning != nil && len(n.Audience.Announce) == 0 && !n.Warning.Touches(DivisionOf(c.place().Code))
@@ -186,6 +197,10 @@ func (l *recipientList) add(x Recipient) error {
 	}
 	if x.Sent.Means == ByPage { // the person's page is connected, so the event of this command sends it
 		r.Sent = Proof{At: l.c.at(), Means: ByPage}
+	}
+	if x.Overdue != 0 && r.MustConfirm && l.c.knowsObstacles() { // for the message that this one replaces
+		r.Overdue = x.Overdue
+		l.escalate()
 	}
 	l.put(Recipient{}, r)
 	if !r.Unit.InBook() {

@@ -14,3 +14,4 @@ say() {
 say exercise 这是演练
 say keys 确认收到请按一，再听一遍请按二
 say confirmed 已确认，谢谢
+say unspoken 这里是应急值班室。有重要通知，请立即查看短信，或者回电值班室。

@@ -1,0 +1,70 @@
+package api
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// siteAnswersWithin is how long a site with a working link may take to say that it has a notice.
+const siteAnswersWithin = 30 * time.Second
+
+// silentSites lists the sites that haven't said that they have a notice, each with the likely reason.
+func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteState) ([]wire.SilentSite, error) {
+	silent, err := v.SilentSites(n)
+	var list []wire.SilentSite
+	for _, site := range silent {
+		x := wire.SilentSite{SentSite: site}
+		switch {
+		case linkDown(links, site.Site):
+			x.Reason = "link_down"
+		case s.d.Now().Sub(time.UnixMilli(int64(n.At))).Abs() >= siteAnswersWithin:
+			x.Reason = "no_word"
+		}
+		list = append(list, x)
+	}
+	return list, err
+}
+
+func linkDown(links []wire.SiteState, site fusion.Site) bool {
+	return slices.ContainsFunc(links, func(l wire.SiteState) bool {
+		return l.Site == site && l.State != "reachable" && l.State != "forwarded"
+	})
+}
+
+// listNoticeGaps lists the open notices that a site or an outlet lacks. It is small, so pages ask for it often.
+func (s *Server) listNoticeGaps(r *http.Request) (any, error) {
+	if err := callerOf(r).needSight(); err != nil {
+		return nil, err
+	}
+	links, err := s.d.Sites()
+	if err != nil {
+		return nil, err
+	}
+	list, err := view(s, func(v *state.View) (list []wire.NoticeGaps, err error) {
+		ids, err := v.OpenNotices()
+		for i := 0; i < len(ids) && err == nil; i++ {
+			var x wire.NoticeGaps
+			if x, err = s.noticeGaps(v, ids[i], links); len(x.Silent)+len(x.Outlets) > 0 {
+				list = append(list, x)
+			}
+		}
+		return list, err
+	})
+	return pageOf(list), err
+}
+
+func (s *Server) noticeGaps(v *state.View, id fusion.ID, links []wire.SiteState) (wire.NoticeGaps, error) {
+	n, err1 := v.Notice(id)
+	silent, err2 := s.silentSites(v, n, links)
+	outlets, err3 := v.NoticeOutlets(id)
+	outlets = slices.DeleteFunc(outlets, func(o state.NoticeOutlet) bool {
+		return o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
+	})
+	return wire.NoticeGaps{Notice: id, Silent: silent, Outlets: outlets}, cmp.Or(err1, err2, err3)
+}

@@ -1,0 +1,42 @@
+package api
+
+import (
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// ownStandIn returns the request that a unit stand in for somebody, in the form of a call list. It has its own ID,
+// so that a late confirmation of the warning itself isn't taken for an agreement.
+func ownStandIn(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, there bool, err error) {
+	r, _, err := v.Recipient(id, unit.Site(), unit)
+	if err != nil || r.StandIn.Round == 0 {
+		return x, false, err
+	}
+	n, err := v.Notice(id)
+	x = wire.OwnNotice{ID: state.StandInID(id, r.StandIn.Round), Kind: state.CallList, Colour: n.Colour,
+		Title: notify.StandInText(r.StandIn.For), Description: n.Title, Exercise: n.Exercise, At: n.At, Cause: n.Cause,
+		MustConfirm: true, Confirmed: r.StandIn.Agreed}
+	for round := 1; round < r.StandIn.Round; round++ {
+		x.Replaces = append(x.Replaces, state.StandInID(id, round))
+	}
+	if !r.StandIn.Open && x.Cause == "" {
+		x.Cause = state.NoticeDone
+	}
+	return x, err == nil, err
+}
+
+// standInNotice returns the open notice that a unit's request with an ID belongs to, or zero.
+func standInNotice(v *state.View, request fusion.ID, unit fusion.Number) (fusion.ID, error) {
+	if _, err := v.Notice(request); err == nil {
+		return fusion.ID{}, nil
+	}
+	ids, err := v.OpenNotices()
+	for _, id := range ids {
+		if x, there, err := ownStandIn(v, id, unit); err != nil || there && x.ID == request {
+			return id, err
+		}
+	}
+	return fusion.ID{}, err
+}

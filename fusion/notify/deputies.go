@@ -1,0 +1,68 @@
+package notify
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// addDeputy asks a person's deputy to stand in, and lists the deputy if necessary.
+func (d *deadlines) addDeputy(v *state.View, p *person) error {
+	if p.contact.Deputy == 0 {
+		return nil
+	}
+	u, err := v.Unit(p.contact.Deputy)
+	if u.Revoked || err != nil && fusion.FaultOf(err) == fusion.NotFound {
+		return nil
+	}
+	contact, err2 := v.Contact(u.Number)
+	d.deputies = append(d.deputies, state.Recipient{Unit: u.Number, Name: u.Name, Duty: contact.Duty, Division: cmp.Or(contact.Division, p.Division),
+		Why: state.AsDeputy, Part: p.Part, Rule: p.Rule})
+	d.find(u.Number, state.FoundStandIn, p.Unit)
+	d.find(p.Unit, state.FoundDeputy, u.Number)
+	return cmp.Or(err, err2)
+}
+
+// onlyDeputy reports whether a person who must confirm does so only for somebody else. Such a person has no
+// deadline, and no deputy in turn.
+func (p *person) onlyDeputy() bool { return p.Why == state.AsDeputy || p.Why == state.GotEarlier }
+
+// hasAgreed reports whether a deputy has confirmed after being asked to stand in. Before state.ObstaclesSince the
+// record has no requests; only a deputy who was listed for that purpose can have known it then.
+func (p *person) hasAgreed() bool {
+	if p.StandIn.Round == 0 {
+		return p.Why == state.AsDeputy && p.Confirmed.At != 0
+	}
+	return p.StandIn.Agreed != 0
+}
+
+// standsFor returns the names for which a person is asked to stand in, or "".
+func (l *live) standsFor(p *person) string {
+	if p.StandIn.Open {
+		return p.StandIn.For
+	}
+	if p.StandIn.Round == 0 && p.Why == state.AsDeputy {
+		if i := slices.IndexFunc(l.people, func(other *person) bool { return other.Deputy == p.Unit }); i >= 0 {
+			return l.people[i].Name
+		}
+	}
+	return ""
+}
+
+// relieveDeputies withdraws the requests to deputies whose people have all confirmed by themselves. It goes first,
+// so that it doesn't withdraw a new request of the same round.
+func (d *deadlines) relieveDeputies() {
+	needed := make(map[fusion.Number]bool)
+	for _, p := range d.people {
+		if p.Deputy != 0 && !p.Answered() {
+			needed[p.Deputy] = true
+		}
+	}
+	for _, p := range d.people {
+		if p.StandIn.Open && !needed[p.Unit] {
+			d.find(p.Unit, state.FoundRelieved, 0)
+		}
+	}
+}

@@ -1,0 +1,33 @@
+package notify
+
+import "github.com/guantong-net/guantong/fusion/state"
+
+// Forecast says whom a notice wouldn't reach now, as far as this node's gateways show.
+type Forecast struct {
+	Unreachable int `json:"unreachable"`
+	// Unreached are the first of those people, each with the obstacle.
+	Unreached []state.Recipient `json:"unreached,omitempty"`
+	NoSpeech  bool              `json:"no_speech,omitempty"` // only a recording can be played in calls
+}
+
+// maxForecast limits the people whom a Forecast names.
+const maxForecast = 50
+
+// Forecast looks at the ways to a notice's recipients before it is sent.
+func (s *Sender) Forecast(v *state.View, n state.Notice) (f Forecast, err error) {
+	f.NoSpeech = s.noSpeech()
+	people, err := Choose(v, n, s.cfg, s.d.Now())
+	for i := 0; i < len(people) && err == nil; i++ {
+		p := &person{Recipient: people[i]}
+		if err = p.look(v); !p.Unit.InBook() && s.d.Listening(p.Unit) || len(s.gatewaysTo(n, p)) > 0 {
+			continue
+		}
+		if p.Unreachable = s.obstacleWithoutTexts(p, len(s.telephones(n.Exercise, p))); p.Unreachable == "" {
+			continue
+		}
+		if f.Unreachable++; len(f.Unreached) < maxForecast {
+			f.Unreached = append(f.Unreached, p.Recipient)
+		}
+	}
+	return f, err
+}

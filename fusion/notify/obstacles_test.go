@@ -1,0 +1,92 @@
+package notify_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/testbed/bubble"
+)
+
+func TestWithoutGatewaysPeopleAreNamedAndNoCallIsCounted(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		s.noTrunk, s.pages, s.extensions = true, []fusion.Number{10004}, []fusion.Number{10003}
+		s.person(state.Contact{Unit: 10001, Duty: "镇长"})
+		for _, unit := range []fusion.Number{10002, 10003, 10004, fusion.FirstInBook} {
+			s.person(state.Contact{Unit: unit, Mobiles: []string{}})
+		}
+		n := s.start("a")
+		id := s.warn(warning.Red)
+		notice := s.notice(id)
+		forecast, err := state.Look(s, func(v *state.View) (notify.Forecast, error) { return n.Forecast(v, notice) })
+		if err != nil || forecast.Unreachable != 3 || forecast.Unreached[0].Unreachable != state.NoGateway {
+			t.Errorf("%+v, %v", forecast, err)
+		}
+		s.until(58 * time.Second)
+		for unit, want := range map[fusion.Number]state.Obstacle{
+			10001: state.NoGateway, 10002: state.Offline, 10003: state.NoAnswer, 10004: state.Offline, fusion.FirstInBook: state.NoAddress,
+		} {
+			if r := s.recipient(id, unit); r.Unreachable != want || r.Calls > 0 != (unit == 10003) {
+				t.Errorf("want %s: %+v", want, r)
+			}
+		}
+		s.find(state.Finding{Notice: id, Unit: 10002, What: state.FoundDelivered, Means: state.ByPage})
+		if tally := s.tally(id); tally.Unreachable != 4 || tally.Bounced != 1 {
+			t.Errorf("%+v", tally)
+		}
+	})
+}
+
+func TestATextWithoutAReportIsSentAndOneThatFailsIsUnreachable(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		for _, unit := range []fusion.Number{10001, 10002, 10003} {
+			s.person(state.Contact{Unit: unit})
+		}
+		s.text = func(_ string, x notify.Text) error {
+			switch {
+			case x.To == mobile(10002):
+				return errors.New("no such number")
+			case x.To == mobile(10003) && time.Since(s.began) < 2*time.Minute:
+				return fusion.E(fusion.CutOff, "no_network", "")
+			}
+			return nil
+		}
+		s.start("a", "sms")
+		id := s.warn(warning.Blue)
+		s.until(time.Minute)
+		for unit, want := range map[fusion.Number]state.Obstacle{10001: "", 10002: state.TextFailed, 10003: state.GatewayDown} {
+			if r := s.recipient(id, unit); r.Unreachable != want {
+				t.Errorf("want %q: %+v", want, r)
+			}
+		}
+		s.until(3 * time.Minute)
+		if r := s.recipient(id, 10003); r.Unreachable != "" || r.Sent.At == 0 {
+			t.Errorf("after the gateway has returned: %+v", r)
+		}
+	})
+}
+
+func TestAnOutletThatRefusesLaterHasFailed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		n := s.start("a")
+		id := s.warn(warning.Red)
+		refusal := fusion.E(fusion.NotAllowed, "broadcast_refused", "the signature is wrong")
+		s.until(5 * time.Second)
+		if err := n.OutletFailed(t.Context(), "broadcast", "ebm-alert", refusal); fusion.FaultOf(err) != fusion.Busy {
+			t.Errorf("a refusal that overtakes the answer is lost: %v", err)
+		}
+		s.until(time.Minute)
+		s.ok(n.OutletFailed(t.Context(), "broadcast", "ebm-alert", refusal))
+		outlets, _ := state.Find(s, (*state.View).NoticeOutlets, id)
+		if len(outlets) != 1 || outlets[0].Outcome != state.AttemptFailed || outlets[0].Reason != "broadcast_refused" {
+			t.Errorf("%+v", outlets)
+		}
+	})
+}

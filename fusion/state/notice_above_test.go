@@ -1,0 +1,79 @@
+package state_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+func TestASilentSiteIsNamedTwoLevelsUp(t *testing.T) {
+	province, city, county := federated(t, 1, 2), federated(t, 2, 1, 3), federated(t, 3, 2)
+	province.do(command.SitePlaceSet, state.SitePlace{Code: "330000"})
+	city.do(command.SitePlaceSet, state.SitePlace{Code: "331100", Parent: 1})
+	county.do(command.SitePlaceSet, state.SitePlace{Code: "331124", Parent: 2})
+	spreadEvidence(city, county)
+	spreadEvidence(province, city)
+	id := province.warn(rainstorm(warning.Alert, "a", 0))
+	silent := func(want ...state.SentSite) {
+		t.Helper()
+		if got := must[[]state.SentSite](t)(province.view().SilentSites(province.notice(id))); !slices.Equal(got, want) {
+			t.Errorf("%+v, want %+v", got, want)
+		}
+	}
+	silent(state.SentSite{Site: 2, Name: "站2"})
+	spreadEvidence(province, city)
+	silent(state.SentSite{Site: 3, Name: "站3"})
+	spreadEvidence(city, county)
+	spreadEvidence(province, city)
+	silent()
+}
+
+func TestTheSitesAboveSeeWhoIsUnreachable(t *testing.T) {
+	all := warningTree(t)
+	province, county := all[0], all[2]
+	id := province.warn(rainstorm(warning.Alert, "a", 0))
+	spreadEvidence(all...)
+	county.enlist(id, 2)
+	for _, step := range []struct {
+		what state.FindingKind
+		want state.Obstacle
+	}{{state.FoundObstacle, state.NoGateway}, {state.FoundDelivered, ""}} {
+		county.find(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: step.what, Reason: string(step.want)})
+		spreadEvidence(all...)
+		above, below := must[state.Tally](t)(province.view().NoticeTally(id)), must[state.Tally](t)(county.view().NoticeTally(id))
+		if r := province.evidence(id)[0]; r.Unreachable != step.want || above != below || above.Unreachable+above.Delivered != 1 {
+			t.Errorf("%+v: %+v at the province, %+v at the county", r, above, below)
+		}
+	}
+}
+
+func TestTheSiteAboveGetsTheUpdateAndTheLiftingOfWhatWasOverdue(t *testing.T) {
+	all := warningTree(t)
+	city, county := all[1], all[2]
+	issue := func(kind warning.Kind, name string, minute int, earlier string) fusion.ID {
+		n := rainstorm(kind, name, minute, earlier)
+		n.Warning.Refers[0].Sent = n.Warning.ID.Sent.Add(-time.Minute)
+		return county.warn(n)
+	}
+	first := county.warn(rainstorm(warning.Alert, "a", 0))
+	county.enlist(first, 1)
+	county.find(state.Finding{Notice: first, Unit: fusion.FirstInBook, What: state.FoundOverdue})
+	spreadEvidence(all...)
+
+	second := issue(warning.Update, "b", 1, "a")
+	county.do(command.NoticeList, state.NoticeListing{Notice: second, Rules: county.notice(first).Rules, Recipients: county.evidence(first)})
+	spreadEvidence(all...)
+	if tally := must[state.Tally](t)(city.view().NoticeTally(second)); city.notice(first).ReplacedBy != second || tally.Overdue != 1 {
+		t.Errorf("%+v, %+v", city.notice(first), tally)
+	}
+	third := issue(warning.Cancel, "c", 2, "b")
+	spreadEvidence(all...)
+	if n := city.notice(third); n.Watched != 3 || n.Title != "预警解除：暴雨红色预警" || city.notice(second).Cause != state.NoticeCancelled {
+		t.Errorf("%+v, %+v", n, city.notice(second))
+	}
+}

@@ -1,0 +1,56 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+)
+
+// SentSite is a site to which a notice was sent, from here or from a site below.
+type SentSite struct {
+	Site fusion.Site `json:"site" cbor:"1,keyasint"`
+	Name string      `json:"name" cbor:"2,keyasint"`
+}
+
+// SilentSites lists the sites at any depth that were sent a notice, and haven't said that they have it.
+func (v *View) SilentSites(n Notice) ([]SentSite, error) {
+	return kv.Ask(v.r, func(r kv.Source) []SentSite { return silentSites(r, n) })
+}
+
+func silentSites(r kv.Source, n Notice) []SentSite {
+	var list []SentSite
+	for _, s := range n.Below {
+		p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
+		list = append(list, SentSite{Site: s, Name: p.Name})
+	}
+	list = append(list, kv.List[SentSite](r, listKey(n.ID, "q"))...)
+	slices.SortStableFunc(list, func(a, b SentSite) int { return cmp.Compare(a.Site, b.Site) })
+	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
+	return slices.DeleteFunc(list, func(s SentSite) bool { return kv.Has(r, siteTallyKey(n.ID, s.Site)) })
+}
+
+// talliesForSitesAbove returns the tallies of all sites. A silent site gets one of version 0, which the first
+// release with notices ignores.
+func (c *change) talliesForSitesAbove(n Notice) []SiteTally {
+	list := kv.List[SiteTally](c, listKey(n.ID, "s"))
+	for i := range list {
+		list[i].Tally = list[i].withoutObstacles()
+	}
+	if c.knowsObstacles() {
+		for _, s := range silentSites(c, n) {
+			list = append(list, SiteTally{Site: s.Site, Name: s.Name})
+		}
+	}
+	return list
+}
+
+// takeSilent notes a site that a site below has sent the notice to.
+func (l *recipientList) takeSilent(s SentSite) {
+	k := listKey(l.notice.ID, "q").Site(s.Site)
+	if l.c.knowsObstacles() && !s.Site.Terminal() && !kv.Has(l.c, k) {
+		l.c.Save(k, s)
+		l.progress.Changes++
+	}
+}

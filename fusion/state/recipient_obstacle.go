@@ -1,0 +1,57 @@
+package state
+
+import "slices"
+
+// ObstaclesSince is the cluster version that added obstacles, requests to deputies, reasons of attempts, and
+// silent sites.
+const ObstaclesSince = 10
+
+func (c *change) knowsObstacles() bool { return clusterVersion(c) >= ObstaclesSince }
+
+// Obstacle says why a notice can't reach a person.
+type Obstacle string
+
+// The obstacles.
+const (
+	NoAddress   Obstacle = "no_address"   // the address book has no number
+	Offline     Obstacle = "offline"      // no page or extension is connected, and there is no mobile number
+	NoGateway   Obstacle = "no_gateway"   // there is a number, but no gateway for texts and no trunk
+	NotCalled   Obstacle = "not_called"   // only a call could reach the person, and no rule calls them
+	TextFailed  Obstacle = "text_failed"  // the gateway or the network refused the text
+	GatewayDown Obstacle = "gateway_down" // the text waits for a gateway that is cut off
+	CallFailed  Obstacle = "call_failed"  // the telephone never rang
+	NoAnswer    Obstacle = "no_answer"    // each telephone has rung, or was busy
+)
+
+// forSitesAbove returns the recipient in the fields that the first release with notices knew, since that release
+// can't read others. The obstacle travels as a failed attempt, which that release discards.
+func (r Recipient) forSitesAbove() Recipient {
+	r.Attempts, r.Change = nil, 0
+	if r.Unreachable != "" {
+		r.Attempts = []Attempt{{Outcome: AttemptFailed, Detail: string(r.Unreachable)}}
+	}
+	r.Calls -= r.Unplaced
+	r.Unreachable, r.Unplaced, r.StandIn = "", 0, StandIn{}
+	return r
+}
+
+// sentObstacle returns the obstacle that forSitesAbove has put among the attempts.
+func (r Recipient) sentObstacle() Obstacle {
+	if len(r.Attempts) != 1 || checkLabel("obstacle", r.Attempts[0].Detail) != nil {
+		return ""
+	}
+	return Obstacle(r.Attempts[0].Detail)
+}
+
+// obstacles returns only the counts of unreachable people. Tallies between sites lack them, so the sites above
+// count the recipients that they are sent.
+func (t Tally) obstacles() Tally { return Tally{Unreachable: t.Unreachable, Bounced: t.Bounced} }
+
+func (t Tally) withoutObstacles() Tally {
+	t.Unreachable, t.Bounced = 0, 0
+	return t
+}
+
+func (x Findings) haveReasons() bool {
+	return slices.ContainsFunc(x.Items, func(f Finding) bool { return f.Reason != "" })
+}
