@@ -42,7 +42,7 @@ const plans = usePlans()
 const warnings = useWarnings()
 
 const tabs = computed(() => {
-  const all: { id: View; show: boolean; badge?: number; urgent?: boolean }[] = [
+  const all: { id: View; show: boolean; badge?: number | string; urgent?: boolean }[] = [
     { id: 'dispatch', show: true, badge: wanted(record.watched), urgent: true },
     { id: 'calls', show: true, badge: calls.waiting.length || calls.missed.length, urgent: calls.ringing.length > 0 },
     {
@@ -55,8 +55,14 @@ const tabs = computed(() => {
     { id: 'video', show: true },
     { id: 'positions', show: true },
     { id: 'people', show: true },
-    { id: 'warnings', show: warnings.reads, badge: warnings.inForce.length, urgent: warnings.inForce.some((n) => n.colour === 'red' && !n.exercise) },
-    { id: 'callboard', show: warnings.reads, badge: warnings.overdue || warnings.toCall, urgent: warnings.overdue > 0 },
+    {
+      id: 'warnings', show: warnings.reads, badge: warnings.unreached ? `✕${warnings.unreached}` : warnings.inForce.length,
+      urgent: warnings.unreached > 0 || warnings.inForce.some((n) => n.colour === 'red' && !n.exercise),
+    },
+    {
+      id: 'callboard', show: warnings.reads, urgent: warnings.overdue + warnings.unreachedByLists > 0,
+      badge: warnings.overdue || (warnings.unreachedByLists ? `✕${warnings.unreachedByLists}` : warnings.toCall),
+    },
     { id: 'reports', show: duty.reads, badge: reports.asking, urgent: reports.urgent },
     { id: 'plans', show: plans.reads, badge: plans.trouble || plans.running.length, urgent: plans.trouble > 0 },
     { id: 'sites', show: session.has('see_status'), badge: edits.value.length + Math.max(lost.value, faults('site').length), urgent: lost.value > 0 },

@@ -1,15 +1,17 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import Icon from '../ui/Icon.vue'
 import { now, span, stamp } from '../ui/time'
+import { callsOf, stateOf } from './delivery'
 import PageTurner from './PageTurner.vue'
 import { useRecipients } from './paging'
 import { board, keyOf, settled } from './recipients'
 import { useWarnings } from './store'
 import type { Notice, Recipient } from './types'
-import { meansOf, outcomeOf } from './words'
+import { meansOf, resultOf, word } from './words'
 
 /** One list of the call board. */
 const props = defineProps<{ notice: Notice; list: keyof typeof board }>()
@@ -20,9 +22,10 @@ const { page, failed, number, back, forward } = useRecipients(props.notice.id, (
 const count = computed(() => {
   if (!page.value) return ''
   if (!page.value.next && number.value === 1) return page.value.rows.length
-  return props.list === 'overdue' || props.list === 'confirmed' ? warnings.tallyOf(props.notice.id)[props.list] : '30+'
+  const tally = warnings.tallyOf(props.notice.id)
+  return props.list === 'overdue' ? tally.overdue : `${props.list === 'confirmed' ? Math.max(tally.confirmed, 30) : 30}+`
 })
-const lastCall = (r: Recipient) => r.attempts?.filter((a) => a.means === 'call').at(-1)
+const lastCall = (r: Recipient) => r.attempts?.filter((a) => a.means === 'call').pop()
 const acts = (r: Recipient) => warnings.writes && r.site === session.site?.number && !settled(r)
 </script>
 
@@ -36,15 +39,28 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
           <button class="plain name" @click="emit('open', r, false)">{{ r.name }}</button>
           <small class="dim">{{ [r.division && warnings.nameOf(r.division), r.duty].filter(Boolean).join(' ') }}</small>
         </p>
-        <p v-if="r.confirmed" class="good">{{ stamp(r.confirmed.at) }} {{ meansOf(r.confirmed) }} {{ r.confirmed.note }}</p>
+        <p v-if="r.stand_in?.open" class="warn">{{ $t('warnings.board.asked', { names: r.stand_in.for }) }}</p>
+        <p v-if="r.confirmed && settled(r)" class="row state">
+          <span class="good">{{ stamp(r.confirmed.at) }} {{ meansOf(r.confirmed) }}</span>
+          <span>{{ r.confirmed.note }}</span>
+          <span v-if="r.stand_in?.agreed">{{ $t('warnings.board.agreed', { names: r.stand_in.for }) }}</span>
+          <b v-if="lastCall(r)?.reason === 'no_speech'" class="warn">{{ $t('warnings.board.unspoken') }}</b>
+        </p>
+        <p v-else-if="r.covered && settled(r)" class="warn">{{ $t('warnings.board.covered', { name: record.nameOf(r.deputy) }) }}</p>
         <p v-else class="row state">
           <b v-if="r.taken" class="good">{{ $t('warnings.board.taken', { by: record.personOf(r.taken.by) }) }}</b>
           <b v-else-if="r.calling" class="good"><Icon name="phone" class="pulse" /> {{ $t('warnings.board.calling') }}</b>
-          <span v-else-if="lastCall(r)" class="warn">{{ $t('warnings.board.called', { n: r.calls ?? 0, outcome: outcomeOf(lastCall(r)!) }) }}</span>
-          <span v-else>{{ $t(r.read ? 'warnings.step.read' : r.delivered ? 'warnings.step.delivered' : 'warnings.state.unreached') }}</span>
+          <template v-else>
+            <DeliveryMark
+              v-if="!r.confirmed" :state="stateOf(r)" needs-confirmation
+              :reason="r.unreachable ? word('unreached', r.unreachable) : r.read && $t('warnings.step.read')"
+            />
+            <span v-if="callsOf(r) > 0">{{ $t('warnings.board.called', { n: callsOf(r) }) }}</span>
+            <span v-if="lastCall(r) && r.unreachable !== 'no_answer'" class="warn">{{ resultOf(lastCall(r)!) }}</span>
+          </template>
           <span v-if="!notice.cause" class="dim">{{ $t('warnings.board.waited', { span: span(now - r.listed) }) }}</span>
           <span v-if="r.deputy" class="dim">{{ $t('warnings.board.deputy', { name: record.nameOf(r.deputy) }) }}</span>
-          <span v-if="r.why === 'deputy'" class="dim">{{ $t('warnings.why.deputy') }}</span>
+          <span v-if="r.why === 'deputy' && !r.stand_in" class="dim">{{ $t('warnings.why.deputy') }}</span>
         </p>
         <div v-if="acts(r)" class="row buttons">
           <button v-if="!r.taken" class="small grow" data-testid="board-take" @click="emit('open', r, true)">

@@ -1,11 +1,13 @@
 <script setup lang="ts">
 import { computed, onMounted, ref, shallowRef, watch } from 'vue'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
 import Modal from '../ui/Modal.vue'
 import { span } from '../ui/time'
 import BoardList from './BoardList.vue'
 import CallListDialog from './CallListDialog.vue'
 import NoticeActions from './NoticeActions.vue'
 import NoticeBadge from './NoticeBadge.vue'
+import NoticeDelivery from './NoticeDelivery.vue'
 import PersonDialog from './PersonDialog.vue'
 import { useWarnings } from './store'
 import type { Notice, Recipient } from './types'
@@ -35,6 +37,7 @@ const times = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
         >
           <NoticeBadge :of="n" /><span class="ellipsis">{{ n.title }}</span>
           <b v-if="warnings.tallyOf(n.id).overdue" class="bad">{{ $t('warnings.overdue', { n: warnings.tallyOf(n.id).overdue }) }}</b>
+          <DeliveryMark v-if="warnings.unreachedOf(n)" state="unreachable" :count="warnings.unreachedOf(n)" />
           <b>{{ $t('warnings.board.to_call', { n: warnings.tallyOf(n.id).to_call }) }}</b>
         </button>
       </div>
@@ -45,6 +48,7 @@ const times = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
       </template>
       <button v-if="warnings.writes" data-testid="list-new" @click="dialog = 'list'">{{ $t('warnings.list.new') }}</button>
     </header>
+    <NoticeDelivery v-if="shown" :key="`delivery-${shown.id}`" class="panel" :notice="shown" @open="open($event, false)" />
     <div v-if="shown" :key="shown.id" class="lists">
       <BoardList v-for="list in (['overdue', 'calling', 'left', 'unreached', 'confirmed'] as const)" :key="list" :notice="shown" :list="list" @open="open" />
     </div>

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { percent } from './division'
 import NoticeBadge from './NoticeBadge.vue'
 import { useWarnings } from './store'
@@ -20,7 +21,13 @@ const warnings = useWarnings()
       <span v-if="n.cause" class="dim">{{ word('cause', n.cause) }}</span>
       <span v-else-if="n.orphan" class="warn">{{ $t('warnings.orphan') }}</span>
       <span v-else-if="n.elsewhere" class="dim">{{ $t('warnings.elsewhere') }}</span>
-      <span v-if="warnings.tallyOf(n.id).listed">{{ $t('warnings.step.delivered') }} {{ percent(warnings.tallyOf(n.id)) }}%</span>
+      <DeliveryMark
+        v-if="warnings.unreachedOf(n)" state="unreachable" :count="warnings.unreachedOf(n)"
+        :reason="warnings.silentOf(n.id).slice(0, 3).map((s) => s.name).join('、')"
+      />
+      <span v-if="warnings.tallyOf(n.id).listed && !warnings.silentOf(n.id).length">
+        {{ $t('warnings.step.delivered') }} {{ percent(warnings.tallyOf(n.id)) }}%
+      </span>
       <b v-if="!n.cause && warnings.tallyOf(n.id).overdue" class="bad">{{ $t('warnings.overdue', { n: warnings.tallyOf(n.id).overdue }) }}</b>
     </small>
   </button>

@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { shallowRef } from 'vue'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { plain } from '../typed/text'
 import { stamp } from '../ui/time'
+import { stateOf } from './delivery'
 import PageTurner from './PageTurner.vue'
 import { useRecipients } from './paging'
 import PersonDialog from './PersonDialog.vue'
@@ -9,14 +11,14 @@ import type { Filter, State } from './recipients'
 import { keyOf, late } from './recipients'
 import { useWarnings } from './store'
 import type { Notice, Recipient } from './types'
-import { meansOf, outcomeOf } from './words'
+import { meansOf, word } from './words'
 
 /** The evidence for each person. */
 const props = defineProps<{ notice: Notice }>()
 const filter = defineModel<Filter>({ required: true })
 const warnings = useWarnings()
 const { page, failed, number, back, forward } = useRecipients(props.notice.id, () => filter.value, 50)
-const states: State[] = ['', 'unreached', 'unconfirmed', 'overdue', 'confirmed']
+const states: State[] = ['', 'unreachable', 'unreached', 'unconfirmed', 'overdue', 'confirmed']
 const steps = ['sent', 'delivered', 'read', 'confirmed'] as const
 const person = shallowRef<Recipient>()
 const set = (change: Partial<Filter>) => { filter.value = { ...filter.value, ...change } }
@@ -39,15 +41,22 @@ const typed = (e: Event) => (e.target as HTMLInputElement).value
   <div :key="number" class="scroll">
     <table v-if="page?.rows.length" data-testid="people">
       <thead>
-        <tr><th>{{ $t('warnings.person') }}</th><th>{{ $t('warnings.place') }}</th><th v-for="s in steps" :key="s">{{ $t(`warnings.step.${s}`) }}</th></tr>
+        <tr>
+          <th>{{ $t('warnings.person') }}</th><th>{{ $t('warnings.place') }}</th><th>{{ $t('warnings.progress') }}</th>
+          <th v-for="s in steps" :key="s">{{ $t(`warnings.step.${s}`) }}</th>
+        </tr>
       </thead>
       <tbody>
         <tr v-for="r in page.rows" :key="keyOf(r)" :data-testid="`person-${r.unit}`">
           <td><button class="plain name" @click="person = r">{{ r.name }}</button> <small class="dim">{{ r.duty }}</small></td>
           <td>{{ r.division && warnings.nameOf(r.division) }}</td>
+          <td>
+            <DeliveryMark
+              :state="stateOf(r)" :needs-confirmation="r.must_confirm" :reason="r.unreachable && word('unreached', r.unreachable)"
+            />
+          </td>
           <td v-for="s in steps" :key="s">
             <template v-if="r[s]">{{ stamp(r[s].at) }} <small class="dim">{{ meansOf(r[s]) }}</small></template>
-            <small v-else-if="s === 'sent' && r.attempts?.length" class="warn">{{ meansOf(r.attempts.at(-1)!) }} {{ outcomeOf(r.attempts.at(-1)!) }}</small>
             <span v-else-if="s === 'confirmed' && r.covered" class="good">{{ $t('warnings.covered') }}</span>
             <b v-else-if="s === 'confirmed' && late(r)" class="bad">{{ $t('warnings.state.overdue') }}</b>
             <span v-else-if="s === 'confirmed' && r.must_confirm" class="warn">{{ $t('warnings.awaited') }}</span>

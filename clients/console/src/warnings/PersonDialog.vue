@@ -15,7 +15,7 @@ import type { Contact } from '../wire/types'
 import { keyOf, settled } from './recipients'
 import { useWarnings } from './store'
 import type { Notice, Recipient } from './types'
-import { meansOf, outcomeOf, word } from './words'
+import { meansOf, resultOf, word } from './words'
 
 /** One person's evidence. The dispatcher calls the person here and notes their word. takes: the call begins at once. */
 const props = defineProps<{ notice: Notice; person: Recipient; takes?: boolean }>()
@@ -25,7 +25,7 @@ const r = shallowRef(props.person)
 onUnmounted(warnings.follow((p) => { if (p.notice === props.notice.id) r.value = p.recipients?.find((x) => keyOf(x) === keyOf(r.value)) ?? r.value }))
 const path = `/notices/${props.notice.id}/recipients/${props.person.unit}`
 const ours = props.person.site === session.site?.number
-const acts = computed(() => ours && warnings.writes && !r.value.confirmed)
+const acts = computed(() => ours && warnings.writes && (!r.value.confirmed || !!r.value.stand_in?.open))
 const note = ref('')
 const mobiles = ref<string[]>([])
 const phones = computed((): Placing[] => [...(people.rings(r.value.unit) ? [{ to: r.value.unit }] : []), ...mobiles.value.map((digits) => ({ digits }))])
@@ -57,6 +57,8 @@ onMounted(async () => {
     <form id="person" class="form" @submit.prevent="finish('confirm')">
       <p class="dim">{{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', r.why) }}</p>
       <p v-if="!ours" class="warn">{{ $t('warnings.board.other_site', { site: r.site }) }}</p>
+      <p v-if="r.unreachable" class="bad">{{ word('unreached', r.unreachable) }} · {{ word('advice', r.unreachable) }}</p>
+      <b v-if="r.stand_in?.open" class="warn">{{ $t('warnings.board.tell_deputy', { names: r.stand_in.for }) }}</b>
       <div v-if="acts" class="row">
         <button v-for="p in phones" :key="p.digits ?? ''" type="button" @click="attempt(() => call(p))">
           <Icon name="phone" /> {{ p.digits ?? $t('people.call') }}
@@ -73,7 +75,7 @@ onMounted(async () => {
         <template v-for="s in steps" :key="s">
           <p v-if="r[s]">{{ stamp(r[s].at) }} <b>{{ $t(`warnings.step.${s}`) }}</b> {{ meansOf(r[s]) }} {{ r[s].note }}</p>
         </template>
-        <p v-for="a in r.attempts" :key="a.id" class="dim">{{ stamp(a.began) }} {{ meansOf(a) }} {{ outcomeOf(a) }} <small>{{ a.detail }}</small></p>
+        <p v-for="a in r.attempts" :key="a.id" class="dim" :title="a.detail">{{ stamp(a.began) }} {{ meansOf(a) }} {{ resultOf(a) }}</p>
         <p v-if="r.deputy">{{ $t('warnings.board.deputy', { name: record.nameOf(r.deputy) }) }} {{ r.covered ? $t('warnings.covered') : '' }}</p>
       </div>
     </form>

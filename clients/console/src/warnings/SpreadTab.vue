@@ -1,17 +1,15 @@
 <script setup lang="ts">
-import { computed } from 'vue'
-import { useSites } from '../sites/store'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { stamp } from '../ui/time'
+import { stateOfOutlet, stateOfSite } from './delivery'
 import { percent } from './division'
 import { useReading } from './reading'
 import type { Notice, NoticeInfo } from './types'
-import { meansOf, outcomeOf } from './words'
+import { failureOf, meansOf, word } from './words'
 
 /** Which sites have a notice, and how it left by announcements and outlets. */
 const props = defineProps<{ notice: Notice }>()
-const sites = useSites()
 const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.notice.id}`)
-const silent = computed(() => info.value?.below?.filter((s) => !info.value!.sites?.some((x) => x.site === s)) ?? [])
 </script>
 
 <template>
@@ -25,7 +23,10 @@ const silent = computed(() => info.value?.below?.filter((s) => !info.value!.site
         </tr>
       </thead>
       <tbody>
-        <tr v-for="s in silent" :key="s"><td>{{ sites.nameOf(s) }}</td><td colspan="4" class="bad">{{ $t('warnings.site_silent') }}</td></tr>
+        <tr v-for="s in info?.silent" :key="s.site">
+          <td>{{ s.name }}</td>
+          <td colspan="4"><DeliveryMark :state="stateOfSite(s)" :reason="s.reason && word('unreached', s.reason)" /></td>
+        </tr>
         <tr v-for="s in info?.sites" :key="s.site">
           <td>{{ s.name }}</td><td>{{ stamp(s.came) }}</td><td>{{ percent(s) }}% <small class="dim">{{ s.delivered }}/{{ s.listed }}</small></td>
           <td>{{ s.confirmed }}</td><td>{{ s.to_call }} <b v-if="s.overdue" class="bad">{{ $t('warnings.overdue', { n: s.overdue }) }}</b></td>
@@ -33,12 +34,12 @@ const silent = computed(() => info.value?.below?.filter((s) => !info.value!.site
       </tbody>
     </table>
     <h3>{{ $t('warnings.outlets') }}</h3>
-    <p v-for="o in info?.outlets" :key="o.means + o.via">
-      {{ stamp(o.ended ?? o.began) }} {{ meansOf(o) }} <b :class="o.outcome === 'sent' ? 'good' : o.outcome ? 'bad' : 'dim'">{{ outcomeOf(o) }}</b>
-      <small class="dim">{{ o.detail }}</small>
+    <p v-for="o in info?.outlets" :key="o.means + o.via" :title="o.detail">
+      {{ stamp(o.ended ?? o.began) }} {{ meansOf(o) }}
+      <DeliveryMark :state="stateOfOutlet(o)" :reason="stateOfOutlet(o) === 'unreachable' ? failureOf(o) : ''" />
     </p>
     <p v-if="info && !info.outlets?.length" class="dim">{{ $t('warnings.no_outlets') }}</p>
   </div>
 </template>
 
-<style scoped>p { margin: 0; } p small { margin-left: .5rem; }</style>
+<style scoped>p { margin: 0; }</style>

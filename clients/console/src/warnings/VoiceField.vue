@@ -1,6 +1,7 @@
 <script setup lang="ts">
-import { onUnmounted, ref, shallowRef } from 'vue'
+import { computed, onUnmounted, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useGateways } from '../gateways/store'
 import { upload } from '../messages/upload'
 import { LONGEST_MS, record } from '../pocket/note'
 import { attempt } from '../ui/fault'
@@ -13,9 +14,12 @@ import FileAudio from './FileAudio.vue'
 import { RATE, silent, wav } from './wav'
 
 /** Records the dispatcher's voice for calls and announcements. */
+const props = defineProps<{ mute?: boolean }>()
 const kept = defineModel<Attachment | undefined>()
 const busy = defineModel<boolean>('busy')
-const voice = useVoice()
+const [voice, gateways] = [useVoice(), useGateways()]
+/** The server can't read texts out. */
+const noSpeech = computed(() => props.mute || gateways.list.some((g) => g.kind === 'speech' && !g.up))
 const { t } = useI18n()
 const running = shallowRef<ReturnType<typeof record>>()
 const began = ref(0)
@@ -45,7 +49,8 @@ onUnmounted(() => { clearTimeout(limit); left.abort(); void running.value?.stop(
 
 <template>
   <div class="field">
-    <span>{{ $t(kept ? 'warnings.voice.kept' : 'warnings.voice.none') }}</span>
+    <b v-if="noSpeech && !kept" class="bad" data-testid="voice-mute">{{ $t('warnings.voice.mute') }}</b>
+    <span v-else>{{ $t(kept ? 'warnings.voice.kept' : 'warnings.voice.none') }}</span>
     <div class="row">
       <button v-if="running" type="button" class="danger" data-testid="voice-stop" @click="stop">
         ■ {{ $t('warnings.voice.stop') }} {{ span(local - began) }}

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
 import { explain } from '../ui/fault'
@@ -16,6 +17,7 @@ import { useWarnings } from './store'
 import TextFields from './TextFields.vue'
 import type { NoticeInfo, Template } from './types'
 import { colours } from './types'
+import { unreachedPerson } from './unreached'
 import VoiceField from './VoiceField.vue'
 import { minute, word } from './words'
 
@@ -37,6 +39,9 @@ const { preview, fresh, failed } = usePreview(() => (lack.value === 'hazard' || 
 const part = computed(() => preview.value?.warning.parts?.[0])
 const exercise = computed(() => (form.value.earlier ? form.value.earlier.exercise : !form.value.actual && session.site?.exercise))
 const verb = computed(() => t(form.value.earlier ? 'warnings.form.send_update' : 'warnings.form.send'))
+const unreachable = computed(() => preview.value?.unreachable ?? 0)
+const unreached = computed(() => (preview.value?.unreached ?? []).map((r) => unreachedPerson({ ...r, site: session.site?.number ?? 0 })))
+const mute = computed(() => !!preview.value?.no_speech && !form.value.recording)
 const recording = ref(false)
 const sending = ref(false)
 const refusal = ref('')
@@ -45,9 +50,13 @@ async function issue(): Promise<void> {
   const f = form.value
   const summary = {
     title: (exercise.value ? t('warnings.drill') : '') + textOf(part.value).headline, place: textOf(part.value).places?.join('、'),
-    at: minute(endOfPart(part.value!)), n: preview.value!.people,
+    at: minute(endOfPart(part.value!)), n: preview.value!.people - unreachable.value,
   }
-  if (!await ask(t('warnings.form.ask', summary), verb.value, true)) return
+  const question = [
+    t('warnings.form.ask', summary), unreachable.value && t('warnings.form.unreachable', { n: unreachable.value }),
+    mute.value && t('warnings.voice.mute'),
+  ].filter(Boolean).join('\n')
+  if (!await ask(question, verb.value, true)) return
   sending.value = true
   try {
     const n = await post<NoticeInfo>(f.earlier ? `/warnings/${f.earlier.id}/update` : '/warnings', requestOf(f, warnings.nameOf, session.unit), f.key)
@@ -105,7 +114,8 @@ async function discard(): Promise<void> {
       <section class="panel scroll col"><TextFields v-model="form.texts" :preview="preview" /></section>
       <section class="panel scroll col">
         <AudienceFields v-model="form" />
-        <VoiceField v-model="form.recording" v-model:busy="recording" />
+        <DeliverySummary v-if="!lack && unreachable" :tally="{}" :unreached="unreached" data-testid="warning-unreached" />
+        <VoiceField v-model="form.recording" v-model:busy="recording" :mute="preview?.no_speech" />
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>
       </section>
     </div>
@@ -120,7 +130,10 @@ async function discard(): Promise<void> {
         <b v-else-if="failed || refusal" class="bad">{{ failed || refusal }}</b>
         <template v-else-if="preview">
           <b v-if="contradicts(form)" class="bad">{{ $t('warnings.form.contradicts') }} </b>
-          <b :class="{ bad: !preview.people, dim: !fresh }">{{ $t('warnings.form.people', { n: preview.people }) }}</b>
+          <b :class="{ bad: preview.people === unreachable, dim: !fresh }">
+            {{ $t('warnings.form.people', { n: preview.people - unreachable }) }}
+          </b>
+          <b v-if="unreachable" class="bad">{{ ' ' + $t('warnings.form.unreachable', { n: unreachable }) }}</b>
           <small v-if="preview.unknown" class="dim">{{ $t('warnings.form.unknown', { n: preview.unknown }) }}</small>
         </template>
       </p>

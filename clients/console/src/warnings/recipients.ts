@@ -1,15 +1,18 @@
 import { contains } from './division'
 import type { Recipient } from './types'
 
-/** Whether nothing more needs to be done for the person. */
-export const settled = (r: Recipient): boolean => !!r.confirmed || !!r.covered || (!!r.delivered && !r.must_confirm)
-export const late = (r: Recipient): boolean => !!r.overdue && !settled(r)
+const answered = (r: Recipient) => !!r.confirmed || !!r.covered || (!!r.delivered && !r.must_confirm)
+/** Whether nothing more needs to be done for the person, also as a deputy. */
+export const settled = (r: Recipient): boolean => answered(r) && !r.stand_in?.open
+export const late = (r: Recipient): boolean => !!r.overdue && !answered(r)
 export const onLine = (r: Recipient): boolean => !!r.calling || !!r.taken
 
 /** The states that the server filters by. The page applies the same tests to events. */
 const states = {
   '': () => true,
   unreached: (r: Recipient) => !r.delivered,
+  unreachable: (r: Recipient) => !!r.unreachable,
+  answered: (r: Recipient) => !!r.confirmed || !!r.covered,
   unconfirmed: (r: Recipient) => !!r.must_confirm && !settled(r),
   confirmed: (r: Recipient) => !!r.confirmed,
   to_call: (r: Recipient) => !!r.rule && !settled(r),
@@ -29,10 +32,10 @@ const waits = (r: Recipient) => !late(r) && !onLine(r)
 /** The lists of the call board. Nobody is in two, and an overdue person stays in place while being called. */
 export const board = {
   overdue: { state: 'overdue' },
-  calling: { state: 'calling', only: (r) => !late(r) && !r.confirmed },
+  calling: { state: 'calling', only: (r) => !late(r) && !(settled(r) && states.answered(r)) },
   left: { state: 'unconfirmed', only: waits },
   unreached: { state: 'to_call', only: (r) => waits(r) && !r.must_confirm },
-  confirmed: { state: 'confirmed' },
+  confirmed: { state: 'answered', only: settled },
 } satisfies Record<string, Filter>
 
 /** A recipient's cursor, as the server writes it. */

@@ -10,8 +10,10 @@ import { go } from '../ui/view'
 import { divisions as names, readDivisions } from '../video/places'
 import { all, get, query } from '../wire/http'
 import type { Event, ID, List } from '../wire/types'
+import { deliveryOf } from './delivery'
 import { shortCode } from './division'
 import type { Form } from './form'
+import { useGaps } from './gaps'
 import { warns } from './notice'
 import { byUrgency } from './own'
 import type { KnownDivision, Notice, NoticeInfo, Progress, Tally } from './types'
@@ -43,9 +45,25 @@ export const useWarnings = defineStore('warnings', () => {
   const open = computed(() => [...notices.values()].filter((n) => !n.cause).sort(byUrgency))
   const ended = computed(() => [...notices.values()].filter((n) => n.cause).sort((a, b) => b.at - a.at))
   const inForce = computed(() => open.value.filter((n) => warns(n) && !n.elsewhere && !n.watched))
-  const sum = (count: keyof Tally) => computed(() => open.value.reduce((n, x) => n + tallyOf(x.id)[count], 0))
+  const sum = (count: 'to_call' | 'overdue') => computed(() => open.value.reduce((n, x) => n + tallyOf(x.id)[count], 0))
   const [toCall, overdue] = [sum('to_call'), sum('overdue')]
   watch(overdue, (now, before) => { if (now && !before && writes.value) toast(i18n.global.t('warnings.board.late'), 'error') })
+
+  const gaps = useGaps(() => open.value.length > 0)
+  const silentOf = (id: ID) => gaps.value.get(id)?.silent?.filter((s) => s.reason) ?? []
+  /** Counts the people, sites and outlets that an open notice doesn't reach. An expiry is worth no telephone call. */
+  function unreachedOf({ id, kind, cause }: Notice): number {
+    if (cause || kind === 'expiry') return 0
+    return (deliveryOf(tallyOf(id)).unreachable ?? 0) + silentOf(id).length + (gaps.value.get(id)?.outlets?.length ?? 0)
+  }
+  const unreachedIn = (lists: boolean) => computed(() =>
+    open.value.filter((n) => (n.kind === 'call_list') === lists).reduce((sum, n) => sum + unreachedOf(n), 0))
+  const [unreached, unreachedByLists] = [unreachedIn(false), unreachedIn(true)]
+  const silentNames = computed(() => [...new Set(open.value.flatMap((n) => silentOf(n.id)).map((s) => s.name))])
+  watch(silentNames, (now, before) => {
+    const names = now.filter((name) => !before.includes(name)).join('、')
+    if (names && writes.value) toast(i18n.global.t('warnings.sites_silent', { names }), 'error')
+  })
 
   /** Takes a notice from an answer. A copy that an event has brought is newer. */
   function take({ tally, ...n }: NoticeInfo): void {
@@ -111,6 +129,6 @@ export const useWarnings = defineStore('warnings', () => {
 
   return {
     reads, writes, notices, loads, loaded, failed, older, chosen, form, open, ended, inForce, toCall, overdue, divisions, own,
-    tallyOf, take, follow, readOlder, show, readPlaces, nameOf,
+    unreached, unreachedByLists, unreachedOf, silentOf, tallyOf, take, follow, readOlder, show, readPlaces, nameOf,
   }
 })

@@ -24,8 +24,12 @@ export interface Rule { name: string; confirm: boolean; unread_s: number; read_s
 /** Each step includes those who got further. to_call includes calling and overdue. */
 export interface Tally {
   listed: number; sent: number; delivered: number; read: number; confirmed: number; must_confirm: number; to_call: number; calling: number; overdue: number
+  /** bounced: those who are both sent and unreachable. */
+  unreachable?: number; bounced?: number
 }
-export interface Attempt { id: ID; means: Means; via?: string; began: number; ended?: number; outcome?: string; detail?: string }
+export interface Attempt {
+  id: ID; means: Means; via?: string; began: number; ended?: number; outcome?: string; reason?: string; detail?: string
+}
 
 /** One message of a warning (预警), or a call list (叫应). */
 export interface Notice {
@@ -34,7 +38,12 @@ export interface Notice {
   by: string; at: number; source?: string; above?: number[]; below?: number[]; watched?: number; replaces?: ID[]; replaced_by?: ID; orphan?: boolean
   rules?: Rule[]; listed?: number; elsewhere?: boolean; ended?: number; cause?: string
 }
-export interface NoticeInfo extends Notice { tally: Tally; sites?: (Tally & { site: number; name: string; came: number })[]; outlets?: Attempt[] }
+/** A site that hasn't said that it has a notice. It has no reason while the notice was only just sent. */
+export interface SilentSite { site: number; name: string; reason?: string }
+export interface Gaps { notice: ID; silent?: SilentSite[]; outlets?: Attempt[] }
+export interface NoticeInfo extends Notice {
+  tally: Tally; sites?: (Tally & { site: number; name: string; came: number })[]; outlets?: Attempt[]; silent?: SilentSite[]
+}
 export interface Progress { notice: ID; tally: Tally; recipients?: Recipient[] }
 
 export interface Proof { at: number; means: Means; via?: string; note?: string }
@@ -42,6 +51,7 @@ export interface Recipient {
   site: number; unit: Num; name: string; duty?: string; division?: string; why: string; rule?: number; must_confirm?: boolean; listed: number
   sent?: Proof; delivered?: Proof; read?: Proof; confirmed?: Proof
   deputy?: Num; covered?: number; overdue?: number; calling?: boolean; taken?: { by: string; at: number }; calls?: number; attempts?: Attempt[]
+  unreachable?: string; unplaced?: number; stand_in?: { for: string; open?: boolean; agreed?: number }
 }
 
 /** A notice as one of its recipients sees it. */
@@ -58,7 +68,10 @@ export interface Draft extends Partial<Texts>, Partial<Shapes> {
   hazard: string; colour: Colour; divisions?: string[]; place?: string; issuer?: string; starts?: number; ends?: number
   recording?: Attachment; audience: Audience; actual?: boolean
 }
-export interface Preview { warning: Warning; short: string; spoken: string; exercise?: string; notes?: string[]; people: number; unknown: number }
+export interface Preview {
+  warning: Warning; short: string; spoken: string; exercise?: string; notes?: string[]; people: number; unknown: number
+  unreachable?: number; unreached?: Recipient[]; no_speech?: boolean
+}
 export interface Imported {
   id?: ID; identifier?: string; title?: string; result: 'taken' | 'repeated' | 'ignored' | 'refused'; reason?: string; detail?: string
 }

@@ -3,7 +3,7 @@ import type { Level } from '../ui/level'
 import type { GatewayState } from '../wire/types'
 
 const intakes = ['warning_feed', 'warning_directory', 'warning_sender']
-const outlets = ['sms_gateway', 'satphone', 'beidou', 'trunk', 'broadcast', 'webhook', 'cap_out', 'cap_feed']
+const outlets = ['sms_gateway', 'satphone', 'beidou', 'trunk', 'broadcast', 'webhook', 'cap_out', 'cap_feed', 'speech']
 
 export const isIntake = (g: GatewayState): boolean => intakes.includes(g.kind)
 export const isOutlet = (g: GatewayState): boolean => outlets.includes(g.kind)

@@ -1,5 +1,6 @@
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
+import { useSites } from '../sites/store'
 import { stamp } from '../ui/time'
 import type { Attempt, Proof } from './types'
 
@@ -16,6 +17,24 @@ export function meansOf({ means, via }: Proof | Attempt): string {
 }
 
 export const outcomeOf = (a: Attempt): string => word('outcome', a.outcome ?? 'under_way')
+
+/** Why an attempt has failed, in the page's language. The server's own words are English. */
+export function failureOf({ reason = '', outcome }: Attempt): string {
+  const known = [`warnings.failure.${reason}`, `reason.${reason}`].find((key) => reason && te(key))
+  return known ? t(known) : word('failure', outcome === 'postponed' ? 'gateway_down' : 'other')
+}
+
+/** An attempt's outcome, with the reason if something went wrong. */
+export function resultOf(a: Attempt): string {
+  return a.reason || a.outcome === 'failed' ? `${outcomeOf(a)}：${failureOf(a)}` : outcomeOf(a)
+}
+
+/** The name of a notice's writer, who may be the system or a user of another site, as in admin@1. */
+export function writerOf(by: string): string {
+  const [user, site] = by.split('@')
+  if (site) return useSites().nameOf(Number(site)) + (user && user !== 'system' ? ` ${user}` : '')
+  return user === 'system' ? t('warnings.system') : useRecord().personOf(user)
+}
 
 /** A time without its seconds. */
 export const minute = (ms: number): string => stamp(ms).slice(0, -3)

@@ -58,6 +58,7 @@ export function warn(mock: Mock, more: Partial<OwnNotice> = {}): OwnNotice {
 
 function read([, kind, key, verb]: string[], q: URLSearchParams): unknown {
   if (kind === 'me') return { items: own.filter((n) => !n.cause) }
+  if (kind === 'notice-gaps') return { items: [] }
   if (kind !== 'notices') return { items: kind === 'divisions' ? divisions : templates }
   if (!key) return { items: notices.filter((n) => !q.get('open') || !n.cause).map(info) }
   if (verb === 'places') return { items: divisions.slice(1).map((d) => ({ division: d.code, ...tally(people.filter((r) => contains(d.code, r.division))) })) }
@@ -74,7 +75,7 @@ function issue(mock: Mock, d: Partial<Draft>, verb: string | undefined, earlier:
   return info(n)
 }
 
-export const answers = (path: string): boolean => /^\/(notices|warnings|warning-templates|divisions|me\/notices)\b/.test(path)
+export const answers = (path: string): boolean => /^\/(notices|notice-gaps|warnings|warning-templates|divisions|me\/notices)\b/.test(path)
 
 /** Answers the requests about warnings. */
 export function answer(mock: Mock, c: { user: string; method: string; path: string; query: URLSearchParams; body: () => object }): unknown {

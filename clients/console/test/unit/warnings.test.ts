@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { worker } from '../../src/plot/drawings'
 import { urgent } from '../../src/pocket/urgent'
+import { deliveryOf } from '../../src/warnings/delivery'
 import { condition, contains, percent, readCodes, shortCode } from '../../src/warnings/division'
 import { blank, contradicts, lacks, requestOf, updating } from '../../src/warnings/form'
 import { endOf, flagsOf } from '../../src/warnings/notice'
@@ -88,6 +89,17 @@ describe('the evidence', () => {
       { delivered: proof }, { calling: true }, { taken: { by: 'w', at: 1 } }, { overdue: 1, calling: true }, { must_confirm: false },
       { overdue: 1, calling: true, confirmed: proof }, { must_confirm: false, delivered: proof },
     ].map(lists)).toEqual(['left', 'calling', 'calling', 'overdue', 'unreached', 'confirmed', ''])
+  })
+  it('keeps a covered person on the board, and a deputy who has to agree among those left', () => {
+    const lists = (r: Recipient) => Object.entries(board).filter(([, f]) => matches(f, r)).map(([name]) => name).join()
+    const asked = { confirmed: proof, stand_in: { for: '镇长', open: true } }
+    expect([{ covered: 1, overdue: 1 }, asked, { ...asked, calling: true }].map((more) => lists(person(1, more))))
+      .toEqual(['confirmed', 'left', 'calling'])
+  })
+  it('counts each person once, and a text without a report as sent', () => {
+    const tally = { listed: 13, sent: 9, delivered: 4, confirmed: 1, unreachable: 5, bounced: 2 } as Tally
+    expect(deliveryOf(tally)).toEqual({ confirmed: 1, delivered: 3, sent: 3, unreachable: 5, waiting: 1 })
+    expect(deliveryOf({ ...tally, sent: 13, delivered: 13 })).toEqual({ confirmed: 1, delivered: 12, sent: 0, unreachable: 0, waiting: 0 })
   })
   it('keeps one page of 50,000 people, and loses nobody between pages', () => {
     const everybody = Array.from({ length: 50000 }, (_, i) => person(i + 1))

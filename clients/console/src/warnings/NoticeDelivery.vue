@@ -1,0 +1,71 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { tallyOf, type Unreached } from '../delivery/delivery'
+import DeliverySummary from '../delivery/DeliverySummary.vue'
+import { useSession } from '../session/store'
+import { deliveryOf, stateOfOutlet, stateOfSite } from './delivery'
+import { useRecipients } from './paging'
+import { useReading } from './reading'
+import { keyOf, settled, type Filter } from './recipients'
+import { useWarnings } from './store'
+import type { Notice, NoticeInfo, Recipient } from './types'
+import { unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
+
+/** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
+const props = defineProps<{ notice: Notice }>()
+const emit = defineEmits<{ open: [person: Recipient] }>()
+const [warnings, session] = [useWarnings(), useSession()]
+const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.notice.id}`)
+const unreachable: Filter = { state: 'unreachable' }
+const { page } = useRecipients(props.notice.id, () => unreachable, 50)
+
+const tally = computed(() => warnings.tallyOf(props.notice.id))
+/** Our own people come first, and among them those who must confirm. */
+const rank = (r: Recipient) => (r.site === session.site?.number ? 0 : 3) + (settled(r) ? 2 : r.must_confirm ? 0 : 1)
+const people = computed(() => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b)))
+const silent = computed(() => info.value?.silent ?? [])
+const outlets = computed(() => info.value?.outlets ?? [])
+const sites = computed(() => [
+  ...(info.value?.sites ?? []).filter((s) => s.site !== session.site?.number).map(() => 'delivered' as const),
+  ...silent.value.map(stateOfSite),
+])
+const unreachedSites = computed(() => silent.value.filter((s) => s.reason).map(unreachedSite))
+const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
+const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
+</script>
+
+<template>
+  <div class="parts" data-testid="notice-delivery">
+    <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
+    <section v-if="sites.length" data-testid="delivery-sites">
+      <h3>{{ $t('warnings.part.sites') }}</h3>
+      <DeliverySummary :tally="tallyOf(sites)" :unreached="unreachedSites" />
+    </section>
+    <section v-if="outlets.length" data-testid="delivery-outlets">
+      <h3>{{ $t('warnings.part.outlets') }}</h3>
+      <DeliverySummary :tally="tallyOf(outlets.map(stateOfOutlet))" :unreached="unreachedOutlets" />
+    </section>
+    <section v-if="tally.listed" data-testid="delivery-people">
+      <h3>{{ $t('warnings.tab.people') }}</h3>
+      <DeliverySummary :tally="deliveryOf(tally)" :unreached="people.map(unreachedPerson)" :needs-confirmation="tally.to_call > 0">
+        <template #action="{ who }">
+          <button v-if="warnings.writes && ours(who)" class="small" @click="emit('open', ours(who)!)">
+            {{ $t('warnings.contact') }}
+          </button>
+        </template>
+      </DeliverySummary>
+      <b v-if="silent.length" class="warn">{{ $t('warnings.without_silent', { n: silent.length }) }}</b>
+    </section>
+  </div>
+</template>
+
+<style scoped>
+.parts { flex: none; display: flex; flex-wrap: wrap; gap: .35rem 1rem; max-height: 32vh; overflow: auto; }
+section {
+  flex: 1 1 34rem; display: grid; grid-template-columns: 3.6rem minmax(0, 1fr); align-items: baseline; align-content: start;
+}
+section > b { grid-column: 2; font-size: .9rem; }
+.parts.panel { max-height: 24vh; padding: .4rem .8rem; }
+h3, p { margin: 0; font-size: 1rem; }
+button.small { min-height: 1.5rem; padding: 0 .5rem; }
+</style>

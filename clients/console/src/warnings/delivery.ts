@@ -1,0 +1,32 @@
+import type { DeliveryState, Tally as Delivery } from '../delivery/delivery'
+import type { Attempt, Recipient, SilentSite, Tally } from './types'
+
+// How far a notice got, in the states that all pages share.
+
+export function stateOf(r: Recipient): DeliveryState {
+  if (r.confirmed) return 'confirmed'
+  if (r.delivered) return 'delivered'
+  if (r.unreachable) return 'unreachable'
+  return r.sent ? 'sent' : 'waiting'
+}
+
+/** Counts each person once. A site's tally may arrive before its people do, so no count exceeds what is left. */
+export function deliveryOf(t: Tally): Delivery {
+  const bounced = Math.min(t.bounced ?? 0, t.sent - t.delivered)
+  const unsent = Math.min((t.unreachable ?? 0) - (t.bounced ?? 0), t.listed - t.sent)
+  return {
+    confirmed: t.confirmed, delivered: t.delivered - t.confirmed, unreachable: bounced + unsent,
+    sent: t.sent - t.delivered - bounced, waiting: t.listed - t.sent - unsent,
+  }
+}
+
+export const stateOfSite = (s: SilentSite): DeliveryState => (s.reason ? 'unreachable' : 'sent')
+
+/** An outlet only says that it has taken a warning, so that is never more than sent. */
+export function stateOfOutlet({ outcome }: Attempt): DeliveryState {
+  if (outcome === 'failed' || outcome === 'postponed') return 'unreachable'
+  return outcome === 'sent' ? 'sent' : 'waiting'
+}
+
+/** The calls that made a telephone ring. */
+export const callsOf = (r: Recipient): number => (r.calls ?? 0) - (r.unplaced ?? 0)

@@ -1,0 +1,33 @@
+import type { Unreached } from '../delivery/delivery'
+import { i18n } from '../i18n'
+import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
+import { useSites } from '../sites/store'
+import { keyOf } from './recipients'
+import type { Attempt, Recipient, SilentSite } from './types'
+import { failureOf, meansOf, word } from './words'
+
+// The reason and the advice for each person, site and outlet that a notice doesn't reach.
+
+const { t } = i18n.global
+
+function adviceFor(r: Recipient): string {
+  if (r.covered) return t('warnings.covered')
+  if (r.site !== useSession().site?.number) return t('warnings.board.other_site', { site: useSites().nameOf(r.site) })
+  const deputy = r.deputy ? ` · ${t('warnings.board.deputy', { name: useRecord().nameOf(r.deputy) })}` : ''
+  return word('advice', r.unreachable ?? '') + deputy
+}
+
+export const unreachedPerson = (r: Recipient): Unreached => ({
+  key: keyOf(r), name: [r.name, r.duty].filter(Boolean).join(' '), reason: word('unreached', r.unreachable ?? ''),
+  advice: adviceFor(r),
+})
+
+export const unreachedSite = (s: SilentSite): Unreached => ({
+  key: `site-${s.site}`, name: t('warnings.whole_site', { name: s.name || s.site }),
+  reason: word('unreached', s.reason ?? ''), advice: t('warnings.advice.site'),
+})
+
+export const unreachedOutlet = (o: Attempt): Unreached => ({
+  key: `${o.means}-${o.via}`, name: meansOf(o), reason: failureOf(o), advice: word('advice', o.means),
+})
