@@ -8,6 +8,7 @@ import { en as invite } from './invite'
 import { en as keys } from './keys'
 import { en as layers } from './layers'
 import { en as missedCalls } from './missed_calls'
+import { en as lineage } from './lineage'
 import { en as notify } from './notify'
 import { en as people } from './people'
 import { en as phones } from './phones'
@@ -22,7 +23,7 @@ type Texts<T> = { [K in keyof T]: T[K] extends string ? string : Texts<T[K]> }
 
 const en: Texts<typeof zh> = {
   reports, duty: { ...duty, ...reports.entry },
-  audit, conference, faults, folders, imports, invite, keys, layers, notify, people, phones, plans, situation, video,
+  audit, conference, faults, folders, imports, invite, keys, layers, lineage, notify, people, phones, plans, situation, video,
   warnings,
   app: { title: 'Emergency dispatch console' },
   ui: {
@@ -236,6 +237,7 @@ const en: Texts<typeof zh> = {
     no_quorum: 'no quorum: island', process: 'Process', process_value: 'version {version} · up {up} · memory {mem}', link_up: 'connected', link_down: 'lost',
   },
   degraded: {
+    ...lineage.degraded,
     disk_full: faults.disk.full_short,
     pictures_not_recorded: 'pictures are not recorded', no_codec2: 'no Codec2: no speech over thin links', disk_low: 'disk is low',
     disk_reserve: 'disk at its reserve: only urgent things are recorded', no_quorum: 'no quorum', clock_untrusted: 'clock not trusted', recorder_failed: 'recorder failed',
@@ -243,6 +245,7 @@ const en: Texts<typeof zh> = {
     text_soon: 'speech will end', text_only: 'text only to save power', stop_soon: 'will stop',
   },
   notice: {
+    ...lineage.notice,
     faults: faults.notice, do_status: faults.see,
     degraded_no_codec2: 'The programs of Codec2 are not installed on the server: no speech goes over shortwave and other thin links, text does. Have operations install the package codec2.',
     degraded_video_off: 'The server’s battery runs down: video is off, speech and messages go on.',
@@ -327,6 +330,7 @@ const en: Texts<typeof zh> = {
     extension_set: 'set extension', extension_delete: 'delete extension', position_set: 'set position', position_delete: 'delete position',
     position_take: 'sit down or leave', position_groups: 'Groups of a desk set', patch_set: 'patch', patch_part: 'part patch',
     alert_acknowledge: 'acknowledge alert', alert_clear: 'clear alert', object_keep: 'keep for long', peer_set: 'enrol another site',
+    peer_follow: 'choose an incarnation of a site', peer_rival: 'copy of a site heard', peer_incarnation: 'restored site followed',
     peer_cut: 'cut another site out', peer_invite: 'invite another site', peer_enrol: 'site enrolled by invitation',
     group_share: 'share a group with other sites', group_answer: 'answer a site that wants a group changed',
     group_withdraw: 'take an edit of another site\'s group back', relay_refused: 'refuse what another site sent', site_recover: 'Site recovered',
@@ -578,7 +582,7 @@ const en: Texts<typeof zh> = {
       deleted: '{node} says: deleted {at}',
     },
     sum: 'arrived at {n} of {all} sites', arrived: 'arrived {at}',
-    unseen: 'arrived {at}, but the text is long, and a site of an older release shows it only after its upgrade: confirm by telephone, or send it in parts',
+    unseen: 'perhaps not shown there: the text is long, and a site of an older release shows it only after its upgrade: confirm by telephone, or send it in parts',
     expired: 'its lifetime ended before it arrived', evicted: 'the store was full: not delivered, use another way',
     taken: 'sent, and taken there; not acknowledged yet', passed: 'sent, {via} forwards it; not acknowledged yet',
     sending: 'being sent by {by}, arrives about {then}', written: 'written into the {by}; without receipts nobody can tell whether it has arrived',

@@ -9,6 +9,7 @@ import { zh as invite } from './invite'
 import { zh as keys } from './keys'
 import { zh as layers } from './layers'
 import { zh as missedCalls } from './missed_calls'
+import { zh as lineage } from './lineage'
 import { zh as notify } from './notify'
 import { zh as people } from './people'
 import { zh as phones } from './phones'
@@ -20,7 +21,7 @@ import { zh as warnings } from './warnings'
 
 export default {
   reports, duty: { ...duty, ...reports.entry },
-  audit, conference, faults, folders, imports, invite, keys, layers, notify, people, phones, plans, situation, video,
+  audit, conference, faults, folders, imports, invite, keys, layers, lineage, notify, people, phones, plans, situation, video,
   warnings,
   app: { title: '应急通信调度台' },
   ui: {
@@ -176,12 +177,14 @@ export default {
     no_quorum: '多数节点通信中断，独立运行', process: '程序', process_value: '版本 {version} · 已运行 {up} · 内存 {mem}', link_up: '已连接', link_down: '中断',
   },
   degraded: {
+    ...lineage.degraded,
     disk_full: faults.disk.full_short,
     pictures_not_recorded: '不能录像：磁盘空间不足或写入失败', no_codec2: '未装 Codec2，窄带链路不能传话音', disk_low: '磁盘空间不足', disk_reserve: '磁盘已到保留线，只记录紧急事项', no_quorum: '多数节点通信中断',
     clock_untrusted: '时钟不可信', recorder_failed: '录音失败', on_battery: '市电中断，电池供电', battery_low: '电池即将耗尽', ups_unknown: 'UPS 无应答', video_off: '为省电已停视频',
     text_soon: '即将停止话音', text_only: '为省电只保留文字', stop_soon: '即将关机',
   },
   notice: {
+    ...lineage.notice,
     faults: faults.notice, do_status: faults.see,
     degraded_no_codec2: '服务器未安装 Codec2 程序：短波等窄带链路上不能传话音，文字照常。请通知运维安装 codec2 软件包。',
     degraded_video_off: '服务器电池电量不足，视频已停，话音和消息照常。', degraded_text_soon: '服务器电池电量低，约一分钟后停止话音：请尽快说完，其后改发文字消息。', degraded_text_only: '服务器为省电只保留文字：请发消息；紧急呼叫仍可使用。',
@@ -241,6 +244,7 @@ export default {
     user_secret: '修改密码', user_end_sessions: '强制下线', user_set: '设置用户', user_delete: '删除用户', group_set: '设置通话组', group_delete: '删除通话组', member_set: '设置成员',
     member_delete: '移出成员', unit_set: '设置人员', unit_delete: '删除人员', extension_set: '设置话机', extension_delete: '删除话机', position_set: '设置席位',
     position_delete: '删除席位', position_take: '就席、离席', position_groups: '设置席位通话组', patch_set: '派接', patch_part: '拆除派接', alert_acknowledge: '确认告警',
+    peer_follow: '确认站点以哪一个为准', peer_rival: '发现站点的副本', peer_incarnation: '改与恢复后的站点通信',
     alert_clear: '解除告警', object_keep: '长期保存', peer_set: '登记其他站点', peer_cut: '断开其他站点', peer_invite: '邀请站点登记', peer_enrol: '站点凭邀请登记', group_share: '与其他站点共享通话组',
     group_answer: '答复其他站点的修改请求', group_withdraw: '撤回或收起对其他站点通话组的修改', relay_refused: '拒收其他站点的内容', site_recover: '恢复站点', site_version: '提升站点版本',
     site_set: '站点与演练设置', site_place: '设置站点区划与上级', site_lost: '确认站点失联', site_found: '站点恢复联系', layer_add: '添加底图', layer_drop: '删除底图', node_set: '节点变更',
@@ -414,7 +418,7 @@ export default {
     report: {
       received: '外部节点 {node} 报告：{at} 收到', forwarded: '外部节点 {node} 报告：{at} 已转发', delivered: '外部节点 {node} 报告：{at} 已投递', deleted: '外部节点 {node} 报告：{at} 已丢弃',
     },
-    sum: '已到达 {n} / {all} 个站点', arrived: '{at} 已到达', unseen: '{at} 已到达，但文字较长，对方若是旧版本，升级前看不到：请电话确认，或分成几条发送', expired: '有效期已过，没有送到', evicted: '存储已满，没有送到，请改用其他方式',
+    sum: '已到达 {n} / {all} 个站点', arrived: '{at} 已到达', unseen: '对方可能看不到：文字较长，旧版本的站点升级前不显示。请电话确认，或分成几条发送', expired: '有效期已过，没有送到', evicted: '存储已满，没有送到，请改用其他方式',
     taken: '已发出，对方已收下，等待确认', passed: '已发出，由 {via} 转发，等待确认', sending: '正在经 {by} 发送，预计 {then} 到达', written: '已写入{by}，没有回执时无从得知是否送到',
     planned: '留待 {by} 接通，预计 {then} 到达', held: '留待：对方通信中断，恢复后自动发出', later: '{by}（约 {then}）', not_by: '未走其他链路，因为更晚到达：{list}',
   },
