@@ -319,8 +319,11 @@ func (n *Node) deliver(ctx context.Context, data []byte) error {
 	if err == nil {
 		return nil
 	}
-	n.outbox.refused.Add(1)
 	cmd, bad := command.Decode(data)
+	if err := n.raiseAgain(ctx, cmd); err != nil {
+		return err
+	}
+	n.outbox.refused.Add(1)
 	if bad == nil {
 		n.outbox.tell(HeldNews{Command: cmd, Refused: fusion.ReasonOf(err)})
 	}

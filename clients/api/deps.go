@@ -176,6 +176,7 @@ type Config struct {
 	Classes       []string              // classes of service for telephones
 	Telephones    wire.TelephoneAddress // where telephones register
 	Emergency     dial.Plan             // emergency numbers, which anybody may call
+	DutyNumber    string                // people telephone it when their device can't raise an alert
 	MetricsToken  string                // for reading /metrics from other machines
 	RatePerSource float64               // requests a second [500]
 	Burst         int                   // requests at once, above that rate [2000]

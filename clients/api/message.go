@@ -373,38 +373,6 @@ func (s *Server) Sound(a state.Alert) {
 	s.hub.each(func(c *conn) { c.soundEarly(a) })
 }
 
-func (s *Server) raiseAlert(r *http.Request, q wire.AlertRequest) (any, error) {
-	c := callerOf(r)
-	if q.Group != 0 {
-		joins, err := see(s, c, func(_ *state.View, st *sight) (bool, error) { return st.joins(q.Group), nil })
-		if err != nil {
-			return nil, err
-		}
-		if !joins {
-			return nil, fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", q.Group)
-		}
-	}
-	id, held, err := s.keep(r, command.AlertRaise, state.Alert{Unit: c.unit.Number, Group: q.Group, Text: q.Text, Lat: q.Lat, Lon: q.Lon})
-	// Sound the alert even if it can't be stored: somebody needs help.
-	if fault := fusion.FaultOf(err); held || err != nil && (fault == fusion.Full || fault == fusion.Broken) {
-		s.Sound(state.Alert{ID: id, Unit: c.unit.Number, By: c.user.Name, Group: q.Group, Text: q.Text, Lat: q.Lat, Lon: q.Lon})
-	}
-	if err != nil {
-		return nil, err
-	}
-	if held {
-		return wire.Held{ID: id, Held: true}, nil
-	}
-	a, err := view(s, func(v *state.View) (state.Alert, error) { return v.Alert(id) })
-	if err != nil {
-		return nil, err
-	}
-	if a.By != c.user.Name {
-		return nil, fusion.E(fusion.Conflict, "id_taken", "this request ID is somebody else's")
-	}
-	return a, nil
-}
-
 func (s *Server) changeAlert(t command.Type) serveFunc {
 	return withIDBody(func(r *http.Request, id fusion.ID, q wire.AlertDeed) (any, error) {
 		c := callerOf(r)

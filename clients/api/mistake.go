@@ -26,7 +26,8 @@ func (s *Server) clearAlert(w http.ResponseWriter, r *http.Request) error {
 		if err != nil || a.Unit == 0 || a.Unit != c.unit.Number {
 			return c.need(identity.TalkAnywhere)
 		}
-		late := s.d.Now().UnixMilli()-int64(a.Raised) > mistakeTime.Milliseconds()
+		late := s.d.Now().UnixMilli()-int64(max(a.Raised, a.Came)) > mistakeTime.Milliseconds()
+		late = late || a.Presses > 1                                                     // undoing one press must not end the others
 		if a.State == state.AlertAcknowledged || late && a.State != state.AlertCleared { // a repeated request changes nothing
 			return fusion.E(fusion.NotAllowed, "alert_taken", "tell the dispatcher that it was a mistake")
 		}

@@ -21,7 +21,8 @@ func (s *Server) info() (wire.SiteInfo, error) {
 	}
 	place, err := view(s, (*state.View).Place)
 	return wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent, Exercise: site.Exercise, Version: s.cfg.Version, Node: s.cfg.Node,
-		Nodes: s.nodes(), Trunks: s.cfg.Trunks, Telephones: s.cfg.Telephones, Emergency: s.cfg.Emergency, Incarnation: site.Incarnation}, err
+		Nodes: s.nodes(), Trunks: s.cfg.Trunks, Telephones: s.cfg.Telephones, Emergency: s.cfg.Emergency, Incarnation: site.Incarnation,
+		DutyNumber: s.cfg.DutyNumber}, err
 }
 
 func (s *Server) setExercise(r *http.Request, q exerciseBody) (any, error) {

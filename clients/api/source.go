@@ -177,7 +177,7 @@ func (c *counted) Close() error {
 // limited refuses requests from an address that sends too many, before it reads anything of them.
 func (s *Server) limited(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !s.rate.allow(sourceOf(r.RemoteAddr)) {
+		if !s.rate.allow(rateKey(r)) {
 			s.refuse(w, r, fusion.E(fusion.Busy, "too_many_requests", "this address asks too much"))
 			return
 		}

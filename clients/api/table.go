@@ -70,7 +70,7 @@ func (s *Server) table() []route {
 		{method: "PATCH", path: v1 + "/uploads/{id}", guard: settled, limit: maxChunk, timeout: uploadTimeout, serve: withID(s.appendUpload)},
 		{method: "GET", path: v1 + "/files/{hash}", guard: settled, timeout: downloadTimeout, serve: s.getFile},
 		{method: "GET", path: v1 + "/alerts", guard: settled, serve: s.listAlerts},
-		{method: "POST", path: v1 + "/alerts", guard: settled, limit: 32 << 10, serve: withBody(s.raiseAlert)},
+		{method: "POST", path: v1 + "/alerts", guard: loggedIn, limit: 32 << 10, serve: withBody(s.raiseAlert)},
 		{method: "POST", path: v1 + "/alerts/{id}/ack", guard: settled, right: identity.TalkAnywhere, limit: 1 << 10, serve: s.changeAlert(command.AlertAck)},
 		{method: "POST", path: v1 + "/alerts/{id}/clear", guard: settled, limit: entryBody, serve: s.clearAlert},
 

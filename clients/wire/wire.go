@@ -66,6 +66,8 @@ type SiteInfo struct {
 	// Emergency maps all digits that reach an emergency number to that number. They lead outside even if the
 	// site has its own number with the same digits.
 	Emergency map[string]string `json:"emergency,omitempty"`
+	// DutyNumber is the telephone number that people call when their device can't raise an alert.
+	DutyNumber string `json:"duty_number,omitempty"`
 	// Incarnation distinguishes histories of the site. Within one, events have the same numbers at every
 	// node.
 	Incarnation uint64 `json:"incarnation"`
@@ -158,6 +160,8 @@ type AlertRequest struct {
 	Text  string        `json:"text,omitempty"`
 	Lat   *float64      `json:"lat,omitempty"`
 	Lon   *float64      `json:"lon,omitempty"`
+	// Age is how many milliseconds ago the key was pressed, at most a week. The client's clock may be wrong.
+	Age int64 `json:"age_ms,omitempty"`
 }
 
 // Upload is the state of a resumable upload.

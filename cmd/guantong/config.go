@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/acmecert"
@@ -116,6 +117,8 @@ type alertsConfig struct {
 	Duty   time.Duration `yaml:"duty_phones"`
 	Parent time.Duration `yaml:"parent"`
 	Silent time.Duration `yaml:"silent_page"`
+
+	DutyNumber string `yaml:"duty_number"`
 }
 
 func (a alertsConfig) ladder() alerting.Ladder {
@@ -214,6 +217,9 @@ func (c config) check() error {
 	}
 	if l := c.Alerts.ladder(); l[0] <= 0 || l[1] < l[0] || l[2] < l[1] {
 		bad("alerts: sound, duty_phones, parent: one after the other")
+	}
+	if n := c.Alerts.DutyNumber; len(n) > 20 || strings.Trim(n, "+-0123456789") != "" {
+		bad("alerts: duty_number %q: a telephone number of at most 20 digits and dashes", n)
 	}
 	if _, err := logger(io.Discard, c.Log); err != nil {
 		bad("log: %w", err)

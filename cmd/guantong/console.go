@@ -63,6 +63,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		Node: s.cfg.Node, Version: version, Nodes: s.cfg.Console.Nodes, MetricsToken: token, FlashHour: s.cfg.Desk.FlashHour,
 		PhoneTime: s.cfg.Console.Phones, TeamPlaces: s.cfg.Console.TeamPlaces, HSTS: s.cfg.Console.HSTS, Trust: c.trust.forInvitations(),
 		Trunks: s.cfg.dialled(), Classes: s.cfg.classes(), Telephones: s.telephoneAddress(), Emergency: s.cfg.emergencies(),
+		DutyNumber: s.cfg.Alerts.DutyNumber,
 	}
 	sessions := identity.NewSessions(identity.SessionConfig{Now: time.Now, Rand: rand.Reader})
 	c.sessions, c.saved = sessions, sealed.JSON[[]identity.Saved]{Vault: s.vault, Name: s.keyFile("sessions.json")}

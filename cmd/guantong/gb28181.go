@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"strconv"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -64,5 +65,6 @@ func (s *server) cameraLocated(unit fusion.Number, lat, lon float64, at time.Tim
 func (s *server) cameraAlarm(a gb28181.Alarm) {
 	text := "【" + cmp.Or(a.Device, "执法记录仪") + "】" + a.Text
 	alert := state.Alert{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: text, Lat: a.Lat, Lon: a.Lon}
+	alert.Device = "camera " + strconv.Itoa(a.Method) + " " + a.Device // motion isn't gathered with the red key
 	s.alarms.Raise("camera "+a.ID.String(), func() state.Alert { return alert })
 }

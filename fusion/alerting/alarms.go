@@ -60,7 +60,7 @@ func (a *Alarms) Raise(key string, alert func() state.Alert) {
 	if a.waits[key] {
 		return
 	}
-	if len(a.waits) == alarmsMost {
+	if len(a.waits) == alarmsMost { // the consoles are sounding for those
 		a.log.Error("an alarm is dropped: too many wait", "alarm", key)
 		return
 	}
@@ -139,20 +139,24 @@ func (a *Alarms) write(ctx context.Context, alert *state.Alert) (held bool, err 
 	if err = res.Err(); err != nil {
 		alert.ID = a.newID() // the record repeats a refusal for the same ID
 	}
-	if fusion.FaultOf(err) == fusion.BadRequest {
-		alert.Text, alert.Lat, alert.Lon = "", nil, nil // an alert without details is better than none
-	}
 	return false, err
 }
 
-// fit removes an unknown group from an alert. It returns an error if the unit is unknown, since the
-// record would refuse the alert.
+// fit removes what the record would refuse from an alert. It returns an error if the unit is unknown and the
+// site's version still refuses an alert for that.
 func fit(r state.Record, a *state.Alert) error {
 	return r.View(func(v *state.View) error {
+		version, err := v.ClusterVersion()
+		if err != nil {
+			return err
+		}
+		*a = a.Mended().ForVersion(version)
 		if _, err := v.Group(a.Group); fusion.FaultOf(err) == fusion.NotFound {
 			a.Group = 0
 		}
-		_, err := v.Unit(a.Unit)
+		if version < state.GatherSince {
+			_, err = v.Unit(a.Unit)
+		}
 		return err
 	})
 }

@@ -173,3 +173,18 @@ func TestAnAlertFitsTheRecord(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 }
+
+func TestAnAlarmOfAnUnknownUnitFitsASiteThatGathers(t *testing.T) {
+	r := newAlertRecord(t, nil)
+	a := state.Alert{Unit: 10821, Device: "radio 2001"}
+	if err := fit(r, &a); err != nil || a.Device != "" {
+		t.Errorf("before the upgrade: %+v, %v", a, err)
+	}
+	if err := r.Do(command.VersionRaise, state.VersionChange{Version: state.GatherSince}); err != nil {
+		t.Fatal(err)
+	}
+	a = state.Alert{Unit: 10870, Device: "radio 2001"}
+	if err := fit(r, &a); err != nil || a.Device == "" {
+		t.Errorf("%+v, %v", a, err)
+	}
+}

@@ -132,16 +132,37 @@ func (s *Follower) signedBy(r state.Receipt) state.Receipt {
 // followAlert ends a unit's emergency call when its last alert in the group is cleared. Otherwise the unit
 // would pre-empt everybody forever.
 func (s *Follower) followAlert(a state.Alert) {
-	if a.State != state.AlertCleared || a.Group == 0 {
+	if a.State != state.AlertCleared {
 		return
 	}
 	open, err := state.Look(s.Record, (*state.View).OpenAlerts)
-	if err != nil || slices.ContainsFunc(open, func(o state.Alert) bool { return o.Unit == a.Unit && o.Group == a.Group }) {
+	if err != nil {
 		return
 	}
-	if err := s.Talks.EndEmergency(fusion.GroupTalk(a.Group), a.Unit, a.ClearedBy); err != nil && fusion.FaultOf(err) != fusion.NotFound {
-		s.Log.Error("emergency not ended", "unit", a.Unit.String(), "error", err)
+	for _, group := range s.emergenciesOf(a) {
+		if slices.ContainsFunc(open, func(o state.Alert) bool { return o.Unit == a.Unit && o.Group == group }) {
+			continue
+		}
+		err := s.Talks.EndEmergency(fusion.GroupTalk(group), a.Unit, a.ClearedBy)
+		if err != nil && fusion.FaultOf(err) != fusion.NotFound {
+			s.Log.Error("emergency not ended", "unit", a.Unit.String(), "error", err)
+		}
 	}
+}
+
+// emergenciesOf lists the groups in which an alert's unit may have an emergency call. An alert has lost its
+// group if the unit was taken out of it meanwhile.
+func (s *Follower) emergenciesOf(a state.Alert) (list []fusion.Number) {
+	if a.Group != 0 {
+		return []fusion.Number{a.Group}
+	}
+	groups, _ := state.Look(s.Record, (*state.View).Groups) // empty after an error
+	for _, g := range groups {
+		if st, _ := s.Talks.State(fusion.GroupTalk(g.Number)); slices.Contains(st.Alarms, a.Unit) {
+			list = append(list, g.Number)
+		}
+	}
+	return list
 }
 
 func (s *Follower) followPatch(e state.Event) {

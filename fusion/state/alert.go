@@ -2,7 +2,6 @@ package state
 
 import (
 	"cmp"
-	"math"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/kv"
@@ -19,7 +18,9 @@ func (c *change) raiseAlert(a Alert) error {
 	if a.ID != c.cmd.ID {
 		return bad("bad_id", "an alert's ID is its request ID")
 	}
-	if err := c.checkAlert(a); err != nil {
+	if c.gathers() {
+		a = c.mendAlert(a)
+	} else if err := c.checkAlert(a); err != nil {
 		return err
 	}
 	site, _ := kv.Get[Site](c, tSite.Key())
@@ -29,14 +30,26 @@ func (c *change) raiseAlert(a Alert) error {
 	}
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise}
+	if c.gathers() {
+		raised.Device, raised.Came = a.Device, min(max(a.Came, 0), c.at())
+	}
+	if old, there := c.alertOfDevice(raised); there {
+		c.gather(old, raised)
+		return nil
+	}
 	c.object = true
-	c.Set(tAlertTime.At(int64(a.Raised), a.ID), kv.Present)
-	c.Set(tAlertOpen.OfID(a.ID), kv.Present)
-	c.relayAlert(raised)
-	c.saveAlert(raised)
+	c.openAlert(raised)
 	return nil
 }
 
+func (c *change) openAlert(a Alert) {
+	c.Set(tAlertTime.At(int64(a.Raised), a.ID), kv.Present)
+	c.Set(tAlertOpen.OfID(a.ID), kv.Present)
+	c.relayAlert(a)
+	c.saveAlert(a)
+}
+
+// checkAlert refuses an alert at a site that is below GatherSince.
 func (c *change) checkAlert(a Alert) error {
 	if !kv.Has(c, tUnit.Of(a.Unit)) {
 		return missing("unit_unknown", "no unit %s", a.Unit)
@@ -46,7 +59,7 @@ func (c *change) checkAlert(a Alert) error {
 			return missing("group_unknown", "no group %s", a.Group)
 		}
 	}
-	if (a.Lat == nil) != (a.Lon == nil) || a.Lat != nil && !(math.Abs(*a.Lat) <= 90 && math.Abs(*a.Lon) <= 180) {
+	if !a.placeValid() {
 		return bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees")
 	}
 	if err := checkLabel("exercise", a.Exercise); err != nil {

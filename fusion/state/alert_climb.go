@@ -192,6 +192,7 @@ func (c *change) called(a Alert, s fusion.Site) {
 	above := []fusion.Site{s}
 	if a.Unit.Site() != s {
 		c.tellAnyUnit(a.Unit, uint8(fusion.Flash), above)
+		c.tellStandIn(a.Unit, above)
 	}
 	a.Group = 0
 	c.sendAlert(a, c.opID(alertRef(a.ID)+" up"), above)

@@ -227,10 +227,17 @@ type Alert struct {
 	// Stage is the escalation: 1 consoles sound, 2 duty phone, 3 parent site, 4 and more the sites above
 	// that.
 	Stage uint8       `json:"stage"`
-	Came  Millis      `json:"came,omitempty"`  // when this site learned of another site's alert
+	Came  Millis      `json:"came,omitempty"`  // when this site learned of it, if that was later
 	Calls []AlertCall `json:"calls,omitempty"` // the sites that were asked to take it, in order
 	// Result is the outcome, written by the person who cleared it here.
 	Result string `json:"result,omitempty"`
+
+	// Device names the key that was pressed. Further presses of it are gathered; without a name, none are.
+	Device   string      `json:"device,omitempty"`
+	Presses  int         `json:"presses,omitempty"`  // how often it was pressed, if more than once
+	Pressed  Millis      `json:"pressed,omitempty"`  // the latest of those presses
+	Gathered []fusion.ID `json:"gathered,omitempty"` // request IDs of the last 16 further presses
+	Into     fusion.ID   `json:"into,omitzero"`      // the alert in which a later press continues this one
 }
 
 // Burst is the index entry of one recorded talk burst (话音段).

@@ -41,8 +41,9 @@ func (c *change) relayAlert(a Alert) {
 // tellAlert sends an alert to other sites, and the unit that raised it.
 func (c *change) tellAlert(a Alert, self fusion.Site, sites []fusion.Site) {
 	c.tellUnit(a.Unit, uint8(fusion.Flash), sites)
+	c.tellStandIn(a.Unit, sites)
 	id := c.opID(alertRef(a.ID))
-	if a.State == AlertRaised && a.Unit.Site() == self {
+	if a.State == AlertRaised && a.Unit.Site() == self && a.Presses == 0 {
 		id = a.ID
 	}
 	c.sendAlert(a, id, sites)
@@ -59,6 +60,9 @@ func (c *change) sendAlert(a Alert, id fusion.ID, to []fusion.Site) {
 // group, and sites that were asked to take it, may acknowledge and clear it. The state only advances, in
 // whatever order reports arrive.
 func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
+	if c.gathers() && x.Group != 0 && c.groupLost(x.Group, o.Origin) {
+		x.Group = 0
+	}
 	if err := c.speaksOfAlert(x, o.Origin); err != nil {
 		return err
 	}
@@ -114,18 +118,20 @@ func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 		}
 		by = homeName(x.By, o.Origin)
 	}
-	if !kv.Has(c, tUnit.Of(x.Unit)) {
+	if unitless := c.gathers() && x.Unit.Local() == 0; !unitless && !kv.Has(c, tUnit.Of(x.Unit)) {
 		return Alert{}, errWaits{unitRef(x.Unit)}
 	}
 	a := Alert{ID: x.Alert, Unit: x.Unit, By: by, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised,
 		Exercise: o.Exercise, Came: c.at()}
-	if err := c.checkAlert(a); err != nil {
+	if c.gathers() {
+		a = a.Mended()
+	} else if err := c.checkAlert(a); err != nil {
 		return a, err
 	}
 	if a.ID.IsZero() || a.Raised <= 0 {
 		return a, bad("bad_alert", "an alert has an ID and a time")
 	}
-	if err := c.bearable(o.Origin); err != nil {
+	if err := c.bearable(o.Origin, a.Unit); err != nil {
 		return a, err
 	}
 	c.Set(tAlertTime.At(int64(a.Raised), a.ID), kv.Present)
@@ -133,24 +139,28 @@ func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 	return a, nil
 }
 
-// maxAlerts limits the open alerts that one other site may cause here. Nobody could handle more, and a site
-// that sends more is faulty or compromised: it must not drown the others.
-const maxAlerts = 200
+// A faulty or compromised site must not drown the others. So once it has caused maxAlerts open alerts here, only
+// a unit's first one is accepted, up to maxFirstAlerts.
+const (
+	maxAlerts      = 200
+	maxFirstAlerts = 2000
+)
 
-// bearable refuses a new alert from a site that has reached maxAlerts.
-func (c *change) bearable(from fusion.Site) error {
+// bearable refuses a new alert from a site that has reached its limit.
+func (c *change) bearable(from fusion.Site, unit fusion.Number) error {
 	found := kv.Keys(c, tAlertOpen.Key(), 0)
 	if len(found) < maxAlerts {
 		return nil
 	}
-	n := 0
+	n, first := 0, c.gathers()
 	for _, k := range found {
 		a, _ := kv.Get[Alert](c, tAlert.OfID(k.LastID()))
 		if a.Unit.Site() == from || slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == from }) {
 			n++
 		}
+		first = first && a.Unit != unit
 	}
-	if n >= maxAlerts {
+	if n >= maxFirstAlerts || n >= maxAlerts && !first {
 		return fusion.E(fusion.Full, "too_many_alerts", "%d alerts that site %d told of are open", n, from)
 	}
 	return nil
@@ -174,6 +184,9 @@ func (c *change) mergeAlert(a Alert, there bool, x alertOp, from fusion.Site) {
 	if !terminal && x.Group == 0 {
 		a = c.answer(a, from)
 	}
+	if !terminal && c.gathers() {
+		a = a.updatedBy(x, from)
+	}
 	news := !there || a.fate() != before.fate()
 	if news && !terminal {
 		c.alertToTerminals(a)
@@ -181,9 +194,10 @@ func (c *change) mergeAlert(a Alert, there bool, x alertOp, from fusion.Site) {
 			c.spread(a, from, x.Group != 0)
 		}
 	}
-	if news || !slices.Equal(a.Calls, before.Calls) {
+	if news || !slices.Equal(a.Calls, before.Calls) || !a.saysTheSame(before) {
 		c.saveAlert(a)
 	}
+	c.keepLaterPress(before, a)
 }
 
 // alertOutcome is the outcome of an alert so far.

@@ -133,6 +133,14 @@ func (c *change) alertToTerminals(a Alert) {
 		dest := []fusion.Site{unit.Terminal()}
 		c.tellAnyUnit(a.Unit, uint8(fusion.Flash), dest)
 		c.sendAlert(a, c.opID(alertRef(a.ID)+" to "+unit.String()), dest)
+		if unit != a.Unit {
+			continue
+		}
+		for _, id := range a.Gathered { // the terminal has an alert of its own for each press
+			press := a
+			press.ID = id
+			c.sendAlert(press, c.opID(alertRef(id)+" to "+unit.String()), dest)
+		}
 	}
 }
 
@@ -264,7 +272,8 @@ func (c *change) alertOfTerminal(x alertOp, o *op.Op, _ uint64) error {
 	if err := checkLabel("name", x.By); err != nil {
 		return err
 	}
-	return c.raiseAlert(Alert{ID: x.Alert, Unit: x.Unit, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon, Raised: x.Raised, Exercise: o.Exercise})
+	return c.raiseAlert(Alert{ID: x.Alert, Unit: x.Unit, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon,
+		Raised: x.Raised, Exercise: o.Exercise, Device: "terminal"})
 }
 
 // fixOfTerminal stores the position of a terminal. A time in the future becomes now, so that later positions

@@ -115,6 +115,7 @@ func (w *Reports) Alarmed(a trunk370.Alarm) {
 // knows neither, another slot's unit stands for the radio.
 func (w *Reports) alert(a trunk370.Alarm) state.Alert {
 	out := state.Alert{Group: a.Group, Text: fmt.Sprintf("【%s】电台 %d 发出紧急告警（号码未鉴权）", a.Gateway, a.Radio)}
+	out.Device = fmt.Sprintf("radio %d %s", a.Radio, a.Gateway)
 	for _, unit := range append([]fusion.Number{w.carrier(a.Radio), a.Unit}, w.at(0)...) {
 		if _, there := state.Find(w.d.Record, (*state.View).Unit, unit); there {
 			out.Unit = unit

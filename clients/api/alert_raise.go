@@ -1,0 +1,104 @@
+package api
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+const (
+	// maxAlertAge limits how long ago a client may say that its key was pressed.
+	maxAlertAge = 7 * 24 * time.Hour
+	// alertAttempts limits the request IDs under which one alert is proposed.
+	alertAttempts = 3
+)
+
+// raiseAlert accepts every call for help of a caller who is logged in. Details that don't fit are left out.
+func (s *Server) raiseAlert(r *http.Request, q wire.AlertRequest) (any, error) {
+	id, err := s.requestID(r)
+	if err != nil {
+		return nil, err
+	}
+	var a state.Alert
+	for range alertAttempts {
+		var held bool
+		a = s.alertOf(callerOf(r), q)
+		held, err = s.keepAs(r, id, command.AlertRaise, a)
+		if held {
+			s.soundFor(r, id, a)
+			return wire.Held{ID: id, Held: true}, nil
+		}
+		if err == nil {
+			var recorded state.Alert
+			if recorded, err = s.recordedAlert(callerOf(r), id); err == nil {
+				return recorded, nil
+			}
+		}
+		if f := fusion.FaultOf(err); f != fusion.NotFound && f != fusion.Conflict {
+			break
+		}
+		// The group has just ended, or the ID was used before. The record repeats its answer to the same ID.
+		id = id.Derive("alert again")
+	}
+	s.soundFor(r, id, a)
+	return nil, err
+}
+
+// soundFor sounds an alert that isn't recorded, or not yet: somebody needs help.
+func (s *Server) soundFor(r *http.Request, id fusion.ID, a state.Alert) {
+	a.ID, a.By = id, callerOf(r).user.Name
+	s.Sound(a)
+}
+
+// alertOf makes the alert that a request asks for. It has a group only while the caller may join that.
+func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
+	a := state.Alert{Unit: c.unit.Number, Text: q.Text, Lat: q.Lat, Lon: q.Lon, Device: deviceOf(c, q)}
+	if q.Age > 0 {
+		a.Came = msOf(s.d.Now())
+		a.Raised = a.Came - state.Millis(min(q.Age, maxAlertAge.Milliseconds()))
+	}
+	// If the record can't be read, the alert goes without a group and in the form that every version knows.
+	version, _ := see(s, c, func(v *state.View, st *sight) (uint32, error) {
+		if _, err := v.Group(q.Group); err == nil && st.joins(q.Group) {
+			a.Group = q.Group
+		}
+		return v.ClusterVersion()
+	})
+	return a.Mended().ForVersion(version)
+}
+
+// deviceOf names the device whose presses are gathered. A dispatcher's alert with a text is about somebody
+// else, so each one stands alone.
+func deviceOf(c *caller, q wire.AlertRequest) string {
+	switch {
+	case !c.session.Phone.IsZero():
+		return "phone " + c.session.Phone.String()
+	case q.Text != "" && c.may(identity.TalkAnywhere):
+		return ""
+	}
+	return "user " + c.user.Name
+}
+
+// recordedAlert returns the caller's alert that holds a request.
+func (s *Server) recordedAlert(c *caller, id fusion.ID) (state.Alert, error) {
+	a, err := view(s, func(v *state.View) (state.Alert, error) { return v.AlertOfRequest(id) })
+	if err == nil && a.By != c.user.Name {
+		err = fusion.E(fusion.Conflict, "id_taken", "this request ID is somebody else's")
+	}
+	return a, err
+}
+
+// rateKey names the allowance that a request uses. Alerts, and the log-in that a phone may need first, have
+// their own: a whole team may be sending photos from one address.
+func rateKey(r *http.Request) string {
+	source := sourceOf(r.RemoteAddr)
+	if r.Method == http.MethodPost && (r.URL.Path == "/api/v1/alerts" || r.URL.Path == "/api/v1/phones/session") {
+		return source + " " + r.URL.Path
+	}
+	return source
+}

@@ -1,0 +1,169 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+)
+
+// A device has at most one open alert, however often its key is pressed: see Alerts in DESIGN.md.
+
+const (
+	keptPresses = 16 // request IDs of further presses that an alert keeps
+	soundStage  = 1  // the stage at which every console sounds
+	dutyStage   = 2  // the last stage within a site
+
+	// pressedAgain is the result of an alert that goes on as another one.
+	pressedAgain = "再次求救，已并入新的告警"
+)
+
+// Holds reports whether a request raised the alert, or is one of the latest that were gathered into it.
+func (a Alert) Holds(request fusion.ID) bool {
+	return a.ID == request || slices.Contains(a.Gathered, request)
+}
+
+// AlertOfRequest returns the alert that holds a request. A gathered request is only found among the open alerts
+// and the newest others.
+func (v *View) AlertOfRequest(request fusion.ID) (Alert, error) {
+	a, unknown := v.Alert(request)
+	if unknown == nil {
+		return a, nil
+	}
+	open, err := v.OpenAlerts()
+	if err != nil {
+		return a, err
+	}
+	newest, err := v.Alerts(AlertFilter{})
+	for _, a := range append(open, newest...) {
+		if a.Holds(request) {
+			return a, nil
+		}
+	}
+	return a, cmp.Or(err, unknown)
+}
+
+// alertOfDevice finds the open alert of the device that a press came from. A real call for help is never
+// gathered with one of an exercise.
+func (c *change) alertOfDevice(press Alert) (Alert, bool) {
+	if press.Device == "" {
+		return Alert{}, false
+	}
+	for _, a := range openAlerts(c) {
+		if a.Device == press.Device && a.Unit == press.Unit && a.Exercise == press.Exercise {
+			return a, true
+		}
+	}
+	return Alert{}, false
+}
+
+// gather adds a press to the open alert of its device, and lets it sound again.
+func (c *change) gather(old, press Alert) {
+	a := old.with(press)
+	otherGroup := press.Group != 0 && press.Group != old.Group
+	// A terminal waits for the outcome of each press, so none of their IDs may be dropped.
+	full := len(old.Gathered) == keptPresses && c.liveTerminal(old.Unit)
+	if old.State != AlertRaised || otherGroup || full {
+		a.Group, c.object = press.Group, true
+		c.succeed(old, a, press.ID)
+		return
+	}
+	a.Gathered = append(slices.Clone(old.Gathered[max(0, len(old.Gathered)+1-keptPresses):]), press.ID)
+	a.Stage = max(a.Stage, soundStage)
+	if !a.saysTheSame(old) {
+		c.spread(a, 0, false)
+	}
+	c.saveAlert(a)
+}
+
+// with returns the alert after one more press. A press that was delayed doesn't replace a newer place.
+func (a Alert) with(press Alert) Alert {
+	latest := cmp.Or(a.Pressed, a.Raised)
+	if press.Lat != nil && (a.Lat == nil || press.Raised >= latest) {
+		a.Lat, a.Lon = press.Lat, press.Lon
+	}
+	a.Presses, a.Pressed = max(a.Presses, 1)+1, max(latest, press.Raised)
+	a.Text = addLine(a.Text, press.Text)
+	return a
+}
+
+// addLine appends a text unless it is there already. The oldest lines make room for it.
+func addLine(text, line string) string {
+	if strings.Contains(text, line) {
+		return text
+	}
+	for text != "" && len(text)+1+len(line) > MaxText {
+		_, text, _ = strings.Cut(text, "\n")
+	}
+	if text == "" {
+		return line
+	}
+	return text + "\n" + line
+}
+
+func (a Alert) saysTheSame(b Alert) bool {
+	if a.Lat == nil || b.Lat == nil {
+		return a.Text == b.Text && a.Lat == b.Lat
+	}
+	return a.Text == b.Text && *a.Lat == *b.Lat && *a.Lon == *b.Lon
+}
+
+// succeed opens a new alert in place of an old one. An alert's state only advances between sites, so one that
+// was taken can't be raised again under its own ID.
+func (c *change) succeed(old, a Alert, id fusion.ID) {
+	next := Alert{ID: id, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
+		State: AlertRaised, Raised: a.Pressed, Came: c.at(), Stage: soundStage, Exercise: a.Exercise,
+		Device: a.Device, Presses: a.Presses, Pressed: a.Pressed}
+	if old.State == AlertRaised { // pressing again must not delay the escalation
+		next.Came, next.Stage = cmp.Or(old.Came, old.Raised), min(max(old.Stage, soundStage), dutyStage)
+	}
+	c.openAlert(next)
+	for _, k := range kv.Keys(c, tIncidentOpen.Key(), 0) {
+		item := IncidentItem{Incident: k.LastID(), Kind: AlertItem, Key: old.ID.String()}
+		if item, filed := kv.Get[IncidentItem](c, item.key()); filed {
+			item.Key = id.String()
+			c.file(item)
+		}
+	}
+	if old.State != AlertCleared {
+		old = c.passInto(old, id)
+		c.relayAlert(old)
+		c.saveAlert(old)
+	}
+}
+
+// passInto closes an alert that goes on as another one.
+func (c *change) passInto(a Alert, next fusion.ID) Alert {
+	a.State, a.ClearedAt, a.ClearedBy, a.Result, a.Into = AlertCleared, c.at(), "system", pressedAgain, next
+	c.Delete(tAlertOpen.OfID(a.ID))
+	return a
+}
+
+// keepLaterPress raises an alert anew if another site took or cleared it before its latest press. The
+// dispatcher there didn't see that press.
+func (c *change) keepLaterPress(before, a Alert) {
+	acted := cmp.Or(a.AckedAt, a.ClearedAt)
+	if before.State != AlertRaised || a.State == AlertRaised || a.Pressed <= acted {
+		return
+	}
+	next := a
+	if !kv.Has(c, tGroup.Of(a.Group)) {
+		next.Group = 0
+	}
+	c.succeed(a, next, c.opID("pressed again "+a.ID.String()))
+}
+
+// updatedBy returns another site's open alert with the place and the text of its latest press.
+func (a Alert) updatedBy(x alertOp, from fusion.Site) Alert {
+	if a.State != AlertRaised || a.Unit.Site() != from || x.AckedAt != 0 || x.ClearedAt != 0 {
+		return a
+	}
+	said := Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon}.Mended()
+	a.Text = cmp.Or(said.Text, a.Text)
+	if said.Lat != nil {
+		a.Lat, a.Lon = said.Lat, said.Lon
+	}
+	return a
+}

@@ -1,0 +1,183 @@
+package state_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// pressAt is a press of unit 10001's phone at a latitude.
+func pressAt(lat float64) state.Alert {
+	return state.Alert{Unit: 10001, Group: 10100, Device: "phone", Lat: &lat, Lon: new(120.0)}
+}
+
+func (s *site) openAlerts() []state.Alert { return must[[]state.Alert](s.t)(s.view().OpenAlerts()) }
+
+func (s *site) onlyAlert() state.Alert {
+	s.t.Helper()
+	open := s.openAlerts()
+	if len(open) != 1 {
+		s.t.Fatalf("site %d has the open alerts %+v", s.number(), open)
+	}
+	return open[0]
+}
+
+func TestAnAlertIsAcceptedWhateverBecameOfItsGroupAndUnit(t *testing.T) {
+	s := federatedBefore(t, 1)
+	s.raise(state.GatherSince - 1)
+	broken := state.Alert{Unit: 10077, Group: 10999, Lat: new(95.0), Text: "救\x00命" + strings.Repeat("啊", state.MaxText)}
+	s.refused("unit_unknown", command.AlertRaise, broken) // old logs replay as they did
+	s.raise(state.GatherSince)
+	a := alertOf(s, s.do(command.AlertRaise, broken))
+	if a.State != state.AlertRaised || a.Unit != 10077 || a.Group != 0 || a.Lat != nil || !strings.HasPrefix(a.Text, "救命啊") {
+		t.Errorf("%.200v", a)
+	}
+}
+
+func TestManyPressesOfOneDeviceAreOneAlertThatSounds(t *testing.T) {
+	s := federated(t, 1)
+	first, last := s.do(command.AlertRaise, pressAt(20)), fusion.ID{}
+	for i := range 199 {
+		press := pressAt(28)
+		press.Text = fmt.Sprint(strings.Repeat("水", 100), i, "。")
+		last = s.do(command.AlertRaise, press)
+	}
+	a := s.onlyAlert()
+	if a.ID != first || a.Presses != 200 || a.Pressed != state.Millis(s.at) || *a.Lat != 28 || a.Stage != 1 ||
+		!strings.HasSuffix(a.Text, "198。") || len(a.Text) > state.MaxText {
+		t.Errorf("%.200v", a)
+	}
+	if got := must[state.Alert](t)(s.view().AlertOfRequest(last)); got.ID != first {
+		t.Errorf("the last press is in %s", got.ID)
+	}
+	delayed := pressAt(21)
+	delayed.Raised = a.Raised
+	s.do(command.AlertRaise, delayed)
+	if got := s.onlyAlert(); *got.Lat != 28 || got.Pressed != a.Pressed {
+		t.Errorf("a delayed press moved it to %v at %d", *got.Lat, got.Pressed)
+	}
+	other, drill := pressAt(28), pressAt(28)
+	other.Device, drill.Exercise = "radio", "防汛演练"
+	s.do(command.AlertRaise, other)
+	s.do(command.AlertRaise, drill)
+	if open := s.openAlerts(); len(open) != 3 {
+		t.Errorf("with another device and an exercise there are %d alerts", len(open))
+	}
+}
+
+func TestAPressAfterTheAlertWasTakenSoundsAgainAtEverySite(t *testing.T) {
+	a, b := federated(t, 1, 2), federated(t, 2, 1)
+	share(a, 2)
+	first := a.do(command.AlertRaise, pressAt(27))
+	exchange(a, b)
+	a.do(command.AlertRaise, pressAt(28))
+	exchange(a, b)
+	if got := b.onlyAlert(); got.ID != first || *got.Lat != 28 {
+		t.Errorf("the other site has it at %v", *got.Lat)
+	}
+	a.do(command.AlertAck, state.AlertChange{ID: first})
+	third := a.do(command.AlertRaise, pressAt(29))
+	exchange(a, b)
+	for _, s := range []*site{a, b} {
+		if got := s.onlyAlert(); got.ID != third || got.State != state.AlertRaised || *got.Lat != 29 {
+			t.Errorf("site %d: %+v", s.number(), got)
+		}
+	}
+	if got := a.onlyAlert(); got.Presses != 3 || got.Stage != 1 || alertOf(a, first).Into != third {
+		t.Errorf("%+v after %+v", got, alertOf(a, first))
+	}
+}
+
+func TestAClearAtAnotherSiteDoesNotEndALaterPress(t *testing.T) {
+	a, b := federated(t, 1, 2), federated(t, 2, 1)
+	share(a, 2)
+	first := a.do(command.AlertRaise, pressAt(27))
+	exchange(a, b)
+	b.do(command.AlertClear, state.AlertChange{ID: first})
+	a.at = b.at + 5000
+	a.do(command.AlertRaise, pressAt(28))
+	exchange(a, b)
+	for _, s := range []*site{a, b} {
+		if got := s.onlyAlert(); got.ID == first || got.State != state.AlertRaised || *got.Lat != 28 {
+			t.Errorf("site %d: %+v", s.number(), got)
+		}
+	}
+}
+
+func TestAnAlertInAGroupThatHasEndedAtItsHomeSiteIsShownThere(t *testing.T) {
+	a, b := federated(t, 1, 2), federated(t, 2, 1)
+	share(a, 2)
+	exchange(a, b)
+	a.do(command.GroupDelete, state.NumberKey{Number: 10100})
+	id := b.do(command.AlertRaise, state.Alert{Unit: 20001, Group: 10100})
+	exchange(a, b)
+	if got := a.onlyAlert(); got.ID != id || got.Group != 0 {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestAnAlertWithoutAKnownUnitClimbs(t *testing.T) {
+	city, county := federated(t, 1, 2), federated(t, 2, 1)
+	county.do(command.SitePlaceSet, state.SitePlace{Code: "510181", Parent: 1})
+	calm(city, county)
+	for _, unit := range []fusion.Number{20077, 0} {
+		id := county.do(command.AlertRaise, state.Alert{Unit: unit, Text: "电台 2001"})
+		county.do(command.AlertEscalate, state.AlertChange{ID: id, Stage: 3})
+		calm(city, county)
+		if got := alertOf(city, id); got.State != state.AlertRaised || got.Unit != max(unit, 20000) {
+			t.Errorf("%+v", got)
+		}
+	}
+}
+
+func TestASiteWithManyOpenAlertsStillGetsAUnitsFirstOneThrough(t *testing.T) {
+	a, b := federated(t, 1, 2), federated(t, 2, 1)
+	share(a, 2)
+	for range 201 {
+		a.do(command.AlertRaise, state.Alert{Unit: 10001, Group: 10100})
+		b.take(1, a.owed(2)...)
+		a.take(2, b.owed(1)...)
+	}
+	id := a.do(command.AlertRaise, state.Alert{Unit: 10002, Group: 10100})
+	exchange(a, b)
+	if open := b.openAlerts(); len(open) != 201 || alertOf(b, id).State != state.AlertRaised {
+		t.Errorf("%d are open", len(open))
+	}
+}
+
+func TestATerminalHearsTheOutcomeOfEachGatheredPress(t *testing.T) {
+	home, terminal := withTerminal(t)
+	home.do(command.GroupDelete, state.NumberKey{Number: 10100})
+	for range 3 {
+		terminal.do(command.AlertRaise, state.Alert{Unit: unit, Group: 10100})
+	}
+	exchange(home, terminal)
+	a := home.onlyAlert()
+	if a.Presses != 3 || a.Group != 0 {
+		t.Errorf("%+v", a)
+	}
+	home.do(command.AlertClear, state.AlertChange{ID: a.ID})
+	exchange(home, terminal)
+	if open := terminal.openAlerts(); len(open) != 0 {
+		t.Errorf("the terminal still has %+v", open)
+	}
+}
+
+func TestATerminalRaisesAgainWhatAnOlderHomeSiteRefusedForItsGroup(t *testing.T) {
+	home := federatedBefore(t, 1)
+	home.raise(state.GatherSince - 1)
+	home.do(command.MemberSet, state.Member{Group: 10100, Unit: unit})
+	terminal := terminalOf(t, home, 1)
+	terminal.raise(state.GatherSince)
+	exchange(home, terminal)
+	home.do(command.GroupDelete, state.NumberKey{Number: 10100})
+	terminal.do(command.AlertRaise, state.Alert{Unit: unit, Group: 10100, Text: "被困"})
+	exchange(home, terminal)
+	if a := home.onlyAlert(); a.Text != "被困" || a.ID != terminal.onlyAlert().ID {
+		t.Errorf("%+v", a)
+	}
+}
