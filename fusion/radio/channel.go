@@ -65,6 +65,8 @@ type Channel struct {
 	hears  string // the net on which somebody talks
 	orders chan order
 	over   <-chan struct{} // closed when Run ends
+
+	alarmed bool // the present call was reported as an emergency
 }
 
 // NewChannel makes a channel. It fails if the Config can't work.

@@ -120,6 +120,7 @@ func (c *Channel) told(e *event) {
 
 // act carries out the machine's actions.
 func (c *Channel) act(acts []Action) {
+	c.reportAlarm()
 	for _, a := range acts {
 		switch a.Act {
 		case Ask:

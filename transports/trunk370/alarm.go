@@ -5,10 +5,12 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
-// Alarm is an emergency that a radio reports without speech. Many makes send one when the red key is pressed.
+// Alarm is an emergency of a radio: an emergency call, or the signal that many makes send when the red key is
+// pressed.
 type Alarm struct {
 	Gateway string
 	Unit    fusion.Number // the slot's own number; 0: none
@@ -19,21 +21,30 @@ type Alarm struct {
 const (
 	// Radios repeat an alarm until it is acknowledged; after such a pause it is a new one.
 	alarmAgain = 30 * time.Second
-	alarmsMost = 32 // radios of a slot that can be in an emergency at the same time
+	// A radio in an emergency marks each of its calls; after such a pause it is a new emergency.
+	emergencyAgain = 5 * time.Minute
+	alarmsMost     = 1024 // radios of a slot whose alarms are remembered
 )
 
 // alarms tells new alarms from repetitions.
 type alarms map[uint32]time.Time // by radio: when its last alarm came
 
-// fresh reports whether a radio's alarm is a new one.
-func (a alarms) fresh(radio uint32, now time.Time) bool {
-	maps.DeleteFunc(a, func(_ uint32, last time.Time) bool { return now.Sub(last) > alarmAgain })
-	_, known := a[radio]
-	if !known && len(a) == alarmsMost {
-		return false
+// fresh reports whether a radio's alarm is a new one: its last one is longer ago than pause. If too many radios
+// are remembered, each alarm of another one counts as new.
+func (a alarms) fresh(from uint32, now time.Time, pause time.Duration) bool {
+	maps.DeleteFunc(a, func(_ uint32, last time.Time) bool { return now.Sub(last) > emergencyAgain })
+	last, known := a[from]
+	if known || len(a) < alarmsMost {
+		a[from] = now
 	}
-	a[radio] = now
-	return !known
+	return !known || now.Sub(last) > pause
+}
+
+// Alarm implements radio.Alarmer.
+func (s *slot) Alarm(call radio.Call, group fusion.Number) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.raise(call.Unit, group, time.Now(), emergencyAgain)
 }
 
 // control handles a control block. Only alarms matter here. s.mu is held.
@@ -42,19 +53,27 @@ func (s *slot) control(t *dmr.Traffic, now time.Time) {
 	if c := dmr.CSBK(block); !ok || c.Opcode() != dmr.OpEmergency {
 		return
 	}
-	group, radio := dmr.CSBK(block).Parties()
+	address, from := dmr.CSBK(block).Parties()
+	s.raise(from, s.groupAt(address), now, alarmAgain)
+}
+
+// raise reports a radio's emergency, unless it repeats one within pause. s.mu is held.
+func (s *slot) raise(from uint32, group fusion.Number, now time.Time, pause time.Duration) {
 	if !s.cfg.Emergency || s.g.d.Alarm == nil {
 		s.g.count("alarm_not_wanted")
 		return
 	}
-	if !s.alarms.fresh(radio, now) {
-		return
+	if s.alarms.fresh(from, now, pause) {
+		s.g.d.Alarm(Alarm{Gateway: s.g.cfg.Name, Unit: s.cfg.Unit, Group: group, Radio: from})
 	}
-	a := Alarm{Gateway: s.g.cfg.Name, Unit: s.cfg.Unit, Radio: radio}
+}
+
+// groupAt returns the group of a DMR talk group, or 0 if it has none here.
+func (s *slot) groupAt(address uint32) (group fusion.Number) {
 	for _, r := range s.cfg.Routes {
-		if r.Address == group {
-			a.Group = r.Group
+		if r.Address == address {
+			group = r.Group
 		}
 	}
-	s.g.d.Alarm(a)
+	return group
 }

@@ -115,6 +115,9 @@ func (s *slot) hide() {
 	if !s.secret {
 		s.secret = true
 		s.g.count("encrypted")
+		if s.call.Options&dmr.Emergency != 0 { // its speech is lost, but not its call for help
+			s.raise(s.call.Source, s.groupAt(s.call.Destination), s.last, emergencyAgain)
+		}
 		s.ch.Gone()
 	}
 }

@@ -106,6 +106,10 @@ func (r *Texts) post(ctx context.Context, t trunk370.Text) error {
 	r.wrote[w.unit] = author{w, t.Radio}
 	r.mu.Unlock()
 	m := state.Message{From: w.unit, To: []fusion.Number{w.group}, Text: fmt.Sprintf("电台 %d：%s", t.Radio, t.Body), Precedence: fusion.Routine}
+	m, err := state.Look(r.record, func(v *state.View) (state.Message, error) { return r.redirect(v, m, t) })
+	if err != nil {
+		return err
+	}
 	return r.record.WriteOrHold(ctx, command.MessagePost, fusion.ID{}, m)
 }
 

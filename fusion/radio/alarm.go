@@ -1,0 +1,25 @@
+package radio
+
+import "github.com/guantong-net/guantong/fusion"
+
+// Alarmer is an optional interface of an Air whose radios can make emergency calls.
+type Alarmer interface {
+	// Alarm reports an emergency call from the radio side, whether or not it gets the floor. The group is 0 if
+	// the call has none here. Echoes of our own speech aren't reported. It must not block.
+	Alarm(call Call, group fusion.Number)
+}
+
+// reportAlarm tells the gateway once of each emergency call: no dispatcher may be listening to its group.
+func (c *Channel) reportAlarm() {
+	m, before := c.m, c.alarmed
+	c.alarmed = m.cfg.MayEmergency && m.call.Emergency && (m.rx == asking || m.rx == talking || m.rx == shut)
+	a, can := c.air.(Alarmer)
+	if !can || !c.alarmed || before {
+		return
+	}
+	var group fusion.Number
+	if m.closed != NoGroup {
+		group = m.cfg.Routes[m.route].Group
+	}
+	a.Alarm(m.call, group)
+}

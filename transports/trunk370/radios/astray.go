@@ -1,0 +1,37 @@
+package radios
+
+import (
+	"strconv"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/transports/trunk370"
+)
+
+// redirect sends a radio's message to the dispatchers' positions if its group or its slot's unit is gone. The
+// record would refuse it, and it may be a call for help.
+func (r *Texts) redirect(v *state.View, m state.Message, t trunk370.Text) (state.Message, error) {
+	_, noGroup := v.Group(m.To[0])
+	writer, noUnit := v.Unit(m.From)
+	if noGroup == nil && noUnit == nil && !writer.Revoked {
+		return m, nil
+	}
+	positions, err := v.Positions()
+	if err != nil || len(positions) == 0 {
+		return m, err
+	}
+	m.To, m.Precedence = nil, fusion.Immediate
+	for _, p := range positions[:min(len(positions), state.MaxRecipients)] {
+		m.To = append(m.To, p.Number)
+	}
+	version, err := v.ClusterVersion()
+	if err != nil || version < state.OutsideSince {
+		return m, err
+	}
+	m.Outside = &state.Outside{Number: strconv.FormatUint(uint64(t.Radio), 10)}
+	site, err := v.Site()
+	if site.Exercise != "" && r.admits(t.Gateway, site.Exercise) {
+		m.Exercise = site.Exercise
+	}
+	return m, err
+}
