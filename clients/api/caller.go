@@ -127,7 +127,11 @@ func (s *Server) refresh(c *caller) error {
 		if err := s.checkPhone(v, c.session.Phone); err != nil {
 			return err
 		}
-		c.user, c.unit, c.rights = u, unit, identity.RightsOf(u.Roles)
+		c.user, c.unit = u, unit
+		if !c.session.Phone.IsZero() { // a phone logs in without password or second factor, so it is only a radio
+			return nil
+		}
+		c.rights = identity.RightsOf(u.Roles)
 		c.position, err = seatOf(v, u.Name)
 		return err
 	})

@@ -104,12 +104,15 @@ func (s *sight) member(m state.Member) bool { return m.Unit == s.unit.Number || 
 func (s *sight) rollCall(r state.RollCall) bool { return s.sees() || s.may(identity.AdmitCall) }
 
 // ownOrder gives the part of an order that everybody on its list may see: the order and their own entry.
+// A leader's phone sees the whole list, so that they know who is still missing.
 func (s *sight) ownOrder(r state.RollCall) (state.RollCall, bool) {
 	i := slices.IndexFunc(r.Called, func(e state.RollEntry) bool { return e.Unit != 0 && e.Unit == s.unit.Number && e.Net == "" })
 	if r.Order == "" || i < 0 {
 		return state.RollCall{}, false
 	}
-	r.Called = []state.RollEntry{r.Called[i]}
+	if !identity.RightsOf(s.user.Roles).Has(identity.AdmitCall) {
+		r.Called = []state.RollEntry{r.Called[i]}
+	}
 	return r, true
 }
 

@@ -109,9 +109,23 @@ func (c *change) retire(p EnrolledPhone) error {
 	return c.setUnit(unit)
 }
 
+// phonesEndSince is the cluster version since which a new password ends the user's personal phones.
+const phonesEndSince = 10
+
+// endPersonalPhones ends the phones and invitations of a user who has a new password: somebody else may have
+// had the old one. A team's phone stays, since its user was made for it.
+func (c *change) endPersonalPhones(user string) error {
+	if clusterVersion(c) < phonesEndSince {
+		return nil
+	}
+	return c.endPhones(user, slices.DeleteFunc(phonesOf(c, user), func(p EnrolledPhone) bool { return p.Team }))
+}
+
 // endPhonesOf ends the phones and invitations of a deleted user.
-func (c *change) endPhonesOf(user string) error {
-	for _, p := range phonesOf(c, user) {
+func (c *change) endPhonesOf(user string) error { return c.endPhones(user, phonesOf(c, user)) }
+
+func (c *change) endPhones(user string, phones []EnrolledPhone) error {
+	for _, p := range phones {
 		if err := c.endPhone(p, c.cmd.By); err != nil {
 			return err
 		}

@@ -32,6 +32,11 @@ func (c *change) setUser(x UserChange) error {
 		u.Epoch++
 	}
 	c.saveUser(old, u)
+	if there && x.Secret != nil {
+		if err := c.endPersonalPhones(u.Name); err != nil {
+			return err
+		}
+	}
 	return c.keepSecurityAdmin(old)
 }
 
@@ -103,10 +108,10 @@ func (c *change) saveSecret(name string, s UserSecret) error {
 	return nil
 }
 
-// setUserSecret replaces a user's credentials. A new password ends the user's sessions. LastTOTPStep only
-// grows, so a one-time code works only once, even if two nodes check it at the same moment. A client that
-// changes one part sends back the others as it read them; with a Revision the command is refused if the user
-// has changed since.
+// setUserSecret replaces a user's credentials. A new password ends the user's sessions and phones.
+// LastTOTPStep only grows, so a one-time code works only once, even if two nodes check it at the same moment.
+// A client that changes one part sends back the others as it read them; with a Revision the command is refused
+// if the user has changed since.
 func (c *change) setUserSecret(x UserSecretChange) error {
 	c.target = x.Secret.Name
 	u, err := c.user(x.Secret.Name)
@@ -139,7 +144,10 @@ func (c *change) setUserSecret(x UserSecretChange) error {
 		return nil
 	}
 	c.saveUser(was, u)
-	return nil
+	if samePassword {
+		return nil
+	}
+	return c.endPersonalPhones(u.Name)
 }
 
 func (c *change) user(name string) (User, error) {
