@@ -16,6 +16,7 @@ import { go } from '../ui/view'
 import type { Alert } from '../wire/types'
 import { useAlerts } from './store'
 import { askedSites, personAndSite } from './way'
+import { alertWords } from './words'
 import FileButton from '../duty/FileButton.vue'
 import ClearDialog from './ClearDialog.vue'
 
@@ -47,6 +48,9 @@ function taker(a: Alert): string {
   const { person, site } = personAndSite(a.acked_by)
   return site ? t('alerts.person_of', { person, site: siteName(site) }) : record.personOf(a.acked_by)
 }
+/** An alert that waited this long on its way may have an old place. */
+const LATE_MS = 60e3
+const late = (a: Alert): boolean => (a.came ?? 0) - (a.pressed ?? a.raised) > LATE_MS
 function show(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
 const join = (a: Alert) => floor.select(String(a.group), true, true)
 /** "Take" was here a moment ago. The dialog keeps a double click from closing the alert. */
@@ -64,6 +68,10 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
         <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
         <span class="grow what">
           {{ $t('alerts.raised', { at: stamp(a.raised) }) }} · <b>{{ span(now - a.raised) }}</b>
+          <b v-if="late(a)" :data-testid="`alert-${a.id}-late`"> · {{ alertWords.late(stamp(a.came ?? 0)) }}</b>
+          <b v-if="a.presses" :data-testid="`alert-${a.id}-presses`">
+            · {{ alertWords.presses(a.presses) }} · {{ alertWords.latest(stamp(a.pressed ?? a.raised)) }}
+          </b>
           <template v-if="a.group"> · {{ record.nameOf(a.group) }}</template>
           <template v-if="a.text"> · {{ a.text }}</template>
           · <button v-if="place(a)" class="place" :title="$t('alerts.show_place')" :data-testid="`alert-${a.id}-place`" @click="show(a)">{{ place(a) }}</button>
@@ -76,7 +84,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
           <span v-else-if="a.stage >= 2" class="warn"> · {{ $t(`alerts.stage${Math.min(a.stage, 3)}`) }}</span>
           <span v-if="way(a)" :data-testid="`alert-${a.id}-way`"> · {{ way(a) }}</span>
         </span>
-        <button v-if="a.group" @click="join(a)">{{ $t('alerts.talk') }}</button>
+        <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>
         <button v-if="a.unit && a.unit !== session.unit" @click="attempt(() => calls.place({ to: a.unit }))">{{ $t('calls.private') }}</button>
         <FileButton :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
         <button v-if="a.state === 'raised' && may" class="primary" :data-testid="`alert-${a.id}-ack`" @click="attempt(() => alerts.ack(a))">

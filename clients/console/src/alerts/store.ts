@@ -4,15 +4,21 @@ import { useFloor } from '../floor/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useRecord } from '../record/store'
+import { dismiss, toast, toasts } from '../ui/toast'
 import { useVoice } from '../voice/store'
 import { WireError, post } from '../wire/http'
 import { newID } from '../wire/id'
 import type { Alert, ID, Num } from '../wire/types'
+import { refusedForGood, sendAlert } from './send'
+import { alertWords, helpNumbers } from './words'
 
 /** An emergency raised here that the server hasn't accepted yet. */
 export interface Raising { id: ID; group?: Num; tries: number; failed?: string }
 const RETRY_MS = 1000
 const FIX_MS = 1500
+/** After so many failed attempts, the person is told to telephone. */
+const TRIES_UNTOLD = 5
+const TOLD_MS = 3600e3
 
 /** Emergency alerts: the open ones, the audible alarm, and raising one until it gets through. */
 export const useAlerts = defineStore('alerts', () => {
@@ -22,7 +28,7 @@ export const useAlerts = defineStore('alerts', () => {
   const voice = useVoice()
   const link = useLink()
   const sounding = reactive(new Set<ID>())
-  /** The escalation stage at which each alert was silenced here. The next stage sounds again. */
+  /** The urgency at which each alert was silenced here. The next stage or press sounds again. */
   const silenced = reactive(new Map<ID, number>())
   const raising = ref<Raising>()
 
@@ -30,11 +36,11 @@ export const useAlerts = defineStore('alerts', () => {
   const unacknowledged = computed(() => open.value.filter((a) => a.state === 'raised'))
   /** Sounds only for people who may acknowledge, because nobody else could silence it. */
   const sounds = computed(() => session.has('talk_anywhere')
-    && unacknowledged.value.some((a) => (sounding.has(a.id) || a.stage >= 1) && a.stage > (silenced.get(a.id) ?? -1)))
+    && unacknowledged.value.some((a) => (sounding.has(a.id) || a.stage >= 1) && urgency(a) > (silenced.get(a.id) ?? -1)))
 
   /** Takes an alert. This desk falls silent at once, even if the server can't record it yet. */
   async function ack(a: Alert): Promise<void> {
-    silenced.set(a.id, a.stage)
+    silenced.set(a.id, urgency(a))
     try { await post(`/alerts/${a.id}/ack`, { position: session.position?.number ?? 0 }) } catch (err) {
       // The alert was held by a node that this page has left, so the site never heard of it. A person has
       // seen it now.
@@ -47,24 +53,27 @@ export const useAlerts = defineStore('alerts', () => {
   /** Raises an alert and retries until the server has it. Adds the position if it is known in time. */
   async function raise(group: Num | undefined): Promise<void> {
     const mine: Raising = { id: newID(), group, tries: 0 }
-    const by = session.name
+    const [by, pressed, duty] = [session.name, Date.now(), session.site?.duty_number]
     raising.value = mine
     if (group) floor.emergencyTalks.add(String(group))
     const place = await locate()
-    for (;;) {
+    let told = ''
+    // After another user has logged in, this isn't their emergency.
+    while (!session.name || session.name === by) {
       try {
-        const a = await post<Alert & { held?: boolean }>('/alerts', { ...(group ? { group } : {}), ...place }, mine.id)
-        if (a && !a.held) record.alerts.set(a.id, a)
-        raising.value = undefined
-        return
+        const a = await sendAlert({ group, ...place }, mine.id, pressed)
+        if (a) record.alerts.set(a.id, a)
+        for (const t of toasts.filter((x) => x.text === told)) dismiss(t.id)
+        break
       } catch (err) {
         raising.value = { ...mine, tries: ++mine.tries, failed: err instanceof WireError ? err.reason : 'internal' }
-        const lasts = err instanceof WireError && !err.transient && err.fault !== 'full' // a full disk may have room again
-        if (lasts && (err.fault === 'not_allowed' || mine.tries > 5)) { raising.value = undefined; throw err }
+        const [refused, loggedOut] = [refusedForGood(err), raising.value.failed === 'login']
+        if (!told && (refused || loggedOut || mine.tries >= TRIES_UNTOLD)) told = sayUnheard(duty, loggedOut)
+        if (refused) { raising.value = undefined; throw err }
         await new Promise((r) => setTimeout(r, RETRY_MS))
-        if (session.name && session.name !== by) { raising.value = undefined; return } // somebody else has logged in: this isn't their emergency
       }
     }
+    raising.value = undefined
   }
 
   link.on('sound', (m) => {
@@ -77,7 +86,10 @@ export const useAlerts = defineStore('alerts', () => {
     const a = ev.data as Alert
     if (a.state === 'raised' && a.stage === 0) voice.tones.sound('revoked')
     if (a.state !== 'raised') sounding.delete(a.id)
-    if (a.state === 'cleared' && a.unit === session.unit && a.group) floor.emergencyTalks.delete(String(a.group))
+    for (const press of a.gathered ?? []) record.alerts.delete(press) // it sounded before it was recorded
+    if (a.state !== 'cleared' || a.unit !== session.unit || a.into) return
+    if (a.group) floor.emergencyTalks.delete(String(a.group))
+    else if (!open.value.some((x) => x.unit === a.unit)) floor.emergencyTalks.clear()
   })
   session.whenOther(() => silenced.clear())
   watch(sounds, (on) => (on ? voice.tones.startAlarm() : voice.tones.stopAlarm()))
@@ -86,6 +98,15 @@ export const useAlerts = defineStore('alerts', () => {
 })
 
 const rank = (a: Alert): number => (a.state === 'raised' ? 0 : 1)
+const urgency = (a: Alert): number => a.stage + (a.presses ?? 1)
+
+/** Tells the person at this desk that nobody has their alert, and whom to telephone. It returns the text. */
+function sayUnheard(duty: string | undefined, loggedOut: boolean): string {
+  const w = alertWords.value
+  const text = `${w.nobody} ${w.call} ${helpNumbers(duty).map((x) => x.label).join(' / ')} ${loggedOut ? w.log_in : ''}`
+  toast(text, 'error', TOLD_MS)
+  return text
+}
 
 /**
  * Asks once after log-in for permission to read the position, so that an alert can include it. In an

@@ -1,30 +1,36 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { useSession } from '../session/store'
 import { clock } from '../ui/time'
+import { useAccount } from './account'
 import type { Item } from './outbox/item'
 import { useOutbox } from './outbox/store'
+import { deliveryOf } from './progress'
 import { words } from './words'
 
 /** Something that the server does not have yet, and why. */
 const props = defineProps<{ item: Item }>()
 const outbox = useOutbox()
 const session = useSession()
+const account = useAccount()
 const task = computed(() => props.item.task)
 const foreign = computed(() => !!session.name && props.item.by !== session.name)
-const state = computed(() => {
+const reason = computed(() => {
   const w = words.value.box
   const part = outbox.parts[props.item.id]
-  if (props.item.state === 'refused') return w.refused(words.value.refusal[props.item.reason ?? ''] ?? props.item.reason ?? '')
+  if (props.item.state === 'refused') return words.value.refusal[props.item.reason ?? ''] ?? w.refused(props.item.reason ?? '')
   if (foreign.value) return w.other
-  return props.item.state === 'held' ? w.held : part !== undefined ? w.sending(Math.floor(part * 100)) : w.waiting
+  if (account.disabled) return words.value.refusal.user_disabled
+  return props.item.state === 'held' ? w.held : part !== undefined ? w.sending(Math.floor(part * 100)) : ''
 })
+const state = computed(() => (foreign.value || account.disabled ? 'unreachable' : deliveryOf(props.item)))
 const stuck = computed(() => props.item.state === 'refused' || foreign.value)
 </script>
 
 <template>
   <article class="mine waiting" :class="{ stuck }" :data-testid="`waiting-${item.id}`">
-    <small>{{ clock(item.at).slice(0, 5) }} · {{ state }}</small>
+    <small>{{ clock(item.at).slice(0, 5) }} <DeliveryMark :state="state" :reason="reason" /></small>
     <p>
       {{ task.kind === 'message' ? task.text : task.kind === 'report' ? task.form.title : words.box.kinds[task.kind] }}<small
         v-if="task.kind === 'message' && task.files"

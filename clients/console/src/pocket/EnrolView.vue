@@ -1,14 +1,16 @@
 <script setup lang="ts">
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import { codeIn, useAccount } from './account'
 import { useAble } from './able'
 import { useOutbox } from './outbox/store'
+import ShutOut from './ShutOut.vue'
 import TrustLink from './TrustLink.vue'
 import { words } from './words'
 
 const account = useAccount()
 const outbox = useOutbox()
 const able = useAble()
+const wasEnrolled = computed(() => account.fault.startsWith('phone_') || !!account.duty || outbox.items.length > 0)
 const name = ref('')
 const busy = ref(false)
 async function go() {
@@ -25,6 +27,7 @@ function paste(e: Event) {
 
 <template>
   <form class="enrol" @submit.prevent="go">
+    <ShutOut v-if="wasEnrolled && !account.invitation.code" />
     <h1>{{ words.enrol.title }}</h1>
     <p v-if="able.limits.includes('certificate')" class="warn">{{ words.limit.certificate }}</p>
     <TrustLink />

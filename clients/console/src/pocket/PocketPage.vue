@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
-import { useFloor } from '../floor/store'
 import { useLink } from '../session/link'
 import { local, span } from '../ui/time'
 import { useVoice } from '../voice/store'
@@ -10,10 +9,13 @@ import { useAble } from './able'
 import { useAsked } from './asked'
 import BoxView from './BoxView.vue'
 import { useEmergency } from './emergency'
+import EmergencyState from './EmergencyState.vue'
 import EnrolView from './EnrolView.vue'
 import { useFeed } from './feed'
 import { useFilm } from './film'
 import FilmView from './FilmView.vue'
+import GroupNews from './GroupNews.vue'
+import { useMembership } from './membership'
 import MoreView from './MoreView.vue'
 import NoticeScreen from './NoticeScreen.vue'
 import { useOutbox } from './outbox/store'
@@ -34,8 +36,8 @@ const voice = useVoice()
 const outbox = useOutbox()
 const asked = useAsked()
 const able = useAble()
+const [membership, feed, film, unread] = [useMembership(), useFeed(), useFilm(), useUnread()]
 const emergency = useEmergency()
-const [floor, feed, film, unread] = [useFloor(), useFeed(), useFilm(), useUnread()]
 const views = { talk: TalkView, write: WriteView, report: ReportView, team: TeamView, film: FilmView, more: MoreView }
 type Tab = keyof typeof views
 const tabs = Object.keys(views) as Tab[]
@@ -74,17 +76,12 @@ const worst = computed(() => able.limits.find((l) => l === 'certificate' || l.st
       <button data-testid="invited" @click="account.quit()">{{ words.enrol.again }}</button>
       <button @click="account.decline()">{{ words.cancel }}</button>
     </p>
+    <!-- A small screen has no room for both, and the emergency key must stay in sight. -->
+    <GroupNews v-else-if="membership.changes.length && !emergency.progress" />
     <p v-else-if="worst && tab !== 'more'" class="worst" data-testid="worst"><button @click="tab = 'more'">{{ words.limit[worst] }}</button></p>
     <p v-else-if="film.live && tab !== 'film'" class="worst"><button @click="tab = 'film'">● {{ words.film.on(feed.nameOf(film.live)) }}</button></p>
-    <p v-else-if="!warned && tab === 'talk'" class="worst" data-testid="warning"><button @click="tab = 'more'">{{ words.screen.warning }}</button></p>
-    <div v-if="emergency.left || emergency.undone" class="raised" role="alert">
-      <span>{{ emergency.undone ? words.alarm.undone : !emergency.waits ? words.alarm.sent : link.up ? words.alarm.leaves : words.alarm.waits }}</span>
-      <button v-if="emergency.left" data-testid="undo" @click="emergency.undo()">{{ words.alarm.undo(emergency.left) }}</button>
-    </div>
-    <div v-else-if="floor.emergencyTalks.size" class="raised">
-      <span v-if="emergency.waits">{{ words.alarm.waits }}</span>
-      <button data-testid="end-emergency" @click="emergency.end()">{{ words.alarm.end }}</button>
-    </div>
+    <p v-else-if="!warned && tab === 'talk' && !emergency.progress" class="worst" data-testid="warning"><button @click="tab = 'more'">{{ words.screen.warning }}</button></p>
+    <EmergencyState />
     <component :is="views[tab]" class="view" />
     <TalkKey :slim="tab !== 'talk'" />
     <nav>

@@ -1,10 +1,13 @@
 <script setup lang="ts">
 import { computed, onMounted, ref } from 'vue'
+import type { DeliveryState } from '../delivery/delivery'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
 import type { Form, Report } from '../reports/types'
 import { clock, day } from '../ui/time'
 import type { ID } from '../wire/types'
 import BoxItem from './BoxItem.vue'
 import { useOutbox } from './outbox/store'
+import { deliveryOf } from './progress'
 import ReportForm from './ReportForm.vue'
 import { useReporting } from './reporting'
 import { words } from './words'
@@ -19,14 +22,14 @@ const all = ref(false)
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'report' || i.task.kind === 'report_photo'))
 /** The latest report of each incident, also if it still waits: follow-ups are written without a network too. */
 const every = computed(() => {
-  const queued = waiting.value.flatMap((i) => (i.task.kind === 'report' ? [{ ...i.task, id: i.id, at: i.at }] : [])).sort((a, b) => b.at - a.at)
-  const latest = new Map<ID, { id: ID; thread: ID; stage: string; form: Form; report?: Report }>()
+  const queued = waiting.value.flatMap((i) => (i.task.kind === 'report' ? [{ ...i.task, id: i.id, at: i.at, state: deliveryOf(i) }] : [])).sort((a, b) => b.at - a.at)
+  const latest = new Map<ID, { id: ID; thread: ID; stage: string; form: Form; report?: Report; state?: DeliveryState }>()
   for (const r of queued) if (!latest.has(r.thread)) latest.set(r.thread, r)
-  for (const r of reporting.sent) if (r.thread && !latest.has(r.thread)) latest.set(r.thread, { ...r, thread: r.thread, report: r })
+  for (const r of reporting.sent) if (r.thread && !latest.has(r.thread)) latest.set(r.thread, { id: r.id, stage: r.stage, form: r.form, thread: r.thread, report: r })
   return [...latest.values()]
 })
 const threads = computed(() => (all.value ? every.value : every.value.slice(0, FEW)))
-const photos = (report: ID) => waiting.value.filter((i) => i.task.kind === 'report_photo' && i.task.report === report).length
+const photos = (report: ID) => waiting.value.filter((i) => i.task.kind === 'report_photo' && i.task.report === report && i.state !== 'refused').length
 const when = (ms: number) => `${day(ms).slice(5)} ${clock(ms).slice(0, 5)}`
 </script>
 
@@ -42,7 +45,7 @@ const when = (ms: number) => `${day(ms).slice(5)} ${clock(ms).slice(0, 5)}`
           {{ words.form.stage[x.stage] }} {{ when(x.report.at) }} ·
           {{ x.report.receipt ? words.report.received(x.report.receipt.name) : words.report.arrived }}
         </small>
-        <small v-else class="warn">{{ words.form.stage[x.stage] }} · {{ words.box.waiting }}</small>
+        <small v-else>{{ words.form.stage[x.stage] }} <DeliveryMark :state="x.state ?? 'waiting'" /></small>
         <small v-if="photos(x.id)" class="warn">{{ words.report.photos_wait(photos(x.id)) }}</small>
         {{ x.report?.receipt?.note }}
       </p>

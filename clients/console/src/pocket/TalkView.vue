@@ -53,6 +53,7 @@ function say() {
       </template>
       <b v-else-if="floor.view.state === 'granted'">{{ words.write.me }}</b>
       <span v-else-if="refused" class="bad">{{ words.cause[refused] ?? words.cause_other(refused) }}</span>
+      <span v-else-if="feed.loaded && !feed.list.length" class="bad">{{ words.groups.none }}</span>
       <span v-else class="dim">{{ words.talk.quiet }}</span>
     </div>
     <button v-if="radio.answer && radio.answer.group !== radio.group" class="wide on" data-testid="answer" @click="radio.choose(radio.answer.group)">

@@ -11,6 +11,7 @@ import type { ID, LoginReply, Num } from '../wire/types'
 /** What the server gave this phone when it was enrolled. The secret takes the place of a password. invited: the code's end. */
 export interface Phone { id: ID; secret: string; user: string; unit: Num; name: string; invited?: string }
 const KEPT = 'guantong.phone'
+const DUTY = 'guantong.duty'
 const CODE = 'guantong.invitation'
 /** So many characters of a code tell it from others, and enrol nobody. */
 const TAIL = 4
@@ -33,6 +34,15 @@ export const useAccount = defineStore('account', () => {
   const invitation = ref(remembered<{ code: string; request: ID }>(CODE, { code: '', request: '' }))
   const fault = ref('')
   const entering = ref(false)
+  /** The site refuses this phone's user for now. The phone keeps trying, since that can be undone. */
+  const disabled = ref(false)
+  /** The duty room's telephone number. It outlasts the enrolment: a revoked phone needs it most. */
+  const duty = ref(localStorage.getItem(DUTY) ?? '')
+  watch(() => session.site, (site) => {
+    if (!site) return
+    duty.value = site.duty_number ?? ''
+    localStorage.setItem(DUTY, duty.value)
+  })
   const unit = computed(() => session.unit || phone.value?.unit || 0)
 
   /** Takes the code out of the address, where others could read it. */
@@ -71,7 +81,9 @@ export const useAccount = defineStore('account', () => {
     try {
       await session.admit(await post<LoginReply>('/phones/session', { id: phone.value.id, secret: phone.value.secret }))
       again.done()
+      disabled.value = false
     } catch (err) {
+      disabled.value ||= err instanceof WireError && err.reason === 'user_disabled'
       if (err instanceof WireError && over.includes(err.reason)) leave(err.reason)
       else again.after(LOGIN_AGAIN_MS)
     } finally { entering.value = false }
@@ -87,6 +99,7 @@ export const useAccount = defineStore('account', () => {
     again.stop()
     localStorage.removeItem(KEPT)
     phone.value = undefined
+    disabled.value = false
     fault.value = why
     session.out(why)
   }
@@ -95,5 +108,5 @@ export const useAccount = defineStore('account', () => {
     if (phone.value) void del(`/phones/${phone.value.id}`).catch(() => undefined)
     leave()
   }
-  return { phone, invitation, fault, entering, unit, open, invite, decline, enrol, enter, quit }
+  return { phone, invitation, fault, entering, disabled, duty, unit, open, invite, decline, enrol, enter, quit }
 })

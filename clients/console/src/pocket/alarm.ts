@@ -26,6 +26,8 @@ export class Alarm {
     this.raised = now
     return true
   }
+  /** Ends the time to undo, so that the next press counts however soon it comes. */
+  settle(): void { this.raised = undefined }
   up(): void { this.began = undefined }
   /** How long it can still be undone. */
   left(now: number): number { return this.raised === undefined ? 0 : Math.max(0, this.raised + UNDO_MS - now) }

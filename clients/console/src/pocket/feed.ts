@@ -56,7 +56,7 @@ export const useFeed = defineStore('feed', () => {
   function apply(ev: Event): void {
     if (ev.type === 'site') exercise.value = (ev.data as { exercise?: string }).exercise ?? ''
     const table = tables[ev.type]
-    if (ev.type === 'report') for (const w of watchers) w(ev) // reporting.ts keeps these
+    if (ev.type === 'report' || ev.type === 'member') for (const w of watchers) w(ev) // these aren't kept here
     if (!table) return
     const key = numbered.includes(ev.type) ? Number(ev.key) : ev.key
     if (ev.type === 'receipt') take(ev.data as Receipt | undefined)
@@ -83,15 +83,30 @@ export const useFeed = defineStore('feed', () => {
     for (const v of reply.items ?? []) into.set(v.id, v)
     reply.receipts?.forEach(take)
   }
+  const said = (): Promise<void>[] => [
+    page('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: FIRST }), orders), page('/alerts?open=1', alerts),
+    page('/messages' + query({ limit: FIRST, receipts: 1 }), messages),
+  ]
+  /** Reads what was said in a group before this phone's user joined it. */
+  const loadSaid = () => Promise.allSettled(said()).then(saveSoon)
+  let groupLoads = 0
+  /** Reads the user's groups anew. It returns false if a later reading has overtaken this one. */
+  async function loadGroups(): Promise<boolean> {
+    const [mine, life] = [++groupLoads, loads]
+    const fresh = new Map((await all<Group>('/groups')).map((g) => [g.number, g]))
+    if (mine !== groupLoads || life !== loads) return false
+    for (const n of [...groups.keys()]) if (!fresh.has(n)) groups.delete(n)
+    for (const [n, g] of fresh) groups.set(n, g)
+    saveSoon()
+    return true
+  }
   let loads = 0
   async function load(): Promise<void> {
     const mine = ++loads
     const list = async <T>(path: string, key: (v: T) => Num, into: Map<Num, T>) => { for (const v of await all<T>(path)) into.set(key(v), v) }
     // First what fills the screen, then what talking needs.
     const done = await Promise.allSettled([
-      page('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: FIRST }), orders), page('/alerts?open=1', alerts),
-      list<Group>('/groups', (g) => g.number, groups),
-      page('/messages' + query({ limit: FIRST, receipts: 1 }), messages), page('/bursts' + query({ limit: FIRST }), bursts),
+      ...said(), list<Group>('/groups', (g) => g.number, groups), page('/bursts' + query({ limit: FIRST }), bursts),
       page('/conferences?limit=100', conferences), list<Fix>('/fixes', (f) => f.unit, fixes), list<Unit>('/units', (u) => u.number, units),
     ])
     if (mine !== loads) return
@@ -181,7 +196,7 @@ export const useFeed = defineStore('feed', () => {
 
   return {
     groups, units, fixes, messages, alerts, orders, notices, bursts, receipts, heard, since, loaded, exercise, list,
-    watch, open, save, after, hear, nameOf, wipe,
+    watch, open, save, after, hear, nameOf, wipe, loadGroups, loadSaid,
   }
 })
 

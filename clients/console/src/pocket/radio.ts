@@ -35,15 +35,21 @@ export const useRadio = defineStore('radio', () => {
   /** Chooses the group to talk in. It stays while the key is held. */
   function choose(n: Num): void { if (floor.view.state === 'idle') floor.select(String(n), true, true) }
   function listen(n: Num, on: boolean): void { if (on || n !== group.value) void floor.listen(String(n), on) }
-  /** A phone that knows its groups for the first time hears them. */
-  function begin(): void {
+  /** Keeps the talk key on a group that the user is in. A phone that knows its groups for the first time hears them. */
+  function keepGroup(): void {
+    if (!feed.loaded) return
+    const first = !Object.keys(floor.uses).length
+    for (const n of scanned.value) {
+      if (feed.groups.has(n)) continue
+      floor.emergencyTalks.delete(String(n))
+      void floor.listen(String(n), false)
+    }
     const all = feed.list.filter((g) => g.kind !== 'broadcast')
-    if (main.value && feed.groups.has(group.value) || !all.length) return
-    if (main.value) floor.change(main.value, { listen: false, selected: false })
-    choose(all[0].number)
-    if (feed.list.length <= FEW) for (const g of feed.list) listen(g.number, true)
+    if (main.value || !all.length) return
+    choose((all.find((g) => scanned.value.includes(g.number)) ?? all[0]).number)
+    if (first && feed.list.length <= FEW) for (const g of feed.list) listen(g.number, true)
   }
-  watch(() => [feed.loaded, feed.list.length], () => { if (feed.loaded) begin() })
+  watch(() => [feed.loaded, feed.list, main.value, floor.view.state], keepGroup)
 
   /** The one that is let through. */
   const stream = ref<Stream>()

@@ -3,13 +3,14 @@ import { useFloor } from '../floor/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useVoice } from '../voice/store'
-import type { Me } from '../wire/types'
+import type { Alert, Me } from '../wire/types'
 import type { Phone } from './account'
 import { useAccount } from './account'
 import { keepAwake } from './awake'
 import { useFeed } from './feed'
 import { useFilm } from './film'
 import { useKeys } from './keys'
+import { useMembership } from './membership'
 import { useNotices } from './notices'
 import { useOutbox } from './outbox/store'
 import { usePlace } from './place'
@@ -21,13 +22,19 @@ import { network, width } from './width'
 export function run(): void {
   const [account, session, link, feed, outbox, floor, place] = [useAccount(), useSession(), useLink(), useFeed(), useOutbox(), useFloor(), usePlace()]
   useRadio()
+  useMembership()
   useNotices()
   useReporting()
   account.open(location)
   window.addEventListener('hashchange', () => account.open(location))
   void outbox.load()
   void navigator.storage?.persist?.() // else a phone that is full may drop what has not gone
-  feed.watch((ev) => { if (!ev.gone) void outbox.arrived(ev.key) })
+  feed.watch((ev) => {
+    if (ev.gone) return
+    const presses = ev.type === 'alert' ? (ev.data as Alert).gathered ?? [] : []
+    for (const id of [ev.key, ...presses]) void outbox.arrived(id)
+  })
+  window.addEventListener('online', outbox.kick)
   watch(() => account.phone, (phone, before) => {
     if (!phone) { if (before) end(); return }
     session.me ??= whoIs(phone) // until the server says it: everything but talking works without one
@@ -56,6 +63,8 @@ function end(): void {
   usePlace().end()
   void keepAwake(false)
   void useNotices().turnOff()
+  useFloor().emergencyTalks.clear()
+  void useOutbox().refuseAlerts('phone_revoked')
   void useFeed().wipe()
   void useReporting().wipe()
 }

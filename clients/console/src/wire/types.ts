@@ -47,6 +47,8 @@ export interface Alert {
    * whether they have received it.
    */
   came?: number; calls?: { from: number; to: number; at: number; had?: boolean }[]
+  /** Further presses of the same key: how many in all, the latest, their request IDs, and the alert that continues this one. */
+  presses?: number; pressed?: number; gathered?: ID[]; into?: ID
 }
 export interface Burst {
   id: ID; groups?: Num[]; call?: ID; talker: Num; name: string; start: number; duration_ms: number; codec: string; file: string; size: number
@@ -91,6 +93,7 @@ export interface NodeInfo { node?: string; url: string; media?: string[]; down?:
 export interface SiteInfo {
   number: number; name: string; code?: string; parent?: number; exercise?: string; version: string; node: string; nodes: NodeInfo[]; trunks?: string[];
   telephones?: { host: string; udp?: number; tcp?: number; tls?: number }; emergency?: Record<string, string>; incarnation?: number
+  duty_number?: string
 }
 export type NodeCondition = 'serving' | 'behind' | 'island' | 'faulty' | 'unreachable' | 'joining' | 'draining' | 'removed'
 export interface NodeState {

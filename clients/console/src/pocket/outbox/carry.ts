@@ -1,8 +1,10 @@
+import { sendAlert } from '../../alerts/send'
 import { upload } from '../../messages/upload'
 import { WireError, post, put } from '../../wire/http'
-import type { Attachment, Message } from '../../wire/types'
+import type { Alert, Attachment, Message } from '../../wire/types'
 import { useSession } from '../../session/store'
 import { clock, now } from '../../ui/time'
+import { useFeed } from '../feed'
 import { words } from '../words'
 import { budget, chunk, width } from '../width'
 import { shrink } from '../picture'
@@ -19,10 +21,8 @@ export async function carry(item: Item, files: Kept[], tell: Part, keep: Keep): 
   const { task, id } = item
   const unit = useSession().unit
   switch (task.kind) {
-    case 'alert': return how(await post('/alerts', {
-      ...(task.group ? { group: task.group } : {}), ...(task.lat !== undefined ? { lat: task.lat, lon: task.lon } : {}),
-    }, id))
-    case 'recall': return how(await post(`/alerts/${task.alert}/clear`, { result: words.value.alarm.mistake }, id))
+    case 'alert': return show(await sendAlert(task, id, item.at))
+    case 'recall': return show(await post<Alert>(`/alerts/${task.alert}/clear`, { result: words.value.alarm.mistake }, id))
     case 'receipt': return how(await receipt(task, unit, id))
     case 'notice': return how(await post(`/notices/${task.notice}/receipts`, { state: task.state }, id))
     case 'fix': return how(await put(`/units/${unit}/fix`, {
@@ -42,6 +42,14 @@ export async function carry(item: Item, files: Kept[], tell: Part, keep: Keep): 
 }
 
 const how = (reply: unknown): 'gone' | 'held' => ((reply as { held?: unknown } | undefined)?.held ? 'held' : 'gone')
+
+/** Shows an alert as the server's answer has it, since its event may come much later. */
+function show(a: Alert | undefined): 'gone' | 'held' {
+  if (!a) return 'held'
+  const { alerts } = useFeed()
+  if (!alerts.has(a.id) || a.state === 'cleared') alerts.set(a.id, a)
+  return 'gone'
+}
 
 /** Somebody who heard an order without being a member of its groups is no recipient of its message, but stands on its list. */
 async function receipt(task: Extract<Task, { kind: 'receipt' }>, unit: number, id: string): Promise<unknown> {

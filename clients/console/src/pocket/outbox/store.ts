@@ -1,9 +1,9 @@
 import { defineStore } from 'pinia'
-import { computed, ref, shallowRef } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
+import { refusedForGood } from '../../alerts/send'
 import { useLink } from '../../session/link'
 import { useSession } from '../../session/store'
 import { grown } from '../../wire/again'
-import { WireError } from '../../wire/http'
 import { newID } from '../../wire/id'
 import type { ID } from '../../wire/types'
 import { carry } from './carry'
@@ -14,10 +14,6 @@ import { memory, shelf, spilling } from './shelf'
 
 const lanes: Lane[] = ['quick', 'files']
 const AGAIN_MS = 1000
-/** Only these say that the server will never take it; the ID is used up then. */
-const refusals = ['bad_request', 'not_allowed', 'not_found', 'conflict']
-const refused = (err: unknown): err is WireError =>
-  err instanceof WireError && refusals.includes(err.fault) && err.reason !== 'login' && err.reason !== 'must_change'
 
 /** failed: the link does not carry it now. */
 type Step = 'went' | 'none' | 'failed'
@@ -101,9 +97,14 @@ export const useOutbox = defineStore('outbox', () => {
     kick()
   }
 
+  /** The next item that can go now. An alert needs only a session: a link may be too thin for the WebSocket. */
+  function due(lane: Lane): Item | undefined {
+    const item = next(items.value, lane, session.name)
+    return link.up || (item?.task.kind === 'alert' && session.phase === 'ready' && navigator.onLine) ? item : undefined
+  }
   const kick = (): void => { for (const lane of lanes) void run(lane) }
   async function run(lane: Lane): Promise<void> {
-    if (busy.has(lane) || !link.up) return
+    if (busy.has(lane) || (!link.up && !due(lane))) return
     busy.add(lane)
     let how: Step = 'went'
     try {
@@ -112,14 +113,14 @@ export const useOutbox = defineStore('outbox', () => {
         while (how === 'went') how = await step(lane)
       })
     } catch { how = 'failed' } finally { busy.delete(lane) }
-    if (!link.up || !next(items.value, lane, session.name)) return
+    if (!due(lane)) return
     if (how === 'failed') setTimeout(() => void run(lane), grown(AGAIN_MS, failures[lane]++))
     else void run(lane) // it was written just now
   }
   /** Carries one. */
   async function step(lane: Lane): Promise<Step> {
-    const item = next(items.value, lane, session.name)
-    if (!item || !link.up) return 'none'
+    const item = due(lane)
+    if (!item) return 'none'
     carried.add(item.id)
     try {
       if (!item.started) await mark(item, { started: Date.now() })
@@ -132,7 +133,7 @@ export const useOutbox = defineStore('outbox', () => {
       if (left.task.kind === 'report') void run('files') // its photos have waited for it
       return 'went'
     } catch (err) {
-      if (!refused(err)) return 'failed'
+      if (!refusedForGood(err)) return 'failed'
       if (byItself(item)) await forget(item.id)
       else await mark(item, { state: 'refused', reason: err.reason })
       return 'went'
@@ -144,8 +145,14 @@ export const useOutbox = defineStore('outbox', () => {
   /** Another node may not hold it. Given again under the same ID, the site takes it once. */
   function offerHeld(): void { for (const i of items.value) if (i.state === 'held') void mark(i, { state: 'waiting' }).then(kick) }
 
+  /** The site has shut this phone out, so a waiting alert won't go, and mustn't go by itself days later. */
+  async function refuseAlerts(reason: string): Promise<void> {
+    for (const i of waiting.value) if (i.task.kind === 'alert') await mark(i, { state: 'refused', reason })
+  }
+
+  watch(() => session.phase, kick)
   link.on('up', () => { failures.quick = failures.files = 0; offerHeld(); kick() })
   /** For tests. */
   function use(other: Shelf, by: typeof carry): void { store = spilling(other); carrier = by }
-  return { items, loaded, lasting, parts, written, waiting, stuck, load, write, own, recall, retry, forget, arrived, laneOf, use }
+  return { items, loaded, lasting, parts, written, waiting, stuck, load, write, own, recall, retry, forget, arrived, refuseAlerts, kick, laneOf, use }
 })

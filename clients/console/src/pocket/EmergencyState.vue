@@ -1,0 +1,41 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { alertWords } from '../alerts/words'
+import { useFloor } from '../floor/store'
+import { useLink } from '../session/link'
+import { stamp } from '../ui/time'
+import { useAccount } from './account'
+import { useEmergency } from './emergency'
+import HelpNumbers from './HelpNumbers.vue'
+import ShutOut from './ShutOut.vue'
+import { words } from './words'
+
+/** How far this phone's call for help has come. */
+const [account, emergency, floor, link] = [useAccount(), useEmergency(), useFloor(), useLink()]
+const minute = (ms = 0) => stamp(ms).slice(0, -3)
+const state = computed(() => emergency.progress?.state)
+const text = computed(() => {
+  const w = words.value.alarm
+  if (emergency.undoing) return w.undoing
+  switch (state.value) {
+    case 'unreachable': return alertWords.value.nobody + alertWords.value.call
+    case 'waiting': return link.up ? w.leaves : w.waits
+    case 'sent': return w.sent
+    case 'confirmed': return w.taken(minute(emergency.progress?.at))
+    default: return emergency.undone ? w.undone : emergency.cleared ? w.cleared(minute(emergency.cleared.cleared_at)) : ''
+  }
+})
+const unsent = computed(() => state.value === 'unreachable' || (state.value === 'waiting' && !link.up))
+</script>
+
+<template>
+  <ShutOut v-if="account.disabled" />
+  <div v-else-if="text || floor.emergencyTalks.size" class="raised" :class="state ?? 'over'" role="alert" data-testid="sos" :data-delivery="state">
+    <b v-if="text">{{ text }}</b>
+    <small v-if="emergency.overdue && !unsent">{{ words.alarm.overdue }}</small>
+    <HelpNumbers v-if="(unsent || emergency.overdue) && !emergency.left" />
+    <button v-if="emergency.left" data-testid="undo" @click="emergency.undo()">{{ words.alarm.undo(emergency.left) }}</button>
+    <button v-else-if="floor.emergencyTalks.size" data-testid="end-emergency" @click="emergency.end()">{{ words.alarm.end }}</button>
+    <button v-else-if="!state && emergency.cleared" data-testid="sos-close" @click="emergency.cleared = undefined">{{ words.urgent.seen }}</button>
+  </div>
+</template>

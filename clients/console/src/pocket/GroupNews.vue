@@ -1,0 +1,23 @@
+<script setup lang="ts">
+import { useFeed } from './feed'
+import type { Change } from './membership'
+import { useMembership } from './membership'
+import { useRadio } from './radio'
+import { words } from './words'
+
+/** Says which groups the user has joined or lost, and where the talk key talks now. A touch closes it. */
+const [membership, radio, feed] = [useMembership(), useRadio(), useFeed()]
+function line(c: Change): string {
+  const w = words.value.groups
+  return (c.joined ? w.joined : membership.ended.has(c.group) ? w.ended : w.left)(c.name)
+}
+</script>
+
+<template>
+  <p class="worst" role="alert" data-testid="regrouped">
+    <button @click="membership.changes = []">
+      <b v-for="c in membership.changes" :key="c.group" class="line">{{ line(c) }}</b>
+      <template v-if="radio.group">{{ words.groups.talks_in(feed.nameOf(radio.group)) }} · </template><u>{{ words.urgent.seen }}</u>
+    </button>
+  </p>
+</template>

@@ -1,0 +1,66 @@
+import { defineStore } from 'pinia'
+import { reactive, ref, watch } from 'vue'
+import { useFloor } from '../floor/store'
+import { useLink } from '../session/link'
+import { useVoice } from '../voice/store'
+import { Again } from '../wire/again'
+import type { Num } from '../wire/types'
+import { useAccount } from './account'
+import { useFeed } from './feed'
+
+/** A group that this phone's user has joined or lost. */
+export interface Change { group: Num; name: string; joined: boolean }
+const AGAIN_MS = 2000
+/** More changes than this would push the talk key off the screen. */
+const SHOWN = 3
+
+/** Follows which groups this phone's user is in, and tells them of each change. */
+export const useMembership = defineStore('membership', () => {
+  const [feed, floor, link, account] = [useFeed(), useFloor(), useLink(), useAccount()]
+  const changes = ref<Change[]>([])
+  /** Groups that have ended, as opposed to those that the user was taken out of. */
+  const ended = reactive(new Set<Num>())
+  const names = () => new Map(feed.list.map((g) => [g.number, g.name]))
+  let known = names()
+  watch(() => feed.loaded, (loaded) => { if (loaded && !known.size) known = names() }, { flush: 'sync' })
+  watch(() => account.phone?.id, () => { known = new Map(); changes.value = [] }, { flush: 'sync' })
+
+  const again = new Again(() => void follow())
+  /** The site sends no event about a group that the user has only now been allowed to see, so the list is read. */
+  async function follow(): Promise<void> {
+    if (!feed.loaded || !link.up) return
+    try {
+      if (!(await feed.loadGroups())) return
+      again.done()
+    } catch { again.after(AGAIN_MS); return }
+    const now = names()
+    const joined = [...now].filter(([n]) => !known.has(n)).map(([group, name]) => ({ group, name, joined: true }))
+    const lost = [...known].filter(([n]) => !now.has(n)).map(([group, name]) => ({ group, name, joined: false }))
+    known = now
+    for (const talk of [...floor.refused.keys()]) if (now.has(Number(talk))) void floor.join(talk)
+    for (const { group } of joined) { ended.delete(group); void floor.listen(String(group), true) }
+    if (joined.length) void feed.loadSaid()
+    if (joined.length || lost.length) announce([...lost, ...joined])
+  }
+  function announce(fresh: Change[]): void {
+    const older = changes.value.filter((c) => !fresh.some((f) => f.group === c.group))
+    changes.value = [...fresh, ...older].slice(0, SHOWN)
+    useVoice().tones.sound('message')
+    navigator.vibrate?.([150, 80, 150])
+  }
+
+  feed.watch((ev) => {
+    const group = Number(ev.key)
+    if (ev.type === 'group' && ev.gone && !known.has(group)) {
+      if (changes.value.some((c) => c.group === group)) ended.add(group)
+    } else if (ev.type === 'group' && (ev.gone || !known.has(group))) {
+      if (ev.gone) ended.add(group)
+      void follow()
+    } else if (ev.type === 'member' && ev.key.endsWith(`/${account.unit}`)) void follow()
+  })
+  link.on('up', () => void follow())
+  // The floor may know first: no event tells a non-member that an open group was closed.
+  watch(() => [...floor.refused.keys()].join(), (talks) => { if (talks) void follow() })
+
+  return { changes, ended }
+})

@@ -1,0 +1,89 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { sendAlert } from '../../src/alerts/send'
+import { useAlerts } from '../../src/alerts/store'
+import { useAccount } from '../../src/pocket/account'
+import EmergencyState from '../../src/pocket/EmergencyState.vue'
+import type { Item, ItemState } from '../../src/pocket/outbox/item'
+import { memory } from '../../src/pocket/outbox/shelf'
+import { useOutbox } from '../../src/pocket/outbox/store'
+import { progressOf } from '../../src/pocket/progress'
+import { useRecord } from '../../src/record/store'
+import { useSession } from '../../src/session/store'
+import { useSettings } from '../../src/ui/settings'
+import { toasts } from '../../src/ui/toast'
+import type { Alert, Me, SiteInfo } from '../../src/wire/types'
+import { at, show } from './page'
+
+const ID = '0123456789abcdef0123456789abcdef'
+const refusal = (fault: string, reason: string, status: number) => new Response(JSON.stringify({ error: { fault, reason } }), { status })
+const me = { user: { name: 'li' }, unit: { number: 10001 }, rights: ['talk_anywhere'] } as unknown as Me
+beforeEach(() => { setActivePinia(createPinia()); useSettings().locale = 'zh-CN'; useSession().me = me })
+afterEach(() => { vi.unstubAllGlobals(); vi.useRealTimers() })
+
+it('never shows a refused or a newer press as waiting or as taken', () => {
+  const press = (state: ItemState): Item[] => [{ id: ID, at: 1, by: 'li', task: { kind: 'alert' }, state }]
+  const taken = { state: 'acknowledged', acked_at: 7, raised: 1 } as Alert
+  expect((['waiting', 'held', 'refused'] as const).map((s) => progressOf(press(s), taken)?.state)).toEqual(['waiting', 'sent', 'unreachable'])
+  expect(progressOf([], { ...taken, state: 'raised' })?.state).toBe('sent')
+  expect(progressOf([], taken)).toEqual({ state: 'confirmed', at: 7 })
+})
+
+it('sends an alert without its group and age to a node that refuses those', async () => {
+  const asked: { body: object; key: string }[] = []
+  vi.stubGlobal('fetch', (_: string, o: { body: string; headers: Record<string, string> }) => {
+    asked.push({ body: JSON.parse(o.body) as object, key: o.headers['Idempotency-Key'] })
+    return Promise.resolve(asked.length === 1 ? refusal('not_allowed', 'not_a_member', 403) : new Response('{"id":"a"}'))
+  })
+  expect(await sendAlert({ group: 10077, lat: 28, lon: 120 }, ID, Date.now() - 60e3)).toEqual({ id: 'a' })
+  expect(Object.keys(asked[0].body)).toEqual(['lat', 'lon', 'group', 'age_ms'])
+  expect(asked[1].body).toEqual({ lat: 28, lon: 120 })
+  expect(asked[1].key).not.toBe(ID)
+})
+
+it('sends a phone\'s alert, and nothing else, while the WebSocket is down', async () => {
+  const [outbox, sent] = [useOutbox(), [] as string[]]
+  outbox.use(memory(), (i) => { sent.push(i.task.kind); return Promise.resolve('gone') })
+  useSession().phase = 'ready'
+  await outbox.write({ kind: 'fix', lat: 1, lon: 1, at: 0 })
+  await outbox.write({ kind: 'alert' })
+  await vi.waitFor(() => expect([sent, outbox.items.length]).toEqual([['alert'], 1]))
+})
+
+it('tells the user of a disabled account that nobody was alerted', async () => {
+  vi.stubGlobal('fetch', () => Promise.resolve(refusal('not_allowed', 'user_disabled', 403)))
+  const [account, outbox] = [useAccount(), useOutbox()]
+  account.phone = { id: ID, secret: 's', user: 'li', unit: 10001, name: '李' }
+  outbox.use(memory(), () => Promise.resolve('gone'))
+  await outbox.write({ kind: 'alert' })
+  vi.useFakeTimers() // it would try to log in again
+  await account.enter()
+  const hide = show(EmergencyState)
+  expect(at('sos-refused').textContent).toMatch(/没有人收到.*110.*119/s)
+  hide()
+})
+
+it('sounds again at a desk that silenced an alert when its key is pressed again', async () => {
+  vi.stubGlobal('fetch', () => Promise.resolve(refusal('cut_off', 'no_leader', 503)))
+  const a = { id: 'a', unit: 10002, state: 'raised', raised: 1, stage: 1 } as Alert
+  useRecord().alerts.set('a', a)
+  await expect(useAlerts().ack(a)).rejects.toThrow('no_leader')
+  expect(useAlerts().sounds).toBe(false)
+  useRecord().alerts.set('a', { ...a, presses: 2 })
+  expect(useAlerts().sounds).toBe(true)
+})
+
+it('keeps a desk\'s alert while its session has ended, and says whom to telephone', async () => {
+  vi.useFakeTimers()
+  const session = useSession()
+  session.site = { duty_number: '67222222' } as SiteInfo
+  session.phase = 'ready'
+  let loggedIn = false
+  vi.stubGlobal('fetch', () => Promise.resolve(loggedIn ? new Response('{"id":"a"}') : refusal('not_allowed', 'login', 401)))
+  const raised = useAlerts().raise(undefined)
+  await vi.waitFor(() => expect(toasts.map((t) => t.text).join()).toMatch(/没有人收到.*67222222/))
+  ;[loggedIn, session.me] = [true, me]
+  await vi.advanceTimersByTimeAsync(2000)
+  await raised
+  expect([useRecord().alerts.has('a'), toasts.length]).toEqual([true, 0])
+})
