@@ -22,6 +22,8 @@ const many = computed(() => (session.site?.nodes?.length ?? 0) > 1)
 const word = (under: string, name: string) => (te(`gateways.${under}.${name}`) ? t(`gateways.${under}.${name}`) : name.replaceAll('_', ' '))
 /** The advice for a fault. Some kinds of gateway have their own. */
 const todo = computed(() => { const own = `${g.value.kind}_${g.value.fault}`; return te(`gateways.todo.${own}`) ? own : g.value.fault! })
+/** A long fact gets a row of its own, so that a telephone number isn't broken. */
+const wide = (value: string) => value.length > 16
 const closed = (c: GatewayChannel) => (te(`cause.${c.closed}`) ? t(`cause.${c.closed}`) : te(`end.${c.closed}`) ? t(`end.${c.closed}`) : c.closed)
 </script>
 
@@ -67,7 +69,12 @@ const closed = (c: GatewayChannel) => (te(`cause.${c.closed}`) ? t(`cause.${c.cl
       <p v-if="c.own_kind" class="warn">▲ {{ $t('gateways.own_kind') }}</p>
       <p v-if="c.failed || c.refused" class="dim">{{ $t('gateways.counts', { failed: c.failed, refused: c.refused }) }}</p>
     </section>
-    <dl v-if="g.facts.length"><template v-for="f in g.facts" :key="f.name"><dt>{{ word('fact', f.name) }}</dt><dd>{{ f.value }}</dd></template></dl>
+    <dl v-if="g.facts.length">
+      <template v-for="f in g.facts" :key="f.name">
+        <dt :class="{ wide: wide(f.value) }">{{ word('fact', f.name) }}</dt>
+        <dd :class="{ wide: wide(f.value) }">{{ f.value }}</dd>
+      </template>
+    </dl>
     <p v-if="wrong.length" class="dim" data-testid="gateway-bad">
       {{ $t('gateways.bad') }} {{ wrong.map((b) => `${word('reason', b.reason)} ${b.n}`).join(' · ') }}
     </p>
@@ -87,4 +94,5 @@ header { display: flex; gap: .6rem; align-items: center; } .name { font-size: 1.
 .channel.sends { background: var(--on); }
 dl { display: grid; grid-template-columns: auto 1fr auto 1fr; gap: .1rem .7rem; margin: 0; font-size: .95rem; } dt { color: var(--dim); }
 dd { margin: 0; overflow-wrap: anywhere; }
+dt.wide { grid-column: 1; } dd.wide { grid-column: 2 / -1; }
 </style>
