@@ -32,7 +32,9 @@ func (s *server) senderMetrics(reg prometheus.Registerer) {
 		stats := s.sender.Stats()
 		out <- prometheus.MustNewConstMetric(open, prometheus.GaugeValue, float64(stats.Open))
 		t := stats.People
-		for name, n := range map[string]int{"listed": t.Listed, "delivered": t.Delivered, "confirmed": t.Confirmed, "to_call": t.ToCall, "overdue": t.Overdue} {
+		counts := map[string]int{"listed": t.Listed, "delivered": t.Delivered, "confirmed": t.Confirmed, "to_call": t.ToCall,
+			"overdue": t.Overdue, "unreachable": t.Unreachable}
+		for name, n := range counts {
 			out <- prometheus.MustNewConstMetric(people, prometheus.GaugeValue, float64(n), name)
 		}
 		for ended, n := range stats.Attempts {
