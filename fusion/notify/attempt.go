@@ -74,12 +74,12 @@ func (s *Sender) start(ctx context.Context, a *attempt, limit time.Duration, do 
 
 func (s *Sender) record(ctx context.Context, a *attempt, r result) error {
 	if a.unit != 0 {
-		return s.findings.Add(ctx, state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundEnded, Attempt: a.id, Outcome: r.outcome,
-			Note: r.detail, Reason: s.reason(r.reason)})
+		return s.findings.Add(ctx, state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundEnded,
+			Attempt: a.id, Outcome: r.outcome, Note: r.detail, Reason: s.reason(r.reason)})
 	}
 	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: a.notice.ID, References: r.references,
-		Attempt: state.Attempt{ID: a.id, Means: a.means, Via: a.via, Node: s.d.Node, Outcome: r.outcome, Detail: r.detail,
-			Reason: s.reason(r.reason)}})
+		Attempt: state.Attempt{ID: a.id, Means: a.means, Via: a.via, Node: s.d.Node, Outcome: r.outcome,
+			Detail: r.detail, Reason: s.reason(r.reason)}})
 }
 
 // reason returns the code of a failure if the record can hold it.

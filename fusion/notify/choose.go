@@ -259,7 +259,8 @@ func (c *chooser) rule(colour warning.Colour, duty string, news earlierNews) int
 	rule := c.cfg.ruleFor(colour, duty)
 	switch {
 	case news.overdue != 0 && (rule == 0 || !c.cfg.Rules[rule-1].Confirm):
-		return cmp.Or(c.cfg.ruleFor(news.lateColour, duty), 1+slices.IndexFunc(c.cfg.Rules, func(r Rule) bool { return r.Confirm }))
+		confirming := 1 + slices.IndexFunc(c.cfg.Rules, func(r Rule) bool { return r.Confirm })
+		return cmp.Or(c.cfg.ruleFor(news.lateColour, duty), confirming)
 	case news.overdue == 0 && news.settled && !colour.Above(news.colour):
 		return 0
 	}

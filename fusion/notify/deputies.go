@@ -18,8 +18,8 @@ func (d *deadlines) addDeputy(v *state.View, p *person) error {
 		return nil
 	}
 	contact, err2 := v.Contact(u.Number)
-	d.deputies = append(d.deputies, state.Recipient{Unit: u.Number, Name: u.Name, Duty: contact.Duty, Division: cmp.Or(contact.Division, p.Division),
-		Why: state.AsDeputy, Part: p.Part, Rule: p.Rule})
+	d.deputies = append(d.deputies, state.Recipient{Unit: u.Number, Name: u.Name, Duty: contact.Duty,
+		Division: cmp.Or(contact.Division, p.Division), Why: state.AsDeputy, Part: p.Part, Rule: p.Rule})
 	d.find(u.Number, state.FoundStandIn, p.Unit)
 	d.find(p.Unit, state.FoundDeputy, u.Number)
 	return cmp.Or(err, err2)

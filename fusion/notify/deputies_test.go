@@ -44,7 +44,8 @@ func TestADeputysOwnConfirmationCoversNobody(t *testing.T) {
 		}
 		const request = "联系不上人10002，请您代为处置。"
 		texts, calls := s.done("sms", mobile(deputy)), s.done("call", mobile(deputy))
-		if len(texts) != 2 || !strings.HasPrefix(texts[1].words, request) || len(calls) < 2 || !strings.HasPrefix(calls[0].words, request) {
+		if len(texts) != 2 || !strings.HasPrefix(texts[1].words, request) ||
+			len(calls) < 2 || !strings.HasPrefix(calls[0].words, request) {
 			t.Errorf("the deputy got %+v and %+v", texts, calls)
 		}
 	})
@@ -55,7 +56,8 @@ func TestADeputyCoversByAnsweringTheRequest(t *testing.T) {
 		"by a key":   func(*site, *node, fusion.ID) {},
 		"by a reply": func(s *site, n *node, _ fusion.ID) { s.reply(n, deputy) },
 		"on a page": func(s *site, _ *node, id fusion.ID) {
-			s.find(state.Finding{Notice: id, Unit: deputy, What: state.FoundAgreed, Means: state.ByPage, Attempt: state.StandInID(id, 1)})
+			s.find(state.Finding{Notice: id, Unit: deputy, What: state.FoundAgreed, Means: state.ByPage,
+				Attempt: state.StandInID(id, 1)})
 		},
 		"by word": func(s *site, _ *node, id fusion.ID) {
 			s.find(state.Finding{Notice: id, Unit: deputy, What: state.FoundConfirmed, Means: state.ByOperator})

@@ -31,7 +31,8 @@ func (s *Sender) noteObstacles(ctx context.Context, l *live) error {
 				return err
 			}
 			if obstacle := s.obstacle(l, p); obstacle != p.Unreachable {
-				found = append(found, state.Finding{Notice: l.ID, Unit: p.Unit, What: state.FoundObstacle, Reason: string(obstacle)})
+				found = append(found, state.Finding{Notice: l.ID, Unit: p.Unit, What: state.FoundObstacle,
+					Reason: string(obstacle)})
 			}
 			p.judged = time.Now()
 			if looks++; looks == looksAtOnce || len(found) == state.MaxListed {
@@ -113,7 +114,8 @@ func (s *Sender) gatewaysTo(n state.Notice, p *person) (names []string) {
 func (s *Sender) allResting(names []string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return !slices.ContainsFunc(names, func(name string) bool { return s.gateways[name] == nil || s.gateways[name].rest == 0 })
+	works := func(name string) bool { return s.gateways[name] == nil || s.gateways[name].rest == 0 }
+	return !slices.ContainsFunc(names, works)
 }
 
 // textedElsewhere reports whether a person may be waiting for a gateway that only another node has.

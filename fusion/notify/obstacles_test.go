@@ -29,7 +29,8 @@ func TestWithoutGatewaysPeopleAreNamedAndNoCallIsCounted(t *testing.T) {
 		}
 		s.until(58 * time.Second)
 		for unit, want := range map[fusion.Number]state.Obstacle{
-			10001: state.NoGateway, 10002: state.Offline, 10003: state.NoAnswer, 10004: state.Offline, fusion.FirstInBook: state.NoAddress,
+			10001: state.NoGateway, 10002: state.Offline, 10003: state.NoAnswer,
+			10004: state.Offline, fusion.FirstInBook: state.NoAddress,
 		} {
 			if r := s.recipient(id, unit); r.Unreachable != want || r.Calls > 0 != (unit == 10003) {
 				t.Errorf("want %s: %+v", want, r)

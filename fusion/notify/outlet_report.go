@@ -12,11 +12,14 @@ import (
 // OutletFailed notes that an outlet has refused a publication after taking it. reference is one that Publish
 // returned. A refusal of a notice that has ended changes nothing. After an error the outlet should report again.
 func (s *Sender) OutletFailed(ctx context.Context, outlet, reference string, cause error) error {
-	o, err := state.Look(s.d.Record, func(v *state.View) (state.NoticeOutlet, error) { return published(v, outlet, reference) })
+	o, err := state.Look(s.d.Record, func(v *state.View) (state.NoticeOutlet, error) {
+		return published(v, outlet, reference)
+	})
 	if err != nil || o.Outcome != state.AttemptSent {
 		return err
 	}
-	o.Outcome, o.Reason, o.Detail = state.AttemptFailed, s.reason(Label(fusion.ReasonOf(cause))), Label(fusion.DetailOf(cause))
+	o.Outcome = state.AttemptFailed
+	o.Reason, o.Detail = s.reason(Label(fusion.ReasonOf(cause))), Label(fusion.DetailOf(cause))
 	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: o.Notice, Attempt: o.Attempt})
 }
 

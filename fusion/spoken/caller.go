@@ -87,7 +87,8 @@ func unsent(err error) bool {
 
 // NoTrunk reports that no outside number can be called with the mark of an exercise (empty: none).
 func (c *Caller) NoTrunk(exercise string) bool {
-	return !slices.ContainsFunc(c.cfg.Trunks, func(trunk string) bool { return c.d.Admits.Check(trunk, exercise) == nil })
+	admitted := func(trunk string) bool { return c.d.Admits.Check(trunk, exercise) == nil }
+	return !slices.ContainsFunc(c.cfg.Trunks, admitted)
 }
 
 // targets returns the extension, or the outside number by each trunk that may be used.

@@ -24,7 +24,8 @@ type prompts struct {
 }
 
 func loadPrompts() (p prompts, err error) {
-	files := map[string]*[]int16{"exercise": &p.exercise, "keys": &p.keys, "confirmed": &p.confirmed, "unspoken": &p.unspoken}
+	files := map[string]*[]int16{"exercise": &p.exercise, "keys": &p.keys, "confirmed": &p.confirmed,
+		"unspoken": &p.unspoken}
 	for name, pcm := range files {
 		data, unread := promptFiles.ReadFile("prompts/" + name + ".g722")
 		decoder, missing := codec.NewDecoder(codec.G722)

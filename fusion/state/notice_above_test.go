@@ -66,14 +66,16 @@ func TestTheSiteAboveGetsTheUpdateAndTheLiftingOfWhatWasOverdue(t *testing.T) {
 	spreadEvidence(all...)
 
 	second := issue(warning.Update, "b", 1, "a")
-	county.do(command.NoticeList, state.NoticeListing{Notice: second, Rules: county.notice(first).Rules, Recipients: county.evidence(first)})
+	county.do(command.NoticeList, state.NoticeListing{Notice: second, Rules: county.notice(first).Rules,
+		Recipients: county.evidence(first)})
 	spreadEvidence(all...)
 	if tally := must[state.Tally](t)(city.view().NoticeTally(second)); city.notice(first).ReplacedBy != second || tally.Overdue != 1 {
 		t.Errorf("%+v, %+v", city.notice(first), tally)
 	}
 	third := issue(warning.Cancel, "c", 2, "b")
 	spreadEvidence(all...)
-	if n := city.notice(third); n.Watched != 3 || n.Title != "预警解除：暴雨红色预警" || city.notice(second).Cause != state.NoticeCancelled {
+	if n := city.notice(third); n.Watched != 3 || n.Title != "预警解除：暴雨红色预警" ||
+		city.notice(second).Cause != state.NoticeCancelled {
 		t.Errorf("%+v, %+v", n, city.notice(second))
 	}
 }
