@@ -197,7 +197,8 @@ func (s *Switchboard) Hang(id fusion.ID, by User) error {
 			return fusion.E(fusion.NotAllowed, "emergency_call", "only its caller ends a call to %s", c.emergency.digits)
 		}
 		cause := Normal
-		if c.emergency == nil && c.Answered.IsZero() && (c.Status == StatusQueued || c.Status == StatusRinging) {
+		gaveUp := by.Unit != 0 && by.Unit == c.From.Unit // then the call was missed, not refused
+		if c.emergency == nil && !gaveUp && c.Answered.IsZero() && (c.Status == StatusQueued || c.Status == StatusRinging) {
 			cause = Refused
 		}
 		s.finish(c, cause)
