@@ -1,0 +1,183 @@
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/speech"
+)
+
+// deskPage is a dispatcher's page in Chromium.
+type deskPage struct {
+	*peer.Chromium
+	t   *testing.T
+	ctx context.Context
+}
+
+func element(id string) string { return fmt.Sprintf(`document.querySelector('[data-testid=%q]')`, id) }
+
+func openDesk(t *testing.T, b *bench, p person) *deskPage {
+	t.Helper()
+	said, err := speech.Load("pilot")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := peer.ChromiumConfig{Dir: t.TempDir(), Microphone: said.Loop(0, 1), Trust: b.Trust, Deaf: true}
+	browser, err := peer.StartChromium(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(browser.Close)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	t.Cleanup(cancel)
+	d := &deskPage{Chromium: browser, t: t, ctx: ctx}
+	d.must(d.Open(ctx, "https://"+b.HTTP), d.Type(ctx, "login-user", p.name), d.Type(ctx, "login-password", p.password))
+	d.click("login-submit")
+	d.until(element("media-state") + `?.dataset.connected === 'true'`)
+	return d
+}
+
+func (d *deskPage) must(errs ...error) {
+	d.t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		d.picture("failed")
+		d.t.Fatal(err)
+	}
+}
+
+// picture saves a screenshot among the test's artifacts (go test -artifacts keeps them).
+func (d *deskPage) picture(name string) {
+	ctx, cancel := context.WithTimeout(d.t.Context(), 10*time.Second)
+	defer cancel()
+	if png, err := d.Screenshot(ctx); err == nil {
+		_ = os.WriteFile(filepath.Join(d.t.ArtifactDir(), name+".png"), png, 0o600) // only helps people
+	}
+}
+
+func (d *deskPage) until(expression string) { d.t.Helper(); d.must(d.Until(d.ctx, expression)) }
+func (d *deskPage) click(id string)         { d.t.Helper(); d.must(d.Click(d.ctx, id)) }
+
+// is checks an expression now.
+func (d *deskPage) is(expression, want string) {
+	d.t.Helper()
+	got, err := peer.Eval[string](d.ctx, d, "String("+expression+")")
+	d.must(err)
+	if got != want {
+		d.t.Errorf("%s is %q, want %q", expression, got, want)
+	}
+}
+
+// talks holds the space bar until the floor is granted. With repeat, the keyboard repeats the key once.
+func (d *deskPage) talks(repeat bool) {
+	d.t.Helper()
+	d.must(d.SpaceDown(d.ctx, false))
+	if repeat {
+		d.must(d.SpaceDown(d.ctx, true))
+	}
+	d.until(element("ptt-state") + `.dataset.state === 'granted'`)
+	d.must(d.SpaceUp(d.ctx))
+	d.until(element("ptt-state") + `.dataset.state === 'idle'`)
+}
+
+// One browser is used for everything, because starting it takes long.
+func TestTheDesksTalkKeyOutlivesGroupsAndDialogs(t *testing.T) {
+	t.Parallel()
+	b := ownServer(t)
+	stays, ends := b.group(t, true), b.group(t, true)
+	dispatcher, worker := b.person(t, fusion.Dispatcher), b.person(t, fusion.UnitRole)
+	d := openDesk(t, b, dispatcher)
+	sit(t, b.sdk(t, worker)).join(t, stays)
+
+	d.losesASelectedGroup(b, stays, ends)
+	d.talksPastAlertDialogs(b.login(t, worker))
+	d.missesNoOwnCall(b, b.login(t, dispatcher), worker)
+	d.isToldWhenTooOld(b)
+}
+
+// isToldWhenTooOld runs each page's first script again, as a Chromium 85, under the server's content policy.
+func (d *deskPage) isToldWhenTooOld(b *bench) {
+	const asChromium85 = `new Promise((done, failed) => {
+		Object.defineProperty(navigator, 'userAgent', { value: 'Chrome/85.0' })
+		const { src } = document.querySelector('script[defer]')
+		document.head.append(Object.assign(document.createElement('script'), { src, onload: () => done(true), onerror: failed }))
+	})`
+	for _, path := range []string{"/", "/situation.html", "/m"} {
+		d.must(d.Open(d.ctx, "https://"+b.HTTP+path))
+		d.is(`document.getElementById('too-old')`, "null")
+		_, err := peer.Eval[bool](d.ctx, d, asChromium85)
+		d.must(err)
+		d.is(`document.getElementById('too-old').innerText.includes('Chrome 86')`, "true")
+	}
+	d.picture("too-old")
+}
+
+func (d *deskPage) losesASelectedGroup(b *bench, stays, ends fusion.Number) {
+	const selection = `document.querySelector('.aim .names').innerText`
+	for _, g := range []fusion.Number{stays, ends} {
+		card := "group-" + g.String()
+		d.click(card + "-select")
+		d.until(element(card) + `.dataset.joined === 'true'`)
+	}
+	d.is(selection+`.match(/组\d+/g)`, fmt.Sprintf("组%s,组%s", stays, ends))
+	b.must(d.t, http.MethodDelete, "/groups/"+ends.String(), nil, nil)
+	d.until(fmt.Sprintf(`document.querySelector('.toasts').innerText.includes('“组%s”已到期')`, ends))
+	d.is(selection+`.match(/\d+/g)`, stays.String())
+	d.picture("group-lost")
+	d.talks(false)
+}
+
+func (d *deskPage) talksPastAlertDialogs(worker *peer.API) {
+	raise := func() string {
+		var a state.Alert
+		d.must(worker.Call(d.ctx, http.MethodPost, "/alerts", map[string]any{}, &a))
+		d.until(element("alert-" + a.ID.String()))
+		return "alert-" + a.ID.String()
+	}
+	first := raise()
+	d.click(first + "-ack")
+	d.click(first + "-clear")
+	d.until(`document.activeElement === ` + element("alert-result"))
+	d.talks(false)
+	d.must(d.Type(d.ctx, "alert-result", "safe"))
+	d.talks(true)
+	d.is(element("alert-result")+`.value`, "safe")
+	d.click("alert-result-save")
+	d.until(`!` + element(first))
+
+	second := raise()
+	d.is(`document.querySelector('[role=dialog]')`, "null")
+	d.talks(false)
+	d.click(second + "-ack")
+}
+
+func (d *deskPage) missesNoOwnCall(b *bench, dispatcher *peer.API, worker person) {
+	desk := b.number()
+	b.must(d.t, http.MethodPut, "/positions/"+desk.String(), state.Position{Number: desk, Name: "前指"}, nil)
+	d.must(dispatcher.Call(d.ctx, http.MethodPost, "/positions/"+desk.String()+"/take", map[string]any{}, nil))
+	giveUp := func(caller *peer.API, to fusion.Number) {
+		var call struct{ ID fusion.ID }
+		d.must(caller.Call(d.ctx, http.MethodPost, "/calls", map[string]any{"to": to}, &call))
+		d.must(caller.Call(d.ctx, http.MethodPost, "/calls/"+call.ID.String()+"/hang", map[string]any{}, nil))
+	}
+	giveUp(dispatcher, worker.unit)
+	giveUp(b.login(d.t, worker), desk)
+	d.click("nav-calls")
+	d.until(`document.querySelectorAll('tbody tr').length === 2 && !document.querySelector('[data-testid^="call-"]')`)
+	d.is(`[...document.querySelectorAll('tbody td:nth-child(4)')].map(c => c.innerText.trim()).sort()`, "对方未接,未接")
+	d.is(element("nav-calls")+`.innerText.match(/\d+/)`, "1")
+	d.picture("calls")
+	d.click("nav-positions")
+	d.click("position-leave")
+	d.until(element("handover-missed"))
+	d.is(element("handover-missed")+`.innerText.match(/u\d+/g)`, worker.name)
+	d.picture("handover")
+}
