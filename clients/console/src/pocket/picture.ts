@@ -18,17 +18,19 @@ export function sizes(width: number, height: number, octets: number): Size[] {
 /** Makes a picture smaller. What this browser can't read, or is no picture, stays as it is. */
 export async function shrink(file: Kept, octets: number): Promise<Kept> {
   if (!file.type.startsWith('image/') || file.data.byteLength <= octets) return file
-  let image: ImageBitmap
-  try { image = await createImageBitmap(new Blob([file.data], { type: file.type }), { imageOrientation: 'from-image' }) } catch { return file }
+  // An <img> is turned as the camera was held in every browser. An ImageBitmap isn't in older ones.
+  const image = new Image()
+  image.src = URL.createObjectURL(new Blob([file.data], { type: file.type }))
   try {
+    if (!await image.decode().then(() => true, () => false)) return file
     let best: Blob | undefined
-    for (const size of sizes(image.width, image.height, octets)) {
+    for (const size of sizes(image.naturalWidth, image.naturalHeight, octets)) {
       best = await drawn(image, size)
       if (!best || best.size <= octets) break
     }
     if (!best || best.size >= file.data.byteLength) return file
     return { name: file.name.replace(/(\.\w+)?$/, '.jpg'), type: 'image/jpeg', data: await best.arrayBuffer() }
-  } finally { image.close() }
+  } finally { URL.revokeObjectURL(image.src) }
 }
 
 /** Draws on a canvas of the page: older iPhones have no other. */
