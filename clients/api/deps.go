@@ -136,6 +136,8 @@ type Deps struct {
 	Ringing   Ringing // nil: no telephone rings for a silent page
 	// Warnings stores and distributes a warning from a file.
 	Warnings func(context.Context, notify.Received) (notify.Taken, error)
+	// Forecast says whom a warning wouldn't reach. Nil means that nothing is known of the ways.
+	Forecast func(*state.View, state.Notice) (notify.Forecast, error)
 	// Current is like Record.View, but includes everything that any node has accepted before. Nil means that this
 	// is the only node.
 	Current func(ctx context.Context, f func(*state.View) error) error

@@ -107,6 +107,9 @@ func (s *Server) previewWarning(_ *http.Request, d notify.WarningDraft) (any, er
 				p.Unknown++
 			}
 		}
+		if err == nil && s.d.Forecast != nil {
+			p.Forecast, err = s.d.Forecast(v, n)
+		}
 		return p, err
 	})
 }
