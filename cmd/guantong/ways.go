@@ -45,6 +45,9 @@ func (s *server) openWays(radio.Deps) ([]transports.Gateway, error) {
 		return s.sender.Receive(ctx, r)
 	}}
 	platform := broadcast.Deps{Numbers: s.broadcastNumbers(), Open: s.library().Open, Played: s.logBroadcast, Log: s.log}
+	platform.Failed = func(ctx context.Context, name, reference string, cause error) error {
+		return s.sender.OutletFailed(ctx, name, reference, cause)
+	}
 	asCAP := capout.Deps{Site: s.cfg.Site.Name, Warnings: capout.Record{Record: s.node, Open: s.library().Open}, Admits: w.admits, Log: s.log}
 	err := errors.Join(
 		addWays(w, "senders", in.Senders, receive, capin.NewSender),

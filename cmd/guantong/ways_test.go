@@ -169,6 +169,10 @@ func TestAWarningComesInAndLeavesByEveryWay(t *testing.T) {
 	if list := o.feed(); strings.Count(list, "<entry>") != 1 || strings.Contains(list, state.NoticeID(w).String()) {
 		t.Errorf("the feed after the cancellation: %s", list)
 	}
+	_, err = o.platform.RefuseLater(ctx, o.gateway("speakers"), o.platform.Got()[1].ID)
+	o.check(err)
+	o.says("/entries", "播发失败（签名验证失败 证书已过期）")
+	o.says("/notice-gaps", "签名验证失败 证书已过期")
 	var gateways struct{ Items []wire.GatewayState }
 	o.check(o.admin.Call(ctx, http.MethodGet, "/gateways", nil, &gateways))
 	if len(gateways.Items) != 8 {

@@ -117,6 +117,19 @@ func (p *Platform) Report(ctx context.Context, to Callback, r broadcast.Result) 
 	if err != nil {
 		return 0, err
 	}
+	return p.post(ctx, to, packet)
+}
+
+// RefuseLater tells a server that a packet which was taken at first has a wrong signature.
+func (p *Platform) RefuseLater(ctx context.Context, to Callback, packet string) (code int, err error) {
+	verdict, err := broadcast.WriteVerdict(p.envelope(), packet, broadcast.CodeBadSignature, "证书已过期")
+	if err != nil {
+		return 0, err
+	}
+	return p.post(ctx, to, verdict)
+}
+
+func (p *Platform) post(ctx context.Context, to Callback, packet broadcast.Written) (code int, err error) {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
 	file, _ := form.CreateFormFile("file", packet.Name) // writing to a buffer doesn't fail

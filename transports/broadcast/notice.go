@@ -1,6 +1,7 @@
 package broadcast
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 // The types of packets that carry no message to play.
 const (
 	TypeAnswer    = "EBDResponse"
+	TypeVerdict   = "EBDNotify" // the final word on a packet, since the first answer is preliminary
 	TypeResult    = "EBMStateResponse"
 	TypeHeartbeat = "ConnectionCheck"
 )
@@ -72,8 +74,8 @@ type Notice struct {
 	*Packet
 	Type    string
 	Answers string // the ID of the packet that it answers, if it says so
-	Code    int    // of an answer; -1 if it has none
-	Text    string // of an answer
+	Code    int    // of an answer or a verdict; -1 if it has none
+	Text    string // explains Code
 	Result  Result
 }
 
@@ -83,7 +85,7 @@ func ReadNotice(data []byte) (Notice, error) {
 	if err != nil {
 		return Notice{}, err
 	}
-	answer, result := root.Child(TypeAnswer), root.Child(TypeResult)
+	answer, result := cmp.Or(root.Child(TypeAnswer), root.Child(TypeVerdict)), root.Child(TypeResult)
 	coverage, _ := strconv.ParseFloat(code(result, "Coverage", "CoverageRate"), 64)
 	if math.IsNaN(coverage) || coverage < 0 || coverage > 1 {
 		coverage = 0
@@ -107,6 +109,13 @@ func WriteAnswer(e Envelope, answers string, code int, text string) (Written, er
 		d.Related = &relatedPacketXML{fusion.Shorten(answers, 64)}
 	}
 	return e.seal(d)
+}
+
+// WriteVerdict returns the packet with which a platform says later how it has handled another one.
+func WriteVerdict(e Envelope, packet string, code int, text string) (Written, error) {
+	return e.seal(dataXML{
+		ID: e.From.packetID(e.Number), Type: TypeVerdict, Related: &relatedPacketXML{packet}, Verdict: &answerXML{code, text},
+	})
 }
 
 // WriteResult returns the packet with which a platform reports on a broadcast.

@@ -8,6 +8,15 @@ import (
 // messagesPerDay is what the last four digits of a message's ID can count.
 const messagesPerDay = 10_000
 
+const beijing, day = 8 * 3600, 24 * 3600 // seconds
+
+// dayOf returns a time on the day for which a number was made.
+func dayOf(number uint64) time.Time { return time.Unix(int64(number/messagesPerDay)*day, 0) }
+
+// playable reports whether a number may be a message's. A platform need not play one whose ID ends in 0000
+// (GD/J 082-2018, table 2).
+func playable(number uint64) bool { return number%messagesPerDay != 0 }
+
 // Numbers gives the packets of one node their numbers. A platform drops a packet whose ID it has seen, so no
 // number may come twice, and no quorum is needed for one.
 //
@@ -31,8 +40,10 @@ func (n *Numbers) next(now time.Time) (uint64, error) {
 	if n.last == 0 {
 		n.last, unread = n.Load()
 	}
-	const beijing, day = 8 * 3600, 24 * 3600
 	n.last = n.inLane(max(n.last+1, uint64(now.Unix()+beijing)*messagesPerDay/day))
+	for !playable(n.last) {
+		n.last = n.inLane(n.last + 1)
+	}
 	if err := n.Save(n.last); err != nil {
 		return n.last, err
 	}

@@ -31,6 +31,31 @@ func TestMessageIDsSurviveNodesRestartsAndClocks(t *testing.T) {
 	}
 }
 
+func TestNoMessageIDEndsInFourZeros(t *testing.T) {
+	midnight := time.Date(2026, 6, 18, 16, 0, 0, 0, time.UTC)
+	for _, lanes := range []int{1, 3, 5} {
+		for lane := range lanes {
+			n := Numbers{
+				Lane: func() (int, int) { return lane, lanes },
+				Load: func() (uint64, error) { return 0, nil }, Save: func(uint64) error { return nil },
+			}
+			number := must(n.next(midnight))
+			if number%10_000 == 0 || number%uint64(lanes) != uint64(lane) {
+				t.Errorf("node %d of %d: %d", lane, lanes, number)
+			}
+			if r := Resource(""); r.messageID(dayOf(number), number) != r.messageID(midnight, number) {
+				t.Errorf("%d is taken for a number of %s", number, dayOf(number))
+			}
+		}
+	}
+	w, e := rainstorm()
+	w.Parts, e.Number, e.Sound = append(w.Parts[:1], w.Parts[0]), 9999, nil
+	packets, _, err := Write(w, e)
+	if err != nil || packets[0].MessageID[31:] != "9999" || packets[1].MessageID[31:] != "0001" {
+		t.Errorf("%+v, %v", packets, err)
+	}
+}
+
 func FuzzNoticesHaveAShare(f *testing.F) {
 	_, e := rainstorm()
 	f.Add(must(WriteResult(e, Result{MessageID: "1", State: Played, Coverage: 0.98})).Data)

@@ -28,6 +28,8 @@ type Deps struct {
 	Open    func(ctx context.Context, hash string) (io.ReadSeekCloser, error) // opens a stored recording
 	// Played takes a result. It may get the same one again.
 	Played func(ctx context.Context, platform string, r Result) error
+	// Failed marks the publication that has a reference as failed, if there is one.
+	Failed func(ctx context.Context, platform, reference string, cause error) error
 	Log    *slog.Logger
 }
 
@@ -41,6 +43,7 @@ type Platform struct {
 	divisions []warning.Division
 	heartbeat time.Duration
 	requests  *rate.Limiter
+	failures  chan Result
 
 	mu   sync.Mutex
 	made []*step // the newest last
@@ -53,7 +56,7 @@ func NewPlatform(s Settings, d Deps) (p *Platform, err error) {
 	}
 	p = &Platform{
 		Filter: outward.Filter{Lowest: s.Lowest}, d: d, heartbeat: cmp.Or(s.Heartbeat, 30*time.Second),
-		requests: rate.NewLimiter(requestsPerSecond, 10*requestsPerSecond),
+		requests: rate.NewLimiter(requestsPerSecond, 10*requestsPerSecond), failures: make(chan Result, maxMade),
 	}
 	p.divisions, _ = s.divisions()
 	if p.envelope, p.key, err = s.keys(); err != nil {
@@ -65,6 +68,9 @@ func NewPlatform(s Settings, d Deps) (p *Platform, err error) {
 
 // Run implements transports.Gateway. Its heartbeats show a dead platform before a warning needs it.
 func (p *Platform) Run(ctx context.Context) error {
+	var marking sync.WaitGroup
+	defer marking.Wait()
+	marking.Go(func() { p.markFailures(ctx) })
 	if p.heartbeat > 0 {
 		for now := range jobs.NowAndEvery(ctx, p.heartbeat) {
 			if err := p.beat(ctx, now); ctx.Err() == nil {

@@ -60,7 +60,7 @@ func TestAnUpdatePlaysTheNewTextAndCancelsTheOld(t *testing.T) {
 		}
 	}
 	got := p.Got()
-	if len(got) != 4 || len(playing) > 0 {
+	if len(got) != 4 || !slices.Equal(playing, []string{"cancel " + got[3].Warning.ID.Identifier}) {
 		t.Fatalf("%d packets; still playing: %v", len(got), playing)
 	}
 	for i := range 2 {
@@ -135,6 +135,29 @@ func TestOnlySignedResultsOfOurMessagesAreTaken(t *testing.T) {
 	}
 	if code, err := p.Report(t.Context(), to, r); code != broadcast.CodeDone || err != nil || len(results) != 1 || <-results != r {
 		t.Errorf("code %d, %v", code, err)
+	}
+}
+
+func TestALateRefusalIsTakenAlsoByANodeThatDidNotSend(t *testing.T) {
+	p := platform(t)
+	sender, _ := gateway(t, p, asItIs)
+	playing, err := sender.Publish(t.Context(), notify.Publication{Warning: outside.Rainstorm("a", time.Now())})
+	if err != nil {
+		t.Fatal(err)
+	}
+	other, results := gateway(t, p, asItIs)
+	door := httptest.NewServer(other)
+	defer door.Close()
+	to := outside.Callback{Client: door.Client(), URL: door.URL}
+	if code, _ := p.RefuseLater(t.Context(), to, "10123"); code != broadcast.CodeIncomplete {
+		t.Errorf("another sender's packet: code %d", code)
+	}
+	if code, err := p.RefuseLater(t.Context(), to, p.Got()[0].ID); code != broadcast.CodeDone || err != nil {
+		t.Fatalf("code %d, %v", code, err)
+	}
+	want := broadcast.Result{MessageID: playing[0], State: broadcast.Failed, Text: "签名验证失败 证书已过期"}
+	if got := <-results; got != want || other.State().Up {
+		t.Errorf("%+v, %+v", got, other.State())
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -22,10 +23,16 @@ const (
 	maxSound   = 4 << 20
 )
 
+// cancelled marks the reference of a packet that cancels. It is kept only for the platform's verdict.
+const cancelled = "cancel "
+
 // step is one packet of a publication. It is kept so that another attempt sends the same IDs, and a platform
 // whose answer was lost doesn't play the warning twice.
 type step struct {
 	id fusion.ID
+	// Platform.mu guards these two, so a verdict never waits for the packet's own request.
+	number    uint64
+	messageID string
 
 	mu     sync.Mutex
 	packet Written // without its data once the platform has it
@@ -35,6 +42,7 @@ type step struct {
 // Publish implements notify.Outlet. Broadcasts have no updates, so it plays the new text and then cancels the
 // old one. If the new one fails, the old one goes on.
 func (p *Platform) Publish(ctx context.Context, x notify.Publication) (playing []string, err error) {
+	x.Earlier = slices.DeleteFunc(slices.Clone(x.Earlier), func(r string) bool { return strings.HasPrefix(r, cancelled) })
 	for i, part := range x.Warning.Parts {
 		if x.Warning.Lifts() || part.AllClear || !p.Severe(part) {
 			continue
@@ -56,13 +64,15 @@ func (p *Platform) Publish(ctx context.Context, x notify.Publication) (playing [
 		return append(playing, x.Earlier...), err
 	}
 	for _, earlier := range x.Earlier {
-		_, failed := p.send(ctx, x.ID.Derive("cancel "+earlier), func(e Envelope) (warning.Warning, Envelope) {
+		id, failed := p.send(ctx, x.ID.Derive("cancel "+earlier), func(e Envelope) (warning.Warning, Envelope) {
 			w := x.Warning
 			w.Kind, w.Scope, e.Cancels = warning.Cancel, warning.Public, earlier
 			return w, e
 		})
 		if failed != nil {
 			playing = append(playing, earlier)
+		} else {
+			playing = append(playing, cancelled+id)
 		}
 		err = worse(err, failed)
 	}
@@ -133,6 +143,9 @@ func (p *Platform) send(ctx context.Context, id fusion.ID, describe func(Envelop
 			return "", err
 		}
 		s.packet = packets[0]
+		p.mu.Lock()
+		s.number, s.messageID = number, s.packet.MessageID
+		p.mu.Unlock()
 	}
 	answer, err := p.post(ctx, s.packet)
 	if err == nil {

@@ -1,13 +1,17 @@
 package broadcast
 
 import (
+	"cmp"
 	"context"
 	"mime"
 	"net/http"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/transports/web"
 )
 
@@ -67,19 +71,87 @@ func (p *Platform) take(ctx context.Context, n Notice) (code int, err error) {
 	if err := n.Verify(p.key); err != nil {
 		return CodeBadSignature, err
 	}
-	r := n.Result
-	switch {
-	case n.Type != TypeResult:
-		return CodeOther, refuse("type_not_taken", "only results are taken, and the packet's type is %.40q", n.Type)
-	case !digits(r.MessageID, messageDigits) || !strings.HasPrefix(r.MessageID, string(p.envelope.From)) || r.State < Untouched:
-		return CodeIncomplete, refuse("bad_result", "the result has no state, or names none of our messages")
-	}
 	ctx, cancel := context.WithTimeout(ctx, recordWithin)
 	defer cancel()
+	switch n.Type {
+	case TypeResult:
+		return p.takeResult(ctx, n.Result)
+	case TypeVerdict:
+		return p.takeVerdict(ctx, n)
+	}
+	return CodeOther, refuse("type_not_taken", "only results are taken, and the packet's type is %.40q", n.Type)
+}
+
+// takeVerdict takes a late refusal like a broadcast that has failed (GD/J 083-2018, 7.16).
+func (p *Platform) takeVerdict(ctx context.Context, n Notice) (code int, err error) {
+	if n.Code == CodeReceived || n.Code == CodeDone {
+		return CodeDone, nil
+	}
+	id := p.messageIn(n.Answers)
+	if id == "" || n.Code < 0 {
+		return CodeIncomplete, refuse("bad_result", "the verdict has no code, or names none of our packets")
+	}
+	why := map[int]string{CodeUnreadable: "解析失败", CodeIncomplete: "内容缺失", CodeBadSignature: "签名验证失败"}[n.Code]
+	if n.Text != why {
+		why = strings.TrimSpace(why + " " + n.Text)
+	}
+	return p.takeResult(ctx, Result{MessageID: id, State: Failed, Text: why})
+}
+
+// messageIn returns the ID of the message in one of our packets, or "". A packet of another node, or from
+// before a restart, is known only by its number, which follows the time of day.
+func (p *Platform) messageIn(packet string) string {
+	written, ours := strings.CutPrefix(packet, "10"+string(p.envelope.From))
+	number, err := strconv.ParseUint(written, 10, 64)
+	if !ours || err != nil {
+		return ""
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if i := slices.IndexFunc(p.made, func(s *step) bool { return s.number == number }); i >= 0 {
+		return p.made[i].messageID
+	}
+	return p.envelope.From.messageID(dayOf(number), number)
+}
+
+func (p *Platform) takeResult(ctx context.Context, r Result) (code int, err error) {
+	if !digits(r.MessageID, messageDigits) || !strings.HasPrefix(r.MessageID, string(p.envelope.From)) || r.State < Untouched {
+		return CodeIncomplete, refuse("bad_result", "the result has no state, or names none of our messages")
+	}
 	if err := p.d.Played(ctx, p.Name(), r); err != nil {
 		return CodeOther, err
 	}
 	p.Count("received")
 	p.Show("last_result", r.String())
+	if r.State == Failed {
+		p.Result(refuse(errRefused.Reason, "%s", r))
+		select {
+		case p.failures <- r:
+		default:
+			return CodeOther, web.ErrTooMany
+		}
+	}
 	return CodeDone, nil
+}
+
+// markFailures tells the record of failed broadcasts. This can't be part of the platform's request, because the
+// platform may make that before it answers ours.
+func (p *Platform) markFailures(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case r := <-p.failures:
+			for ctx.Err() == nil && web.Passing(p.markFailure(ctx, r)) {
+				jobs.Pause(ctx, time.Second)
+			}
+		}
+	}
+}
+
+func (p *Platform) markFailure(ctx context.Context, r Result) error {
+	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+	defer cancel()
+	cause := refuse(errRefused.Reason, "%s", cmp.Or(r.Text, r.State.Name()))
+	return cmp.Or(p.d.Failed(ctx, p.Name(), r.MessageID, cause), p.d.Failed(ctx, p.Name(), cancelled+r.MessageID, cause))
 }

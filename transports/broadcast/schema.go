@@ -38,6 +38,7 @@ type dataXML struct {
 	// One of these is the body.
 	Message   *messageXML   `xml:"EBM"`
 	Answer    *answerXML    `xml:"EBDResponse"`
+	Verdict   *answerXML    `xml:"EBDNotify"`
 	Result    *resultXML    `xml:"EBMStateResponse"`
 	Heartbeat *heartbeatXML `xml:"ConnectionCheck"`
 }

@@ -28,7 +28,8 @@ type Written struct {
 	Data      []byte
 }
 
-// Write returns a packet for each part of a warning, with consecutive numbers, or one packet that cancels.
+// Write returns a packet for each part of a warning, or one packet that cancels. Their numbers count up, and
+// skip those that end in 0000.
 func Write(w warning.Warning, e Envelope) ([]Written, warning.Notes, error) {
 	out := writer{Envelope: e, warning: w}
 	messages, err := out.messages()
@@ -41,8 +42,13 @@ func Write(w warning.Warning, e Envelope) ([]Written, warning.Notes, error) {
 		return nil, nil, refuse("bad_sound", "a sound file fits only a warning that plays a single text")
 	}
 	var packets []Written
-	for i, m := range messages {
-		p, err := out.packet(m, e.Number+uint64(i))
+	number := e.Number
+	for _, m := range messages {
+		if !playable(number) {
+			number++
+		}
+		p, err := out.packet(m, number)
+		number++
 		if err != nil {
 			return nil, nil, err
 		}
