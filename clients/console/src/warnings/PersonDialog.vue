@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted, onUnmounted, ref, shallowRef } from 'vue'
 import type { Placing } from '../calls/store'
-import { resultOf } from '../calls/direction'
+import { resultOf as resultOfCall } from '../calls/direction'
 import { useCalls } from '../calls/store'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
@@ -68,7 +68,7 @@ onMounted(async () => {
       </div>
       <b v-if="live" role="status">{{ $t(`calls.state.${live.state}`) }}</b>
       <b v-else-if="ended" class="warn" role="status" data-testid="person-called">
-        {{ $t('warnings.board.call_ended', { result: resultOf(ended) }) }}
+        {{ $t('warnings.board.call_ended', { result: resultOfCall(ended) }) }}
       </b>
       <label v-if="acts" class="field"><span>{{ $t('warnings.board.note') }}</span><input v-model="note" maxlength="40" data-testid="person-note" /></label>
       <div class="history">
