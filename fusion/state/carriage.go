@@ -15,6 +15,8 @@ const (
 	Arrived      CarriageState = "arrived" // it is in the other site's record
 	ExpiredThere CarriageState = "expired" // its lifetime ended first
 	GivenUp      CarriageState = "evicted" // the store was full
+	// NotEnrolled is never stored: the site shares the group, but this one hasn't enrolled it and so sends nothing.
+	NotEnrolled CarriageState = "not_enrolled"
 )
 
 // Carriage is how far a message or a burst has come on its way to one site.

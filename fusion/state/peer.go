@@ -108,6 +108,8 @@ func (c *change) setPeer(p Peer) error {
 		return nil
 	}
 	c.welcome(p)
+	c.introduceToPeer(p.Site)
+	c.tellEnrolments()
 	return nil
 }
 
@@ -166,6 +168,7 @@ func (c *change) cutPeer(k PeerKey) error {
 	p.Cut = c.at()
 	c.savePeer(p)
 	c.partConferences(k.Site)
+	c.tellEnrolments()
 	return nil
 }
 

@@ -32,6 +32,7 @@ func (c *change) closeSteps(r PlanRun) {
 // closeStep cancels a step that isn't over, or closes what it has opened. It reports whether the step changed.
 // Conferences stay, since people may be talking; warnings too, since they have their own end.
 func (c *change) closeStep(r PlanRun, s *RunStep) bool {
+	c.stopCalling(*s)
 	switch {
 	case s.State == StepWaiting || s.State == StepAsked:
 		s.State, s.Ended = StepCancelled, c.at()
@@ -73,6 +74,13 @@ func (c *change) inPassing(change func() error) {
 func (c *change) stopNotices(ids []fusion.ID) {
 	for _, id := range ids {
 		c.inPassing(func() error { return c.endNotice(NoticeEnding{ID: id, Cause: NoticeStopped}) })
+	}
+}
+
+// stopCalling ends the texts and calls for a message or a task that no longer applies.
+func (c *change) stopCalling(s RunStep) {
+	if !s.Result.Notice.IsZero() {
+		c.stopNotices([]fusion.ID{s.Result.Notice})
 	}
 }
 

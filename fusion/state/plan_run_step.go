@@ -109,6 +109,7 @@ func (c *change) skipStep(x StepChange) error {
 		return conflict("step_state", "the step is %s", s.State)
 	}
 	s.State, s.Ended, s.EndedBy, s.Note = StepSkipped, c.at(), c.cmd.By, x.Text
+	c.stopCalling(s)
 	c.saveStep(s)
 	return nil
 }
@@ -166,6 +167,7 @@ func (c *change) answerStep(x StepChange) error {
 	a.Answered, a.By, a.Text = c.at(), c.cmd.By, x.Text
 	if !slices.ContainsFunc(s.Result.Asked, func(a Asked) bool { return a.Answered == 0 }) {
 		s.State, s.Ended = StepDone, c.at()
+		c.stopCalling(s)
 	}
 	c.saveStep(s)
 	return nil

@@ -175,6 +175,10 @@ type StepOutcome struct {
 	Groups  []fusion.Number `json:"groups,omitempty"` // those that it has opened, or added to a patch
 	Asked   []Asked         `json:"asked,omitempty"`  // those who must answer, sign or confirm
 	Times   *ReportTimes    `json:"times,omitempty"`  // those that it has set for the incident in Objects
+	// Notice is the call list that brings a message or a task to people without a connected page.
+	Notice fusion.ID `json:"notice,omitzero"`
+	// Meant are the people and positions that a message or a task was for, unless there were more than MaxNamed.
+	Meant []fusion.Number `json:"meant,omitempty"`
 }
 
 // Asked is a person or a position that a step waits for.
@@ -193,7 +197,7 @@ const (
 )
 
 func (o StepOutcome) check() error {
-	if len(o.Asked) > MaxAsked || len(o.Objects) > MaxAsked || len(o.Groups) > MaxPatched {
+	if len(o.Asked) > MaxAsked || len(o.Objects) > MaxAsked || len(o.Groups) > MaxPatched || len(o.Meant) > MaxNamed {
 		return bad("bad_outcome", "a step's outcome is too large")
 	}
 	for _, a := range o.Asked {
@@ -203,3 +207,6 @@ func (o StepOutcome) check() error {
 	}
 	return cmp.Or(checkLabel("reason", o.Reason), checkText(o.Detail), checkNames("name", o.Missing))
 }
+
+// namesPeople reports whether the outcome has fields that came with DeliverySince.
+func (o StepOutcome) namesPeople() bool { return !o.Notice.IsZero() || len(o.Meant) > 0 }

@@ -29,6 +29,10 @@ func (c *change) tellAgain(dest fusion.Site, ref string) {
 		c.groupAgain(n, dest)
 	case kind == "unit" && noNumber == nil: // before anything that may refer to it
 		again(c, tUnit.Of(n), func(u Unit) { c.sendUnit(u, uint8(fusion.Flash), to) })
+	case kind == enrolmentRef:
+		again(c, toldEnrolmentKey(dest), func(x enrolmentOp) { c.sendEnrolment(x, dest) })
+	case kind == siteNamesRef:
+		again(c, heardEnrolmentKey(dest), func(x heardEnrolment) { c.sendSiteNames(x, dest) })
 	case noID != nil: // a subject that this version doesn't know
 	case kind == "message":
 		again(c, tMessage.OfID(id), func(m Message) {

@@ -81,6 +81,10 @@ func (c *change) runOp(o *op.Op, seq uint64) error {
 		return applied(c, o, seq, (*change).takeFix)
 	case op.MembersChanged:
 		return applied(c, o, seq, (*change).takeMembers)
+	case op.SharersEnrolled:
+		return applied(c, o, seq, (*change).takeEnrolment)
+	case op.SharersNamed:
+		return applied(c, o, seq, (*change).takeSiteNames)
 	case op.NoticeSent:
 		return applied(c, o, seq, (*change).takeNotice)
 	case op.EvidenceSent:
@@ -147,7 +151,8 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	}
 	c.saveSharers(g.Number, before, without(x.Sites, self.Number))
 	c.noteUnshared(g.Number, before, without(x.Sites, self.Number))
-	c.introduce(g.Number, before, self.Number)
+	c.introduce(g.Number, before)
+	c.tellEnrolments()
 	known := kv.Has(c, tGroup.Of(g.Number))
 	c.defineCopy(g)
 	if known {

@@ -307,19 +307,7 @@ func (c *change) dropRequests(group fusion.Number, only []fusion.Site) {
 }
 
 // Sharings lists all shared groups, ours and other sites', with the other sites that share each.
-func (v *View) Sharings() ([]GroupSharing, error) {
-	return kv.Ask(v.r, func(r kv.Source) (out []GroupSharing) {
-		for _, k := range kv.Keys(r, tShare.Key(), 0) {
-			group := k[:len(k)-4].LastNumber()
-			if n := len(out); n == 0 || out[n-1].Group != group {
-				out = append(out, GroupSharing{Group: group})
-			}
-			last := &out[len(out)-1]
-			last.Sites = append(last.Sites, k.LastSite())
-		}
-		return out
-	})
-}
+func (v *View) Sharings() ([]GroupSharing, error) { return kv.Ask(v.r, sharings) }
 
 // Overlays lists the edits of other sites' groups that were made here.
 func (v *View) Overlays() ([]Overlay, error) { return all[Overlay](v, tEdit.Named("o")) }

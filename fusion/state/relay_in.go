@@ -50,6 +50,9 @@ func (c *change) takeLetters(x RelayTaking) error {
 	l := c.ledger()
 	defer l.Close()
 	l.GoOn()
+	if len(x.Letters) == 0 { // letters may be urgent, so they don't wait for this
+		c.continueIntroduction()
+	}
 	for _, letter := range x.Letters {
 		if !c.Roomy() {
 			return nil

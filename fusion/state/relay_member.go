@@ -333,8 +333,7 @@ func (c *change) welcomeToGroup(group fusion.Number, sites []fusion.Site) {
 	if len(sites) == 0 {
 		return
 	}
-	members := kv.List[Member](c, tMember.Of(group))
-	for _, m := range members {
+	for _, m := range kv.List[Member](c, tMember.Of(group)) {
 		k := memberSetKey(group, m.Unit)
 		if kv.Has(c, k) {
 			continue
@@ -353,31 +352,8 @@ func (c *change) welcomeToGroup(group fusion.Number, sites []fusion.Site) {
 		}
 		return true
 	})
-	c.introduceMembers(members, sites)
+	c.introduceMembers(group, sites)
 	c.sendMembers(x, sites)
-}
-
-// introduceMembers sends our units among the members to other sites, as far as one command has room. The
-// others follow when something refers to them.
-func (c *change) introduceMembers(members []Member, sites []fusion.Site) {
-	for _, m := range members {
-		if !c.Roomy() {
-			return
-		}
-		c.tellUnit(m.Unit, uint8(fusion.Priority), sites)
-	}
-}
-
-// introduce sends our units among the members of another site's group to the sites that have begun to share
-// it.
-func (c *change) introduce(group fusion.Number, before []fusion.Site, self fusion.Site) {
-	now := c.sharers(group)
-	fresh := slices.DeleteFunc(now, func(s fusion.Site) bool { return slices.Contains(before, s) || s == group.Site() })
-	if len(fresh) == 0 {
-		return
-	}
-	members := kv.List[Member](c, tMember.Of(group))
-	c.introduceMembers(slices.DeleteFunc(members, func(m Member) bool { return m.Unit.Site() != self }), fresh)
 }
 
 // partMembers removes the units of sites that no longer share one of our groups.

@@ -101,6 +101,7 @@ func (c *change) saveReport(r Report) {
 	r.Revision = c.next()
 	c.Save(reportKey(r.ID), r)
 	c.Set(r.incidentKey(), kv.Present)
+	c.indexUnarrived(r)
 	c.emit("report", r.ID.String(), r)
 }
 
@@ -154,7 +155,7 @@ func (c *change) releasePhotos(r Report) {
 
 func (c *change) dropReport(r Report) {
 	c.releasePhotos(r)
-	c.Delete(reportKey(r.ID), r.incidentKey(), r.unitKey(), r.waitingKey())
+	c.Delete(reportKey(r.ID), r.incidentKey(), r.unitKey(), r.waitingKey(), unarrivedKey().ID(r.ID))
 	if r.Incoming && kv.IDAt(c, r.threadKey()) == r.Incident {
 		c.Delete(r.threadKey())
 	}

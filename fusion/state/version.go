@@ -50,6 +50,10 @@ func (m *Machine) Since(cmd command.Command) uint32 {
 		if r, err := payload[CallRecord](cmd); err == nil && r.Exercise != "" {
 			return PlansSince
 		}
+	case command.StepProgress:
+		if x, err := payload[StepChange](cmd); err == nil && x.Outcome != nil && x.Outcome.namesPeople() {
+			return DeliverySince
+		}
 	case command.Batch:
 		b, _ := payload[BatchChange](cmd)
 		for _, inner := range b.Commands {
@@ -83,6 +87,9 @@ func (c *change) raiseVersion(v VersionChange) error {
 	c.Save(tVersion.Key(), v)
 	if old < tidySince && v.Version >= tidySince {
 		c.dropPhones()
+	}
+	if old < DeliverySince && v.Version >= DeliverySince {
+		c.beginDeliveries()
 	}
 	for later := old + 1; later <= v.Version; later++ {
 		c.ledger().Unblock(versionRef(later))

@@ -46,6 +46,9 @@ const (
 	PicturesAsked      Type = 55 // a request for a still or a clip, which comes back as a message
 	PicturesRefused    Type = 56 // why the request was refused
 	MembersChanged     Type = 33 // units were added to a shared group, or removed again
+
+	SharersEnrolled Type = 84 // which of the other sites that share a home site's groups the sender has enrolled
+	SharersNamed    Type = 85 // the home site's answer: the names of those that it hasn't
 )
 
 // Limits of what another site may send.

@@ -1,0 +1,196 @@
+package state
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/ledger"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+)
+
+// A site sends only to the sites that it has enrolled, and a group's home site passes nothing on. So each site tells
+// the home site which of the other sharing sites it reaches, and gets the names of the rest.
+
+// enrolmentOp sorts the other sites that share the receiver's groups by whether the sender has enrolled them.
+type enrolmentOp struct {
+	Enrolled []fusion.Site `cbor:"1,keyasint,omitempty"`
+	Missing  []fusion.Site `cbor:"2,keyasint,omitempty"`
+}
+
+// heardEnrolment is a site's latest enrolmentOp.
+type heardEnrolment struct {
+	Op   enrolmentOp `cbor:"1,keyasint"`
+	From stamp       `cbor:"2,keyasint"`
+}
+
+// siteNamesOp names sites that the receiver hasn't enrolled.
+type siteNamesOp struct {
+	Sites []siteNameOp `cbor:"1,keyasint"`
+}
+
+type siteNameOp struct {
+	_    struct{} `cbor:",toarray"`
+	Site fusion.Site
+	Name string
+}
+
+const (
+	enrolmentRef = "enrolment"
+	siteNamesRef = "names"
+)
+
+func toldEnrolmentKey(home fusion.Site) kv.Key { return tEdit.Named("t").Site(home) }
+func heardEnrolmentKey(s fusion.Site) kv.Key   { return tEdit.Named("h").Site(s) }
+func hearsayNameKey(s fusion.Site) kv.Key      { return tEdit.Named("n").Site(s) }
+
+// tellEnrolments tells each home site of a shared group what has changed in its enrolmentOp.
+func (c *change) tellEnrolments() {
+	if clusterVersion(c) < DeliverySince || c.terminal() {
+		return
+	}
+	self, others := c.self().Number, make(map[fusion.Site][]fusion.Site)
+	for _, x := range sharings(c) {
+		if home := x.Group.Site(); home != self {
+			others[home] = append(others[home], without(x.Sites, home)...)
+		}
+	}
+	for _, home := range c.livePeers(slices.Collect(maps.Keys(others))) {
+		sites := slices.Compact(slices.Sorted(slices.Values(others[home])))
+		sites = sites[:min(len(sites), maxPeers)]
+		x := enrolmentOp{Enrolled: c.livePeers(sites)}
+		x.Missing = without(sites, x.Enrolled...)
+		old, _ := kv.Get[enrolmentOp](c, toldEnrolmentKey(home))
+		if !slices.Equal(old.Enrolled, x.Enrolled) || !slices.Equal(old.Missing, x.Missing) {
+			c.Save(toldEnrolmentKey(home), x)
+			c.sendEnrolment(x, home)
+		}
+	}
+}
+
+func (c *change) sendEnrolment(x enrolmentOp, home fusion.Site) {
+	c.sendAboutSites(op.SharersEnrolled, enrolmentRef, x, home)
+}
+
+func (c *change) sendAboutSites(t op.Type, about string, payload any, to fusion.Site) {
+	o := op.Op{ID: c.ownOpID(about, to), Type: t, Precedence: uint8(fusion.Priority)}
+	c.send(ledger.Letter{Op: o, About: about, Stays: true}, payload, []fusion.Site{to})
+}
+
+func (c *change) takeEnrolment(x enrolmentOp, o *op.Op, seq uint64) error {
+	if clusterVersion(c) < DeliverySince {
+		return errLater
+	}
+	if len(x.Enrolled)+len(x.Missing) > maxPeers {
+		return bad("bad_payload", "an enrolment names at most %d sites", maxPeers)
+	}
+	now := heardEnrolment{Op: x, From: stamp{Incarnation: o.Incarnation, Revision: seq}}
+	if old, there := kv.Get[heardEnrolment](c, heardEnrolmentKey(o.Origin)); there && !old.From.before(now.From) {
+		return nil
+	}
+	c.Save(heardEnrolmentKey(o.Origin), now)
+	c.sendSiteNames(now, o.Origin)
+	return nil
+}
+
+// sendSiteNames names the missing sites that share one of our groups with the asking site, and no others.
+func (c *change) sendSiteNames(asked heardEnrolment, to fusion.Site) {
+	self, fellows := c.self().Number, make(map[fusion.Site]bool)
+	for _, x := range sharings(c) {
+		if x.Group.Site() == self && slices.Contains(x.Sites, to) {
+			for _, s := range x.Sites {
+				fellows[s] = true
+			}
+		}
+	}
+	var names siteNamesOp
+	for _, s := range asked.Op.Missing {
+		if fellows[s] {
+			names.Sites = append(names.Sites, siteNameOp{Site: s, Name: c.peerOf(s).Name})
+		}
+	}
+	if len(names.Sites) > 0 {
+		c.sendAboutSites(op.SharersNamed, siteNamesRef, names, to)
+	}
+}
+
+// takeSiteNames keeps only the names that we have asked this site for.
+func (c *change) takeSiteNames(x siteNamesOp, o *op.Op, _ uint64) error {
+	if clusterVersion(c) < DeliverySince {
+		return errLater
+	}
+	asked, _ := kv.Get[enrolmentOp](c, toldEnrolmentKey(o.Origin))
+	for _, s := range x.Sites {
+		if err := checkName("site's name", s.Name); err != nil {
+			return err
+		}
+		if slices.Contains(asked.Missing, s.Site) {
+			c.Save(hearsayNameKey(s.Site), s.Name)
+		}
+	}
+	return nil
+}
+
+// SiteName returns the name of another site, also of one that only shares a group with us. It is empty if the name
+// isn't known.
+func (v *View) SiteName(s fusion.Site) (string, error) {
+	return kv.Ask(v.r, func(r kv.Source) string {
+		if p, there := kv.Get[Peer](r, tPeer.OfSite(s)); there {
+			return p.Name
+		}
+		name, _ := kv.Get[string](r, hearsayNameKey(s))
+		return name
+	})
+}
+
+// SharingGap says that the messages, orders and recordings of one site in a shared group don't reach some others.
+type SharingGap struct {
+	Group      fusion.Number `json:"group"`
+	From       fusion.Site   `json:"from"`
+	NotReached []fusion.Site `json:"not_reached,omitempty"` // From hasn't enrolled them
+	// Unknown are the sites of which From hasn't said yet whether it has enrolled them.
+	Unknown []fusion.Site `json:"unknown,omitempty"`
+}
+
+// SharingGaps lists this site's own gaps, and for its own groups those of all sites that share them.
+func (v *View) SharingGaps() ([]SharingGap, error) {
+	return kv.Ask(v.r, func(r kv.Source) (out []SharingGap) {
+		self, _ := kv.Get[Site](r, tSite.Key())
+		for _, x := range sharings(r) {
+			gaps := []SharingGap{{Group: x.Group, From: self.Number}}
+			for _, s := range x.Sites {
+				if p, _ := kv.Get[Peer](r, tPeer.OfSite(s)); !p.live() {
+					gaps[0].NotReached = append(gaps[0].NotReached, s)
+				} else if x.Group.Site() == self.Number {
+					gaps = append(gaps, gapOf(r, x, s))
+				}
+			}
+			out = append(out, slices.DeleteFunc(gaps, func(g SharingGap) bool {
+				return len(g.NotReached)+len(g.Unknown) == 0
+			})...)
+		}
+		return out
+	})
+}
+
+func gapOf(r kv.Source, x GroupSharing, from fusion.Site) SharingGap {
+	heard, _ := kv.Get[heardEnrolment](r, heardEnrolmentKey(from))
+	rest := without(without(x.Sites, from), heard.Op.Enrolled...)
+	gap := SharingGap{Group: x.Group, From: from, Unknown: without(rest, heard.Op.Missing...)}
+	gap.NotReached = without(rest, gap.Unknown...)
+	return gap
+}
+
+// sharings lists all shared groups, with the other sites that share each.
+func sharings(r kv.Source) (out []GroupSharing) {
+	for _, k := range kv.Keys(r, tShare.Key(), 0) {
+		group := k[:len(k)-4].LastNumber()
+		if n := len(out); n == 0 || out[n-1].Group != group {
+			out = append(out, GroupSharing{Group: group})
+		}
+		last := &out[len(out)-1]
+		last.Sites = append(last.Sites, k.LastSite())
+	}
+	return out
+}

@@ -1,0 +1,116 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+)
+
+// DeliverySince is the cluster version that added pending introductions, enrolments, the index of reports that
+// haven't arrived, and the call list of a plan's step.
+const DeliverySince = 10
+
+// introduction is the rest of a group's members, which one command had no room to send to other sites.
+type introduction struct {
+	Sites []fusion.Site `cbor:"1,keyasint"`
+	Next  fusion.Number `cbor:"2,keyasint,omitempty"` // the first member that is left
+	// Anew are newly enrolled sites. Units may be marked as sent to them, though nothing left before the enrolment.
+	Anew []fusion.Site `cbor:"3,keyasint,omitempty"`
+}
+
+func introductionsKey() kv.Key { return tEdit.Named("i") }
+
+// introduceMembers sends our units among a group's members to other sites. Later commands send those that this one
+// has no room for.
+func (c *change) introduceMembers(group fusion.Number, sites []fusion.Site) {
+	if next := c.introduceFrom(group, introduction{Sites: sites}); next != 0 && clusterVersion(c) >= DeliverySince {
+		c.introduceLater(group, introduction{Sites: sites})
+	}
+}
+
+// introduceFrom sends the members that are left, and returns the first one that it had no room for, or 0.
+func (c *change) introduceFrom(group fusion.Number, x introduction) fusion.Number {
+	self := c.self().Number
+	for _, k := range kv.Keys(c, tMember.Of(group), 0) {
+		unit := k.LastNumber()
+		if unit < x.Next || unit.Site() != self {
+			continue
+		}
+		if !c.Roomy() {
+			return unit
+		}
+		for _, s := range x.Anew {
+			c.Delete(toldKey(unit).Site(s))
+		}
+		c.tellUnit(unit, uint8(fusion.Priority), x.Sites)
+	}
+	return 0
+}
+
+// introduceLater queues a group's members for some sites. An introduction that is under way starts again.
+func (c *change) introduceLater(group fusion.Number, x introduction) {
+	k := introductionsKey().Number(group)
+	old, _ := kv.Get[introduction](c, k)
+	c.Save(k, introduction{Sites: c.livePeers(append(old.Sites, x.Sites...)), Anew: c.livePeers(append(old.Anew, x.Anew...))})
+}
+
+// continueIntroduction goes on with the first group in the queue.
+func (c *change) continueIntroduction() {
+	for _, k := range kv.Keys(c, introductionsKey(), 1) {
+		x, _ := kv.Get[introduction](c, k)
+		group := k.LastNumber()
+		x.Sites = slices.DeleteFunc(c.livePeers(x.Sites), func(s fusion.Site) bool { return !c.sharedWith(group, s) })
+		if x.Next = c.introduceFrom(group, x); x.Next == 0 {
+			c.Delete(k)
+		} else {
+			c.Save(k, x)
+		}
+	}
+}
+
+// introduce sends our units among the members of another site's group to the sites that have begun to share it.
+func (c *change) introduce(group fusion.Number, before []fusion.Site) {
+	fresh := without(without(c.sharers(group), before...), group.Site())
+	if clusterVersion(c) >= DeliverySince {
+		fresh = c.livePeers(fresh) // the others get the members when they are enrolled
+	}
+	if len(fresh) > 0 {
+		c.introduceMembers(group, fresh)
+	}
+}
+
+// introduceToPeer queues the members of all groups that a newly enrolled site shares with us already.
+func (c *change) introduceToPeer(s fusion.Site) {
+	if clusterVersion(c) < DeliverySince || c.terminal() {
+		return
+	}
+	for _, x := range sharings(c) {
+		if slices.Contains(x.Sites, s) {
+			c.introduceLater(x.Group, introduction{Sites: []fusion.Site{s}, Anew: []fusion.Site{s}})
+		}
+	}
+}
+
+// beginDeliveries catches up on what earlier cluster versions didn't keep.
+func (c *change) beginDeliveries() {
+	if c.terminal() {
+		return
+	}
+	for _, x := range sharings(c) {
+		c.introduceLater(x.Group, introduction{Sites: x.Sites})
+	}
+	c.tellEnrolments()
+	for _, r := range unarrivedInChains(c) {
+		c.indexUnarrived(r)
+	}
+}
+
+// Unblocked reports whether work is left that had no room in earlier commands. A RelayTaking without letters
+// continues it.
+func (v *View) Unblocked() (bool, error) {
+	if left, err := v.View.Unblocked(); left || err != nil {
+		return left, err
+	}
+	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Any(r, introductionsKey()) })
+}

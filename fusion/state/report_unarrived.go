@@ -1,0 +1,48 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion/kv"
+)
+
+func unarrivedKey() kv.Key { return tReport.Named("p") }
+
+// indexUnarrived keeps a report in the index until the site above has it, even if its incident is closed first.
+func (c *change) indexUnarrived(r Report) {
+	if clusterVersion(c) < DeliverySince || r.Incoming {
+		return
+	}
+	if k := unarrivedKey().ID(r.ID); r.State == ReportSigned {
+		c.Set(k, kv.Present)
+	} else {
+		c.Delete(k)
+	}
+}
+
+// unarrivedInChains finds the signed reports of open incidents without the index.
+func unarrivedInChains(r kv.Source) (out []Report) {
+	for _, ch := range activeChains(r) {
+		for _, x := range reportsOf(r, ch.Incident) {
+			if x.State == ReportSigned {
+				out = append(out, x)
+			}
+		}
+	}
+	return out
+}
+
+// UnarrivedReports lists our signed reports of which nobody above has said yet that they have it. A report that goes
+// on paper is listed only while its incident is open.
+func (v *View) UnarrivedReports() ([]Report, error) {
+	return kv.Ask(v.r, func(r kv.Source) (out []Report) {
+		if clusterVersion(r) < DeliverySince {
+			return unarrivedInChains(r)
+		}
+		for _, k := range kv.Keys(r, unarrivedKey(), 0) {
+			x, _ := kv.Get[Report](r, reportKey(k.LastID()))
+			if x.To != 0 || kv.Has(r, tIncidentOpen.OfID(x.Incident)) {
+				out = append(out, x)
+			}
+		}
+		return out
+	})
+}

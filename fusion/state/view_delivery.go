@@ -1,0 +1,26 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+)
+
+// MemberNumbers lists a group's members by number. Unlike Members it includes those of other sites whose units
+// aren't known here.
+func (v *View) MemberNumbers(group fusion.Number) ([]fusion.Number, error) {
+	return kv.Ask(v.r, func(r kv.Source) (out []fusion.Number) {
+		for _, k := range kv.Keys(r, tMember.Of(group), 0) {
+			out = append(out, k.LastNumber())
+		}
+		kv.Each(r, tEdit.Named("m").Number(group), nil, false, func(k kv.Key, set memberSet) bool {
+			if unit := k.LastNumber(); len(set.Adds) > 0 && sharedBy(r, group, unit.Site()) {
+				out = append(out, unit)
+			}
+			return true
+		})
+		slices.Sort(out)
+		return slices.Compact(out)
+	})
+}
