@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -24,11 +25,30 @@ func (s *Server) listEdits(_ *http.Request) (any, error) {
 			return err
 		}
 		out.Shared = append(out.Shared, shared...)
+		if err := addGaps(v, &out); err != nil {
+			return err
+		}
 		requests, err := v.GroupRequests()
 		out.Overlays, out.Requests = append(out.Overlays, overlays...), append(out.Requests, requests...)
 		return err
 	})
 	return out, err
+}
+
+func addGaps(v *state.View, out *wire.Edits) error {
+	gaps, err := v.SharingGaps()
+	out.Gaps, out.Sites = pageOf(gaps).Items, []wire.SiteName{}
+	named := make(map[fusion.Site]bool)
+	for _, g := range gaps {
+		for _, site := range slices.Concat(g.NotReached, g.Unknown) {
+			if err == nil && !named[site] {
+				x := wire.SiteName{Site: site}
+				x.Name, err = v.SiteName(site)
+				out.Sites, named[site] = append(out.Sites, x), true
+			}
+		}
+	}
+	return err
 }
 
 // mayEdit checks that the caller may decide about groups, as a dispatcher or an administrator.

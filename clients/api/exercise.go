@@ -36,7 +36,7 @@ func (s *Server) exercises() []route {
 		{method: "GET", path: v1 + "/exercises/{id}/injects", guard: settled, right: write, serve: withID(s.listInjects)},
 		{method: "POST", path: v1 + "/exercises/{id}/injects/{inject}/play", guard: settled, right: write, limit: 1 << 10, serve: s.changeInject(false)},
 		{method: "POST", path: v1 + "/exercises/{id}/injects/{inject}/drop", guard: settled, right: write, limit: 1 << 10, serve: s.changeInject(true)},
-		{method: "GET", path: v1 + "/exercises/{id}/review", guard: settled, right: read, serve: reviewAsJSON(s.reviewExercise)},
+		{method: "GET", path: v1 + "/exercises/{id}/review", guard: settled, right: read, serve: s.reviewAsJSON(s.reviewExercise)},
 		{method: "GET", path: v1 + "/exercises/{id}/review/file", guard: settled, right: identity.Export, serve: s.reviewAsFile(s.reviewExercise)},
 	}
 }

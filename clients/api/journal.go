@@ -12,6 +12,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/journal/mp4"
@@ -40,7 +41,7 @@ func (s *Server) listBursts(r *http.Request) (any, error) {
 				break
 			}
 			var some []state.Carriage
-			some, err = v.Carriages(b.ID)
+			some, err = delivery.Carriages(v, b.ID, b.Talker, b.Groups, b.Start)
 			out.Carriages = append(out.Carriages, some...)
 		}
 		return out, err
@@ -96,7 +97,13 @@ func (s *Server) getBurst(r *http.Request, id fusion.ID) (any, error) {
 
 // burstCarriage tells which other sites heard a burst live, got it later, or don't have it yet.
 func (s *Server) burstCarriage(r *http.Request, id fusion.ID) (any, error) {
-	return carriage(s, r, id, seenBurst)
+	return s.carriage(r, func(v *state.View, st *sight) ([]state.Carriage, error) {
+		b, err := seenBurst(v, st, id)
+		if err != nil {
+			return nil, err
+		}
+		return delivery.Carriages(v, b.ID, b.Talker, b.Groups, b.Start)
+	})
 }
 
 func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {

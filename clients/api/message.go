@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -198,7 +199,7 @@ func receiptsFor(v *state.View, st *sight, list []state.Message) ([]state.Receip
 // message goes to few sites.
 func carriagesFor(v *state.View, list []state.Message) (out []state.Carriage, err error) {
 	for _, m := range list {
-		some, err := v.Carriages(m.ID)
+		some, err := delivery.Carriages(v, m.ID, m.From, m.To, m.At)
 		if err != nil {
 			return nil, err
 		}

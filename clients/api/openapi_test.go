@@ -187,6 +187,7 @@ func operations() map[string]operation {
 	maps.Copy(m, peopleOperations())
 	maps.Copy(m, phoneOperations())
 	maps.Copy(m, planOperations())
+	maps.Copy(m, deliveryOperations())
 	for _, d := range deeds() {
 		m["POST /calls/{id}/"+d.name] = operation{"Do with a call: " + d.name + ".", callBody{}, wire.CallInfo{}, ""}
 	}

@@ -40,7 +40,7 @@ func (s *Server) plans() []route {
 		{method: "POST", path: v1 + "/plan-runs/{id}/steps/{step}/skip", guard: settled, right: write, limit: 8 << 10, serve: withIDBody(s.skipStep)},
 		{method: "POST", path: v1 + "/plan-runs/{id}/steps/{step}/repeat", guard: settled, right: write, limit: 1 << 10, serve: withID(s.repeatStep)},
 		{method: "POST", path: v1 + "/plan-runs/{id}/steps/{step}/answer", guard: settled, limit: 8 << 10, serve: withIDBody(s.answerStep)},
-		{method: "GET", path: v1 + "/plan-runs/{id}/review", guard: settled, right: read, serve: reviewAsJSON(s.reviewRun)},
+		{method: "GET", path: v1 + "/plan-runs/{id}/review", guard: settled, right: read, serve: s.reviewAsJSON(s.reviewRun)},
 		{method: "GET", path: v1 + "/plan-runs/{id}/review/file", guard: settled, right: identity.Export, serve: s.reviewAsFile(s.reviewRun)},
 		{method: "GET", path: v1 + "/tasks", guard: settled, serve: answer(s.listTasks)},
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -171,8 +172,21 @@ func (s *Server) reviewRun(_ *http.Request, id fusion.ID) (plan.Review, error) {
 	return view(s, func(v *state.View) (plan.Review, error) { return plan.ReviewRun(v, id, state.MillisOf(s.d.Now())) })
 }
 
-func reviewAsJSON(review reviewer) serveFunc {
-	return withID(func(r *http.Request, id fusion.ID) (any, error) { return review(r, id) })
+// reviewWithDeliveries makes a review, and adds whom its steps have reached.
+func (s *Server) reviewWithDeliveries(review reviewer, r *http.Request, id fusion.ID) (plan.Review, error) {
+	x, err := review(r, id)
+	if err != nil {
+		return x, err
+	}
+	return readDeliveries(s, callerOf(r), func(v *state.View, reader *delivery.Reader) (plan.Review, error) {
+		reader.Names = state.MaxAsked
+		err := x.AddDeliveries(v, reader)
+		return x, err
+	})
+}
+
+func (s *Server) reviewAsJSON(review reviewer) serveFunc {
+	return withID(func(r *http.Request, id fusion.ID) (any, error) { return s.reviewWithDeliveries(review, r, id) })
 }
 
 func (s *Server) reviewAsFile(review reviewer) serveFunc {
@@ -181,7 +195,7 @@ func (s *Server) reviewAsFile(review reviewer) serveFunc {
 		if err != nil {
 			return err
 		}
-		x, err := review(r, id)
+		x, err := s.reviewWithDeliveries(review, r, id)
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -14,18 +15,26 @@ import (
 // who were late.
 func (w *stepWork) sendMessage() error {
 	sign := w.step.Step.Within > 0
-	if sign {
-		w.ask(slices.DeleteFunc(slices.Clone(w.members), fusion.Number.InBook))
+	called, err := w.textAndCall(w.step.Step.Title, sign)
+	if err = cmp.Or(err, w.noteMeant(called)); err != nil {
+		return err
 	}
-	to := w.numbered(w.to)
-	if len(to) == 0 {
+	to := w.numbered(apartFrom(w.to, called))
+	if len(to)+len(called) == 0 {
 		return errNobody
+	}
+	if sign {
+		w.ask(keep(w.members, func(n fusion.Number) bool { return !n.InBook() || slices.Contains(called, n) }))
 	}
 	return w.write(to, w.text, sign)
 }
 
-// giveTask asks people for something by a deadline. Those without a number are asked too: a dispatcher must
-// telephone them, and enters their answers.
+// apartFrom leaves out the people without a number whom a call list looks after, since they aren't missing.
+func apartFrom(list, called []fusion.Number) []fusion.Number {
+	return keep(list, func(n fusion.Number) bool { return !n.InBook() || !slices.Contains(called, n) })
+}
+
+// giveTask asks people for something by a deadline. A dispatcher enters the answers of those without a page.
 func (w *stepWork) giveTask() error {
 	switch {
 	case len(w.members) == 0:
@@ -33,9 +42,14 @@ func (w *stepWork) giveTask() error {
 	case len(w.members) > state.MaxAsked:
 		return bad("too_many_asked", "a task is for at most %d people, not %d", state.MaxAsked, len(w.members))
 	}
+	title := "【任务】" + w.step.Step.Title
+	by := "（请于" + time.UnixMilli(int64(w.step.Deadline())).In(fusion.Beijing()).Format("1月2日15:04") + "前反馈）"
+	called, err := w.textAndCall(title+by, true) // a short text loses its end, so the deadline comes first
+	if err = cmp.Or(err, w.noteMeant(called)); err != nil {
+		return err
+	}
 	w.ask(w.members)
-	by := time.UnixMilli(int64(w.step.Deadline())).In(fusion.Beijing()).Format("1月2日15:04")
-	return w.write(w.numbered(w.members), "【任务】"+w.step.Step.Title+"："+w.text+"（请于"+by+"前反馈）", true)
+	return w.write(w.numbered(apartFrom(w.members, called)), title+"："+w.text+by, true)
 }
 
 // ask notes whom the step waits for.

@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -73,24 +74,24 @@ func (s *Server) findSite(r *http.Request) (any, error) {
 
 // listCarriage tells how far a message has come on its way to each other site.
 func (s *Server) listCarriage(r *http.Request, id fusion.ID) (any, error) {
-	return carriage(s, r, id, seenMessage)
-}
-
-// carriage tells how far something has come, if the caller may see it.
-func carriage[T any](s *Server, r *http.Request, id fusion.ID, seen func(*state.View, *sight, fusion.ID) (T, error)) (any, error) {
-	names := make(map[fusion.Site]string)
-	found, err := see(s, callerOf(r), func(v *state.View, st *sight) ([]state.Carriage, error) {
-		if _, err := seen(v, st, id); err != nil {
-			return nil, err
-		}
-		peers, err := v.Peers()
-		for _, p := range peers {
-			names[p.Site] = p.Name
-		}
+	return s.carriage(r, func(v *state.View, st *sight) ([]state.Carriage, error) {
+		m, err := seenMessage(v, st, id)
 		if err != nil {
 			return nil, err
 		}
-		return v.Carriages(id)
+		return delivery.Carriages(v, m.ID, m.From, m.To, m.At)
+	})
+}
+
+// carriage adds the sites' names and the routes to the carriages that read finds.
+func (s *Server) carriage(r *http.Request, read func(*state.View, *sight) ([]state.Carriage, error)) (any, error) {
+	names := make(map[fusion.Site]string)
+	found, err := see(s, callerOf(r), func(v *state.View, st *sight) ([]state.Carriage, error) {
+		found, err := read(v, st)
+		for i := 0; i < len(found) && err == nil; i++ {
+			names[found[i].Site], err = v.SiteName(found[i].Site)
+		}
+		return found, err
 	})
 	if err != nil {
 		return nil, err

@@ -115,6 +115,7 @@ func (s *Server) gather() (out wire.Situation, err error) {
 	if live.Sites, err = s.siteStates(); err != nil {
 		return out, err
 	}
+	live.Reach = s.reachBy(live.Sites)
 	here := situation.WithoutFaults(s.status())
 	for i := range live.Nodes {
 		if live.Nodes[i].Here {

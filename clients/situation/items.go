@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -25,13 +26,15 @@ type Live struct {
 	Calls     []wire.CallInfo
 	Talks     []wire.TalkState // groups in which somebody talks
 	Seen      []state.Seen     // when units were last online, as this node knows it
-	LoggedOut map[string]bool  // users who left on purpose
+	Reach     delivery.Live
+	LoggedOut map[string]bool // users who left on purpose
 }
 
 type gathering struct {
 	Live
-	v   *state.View
-	out *wire.Situation
+	v      *state.View
+	out    *wire.Situation
+	reader *delivery.Reader
 }
 
 // Gather adds the present situation to out, which has its time already.
@@ -42,11 +45,12 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	}
 	out.Site, out.Exercise = site.Name, site.Exercise
 	out.Items, out.Counts = []wire.SituationItem{}, map[string]int{}
-	g := &gathering{live, v, out}
+	g := &gathering{live, v, out, delivery.NewReader(v, live.Reach)}
+	g.reader.Names = mostNames
 	g.sites()
 	g.nodes()
 	g.gateways()
-	for _, part := range []func() error{g.alerts, g.incidents, g.orders, g.calls, g.people, g.talks, g.requests, g.unsigned} {
+	for _, part := range []func() error{g.alerts, g.incidents, g.orders, g.calls, g.people, g.talks, g.requests, g.unsigned, g.reports, g.steps} {
 		if err := part(); err != nil {
 			return err
 		}
@@ -171,8 +175,8 @@ func (g *gathering) orders() error {
 				x.Names = append(x.Names, cmp.Or(e.Name, g.name(e.Unit)))
 			}
 		}
-		if x.Count == 0 {
-			x.State = "confirmed"
+		if err := g.addBeyondList(&x, r); err != nil {
+			return err
 		}
 		items = append(items, x)
 	}

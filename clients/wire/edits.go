@@ -15,6 +15,16 @@ type Edits struct {
 	// Shared tells which other sites have a group. Speech in groups that are patched to it is heard there
 	// too.
 	Shared []state.GroupSharing `json:"shared"`
+	// Gaps tell which sites don't reach each other in a shared group: this site's own, and all in its own groups.
+	Gaps []state.SharingGap `json:"gaps"`
+	// Sites names the sites in Gaps, also those that aren't enrolled here.
+	Sites []SiteName `json:"sites"`
+}
+
+// SiteName is another site's name.
+type SiteName struct {
+	Site fusion.Site `json:"site"`
+	Name string      `json:"name"`
 }
 
 // EditAnswer accepts or refuses another site's request to edit a group.

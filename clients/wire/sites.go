@@ -79,7 +79,7 @@ type CarriageInfo struct {
 	Message fusion.ID           `json:"message"`
 	Site    fusion.Site         `json:"site"`
 	Name    string              `json:"name"`
-	State   state.CarriageState `json:"state"` // waiting, arrived, expired, evicted
+	State   state.CarriageState `json:"state"` // waiting, arrived, expired, evicted, not_enrolled
 	At      state.Millis        `json:"at"`
 	// Handed is, for a waiting message, the neighbour that has already taken it: the site itself or one that
 	// forwards.

@@ -148,29 +148,6 @@ func (s *server) placeSite(ctx context.Context, words []string) (string, error) 
 	return fmt.Sprintf("this site is at %s, under site %d", cmp.Or(p.Code, "no division"), p.Parent), nil
 }
 
-// shareGroup sets which sites share a group of ours.
-func (s *server) shareGroup(ctx context.Context, group string, with []string) (string, error) {
-	n, err := fusion.ParseNumber(group, s.cfg.Site.Number)
-	if err != nil {
-		return "", err
-	}
-	x := state.GroupSharing{Group: n}
-	for _, word := range with {
-		site, err := siteNumber(word)
-		if err != nil {
-			return "", err
-		}
-		x.Sites = append(x.Sites, site)
-	}
-	if err := s.order(ctx, command.GroupShare, x); err != nil {
-		return "", err
-	}
-	if len(x.Sites) == 0 {
-		return fmt.Sprintf("group %s is ours alone", n), nil
-	}
-	return fmt.Sprintf("group %s is shared with sites %v", n, x.Sites), nil
-}
-
 func (s *server) listSites() (string, error) {
 	list, err := s.sites.All()
 	var out strings.Builder
@@ -195,7 +172,8 @@ func (s *server) listSites() (string, error) {
 	if len(list) == 0 {
 		out.WriteString("no other site is enrolled\n")
 	}
-	return strings.TrimSuffix(out.String(), "\n"), err
+	gaps, unread := s.describeGaps(0)
+	return strings.TrimSuffix(out.String(), "\n") + gaps, cmp.Or(err, unread)
 }
 
 // placed describes a site's division and the site above it, for a line of the list.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -39,6 +40,8 @@ type ReviewLine struct {
 	Reason   string          `json:"reason,omitempty"` // why it failed
 	Detail   string          `json:"detail,omitempty"`
 	Missing  []string        `json:"missing,omitempty"`
+	// Delivery tells whom the step has reached. If its Done is false, the step isn't complete, whatever State says.
+	Delivery *delivery.Summary `json:"delivery,omitempty"`
 }
 
 // LateAnswer is somebody who missed a deadline.
@@ -102,6 +105,10 @@ func answers(v *state.View, s state.RunStep) []state.Asked {
 	asked := slices.Clone(s.Result.Asked)
 	site, _ := v.Site()
 	for i, a := range asked {
+		if s.Step.Kind == state.MessageStep { // a key or a reply counts as a signature
+			r, _, _ := v.Recipient(s.Result.Notice, site.Number, a.Number)
+			asked[i].Answered = r.Confirmed.At
+		}
 		for _, object := range s.Result.Objects {
 			switch s.Step.Kind {
 			case state.MessageStep:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/typed"
 )
@@ -25,7 +26,7 @@ func (r Review) WriteCSV(w io.Writer) error {
 	}
 	rows := [][]string{
 		{"复盘", state.MarkedText(r.Exercise, r.Name), "开始", clock(r.Began), "结束", clock(r.Ended)},
-		{"预案", "序号", "级别", "事项", "状态", "操作人", "应执行", "完成", "用时（秒）", "时限", "已反馈", "应反馈", "超时", "失败原因", "未找到", "备注"},
+		{"预案", "序号", "级别", "事项", "状态", "操作人", "应执行", "完成", "用时（秒）", "时限", "已反馈", "应反馈", "超时", "失败原因", "未找到", "备注", "未送达"},
 	}
 	names := make(map[fusion.ID]string)
 	for _, run := range r.Runs {
@@ -36,7 +37,7 @@ func (r Review) WriteCSV(w io.Writer) error {
 	}
 	for _, run := range r.Runs {
 		for _, c := range run.Changes {
-			rows = append(rows, []string{run.Name, "", LevelName(c.Level), "响应级别", "", c.By, clock(c.At), "", "", "", "", "", "", "", "", c.Note})
+			rows = append(rows, []string{run.Name, "", LevelName(c.Level), "响应级别", "", c.By, clock(c.At), "", "", "", "", "", "", "", "", c.Note, ""})
 		}
 	}
 	out := csv.NewWriter(w)
@@ -53,7 +54,10 @@ func (l ReviewLine) row(plan string) []string {
 	if l.Run.IsZero() {
 		level = ""
 	}
-	if l.State == state.StepDone {
+	word := stateWords[l.State]
+	if l.incomplete() {
+		word, l.Ended = "未全部送达", 0
+	} else if l.State == state.StepDone {
 		took = fmt.Sprintf("%.1f", float64(max(l.Ended-l.Due, 0))/1000)
 	}
 	if l.Asked > 0 {
@@ -67,8 +71,26 @@ func (l ReviewLine) row(plan string) []string {
 			late = append(late, fmt.Sprintf("%s（迟 %d 秒）", a.Name, (a.Answered-l.Deadline+999)/1000))
 		}
 	}
-	return []string{cmp.Or(plan, "导调事件"), fmt.Sprint(l.N), level, l.Title, stateWords[l.State], l.By, clock(l.Due), clock(l.Ended), took, clock(l.Deadline),
-		answered, asked, strings.Join(late, "、"), strings.TrimSpace(l.Reason + " " + l.Detail), strings.Join(l.Missing, "、"), l.Note}
+	return []string{cmp.Or(plan, "导调事件"), fmt.Sprint(l.N), level, l.Title, word, l.By, clock(l.Due), clock(l.Ended), took, clock(l.Deadline),
+		answered, asked, strings.Join(late, "、"), strings.TrimSpace(l.Reason + " " + l.Detail), strings.Join(l.Missing, "、"), l.Note,
+		l.unreached()}
+}
+
+// unreached names the sites and people that the step didn't reach, besides those that it didn't find.
+func (l ReviewLine) unreached() string {
+	if l.Delivery == nil {
+		return ""
+	}
+	var names []string
+	for _, x := range l.Delivery.Unreached {
+		if x.Reason != delivery.Missing {
+			names = append(names, cmp.Or(x.Name, fmt.Sprint("站点", x.Site)))
+		}
+	}
+	if l.Delivery.More > 0 {
+		names = append(names, fmt.Sprintf("另有 %d 人", l.Delivery.More))
+	}
+	return strings.Join(names, "、")
 }
 
 func clock(at state.Millis) string {

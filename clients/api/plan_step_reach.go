@@ -1,0 +1,71 @@
+package api
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// stepCallRule gives a text a minute before the telephone rings, and leaves the person to the dispatchers after three
+// rounds. Somebody to whom no text has gone is called at once.
+func stepCallRule(confirm bool) state.CallRule {
+	return state.CallRule{Name: "预案通知", Confirm: confirm, Unread: 60, Read: 60, Again: 120, Rounds: 3}
+}
+
+// noteMeant keeps whom the step is for, since groups change and end before the review is written.
+func (w *stepWork) noteMeant(called []fusion.Number) error {
+	version, err := view(w.s, (*state.View).ClusterVersion)
+	if version >= state.DeliverySince && len(w.members) <= state.MaxNamed {
+		w.out.Meant = keep(w.members, func(n fusion.Number) bool {
+			return n != w.c.unit.Number && (!n.InBook() || slices.Contains(called, n))
+		})
+	}
+	return err
+}
+
+// textAndCall starts a call list for those of the step's people who have no connected page. It returns whom the list
+// is for. If the record refuses it, the step goes on and its delivery names them.
+func (w *stepWork) textAndCall(title string, confirm bool) ([]fusion.Number, error) {
+	id := w.id.Derive("notice")
+	n, err := readDeliveries(w.s, w.c, func(v *state.View, reader *delivery.Reader) (state.Notice, error) {
+		if earlier, err := v.Notice(id); err == nil || fusion.FaultOf(err) != fusion.NotFound {
+			return earlier, err
+		}
+		return w.draftCallList(v, reader, id, title)
+	})
+	if err != nil || n.ID.IsZero() {
+		return nil, err
+	}
+	if n.At == 0 { // no earlier attempt has made it
+		n.Exercise, n.Rules = w.step.Exercise, []state.CallRule{stepCallRule(confirm)}
+		_, err = w.s.propose(w.r.Context(), w.c, id, command.NoticeAdd, n)
+	}
+	refusals := []fusion.Fault{fusion.BadRequest, fusion.NotAllowed, fusion.NotFound, fusion.Conflict, fusion.Full}
+	if err != nil && slices.Contains(refusals, fusion.FaultOf(err)) {
+		w.s.d.Log.Warn("a plan's step sends no texts and makes no calls", "run", w.step.Run.String(), "step", w.step.N, "error", err)
+		return nil, nil
+	}
+	if err == nil {
+		w.out.Notice = id
+	}
+	return n.Audience.Units, err
+}
+
+// draftCallList returns a zero notice if nobody needs one, or if the step's user or the site can't start it.
+func (w *stepWork) draftCallList(v *state.View, reader *delivery.Reader, id fusion.ID, title string) (state.Notice, error) {
+	version, err := v.ClusterVersion()
+	if err != nil || version < state.DeliverySince || !w.c.may(identity.Warn) {
+		return state.Notice{}, err
+	}
+	units, err := reader.NeedTextOrCall(w.units)
+	if err != nil || len(units) == 0 {
+		return state.Notice{}, err
+	}
+	d := notify.CallListDraft{Title: title, Text: w.text, Audience: state.Audience{Units: units[:min(len(units), state.MaxNamed)]}}
+	return notify.Writer{View: v, ID: id, Now: w.s.d.Now()}.CallList(d)
+}

@@ -1,0 +1,22 @@
+package wire
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// UnarrivedReport is a report that this site has signed, and of which nobody above has said yet that they have it.
+type UnarrivedReport struct {
+	Report   fusion.ID         `json:"report"`
+	Incident fusion.ID         `json:"incident"`
+	Title    string            `json:"title"`
+	Stage    state.ReportStage `json:"stage"`
+	Number   int               `json:"number,omitempty"` // of a follow-up
+	Signed   state.Millis      `json:"signed"`
+	Due      state.Millis      `json:"due,omitempty"` // its deadline, which only its arrival meets
+	To       fusion.Site       `json:"to,omitempty"`  // 0: it goes on paper
+	ToName   string            `json:"to_name,omitempty"`
+	Exercise string            `json:"exercise,omitempty"`
+	Delivery delivery.Summary  `json:"delivery"`
+}

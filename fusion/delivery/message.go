@@ -1,0 +1,102 @@
+package delivery
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Message summarises a message. It means the present members of its groups, and all others who have answered.
+// Another site's message means only our own people, since receipts go to the sender's site alone.
+func (r *Reader) Message(m state.Message) (Summary, error) {
+	l := r.newList()
+	l.addMessage(m)
+	return l.summary(m.ID, m.Sign)
+}
+
+func (l *list) addMessage(m state.Message) {
+	l.addSites(m)
+	for _, to := range m.To {
+		l.addRecipient(m, to)
+	}
+	l.addReceipts(m)
+	if len(l.people)+len(l.sites) > 0 {
+		return
+	}
+	for _, to := range m.To {
+		if g, err := l.v.Group(to); l.found(err) && !g.Open {
+			l.noteOther(to, g.Name, NoMembers)
+		}
+	}
+}
+
+func (l *list) addSites(m state.Message) {
+	if l.foreign(m.From) {
+		return
+	}
+	carried := l.carriages(m.ID, m.From, m.To, m.At)
+	for _, c := range carried {
+		l.noteSite(c.Site, l.site(c))
+	}
+	for _, s := range l.sitesOf(m.To) {
+		if !slices.ContainsFunc(carried, func(c state.Carriage) bool { return c.Site == s }) {
+			l.noteSite(s, unreachable(NotSent))
+		}
+	}
+}
+
+func (l *list) addRecipient(m state.Message, to fusion.Number) {
+	if _, err := l.v.Group(to); !l.found(err) {
+		l.addPerson(m, to)
+		return
+	}
+	for _, n := range l.membersOf(to) {
+		if n != m.From && l.person(n).obstacle != Revoked {
+			l.addPerson(m, n)
+		}
+	}
+}
+
+// addPerson lists somebody as they stand without a receipt.
+func (l *list) addPerson(m state.Message, n fusion.Number) {
+	switch obstacle := l.person(n).obstacle; {
+	case l.foreign(n) && l.foreign(m.From):
+	case l.foreign(n) && l.sites[n.Site()].state == Unreachable:
+		l.note(n, l.sites[n.Site()])
+	case m.Expired:
+		l.note(n, unreachable(Expired))
+	case obstacle != "":
+		l.note(n, unreachable(obstacle))
+	default:
+		l.note(n, progress{state: Sent})
+	}
+}
+
+func (l *list) addReceipts(m state.Message) {
+	receipts, err := l.v.Receipts(m.ID)
+	l.found(err)
+	for _, x := range receipts {
+		l.addReceipt(m, x)
+	}
+}
+
+// addReceipt counts a position's receipt for the member who sat there, unless the position itself was meant.
+func (l *list) addReceipt(m state.Message, x state.Receipt) {
+	p := progress{state: Delivered}
+	if x.State < state.Delivered {
+		return
+	} else if x.State == state.Signed {
+		p.state = Confirmed
+	}
+	_, meant := l.people[x.Recipient]
+	sitter := l.unitOf(x.Steps[len(x.Steps)-1].By)
+	_, member := l.people[sitter]
+	if member {
+		l.note(sitter, p)
+	}
+	// A dispatcher who only reads along isn't asked to sign.
+	if meant || !member && (p.state == Confirmed || !m.Sign) {
+		l.note(x.Recipient, p)
+	}
+}

@@ -1,0 +1,84 @@
+package delivery
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// addNotice lists the people of a call list or a warning.
+func (l *list) addNotice(id fusion.ID) {
+	n, err := l.v.Notice(id)
+	if !l.found(err) {
+		return
+	}
+	if n.Kind != state.CallList {
+		l.addWarning(n)
+		return
+	}
+	desks := make(map[fusion.Number][]fusion.Number) // a position is reached through those who stand for it
+	for listed := range l.people {
+		for _, unit := range l.person(listed).standIns {
+			desks[unit] = append(desks[unit], listed)
+		}
+	}
+	for _, unit := range n.Audience.Units {
+		x, _, err := l.v.Recipient(id, l.self, unit)
+		l.found(err)
+		p := l.recipient(n, unit, x)
+		for _, desk := range desks[unit] {
+			l.note(desk, p)
+		}
+		if _, listed := l.people[unit]; listed || len(desks[unit]) == 0 {
+			l.note(unit, p)
+		}
+	}
+}
+
+// recipient is the progress of a person on a notice's list. x is zero if the list isn't made yet.
+func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) progress {
+	switch {
+	case x.Confirmed.At != 0:
+		return progress{state: Confirmed}
+	case x.Reached():
+		return progress{state: Delivered}
+	case n.Open() && x.Unreachable == "" && x.Sent.At != 0:
+		return progress{state: Sent}
+	case n.Open() && x.Unreachable == "":
+		return progress{state: Waiting}
+	case x.Texts+x.Calls == 0 && l.person(unit).obstacle != "":
+		return unreachable(l.person(unit).obstacle)
+	}
+	return unreachable(NoAnswer)
+}
+
+// addWarning counts a warning's people by its tally, since there may be 50,000 of them. Those who can't be reached
+// are named only if the list is short; the warning's own page names them all.
+func (l *list) addWarning(n state.Notice) {
+	t, err := l.v.NoticeTally(n.ID)
+	l.found(err)
+	l.extra = Counts{Unreachable: t.Unreachable, Waiting: t.Listed - t.Sent - t.Unreachable + t.Bounced,
+		Sent: t.Sent - t.Delivered - t.Bounced, Delivered: t.Delivered - t.Confirmed, Confirmed: t.Confirmed}
+	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
+		l.found(l.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
+			if x.Unreachable != "" {
+				l.noteOther(x.Unit, x.Name, NotWarned)
+				l.unnamed--
+			}
+			return l.unnamed > 0
+		}))
+	}
+	if n.Listed == 0 && n.Open() {
+		l.noteSite(l.self, progress{state: Waiting}) // its list isn't complete
+	}
+	answered, err := l.v.NoticeSites(n.ID)
+	l.found(err)
+	for _, s := range n.Below {
+		if slices.ContainsFunc(answered, func(t state.SiteTally) bool { return t.Site == s }) {
+			l.noteSite(s, progress{state: Delivered})
+		} else {
+			l.noteSite(s, l.onItsWay(s))
+		}
+	}
+}

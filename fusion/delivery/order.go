@@ -1,0 +1,53 @@
+package delivery
+
+import (
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Order summarises an order: everybody on its list, and everybody whom its message means. That includes other sites,
+// and the members for whom the list has no room.
+func (r *Reader) Order(o state.RollCall) (Summary, error) {
+	l := r.newList()
+	m, err := r.v.Message(o.ID.Derive("message"))
+	written := r.found(err)
+	if written {
+		l.addMessage(m)
+		for _, n := range m.To { // the list knows the members of a group that was deleted since
+			delete(l.people, n)
+		}
+	} else {
+		l.addUnwritten(o)
+	}
+	for _, e := range o.Called {
+		p := progress{state: Sent} // the signal was played to them
+		switch _, listed := l.people[e.Unit]; {
+		case e.State == state.RollAnswered:
+			p.state = Confirmed
+		case listed && (e.Absent || o.Unheard):
+			continue
+		case e.Absent && l.person(e.Unit).obstacle != "":
+			p = unreachable(l.person(e.Unit).obstacle)
+		case e.Absent || o.Unheard:
+			p.state = Waiting
+		}
+		if e.Unit == 0 {
+			l.extra.add(p.state, 1)
+		} else {
+			l.note(e.Unit, p)
+		}
+	}
+	return l.summary(o.ID, true)
+}
+
+// addUnwritten lists the sites of an order whose message isn't in the record.
+func (l *list) addUnwritten(o state.RollCall) {
+	for _, s := range l.sitesOf(o.To()) {
+		p := l.onItsWay(s)
+		if p.state == Sent && o.Unwritten {
+			p = unreachable(NotSent)
+		} else if p.state == Sent {
+			p.state = Waiting
+		}
+		l.noteSite(s, p)
+	}
+}
