@@ -46,6 +46,14 @@ func (m *Machine) Since(cmd command.Command) uint32 {
 		if x, err := payload[Message](cmd); err == nil && x.Outside != nil {
 			return OutsideSince
 		}
+	case command.NoticeFind:
+		if x, err := payload[Findings](cmd); err == nil && x.haveReasons() {
+			return ObstaclesSince
+		}
+	case command.NoticeOutlet:
+		if x, err := payload[OutletStep](cmd); err == nil && x.Attempt.Reason != "" {
+			return ObstaclesSince
+		}
 	case command.CallLog:
 		if r, err := payload[CallRecord](cmd); err == nil && r.Exercise != "" {
 			return PlansSince
