@@ -45,6 +45,11 @@ func (s *Server) mayPlace(c *caller, p wire.Placing) error {
 			return err
 		}
 	}
+	if !p.Notice.IsZero() {
+		if err := c.need(identity.Warn); err != nil {
+			return err
+		}
+	}
 	if p.Group != 0 {
 		return c.need(identity.AdmitCall)
 	}

@@ -33,6 +33,7 @@ func (s *Server) exercises() []route {
 		{method: "GET", path: v1 + "/exercises/gateways", guard: settled, right: write, serve: answer(s.listWaysOut)},
 		{method: "GET", path: v1 + "/exercises/example", guard: settled, right: write, serve: example("双盲演练脚本.yaml", plan.ExampleScenario)},
 		{method: "POST", path: v1 + "/exercises/{id}/end", guard: settled, right: write, limit: 1 << 10, serve: s.byID(command.ExerciseEnd)},
+		{method: "POST", path: v1 + "/alerts/{id}/real", guard: settled, right: write, limit: 1 << 10, serve: s.byID(command.AlertReal)},
 		{method: "GET", path: v1 + "/exercises/{id}/injects", guard: settled, right: write, serve: withID(s.listInjects)},
 		{method: "POST", path: v1 + "/exercises/{id}/injects/{inject}/play", guard: settled, right: write, limit: 1 << 10, serve: s.changeInject(false)},
 		{method: "POST", path: v1 + "/exercises/{id}/injects/{inject}/drop", guard: settled, right: write, limit: 1 << 10, serve: s.changeInject(true)},

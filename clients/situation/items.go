@@ -55,7 +55,7 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 			return err
 		}
 	}
-	return nil
+	return g.marks()
 }
 
 // add adds the items of a kind, which are sorted by urgency. It counts all, but adds only the first ones.

@@ -11,6 +11,8 @@ type Situation struct {
 	Time     state.Millis    `json:"time"`
 	Nodes    []NodeInfo      `json:"nodes"` // nodes to use when this one dies
 	Items    []SituationItem `json:"items"` // of each kind at most 50, the most urgent first
+	// RealWarnings are, during an exercise, the titles of the real warnings in force.
+	RealWarnings []string `json:"real_warnings,omitempty"`
 	// Counts gives the number of each kind. Kinds without items are left out.
 	Counts map[string]int `json:"counts"`
 }
@@ -31,6 +33,8 @@ type SituationItem struct {
 	Count int          `json:"count,omitempty"` // how many haven't confirmed, or are waiting
 	Of    int          `json:"of,omitempty"`
 	Names []string     `json:"names,omitempty"` // the first of those in Count
+	// Exercise is the one that an alert, incident or order belongs to.
+	Exercise string `json:"exercise,omitempty"`
 }
 
 // SituationLinkRequest makes a link for a situation screen.

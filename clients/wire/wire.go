@@ -208,6 +208,9 @@ type Placing struct {
 	Trunk  string        `json:"trunk,omitempty"`
 	Group  fusion.Number `json:"group,omitempty"` // joins this group when answered
 	Floor  bool          `json:"floor,omitempty"` // half-duplex: a key is pressed to talk
+	// Notice is the warning or call list that the call is about. If that is real, so is the call, even during
+	// an exercise.
+	Notice fusion.ID `json:"notice,omitzero"`
 }
 
 // CallInfo is a live call.
@@ -261,7 +264,7 @@ type Status struct {
 	Time    state.Millis `json:"time"`
 	Leader  bool         `json:"leader"`
 	Quorum  bool         `json:"quorum"`
-	// Degraded gives reasons: disk_low, disk_reserve, no_quorum, clock_untrusted, recorder_failed,
+	// Degraded gives reasons: disk_low, disk_reserve, disk_full, no_quorum, clock_untrusted, recorder_failed,
 	// pictures_not_recorded, no_codec2 (there are thin links, but the Codec 2 programs aren't installed),
 	// on_battery, battery_low, ups_unknown, video_off, text_soon (speech ends within a minute), text_only,
 	// stop_soon (this node stops). In the status of the answering node, these stand for Faults: node_down,

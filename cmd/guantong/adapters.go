@@ -42,7 +42,11 @@ func (d deskCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.P
 		trunk = ways[0]
 	}
 	used, _ := state.Find(d.s.node, (*state.View).Used, id)
-	c, err := d.Site.Place(by, desk.Place{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: trunk, Group: p.Group, Floor: p.Floor})
+	call := desk.Place{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: trunk, Group: p.Group, Floor: p.Floor}
+	if n, there := state.Find(d.s.node, (*state.View).Notice, p.Notice); there {
+		call.Exercise, call.Real = n.Exercise, n.Exercise == ""
+	}
+	c, err := d.Site.Place(by, call)
 	return callInfo(c), err
 }
 

@@ -204,7 +204,8 @@ func (s *server) status() wire.Status {
 	}{
 		{st.DiskFree < st.Reserve, "disk_reserve"},
 		{st.DiskFree >= st.Reserve && st.DiskFree < uint64(s.cfg.Disk.Warn), "disk_low"},
-		{st.Leader == "", "no_quorum"},
+		{st.DiskFull, "disk_full"},
+		{st.Leader == "" && !st.DiskFull, "no_quorum"},
 		{st.ClockAhead > 0 || st.ClockJump, "clock_untrusted"},
 		{s.recorder.Stats().Broken, "recorder_failed"},
 		{s.pictures.Stats().Broken != nil, "pictures_not_recorded"},

@@ -36,10 +36,6 @@ func ownDisk(n wire.NodeState) bool { return n.Here && strings.Contains(n.Fault,
 // siteStatus returns this node's status with the faults of the whole site.
 func (s *server) siteStatus() wire.Status {
 	st := s.status()
-	if s.node.Status().DiskFull { // a node that was opened on a full disk has no leader for that reason alone
-		st.Degraded = slices.DeleteFunc(st.Degraded, func(word string) bool { return word == "no_quorum" })
-		st.Degraded = append(st.Degraded, "disk_full")
-	}
 	if faults := s.faults.Load(); faults != nil {
 		return situation.WithFaults(st, *faults)
 	}

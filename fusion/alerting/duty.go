@@ -112,7 +112,8 @@ func (d *DutyRinger) one(phone fusion.Number, p *dutyPhone, alerts []state.Alert
 	p.last = ringing{call: d.d.NewID(), at: now}
 	p.each[a.ID] = p.last
 	why := ""
-	if _, err := d.d.Place(desk.User{Name: "system", Unit: a.Unit}, desk.Place{ID: p.last.call, To: phone, Group: a.Group}); err != nil {
+	call := desk.Place{ID: p.last.call, To: phone, Group: a.Group, Exercise: a.Exercise, Real: a.Exercise == ""}
+	if _, err := d.d.Place(desk.User{Name: "system", Unit: a.Unit}, call); err != nil {
 		if why = err.Error(); why != p.why {
 			d.d.Log.Warn("duty phone not rung, trying on", "alert", a.ID.String(), "phone", phone.String(), "error", err)
 		}

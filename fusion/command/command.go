@@ -154,6 +154,7 @@ const (
 	ExerciseBegin Type = 428 // state.ExerciseBeginning
 	ExerciseEnd   Type = 429 // state.IDKey
 	InjectPlay    Type = 430 // state.InjectChange
+	AlertReal     Type = 450 // state.IDKey: an alert with an exercise's mark is real
 
 	PeerHeard  Type = 460 // state.IncarnationHearing
 	PeerFollow Type = 461 // state.IncarnationChoice

@@ -75,6 +75,8 @@ func (g *Giver) keep(ctx context.Context, o *order) {
 	defer end.Stop()
 	retry := time.NewTimer(0)
 	defer retry.Stop()
+	look := time.NewTicker(orphans)
+	defer look.Stop()
 	for first := o.from == ""; ; {
 		select {
 		case <-ctx.Done():
@@ -84,6 +86,11 @@ func (g *Giver) keep(ctx context.Context, o *order) {
 			continue
 		case <-end.C:
 			o.note(func(r *state.RollCall) { r.End, r.Cause = state.Millis(g.d.Now().UnixMilli()), state.RollDone })
+			continue
+		case <-look.C:
+			if r, _, err := g.d.Find(o.r.ID); err == nil && r.End != 0 {
+				return // another node has ended it, or the end of its exercise
+			}
 			continue
 		case <-o.changed:
 		case <-retry.C:

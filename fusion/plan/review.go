@@ -18,6 +18,9 @@ type Review struct {
 	Ended    state.Millis    `json:"ended,omitempty"`
 	Runs     []state.PlanRun `json:"runs"`
 	Lines    []ReviewLine    `json:"lines"`
+	// ByHand is what people began themselves in an exercise. Kind is warning, call_list, order, roll_call,
+	// incident or alert.
+	ByHand []ReviewLine `json:"by_hand,omitempty"`
 }
 
 // ReviewLine is a step of a run, or an inject that was played.
@@ -60,7 +63,7 @@ func ReviewRun(v *state.View, id fusion.ID, now state.Millis) (Review, error) {
 	return out, out.addRun(v, r, now)
 }
 
-// ReviewExercise reviews the runs of an exercise. Only with injects does it list those that were played.
+// ReviewExercise reviews an exercise. Only with injects does it list those that were played.
 func ReviewExercise(v *state.View, x state.Exercise, injects bool, now state.Millis) (Review, error) {
 	out := Review{Name: x.Name, Exercise: x.Name, Began: x.Began, Ended: x.Ended, Runs: []state.PlanRun{}, Lines: []ReviewLine{}}
 	runs, err := v.PlanRuns(x.Began, cmp.Or(x.Ended, math.MaxInt64-1)+1, fusion.ID{}, state.MaxLimit)
@@ -68,6 +71,9 @@ func ReviewExercise(v *state.View, x state.Exercise, injects bool, now state.Mil
 		if err == nil && r.Exercise == x.Name {
 			err = out.addRun(v, r, now)
 		}
+	}
+	if err == nil {
+		out.ByHand, err = reviewByHand(v, x, out.Runs, injects)
 	}
 	if err != nil || !injects {
 		return out, err
@@ -162,7 +168,7 @@ func injectLine(v *state.View, i state.Inject, until state.Millis) ReviewLine {
 	}
 	var first state.ReceiptStep
 	if a, err := v.Alert(i.Object); err == nil {
-		first = state.ReceiptStep{At: cmp.Or(a.AckedAt, a.ClearedAt), By: cmp.Or(a.AckedBy, a.ClearedBy)}
+		first = firstTaken(a)
 	}
 	receipts, _ := v.Receipts(i.Object)
 	for _, r := range receipts {

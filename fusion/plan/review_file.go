@@ -35,6 +35,9 @@ func (r Review) WriteCSV(w io.Writer) error {
 	for _, l := range r.Lines {
 		rows = append(rows, l.row(names[l.Run]))
 	}
+	for _, l := range r.ByHand {
+		rows = append(rows, l.row("人工："+handWords[l.Kind]))
+	}
 	for _, run := range r.Runs {
 		for _, c := range run.Changes {
 			rows = append(rows, []string{run.Name, "", LevelName(c.Level), "响应级别", "", c.By, clock(c.At), "", "", "", "", "", "", "", "", c.Note, ""})
@@ -57,7 +60,7 @@ func (l ReviewLine) row(plan string) []string {
 	word := stateWords[l.State]
 	if l.incomplete() {
 		word, l.Ended = "未全部送达", 0
-	} else if l.State == state.StepDone {
+	} else if l.State == state.StepDone && l.Ended != 0 {
 		took = fmt.Sprintf("%.1f", float64(max(l.Ended-l.Due, 0))/1000)
 	}
 	if l.Asked > 0 {

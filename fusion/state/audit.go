@@ -200,6 +200,8 @@ func auditedPlans(t command.Type) string {
 		return "step.answer"
 	case command.ExerciseBegin:
 		return "exercise.begin"
+	case command.AlertReal:
+		return "exercise.real"
 	case command.ExerciseEnd:
 		return "exercise.end"
 	}

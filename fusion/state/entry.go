@@ -120,8 +120,7 @@ func (c *change) strike(e *Entry) error {
 
 // saveEntry stores a new entry with its time and author.
 func (c *change) saveEntry(e Entry) {
-	site, _ := kv.Get[Site](c, tSite.Key())
-	e.At, e.By, e.Exercise = c.at(), c.cmd.By, site.Exercise
+	e.At, e.By, e.Exercise = c.at(), c.cmd.By, c.markOfEntry(e)
 	c.Set(tEntryTime.At(int64(e.At), e.ID), kv.Present)
 	c.Save(tEntry.OfID(e.ID), e)
 	c.emit("entry", e.ID.String(), e)

@@ -126,6 +126,7 @@ func (c *change) closeExercise() {
 				c.stopNotices([]fusion.ID{n.ID})
 			}
 		}
+		c.endPlayed(x)
 	}
 }
 

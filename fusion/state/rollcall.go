@@ -26,6 +26,8 @@ type RollCall struct {
 	Unwritten bool `json:"unwritten,omitempty"` // the message reached nobody
 
 	Groups []fusion.Number `json:"groups,omitempty"` // all groups of the order, if there are several
+
+	Exercise string `json:"exercise,omitempty"` // set by Apply alone
 }
 
 // To returns the groups that the roll-call is for, without groups that are patched to them.
@@ -58,6 +60,7 @@ const groupsSince = 5
 
 // At returns the roll-call in a form that nodes of a cluster version can read.
 func (r RollCall) At(version uint32) RollCall {
+	r.Exercise = ""
 	if version < groupsSince {
 		r.Groups = nil
 	}
@@ -128,7 +131,8 @@ func (c *change) setRollCall(r RollCall) error {
 	if there && old.End != 0 {
 		return conflict("roll_call_over", "the roll-call has ended")
 	}
-	if !there {
+	if r.Exercise = old.Exercise; !there {
+		r.Exercise = c.markOfOrder()
 		if r.ID != c.cmd.ID {
 			return bad("bad_id", "a new roll-call's ID is its request ID")
 		}

@@ -29,7 +29,7 @@ func ReserveUseOf(cmd command.Command) ReserveUse {
 		return ReserveShare
 	case command.NoticeAdd, command.NoticeEnd, command.NoticeList, command.NoticeFind, command.NoticeClaim,
 		command.NoticeOutlet, command.NoticeReport,
-		command.PlanStart, command.RunLevel, command.StepProgress, command.ExerciseEnd,
+		command.PlanStart, command.RunLevel, command.StepProgress, command.ExerciseEnd, command.AlertReal,
 		command.PhoneInviteEnd, command.UserDelete, command.UnitDelete, command.ExtensionDelete,
 		command.MemberDelete, command.PeerCut, command.PeerHeard, command.PeerFollow, command.SituationLinkRevoke,
 		command.Expire, command.EventsTrim, command.RelayForwarded:

@@ -19,6 +19,8 @@ import { askedSites, personAndSite } from './way'
 import { alertWords } from './words'
 import FileButton from '../duty/FileButton.vue'
 import ClearDialog from './ClearDialog.vue'
+import DeclareReal from '../plans/DeclareReal.vue'
+import RealMark from '../plans/RealMark.vue'
 
 const alerts = useAlerts()
 const { t } = useI18n()
@@ -66,6 +68,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
         <span class="icon" :class="{ pulse: a.state === 'raised' }" aria-hidden="true"><Icon name="siren" /></span>
         <b class="who">{{ record.nameOf(a.unit) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
         <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
+        <RealMark :mark="a.exercise" />
         <span class="grow what">
           {{ $t('alerts.raised', { at: stamp(a.raised) }) }} · <b>{{ span(now - a.raised) }}</b>
           <b v-if="late(a)" :data-testid="`alert-${a.id}-late`"> · {{ alertWords.late(stamp(a.came ?? 0)) }}</b>
@@ -87,6 +90,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
         <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>
         <button v-if="a.unit && a.unit !== session.unit" @click="attempt(() => calls.place({ to: a.unit }))">{{ $t('calls.private') }}</button>
         <FileButton :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
+        <DeclareReal :alert="a" />
         <button v-if="a.state === 'raised' && may" class="primary" :data-testid="`alert-${a.id}-ack`" @click="attempt(() => alerts.ack(a))">
           {{ $t('alerts.ack', { name: session.me?.unit.name ?? session.name }) }}
         </button>

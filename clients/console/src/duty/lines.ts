@@ -37,6 +37,10 @@ export function linesOf(h: Happenings): Line[] {
     ...(h.logins ?? []).map((l) => line('login', l.at, `${l.at}${l.user}`, l.user, `${t(`duty.${l.action}`)} ${l.from ?? ''}`)),
     ...entries.map((e) => ({ ...line(e.kind, e.at, e.id, e.by, entryText(e), 'entry'), struck: !!e.corrected, entry: e })),
   ]
+  const things = [...h.messages ?? [], ...h.alerts ?? [], ...h.calls ?? [], ...h.roll_calls ?? [], ...h.bursts ?? [], ...entries]
+  const played = new Set(things.filter((x) => x.exercise).map((x) => x.id))
+  // The mark is part of the text, so that no print or table can lose it.
+  for (const l of lines) if (l.thing && played.has(l.thing.key)) l.text = t('warnings.drill') + l.text
   const at = new Map(entries.map((e) => [e.id, e]))
   /** The time for sorting: a correction takes that of the entry that it goes back to. */
   const place = (l: Line): number => {

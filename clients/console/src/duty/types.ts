@@ -11,7 +11,7 @@ export interface IncidentItem extends Thing { incident: ID; at: number; by: stri
 /** An entry of the duty log that is no object of its own. */
 export interface Entry {
   id: ID; at: number; kind: 'note' | 'patched' | 'parted' | 'incident' | 'node_down' | 'node_up' | 'link_down' | 'link_up' | `report_${string}`
-  by: string; position?: Num; text: string
+  by: string; position?: Num; text: string; exercise?: string
   groups?: Num[]; incident?: ID; change?: Partial<Pick<Incident, 'title' | 'place' | 'level' | 'state' | 'result'>>; corrects?: ID; corrected?: ID
   /** Accepted by this node without a quorum. */
   held?: boolean

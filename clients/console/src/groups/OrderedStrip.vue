@@ -7,6 +7,7 @@ import { stamp } from '../ui/time'
 import type { ID, RollCall } from '../wire/types'
 import { useOrdered } from './ordered'
 import { groupsOf } from './orders'
+import RealMark from '../plans/RealMark.vue'
 
 /** Shows the orders that this person has to confirm, on every page and over the video wall. */
 const ordered = useOrdered()
@@ -23,6 +24,7 @@ async function confirm(r: RollCall) {
   <section v-if="ordered.open.length" class="ordered" :aria-label="$t('ordered.title')" data-testid="ordered">
     <div v-for="r in ordered.open" :key="r.id" class="order night" :data-testid="`ordered-${r.id}`">
       <Icon name="siren" class="pulse" />
+      <span v-if="r.exercise" class="chip">{{ $t('exercise.tag') }}</span><RealMark :mark="r.exercise" />
       <div class="grow">
         <b class="text">{{ r.order }}</b>
         <span>{{ $t('ordered.by', { by: record.personOf(r.by), at: stamp(r.start), group: groupsOf(r).map(record.nameOf).join('、') }) }}</span>

@@ -1,6 +1,7 @@
 import { en as audit } from './audit'
 import { en as conference } from './conference'
 import { en as duty } from './duty'
+import { en as exercise } from './exercise'
 import { en as faults } from './faults'
 import { en as folders } from './folders'
 import { en as imports } from './imports'
@@ -226,10 +227,7 @@ const en: Texts<typeof zh> = {
     call: 'Call', handover: 'Hand-over', order: 'Order', roll_call: 'Roll-call', confirmed: '{n} of {all} confirmed: {names}',
     unconfirmed: '{n} unconfirmed: {names}', patch: 'Patch', receipt: 'Receipt', group: 'Group', position: 'Position', unit: 'Unit', member: 'Member',
   },
-  exercise: {
-    banner: 'EXERCISE · {name} · EXERCISE · all traffic on this screen is exercise traffic', mark: 'Exercise {name}', label: 'Name of the exercise',
-    hint: 'e.g. Flood exercise 2026', start: 'Begin exercise', stop: 'End exercise',
-  },
+  exercise,
   status: {
     title: 'System status', none: 'The server has not reported yet', health: 'Health', well: 'All is well', disk: 'Disk', free: '{free} of {total} free',
     clock: 'Clock', legs: 'Legs', legs_value: '{consoles} consoles · {phones} telephones · {calls} calls · {talking} groups talking', cluster: 'Node',
@@ -334,7 +332,8 @@ const en: Texts<typeof zh> = {
     peer_cut: 'cut another site out', peer_invite: 'invite another site', peer_enrol: 'site enrolled by invitation',
     group_share: 'share a group with other sites', group_answer: 'answer a site that wants a group changed',
     group_withdraw: 'take an edit of another site\'s group back', relay_refused: 'refuse what another site sent', site_recover: 'Site recovered',
-    site_version: 'Site version raised', site_set: 'set site or exercise', site_place: 'place of the site', site_lost: 'hold a site for lost',
+    site_version: 'Site version raised', exercise_real: 'declared an alert real',
+    site_set: 'set site or exercise', site_place: 'place of the site', site_lost: 'hold a site for lost',
     site_found: 'a lost site is there again', layer_add: 'add a layer', layer_drop: 'take a layer away', node_set: 'node changed', node_wish: 'node ordered',
     node_token: 'node token made', node_join: 'node joined', audit_trim: 'trim audit', refused: 'refused', login: 'log-in', logout: 'log-out', replay: 'replay',
     download: 'fetch a recording', export: 'export', import: 'import', end_emergency: 'end emergency call', break_in: 'break-in', force_clear: 'force-clear',
@@ -412,7 +411,7 @@ const en: Texts<typeof zh> = {
     node_silent: 'The server of this call does not answer; try again', no_such_call: 'No such call', emergency_call: 'Only its caller ends an emergency call',
     not_reachable: 'Cannot be reached', too_many_calls: 'Too many calls', yourself: 'You cannot call yourself', whom: 'Say whom',
     trunk: 'The trunk cannot be used', empty_message: 'The message is empty', too_long: 'Too long', too_large: 'Too large',
-    hash_mismatch: 'The hash does not match', phone_quota: faults.disk.phone_quota,
+    hash_mismatch: 'The hash does not match', ...exercise.refusals, phone_quota: faults.disk.phone_quota,
     upload_quota: 'Too many unfinished uploads', precedence: 'Only dispatchers send flash messages',
     flash_quota: 'You have sent as many flash messages as one user may in an hour: send it as immediate, or raise an alert in an emergency',
     own_roles: 'Another administrator has to give you roles', own_user: 'You cannot delete yourself', roles_exclude: 'These roles exclude one another',

@@ -59,7 +59,8 @@ export const zh = {
     confirm: '确认收到', until: (at: string) => `有效至 ${at}`, in_force: (n: number) => (n > 1 ? `预警 ${n}` : '预警'),
   },
   urgent: {
-    order: '命令', alert: '紧急告警', message: '请确认', drill: '演练', by: (who: string, at: string) => `${who} ${at}`, to: (groups: string) => `发给 ${groups}`,
+    order: '命令', alert: '紧急告警', message: '请确认', drill: '演练', real: '非演练',
+    by: (who: string, at: string) => `${who} ${at}`, to: (groups: string) => `发给 ${groups}`,
     confirm: '收到，执行', seen: '知道了', sign: '收到', more: (n: number) => `还有 ${n} 条待确认`,
     missing: (n: number, of: number) => `${of} 人中 ${n} 人未确认`, who: '未确认：', alarm: (who: string) => `${who} 发出紧急告警`,
     no_place: '位置不明',
@@ -180,7 +181,8 @@ export const en: typeof zh = {
     confirm: 'Confirm', until: (at) => `Valid until ${at}`, in_force: (n) => (n > 1 ? `${n} warnings` : 'Warning'),
   },
   urgent: {
-    order: 'Order', alert: 'Emergency', message: 'Please confirm', drill: 'Exercise', by: (who, at) => `${who} ${at}`, to: (groups) => `To ${groups}`,
+    order: 'Order', alert: 'Emergency', message: 'Please confirm', drill: 'Exercise', real: 'NOT AN EXERCISE',
+    by: (who, at) => `${who} ${at}`, to: (groups) => `To ${groups}`,
     confirm: 'Understood, doing it', seen: 'Seen', sign: 'Received', more: (n) => `${n} more to confirm`,
     missing: (n, of) => `${n} of ${of} have not confirmed`, who: 'Not confirmed: ',
     alarm: (who) => `${who} calls for help`, no_place: 'Place not known',

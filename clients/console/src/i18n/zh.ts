@@ -2,6 +2,7 @@
 import { zh as audit } from './audit'
 import { zh as conference } from './conference'
 import { zh as duty } from './duty'
+import { zh as exercise } from './exercise'
 import { zh as faults } from './faults'
 import { zh as folders } from './folders'
 import { zh as imports } from './imports'
@@ -170,7 +171,7 @@ export default {
     roll_call: '点名', confirmed: '{all} 人中 {n} 人已确认：{names}', unconfirmed: '{n} 人未确认：{names}', patch: '派接', receipt: '回执', group: '通话组', position: '席位',
     unit: '人员', member: '成员',
   },
-  exercise: { banner: '演练 · {name} · 演练 · 本屏所示均为演练通信', mark: '演练 {name}', label: '演练名称', hint: '例如：2026 年度防汛演练', start: '开始演练', stop: '结束演练' },
+  exercise,
   status: {
     title: '系统状态', none: '服务器尚未报告状态', health: '总体', well: '一切正常', disk: '磁盘', free: '剩余 {free} / 共 {total}', clock: '时钟', legs: '接入',
     legs_value: '调度台 {consoles} · 话机 {phones} · 通话 {calls} · 正在讲话 {talking} 组', cluster: '节点', leader: '主节点', follower: '从节点', quorum: '多数节点在线',
@@ -247,6 +248,7 @@ export default {
     peer_follow: '确认站点以哪一个为准', peer_rival: '发现站点的副本', peer_incarnation: '改与恢复后的站点通信',
     alert_clear: '解除告警', object_keep: '长期保存', peer_set: '登记其他站点', peer_cut: '断开其他站点', peer_invite: '邀请站点登记', peer_enrol: '站点凭邀请登记', group_share: '与其他站点共享通话组',
     group_answer: '答复其他站点的修改请求', group_withdraw: '撤回或收起对其他站点通话组的修改', relay_refused: '拒收其他站点的内容', site_recover: '恢复站点', site_version: '提升站点版本',
+    exercise_real: '将告警改为真实险情',
     site_set: '站点与演练设置', site_place: '设置站点区划与上级', site_lost: '确认站点失联', site_found: '站点恢复联系', layer_add: '添加底图', layer_drop: '删除底图', node_set: '节点变更',
     node_wish: '节点调度指令', node_token: '签发节点入网令牌', node_join: '节点入网', audit_trim: '清理到期审计', refused: '拒绝操作', login: '登录', logout: '退出', replay: '回放',
     download: '下载设备录像', export: '导出', import: '批量导入', end_emergency: '结束紧急呼叫', break_in: '强插', force_clear: '收回话权', monitor: '静默监听', call_place: '发起通话',
@@ -299,7 +301,7 @@ export default {
     patch_stands: '通话组仍在派接中，请先拆除', patch_unknown: '派接已不存在', call_state: '通话状态已变', call_unknown: '通话已结束', node_lost: '承载此通话的服务器已中断',
     node_silent: '承载此通话的服务器没有应答，请重试', no_such_call: '没有这个通话', emergency_call: '紧急电话只能由呼叫人自己挂断', not_reachable: '对方无法接通', too_many_calls: '同时通话过多',
     yourself: '不能呼叫自己', whom: '请选择对象', trunk: '没有可用的外线，暂时打不了外部电话', empty_message: '消息没有内容', too_long: '内容过长', too_large: '文件过大', hash_mismatch: '文件校验不符',
-    phone_quota: faults.disk.phone_quota,
+    ...exercise.refusals, phone_quota: faults.disk.phone_quota,
     upload_quota: '未完成的上传过多', precedence: '只有调度员能发特急、特提消息', flash_quota: '您一小时内的特急、特提消息已到上限，请改用加急；紧急情况请发告警', own_roles: '须由其他管理员授予您角色', own_user: '不能删除自己',
     roles_exclude: '三员角色不能兼任', bad_number: '号码无法识别，请核对后重新输入', bad_name: '名称为空、过长，或含有不能显示的字符', bad_user_name: '登录名只能用小写字母、数字和 . _ -', bad_role: '没有这个角色，或重复选择',
     bad_unit_kind: '没有这个类型，请重新选择', unit_unknown: '没有这个人员或终端', recording_missing: '录音不在本节点', talk_unknown: '没有这个通话', overflow_loop: '无人接听时会转回同一席位，请改选其他席位',

@@ -1,8 +1,9 @@
 <script setup lang="ts">
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { all, base, follow, post, WireError } from '../wire/http'
+import { firstOf, realWarnings } from './real'
 import { usePlans } from './store'
 import type { Exercise } from './types'
 import { refusal } from './words'
@@ -19,6 +20,7 @@ const taking = ref<string[]>([])
 const picker = ref<HTMLInputElement>()
 const failed = ref('')
 const busy = ref(false)
+const inForce = computed(() => firstOf(realWarnings()))
 void attempt(async () => { gateways.value = await all('/exercises/gateways') })
 
 /** The file goes as it is, since only the server knows all its encodings. */
@@ -43,6 +45,7 @@ async function begin() {
 <template>
   <Modal :title="$t('exercise.start')" @close="emit('close')">
     <form id="exercise-form" class="form" @submit.prevent="begin">
+      <p v-if="inForce" class="verdict bad" role="alert" data-testid="exercise-in-force">{{ $t('exercise.in_force', { what: inForce }) }}</p>
       <div class="row">
         <label class="field grow">
           <span>{{ $t('exercise.label') }}</span>
@@ -61,7 +64,11 @@ async function begin() {
       <a :href="`${base}/exercises/example`" download @click="follow($event, '/exercises/example', 'scenario.yaml')">{{ $t('plans.scenario_example') }}</a>
       <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
     </form>
-    <template #actions><button class="primary" form="exercise-form" :disabled="busy" data-testid="exercise-start">{{ $t('exercise.start') }}</button></template>
+    <template #actions>
+      <button :class="inForce ? 'danger' : 'primary'" form="exercise-form" :disabled="busy" data-testid="exercise-start">
+        {{ $t(inForce ? 'exercise.start_anyway' : 'exercise.start') }}
+      </button>
+    </template>
   </Modal>
 </template>
 

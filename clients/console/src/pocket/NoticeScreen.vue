@@ -6,6 +6,7 @@ import type { OwnNotice } from '../warnings/types'
 import { useAsked } from './asked'
 import TalkKey from './TalkKey.vue'
 import { words } from './words'
+import DrillMark from './DrillMark.vue'
 
 /** A warning on the whole screen. asks: it isn't confirmed yet. */
 const props = defineProps<{ notice: OwnNotice; more?: number; asks?: boolean }>()
@@ -20,7 +21,7 @@ const minute = (ms: number) => stamp(ms).slice(0, -3)
   <section class="urgent notice" :class="tint(notice)" role="alertdialog" :aria-label="notice.title" data-testid="own-warning">
     <div class="said" tabindex="0">
       <p class="kind">
-        <b v-if="notice.exercise" class="drill">{{ words.urgent.drill }}</b><b>{{ words.notice.kinds[notice.kind] }}</b>
+        <DrillMark :drill="!!notice.exercise" /><b>{{ words.notice.kinds[notice.kind] }}</b>
         <span v-if="more">{{ words.urgent.more(more) }}</span>
       </p>
       <p class="text">{{ notice.title }}</p>

@@ -28,6 +28,7 @@ import { useUnread } from './unread'
 import UrgentScreen from './UrgentScreen.vue'
 import { words } from './words'
 import WriteView from './WriteView.vue'
+import DrillMark from './DrillMark.vue'
 
 run()
 const account = useAccount()
@@ -66,7 +67,7 @@ const worst = computed(() => able.limits.find((l) => l === 'certificate' || l.st
       <span :class="link.up ? 'good' : 'bad'" data-testid="media-state" :data-connected="link.up && voice.connected">● {{ net }}</span>
       <b v-if="feed.exercise" class="drill" data-testid="exercise">{{ words.urgent.drill }}</b>
       <button v-if="asked.warnings.length" class="in-force" :class="tint(asked.warnings[0])" data-testid="in-force" @click="reading = 0">
-        {{ asked.warnings[0].exercise ? words.urgent.drill : '' }}{{ words.notice.in_force(asked.warnings.length) }}
+        <DrillMark :drill="!!asked.warnings[0].exercise" />{{ words.notice.in_force(asked.warnings.length) }}
       </button>
       <button data-testid="outbox" :class="{ warn: outbox.waiting.length, bad: outbox.stuck.length }" :data-waiting="outbox.waiting.length" @click="box = true">
         {{ outbox.stuck.length ? words.box.stuck(outbox.stuck.length) : outbox.waiting.length ? words.box.waits(outbox.waiting.length) : words.box.all }}

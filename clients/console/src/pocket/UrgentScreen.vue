@@ -11,6 +11,7 @@ import { useNotices } from './notices'
 import { usePlace } from './place'
 import TalkKey from './TalkKey.vue'
 import { words } from './words'
+import DrillMark from './DrillMark.vue'
 
 const AGAIN_MS = 5000
 const asked = useAsked()
@@ -46,7 +47,7 @@ watch(() => asked.list[0]?.id, (id, _, stopped) => {
   <section v-else class="urgent night" :class="u.kind" role="alertdialog" :aria-label="title" data-testid="urgent">
     <div class="said">
       <p class="kind">
-        <b>{{ title }}</b><span v-if="u.drill">{{ words.urgent.drill }}</span>
+        <DrillMark :drill="u.drill" /><b>{{ title }}</b>
         <span v-if="asked.list.length > 1">{{ words.urgent.more(asked.list.length - 1) }}</span>
       </p>
       <p class="text">{{ text }}</p>

@@ -23,8 +23,8 @@ export const fillsScreen = (m: Message): boolean => !!m.sign || flash.includes(m
 /** A newcomer is shown what its groups were told so shortly before. An older order to withdraw may be long over. */
 const BEFORE_MS = 10 * 60000
 const ranks = { order: 0, alert: 1, notice: 2, message: 3 }
-/** An exercise or an all-clear must not hide a real message. */
-const rank = (u: Urgent): number => (u.notice && (u.drill || lifts(u.notice)) ? ranks.message + 1 : ranks[u.kind])
+/** An exercise or an all-clear must not hide a real message. A marked alert may still be real. */
+const rank = (u: Urgent): number => ranks[u.kind] + (u.notice && lifts(u.notice) || u.drill && u.kind !== 'alert' ? ranks.message + 1 : 0)
 
 /** What this unit has still to confirm: orders, alerts, warnings and messages. Warnings go by urgency, the rest by time. */
 export function urgent({ orders, alerts, messages, receipts, notices = [], done, since }: Known, unit: Num, now: number): Urgent[] {
@@ -37,7 +37,7 @@ export function urgent({ orders, alerts, messages, receipts, notices = [], done,
     if (o.message) ordered.add(o.message)
     const mine = entryOf(o, unit)
     if (!mine || mine.state === 'answered' || signed(o.message) || !fresh(o.start)) continue
-    out.push({ id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.groups ?? [o.group], message: o.message, drill: false })
+    out.push({ id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.groups ?? [o.group], message: o.message, drill: !!o.exercise })
   }
   for (const a of alerts) {
     if (a.state === 'cleared' || a.unit === unit || !fresh(a.raised)) continue

@@ -10,6 +10,8 @@ import { detail, lasted, since, title } from './words'
 const FROZEN_MS = 8000
 /** Titles longer than this get a smaller font. */
 const LONG = 10
+/** The kinds that carry an exercise's mark. Without one they are real. */
+const MARKED = ['alert', 'incident', 'order']
 
 const feed = follow(secretOf(location, localStorage))
 onUnmounted(feed.stop)
@@ -35,9 +37,14 @@ const newsAt = computed(() => (feed.news.value ? clock(feed.news.value.time) : '
       <h1 v-else-if="board" data-testid="verdict">{{ $t(`situation.verdict.${board.verdict.id}`, { n: board.verdict.n }) }}</h1>
       <time><b>{{ clock(second) }}</b><small>{{ day(second) }} · {{ $t('situation.news', { at: newsAt }) }}</small></time>
     </header>
+    <p v-if="feed.news.value?.real_warnings" class="real-warnings" role="alert" data-testid="exercise-real">
+      {{ $t('exercise.real_now', { what: feed.news.value.real_warnings.join('；') }) }}
+    </p>
     <main v-if="board">
       <section class="urgent" data-testid="urgent">
         <article v-for="(x, i) in board.urgent.shown" :key="x.kind + x.id" :class="[x.kind, x.state, { first: i === 0 }]">
+          <b v-if="x.exercise" class="drill tag" data-testid="drill">{{ $t('exercise.tag') }}</b>
+          <b v-else-if="feed.news.value?.exercise && MARKED.includes(x.kind)" class="real tag" data-testid="real">{{ $t('exercise.real') }}</b>
           <div class="what"><h2 :class="{ long: title(x).length > LONG }">{{ title(x) }}</h2><p>{{ detail(x) }}</p></div>
           <div class="clock"><b>{{ lasted(x.since, second) }}</b><small>{{ since(x.since, second) }}</small></div>
         </article>
@@ -69,6 +76,11 @@ header.bad { border-color: var(--bad); } header.warn { border-color: var(--wait)
 h1 { font-size: 2.3rem; white-space: nowrap; } .bad h1 { color: var(--bad); } .warn h1 { color: var(--wait); } .good h1 { color: var(--talk); }
 .site { min-width: 0; } .site b { display: block; font-size: 1.5rem; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
 .drill { background: var(--drill); color: var(--drill-ink); padding: 0 .5rem; font-weight: 700; }
+.tag { flex: none; padding: 0 .5rem; font-size: 1.4rem; } .real { background: var(--alarm-ink); color: var(--alarm); }
+.real-warnings {
+  flex: none; margin: 0; padding: 0 1rem; font-size: 1.4rem; font-weight: 700; background: var(--alarm); color: var(--alarm-ink);
+  overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
+}
 time { text-align: right; line-height: 1.15; white-space: nowrap; } time b { display: block; font-size: 2.3rem; }
 time small { font-size: .9rem; color: var(--dim); }
 .stopped, .stopped small { background: var(--alarm); color: var(--alarm-ink); }

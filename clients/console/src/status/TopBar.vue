@@ -110,7 +110,7 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
     </button>
     <button class="lights plain" data-testid="status-open" :title="$t('status.title')" @click="ui.status = true">
       <span v-if="allWorks" class="good">● {{ $t('light.well') }}</span>
-      <span v-if="link.up && trouble" class="warn trouble" data-testid="trouble">▲ {{ trouble }}</span>
+      <span v-if="link.up && trouble && (!low || status.status?.faults)" class="warn trouble" data-testid="trouble">▲ {{ trouble }}</span>
       <span v-if="!link.up" class="bad">✖ {{ $t('light.link') }}</span>
       <span
         data-testid="media-state" :data-connected="voice.connected" :data-connected-at="voice.connectedAt || undefined"

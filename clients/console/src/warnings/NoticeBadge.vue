@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { lifts, tint } from './own'
 import type { Notice } from './types'
+import RealMark from '../plans/RealMark.vue'
 
 /** A notice's colour as a word, and the mark of an exercise. The badge is pale when the notice has ended. */
 const props = defineProps<{ of: Pick<Notice, 'kind' | 'colour' | 'exercise' | 'cause'> }>()
@@ -11,6 +12,7 @@ const key = computed(() => (lifts(props.of) || props.of.kind === 'call_list' ? `
 <template>
   <b class="badge" :class="of.cause ? 'tint-over' : tint(of)">{{ $t(`warnings.${key}`) }}</b>
   <b v-if="of.exercise" class="badge drill" data-testid="notice-drill">{{ $t('warnings.exercise') }}</b>
+  <RealMark v-if="!of.cause" :mark="of.exercise" />
 </template>
 
 <style scoped>

@@ -4,6 +4,8 @@ import { useEvent } from '../ui/element'
 import { useMine } from './mine'
 import { lifts, tint } from './own'
 import { minute } from './words'
+import EndExercise from '../plans/EndExercise.vue'
+import RealMark from '../plans/RealMark.vue'
 
 /** Covers the page with the user's own notice until it is confirmed. Alerts, calls and the talk key stay usable. */
 const mine = useMine()
@@ -18,7 +20,9 @@ useEvent('keydown', look)
   <section v-if="n" :key="n.id" class="own" :class="tint(n)" role="alertdialog" :aria-label="n.title" data-testid="own-warning">
     <p class="row kind">
       <b v-if="n.exercise" class="drill">{{ $t('warnings.exercise') }}</b>
+      <RealMark :mark="n.exercise" />
       <b>{{ $t(`warnings.own.${n.kind}`) }}</b>
+      <EndExercise v-if="!n.exercise" data-testid="own-end-exercise" />
       <span v-if="mine.open.length > 1">{{ $t('warnings.own.more', { n: mine.open.length - 1 }) }}</span>
     </p>
     <div class="scroll said" tabindex="0">
@@ -38,7 +42,7 @@ useEvent('keydown', look)
 }
 .kind { gap: 1rem; margin: 0; font-size: 1.4rem; } .drill { padding: 0 .8rem; background: var(--drill); color: var(--drill-ink); border-radius: .3rem; }
 .said { white-space: pre-wrap; overflow-wrap: anywhere; } h2 { font-size: 2.6rem; margin-bottom: .8rem; } .instruction { font-size: 1.8rem; font-weight: 600; }
-button {
+.own > button {
   flex: none; align-self: start; min-width: 16rem; min-height: 4rem; font-size: 1.7rem; font-weight: 700; background: var(--tint-ink); color: var(--tint);
 }
 :focus-visible { outline-color: var(--tint-ink); }

@@ -16,6 +16,7 @@ import { keyOf, settled } from './recipients'
 import { useWarnings } from './store'
 import type { Notice, Recipient } from './types'
 import { meansOf, resultOf, word } from './words'
+import RealMark from '../plans/RealMark.vue'
 
 /** One person's evidence. The dispatcher calls the person here and notes their word. takes: the call begins at once. */
 const props = defineProps<{ notice: Notice; person: Recipient; takes?: boolean }>()
@@ -41,7 +42,14 @@ async function call(to?: Placing): Promise<void> {
     r.value = await post<Recipient>(`${path}/take`)
     if (r.value.calling) return
   }
-  if (to) placed.value = (await calls.place(to)).id
+  if (!to) return
+  try {
+    placed.value = (await calls.place({ ...to, notice: props.notice.id })).id
+  } catch (err) {
+    // Nobody is calling, so the person must not be shown as being called, and the system has to go on.
+    if (r.value.taken?.by === session.name) r.value = await post<Recipient>(`${path}/release`).catch(() => r.value)
+    throw err
+  }
 }
 async function finish(verb: 'confirm' | 'release'): Promise<void> {
   if (await attempt(() => post(`${path}/${verb}`, verb === 'confirm' ? { note: note.value } : {}))) emit('close')
@@ -55,7 +63,7 @@ onMounted(async () => {
 <template>
   <Modal :title="[r.name, r.duty, r.division && warnings.nameOf(r.division)].filter(Boolean).join(' · ')" @close="emit('close')">
     <form id="person" class="form" @submit.prevent="finish('confirm')">
-      <p class="dim">{{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', r.why) }}</p>
+      <p class="dim"><RealMark :mark="notice.exercise" /> {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', r.why) }}</p>
       <p v-if="!ours" class="warn">{{ $t('warnings.board.other_site', { site: r.site }) }}</p>
       <p v-if="r.unreachable" class="bad">{{ word('unreached', r.unreachable) }} · {{ word('advice', r.unreachable) }}</p>
       <b v-if="r.stand_in?.open" class="warn">{{ $t('warnings.board.tell_deputy', { names: r.stand_in.for }) }}</b>

@@ -66,7 +66,7 @@ export interface CallRecord {
 export interface RollCall {
   id: ID; group: Num; lines: number; by: string; node: string; start: number; end?: number; cause?: 'done' | 'stopped' | 'interrupted'; called: RollEntry[]
   /** An order that was announced and has to be confirmed, instead of calls. */
-  order?: string; groups?: Num[]; message?: ID; unheard?: boolean; unwritten?: boolean
+  order?: string; groups?: Num[]; message?: ID; unheard?: boolean; unwritten?: boolean; exercise?: string
 }
 /** absent: a member who was offline when the order was given. */
 export interface RollEntry {

@@ -1,0 +1,23 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { useAlerts } from '../alerts/store'
+import { useSession } from '../session/store'
+import { ask } from '../ui/ask'
+import { attempt } from '../ui/fault'
+import { put } from '../wire/http'
+
+/** Ends the site's exercise. It stands wherever something real may turn up. */
+const { t } = useI18n()
+const session = useSession()
+const alerts = useAlerts()
+async function end() {
+  const question = t('exercise.end_ask') + (alerts.open.some((a) => a.exercise) ? t('exercise.end_keeps') : '')
+  if (await ask(question, t('exercise.stop'), true)) await attempt(() => put('/site/exercise', { exercise: '' }))
+}
+</script>
+
+<template>
+  <button v-if="session.site?.exercise && session.phase === 'ready' && session.has('exercise')" type="button" class="noprint" @click="end">
+    {{ $t('exercise.stop') }}
+  </button>
+</template>

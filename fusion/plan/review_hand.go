@@ -1,0 +1,141 @@
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// handReview collects what people did in an exercise without a plan or the scenario.
+type handReview struct {
+	v        *state.View
+	x        state.Exercise
+	until    state.Millis
+	scripted map[fusion.ID]bool // what steps and injects have made
+	lines    []ReviewLine
+}
+
+// reviewByHand lists the warnings, call lists, orders, incidents and alerts that people began themselves.
+// Without alerts it leaves those out, since the list would tell which of the others are scripted.
+func reviewByHand(v *state.View, x state.Exercise, runs []state.PlanRun, alerts bool) ([]ReviewLine, error) {
+	h := &handReview{v: v, x: x, until: cmp.Or(x.Ended, math.MaxInt64-1) + 1, scripted: make(map[fusion.ID]bool)}
+	err := errors.Join(h.findScripted(runs), h.notices(), h.orders(), h.incidents())
+	if alerts {
+		err = errors.Join(err, h.alerts())
+	}
+	slices.SortStableFunc(h.lines, func(a, b ReviewLine) int { return cmp.Compare(a.Due, b.Due) })
+	for i := range h.lines {
+		h.lines[i].N = i + 1
+	}
+	return h.lines, err
+}
+
+func (h *handReview) findScripted(runs []state.PlanRun) error {
+	for _, r := range runs {
+		steps, err := h.v.RunSteps(r.ID)
+		if err != nil {
+			return err
+		}
+		for _, s := range steps {
+			for _, id := range s.Result.Objects {
+				h.scripted[id] = true
+			}
+			h.scripted[s.Result.Notice] = true
+		}
+	}
+	injects, err := h.v.Injects(h.x.ID)
+	for _, i := range injects {
+		h.scripted[i.Object] = true
+	}
+	return err
+}
+
+// add adds a line if its object belongs to the exercise.
+func (h *handReview) add(id fusion.ID, mark string, l ReviewLine) {
+	if mark != h.x.Name || h.scripted[id] || l.Due < h.x.Began || l.Due >= h.until {
+		return
+	}
+	if l.State = state.StepDone; l.Answered < l.Asked {
+		l.State = state.StepAsked
+	}
+	h.lines = append(h.lines, l)
+}
+
+func (h *handReview) notices() error {
+	list, err := h.v.Notices(h.x.Began, h.until, fusion.ID{}, state.MaxLimit)
+	for _, n := range list {
+		if !n.About.IsZero() {
+			continue // the system's own call to a superior
+		}
+		tally, err := h.v.NoticeTally(n.ID)
+		if err != nil {
+			return err
+		}
+		l := ReviewLine{Kind: "warning", Title: n.Title, By: n.By, Due: n.At, Asked: tally.Listed, Answered: tally.Confirmed}
+		if n.Warning == nil {
+			l.Kind = "call_list"
+		}
+		h.add(n.ID, n.Exercise, l)
+	}
+	return err
+}
+
+func (h *handReview) orders() error {
+	list, err := h.v.RollCalls(state.MaxLimit)
+	for _, r := range list {
+		l := ReviewLine{Kind: "order", Title: r.Order, By: r.By, Due: r.Start, Asked: len(r.Called), Answered: r.Answered()}
+		if r.Order == "" {
+			l.Kind, l.Title = "roll_call", "点名"
+		}
+		for _, e := range r.Called {
+			if l.Answered == l.Asked {
+				l.Ended = max(l.Ended, e.At)
+			}
+		}
+		h.add(r.ID, r.Exercise, l)
+	}
+	return err
+}
+
+func (h *handReview) incidents() error {
+	list, err := h.v.Incidents(h.x.Began, h.until, fusion.ID{}, state.MaxLimit)
+	for _, x := range list {
+		h.add(x.ID, x.Exercise, ReviewLine{Kind: "incident", Title: x.Title, By: x.By, Due: x.Opened, Ended: x.Closed})
+	}
+	return err
+}
+
+func (h *handReview) alerts() error {
+	list, err := h.v.Alerts(state.AlertFilter{From: h.x.Began, To: h.until, Limit: state.MaxLimit})
+	names := &Names{v: h.v}
+	for _, a := range list {
+		if !a.Into.IsZero() {
+			continue // a later alert has taken its place
+		}
+		taken := firstTaken(a)
+		l := ReviewLine{Kind: "alert", Title: cmp.Or(names.Name(a.Unit), a.Unit.String()), Note: a.Text, By: taken.By,
+			Due: a.Raised, Ended: taken.At, Asked: 1}
+		if taken.At != 0 {
+			l.Answered = 1
+		}
+		h.add(a.ID, a.Exercise, l)
+	}
+	return err
+}
+
+// firstTaken tells when and by whom an alert was first taken or closed. The exercise's end doesn't count.
+func firstTaken(a state.Alert) state.ReceiptStep {
+	if a.AckedAt != 0 || a.Result == state.EndedWithExercise {
+		return state.ReceiptStep{At: a.AckedAt, By: a.AckedBy}
+	}
+	return state.ReceiptStep{At: a.ClearedAt, By: a.ClearedBy}
+}
+
+// handWords are the names of the kinds in a review's table.
+var handWords = map[string]string{
+	"warning": "预警", "call_list": "叫应", "order": "命令", "roll_call": "点名", "incident": "警情", "alert": "告警",
+}

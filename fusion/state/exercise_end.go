@@ -1,0 +1,97 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+)
+
+// exerciseEndsSince is the cluster version from which orders carry an exercise's mark, an exercise's end
+// also ends them and its scripted alerts, and an alert can be declared real.
+const exerciseEndsSince = 10
+
+// EndedWithExercise is the result of a scripted alert that was still open when its exercise ended.
+const EndedWithExercise = "演练结束"
+
+// endPlayed ends what an exercise has left open. Alerts that people raised stay: one of them may be real,
+// and be the very reason for the end.
+func (c *change) endPlayed(x Exercise) {
+	if clusterVersion(c) < exerciseEndsSince {
+		return
+	}
+	target := c.target
+	for _, id := range scriptedAlerts(c, x.ID) {
+		if c.Roomy() {
+			_ = c.clearAlert(AlertChange{ID: id, Result: EndedWithExercise}) // fails only if retention has deleted it
+		}
+	}
+	c.target = target
+	for _, k := range kv.Keys(c, tRollCall.Key(), 0) {
+		if r, _ := kv.Get[RollCall](c, k); r.Order != "" && r.End == 0 && r.Exercise == x.Name && c.Roomy() {
+			r.End, r.Cause = c.at(), RollStopped
+			c.Save(k, r)
+			c.emit("roll_call", r.ID.String(), r)
+		}
+	}
+}
+
+// scriptedAlerts lists the alerts that an exercise's scenario has raised.
+func scriptedAlerts(r kv.Source, exercise fusion.ID) (list []fusion.ID) {
+	kv.Each(r, injectsOf(exercise), nil, false, func(_ kv.Key, i Inject) bool {
+		if i.Kind == AlertInject && !i.Object.IsZero() {
+			list = append(list, i.Object)
+		}
+		return true
+	})
+	return list
+}
+
+// declareReal replaces an alert that got an exercise's mark by one without it. As a new alert it sounds again,
+// and every site that had the old one learns of it, whatever its release.
+func (c *change) declareReal(k IDKey) error {
+	old, err := c.alert(k.ID)
+	switch {
+	case err != nil:
+		return err
+	case old.State == AlertCleared:
+		return conflict("alert_over", "the alert has ended")
+	case old.Exercise == "":
+		return nil
+	case old.Unit.Site() != c.self().Number:
+		return conflict("alert_elsewhere", "only site %d knows whether its alert is real", old.Unit.Site())
+	case slices.Contains(scriptedAlerts(c, kv.IDAt(c, presentExercise())), old.ID):
+		return conflict("alert_scripted", "the alert is an event of the exercise's scenario")
+	}
+	actual := old
+	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
+	c.object = true
+	c.succeed(old, actual, c.cmd.ID)
+	old, err = c.alert(old.ID)
+	old.ClearedBy, old.Result = c.cmd.By, "改为真实险情"
+	c.saveAlert(old)
+	return err
+}
+
+// markOfOrder returns the mark of a new roll-call or order.
+func (c *change) markOfOrder() string {
+	if clusterVersion(c) < exerciseEndsSince {
+		return ""
+	}
+	return c.self().Exercise
+}
+
+// markOfEntry returns the mark of a new entry of the duty log. Failures are always real, and an incident's
+// entries are as real as the incident, whenever they are written.
+func (c *change) markOfEntry(e Entry) string {
+	if clusterVersion(c) >= exerciseEndsSince {
+		if e.Outage() {
+			return ""
+		}
+		if x, there := kv.Get[Incident](c, tIncident.OfID(e.Incident)); there {
+			return x.Exercise
+		}
+	}
+	return c.self().Exercise
+}
