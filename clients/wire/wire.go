@@ -211,6 +211,9 @@ type Placing struct {
 	// Notice is the warning or call list that the call is about. If that is real, so is the call, even during
 	// an exercise.
 	Notice fusion.ID `json:"notice,omitzero"`
+
+	// Deprecated: Private has no effect. A call is private unless it names a Group.
+	Private bool `json:"-"`
 }
 
 // CallInfo is a live call.

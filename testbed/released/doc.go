@@ -6,5 +6,5 @@
 //     indented lines below it are its items, such as "body.text=string".
 //   - In a file of commands, each line is a command line as people type it.
 //
-// Only tests import it.
+// Its own tests hold the Go names and types that others' programs use. Only tests import it.
 package released
