@@ -76,7 +76,9 @@ func texted(v *state.View, units []fusion.Number) (found []state.Finding, err er
 			if err != nil {
 				return nil, err
 			}
-			if r.Texts > 0 && (notice.IsZero() || cmp.Or(firstIf(owes(r), owes(best)), cmp.Compare(best.Last(state.ByText).Began, r.Last(state.ByText).Began)) < 0) {
+			order := cmp.Or(firstIf(textLeft(r), textLeft(best)), firstIf(owes(r), owes(best)),
+				cmp.Compare(best.Last(state.ByText).Began, r.Last(state.ByText).Began))
+			if (textLeft(r) || textMayHaveLeft(r)) && (notice.IsZero() || order < 0) {
 				best, notice = r, id
 			}
 		}
@@ -85,6 +87,19 @@ func texted(v *state.View, units []fusion.Number) (found []state.Finding, err er
 		}
 	}
 	return found, nil
+}
+
+// textLeft reports whether a gateway took a text for a person. A reply can't be about one that was refused.
+func textLeft(r state.Recipient) bool {
+	return r.Delivered.Means == state.ByText || slices.ContainsFunc(r.Attempts, func(a state.Attempt) bool {
+		return a.Means == state.ByText && a.Outcome == state.AttemptSent
+	})
+}
+
+// textMayHaveLeft reports whether the outcome of a person's last text is unknown.
+func textMayHaveLeft(r state.Recipient) bool {
+	last := r.Last(state.ByText)
+	return last.UnderWay() || last.Outcome == state.AttemptInterrupted
 }
 
 // numberIndex finds people by the numbers under which texts reach them.

@@ -233,6 +233,31 @@ func TestOnlyAClearReplyConfirms(t *testing.T) {
 	})
 }
 
+func TestAReplyDoesNotConfirmATextThatWasRefused(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		s.person(state.Contact{Unit: 10002, Duty: "镇长"})
+		s.text = func(string, notify.Text) error {
+			if time.Since(s.began) >= 5*time.Second {
+				return fusion.E(fusion.NotAllowed, "refused", "")
+			}
+			return nil
+		}
+		n := s.start("a", "sms")
+		got := s.warn(warning.Orange)
+		s.until(6 * time.Second)
+		refused := s.warn(warning.Red)
+		s.until(9 * time.Second)
+		for range 2 {
+			_, err := n.Replied(t.Context(), mobile(10002), "1")
+			s.ok(err)
+		}
+		if a, b := s.recipient(got, 10002), s.recipient(refused, 10002); a.Confirmed.At == 0 || b.Texts == 0 || b.Reached() {
+			t.Errorf("the text that he got: %+v; the refused one: %+v", a, b)
+		}
+	})
+}
+
 func TestAReceivedWarningIsOneAndKeepsItsFile(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := county(t)
