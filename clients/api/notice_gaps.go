@@ -23,12 +23,16 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 		switch {
 		case linkDown(links, site.Site):
 			x.Reason = "link_down"
-		case s.d.Now().Sub(time.UnixMilli(int64(n.At))).Abs() >= siteAnswersWithin:
+		case s.answersAreDue(n):
 			x.Reason = "no_word"
 		}
 		list = append(list, x)
 	}
 	return list, err
+}
+
+func (s *Server) answersAreDue(n state.Notice) bool {
+	return s.d.Now().Sub(time.UnixMilli(int64(n.At))).Abs() >= siteAnswersWithin
 }
 
 func linkDown(links []wire.SiteState, site fusion.Site) bool {

@@ -14,6 +14,8 @@ type NoticeInfo struct {
 	Sites   []state.SiteTally    `json:"sites,omitempty"`
 	Outlets []state.NoticeOutlet `json:"outlets,omitempty"`
 	Silent  []SilentSite         `json:"silent,omitempty"` // Tally lacks their people
+	// Unlisted are sites that count unreached people, whose names are overdue. Lists leave it out.
+	Unlisted []state.SiteTally `json:"unlisted,omitempty"`
 }
 
 // SilentSite is a site at any depth below that was sent a notice, and hasn't said that it has it.

@@ -33,6 +33,27 @@ func TestASilentSiteIsNamedTwoLevelsUp(t *testing.T) {
 	silent()
 }
 
+func TestASiteIsNamedWhileOnlyItsCountsHaveArrived(t *testing.T) {
+	all := warningTree(t)
+	city, county := all[1], all[2]
+	id := all[0].warn(rainstorm(warning.Alert, "a", 0))
+	spreadEvidence(all...)
+	county.enlist(id, 2)
+	county.reportEvidence()
+	unlisted := func() []state.SiteTally { return must[[]state.SiteTally](t)(city.view().UnlistedSites(id)) }
+	var got []state.SiteTally
+	for _, o := range county.owed(city.number()) { // the counts go ahead
+		city.take(county.number(), o)
+		got = append(got, unlisted()...)
+	}
+	if len(got) != 1 || got[0].Site != county.number() || got[0].Listed != 2 {
+		t.Errorf("between the counts and the names: %+v", got)
+	}
+	if got := unlisted(); len(got) != 0 {
+		t.Errorf("after the names: %+v", got)
+	}
+}
+
 func TestTheSitesAboveSeeWhoIsUnreachable(t *testing.T) {
 	all := warningTree(t)
 	province, county := all[0], all[2]

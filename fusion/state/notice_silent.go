@@ -19,6 +19,22 @@ func (v *View) SilentSites(n Notice) ([]SentSite, error) {
 	return kv.Ask(v.r, func(r kv.Source) []SentSite { return silentSites(r, n) })
 }
 
+// UnlistedSites lists the sites below that count unreached people, and whose list of names hasn't arrived.
+func (v *View) UnlistedSites(id fusion.ID) (unlisted []SiteTally, err error) {
+	sites, err := v.NoticeSites(id)
+	for i := 0; i < len(sites) && err == nil; i++ {
+		s, listed := sites[i], false
+		err = v.EachRecipient(id, s.Site, 0, func(first Recipient) bool {
+			listed = first.Site == s.Site
+			return false
+		})
+		if !listed && s.Delivered < s.Listed {
+			unlisted = append(unlisted, s)
+		}
+	}
+	return unlisted, err
+}
+
 func silentSites(r kv.Source, n Notice) []SentSite {
 	var list []SentSite
 	for _, s := range n.Below {

@@ -9,7 +9,7 @@ import { useReading } from './reading'
 import { keyOf, settled, type Filter } from './recipients'
 import { useWarnings } from './store'
 import type { Notice, NoticeInfo, Recipient } from './types'
-import { unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
+import { unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
 
 /** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
 const props = defineProps<{ notice: Notice }>()
@@ -30,6 +30,9 @@ const sites = computed(() => [
   ...silent.value.map(stateOfSite),
 ])
 const unreachedSites = computed(() => silent.value.filter((s) => s.reason).map(unreachedSite))
+const unreachedPeople = computed(() => [
+  ...(info.value?.unlisted ?? []).map(unlistedSite), ...people.value.map(unreachedPerson),
+])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
 </script>
@@ -47,7 +50,7 @@ const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key &
     </section>
     <section v-if="tally.listed" data-testid="delivery-people">
       <h3>{{ $t('warnings.tab.people') }}</h3>
-      <DeliverySummary :tally="deliveryOf(tally)" :unreached="people.map(unreachedPerson)" :needs-confirmation="tally.to_call > 0">
+      <DeliverySummary :tally="deliveryOf(tally)" :unreached="unreachedPeople" :needs-confirmation="tally.to_call > 0">
         <template #action="{ who }">
           <button v-if="warnings.writes && ours(who)" class="small" @click="emit('open', ours(who)!)">
             {{ $t('warnings.contact') }}

@@ -39,10 +39,11 @@ export interface Notice {
   rules?: Rule[]; listed?: number; elsewhere?: boolean; ended?: number; cause?: string
 }
 /** A site that hasn't said that it has a notice. It has no reason while the notice was only just sent. */
+export interface SiteTally extends Tally { site: number; name: string; came: number }
 export interface SilentSite { site: number; name: string; reason?: string }
 export interface Gaps { notice: ID; silent?: SilentSite[]; outlets?: Attempt[] }
 export interface NoticeInfo extends Notice {
-  tally: Tally; sites?: (Tally & { site: number; name: string; came: number })[]; outlets?: Attempt[]; silent?: SilentSite[]
+  tally: Tally; sites?: SiteTally[]; outlets?: Attempt[]; silent?: SilentSite[]; unlisted?: SiteTally[]
 }
 export interface Progress { notice: ID; tally: Tally; recipients?: Recipient[] }
 

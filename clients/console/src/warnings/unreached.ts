@@ -4,7 +4,7 @@ import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
 import { keyOf } from './recipients'
-import type { Attempt, Recipient, SilentSite } from './types'
+import type { Attempt, Recipient, SilentSite, SiteTally } from './types'
 import { failureOf, meansOf, word } from './words'
 
 // The reason and the advice for each person, site and outlet that a notice doesn't reach.
@@ -26,6 +26,12 @@ export const unreachedPerson = (r: Recipient): Unreached => ({
 export const unreachedSite = (s: SilentSite): Unreached => ({
   key: `site-${s.site}`, name: t('warnings.whole_site', { name: s.name || s.site }),
   reason: word('unreached', s.reason ?? ''), advice: t('warnings.advice.site'),
+})
+
+/** A site that has the warning, and hasn't yet said which of its people don't. */
+export const unlistedSite = (s: SiteTally): Unreached => ({
+  key: `site-${s.site}`, name: s.name || String(s.site), reason: t('warnings.unlisted', { n: s.listed - s.delivered }),
+  advice: t('warnings.advice.unlisted'),
 })
 
 export const unreachedOutlet = (o: Attempt): Unreached => ({
