@@ -28,6 +28,7 @@ type Place struct {
 	More   string      // further lines of its configuration
 	First  string      // more of them for its first node
 	Disk   bool        // each node has a file system of its own; only root can make one
+	Binary string      // its own program, such as an earlier release; empty: the Config's
 }
 
 // Tie is a link between two sites. Any node of the first site dials. The link leads to one node of the
@@ -45,6 +46,8 @@ type Config struct {
 	Places      []Place
 	Ties        []Tie
 	Seed        uint64
+	// OnlyNeighbours enrols only the two sites of each Tie with each other, as operators do by the manual.
+	OnlyNeighbours bool
 }
 
 // Federation is a group of running sites. Methods that change something must be used by one goroutine at a
@@ -66,7 +69,8 @@ func Start(ctx, life context.Context, c Config) (*Federation, error) {
 		if err != nil {
 			return f, err
 		}
-		at := site.Config{Binary: c.Binary, Dir: filepath.Join(c.Dir, fmt.Sprint("site-", p.Number)), Nodes: p.Nodes, More: more, First: p.First}
+		at := site.Config{Binary: cmp.Or(p.Binary, c.Binary), Dir: filepath.Join(c.Dir, fmt.Sprint("site-", p.Number)),
+			Nodes: p.Nodes, More: more, First: p.First}
 		if p.Disk {
 			at.Disk = diskSize
 		}
@@ -182,7 +186,7 @@ func (f *Federation) way(from, to fusion.Site) string {
 			via = append(via, fmt.Sprint(p.Number))
 		}
 	}
-	if len(words) == 0 && len(via) > 0 {
+	if len(words) == 0 && len(via) > 0 && !f.cfg.OnlyNeighbours {
 		words = []string{"via=" + strings.Join(via, ","), "wait"}
 	}
 	return strings.Join(words, " ")

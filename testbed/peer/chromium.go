@@ -37,6 +37,7 @@ type ChromiumConfig struct {
 	// PEM file of a CA to install, as an administrator would; needs libnss3-tools.
 	Authority string
 	Resolve   string // Chromium's host-resolver-rules, such as MAP console.example 127.0.0.1
+	Script    string // JavaScript that every page runs before its own
 	// Value of Chromium's flag for fake devices, such as fps=10; default: 20 pictures a second.
 	Camera  string
 	Deaf    bool // don't record the page's sound, which would take most of the browser's CPU time
@@ -87,6 +88,9 @@ func StartChromium(ctx context.Context, c ChromiumConfig) (*Chromium, error) {
 		ear = "async () => {}"
 	}
 	steps := []chromedp.Action[chromedp.Void]{inject(tap(ear, c.Sparing))}
+	if c.Script != "" {
+		steps = append(steps, inject(c.Script))
+	}
 	if c.Touch {
 		steps = append(steps, asPhone(int64(c.Width), int64(c.Height)))
 	}

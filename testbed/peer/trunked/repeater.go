@@ -193,6 +193,21 @@ func talk(ctx context.Context, s Speech, send func(dmr.Traffic) error) error {
 	return nil
 }
 
+// Alarm sends the alarm of a radio whose red key is pressed in a group. Like a real radio, it repeats it.
+func (r *Repeater) Alarm(slot byte, radio, group uint32) error {
+	burst := dmr.NewControl(dmr.MobileData, dmr.SlotType{Colour: 1, Type: dmr.Control}, dmr.EmergencyAlarm(radio, group))
+	t := dmr.Traffic{
+		Slot: slot, Stream: rand.Uint32(), Data: true, Type: dmr.Control, Burst: burst,
+		Call: dmr.Call{Source: radio, Destination: group},
+	}
+	for t.Seq = range 4 {
+		if _, err := r.conn.Write(burstPacket(r.cfg.ID, t)); err != nil {
+			return fmt.Errorf("trunked: alarm: %w", err)
+		}
+	}
+	return nil
+}
+
 // Write sends a text message from a radio.
 func (r *Repeater) Write(slot byte, text dmr.Text) error {
 	p, err := text.Packet(byte(rand.Uint32()))
