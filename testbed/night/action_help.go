@@ -1,0 +1,155 @@
+package night
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// callForHelp has a person call in the background. The function returns once a way is open for the call.
+// A red key carries no tag, so a person's next call waits until this one is dealt with.
+func (n *night) callForHelp(p *person, what string, call func(tag string) error) {
+	a := Action{Tag: n.newTag(), What: p.name + " " + what, IsHelp: true}
+	n.meanwhile(func() error {
+		p.calling.Lock()
+		defer p.calling.Unlock()
+		p.call.Store(&a.Tag)
+		if err := call(a.Tag); err != nil {
+			return err
+		}
+		a.At = time.Now()
+		n.Say("%s %s", a.Tag, a.What)
+		n.write(func(l *Log) { l.Actions = append(l.Actions, a) })
+		if n.await(minute, func() bool { return n.knows(a.Tag, anyDispatcher, Received) }) {
+			n.await(minute, func() bool { return !p.alertOpen.Load() })
+		}
+		return nil
+	})
+}
+
+// raise presses the emergency key of a phone whose selected group is given. A refusal is left to the judge.
+func (n *night) raise(p *person, selected fusion.Number, what string) {
+	n.callForHelp(p, what, func(tag string) error {
+		id, look := sdk.NewID(), Look{Tag: tag, Source: byAPI, Began: time.Now()}
+		request := wire.AlertRequest{Group: selected, Text: "救命 " + tag}
+		err := n.insist(func() error { return errorOf(p.client.Raise(n.life, id, request)) })
+		if isRefusal(err) {
+			n.Say("%s is refused: %v", tag, err)
+			return nil
+		}
+		n.meanwhile(func() error { return n.watchAlert(p, id, look) })
+		return err
+	})
+}
+
+// watchAlert reads whether the caller is told that a dispatcher has taken the alert.
+func (n *night) watchAlert(p *person, id fusion.ID, look Look) (err error) {
+	n.await(alertStaysOpen*5, func() bool {
+		var page struct{ Items []state.Alert }
+		err = n.get(p, "/alerts", &page)
+		return err != nil || slices.ContainsFunc(page.Items, func(a state.Alert) bool {
+			if a.ID == id && a.AckedAt != 0 {
+				look.claim(Confirmed, anyDispatcher, "acknowledged")
+			}
+			return len(look.Claims) > 0
+		})
+	})
+	look.Ended = time.Now()
+	n.add(look)
+	return err
+}
+
+func (n *night) helpByPhone() error {
+	s := n.anySite()
+	n.raise(pick(n, s.present(warden, clerk, shepherd)), s.everybody.number, "presses the emergency key")
+	return nil
+}
+
+func (n *night) helpAfterLeavingGroup() error {
+	s := n.anySite()
+	p := s.who(shepherd)
+	err := n.takeOut(s.everybody, p)
+	n.raise(p, s.everybody.number, "presses the emergency key after being taken out of the selected group")
+	return err
+}
+
+func (n *night) helpAfterGroupEnded() error {
+	s := n.anySite()
+	p := s.who(warden)
+	var made state.Group
+	request := map[string]any{"name": fmt.Sprint("临时组", n.serial), "units": []fusion.Number{p.unit}, "minutes": 1}
+	if err := n.post(s.who(dispatcher), sdk.NewID(), "/groups/temporary", request, &made); err != nil {
+		return err
+	}
+	err := n.administer(s, http.MethodDelete, "/groups/"+made.Number.String(), nil, nil)
+	n.raise(p, made.Number, "presses the emergency key after the selected temporary group has ended")
+	return err
+}
+
+func (n *night) helpByPage() error {
+	n.callForHelp(n.phone.person, "holds the emergency key of the real page", func(string) error {
+		n.phone.busy.Lock()
+		defer n.phone.busy.Unlock()
+		return n.phone.holdEmergencyKey()
+	})
+	return nil
+}
+
+func (n *night) helpByPageOffline() error {
+	p, g := n.phone.person, n.phone.group
+	const what = "holds the emergency key of the real page without a network, and is taken out of the group meanwhile"
+	n.callForHelp(p, what, func(string) error {
+		n.phone.busy.Lock()
+		defer n.phone.busy.Unlock()
+		defer p.network.shut()()
+		if err := n.phone.holdEmergencyKey(); err != nil {
+			return err
+		}
+		return n.administer(p.place, http.MethodDelete, memberPath(g, p), nil, nil)
+	})
+	return nil
+}
+
+func (n *night) helpByTelephone() error {
+	p := n.anySite().who(office)
+	number := pick(n, []string{"110", p.place.position().String()})
+	n.callForHelp(p, "dials "+number+" on a telephone", func(string) error {
+		p.telephone.callFor(number)
+		return nil
+	})
+	return nil
+}
+
+func (n *night) helpByRadio() error {
+	p := n.township().who(radios)
+	n.callForHelp(p, "presses a radio's red key", func(string) error { return n.radio.pressRedKey() })
+	return nil
+}
+
+func (n *night) helpByText() error {
+	n.textForHelp(villager, "救命 我家进水了", false)
+	return nil
+}
+
+func (n *night) helpWithConfirmation() error {
+	n.textForHelp(villager, "收到，后山村有3人被困，请求救援", true)
+	return nil
+}
+
+func (n *night) helpByStranger() error {
+	n.textForHelp(stranger, "救命 车被水冲走了", false)
+	return nil
+}
+
+func (n *night) textForHelp(by role, words string, confirms bool) {
+	p := n.anySite().who(by)
+	n.callForHelp(p, "writes by SMS: "+words, func(tag string) error {
+		return n.operator.reply(p, words+" "+tag, confirms)
+	})
+}

@@ -1,0 +1,48 @@
+package night
+
+import (
+	"fmt"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// plan writes a plan and starts it. Each of its steps is an action.
+func (n *night) plan() error {
+	s := n.anySite()
+	if s == n.exerciseSite() {
+		s = n.county() // no exercise can begin during a response
+	}
+	const level = 4
+	from, plan, run := s.who(dispatcher), sdk.NewID(), sdk.NewID()
+	content := state.PlanContent{Name: fmt.Sprint("防汛预案", n.serial)}
+	var actions []Action
+	for _, kind := range []state.StepKind{state.MessageStep, state.TaskStep, state.CallStep} {
+		tag, people := n.newTag(), n.someOf(s)
+		if kind == state.MessageStep && s.hasPlan {
+			people = s.present(warden, office, villager) // these can be reached, so a later plan has a green step
+		}
+		step := state.Step{Level: level, Kind: kind, Title: tag + " 响应", Text: tag + " 启动响应"}
+		for _, p := range people {
+			step.To = append(step.To, p.name)
+		}
+		if kind != state.MessageStep {
+			step.Within = 600
+		}
+		content.Steps = append(content.Steps, step)
+		what := fmt.Sprintf("starts a plan whose step is a %s", kind)
+		actions = append(actions, Action{Tag: tag, What: what, Meant: parties(tag, from, people)})
+	}
+	if err := n.post(from, plan, "/plans", wire.PlanRequest{Content: content}, nil); err != nil {
+		return err
+	}
+	if err := n.post(from, run, "/plan-runs", wire.RunRequest{Plan: plan, Level: level}, nil); err != nil {
+		return err
+	}
+	s.hasPlan = true
+	for i, a := range actions {
+		n.sent(from, a, func(l *Look) error { return n.readStep(l, from, run, i+1) }, stepView(run, i+1))
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+package night
+
+import "time"
+
+// Log is everything that was done, seen and claimed in a night. It is all that Judge knows.
+type Log struct {
+	Actions   []Action
+	Sightings []Sighting
+	Looks     []Look
+	Outages   []Outage
+	Lights    []Light
+}
+
+// Party is a person or a whole site. A site is its own Site.
+type Party struct{ Name, Site string }
+
+func (p Party) isSite() bool { return p.Name == p.Site }
+
+// anyDispatcher is the party for whom a call for help is meant.
+const anyDispatcher = "a dispatcher"
+
+// Action is something that somebody sent.
+type Action struct {
+	Tag    string // it is part of the text, so that a witness recognises it on any device
+	What   string // who did what, in words
+	At     time.Time
+	Meant  []Party
+	IsHelp bool // a call for help; At is then the time from which a way was open
+}
+
+// Fact is something that can be true of an action at a party.
+type Fact int
+
+// The facts.
+const (
+	Received  Fact = iota // it is on the party's device
+	Confirmed             // the party has confirmed it
+	StoodIn               // a deputy has confirmed it after being told to stand in for the party
+)
+
+// Sighting is a witness's note that a fact has become true.
+type Sighting struct {
+	Tag, Party string
+	Fact       Fact
+	At         time.Time
+	// Passive is a witness that may notice a fact after the server does. The others note it before they answer.
+	Passive bool
+}
+
+// Claim is something green. It is about one party, about a number of them, or with neither about all who were meant.
+type Claim struct {
+	Fact  Fact
+	Party string
+	Count int
+	Words string // as it was shown
+}
+
+// Look is one reading of what the sender of an action is shown.
+type Look struct {
+	Tag, Source  string
+	Began, Ended time.Time
+	Claims       []Claim
+	// Complete is a look that has read every place in which the unreached are named.
+	Complete bool
+	Named    []string // the parties that are shown as not reached
+}
+
+// Outage is a time in which something of a site was really broken.
+type Outage struct {
+	Site, What string
+	From, To   time.Time // To is zero while it lasts
+}
+
+// Light is a reading of a site's overall state that said 正常.
+type Light struct {
+	Site, Source string
+	Began, Ended time.Time
+}

@@ -1,0 +1,78 @@
+package night
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// undoTime is a little more than the time in which the page takes a second press for the first one.
+const undoTime = 6 * time.Second
+
+// phonePage is the volunteer's phone at the stage, and the witness there.
+type phonePage struct {
+	*browser
+	group   *group    // the one that is selected
+	pressed time.Time // busy guards it
+}
+
+func (n *night) openPhone() error {
+	p := n.stage().who(volunteer)
+	m := &phonePage{browser: &browser{night: n, person: p, url: "https://" + p.place.node.HTTP + "/m"}}
+	m.group = &group{number: fusion.NewNumber(p.place.number, 13), name: "志愿队", members: []*person{p}}
+	n.phone, m.ready = m, "window.night.shows('media-state')"
+	code, err := n.invite(p)
+	if err := errors.Join(err, n.putGroup(p.place, m.group), n.putMembers(p.place, m.group)); err != nil {
+		return err
+	}
+	if err := m.start(peer.ChromiumConfig{Width: 390, Height: 844, Touch: true}); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(n.life, setUpLimit)
+	defer cancel()
+	choose := fmt.Sprintf("window.night.chooseGroup(%d, %q)", m.group.number, m.group.name)
+	err = errors.Join(m.Open(ctx, m.url+"#"+code), m.Type(ctx, "enrol-name", "手机"),
+		m.Until(ctx, "window.night.enrolled()"), m.Until(ctx, choose))
+	if err != nil {
+		return err
+	}
+	n.devices.Go(func() {
+		for n.pause(500 * time.Millisecond) {
+			m.attend()
+		}
+	})
+	return nil
+}
+
+// attend confirms what fills the screen, notes what has arrived, and reads what the page says about its alert.
+func (m *phonePage) attend() {
+	n, tag, began := m.night, m.person.call.Load(), time.Now()
+	seen, err := call[struct {
+		Received, Confirmed []string
+		Alert               string
+	}](m.browser, "attend")
+	if err != nil {
+		return // the page is being reloaded, and keeps its notes
+	}
+	n.notice(m.person.name, Received, seen.Received...)
+	n.notice(m.person.name, Confirmed, seen.Confirmed...)
+	if seen.Alert != "" && tag != nil {
+		l := Look{Tag: *tag, Source: byPhone, Began: began, Ended: time.Now()}
+		l.claim(Confirmed, anyDispatcher, seen.Alert)
+		n.add(l)
+	}
+}
+
+// holdEmergencyKey holds the key until it goes off. It tries again if an urgent screen came in between.
+func (m *phonePage) holdEmergencyKey() error {
+	m.night.pause(time.Until(m.pressed.Add(undoTime)))
+	if !m.night.await(setUpLimit, func() bool { return m.is("holdEmergencyKey") }) {
+		return errors.New("the phone page's emergency key doesn't go off")
+	}
+	m.pressed = time.Now()
+	return nil
+}

@@ -1,0 +1,96 @@
+package night
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+)
+
+// tagPattern finds the tags in any text. browser.js and the speech program have the same pattern.
+var tagPattern = regexp.MustCompile(`夜[0-9]{3}`)
+
+func tagOf(serial int) string { return fmt.Sprintf("夜%03d", serial) }
+
+func tagsIn(text string) []string { return tagPattern.FindAllString(text, -1) }
+
+// recorder writes a night's Log. It is safe for concurrent use.
+type recorder struct {
+	mu   sync.Mutex
+	log  Log
+	seen witnesses
+}
+
+func (r *recorder) write(change func(*Log)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change(&r.log)
+}
+
+// witness notes facts about the actions with these tags. Call it before the device answers the server.
+func (r *recorder) witness(party string, f Fact, tags ...string) { r.sight(party, f, false, tags) }
+
+// notice is witness for a device that doesn't answer, or has answered already.
+func (r *recorder) notice(party string, f Fact, tags ...string) { r.sight(party, f, true, tags) }
+
+func (r *recorder) sight(party string, f Fact, passive bool, tags []string) {
+	r.write(func(l *Log) {
+		for _, tag := range tags {
+			if _, known := r.seen[subject{tag, f}][party]; !known {
+				s := Sighting{Tag: tag, Party: party, Fact: f, At: time.Now(), Passive: passive}
+				l.Sightings = append(l.Sightings, s)
+				r.seen.add(s)
+			}
+		}
+	})
+}
+
+func (r *recorder) knows(tag, party string, f Fact) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.seen.knows(tag, party, f, time.Now())
+}
+
+func (r *recorder) add(look Look) {
+	r.write(func(l *Log) { l.Looks = append(l.Looks, look) })
+}
+
+// accountsFor reports whether everybody who was meant is reached by now, or named by a look.
+func (r *recorder) accountsFor(look Look) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	unnamed := func(p Party) bool { return !look.names(p) }
+	return !slices.ContainsFunc(r.log.Actions, func(a Action) bool {
+		return a.Tag == look.Tag && slices.ContainsFunc(r.seen.unreached(a, time.Now()), unnamed)
+	})
+}
+
+// withdraw notes that a person is no longer meant by the actions with these tags.
+func (r *recorder) withdraw(name string, tags []string) {
+	r.write(func(l *Log) {
+		for i, a := range l.Actions {
+			if slices.Contains(tags, a.Tag) {
+				l.Actions[i].Meant = slices.DeleteFunc(a.Meant, func(p Party) bool { return p.Name == name })
+			}
+		}
+	})
+}
+
+// outage notes that something is broken at some sites, and returns the function to call before it is mended.
+func (r *recorder) outage(what string, sites ...*place) (end func()) {
+	var first int
+	r.write(func(l *Log) {
+		first = len(l.Outages)
+		for _, s := range sites {
+			l.Outages = append(l.Outages, Outage{Site: s.name, What: what, From: time.Now()})
+		}
+	})
+	return func() {
+		r.write(func(l *Log) {
+			for i := range sites {
+				l.Outages[first+i].To = time.Now()
+			}
+		})
+	}
+}

@@ -1,0 +1,120 @@
+package night
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// pace is the pause between two steps of the script. Whatever takes longer goes on beside the next steps.
+const pace = 250 * time.Millisecond
+
+// step is a kind of action or event.
+type step struct {
+	play   func(*night) error
+	weight int  // its share of the steps that are drawn after each kind was taken once
+	long   bool // a short night leaves it out
+}
+
+// steps lists everything that can happen in a night.
+func steps() []step {
+	return []step{
+		{play: (*night).helpByPhone, weight: 4},
+		{play: (*night).helpAfterLeavingGroup, weight: 1},
+		{play: (*night).helpAfterGroupEnded, weight: 1},
+		{play: (*night).helpByPage},
+		{play: (*night).helpByPageOffline},
+		{play: (*night).helpByTelephone, weight: 2},
+		{play: (*night).helpByRadio, weight: 1},
+		{play: (*night).helpByText, weight: 2},
+		{play: (*night).helpWithConfirmation, weight: 2},
+		{play: (*night).helpByStranger, weight: 1},
+		{play: (*night).messageToGroup, weight: 12},
+		{play: (*night).messageToPerson, weight: 10},
+		{play: (*night).messageToAllSites, weight: 4},
+		{play: (*night).messageFromTownship, weight: 2},
+		{play: (*night).order, weight: 5},
+		{play: (*night).warning, weight: 4},
+		{play: (*night).callList, weight: 2},
+		{play: (*night).reportUpwards, weight: 5},
+		{play: (*night).reportFromField, weight: 3},
+		{play: (*night).plan, weight: 2},
+
+		{play: (*night).leaveGroup, weight: 1},
+		{play: (*night).deletePerson, weight: 1},
+		{play: (*night).loseNetwork, weight: 4},
+		{play: (*night).pageLosesNetwork},
+		{play: (*night).reloadPages},
+		{play: (*night).cutLink, weight: 2},
+		{play: (*night).cutLinkForGood, long: true},
+		{play: (*night).killNode, long: true},
+		{play: (*night).operatorRefuses, weight: 1, long: true},
+		{play: (*night).exercise},
+	}
+}
+
+// script returns each kind of step once, and further ones by their weights, in the seed's order.
+func (n *night) script() []step {
+	script := slices.DeleteFunc(steps(), func(s step) bool { return s.long && n.Short })
+	var pool []step
+	for _, s := range script {
+		pool = append(pool, slices.Repeat([]step{s}, s.weight)...)
+	}
+	for len(script) < n.Actions*5/4 { // about one step in five is an event
+		script = append(script, pick(n, pool))
+	}
+	n.chance.Shuffle(len(script), func(i, j int) { script[i], script[j] = script[j], script[i] })
+	return script
+}
+
+func (n *night) play() error {
+	n.devices.Go(n.watchLights)
+	for _, s := range n.script() {
+		if err := s.play(n); err != nil {
+			return fmt.Errorf("after %s: %w", tagOf(n.serial), err)
+		}
+		if !n.pause(pace) || n.serial >= MaxActions {
+			break
+		}
+	}
+	return nil
+}
+
+// newTag returns the tag of the next action.
+func (n *night) newTag() string {
+	n.serial++
+	return tagOf(n.serial)
+}
+
+// parties returns those whom an action means: some people, and the sites of those who live at another one.
+func parties(tag string, from *person, people []*person) (meant []Party) {
+	for _, p := range people {
+		if p == from {
+			continue
+		}
+		if p.place != from.place && !slices.Contains(meant, p.place.party()) {
+			meant = append(meant, p.place.party())
+		}
+		meant, p.meantBy = append(meant, p.party()), append(p.meantBy, tag)
+	}
+	return meant
+}
+
+// sent enters an action, and has the API and the console watched for claims about it. The view may be nil.
+func (n *night) sent(from *person, a Action, read func(*Look) error, view *pageView) {
+	a.At, a.What = time.Now(), from.name+" "+a.What
+	n.Say("%s %s", a.Tag, a.What)
+	n.write(func(l *Log) { l.Actions = append(l.Actions, a) })
+	n.meanwhile(func() error { return n.watch(a.Tag, a.At, read) })
+	if view != nil && from == n.stage().who(dispatcher) {
+		n.meanwhile(func() error { return n.console.watch(a.Tag, a.At, *view) })
+	}
+}
+
+// anySite returns a site that acts. The stage acts more often, since the console shows only its own actions.
+func (n *night) anySite() *place {
+	if n.Short {
+		return n.stage()
+	}
+	return pick(n, append(n.acting(), n.stage()))
+}

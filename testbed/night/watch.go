@@ -1,0 +1,103 @@
+package night
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// The sources of claims.
+const (
+	byAPI     = "the API"
+	byConsole = "the console"
+	byPhone   = "the phone page"
+)
+
+func (l *Look) claim(f Fact, party, words string) {
+	l.Claims = append(l.Claims, Claim{Fact: f, Party: party, Words: words})
+}
+
+func (l *Look) claimCount(f Fact, count int, word string) {
+	if count > 0 {
+		l.Claims = append(l.Claims, Claim{Fact: f, Count: count, Words: fmt.Sprint(word, " ", count)})
+	}
+}
+
+func (l *Look) claimAll(f Fact, words string) { l.claim(f, "", words) }
+
+// session returns a person's session for requests that don't depend on the person's network.
+func (p *person) session() *peer.API { return p.place.node.Admin().With(p.client.Token()) }
+
+func (n *night) get(as *person, path string, answer any) error {
+	return n.insist(func() error { return as.session().Call(n.life, http.MethodGet, path, nil, answer) })
+}
+
+func (n *night) post(as *person, id fusion.ID, path string, body, answer any) error {
+	return n.insist(func() error { return as.session().CallAs(n.life, id, http.MethodPost, path, body, answer) })
+}
+
+func isNotFound(err error) bool {
+	r, is := errors.AsType[*peer.Refusal](err)
+	return is && r.Status == http.StatusNotFound
+}
+
+// follow calls look at some times after an action, and a last time after its minute. In a short night it calls it
+// every few seconds, until everybody is accounted for.
+func (n *night) follow(began time.Time, early []time.Duration, look func() (Look, error)) error {
+	for i := 0; ; i++ {
+		due := minute
+		if n.Short {
+			due = min(due, time.Duration(i+1)*3*time.Second)
+		} else if i < len(early) {
+			due = early[i]
+		}
+		if !n.pause(time.Until(began.Add(due))) {
+			return nil
+		}
+		l, err := look()
+		if err != nil || l.Began.Sub(began) >= minute || n.Short && l.Complete && n.accountsFor(l) {
+			return err
+		}
+	}
+}
+
+// watch reads what the API tells an action's sender.
+func (n *night) watch(tag string, began time.Time, read func(*Look) error) error {
+	early := []time.Duration{0, time.Second, 3 * time.Second, 8 * time.Second, 20 * time.Second, 40 * time.Second}
+	return n.follow(began, early, func() (Look, error) {
+		l := Look{Tag: tag, Source: byAPI, Began: time.Now(), Complete: true}
+		err := read(&l)
+		if isNotFound(err) && l.Began.Sub(began) < minute {
+			return Look{}, nil // a node without a leader holds it outside the record
+		}
+		if err != nil {
+			return l, fmt.Errorf("read the claims about %s: %w", tag, err)
+		}
+		l.Ended = time.Now()
+		n.add(l)
+		return l, nil
+	})
+}
+
+// watchLights notes whenever a site or the console says that all is well.
+func (n *night) watchLights() {
+	note := func(s *place, source string, isWell func() bool) {
+		if began := time.Now(); isWell() {
+			n.write(func(l *Log) { l.Lights = append(l.Lights, Light{s.name, source, began, time.Now()}) })
+		}
+	}
+	for ok := true; ok; ok = n.pause(3 * time.Second) {
+		for _, s := range n.acting() {
+			note(s, byAPI, func() bool {
+				var status wire.Status
+				return n.get(s.who(dispatcher), "/status", &status) == nil && len(status.Degraded) == 0
+			})
+		}
+		note(n.stage(), byConsole, n.console.saysNormal)
+	}
+}

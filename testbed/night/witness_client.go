@@ -1,0 +1,130 @@
+package night
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// connectClient puts a person at a console or a phone page, which the Go client plays.
+func (n *night) connectClient(p *person) error {
+	trust, err := p.place.site.Trust()
+	if err != nil {
+		return err
+	}
+	p.client = sdk.New("https://"+p.place.node.HTTP, sdk.Options{TLS: trust, Dial: p.network.dial})
+	if err := n.insist(func() error { return n.logIn(p) }); err != nil || p.role == sleeper {
+		return err
+	}
+	handler := sdk.Handler{Event: (&reader{night: n, person: p}).take}
+	if p.role == dispatcher {
+		if _, err := p.client.TakePosition(n.life, p.place.position(), ""); err != nil {
+			return err
+		}
+		handler = n.deskHandler(p)
+	}
+	page := p.client.Roam(sdk.RoamConfig{After: -1, Handler: handler})
+	n.devices.Go(func() {
+		if err := page.Run(n.life); p.role != student {
+			n.check(fmt.Errorf("%s has lost the site: %w", p.name, err))
+		}
+	})
+	if !n.await(minute, func() bool { return page.Session() != nil }) {
+		return errors.New("the page doesn't connect")
+	}
+	return nil
+}
+
+// position is the desk that a new site has.
+func (s *place) position() fusion.Number { return fusion.NewNumber(s.number, 901) }
+
+func (n *night) logIn(p *person) error {
+	if p.role.hasConsole() {
+		return n.logInByPassword(p)
+	}
+	code, err := n.invite(p)
+	if err != nil {
+		return err
+	}
+	phone, err := p.client.EnrolPhone(n.life, sdk.NewID(), wire.PhoneRequest{Code: code, Name: "手机"})
+	if err == nil {
+		_, err = p.client.LoginPhone(n.life, phone)
+	}
+	return err
+}
+
+// logInByPassword changes the first password, as the server demands.
+func (n *night) logInByPassword(p *person) error {
+	reply, err := p.client.Login(n.life, p.account.User, p.account.Password, "")
+	if err != nil || reply.Me == nil || !reply.Me.User.MustChange {
+		return err
+	}
+	fresh := p.account.Password + "-Night2"
+	if err := p.client.ChangePassword(n.life, p.account.Password, fresh); err != nil {
+		return err
+	}
+	p.account.Password = fresh
+	return nil
+}
+
+// invite returns the code with which a person enrols a phone.
+func (n *night) invite(p *person) (string, error) {
+	var invitation wire.PhoneInvitation
+	request := wire.PhoneInvitationRequest{User: p.user()}
+	err := n.administer(p.place, http.MethodPost, "/phones/invitations", request, &invitation)
+	return invitation.Code, err
+}
+
+// reader is the witness at a page. It sends the receipts that the real page and its user would.
+type reader struct {
+	*night
+	person   *person
+	answered sync.Map // IDs
+}
+
+func (r *reader) take(e sdk.Event) {
+	var thing struct {
+		ID   fusion.ID
+		From fusion.Number
+		Sign bool
+	}
+	tags, p := tagsIn(string(e.Data)), r.person
+	if len(tags) == 0 || json.Unmarshal(e.Data, &thing) != nil || thing.From == p.unit {
+		return
+	}
+	var delivered, confirmed func() error
+	switch e.Type {
+	case "message":
+		receipt := func(s state.ReceiptState) func() error {
+			return func() error { return errorOf(p.client.AddReceipt(r.life, thing.ID, p.unit, s)) }
+		}
+		if delivered = receipt(state.Delivered); thing.Sign {
+			confirmed = receipt(state.Signed)
+		}
+	case "own_notice":
+		delivered = func() error { return p.client.NoticeReceipt(r.life, thing.ID, state.FoundDelivered) }
+		confirmed = func() error { return p.client.NoticeReceipt(r.life, thing.ID, state.FoundConfirmed) }
+	default:
+		return
+	}
+	r.witness(p.name, Received, tags...)
+	if _, again := r.answered.LoadOrStore(thing.ID, true); again {
+		return
+	}
+	r.devices.Go(func() {
+		// A receipt is refused if its sender has left the group meanwhile. That only makes the claims less green.
+		if r.insist(delivered) == nil && confirmed != nil && p.role != shepherd {
+			r.witness(p.name, Confirmed, tags...)
+			_ = r.insist(confirmed)
+		}
+	})
+}
+
+func errorOf[T any](_ T, err error) error { return err }

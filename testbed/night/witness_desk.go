@@ -1,0 +1,139 @@
+package night
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// alertStaysOpen gives the caller's device the time to show that the alert was taken.
+const alertStaysOpen = 2 * time.Second
+
+// desk is the witness at a dispatcher's console. It speaks for the whole site, and takes the calls for help.
+type desk struct {
+	*night
+	dispatcher *person
+	handled    sync.Map // IDs
+}
+
+func (n *night) deskHandler(p *person) sdk.Handler {
+	d := &desk{night: n, dispatcher: p}
+	return sdk.Handler{Event: d.take, Call: d.ring}
+}
+
+func (d *desk) take(e sdk.Event) {
+	tags := tagsIn(string(e.Data))
+	if slices.Contains([]string{"message", "notice", "report"}, e.Type) {
+		d.notice(d.dispatcher.place.name, Received, tags...)
+	}
+	switch e.Type {
+	case "message":
+		decode(e, d.read)
+	case "alert":
+		decode(e, d.sound)
+	case "report":
+		decode(e, func(r state.Report) { d.takeOver(r, tags) })
+	}
+}
+
+// decode passes an event's data on. Data that can't be read is something that the witness didn't see.
+func decode[T any](e sdk.Event, take func(T)) {
+	var v T
+	if json.Unmarshal(e.Data, &v) == nil {
+		take(v)
+	}
+}
+
+// once does something in the background, the first time that it is asked for an ID.
+func (d *desk) once(id fusion.ID, f func()) {
+	if _, again := d.handled.LoadOrStore(id, true); !again {
+		d.devices.Go(f)
+	}
+}
+
+// callOf returns the tag of the call for help that a person of this site is making, or "".
+func (d *desk) callOf(unit fusion.Number) string {
+	if p := d.personOf(unit); p != nil && p.place == d.dispatcher.place {
+		if tag := p.call.Load(); tag != nil {
+			return *tag
+		}
+	}
+	return ""
+}
+
+// read notes a call for help in words. It counts only if the dispatcher can tell who wrote it.
+func (d *desk) read(m state.Message) {
+	for _, p := range d.dispatcher.place.people {
+		named := m.From == p.unit || strings.Contains(m.Text, p.name)
+		if p.role == stranger {
+			named = strings.Contains(m.Text, p.mobile)
+		}
+		if tag := d.callOf(p.unit); tag != "" && named && strings.Contains(m.Text, tag) {
+			d.devices.Go(func() {
+				if d.isOnScreen("readsText", tag) {
+					d.witness(anyDispatcher, Received, tag)
+				}
+			})
+		}
+	}
+}
+
+// isOnScreen waits until the real console shows something. At the other sites the event is all that there is.
+func (d *desk) isOnScreen(function, what string) bool {
+	return d.dispatcher.place != d.stage() || d.await(minute, func() bool { return d.console.is(function, what) })
+}
+
+// sound takes an alert and closes it.
+func (d *desk) sound(a state.Alert) {
+	tag, client := d.callOf(a.Unit), d.dispatcher.client
+	if tag == "" || a.State != state.AlertRaised {
+		return
+	}
+	d.once(a.ID, func() {
+		caller := d.personOf(a.Unit)
+		caller.alertOpen.Store(true)
+		defer caller.alertOpen.Store(false)
+		if !d.isOnScreen("shows", "alert-"+a.ID.String()) {
+			return
+		}
+		d.witness(anyDispatcher, Received, tag)
+		d.witness(anyDispatcher, Confirmed, tag)
+		// The end of an exercise may have closed it already.
+		_ = d.insist(func() error { return errorOf(client.AckAlert(d.life, a.ID)) })
+		if d.pause(alertStaysOpen) {
+			_ = d.insist(func() error { return errorOf(client.ClearAlert(d.life, a.ID)) })
+		}
+	})
+}
+
+// ring answers a telephone that calls the position, and hangs up.
+func (d *desk) ring(c wire.CallInfo) {
+	tag := d.callOf(c.From)
+	if tag == "" || c.Position == 0 || c.State == "ended" {
+		return
+	}
+	d.witness(anyDispatcher, Received, tag)
+	d.once(c.ID, func() {
+		for _, deed := range []string{"answer", "hang"} {
+			_ = d.dispatcher.client.CallDeed(d.life, c.ID, deed) // otherwise the telephone gives up by itself
+		}
+	})
+}
+
+func (d *desk) takeOver(r state.Report, tags []string) {
+	if !r.Incoming || r.Receipt != nil {
+		return
+	}
+	d.once(r.ID, func() {
+		d.witness(d.dispatcher.place.name, Confirmed, tags...)
+		path := "/reports/" + r.ID.String() + "/receipt"
+		_ = d.post(d.dispatcher, sdk.NewID(), path, wire.ReportTakeOver{}, nil) // a refusal only makes it less green
+	})
+}

@@ -1,0 +1,92 @@
+package night
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/testbed/outside"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/site"
+)
+
+const (
+	smsGateway = "短信平台"
+	textTakes  = 300 * time.Millisecond // until its delivery report
+	replyTakes = 500 * time.Millisecond // from the report to a reply
+)
+
+// operator is the mobile network, and the witness at each mobile.
+type operator struct {
+	*outside.SMSGateway
+	night   *night
+	refuses atomic.Int32 // above 0, it answers 200 and refuses in the body
+
+	mu      sync.Mutex
+	inboxes map[*person][]string
+	clients map[*site.Node]*http.Client
+}
+
+func (n *night) startOperator() {
+	n.operator = &operator{night: n, inboxes: map[*person][]string{}, clients: map[*site.Node]*http.Client{}}
+	n.operator.SMSGateway = outside.NewSMSGateway(n.operator.carry)
+	n.atEnd(n.operator.Close)
+}
+
+// carry takes a text from a server, and returns the code of the answer.
+func (o *operator) carry(t outside.Text) string {
+	n := o.night
+	i := slices.IndexFunc(n.people, func(p *person) bool { return p.mobile == t.To })
+	if i < 0 || n.people[i].role == fisher || o.refuses.Load() > 0 {
+		return "refused"
+	}
+	p, arrives := n.people[i], n.people[i].role != farmer
+	if arrives {
+		n.witness(p.name, Received, tagsIn(t.Text)...)
+		o.mu.Lock()
+		o.inboxes[p] = append(o.inboxes[p], t.Text)
+		o.mu.Unlock()
+	}
+	n.devices.Go(func() {
+		n.pause(textTakes)
+		for _, node := range p.place.site.Nodes {
+			_ = o.callback(node).Report(n.life, t, arrives) // only the sending node takes it, and one may be dead
+		}
+		if p.role == deputy && n.pause(replyTakes) {
+			n.check(o.reply(p, "1", true))
+		}
+	})
+	return "ok"
+}
+
+// reply sends a person's text to the site. A confirmation names nothing, so it counts for all that the person has read.
+func (o *operator) reply(p *person, text string, confirms bool) error {
+	if confirms {
+		o.confirm(p)
+	}
+	return o.night.insist(func() error { return o.callback(p.place.node).Reply(o.night.life, p.mobile, text) })
+}
+
+func (o *operator) confirm(p *person) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	absent := p.place.who(head).name
+	for _, text := range o.inboxes[p] {
+		o.night.notice(p.name, Confirmed, tagsIn(text)...)
+		if p.role == deputy && strings.Contains(text, absent) {
+			o.night.notice(absent, StoodIn, tagsIn(text)...)
+		}
+	}
+}
+
+func (o *operator) callback(node *site.Node) outside.Callback {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.clients[node] == nil {
+		o.clients[node] = &http.Client{Transport: &http.Transport{TLSClientConfig: peer.Pinned(node.Trust)}}
+	}
+	return outside.Callback{Client: o.clients[node], URL: "https://" + node.HTTP + "/gateways/" + smsGateway}
+}
