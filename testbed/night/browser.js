@@ -17,6 +17,20 @@
   still.replaceSync('*, ::before, ::after { animation: none !important; transition: none !important }')
   document.adoptedStyleSheets = [still]
 
+  // So would sound, and nobody talks or listens at these pages.
+  if (navigator.mediaDevices) {
+    navigator.mediaDevices.getUserMedia = async () => new MediaStream([new MediaStreamTrackGenerator({ kind: 'audio' })])
+  }
+  Object.defineProperty(HTMLMediaElement.prototype, 'srcObject', { get: () => null, set() {} })
+  HTMLMediaElement.prototype.play = async () => undefined
+  window.AudioContext = class extends AudioContext {
+    constructor(...args) {
+      super(...args)
+      this.suspend()
+    }
+    async resume() {}
+  }
+
   // The witness's notes outlast a reload.
   const notes = (fact) => JSON.parse(sessionStorage.getItem(`night.${fact}`) ?? '[]')
   function note(fact, text) {
