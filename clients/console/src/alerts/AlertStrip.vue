@@ -108,6 +108,6 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
 .acknowledged { background: var(--wait-bg); border-color: var(--wait); }
 .raised .num { color: var(--alarm-dim); } .icon { font-size: 1.4rem; } .who { font-size: 1.2rem; } .acked { color: var(--wait); }
 .raised .dim { color: var(--alarm-dim); }
-.raised button:not(.primary, .place), .raised :deep(.file) { color: var(--text); }
+.raised button:not(.primary):not(.place), .raised :deep(.file) { color: var(--text); }
 .place { background: none; border: 0; padding: 0; min-height: 0; text-decoration: underline; text-underline-offset: .2em; }
 </style>
