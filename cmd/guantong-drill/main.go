@@ -59,6 +59,7 @@ func plain(f func(ctx context.Context, d *drill) error) func(*drill, *flag.FlagS
 func scenarios() []scenario {
 	return []scenario{
 		{"run", "one-site", "consoles in Chromium and Firefox and two telephones, in a group and in a patch: everybody hears everybody, and nobody else does", nothing, oneSite},
+		{"run", "firefox", "the Firefox that -browser names: it logs in, enrols as a phone, talks, hears and shows a picture", nothing, runFirefox},
 		{"run", "power-cut", "kill -9 and power cuts under a load of messages, uploads and bursts: nothing acknowledged is lost", ownMounts, powerCut},
 		{"bench", "voice", "one talker to many listeners: CPU and memory of the server, by -legs browser or phone", nothing, benchVoice},
 		{"bench", "video", "some cameras to many consoles that watch them all: CPU and memory of the server, pictures lost", nothing, benchVideo},

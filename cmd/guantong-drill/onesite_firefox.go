@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // withFirefox adds a person at a console in Firefox, who must hear the others and be heard. It runs last and
@@ -14,7 +15,7 @@ func (s *oneSiteDrill) withFirefox(ctx context.Context, d *drill) error {
 	if err != nil {
 		return err
 	}
-	if s.liaison, err = d.logIn(ctx, s.server, "liaison", "pilot", local(103), account, d.firefox); err != nil {
+	if s.liaison, err = d.logIn(ctx, s.server, "liaison", "pilot", local(103), account, d.firefox(peer.FirefoxConfig{})); err != nil {
 		return err
 	}
 	err = errors.Join(s.liaison.tune(ctx, s.groups, s.one), s.chief.tune(ctx, s.groups, s.one), s.officer.tune(ctx, s.groups, s.one), s.brigade.dial(ctx, s.one), s.pilot.dial(ctx, s.one))

@@ -59,12 +59,16 @@ func (d *drill) chromium(c peer.ChromiumConfig) browser {
 		return b.Page, nil
 	}
 }
-func (d *drill) firefox(dir string, microphone speech.Sound) (*peer.Page, error) {
-	b, err := peer.StartFirefox(d.life, peer.FirefoxConfig{Dir: dir, Microphone: microphone})
-	if err != nil {
-		return nil, err
+
+func (d *drill) firefox(c peer.FirefoxConfig) browser {
+	return func(dir string, microphone speech.Sound) (*peer.Page, error) {
+		c.Dir, c.Microphone = dir, microphone
+		b, err := peer.StartFirefox(d.life, c)
+		if err != nil {
+			return nil, err
+		}
+		return b.Page, nil
 	}
-	return b.Page, nil
 }
 
 // logIn starts a browser whose microphone repeats a sentence, and logs a person in.

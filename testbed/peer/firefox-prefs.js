@@ -4,6 +4,7 @@
 user_pref("network.captive-portal-service.enabled", false);
 user_pref("network.connectivity-service.enabled", false);
 user_pref("network.dns.disablePrefetch", true);
+user_pref("network.dns.disabled", true);
 user_pref("network.trr.mode", 5);
 user_pref("app.update.enabled", false);
 user_pref("app.normandy.enabled", false);

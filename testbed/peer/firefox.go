@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/base64"
@@ -12,6 +13,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/testbed/speech"
@@ -28,14 +31,16 @@ var (
 
 // FirefoxConfig configures a Firefox.
 type FirefoxConfig struct {
+	Program    string       // its path; default: firefox-esr. Version 115 is the oldest that works
 	Dir        string       // for its profile; each browser needs its own
+	Authority  string       // PEM file of a CA to install; needs libnss3-tools
 	Microphone speech.Sound // repeated from the moment when a page opens the microphone
 	Sparing    bool         // record only the slots that carry speech, and not the microphone
 	Width      int          // default 1366
 	Height     int          // default 768
 }
 
-// Firefox is a browser with one page. It accepts every certificate.
+// Firefox is a browser with one page. It accepts every certificate, except in version 115, which needs Authority.
 type Firefox struct {
 	*Page
 	remote  *bidi
@@ -62,7 +67,7 @@ func StartFirefox(ctx context.Context, c FirefoxConfig) (*Firefox, error) {
 }
 
 func (b *Firefox) launch(ctx context.Context, c FirefoxConfig) error {
-	path, err := exec.LookPath("firefox-esr")
+	path, err := exec.LookPath(cmp.Or(c.Program, "firefox-esr"))
 	if err != nil {
 		return fmt.Errorf("needs Debian package firefox-esr: %w", err)
 	}
@@ -70,11 +75,16 @@ func (b *Firefox) launch(ctx context.Context, c FirefoxConfig) error {
 	if err := errors.Join(os.MkdirAll(profile, 0o700), os.WriteFile(filepath.Join(profile, "user.js"), []byte(firefoxPrefs), 0o600)); err != nil {
 		return err
 	}
+	if err := installInProfile(ctx, c, profile); err != nil {
+		return err
+	}
 	if b.sound, err = startSound(ctx); err != nil {
 		return err
 	}
-	env := []string{"HOME=" + c.Dir, "PULSE_SERVER=" + b.sound.address()}
-	b.process, err = StartProcess(ctx, c.Dir, env, path, "--headless", "--no-remote", "--profile", profile, "--remote-debugging-port", "0")
+	// Firefox obeys the profile's address for remote settings only with MOZ_REMOTE_SETTINGS_DEVTOOLS.
+	env := []string{"HOME=" + c.Dir, "PULSE_SERVER=" + b.sound.address(), "MOZ_REMOTE_SETTINGS_DEVTOOLS=1"}
+	b.process, err = StartProcess(ctx, c.Dir, env, path, "--headless", "--no-remote", "--profile", profile, "--remote-debugging-port", "0",
+		"--width", strconv.Itoa(c.Width), "--height", strconv.Itoa(c.Height))
 	if err != nil {
 		return err
 	}
@@ -87,6 +97,20 @@ func (b *Firefox) launch(ctx context.Context, c FirefoxConfig) error {
 		return err
 	}
 	return b.prepare(start, c)
+}
+
+// installInProfile installs the CA. Firefox has the same kind of store as Chromium, but in its profile.
+func installInProfile(ctx context.Context, c FirefoxConfig, profile string) error {
+	if c.Authority == "" {
+		return nil
+	}
+	if err := install(ctx, ChromiumConfig{Dir: c.Dir, Authority: c.Authority}); err != nil {
+		return err
+	}
+	move := func(name string) error {
+		return os.Rename(filepath.Join(c.Dir, ".pki", "nssdb", name), filepath.Join(profile, name))
+	}
+	return errors.Join(move("cert9.db"), move("key4.db"))
 }
 
 // prepare opens a session, and gives the tab its size, microphone and tap.
@@ -104,7 +128,8 @@ func (b *Firefox) prepare(ctx context.Context, c FirefoxConfig) error {
 	}
 	b.context = tree.Contexts[0].Context
 	size := map[string]int{"width": c.Width, "height": c.Height}
-	if err := b.remote.call(ctx, "browsingContext.setViewport", map[string]any{"context": b.context, "viewport": size}, nil); err != nil {
+	err := b.remote.call(ctx, "browsingContext.setViewport", map[string]any{"context": b.context, "viewport": size}, nil)
+	if err != nil && !strings.Contains(err.Error(), "unknown command") { // Firefox 115 keeps its window's size
 		return err
 	}
 	pcm := make([]byte, 0, 2*len(c.Microphone.Samples))
