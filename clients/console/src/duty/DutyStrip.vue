@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import ReportHint from '../reports/ReportHint.vue'
+import { useUnarrived } from '../reports/unarrived'
 import { useEvent } from '../ui/element'
 import { now, span } from '../ui/time'
 import { useUi } from '../ui/ui'
@@ -12,6 +13,7 @@ import { useDuty } from './store'
 
 /** The open incidents with their running time, on every page. Alt+J opens the duty log's dialog. */
 const duty = useDuty()
+const unarrived = useUnarrived()
 /** A full-screen wall hides the strip, but not its dialogs: they would open later, unasked. */
 const ui = useUi()
 const MOST = 12
@@ -26,7 +28,7 @@ useEvent('keydown', key)
 </script>
 
 <template>
-  <section v-if="duty.open.length && !ui.bare" class="strip noprint" :aria-label="$t('duty.incidents')" data-testid="incidents">
+  <section v-if="(duty.open.length || unarrived.cutOff.length) && !ui.bare" class="strip noprint" :aria-label="$t('duty.incidents')" data-testid="incidents">
     <b>{{ $t('duty.incidents') }}</b>
     <div class="grow">
       <button

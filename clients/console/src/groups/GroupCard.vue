@@ -6,6 +6,7 @@ import MemberCount from '../people/MemberCount.vue'
 import Precedence from '../ui/Precedence.vue'
 import { useFloor } from '../floor/store'
 import { useRecord } from '../record/store'
+import GapMark from '../sites/GapMark.vue'
 import HomeSite from '../sites/HomeSite.vue'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -103,6 +104,7 @@ function only() { if (!props.patching) floor.select(talk.value, true, true) }
         <Icon name="patch" /> {{ patch.name || $t('patch.name') }}
       </span>
       <Precedence :value="group.precedence" />
+      <GapMark :group="group.number" />
       <span v-if="state?.alarms?.length" class="chip bad"><Icon name="siren" /> {{ state.alarms.map((n) => record.nameOf(n) || state?.name).join('、') }}</span>
       <span v-if="monitored" class="chip warn">{{ $t('groups.monitoring') }}</span>
       <span v-if="locked" class="chip warn">{{ $t('groups.island') }}</span>

@@ -1,5 +1,7 @@
 <script setup lang="ts">
 import { computed, reactive, ref, watch } from 'vue'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
+import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { useRecord } from '../record/store'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
@@ -26,10 +28,13 @@ watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(as
     <details v-for="r in shown" :key="r.id" :data-testid="`past-${r.id}`" @toggle="opened.add(r.id)">
       <summary>
         <b>{{ stamp(r.start) }} {{ $t('log.order') }}</b> {{ r.order }} <small class="dim">{{ record.nameOf(r.group) }} · {{ record.personOf(r.by) }}</small>
-        <span :class="missing(r).length ? 'bad' : 'good'">
-          {{ missing(r).length ? $t('order.some', { n: missing(r).length, all: r.called.length }) : $t('order.all', { all: r.called.length }) }}
-        </span>
+        <span v-if="missing(r).length" class="bad">{{ $t('order.some', { n: missing(r).length, all: r.called.length }) }}</span>
+        <LiveDelivery v-else :id="r.id" v-slot="{ summary }" class="verdict-of">
+          <span v-if="summary?.done" class="good">{{ $t('order.all', { all: r.called.length }) }}</span>
+          <DeliveryMark v-else-if="summary" :state="summary.state" needs-confirmation />
+        </LiveDelivery>
       </summary>
+      <LiveDelivery v-if="opened.has(r.id)" :id="r.id" />
       <OrderEntries v-if="opened.has(r.id)" :order="r" />
     </details>
   </section>
@@ -37,4 +42,5 @@ watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(as
 
 <style scoped>
 .past { flex: none; max-height: 45%; overflow: auto; } summary { cursor: pointer; padding: .2rem 0; } summary > span { margin-left: .6rem; }
+.verdict-of { display: inline; margin-left: .6rem; }
 </style>

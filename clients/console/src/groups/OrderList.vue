@@ -2,6 +2,10 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useCalls } from '../calls/store'
+import { meantOf } from '../delivery/delivery'
+import LiveDelivery from '../delivery/LiveDelivery.vue'
+import { useDeliveries } from '../delivery/store'
+import { reachWords } from '../delivery/summary'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
@@ -21,17 +25,22 @@ const { t } = useI18n()
 const record = useRecord()
 const session = useSession()
 const calls = useCalls()
+const deliveries = useDeliveries()
 
 const sought = computed(() => missing(props.order))
 const safe = computed(() => confirmed(props.order))
+/** The list has only the people who are known here, so it alone doesn't tell that everybody has confirmed. */
+const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
 const overdue = computed(() => late(props.order))
 const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const nameOf = (e: RollEntry) => e.name || record.nameOf(e.unit)
 const spoken = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
 /** Ends the order for everybody. Nobody is searched for any more. */
 async function end() {
-  const n = sought.value.length
-  if (await ask(n ? t('order.end_sure', { n }) : t('order.end_all'), t('order.end'), true)) await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
+  const summary = deliveries.summaries.get(props.order.id)
+  const n = Math.max(sought.value.length, summary ? meantOf(summary.people) - (summary.people.confirmed ?? 0) : 0)
+  const settled = summary?.sites.unreachable ? reachWords.value.endOrder(summary.sites.unreachable) : t('order.end_all')
+  if (await ask(n ? t('order.end_sure', { n }) : settled, t('order.end'), true)) await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
 }
 </script>
 
@@ -46,7 +55,8 @@ async function end() {
     <b v-if="order.unheard" class="bad" role="alert" data-testid="order-unheard">{{ $t('order.unheard') }}</b>
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
     <b v-if="order.called.length >= MOST" class="bad">{{ $t('folders.list_full', { n: MOST }) }}</b>
-    <b role="status" class="sum" :class="sought.length ? (overdue ? 'bad' : 'warn') : 'good'" data-testid="order-sum">
+    <LiveDelivery :id="order.id" />
+    <b v-if="sought.length || done" role="status" class="sum" :class="sought.length ? (overdue ? 'bad' : 'warn') : 'good'" data-testid="order-sum">
       {{ sought.length
         ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: sought.length, all: order.called.length })
         : $t('order.all', { all: order.called.length }) }}

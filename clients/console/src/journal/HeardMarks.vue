@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
+import { reachWords } from '../delivery/summary'
 import { useRecord } from '../record/store'
-import { useSites } from '../sites/store'
+import { useSession } from '../session/store'
+import { notEnrolled, useGaps } from '../sites/gaps'
 import { stamp } from '../ui/time'
 import type { ID } from '../wire/types'
 import { heard, tally } from './heard'
@@ -9,9 +11,18 @@ import { heard, tally } from './heard'
 /** Shows which other sites heard a burst live or late. A click lists them by name. */
 const props = defineProps<{ burst: ID; compact?: boolean }>()
 const record = useRecord()
-const sites = useSites()
+const session = useSession()
+const gaps = useGaps()
 const open = ref(false)
-const all = computed(() => record.carriages.get(props.burst) ?? [])
+/** No event tells of the sites that aren't enrolled, so for a new burst they come from its groups. */
+const all = computed<{ site: number; state: string; at: number }[]>(() => {
+  const told = record.carriages.get(props.burst) ?? []
+  const b = record.bursts.get(props.burst)
+  const ours = b && Math.floor(b.talker / 10000) === session.site?.number
+  const missed = new Set(ours ? b.groups?.flatMap((n) => gaps.own.get(n) ?? []) : [])
+  for (const c of told) missed.delete(c.site)
+  return [...[...missed].map((site) => ({ site, state: 'not_enrolled', at: 0 })), ...told]
+})
 const counts = computed(() => tally(all.value))
 const signs = { live: '●', late: '◐', thin: '◔', waiting: '○', never: '✖' }
 const colours = { live: 'good', late: 'warn', thin: 'warn', waiting: 'dim', never: 'bad' }
@@ -29,9 +40,10 @@ const short = { live: 'at_live', late: 'at_late', thin: 'at_thin', waiting: 'at_
     </button>
     <ul v-if="open" @click="open = false">
       <li v-for="c in all" :key="c.site">
-        <b>{{ sites.nameOf(c.site) }}</b> <span
+        <b>{{ gaps.nameOf(c.site) }}</b> <span
           :class="colours[heard(c)]"
         >{{ signs[heard(c)] }} {{ $t(`journal.heard_state.${heard(c)}`, { at: stamp(c.at) }) }}</span>
+        <span v-if="notEnrolled(c)" class="bad"> · {{ reachWords.reason.not_enrolled }}</span>
       </li>
     </ul>
   </span>

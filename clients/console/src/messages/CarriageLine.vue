@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
 import { carriageLevel, carried, mayHide } from '../sites/condition'
 import type { CarriageWord } from '../sites/condition'
+import { notEnrolled } from '../sites/gaps'
 import { useSites } from '../sites/store'
 import { stamp } from '../ui/time'
 import type { CarriageInfo } from '../wire/types'
@@ -17,15 +18,15 @@ const { t, te } = useI18n()
 const MOST = 3
 const all = computed<CarriageInfo[]>(() => {
   const ways = new Map((sites.ways.get(props.message) ?? []).map((c) => [c.site, c]))
-  return (record.carriages.get(props.message)
-    ?? []).map((c) => (c.state === 'waiting' ? { ...ways.get(c.site), ...c } : c)).map((c) => ({ ...c, name: sites.nameOf(c.site) }))
+  return (record.carriages.get(props.message) ?? []).filter((c) => !notEnrolled(c))
+    .map((c) => (c.state === 'waiting' ? { ...ways.get(c.site), ...c } : c)).map((c) => ({ ...c, name: sites.nameOf(c.site) }))
 })
 const text = computed(() => record.messages.get(props.message)?.text ?? '')
 function wordOf(c: CarriageInfo): CarriageWord {
   return c.state === 'arrived' && mayHide(c.site, text.value, record.receipts.get(props.message)?.keys() ?? []) ? 'unseen' : carried(c)
 }
-const arrived = computed(() => all.value.filter((c) => wordOf(c) === 'arrived').length)
-const shown = computed(() => (props.open || all.value.length <= MOST ? all.value : all.value.filter((c) => wordOf(c) !== 'arrived').slice(0, MOST)))
+/** The delivery above counts the sites and names those that aren't reached. The closed view adds how the others travel. */
+const shown = computed(() => (props.open ? all.value : all.value.filter((c) => c.state === 'waiting' || wordOf(c) === 'unseen').slice(0, MOST)))
 const waits = computed(() => all.value.some((c) => c.state === 'waiting'))
 let leave: (() => void) | undefined
 watch(waits, (on) => { leave?.(); leave = on ? sites.followMessage(props.message) : undefined }, { immediate: true })
@@ -58,8 +59,7 @@ function path(c: CarriageInfo): { name: string; has: boolean }[] {
 </script>
 
 <template>
-  <div v-if="all.length" class="carriage" data-testid="carriage">
-    <p v-if="all.length > MOST">{{ $t('carriage.sum', { n: arrived, all: all.length }) }}</p>
+  <div v-if="shown.length" class="carriage" data-testid="carriage">
     <p v-for="c in shown" :key="c.site" :data-site="c.site" :data-carried="wordOf(c)">
       <b>{{ c.name }}</b> <span :class="carriageLevel[wordOf(c)]">{{ marks[wordOf(c)] }} {{ words(c) }}</span>
       <span v-if="open" class="path">

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import Icon from '../ui/Icon.vue'
 import { computed, onUnmounted, ref, watch } from 'vue'
+import LiveDelivery from '../delivery/LiveDelivery.vue'
 import HomeSite from '../sites/HomeSite.vue'
 import { useRecord } from '../record/store'
 import Precedence from '../ui/Precedence.vue'
@@ -98,6 +99,7 @@ async function details() {
         >{{ octets(a.size) }}</small>
       </template>
     </div>
+    <LiveDelivery v-if="!m.held && (mine || open)" :id="m.id" />
     <CarriageLine :message="m.id" :open="open" />
     <SignList v-if="mine && m.sign && !m.held" :message="m" :open="open" />
     <footer class="row">
@@ -106,7 +108,7 @@ async function details() {
       </button>
       <small v-if="m.held" class="warn">{{ $t('messages.held') }}</small>
       <button v-else class="plain small state" :aria-expanded="open" @click="details">
-        <template v-if="mine">✓ {{ $t('receipt.accepted') }}<span v-for="c in count" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span></template>
+        <template v-if="mine">{{ $t('receipt.accepted') }}<span v-for="c in count.slice(1)" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span></template>
         <template v-else>{{ $t(`receipt.${best}`) }}</template>
       </button>
       <FileButton v-if="!m.held" :thing="{ kind: 'message', key: m.id }" :title="withoutLinks(m.text)" />

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useDeliveries } from '../delivery/store'
 import { useRecord } from '../record/store'
 import type { Message } from '../wire/types'
 import { asked, notSigned } from './signing'
@@ -13,6 +14,7 @@ const MOST = 64
 const { t } = useI18n()
 const record = useRecord()
 const messages = useMessages()
+const deliveries = useDeliveries()
 const groups = computed(() => props.message.to.filter((n) => record.groups.has(n)))
 watch(() => [groups.value.join(), record.loaded], () => { for (const g of groups.value) void record.needMembers(g) }, { immediate: true })
 const all = computed(() => asked(props.message))
@@ -27,7 +29,7 @@ function urge() {
 
 <template>
   <div v-if="all.length" class="signs" data-testid="sign-list">
-    <b :class="missing.length ? 'warn' : 'good'">{{ $t('messages.signed_of', { n: all.length - missing.length, all: all.length }) }}</b>
+    <b :class="deliveries.summaries.get(message.id)?.done ? 'good' : 'warn'">{{ $t('messages.signed_of', { n: all.length - missing.length, all: all.length }) }}</b>
     <button v-if="missing.length" class="small" data-testid="sign-urge" @click="urge">{{ $t('messages.urge', { n: missing.length }) }}</button>
     <p v-if="open && missing.length" data-testid="sign-missing">{{ $t('messages.not_signed', { names: missing.map(record.nameOf).join('、') }) }}</p>
   </div>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, nextTick, onMounted, onUnmounted, ref, watch } from 'vue'
 import { useRecord } from '../record/store'
+import GapMark from '../sites/GapMark.vue'
 import { useStatus } from '../status/store'
 import { useEvent } from '../ui/element'
 import { attempt } from '../ui/fault'
@@ -50,6 +51,7 @@ watch(() => [shown.value.length, waiting.value.length], bottom)
     <span v-if="status.online(number) !== undefined" class="chip" :class="{ good: status.online(number) }">
       {{ status.online(number) ? '● ' + $t('presence.online') : '○ ' + $t('presence.offline') }}
     </span>
+    <GapMark :group="number" names />
   </h2>
   <div ref="box" class="scroll grow" tabindex="0" role="region" :aria-label="record.nameOf(number)" data-testid="message-list" @scroll.passive="scrolled">
     <div ref="inner" class="col">

@@ -6,8 +6,8 @@ import type { NoticeInfo, Tally } from '../warnings/types'
 import { get } from '../wire/http'
 import type { ID } from '../wire/types'
 
-/** How far the warning or the call list of a step has come. */
-const props = defineProps<{ notice: ID; calls?: boolean }>()
+/** How many people are overdue on the warning or the call list of a step. */
+const props = defineProps<{ notice: ID }>()
 const warnings = useWarnings()
 const tally = ref<Tally>()
 /** What an event brings meanwhile is newer than the answer. */
@@ -21,8 +21,5 @@ onUnmounted(warnings.follow((p) => { if (p.notice === props.notice) tally.value 
 </script>
 
 <template>
-  <div v-if="tally" :class="tally.overdue ? 'bad' : calls && tally.confirmed < tally.listed ? 'warn' : 'dim'" data-testid="step-tally">
-    {{ calls ? $t('plans.confirmed', { n: tally.confirmed, all: tally.listed }) : $t('plans.delivered', { n: tally.delivered, all: tally.listed }) }}
-    <b v-if="tally.overdue">{{ $t('plans.overdue') }} {{ tally.overdue }}</b>
-  </div>
+  <b v-if="tally?.overdue" class="bad" data-testid="step-tally">{{ $t('plans.overdue') }} {{ tally.overdue }}</b>
 </template>

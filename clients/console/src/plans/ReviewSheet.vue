@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import ReachSummary from '../delivery/ReachSummary.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { day, clock, span, stamp } from '../ui/time'
@@ -19,6 +20,9 @@ keepReading(async () => { review.value = await get<Review>(`${props.path}/review
 const lines = computed(() => review.value?.lines ?? [])
 const failed = computed(() => lines.value.filter((l) => l.reason).length)
 const late = computed(() => new Set(lines.value.flatMap((l) => l.late?.map((a) => a.name) ?? [])).size)
+const missed = computed(() => lines.value.filter((l) => l.delivery?.state === 'unreachable').length)
+const incomplete = (l: ReviewLine) => l.state === 'done' && l.delivery?.done === false
+const unfinished = (l: ReviewLine) => l.state === 'asked' || incomplete(l)
 const took = (ms: number) => (ms < 10000 ? `${(Math.max(ms, 0) / 1000).toFixed(1)} s` : span(ms))
 const lateIn = (l: ReviewLine) =>
   l.late?.map((a) => (a.answered ? t('plans.was_late', { who: a.name, time: span(a.answered - l.deadline!) }) : t('plans.never', { who: a.name }))).join('、')
@@ -28,10 +32,10 @@ const print = () => { window.print() }
 
 <template>
   <div v-if="review" class="scroll grow" tabindex="0" data-testid="review">
-    <div class="verdict" :class="failed ? 'bad' : late ? 'warn' : 'good'">
+    <div class="verdict" :class="failed || missed ? 'bad' : late || lines.some(unfinished) ? 'warn' : 'good'">
       <b>{{ review.exercise ? $t('exercise.mark', { name: review.name }) : review.name }}</b>
       <span>{{ day(review.began) }} {{ clock(review.began) }} – {{ review.ended ? stamp(review.ended) : '' }}</span>
-      <span class="grow">{{ $t('plans.verdict', { n: lines.length, failed, late }) }}</span>
+      <span class="grow">{{ $t('plans.verdict', { n: lines.length, failed, late }) }} <b v-if="missed">{{ $t('plans.missed_steps', { n: missed }) }}</b></span>
       <a v-if="session.has('export')" class="noprint" :href="base + file" download @click="follow($event, file, `${review.name}.csv`)">
         {{ $t('plans.export_table') }}
       </a>
@@ -48,16 +52,17 @@ const print = () => { window.print() }
         <tr v-for="l in lines" :key="`${l.run}/${l.n}`">
           <td>{{ stamp(l.due) }}</td>
           <td><b>{{ l.title }}</b> <small class="dim">{{ l.run ? `${levelName(l.level)} · ${$t(`plans.kind.${l.kind}`)}` : $t('plans.inject') }}</small></td>
-          <td :class="{ bad: l.state === 'failed', warn: l.state === 'asked' }">
-            {{ $t(l.state === 'asked' ? 'plans.not_all' : `plans.state.${l.state}`) }}
+          <td :class="{ bad: l.state === 'failed', warn: unfinished(l) }">
+            {{ $t(l.state === 'asked' ? 'plans.not_all' : incomplete(l) ? 'plans.unreached' : `plans.state.${l.state}`) }}
             <small v-if="l.state === 'skipped' || !l.run" class="dim">{{ record.personOf(l.by) }}</small>
           </td>
-          <td>{{ l.state === 'done' && l.ended ? took(l.ended - l.due) : '' }}</td>
+          <td>{{ l.state === 'done' && l.ended && !incomplete(l) ? took(l.ended - l.due) : '' }}</td>
           <td>{{ l.asked ? `${l.answered ?? 0} / ${l.asked}` : '' }}</td>
           <td class="problems">
             <div v-if="l.reason" class="bad">{{ failure(l.reason, l.detail) }}</div>
             <div v-if="l.late" class="warn">{{ lateIn(l) }}</div>
-            <div v-if="l.missing" class="warn">{{ $t('plans.missed', { names: l.missing.join('、') }) }}</div>
+            <ReachSummary v-if="l.delivery && !l.delivery.done" :summary="l.delivery" />
+            <div v-else-if="l.missing" class="warn">{{ $t('plans.missed', { names: l.missing.join('、') }) }}</div>
           </td>
         </tr>
       </tbody>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed, onUnmounted, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
 import { ask } from '../ui/ask'
@@ -8,6 +8,8 @@ import Modal from '../ui/Modal.vue'
 import { now, span, stamp } from '../ui/time'
 import { post } from '../wire/http'
 import { sections, tidy } from './board'
+import { useStepDeliveries } from './deliveries'
+import { keepReading } from './reading'
 import ReviewSheet from './ReviewSheet.vue'
 import StepForm from './StepForm.vue'
 import StepRow from './StepRow.vue'
@@ -21,15 +23,22 @@ const props = defineProps<{ run: Run }>()
 const { t } = useI18n()
 const store = usePlans()
 const record = useRecord()
+const deliveries = useStepDeliveries()
 const reviewing = ref(!!props.run.ended)
 const adding = ref<Step>()
 const steps = computed(() => store.stepsOf(props.run.id))
-const parts = computed(() => sections(props.run, steps.value, now.value))
+const parts = computed(() => sections(props.run, steps.value, now.value, deliveries.of))
 const last = computed(() => props.run.changes.at(-1)!)
 const own = computed(() => [
   ...store.plans.get(props.run.plan)?.content.roles?.map((r) => r.name) ?? [], ...steps.value.filter((s) => s.step.kind === 'group').map((s) => s.step.title),
 ])
 void attempt(() => store.loadRun(props.run.id))
+const readDeliveries = () => deliveries.load(props.run.id, steps.value)
+keepReading(readDeliveries)
+/** A step that has just acted doesn't wait for the next interval. Steps come in quick succession, so they share a request. */
+let soon: ReturnType<typeof setTimeout> | undefined
+watch(steps, () => { clearTimeout(soon); soon = setTimeout(() => void readDeliveries().catch(() => undefined), 300) })
+onUnmounted(() => clearTimeout(soon))
 
 const deed = (level: number) => t(level === END ? 'plans.end' : level < props.run.level ? 'plans.raise' : 'plans.lower', { level: levelName(level) })
 async function change(level: number) {

@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useConference } from '../conference/store'
+import ReachSummary from '../delivery/ReachSummary.vue'
 import { useMessages } from '../messages/store'
 import { useRecord } from '../record/store'
 import { ask } from '../ui/ask'
@@ -12,6 +13,7 @@ import Picture from '../video/Picture.vue'
 import { useWarnings } from '../warnings/store'
 import AnswerDialog from './AnswerDialog.vue'
 import { deadline, overdue, repeatable } from './board'
+import { useStepDeliveries } from './deliveries'
 import NoticeTally from './NoticeTally.vue'
 import { usePlans } from './store'
 import type { Asked, Run, RunStep } from './types'
@@ -25,6 +27,7 @@ const record = useRecord()
 const conference = useConference()
 const messages = useMessages()
 const warnings = useWarnings()
+const deliveries = useStepDeliveries()
 const answering = ref<Asked>()
 const kind = computed(() => props.step.step.kind)
 const result = computed(() => props.step.result)
@@ -36,13 +39,19 @@ const answered = computed(() => asked.value.filter((a) => a.answered))
 const unanswered = computed(() => (props.step.state === 'asked' ? asked.value.filter((a) => !a.answered) : []))
 const held = computed(() => [record.conferences.get(result.value.objects?.[0] ?? '')].find((c) => c && !c.end))
 const message = computed(() => (kind.value === 'message' ? record.messages.get(result.value.objects?.[0] ?? '') : undefined))
-const notice = computed(() => (kind.value === 'call' || kind.value === 'warning' ? result.value.objects?.[0] : undefined))
+const notice = computed(() => (kind.value === 'call' || kind.value === 'warning' ? result.value.objects?.[0] : result.value.notice))
 const cameras = computed(() => (kind.value === 'cameras' && props.step.state === 'done' && !props.step.closed ? result.value.objects ?? [] : []))
 const sign = { waiting: '○', running: '◔', asked: '◑', done: '✔', failed: '✖', skipped: '–', cancelled: '–' }
-/** A call list has only begun when its step is done. */
-const begun = computed(() => kind.value === 'call' && props.step.state === 'done')
-const word = computed(() => (late.value ? 'plans.overdue' : begun.value ? 'plans.begun' : `plans.state.${props.step.state}`))
-const colour = computed(() => (late.value || props.step.state === 'failed' ? 'bad' : { done: 'good', asked: 'warn' }[props.step.state as string] ?? 'dim'))
+const delivery = computed(() => deliveries.of(props.step))
+/** The server has acted, but not everybody has said that they have it. */
+const begun = computed(() => props.step.state === 'done' && !deliveries.complete(props.step))
+const verdict = computed(() => {
+  const { state } = props.step
+  if (late.value) return { sign: '✖', word: 'plans.overdue', colour: 'bad' }
+  if (begun.value && delivery.value?.state === 'unreachable') return { sign: '✖', word: 'plans.unreached', colour: 'bad' }
+  if (begun.value) return { sign: '◑', word: 'plans.begun', colour: 'warn' }
+  return { sign: sign[state], word: `plans.state.${state}`, colour: { done: 'good', asked: 'warn', failed: 'bad' }[state as string] ?? 'dim' }
+})
 
 const act = (deed: 'skip' | 'repeat') => attempt(() => store.act(props.step, deed))
 /** A step that has worked would call or wake people again, so a stray click isn't enough. */
@@ -50,12 +59,12 @@ async function repeat() { if (await ask(t('plans.repeat_ask', { title: props.ste
 async function enter() { if (await attempt(() => conference.enter(held.value!))) go('conference') }
 function read() { messages.open(message.value!.to[0]); go('messages') }
 /** The call board has only the lists that are still being called. */
-const follow = (id: string) => attempt(() => warnings.show(id, begun.value && warnings.open.some((n) => n.id === id) ? 'callboard' : 'warnings'))
+const follow = (id: string) => attempt(() => warnings.show(id, kind.value !== 'warning' && warnings.open.some((n) => n.id === id) ? 'callboard' : 'warnings'))
 </script>
 
 <template>
   <article :class="{ trouble }" :data-testid="`step-${step.n}`" :data-state="step.state">
-    <b :class="colour">{{ late ? '✖' : sign[step.state] }} {{ $t(word) }}</b>
+    <b :class="verdict.colour" data-testid="step-verdict">{{ verdict.sign }} {{ $t(verdict.word) }}</b>
     <div>
       <b>{{ step.step.title }}</b>
       <small class="dim">
@@ -63,8 +72,9 @@ const follow = (id: string) => attempt(() => warnings.show(id, begun.value && wa
         <template v-if="step.repeats"> · {{ $t('plans.repeated') }}</template><template v-else-if="step.added"> · {{ $t('plans.added') }}</template>
       </small>
       <div v-if="result.reason" class="bad">{{ failure(result.reason, result.detail) }}</div>
-      <div v-if="result.missing?.length" class="warn">⚠ {{ $t('plans.missed', { names: result.missing.join('、') }) }}</div>
-      <NoticeTally v-if="notice" :notice="notice" :calls="kind === 'call'" />
+      <ReachSummary v-if="delivery" :summary="delivery" />
+      <div v-else-if="result.missing?.length" class="warn">⚠ {{ $t('plans.missed', { names: result.missing.join('、') }) }}</div>
+      <NoticeTally v-if="notice" :notice="notice" />
       <div v-if="unanswered.length" class="row people">
         <span class="dim">{{ $t('plans.unanswered', { n: unanswered.length }) }}</span>
         <button v-for="a in unanswered" :key="a.number" class="small" :disabled="!store.writes" :data-testid="`answer-${a.number}`" @click="answering = a">
@@ -85,14 +95,16 @@ const follow = (id: string) => attempt(() => warnings.show(id, begun.value && wa
     <div class="row deeds">
       <button v-if="held" class="small primary" @click="enter">{{ $t('conference.join') }}</button>
       <button v-if="message" class="small" @click="read">{{ $t('ui.show') }}</button>
-      <button v-if="notice && warnings.reads" class="small" data-testid="step-notice" @click="follow(notice)">{{ $t('ui.show') }}</button>
+      <button v-if="notice && warnings.reads" class="small" data-testid="step-notice" @click="follow(notice)">
+        {{ $t(result.notice ? 'plans.calls' : 'ui.show') }}
+      </button>
       <template v-if="store.writes">
         <template v-if="step.state === 'failed' && repeats">
           <button class="small primary" data-testid="step-retry" @click="act('repeat')">{{ $t('plans.retry') }}</button>
           <button v-if="!run.ended" class="small" data-testid="step-amend" @click="$emit('amend')">{{ $t('plans.amend') }}</button>
         </template>
         <button v-else-if="step.state !== 'asked' && repeats" class="small" data-testid="step-repeat" @click="repeat">{{ $t('plans.repeat') }}</button>
-        <button v-if="trouble || step.state === 'waiting' || step.state === 'asked'" class="small" data-testid="step-skip" @click="act('skip')">
+        <button v-if="(trouble && step.state === 'failed') || step.state === 'waiting' || step.state === 'asked'" class="small" data-testid="step-skip" @click="act('skip')">
           {{ $t('plans.skip') }}
         </button>
       </template>
@@ -103,7 +115,7 @@ const follow = (id: string) => attempt(() => warnings.show(id, begun.value && wa
 
 <style scoped>
 article {
-  display: grid; grid-template-columns: 6rem minmax(0, 1fr) auto 12rem; gap: .6rem; align-items: baseline; padding: .3rem .5rem;
+  display: grid; grid-template-columns: 7.5rem minmax(0, 1fr) auto 13rem; gap: .6rem; align-items: baseline; padding: .3rem .5rem;
   border-top: 1px solid var(--line);
 }
 .trouble { background: var(--bad-bg); } .time { white-space: nowrap; } .deeds { justify-content: flex-end; flex-wrap: nowrap; gap: .3rem; }

@@ -1,3 +1,4 @@
+import type { Summary } from '../delivery/summary'
 import type { Kind, Run, RunStep, Step } from './types'
 import { END } from './types'
 
@@ -12,9 +13,14 @@ export function repeatable(s: RunStep, run: Run, all: RunStep[]): boolean {
   return present && s.state !== 'waiting' && s.state !== 'running' && !all.some((o) => o.repeats === s.n)
 }
 
-/** Whether a dispatcher has to do something about a step: it has failed, or answers are overdue. */
-export const needsSomebody = (s: RunStep, run: Run, all: RunStep[], now: number): boolean =>
-  overdue(s, now) || (s.state === 'failed' && repeatable(s, run, all))
+/** Tells whom a step has reached, if that is known. */
+type Reach = (s: RunStep) => Summary | null | undefined
+
+/** Whether a dispatcher has to do something about a step: it has failed, can't reach somebody, or answers are overdue. */
+export function needsSomebody(s: RunStep, run: Run, all: RunStep[], now: number, reach?: Reach): boolean {
+  const misses = (s.state === 'done' || s.state === 'asked') && reach?.(s)?.state === 'unreachable'
+  return overdue(s, now) || ((s.state === 'failed' || misses) && repeatable(s, run, all))
+}
 
 /** Whether a step that is done still concerns the dispatcher: it has missed somebody, or people are called, confer or watch. */
 const goesOn = (s: RunStep, run: Run, all: RunStep[]): boolean =>
@@ -24,9 +30,10 @@ const goesOn = (s: RunStep, run: Run, all: RunStep[]): boolean =>
 const rank = (s: RunStep): number => (s.step.kind === 'cameras' ? 3 : s.result.missing ? 0 : s.state === 'done' ? 2 : 1)
 
 /** Splits a run's steps into those that need somebody, those under way, and the rest. */
-export function sections(run: Run, all: RunStep[], now: number): Record<'trouble' | 'open' | 'over', RunStep[]> {
-  const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || goesOn(s, run, all)
-  const part = (s: RunStep) => (needsSomebody(s, run, all, now) ? 'trouble' : open(s) ? 'open' : 'over')
+export function sections(run: Run, all: RunStep[], now: number, reach?: Reach): Record<'trouble' | 'open' | 'over', RunStep[]> {
+  const unfinished = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach?.(s)?.done === false
+  const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || goesOn(s, run, all) || unfinished(s)
+  const part = (s: RunStep) => (needsSomebody(s, run, all, now, reach) ? 'trouble' : open(s) ? 'open' : 'over')
   const of = (name: string) => all.filter((s) => part(s) === name)
   return { trouble: of('trouble'), open: of('open').sort((a, b) => rank(a) - rank(b)), over: of('over') }
 }

@@ -1,16 +1,19 @@
 import { defineStore } from 'pinia'
-import { computed, ref, shallowReactive, watch } from 'vue'
+import { computed, onScopeDispose, ref, shallowReactive, watch } from 'vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { now } from '../ui/time'
 import { all, get, post, send } from '../wire/http'
 import type { Event, ID, List } from '../wire/types'
 import { needsSomebody } from './board'
+import { useStepDeliveries } from './deliveries'
 import type { Content, Exercise, Plan, Run, RunStep } from './types'
 import { END } from './types'
 
 /** How many past runs and exercises are listed. */
 const PAST = 30
+/** How often every page asks whom the running plans can't reach, so that it is noticed away from the board too. */
+const REACH_MS = 15000
 
 export interface Chosen { kind: 'run' | 'plan' | 'exercise'; id: ID }
 
@@ -18,6 +21,7 @@ export interface Chosen { kind: 'run' | 'plan' | 'exercise'; id: ID }
 export const usePlans = defineStore('plans', () => {
   const record = useRecord()
   const session = useSession()
+  const deliveries = useStepDeliveries()
   const plans = shallowReactive(new Map<ID, Plan>())
   const runs = shallowReactive(new Map<ID, Run>())
   const steps = shallowReactive(new Map<string, RunStep>())
@@ -35,7 +39,7 @@ export const usePlans = defineStore('plans', () => {
     return of
   })
   const stepsOf = (run: ID): RunStep[] => byRun.value.get(run) ?? []
-  const troubleIn = (r: Run): number => stepsOf(r.id).filter((s) => needsSomebody(s, r, stepsOf(r.id), now.value)).length
+  const troubleIn = (r: Run): number => stepsOf(r.id).filter((s) => needsSomebody(s, r, stepsOf(r.id), now.value, deliveries.of)).length
   const trouble = computed(() => running.value.reduce((n, r) => n + troubleIn(r), 0))
   /** The tasks that wait for this person or position. */
   const tasks = computed(() => {
@@ -69,6 +73,9 @@ export const usePlans = defineStore('plans', () => {
     for (const table of Object.values(tables)) table.clear()
     keepLoading()
   }, { immediate: true })
+
+  const reach = setInterval(() => { for (const r of running.value) deliveries.load(r.id, stepsOf(r.id)).catch(() => undefined) }, REACH_MS)
+  onScopeDispose(() => clearInterval(reach))
 
   async function start(plan: ID, level: number): Promise<void> {
     const { run } = await post<{ run: Run }>('/plan-runs', { plan, level, exercise: session.site?.exercise ?? '' })

@@ -1,3 +1,4 @@
+import type { Summary } from '../delivery/summary'
 import type { ID, Num } from '../wire/types'
 
 export const kinds = ['message', 'task', 'call', 'group', 'patch', 'conference', 'cameras', 'warning', 'reports'] as const
@@ -28,7 +29,7 @@ export interface Asked { number: Num; name: string; answered?: number; by?: stri
 export interface RunStep {
   run: ID; n: number; step: Step; state: StepState; by: string; added?: boolean; repeats?: number; due: number; began?: number; ended?: number
   ended_by?: string; note?: string; closed?: boolean; exercise?: string
-  result: { reason?: string; detail?: string; missing?: string[]; objects?: ID[]; groups?: Num[]; asked?: Asked[] }
+  result: { reason?: string; detail?: string; missing?: string[]; objects?: ID[]; groups?: Num[]; asked?: Asked[]; notice?: ID }
 }
 
 export interface Exercise { id: ID; name: string; director: string; gateways?: string[]; began: number; until?: number; ended?: number; ended_by?: string }
@@ -37,5 +38,6 @@ export interface Inject { n: number; kind: string; title: string; from: Num; tex
 export interface ReviewLine {
   run?: ID; n: number; level: number; kind: string; title: string; state: StepState; by?: string; note?: string; due: number; ended?: number
   deadline?: number; asked?: number; answered?: number; late?: { name: string; answered?: number }[]; reason?: string; detail?: string; missing?: string[]
+  delivery?: Summary
 }
 export interface Review { name: string; exercise?: string; began: number; ended?: number; runs: Run[]; lines: ReviewLine[] }

@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useAlerts } from '../alerts/store'
 import { isMissedAt } from '../calls/direction'
 import { useCalls } from '../calls/store'
+import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { missing, openOrders } from '../groups/orders'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -43,7 +44,7 @@ const missed = computed(() => [...record.calls.values()].filter((c) => isMissedA
 const unconfirmed = (m: Message) => t('duty.unconfirmed', { n: notSigned(m).length, names: notSigned(m).map(record.nameOf).join('、') })
 function confirmations(r: RollCall): string {
   const some = missing(r)
-  if (!some.length) return t('order.all', { all: r.called.length })
+  if (!some.length) return t('order.confirmed', { n: r.called.length }) // other sites may still lack it
   return t('log.unconfirmed', { n: some.length, names: some.map((e) => e.name || record.nameOf(e.unit)).join('、') })
 }
 // Messages to be signed for may be older than those loaded.
@@ -95,6 +96,7 @@ async function confirm() {
         data-testid="handover-orders"
       >
         {{ r.order }} · {{ record.personOf(r.by) }} {{ stamp(r.start) }} · {{ confirmations(r) }}
+        <LiveDelivery :id="r.id" />
       </HandoverPart>
       <HandoverPart
         v-slot="{ row: p }" icon="patch" :title="$t('handover.patches', { n: patches.length })" :rows="patches" :none="$t('handover.no_patches')"

@@ -14,7 +14,8 @@ import ReportEditor from './ReportEditor.vue'
 import { useReports } from './store'
 import TimesDialog from './TimesDialog.vue'
 import type { Chain, IncidentReports, Report } from './types'
-import { countdown, progress, stageWord } from './words'
+import { isCutOff, useUnarrived } from './unarrived'
+import { countdown, deadlineOf, notArrived, progress, stageWord } from './words'
 
 /** One incident's reporting: what is due with the buttons for it, then its reports. */
 const props = defineProps<{ of: IncidentReports }>()
@@ -24,6 +25,14 @@ const duty = useDuty()
 const x = computed(() => props.of.incident)
 const chain = computed(() => props.of.chain)
 const due = computed(() => chain.value && dueOf(chain.value))
+const unarrived = useUnarrived()
+const pending = computed(() => unarrived.of(x.value.id))
+const pendingDue = computed(() => pending.value && deadlineOf(pending.value))
+const level = computed(() => {
+  const deadlines = [pendingDue.value, due.value].map((d) => d && urgency(d, now.value))
+  if (pending.value) return isCutOff(pending.value) || deadlines.includes('bad') ? 'bad' : 'warn'
+  return deadlines[1] ?? (unarrived.known ? 'good' : 'dim')
+})
 const open = computed(() => x.value.state === 'open')
 const draft = computed(() => props.of.reports.find((r) => r.state === 'draft'))
 const same = computed(() => (chain.value && open.value ? doubles(chain.value, reports.active).slice(0, 2) : []))
@@ -59,12 +68,15 @@ async function merge(other: Chain): Promise<void> {
         <button v-if="due && !chain?.sent && chain?.learned" class="small" @click="dialog = 'waive'">{{ $t('reports.waive') }}</button>
       </template>
     </div>
-    <div class="verdict" :class="due ? urgency(due, now) : 'good'" data-testid="chain-due">
+    <div class="verdict" :class="level" data-testid="chain-due">
       <div class="grow">
+        <div v-if="pending" class="left" data-testid="chain-unarrived"><b>{{ notArrived(pending) }}</b></div>
+        <div v-if="pendingDue"><b class="left">{{ countdown(pendingDue, now) }}</b></div>
         <b v-if="due" class="left">{{ countdown(due, now) }}</b>
-        <b v-else>{{ open ? progress(chain) : $t('duty.state_closed') }}</b>
+        <b v-else-if="!pending">{{ open ? progress(chain) : $t('duty.state_closed') }}</b>
         <small>
-          <span v-if="chain?.due">{{ $t('reports.written_by', { at: stamp(chain.due) }) }}</span>
+          <span v-if="pendingDue">{{ $t('reports.written_by', { at: stamp(pendingDue.at) }) }}</span>
+          <span v-else-if="chain?.due">{{ $t('reports.written_by', { at: stamp(chain.due) }) }}</span>
           <span v-if="chain?.phoned" :class="{ bad: chain.phoned.late }">
             {{ $t('reports.phoned_at', { at: stamp(chain.phoned.at), whom: chain.phoned.whom }) }}{{ chain.phoned.late ? ` · ${$t('reports.late')}` : '' }}
           </span>
@@ -76,7 +88,7 @@ async function merge(other: Chain): Promise<void> {
         </small>
       </div>
       <template v-if="duty.writes && !chain?.merged_into">
-        <button v-if="open" :class="{ primary: due?.what === 'phone' }" data-testid="report-phoned" @click="dialog = 'phoned'">
+        <button v-if="open" :class="{ primary: due?.what === 'phone' || (pending && isCutOff(pending)) }" data-testid="report-phoned" @click="dialog = 'phoned'">
           {{ $t('reports.phoned') }}
         </button>
         <template v-if="!draft">

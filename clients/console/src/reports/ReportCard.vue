@@ -1,6 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
+import { inWords } from '../delivery/summary'
 import { useDuty } from '../duty/store'
 import { zh } from '../i18n/report_form'
 import { ask } from '../ui/ask'
@@ -13,12 +15,14 @@ import ReportPhoto from './ReportPhoto.vue'
 import SheetDialog from './SheetDialog.vue'
 import { useReports } from './store'
 import type { Report } from './types'
+import { useUnarrived } from './unarrived'
 import { stageWord, word } from './words'
 
 const props = defineProps<{ report: Report }>()
 const emit = defineEmits<{ edit: [] }>()
 const { t } = useI18n()
 const reports = useReports()
+const unarrived = useUnarrived()
 const duty = useDuty()
 const r = computed(() => props.report)
 const f = computed(() => props.report.form)
@@ -28,6 +32,8 @@ const texts = computed(() => (['measures', 'trend', 'requests', 'contact'] as co
 const dialog = ref<'note' | 'confirmed'>()
 const receive = (body = {}) => post(`/reports/${r.value.id}/receipt`, body)
 async function discard() { if (await ask(t('reports.discard_sure'), t('reports.discard'), true)) await attempt(() => del(`/reports/${r.value.id}`)) }
+const cutOff = computed(() => unarrived.cutOff.find((x) => x.report === r.value.id)?.delivery!.unreached.map(inWords)[0])
+const delivery = computed(() => (r.value.receipt ? 'confirmed' : r.value.arrived ? 'delivered' : r.value.to ? 'sent' : 'waiting'))
 const progress = computed(() => {
   const { state, receipt, to, to_name, arrived, incoming } = r.value
   if (receipt) return t(receipt.phoned ? 'reports.confirmed_by' : 'reports.received_by', { name: receipt.name, at: stamp(receipt.at) })
@@ -42,7 +48,9 @@ const progress = computed(() => {
       <b>{{ r.incoming ? '↓' : '↑' }} {{ stageWord(r) }} · {{ r.incoming ? r.office : $t('reports.ours') }}</b>
       <span class="dim">{{ stamp(r.incoming ? r.at : r.signed || r.at) }}</span>
       <span v-if="r.signer" class="dim">{{ $t('reports.signed_by', { name: r.signer, n: r.issue }) }}</span>
-      <span class="chip" :class="r.receipt ? 'good' : waits ? 'bad' : 'warn'">{{ progress }}</span>
+      <DeliveryMark v-if="cutOff" state="unreachable" :reason="cutOff.reason" />
+      <DeliveryMark v-else-if="!r.incoming && r.signed" :state="delivery" :reason="progress" needs-confirmation />
+      <span v-else class="chip" :class="r.receipt ? 'good' : waits ? 'bad' : 'warn'">{{ progress }}</span>
       <span v-if="r.late" class="chip bad">{{ $t('reports.late') }}</span>
       <span v-if="r.exercise" class="chip">{{ $t('exercise.mark', { name: r.exercise }) }}</span>
       <span class="grow"></span>

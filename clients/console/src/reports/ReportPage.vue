@@ -9,15 +9,18 @@ import ChainPanel from './ChainPanel.vue'
 import { dueOf, urgency } from './next'
 import ReportEditor from './ReportEditor.vue'
 import { useReports } from './store'
+import { useUnarrived } from './unarrived'
+import UnarrivedMark from './UnarrivedMark.vue'
 import { countdown, progress } from './words'
 
 /** Incident reports (信息报告): the incidents on the left, the most urgent first; the chosen one's chain on the right. */
 const reports = useReports()
 const duty = useDuty()
+const unarrived = useUnarrived()
 const writing = ref(false)
 const past = shallowRef<Incident[]>()
 const PAST = 200
-const rows = computed(() => reports.active.map((c) => ({ c, due: dueOf(c) })))
+const rows = computed(() => reports.active.map((c) => ({ c, due: dueOf(c), pending: unarrived.of(c.incident) })))
 /** Incidents without a level and without a report, and closed ones on request. */
 const others = computed(() => [...duty.open, ...(past.value ?? [])].filter((x) => !reports.active.some((c) => c.incident === x.id)))
 const showPast = () => attempt(async () => { past.value = (await all<Incident>(`/incidents?limit=${PAST}`, PAST)).filter((x) => x.state === 'closed') })
@@ -34,7 +37,7 @@ onUnmounted(() => { reports.reviewing = undefined })
       </div>
       <div class="scroll col list">
         <button
-          v-for="{ c, due } in rows" :key="c.incident" :class="{ on: c.incident === reports.chosen }" :aria-current="c.incident === reports.chosen"
+          v-for="{ c, due, pending } in rows" :key="c.incident" :class="{ on: c.incident === reports.chosen }" :aria-current="c.incident === reports.chosen"
           :data-testid="`chain-${c.incident}`" @click="reports.chosen = c.incident"
         >
           <b class="ellipsis"><template v-if="c.exercise">{{ $t('reports.exercise') }}</template>{{ c.title }}</b>
@@ -42,8 +45,9 @@ onUnmounted(() => { reports.reviewing = undefined })
             <small :class="c.level && c.level < 3 ? 'bad' : 'dim'">{{ $t(`duty.level_${c.level ?? 0}`) }}</small>
             <span v-if="c.waiting" class="chip bad">{{ $t('reports.to_receive', { n: c.waiting }) }}</span>
             <span v-if="c.draft" class="chip warn">{{ $t('reports.state_draft') }}</span>
+            <UnarrivedMark v-if="pending" :report="pending" />
             <b v-if="due" :class="urgency(due, now)">{{ countdown(due, now) }}</b>
-            <small v-else class="good">{{ progress(c) }}</small>
+            <small v-else-if="!pending" :class="unarrived.known ? 'good' : 'dim'">{{ progress(c) }}</small>
           </span>
         </button>
         <button v-for="x in others" :key="x.id" :class="{ on: x.id === reports.chosen }" @click="reports.chosen = x.id">

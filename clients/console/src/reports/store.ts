@@ -13,11 +13,12 @@ import { all, get } from '../wire/http'
 import type { Event, ID } from '../wire/types'
 import { asks, byUrgency, dueOf, urgency } from './next'
 import type { Chain, IncidentReports, Kind, Report, Rules } from './types'
+import { useUnarrived } from './unarrived'
 import { word } from './words'
 
 /** What is due and what waits in all incidents, and the reports of the one that is shown. */
 export const useReports = defineStore('reports', () => {
-  const [record, session, duty] = [useRecord(), useSession(), useDuty()]
+  const [record, session, duty, unarrived] = [useRecord(), useSession(), useDuty(), useUnarrived()]
   const chains = reactive(new Map<ID, Chain>())
   const kinds = shallowRef<Kind[]>([])
   const rules = shallowRef<Rules>()
@@ -31,8 +32,9 @@ export const useReports = defineStore('reports', () => {
   /** The chain whose deadline comes first, if that is near. */
   const pressing = computed(() => active.value.filter((c) => dueOf(c) && urgency(dueOf(c)!, now.value) !== 'dim')
     .sort((a, b) => dueOf(a)!.at - dueOf(b)!.at)[0])
-  const asking = computed(() => active.value.filter((c) => asks(c, now.value)).length)
-  const urgent = computed(() => waiting.value > 0 || (!!pressing.value && urgency(dueOf(pressing.value)!, now.value) === 'bad'))
+  const asking = computed(() => new Set([...active.value.filter((c) => asks(c, now.value)), ...unarrived.cutOff].map((x) => x.incident)).size)
+  const urgent = computed(() => waiting.value > 0 || unarrived.cutOff.length > 0
+    || (!!pressing.value && urgency(dueOf(pressing.value)!, now.value) === 'bad'))
   const signs = computed(() => duty.writes && (!rules.value?.signers?.length || rules.value.signers.includes(session.name)))
   const kindName = (code: string): string => word('kind', code, kinds.value.find((k) => k.code === code)?.name ?? code)
 

@@ -5,6 +5,7 @@ import { marks } from '../ui/level'
 import VerdictBar from '../ui/VerdictBar.vue'
 import { tree, verdict } from './condition'
 import EditList from './EditList.vue'
+import GapList from './GapList.vue'
 import SiteRow from './SiteRow.vue'
 import { useSites } from './store'
 
@@ -22,7 +23,7 @@ onUnmounted(sites.follow())
       :id="all.id" :level="all.level" :title="$t('sites.title')" :mark="marks[all.level]" :failed="sites.failed && $t('sites.failed')"
       :text="sites.loaded ? $t(`sites.verdict.${all.id}`, { n: all.n, all: all.all }) : ''"
     />
-    <div v-if="leaves.length" class="scroll grow col"><EditList />
+    <div v-if="leaves.length" class="scroll grow col"><GapList /><EditList />
       <div class="panel net">
         <div class="own">
           <div class="box">

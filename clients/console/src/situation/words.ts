@@ -14,6 +14,7 @@ export function title(x: Item): string {
     case 'node': return say('node', { who: x.who, state: known(`nodes.state.${x.state}`, x.state) })
     case 'gateway': return say(x.state === 'down' ? 'gateway_down' : 'gateway', { who: x.who, what: known(`gateways.fault.${x.what}`, x.what) })
     case 'trouble': return say('trouble', { where: x.where, state: known(`degraded.${x.state}`, x.state) })
+    case 'step': return say('step', { what: x.what, n: x.count, names: x.names?.join('、') })
     case 'unsigned': return say('unsigned', { where: x.where, n: x.count })
     case 'person': case 'incident': return say(x.kind, { who: x.who })
     case 'talk': return x.where ? `${x.who} · ${x.where}` : x.who ?? ''
@@ -27,7 +28,7 @@ export function detail(x: Item): string {
   const parts = {
     alert: [say(`alert_${x.state}`, { by: x.by }), x.where, x.what],
     incident: [x.state && say(`level_${x.state}`), x.where, x.by],
-    order: [x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_confirmed', { of: x.of }), names, x.where],
+    order: [x.state === 'confirmed' ? say('order_confirmed', { of: x.of }) : x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites'), names, x.where],
     call: [x.where && say('call_to', { where: x.where })],
   }[x.kind as string] ?? []
   return parts.filter(Boolean).join(' · ')

@@ -1,0 +1,23 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { meantOf } from './delivery'
+import DeliverySummary from './DeliverySummary.vue'
+import { inWords, reachWords, type Summary } from './summary'
+
+/** Shows the server's summary: those who aren't reached, then the counts of people and of other sites. */
+const props = defineProps<{ summary: Summary }>()
+const unreached = computed(() => props.summary.unreached.map(inWords))
+</script>
+
+<template>
+  <div class="reach" data-testid="reach" :data-state="summary.state" :data-done="summary.done">
+    <DeliverySummary :tally="summary.people" :unreached="unreached" :needs-confirmation="summary.needs_confirmation" />
+    <div v-if="meantOf(summary.sites)" class="sites">
+      <small class="dim">{{ reachWords.sites }}</small><DeliverySummary :tally="summary.sites" />
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.reach { margin: .2rem 0; } .sites { display: flex; gap: .4rem; align-items: baseline; margin-top: .2rem; } small { flex: none; }
+</style>

@@ -1,0 +1,69 @@
+import { defineStore } from 'pinia'
+import { shallowReactive, watch } from 'vue'
+import { useRecord } from '../record/store'
+import { get } from '../wire/http'
+import type { ID, List } from '../wire/types'
+import type { Summary } from './summary'
+
+/** Presence and links make no events, so whatever isn't done is asked for again at this interval. */
+const AGAIN_MS = 5000
+/** Changes wait this long for others: the receipts of a large group come by the hundred. */
+const GATHER_MS = 500
+/** The server's limit of IDs in one request. */
+const AT_ONCE = 50
+
+/** The summaries of the messages and orders that are in view. One request at a time asks for all that have changed. */
+export const useDeliveries = defineStore('deliveries', () => {
+  const record = useRecord()
+  const summaries = shallowReactive(new Map<ID, Summary>())
+  const followers = new Map<ID, number>()
+  const stale = new Set<ID>()
+  /** The IDs for which somebody wants all names. */
+  const inFull = new Set<ID>()
+  let asking = false
+  let again: ReturnType<typeof setInterval> | undefined
+
+  async function ask(): Promise<void> {
+    const ids = [...stale].slice(0, AT_ONCE)
+    for (const id of ids) stale.delete(id)
+    const brief = ids.filter((id) => !inFull.has(id))
+    const found = brief.length ? (await get<List<Summary>>(`/deliveries?of=${brief.join(',')}`)).items ?? [] : []
+    for (const id of ids) if (inFull.has(id)) found.push(await get<Summary>(`/deliveries/${id}`))
+    for (const s of found) summaries.set(s.id, s)
+  }
+  function askSoon(): void {
+    if (asking || !stale.size || !record.loaded) return
+    asking = true
+    // After a failure the last summary stays, and the next interval asks again.
+    setTimeout(() => void ask().catch(() => undefined).then(() => { asking = false; askSoon() }), GATHER_MS)
+  }
+  function refresh(id: ID): void {
+    if (followers.has(id)) { stale.add(id); askSoon() }
+  }
+  function refreshOpen(): void {
+    if (document.visibilityState !== 'hidden') for (const id of followers.keys()) if (!summaries.get(id)?.done) refresh(id)
+  }
+  record.watch((ev) => {
+    if (['message', 'receipt', 'carriage', 'roll_call'].includes(ev.type)) refresh(ev.key.split('/')[0])
+  })
+  watch(() => record.loaded, (loaded) => { if (loaded) refreshOpen(); else summaries.clear() })
+
+  /** Keeps a summary fresh until the returned function is called. */
+  function follow(id: ID): () => void {
+    followers.set(id, (followers.get(id) ?? 0) + 1)
+    again ??= setInterval(refreshOpen, AGAIN_MS)
+    refresh(id)
+    return () => {
+      const left = followers.get(id)! - 1
+      if (left) followers.set(id, left)
+      else { followers.delete(id); stale.delete(id) }
+      if (!followers.size) { clearInterval(again); again = undefined }
+    }
+  }
+  function forget(id: ID): void {
+    if (!followers.has(id)) { summaries.delete(id); inFull.delete(id) }
+  }
+  function listAll(id: ID): void { inFull.add(id); refresh(id) }
+
+  return { summaries, follow, forget, listAll }
+})

@@ -1,0 +1,44 @@
+import { defineStore } from 'pinia'
+import { computed, shallowRef, watch } from 'vue'
+import { reachWords } from '../delivery/summary'
+import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
+import { get } from '../wire/http'
+import type { Num } from '../wire/types'
+import { useSites } from './store'
+
+/** Says that what one site writes in a shared group doesn't reach some others, or that it hasn't said yet. */
+export interface Gap { group: Num; from: number; not_reached?: number[]; unknown?: number[] }
+
+/** Whether a carriage stands for a site to which nothing is sent. Lists have such entries, but events don't. */
+export const notEnrolled = (c: { state: string }): boolean => c.state === 'not_enrolled'
+
+/** Other sites' answers make no events. They are asked for again at this interval while a gap is known. */
+const AGAIN_MS = 15000
+const GATHER_MS = 1000
+
+/** The gaps in shared groups: this site's own, and in its own groups those between the other sites. */
+export const useGaps = defineStore('gaps', () => {
+  const [record, session, sites] = [useRecord(), useSession(), useSites()]
+  const all = shallowRef<Gap[]>([])
+  const named = shallowRef(new Map<number, string>())
+  const own = computed(() => new Map(all.value.filter((g) => g.from === session.site?.number).map((g) => [g.group, g.not_reached ?? []])))
+  let timer: ReturnType<typeof setTimeout> | undefined
+
+  function loadIn(ms: number): void { clearTimeout(timer); timer = setTimeout(() => void load(), ms) }
+  async function load(): Promise<void> {
+    if (!record.loaded || !session.has('see_status')) { all.value = []; return }
+    try {
+      const answer = await get<{ gaps?: Gap[]; sites?: { site: number; name: string }[] }>('/groups/edits')
+      all.value = answer.gaps ?? []
+      named.value = new Map(answer.sites?.map((s) => [s.site, s.name]))
+      if (all.value.length) loadIn(AGAIN_MS)
+    } catch { loadIn(AGAIN_MS) }
+  }
+  record.watch((ev) => { if (ev.type === 'group' || ev.type === 'peer') loadIn(GATHER_MS) })
+  watch(() => record.loaded, load, { immediate: true })
+
+  const nameOf = (site: number): string => named.value.get(site) || sites.names.get(site) || reachWords.value.site(site)
+  const namesOf = (list: number[]): string => list.map(nameOf).join('、')
+  return { all, own, load, nameOf, namesOf }
+})

@@ -1,0 +1,32 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { useDeliveries } from '../../src/delivery/store'
+import { inWords } from '../../src/delivery/summary'
+import { useRecord } from '../../src/record/store'
+
+beforeEach(() => { setActivePinia(createPinia()); vi.useFakeTimers() })
+afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
+
+it('asks in one request for what is in view, and again only for what is not done', async () => {
+  const asked: string[] = []
+  vi.stubGlobal('fetch', (url: string) => {
+    const ids = url.split('=')[1]
+    asked.push(ids)
+    return Promise.resolve(new Response(JSON.stringify({ items: ids.split(',').map((id) => ({ id, done: id === 'done' })) })))
+  })
+  useRecord().loaded = true
+  const deliveries = useDeliveries()
+  const leave = ['done', 'open', 'scrolled'].map(deliveries.follow)
+  leave.pop()!()
+  await vi.advanceTimersByTimeAsync(6000)
+  expect(asked).toEqual(['done,open', 'open'])
+  leave.forEach((stop) => stop())
+  await vi.advanceTimersByTimeAsync(60000)
+  expect(asked).toHaveLength(2)
+})
+
+it('names a site by its number if its name is unknown, and gives a person with the number to call', () => {
+  expect(inWords({ site: 8, name: '', reason: 'not_enrolled', advice: 'call_site', people: 12 }).name).toBe('站点 8（12 人）')
+  expect(inWords({ unit: 10005, name: '张三', reason: 'only_mobile', advice: 'call', telephone: '13900000005' }))
+    .toEqual({ key: 10005, name: '张三', reason: '只有手机号，收不到消息', advice: '请打电话通知 13900000005' })
+})
