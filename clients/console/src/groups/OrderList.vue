@@ -16,6 +16,7 @@ import type { RollCall, RollEntry } from '../wire/types'
 import OrderEntries from './OrderEntries.vue'
 import FileButton from '../duty/FileButton.vue'
 import { confirmed, groupsOf, late, missing, reached } from './orders'
+import RealMark from '../plans/RealMark.vue'
 
 /** The server's limit for such a list. */
 const MOST = 500
@@ -47,6 +48,7 @@ async function end() {
 <template>
   <article class="panel col" :class="{ late: overdue }" :data-testid="`order-${order.id}`">
     <div class="row">
+      <span v-if="order.exercise" class="chip">{{ $t('exercise.tag') }}</span><RealMark :mark="order.exercise" />
       <b class="grow">{{ order.order }}</b>
       <button v-if="session.has('admit_call')" class="small" data-testid="order-end" @click="end">{{ $t('order.end') }}</button>
     </div>

@@ -27,7 +27,7 @@ export const zh = {
   column: { time: '时间', step: '事项', state: '结果', took: '用时', answers: '反馈', problems: '问题' },
   exercise_hours: '几小时后自动结束', gateways: '参加演练的网关', scenario: '双盲演练脚本（可不选；内容和时间只有你能看到）', scenario_example: '下载脚本示例',
   fence: '演练期间，话音、消息和外呼不经未参加的网关送出，电台也听不到。110、119、120 等紧急号码和外线来电照常接通。遇真实险情请立即结束演练。',
-  exercise_end_ask: '结束演练？演练中启动的预案随之结束，各网关恢复正常。', directed_by: '导调：{who}', taking_part: '参加的网关：{names}', no_gateway: '没有网关参加', ends_at: '{at} 自动结束',
+  directed_by: '导调：{who}', taking_part: '参加的网关：{names}', no_gateway: '没有网关参加', ends_at: '{at} 自动结束',
   inject: '导调事件', show_scenario: '显示脚本（勿让参演人员看到）', hide_scenario: '隐藏脚本', play: '立即发出', drop: '取消', played: '已发出', dropped: '已取消',
   action: {
     plan_set: '保存预案', plan_delete: '删除预案', plan_export: '导出预案', plan_start: '启动预案', plan_level: '调整或结束响应', step_add: '添加或再执行步骤', step_skip: '跳过步骤',
@@ -80,7 +80,7 @@ export const en: typeof zh = {
   scenario_example: 'Download an example',
   fence: 'No speech, message or call leaves through the other gateways, and their radios hear nothing. Emergency numbers and calls from outside work as usual. '
     + 'End the exercise at once if something real happens.',
-  exercise_end_ask: 'End the exercise? Its plans end too, and all gateways work as usual again.', directed_by: 'Director: {who}',
+  directed_by: 'Director: {who}',
   taking_part: 'Gateways: {names}', no_gateway: 'No gateway takes part', ends_at: 'ends at {at}', inject: 'inject',
   show_scenario: 'Show the scenario (let no player see it)', hide_scenario: 'Hide the scenario', play: 'Play now', drop: 'Drop', played: 'Played', dropped: 'Dropped',
   action: {

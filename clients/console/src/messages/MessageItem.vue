@@ -20,6 +20,7 @@ import SignList from './SignList.vue'
 import FileButton from '../duty/FileButton.vue'
 import { useOutside } from './outside'
 import { useMessages } from './store'
+import RealMark from '../plans/RealMark.vue'
 
 const props = defineProps<{ message: Message; showTo?: boolean }>()
 const messages = useMessages()
@@ -76,6 +77,7 @@ async function details() {
       <span v-if="showTo || m.to.length > 1" class="dim">→ {{ m.to.map(record.nameOf).join('、') }}</span>
       <Precedence :value="m.precedence" />
       <span v-if="m.exercise" class="chip">{{ $t('exercise.mark', { name: m.exercise }) }}</span>
+      <RealMark v-if="m.precedence.startsWith('flash')" :mark="m.exercise" />
       <span v-if="m.sign" class="chip warn">{{ $t('messages.sign_wanted') }}</span>
       <span v-if="m.held" class="chip warn" :title="$t('messages.held')">{{ $t('messages.unsynced') }}</span>
       <span v-if="m.expired" class="chip bad">{{ $t('messages.expired') }}</span>

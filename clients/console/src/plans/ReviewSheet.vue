@@ -17,7 +17,12 @@ const record = useRecord()
 const session = useSession()
 const review = ref<Review>()
 keepReading(async () => { review.value = await get<Review>(`${props.path}/review`) })
-const lines = computed(() => review.value?.lines ?? [])
+const byHand = computed(() => review.value?.by_hand ?? [])
+const lines = computed(() => [...review.value?.lines ?? [], ...byHand.value].sort((a, b) => (byHand.value.length ? a.due - b.due : 0)))
+function origin(l: ReviewLine): string {
+  if (l.run) return `${levelName(l.level)} · ${t(`plans.kind.${l.kind}`)}`
+  return byHand.value.includes(l) ? t(`exercise.by_hand.${l.kind}`) : t('plans.inject')
+}
 const failed = computed(() => lines.value.filter((l) => l.reason).length)
 const late = computed(() => new Set(lines.value.flatMap((l) => l.late?.map((a) => a.name) ?? [])).size)
 const missed = computed(() => lines.value.filter((l) => l.delivery?.state === 'unreachable').length)
@@ -49,9 +54,9 @@ const print = () => { window.print() }
         <tr><th v-for="c in ['time', 'step', 'state', 'took', 'answers', 'problems']" :key="c">{{ $t(`plans.column.${c}`) }}</th></tr>
       </thead>
       <tbody>
-        <tr v-for="l in lines" :key="`${l.run}/${l.n}`">
+        <tr v-for="l in lines" :key="`${l.run ?? origin(l)}/${l.n}`">
           <td>{{ stamp(l.due) }}</td>
-          <td><b>{{ l.title }}</b> <small class="dim">{{ l.run ? `${levelName(l.level)} · ${$t(`plans.kind.${l.kind}`)}` : $t('plans.inject') }}</small></td>
+          <td><b>{{ l.title }}</b> <small class="dim">{{ origin(l) }}</small></td>
           <td :class="{ bad: l.state === 'failed', warn: unfinished(l) }">
             {{ $t(l.state === 'asked' ? 'plans.not_all' : incomplete(l) ? 'plans.unreached' : `plans.state.${l.state}`) }}
             <small v-if="l.state === 'skipped' || !l.run" class="dim">{{ record.personOf(l.by) }}</small>

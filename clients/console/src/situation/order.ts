@@ -53,5 +53,5 @@ function verdict(s: Situation): Verdict {
   if (waiting) return { id: 'waiting', n: waiting, level: 'bad' }
   if (all) return { id: 'handled', n: all, level: 'warn' }
   const trouble = [...parts.away, ...parts.decisions].some((k) => k !== 'person' && s.counts[k])
-  return trouble ? { id: 'trouble', n: 0, level: 'warn' } : { id: 'well', n: 0, level: 'good' }
+  return trouble || s.real_warnings ? { id: 'trouble', n: 0, level: 'warn' } : { id: 'well', n: 0, level: 'good' }
 }
