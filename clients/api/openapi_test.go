@@ -137,7 +137,7 @@ func operations() map[string]operation {
 		"PATCH /uploads/{id}":               {"The octets from the header Upload-Offset on. Acknowledged octets are on disk.", media("application/octet-stream"), wire.Upload{}, ""},
 		"GET /files/{hash}":                 {"A file's content; Range works.", nil, media("application/octet-stream"), "name type"},
 		"GET /alerts":                       {"Alerts, the newest first; open=1: those that are not cleared, all at once or, from cursor=0 on, in pages.", nil, list{state.Alert{}}, "open limit cursor q"},
-		"POST /alerts":                      {"Raise an emergency alert.", wire.AlertRequest{}, state.Alert{}, ""},
+		"POST /alerts":                      {"Raise an emergency alert. A group, place or text that does not fit is left out. Further alerts of one phone or user are gathered into its open one, which is the answer.", wire.AlertRequest{}, state.Alert{}, ""},
 		"POST /alerts/{id}/ack":             {"Take an alert, in the name of the own desk.", wire.AlertDeed{}, state.Alert{}, ""},
 		"POST /alerts/{id}/clear":           {"End an alert, with its result. For a minute, and until somebody takes it, the person who raised it needs no right `talk_anywhere` for that.", wire.AlertDeed{}, state.Alert{}, ""},
 		"GET /bursts":                       {"Recorded talk bursts, the newest first; carriages=1: and which other sites have each.", nil, wire.BurstPage{}, "group call talker from to before limit cursor carriages"},

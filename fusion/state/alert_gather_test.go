@@ -181,3 +181,13 @@ func TestATerminalRaisesAgainWhatAnOlderHomeSiteRefusedForItsGroup(t *testing.T)
 		t.Errorf("%+v", a)
 	}
 }
+
+func TestAnAlertThatNamesItsDeviceWaitsForEveryNodesUpgrade(t *testing.T) {
+	s := furnished(t)
+	if since := s.m.Since(s.command(command.AlertRaise, pressAt(28))); since != state.GatherSince {
+		t.Errorf("an alert with a device needs version %d", since)
+	}
+	if since := s.m.Since(s.command(command.AlertRaise, pressAt(28).ForVersion(9))); since != 1 {
+		t.Errorf("the old form needs version %d", since)
+	}
+}

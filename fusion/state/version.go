@@ -38,6 +38,10 @@ func (m *Machine) Since(cmd command.Command) uint32 {
 		if x, err := payload[Contact](cmd); err == nil && x.forWarnings() {
 			return noticesSince
 		}
+	case command.AlertRaise:
+		if a, err := payload[Alert](cmd); err == nil && a.needsGathering() {
+			return GatherSince
+		}
 	case command.AlertClear:
 		if x, err := payload[AlertChange](cmd); err == nil && x.Result != "" {
 			return DutyLogSince
