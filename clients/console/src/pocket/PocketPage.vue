@@ -81,7 +81,9 @@ const worst = computed(() => able.limits.find((l) => l === 'certificate' || l.st
     <GroupNews v-else-if="membership.changes.length && !emergency.progress" />
     <p v-else-if="worst && tab !== 'more'" class="worst" data-testid="worst"><button @click="tab = 'more'">{{ words.limit[worst] }}</button></p>
     <p v-else-if="film.live && tab !== 'film'" class="worst"><button @click="tab = 'film'">● {{ words.film.on(feed.nameOf(film.live)) }}</button></p>
-    <p v-else-if="!warned && tab === 'talk' && !emergency.progress" class="worst" data-testid="warning"><button @click="tab = 'more'">{{ words.screen.warning }}</button></p>
+    <p v-else-if="!warned && tab === 'talk' && !emergency.progress" class="worst" data-testid="warning">
+      <button @click="tab = 'more'">{{ words.screen.warning }}</button>
+    </p>
     <EmergencyState />
     <component :is="views[tab]" class="view" />
     <TalkKey :slim="tab !== 'talk'" />

@@ -25,7 +25,9 @@ const every = computed(() => {
   const queued = waiting.value.flatMap((i) => (i.task.kind === 'report' ? [{ ...i.task, id: i.id, at: i.at, state: deliveryOf(i) }] : [])).sort((a, b) => b.at - a.at)
   const latest = new Map<ID, { id: ID; thread: ID; stage: string; form: Form; report?: Report; state?: DeliveryState }>()
   for (const r of queued) if (!latest.has(r.thread)) latest.set(r.thread, r)
-  for (const r of reporting.sent) if (r.thread && !latest.has(r.thread)) latest.set(r.thread, { id: r.id, stage: r.stage, form: r.form, thread: r.thread, report: r })
+  for (const r of reporting.sent) {
+    if (r.thread && !latest.has(r.thread)) latest.set(r.thread, { id: r.id, stage: r.stage, form: r.form, thread: r.thread, report: r })
+  }
   return [...latest.values()]
 })
 const threads = computed(() => (all.value ? every.value : every.value.slice(0, FEW)))

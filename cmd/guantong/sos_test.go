@@ -1,0 +1,203 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/speech"
+)
+
+const rescuers fusion.Number = 10077
+
+// sosScene is a site with a dispatcher's console and a phone's page.
+type sosScene struct {
+	t           *testing.T
+	ctx         context.Context
+	site        *realSite
+	admin       *peer.API
+	desk, phone *peer.Chromium
+	enrolled    state.EnrolledPhone
+}
+
+func TestAPhonesCallForHelpReachesTheDeskWhateverBecameOfItsGroups(t *testing.T) {
+	t.Parallel()
+	s := newSOSScene(t)
+	s.followsItsGroups()
+	s.callsWithoutAGroup()
+	s.callsWithoutANetwork()
+	s.isRevoked()
+}
+
+func newSOSScene(t *testing.T) *sosScene {
+	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
+	t.Cleanup(cancel)
+	r := newRealSite(t)
+	n := r.foundWith("alerts:\n  duty_number: \"0577-67222222\"\n")
+	s := &sosScene{t: t, ctx: ctx, site: r, admin: n.session.Load(), desk: r.browse(t, n)}
+	said, err := speech.Load("pilot")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.phone, err = peer.StartChromium(t.Context(), peer.ChromiumConfig{Dir: t.TempDir(), Microphone: said.Loop(0, 30),
+		Trust: n.Trust, Width: 360, Height: 640, Touch: true, Deaf: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(s.phone.Close)
+	groups, err := peer.List[state.Group](ctx, s.admin, "/groups")
+	s.must(err)
+	for _, g := range groups {
+		g.Open = false // everybody may talk in a trial site's groups
+		s.call(http.MethodPut, "/groups/"+g.Number.String(), g)
+	}
+	var invited wire.PhoneInvitation
+	team := wire.PhoneInvitationRequest{Groups: []fusion.Number{everybody}}
+	s.must(s.admin.Call(ctx, http.MethodPost, "/phones/invitations", team, &invited))
+	s.must(s.phone.Open(ctx, "https://"+n.HTTP+"/m#"+invited.Code), s.phone.Type(ctx, "enrol-name", "Wang"),
+		s.phone.Click(ctx, "enrol-go"), s.phone.Until(ctx, `document.querySelector('[data-testid="ptt"].ready')`))
+	s.says("group", "指挥一组")
+	phones, err := peer.List[state.EnrolledPhone](ctx, s.admin, "/phones")
+	s.must(err)
+	s.enrolled = phones[0]
+	return s
+}
+
+func (s *sosScene) followsItsGroups() {
+	group := state.Group{Number: rescuers, Name: "抢险队", Kind: state.TalkGroup, Precedence: fusion.Routine}
+	s.call(http.MethodPut, "/groups/"+rescuers.String(), group)
+	s.join(rescuers)
+	s.says("regrouped", "您已加入 抢险队")
+	s.call(http.MethodDelete, s.member(everybody), nil)
+	s.says("regrouped", "您已不在 指挥一组")
+	s.says("regrouped", "现在对 抢险队 讲话")
+	s.talks("请讲话")
+	s.call(http.MethodDelete, "/groups/"+rescuers.String(), nil)
+	s.says("regrouped", "抢险队 已结束")
+	s.says("talker", "您不在任何通话组")
+}
+
+func (s *sosScene) callsWithoutAGroup() {
+	s.press("sent")
+	first := s.alert(0)
+	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"]`, first.ID), "Wang")
+	s.must(s.desk.Click(s.ctx, "alert-"+first.ID.String()+"-ack"), s.shows("confirmed"))
+	taken := time.UnixMilli(int64(s.alert(0).AckedAt)).In(fusion.Beijing())
+	s.says("sos", "值班员已收到 "+taken.Format("15:04"))
+	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="undo"]')`))
+
+	s.press("sent")
+	second := s.alert(2)
+	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"][data-state="raised"]`, second.ID), "已按 2 次")
+	s.call(http.MethodPost, "/alerts/"+second.ID.String()+"/clear", nil)
+	s.says("sos", "值班员已解除")
+}
+
+// The key is pressed without a network, in a group that the user loses before the network is back.
+func (s *sosScene) callsWithoutANetwork() {
+	s.join(everybody)
+	s.says("group", "指挥一组")
+	s.script(`window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError('offline'))`)
+	s.press("waiting")
+	s.call(http.MethodDelete, s.member(everybody), nil)
+	// The phone's clock goes on by ten minutes.
+	s.script(`const now = Date.now; Date.now = () => now() + 600e3; window.fetch = window.realFetch`)
+	s.must(s.shows("sent"))
+	late := s.alert(0)
+	if late.Group != 0 || late.Came-late.Raised < 600e3 {
+		s.t.Errorf("the site has %+v", late)
+	}
+	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s-late"]`, late.ID), "才送到")
+
+	s.join(everybody)
+	s.says("group", "指挥一组")
+	s.says("end-emergency", "结束") // the floor still has the emergency call of the first press
+	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="undo"]')`))
+	s.must(s.phone.MouseDown(s.ctx, "emergency"))
+	again := s.alert(2)
+	s.says("ptt", "紧急呼叫")
+	s.must(s.phone.MouseUp(s.ctx, "emergency"))
+	s.call(http.MethodPost, "/alerts/"+again.ID.String()+"/clear", nil)
+	s.says("sos", "值班员已解除")
+	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="end-emergency"]')`),
+		s.phone.Click(s.ctx, "sos-close"), s.phone.Click(s.ctx, "regrouped"))
+	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="regrouped"]')`))
+}
+
+func (s *sosScene) isRevoked() {
+	s.script(`window.fetch = (url, o) => url.endsWith('/alerts') ? Promise.reject(new TypeError('offline')) : window.realFetch(url, o)`)
+	s.press("waiting")
+	s.call(http.MethodDelete, "/phones/"+s.enrolled.ID.String(), nil)
+	s.says("sos-refused", "没有人收到")
+	s.says("help-numbers", "值班室 0577-67222222")
+	s.says("help-numbers", "119")
+}
+
+func (s *sosScene) must(errs ...error) {
+	s.t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		s.t.Fatalf("%v\n%s", err, s.phone.Describe(s.t.Context()))
+	}
+}
+
+func (s *sosScene) call(method, path string, body any) {
+	s.t.Helper()
+	s.must(s.admin.Call(s.ctx, method, path, body, nil))
+}
+
+func (s *sosScene) script(code string) {
+	s.t.Helper()
+	_, err := peer.Eval[bool](s.ctx, s.phone, "(() => { "+code+"; return true })()")
+	s.must(err)
+}
+
+func (s *sosScene) member(group fusion.Number) string {
+	return "/groups/" + group.String() + "/members/" + s.enrolled.Unit.String()
+}
+
+func (s *sosScene) join(group fusion.Number) {
+	s.t.Helper()
+	s.call(http.MethodPut, s.member(group), state.Member{Group: group, Unit: s.enrolled.Unit, Talk: true})
+}
+
+func (s *sosScene) says(id, text string) {
+	s.t.Helper()
+	awaitText(s.t, s.phone, `[data-testid="`+id+`"]`, text)
+}
+
+func (s *sosScene) shows(delivery string) error {
+	ctx, cancel := context.WithTimeout(s.ctx, time.Minute)
+	defer cancel()
+	return s.phone.Until(ctx, `document.querySelector('[data-testid="sos"][data-delivery="`+delivery+`"]')`)
+}
+
+// press holds the emergency key until the page shows a state.
+func (s *sosScene) press(delivery string) {
+	s.t.Helper()
+	s.must(s.phone.MouseDown(s.ctx, "emergency"), s.shows(delivery), s.phone.MouseUp(s.ctx, "emergency"))
+}
+
+func (s *sosScene) talks(text string) {
+	s.t.Helper()
+	s.must(s.phone.MouseDown(s.ctx, "ptt"))
+	s.says("ptt", text)
+	s.must(s.phone.MouseUp(s.ctx, "ptt"))
+}
+
+// alert waits until the site has one open alert with so many presses.
+func (s *sosScene) alert(presses int) state.Alert {
+	s.t.Helper()
+	var open []state.Alert
+	s.site.until(time.Minute, "one open alert", func() bool {
+		open, _ = peer.List[state.Alert](s.ctx, s.admin, "/alerts?open=1") // empty after an error
+		return len(open) == 1 && open[0].Presses == presses
+	})
+	return open[0]
+}
