@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/sealed"
 )
 
 // Format identifies a manifest, in its first line.
@@ -29,6 +30,8 @@ type About struct {
 	Index       uint64      `json:"index"` // the last log entry in the state
 	Term        uint64      `json:"term"`
 	At          int64       `json:"at"` // milliseconds UTC
+	// Unsealed means that the site's data directory wasn't sealed. Older backups don't say.
+	Unsealed bool `json:"unsealed,omitempty"`
 }
 
 // Kind is the type of an entry.
@@ -64,6 +67,11 @@ const (
 
 // ErrDamaged means that a backup is damaged. The error names the entry.
 var ErrDamaged = errors.New("backup: damaged")
+
+// ErrWrongKey means that not even the beginning of a sealed backup opens. A cipher can't tell that from damage, so
+// it is also an ErrDamaged.
+var ErrWrongKey = fmt.Errorf("wrong key: the backup was sealed with another one; name that with -key FILE "+
+	"(%w; with the right key it means %w)", sealed.ErrSealed, ErrDamaged)
 
 // ErrNone means that a directory holds no complete backup.
 var ErrNone = errors.New("backup: there is no finished backup in the directory")
@@ -140,7 +148,10 @@ func readManifest(r io.Reader, visit func(Entry) error) (About, error) {
 	in.Buffer(make([]byte, 0, maxLine), maxLine)
 	sum := sha256.New()
 	var about About
-	if !in.Scan() || json.Unmarshal(in.Bytes(), &about) != nil || about.Format != Format {
+	if !in.Scan() && errors.Is(in.Err(), sealed.ErrSealed) {
+		return about, ErrWrongKey
+	}
+	if json.Unmarshal(in.Bytes(), &about) != nil || about.Format != Format {
 		return about, errors.Join(damaged("the manifest is none of %q", Format), in.Err())
 	}
 	entries := 0
