@@ -12,8 +12,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/files"
+	"github.com/guantong-net/guantong/fusion/incarnation"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -49,6 +51,7 @@ type Terminal struct {
 	home   trust.Card
 	record *Record
 	files  *attachments // nil: none
+	guard  *incarnation.Guard
 	relay  *relay.Relay
 
 	writing sync.Mutex // held from choosing a message's ID until it is used
@@ -92,6 +95,7 @@ func New(ctx context.Context, cfg Config) (*Terminal, error) {
 		c.Files = t.files
 	}
 	t.relay = relay.New(c)
+	t.guard = incarnation.NewGuard(incarnation.Config{Record: t.record, Hear: t.hearHome, Now: time.Now, Log: cfg.Log})
 	return t, nil
 }
 
@@ -168,6 +172,7 @@ func (t *Terminal) Run(ctx context.Context, bearers []transports.Bearer, thin []
 	defer running.Wait()
 	defer cancel()
 	running.Go(func() { t.tidy(ctx) })
+	running.Go(func() { t.guard.Run(ctx) })
 	over := func(name string, err error) {
 		if err != nil {
 			t.cfg.Log.ErrorContext(ctx, "a bearer does not carry any more", "bearer", name, "error", err)
@@ -181,6 +186,14 @@ func (t *Terminal) Run(ctx context.Context, bearers []transports.Bearer, thin []
 			running.Go(func() { over(b.Name(), b.Run(ctx, func(l transports.ThinLink) { t.relay.UpThin(l) })) })
 		}
 	})
+}
+
+// Admit implements bearer.Admit, so that the terminal notices when it leaves a restored copy for the real site.
+func (t *Terminal) Admit(c bearer.Connection) error { return t.guard.Admit(c) }
+
+func (t *Terminal) hearHome(ctx context.Context, h state.IncarnationHearing) error {
+	_, err := t.record.Do(ctx, command.PeerHeard, fusion.ID{}, "system", h)
+	return err
 }
 
 // tidy expires messages, and removes old data.

@@ -182,7 +182,7 @@ func (d *device) openBearers(id identity) (err error) {
 		peer.Addresses = d.cfg.Home
 	}
 	b := internet.New(internet.Config{Self: self, Certificate: cert, Peers: func() []transports.Peer { return []transports.Peer{peer} },
-		Dials: func() bool { return true }, Now: d.terminal.Record().Now, Log: d.log})
+		Admit: d.terminal.Admit, Dials: func() bool { return true }, Now: d.terminal.Record().Now, Log: d.log})
 	b.Open(d.outlet)
 	d.bearers = []transports.Bearer{b}
 	d.openBeidou(home.Site)

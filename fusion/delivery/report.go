@@ -10,6 +10,8 @@ import (
 // somebody notes that the office above has it.
 func (r *Reader) Report(x state.Report) (Summary, error) {
 	l := r.newList()
+	unshown, err := r.v.ReportUnshown(x)
+	r.found(err)
 	switch {
 	case x.State == state.ReportReceived:
 		l.noteSite(x.To, progress{state: Confirmed})
@@ -17,6 +19,8 @@ func (r *Reader) Report(x state.Report) (Summary, error) {
 		l.noteSite(x.To, progress{state: Delivered})
 	case x.To == 0:
 		l.noteSite(x.To, progress{state: Waiting})
+	case unshown:
+		l.noteSite(x.To, unreachable(OldRelease))
 	default:
 		l.noteSite(x.To, r.onItsWay(x.To))
 	}

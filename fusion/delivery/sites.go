@@ -52,6 +52,8 @@ func (r *Reader) site(c state.Carriage) progress {
 	switch c.State {
 	case state.Arrived:
 		return progress{state: Delivered}
+	case state.Unreadable:
+		return unreachable(OldRelease)
 	case state.NotEnrolled:
 		return unreachable(NotEnrolled)
 	case state.ExpiredThere:

@@ -42,6 +42,7 @@ const (
 	NotSent     Reason = "not_sent"     // the site didn't share the group yet, or the message wasn't written
 	Expired     Reason = "expired"
 	StoreFull   Reason = "store_full"
+	OldRelease  Reason = "old_release" // the site has it, but its release may not show it
 )
 
 // Advice says what the sender can do instead.

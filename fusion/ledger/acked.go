@@ -76,14 +76,9 @@ func (l *Ledger) reborn(a *op.Ack) bool {
 		return false
 	}
 	for _, st := range streams {
-		if !Newer(a.ByIncarnation, st.Heard) {
-			continue
+		if Newer(a.ByIncarnation, st.Heard) {
+			l.changeOver(st, a)
 		}
-		var have op.Ranges
-		if st.Incarnation == a.Incarnation {
-			have = a.Numbers
-		}
-		l.markLost(place{Dest: a.By, Incarnation: st.Incarnation}, have, a.ByIncarnation)
 	}
 	return true
 }

@@ -11,8 +11,10 @@ type CarriageState string
 
 // The states of carriage.
 const (
-	Waiting      CarriageState = "waiting" // here, for a link or an acknowledgement
-	Arrived      CarriageState = "arrived" // it is in the other site's record
+	Waiting CarriageState = "waiting" // here, for a link or an acknowledgement
+	Arrived CarriageState = "arrived" // it is in the other site's record
+	// Unreadable means that the site has it, but its release may not show so long a text.
+	Unreadable   CarriageState = "unshown"
 	ExpiredThere CarriageState = "expired" // its lifetime ended first
 	GivenUp      CarriageState = "evicted" // the store was full
 	// NotEnrolled is never stored: the site shares the group, but this one hasn't enrolled it and so sends nothing.
@@ -37,6 +39,9 @@ func (h host) Carry(message fusion.ID, to fusion.Site, how ledger.Fate) {
 		return
 	}
 	state := map[ledger.Fate]CarriageState{ledger.Waiting: Waiting, ledger.Arrived: Arrived, ledger.Expired: ExpiredThere, ledger.Evicted: GivenUp}[how]
+	if state == Arrived && h.mayHide(to, message) {
+		state = Unreadable
+	}
 	x = Carriage{Message: message, Site: to, State: state, At: h.at(), Sketched: x.Sketched}
 	h.Save(k, x)
 	h.emit("carriage", message.String()+"/"+siteName(to), x)

@@ -26,6 +26,7 @@ func (c *change) ledger() *ledger.Ledger {
 func (c *change) send(l ledger.Letter, payload any, to []fusion.Site) {
 	if to = c.livePeers(to); len(to) > 0 {
 		l.Op.Payload = c.Encode(payload)
+		c.countUnshown(l.Op, payload, to)
 		c.ledger().Send(l, to)
 	}
 }
@@ -41,9 +42,10 @@ func (h host) Store(s fusion.Site) int64 { return cmp.Or(h.peerOf(s).Store, Defa
 
 // Met implements ledger.Host.
 func (h host) Met(s fusion.Site, incarnation uint64) {
-	if p := h.peerOf(s); ledger.Newer(incarnation, p.Incarnation) {
-		p.Incarnation = incarnation
-		h.savePeer(p)
+	if choosesAmong(h, s) {
+		h.meetOp(s, incarnation)
+	} else if ledger.Newer(incarnation, h.peerOf(s).Incarnation) {
+		h.notePeerIncarnation(s, incarnation)
 	}
 }
 
@@ -69,6 +71,7 @@ func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 		return ledger.Outcome{Refused: true}
 	}
 	c.Fail(err)
+	inner.inferRelease(o)
 	inner.remember(Result{})
 	inner.Merge(c.Overlay)
 	c.n = inner.n

@@ -309,6 +309,11 @@ func laterCommands() map[uint32]map[command.Type]handler {
 			command.ExerciseEnd:   on((*change).endExercise),
 			command.InjectPlay:    on((*change).playInject),
 		},
+		10: {
+			command.PeerHeard:  on((*change).hearIncarnation),
+			command.PeerFollow: on((*change).chooseIncarnation),
+			command.ReleaseSet: on((*change).setRelease),
+		},
 	}
 }
 

@@ -49,6 +49,7 @@ func (c *change) sendDown(n *Notice, earlier []Notice) {
 	}
 	n.Below = c.livePeers(n.Below)
 	c.sendNotice(*n, n.Below)
+	c.flashDown(*n, n.Below)
 }
 
 func (c *change) sendNotice(n Notice, to []fusion.Site) {

@@ -98,6 +98,7 @@ func (c *change) setPeer(p Peer) error {
 	if there && !slices.Equal(old.Key, p.Key) {
 		p.Incarnation = 0
 		c.ledger().ForgetHeard(p.Site)
+		c.forgetLineage(p.Site)
 	}
 	c.savePeer(p)
 	if old.live() && !p.Site.Terminal() {
@@ -108,6 +109,7 @@ func (c *change) setPeer(p Peer) error {
 		return nil
 	}
 	c.welcome(p)
+	c.tellRelease([]fusion.Site{p.Site})
 	c.introduceToPeer(p.Site)
 	c.tellEnrolments()
 	return nil

@@ -80,6 +80,8 @@ func (c *change) setPlace(p SitePlace) error {
 	return nil
 }
 
+const siteRef = "site"
+
 // siteOp carries a site's description of itself.
 type siteOp struct {
 	Name   string      `cbor:"1,keyasint"`
@@ -98,7 +100,7 @@ func (c *change) tellSite(to []fusion.Site) {
 	}
 	for some := range slices.Chunk(to, op.MaxAudience) {
 		o := op.Op{ID: c.opID("site for " + siteName(some[0])), Type: op.SiteDescribed, Precedence: uint8(fusion.Priority)}
-		c.send(ledger.Letter{Op: o, About: "site", Stays: true}, siteOp{self.Name, p.Code, p.Parent}, some)
+		c.send(ledger.Letter{Op: o, About: siteRef, Stays: true}, siteOp{self.Name, p.Code, p.Parent}, some)
 	}
 }
 
@@ -114,10 +116,7 @@ func (c *change) describeSite(x siteOp, o *op.Op, seq uint64) error {
 		return bad("bad_parent", "site %d cannot be above site %d", x.Parent, o.Origin)
 	}
 	p := c.peerOf(o.Origin)
-	if !p.live() {
-		return nil
-	}
-	if ledger.Newer(p.Described.Incarnation, o.Incarnation) || !ledger.Newer(o.Incarnation, p.Described.Incarnation) && p.Described.Seq > seq {
+	if !p.live() || !c.follows(o, seq, p.Described) {
 		return nil
 	}
 	p.Name, p.Code, p.Parent, p.Described = x.Name, x.Code, x.Parent, Described{o.Incarnation, seq}

@@ -2,6 +2,8 @@ package state
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/kv"
@@ -26,9 +28,38 @@ const (
 	Restored  = "restore"
 )
 
-// NextIncarnation returns an incarnation that follows another, with 32 random bits.
+// recoveredMark are the highest of the random bits in an incarnation that began with a lost quorum. Other sites see
+// only the number, and must not keep to the nodes that the administrator has given up.
+const recoveredMark = 0xFF << 24
+
+// NextIncarnation returns the incarnation of a new or restored site. It never has the mark of a recovery.
 func NextIncarnation(before uint64, random uint32) uint64 {
+	if random&recoveredMark == recoveredMark {
+		random &^= 1 << 31
+	}
 	return (before>>32+1)<<32 | uint64(random)
+}
+
+// RecoveredIncarnation returns the incarnation of a site that goes on after a lost quorum.
+func RecoveredIncarnation(before uint64, random uint32) uint64 {
+	return NextIncarnation(before, random) | recoveredMark
+}
+
+// recovers reports whether an incarnation is a recovery that takes another one's place at once.
+func recovers(incarnation, other uint64) bool {
+	marked := func(i uint64) bool { return i&recoveredMark == recoveredMark }
+	return marked(incarnation) && (incarnation>>32 > other>>32 || incarnation>>32 == other>>32 && !marked(other))
+}
+
+// ParseIncarnation reads what IncarnationText writes.
+func ParseIncarnation(text string) (uint64, error) {
+	counter, random, _ := strings.Cut(text, "-")
+	high, err1 := strconv.ParseUint(counter, 10, 32)
+	low, err2 := strconv.ParseUint(random, 16, 32)
+	if err1 != nil || err2 != nil {
+		return 0, bad("bad_incarnation", "%.40q is no incarnation such as 2-9f86d081; guantong site list shows them", text)
+	}
+	return high<<32 | low, nil
 }
 
 // IncarnationText formats an incarnation for people, such as 2-9f86d081.

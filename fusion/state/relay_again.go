@@ -33,6 +33,10 @@ func (c *change) tellAgain(dest fusion.Site, ref string) {
 		again(c, toldEnrolmentKey(dest), func(x enrolmentOp) { c.sendEnrolment(x, dest) })
 	case kind == siteNamesRef:
 		again(c, heardEnrolmentKey(dest), func(x heardEnrolment) { c.sendSiteNames(x, dest) })
+	case kind == releaseRef:
+		c.tellRelease(to)
+	case kind == rivalsRef:
+		c.tellRivals(dest)
 	case noID != nil: // a subject that this version doesn't know
 	case kind == "message":
 		again(c, tMessage.OfID(id), func(m Message) {
@@ -53,6 +57,8 @@ func (c *change) tellAgain(dest fusion.Site, ref string) {
 		again(c, tAlert.OfID(id), func(a Alert) { c.tellCalls(a, 0) })
 	case kind == "notice":
 		again(c, noticeKey(id), func(n Notice) { c.noticeAgain(n, dest) })
+	case kind == "flash":
+		again(c, noticeKey(id), func(n Notice) { c.flashAgain(n, dest) })
 	case kind == "evidence":
 		again(c, noticeKey(id), func(n Notice) { c.evidenceAgain(n, dest) })
 	case kind == "burst":

@@ -89,6 +89,12 @@ func (c *change) runOp(o *op.Op, seq uint64) error {
 		return applied(c, o, seq, (*change).takeNotice)
 	case op.EvidenceSent:
 		return applied(c, o, seq, (*change).takeEvidence)
+	case op.RivalsHeard:
+		return applied(c, o, seq, (*change).takeRivals)
+	case op.IncarnationChosen:
+		return applied(c, o, seq, (*change).takeChoice)
+	case op.ReleaseTold:
+		return applied(c, o, seq, (*change).takeRelease)
 	case op.SiteDescribed:
 		return applied(c, o, seq, (*change).describeSite)
 	case op.ConferenceOpened:
@@ -120,12 +126,12 @@ func (c *change) latest(n fusion.Number, o *op.Op, seq uint64, gone bool) (bool,
 		return false, fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not define number %s", o.Origin, n)
 	}
 	peer := c.peerOf(o.Origin)
-	if ledger.Newer(peer.Incarnation, o.Incarnation) {
+	if ledger.Newer(peer.Incarnation, o.Incarnation) || c.fromCopy(o) {
 		return false, fusion.E(fusion.NotAllowed, "old_incarnation", "a definition of incarnation %s, the site is at %s",
 			IncarnationText(o.Incarnation), IncarnationText(peer.Incarnation))
 	}
 	was, there := kv.Get[copyOf](c, tCopy.Of(n))
-	if there && !ledger.Newer(o.Incarnation, was.Incarnation) && was.Seq > seq {
+	if there && !c.supersedes(o, was.Incarnation) && was.Seq > seq {
 		return false, nil
 	}
 	c.Save(tCopy.Of(n), copyOf{Incarnation: o.Incarnation, Seq: seq, Gone: gone})
@@ -329,6 +335,9 @@ func (c *change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
 		return err
 	}
 	m, there := kv.Get[Message](c, tMessage.OfID(x.Message))
+	if !there && c.takeFlashReceipt(x.Message, o.Origin, x.Steps[len(x.Steps)-1].State) {
+		return nil
+	}
 	if !there {
 		return errWaits{messageRef(x.Message)}
 	}

@@ -67,12 +67,20 @@ func (c *change) takeLetters(x RelayTaking) error {
 		}
 		c.heardOf(author.Site)
 		if letter.Dest == l.Self {
-			l.Take(content)
+			c.takeLetter(l, content)
 		} else if c.peerOf(letter.Dest).live() {
 			l.PassOn(x.From, letter.Dest, letter.Data, letter.Hops, content)
 		}
 	}
 	return nil
+}
+
+// takeLetter takes in a letter for this site.
+func (c *change) takeLetter(l *ledger.Ledger, content op.Content) {
+	if a, is := content.(*op.Ack); is && a.Origin == l.Self && choosesAmong(c, a.By) && !c.meetAck(a) {
+		return
+	}
+	l.Take(content)
 }
 
 // forwarded deletes letters that the next site has.

@@ -97,7 +97,8 @@ func VitalLetter(c op.Content) bool {
 		return true // acknowledgements and voids make room
 	}
 	switch o.Type {
-	case op.AlertChanged, op.AlertClimbed, op.NoticeSent, op.EvidenceSent, op.ReceiptMade:
+	case op.AlertChanged, op.AlertClimbed, op.NoticeSent, op.EvidenceSent, op.ReceiptMade,
+		op.RivalsHeard, op.IncarnationChosen:
 		return true
 	case op.UnitDefined, op.GroupDefined, op.GroupGone, op.MembersChanged, op.SiteDescribed:
 		return true // they carry revocations, and alerts, warnings and messages wait for them

@@ -37,6 +37,7 @@ type Config struct {
 	Certificate trust.Shown              // of this node
 	Peers       func() []transports.Peer // those that are enrolled now
 	Dials       func() bool              // reports whether this node dials for its site
+	Admit       bearer.Admit             // nil: every enrolled site is admitted
 	Profile     transports.Profile
 	Every       time.Duration // between two attempts; default 1 s
 	Now         func() time.Time
@@ -171,8 +172,8 @@ func (b *Bearer) has(s fusion.Site) bool {
 func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 	for _, a := range p.Addresses {
 		conn, err := b.port.Dial(ctx, a, b.border.Client(p.Site))
-		if err == nil {
-			b.take(conn, true)
+		if err == nil && b.take(conn, true) {
+			b.pauseIfRefused(ctx, conn)
 			return
 		}
 		b.cfg.Log.Debug("a site was not reached", "site", p.Site, "address", a, "error", err)
@@ -182,19 +183,23 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 	}
 }
 
-// take turns a connection into a link, and passes it on. It keeps only one link for each neighbour.
-func (b *Bearer) take(conn *quic.Conn, outgoing bool) {
+// take turns a connection into a link, and passes it on. It keeps only one link for each neighbour. It returns
+// false if the other end isn't admitted.
+func (b *Bearer) take(conn *quic.Conn, outgoing bool) bool {
 	name, err := b.border.Verify(conn.ConnectionState().TLS)
 	if err != nil { // the site was removed during the handshake
 		_ = conn.CloseWithError(1, "not enrolled")
-		return
+		return false
+	}
+	if !b.admit(conn, name) {
+		return false
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if old := b.links[name.Site]; old != nil {
-		if old.outgoing != outgoing && b.dialledByLower(old) {
+		if old.peer.Incarnation == name.Incarnation && old.outgoing != outgoing && b.dialledByLower(old) {
 			_ = conn.CloseWithError(0, "another link is kept")
-			return
+			return true
 		}
 		old.Close("a newer link is kept")
 	}
@@ -208,6 +213,7 @@ func (b *Bearer) take(conn *quic.Conn, outgoing bool) {
 		}
 	})
 	b.up(l)
+	return true
 }
 
 // dialledByLower reports whether the site with the lower number dialled a link.

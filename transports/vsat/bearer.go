@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/trust"
 	"github.com/guantong-net/guantong/transports"
 )
@@ -33,6 +34,7 @@ type Config struct {
 	Self        trust.NodeName           `yaml:"-"`
 	Certificate trust.Shown              `yaml:"-"`  // of this node; its key never changes
 	Peers       func() []transports.Peer `yaml:"-"`  // the sites that are enrolled now
+	Admit       bearer.Admit             `yaml:"-"`  // nil: every enrolled site is admitted
 	Up          int64                    `yaml:"up"` // bit/s of the modem, like Down, including IP headers
 	Down        int64                    `yaml:"down"`
 	Packet      int                      `yaml:"packet"`  // largest UDP payload in octets; default 1232

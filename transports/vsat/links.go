@@ -58,6 +58,9 @@ func (b *Bearer) bury(s *session) {
 // the newer one. Of two from different sides it keeps the one that the site with the lower number dialled, so
 // both ends make the same choice.
 func (b *Bearer) take(s *session) {
+	if !b.admit(s) {
+		return
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if old := b.links[s.peer]; old != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/trust"
 )
@@ -195,7 +196,7 @@ func (s *session) chunks(now time.Time, plain []byte, from netip.AddrPort) error
 				return err
 			}
 		case chunkClose:
-			s.end("the other end: "+printable(c.data), 0)
+			s.end(bearer.OtherEnd+printable(c.data), 0)
 			return nil
 		case chunkChallenge:
 			s.answer, soon = append([]byte(nil), c.data...), true

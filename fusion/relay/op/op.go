@@ -34,6 +34,10 @@ const (
 	NoticeSent   Type = 60 // a warning for a site below; for a site above, a notice for which somebody is overdue
 	EvidenceSent Type = 61 // how far a notice got with the people of the sender and the sites below it
 
+	RivalsHeard       Type = 76 // the other incarnations of the destination that the sender hears
+	IncarnationChosen Type = 77 // which incarnation of the sender its administrator has chosen
+	ReleaseTold       Type = 78 // the sender's release and cluster version
+
 	AlertClimbed Type = 10 // the sites that were asked to take an alert that nobody took
 
 	SiteDescribed      Type = 30 // the sender's name, code and parent site

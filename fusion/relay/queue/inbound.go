@@ -260,16 +260,8 @@ func (q *Letters) there(x *arrival) (yes bool, err error) {
 			yes = len(c.Numbers.Minus(taken)) == 0
 			return err
 		case *op.Ack:
-			streams, err := v.Streams(c.By)
-			yes = true
-			for _, s := range streams {
-				if ledger.Newer(c.ByIncarnation, s.Heard) {
-					yes = false // a restored site may have lost what it had acknowledged
-				}
-				if s.Incarnation == c.Incarnation && len(c.Numbers.Within(s.Last).Minus(s.Acked)) > 0 {
-					yes = false
-				}
-			}
+			news, err := v.AckIsNews(c)
+			yes = !news
 			return err
 		}
 		return nil

@@ -1,0 +1,21 @@
+package bearer
+
+import "github.com/guantong-net/guantong/fusion"
+
+// Connection is an authenticated connection with a node of another site, before it becomes a link.
+type Connection struct {
+	Site        fusion.Site
+	Incarnation uint64 // from the node's certificate
+	Address     string // host:port of the other end
+
+	Received func() uint64   // counts the packets that have come; it rises while the other end lives
+	Done     <-chan struct{} // closed when the connection has ended
+	Reason   func() string   // why it has ended
+	Close    func(reason string)
+}
+
+// Admit decides whether a connection becomes a link. The bearer closes a refused one with the error's text.
+type Admit func(Connection) error
+
+// OtherEnd begins the Reason of a connection that the other end has closed. Its own words follow.
+const OtherEnd = "the other end: "

@@ -1,0 +1,264 @@
+package incarnation
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// The other end reads these texts, so they must not change.
+var (
+	errNotFollowed = errors.New("another incarnation of your site is followed here")
+	errUndecided   = errors.New("another incarnation of your site still has a link here")
+)
+
+const (
+	sweepEvery = time.Second
+	writeLimit = 3 * time.Second
+	// A link ends after 15 s of silence, so one that another node has kept for this long is alive.
+	elsewhereLimit = time.Minute
+	// A refused site calls again within seconds, so it has gone when it was silent for this long.
+	forgetAfter = time.Minute
+)
+
+// Config configures a Guard.
+type Config struct {
+	Record interface {
+		View(func(*state.View) error) error
+	}
+	// Hear commits a hearing to the record.
+	Hear func(context.Context, state.IncarnationHearing) error
+	// Elsewhere reports whether another node of this site has a link to a site. It is nil without other nodes.
+	Elsewhere func(fusion.Site) bool
+	Now       func() time.Time
+	Log       *slog.Logger
+}
+
+// Guard admits the connections of one incarnation of each site. Safe for concurrent use.
+type Guard struct {
+	cfg Config
+
+	mu          sync.Mutex
+	connections []*connection
+	callers     map[caller]*waiting
+	refusedBy   map[fusion.Site]time.Time // the sites that follow another incarnation of ours, and when they said so
+}
+
+type connection struct {
+	bearer.Connection
+	admitted time.Time // zero: it was refused
+	// suspect is set once the record follows another incarnation; received is the count of packets at that time.
+	suspect  bool
+	received uint64
+}
+
+type caller struct {
+	site        fusion.Site
+	incarnation uint64
+}
+
+// waiting is a caller that was refused while the followed incarnation may be alive.
+type waiting struct {
+	first, last time.Time
+	received    map[*connection]uint64 // the packets of the followed one's links when the caller first met them
+}
+
+// NewGuard returns a Guard. Run must run beside it.
+func NewGuard(cfg Config) *Guard {
+	return &Guard{cfg: cfg, callers: make(map[caller]*waiting), refusedBy: make(map[fusion.Site]time.Time)}
+}
+
+// Admit implements bearer.Admit.
+func (g *Guard) Admit(c bearer.Connection) error {
+	if c.Site.Terminal() {
+		return nil
+	}
+	err := g.judge(c)
+	x := &connection{Connection: c}
+	if err == nil {
+		x.admitted = g.cfg.Now()
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.connections = append(g.connections, x)
+	return err
+}
+
+func (g *Guard) judge(c bearer.Connection) error {
+	lineage, _ := state.Find(g.cfg.Record, (*state.View).Lineage, c.Site)
+	if c.Incarnation == lineage.Followed {
+		return nil
+	}
+	linked, alive := g.othersHeard(c)
+	verdict := lineage.Judge(c.Incarnation, linked, state.MillisOf(g.cfg.Now()))
+	switch {
+	case verdict == state.Refuse:
+		return errNotFollowed
+	case verdict == state.Contest && !alive:
+		return errUndecided
+	}
+	g.hear(c, linked)
+	if verdict == state.Contest {
+		return errNotFollowed
+	}
+	g.closeOthers(c)
+	return nil
+}
+
+// othersHeard reports whether another incarnation than the caller's has a link, and whether it has been heard since
+// the caller came. A link outlasts a dead server for some seconds.
+func (g *Guard) othersHeard(c bearer.Connection) (linked, alive bool) {
+	elsewhere, now := g.linkedElsewhere(c.Site), g.cfg.Now()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	w := g.callers[caller{c.Site, c.Incarnation}]
+	if w == nil {
+		w = &waiting{first: now, received: make(map[*connection]uint64)}
+		g.callers[caller{c.Site, c.Incarnation}] = w
+	}
+	w.last = now
+	for _, x := range g.connections {
+		// Two servers can't have one address, so the earlier one there has gone.
+		if !x.rivals(c) || x.Address == c.Address {
+			continue
+		}
+		if _, met := w.received[x]; !met {
+			w.received[x] = x.Received()
+		}
+		linked, alive = true, alive || x.Received() > w.received[x]
+	}
+	return linked || elsewhere, alive || elsewhere && now.Sub(w.first) >= elsewhereLimit
+}
+
+// rivals reports whether this is a link of another incarnation of the same site.
+func (x *connection) rivals(c bearer.Connection) bool {
+	return x.Site == c.Site && x.Incarnation != c.Incarnation && !x.admitted.IsZero() && !x.ended()
+}
+
+func (x *connection) ended() bool {
+	select {
+	case <-x.Done:
+		return true
+	default:
+		return false
+	}
+}
+
+func (g *Guard) closeOthers(c bearer.Connection) {
+	for _, x := range g.all() {
+		if x.rivals(c) {
+			x.Close(errNotFollowed.Error())
+		}
+	}
+}
+
+func (g *Guard) all() []*connection {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Clone(g.connections)
+}
+
+// hear tells the record of a living incarnation. After a failure the next call or sweep does so again.
+func (g *Guard) hear(c bearer.Connection, alsoFollowed bool) {
+	if !g.recordChooses() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), writeLimit)
+	defer cancel()
+	h := state.IncarnationHearing{Site: c.Site, Incarnation: c.Incarnation, AlsoFollowed: alsoFollowed, Address: c.Address}
+	if err := g.cfg.Hear(ctx, h); err != nil {
+		g.cfg.Log.Warn("another site's incarnation could not be recorded", "site", c.Site, "error", err)
+	}
+}
+
+func (g *Guard) recordChooses() bool {
+	version, _ := state.Look(g.cfg.Record, (*state.View).ClusterVersion)
+	return version >= state.LineageSince
+}
+
+// Run keeps the links in line with the record until ctx ends. Letters, other nodes and administrators change it too.
+func (g *Guard) Run(ctx context.Context) {
+	for range jobs.Every(ctx, sweepEvery) {
+		g.Sweep()
+	}
+}
+
+// Sweep does Run's work once. It must not run concurrently with itself.
+func (g *Guard) Sweep() {
+	g.forgetEnded()
+	g.forgetRefusals()
+	if !g.recordChooses() {
+		return
+	}
+	for _, x := range g.all() {
+		lineage, found := state.Find(g.cfg.Record, (*state.View).Lineage, x.Site)
+		switch standing := lineage.Standing(x.Incarnation); {
+		case !found || x.admitted.IsZero() || x.Incarnation == lineage.Followed:
+			x.suspect = false
+		case standing == state.Rival || standing == state.Dismissed:
+			x.Close(errNotFollowed.Error())
+		case !x.suspect:
+			x.suspect, x.received = true, x.Received()
+		case x.Received() > x.received:
+			x.suspect = false
+			g.hear(x.Connection, standing == state.Replaced)
+		}
+	}
+}
+
+// forgetEnded drops what has ended, and notes which sites have refused us.
+func (g *Guard) forgetEnded() {
+	now := g.cfg.Now()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.connections = slices.DeleteFunc(g.connections, func(x *connection) bool {
+		if !x.ended() {
+			if !x.admitted.IsZero() && now.Sub(x.admitted) > 2*writeLimit && x.admitted.After(g.refusedBy[x.Site]) {
+				delete(g.refusedBy, x.Site)
+			}
+			return false
+		}
+		if strings.HasSuffix(x.Reason(), bearer.OtherEnd+errNotFollowed.Error()) {
+			g.refusedBy[x.Site] = now
+		}
+		return true
+	})
+	for who, w := range g.callers {
+		if now.Sub(w.last) > forgetAfter {
+			delete(g.callers, who)
+		}
+	}
+}
+
+// forgetRefusals ends the alarm for sites that were cut out, or that have kept a link with another node.
+func (g *Guard) forgetRefusals() {
+	for _, s := range g.RefusedBy() {
+		if p, _ := state.Find(g.cfg.Record, (*state.View).Peer, s); p.Cut != 0 || g.linkedElsewhere(s) {
+			g.mu.Lock()
+			delete(g.refusedBy, s)
+			g.mu.Unlock()
+		}
+	}
+}
+
+func (g *Guard) linkedElsewhere(s fusion.Site) bool {
+	return g.cfg.Elsewhere != nil && g.cfg.Elsewhere(s)
+}
+
+// RefusedBy lists the sites that have refused this node because they follow another incarnation of our site. A site
+// stays on the list until it has kept a link.
+func (g *Guard) RefusedBy() []fusion.Site {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Sorted(maps.Keys(g.refusedBy))
+}

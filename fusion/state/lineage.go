@@ -1,0 +1,137 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/ledger"
+)
+
+// LineageSince is the cluster version since which a site chooses among the incarnations of another one. Before,
+// the highest won for good. See "Two incarnations of a site" in fusion/relay/DESIGN.md.
+const LineageSince = 10
+
+// Lineage lists the incarnations of another site that were heard here.
+type Lineage struct {
+	Followed uint64             `cbor:"1,keyasint"` // only its links and acknowledgements count; 0: none was heard
+	Since    Millis             `cbor:"2,keyasint,omitempty"`
+	Others   []OtherIncarnation `cbor:"3,keyasint,omitempty"`
+	// Mark is our last op before an incarnation was replaced. Only a living one can acknowledge a later op.
+	Mark Described `cbor:"4,keyasint"`
+}
+
+// OtherIncarnation is an incarnation that isn't followed.
+type OtherIncarnation struct {
+	Incarnation uint64   `cbor:"1,keyasint"`
+	Standing    Standing `cbor:"2,keyasint"`
+	At          Millis   `cbor:"3,keyasint"`           // when it got this standing
+	Address     string   `cbor:"4,keyasint,omitempty"` // from which it called, if that is known
+}
+
+// Standing says why an incarnation isn't followed.
+type Standing string
+
+// The standings.
+const (
+	Replaced  Standing = "replaced"  // it was silent when another one came, and may return
+	Rival     Standing = "rival"     // it lives beside the followed one, until an administrator decides
+	Dismissed Standing = "dismissed" // an administrator has chosen another one, or recovered the site
+)
+
+// Verdict says what to do when an incarnation is heard.
+type Verdict uint8
+
+// The verdicts.
+const (
+	Accept     Verdict = iota // it is the followed one
+	ChangeOver                // follow it from now on
+	Return                    // follow it again: its successor was a copy
+	Contest                   // refuse it, and raise the alarm
+	Refuse                    // it is a rival already, or dismissed
+)
+
+// settledAfter is how long a successor must have served before its predecessor can't displace it.
+const settledAfter = Millis(24 * time.Hour / time.Millisecond)
+
+// maxOthers limits the incarnations that are remembered of one site.
+const maxOthers = 16
+
+// Judge decides on an incarnation that is alive. alsoFollowed says that the followed one is alive too.
+func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdict {
+	switch standing := l.Standing(incarnation); {
+	case incarnation == l.Followed:
+		return Accept
+	case standing == Rival || standing == Dismissed:
+		return Refuse
+	case standing == Replaced && (!alsoFollowed || now-l.Since < settledAfter):
+		return Return
+	case standing == "" && (!alsoFollowed || recovers(incarnation, l.Followed)):
+		return ChangeOver
+	}
+	return Contest
+}
+
+// Standing returns why an incarnation isn't followed. It is empty for the followed one and for unknown ones.
+func (l Lineage) Standing(incarnation uint64) Standing {
+	for _, o := range l.Others {
+		if o.Incarnation == incarnation {
+			return o.Standing
+		}
+	}
+	return ""
+}
+
+// Rivals lists the incarnations that wait for an administrator's decision.
+func (l Lineage) Rivals() []OtherIncarnation {
+	return slices.DeleteFunc(slices.Clone(l.Others), func(o OtherIncarnation) bool { return o.Standing != Rival })
+}
+
+func (l Lineage) knows(incarnation uint64) bool {
+	return incarnation == l.Followed || l.Standing(incarnation) != ""
+}
+
+func (l *Lineage) forget(incarnation uint64) {
+	l.Others = slices.DeleteFunc(l.Others, func(o OtherIncarnation) bool { return o.Incarnation == incarnation })
+}
+
+// note gives an incarnation a standing. The oldest entry makes room for it.
+func (l *Lineage) note(o OtherIncarnation) {
+	l.forget(o.Incarnation)
+	l.Others = append(l.Others[max(0, len(l.Others)+1-maxOthers):], o)
+}
+
+// dismissOthers ends the claims of all incarnations but the followed one.
+func (l *Lineage) dismissOthers(at Millis) {
+	for i, o := range l.Others {
+		if o.Standing != Dismissed {
+			l.Others[i].Standing, l.Others[i].At = Dismissed, at
+		}
+	}
+}
+
+func lineageKey(s fusion.Site) kv.Key { return tLineage.Named("l").Site(s) }
+
+// lineageOf returns a site's lineage. Until one is stored, the highest incarnation that was heard is followed.
+func lineageOf(r kv.Source, s fusion.Site) Lineage {
+	l, there := kv.Get[Lineage](r, lineageKey(s))
+	if there {
+		return l
+	}
+	p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
+	if l.Followed = ledger.LatestHeard(r, s); ledger.Newer(p.Incarnation, l.Followed) {
+		l.Followed = p.Incarnation
+	}
+	return l
+}
+
+// choosesAmong reports whether we choose among a site's incarnations. A terminal has no backups, so no copies.
+func choosesAmong(r kv.Source, s fusion.Site) bool {
+	return !s.Terminal() && clusterVersion(r) >= LineageSince
+}
+
+// Lineage returns what is known of another site's incarnations.
+func (v *View) Lineage(s fusion.Site) (Lineage, error) {
+	return kv.Ask(v.r, func(r kv.Source) Lineage { return lineageOf(r, s) })
+}

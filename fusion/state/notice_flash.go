@@ -1,0 +1,193 @@
+package state
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/ledger"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// NoticeFlash says that a site got a warning as a flash message too, because its release may not show warnings.
+type NoticeFlash struct {
+	At      Millis       `cbor:"1,keyasint"`
+	Receipt ReceiptState `cbor:"2,keyasint,omitempty"` // the furthest receipt of anybody there; 0: none
+}
+
+// flashRoute carries such messages to at most flashSharers sites. They take a message only from a known unit, and
+// show it to all dispatchers only in a shared group. The group exists here too, so that answers are seen.
+type flashRoute struct {
+	Unit  fusion.Number `cbor:"1,keyasint,omitempty"`
+	Group fusion.Number `cbor:"2,keyasint,omitempty"`
+}
+
+const (
+	flashUnitName  = "预警发布"
+	flashGroupName = "预警通知"
+	flashSharers   = op.MaxAudience - 1
+)
+
+func flashRouteKey(i int) kv.Key { return tRelease.Named("f").U64(uint64(i)) }
+
+func flashKey(notice fusion.ID, s fusion.Site) kv.Key { return listKey(notice, "F").Site(s) }
+
+// flashID turns a notice's ID into that of its flash message on one of the routes, and back. Sites that
+// pass the same warning on get the same ID, so the older site shows it once.
+func flashID(id fusion.ID, route int) fusion.ID {
+	id[len(id)-1] ^= 0xFF - byte(route)
+	return id
+}
+
+// flashDown sends a warning as a flash message to those of the sites that aren't known to show warnings.
+func (c *change) flashDown(n Notice, sites []fusion.Site) {
+	sites = slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool { return releaseOf(c, s).ShowsWarnings() })
+	if len(sites) == 0 || n.Warning == nil || !c.comparesReleases() {
+		return
+	}
+	defer func(target string) { c.target = target }(c.target)
+	for i := 0; len(sites) > 0; i++ {
+		var to []fusion.Site
+		route, err := c.openFlashRoute(i)
+		if err == nil {
+			to, err = c.shareFlashGroup(route.Group, sites)
+		}
+		if err != nil {
+			return // this must not stop the warning; without a NoticeFlash the site is shown as not reached
+		}
+		c.sendFlash(n, route, flashID(n.ID, i), to)
+		sites = slices.DeleteFunc(sites, func(s fusion.Site) bool { return slices.Contains(to, s) })
+	}
+}
+
+// openFlashRoute returns a route, and makes what it lacks. An administrator may have deleted its unit or its group,
+// and used the number for something else.
+func (c *change) openFlashRoute(i int) (flashRoute, error) {
+	route, _ := kv.Get[flashRoute](c, flashRouteKey(i))
+	if u, _ := kv.Get[Unit](c, tUnit.Of(route.Unit)); u.Revoked || !strings.Contains(u.Name, flashUnitName) {
+		route.Unit = c.highestFreeNumber()
+		if err := c.setUnit(Unit{Number: route.Unit, Name: flashUnitName, Kind: GatewayUnit, Org: c.self().Name}); err != nil {
+			return route, err
+		}
+	}
+	var err error
+	if g, _ := kv.Get[Group](c, tGroup.Of(route.Group)); !strings.Contains(g.Name, flashGroupName) {
+		route.Group = c.highestFreeNumber()
+		err = c.setGroup(Group{Number: route.Group, Name: flashGroupName, Kind: TalkGroup, Precedence: fusion.Routine})
+	}
+	c.Save(flashRouteKey(i), route)
+	return route, err
+}
+
+// shareFlashGroup shares a group with as many of the sites as it has room for, and returns those that share it.
+func (c *change) shareFlashGroup(group fusion.Number, sites []fusion.Site) (to []fusion.Site, err error) {
+	sharers := c.livePeers(c.sharers(group))
+	before := len(sharers)
+	for _, s := range sites {
+		if !slices.Contains(sharers, s) && len(sharers) < flashSharers {
+			sharers = append(sharers, s)
+		}
+		if slices.Contains(sharers, s) {
+			to = append(to, s)
+		}
+	}
+	if len(sharers) == before {
+		return to, nil
+	}
+	return to, c.shareGroup(GroupSharing{Group: group, Sites: sharers})
+}
+
+// highestFreeNumber returns 0 if all numbers are taken. People count upwards, so it is least in their way.
+func (c *change) highestFreeNumber() fusion.Number {
+	self := c.self().Number
+	for local := uint16(fusion.LocalNumbers - 1); local > 0; local-- {
+		if n := fusion.NewNumber(self, local); kindOf(c, n) == "" {
+			return n
+		}
+	}
+	return 0
+}
+
+// sendFlash sends the message without storing it: our own dispatchers have the warning.
+func (c *change) sendFlash(n Notice, route flashRoute, id fusion.ID, to []fusion.Site) {
+	c.tellUnit(route.Unit, uint8(fusion.Flash), to)
+	o := op.Op{ID: id, Type: op.MessageSent, Precedence: uint8(fusion.Flash), Lifetime: maxUrgentLife,
+		Exercise: n.Exercise, By: "system"}
+	x := messageOp{From: route.Unit, To: []fusion.Number{route.Group}, Text: flashText(n)}
+	c.send(ledger.Letter{Op: o, About: flashRef(n.ID)}, x, to)
+	for _, s := range to {
+		c.Save(flashKey(n.ID, s), NoticeFlash{At: c.at()})
+	}
+}
+
+func flashRef(notice fusion.ID) string { return "flash " + notice.String() }
+
+// flashAgain sends a flash message again to a site that has lost it, unless a later message has replaced it.
+func (c *change) flashAgain(n Notice, dest fusion.Site) {
+	if n.Open() || n.Kind == WarningCancelled {
+		c.flashDown(n, []fusion.Site{dest})
+	}
+}
+
+// flashText returns a warning in words, short enough for every release.
+func flashText(n Notice) string {
+	lines := []string{flashHeading(n) + strings.TrimPrefix(n.Title, liftedTitle)}
+	if !n.Kind.Warns() {
+		lines = append(lines, n.Text)
+	} else {
+		for _, p := range n.Warning.Parts {
+			if text := p.Text().For(); text != n.Title {
+				lines = append(lines, text)
+			}
+			if end := p.Period.End(); !end.IsZero() {
+				lines = append(lines, "有效期至 "+beijingTime(end))
+			}
+		}
+	}
+	ending := "\n" + beijingTime(n.Warning.ID.Sent) + " 发布。本消息不会自动通知责任人，请值班员立即转告。"
+	text := strings.Map(func(r rune) rune {
+		if control(r) && r != '\n' {
+			return ' '
+		}
+		return r
+	}, strings.TrimSpace(strings.Join(lines, "\n")))
+	return fusion.Shorten(text, MaxText-len(ending)) + ending
+}
+
+func flashHeading(n Notice) string {
+	heading := "【" + n.Colour.Name() + "预警】"
+	switch n.Kind {
+	case WarningCancelled:
+		heading = "【预警解除】"
+	case WarningUpdated, WarningExtended:
+		heading = "【" + n.Colour.Name() + "预警更新】"
+	}
+	if n.Exercise != "" {
+		return "【演练】" + heading
+	}
+	return heading
+}
+
+func beijingTime(t time.Time) string { return t.In(warning.Beijing()).Format("1月2日 15:04") }
+
+// takeFlashReceipt notes a receipt for a warning's flash message. It returns false if it is for another message.
+func (c *change) takeFlashReceipt(message fusion.ID, from fusion.Site, state ReceiptState) bool {
+	for i := 0; kv.Has(c, flashRouteKey(i)); i++ {
+		n, _ := kv.Get[Notice](c, noticeKey(flashID(message, i)))
+		if f, there := kv.Get[NoticeFlash](c, flashKey(n.ID, from)); there {
+			f.Receipt = max(f.Receipt, state)
+			c.Save(flashKey(n.ID, from), f)
+			c.emit("notice", n.ID.String(), n)
+			return true
+		}
+	}
+	return false
+}
+
+// NoticeFlash returns how far a warning has come at a site as a flash message, and whether it was sent so.
+func (v *View) NoticeFlash(notice fusion.ID, s fusion.Site) (NoticeFlash, bool, error) {
+	return kv.Find[NoticeFlash](v.r, flashKey(notice, s))
+}

@@ -1,0 +1,54 @@
+package internet
+
+import (
+	"context"
+	"errors"
+
+	"github.com/quic-go/quic-go"
+
+	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/trust"
+)
+
+// notAdmitted is the error code of a connection that Config.Admit has refused or ended.
+const notAdmitted quic.ApplicationErrorCode = 2
+
+// admit asks Config.Admit about a connection, and closes it if it is refused.
+func (b *Bearer) admit(conn *quic.Conn, name trust.NodeName) bool {
+	if b.cfg.Admit == nil {
+		return true
+	}
+	c := bearer.Connection{
+		Site: name.Site, Incarnation: name.Incarnation, Address: conn.RemoteAddr().String(),
+		Received: func() uint64 { return conn.ConnectionStats().PacketsReceived },
+		Done:     conn.Context().Done(),
+		Reason:   func() string { return endReason(conn) },
+		Close:    func(reason string) { _ = conn.CloseWithError(notAdmitted, reason) },
+	}
+	err := b.cfg.Admit(c)
+	if err != nil {
+		c.Close(err.Error())
+	}
+	return err == nil
+}
+
+// pauseIfRefused delays the next attempt if the other end refuses a connection that we have just dialled.
+func (b *Bearer) pauseIfRefused(ctx context.Context, conn *quic.Conn) {
+	jobs.Pause(conn.Context(), b.cfg.Every)
+	var closed *quic.ApplicationError
+	if errors.As(context.Cause(conn.Context()), &closed) && closed.ErrorCode == notAdmitted {
+		jobs.Pause(ctx, 2*b.cfg.Every)
+	}
+}
+
+func endReason(conn *quic.Conn) string {
+	err := context.Cause(conn.Context())
+	if closed := (*quic.ApplicationError)(nil); errors.As(err, &closed) && closed.Remote {
+		return bearer.OtherEnd + closed.ErrorMessage
+	}
+	if err == nil {
+		return ""
+	}
+	return err.Error()
+}
