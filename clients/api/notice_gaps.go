@@ -20,9 +20,15 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 	var list []wire.SilentSite
 	for _, site := range silent {
 		x := wire.SilentSite{SentSite: site}
+		flash, flashed, failed := v.NoticeFlash(n.ID, site.Site)
+		err = cmp.Or(err, failed)
 		switch {
+		case flash.Receipt >= state.Read:
+			x.Reason = "flash_read"
 		case linkDown(links, site.Site):
 			x.Reason = "link_down"
+		case flashed && s.answersAreDue(n):
+			x.Reason = "flash_sent"
 		case s.answersAreDue(n):
 			x.Reason = "no_word"
 		}

@@ -21,6 +21,11 @@ type page struct {
 // Pages serves the console's files. Their names don't change between versions, so browsers ask each
 // time whether their copy is current.
 func Pages() (http.Handler, error) {
+	return servePages(func(_ string, body []byte) []byte { return body })
+}
+
+// servePages serves the files as edit returns them.
+func servePages(edit func(name string, body []byte) []byte) (http.Handler, error) {
 	files, err := Files()
 	if err != nil {
 		return nil, err
@@ -30,7 +35,7 @@ func Pages() (http.Handler, error) {
 		if err != nil || e.IsDir() {
 			return err
 		}
-		pages["/"+name], err = readPage(files, name)
+		pages["/"+name], err = readPage(files, name, edit)
 		return err
 	})
 	pages["/"], pages["/m"] = pages["/index.html"], pages["/m.html"]
@@ -43,11 +48,12 @@ func Pages() (http.Handler, error) {
 	}), err
 }
 
-func readPage(files fs.FS, name string) (p page, err error) {
+func readPage(files fs.FS, name string, edit func(string, []byte) []byte) (p page, err error) {
 	p.name = name
 	if p.body, err = fs.ReadFile(files, name); err != nil {
 		return p, err
 	}
+	p.body = edit(name, p.body)
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
 	_, _ = z.Write(p.body) // writing to a buffer never fails

@@ -21,7 +21,9 @@ type NoticeInfo struct {
 // SilentSite is a site at any depth below that was sent a notice, and hasn't said that it has it.
 type SilentSite struct {
 	state.SentSite
-	Reason string `json:"reason,omitempty"` // link_down or no_word; empty: it was sent only just now
+	// Reason is link_down or no_word; flash_sent or flash_read for an older release, which gets a flash message
+	// instead; or empty if it was sent only just now.
+	Reason string `json:"reason,omitempty"`
 }
 
 // NoticeGaps names the sites and outlets that lack an open notice.

@@ -35,6 +35,25 @@ type SiteState struct {
 	LiveRoom   int  `json:"live_room,omitempty"`   // bursts that the link can carry at once
 
 	Lost *state.Lost `json:"lost,omitempty"` // a person's report that the site is lost (失联); Heard ends it
+
+	// Release is the program that it runs. Releases before cluster version 10 don't tell.
+	Release string `json:"release,omitempty"`
+	// ClusterVersion is what it has told, or else the least that its traffic proves; 0: unknown.
+	ClusterVersion uint32        `json:"cluster_version,omitempty"`
+	ShowsWarnings  bool          `json:"shows_warnings,omitempty"`   // it is known to show warnings and incident reports
+	ShowsLongTexts bool          `json:"shows_long_texts,omitempty"` // it is known to show texts above 8192 octets
+	Unshown        state.Unshown `json:"unshown,omitzero"`           // what it was sent and isn't known to show
+
+	Incarnation string      `json:"incarnation,omitempty"` // the one that we follow, such as 2-9f86d081
+	Rivals      []SiteRival `json:"rivals,omitempty"`      // its other incarnations that are running too
+	OurRivals   []string    `json:"our_rivals,omitempty"`  // other incarnations of our site that it hears
+}
+
+// SiteRival is an incarnation of another site that is refused until an administrator decides.
+type SiteRival struct {
+	Incarnation string       `json:"incarnation"`
+	Since       state.Millis `json:"since"`
+	Address     string       `json:"address,omitempty"`
 }
 
 // LostRequest is the body of POST /sites/{site}/lost. Tried are the means by which nobody there answered,

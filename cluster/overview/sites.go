@@ -306,7 +306,7 @@ func (c *Sites) All() ([]wire.SiteState, error) {
 			Explained: x.Explained, Live: speech.Live, LiveGroups: speech.Groups, LiveBursts: speech.Sends, LiveRoom: speech.Room,
 		})
 	}
-	return out, nil
+	return out, c.d.Node.View(func(v *state.View) error { return addLineages(v, out) })
 }
 
 // siteCondition describes in one word how a site is reached: the first that applies.

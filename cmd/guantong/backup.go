@@ -193,7 +193,7 @@ func (s *server) backupSource() (backup.Source, error) {
 	return backup.Source{
 		About: backup.About{
 			Site: site.Number, SiteName: site.Name, Incarnation: site.Incarnation, Node: s.cfg.Node, Version: version, Cluster: clusterVersion,
-			At: time.Now().UnixMilli(),
+			At: time.Now().UnixMilli(), Unsealed: s.key == nil,
 		},
 		Reading: func() (backup.Reading, error) { return s.node.Reading() },
 		File:    func(hash string) (io.ReadCloser, error) { return s.library().Open(context.Background(), hash) },

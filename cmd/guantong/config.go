@@ -155,10 +155,10 @@ var configFile string
 
 // loadConfig reads the defaults, then the file, if there is one, over them.
 func loadConfig(path string) (config, error) {
-	var c config
 	path = cmp.Or(path, configFile)
-	if err := yamlfile.Decode(manual, &c); err != nil {
-		return c, fmt.Errorf("built-in configuration: %w", err)
+	c, err := loadDefaults()
+	if err != nil {
+		return c, err
 	}
 	if path == "" {
 		return c, c.check()
@@ -170,6 +170,13 @@ func loadConfig(path string) (config, error) {
 	c.takeOldNames()
 	if err := c.check(); err != nil {
 		return c, fmt.Errorf("%s: %w", path, err)
+	}
+	return c, nil
+}
+
+func loadDefaults() (c config, err error) {
+	if err := yamlfile.Decode(manual, &c); err != nil {
+		return c, fmt.Errorf("built-in configuration: %w", err)
 	}
 	return c, nil
 }

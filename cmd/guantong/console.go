@@ -13,7 +13,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/guantong-net/guantong/clients/api"
-	webconsole "github.com/guantong-net/guantong/clients/console"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster/forward"
 	"github.com/guantong-net/guantong/cluster/mux"
@@ -55,7 +54,7 @@ func (s *server) openConsole(ctx context.Context) error {
 	if c.trust, err = s.openTrust(ctx); err != nil {
 		return err
 	}
-	pages, err := webconsole.Pages()
+	pages, err := s.pages()
 	if err != nil {
 		return err
 	}
@@ -215,6 +214,7 @@ func (s *server) status() wire.Status {
 			w.Degraded = append(w.Degraded, d.name)
 		}
 	}
+	w.Degraded = append(w.Degraded, s.copyTroubles()...)
 	var degraded []string
 	w.Power, degraded = s.powerStatus()
 	w.Degraded, w.FilesLacking = append(w.Degraded, degraded...), s.shelf.Stats().Lacking

@@ -216,6 +216,9 @@ func (c *control) carryOut(ctx context.Context, words []string) told {
 		ask, words = c.courier, words[1:]
 	}
 	text, err := ask(ctx, words)
+	if errors.Is(err, errNoPort) && c.s.rehearsal {
+		err = errRehearsal
+	}
 	if err != nil {
 		return told{Error: err.Error()}
 	}

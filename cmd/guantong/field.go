@@ -53,7 +53,7 @@ func fieldCommand(ctx context.Context, args []string, out io.Writer) error {
 func (c *control) terminals(ctx context.Context, words []string) (string, error) {
 	s := c.s
 	if s.port == nil {
-		return "", errors.New("this node has no port for terminals: set nodes.listen in its configuration, and restart it")
+		return "", errNoPort
 	}
 	switch {
 	case len(words) >= 2 && words[0] == "enrol":

@@ -40,6 +40,7 @@ const usage = `Guantong 贯通: emergency communications that go on when the net
   guantong site [-config FILE] enrol TOKEN@HOST:7400   enrol both: this site there, and that one here
   guantong site [-config FILE] place CODE|none [under SITE]   the code of our division (GB/T 2260), and the site above ours
   guantong site [-config FILE] cut SITE          cut another site out, at once
+  guantong site [-config FILE] follow SITE INCARNATION   two incarnations of a site, or of ours, are running: say which is the real one
   guantong site [-config FILE] share GROUP [SITE ...]   which sites share a group of ours
   guantong site [-config FILE] list              how it stands with other sites
   guantong field [-config FILE] enrol UNIT FILE [HOST:7400 ...]   make the credential of a unit's field terminal; an earlier one is good no more
@@ -55,6 +56,7 @@ const usage = `Guantong 贯通: emergency communications that go on when the net
   guantong gateway test [-config FILE] [-for 5s] [-transmit] [-report FILE] NAME   put one into service: levels, squelch, key, lead and tail
   guantong backup [-config FILE] -to DIR [-key FILE]     back the running site up; run again it goes on, or brings DIR up to date; -to - | ssh ...
   guantong restore [-config FILE] -from DIR [-key FILE] [-check]   put a backup into an empty data directory, or only check it
+  guantong restore [-config FILE] -from DIR -rehearse    the same for a trial: the site will have no links and no gateways
   guantong recover [-config FILE] -force         quorum is lost for good: this node, stopped, goes on as the whole site
   guantong rejoin [-config FILE] -join TOKEN@HOST:7400   bring a stopped node of the site before a recovery back, with what only it has
   guantong rekey [-config FILE] FILE             put a sealed data directory, with the server stopped, under another key

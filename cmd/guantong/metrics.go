@@ -44,6 +44,7 @@ func (s *server) metrics() *prometheus.Registry {
 	counter("rtp_send_failed_total", "RTP packets that the kernel did not take.", c.SendFailed.Load)
 	s.mediaMetrics(counter, gauge)
 	s.powerMetrics(gauge)
+	s.copyMetrics(gauge)
 	s.wayMetrics(reg)
 	s.senderMetrics(reg)
 	s.satelliteMetrics(counter, gauge)

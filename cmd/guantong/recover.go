@@ -75,7 +75,7 @@ func (s *server) recover(ctx context.Context) (m unfinished, err error) {
 		if m.Before, err = s.cfg.incarnation(); err != nil {
 			return m, err
 		}
-		m.Incarnation = nextIncarnation(m.Before)
+		m.Incarnation = state.RecoveredIncarnation(m.Before, randomBits())
 		if err := s.cfg.setUnfinished(m); err != nil {
 			return m, err
 		}

@@ -32,7 +32,10 @@ func (s *server) openRelay(ctx context.Context) error {
 		return err
 	}
 	peers := s.peersBy("")
-	b := internet.New(internet.Config{Self: s.port.self, Certificate: s.port.cert, Peers: peers, Dials: s.node.Leads, Log: s.log})
+	s.guard = s.newGuard()
+	b := internet.New(internet.Config{
+		Self: s.port.self, Certificate: s.port.cert, Peers: peers, Dials: s.node.Leads, Admit: s.guard.Admit, Log: s.log,
+	})
 	b.Open(s.port.mux.Guests(internet.Protocol, b.ServerTLS()))
 	if err := s.openSatellite(); err != nil {
 		return err
@@ -112,6 +115,9 @@ func (s *server) carry(ctx context.Context) error {
 			running.Go(func() { over(b.Name(), b.Run(ctx, s.linkUp)) })
 		}
 		running.Go(func() { s.relay.FollowSchedule(ctx, s.cfg.Contacts) })
+		running.Go(func() { s.guard.Run(ctx) })
+		running.Go(func() { s.logCopyAlarms(ctx) })
+		running.Go(func() { s.tellRelease(ctx) })
 	})
 }
 

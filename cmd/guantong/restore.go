@@ -28,10 +28,13 @@ import (
 func restoreCommand(ctx context.Context, args []string, out io.Writer) (err error) {
 	var from, keyFile string
 	var check bool
+	var how restoreOptions
 	c, rest, err := parseCommand("restore", args, func(fs *flag.FlagSet) {
 		fs.StringVar(&from, "from", "", "directory of the backup; or the file, pipe or tape that it is in; or - for standard input")
 		fs.StringVar(&keyFile, "key", "", "file with the key that sealed the backup")
 		fs.BoolVar(&check, "check", false, "hold everything against its hash, and write nothing")
+		fs.BoolVar(&how.rehearse, "rehearse", false, "restore for a trial: the site will have no links and no gateways")
+		fs.BoolVar(&how.unseal, "unsealed", false, "restore a sealed backup into a data directory that isn't sealed")
 	})
 	if err != nil {
 		return err
@@ -56,15 +59,38 @@ func restoreCommand(ctx context.Context, args []string, out io.Writer) (err erro
 		}
 		return tellBackup(out, "whole", res)
 	}
-	res, err := s.restore(ctx, opt)
+	res, err := s.restore(ctx, opt, how)
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
 	if err := tellBackup(out, "restored", res); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(out, "The site begins anew on this node alone, as another incarnation: nodes of the one before are not let in. Start it:", howToStart())
+	note := restoreNote
+	if how.rehearse {
+		note = rehearsalNote
+	}
+	_, err = fmt.Fprintln(out, note, "Start it:", howToStart())
 	return err
+}
+
+const restoreNote = "The site begins anew on this node alone, as another incarnation: nodes of the one before are not let in. " +
+	"It will call other sites and use its gateways; if the real site still runs, restore with -rehearse instead."
+
+// restoreOptions are the operator's choices for a restore.
+type restoreOptions struct {
+	rehearse bool
+	unseal   bool
+}
+
+// keepSealed refuses to write a sealed site's data, and the key of its CA, to the disk without encryption.
+func (s *server) keepSealed(opt backup.Options, about backup.About) error {
+	key, err := s.cfg.sealKey()
+	if err != nil || key != nil || opt.Key == nil || about.Unsealed {
+		return err
+	}
+	return fmt.Errorf("the backup is sealed, but %s would not be: name a key (seal.key_file in the configuration, or %s), "+
+		"or add -unsealed to keep the site without encryption. Nothing was changed", s.cfg.Data, sealed.KeyVariable)
 }
 
 // backupKey returns the key of a backup: the named one, else that of the data directory. It returns nil if
@@ -85,7 +111,7 @@ func (s *server) backupKey(keyFile string, opt backup.Options) ([]byte, error) {
 }
 
 // restore restores a backup, or continues an interrupted restore.
-func (s *server) restore(ctx context.Context, opt backup.Options) (res backup.Result, err error) {
+func (s *server) restore(ctx context.Context, opt backup.Options, how restoreOptions) (res backup.Result, err error) {
 	if res, err = backup.Open(opt); err != nil {
 		return res, err
 	}
@@ -95,7 +121,10 @@ func (s *server) restore(ctx context.Context, opt backup.Options) (res backup.Re
 	if res.About.Cluster > state.ClusterVersion {
 		return res, fmt.Errorf("the backup is of cluster version %d, this program knows %d: it takes a newer one", res.About.Cluster, state.ClusterVersion)
 	}
-	m, err := s.beginRestore(ctx, opt, res.About)
+	if err := s.keepSealed(opt, res.About); err != nil && !how.unseal {
+		return res, err
+	}
+	m, err := s.beginRestore(ctx, opt, res.About, how)
 	if err != nil {
 		return res, err
 	}
@@ -110,12 +139,15 @@ func (s *server) restore(ctx context.Context, opt backup.Options) (res backup.Re
 	if err := s.beginIncarnation(ctx, m, state.Recovery{Kind: state.Restored, Index: res.About.Index, Term: res.About.Term}); err != nil {
 		return res, err
 	}
+	if err := s.cfg.markRehearsal(how.rehearse); err != nil {
+		return res, err
+	}
 	return res, s.cfg.markFinished()
 }
 
 // beginRestore checks that the directory is empty, or half restored from the same backup, and marks it as
 // unfinished.
-func (s *server) beginRestore(ctx context.Context, opt backup.Options, about backup.About) (unfinished, error) {
+func (s *server) beginRestore(ctx context.Context, opt backup.Options, about backup.About, how restoreOptions) (unfinished, error) {
 	found, err := folder.Read(s.cfg.Data)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return unfinished{}, err
@@ -141,6 +173,9 @@ func (s *server) beginRestore(ctx context.Context, opt backup.Options, about bac
 		}
 	}
 	m := unfinished{Command: "guantong restore -from " + opt.Dir, From: from, ID: newID(), Before: about.Incarnation}
+	if how.rehearse {
+		m.Command += " -rehearse"
+	}
 	m.Incarnation = nextIncarnation(about.Incarnation)
 	return m, s.cfg.setUnfinished(m)
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/directory"
 	"github.com/guantong-net/guantong/fusion/files"
 	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/incarnation"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/lastseen"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -65,6 +66,7 @@ type server struct {
 	siteSource           // how the node gets its site
 	serves     bool      // false: a command that only opens the data directory
 	repairing  bool      // true: a command that restores, recovers, rejoins or rekeys the data directory
+	rehearsal  bool      // true: a copy that was restored with -rehearse
 
 	lock       *os.File
 	key        []byte       // seals the data directory; nil: it isn't sealed
@@ -94,6 +96,7 @@ type server struct {
 	talks      *talk.Exchange
 	link       *live.Link          // nil: no other nodes
 	relay      *relay.Relay        // nil: no other sites
+	guard      *incarnation.Guard  // admits links to other sites; nil: no other sites
 	bridge     *bridge.Bridge      // speech to other sites
 	bearers    []transports.Bearer // links to other sites
 	thin       []transports.ThinBearer
@@ -144,6 +147,7 @@ func newServer(ctx context.Context, c config, from siteSource, log *slog.Logger,
 		make func(context.Context) error
 	}{
 		{"data directory", s.openData},
+		{"rehearsal", s.isolateRehearsal},
 		{"invitation", s.joinSite},
 		{"keys", s.openKeys},
 		{"node port", s.openNodePort},

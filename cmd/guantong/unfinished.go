@@ -105,7 +105,9 @@ func (c config) setIncarnation(i uint64) error {
 	return folder.WriteFile(filepath.Join(c.Data, "keys", incarnationFile), fmt.Appendln(nil, i))
 }
 
-func nextIncarnation(before uint64) uint64 {
+func nextIncarnation(before uint64) uint64 { return state.NextIncarnation(before, randomBits()) }
+
+func randomBits() uint32 {
 	id := newID()
-	return state.NextIncarnation(before, binary.BigEndian.Uint32(id[:]))
+	return binary.BigEndian.Uint32(id[:])
 }

@@ -5,6 +5,7 @@ export const zh = {
     no_device: '没有账号，也没有登记电话', vacant: '席位无人值守', revoked: '已停用', deleted: '号码已删除，不知道还有谁没收到', no_members: '组内没有其他人',
     no_answer: '短信或电话没有接通', not_warned: '预警没有送到', missing: '找不到或联系不上', expired: '有效期已过', link_down: '通信中断，恢复后自动补发',
     not_enrolled: '未与本站互相登记，不会送到', not_sent: '没有发往该站点，不会补发', store_full: '存储已满，不会补发',
+    old_release: '对方可能是旧版本，看不到',
   } as Record<string, string>,
   advice: {
     call: '请打电话通知', radio: '请用电台或卫星电话呼叫', in_person: '请托人转告或派人通知', call_site: '请电话通知该站点值班室',
@@ -33,7 +34,7 @@ export const en: typeof zh = {
     no_members: 'nobody else is in the group', no_answer: 'no text or call got through', missing: 'not found or not reached',
     not_warned: 'the warning has not got through', expired: 'its lifetime is over', link_down: 'link down; it goes when the link is back',
     not_enrolled: 'not enrolled here, so it will never get this', not_sent: 'not sent to this site, and it will not be',
-    store_full: 'the store was full; it will not be sent',
+    store_full: 'the store was full; it will not be sent', old_release: 'its release may be too old to show this',
   },
   advice: {
     call: 'Telephone them', radio: 'Call them by radio or satellite telephone', in_person: 'Have somebody tell them',

@@ -17,6 +17,7 @@ export const zh = {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话', not_called: '只能电话通知，但按规则不自动呼叫',
     text_failed: '短信发送失败', gateway_down: '短信通道不通', call_failed: '电话没能呼出', no_answer: '电话无人接听或占线',
     link_down: '链路中断', no_word: '没有回音',
+    flash_sent: '可能是旧版本：已改发特急消息，还没有人读', flash_read: '旧版本：特急消息已读，但不会自动叫应',
   },
   advice: {
     no_address: '请派人上门，并补登号码', offline: '请用电台呼叫或派人上门', no_gateway: '请用自己的手机联系', not_called: '请人工打电话',
@@ -158,6 +159,7 @@ export const en: typeof zh = {
     no_address: 'no number in the address book', offline: 'offline, and no mobile number', no_gateway: 'no SMS and no outside line',
     not_called: 'has only a telephone, and no rule calls it', text_failed: 'the text failed', gateway_down: 'texts cannot leave',
     call_failed: 'the call could not be made', no_answer: 'no answer, or busy', link_down: 'the link is down', no_word: 'no word from there',
+    flash_sent: 'perhaps an old release: sent as a flash message, not read yet', flash_read: 'old release: the flash message was read, but nobody is called',
   },
   advice: {
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody', no_gateway: 'Use your own mobile',

@@ -23,6 +23,7 @@ const all = computed<CarriageInfo[]>(() => {
 })
 const text = computed(() => record.messages.get(props.message)?.text ?? '')
 function wordOf(c: CarriageInfo): CarriageWord {
+  if (sites.list.some((s) => s.site === c.site && s.shows_long_texts)) return carried(c)
   return c.state === 'arrived' && mayHide(c.site, text.value, record.receipts.get(props.message)?.keys() ?? []) ? 'unseen' : carried(c)
 }
 /** The delivery above counts the sites and names those that aren't reached. The closed view adds how the others travel. */

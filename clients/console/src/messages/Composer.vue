@@ -2,6 +2,9 @@
 import Icon from '../ui/Icon.vue'
 import { computed, onUnmounted, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRecord } from '../record/store'
+import { isLong } from '../sites/condition'
+import OlderSites from '../sites/OlderSites.vue'
 import { takeDropped } from '../ui/drop'
 import { explain } from '../ui/fault'
 import { toast } from '../ui/toast'
@@ -32,6 +35,8 @@ const w = props.thread === undefined ? reactive(blank(props.text)) : messages.wr
 const ready = computed(() => props.to.length > 0 && w.items.every((i) => i.done) && length.value <= MAX_TEXT && (w.text.trim() !== '' || w.items.length > 0))
 const whole = computed(() => [w.text.trim(), props.suffix].filter(Boolean).join(' '))
 const length = computed(() => characters(whole.value))
+const record = useRecord()
+const sitesMeant = computed(() => props.to.flatMap((n) => [Math.floor(n / 10000), ...(record.shared.get(n) ?? [])]))
 
 function add(files: Given[]) {
   for (const { file, obstacle } of files) {
@@ -75,6 +80,7 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
       <span v-if="i.error" class="bad">{{ i.error }} <button type="button" class="small" @click="begin(i)">{{ $t('messages.retry') }}</button></span>
       <button type="button" class="plain small" :aria-label="$t('ui.remove')" @click="drop(i)">✕</button>
     </div>
+    <OlderSites v-if="isLong(whole)" what="message" :to="sitesMeant" />
     <div class="row line">
       <textarea
         v-model="w.text" class="grow" rows="2" data-testid="message-input" :placeholder="$t('messages.hint')" @input="w.refused = ''" @keydown="keys"

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useSession } from '../session/store'
+import OlderSites from '../sites/OlderSites.vue'
 import { cleanName } from '../typed/text'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
@@ -19,6 +20,7 @@ const signer = ref(session.me?.unit.name ?? '')
 /** A change by somebody else must be noticed before it is signed. */
 const read = ref(props.report.revision)
 const signing = computed(() => props.report.state === 'draft' && reports.signs)
+const above = computed(() => props.report.to ?? session.site?.parent)
 const busy = ref(false)
 async function sign() {
   busy.value = true
@@ -44,6 +46,7 @@ const print = () => window.print()
       <button v-if="signing" @click="emit('close'); emit('edit')">{{ $t('ui.edit') }}</button>
       <button data-testid="report-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </div>
+    <OlderSites v-if="!report.incoming && !report.arrived && above" class="noprint" what="report" :to="[above]" />
     <ReportSheet :report="report" :rules="reports.rules" :kinds="reports.kinds" />
   </Modal>
 </template>

@@ -7,7 +7,12 @@ import type { SiteLink, SiteState } from '../wire/types'
 import { precedences } from '../wire/types'
 import LostLine from './LostLine.vue'
 import { bearing, isLost, level, queued, rate, urgent } from './condition'
+import { unshownOf } from './older'
+import RivalLine from './RivalLine.vue'
 import { useSites } from './store'
+
+/** The cluster version since which a site tells its release. */
+const TELLS_RELEASE = 10
 
 const props = defineProps<{ site: SiteState; depth: number; open: boolean }>()
 const emit = defineEmits<{ toggle: [] }>()
@@ -19,6 +24,12 @@ const bearer = (l: SiteLink) => (te(`sites.bearer.${l.bearer}`) ? t(`sites.beare
 const up = computed(() => s.value.links.filter((l) => bearing(l) === 'up'))
 const via = computed(() => (s.value.via ?? []).map((v) => sites.nameOf(v)).join('、'))
 const waits = computed(() => s.value.queue.map((q, i) => ({ ...q, i })).filter((q) => q.count))
+const unshown = computed(() => unshownOf(s.value).map(([kind, n]) => t(`lineage.${kind}`, { n })).join('、'))
+const release = computed(() => {
+  const n = s.value.cluster_version ?? 0
+  if (n >= TELLS_RELEASE) return t('lineage.release', { release: s.value.release ?? '', n })
+  return s.value.shows_warnings ? t('lineage.earlier', { n }) : t('lineage.unknown')
+})
 /** The queue of a bearer in short: the amount, and the time until it is empty. */
 function load(l: SiteLink): string {
   const q = queued(l)
@@ -71,14 +82,18 @@ const since = (l: SiteLink) => (bearing(l) === 'down'
         </b>
       </span>
       <span class="line2"><span class="dim">{{ s.heard ? $t('sites.heard', { at: stamp(s.heard) }) : $t('sites.never') }}</span>
+        <span :class="s.shows_warnings ? 'dim' : 'warn'" :data-testid="`site-${s.site}-release`">{{ release }}</span>
+        <b v-if="unshown" class="warn" :data-testid="`site-${s.site}-unshown`">▲ {{ $t('lineage.unshown', { list: unshown }) }}</b>
         <span v-if="s.live" class="good">● {{ $t('sites.live', { n: s.live_groups ?? 0 }) }}</span>
         <span v-if="s.state === 'expelled'" class="dim">{{ $t('sites.expelled', { at: stamp(s.expelled ?? 0) }) }}</span>
         <template v-else-if="s.waiting">
           <b :class="urgent(s) ? 'warn' : ''">{{ $t('sites.waiting', { n: s.waiting, size: octets(s.octets) }) }}</b>
           <span v-for="q in waits" :key="q.i" class="chip" :class="{ bad: q.i < 2 }">{{ $t(`precedence.${precedences[q.i]}`) }} {{ q.count }}</span>
         </template>
-        <span v-else-if="s.acked" class="good">✓ {{ $t('sites.settled') }}</span><span v-else class="dim">{{ $t('sites.idle') }}</span></span>
+        <span v-else-if="!s.acked" class="dim">{{ $t('sites.idle') }}</span>
+        <span v-else-if="!unshown" class="good">✓ {{ $t('sites.settled') }}</span></span>
     </button>
+    <RivalLine :site="s" />
     <LostLine :site="s" :details="open" />
     <div v-if="open" class="detail" :data-testid="`site-${s.site}-detail`">
       <table>

@@ -1,10 +1,12 @@
 import type { Level } from '../ui/level'
 import type { CarriageInfo, Group, SiteLink, SiteState } from '../wire/types'
+import { unshownOf } from './older'
 
 /** A lost connection (通信中断) is only a warning, unless something urgent waits for the site. */
 export function level(s: SiteState): Level {
   if (s.state === 'expelled') return 'dim'
-  if (s.state === 'reachable' || s.state === 'forwarded') return 'good'
+  const doubtful = s.rivals?.length || s.our_rivals?.length || unshownOf(s).length
+  if (s.state === 'reachable' || s.state === 'forwarded') return doubtful ? 'warn' : 'good'
   if (s.state === 'one_way') return urgent(s) || s.links.some((l) => l.trouble) ? 'warn' : 'good'
   return isLost(s) || urgent(s) ? 'bad' : 'warn'
 }
@@ -96,6 +98,7 @@ export type CarriageWord = 'arrived' | 'unseen' | 'expired' | 'evicted' | 'taken
 export function carried(c: Pick<CarriageInfo, 'site' | 'state'> & Partial<CarriageInfo>): CarriageWord {
   // Only bursts have these states: see journal/heard.ts.
   if (c.state === 'live' || c.state === 'late' || c.state === 'thin' || c.state === 'gone') return 'arrived'
+  if (c.state === 'unshown') return 'unseen'
   if (c.state !== 'waiting') return c.state
   if (c.handed === c.site) return 'taken'
   if (c.handed) return 'passed'
@@ -106,12 +109,14 @@ export function carried(c: Pick<CarriageInfo, 'site' | 'state'> & Partial<Carria
 /** The text length, in octets, that every release shows. */
 const SHORT_TEXT = 8192
 
+export const isLong = (text: string): boolean => new TextEncoder().encode(text).length > SHORT_TEXT
+
 /**
  * Whether a site may hide a message that it has confirmed: older releases keep a longer text until their
  * upgrade. A receipt by a person there proves that it is shown.
  */
 export function mayHide(site: number, text: string, receipts: Iterable<number>): boolean {
-  return new TextEncoder().encode(text).length > SHORT_TEXT && ![...receipts].some((n) => Math.floor(n / 10000) === site)
+  return isLong(text) && ![...receipts].some((n) => Math.floor(n / 10000) === site)
 }
 
 export const carriageLevel: Record<CarriageWord, Level> = {

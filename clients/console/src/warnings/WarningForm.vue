@@ -3,6 +3,7 @@ import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useSession } from '../session/store'
+import OlderSites from '../sites/OlderSites.vue'
 import { ask } from '../ui/ask'
 import { explain } from '../ui/fault'
 import { WireError, all, post } from '../wire/http'
@@ -119,6 +120,7 @@ async function discard(): Promise<void> {
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>
       </section>
     </div>
+    <OlderSites what="warning" />
     <footer class="panel row">
       <button data-testid="warning-discard" @click="discard">{{ $t('warnings.form.discard') }}</button>
       <b v-if="exercise" class="drill">{{ $t('warnings.exercise') }}</b>

@@ -128,8 +128,11 @@ export interface SiteState {
   links: SiteLink[]; heard?: number; expelled?: number; waiting: number; octets: number
   queue: SiteQueue[]; acked: number; taken: number; blocked?: number; on_the_way?: number; explained?: string
   live?: boolean; live_groups?: number; live_bursts?: number; live_room?: number; lost?: Lost
+  release?: string; cluster_version?: number; shows_warnings?: boolean; shows_long_texts?: boolean
+  unshown?: { messages?: number; reports?: number; warnings?: number }
+  incarnation?: string; rivals?: { incarnation: string; since: number; address?: string }[]; our_rivals?: string[]
 }
-export type CarriageState = 'waiting' | 'arrived' | 'expired' | 'evicted' | 'live' | 'late' | 'thin' | 'gone'
+export type CarriageState = 'waiting' | 'arrived' | 'unshown' | 'expired' | 'evicted' | 'live' | 'late' | 'thin' | 'gone'
 export interface Carriage { message: ID; site: number; state: CarriageState; at: number; sketched?: boolean }
 /** A report about a message by a node with other bundle software. */
 export interface CarriageReport { node: string; what: 'received' | 'forwarded' | 'delivered' | 'deleted'; reason?: string; at: number }

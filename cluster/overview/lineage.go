@@ -1,0 +1,56 @@
+package overview
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// LinkedElsewhere returns the sites to which other nodes of this site have links that end when the site is silent.
+func (c *Sites) LinkedElsewhere() []fusion.Site {
+	return c.elsewhere(func(_ string, _ fusion.Site, x contact) bool {
+		return slices.ContainsFunc(x.Links, func(l wire.SiteLink) bool {
+			return carries(l) && (l.Bearer == "internet" || l.Bearer == "vsat")
+		})
+	})
+}
+
+// addLineages adds each site's incarnations and release.
+func addLineages(v *state.View, sites []wire.SiteState) error {
+	reports, err := v.RivalReports()
+	for i := range sites {
+		x := &sites[i]
+		lineage, err1 := v.Lineage(x.Site)
+		release, err2 := v.Release(x.Site)
+		unshown, err3 := v.Unshown(x.Site)
+		err = errors.Join(err, err1, err2, err3)
+		x.Release, x.ClusterVersion, x.Unshown = release.Name, release.Version, unshown
+		x.ShowsWarnings, x.ShowsLongTexts = release.ShowsWarnings(), release.ShowsLongTexts()
+		if lineage.Followed != 0 {
+			x.Incarnation = state.IncarnationText(lineage.Followed)
+		}
+		if x.Expelled == 0 {
+			x.Rivals, x.OurRivals = rivalsOf(lineage), reportedBy(x.Site, reports)
+		}
+	}
+	return err
+}
+
+func rivalsOf(l state.Lineage) (out []wire.SiteRival) {
+	for _, o := range l.Rivals() {
+		out = append(out, wire.SiteRival{Incarnation: state.IncarnationText(o.Incarnation), Since: o.At, Address: o.Address})
+	}
+	return out
+}
+
+func reportedBy(s fusion.Site, reports []state.RivalReport) (out []string) {
+	if i := slices.IndexFunc(reports, func(r state.RivalReport) bool { return r.Site == s }); i >= 0 {
+		for _, rival := range reports[i].Rivals {
+			out = append(out, state.IncarnationText(rival))
+		}
+	}
+	return out
+}

@@ -1,0 +1,136 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/incarnation"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+func (s *server) newGuard() *incarnation.Guard {
+	return incarnation.NewGuard(incarnation.Config{
+		Record: s.node, Now: time.Now, Log: s.log,
+		Elsewhere: func(site fusion.Site) bool { return slices.Contains(s.sites.LinkedElsewhere(), site) },
+		Hear: func(ctx context.Context, h state.IncarnationHearing) error {
+			return s.node.Write(ctx, command.PeerHeard, fusion.ID{}, h)
+		},
+	})
+}
+
+// copyAlarm is an alarm about two incarnations of one site.
+type copyAlarm struct {
+	word  string // in the status
+	text  string // in the log
+	sites []fusion.Site
+}
+
+// copyAlarms returns all kinds of such alarms. One is raised while it has sites.
+func (s *server) copyAlarms() []copyAlarm {
+	var contested, reporting, refusing []fusion.Site
+	if s.guard != nil {
+		contested, _ = state.Look(s.node, (*state.View).Contested)
+		reports, _ := state.Look(s.node, (*state.View).RivalReports)
+		for _, r := range reports {
+			reporting = append(reporting, r.Site)
+		}
+		refusing = s.guard.RefusedBy()
+	}
+	return []copyAlarm{
+		{"twin_neighbour", "two incarnations of another site are running; decide with guantong site follow", contested},
+		{"twin_site", "other sites hear a copy of this site; stop it, then decide with guantong site follow", reporting},
+		{"not_followed", "other sites refuse this server, because they follow another incarnation of the site", refusing},
+	}
+}
+
+// copyTroubles returns the words for the status that concern restored copies.
+func (s *server) copyTroubles() (words []string) {
+	if s.rehearsal {
+		return []string{"rehearsal"}
+	}
+	for _, a := range s.copyAlarms() {
+		if len(a.sites) > 0 {
+			words = append(words, a.word)
+		}
+	}
+	return words
+}
+
+// logCopyAlarms logs each alarm when it begins, changes or ends.
+func (s *server) logCopyAlarms(ctx context.Context) {
+	logged := make(map[string][]fusion.Site)
+	for range jobs.Every(ctx, time.Second) {
+		for _, a := range s.copyAlarms() {
+			switch {
+			case slices.Equal(a.sites, logged[a.word]):
+			case len(a.sites) > 0:
+				s.log.ErrorContext(ctx, a.text, "alarm", a.word, "sites", a.sites)
+			default:
+				s.log.InfoContext(ctx, "an alarm about two incarnations is over", "alarm", a.word)
+			}
+			logged[a.word] = a.sites
+		}
+	}
+}
+
+func (s *server) copyMetrics(gauge func(name, help string, f func() float64)) {
+	gauge("rehearsal", "1 if this server is a rehearsal of a restore.", func() float64 {
+		if s.rehearsal {
+			return 1
+		}
+		return 0
+	})
+	gauge("incarnation_conflicts", "Sites with an alarm about two incarnations, theirs or ours.", func() (n float64) {
+		for _, a := range s.copyAlarms() {
+			n += float64(len(a.sites))
+		}
+		return n
+	})
+}
+
+// followIncarnation carries out an administrator's decision on which incarnation of a site is the real one.
+func (s *server) followIncarnation(ctx context.Context, site, which string) (string, error) {
+	n, err := siteNumber(site)
+	if err != nil {
+		return "", err
+	}
+	i, err := state.ParseIncarnation(which)
+	if err != nil {
+		return "", err
+	}
+	if err := s.order(ctx, command.PeerFollow, state.IncarnationChoice{Site: n, Incarnation: i}); err != nil {
+		return "", err
+	}
+	if n == s.cfg.Site.Number {
+		return "the other sites are being told to follow " + which + "; the alarm ends when they have answered", nil
+	}
+	return fmt.Sprintf("only incarnation %s of site %d is followed; it gets again what only another one has", which, n), nil
+}
+
+// incarnationLines describes another site's incarnations, and what it hears of ours, for the list of sites.
+func (s *server) incarnationLines(x wire.SiteState) string {
+	var out strings.Builder
+	for _, r := range x.Rivals {
+		fmt.Fprintf(&out, "\n  ALARM: incarnation %s is followed, but %s is running too", x.Incarnation, r.Incarnation)
+		if r.Address != "" {
+			fmt.Fprintf(&out, " at %s", r.Address)
+		}
+		fmt.Fprintf(&out, "; decide: guantong site follow %d INCARNATION", x.Site)
+	}
+	own := state.IncarnationText(s.port.self.Incarnation)
+	if len(x.OurRivals) > 0 {
+		fmt.Fprintf(&out, "\n  ALARM: it hears %s beside this site's incarnation %s; decide: guantong site follow %d INCARNATION",
+			strings.Join(x.OurRivals, " and "), own, s.cfg.Site.Number)
+	}
+	if slices.Contains(s.guard.RefusedBy(), x.Site) {
+		fmt.Fprintf(&out, "\n  ALARM: it refuses this site's incarnation %s, because it follows another one", own)
+	}
+	return out.String()
+}
