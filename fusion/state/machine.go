@@ -310,6 +310,7 @@ func laterCommands() map[uint32]map[command.Type]handler {
 			command.InjectPlay:    on((*change).playInject),
 		},
 		10: {
+			command.AlertReal:  on((*change).declareReal),
 			command.PeerHeard:  on((*change).hearIncarnation),
 			command.PeerFollow: on((*change).chooseIncarnation),
 			command.ReleaseSet: on((*change).setRelease),

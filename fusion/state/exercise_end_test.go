@@ -1,0 +1,73 @@
+package state_test
+
+import (
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// exercising begins an exercise at a cluster version, and plays its scripted alert.
+func exercising(t *testing.T, version uint32) (s *site, exercise, scripted fusion.ID) {
+	s = furnished(t)
+	s.raise(version)
+	landslide := state.Inject{Kind: state.AlertInject, Title: "滑坡", From: 10002}
+	exercise = s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛", Injects: []state.Inject{landslide}})
+	return s, exercise, s.do(command.InjectPlay, state.InjectChange{Exercise: exercise, N: 1})
+}
+
+func TestEndOfAnExerciseEndsItsScriptedAlertsAndOrdersButNoPersonsAlert(t *testing.T) {
+	s, x, scripted := exercising(t, state.ClusterVersion)
+	person := s.do(command.AlertRaise, state.Alert{Unit: 10001})
+	order := state.RollCall{
+		ID: fusion.ID{7}, Group: 10100, Lines: 1, Start: 1, Order: "撤离", Called: []state.RollEntry{{Unit: 10002}},
+	}
+	s.doAs(order.ID, command.RollCallSet, order)
+	s.do(command.RollCallSet, order) // its node doesn't know of the mark
+	s.do(command.ExerciseEnd, state.IDKey{ID: x})
+
+	if open := must[[]state.Alert](t)(s.view().OpenAlerts()); len(open) != 1 || open[0].ID != person {
+		t.Errorf("open alerts: %+v", open)
+	}
+	if a := must[state.Alert](t)(s.view().Alert(scripted)); a.Result != state.EndedWithExercise {
+		t.Errorf("the scripted alert: %+v", a)
+	}
+	if r, _, err := s.view().RollCall(order.ID); r.End == 0 || r.Exercise != "防汛" {
+		t.Errorf("the order: %+v, %v", r, err)
+	}
+}
+
+func TestEndOfAnExerciseInAnOlderLogLeavesItsAlertsOpen(t *testing.T) {
+	s, x, _ := exercising(t, 9)
+	s.do(command.ExerciseEnd, state.IDKey{ID: x})
+	if open := must[[]state.Alert](t)(s.view().OpenAlerts()); len(open) != 1 {
+		t.Errorf("open alerts: %+v", open)
+	}
+}
+
+func TestAlertDuringAnExerciseCanBeDeclaredRealUnlessItIsScripted(t *testing.T) {
+	s, _, scripted := exercising(t, state.ClusterVersion)
+	s.refused("alert_scripted", command.AlertReal, state.IDKey{ID: scripted})
+	marked := s.do(command.AlertRaise, state.Alert{Unit: 10001, Text: "落水"})
+	actual := must[state.Alert](t)(s.view().Alert(s.do(command.AlertReal, state.IDKey{ID: marked})))
+	if actual.Exercise != "" || actual.State != state.AlertRaised || actual.Text != "落水" || actual.Unit != 10001 {
+		t.Errorf("the real alert: %+v", actual)
+	}
+	s.refused("alert_over", command.AlertReal, state.IDKey{ID: marked})
+}
+
+func TestEntriesAreAsRealAsTheirSubject(t *testing.T) {
+	s, x, _ := exercising(t, state.ClusterVersion)
+	mark := func(e state.Entry) string {
+		return must[state.Entry](t)(s.view().Entry(s.do(command.EntryAdd, e))).Exercise
+	}
+	if got := mark(state.Entry{Kind: state.NodeDownEntry, Text: "node-2"}); got != "" {
+		t.Errorf("a failure has the mark %q", got)
+	}
+	played := s.do(command.IncidentOpen, state.IncidentOpening{Title: "滑坡"})
+	s.do(command.ExerciseEnd, state.IDKey{ID: x})
+	if got := mark(state.Entry{Kind: state.NoteEntry, Text: "已处置", Incident: played}); got != "防汛" {
+		t.Errorf("a late note about the exercise's incident has the mark %q", got)
+	}
+}
