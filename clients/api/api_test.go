@@ -52,7 +52,7 @@ func must[T any](t *testing.T) func(T, error) T {
 func TestAUnitSeesOnlyWhatIsForIt(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, carol, dora := login(t, h, "alice"), login(t, h, "carol"), login(t, h, "dora")
-	m := must[state.Message](t)(alice.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "集合", Precedence: fusion.Routine}))
+	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "集合"}))
 	if got := must[[]state.Message](t)(carol.Messages(t.Context(), 0, 0)); len(got) != 0 {
 		t.Errorf("carol sees %v", got)
 	}
@@ -67,9 +67,9 @@ func TestAUnitSeesOnlyWhatIsForIt(t *testing.T) {
 	if got := must[[]state.Group](t)(carol.Groups(t.Context())); len(got) != 1 || got[0].Number != 11002 {
 		t.Errorf("carol sees the groups %v", got)
 	}
-	_, err = carol.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "x", Precedence: fusion.Routine})
+	_, err = carol.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"})
 	wants(t, err, "not_a_member")
-	_, err = carol.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11002}, Text: "x", Precedence: fusion.Flash})
+	_, err = carol.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11002}, Text: "x", Precedence: new(fusion.Flash)})
 	wants(t, err, "precedence")
 	_, err = carol.PutGroup(t.Context(), state.Group{Number: 11003, Name: "x", Kind: state.TalkGroup})
 	wants(t, err, "right_missing")
@@ -80,13 +80,13 @@ func TestAUnitSeesOnlyWhatIsForIt(t *testing.T) {
 func TestARequestIsCarriedOutOnce(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, bob := login(t, h, "alice"), login(t, h, "bob")
-	id, q := sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "一次", Precedence: fusion.Routine}
-	first := must[state.Message](t)(alice.Post(t.Context(), id, q))
-	again := must[state.Message](t)(alice.Post(t.Context(), id, q))
+	id, q := sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "一次"}
+	first := must[state.Message](t)(alice.Send(t.Context(), id, q))
+	again := must[state.Message](t)(alice.Send(t.Context(), id, q))
 	if first.ID != id || again.Seq != first.Seq {
 		t.Errorf("posted as %v and %v", first, again)
 	}
-	_, err := bob.Post(t.Context(), id, q)
+	_, err := bob.Send(t.Context(), id, q)
 	wants(t, err, "id_taken")
 }
 
@@ -235,7 +235,7 @@ func TestUploadsGoOnAndLiesAreRefused(t *testing.T) {
 	a := must[state.Attachment](t)(alice.Upload(t.Context(), "现场.jpg", "image/jpeg", bytes.NewReader(data)))
 	_, err := bob.File(t.Context(), a.Hash, 0)
 	wants(t, err, "file_unknown")
-	must[state.Message](t)(alice.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "看", Precedence: fusion.Routine, Attachments: []state.Attachment{a}}))
+	must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "看", Attachments: []state.Attachment{a}}))
 	_, err = carol.File(t.Context(), a.Hash, 0)
 	wants(t, err, "file_unknown")
 	f := must[io.ReadCloser](t)(bob.File(t.Context(), a.Hash, 100))
@@ -258,7 +258,7 @@ func TestUploadsGoOnAndLiesAreRefused(t *testing.T) {
 	wants(t, err, "hash_mismatch")
 	_, err = alice.AppendUpload(t.Context(), u.ID, 0, strings.NewReader("truth"))
 	wants(t, err, "upload_unknown")
-	_, err = alice.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Precedence: fusion.Routine, Attachments: []state.Attachment{lie}})
+	_, err = alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Attachments: []state.Attachment{lie}})
 	wants(t, err, "file_unknown")
 }
 
@@ -292,7 +292,7 @@ func TestALogInWorksWithoutTheRecord(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	h.Record.Answers(fusion.E(fusion.CutOff, "no_quorum", ""), false)
 	alice := login(t, h, "alice")
-	_, err := alice.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "x", Precedence: fusion.Routine})
+	_, err := alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"})
 	wants(t, err, "no_quorum")
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()

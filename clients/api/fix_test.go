@@ -9,7 +9,6 @@ import (
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
-	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -67,7 +66,7 @@ func TestPositionsComeTogetherAndInOrder(t *testing.T) {
 	for i := range 5 {
 		_ = must[state.Fix](t)(dora.PutFix(ctx, state.Fix{Unit: 12002, Lat: 30 + float64(i), Lon: 104}))
 	}
-	_ = must[state.Message](t)(dora.Post(ctx, sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "x", Precedence: fusion.Routine}))
+	_ = must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"}))
 	for len(got) == 0 || got[len(got)-1].Type != "message" {
 		switch m := read(); m.T {
 		case "event":

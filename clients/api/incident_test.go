@@ -39,7 +39,7 @@ func TestAnIncidentGathersWhatBelongsToIt(t *testing.T) {
 		t.Errorf("%+v, asked again %+v", x, again)
 	}
 	_ = must[state.Position](t)(dora.WorkOn(ctx, 18001, x.ID))
-	message := must[state.Message](t)(dora.Post(ctx, sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "封路", Precedence: fusion.Routine, Sign: true}))
+	message := must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "封路", Sign: true}))
 	entry := must[state.Entry](t)(dora.Write(ctx, sdk.NewID(), wire.EntryRequest{Text: "14:05 张村来电", Incident: x.ID}))
 	unit := wire.IncidentThing{Kind: state.UnitItem, Key: "12001"}
 	// The call isn't over, so it has no record yet.
@@ -119,7 +119,7 @@ func TestIncidentsAndEntriesAreForThoseWhoSeeEverything(t *testing.T) {
 		_, err = c.Write(ctx, sdk.NewID(), wire.EntryRequest{Text: "x"})
 		wants(t, err, "right_missing")
 	}
-	_ = must[state.Message](t)(dora.Post(ctx, sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "通知", Precedence: fusion.Routine}))
+	_ = must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "通知"}))
 	seen := errors.New("seen")
 	err := login(t, h, "alice").Events(ctx, 0, func(e sdk.Event) error {
 		switch e.Type {
@@ -149,7 +149,7 @@ func TestAnEntryIsHeldWithoutAQuorum(t *testing.T) {
 func TestTheDutyLogTellsWhatHappenedByItself(t *testing.T) {
 	h, dora := dutyHouse(t)
 	ctx := t.Context()
-	signed := must[state.Message](t)(dora.Post(ctx, sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001, 12001}, Text: "请签收", Precedence: fusion.Routine, Sign: true}))
+	signed := must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{11001, 12001}, Text: "请签收", Sign: true}))
 	_ = must[state.Receipt](t)(login(t, h, "alice").AddReceipt(ctx, signed.ID, 12001, state.Signed))
 	patch := must[state.Patch](t)(dora.Patch(ctx, "联合", 11001, 11002))
 	if err := dora.Part(ctx, patch.ID); err != nil {

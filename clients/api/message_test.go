@@ -45,7 +45,7 @@ func TestALongTextAndItsFilesArriveWhole(t *testing.T) {
 	name := strings.Repeat("山", 83) + ".jpeg"
 	file := must[state.Attachment](t)(alice.Upload(t.Context(), name, "image/jpeg", strings.NewReader("x")))
 	text := strings.Repeat("汛", state.MaxText)
-	m := must[state.Message](t)(alice.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: text, Attachments: []state.Attachment{file}, Precedence: fusion.Routine}))
+	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: text, Attachments: []state.Attachment{file}}))
 	if m.Text != text || m.Attachments[0].Name != name {
 		t.Errorf("%d octets, %q", len(m.Text), m.Attachments[0].Name)
 	}
@@ -61,7 +61,7 @@ func TestALongTextAndItsFilesArriveWhole(t *testing.T) {
 func TestAMailboxKnowsWhatWasReadAndHowFarOnesOwnHaveCome(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, bob, dora := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "dora")
-	m := must[state.Message](t)(alice.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "集合", Sign: true, Precedence: fusion.Routine}))
+	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "集合", Sign: true}))
 	_ = must[state.Receipt](t)(bob.AddReceipt(t.Context(), m.ID, 0, state.Signed))
 	for who, c := range map[string]struct {
 		client *sdk.Client
@@ -82,12 +82,12 @@ func TestWithoutAQuorumWhatOnlyAddsIsHeldAndSaidSo(t *testing.T) {
 	alice := login(t, h, "alice")
 	h.Record.Answers(nil, true)
 	id := sdk.NewID()
-	m := must[state.Message](t)(alice.Post(t.Context(), id, wire.MessageRequest{To: []fusion.Number{11001}, Text: "断网", Precedence: fusion.Routine}))
+	m := must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{11001}, Text: "断网"}))
 	if m.ID != id || m.Seq != 0 {
 		t.Errorf("held message: %+v", m)
 	}
 	h.Record.Answers(nil, false)
-	m = must[state.Message](t)(alice.Post(t.Context(), id, wire.MessageRequest{To: []fusion.Number{11001}, Text: "断网", Precedence: fusion.Routine}))
+	m = must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{11001}, Text: "断网"}))
 	if m.ID != id || m.Seq == 0 || m.Text != "断网" {
 		t.Errorf("committed message: %+v", m)
 	}
@@ -117,7 +117,7 @@ func TestAMessageThatIsHeldIsShownAtItsNodeAtOnceAndOnce(t *testing.T) {
 	h.Record.Answers(nil, true)
 	id := sdk.NewID()
 	write := func() {
-		must[state.Message](t)(alice.Post(t.Context(), id, wire.MessageRequest{To: []fusion.Number{11001}, Text: "断网", Precedence: fusion.Routine}))
+		must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{11001}, Text: "断网"}))
 	}
 	write()
 	if m := next(bob); m.Message.ID != id || m.Message.Text != "断网" || m.Message.By != "alice" || m.Message.HLC == 0 || m.Message.At == 0 || m.Message.Seq != 0 || m.Refused != "" {

@@ -195,7 +195,7 @@ func TestAClientMayKnowEventsThatAreStillOnTheirWay(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		must[state.Message](t)(alice.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "x", Precedence: fusion.Routine}))
+		must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"}))
 	}
 	_ = ws.SetReadDeadline(time.Now().Add(10 * time.Second))
 	for {

@@ -52,8 +52,8 @@ func TestPhonesUploadsCountEvenIfTheyAreAttachedNowhere(t *testing.T) {
 func TestPhonesFloodOfMessagesIsSlowedButNotItsAlert(t *testing.T) {
 	phone, other, pass := twoPhones(t)
 	write := func(c *sdk.Client) error {
-		m := wire.MessageRequest{To: []fusion.Number{11001}, Text: "水涨了", Precedence: fusion.Immediate}
-		_, err := c.Post(t.Context(), sdk.NewID(), m)
+		m := sdk.Message{To: []fusion.Number{11001}, Text: "水涨了", Precedence: new(fusion.Immediate)}
+		_, err := c.Send(t.Context(), sdk.NewID(), m)
 		return err
 	}
 	for n := range 60 {

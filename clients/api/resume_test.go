@@ -29,13 +29,13 @@ func TestEventsComeWithoutGapOrRepeatThroughBrokenConnections(t *testing.T) {
 	go func() {
 		defer close(posted)
 		for range total {
-			m, err := alice.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "x", Precedence: fusion.Routine})
+			m, err := alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"})
 			if err != nil {
 				t.Error(err)
 				return
 			}
 			posted <- m.ID.String()
-			if _, err := carol.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11002}, Text: "秘密", Precedence: fusion.Routine}); err != nil {
+			if _, err := carol.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11002}, Text: "秘密"}); err != nil {
 				t.Error(err)
 				return
 			}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
-	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
@@ -105,7 +104,7 @@ func (d *dweller) sees(t *testing.T, want []string) {
 
 func post(t *testing.T, c *sdk.Client) state.Message {
 	t.Helper()
-	m, err := c.Post(t.Context(), sdk.NewID(), wire.MessageRequest{To: []fusion.Number{11001}, Text: "x", Precedence: fusion.Routine})
+	m, err := c.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -181,7 +180,7 @@ func TestARequestWithoutAnAnswerIsMadeAgainAtTheNextNode(t *testing.T) {
 		t.Error("still at", c.Node())
 	}
 	a.Kill()
-	again, err := c.Post(t.Context(), first.ID, wire.MessageRequest{To: []fusion.Number{11001}, Text: "x", Precedence: fusion.Routine})
+	again, err := c.Send(t.Context(), first.ID, sdk.Message{To: []fusion.Number{11001}, Text: "x"})
 	if err != nil || again.Seq != first.Seq {
 		t.Error(again.Seq, first.Seq, err)
 	}

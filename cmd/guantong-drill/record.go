@@ -18,7 +18,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/guantong-net/guantong/clients/sdk"
-	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/testbed/hearing"
 	"github.com/guantong-net/guantong/testbed/load"
@@ -177,7 +176,7 @@ func (d *recordBench) ourRecord(ctx context.Context, most int) (*contender, erro
 	to := []fusion.Number{local(1)}
 	c.write = func(ctx context.Context, writer int, value []byte) error {
 		id := sdk.NewID()
-		m, err := clients[writer].Post(ctx, id, wire.MessageRequest{To: to, Text: string(value), Precedence: fusion.Routine})
+		m, err := clients[writer].Send(ctx, id, sdk.Message{To: to, Text: string(value)})
 		if err == nil && m.ID != id {
 			err = fmt.Errorf("message %s was answered with %s", id, m.ID)
 		}
