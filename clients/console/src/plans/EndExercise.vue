@@ -4,15 +4,18 @@ import { useAlerts } from '../alerts/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
+import { useMine } from '../warnings/mine'
 import { put } from '../wire/http'
 
 /** Ends the site's exercise. It stands wherever something real may turn up. */
 const { t } = useI18n()
 const session = useSession()
 const alerts = useAlerts()
+const mine = useMine()
 async function end() {
   const question = t('exercise.end_ask') + (alerts.open.some((a) => a.exercise) ? t('exercise.end_keeps') : '')
-  if (await ask(question, t('exercise.stop'), true)) await attempt(() => put('/site/exercise', { exercise: '' }))
+  const realWarning = mine.open.some((n) => !n.exercise) // it covers the page, and would hide the question
+  if (realWarning || await ask(question, t('exercise.stop'), true)) await attempt(() => put('/site/exercise', { exercise: '' }))
 }
 </script>
 

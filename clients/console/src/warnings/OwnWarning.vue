@@ -41,6 +41,7 @@ useEvent('keydown', look)
   background: var(--tint); color: var(--tint-ink); font-size: 1.25rem;
 }
 .kind { gap: 1rem; margin: 0; font-size: 1.4rem; } .drill { padding: 0 .8rem; background: var(--drill); color: var(--drill-ink); border-radius: .3rem; }
+.kind button { color: var(--text); }
 .said { white-space: pre-wrap; overflow-wrap: anywhere; } h2 { font-size: 2.6rem; margin-bottom: .8rem; } .instruction { font-size: 1.8rem; font-weight: 600; }
 .own > button {
   flex: none; align-self: start; min-width: 16rem; min-height: 4rem; font-size: 1.7rem; font-weight: 700; background: var(--tint-ink); color: var(--tint);
