@@ -7,6 +7,7 @@ import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
 import Icon from '../ui/Icon.vue'
 import type { Import } from '../wire/types'
+import OmittedList from './OmittedList.vue'
 import { useImports } from './store'
 import { columns, say, template } from './words'
 
@@ -21,7 +22,10 @@ const going = computed(() => now.value?.state === 'running' || now.value?.state 
 const marked = computed(() => (now.value ? now.value.errors + now.value.warned : 0))
 /** The columns with content. */
 const used = computed(() => Object.entries(columns).filter(([k]) => k === 'number' || k === 'name' || lists.rows.some((r) => r.cells[k])))
-const mood = computed(() => (!now.value || ['refused', 'stopped'].includes(now.value.state) || now.value.errors ? 'bad' : lists.busy ? 'warn' : 'good'))
+const mood = computed(() => {
+  if (!now.value || ['refused', 'stopped'].includes(now.value.state) || now.value.errors) return 'bad'
+  return lists.busy || now.value.omitted?.length ? 'warn' : 'good'
+})
 
 function told(i: Import): string {
   if (i.state === 'checked' && i.errors) return 'wrong'
@@ -64,8 +68,9 @@ onMounted(() => void lists.follow())
       <p v-if="now.left && step" class="warn" data-testid="import-left">
         {{ $t(`people.step.left_${step === 'objects' ? 'user' : 'unit'}`, { n: now.left }) }}
       </p>
+      <OmittedList v-if="now.omitted?.length" :omitted="now.omitted" />
       <p v-if="now.sheet || now.ignored?.length" class="dim">
-        <span v-if="now.sheet">{{ $t('imports.sheet', { name: now.sheet }) }}</span> <span
+        <span v-if="now.sheet">{{ $t('imports.sheet', { name: now.worksheets?.join('、') ?? now.sheet }) }}</span> <span
           v-if="now.ignored?.length"
         >{{ $t('imports.ignored', { list: now.ignored.join('、') }) }}</span>
       </p>
@@ -81,8 +86,8 @@ onMounted(() => void lists.follow())
       </div>
       <div v-if="lists.rows.length" class="scroll"><table data-testid="import-preview">
         <thead><tr><th>{{ $t('imports.line') }}</th><th>{{ $t('imports.verdict') }}</th><th v-for="[k, head] in used" :key="k">{{ head }}</th></tr></thead>
-        <tbody><tr v-for="r in lists.rows" :key="r.line">
-          <td class="num">{{ r.line }}</td>
+        <tbody><tr v-for="(r, i) in lists.rows" :key="i">
+          <td class="num">{{ r.sheet }} {{ r.line }}</td>
           <td>
             <span v-if="r.error" class="bad">✖ {{ say('why', r.error, r.detail) }}</span>
             <span v-else class="good">✓ {{ $t(`imports.action.${r.action}`) }}</span>

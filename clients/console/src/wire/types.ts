@@ -213,12 +213,16 @@ export interface VideoRecording {
 export interface VideoClip { name: string; from: number; to: number; size?: number }
 export interface ImportLine {
   line: number; number?: Num; name?: string; action: string; error?: string; detail?: string; warnings?: { warning: string; detail: string }[]; left?: string[];
-  cells: Record<string, string>
+  cells: Record<string, string>; sheet?: string
+}
+/** A sheet, or cells of one kind, that an import leaves out. */
+export interface ImportOmission {
+  reason: string; sheet?: string; column?: string; head?: string; line: number; example: string; count: number
 }
 /** An import of a list of people, also while its account sheets wait to be printed. */
 export interface Import {
   id: ID; name: string; by: string; at: number; state: 'reading' | 'checked' | 'refused' | 'running' | 'waiting' | 'done' | 'stopped'; sheet?: string;
-  ignored?: string[]
+  ignored?: string[]; worksheets?: string[]; omitted?: ImportOmission[]
   rows: number; done: number; new: number; changed: number; errors: number; warned: number; left: number; error?: string; detail?: string; sheets: number
 }
 export interface AccountSheet { line: number; number: Num; name: string; user?: string; password?: string; username?: string; secret?: string }
