@@ -184,7 +184,7 @@ func configCommand(ctx context.Context, args []string, out io.Writer) error {
 		path = args[1]
 	}
 	c, err := loadConfig(path)
-	if err = errors.Join(err, c.unused()); err != nil {
+	if err = errors.Join(err, c.unused(), c.flawedWays()); err != nil {
 		return err
 	}
 	asked, err := c.missing(ctx)

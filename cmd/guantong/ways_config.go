@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/spoken"
 	"github.com/guantong-net/guantong/transports/broadcast"
 	"github.com/guantong-net/guantong/transports/capin"
@@ -53,6 +54,22 @@ func (c config) checkWays() error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// flawedWays reports gateways that would say "sent" wrongly. Earlier releases accepted them, so only the
+// command "config check" refuses them: a server must start after its upgrade.
+func (c config) flawedWays() error {
+	out := c.WarningsOut
+	return errors.Join(flawsOf("warnings_out.sms_gateways", out.SMSGateways), flawsOf("warnings_out.webhooks", out.Webhooks))
+}
+
+func flawsOf[S interface{ Flaw() error }](key string, list []S) (all error) {
+	for i, s := range list {
+		if err := s.Flaw(); err != nil {
+			all = errors.Join(all, fmt.Errorf("%s[%d]: %s", key, i, fusion.DetailOf(err)))
+		}
+	}
+	return all
 }
 
 // checkEach checks a list of gateways, and adds their names to those that are taken.
