@@ -1,0 +1,154 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// callAPI makes a request as a node's administrator.
+func callAPI[T any](t *testing.T, n *siteNode, method, path string, body any) (answer T) {
+	t.Helper()
+	if err := n.session.Load().Call(t.Context(), method, path, body, &answer); err != nil {
+		t.Fatalf("%s %s: %v", method, path, err)
+	}
+	return answer
+}
+
+func clickOn(t *testing.T, b *peer.Chromium, ids ...string) {
+	t.Helper()
+	for _, id := range ids {
+		awaitText(t, b, fmt.Sprintf(`[data-testid=%q]`, id), "")
+		if err := b.Click(t.Context(), id); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// placeSite sets a new site's place, once it has raised its cluster version.
+func placeSite(r *realSite, place ...string) {
+	r.until(time.Minute, "its cluster version", func() bool { return r.status(r.nodes[0]).Record.Version == state.ClusterVersion })
+	r.command(r.nodes[0], append([]string{"site", "place"}, place...)...)
+}
+
+// townshipOf founds a site below a county, and enrols it there.
+func townshipOf(county *realSite, number fusion.Site) *realSite {
+	town := foundSite(county, fmt.Sprint(number), "")
+	placeSite(town, fmt.Sprint("51018110", number), "under", "1")
+	town.command(town.nodes[0], "site", "enrol", county.command(county.nodes[0], "site", "invite", fmt.Sprint(number)))
+	county.until(time.Minute, "the link", func() bool { return county.reached(county.nodes[0], number, "reachable") })
+	return town
+}
+
+func TestATownshipsPageNamesWhomItDoesNotReach(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts servers")
+	}
+	t.Parallel()
+	county := newRealSite(t)
+	home := county.found()
+	placeSite(county, "510181")
+	town := townshipOf(county, 7)
+	other := townshipOf(county, 8)
+	n := town.nodes[0]
+	const gap = "in group 10001, messages of site 7 do not reach site 8 县站8"
+	said := county.command(home, "site", "share", "10001", "7", "8")
+	if !strings.Contains(said, gap) && !strings.Contains(said, "site 7 has not said yet whether it reaches site 8") {
+		t.Errorf("the command doesn't name the gap: %s", said)
+	}
+	town.until(time.Minute, "both sites to name the gap", func() bool {
+		return strings.Contains(county.command(home, "site", "list"), gap) && strings.Contains(town.command(n, "site", "list"), gap)
+	})
+	b := town.browse(t, n)
+	if b == nil {
+		t.Fatal("no browser")
+	}
+	clickOn(t, b, "nav-sites")
+	awaitText(t, b, `[data-gap="10001/7"]`, "本站发出的到不了：县站8")
+
+	showsMessageAndOrder(t, b, n)
+	getsMembersOnceEnrolled(t, other, town)
+	showsPlanStep(t, b, n)
+	home.Kill()
+	showsUnarrivedReport(t, b, n)
+	county.again(home)
+	awaitText(t, b, `.good[data-testid="chain-due"]`, "已上报 1 期")
+
+	home.Kill()
+	signFirstReport(t, n)
+	openLargeScreen(t, b, n)
+	awaitText(t, b, "aside", "报告未送达")
+	awaitText(t, b, "aside", "通报响应级别：1 处无法送达（镇长）")
+	awaitText(t, b, "body", "县站8")
+}
+
+func showsMessageAndOrder(t *testing.T, b *peer.Chromium, n *siteNode) {
+	callAPI[state.Unit](t, n, http.MethodPut, "/units/70501", state.Unit{Name: "村主任", Kind: state.PersonUnit})
+	callAPI[state.Contact](t, n, http.MethodPut, "/contacts/70501", state.Contact{Mobiles: []string{"13900000501"}})
+	callAPI[state.Member](t, n, http.MethodPut, "/groups/10001/members/70501", state.Member{Talk: true})
+	flash := wire.MessageRequest{To: []fusion.Number{10001}, Text: "山洪来了", Precedence: fusion.Flash}
+	m := callAPI[state.Message](t, n, http.MethodPost, "/messages", flash)
+	clickOn(t, b, "nav-messages", "thread-10001")
+	awaitText(t, b, `[data-testid="gap-10001"]`, "县站8")
+	summary := fmt.Sprintf(`[data-testid="message-%s"] [data-testid="reach"][data-done="false"]`, m.ID)
+	awaitText(t, b, summary+` li:first-child[data-unreached="site-8"]`, "未与本站互相登记")
+	awaitText(t, b, summary+` [data-unreached="70501"]`, "只有手机号")
+	awaitText(t, b, summary+` .sites [data-delivery="delivered"]`, "已送达 1")
+	ways := callAPI[struct{ Items []wire.CarriageInfo }](t, n, http.MethodGet, "/messages/"+m.ID.String()+"/carriage", nil).Items
+	if len(ways) != 2 || ways[0].State != state.Arrived || ways[1].State != state.NotEnrolled || ways[1].Name != "县站8" {
+		t.Errorf("the carriage: %+v", ways)
+	}
+
+	order := callAPI[state.RollCall](t, n, http.MethodPost, "/orders", map[string]any{"group": 10001, "text": "全体撤离"})
+	clickOn(t, b, "nav-dispatch")
+	awaitText(t, b, fmt.Sprintf(`[data-testid="order-%s"] [data-unreached="site-8"]`, order.ID), "请电话通知该站点值班室")
+}
+
+// getsMembersOnceEnrolled needs the relay to work off the queue of introductions, as for a large group.
+func getsMembersOnceEnrolled(t *testing.T, other, town *realSite) {
+	other.command(other.nodes[0], "site", "enrol", town.command(town.nodes[0], "site", "invite", "8"))
+	other.until(time.Minute, "the other township's member", func() bool {
+		members := callAPI[struct{ Items []state.Member }](t, other.nodes[0], http.MethodGet, "/groups/10001/members", nil)
+		return slices.ContainsFunc(members.Items, func(m state.Member) bool { return m.Unit == 70501 })
+	})
+}
+
+func showsPlanStep(t *testing.T, b *peer.Chromium, n *siteNode) {
+	callAPI[state.Unit](t, n, http.MethodPut, "/units/70500", state.Unit{Name: "镇长", Kind: state.PersonUnit})
+	callAPI[state.Contact](t, n, http.MethodPut, "/contacts/70500", state.Contact{Mobiles: []string{"13900000500"}})
+	p := callAPI[state.Plan](t, n, http.MethodPost, "/plans", map[string]any{"content": state.PlanContent{Name: "防台风", Steps: []state.Step{
+		{Level: 4, Kind: state.MessageStep, Title: "通报响应级别", To: []string{"镇长"}, Text: "启动Ⅳ级响应"},
+		{Level: 4, Kind: state.ReportsStep, Title: "每日报告", At: []string{"07:00"}},
+	}}})
+	callAPI[wire.RunInfo](t, n, http.MethodPost, "/plan-runs", wire.RunRequest{Plan: p.ID, Level: 4})
+	clickOn(t, b, "nav-plans")
+	awaitText(t, b, `[data-testid="step-2"] .good[data-testid="step-verdict"]`, "✔ 已完成")
+	// This site has no gateway for texts and no trunk.
+	awaitText(t, b, `[data-testid="step-1"] [data-unreached="70500"]`, "13900000500")
+	awaitText(t, b, `[data-testid="step-1"] .bad[data-testid="step-verdict"]`, "未全部送达")
+	clickOn(t, b, "run-review")
+	awaitText(t, b, `[data-testid="review"] .verdict.bad`, "1 项未全部送达")
+}
+
+func signFirstReport(t *testing.T, n *siteNode) state.Report {
+	form := state.ReportForm{Kind: "OTHER", Title: "张村山体滑坡", Level: 3, Counts: map[string]int{"dead": 1}}
+	r := callAPI[state.Report](t, n, http.MethodPost, "/reports", wire.ReportDraft{Form: form})
+	return callAPI[state.Report](t, n, http.MethodPost, "/reports/"+r.ID.String()+"/sign", wire.ReportSignature{Revision: r.Revision})
+}
+
+func showsUnarrivedReport(t *testing.T, b *peer.Chromium, n *siteNode) {
+	r := signFirstReport(t, n)
+	awaitText(t, b, `[data-testid="reports-unarrived"]`, "请电话报告")
+	clickOn(t, b, "reports-unarrived")
+	awaitText(t, b, `.bad[data-testid="chain-due"]`, "通信中断：请电话报告")
+	awaitText(t, b, `.bad[data-testid="chain-due"]`, "书面初报还剩")
+	awaitText(t, b, fmt.Sprintf(`[data-testid="chain-%s"] [data-delivery="unreachable"]`, r.Incident), "无法送达")
+}
