@@ -580,7 +580,7 @@ const en: Texts<typeof zh> = {
       received: '{node} says: received {at}', forwarded: '{node} says: forwarded {at}', delivered: '{node} says: delivered {at}',
       deleted: '{node} says: deleted {at}',
     },
-    sum: 'arrived at {n} of {all} sites', arrived: 'arrived {at}',
+    arrived: 'arrived {at}',
     unseen: 'perhaps not shown there: the text is long, and a site of an older release shows it only after its upgrade: confirm by telephone, or send it in parts',
     expired: 'its lifetime ended before it arrived', evicted: 'the store was full: not delivered, use another way',
     taken: 'sent, and taken there; not acknowledged yet', passed: 'sent, {via} forwards it; not acknowledged yet',

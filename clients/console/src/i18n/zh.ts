@@ -420,7 +420,7 @@ export default {
     report: {
       received: '外部节点 {node} 报告：{at} 收到', forwarded: '外部节点 {node} 报告：{at} 已转发', delivered: '外部节点 {node} 报告：{at} 已投递', deleted: '外部节点 {node} 报告：{at} 已丢弃',
     },
-    sum: '已到达 {n} / {all} 个站点', arrived: '{at} 已到达', unseen: '对方可能看不到：文字较长，旧版本的站点升级前不显示。请电话确认，或分成几条发送', expired: '有效期已过，没有送到', evicted: '存储已满，没有送到，请改用其他方式',
+    arrived: '{at} 已到达', unseen: '对方可能看不到：文字较长，旧版本的站点升级前不显示。请电话确认，或分成几条发送', expired: '有效期已过，没有送到', evicted: '存储已满，没有送到，请改用其他方式',
     taken: '已发出，对方已收下，等待确认', passed: '已发出，由 {via} 转发，等待确认', sending: '正在经 {by} 发送，预计 {then} 到达', written: '已写入{by}，没有回执时无从得知是否送到',
     planned: '留待 {by} 接通，预计 {then} 到达', held: '留待：对方通信中断，恢复后自动发出', later: '{by}（约 {then}）', not_by: '未走其他链路，因为更晚到达：{list}',
   },
