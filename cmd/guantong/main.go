@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -191,7 +192,7 @@ func configCommand(ctx context.Context, args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	said := strings.Join(append([]string{"configuration is good"}, c.DMR.Notes()...), "\n")
+	said := strings.Join(slices.Concat([]string{"configuration is good"}, c.DMR.Notes(), c.WarningsOut.notes()), "\n")
 	if !asked {
 		said += "\nwhether its units, groups and positions exist can be checked while the server runs, in this version or a later one"
 	}
