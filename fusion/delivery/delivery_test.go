@@ -203,6 +203,27 @@ func TestSitesThatAreNotReachedComeBeforePeople(t *testing.T) {
 	}
 }
 
+func TestAPersonAtAnotherSiteIsNamedIfNoReceiptComes(t *testing.T) {
+	s := newSite(t)
+	s.enrol(2, "乙镇")
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	m, err := state.NewView(s).Message(s.post(false, group))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.To = append(m.To, 20001) // as if the other site had introduced this person
+	after := func(ms state.Millis) delivery.Summary {
+		nobody := func(fusion.Number) (e presence.Entry) { return e }
+		x, err := delivery.NewReader(state.NewView(s), delivery.Live{Now: m.At + ms, Presence: nobody}).Message(m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return x
+	}
+	is(t, after(40_000), "sent false {0 0 1 0 0}")
+	is(t, after(50_000), "unreachable false {1 0 0 0 0} 20001:no_receipt")
+}
+
 func TestAnOrderThatItsListHasConfirmedIsNotGreenWhileASiteLacksIt(t *testing.T) {
 	s := newSite(t)
 	s.user(10002, "li")

@@ -58,6 +58,9 @@ func (l *list) addRecipient(m state.Message, to fusion.Number) {
 	}
 }
 
+// receiptWithin is how long another site's person may take to answer. We can't see whether they have a page open.
+const receiptWithin = state.Millis(45_000)
+
 // addPerson lists somebody as they stand without a receipt.
 func (l *list) addPerson(m state.Message, n fusion.Number) {
 	switch obstacle := l.person(n).obstacle; {
@@ -68,6 +71,8 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 		l.note(n, unreachable(Expired))
 	case obstacle != "":
 		l.note(n, unreachable(obstacle))
+	case l.foreign(n) && l.live.Now-m.At >= receiptWithin:
+		l.note(n, unreachable(NoReceipt))
 	default:
 		l.note(n, progress{state: Sent})
 	}

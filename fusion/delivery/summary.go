@@ -31,6 +31,7 @@ const (
 	Deleted       Reason = "deleted"    // the number is gone; for a group, its members are no longer known
 	NoMembers     Reason = "no_members" // nobody else is in the group
 	NoAnswer      Reason = "no_answer"  // texts or calls were tried in vain
+	NoReceipt     Reason = "no_receipt" // another site's person hasn't answered
 	NotWarned     Reason = "not_warned" // the warning's own list says why
 	Missing       Reason = "missing"    // a plan's step couldn't find or use what it names
 )
@@ -64,6 +65,8 @@ func (r Reason) advice() Advice {
 		return Call
 	case OnlyRadio:
 		return UseRadio
+	case NoReceipt:
+		return CallSite
 	case Missing:
 		return CheckPlan
 	}
