@@ -73,6 +73,7 @@ func (n *night) order() error {
 		return err
 	}
 	a := Action{Tag: tag, What: "orders " + n.describe(g) + " to evacuate", Meant: parties(tag, from, g.members)}
-	n.sent(from, a, func(l *Look) error { return n.readOrder(l, from, order.ID) }, messageView(g.number, order.Message))
+	view := messageView(g.number, order.ID.Derive("message")) // the answer comes before its message is written
+	n.sent(from, a, func(l *Look) error { return n.readOrder(l, from, order.ID) }, view)
 	return nil
 }

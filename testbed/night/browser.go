@@ -22,11 +22,12 @@ var browserScript string
 // browser is a person's page in Chromium. The functions that it calls are in browser.js.
 type browser struct {
 	*peer.Chromium
-	night  *night
-	person *person
-	url    string
-	ready  string     // an expression that is true once the page is in use
-	busy   sync.Mutex // held while the person does something
+	night   *night
+	person  *person
+	url     string
+	ready   string       // an expression that is true once the page is in use
+	busy    sync.Mutex   // held while the person does something
+	loading sync.RWMutex // Chromium may never answer a call that a reload interrupts
 }
 
 func (n *night) openPages() error {
@@ -75,6 +76,8 @@ func (b *browser) close() {
 func (b *browser) reload() error {
 	b.busy.Lock()
 	defer b.busy.Unlock()
+	b.loading.Lock()
+	defer b.loading.Unlock()
 	ctx, cancel := context.WithTimeout(b.night.life, setUpLimit)
 	defer cancel()
 	if err := b.Open(ctx, b.url); err != nil {
@@ -85,13 +88,15 @@ func (b *browser) reload() error {
 
 // call runs a function of browser.js.
 func call[T any](b *browser, function string, args ...any) (T, error) {
+	b.loading.RLock()
+	defer b.loading.RUnlock()
 	ctx, cancel := context.WithTimeout(b.night.life, minute)
 	defer cancel()
 	list, _ := json.Marshal(append([]any{}, args...)) // they are strings and numbers
 	return peer.Eval[T](ctx, b.Page, fmt.Sprintf("window.night.%s(...%s)", function, list))
 }
 
-// is calls a function that answers a question. A page that is being reloaded says no.
+// is calls a function that answers a question. An error counts as no.
 func (b *browser) is(function string, args ...any) bool {
 	yes, err := call[bool](b, function, args...)
 	return yes && err == nil

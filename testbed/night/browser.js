@@ -76,7 +76,7 @@
   /** Does what a dispatcher does to see all names. */
   async function unfold(element) {
     element.scrollIntoView()
-    await until(() => element.querySelector('[data-delivery-worst], [data-delivery]'), 500)
+    await until(() => element.querySelector('[data-delivery-worst], [data-delivery]'), 1000)
     all(element, '[data-delivery-worst] li:not([data-unreached]) button').forEach((more) => more.click())
     const filter = element.querySelector('[data-testid="people-state"]')
     if (filter && filter.value !== 'unreached') {
@@ -152,6 +152,7 @@
       const carried = (is) => all(element, '[data-carried]').filter((e) => (e.dataset.carried === 'arrived') === is)
       return {
         found: true,
+        summary: !!element.querySelector('[data-delivery-worst]'),
         green: green(element, view),
         delivered: count(element, 'delivered'),
         confirmed: count(element, 'confirmed'),

@@ -14,7 +14,9 @@ import (
 // consolePage is the dispatcher's console at the stage.
 type consolePage struct {
 	*browser
-	silences int // last looks that lacked a name; busy guards it
+	// busy guards these.
+	silences   int  // last looks that lacked a name
+	summarises bool // the page has shown a summary of deliveries
 }
 
 // pageView says where the console shows an action. Elements are named by their data-testid.
@@ -69,16 +71,17 @@ func (c *consolePage) watch(tag string, began time.Time, view pageView) error {
 	})
 }
 
-// lastLook gives the page time to load its names. A page that has lacked some several times gets less.
+// lastLook gives the page time to load its names, except a page that has lacked them often and never had a summary.
 func (c *consolePage) lastLook(tag string, view pageView) (l Look, err error) {
 	patience := witnessLag
-	if c.silences >= 3 {
-		patience = time.Second
+	if c.silences >= 3 && !c.summarises {
+		patience = 0
 	}
-	if !c.night.await(patience, func() bool {
+	accounts := func() bool {
 		l, err = c.look(tag, view)
-		return err != nil || l.Complete && c.night.accountsFor(l)
-	}) {
+		return err != nil || c.night.accountsFor(l)
+	}
+	if !accounts() && !c.night.await(patience, accounts) {
 		c.silences++
 	}
 	l.Complete = true // an action that the page doesn't show names nobody
@@ -89,6 +92,7 @@ func (c *consolePage) lastLook(tag string, view pageView) (l Look, err error) {
 // shown is what browser.js reads in an element.
 type shown struct {
 	Found     bool
+	Summary   bool
 	Green     []string // the words that say that everybody has it
 	Delivered int      // the counts of the marks
 	Confirmed int
@@ -101,6 +105,7 @@ func (c *consolePage) look(tag string, view pageView) (Look, error) {
 	l := Look{Tag: tag, Source: byConsole, Began: time.Now()}
 	s, err := call[shown](c.browser, "read", view, tag)
 	l.Ended, l.Complete = time.Now(), s.Found
+	c.summarises = c.summarises || s.Summary
 	for _, words := range s.Green {
 		l.claimAll(Received, words)
 	}

@@ -56,7 +56,7 @@ func (m *phonePage) attend() {
 		Alert               string
 	}](m.browser, "attend")
 	if err != nil {
-		return // the page is being reloaded, and keeps its notes
+		return // the page keeps its notes for the next time
 	}
 	n.notice(m.person.name, Received, seen.Received...)
 	n.notice(m.person.name, Confirmed, seen.Confirmed...)
