@@ -163,6 +163,10 @@ func (q *query) messages(v *state.View, st *sight, with fusion.Number, limit int
 	if text := q.text("q"); text != "" {
 		return q.search(v, st, state.Query{Text: text, Limit: limit, Before: uint64(q.integer("cursor"))}, with)
 	}
+	if q.flag("unread_texts") {
+		list, err := v.UnreadTexts(limit)
+		return pageOf(slices.DeleteFunc(list, func(m state.Message) bool { return !st.message(m) })), err
+	}
 	f := state.MessageFilter{With: with, Limit: limit}
 	if err := q.before(v, &f); err != nil {
 		return page[state.Message]{}, err

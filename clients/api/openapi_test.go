@@ -125,7 +125,7 @@ func operations() map[string]operation {
 		"GET /patches":                      {"Standing patches.", nil, list{state.Patch{}}, ""},
 		"POST /patches":                     {"Join groups under one floor.", patch{}, state.Patch{}, ""},
 		"DELETE /patches/{id}":              {"Part a patch.", nil, nil, ""},
-		"GET /messages":                     {"Messages, the newest first; q searches; receipts=1 adds the caller's receipts, and how far what goes to other sites has come.", nil, wire.MessagePage{}, "to before limit q cursor receipts"},
+		"GET /messages":                     {"Messages, the newest first; q searches; receipts=1 adds the caller's receipts, and how far what goes to other sites has come. unread_texts=1 gives the texts from outside that no dispatcher has read, the oldest first.", nil, wire.MessagePage{}, "to before limit q cursor receipts unread_texts"},
 		"POST /messages":                    {"Send a message: answered when it is committed. Its ID is the Idempotency-Key.", wire.MessageRequest{}, state.Message{}, ""},
 		"GET /messages/{id}/receipts":       {"The receipts of a message.", nil, list{state.Receipt{}}, ""},
 		"GET /contents":                     {"Which attachments and recordings of other sites are on their way, and how much of each has come.", nil, list{state.Content{}}, ""},

@@ -50,7 +50,7 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	g.sites()
 	g.nodes()
 	g.gateways()
-	for _, part := range []func() error{g.alerts, g.incidents, g.orders, g.calls, g.people, g.talks, g.requests, g.unsigned, g.reports, g.steps} {
+	for _, part := range []func() error{g.alerts, g.texts, g.incidents, g.orders, g.calls, g.people, g.talks, g.requests, g.unsigned, g.reports, g.steps} {
 		if err := part(); err != nil {
 			return err
 		}

@@ -21,7 +21,8 @@ type Situation struct {
 type SituationItem struct {
 	// Kind is alert, incident (its state is its level), order, call, site, link, gateway, node, trouble (of a
 	// node), person, talk, request (another site asks to edit a group), unsigned (messages that still require a
-	// signature), report (it hasn't arrived above), or step (of a plan, which hasn't reached somebody).
+	// signature), report (it hasn't arrived above), step (of a plan, which hasn't reached somebody), or text (from
+	// outside, which no dispatcher has read).
 	Kind  string       `json:"kind"`
 	ID    string       `json:"id"` // stays the same while the item lasts
 	State string       `json:"state,omitempty"`

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/outside"
 	"github.com/guantong-net/guantong/testbed/peer"
@@ -55,4 +57,13 @@ func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
 	o.check(b.Click(ctx, "outside-read"))
 	o.check(b.Until(ctx, `document.querySelectorAll('`+strip+`').length === 1`))
 	o.says("/messages", `"read_by":"admin"`)
+
+	for range 201 { // more than a page loads at its start
+		later := wire.MessageRequest{To: []fusion.Number{everybody}, Text: "水位", Precedence: fusion.Routine}
+		o.check(o.admin.Call(ctx, http.MethodPost, "/messages", later, nil))
+	}
+	o.check(b.Open(ctx, "https://"+o.node.HTTP))
+	awaitText(t, b, strip, "3人被困")
+	openLargeScreen(t, b, o.node)
+	awaitText(t, b, "body", "短信无人查看：会商室电话")
 }

@@ -99,6 +99,9 @@ const (
 // "a", incident of an active chain; "n", year → last issue; "s" → ReportRules.
 const tReport kv.Table = 0xA0
 
+// tUnreadText: seq of a text from outside that no dispatcher has read → ID.
+const tUnreadText kv.Table = 0xC8
+
 // The tables of other sites' incarnations and releases.
 const (
 	tLineage kv.Table = 0xC6 // "l", site → Lineage; "r", site → RivalReport

@@ -172,6 +172,9 @@ func mailKeys(m Message) []kv.Key {
 	if m.Lifetime > 0 && !m.Expired {
 		out = append(out, m.lifetimeKey())
 	}
+	if m.waitsForReader() {
+		out = append(out, tUnreadText.Seq(m.Seq))
+	}
 	return out
 }
 

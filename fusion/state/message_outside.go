@@ -73,8 +73,26 @@ func (c *change) floodFrom(unit fusion.Number) (last Message, flood bool) {
 func (c *change) readOutside(m Message, r ReceiptState) {
 	if m.Outside != nil && m.Outside.ReadBy == "" && r >= Read {
 		m.Outside.ReadBy = c.cmd.By
+		c.Delete(tUnreadText.Seq(m.Seq))
 		c.saveMessage(m)
 	}
+}
+
+// waitsForReader reports whether a text from outside says more than "received", and nobody has read it.
+func (m Message) waitsForReader() bool {
+	return m.Outside != nil && m.Outside.ReadBy == "" && m.Precedence != fusion.Routine
+}
+
+// UnreadTexts lists the texts from outside that no dispatcher has read, the oldest first.
+func (v *View) UnreadTexts(limit int) ([]Message, error) {
+	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
+		kv.Scan(r, tUnreadText.Key(), nil, false, func(_ kv.Key, id []byte) bool {
+			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
+			out = append(out, m)
+			return len(out) < clampLimit(limit)
+		})
+		return out
+	})
 }
 
 func (c *change) saveMessage(m Message) {

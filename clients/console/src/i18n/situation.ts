@@ -2,7 +2,7 @@
 export const zh = {
   title: '态势大屏', well_more: '没有告警、待确认的命令和等候的来电，站点、链路和节点都在线。', no_urgent: '没有紧急情况',
   verdict: { waiting: '{n} 件待处置', handled: '{n} 件处置中', trouble: '有情况待处理', well: '一切正常' }, news: '最新消息 {at}', more: '另有 {n} 条', more_of: '另有{what}',
-  count: { incident: '警情 {n} 起', alert: '告警 {n} 件', order: '命令 {n} 道', call: '来电 {n} 个' }, since: '{at} 起', loading: '正在连接服务器…',
+  count: { incident: '警情 {n} 起', alert: '告警 {n} 件', order: '命令 {n} 道', call: '来电 {n} 个', text: '短信 {n} 条' }, since: '{at} 起', loading: '正在连接服务器…',
   frozen: '连不上服务器，画面停在 {at}', frozen_short: '连不上服务器，正在重试',
   person: '{who} 不在线', incident: '警情：{who}', level_1: '特别重大', level_2: '重大', level_3: '较大', level_4: '一般', alert: '紧急告警：{who}', alert_raised: '无人确认',
   alert_acknowledged: '{by} 已接手', order: '命令：{what}', order_missing: '{of} 人中 {n} 人未确认', order_confirmed: '全部 {of} 人已确认', names: '{names} 等',
@@ -11,6 +11,7 @@ export const zh = {
   site: '{who} 通信中断', site_lost: '{who} 失联', link: '{who} 链路中断（{what}）', node: '节点 {who} {state}', gateway_down: '网关 {who} 中断', gateway: '网关 {who}：{what}',
   trouble: '节点 {where}：{state}', never: '从未联系', days: '{n} 天',
   report: '报告未送达{where}：{what}', step: '{what}：{n} 处无法送达（{names}）', order_sites: '还有站点没有收到',
+  text: '短信无人查看：{who}',
   request: '{who} 请求修改 {where}', unsigned: '{where} 待签收 {n} 条',
   dark: { link_missing: '请用完整的链接打开本页', link_revoked: '此链接已被撤销', link_expired: '此链接已过有效期', link_unknown: '此链接无效' },
   dark_help: '需要继续显示时，请管理员在“管理 → 大屏”中新建链接，在本机打开。',
@@ -22,7 +23,8 @@ export const zh = {
 export const en = {
   title: 'Situation', well_more: 'No alert, no order to confirm and no waiting call; sites, links and nodes are there.', no_urgent: 'Nothing urgent',
   verdict: { waiting: '{n} to act on', handled: '{n} in hand', trouble: 'Needs attention', well: 'All is well' }, news: 'Last news {at}', more: '{n} more',
-  more_of: 'And {what}', count: { incident: '{n} incidents', alert: '{n} alerts', order: '{n} orders', call: '{n} calls' }, since: 'since {at}',
+  more_of: 'And {what}', count: { incident: '{n} incidents', alert: '{n} alerts', order: '{n} orders', call: '{n} calls', text: '{n} texts' },
+  since: 'since {at}',
   loading: 'Connecting…',
   frozen: 'No server answers: this was at {at}', frozen_short: 'No server answers, trying again',
   person: '{who} is not there', incident: 'Incident: {who}', level_1: 'Most grave', level_2: 'Grave', level_3: 'Serious', level_4: 'Ordinary',
@@ -34,6 +36,7 @@ export const en = {
   site: '{who} is cut off', site_lost: '{who} is lost', link: 'Link to {who} is down ({what})', node: 'Node {who}: {state}',
   gateway_down: 'Gateway {who} is down', gateway: 'Gateway {who}: {what}', trouble: 'Node {where}: {state}', never: 'never heard', days: '{n} days',
   report: 'Report has not arrived at {where}: {what}', step: '{what}: {n} not reachable ({names})', order_sites: 'Not all sites have it',
+  text: 'Nobody has read a text from {who}',
   request: '{who} wants {where} changed', unsigned: '{where}: {n} to sign for',
   dark: {
     link_missing: 'Open this page by its whole link', link_revoked: 'This link was revoked', link_expired: 'This link has expired',

@@ -149,6 +149,8 @@ export const useRecord = defineStore('record', () => {
       // Orders stay valid, however many roll-calls there were since.
       list<RollCall>('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: 200 }), (v) => rollcalls.set(v.id, v), 200),
       loadMessages({ limit: 200 }, 200).then(() => undefined),
+      // A call for help stays on the screen until somebody reads it, however many messages came since.
+      list<Message>('/messages?unread_texts=1&limit=1000', (v) => messages.set(v.id, v)),
       loadBursts({ limit: 200 }, 200).then(() => undefined),
       list<CallRecord>('/calls/log?limit=200', (v) => calls.set(v.id, v), 200), list<RollCall>('/roll-calls?limit=20', (v) => rollcalls.set(v.id, v), 20),
       list<Content>('/contents', (v) => contents.set(v.hash, v)), list<Layer>('/layers', (v) => layers.set(v.id, v)),

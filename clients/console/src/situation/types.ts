@@ -1,7 +1,8 @@
 import type { NodeInfo } from '../wire/types'
 
 export type Kind =
-  | 'report' | 'step' | 'alert' | 'incident' | 'person' | 'order' | 'call' | 'site' | 'link' | 'gateway' | 'node' | 'trouble' | 'talk' | 'request' | 'unsigned'
+  | 'text' | 'report' | 'step'
+  | 'alert' | 'incident' | 'person' | 'order' | 'call' | 'site' | 'link' | 'gateway' | 'node' | 'trouble' | 'talk' | 'request' | 'unsigned'
 /** One item that a commander should know about (clients/wire/situation.go). */
 export interface Item {
   kind: Kind; id: string; state?: string; who?: string; what?: string; where?: string; by?: string; since?: number; count?: number; of?: number;

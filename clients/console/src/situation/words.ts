@@ -14,6 +14,7 @@ export function title(x: Item): string {
     case 'node': return say('node', { who: x.who, state: known(`nodes.state.${x.state}`, x.state) })
     case 'gateway': return say(x.state === 'down' ? 'gateway_down' : 'gateway', { who: x.who, what: known(`gateways.fault.${x.what}`, x.what) })
     case 'trouble': return say('trouble', { where: x.where, state: known(`degraded.${x.state}`, x.state) })
+    case 'text': return say('text', { who: x.who || t('warnings.outside.stranger') })
     case 'step': return say('step', { what: x.what, n: x.count, names: x.names?.join('、') })
     case 'unsigned': return say('unsigned', { where: x.where, n: x.count })
     case 'person': case 'incident': return say(x.kind, { who: x.who })
