@@ -17,8 +17,8 @@ export const zh = {
   kind_note: '记事', kind_incident: '警情', kind_patched: '派接', kind_parted: '拆除派接', kind_node_down: '节点故障', kind_node_up: '节点恢复', kind_link_down: '链路中断',
   kind_link_up: '链路恢复', kind_conference: '会商', kind_login: '登录',
   awaited: '本席发出、尚未全部签收的消息 {n}', taken: '{at} {who} 已接班：{desk}', leave_note: '写交班说明', note_saved: '交班说明已保存，接班人就席时可见', note_from: '{who} 的交班说明（{at}）',
-  open_incidents: '处置中的警情 {n}', no_incidents: '没有处置中的警情', failures: '故障节点和中断链路 {n}', no_failures: '节点和链路正常', waiting: '等待接听的来电 {n}', no_waiting: '没有等待接听的来电',
-  unconfirmed: '{n} 人未确认：{names}', node: '节点 {name}', link: '与{name}的链路',
+  open_incidents: '处置中的警情 {n}', no_incidents: '没有处置中的警情', failures: '节点、链路和网关故障 {n}', no_failures: '节点、链路和网关正常', waiting: '等待接听的来电 {n}', no_waiting: '没有等待接听的来电',
+  unconfirmed: '{n} 人未确认：{names}',
   clear: '解除紧急告警', clear_what: '解除{who}的紧急告警后，所有席位都不再显示。请选择或填写处置结果。', quick_1: '已处置', quick_2: '误报', quick_3: '已转交',
 }
 
@@ -46,8 +46,8 @@ export const en: typeof zh = {
   kind_link_down: 'Link failed', kind_link_up: 'Link back', kind_conference: 'Conference', kind_login: 'Log-in',
   awaited: 'Messages of this desk that not all have signed for {n}', taken: '{at} {who} has taken over: {desk}', leave_note: 'Write a note for the next shift',
   note_saved: 'Saved: whoever takes over sees it', note_from: 'Note by {who} ({at})', open_incidents: 'Open incidents {n}', no_incidents: 'No open incidents',
-  failures: 'Failed nodes and links {n}', no_failures: 'Nodes and links are well', waiting: 'Waiting calls {n}', no_waiting: 'No call waits',
-  unconfirmed: '{n} have not confirmed: {names}', node: 'Node {name}', link: 'Link to {name}',
+  failures: 'Failed nodes, links and gateways {n}', no_failures: 'Nodes, links and gateways are well', waiting: 'Waiting calls {n}', no_waiting: 'No call waits',
+  unconfirmed: '{n} have not confirmed: {names}',
   clear: 'End the alert', clear_what: 'The alert of {who} ends at every desk. Choose or type what came of it.', quick_1: 'Dealt with', quick_2: 'False alarm',
   quick_3: 'Handed on',
 }

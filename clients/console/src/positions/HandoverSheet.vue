@@ -38,7 +38,7 @@ const patches = computed(() => [...record.patches.values()])
 const signing = ref<Message[]>([])
 const unsigned = computed(() => toSign(signing.value, props.position))
 const awaited = computed(() => unsignedOf(signing.value, props.position))
-const failed = ref<Awaited<ReturnType<typeof failures>>>([])
+const failed = ref<string[]>([])
 const before = ref<Handover[]>([])
 const missed = computed(() => [...record.calls.values()].filter((c) => isMissedAt(c, props.position.number) && !c.returned))
 const unconfirmed = (m: Message) => t('duty.unconfirmed', { n: notSigned(m).length, names: notSigned(m).map(record.nameOf).join('、') })
@@ -130,7 +130,7 @@ async function confirm() {
         v-slot="{ row: f }" icon="warn" level="warn" :title="$t('duty.failures', { n: failed.length })" :rows="failed" :none="$t('duty.no_failures')"
         data-testid="handover-failures"
       >
-        {{ f.node ? $t('duty.node', { name: f.node }) : $t('duty.link', { name: f.site }) }}
+        {{ f }}
       </HandoverPart>
       <label class="field noprint"><span>{{ $t('handover.note') }}</span><textarea v-model="note" rows="3" data-testid="handover-note"></textarea></label>
       <p v-if="note" class="printonly">{{ $t('handover.note') }}：{{ note }}</p>

@@ -1,8 +1,9 @@
 import { asked, notSigned } from '../messages/signing'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
-import { all } from '../wire/http'
-import type { Handover, Message, NodeState, Position, SiteState } from '../wire/types'
+import { title } from '../situation/words'
+import { get } from '../wire/http'
+import type { Handover, Message, Position, Status } from '../wire/types'
 
 /** The number of recent messages that are searched for missing signatures. */
 const MOST = 1000
@@ -27,14 +28,10 @@ export function toSign(all: Message[], position: Position): Message[] {
 /** Messages sent by the position that not everybody has signed for. */
 export const unsignedOf = (all: Message[], position: Position): Message[] => all.filter((m) => m.from_position === position.number && notSigned(m).length > 0)
 
-/** Failed nodes, and sites that were reachable before. */
-export async function failures(): Promise<{ node?: string; site?: string }[]> {
+/** The nodes, sites, gateways and links that don't work, as the top bar names them. */
+export async function failures(): Promise<string[]> {
   if (!useSession().has('see_status')) return []
-  const [nodes, sites] = await Promise.all([all<NodeState>('/nodes'), all<SiteState>('/sites')])
-  return [
-    ...nodes.filter((n) => ['unreachable', 'island', 'faulty'].includes(n.state)).map((n) => ({ node: n.node })),
-    ...sites.filter((s) => s.state === 'cut_off' && s.heard).map((s) => ({ site: s.name })),
-  ]
+  return ((await get<Status>('/status')).faults ?? []).map(title)
 }
 
 /** The server's note when it frees a position whose page is gone. It is of no use to the next shift. */
