@@ -254,3 +254,15 @@ func TestTheScreenFitsWhateverItsSize(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAlertWithoutALinkSaysThatNobodyHasTakenIt(t *testing.T) {
+	b := newBench(t, "zh")
+	b.d.status.Alerts = []state.Alert{{Unit: b.d.status.Unit, State: state.AlertRaised}}
+	b.tell(screen.Changed{})
+	b.shows("还没有人接警", "110")
+	b.d.status.Home.Links = []relay.LinkStatus{{Bearer: "internet", Ready: true}}
+	b.tell(screen.Changed{})
+	if strings.Contains(b.m.(*screen.Model).Text(), "还没有人接警") {
+		t.Error("the line stays although there is a link")
+	}
+}

@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -84,6 +85,11 @@ func (m *Model) top() []string {
 			line += fmt.Sprintf(" %.5f %.5f", *a.Lat, *a.Lon)
 		}
 		out = append(out, red+m.fit(line)+plain)
+	}
+	// A terminal that was cut out gets no link either, and can't tell that from an outage.
+	unanswered := func(a state.Alert) bool { return a.Unit == s.Unit && a.State == state.AlertRaised }
+	if link == m.w.noLink && slices.ContainsFunc(s.Alerts, unanswered) {
+		out = append(out, red+m.fit(" "+m.w.nobodyAlerted)+plain)
 	}
 	return out
 }
