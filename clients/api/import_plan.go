@@ -41,6 +41,8 @@ type rowPlan struct {
 	from    fusion.Number // the number in the address book that the person's new number replaces
 	secret  bool          // the extension gets a password
 	phc     string        // hash of the user's password
+
+	formerName string // of a unit that the row renames
 }
 
 func (s *Server) newPlanner(v *state.View, c *caller, id fusion.ID, own bool, list *roster.List) (*planner, error) {

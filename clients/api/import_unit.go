@@ -22,6 +22,9 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, x *roster.Person) err
 		if x.Cells[roster.Kind] == "" {
 			u.Kind = old.Kind
 		}
+		if u.Name != old.Name {
+			p.formerName = old.Name
+		}
 		if u == old {
 			return nil
 		}
@@ -37,6 +40,9 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, x *roster.Person) err
 	default:
 		p.reply.Action = "create"
 		u.Org = cmp.Or(u.Org, x.SectionOrg())
+		if x.Cells[roster.Number] == "" && len(p.numbering.units[u.Name]) > 0 {
+			p.warn("namesake", "somebody else has this name: if it is the same person, add the number")
+		}
 		if n.Site() != p.site.Number && !n.InBook() {
 			p.warn("other_site", "the number belongs to site %d", n.Site())
 		}

@@ -77,11 +77,19 @@ func headWord(cell string) string {
 
 // role finds a heading that begins with somebody's role, and what follows that: 巡查责任人, 巡查责任人电话.
 var role = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|联络人|值班人员|领导|干部|书记|支书|主任|户主|` +
-	`[镇乡村队组站局所]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测)员)|[ab]角)(.*)$`)
+	`[镇乡村队组站局所]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测|驾驶)员|司机)|[ab]角)(.*)$`)
 
 // roleIn returns the role that a heading names, or "".
 func roleIn(cell string) string {
 	if m := role.FindStringSubmatch(headWord(cell)); m != nil && (m[2] == "" || withName(m[2])) {
+		return m[1]
+	}
+	return ""
+}
+
+// roleBefore returns the role in the heading of a telephone or a duty, or "": 书记 in 书记电话.
+func roleBefore(cell string) string {
+	if m := role.FindStringSubmatch(headWord(cell)); m != nil && roleIn(cell) == "" {
 		return m[1]
 	}
 	return ""

@@ -3,6 +3,7 @@ package roster
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion/typed"
 )
@@ -35,7 +36,11 @@ func (h heads) newLayout(upper, cells []string) *layout {
 		return nil
 	}
 	for _, at := range l.names {
-		l.roles = append(l.roles, cmp.Or(roleIn(l.labels[at]), roleIn(cellAt(upper, at))))
+		role := roleIn(l.labels[at])
+		if len(l.names) > 1 {
+			role = cmp.Or(role, roleIn(cellAt(upper, at)))
+		}
+		l.roles = append(l.roles, role)
 	}
 	l.owners = make([]int, len(l.columns))
 	for c := Number; c < columns; c++ {
@@ -50,7 +55,7 @@ func (l *layout) findNames() {
 	served := true // the last person has a telephone's column
 	for i, c := range l.columns {
 		switch {
-		case c == noColumn && served && roleIn(l.labels[i]) != "" && l.telephoneFollows(i):
+		case c == noColumn && roleIn(l.labels[i]) != "" && (served && l.telephoneFollows(i) || l.hasTelephone(i)):
 			l.columns[i] = Name
 			fallthrough
 		case c == Name:
@@ -74,6 +79,16 @@ func (l *layout) telephoneFollows(at int) bool {
 	return next >= 0 && l.columns[at+1+next].telephone()
 }
 
+// hasTelephone reports whether a telephone's heading names the role of a column: 书记电话 for 书记.
+func (l *layout) hasTelephone(at int) bool {
+	for i, c := range l.columns {
+		if c.telephone() && roleBefore(l.labels[i]) == roleIn(l.labels[at]) {
+			return true
+		}
+	}
+	return false
+}
+
 func (l *layout) all(c column) (at []int) {
 	for i, found := range l.columns {
 		if found == c {
@@ -89,7 +104,10 @@ func (l *layout) share(c column) {
 	paired := l.pairs(at)
 	for k, i := range at {
 		before, _ := slices.BinarySearch(l.names, i+1)
-		switch {
+		role := roleBefore(l.labels[i])
+		switch named := slices.Index(l.roles, role); {
+		case role != "" && named >= 0 && !slices.Contains(l.roles[named+1:], role):
+			l.owners[i] = named
 		case paired:
 			l.owners[i] = k
 		case c.common() && (before == 0 || len(at) == 1 && before == len(l.names)):
@@ -113,19 +131,26 @@ func (l *layout) pairs(at []int) bool {
 	return leading || at[0] > l.names[len(l.names)-1]
 }
 
-// dropStrangersTelephones leaves out a person's second telephone if it follows an unknown heading, as in 姓名,
-// 电话, 家属, 电话. A reply from that number would confirm for the wrong person.
+// dropStrangersTelephones leaves out a person's second telephone if it names another role or follows an unknown
+// heading, as in 姓名, 电话, 家属, 电话. A reply from that number would confirm for the wrong person.
 func (l *layout) dropStrangersTelephones() {
 	served := map[int]bool{}
 	for i, c := range l.columns {
 		if !c.telephone() {
 			continue
 		}
-		if served[l.owners[i]] && c != Landline && l.columns[i-1] == noColumn && l.labels[i-1] != "" {
+		role := roleBefore(l.labels[i])
+		if served[l.owners[i]] && (role != "" && role != l.roles[l.owners[i]] ||
+			role == "" && c != Landline && l.columns[i-1] == noColumn && l.labels[i-1] != "") {
 			l.columns[i] = noColumn
 		}
 		served[l.owners[i]] = true
 	}
+}
+
+// hasShortNumbers reports whether a column is 短号 beside a telephone, where it mostly means an operator's group plan.
+func (l *layout) hasShortNumbers(at int) bool {
+	return strings.HasPrefix(headWord(l.labels[at]), "短号") && slices.ContainsFunc(l.columns, column.telephone)
 }
 
 // unknown lists the headings whose columns aren't read.

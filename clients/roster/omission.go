@@ -55,6 +55,8 @@ func columnName(i int) string {
 // telephoneInText finds a mobile number, or a landline's with or without its area code.
 var telephoneInText = regexp.MustCompile(`\b(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|(?:0\d{2,3}[ -]?)?[2-9]\d{6,7})\b`)
 
+var mobileInText = regexp.MustCompile(`\b1[3-9]\d{9}\b`)
+
 // date is a day written as digits alone, which is as long as a telephone number.
 var date = regexp.MustCompile(`^20\d\d[01]\d[0-3]\d$`)
 

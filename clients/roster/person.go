@@ -73,9 +73,14 @@ func (x *Person) takeTelephonesFromName() {
 
 var personalName = regexp.MustCompile(`^(\p{Han}{2,4}|\p{Han}+[·•.]\p{Han}+)$`)
 
-// namesIn returns the names in a cell if there are several. Sure is false if only blanks or line breaks part
-// them, since those also stand within one long name.
+var twoNames = regexp.MustCompile(`^(\p{Han}{2,3})[和与及](\p{Han}{2,3})$`)
+
+// namesIn returns the names in a cell if there are several. Sure is false if only blanks, line breaks or 和
+// part them, since those also stand within one long name.
 func namesIn(cell string) (names []string, sure bool) {
+	if m := twoNames.FindStringSubmatch(cell); m != nil {
+		return m[1:], false
+	}
 	for _, part := range strings.FieldsFunc(cell, Separator) {
 		words := strings.Fields(part)
 		if slices.ContainsFunc(words, func(w string) bool { return !personalName.MatchString(w) }) {
@@ -92,10 +97,16 @@ func namesIn(cell string) (names []string, sure bool) {
 // split returns one person for each name in the cell, if each telephone number has its owner.
 func (x *Person) split() []*Person {
 	names, sure := namesIn(x.Cells[Name])
-	if names == nil || x.UnitKind() != state.PersonUnit {
+	if x.UnitKind() != state.PersonUnit {
 		return []*Person{x}
 	}
 	first := cmp.Or(x.Cells[Mobile], x.Cells[Telephone])
+	if names == nil {
+		if chinese.MatchString(x.Name()) && !personalName.MatchString(x.Name()) && len(mobileInText.FindAllString(first, 2)) > 1 {
+			x.Naming = UnclearNames
+		}
+		return []*Person{x}
+	}
 	numbers, _ := typed.Telephones(first)
 	fits := len(numbers) == len(names) || sure && first == ""
 	if !fits || x.Cells[Number]+x.Cells[User]+x.Cells[Extension] != "" {

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,7 +68,7 @@ func (r *tableReader) take(row spreadsheet.Row) error {
 	if title := r.title(cells); title != "" {
 		r.endSection()
 		r.section, r.sectionUsed = spreadsheet.Row{Number: row.Number, Cells: []string{title}}, false
-	} else if r.sums(cells) {
+	} else if r.sums(cells) || isNote(cells) {
 		r.omitTelephones(row, "note")
 	} else {
 		r.add(row)
@@ -108,7 +109,21 @@ func (r *tableReader) begin(upper, cells []string) bool {
 
 // overHeads reports whether a row is the upper of two rows of headings, and no title.
 func (r *tableReader) overHeads(cells []string) bool {
-	return slices.ContainsFunc(cells, func(c string) bool { return roleIn(c) != "" || r.heads.of(c) != noColumn })
+	return slices.ContainsFunc(cells, r.isHead) && !slices.ContainsFunc(cells, holdsTelephone)
+}
+
+func (r *tableReader) isHead(cell string) bool {
+	return roleIn(cell) != "" || r.heads.of(cell) != noColumn
+}
+
+// headsTelephones reports whether a column of telephones has a heading in this row.
+func (r *tableReader) headsTelephones(cells []string) bool {
+	for i, c := range r.layout.columns {
+		if cell := cellAt(cells, i); c.telephone() && chinese.MatchString(cell) && r.isHead(cell) {
+			return true
+		}
+	}
+	return false
 }
 
 // lower recognises a second row of headings, such as 手机 and 办公电话 below 联系方式.
@@ -131,7 +146,7 @@ func (r *tableReader) repeatsHeads(cells []string) bool {
 	if name != "" && name == cellAt(r.upper, at) && slices.Equal(cells, r.upper) {
 		return true
 	}
-	again := name != "" && name == r.layout.labels[at] || r.heads[headWord(name)] == Name ||
+	again := name != "" && name == r.layout.labels[at] || r.heads[headWord(name)] == Name || r.headsTelephones(cells) ||
 		slices.ContainsFunc(cells, func(c string) bool { return strings.Contains(c, "姓") && r.heads.of(c) == Name })
 	if !again || slices.ContainsFunc(cells, holdsTelephone) {
 		return false
@@ -143,7 +158,14 @@ func (r *tableReader) repeatsHeads(cells []string) bool {
 	return r.begin(upper, cells)
 }
 
-var chinese = regexp.MustCompile(`\p{Han}`)
+var (
+	chinese       = regexp.MustCompile(`\p{Han}`)
+	numberedTitle = regexp.MustCompile(`^([一二三四五六七八九十]+、|[(（][一二三四五六七八九十]+[)）])`)
+	noteLabel     = regexp.MustCompile(`^(注|备注|说明|填表人?|制表人?|填报人|审核人?|联系电话|值班电话)\s*[:：]`)
+)
+
+// isNote recognises a row below a list by its first words, in whichever column they stand.
+func isNote(cells []string) bool { return noteLabel.MatchString(cmp.Or(cells...)) }
 
 // title gives the text of a row that has nothing else, such as 水利局 above its people, or a note below the
 // list. Such a text fills several merged columns, or is in a column where it can't be a value.
@@ -157,7 +179,8 @@ func (r *tableReader) title(cells []string) string {
 			return ""
 		}
 		text, filled = c, filled+1
-		odd = odd || i >= len(r.layout.columns) || r.layout.columns[i] == noColumn || r.layout.columns[i] == Number
+		odd = odd || i >= len(r.layout.columns) || r.layout.columns[i] == noColumn || r.layout.columns[i] == Number ||
+			numberedTitle.MatchString(c)
 	}
 	if filled > 2 || odd && filled == 1 && chinese.MatchString(text) {
 		return text

@@ -52,6 +52,9 @@ func (r *tableReader) noteUnknownHeads() {
 	}
 }
 
+// ownDigits is the length of a site's own short numbers.
+const ownDigits = 4
+
 // meant returns what a cell says for its person, or "". It names what it leaves out.
 func (r *tableReader) meant(line, i int, cell string) string {
 	l := r.layout
@@ -69,11 +72,20 @@ func (r *tableReader) meant(line, i int, cell string) string {
 	case isDitto(cell) && r.previous[i] == "":
 		r.omit("ditto_first", line, i, cell)
 		return ""
+	case isDitto(cell) && l.columns[i].telephone() && len(mobileInText.FindAllString(r.previous[i], 2)) > 1:
+		r.omit("ditto_unclear", line, i, cell)
+		return ""
 	case isDitto(cell):
 		return r.previous[i]
 	}
 	cell = typed.FromCell(cell)
-	if l.columns[i].telephone() {
+	switch c := l.columns[i]; {
+	case c == Number && len(typed.Number(cell)) > ownDigits && l.hasShortNumbers(i):
+		r.omit("short_number", line, i, cell)
+		return ""
+	case (c == Duty || c == Org || c == Department) && mobileInText.MatchString(cell):
+		r.omit("telephone_elsewhere", line, i, cell)
+	case c.telephone():
 		var short []string
 		if cell, short = typed.CutShortNumbers(cell); short != nil {
 			r.omit("short_number", line, i, strings.Join(short, " "))

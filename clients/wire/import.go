@@ -17,8 +17,8 @@ type ImportReply struct {
 // ImportOmission names a sheet, or cells of one kind in a sheet or column, that an import leaves out.
 type ImportOmission struct {
 	// Reason is sheet_hidden, sheet_without_heads, sheet_unreadable, column_unknown, column_without_head,
-	// above_heads, note, short_number, second_value, ditto_first, repeated (the person is imported from an
-	// earlier row), or more (further omissions, only counted).
+	// above_heads, note, short_number, second_value, ditto_first, ditto_unclear, telephone_elsewhere, repeated
+	// (the person is imported from an earlier row), or more (further omissions, only counted).
 	Reason  string `json:"reason"`
 	Sheet   string `json:"sheet,omitempty"`
 	Column  string `json:"column,omitempty"` // its letters
@@ -39,7 +39,8 @@ type ImportRow struct {
 	Detail  string        `json:"detail,omitempty"`
 	Warning string        `json:"warning,omitempty"` // the first of Warnings, whose detail is in Detail
 	// Warnings are emergency_number (the number's short form is an emergency number), other_site,
-	// class_unknown, zero_lost, telephone_renamed, names_split and names_unclear.
+	// class_unknown, zero_lost, telephone_renamed, names_split, names_unclear, namesake,
+	// mobile_odd and replaces.
 	Warnings []ImportWarning `json:"warnings,omitempty"`
 	// Left are the parts that another administrator must import: unit, contact, extension, groups, user.
 	Left     []string `json:"left,omitempty"`

@@ -15,6 +15,8 @@ export const zh = {
     emergency_number: '短号与紧急号码相同', other_site: '这是其他站点的号码', class_unknown: '配置中没有外线权限“{what}”，此话机将不能打外线', zero_lost: '分机号可能丢了开头的 0，请核对',
     telephone_renamed: '话机账号改变：话机须按新的账号单重新设置',
     names_split: '一格里有多个姓名，已分开，请核对电话', names_unclear: '这一格可能是多个人，现按一人导入。如是多人，请一人一行',
+    namesake: '通讯录里已有同名的人，这里会另建一人。如是同一人，请填上其号码', mobile_odd: '“{what}”不是 11 位手机号，可能打不通',
+    replaces: '这个号码原是“{what}”，其姓名和电话都将被替换',
   },
   omitted: {
     title: '以下内容不会导入，请核对有没有漏掉的人：', sheet: '工作表“{name}”', column: '{name} 列', line: '第 {n} 行', count: '等 {n} 处',
@@ -22,6 +24,7 @@ export const zh = {
     sheet_unreadable: '工作表读不出来，请打开后重新保存', column_unknown: '表头无法识别。如是人员，请把表头改为“姓名”“手机”',
     column_without_head: '这一列没有表头', above_heads: '写在表头上方', note: '按标题或备注处理，不是人员',
     short_number: '虚拟网短号无法从外线拨打，只导入长号', second_value: '同一人的这一项已有内容，只取第一个',
+    ditto_unclear: '上面有多个手机号，不知道“同上”指哪一个', telephone_elsewhere: '手机号不在电话栏，不会被拨打',
     ditto_first: '写了“同上”，但上面没有内容', repeated: '与前面的人姓名、电话相同，只导入一次', more: '其他未导入的内容',
   },
   why: {
@@ -62,6 +65,9 @@ export const en = {
     telephone_renamed: 'the telephone’s account changes: set it up by its new sheet',
     names_split: 'the cell has several names: check whose telephone is whose',
     names_unclear: 'this may be several people, and is taken as one: give each a row',
+    namesake: 'somebody else has this name: if it is the same person, add the number',
+    mobile_odd: '“{what}” is no mobile number of 11 digits',
+    replaces: 'the number was that of “{what}”, whose name and telephone are replaced',
   },
   omitted: {
     title: 'These parts are left out. Check that nobody is missing:', sheet: 'sheet “{name}”', column: 'column {name}',
@@ -71,6 +77,7 @@ export const en = {
     above_heads: 'it stands above the heads', note: 'taken as a title or a note',
     short_number: 'a short number can’t be called from outside: only the full one is imported',
     second_value: 'the person has a value for this already', ditto_first: '“ditto” with nothing above it',
+    ditto_unclear: '“ditto” below several mobiles', telephone_elsewhere: 'a mobile outside a telephone’s column isn’t called',
     repeated: 'name and telephone are those of an earlier row: imported once', more: 'further parts',
   },
   why: {
