@@ -26,23 +26,24 @@ func newShapeCollector(folders []string) *shapeCollector {
 
 // shapeCollector collects what a format's reader finds in a file.
 type shapeCollector struct {
-	ink      shapeStore
-	ranks    ranks
-	folders  []string
-	folder   uint16
-	crs      *projection.Projection // the projection that the file names
-	strange  string                 // the name of a projection that isn't supported
-	first    int                    // the first shape without a name yet
-	begun    bool                   // a shape has been begun
-	fresh    bool                   // the next part begins a new area
-	foreign  bool                   // consoles can't read the file without a conversion
-	skipped  int                    // points and objects that can't be drawn
-	deleted  int                    // objects that a shapefile's table marks as deleted
-	pictures int
-	links    int // links to other files, which aren't fetched
-	points   int
-	every    int // one in so many points is a sample
-	sample   [][2]float64
+	ink           shapeStore
+	ranks         ranks
+	folders       []string
+	folder        uint16
+	crs           *projection.Projection // the projection that the file names
+	strange       string                 // the name of a projection that isn't supported
+	first         int                    // the first shape without a name yet
+	begun         bool                   // a shape has been begun
+	fresh         bool                   // the next part begins a new area
+	foreign       bool                   // consoles can't read the file without a conversion
+	skipped       int                    // points and objects that can't be drawn
+	deleted       int                    // objects that a shapefile's table marks as deleted
+	pictures      int
+	links         int // links to other files, which aren't fetched
+	skippedBefore int // skipped, when the present object began
+	points        int
+	every         int // one in so many points is a sample
+	sample        [][2]float64
 }
 
 // point adds a point to the current line, ring or group of points.
@@ -105,7 +106,8 @@ func (p *shapeCollector) endShape(k kind) error {
 	return nil
 }
 
-// endObject names the shapes since the last object. The encoding of names is detected later.
+// endObject names the shapes since the last object, or counts it as skipped if it has none. The encoding of
+// names is detected later.
 func (p *shapeCollector) endObject(name string) {
 	if len(p.ink.shapes) > p.first {
 		if len(name) > maxName {
@@ -116,8 +118,10 @@ func (p *shapeCollector) endObject(name string) {
 		for i := p.first + 1; i < len(p.ink.shapes); i++ {
 			p.ink.shapes[i].name = uint32(len(p.ink.names))
 		}
+	} else if p.skipped == p.skippedBefore {
+		p.skipped++
 	}
-	p.first = len(p.ink.shapes)
+	p.first, p.skippedBefore = len(p.ink.shapes), p.skipped
 }
 
 // enter assigns the shapes that follow to a folder.

@@ -133,7 +133,9 @@ func (g *geojson) member(o *geometry, name string, depth int) error {
 // feature reads an object of a collection. A geometry without a feature around it has no name.
 func (g *geojson) feature() error {
 	err := g.object(1)
-	g.endObject("")
+	if len(g.ink.shapes) > g.first {
+		g.endObject("")
+	}
 	return err
 }
 

@@ -49,7 +49,9 @@ func readShapefile(r io.Reader, p *shapeCollector, names *table) error {
 		if err != nil {
 			return explainShapefile(err, binary.BigEndian.Uint32(record[:]))
 		}
-		p.endObject(name)
+		if !deleted {
+			p.endObject(name)
+		}
 	}
 }
 
