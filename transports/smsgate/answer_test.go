@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
 	"github.com/guantong-net/guantong/testbed/outside"
 	"github.com/guantong-net/guantong/transports/web"
 )
@@ -44,5 +45,22 @@ func TestAnAnswerIsReadAtAnyStatusAndInAnyForm(t *testing.T) {
 			t.Errorf("%d %s: %v, want %s with %q", c.status, c.body, err, c.reason, c.words)
 		}
 		operator.Close()
+	}
+}
+
+func TestOneRefusedNumberDoesNotMakeTheGatewayDown(t *testing.T) {
+	operator := outside.NewSMSGateway(func(x outside.Text) string { return x.Text })
+	defer operator.Close()
+	var s Settings
+	must(0, yamlfile.Decode([]byte(operator.Settings("sms", must(outside.TokenFile(t.TempDir())))), &s))
+	g := start(t, s, nil)
+	for _, c := range []struct {
+		to, answer string
+		up         bool
+	}{{"1", "ok", true}, {"2", "no", true}, {"2", "no", true}, {"3", "no", true}, {"4", "no", false}, {"1", "ok", true}} {
+		err := g.Send(t.Context(), notify.Text{To: c.to, Text: c.answer})
+		if (err == nil) != (c.answer == "ok") || g.State().Up != c.up {
+			t.Errorf("%+v: %v, %+v", c, err, g.State())
+		}
 	}
 }

@@ -28,12 +28,13 @@ type Deps struct {
 // Gateway is a notify.Texter, a transports.Gateway, and the http.Handler for the operator's callbacks.
 type Gateway struct {
 	web.Link
-	cfg     Settings
-	d       Deps
-	secret  string
-	rate    *rate.Limiter
-	door    *web.Door // nil: no callbacks
-	reports reports
+	cfg      Settings
+	d        Deps
+	secret   string
+	rate     *rate.Limiter
+	door     *web.Door // nil: no callbacks
+	reports  reports
+	refusals refusals
 }
 
 // New reads the gateway's secrets.
@@ -75,7 +76,11 @@ func (g *Gateway) Send(ctx context.Context, t notify.Text) error {
 	header, body := g.request(t)
 	answer, err := g.Client.Post(ctx, header, body)
 	id, err := g.accepted(answer, err, t.ID.String())
-	g.Sent(ctx, err)
+	if g.refusals.ofOneNumber(t.To, err, time.Now()) {
+		g.Refused("a message", err)
+	} else {
+		g.Sent(ctx, err)
+	}
 	if err == nil && t.Delivered != nil && g.door != nil && id != "" {
 		g.reports.expect(id, t.Delivered)
 	}

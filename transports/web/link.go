@@ -5,8 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -46,19 +48,23 @@ func (l Link) Post(ctx context.Context, header http.Header, body []byte) error {
 }
 
 // refusalIn finds a refusal in the body of an answer, where many services put it even with status 200. A field
-// "code" says nothing, because its value for success differs between them.
+// "code" counts only if it repeats an error of HTTP, because its value for success differs between them.
 func refusalIn(body []byte) (words string, refused bool) {
 	text, _ := typed.Text(body)
 	var answer struct {
-		Errcode, Success, OK json.RawMessage
-		Errmsg, Msg, Message string
+		Errcode, Code, Status, Success, OK json.RawMessage
+		Errmsg, Msg, Message               string
 	}
 	_ = json.Unmarshal([]byte(text), &answer) // other answers leave the fields empty
 	words = cmp.Or(answer.Errmsg, answer.Msg, answer.Message)
-	if code := strings.Trim(string(answer.Errcode), `"`); strings.Trim(code, "0") != "" && code != "null" {
+	value := func(field json.RawMessage) string { return strings.ToLower(strings.Trim(string(field), `"`)) }
+	if code := value(answer.Errcode); strings.Trim(code, "0") != "" && code != "null" {
 		return "errcode " + code + " " + words, true
 	}
-	return words, string(answer.Success) == "false" || string(answer.OK) == "false"
+	if code, _ := strconv.Atoi(value(answer.Code)); code >= 400 && code < 600 {
+		return fmt.Sprint("code ", code, " ", words), true
+	}
+	return words, value(answer.Success) == "false" || value(answer.OK) == "false" || value(answer.Status) == "error"
 }
 
 // Sent shows the result of one message, unless its sender has given up.

@@ -69,6 +69,9 @@ func TestARefusalInTheBodyIsAFailure(t *testing.T) {
 		`{"errcode":40008,"errmsg":"invalid message type"}`: "errcode 40008 invalid message type",
 		`{"success":false,"msg":"签名错误"}`:                    "签名错误",
 		`{"errcode":0,"errmsg":"ok"}`:                       "",
+		`{"code":500,"msg":"失败"}`:                           "code 500 失败",
+		`{"status":"error","msg":"超时"}`:                     "超时",
+		`{"success":"false","msg":"无权"}`:                    "无权",
 		`{"code":200}`:                                      "",
 		"ok":                                                "",
 	} {
