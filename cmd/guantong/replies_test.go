@@ -54,6 +54,8 @@ func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
 	awaitText(t, b, strip, "会商室电话【短信 +8613900001111 未鉴权】收到，后山村有3人被困")
 	awaitText(t, b, strip, "陌生号码【短信 13700002222 未鉴权】救命 我家进水了")
 	awaitText(t, b, `[data-testid="urgent-news"]`, "救命")
+	awaitText(t, b, `[data-testid="outside-count"]`, "2 条")
+	awaitText(t, b, strip+":first-of-type", "3人被困")
 	o.check(b.Click(ctx, "outside-read"))
 	o.check(b.Until(ctx, `document.querySelectorAll('`+strip+`').length === 1`))
 	o.says("/messages", `"read_by":"admin"`)
@@ -63,7 +65,7 @@ func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
 		o.check(o.admin.Call(ctx, http.MethodPost, "/messages", later, nil))
 	}
 	o.check(b.Open(ctx, "https://"+o.node.HTTP))
-	awaitText(t, b, strip, "3人被困")
+	awaitText(t, b, strip, "救命")
 	openLargeScreen(t, b, o.node)
-	awaitText(t, b, "body", "短信无人查看：会商室电话")
+	awaitText(t, b, "body", "短信无人查看：陌生号码")
 }

@@ -109,7 +109,10 @@ export const zh = {
     title: '叫应规则', name: '规则', goal: '呼叫到', unread_s: '未读多久后呼叫', read_s: '已读多久后呼叫', again_s: '重呼间隔', overdue_s: '多久后超时上报', rounds: '最多轮数',
     where: '时间为“分:秒”。哪些级别、哪些职务适用哪条规则，由运维在服务器配置中设定。替补和上级在“管理 / 人员与终端”中填写。',
   },
-  outside: { title: '短信和北斗来信', stranger: '陌生号码', gathered: '{name}（{n} 条）', read: '已看到' },
+  outside: {
+    title: '短信和北斗来信', stranger: '陌生号码', gathered: '{name}（{n} 条）', read: '已看到', unread: '{n} 条来信未查看，请逐条看完',
+    in_exercise: '演练期间收到，可能是真实险情，请核实',
+  },
   list: { new: '发起叫应', title: '事由', text: '要求（可不填）', start: '开始叫应' },
   gateway: {
     kind: {
@@ -271,7 +274,10 @@ export const en: typeof zh = {
     rounds: 'Rounds',
     where: "Times are minutes:seconds. The server's configuration says which colours and duties have which rule. Deputies and superiors are set under Admin.",
   },
-  outside: { title: 'Texts from outside', stranger: 'Unknown number', gathered: '{name} ({n} texts)', read: 'Seen' },
+  outside: {
+    title: 'Texts from outside', stranger: 'Unknown number', gathered: '{name} ({n} texts)', read: 'Seen',
+    unread: '{n} texts are unread', in_exercise: 'Came during an exercise, and may be real: check it',
+  },
   list: { new: 'New call list', title: 'Subject', text: 'What to do (optional)', start: 'Start calling' },
   gateway: {
     kind: {

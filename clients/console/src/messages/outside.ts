@@ -11,6 +11,15 @@ import { useMessages } from './store'
 
 const SOUND_EVERY_MS = 10_000
 
+/** Words of distress. They only decide the order: every text is shown. */
+const DISTRESS = /救|困|埋|伤|死|淹|塌|失联|进水|危险|着火|sos|help/i
+
+/** Likely calls for help come first, then people of the address book, and of each the one who has waited longest. */
+export function byNeed(a: Message, b: Message): number {
+  const need = (m: Message) => (DISTRESS.test(m.text) ? 2 : 0) + (m.outside?.name ? 1 : 0)
+  return need(b) - need(a) || a.at - b.at
+}
+
 /** The texts from outside that no dispatcher has read. They concern every dispatcher, whatever their position. */
 export const useOutside = defineStore('outside', () => {
   const [record, session, messages, voice] = [useRecord(), useSession(), useMessages(), useVoice()]
@@ -21,7 +30,7 @@ export const useOutside = defineStore('outside', () => {
   const unread = computed(() => {
     if (!session.has('talk_anywhere')) return []
     const held = [...messages.held.values()].filter((m) => !record.messages.has(m.id))
-    return [...record.messages.values(), ...held].filter(waits).sort((a, b) => b.at - a.at)
+    return [...record.messages.values(), ...held].filter(waits).sort(byNeed)
   })
 
   function senderOf({ outside }: Message): string {
