@@ -113,8 +113,11 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	s.callsForARealList()
 
 	s.call("POST", "/orders", map[string]any{"groups": []fusion.Number{everybody}, "text": "立即撤离"}, nil)
+	awaitText(t, s.phone, testID("own-warning")+" "+testID("emergency"), "紧急")
 	s.click(s.phone, "confirm")
 	awaitText(t, s.phone, testID("urgent")+" "+testID("drill"), "演练")
+	awaitText(t, s.phone, testID("urgent")+" "+testID("emergency"), "紧急")
+	awaitText(t, s.phone, testID("urgent")+" "+testID("ptt"), "对 指挥一组")
 	s.call("POST", "/warnings", notify.WarningDraft{Hazard: "11B01", Colour: warning.Blue, Audience: state.Audience{
 		Units: []fusion.Number{10801}, NamedOnly: true,
 	}}, nil)

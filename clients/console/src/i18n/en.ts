@@ -129,7 +129,7 @@ const en: Texts<typeof zh> = {
     title: 'Emergency alerts', raised: 'Alert at {at}', place: 'at {place}', no_place: 'place unknown', last_place: 'last at {place} ({at})',
     show_place: 'Show it on the picture of places', acked: 'acknowledged by {by} {at} {pos}', ack: 'Acknowledge as {name}', clear: 'Clear',
     clear_sure: 'Clear the emergency of {who}? It then goes from every desk.', talk: 'Talk to group',
-    stage2: 'nobody for half a minute: calling the duty phone', stage3: 'nobody for over a minute: act now', way: 'called up: {sites}',
+    stage2: 'nobody for half a minute: the duty phone was tried', stage3: 'nobody for over a minute: act now', way: 'called up: {sites}',
     no_answer: ' (no answer)', person_of: '{person} of {site}', state: { raised: 'not acknowledged', acknowledged: 'acknowledged', cleared: 'cleared' },
   },
   calls: {

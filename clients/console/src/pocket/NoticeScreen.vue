@@ -4,7 +4,7 @@ import { stamp } from '../ui/time'
 import { lifts, tint } from '../warnings/own'
 import type { OwnNotice } from '../warnings/types'
 import { useAsked } from './asked'
-import TalkKey from './TalkKey.vue'
+import UrgentKeys from './UrgentKeys.vue'
 import { words } from './words'
 import DrillMark from './DrillMark.vue'
 
@@ -30,6 +30,6 @@ const minute = (ms: number) => stamp(ms).slice(0, -3)
       <p>{{ notice.issuer }} {{ minute(notice.at) }}<template v-if="notice.ends"> · {{ words.notice.until(minute(notice.ends)) }}</template></p>
     </div>
     <button class="confirm" data-testid="confirm" @click="emit('done')">{{ asks && !lifts(notice) ? words.notice.confirm : words.urgent.seen }}</button>
-    <TalkKey slim />
+    <UrgentKeys />
   </section>
 </template>

@@ -67,7 +67,8 @@ const worst = computed(() => able.limits.find((l) => l === 'certificate' || l.st
       <span :class="link.up ? 'good' : 'bad'" data-testid="media-state" :data-connected="link.up && voice.connected">● {{ net }}</span>
       <b v-if="feed.exercise" class="drill" data-testid="exercise">{{ words.urgent.drill }}</b>
       <button v-if="asked.warnings.length" class="in-force" :class="tint(asked.warnings[0])" data-testid="in-force" @click="reading = 0">
-        <DrillMark :drill="!!asked.warnings[0].exercise" />{{ words.notice.in_force(asked.warnings.length) }}
+        <DrillMark :drill="!!asked.warnings[0].exercise" />
+        {{ words.notice.in_force(asked.warnings.filter((w) => w.exercise === asked.warnings[0].exercise).length) }}
       </button>
       <button data-testid="outbox" :class="{ warn: outbox.waiting.length, bad: outbox.stuck.length }" :data-waiting="outbox.waiting.length" @click="box = true">
         {{ outbox.stuck.length ? words.box.stuck(outbox.stuck.length) : outbox.waiting.length ? words.box.waits(outbox.waiting.length) : words.box.all }}

@@ -3,6 +3,7 @@ import { computed, onBeforeUnmount, watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { local } from '../ui/time'
 import { useVoice } from '../voice/store'
+import { useFeed } from './feed'
 import { tapped } from './hand'
 import { useRadio } from './radio'
 import { causeOf, words } from './words'
@@ -11,6 +12,7 @@ import { causeOf, words } from './words'
 defineProps<{ slim?: boolean }>()
 const floor = useFloor()
 const voice = useVoice()
+const feed = useFeed()
 const radio = useRadio()
 const v = floor.view
 const emergency = computed(() => floor.emergencyTalks.has(radio.main ?? ''))
@@ -75,5 +77,6 @@ watch(() => v.state, (now, before) => {
     <b>{{ word }}</b>
     <small v-if="below">{{ below }}</small>
     <small v-else-if="v.state === 'granted' && v.hearing > 0">{{ words.talk.hear(v.hearing) }}</small>
+    <small v-else-if="slim && radio.group">{{ words.talk.to(feed.nameOf(radio.group)) }}</small>
   </button>
 </template>

@@ -9,7 +9,7 @@ import { useFeed } from './feed'
 import NoticeScreen from './NoticeScreen.vue'
 import { useNotices } from './notices'
 import { usePlace } from './place'
-import TalkKey from './TalkKey.vue'
+import UrgentKeys from './UrgentKeys.vue'
 import { words } from './words'
 import DrillMark from './DrillMark.vue'
 
@@ -57,6 +57,6 @@ watch(() => asked.list[0]?.id, (id, _, stopped) => {
       <p v-if="away" data-testid="missing">{{ words.urgent.who }}{{ away }}</p>
     </div>
     <button class="confirm" data-testid="confirm" @click="asked.confirm(u)">{{ button }}</button>
-    <TalkKey slim />
+    <UrgentKeys />
   </section>
 </template>
