@@ -24,9 +24,11 @@ func (c *change) raiseAlert(a Alert) error {
 		return err
 	}
 	site, _ := kv.Get[Site](c, tSite.Key())
-	a.Exercise = cmp.Or(a.Exercise, site.Exercise)
 	if a.Raised <= 0 {
 		a.Raised = c.at()
+	}
+	if !c.pressedBeforeExercise(a) {
+		a.Exercise = cmp.Or(a.Exercise, site.Exercise)
 	}
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise}
@@ -40,6 +42,15 @@ func (c *change) raiseAlert(a Alert) error {
 	c.object = true
 	c.openAlert(raised)
 	return nil
+}
+
+// pressedBeforeExercise reports whether an alert waited for a network while an exercise began. It is real.
+func (c *change) pressedBeforeExercise(a Alert) bool {
+	if !c.gathers() || a.Came == 0 {
+		return false
+	}
+	x, _ := exerciseNow(c)
+	return a.Raised < x.Began
 }
 
 func (c *change) openAlert(a Alert) {

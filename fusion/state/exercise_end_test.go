@@ -71,3 +71,14 @@ func TestEntriesAreAsRealAsTheirSubject(t *testing.T) {
 		t.Errorf("a late note about the exercise's incident has the mark %q", got)
 	}
 }
+
+func TestAnAlertThatWasPressedBeforeAnExerciseBeganIsReal(t *testing.T) {
+	s, id, _ := exercising(t, state.ClusterVersion)
+	began := must[state.Exercise](t)(s.view().Exercise(id)).Began
+	for pressed, mark := range map[state.Millis]string{began - 1: "", began: "防汛"} {
+		raised := s.do(command.AlertRaise, state.Alert{Unit: 10001, Raised: pressed, Came: began})
+		if a := must[state.Alert](t)(s.view().Alert(raised)); a.Exercise != mark {
+			t.Errorf("pressed %d ms after the beginning: marked %q", pressed-began, a.Exercise)
+		}
+	}
+}

@@ -34,8 +34,8 @@ func ReserveUseOf(cmd command.Command) ReserveUse {
 		command.MemberDelete, command.PeerCut, command.PeerHeard, command.PeerFollow, command.SituationLinkRevoke,
 		command.Expire, command.EventsTrim, command.RelayForwarded:
 		return WholeReserve
-	case command.UserSet:
-		return reserveIf(cmd, func(x UserChange) bool { return x.User.Disabled })
+	case command.UserSet: // a new password ends the user's phones and sessions
+		return reserveIf(cmd, func(x UserChange) bool { return x.User.Disabled || x.Secret != nil && x.User.Revision != 0 })
 	case command.UnitSet:
 		return reserveIf(cmd, func(u Unit) bool { return u.Revoked })
 	case command.RollCallSet:
