@@ -141,6 +141,9 @@ func (s *Server) getNotice(r *http.Request, id fusion.ID) (any, error) {
 		if x, err = noticeInfo(v, id); err == nil {
 			x.Silent, err = s.silentSites(v, x.Notice, links)
 		}
+		if err == nil {
+			x.Foreign, err = v.ForeignMembers(x.Notice)
+		}
 		if err == nil && s.answersAreDue(x.Notice) {
 			x.Unlisted, err = v.UnlistedSites(id)
 		}

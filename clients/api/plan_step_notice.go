@@ -10,15 +10,20 @@ import (
 )
 
 // callList has people called until each has confirmed (叫应). With a deadline, their superiors are told after it.
+// The step also waits for people of other sites, and its delivery names them as not called.
 func (w *stepWork) callList() error {
-	if len(w.units) == 0 {
+	own, err := view(w.s, func(v *state.View) ([]fusion.Number, error) { return v.OwnUnits(w.units) })
+	if err != nil {
+		return err
+	}
+	if len(own) == 0 {
 		return errNobody
 	}
-	d := notify.CallListDraft{Title: w.step.Step.Title, Text: w.text, Audience: state.Audience{Units: w.units}}
+	d := notify.CallListDraft{Title: w.step.Step.Title, Text: w.text, Audience: state.Audience{Units: own}}
 	if within := w.step.Step.Within; within > 0 {
 		d.Rule = &state.CallRule{Overdue: within}
 	}
-	err := w.addNotice(func(x notify.Writer) (state.Notice, error) { return x.CallList(d) })
+	err = w.addNotice(func(x notify.Writer) (state.Notice, error) { return x.CallList(d) })
 	if err == nil {
 		w.ask(w.units)
 	}

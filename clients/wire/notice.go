@@ -16,6 +16,8 @@ type NoticeInfo struct {
 	Silent  []SilentSite         `json:"silent,omitempty"` // Tally lacks their people
 	// Unlisted are sites that count unreached people, whose names are overdue. Lists leave it out.
 	Unlisted []state.SiteTally `json:"unlisted,omitempty"`
+	// Foreign are members at other sites of the groups that it names. It doesn't reach them. Lists leave it out.
+	Foreign []state.Unit `json:"foreign,omitempty"`
 }
 
 // SilentSite is a site at any depth below that was sent a notice, and hasn't said that it has it.

@@ -266,3 +266,14 @@ func TestAHundredMessagesReadTheirLargeGroupOnce(t *testing.T) {
 		t.Errorf("%d queries; one for each member and ten for each message are %d", s.queries, most)
 	}
 }
+
+func TestAStepsCallListNamesSomebodyAtAnotherSite(t *testing.T) {
+	step := state.RunStep{State: state.StepAsked, Step: state.Step{Kind: state.CallStep}}
+	step.Result.Asked = []state.Asked{{Number: 20001, Name: "镇长"}}
+	nobody := func(fusion.Number) (e presence.Entry) { return e }
+	got, err := delivery.NewReader(state.NewView(newSite(t)), delivery.Live{Presence: nobody}).Steps([]state.RunStep{step})
+	if err != nil {
+		t.Fatal(err)
+	}
+	is(t, got[0], "unreachable false {1 0 0 0 0} 20001:other_site")
+}

@@ -81,6 +81,8 @@ func (l *list) addAsked(s state.RunStep) {
 			l.note(a.Number, progress{state: Confirmed})
 		case p.state == Confirmed && s.Step.Kind == state.TaskStep:
 			l.people[a.Number] = progress{state: Delivered}
+		case !listed && s.Step.Kind == state.CallStep && l.foreign(a.Number):
+			l.note(a.Number, unreachable(OtherSite))
 		case !listed && l.person(a.Number).obstacle != "":
 			l.note(a.Number, unreachable(l.person(a.Number).obstacle))
 		case !listed:

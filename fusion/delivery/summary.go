@@ -32,6 +32,7 @@ const (
 	NoMembers     Reason = "no_members" // nobody else is in the group
 	NoAnswer      Reason = "no_answer"  // texts or calls were tried in vain
 	NoReceipt     Reason = "no_receipt" // another site's person hasn't answered
+	OtherSite     Reason = "other_site" // only the person's own site can text and call
 	NotWarned     Reason = "not_warned" // the warning's own list says why
 	Missing       Reason = "missing"    // a plan's step couldn't find or use what it names
 )
@@ -65,7 +66,7 @@ func (r Reason) advice() Advice {
 		return Call
 	case OnlyRadio:
 		return UseRadio
-	case NoReceipt:
+	case NoReceipt, OtherSite:
 		return CallSite
 	case Missing:
 		return CheckPlan

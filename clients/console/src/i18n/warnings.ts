@@ -11,7 +11,7 @@ export const zh = {
   covered: '替补已确认', awaited: '待确认', no_place: '未登记地区', undivided: '（未细分）', off_map: '{n} 个地区没有位置，只列在表中。上传带地名的底图后即可显示。',
   site_got: '收到时间', outlets: '通话组播报和对外发布', no_outlets: '没有播报，也没有对外发布',
   progress: '状态', contact: '去联系', system: '系统', whole_site: '{name}（整个站点）', part: { sites: '站点', outlets: '渠道' },
-  unlisted: '{n} 人未送达，名单还没有传来',
+  unlisted: '{n} 人未送达，名单还没有传来', foreign: '属于其他站点，本站不会通知',
   sites_silent: '{names} 还没有收到预警，请用电话或电台通知', without_silent: '另有 {n} 个站点没有回音，那里的人员未计入',
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话', not_called: '只能电话通知，但按规则不自动呼叫',
@@ -22,7 +22,7 @@ export const zh = {
   advice: {
     no_address: '请派人上门，并补登号码', offline: '请用电台呼叫或派人上门', no_gateway: '请用自己的手机联系', not_called: '请人工打电话',
     text_failed: '请打电话，并核对号码', gateway_down: '请打电话，或用自己的手机发短信', call_failed: '请用自己的手机联系', no_answer: '请找其身边的人或派人上门',
-    unlisted: '请用电话或电台向其值班室核实',
+    unlisted: '请用电话或电台向其值班室核实', foreign: '请电话通知该站点值班室',
     site: '请用电话或电台通知其值班室，并请其转告下级', outlet: '请电话通知对方值班员', radio: '请在该通话组里口头播报',
   },
   failure: {
@@ -155,7 +155,7 @@ export const en: typeof zh = {
   off_map: '{n} places have no position and are only in the list. A map layer with their names shows them.',
   site_got: 'Got it at', outlets: 'Announcements and outlets', no_outlets: 'None',
   progress: 'State', contact: 'Contact', system: 'System', whole_site: '{name} (the whole site)', part: { sites: 'Sites', outlets: 'Outlets' },
-  unlisted: '{n} not reached, and the names have not come',
+  unlisted: '{n} not reached, and the names have not come', foreign: 'at another site, and not told from here',
   sites_silent: '{names} has not got the warning. Use the telephone or the radio',
   without_silent: 'The people of {n} silent sites are not counted',
   unreached: {
@@ -168,7 +168,7 @@ export const en: typeof zh = {
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody', no_gateway: 'Use your own mobile',
     not_called: 'Call them yourself', text_failed: 'Call them, and check the number', gateway_down: 'Call them, or text from your own mobile',
     call_failed: 'Use your own mobile', no_answer: 'Call somebody nearby, or send somebody',
-    unlisted: 'Ask its duty room by telephone or radio',
+    unlisted: 'Ask its duty room by telephone or radio', foreign: 'Telephone the duty room of that site',
     site: 'Tell its duty room by telephone or radio, and have it tell the sites below', outlet: 'Call its duty officer',
     radio: 'Say it in the group yourself',
   },

@@ -9,7 +9,7 @@ import { useReading } from './reading'
 import { keyOf, settled, type Filter } from './recipients'
 import { useWarnings } from './store'
 import type { Notice, NoticeInfo, Recipient } from './types'
-import { unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
+import { foreignMember, unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
 
 /** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
 const props = defineProps<{ notice: Notice }>()
@@ -30,8 +30,13 @@ const sites = computed(() => [
   ...silent.value.map(stateOfSite),
 ])
 const unreachedSites = computed(() => silent.value.filter((s) => s.reason).map(unreachedSite))
+const foreign = computed(() => (info.value?.foreign ?? []).map(foreignMember))
+const everybody = computed(() => {
+  const listed = deliveryOf(tally.value)
+  return { ...listed, unreachable: (listed.unreachable ?? 0) + foreign.value.length }
+})
 const unreachedPeople = computed(() => [
-  ...(info.value?.unlisted ?? []).map(unlistedSite), ...people.value.map(unreachedPerson),
+  ...foreign.value, ...(info.value?.unlisted ?? []).map(unlistedSite), ...people.value.map(unreachedPerson),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
@@ -48,9 +53,9 @@ const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key &
       <h3>{{ $t('warnings.part.outlets') }}</h3>
       <DeliverySummary :tally="tallyOf(outlets.map(stateOfOutlet))" :unreached="unreachedOutlets" />
     </section>
-    <section v-if="tally.listed" data-testid="delivery-people">
+    <section v-if="tally.listed || foreign.length" data-testid="delivery-people">
       <h3>{{ $t('warnings.tab.people') }}</h3>
-      <DeliverySummary :tally="deliveryOf(tally)" :unreached="unreachedPeople" :needs-confirmation="tally.to_call > 0">
+      <DeliverySummary :tally="everybody" :unreached="unreachedPeople" :needs-confirmation="tally.to_call > 0">
         <template #action="{ who }">
           <button v-if="warnings.writes && ours(who)" class="small" @click="emit('open', ours(who)!)">
             {{ $t('warnings.contact') }}

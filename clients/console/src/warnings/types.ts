@@ -44,6 +44,7 @@ export interface SilentSite { site: number; name: string; reason?: string }
 export interface Gaps { notice: ID; silent?: SilentSite[]; outlets?: Attempt[] }
 export interface NoticeInfo extends Notice {
   tally: Tally; sites?: SiteTally[]; outlets?: Attempt[]; silent?: SilentSite[]; unlisted?: SiteTally[]
+  foreign?: { number: number; name: string }[]
 }
 export interface Progress { notice: ID; tally: Tally; recipients?: Recipient[] }
 

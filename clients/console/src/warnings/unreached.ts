@@ -37,3 +37,8 @@ export const unlistedSite = (s: SiteTally): Unreached => ({
 export const unreachedOutlet = (o: Attempt): Unreached => ({
   key: `${o.means}-${o.via}`, name: meansOf(o), reason: failureOf(o), advice: word('advice', o.means),
 })
+
+/** A member of a named group who belongs to another site. */
+export const foreignMember = (u: { number: number; name: string }): Unreached => ({
+  key: u.number, name: u.name, reason: t('warnings.foreign'), advice: t('warnings.advice.foreign'),
+})
