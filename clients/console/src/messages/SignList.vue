@@ -29,7 +29,9 @@ function urge() {
 
 <template>
   <div v-if="all.length" class="signs" data-testid="sign-list">
-    <b :class="deliveries.summaries.get(message.id)?.done ? 'good' : 'warn'">{{ $t('messages.signed_of', { n: all.length - missing.length, all: all.length }) }}</b>
+    <b :class="deliveries.summaries.get(message.id)?.done ? 'good' : 'warn'">
+      {{ $t('messages.signed_of', { n: all.length - missing.length, all: all.length }) }}
+    </b>
     <button v-if="missing.length" class="small" data-testid="sign-urge" @click="urge">{{ $t('messages.urge', { n: missing.length }) }}</button>
     <p v-if="open && missing.length" data-testid="sign-missing">{{ $t('messages.not_signed', { names: missing.map(record.nameOf).join('、') }) }}</p>
   </div>

@@ -9,5 +9,8 @@ const session = useSession()
 <template><b v-if="!mark && session.site?.exercise" class="real" data-testid="real">{{ $t('exercise.real') }}</b></template>
 
 <style scoped>
-.real { flex: none; padding: 0 .45em; border: 2px solid var(--alarm); border-radius: .3em; background: var(--alarm-ink); color: var(--alarm); white-space: nowrap; }
+.real {
+  flex: none; padding: 0 .45em; border: 2px solid var(--alarm); border-radius: .3em;
+  background: var(--alarm-ink); color: var(--alarm); white-space: nowrap;
+}
 </style>

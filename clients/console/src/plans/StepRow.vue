@@ -104,7 +104,10 @@ const follow = (id: string) => attempt(() => warnings.show(id, kind.value !== 'w
           <button v-if="!run.ended" class="small" data-testid="step-amend" @click="$emit('amend')">{{ $t('plans.amend') }}</button>
         </template>
         <button v-else-if="step.state !== 'asked' && repeats" class="small" data-testid="step-repeat" @click="repeat">{{ $t('plans.repeat') }}</button>
-        <button v-if="(trouble && step.state === 'failed') || step.state === 'waiting' || step.state === 'asked'" class="small" data-testid="step-skip" @click="act('skip')">
+        <button
+          v-if="(trouble && step.state === 'failed') || step.state === 'waiting' || step.state === 'asked'"
+          class="small" data-testid="step-skip" @click="act('skip')"
+        >
           {{ $t('plans.skip') }}
         </button>
       </template>

@@ -4,12 +4,14 @@ import { useFloor } from '../floor/store'
 import { play, replay, stop } from '../journal/player'
 import { span, stamp } from '../ui/time'
 import { useVoice } from '../voice/store'
+import { useAccount } from './account'
 import EmergencyKey from './EmergencyKey.vue'
 import { useFeed } from './feed'
 import GroupChoice from './GroupChoice.vue'
 import { useRadio } from './radio'
 import { words } from './words'
 
+const account = useAccount()
 const radio = useRadio()
 const feed = useFeed()
 const floor = useFloor()
@@ -53,7 +55,7 @@ function say() {
       </template>
       <b v-else-if="floor.view.state === 'granted'">{{ words.write.me }}</b>
       <span v-else-if="refused" class="bad">{{ words.cause[refused] ?? words.cause_other(refused) }}</span>
-      <span v-else-if="feed.loaded && !feed.list.length" class="bad">{{ words.groups.none }}</span>
+      <span v-else-if="feed.loaded && !feed.list.length && !account.disabled" class="bad">{{ words.groups.none }}</span>
       <span v-else class="dim">{{ words.talk.quiet }}</span>
     </div>
     <button v-if="radio.answer && radio.answer.group !== radio.group" class="wide on" data-testid="answer" @click="radio.choose(radio.answer.group)">

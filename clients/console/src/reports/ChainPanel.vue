@@ -88,7 +88,10 @@ async function merge(other: Chain): Promise<void> {
         </small>
       </div>
       <template v-if="duty.writes && !chain?.merged_into">
-        <button v-if="open" :class="{ primary: due?.what === 'phone' || (pending && isCutOff(pending)) }" data-testid="report-phoned" @click="dialog = 'phoned'">
+        <button
+          v-if="open" :class="{ primary: due?.what === 'phone' || (pending && isCutOff(pending)) }"
+          data-testid="report-phoned" @click="dialog = 'phoned'"
+        >
           {{ $t('reports.phoned') }}
         </button>
         <template v-if="!draft">

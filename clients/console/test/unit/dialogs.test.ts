@@ -17,7 +17,7 @@ afterEach(() => hide())
 
 describe('the dialog that closes an alert', () => {
   const put = async (id: string, state: Alert['state']) => {
-    useRecord().alerts.set(id, { id, unit: 10002, state, raised: 1, stage: 1 } as Alert)
+    useRecord().alerts.set(id, { id, unit: 10002, state, raised: 1, stage: 1 })
     await nextTick()
   }
   beforeEach(async () => {
