@@ -39,7 +39,7 @@ it('follows a list until it is checked, and names each mistake in its row', asyn
   const input = at('import-file') as HTMLInputElement
   Object.defineProperty(input, 'files', { value: [new File(['x'], '名单.xlsx')] })
   input.dispatchEvent(new Event('change'))
-  await vi.waitFor(() => expect(at('import-state').textContent).toContain('已读 3 行，已检查 1 行'))
+  await vi.waitFor(() => expect(at('import-state').textContent).toContain('已读 3 条，已检查 1 条'))
   await becomes({ state: 'checked', done: 3, errors: 2, warned: 1 })
   await vi.waitFor(() => expect(at('import-preview').textContent).toContain('没有通话组“巡堤组”'))
   expect(at('import-preview').textContent).toContain('与第 3 行重复')
