@@ -201,6 +201,11 @@ func (s *Server) Addr(network string) net.Addr {
 func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	for _, t := range s.trunks {
+		if !t.needsNames() {
+			t.resolve(ctx) // otherwise its first call could be taken for a stranger's
+		}
+	}
 	failed := make(chan error, 3)
 	tp := s.ua.TransportLayer()
 	if s.udp != nil {

@@ -122,6 +122,15 @@ func (t *trunk) resolve(ctx context.Context) {
 	t.s.expectTrunks()
 }
 
+// needsNames reports whether one of the hosts is a name, which may take long to look up.
+func (t *trunk) needsNames() bool {
+	return slices.ContainsFunc(t.cfg.Hosts, func(h string) bool {
+		host, _ := splitHost(h, 0)
+		_, err := netip.ParseAddr(host)
+		return err != nil
+	})
+}
+
 func (t *trunk) lookUp(ctx context.Context, host string) ([]netip.Addr, error) {
 	if a, err := netip.ParseAddr(host); err == nil {
 		return []netip.Addr{a}, nil
