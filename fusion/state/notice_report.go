@@ -153,7 +153,12 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 			err = l.takeTally(t)
 		}
 	}
+	// An earlier release counts a deputy's own confirmation for the person, although nobody asked the deputy.
+	doubtful := c.comparesReleases() && releaseOf(c, o.Origin).Version < ObstaclesSince
 	for _, r := range x.Recipients {
+		if doubtful {
+			r.Covered = 0
+		}
 		if speaksFor(r.Site) && err == nil {
 			err = l.takeRecipient(r)
 		}

@@ -125,3 +125,20 @@ func TestMoreOlderSitesThanShareOneGroupAllGetTheFlashMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOlderSitesWordThatADeputyCoversSomebodyIsNotBelieved(t *testing.T) {
+	for version, believed := range map[uint32]bool{9: false, state.ClusterVersion: true} {
+		county, town := withOlderSite(t, 9)
+		if version > 9 {
+			town.upgrade()
+		}
+		id := county.warn(rainstorm(warning.Alert, "a", 0))
+		exchange(county, town)
+		town.enlist(id, 1)
+		town.find(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: state.FoundCovered})
+		spreadEvidence(county, town)
+		if r := county.evidence(id)[0]; (r.Covered != 0) != believed {
+			t.Errorf("from version %d: %+v", version, r)
+		}
+	}
+}
