@@ -39,7 +39,7 @@ func (n *night) callList() error {
 		return err
 	}
 	a := Action{Tag: tag, What: "starts a call list", Meant: parties(tag, from, people)}
-	n.sent(from, a, func(l *Look) error { return n.readNotice(l, from, id) }, noticeView(id))
+	n.sent(from, a, func(l *Look) error { return n.readNotice(l, from, id) }, callListView(id))
 	return nil
 }
 

@@ -69,7 +69,10 @@
   async function open(view, tag) {
     const element = () => [one(view.element)].find((e) => e?.textContent.includes(tag))
     if (location.hash !== `#${view.page}`) one(`nav-${view.page}`)?.click()
-    for (const id of element() ? [] : view.clicks) (await until(() => one(id)))?.click()
+    for (const id of view.clicks) {
+      await until(() => element() ?? one(id))
+      if (!element()) one(id)?.click()
+    }
     return until(element)
   }
 

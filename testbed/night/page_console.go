@@ -34,6 +34,12 @@ func noticeView(id fusion.ID) *pageView {
 	return &pageView{"warnings", []string{"notice-" + id.String()}, "notice"}
 }
 
+// callListView opens a call list from the board, or from the ended notices.
+func callListView(id fusion.ID) *pageView {
+	clicks := []string{"board-of-" + id.String(), "board-details", "nav-warnings", "notice-" + id.String()}
+	return &pageView{"callboard", clicks, "notice"}
+}
+
 func reportView(incident fusion.ID) *pageView {
 	return &pageView{"reports", []string{"chain-" + incident.String()}, "chain"}
 }

@@ -43,7 +43,7 @@ const times = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
       </div>
       <template v-if="shown">
         <NoticeActions v-if="warnings.writes && shown.kind === 'call_list'" :key="shown.id" :notice="shown" />
-        <button @click="warnings.show(shown.id)">{{ $t('warnings.board.details') }}</button>
+        <button data-testid="board-details" @click="warnings.show(shown.id)">{{ $t('warnings.board.details') }}</button>
         <button v-if="shown.rules" data-testid="board-rules" @click="dialog = 'rules'">{{ $t('warnings.rules.title') }}</button>
       </template>
       <button v-if="warnings.writes" data-testid="list-new" @click="dialog = 'list'">{{ $t('warnings.list.new') }}</button>
