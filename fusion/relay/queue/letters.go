@@ -67,6 +67,8 @@ type Letters struct {
 	crowded map[fusion.Site]time.Time
 	pieces  *bundle.Reassembler // joins fragments of contents, so that they take no room from letters
 	posted  uint32              // how many Posts were written
+
+	replacing map[fusion.Site]bool // neighbours whose new incarnation wasn't met yet
 }
 
 // NewLetters makes a node's Letters. Sync then loads the record into it.
@@ -74,7 +76,7 @@ func NewLetters(cfg LettersConfig) *Letters {
 	q := &Letters{cfg: cfg, peers: make(map[fusion.Site]state.Peer), cursors: make(map[stream]cursor), transits: make(map[Key]ledger.TransitKey),
 		leaving: make(map[ledger.TransitKey]bool), batches: make(map[fusion.Site]*batch), rejected: make(map[string]uint64), taken: make(map[stream]op.Ranges),
 		parts: bundle.NewReassembler(partsHold()), allowed: make(map[fusion.Site]allowance), crowded: make(map[fusion.Site]time.Time),
-		pieces: bundle.NewReassembler(piecesHold())}
+		pieces: bundle.NewReassembler(piecesHold()), replacing: make(map[fusion.Site]bool)}
 	q.m = New(Config{Self: cfg.Self, Load: q.Bundle, Post: q.writePost})
 	return q
 }
@@ -132,6 +134,7 @@ func (q *Letters) feed(in Input) {
 		case Met:
 			q.out = append(q.out, x)
 			q.greet(x.Neighbour)
+			q.metSuccessor(x.Neighbour)
 		default:
 			q.out = append(q.out, x)
 		}
@@ -177,6 +180,9 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 		return nil, err
 	}
 	var inputs []Input
+	for _, p := range peers {
+		inputs = append(inputs, q.noteIncarnation(p.Site, q.peers[p.Site].Incarnation, p.Incarnation)...)
+	}
 	if q.setPeers(peers) {
 		inputs = append(inputs, Routes{To: q.routes()})
 	}
