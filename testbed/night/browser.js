@@ -68,6 +68,7 @@
 
   async function open(view, tag) {
     const element = () => [one(view.element)].find((e) => e?.textContent.includes(tag))
+    if (element()) return element() // opening it anew would lose the names that it has loaded
     if (location.hash !== `#${view.page}`) one(`nav-${view.page}`)?.click()
     for (const id of view.clicks) {
       await until(() => element() ?? one(id))
