@@ -277,3 +277,27 @@ func TestAStepsCallListNamesSomebodyAtAnotherSite(t *testing.T) {
 	}
 	is(t, got[0], "unreachable false {1 0 0 0 0} 20001:other_site")
 }
+
+func TestAStepNamesSomebodyWhoseCallStillWaitsItsTurn(t *testing.T) {
+	s := newSite(t)
+	list := state.Notice{ID: s.nextID(), Kind: state.CallList, Title: "到岗"}
+	list.Audience.Units = []fusion.Number{sender}
+	s.do(command.NoticeAdd, list)
+	list, err := state.NewView(s).Notice(list.ID)
+	if err != nil {
+		t.Fatal(err)
+	}
+	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.MessageStep}}
+	step.Result.Notice = list.ID
+	nobody := func(fusion.Number) (e presence.Entry) { return e }
+	for after, want := range map[state.Millis]string{
+		40_000: "waiting false {0 1 0 0 0}", 50_000: "unreachable false {1 0 0 0 0} 值班员:no_answer",
+	} {
+		reader := delivery.NewReader(state.NewView(s), delivery.Live{Now: list.At + after, Presence: nobody})
+		got, err := reader.Steps([]state.RunStep{step})
+		if err != nil {
+			t.Fatal(err)
+		}
+		is(t, got[0], want)
+	}
+}

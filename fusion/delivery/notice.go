@@ -45,6 +45,8 @@ func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) 
 		return progress{state: Delivered}
 	case n.Open() && x.Unreachable == "" && x.Sent.At != 0:
 		return progress{state: Sent}
+	case n.Open() && x.Unreachable == "" && l.live.Now-n.At > receiptWithin: // such as behind other calls to them
+		return unreachable(NoAnswer)
 	case n.Open() && x.Unreachable == "":
 		return progress{state: Waiting}
 	case x.Texts+x.Calls == 0 && l.person(unit).obstacle != "":
