@@ -95,7 +95,7 @@ func addWays[S, D any, G transports.Gateway](w *ways, key string, list []S, deps
 
 func openSMSGateway(c smsgate.Settings, s *server) (*smsgate.Gateway, error) {
 	replies := s.openHandsets(c.Name, "短信", "", handset.Config{Unit: c.Unit, Inbox: c.Inbox}, nil)
-	return smsgate.New(c, smsgate.Deps{Reply: replies.Take, Log: s.log})
+	return smsgate.New(c, smsgate.Deps{Reply: replies.TakeReply, Log: s.log})
 }
 
 // openSpoken creates what speaks warnings in calls and in groups.

@@ -72,11 +72,10 @@ type Desk struct {
 	units map[string]fusion.Number // by number, without leading zeros
 	work  chan func(context.Context) error
 
-	untaken []incoming // only Run uses it
-
-	mu   sync.Mutex
-	sent map[string]int64 // by "message unit": when it was sent or given up, in Unix seconds
-	out  map[string]bool  // being sent by the gateway now
+	mu      sync.Mutex
+	untaken []waitingText
+	sent    map[string]int64 // by "message unit": when it was sent or given up, in Unix seconds
+	out     map[string]bool  // being sent by the gateway now
 }
 
 const (
@@ -118,7 +117,7 @@ func (o *Desk) Run(ctx context.Context) {
 			}
 			cancel()
 		case <-tick.C:
-			o.takeAgain(ctx)
+			_ = o.takeAgain(ctx) // the first attempt has logged the cause
 			o.look()
 		}
 	}

@@ -3,9 +3,11 @@ package handset
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -16,65 +18,79 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+const (
+	longestText = state.MaxText - 4*state.MaxName // leaves room for the label
+	repeatSpan  = time.Minute                     // an operator repeats a delivery within this time
+)
+
 // incoming is a text from outside.
 type incoming struct {
 	from, text string
-	at         time.Time
+	// key is the same in each delivery of one text: its time, or the operator's ID. It is empty if there is none.
+	key string
 }
 
-// Later queues a text of a device that doesn't store texts. It is tried until the record has it.
-func (o *Desk) Later(from, text string) {
-	x := incoming{from, text, time.Now()}
-	o.do(func(ctx context.Context) error {
-		err := o.Take(ctx, x.from, x.text, x.at)
-		if err != nil && len(o.untaken) < maxWork {
-			o.untaken = append(o.untaken, x)
-		}
-		return err
-	})
-}
-
-// takeAgain tries the queued texts that the record didn't take.
-func (o *Desk) takeAgain(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, recordWithin)
-	defer cancel()
-	o.untaken = slices.DeleteFunc(o.untaken, func(x incoming) bool {
-		return time.Since(x.at) > maxAge || o.Take(ctx, x.from, x.text, x.at) == nil
-	})
+func timedText(from, text string, at time.Time) incoming {
+	return incoming{from, text, strconv.FormatInt(at.UnixMilli(), 10)}
 }
 
 // Take takes a text as the confirmation of a warning, as a message, or as both. It returns nil only if the text
 // is kept. After an error the same text may be taken again.
 func (o *Desk) Take(ctx context.Context, from, text string, at time.Time) error {
+	return o.take(ctx, timedText(from, text, at))
+}
+
+// TakeReply is Take for a text that an operator delivers without a time. id is the operator's ID of it. Without
+// one, a repeated delivery looks like a second call for help, and is left out only while the first is unread.
+func (o *Desk) TakeReply(ctx context.Context, from, text, id string) error {
+	return o.take(ctx, incoming{from, text, id})
+}
+
+func (o *Desk) take(ctx context.Context, x incoming) error {
 	var confirmed bool
 	var unknown error
 	if o.d.Replied != nil {
-		confirmed, unknown = o.d.Replied(ctx, from, text)
+		confirmed, unknown = o.d.Replied(ctx, x.from, x.text)
 	}
-	if confirmed && notify.OnlyAcknowledges(text) {
-		o.heard(from)
+	if confirmed && notify.OnlyAcknowledges(x.text) {
+		o.heard(x.from)
 		return nil
 	}
-	return cmp.Or(unknown, o.post(ctx, incoming{from, text, at}))
+	return cmp.Or(unknown, o.post(ctx, x))
 }
 
-// post turns a text into a message. The message's ID is derived from the text and its time.
+// post turns a text into a message. The message's ID is derived from the text and its key.
 func (o *Desk) post(ctx context.Context, x incoming) error {
-	const longest = state.MaxText - 4*state.MaxName // leaves room for the label
 	var units []fusion.Number
 	if unit := o.heard(x.from); unit != 0 {
 		units = append(units, unit)
 	} else if o.d.Owners != nil {
 		units = o.d.Owners(x.from)
 	}
-	x.from, x.text = notify.Label(x.from), fusion.Shorten(printable(strings.ToValidUTF8(x.text, "")), longest)
+	x.from, x.text = notify.Label(x.from), fusion.Shorten(printable(strings.ToValidUTF8(x.text, "")), longestText)
 	m, err := state.Look(o.d.Record, func(v *state.View) (state.Message, error) { return o.message(v, x, units) })
 	if err != nil {
 		return err
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "text from outside/1\x00%s\x00%s\x00%d\x00%s",
-		o.cfg.Name, x.from, x.at.UnixMilli(), x.text))
+	if x.key == "" {
+		if o.stillUnread(m) {
+			return nil
+		}
+		x.key = rand.Text()
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "text from outside/1\x00%s\x00%s\x00%s\x00%s",
+		o.cfg.Name, x.from, x.key, x.text))
 	return o.d.Record.WriteOrHold(ctx, command.MessagePost, fusion.ID(sum[:16]), m)
+}
+
+// stillUnread reports whether the same text of the same sender has just come, and nobody has read it yet.
+func (o *Desk) stillUnread(m state.Message) bool {
+	since := state.MillisOf(time.Now().Add(-repeatSpan))
+	newest, _ := state.Find(o.d.Record, (*state.View).Messages, state.MessageFilter{})
+	return slices.ContainsFunc(newest, func(old state.Message) bool {
+		unread := old.Outside != nil && old.Outside.ReadBy == ""
+		return unread && old.At >= since && strings.Contains(old.Text+"\n", m.Text+"\n")
+	})
 }
 
 // Located records the position that a person's handset reports.

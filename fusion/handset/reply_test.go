@@ -200,8 +200,59 @@ func TestABeidouTextWaitsUntilTheRecordTakesIt(t *testing.T) {
 		t.Fatal("the text was taken")
 	}
 	c.down = nil
-	c.takeAgain(t.Context())
-	if got := c.messages(); len(got) != 1 || len(c.untaken) != 0 {
-		t.Errorf("%+v", got)
+	err := c.takeAgain(t.Context())
+	if got := c.messages(); err != nil || len(got) != 1 || len(c.untaken) != 0 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+func TestManyWaitingTextsAreJoinedBySenderAndNoSenderIsDropped(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	for i := range 3 * maxWork {
+		c.Later("stranger", fmt.Sprintf("水位 %d 厘米", i))
+	}
+	c.Later("known", "救命")
+	if len(c.untaken) != maxWork+1 {
+		t.Errorf("%d texts wait", len(c.untaken))
+	}
+	if err := c.takeAgain(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{"known 未鉴权】救命", fmt.Sprintf("水位 %d 厘米", 3*maxWork-1)} {
+		if !slices.ContainsFunc(c.messages(), func(m state.Message) bool { return strings.Contains(m.Text, text) }) {
+			t.Errorf("no message has %q", text)
+		}
+	}
+}
+
+// reply delivers a call for help as an operator does, and returns the messages that are announced then.
+func (c *county) reply(id string) []state.Message {
+	c.t.Helper()
+	if err := c.TakeReply(c.t.Context(), "known", "救命", id); err != nil {
+		c.t.Fatal(err)
+	}
+	unread, _ := state.Find(c, (*state.View).UnreadTexts, 0)
+	return unread
+}
+
+func TestTheSameCallForHelpIsAnnouncedAgainAfterItWasRead(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	for round := 1; round <= 3; round++ {
+		c.reply("")
+		unread := c.reply("") // the operator repeats it
+		if len(unread) != 1 || len(c.messages()) != round {
+			t.Fatalf("round %d: %d messages, unread are %+v", round, len(c.messages()), unread)
+		}
+		c.must(command.ReceiptAdd, state.ReceiptChange{Message: unread[0].ID, Recipient: wife, State: state.Read})
+	}
+}
+
+func TestTheOperatorsIDTellsARepeatedDeliveryFromASecondText(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	c.must(command.ReceiptAdd, state.ReceiptChange{Message: c.reply("71")[0].ID, Recipient: wife, State: state.Read})
+	for announced, id := range []string{"71", "72", "73"} {
+		if unread := c.reply(id); len(unread) != announced {
+			t.Errorf("after ID %s: %+v", id, unread)
+		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/typed"
@@ -89,6 +88,9 @@ func (g *Gateway) take(ctx context.Context, item any) error {
 		return errCallback
 	}
 	g.Count("received")
-	// The same text within a minute is the same reply, so the gateway may repeat its request.
-	return g.d.Reply(ctx, from, text, time.Now().Truncate(time.Minute))
+	var replyID string
+	if c.ReplyID != "" {
+		replyID = field(item, c.ReplyID)
+	}
+	return g.d.Reply(ctx, from, text, replyID)
 }

@@ -21,7 +21,8 @@ import (
 // Deps are what a Gateway needs.
 type Deps struct {
 	// Reply takes a text that somebody has sent. After an error the gateway is asked to send it again.
-	Reply func(ctx context.Context, from, text string, at time.Time) error
+	// id is the operator's ID of the text, or empty.
+	Reply func(ctx context.Context, from, text, id string) error
 	Log   *slog.Logger
 }
 

@@ -8,7 +8,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -30,7 +29,7 @@ func start(t *testing.T, s Settings, reply func(from, text string) error) *Gatew
 		t.Fatal(err)
 	}
 	g := must(New(s, Deps{
-		Log: slog.New(slog.DiscardHandler), Reply: func(_ context.Context, from, text string, _ time.Time) error { return reply(from, text) },
+		Log: slog.New(slog.DiscardHandler), Reply: func(_ context.Context, from, text, _ string) error { return reply(from, text) },
 	}))
 	t.Cleanup(g.Client.Close)
 	return g
@@ -112,6 +111,18 @@ func TestRepliesArriveOrAreAskedForAgain(t *testing.T) {
 	failure = fusion.E(fusion.NotAllowed, "refused", "for good")
 	if callBack(g, "/", "from=1&text=1") == http.StatusOK {
 		t.Error("a reply that was refused was acknowledged")
+	}
+}
+
+func TestAReplyHasAnIDOnlyIfTheSettingsNameItsField(t *testing.T) {
+	for name, want := range map[string]string{"": "", "mo": "71"} {
+		callback := CallbackSettings{TokenFile: must(outside.TokenFile(t.TempDir())), ReplyID: name}
+		g := start(t, Settings{Peer: web.Peer{Name: "sms", URL: "https://sms.example"}, Callback: callback}, nil)
+		got := "no reply"
+		g.d.Reply = func(_ context.Context, _, _, id string) error { got = id; return nil }
+		if callBack(g, "/", `{"id":"5","mo":71,"from":"13900001111","text":"救命"}`); got != want {
+			t.Errorf("reply_id %q: %q", name, got)
+		}
 	}
 }
 

@@ -46,6 +46,9 @@ type CallbackSettings struct {
 	Pending   []string `yaml:"pending"`    // values that settle nothing [ENROUTE, ACCEPTD]
 	From      string   `yaml:"from"`       // [from]
 	Text      string   `yaml:"text"`       // [text]
+	// ReplyID is the field with the operator's own ID of a reply. It has no default: in a reply, many operators'
+	// id is that of the text which it answers.
+	ReplyID string `yaml:"reply_id"`
 }
 
 func (s Settings) withDefaults() Settings {

@@ -1,0 +1,61 @@
+package handset
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+)
+
+// waitingText is a text that the record doesn't have yet.
+type waitingText struct {
+	from, text string
+	at         time.Time
+}
+
+// Later queues a text of a device that doesn't store texts. It is tried until the record has it.
+func (o *Desk) Later(from, text string) {
+	o.queue(waitingText{from, text, time.Now()})
+	select {
+	case o.work <- o.takeAgain:
+	default: // Run also looks at the queue by the clock
+	}
+}
+
+// queue keeps a text for the next attempt. If many wait, those of one sender are joined, so that each sender
+// needs a bounded amount of memory and none is dropped.
+func (o *Desk) queue(x waitingText) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	i := slices.IndexFunc(o.untaken, func(old waitingText) bool { return old.from == x.from })
+	if i < 0 || len(o.untaken) < maxWork {
+		o.untaken = append(o.untaken, x)
+		return
+	}
+	if old := o.untaken[i].text; strings.Contains(old, x.text) {
+		x.text = old
+	} else {
+		x.text = old + "\n" + x.text
+	}
+	for len(x.text) > longestText && strings.Contains(x.text, "\n") { // the oldest lines make room
+		_, x.text, _ = strings.Cut(x.text, "\n")
+	}
+	o.untaken[i] = x
+}
+
+// takeAgain tries the queued texts, and returns the last error.
+func (o *Desk) takeAgain(ctx context.Context) (failed error) {
+	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+	defer cancel()
+	o.mu.Lock()
+	waiting := o.untaken
+	o.untaken = nil
+	o.mu.Unlock()
+	for _, x := range waiting {
+		if err := o.Take(ctx, x.from, x.text, x.at); err != nil && time.Since(x.at) <= maxAge {
+			o.queue(x)
+			failed = err
+		}
+	}
+	return failed
+}
