@@ -66,5 +66,5 @@ func (s *server) cameraAlarm(a gb28181.Alarm) {
 	text := "【" + cmp.Or(a.Device, "执法记录仪") + "】" + a.Text
 	alert := state.Alert{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: text, Lat: a.Lat, Lon: a.Lon}
 	alert.Device = "camera " + strconv.Itoa(a.Method) + " " + a.Device // motion isn't gathered with the red key
-	s.alarms.Raise("camera "+a.ID.String(), func() state.Alert { return alert })
+	s.alarms.RaiseOf(alert.Device+" "+a.Unit.String(), "camera "+a.ID.String(), func() state.Alert { return alert })
 }

@@ -15,14 +15,16 @@ import (
 // Alarms turns the alarms of devices, such as a radio's red key, into emergency alerts. If the record doesn't
 // take an alert at once, it sounds at this node's consoles, and is tried again until it is recorded.
 type Alarms struct {
-	record Record
-	newID  func() fusion.ID
-	sound  func(state.Alert)
-	log    *slog.Logger
-	raised chan alarm // has room for all in waits
+	record     Record
+	newID      func() fusion.ID
+	sound      func(state.Alert)
+	log        *slog.Logger
+	raised     chan alarm    // has room for all in waits
+	backlogged chan struct{} // the backlog has a device that hasn't sounded yet
 
-	mu    sync.Mutex
-	waits map[string]bool // the alarms that aren't recorded yet
+	mu      sync.Mutex
+	waits   map[string]bool // the alarms that are being recorded
+	backlog backlog         // the alarms beyond alarmsMost
 }
 
 // Record is what Alarms need of the site's record. cluster.Node implements it.
@@ -40,7 +42,7 @@ type alarm struct {
 }
 
 const (
-	alarmsMost    = 1024             // alarms that can wait for the record
+	alarmsMost    = 1024             // alarms that are being recorded at once
 	soundAfter    = time.Second      // an alert sounds if it isn't recorded by then
 	alarmAgain    = time.Second      // wait before the second attempt, doubled after each
 	alarmAgainMax = 30 * time.Second // each attempt also tells consoles that have connected since
@@ -49,23 +51,33 @@ const (
 
 // NewAlarms makes Alarms. sound lets an alert sound at this node's consoles.
 func NewAlarms(r Record, newID func() fusion.ID, sound func(state.Alert), log *slog.Logger) *Alarms {
-	return &Alarms{record: r, newID: newID, sound: sound, log: log, raised: make(chan alarm, alarmsMost), waits: make(map[string]bool)}
+	return &Alarms{
+		record: r, newID: newID, sound: sound, log: log,
+		raised: make(chan alarm, alarmsMost), backlogged: make(chan struct{}, 1), waits: make(map[string]bool),
+	}
 }
 
-// Raise raises the alert for an alarm. It doesn't wait, and calls alert later, which may read the record. A
-// repetition of an alarm that isn't recorded yet is left out.
-func (a *Alarms) Raise(key string, alert func() state.Alert) {
+// Raise is RaiseOf for a device whose alarms all have the same key.
+func (a *Alarms) Raise(key string, alert func() state.Alert) { a.RaiseOf(key, key, alert) }
+
+// RaiseOf raises the alert for a device's alarm. It doesn't wait, and calls alert later, which may read the
+// record. A repetition of an alarm that isn't recorded yet is left out.
+func (a *Alarms) RaiseOf(device, key string, alert func() state.Alert) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.waits[key] {
-		return
+	x := alarm{key, state.Millis(time.Now().UnixMilli()), alert}
+	switch {
+	case a.waits[key]:
+	case len(a.waits) < alarmsMost:
+		a.waits[key] = true
+		a.raised <- x
+	default:
+		a.backlog.add(device, x, a.newID)
+		select {
+		case a.backlogged <- struct{}{}:
+		default:
+		}
 	}
-	if len(a.waits) == alarmsMost { // the consoles are sounding for those
-		a.log.Error("an alarm is dropped: too many wait", "alarm", key)
-		return
-	}
-	a.waits[key] = true
-	a.raised <- alarm{key, state.Millis(time.Now().UnixMilli()), alert}
 }
 
 // Run records alerts until ctx ends. Then it tries each of them once more.
@@ -75,23 +87,45 @@ func (a *Alarms) Run(ctx context.Context) error {
 	for {
 		select {
 		case x := <-a.raised:
-			running.Go(func() { a.keep(ctx, x) })
+			running.Go(func() { a.work(ctx, x) })
+		case <-a.backlogged:
+			a.soundBacklog()
 		case <-ctx.Done():
 			for len(a.raised) > 0 {
 				x := <-a.raised
-				running.Go(func() { a.keep(ctx, x) })
+				running.Go(func() { a.work(ctx, x) })
 			}
 			return nil
 		}
 	}
 }
 
-func (a *Alarms) keep(ctx context.Context, x alarm) {
-	defer func() {
+// soundBacklog shows the devices that are new in the backlog, since their turn may be far off.
+func (a *Alarms) soundBacklog() {
+	a.mu.Lock()
+	fresh := a.backlog.takeUnheard()
+	a.mu.Unlock()
+	for _, x := range fresh {
+		alert := x.alert()
+		alert.Raised = x.at
+		a.sound(alert)
+	}
+}
+
+// work records an alarm, and then those of the backlog.
+func (a *Alarms) work(ctx context.Context, x alarm) {
+	for more := true; more; {
+		a.keep(ctx, x)
 		a.mu.Lock()
-		defer a.mu.Unlock()
 		delete(a.waits, x.key)
-	}()
+		if x, more = a.backlog.next(); more {
+			a.waits[x.key] = true
+		}
+		a.mu.Unlock()
+	}
+}
+
+func (a *Alarms) keep(ctx context.Context, x alarm) {
 	alert := x.alert()
 	if alert.Raised = x.at; alert.ID.IsZero() {
 		alert.ID = a.newID()

@@ -2,6 +2,7 @@ package alerting
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -156,6 +157,41 @@ func TestAnAlarmThatComesAsTheNodeStopsIsRecorded(t *testing.T) {
 		err := a.Run(ctx)
 		if written, _ := r.all(); err != nil || len(written) != 1 {
 			t.Errorf("%+v, %v", written, err)
+		}
+	})
+}
+
+func TestEveryDeviceOfAFloodOfAlarmsSoundsAndIsRecorded(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const devices, repeats = alarmsMost + 200, 5000
+		r := newAlertRecord(t, fusion.E(fusion.Full, "disk_reserve", ""))
+		a, stop := r.run(t)
+		defer stop()
+		raise := func(device string, key int) {
+			a.RaiseOf(device, fmt.Sprint(device, "/", key), func() state.Alert { return state.Alert{Unit: 10821, Text: device} })
+		}
+		texts := func(list []state.Alert) map[string]bool {
+			seen := make(map[string]bool)
+			for _, x := range list {
+				seen[x.Text] = true
+			}
+			return seen
+		}
+		for i := range devices - 1 {
+			raise(fmt.Sprint(i), 0)
+		}
+		for i := range repeats {
+			raise("记录仪", i)
+		}
+		synctest.Wait()
+		if _, sounded := r.all(); len(texts(sounded)) != devices || len(a.backlog.order) != devices-alarmsMost {
+			t.Errorf("%d devices sound, and the backlog has %d entries", len(texts(sounded)), len(a.backlog.order))
+		}
+		r.become(nil, 0, false)
+		time.Sleep(alarmAgainMax)
+		written, _ := r.all()
+		if got := texts(written); len(written) != devices || len(got) != devices || !got["记录仪（共告警 5000 次）"] {
+			t.Errorf("%d alerts of %d devices are recorded", len(written), len(got))
 		}
 	})
 }
