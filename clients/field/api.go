@@ -293,7 +293,15 @@ func (a *API) raise(r *http.Request, q alertRequest) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.terminal.Raise(r.Context(), by, q.ID, state.Alert{Group: q.Group, Text: q.Text, Lat: q.Lat, Lon: q.Lon})
+	alert, err := a.terminal.Raise(r.Context(), by, q.ID, state.Alert{Group: q.Group, Text: q.Text, Lat: q.Lat, Lon: q.Lon})
+	if err != nil {
+		return nil, err
+	}
+	status, _ := a.terminal.Status() // the alert is stored, so its answer mustn't fail
+	return struct {
+		state.Alert
+		Help
+	}{alert, status.Help}, nil
 }
 
 func (a *API) alerts(*http.Request) (any, error) {

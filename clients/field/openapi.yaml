@@ -17,7 +17,7 @@ paths:
       responses: {"200": {description: YAML}}
   /v1/status:
     get:
-      summary: How the terminal stands - links, what waits for the home site, open alerts, groups, where it is
+      summary: How the terminal stands - links, what waits for the home site, open alerts, groups, where it is, whether the site has refused it, and the duty_number
       responses: {"200": {description: Status}, default: {$ref: "#/components/responses/Fault"}}
   /v1/messages:
     get:
@@ -68,6 +68,7 @@ paths:
       responses: {"200": {description: items}, default: {$ref: "#/components/responses/Fault"}}
     post:
       summary: Raise an emergency alert
+      description: With refused in the answer, the home site refuses this terminal and nobody is alerted. Tell the user to telephone the duty_number, 110 or 119.
       requestBody:
         content:
           application/json:

@@ -31,6 +31,7 @@ type Config struct {
 	Files       *files.Store // attachments; nil: none are sent or received
 	Largest     int64        // octets; a larger attachment comes only when somebody asks for it
 	Room        func() error // returns an error if the disk has no room for what the user writes; may be nil
+	DutyNumber  string       // the telephone number that the user is given when no alert gets through
 	Keep        time.Duration
 	Now         func() time.Time
 	Random      io.Reader
@@ -46,13 +47,14 @@ const (
 
 // Terminal is a field terminal. It is safe for concurrent use.
 type Terminal struct {
-	cfg    Config
-	unit   fusion.Number
-	home   trust.Card
-	record *Record
-	files  *attachments // nil: none
-	guard  *incarnation.Guard
-	relay  *relay.Relay
+	cfg     Config
+	unit    fusion.Number
+	home    trust.Card
+	record  *Record
+	files   *attachments // nil: none
+	guard   *incarnation.Guard
+	relay   *relay.Relay
+	refusal homeRefusal
 
 	writing sync.Mutex // held from choosing a message's ID until it is used
 }
@@ -188,8 +190,12 @@ func (t *Terminal) Run(ctx context.Context, bearers []transports.Bearer, thin []
 	})
 }
 
-// Admit implements bearer.Admit, so that the terminal notices when it leaves a restored copy for the real site.
-func (t *Terminal) Admit(c bearer.Connection) error { return t.guard.Admit(c) }
+// Admit implements bearer.Admit, so that the terminal notices when it leaves a restored copy for the real site,
+// and when the site refuses it.
+func (t *Terminal) Admit(c bearer.Connection) error {
+	t.refusal.connected(c)
+	return t.guard.Admit(c)
+}
 
 func (t *Terminal) hearHome(ctx context.Context, h state.IncarnationHearing) error {
 	_, err := t.record.Do(ctx, command.PeerHeard, fusion.ID{}, "system", h)

@@ -3,12 +3,14 @@ package field
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/transports/internet"
 )
 
 // Draft is a message to be sent.
@@ -208,6 +210,13 @@ type Status struct {
 	Groups []state.Group    `json:"groups"`
 	Fix    *state.Fix       `json:"fix,omitempty"`
 	Event  uint64           `json:"event"` // the last event, from which callers wait
+	Help
+}
+
+// Help tells the user whether an alert can reach anybody, and whom to telephone otherwise.
+type Help struct {
+	Refused    bool   `json:"refused,omitempty"` // the home site refuses this terminal, so nobody is alerted
+	DutyNumber string `json:"duty_number,omitempty"`
 }
 
 // Status returns the state of the terminal.
@@ -222,6 +231,8 @@ func (t *Terminal) Status() (Status, error) {
 			s.Home = x
 		}
 	}
+	greeted := slices.ContainsFunc(s.Home.Links, func(l relay.LinkStatus) bool { return l.Ready && l.Bearer == internet.Name })
+	s.Help = Help{Refused: t.refusal.stands(greeted), DutyNumber: t.cfg.DutyNumber}
 	err = t.record.View(func(v *state.View) (err error) {
 		if s.Alerts, err = v.OpenAlerts(); err != nil {
 			return err

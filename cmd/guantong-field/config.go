@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -24,22 +25,23 @@ import (
 var manual []byte
 
 type config struct {
-	Data      string          `yaml:"data"`
-	KeyFile   string          `yaml:"key_file"`
-	Listen    string          `yaml:"listen"`
-	Home      []string        `yaml:"home"`
-	KeepDays  int             `yaml:"keep_days"`
-	Largest   int64           `yaml:"largest"`
-	Reserve   uint64          `yaml:"reserve"`
-	Position  positionConfig  `yaml:"position"`
-	Beidou    beidouConfig    `yaml:"beidou"`
-	Shortwave shortwaveConfig `yaml:"shortwave"`
-	Online    onlineConfig    `yaml:"online"`
-	Camera    cameraConfig    `yaml:"camera"`
-	Sound     soundConfig     `yaml:"sound"`
-	Scale     []string        `yaml:"scale"`
-	Language  string          `yaml:"language"`
-	Log       string          `yaml:"log"`
+	Data       string          `yaml:"data"`
+	KeyFile    string          `yaml:"key_file"`
+	Listen     string          `yaml:"listen"`
+	Home       []string        `yaml:"home"`
+	DutyNumber string          `yaml:"duty_number"`
+	KeepDays   int             `yaml:"keep_days"`
+	Largest    int64           `yaml:"largest"`
+	Reserve    uint64          `yaml:"reserve"`
+	Position   positionConfig  `yaml:"position"`
+	Beidou     beidouConfig    `yaml:"beidou"`
+	Shortwave  shortwaveConfig `yaml:"shortwave"`
+	Online     onlineConfig    `yaml:"online"`
+	Camera     cameraConfig    `yaml:"camera"`
+	Sound      soundConfig     `yaml:"sound"`
+	Scale      []string        `yaml:"scale"`
+	Language   string          `yaml:"language"`
+	Log        string          `yaml:"log"`
 }
 
 type positionConfig struct {
@@ -120,6 +122,9 @@ func loadConfig(path string) (c config, err error) {
 
 // check reports all settings that can't work, before anything starts.
 func (c config) check() error {
+	if len(c.DutyNumber) > 20 || strings.Trim(c.DutyNumber, "+-0123456789") != "" {
+		return fmt.Errorf("duty_number: %q is no telephone number of up to 20 characters", c.DutyNumber)
+	}
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if c.Data == "" {

@@ -13,6 +13,9 @@ listen: 127.0.0.1:7480
 # Where the home site's nodes are reached, host:port, instead of what the credential says.
 home: []
 
+# The duty room's telephone number. The screen gives it when an alert can't get through.
+duty_number: ""
+
 # Messages are kept this many days.
 keep_days: 180
 

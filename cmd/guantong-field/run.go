@@ -102,7 +102,7 @@ func open(ctx context.Context, c config, log *slog.Logger) (d *device, err error
 		return d, err
 	}
 	d.terminal, err = field.New(ctx, field.Config{Credential: id.Credential, Incarnation: id.Incarnation, Store: disk{d.store}, Files: contents, Largest: c.Largest, Log: log,
-		Room: func() error { return guard.Check(0) }, Keep: time.Duration(c.KeepDays) * 24 * time.Hour})
+		Room: func() error { return guard.Check(0) }, Keep: time.Duration(c.KeepDays) * 24 * time.Hour, DutyNumber: c.DutyNumber})
 	if err != nil {
 		return d, err
 	}

@@ -19,3 +19,7 @@ type Admit func(Connection) error
 
 // OtherEnd begins the Reason of a connection that the other end has closed. Its own words follow.
 const OtherEnd = "the other end: "
+
+// CertificateRefused is the Reason of a connection whose other end has proved who it is, and then refused our
+// certificate.
+const CertificateRefused = OtherEnd + "our certificate is not accepted"

@@ -14,6 +14,9 @@ import (
 // notAdmitted is the error code of a connection that Config.Admit has refused or ended.
 const notAdmitted quic.ApplicationErrorCode = 2
 
+// badCertificate is the TLS alert bad_certificate as a QUIC error (RFC 9001 §4.8).
+const badCertificate quic.TransportErrorCode = 0x100 + 42
+
 // admit asks Config.Admit about a connection, and closes it if it is refused.
 func (b *Bearer) admit(conn *quic.Conn, name trust.NodeName) bool {
 	if b.cfg.Admit == nil {
@@ -46,6 +49,10 @@ func endReason(conn *quic.Conn) string {
 	err := context.Cause(conn.Context())
 	if closed := (*quic.ApplicationError)(nil); errors.As(err, &closed) && closed.Remote {
 		return bearer.OtherEnd + closed.ErrorMessage
+	}
+	// In TLS 1.3 the dialling end finishes its handshake first, so the refusal comes under the agreed keys.
+	if failed := (*quic.TransportError)(nil); errors.As(err, &failed) && failed.Remote && failed.ErrorCode == badCertificate {
+		return bearer.CertificateRefused
 	}
 	if err == nil {
 		return ""

@@ -266,3 +266,11 @@ func TestAnAlertWithoutALinkSaysThatNobodyHasTakenIt(t *testing.T) {
 		t.Error("the line stays although there is a link")
 	}
 }
+
+func TestARefusedTerminalSaysThatNobodyIsAlertedAndWhomToCall(t *testing.T) {
+	b := newBench(t, "zh")
+	b.d.status.Help = field.Help{Refused: true, DutyNumber: "0577-67222222"}
+	b.d.status.Home.Links = []relay.LinkStatus{{Bearer: "beidou", Ready: true}}
+	b.tell(screen.Changed{})
+	b.shows("站点拒绝本终端", "没有人收到", "值班室 0577-67222222，或拨打 110、119")
+}

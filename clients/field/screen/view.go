@@ -86,12 +86,20 @@ func (m *Model) top() []string {
 		}
 		out = append(out, red+m.fit(line)+plain)
 	}
-	// A terminal that was cut out gets no link either, and can't tell that from an outage.
 	unanswered := func(a state.Alert) bool { return a.Unit == s.Unit && a.State == state.AlertRaised }
-	if link == m.w.noLink && slices.ContainsFunc(s.Alerts, unanswered) {
-		out = append(out, red+m.fit(" "+m.w.nobodyAlerted)+plain)
+	switch {
+	case s.Refused:
+		return append(out, m.telephoneInstead(m.w.refused)...)
+	case link == m.w.noLink && slices.ContainsFunc(s.Alerts, unanswered):
+		return append(out, m.telephoneInstead(m.w.nobodyAlerted)...)
 	}
 	return out
+}
+
+// telephoneInstead returns the lines that say why no alert gets through, and whom to call.
+func (m *Model) telephoneInstead(why string) []string {
+	call := fmt.Sprintf(m.w.telephone, strings.TrimRight(" "+clean(m.status.DutyNumber), " "))
+	return []string{red + m.fit(" "+why) + plain, red + m.fit(" "+call) + plain}
 }
 
 // name returns how the screen shows a number.
