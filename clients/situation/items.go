@@ -127,7 +127,8 @@ func (g *gathering) alerts() error {
 	})
 	var items []wire.SituationItem
 	for _, a := range open {
-		items = append(items, wire.SituationItem{ID: a.ID.String(), State: string(a.State), Who: g.name(a.Unit), What: a.Text, Where: g.name(a.Group), By: g.person(a.AckedBy), Since: a.Raised})
+		items = append(items, wire.SituationItem{ID: a.ID.String(), State: string(a.State), Who: g.name(a.Unit), What: a.Text, Where: g.name(a.Group),
+			By: g.person(a.AckedBy), Since: cmp.Or(a.First, a.Raised)})
 	}
 	g.add("alert", items)
 	return err

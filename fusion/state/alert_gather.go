@@ -115,7 +115,7 @@ func (a Alert) saysTheSame(b Alert) bool {
 func (c *change) succeed(old, a Alert, id fusion.ID) {
 	next := Alert{ID: id, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Pressed, Came: c.at(), Stage: soundStage, Exercise: a.Exercise,
-		Device: a.Device, Presses: a.Presses, Pressed: a.Pressed}
+		Device: a.Device, Presses: a.Presses, Pressed: a.Pressed, First: cmp.Or(old.First, old.Raised)}
 	if old.State == AlertRaised { // pressing again must not delay the escalation
 		next.Came, next.Stage = cmp.Or(old.Came, old.Raised), min(max(old.Stage, soundStage), dutyStage)
 	}

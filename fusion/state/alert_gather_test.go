@@ -92,6 +92,18 @@ func TestAPressAfterTheAlertWasTakenSoundsAgainAtEverySite(t *testing.T) {
 	}
 }
 
+func TestAnAlertKeepsTheTimeOfTheFirstPressHoweverOftenItIsTaken(t *testing.T) {
+	a := federated(t, 1, 2)
+	for _, at := range []state.Millis{1000, 2000, 3000} {
+		press := pressAt(28)
+		press.Raised = at
+		a.do(command.AlertAck, state.AlertChange{ID: a.do(command.AlertRaise, press)})
+	}
+	if got := a.onlyAlert(); got.First != 1000 || got.Raised != 3000 || got.Presses != 3 {
+		t.Errorf("%+v", got)
+	}
+}
+
 func TestAClearAtAnotherSiteDoesNotEndALaterPress(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)

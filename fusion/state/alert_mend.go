@@ -36,7 +36,8 @@ func (a Alert) ForVersion(version uint32) Alert {
 
 // needsGathering reports whether an alert uses a field that older nodes don't know or would ignore.
 func (a Alert) needsGathering() bool {
-	return a.Device != "" || a.Came != 0 || a.Presses != 0 || a.Pressed != 0 || a.Gathered != nil || !a.Into.IsZero()
+	return a.Device != "" || a.Came != 0 || a.Presses != 0 || a.Pressed != 0 || a.First != 0 ||
+		a.Gathered != nil || !a.Into.IsZero()
 }
 
 func (a Alert) placeValid() bool {

@@ -236,6 +236,7 @@ type Alert struct {
 	Device   string      `json:"device,omitempty"`
 	Presses  int         `json:"presses,omitempty"`  // how often it was pressed, if more than once
 	Pressed  Millis      `json:"pressed,omitempty"`  // the latest of those presses
+	First    Millis      `json:"first,omitempty"`    // the first of them, if it raised an earlier alert
 	Gathered []fusion.ID `json:"gathered,omitempty"` // request IDs of the last 16 further presses
 	Into     fusion.ID   `json:"into,omitzero"`      // the alert in which a later press continues this one
 }
