@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"time"
 
@@ -24,18 +25,23 @@ func (s *Server) raiseAlert(r *http.Request, q wire.AlertRequest) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	return s.raise(r.Context(), callerOf(r), id, q)
+}
+
+// raise returns the recorded alert, or wire.Held. An alert that isn't recorded sounds at this node.
+func (s *Server) raise(ctx context.Context, c *caller, id fusion.ID, q wire.AlertRequest) (_ any, err error) {
 	var a state.Alert
 	for range alertAttempts {
 		var held bool
-		a = s.alertOf(callerOf(r), q)
-		held, err = s.keepAs(r, id, command.AlertRaise, a)
+		a = s.alertOf(c, q)
+		held, err = s.keepFor(ctx, c, id, command.AlertRaise, a)
 		if held {
-			s.soundFor(r, id, a)
+			s.soundFor(c, id, a)
 			return wire.Held{ID: id, Held: true}, nil
 		}
 		if err == nil {
 			var recorded state.Alert
-			if recorded, err = s.recordedAlert(callerOf(r), id); err == nil {
+			if recorded, err = s.recordedAlert(c, id); err == nil {
 				return recorded, nil
 			}
 		}
@@ -45,13 +51,13 @@ func (s *Server) raiseAlert(r *http.Request, q wire.AlertRequest) (any, error) {
 		// The group has just ended, or the ID was used before. The record repeats its answer to the same ID.
 		id = id.Derive("alert again")
 	}
-	s.soundFor(r, id, a)
+	s.soundFor(c, id, a)
 	return nil, err
 }
 
 // soundFor sounds an alert that isn't recorded, or not yet: somebody needs help.
-func (s *Server) soundFor(r *http.Request, id fusion.ID, a state.Alert) {
-	a.ID, a.By = id, callerOf(r).user.Name
+func (s *Server) soundFor(c *caller, id fusion.ID, a state.Alert) {
+	a.ID, a.By = id, c.user.Name
 	s.Sound(a)
 }
 

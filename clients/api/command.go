@@ -115,14 +115,19 @@ func (s *Server) keep(r *http.Request, t command.Type, payload any) (id fusion.I
 }
 
 func (s *Server) keepAs(r *http.Request, id fusion.ID, t command.Type, payload any) (held bool, err error) {
-	if err := s.perPhone.write(callerOf(r), t); err != nil {
+	return s.keepFor(r.Context(), callerOf(r), id, t, payload)
+}
+
+// keepFor is keepAs without an HTTP request.
+func (s *Server) keepFor(ctx context.Context, c *caller, id fusion.ID, t command.Type, payload any) (bool, error) {
+	if err := s.perPhone.write(c, t); err != nil {
 		return false, err
 	}
-	cmd, err := s.build(callerOf(r), id, t, payload)
+	cmd, err := s.build(c, id, t, payload)
 	if err != nil {
 		return false, err
 	}
-	res, held, err := s.d.Record.ProposeOrHold(r.Context(), cmd)
+	res, held, err := s.d.Record.ProposeOrHold(ctx, cmd)
 	if err != nil {
 		return false, fmt.Errorf("commit: %w", err)
 	}

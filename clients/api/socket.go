@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -47,6 +48,8 @@ type conn struct {
 	stays    bool          // it was sent away but found no other node; guarded by the hub
 	own      ownPace
 	told     string // the status that an idle client knows; only the writer uses it
+
+	pressAlerts pressAlerts
 
 	writing sync.Mutex // held while something is sent
 	ended   bool       // the goodbye was sent, and nothing may follow
@@ -107,7 +110,11 @@ func (s *Server) serveSocket(ctx context.Context, ws *websocket.Conn, who *calle
 		return
 	}
 	defer s.hub.remove(c)
-	leave := s.d.Presence.Enter(who.unit.Number, "console")
+	via := "console"
+	if who.onPhone() {
+		via = presence.Mobile
+	}
+	leave := s.d.Presence.Enter(who.unit.Number, via)
 	defer leave()
 	defer c.speech.End()
 	defer c.wall.End()
@@ -367,6 +374,7 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	if err != nil {
 		return err
 	}
+	c.pressAlerts.byClient = f.Client == ownPages
 	if f.Pace > 0 {
 		c.own.set(f.Pace)
 		c.calm()

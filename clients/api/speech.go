@@ -120,7 +120,10 @@ func (c *conn) join(ctx context.Context, f clientFrame, st *sight) error {
 }
 
 // press asks for the floor in one conversation or in several at once (多选).
-func (c *conn) press(_ context.Context, f clientFrame, st *sight) error {
+func (c *conn) press(ctx context.Context, f clientFrame, st *sight) error {
+	if f.Emergency {
+		c.alertForPress(ctx, st, f.Talks)
+	}
 	if f.BreakIn {
 		if err := st.need(identity.BreakIn); err != nil {
 			return err

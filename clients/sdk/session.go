@@ -271,7 +271,7 @@ type Press struct {
 	Talks      []fusion.Talk
 	Request    fusion.ID          // zero: Press makes a new one
 	Precedence *fusion.Precedence // nil: the group's own
-	Emergency  bool
+	Emergency  bool               // the site raises an alert for it, unless the client raises its own
 	BreakIn    bool
 	// Resume is the press with which the client was talking in the same conversations when its node died, or
 	// zero.

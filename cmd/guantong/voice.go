@@ -24,7 +24,7 @@ import (
 func (s *server) openVoice(context.Context) (err error) {
 	s.presence = presence.New(time.Now)
 	s.seen = s.newLastSeen()
-	if s.directory, err = directory.New(s.cfg.directory(), s.node, s.atConsole); err != nil {
+	if s.directory, err = directory.New(s.cfg.directory(), s.node, s.pageTakesCalls); err != nil {
 		return err
 	}
 	s.texts = radios.NewTexts(s.node, s.directory.Admits, s.log)
@@ -53,8 +53,11 @@ func (s *server) openVoice(context.Context) (err error) {
 	return nil
 }
 
-// atConsole reports whether a unit has a console open at any node.
-func (s *server) atConsole(unit fusion.Number) bool { return s.presence.There(unit, "console") }
+// atConsole reports whether a unit has a console or a phone's page open at any node.
+func (s *server) atConsole(unit fusion.Number) bool { return s.presence.Of(unit).HasPage() }
+
+// pageTakesCalls is atConsole without phones' pages, where nothing would ring.
+func (s *server) pageTakesCalls(unit fusion.Number) bool { return s.presence.There(unit, "console") }
 
 func (s *server) openMedia(context.Context) (err error) {
 	if s.cfg.Media.Listen == "" {

@@ -30,7 +30,7 @@ func (r *Reader) readPerson(n fusion.Number) *person {
 		return r.readPosition(n)
 	case u.Revoked:
 		return &person{name: u.Name, obstacle: Revoked}
-	case r.foreign(n) || slices.Contains(r.live.Presence(n).Ways, "console"):
+	case r.foreign(n) || r.live.Presence(n).HasPage():
 		return &person{name: u.Name}
 	}
 	return &person{name: u.Name, obstacle: Offline}

@@ -9,18 +9,26 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
+// Mobile is the way of an enrolled phone's page. It gets messages and speech like a console, but takes no calls.
+const Mobile = "mobile"
+
 // Entry says whether and how a unit can be reached.
 type Entry struct {
 	Unit   fusion.Number
 	Online bool
-	// Via is "console", "phone", "radio", "beidou" or "satellite". Of several it is the first one at this
-	// node, or else the first one. If the unit is offline, it is the last one.
+	// Via is "console", "mobile", "phone", "radio", "beidou" or "satellite". Of several it is the first one at
+	// this node, or else the first one. If the unit is offline, it is the last one.
 	Via  string
 	Ways []string // all current ones
 	// Node is the site's other node where the unit is online. It is empty for this node, or if the unit is
 	// offline.
 	Node  string
 	Since time.Time
+}
+
+// HasPage reports whether a console or a phone's page of the unit is connected.
+func (e Entry) HasPage() bool {
+	return slices.Contains(e.Ways, "console") || slices.Contains(e.Ways, Mobile)
 }
 
 func (e Entry) equal(o Entry) bool {

@@ -2,13 +2,17 @@
 import { computed } from 'vue'
 import { useFloor } from '../floor/store'
 import AwayMembers from '../people/AwayMembers.vue'
-import type { Num } from '../wire/types'
+import { usePeople } from '../people/store'
+import type { Num, SeatInfo } from '../wire/types'
 
 /** Lists who is in a group, who can't hear, and which members are away. */
 const props = defineProps<{ group: Num }>()
 const floor = useFloor()
 const state = computed(() => floor.states.get(String(props.group)))
 const seats = computed(() => state.value?.seats ?? [])
+const people = usePeople()
+/** A seat says "console" for every page. */
+const via = (s: SeatInfo) => (s.via === 'console' && s.unit && people.onMobile(s.unit) ? 'mobile' : s.via)
 </script>
 
 <template>
@@ -17,7 +21,7 @@ const seats = computed(() => state.value?.seats ?? [])
       <span :class="state?.deaf?.includes(s.name) ? 'bad' : 'good'">{{ state?.deaf?.includes(s.name)
         ? '×'
         : '●' }}</span> {{ s.name }} <span class="num">{{ s.unit }}</span> <span class="dim">
-        {{ $t(`people.via.${s.via}`) }}{{ s.talk
+        {{ $t(`people.via.${via(s)}`) }}{{ s.talk
           ? ''
           : ' · ' + $t('groups.listen_only') }}<template v-if="s.via === 'outside'"> · {{ $t('calls.unverified') }}</template>
       </span>

@@ -4,7 +4,8 @@ export const zh = {
   name: '姓名', duty: '职务', org: '单位', state: '状态', reach: '联系', call: '呼叫', call_hint: '在其调度台和电话上振铃', no_ring: '调度台和电话都不在线', write: '写消息', mobile: '拨打 {number}',
   no_out: '您没有拨打外线的权限', export: '导出通讯录',
   online: '在线', last: '最后在线 {t}', heard: '最后听到 {t}', never: '从未上线', in_book: '仅在通讯录', give_number: '分配号码', count: '{n} / {all} 人在线', others: '未在线 {n} 人',
-  via: { console: '调度台', phone: '电话', radio: '电台', beidou: '北斗', satellite: '卫星电话', terminal: '野外终端', outside: '外线', site: '其他站点' },
+  mobile_only: '手机网页不能单呼 请拨打手机', mobile_unknown: '手机网页不能单呼 没有手机号',
+  via: { console: '调度台', mobile: '手机', phone: '电话', radio: '电台', beidou: '北斗', satellite: '卫星电话', terminal: '野外终端', outside: '外线', site: '其他站点' },
   report: '已应答点名，请在组内报到', reported: '已应答点名',
   number: { bad: '号码须为 {site} 开头的 {digits} 位数，如 {free}（可用）', taken: '这个号码已有人使用，可用 {free}', free: '{free} 可用' },
   whom: { nobody: '本组没有固定成员，请选择要点名的人员。', others: '加入其他人员' },
@@ -23,9 +24,10 @@ export const en = {
   no_ring: 'Neither console nor telephone is there', write: 'Message', mobile: 'Dial {number}', no_out: 'You may not call outside', export: 'Export',
   online: 'Online', last: 'Last online {t}', heard: 'Last heard {t}', never: 'Never online', in_book: 'In the address book only', give_number: 'Give a number',
   count: '{n} / {all} online', others: '{n} offline',
+  mobile_only: 'On a phone’s page: call the mobile', mobile_unknown: 'On a phone’s page; no mobile number',
   via: {
     console: 'console', phone: 'telephone', radio: 'radio', beidou: 'Beidou', satellite: 'satellite phone', terminal: 'field terminal', outside: 'outside',
-    site: 'another site',
+    site: 'another site', mobile: 'phone’s page',
   },
   report: 'You answered the roll-call: report in the group', reported: 'You answered the roll-call',
   number: {

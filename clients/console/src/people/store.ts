@@ -3,7 +3,7 @@ import { computed, shallowReactive, toRaw } from 'vue'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useStatus } from '../status/store'
-import { all } from '../wire/http'
+import { all, get } from '../wire/http'
 import type { Contact, Num, Presence, Unit } from '../wire/types'
 import type { Person } from './book'
 import { personOf } from './book'
@@ -33,6 +33,7 @@ export const usePeople = defineStore('people', () => {
     })().catch((e: unknown) => { loading = undefined; throw e })
     return loading
   }
+  async function loadOne(n: Num): Promise<void> { contacts.set(n, await get<Contact>(`/contacts/${n}`)) }
   async function loadAway(group?: Num): Promise<void> {
     for (const p of await all<Presence>('/presence' + (group ? `?group=${group}` : ''), 20000)) away.set(p.unit, p)
   }
@@ -47,9 +48,14 @@ export const usePeople = defineStore('people', () => {
   }
   const isOnline = (n: Num): boolean => link.up && !!status.presence.get(n)?.online
 
-  /** Whether a call to this unit rings. Radios and Beidou handsets can't take calls. */
-  const rings = (n: Num): boolean =>
-    isOnline(n) && (status.presence.get(n)!.ways ?? [status.presence.get(n)!.via]).some((w) => w === 'console' || w === 'phone')
+  function waysOf(n: Num): (string | undefined)[] {
+    const p = status.presence.get(n)
+    return p && isOnline(n) ? p.ways ?? [p.via] : []
+  }
+  /** Whether a call to this unit rings. Radios, Beidou handsets and phones' pages can't take calls. */
+  const rings = (n: Num): boolean => waysOf(n).some((w) => w === 'console' || w === 'phone')
+  /** Whether the unit's only page is that of a phone. */
+  const onMobile = (n: Num): boolean => waysOf(n).includes('mobile') && !waysOf(n).includes('console')
 
   const made = new WeakMap<Unit, { contact?: Contact; person: Person }>()
   /** An unchanged person keeps the same object, so that its row isn't redrawn. */
@@ -70,5 +76,5 @@ export const usePeople = defineStore('people', () => {
     }
     return out
   })
-  return { contacts, people, membersOf, load, loadAway, presence, isOnline, rings }
+  return { contacts, people, membersOf, load, loadOne, loadAway, presence, isOnline, rings, onMobile }
 })

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, nextTick, onUnmounted, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useCalls } from '../calls/store'
+import CallButton from '../people/CallButton.vue'
 import { useMessages } from '../messages/store'
 import { find } from '../record/find'
 import { useRecord } from '../record/store'
@@ -28,7 +28,6 @@ import { ageOf, usePlot } from './store'
 const plot = usePlot()
 const record = useRecord()
 const session = useSession()
-const calls = useCalls()
 const messages = useMessages()
 const { t } = useI18n()
 const layers = ref(false)
@@ -156,9 +155,9 @@ watch(() => plot.selected, async (id) => {
               </p>
               <div class="row">
                 <button class="small" data-testid="measure-here" @click="from(p)">{{ $t('plot.measure_here') }}</button>
-                <button v-if="p.unit !== session.unit" class="small" @click="attempt(() => calls.place({ to: p.unit }))">
+                <CallButton v-if="p.unit !== session.unit" :unit="p.unit" small>
                   <Icon name="phone" /> {{ $t('calls.private') }}
-                </button>
+                </CallButton>
                 <button v-if="p.unit !== session.unit" class="small" @click="write(p)"><Icon name="mail" /> {{ $t('nav.messages') }}</button>
               </div>
             </div>

@@ -34,7 +34,11 @@ export const useLink = defineStore('link', () => {
     socket.value?.stop()
     bye.value = ''
     socket.value = new Socket({
-      hello: () => ({ after: after(), client: 'console', ...(nodes.incarnation && after() >= 0 ? { incarnation: nodes.incarnation } : {}) }),
+      // By this name the server knows that we raise the alert for an emergency press ourselves.
+      hello: () => ({
+        after: after(), client: 'guantong-page',
+        ...(nodes.incarnation && after() >= 0 ? { incarnation: nodes.incarnation } : {}),
+      }),
       message: receive,
       greeted: () => emit({ t: 'greeted' }),
       up: () => { up.value = ever.value = true; since.value = Date.now(); emit({ t: 'up' }) },

@@ -1,0 +1,100 @@
+package api
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// An emergency press raises an alert unless the client raises its own: no dispatcher may be listening.
+
+const (
+	// ownPages is the client in the hello of our pages. They keep their alert until the site has it.
+	ownPages = "guantong-page"
+
+	ownAlertWait   = 2 * time.Second  // how long after its press a client's own alert is waited for
+	ownAlertBefore = 30 * time.Second // how long before the press it may have come
+	pressAlertPace = 5 * time.Second  // between two attempts to record the alert
+	pressAlertTime = 30 * time.Second // limits each attempt
+)
+
+// pressAlerts is what a connection knows about the alerts for its emergency presses.
+type pressAlerts struct {
+	byClient bool        // the client raises them; only the reader uses it
+	busy     atomic.Bool // one is under way
+	done     atomic.Bool // an earlier press has its alert
+}
+
+// emergencyPress is a press that needs an alert.
+type emergencyPress struct {
+	by      *caller
+	group   fusion.Number
+	at      state.Millis
+	goingOn bool // the unit's emergency call began with an earlier press
+}
+
+// alertForPress sees to the alert of an emergency press, whether or not that gets the floor. It doesn't wait.
+func (c *conn) alertForPress(ctx context.Context, st *sight, talks []fusion.Talk) {
+	p := emergencyPress{by: st.caller, at: msOf(c.s.d.Now())}
+	for _, t := range talks {
+		now, _ := c.s.d.Talks.State(t)
+		p.goingOn = p.goingOn || slices.Contains(now.Alarms, st.unit.Number)
+		if p.group == 0 {
+			p.group = t.Group
+		}
+	}
+	x := &c.pressAlerts
+	if x.byClient || p.goingOn && x.done.Load() || !x.busy.CompareAndSwap(false, true) {
+		return
+	}
+	c.s.tasks.Go(func() {
+		defer x.busy.Store(false)
+		x.done.Store(c.s.raiseForPress(ctx, p))
+	})
+}
+
+// raiseForPress reports whether the press has an alert in the end. It makes a last attempt when ctx ends.
+func (s *Server) raiseForPress(ctx context.Context, p emergencyPress) bool {
+	id := s.d.NewID()
+	for wait := ownAlertWait; ; wait = pressAlertPace {
+		connected := jobs.Pause(ctx, wait)
+		if has, _ := view(s, p.hasAlert); has { // false after an error
+			return true
+		}
+		within, cancel := context.WithTimeout(context.WithoutCancel(ctx), pressAlertTime)
+		_, err := s.raise(within, p.by, id, wire.AlertRequest{Group: p.group, Age: int64(msOf(s.d.Now()) - p.at)})
+		cancel()
+		if err == nil || !connected {
+			return err == nil
+		}
+	}
+}
+
+// hasAlert reports whether the dispatchers have an alert for this emergency. One that was taken long before
+// doesn't stand for a new emergency, and one of an exercise doesn't stand for a real one.
+func (p emergencyPress) hasAlert(v *state.View) (bool, error) {
+	site, err := v.Site()
+	if err != nil {
+		return false, err
+	}
+	open, err := v.OpenAlerts()
+	if err != nil {
+		return false, err
+	}
+	newest, err := v.Alerts(state.AlertFilter{})
+	return slices.ContainsFunc(append(open, newest...), func(a state.Alert) bool {
+		switch {
+		case a.Unit != p.by.unit.Number, a.Exercise != "" && a.Exercise != site.Exercise:
+			return false
+		case a.State == state.AlertCleared:
+			return a.ClearedAt > p.at
+		}
+		return p.goingOn || max(a.Raised, a.Pressed, a.Came) >= p.at-state.Millis(ownAlertBefore.Milliseconds())
+	}), err
+}
