@@ -40,6 +40,8 @@ export const useFloor = defineStore('floor', () => {
   const openLine = ref(false)
   let pttAir = false
   let single: Talk[] | undefined
+  /** While it is set, the key talks there instead of in the selected talks: a phone answers an order. */
+  const answering = ref<Talk>()
 
   const selected = computed(() => Object.entries(uses).filter(([, u]) => u.selected && u.listen).map(([t]) => t))
   const use = (talk: Talk): Use => uses[talk] ?? { listen: false, selected: false, volume: 1, side: 'both' }
@@ -150,7 +152,7 @@ export const useFloor = defineStore('floor', () => {
   function down(): void {
     finishTail()
     view.pressedAt = performance.now()
-    const talks = single ?? selected.value
+    const talks = single ?? (answering.value ? [answering.value] : selected.value)
     run(ptt.press(newID(), talks, voice.canTalk))
   }
   function up(now: boolean): void {
@@ -214,6 +216,6 @@ export const useFloor = defineStore('floor', () => {
   const numberTalk = (n: Num): Talk => String(n)
   return {
     states, uses, monitored, refused, emergencyTalks, precedence, breakIn, view, selected, held, openLine, use, change, listen, monitor, join, leave, select,
-    pressOnly, releaseOnly, forceClear, endEmergency, setOpenLine, start, numberTalk,
+    pressOnly, releaseOnly, forceClear, endEmergency, setOpenLine, start, numberTalk, answering,
   }
 })

@@ -16,6 +16,7 @@ const feed = useFeed()
 const radio = useRadio()
 const v = floor.view
 const emergency = computed(() => floor.emergencyTalks.has(radio.main ?? ''))
+const group = computed(() => Number(floor.answering ?? radio.group))
 const left = computed(() => (v.limit && v.state === 'granted' ? Math.ceil((v.limit * 1000 - (local.value - v.since)) / 1000) : Infinity))
 const mood = computed(() => {
   if (v.state === 'granted') return emergency.value ? 'alarm' : v.hearing > 0 ? 'go' : 'alone'
@@ -77,6 +78,6 @@ watch(() => v.state, (now, before) => {
     <b>{{ word }}</b>
     <small v-if="below">{{ below }}</small>
     <small v-else-if="v.state === 'granted' && v.hearing > 0">{{ words.talk.hear(v.hearing) }}</small>
-    <small v-else-if="slim && radio.group">{{ words.talk.to(feed.nameOf(radio.group)) }}</small>
+    <small v-else-if="slim && group">{{ words.talk.to(feed.nameOf(group)) }}</small>
   </button>
 </template>

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
-import { computed, reactive, watch } from 'vue'
+import { computed, reactive, shallowRef, watch } from 'vue'
+import { useFloor } from '../floor/store'
 import { now } from '../ui/time'
 import { lifts, standing } from '../warnings/own'
 import type { OwnNotice } from '../warnings/types'
@@ -7,6 +8,7 @@ import type { ID } from '../wire/types'
 import { useAccount } from './account'
 import { useFeed } from './feed'
 import { useOutbox } from './outbox/store'
+import { useRadio } from './radio'
 import type { Urgent } from './urgent'
 import { lists as listsOf, urgent } from './urgent'
 
@@ -20,10 +22,34 @@ export const useAsked = defineStore('asked', () => {
   const account = useAccount()
   const done = reactive(new Set<ID>(JSON.parse(localStorage.getItem(KEPT) ?? '[]') as ID[]))
   const minute = computed(() => Math.floor(now.value / 60e3) * 60e3)
-  const list = computed(() => urgent({
+  const open = computed(() => urgent({
     orders: feed.orders.values(), alerts: feed.alerts.values(), messages: feed.messages.values(), receipts: feed.receipts, done, since: feed.since,
     notices: feed.notices.values(),
   }, account.unit, minute.value))
+
+  const [floor, radio] = [useFloor(), useRadio()]
+  /** A press confirms the order at once. Its screen stays until the release, or the key would go from under the finger. */
+  const spokenTo = shallowRef<Urgent>()
+  watch(() => floor.view.state !== 'idle', (pressed) => {
+    spokenTo.value = pressed && open.value[0]?.kind === 'order' ? open.value[0] : undefined
+  }, { flush: 'sync' })
+  const list = computed(() => {
+    const u = spokenTo.value
+    return !u || done.has(u.id) || open.value.some((x) => x.id === u.id) ? open.value : [u, ...open.value]
+  })
+  /** Under an order every talk key talks in the ordered group. The user's own emergency call comes first. */
+  const ordered = computed(() => {
+    const u = list.value[0]
+    if (u?.kind !== 'order' || u.groups.includes(radio.group) || floor.emergencyTalks.size) return undefined
+    const mine = u.groups.filter((n) => feed.groups.has(n))
+    return mine.find((n) => radio.scanned.includes(n)) ?? mine[0]
+  })
+  watch([ordered, () => floor.view.state], ([group, state]) => {
+    if (state !== 'idle') return // a press stays in the group where it began
+    floor.answering = group ? String(group) : undefined
+    if (group && !radio.scanned.includes(group)) radio.listen(group, true)
+  }, { immediate: true })
+
   const lists = computed(() => listsOf(feed.orders.values()).map((l) => ({ ...l, away: [...l.missing.map(feed.nameOf), ...l.names] })))
 
   async function confirm(u: Urgent): Promise<void> {
