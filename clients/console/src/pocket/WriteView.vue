@@ -11,6 +11,8 @@ import FileLink from './FileLink.vue'
 import { useOutbox } from './outbox/store'
 import { usePlace } from './place'
 import { useRadio } from './radio'
+import { followSent } from './sent'
+import SentMarks from './SentMarks.vue'
 import { useUnread } from './unread'
 import { words } from './words'
 
@@ -25,6 +27,7 @@ const reports = ref(false)
 const end = ref<HTMLElement>()
 const unread = useUnread()
 const messages = computed(() => unread.messages)
+const sent = followSent(() => messages.value.filter((m) => m.from === account.unit).map((m) => m.id))
 /** The groups of a message, unless it went to the chosen one. */
 const elsewhere = (m: Message) => (m.to.includes(radio.group) ? '' : ` · ${words.value.urgent.to(m.to.map(feed.nameOf).join('、'))}`)
 watch([() => unread.list.length, local], () => { if (document.visibilityState === 'visible') unread.read() }, { immediate: true })
@@ -54,6 +57,7 @@ function speak(e: PointerEvent) {
         <small>{{ m.from === account.unit ? words.write.me : feed.nameOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ elsewhere(m) }}</small>
         <p><b v-if="m.exercise" class="drill">{{ words.urgent.drill }}</b>{{ m.text }}</p>
         <FileLink v-for="a in m.attachments ?? []" :key="a.hash" :file="a" />
+        <SentMarks v-if="m.from === account.unit" :summary="sent.get(m.id)" />
       </article>
       <BoxItem v-for="i in waiting" :key="i.id" :item="i" />
       <i ref="end"></i>
