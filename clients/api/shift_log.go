@@ -37,8 +37,8 @@ func (s *Server) shiftLog(r *http.Request, n fusion.Number) (any, error) {
 	return l, err
 }
 
-// shift collects the log of one position. Alerts, orders, incidents, patches, conferences and outages are
-// included for the whole site.
+// shift collects the log of one position. Alerts, texts from outside, orders, incidents, patches, conferences and
+// outages are included for the whole site.
 type shift struct {
 	v         *state.View
 	n         fusion.Number
@@ -80,11 +80,11 @@ func (x *shift) handovers() error {
 	return nil
 }
 
-// messages lists the messages to the position, and those written there.
+// messages lists the messages to the position, those written there, and all texts from outside.
 func (x *shift) messages() (err error) {
 	l := x.log
 	l.Messages, err = messagesIn(x.v, state.MessageFilter{Since: l.From, Before: l.To}, func(m state.Message) bool {
-		return m.Position == x.n || slices.Contains(m.To, x.n)
+		return m.Outside != nil || m.Position == x.n || slices.Contains(m.To, x.n)
 	})
 	for _, m := range l.Messages {
 		if err != nil {
