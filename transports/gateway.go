@@ -62,6 +62,7 @@ const (
 	FaultOverloaded  = "overloaded"   // it gets more than it can carry
 	FaultNoPictures  = "no_pictures"  // a camera is connected, but what it sends can't be shown
 	FaultMissedCall  = "missed_call"  // a call from outside couldn't be taken lately
+	FaultUnchecked   = "unchecked"    // its refusals can't be told from success
 )
 
 // Tester may be implemented by a Gateway. It allows testing a device before people rely on it (guantong

@@ -17,7 +17,7 @@ type GatewayState struct {
 	Signal string       `json:"signal,omitempty"` // as the device reports it
 	Bars   int          `json:"bars"`             // signal strength, 0 to 5; -1: unknown
 	// Fault is unplugged, no_answer, refused, no_card, no_signal, transmitter, doubled, wrong_device,
-	// overloaded, no_pictures or missed_call.
+	// overloaded, no_pictures, missed_call or unchecked.
 	Fault    string            `json:"fault,omitempty"`
 	Why      string            `json:"why,omitempty"` // the fault in one line, and what to do
 	Channels []GatewayChannel  `json:"channels"`

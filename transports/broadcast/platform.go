@@ -110,7 +110,7 @@ func (p *Platform) post(ctx context.Context, packet Written) ([]byte, error) {
 		return nil, err
 	}
 	answer, err := p.Client.Post(ctx, http.Header{"Content-Type": {form.FormDataContentType()}}, body.Bytes())
-	return answer.Body, err
+	return answer.Body, cmp.Or(p.Client.WebPage(answer), err)
 }
 
 // errRefused means that the platform has certainly not taken a packet.

@@ -152,6 +152,6 @@ func (p *Platform) markFailures(ctx context.Context) {
 func (p *Platform) markFailure(ctx context.Context, r Result) error {
 	ctx, cancel := context.WithTimeout(ctx, recordWithin)
 	defer cancel()
-	cause := refuse(errRefused.Reason, "%s", cmp.Or(r.Text, r.State.Name()))
+	cause := refuse(errRefused.Reason, "%s answered: %s", p.Name(), cmp.Or(r.Text, r.State.Name()))
 	return cmp.Or(p.d.Failed(ctx, p.Name(), r.MessageID, cause), p.d.Failed(ctx, p.Name(), cancelled+r.MessageID, cause))
 }

@@ -27,7 +27,15 @@ func (g *Gateway) accepted(a web.Answer, httpError error, ourID string) (id stri
 	}
 	want, answer := g.cfg.Answer, parseAnswer(a.Body)
 	status := field(answer, want.Status)
-	if httpError == nil && (want.Status == "" || slices.Contains(want.Taken, status)) {
+	taken := slices.Contains(want.Taken, status)
+	if page := g.Client.WebPage(a); page != nil && (!taken || httpError != nil) {
+		return "", page
+	}
+	if want.Status == "" {
+		_, refused := web.RefusalIn(a.Body)
+		taken = want.HTTP || !refused
+	}
+	if httpError == nil && taken {
 		if want.ID == "" {
 			return ourID, nil
 		}
@@ -39,8 +47,10 @@ func (g *Gateway) accepted(a web.Answer, httpError error, ourID string) (id stri
 	}
 	if words == "" {
 		words, _ = typed.Text(a.Body)
+	} else {
+		words = status + " " + words
 	}
-	words = g.Client.Quote(status+" "+words, g.secret)
+	words = g.Client.Quote(words, g.secret)
 	switch {
 	case slices.Contains(want.Later, status):
 		return "", fusion.E(fusion.Busy, "sms_later", "%s answered: %s", g.Name(), words)

@@ -30,15 +30,21 @@ func TestAnAnswerIsReadAtAnyStatusAndInAnyForm(t *testing.T) {
 		{200, "result=0&id=771", "result", "", ""},
 		{200, "-4:余额不足", "0", "sms_refused", "余额不足"},
 		{200, "", "code", "sms_refused", ""},
+		{200, outside.LoginPage, "code", "peer_web_page", "a web page"},
+		{200, "<html><body>0</body></html>", "body", "", ""},
+		{200, outside.LoginPage, "", "peer_web_page", "a web page"},
+		{200, `{"success":false,"msg":"余额不足"}`, "", "sms_refused", "余额不足"},
+		{200, `{"code":3}`, "", "", "aren't checked"},
 	} {
 		operator := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(c.status)
 			_, _ = w.Write([]byte(c.body))
 		}))
-		g := start(t, Settings{
-			Peer:   web.Peer{Name: "sms", URL: operator.URL, TokenFile: must(outside.TokenFile(t.TempDir()))},
-			Answer: AnswerSettings{Status: c.field, Taken: []string{"0"}, Later: []string{"22"}},
-		}, nil)
+		s := Settings{Peer: web.Peer{Name: "sms", URL: operator.URL, TokenFile: must(outside.TokenFile(t.TempDir()))}}
+		if c.field != "" {
+			s.Answer = AnswerSettings{Status: c.field, Taken: []string{"0"}, Later: []string{"22"}}
+		}
+		g := start(t, s, nil)
 		err := g.Send(t.Context(), notify.Text{To: "13900001111", Text: "撤离"})
 		wrong := (err == nil) != (c.reason == "") || err != nil && fusion.ReasonOf(err) != c.reason
 		if wrong || !strings.Contains(g.State().Why, c.words) {

@@ -40,16 +40,17 @@ func (l Link) Run(ctx context.Context) error {
 // Post posts one message, and counts it as sent or refused.
 func (l Link) Post(ctx context.Context, header http.Header, body []byte) error {
 	answer, err := l.Client.Post(ctx, header, body)
-	if words, refused := refusalIn(answer.Body); refused && !Passing(err) {
+	if words, refused := RefusalIn(answer.Body); refused && !Passing(err) {
 		err = fusion.E(fusion.BadRequest, "peer_refused", "%s refused: %s", l.Client.Host(), l.Client.Quote(words))
 	}
+	err = cmp.Or(l.Client.WebPage(answer), err)
 	l.Sent(ctx, err)
 	return err
 }
 
-// refusalIn finds a refusal in the body of an answer, where many services put it even with status 200. A field
+// RefusalIn finds a refusal in the body of an answer, where many services put it even with status 200. A field
 // "code" counts only if it repeats an error of HTTP, because its value for success differs between them.
-func refusalIn(body []byte) (words string, refused bool) {
+func RefusalIn(body []byte) (words string, refused bool) {
 	text, _ := typed.Text(body)
 	var answer struct {
 		Errcode, Code, Status, Success, OK json.RawMessage

@@ -87,6 +87,40 @@ func TestARefusalInTheBodyIsAFailure(t *testing.T) {
 	}
 }
 
+func TestAWebPageIsNoReceipt(t *testing.T) {
+	for _, c := range []struct {
+		status       int
+		body, reason string
+	}{
+		{200, outside.LoginPage, "peer_web_page"},
+		{200, "\ufeff\r\n<!-- portal --><HTML><BODY>\xc7\xeb\xb5\xc7\xc2\xbc</BODY></HTML>", "peer_web_page"},
+		{200, `<script>top.location="/portal"</script>`, "peer_web_page"},
+		{200, `<meta http-equiv="refresh" content="0;url=/portal">`, "peer_web_page"},
+		{302, "", "peer_redirected"},
+		{307, outside.LoginPage, "peer_redirected"},
+		{403, outside.LoginPage, "peer_denied"},
+		{200, "", ""},
+		{204, "", ""},
+		{200, "ok", ""},
+		{200, "<html><body>OK</body></html>\n", ""},
+		{201, `{"preview":"<html>暴雨</html>"}`, ""},
+		{200, `<?xml version="1.0"?><r><head><code>0</code></head><body/></r>`, ""},
+	} {
+		receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "text/html")
+			w.Header().Set("Location", "/login")
+			w.WriteHeader(c.status)
+			_, _ = w.Write([]byte(c.body))
+		}))
+		h := hookTo(t, receiver.URL)
+		_, err := h.Publish(t.Context(), notify.Publication{Warning: outside.Rainstorm("a", time.Now())})
+		if taken := c.reason == ""; (err == nil) != taken || h.State().Up != taken || !taken && fusion.ReasonOf(err) != c.reason {
+			t.Errorf("%d %s: %v, want %q", c.status, c.body, err, c.reason)
+		}
+		receiver.Close()
+	}
+}
+
 // Nothing is sent to these hosts: the webhooks are only made.
 func TestAGroupRobotIsDownFromTheStart(t *testing.T) {
 	for _, host := range robotHosts {
