@@ -8,7 +8,10 @@ import { marks } from '../ui/level'
 import { now, span, stamp } from '../ui/time'
 import type { GatewayChannel, GatewayState } from '../wire/types'
 import { bad, level } from './condition'
-import { whyOf } from './why'
+import { peerWordsOf, whyOf } from './why'
+
+/** The server puts this before the reason for which a message couldn't leave. */
+const SENDING = 'a message: '
 
 const props = defineProps<{ gateway: GatewayState }>()
 const record = useRecord()
@@ -22,6 +25,14 @@ const many = computed(() => (session.site?.nodes?.length ?? 0) > 1)
 const word = (under: string, name: string) => (te(`gateways.${under}.${name}`) ? t(`gateways.${under}.${name}`) : name.replaceAll('_', ' '))
 /** The advice for a fault. Some kinds of gateway have their own. */
 const todo = computed(() => { const own = `${g.value.kind}_${g.value.fault}`; return te(`gateways.todo.${own}`) ? own : g.value.fault! })
+function inWords(said: string): string {
+  const [words, key] = [peerWordsOf(said), whyOf(said)]
+  return words ? t('gateways.why.peer_said', { words }) : key ? t(`gateways.why.${key}`) : said
+}
+/** The last refusal is left out while it is the fault itself. */
+const facts = computed(() => g.value.facts.filter((f) => f.value !== SENDING + g.value.why).map((f) => (
+  f.value.startsWith(SENDING) ? { ...f, value: inWords(f.value.slice(SENDING.length)) } : f
+)))
 /** A long fact gets a row of its own, so that a telephone number isn't broken. */
 const wide = (value: string) => value.length > 16
 const closed = (c: GatewayChannel) => (te(`cause.${c.closed}`) ? t(`cause.${c.closed}`) : te(`end.${c.closed}`) ? t(`end.${c.closed}`) : c.closed)
@@ -43,7 +54,7 @@ const closed = (c: GatewayChannel) => (te(`cause.${c.closed}`) ? t(`cause.${c.cl
     </header>
     <p v-if="g.fault" class="why">
       <b>{{ word('todo', todo) }}</b>
-      <small v-if="g.why" :title="g.why">{{ whyOf(g.why) ? $t(`gateways.why.${whyOf(g.why)}`) : g.why }}</small>
+      <small v-if="g.why" :title="g.why">{{ inWords(g.why) }}</small>
     </p>
     <p class="where">
       <span class="dim">{{ $t('gateways.port') }}</span> <b class="num">{{ g.port || '–' }}</b>
@@ -69,8 +80,8 @@ const closed = (c: GatewayChannel) => (te(`cause.${c.closed}`) ? t(`cause.${c.cl
       <p v-if="c.own_kind" class="warn">▲ {{ $t('gateways.own_kind') }}</p>
       <p v-if="c.failed || c.refused" class="dim">{{ $t('gateways.counts', { failed: c.failed, refused: c.refused }) }}</p>
     </section>
-    <dl v-if="g.facts.length">
-      <template v-for="f in g.facts" :key="f.name">
+    <dl v-if="facts.length">
+      <template v-for="f in facts" :key="f.name">
         <dt :class="{ wide: wide(f.value) }">{{ word('fact', f.name) }}</dt>
         <dd :class="{ wide: wide(f.value) }">{{ f.value }}</dd>
       </template>

@@ -18,9 +18,17 @@ const known: [RegExp, string][] = [
   [/^no card, or one whose PIN/, 'pin'],
   [/^no network/, 'no_network'], [/^the transmitter does not come on/, 'not_on'], [/^the transmitter cannot be keyed/, 'not_keyed'],
   [/^the transmitter may still be on/, 'still_on'], [/^the node that it is plugged into/, 'node_silent'],
+  [/ sent a web page/, 'peer_web_page'], [/ redirects to another address/, 'peer_redirected'],
+  [/^url: the group robots/, 'robot_webhook'], [/ may have taken the packet/, 'broadcast_uncertain'],
+  [/^its answers aren't checked/, 'unchecked'], [/calls play a built-in sentence/, 'no_speech'],
   [/no such file or directory|no such device/, 'absent'], [/permission denied/, 'permission'], [/resource busy/, 'in_use'], [/input\/output error/, 'io'],
   [/connection refused/, 'refused'], [/timeout|deadline exceeded/, 'timeout'],
 ]
 
 /** The translation key for a message. Unknown messages are shown as they are. */
 export const whyOf = (said: string): string | undefined => known.find(([like]) => like.test(said))?.[1]
+
+const quoted = /^\S+ (?:refused: |answered: |answered (?=\d{3} )|refused the packet with code )(.+)/
+
+/** The other system's own words within a message, such as an operator's reason for a refusal. */
+export const peerWordsOf = (said = ''): string | undefined => quoted.exec(said)?.[1]

@@ -9,6 +9,7 @@ import { en as invite } from './invite'
 import { en as keys } from './keys'
 import { en as layers } from './layers'
 import { en as missedCalls } from './missed_calls'
+import { en as outlets } from './outlets'
 import { en as lineage } from './lineage'
 import { en as notify } from './notify'
 import { en as people } from './people'
@@ -470,12 +471,12 @@ const en: Texts<typeof zh> = {
       shortwave: 'shortwave', hf: 'shortwave', kiss: 'KISS modem', rtsp: 'camera (RTSP)', rtsp_door: 'RTSP door', srt: 'picture link (SRT)',
       srt_door: 'SRT door' },
     fault: {
-      ...missedCalls.fault,
+      ...missedCalls.fault, ...outlets.fault,
       unplugged: 'unplugged', no_answer: 'no answer', refused: 'refused', no_card: 'no card', no_signal: 'no signal', transmitter: 'cannot transmit',
       doubled: 'identity twice', wrong_device: 'wrong device', overloaded: 'overloaded', node_gone: 'its node is gone', no_pictures: 'no usable pictures',
     },
     why: {
-      ...missedCalls.why,
+      ...missedCalls.why, ...outlets.why, ...outlets.failure,
       dtn_silent: 'The DTN node does not answer', dtn_closed: 'The DTN node closes the connection: does it know this site?',
       dtn_version: 'The DTN node speaks another version of TCPCL than 4', dtn_no_tls: 'The DTN node has no TLS',
       dtn_tls: 'TLS with the DTN node fails: check the certificates',
@@ -498,7 +499,7 @@ const en: Texts<typeof zh> = {
       in_use: 'Another program has the port', io: 'The port reads and writes with errors: a loose plug?', refused: 'Nobody serves at the far end',
       timeout: 'No answer in time' },
     todo: {
-      ...missedCalls.todo,
+      ...missedCalls.todo, ...outlets.todo,
       ...warnings.gateway.todo,
       dtn_refused: 'It cannot be used as it is configured: compare versions and certificates.',
       dtn_no_answer: 'It is not reached. What waits goes by itself when it is there again.',
@@ -526,6 +527,7 @@ const en: Texts<typeof zh> = {
       password_guessed: 'Somebody guesses the common password: new devices wait until', sound_unheard: 'Sound (unheard: the server has no ffmpeg)',
       round_trip: 'Round trip' },
     reason: {
+      ...outlets.failure, ...outlets.reason,
       device_unknown: 'unknown device', password_wrong: 'wrong device password', nonce_stale: 'stale proof', not_registered: 'not registered',
       sip_malformed: 'broken signalling', charset_wrong: 'wrong character set', document_bad: 'unreadable documents',
       claim_of_another: 'spoke for another device', catalogue_cut_off: 'catalogue cut off', rtp_bad: 'broken media', ssrc_wrong: 'other SSRC than agreed',

@@ -1,3 +1,5 @@
+import * as outlets from './outlets'
+
 // Texts of warnings (预警) and the call board (叫应).
 export const zh = {
   issue: '发布预警', none: '没有生效中的预警', ended: '已结束', older: '更早的…', failed: '预警列表读取失败，可能有预警没有显示。正在重试。',
@@ -13,6 +15,7 @@ export const zh = {
   progress: '状态', contact: '去联系', system: '系统', whole_site: '{name}（整个站点）', part: { sites: '站点', outlets: '渠道' },
   unlisted: '{n} 人未送达，名单还没有传来', foreign: '属于其他站点，本站不会通知',
   sites_silent: '{names} 还没有收到预警，请用电话或电台通知', without_silent: '另有 {n} 个站点没有回音，那里的人员未计入',
+  unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话', not_called: '只能电话通知，但按规则不自动呼叫',
     text_failed: '短信发送失败', gateway_down: '短信通道不通', call_failed: '电话没能呼出', no_answer: '电话无人接听或占线',
@@ -26,9 +29,10 @@ export const zh = {
     site: '请用电话或电台通知其值班室，并请其转告下级', outlet: '请电话通知对方值班员', radio: '请在该通话组里口头播报',
   },
   failure: {
+    ...outlets.zh.failure,
     other: '对方系统或线路出错', gateway_down: '通道不通', no_trunk: '没有外线', no_speech: '无法朗读预警内容', speech_failed: '接通了，但没能播放',
-    not_registered: '分机不在线', number_refused: '空号或被限呼', call_failed: '线路没有接通', undeliverable: '运营商无法送达', sms_refused: '短信网关拒收',
-    sms_later: '短信网关忙', sms_rate: '短信网关忙', sms_expired: '排队太久，已过期', text_not_sent: '设备没能及时发出', text_uncertain: '不确定是否已发出',
+    not_registered: '分机不在线', number_refused: '空号或被限呼', call_failed: '线路没有接通', undeliverable: '运营商无法送达',
+    sms_rate: '短信网关忙', sms_expired: '排队太久，已过期', text_not_sent: '设备没能及时发出', text_uncertain: '不确定是否已发出',
     not_in_exercise: '该通道不参加演练', no_divisions: '预警没有行政区划代码',
   },
   kind: { alert: '首发', update: '更新', extension: '延期', cancel: '解除', expiry: '到期', call_list: '叫应' },
@@ -158,6 +162,7 @@ export const en: typeof zh = {
   unlisted: '{n} not reached, and the names have not come', foreign: 'at another site, and not told from here',
   sites_silent: '{names} has not got the warning. Use the telephone or the radio',
   without_silent: 'The people of {n} silent sites are not counted',
+  unchecked: 'The answers of the SMS gateway {names} are not checked. A sent text may have been refused: call to be sure',
   unreached: {
     no_address: 'no number in the address book', offline: 'offline, and no mobile number', no_gateway: 'no SMS and no outside line',
     not_called: 'has only a telephone, and no rule calls it', text_failed: 'the text failed', gateway_down: 'texts cannot leave',
@@ -173,10 +178,11 @@ export const en: typeof zh = {
     radio: 'Say it in the group yourself',
   },
   failure: {
+    ...outlets.en.failure,
     other: 'the other system or the line failed', gateway_down: 'no way out', no_trunk: 'no outside line',
     no_speech: 'the text could not be read out', speech_failed: 'answered, but nothing could be played',
     not_registered: 'the extension is offline', number_refused: 'the number is unknown or barred', call_failed: 'the network did not connect',
-    undeliverable: 'the operator could not deliver it', sms_refused: 'the SMS gateway refused it', sms_later: 'the SMS gateway is busy',
+    undeliverable: 'the operator could not deliver it',
     sms_rate: 'the SMS gateway is busy', sms_expired: 'it waited too long', text_not_sent: 'the device did not send it in time',
     text_uncertain: 'it may or may not have left', not_in_exercise: 'the gateway is not part of the exercise',
     no_divisions: 'the warning names no division',

@@ -10,6 +10,7 @@ import { zh as invite } from './invite'
 import { zh as keys } from './keys'
 import { zh as layers } from './layers'
 import { zh as missedCalls } from './missed_calls'
+import { zh as outlets } from './outlets'
 import { zh as lineage } from './lineage'
 import { zh as notify } from './notify'
 import { zh as people } from './people'
@@ -341,12 +342,12 @@ export default {
       dmr: 'DMR 中继台', dmr_master: 'DMR 登录口', mmdvm: 'MMDVM', analogue: '模拟电台', beidou: '北斗终端', satphone: '卫星电话', shortwave: '短波电台', hf: '短波电台',
       kiss: 'KISS 调制解调器', rtsp: '摄像头（RTSP）', rtsp_door: 'RTSP 接入口', srt: '图传（SRT）', srt_door: 'SRT 接入口' },
     fault: {
-      ...missedCalls.fault,
+      ...missedCalls.fault, ...outlets.fault,
       unplugged: '未接上', no_answer: '没有应答', refused: '对端拒绝', no_card: '无卡', no_signal: '无信号', transmitter: '不能发射', doubled: '身份重复', wrong_device: '设备不符',
       overloaded: '超出容量', node_gone: '所在节点中断', no_pictures: '没有可用画面',
     },
     why: {
-      ...missedCalls.why,
+      ...missedCalls.why, ...outlets.why, ...outlets.failure,
       dtn_silent: '对方 DTN 节点没有应答，请检查网络和对方程序', dtn_closed: '对方 DTN 节点断开了连接，请确认对方已登记本站点', dtn_version: '对方 DTN 节点使用其他版本的 TCPCL，本站点只支持第 4 版',
       dtn_no_tls: '对方 DTN 节点不支持 TLS 加密', dtn_tls: '与对方 DTN 节点的 TLS 加密握手失败，请核对双方证书',
       dtn_other: '应答的不是所登记的 DTN 节点，请核对节点号', dtn_foreign: '此地址上不是 DTN（TCPCL）程序', dtn_nobody: '对方地址上没有 DTN 程序在接收',
@@ -360,7 +361,7 @@ export default {
       not_keyed: '不能控制发射机', still_on: '发射机可能仍在发射，请立即到现场查看', node_silent: '它所接的节点没有消息', absent: '找不到此端口或程序', permission: '没有权限打开此端口', in_use: '端口被其他程序占用',
       io: '端口读写出错，可能接触不良', refused: '对端没有开启服务', timeout: '等待应答超时' },
     todo: {
-      ...missedCalls.todo,
+      ...missedCalls.todo, ...outlets.todo,
       ...warnings.gateway.todo,
       dtn_refused: '不能与对方 DTN 节点互通。请运维核对双方的配置和证书。', dtn_no_answer: '联系不上对方 DTN 节点。恢复后自动补发，无需操作。', trunk_no_answer: '联系不上对方交换机，电话暂时不能经它进出。恢复后自动接通，无需操作。',
       unplugged: '请检查插头和供电。插回后自动恢复，无需操作。', no_answer: '设备在，但没有应答或数据无法识别。请检查电源、接线和波特率。', refused: '对端不接受本站点。请核对口令和身份号码。', no_card: '没有插卡，或卡已锁定。请检查卡。',
@@ -379,6 +380,7 @@ export default {
       mode: '模式', rate: '速率', callsign: '呼号', codec: '编码', size: '画面尺寸', b_frames: 'B 帧', players: '播放器', sound: '声音',
       password_guessed: '有人在猜公共口令，首次接入的设备暂不能登记，至', sound_unheard: '声音（服务器未装 ffmpeg，听不到）', round_trip: '往返时延' },
     reason: {
+      ...outlets.failure, ...outlets.reason,
       device_unknown: '编号未登记', password_wrong: '设备口令错误', nonce_stale: '认证过期', not_registered: '未注册就发来消息', sip_malformed: '信令格式错', charset_wrong: '字符集标错',
       document_bad: '信令内容无法识别', claim_of_another: '冒充其他设备', catalogue_cut_off: '目录过大，已截断', rtp_bad: '媒体包格式错', ssrc_wrong: 'SSRC 与约定不符', rtp_foreign: '来源不明的媒体',
       rtp_lost: '媒体丢包', pictures_spoilt: '残缺画面', sdp_bad: '媒体协商失败', pictures_missing: '应答后没有画面', alarms_too_many: '告警过于频繁', alarms_of_nobody: '告警没有归属单位',

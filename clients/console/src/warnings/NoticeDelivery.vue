@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { tallyOf, type Unreached } from '../delivery/delivery'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
+import { useGateways } from '../gateways/store'
 import { useSession } from '../session/store'
 import { deliveryOf, stateOfOutlet, stateOfSite } from './delivery'
 import { useRecipients } from './paging'
@@ -14,7 +15,7 @@ import { foreignMember, unlistedSite, unreachedOutlet, unreachedPerson, unreache
 /** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
 const props = defineProps<{ notice: Notice }>()
 const emit = defineEmits<{ open: [person: Recipient] }>()
-const [warnings, session] = [useWarnings(), useSession()]
+const [warnings, session, gateways] = [useWarnings(), useSession(), useGateways()]
 const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.notice.id}`)
 const unreachable: Filter = { state: 'unreachable' }
 const { page } = useRecipients(props.notice.id, () => unreachable, 50)
@@ -39,6 +40,7 @@ const unreachedPeople = computed(() => [
   ...foreign.value, ...(info.value?.unlisted ?? []).map(unlistedSite), ...people.value.map(unreachedPerson),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
+const unchecked = computed(() => [...new Set(gateways.list.filter((g) => g.fault === 'unchecked').map((g) => g.name))])
 const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
 </script>
 
@@ -62,6 +64,9 @@ const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key &
           </button>
         </template>
       </DeliverySummary>
+      <b v-if="unchecked.length && everybody.sent" class="warn" data-testid="texts-unchecked">
+        {{ $t('warnings.unchecked', { names: unchecked.join('、') }) }}
+      </b>
       <b v-if="silent.length" class="warn">{{ $t('warnings.without_silent', { n: silent.length }) }}</b>
     </section>
   </div>

@@ -1,3 +1,4 @@
+import { peerWordsOf } from '../gateways/why'
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { useSites } from '../sites/store'
@@ -18,10 +19,12 @@ export function meansOf({ means, via }: Proof | Attempt): string {
 
 export const outcomeOf = (a: Attempt): string => word('outcome', a.outcome ?? 'under_way')
 
-/** Why an attempt has failed, in the page's language. The server's own words are English. */
-export function failureOf({ reason = '', outcome }: Attempt): string {
+/** Why an attempt has failed, in the page's language, with the other system's own words. */
+export function failureOf({ reason = '', outcome, detail }: Attempt): string {
   const known = [`warnings.failure.${reason}`, `reason.${reason}`].find((key) => reason && te(key))
-  return known ? t(known) : word('failure', outcome === 'postponed' ? 'gateway_down' : 'other')
+  const failure = known ? t(known) : word('failure', outcome === 'postponed' ? 'gateway_down' : 'other')
+  const words = peerWordsOf(detail)
+  return words ? `${failure}（${words}）` : failure
 }
 
 /** An attempt's outcome, with the reason if something went wrong. */

@@ -1,0 +1,45 @@
+// Why a gateway by HTTP hasn't taken a warning or a text, and what to do then.
+export const zh = {
+  failure: {
+    peer_refused: '对方拒收', peer_denied: '对方不认可本站点的口令', peer_busy: '对方系统忙或出错', peer_unreachable: '连不上对方系统',
+    peer_web_page: '返回的是网页，可能被登录页或上网认证页拦住', peer_redirected: '被转到其他网址，可能是登录页',
+    robot_webhook: '群机器人不接收这种格式', broadcast_refused: '应急广播平台拒收或播发失败',
+    broadcast_uncertain: '平台的答复无法识别，不确定是否播发', sms_refused: '短信网关拒收', sms_later: '短信网关忙',
+  },
+  fault: { unchecked: '不知短信是否发出' },
+  reason: { peer_web_page: '返回网页', peer_redirected: '被跳转', broadcast_uncertain: '答复无法识别' },
+  why: { unchecked: '配置中缺少 answer，无法核对运营商的答复', peer_said: '对方答复：{words}', no_speech: '朗读程序没有安装，或不能运行' },
+  todo: {
+    unchecked: '被拒收的短信也可能显示为“已发出”。重要的人请打电话核实，并请运维补全配置。',
+    sms_gateway_refused: '短信发不出去。请打电话通知“预警”页上无法送达的人，并通知运维。',
+    broadcast_refused: '应急广播可能没有播出。请电话通知平台值班员，并通知运维。',
+    webhook_refused: '对方系统没有收下预警。请电话通知对方，并通知运维。',
+    cap_out_refused: '对方系统没有收下预警。请电话通知对方，并通知运维。',
+  },
+}
+
+export const en: typeof zh = {
+  failure: {
+    peer_refused: 'the other system refused it', peer_denied: "the other system rejects this site's token",
+    peer_busy: 'the other system is busy or has failed', peer_unreachable: 'the other system does not answer',
+    peer_web_page: 'a web page answered, perhaps a log-in page or a captive portal',
+    peer_redirected: 'redirected to another address, perhaps a log-in page',
+    robot_webhook: 'group robots do not take this format',
+    broadcast_refused: 'the platform refused it, or could not play it',
+    broadcast_uncertain: "the platform's answer is unreadable, so it may not be played",
+    sms_refused: 'the SMS gateway refused it', sms_later: 'the SMS gateway is busy',
+  },
+  fault: { unchecked: 'texts may be refused unnoticed' },
+  reason: { peer_web_page: 'web pages', peer_redirected: 'redirects', broadcast_uncertain: 'unreadable answers' },
+  why: {
+    unchecked: "The configuration lacks answer, so the operator's answers are not understood",
+    peer_said: 'It answered: {words}', no_speech: 'The speech program is missing, or does not run',
+  },
+  todo: {
+    unchecked: 'A refused text may be shown as sent. Call those who matter, and have the configuration completed.',
+    sms_gateway_refused: 'Texts cannot leave. Call the people who are not reached, and tell the operator.',
+    broadcast_refused: "The warning may not be played. Call the platform's duty officer, and tell the operator.",
+    webhook_refused: 'The other system has not taken the warning. Call its people, and tell the operator.',
+    cap_out_refused: 'The other system has not taken the warning. Call its people, and tell the operator.',
+  },
+}
