@@ -50,7 +50,10 @@ func (s *Sender) noteObstacles(ctx context.Context, l *live) error {
 // tooEarly reports whether a person's first tries are still to come, or an attempt is about to tell more.
 func (s *Sender) tooEarly(p *person) bool {
 	wait := firstTries
-	if p.Sent.Means == state.ByPage {
+	switch {
+	case p.text.Outcome == state.AttemptFailed: // a refused text must not be shown as waiting
+		wait = 0
+	case p.Sent.Means == state.ByPage:
 		wait += s.cfg.PageWait
 	}
 	return time.Since(p.listed) < wait || p.text.UnderWay() || p.Calling && p.Unreachable != ""

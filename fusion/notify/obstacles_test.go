@@ -60,6 +60,10 @@ func TestATextWithoutAReportIsSentAndOneThatFailsIsUnreachable(t *testing.T) {
 		}
 		s.start("a", "sms")
 		id := s.warn(warning.Blue)
+		s.until(5 * time.Second)
+		if r := s.recipient(id, 10002); r.Unreachable != state.TextFailed {
+			t.Errorf("a refused text is shown as waiting: %+v", r)
+		}
 		s.until(time.Minute)
 		for unit, want := range map[fusion.Number]state.Obstacle{10001: "", 10002: state.TextFailed, 10003: state.GatewayDown} {
 			if r := s.recipient(id, unit); r.Unreachable != want {
