@@ -30,18 +30,22 @@ export const useImports = defineStore('imports', () => {
   const busy = computed(() => sending.value || BUSY.includes(current.value?.state ?? ''))
   const waiting = computed(() => all.value.reduce((n, i) => n + (BUSY.includes(i.state) ? 0 : i.sheets), 0))
   let timer = 0
+  /** The import and its state at the time when the rows were read. */
+  let rowsOf = ''
+  const stage = () => (current.value ? `${current.value.id} ${current.value.state}` : '')
   watch(() => session.phase, (p) => { if (p !== 'ready') { all.value = []; shown.value = ''; rows.value = []; clearTimeout(timer) } })
 
   /** Reads the state of the imports, repeatedly while one is in progress. */
   async function follow(): Promise<void> {
     clearTimeout(timer)
-    const was = current.value?.state
     try { all.value = (await get<List<Import>>('/imports')).items ?? [] } catch (err) {
       if (!(err instanceof WireError) || !err.transient) return
     }
     shown.value ||= all.value.find((i) => i.by === session.name && (BUSY.includes(i.state) || i.state === 'checked'))?.id ?? ''
-    if (current.value && current.value.state !== was) await turn(0)
-    if (all.value.some((i) => BUSY.includes(i.state))) timer = window.setTimeout(() => void follow(), 700)
+    if (!current.value) rowsOf = ''
+    else if (stage() !== rowsOf) await turn(0)
+    const again = all.value.some((i) => BUSY.includes(i.state)) || stage() !== rowsOf
+    if (again) timer = window.setTimeout(() => void follow(), 700)
   }
 
   /** Shows another page of rows. An import known only from the record has none. */
@@ -49,11 +53,15 @@ export const useImports = defineStore('imports', () => {
     wrong.value = onlyWrong
     const back = pages.value.indexOf(to)
     pages.value = back >= 0 ? pages.value.slice(0, back + 1) : [...pages.value, to]
+    rowsOf = stage()
     try {
       const list = await get<List<ImportLine>>(`/imports/${shown.value}/rows?limit=${PAGE}&cursor=${to}${onlyWrong ? '&wrong=1' : ''}`)
       rows.value = list.items ?? []
       next.value = Number(list.next ?? 0)
-    } catch { rows.value = []; next.value = 0 }
+    } catch (err) {
+      [rows.value, next.value] = [[], 0]
+      if (err instanceof WireError && err.transient) rowsOf = ''
+    }
   }
 
   async function choose(file: File): Promise<void> {

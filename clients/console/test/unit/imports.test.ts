@@ -50,6 +50,13 @@ it('follows a list until it is checked, and names each mistake in its row', asyn
   away()
 })
 
+it('shows the rows of a list that is checked before its upload is answered', async () => {
+  now = { ...list, state: 'checked', done: 3 }
+  const imports = useImports()
+  await imports.choose(new File(['x'], '名单.xlsx'))
+  expect(imports.rows).toEqual(rows)
+})
+
 it('continues an import started before a reload, and fetches its sheets until they are printed', async () => {
   now = { ...list, state: 'running' }
   const imports = useImports()
