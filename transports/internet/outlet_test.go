@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/trust"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/contract"
@@ -16,6 +17,11 @@ import (
 
 // dialOut runs a field terminal of a site, which only dials. It returns the terminal's ends of its links.
 func dialOut(t *testing.T, home *site, unit fusion.Number) <-chan transports.Link {
+	t.Helper()
+	return dialOutWith(t, home, unit, nil)
+}
+
+func dialOutWith(t *testing.T, home *site, unit fusion.Number, admit bearer.Admit) <-chan transports.Link {
 	t.Helper()
 	key, err1 := home.authority.LetterKey()
 	box, err2 := home.authority.BoxKey()
@@ -39,7 +45,8 @@ func dialOut(t *testing.T, home *site, unit fusion.Number) <-chan transports.Lin
 		t.Fatal(err)
 	}
 	peer := transports.Peer{Site: home.number, CA: card.CA, Addresses: []string{home.port.Addr().String()}}
-	b := internet.New(internet.Config{Self: self, Certificate: trust.Always(cert), Every: 50 * time.Millisecond, Dials: func() bool { return true }, Peers: func() []transports.Peer { return []transports.Peer{peer} }})
+	b := internet.New(internet.Config{Self: self, Certificate: trust.Always(cert), Admit: admit,
+		Every: 50 * time.Millisecond, Dials: func() bool { return true }, Peers: func() []transports.Peer { return []transports.Peer{peer} }})
 	b.Open(o)
 	links := make(chan transports.Link, 16)
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
@@ -73,5 +80,32 @@ func TestTerminalIsIdentifiedByItsUnit(t *testing.T) {
 	dialOut(t, home, 10811)
 	if l := home.link(t); l.Neighbour() != fusion.Number(10811).Terminal() {
 		t.Fatalf("a link of %d", l.Neighbour())
+	}
+}
+
+func TestATerminalThatWasCutOutLearnsThatItIsRefused(t *testing.T) {
+	home := newSite(t, 1)
+	reasons := make(chan string, 1)
+	dialOutWith(t, home, 10811, func(c bearer.Connection) error {
+		go func() {
+			<-c.Done
+			select {
+			case reasons <- c.Reason():
+			case <-t.Context().Done():
+			}
+		}()
+		return nil
+	})
+	link := home.link(t)
+	home.mu.Lock()
+	home.peers = nil
+	home.mu.Unlock()
+	link.Close("cut out")
+	for reason, limit := "", time.After(time.Minute); reason != bearer.CertificateRefused; {
+		select {
+		case reason = <-reasons:
+		case <-limit:
+			t.Fatalf("the last connection ended with %q", reason)
+		}
 	}
 }
