@@ -6,7 +6,7 @@ export interface Unreached {
   key: string | number
   name: string
   reason: string
-  /** What the sender can do instead. */
+  /** The advice for the sender. */
   advice: string
 }
 

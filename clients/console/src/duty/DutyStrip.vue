@@ -28,7 +28,10 @@ useEvent('keydown', key)
 </script>
 
 <template>
-  <section v-if="(duty.open.length || unarrived.cutOff.length) && !ui.bare" class="strip noprint" :aria-label="$t('duty.incidents')" data-testid="incidents">
+  <section
+    v-if="(duty.open.length || unarrived.cutOff.length) && !ui.bare" class="strip noprint"
+    :aria-label="$t('duty.incidents')" data-testid="incidents"
+  >
     <b>{{ $t('duty.incidents') }}</b>
     <div class="grow">
       <button

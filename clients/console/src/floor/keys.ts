@@ -24,7 +24,9 @@ export function isTyping(target: EventTarget | null): boolean {
   const tag = target.tagName
   if (tag === 'TEXTAREA') return true
   // After a click these controls keep the focus, but the person wants to talk.
-  if (tag === 'SELECT' || (tag === 'INPUT' && ['checkbox', 'radio'].includes((target as HTMLInputElement).type))) return focusedByKeyboard(target)
+  if (tag === 'SELECT' || (tag === 'INPUT' && ['checkbox', 'radio'].includes((target as HTMLInputElement).type))) {
+    return focusedByKeyboard(target)
+  }
   return tag === 'INPUT' && (target as HTMLInputElement).type !== 'range'
 }
 

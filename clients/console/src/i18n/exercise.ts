@@ -13,15 +13,19 @@ export const zh = {
 export const en = {
   banner: 'EXERCISE · {name} · EXERCISE', mark: 'Exercise {name}', label: 'Name of the exercise', hint: 'e.g. Flood exercise 2026',
   start: 'Begin exercise', stop: 'End exercise',
-  tag: 'Exercise', real: 'NOT AN EXERCISE', real_now: 'NOT AN EXERCISE: {what}', real_more: '{what} ({n} in all)', real_alert: 'Emergency of {who}',
+  tag: 'Exercise', real: 'NOT AN EXERCISE', real_now: 'NOT AN EXERCISE: {what}', real_more: '{what} ({n} in all)',
+  real_alert: 'Emergency of {who}',
   end_ask: 'End the exercise? Its plans, warnings, orders and scripted alerts end too, and all gateways work as usual again. ',
   end_keeps: 'Alerts that people have raised may be real. They stay open: check each one.',
-  in_force: 'A real warning is in force: {what}. During an exercise, gateways that take no part carry none of this site’s speech and messages.',
+  in_force: 'A real warning is in force: {what}. During an exercise, '
+    + 'gateways that take no part carry none of this site’s speech and messages.',
   start_anyway: 'Begin the exercise anyway',
-  order_marked: 'An exercise goes on: this order is marked as part of it, and leaves only by gateways that take part. If the danger is real, end the exercise first.',
+  order_marked: 'An exercise goes on: this order is marked as part of it, and leaves only by gateways that take part. '
+    + 'If the danger is real, end the exercise first.',
   declare: 'It is real', declare_ask: 'Is the alert of {who} real? It loses the exercise’s mark and sounds again.',
   by_hand: {
-    warning: 'warning, by hand', call_list: 'call list, by hand', order: 'order, by hand', roll_call: 'roll-call', incident: 'incident', alert: 'a person’s alert',
+    warning: 'warning, by hand', call_list: 'call list, by hand', order: 'order, by hand', roll_call: 'roll-call',
+    incident: 'incident', alert: 'a person’s alert',
   },
   refusals: {
     alert_scripted: 'This is an event of the exercise’s scenario, not a real one', alert_over: 'The alert has ended',

@@ -1,10 +1,13 @@
 // Texts of the page that imports lists of people.
 export const zh = {
   file: '选择名单', template: '下载模板', hint: '选择 Excel（.xlsx）或 CSV 名单，最多 10 万行。表头须有“姓名”；有没有号码、标题行、空行都可以。先检查，确认后才导入。',
-  columns: '可识别的列：{list}', apply: '导入 {n} 条', stop: '停止导入', stopping: '停止导入？已导入的行会保留。', sending: '正在上传名单…', sheet: '工作表：{name}', ignored: '不导入的列：{list}',
+  columns: '可识别的列：{list}', apply: '导入 {n} 条', stop: '停止导入', stopping: '停止导入？已导入的行会保留。',
+  sending: '正在上传名单…', sheet: '工作表：{name}', ignored: '不导入的列：{list}',
   line: '行', verdict: '结果', only_wrong: '只看有错误或提示的 {n} 行', all: '全部', before: '上一页', after: '下一页',
   state: {
-    reading: '正在检查：已读 {rows} 条，已检查 {done} 条', checked: '检查通过，尚未导入：新建 {fresh}，修改 {changed}，无变化 {same}。', wrong: '{errors} 行有错误，未导入任何一行。请改正名单后重新选择。',
+    reading: '正在检查：已读 {rows} 条，已检查 {done} 条',
+    checked: '检查通过，尚未导入：新建 {fresh}，修改 {changed}，无变化 {same}。',
+    wrong: '{errors} 行有错误，未导入任何一行。请改正名单后重新选择。',
     refused: '这份名单无法导入：{why}', running: '正在导入：{done} / {rows}', waiting: '站点暂时无法保存，恢复后自动继续：{done} / {rows}',
     done: '已导入 {good} 条：新建 {fresh}，修改 {changed}，无变化 {same}。', partly: '已导入 {good} 条，{errors} 条未导入，原因见下表。改正后可再次导入同一名单。',
     stopped: '导入中断，已处理 {done} / {rows} 行，已导入的行有效。请重新选择同一名单，继续导入其余的行。',

@@ -5,7 +5,10 @@ export const zh = {
   no_out: '您没有拨打外线的权限', export: '导出通讯录',
   online: '在线', last: '最后在线 {t}', heard: '最后听到 {t}', never: '从未上线', in_book: '仅在通讯录', give_number: '分配号码', count: '{n} / {all} 人在线', others: '未在线 {n} 人',
   mobile_only: '手机网页不能单呼 请拨打手机', mobile_unknown: '手机网页不能单呼 没有手机号',
-  via: { console: '调度台', mobile: '手机', phone: '电话', radio: '电台', beidou: '北斗', satellite: '卫星电话', terminal: '野外终端', outside: '外线', site: '其他站点' },
+  via: {
+    console: '调度台', mobile: '手机', phone: '电话', radio: '电台', beidou: '北斗', satellite: '卫星电话',
+    terminal: '野外终端', outside: '外线', site: '其他站点',
+  },
   report: '已应答点名，请在组内报到', reported: '已应答点名',
   number: { bad: '号码须为 {site} 开头的 {digits} 位数，如 {free}（可用）', taken: '这个号码已有人使用，可用 {free}', free: '{free} 可用' },
   whom: { nobody: '本组没有固定成员，请选择要点名的人员。', others: '加入其他人员' },

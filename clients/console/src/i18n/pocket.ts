@@ -86,7 +86,8 @@ export const zh = {
   refusal: {
     reports_waiting: '您有太多报告还没人签收，请直接呼叫值班室', report_unknown: '照片所属的报告没有发出',
     not_a_member: '您已不在此组', phone_revoked: '这部手机已停用', user_disabled: '您的账号已停用',
-    not_allowed: '没有权限', too_large: '文件太大', file_too_large: '文件超过 50 MB', too_long: '文字太长', group_unknown: '该组已结束', recipient_unknown: '该组已结束',
+    not_allowed: '没有权限', too_large: '文件太大', file_too_large: '文件超过 50 MB', too_long: '文字太长',
+    group_unknown: '该组已结束', recipient_unknown: '该组已结束',
     alert_taken: '告警已有人处理，请直接说明是误按',
   } as Record<string, string>,
   team: {
@@ -166,7 +167,8 @@ export const en: typeof zh = {
     name: 'SOS', hold: 'Hold for 1 s', keep: 'Keep holding', sent: 'Sent, waiting for a dispatcher', leaves: 'Sending the alert…',
     waits: 'Not sent yet. It goes as soon as there is a network. If you can, telephone:',
     taken: (at) => `A dispatcher has your alert, ${at}`, cleared: (at) => `A dispatcher cleared your alert, ${at}`,
-    overdue: 'Nobody has taken it yet. If you can, telephone:', shut_out: 'This phone is shut out and can’t call for help. In danger, telephone',
+    overdue: 'Nobody has taken it yet. If you can, telephone:',
+    shut_out: 'This phone is shut out and can’t call for help. In danger, telephone',
     undoing: 'Undoing…', undo: (s) => `By mistake, undo (${s})`, undone: 'Undone',
     end: 'End the emergency call', mistake: 'Pressed by mistake, undone by its user',
   },

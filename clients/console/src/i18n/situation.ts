@@ -2,7 +2,10 @@
 export const zh = {
   title: '态势大屏', well_more: '没有告警、待确认的命令和等候的来电，站点、链路和节点都在线。', no_urgent: '没有紧急情况',
   verdict: { waiting: '{n} 件待处置', handled: '{n} 件处置中', trouble: '有情况待处理', well: '一切正常' }, news: '最新消息 {at}', more: '另有 {n} 条', more_of: '另有{what}',
-  count: { incident: '警情 {n} 起', alert: '告警 {n} 件', order: '命令 {n} 道', call: '来电 {n} 个', text: '短信 {n} 条' }, since: '{at} 起', loading: '正在连接服务器…',
+  count: {
+    incident: '警情 {n} 起', alert: '告警 {n} 件', order: '命令 {n} 道', call: '来电 {n} 个', text: '短信 {n} 条',
+  },
+  since: '{at} 起', loading: '正在连接服务器…',
   frozen: '连不上服务器，画面停在 {at}', frozen_short: '连不上服务器，正在重试',
   person: '{who} 不在线', incident: '警情：{who}', level_1: '特别重大', level_2: '重大', level_3: '较大', level_4: '一般', alert: '紧急告警：{who}', alert_raised: '无人确认',
   alert_acknowledged: '{by} 已接手', order: '命令：{what}', order_missing: '{of} 人中 {n} 人未确认', order_confirmed: '全部 {of} 人已确认', names: '{names} 等',
@@ -23,7 +26,8 @@ export const zh = {
 export const en = {
   title: 'Situation', well_more: 'No alert, no order to confirm and no waiting call; sites, links and nodes are there.', no_urgent: 'Nothing urgent',
   verdict: { waiting: '{n} to act on', handled: '{n} in hand', trouble: 'Needs attention', well: 'All is well' }, news: 'Last news {at}', more: '{n} more',
-  more_of: 'And {what}', count: { incident: '{n} incidents', alert: '{n} alerts', order: '{n} orders', call: '{n} calls', text: '{n} texts' },
+  more_of: 'And {what}',
+  count: { incident: '{n} incidents', alert: '{n} alerts', order: '{n} orders', call: '{n} calls', text: '{n} texts' },
   since: 'since {at}',
   loading: 'Connecting…',
   frozen: 'No server answers: this was at {at}', frozen_short: 'No server answers, trying again',

@@ -27,7 +27,9 @@ function wordOf(c: CarriageInfo): CarriageWord {
   return c.state === 'arrived' && mayHide(c.site, text.value, record.receipts.get(props.message)?.keys() ?? []) ? 'unseen' : carried(c)
 }
 /** The delivery above counts the sites and names those that aren't reached. The closed view adds how the others travel. */
-const shown = computed(() => (props.open ? all.value : all.value.filter((c) => c.state === 'waiting' || wordOf(c) === 'unseen').slice(0, MOST)))
+const shown = computed(() => (props.open
+  ? all.value
+  : all.value.filter((c) => c.state === 'waiting' || wordOf(c) === 'unseen').slice(0, MOST)))
 const waits = computed(() => all.value.some((c) => c.state === 'waiting'))
 let leave: (() => void) | undefined
 watch(waits, (on) => { leave?.(); leave = on ? sites.followMessage(props.message) : undefined }, { immediate: true })

@@ -110,7 +110,10 @@ async function details() {
       </button>
       <small v-if="m.held" class="warn">{{ $t('messages.held') }}</small>
       <button v-else class="plain small state" :aria-expanded="open" @click="details">
-        <template v-if="mine">{{ $t('receipt.accepted') }}<span v-for="c in count.slice(1)" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span></template>
+        <template v-if="mine">
+          {{ $t('receipt.accepted') }}
+          <span v-for="c in count.slice(1)" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span>
+        </template>
         <template v-else>{{ $t(`receipt.${best}`) }}</template>
       </button>
       <FileButton v-if="!m.held" :thing="{ kind: 'message', key: m.id }" :title="withoutLinks(m.text)" />

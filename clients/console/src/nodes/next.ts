@@ -60,7 +60,9 @@ const urls = (list: NodeInfo[]): string => list.map((n) => n.url).join()
 /** Any answer shows that the browser allows requests to the node and reads its replies. */
 async function answers(n: NodeInfo): Promise<boolean> {
   try {
-    await reach().fetch(n.url + base + '/me', { headers: nodes.headers(), credentials: 'omit', cache: 'no-store', signal: deadline(ANSWER_MS) })
+    await reach().fetch(n.url + base + '/me', {
+      headers: nodes.headers(), credentials: 'omit', cache: 'no-store', signal: deadline(ANSWER_MS),
+    })
     return true
   } catch { return false }
 }

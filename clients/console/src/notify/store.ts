@@ -78,7 +78,8 @@ export const useNotify = defineStore('notify', () => {
     } catch { obstacle.value = 'unsupported'; return undefined } // some mobile browsers define Notification but can't show any
   }
 
-  const desktop = new Desktop({ show, front: front(typeof BroadcastChannel === 'undefined' ? undefined : new BroadcastChannel('guantong.front')) })
+  const channel = typeof BroadcastChannel === 'undefined' ? undefined : new BroadcastChannel('guantong.front')
+  const desktop = new Desktop({ show, front: front(channel) })
   const settled = ref(false)
   let timer = 0
   watch(() => link.up, (up) => {

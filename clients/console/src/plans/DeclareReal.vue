@@ -18,5 +18,7 @@ async function declare() {
 </script>
 
 <template>
-  <button v-if="alert.exercise && session.has('exercise')" :data-testid="`alert-${alert.id}-real`" @click="declare">{{ $t('exercise.declare') }}</button>
+  <button v-if="alert.exercise && session.has('exercise')" :data-testid="`alert-${alert.id}-real`" @click="declare">
+    {{ $t('exercise.declare') }}
+  </button>
 </template>

@@ -45,7 +45,9 @@ async function begin() {
 <template>
   <Modal :title="$t('exercise.start')" @close="emit('close')">
     <form id="exercise-form" class="form" @submit.prevent="begin">
-      <p v-if="inForce" class="verdict bad" role="alert" data-testid="exercise-in-force">{{ $t('exercise.in_force', { what: inForce }) }}</p>
+      <p v-if="inForce" class="verdict bad" role="alert" data-testid="exercise-in-force">
+        {{ $t('exercise.in_force', { what: inForce }) }}
+      </p>
       <div class="row">
         <label class="field grow">
           <span>{{ $t('exercise.label') }}</span>

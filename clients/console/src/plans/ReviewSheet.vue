@@ -40,7 +40,10 @@ const print = () => { window.print() }
     <div class="verdict" :class="failed || missed ? 'bad' : late || lines.some(unfinished) ? 'warn' : 'good'">
       <b>{{ review.exercise ? $t('exercise.mark', { name: review.name }) : review.name }}</b>
       <span>{{ day(review.began) }} {{ clock(review.began) }} – {{ review.ended ? stamp(review.ended) : '' }}</span>
-      <span class="grow">{{ $t('plans.verdict', { n: lines.length, failed, late }) }} <b v-if="missed">{{ $t('plans.missed_steps', { n: missed }) }}</b></span>
+      <span class="grow">
+        {{ $t('plans.verdict', { n: lines.length, failed, late }) }}
+        <b v-if="missed">{{ $t('plans.missed_steps', { n: missed }) }}</b>
+      </span>
       <a v-if="session.has('export')" class="noprint" :href="base + file" download @click="follow($event, file, `${review.name}.csv`)">
         {{ $t('plans.export_table') }}
       </a>

@@ -50,7 +50,8 @@ const verdict = computed(() => {
   if (late.value) return { sign: '✖', word: 'plans.overdue', colour: 'bad' }
   if (begun.value && delivery.value?.state === 'unreachable') return { sign: '✖', word: 'plans.unreached', colour: 'bad' }
   if (begun.value) return { sign: '◑', word: 'plans.begun', colour: 'warn' }
-  return { sign: sign[state], word: `plans.state.${state}`, colour: { done: 'good', asked: 'warn', failed: 'bad' }[state as string] ?? 'dim' }
+  const colour = { done: 'good', asked: 'warn', failed: 'bad' }[state as string] ?? 'dim'
+  return { sign: sign[state], word: `plans.state.${state}`, colour }
 })
 
 const act = (deed: 'skip' | 'repeat') => attempt(() => store.act(props.step, deed))
@@ -59,7 +60,8 @@ async function repeat() { if (await ask(t('plans.repeat_ask', { title: props.ste
 async function enter() { if (await attempt(() => conference.enter(held.value!))) go('conference') }
 function read() { messages.open(message.value!.to[0]); go('messages') }
 /** The call board has only the lists that are still being called. */
-const follow = (id: string) => attempt(() => warnings.show(id, kind.value !== 'warning' && warnings.open.some((n) => n.id === id) ? 'callboard' : 'warnings'))
+const onBoard = (id: string) => kind.value !== 'warning' && warnings.open.some((n) => n.id === id)
+const follow = (id: string) => attempt(() => warnings.show(id, onBoard(id) ? 'callboard' : 'warnings'))
 </script>
 
 <template>
@@ -123,5 +125,6 @@ article {
 }
 .trouble { background: var(--bad-bg); } .time { white-space: nowrap; } .deeds { justify-content: flex-end; flex-wrap: nowrap; gap: .3rem; }
 summary { cursor: pointer; width: fit-content; } .people { gap: .3rem; margin-top: .2rem; }
-.cameras { display: grid; grid-template-columns: repeat(auto-fill, 15rem); gap: .3rem; margin-top: .3rem; } .cameras > div { height: calc(15rem * 9 / 16); }
+.cameras { display: grid; grid-template-columns: repeat(auto-fill, 15rem); gap: .3rem; margin-top: .3rem; }
+.cameras > div { height: calc(15rem * 9 / 16); }
 </style>

@@ -20,4 +20,5 @@ export function realThings(): string[] {
 }
 
 /** The first of a list, and how many there are. */
-export const firstOf = (list: string[]): string => (list.length > 1 ? t('exercise.real_more', { what: list[0], n: list.length }) : list[0] ?? '')
+export const firstOf = (list: string[]): string =>
+  (list.length > 1 ? t('exercise.real_more', { what: list[0], n: list.length }) : list[0] ?? '')

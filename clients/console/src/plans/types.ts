@@ -40,4 +40,7 @@ export interface ReviewLine {
   deadline?: number; asked?: number; answered?: number; late?: { name: string; answered?: number }[]; reason?: string; detail?: string; missing?: string[]
   delivery?: Summary
 }
-export interface Review { name: string; exercise?: string; began: number; ended?: number; runs: Run[]; lines: ReviewLine[]; by_hand?: ReviewLine[] }
+export interface Review {
+  name: string; exercise?: string; began: number; ended?: number
+  runs: Run[]; lines: ReviewLine[]; by_hand?: ReviewLine[]
+}

@@ -30,12 +30,17 @@ const unsent = computed(() => state.value === 'unreachable' || (state.value === 
 
 <template>
   <ShutOut v-if="account.disabled" />
-  <div v-else-if="text || floor.emergencyTalks.size" class="raised" :class="state ?? 'over'" role="alert" data-testid="sos" :data-delivery="state">
+  <div
+    v-else-if="text || floor.emergencyTalks.size" class="raised" :class="state ?? 'over'" role="alert" data-testid="sos"
+    :data-delivery="state"
+  >
     <b v-if="text">{{ text }}</b>
     <small v-if="emergency.overdue && !unsent">{{ words.alarm.overdue }}</small>
     <HelpNumbers v-if="(unsent || emergency.overdue) && !emergency.left" />
     <button v-if="emergency.left" data-testid="undo" @click="emergency.undo()">{{ words.alarm.undo(emergency.left) }}</button>
     <button v-else-if="floor.emergencyTalks.size" data-testid="end-emergency" @click="emergency.end()">{{ words.alarm.end }}</button>
-    <button v-else-if="!state && emergency.cleared" data-testid="sos-close" @click="emergency.cleared = undefined">{{ words.urgent.seen }}</button>
+    <button v-else-if="!state && emergency.cleared" data-testid="sos-close" @click="emergency.cleared = undefined">
+      {{ words.urgent.seen }}
+    </button>
   </div>
 </template>

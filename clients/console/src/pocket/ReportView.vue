@@ -22,7 +22,9 @@ const all = ref(false)
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'report' || i.task.kind === 'report_photo'))
 /** The latest report of each incident, also if it still waits: follow-ups are written without a network too. */
 const every = computed(() => {
-  const queued = waiting.value.flatMap((i) => (i.task.kind === 'report' ? [{ ...i.task, id: i.id, at: i.at, state: deliveryOf(i) }] : [])).sort((a, b) => b.at - a.at)
+  const queued = waiting.value
+    .flatMap((i) => (i.task.kind === 'report' ? [{ ...i.task, id: i.id, at: i.at, state: deliveryOf(i) }] : []))
+    .sort((a, b) => b.at - a.at)
   const latest = new Map<ID, { id: ID; thread: ID; stage: string; form: Form; report?: Report; state?: DeliveryState }>()
   for (const r of queued) if (!latest.has(r.thread)) latest.set(r.thread, r)
   for (const r of reporting.sent) {
@@ -31,7 +33,8 @@ const every = computed(() => {
   return [...latest.values()]
 })
 const threads = computed(() => (all.value ? every.value : every.value.slice(0, FEW)))
-const photos = (report: ID) => waiting.value.filter((i) => i.task.kind === 'report_photo' && i.task.report === report && i.state !== 'refused').length
+const photos = (report: ID) => waiting.value
+  .filter((i) => i.task.kind === 'report_photo' && i.task.report === report && i.state !== 'refused').length
 const when = (ms: number) => `${day(ms).slice(5)} ${clock(ms).slice(0, 5)}`
 </script>
 

@@ -70,7 +70,9 @@ export const useEmergency = defineStore('emergency', () => {
     const refused = outbox.stuck.filter((i) => i.task.kind === 'alert' || i.task.kind === 'recall')
     const first = !progress.value || progress.value.state === 'unreachable'
     cleared.value = undefined
-    const id = await outbox.write({ kind: 'alert', ...(radio.group ? { group: radio.group } : {}), ...(at ? { lat: at.lat, lon: at.lon } : {}) })
+    const id = await outbox.write({
+      kind: 'alert', ...(radio.group ? { group: radio.group } : {}), ...(at ? { lat: at.lat, lon: at.lon } : {}),
+    })
     if (first) raised.value = id
     else settle() // a further press is gathered with the first, and can't be undone alone
     for (const i of refused) await outbox.forget(i.id)

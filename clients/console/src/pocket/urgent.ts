@@ -37,7 +37,10 @@ export function urgent({ orders, alerts, messages, receipts, notices = [], done,
     if (o.message) ordered.add(o.message)
     const mine = entryOf(o, unit)
     if (!mine || mine.state === 'answered' || signed(o.message) || !fresh(o.start)) continue
-    out.push({ id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.groups ?? [o.group], message: o.message, drill: !!o.exercise })
+    out.push({
+      id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.groups ?? [o.group],
+      message: o.message, drill: !!o.exercise,
+    })
   }
   for (const a of alerts) {
     if (a.state === 'cleared' || a.unit === unit || !fresh(a.raised)) continue

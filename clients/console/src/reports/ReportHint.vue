@@ -13,7 +13,10 @@ const due = computed(() => reports.pressing && dueOf(reports.pressing))
 </script>
 
 <template>
-  <button v-if="unarrived.cutOff.length" class="small danger" data-testid="reports-unarrived" @click="reports.open(unarrived.cutOff[0].incident)">
+  <button
+    v-if="unarrived.cutOff.length" class="small danger" data-testid="reports-unarrived"
+    @click="reports.open(unarrived.cutOff[0].incident)"
+  >
     {{ $t('reports.cut_off', { n: unarrived.cutOff.length }) }}
   </button>
   <button v-if="reports.waiting" class="small danger" data-testid="reports-waiting" @click="reports.open(reports.active[0].incident)">

@@ -37,7 +37,8 @@ onUnmounted(() => { reports.reviewing = undefined })
       </div>
       <div class="scroll col list">
         <button
-          v-for="{ c, due, pending } in rows" :key="c.incident" :class="{ on: c.incident === reports.chosen }" :aria-current="c.incident === reports.chosen"
+          v-for="{ c, due, pending } in rows" :key="c.incident" :class="{ on: c.incident === reports.chosen }"
+          :aria-current="c.incident === reports.chosen"
           :data-testid="`chain-${c.incident}`" @click="reports.chosen = c.incident"
         >
           <b class="ellipsis"><template v-if="c.exercise">{{ $t('reports.exercise') }}</template>{{ c.title }}</b>

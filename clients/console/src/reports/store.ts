@@ -32,7 +32,9 @@ export const useReports = defineStore('reports', () => {
   /** The chain whose deadline comes first, if that is near. */
   const pressing = computed(() => active.value.filter((c) => dueOf(c) && urgency(dueOf(c)!, now.value) !== 'dim')
     .sort((a, b) => dueOf(a)!.at - dueOf(b)!.at)[0])
-  const asking = computed(() => new Set([...active.value.filter((c) => asks(c, now.value)), ...unarrived.cutOff].map((x) => x.incident)).size)
+  const asking = computed(() => new Set(
+    [...active.value.filter((c) => asks(c, now.value)), ...unarrived.cutOff].map((x) => x.incident),
+  ).size)
   const urgent = computed(() => waiting.value > 0 || unarrived.cutOff.length > 0
     || (!!pressing.value && urgency(dueOf(pressing.value)!, now.value) === 'bad'))
   const signs = computed(() => duty.writes && (!rules.value?.signers?.length || rules.value.signers.includes(session.name)))

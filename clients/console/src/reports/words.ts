@@ -19,6 +19,7 @@ export function notArrived(x: Unarrived): string {
   return t(isCutOff(x) ? `reports.unarrived_${x.delivery!.unreached[0].reason}` : 'reports.unarrived', words)
 }
 /** The deadline of a report runs until it arrives. */
-export const deadlineOf = (x: Unarrived): Due | undefined => (x.due ? { what: x.stage === 'first' ? 'first' : 'follow_up', at: x.due } : undefined)
+export const deadlineOf = (x: Unarrived): Due | undefined =>
+  (x.due ? { what: x.stage === 'first' ? 'first' : 'follow_up', at: x.due } : undefined)
 export const countdown = (due: Due, now: number): string =>
   t(due.at >= now ? 'reports.left' : 'reports.over', { what: t(`reports.due_${due.what}`), span: span(Math.abs(due.at - now)) })

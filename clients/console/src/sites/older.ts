@@ -13,5 +13,5 @@ export function isBelow(s: SiteState, top: number, list: SiteState[]): boolean {
   return parent === top
 }
 
-/** What a site has taken and may not show, without the kinds of which it has nothing. */
+/** Counts the items that a site has taken and may not show, by kind. Empty kinds are left out. */
 export const unshownOf = (s: SiteState): [string, number][] => Object.entries(s.unshown ?? {}).filter(([, n]) => n > 0)

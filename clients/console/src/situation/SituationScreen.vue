@@ -44,7 +44,9 @@ const newsAt = computed(() => (feed.news.value ? clock(feed.news.value.time) : '
       <section class="urgent" data-testid="urgent">
         <article v-for="(x, i) in board.urgent.shown" :key="x.kind + x.id" :class="[x.kind, x.state, { first: i === 0 }]">
           <b v-if="x.exercise" class="drill tag" data-testid="drill">{{ $t('exercise.tag') }}</b>
-          <b v-else-if="feed.news.value?.exercise && MARKED.includes(x.kind)" class="real tag" data-testid="real">{{ $t('exercise.real') }}</b>
+          <b v-else-if="feed.news.value?.exercise && MARKED.includes(x.kind)" class="real tag" data-testid="real">
+            {{ $t('exercise.real') }}
+          </b>
           <div class="what"><h2 :class="{ long: title(x).length > LONG }">{{ title(x) }}</h2><p>{{ detail(x) }}</p></div>
           <div class="clock"><b>{{ lasted(x.since, second) }}</b><small>{{ since(x.since, second) }}</small></div>
         </article>

@@ -5,6 +5,8 @@
 export function stayAwake(): void {
   const lock = () => { if (document.visibilityState === 'visible') void navigator.wakeLock?.request('screen').catch(() => undefined) }
   document.addEventListener('visibilitychange', lock)
-  document.addEventListener('click', () => { if (!document.fullscreenElement) void document.documentElement.requestFullscreen?.().catch(() => undefined) })
+  document.addEventListener('click', () => {
+    if (!document.fullscreenElement) void document.documentElement.requestFullscreen?.().catch(() => undefined)
+  })
   lock()
 }

@@ -29,7 +29,12 @@ export function detail(x: Item): string {
   const parts = {
     alert: [say(`alert_${x.state}`, { by: x.by }), x.where, x.what],
     incident: [x.state && say(`level_${x.state}`), x.where, x.by],
-    order: [x.state === 'confirmed' ? say('order_confirmed', { of: x.of }) : x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites'), names, x.where],
+    order: [
+      x.state === 'confirmed'
+        ? say('order_confirmed', { of: x.of })
+        : x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites'),
+      names, x.where,
+    ],
     call: [x.where && say('call_to', { where: x.where })],
   }[x.kind as string] ?? []
   return parts.filter(Boolean).join(' · ')

@@ -65,7 +65,10 @@ const tabs = computed(() => {
     },
     { id: 'reports', show: duty.reads, badge: reports.asking, urgent: reports.urgent },
     { id: 'plans', show: plans.reads, badge: plans.trouble || plans.running.length, urgent: plans.trouble > 0 },
-    { id: 'sites', show: session.has('see_status'), badge: edits.value.length + Math.max(lost.value, faults('site').length), urgent: lost.value > 0 },
+    {
+      id: 'sites', show: session.has('see_status'), urgent: lost.value > 0,
+      badge: edits.value.length + Math.max(lost.value, faults('site').length),
+    },
     { id: 'gateways', show: session.has('see_status'), badge: gateways.faulty, urgent: true },
     { id: 'nodes', show: session.has('see_status'), badge: illNodes.value },
     { id: 'admin', show: session.has('admin_objects') || session.has('admin_users') },
@@ -146,7 +149,10 @@ nav button.on { background: var(--on); border-color: var(--accent); }
 nav b { margin-left: .35rem; background: var(--wait); color: var(--wait-ink); border-radius: 1rem; padding: 0 .4rem; font-size: .85rem; }
 nav b.urgent { background: var(--bad); color: var(--bad-ink); }
 .help { font-weight: 700; padding: .3rem .5rem; }
-.lights { white-space: nowrap; display: flex; align-items: center; gap: .45rem; font-size: .95rem; padding: .2rem .4rem; } .lights span:empty { display: none; }
+.lights {
+  white-space: nowrap; display: flex; align-items: center; gap: .45rem; font-size: .95rem; padding: .2rem .4rem;
+}
+.lights span:empty { display: none; }
 /* On two lines it is as narrow as 正常, so that the menu keeps its one line. */
 .trouble { max-width: 3.4em; white-space: normal; line-height: 1.15; font-weight: 600; }
 .who { display: grid; line-height: 1.15; text-align: left; padding: .15rem .6rem; }

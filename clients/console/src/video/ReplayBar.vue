@@ -60,7 +60,10 @@ async function jump(): Promise<void> {
 </template>
 
 <style scoped>
-.replay { position: absolute; left: 0; right: 0; bottom: 0; display: flex; align-items: center; gap: .2rem; padding: .2rem .3rem; background: var(--veil); }
+.replay {
+  position: absolute; left: 0; right: 0; bottom: 0; display: flex; align-items: center; gap: .2rem;
+  padding: .2rem .3rem; background: var(--veil);
+}
 .replay button { padding: .05rem .4rem; } .replay button.on { background: var(--on); } input { flex: 1; min-width: 3rem; }
 .num { white-space: nowrap; font-size: .92rem; }
 </style>

@@ -141,7 +141,10 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
 .large { grid-area: 1 / 1 / -1 / -1 !important; z-index: 2; }
 .free { display: grid; place-items: center; height: 100%; margin: 0; padding: .5rem; text-align: center; color: var(--dim); }
 .over .free { color: var(--accent); font-weight: 600; }
-.tools { position: absolute; top: .25rem; right: .25rem; display: flex; flex-wrap: wrap; justify-content: flex-end; gap: .2rem; opacity: 0; }
+.tools {
+  position: absolute; top: .25rem; right: .25rem; display: flex; flex-wrap: wrap; justify-content: flex-end; gap: .2rem;
+  opacity: 0;
+}
 .tools button { padding: .1rem .45rem; background: var(--raised); } .tools button.on { background: var(--on); }
 .cell:hover .tools, .cell:focus-within .tools, .busy .tools, .large .tools { opacity: 1; } @media (hover: none) { .tools { opacity: 1; } }
 .steerer { position: absolute; left: .3rem; top: .3rem; background: var(--wait-bg); }

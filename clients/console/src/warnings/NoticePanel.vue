@@ -46,7 +46,10 @@ function list(f: Filter): void { [filter.value, tab.value] = [f, 'people'] }
     <p v-for="f in flagsOf(notice)" :key="f" class="verdict warn" :data-testid="`flag-${f}`">{{ $t(`warnings.flag.${f}`, { site: notice.watched }) }}</p>
     <NoticeDelivery :notice="notice" @open="person = $event" />
     <div class="row tabs">
-      <button v-for="t in tabs" :key="t" :class="{ on: t === tab }" :aria-pressed="t === tab" :data-testid="`notice-tab-${t}`" @click="tab = t">
+      <button
+        v-for="t in tabs" :key="t" :class="{ on: t === tab }" :aria-pressed="t === tab" :data-testid="`notice-tab-${t}`"
+        @click="tab = t"
+      >
         {{ $t(`warnings.tab.${t}`) }}
       </button>
       <span class="grow"></span>

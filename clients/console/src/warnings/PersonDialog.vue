@@ -63,7 +63,10 @@ onMounted(async () => {
 <template>
   <Modal :title="[r.name, r.duty, r.division && warnings.nameOf(r.division)].filter(Boolean).join(' · ')" @close="emit('close')">
     <form id="person" class="form" @submit.prevent="finish('confirm')">
-      <p class="dim"><RealMark :mark="notice.exercise" /> {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', r.why) }}</p>
+      <p class="dim">
+        <RealMark :mark="notice.exercise" />
+        {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', r.why) }}
+      </p>
       <p v-if="!ours" class="warn">{{ $t('warnings.board.other_site', { site: r.site }) }}</p>
       <p v-if="r.unreachable" class="bad">{{ word('unreached', r.unreachable) }} · {{ word('advice', r.unreachable) }}</p>
       <b v-if="r.stand_in?.open" class="warn">{{ $t('warnings.board.tell_deputy', { names: r.stand_in.for }) }}</b>

@@ -15,7 +15,8 @@ export const reach = (): Reach => latest ?? globalThis
 
 /** Whether a node answers by HTTP at all. */
 export const answers = (origin: string, ms: number): Promise<boolean> =>
-  reach().fetch(`${origin}/healthz`, { mode: 'no-cors', credentials: 'omit', cache: 'no-store', signal: deadline(ms) }).then(() => true, () => false)
+  reach().fetch(`${origin}/healthz`, { mode: 'no-cors', credentials: 'omit', cache: 'no-store', signal: deadline(ms) })
+    .then(() => true, () => false)
 
 /** Loads a frame with the current policy. Older frames stay: a WebSocket may be open there. */
 export async function widen(): Promise<boolean> {

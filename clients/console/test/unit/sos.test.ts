@@ -24,7 +24,8 @@ afterEach(() => { vi.unstubAllGlobals(); vi.useRealTimers() })
 it('never shows a refused or a newer press as waiting or as taken', () => {
   const press = (state: ItemState): Item[] => [{ id: ID, at: 1, by: 'li', task: { kind: 'alert' }, state }]
   const taken = { state: 'acknowledged', acked_at: 7, raised: 1 } as Alert
-  expect((['waiting', 'held', 'refused'] as const).map((s) => progressOf(press(s), taken)?.state)).toEqual(['waiting', 'sent', 'unreachable'])
+  expect((['waiting', 'held', 'refused'] as const).map((s) => progressOf(press(s), taken)?.state))
+    .toEqual(['waiting', 'sent', 'unreachable'])
   expect(progressOf([], { ...taken, state: 'raised' })?.state).toBe('sent')
   expect(progressOf([], taken)).toEqual({ state: 'confirmed', at: 7 })
 })

@@ -154,5 +154,8 @@ export const useOutbox = defineStore('outbox', () => {
   link.on('up', () => { failures.quick = failures.files = 0; offerHeld(); kick() })
   /** For tests. */
   function use(other: Shelf, by: typeof carry): void { store = spilling(other); carrier = by }
-  return { items, loaded, lasting, parts, written, waiting, stuck, load, write, own, recall, retry, forget, arrived, refuseAlerts, kick, laneOf, use }
+  return {
+    items, loaded, lasting, parts, written, waiting, stuck,
+    load, write, own, recall, retry, forget, arrived, refuseAlerts, kick, laneOf, use,
+  }
 })
