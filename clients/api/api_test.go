@@ -235,7 +235,8 @@ func TestUploadsGoOnAndLiesAreRefused(t *testing.T) {
 	a := must[state.Attachment](t)(alice.Upload(t.Context(), "现场.jpg", "image/jpeg", bytes.NewReader(data)))
 	_, err := bob.File(t.Context(), a.Hash, 0)
 	wants(t, err, "file_unknown")
-	must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "看", Attachments: []state.Attachment{a}}))
+	must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(),
+		sdk.Message{To: []fusion.Number{11001}, Text: "看", Attachments: []state.Attachment{a}}))
 	_, err = carol.File(t.Context(), a.Hash, 0)
 	wants(t, err, "file_unknown")
 	f := must[io.ReadCloser](t)(bob.File(t.Context(), a.Hash, 100))

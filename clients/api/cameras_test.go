@@ -122,7 +122,8 @@ func TestAPushedPictureIsSeenByThoseWhoGotTheMessage(t *testing.T) {
 	}
 	alice, carol, dora := login(t, h, "alice"), login(t, h, "carol"), login(t, h, "dora")
 	post := func(c *sdk.Client) fusion.ID {
-		return must[state.Message](t)(c.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "请看 video:" + id.String()})).ID
+		return must[state.Message](t)(c.Send(t.Context(), sdk.NewID(),
+			sdk.Message{To: []fusion.Number{11001}, Text: "请看 video:" + id.String()})).ID
 	}
 	pushed, forged := post(dora), post(alice)
 	for _, x := range []struct {

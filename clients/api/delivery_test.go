@@ -58,7 +58,8 @@ func TestAStepsMessageGoesByTextOrCallAndIsDoneWhenEverybodyHasIt(t *testing.T) 
 	run := r.start(4)
 	result := r.steps(run, "done")[0].Result
 	list := r.notice(result.Notice)
-	if !slices.Equal(list.Audience.Units, []fusion.Number{12002, head}) || list.Text != "启动响应" || list.Rules[0].Confirm || result.Missing != nil {
+	if !slices.Equal(list.Audience.Units, []fusion.Number{12002, head}) || list.Text != "启动响应" ||
+		list.Rules[0].Confirm || result.Missing != nil {
 		t.Fatalf("%+v\n%+v", list, result)
 	}
 	x := r.reached(run)

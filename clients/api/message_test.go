@@ -45,7 +45,8 @@ func TestALongTextAndItsFilesArriveWhole(t *testing.T) {
 	name := strings.Repeat("山", 83) + ".jpeg"
 	file := must[state.Attachment](t)(alice.Upload(t.Context(), name, "image/jpeg", strings.NewReader("x")))
 	text := strings.Repeat("汛", state.MaxText)
-	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: text, Attachments: []state.Attachment{file}}))
+	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(),
+		sdk.Message{To: []fusion.Number{11001}, Text: text, Attachments: []state.Attachment{file}}))
 	if m.Text != text || m.Attachments[0].Name != name {
 		t.Errorf("%d octets, %q", len(m.Text), m.Attachments[0].Name)
 	}

@@ -33,12 +33,15 @@ func planOperations() map[string]operation {
 		"GET /plan-runs/{id}/review/file":          {"The review of a run as a table.", nil, csv, ""},
 		"GET /tasks":                               {"The tasks of running plans that wait for the caller.", nil, list{state.RunStep{}}, ""},
 
-		"GET /exercises":                             {"Exercises, the newest first.", nil, list{state.Exercise{}}, "from to limit cursor"},
-		"POST /exercises":                            {"Begin an exercise. With a scenario it is double-blind, and the caller is its director.", wire.ExerciseRequest{}, state.Exercise{}, ""},
-		"GET /exercises/gateways":                    {"The gateways that may take part in an exercise.", nil, list{wire.ExerciseGateway{}}, ""},
-		"GET /exercises/example":                     {"The file of a scenario to start from.", nil, yaml, ""},
-		"POST /exercises/{id}/end":                   {"End an exercise with its runs, warnings, orders and scripted alerts.", nil, nil, ""},
-		"POST /alerts/{id}/real":                     {"Declare an alert with an exercise's mark real. A new alert without the mark takes its place; its ID is the Idempotency-Key.", nil, nil, ""},
+		"GET /exercises": {"Exercises, the newest first.", nil, list{state.Exercise{}}, "from to limit cursor"},
+		"POST /exercises": {"Begin an exercise. With a scenario it is double-blind, and the caller is its " +
+			"director.", wire.ExerciseRequest{}, state.Exercise{}, ""},
+		"GET /exercises/gateways": {"The gateways that may take part in an exercise.", nil, list{wire.ExerciseGateway{}}, ""},
+		"GET /exercises/example":  {"The file of a scenario to start from.", nil, yaml, ""},
+		"POST /exercises/{id}/end": {"End an exercise with its runs, warnings, orders and " +
+			"scripted alerts.", nil, nil, ""},
+		"POST /alerts/{id}/real": {"Declare an alert with an exercise's mark real. A new alert " +
+			"without the mark takes its place; its ID is the Idempotency-Key.", nil, nil, ""},
 		"GET /exercises/{id}/injects":                {"The events of the scenario with their times, for the director only.", nil, list{state.Inject{}}, ""},
 		"POST /exercises/{id}/injects/{inject}/play": {"Play an event now; for the director only.", nil, nil, ""},
 		"POST /exercises/{id}/injects/{inject}/drop": {"Leave an event out; for the director only.", nil, nil, ""},

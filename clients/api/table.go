@@ -12,7 +12,9 @@ import (
 // table lists every route of the API. A test compares it with openapi.yaml.
 func (s *Server) table() []route {
 	v1 := "/api/v1"
-	routes := append(slices.Concat(s.plain(), s.recorded(), s.betweenSites(), s.cameras(), s.conferences(), s.recordings(), s.fetching(), s.players(), s.notices(), s.videos(), s.people(), s.importing(), s.situationRoutes(), s.incidents(), s.reports(), s.phones(), s.plans(), s.exercises(), s.deliveries()), []route{
+	routes := append(slices.Concat(s.plain(), s.recorded(), s.betweenSites(), s.cameras(), s.conferences(),
+		s.recordings(), s.fetching(), s.players(), s.notices(), s.videos(), s.people(), s.importing(),
+		s.situationRoutes(), s.incidents(), s.reports(), s.phones(), s.plans(), s.exercises(), s.deliveries()), []route{
 		{method: "POST", path: v1 + "/login", limit: 4 << 10, serve: s.login},
 		{method: "POST", path: v1 + "/logout", guard: loggedIn, limit: 1 << 10, serve: s.logout},
 		{method: "GET", path: v1 + "/me", guard: loggedIn, serve: answer(s.whoAmI)},

@@ -50,7 +50,8 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	g.sites()
 	g.nodes()
 	g.gateways()
-	for _, part := range []func() error{g.alerts, g.texts, g.incidents, g.orders, g.calls, g.people, g.talks, g.requests, g.unsigned, g.reports, g.steps} {
+	for _, part := range []func() error{g.alerts, g.texts, g.incidents, g.orders, g.calls, g.people, g.talks,
+		g.requests, g.unsigned, g.reports, g.steps} {
 		if err := part(); err != nil {
 			return err
 		}
@@ -127,7 +128,8 @@ func (g *gathering) alerts() error {
 	})
 	var items []wire.SituationItem
 	for _, a := range open {
-		items = append(items, wire.SituationItem{ID: a.ID.String(), State: string(a.State), Who: g.name(a.Unit), What: a.Text, Where: g.name(a.Group),
+		items = append(items, wire.SituationItem{ID: a.ID.String(), State: string(a.State), Who: g.name(a.Unit),
+			What: a.Text, Where: g.name(a.Group),
 			By: g.person(a.AckedBy), Since: cmp.Or(a.First, a.Raised)})
 	}
 	g.add("alert", items)

@@ -59,7 +59,8 @@ func plain(f func(ctx context.Context, d *drill) error) func(*drill, *flag.FlagS
 func scenarios() []scenario {
 	return []scenario{
 		{"run", "one-site", "consoles in Chromium and Firefox and two telephones, in a group and in a patch: everybody hears everybody, and nobody else does", nothing, oneSite},
-		{"run", "firefox", "the Firefox that -browser names: it logs in, enrols as a phone, talks, hears and shows a picture", nothing, runFirefox},
+		{"run", "firefox", "the Firefox that -browser names: it logs in, enrols as a phone, talks, hears and shows " +
+			"a picture", nothing, runFirefox},
 		{"run", "power-cut", "kill -9 and power cuts under a load of messages, uploads and bursts: nothing acknowledged is lost", ownMounts, powerCut},
 		{"bench", "voice", "one talker to many listeners: CPU and memory of the server, by -legs browser or phone", nothing, benchVoice},
 		{"bench", "video", "some cameras to many consoles that watch them all: CPU and memory of the server, pictures lost", nothing, benchVideo},
@@ -90,7 +91,8 @@ func scenarios() []scenario {
 		{"run", "plan", "one click starts a typhoon plan; its level is raised while the leader dies, and it is ended: every step happens, and once", nothing, plain(runPlan)},
 		{"run", "exercise", "an exercise at a server with every kind of gateway: nothing leaves through those that take no part, though real traffic does", nothing, plain(runExercise)},
 		{"run", "warning", "a province's red warning reaches 2000 people of a county by page, text, call, radio and broadcast while a node dies: nobody is called twice, and both sites have the same evidence", nothing, runWarning},
-		{"run", "night", "a night of calls for help, messages, orders, warnings, reports and plans at three levels of sites: witnesses at the devices say whether the API and the pages told the truth", nothing, runNight},
+		{"run", "night", "a night of calls for help, messages, orders, warnings, reports and plans at three levels " +
+			"of sites: witnesses at the devices say whether the API and the pages told the truth", nothing, runNight},
 		{"run", "first-contact", "30 telephones of different makes register, call, hold, transfer and talk in a group: which is refused, or deaf, and where", nothing, plain(firstContact)},
 		{"run", "pocket", "smartphones enrolled by a QR code: they talk with a console, a telephone and a radio, lose the network for 10 minutes and their server; nothing that was written is lost", ownPlace, runPocket},
 		{"run", "conference", "a conference of consoles and telephones, then one of two sites: several speak at once, the chair has its powers, the satellite fades and breaks, the recording is whole", nothing, runConference},

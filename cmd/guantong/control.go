@@ -132,7 +132,8 @@ func (c *control) answer(ctx context.Context, conn net.Conn) {
 
 func (c *control) status() nodeStatus {
 	s := c.s
-	st := nodeStatus{Node: s.siteStatus(), Record: s.node.Status(), Journal: s.recorder.Stats(), Voice: s.voice.Stats(), Files: s.shelf.Stats()}
+	st := nodeStatus{Node: s.siteStatus(), Record: s.node.Status(), Journal: s.recorder.Stats(), Voice: s.voice.Stats(),
+		Files: s.shelf.Stats()}
 	for _, t := range s.cfg.Telephone.Trunks {
 		if st.Trunks == nil {
 			st.Trunks = make(map[string]bool)

@@ -50,7 +50,8 @@ func TestTopBarIsYellowWhileANodeIsDead(t *testing.T) {
 	awaitText(t, b, lights+" .warn", "节点异常")
 	awaitText(t, b, `.warn[data-notice="faults"]`, "节点 node-3")
 	awaitText(t, b, `[data-testid="nav-nodes"] b`, "1")
-	if green, err := peer.Eval[bool](t.Context(), b, `document.querySelector('`+lights+`').textContent.includes('正常')`); green || err != nil {
+	const saysNormal = `document.querySelector('` + lights + `').textContent.includes('正常')`
+	if green, err := peer.Eval[bool](t.Context(), b, saysNormal); green || err != nil {
 		t.Errorf("the top bar still says 正常 (%v)", err)
 	}
 	var st wire.Status

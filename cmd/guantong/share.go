@@ -69,10 +69,12 @@ func (s *server) describeGaps(group fusion.Number) (string, error) {
 				continue
 			}
 			if len(g.NotReached) > 0 {
-				fmt.Fprintf(&out, "\nwarning: in group %s, messages of site %d do not reach %s", g.Group, g.From, namedSites(v, g.NotReached))
+				fmt.Fprintf(&out, "\nwarning: in group %s, messages of site %d do not reach %s", g.Group, g.From,
+					namedSites(v, g.NotReached))
 			}
 			if len(g.Unknown) > 0 {
-				fmt.Fprintf(&out, "\nwarning: in group %s, site %d has not said yet whether it reaches %s", g.Group, g.From, namedSites(v, g.Unknown))
+				fmt.Fprintf(&out, "\nwarning: in group %s, site %d has not said yet whether it reaches %s", g.Group,
+					g.From, namedSites(v, g.Unknown))
 			}
 		}
 		if out.Len() > 0 {

@@ -134,7 +134,8 @@ func TestATelephoneIsOutWithItsAccountOrPassword(t *testing.T) {
 
 	call(http.MethodPut, "/extensions/"+edited.String(), wire.ExtensionPut{Extension: accounts[edited]}, nil)
 	call(http.MethodDelete, "/extensions/"+deleted.String(), nil, nil)
-	call(http.MethodPut, "/extensions/"+replaced.String(), wire.ExtensionPut{Extension: accounts[replaced], Password: "xin-de-mi-ma-2026"}, nil)
+	call(http.MethodPut, "/extensions/"+replaced.String(),
+		wire.ExtensionPut{Extension: accounts[replaced], Password: "xin-de-mi-ma-2026"}, nil)
 	r.until(time.Minute, "both calls to end", func() bool { return phones[deleted].Ended() && phones[replaced].Ended() })
 	r.until(time.Minute, "both registrations to end", onlyRegistered(edited))
 	if phones[edited].Ended() {

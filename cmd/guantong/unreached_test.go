@@ -65,7 +65,8 @@ func TestAWarningNamesThePeopleAndSitesThatItDoesNotReach(t *testing.T) {
 	click("warning-send", "ask-yes")
 
 	o.until(time.Minute, "the telephone to hear the built-in sentence", func() bool {
-		return slices.ContainsFunc(phone.Heard(), func(name string) bool { f, err := os.Stat(name); return err == nil && f.Size() > 16_000 })
+		return slices.ContainsFunc(phone.Heard(),
+			func(name string) bool { f, err := os.Stat(name); return err == nil && f.Size() > 16_000 })
 	})
 	o.check(phone.Press("1", 200*time.Millisecond))
 	// The dispatcher has confirmed by writing the warning, but is asked again as the head's deputy.

@@ -16,7 +16,8 @@ func TestEachPlacemarkIsReadInTheDatumThatItStates(t *testing.T) {
 	const file = "<kml><Document>" +
 		"<Placemark><name>甲</name><OvCoordType>GCJ02</OvCoordType>" + at + "</Placemark>" +
 		"<Placemark><name>乙</name>" + at + "<OvCoordType>CGCS2000</OvCoordType></Placemark>" +
-		"<Placemark><name>丙</name><Point><coordinates>119.487747,28.454943</coordinates></Point><OvCoordType>BD09</OvCoordType></Placemark>" +
+		"<Placemark><name>丙</name><Point><coordinates>119.487747,28.454943</coordinates></Point>" +
+		"<OvCoordType>BD09</OvCoordType></Placemark>" +
 		"<Placemark><name>丁</name>" + at + "</Placemark></Document></kml>"
 	corrected, written84 := [2]float64{119.47622, 28.45227}, [2]float64{119.4812, 28.4491}
 	// A person's choice applies only where the file says nothing, so no place is corrected twice.

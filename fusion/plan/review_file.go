@@ -40,7 +40,8 @@ func (r Review) WriteCSV(w io.Writer) error {
 	}
 	for _, run := range r.Runs {
 		for _, c := range run.Changes {
-			rows = append(rows, []string{run.Name, "", LevelName(c.Level), "响应级别", "", c.By, clock(c.At), "", "", "", "", "", "", "", "", c.Note, ""})
+			rows = append(rows, []string{run.Name, "", LevelName(c.Level), "响应级别", "", c.By, clock(c.At), "", "",
+				"", "", "", "", "", "", c.Note, ""})
 		}
 	}
 	out := csv.NewWriter(w)
@@ -74,7 +75,8 @@ func (l ReviewLine) row(plan string) []string {
 			late = append(late, fmt.Sprintf("%s（迟 %d 秒）", a.Name, (a.Answered-l.Deadline+999)/1000))
 		}
 	}
-	return []string{cmp.Or(plan, "导调事件"), fmt.Sprint(l.N), level, l.Title, word, l.By, clock(l.Due), clock(l.Ended), took, clock(l.Deadline),
+	return []string{cmp.Or(plan, "导调事件"), fmt.Sprint(l.N), level, l.Title, word, l.By, clock(l.Due), clock(l.Ended),
+		took, clock(l.Deadline),
 		answered, asked, strings.Join(late, "、"), strings.TrimSpace(l.Reason + " " + l.Detail), strings.Join(l.Missing, "、"), l.Note,
 		l.unreached()}
 }

@@ -143,7 +143,8 @@ func TestCellsAsOtherProgramsWriteThem(t *testing.T) {
 func TestPartsMayHaveOtherNamesAndDatesMayCountFrom1904(t *testing.T) {
 	const types = "http://schemas.openxmlformats.org/officeDocument/2006/relationships/"
 	file := workbook(t, map[string]string{
-		"_rels/.rels":    `<Relationships><Relationship Id="a" Type="` + types + `officeDocument" Target="/data/book2.xml"/></Relationships>`,
+		"_rels/.rels": `<Relationships><Relationship Id="a" Type="` + types +
+			`officeDocument" Target="/data/book2.xml"/></Relationships>`,
 		`data\Book2.xml`: `<workbook><workbookPr date1904="1"/><sheets><sheet name="名单" r:id="r1"/></sheets></workbook>`,
 		"data/_rels/book2.xml.rels": `<Relationships><Relationship Id="r1" Target="one.xml"/>
 			<Relationship Id="r2" Type="` + types + `sharedStrings" Target="texts.xml"/>

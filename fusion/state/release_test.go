@@ -56,7 +56,8 @@ func TestAnOlderSiteGetsAWarningItsUpdateAndItsLiftingAsFlashMessages(t *testing
 	if n := must[state.Unshown](t)(county.view().Unshown(2)); n.Warnings != 3 || len(county.allMessages()) != 0 {
 		t.Errorf("unshown %+v; messages at the county %+v", n, county.allMessages())
 	}
-	answer := town.do(command.MessagePost, state.Message{From: 20001, To: town.allMessages()[0].To, Text: "已转告", Precedence: fusion.Routine})
+	answer := town.do(command.MessagePost, state.Message{From: 20001, To: town.allMessages()[0].To, Text: "已转告",
+		Precedence: fusion.Routine})
 	exchange(county, town)
 	must[state.Message](t)(county.view().Message(answer))
 }
@@ -93,7 +94,8 @@ func TestASiteThatHasToldItsReleaseGetsOnlyTheWarning(t *testing.T) {
 func TestALongTextHasArrivedAtAnOlderSiteOnlyAfterItsUpgrade(t *testing.T) {
 	county, town := withOlderSite(t, 4)
 	share(county, 2)
-	long := county.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: strings.Repeat("雨", 4000), Precedence: fusion.Routine})
+	long := county.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100},
+		Text: strings.Repeat("雨", 4000), Precedence: fusion.Routine})
 	want := func(carriage state.CarriageState, unshown int) {
 		t.Helper()
 		exchange(county, town)

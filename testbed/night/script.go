@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// pace is the pause between two steps of the script. Whatever takes longer goes on beside the next steps.
+// pace is the pause between two steps of the script. A longer step goes on beside the next steps.
 const pace = 250 * time.Millisecond
 
 // step is a kind of action or event.

@@ -95,9 +95,11 @@ func (f *farEnd) ask(method string, seq int, headers, body string) {
 	if body != "" && !strings.Contains(headers, "Content-Type: ") {
 		headers += "Content-Type: application/sdp\r\n"
 	}
-	_, err := fmt.Fprintf(f.conn, "%s %s SIP/2.0\r\nVia: SIP/2.0/%s %s;rport;branch=z9hG4bK%s%d%d\r\nFrom: %s<sip:%s@127.0.0.1>;tag=far\r\nTo: %s\r\n"+
+	_, err := fmt.Fprintf(f.conn, "%s %s SIP/2.0\r\nVia: SIP/2.0/%s %s;rport;branch=z9hG4bK%s%d%d\r\nFrom: "+
+		"%s<sip:%s@127.0.0.1>;tag=far\r\nTo: %s\r\n"+
 		"Call-ID: %s\r\nCSeq: %d %s\r\nContact: <sip:%s@%s>\r\nMax-Forwards: 70\r\n%sContent-Length: %d\r\n\r\n%s",
-		method, f.target(), strings.ToUpper(local.Network()), local, method, seq, time.Now().UnixNano(), f.name, user, to, cmp.Or(f.id, "far"), seq, method, user, local, headers, len(body), body)
+		method, f.target(), strings.ToUpper(local.Network()), local, method, seq, time.Now().UnixNano(), f.name, user,
+		to, cmp.Or(f.id, "far"), seq, method, user, local, headers, len(body), body)
 	if err != nil {
 		f.t.Fatalf("%s: %v", method, err)
 	}

@@ -206,7 +206,8 @@ func (c Settings) Notes() (said []string) {
 		}
 		for _, slot := range s.Slots {
 			if slot.Emergency && slot.Unit == 0 {
-				said = append(said, fmt.Sprintf("dmr.systems[%d]: slot %d has no unit, so the red key of a radio that isn't listed in units raises an alert without a name", i, slot.Slot))
+				said = append(said, fmt.Sprintf("dmr.systems[%d]: slot %d has no unit, so the red key of a radio "+
+					"that isn't listed in units raises an alert without a name", i, slot.Slot))
 			}
 		}
 	}
