@@ -1,25 +1,58 @@
 package main
 
 import (
+	"archive/zip"
+	"bytes"
+	"encoding/base64"
 	"fmt"
+	"io"
 	"testing"
 
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// chooseFile gives a text to a page's field for files, as if the user had chosen it.
-func chooseFile(t *testing.T, b *peer.Chromium, field, name, text string) {
+// chooseFile gives a file to a page's field for files, as if the user had chosen it.
+func chooseFile(t *testing.T, b *peer.Chromium, field, name, content string) {
 	t.Helper()
 	choose := fmt.Sprintf(`(() => {
 		const input = document.querySelector('[data-testid=%q]'), chosen = new DataTransfer()
 		if (!input) return false
-		chosen.items.add(new File([%q], %q))
+		chosen.items.add(new File([Uint8Array.from(atob(%q), (c) => c.charCodeAt(0))], %q))
 		input.files = chosen.files
 		return input.dispatchEvent(new Event('change'))
-	})()`, field, text, name)
+	})()`, field, base64.StdEncoding.EncodeToString([]byte(content)), name)
 	if err := b.Until(t.Context(), choose); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// townshipsWorkbook has a sheet for each of two townships, written as other programs than Excel do.
+func townshipsWorkbook(t *testing.T) string {
+	sheet := func(name, mobile string) string {
+		const row = `<row><c t="inlineStr"><is><t>%s</t></is></c><c t="inlineStr"><is><t>%s</t></is></c></row>`
+		return fmt.Sprintf("<worksheet><sheetData>"+row+row+"</sheetData></worksheet>", "姓名", "手机", name, mobile)
+	}
+	var file bytes.Buffer
+	z := zip.NewWriter(&file)
+	for name, part := range map[string]string{
+		"xl/workbook.xml": `<workbook><sheets><sheet name="东镇" r:id="a"/><sheet name="西乡" r:id="b"/></sheets></workbook>`,
+		"xl/_rels/workbook.xml.rels": `<Relationships><Relationship Id="a" Target="a.xml"/>` +
+			`<Relationship Id="b" Target="b.xml"/></Relationships>`,
+		"xl/a.xml": sheet("<![CDATA[测试丙]]>", "13900000004"),
+		"xl/b.xml": sheet("测试丁_x000d_", "13900000005"),
+	} {
+		w, err := z.Create(name)
+		if err == nil {
+			_, err = io.WriteString(w, part)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return file.String()
 }
 
 func TestTheChecksOfListsAndMapsNameWhatTheyLeaveOut(t *testing.T) {
@@ -44,8 +77,14 @@ func TestTheChecksOfListsAndMapsNameWhatTheyLeaveOut(t *testing.T) {
 		awaitText(t, b, `[data-testid="import-omitted"]`, text)
 	}
 	awaitText(t, b, `[data-testid="import-preview"]`, "测试乙13900000002")
+	chooseFile(t, b, "import-file", "各乡镇.xlsx", townshipsWorkbook(t))
+	for _, text := range []string{"测试丙13900000004", "测试丁13900000005"} {
+		awaitText(t, b, `[data-testid="import-preview"]`, text)
+	}
 
 	click("nav-plot", "layers-open")
+	chooseFile(t, b, "layer-file", "影像.kml", "<kml><GroundOverlay/></kml>")
+	awaitText(t, b, `[data-testid="layer-wrong"]`, "图片")
 	chooseFile(t, b, "layer-file", "水库.ovkml", "<kml><GroundOverlay/><Placemark><OvCoordType>GCJ02</OvCoordType>"+
 		"<Point><coordinates>119.4812,28.4491</coordinates></Point></Placemark></kml>")
 	for _, text := range []string{"1 处是 GCJ-02", "1 张图片未导入"} {
