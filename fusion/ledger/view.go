@@ -93,13 +93,18 @@ func (v View) Op(id fusion.ID) (op.Op, error) {
 	return o.Op, err
 }
 
-// OpAt returns the op that has a number in the sequence for a destination.
+// OpAt returns the op that has a number in the sequence for a destination. If it goes to more sites than a letter
+// may name, it names only that destination.
 func (v View) OpAt(dest fusion.Site, incarnation, seq uint64) (op.Op, error) {
 	e, err := one[entry](v, place{dest, incarnation, seq}.entry(), "op")
 	if err != nil {
 		return op.Op{}, err
 	}
-	return v.Op(e.ID)
+	o, err := v.Op(e.ID)
+	if len(o.Audience) > op.MaxAudience {
+		o.Audience = []op.Place{{Site: dest, Seq: seq}}
+	}
+	return o, err
 }
 
 // Inboxes lists what came from a site, one entry for each of its incarnations.

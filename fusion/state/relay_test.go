@@ -58,7 +58,7 @@ func (s *site) owed(dest fusion.Site) [][]byte {
 	seal := func(c op.Content) { out = append(out, must[[]byte](s.t)(op.Seal(c, siteKey(self)))) }
 	for _, st := range must[[]ledger.Stream](s.t)(v.Streams(dest)) {
 		for _, e := range must[[]ledger.Outgoing](s.t)(v.Outgoing(dest, st.Incarnation, 0, 1<<20)) {
-			o := must[op.Op](s.t)(v.Op(e.ID))
+			o := must[op.Op](s.t)(v.OpAt(dest, st.Incarnation, e.Seq))
 			seal(&o)
 		}
 		if len(st.Voids) > 0 {
@@ -690,5 +690,29 @@ func TestWhoWritesToAGroupThatHasNotComeYetIsToldSo(t *testing.T) {
 	exchange(a, b)
 	if got, err := a.view().Message(id); err != nil || got.Text != "早" {
 		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+func TestAMessageAndARevocationReachMoreSitesThanOneLetterNames(t *testing.T) {
+	const last = 81
+	var others []fusion.Site
+	for s := fusion.Site(2); s <= last; s++ {
+		others = append(others, s)
+	}
+	city := federated(t, 1, others...)
+	city.do(command.GroupSet, state.Group{Number: 10101, Name: "南片", Kind: state.TalkGroup, Precedence: fusion.Routine})
+	share(city, others[:40]...)
+	city.do(command.GroupShare, state.GroupSharing{Group: 10101, Sites: others[40:]})
+	id := city.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100, 10101}, Text: "泄洪"})
+	unit := must[state.Unit](t)(city.view().Unit(10001))
+	unit.Revoked = true
+	city.do(command.UnitSet, unit)
+	for _, s := range []fusion.Site{2, last} {
+		town := federatedBefore(t, s, 1)
+		exchange(city, town)
+		must[state.Message](t)(town.view().Message(id))
+		if u := must[state.Unit](t)(town.view().Unit(10001)); !u.Revoked {
+			t.Errorf("site %d has %+v", s, u)
+		}
 	}
 }
