@@ -47,6 +47,8 @@ type SiteState struct {
 	Incarnation string      `json:"incarnation,omitempty"` // the one that we follow, such as 2-9f86d081
 	Rivals      []SiteRival `json:"rivals,omitempty"`      // its other incarnations that are running too
 	OurRivals   []string    `json:"our_rivals,omitempty"`  // other incarnations of our site that it hears
+	// Missing counts its ops that a restored copy of our site may have taken. Its release won't send them again.
+	Missing uint64 `json:"missing,omitempty"`
 }
 
 // SiteRival is an incarnation of another site that is refused until an administrator decides.

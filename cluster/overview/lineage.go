@@ -19,7 +19,11 @@ func (c *Sites) LinkedElsewhere() []fusion.Site {
 }
 
 // addLineages adds each site's incarnations and release.
-func addLineages(v *state.View, sites []wire.SiteState) error {
+func (c *Sites) addLineages(v *state.View, sites []wire.SiteState) error {
+	var lost map[fusion.Site]uint64
+	if c.d.Losses != nil {
+		lost = c.d.Losses.Lost()
+	}
 	reports, err := v.RivalReports()
 	for i := range sites {
 		x := &sites[i]
@@ -34,6 +38,7 @@ func addLineages(v *state.View, sites []wire.SiteState) error {
 		}
 		if x.Expelled == 0 {
 			x.Rivals, x.OurRivals = rivalsOf(lineage), reportedBy(x.Site, reports)
+			x.Missing = lost[x.Site]
 		}
 	}
 	return err

@@ -18,6 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/board"
 	"github.com/guantong-net/guantong/fusion/bridge"
 	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/incarnation"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
@@ -39,6 +40,7 @@ type SitesDeps struct {
 	Relay  *relay.Relay             // nil: this node has no port for other sites
 	Bridge *bridge.Bridge           // nil: the same
 	Gap    Gap
+	Losses *incarnation.Losses // nil: none are shown
 	Log    *slog.Logger
 }
 
@@ -306,7 +308,7 @@ func (c *Sites) All() ([]wire.SiteState, error) {
 			Explained: x.Explained, Live: speech.Live, LiveGroups: speech.Groups, LiveBursts: speech.Sends, LiveRoom: speech.Room,
 		})
 	}
-	return out, c.d.Node.View(func(v *state.View) error { return addLineages(v, out) })
+	return out, c.d.Node.View(func(v *state.View) error { return c.addLineages(v, out) })
 }
 
 // siteCondition describes in one word how a site is reached: the first that applies.

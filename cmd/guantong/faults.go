@@ -22,6 +22,7 @@ func (s *server) watchFaults(ctx context.Context) error {
 			s.log.WarnContext(ctx, "the state of other sites can't be read; the last one is shown", "error", err)
 		} else {
 			live.Sites = sites
+			s.watchLosses(sites)
 		}
 		live.Nodes, live.Gateways = slices.DeleteFunc(s.nodes.All(), ownDisk), s.gateways.All()
 		faults := situation.Faults(live)

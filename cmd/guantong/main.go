@@ -42,6 +42,7 @@ const usage = `Guantong 贯通: emergency communications that go on when the net
   guantong site [-config FILE] place CODE|none [under SITE]   the code of our division (GB/T 2260), and the site above ours
   guantong site [-config FILE] cut SITE          cut another site out, at once
   guantong site [-config FILE] follow SITE INCARNATION   two incarnations of a site, or of ours, are running: say which is the real one
+  guantong site [-config FILE] settle SITE       end the alarm about messages of that site that are missing here
   guantong site [-config FILE] share GROUP [SITE ...]   which sites share a group of ours
   guantong site [-config FILE] list              how it stands with other sites
   guantong field [-config FILE] enrol UNIT FILE [HOST:7400 ...]   make the credential of a unit's field terminal; an earlier one is good no more

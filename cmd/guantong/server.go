@@ -97,6 +97,7 @@ type server struct {
 	link       *live.Link          // nil: no other nodes
 	relay      *relay.Relay        // nil: no other sites
 	guard      *incarnation.Guard  // admits links to other sites; nil: no other sites
+	losses     incarnation.Losses  // ops that older sites gave to a copy of this one
 	bridge     *bridge.Bridge      // speech to other sites
 	bearers    []transports.Bearer // links to other sites
 	thin       []transports.ThinBearer

@@ -39,6 +39,8 @@ func (c *control) sites(ctx context.Context, words []string) (string, error) {
 		return fmt.Sprintf("site %d is cut out: nothing of it is taken any more, and nothing is kept for it", n), err
 	case len(words) == 3 && words[0] == "follow":
 		return s.followIncarnation(ctx, words[1], words[2])
+	case len(words) == 2 && words[0] == "settle":
+		return s.settleLosses(ctx, words[1])
 	case len(words) >= 2 && words[0] == "invite":
 		return s.inviteSite(ctx, words[1:])
 	case len(words) == 2 && words[0] == "enrol":
@@ -156,7 +158,7 @@ func (s *server) listSites() (string, error) {
 	for _, x := range list {
 		fmt.Fprintf(&out, "site %d %s%s: %s, %d links, %d wait (%d octets), %d acknowledged, %d taken", x.Site, x.Name, placed(x), x.State, len(x.Links),
 			x.Waiting, x.Octets, x.Acked, x.Taken)
-		out.WriteString(releaseLines(x) + s.incarnationLines(x))
+		out.WriteString(releaseLines(x) + s.incarnationLines(x) + s.lossLines(x))
 		if x.Live {
 			fmt.Fprintf(&out, "\n  heard live: %d groups are one, %d bursts go there now, room for %d", x.LiveGroups, x.LiveBursts, x.LiveRoom)
 		}

@@ -159,6 +159,7 @@ const (
 	PeerHeard  Type = 460 // state.IncarnationHearing
 	PeerFollow Type = 461 // state.IncarnationChoice
 	ReleaseSet Type = 462 // state.ReleaseName
+	GapSettle  Type = 480 // state.PeerKey
 
 	PeopleImport  Type = 250 // state.ImportStep: progress of an import of people
 	SheetsPrinted Type = 251 // state.SheetsPrinted

@@ -31,6 +31,12 @@ func inboxKey(origin fusion.Site, incarnation uint64) kv.Key {
 	return tInbox.OfSite(origin).U64(incarnation)
 }
 
+// Taken returns the numbers that have come from one incarnation of a site.
+func Taken(r kv.Source, origin fusion.Site, incarnation uint64) op.Ranges {
+	b, _ := kv.Get[Arrivals](r, inboxKey(origin, incarnation))
+	return b.Taken
+}
+
 func (l *Ledger) box(origin fusion.Site, incarnation uint64) *box {
 	k := string(inboxKey(origin, incarnation))
 	if l.boxes == nil {

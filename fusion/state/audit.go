@@ -91,6 +91,8 @@ func audited(t command.Type) string {
 		return "peer.cut"
 	case command.PeerFollow:
 		return "peer.follow"
+	case command.GapSettle:
+		return "peer.settle"
 	case command.GroupShare:
 		return "group.share"
 	}

@@ -195,3 +195,30 @@ func TestATerminalRepeatsItsAlertWhenItIsBackFromACopyOfItsSite(t *testing.T) {
 		t.Errorf("nobody at a terminal can decide on %+v", rivals)
 	}
 }
+
+func TestWhatAnOlderSiteGaveToACopyIsAGapUntilItIsSettled(t *testing.T) {
+	town, county := federatedBefore(t, 1, 2), federated(t, 2, 1)
+	share(town, 2)
+	write := func(to *site) {
+		town.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "决堤"})
+		exchange(town, to)
+	}
+	wantGap := func(count uint64) {
+		t.Helper()
+		if gap := must[state.Gap](t)(county.view().Gap(1)); gap.Count != count {
+			t.Errorf("%+v, want %d missing", gap, count)
+		}
+	}
+	write(county)
+	wantGap(0)
+	spare := county.backup().restored(county.at)
+	write(spare)
+	write(spare)
+	write(county)
+	wantGap(2)
+	county.do(command.GapSettle, state.PeerKey{Site: 1})
+	wantGap(0)
+	write(spare)
+	write(county)
+	wantGap(1)
+}

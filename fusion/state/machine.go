@@ -314,6 +314,7 @@ func laterCommands() map[uint32]map[command.Type]handler {
 			command.PeerHeard:  on((*change).hearIncarnation),
 			command.PeerFollow: on((*change).chooseIncarnation),
 			command.ReleaseSet: on((*change).setRelease),
+			command.GapSettle:  on((*change).settleGap),
 		},
 	}
 }

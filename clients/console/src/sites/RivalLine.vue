@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useSession } from '../session/store'
 import type { SiteState } from '../wire/types'
 
-/** Names the incarnations between which an administrator must decide. */
+/** Names the incarnations between which an administrator must decide, and what a copy has taken. */
 const props = defineProps<{ site: SiteState }>()
 const session = useSession()
 const rivals = computed(() => props.site.rivals?.map((r) => (r.address ? `${r.incarnation} (${r.address})` : r.incarnation)).join('、'))
@@ -15,6 +15,9 @@ const rivals = computed(() => props.site.rivals?.map((r) => (r.address ? `${r.in
   </p>
   <p v-if="site.our_rivals?.length" class="rivals">
     <b class="bad">✖ {{ $t('lineage.our_rivals', { rivals: site.our_rivals.join('、') }) }}</b> {{ $t('lineage.decide', { site: session.site?.number }) }}
+  </p>
+  <p v-if="site.missing" class="rivals" :data-testid="`site-${site.site}-missing`">
+    <b class="bad">✖ {{ $t('lineage.missing', { n: site.missing }) }}</b> {{ $t('lineage.settle', { site: site.site }) }}
   </p>
 </template>
 

@@ -91,7 +91,7 @@ const since = (l: SiteLink) => (bearing(l) === 'down'
           <span v-for="q in waits" :key="q.i" class="chip" :class="{ bad: q.i < 2 }">{{ $t(`precedence.${precedences[q.i]}`) }} {{ q.count }}</span>
         </template>
         <span v-else-if="!s.acked" class="dim">{{ $t('sites.idle') }}</span>
-        <span v-else-if="!unshown" class="good">✓ {{ $t('sites.settled') }}</span></span>
+        <span v-else-if="!unshown && !s.missing" class="good">✓ {{ $t('sites.settled') }}</span></span>
     </button>
     <RivalLine :site="s" />
     <LostLine :site="s" :details="open" />

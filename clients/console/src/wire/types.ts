@@ -67,11 +67,13 @@ export interface RollCall {
   id: ID; group: Num; lines: number; by: string; node: string; start: number; end?: number; cause?: 'done' | 'stopped' | 'interrupted'; called: RollEntry[]
   /** An order that was announced and has to be confirmed, instead of calls. */
   order?: string; groups?: Num[]; message?: ID; unheard?: boolean; unwritten?: boolean; exercise?: string
+  /** The other site that gave the order. The list then has only our people. */
+  site?: number
 }
 /** absent: a member who was offline when the order was given. */
 export interface RollEntry {
   absent?: boolean; name?: string; net?: string; how?: string; unit: Num; state: 'waiting' | 'calling' | 'answered' | 'silent'; at?: number; tries?: number;
-  call?: ID
+  call?: ID; offline?: boolean
 }
 /** A unit's last position in WGS 84. */
 export interface Fix { unit: Num; lat: number; lon: number; accuracy_m?: number; at: number; exercise?: string }
@@ -130,7 +132,7 @@ export interface SiteState {
   live?: boolean; live_groups?: number; live_bursts?: number; live_room?: number; lost?: Lost
   release?: string; cluster_version?: number; shows_warnings?: boolean; shows_long_texts?: boolean
   unshown?: { messages?: number; reports?: number; warnings?: number }
-  incarnation?: string; rivals?: { incarnation: string; since: number; address?: string }[]; our_rivals?: string[]
+  incarnation?: string; rivals?: { incarnation: string; since: number; address?: string }[]; our_rivals?: string[]; missing?: number
 }
 export type CarriageState = 'waiting' | 'arrived' | 'unshown' | 'expired' | 'evicted' | 'live' | 'late' | 'thin' | 'gone'
 export interface Carriage { message: ID; site: number; state: CarriageState; at: number; sketched?: boolean }
