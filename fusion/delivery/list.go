@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // progress is the state of one person or site.
@@ -29,6 +30,8 @@ type list struct {
 	others  []Unreached // what has no number, or stands for an unknown number of people
 	extra   Counts      // people who are only counted
 	unnamed int         // those of them who aren't reached, and aren't in others
+
+	missed state.Missed // of the message that is being added
 }
 
 func (r *Reader) newList() *list {
@@ -98,10 +101,13 @@ func (l *list) hasRoom(s *Summary) bool {
 
 func (l *list) named(n fusion.Number) Unreached {
 	w, why := l.otherWays(n), l.people[n].reason
-	if why == Offline {
+	if why == Offline && !l.foreign(n) {
 		why = w.reason
 	}
 	x := Unreached{Unit: n, Name: cmp.Or(l.person(n).name, n.String()), Reason: why, Advice: why.advice()}
+	if l.foreign(n) && why != Revoked && why != Expired { // only its own site has the person's telephone numbers
+		x.Advice = CallSite
+	}
 	if l.Telephones {
 		x.Telephone = w.mobile
 	}

@@ -16,6 +16,9 @@ func (r *Reader) Message(m state.Message) (Summary, error) {
 }
 
 func (l *list) addMessage(m state.Message) {
+	var err error
+	l.missed, err = l.v.Missed(m.ID)
+	l.found(err)
 	l.addSites(m)
 	for _, to := range m.To {
 		l.addRecipient(m, to)
@@ -58,11 +61,12 @@ func (l *list) addRecipient(m state.Message, to fusion.Number) {
 	}
 }
 
-// receiptWithin is how long another site's person may take to answer. We can't see whether they have a page open.
+// receiptWithin is how long another site's person may take to answer, unless that site names an obstacle.
 const receiptWithin = state.Millis(45_000)
 
 // addPerson lists somebody as they stand without a receipt.
 func (l *list) addPerson(m state.Message, n fusion.Number) {
+	devices, missed := l.missed[n]
 	switch obstacle := l.person(n).obstacle; {
 	case l.foreign(n) && l.foreign(m.From):
 	case l.foreign(n) && l.sites[n.Site()].state == Unreachable:
@@ -71,6 +75,8 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 		l.note(n, unreachable(Expired))
 	case obstacle != "":
 		l.note(n, unreachable(obstacle))
+	case missed:
+		l.note(n, unreachable(reasonFor(devices)))
 	case l.foreign(n) && l.live.Now-m.At >= receiptWithin:
 		l.note(n, unreachable(NoReceipt))
 	default:
@@ -104,4 +110,19 @@ func (l *list) addReceipt(m state.Message, x state.Receipt) {
 	if meant || !member && (p.state == Confirmed || !m.Sign) {
 		l.note(x.Recipient, p)
 	}
+}
+
+// reasonFor says why a message doesn't reach somebody who has no connected page.
+func reasonFor(d state.Devices) Reason {
+	switch {
+	case d.Has(state.HasAccount):
+		return Offline
+	case d.Has(state.HasRadio):
+		return OnlyRadio
+	case d.Has(state.HasExtension):
+		return OnlyTelephone
+	case d.Has(state.HasMobile):
+		return OnlyMobile
+	}
+	return NoDevice
 }

@@ -8,7 +8,7 @@ import (
 // and the members for whom the list has no room.
 func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	l := r.newList()
-	m, err := r.v.Message(o.ID.Derive("message"))
+	m, err := r.v.Message(state.OrderMessageID(o.ID))
 	written := r.found(err)
 	if written {
 		l.addMessage(m)

@@ -28,11 +28,13 @@ func (c *change) endPlayed(x Exercise) {
 		}
 	}
 	c.target = target
+	c.liftPlayed(x)
 	for _, k := range kv.Keys(c, tRollCall.Key(), 0) {
 		if r, _ := kv.Get[RollCall](c, k); r.Order != "" && r.End == 0 && r.Exercise == x.Name && c.Roomy() {
+			old := r
 			r.End, r.Cause = c.at(), RollStopped
-			c.Save(k, r)
-			c.emit("roll_call", r.ID.String(), r)
+			c.saveRollCall(r)
+			c.shareOrder(old, r)
 		}
 	}
 }

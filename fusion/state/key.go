@@ -102,9 +102,12 @@ const tReport kv.Table = 0xA0
 // tUnreadText: seq of a text from outside that no dispatcher has read → ID.
 const tUnreadText kv.Table = 0xC8
 
+// tMissed: message, site → Missed.
+const tMissed kv.Table = 0xCD
+
 // The tables of other sites' incarnations and releases.
 const (
-	tLineage kv.Table = 0xC6 // "l", site → Lineage; "r", site → RivalReport
+	tLineage kv.Table = 0xC6 // "l", site → Lineage; "r", site → RivalReport; "s", site, incarnation → last settled op
 	// tRelease: "o" → our Release; "p", site, incarnation → Release; "u", site → Unshown; "m", site, ID of a long
 	// message → nothing; "f" → flashRoute.
 	tRelease kv.Table = 0xC7

@@ -272,7 +272,8 @@ func (c *change) dropMessage(m Message) {
 	}
 	receipts := kv.Keys(c, tReceipt.OfID(m.ID), 0)
 	carried := kv.Keys(c, tCarriage.OfID(m.ID), 0)
-	c.Delete(append(append(doomed, receipts...), carried...)...)
+	missed := kv.Keys(c, tMissed.OfID(m.ID), 0)
+	c.Delete(slices.Concat(doomed, receipts, carried, missed)...)
 	c.bury(m.ID)
 	c.gone("message", m.ID.String())
 }

@@ -47,6 +47,12 @@ func (c *change) tellAgain(dest fusion.Site, ref string) {
 		again(c, tMessage.OfID(id), func(m Message) {
 			again(c, receiptKey(id, n), func(r Receipt) { c.relayReceipt(m, r) })
 		})
+	case kind == "missed":
+		again(c, tMessage.OfID(id), c.tellMissed)
+	case kind == "order":
+		if r, there := findRollCall(c, id); there {
+			c.sendOrder(r, dest)
+		}
 	case kind == "alert":
 		again(c, tAlert.OfID(id), func(a Alert) { c.alertAgain(a, dest) })
 	case kind == "report":

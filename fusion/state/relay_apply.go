@@ -85,6 +85,10 @@ func (c *change) runOp(o *op.Op, seq uint64) error {
 		return applied(c, o, seq, (*change).takeEnrolment)
 	case op.SharersNamed:
 		return applied(c, o, seq, (*change).takeSiteNames)
+	case op.OrderChanged:
+		return applied(c, o, seq, (*change).takeOrder)
+	case op.MessageMissed:
+		return applied(c, o, seq, (*change).takeMissed)
 	case op.NoticeSent:
 		return applied(c, o, seq, (*change).takeNotice)
 	case op.EvidenceSent:
@@ -257,6 +261,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	c.awaitFiles(m, o.Origin)
 	c.emit("message", m.ID.String(), m)
 	c.acceptOurs(m)
+	c.tellMissed(m)
 	c.index().Fill()
 	c.mailTerminals(m)
 	return c.takeCodedFrom(m, o.Origin)

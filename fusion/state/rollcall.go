@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/kv"
 )
@@ -28,6 +30,8 @@ type RollCall struct {
 	Groups []fusion.Number `json:"groups,omitempty"` // all groups of the order, if there are several
 
 	Exercise string `json:"exercise,omitempty"` // set by Apply alone
+	// Site is the other site that gave the order; the list then has only our people. It is set by Apply alone.
+	Site fusion.Site `json:"site,omitempty"`
 }
 
 // To returns the groups that the roll-call is for, without groups that are patched to them.
@@ -48,11 +52,18 @@ type RollEntry struct {
 
 	Name string `json:"name,omitempty"` // name of a radio system, which is a single entry
 	Net  string `json:"net,omitempty"`
-	// How it was confirmed: "key", "message", or RollByWord and the user who was told.
+	// How it was confirmed: "key", RollBySignature, or RollByWord and the user who was told.
 	How string `json:"how,omitempty"`
 
 	// Absent: a member who wasn't connected to the group and so didn't hear the order.
 	Absent bool `json:"absent,omitempty"`
+	// Offline: no page of the person was connected when another site's order came. That site is told so.
+	Offline bool `json:"offline,omitempty"`
+}
+
+// Same reports whether two entries stand for the same person or radio system.
+func (e RollEntry) Same(x RollEntry) bool {
+	return e.Unit == x.Unit && e.Name == x.Name && e.Net == x.Net
 }
 
 // groupsSince is the cluster version that added RollCall.Groups.
@@ -60,15 +71,23 @@ const groupsSince = 5
 
 // At returns the roll-call in a form that nodes of a cluster version can read.
 func (r RollCall) At(version uint32) RollCall {
-	r.Exercise = ""
+	r.Exercise, r.Site = "", 0
 	if version < groupsSince {
 		r.Groups = nil
 	}
 	return r
 }
 
+// needsSharing reports whether a list has a field that came with the lists of other sites' orders.
+func (r RollCall) needsSharing() bool {
+	return r.Site != 0 || slices.ContainsFunc(r.Called, func(e RollEntry) bool { return e.Offline })
+}
+
 // RollByWord begins RollEntry.How if a user has spoken with the unit; the user's name follows.
 const RollByWord = "word:"
+
+// RollBySignature is RollEntry.How for a unit that has signed for the order's message.
+const RollBySignature = "message"
 
 // RollState is the state of a unit in a roll-call.
 type RollState string
@@ -131,7 +150,7 @@ func (c *change) setRollCall(r RollCall) error {
 	if there && old.End != 0 {
 		return conflict("roll_call_over", "the roll-call has ended")
 	}
-	if r.Exercise = old.Exercise; !there {
+	if r.Exercise, r.Site = old.Exercise, old.Site; !there {
 		r.Exercise = c.markOfOrder()
 		if r.ID != c.cmd.ID {
 			return bad("bad_id", "a new roll-call's ID is its request ID")
@@ -143,12 +162,20 @@ func (c *change) setRollCall(r RollCall) error {
 		}
 		c.trimRollCalls()
 	}
-	c.Save(k, r)
+	if r.Order != "" && clusterVersion(c) >= DeliverySince {
+		r.keepConfirmations(old, c.self().Number)
+	}
 	if !there {
 		c.fileFromUser(r.By, OrderItem, r.ID)
 	}
-	c.emit("roll_call", r.ID.String(), r)
+	c.saveRollCall(r)
+	c.shareOrder(old, r)
 	return nil
+}
+
+func (c *change) saveRollCall(r RollCall) {
+	c.Save(tRollCall.At(int64(r.Start), r.ID), r)
+	c.emit("roll_call", r.ID.String(), r)
 }
 
 // trimRollCalls makes room for another roll-call.
@@ -163,15 +190,21 @@ func (c *change) trimRollCalls() {
 	}
 }
 
-// RollCall finds a roll-call by its ID. It scans the keys from the newest, and decodes only the right one.
+// findRollCall scans the keys from the newest, and decodes only the right one.
+func findRollCall(s kv.Source, id fusion.ID) (r RollCall, there bool) {
+	kv.Scan(s, tRollCall.Key(), nil, true, func(k kv.Key, data []byte) bool {
+		if there = k.LastID() == id; there {
+			kv.Decode(s, k, data, &r)
+		}
+		return !there
+	})
+	return r, there
+}
+
+// RollCall finds a roll-call by its ID.
 func (v *View) RollCall(id fusion.ID) (r RollCall, there bool, err error) {
 	r, err = kv.Ask(v.r, func(s kv.Source) (r RollCall) {
-		kv.Scan(s, tRollCall.Key(), nil, true, func(k kv.Key, data []byte) bool {
-			if there = k.LastID() == id; there {
-				kv.Decode(s, k, data, &r)
-			}
-			return !there
-		})
+		r, there = findRollCall(s, id)
 		return r
 	})
 	return r, there, err

@@ -27,7 +27,9 @@ func (m *Machine) Since(cmd command.Command) uint32 {
 	since := max(m.handlers[cmd.Type].since, 1)
 	switch cmd.Type {
 	case command.RollCallSet:
-		if r, err := payload[RollCall](cmd); err == nil && len(r.Groups) > 0 {
+		if r, err := payload[RollCall](cmd); err == nil && r.needsSharing() {
+			return DeliverySince
+		} else if err == nil && len(r.Groups) > 0 {
 			return groupsSince
 		}
 	case command.UnitSet:

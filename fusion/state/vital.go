@@ -98,7 +98,7 @@ func VitalLetter(c op.Content) bool {
 	}
 	switch o.Type {
 	case op.AlertChanged, op.AlertClimbed, op.NoticeSent, op.EvidenceSent, op.ReceiptMade,
-		op.RivalsHeard, op.IncarnationChosen:
+		op.OrderChanged, op.MessageMissed, op.RivalsHeard, op.IncarnationChosen:
 		return true
 	case op.UnitDefined, op.GroupDefined, op.GroupGone, op.MembersChanged, op.SiteDescribed:
 		return true // they carry revocations, and alerts, warnings and messages wait for them

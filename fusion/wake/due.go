@@ -61,6 +61,9 @@ func orders(v *state.View, since state.Millis, written map[fusion.ID]bool) (list
 		x := Thing{ID: r.ID, Kind: Order, At: r.Start, Text: r.Order, Group: r.Group}
 		if m, err := v.Message(r.Message); err == nil {
 			x.Exercise = m.Exercise
+			if r.Site != 0 { // its user is unknown here
+				x.From = m.From
+			}
 		} else if site, err := v.Site(); err == nil { // its message isn't written yet
 			x.Exercise = site.Exercise
 		}

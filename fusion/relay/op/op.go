@@ -53,6 +53,8 @@ const (
 
 	SharersEnrolled Type = 84 // which of the other sites that share a home site's groups the sender has enrolled
 	SharersNamed    Type = 85 // the home site's answer: the names of those that it hasn't
+	OrderChanged    Type = 86 // an order was given or has ended, or people have confirmed it
+	MessageMissed   Type = 87 // the sender's people whom it can't show an urgent message
 )
 
 // Limits of what another site may send.

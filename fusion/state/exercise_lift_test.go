@@ -1,0 +1,68 @@
+package state_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// playWarning begins an exercise, and issues a warning in it.
+func (s *site) playWarning() (exercise, notice fusion.ID) {
+	exercise = s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	n := rainstorm(warning.Alert, "played", 0)
+	n.Warning.Status, n.Exercise = warning.Exercise, "防汛"
+	return exercise, s.warn(n)
+}
+
+func TestEndOfAnExerciseEndsItsWarningAtAllSitesBelowButNoRealOne(t *testing.T) {
+	all := warningTree(t)
+	exercise, played := all[0].playWarning()
+	actual := all[0].warn(rainstorm(warning.Alert, "actual", 0))
+	spreadEvidence(all...)
+	all[0].do(command.NoticeEnd, state.NoticeEnding{ID: played, Cause: state.NoticeStopped})
+	all[0].do(command.ExerciseEnd, state.IDKey{ID: exercise})
+	spreadEvidence(all...)
+	for _, s := range all[1:3] {
+		n := s.notice(played)
+		if n.Cause != state.NoticeCancelled || !s.notice(actual).Open() {
+			t.Fatalf("site %d: the exercise's warning is %q, the real one %q", s.number(), n.Cause, s.notice(actual).Cause)
+		}
+		if end := s.notice(n.ReplacedBy); end.Exercise != "防汛" || end.Text != "演练结束" || all[0].notice(end.ID).Open() {
+			t.Errorf("site %d: the cancellation is %+v", s.number(), end)
+		}
+	}
+}
+
+func TestAnExercisesWarningThatComesAfterItsEndIsNotInForce(t *testing.T) {
+	for _, reversed := range []bool{false, true} {
+		county, town := withOlderSite(t, 9)
+		exercise, played := county.playWarning()
+		county.do(command.ExerciseEnd, state.IDKey{ID: exercise})
+		letters := county.owed(town.number())
+		if reversed {
+			slices.Reverse(letters)
+		}
+		town.take(county.number(), letters...)
+		if n := town.notice(played); n.Cause != state.NoticeCancelled {
+			t.Errorf("reversed %v: the warning is %q", reversed, n.Cause)
+		}
+	}
+}
+
+func TestASiteThatShowsNoWarningsIsToldOfAnExercisesEndByMessage(t *testing.T) {
+	county, town := withOlderSite(t, 4)
+	exercise, _ := county.playWarning()
+	county.do(command.ExerciseEnd, state.IDKey{ID: exercise})
+	exchange(county, town)
+	lifts := func(m state.Message) bool {
+		return strings.HasPrefix(m.Text, "【演练】【预警解除】") && strings.Contains(m.Text, "演练结束")
+	}
+	if all := town.allMessages(); !slices.ContainsFunc(all, lifts) {
+		t.Errorf("the messages: %+v", all)
+	}
+}

@@ -1,0 +1,142 @@
+package state
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/ledger"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+)
+
+// Devices is the set of ways by which a unit can be reached.
+type Devices uint8
+
+// The ways. Only an account shows messages.
+const (
+	HasAccount Devices = 1 << iota
+	HasRadio           // it is a gateway's channel or a field terminal
+	HasExtension
+	HasMobile
+)
+
+// Has reports whether the set includes a way.
+func (d Devices) Has(way Devices) bool { return d&way != 0 }
+
+func devicesOf(r kv.Source, u Unit) (d Devices) {
+	if len(kv.Keys(r, tUserOfUnit.Of(u.Number), 1)) > 0 {
+		d |= HasAccount
+	}
+	if u.Kind == GatewayUnit || u.Kind == TerminalUnit {
+		d |= HasRadio
+	}
+	if kv.Has(r, tExtension.Of(u.Number)) {
+		d |= HasExtension
+	}
+	if x, _ := kv.Get[Contact](r, tContact.Of(u.Number)); len(x.Mobiles) > 0 {
+		d |= HasMobile
+	}
+	return d
+}
+
+// Devices returns the ways to one of this site's units.
+func (v *View) Devices(u Unit) (Devices, error) {
+	return kv.Ask(v.r, func(r kv.Source) Devices { return devicesOf(r, u) })
+}
+
+// Missed lists the people whom their own site can't show a message, with what they have.
+type Missed map[fusion.Number]Devices
+
+type missedOp struct {
+	Message fusion.ID `cbor:"1,keyasint"`
+	People  Missed    `cbor:"2,keyasint"`
+}
+
+// maxMissed limits the people in one op. The sender names further ones when their receipts are overdue.
+const maxMissed = MaxRolled
+
+func missedKey(message fusion.ID, s fusion.Site) kv.Key { return tMissed.OfID(message).Site(s) }
+
+// knowsDeliveries reports whether both this site and another one know the ops about orders and missed people.
+func (c *change) knowsDeliveries(s fusion.Site) bool {
+	return clusterVersion(c) >= DeliverySince && releaseOf(c, s).Version >= DeliverySince
+}
+
+// ownRecipients lists this site's units that some numbers stand for, except revoked ones.
+func (c *change) ownRecipients(to []fusion.Number) (units []Unit) {
+	numbers, self := slices.Clone(to), c.self().Number
+	for _, n := range to {
+		for _, k := range kv.Keys(c, tMember.Of(n), 0) {
+			numbers = append(numbers, k.LastNumber())
+		}
+	}
+	slices.Sort(numbers)
+	for _, n := range slices.Compact(numbers) {
+		if u, there := kv.Get[Unit](c, tUnit.Of(n)); there && n.Site() == self && !u.Revoked {
+			units = append(units, u)
+		}
+	}
+	return units
+}
+
+// tellMissed tells the site of an urgent message which of our people won't see it. A terminal gets it by mail.
+func (c *change) tellMissed(m Message) {
+	home := m.From.Site()
+	if !m.Sign && !m.Precedence.Above(fusion.Immediate) || !c.knowsDeliveries(home) {
+		return
+	}
+	x := missedOp{Message: m.ID, People: Missed{}}
+	for _, u := range c.ownRecipients(m.To) {
+		if d := devicesOf(c, u); !d.Has(HasAccount) && u.Kind != TerminalUnit && len(x.People) < maxMissed {
+			x.People[u.Number] = d
+		}
+	}
+	if len(x.People) == 0 {
+		return
+	}
+	about := "missed " + m.ID.String()
+	o := op.Op{ID: c.ownOpID(about, home), Type: op.MessageMissed, Precedence: uint8(fusion.Immediate),
+		Lifetime: maxUrgentLife, Exercise: m.Exercise}
+	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{home})
+}
+
+func (c *change) takeMissed(x missedOp, o *op.Op, _ uint64) error {
+	if clusterVersion(c) < DeliverySince {
+		return errLater
+	}
+	if len(x.People) > maxMissed {
+		return bad("bad_payload", "%d people were missed", len(x.People))
+	}
+	if !kv.Has(c, tMessage.OfID(x.Message)) {
+		return nil // it was a warning's flash message, or is deleted
+	}
+	c.noteMissed(x.Message, o.Origin, x.People)
+	return nil
+}
+
+// noteMissed adds what a site says of its own people.
+func (c *change) noteMissed(message fusion.ID, s fusion.Site, people Missed) {
+	all := Missed{}
+	known, _ := kv.Get[Missed](c, missedKey(message, s))
+	maps.Copy(all, known)
+	for n, d := range people { // in any order: a map is encoded by the order of its keys
+		if n.Site() == s {
+			all[n] = d
+		}
+	}
+	if !maps.Equal(all, known) {
+		c.Save(missedKey(message, s), all)
+	}
+}
+
+// Missed returns the people at other sites who aren't shown one of our messages, as far as those sites have said.
+func (v *View) Missed(message fusion.ID) (Missed, error) {
+	return kv.Ask(v.r, func(r kv.Source) Missed {
+		all := Missed{}
+		for _, some := range kv.List[Missed](r, tMissed.OfID(message)) {
+			maps.Copy(all, some)
+		}
+		return all
+	})
+}

@@ -1,0 +1,192 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/ledger"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+)
+
+// orderOp is what the site that gave an order and one other site tell each other. It names only the other site's
+// people. The text and the groups are those of the order's message. See "Other sites" in fusion/order/DESIGN.md.
+type orderOp struct {
+	ID        fusion.ID        `cbor:"1,keyasint"`
+	Confirmed []confirmationOp `cbor:"2,keyasint,omitempty"`
+	// Only the site that gave the order says these.
+	Start Millis  `cbor:"3,keyasint,omitempty"`
+	Cause RollEnd `cbor:"4,keyasint,omitempty"`
+	// Only the other site says this.
+	Offline []fusion.Number `cbor:"5,keyasint,omitempty"`
+}
+
+type confirmationOp struct {
+	_    struct{} `cbor:",toarray"`
+	Unit fusion.Number
+	At   Millis
+	How  string
+}
+
+// OrderMessageID returns the ID of an order's message.
+func OrderMessageID(order fusion.ID) fusion.ID { return order.Derive("message") }
+
+func orderRef(id fusion.ID) string { return "order " + id.String() }
+
+// orderSites lists the other sites that are told of an order. They need its message.
+func (c *change) orderSites(r RollCall) []fusion.Site {
+	if r.Site != 0 {
+		return []fusion.Site{r.Site}
+	}
+	m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
+	var sites []fusion.Site
+	for _, group := range m.To {
+		sites = append(append(sites, c.sharers(group)...), group.Site())
+	}
+	return slices.DeleteFunc(c.livePeers(sites), func(s fusion.Site) bool { return !c.knowsDeliveries(s) })
+}
+
+// orderFor returns what a site is told of an order. Signatures are left out, since they travel as receipts.
+func (c *change) orderFor(r RollCall, dest fusion.Site) orderOp {
+	x, whose := orderOp{ID: r.ID}, c.self().Number
+	if r.Site == 0 && !r.Message.IsZero() {
+		x.Start, x.Cause, whose = r.Start, r.Cause, dest
+	}
+	for _, e := range r.Called {
+		if e.Unit.Site() != whose || e.Net != "" {
+			continue
+		}
+		if e.State == RollAnswered && e.How != RollBySignature {
+			x.Confirmed = append(x.Confirmed, confirmationOp{Unit: e.Unit, At: e.At, How: e.How})
+		}
+		if e.Offline {
+			x.Offline = append(x.Offline, e.Unit)
+		}
+	}
+	return x
+}
+
+// shareOrder tells each other site of an order what has changed for it.
+func (c *change) shareOrder(old, r RollCall) {
+	if r.Order == "" || clusterVersion(c) < DeliverySince {
+		return
+	}
+	for _, s := range c.orderSites(r) {
+		was, is := c.orderFor(old, s), c.orderFor(r, s)
+		same := was.Start == is.Start && was.Cause == is.Cause && slices.Equal(was.Confirmed, is.Confirmed) &&
+			slices.Equal(was.Offline, is.Offline)
+		if !same {
+			c.sendOrder(r, s)
+		}
+	}
+}
+
+func (c *change) sendOrder(r RollCall, dest fusion.Site) {
+	o := op.Op{ID: c.ownOpID(orderRef(r.ID), dest), Type: op.OrderChanged, Precedence: uint8(fusion.Immediate),
+		Lifetime: maxUrgentLife, Exercise: r.Exercise}
+	c.send(ledger.Letter{Op: o, About: orderRef(r.ID)}, c.orderFor(r, dest), []fusion.Site{dest})
+}
+
+// takeOrder applies what another site says of its own order, or of its people on the list of ours.
+func (c *change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
+	if clusterVersion(c) < DeliverySince {
+		return errLater
+	}
+	if err := x.check(); err != nil {
+		return err
+	}
+	m, there := kv.Get[Message](c, tMessage.OfID(OrderMessageID(x.ID)))
+	if !there {
+		return errWaits{messageRef(OrderMessageID(x.ID))}
+	}
+	r, known := findRollCall(c, x.ID)
+	switch giver := m.From.Site(); {
+	case giver == o.Origin && !known:
+		return c.openOrder(x, m)
+	case giver == o.Origin && r.Site == giver:
+		c.changeOrder(r, x, c.self().Number, o.Origin)
+	case giver != c.self().Number || r.Site != 0:
+		return fusion.E(fusion.NotAllowed, "not_its_own", "order %s isn't between site %d and this one", x.ID, o.Origin)
+	case known:
+		offline := Missed{}
+		for _, n := range x.Offline {
+			offline[n] = HasAccount
+		}
+		c.noteMissed(m.ID, o.Origin, offline)
+		x.Cause = ""
+		c.changeOrder(r, x, o.Origin, o.Origin)
+	}
+	return nil
+}
+
+func (x orderOp) check() error {
+	if len(x.Confirmed) > MaxRolled || len(x.Offline) > MaxRolled {
+		return bad("bad_payload", "an order's list has at most %d entries", MaxRolled)
+	}
+	err := checkLabel("end of an order", string(x.Cause))
+	for _, a := range x.Confirmed {
+		err = cmp.Or(err, checkLabel("confirmation", a.How))
+	}
+	return err
+}
+
+// openOrder lists our people whom another site's order means. The node that leads then keeps the list.
+func (c *change) openOrder(x orderOp, m Message) error {
+	if err := checkLabel("order", m.Text); err != nil {
+		return err
+	}
+	groups := slices.DeleteFunc(slices.Clone(m.To), func(n fusion.Number) bool { return kindOf(c, n) != "group" })
+	units := c.ownRecipients(groups)
+	if len(units) == 0 || x.Start <= 0 {
+		return nil
+	}
+	r := RollCall{ID: x.ID, Group: groups[0], Lines: 1, By: m.By, Start: min(x.Start, c.at()), Order: m.Text,
+		Message: m.ID, Exercise: m.Exercise, Site: m.From.Site()}
+	if len(groups) > 1 {
+		r.Groups = groups
+	}
+	for _, u := range units[:min(len(units), MaxRolled)] {
+		e := RollEntry{Unit: u.Number, State: RollWaiting, Absent: true}
+		if signed, _ := kv.Get[Receipt](c, receiptKey(m.ID, u.Number)); signed.State == Signed {
+			e.State, e.At, e.How = RollAnswered, signed.Steps[len(signed.Steps)-1].At, RollBySignature
+		}
+		r.Called = append(r.Called, e)
+	}
+	c.trimRollCalls()
+	c.changeOrder(r, x, c.self().Number, r.Site)
+	return nil
+}
+
+// changeOrder adds the confirmations of one site's people, and ends a list with the order. A confirmation counts
+// even after the end, since a cut link may have held it back.
+func (c *change) changeOrder(r RollCall, x orderOp, whose, from fusion.Site) {
+	for _, a := range x.Confirmed {
+		i := slices.IndexFunc(r.Called, func(e RollEntry) bool { return e.Unit == a.Unit && e.Net == "" })
+		if i < 0 || a.Unit.Site() != whose || r.Called[i].State == RollAnswered {
+			continue
+		}
+		if strings.HasPrefix(a.How, RollByWord) {
+			a.How = fusion.Label(foreignName(a.How, from), MaxName)
+		}
+		r.Called[i].State, r.Called[i].At, r.Called[i].How = RollAnswered, a.At, a.How
+	}
+	if x.Cause != "" && r.End == 0 {
+		r.End, r.Cause = c.at(), x.Cause
+	}
+	c.saveRollCall(r)
+}
+
+// keepConfirmations carries over the confirmations that may have come from another site after the node that keeps
+// the list has read it.
+func (r *RollCall) keepConfirmations(old RollCall, self fusion.Site) {
+	for _, e := range old.Called {
+		if e.State != RollAnswered || r.Site == 0 && e.Unit.Site() == self {
+			continue
+		}
+		if i := slices.IndexFunc(r.Called, e.Same); i >= 0 {
+			r.Called[i] = e
+		}
+	}
+}
