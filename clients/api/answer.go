@@ -21,12 +21,17 @@ func answer(f func(*http.Request) (any, error)) serveFunc {
 		if err != nil {
 			return err
 		}
-		switch v.(type) {
+		switch x := v.(type) {
 		case nil:
 			return done(w)
 		case wire.Held:
 			writeJSON(w, http.StatusAccepted, v)
 			return nil
+		case wire.GivenOrder:
+			if x.Unrecorded {
+				writeJSON(w, http.StatusAccepted, v)
+				return nil
+			}
 		}
 		return ok(w, v)
 	}

@@ -24,6 +24,7 @@ func (s *Server) deliveries() []route {
 		{method: "GET", path: v1 + "/deliveries/{id}", guard: settled, serve: withID(s.getDelivery)},
 		{method: "GET", path: v1 + "/plan-runs/{id}/deliveries", guard: settled, serve: withID(s.listStepDeliveries)},
 		{method: "GET", path: v1 + "/unarrived-reports", guard: settled, serve: answer(s.listUnarrivedReports)},
+		{method: "GET", path: v1 + "/unrecorded-orders", guard: settled, serve: answer(s.listUnrecordedOrders)},
 	}
 }
 

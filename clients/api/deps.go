@@ -81,6 +81,13 @@ type Desk interface {
 	Subscribe(f func(wire.CallInfo)) (cancel func())
 }
 
+// OrderBacklog knows the orders that only this node's memory has: they sound without a disk or a quorum.
+type OrderBacklog interface {
+	// Recorded waits a moment for an order that was just given.
+	Recorded(ctx context.Context, id fusion.ID) bool
+	Unrecorded() []state.RollCall
+}
+
 // Orders gives orders that everybody in a group confirms, such as to withdraw (撤离).
 type Orders interface {
 	Give(ctx context.Context, id fusion.ID, by Actor, groups []fusion.Number, text string) (state.RollCall, error)
@@ -114,7 +121,7 @@ type Journal interface {
 	Export(ctx context.Context, w io.Writer, set journal.ExportSet) error
 }
 
-// Deps is what a Server needs. Only FloorLog, Push, Ringing, Current, Others and Console may be nil.
+// Deps is what a Server needs. Only Backlog, FloorLog, Push, Ringing, Current, Others and Console may be nil.
 type Deps struct {
 	Record    Record
 	Held      Held
@@ -122,6 +129,7 @@ type Deps struct {
 	Desk      Desk
 	RollCalls RollCalls
 	Orders    Orders
+	Backlog   OrderBacklog
 	Media     participant.Media // answers offers for speech
 	Video     *video.Switch     // forwards pictures
 	Pictures  pictures.Media    // answers offers for them

@@ -3,6 +3,7 @@ package api
 import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 func deliveryOperations() map[string]operation {
@@ -13,6 +14,8 @@ func deliveryOperations() map[string]operation {
 			nil, list{delivery.Summary{}}, "of"},
 		"GET /plan-runs/{id}/deliveries": {"The same for each step of a run that concerns somebody, with at most 200 names.",
 			nil, list{delivery.Summary{}}, ""},
+		"GET /unrecorded-orders": {"The orders that only this node's memory has, or whose latest changes only it has: " +
+			"its disk is full, or it has no quorum.", nil, list{state.RollCall{}}, ""},
 		"GET /unarrived-reports": {"The reports that this site has signed and the site above doesn't have yet.",
 			nil, list{wire.UnarrivedReport{}}, ""},
 	}

@@ -150,7 +150,7 @@ func operations() map[string]operation {
 		"GET /calls/log":                    {"Past calls, the newest first.", nil, list{state.CallRecord{}}, "number result from to limit cursor"},
 		"POST /calls":                       {"Place a call.", wire.Placing{}, wire.CallInfo{}, ""},
 		"GET /roll-calls":                   {"Roll-calls and orders, the newest first: who was called, who answered, who did not. A caller without the right `admit_call` or `replay_all` gets the orders that it is to confirm, with its own entry.", nil, list{state.RollCall{}}, "from to limit cursor"},
-		"POST /orders":                      {"Give an order that everybody in some groups, and in all that is patched to them, hears and confirms; who has is in the roll-calls.", orderRequest{}, state.RollCall{}, ""},
+		"POST /orders":                      {"Give an order that everybody in some groups, and in all that is patched to them, hears and confirms; who has is in the roll-calls. Status 202 with `unrecorded` says that the signal sounds, but the order is not stored yet.", orderRequest{}, wire.GivenOrder{}, ""},
 		"POST /orders/{id}/reached":         {"Note that somebody has confirmed an order by word: the caller himself or, with the right `talk_anywhere`, a person that the caller has spoken with.", reachedRequest{}, nil, ""},
 		"POST /roll-calls":                  {"Call a list of units, so many at a time; who answers is let into the group.", rollRequest{}, state.RollCall{}, ""},
 		"POST /roll-calls/{id}/stop":        {"End a roll-call of this node early, or an order of any.", nil, nil, ""},

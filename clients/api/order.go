@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -41,7 +42,16 @@ func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (any, 
 	for _, n := range groups {
 		s.audit.did(callerOf(r), "order.give", n.String(), q.Text)
 	}
-	return given, nil
+	return wire.GivenOrder{RollCall: given, Unrecorded: s.d.Backlog != nil && !s.d.Backlog.Recorded(r.Context(), id)}, nil
+}
+
+// listUnrecordedOrders gives the orders that the record lacks, or has only in an earlier state.
+func (s *Server) listUnrecordedOrders(r *http.Request) (any, error) {
+	var list []state.RollCall
+	if st := (&sight{caller: callerOf(r)}); s.d.Backlog != nil && st.rollCall(state.RollCall{}) {
+		list = s.d.Backlog.Unrecorded()
+	}
+	return pageOf(list), nil
 }
 
 // reachedRequest names an entry on an order's list: a person by the unit, a radio user by name and net.

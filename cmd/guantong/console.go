@@ -86,7 +86,8 @@ func (s *server) openConsole(ctx context.Context) error {
 	c.api, err = api.New(cfg, api.Deps{
 		Record: s.node, Current: s.node.ViewCurrent, Held: heldMessages{s}, Others: others, Origins: s.origins.All, Push: push, Ringing: s.ringing,
 		Talks: conversations{s.talks, s.directory}, Desk: deskCalls{s.calls, s}, RollCalls: rollCalls{s.rolls, s.orders}, Orders: s.orders,
-		Media: s.openSpeech, Video: s.video, Pictures: s.openPictures, Recordings: s.pictures, Player: s.player,
+		Backlog: s.orders,
+		Media:   s.openSpeech, Video: s.video, Pictures: s.openPictures, Recordings: s.pictures, Player: s.player,
 		Files: s.library(), Journal: s.recorder, FloorLog: s.floorLog, Warnings: s.sender.Receive, Forecast: s.sender.Forecast,
 		Hasher: s.hasher, Sessions: sessions, Throttle: identity.NewThrottle(identity.ThrottleConfig{Now: time.Now}),
 		Presence: s.presence, Nodes: s.nodes.All, Sites: s.sites.All, Ways: s.sites.Fill, Gateways: s.gateways.All, Registrations: s.telephones.All,

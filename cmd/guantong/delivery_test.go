@@ -10,6 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -75,6 +76,7 @@ func TestATownshipsPageNamesWhomItDoesNotReach(t *testing.T) {
 	awaitText(t, b, `[data-gap="10001/7"]`, "本站发出的到不了：县站8")
 
 	showsMessageAndOrder(t, b, n)
+	showsCountysOrder(t, b, county, home)
 	getsMembersOnceEnrolled(t, other, town)
 	showsPlanStep(t, b, n)
 	home.Kill()
@@ -110,6 +112,28 @@ func showsMessageAndOrder(t *testing.T, b *peer.Chromium, n *siteNode) {
 	order := callAPI[state.RollCall](t, n, http.MethodPost, "/orders", map[string]any{"group": 10001, "text": "全体撤离"})
 	clickOn(t, b, "nav-dispatch")
 	awaitText(t, b, fmt.Sprintf(`[data-testid="order-%s"] [data-unreached="site-8"]`, order.ID), "请电话通知该站点值班室")
+}
+
+// showsCountysOrder expects the township's page, and its member 70501 who has only a mobile.
+func showsCountysOrder(t *testing.T, b *peer.Chromium, county *realSite, home *siteNode) {
+	county.until(time.Minute, "the township's release", func() bool {
+		return county.sites(home)[0].ClusterVersion == state.ClusterVersion
+	})
+	order := callAPI[state.RollCall](t, home, http.MethodPost, "/orders", map[string]any{"group": 10001, "text": "沿河撤离"})
+	card := fmt.Sprintf(`[data-testid="order-%s"]`, order.ID)
+	awaitText(t, b, card+` [data-testid="order-from"]`, "本站人员")
+	awaitText(t, b, card+` [data-unreached="70501"]`, "13900000501")
+	awaitText(t, b, card+` [data-testid="order-missing"]`, "村主任")
+	county.until(time.Minute, "the county to know why", func() bool {
+		s := callAPI[delivery.Summary](t, home, http.MethodGet, "/deliveries/"+order.ID.String(), nil)
+		return slices.Contains(s.Unreached,
+			delivery.Unreached{Unit: 70501, Name: "村主任", Reason: delivery.OnlyMobile, Advice: delivery.CallSite})
+	})
+	reached := "/orders/" + order.ID.String() + "/reached"
+	if err := home.session.Load().Call(t.Context(), http.MethodPost, reached, map[string]any{"unit": 70501}, nil); err != nil {
+		t.Fatal(err)
+	}
+	awaitText(t, b, card, "已确认 1 人")
 }
 
 // getsMembersOnceEnrolled needs the relay to work off the queue of introductions, as for a large group.

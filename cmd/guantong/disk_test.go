@@ -263,6 +263,7 @@ func TestServerOnAFullDiskStartsCarriesSpeechAndShowsAlerts(t *testing.T) {
 		t.Errorf("an alert that isn't recorded was answered with %v", err)
 	}
 	awaitText(t, b, `[data-testid^="alert"]`, help.Text)
+	order := s.ordersWithoutARecord(b)
 
 	for _, f := range fillers {
 		if err := os.Remove(f); err != nil {
@@ -274,4 +275,33 @@ func TestServerOnAFullDiskStartsCarriesSpeechAndShowsAlerts(t *testing.T) {
 	if err := s.phone.CallAs(t.Context(), request, "POST", "/alerts", help, nil); err != nil {
 		t.Errorf("the repeated alert: %v", err)
 	}
+	s.until(time.Minute, "the order, its confirmation and its message", func() bool {
+		list := callAPI[struct{ Items []state.RollCall }](t, s.node, "GET", "/roll-calls", nil).Items
+		return len(list) == 1 && list[0].ID == order.ID && list[0].Start == order.Start && list[0].Answered() == 1 &&
+			!list[0].Unwritten && s.has("/messages/"+list[0].Message.String()+"/receipts")
+	})
+}
+
+// ordersWithoutARecord gives an order on a full disk, and checks that nothing is acknowledged as stored.
+func (s *smallSite) ordersWithoutARecord(b *peer.Chromium) (order wire.GivenOrder) {
+	s.t.Helper()
+	for what, err := range map[string]error{
+		"a flash message": s.call("POST", "/messages", messageToAll(fusion.Flash), nil),
+		"a warning":       s.call("POST", "/warnings", notify.WarningDraft{Hazard: "11B03", Colour: warning.Red}, nil),
+		"a revocation":    s.call("DELETE", "/phones/"+s.ofIt.ID.String(), nil, nil),
+	} {
+		if !diskRefused(err) {
+			s.t.Errorf("%s was answered with %v", what, err)
+		}
+	}
+	s.must("POST", "/orders", map[string]any{"group": everybody, "text": "全体撤离"}, &order)
+	if !order.Unrecorded {
+		s.t.Errorf("the order counts as recorded: %+v", order)
+	}
+	s.must("POST", "/orders/"+order.ID.String()+"/reached", map[string]any{"unit": s.ofIt.Unit}, nil)
+	clickOn(s.t, b, "nav-dispatch")
+	card := fmt.Sprintf(`[data-testid="order-%s"]`, order.ID)
+	awaitText(s.t, b, card+` [data-testid="order-unrecorded"]`, "尚未记录")
+	awaitText(s.t, b, card, "已确认 1 人")
+	return order
 }

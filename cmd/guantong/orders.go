@@ -18,7 +18,8 @@ func (s *server) openOrders() {
 	s.orders = order.New(order.Config{Node: s.cfg.Node}, order.Deps{
 		Talks: s.talks, NewID: newID, Now: time.Now, Log: s.log,
 		Past: store.Past, Find: store.Find, Record: store.Save, Joined: store.Joined, Members: store.Members, Write: store.Write,
-		Orphan: func(node string) bool { return s.node.Leads() && !s.nodeAlive(node) },
+		Orphan:  func(node string) bool { return s.node.Leads() && !s.nodeAlive(node) },
+		Offline: func(unit fusion.Number) bool { return !s.atConsole(unit) && store.HasAccount(unit) },
 	})
 }
 

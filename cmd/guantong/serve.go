@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/order"
 	"github.com/guantong-net/guantong/transports/power"
 )
 
@@ -39,10 +40,11 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 	if err := c.unused(); err != nil {
 		log.Warn("a part of the configuration is not used", "error", err)
 	}
+	var kept backlog
 	return keepServing(ctx, log, func(ctx context.Context) error {
 		return power.Await(ctx, power.Config{UPS: c.Power.UPS, Log: log}, c.Power.Settle)
 	}, func(ctx context.Context, first bool) (bool, error) {
-		return serveOnce(ctx, c, from, log, out, first)
+		return serveOnce(ctx, c, from, log, out, first, &kept)
 	})
 }
 
@@ -71,8 +73,14 @@ func keepServing(ctx context.Context, log *slog.Logger, powered func(context.Con
 	}
 }
 
+// backlog is what a server has in memory only, and hands to the next one when it starts over.
+type backlog struct {
+	orders order.Backlog
+}
+
 // serveOnce creates a server and serves until ctx ends or a part fails.
-func serveOnce(ctx context.Context, c config, from siteSource, log *slog.Logger, out io.Writer, first bool) (served bool, err error) {
+func serveOnce(ctx context.Context, c config, from siteSource, log *slog.Logger, out io.Writer, first bool,
+	kept *backlog) (served bool, err error) {
 	s, err := newServer(ctx, c, from, log, out)
 	if err != nil {
 		return false, err
@@ -83,5 +91,8 @@ func serveOnce(ctx context.Context, c config, from siteSource, log *slog.Logger,
 			return false, errors.Join(err, s.close())
 		}
 	}
-	return true, errors.Join(s.run(ctx), s.close())
+	s.orders.Resume(kept.orders)
+	err = s.run(ctx)
+	*kept = backlog{s.orders.Backlog()}
+	return true, errors.Join(err, s.close())
 }

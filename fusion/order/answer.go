@@ -46,23 +46,18 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 		g.signalled(e)
 	case e.Unit == 0 && e.Name == reminder, talk.Kind(e.Kind) == ended:
 	default:
+		g.hearOnAir(e.Talk.Group)
 		g.answered(answer{at: g.d.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net})
 	}
 }
 
-// signalled records the signal of an order, given by any node.
+// signalled records the signal of an order, given by any node or by another site.
 func (g *Giver) signalled(e talk.FloorEvent) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	over, known := g.signals[e.Burst]
-	switch {
-	case talk.Kind(e.Kind) == talk.Granted && !known:
-		if len(g.heard) == signalsMost {
-			delete(g.signals, g.heard[0])
-			g.heard = slices.Delete(g.heard, 0, 1)
-		}
-		g.signals[e.Burst], g.heard = make(chan struct{}), append(g.heard, e.Burst)
-	case talk.Kind(e.Kind) == ended && known:
+	switch talk.Kind(e.Kind) {
+	case talk.Granted:
+		g.hear(e.Burst, e.Talk.Group, g.d.Now())
+	case ended:
+		over := g.hear(e.Burst, e.Talk.Group, g.d.Now().Add(-reaction)).over
 		select {
 		case <-over:
 		default:
@@ -94,8 +89,8 @@ func (g *Giver) answered(a answer) {
 func (o *order) take(a answer) {
 	switch {
 	case !a.message.IsZero():
-		if a.message == o.r.ID.Derive("message") {
-			o.confirm(a.at, func(x state.RollEntry) bool { return x.Unit == a.unit }, "message")
+		if a.message == state.OrderMessageID(o.r.ID) {
+			o.confirm(a.at, func(x state.RollEntry) bool { return x.Unit == a.unit }, state.RollBySignature)
 		}
 	case slices.Contains(o.groups, a.group) && !a.at.Before(o.since):
 		o.giveWay(a.group, a.at)

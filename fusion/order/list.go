@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -24,16 +25,23 @@ type order struct {
 	from    string    // the node that kept the list before, if any
 	since   time.Time // from then on, a press is an answer
 	changed chan struct{}
+	tried   chan struct{} // closed after the first attempt to store the list
+	by      desk.User
+
+	elsewhere bool // another site gave it
 
 	mu       sync.Mutex
 	r        state.RollCall
+	recorded bool                                 // the record has the order, though maybe not its latest confirmations
+	refused  bool                                 // the last attempt to store the list has failed
 	reminded map[fusion.Number]time.Time          // when a press counts from units that came later
 	sounding map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
 }
 
 func newOrder(r state.RollCall, groups ...fusion.Number) *order {
 	return &order{
-		r: r, groups: groups, changed: make(chan struct{}, 1), since: time.UnixMilli(int64(r.Start)).Add(reaction),
+		r: r, groups: groups, changed: make(chan struct{}, 1), tried: make(chan struct{}),
+		elsewhere: r.Site != 0, since: time.UnixMilli(int64(r.Start)).Add(reaction),
 		reminded: make(map[fusion.Number]time.Time), sounding: make(map[fusion.Number]context.CancelFunc),
 	}
 }
@@ -77,7 +85,7 @@ func (g *Giver) keep(ctx context.Context, o *order) {
 	defer retry.Stop()
 	look := time.NewTicker(orphans)
 	defer look.Stop()
-	for first := o.from == ""; ; {
+	for {
 		select {
 		case <-ctx.Done():
 			return
@@ -85,12 +93,14 @@ func (g *Giver) keep(ctx context.Context, o *order) {
 			o.note(g.unconfirmed)
 			continue
 		case <-end.C:
-			o.note(func(r *state.RollCall) { r.End, r.Cause = state.Millis(g.d.Now().UnixMilli()), state.RollDone })
+			o.note(g.end(state.RollDone))
 			continue
 		case <-look.C:
-			if r, _, err := g.d.Find(o.r.ID); err == nil && r.End != 0 {
-				return // another node has ended it, or the end of its exercise
+			r, _, err := g.d.Find(o.r.ID)
+			if err == nil && r.End != 0 {
+				return // another node or site has ended it, or the end of its exercise
 			}
+			o.absorb(r) // so that nobody is reminded who has confirmed at another site
 			continue
 		case <-o.changed:
 		case <-retry.C:
@@ -99,7 +109,8 @@ func (g *Giver) keep(ctx context.Context, o *order) {
 		if elsewhere := r.Node != g.cfg.Node; elsewhere && !news {
 			return
 		}
-		err := g.d.Record(ctx, r, first)
+		err := g.d.Record(ctx, r, !o.isRecorded())
+		o.noteAttempt(err)
 		if err != nil && fusion.FaultOf(err) == fusion.Conflict {
 			return // it was ended at another node
 		}
@@ -108,7 +119,7 @@ func (g *Giver) keep(ctx context.Context, o *order) {
 			retry.Reset(again)
 			continue
 		}
-		if first = false; r.End != 0 || r.Node != g.cfg.Node {
+		if r.End != 0 || r.Node != g.cfg.Node {
 			return
 		}
 	}
@@ -125,10 +136,23 @@ func (g *Giver) meet(ctx context.Context, o *order) (r state.RollCall, news bool
 	if err != nil || !is {
 		return o.now(), true
 	}
+	news = o.absorb(there)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if there.Node != o.from {
+		o.r.Node = there.Node
+	}
+	r = o.r
+	r.Called = slices.Clone(r.Called)
+	return r, news
+}
+
+// absorb copies the confirmations of the record's list, and reports whether that lacks one of ours.
+func (o *order) absorb(there state.RollCall) (news bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for i, e := range o.r.Called {
-		k := slices.IndexFunc(there.Called, func(x state.RollEntry) bool { return x.Unit == e.Unit && x.Name == e.Name && x.Net == e.Net })
+		k := slices.IndexFunc(there.Called, e.Same)
 		switch {
 		case k >= 0 && there.Called[k].State == state.RollAnswered:
 			o.r.Called[i] = there.Called[k]
@@ -136,12 +160,16 @@ func (g *Giver) meet(ctx context.Context, o *order) (r state.RollCall, news bool
 			news = true
 		}
 	}
-	if there.Node != o.from {
-		o.r.Node = there.Node
+	return news
+}
+
+// end ends a list. One that has ended stays in memory until it is recorded, and keeps its first end.
+func (g *Giver) end(cause state.RollEnd) func(*state.RollCall) {
+	return func(r *state.RollCall) {
+		if r.End == 0 {
+			r.End, r.Cause = state.Millis(g.d.Now().UnixMilli()), cause
+		}
 	}
-	r = o.r
-	r.Called = slices.Clone(r.Called)
-	return r, news
 }
 
 // unconfirmed marks everybody who hasn't confirmed in time.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
@@ -40,9 +41,11 @@ type Deps struct {
 	Find func(fusion.ID) (r state.RollCall, there bool, err error)
 	// Orphan reports whether that node has failed and this one keeps its lists.
 	Orphan func(node string) bool
-	NewID  func() fusion.ID
-	Now    func() time.Time
-	Log    *slog.Logger
+	// Offline reports whether a unit has an account, but no connected page. It may be nil.
+	Offline func(unit fusion.Number) bool
+	NewID   func() fusion.ID
+	Now     func() time.Time
+	Log     *slog.Logger
 }
 
 // Giver gives orders at this node. It is safe for concurrent use.
@@ -53,12 +56,13 @@ type Giver struct {
 	mu      sync.Mutex
 	ctx     context.Context // of Run; nil if it isn't running
 	orders  map[fusion.ID]*order
+	backlog []*order // before Run, those of an earlier Giver; after it, those for the next one
 	running sync.WaitGroup
 	presses chan talk.FloorEvent
 
-	answers []answer                    // the site's latest, for orders that this node takes over later
-	signals map[fusion.ID]chan struct{} // signals heard from any node; closed at their end
-	heard   []fusion.ID                 // the keys of signals, the oldest first
+	answers []answer // the site's latest, for orders that this node takes over later
+	signals map[fusion.ID]*heardSignal
+	heard   []fusion.ID // the keys of signals, the oldest first
 }
 
 // pressesMost limits the presses that wait to be processed: everybody answers at once.
@@ -72,7 +76,7 @@ func New(cfg Config, d Deps) *Giver {
 	if cfg.Open <= 0 {
 		cfg.Open = 30 * time.Minute
 	}
-	return &Giver{cfg: cfg, d: d, orders: make(map[fusion.ID]*order), presses: make(chan talk.FloorEvent, pressesMost), signals: make(map[fusion.ID]chan struct{})}
+	return &Giver{cfg: cfg, d: d, orders: make(map[fusion.ID]*order), presses: make(chan talk.FloorEvent, pressesMost), signals: make(map[fusion.ID]*heardSignal)}
 }
 
 // Run makes the Giver work until ctx ends. It continues the orders from before a restart, and those of a
@@ -80,6 +84,10 @@ func New(cfg Config, d Deps) *Giver {
 func (g *Giver) Run(ctx context.Context) error {
 	g.mu.Lock()
 	g.ctx = ctx
+	for _, o := range g.backlog {
+		g.follow(o)
+	}
+	g.backlog = nil
 	g.mu.Unlock()
 	g.adopt(func(node string) bool { return node == g.cfg.Node })
 	look := time.NewTicker(orphans)
@@ -103,7 +111,7 @@ func (g *Giver) Run(ctx context.Context) error {
 // orphans is how often the Giver looks for orders of failed nodes.
 const orphans = 3 * time.Second
 
-// adopt takes over the open orders of some nodes.
+// adopt takes over the open orders of some nodes. Another site's order comes without a node.
 func (g *Giver) adopt(of func(node string) bool) {
 	past, err := g.d.Past()
 	g.mu.Lock()
@@ -117,16 +125,20 @@ func (g *Giver) adopt(of func(node string) bool) {
 		}
 		groups, _ := g.reach(r.To())
 		o := newOrder(r, groups...)
-		o.from, o.r.Node = r.Node, g.cfg.Node
+		o.from, o.r.Node, o.recorded = r.Node, g.cfg.Node, true
 		if now := g.d.Now(); now.Before(o.since) {
 			o.since = now // that node's clock was ahead
 		}
-		g.follow(o, desk.User{Name: r.By})
+		if o.elsewhere && r.Node == "" {
+			g.takeUp(o)
+		}
+		o.by = desk.User{Name: r.By}
+		g.follow(o)
 	}
 }
 
 // follow keeps an order's list until it ends, and posts its message. g.mu is held.
-func (g *Giver) follow(o *order, by desk.User) {
+func (g *Giver) follow(o *order) {
 	g.orders[o.r.ID] = o
 	for _, a := range g.answers {
 		o.take(a)
@@ -140,11 +152,19 @@ func (g *Giver) follow(o *order, by desk.User) {
 		defer over()
 		g.keep(ctx, o)
 		g.mu.Lock()
-		delete(g.orders, o.r.ID)
+		if delete(g.orders, o.r.ID); ctx.Err() != nil {
+			g.backlog = append(g.backlog, o)
+		}
 		g.mu.Unlock()
 	})
-	if o.r.Message.IsZero() {
-		g.running.Go(func() { g.write(ctx, o, by) })
+	if r := o.now(); r.Message.IsZero() && r.End == 0 {
+		g.running.Go(func() {
+			for g.write(ctx, o) {
+				if !jobs.Pause(open, again) || o.now().End != 0 {
+					return
+				}
+			}
+		})
 	}
 }
 
@@ -183,7 +203,8 @@ func (g *Giver) Give(ctx context.Context, id fusion.ID, by desk.User, to []fusio
 	if err := g.signal(each, o); err != nil {
 		return r, err
 	}
-	g.follow(o, by)
+	o.by = by
+	g.follow(o)
 	return o.now(), nil
 }
 
@@ -223,7 +244,7 @@ func (g *Giver) present(groups []fusion.Number, by fusion.Number) (list []state.
 			if s.Unit == 0 || s.Net != "" {
 				e.Name, e.Net = s.Name, s.Net
 			}
-			known := slices.ContainsFunc(list, func(x state.RollEntry) bool { return x.Unit == e.Unit && x.Name == e.Name && x.Net == e.Net })
+			known := slices.ContainsFunc(list, e.Same)
 			if s.Unit != 0 && s.Unit == by || s.Unit == 0 && (s.Name == speaker || s.Name == reminder) || known || len(list) == state.MaxRolled {
 				continue
 			}
@@ -247,22 +268,25 @@ func (g *Giver) absent(groups []fusion.Number, by fusion.Number, there []state.R
 }
 
 // write posts the order as a message. The message's ID follows from the order's, so that there is only one,
-// whichever node writes it.
-func (g *Giver) write(ctx context.Context, o *order, by desk.User) {
+// whichever node writes it. It reports whether to try again: the disk may get room, or the site a quorum.
+func (g *Giver) write(ctx context.Context, o *order) (retry bool) {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	id := o.r.ID.Derive("message")
-	if err := g.d.Write(ctx, id, by, o.groups, o.r.Order); err != nil {
-		g.d.Log.WarnContext(ctx, "an order goes by voice only", "order", o.r.ID.String(), "error", err)
-		o.note(func(r *state.RollCall) { r.Unwritten = true })
-		return
+	id := state.OrderMessageID(o.r.ID)
+	if err := g.d.Write(ctx, id, o.by, o.groups, o.r.Order); err != nil {
+		if !o.now().Unwritten {
+			g.d.Log.WarnContext(ctx, "an order goes by voice only", "order", o.r.ID.String(), "error", err)
+			o.note(func(r *state.RollCall) { r.Unwritten = true })
+		}
+		return ctx.Err() != nil || slices.Contains([]fusion.Fault{fusion.Full, fusion.CutOff, fusion.Busy}, fusion.FaultOf(err))
 	}
 	o.note(func(r *state.RollCall) { r.Message, r.Unwritten = id, false })
+	return false
 }
 
 // Stop ends an order at any node: later confirmations don't count.
 func (g *Giver) Stop(id fusion.ID) error {
-	err := g.change(id, func(r *state.RollCall) { r.End, r.Cause = state.Millis(g.d.Now().UnixMilli()), state.RollStopped })
+	err := g.change(id, g.end(state.RollStopped))
 	if err != nil && fusion.FaultOf(err) == fusion.Conflict {
 		return nil // it is over already
 	}
@@ -275,7 +299,7 @@ func (g *Giver) Reached(id fusion.ID, by desk.User, who state.RollEntry) error {
 	known := false
 	err := g.change(id, func(r *state.RollCall) {
 		for i, e := range r.Called {
-			if e.Unit == who.Unit && e.Name == who.Name && e.Net == who.Net {
+			if e.Same(who) {
 				known = true
 				if e.State != state.RollAnswered {
 					r.Called[i].State, r.Called[i].At, r.Called[i].How = state.RollAnswered, state.Millis(g.d.Now().UnixMilli()), state.RollByWord+by.Name

@@ -88,8 +88,9 @@ func (s *site) run(t *testing.T) (stop func()) {
 		Members: func(n fusion.Number) []fusion.Number {
 			return map[fusion.Number][]fusion.Number{group: {10001, 10002, 10004}, patched: {10004, 10005}}[n]
 		},
-		Write: func(context.Context, fusion.ID, desk.User, []fusion.Number, string) error { return nil },
-		Find:  func(id fusion.ID) (state.RollCall, bool, error) { return s.list(id), !s.list(id).ID.IsZero(), nil },
+		Orphan: func(node string) bool { return node == "" },
+		Write:  func(context.Context, fusion.ID, desk.User, []fusion.Number, string) error { return nil },
+		Find:   func(id fusion.ID) (state.RollCall, bool, error) { return s.list(id), !s.list(id).ID.IsZero(), nil },
 		Past: func() (all []state.RollCall, _ error) {
 			s.mu.Lock()
 			defer s.mu.Unlock()

@@ -34,6 +34,10 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 		if quiet += look; !st.Burst.IsZero() || len(st.Queue) > 0 {
 			quiet = 0
 		}
+		if o.elsewhere && st.Talker == 0 && st.Name == reminder { // all sites of the group hear it, so one is enough
+			o.sounds(nil, nil, g.seats(joined), g.d.Now().Add(reaction))
+			since = 0
+		}
 		if since < remindEvery || quiet < pauseFor {
 			continue
 		}
@@ -89,7 +93,7 @@ func (o *order) first(group fusion.Number, joined []fusion.Number) bool {
 func (o *order) waitsFor(seats []talk.SeatState) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return slices.ContainsFunc(seats, func(s talk.SeatState) bool {
+	return o.r.End == 0 && slices.ContainsFunc(seats, func(s talk.SeatState) bool {
 		return s.Via != "console" && slices.ContainsFunc(o.r.Called, func(e state.RollEntry) bool {
 			return e.State != state.RollAnswered && e.Net == s.Net && (e.Net != "" || e.Unit != 0 && e.Unit == s.Unit)
 		})

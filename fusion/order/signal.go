@@ -74,16 +74,12 @@ func (g *Giver) signal(groups []fusion.Number, o *order) error {
 
 // signalIn plays the signal in one conversation. If it fails, the order's list says so.
 func (g *Giver) signalIn(group fusion.Number, o *order, m *signalLeg, seat talk.Seat) {
-	name := "signal"
-	if group != o.r.Group {
-		name += group.String()
-	}
-	ctx, id := g.ctx, o.r.ID.Derive(name)
+	ctx, id := g.ctx, signalID(o.r.ID, group, group == o.r.Group)
 	heard := g.signals[id]
 	g.running.Go(func() {
 		defer seat.Leave()
 		if heard != nil {
-			if whole(ctx, heard) {
+			if whole(ctx, heard.over) {
 				return
 			}
 			id = id.Derive("again")

@@ -60,6 +60,12 @@ func (s Store) Members(group fusion.Number) []fusion.Number {
 	return units
 }
 
+// HasAccount reports whether somebody can log in as a unit.
+func (s Store) HasAccount(unit fusion.Number) bool {
+	users, _ := state.Find(s.Record, (*state.View).UsersOf, unit)
+	return len(users) > 0
+}
+
 // rollsKept is how many recent roll-calls are searched for those that a node left open.
 const rollsKept = 50
 

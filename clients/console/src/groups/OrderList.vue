@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, onMounted } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useCalls } from '../calls/store'
 import { meantOf } from '../delivery/delivery'
@@ -8,6 +8,7 @@ import { useDeliveries } from '../delivery/store'
 import { reachWords } from '../delivery/summary'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { useSites } from '../sites/store'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { now, span, stamp } from '../ui/time'
@@ -21,12 +22,15 @@ import RealMark from '../plans/RealMark.vue'
 /** The server's limit for such a list. */
 const MOST = 500
 /** Shows who has confirmed an order. People who haven't can be called here and ticked off. */
-const props = defineProps<{ order: RollCall }>()
+const props = defineProps<{ order: RollCall; unrecorded?: boolean }>()
 const { t } = useI18n()
 const record = useRecord()
 const session = useSession()
 const calls = useCalls()
+const sites = useSites()
 const deliveries = useDeliveries()
+
+onMounted(() => { if (props.order.site && !sites.names.has(props.order.site)) void sites.load() })
 
 const sought = computed(() => missing(props.order))
 const safe = computed(() => confirmed(props.order))
@@ -35,13 +39,16 @@ const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
 const overdue = computed(() => late(props.order))
 const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const nameOf = (e: RollEntry) => e.name || record.nameOf(e.unit)
+/** For people across a link, absent only means that the signal isn't known to have reached them. */
+const absence = (e: RollEntry) => (props.order.site && !e.offline ? reachWords.value.order.unheard : t('order.absent'))
 const spoken = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
 /** Ends the order for everybody. Nobody is searched for any more. */
 async function end() {
   const summary = deliveries.summaries.get(props.order.id)
   const n = Math.max(sought.value.length, summary ? meantOf(summary.people) - (summary.people.confirmed ?? 0) : 0)
   const settled = summary?.sites.unreachable ? reachWords.value.endOrder(summary.sites.unreachable) : t('order.end_all')
-  if (await ask(n ? t('order.end_sure', { n }) : settled, t('order.end'), true)) await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
+  const question = n ? t('order.end_sure', { n }) : settled
+  if (await ask(props.order.site ? reachWords.value.order.endOwnList + question : question, t('order.end'), true)) await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
 }
 </script>
 
@@ -52,7 +59,9 @@ async function end() {
       <b class="grow">{{ order.order }}</b>
       <button v-if="session.has('admit_call')" class="small" data-testid="order-end" @click="end">{{ $t('order.end') }}</button>
     </div>
-    <FileButton :thing="{ kind: 'order', key: order.id }" :title="`${order.order} ${groups}`" />
+    <b v-if="unrecorded" class="bad" role="alert" data-testid="order-unrecorded">{{ reachWords.order.unrecorded }}</b>
+    <b v-if="order.site" class="warn" data-testid="order-from">{{ reachWords.order.from(sites.nameOf(order.site)) }}</b>
+    <FileButton v-if="!unrecorded" :thing="{ kind: 'order', key: order.id }" :title="`${order.order} ${groups}`" />
     <small class="dim">{{ groups }} · {{ record.personOf(order.by) }} {{ stamp(order.start) }} · <b>{{ span(now - order.start) }}</b></small>
     <b v-if="order.unheard" class="bad" role="alert" data-testid="order-unheard">{{ $t('order.unheard') }}</b>
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
@@ -65,7 +74,7 @@ async function end() {
     </b>
     <ul v-if="sought.length" :class="{ rows: overdue }">
       <li v-for="e in sought" :key="`${e.unit}${e.net}${e.name}`" :class="overdue ? 'row' : 'chip warn'" data-testid="order-missing">
-        <span class="grow ellipsis">{{ nameOf(e) }} <small v-if="e.absent" class="dim">{{ $t('order.absent') }}</small></span>
+        <span class="grow ellipsis">{{ nameOf(e) }} <small v-if="e.absent" class="dim">{{ absence(e) }}</small></span>
         <template v-if="overdue">
           <button v-if="e.unit && e.unit !== session.unit" class="small" @click="attempt(() => calls.place({ to: e.unit }))">{{ $t('order.call') }}</button>
           <button v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached" @click="spoken(e)">

@@ -12,7 +12,8 @@ import { newID } from '../wire/id'
 import { post } from '../wire/http'
 import type { Num } from '../wire/types'
 import OrderList from './OrderList.vue'
-import { openOrders, reached } from './orders'
+import { reached } from './orders'
+import { useOpenOrders } from './unrecorded'
 import EndExercise from '../plans/EndExercise.vue'
 
 /** Gives an order (撤离) that everybody hears and confirms. to: the groups selected for the next order. */
@@ -27,7 +28,7 @@ const text = ref('')
 const busy = ref(false)
 let key = ''
 
-const open = computed(() => openOrders(record.watched))
+const { open, isUnrecorded, refresh } = useOpenOrders()
 const groups = computed(() => reached(receivers.value, record.patchOf))
 const names = computed(() => groups.value.map(record.nameOf).join('、'))
 
@@ -46,12 +47,13 @@ async function give() {
   busy.value = true
   if (await attempt(() => post('/orders', { groups: receivers.value, text: words }, key))) choosing.value = false
   busy.value = false
+  await refresh()
 }
 </script>
 
 <template>
   <section v-if="session.has('talk_anywhere') || open.length" class="col order" data-testid="order">
-    <OrderList v-for="r in open" :key="r.id" :order="r" />
+    <OrderList v-for="r in open" :key="r.id" :order="r" :unrecorded="isUnrecorded(r.id)" />
     <form v-if="choosing" class="panel col" @submit.prevent="give">
       <h2><Icon name="siren" /> {{ $t('order.begin') }}</h2>
       <p v-if="session.site?.exercise" class="warn" data-testid="order-marked">{{ $t('exercise.order_marked') }} <EndExercise class="small" /></p>

@@ -17,6 +17,11 @@ export const zh = {
   more: (n: number) => `还有 ${n} 个无法送达，全部列出`,
   sites: '其他站点',
   endOrder: (n: number) => `命令没有送到 ${n} 个站点！结束后，各席位不再显示此名单。确定结束？`,
+  order: {
+    from: (site: string) => `${site}下达。这里是本站人员的名单，确认情况会回传。`, unheard: '未听到撤离信号',
+    endOwnList: '只结束本站的名单，不撤销命令。',
+    unrecorded: '尚未记录：名单只在这台服务器的内存里，恢复后自动补记；关机或断电会丢失。请口头下达、电话通知其他站点，并笔录。',
+  },
   gaps: {
     title: '共享通话组中互相到不了的站点',
     how: '一个站点的消息、命令和录音只发给与它互相登记的站点，通话组的所属站点不转发。请管理员让这些站点互相登记；在此之前，请电话转告。',
@@ -48,6 +53,12 @@ export const en: typeof zh = {
   more: (n) => `List ${n} more that are not reachable`,
   sites: 'Other sites',
   endOrder: (n) => `The order has not reached ${n} sites. After its end no desk shows this list. End it?`,
+  order: {
+    from: (site) => `Given by ${site}. This list has our own people, and that site is told who confirms.`,
+    unheard: 'has not heard the signal', endOwnList: 'This ends only our list, not the order. ',
+    unrecorded: 'Not recorded yet: only this server’s memory has the list. It is stored when the record works again, and is lost '
+      + 'if the server is stopped. Say the order yourself, telephone other sites, and take notes.',
+  },
   gaps: {
     title: 'Sites that do not reach each other in shared groups',
     how: 'A site sends messages, orders and recordings only to the sites that it has enrolled, and the home site passes nothing on. '
