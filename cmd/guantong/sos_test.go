@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,6 +31,8 @@ type sosScene struct {
 func TestAPhonesCallForHelpReachesTheDeskWhateverBecameOfItsGroups(t *testing.T) {
 	t.Parallel()
 	s := newSOSScene(t)
+	s.answersAnOrder()
+	s.seesHowFarItsMessageGot()
 	s.followsItsGroups()
 	s.callsWithoutAGroup()
 	s.callsWithoutANetwork()
@@ -70,6 +73,43 @@ func newSOSScene(t *testing.T) *sosScene {
 	return s
 }
 
+// The order goes to a group that the phone hasn't chosen.
+func (s *sosScene) answersAnOrder() {
+	const wardens = rescuers + 1
+	group := state.Group{Number: wardens, Name: "巡堤组", Kind: state.TalkGroup, Precedence: fusion.Routine}
+	s.call(http.MethodPut, "/groups/"+wardens.String(), group)
+	s.join(wardens)
+	s.says("regrouped", "您已加入 巡堤组")
+	s.talks("请讲话") // the server answers in order, so the phone has joined by then
+	var order state.RollCall
+	s.must(s.admin.Call(s.ctx, http.MethodPost, "/orders", map[string]any{"group": wardens, "text": "立即撤离"}, &order))
+	s.says("urgent-keys", "对 巡堤组")
+	s.site.until(time.Minute, "the order's first moment to pass, in which a press is no answer", func() bool {
+		return time.Since(time.UnixMilli(int64(order.Start))) > time.Second
+	})
+	s.must(s.phone.SpaceDown(s.ctx, false))
+	s.site.until(time.Minute, "the key to answer the order", func() bool {
+		orders, _ := peer.List[state.RollCall](s.ctx, s.admin, "/roll-calls") // empty after an error
+		return len(orders) == 1 && orders[0].Called[0].State == "answered"
+	})
+	key := `document.querySelector('[data-testid="urgent"] [data-testid="ptt"]')`
+	s.must(s.phone.Until(s.ctx, key+`.dataset.state === 'granted'`)) // the screen stays while the key is held
+	s.must(s.phone.SpaceUp(s.ctx), s.phone.Until(s.ctx, `!`+key))
+	s.says("group", "指挥一组")
+	s.call(http.MethodDelete, "/groups/"+wardens.String(), nil)
+	s.says("regrouped", "巡堤组 已结束")
+	s.must(s.phone.Click(s.ctx, "regrouped"))
+}
+
+// The group's only other member is offline.
+func (s *sosScene) seesHowFarItsMessageGot() {
+	s.call(http.MethodPut, "/groups/"+everybody.String()+"/members/10802", state.Member{Group: everybody, Unit: 10802})
+	s.must(s.phone.Click(s.ctx, "tab-write"), s.phone.Type(s.ctx, "text", "水位上涨"), s.phone.Click(s.ctx, "send"))
+	s.says("sent-marks", "已发出")
+	s.says("sent-marks", "无法送达 1")
+	s.must(s.phone.Click(s.ctx, "tab-talk"))
+}
+
 func (s *sosScene) followsItsGroups() {
 	group := state.Group{Number: rescuers, Name: "抢险队", Kind: state.TalkGroup, Precedence: fusion.Routine}
 	s.call(http.MethodPut, "/groups/"+rescuers.String(), group)
@@ -88,6 +128,7 @@ func (s *sosScene) callsWithoutAGroup() {
 	s.press("sent")
 	first := s.alert(0)
 	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"]`, first.ID), "Wang")
+	s.isOfferedByMobileNumber()
 	s.must(s.desk.Click(s.ctx, "alert-"+first.ID.String()+"-ack"), s.shows("confirmed"))
 	taken := time.UnixMilli(int64(s.alert(0).AckedAt)).In(fusion.Beijing())
 	s.says("sos", "值班员已收到 "+taken.Format("15:04"))
@@ -96,8 +137,22 @@ func (s *sosScene) callsWithoutAGroup() {
 	s.press("sent")
 	second := s.alert(2)
 	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"][data-state="raised"]`, second.ID), "已按 2 次")
+	pressed := time.UnixMilli(int64(first.Raised)).In(fusion.Beijing())
+	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"]`, second.ID), pressed.Format("15:04:05"))
 	s.call(http.MethodPost, "/alerts/"+second.ID.String()+"/clear", nil)
 	s.says("sos", "值班员已解除")
+}
+
+// The page takes no calls, so the desk offers the mobile number, and a call is refused at once.
+func (s *sosScene) isOfferedByMobileNumber() {
+	reach := `[data-testid="reach-` + s.enrolled.Unit.String() + `"]`
+	awaitText(s.t, s.desk, reach, "没有手机号")
+	s.call(http.MethodPut, "/contacts/"+s.enrolled.Unit.String(), state.Contact{Mobiles: []string{"13900001111"}})
+	awaitText(s.t, s.desk, reach, "13900001111")
+	err := s.admin.Call(s.ctx, http.MethodPost, "/calls", wire.Placing{To: s.enrolled.Unit}, nil)
+	if err == nil || !strings.Contains(err.Error(), "not reachable") {
+		s.t.Errorf("a call to the phone's page: %v", err)
+	}
 }
 
 // The key is pressed without a network, in a group that the user loses before the network is back.

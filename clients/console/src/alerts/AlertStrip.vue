@@ -3,8 +3,8 @@ import Icon from '../ui/Icon.vue'
 import LongList from '../ui/LongList.vue'
 import { computed, ref, toRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useCalls } from '../calls/store'
 import { useFloor } from '../floor/store'
+import CallButton from '../people/CallButton.vue'
 import { usePlot } from '../plot/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -14,6 +14,7 @@ import { now, span, stamp } from '../ui/time'
 import { usePlaces } from '../ui/places'
 import { go } from '../ui/view'
 import type { Alert } from '../wire/types'
+import { firstPress, fromPhone } from './presses'
 import { useAlerts } from './store'
 import { askedSites, personAndSite } from './way'
 import { alertWords } from './words'
@@ -27,7 +28,6 @@ const { t } = useI18n()
 const record = useRecord()
 const session = useSession()
 const floor = useFloor()
-const calls = useCalls()
 const plot = usePlot()
 const sites = useSites()
 const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 1 : 0))
@@ -70,7 +70,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
         <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
         <RealMark :mark="a.exercise" />
         <span class="grow what">
-          {{ $t('alerts.raised', { at: stamp(a.raised) }) }} · <b>{{ span(now - a.raised) }}</b>
+          {{ $t('alerts.raised', { at: stamp(firstPress(a)) }) }} · <b>{{ span(now - firstPress(a)) }}</b>
           <b v-if="late(a)" :data-testid="`alert-${a.id}-late`"> · {{ alertWords.late(stamp(a.came ?? 0)) }}</b>
           <b v-if="a.presses" :data-testid="`alert-${a.id}-presses`">
             · {{ alertWords.presses(a.presses) }} · {{ alertWords.latest(stamp(a.pressed ?? a.raised)) }}
@@ -88,7 +88,9 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
           <span v-if="way(a)" :data-testid="`alert-${a.id}-way`"> · {{ way(a) }}</span>
         </span>
         <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>
-        <button v-if="a.unit && a.unit !== session.unit" @click="attempt(() => calls.place({ to: a.unit }))">{{ $t('calls.private') }}</button>
+        <CallButton v-if="a.unit && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)">
+          {{ $t('calls.private') }}
+        </CallButton>
         <FileButton :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
         <DeclareReal :alert="a" />
         <button v-if="a.state === 'raised' && may" class="primary" :data-testid="`alert-${a.id}-ack`" @click="attempt(() => alerts.ack(a))">
@@ -108,6 +110,6 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
 .acknowledged { background: var(--wait-bg); border-color: var(--wait); }
 .raised .num { color: var(--alarm-dim); } .icon { font-size: 1.4rem; } .who { font-size: 1.2rem; } .acked { color: var(--wait); }
 .raised .dim { color: var(--alarm-dim); }
-.raised button:not(.primary):not(.place), .raised :deep(.file) { color: var(--text); }
+.raised button:not(.primary):not(.place), .raised :deep(.file), .raised :deep(.call button) { color: var(--text); }
 .place { background: none; border: 0; padding: 0; min-height: 0; text-decoration: underline; text-underline-offset: .2em; }
 </style>

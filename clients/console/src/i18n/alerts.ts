@@ -4,6 +4,7 @@ export const zh = {
   call: '请立即拨打', duty_room: (n: string) => `值班室 ${n}`,
   log_in: '重新登录后会自动补发。',
   presses: (n: number) => `已按 ${n} 次`, latest: (at: string) => `最近一次 ${at}`,
+  first: (at: string) => `首次 ${at}`,
   late: (at: string) => `${at} 才送到，位置可能已变`,
 }
 
@@ -12,5 +13,6 @@ export const en: typeof zh = {
   call: 'Telephone now:', duty_room: (n) => `duty room ${n}`,
   log_in: 'It is sent when you log in again.',
   presses: (n) => `pressed ${n} times`, latest: (at) => `last at ${at}`,
+  first: (at) => `first at ${at}`,
   late: (at) => `arrived only at ${at}, the place may be old`,
 }
