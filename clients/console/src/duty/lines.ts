@@ -1,3 +1,5 @@
+import { firstPress } from '../alerts/presses'
+import { alertWords } from '../alerts/words'
 import { isOutgoing, resultOf } from '../calls/direction'
 import { i18n } from '../i18n'
 import { confirmed, groupsOf, how, missing } from '../groups/orders'
@@ -25,7 +27,9 @@ export function linesOf(h: Happenings): Line[] {
     ({ kind, at, id: kind + id, by: p(by), text: text.replace(/\s+/g, ' ').trim(), thing: thing && { kind: thing, key: id } })
   const entries = h.entries ?? []
   const lines = [
-    ...(h.messages ?? []).map((m) => line('message', m.at, m.id, m.by, messageText(m, h.receipts ?? []), 'message')),
+    ...(h.messages ?? []).map((m) => (m.outside
+      ? line('outside', m.at, m.id, m.outside.read_by, outsideText(m), 'message')
+      : line('message', m.at, m.id, m.by, messageText(m, h.receipts ?? []), 'message'))),
     ...(h.alerts ?? []).map((a) => line('alert', a.raised, a.id, a.by, alertText(a), 'alert')),
     ...(h.calls ?? []).map((c) => line('call', c.start, c.id, c.by, callText(c), 'call')),
     ...(h.roll_calls ?? []).map((r) => line(r.order ? 'order' : 'roll_call', r.start, r.id, r.by, rollText(r), 'order')),
@@ -61,12 +65,22 @@ function messageText(m: Message, receipts: Receipt[]): string {
   return `${said} · ${signed.length ? t('duty.signed', { n: signed.length, names }) : t('duty.unsigned')}`
 }
 
+/** A text by SMS, satellite telephone or Beidou. Its label has the sender's number. */
+function outsideText({ outside, text }: Message): string {
+  const { t } = i18n.global
+  const read = outside?.read_by ? t('duty.text_read', { who: useRecord().personOf(outside.read_by) }) : t('duty.text_unread')
+  return `${outside?.name || t('warnings.outside.stranger')}：${text} · ${read}`
+}
+
 function alertText(a: Alert): string {
   const { t } = i18n.global
   const record = useRecord()
   const who = a.cleared_by ?? a.acked_by
+  const words = alertWords.value
   return [
-    record.nameOf(a.unit), a.text, `${record.personOf(who)} ${t(`alerts.state.${a.state}`)}`, a.result && t('duty.came_to', { result: a.result }),
+    record.nameOf(a.unit), a.text, a.presses && words.presses(a.presses),
+    firstPress(a) !== a.raised && words.first(clock(firstPress(a))),
+    `${record.personOf(who)} ${t(`alerts.state.${a.state}`)}`, a.result && t('duty.came_to', { result: a.result }),
   ].filter(Boolean).join(' · ')
 }
 
