@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useCalls } from '../calls/store'
+import CallButton from '../people/CallButton.vue'
 import { meantOf } from '../delivery/delivery'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { useDeliveries } from '../delivery/store'
@@ -26,7 +26,6 @@ const props = defineProps<{ order: RollCall; unrecorded?: boolean }>()
 const { t } = useI18n()
 const record = useRecord()
 const session = useSession()
-const calls = useCalls()
 const sites = useSites()
 const deliveries = useDeliveries()
 
@@ -76,7 +75,7 @@ async function end() {
       <li v-for="e in sought" :key="`${e.unit}${e.net}${e.name}`" :class="overdue ? 'row' : 'chip warn'" data-testid="order-missing">
         <span class="grow ellipsis">{{ nameOf(e) }} <small v-if="e.absent" class="dim">{{ absence(e) }}</small></span>
         <template v-if="overdue">
-          <button v-if="e.unit && e.unit !== session.unit" class="small" @click="attempt(() => calls.place({ to: e.unit }))">{{ $t('order.call') }}</button>
+          <CallButton v-if="e.unit && e.unit !== session.unit" :unit="e.unit" small>{{ $t('order.call') }}</CallButton>
           <button v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached" @click="spoken(e)">
             {{ $t('order.reached') }}
           </button>
