@@ -32,13 +32,22 @@ func (o *outsiders) console() *peer.Chromium {
 	return b
 }
 
+// doubtsSentTexts checks the page of a site whose SMS gateway is configured without answer.
+func doubtsSentTexts(p deskPage) {
+	p.click("nav-gateways", "gateways-page")
+	p.shows(".warn"+testID("gateway-sms"), "被拒收的短信也可能显示为“已发出”")
+	p.click("nav-warnings", "warning-new")
+	p.shows(testID("texts-unchecked"), "可能已被拒收")
+}
+
 func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
 	t.Parallel()
 	o := &outsiders{realSite: newRealSite(t), sms: outside.NewSMSGateway(nil)}
 	t.Cleanup(o.sms.Close)
 	token, err := outside.TokenFile(t.TempDir())
 	o.check(err)
-	o.node = o.foundWith(fmt.Sprintf("warnings_out: {sms_gateways: [%s]}\n", o.sms.Settings("sms", token)))
+	const withoutAnswer = "warnings_out: {sms_gateways: [{name: sms, url: %q, token_file: %q, callback: {token_file: %[2]q}}]}\n"
+	o.node = o.foundWith(fmt.Sprintf(withoutAnswer, o.sms.URL, token))
 	o.admin = o.node.session.Load()
 	o.enter(10802, state.Contact{Mobiles: []string{"13900001111"}, Division: "331124100000"})
 	b := o.console()
@@ -47,6 +56,7 @@ func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
 	draft := map[string]string{"hazard": "11B03", "colour": "red"}
 	o.check(o.admin.Call(ctx, http.MethodPost, "/warnings", draft, nil))
 	o.until(time.Minute, "the warning's text", func() bool { return len(o.sms.Got()) > 0 })
+	doubtsSentTexts(deskPage{t, b})
 
 	const strip = `[data-testid="outside-strip"] article`
 	o.check(o.gateway("sms").Reply(ctx, "+8613900001111", "收到，后山村有3人被困"))
