@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/alerting"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/order"
 	"github.com/guantong-net/guantong/transports/power"
@@ -76,6 +77,7 @@ func keepServing(ctx context.Context, log *slog.Logger, powered func(context.Con
 // backlog is what a server has in memory only, and hands to the next one when it starts over.
 type backlog struct {
 	orders order.Backlog
+	alarms alerting.Unrecorded
 }
 
 // serveOnce creates a server and serves until ctx ends or a part fails.
@@ -92,7 +94,8 @@ func serveOnce(ctx context.Context, c config, from siteSource, log *slog.Logger,
 		}
 	}
 	s.orders.Resume(kept.orders)
+	s.alarms.Resume(kept.alarms)
 	err = s.run(ctx)
-	*kept = backlog{s.orders.Backlog()}
+	*kept = backlog{s.orders.Backlog(), s.alarms.Unrecorded()}
 	return true, errors.Join(err, s.close())
 }

@@ -25,6 +25,7 @@ type Alarms struct {
 	mu      sync.Mutex
 	waits   map[string]bool // the alarms that are being recorded
 	backlog backlog         // the alarms beyond alarmsMost
+	left    []alarm         // those that weren't recorded when Run ended
 }
 
 // Record is what Alarms need of the site's record. cluster.Node implements it.
@@ -63,13 +64,16 @@ func (a *Alarms) Raise(key string, alert func() state.Alert) { a.RaiseOf(key, ke
 // RaiseOf raises the alert for a device's alarm. It doesn't wait, and calls alert later, which may read the
 // record. A repetition of an alarm that isn't recorded yet is left out.
 func (a *Alarms) RaiseOf(device, key string, alert func() state.Alert) {
+	a.add(device, alarm{key, state.Millis(time.Now().UnixMilli()), alert})
+}
+
+func (a *Alarms) add(device string, x alarm) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	x := alarm{key, state.Millis(time.Now().UnixMilli()), alert}
 	switch {
-	case a.waits[key]:
+	case a.waits[x.key]:
 	case len(a.waits) < alarmsMost:
-		a.waits[key] = true
+		a.waits[x.key] = true
 		a.raised <- x
 	default:
 		a.backlog.add(device, x, a.newID)
@@ -134,6 +138,7 @@ func (a *Alarms) keep(ctx context.Context, x alarm) {
 		if !jobs.Pause(ctx, wait) {
 			if !a.try(ctx, &alert) {
 				a.log.Error("this node stops, and an alarm is not recorded", "unit", alert.Unit, "text", alert.Text)
+				a.leave(alarm{x.key, x.at, func() state.Alert { return alert }})
 			}
 			return
 		}

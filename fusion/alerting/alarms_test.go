@@ -224,3 +224,23 @@ func TestAnAlarmOfAnUnknownUnitFitsASiteThatGathers(t *testing.T) {
 		t.Errorf("%+v, %v", a, err)
 	}
 }
+
+func TestAnAlarmOnAFullDiskIsRecordedAfterTheServerHasStartedOver(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := newAlertRecord(t, fusion.E(fusion.Full, "disk_reserve", ""))
+		first, stop := r.run(t)
+		pressed := state.Millis(time.Now().UnixMilli())
+		first.Raise("radio 1", alertWith(1))
+		time.Sleep(time.Minute)
+		stop()
+
+		r.become(nil, 0, false)
+		second, stop := r.run(t)
+		defer stop()
+		second.Resume(first.Unrecorded())
+		synctest.Wait()
+		if written, _ := r.all(); len(written) != 1 || written[0].ID != (fusion.ID{1}) || written[0].Raised != pressed {
+			t.Errorf("written: %+v", written)
+		}
+	})
+}
