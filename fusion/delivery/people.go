@@ -75,22 +75,12 @@ func (r *Reader) readWays(n fusion.Number) (w ways) {
 	if contact, err := r.v.Contact(n); r.found(err) && len(contact.Mobiles) > 0 {
 		w.mobile = contact.Mobiles[0]
 	}
-	_, err = r.v.Extension(n)
-	w.extension = r.found(err)
-	users, err := r.v.UsersOf(n)
+	devices, err := r.v.Devices(u)
 	r.found(err)
-	switch via := r.live.Presence(n).Via; {
-	case len(users) > 0:
-		w.reason = Offline
-	case u.Kind == state.GatewayUnit || u.Kind == state.TerminalUnit || slices.Contains([]string{"radio", "beidou", "satellite"}, via):
-		w.reason = OnlyRadio
-	case w.extension:
-		w.reason = OnlyTelephone
-	case w.mobile != "":
-		w.reason = OnlyMobile
-	default:
-		w.reason = NoDevice
+	if slices.Contains([]string{"radio", "beidou", "satellite"}, r.live.Presence(n).Via) {
+		devices |= state.HasRadio
 	}
+	w.extension, w.reason = devices.Has(state.HasExtension), reasonFor(devices)
 	return w
 }
 
