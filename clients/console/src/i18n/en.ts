@@ -330,6 +330,7 @@ const en: Texts<typeof zh> = {
     extension_set: 'set extension', extension_delete: 'delete extension', position_set: 'set position', position_delete: 'delete position',
     position_take: 'sit down or leave', position_groups: 'Groups of a desk set', patch_set: 'patch', patch_part: 'part patch',
     alert_acknowledge: 'acknowledge alert', alert_clear: 'clear alert', object_keep: 'keep for long', peer_set: 'enrol another site',
+    peer_settle: 'settle a site’s missing messages',
     peer_follow: 'choose an incarnation of a site', peer_rival: 'copy of a site heard', peer_incarnation: 'restored site followed',
     peer_cut: 'cut another site out', peer_invite: 'invite another site', peer_enrol: 'site enrolled by invitation',
     group_share: 'share a group with other sites', group_answer: 'answer a site that wants a group changed',

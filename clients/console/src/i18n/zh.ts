@@ -250,6 +250,7 @@ export default {
     user_secret: '修改密码', user_end_sessions: '强制下线', user_set: '设置用户', user_delete: '删除用户', group_set: '设置通话组', group_delete: '删除通话组', member_set: '设置成员',
     member_delete: '移出成员', unit_set: '设置人员', unit_delete: '删除人员', extension_set: '设置话机', extension_delete: '删除话机', position_set: '设置席位',
     position_delete: '删除席位', position_take: '就席、离席', position_groups: '设置席位通话组', patch_set: '派接', patch_part: '拆除派接', alert_acknowledge: '确认告警',
+    peer_settle: '确认已核对站点缺失的消息',
     peer_follow: '确认站点以哪一个为准', peer_rival: '发现站点的副本', peer_incarnation: '改与恢复后的站点通信',
     alert_clear: '解除告警', object_keep: '长期保存', peer_set: '登记其他站点', peer_cut: '断开其他站点', peer_invite: '邀请站点登记', peer_enrol: '站点凭邀请登记', group_share: '与其他站点共享通话组',
     group_answer: '答复其他站点的修改请求', group_withdraw: '撤回或收起对其他站点通话组的修改', relay_refused: '拒收其他站点的内容', site_recover: '恢复站点', site_version: '提升站点版本',
