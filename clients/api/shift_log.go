@@ -7,6 +7,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/dial"
 	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/journal"
@@ -20,7 +21,11 @@ func (s *Server) shiftLog(r *http.Request, n fusion.Number) (any, error) {
 	if q.err != nil {
 		return nil, q.err
 	}
-	err := s.d.Record.View(func(v *state.View) (err error) {
+	live, err := s.liveReach()
+	if err != nil {
+		return nil, err
+	}
+	err = s.d.Record.View(func(v *state.View) (err error) {
 		if l.Position, err = v.Position(n); err != nil {
 			return err
 		}
@@ -32,7 +37,9 @@ func (s *Server) shiftLog(r *http.Request, n fusion.Number) (any, error) {
 			l.To = max(msOf(s.d.Now()), state.Millis(last>>16)) + 1
 		}
 		l.From = cmp.Or(l.From, l.To-12*3600*1000)
-		return (&shift{v: v, n: n, log: &l, emergency: s.cfg.Emergency, addresses: callerOf(r).may(identity.ReadAudit)}).gather()
+		x := &shift{v: v, n: n, log: &l, live: live, emergency: s.cfg.Emergency}
+		x.addresses = callerOf(r).may(identity.ReadAudit)
+		return x.gather()
 	})
 	return l, err
 }
@@ -44,12 +51,13 @@ type shift struct {
 	n         fusion.Number
 	log       *wire.ShiftLog
 	sat       []string // users who had the position during that time
+	live      delivery.Live
 	emergency dial.Plan
 	addresses bool // the caller may see from where people logged in
 }
 
 func (x *shift) gather() error {
-	for _, step := range []func() error{x.handovers, x.messages, x.calls, x.site, x.logins} {
+	for _, step := range []func() error{x.handovers, x.messages, x.calls, x.site, x.shortfalls, x.logins} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -120,6 +128,22 @@ func (x *shift) site() error {
 	l.Conferences, failed[2] = conferencesIn(x.v, l.From, l.To, every)
 	l.Entries, failed[3] = spanOf(x.v, (*state.View).Entries, l.From, l.To, entryID, func(e state.Entry) bool { return e.Kind != state.NoteEntry || e.Position == x.n })
 	return cmp.Or(failed[:]...)
+}
+
+// namesInLog limits the names in one line of the log.
+const namesInLog = 100
+
+// shortfalls lists the people and sites that orders, warnings and call lists haven't reached.
+func (x *shift) shortfalls() error {
+	l := x.log
+	notices, err := spanOf(x.v, (*state.View).Notices, l.From, l.To, func(n state.Notice) fusion.ID { return n.ID }, every)
+	if err != nil {
+		return err
+	}
+	reader := delivery.NewReader(x.v, x.live)
+	reader.Names = namesInLog
+	l.Shortfalls, err = reader.Shortfalls(l.RollCalls, notices)
+	return err
 }
 
 // logins lists the users' log-ins from the audit log.

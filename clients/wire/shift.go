@@ -1,6 +1,9 @@
 package wire
 
-import "github.com/guantong-net/guantong/fusion/state"
+import (
+	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/state"
+)
 
 // ShiftLog is the answer to GET /positions/{n}/log: what happened at a position during a time.
 type ShiftLog struct {
@@ -19,6 +22,8 @@ type ShiftLog struct {
 	Entries     []state.Entry      `json:"entries"`
 	Conferences []state.Conference `json:"conferences"`
 	Logins      []DeskLogin        `json:"logins"` // of the position's users
+	// Shortfalls are the orders, warnings and call lists that haven't reached everybody until now.
+	Shortfalls []delivery.Shortfall `json:"shortfalls"`
 }
 
 // DeskLogin is a log-in or log-out of a position's user.

@@ -79,6 +79,7 @@ func TestATownshipsPageNamesWhomItDoesNotReach(t *testing.T) {
 	showsCountysOrder(t, b, county, home)
 	getsMembersOnceEnrolled(t, other, town)
 	showsPlanStep(t, b, n)
+	logsWhoIsNotReached(t, n)
 	home.Kill()
 	showsUnarrivedReport(t, b, n)
 	county.again(home)
@@ -160,6 +161,22 @@ func showsPlanStep(t *testing.T, b *peer.Chromium, n *siteNode) {
 	awaitText(t, b, `[data-testid="step-1"] .bad[data-testid="step-verdict"]`, "未全部送达")
 	clickOn(t, b, "run-review")
 	awaitText(t, b, `[data-testid="review"] .verdict.bad`, "1 项未全部送达")
+}
+
+// logsWhoIsNotReached expects the township's order and its plan's call list.
+func logsWhoIsNotReached(t *testing.T, n *siteNode) {
+	desk := callAPI[struct{ Items []state.Position }](t, n, http.MethodGet, "/positions", nil).Items[0].Number
+	var lines []string
+	for _, x := range callAPI[wire.ShiftLog](t, n, http.MethodGet, "/positions/"+desk.String()+"/log", nil).Shortfalls {
+		for _, u := range x.Unreached {
+			lines = append(lines, x.Kind+" "+u.Name)
+		}
+	}
+	for _, want := range []string{"order 县站8", "order 村主任", "call_list 镇长"} {
+		if !slices.Contains(lines, want) {
+			t.Errorf("the duty log lacks %q: %q", want, lines)
+		}
+	}
 }
 
 func signFirstReport(t *testing.T, n *siteNode) state.Report {

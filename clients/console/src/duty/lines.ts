@@ -1,12 +1,13 @@
 import { firstPress } from '../alerts/presses'
 import { alertWords } from '../alerts/words'
 import { isOutgoing, resultOf } from '../calls/direction'
+import { inWords, reachWords } from '../delivery/summary'
 import { i18n } from '../i18n'
 import { confirmed, groupsOf, how, missing } from '../groups/orders'
 import { useRecord } from '../record/store'
 import { clock, day, span } from '../ui/time'
 import type { Alert, CallRecord, Handover, Message, Receipt, RollCall, RollEntry } from '../wire/types'
-import type { Entry, Happenings, Thing } from './types'
+import type { Entry, Happenings, Shortfall, Thing } from './types'
 
 /** One line of the log, as the page and the exported table show it. */
 export interface Line {
@@ -33,6 +34,7 @@ export function linesOf(h: Happenings): Line[] {
     ...(h.alerts ?? []).map((a) => line('alert', a.raised, a.id, a.by, alertText(a), 'alert')),
     ...(h.calls ?? []).map((c) => line('call', c.start, c.id, c.by, callText(c), 'call')),
     ...(h.roll_calls ?? []).map((r) => line(r.order ? 'order' : 'roll_call', r.start, r.id, r.by, rollText(r), 'order')),
+    ...(h.shortfalls ?? []).map((x) => line('shortfall', x.at, x.id, x.by, shortfallText(x))),
     ...(h.handovers ?? []).map((x) => line('handover', x.at, x.id, x.to || x.from, handoverText(x))),
     ...(h.bursts ?? []).map((b) => line('burst', b.start, b.id, undefined, `${b.name
       || record.nameOf(b.talker)} → ${(b.groups ?? []).map(record.nameOf).join('、')} ${span(b.duration_ms)}`, 'burst')),
@@ -104,6 +106,13 @@ function rollText(r: RollCall): string {
   ].filter(Boolean).join(' · ')
 }
 
+function shortfallText(x: Shortfall): string {
+  const words = reachWords.value.log
+  const names = x.unreached.map(inWords).map((u) => `${u.name}（${u.reason}）`)
+  if (x.more) names.push(words.more(x.more))
+  return `${x.exercise ? i18n.global.t('warnings.drill') : ''}${words.of[x.kind] ?? x.kind} ${x.title}：${names.join('、')}`
+}
+
 function handoverText(h: Handover): string {
   const { t } = i18n.global
   const p = useRecord().personOf
@@ -131,6 +140,7 @@ function entryText(e: Entry): string {
 
 export function kindName(kind: string): string {
   const { t, te } = i18n.global
+  if (kind === 'shortfall') return reachWords.value.log.kind
   return te(`duty.kind_${kind}`) ? t(`duty.kind_${kind}`) : t(`log.${kind}`)
 }
 

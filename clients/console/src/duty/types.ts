@@ -1,3 +1,4 @@
+import type { Missed } from '../delivery/summary'
 import type { Alert, Burst, CallRecord, Conference, Handover, ID, Message, Num, Receipt, RollCall } from '../wire/types'
 
 /** An incident (警情). Its running time counts from `began`. */
@@ -16,11 +17,13 @@ export interface Entry {
   /** Accepted by this node without a quorum. */
   held?: boolean
 }
+/** An order, a warning or a call list, and whom it hasn't reached. */
+export interface Shortfall { id: ID; kind: string; at: number; by: string; title: string; exercise?: string; unreached: Missed[]; more?: number }
 export interface Login { at: number; user: string; action: string; from?: string }
 
 /** What happened at a position during a period, or in an incident. */
 export interface Happenings {
   messages?: Message[]; receipts?: Receipt[]; alerts?: Alert[]; calls?: CallRecord[]; roll_calls?: RollCall[]; handovers?: Handover[]; entries?: Entry[]
-  bursts?: Burst[]; conferences?: Conference[]; logins?: Login[]
+  bursts?: Burst[]; conferences?: Conference[]; logins?: Login[]; shortfalls?: Shortfall[]
 }
 export interface IncidentInfo extends Happenings { incident: Incident; items: IncidentItem[] }

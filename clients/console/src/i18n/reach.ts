@@ -17,6 +17,10 @@ export const zh = {
   more: (n: number) => `还有 ${n} 个无法送达，全部列出`,
   sites: '其他站点',
   endOrder: (n: number) => `命令没有送到 ${n} 个站点！结束后，各席位不再显示此名单。确定结束？`,
+  log: {
+    kind: '未送达', more: (n: number) => `另有 ${n} 个`,
+    of: { order: '撤离令', warning: '预警', call_list: '叫应' } as Record<string, string>,
+  },
   order: {
     from: (site: string) => `${site}下达。这里是本站人员的名单，确认情况会回传。`, unheard: '未听到撤离信号',
     endOwnList: '只结束本站的名单，不撤销命令。',
@@ -53,6 +57,7 @@ export const en: typeof zh = {
   more: (n) => `List ${n} more that are not reachable`,
   sites: 'Other sites',
   endOrder: (n) => `The order has not reached ${n} sites. After its end no desk shows this list. End it?`,
+  log: { kind: 'Not reached', more: (n) => `${n} more`, of: { order: 'Order', warning: 'Warning', call_list: 'Call list' } },
   order: {
     from: (site) => `Given by ${site}. This list has our own people, and that site is told who confirms.`,
     unheard: 'has not heard the signal', endOwnList: 'This ends only our list, not the order. ',
