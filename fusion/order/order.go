@@ -76,7 +76,8 @@ func New(cfg Config, d Deps) *Giver {
 	if cfg.Open <= 0 {
 		cfg.Open = 30 * time.Minute
 	}
-	return &Giver{cfg: cfg, d: d, orders: make(map[fusion.ID]*order), presses: make(chan talk.FloorEvent, pressesMost), signals: make(map[fusion.ID]*heardSignal)}
+	return &Giver{cfg: cfg, d: d, orders: make(map[fusion.ID]*order), presses: make(chan talk.FloorEvent, pressesMost),
+		signals: make(map[fusion.ID]*heardSignal)}
 }
 
 // Run makes the Giver work until ctx ends. It continues the orders from before a restart, and those of a

@@ -117,7 +117,8 @@ func TestASecondRestoreOfOneBackupGetsWhatTheFirstAcknowledged(t *testing.T) {
 	arrived := town.callsForHelp()
 	exchange(town, first)
 	second, before := county.backup(), county.incarnation()
-	second.do(command.SiteRecover, state.Recovery{Incarnation: state.NextIncarnation(before, 8), Before: before, Kind: state.Restored, Node: "node-1"})
+	second.do(command.SiteRecover, state.Recovery{Incarnation: state.NextIncarnation(before, 8), Before: before,
+		Kind: state.Restored, Node: "node-1"})
 	exchange(town, second)
 	arrived(second)
 	wantAlarms(t, town, second, 0)
@@ -173,7 +174,8 @@ func TestNodesFromBeforeARecoveryAreRefusedWithoutAnAlarm(t *testing.T) {
 	recovered := state.RecoveredIncarnation(county.incarnation(), 5)
 	town.do(command.PeerHeard, state.IncarnationHearing{Site: 2, Incarnation: recovered, AlsoFollowed: true})
 	town.hears(county, false)
-	if l := town.lineage(2); l.Followed != recovered || slices.ContainsFunc(l.Others, func(o state.OtherIncarnation) bool { return o.Standing != state.Dismissed }) {
+	if l := town.lineage(2); l.Followed != recovered ||
+		slices.ContainsFunc(l.Others, func(o state.OtherIncarnation) bool { return o.Standing != state.Dismissed }) {
 		t.Errorf("%+v", l)
 	}
 }

@@ -46,7 +46,8 @@ func dialOutWith(t *testing.T, home *site, unit fusion.Number, admit bearer.Admi
 	}
 	peer := transports.Peer{Site: home.number, CA: card.CA, Addresses: []string{home.port.Addr().String()}}
 	b := internet.New(internet.Config{Self: self, Certificate: trust.Always(cert), Admit: admit,
-		Every: 50 * time.Millisecond, Dials: func() bool { return true }, Peers: func() []transports.Peer { return []transports.Peer{peer} }})
+		Every: 50 * time.Millisecond, Dials: func() bool { return true },
+		Peers: func() []transports.Peer { return []transports.Peer{peer} }})
 	b.Open(o)
 	links := make(chan transports.Link, 16)
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))

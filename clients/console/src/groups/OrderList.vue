@@ -47,7 +47,8 @@ async function end() {
   const n = Math.max(sought.value.length, summary ? meantOf(summary.people) - (summary.people.confirmed ?? 0) : 0)
   const settled = summary?.sites.unreachable ? reachWords.value.endOrder(summary.sites.unreachable) : t('order.end_all')
   const question = n ? t('order.end_sure', { n }) : settled
-  if (await ask(props.order.site ? reachWords.value.order.endOwnList + question : question, t('order.end'), true)) await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
+  const preface = props.order.site ? reachWords.value.order.endOwnList : ''
+  if (await ask(preface + question, t('order.end'), true)) await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
 }
 </script>
 
@@ -66,7 +67,10 @@ async function end() {
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
     <b v-if="order.called.length >= MOST" class="bad">{{ $t('folders.list_full', { n: MOST }) }}</b>
     <LiveDelivery :id="order.id" />
-    <b v-if="sought.length || done" role="status" class="sum" :class="sought.length ? (overdue ? 'bad' : 'warn') : 'good'" data-testid="order-sum">
+    <b
+      v-if="sought.length || done" role="status" class="sum"
+      :class="sought.length ? (overdue ? 'bad' : 'warn') : 'good'" data-testid="order-sum"
+    >
       {{ sought.length
         ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: sought.length, all: order.called.length })
         : $t('order.all', { all: order.called.length }) }}

@@ -56,7 +56,9 @@ async function give() {
     <OrderList v-for="r in open" :key="r.id" :order="r" :unrecorded="isUnrecorded(r.id)" />
     <form v-if="choosing" class="panel col" @submit.prevent="give">
       <h2><Icon name="siren" /> {{ $t('order.begin') }}</h2>
-      <p v-if="session.site?.exercise" class="warn" data-testid="order-marked">{{ $t('exercise.order_marked') }} <EndExercise class="small" /></p>
+      <p v-if="session.site?.exercise" class="warn" data-testid="order-marked">
+        {{ $t('exercise.order_marked') }} <EndExercise class="small" />
+      </p>
       <NumberPicker v-model="receivers" :kinds="['group']" data-testid="order-groups" />
       <input v-model="text" maxlength="100" required data-testid="order-text" :aria-label="$t('order.words')" />
       <small class="dim">{{ groups.length > receivers.length ? $t('order.patched', { groups: names }) : $t('order.what') }}</small>

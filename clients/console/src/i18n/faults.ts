@@ -13,7 +13,8 @@ export const en = {
   light: { node_down: 'Node', site_cut_off: 'Site', gateway_down: 'Gateway', link_down: 'Link', node_degraded: 'Node', other: 'Trouble' },
   more: '{names} ({n} in all)', notice: '{what}. Tell operations.', see: 'Details',
   disk: {
-    reserve: 'The server’s disk is at its reserve. Speech, alerts, warnings, orders and flash messages go on; other messages and recordings are refused. '
+    reserve: 'The server’s disk is at its reserve. Speech, alerts, warnings, '
+      + 'orders and flash messages go on; other messages and recordings are refused. '
       + 'Tell operations now.',
     full: 'The server’s disk is full. Speech works, alerts are shown and orders sound, but nothing is recorded: '
       + 'messages, warnings and revocations are refused. '

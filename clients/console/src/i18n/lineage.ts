@@ -29,16 +29,19 @@ export const en: typeof zh = {
   },
   notice: {
     degraded_rehearsal: 'This copy is a rehearsal of a restore. It has no sites, terminals or gateways. Go to the real site for duty.',
-    degraded_twin_site: 'Other sites hear a restored copy of this site. Tell operations now: stop the copy, and decide as the page Sites says. '
+    degraded_twin_site: 'Other sites hear a restored copy of this site. Tell operations now: stop the copy, '
+      + 'and decide as the page Sites says. '
       + 'Sites with an older release do not send again what the copy has taken: ask them by telephone.',
     degraded_ops_missing: 'Messages or alerts of a site with an older release have not come, and will not be sent again. '
       + 'The page Sites names it. Telephone it, and tell operations.',
     degraded_twin_neighbour: 'Another site and its restored copy are both running, and we talk to only one. Tell operations now, '
       + 'and confirm what matters by telephone. See the page Sites.',
-    degraded_not_followed: 'Other sites follow another server of this site and refuse this one: their messages and alerts do not come here. '
+    degraded_not_followed: 'Other sites follow another server of this site and refuse this one: '
+      + 'their messages and alerts do not come here. '
       + 'Tell operations now, and use the telephone.',
   },
-  release: 'release {release} (cluster version {n})', earlier: 'an earlier release (cluster version {n} or later)', unknown: 'release unknown, perhaps old',
+  release: 'release {release} (cluster version {n})', earlier: 'an earlier release (cluster version {n} or later)',
+  unknown: 'release unknown, perhaps old',
   unshown: 'Its release may not show: {list}', messages: '{n} long texts', reports: '{n} reports', warnings: '{n} warnings',
   rivals: 'This site has a copy: we talk only to {followed}, and refuse {rivals}.', our_rivals: 'This site hears a copy of ours: {rivals}.',
   missing: '{n} things that it sent (messages, alerts or receipts) have not come. A restored copy of this site may have taken them.',

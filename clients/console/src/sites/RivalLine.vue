@@ -11,7 +11,8 @@ const rivals = computed(() => props.site.rivals?.map((r) => (r.address ? `${r.in
 
 <template>
   <p v-if="rivals" class="rivals" :data-testid="`site-${site.site}-rivals`">
-    <b class="bad">✖ {{ $t('lineage.rivals', { followed: site.incarnation, rivals }) }}</b> {{ $t('lineage.decide', { site: site.site }) }}
+    <b class="bad">✖ {{ $t('lineage.rivals', { followed: site.incarnation, rivals }) }}</b>
+    {{ $t('lineage.decide', { site: site.site }) }}
   </p>
   <p v-if="site.our_rivals?.length" class="rivals">
     <b class="bad">✖ {{ $t('lineage.our_rivals', { rivals: site.our_rivals.join('、') }) }}</b> {{ $t('lineage.decide', { site: session.site?.number }) }}
