@@ -73,6 +73,9 @@ CALM := fusion/audit fusion/bearer fusion/capxml fusion/clock fusion/command fus
 # These wait for elections, outages and people most of the time: they begin first, and three packages at once keep two cores busy.
 LONG := cmd/guantong testbed/e2e cluster
 
+# This test runs by itself. Firefox records nine tracks in real time, and a page that gets no CPU leaves its node.
+ALONE := TestFirefoxConsole
+
 # test-package installs the server by "go install" and as a package in a bare Debian, and talks there. It needs root.
 test-package: package
 	@.ci/deps debootstrap ffmpeg iproute2
@@ -87,7 +90,8 @@ TEST := $(GO) test -vet=off -ldflags='-s -w'
 test-go:
 	$(TEST) -timeout 12m $(CALM:%=./%/...)
 	$(TEST) -timeout 12m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
-	CGO_ENABLED=1 $(TEST) -race -p 3 -parallel 4 -timeout 14m $(LONG:%=./%) $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/') $(foreach p,$(LONG),-e '/$p$$'))
+	CGO_ENABLED=1 $(TEST) -race -timeout 6m -run '^$(ALONE)$$' ./testbed/e2e
+	CGO_ENABLED=1 $(TEST) -race -p 3 -parallel 4 -timeout 14m -skip '^$(ALONE)$$' $(LONG:%=./%) $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/') $(foreach p,$(LONG),-e '/$p$$'))
 
 # cross proves that the programs build for the other machines that they go to.
 cross:
