@@ -92,7 +92,7 @@ func scenarios() []scenario {
 		{"run", "exercise", "an exercise at a server with every kind of gateway: nothing leaves through those that take no part, though real traffic does", nothing, plain(runExercise)},
 		{"run", "warning", "a province's red warning reaches 2000 people of a county by page, text, call, radio and broadcast while a node dies: nobody is called twice, and both sites have the same evidence", nothing, runWarning},
 		{"run", "night", "a night of calls for help, messages, orders, warnings, reports and plans at three levels " +
-			"of sites: witnesses at the devices say whether the API and the pages told the truth", nothing, runNight},
+			"of sites: witnesses at the devices say whether the API and the pages told the truth", ownMounts, runNight},
 		{"run", "first-contact", "30 telephones of different makes register, call, hold, transfer and talk in a group: which is refused, or deaf, and where", nothing, plain(firstContact)},
 		{"run", "pocket", "smartphones enrolled by a QR code: they talk with a console, a telephone and a radio, lose the network for 10 minutes and their server; nothing that was written is lost", ownPlace, runPocket},
 		{"run", "conference", "a conference of consoles and telephones, then one of two sites: several speak at once, the chair has its powers, the satellite fades and breaks, the recording is whole", nothing, runConference},

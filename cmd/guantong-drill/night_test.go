@@ -10,6 +10,7 @@ import (
 )
 
 func TestInAShortNightNoHelpIsLostAndNothingIsGreenerThanTheTruth(t *testing.T) {
+	t.Setenv(hasMounts, "1") // a short night mounts nothing, so it can run in this process
 	var progress bytes.Buffer
 	args := []string{"run", "night", "-short", "-actions", "0"}
 	if passed, err := command(t.Context(), args, nil, io.Discard, &progress); err != nil || !passed {

@@ -133,22 +133,21 @@ func (n *night) helpByRadio() error {
 }
 
 func (n *night) helpByText() error {
-	n.textForHelp(villager, "救命 我家进水了", false)
+	n.textForHelp(n.anySite().who(villager), "救命 我家进水了", false)
 	return nil
 }
 
 func (n *night) helpWithConfirmation() error {
-	n.textForHelp(villager, "收到，后山村有3人被困，请求救援", true)
+	n.textForHelp(n.anySite().who(villager), "收到，后山村有3人被困，请求救援", true)
 	return nil
 }
 
 func (n *night) helpByStranger() error {
-	n.textForHelp(stranger, "救命 车被水冲走了", false)
+	n.textForHelp(n.anySite().who(stranger), "救命 车被水冲走了", false)
 	return nil
 }
 
-func (n *night) textForHelp(by role, words string, confirms bool) {
-	p := n.anySite().who(by)
+func (n *night) textForHelp(p *person, words string, confirms bool) {
 	n.callForHelp(p, "writes by SMS: "+words, func(tag string) error {
 		return n.operator.reply(p, words+" "+tag, confirms)
 	})

@@ -60,8 +60,9 @@ func (n *night) writeTo(
 	return nil
 }
 
-func (n *night) order() error {
-	s := n.anySite()
+func (n *night) order() error { return n.orderAt(n.anySite()) }
+
+func (n *night) orderAt(s *place) error {
 	from, tag, g := s.who(dispatcher), n.newTag(), pick(n, []*group{s.everybody, s.patrol})
 	g.sent = append(g.sent, tag)
 	if g == s.everybody {

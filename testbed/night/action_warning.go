@@ -4,28 +4,63 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// warning warns a site's whole division, so it means the people of the sites below too.
-func (n *night) warning() error {
+func (n *night) warning() error { return n.warningAt(n.anySite()) }
+
+func (n *night) warningAt(s *place) error {
+	return n.warn(s, "/warnings", sdk.NewID(), n.newTag(), "issues")
+}
+
+// warningUpdated replaces a warning while it is still on its way.
+func (n *night) warningUpdated() error {
 	s := n.anySite()
-	from, tag, id := s.who(dispatcher), n.newTag(), sdk.NewID()
+	path, err := n.endingWarning(s)
+	if err != nil {
+		return err
+	}
+	return n.warn(s, path+"/update", sdk.NewID(), n.newTag(), "updates")
+}
+
+func (n *night) warningCancelled() error {
+	s := n.anySite()
+	path, err := n.endingWarning(s)
+	if err != nil {
+		return err
+	}
+	n.Say("%s cancels that warning", s.who(dispatcher).name)
+	return n.post(s.who(dispatcher), sdk.NewID(), path+"/cancel", wire.NoticeNote{Note: "雨势减弱"}, nil)
+}
+
+// endingWarning issues a warning that will end at once, and returns its path.
+func (n *night) endingWarning(s *place) (path string, err error) {
+	id, tag := sdk.NewID(), n.newTag()
+	err = n.warn(s, "/warnings", id, tag, "issues")
+	n.pause(n.seconds(0, 2))
+	n.end(tag)
+	return "/warnings/" + id.String(), err
+}
+
+// warn warns a site's whole division, so it means the people of the sites below too.
+func (n *night) warn(s *place, path string, id fusion.ID, tag, verb string) error {
+	from := s.who(dispatcher)
 	draft := notify.WarningDraft{
 		Hazard: "11B03", Colour: pick(n, []warning.Colour{warning.Red, warning.Orange}), Place: "全境", Issuer: "气象台",
 		Headline: tag + " 暴雨预警", Short: tag + " 暴雨，请转移", Spoken: tag + " 暴雨，请转移", Actual: true,
 	}
-	if err := n.post(from, id, "/warnings", draft, nil); err != nil {
+	if err := n.post(from, id, path, draft, nil); err != nil {
 		return err
 	}
 	var people []*person
 	for _, below := range n.below(s) {
 		people = append(people, slices.DeleteFunc(below.present(), func(p *person) bool { return p.role == radios })...)
 	}
-	a := Action{Tag: tag, What: "issues a warning for " + s.name, Meant: parties(tag, from, people)}
+	a := Action{Tag: tag, What: verb + " a warning for " + s.name, Meant: parties(tag, from, people)}
 	n.sent(from, a, func(l *Look) error { return n.readNotice(l, from, id) }, noticeView(id))
 	return nil
 }

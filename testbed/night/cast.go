@@ -95,10 +95,11 @@ type place struct {
 	everybody  *group
 	patrol     *group // its members can all be reached, so that there is something green to check
 
-	site      *site.Site
-	node      *site.Node // the one that the devices use; it never dies
-	cuts      holds      // of the link to its parent
-	endOutage func()     // of that link
+	site         *site.Site
+	node         *site.Node // the one that the devices use; it never dies
+	cuts, shapes holds      // of the link to its parent
+	endOutage    func()     // of that link
+	shiftChanges holds
 }
 
 func (s *place) party() Party { return Party{s.name, s.name} }

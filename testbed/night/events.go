@@ -1,14 +1,12 @@
 package night
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/testbed/site"
 )
 
 // after does something later. The night lasts until it is done.
@@ -68,84 +66,6 @@ func (n *night) deletePerson() error {
 	return n.administer(s, http.MethodDelete, "/units/"+p.unit.String(), nil, nil)
 }
 
-// loseNetwork takes a phone's network away, for a while or for the rest of the night.
-func (n *night) loseNetwork() error {
-	p := n.anySite().who(driver)
-	n.Say("%s loses the network", p.name)
-	if back := p.network.shut(); n.chance.IntN(4) > 0 {
-		n.lasts(n.seconds(3, 12), back)
-	}
-	return nil
-}
-
-func (n *night) pageLosesNetwork() error {
-	away := n.seconds(2, 5)
-	n.meanwhile(func() error {
-		n.phone.busy.Lock()
-		defer n.phone.busy.Unlock()
-		n.Say("the real phone page loses the network")
-		defer n.phone.person.network.shut()()
-		n.pause(away)
-		return nil
-	})
-	return nil
-}
-
-func (n *night) reloadPages() error {
-	n.Say("the real pages are reloaded")
-	n.meanwhile(n.console.reload)
-	n.meanwhile(n.phone.reload)
-	return nil
-}
-
-func (n *night) cutLink() error {
-	n.lasts(n.seconds(3, 10), n.cut(pick(n, n.places[1:])))
-	return nil
-}
-
-// cutLinkForGood cuts a link some time later, so that a part of the night has all links.
-func (n *night) cutLinkForGood() error {
-	s := pick(n, n.places[1:])
-	n.lasts(n.seconds(0, 10), func() { n.cut(s) })
-	return nil
-}
-
-// cut silently cuts the link between a site and its parent.
-func (n *night) cut(s *place) (heal func()) {
-	link, what := n.sites.Links[s.name], fmt.Sprintf("the link between %s and %s is cut", s.name, s.parent.name)
-	n.Say("%s", what)
-	return s.cuts.take(func() {
-		link.Cut()
-		s.endOutage = n.outage(what, s, s.parent)
-	}, func() {
-		s.endOutage()
-		link.Heal()
-	})
-}
-
-// killNode kills a node of the county, mostly the first, which leads. It comes back after the site must have noticed.
-func (n *night) killNode() error {
-	s := n.county()
-	first, last := s.site.Nodes[0], s.site.Nodes[2]
-	node := pick(n, []*site.Node{first, first, last})
-	what := fmt.Sprintf("%s of %s is killed", node.ID, s.name)
-	n.Say("%s", what)
-	node.Kill()
-	end := n.outage(what, s)
-	n.after(outageLag+10*time.Second, func() error {
-		end()
-		return node.Up(n.life)
-	})
-	return nil
-}
-
-func (n *night) operatorRefuses() error {
-	n.Say("the operator answers 200 and refuses every text in the body")
-	n.operator.refuses.Add(1)
-	n.lasts(n.seconds(2, 6), func() { n.operator.refuses.Add(-1) })
-	return nil
-}
-
 // exerciseSite starts no plans.
 func (n *night) exerciseSite() *place {
 	if n.stage() == n.city() {
@@ -161,4 +81,31 @@ func (n *night) exercise() error {
 	err := n.post(p, id, "/exercises", wire.ExerciseRequest{Name: "防汛演练"}, nil)
 	n.after(n.seconds(3, 8), func() error { return n.post(p, sdk.NewID(), "/exercises/"+id.String()+"/end", nil, nil) })
 	return err
+}
+
+// endShift leaves the position empty for a moment, as between two shifts.
+func (n *night) endShift() error {
+	s := n.anySite()
+	p := s.who(dispatcher)
+	n.Say("%s leaves the position", p.name)
+	act := func(deed string) {
+		path := "/positions/" + s.position().String() + "/" + deed
+		n.check(n.post(p, sdk.NewID(), path, map[string]string{"note": "交接班"}, nil))
+	}
+	n.lasts(n.seconds(1, 4), s.shiftChanges.take(func() { act("leave") }, func() { act("take") }))
+	return nil
+}
+
+// allAtOnce has ten things happen without a pause, as when a dyke breaks.
+func (n *night) allAtOnce() error {
+	n.Say("ten things happen at once")
+	for range 10 {
+		if n.serial >= MaxActions {
+			break
+		}
+		if err := pick(n, []func() error{n.helpByPhone, n.helpByText, n.messageToGroup})(); err != nil {
+			return err
+		}
+	}
+	return nil
 }

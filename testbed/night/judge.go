@@ -140,7 +140,7 @@ func (j *judge) everybody(a Action, look Look, claimed Fact, said string) {
 
 // misses looks for the unreached among the names. Only a look that began after the minute can prove silence.
 func (j *judge) misses(a Action, look Look) {
-	if !look.Complete {
+	if !look.Complete || a.Ended {
 		return
 	}
 	late := look.Began.Sub(a.At) >= minute

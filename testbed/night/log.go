@@ -26,6 +26,7 @@ type Action struct {
 	At     time.Time
 	Meant  []Party
 	IsHelp bool // a call for help; At is then the time from which a way was open
+	Ended  bool // it was replaced or cancelled: its green claims are judged, but nobody need be named
 }
 
 // Fact is something that can be true of an action at a party.

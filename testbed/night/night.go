@@ -66,7 +66,7 @@ func Run(ctx context.Context, c Config) (Verdict, error) {
 	n := &night{Config: c, recorder: recorder{seen: make(witnesses)}, chance: rand.New(rand.NewPCG(c.Seed, 27))}
 	n.life, n.fail = context.WithCancelCause(ctx)
 	n.castPeople()
-	for _, step := range []func() error{n.startSites, n.enterPeople, n.connectDevices, n.openPages, n.play} {
+	for _, step := range []func() error{n.startSites, n.setClock, n.enterPeople, n.connectDevices, n.openPages, n.play} {
 		if n.life.Err() == nil {
 			n.check(step())
 		}

@@ -62,7 +62,7 @@ func (r *recorder) accountsFor(look Look) bool {
 	defer r.mu.Unlock()
 	unnamed := func(p Party) bool { return !look.names(p) }
 	return !slices.ContainsFunc(r.log.Actions, func(a Action) bool {
-		return a.Tag == look.Tag && slices.ContainsFunc(r.seen.unreached(a, time.Now()), unnamed)
+		return a.Tag == look.Tag && !a.Ended && slices.ContainsFunc(r.seen.unreached(a, time.Now()), unnamed)
 	})
 }
 
@@ -73,6 +73,15 @@ func (r *recorder) withdraw(name string, tags []string) {
 			if slices.Contains(tags, a.Tag) {
 				l.Actions[i].Meant = slices.DeleteFunc(a.Meant, func(p Party) bool { return p.Name == name })
 			}
+		}
+	})
+}
+
+// end notes that an action was replaced or cancelled.
+func (r *recorder) end(tag string) {
+	r.write(func(l *Log) {
+		if i := slices.IndexFunc(l.Actions, func(a Action) bool { return a.Tag == tag }); i >= 0 {
+			l.Actions[i].Ended = true
 		}
 	})
 }

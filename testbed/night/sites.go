@@ -74,7 +74,7 @@ func (n *night) federationConfig() (c federation.Config, err error) {
 		case s.earlier:
 			p.Binary = n.From
 		case s == n.township():
-			p.First = repeater
+			p.First, p.Disk = repeater, n.hasDisk()
 		case s == n.county() && !n.Short:
 			p.Nodes = 3
 		}

@@ -16,14 +16,16 @@ import (
 const (
 	smsGateway = "短信平台"
 	textTakes  = 300 * time.Millisecond // until its delivery report
+	lateTakes  = 20 * time.Second       // the same, while the operator is late
 	replyTakes = 500 * time.Millisecond // from the report to a reply
 )
 
 // operator is the mobile network, and the witness at each mobile.
 type operator struct {
 	*outside.SMSGateway
-	night   *night
-	refuses atomic.Int32 // above 0, it answers 200 and refuses in the body
+	night *night
+	// Each of these faults holds while it is above 0.
+	refuses, late, repeats, silent atomic.Int32
 
 	mu      sync.Mutex
 	inboxes map[*person][]string
@@ -51,10 +53,7 @@ func (o *operator) carry(t outside.Text) string {
 		o.mu.Unlock()
 	}
 	n.devices.Go(func() {
-		n.pause(textTakes)
-		for _, node := range p.place.site.Nodes {
-			_ = o.callback(node).Report(n.life, t, arrives) // only the sending node takes it, and one may be dead
-		}
+		o.report(p, t, arrives)
 		if p.role == deputy && n.pause(replyTakes) {
 			n.check(o.reply(p, "1", true))
 		}
@@ -62,12 +61,39 @@ func (o *operator) carry(t outside.Text) string {
 	return "ok"
 }
 
+// report tells the site whether a text has arrived.
+func (o *operator) report(p *person, t outside.Text, arrived bool) {
+	if o.silent.Load() > 0 {
+		return
+	}
+	takes := textTakes
+	if o.late.Load() > 0 {
+		takes = lateTakes
+	}
+	o.night.pause(takes)
+	for _, node := range slices.Repeat(p.place.site.Nodes, o.copies()) {
+		_ = o.callback(node).Report(o.night.life, t, arrived) // only the sending node takes it, and one may be dead
+	}
+}
+
+// copies returns how often the operator sends each report and reply.
+func (o *operator) copies() int { return 1 + min(int(o.repeats.Load()), 1) }
+
 // reply sends a person's text to the site. A confirmation names nothing, so it counts for all that the person has read.
 func (o *operator) reply(p *person, text string, confirms bool) error {
-	if confirms {
-		o.confirm(p)
+	send := o.callback(p.place.node).Reply
+	if p.role == stranger { // a visitor's text comes by an older gateway
+		send = o.callback(p.place.node).ReplyInGBK
 	}
-	return o.night.insist(func() error { return o.callback(p.place.node).Reply(o.night.life, p.mobile, text) })
+	for range o.copies() {
+		if confirms {
+			o.confirm(p)
+		}
+		if err := o.night.insist(func() error { return send(o.night.life, p.mobile, text) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (o *operator) confirm(p *person) {

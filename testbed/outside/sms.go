@@ -8,7 +8,10 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"time"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
 // Text is a short text that an SMSGateway took.
@@ -66,6 +69,16 @@ func (c Callback) Report(ctx context.Context, t Text, delivered bool) error {
 // Reply passes on a person's text.
 func (c Callback) Reply(ctx context.Context, from, text string) error {
 	return c.postJSON(ctx, map[string]string{"from": from, "text": text})
+}
+
+// ReplyInGBK is Reply as older gateways send it: a form whose text is in GBK.
+func (c Callback) ReplyInGBK(ctx context.Context, from, text string) error {
+	text, err := simplifiedchinese.GBK.NewEncoder().String(text)
+	if err == nil {
+		form := url.Values{"from": {from}, "text": {text}}
+		_, err = c.Post(ctx, "application/x-www-form-urlencoded", []byte(form.Encode()))
+	}
+	return err
 }
 
 func (c Callback) postJSON(ctx context.Context, fields map[string]string) error {

@@ -50,7 +50,8 @@ func (n *Node) Site() *Site { return n.site }
 // Admin returns the administrator's session at this node.
 func (n *Node) Admin() *peer.API { return n.admin.Load() }
 
-func (n *Node) login(ctx context.Context) error {
+// LogIn opens a new session for Admin.
+func (n *Node) LogIn(ctx context.Context) error {
 	var err error
 	waited := n.site.Await(ctx, "a log-in at "+n.ID, func() bool {
 		var api *peer.API
@@ -77,7 +78,7 @@ func (n *Node) Up(ctx context.Context) error {
 	if err := n.Server.Start(ctx, n.site.life); err != nil {
 		return fmt.Errorf("site: %s: %w", n.ID, err)
 	}
-	return n.login(ctx)
+	return n.LogIn(ctx)
 }
 
 // Kill is kill -9.

@@ -158,7 +158,7 @@ func (s *Site) enter(ctx context.Context, n *Node) error {
 	if err := n.Server.Start(ctx, s.life, "-join", token); err != nil {
 		return err
 	}
-	return n.login(ctx)
+	return n.LogIn(ctx)
 }
 
 // Trust returns a TLS configuration with the site's CA, for clients that use several nodes.
