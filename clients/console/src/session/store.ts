@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
+import { grown } from '../wire/again'
 import { WireError, get, post, whenLoggedOut } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type { LoginReply, Me, SiteInfo } from '../wire/types'
@@ -8,6 +9,9 @@ export type Phase = 'loading' | 'login' | 'password' | 'ready'
 export type Right =
   | 'talk_anywhere' | 'break_in' | 'force_clear' | 'monitor' | 'patch' | 'admit_call' | 'dial_out' | 'replay_all' | 'export'
   | 'admin_objects' | 'admin_users' | 'read_audit' | 'see_status' | 'exercise' | 'plans' | 'steer' | 'warn'
+
+/** The least time between two attempts to enter at a server that doesn't answer. */
+const RESUME_MS = 2000
 
 /** The logged-in user and their rights. The server enforces them; the page hides what it refuses. */
 export const useSession = defineStore('session', () => {
@@ -44,14 +48,20 @@ export const useSession = defineStore('session', () => {
     } catch { /* then this page stays at its own node */ }
   }
 
+  /** Enters with the browser's cookie. It tries until the server has answered, since nobody may be at the desk. */
   async function resume(): Promise<void> {
+    if (me.value) return // somebody has logged in by the form meanwhile
     try {
       const m = await get<Me>('/me')
       await fetchToken()
+      reason.value = ''
       enter(m)
     } catch (err) {
+      if (me.value) return
+      const waits = err instanceof WireError && (err.transient || err.status >= 500)
       phase.value = 'login'
-      if (err instanceof WireError && err.fault === 'cut_off') reason.value = 'unreachable'
+      reason.value = waits ? 'unreachable' : ''
+      if (waits) setTimeout(() => void resume(), grown(RESUME_MS, 0))
     }
   }
 
