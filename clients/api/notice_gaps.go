@@ -14,7 +14,7 @@ import (
 // siteAnswersWithin is how long a site with a working link may take to say that it has a notice.
 const siteAnswersWithin = 30 * time.Second
 
-// silentSites lists the sites that haven't said that they have a notice, each with the likely reason.
+// silentSites lists the sites that haven't said that they got a notice in time, each with the likely reason.
 func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteState) ([]wire.SilentSite, error) {
 	silent, err := v.SilentSites(n)
 	var list []wire.SilentSite
@@ -34,7 +34,11 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 		}
 		list = append(list, x)
 	}
-	return list, err
+	late, failed := v.LateSites(n)
+	for _, site := range late {
+		list = append(list, wire.SilentSite{SentSite: site, Reason: "expired_there"})
+	}
+	return list, cmp.Or(err, failed)
 }
 
 func (s *Server) answersAreDue(n state.Notice) bool {

@@ -20,11 +20,11 @@ type NoticeInfo struct {
 	Foreign []state.Unit `json:"foreign,omitempty"`
 }
 
-// SilentSite is a site at any depth below that was sent a notice, and hasn't said that it has it.
+// SilentSite is a site at any depth below that was sent a notice, and hasn't said that it got it in time.
 type SilentSite struct {
 	state.SentSite
 	// Reason is link_down or no_word; flash_sent or flash_read for an older release, which gets a flash message
-	// instead; or empty if it was sent only just now.
+	// instead; expired_there if it arrived after its end by that site's clock; or empty if it was sent only just now.
 	Reason string `json:"reason,omitempty"`
 }
 

@@ -64,6 +64,11 @@ func (r *Reader) missedBy(n state.Notice) (Summary, error) {
 			l.noteSite(s, unreachable(NotWarned))
 		}
 	}
+	late, err := r.v.LateSites(n)
+	r.found(err)
+	for _, s := range late {
+		l.noteSite(s.Site, unreachable(NotWarned))
+	}
 	r.found(r.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 		if !x.Reached() && x.Confirmed.At == 0 && (due || x.Unreachable != "") {
 			l.noteOther(x.Unit, x.Name, NotWarned)

@@ -33,6 +33,18 @@ func TestASilentSiteIsNamedTwoLevelsUp(t *testing.T) {
 	silent()
 }
 
+func TestASiteWhoseClockIsPastAWarningsEndIsNamedAbove(t *testing.T) {
+	all := warningTree(t)
+	province, county := all[0], all[2]
+	county.at += (24 * time.Hour).Milliseconds()
+	id := province.warn(rainstorm(warning.Alert, "a", 0))
+	spreadEvidence(all...)
+	got := must[[]state.SentSite](t)(province.view().LateSites(province.notice(id)))
+	if want := []state.SentSite{{Site: 3, Name: "站3"}}; !slices.Equal(got, want) {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+}
+
 func TestASiteIsNamedWhileOnlyItsCountsHaveArrived(t *testing.T) {
 	all := warningTree(t)
 	city, county := all[1], all[2]

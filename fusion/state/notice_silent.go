@@ -19,6 +19,21 @@ func (v *View) SilentSites(n Notice) ([]SentSite, error) {
 	return kv.Ask(v.r, func(r kv.Source) []SentSite { return silentSites(r, n) })
 }
 
+// LateSites lists the sites below that got a warning after its end by their own clocks, and so told nobody.
+func (v *View) LateSites(n Notice) (late []SentSite, err error) {
+	if !n.Kind.Warns() || n.Warning.End().IsZero() {
+		return nil, nil
+	}
+	self, err1 := v.Site()
+	sites, err2 := v.NoticeSites(n.ID)
+	for _, s := range sites {
+		if s.Site != self.Number && s.Sent == 0 && int64(s.Came) >= n.Warning.End().UnixMilli() {
+			late = append(late, SentSite{Site: s.Site, Name: s.Name})
+		}
+	}
+	return late, cmp.Or(err1, err2)
+}
+
 // UnlistedSites lists the sites below that count unreached people, and whose list of names hasn't arrived.
 func (v *View) UnlistedSites(id fusion.ID) (unlisted []SiteTally, err error) {
 	sites, err := v.NoticeSites(id)

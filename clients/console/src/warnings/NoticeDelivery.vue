@@ -26,8 +26,9 @@ const rank = (r: Recipient) => (r.site === session.site?.number ? 0 : 3) + (sett
 const people = computed(() => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b)))
 const silent = computed(() => info.value?.silent ?? [])
 const outlets = computed(() => info.value?.outlets ?? [])
+const inTime = (site: number) => site !== session.site?.number && !silent.value.some((s) => s.site === site)
 const sites = computed(() => [
-  ...(info.value?.sites ?? []).filter((s) => s.site !== session.site?.number).map(() => 'delivered' as const),
+  ...(info.value?.sites ?? []).filter((s) => inTime(s.site)).map(() => 'delivered' as const),
   ...silent.value.map(stateOfSite),
 ])
 const unreachedSites = computed(() => silent.value.filter((s) => s.reason).map(unreachedSite))

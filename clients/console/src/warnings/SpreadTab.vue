@@ -23,7 +23,7 @@ const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.n
         </tr>
       </thead>
       <tbody>
-        <tr v-for="s in info?.silent" :key="s.site">
+        <tr v-for="s in info?.silent" :key="`silent-${s.site}`">
           <td>{{ s.name }}</td>
           <td colspan="4"><DeliveryMark :state="stateOfSite(s)" :reason="s.reason && word('unreached', s.reason)" /></td>
         </tr>
