@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,16 +32,24 @@ const unit = fusion.Number(10811)
 
 // memory is a store that can be full or fail.
 type memory struct {
+	mu  sync.Mutex
 	mem *kv.Memory
 	err error
 }
 
-func (m *memory) View(f func(kv.Reader) error) error { return f(m.mem) }
+func (m *memory) View(f func(kv.Reader) error) error {
+	m.mu.Lock()
+	mem := m.mem.Clone() // a Scan marks the Memory, so two readers can't share one
+	m.mu.Unlock()
+	return f(mem)
+}
 
 func (m *memory) Update(f func(kv.Tx) error) error {
 	if m.err != nil {
 		return m.err
 	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	next := m.mem.Clone()
 	if err := f(next); err != nil {
 		return err
