@@ -14,7 +14,8 @@ func (s *Server) table() []route {
 	v1 := "/api/v1"
 	routes := append(slices.Concat(s.plain(), s.recorded(), s.betweenSites(), s.cameras(), s.conferences(),
 		s.recordings(), s.fetching(), s.players(), s.notices(), s.videos(), s.people(), s.importing(),
-		s.situationRoutes(), s.incidents(), s.reports(), s.phones(), s.plans(), s.exercises(), s.deliveries()), []route{
+		s.situationRoutes(), s.incidents(), s.reports(), s.phones(), s.plans(), s.exercises(), s.deliveries(),
+		s.positions()), []route{
 		{method: "POST", path: v1 + "/login", limit: 4 << 10, serve: s.login},
 		{method: "POST", path: v1 + "/logout", guard: loggedIn, limit: 1 << 10, serve: s.logout},
 		{method: "GET", path: v1 + "/me", guard: loggedIn, serve: answer(s.whoAmI)},
@@ -49,15 +50,6 @@ func (s *Server) table() []route {
 		{method: "DELETE", path: v1 + "/extensions/{n}", guard: settled, right: identity.AdminObjects, serve: s.deleteNumbered(command.ExtensionDelete)},
 		{method: "POST", path: v1 + "/import", guard: settled, limit: maxImport, timeout: importTimeout, serve: answer(s.importNow)},
 
-		{method: "GET", path: v1 + "/positions", guard: settled, serve: listOf(s, (*state.View).Positions, nil, nil)},
-		{method: "PUT", path: v1 + "/positions/{n}", guard: settled, right: identity.AdminObjects, serve: answer(s.putPosition)},
-		{method: "DELETE", path: v1 + "/positions/{n}", guard: settled, right: identity.AdminObjects, serve: s.deleteNumbered(command.PositionDelete)},
-		{method: "GET", path: v1 + "/positions/{n}/groups", guard: settled, serve: answer(s.getPositionGroups)},
-		{method: "PUT", path: v1 + "/positions/{n}/groups", guard: settled, serve: answer(s.putPositionGroups)},
-		{method: "POST", path: v1 + "/positions/{n}/take", guard: settled, right: identity.AdmitCall, serve: s.sit(true)},
-		{method: "POST", path: v1 + "/positions/{n}/leave", guard: settled, right: identity.AdmitCall, serve: s.sit(false)},
-		{method: "GET", path: v1 + "/positions/{n}/handovers", guard: settled, right: identity.ReplayAll, serve: withNumber(s.listHandovers)},
-		{method: "GET", path: v1 + "/positions/{n}/log", guard: settled, right: identity.ReplayAll, serve: withNumber(s.shiftLog)},
 		{method: "GET", path: v1 + "/patches", guard: settled, serve: listOf(s, (*state.View).Patches, (*sight).patch, nil)},
 		{method: "POST", path: v1 + "/patches", guard: settled, right: identity.Patch, serve: withBody(s.addPatch)},
 		{method: "DELETE", path: v1 + "/patches/{id}", guard: settled, right: identity.Patch, serve: s.byID(command.PatchPart)},
@@ -91,6 +83,22 @@ func (s *Server) table() []route {
 		routes = append(routes, route{method: "POST", path: v1 + "/calls/{id}/" + d.name, guard: settled, limit: 1 << 10, serve: s.actOnCall(d)})
 	}
 	return routes
+}
+
+// positions are the routes of the dispatchers' positions and their shifts.
+func (s *Server) positions() []route {
+	v1 := "/api/v1"
+	return []route{
+		{method: "GET", path: v1 + "/positions", guard: settled, serve: listOf(s, (*state.View).Positions, nil, nil)},
+		{method: "PUT", path: v1 + "/positions/{n}", guard: settled, right: identity.AdminObjects, serve: answer(s.putPosition)},
+		{method: "DELETE", path: v1 + "/positions/{n}", guard: settled, right: identity.AdminObjects, serve: s.deleteNumbered(command.PositionDelete)},
+		{method: "GET", path: v1 + "/positions/{n}/groups", guard: settled, serve: answer(s.getPositionGroups)},
+		{method: "PUT", path: v1 + "/positions/{n}/groups", guard: settled, serve: answer(s.putPositionGroups)},
+		{method: "POST", path: v1 + "/positions/{n}/take", guard: settled, right: identity.AdmitCall, serve: s.sit(true)},
+		{method: "POST", path: v1 + "/positions/{n}/leave", guard: settled, right: identity.AdmitCall, serve: s.sit(false)},
+		{method: "GET", path: v1 + "/positions/{n}/handovers", guard: settled, right: identity.ReplayAll, serve: withNumber(s.listHandovers)},
+		{method: "GET", path: v1 + "/positions/{n}/log", guard: settled, right: identity.ReplayAll, serve: withNumber(s.shiftLog)},
+	}
 }
 
 // betweenSites are the routes for what concerns other sites.
