@@ -20,7 +20,12 @@ const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.n
 const unreachable: Filter = { state: 'unreachable' }
 const { page } = useRecipients(props.notice.id, () => unreachable, 50)
 
-const tally = computed(() => warnings.tallyOf(props.notice.id))
+/** Events can lag behind the answer. The sites must not show green alone while their people are left out. */
+const tally = computed(() => {
+  const [heard, read] = [warnings.tallyOf(props.notice.id), info.value?.tally]
+  return read && read.listed > heard.listed ? read : heard
+})
+const listing = computed(() => !!info.value && !info.value.listed && !info.value.cause && !info.value.watched)
 /** Our own people come first, and among them those who must confirm. */
 const rank = (r: Recipient) => (r.site === session.site?.number ? 0 : 3) + (settled(r) ? 2 : r.must_confirm ? 0 : 1)
 const people = computed(() => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b)))
@@ -48,6 +53,7 @@ const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key &
 <template>
   <div class="parts" data-testid="notice-delivery">
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
+    <p v-if="listing" class="warn" data-delivery-worst="waiting">{{ $t('warnings.listing') }}</p>
     <section v-if="sites.length" data-testid="delivery-sites">
       <h3>{{ $t('warnings.part.sites') }}</h3>
       <DeliverySummary :tally="tallyOf(sites)" :unreached="unreachedSites" />
