@@ -17,6 +17,7 @@ import type { Handover, List, Me, Message, Position, RollCall } from '../wire/ty
 import { get, post } from '../wire/http'
 import { useDuty } from '../duty/store'
 import { notSigned } from '../messages/signing'
+import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
 import { failures, loadSigning, notes, toSign, unsignedOf } from './open'
 
@@ -91,6 +92,7 @@ async function confirm() {
       >
         {{ record.nameOf(a.unit) }} · {{ stamp(a.raised) }} · {{ $t(`alerts.state.${a.state}`) }} {{ record.personOf(a.acked_by) }} {{ a.text }}
       </HandoverPart>
+      <HandoverNotices />
       <HandoverPart
         v-slot="{ row: r }" icon="siren" level="bad" :title="$t('handover.orders', { n: orders.length })" :rows="orders" :none="$t('handover.no_orders')"
         data-testid="handover-orders"

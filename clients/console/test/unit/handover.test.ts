@@ -4,7 +4,9 @@ import { nextTick } from 'vue'
 import HandoverSheet from '../../src/positions/HandoverSheet.vue'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
-import type { Me, RollCall } from '../../src/wire/types'
+import { useWarnings } from '../../src/warnings/store'
+import type { NoticeInfo } from '../../src/warnings/types'
+import type { Me, Message, RollCall } from '../../src/wire/types'
 import { at, show } from './page'
 
 it('shows the running evacuation and the missing people at a hand-over', async () => {
@@ -21,6 +23,27 @@ it('shows the running evacuation and the missing people at a hand-over', async (
   expect(at('handover-orders').textContent).toContain('1 人未确认：10102')
   expect(at('handover-orders').textContent).not.toContain('旧令')
   await vi.waitFor(() => expect(document.querySelector('.warn')?.textContent ?? '').not.toContain('正在核对')) // everything is loaded
+  hide()
+  vi.unstubAllGlobals()
+})
+
+it.each(['take', 'note'])('lists open warnings, call lists and unread texts from outside (%s)', async (doing) => {
+  setActivePinia(createPinia())
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response('{"items":[]}')))
+  useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
+  const tally = { listed: 9, sent: 0, delivered: 0, confirmed: 0, to_call: 4, unreachable: 9 }
+  const take = (more: object) => useWarnings().take({ colour: 'red', at: 1, audience: {}, tally, ...more } as NoticeInfo)
+  take({ id: 'w', kind: 'alert', title: '暴雨红色预警' })
+  take({ id: 'x', kind: 'alert', title: '旧预警', cause: 'cancelled' })
+  take({ id: 'c', kind: 'call_list', title: '水库泄洪' })
+  const text = { id: 'm', at: 1, to: [], text: '救命 车被冲走', precedence: 'immediate', outside: {} }
+  useRecord().messages.set('m', text as unknown as Message)
+  const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing })
+  await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
+  expect(at('handover-warnings').textContent).toMatch(/暴雨红色预警.*无法送达 9/s)
+  expect(at('handover-warnings').children.length).toBe(1)
+  expect(at('handover-call_lists').textContent).toMatch(/水库泄洪.*待叫应 4/s)
+  expect(at('handover-outside').textContent).toContain('陌生号码：救命 车被冲走')
   hide()
   vi.unstubAllGlobals()
 })

@@ -1,0 +1,39 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
+import { useOutside } from '../messages/outside'
+import { stamp } from '../ui/time'
+import NoticeBadge from '../warnings/NoticeBadge.vue'
+import { useWarnings } from '../warnings/store'
+import HandoverPart from './HandoverPart.vue'
+
+/** The hand-over's unread texts from outside, open warnings and open call lists. */
+const [outside, warnings] = [useOutside(), useWarnings()]
+const parts = computed(() => {
+  const open = warnings.open.filter((n) => n.kind !== 'expiry')
+  return [
+    { name: 'warnings', rows: open.filter((n) => n.kind !== 'call_list') },
+    { name: 'call_lists', rows: open.filter((n) => n.kind === 'call_list') },
+  ].filter((part) => part.rows.length)
+})
+</script>
+
+<template>
+  <HandoverPart
+    v-if="outside.unread.length" v-slot="{ row: m }" icon="siren" level="bad" :rows="outside.unread" none=""
+    :title="$t('duty.unread_texts', { n: outside.unread.length })" data-testid="handover-outside"
+  >
+    {{ stamp(m.at) }} · {{ outside.senderOf(m) }}：{{ m.text }}
+  </HandoverPart>
+  <p v-if="warnings.failed" class="bad" role="alert">{{ $t('warnings.failed') }} {{ warnings.failed }}</p>
+  <HandoverPart
+    v-for="{ name, rows } in parts" :key="name" v-slot="{ row: n }" icon="warn" level="bad" :rows="rows" none=""
+    :title="$t(`duty.open_${name}`, { n: rows.length })" :data-testid="`handover-${name}`"
+  >
+    <NoticeBadge :of="n" /> {{ n.title }} · {{ stamp(n.at) }}
+    <template v-if="warnings.tallyOf(n.id).to_call">
+      · {{ $t('warnings.board.to_call', { n: warnings.tallyOf(n.id).to_call }) }}
+    </template>
+    <DeliveryMark v-if="warnings.unreachedOf(n)" state="unreachable" :count="warnings.unreachedOf(n)" />
+  </HandoverPart>
+</template>
