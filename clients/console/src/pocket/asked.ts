@@ -14,6 +14,8 @@ import { lists as listsOf, urgent } from './urgent'
 
 const KEPT = 'guantong.seen'
 const MOST = 200
+/** A press so soon after an order has appeared was meant for something else. */
+const REACTION_MS = 700
 
 /** What this phone's user has still to confirm. A confirmation counts at once, and reaches the server by the outbox. */
 export const useAsked = defineStore('asked', () => {
@@ -58,6 +60,20 @@ export const useAsked = defineStore('asked', () => {
     done.add(u.id)
     localStorage.setItem(KEPT, JSON.stringify([...done].slice(-MOST)))
   }
+
+  // The server takes a press only from people who heard the signal. For an order that came late, the page signs.
+  let shownAt = 0
+  watch(() => list.value[0]?.id, () => { shownAt = Date.now() }, { immediate: true })
+  let answered: Urgent | undefined
+  let seen = false
+  watch(() => floor.view.state, (state, before) => {
+    if (before === 'idle') seen = document.visibilityState === 'visible' && Date.now() - shownAt >= REACTION_MS
+    if (state === 'granted' && seen && !floor.emergencyTalks.size) answered = spokenTo.value
+    if (state !== 'idle') return
+    const u = open.value.find((x) => x.id === answered?.id)
+    answered = undefined
+    if (u) void confirm(u).catch(() => undefined) // after a failure the screen stays, with its button
+  })
 
   const notices = computed(() => standing(feed.notices.values()))
   /** The warnings that are in force. They can be read again after they were confirmed. */
