@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
 import { clock } from '../ui/time'
 import type { RollCall, RollEntry } from '../wire/types'
+import { absence } from './absence'
 import { confirmed, how, missing } from './orders'
 
 /** Lists who has confirmed an order, when and how, and who hasn't. */
@@ -26,7 +27,7 @@ onMounted(() => { if (props.order.end && props.order.message && never.value.leng
     <li v-for="e in never" :key="`${e.unit}${e.net}${e.name}`" data-testid="entry-missing">
       <b class="bad">✖ {{ name(e) }}</b> <span v-if="later(e)" class="warn">{{ $t('order.later', { at: clock(later(e)!) }) }}</span>
       <span v-else class="bad">{{ $t('order.never') }}</span>
-      <small v-if="e.absent" class="dim"> · {{ $t('order.absent') }}</small>
+      <small v-if="absence(order, e)" class="dim"> · {{ absence(order, e) }}</small>
     </li>
     <li v-for="e in confirmed(order)" :key="`${e.unit}${e.net}${e.name}`" data-testid="entry-confirmed">
       <b class="good">✓ {{ name(e) }}</b> {{ clock(e.at ?? 0) }} <small class="dim">{{ said(e) }}</small>

@@ -14,6 +14,7 @@ import { attempt } from '../ui/fault'
 import { now, span, stamp } from '../ui/time'
 import { post } from '../wire/http'
 import type { RollCall, RollEntry } from '../wire/types'
+import { absence } from './absence'
 import OrderEntries from './OrderEntries.vue'
 import FileButton from '../duty/FileButton.vue'
 import { confirmed, groupsOf, late, missing, reached } from './orders'
@@ -38,8 +39,6 @@ const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
 const overdue = computed(() => late(props.order))
 const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const nameOf = (e: RollEntry) => e.name || record.nameOf(e.unit)
-/** For people across a link, absent only means that the signal isn't known to have reached them. */
-const absence = (e: RollEntry) => (props.order.site && !e.offline ? reachWords.value.order.unheard : t('order.absent'))
 const spoken = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
 /** Ends the order for everybody. Nobody is searched for any more. */
 async function end() {
@@ -77,7 +76,7 @@ async function end() {
     </b>
     <ul v-if="sought.length" :class="{ rows: overdue }">
       <li v-for="e in sought" :key="`${e.unit}${e.net}${e.name}`" :class="overdue ? 'row' : 'chip warn'" data-testid="order-missing">
-        <span class="grow ellipsis">{{ nameOf(e) }} <small v-if="e.absent" class="dim">{{ absence(e) }}</small></span>
+        <span class="grow ellipsis">{{ nameOf(e) }} <small v-if="e.absent" class="dim">{{ absence(order, e) }}</small></span>
         <template v-if="overdue">
           <CallButton v-if="e.unit && e.unit !== session.unit" :unit="e.unit" small>{{ $t('order.call') }}</CallButton>
           <button v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached" @click="spoken(e)">

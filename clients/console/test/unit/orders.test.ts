@@ -1,12 +1,13 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { describe, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
+import OrderEntries from '../../src/groups/OrderEntries.vue'
 import OrderHistory from '../../src/groups/OrderHistory.vue'
 import OrderList from '../../src/groups/OrderList.vue'
 import { confirmed, how, openOrders, wanted } from '../../src/groups/orders'
 import { useSession } from '../../src/session/store'
 import { question } from '../../src/ui/ask'
-import type { Me, RollCall, RollEntry } from '../../src/wire/types'
+import type { Me, RollCall, RollEntry, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
 const order = (id: string, start: number, called: RollEntry[], end = 0): RollCall =>
@@ -37,6 +38,17 @@ describe('orders to evacuate', () => {
     await vi.waitFor(() => expect(asked).toEqual(['/api/v1/roll-calls/a/stop']))
     hide()
     vi.unstubAllGlobals()
+  })
+  it("doesn't call another site's member offline", () => {
+    setActivePinia(createPinia())
+    useSession().site = { number: 1, name: '松阳县' } as SiteInfo
+    const called = [10102, 20101].map((unit): RollEntry => ({ unit, state: 'waiting', absent: true }))
+    for (const [list, row] of [[OrderList, 'order-missing'], [OrderEntries, 'entry-missing']] as const) {
+      const hide = show(list, { order: order('a', 1, called) })
+      const rows = [...document.querySelectorAll(`[data-testid="${row}"]`)]
+      expect(rows.map((e) => e.textContent?.includes('下令时未在线'))).toEqual([true, false])
+      hide()
+    }
   })
   it('records who confirmed, when and how, and who never did', async () => {
     setActivePinia(createPinia())
