@@ -5,6 +5,7 @@ import { computed, ref, toRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFloor } from '../floor/store'
 import CallButton from '../people/CallButton.vue'
+import { usePeople } from '../people/store'
 import { usePlot } from '../plot/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -28,6 +29,7 @@ const { t } = useI18n()
 const record = useRecord()
 const session = useSession()
 const floor = useFloor()
+const people = usePeople()
 const plot = usePlot()
 const sites = useSites()
 const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 1 : 0))
@@ -53,6 +55,9 @@ function taker(a: Alert): string {
 /** An alert that waited this long on its way may have an old place. */
 const LATE_MS = 60e3
 const late = (a: Alert): boolean => (a.came ?? 0) - (a.pressed ?? a.raised) > LATE_MS
+/** Another site's alert doesn't say whether it comes from a phone's page, which takes no calls. */
+const mayNotRing = ({ unit }: Alert): boolean =>
+  !!unit && !!session.site && Math.floor(unit / 10000) !== session.site.number && !people.rings(unit)
 function show(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
 const join = (a: Alert) => floor.select(String(a.group), true, true)
 /** "Take" was here a moment ago. The dialog keeps a double click from closing the alert. */
@@ -88,7 +93,8 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
           <span v-if="way(a)" :data-testid="`alert-${a.id}-way`"> · {{ way(a) }}</span>
         </span>
         <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>
-        <CallButton v-if="a.unit && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)">
+        <small v-if="mayNotRing(a)" class="advice">{{ $t('people.elsewhere') }}</small>
+        <CallButton v-else-if="a.unit && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)">
           {{ $t('calls.private') }}
         </CallButton>
         <FileButton :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
@@ -109,6 +115,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
 .raised { background: var(--alarm); color: var(--alarm-ink); border-color: var(--alarm-dim); font-size: 1.1rem; }
 .acknowledged { background: var(--wait-bg); border-color: var(--wait); }
 .raised .num { color: var(--alarm-dim); } .icon { font-size: 1.4rem; } .who { font-size: 1.2rem; } .acked { color: var(--wait); }
+.advice { flex: none; max-width: 11em; line-height: 1.15; }
 .raised .dim { color: var(--alarm-dim); }
 .raised button:not(.primary):not(.place), .raised :deep(.file), .raised :deep(.call button) { color: var(--text); }
 .place { background: none; border: 0; padding: 0; min-height: 0; text-decoration: underline; text-underline-offset: .2em; }

@@ -6,6 +6,7 @@ export const zh = {
   in_force: '当前有真实预警生效：{what}。演练期间，未参加演练的网关不转发本站的话音和消息。请确认仍要演练。', start_anyway: '仍要开始演练',
   order_marked: '演练进行中：这道命令会标为“演练”，也不经未参加演练的网关发出。如是真实险情，请先结束演练。',
   declare: '是真实险情', declare_ask: '{who} 的告警是真实险情？它将去掉“演练”标记并重新鸣响。',
+  declare_elsewhere: '可能是真实险情，请电话联系其所在站点核实',
   by_hand: { warning: '人工发布的预警', call_list: '人工发起的叫应', order: '人工下达的命令', roll_call: '点名', incident: '警情', alert: '人员发出的告警' },
   refusals: { alert_scripted: '这是演练脚本中的导调事件，不是真实险情', alert_over: '这条告警已经解除', alert_elsewhere: '请由告警所在的站点核实' },
 }
@@ -23,6 +24,7 @@ export const en = {
   order_marked: 'An exercise goes on: this order is marked as part of it, and leaves only by gateways that take part. '
     + 'If the danger is real, end the exercise first.',
   declare: 'It is real', declare_ask: 'Is the alert of {who} real? It loses the exercise’s mark and sounds again.',
+  declare_elsewhere: 'It may be real: call its site to check',
   by_hand: {
     warning: 'warning, by hand', call_list: 'call list, by hand', order: 'order, by hand', roll_call: 'roll-call',
     incident: 'incident', alert: 'a person’s alert',

@@ -5,6 +5,7 @@ export const zh = {
   no_out: '您没有拨打外线的权限', export: '导出通讯录',
   online: '在线', last: '最后在线 {t}', heard: '最后听到 {t}', never: '从未上线', in_book: '仅在通讯录', give_number: '分配号码', count: '{n} / {all} 人在线', others: '未在线 {n} 人',
   mobile_only: '手机网页不能单呼 请拨打手机', mobile_unknown: '手机网页不能单呼 没有手机号',
+  elsewhere: '其他站点人员，请在组内呼叫或致电其站点',
   via: {
     console: '调度台', mobile: '手机', phone: '电话', radio: '电台', beidou: '北斗', satellite: '卫星电话',
     terminal: '野外终端', outside: '外线', site: '其他站点',
@@ -28,6 +29,7 @@ export const en = {
   online: 'Online', last: 'Last online {t}', heard: 'Last heard {t}', never: 'Never online', in_book: 'In the address book only', give_number: 'Give a number',
   count: '{n} / {all} online', others: '{n} offline',
   mobile_only: 'On a phone’s page: call the mobile', mobile_unknown: 'On a phone’s page; no mobile number',
+  elsewhere: 'At another site: talk in the group, or call that site',
   via: {
     console: 'console', phone: 'telephone', radio: 'radio', beidou: 'Beidou', satellite: 'satellite phone', terminal: 'field terminal', outside: 'outside',
     site: 'another site', mobile: 'phone’s page',

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -11,6 +12,8 @@ import type { Alert } from '../wire/types'
 const props = defineProps<{ alert: Alert }>()
 const { t } = useI18n()
 const [record, session] = [useRecord(), useSession()]
+/** Only the site where an alert was raised can take the mark off. */
+const elsewhere = computed(() => Math.floor(props.alert.unit / 10000) !== session.site?.number)
 async function declare() {
   const question = t('exercise.declare_ask', { who: record.nameOf(props.alert.unit) })
   if (await ask(question, t('exercise.declare'), true)) await attempt(() => post(`/alerts/${props.alert.id}/real`))
@@ -18,7 +21,10 @@ async function declare() {
 </script>
 
 <template>
-  <button v-if="alert.exercise && session.has('exercise')" :data-testid="`alert-${alert.id}-real`" @click="declare">
-    {{ $t('exercise.declare') }}
-  </button>
+  <template v-if="alert.exercise && session.has('exercise')">
+    <small v-if="elsewhere">{{ $t('exercise.declare_elsewhere') }}</small>
+    <button v-else :data-testid="`alert-${alert.id}-real`" @click="declare">{{ $t('exercise.declare') }}</button>
+  </template>
 </template>
+
+<style scoped>small { flex: none; max-width: 11em; line-height: 1.15; }</style>

@@ -8,7 +8,7 @@ import EmergencyButton from '../../src/floor/EmergencyButton.vue'
 import { i18n } from '../../src/i18n'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
-import type { Alert, Me } from '../../src/wire/types'
+import type { Alert, Me, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
 describe('an alert passed to other sites', () => {
@@ -43,6 +43,16 @@ describe('an alert at the desk', () => {
   })
   afterEach(() => { hide(); vi.unstubAllGlobals() })
 
+  it("offers advice instead of buttons that may not work for another site's alert", async () => {
+    useSession().me!.rights.push('exercise')
+    useSession().site = { number: 1, name: '松阳县' } as SiteInfo
+    useRecord().alerts.set('a', { ...raised, exercise: '防汛' })
+    useRecord().alerts.set('b', { ...raised, id: 'b', unit: 20101, exercise: '防汛' })
+    await vi.waitFor(() => expect(at('alert-b').textContent).toContain('请电话联系其所在站点核实'))
+    expect(at('alert-b').textContent).toContain('请在组内呼叫或致电其站点')
+    expect([at('alert-b-real'), at('reach-20101')]).toEqual([null, null])
+    expect([at('alert-a-real').textContent, at('reach-10002').textContent?.trim()]).toEqual(['是真实险情', '单呼'])
+  })
   it('isn\'t closed by a double click on "take"', async () => {
     at('alert-a-ack').click()
     useRecord().alerts.set('a', { ...raised, state: 'acknowledged' })
