@@ -12,6 +12,7 @@ import { all, get, query } from '../wire/http'
 import type { Event, ID, List } from '../wire/types'
 import { deliveryOf } from './delivery'
 import { shortCode } from './division'
+import { useForeign } from './foreign'
 import type { Form } from './form'
 import { useGaps } from './gaps'
 import { warns } from './notice'
@@ -50,11 +51,13 @@ export const useWarnings = defineStore('warnings', () => {
   watch(overdue, (now, before) => { if (now && !before && writes.value) toast(i18n.global.t('warnings.board.late'), 'error') })
 
   const gaps = useGaps(() => open.value.length > 0)
+  const foreign = useForeign(() => open.value)
   const silentOf = (id: ID) => gaps.value.get(id)?.silent?.filter((s) => s.reason) ?? []
   /** Counts the people, sites and outlets that an open notice doesn't reach. An expiry is worth no telephone call. */
   function unreachedOf({ id, kind, cause }: Notice): number {
     if (cause || kind === 'expiry') return 0
-    return (deliveryOf(tallyOf(id)).unreachable ?? 0) + silentOf(id).length + (gaps.value.get(id)?.outlets?.length ?? 0)
+    const people = (deliveryOf(tallyOf(id)).unreachable ?? 0) + (foreign.get(id) ?? 0)
+    return people + silentOf(id).length + (gaps.value.get(id)?.outlets?.length ?? 0)
   }
   const unreachedIn = (lists: boolean) => computed(() =>
     open.value.filter((n) => (n.kind === 'call_list') === lists).reduce((sum, n) => sum + unreachedOf(n), 0))
