@@ -16,7 +16,7 @@ func (e *exporter) exportOrders(set ExportSet) error {
 	rows := [][]string{{"下达时间（北京时间）", "命令", "下达人", "通话组", "姓名", "结果", "确认方式", "确认时间（北京时间）", "备注"}}
 	for _, r := range slices.Backward(set.RollCalls) { // in the order in which they were given
 		if r.Order != "" {
-			rows = append(rows, set.Names.orderRows(r, set.Receipts)...)
+			rows = append(rows, set.Names.orderRows(r, set.Receipts, set.Site.Number)...)
 		}
 	}
 	if len(rows) == 1 {
@@ -25,7 +25,7 @@ func (e *exporter) exportOrders(set ExportSet) error {
 	return e.add("撤离令.csv", time.UnixMilli(int64(set.At)), true, func(w io.Writer) error { return writeTable(w, rows) })
 }
 
-func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt) (rows [][]string) {
+func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, here fusion.Site) (rows [][]string) {
 	at := func(t state.Millis) string { return time.UnixMilli(int64(t)).In(s.Zone).Format(time.DateTime) }
 	var groups []string
 	for _, g := range r.To() {
@@ -37,8 +37,8 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt) (rows [][]
 			name = s.Name(e.Unit)
 		}
 		var notes []string
-		if e.Absent {
-			notes = append(notes, "下令时未在线")
+		if note := absence(r, e, here); note != "" {
+			notes = append(notes, note)
 		}
 		if e.State == state.RollAnswered {
 			result, how, when = "已确认", s.means(e.How), at(e.At)
@@ -48,6 +48,17 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt) (rows [][]
 		rows = append(rows, []string{at(r.Start), r.Order, s.Person(r.By), strings.Join(groups, "、"), name, result, how, when, strings.Join(notes, "，")})
 	}
 	return rows
+}
+
+// absence says why a person may not have heard an order. Only their own site knows whether they were connected.
+func absence(r state.RollCall, e state.RollEntry, here fusion.Site) string {
+	switch {
+	case !e.Absent || here != 0 && e.Unit.Site() != here:
+		return ""
+	case r.Site != 0 && !e.Offline:
+		return "未听到撤离信号"
+	}
+	return "下令时未在线"
 }
 
 // signedAt returns when a unit signed for an order's message, which is possible even after the list was

@@ -52,3 +52,20 @@ func TestAnExportNamesEverybodyWhoWasOrderedToEvacuate(t *testing.T) {
 		t.Error("there is a table of orders, though none was given")
 	}
 }
+
+func TestExportCallsNobodyOfflineOnAGuess(t *testing.T) {
+	for _, c := range []struct {
+		givenBy fusion.Site
+		entry   state.RollEntry
+		want    string
+	}{
+		{0, state.RollEntry{Unit: 10102, Absent: true}, "下令时未在线"},
+		{0, state.RollEntry{Unit: 20101, Absent: true}, ""},
+		{2, state.RollEntry{Unit: 10102, Absent: true}, "未听到撤离信号"},
+		{2, state.RollEntry{Unit: 10102, Absent: true, Offline: true}, "下令时未在线"},
+	} {
+		if got := absence(state.RollCall{Site: c.givenBy}, c.entry, 1); got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
