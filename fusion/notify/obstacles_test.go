@@ -77,6 +77,36 @@ func TestATextWithoutAReportIsSentAndOneThatFailsIsUnreachable(t *testing.T) {
 	})
 }
 
+func TestARefusedTextLeavesAfterTheGatewayIsRepairedAndTriesAreLimited(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const patient, refused, switchedOff fusion.Number = 10001, 10002, 10003
+		s := county(t)
+		for _, unit := range []fusion.Number{patient, refused, switchedOff} {
+			s.person(state.Contact{Unit: unit})
+		}
+		s.text = func(_ string, x notify.Text) error {
+			if x.To == mobile(switchedOff) {
+				time.AfterFunc(time.Second, func() { x.Delivered(false) })
+			} else if x.To == mobile(refused) || time.Since(s.began) < 3*time.Minute {
+				return errors.New("余额不足")
+			}
+			return nil
+		}
+		s.start("a", "sms")
+		id := s.warn(warning.Blue)
+		s.until(5 * time.Minute)
+		if r := s.recipient(id, patient); r.Unreachable != "" || r.Sent.At == 0 {
+			t.Errorf("after the repair: %+v", r)
+		}
+		s.until(4 * time.Hour)
+		for unit, want := range map[fusion.Number]int{patient: 7, refused: 20, switchedOff: 5} {
+			if r := s.recipient(id, unit); r.Texts != want {
+				t.Errorf("want %d tries: %+v", want, r)
+			}
+		}
+	})
+}
+
 func TestAnOutletThatRefusesLaterHasFailed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := county(t)

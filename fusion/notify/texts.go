@@ -11,7 +11,10 @@ import (
 )
 
 const (
-	maxTexts    = 5                // tries for one person
+	quickTexts  = 5                // tries for one person in the first minute
+	maxTexts    = 20               // tries in all, over three hours
+	slowestText = 15 * time.Minute // the longest pause between them
+	undelivered = "the network couldn't deliver the text"
 	textAgain   = 5 * time.Second  // the pause after a failure, times the number of tries
 	textWithin  = 10 * time.Minute // a Beidou card may send only once in some minutes
 	longestRest = 10 * time.Second
@@ -31,14 +34,23 @@ func (s *Sender) textDue(p *person) (time.Time, bool) {
 	case p.StandIn.Open && !last.StandIn && !last.UnderWay():
 		return p.listed, true
 	case p.Reached() && !p.StandIn.Open || p.Settled() || p.Texts >= maxTexts:
+	case p.Texts >= quickTexts && last.Detail == undelivered: // the gateway works, and charges for each try
 	case last.ID.IsZero() && p.Sent.Means == state.ByPage:
 		return p.listed.Add(s.cfg.PageWait), true
 	case last.ID.IsZero():
 		return p.listed, true
 	case last.Outcome == state.AttemptFailed || last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
-		return last.ended.Add(textAgain * time.Duration(max(p.Texts, 1))), true
+		return last.ended.Add(textPause(p.Texts)), true
 	}
 	return time.Time{}, false
+}
+
+// textPause returns the pause after so many tries. The slow ones outlast a gateway's fault, such as an empty account.
+func textPause(tries int) time.Duration {
+	if tries < quickTexts {
+		return textAgain * time.Duration(max(tries, 1))
+	}
+	return min(time.Minute<<(tries-quickTexts), slowestText)
 }
 
 // plannedText is a text that this node is about to claim.
@@ -176,7 +188,7 @@ func (s *Sender) sendText(ctx context.Context, a *attempt, t plannedText) {
 	f := state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByText, Via: a.via}
 	t.Delivered = func(ok bool) {
 		if !ok {
-			f.What, f.Attempt, f.Outcome, f.Note = state.FoundEnded, a.id, state.AttemptFailed, "the network couldn't deliver the text"
+			f.What, f.Attempt, f.Outcome, f.Note = state.FoundEnded, a.id, state.AttemptFailed, undelivered
 			f.Reason = s.reason("undeliverable")
 		}
 		s.later(ctx, f)
