@@ -28,7 +28,7 @@ func (c *change) endPlayed(x Exercise) {
 		}
 	}
 	c.target = target
-	c.liftPlayed(x)
+	lifted := c.liftPlayed(x)
 	for _, k := range kv.Keys(c, tRollCall.Key(), 0) {
 		if r, _ := kv.Get[RollCall](c, k); r.Order != "" && r.End == 0 && r.Exercise == x.Name && c.Roomy() {
 			old := r
@@ -36,6 +36,9 @@ func (c *change) endPlayed(x Exercise) {
 			c.saveRollCall(r)
 			c.shareOrder(old, r)
 		}
+	}
+	for _, l := range lifted { // last, since long lists may use up the command's room
+		c.nameUntold(l)
 	}
 }
 

@@ -3,13 +3,14 @@ package state
 import (
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // liftPlayed cancels an exercise's warnings at the other sites that have them. An ordinary cancellation waits for a
 // cut link, may overtake its warning, and is understood by every release.
-func (c *change) liftPlayed(x Exercise) {
+func (c *change) liftPlayed(x Exercise) (lifted []lifting) {
 	var played []Notice
 	kv.Scan(c, tNoticeTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
 		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
@@ -21,9 +22,10 @@ func (c *change) liftPlayed(x Exercise) {
 	})
 	for _, n := range played {
 		if c.Roomy() && !kv.Has(c, noticeKey(n.ID.Derive(liftedWithExercise))) {
-			c.lift(n)
+			lifted = append(lifted, c.lift(n))
 		}
 	}
+	return lifted
 }
 
 const liftedWithExercise = "exercise over"
@@ -35,7 +37,7 @@ func (n Notice) inForceElsewhere() bool {
 }
 
 // lift sends the cancellation of a warning to other sites. Nobody here gets it: the exercise's gateways are closed.
-func (c *change) lift(old Notice) {
+func (c *change) lift(old Notice) lifting {
 	w := warning.Warning{ID: OwnWarningID(c.self().Number, old.ID.Derive(liftedWithExercise)), Kind: warning.Cancel,
 		Status: warning.Exercise, Scope: old.Warning.Scope, Audience: old.Warning.Audience,
 		Refers: []warning.ID{old.Warning.ID}, Note: EndedWithExercise}
@@ -47,4 +49,33 @@ func (c *change) lift(old Notice) {
 	n.describe()
 	c.beginNotice(n, Notice{})
 	c.inPassing(func() error { return c.endNotice(NoticeEnding{ID: n.ID, Cause: NoticeDone}) })
+	return lifting{warning: old.ID, cancellation: n.ID}
+}
+
+// lifting is a warning that an exercise's end has cancelled.
+type lifting struct{ warning, cancellation fusion.ID }
+
+// nameUntold lists the people who got a warning by text or call as not reached by its cancellation. Otherwise the
+// cancellation would count only other sites, and look complete.
+func (c *change) nameUntold(x lifting) {
+	n, err := c.notice(x.cancellation)
+	if err != nil {
+		return
+	}
+	site := c.self().Number
+	var untold []Recipient
+	kv.Each(c, listKey(x.warning, "r").Site(site), nil, false, func(_ kv.Key, r Recipient) bool {
+		if r.Sent.At != 0 && (r.Sent.Means != ByPage || r.Texts+r.Calls > 0) {
+			untold = append(untold, Recipient{Site: site, Unit: r.Unit, Name: r.Name, Duty: r.Duty,
+				Division: r.Division, Why: GotEarlier, Listed: c.at(), Unreachable: GatewaysShut})
+		}
+		return len(untold) < MaxListed
+	})
+	l := c.openList(n)
+	for _, r := range untold {
+		if c.Roomy() {
+			l.put(Recipient{}, r)
+		}
+	}
+	l.close()
 }

@@ -38,6 +38,27 @@ func TestEndOfAnExerciseEndsItsWarningAtAllSitesBelowButNoRealOne(t *testing.T) 
 	}
 }
 
+func TestAnExercisesCancellationNamesThePeopleWhoGotTheWarningByText(t *testing.T) {
+	const texted, atPage, missed = fusion.FirstInBook, fusion.FirstInBook + 1, fusion.FirstInBook + 2
+	all := warningTree(t)
+	top := all[0]
+	exercise, played := top.playWarning()
+	top.do(command.NoticeList, state.NoticeListing{Notice: played, Complete: true, Recipients: []state.Recipient{
+		{Unit: texted, Name: "王建国"}, {Unit: atPage, Sent: state.Proof{Means: state.ByPage}}, {Unit: missed}}})
+	top.do(command.NoticeFind, state.Findings{Items: []state.Finding{
+		{Notice: played, Unit: texted, What: state.FoundDelivered, Means: state.ByText}}})
+	top.do(command.ExerciseEnd, state.IDKey{ID: exercise})
+	spreadEvidence(all...)
+	end := all[1].notice(played).ReplacedBy
+	people := must[[]state.Recipient](t)(top.view().RecipientChanges(end, 0, 10))
+	if len(people) != 1 || people[0].Name != "王建国" || people[0].Unreachable != state.GatewaysShut {
+		t.Errorf("%+v", people)
+	}
+	if n := must[state.Tally](t)(top.view().NoticeTally(end)); n.Listed != 1 || n.Unreachable != 1 || n.Sent != 0 {
+		t.Errorf("%+v", n)
+	}
+}
+
 func TestAnExercisesWarningThatComesAfterItsEndIsNotInForce(t *testing.T) {
 	for _, reversed := range []bool{false, true} {
 		county, town := withOlderSite(t, 9)

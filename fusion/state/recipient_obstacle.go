@@ -13,14 +13,15 @@ type Obstacle string
 
 // The obstacles.
 const (
-	NoAddress   Obstacle = "no_address"   // the address book has no number
-	Offline     Obstacle = "offline"      // no page or extension is connected, and there is no mobile number
-	NoGateway   Obstacle = "no_gateway"   // there is a number, but no gateway for texts and no trunk
-	NotCalled   Obstacle = "not_called"   // only a call could reach the person, and no rule calls them
-	TextFailed  Obstacle = "text_failed"  // the gateway or the network refused the text
-	GatewayDown Obstacle = "gateway_down" // the text waits for a gateway that is cut off
-	CallFailed  Obstacle = "call_failed"  // the telephone never rang
-	NoAnswer    Obstacle = "no_answer"    // each telephone has rung, or was busy
+	NoAddress    Obstacle = "no_address"    // the address book has no number
+	Offline      Obstacle = "offline"       // no page or extension is connected, and there is no mobile number
+	NoGateway    Obstacle = "no_gateway"    // there is a number, but no gateway for texts and no trunk
+	NotCalled    Obstacle = "not_called"    // only a call could reach the person, and no rule calls them
+	TextFailed   Obstacle = "text_failed"   // the gateway or the network refused the text
+	GatewayDown  Obstacle = "gateway_down"  // the text waits for a gateway that is cut off
+	CallFailed   Obstacle = "call_failed"   // the telephone never rang
+	NoAnswer     Obstacle = "no_answer"     // each telephone has rung, or was busy
+	GatewaysShut Obstacle = "gateways_shut" // the exercise has ended, so its cancellation can't leave
 )
 
 // forSitesAbove returns the recipient in the fields that the first release with notices knew, since that release
