@@ -21,12 +21,14 @@ export const zh = {
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话', not_called: '只能电话通知，但按规则不自动呼叫',
     text_failed: '短信发送失败', gateway_down: '短信通道不通', call_failed: '电话没能呼出', no_answer: '电话无人接听或占线',
+    gateways_shut: '演练已结束，解除通知不再外发',
     link_down: '链路中断', no_word: '没有回音', expired_there: '按该站点的时钟，到达时已过期，没有通知任何人（时钟可能不准）',
     flash_sent: '可能是旧版本：已改发特急消息，还没有人读', flash_read: '旧版本：特急消息已读，但不会自动叫应',
   },
   advice: {
     no_address: '请派人上门，并补登号码', offline: '请用电台呼叫或派人上门', no_gateway: '请用自己的手机联系', not_called: '请人工打电话',
-    text_failed: '请打电话，并核对号码', gateway_down: '请打电话，或用自己的手机发短信', call_failed: '请用自己的手机联系', no_answer: '请找其身边的人或派人上门',
+    text_failed: '请打电话（可能是短信网关故障，也可能是号码有误）', gateways_shut: '请打电话告知演练已结束',
+    gateway_down: '请打电话，或用自己的手机发短信', call_failed: '请用自己的手机联系', no_answer: '请找其身边的人或派人上门',
     unlisted: '请用电话或电台向其值班室核实', foreign: '请电话通知该站点值班室',
     site: '请用电话或电台通知其值班室，并请其转告下级', outlet: '请电话通知对方值班员', radio: '请在该通话组里口头播报',
   },
@@ -121,6 +123,7 @@ export const zh = {
   outside: {
     title: '短信和北斗来信', stranger: '陌生号码', gathered: '{name}（{n} 条）', read: '已看到', unread: '{n} 条来信未查看，请逐条看完',
     in_exercise: '演练期间收到，可能是真实险情，请核实',
+    no_reply: '在这里写的消息不会发到来信人的手机上。要答复，请拨打来信中的号码。',
   },
   list: { new: '发起叫应', title: '事由', text: '要求（可不填）', start: '开始叫应' },
   gateway: {
@@ -173,14 +176,15 @@ export const en: typeof zh = {
     no_address: 'no number in the address book', offline: 'offline, and no mobile number', no_gateway: 'no SMS and no outside line',
     not_called: 'has only a telephone, and no rule calls it', text_failed: 'the text failed', gateway_down: 'texts cannot leave',
     call_failed: 'the call could not be made', no_answer: 'no answer, or busy', link_down: 'the link is down',
-    no_word: 'no word from there',
+    no_word: 'no word from there', gateways_shut: 'the exercise is over, so its cancellation is not sent out',
     expired_there: 'expired on arrival by its clock, which may be wrong: nobody there was told',
     flash_sent: 'perhaps an old release: sent as a flash message, not read yet',
     flash_read: 'old release: the flash message was read, but nobody is called',
   },
   advice: {
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody', no_gateway: 'Use your own mobile',
-    not_called: 'Call them yourself', text_failed: 'Call them, and check the number',
+    not_called: 'Call them yourself', text_failed: 'Call them: the gateway or the number may be at fault',
+    gateways_shut: 'Call them, and say that the exercise is over',
     gateway_down: 'Call them, or text from your own mobile',
     call_failed: 'Use your own mobile', no_answer: 'Call somebody nearby, or send somebody',
     unlisted: 'Ask its duty room by telephone or radio', foreign: 'Telephone the duty room of that site',
@@ -300,6 +304,7 @@ export const en: typeof zh = {
   outside: {
     title: 'Texts from outside', stranger: 'Unknown number', gathered: '{name} ({n} texts)', read: 'Seen',
     unread: '{n} texts are unread', in_exercise: 'Came during an exercise, and may be real: check it',
+    no_reply: 'A message written here does not reach the telephone that sent a text. To answer, call its number.',
   },
   list: { new: 'New call list', title: 'Subject', text: 'What to do (optional)', start: 'Start calling' },
   gateway: {

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 import { computed, nextTick, onMounted, onUnmounted, ref, watch } from 'vue'
+import { inBook } from '../record/find'
 import { useRecord } from '../record/store'
 import GapMark from '../sites/GapMark.vue'
 import { useStatus } from '../status/store'
 import { useEvent } from '../ui/element'
 import { attempt } from '../ui/fault'
-import type { Num } from '../wire/types'
+import type { Message, Num } from '../wire/types'
 import Composer from './Composer.vue'
 import MessageItem from './MessageItem.vue'
 import OutgoingItem from './OutgoingItem.vue'
@@ -20,6 +21,9 @@ const inner = ref<HTMLElement>()
 const more = ref(true)
 const shown = computed(() => messages.threads.get(props.number) ?? [])
 const waiting = computed(() => [...messages.outgoing.values()].filter((o) => o.draft.to.includes(props.number)))
+/** An answer reaches only a sender who has a unit, and only from that unit's thread. */
+const unanswerable = (m: Message) => !!m.outside && (m.from !== props.number || inBook(props.number))
+const deadEnd = computed(() => shown.value.some(unanswerable))
 
 async function older() {
   const first = shown.value[0]
@@ -61,5 +65,6 @@ watch(() => [shown.value.length, waiting.value.length], bottom)
       <OutgoingItem v-for="o in waiting" :key="o.id" :out="o" />
     </div>
   </div>
+  <b v-if="deadEnd" class="warn" data-testid="no-reply">{{ $t('warnings.outside.no_reply') }}</b>
   <Composer :to="[number]" :thread="number" />
 </template>

@@ -67,6 +67,19 @@ it('stops the sound when somebody returns to the open thread', async () => {
   hide()
 })
 
+it.each([
+  ['a stranger', 10001, { from: undefined, text: '【短信 13800003333 未鉴权】救命' }, true],
+  ['a mobile of the address book', 20000001, { from: 20000001, text: '【短信 13800003333 未鉴权】救命' }, true],
+  ['a Beidou handset', 10002, { text: '【北斗 4200001 未鉴权】救命' }, false],
+  ['a colleague', 10002, { outside: undefined }, false],
+])('says whether an answer misses %s', async (_, number, fields, warns) => {
+  await come({ ...message('immediate'), to: [10001], outside: { number: '13800003333' }, ...fields } as Message)
+  const hide = show(ThreadView, { number })
+  expect(at('message-list').textContent).toMatch(/救命|溃堤/)
+  expect(!!document.querySelector('[data-testid="no-reply"]')).toBe(warns)
+  hide()
+})
+
 it('sounds once for other messages', async () => {
   await come(message('immediate'))
   const hide = show(TopBar)
