@@ -74,6 +74,9 @@ func Run(ctx context.Context, c Config) (Verdict, error) {
 	n.pending.Wait()
 	n.awaitWitnesses()
 	err := context.Cause(n.life)
+	if err != nil {
+		n.Say("the night breaks off: %v", err)
+	}
 	n.close()
 	if err != nil {
 		return Verdict{}, fmt.Errorf("night: %w", err)

@@ -39,9 +39,17 @@ type Call struct {
 func (p *Phone) newCall(id string, invited *sip.Message) (*Call, error) {
 	c := &Call{p: p, id: id, invited: invited, over: make(chan struct{}), transferred: make(chan string, 16), acked: make(chan struct{}), rang: make(chan *sip.Message, 1)}
 	p.mu.Lock()
+	defer p.mu.Unlock()
+	select {
+	case <-p.over: // Close would wait for ever for a call that it hasn't ended
+		return nil, net.ErrClosed
+	default:
+	}
+	if err := c.relocate(); err != nil {
+		return nil, err
+	}
 	p.calls[id] = c
-	p.mu.Unlock()
-	return c, c.relocate()
+	return c, nil
 }
 
 // relocate opens a new socket for speech and closes the old one.
