@@ -123,9 +123,7 @@ func (n *night) readNotice(l *Look, as *person, id fusion.ID) error {
 		}
 	}
 	for _, s := range notice.Silent {
-		for _, below := range n.below(n.placeOf(s.Site)) { // the warning can only pass through it
-			l.Named = append(l.Named, below.name)
-		}
+		n.nameWithThoseBelow(l, n.placeOf(s.Site))
 	}
 	for _, s := range notice.Unlisted {
 		l.Named = append(l.Named, n.placeOf(s.Site).name)
@@ -136,6 +134,13 @@ func (n *night) readNotice(l *Look, as *person, id fusion.ID) error {
 		addRecipient(l, r)
 	}
 	return err
+}
+
+// nameWithThoseBelow notes a site that lacks a warning. The sites below it can only get the warning through it.
+func (n *night) nameWithThoseBelow(l *Look, s *place) {
+	for _, below := range n.below(s) {
+		l.Named = append(l.Named, below.name)
+	}
 }
 
 func addRecipient(l *Look, r state.Recipient) {

@@ -129,6 +129,9 @@ func (c *consolePage) look(tag string, view pageView) (Look, error) {
 		if strings.Contains(unreached, place.name) || strings.Contains(unreached, fmt.Sprint("site-", place.number)) {
 			l.Named = append(l.Named, place.name)
 		}
+		if view.Element == "notice" && strings.Contains(unreached, place.name) {
+			c.night.nameWithThoseBelow(&l, place)
+		}
 	}
 	for _, p := range c.night.people {
 		if strings.Contains(unreached, p.name) {
