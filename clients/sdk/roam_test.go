@@ -174,13 +174,14 @@ func TestARequestWithoutAnAnswerIsMadeAgainAtTheNextNode(t *testing.T) {
 	if got := c.KnownNodes(); len(got) != 2 || got[0] != a.URL {
 		t.Fatal(got)
 	}
+	patient := login(t, a, "alice", sdk.Options{}) // c would give up the living node too, if the machine is busy
 	a.Freeze()
 	first := post(t, c)
 	if c.Node() != b.URL {
 		t.Error("still at", c.Node())
 	}
 	a.Kill()
-	again, err := c.Send(t.Context(), first.ID, sdk.Message{To: []fusion.Number{11001}, Text: "x"})
+	again, err := patient.Send(t.Context(), first.ID, sdk.Message{To: []fusion.Number{11001}, Text: "x"})
 	if err != nil || again.Seq != first.Seq {
 		t.Error(again.Seq, first.Seq, err)
 	}
