@@ -20,11 +20,17 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
+
+// patientClient returns a client whose sessions outlast a pause of the machine.
+func patientClient(h *apitest.House) *sdk.Client {
+	return sdk.New(h.URL, sdk.Options{HTTP: h.Client, Dial: peer.DialPatiently})
+}
 
 func login(t *testing.T, h *apitest.House, user string) *sdk.Client {
 	t.Helper()
-	c := sdk.New(h.URL, sdk.Options{HTTP: h.Client})
+	c := patientClient(h)
 	if _, err := c.Login(t.Context(), user, apitest.Password, ""); err != nil {
 		t.Fatalf("log in as %s: %v", user, err)
 	}

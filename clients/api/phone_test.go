@@ -33,7 +33,7 @@ func invited(t *testing.T, by *sdk.Client, q wire.PhoneInvitationRequest) wire.P
 // enrolled is a phone that has just enrolled with a code and logged in.
 func enrolled(t *testing.T, h *apitest.House, code, name string) (*sdk.Client, wire.PhoneReply) {
 	t.Helper()
-	c := sdk.New(h.URL, sdk.Options{HTTP: h.Client})
+	c := patientClient(h)
 	p := must[wire.PhoneReply](t)(c.EnrolPhone(t.Context(), sdk.NewID(), wire.PhoneRequest{Code: code, Name: name}))
 	must[wire.LoginReply](t)(c.LoginPhone(t.Context(), p))
 	return c, p
@@ -47,13 +47,13 @@ func TestAPhoneWhoseAnswerWasLostEnrolsOnce(t *testing.T) {
 	id := sdk.NewID()
 	var got []wire.PhoneReply
 	for _, h := range []*apitest.House{a, b, a} {
-		c := sdk.New(h.URL, sdk.Options{HTTP: h.Client})
+		c := patientClient(h)
 		got = append(got, must[wire.PhoneReply](t)(c.EnrolPhone(t.Context(), id, wire.PhoneRequest{Code: typed})))
 	}
 	if got[0] != got[1] || got[0] != got[2] || got[0].User != "alice" || got[0].Unit != 12001 {
 		t.Errorf("enrolled as %+v", got)
 	}
-	c := sdk.New(b.URL, sdk.Options{HTTP: b.Client})
+	c := patientClient(b)
 	_, err := c.EnrolPhone(t.Context(), sdk.NewID(), wire.PhoneRequest{Code: typed})
 	wants(t, err, "invitation_used_up")
 	_, err = c.EnrolPhone(t.Context(), id, wire.PhoneRequest{Code: "guessed"})
@@ -98,7 +98,7 @@ func TestEachMemberOfATeamIsAUnitOfItsOwn(t *testing.T) {
 	if i.Uses != 20 || i.Team != "二组" {
 		t.Errorf("invited %+v", i)
 	}
-	c := sdk.New(h.URL, sdk.Options{HTTP: h.Client})
+	c := patientClient(h)
 	_, err := c.EnrolPhone(t.Context(), sdk.NewID(), wire.PhoneRequest{Code: i.Code, Name: " "})
 	wants(t, err, "name_missing")
 	one, first := enrolled(t, h, i.Code, " 王芳 ")
@@ -179,7 +179,7 @@ func TestWhoMayInviteWhom(t *testing.T) {
 
 func TestWrongCodesWaitButNoPasswordDoes(t *testing.T) {
 	h := phoneSite(t, apitest.Options{})
-	c := sdk.New(h.URL, sdk.Options{HTTP: h.Client})
+	c := patientClient(h)
 	reasons := make(map[string]int)
 	for range 100 {
 		_, err := c.EnrolPhone(t.Context(), sdk.NewID(), wire.PhoneRequest{Code: "00000000000000000000000000", Name: "x"})

@@ -16,6 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // eye is a viewer that joins packets into pictures.
@@ -60,7 +61,8 @@ func TestACommandIsACamera(t *testing.T) {
 	c := newCamera(CameraConfig{Most: 300_000, Log: slog.New(slog.DiscardHandler), Command: []string{"ffmpeg", "-loglevel", "error", "-re", "-f", "lavfi", "-i", "testsrc=size=320x180:rate=10", "-c:v", "libx264", "-preset", "ultrafast",
 		"-tune", "zerolatency", "-pix_fmt", "yuv420p", "-b:v", "{bitrate}", "-g", "10", "-f", "h264", "-"}})
 	running.Go(func() { c.run(ctx) })
-	client := sdk.New(h.URL, sdk.Options{TLS: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS13}})
+	trust := &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS13}
+	client := sdk.New(h.URL, sdk.Options{TLS: trust, Dial: peer.DialPatiently})
 	if _, err := client.Login(t.Context(), "alice", apitest.Password, ""); err != nil {
 		t.Fatal(err)
 	}

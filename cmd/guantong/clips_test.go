@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"net/http"
 	"os/exec"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // fetchesPictures requests a clip of a camera at the other site. The function that it returns waits until the
@@ -60,7 +60,7 @@ func films(t *testing.T, n *siteNode, group fusion.Number) fusion.ID {
 		t.Fatal(err)
 	}
 	list := bytes.Split(out, []byte{0, 0, 0, 1, 9})[1:]
-	client := sdk.New("https://"+n.HTTP, sdk.Options{TLS: &tls.Config{InsecureSkipVerify: true}})
+	client := sdk.New("https://"+n.HTTP, sdk.Options{TLS: insecure(), Dial: peer.DialPatiently})
 	if _, err := client.Login(t.Context(), n.User, n.Pass, ""); err != nil {
 		t.Fatal(err)
 	}

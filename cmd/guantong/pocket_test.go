@@ -85,7 +85,7 @@ func newParrot(ctx context.Context, t *testing.T, n *siteNode) (*parrot, error) 
 	p := &parrot{floor: make(chan talk.Indication, 256), packets: make(chan []byte, 256)}
 	roots := x509.NewCertPool()
 	roots.AddCert(n.Trust)
-	c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: &tls.Config{RootCAs: roots}})
+	c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: &tls.Config{RootCAs: roots}, Dial: peer.DialPatiently})
 	_, err := c.Login(ctx, n.User, n.Pass, "")
 	if err != nil {
 		return nil, err

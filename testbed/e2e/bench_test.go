@@ -274,7 +274,7 @@ func (b *bench) group(t *testing.T, open bool, members ...state.Member) fusion.N
 // sdk logs a person in with the Go client, which only trusts the site's CA.
 func (b *bench) sdk(t *testing.T, p person) *sdk.Client {
 	t.Helper()
-	c := sdk.New("https://"+b.HTTP, sdk.Options{TLS: b.trusting(t)})
+	c := sdk.New("https://"+b.HTTP, sdk.Options{TLS: b.trusting(t), Dial: peer.DialPatiently})
 	if _, err := c.Login(t.Context(), p.name, p.password, ""); err != nil {
 		t.Fatal(err)
 	}

@@ -38,7 +38,7 @@ func TestSingleNodeTalksWhileItsDiskHangs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: trust})
+	c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: trust, Dial: peer.DialPatiently})
 	if _, err := c.Login(ctx, n.User, n.Pass, ""); err != nil {
 		t.Fatal(err)
 	}

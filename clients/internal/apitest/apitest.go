@@ -1,6 +1,7 @@
 package apitest
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -281,6 +282,7 @@ func New(t testing.TB, opt Options) *House {
 		h.Record, h.Talks, h.site = opt.Beside.Record, opt.Beside.Talks, opt.Beside.site
 	}
 	cfg := opt.Config
+	cfg.Patience = cmp.Or(cfg.Patience, time.Minute) // a pause of the machine must not look like a silent client
 	if h.name = h.site.add(h); cfg.Node == "" {
 		cfg.Node, cfg.Version = h.name, "test"
 	}
