@@ -80,7 +80,7 @@ func furnishAgain(n *cluster.Node) error {
 // childWrites proposes messages from many writers until it is killed, every fourth one twice at once. It
 // prints the ID of each acknowledged one.
 func childWrites(dir string) error {
-	n, err := cluster.Open(context.Background(), cluster.Config{Dir: dir, Reserve: 1 << 20})
+	n, err := cluster.Open(context.Background(), configAt(dir))
 	if err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func killAfter(t *testing.T, p *os.Process, out io.Reader, count int, acked map[
 func checkAcked(t *testing.T, dir string, acked map[fusion.ID]bool) {
 	t.Helper()
 	begun := time.Now()
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20})
+	n, err := cluster.Open(t.Context(), configAt(dir))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -235,7 +235,7 @@ func childFillsDisk(dir string) error {
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=384m"); err != nil {
 		return fmt.Errorf("mount tmpfs: %w", err)
 	}
-	cfg := cluster.Config{Dir: dir + "/node", Reserve: 192 << 20}
+	cfg := cluster.Config{Dir: dir + "/node", Reserve: 192 << 20, WriteDeadline: slowDisk}
 	n, err := cluster.Open(context.Background(), cfg)
 	if err != nil {
 		return err

@@ -75,7 +75,7 @@ func (n *Node) Log() (out []*raft.Log, err error) {
 
 // Replay applies entries to an empty state in batches of the given size, and returns the state's hash.
 func Replay(dir string, entries []*raft.Log, together int) (sum []byte, err error) {
-	n, closeAll, err := openStill(Config{Dir: dir, Reserve: 1 << 20})
+	n, closeAll, err := openStill(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +114,7 @@ func (c Config) OnLoad(f func(step string)) Config {
 // JoinLog writes entries with the given terms to an empty log, starting at an index, and joins the log with a
 // snapshot.
 func JoinLog(dir string, from uint64, terms []uint64, snap Point) (first, last uint64, err error) {
-	n, closeAll, err := openStill(Config{Dir: dir, Reserve: 1 << 20})
+	n, closeAll, err := openStill(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})
 	if err != nil {
 		return 0, 0, err
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/bubble"
 	"github.com/guantong-net/guantong/testbed/disk"
 )
 
@@ -33,7 +34,12 @@ func (f *failing) StoreLogs(l []*raft.Log) error {
 }
 func (f *failing) IsMonotonic() bool { return true }
 
+// In virtual time only the hanging write misses the deadline, however slow the real disk is.
 func TestHangingDiskStopsTheNodeUntilItRestarts(t *testing.T) {
+	bubble.Test(t, hangingDiskStopsTheNode)
+}
+
+func hangingDiskStopsTheNode(t *testing.T) {
 	f := &failing{}
 	cfg := cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: 300 * time.Millisecond}
 	n, err := cluster.Open(t.Context(), cfg.UnderLog(func(l raft.LogStore) raft.LogStore { f.LogStore = l; return f }))
@@ -131,7 +137,7 @@ func TestALostStateIsRebuiltFromTheLogOrRefused(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, "state")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20}); !errors.Is(err, store.ErrDamaged) {
+	if _, err := cluster.Open(t.Context(), configAt(dir)); !errors.Is(err, store.ErrDamaged) {
 		t.Fatalf("the state is gone and the log is cut: %v", err)
 	}
 }
@@ -146,7 +152,7 @@ func TestALogThatLostEntriesIsRefused(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, "log")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20}); !errors.Is(err, store.ErrDamaged) {
+	if _, err := cluster.Open(t.Context(), configAt(dir)); !errors.Is(err, store.ErrDamaged) {
 		t.Fatalf("got %v", err)
 	}
 }
@@ -154,7 +160,7 @@ func TestALogThatLostEntriesIsRefused(t *testing.T) {
 func TestADirectoryServesOneNodeAtATime(t *testing.T) {
 	dir := t.TempDir()
 	open(t, dir)
-	if _, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20}); err == nil {
+	if _, err := cluster.Open(t.Context(), configAt(dir)); err == nil {
 		t.Fatal("opened twice")
 	}
 }
@@ -162,7 +168,7 @@ func TestADirectoryServesOneNodeAtATime(t *testing.T) {
 func TestNodeWithAKeyStoresNoPlaintext(t *testing.T) {
 	dir := t.TempDir()
 	key := []byte("0123456789abcdef0123456789abcdef")
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20, Key: key})
+	n, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: slowDisk, Key: key})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -184,7 +190,7 @@ func TestNodeWithAKeyStoresNoPlaintext(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20}); err == nil {
+	if _, err := cluster.Open(t.Context(), configAt(dir)); err == nil {
 		t.Error("opened without the key")
 	}
 }
@@ -249,7 +255,7 @@ func TestDamagedLogIsRefusedUntilRefound(t *testing.T) {
 			if err := os.WriteFile(files[0], data, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			cfg := cluster.Config{Dir: dir, Reserve: 1 << 20}
+			cfg := configAt(dir)
 			if _, err := cluster.Open(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), "altered on the disk: ") {
 				t.Fatalf("got %v", err)
 			}

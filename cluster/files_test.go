@@ -266,7 +266,9 @@ func TestCommandWaitingForFilesDoesNotBlockOthers(t *testing.T) {
 func TestLoneNodeRefusesACommandWithAMissingFile(t *testing.T) {
 	dir := t.TempDir()
 	d := &disks{on: make(map[string]map[string]bool), w: newWire()}
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: filepath.Join(dir, "alone"), Reserve: 1 << 20, Files: nodeDisk{d, "node-1"}, Rand: rand.Reader, Now: time.Now})
+	cfg := configAt(filepath.Join(dir, "alone"))
+	cfg.Files, cfg.Rand, cfg.Now = nodeDisk{d, "node-1"}, rand.Reader, time.Now
+	n, err := cluster.Open(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

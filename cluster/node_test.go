@@ -14,9 +14,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// slowDisk is the write deadline of tests on the real clock: on a busy machine a flush may take seconds.
+const slowDisk = time.Minute
+
+func configAt(dir string) cluster.Config {
+	return cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: slowDisk}
+}
+
 func open(t testing.TB, dir string) *cluster.Node {
 	t.Helper()
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20})
+	n, err := cluster.Open(t.Context(), configAt(dir))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -171,7 +178,7 @@ func TestAFullDiskRefusesWritesAndSaysSo(t *testing.T) {
 	var free, now atomic.Int64
 	free.Store(1 << 30)
 	now.Store(1_800_000_000)
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20,
+	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: slowDisk,
 		Free: func() (uint64, error) { return uint64(free.Load()), nil }, Now: func() time.Time { return time.Unix(now.Add(1), 0) }})
 	if err != nil {
 		t.Fatal(err)

@@ -55,7 +55,7 @@ func lostQuorum(t *testing.T, dir string, cut bool) {
 
 func recordOf(dir string, number int) cluster.Config {
 	id := fmt.Sprint("node-", number)
-	return cluster.Config{Dir: filepath.Join(dir, id), NodeID: id, Reserve: 1 << 20}
+	return cluster.Config{Dir: filepath.Join(dir, id), NodeID: id, Reserve: 1 << 20, WriteDeadline: slowDisk}
 }
 
 // refound makes one node the whole site.
@@ -167,7 +167,7 @@ func TestSeededNodeContinuesFromTheSavedState(t *testing.T) {
 		}
 		index, term := r.Point()
 		r.Close()
-		cfg := cluster.Config{Dir: t.TempDir(), NodeID: "node-7", Reserve: 1 << 20, Key: key}
+		cfg := cluster.Config{Dir: t.TempDir(), NodeID: "node-7", Reserve: 1 << 20, WriteDeadline: slowDisk, Key: key}
 		bad := saved.Bytes()[:saved.Len()-1]
 		if err := cluster.Seed(cfg, cluster.Point{Index: index, Term: term}, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(bad)), nil }); err == nil {
 			t.Fatal("a state that is cut was seeded")

@@ -17,8 +17,9 @@ func TestOneAuthorCannotUseUpTheReserve(t *testing.T) {
 	free.Store(1 << 30)
 	now.Store(1_800_000_000)
 	n, err := cluster.Open(t.Context(), cluster.Config{
-		Dir: t.TempDir(), Reserve: 1 << 20, Free: func() (uint64, error) { return uint64(free.Load()), nil },
-		Now: func() time.Time { return time.Unix(now.Add(1), 0) },
+		Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: slowDisk,
+		Free: func() (uint64, error) { return uint64(free.Load()), nil },
+		Now:  func() time.Time { return time.Unix(now.Add(1), 0) },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -202,7 +202,8 @@ func fullBehind(t *testing.T) (n *cluster.Node, arm func(looks int), waits chan 
 	var mu sync.Mutex
 	seconds, script := 0, []uint64(nil)
 	waits = make(chan struct{}, 8)
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, Logger: slog.New(told{slog.DiscardHandler, "nothing is applied until the disk has room again", waits}),
+	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: slowDisk,
+		Logger: slog.New(told{slog.DiscardHandler, "nothing is applied until the disk has room again", waits}),
 		Now: func() time.Time { // the time advances so that no check is reused
 			mu.Lock()
 			defer mu.Unlock()

@@ -156,7 +156,7 @@ func TestDamagedSnapshotOnDiskStopsTheStart(t *testing.T) {
 		for _, key := range [][]byte{nil, bytes.Repeat([]byte{7}, 32)} {
 			t.Run(fmt.Sprint(name, " sealed ", key != nil), func(t *testing.T) {
 				dir := t.TempDir()
-				cfg := cluster.Config{Dir: dir, Reserve: 1 << 20, Key: key}
+				cfg := cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: slowDisk, Key: key}
 				n, err := cluster.Open(t.Context(), cfg)
 				if err != nil {
 					t.Fatal(err)
@@ -204,7 +204,7 @@ func TestMarkFromAnotherNodeIsRefused(t *testing.T) {
 }
 
 func FuzzCheckSnapshot(f *testing.F) {
-	n, err := cluster.Open(f.Context(), cluster.Config{Dir: f.TempDir(), Reserve: 1 << 20})
+	n, err := cluster.Open(f.Context(), configAt(f.TempDir()))
 	if err != nil {
 		f.Fatal(err)
 	}

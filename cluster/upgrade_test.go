@@ -134,7 +134,7 @@ func TestANodeOlderThanItsSiteIsAnIslandUntilItIsUpgraded(t *testing.T) {
 
 func TestLoneNodeOlderThanItsDataStillServes(t *testing.T) {
 	dir := t.TempDir()
-	cfg := cluster.Config{Dir: dir, Reserve: 1 << 20}.OfVersion(next())
+	cfg := configAt(dir).OfVersion(next())
 	n, err := cluster.Open(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)

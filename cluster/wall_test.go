@@ -19,7 +19,8 @@ func (c *shakyClock) pass(d time.Duration) { c.wall, c.up = c.wall.Add(d), c.up+
 func (c *shakyClock) open(t *testing.T, dir string) *cluster.Node {
 	t.Helper()
 	c.up = 0
-	cfg := cluster.Config{Dir: dir, Reserve: 1 << 20, Now: func() time.Time { return c.wall }}
+	cfg := configAt(dir)
+	cfg.Now = func() time.Time { return c.wall }
 	n, err := cluster.Open(t.Context(), cfg.Uptime(func() time.Duration { return c.up }))
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
@@ -16,7 +17,7 @@ import (
 // Everybody who hears a burst knows its ID, and a client chooses the IDs of its own requests. So the IDs may
 // collide.
 func TestWhatIsSaidIsInTheRecordAlsoWhenItsIDWasUsedForSomethingElse(t *testing.T) {
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20})
+	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
