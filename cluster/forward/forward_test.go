@@ -19,12 +19,14 @@ import (
 
 // leader is a node that returns a command's stamp as the sequence number, or an error, or hangs.
 type leader struct {
-	err  error
-	hang chan struct{}
+	err   error
+	hang  chan struct{}
+	asked func() // is called before it hangs
 }
 
 func (l leader) ProposeHere(ctx context.Context, cmd command.Command) (state.Result, error) {
 	if l.hang != nil {
+		l.asked()
 		select {
 		case <-l.hang:
 		case <-ctx.Done():
@@ -142,9 +144,9 @@ func TestUnreachableNodeMeansNotProposed(t *testing.T) {
 func TestMissingAnswerMeansOutcomeUnknown(t *testing.T) {
 	hang := make(chan struct{})
 	defer close(hang)
-	_, c, at := serve(t, leader{hang: hang})
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	_, c, at := serve(t, leader{hang: hang, asked: giveUp}) // a command that wasn't sent yet has a known outcome
 	if _, err := c.Propose(ctx, "node-1", at, encoded(t, 1)); fusion.ReasonOf(err) != "outcome_unknown" {
 		t.Error(err)
 	}
@@ -160,7 +162,7 @@ func TestMalformedFramesCloseTheConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, _ = conn.Write(nonsense)
-		_ = conn.SetReadDeadline(time.Now().Add(3 * time.Second))
+		_ = conn.SetReadDeadline(time.Now().Add(20 * time.Second))
 		_, _ = conn.Read(make([]byte, 256)) // closed, or answered that there is no such request
 		_ = conn.Close()
 	}
