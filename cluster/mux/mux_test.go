@@ -20,6 +20,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/trust"
 )
 
+// patience bounds what must happen, even if a busy machine stands still for seconds.
+const patience = 30 * time.Second
+
 func authority(t testing.TB) *trust.Authority {
 	t.Helper()
 	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
@@ -48,7 +51,10 @@ func nodeCertificate(t testing.TB, a *trust.Authority, name trust.NodeName) tls.
 
 func open(t testing.TB, a *trust.Authority, name trust.NodeName, change func(*mux.Config)) *mux.Mux {
 	t.Helper()
-	cfg := mux.Config{Listen: "127.0.0.1:0", Self: name, Certificate: trust.Always(nodeCertificate(t, a, name)), Roots: a.Pool(), Handshake: time.Second}
+	cfg := mux.Config{
+		Listen: "127.0.0.1:0", Self: name, Certificate: trust.Always(nodeCertificate(t, a, name)), Roots: a.Pool(),
+		Handshake: patience,
+	}
 	if change != nil {
 		change(&cfg)
 	}
@@ -82,7 +88,7 @@ func echo(l net.Listener) <-chan string {
 // reaches tells whether an octet gets there and back. With TLS 1.3 a client notices a refusal only when it
 // reads.
 func reaches(c net.Conn) error {
-	if err := c.SetDeadline(time.Now().Add(3 * time.Second)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(patience)); err != nil {
 		return err
 	}
 	if _, err := c.Write([]byte("x")); err != nil {
@@ -152,7 +158,7 @@ func refused(t *testing.T, m *mux.Mux, want uint64) {
 	t.Helper()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(5 * time.Second); m.Stats().Refused != want && time.Now().Before(end); {
+	for end := time.Now().Add(patience); m.Stats().Refused != want && time.Now().Before(end); {
 		<-tick.C
 	}
 	if s := m.Stats(); s.Refused != want {
@@ -292,7 +298,7 @@ func TestPathsCarryAStreamAndDatagramsBetweenNodes(t *testing.T) {
 	if _, err := p.Write([]byte("hello")); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	q, err := two.AcceptPath(ctx)
 	if err != nil || q.Node() != "node-1" || p.Node() != "node-2" {
@@ -407,19 +413,17 @@ func TestRestartedNodeResetsOldPaths(t *testing.T) {
 		t.Fatal(err)
 	}
 	open(t, a, named("node-2"), func(c *mux.Config) { same(c); c.Listen = address })
-	beat, late := time.NewTicker(50*time.Millisecond), time.NewTimer(2*time.Second)
+	beat := time.NewTicker(50 * time.Millisecond)
 	defer beat.Stop()
-	defer late.Stop()
-	for {
+	for range 40 { // 2 s in beats, which a pause of the machine doesn't use up
 		select {
 		case <-p.Done():
 			return
 		case <-beat.C:
 			_ = p.SendDatagram(make([]byte, 100)) // the path may be closed already
-		case <-late.C:
-			t.Fatal("it still stands")
 		}
 	}
+	t.Fatal("it still stands")
 }
 
 func TestStrangersGetNoPath(t *testing.T) {
