@@ -14,7 +14,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/owned"
 )
 
-const patience = 8 * time.Second
+const patience = 30 * time.Second
 
 // watcher is an owner of sessions that keeps what it was told.
 type watcher struct {

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"net/netip"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,8 +16,15 @@ import (
 )
 
 func TestWithoutConsentTheSessionEnds(t *testing.T) {
-	s := start(t, Config{Consent: 2 * time.Second})
+	const consent = time.Minute
+	var skipped atomic.Int64
+	now := func() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }
+	s := start(t, Config{Consent: consent, Now: now})
 	p := dial(t, s, media.Config{Consent: time.Hour})
+	eventually(t, "the end of the session", func() bool {
+		skipped.Add(int64(consent)) // each time, since a check of the handshake may still arrive
+		return len(p.closed) > 0
+	})
 	if reason := await(t, "Closed", p.closed); reason != "consent_lost" {
 		t.Errorf("closed: %s", reason)
 	}
