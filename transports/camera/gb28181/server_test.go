@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/video"
@@ -48,11 +49,26 @@ func (noRecording) Begin(talk.BurstInfo) talk.Recording { return noRecording{} }
 func (noRecording) Packet(*voice.Packet)                {}
 func (noRecording) End(string, time.Time)               {}
 
+// fastClock runs pace times as fast as the real clock, except while the machine stands still: a pause of 2 s would
+// otherwise look like a device that is silent for 10 s.
+func fastClock(t *testing.T, pace time.Duration) func() time.Time {
+	const step = 10 * time.Millisecond
+	var ahead atomic.Int64
+	var running sync.WaitGroup
+	running.Go(func() {
+		for range jobs.Every(t.Context(), step) {
+			ahead.Add(int64((pace - 1) * step))
+		}
+	})
+	t.Cleanup(running.Wait)
+	return func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+}
+
 // newSite starts a gateway whose clock runs pace times as fast as the real one.
 func newSite(t *testing.T, cfg Config, pace time.Duration) *site {
 	t.Helper()
 	began := time.Now()
-	now := func() time.Time { return began.Add(pace * time.Since(began)) }
+	now := fastClock(t, pace)
 	x := &site{t: t, video: video.New(video.Deps{Now: now})}
 	var ids atomic.Uint64
 	newID := func() (id fusion.ID) {
