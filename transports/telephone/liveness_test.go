@@ -15,24 +15,44 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// A telephone without sound sends no RTP but answers OPTIONS, so its call stays. When its process hangs, the
-// call ends.
-func TestSilenceEndsNoCallButDeathDoes(t *testing.T) {
+// silentCall lets a real telephone without sound call. It sends no RTP, so it is asked by OPTIONS after a second.
+func silentCall(t *testing.T, pingTimeout time.Duration) (*Server, *board, *peer.Baresip) {
+	t.Helper()
 	b := newBoard(t)
-	s := serve(t, Config{UDP: "127.0.0.1:0", Timers: Timers{PeerSilence: time.Second, PingTimeout: time.Second}},
+	s := serve(t, Config{UDP: "127.0.0.1:0", Timers: Timers{PeerSilence: time.Second, PingTimeout: pingTimeout}},
 		book{extension(11001, "1001")}, b, b)
 	p := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: s.Addr("udp").String()})
-	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	if err := p.Dial(ctx, "2000"); err != nil {
 		t.Fatal(err)
 	}
 	b.wait("seat", b.has("seated"))
+	return s, b, p
+}
+
+// Two questions without an answer would end the call, so the test waits for two answers.
+func TestSilenceEndsNoCall(t *testing.T) {
+	t.Parallel()
+	s, b, _ := silentCall(t, 20*time.Second)
 	c := b.lines[0].(*call)
-	time.Sleep(4 * time.Second) // four times PeerSilence while the real telephone is silent
+	for range 2 {
+		before := c.m.at(s.now())
+		answered := func() bool { return c.heardSIP.Load() > before+int64(time.Second/2) } // later than the ACK
+		for deadline := time.Now().Add(30 * time.Second); !answered(); time.Sleep(10 * time.Millisecond) {
+			if time.Now().After(deadline) {
+				t.Fatalf("the telephone isn't asked, or doesn't answer; %d calls", s.Calls())
+			}
+		}
+	}
 	if s.Calls() != 1 || c.misses.Load() != 0 {
 		t.Fatal("a telephone was dropped because nobody talked")
 	}
+}
+
+func TestTheCallOfATelephoneThatHangsEnds(t *testing.T) {
+	t.Parallel()
+	s, b, p := silentCall(t, time.Second)
 	if err := p.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}

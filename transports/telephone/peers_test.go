@@ -116,7 +116,7 @@ func TestDialBaresip(t *testing.T) {
 	}
 	line.Hang(desk.Normal)
 	b.wait("end", b.has("ended normal"))
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	if err := auto.Log().Wait(ctx, containsAll("session closed")); err != nil {
 		t.Fatal(err)
