@@ -117,6 +117,16 @@ func TestNobodyHearsWhoHasNotAsked(t *testing.T) {
 	}
 }
 
+// awaitRoom waits until ffmpeg can take a piece. It may be slow to start, and a full queue drops pieces.
+func awaitRoom(t *testing.T, r *run) {
+	t.Helper()
+	for deadline := time.Now().Add(30 * time.Second); len(r.in) == cap(r.in); time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatal("ffmpeg takes no sound")
+		}
+	}
+}
+
 func TestTheHelperDecodesAACAndMPEGAsItComes(t *testing.T) {
 	h := FindHelper()
 	if h == nil {
@@ -132,7 +142,7 @@ func TestTheHelperDecodesAACAndMPEGAsItComes(t *testing.T) {
 		stream := tone(t, args...)
 		for i := 0; i < len(stream); i += 300 {
 			f.Push(stream[i:min(i+300, len(stream))])
-			time.Sleep(time.Millisecond) // as slow as a camera, or else the queue would be full
+			awaitRoom(t, f.running)
 		}
 		for deadline := time.Now().Add(20 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 			if n, _ := e.heard(); n > 25_000 {
