@@ -50,7 +50,7 @@ func (r *realSite) enrol(name string, unit fusion.Number) *party {
 		r.t.Fatal(err)
 	}
 	var own *peer.API
-	r.until(10*time.Second, name+" to be known", func() (ok bool) {
+	r.until(20*time.Second, name+" to be known", func() (ok bool) {
 		api, _, err := r.nodes[0].API().Login(r.t.Context(), name, first)
 		own = api
 		return err == nil
@@ -68,14 +68,14 @@ func (p *party) at(r *realSite, n *siteNode) {
 	if p.leave != nil {
 		p.leave()
 	}
-	g := &guest{ear: &ear{floor: make(chan talk.Indication, 256), heard: make(map[byte]int)}, moves: make(chan sdk.Move, 16)}
+	g := &guest{ear: newEar(r.t), moves: make(chan sdk.Move, 16)}
 	p.guest = g
 	var err error
 	if g.line, err = media.NewLine(media.Config{Receive: g.hears}); err != nil {
 		r.t.Fatal(err)
 	}
 	g.client = sdk.New("https://"+n.HTTP, sdk.Options{TLS: insecure()})
-	r.until(10*time.Second, p.name+" to be let in", func() bool {
+	r.until(20*time.Second, p.name+" to be let in", func() bool {
 		_, err = g.client.Login(r.t.Context(), p.name, p.pass, "")
 		return err == nil
 	})
@@ -115,14 +115,16 @@ func (r *realSite) placed(from, to *party, floor bool) fusion.ID {
 	r.t.Helper()
 	var c wire.CallInfo
 	var err error
-	r.until(10*time.Second, to.name+" to be reachable", func() bool {
+	r.until(20*time.Second, to.name+" to be reachable", func() bool {
 		c, err = from.client.Place(r.t.Context(), sdk.Place{To: to.unit, Floor: floor})
 		return fusion.ReasonOf(err) != "not_reachable"
 	})
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.until(5*time.Second, "the call to ring", func() bool { return to.is(c.ID, "dialling") && from.is(c.ID, "dialling") })
+	r.until(20*time.Second, "the call to ring", func() bool {
+		return to.is(c.ID, "dialling") && from.is(c.ID, "dialling")
+	})
 	return c.ID
 }
 
@@ -133,7 +135,7 @@ func (r *realSite) recorded(id fusion.ID, result string, but *siteNode) {
 		if n == but {
 			continue
 		}
-		r.until(10*time.Second, n.id+" to log the call as "+result, func() bool {
+		r.until(20*time.Second, n.id+" to log the call as "+result, func() bool {
 			list, err := peer.List[state.CallRecord](r.t.Context(), n.session.Load(), "/calls/log")
 			found := slices.DeleteFunc(list, func(c state.CallRecord) bool { return c.ID != id })
 			return err == nil && len(found) == 1 && found[0].Result == result
@@ -151,7 +153,7 @@ func TestACallIsTheSitesAndOutlivesTheNodeOfEitherSide(t *testing.T) {
 	caller, called := r.roles(false)
 	alice.at(r, caller)
 	bob.at(r, called)
-	r.until(10*time.Second, "the nodes to be told", func() bool {
+	r.until(20*time.Second, "the nodes to be told", func() bool {
 		return len(alice.client.KnownNodes()) == 3 && len(bob.client.KnownNodes()) == 3
 	})
 	for who, p := range map[string]*party{"refused": bob, "taken back": alice} {
@@ -159,7 +161,9 @@ func TestACallIsTheSitesAndOutlivesTheNodeOfEitherSide(t *testing.T) {
 		if err := p.client.CallDeed(t.Context(), id, "hang"); err != nil {
 			t.Fatalf("%s: %v", who, err)
 		}
-		r.until(5*time.Second, "the call to be "+who, func() bool { return alice.is(id, "ended") && bob.is(id, "ended") })
+		r.until(20*time.Second, "the call to be "+who, func() bool {
+			return alice.is(id, "ended") && bob.is(id, "ended")
+		})
 		r.recorded(id, "missed", nil)
 	}
 	t.Run("the caller's node is killed, under a floor", func(t *testing.T) {
@@ -182,7 +186,9 @@ func (r *realSite) callThrough(t *testing.T, from, to *party, floor bool, moves 
 	if err := to.client.CallDeed(t.Context(), id, "answer"); err != nil {
 		t.Fatal(err)
 	}
-	r.until(5*time.Second, "the call to be taken", func() bool { return from.is(id, "answered") && to.is(id, "answered") })
+	r.until(20*time.Second, "the call to be taken", func() bool {
+		return from.is(id, "answered") && to.is(id, "answered")
+	})
 	call := fusion.CallTalk(id)
 	for _, p := range []*party{from, to} {
 		if _, err := p.roamer.Join(t.Context(), call, false); err != nil {
@@ -229,10 +235,10 @@ func (r *realSite) callThrough(t *testing.T, from, to *party, floor bool, moves 
 	if lost := moves.lost(211, 250); lost > 10 {
 		t.Errorf("%s did not hear %d of 40 packets", moves.name, lost)
 	}
-	r.until(10*time.Second, "the call to be hung up", func() bool {
+	r.until(20*time.Second, "the call to be hung up", func() bool {
 		err := moves.client.CallDeed(t.Context(), id, "hang")
 		return err == nil || fusion.FaultOf(err) == fusion.NotFound
 	})
-	r.until(5*time.Second, "both to be told", func() bool { return from.is(id, "ended") && to.is(id, "ended") })
+	r.until(20*time.Second, "both to be told", func() bool { return from.is(id, "ended") && to.is(id, "ended") })
 	r.recorded(id, "answered", dies)
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"net/http"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // foundSite sets up another site with the given number.
@@ -101,7 +101,7 @@ func TestTwoSitesEnrolEachOtherByAnInvitationAndEveryNodeShowsTheLink(t *testing
 	}
 	a.until(20*time.Second, "the sites to reach each other", func() bool { return a.reached(first, 7, "reachable") && b.reached(there, 1, "reachable") })
 	// Only one of the two nodes has the link, but the other one shows it, too.
-	a.until(10*time.Second, "the other node to show the link", func() bool {
+	a.until(20*time.Second, "the other node to show the link", func() bool {
 		return a.reached(second, 7, "reachable") && len(a.sites(second)[0].Links) == 1 && a.sites(second)[0].Links[0].Node == a.sites(first)[0].Links[0].Node
 	})
 	if s := b.sites(there)[0]; s.Code != "510100" {
@@ -130,7 +130,7 @@ func calledUp(t *testing.T, above *siteNode, town *realSite) {
 	t.Helper()
 	below := town.nodes[0]
 	sounds := make(chan state.Alert, 16)
-	client := sdk.New("https://"+above.HTTP, sdk.Options{TLS: &tls.Config{InsecureSkipVerify: true}})
+	client := sdk.New("https://"+above.HTTP, sdk.Options{TLS: insecure(), Dial: peer.DialPatiently})
 	if _, err := client.Login(t.Context(), above.User, above.Pass, ""); err != nil {
 		t.Fatal(err)
 	}

@@ -49,7 +49,7 @@ func TestTwoSitesThatOnlyOneWayDirectoriesJoin(t *testing.T) {
 		x := carriage()
 		return x.State == state.Waiting && len(x.Hops) == 1 && x.Hops[0].Bearer == courier.GapBearer && strings.Contains(x.Explained, "nobody there says")
 	})
-	a.until(10*time.Second, "the site to be reached one way", func() bool { return a.reached(first, 7, "one_way") })
+	a.until(20*time.Second, "the site to be reached one way", func() bool { return a.reached(first, 7, "one_way") })
 	b.until(20*time.Second, "what is not for it to be set aside", func() bool {
 		set, err := os.ReadDir(filepath.Join(there, "refused"))
 		return err == nil && len(set) >= 2

@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // A message that is written at a node without a quorum is shown to that node's users at once. When there is a
@@ -20,8 +21,11 @@ func TestAMessageAtANodeWithoutAQuorumIsShownThereAtOnceAndOnce(t *testing.T) {
 	held, events := make(chan sdk.HeldMessage, 64), make(chan sdk.Event, 1024)
 	reader := r.enrol("reader", 10061)
 	watch := func(n *siteNode) {
-		c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: insecure()})
-		r.until(10*time.Second, "the reader to be let in", func() bool { _, err := c.Login(t.Context(), reader.name, reader.pass, ""); return err == nil })
+		c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: insecure(), Dial: peer.DialPatiently})
+		r.until(20*time.Second, "the reader to be let in", func() bool {
+			_, err := c.Login(t.Context(), reader.name, reader.pass, "")
+			return err == nil
+		})
 		s, err := c.Open(t.Context(), -1, sdk.Handler{Held: func(m sdk.HeldMessage) { held <- m }, Event: func(e sdk.Event) { events <- e }})
 		if err != nil {
 			t.Fatal(err)

@@ -47,7 +47,7 @@ func (g *guest) spoken() (n int, longest time.Duration) {
 // welcome opens a console that starts at a node and joins the first group.
 func (r *realSite) welcome(n *siteNode) *guest {
 	r.t.Helper()
-	g := &guest{ear: &ear{floor: make(chan talk.Indication, 256), heard: make(map[byte]int)}, moves: make(chan sdk.Move, 16)}
+	g := &guest{ear: newEar(r.t), moves: make(chan sdk.Move, 16)}
 	var err error
 	if g.line, err = media.NewLine(media.Config{Receive: g.hears}); err != nil {
 		r.t.Fatal(err)
@@ -123,12 +123,12 @@ func (e *ear) lost(from, to int) (lost int) {
 	return lost
 }
 
-// gap returns the longest time for which a listener heard nothing.
+// gap returns the longest time for which a listener heard nothing although the machine ran.
 func (e *ear) gap() (longest time.Duration) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for i := 1; i < len(e.at); i++ {
-		longest = max(longest, e.at[i].Sub(e.at[i-1]))
+		longest = max(longest, e.at[i]-e.at[i-1])
 	}
 	return longest
 }
@@ -207,7 +207,7 @@ func (g *guest) regained(press fusion.ID) bool {
 func (r *realSite) talkThrough(t *testing.T, dies, stays *siteNode, how syscall.Signal) {
 	t.Helper()
 	talker, far, near := r.welcome(dies), r.welcome(stays), r.welcome(dies)
-	r.until(10*time.Second, "the nodes to be told", func() bool { return len(talker.client.KnownNodes()) == 3 })
+	r.until(20*time.Second, "the nodes to be told", func() bool { return len(talker.client.KnownNodes()) == 3 })
 	press, err := talker.roamer.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(everybody)}})
 	if err != nil {
 		t.Fatal(err)

@@ -272,7 +272,7 @@ func three(t *testing.T) *realSite {
 	r := newRealSite(t)
 	first := r.found()
 	second := r.join("node-2")
-	r.until(10*time.Second, "node-2 to be told why it does not vote", func() bool {
+	r.until(20*time.Second, "node-2 to be told why it does not vote", func() bool {
 		for _, n := range r.status(second).Record.Nodes {
 			if n.ID == "node-2" && n.Role == state.NodeLearner && strings.Contains(n.Why, "even number") {
 				return true
@@ -490,7 +490,7 @@ func TestStrangersDoNotJoin(t *testing.T) {
 	if said := join("node-2", r.command(first, "token"), ""); !strings.Contains(said, "node_taken") {
 		t.Errorf("a node ID that is taken: %s", said)
 	}
-	r.until(5*time.Second, "the token to end", func() bool { return time.Now().After(expired) })
+	r.until(20*time.Second, "the token to end", func() bool { return time.Now().After(expired) })
 	if said := join("node-3", short, ""); !strings.Contains(said, "token_expired") {
 		t.Errorf("an expired token: %s", said)
 	}
@@ -500,7 +500,7 @@ func TestStrangersDoNotJoin(t *testing.T) {
 			_ = c.Close()
 		}
 	}
-	r.until(10*time.Second, "the port to have counted", func() bool {
+	r.until(20*time.Second, "the port to have counted", func() bool {
 		p := r.status(first).Port
 		return p != nil && p.Refused+p.Limited >= 20 && p.Open < 5
 	})

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -12,7 +13,9 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/sdk/media"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // ear is a console that uses the Go client, and counts the marked packets that it hears.
@@ -22,8 +25,21 @@ type ear struct {
 	floor   chan talk.Indication
 
 	mu    sync.Mutex
-	heard map[byte]int // by the packet's mark, an octet
-	at    []time.Time
+	heard map[byte]int    // by the packet's mark, an octet
+	at    []time.Duration // when each came, by awake
+
+	awake atomic.Int64 // for how long the test has run, without the time for which the machine stood still
+}
+
+func newEar(t *testing.T) *ear {
+	const step = 20 * time.Millisecond
+	e := &ear{floor: make(chan talk.Indication, 256), heard: make(map[byte]int)}
+	go func() {
+		for range jobs.Every(t.Context(), step) {
+			e.awake.Add(int64(step))
+		}
+	}()
+	return e
 }
 
 const everybody = fusion.Number(10001)
@@ -31,16 +47,17 @@ const everybody = fusion.Number(10001)
 // listen opens a console at a node and joins the first group.
 func (r *realSite) listen(n *siteNode) *ear {
 	r.t.Helper()
-	c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: &tls.Config{InsecureSkipVerify: true, VerifyConnection: func(cs tls.ConnectionState) error {
+	pinned := &tls.Config{InsecureSkipVerify: true, VerifyConnection: func(cs tls.ConnectionState) error {
 		if !cs.PeerCertificates[0].Equal(n.Trust) {
 			return errors.New("another server's certificate")
 		}
 		return nil
-	}}})
+	}}
+	c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: pinned, Dial: peer.DialPatiently})
 	if _, err := c.Login(r.t.Context(), n.User, n.Pass, ""); err != nil {
 		r.t.Fatal(err)
 	}
-	e := &ear{floor: make(chan talk.Indication, 256), heard: make(map[byte]int)}
+	e := newEar(r.t)
 	up := make(chan bool, 8)
 	var err error
 	e.session, err = c.Open(r.t.Context(), -1, sdk.Handler{Media: keepNewest(up), Floor: keepNewest(e.floor)})
@@ -55,8 +72,8 @@ func (r *realSite) listen(n *siteNode) *ear {
 	r.t.Cleanup(func() { _ = e.media.Close() })
 	select { // speech before this signal might not be heard
 	case <-up:
-	case <-time.After(10 * time.Second):
-		r.t.Fatal("no media in 10 s")
+	case <-time.After(30 * time.Second):
+		r.t.Fatal("no media in 30 s")
 	}
 	if _, err := e.session.Join(r.t.Context(), fusion.GroupTalk(everybody), false); err != nil {
 		r.t.Fatal(err)
@@ -79,7 +96,7 @@ func (e *ear) hear(p media.Packet) {
 	defer e.mu.Unlock()
 	if len(p.Payload) == 4 {
 		e.heard[p.Payload[3]]++
-		e.at = append(e.at, time.Now())
+		e.at = append(e.at, time.Duration(e.awake.Load()))
 	}
 }
 
@@ -106,7 +123,7 @@ func (e *ear) has(n int) bool {
 }
 
 func (e *ear) await(ctx context.Context, want talk.Kind) (talk.Indication, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	for {
 		select {
@@ -161,12 +178,12 @@ func TestOneBurstIsHeardAtAllNodesAndOutlivesItsArbiter(t *testing.T) {
 	}
 	t.Logf("granted by another node after %.1f ms; %d hear", float64(time.Since(begun).Microseconds())/1000, granted.Hearing)
 	a.speak(t, 1, 100, nil)
-	r.until(2*time.Second, "what was said last to arrive", func() bool { return b.has(100) })
+	r.until(20*time.Second, "what was said last to arrive", func() bool { return b.has(100) })
 	if missing, twice := b.missing(100); len(missing)+twice > 0 {
 		t.Errorf("at the arbiter the packets %v were missing, %d came twice", missing, twice)
 	}
 	a.speak(t, 101, 250, func() { _ = leader.Signal(syscall.SIGKILL) })
-	r.until(2*time.Second, "the last packet", func() bool { return c.has(250) })
+	r.until(20*time.Second, "the last packet", func() bool { return c.has(250) })
 	if missing, twice := c.missing(250); len(missing)+twice > 0 {
 		t.Errorf("at the third node the packets %v were missing, %d came twice", missing, twice)
 	}

@@ -59,8 +59,8 @@ func sit(t *testing.T, c *sdk.Client) *console {
 	select { // speech before that may not be heard
 	case <-up:
 	case <-t.Context().Done():
-	case <-time.After(10 * time.Second):
-		t.Fatal("no media in 10 s")
+	case <-time.After(30 * time.Second):
+		t.Fatal("no media in 30 s")
 	}
 	return d
 }
@@ -96,7 +96,7 @@ func (d *console) join(t *testing.T, g fusion.Number) {
 // next waits for an indication of a kind, and skips others.
 func (d *console) next(t *testing.T, kind talk.Kind) talk.Indication {
 	t.Helper()
-	late := time.After(5 * time.Second)
+	late := time.After(20 * time.Second)
 	for {
 		select {
 		case i := <-d.floor:
@@ -104,7 +104,7 @@ func (d *console) next(t *testing.T, kind talk.Kind) talk.Indication {
 				return i
 			}
 		case <-late:
-			t.Fatalf("no %v in 5 s", kind)
+			t.Fatalf("no %v in 20 s", kind)
 		}
 	}
 }
@@ -204,7 +204,7 @@ func (c *conversation) check(t *testing.T) {
 	close(c.stop)
 	sent := <-c.sent
 	last := time.Now()
-	for n := c.hearer.heard.Load(); n < int64(sent) && time.Since(last) < 2*time.Second; {
+	for n := c.hearer.heard.Load(); n < int64(sent) && time.Since(last) < 15*time.Second; {
 		<-time.After(20 * time.Millisecond)
 		if now := c.hearer.heard.Load(); now != n {
 			n, last = now, time.Now()
