@@ -154,6 +154,11 @@ func (s *speaker) play(ctx context.Context) (err error) {
 		defer timer.Stop()
 		_ = cmd.Wait() // its exit status doesn't matter
 	}()
+	return s.feed(ctx, in)
+}
+
+// feed writes a frame every 20 ms while there is something to play.
+func (s *speaker) feed(ctx context.Context, in io.Writer) error {
 	ticker := time.NewTicker(20 * time.Millisecond)
 	defer ticker.Stop()
 	var sum [codec.FrameSamples]int32

@@ -1,6 +1,7 @@
 package field
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"log/slog"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/sdk/media"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/bubble"
 )
 
 func TestACommandIsTheMicrophone(t *testing.T) {
@@ -32,20 +34,16 @@ func TestACommandIsTheMicrophone(t *testing.T) {
 	}
 }
 
-func TestWhatComesIsPlayedByACommand(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "heard.raw")
-	s := newSpeaker([]string{"sh", "-c", "cat > " + file}, slog.New(slog.DiscardHandler))
+// toneInto returns a function that gives the speaker the next 20 ms of a tone.
+func toneInto(t *testing.T, s *speaker) (next func()) {
+	t.Helper()
 	encoder, err := codec.NewEncoder(codec.Params{ID: codec.Opus, Bitrate: 16000})
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan struct{})
-	go func() { defer close(done); s.run(ctx) }()
-	ticker := time.NewTicker(20 * time.Millisecond)
-	defer ticker.Stop()
-	var pcm [codec.FrameSamples]int16
-	for n := range 40 {
+	n := 0
+	return func() {
+		var pcm [codec.FrameSamples]int16
 		for i := range pcm {
 			pcm[i] = int16(8000 * math.Sin(2*math.Pi*440*float64(n*len(pcm)+i)/16000))
 		}
@@ -54,29 +52,63 @@ func TestWhatComesIsPlayedByACommand(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.put(media.Packet{Slot: 1, Seq: uint16(n), Time: uint32(n * 960), Payload: packet})
-		<-ticker.C
+		n++
 	}
-	loud := func() (n int) {
+}
+
+func loudFrames(raw []byte) (n int) {
+	for ; len(raw) >= frameOctets; raw = raw[frameOctets:] {
+		power := 0.0
+		for i := range codec.FrameSamples {
+			v := float64(int16(binary.LittleEndian.Uint16(raw[2*i:])))
+			power += v * v
+		}
+		if power > codec.FrameSamples*2000*2000 {
+			n++
+		}
+	}
+	return n
+}
+
+func TestEveryFrameThatComesIsPlayed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSpeaker(nil, slog.New(slog.DiscardHandler))
+		next := toneInto(t, s)
+		next()
+		var heard bytes.Buffer
+		fed := make(chan error)
+		go func() { fed <- s.feed(t.Context(), &heard) }()
+		for range 39 {
+			time.Sleep(20 * time.Millisecond)
+			next()
+		}
+		if err := <-fed; err != nil {
+			t.Fatal(err)
+		}
+		if n := loudFrames(heard.Bytes()); n != 40 {
+			t.Errorf("%d of 40 frames were played", n)
+		}
+	})
+}
+
+func TestWhatComesIsPlayedByACommand(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "heard.raw")
+	s := newSpeaker([]string{"sh", "-c", "cat >> " + file}, slog.New(slog.NewTextHandler(t.Output(), nil)))
+	ctx, cancel := context.WithCancel(t.Context())
+	done := make(chan struct{})
+	go func() { defer close(done); s.run(ctx) }()
+	defer func() { cancel(); <-done }()
+	played := func() int {
 		raw, _ := os.ReadFile(file) // a missing file counts as silence
-		for ; len(raw) >= frameOctets; raw = raw[frameOctets:] {
-			power := 0.0
-			for i := range codec.FrameSamples {
-				v := float64(int16(binary.LittleEndian.Uint16(raw[2*i:])))
-				power += v * v
-			}
-			if power > codec.FrameSamples*2000*2000 {
-				n++
-			}
-		}
-		return n
+		return loudFrames(raw)
 	}
-	for limit := time.After(10 * time.Second); loud() < 30; {
+	// The tone goes on, because a speaker drops what has grown old while its command was starting.
+	next := toneInto(t, s)
+	for tick, limit := time.Tick(20*time.Millisecond), time.After(time.Minute); played() < 30; next() {
 		select {
-		case <-ticker.C:
+		case <-tick:
 		case <-limit:
-			t.Fatalf("%d of 40 frames were played", loud())
+			t.Fatalf("%d frames were played", played())
 		}
 	}
-	cancel()
-	<-done
 }
