@@ -76,8 +76,8 @@ func (s *Server) raiseForPress(ctx context.Context, p emergencyPress) bool {
 	}
 }
 
-// hasAlert reports whether the dispatchers have an alert for this emergency. One that was taken long before
-// doesn't stand for a new emergency, and one of an exercise doesn't stand for a real one.
+// hasAlert reports whether the dispatchers have an alert for this emergency. An alert that was taken long
+// before doesn't stand for a new emergency, and an exercise's alert doesn't stand for a real one.
 func (p emergencyPress) hasAlert(v *state.View) (bool, error) {
 	site, err := v.Site()
 	if err != nil {

@@ -163,7 +163,7 @@ func (o *order) absorb(there state.RollCall) (news bool) {
 	return news
 }
 
-// end ends a list. One that has ended stays in memory until it is recorded, and keeps its first end.
+// end ends a list. An ended list stays in memory until it is recorded, and keeps its first end.
 func (g *Giver) end(cause state.RollEnd) func(*state.RollCall) {
 	return func(r *state.RollCall) {
 		if r.End == 0 {

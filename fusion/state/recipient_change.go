@@ -16,7 +16,7 @@ type Findings struct {
 	Items []Finding `json:"items"`
 }
 
-// Finding is one piece of news about a recipient. One that no longer applies is ignored.
+// Finding is one piece of news about a recipient. It is ignored if it no longer applies.
 type Finding struct {
 	Notice  fusion.ID     `json:"notice"`
 	Unit    fusion.Number `json:"unit"`
