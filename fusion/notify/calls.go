@@ -213,10 +213,12 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 			call.Recording = ""
 		}
 	}
-	call.Unspoken = func() { unspoken = true }
+	delivers := true // the built-in sentence says nothing of the notice
+	call.Unspoken = func() { unspoken, delivers = true, false }
 	call.Answered = func() {
-		a.answered.Store(true)
-		s.later(ctx, state.Finding{Notice: n.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByCall, Via: a.via})
+		if a.answered.Store(true); delivers {
+			s.later(ctx, state.Finding{Notice: n.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByCall, Via: a.via})
+		}
 	}
 	s.start(ctx, a, s.cfg.Ring+talkWithin, func(ctx context.Context) result {
 		outcome, err := s.d.Means.Caller.Call(ctx, call)

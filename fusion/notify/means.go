@@ -68,7 +68,7 @@ type Call struct {
 	Speech
 	Ring     time.Duration // how long it may ring
 	Answered func()        // is called when somebody picks up
-	Unspoken func()        // is called before Call returns, if a built-in sentence replaces the speech
+	Unspoken func()        // is called before the ringing, if a built-in sentence replaces the speech
 }
 
 // Speech is what a call or an announcement says.

@@ -66,6 +66,8 @@ func (s *Sender) obstacle(l *live, p *person) state.Obstacle {
 	switch text, call := p.text.Outcome, p.call.Outcome; {
 	case text == state.AttemptSent:
 		return ""
+	case call == state.AttemptAnswered && p.call.Reason == state.NoSpeech:
+		return state.Unspoken
 	case (call == state.AttemptNoAnswer || call == state.AttemptBusy) && p.Calls >= telephones:
 		return state.NoAnswer
 	case text == state.AttemptFailed:

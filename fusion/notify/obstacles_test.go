@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"context"
 	"errors"
 	"testing"
 	"time"
@@ -39,6 +40,31 @@ func TestWithoutGatewaysPeopleAreNamedAndNoCallIsCounted(t *testing.T) {
 		s.find(state.Finding{Notice: id, Unit: 10002, What: state.FoundDelivered, Means: state.ByPage})
 		if tally := s.tally(id); tally.Unreachable != 4 || tally.Bounced != 1 {
 			t.Errorf("%+v", tally)
+		}
+	})
+}
+
+func TestACallWithOnlyTheBuiltInSentenceDeliversNothing(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		s.noTrunk, s.extensions = true, []fusion.Number{10001}
+		s.person(state.Contact{Unit: 10001, Duty: "镇长", Mobiles: []string{}})
+		s.answer = func(_ context.Context, c notify.Call) notify.Outcome {
+			if time.Since(s.began) < time.Minute {
+				c.Unspoken()
+			}
+			c.Answered()
+			return notify.Answered
+		}
+		s.start("a")
+		id := s.warn(warning.Red)
+		s.until(30 * time.Second)
+		if r := s.recipient(id, 10001); r.Calls != 1 || r.Reached() || r.Unreachable != state.Unspoken {
+			t.Errorf("without the speech program: %+v", r)
+		}
+		s.until(10 * time.Minute)
+		if r := s.recipient(id, 10001); !r.Reached() || r.Unreachable != "" {
+			t.Errorf("after a call that said the text: %+v", r)
 		}
 	})
 }

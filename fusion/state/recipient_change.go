@@ -212,7 +212,9 @@ func (r *Recipient) endAttempt(f Finding, at Millis) bool {
 	case AttemptSent:
 		prove(proof, &r.Sent)
 	case AttemptAnswered:
-		prove(proof, &r.Delivered, &r.Sent)
+		if a.Reason != NoSpeech {
+			prove(proof, &r.Delivered, &r.Sent)
+		}
 	case AttemptConfirmed:
 		r.confirm(proof, a.StandIn && a.Reason != NoSpeech)
 	}

@@ -21,6 +21,7 @@ const (
 	GatewayDown  Obstacle = "gateway_down"  // the text waits for a gateway that is cut off
 	CallFailed   Obstacle = "call_failed"   // the telephone never rang
 	NoAnswer     Obstacle = "no_answer"     // each telephone has rung, or was busy
+	Unspoken     Obstacle = NoSpeech        // a call was answered, but played only the built-in sentence
 	GatewaysShut Obstacle = "gateways_shut" // the exercise has ended, so its cancellation can't leave
 )
 

@@ -21,13 +21,13 @@ export const zh = {
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话', not_called: '只能电话通知，但按规则不自动呼叫',
     text_failed: '短信发送失败', gateway_down: '短信通道不通', call_failed: '电话没能呼出', no_answer: '电话无人接听或占线',
-    gateways_shut: '演练已结束，解除通知不再外发',
+    gateways_shut: '演练已结束，解除通知不再外发', no_speech: '电话接通了，但没有播报内容',
     link_down: '链路中断', no_word: '没有回音', expired_there: '按该站点的时钟，到达时已过期，没有通知任何人（时钟可能不准）',
     flash_sent: '可能是旧版本：已改发特急消息，还没有人读', flash_read: '旧版本：特急消息已读，但不会自动叫应',
   },
   advice: {
     no_address: '请派人上门，并补登号码', offline: '请用电台呼叫或派人上门', no_gateway: '请用自己的手机联系', not_called: '请人工打电话',
-    text_failed: '请打电话（可能是短信网关故障，也可能是号码有误）', gateways_shut: '请打电话告知演练已结束',
+    text_failed: '请打电话（可能是短信网关故障，也可能是号码有误）', gateways_shut: '请打电话告知演练已结束', no_speech: '请打电话口头告知',
     gateway_down: '请打电话，或用自己的手机发短信', call_failed: '请用自己的手机联系', no_answer: '请找其身边的人或派人上门',
     unlisted: '请用电话或电台向其值班室核实', foreign: '请电话通知该站点值班室',
     site: '请用电话或电台通知其值班室，并请其转告下级', outlet: '请电话通知对方值班员', radio: '请在该通话组里口头播报',
@@ -177,6 +177,7 @@ export const en: typeof zh = {
     not_called: 'has only a telephone, and no rule calls it', text_failed: 'the text failed', gateway_down: 'texts cannot leave',
     call_failed: 'the call could not be made', no_answer: 'no answer, or busy', link_down: 'the link is down',
     no_word: 'no word from there', gateways_shut: 'the exercise is over, so its cancellation is not sent out',
+    no_speech: 'answered, but the call did not say the text',
     expired_there: 'expired on arrival by its clock, which may be wrong: nobody there was told',
     flash_sent: 'perhaps an old release: sent as a flash message, not read yet',
     flash_read: 'old release: the flash message was read, but nobody is called',
@@ -184,7 +185,7 @@ export const en: typeof zh = {
   advice: {
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody', no_gateway: 'Use your own mobile',
     not_called: 'Call them yourself', text_failed: 'Call them: the gateway or the number may be at fault',
-    gateways_shut: 'Call them, and say that the exercise is over',
+    gateways_shut: 'Call them, and say that the exercise is over', no_speech: 'Call them, and read it out',
     gateway_down: 'Call them, or text from your own mobile',
     call_failed: 'Use your own mobile', no_answer: 'Call somebody nearby, or send somebody',
     unlisted: 'Ask its duty room by telephone or radio', foreign: 'Telephone the duty room of that site',
