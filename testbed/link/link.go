@@ -72,6 +72,16 @@ func New(cfg Config) (*Link, error) {
 // Address returns the link's own address. What is sent there goes to the far end.
 func (l *Link) Address() string { return l.front.LocalAddr().String() }
 
+// Rebind gives each sender a new port at the far end, as a router does that has dialled in again.
+func (l *Link) Rebind() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, c := range l.flows {
+		_ = c.Close() // nothing is buffered
+	}
+	clear(l.flows)
+}
+
 // Close ends the link.
 func (l *Link) Close() error {
 	l.mu.Lock()

@@ -65,6 +65,42 @@ func TestDelayAndRateAreKept(t *testing.T) {
 	}
 }
 
+func TestRebindEndsTheOldAddressAndOpensANewOne(t *testing.T) {
+	far, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer far.Close()
+	_ = far.SetReadDeadline(time.Now().Add(time.Minute))
+	l, err := link.New(link.Config{To: far.LocalAddr().String()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	near, err := net.Dial("udp", l.Address())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer near.Close()
+	seenAs := func() *net.UDPAddr {
+		_, _ = near.Write([]byte{1})
+		_, from, err := far.ReadFromUDP(make([]byte, 1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return from
+	}
+	before := seenAs()
+	l.Rebind()
+	// Holding the old port keeps the kernel from choosing it again. It fails only if another program has it now.
+	if old, err := net.ListenUDP("udp", before); err == nil {
+		defer old.Close()
+	}
+	if after := seenAs(); after.Port == before.Port {
+		t.Errorf("the sender is still %v", after)
+	}
+}
+
 func TestCutStopsEverythingUntilHeal(t *testing.T) {
 	l, conn := open(t, link.Config{})
 	if _, ok := ask(conn, 10, 5*time.Second); !ok {

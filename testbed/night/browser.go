@@ -49,7 +49,7 @@ func (n *night) openPages() error {
 // start opens a browser whose connections to the person's site lead through the person's gate.
 func (b *browser) start(c peer.ChromiumConfig) (err error) {
 	var rules []string
-	for _, node := range b.person.place.site.Nodes {
+	for _, node := range b.person.place.founders {
 		relay, err := b.person.network.relay(b.night.life, node.HTTP)
 		if err != nil {
 			return err

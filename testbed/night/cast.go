@@ -96,9 +96,11 @@ type place struct {
 	patrol     *group // its members can all be reached, so that there is something green to check
 
 	site         *site.Site
-	node         *site.Node // the one that the devices use; it never dies
-	cuts, shapes holds      // of the link to its parent
-	endOutage    func()     // of that link
+	founders     []*site.Node              // its nodes at the start; site.Nodes grows in the script's goroutine
+	node         *site.Node                // the one that the devices use; it never dies
+	callback     atomic.Pointer[site.Node] // the one that takes replies by SMS
+	cuts, shapes holds                     // of the link to its parent
+	endOutage    func()                    // of that link
 	shiftChanges holds
 }
 

@@ -29,6 +29,28 @@ func (n *night) killNode() error {
 	return nil
 }
 
+// addNode gives the city a second node. The operator sends all replies there from then on.
+func (n *night) addNode() error {
+	s := n.city()
+	n.Say("%s gets a second node", s.name)
+	if err := s.site.Grow(n.life, 1); err != nil {
+		return err
+	}
+	s.callback.Store(s.site.Nodes[1])
+	n.textForHelp(s.who(villager), "救命 桥塌了", false)
+	return nil
+}
+
+// loseSpeechProgram takes the speech program from all sites for a while, and starts a call list meanwhile.
+func (n *night) loseSpeechProgram() error {
+	n.Say("the speech program is missing")
+	if err := os.Remove(n.speechShell()); err != nil {
+		return err
+	}
+	n.after(n.seconds(3, 8), n.installSpeechShell)
+	return n.callList()
+}
+
 // setClock makes the township's clock a day slow in one night of four, and a day fast in another.
 func (n *night) setClock() error {
 	s, by := n.township(), map[uint64]time.Duration{0: -24 * time.Hour, 2: 24 * time.Hour}[n.Seed%4]

@@ -1,9 +1,11 @@
 package night
 
 import (
+	"context"
 	"fmt"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/testbed/link"
 )
 
@@ -37,6 +39,22 @@ func (n *night) reloadPages() error {
 	return nil
 }
 
+// openSecondPage has a clerk open the console twice, and close one of them again.
+func (n *night) openSecondPage() error {
+	p, open := n.anySite().who(clerk), n.seconds(2, 8)
+	n.Say("%s opens a second page", p.name)
+	page := p.client.Roam(sdk.RoamConfig{After: -1, Handler: sdk.Handler{Event: (&reader{night: n, person: p}).take}})
+	n.meanwhile(func() error {
+		ctx, cancel := context.WithTimeout(n.life, open)
+		defer cancel()
+		if err := page.Run(ctx); ctx.Err() == nil {
+			return fmt.Errorf("the second page of %s has lost the site: %w", p.name, err)
+		}
+		return nil
+	})
+	return nil
+}
+
 func (n *night) cutLink() error {
 	n.lasts(n.seconds(3, 10), n.cut(pick(n, n.places[1:])))
 	return nil
@@ -60,6 +78,14 @@ func (n *night) cut(s *place) (heal func()) {
 		s.endOutage()
 		link.Heal()
 	})
+}
+
+// changeAddress lets the county's packets come from a new address, while the old one goes dead.
+func (n *night) changeAddress() error {
+	s := pick(n, n.places[1:])
+	n.Say("an address changes on the link between %s and %s", s.name, s.parent.name)
+	n.sites.Links[s.name].Rebind()
+	return nil
 }
 
 // thinLink leaves a link as much as a satellite telephone carries.

@@ -39,9 +39,17 @@ func (n *night) speechProgram() (string, error) {
 			return "", err
 		}
 	}
-	words, err := json.Marshal([]string{"sh", "-c", speechScript, dir})
+	if err := n.installSpeechShell(); err != nil {
+		return "", err
+	}
+	words, err := json.Marshal([]string{n.speechShell(), "-c", speechScript, dir})
 	return string(words), err
 }
+
+// speechShell is a link to the shell that runs speechScript, so that the night can take the program away.
+func (n *night) speechShell() string { return filepath.Join(n.Dir, "sh") }
+
+func (n *night) installSpeechShell() error { return os.Symlink("/bin/sh", n.speechShell()) }
 
 func pitchOf(serial int) float64 { return float64(lowestPitch + serial*pitchStep) }
 

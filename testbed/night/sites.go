@@ -42,7 +42,9 @@ func (n *night) startSites() error {
 	}
 	for _, s := range n.places {
 		s.site = n.sites.Sites[s.number]
-		s.node = s.site.Nodes[len(s.site.Nodes)/2]
+		s.founders = slices.Clone(s.site.Nodes)
+		s.node = s.founders[len(s.founders)/2]
+		s.callback.Store(s.node)
 	}
 	return n.county().site.Await(ctx, "its links", func() bool {
 		list, _ := federation.States(ctx, n.county().node) // an error gives an empty list

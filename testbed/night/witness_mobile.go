@@ -71,7 +71,7 @@ func (o *operator) report(p *person, t outside.Text, arrived bool) {
 		takes = lateTakes
 	}
 	o.night.pause(takes)
-	for _, node := range slices.Repeat(p.place.site.Nodes, o.copies()) {
+	for _, node := range slices.Repeat(p.place.founders, o.copies()) {
 		_ = o.callback(node).Report(o.night.life, t, arrived) // only the sending node takes it, and one may be dead
 	}
 }
@@ -81,9 +81,10 @@ func (o *operator) copies() int { return 1 + min(int(o.repeats.Load()), 1) }
 
 // reply sends a person's text to the site. A confirmation names nothing, so it counts for all that the person has read.
 func (o *operator) reply(p *person, text string, confirms bool) error {
-	send := o.callback(p.place.node).Reply
+	callback := o.callback(p.place.callback.Load())
+	send := callback.Reply
 	if p.role == stranger { // a visitor's text comes by an older gateway
-		send = o.callback(p.place.node).ReplyInGBK
+		send = callback.ReplyInGBK
 	}
 	for range o.copies() {
 		if confirms {
