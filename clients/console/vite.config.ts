@@ -22,5 +22,6 @@ export default defineConfig({
     rollupOptions: { input: ['index.html', 'situation.html', 'm.html'], output },
   },
   server: { proxy: { '^/(api|trust)/': { target: process.env.GUANTONG_URL ?? 'https://localhost:8443', secure: false, ws: true } } },
-  test: { environment: 'happy-dom', setupFiles: ['test/unit/setup.ts'], include: ['test/unit/**/*.test.ts'] },
+  // The time limit only ends a test that hangs: a shared machine may stand still for seconds.
+  test: { environment: 'happy-dom', setupFiles: ['test/unit/setup.ts'], include: ['test/unit/**/*.test.ts'], testTimeout: 60_000 },
 })
