@@ -88,6 +88,20 @@ func TestDispatchersSeeCallsThatCouldNotBeTaken(t *testing.T) {
 	}
 }
 
+func TestAnEmergencyCallThatNobodyAnswersBecomesAnAlert(t *testing.T) {
+	t.Parallel()
+	o := &outsiders{realSite: newRealSite(t)}
+	o.node = o.foundWith("")
+	o.admin = o.node.session.Load()
+	phone, b := o.telephone(), o.console()
+	o.says("/registrations", `"unit":10801`)
+	o.check(phone.Command("dial 110"))
+	awaitText(t, b, `[data-testid="call-emergency"]`, "报警电话 110")
+	o.says("/situation", `"what":"110"`)
+	o.check(phone.Command("hangup"))
+	awaitText(t, b, `[data-testid^="alert-"]`, "拨打 110 无人接听")
+}
+
 func TestATelephoneIsOutWithItsAccountOrPassword(t *testing.T) {
 	t.Parallel()
 	r := three(t)

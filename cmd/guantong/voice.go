@@ -48,9 +48,15 @@ func (s *server) openVoice(context.Context) (err error) {
 	c.PickUp = string(s.cfg.Telephone.PickUp)
 	s.board = desk.New(c, desk.Deps{
 		Talks: s.talks, Dialler: dialler{s}, Directory: s.directory, Fence: s.directory,
-		Log: s.log, NewID: newID, Record: s.callLog.Add, TakeUp: s.takeUpLine,
+		Log: s.log, NewID: newID, Record: s.callLog.Add, TakeUp: s.takeUpLine, Abandoned: s.emergencyCallAbandoned,
 	})
 	return nil
+}
+
+// emergencyCallAbandoned raises an alert, since a missed call alone is easily overlooked.
+func (s *server) emergencyCallAbandoned(c desk.Call) {
+	alert := state.Alert{Unit: c.From.Unit, Device: state.EmergencyCall, Text: "拨打 " + c.Digits + " 无人接听，请立即回拨"}
+	s.alarms.RaiseOf("telephone "+c.From.Unit.String(), "call "+c.ID.String(), func() state.Alert { return alert })
 }
 
 // atConsole reports whether a unit has a console or a phone's page open at any node.

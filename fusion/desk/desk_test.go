@@ -185,6 +185,8 @@ type site struct {
 	dialed []*line
 	shown  string // the latest caller ID that was shown
 	log    []state.CallRecord
+
+	abandoned []string // emergency numbers that nobody answered
 }
 
 func newSite(t *testing.T) *site {
@@ -193,6 +195,8 @@ func newSite(t *testing.T) *site {
 		Talks: s.talks, Dialler: s, Directory: s, Fence: s, Log: slog.New(slog.DiscardHandler), NewID: s.newID,
 		Record: func(r state.CallRecord) { s.mu.Lock(); s.log = append(s.log, r); s.mu.Unlock() },
 		TakeUp: func(ctx context.Context, carried string) (desk.Line, error) { return s.takeUp(ctx, carried) },
+
+		Abandoned: func(c desk.Call) { s.abandoned = append(s.abandoned, c.Digits) },
 	})
 	t.Cleanup(s.board.Close)
 	return s

@@ -40,6 +40,15 @@ func (s *Switchboard) helpInside(c *live) {
 	s.enqueue(c, pos)
 }
 
+// reportAbandoned passes on an emergency call that nobody has answered, since its caller may be unable to call again.
+// A dispatcher who called from a console knows the outcome.
+func (s *Switchboard) reportAbandoned(c Call) {
+	fromTelephone := c.From.Unit != 0 && c.From.Unit != c.ByUnit
+	if s.d.Abandoned != nil && fromTelephone && c.Answered.IsZero() && s.emergency(c.Digits) {
+		s.d.Abandoned(c)
+	}
+}
+
 // tryHelp begins a round in which all trunks are tried.
 func (s *Switchboard) tryHelp(c *live) {
 	h := c.emergency

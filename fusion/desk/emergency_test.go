@@ -1,6 +1,8 @@
 package desk_test
 
 import (
+	"errors"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -403,6 +405,33 @@ func TestWithoutATrunkAnEmergencyCallReachesAPosition(t *testing.T) {
 		s.call(desk.Caller{Unit: phoneB}, "120")
 		if c := s.only(t); c.Status != desk.StatusQueued || c.Position != desk1 {
 			t.Errorf("%+v", c)
+		}
+	})
+}
+
+func TestOnlyATelephonesUnansweredEmergencyCallIsReported(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		hang := func(l *line) {
+			synctest.Wait()
+			l.Hang(desk.Normal)
+			synctest.Wait()
+		}
+		hang(s.call(desk.Caller{Unit: phoneB}, "119")) // it rings outside
+		hang(s.call(desk.Caller{Unit: phoneB}, desk1.String()))
+		own, err := s.board.Place(dispatcher, desk.Place{Digits: "120"})
+		if err = errors.Join(err, s.board.Hang(own.ID, dispatcher)); err != nil {
+			t.Fatal(err)
+		}
+		s.trunks = nil
+		hang(s.call(desk.Caller{Unit: phoneB}, "120")) // it rings at the position
+		answered := s.call(desk.Caller{Unit: phoneB}, "120")
+		if _, err := s.board.Answer(s.only(t).ID, dispatcher); err != nil {
+			t.Fatal(err)
+		}
+		hang(answered)
+		if want := []string{"119", "120"}; !slices.Equal(s.abandoned, want) {
+			t.Errorf("%v, want %v", s.abandoned, want)
 		}
 	})
 }

@@ -67,7 +67,7 @@ func (l *Log) Add(r state.CallRecord) {
 
 // returned finds the missed calls that an answered call returns.
 func (l *Log) returned(r state.CallRecord) (list []state.CallRecord) {
-	if r.Answered == 0 || r.To == 0 && r.ToDigits == "" {
+	if !byPerson(r) || r.Answered == 0 || r.To == 0 && r.ToDigits == "" {
 		return nil
 	}
 	from := r.Start - state.Millis(missedWithin.Milliseconds())
@@ -79,6 +79,9 @@ func (l *Log) returned(r state.CallRecord) (list []state.CallRecord) {
 	}
 	return list
 }
+
+// byPerson reports whether one of our people made a call. A warning's call doesn't ask what the other end wanted.
+func byPerson(r state.CallRecord) bool { return r.From != 0 && r.By != "system" }
 
 // callsBack reports whether call r returns the missed call m. Extensions are compared by number. An outside
 // caller is compared by the last digits, because a prefix for the outside line may come before them.

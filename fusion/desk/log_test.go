@@ -23,3 +23,16 @@ func TestAMissedCallIsReturnedByCallingWhoMadeIt(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAPersonsCallReturnsAMissedOne(t *testing.T) {
+	for want, callers := range map[bool][]state.CallRecord{
+		true:  {{From: 10100, By: "li"}, {From: 10802}},
+		false: {{FromName: "预警叫应"}, {From: 10811, By: "system"}, {Outside: true, FromName: "13800000000"}},
+	} {
+		for _, r := range callers {
+			if byPerson(r) != want {
+				t.Errorf("%+v: want %t", r, want)
+			}
+		}
+	}
+}

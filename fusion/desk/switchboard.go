@@ -63,6 +63,9 @@ type Deps struct {
 	NewID     func() fusion.ID
 	Record    func(state.CallRecord) // stores a call's record; it may take its time
 
+	// Abandoned is told of a telephone's emergency call that ended unanswered. It may be nil, and must not wait.
+	Abandoned func(Call)
+
 	// TakeUp takes over a line of a node that is gone, with the result of its Carrier. It returns the line
 	// once the far end has agreed. If it is nil, lines end with their node.
 	TakeUp func(ctx context.Context, carried string) (Line, error)
@@ -283,6 +286,7 @@ func (s *Switchboard) finish(c *live, cause Cause) {
 	if c.turnedAway() {
 		s.logMissed(c.From, string(cause))
 	}
+	s.reportAbandoned(c.Call)
 	rec := c.record(time.Now())
 	s.background(func(context.Context) { s.d.Record(rec) })
 }

@@ -27,7 +27,7 @@ func (c *change) raiseAlert(a Alert) error {
 	if a.Raised <= 0 {
 		a.Raised = c.at()
 	}
-	if !c.pressedBeforeExercise(a) {
+	if !c.pressedBeforeExercise(a) && (!c.gathers() || a.Device != EmergencyCall) {
 		a.Exercise = cmp.Or(a.Exercise, site.Exercise)
 	}
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
@@ -43,6 +43,9 @@ func (c *change) raiseAlert(a Alert) error {
 	c.openAlert(raised)
 	return nil
 }
+
+// EmergencyCall is the Device of an alert for an emergency call that nobody answered. It is real during an exercise too.
+const EmergencyCall = "emergency call"
 
 // pressedBeforeExercise reports whether an alert waited for a network while an exercise began. It is real.
 func (c *change) pressedBeforeExercise(a Alert) bool {

@@ -72,6 +72,14 @@ func TestEntriesAreAsRealAsTheirSubject(t *testing.T) {
 	}
 }
 
+func TestAnUnansweredEmergencyCallIsRealDuringAnExercise(t *testing.T) {
+	s, _, _ := exercising(t, state.ClusterVersion)
+	raised := s.do(command.AlertRaise, state.Alert{Unit: 10001, Device: state.EmergencyCall})
+	if a := must[state.Alert](t)(s.view().Alert(raised)); a.Exercise != "" {
+		t.Errorf("marked %q", a.Exercise)
+	}
+}
+
 func TestAnAlertThatWasPressedBeforeAnExerciseBeganIsReal(t *testing.T) {
 	s, id, _ := exercising(t, state.ClusterVersion)
 	began := must[state.Exercise](t)(s.view().Exercise(id)).Began

@@ -10,6 +10,7 @@ import Modal from '../ui/Modal.vue'
 import NumberPicker from '../ui/NumberPicker.vue'
 import { now, span } from '../ui/time'
 import type { CallInfo, Num } from '../wire/types'
+import { emergencyName, emergencyNumber } from './emergency'
 import { useCalls } from './store'
 import TalkButton from './TalkButton.vue'
 import FileButton from '../duty/FileButton.vue'
@@ -27,6 +28,7 @@ const waits = computed(() => calls.waiting.some((c) => c.id === props.call.id))
 const here = computed(() => calls.ringing.some((c) => c.id === props.call.id))
 const outgoing = computed(() => !!session.unit && props.call.from === session.unit)
 const who = computed(() => calls.partyOf(props.call))
+const emergency = computed(() => emergencyNumber(props.call.digits ?? '', session.site?.emergency))
 const open = computed(() => props.call.state === 'answered' && !props.call.floor && mine.value)
 let busy = ''
 /** Ignores a second click on the same button while the first request runs. Other buttons keep working. */
@@ -46,7 +48,7 @@ async function confirm() {
 </script>
 
 <template>
-  <article class="call" :class="[call.state, { here, waits }]" :data-testid="`call-${call.id}`" :data-state="call.state">
+  <article class="call" :class="[call.state, { here, waits, emergency }]" :data-testid="`call-${call.id}`" :data-state="call.state">
     <div class="row head">
       <b class="ellipsis grow"><Icon v-if="waits" name="phone" /> {{ who }}</b>
       <span class="len"><small v-if="here && !outgoing">{{ $t('calls.incoming') }}</small> {{ span(now - call.since) }}</span>
@@ -58,7 +60,8 @@ async function confirm() {
       >
         {{ calls.waitsOutside(call) ? $t('calls.trunk_queue') : $t(`calls.state.${call.state}`) }}
       </span>
-      <span v-if="call.digits && call.digits !== who" class="num">{{ call.digits }}</span>
+      <b v-if="emergency" class="chip bad" data-testid="call-emergency">{{ $t(emergencyName(emergency)) }} {{ emergency }}</b>
+      <span v-else-if="call.digits && call.digits !== who" class="num">{{ call.digits }}</span>
       <span v-if="call.outside" class="chip warn">{{ $t('calls.unverified') }}</span>
       <span v-if="call.exercise" class="chip">{{ $t('exercise.mark', { name: '' }) }}</span>
       <span v-if="call.position && !here" class="dim">{{ record.nameOf(call.position) }}</span>
@@ -106,6 +109,7 @@ async function confirm() {
 <style scoped>
 .call { border: 2px solid var(--line); border-radius: .6rem; padding: .45rem .6rem; background: var(--raised); display: grid; gap: .3rem; }
 .here { border-color: var(--wait); background: var(--wait-bg); } .answered { border-color: var(--talk); }
+.here.emergency { border-color: var(--bad); }
 .head { flex-wrap: nowrap; font-size: 1.15rem; } .len { font-weight: 600; } .sub { font-size: .9rem; } .live { margin: 0; }
 .waits { display: flex; flex-wrap: wrap; align-items: center; } .waits .head { width: 100%; } .waits .acts { order: 1; }
 .waits .sub { order: 2; margin-left: auto; gap: .3rem; }

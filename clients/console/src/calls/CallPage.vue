@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import { span, stamp } from '../ui/time'
 import type { CallRecord } from '../wire/types'
@@ -8,14 +9,18 @@ import DialForm from './DialForm.vue'
 import RollCall from './RollCall.vue'
 import FileButton from '../duty/FileButton.vue'
 import { isOutgoing, resultOf } from './direction'
+import { emergencyNumber } from './emergency'
 import { useCallLog } from './log'
 import { callerID, useCalls } from './store'
 
 const calls = useCalls()
 const record = useRecord()
+const session = useSession()
 const { only, log, more, older } = useCallLog()
+/** Somebody else has called an emergency number, so the caller is the one to call back. */
+const forHelp = (c: CallRecord) => !!c.from && !isOutgoing(c) && !!emergencyNumber(c.to_digits ?? '', session.site?.emergency)
 /** For an outgoing call the other party is the called one, and "call back" redials it. */
-const outgoing = (c: CallRecord) => !!c.to_digits || isOutgoing(c)
+const outgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !forHelp(c))
 const other = (c: CallRecord) => (outgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
 const back = (c: CallRecord) => attempt(() => calls.place(outgoing(c) ? { to: c.to } : c.from ? { to: c.from } : { digits: callerID(c.from_name) }))
 </script>
@@ -46,7 +51,11 @@ const back = (c: CallRecord) => attempt(() => calls.place(outgoing(c) ? { to: c.
           <tbody>
             <tr v-for="c in log" :key="c.id">
               <td>{{ stamp(c.start) }}</td>
-              <td>{{ outgoing(c) ? '↗' : '↙' }} {{ other(c) }} <span v-if="c.outside" class="chip warn">{{ $t('calls.unverified') }}</span></td>
+              <td>
+                {{ outgoing(c) ? '↗' : '↙' }} {{ other(c) }}
+                <span v-if="c.outside" class="chip warn">{{ $t('calls.unverified') }}</span>
+                <b v-if="forHelp(c)" class="chip bad">{{ c.to_digits }}</b>
+              </td>
               <td>{{ record.nameOf(c.position ?? c.to) }} <span class="dim">{{ record.personOf(c.by) }}</span></td>
               <td :class="{ bad: c.result === 'missed' && !c.returned && !isOutgoing(c) }">
                 {{ resultOf(c) }}<span v-if="c.returned && !isOutgoing(c)" class="good"> · {{ $t('calls.returned') }}</span>
@@ -54,7 +63,7 @@ const back = (c: CallRecord) => attempt(() => calls.place(outgoing(c) ? { to: c.
               </td>
               <td>{{ c.answered ? span(c.end - c.answered) : $t('calls.waited', { t: span(c.end - c.start) }) }}</td>
               <td>
-                <button v-if="!c.to_digits && (c.from || callerID(c.from_name))" class="small" @click="back(c)">
+                <button v-if="(!c.to_digits || forHelp(c)) && (c.from || callerID(c.from_name))" class="small" @click="back(c)">
                   {{ outgoing(c) ? $t('calls.again') : $t('calls.back') }}
                 </button> <FileButton :thing="{ kind: 'call', key: c.id }" :title="other(c)" />
               </td>
