@@ -40,11 +40,22 @@ export const useReports = defineStore('reports', () => {
   const signs = computed(() => duty.writes && (!rules.value?.signers?.length || rules.value.signers.includes(session.name)))
   const kindName = (code: string): string => word('kind', code, kinds.value.find((k) => k.code === code)?.name ?? code)
 
+  /** An answer may be ahead of the events, and would show a report as arrived that isn't listed as unarrived yet. */
+  async function withUnarrived<T>(request: Promise<T>): Promise<T> {
+    const answer = await request
+    await unarrived.load()
+    return answer
+  }
+
   let asked = 0
   /** Only the latest answer is shown, whichever comes first. */
   async function reload(): Promise<void> {
     const [mine, id] = [++asked, chosen.value]
-    if (id) await attempt(async () => { const x = await get<IncidentReports>(`/incidents/${id}/reports`); if (mine === asked) shown.value = x })
+    if (!id) return
+    await attempt(async () => {
+      const x = await withUnarrived(get<IncidentReports>(`/incidents/${id}/reports`))
+      if (mine === asked) shown.value = x
+    })
   }
   watch(chosen, () => { shown.value = undefined; void reload() })
 
@@ -65,7 +76,7 @@ export const useReports = defineStore('reports', () => {
   })
   /** Events that arrive during the load are newer than the list. */
   async function load(): Promise<void> {
-    for (const c of await all<Chain>('/report-chains')) if (!chains.has(c.incident)) chains.set(c.incident, c)
+    for (const c of await withUnarrived(all<Chain>('/report-chains'))) if (!chains.has(c.incident)) chains.set(c.incident, c)
     ;[kinds.value, rules.value] = await Promise.all([all<Kind>('/report-kinds'), get<Rules>('/report-rules')])
     await reload()
   }

@@ -21,18 +21,22 @@ export const isCutOff = (x: Unarrived): boolean => x.delivery?.state === 'unreac
 export const useUnarrived = defineStore('unarrived', () => {
   const [record, duty] = [useRecord(), useDuty()]
   const list = shallowRef<Unarrived[]>([])
-  /** Nothing is green before the first answer. */
+  /** Nothing is green before the first answer, or after a request has failed. */
   const known = shallowRef(false)
   let asked = 0
   let timer: ReturnType<typeof setTimeout> | undefined
+  let latest = Promise.resolve()
 
-  async function load(): Promise<void> {
+  /** Resolves once the list is at least as new as this call, or is no longer known. */
+  const load = (): Promise<void> => (latest = read())
+  async function read(): Promise<void> {
     const mine = ++asked
     clearTimeout(timer)
     if (!record.loaded || !duty.reads) { list.value = []; known.value = false; return }
     const answer = await all<Unarrived>('/unarrived-reports').catch(() => undefined)
-    if (mine !== asked) return
-    if (answer) { list.value = answer.sort((a, b) => a.signed! - b.signed!); known.value = true }
+    if (mine !== asked) return latest
+    known.value = !!answer
+    if (answer) list.value = answer.sort((a, b) => a.signed! - b.signed!)
     if (!answer || answer.length) timer = setTimeout(() => void load(), AGAIN_MS)
   }
   // The report's event comes before its chain's, so the chain is never green in between.
@@ -47,5 +51,5 @@ export const useUnarrived = defineStore('unarrived', () => {
 
   const of = (incident: ID): Unarrived | undefined => list.value.find((x) => x.incident === incident)
   const cutOff = computed(() => list.value.filter(isCutOff))
-  return { list, known, of, cutOff }
+  return { list, known, of, cutOff, load }
 })
