@@ -92,7 +92,7 @@ type Temporary struct {
 }
 
 const (
-	firstTemporary = 9000 // first local number for temporary groups
+	firstTemporary = state.FirstTemporary
 	lastTemporary  = 9999
 	longestGroup   = 7 * 24 * 60 // minutes
 )

@@ -58,6 +58,18 @@ func TestMessagesAreChecked(t *testing.T) {
 	s.refused("unit_revoked", command.MessagePost, post(10002))
 }
 
+func TestAMessageCanBeReadAfterItsTemporaryGroupHasEnded(t *testing.T) {
+	s := federatedBefore(t, 1)
+	s.raise(state.GatherSince - 1)
+	s.do(command.GroupSet, state.Group{Number: 19674, Name: "临时抢险", Kind: state.TalkGroup, Precedence: fusion.Routine})
+	s.do(command.MemberSet, state.Member{Group: 19674, Unit: 10001, Talk: true})
+	read := state.ReceiptChange{Message: s.do(command.MessagePost, post(19674)), Recipient: 10002, State: state.Read}
+	s.do(command.GroupDelete, state.NumberKey{Number: 19674})
+	s.refused("no_recipient", command.ReceiptAdd, read) // old logs replay as they did
+	s.raise(state.GatherSince)
+	s.do(command.ReceiptAdd, read)
+}
+
 func TestAReceiptOnlyGrows(t *testing.T) {
 	s := furnished(t)
 	id := s.do(command.MessagePost, post(10002, 10100))

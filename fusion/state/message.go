@@ -241,6 +241,9 @@ func (c *change) checkRecipient(m Message, n fusion.Number) error {
 		return nil // every dispatcher may read it
 	}
 	for _, to := range m.To {
+		if c.gathers() && isEndedGroup(c, to) && kindOf(c, n) != "" {
+			return nil // or the message would stay unread for good
+		}
 		g, isGroup := kv.Get[Group](c, tGroup.Of(to))
 		if !isGroup {
 			continue
@@ -254,6 +257,14 @@ func (c *change) checkRecipient(m Message, n fusion.Number) error {
 		}
 	}
 	return fusion.E(fusion.NotAllowed, "no_recipient", "message %s did not go to %s", m.ID, n)
+}
+
+// FirstTemporary is the lowest local number of a temporary group.
+const FirstTemporary = 9000
+
+// isEndedGroup reports whether a number that a message went to was a temporary group, which is gone now.
+func isEndedGroup(r kv.Source, n fusion.Number) bool {
+	return !n.InBook() && n.Local() >= FirstTemporary && kindOf(r, n) == ""
 }
 
 // dropMessage deletes a message with its index entries, receipts and references, and leaves a tombstone.

@@ -164,7 +164,8 @@ const en: Texts<typeof zh> = {
     later: 'signed at {at}, after the end', some: '{n} of {all} unconfirmed', how: { key: 'by key', message: 'signed', word: 'told {by}', self: 'said so' },
     waiting: '{n} of {all} to confirm', unconfirmed: '{n} of {all} unconfirmed: reach each of them', absent: 'was not there', all: 'All {all} have confirmed',
     unheard: 'The signal did not sound: say it yourself, now', unwritten: 'It could not be sent in writing',
-    what: 'Every radio, telephone and desk sounds the signal at once, and gets it in writing. One press of the key (* on a telephone), or a signature, confirms it; after a minute those who have not are listed, members who were not there too.',
+    not_listening: 'was not listening in the group',
+    what: 'Radios, telephones and desks in the group sound the signal at once, and pages get it in writing. A telephone on the hook does not ring: call it. One press of the key (* on a telephone), or a signature, confirms it; after a minute those who have not are listed, members who were not there too.',
   },
   ordered: { title: 'Orders to you', by: 'given by {by} at {at} · {group}', confirm: 'Understood, leaving now' },
   roll: {
@@ -175,6 +176,7 @@ const en: Texts<typeof zh> = {
     end: { done: 'finished', stopped: 'stopped', interrupted: 'interrupted' },
   },
   messages: {
+    ended_group: 'Temporary group, ended',
     folder: 'This is a folder. Send its files, or pack them into one: {name}', empty_file: 'The file is empty: {name}',
     too_long: '{n} characters too many (at most {most}): send it in parts',
     title: 'Messages', unsynced: 'not synchronised', held: 'Held at this node: sent on by itself when the others are back. Do not send it again.',

@@ -125,7 +125,8 @@ export default {
     end_all: '所有人均已确认。结束后，各席位不再显示此名单，可在“记录”和值班日志中查看。确定结束？', call: '呼叫', reached: '已联系上', reached_hint: '您已与对方通话，对方确认收到命令', confirmed: '已确认 {n} 人', never: '未确认',
     later: '结束后 {at} 签收', some: '{all} 人中 {n} 人未确认', how: { key: '按键', message: '签收', word: '{by}联系确认', self: '本人确认' }, waiting: '{all} 人中 {n} 人待确认',
     unconfirmed: '{all} 人中 {n} 人未确认，请逐一联系', absent: '下令时未在线', all: '全部 {all} 人已确认', unheard: '撤离信号未能播出，请立即口头下达', unwritten: '文字命令未能发出',
-    what: '所有电台、电话和席位立即响撤离信号并收到文字；各方按一次通话键（电话按 *）或签收消息即为确认；尚未确认的电话和电台，每半分钟在讲话间歇再响一次。一分钟后列出未确认的人，下令时不在组内的成员也在内。',
+    not_listening: '下令时未在组内收听',
+    what: '正在组内的电台、电话和席位立即响撤离信号，在线的手机和席位收到文字；没有接入组内的电话不会振铃，请另行拨打。各方按一次通话键（电话按 *）或签收消息即为确认；尚未确认的电话和电台，每半分钟在讲话间歇再响一次。一分钟后列出未确认的人，下令时不在组内的成员也在内。',
   },
   ordered: { title: '给您的命令', by: '{by} {at} 下达 · {group}', confirm: '收到，正在撤离' },
   roll: {
@@ -134,6 +135,7 @@ export default {
     state: { waiting: '待呼叫', calling: '正在呼叫', answered: '已应答', silent: '未应答' }, end: { done: '点名结束', stopped: '已停止', interrupted: '已中断' },
   },
   messages: {
+    ended_group: '已结束的临时组',
     folder: '这是文件夹，不能直接发送。请压缩成一个文件，或打开后选择里面的文件：{name}', empty_file: '文件是空的：{name}', too_long: '超出 {n} 字（最多 {most} 字），请分开发送',
     title: '消息', unsynced: '未同步', held: '已存入本节点，与其他节点恢复联系后自动发出，无需重发', several: '群发', several_title: '群发消息', unsigned: '待签收 {n} 条', files: '［附件］',
     search: '搜索消息内容', found: '找到 {n} 条', choose: '请选择左侧的通话组、席位或人员', whole: '显示全文', less: '收起', older: '更早的消息', none: '还没有消息', sending: '正在发送，服务器尚未收到',

@@ -30,7 +30,7 @@ const list = computed(() => {
   const known = new Set<Num>([...messages.threads.keys(), ...record.groups.keys(), ...record.positions.keys()])
   const typed = filter.value.trim()
   if (typed) for (const u of record.unitList) if (!u.revoked) known.add(u.number)
-  const all = [...known].map((number) => ({ number, name: record.nameOf(number) }))
+  const all = [...known].map((number) => ({ number, name: messages.threadName(number) }))
   return (typed ? search(all, typed, session.site?.number ?? 0) : all).map(({ number: n, name }) => {
     const last = messages.threads.get(n)?.at(-1)
     return { n, name, last, unread: messages.unreadCount(n), at: last?.at ?? 0 }

@@ -51,7 +51,7 @@ watch(() => [shown.value.length, waiting.value.length], bottom)
 
 <template>
   <h2 class="row">
-    {{ record.nameOf(number) }} <span class="num">{{ number }}</span>
+    {{ messages.threadName(number) }} <span class="num">{{ number }}</span>
     <span v-if="status.online(number) !== undefined" class="chip" :class="{ good: status.online(number) }">
       {{ status.online(number) ? '● ' + $t('presence.online') : '○ ' + $t('presence.offline') }}
     </span>

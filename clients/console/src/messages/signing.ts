@@ -1,3 +1,4 @@
+import { confirmed } from '../groups/orders'
 import { useRecord } from '../record/store'
 import type { Message, Num } from '../wire/types'
 
@@ -18,5 +19,7 @@ export function notSigned(m: Message): Num[] {
     signed.add(r.recipient)
     for (const s of r.steps ?? []) if (s.state === 'signed') signed.add(record.people.get(s.by ?? '') ?? 0)
   }
+  // An order is also confirmed by a key, or by a dispatcher's word.
+  for (const order of record.rollcalls.values()) if (order.message === m.id) confirmed(order).forEach((e) => signed.add(e.unit))
   return asked(m).filter((n) => !signed.has(n))
 }

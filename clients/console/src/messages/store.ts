@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, watch } from 'vue'
 import { i18n } from '../i18n'
+import { inBook } from '../record/find'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -21,6 +22,7 @@ export interface Draft { to: Num[]; text: string; attachments: Attachment[]; pre
  */
 export interface Outgoing { id: string; draft: Draft; at: number; error?: unknown; trying: boolean; held?: boolean; aside?: boolean; written?: Writing }
 
+const FIRST_TEMPORARY = 9000
 const RETRY_MS = 2000
 /** How often a flash message sounds until somebody has looked at it. */
 const AGAIN_MS = 5000
@@ -100,8 +102,11 @@ export const useMessages = defineStore('messages', () => {
     return a && b && receiptStates.indexOf(b.state) > receiptStates.indexOf(a.state) ? b : a ?? b
   }
   const reached = (r: Receipt | undefined, s: ReceiptState) => !!r && receiptStates.indexOf(r.state) >= receiptStates.indexOf(s)
+  /** A temporary group vanishes soon after its end, but its messages must still be read. */
+  const hasEnded = (n: Num) => !inBook(n) && n % 10000 >= FIRST_TEMPORARY && record.nameOf(n) === String(n)
+  const threadName = (n: Num) => (hasEnded(n) ? i18n.global.t('messages.ended_group') : record.nameOf(n))
   /** Addressed to us, our position, or a group. Other positions' messages are theirs to read. */
-  const concerns = (m: Message) => m.to.some((t) => mineNumbers.value.includes(t) || record.groups.has(t))
+  const concerns = (m: Message) => m.to.some((t) => mineNumbers.value.includes(t) || record.groups.has(t) || hasEnded(t))
   const toRead = (m: Message) => !isMine(m) && concerns(m) && !reached(receiptOf(m, recipientOf(m)), 'read')
   const unread = (m: Message) => !m.held && !seen.has(m.id) && toRead(m)
   const mustSign = (m: Message) => !m.held && !!m.sign && !isMine(m) && !reached(receiptOf(m, recipientOf(m)), 'signed')
@@ -264,6 +269,6 @@ export const useMessages = defineStore('messages', () => {
 
   return {
     outgoing, unsent, unsentIn, held, current, found, several, severalTo, toSeveral, open, writing, threads, threadsOf, isMine, unread, unreadCount,
-    unreadTotal, unsigned, flashes, mustSign, receipt, receiptOf, recipientOf, read, send, push, loadThread, search,
+    unreadTotal, unsigned, flashes, mustSign, receipt, receiptOf, recipientOf, read, send, push, loadThread, search, threadName,
   }
 })

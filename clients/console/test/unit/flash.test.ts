@@ -98,3 +98,10 @@ it('sounds for a flash message that the node holds without a quorum', async () =
   expect(tones).toBe(2)
   hide()
 })
+
+it('keeps a message unread when its temporary group has ended', async () => {
+  await come({ ...message('routine'), to: [19674] })
+  await come({ ...message('routine'), id: 'b', to: [10003] })
+  const messages = useMessages()
+  expect([messages.unreadTotal, messages.unreadCount(19674), messages.threadName(19674)]).toEqual([1, 1, '已结束的临时组'])
+})

@@ -2,9 +2,10 @@ import { createPinia, setActivePinia } from 'pinia'
 import { expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
 import SignList from '../../src/messages/SignList.vue'
+import { notSigned } from '../../src/messages/signing'
 import { useMessages } from '../../src/messages/store'
 import { useRecord } from '../../src/record/store'
-import type { Group, Member, Receipt } from '../../src/wire/types'
+import type { Group, Member, Message, Receipt, RollCall } from '../../src/wire/types'
 import { at, show } from './page'
 
 it('lists missing signatures, counts those made at a position, and reminds only the others', async () => {
@@ -25,4 +26,11 @@ it('lists missing signatures, counts those made at a position, and reminds only 
   expect(send.mock.calls[0][0]).toMatchObject({ to: [10104], text: '请签收：报告人数' })
   hide()
   vi.unstubAllGlobals()
+})
+
+it('does not miss the signature of somebody who has confirmed the order by a key', () => {
+  setActivePinia(createPinia())
+  const called = [{ unit: 10801, state: 'answered' }, { unit: 10802, state: 'silent' }]
+  useRecord().rollcalls.set('o', { id: 'o', message: 'm', end: 2, called } as RollCall)
+  expect(notSigned({ id: 'm', from: 10101, to: [10801, 10802] } as Message)).toEqual([10802])
 })
