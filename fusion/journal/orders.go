@@ -55,7 +55,9 @@ func absence(r state.RollCall, e state.RollEntry, here fusion.Site) string {
 	switch {
 	case !e.Absent || here != 0 && e.Unit.Site() != here:
 		return ""
-	case r.Site != 0 && !e.Offline:
+	case r.Site == 0: // a field terminal or a telephone on the hook may be online all the same
+		return "下令时未在组内收听"
+	case !e.Offline:
 		return "未听到撤离信号"
 	}
 	return "下令时未在线"

@@ -42,7 +42,7 @@ func TestAnExportNamesEverybodyWhoWasOrderedToEvacuate(t *testing.T) {
 		"王芳|已确认|按键|2027-01-15 16:00:05|",
 		"'=张伟|已确认|李娜口头核实|2027-01-15 16:01:30|",
 		"盐滩电台|未确认|||",
-		"李强|未确认|||下令时未在线，结束后签收 2027-01-15 17:00:00",
+		"李强|未确认|||下令时未在组内收听，结束后签收 2027-01-15 17:00:00",
 	} {
 		if got := strings.Join(rows[i+1], "|"); got != "2027-01-15 16:00:00|全体撤离|李娜|堤防组|"+want {
 			t.Errorf("%s\nwant … %s", got, want)
@@ -59,7 +59,7 @@ func TestExportCallsNobodyOfflineOnAGuess(t *testing.T) {
 		entry   state.RollEntry
 		want    string
 	}{
-		{0, state.RollEntry{Unit: 10102, Absent: true}, "下令时未在线"},
+		{0, state.RollEntry{Unit: 10102, Absent: true}, "下令时未在组内收听"},
 		{0, state.RollEntry{Unit: 20101, Absent: true}, ""},
 		{2, state.RollEntry{Unit: 10102, Absent: true}, "未听到撤离信号"},
 		{2, state.RollEntry{Unit: 10102, Absent: true, Offline: true}, "下令时未在线"},

@@ -8,6 +8,8 @@ export function absence(order: RollCall, e: RollEntry): string {
   const here = useSession().site?.number
   // Only their own site knows who was connected. The order's delivery shows its answer.
   if (!e.absent || here && Math.floor(e.unit / 10000) !== here) return ''
+  // A field terminal or a telephone on the hook may be online all the same.
+  if (!order.site) return i18n.global.t('order.not_listening')
   // For another site's order, absent only means that the signal isn't known to have reached the person.
-  return order.site && !e.offline ? reachWords.value.order.unheard : i18n.global.t('order.absent')
+  return e.offline ? i18n.global.t('order.absent') : reachWords.value.order.unheard
 }
