@@ -57,7 +57,7 @@ type shift struct {
 }
 
 func (x *shift) gather() error {
-	for _, step := range []func() error{x.handovers, x.messages, x.calls, x.site, x.shortfalls, x.logins} {
+	for _, step := range []func() error{x.handovers, x.messages, x.calls, x.site, x.deliveries, x.logins} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -133,12 +133,21 @@ func (x *shift) site() error {
 // namesInLog limits the names in one line of the log.
 const namesInLog = 100
 
-// shortfalls lists the people and sites that orders, warnings and call lists haven't reached.
-func (x *shift) shortfalls() error {
+// deliveries lists the warnings and call lists, and the people and sites that they and the orders haven't reached.
+func (x *shift) deliveries() error {
 	l := x.log
 	notices, err := spanOf(x.v, (*state.View).Notices, l.From, l.To, func(n state.Notice) fusion.ID { return n.ID }, every)
 	if err != nil {
 		return err
+	}
+	l.Notices = []wire.LoggedNotice{}
+	for _, n := range notices {
+		tally, err := x.v.NoticeTally(n.ID)
+		if err != nil {
+			return err
+		}
+		l.Notices = append(l.Notices,
+			wire.LoggedNotice{ID: n.ID, Kind: n.Kind, At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise, Tally: tally})
 	}
 	reader := delivery.NewReader(x.v, x.live)
 	reader.Names = namesInLog

@@ -31,6 +31,32 @@ func (g *gathering) reports() error {
 	return err
 }
 
+// warnings lists the open warnings and call lists that haven't reached somebody, or still wait for a confirmation.
+func (g *gathering) warnings() error {
+	open, err := g.v.OpenNotices()
+	var items []wire.SituationItem
+	for _, id := range open {
+		n, err := g.v.Notice(id)
+		if err != nil {
+			return err
+		}
+		if !n.Kind.Warns() && n.Kind != state.CallList {
+			continue
+		}
+		s, err := g.reader.Notice(n)
+		tally, uncounted := g.v.NoticeTally(id)
+		if err := cmp.Or(err, uncounted); err != nil {
+			return err
+		}
+		if missed := len(s.Unreached) + s.More; missed+tally.ToCall > 0 {
+			items = append(items, wire.SituationItem{ID: id.String(), What: state.MarkedText(n.Exercise, n.Title), Since: n.At,
+				Count: missed, Names: namesOf(s.Unreached), ToCall: tally.ToCall})
+		}
+	}
+	g.add("warning", longest(items))
+	return err
+}
+
 // steps lists the steps of running plans that haven't reached somebody.
 func (g *gathering) steps() error {
 	runs, err := g.v.OpenRuns()

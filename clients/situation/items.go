@@ -51,7 +51,7 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	g.nodes()
 	g.gateways()
 	for _, part := range []func() error{g.alerts, g.texts, g.incidents, g.orders, g.calls, g.people, g.talks,
-		g.requests, g.unsigned, g.reports, g.steps} {
+		g.requests, g.unsigned, g.reports, g.warnings, g.steps} {
 		if err := part(); err != nil {
 			return err
 		}
@@ -98,6 +98,14 @@ func (g *gathering) name(n fusion.Number) string {
 	return n.String()
 }
 
+// nameWithSite tells another site's person from one of ours who has the same name.
+func (g *gathering) nameWithSite(n fusion.Number) string {
+	if p, err := g.v.Peer(n.Site()); err == nil {
+		return p.Name + " " + g.name(n)
+	}
+	return g.name(n)
+}
+
 func (g *gathering) names(list []fusion.Number) string {
 	var out []string
 	for _, n := range list {
@@ -128,7 +136,7 @@ func (g *gathering) alerts() error {
 	})
 	var items []wire.SituationItem
 	for _, a := range open {
-		items = append(items, wire.SituationItem{ID: a.ID.String(), State: string(a.State), Who: g.name(a.Unit),
+		items = append(items, wire.SituationItem{ID: a.ID.String(), State: string(a.State), Who: g.nameWithSite(a.Unit),
 			What: a.Text, Where: g.name(a.Group),
 			By: g.person(a.AckedBy), Since: cmp.Or(a.First, a.Raised)})
 	}
@@ -194,7 +202,12 @@ func (g *gathering) calls() error {
 		if c.State != "queued" && c.State != "ringing" {
 			continue
 		}
-		items = append(items, wire.SituationItem{ID: c.ID.String(), State: c.State, Who: cmp.Or(c.FromName, g.name(c.From), c.Digits), Where: g.name(cmp.Or(c.Position, c.To)), Since: c.Since})
+		x := wire.SituationItem{ID: c.ID.String(), State: c.State, Who: cmp.Or(c.FromName, g.name(c.From), c.Digits),
+			Where: g.name(cmp.Or(c.Position, c.To)), Since: c.Since}
+		if c.From != 0 {
+			x.What = c.Digits // such as an emergency number
+		}
+		items = append(items, x)
 	}
 	g.add("call", longest(items))
 	return nil

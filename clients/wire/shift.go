@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -24,6 +25,18 @@ type ShiftLog struct {
 	Logins      []DeskLogin        `json:"logins"` // of the position's users
 	// Shortfalls are the orders, warnings and call lists that haven't reached everybody until now.
 	Shortfalls []delivery.Shortfall `json:"shortfalls"`
+	Notices    []LoggedNotice       `json:"notices"`
+}
+
+// LoggedNotice is a warning, a change of one, or a call list, and how far it has come until now.
+type LoggedNotice struct {
+	ID       fusion.ID        `json:"id"`
+	Kind     state.NoticeKind `json:"kind"`
+	At       state.Millis     `json:"at"`
+	By       string           `json:"by"`
+	Title    string           `json:"title"`
+	Exercise string           `json:"exercise,omitempty"`
+	Tally    state.Tally      `json:"tally"`
 }
 
 // DeskLogin is a log-in or log-out of a position's user.

@@ -21,8 +21,8 @@ type Situation struct {
 type SituationItem struct {
 	// Kind is alert, incident (its state is its level), order, call, site, link, gateway, node, trouble (of a
 	// node), person, talk, request (another site asks to edit a group), unsigned (messages that still require a
-	// signature), report (it hasn't arrived above), step (of a plan, which hasn't reached somebody), or text (from
-	// outside, which no dispatcher has read).
+	// signature), report (it hasn't arrived above), step (of a plan, which hasn't reached somebody), warning (or a call
+	// list, likewise), or text (from outside, which no dispatcher has read).
 	Kind  string       `json:"kind"`
 	ID    string       `json:"id"` // stays the same while the item lasts
 	State string       `json:"state,omitempty"`
@@ -34,6 +34,8 @@ type SituationItem struct {
 	Count int          `json:"count,omitempty"` // how many haven't confirmed, or are waiting
 	Of    int          `json:"of,omitempty"`
 	Names []string     `json:"names,omitempty"` // the first of those in Count
+	// ToCall counts those who are still to be called for a warning.
+	ToCall int `json:"to_call,omitempty"`
 	// Exercise is the one that an alert, incident or order belongs to.
 	Exercise string `json:"exercise,omitempty"`
 }

@@ -278,26 +278,52 @@ func TestAStepsCallListNamesSomebodyAtAnotherSite(t *testing.T) {
 	is(t, got[0], "unreachable false {1 0 0 0 0} 20001:other_site")
 }
 
-func TestAStepNamesSomebodyWhoseCallStillWaitsItsTurn(t *testing.T) {
-	s := newSite(t)
+// callSender starts a call list with one person.
+func (s *site) callSender() fusion.ID {
 	list := state.Notice{ID: s.nextID(), Kind: state.CallList, Title: "到岗"}
 	list.Audience.Units = []fusion.Number{sender}
 	s.do(command.NoticeAdd, list)
-	list, err := state.NewView(s).Notice(list.ID)
+	return list.ID
+}
+
+// stepAfter summarises a step some time after its call list began.
+func (s *site) stepAfter(id fusion.ID, after state.Millis) delivery.Summary {
+	list, err := state.NewView(s).Notice(id)
 	if err != nil {
-		t.Fatal(err)
+		s.t.Fatal(err)
 	}
 	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.MessageStep}}
-	step.Result.Notice = list.ID
+	step.Result.Notice = id
 	nobody := func(fusion.Number) (e presence.Entry) { return e }
-	for after, want := range map[state.Millis]string{
-		40_000: "waiting false {0 1 0 0 0}", 50_000: "unreachable false {1 0 0 0 0} 值班员:no_answer",
-	} {
-		reader := delivery.NewReader(state.NewView(s), delivery.Live{Now: list.At + after, Presence: nobody})
-		got, err := reader.Steps([]state.RunStep{step})
-		if err != nil {
-			t.Fatal(err)
-		}
-		is(t, got[0], want)
+	reader := delivery.NewReader(state.NewView(s), delivery.Live{Now: list.At + after, Presence: nobody})
+	got, err := reader.Steps([]state.RunStep{step})
+	if err != nil {
+		s.t.Fatal(err)
 	}
+	return got[0]
+}
+
+func TestAStepNamesSomebodyWhoseCallStillWaitsItsTurn(t *testing.T) {
+	s := newSite(t)
+	list := s.callSender()
+	is(t, s.stepAfter(list, 40_000), "waiting false {0 1 0 0 0}")
+	is(t, s.stepAfter(list, 50_000), "unreachable false {1 0 0 0 0} 值班员:no_answer")
+}
+
+func TestAStepNamesSomebodyWhoseTextHasNoDeliveryReport(t *testing.T) {
+	s := newSite(t)
+	list := s.callSender()
+	s.do(command.NoticeList, state.NoticeListing{Notice: list, Recipients: []state.Recipient{{Unit: sender, Name: "值班员"}}})
+	text := state.Claim{Unit: sender, Attempt: s.nextID()}
+	s.do(command.NoticeClaim, state.Claims{Notice: list, Node: "a", Means: state.ByText, Items: []state.Claim{text}})
+	find := func(what state.FindingKind) {
+		f := state.Finding{Notice: list, Unit: sender, What: what, Means: state.ByText, Attempt: text.Attempt,
+			Outcome: state.AttemptSent}
+		s.do(command.NoticeFind, state.Findings{Items: []state.Finding{f}})
+	}
+	find(state.FoundEnded)
+	is(t, s.stepAfter(list, 40_000), "sent false {0 0 1 0 0}")
+	is(t, s.stepAfter(list, 50_000), "unreachable false {1 0 0 0 0} 值班员:no_report")
+	find(state.FoundDelivered)
+	is(t, s.stepAfter(list, 60_000), "delivered true {0 0 0 1 0}")
 }

@@ -71,7 +71,7 @@ func (r *Reader) missedBy(n state.Notice) (Summary, error) {
 	}
 	r.found(r.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 		if !x.Reached() && x.Confirmed.At == 0 && (due || x.Unreachable != "") {
-			l.noteOther(x.Unit, x.Name, NotWarned)
+			l.noteUnwarned(x)
 		}
 		return true
 	}))

@@ -61,7 +61,7 @@ func (l *list) addRecipient(m state.Message, to fusion.Number) {
 	}
 }
 
-// receiptWithin is how long another site's person may take to answer, unless that site names an obstacle.
+// receiptWithin is how long a receipt from another site or a delivery report may take, before the person is named.
 const receiptWithin = state.Millis(45_000)
 
 // addPerson lists somebody as they stand without a receipt.

@@ -2,10 +2,27 @@ package delivery
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
+
+// Notice summarises a warning or a call list by its tally, which includes the sites below.
+func (r *Reader) Notice(n state.Notice) (Summary, error) {
+	l := r.newList()
+	l.addWarning(n)
+	return l.summary(n.ID, false)
+}
+
+// noteUnwarned names a person whom a notice hasn't reached. People of the sites below may have our people's names.
+func (l *list) noteUnwarned(x state.Recipient) {
+	if x.Site != l.self {
+		x.Name = strings.TrimSpace(l.siteName(x.Site) + " " + x.Name)
+	}
+	l.others = append(l.others,
+		Unreached{Unit: x.Unit, Name: x.Name, Reason: NotWarned, Obstacle: x.Unreachable, Advice: NotWarned.advice()})
+}
 
 // addNotice lists the people of a call list or a warning.
 func (l *list) addNotice(id fusion.ID) {
@@ -38,16 +55,19 @@ func (l *list) addNotice(id fusion.ID) {
 
 // recipient is the progress of a person on a notice's list. x is zero if the list isn't made yet.
 func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) progress {
+	underWay, late := n.Open() && x.Unreachable == "", l.live.Now-n.At > receiptWithin
 	switch {
 	case x.Confirmed.At != 0:
 		return progress{state: Confirmed}
 	case x.Reached():
 		return progress{state: Delivered}
-	case n.Open() && x.Unreachable == "" && x.Sent.At != 0:
-		return progress{state: Sent}
-	case n.Open() && x.Unreachable == "" && l.live.Now-n.At > receiptWithin: // such as behind other calls to them
+	case underWay && late && x.Sent.At != 0:
+		return unreachable(NoReport)
+	case underWay && late: // such as behind other calls to them
 		return unreachable(NoAnswer)
-	case n.Open() && x.Unreachable == "":
+	case underWay && x.Sent.At != 0:
+		return progress{state: Sent}
+	case underWay:
 		return progress{state: Waiting}
 	case x.Texts+x.Calls == 0 && l.person(unit).obstacle != "":
 		return unreachable(l.person(unit).obstacle)
@@ -65,7 +85,7 @@ func (l *list) addWarning(n state.Notice) {
 	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
 		l.found(l.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 			if x.Unreachable != "" {
-				l.noteOther(x.Unit, x.Name, NotWarned)
+				l.noteUnwarned(x)
 				l.unnamed--
 			}
 			return l.unnamed > 0

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // State is how far something has come with one person or site.
@@ -32,6 +33,7 @@ const (
 	NoMembers     Reason = "no_members" // nobody else is in the group
 	NoAnswer      Reason = "no_answer"  // texts or calls were tried in vain
 	NoReceipt     Reason = "no_receipt" // another site's person hasn't answered
+	NoReport      Reason = "no_report"  // a text has left, and no delivery report has come
 	OtherSite     Reason = "other_site" // only the person's own site can text and call
 	NotWarned     Reason = "not_warned" // the warning's own list says why
 	Missing       Reason = "missing"    // a plan's step couldn't find or use what it names
@@ -62,7 +64,7 @@ const (
 
 func (r Reason) advice() Advice {
 	switch r {
-	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired:
+	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired, NoReport:
 		return Call
 	case OnlyRadio:
 		return UseRadio
@@ -110,6 +112,8 @@ type Unreached struct {
 	Advice    Advice        `json:"advice"`
 	People    int           `json:"people,omitempty"`    // of a site: they are counted, but not named
 	Telephone string        `json:"telephone,omitempty"` // the person's first number in the address book
+
+	Obstacle state.Obstacle `json:"obstacle,omitempty"` // for NotWarned: what the warning's own list says
 }
 
 // Summary is how far one thing has come with everybody who was meant.

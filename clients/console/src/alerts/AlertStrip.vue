@@ -43,6 +43,10 @@ function place(a: Alert): string {
   return p.fix ? t('alerts.last_place', { place: at, at: stamp(p.fix.at) }) : t('alerts.place', { place: at })
 }
 const siteName = (n: number): string => (n === session.site?.number ? session.site.name : sites.nameOf(n))
+function senderOf(a: Alert): string {
+  const [site, person] = [Math.floor(a.unit / 10000), record.nameOf(a.unit)]
+  return !session.site || site === session.site.number ? person : t('alerts.person_of', { person, site: siteName(site) })
+}
 /** The alert's site of origin, and the higher-level sites that were asked to take it. */
 function way(a: Alert): string {
   const asked = askedSites(a).map((x) => `${siteName(x.site)} ${stamp(x.at)}${x.had ? '' : t('alerts.no_answer')}`)
@@ -71,7 +75,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
     <LongList v-slot="{ row: a }" :rows="placed" :by="(a) => a.id" :step="8" :height="48">
       <div class="alert" :class="[a.state, { night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`" :data-state="a.state">
         <span class="icon" :class="{ pulse: a.state === 'raised' }" aria-hidden="true"><Icon name="siren" /></span>
-        <b class="who">{{ record.nameOf(a.unit) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
+        <b class="who">{{ senderOf(a) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
         <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
         <RealMark :mark="a.exercise" />
         <span class="grow what">

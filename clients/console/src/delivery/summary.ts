@@ -5,7 +5,9 @@ import type { ID, Num } from '../wire/types'
 import type { DeliveryState, Tally, Unreached } from './delivery'
 
 /** A site or a person that the server names as not reached. */
-export interface Missed { site?: number; unit?: Num; name: string; reason: string; advice: string; people?: number; telephone?: string }
+export interface Missed {
+  site?: number; unit?: Num; name: string; reason: string; obstacle?: string; advice: string; people?: number; telephone?: string
+}
 
 /** How far something has come with everybody who was meant (fusion/delivery). Only `done` may be shown in green. */
 export interface Summary {

@@ -6,8 +6,9 @@ import { i18n } from '../i18n'
 import { confirmed, groupsOf, how, missing } from '../groups/orders'
 import { useRecord } from '../record/store'
 import { clock, day, span } from '../ui/time'
+import { word, writerOf } from '../warnings/words'
 import type { Alert, CallRecord, Handover, Message, Receipt, RollCall, RollEntry } from '../wire/types'
-import type { Entry, Happenings, Shortfall, Thing } from './types'
+import type { Entry, Happenings, LoggedNotice, Shortfall, Thing } from './types'
 
 /** One line of the log, as the page and the exported table show it. */
 export interface Line {
@@ -23,9 +24,8 @@ export interface Line {
 export function linesOf(h: Happenings): Line[] {
   const { t } = i18n.global
   const record = useRecord()
-  const p = record.personOf
   const line = (kind: string, at: number, id: string, by: string | undefined, text: string, thing?: Thing['kind']): Line =>
-    ({ kind, at, id: kind + id, by: p(by), text: text.replace(/\s+/g, ' ').trim(), thing: thing && { kind: thing, key: id } })
+    ({ kind, at, id: kind + id, by: writerOf(by ?? ''), text: text.replace(/\s+/g, ' ').trim(), thing: thing && { kind: thing, key: id } })
   const entries = h.entries ?? []
   const lines = [
     ...(h.messages ?? []).map((m) => (m.outside
@@ -34,6 +34,7 @@ export function linesOf(h: Happenings): Line[] {
     ...(h.alerts ?? []).map((a) => line('alert', a.raised, a.id, a.by, alertText(a), 'alert')),
     ...(h.calls ?? []).map((c) => line('call', c.start, c.id, c.by, callText(c), 'call')),
     ...(h.roll_calls ?? []).map((r) => line(r.order ? 'order' : 'roll_call', r.start, r.id, r.by, rollText(r), 'order')),
+    ...(h.notices ?? []).map((x) => line(x.kind === 'call_list' ? x.kind : 'warning', x.at, x.id, x.by, noticeText(x))),
     ...(h.shortfalls ?? []).map((x) => line('shortfall', x.at, x.id, x.by, shortfallText(x))),
     ...(h.handovers ?? []).map((x) => line('handover', x.at, x.id, x.to || x.from, handoverText(x))),
     ...(h.bursts ?? []).map((b) => line('burst', b.start, b.id, undefined, `${b.name
@@ -77,12 +78,13 @@ function outsideText({ outside, text }: Message): string {
 function alertText(a: Alert): string {
   const { t } = i18n.global
   const record = useRecord()
-  const who = a.cleared_by ?? a.acked_by
+  const step = (state: string, by?: string, at?: number) => !!at && `${writerOf(by ?? '')} ${t(`alerts.state.${state}`)} ${clock(at)}`
   const words = alertWords.value
   return [
     record.nameOf(a.unit), a.text, a.presses && words.presses(a.presses),
     firstPress(a) !== a.raised && words.first(clock(firstPress(a))),
-    `${record.personOf(who)} ${t(`alerts.state.${a.state}`)}`, a.result && t('duty.came_to', { result: a.result }),
+    a.state === 'raised' ? t('alerts.state.raised') : step('acknowledged', a.acked_by, a.acked_at), step('cleared', a.cleared_by, a.cleared_at),
+    a.result && t('duty.came_to', { result: a.result }),
   ].filter(Boolean).join(' · ')
 }
 
@@ -106,9 +108,15 @@ function rollText(r: RollCall): string {
   ].filter(Boolean).join(' · ')
 }
 
+function noticeText(x: LoggedNotice): string {
+  const { t } = i18n.global
+  const what = x.kind === 'call_list' ? x.title : `${word('kind', x.kind)} ${x.title}`
+  return `${x.exercise ? t('warnings.drill') : ''}${what} · ${t('duty.tally', { ...x.tally })}`
+}
+
 function shortfallText(x: Shortfall): string {
   const words = reachWords.value.log
-  const names = x.unreached.map(inWords).map((u) => `${u.name}（${u.reason}）`)
+  const names = x.unreached.map((u) => `${inWords(u).name}（${u.obstacle ? word('unreached', u.obstacle) : inWords(u).reason}）`)
   if (x.more) names.push(words.more(x.more))
   return `${x.exercise ? i18n.global.t('warnings.drill') : ''}${words.of[x.kind] ?? x.kind} ${x.title}：${names.join('、')}`
 }

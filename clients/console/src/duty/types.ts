@@ -19,11 +19,16 @@ export interface Entry {
 }
 /** An order, a warning or a call list, and whom it hasn't reached. */
 export interface Shortfall { id: ID; kind: string; at: number; by: string; title: string; exercise?: string; unreached: Missed[]; more?: number }
+/** A warning, a change of one, or a call list. */
+export interface LoggedNotice {
+  id: ID; kind: string; at: number; by: string; title: string; exercise?: string
+  tally: { listed: number; delivered: number; confirmed: number }
+}
 export interface Login { at: number; user: string; action: string; from?: string }
 
 /** What happened at a position during a period, or in an incident. */
 export interface Happenings {
   messages?: Message[]; receipts?: Receipt[]; alerts?: Alert[]; calls?: CallRecord[]; roll_calls?: RollCall[]; handovers?: Handover[]; entries?: Entry[]
-  bursts?: Burst[]; conferences?: Conference[]; logins?: Login[]; shortfalls?: Shortfall[]
+  bursts?: Burst[]; conferences?: Conference[]; logins?: Login[]; shortfalls?: Shortfall[]; notices?: LoggedNotice[]
 }
 export interface IncidentInfo extends Happenings { incident: Incident; items: IncidentItem[] }

@@ -3,7 +3,7 @@ export const zh = {
   reason: {
     offline: '不在线', only_mobile: '只有手机号，收不到消息', only_telephone: '只有话机，看不到文字', only_radio: '只有电台或卫星终端，没有回执',
     no_device: '没有账号，也没有登记电话', vacant: '席位无人值守', revoked: '已停用', deleted: '号码已删除，不知道还有谁没收到', no_members: '组内没有其他人',
-    no_receipt: '在其他站点，至今没有回执', other_site: '属于其他站点，本站不会呼叫',
+    no_receipt: '在其他站点，至今没有回执', other_site: '属于其他站点，本站不会呼叫', no_report: '已发出，但至今没有送达回执',
     no_answer: '短信或电话没有接通', not_warned: '预警没有送到', missing: '找不到或联系不上', expired: '有效期已过', link_down: '通信中断，恢复后自动补发',
     not_enrolled: '未与本站互相登记，不会送到', not_sent: '没有发往该站点，不会补发', store_full: '存储已满，不会补发',
     old_release: '对方可能是旧版本，看不到',
@@ -41,7 +41,7 @@ export const en: typeof zh = {
     offline: 'offline', only_mobile: 'has only a mobile, which gets no messages', only_telephone: 'has only a telephone, which shows no text',
     only_radio: 'has only a radio or a satellite handset, and no receipt has come', other_site: 'at another site, and not called from here', no_device: 'has no account and no telephone number',
     vacant: 'nobody sits there', revoked: 'revoked', deleted: 'deleted, so it is unknown who is missing',
-    no_receipt: 'at another site, and no receipt has come',
+    no_receipt: 'at another site, and no receipt has come', no_report: 'sent, but no delivery report has come',
     no_members: 'nobody else is in the group', no_answer: 'no text or call got through', missing: 'not found or not reached',
     not_warned: 'the warning has not got through', expired: 'its lifetime is over', link_down: 'link down; it goes when the link is back',
     not_enrolled: 'not enrolled here, so it will never get this', not_sent: 'not sent to this site, and it will not be',

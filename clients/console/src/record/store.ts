@@ -6,6 +6,7 @@ import type {
   Message, Minute, Num, Overlay, Patch, Position, Receipt, RollCall, SiteState, Unit, User,
 } from '../wire/types'
 import { STANDS_MS } from '../groups/orders'
+import { i18n } from '../i18n'
 import { useSession } from '../session/store'
 import { useLink } from '../session/link'
 import { inBook } from './find'
@@ -262,8 +263,11 @@ export const useRecord = defineStore('record', () => {
     const [g, u, p] = [groups, units, positions].map((kind) => (kind.size, toRaw(kind) as Map<Num, { name: string }>))
     return (n) => g.get(n)?.name ?? u.get(n)?.name ?? p.get(n)?.name ?? String(n)
   }
-  /** A user's full name. */
-  const personOf = (user: string | undefined): string => (user ? units.get(people.get(user) ?? 0)?.name ?? user : '')
+  /** A user's full name. A field terminal has no user, and acts as "@" and its number. */
+  function personOf(user = ''): string {
+    if (user === 'system') return i18n.global.t('warnings.system')
+    return units.get(user.startsWith('@') ? Number(user.slice(1)) : people.get(user) ?? 0)?.name ?? user
+  }
   const patchOf = (group: Num): Patch | undefined => [...patches.values()].find((p) => p.groups.includes(group))
 
   return {

@@ -1,12 +1,12 @@
 import type { NodeInfo } from '../wire/types'
 
 export type Kind =
-  | 'text' | 'report' | 'step'
+  | 'text' | 'report' | 'warning' | 'step'
   | 'alert' | 'incident' | 'person' | 'order' | 'call' | 'site' | 'link' | 'gateway' | 'node' | 'trouble' | 'talk' | 'request' | 'unsigned'
 /** One item that a commander should know about (clients/wire/situation.go). */
 export interface Item {
   kind: Kind; id: string; state?: string; who?: string; what?: string; where?: string; by?: string; since?: number; count?: number; of?: number;
-  names?: string[]; exercise?: string
+  names?: string[]; to_call?: number; exercise?: string
 }
 export interface Situation {
   site: string; exercise?: string; node: string; version: string; time: number; nodes: NodeInfo[]; items: Item[]; counts: Partial<Record<Kind, number>>

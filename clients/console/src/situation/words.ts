@@ -7,6 +7,9 @@ const { t, te } = i18n.global as unknown as { t: Say; te: (key: string) => boole
 const say: Say = (key, args = {}) => t(`situation.${key}`, args)
 const known = (key: string, otherwise = ''): string => (te(key) ? t(key) : otherwise)
 
+const openOf = (x: Item): string =>
+  [x.count && say('unreached', { n: x.count }), x.to_call && say('to_call', { n: x.to_call })].filter(Boolean).join(' · ')
+
 /** The headline of an item, in the words that a commander needs first. */
 export function title(x: Item): string {
   switch (x.kind) {
@@ -16,6 +19,7 @@ export function title(x: Item): string {
     case 'trouble': return say('trouble', { where: x.where, state: known(`degraded.${x.state}`, x.state) })
     case 'text': return say('text', { who: x.who || t('warnings.outside.stranger') })
     case 'step': return say('step', { what: x.what, n: x.count, names: x.names?.join('、') })
+    case 'warning': return say('warning', { what: x.what, open: openOf(x) })
     case 'unsigned': return say('unsigned', { where: x.where, n: x.count })
     case 'person': case 'incident': return say(x.kind, { who: x.who })
     case 'talk': return x.where ? `${x.who} · ${x.where}` : x.who ?? ''
@@ -35,7 +39,7 @@ export function detail(x: Item): string {
         : x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites'),
       names, x.where,
     ],
-    call: [x.where && say('call_to', { where: x.where })],
+    call: [x.what && say('call_dialled', { what: x.what }), x.where && say('call_to', { where: x.where })],
   }[x.kind as string] ?? []
   return parts.filter(Boolean).join(' · ')
 }

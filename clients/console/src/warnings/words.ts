@@ -35,8 +35,8 @@ export function resultOf(a: Attempt): string {
 /** The name of a notice's writer, who may be the system or a user of another site, as in admin@1. */
 export function writerOf(by: string): string {
   const [user, site] = by.split('@')
-  if (site) return useSites().nameOf(Number(site)) + (user && user !== 'system' ? ` ${user}` : '')
-  return user === 'system' ? t('warnings.system') : useRecord().personOf(user)
+  if (!site || useRecord().units.has(Number(site))) return useRecord().personOf(by)
+  return useSites().nameOf(Number(site)) + (user && user !== 'system' ? ` ${user}` : '')
 }
 
 /** A time without its seconds. */

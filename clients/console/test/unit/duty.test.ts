@@ -170,3 +170,13 @@ it('names the sites and people that a warning has not reached', () => {
   const [, row] = rowsOf(linesOf({ shortfalls: [{ id: 'w1', kind: 'warning', at: 1, by: '', title: '暴雨红色预警', unreached, more: 2 }] }))
   expect(row.slice(1, 3)).toEqual(['未送达', '预警 暴雨红色预警：乙镇（通信中断，恢复后自动补发）、村主任（预警没有送到）、另有 2 个'])
 })
+
+it('logs a warning with its counts, and why it has missed somebody', () => {
+  const warning = { id: 'w1', at: 1, by: 'system', title: '台风红色预警' }
+  const unreached = [{ unit: 20801, name: '古市镇 值班电话', reason: 'not_warned', obstacle: 'no_answer', advice: 'in_person' }]
+  const notices = [{ ...warning, kind: 'alert', tally: { listed: 12, delivered: 2, confirmed: 1 } }]
+  expect(rowsOf(linesOf({ notices, shortfalls: [{ ...warning, kind: 'warning', unreached }] })).slice(1).map((row) => row.slice(1))).toEqual([
+    ['预警', '首发 台风红色预警 · 应通知 12 人，已送达 2 人，已确认 1 人', '系统'],
+    ['未送达', '预警 台风红色预警：古市镇 值班电话（电话无人接听或占线）', '系统'],
+  ])
+})
