@@ -87,6 +87,10 @@ export RAPID_SEED ?= 1
 # Tests need no tables for debuggers, which take the linker half its time.
 TEST := $(GO) test -vet=off -ldflags='-s -w'
 
+# A node gives up when one write takes a second, as it may on a shared disk. So tests write to memory if there is room.
+MEMORY := $(shell findmnt -nbo AVAIL,OPTIONS /dev/shm 2>/dev/null | awk '$$1 > 16e9 && !/noexec/ { print "/dev/shm"; exit }')
+
+test-go: export TMPDIR ?= $(or $(MEMORY),/tmp)
 test-go:
 	$(TEST) -timeout 12m $(CALM:%=./%/...)
 	$(TEST) -timeout 12m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
