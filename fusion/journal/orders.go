@@ -45,7 +45,8 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, here fusio
 		} else if signed := signedAt(receipts, r.Message, e.Unit); signed != 0 {
 			notes = append(notes, "结束后签收 "+at(signed))
 		}
-		rows = append(rows, []string{at(r.Start), r.Order, s.Person(r.By), strings.Join(groups, "、"), name, result, how, when, strings.Join(notes, "，")})
+		rows = append(rows, []string{at(r.Start), state.MarkedText(r.Exercise, r.Order), s.Person(r.By),
+			strings.Join(groups, "、"), name, result, how, when, strings.Join(notes, "，")})
 	}
 	return rows
 }

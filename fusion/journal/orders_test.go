@@ -53,6 +53,17 @@ func TestAnExportNamesEverybodyWhoWasOrderedToEvacuate(t *testing.T) {
 	}
 }
 
+func TestTablesMarkWhatBelongsToAnExercise(t *testing.T) {
+	s := &Sheet{Name: fusion.Number.String, Person: func(user string) string { return user }, Zone: time.UTC}
+	order := state.RollCall{Order: "撤离", Exercise: "防台", Called: []state.RollEntry{{Unit: 10102}}}
+	if got := s.orderRows(order, nil, 1)[0][1]; got != "【演练】撤离" {
+		t.Errorf("the order reads %q", got)
+	}
+	if row, _ := s.row(1, state.Burst{Groups: []fusion.Number{10001}, Exercise: "防台"}); row[2] != "【演练】10001" {
+		t.Errorf("the recording reads %q", row)
+	}
+}
+
 func TestExportCallsNobodyOfflineOnAGuess(t *testing.T) {
 	for _, c := range []struct {
 		givenBy fusion.Site

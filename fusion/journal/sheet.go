@@ -68,7 +68,7 @@ func (s *Sheet) row(number int, b state.Burst) (row []string, file string) {
 		groups = append(groups, s.Name(g))
 	}
 	where, urgent := strings.Join(groups, "、"), ""
-	where = cmp.Or(where, "电话")
+	where = state.MarkedText(b.Exercise, cmp.Or(where, "电话"))
 	if b.Emergency {
 		urgent = "是"
 	}

@@ -27,7 +27,8 @@ watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(as
   <section v-if="shown.length" class="panel past" data-testid="order-history">
     <details v-for="r in shown" :key="r.id" :data-testid="`past-${r.id}`" @toggle="opened.add(r.id)">
       <summary>
-        <b>{{ stamp(r.start) }} {{ $t('log.order') }}</b> {{ r.order }} <small class="dim">{{ record.nameOf(r.group) }} · {{ record.personOf(r.by) }}</small>
+        <b>{{ stamp(r.start) }} {{ $t('log.order') }}</b> {{ r.exercise ? $t('warnings.drill') : '' }}{{ r.order }}
+        <small class="dim">{{ record.nameOf(r.group) }} · {{ record.personOf(r.by) }}</small>
         <span v-if="missing(r).length" class="bad">{{ $t('order.some', { n: missing(r).length, all: r.called.length }) }}</span>
         <LiveDelivery v-else :id="r.id" v-slot="{ summary }" class="verdict-of">
           <span v-if="summary?.done" class="good">{{ $t('order.all', { all: r.called.length }) }}</span>

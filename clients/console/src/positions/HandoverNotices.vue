@@ -27,7 +27,7 @@ const parts = computed(() => {
   </HandoverPart>
   <p v-if="warnings.failed" class="bad" role="alert">{{ $t('warnings.failed') }} {{ warnings.failed }}</p>
   <HandoverPart
-    v-for="{ name, rows } in parts" :key="name" v-slot="{ row: n }" icon="warn" level="bad" :rows="rows" none=""
+    v-for="{ name, rows } in parts" :key="name" v-slot="{ row: n }" icon="warn" level="bad" :rows="rows" none="" marked
     :title="$t(`duty.open_${name}`, { n: rows.length })" :data-testid="`handover-${name}`"
   >
     <NoticeBadge :of="n" /> {{ n.title }} · {{ stamp(n.at) }}

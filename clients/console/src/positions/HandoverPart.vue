@@ -2,14 +2,20 @@
 import Icon from '../ui/Icon.vue'
 
 /** One section of the hand-over sheet: its rows, or `none`. The title has the colour of `level` if there are rows. */
-defineProps<{ icon: 'siren' | 'patch' | 'pen' | 'phone' | 'warn'; title: string; rows: readonly T[]; none: string; level?: 'bad' | 'warn' }>()
+defineProps<{
+  icon: 'siren' | 'patch' | 'pen' | 'phone' | 'warn'; title: string; rows: readonly T[]; none: string; level?: 'bad' | 'warn'
+  /** The rows show the mark of an exercise themselves. */
+  marked?: boolean
+}>()
 defineOptions({ inheritAttrs: false })
+/** Every kind of row may belong to an exercise. */
+const isPlayed = (row: T): boolean => !!(row as { exercise?: string }).exercise
 </script>
 
 <template>
   <h3 v-if="rows.length" :class="level"><Icon :name="icon" /> {{ title }}</h3>
   <ul v-bind="$attrs" :class="{ none: !rows.length }">
-    <li v-for="(row, i) in rows" :key="i"><slot :row="row"></slot></li>
+    <li v-for="(row, i) in rows" :key="i"><b v-if="!marked && isPlayed(row)">{{ $t('warnings.drill') }}</b><slot :row="row"></slot></li>
     <li v-if="!rows.length" class="dim">{{ none }}</li>
   </ul>
 </template>

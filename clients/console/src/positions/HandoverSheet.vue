@@ -19,6 +19,7 @@ import { useDuty } from '../duty/store'
 import { notSigned } from '../messages/signing'
 import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
+import HandoverReports from './HandoverReports.vue'
 import { failures, loadSigning, notes, toSign, unsignedOf } from './open'
 
 /** note: the current occupant leaves a note for the next shift and stays until then. */
@@ -93,6 +94,7 @@ async function confirm() {
         {{ record.nameOf(a.unit) }} · {{ stamp(a.raised) }} · {{ $t(`alerts.state.${a.state}`) }} {{ record.personOf(a.acked_by) }} {{ a.text }}
       </HandoverPart>
       <HandoverNotices />
+      <HandoverReports />
       <HandoverPart
         v-slot="{ row: r }" icon="siren" level="bad" :title="$t('handover.orders', { n: orders.length })" :rows="orders" :none="$t('handover.no_orders')"
         data-testid="handover-orders"

@@ -3,6 +3,7 @@ import { expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
 import HandoverSheet from '../../src/positions/HandoverSheet.vue'
 import { useRecord } from '../../src/record/store'
+import { useReports } from '../../src/reports/store'
 import { useSession } from '../../src/session/store'
 import { useWarnings } from '../../src/warnings/store'
 import type { NoticeInfo } from '../../src/warnings/types'
@@ -44,6 +45,22 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
   expect(at('handover-warnings').children.length).toBe(1)
   expect(at('handover-call_lists').textContent).toMatch(/水库泄洪.*待叫应 4/s)
   expect(at('handover-outside').textContent).toContain('陌生号码：救命 车被冲走')
+  hide()
+  vi.unstubAllGlobals()
+})
+
+it('lists reports that wait, and marks what belongs to an exercise', async () => {
+  setActivePinia(createPinia())
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response('{"items":[]}')))
+  useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
+  const { chains } = useReports()
+  chains.set('a', { incident: 'a', title: '滑坡', began: 1, sent: 0, waiting: 2 })
+  chains.set('b', { incident: 'b', title: '地震', began: 2, sent: 0, waiting: 1, exercise: '防台' })
+  chains.set('c', { incident: 'c', title: '火灾', began: 3, sent: 1, waiting: 0 })
+  const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
+  await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
+  const rows = [...at('handover-reports').children].map((row) => row.textContent.replace(/\s/g, ''))
+  expect(rows.sort()).toEqual(['【演练】地震·1份待签收', '滑坡·2份待签收'])
   hide()
   vi.unstubAllGlobals()
 })
