@@ -95,6 +95,7 @@ func (c *change) openExercise(b ExerciseBeginning) error {
 	c.Set(presentExercise(), x.ID[:])
 	c.Set(tExerciseTime.At(int64(x.Began), x.ID), kv.Present)
 	c.saveExercise(x)
+	c.exerciseToTerminals(x.Name, c.terminals())
 	return c.planInjects(x, b.Injects)
 }
 
@@ -120,6 +121,7 @@ func (c *change) closeExercise() {
 	if x, there := exerciseNow(c); there {
 		x.Ended, x.EndedBy = c.at(), c.cmd.By
 		c.Delete(presentExercise())
+		c.exerciseToTerminals("", c.terminals())
 		c.saveExercise(x)
 		for _, k := range kv.Keys(c, tNotice.Named("o"), 0) { // nobody is called for it any more
 			if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); n.Exercise == x.Name && c.Roomy() {

@@ -110,11 +110,13 @@ func (c *change) checkSender(m Message) (kinds []string, err error) {
 	terminal := c.terminal()
 	for _, to := range m.To {
 		kind := kindOf(c, to)
-		if terminal && kind == "" {
+		switch {
+		case terminal && to == DutyRoom(m.From):
+		case terminal && kind == "":
 			err = checkNumber(to) // the home site knows all others
-		} else if kind == "" {
+		case kind == "":
 			err = c.nobody(to)
-		} else {
+		default:
 			err = reachable(to)
 		}
 		if err != nil {
@@ -154,7 +156,8 @@ func (c *change) checkFiles(m Message) error {
 
 func (c *change) stampMessage(m *Message) {
 	site, _ := kv.Get[Site](c, tSite.Key())
-	if m.Outside == nil { // the gateway says whether a text from outside belongs to the exercise
+	// The gateway says whether a text from outside belongs to the exercise.
+	if m.Outside == nil && !c.writtenBeforeExercise(*m) {
 		m.Exercise = cmp.Or(m.Exercise, site.Exercise)
 	}
 	c.n.Message++

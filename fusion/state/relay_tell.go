@@ -206,8 +206,12 @@ func (c *change) sendReceipt(m Message, r Receipt, to fusion.Site) {
 	for _, s := range r.Steps {
 		x.Steps = append(x.Steps, stepOp(s))
 	}
-	about := "receipt " + r.Message.String() + "/" + r.Recipient.String()
+	about := receiptRef(r)
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID(about), Type: op.ReceiptMade, Precedence: level, Exercise: m.Exercise}, About: about}, x, []fusion.Site{to})
+}
+
+func receiptRef(r Receipt) string {
+	return "receipt " + r.Message.String() + "/" + r.Recipient.String()
 }
 
 // tellUnitOnce is tellUnit for a site, and tellAnyUnit for a terminal.

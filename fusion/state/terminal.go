@@ -63,6 +63,9 @@ func (c *change) greetTerminal(unit fusion.Number) {
 			c.groupToTerminal(g, unit)
 		}
 	}
+	if name := c.self().Exercise; name != "" {
+		c.exerciseToTerminals(name, []fusion.Number{unit})
+	}
 }
 
 // terminals lists our terminals by number.
@@ -210,19 +213,26 @@ func (c *change) postForTerminal(x messageOp, o *op.Op, _ uint64) error {
 	if err := itsOwn(x.From, o); err != nil {
 		return err
 	}
-	for _, to := range x.To {
-		g, isGroup := kv.Get[Group](c, tGroup.Of(to))
-		if !isGroup {
-			continue
-		}
-		member := kv.Has(c, memberKey(to, x.From))
-		if !member && !g.Open {
-			return fusion.E(fusion.NotAllowed, "not_a_member", "unit %s is no member of group %s", x.From, to)
-		}
-	}
 	m := Message{ID: o.ID, From: x.From, To: x.To, Text: x.Text, Attachments: x.Attachments, Precedence: o.Level(), Lifetime: int(o.Lifetime), Sign: x.Sign,
 		Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At)}
-	return c.acceptMessage(m, func(m Message) error { return c.filesToCome(m, o.Origin) })
+	files := func(m Message) error { return c.filesToCome(m, o.Origin) }
+	if clusterVersion(c) >= DutyRoomSince {
+		return c.postOrPassOn(m, o, files)
+	}
+	for _, to := range x.To {
+		if err := c.checkTerminalMember(x.From, to); err != nil {
+			return err
+		}
+	}
+	return c.acceptMessage(m, files)
+}
+
+// checkTerminalMember refuses a recipient that is a closed group without the terminal's unit.
+func (c *change) checkTerminalMember(unit, to fusion.Number) error {
+	if g, isGroup := kv.Get[Group](c, tGroup.Of(to)); isGroup && !g.Open && !kv.Has(c, memberKey(to, unit)) {
+		return fusion.E(fusion.NotAllowed, "not_a_member", "unit %s is no member of group %s", unit, to)
+	}
+	return nil
 }
 
 // filesToCome accepts attachments whose files are here or still on their way.
@@ -273,7 +283,7 @@ func (c *change) alertOfTerminal(x alertOp, o *op.Op, _ uint64) error {
 		return err
 	}
 	return c.raiseAlert(Alert{ID: x.Alert, Unit: x.Unit, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon,
-		Raised: x.Raised, Exercise: o.Exercise, Device: "terminal"})
+		Raised: x.Raised, Exercise: o.Exercise, Device: "terminal", Came: c.at()})
 }
 
 // fixOfTerminal stores the position of a terminal. A time in the future becomes now, so that later positions

@@ -40,6 +40,8 @@ func (c *change) runHomeOp(o *op.Op, seq uint64) error {
 		return applied(c, o, seq, (*change).takeReceipt)
 	case op.AlertChanged:
 		return applied(c, o, seq, (*change).alertFromHome)
+	case op.ExerciseTold:
+		return applied(c, o, seq, (*change).takeExercise)
 	case op.SendRefused:
 		return applied(c, o, seq, (*change).takeRefusal)
 	}
@@ -141,4 +143,9 @@ const ownFixLife = 24 * 3600
 // Refusal returns the home site's refusal of something that this terminal sent, and whether there is one.
 func (v *View) Refusal(id fusion.ID) (SendRefusal, bool, error) {
 	return kv.Find[SendRefusal](v.r, tRefused.OfID(id))
+}
+
+// ReceiptWaits reports whether the home site has yet to acknowledge a receipt of this terminal.
+func (v *View) ReceiptWaits(r Receipt) (bool, error) {
+	return kv.Ask(v.r, func(s kv.Source) bool { return ledger.Waits(s, r.Recipient.Site(), receiptRef(r)) })
 }

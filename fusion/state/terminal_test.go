@@ -1,11 +1,13 @@
 package state_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/ledger"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -144,6 +146,40 @@ func TestAnAlertOfATerminalIsRaisedAndItHearsWhatBecomesOfIt(t *testing.T) {
 	exchange(home, terminal)
 	if a := must[state.Alert](t)(terminal.view().Alert(other)); a.State != state.AlertCleared {
 		t.Fatalf("%+v", a)
+	}
+}
+
+func TestATerminalsWordsFromBeforeAnExerciseStayReal(t *testing.T) {
+	home, terminal := withTerminal(t)
+	coded := must[report.Form](t)(state.ReportForm{Kind: "QUAKE", Title: "-"}.Coded(state.FirstReport, 0))
+	m := state.Message{From: unit, To: []fusion.Number{10100}, Text: coded.Text()}
+	early, alert := terminal.do(command.MessagePost, m), terminal.do(command.AlertRaise, state.Alert{Unit: unit})
+	home.at = terminal.at + 10_000
+	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	terminal.at, m.Text = home.at+10_000, "演练：到位"
+	late := terminal.do(command.MessagePost, m)
+	exchange(home, terminal)
+	v := home.view()
+	incidents := must[[]state.Incident](t)(v.OpenIncidents())
+	if len(incidents) != 1 {
+		t.Fatalf("%+v", incidents)
+	}
+	marks := []string{must[state.Message](t)(v.Message(early)).Exercise, must[state.Alert](t)(v.Alert(alert)).Exercise,
+		incidents[0].Exercise, must[state.Message](t)(v.Message(late)).Exercise}
+	if !slices.Equal(marks, []string{"", "", "", "防汛"}) {
+		t.Errorf("%q", marks)
+	}
+}
+
+func TestATerminalIsToldWhenAnExerciseBeginsAndEnds(t *testing.T) {
+	home, terminal := withTerminal(t)
+	id := home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	exchange(home, terminal)
+	during := must[string](t)(terminal.view().HomeExercise())
+	home.do(command.ExerciseEnd, state.IDKey{ID: id})
+	exchange(home, terminal)
+	if after := must[string](t)(terminal.view().HomeExercise()); during != "防汛" || after != "" {
+		t.Errorf("%q, then %q", during, after)
 	}
 }
 

@@ -55,6 +55,7 @@ const (
 	SharersNamed    Type = 85 // the home site's answer: the names of those that it hasn't
 	OrderChanged    Type = 86 // an order was given or has ended, or people have confirmed it
 	MessageMissed   Type = 87 // the sender's people whom it can't show an urgent message
+	ExerciseTold    Type = 88 // to a field terminal: an exercise has begun or ended
 )
 
 // Limits of what another site may send.

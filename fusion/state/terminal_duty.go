@@ -1,0 +1,108 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+)
+
+// DutyRoomSince is the cluster version since which a terminal's message without a recipient goes to the duty room.
+const DutyRoomSince = 10
+
+// passedOn begins the detail of a refusal whose message went to the duty room. It isn't a field of the op, since
+// older terminals couldn't read that.
+const passedOn = "passed on to the duty room: "
+
+// DutyRoom returns the number by which a field terminal writes to the dispatchers of its home site.
+func DutyRoom(terminal fusion.Number) fusion.Number { return fusion.NewNumber(terminal.Site(), 0) }
+
+// PassedOn reports whether the duty room got the message in place of the recipient who was refused.
+func (r SendRefusal) PassedOn() bool { return strings.HasPrefix(r.Detail, passedOn) }
+
+// postOrPassOn accepts a terminal's message, and lets the duty room stand in for recipients that can't have it.
+// It may be a call for help that has waited for a link longer than its group has lived.
+func (c *change) postOrPassOn(m Message, o *op.Op, files func(Message) error) error {
+	var reached, missed []fusion.Number
+	var refusal error
+	for _, to := range m.To {
+		if to == DutyRoom(m.From) {
+			continue
+		}
+		if err := c.checkTerminalRecipient(m.From, to); err != nil {
+			missed, refusal = append(missed, to), cmp.Or(refusal, err)
+		} else {
+			reached = append(reached, to)
+		}
+	}
+	if len(reached) == len(m.To) {
+		return c.acceptMessage(m, files)
+	}
+	readers := c.dutyReaders(m.From)
+	if len(readers) == 0 {
+		return cmp.Or(refusal, missing("no_position", "the site has no position or dispatcher to read the message"))
+	}
+	m.To = append(reached, readers[:min(len(readers), max(MaxRecipients-len(reached), 1))]...)
+	if err := c.acceptMessage(forDutyRoom(m, missed), files); err != nil || refusal == nil {
+		return err
+	}
+	c.tellRefused(o, fusion.E(fusion.FaultOf(refusal), fusion.ReasonOf(refusal), "%s%v", passedOn, refusal))
+	return nil
+}
+
+func (c *change) checkTerminalRecipient(from, to fusion.Number) error {
+	if kindOf(c, to) == "" {
+		return c.nobody(to)
+	}
+	if g, _ := kv.Get[Group](c, tGroup.Of(to)); g.Kind == TemporaryGroup && g.Ends != 0 && g.Ends <= c.at() {
+		return missing("recipient_unknown", "group %s has ended", to)
+	}
+	return cmp.Or(c.checkTerminalMember(from, to), reachable(to))
+}
+
+// dutyReaders returns the first position where somebody sits. If all are vacant, it returns the first one and the
+// dispatchers themselves.
+func (c *change) dutyReaders(from fusion.Number) (to []fusion.Number) {
+	for _, p := range kv.List[Position](c, tPosition.Key()) {
+		if p.Number.Site() != from.Site() {
+			continue
+		}
+		if p.Occupant != "" {
+			return []fusion.Number{p.Number}
+		}
+		if len(to) == 0 {
+			to = append(to, p.Number)
+		}
+	}
+	for _, user := range kv.List[User](c, tUser.Key()) {
+		u, there := kv.Get[Unit](c, tUnit.Of(user.Unit))
+		dispatches := !user.Disabled && slices.Contains(user.Roles, fusion.Dispatcher)
+		if dispatches && there && !u.Revoked && u.Number.Valid() && u.Number != from {
+			to = append(to, u.Number)
+		}
+	}
+	return to
+}
+
+// forDutyRoom makes a message stand out until it is signed for, and says for whom it was meant. A coded report
+// stays as it is, since it is filed and shown anyway.
+func forDutyRoom(m Message, missed []fusion.Number) Message {
+	if _, coded := report.Parse(strings.TrimSpace(m.Text)); coded {
+		return m
+	}
+	m.Sign = true
+	if fusion.Immediate.Above(m.Precedence) {
+		m.Precedence = fusion.Immediate
+	}
+	if len(missed) == 0 {
+		return m
+	}
+	if text := "【发往 " + missed[0].String() + " 未能送达，转值班室】" + m.Text; len(text) <= MaxText {
+		m.Text = text
+	}
+	return m
+}

@@ -1,0 +1,74 @@
+package state_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+func TestATerminalsMessageWithoutARecipientGoesToTheDutyRoom(t *testing.T) {
+	const position, group = fusion.Number(10900), fusion.Number(10101)
+	const marked = "【发往 10101 未能送达，转值班室】救命"
+	for name, c := range map[string]struct {
+		to           fusion.Number
+		meanwhile    func(home *site)
+		text, reason string
+	}{
+		"written to it": {state.DutyRoom(unit), func(*site) {}, "救命", ""},
+		"the group is deleted": {group, func(home *site) {
+			home.do(command.GroupDelete, state.NumberKey{Number: group})
+		}, marked, "recipient_unknown"},
+		"the group has ended": {group, func(home *site) { home.at += 100_000 }, marked, "recipient_unknown"},
+		"the unit has left": {group, func(home *site) {
+			home.do(command.MemberDelete, state.Member{Group: group, Unit: unit})
+		}, marked, "not_a_member"},
+	} {
+		home, terminal := withTerminal(t)
+		home.do(command.PositionSet, state.Position{Number: position, Name: "值班席"})
+		ends := state.Millis(home.at + 90_000)
+		home.do(command.GroupSet, state.Group{Number: group, Name: "临时", Kind: state.TemporaryGroup, Ends: ends})
+		home.do(command.MemberSet, state.Member{Group: group, Unit: unit})
+		exchange(home, terminal)
+		id := terminal.do(command.MessagePost,
+			state.Message{From: unit, To: []fusion.Number{c.to}, Text: "救命", Precedence: fusion.Routine})
+		c.meanwhile(home)
+		exchange(home, terminal)
+		m := must[state.Message](t)(home.view().Message(id))
+		if !slices.Equal(m.To, []fusion.Number{position}) || m.Text != c.text || !m.Sign || m.Precedence != fusion.Immediate {
+			t.Errorf("%s: %+v", name, m)
+		}
+		if r, there, _ := terminal.view().Refusal(id); r.Reason != c.reason || r.PassedOn() != there {
+			t.Errorf("%s: the terminal is told %+v", name, r)
+		}
+		home.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: position, State: state.Signed})
+		exchange(home, terminal)
+		if r := must[state.Receipt](t)(terminal.view().Receipt(id, position)); r.State != state.Signed {
+			t.Errorf("%s: %+v", name, r)
+		}
+	}
+}
+
+func TestATerminalIsToldIfItsSiteHasNoDutyRoom(t *testing.T) {
+	home, terminal := withTerminal(t)
+	id := terminal.do(command.MessagePost, state.Message{From: unit, To: []fusion.Number{state.DutyRoom(unit)}, Text: "救命"})
+	exchange(home, terminal)
+	if r, _, _ := terminal.view().Refusal(id); r.Reason != "no_position" || r.PassedOn() {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestATerminalKnowsWhetherItsSignatureHasArrived(t *testing.T) {
+	home, terminal := withTerminal(t)
+	id := home.do(command.MessagePost, state.Message{From: 10002, To: []fusion.Number{10100}, Text: "撤离", Sign: true})
+	exchange(home, terminal)
+	terminal.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: unit, State: state.Signed})
+	for _, want := range []bool{true, false} {
+		if waits := must[bool](t)(terminal.view().ReceiptWaits(state.Receipt{Message: id, Recipient: unit})); waits != want {
+			t.Errorf("waits is %v", waits)
+		}
+		exchange(home, terminal)
+	}
+}
