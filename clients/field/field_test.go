@@ -336,3 +336,10 @@ func TestATextsIDTakesNoOctetsOfAThinBearer(t *testing.T) {
 		t.Errorf("%d of %d ops have an ID that the home site computes", computed, len(list))
 	}
 }
+
+func TestATerminalWithoutAGroupAcceptsAMessageForTheDutyRoom(t *testing.T) {
+	code, m := newDevice(t).call("POST", "/v1/messages", `{"to":[10000],"text":"救命"}`)
+	if code != http.StatusOK || m["where"] != "accepted_here" {
+		t.Error(code, m)
+	}
+}

@@ -17,7 +17,7 @@ paths:
       responses: {"200": {description: YAML}}
   /v1/status:
     get:
-      summary: How the terminal stands - links, what waits for the home site, open alerts, groups, where it is, whether the site has refused it, and the duty_number
+      summary: How the terminal stands - links, what waits for the home site, open alerts, groups, where it is, the exercise at the site, whether the site has refused it, and the duty_number
       responses: {"200": {description: Status}, default: {$ref: "#/components/responses/Fault"}}
   /v1/messages:
     get:
@@ -40,7 +40,7 @@ paths:
               required: [to]
               properties:
                 id: {type: string, description: 32 hexadecimal digits; who repeats a request keeps it and the message is accepted once}
-                to: {type: array, items: {type: integer}, maxItems: 64}
+                to: {type: array, items: {type: integer}, maxItems: 64, description: "full numbers; the home site's number followed by 0000 is its duty room"}
                 text: {type: string}
                 precedence: {type: string, enum: [flash-override, flash, immediate, priority, routine]}
                 lifetime: {type: integer, description: seconds}

@@ -46,6 +46,8 @@ type Entry struct {
 	// Of a received message: whether this terminal's user has read or signed it.
 	Mine     state.ReceiptState `json:"mine,omitempty"`
 	Receipts []state.Receipt    `json:"receipts,omitempty"`
+	// MineWaits says that the home site doesn't know of Mine yet.
+	MineWaits bool `json:"mine_waits,omitempty"`
 }
 
 // room returns an error if the disk has too little space for what the user writes.
@@ -141,10 +143,11 @@ func (t *Terminal) entry(v *state.View, m state.Message) (Entry, error) {
 		for _, r := range e.Receipts {
 			if r.Recipient == t.unit {
 				e.Mine = r.State
+				e.MineWaits, err = v.ReceiptWaits(r)
 			}
 		}
 		e.Receipts = nil
-		return e, nil
+		return e, err
 	}
 	return e, t.sent(v, &e)
 }
@@ -210,6 +213,8 @@ type Status struct {
 	Groups []state.Group    `json:"groups"`
 	Fix    *state.Fix       `json:"fix,omitempty"`
 	Event  uint64           `json:"event"` // the last event, from which callers wait
+	// Exercise is the exercise at the home site, which marks all that is written here meanwhile.
+	Exercise string `json:"exercise,omitempty"`
 	Help
 }
 
@@ -238,6 +243,9 @@ func (t *Terminal) Status() (Status, error) {
 			return err
 		}
 		if s.Groups, err = v.Groups(); err != nil {
+			return err
+		}
+		if s.Exercise, err = v.HomeExercise(); err != nil {
 			return err
 		}
 		if f, err := v.Fix(t.unit); err == nil {

@@ -41,6 +41,13 @@ type Changed struct{}
 type done struct {
 	note string
 	err  error
+	line typedLine // goes back into the input if the action has failed
+}
+
+// typedLine is a line that has left the input, with the precedence that was chosen for it.
+type typedLine struct {
+	text  string
+	level fusion.Precedence
 }
 
 // Model is the screen. It implements tea.Model.
@@ -56,7 +63,7 @@ type Model struct {
 	talk     field.TalkState
 	messages []field.Entry // newest first
 	input    []rune
-	to       fusion.Number // 0: the first group
+	to       fusion.Number // 0: the first group, or else the duty room
 	level    fusion.Precedence
 	note     string
 	armed    time.Time // when F4 was pressed for the first time
@@ -95,7 +102,8 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case done:
 		m.note = x.note
 		if x.err != nil {
-			m.note = fmt.Sprintf(m.w.bad, reason(x.err))
+			m.note = fmt.Sprintf(m.w.bad, m.w.explain(x.err))
+			m.restore(x.line)
 		}
 		m.read()
 	case tea.KeyboardEnhancementsMsg:
@@ -112,32 +120,63 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, nil
 }
 
-func reason(err error) string {
-	if r := fusion.ReasonOf(err); r != "internal" {
-		return r
+// restore puts a refused line back, before anything that was typed since.
+func (m *Model) restore(line typedLine) {
+	if line.text == "" {
+		return
 	}
-	return err.Error()
+	if len(m.input) > 0 {
+		line.text += " "
+	}
+	m.input = append([]rune(line.text), m.input...)
+	if line.level.Above(m.level) {
+		m.level = line.level
+	}
+}
+
+// take empties the input, and returns its line.
+func (m *Model) take() typedLine {
+	line := typedLine{strings.TrimSpace(string(m.input)), m.level}
+	m.input = nil
+	return line
 }
 
 // read reads the terminal's state again.
 func (m *Model) read() {
 	status, err := m.device.Status()
 	if err == nil {
-		m.status = status
+		m.setStatus(status)
 		m.messages, err = m.device.Messages(state.MessageFilter{Limit: listed})
 	}
 	if err != nil {
-		m.note = fmt.Sprintf(m.w.bad, reason(err))
+		m.note = fmt.Sprintf(m.w.bad, m.w.explain(err))
 	}
 	if m.speech != nil {
 		m.talk = m.speech.State()
 	}
 }
 
-func (m *Model) write(text string) {
-	if more := []rune(text); len(m.input)+len(more) <= maxInput {
-		m.input = append(m.input, more...)
+// setStatus takes a new status, and says so if the group to which the user writes is no longer theirs.
+func (m *Model) setStatus(status field.Status) {
+	to := m.target()
+	name, wasMember := m.name(to), m.inGroup(to)
+	if m.status = status; wasMember && !m.inGroup(to) {
+		m.to = 0
+		m.note = fmt.Sprintf(m.w.leftGroup, name, m.name(m.target()))
 	}
+}
+
+func (m *Model) inGroup(n fusion.Number) bool {
+	return slices.ContainsFunc(m.status.Groups, func(g state.Group) bool { return g.Number == n })
+}
+
+func (m *Model) write(text string) {
+	more := []rune(text)
+	if len(m.input)+len(more) > maxInput {
+		m.note = fmt.Sprintf(m.w.bad, m.w.reasons["bad_text"])
+		return
+	}
+	m.input = append(m.input, more...)
 }
 
 func (m *Model) pressed() bool { return m.speech != nil && m.speech.State().Pressed != 0 }
@@ -166,33 +205,37 @@ func (m *Model) key(k tea.KeyPressMsg) tea.Cmd {
 
 // target returns the recipient of what is written.
 func (m *Model) target() fusion.Number {
-	if m.to == 0 && len(m.status.Groups) > 0 {
+	switch {
+	case m.to != 0:
+		return m.to
+	case len(m.status.Groups) > 0:
 		return m.status.Groups[0].Number
 	}
-	return m.to
+	return state.DutyRoom(m.status.Unit)
 }
 
 func (m *Model) nextGroup() {
 	if len(m.status.Groups) == 0 {
+		m.to = 0
 		return
 	}
 	i := slices.IndexFunc(m.status.Groups, func(g state.Group) bool { return g.Number == m.target() })
 	m.to = m.status.Groups[(i+1)%len(m.status.Groups)].Number
 }
 
-// act runs an action in the background, and returns its result to the screen.
+// act runs an action with the typed line in the background, and returns its result to the screen.
 func (m *Model) act(note string, f func(context.Context) error) tea.Cmd {
+	line := m.take()
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(m.ctx, actLimit)
 		defer cancel()
-		return done{note, f(ctx)}
+		return done{note, f(ctx), line}
 	}
 }
 
 // enter sends the line, or carries out the command in it.
 func (m *Model) enter() tea.Cmd {
 	text := strings.TrimSpace(string(m.input))
-	m.input = nil
 	if text == "" {
 		return nil
 	}
@@ -200,30 +243,34 @@ func (m *Model) enter() tea.Cmd {
 		return m.command(strings.Fields(text))
 	}
 	d := field.Draft{To: []fusion.Number{m.target()}, Text: text, Precedence: m.level}
-	m.level = fusion.Routine // an urgent precedence holds for one message only
-	return m.act(m.w.sent, func(ctx context.Context) error {
+	send := m.act(m.w.sent, func(ctx context.Context) error {
 		_, err := m.device.Write(ctx, who, d)
 		return err
 	})
+	m.level = fusion.Routine // an urgent precedence holds for one message only
+	return send
 }
 
+// command carries out a command. A line that isn't understood stays in the input.
 func (m *Model) command(words []string) tea.Cmd {
 	switch {
 	case words[0] == "/quit":
 		return tea.Quit
 	case words[0] == "/help":
 		m.note = m.w.help
+	case words[0] == "/to" && len(words) == 2 && words[1] == "0":
+		m.to = state.DutyRoom(m.status.Unit)
 	case words[0] == "/to" && len(words) == 2:
 		n, err := fusion.ParseNumber(words[1], m.status.Unit.Site())
 		if err != nil {
-			m.note = fmt.Sprintf(m.w.bad, err)
+			m.note = fmt.Sprintf(m.w.bad, m.w.reasons["bad_number"])
 			return nil
 		}
 		m.to = n
 	case words[0] == "/p" && len(words) == 2:
 		p, ok := levelOf(words[1])
 		if !ok {
-			m.note = fmt.Sprintf(m.w.bad, words[1])
+			m.note = fmt.Sprintf(m.w.bad, m.w.reasons["bad_precedence"])
 			return nil
 		}
 		m.level = p
@@ -244,13 +291,15 @@ func (m *Model) command(words []string) tea.Cmd {
 		lat, err1 := strconv.ParseFloat(words[1], 64)
 		lon, err2 := strconv.ParseFloat(words[2], 64)
 		if err1 != nil || err2 != nil {
-			m.note = fmt.Sprintf(m.w.bad, words[1:])
+			m.note = fmt.Sprintf(m.w.bad, m.w.reasons["bad_position"])
 			return nil
 		}
 		return m.act("", func(ctx context.Context) error { return m.device.SetFix(ctx, who, state.Fix{Lat: lat, Lon: lon}) })
 	default:
 		m.note = fmt.Sprintf(m.w.unknown, words[0])
+		return nil
 	}
+	m.input = nil
 	return nil
 }
 
@@ -262,7 +311,11 @@ func (m *Model) markAll(to state.ReceiptState) tea.Cmd {
 			ids = append(ids, e.ID)
 		}
 	}
-	return m.act("", func(ctx context.Context) error {
+	note := fmt.Sprintf(m.w.marked, len(ids), m.w.receipt[to])
+	if len(ids) == 0 {
+		note = m.w.nothingToMark
+	}
+	return m.act(note, func(ctx context.Context) error {
 		for _, id := range ids {
 			if err := m.device.Mark(ctx, who, id, to); err != nil {
 				return err
@@ -276,7 +329,7 @@ func (m *Model) markAll(to state.ReceiptState) tea.Cmd {
 // a key is released.
 func (m *Model) pressKey() tea.Cmd {
 	if m.speech == nil {
-		m.note = fmt.Sprintf(m.w.bad, "no_speech")
+		m.note = fmt.Sprintf(m.w.bad, m.w.reasons["no_speech"])
 		return nil
 	}
 	group := m.target()
@@ -284,18 +337,18 @@ func (m *Model) pressKey() tea.Cmd {
 	return func() tea.Msg {
 		if !pressed {
 			_, err := m.speech.Press(group, false)
-			return done{"", err}
+			return done{err: err}
 		}
 		ctx, cancel := context.WithTimeout(m.ctx, actLimit)
 		defer cancel()
 		x, err := m.speech.Release(ctx)
 		switch {
 		case err == nil && x.Denied != "":
-			return done{m.w.denied + ": " + x.Denied, nil}
+			return done{note: m.w.denied + ": " + m.w.reason(x.Denied)}
 		case err == nil && x.Stored != nil:
-			return done{fmt.Sprintf(m.w.kept, x.Seconds), nil}
+			return done{note: fmt.Sprintf(m.w.kept, x.Seconds)}
 		}
-		return done{"", err}
+		return done{err: err}
 	}
 }
 
@@ -308,10 +361,8 @@ func (m *Model) emergency() tea.Cmd {
 		return nil
 	}
 	m.armed = time.Time{}
-	text := strings.TrimSpace(string(m.input))
-	m.input = nil
-	a := state.Alert{Text: text}
-	if g := m.target(); slices.ContainsFunc(m.status.Groups, func(x state.Group) bool { return x.Number == g }) {
+	a := state.Alert{Text: strings.TrimSpace(string(m.input))}
+	if g := m.target(); m.inGroup(g) {
 		a.Group = g
 	}
 	return m.act(m.w.alert, func(ctx context.Context) error {

@@ -158,11 +158,74 @@ func TestWhatIsRefusedIsSaid(t *testing.T) {
 	b := newBench(t, "en")
 	b.d.refuse = fusion.E(fusion.Full, "disk_reserve", "no room")
 	b.say("hello")
-	b.shows("no: disk_reserve", "no link")
+	b.shows("no: the disk is full", "no link", "> hello█")
+	b.tell(tea.KeyPressMsg{Code: tea.KeyEsc})
 	b.say("/nonsense")
-	b.shows("no command /nonsense")
+	b.shows("no command /nonsense", "> /nonsense█")
+	b.tell(tea.KeyPressMsg{Code: tea.KeyEsc})
 	b.say("/p loud")
-	b.shows("no: loud")
+	b.shows("no: no such precedence", "> /p loud█")
+}
+
+func (b *bench) lacks(text string) {
+	b.t.Helper()
+	if got := b.m.(*screen.Model).Text(); strings.Contains(got, text) {
+		b.t.Errorf("%q is on the screen:\n%s", text, got)
+	}
+}
+
+func TestARefusedLineComesBackWithItsPrecedence(t *testing.T) {
+	for _, line := range []string{"桥断了", "/report 洪水 被困3"} {
+		b := newBench(t, "zh")
+		b.d.refuse = fusion.E(fusion.BadRequest, "bad_text", "too long")
+		b.say("/p 特急")
+		b.say(line)
+		b.shows("不行：文字太长", "【特急】 > "+line+"█")
+		b.d.refuse = nil
+		b.tell(tea.KeyPressMsg{Code: tea.KeyEnter})
+		b.shows("本机已存", "> █")
+	}
+}
+
+func TestWithoutAGroupALineGoesToTheDutyRoom(t *testing.T) {
+	b := newBench(t, "zh")
+	b.tell(tea.KeyPressMsg{Code: tea.KeyTab})
+	b.d.status.Groups = nil
+	b.tell(screen.Changed{})
+	b.shows("本机已不在 抢险，现在发往 值班室", "发往 值班室 >")
+	b.say("水进屋了，救命")
+	if d := b.d.drafts; len(d) != 1 || d[0].To[0] != 10000 {
+		t.Errorf("%+v", d)
+	}
+}
+
+func TestAMessageThatReachedNobodyIsToldApartFromOneThatTheDutyRoomGot(t *testing.T) {
+	b := newBench(t, "zh")
+	refusal := &state.SendRefusal{Reason: "recipient_unknown"}
+	m := state.Message{From: 10811, To: []fusion.Number{10777}, Text: "救命", Precedence: fusion.Routine}
+	b.d.messages = []field.Entry{{Message: m, Where: field.Refused, Refusal: refusal}}
+	b.tell(screen.Changed{})
+	b.shows("上一条消息没有人收到", "F4", "110")
+	refusal.Detail = "passed on to the duty room: nobody has the number 10777"
+	b.shows("已转值班室 (收件方不存在)")
+	b.lacks("没有人收到")
+}
+
+func TestAnOrderAsksForItsSignatureAndShowsHowFarThatHasCome(t *testing.T) {
+	b := newBench(t, "zh")
+	order := state.Message{ID: fusion.ID{1}, From: 10801, To: []fusion.Number{10001}, Text: "全体撤离",
+		Precedence: fusion.Flash, Sign: true, At: state.Millis(noon.UnixMilli())}
+	b.d.messages = []field.Entry{{Message: order, Where: field.Received, Mine: state.Delivered}}
+	b.tell(screen.Changed{})
+	b.shows("命令 14:28 全体撤离", "1 条待签收：输入 /sign", "【命令】 · 待签收")
+	b.say("/sign")
+	b.d.messages[0].Mine, b.d.messages[0].MineWaits = b.d.marks[order.ID], true
+	b.shows("1 条已签收", "本机已签收，站点还不知道")
+	b.lacks("待签收")
+	b.d.messages[0].MineWaits = false
+	b.shows("已签收，站点已收")
+	b.say("/sign")
+	b.shows("没有待处理的消息")
 }
 
 func TestAnEmergencyTakesTwoPresses(t *testing.T) {
@@ -189,7 +252,7 @@ func TestWhatCameIsShownAndMarked(t *testing.T) {
 	b.d.status.Alerts = []state.Alert{{Unit: 10812, Text: "落水", State: state.AlertRaised, Raised: at, Lat: &lat, Lon: &lon}}
 	b.d.status.Home.Links = []relay.LinkStatus{{Bearer: "internet", Ready: true}}
 	b.tell(screen.Changed{})
-	b.shows("值班员", "【特急】", "撤离[2J到高处", "被拒 recipient_unknown", "紧急呼叫 14:28", "31.00000 103.00000", "链路 internet", "未确认")
+	b.shows("值班员", "【命令】", "撤离[2J到高处", "被拒 (收件方不存在)", "紧急呼叫 14:28", "31.00000 103.00000", "链路 internet", "未确认")
 	if strings.Contains(b.m.(*screen.Model).Text(), "\x1b[2J") || strings.Contains(b.m.(*screen.Model).Text(), "\u202e") {
 		t.Error("a foreign text reaches the screen as it is")
 	}
@@ -273,4 +336,12 @@ func TestARefusedTerminalSaysThatNobodyIsAlertedAndWhomToCall(t *testing.T) {
 	b.d.status.Home.Links = []relay.LinkStatus{{Bearer: "beidou", Ready: true}}
 	b.tell(screen.Changed{})
 	b.shows("站点拒绝本终端", "没有人收到", "值班室 0577-67222222，或拨打 110、119")
+}
+
+func TestAnExerciseAtTheSiteIsShown(t *testing.T) {
+	b := newBench(t, "zh")
+	b.lacks("演练")
+	b.d.status.Exercise = "防汛"
+	b.tell(screen.Changed{})
+	b.shows("演练中：发出的都标为演练", "防汛")
 }

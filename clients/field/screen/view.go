@@ -76,6 +76,9 @@ func (m *Model) top() []string {
 		words = append(words, how)
 	}
 	out := []string{reverse + m.fit(" "+strings.Join(words, " · ")) + plain}
+	if s.Exercise != "" {
+		out = append(out, reverse+m.fit(" "+fmt.Sprintf(m.w.inExercise, clean(s.Exercise)))+plain)
+	}
 	for i, a := range s.Alerts {
 		if i == 3 {
 			break
@@ -86,14 +89,73 @@ func (m *Model) top() []string {
 		}
 		out = append(out, red+m.fit(line)+plain)
 	}
+	out = append(out, m.toSign()...)
 	unanswered := func(a state.Alert) bool { return a.Unit == s.Unit && a.State == state.AlertRaised }
 	switch {
 	case s.Refused:
 		return append(out, m.telephoneInstead(m.w.refused)...)
 	case link == m.w.noLink && slices.ContainsFunc(s.Alerts, unanswered):
 		return append(out, m.telephoneInstead(m.w.nobodyAlerted)...)
+	case m.lastWasLost():
+		return append(out, m.telephoneInstead(m.w.lost)...)
 	}
 	return out
+}
+
+// lastWasLost reports whether the user's latest message has reached nobody, and never will.
+func (m *Model) lastWasLost() bool {
+	i := slices.IndexFunc(m.messages, func(e field.Entry) bool { return e.Where != field.Received })
+	if i < 0 {
+		return false
+	}
+	e := m.messages[i]
+	return e.Refusal != nil && !e.Refusal.PassedOn() || e.Where == field.Expired || e.Where == field.Evicted
+}
+
+// isOrder reports whether a message has the form of an order: flash, to a group, and to be signed for.
+func (m *Model) isOrder(e field.Entry) bool {
+	return e.Where == field.Received && e.Sign && e.Precedence == fusion.Flash && !slices.Contains(e.To, m.status.Unit)
+}
+
+// toSign returns the lines that ask for a signature. They show the latest order, or else the latest message.
+func (m *Model) toSign() []string {
+	open := slices.DeleteFunc(slices.Clone(m.messages), func(e field.Entry) bool {
+		return e.Where != field.Received || !e.Sign || e.Mine == state.Signed
+	})
+	if len(open) == 0 {
+		return nil
+	}
+	e, style, kind := open[0], bold, m.w.unsigned
+	if i := slices.IndexFunc(open, m.isOrder); i >= 0 {
+		e, kind = open[i], m.w.order
+	}
+	if e.Precedence.Above(fusion.Immediate) {
+		style = red
+	}
+	if e.Exercise != "" {
+		kind += "〔" + m.w.exercise + "〕"
+	}
+	return []string{
+		style + m.fit(fmt.Sprintf(" %s %s %s", kind, m.clock(e.At), clean(e.Text))) + plain,
+		style + m.fit(" "+fmt.Sprintf(m.w.howToSign, len(open))) + plain,
+	}
+}
+
+// progress says how far a message has come, or the user's signature for it.
+func (m *Model) progress(e field.Entry) string {
+	switch {
+	case e.Refusal != nil && e.Refusal.PassedOn():
+		return m.w.passedOn + " (" + m.w.reason(e.Refusal.Reason) + ")"
+	case e.Refusal != nil:
+		return m.w.where[e.Where] + " (" + m.w.reason(e.Refusal.Reason) + ")"
+	case e.Where != field.Received || !e.Sign:
+		return m.w.where[e.Where]
+	case e.Mine < state.Signed:
+		return m.w.unsigned
+	case e.MineWaits:
+		return m.w.signedHere
+	}
+	return m.w.signedAtHome
 }
 
 // telephoneInstead returns the lines that say why no alert gets through, and whom to call.
@@ -106,6 +168,9 @@ func (m *Model) telephoneInstead(why string) []string {
 func (m *Model) name(n fusion.Number) string {
 	if n == m.status.Unit {
 		return m.w.you
+	}
+	if n == state.DutyRoom(m.status.Unit) {
+		return m.w.dutyRoom
 	}
 	for _, g := range m.status.Groups {
 		if g.Number == n {
@@ -134,17 +199,16 @@ func (m *Model) lines(e field.Entry) []string {
 		to[i] = m.name(n)
 	}
 	head := fmt.Sprintf("%s %s → %s", m.clock(e.At), from, strings.Join(to, ","))
-	if p := m.w.precedence[e.Precedence]; p != "" {
+	if m.isOrder(e) {
+		head += " 【" + m.w.order + "】"
+	} else if p := m.w.precedence[e.Precedence]; p != "" {
 		head += " 【" + p + "】"
 	}
 	if e.Exercise != "" {
 		head += " 〔" + m.w.exercise + "〕"
 	}
-	if where := m.w.where[e.Where]; where != "" {
+	if where := m.progress(e); where != "" {
 		head += " · " + where
-	}
-	if e.Refusal != nil {
-		head += " " + clean(e.Refusal.Reason)
 	}
 	for _, r := range e.Receipts {
 		head += fmt.Sprintf(" · %s %s", m.name(r.Recipient), m.w.receipt[r.State])
