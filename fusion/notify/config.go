@@ -23,7 +23,7 @@ type Config struct {
 	Lists    Times         `yaml:"lists"`     // for call lists
 	// Announce are the groups in which red and orange warnings are spoken.
 	Announce []fusion.Number `yaml:"announce"`
-	// Unit writes the messages that field terminals get; 0: they get none.
+	// Unit writes the messages that field terminals get; 0: a unit 预警发布, which is made when needed.
 	Unit fusion.Number `yaml:"unit"`
 	// TextExpiry says that an expiry is also sent as a text, and not only shown on pages.
 	TextExpiry bool `yaml:"text_expiry"`

@@ -39,7 +39,7 @@ func (s *Sender) keepDeadlinesOf(ctx context.Context, l *live) error {
 	err = s.d.Record.View(func(v *state.View) (err error) {
 		for i := 0; i < len(l.people) && err == nil && len(d.found) < state.MaxListed; i++ {
 			p := l.people[i]
-			if p.text.Via == terminalsName && (p.Confirmed.At == 0 || p.StandIn.Open) {
+			if s.field.wroteTo(p) && (p.Confirmed.At == 0 || p.StandIn.Open) {
 				err = d.readReceipt(v, p)
 			}
 			if !p.Settled() && err == nil {

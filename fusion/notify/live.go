@@ -74,7 +74,7 @@ const changesAtOnce = 5000
 func (s *Sender) refresh() error {
 	stale := s.stale.Swap(false)
 	err := s.d.Record.View(func(v *state.View) error {
-		if stale && s.field != nil {
+		if stale {
 			if err := s.field.refresh(v); err != nil {
 				return err
 			}

@@ -47,7 +47,7 @@ type Sender struct {
 	d        Deps
 	findings *Batcher
 	numbers  numberIndex
-	field    *terminals    // nil: field terminals get no messages
+	field    *terminals
 	late     jobs.Group    // findings that gateways report by callbacks
 	work     chan struct{} // wakes the rounds
 	news     chan struct{} // wakes the lister
@@ -75,10 +75,8 @@ type Sender struct {
 func New(cfg Config, d Deps) *Sender {
 	s := &Sender{cfg: cfg, d: d, work: make(chan struct{}, 1), news: make(chan struct{}, 1), silent: make(map[string]time.Time),
 		texted: make(map[string]time.Time), running: make(map[fusion.ID]*attempt), gateways: make(map[string]*gateway)}
-	if cfg.Unit != 0 {
-		s.field = &terminals{record: d.Record, from: cfg.Unit}
-		s.d.Means.Texters = append([]Texter{s.field}, d.Means.Texters...)
-	}
+	s.field = &terminals{record: d.Record, from: cfg.Unit, newID: d.NewID}
+	s.d.Means.Texters = append([]Texter{s.field}, d.Means.Texters...)
 	s.findings = NewBatcher(func(ctx context.Context, x state.Findings) error {
 		return d.Record.WriteOrHold(ctx, command.NoticeFind, d.NewID(), x)
 	})

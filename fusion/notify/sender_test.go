@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"strings"
@@ -195,6 +196,58 @@ func TestAFieldTerminalConfirmsBySigning(t *testing.T) {
 		s.do(command.ReceiptAdd, state.ReceiptChange{Message: got[0].ID, Recipient: terminal, State: state.Signed})
 		s.until(10 * time.Second)
 		if r := s.recipient(id, terminal); r.Confirmed.Via != "野外终端" {
+			t.Errorf("%+v", r)
+		}
+	})
+}
+
+// terminal enrols a field terminal for somebody with a duty.
+func (s *site) terminal(unit fusion.Number, mobiles ...string) {
+	s.do(command.UnitSet, state.Unit{Number: unit, Name: "山顶", Kind: state.TerminalUnit})
+	s.do(command.ContactSet, state.Contact{Unit: unit, Duty: "护林员", Mobiles: mobiles})
+	s.do(command.PeerSet, state.Peer{Site: unit.Terminal(), Name: "山顶", CA: []byte{byte(unit)},
+		Key: bytes.Repeat([]byte{byte(unit)}, 32), Box: make([]byte, 32)})
+}
+
+func (s *site) messagesOf(unit fusion.Number) []state.Message {
+	list, _ := state.Find(s, (*state.View).Messages, state.MessageFilter{With: unit})
+	return list
+}
+
+func TestAFieldTerminalGetsAWarningByDefaultAndIsNamedUntilItHasIt(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		s.terminal(10811)
+		s.terminal(10812)
+		s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.until(time.Minute)
+		got := s.messagesOf(10811)
+		if len(got) != 1 || len(s.messagesOf(19999)) != 2 || s.recipient(id, 10811).Unreachable != state.TerminalSilent {
+			t.Fatalf("%+v, %+v", got, s.recipient(id, 10811))
+		}
+		s.do(command.ReceiptAdd, state.ReceiptChange{Message: got[0].ID, Recipient: 10811, State: state.Delivered})
+		s.until(time.Minute + 5*time.Second)
+		if r := s.recipient(id, 10811); !r.Reached() || r.Unreachable != "" || r.Texts != 1 {
+			t.Errorf("%+v", r)
+		}
+	})
+}
+
+func TestASilentTerminalsUserGetsATextAndMayStillSignAtTheTerminal(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		s.terminal(10811, mobile(10811))
+		s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.until(2 * time.Minute)
+		got := s.messagesOf(10811)
+		if r := s.recipient(id, 10811); len(got) != 1 || r.Texts != 2 || r.Attempts[1].Via != "sms" {
+			t.Fatalf("%+v, %+v", got, r)
+		}
+		s.do(command.ReceiptAdd, state.ReceiptChange{Message: got[0].ID, Recipient: 10811, State: state.Signed})
+		s.until(2*time.Minute + 5*time.Second)
+		if r := s.recipient(id, 10811); r.Confirmed.Via != "野外终端" {
 			t.Errorf("%+v", r)
 		}
 	})

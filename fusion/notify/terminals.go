@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -14,12 +15,15 @@ import (
 // terminals is the Texter for field terminals (野外终端). They get a message, which waits for their thin link.
 type terminals struct {
 	record   Record
-	from     fusion.Number
+	from     fusion.Number // 0: the unit named authorName
+	newID    func() fusion.ID
+	making   sync.Mutex // held while that unit is looked for and made
 	enrolled atomic.Pointer[[]fusion.Number]
 }
 
 const (
 	terminalsName  = "野外终端"
+	authorName     = "预警发布"
 	terminalLength = 2 * OneSMS
 	terminalLife   = 24 * 3600 // seconds for which the message waits
 )
@@ -37,6 +41,11 @@ func (t *terminals) refresh(v *state.View) error {
 	return err
 }
 
+func (t *terminals) none() bool {
+	units := t.enrolled.Load()
+	return units == nil || len(*units) == 0
+}
+
 func (t *terminals) Name() string { return terminalsName }
 
 func (t *terminals) Address(p Person, _ string) (string, int) {
@@ -52,13 +61,64 @@ func (t *terminals) Send(ctx context.Context, x Text) error {
 	if err != nil {
 		return err
 	}
-	m := state.Message{From: t.from, To: []fusion.Number{to}, Precedence: x.Level, Lifetime: terminalLife, Exercise: x.Exercise}
+	from, err := t.author(ctx)
+	if err != nil {
+		return err
+	}
+	m := state.Message{From: from, To: []fusion.Number{to}, Precedence: x.Level, Lifetime: terminalLife, Exercise: x.Exercise}
 	m.Text, m.Sign = strings.CutSuffix(x.Text, " "+askReply)
 	// The record marks every message while the site has an exercise.
 	if site, err := state.Look(t.record, (*state.View).Site); err == nil && site.Exercise != "" && x.Exercise == "" {
 		m.Text = "【真实情况，不是演练】" + m.Text
 	}
 	return t.record.WriteAs(ctx, command.MessagePost, x.ID, "system", "", m)
+}
+
+// author returns the unit that writes the messages, and makes it if the site has none. If two nodes do that at
+// once, one text fails and is repeated.
+func (t *terminals) author(ctx context.Context) (fusion.Number, error) {
+	if t.from != 0 {
+		return t.from, nil
+	}
+	t.making.Lock()
+	defer t.making.Unlock()
+	u, err := state.Look(t.record, findAuthor)
+	if err == nil && u.Revision == 0 {
+		err = t.record.WriteAs(ctx, command.UnitSet, t.newID(), "system", "", u)
+	}
+	return u.Number, err
+}
+
+// findAuthor returns the unit named authorName, or a new one. It searches from the highest number down, since
+// people count upwards.
+func findAuthor(v *state.View) (state.Unit, error) {
+	site, err := v.Site()
+	author := state.Unit{Name: authorName, Kind: state.GatewayUnit, Org: site.Name}
+	for local := uint16(fusion.LocalNumbers - 1); local > 0 && err == nil; local-- {
+		n := fusion.NewNumber(site.Number, local)
+		var kind string
+		if kind, err = v.KindOf(n); kind == "" && author.Number == 0 {
+			author.Number = n
+		}
+		if kind != "unit" {
+			continue
+		}
+		if u, _ := v.Unit(n); u.Name == authorName && u.Kind == state.GatewayUnit && !u.Revoked {
+			return u, nil
+		}
+	}
+	return author, err
+}
+
+// wroteTo reports whether one of a person's texts may have gone to their field terminal.
+func (t *terminals) wroteTo(p *person) bool {
+	return p.text.Via == terminalsName || p.Texts > 1 && !t.none() && slices.Contains(*t.enrolled.Load(), p.Unit)
+}
+
+// waitsForTerminal reports whether a person's latest text lies in the outbox for their field terminal.
+func (p *person) waitsForTerminal() bool {
+	return p.text.Via == terminalsName && p.text.Outcome == state.AttemptSent && !p.Reached() &&
+		p.text.StandIn == p.StandIn.Open
 }
 
 // readReceipt turns a terminal's receipt for its message into evidence.

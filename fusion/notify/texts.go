@@ -35,6 +35,8 @@ func (s *Sender) textDue(p *person) (time.Time, bool) {
 		return p.listed, true
 	case p.Reached() && !p.StandIn.Open || p.Settled() || p.Texts >= maxTexts:
 	case p.Texts >= quickTexts && last.Detail == undelivered: // the gateway works, and charges for each try
+	case p.waitsForTerminal(): // its link may be down, so a mobile gets the text too
+		return last.ended.Add(s.cfg.PageWait), true
 	case last.ID.IsZero() && p.Sent.Means == state.ByPage:
 		return p.listed.Add(s.cfg.PageWait), true
 	case last.ID.IsZero():
@@ -94,6 +96,9 @@ func (s *Sender) room() map[string]int {
 		if s.gateways[t.Name()] == nil {
 			s.gateways[t.Name()] = &gateway{}
 		}
+		if t.Name() == terminalsName && s.field.none() {
+			continue
+		}
 		if !leads && time.Since(s.texted[t.Name()]) < longestRest {
 			continue
 		}
@@ -139,7 +144,7 @@ func (s *Sender) route(l *live, p *person, room map[string]int) (t plannedText, 
 	p.gateways = []string{}
 	for _, texter := range s.d.Means.Texters {
 		number, limit := texter.Address(who, l.Exercise)
-		if number == "" {
+		if number == "" || texter.Name() == terminalsName && p.waitsForTerminal() {
 			continue
 		}
 		if p.gateways = append(p.gateways, texter.Name()); room[texter.Name()] == 0 {

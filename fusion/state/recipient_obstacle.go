@@ -23,6 +23,8 @@ const (
 	NoAnswer     Obstacle = "no_answer"     // each telephone has rung, or was busy
 	Unspoken     Obstacle = NoSpeech        // a call was answered, but played only the built-in sentence
 	GatewaysShut Obstacle = "gateways_shut" // the exercise has ended, so its cancellation can't leave
+
+	TerminalSilent Obstacle = "terminal_silent" // the message waits for a field terminal that hasn't answered
 )
 
 // forSitesAbove returns the recipient in the fields that the first release with notices knew, since that release
