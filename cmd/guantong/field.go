@@ -23,30 +23,40 @@ func fieldCommand(ctx context.Context, args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	file := ""
-	if len(rest) >= 3 && rest[0] == "enrol" {
-		file, rest = rest[2], append(rest[:2:2], rest[3:]...)
-	} else if len(rest) > 0 && rest[0] == "enrol" {
+	ask := func(words ...string) (string, error) {
+		return c.request(ctx, controlLimit, append([]string{"field"}, words...)...)
+	}
+	var said string
+	switch enrols := len(rest) > 0 && rest[0] == "enrol"; {
+	case enrols && len(rest) < 3:
 		return fmt.Errorf("field enrol UNIT FILE: %w", errUsage)
+	case enrols:
+		said = rest[2] + " is written: carry it to the terminal by hand, guantong-field enrol FILE, and leave no copy"
+		err = writeCredential(rest[2], func() (string, error) { return ask(append(rest[:2:2], rest[3:]...)...) })
+	default:
+		said, err = ask(rest...)
 	}
-	said, err := c.request(ctx, controlLimit, append([]string{"field"}, rest...)...)
-	if err != nil {
-		return err
-	}
-	if file == "" {
+	if err == nil {
 		_, err = fmt.Fprintln(out, said)
-		return err
 	}
+	return err
+}
+
+// writeCredential creates the file before it enrols, because enrolling cuts the unit's present terminal out.
+func writeCredential(file string, enrol func() (string, error)) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
+		return fmt.Errorf("nothing is enrolled; name a new file for the credential: %w", err)
+	}
+	credential, err := enrol()
+	if err != nil {
+		return errors.Join(err, f.Close(), os.Remove(file))
+	}
+	_, err = f.WriteString(credential)
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return fmt.Errorf("the terminal is enrolled, but its credential is not written; enrol it again: %w", err)
 	}
-	_, err = f.WriteString(said)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(out, "%s is written: carry it to the terminal by hand, guantong-field enrol FILE, and leave no copy\n", file)
-	return err
+	return nil
 }
 
 // terminals carries out an operator's command for field terminals at the server.
