@@ -42,6 +42,8 @@ type SitesDeps struct {
 	Gap    Gap
 	Losses *incarnation.Losses // nil: none are shown
 	Log    *slog.Logger
+	// Terminal marks a field terminal's unit as online, until leave is called.
+	Terminal func(fusion.Number) (leave func())
 }
 
 // Gap is this node's one-way directory (网闸).
@@ -89,8 +91,12 @@ func NewSites(self string, d SitesDeps) *Sites {
 
 // Run sends changes to the other nodes, once a second.
 func (c *Sites) Run(ctx context.Context) error {
+	terminals := linkedTerminals{enter: c.d.Terminal}
+	defer terminals.follow(nil)
 	for now := range jobs.NowAndEvery(ctx, contactsEvery) {
-		c.tell(now, c.d.Gap.Contacts(c.d.Relay.Contacts()))
+		contacts := c.d.Relay.Contacts()
+		terminals.follow(contacts)
+		c.tell(now, c.d.Gap.Contacts(contacts))
 		c.found(ctx)
 	}
 	return nil

@@ -43,7 +43,7 @@ func (s *server) openOverview(context.Context) error {
 	})
 	s.sites = overview.NewSites(s.cfg.Node, overview.SitesDeps{
 		Node: s.node, Open: s.topics(), Peers: s.peers, Relay: s.relay, Bridge: s.bridge, Gap: s.gap, Log: s.log,
-		Losses: &s.losses,
+		Losses: &s.losses, Terminal: enter("terminal"),
 	})
 	s.telephones = overview.NewTelephones(s.cfg.Node, s.topics(), enter("phone"), s.log)
 	s.gateways = overview.NewGateways(s.cfg.Node, s.topics(), enter("radio"), s.log)

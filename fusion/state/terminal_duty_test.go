@@ -53,7 +53,8 @@ func TestATerminalsMessageWithoutARecipientGoesToTheDutyRoom(t *testing.T) {
 
 func TestATerminalIsToldIfItsSiteHasNoDutyRoom(t *testing.T) {
 	home, terminal := withTerminal(t)
-	id := terminal.do(command.MessagePost, state.Message{From: unit, To: []fusion.Number{state.DutyRoom(unit)}, Text: "救命"})
+	id := terminal.do(command.MessagePost,
+		state.Message{From: unit, To: []fusion.Number{state.DutyRoom(unit)}, Text: "救命"})
 	exchange(home, terminal)
 	if r, _, _ := terminal.view().Refusal(id); r.Reason != "no_position" || r.PassedOn() {
 		t.Errorf("%+v", r)

@@ -8,6 +8,7 @@ import CallButton from '../people/CallButton.vue'
 import { usePeople } from '../people/store'
 import { usePlot } from '../plot/store'
 import { useRecord } from '../record/store'
+import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
@@ -15,7 +16,7 @@ import { now, span, stamp } from '../ui/time'
 import { usePlaces } from '../ui/places'
 import { go } from '../ui/view'
 import type { Alert } from '../wire/types'
-import { firstPress, fromPhone } from './presses'
+import { firstPress, fromPhone, fromTerminal } from './presses'
 import { useAlerts } from './store'
 import { askedSites, personAndSite } from './way'
 import { alertWords } from './words'
@@ -28,6 +29,7 @@ const alerts = useAlerts()
 const { t } = useI18n()
 const record = useRecord()
 const session = useSession()
+const link = useLink()
 const floor = useFloor()
 const people = usePeople()
 const plot = usePlot()
@@ -62,6 +64,7 @@ const late = (a: Alert): boolean => (a.came ?? 0) - (a.pressed ?? a.raised) > LA
 /** Another site's alert doesn't say whether it comes from a phone's page, which takes no calls. */
 const mayNotRing = ({ unit }: Alert): boolean =>
   !!unit && !!session.site && Math.floor(unit / 10000) !== session.site.number && !people.rings(unit)
+const unlinked = (a: Alert): boolean => fromTerminal(a) && link.up && !people.isOnline(a.unit)
 function show(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
 const join = (a: Alert) => floor.select(String(a.group), true, true)
 /** "Take" was here a moment ago. The dialog keeps a double click from closing the alert. */
@@ -86,6 +89,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
           </b>
           <template v-if="a.group"> · {{ record.nameOf(a.group) }}</template>
           <template v-if="a.text"> · {{ a.text }}</template>
+          <b v-if="unlinked(a)" :data-testid="`alert-${a.id}-unlinked`"> · {{ alertWords.unlinked }}</b>
           · <button v-if="place(a)" class="place" :title="$t('alerts.show_place')" :data-testid="`alert-${a.id}-place`" @click="show(a)">{{ place(a) }}</button>
           <span v-else class="dim">{{ $t('alerts.no_place') }}</span>
           <span

@@ -7,3 +7,6 @@ type KeyAlert = Alert & { first?: number; device?: string }
 export const firstPress = (a: KeyAlert): number => a.first ?? a.raised
 
 export const fromPhone = (a: KeyAlert): boolean => !!a.device?.startsWith('phone ')
+
+/** Whether the alert was raised at a field terminal of this site. Other sites' alerts don't name their device. */
+export const fromTerminal = (a: KeyAlert): boolean => a.device === 'terminal'

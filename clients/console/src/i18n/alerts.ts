@@ -6,6 +6,7 @@ export const zh = {
   presses: (n: number) => `已按 ${n} 次`, latest: (at: string) => `最近一次 ${at}`,
   first: (at: string) => `首次 ${at}`,
   late: (at: string) => `${at} 才送到，位置可能已变`,
+  unlinked: '终端网络不通，回复要等链路恢复，或经北斗、短波送达',
 }
 
 export const en: typeof zh = {
@@ -15,4 +16,5 @@ export const en: typeof zh = {
   presses: (n) => `pressed ${n} times`, latest: (at) => `last at ${at}`,
   first: (at) => `first at ${at}`,
   late: (at) => `arrived only at ${at}, the place may be old`,
+  unlinked: 'no IP link to the terminal: answers wait for it, or go by Beidou or shortwave',
 }

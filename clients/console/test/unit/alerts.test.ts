@@ -7,7 +7,9 @@ import { askedSites, personAndSite } from '../../src/alerts/way'
 import EmergencyButton from '../../src/floor/EmergencyButton.vue'
 import { i18n } from '../../src/i18n'
 import { useRecord } from '../../src/record/store'
+import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
+import { useStatus } from '../../src/status/store'
 import type { Alert, Me, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
@@ -52,6 +54,15 @@ describe('an alert at the desk', () => {
     expect(at('alert-b').textContent).toContain('请在组内呼叫或致电其站点')
     expect([at('alert-b-real'), at('reach-20101')]).toEqual([null, null])
     expect([at('alert-a-real').textContent, at('reach-10002').textContent?.trim()]).toEqual(['是真实险情', '单呼'])
+  })
+  it("says so when its field terminal's link is down", async () => {
+    useLink().up = true
+    useStatus().presence.set(10002, { unit: 10002, online: true, via: 'terminal', since: 1 })
+    useRecord().alerts.set('a', { ...raised, device: 'terminal' } as Alert)
+    await nextTick()
+    expect(at('alert-a-unlinked')).toBeNull()
+    useStatus().presence.set(10002, { unit: 10002, online: false, via: 'terminal', since: 2 })
+    await vi.waitFor(() => expect(at('alert-a-unlinked').textContent).toContain('终端网络不通'))
   })
   it('isn\'t closed by a double click on "take"', async () => {
     at('alert-a-ack').click()

@@ -1,0 +1,35 @@
+package overview
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay"
+	"github.com/guantong-net/guantong/transports/internet"
+)
+
+// linkedTerminals keeps field terminals online while they have an IP link to this node. Beidou and shortwave don't
+// count, since their links stay up while a terminal is switched off.
+type linkedTerminals struct {
+	enter func(fusion.Number) (leave func())
+	leave map[fusion.Number]func()
+}
+
+func (t *linkedTerminals) follow(contacts []relay.Contact) {
+	overIP := func(l relay.LinkStatus) bool { return l.Ready && l.Bearer == internet.Name }
+	linked := make(map[fusion.Number]func())
+	for _, x := range contacts {
+		if !x.Site.Terminal() || !slices.ContainsFunc(x.Links, overIP) {
+			continue
+		}
+		unit := x.Site.Unit()
+		if linked[unit] = t.leave[unit]; linked[unit] == nil {
+			linked[unit] = t.enter(unit)
+		}
+		delete(t.leave, unit)
+	}
+	for _, leave := range t.leave {
+		leave()
+	}
+	t.leave = linked
+}
