@@ -67,7 +67,9 @@
   }
 
   async function open(view, tag) {
-    const element = () => [one(view.element)].find((e) => e?.textContent.includes(tag))
+    // A report's panel also names the incidents that look like its own, so only its heading tells whose it is.
+    const subject = (e) => (view.page === 'reports' ? e?.querySelector('h2') : e)
+    const element = () => [one(view.element)].find((e) => subject(e)?.textContent.includes(tag))
     if (element()) return element() // opening it anew would lose the names that it has loaded
     if (location.hash !== `#${view.page}`) one(`nav-${view.page}`)?.click()
     for (const id of view.clicks) {
