@@ -59,7 +59,7 @@ it('lists reports that wait, and marks what belongs to an exercise', async () =>
   chains.set('c', { incident: 'c', title: '火灾', began: 3, sent: 1, waiting: 0 })
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
-  const rows = [...at('handover-reports').children].map((row) => row.textContent.replace(/\s/g, ''))
+  const rows = [...at('handover-reports').children].map((row) => row.textContent!.replace(/\s/g, ''))
   expect(rows.sort()).toEqual(['【演练】地震·1份待签收', '滑坡·2份待签收'])
   hide()
   vi.unstubAllGlobals()
