@@ -74,6 +74,7 @@ func TestAWarningNamesThePeopleAndSitesThatItDoesNotReach(t *testing.T) {
 	click("own-confirm")
 	const top = `[data-testid="notice-delivery"] `
 	awaitText(t, b, top+`[data-unreached="1/10802"]`, "没有可用的短信和外线电话")
+	awaitText(t, b, top+`[data-unreached="1/10801"]`, "电话接通了，但没有播报内容")
 	awaitText(t, b, top+`[data-unreached="site-8"]`, "没有回音")
 	awaitText(t, b, `[data-testid="nav-warnings"] b.urgent`, "✕")
 	o.says("/situation", `"kind":"warning"`)
@@ -81,7 +82,6 @@ func TestAWarningNamesThePeopleAndSitesThatItDoesNotReach(t *testing.T) {
 	o.says("/positions/10901/log", `"obstacle":"no_gateway"`)
 	click("nav-callboard")
 	awaitText(t, b, `[data-testid="board-confirmed"] [data-testid="board-10802"]`, "替补 值班员 已确认代为处置")
-	awaitText(t, b, `[data-testid="board-confirmed"] [data-testid="board-10801"]`, "电话里没有播报内容")
 
 	county.nodes[0].Kill()
 	o.until(2*time.Minute, "the link to be down", func() bool { return !o.reached(o.node, 7, "reachable") })

@@ -60,7 +60,7 @@ func (l *live) callDue(p *person, telephones int) (time.Time, bool) {
 		return l.firstCall(p), true
 	case p.StandIn.Open && !last.StandIn:
 		return last.ended.Add(nextNumber), true
-	case last.Outcome == state.AttemptConfirmed: // the request couldn't be read out, so another call is no use
+	case last.Outcome == state.AttemptConfirmed && p.Reached(): // the request couldn't be read out, so another call is no use
 		return time.Time{}, false
 	case last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
 		return last.ended.Add(callAgain), calls <= rule.Rounds*telephones
@@ -215,8 +215,10 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 	}
 	delivers := true // the built-in sentence says nothing of the notice
 	call.Unspoken = func() { unspoken, delivers = true, false }
-	call.Answered = func() {
-		if a.answered.Store(true); delivers {
+	call.Answered = func() { a.answered.Store(true) }
+	heard := false
+	call.Heard = func() {
+		if heard = true; delivers {
 			s.later(ctx, state.Finding{Notice: n.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByCall, Via: a.via})
 		}
 	}
@@ -228,6 +230,8 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 		}
 		if unspoken && err == nil {
 			r.reason = state.NoSpeech
+		} else if outcome == Answered && a.answered.Load() && !heard {
+			r.reason = string(state.CutShort)
 		}
 		return r
 	})

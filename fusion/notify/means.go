@@ -68,6 +68,7 @@ type Call struct {
 	Speech
 	Ring     time.Duration // how long it may ring
 	Answered func()        // is called when somebody picks up
+	Heard    func()        // is called when the speech has been played to its end for the first time
 	Unspoken func()        // is called before the ringing, if a built-in sentence replaces the speech
 }
 

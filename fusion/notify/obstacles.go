@@ -68,8 +68,8 @@ func (s *Sender) obstacle(l *live, p *person) state.Obstacle {
 		return state.TerminalSilent
 	case text == state.AttemptSent:
 		return ""
-	case call == state.AttemptAnswered && p.call.Reason == state.NoSpeech:
-		return state.Unspoken
+	case (call == state.AttemptAnswered || call == state.AttemptConfirmed) && p.call.Reason != "":
+		return state.Obstacle(p.call.Reason) // Unspoken or CutShort
 	case (call == state.AttemptNoAnswer || call == state.AttemptBusy) && p.Calls >= telephones:
 		return state.NoAnswer
 	case text == state.AttemptFailed:

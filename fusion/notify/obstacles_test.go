@@ -45,26 +45,48 @@ func TestWithoutGatewaysPeopleAreNamedAndNoCallIsCounted(t *testing.T) {
 }
 
 func TestACallWithOnlyTheBuiltInSentenceDeliversNothing(t *testing.T) {
+	for _, outcome := range []notify.Outcome{notify.Answered, notify.Confirmed} {
+		bubble.Test(t, func(t *testing.T) {
+			s := county(t)
+			s.noTrunk, s.extensions = true, []fusion.Number{10001}
+			s.person(state.Contact{Unit: 10001, Duty: "镇长", Mobiles: []string{}})
+			s.answer = func(_ context.Context, c notify.Call) notify.Outcome {
+				if time.Since(s.began) < time.Minute {
+					c.Unspoken()
+				}
+				c.Answered()
+				c.Heard()
+				return outcome
+			}
+			s.start("a")
+			id := s.warn(warning.Red)
+			s.until(30 * time.Second)
+			if r := s.recipient(id, 10001); r.Calls != 1 || r.Reached() || r.Unreachable != state.Unspoken {
+				t.Errorf("%s without the speech program: %+v", outcome, r)
+			}
+			s.until(10 * time.Minute)
+			r := s.recipient(id, 10001)
+			if !r.Reached() || r.Unreachable != "" || (r.Confirmed.At != 0) != (outcome == notify.Confirmed) {
+				t.Errorf("%s after a call that said the text: %+v", outcome, r)
+			}
+		})
+	}
+}
+
+func TestACallThatEndsBeforeItsTextDeliversNothing(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := county(t)
 		s.noTrunk, s.extensions = true, []fusion.Number{10001}
 		s.person(state.Contact{Unit: 10001, Duty: "镇长", Mobiles: []string{}})
 		s.answer = func(_ context.Context, c notify.Call) notify.Outcome {
-			if time.Since(s.began) < time.Minute {
-				c.Unspoken()
-			}
 			c.Answered()
 			return notify.Answered
 		}
 		s.start("a")
 		id := s.warn(warning.Red)
 		s.until(30 * time.Second)
-		if r := s.recipient(id, 10001); r.Calls != 1 || r.Reached() || r.Unreachable != state.Unspoken {
-			t.Errorf("without the speech program: %+v", r)
-		}
-		s.until(10 * time.Minute)
-		if r := s.recipient(id, 10001); !r.Reached() || r.Unreachable != "" {
-			t.Errorf("after a call that said the text: %+v", r)
+		if r := s.recipient(id, 10001); r.Calls != 1 || r.Reached() || r.Unreachable != state.CutShort {
+			t.Errorf("%+v", r)
 		}
 	})
 }

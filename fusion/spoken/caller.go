@@ -136,7 +136,7 @@ func (c *Caller) dial(ctx context.Context, call notify.Call, to desk.Target, spe
 		if call.Answered != nil {
 			call.Answered()
 		}
-		err = c.converse(ctx, r, speech)
+		err = c.converse(ctx, r, speech, call.Heard)
 	}
 	c.d.Board.HangRobot(id)
 	return r.now().outcome(err)

@@ -56,8 +56,9 @@ func TestOnlyTheKeyConfirms(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				s, answered := newSite(t, 0), 0
-				result := s.call(t.Context(), notify.Call{Unit: 10801, Answered: func() { answered++ }})
+				s, answered, heard := newSite(t, 0), 0, false
+				result := s.call(t.Context(),
+					notify.Call{Unit: 10801, Answered: func() { answered++ }, Heard: func() { heard = true }})
 				l := <-s.dialled
 				s.board.Answered(l, false)
 				synctest.Wait()
@@ -66,6 +67,9 @@ func TestOnlyTheKeyConfirms(t *testing.T) {
 				synctest.Wait()
 				if got != string(c.want) || answered != 1 || (l.listened()-c.hears).Abs() > 300*time.Millisecond {
 					t.Errorf("%s after %s, want %s after %s", got, l.listened(), c.want, c.hears)
+				}
+				if heard != (c.hears > start+time.Second) {
+					t.Errorf("heard to the end after %s: %t", c.hears, heard)
 				}
 				if len(s.board.Calls()) > 0 || len(s.recordings(callerName)) != 1 {
 					t.Errorf("calls: %v, recordings: %v", s.board.Calls(), s.recordings(callerName))

@@ -12,8 +12,8 @@ const (
 	maxRepeats = 5 // that a person may ask for
 )
 
-// converse speaks in a call that was answered, until it is confirmed or over.
-func (c *Caller) converse(ctx context.Context, r *robot, speech []int16) error {
+// converse speaks in a call that was answered, until it is confirmed or over. heard may be nil.
+func (c *Caller) converse(ctx context.Context, r *robot, speech []int16, heard func()) error {
 	seat, err := c.d.Talks.Join(ctx, r.now().call.Talk, r, talk.JoinOptions{Name: callerName, Via: "console", MayTalk: true, Mark: new(r.now().call.Exercise)})
 	if err != nil {
 		if r.now().over() {
@@ -33,7 +33,10 @@ func (c *Caller) converse(ctx context.Context, r *robot, speech []int16) error {
 		asked := r.now().repeats
 		keyed := func(p progress) bool { return p.confirmed || p.repeats > asked }
 		if round == 0 {
-			s.play(speech, never) // an early key counts, but the person still hears the whole warning once
+			// An early key counts, but the person still hears the whole warning once.
+			if whole := s.play(speech, never); whole && heard != nil {
+				heard()
+			}
 		} else {
 			s.play(speech, func(p progress) bool { return p.confirmed })
 		}
@@ -57,13 +60,14 @@ type script struct {
 	err   error
 }
 
-func (s *script) play(pcm []int16, skip func(progress) bool) {
+func (s *script) play(pcm []int16, skip func(progress) bool) (whole bool) {
 	if s.err == nil {
-		_, s.err = s.say(pcm, func() bool {
+		whole, s.err = s.say(pcm, func() bool {
 			p := s.robot.now()
 			return p.over() || s.ctx.Err() != nil || skip(p)
 		})
 	}
+	return whole
 }
 
 func never(progress) bool { return false }

@@ -95,7 +95,7 @@ type Attempt struct {
 	Ended   Millis     `json:"ended,omitempty" cbor:"6,keyasint,omitempty"`
 	Outcome AttemptEnd `json:"outcome,omitempty" cbor:"7,keyasint,omitempty"` // empty while it is under way
 	Detail  string     `json:"detail,omitempty" cbor:"8,keyasint,omitempty"`
-	// Reason is the code of the failure, or NoSpeech for a call that played only the built-in sentence.
+	// Reason is the code of the failure, or why a call that was answered didn't say the text: NoSpeech or CutShort.
 	Reason  string `json:"reason,omitempty" cbor:"9,keyasint,omitempty"`
 	StandIn bool   `json:"stand_in,omitempty" cbor:"10,keyasint,omitempty"` // it asks the person to stand in
 }

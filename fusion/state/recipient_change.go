@@ -212,11 +212,13 @@ func (r *Recipient) endAttempt(f Finding, at Millis) bool {
 	case AttemptSent:
 		prove(proof, &r.Sent)
 	case AttemptAnswered:
-		if a.Reason != NoSpeech {
+		if a.Reason == "" { // otherwise the call didn't say the whole text
 			prove(proof, &r.Delivered, &r.Sent)
 		}
 	case AttemptConfirmed:
-		r.confirm(proof, a.StandIn && a.Reason != NoSpeech)
+		if a.Reason != NoSpeech || r.Reached() { // nobody can confirm what they were never told
+			r.confirm(proof, a.StandIn && a.Reason != NoSpeech)
+		}
 	}
 	r.Calling = r.Last(ByCall).UnderWay()
 	return true

@@ -22,6 +22,7 @@ const (
 	CallFailed   Obstacle = "call_failed"   // the telephone never rang
 	NoAnswer     Obstacle = "no_answer"     // each telephone has rung, or was busy
 	Unspoken     Obstacle = NoSpeech        // a call was answered, but played only the built-in sentence
+	CutShort     Obstacle = "cut_short"     // a call was answered, but ended before its text did
 	GatewaysShut Obstacle = "gateways_shut" // the exercise has ended, so its cancellation can't leave
 
 	TerminalSilent Obstacle = "terminal_silent" // the message waits for a field terminal that hasn't answered

@@ -56,7 +56,7 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
               :reason="r.unreachable ? word('unreached', r.unreachable) : r.read && $t('warnings.step.read')"
             />
             <span v-if="callsOf(r) > 0">{{ $t('warnings.board.called', { n: callsOf(r) }) }}</span>
-            <span v-if="lastCall(r) && r.unreachable !== 'no_answer' && r.unreachable !== 'no_speech'" class="warn">{{ resultOf(lastCall(r)!) }}</span>
+            <span v-if="lastCall(r) && !['no_answer', 'no_speech', 'cut_short'].includes(r.unreachable ?? '')" class="warn">{{ resultOf(lastCall(r)!) }}</span>
           </template>
           <span v-if="!notice.cause" class="dim">{{ $t('warnings.board.waited', { span: span(now - r.listed) }) }}</span>
           <span v-if="r.deputy" class="dim">{{ $t('warnings.board.deputy', { name: record.nameOf(r.deputy) }) }}</span>

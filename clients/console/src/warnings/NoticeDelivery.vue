@@ -4,13 +4,14 @@ import { tallyOf, type Unreached } from '../delivery/delivery'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useGateways } from '../gateways/store'
 import { useSession } from '../session/store'
+import { now } from '../ui/time'
 import { deliveryOf, stateOfOutlet, stateOfSite } from './delivery'
 import { useRecipients } from './paging'
 import { useReading } from './reading'
 import { keyOf, settled, type Filter } from './recipients'
 import { useWarnings } from './store'
 import type { Notice, NoticeInfo, Recipient } from './types'
-import { foreignMember, unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
+import { foreignMember, stalledSites, unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
 
 /** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
 const props = defineProps<{ notice: Notice }>()
@@ -25,7 +26,7 @@ const tally = computed(() => {
   const [heard, read] = [warnings.tallyOf(props.notice.id), info.value?.tally]
   return read && read.listed > heard.listed ? read : heard
 })
-const listing = computed(() => !!info.value && !info.value.listed && !info.value.cause && !info.value.watched)
+const unlisted = computed(() => !!info.value && !info.value.listed && !info.value.watched)
 /** Our own people come first, and among them those who must confirm. */
 const rank = (r: Recipient) => (r.site === session.site?.number ? 0 : 3) + (settled(r) ? 2 : r.must_confirm ? 0 : 1)
 const people = computed(() => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b)))
@@ -42,8 +43,9 @@ const everybody = computed(() => {
   const listed = deliveryOf(tally.value)
   return { ...listed, unreachable: (listed.unreachable ?? 0) + foreign.value.length }
 })
+const stalled = computed(() => (info.value ? stalledSites(info.value, session.site?.number, now.value) : []))
 const unreachedPeople = computed(() => [
-  ...foreign.value, ...(info.value?.unlisted ?? []).map(unlistedSite), ...people.value.map(unreachedPerson),
+  ...foreign.value, ...(info.value?.unlisted ?? []).map(unlistedSite), ...stalled.value, ...people.value.map(unreachedPerson),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 const unchecked = computed(() => [...new Set(gateways.list.filter((g) => g.fault === 'unchecked').map((g) => g.name))])
@@ -53,7 +55,9 @@ const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key &
 <template>
   <div class="parts" data-testid="notice-delivery">
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
-    <p v-if="listing" class="warn" data-delivery-worst="waiting">{{ $t('warnings.listing') }}</p>
+    <p v-if="unlisted" class="warn" :data-delivery-worst="info?.cause ? 'unreachable' : 'waiting'">
+      {{ $t(info?.cause ? 'warnings.never_listed' : 'warnings.listing') }}
+    </p>
     <section v-if="sites.length" data-testid="delivery-sites">
       <h3>{{ $t('warnings.part.sites') }}</h3>
       <DeliverySummary :tally="tallyOf(sites)" :unreached="unreachedSites" />

@@ -5,7 +5,8 @@ import { useSession } from '../../src/session/store'
 import { blank } from '../../src/warnings/form'
 import OwnWarning from '../../src/warnings/OwnWarning.vue'
 import { useWarnings } from '../../src/warnings/store'
-import type { Draft } from '../../src/warnings/types'
+import type { Draft, NoticeInfo } from '../../src/warnings/types'
+import { stalledSites } from '../../src/warnings/unreached'
 import WarningForm from '../../src/warnings/WarningForm.vue'
 import { question } from '../../src/ui/ask'
 import type { Event, Me } from '../../src/wire/types'
@@ -67,4 +68,11 @@ it('issues only what was counted, and under the same ID after a lost answer', as
   const sent = posted.filter((p) => p.path === '/warnings')
   expect(sent.map((p) => [p.key, p.body.colour])).toEqual([[sent[0].key, 'red'], [sent[0].key, 'red']])
   expect([warnings.form, warnings.chosen]).toEqual([undefined, 'new'])
+})
+
+it('names a site below where people still wait after a minute', () => {
+  const site = (n: number, sent: number) => ({ site: n, name: `站${n}`, listed: 3, sent, delivered: 1, confirmed: 0 })
+  const notice = { at: 0, sites: [site(1, 1), site(2, 1), site(3, 3)] } as NoticeInfo
+  expect(stalledSites(notice, 1, 50e3)).toEqual([])
+  expect(stalledSites(notice, 1, 70e3).map((s) => `${s.name} ${s.reason}`)).toEqual(['站2 2 人至今没有发出'])
 })
