@@ -54,7 +54,7 @@ func (o *operator) carry(t outside.Text) string {
 	}
 	n.devices.Go(func() {
 		o.report(p, t, arrives)
-		if p.role == deputy && n.pause(replyTakes) {
+		if p.role == deputy && !p.place.earlier && n.pause(replyTakes) {
 			n.check(o.reply(p, "1", true))
 		}
 	})
