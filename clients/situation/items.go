@@ -183,7 +183,7 @@ func (g *gathering) orders() error {
 				x.State = "late"
 			}
 			if e.State != state.RollAnswered {
-				x.Names = append(x.Names, cmp.Or(e.Name, g.name(e.Unit)))
+				x.Names = append(x.Names, cmp.Or(e.Name, g.nameWithSite(e.Unit)))
 			}
 		}
 		if err := g.addBeyondList(&x, r); err != nil {

@@ -177,6 +177,16 @@ func TestAMessageToBeSignedIsGreenOnlyAfterTheLastSignature(t *testing.T) {
 	is(t, s.summary(s.reader(), id), "confirmed true {0 0 0 0 2}")
 }
 
+func TestASignatureOfAPositionThatWasNotMeantAddsNobodyToTheCount(t *testing.T) {
+	s := newSite(t)
+	s.user(10002, "li")
+	s.online[10002] = true
+	s.do(command.PositionSet, state.Position{Number: 10901, Name: "值班席"})
+	id := s.post(true, group)
+	s.receipt(id, 10901, state.Signed)
+	is(t, s.summary(s.reader(), id), "sent false {0 0 1 0 0}")
+}
+
 func TestAMessageForNobodyIsNotGreen(t *testing.T) {
 	s := newSite(t)
 	id := s.post(false, group)
@@ -221,7 +231,7 @@ func TestAPersonAtAnotherSiteIsNamedIfNoReceiptComes(t *testing.T) {
 		return x
 	}
 	is(t, after(40_000), "sent false {0 0 1 0 0}")
-	is(t, after(50_000), "unreachable false {1 0 0 0 0} 20001:no_receipt")
+	is(t, after(50_000), "unreachable false {1 0 0 0 0} 乙镇 20001:no_receipt")
 }
 
 func TestAnOrderThatItsListHasConfirmedIsNotGreenWhileASiteLacksIt(t *testing.T) {

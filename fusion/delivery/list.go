@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -105,6 +106,9 @@ func (l *list) named(n fusion.Number) Unreached {
 		why = w.reason
 	}
 	x := Unreached{Unit: n, Name: cmp.Or(l.person(n).name, n.String()), Reason: why, Advice: why.advice()}
+	if l.foreign(n) { // every site has a 值班员
+		x.Name = strings.TrimSpace(l.siteName(n.Site()) + " " + x.Name)
+	}
 	if l.foreign(n) && why != Revoked && why != Expired { // only its own site has the person's telephone numbers
 		x.Advice = CallSite
 	}

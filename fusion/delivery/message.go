@@ -106,8 +106,10 @@ func (l *list) addReceipt(m state.Message, x state.Receipt) {
 	if member {
 		l.note(sitter, p)
 	}
-	// A dispatcher who only reads along isn't asked to sign.
-	if meant || !member && (p.state == Confirmed || !m.Sign) {
+	// A dispatcher who only reads along isn't asked to sign. A position's signature would add a person to the count.
+	kind, err := l.v.KindOf(x.Recipient)
+	l.found(err)
+	if meant || !member && (p.state == Confirmed && kind == "unit" || !m.Sign) {
 		l.note(x.Recipient, p)
 	}
 }

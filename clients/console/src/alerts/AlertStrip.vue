@@ -1,15 +1,17 @@
 <script setup lang="ts">
 import Icon from '../ui/Icon.vue'
 import LongList from '../ui/LongList.vue'
-import { computed, ref, toRef, watch } from 'vue'
+import { computed, onMounted, ref, toRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFloor } from '../floor/store'
+import { useMessages } from '../messages/store'
 import CallButton from '../people/CallButton.vue'
 import { usePeople } from '../people/store'
 import { usePlot } from '../plot/store'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
+import { nameWithSite } from '../sites/person'
 import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
 import { now, span, stamp } from '../ui/time'
@@ -34,6 +36,7 @@ const floor = useFloor()
 const people = usePeople()
 const plot = usePlot()
 const sites = useSites()
+onMounted(() => { if (!sites.loaded) void sites.load() }) // for the names of other sites
 const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 1 : 0))
 /** A unit sees its group's alerts and who handles them, but only dispatchers can take or close them. */
 const may = computed(() => session.has('talk_anywhere'))
@@ -45,10 +48,6 @@ function place(a: Alert): string {
   return p.fix ? t('alerts.last_place', { place: at, at: stamp(p.fix.at) }) : t('alerts.place', { place: at })
 }
 const siteName = (n: number): string => (n === session.site?.number ? session.site.name : sites.nameOf(n))
-function senderOf(a: Alert): string {
-  const [site, person] = [Math.floor(a.unit / 10000), record.nameOf(a.unit)]
-  return !session.site || site === session.site.number ? person : t('alerts.person_of', { person, site: siteName(site) })
-}
 /** The alert's site of origin, and the higher-level sites that were asked to take it. */
 function way(a: Alert): string {
   const asked = askedSites(a).map((x) => `${siteName(x.site)} ${stamp(x.at)}${x.had ? '' : t('alerts.no_answer')}`)
@@ -66,6 +65,7 @@ const mayNotRing = ({ unit }: Alert): boolean =>
   !!unit && !!session.site && Math.floor(unit / 10000) !== session.site.number && !people.rings(unit)
 const unlinked = (a: Alert): boolean => fromTerminal(a) && link.up && !people.isOnline(a.unit)
 function show(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
+function write(a: Alert) { useMessages().open(a.unit); go('messages') }
 const join = (a: Alert) => floor.select(String(a.group), true, true)
 /** "Take" was here a moment ago. The dialog keeps a double click from closing the alert. */
 const ending = ref<Alert>()
@@ -78,7 +78,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
     <LongList v-slot="{ row: a }" :rows="placed" :by="(a) => a.id" :step="8" :height="48">
       <div class="alert" :class="[a.state, { night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`" :data-state="a.state">
         <span class="icon" :class="{ pulse: a.state === 'raised' }" aria-hidden="true"><Icon name="siren" /></span>
-        <b class="who">{{ senderOf(a) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
+        <b class="who">{{ nameWithSite(a.unit) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
         <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
         <RealMark :mark="a.exercise" />
         <span class="grow what">
@@ -105,6 +105,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
         <CallButton v-else-if="a.unit && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)">
           {{ $t('calls.private') }}
         </CallButton>
+        <button v-if="fromPhone(a) || fromTerminal(a)" :data-testid="`alert-${a.id}-write`" @click="write(a)">{{ $t('people.write') }}</button>
         <FileButton :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
         <DeclareReal :alert="a" />
         <button v-if="a.state === 'raised' && may" class="primary" :data-testid="`alert-${a.id}-ack`" @click="attempt(() => alerts.ack(a))">

@@ -5,6 +5,7 @@ import { inWords, reachWords } from '../delivery/summary'
 import { i18n } from '../i18n'
 import { confirmed, groupsOf, how, missing } from '../groups/orders'
 import { useRecord } from '../record/store'
+import { nameWithSite } from '../sites/person'
 import { clock, day, span } from '../ui/time'
 import { word, writerOf } from '../warnings/words'
 import type { Alert, CallRecord, Handover, Message, Receipt, RollCall, RollEntry } from '../wire/types'
@@ -77,11 +78,10 @@ function outsideText({ outside, text }: Message): string {
 
 function alertText(a: Alert): string {
   const { t } = i18n.global
-  const record = useRecord()
   const step = (state: string, by?: string, at?: number) => !!at && `${writerOf(by ?? '')} ${t(`alerts.state.${state}`)} ${clock(at)}`
   const words = alertWords.value
   return [
-    record.nameOf(a.unit), a.text, a.presses && words.presses(a.presses),
+    nameWithSite(a.unit), a.text, a.presses && words.presses(a.presses),
     firstPress(a) !== a.raised && words.first(clock(firstPress(a))),
     a.state === 'raised' ? t('alerts.state.raised') : step('acknowledged', a.acked_by, a.acked_at), step('cleared', a.cleared_by, a.cleared_at),
     a.result && t('duty.came_to', { result: a.result }),
@@ -98,7 +98,7 @@ function callText(c: CallRecord): string {
 function rollText(r: RollCall): string {
   const { t } = i18n.global
   const record = useRecord()
-  const name = (x: RollEntry) => x.name || record.nameOf(x.unit)
+  const name = (x: RollEntry) => nameWithSite(x.unit, x.name)
   const [yes, no] = [confirmed(r), missing(r)]
   const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personOf(how(x).user) })}）` : '')
   return [

@@ -2,6 +2,7 @@
 import { computed, onMounted } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
+import { nameWithSite } from '../sites/person'
 import { clock } from '../ui/time'
 import type { RollCall, RollEntry } from '../wire/types'
 import { absence } from './absence'
@@ -11,7 +12,7 @@ import { confirmed, how, missing } from './orders'
 const props = defineProps<{ order: RollCall }>()
 const { t } = useI18n()
 const record = useRecord()
-const name = (e: RollEntry) => e.name || record.nameOf(e.unit)
+const name = (e: RollEntry) => nameWithSite(e.unit, e.name)
 function said(e: RollEntry): string {
   const { by, user } = how(e)
   return t(`order.how.${user && record.people.get(user) === e.unit ? 'self' : by}`, { by: record.personOf(user) })

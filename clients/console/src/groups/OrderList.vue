@@ -8,6 +8,7 @@ import { useDeliveries } from '../delivery/store'
 import { reachWords } from '../delivery/summary'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { nameWithSite } from '../sites/person'
 import { useSites } from '../sites/store'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
@@ -38,7 +39,7 @@ const safe = computed(() => confirmed(props.order))
 const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
 const overdue = computed(() => late(props.order))
 const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
-const nameOf = (e: RollEntry) => e.name || record.nameOf(e.unit)
+const nameOf = (e: RollEntry) => nameWithSite(e.unit, e.name)
 const spoken = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
 /** Ends the order for everybody. Nobody is searched for any more. */
 async function end() {

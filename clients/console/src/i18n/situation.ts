@@ -14,7 +14,7 @@ export const zh = {
   site: '{who} 通信中断', site_lost: '{who} 失联', link: '{who} 链路中断（{what}）', node: '节点 {who} {state}', gateway_down: '网关 {who} 中断', gateway: '网关 {who}：{what}',
   trouble: '节点 {where}：{state}', never: '从未联系', days: '{n} 天',
   report: '报告未送达{where}：{what}', step: '{what}：{n} 处无法送达（{names}）', order_sites: '还有站点没有收到',
-  text: '短信无人查看：{who}', warning: '{open}：{what}', unreached: '{n} 处未送达', to_call: '{n} 人待叫应',
+  text: '短信无人查看：{who}', warning: '{what}：{open}', unreached: '{n} 处未送达', to_call: '{n} 人待叫应',
   request: '{who} 请求修改 {where}', unsigned: '{where} 待签收 {n} 条',
   dark: { link_missing: '请用完整的链接打开本页', link_revoked: '此链接已被撤销', link_expired: '此链接已过有效期', link_unknown: '此链接无效' },
   dark_help: '需要继续显示时，请管理员在“管理 → 大屏”中新建链接，在本机打开。',
@@ -40,7 +40,7 @@ export const en = {
   site: '{who} is cut off', site_lost: '{who} is lost', link: 'Link to {who} is down ({what})', node: 'Node {who}: {state}',
   gateway_down: 'Gateway {who} is down', gateway: 'Gateway {who}: {what}', trouble: 'Node {where}: {state}', never: 'never heard', days: '{n} days',
   report: 'Report has not arrived at {where}: {what}', step: '{what}: {n} not reachable ({names})', order_sites: 'Not all sites have it',
-  text: 'Nobody has read a text from {who}', warning: '{open}: {what}', unreached: '{n} not reached', to_call: '{n} to call',
+  text: 'Nobody has read a text from {who}', warning: '{what}: {open}', unreached: '{n} not reached', to_call: '{n} to call',
   request: '{who} wants {where} changed', unsigned: '{where}: {n} to sign for',
   dark: {
     link_missing: 'Open this page by its whole link', link_revoked: 'This link was revoked', link_expired: 'This link has expired',

@@ -8,6 +8,7 @@ import { useCalls } from '../calls/store'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { missing, openOrders } from '../groups/orders'
 import { useRecord } from '../record/store'
+import { nameWithSite } from '../sites/person'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
@@ -47,7 +48,7 @@ const unconfirmed = (m: Message) => t('duty.unconfirmed', { n: notSigned(m).leng
 function confirmations(r: RollCall): string {
   const some = missing(r)
   if (!some.length) return t('order.confirmed', { n: r.called.length }) // other sites may still lack it
-  return t('log.unconfirmed', { n: some.length, names: some.map((e) => e.name || record.nameOf(e.unit)).join('、') })
+  return t('log.unconfirmed', { n: some.length, names: some.map((e) => nameWithSite(e.unit, e.name)).join('、') })
 }
 // Messages to be signed for may be older than those loaded.
 onMounted(async () => {
@@ -91,7 +92,7 @@ async function confirm() {
         v-slot="{ row: a }" icon="siren" level="bad" :title="$t('handover.alerts', { n: alerts.open.length })" :rows="alerts.open"
         :none="$t('handover.no_alerts')"
       >
-        {{ record.nameOf(a.unit) }} · {{ stamp(a.raised) }} · {{ $t(`alerts.state.${a.state}`) }} {{ record.personOf(a.acked_by) }} {{ a.text }}
+        {{ nameWithSite(a.unit) }} · {{ stamp(a.raised) }} · {{ $t(`alerts.state.${a.state}`) }} {{ record.personOf(a.acked_by) }} {{ a.text }}
       </HandoverPart>
       <HandoverNotices />
       <HandoverReports />

@@ -6,9 +6,11 @@ import { useAlerts } from '../../src/alerts/store'
 import { askedSites, personAndSite } from '../../src/alerts/way'
 import EmergencyButton from '../../src/floor/EmergencyButton.vue'
 import { i18n } from '../../src/i18n'
+import { useMessages } from '../../src/messages/store'
 import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
+import { useSites } from '../../src/sites/store'
 import { useStatus } from '../../src/status/store'
 import type { Alert, Me, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
@@ -45,6 +47,19 @@ describe('an alert at the desk', () => {
   })
   afterEach(() => { hide(); vi.unstubAllGlobals() })
 
+  it('can be answered by a message if it comes from a phone without a group', async () => {
+    useRecord().alerts.set('a', { ...raised, device: 'phone 1' } as Alert)
+    await nextTick()
+    at('alert-a-write').click()
+    expect(useMessages().current).toBe(10002)
+  })
+  it('names the site of a sender who is not ours', async () => {
+    useSession().site = { number: 1, name: '松阳县' } as SiteInfo
+    useSites().names.set(2, '古市镇')
+    useRecord().alerts.set('a', { ...raised, unit: 20100 })
+    await nextTick()
+    expect(at('alert-a').querySelector('.who')!.textContent).toContain('古市镇 20100')
+  })
   it("offers advice instead of buttons that may not work for another site's alert", async () => {
     useSession().me!.rights.push('exercise')
     useSession().site = { number: 1, name: '松阳县' } as SiteInfo

@@ -139,5 +139,5 @@ it('continues at another node, and reloads itself when possible', async () => {
 
 it('does not say that all is well while a warning has missed people', () => {
   const warning: Item = { kind: 'warning', id: 'w', what: '台风红色预警', count: 8, to_call: 10 }
-  expect([title(warning), arrange(situation([warning])).verdict.id]).toEqual(['8 处未送达 · 10 人待叫应：台风红色预警', 'trouble'])
+  expect([title(warning), arrange(situation([warning])).verdict.id]).toEqual(['台风红色预警：8 处未送达 · 10 人待叫应', 'trouble'])
 })
