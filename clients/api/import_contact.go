@@ -26,7 +26,7 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, x *roster.Person) 
 		if now.Mobiles, err = telephoneNumbers([]string{cell}); err != nil {
 			return err
 		}
-		p.checkMobiles(old.Mobiles, now.Mobiles)
+		p.checkMobiles(old.Mobiles, now.Mobiles, x.Cells[roster.Number] == "")
 	}
 	now.Duty = cmp.Or(typed.Visible(x.Cells[roster.Duty]), now.Duty, x.Role)
 	if cell := x.Cells[roster.Division]; cell != "" {
@@ -49,12 +49,16 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, x *roster.Person) 
 var oddMobile = regexp.MustCompile(`^(1[3-9](\d{6,8}|\d{10,11})|6\d{4,5})$`)
 
 // checkMobiles warns of numbers that would reach nobody, and of a row that puts one person in another's place.
-func (p *rowPlan) checkMobiles(old, now []string) {
+func (p *rowPlan) checkMobiles(old, now []string, byName bool) {
 	if i := slices.IndexFunc(now, oddMobile.MatchString); i >= 0 {
 		p.warn("mobile_odd", "%q is no mobile number of 11 digits", now[i])
 	}
 	shared := slices.ContainsFunc(now, func(n string) bool { return slices.Contains(old, n) })
-	if p.formerName != "" && len(old) > 0 && !shared {
+	switch {
+	case len(old) == 0 || shared:
+	case p.formerName != "":
 		p.warn("replaces", "the number was that of %q, whose name and telephone are replaced", p.formerName)
+	case byName:
+		p.warn("mobile_replaced", "%q is replaced: if this is a namesake, give the organisation or a free number", old[0])
 	}
 }

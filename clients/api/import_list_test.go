@@ -63,6 +63,8 @@ func TestListsAsPeopleMakeThem(t *testing.T) {
 			"号码,姓名,手机\n西村,,\n,孟川,13900002222\n", "3 create namesake", "12006 孟川 东村, 12007 孟川 西村"},
 		{"somebody in another's place", "号码,姓名,手机\n3001,孟川,13900001111\n",
 			"号码,姓名,手机\n3001,江河,13900002222\n", "2 change replaces", "13001 江河"},
+		{"a namesake without an organisation", "姓名,单位,手机\n孟川,玉岩镇,13900001111\n",
+			"姓名,手机\n孟川,13900002222\n", "2 change mobile_replaced", "12006 孟川 玉岩镇"},
 		{"a mobile that lacks a digit", "", "姓名,手机\n孟川,1390000111\n", "2 create mobile_odd", "12006 孟川"},
 		{"a number twice", "", "号码,姓名\n3001,孟川\n13001,江河\n", "2 create, 3 refused twice", ""},
 		{"tabs, and a comma in a cell", "", "号码\t姓名\t单位\n3001\t孟川\t\"交通局,路政科\"\n", "2 create", "13001 孟川 交通局,路政科"},

@@ -19,6 +19,7 @@ export const zh = {
     telephone_renamed: '话机账号改变：话机须按新的账号单重新设置',
     names_split: '一格里有多个姓名，已分开，请核对电话', names_unclear: '这一格可能是多个人，现按一人导入。如是多人，请一人一行',
     namesake: '通讯录里已有同名的人，这里会另建一人。如是同一人，请填上其号码', mobile_odd: '“{what}”不是 11 位手机号，可能打不通',
+    mobile_replaced: '通讯录里同名者的手机“{what}”将被替换。如果不是同一人，请加一列“单位”，或填一个空号码',
     replaces: '这个号码原是“{what}”，其姓名和电话都将被替换',
   },
   omitted: {
@@ -70,6 +71,7 @@ export const en = {
     names_unclear: 'this may be several people, and is taken as one: give each a row',
     namesake: 'somebody else has this name: if it is the same person, add the number',
     mobile_odd: '“{what}” is no mobile number of 11 digits',
+    mobile_replaced: '“{what}” is replaced: if this is a namesake, give the organisation or a free number',
     replaces: 'the number was that of “{what}”, whose name and telephone are replaced',
   },
   omitted: {
