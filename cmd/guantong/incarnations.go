@@ -111,6 +111,9 @@ func (s *server) followIncarnation(ctx context.Context, site, which string) (str
 	if err := s.order(ctx, command.PeerFollow, state.IncarnationChoice{Site: n, Incarnation: i}); err != nil {
 		return "", err
 	}
+	if refusing := s.guard.RefusedBy(); n == s.cfg.Site.Number && len(refusing) > 0 {
+		return fmt.Sprintf("the sites %v refuse this server and don't hear it: run the command there", refusing), nil
+	}
 	if n == s.cfg.Site.Number {
 		return "the other sites are being told to follow " + which + "; the alarm ends when they have answered", nil
 	}
@@ -133,7 +136,8 @@ func (s *server) incarnationLines(x wire.SiteState) string {
 			strings.Join(x.OurRivals, " and "), own, s.cfg.Site.Number)
 	}
 	if slices.Contains(s.guard.RefusedBy(), x.Site) {
-		fmt.Fprintf(&out, "\n  ALARM: it refuses this site's incarnation %s, because it follows another one", own)
+		fmt.Fprintf(&out, "\n  ALARM: it refuses this site's incarnation %s, because it follows another one; "+
+			"decide there: guantong site follow %d INCARNATION", own, s.cfg.Site.Number)
 	}
 	return out.String()
 }

@@ -65,6 +65,8 @@ func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdic
 		return Accept
 	case standing == Rival || standing == Dismissed:
 		return Refuse
+	case standing == Replaced && l.Since == 0: // the followed one only has the higher number, and may be a dead copy
+		return ChangeOver
 	case standing == Replaced && (!alsoFollowed || now-l.Since < settledAfter):
 		return Return
 	case standing == "" && (!alsoFollowed || recovers(incarnation, l.Followed)):

@@ -144,8 +144,14 @@ func rivalReports(r kv.Source) []RivalReport {
 	})
 }
 
-// RivalReports lists the sites that hear another incarnation of ours.
-func (v *View) RivalReports() ([]RivalReport, error) { return kv.Ask(v.r, rivalReports) }
+// RivalReports lists the sites that hear another incarnation of ours. It leaves out those for which we are the rival.
+func (v *View) RivalReports() ([]RivalReport, error) {
+	return kv.Ask(v.r, func(r kv.Source) []RivalReport {
+		self, _ := kv.Get[Site](r, tSite.Key())
+		refusesUs := func(x RivalReport) bool { return slices.Contains(x.Rivals, self.Incarnation) }
+		return slices.DeleteFunc(rivalReports(r), refusesUs)
+	})
+}
 
 // Contested lists the enrolled sites of which we hear more than one incarnation.
 func (v *View) Contested() ([]fusion.Site, error) {

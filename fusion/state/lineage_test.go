@@ -63,6 +63,23 @@ func TestWhatOnlyACopyAcknowledgedReachesTheLivingSiteByLettersAlone(t *testing.
 	wantAlarms(t, town, county, 1)
 }
 
+func TestAnUpgradedSiteGoesWithTheLivingSiteAndNotWithADeadCopyThatItHeardBefore(t *testing.T) {
+	town, county := federatedBefore(t, 1, 2), federated(t, 2, 1)
+	town.raise(state.LineageSince - 1)
+	share(town, 2)
+	exchange(town, county)
+	spare := county.backup().restored(county.at)
+	town.callsForHelp()
+	exchange(town, spare)
+	town.raise(state.LineageSince)
+	arrived := town.callsForHelp()
+	exchange(town, county)
+	if arrived(county); town.lineage(2).Followed != county.incarnation() {
+		t.Errorf("%+v", town.lineage(2))
+	}
+	wantAlarms(t, town, county, 0)
+}
+
 func TestTheAcknowledgementOfARivalDoesNotCount(t *testing.T) {
 	town, county, spare := twins(t)
 	town.hears(spare, true)
@@ -148,7 +165,8 @@ func TestTheLivingSiteDefinesItsGroupsAgainAfterACopyDid(t *testing.T) {
 func TestVerdictsOnIncarnations(t *testing.T) {
 	const day = 24 * 3600 * 1000
 	earlier, followed := state.NextIncarnation(0, 1), state.NextIncarnation(1<<32, 2)
-	l := state.Lineage{Followed: followed, Others: []state.OtherIncarnation{{Incarnation: earlier, Standing: state.Replaced}}}
+	l := state.Lineage{Followed: followed, Since: day}
+	l.Others = []state.OtherIncarnation{{Incarnation: earlier, Standing: state.Replaced}}
 	for name, x := range map[string]struct {
 		incarnation uint64
 		also        bool
@@ -163,7 +181,7 @@ func TestVerdictsOnIncarnations(t *testing.T) {
 		"the old server days after a restore":   {earlier, true, day, state.Contest},
 		"the living site after a long cut":      {earlier, false, day, state.Return},
 	} {
-		if got := l.Judge(x.incarnation, x.also, x.now); got != x.want {
+		if got := l.Judge(x.incarnation, x.also, l.Since+x.now); got != x.want {
 			t.Errorf("%s: verdict %d, want %d", name, got, x.want)
 		}
 	}
