@@ -49,8 +49,8 @@ func (g *gathering) warnings() error {
 			return err
 		}
 		if missed := len(s.Unreached) + s.More; missed+tally.ToCall > 0 {
-			items = append(items, wire.SituationItem{ID: id.String(), What: state.MarkedText(n.Exercise, n.Title), Since: n.At,
-				Count: missed, Names: namesOf(s.Unreached), ToCall: tally.ToCall})
+			items = append(items, wire.SituationItem{ID: id.String(), What: n.Title, Exercise: n.Exercise, Since: n.At,
+				Count: missed, Names: namesOf(s.Unreached), ToCall: tally.ToCall, Overdue: tally.Overdue})
 		}
 	}
 	g.add("warning", longest(items))

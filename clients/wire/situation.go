@@ -34,9 +34,10 @@ type SituationItem struct {
 	Count int          `json:"count,omitempty"` // how many haven't confirmed, or are waiting
 	Of    int          `json:"of,omitempty"`
 	Names []string     `json:"names,omitempty"` // the first of those in Count
-	// ToCall counts those who are still to be called for a warning.
-	ToCall int `json:"to_call,omitempty"`
-	// Exercise is the one that an alert, incident or order belongs to.
+	// ToCall counts those who are still to be called for a warning, and Overdue those of them whose time is up.
+	ToCall  int `json:"to_call,omitempty"`
+	Overdue int `json:"overdue,omitempty"`
+	// Exercise is the one that an alert, incident, order or warning belongs to.
 	Exercise string `json:"exercise,omitempty"`
 }
 

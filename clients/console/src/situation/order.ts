@@ -9,8 +9,8 @@ export interface Verdict { id: 'waiting' | 'handled' | 'trouble' | 'well'; n: nu
 /** The number of rows in each part. Fixed, so that a change in one part doesn't move the others. */
 export const ROWS = { urgent: 6, away: 6, decisions: 2, talking: 4 }
 const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
-  urgent: ['alert', 'text', 'incident', 'order', 'call'],
-  away: ['report', 'warning', 'step', 'site', 'node', 'gateway', 'link', 'trouble', 'person'], decisions: ['request', 'unsigned'],
+  urgent: ['alert', 'text', 'incident', 'order', 'call', 'warning'],
+  away: ['report', 'step', 'site', 'node', 'gateway', 'link', 'trouble', 'person'], decisions: ['request', 'unsigned'],
   talking: ['talk'],
 }
 
@@ -18,8 +18,8 @@ const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
 export function rank(x: Item): number {
   const by: Record<string, number> = {
     'alert raised': 0, text: 0.5,
-    'order late': 1, call: 2, 'incident 1': 3, 'incident 2': 3, 'order waiting': 4, incident: 5, alert: 6, order: 7,
-    warning: 0.5, report: 1, step: 1.5, 'site lost': 0, site: 1, node: 2, 'gateway down': 3, link: 4, gateway: 5, trouble: 6, person: 7,
+    'order late': 1, call: 2, 'incident 1': 3, 'incident 2': 3, 'order waiting': 4, warning: 4.5, incident: 5, alert: 6, order: 7,
+    report: 1, step: 1.5, 'site lost': 0, site: 1, node: 2, 'gateway down': 3, link: 4, gateway: 5, trouble: 6, person: 7,
   }
   return by[`${x.kind} ${x.state}`] ?? by[x.kind] ?? 9
 }

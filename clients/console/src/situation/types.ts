@@ -6,7 +6,7 @@ export type Kind =
 /** One item that a commander should know about (clients/wire/situation.go). */
 export interface Item {
   kind: Kind; id: string; state?: string; who?: string; what?: string; where?: string; by?: string; since?: number; count?: number; of?: number;
-  names?: string[]; to_call?: number; exercise?: string
+  names?: string[]; to_call?: number; overdue?: number; exercise?: string
 }
 export interface Situation {
   site: string; exercise?: string; node: string; version: string; time: number; nodes: NodeInfo[]; items: Item[]; counts: Partial<Record<Kind, number>>

@@ -7,9 +7,6 @@ const { t, te } = i18n.global as unknown as { t: Say; te: (key: string) => boole
 const say: Say = (key, args = {}) => t(`situation.${key}`, args)
 const known = (key: string, otherwise = ''): string => (te(key) ? t(key) : otherwise)
 
-const openOf = (x: Item): string =>
-  [x.count && say('unreached', { n: x.count }), x.to_call && say('to_call', { n: x.to_call })].filter(Boolean).join(' · ')
-
 /** The headline of an item, in the words that a commander needs first. */
 export function title(x: Item): string {
   switch (x.kind) {
@@ -19,7 +16,7 @@ export function title(x: Item): string {
     case 'trouble': return say('trouble', { where: x.where, state: known(`degraded.${x.state}`, x.state) })
     case 'text': return say('text', { who: x.who || t('warnings.outside.stranger') })
     case 'step': return say('step', { what: x.what, n: x.count, names: x.names?.join('、') })
-    case 'warning': return say('warning', { what: x.what, open: openOf(x) })
+    case 'warning': return x.what ?? ''
     case 'unsigned': return say('unsigned', { where: x.where, n: x.count })
     case 'person': case 'incident': return say(x.kind, { who: x.who })
     case 'talk': return x.where ? `${x.who} · ${x.where}` : x.who ?? ''
@@ -38,6 +35,10 @@ export function detail(x: Item): string {
         ? say('order_confirmed', { of: x.of })
         : x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites'),
       names, x.where,
+    ],
+    warning: [
+      x.overdue && say('overdue', { n: x.overdue }), x.to_call && say('to_call', { n: x.to_call }),
+      x.count && say('unreached', { n: x.count }), names,
     ],
     call: [x.what && say('call_dialled', { what: x.what }), x.where && say('call_to', { where: x.where })],
   }[x.kind as string] ?? []

@@ -5,7 +5,7 @@ import { follow, secretOf } from '../../src/situation/feed'
 import { ROWS, arrange } from '../../src/situation/order'
 import SituationScreen from '../../src/situation/SituationScreen.vue'
 import type { Item, Kind, Situation } from '../../src/situation/types'
-import { lasted, since, title } from '../../src/situation/words'
+import { detail, lasted, since, title } from '../../src/situation/words'
 import { now } from '../../src/ui/time'
 import { nodes } from '../../src/wire/nodes'
 
@@ -138,6 +138,7 @@ it('continues at another node, and reloads itself when possible', async () => {
 })
 
 it('does not say that all is well while a warning has missed people', () => {
-  const warning: Item = { kind: 'warning', id: 'w', what: '台风红色预警', count: 8, to_call: 10 }
-  expect([title(warning), arrange(situation([warning])).verdict.id]).toEqual(['台风红色预警：8 处未送达 · 10 人待叫应', 'trouble'])
+  const warning: Item = { kind: 'warning', id: 'w', what: '台风红色预警', count: 8, to_call: 10, overdue: 3 }
+  expect([title(warning), detail(warning)]).toEqual(['台风红色预警', '3 人超时未确认 · 10 人待叫应 · 8 处未送达'])
+  expect(arrange(situation([warning])).verdict.id).toBe('waiting')
 })
