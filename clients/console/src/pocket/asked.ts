@@ -87,5 +87,13 @@ export const useAsked = defineStore('asked', () => {
   // The server sends a text or calls unless it hears soon that the phone has the warning.
   watch(notices, (all) => { for (const n of all) tell(n, 'delivered') }, { immediate: true })
 
+  /** The phone's next user has confirmed nothing yet. */
+  function forget(): void {
+    done.clear()
+    told.clear()
+    localStorage.removeItem(KEPT)
+  }
+  watch(() => account.phone?.id, forget, { flush: 'sync' })
+
   return { list, lists, warnings, confirm, tell }
 })

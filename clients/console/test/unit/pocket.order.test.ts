@@ -2,10 +2,12 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
 import { useFloor } from '../../src/floor/store'
+import { useAccount } from '../../src/pocket/account'
 import { useAsked } from '../../src/pocket/asked'
 import { useFeed } from '../../src/pocket/feed'
 import { useOutbox } from '../../src/pocket/outbox/store'
 import { useSession } from '../../src/session/store'
+import type { OwnNotice } from '../../src/warnings/types'
 import type { Me, RollCall } from '../../src/wire/types'
 
 type State = ReturnType<typeof useFloor>['view']['state']
@@ -52,4 +54,18 @@ it('signs for no order that the server has confirmed by the press', async () => 
   useFeed().orders.set('o', order('answered'))
   await key('idle')
   expect(useOutbox().write).not.toHaveBeenCalled()
+})
+
+it('asks the phone’s next user anew, and tells the site that they have the warning', async () => {
+  const [asked, account] = [useAsked(), useAccount()]
+  const warning = { id: 'w' } as OwnNotice
+  asked.tell(warning, 'delivered')
+  await asked.confirm(asked.list[0])
+  expect(asked.list).toEqual([])
+  account.phone = { id: 'p', secret: 's', user: 'wang', unit: 10103, name: '小王' }
+  expect(asked.list.map((u) => u.id)).toEqual(['o'])
+  expect(localStorage.getItem('guantong.seen')).toBeNull()
+  vi.mocked(useOutbox().write).mockClear()
+  asked.tell(warning, 'delivered')
+  expect(useOutbox().write).toHaveBeenCalledWith({ kind: 'notice', notice: 'w', state: 'delivered' })
 })
