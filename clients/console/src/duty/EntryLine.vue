@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { markedTitle } from '../plans/marked'
 import { attempt } from '../ui/fault'
 import { offerFocus } from '../ui/focus'
 import { toast } from '../ui/toast'
@@ -45,7 +46,7 @@ async function write() {
     />
     <select v-if="!incident && !corrects && duty.open.length" v-model="under" :aria-label="$t('duty.file')">
       <option value="">{{ $t('duty.no_incident') }}</option>
-      <option v-for="x in duty.open" :key="x.id" :value="x.id">{{ x.title }}</option>
+      <option v-for="x in duty.open" :key="x.id" :value="x.id">{{ markedTitle(x) }}</option>
     </select>
     <button class="primary" data-testid="entry-save" :disabled="busy || !text.trim()">{{ $t(corrects ? 'duty.correct' : 'duty.enter') }}</button>
   </form>

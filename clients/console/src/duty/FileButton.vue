@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { markedTitle } from '../plans/marked'
 import { attempt } from '../ui/fault'
 import type { ID } from '../wire/types'
 import { useDuty } from './store'
@@ -32,14 +33,19 @@ function choose(e: Event) {
 
 <template>
   <span v-if="duty.writes && (duty.open.length || !quiet)" class="file noprint" :data-testid="`file-${thing.key}`">
-    <button v-for="x in under" :key="x.id" class="plain small" :title="x.title" @click="duty.shown = x.id">✓ {{ x.title }}</button>
-    <button v-if="target" class="small" :title="$t('duty.file_under', { title: target.title })" :data-testid="`file-${thing.key}-now`" @click="file(target.id)">
-      {{ $t('duty.file_under', { title: target.title }) }}
+    <button v-for="x in under" :key="x.id" class="plain small" :title="markedTitle(x)" @click="duty.shown = x.id">
+      ✓ {{ markedTitle(x) }}
+    </button>
+    <button
+      v-if="target" class="small" :title="$t('duty.file_under', { title: markedTitle(target) })"
+      :data-testid="`file-${thing.key}-now`" @click="file(target.id)"
+    >
+      {{ $t('duty.file_under', { title: markedTitle(target) }) }}
     </button>
     <button v-else-if="!duty.open.length" class="plain small" :data-testid="`file-${thing.key}-new`" @click="begin">{{ $t('duty.open_from') }}</button>
     <select v-if="duty.open.length" :class="{ narrow: target || under.length }" :aria-label="$t('duty.file')" value="" @change="choose">
       <option value="" disabled>{{ target || under.length ? '' : $t('duty.file') }}</option>
-      <option v-for="x in others.slice(0, MOST)" :key="x.id" :value="x.id">{{ x.title }}</option>
+      <option v-for="x in others.slice(0, MOST)" :key="x.id" :value="x.id">{{ markedTitle(x) }}</option>
       <option v-if="others.length > MOST" value="all">{{ $t('duty.all', { n: duty.open.length }) }}</option>
       <option value="new">{{ $t('duty.open_from') }}</option>
     </select>

@@ -2,6 +2,7 @@
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Icon from '../ui/Icon.vue'
+import { markedTitle } from '../plans/marked'
 import { useRecord } from '../record/store'
 import { useReports } from '../reports/store'
 import { useSession } from '../session/store'
@@ -61,7 +62,7 @@ async function addPeople() {
   for (const n of adding.value ?? []) if (!await attempt(() => duty.file(props.id, { kind: 'unit', key: String(n) }))) return
   adding.value = undefined
 }
-const save = () => saveTable(`${t('duty.incident')} ${x.value?.title}`, rowsOf(lines.value))
+const save = () => saveTable(`${t('duty.incident')} ${x.value ? markedTitle(x.value) : ''}`, rowsOf(lines.value))
 const print = () => window.print()
 </script>
 

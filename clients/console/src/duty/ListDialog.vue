@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
+import { markedTitle } from '../plans/marked'
 import { folded } from '../record/find'
 import { picks } from '../ui/enter'
 import { attempt } from '../ui/fault'
@@ -31,7 +32,7 @@ async function choose(x: Incident) {
     <div class="scroll list">
       <LongList v-slot="{ row: x }" :rows="found" :by="(x) => x.id" :height="44">
         <button class="plain line" :class="{ grave: x.level && x.level < 3 }" :data-testid="`choose-${x.id}`" @click="choose(x)">
-          <span class="grow ellipsis"><b>{{ x.title }}</b> <span class="dim">{{ x.place }}</span></span>
+          <span class="grow ellipsis"><b>{{ markedTitle(x) }}</b> <span class="dim">{{ x.place }}</span></span>
           <span>{{ $t(`duty.level_${x.level ?? 0}`) }}</span><b class="num">{{ span(now - x.began) }}</b>
         </button>
       </LongList>

@@ -2,6 +2,7 @@
 import Icon from '../ui/Icon.vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { marked } from '../plans/marked'
 import { search } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -72,7 +73,9 @@ watch(q, () => { if (!q.value) messages.found = undefined })
               <small class="dim">{{ thread.at ? stamp(thread.at) : '' }}</small>
             </span>
             <span class="row last">
-              <span class="grow ellipsis dim">{{ thread.last ? withoutLinks(thread.last.text) || $t('messages.files') : thread.n }}</span>
+              <span class="grow ellipsis dim">
+                {{ thread.last ? marked(thread.last, withoutLinks(thread.last.text) || $t('messages.files')) : thread.n }}
+              </span>
               <b v-if="thread.unread" class="count">{{ thread.unread }}</b>
             </span>
           </button>

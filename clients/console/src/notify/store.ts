@@ -5,6 +5,7 @@ import { useCalls } from '../calls/store'
 import { useOrdered } from '../groups/ordered'
 import { i18n } from '../i18n'
 import { useOutside } from '../messages/outside'
+import { marked, markedTitle } from '../plans/marked'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -47,15 +48,15 @@ export const useNotify = defineStore('notify', () => {
 
   const notices = computed<Notice[]>(() => [
     ...alerts.unacknowledged.filter((a) => a.unit !== session.unit).map((a) => ({
-      tag: `alert-${a.id}`, title: t('notify.alert', { who: record.nameOf(a.unit) }), body: [record.nameOf(a.group), a.text].filter(Boolean).join(' · '),
-      open: () => void bring(`alert-${a.id}`),
+      tag: `alert-${a.id}`, title: marked(a, t('notify.alert', { who: record.nameOf(a.unit) })),
+      body: [record.nameOf(a.group), a.text].filter(Boolean).join(' · '), open: () => void bring(`alert-${a.id}`),
     })),
     ...ordered.open.map((r) => ({
-      tag: `order-${r.id}`, title: t('notify.order', { text: r.order }), body: t('notify.order_by', { by: record.personOf(r.by) }),
-      open: () => void bring(`ordered-${r.id}`),
+      tag: `order-${r.id}`, title: marked(r, t('notify.order', { text: r.order })),
+      body: t('notify.order_by', { by: record.personOf(r.by) }), open: () => void bring(`ordered-${r.id}`),
     })),
     ...mine.open.map((n) => ({
-      tag: `warning-${n.id}`, title: (n.exercise ? t('warnings.drill') : '') + n.title, body: n.instruction ?? '', open: () => window.focus(),
+      tag: `warning-${n.id}`, title: markedTitle(n), body: n.instruction ?? '', open: () => window.focus(),
     })),
     ...outside.unread.map((m) => ({
       tag: `outside-${m.id}`, title: outside.senderOf(m), body: m.text, open: () => void bring(`outside-${m.id}`),

@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import CallButton from '../people/CallButton.vue'
 import { useMessages } from '../messages/store'
 import { find } from '../record/find'
+import { marked } from '../plans/marked'
 import { useRecord } from '../record/store'
 import HomeSite from '../sites/HomeSite.vue'
 import { useSession } from '../session/store'
@@ -140,7 +141,7 @@ watch(() => plot.selected, async (id) => {
         <LongList ref="rows" v-slot="{ row: p }" :rows="plot.points" :by="(p) => p.id" :height="52">
           <article :class="{ on: plot.selected === p.id, alert: p.alert }" :data-point="p.id" :data-testid="`point-${p.id}`">
             <button class="line plain" :aria-expanded="plot.selected === p.id" @click="plot.selected = plot.selected === p.id ? '' : p.id">
-              <b class="ellipsis"><Icon v-if="p.alert" name="siren" /> {{ p.name }} <HomeSite :number="p.unit" /></b>
+              <b class="ellipsis"><Icon v-if="p.alert" name="siren" /> {{ marked(p.alert ?? {}, p.name) }} <HomeSite :number="p.unit" /></b>
               <b class="far">{{ p.way ? distance(p.way.metres) : '' }}</b>
               <span class="age" :class="p.alert ? 'bad' : ageOf(now - p.time)">{{ p.alert ? $t('plot.alerted', { t: span(now - p.time) }) : ago(p) }}</span>
               <span class="dim far">{{ heading(p) }}</span>

@@ -7,6 +7,7 @@ import { kindName, linesOf, rowsOf } from '../duty/lines'
 import LineTable from '../duty/LineTable.vue'
 import { useDuty } from '../duty/store'
 import type { Happenings, Incident } from '../duty/types'
+import { markedTitle } from '../plans/marked'
 import { folded } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -75,7 +76,7 @@ const save = () => saveTable(`${t('duty.log')} ${props.position.name} ${day(from
       <button v-if="duty.writes" class="noprint" data-testid="incident-new" @click="duty.opening = {}">{{ $t('duty.open') }}</button>
     </div>
     <p v-for="x in incidents" :key="x.id" class="past">
-      <button class="plain" @click="duty.shown = x.id">{{ stamp(x.opened) }} <b>{{ x.title }}</b> {{ x.place }}</button> <span
+      <button class="plain" @click="duty.shown = x.id">{{ stamp(x.opened) }} <b>{{ markedTitle(x) }}</b> {{ x.place }}</button> <span
         class="chip"
         :class="x.state === 'open' ? 'warn' : 'good'"
       >{{ $t(`duty.state_${x.state}`) }}</span> {{ x.result }}

@@ -3,6 +3,7 @@ import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useDuty } from '../duty/store'
 import type { Entry } from '../duty/types'
 import { i18n } from '../i18n'
+import { marked } from '../plans/marked'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
@@ -70,7 +71,9 @@ export const useReports = defineStore('reports', () => {
   record.watch((ev: Event) => {
     if (ev.type === 'report_chain') follow(ev)
     const entry = ev.type === 'entry' ? ev.data as Entry | undefined : undefined
-    if (entry?.kind === 'report_in' && duty.writes) toast(i18n.global.t('reports.came', { title: entry.text }), 'warn')
+    if (entry?.kind === 'report_in' && duty.writes) {
+      toast(i18n.global.t('reports.came', { title: marked(entry, entry.text) }), 'warn')
+    }
     if (ev.type === 'report_rules') rules.value = ev.data as Rules
     if (ev.type === 'report' && (ev.data as Report | undefined)?.incident === chosen.value) void reload()
   })

@@ -6,6 +6,7 @@ import { useCalls } from '../calls/store'
 import { useCalled } from '../conference/called'
 import { useOrdered } from '../groups/ordered'
 import { useOutside } from '../messages/outside'
+import { marked, markedTitle } from '../plans/marked'
 import { useRecord } from '../record/store'
 import { useMine } from '../warnings/mine'
 import { useStatus } from './store'
@@ -27,10 +28,10 @@ const MOST = 5
 const told = reactive<{ id: string; text: string }[]>([])
 
 const news = () => [
-  ...ordered.open.map((r) => ({ id: r.id, text: `${t('ordered.title')}：${r.order}` })),
-  ...mine.open.map((n) => ({ id: n.id, text: (n.exercise ? t('warnings.drill') : '') + n.title })),
+  ...ordered.open.map((r) => ({ id: r.id, text: marked(r, `${t('ordered.title')}：${r.order}`) })),
+  ...mine.open.map((n) => ({ id: n.id, text: markedTitle(n) })),
   ...alerts.open.filter((a) => a.state === 'raised').map((a) => ({
-    id: a.id, text: `${t('alerts.title')}：${record.nameOf(a.unit)} ${record.nameOf(a.group)}`,
+    id: a.id, text: marked(a, `${t('alerts.title')}：${record.nameOf(a.unit)} ${record.nameOf(a.group)}`),
   })),
   ...outside.unread.map((m) => ({ id: m.id, text: `${outside.senderOf(m)}：${m.text}` })),
   ...calls.ringing.map((c) => ({ id: c.id, text: `${t('calls.incoming')}：${calls.partyOf(c)}` })),
