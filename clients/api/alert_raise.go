@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// maxAlertAge limits how long ago a client may say that its key was pressed.
-	maxAlertAge = 7 * 24 * time.Hour
+	// maxAge limits how long ago a client may say that its key was pressed, or its text was written.
+	maxAge = 7 * 24 * time.Hour
 	// alertAttempts limits the request IDs under which one alert is proposed.
 	alertAttempts = 3
 )
@@ -66,7 +66,7 @@ func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 	a := state.Alert{Unit: c.unit.Number, Text: q.Text, Lat: q.Lat, Lon: q.Lon, Device: deviceOf(c, q)}
 	if q.Age > 0 {
 		a.Came = msOf(s.d.Now())
-		a.Raised = a.Came - state.Millis(min(q.Age, maxAlertAge.Milliseconds()))
+		a.Raised = a.Came - state.Millis(min(q.Age, maxAge.Milliseconds()))
 	}
 	// If the record can't be read, the alert goes without a group and in the form that every version knows.
 	version, _ := see(s, c, func(v *state.View, st *sight) (uint32, error) {

@@ -28,10 +28,17 @@ func (s *Server) postMessage(r *http.Request) (any, error) {
 	if q.Precedence.Above(fusion.Immediate) && !c.may(identity.TalkAnywhere) {
 		return nil, fusion.E(fusion.NotAllowed, "precedence", "only dispatchers send %s messages; raise an alert in an emergency", q.Precedence)
 	}
+	m := state.Message{From: c.unit.Number, To: q.To, Text: q.Text, Attachments: q.Attachments, Precedence: q.Precedence,
+		Lifetime: q.Lifetime, Sign: q.Sign, Written: s.writtenAt(q.Age)}
+	if m.DutyRoom = !c.session.Phone.IsZero() && s.siteHas(state.DutyRoomSince); m.DutyRoom {
+		if len(m.To) == 0 {
+			m.To = []fusion.Number{state.DutyRoom(m.From)}
+		}
+		q.To = nil // the state checks a phone's recipients, and lets the duty room stand in
+	}
 	if err := s.mayWriteTo(c, q); err != nil {
 		return nil, err
 	}
-	m := state.Message{From: c.unit.Number, To: q.To, Text: q.Text, Attachments: q.Attachments, Precedence: q.Precedence, Lifetime: q.Lifetime, Sign: q.Sign}
 	if c.position != nil {
 		m.Position = c.position.Number
 	}
@@ -57,6 +64,20 @@ func (s *Server) postMessage(r *http.Request) (any, error) {
 		return nil, fusion.E(fusion.Conflict, "id_taken", "this request ID is somebody else's")
 	}
 	return got, nil
+}
+
+// writtenAt returns when something of this age was written. It is 0 without an age, or if the site can't store it.
+func (s *Server) writtenAt(age int64) state.Millis {
+	if age <= 0 || !s.siteHas(state.WrittenSince) {
+		return 0
+	}
+	return msOf(s.d.Now()) - state.Millis(min(age, maxAge.Milliseconds()))
+}
+
+// siteHas reports whether the site is known to have reached a cluster version.
+func (s *Server) siteHas(version uint32) bool {
+	has, err := view(s, (*state.View).ClusterVersion)
+	return err == nil && has >= version
 }
 
 // mayWriteTo checks that the caller may write to each group and may see each attached file. It runs for every

@@ -126,7 +126,7 @@ func operations() map[string]operation {
 		"POST /patches":                     {"Join groups under one floor.", patch{}, state.Patch{}, ""},
 		"DELETE /patches/{id}":              {"Part a patch.", nil, nil, ""},
 		"GET /messages":                     {"Messages, the newest first; q searches; receipts=1 adds the caller's receipts, and how far what goes to other sites has come. unread_texts=1 gives the texts from outside that no dispatcher has read, the oldest first.", nil, wire.MessagePage{}, "to before limit q cursor receipts unread_texts"},
-		"POST /messages":                    {"Send a message: answered when it is committed. Its ID is the Idempotency-Key.", wire.MessageRequest{}, state.Message{}, ""},
+		"POST /messages":                    {"Send a message: answered when it is committed. Its ID is the Idempotency-Key. A phone's message goes to the duty room if it has no recipient, or one that can't have it.", wire.MessageRequest{}, state.Message{}, ""},
 		"GET /messages/{id}/receipts":       {"The receipts of a message.", nil, list{state.Receipt{}}, ""},
 		"GET /contents":                     {"Which attachments and recordings of other sites are on their way, and how much of each has come.", nil, list{state.Content{}}, ""},
 		"GET /messages/{id}/carriage":       {"How far a message has come on its way to each other site that gets it.", nil, list{wire.CarriageInfo{}}, ""},

@@ -29,6 +29,7 @@ func (s *Server) listFieldReports(r *http.Request) (any, error) {
 // giveReport checks the form itself, because a node without a quorum answers before the record has seen it.
 func (s *Server) giveReport(r *http.Request, q wire.FieldReportRequest) (any, error) {
 	x := state.FieldReport{Unit: callerOf(r).unit.Number, Thread: q.Thread, Stage: cmp.Or(q.Stage, state.FollowUpReport), Form: q.Form}
+	x.Written = s.writtenAt(q.Age)
 	if q.Stage == "" && q.Thread.IsZero() {
 		x.Stage = state.FirstReport
 	}

@@ -43,6 +43,8 @@ type Entry struct {
 	FromName string             `json:"from_name,omitempty"`
 	Where    Where              `json:"where"`
 	Refusal  *state.SendRefusal `json:"refusal,omitempty"`
+	// ExerciseOver says that it came during an exercise that has ended, so nobody waits for a signature.
+	ExerciseOver bool `json:"exercise_over,omitempty"`
 	// Of a received message: whether this terminal's user has read or signed it.
 	Mine     state.ReceiptState `json:"mine,omitempty"`
 	Receipts []state.Receipt    `json:"receipts,omitempty"`
@@ -140,6 +142,9 @@ func (t *Terminal) entry(v *state.View, m state.Message) (Entry, error) {
 		return e, err
 	}
 	if m.From != t.unit {
+		if e.ExerciseOver, err = v.ExerciseOver(m, t.home.Site); err != nil {
+			return e, err
+		}
 		for _, r := range e.Receipts {
 			if r.Recipient == t.unit {
 				e.Mine = r.State

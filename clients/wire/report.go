@@ -40,6 +40,8 @@ type FieldReportRequest struct {
 	Thread fusion.ID         `json:"thread,omitzero"` // ID of the unit's first report about the incident
 	Stage  state.ReportStage `json:"stage,omitempty"` // empty: first without a thread, otherwise follow_up
 	Form   state.ReportForm  `json:"form"`
+	// Age is how many milliseconds ago it was written, at most a week. It stays real if an exercise has begun since.
+	Age int64 `json:"age_ms,omitempty"`
 }
 
 // ReportPhotoList adds photos to a report.

@@ -152,6 +152,8 @@ type MessageRequest struct {
 	Precedence  fusion.Precedence  `json:"precedence"`
 	Lifetime    int                `json:"lifetime,omitempty"` // seconds
 	Sign        bool               `json:"sign,omitempty"`
+	// Age is how many milliseconds ago it was written, at most a week. It stays real if an exercise has begun since.
+	Age int64 `json:"age_ms,omitempty"`
 }
 
 // AlertRequest is the body of POST /alerts.

@@ -108,10 +108,19 @@ func (h heldMessages) message(c command.Command) (state.Message, bool) {
 		return state.Message{}, false
 	}
 	m, err := state.MessageOf(c)
-	if err == nil && m.Exercise == "" {
+	if err == nil && m.Exercise == "" && !h.beforeExercise(m.Written) {
 		m.Exercise = h.s.directory.Exercise()
 	}
 	return m, err == nil
+}
+
+// beforeExercise reports whether a held message was written before the exercise began, and so will stay real.
+func (h heldMessages) beforeExercise(written state.Millis) bool {
+	if written == 0 {
+		return false
+	}
+	x, err := state.Look(h.s.node, (*state.View).PresentExercise)
+	return err == nil && written < x.Began
 }
 
 // forwarder implements api.Others.

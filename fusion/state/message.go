@@ -26,7 +26,12 @@ func MessageOf(cmd command.Command) (Message, error) {
 
 // postMessage accepts a message. Each unit and position in To gets a receipt at once. Members of a group get
 // theirs when they receive the message (addReceipt), so a message to 2000 people is one record until then.
-func (c *change) postMessage(m Message) error { return c.acceptMessage(m, c.checkFiles) }
+func (c *change) postMessage(m Message) error {
+	if m.DutyRoom {
+		return c.postForPhone(m)
+	}
+	return c.acceptMessage(m, c.checkFiles)
+}
 
 // acceptMessage is postMessage with the caller's check of the attachments.
 func (c *change) acceptMessage(m Message, files func(Message) error) error {

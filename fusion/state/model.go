@@ -169,6 +169,11 @@ type Message struct {
 	Expired     bool              `json:"expired,omitempty"`
 	Keep        bool              `json:"keep,omitempty"` // flagged: retention doesn't delete it
 	Outside     *Outside          `json:"outside,omitempty"`
+	// Written is when it was written, if it then waited for a network.
+	Written Millis `json:"written,omitempty"`
+	// DutyRoom says that the duty room got it. In a command it lets the duty room stand in for recipients.
+	DutyRoom bool `json:"duty_room,omitempty"`
+	PassedOn bool `json:"passed_on,omitempty"` // the duty room got it in place of a recipient who couldn't
 }
 
 // ReceiptState is how far a message has come at a recipient. It only grows.

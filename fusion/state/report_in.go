@@ -17,6 +17,8 @@ type FieldReport struct {
 	Thread fusion.ID     `json:"thread,omitzero"` // ID of the unit's first report about the incident; zero: this one
 	Stage  ReportStage   `json:"stage"`
 	Form   ReportForm    `json:"form"`
+	// Written is when it was written, if it then waited for a network.
+	Written Millis `json:"written,omitempty"`
 }
 
 // ReportPhotos adds photos to a unit's report. They come later than its text on a slow link.
@@ -111,6 +113,9 @@ func (c *change) giveReport(x FieldReport) error {
 	}
 	r := Report{ID: c.cmd.ID, Thread: cmp.Or(x.Thread, c.cmd.ID), Stage: x.Stage, Form: x.Form, Unit: x.Unit, Office: unit.Name,
 		By: c.cmd.By, Exercise: c.self().Exercise}
+	if c.beforeExercise(x.Written) {
+		r.Exercise = ""
+	}
 	earlier := c.thread(r)
 	if len(earlier) > 0 { // an incident stays real, or an exercise, when the site's exercise begins or ends
 		r.Exercise = earlier[0].Exercise

@@ -11,24 +11,48 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// DutyRoomSince is the cluster version since which a terminal's message without a recipient goes to the duty room.
+// DutyRoomSince is the cluster version since which the duty room gets stray messages of terminals and phones.
 const DutyRoomSince = 10
 
 // passedOn begins the detail of a refusal whose message went to the duty room. It isn't a field of the op, since
 // older terminals couldn't read that.
 const passedOn = "passed on to the duty room: "
 
-// DutyRoom returns the number by which a field terminal writes to the dispatchers of its home site.
+// DutyRoom returns the number by which a field terminal or a phone writes to the dispatchers of its home site.
 func DutyRoom(terminal fusion.Number) fusion.Number { return fusion.NewNumber(terminal.Site(), 0) }
 
 // PassedOn reports whether the duty room got the message in place of the recipient who was refused.
 func (r SendRefusal) PassedOn() bool { return strings.HasPrefix(r.Detail, passedOn) }
 
-// postOrPassOn accepts a terminal's message, and lets the duty room stand in for recipients that can't have it.
-// It may be a call for help that has waited for a link longer than its group has lived.
+// postOrPassOn accepts a terminal's message, and tells the terminal if the duty room has stood in.
 func (c *change) postOrPassOn(m Message, o *op.Op, files func(Message) error) error {
+	m, refusal, err := c.readdress(m)
+	if err != nil {
+		return err
+	}
+	if err := c.acceptMessage(m, files); err != nil || refusal == nil {
+		return err
+	}
+	c.tellRefused(o, fusion.E(fusion.FaultOf(refusal), fusion.ReasonOf(refusal), "%s%v", passedOn, refusal))
+	return nil
+}
+
+// postForPhone accepts a phone's message. The phone reads in the message itself whether the duty room has stood in.
+func (c *change) postForPhone(m Message) error {
+	if err := c.checkMessage(&m); err != nil {
+		return err
+	}
+	m, _, err := c.readdress(m)
+	if err != nil {
+		return err
+	}
+	return c.acceptMessage(m, c.checkFiles)
+}
+
+// readdress lets the duty room stand in for recipients that can't have a message, and says why the first can't.
+// The message may be a call for help that has waited for a link longer than its group has lived.
+func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 	var reached, missed []fusion.Number
-	var refusal error
 	for _, to := range m.To {
 		if to == DutyRoom(m.From) {
 			continue
@@ -39,19 +63,17 @@ func (c *change) postOrPassOn(m Message, o *op.Op, files func(Message) error) er
 			reached = append(reached, to)
 		}
 	}
-	if len(reached) == len(m.To) {
-		return c.acceptMessage(m, files)
+	m.DutyRoom, m.PassedOn = len(reached) < len(m.To), len(missed) > 0
+	if !m.DutyRoom {
+		return m, nil, nil
 	}
 	readers := c.dutyReaders(m.From)
 	if len(readers) == 0 {
-		return cmp.Or(refusal, missing("no_position", "the site has no position or dispatcher to read the message"))
+		nobody := missing("no_position", "the site has no position or dispatcher to read the message")
+		return m, refusal, cmp.Or(refusal, nobody)
 	}
 	m.To = append(reached, readers[:min(len(readers), max(MaxRecipients-len(reached), 1))]...)
-	if err := c.acceptMessage(forDutyRoom(m, missed), files); err != nil || refusal == nil {
-		return err
-	}
-	c.tellRefused(o, fusion.E(fusion.FaultOf(refusal), fusion.ReasonOf(refusal), "%s%v", passedOn, refusal))
-	return nil
+	return forDutyRoom(m, missed), refusal, nil
 }
 
 func (c *change) checkTerminalRecipient(from, to fusion.Number) error {

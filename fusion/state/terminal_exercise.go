@@ -17,6 +17,8 @@ type exerciseOp struct {
 type homeExercise struct {
 	Name string `cbor:"1,keyasint,omitempty"`
 	HLC  uint64 `cbor:"2,keyasint"`
+	// Ended is the HLC of the latest end. The next exercise may have the same name.
+	Ended uint64 `cbor:"3,keyasint,omitempty"`
 }
 
 func homeExerciseKey() kv.Key { return tPlan.Named("H") }
@@ -37,7 +39,10 @@ func (c *change) takeExercise(x exerciseOp, o *op.Op, _ uint64) error {
 		return err
 	}
 	if known, _ := kv.Get[homeExercise](c, homeExerciseKey()); o.HLC >= known.HLC {
-		c.Save(homeExerciseKey(), homeExercise{x.Name, o.HLC})
+		if known.Name, known.HLC = x.Name, o.HLC; x.Name == "" {
+			known.Ended = o.HLC
+		}
+		c.Save(homeExerciseKey(), known)
 	}
 	return nil
 }
@@ -48,11 +53,49 @@ func (v *View) HomeExercise() (string, error) {
 	return x.Name, err
 }
 
-// writtenBeforeExercise reports whether a terminal's message waited for a link while an exercise began. It is real.
+// ExerciseOver reports whether a terminal knows that a message's exercise has ended. It learns only of its home
+// site's exercises, and an urgent message may overtake the news that one has begun.
+func (v *View) ExerciseOver(m Message, home fusion.Site) (bool, error) {
+	if m.Exercise == "" || m.From.Site() != home {
+		return false, nil
+	}
+	x, _, err := kv.Find[homeExercise](v.r, homeExerciseKey())
+	return m.HLC < x.Ended || m.HLC < x.HLC && m.Exercise != x.Name, err
+}
+
+// receiptFromHome also copies the mark that the home site has given to the terminal's message.
+func (c *change) receiptFromHome(x receiptOp, o *op.Op, seq uint64) error {
+	if err := c.takeReceipt(x, o, seq); err != nil {
+		return err
+	}
+	if m, there := kv.Get[Message](c, tMessage.OfID(x.Message)); there && m.Exercise == "" && c.homeMark(o) != "" {
+		m.Exercise = o.Exercise
+		c.saveMessage(m)
+	}
+	return nil
+}
+
+// homeMark returns the mark of the message or alert that an op of the home site is about.
+func (c *change) homeMark(o *op.Op) string {
+	if !c.gathers() || checkLabel("exercise", o.Exercise) != nil {
+		return ""
+	}
+	return o.Exercise
+}
+
+// WrittenSince is the cluster version since which a message or a report may say when it was written.
+const WrittenSince = 10
+
+// writtenBeforeExercise reports whether a message waited for a link while an exercise began. It is real.
 func (c *change) writtenBeforeExercise(m Message) bool {
-	if m.At == 0 || !c.gathers() || !c.liveTerminal(m.From) {
+	return c.beforeExercise(m.Written) || c.gathers() && c.liveTerminal(m.From) && c.beforeExercise(m.At)
+}
+
+// beforeExercise reports whether a time is known, and lies before the beginning of the present exercise.
+func (c *change) beforeExercise(at Millis) bool {
+	if at == 0 {
 		return false
 	}
 	x, _ := exerciseNow(c)
-	return m.At < x.Began
+	return at < x.Began
 }

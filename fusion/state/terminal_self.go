@@ -37,7 +37,7 @@ func (c *change) runHomeOp(o *op.Op, seq uint64) error {
 	case op.MailSent:
 		return applied(c, o, seq, (*change).takeMail)
 	case op.ReceiptMade:
-		return applied(c, o, seq, (*change).takeReceipt)
+		return applied(c, o, seq, (*change).receiptFromHome)
 	case op.AlertChanged:
 		return applied(c, o, seq, (*change).alertFromHome)
 	case op.ExerciseTold:
@@ -102,6 +102,7 @@ func (c *change) alertFromHome(x alertOp, o *op.Op, _ uint64) error {
 		c.Set(tAlertTime.At(int64(a.Raised), a.ID), kv.Present)
 		c.Set(tAlertOpen.OfID(a.ID), kv.Present)
 	}
+	a.Exercise = cmp.Or(a.Exercise, c.homeMark(o))
 	c.mergeAlert(a, there, x, o.Origin)
 	return nil
 }

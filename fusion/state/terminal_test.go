@@ -183,6 +183,54 @@ func TestATerminalIsToldWhenAnExerciseBeginsAndEnds(t *testing.T) {
 	}
 }
 
+func TestATerminalLearnsWhichOfItsWordsTheSiteHasMarked(t *testing.T) {
+	home, terminal := withTerminal(t)
+	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	m := state.Message{From: unit, To: []fusion.Number{10002}, Text: "五人被困"}
+	early := terminal.do(command.MessagePost, m)
+	home.at = terminal.at + 10_000
+	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	terminal.at = home.at + 10_000
+	late, alert := terminal.do(command.MessagePost, m), terminal.do(command.AlertRaise, state.Alert{Unit: unit})
+	home.at = terminal.at
+	exchange(home, terminal)
+	for _, id := range []fusion.ID{early, late} {
+		home.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Delivered})
+	}
+	home.do(command.AlertAck, state.AlertChange{ID: alert})
+	exchange(home, terminal)
+	v := terminal.view()
+	marks := []string{must[state.Message](t)(v.Message(early)).Exercise, must[state.Message](t)(v.Message(late)).Exercise,
+		must[state.Alert](t)(v.Alert(alert)).Exercise}
+	if !slices.Equal(marks, []string{"", "防汛", "防汛"}) {
+		t.Errorf("%q", marks)
+	}
+}
+
+func TestATerminalKnowsThatAnOrdersExerciseIsOver(t *testing.T) {
+	home, terminal := withTerminal(t)
+	order := state.Message{From: 10002, To: []fusion.Number{10100}, Text: "撤离", Sign: true}
+	orders := []fusion.ID{home.do(command.MessagePost, order)}
+	expect := func(want ...bool) {
+		t.Helper()
+		exchange(home, terminal)
+		for i, id := range orders {
+			m := must[state.Message](t)(terminal.view().Message(id))
+			if over := must[bool](t)(terminal.view().ExerciseOver(m, unit.Site())); over != want[i] {
+				t.Errorf("order %d: over is %v", i, over)
+			}
+		}
+	}
+	first := home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	orders = append(orders, home.do(command.MessagePost, order))
+	expect(false, false)
+	home.do(command.ExerciseEnd, state.IDKey{ID: first})
+	expect(false, true)
+	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	orders = append(orders, home.do(command.MessagePost, order))
+	expect(false, true, false)
+}
+
 func TestATerminalSpeaksForItselfAlone(t *testing.T) {
 	home, terminal := withTerminal(t)
 	terminal.do(command.UnitSet, state.Unit{Number: 10002, Name: "冒名", Kind: state.TerminalUnit})

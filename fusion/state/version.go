@@ -51,6 +51,14 @@ func (m *Machine) Since(cmd command.Command) uint32 {
 	case command.MessagePost:
 		if x, err := payload[Message](cmd); err == nil && x.Outside != nil {
 			return OutsideSince
+		} else if err == nil && (x.DutyRoom || x.PassedOn) {
+			return DutyRoomSince
+		} else if err == nil && x.Written != 0 {
+			return WrittenSince
+		}
+	case command.ReportGive:
+		if x, err := payload[FieldReport](cmd); err == nil && x.Written != 0 {
+			return max(since, WrittenSince)
 		}
 	case command.NoticeFind:
 		if x, err := payload[Findings](cmd); err == nil && x.haveReasons() {

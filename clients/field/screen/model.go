@@ -307,7 +307,7 @@ func (m *Model) command(words []string) tea.Cmd {
 func (m *Model) markAll(to state.ReceiptState) tea.Cmd {
 	var ids []fusion.ID
 	for _, e := range m.messages {
-		if e.Where == field.Received && e.Mine < to && (to != state.Signed || e.Sign) {
+		if e.Where == field.Received && e.Mine < to && (to != state.Signed || e.Sign && !e.ExerciseOver) {
 			ids = append(ids, e.ID)
 		}
 	}

@@ -345,3 +345,29 @@ func TestAnExerciseAtTheSiteIsShown(t *testing.T) {
 	b.tell(screen.Changed{})
 	b.shows("演练中：发出的都标为演练", "防汛")
 }
+
+func TestAnExercisesOrderHidesNoRealOneAndEndsWithIt(t *testing.T) {
+	b := newBench(t, "zh")
+	actual := state.Message{ID: fusion.ID{1}, From: 10801, To: []fusion.Number{10001}, Text: "全体撤离",
+		Precedence: fusion.Flash, Sign: true, At: state.Millis(noon.UnixMilli())}
+	played := actual
+	played.ID, played.Text, played.Exercise = fusion.ID{2}, "二号令", "防汛"
+	b.d.messages = []field.Entry{{Message: played, Where: field.Received}, {Message: actual, Where: field.Received}}
+	b.tell(screen.Changed{})
+	b.shows("命令 14:28 全体撤离", "2 条待签收")
+	b.d.messages[1].Mine = state.Signed
+	b.shows("命令〔演练〕 14:28 二号令", "1 条待签收")
+	b.d.messages[0].ExerciseOver = true
+	b.shows("〔演练〕 · 演练已结束")
+	b.lacks("待签收")
+}
+
+func TestAnExercisesAlertsAreMarkedAndHideNoRealOne(t *testing.T) {
+	b := newBench(t, "zh")
+	played := state.Alert{Unit: 10801, State: state.AlertRaised, Raised: state.Millis(noon.UnixMilli()), Exercise: "防汛"}
+	actual := played
+	actual.Exercise = ""
+	b.d.status.Alerts = []state.Alert{played, played, played, actual}
+	b.tell(screen.Changed{})
+	b.shows("紧急呼叫〔演练〕 14:28", "紧急呼叫 14:28")
+}

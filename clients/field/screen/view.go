@@ -79,11 +79,12 @@ func (m *Model) top() []string {
 	if s.Exercise != "" {
 		out = append(out, reverse+m.fit(" "+fmt.Sprintf(m.w.inExercise, clean(s.Exercise)))+plain)
 	}
-	for i, a := range s.Alerts {
+	for i, a := range realFirst(s.Alerts) {
 		if i == 3 {
 			break
 		}
-		line := fmt.Sprintf(" %s %s %s %s %s", m.w.alert, m.clock(a.Raised), m.name(a.Unit), m.w.alertState[a.State], clean(a.Text))
+		line := fmt.Sprintf(" %s %s %s %s %s", m.marked(m.w.alert, a.Exercise), m.clock(a.Raised), m.name(a.Unit),
+			m.w.alertState[a.State], clean(a.Text))
 		if a.Lat != nil && a.Lon != nil {
 			line += fmt.Sprintf(" %.5f %.5f", *a.Lat, *a.Lon)
 		}
@@ -102,6 +103,27 @@ func (m *Model) top() []string {
 	return out
 }
 
+// realFirst puts an exercise's alerts last, since the screen has room for only a few.
+func realFirst(alerts []state.Alert) []state.Alert {
+	var actual, played []state.Alert
+	for _, a := range alerts {
+		if a.Exercise == "" {
+			actual = append(actual, a)
+		} else {
+			played = append(played, a)
+		}
+	}
+	return append(actual, played...)
+}
+
+// marked adds an exercise's mark to a word.
+func (m *Model) marked(word, exercise string) string {
+	if exercise == "" {
+		return word
+	}
+	return word + "〔" + m.w.exercise + "〕"
+}
+
 // lastWasLost reports whether the user's latest message has reached nobody, and never will.
 func (m *Model) lastWasLost() bool {
 	i := slices.IndexFunc(m.messages, func(e field.Entry) bool { return e.Where != field.Received })
@@ -118,12 +140,17 @@ func (m *Model) isOrder(e field.Entry) bool {
 }
 
 // toSign returns the lines that ask for a signature. They show the latest order, or else the latest message.
+// An exercise never hides a real one.
 func (m *Model) toSign() []string {
 	open := slices.DeleteFunc(slices.Clone(m.messages), func(e field.Entry) bool {
-		return e.Where != field.Received || !e.Sign || e.Mine == state.Signed
+		return e.Where != field.Received || !e.Sign || e.Mine == state.Signed || e.ExerciseOver
 	})
 	if len(open) == 0 {
 		return nil
+	}
+	count := len(open)
+	if slices.ContainsFunc(open, func(e field.Entry) bool { return e.Exercise == "" }) {
+		open = slices.DeleteFunc(open, func(e field.Entry) bool { return e.Exercise != "" })
 	}
 	e, style, kind := open[0], bold, m.w.unsigned
 	if i := slices.IndexFunc(open, m.isOrder); i >= 0 {
@@ -132,12 +159,9 @@ func (m *Model) toSign() []string {
 	if e.Precedence.Above(fusion.Immediate) {
 		style = red
 	}
-	if e.Exercise != "" {
-		kind += "〔" + m.w.exercise + "〕"
-	}
 	return []string{
-		style + m.fit(fmt.Sprintf(" %s %s %s", kind, m.clock(e.At), clean(e.Text))) + plain,
-		style + m.fit(" "+fmt.Sprintf(m.w.howToSign, len(open))) + plain,
+		style + m.fit(fmt.Sprintf(" %s %s %s", m.marked(kind, e.Exercise), m.clock(e.At), clean(e.Text))) + plain,
+		style + m.fit(" "+fmt.Sprintf(m.w.howToSign, count)) + plain,
 	}
 }
 
@@ -150,6 +174,8 @@ func (m *Model) progress(e field.Entry) string {
 		return m.w.where[e.Where] + " (" + m.w.reason(e.Refusal.Reason) + ")"
 	case e.Where != field.Received || !e.Sign:
 		return m.w.where[e.Where]
+	case e.Mine < state.Signed && e.ExerciseOver:
+		return m.w.exerciseOver
 	case e.Mine < state.Signed:
 		return m.w.unsigned
 	case e.MineWaits:

@@ -12,7 +12,7 @@ type words struct {
 	to, alert, exercise, by, unknown, help, bad, sent, kept, files, you            string
 	report, nobodyAlerted, refused, telephone                                      string
 	dutyRoom, leftGroup, passedOn, lost, order, unsigned, howToSign                string
-	signedHere, signedAtHome, marked, nothingToMark, inExercise                    string
+	signedHere, signedAtHome, marked, nothingToMark, inExercise, exerciseOver      string
 	reasons                                                                        map[string]string
 	where                                                                          map[field.Where]string
 	receipt                                                                        map[state.ReceiptState]string
@@ -32,6 +32,7 @@ func languages() map[string]*words {
 				fusion.Immediate: "加急", fusion.Priority: "平急", fusion.Routine: ""},
 			alertState:    map[state.AlertState]string{state.AlertRaised: "未确认", state.AlertAcknowledged: "已确认", state.AlertCleared: "已解除"},
 			reasons:       reasonsInChinese(),
+			exerciseOver:  "演练已结束",
 			inExercise:    "演练中：发出的都标为演练，真实险情请写明“不是演练” · %s",
 			dutyRoom:      "值班室",
 			leftGroup:     "本机已不在 %s，现在发往 %s",
@@ -61,6 +62,7 @@ func languages() map[string]*words {
 			alertState: map[state.AlertState]string{state.AlertRaised: "raised",
 				state.AlertAcknowledged: "acknowledged", state.AlertCleared: "cleared"},
 			reasons:       reasonsInEnglish(),
+			exerciseOver:  "the exercise has ended",
 			inExercise:    "EXERCISE: all you send is marked. If it is real, say so · %s",
 			dutyRoom:      "duty room",
 			leftGroup:     "No longer in %s: now writing to %s",

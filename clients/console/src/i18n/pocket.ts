@@ -52,7 +52,7 @@ export const zh = {
   },
   groups: {
     joined: (name: string) => `您已加入 ${name}`, left: (name: string) => `您已不在 ${name}`, ended: (name: string) => `${name} 已结束`,
-    talks_in: (name: string) => `现在对 ${name} 讲话`, none: '您不在任何通话组，紧急键仍可求救',
+    talks_in: (name: string) => `现在对 ${name} 讲话`, none: '您不在任何通话组。紧急键仍可求救，消息发给值班室',
   },
   notice: {
     kinds: { alert: '预警', update: '预警更新', extension: '预警延期', cancel: '预警解除', expiry: '预警到期', call_list: '请确认' },
@@ -69,6 +69,7 @@ export const zh = {
     text: '写消息', album: '相册', voice: '按住录音', recording: '松开发送', original: '随后发送原图', nothing: '还没有消息', report: '快速报告',
     place: (p: string) => `位置 ${p}`, late: (at: string) => `（${at} 写）`, photo_text: '照片', voice_text: '语音留言', original_text: '原图', note: '语音',
     kinds: ['平安', '道路中断', '有人受伤', '需要物资', '水位上涨', '险情'], full: '手机存储已满，内容没有保存。请先删除一些照片。', me: '我',
+    duty_room: '值班室', passed_on: '该组已结束或您已不在组内，已转值班室',
   },
   form: form.zh,
   report: {
@@ -80,7 +81,7 @@ export const zh = {
   box: {
     waits: (n: number) => `${n} 条待发送`, all: '全部已发出', title: '待发送', hint: '都已存在手机里，有网络时自动发送，每条只发一次。发完之前请不要清除浏览器数据。本页关闭时不会发送，再次打开后继续。',
     sending: (p: number) => `正在发送 ${p}%`, held: '服务器正在同步', refused: (why: string) => `服务器没有接受（${why}）`, other: '以前的登记所写，尚未发送',
-    again: '重新发送', stuck: (n: number) => `${n} 条没有发出`,
+    again: '重新发送', stuck: (n: number) => `${n} 条没有发出`, stays: '这一条不会自动发送。情况紧急请打电话：',
     kinds: { alert: '紧急告警', recall: '撤销告警', receipt: '确认', notice: '确认收到预警', message: '消息', fix: '位置', report_photo: '报告的照片' }, files: (n: number) => `${n} 个附件`,
   },
   refusal: {
@@ -174,7 +175,7 @@ export const en: typeof zh = {
   },
   groups: {
     joined: (name) => `You have joined ${name}`, left: (name) => `You are no longer in ${name}`, ended: (name) => `${name} has ended`,
-    talks_in: (name) => `You now talk in ${name}`, none: 'You are in no group. The SOS key still works',
+    talks_in: (name) => `You now talk in ${name}`, none: 'You are in no group. The SOS key still works, and messages go to the duty room',
   },
   notice: {
     kinds: {
@@ -195,6 +196,7 @@ export const en: typeof zh = {
     original_text: 'Original', note: 'Voice',
     kinds: ['Safe', 'Road cut', 'Injured', 'Supplies needed', 'Water rising', 'Danger'],
     full: 'The phone is full: this was not kept. Delete some photos first.', me: 'Me',
+    duty_room: 'the duty room', passed_on: 'The group has ended, or you have left it. This went to the duty room',
   },
   form: form.en,
   report: {
@@ -210,6 +212,7 @@ export const en: typeof zh = {
     hint: 'All of this is kept on the phone. It goes by itself when there is a network, each once. Don’t clear the browser’s data before. Nothing goes while this page is closed; it goes on when you open it again.',
     sending: (p) => `Sending ${p}%`, held: 'the server passes it on', refused: (why) => `refused by the server (${why})`,
     other: 'Written before this phone was enrolled anew', again: 'Send again', stuck: (n) => `${n} not sent`,
+    stays: 'This won’t go by itself. If it is urgent, telephone:',
     kinds: { alert: 'Emergency', recall: 'Undo of an emergency', receipt: 'Confirmation', notice: 'Confirmation of a warning', message: 'Message', fix: 'Position', report_photo: 'Photo of a report' },
     files: (n) => `${n} files`,
   },

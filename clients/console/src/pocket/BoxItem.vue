@@ -4,6 +4,7 @@ import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { useSession } from '../session/store'
 import { clock } from '../ui/time'
 import { useAccount } from './account'
+import HelpNumbers from './HelpNumbers.vue'
 import type { Item } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { deliveryOf } from './progress'
@@ -25,7 +26,7 @@ const reason = computed(() => {
   return props.item.state === 'held' ? w.held : part !== undefined ? w.sending(Math.floor(part * 100)) : ''
 })
 const state = computed(() => (foreign.value || account.disabled ? 'unreachable' : deliveryOf(props.item)))
-const stuck = computed(() => props.item.state === 'refused' || foreign.value)
+const stuck = computed(() => outbox.stays(props.item))
 </script>
 
 <template>
@@ -36,6 +37,10 @@ const stuck = computed(() => props.item.state === 'refused' || foreign.value)
         v-if="task.kind === 'message' && task.files"
       > · {{ words.box.files(task.files) }}</small>
     </p>
+    <template v-if="stuck">
+      <p class="bad" data-testid="stays">{{ words.box.stays }}</p>
+      <HelpNumbers />
+    </template>
     <div v-if="stuck" class="row">
       <button @click="outbox.retry(item)">{{ words.box.again }}</button>
       <button @click="outbox.forget(item.id)">{{ words.remove }}</button>

@@ -41,7 +41,7 @@ async function shoot() {
     <p v-else-if="said" role="status">{{ said }}</p>
     <p v-else-if="width.thin" class="warn">{{ words.film.thin }}</p>
     <div class="tools">
-      <button class="primary" data-testid="shoot" :disabled="!film.stream || !radio.group" @click="shoot">{{ words.film.shoot }}</button>
+      <button class="primary" data-testid="shoot" :disabled="!film.stream" @click="shoot">{{ words.film.shoot }}</button>
       <button v-if="film.live" class="danger" data-testid="hide" @click="film.hide()">{{ words.film.stop }}</button>
       <button v-else data-testid="live" :disabled="!film.stream || !radio.group || width.thin" @click="film.show(radio.group)">{{ words.film.live }}</button>
       <button :aria-label="words.film.turn" @click="film.turn()">⟲</button>

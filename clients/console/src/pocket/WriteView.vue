@@ -29,7 +29,11 @@ const unread = useUnread()
 const messages = computed(() => unread.messages)
 const sent = followSent(() => messages.value.filter((m) => m.from === account.unit).map((m) => m.id))
 /** The groups of a message, unless it went to the chosen one. */
-const elsewhere = (m: Message) => (m.to.includes(radio.group) ? '' : ` · ${words.value.urgent.to(m.to.map(feed.nameOf).join('、'))}`)
+function elsewhere(m: Message): string {
+  if (m.to.includes(radio.group)) return ''
+  return ` · ${words.value.urgent.to(m.duty_room ? words.value.write.duty_room : m.to.map(feed.nameOf).join('、'))}`
+}
+const recipient = computed(() => feed.nameOf(radio.group) || words.value.write.duty_room)
 watch([() => unread.list.length, local], () => { if (document.visibilityState === 'visible') unread.read() }, { immediate: true })
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'message'))
 watch(() => `${messages.value.at(-1)?.id} ${waiting.value.length}`, () => void nextTick(() => end.value?.scrollIntoView({ block: 'end' })), { immediate: true })
@@ -57,6 +61,7 @@ function speak(e: PointerEvent) {
         <small>{{ m.from === account.unit ? words.write.me : feed.nameOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ elsewhere(m) }}</small>
         <p><b v-if="m.exercise" class="drill">{{ words.urgent.drill }}</b>{{ m.text }}</p>
         <FileLink v-for="a in m.attachments ?? []" :key="a.hash" :file="a" />
+        <p v-if="m.passed_on && m.from === account.unit" class="warn" data-testid="passed-on">{{ words.write.passed_on }}</p>
         <SentMarks v-if="m.from === account.unit" :summary="sent.get(m.id)" />
       </article>
       <BoxItem v-for="i in waiting" :key="i.id" :item="i" />
@@ -66,10 +71,10 @@ function speak(e: PointerEvent) {
     <div v-if="reports" class="reports"><button v-for="k in words.write.kinds" :key="k" @click="report(k)">{{ k }}</button></div>
     <form class="compose" @submit.prevent="compose.send()">
       <textarea
-        rows="1" data-testid="text" :value="compose.text" :placeholder="words.urgent.to(feed.nameOf(radio.group))" :aria-label="words.write.text"
+        rows="1" data-testid="text" :value="compose.text" :placeholder="words.urgent.to(recipient)" :aria-label="words.write.text"
         @input="compose.note(($event.target as HTMLTextAreaElement).value)"
       ></textarea>
-      <button class="primary" data-testid="send" :disabled="!compose.text.trim() || !compose.to.length">{{ words.send }}</button>
+      <button class="primary" data-testid="send" :disabled="!compose.text.trim()">{{ words.send }}</button>
     </form>
     <div class="tools">
       <label class="button">{{ words.write.album }}<input type="file" accept="image/*,video/*" multiple data-testid="album" @change="chosen" /></label>

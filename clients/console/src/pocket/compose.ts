@@ -22,6 +22,7 @@ export const useCompose = defineStore('compose', () => {
   const original = ref(false)
   const full = ref(false)
   const recording = ref<{ stop: () => Promise<Kept | undefined> }>()
+  /** Empty without a group: the site then gives it to the duty room. */
   const to = computed<Num[]>(() => (radio.group ? [radio.group] : []))
   function note(value: string): void { text.value = value; localStorage.setItem(DRAFT, value) }
 
@@ -37,11 +38,11 @@ export const useCompose = defineStore('compose', () => {
   }
   async function send(): Promise<void> {
     const what = text.value.trim()
-    if (what && to.value.length && await keep(what, [], false) && text.value.trim() === what) note('')
+    if (what && await keep(what, [], false) && text.value.trim() === what) note('')
   }
   async function report(kind: string, place?: Place): Promise<void> {
     const what = [`【${kind}】${text.value.trim()}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
-    if (to.value.length && await keep(what, [], false)) note('')
+    if (await keep(what, [], false)) note('')
   }
   async function photos(files: Iterable<File>): Promise<void> {
     for (const f of files) {
@@ -51,7 +52,6 @@ export const useCompose = defineStore('compose', () => {
     }
   }
   async function photo(file: Kept): Promise<boolean> {
-    if (!to.value.length) return false
     const kept = await keep(words.value.write.photo_text, [file], true)
     if (kept && original.value) await keep(words.value.write.original_text, [file], false, true)
     return kept
@@ -65,7 +65,7 @@ export const useCompose = defineStore('compose', () => {
     const mine = recording.value
     recording.value = undefined
     const file = await mine?.stop()
-    if (file && to.value.length) await keep(words.value.write.voice_text, [file], false)
+    if (file) await keep(words.value.write.voice_text, [file], false)
   }
-  return { text, original, full, recording, to, note, send, report, photos, photo, speak, spoke }
+  return { text, original, full, recording, note, send, report, photos, photo, speak, spoke }
 })

@@ -31,6 +31,7 @@ export interface Content { hash: string; name?: string; size: number; from: numb
 export interface Message {
   id: ID; from: Num; by?: string; from_position?: Num; to: Num[]; text: string; attachments?: Attachment[]; precedence: Precedence
   lifetime?: number; sign?: boolean; exercise?: string; hlc: number; at: number; seq: number; expired?: boolean
+  duty_room?: boolean; passed_on?: boolean
   /** It came by SMS, satellite telephone or Beidou. A stranger's message is from 0. */
   outside?: { number: string; name?: string; texts?: number; read_by?: string }
   /** Accepted by this node without a quorum, so it isn't in the record yet. */

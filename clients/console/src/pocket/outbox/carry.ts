@@ -1,7 +1,7 @@
 import { sendAlert } from '../../alerts/send'
 import { upload } from '../../messages/upload'
 import { WireError, post, put } from '../../wire/http'
-import type { Alert, Attachment, Message } from '../../wire/types'
+import type { Alert, Attachment } from '../../wire/types'
 import { useSession } from '../../session/store'
 import { clock, now } from '../../ui/time'
 import { useFeed } from '../feed'
@@ -12,6 +12,8 @@ import type { Item, Kept, Task } from './item'
 
 /** From this on a text says when it was written: a water level of an hour ago is no news. */
 const LATE_MS = 2 * 60000
+/** An item that is younger counts as written now. */
+const FRESH_MS = 3000
 
 type Part = (part: number) => void
 type Keep = (files: Kept[]) => Promise<void>
@@ -28,16 +30,27 @@ export async function carry(item: Item, files: Kept[], tell: Part, keep: Keep): 
     case 'fix': return how(await put(`/units/${unit}/fix`, {
       unit, lat: task.lat, lon: task.lon, accuracy_m: task.accuracy_m, at: now.value - (Date.now() - task.at),
     }, id))
-    case 'report': return how(await post('/field-reports', {
+    case 'report': return how(await postAged('/field-reports', {
       thread: task.thread, stage: task.stage, form: { ...task.form, learned: now.value - (Date.now() - item.at) },
-    }, id))
+    }, item))
     case 'report_photo': return how(await post(`/field-reports/${task.report}/photos`, { photos: await bring(task, files, tell, keep) }, id))
     case 'message': {
       const attachments = await bring(task, files, tell, keep)
       const late = (item.started ?? item.at) - item.at > LATE_MS
       const text = late ? `${task.text}\n${words.value.write.late(clock(item.at).slice(0, 5))}`.trim() : task.text
-      return how(await post<Message>('/messages', { to: task.to, text, precedence: task.precedence, lifetime: 0, sign: false, attachments }, id))
+      const message = { to: task.to, text, precedence: task.precedence, lifetime: 0, sign: false, attachments }
+      return how(await postAged('/messages', message, item))
     }
+  }
+}
+
+/** Tells how long an item has waited, so that it stays real if an exercise has begun meanwhile. */
+async function postAged(path: string, body: object, { id, at }: Item): Promise<unknown> {
+  const age = Date.now() - at
+  if (age < FRESH_MS) return post(path, body, id)
+  try { return await post(path, { ...body, age_ms: age }, id) } catch (err) {
+    if (!(err instanceof WireError) || err.reason !== 'bad_json') throw err
+    return post(path, body, id) // a node with an older release doesn't know the age
   }
 }
 

@@ -13,7 +13,7 @@ export type Task =
   /** order: the list on which somebody stands who isn't a recipient of the order's message. */
   | { kind: 'receipt'; message?: ID; order?: ID; state: ReceiptState }
   | { kind: 'notice'; notice: ID; state: Step }
-  /** fit: its pictures are made smaller for the link. */
+  /** Without a recipient it goes to the duty room. fit: its pictures are made smaller for the link. */
   | { kind: 'message'; to: Num[]; text: string; precedence: Precedence; files: number; fit: boolean; later?: boolean }
   /** thread: the same in all reports about one incident. */
   | { kind: 'report'; thread: ID; stage: Stage; form: Form }

@@ -45,6 +45,8 @@ export const useOutbox = defineStore('outbox', () => {
   const written = computed(() => items.value.filter((i) => !byItself(i)))
   const waiting = computed(() => written.value.filter((i) => i.state === 'waiting'))
   const stuck = computed(() => written.value.filter((i) => i.state === 'refused'))
+  /** Whether an item won't go by itself: it was refused, or written under another name. */
+  const stays = (i: Item): boolean => i.state === 'refused' || (!!session.name && i.by !== session.name)
 
   /** False if this browser keeps nothing once the page is closed. */
   const lasting = ref(true)
@@ -155,7 +157,7 @@ export const useOutbox = defineStore('outbox', () => {
   /** For tests. */
   function use(other: Shelf, by: typeof carry): void { store = spilling(other); carrier = by }
   return {
-    items, loaded, lasting, parts, written, waiting, stuck,
+    items, loaded, lasting, parts, written, waiting, stuck, stays,
     load, write, own, recall, retry, forget, arrived, refuseAlerts, kick, laneOf, use,
   }
 })

@@ -1,0 +1,72 @@
+package api_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/guantong-net/guantong/clients/internal/apitest"
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+func postText(t *testing.T, c *sdk.Client, age int64, to ...fusion.Number) (state.Message, error) {
+	q := wire.MessageRequest{To: to, Text: "救命", Precedence: fusion.Routine, Age: age}
+	return c.Post(t.Context(), sdk.NewID(), q)
+}
+
+func TestOnlyAPhonesStrayMessageGoesToTheDutyRoom(t *testing.T) {
+	const group, gone, position = fusion.Number(11001), fusion.Number(19752), fusion.Number(18001)
+	h := phoneSite(t, apitest.Options{})
+	i := invited(t, login(t, h, "dora"), wire.PhoneInvitationRequest{Groups: []fusion.Number{group}})
+	phone, p := enrolled(t, h, i.Code, "王芳")
+	m := must[state.Message](t)(postText(t, phone, 0, group))
+	if m.DutyRoom || m.PassedOn || m.Sign || !slices.Equal(m.To, []fusion.Number{group}) {
+		t.Errorf("to its group: %+v", m)
+	}
+	h.Do(command.MemberDelete, state.Member{Group: group, Unit: p.Unit})
+	for text, to := range map[string][]fusion.Number{
+		"【发往 11001 未能送达，转值班室】救命": {group},
+		"【发往 19752 未能送达，转值班室】救命": {gone},
+		"救命": nil,
+	} {
+		m := must[state.Message](t)(postText(t, phone, 0, to...))
+		if m.Text != text || !m.DutyRoom || m.PassedOn != strings.Contains(text, "转值班室") || !m.Sign ||
+			!slices.Contains(m.To, position) || slices.Contains(m.To, group) {
+			t.Errorf("to %v: %+v", to, m)
+		}
+	}
+	empty := wire.MessageRequest{To: []fusion.Number{gone}, Precedence: fusion.Routine}
+	_, err := phone.Post(t.Context(), sdk.NewID(), empty)
+	wants(t, err, "empty_message")
+	alice := login(t, h, "alice")
+	_, err = postText(t, alice, 0, gone)
+	wants(t, err, "recipient_unknown")
+	_, err = postText(t, alice, 0)
+	wants(t, err, "bad_recipients")
+}
+
+func TestWordsFromBeforeAnExerciseStayReal(t *testing.T) {
+	h := phoneSite(t, apitest.Options{})
+	alice, dora := login(t, h, "alice"), login(t, h, "dora")
+	h.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	for age, want := range map[int64]string{3600_000: "", 1 << 62: "", 0: "防汛", -1: "防汛"} {
+		m := must[state.Message](t)(postText(t, alice, age, 18001))
+		q := wire.FieldReportRequest{Form: state.ReportForm{Kind: "QUAKE", Title: "地震"}, Age: age}
+		r := must[state.Report](t)(alice.GiveReport(t.Context(), sdk.NewID(), q))
+		x := must[wire.IncidentReports](t)(dora.Reports(t.Context(), r.Incident))
+		if m.Exercise != want || r.Exercise != want || x.Incident.Exercise != want {
+			t.Errorf("age %d: message %q, report %q, incident %q", age, m.Exercise, r.Exercise, x.Incident.Exercise)
+		}
+	}
+}
+
+func TestAnAgeIsLeftOutWhileTheSiteHasOlderNodes(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	if m := must[state.Message](t)(postText(t, login(t, h, "alice"), 60_000, 18001)); m.Written != 0 {
+		t.Errorf("%+v", m)
+	}
+}

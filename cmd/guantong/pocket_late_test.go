@@ -1,0 +1,92 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// cutOff lets the page's posts fail, and sets its clock back, so that all it writes has waited for a minute.
+const cutOff = `(() => {
+	const [fetch, now] = [window.fetch, Date.now]
+	const posts = (url, init) => init?.method === 'POST' && /messages$|field-reports$/.test(String(url))
+	window.fetch = (url, init) => (posts(url, init) ? Promise.reject(new TypeError('no network')) : fetch(url, init))
+	Date.now = () => now() - 60000
+	window.reconnect = () => { window.fetch = fetch; Date.now = now; return true }
+	return true
+})()`
+
+func (s *exerciseSite) run(b *peer.Chromium, script string) {
+	s.t.Helper()
+	_, err := peer.Eval[bool](s.ctx, b, script)
+	s.check(err)
+}
+
+func (s *exerciseSite) writeAtPhone(text string) {
+	s.t.Helper()
+	s.click(s.phone, "tab-write")
+	awaitText(s.t, s.phone, testID("text"), "")
+	s.check(s.phone.Type(s.ctx, "text", text))
+	s.click(s.phone, "send")
+	awaitText(s.t, s.phone, testID("thread"), text)
+}
+
+func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
+	s := newExerciseSite(t)
+	s.run(s.phone, cutOff)
+	s.writeAtPhone("桥断了救命")
+	s.click(s.phone, "tab-report", "kind-QUAKE")
+	awaitText(t, s.phone, testID("report-place"), "")
+	s.check(s.phone.Type(s.ctx, "report-place", "山早村"))
+	s.click(s.phone, "report-send")
+	awaitText(t, s.phone, testID("outbox"), "2 条待发送")
+
+	var groups struct{ Items []state.Group }
+	s.call("GET", "/groups", nil, &groups)
+	for _, g := range groups.Items {
+		s.call("DELETE", "/groups/"+g.Number.String(), nil, nil)
+	}
+	s.call("POST", "/exercises", wire.ExerciseRequest{Name: "防汛"}, nil)
+	played := wire.FieldReportRequest{Form: state.ReportForm{Kind: "FIRE", Title: "仓库火灾"}}
+	s.call("POST", "/field-reports", played, nil)
+	awaitText(t, s.desk, "body", "收到信息报告：【演练】")
+	s.call("POST", "/alerts", wire.AlertRequest{Text: "有人落水"}, nil)
+	s.run(s.phone, "reconnect()")
+	s.click(s.phone, "tab-write")
+	awaitText(t, s.phone, testID("passed-on"), "已转值班室")
+	s.check(s.phone.Until(s.ctx, `document.querySelector('[data-testid="text"]').placeholder === '发给 值班室'`))
+	s.writeAtPhone("演练到位")
+	awaitText(t, s.phone, testID("outbox"), "全部已发出")
+
+	var got wire.MessagePage
+	s.call("GET", "/messages", nil, &got)
+	if m := got.Items; len(m) != 2 || !m[0].DutyRoom || m[0].PassedOn || m[0].Exercise != "防汛" ||
+		!m[1].PassedOn || m[1].Exercise != "" {
+		t.Errorf("%+v", m)
+	}
+	s.click(s.desk, "nav-messages")
+	awaitText(t, s.desk, ".last", "【演练】演练到位")
+	awaitText(t, s.desk, ".alerts option", "【演练】仓库火灾")
+	s.click(s.desk, "nav-positions")
+	awaitText(t, s.desk, ".past b", "【演练】仓库火灾")
+	s.check(s.desk.Until(s.ctx, `[...document.querySelectorAll('.past b')].some((e) => e.textContent.startsWith('山早村'))`))
+
+	// A refused text isn't promised to go.
+	s.run(s.phone, refuseAll)
+	s.writeAtPhone("还有两人")
+	awaitText(t, s.phone, testID("outbox"), "1 条没有发出")
+	s.click(s.phone, "outbox")
+	awaitText(t, s.phone, testID("box")+" "+testID("stays"), "不会自动发送")
+	awaitText(t, s.phone, testID("box")+" "+testID("help-numbers"), "110")
+	s.check(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="box"]').textContent.includes('有网络时')`))
+}
+
+// refuseAll makes the site refuse the page's messages, by emptying them.
+const refuseAll = `(() => {
+	const fetch = window.fetch
+	window.fetch = (url, init) =>
+		fetch(url, init?.method === 'POST' && String(url).endsWith('/messages') ? { ...init, body: '{}' } : init)
+	return true
+})()`
