@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
@@ -13,9 +14,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func postText(t *testing.T, c *sdk.Client, age int64, to ...fusion.Number) (state.Message, error) {
-	q := wire.MessageRequest{To: to, Text: "救命", Precedence: fusion.Routine, Age: age}
-	return c.Post(t.Context(), sdk.NewID(), q)
+func postText(t *testing.T, c *sdk.Client, age time.Duration, to ...fusion.Number) (state.Message, error) {
+	return c.Send(t.Context(), sdk.NewID(), sdk.Message{To: to, Text: "救命", Age: age})
 }
 
 func TestOnlyAPhonesStrayMessageGoesToTheDutyRoom(t *testing.T) {
@@ -39,8 +39,7 @@ func TestOnlyAPhonesStrayMessageGoesToTheDutyRoom(t *testing.T) {
 			t.Errorf("to %v: %+v", to, m)
 		}
 	}
-	empty := wire.MessageRequest{To: []fusion.Number{gone}, Precedence: fusion.Routine}
-	_, err := phone.Post(t.Context(), sdk.NewID(), empty)
+	_, err := phone.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{gone}})
 	wants(t, err, "empty_message")
 	alice := login(t, h, "alice")
 	_, err = postText(t, alice, 0, gone)
@@ -53,9 +52,9 @@ func TestWordsFromBeforeAnExerciseStayReal(t *testing.T) {
 	h := phoneSite(t, apitest.Options{})
 	alice, dora := login(t, h, "alice"), login(t, h, "dora")
 	h.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
-	for age, want := range map[int64]string{3600_000: "", 1 << 62: "", 0: "防汛", -1: "防汛"} {
+	for age, want := range map[time.Duration]string{time.Hour: "", 1 << 62: "", 0: "防汛", -time.Second: "防汛"} {
 		m := must[state.Message](t)(postText(t, alice, age, 18001))
-		q := wire.FieldReportRequest{Form: state.ReportForm{Kind: "QUAKE", Title: "地震"}, Age: age}
+		q := wire.FieldReportRequest{Form: state.ReportForm{Kind: "QUAKE", Title: "地震"}, Age: age.Milliseconds()}
 		r := must[state.Report](t)(alice.GiveReport(t.Context(), sdk.NewID(), q))
 		x := must[wire.IncidentReports](t)(dora.Reports(t.Context(), r.Incident))
 		if m.Exercise != want || r.Exercise != want || x.Incident.Exercise != want {

@@ -2,6 +2,7 @@ package sdk
 
 import (
 	"context"
+	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -16,6 +17,7 @@ type Message struct {
 	Precedence  *fusion.Precedence // such as new(fusion.Flash); nil: routine
 	Lifetime    int                // seconds; 0: no limit
 	Sign        bool               // the recipients must sign for it (签收)
+	Age         time.Duration      // how long it has waited for a network; it stays real if an exercise has begun since
 }
 
 // Send sends a message, whose ID is given. Sent again with the same ID, it is posted once. If the result's
@@ -24,6 +26,7 @@ type Message struct {
 func (c *Client) Send(ctx context.Context, id fusion.ID, m Message) (state.Message, error) {
 	q := wire.MessageRequest{
 		To: m.To, Text: m.Text, Attachments: m.Attachments, Precedence: fusion.Routine, Lifetime: m.Lifetime, Sign: m.Sign,
+		Age: m.Age.Milliseconds(),
 	}
 	if m.Precedence != nil {
 		q.Precedence = *m.Precedence
