@@ -1,6 +1,7 @@
 package incarnation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -229,7 +230,7 @@ func (g *Guard) forgetEnded() {
 			return false
 		}
 		if strings.HasSuffix(x.Reason(), bearer.OtherEnd+errNotFollowed.Error()) {
-			g.refusedBy[x.Site] = now
+			g.refusedBy[x.Site] = cmp.Or(x.admitted, now) // the next link may be up already
 		}
 		return true
 	})

@@ -150,3 +150,16 @@ func TestARefusalIsRememberedUntilALinkLasts(t *testing.T) {
 		t.Error("the refusal stays")
 	}
 }
+
+func TestALinkThatCameRightAfterARefusalEndsTheAlarm(t *testing.T) {
+	x := newTown(t)
+	x.called(living, "a:1", nil).close(bearer.OtherEnd + incarnation.ErrNotFollowed.Error())
+	for _, step := range []func(){func() { x.called(living, "a:1", nil) }, x.Sweep} {
+		x.now = x.now.Add(100 * time.Millisecond)
+		step()
+	}
+	x.now = x.now.Add(time.Minute)
+	if x.Sweep(); len(x.RefusedBy()) != 0 {
+		t.Error("the refusal stays")
+	}
+}

@@ -47,7 +47,11 @@ func (c *change) hear(h IncarnationHearing) {
 		c.probe(h.Site)
 	case ChangeOver:
 		action = "peer.incarnation"
+		wasThereBefore := l.knows(h.Incarnation)
 		c.follow(h.Site, &l, h.Incarnation, Replaced)
+		if wasThereBefore { // so the other one is the copy, and must not displace it
+			l.Since -= settledAfter
+		}
 		if recovers(h.Incarnation, was) {
 			l.dismissOthers(c.at())
 		}

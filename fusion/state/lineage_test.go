@@ -78,6 +78,9 @@ func TestAnUpgradedSiteGoesWithTheLivingSiteAndNotWithADeadCopyThatItHeardBefore
 		t.Errorf("%+v", town.lineage(2))
 	}
 	wantAlarms(t, town, county, 0)
+	if town.hears(spare, true); town.lineage(2).Followed != county.incarnation() {
+		t.Errorf("the copy is started again, and displaces the living site: %+v", town.lineage(2))
+	}
 }
 
 func TestTheAcknowledgementOfARivalDoesNotCount(t *testing.T) {
