@@ -80,7 +80,7 @@ func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) 
 func (l *list) addWarning(n state.Notice) {
 	t, err := l.v.NoticeTally(n.ID)
 	l.found(err)
-	l.extra = Counts{Unreachable: t.Unreachable, Waiting: t.Listed - t.Sent - t.Unreachable + t.Bounced,
+	l.extra = Counts{Unreachable: t.Unreachable, Waiting: waitingIn(t),
 		Sent: t.Sent - t.Delivered - t.Bounced, Delivered: t.Delivered - t.Confirmed, Confirmed: t.Confirmed}
 	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
 		l.found(l.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
@@ -96,6 +96,7 @@ func (l *list) addWarning(n state.Notice) {
 	}
 	answered, err := l.v.NoticeSites(n.ID)
 	l.found(err)
+	l.noteStalled(n, answered)
 	for _, s := range n.Below {
 		if slices.ContainsFunc(answered, func(t state.SiteTally) bool { return t.Site == s }) {
 			l.noteSite(s, progress{state: Delivered})
@@ -104,3 +105,15 @@ func (l *list) addWarning(n state.Notice) {
 		}
 	}
 }
+
+// noteStalled names the sites below where people still wait for a warning. An older release never says why.
+func (l *list) noteStalled(n state.Notice, sites []state.SiteTally) {
+	for _, s := range sites {
+		if s.Site != l.self && waitingIn(s.Tally) > 0 && l.live.Now-n.At > receiptWithin {
+			l.noteSite(s.Site, unreachable(NotWarned))
+		}
+	}
+}
+
+// waitingIn counts the people for whom nothing has left, and no obstacle is known.
+func waitingIn(t state.Tally) int { return t.Listed - t.Sent - t.Unreachable + t.Bounced }

@@ -14,14 +14,14 @@ const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
   talking: ['talk'],
 }
 
-/** Most serious first: items that nobody handles, then the others. */
+/** Most serious first: items that nobody handles, then the others, and then those of an exercise. */
 export function rank(x: Item): number {
   const by: Record<string, number> = {
     'alert raised': 0, text: 0.5,
     'order late': 1, call: 2, 'incident 1': 3, 'incident 2': 3, 'order waiting': 4, warning: 4.5, incident: 5, alert: 6, order: 7,
     report: 1, step: 1.5, 'site lost': 0, site: 1, node: 2, 'gateway down': 3, link: 4, gateway: 5, trouble: 6, person: 7,
   }
-  return by[`${x.kind} ${x.state}`] ?? by[x.kind] ?? 9
+  return (by[`${x.kind} ${x.state}`] ?? by[x.kind] ?? 9) + (x.exercise ? 10 : 0)
 }
 
 /** If the list doesn't fit, the last row shows the number of the remaining items. */

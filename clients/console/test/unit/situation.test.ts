@@ -142,3 +142,8 @@ it('does not say that all is well while a warning has missed people', () => {
   expect([title(warning), detail(warning)]).toEqual(['台风红色预警', '3 人超时未确认 · 10 人待叫应 · 8 处未送达'])
   expect(arrange(situation([warning])).verdict.id).toBe('waiting')
 })
+
+it('lets nothing of an exercise push a real emergency off the screen', () => {
+  const items: Item[] = [{ ...alert('played'), exercise: '防台' }, alert('real', 'acknowledged')]
+  expect(arrange(situation(items)).urgent.shown.map((x) => x.id)).toEqual(['real', 'played'])
+})
