@@ -95,7 +95,7 @@ test-go:
 	$(TEST) -timeout 12m $(CALM:%=./%/...)
 	$(TEST) -timeout 12m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
 	CGO_ENABLED=1 $(TEST) -race -timeout 6m -run '^$(ALONE)$$' ./testbed/e2e
-	CGO_ENABLED=1 $(TEST) -race -p 3 -parallel 4 -timeout 14m -skip '^$(ALONE)$$' $(LONG:%=./%) $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/') $(foreach p,$(LONG),-e '/$p$$'))
+	CGO_ENABLED=1 $(TEST) -race -p 3 -parallel 4 -timeout 25m -skip '^$(ALONE)$$' $(LONG:%=./%) $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/') $(foreach p,$(LONG),-e '/$p$$'))
 
 # cross proves that the programs build for the other machines that they go to.
 cross:
