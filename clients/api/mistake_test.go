@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,8 +14,8 @@ import (
 )
 
 func TestAnAlertByMistakeIsUndoneByWhoeverRaisedIt(t *testing.T) {
-	now := time.Now()
-	h := apitest.New(t, apitest.Options{Now: func() time.Time { return now }})
+	began, passed := time.Now(), new(atomic.Int64)
+	h := apitest.New(t, apitest.Options{Now: func() time.Time { return began.Add(time.Duration(passed.Load())) }})
 	alice, bob, dora := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "dora")
 	raise := func() fusion.ID {
 		return must[state.Alert](t)(alice.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: 11001})).ID
@@ -33,7 +34,7 @@ func TestAnAlertByMistakeIsUndoneByWhoeverRaisedIt(t *testing.T) {
 	wants(t, err, "alert_taken")
 
 	old := raise()
-	now = now.Add(2 * time.Minute)
+	passed.Store(int64(2 * time.Minute))
 	_, err = alice.ClearAlert(t.Context(), old)
 	wants(t, err, "alert_taken")
 }
