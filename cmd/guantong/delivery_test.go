@@ -128,7 +128,7 @@ func showsCountysOrder(t *testing.T, b *peer.Chromium, county *realSite, home *s
 	county.until(time.Minute, "the county to know why", func() bool {
 		s := callAPI[delivery.Summary](t, home, http.MethodGet, "/deliveries/"+order.ID.String(), nil)
 		return slices.Contains(s.Unreached,
-			delivery.Unreached{Unit: 70501, Name: "村主任", Reason: delivery.OnlyMobile, Advice: delivery.CallSite})
+			delivery.Unreached{Unit: 70501, Name: "县站7 村主任", Reason: delivery.OnlyMobile, Advice: delivery.CallSite})
 	})
 	reached := "/orders/" + order.ID.String() + "/reached"
 	if err := home.session.Load().Call(t.Context(), http.MethodPost, reached, map[string]any{"unit": 70501}, nil); err != nil {

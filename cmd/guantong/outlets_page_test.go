@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,6 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/outside"
 	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/speech"
 	"github.com/guantong-net/guantong/testbed/telephones"
 )
 
@@ -63,18 +65,20 @@ func newOutletScene(t *testing.T) *outletScene {
 	s.platform, err = outside.NewPlatform(t.TempDir())
 	s.check(err)
 	t.Cleanup(func() { s.sms.Close(); robot.Close(); portal.Close(); s.platform.Close() })
+	reading := filepath.Join(t.TempDir(), "reading.wav")
+	s.check(speech.SaveWAV(reading, speech.Sound{Rate: 8000, Samples: slices.Repeat([]float64{0.3, 0, -0.3, 0}, 2000)}))
 	s.node = s.foundWith(fmt.Sprintf(`warnings:
   page_wait: 1s
   rules:
     - {name: 镇长, colours: [red], duties: [镇长], confirm: true, unread: 1s, overdue: 2s}
     - {name: 网格员, colours: [red], duties: [网格员], confirm: true, unread: 1s, again: 10s}
 warnings_out:
-  speech: []
+  speech: [cat, %q]
   sms_gateways: [%s]
   broadcast: [%s]
   webhooks: [{name: robot, url: %q, secret_file: %q}]
   cap: [{name: portal, url: %q}]
-`, s.sms.Settings("sms", token), s.platform.Settings("speakers"), robot.URL, token, portal.URL))
+`, reading, s.sms.Settings("sms", token), s.platform.Settings("speakers"), robot.URL, token, portal.URL))
 	s.admin = s.node.session.Load()
 	s.place("1", "331124")
 	for unit, name := range map[fusion.Number]string{townHead: "李大山", headsSuperior: "周海"} {

@@ -97,7 +97,7 @@ func TestAnEmergencyCallThatNobodyAnswersBecomesAnAlert(t *testing.T) {
 	o.says("/registrations", `"unit":10801`)
 	o.check(phone.Command("dial 110"))
 	awaitText(t, b, `[data-testid="call-emergency"]`, "报警电话 110")
-	o.says("/situation", `"what":"110"`)
+	o.screenSays(`"what":"110"`)
 	o.check(phone.Command("hangup"))
 	awaitText(t, b, `[data-testid^="alert-"]`, "拨打 110 无人接听")
 }

@@ -77,7 +77,7 @@ func TestAWarningNamesThePeopleAndSitesThatItDoesNotReach(t *testing.T) {
 	awaitText(t, b, top+`[data-unreached="1/10801"]`, "电话接通了，但没有播报内容")
 	awaitText(t, b, top+`[data-unreached="site-8"]`, "没有回音")
 	awaitText(t, b, `[data-testid="nav-warnings"] b.urgent`, "✕")
-	o.says("/situation", `"kind":"warning"`)
+	o.screenSays(`"kind":"warning"`)
 	o.says("/positions/10901/log", `"notices":[{"id"`)
 	o.says("/positions/10901/log", `"obstacle":"no_gateway"`)
 	click("nav-callboard")

@@ -118,8 +118,21 @@ func (o *outsiders) telephone() *peer.Baresip {
 // says waits until an answer of the API contains a text.
 func (o *outsiders) says(path, text string) {
 	o.t.Helper()
+	o.saysTo(o.admin, path, text)
+}
+
+// screenSays waits until what a large screen is given contains a text.
+func (o *outsiders) screenSays(text string) {
+	o.t.Helper()
+	ask := wire.SituationLinkRequest{Name: "指挥大厅"}
+	link := callAPI[wire.SituationLinkReply](o.t, o.node, http.MethodPost, "/situation/links", ask)
+	o.saysTo(o.admin.With(link.Secret), "/situation", text)
+}
+
+func (o *outsiders) saysTo(session *peer.API, path, text string) {
+	o.t.Helper()
 	o.until(time.Minute, path+" to say "+text, func() bool {
-		answer, err := o.admin.Raw(o.t.Context(), http.MethodGet, "/api/v1"+path, nil, nil)
+		answer, err := session.Raw(o.t.Context(), http.MethodGet, "/api/v1"+path, nil, nil)
 		return err == nil && bytes.Contains(answer, []byte(text))
 	})
 }
