@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ type NUT struct {
 	dir     string
 	driver  *Process
 	upsd    *Process
+	changed time.Time // the time of the UPS's file
 }
 
 // ErrNoNUT names the missing package.
@@ -81,7 +83,10 @@ func (n *NUT) Say(status string, charge int, lasts time.Duration) error {
 	if err := os.WriteFile(tmp, []byte(text), 0o600); err != nil {
 		return fmt.Errorf("peer: nut: %w", err)
 	}
-	if err := os.Rename(tmp, filepath.Join(n.dir, "rack.dev")); err != nil {
+	// The driver compares whole seconds, and would miss a second change within one.
+	n.changed = cmp.Or(n.changed, time.Now()).Add(time.Second)
+	err := errors.Join(os.Chtimes(tmp, n.changed, n.changed), os.Rename(tmp, filepath.Join(n.dir, "rack.dev")))
+	if err != nil {
 		return fmt.Errorf("peer: nut: %w", err)
 	}
 	return nil
