@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -18,6 +19,8 @@ type phonePage struct {
 	*browser
 	group   *group    // the one that is selected
 	pressed time.Time // busy guards it
+	// alertTag is the call that the page's alert stands for. The person's next call begins some seconds before its press.
+	alertTag atomic.Pointer[string]
 }
 
 func (n *night) openPhone() error {
@@ -50,7 +53,7 @@ func (n *night) openPhone() error {
 
 // attend confirms what fills the screen, notes what has arrived, and reads what the page says about its alert.
 func (m *phonePage) attend() {
-	n, tag, began := m.night, m.person.call.Load(), time.Now()
+	n, tag, began := m.night, m.alertTag.Load(), time.Now()
 	seen, err := call[struct {
 		Received, Confirmed []string
 		Alert               string
@@ -60,7 +63,7 @@ func (m *phonePage) attend() {
 	}
 	n.notice(m.person.name, Received, seen.Received...)
 	n.notice(m.person.name, Confirmed, seen.Confirmed...)
-	if seen.Alert != "" && tag != nil {
+	if seen.Alert != "" && tag != nil && tag == m.alertTag.Load() {
 		l := Look{Tag: *tag, Source: byPhone, Began: began, Ended: time.Now()}
 		l.claim(Confirmed, anyDispatcher, seen.Alert)
 		n.add(l)
@@ -74,5 +77,6 @@ func (m *phonePage) holdEmergencyKey() error {
 		return errors.New("the phone page's emergency key doesn't go off")
 	}
 	m.pressed = time.Now()
+	m.alertTag.Store(m.person.call.Load())
 	return nil
 }
