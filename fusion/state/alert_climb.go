@@ -194,8 +194,12 @@ func (c *change) called(a Alert, s fusion.Site) {
 		c.tellAnyUnit(a.Unit, uint8(fusion.Flash), above)
 		c.tellStandIn(a.Unit, above)
 	}
+	about := alertRef(a.ID)
+	if c.gathers() && c.sharedWith(a.Group, s) {
+		about += "/up" // the op that names the group may still be waiting, and must not be replaced
+	}
 	a.Group = 0
-	c.sendAlert(a, c.opID(alertRef(a.ID)+" up"), above)
+	c.sendAlertAbout(a, c.opID(alertRef(a.ID)+" up"), about, above)
 }
 
 // spread sends an alert's new state to the sites that share its group, unless byGroup says that they have it

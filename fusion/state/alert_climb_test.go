@@ -257,6 +257,29 @@ func TestASiteAboveThatSharesTheGroupCarriesTheAlertOn(t *testing.T) {
 	b.taken(id, 1, 1, 2, 3)
 }
 
+func TestAnAlertThatClimbsBehindACutKeepsItsGroup(t *testing.T) {
+	for name, meanwhile := range map[string]func(*branch, fusion.ID){
+		"nobody takes it": func(*branch, fusion.ID) {},
+		"it is taken":     func(b *branch, id fusion.ID) { b.ack(3, id) }, // its group's op is now the later one
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBranch(t, 3)
+			share(b.site(3), 2)
+			b.pass(2 * time.Second)
+			b.part(true, 3, 1, 2)
+			id := b.raise(3)
+			b.pass(70 * time.Second)
+			meanwhile(b, id)
+			b.part(false, 3, 1, 2)
+			b.pass(3 * time.Second)
+			home, above := alertOf(b.site(3), id), alertOf(b.site(2), id)
+			if above.Group != home.Group || above.State != home.State || len(home.Calls) == 0 || !home.Calls[0].Had {
+				t.Errorf("above: %+v, at home: %+v", above, home)
+			}
+		})
+	}
+}
+
 // The province doesn't know the county, so the city speaks for it.
 func TestASiteSpeaksForThoseBelowItThatAreNotKnownAbove(t *testing.T) {
 	b := newBranch(t, 3)

@@ -50,10 +50,15 @@ func (c *change) tellAlert(a Alert, self fusion.Site, sites []fusion.Site) {
 }
 
 func (c *change) sendAlert(a Alert, id fusion.ID, to []fusion.Site) {
+	c.sendAlertAbout(a, id, alertRef(a.ID), to)
+}
+
+// sendAlertAbout sends an alert in an op that replaces a waiting one about the same subject.
+func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion.Site) {
 	x := alertOp{Alert: a.ID, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon, Raised: a.Raised,
 		AckedAt: a.AckedAt, AckedBy: a.AckedBy, AckedPos: a.AckedPos, ClearedAt: a.ClearedAt, ClearedBy: a.ClearedBy}
 	c.send(ledger.Letter{Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(fusion.Flash), Lifetime: maxUrgentLife,
-		Exercise: a.Exercise}, About: alertRef(a.ID)}, x, to)
+		Exercise: a.Exercise}, About: about}, x, to)
 }
 
 // takeAlert applies another site's report of an alert. The unit's own site raises it; sites that share its
@@ -187,14 +192,20 @@ func (c *change) mergeAlert(a Alert, there bool, x alertOp, from fusion.Site) {
 	if !terminal && c.gathers() {
 		a = a.updatedBy(x, from)
 	}
+	if c.gathers() && a.Group == 0 && a.Unit.Site() == from {
+		a.Group = x.Group // the alert has climbed here before the op that names its group came
+	}
 	news := !there || a.fate() != before.fate()
+	if !news && !terminal && a.Group != before.Group {
+		c.alertToTerminals(a)
+	}
 	if news && !terminal {
 		c.alertToTerminals(a)
 		if there {
 			c.spread(a, from, x.Group != 0)
 		}
 	}
-	if news || !slices.Equal(a.Calls, before.Calls) || !a.saysTheSame(before) {
+	if news || a.Group != before.Group || !slices.Equal(a.Calls, before.Calls) || !a.saysTheSame(before) {
 		c.saveAlert(a)
 	}
 	c.keepLaterPress(before, a)
