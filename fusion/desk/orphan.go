@@ -63,7 +63,7 @@ func (s *Site) listed(node string, all []fusion.ID) {
 func (s *Site) settle(late bool) {
 	s.telling.Lock()
 	s.mu.Lock()
-	var lost, mine []Call
+	var lost, ended, mine []Call
 	wait := false
 	for id, c := range s.copies {
 		switch {
@@ -74,6 +74,7 @@ func (s *Site) settle(late bool) {
 			if s.heir(c.Owner) {
 				c.Call.Cause = NodeLost
 				go s.cfg.Record(c.Call.record(time.Now()))
+				ended = append(ended, c.Call)
 			}
 			lost = append(lost, c.Call)
 		case late || s.heir(c.Owner):
@@ -92,6 +93,9 @@ func (s *Site) settle(late bool) {
 		}
 	}
 	s.telling.Unlock()
+	for _, c := range ended {
+		s.board.locked(func() { s.board.reportAbandoned(c) })
+	}
 	for _, c := range mine {
 		s.cfg.Log.Info("a call goes on at this node", "call", c.ID.String(), "status", string(c.Status))
 		s.board.Adopt(c)

@@ -1,7 +1,9 @@
 package desk_test
 
 import (
+	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/desk"
@@ -23,6 +25,20 @@ func TestANodeThatWasStalledLeavesTheOthersTheirTelephones(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		if c.same(desk.StatusInGroup); *owner != "n2" || line.cause() != "" {
 			t.Errorf("the telephone is at %s, and its line was hung up as %q", *owner, line.cause())
+		}
+	})
+}
+
+func TestAnEmergencyCallThatEndsWithItsNodeIsReportedOnce(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCounty(t, "n1", "n2", "n3")
+		c.nodes["n1"].call(desk.Caller{Unit: phoneB}, "119")
+		c.same(desk.StatusDialling)
+		c.kill("n1")
+		time.Sleep(5 * time.Second)
+		synctest.Wait()
+		if got := slices.Concat(c.nodes["n2"].abandoned, c.nodes["n3"].abandoned); !slices.Equal(got, []string{"119"}) {
+			t.Errorf("reported: %v", got)
 		}
 	})
 }
