@@ -57,8 +57,11 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 		return "", err
 	}
 	speech, err := c.d.Voice.sound(ctx, call.Speech)
+	sounds := callSounds{speech: speech, closing: c.d.Voice.prompts.confirmed}
 	if err != nil && fusion.ReasonOf(err) == state.NoSpeech { // the telephone must still ring
 		speech, err = c.d.Voice.marked(c.d.Voice.prompts.unspoken, call.Exercise != ""), nil
+		// The key may not count after this sentence, so the person hears again what to do, and not 已确认.
+		sounds = callSounds{speech: speech, closing: speech}
 		if call.Unspoken != nil {
 			call.Unspoken()
 		}
@@ -69,7 +72,7 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 	defer c.forget(call.ID)
 	var outcome notify.Outcome
 	for _, to := range targets {
-		if outcome, err = c.dial(ctx, call, to, speech); !unsent(err) || ctx.Err() != nil {
+		if outcome, err = c.dial(ctx, call, to, sounds); !unsent(err) || ctx.Err() != nil {
 			break
 		}
 	}
@@ -117,7 +120,7 @@ func (c *Caller) forget(id fusion.ID) {
 }
 
 // dial makes one call, and stays with it until it is over.
-func (c *Caller) dial(ctx context.Context, call notify.Call, to desk.Target, speech []int16) (notify.Outcome, error) {
+func (c *Caller) dial(ctx context.Context, call notify.Call, to desk.Target, sounds callSounds) (notify.Outcome, error) {
 	r := newRobot()
 	id, err := c.d.Board.PlaceRobot(desk.RobotCall{Name: callerName, To: to, Ring: call.Ring, Exercise: call.Exercise}, r)
 	if err != nil {
@@ -136,7 +139,7 @@ func (c *Caller) dial(ctx context.Context, call notify.Call, to desk.Target, spe
 		if call.Answered != nil {
 			call.Answered()
 		}
-		err = c.converse(ctx, r, speech, call.Heard)
+		err = c.converse(ctx, r, sounds, call.Heard)
 	}
 	c.d.Board.HangRobot(id)
 	return r.now().outcome(err)

@@ -134,6 +134,9 @@ func TestWithoutASpeechProgramTheTelephoneStillRings(t *testing.T) {
 		if got != string(notify.Confirmed) || !unspoken || l.listened() < time.Second || newVoice().Check() == nil {
 			t.Errorf("%s; the sender knows that the text wasn't read: %v", got, unspoken)
 		}
+		if chimeAndTwice := 3200 * time.Millisecond; (l.listened() - chimeAndTwice).Abs() > 100*time.Millisecond {
+			t.Errorf("after %s: the key is answered by the sentence again, and not by thanks", l.listened())
+		}
 		if said := len(newVoice().prompts.unspoken); said < samples(3*time.Second) {
 			t.Errorf("the built-in sentence has %d samples", said)
 		}

@@ -12,8 +12,14 @@ const (
 	maxRepeats = 5 // that a person may ask for
 )
 
+// callSounds are the sounds that differ from call to call.
+type callSounds struct {
+	speech  []int16
+	closing []int16 // the answer to the key that confirms
+}
+
 // converse speaks in a call that was answered, until it is confirmed or over. heard may be nil.
-func (c *Caller) converse(ctx context.Context, r *robot, speech []int16, heard func()) error {
+func (c *Caller) converse(ctx context.Context, r *robot, sounds callSounds, heard func()) error {
 	seat, err := c.d.Talks.Join(ctx, r.now().call.Talk, r, talk.JoinOptions{Name: callerName, Via: "console", MayTalk: true, Mark: new(r.now().call.Exercise)})
 	if err != nil {
 		if r.now().over() {
@@ -34,11 +40,11 @@ func (c *Caller) converse(ctx context.Context, r *robot, speech []int16, heard f
 		keyed := func(p progress) bool { return p.confirmed || p.repeats > asked }
 		if round == 0 {
 			// An early key counts, but the person still hears the whole warning once.
-			if whole := s.play(speech, never); whole && heard != nil {
+			if whole := s.play(sounds.speech, never); whole && heard != nil {
 				heard()
 			}
 		} else {
-			s.play(speech, func(p progress) bool { return p.confirmed })
+			s.play(sounds.speech, func(p progress) bool { return p.confirmed })
 		}
 		s.play(c.d.Voice.prompts.keys, keyed)
 		s.play(silence(keyWait), keyed)
@@ -47,7 +53,7 @@ func (c *Caller) converse(ctx context.Context, r *robot, speech []int16, heard f
 		}
 	}
 	if r.now().confirmed {
-		s.play(c.d.Voice.prompts.confirmed, never)
+		s.play(sounds.closing, never)
 	}
 	return s.err
 }
