@@ -92,6 +92,13 @@ func (n *night) helpAfterGroupEnded() error {
 	return err
 }
 
+func (n *night) helpAfterInvitationEnded() error {
+	s := n.anySite()
+	err := n.administer(s, http.MethodDelete, "/phones/invitations/"+s.invitation.String(), nil, nil)
+	n.raise(s.who(guest), s.patrol.number, "presses the emergency key after the forwarded invitation has ended")
+	return err
+}
+
 func (n *night) helpByPage() error {
 	n.callForHelp(n.phone.person, "holds the emergency key of the real page", func(string) error {
 		n.phone.busy.Lock()

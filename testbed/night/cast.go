@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/testbed/site"
@@ -29,6 +30,8 @@ const (
 	keeper     role = "水库"   // extension that stays in the talk group
 	deputy     role = "替补"   // the head's deputy, on the same lists; has only a mobile, and replies 1
 	villager   role = "村民"   // has only a mobile; replies with words
+	owner      role = "户主"   // the villager's second entry in the book, with the same mobile
+	guest      role = "路人"   // phone page, enrolled with a team's code that somebody has forwarded
 	farmer     role = "农户"   // has only a mobile, which is switched off
 	fisher     role = "渔民"   // has only a mobile, for which the operator refuses every text
 	stranger   role = "游客"   // has only a mobile, and isn't in the address book
@@ -44,7 +47,7 @@ func (r role) hasExtension() bool { return r == office || r == head || r == keep
 func (r role) hasConsole() bool { return r == dispatcher || r == clerk }
 
 func (r role) hasPhone() bool {
-	return slices.Contains([]role{warden, driver, shepherd, student, sleeper, volunteer}, r)
+	return slices.Contains([]role{warden, driver, shepherd, student, sleeper, volunteer, guest}, r)
 }
 
 // duty returns the duty of those who must confirm warnings.
@@ -66,6 +69,7 @@ type person struct {
 	client    *sdk.Client // of a console or a phone page
 	network   gate        // of the client
 	telephone *telephone
+	enrolment wire.PhoneReply // of a guest's phone
 
 	calling   sync.Mutex             // held during a call for help
 	call      atomic.Pointer[string] // its tag
@@ -91,6 +95,7 @@ type place struct {
 	parent     *place
 	earlier    bool // it runs the last release, so its people only receive
 	hasPlan    bool
+	invitation fusion.ID // of the team that the guest has joined
 	people     []*person
 	everybody  *group
 	patrol     *group // its members can all be reached, so that there is something green to check
@@ -115,6 +120,11 @@ func (s *place) present(roles ...role) []*person {
 	return slices.DeleteFunc(slices.Clone(s.people), func(p *person) bool {
 		return p.deleted || p.role == dispatcher || len(roles) > 0 && !slices.Contains(roles, p.role)
 	})
+}
+
+// withMobile returns the entries of the book that have a mobile number.
+func (n *night) withMobile(number string) []*person {
+	return slices.DeleteFunc(slices.Clone(n.people), func(p *person) bool { return p.mobile != number })
 }
 
 // personOf returns nil for a unit that isn't in the cast.
@@ -148,7 +158,7 @@ func (n *night) castPeople() {
 	n.shared = &group{number: fusion.NewNumber(county.number, 20), name: "联动组"}
 	for _, s := range n.places {
 		roles := []role{dispatcher, clerk, warden, driver, shepherd, student, sleeper, office, head, keeper, deputy,
-			villager, farmer, fisher, stranger}
+			villager, farmer, fisher, stranger, owner, guest}
 		if s == n.stage() {
 			roles = append(roles, volunteer)
 		}
@@ -162,9 +172,10 @@ func (n *night) castPeople() {
 			}
 			s.people, n.people = append(s.people, p), append(n.people, p)
 		}
+		s.who(owner).mobile = s.who(villager).mobile
 		s.everybody = &group{number: fusion.NewNumber(s.number, 11), name: "防汛组", members: s.present()}
 		s.patrol = &group{number: fusion.NewNumber(s.number, 12), name: "巡查组"}
-		s.patrol.members = s.present(clerk, warden, driver, student, volunteer)
+		s.patrol.members = s.present(clerk, warden, driver, student, volunteer, guest)
 		n.shared.members = append(n.shared.members, s.present(clerk, warden, driver, farmer)...)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/federation"
@@ -66,14 +67,33 @@ func (n *night) enterSite(s *place) error {
 	}
 	people := append(s.present(), s.who(dispatcher))
 	for _, p := range people {
-		err = errors.Join(err, n.enterPerson(p))
+		if p.role != guest {
+			err = errors.Join(err, n.enterPerson(p))
+		}
 	}
+	err = errors.Join(err, n.putGroup(s, s.everybody), n.putGroup(s, s.patrol), n.enrolGuest(s))
 	for _, p := range people {
 		err = errors.Join(err, n.putContact(s, p.contact()))
 	}
-	for _, g := range []*group{s.everybody, s.patrol} {
-		err = errors.Join(err, n.putGroup(s, g), n.putMembers(s, g))
+	return errors.Join(err, n.putMembers(s, s.everybody), n.putMembers(s, s.patrol))
+}
+
+// enrolGuest invites the patrol as a team, and lets somebody whom the site doesn't know use the code.
+func (n *night) enrolGuest(s *place) error {
+	var invitation wire.PhoneInvitation
+	request := wire.PhoneInvitationRequest{Groups: []fusion.Number{s.patrol.number}}
+	if err := n.administer(s, http.MethodPost, "/phones/invitations", request, &invitation); err != nil {
+		return err
 	}
+	p, id := s.who(guest), sdk.NewID()
+	if err := p.makeClient(); err != nil {
+		return err
+	}
+	err := n.insist(func() (err error) {
+		p.enrolment, err = p.client.EnrolPhone(n.life, id, wire.PhoneRequest{Code: invitation.Code, Name: p.name})
+		return err
+	})
+	s.invitation, p.unit = invitation.ID, p.enrolment.Unit
 	return err
 }
 

@@ -22,6 +22,7 @@ func steps() []step {
 		{play: (*night).helpByPhone, weight: 4},
 		{play: (*night).helpAfterLeavingGroup, weight: 1},
 		{play: (*night).helpAfterGroupEnded, weight: 1},
+		{play: (*night).helpAfterInvitationEnded},
 		{play: (*night).helpByPage},
 		{play: (*night).helpByPageOffline},
 		{play: (*night).helpByTelephone, weight: 2},

@@ -15,11 +15,9 @@ import (
 
 // connectClient puts a person at a console or a phone page, which the Go client plays.
 func (n *night) connectClient(p *person) error {
-	trust, err := p.place.site.Trust()
-	if err != nil {
+	if err := p.makeClient(); err != nil {
 		return err
 	}
-	p.client = sdk.New("https://"+p.place.node.HTTP, sdk.Options{TLS: trust, Dial: p.network.dial})
 	if err := n.insist(func() error { return n.logIn(p) }); err != nil || p.role == sleeper {
 		return err
 	}
@@ -42,12 +40,21 @@ func (n *night) connectClient(p *person) error {
 	return nil
 }
 
+func (p *person) makeClient() error {
+	trust, err := p.place.site.Trust()
+	p.client = sdk.New("https://"+p.place.node.HTTP, sdk.Options{TLS: trust, Dial: p.network.dial})
+	return err
+}
+
 // position is the desk that a new site has.
 func (s *place) position() fusion.Number { return fusion.NewNumber(s.number, 901) }
 
 func (n *night) logIn(p *person) error {
 	if p.role.hasConsole() {
 		return n.logInByPassword(p)
+	}
+	if p.role == guest {
+		return errorOf(p.client.LoginPhone(n.life, p.enrolment))
 	}
 	code, err := n.invite(p)
 	if err != nil {

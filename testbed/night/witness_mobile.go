@@ -41,13 +41,15 @@ func (n *night) startOperator() {
 // carry takes a text from a server, and returns the code of the answer.
 func (o *operator) carry(t outside.Text) string {
 	n := o.night
-	i := slices.IndexFunc(n.people, func(p *person) bool { return p.mobile == t.To })
-	if i < 0 || n.people[i].role == fisher || o.refuses.Load() > 0 {
+	entries := n.withMobile(t.To)
+	if len(entries) == 0 || entries[0].role == fisher || o.refuses.Load() > 0 {
 		return "refused"
 	}
-	p, arrives := n.people[i], n.people[i].role != farmer
+	p, arrives := entries[0], entries[0].role != farmer
 	if arrives {
-		n.witness(p.name, Received, tagsIn(t.Text)...)
+		for _, entry := range entries {
+			n.witness(entry.name, Received, tagsIn(t.Text)...)
+		}
 		o.mu.Lock()
 		o.inboxes[p] = append(o.inboxes[p], t.Text)
 		o.mu.Unlock()
@@ -102,7 +104,9 @@ func (o *operator) confirm(p *person) {
 	defer o.mu.Unlock()
 	absent := p.place.who(head).name
 	for _, text := range o.inboxes[p] {
-		o.night.notice(p.name, Confirmed, tagsIn(text)...)
+		for _, entry := range o.night.withMobile(p.mobile) {
+			o.night.notice(entry.name, Confirmed, tagsIn(text)...)
+		}
 		if p.role == deputy && strings.Contains(text, absent) {
 			o.night.notice(absent, StoodIn, tagsIn(text)...)
 		}
