@@ -144,6 +144,9 @@ func (s *Server) getNotice(r *http.Request, id fusion.ID) (any, error) {
 		if err == nil {
 			x.Foreign, err = v.ForeignMembers(x.Notice)
 		}
+		if err == nil {
+			x.Stalled, err = v.StalledSites(x.Notice, msOf(s.d.Now()))
+		}
 		if err == nil && s.answersAreDue(x.Notice) {
 			x.Unlisted, err = v.UnlistedSites(id)
 		}

@@ -64,7 +64,7 @@ func (s *Server) listNoticeGaps(r *http.Request) (any, error) {
 		ids, err := v.OpenNotices()
 		for i := 0; i < len(ids) && err == nil; i++ {
 			var x wire.NoticeGaps
-			if x, err = s.noticeGaps(v, ids[i], links); len(x.Silent)+len(x.Outlets) > 0 {
+			if x, err = s.noticeGaps(v, ids[i], links); len(x.Silent)+len(x.Stalled)+len(x.Outlets) > 0 {
 				list = append(list, x)
 			}
 		}
@@ -80,5 +80,6 @@ func (s *Server) noticeGaps(v *state.View, id fusion.ID, links []wire.SiteState)
 	outlets = slices.DeleteFunc(outlets, func(o state.NoticeOutlet) bool {
 		return o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
 	})
-	return wire.NoticeGaps{Notice: id, Silent: silent, Outlets: outlets}, cmp.Or(err1, err2, err3)
+	stalled, err4 := v.StalledSites(n, msOf(s.d.Now()))
+	return wire.NoticeGaps{Notice: id, Silent: silent, Stalled: stalled, Outlets: outlets}, cmp.Or(err1, err2, err3, err4)
 }

@@ -29,8 +29,8 @@ func noticeOperations() map[string]operation {
 			list{wire.NoticeInfo{}}, "open from to limit cursor"},
 		"GET /notices/{id}": {"A notice with its tallies by site, the sites that are silent, and how it " +
 			"left by outlets and announcements.", nil, wire.NoticeInfo{}, ""},
-		"GET /notice-gaps": {"The open notices that a site hasn't answered, or that an outlet or a " +
-			"group hasn't taken.", nil, list{wire.NoticeGaps{}}, ""},
+		"GET /notice-gaps": {"The open notices that a site hasn't answered or has stopped sending, or that an " +
+			"outlet or a group hasn't taken.", nil, list{wire.NoticeGaps{}}, ""},
 		"POST /notices/{id}/stop": {"Stop sending and calling for a notice at this site. Nobody is told; a warning " +
 			"is lifted by cancel.", nil, wire.NoticeInfo{}, ""},
 		"GET /notices/{id}/places": {"Coverage by the divisions of a level (township unless given), within a division.",

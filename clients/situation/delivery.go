@@ -48,7 +48,7 @@ func (g *gathering) warnings() error {
 		if err := cmp.Or(err, uncounted); err != nil {
 			return err
 		}
-		if missed := len(s.Unreached) + s.More; missed+tally.ToCall > 0 {
+		if missed := s.People.Unreachable + s.Sites.Unreachable; missed+tally.ToCall > 0 {
 			items = append(items, wire.SituationItem{ID: id.String(), What: n.Title, Exercise: n.Exercise, Since: n.At,
 				Count: missed, Names: namesOf(s.Unreached), ToCall: tally.ToCall, Overdue: tally.Overdue})
 		}

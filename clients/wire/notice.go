@@ -16,6 +16,8 @@ type NoticeInfo struct {
 	Silent  []SilentSite         `json:"silent,omitempty"` // Tally lacks their people
 	// Unlisted are sites that count unreached people, whose names are overdue. Lists leave it out.
 	Unlisted []state.SiteTally `json:"unlisted,omitempty"`
+	// Stalled are sites that have stopped sending. Their people count as unreachable. Lists leave it out.
+	Stalled []state.StalledSite `json:"stalled,omitempty"`
 	// Foreign are members at other sites of the groups that it names. It doesn't reach them. Lists leave it out.
 	Foreign []state.Unit `json:"foreign,omitempty"`
 }
@@ -32,6 +34,7 @@ type SilentSite struct {
 type NoticeGaps struct {
 	Notice  fusion.ID            `json:"notice"`
 	Silent  []SilentSite         `json:"silent,omitempty"`
+	Stalled []state.StalledSite  `json:"stalled,omitempty"`
 	Outlets []state.NoticeOutlet `json:"outlets,omitempty"` // those that have failed, or can't be reached
 }
 

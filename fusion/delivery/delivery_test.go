@@ -31,6 +31,7 @@ type site struct {
 	online  map[fusion.Number]bool
 	cutOff  map[fusion.Site]bool
 	queries int
+	rows    int // that scans have visited
 }
 
 func newSite(t *testing.T) *site {
@@ -50,7 +51,10 @@ func (s *site) Get(key []byte) ([]byte, error) {
 
 func (s *site) Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
 	s.queries++
-	return s.Memory.Scan(prefix, from, reverse, visit)
+	return s.Memory.Scan(prefix, from, reverse, func(key, value []byte) (bool, error) {
+		s.rows++
+		return visit(key, value)
+	})
 }
 
 func (s *site) nextID() (id fusion.ID) {

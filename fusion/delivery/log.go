@@ -69,6 +69,13 @@ func (r *Reader) missedBy(n state.Notice) (Summary, error) {
 	for _, s := range late {
 		l.noteSite(s.Site, unreachable(NotWarned))
 	}
+	if due {
+		unlisted, err := r.v.UnlistedSites(n.ID)
+		r.found(err)
+		for _, s := range unlisted {
+			l.noteUnwarnedAt(s.Site, s.Name, s.Listed-s.Delivered)
+		}
+	}
 	r.found(r.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 		if !x.Reached() && x.Confirmed.At == 0 && (due || x.Unreachable != "") {
 			l.noteUnwarned(x)

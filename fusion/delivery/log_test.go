@@ -14,17 +14,22 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-func TestTheDutyLogNamesASiteThatHasNotAnsweredAWarning(t *testing.T) {
-	s := newSite(t)
-	s.do(command.PeerSet, state.Peer{Site: 2, Name: "乙镇", Parent: 1, CA: []byte{1}, Key: make([]byte, ed25519.PublicKeySize)})
+func (s *site) warn() state.Notice {
 	w := warning.Warning{ID: warning.ID{Sender: "气象台", Identifier: "a", Sent: time.Unix(1_800_000_000, 0)},
 		Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
 		Parts: []warning.Part{{Hazard: "11B03", Colour: warning.Red, Texts: []warning.Text{{Headline: "暴雨红色预警"}}}}}
 	s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
 	n, err := state.NewView(s).Notice(state.NoticeID(w))
 	if err != nil {
-		t.Fatal(err)
+		s.t.Fatal(err)
 	}
+	return n
+}
+
+func TestTheDutyLogNamesASiteThatHasNotAnsweredAWarning(t *testing.T) {
+	s := newSite(t)
+	s.do(command.PeerSet, state.Peer{Site: 2, Name: "乙镇", Parent: 1, CA: []byte{1}, Key: make([]byte, ed25519.PublicKeySize)})
+	n := s.warn()
 	for _, c := range []struct {
 		after  state.Millis
 		cutOff bool

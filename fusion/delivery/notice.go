@@ -80,15 +80,18 @@ func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) 
 func (l *list) addWarning(n state.Notice) {
 	t, err := l.v.NoticeTally(n.ID)
 	l.found(err)
-	l.extra = Counts{Unreachable: t.Unreachable, Waiting: waitingIn(t),
+	l.extra = Counts{Unreachable: t.Unreachable, Waiting: t.Waiting(),
 		Sent: t.Sent - t.Delivered - t.Bounced, Delivered: t.Delivered - t.Confirmed, Confirmed: t.Confirmed}
+	stalled, err := l.v.StalledSites(n, l.live.Now)
+	l.found(err)
+	l.addStalled(stalled)
 	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
 		l.found(l.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 			if x.Unreachable != "" {
 				l.noteUnwarned(x)
 				l.unnamed--
 			}
-			return l.unnamed > 0
+			return l.unnamed > 0 && (l.Names == 0 || len(l.others) < l.Names)
 		}))
 	}
 	if n.Listed == 0 && n.Open() {
@@ -96,7 +99,6 @@ func (l *list) addWarning(n state.Notice) {
 	}
 	answered, err := l.v.NoticeSites(n.ID)
 	l.found(err)
-	l.noteStalled(n, answered)
 	for _, s := range n.Below {
 		if slices.ContainsFunc(answered, func(t state.SiteTally) bool { return t.Site == s }) {
 			l.noteSite(s, progress{state: Delivered})
@@ -106,14 +108,17 @@ func (l *list) addWarning(n state.Notice) {
 	}
 }
 
-// noteStalled names the sites below where people still wait for a warning. An older release never says why.
-func (l *list) noteStalled(n state.Notice, sites []state.SiteTally) {
+// addStalled counts the people at stalled sites as unreachable, and names those sites.
+func (l *list) addStalled(sites []state.StalledSite) {
 	for _, s := range sites {
-		if s.Site != l.self && waitingIn(s.Tally) > 0 && l.live.Now-n.At > receiptWithin {
-			l.noteSite(s.Site, unreachable(NotWarned))
-		}
+		people := min(s.People, l.extra.Waiting)
+		l.extra.Waiting -= people
+		l.extra.Unreachable += people
+		l.noteUnwarnedAt(s.Site, s.Name, s.People)
 	}
 }
 
-// waitingIn counts the people for whom nothing has left, and no obstacle is known.
-func waitingIn(t state.Tally) int { return t.Listed - t.Sent - t.Unreachable + t.Bounced }
+// noteUnwarnedAt names a site for those of its people whom a notice hasn't reached.
+func (l *list) noteUnwarnedAt(s fusion.Site, name string, people int) {
+	l.others = append(l.others, Unreached{Site: s, Name: name, Reason: NotWarned, Advice: CallSite, People: people})
+}

@@ -1,23 +1,20 @@
 package delivery
 
 import (
-	"maps"
+	"slices"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func TestASiteBelowWherePeopleStillWaitIsNamed(t *testing.T) {
-	sites := []state.SiteTally{
-		{Site: 1, Tally: state.Tally{Listed: 3}},
-		{Site: 2, Tally: state.Tally{Listed: 3, Sent: 1}},
-		{Site: 3, Tally: state.Tally{Listed: 3, Sent: 2, Unreachable: 1}},
-	}
-	for after, want := range map[state.Millis]map[fusion.Site]progress{40_000: {}, 50_000: {2: unreachable(NotWarned)}} {
-		l := (&Reader{self: 1, live: Live{Now: after}}).newList()
-		if l.noteStalled(state.Notice{}, sites); !maps.Equal(l.sites, want) {
-			t.Errorf("after %d ms: %v", after, l.sites)
-		}
+func TestPeopleAtAStalledSiteCountAsUnreachableAndTheSiteIsNamed(t *testing.T) {
+	l := (&Reader{self: 1}).newList()
+	l.extra = Counts{Unreachable: 3, Waiting: 4}
+	l.addStalled([]state.StalledSite{{Site: 2, Name: "古市镇", People: 3}})
+	s, err := l.summary(fusion.ID{}, false)
+	want := []Unreached{{Site: 2, Name: "古市镇", Reason: NotWarned, Advice: CallSite, People: 3}}
+	if s.People != (Counts{Unreachable: 6, Waiting: 1}) || s.Sites != (Counts{}) || !slices.Equal(s.Unreached, want) {
+		t.Errorf("%+v, %v", s, err)
 	}
 }

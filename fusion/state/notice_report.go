@@ -186,6 +186,7 @@ func (l *recipientList) takeTally(t SiteTally) error {
 	if old, _ := kv.Get[SiteTally](l.c, k); t.Version > old.Version {
 		l.c.Save(k, t)
 		l.retally(old.Tally, t.Tally)
+		l.noteMoved(old, t)
 		l.progress.Changes++
 	}
 	return checkLabel("site's name", t.Name)

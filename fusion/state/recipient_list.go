@@ -96,7 +96,7 @@ func (l *recipientList) put(old, r Recipient) {
 		l.own.Add(r.Tally(), 1)
 		l.retally(own, l.own.Tally)
 	} else {
-		l.retally(old.Tally().obstacles(), r.Tally().obstacles())
+		l.recountObstacles(r.Site, old.Tally().obstacles(), r.Tally().obstacles())
 	}
 	if old.Unit != 0 {
 		l.c.Delete(changeKey(id, old.Change))

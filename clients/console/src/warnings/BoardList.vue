@@ -44,7 +44,6 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
           <span class="good">{{ stamp(r.confirmed.at) }} {{ meansOf(r.confirmed) }}</span>
           <span>{{ r.confirmed.note }}</span>
           <span v-if="r.stand_in?.agreed">{{ $t('warnings.board.agreed', { names: r.stand_in.for }) }}</span>
-          <b v-if="lastCall(r)?.reason === 'no_speech'" class="warn">{{ $t('warnings.board.unspoken') }}</b>
         </p>
         <p v-else-if="r.covered && settled(r)" class="warn">{{ $t('warnings.board.covered', { name: record.nameOf(r.deputy) }) }}</p>
         <p v-else class="row state">
@@ -52,7 +51,7 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
           <b v-else-if="r.calling" class="good"><Icon name="phone" class="pulse" /> {{ $t('warnings.board.calling') }}</b>
           <template v-else>
             <DeliveryMark
-              v-if="!r.confirmed" :state="stateOf(r)" needs-confirmation
+              v-if="!r.confirmed" :state="stateOf(r, warnings.stalledOf(notice.id))" needs-confirmation
               :reason="r.unreachable ? word('unreached', r.unreachable) : r.read && $t('warnings.step.read')"
             />
             <span v-if="callsOf(r) > 0">{{ $t('warnings.board.called', { n: callsOf(r) }) }}</span>

@@ -4,14 +4,13 @@ import { tallyOf, type Unreached } from '../delivery/delivery'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useGateways } from '../gateways/store'
 import { useSession } from '../session/store'
-import { now } from '../ui/time'
 import { deliveryOf, stateOfOutlet, stateOfSite } from './delivery'
 import { useRecipients } from './paging'
 import { useReading } from './reading'
 import { keyOf, settled, type Filter } from './recipients'
 import { useWarnings } from './store'
 import type { Notice, NoticeInfo, Recipient } from './types'
-import { foreignMember, stalledSites, unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
+import { foreignMember, stalledSite, unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
 
 /** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
 const props = defineProps<{ notice: Notice }>()
@@ -39,13 +38,16 @@ const sites = computed(() => [
 ])
 const unreachedSites = computed(() => silent.value.filter((s) => s.reason).map(unreachedSite))
 const foreign = computed(() => (info.value?.foreign ?? []).map(foreignMember))
+const stalled = computed(() => info.value?.stalled ?? [])
 const everybody = computed(() => {
-  const listed = deliveryOf(tally.value)
+  const listed = deliveryOf(tally.value, stalled.value)
   return { ...listed, unreachable: (listed.unreachable ?? 0) + foreign.value.length }
 })
-const stalled = computed(() => (info.value ? stalledSites(info.value, session.site?.number, now.value) : []))
+const nameless = computed(() =>
+  (info.value?.unlisted ?? []).filter((u) => !stalled.value.some((s) => s.site === u.site)))
 const unreachedPeople = computed(() => [
-  ...foreign.value, ...(info.value?.unlisted ?? []).map(unlistedSite), ...stalled.value, ...people.value.map(unreachedPerson),
+  ...foreign.value, ...nameless.value.map(unlistedSite), ...stalled.value.map(stalledSite),
+  ...people.value.map(unreachedPerson),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 const unchecked = computed(() => [...new Set(gateways.list.filter((g) => g.fault === 'unchecked').map((g) => g.name))])

@@ -52,7 +52,8 @@ const typed = (e: Event) => (e.target as HTMLInputElement).value
           <td>{{ r.division && warnings.nameOf(r.division) }}</td>
           <td>
             <DeliveryMark
-              :state="stateOf(r)" :needs-confirmation="r.must_confirm" :reason="r.unreachable && word('unreached', r.unreachable)"
+              :state="stateOf(r, warnings.stalledOf(notice.id))" :needs-confirmation="r.must_confirm"
+              :reason="r.unreachable && word('unreached', r.unreachable)"
             />
           </td>
           <td v-for="s in steps" :key="s">

@@ -1,19 +1,21 @@
 import type { DeliveryState, Tally as Delivery } from '../delivery/delivery'
-import type { Attempt, Recipient, SilentSite, Tally } from './types'
+import type { Attempt, Recipient, SilentSite, StalledSite, Tally } from './types'
 
 // How far a notice got, in the states that all pages share.
 
-export function stateOf(r: Recipient): DeliveryState {
+export function stateOf(r: Recipient, stalled: StalledSite[] = []): DeliveryState {
   if (r.confirmed) return 'confirmed'
   if (r.delivered) return 'delivered'
   if (r.unreachable) return 'unreachable'
-  return r.sent ? 'sent' : 'waiting'
+  if (r.sent) return 'sent'
+  return stalled.some((s) => s.site === r.site) ? 'unreachable' : 'waiting'
 }
 
 /** Counts each person once. A site's tally may arrive before its people do, so no count exceeds what is left. */
-export function deliveryOf(t: Tally): Delivery {
+export function deliveryOf(t: Tally, stalled: StalledSite[] = []): Delivery {
   const bounced = Math.min(t.bounced ?? 0, t.sent - t.delivered)
-  const unsent = Math.min((t.unreachable ?? 0) - (t.bounced ?? 0), t.listed - t.sent)
+  const stuck = stalled.reduce((n, s) => n + s.people, 0)
+  const unsent = Math.min((t.unreachable ?? 0) - (t.bounced ?? 0) + stuck, t.listed - t.sent)
   return {
     confirmed: t.confirmed, delivered: t.delivered - t.confirmed, unreachable: bounced + unsent,
     sent: t.sent - t.delivered - bounced, waiting: t.listed - t.sent - unsent,

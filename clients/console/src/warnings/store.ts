@@ -53,10 +53,11 @@ export const useWarnings = defineStore('warnings', () => {
   const gaps = useGaps(() => open.value.length > 0)
   const foreign = useForeign(() => open.value)
   const silentOf = (id: ID) => gaps.value.get(id)?.silent?.filter((s) => s.reason) ?? []
+  const stalledOf = (id: ID) => gaps.value.get(id)?.stalled ?? []
   /** Counts the people, sites and outlets that an open notice doesn't reach. An expiry is worth no telephone call. */
   function unreachedOf({ id, kind, cause }: Notice): number {
     if (cause || kind === 'expiry') return 0
-    const people = (deliveryOf(tallyOf(id)).unreachable ?? 0) + (foreign.get(id) ?? 0)
+    const people = (deliveryOf(tallyOf(id), stalledOf(id)).unreachable ?? 0) + (foreign.get(id) ?? 0)
     return people + silentOf(id).length + (gaps.value.get(id)?.outlets?.length ?? 0)
   }
   const unreachedIn = (lists: boolean) => computed(() =>
@@ -133,5 +134,6 @@ export const useWarnings = defineStore('warnings', () => {
   return {
     reads, writes, notices, loads, loaded, failed, older, chosen, form, open, ended, inForce, toCall, overdue, divisions, own,
     unreached, unreachedByLists, unreachedOf, silentOf, tallyOf, take, follow, readOlder, show, readPlaces, nameOf,
+    stalledOf,
   }
 })

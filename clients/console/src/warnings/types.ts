@@ -38,13 +38,15 @@ export interface Notice {
   by: string; at: number; source?: string; above?: number[]; below?: number[]; watched?: number; replaces?: ID[]; replaced_by?: ID; orphan?: boolean
   rules?: Rule[]; listed?: number; elsewhere?: boolean; ended?: number; cause?: string
 }
-/** A site that hasn't said that it has a notice. It has no reason while the notice was only just sent. */
 export interface SiteTally extends Tally { site: number; name: string; came: number }
+/** A site that hasn't said that it has a notice. It has no reason while the notice was only just sent. */
 export interface SilentSite { site: number; name: string; reason?: string }
-export interface Gaps { notice: ID; silent?: SilentSite[]; outlets?: Attempt[] }
+/** A site below that has stopped sending. The tally has its people as waiting. */
+export interface StalledSite { site: number; name: string; people: number }
+export interface Gaps { notice: ID; silent?: SilentSite[]; stalled?: StalledSite[]; outlets?: Attempt[] }
 export interface NoticeInfo extends Notice {
   tally: Tally; sites?: SiteTally[]; outlets?: Attempt[]; silent?: SilentSite[]; unlisted?: SiteTally[]
-  foreign?: { number: number; name: string }[]
+  stalled?: StalledSite[]; foreign?: { number: number; name: string }[]
 }
 export interface Progress { notice: ID; tally: Tally; recipients?: Recipient[] }
 

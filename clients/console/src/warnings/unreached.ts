@@ -3,9 +3,8 @@ import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
-import { deliveryOf } from './delivery'
 import { keyOf } from './recipients'
-import type { Attempt, NoticeInfo, Recipient, SilentSite, SiteTally } from './types'
+import type { Attempt, Recipient, SilentSite, SiteTally, StalledSite } from './types'
 import { failureOf, meansOf, word } from './words'
 
 // The reason and the advice for each person, site and outlet that a notice doesn't reach.
@@ -35,15 +34,10 @@ export const unlistedSite = (s: SiteTally): Unreached => ({
   advice: t('warnings.advice.unlisted'),
 })
 
-const STALLED_MS = 60e3
-
-/** The sites below where people still wait a minute after the notice. An older release never says why. */
-export function stalledSites({ at, sites = [], unlisted = [] }: NoticeInfo, here: number | undefined, now: number): Unreached[] {
-  const waiting = (s: SiteTally) => deliveryOf(s).waiting ?? 0
-  return sites
-    .filter((s) => now - at > STALLED_MS && s.site !== here && waiting(s) > 0 && !unlisted.some((u) => u.site === s.site))
-    .map((s) => ({ ...unlistedSite(s), reason: t('warnings.stalled', { n: waiting(s) }) }))
-}
+export const stalledSite = (s: StalledSite): Unreached => ({
+  key: `site-${s.site}`, name: s.name || String(s.site), reason: t('warnings.stalled', { n: s.people }),
+  advice: t('warnings.advice.unlisted'),
+})
 
 export const unreachedOutlet = (o: Attempt): Unreached => ({
   key: `${o.means}-${o.via}`, name: meansOf(o), reason: failureOf(o), advice: word('advice', o.means),

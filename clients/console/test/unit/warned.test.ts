@@ -3,10 +3,11 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { blank } from '../../src/warnings/form'
+import NoticeDelivery from '../../src/warnings/NoticeDelivery.vue'
 import OwnWarning from '../../src/warnings/OwnWarning.vue'
+import PeopleTab from '../../src/warnings/PeopleTab.vue'
 import { useWarnings } from '../../src/warnings/store'
 import type { Draft, NoticeInfo } from '../../src/warnings/types'
-import { stalledSites } from '../../src/warnings/unreached'
 import WarningForm from '../../src/warnings/WarningForm.vue'
 import { question } from '../../src/ui/ask'
 import type { Event, Me } from '../../src/wire/types'
@@ -70,9 +71,25 @@ it('issues only what was counted, and under the same ID after a lost answer', as
   expect([warnings.form, warnings.chosen]).toEqual([undefined, 'new'])
 })
 
-it('names a site below where people still wait after a minute', () => {
-  const site = (n: number, sent: number) => ({ site: n, name: `站${n}`, listed: 3, sent, delivered: 1, confirmed: 0 })
-  const notice = { at: 0, sites: [site(1, 1), site(2, 1), site(3, 3)] } as NoticeInfo
-  expect(stalledSites(notice, 1, 50e3)).toEqual([])
-  expect(stalledSites(notice, 1, 70e3).map((s) => `${s.name} ${s.reason}`)).toEqual(['站2 2 人至今没有发出'])
+it('counts the people of a stalled site as unreachable in the chips, the list and the badge', async () => {
+  const stalled = [{ site: 2, name: '古市镇', people: 3 }]
+  const tally = { listed: 10, sent: 4, delivered: 4, confirmed: 2, unreachable: 3, to_call: 0 }
+  const notice = { id: 'n', kind: 'alert', colour: 'red', at: 1, listed: 1, tally, stalled } as NoticeInfo
+  const waiting = { site: 2, unit: 20100, name: '值班员' }
+  vi.stubGlobal('fetch', (url: string) => {
+    const people = url.includes('unreachable') ? [] : [waiting]
+    const items = url.includes('/notice-gaps') ? [{ notice: 'n', stalled }] : people
+    const answer = url.endsWith('/notices/n') ? notice : { items }
+    return Promise.resolve({ ok: true, text: () => Promise.resolve(JSON.stringify(answer)) })
+  })
+  useWarnings().take(notice)
+  hide = show(NoticeDelivery, { notice })
+  await pass(1000)
+  expect(at('delivery-people').textContent).toMatch(/古市镇.*3 人至今没有发出.*无法送达\s*6/s)
+  expect(at('delivery-people').textContent).not.toContain('待发送')
+  expect(useWarnings().unreached).toBe(6)
+  hide()
+  hide = show(PeopleTab, { notice, modelValue: { state: '' } })
+  await pass(1000)
+  expect(at('person-20100').textContent).toContain('无法送达')
 })

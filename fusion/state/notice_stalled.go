@@ -1,0 +1,79 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+)
+
+const (
+	// stalledAfter is how long people at a site below may wait while nothing leaves there.
+	stalledAfter = Millis(45_000)
+	// shortList is the longest list that needs no queue, so its time runs from the notice on.
+	shortList = 20
+)
+
+// StalledSite is a site below that has a notice, and has stopped sending it without saying why.
+type StalledSite struct {
+	Site   fusion.Site `json:"site"`
+	Name   string      `json:"name"`
+	People int         `json:"people"` // nothing has left for them; a Tally has them as waiting
+}
+
+// siteProgress is what the tally of a site below doesn't tell.
+type siteProgress struct {
+	Moved     Millis `cbor:"1,keyasint,omitempty"` // by our clock, when it last listed or sent more
+	Obstacles Tally  `cbor:"2,keyasint"`           // of the recipients that it has sent us
+}
+
+func siteProgressKey(id fusion.ID, s fusion.Site) kv.Key { return listKey(id, "b").Site(s) }
+
+// Waiting counts the people for whom nothing has left, and no obstacle is known.
+func (t Tally) Waiting() int { return t.Listed - t.Sent - t.Unreachable + t.Bounced }
+
+// StalledSites lists the sites below whose waiting people count as unreachable. An older release names no obstacles.
+func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
+	return kv.Ask(v.r, func(r kv.Source) (stalled []StalledSite) {
+		self, _ := kv.Get[Site](r, tSite.Key())
+		for _, s := range kv.List[SiteTally](r, listKey(n.ID, "s")) {
+			if s.Site == self.Number || s.Sent == s.Listed {
+				continue
+			}
+			p, _ := kv.Get[siteProgress](r, siteProgressKey(n.ID, s.Site))
+			s.Add(p.Obstacles, 1)
+			since := n.At
+			if s.Listed > shortList {
+				since = max(since, p.Moved)
+			}
+			if s.Waiting() > 0 && now-since > stalledAfter {
+				stalled = append(stalled, StalledSite{Site: s.Site, Name: s.Name, People: s.Waiting()})
+			}
+		}
+		return stalled
+	})
+}
+
+// noteMoved notes the time if a site's new tally has listed or sent more.
+func (l *recipientList) noteMoved(old, t SiteTally) {
+	if l.c.knowsObstacles() && (t.Listed > old.Listed || t.Sent > old.Sent) {
+		l.changeSite(t.Site, func(p *siteProgress) { p.Moved = l.c.at() })
+	}
+}
+
+// recountObstacles counts the obstacles of a recipient of a site below, in the total and for that site.
+func (l *recipientList) recountObstacles(s fusion.Site, old, now Tally) {
+	if old == now {
+		return
+	}
+	l.retally(old, now)
+	l.changeSite(s, func(p *siteProgress) {
+		p.Obstacles.Add(old, -1)
+		p.Obstacles.Add(now, 1)
+	})
+}
+
+func (l *recipientList) changeSite(s fusion.Site, change func(*siteProgress)) {
+	k := siteProgressKey(l.notice.ID, s)
+	p, _ := kv.Get[siteProgress](l.c, k)
+	change(&p)
+	l.c.Save(k, p)
+}
