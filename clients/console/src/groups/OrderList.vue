@@ -2,7 +2,6 @@
 import { computed, onMounted } from 'vue'
 import { useI18n } from 'vue-i18n'
 import CallButton from '../people/CallButton.vue'
-import { meantOf } from '../delivery/delivery'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { useDeliveries } from '../delivery/store'
 import { reachWords } from '../delivery/summary'
@@ -18,7 +17,7 @@ import type { RollCall, RollEntry } from '../wire/types'
 import { absence } from './absence'
 import OrderEntries from './OrderEntries.vue'
 import FileButton from '../duty/FileButton.vue'
-import { confirmed, groupsOf, late, missing, reached } from './orders'
+import { confirmed, groupsOf, late, missing, reached, totalsOf } from './orders'
 import RealMark from '../plans/RealMark.vue'
 
 /** The server's limit for such a list. */
@@ -37,6 +36,7 @@ const sought = computed(() => missing(props.order))
 const safe = computed(() => confirmed(props.order))
 /** The list has only the people who are known here, so it alone doesn't tell that everybody has confirmed. */
 const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
+const totals = computed(() => totalsOf(props.order, deliveries.summaries.get(props.order.id)?.people))
 const overdue = computed(() => late(props.order))
 const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const nameOf = (e: RollEntry) => nameWithSite(e.unit, e.name)
@@ -44,7 +44,7 @@ const spoken = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/r
 /** Ends the order for everybody. Nobody is searched for any more. */
 async function end() {
   const summary = deliveries.summaries.get(props.order.id)
-  const n = Math.max(sought.value.length, summary ? meantOf(summary.people) - (summary.people.confirmed ?? 0) : 0)
+  const n = totals.value.open
   const settled = summary?.sites.unreachable ? reachWords.value.endOrder(summary.sites.unreachable) : t('order.end_all')
   const question = n ? t('order.end_sure', { n }) : settled
   const preface = props.order.site ? reachWords.value.order.endOwnList : ''
@@ -72,8 +72,8 @@ async function end() {
       :class="sought.length ? (overdue ? 'bad' : 'warn') : 'good'" data-testid="order-sum"
     >
       {{ sought.length
-        ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: sought.length, all: order.called.length })
-        : $t('order.all', { all: order.called.length }) }}
+        ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: totals.open, all: totals.all })
+        : $t('order.all', { all: totals.all }) }}
     </b>
     <ul v-if="sought.length" :class="{ rows: overdue }">
       <li v-for="e in sought" :key="`${e.unit}${e.net}${e.name}`" :class="overdue ? 'row' : 'chip warn'" data-testid="order-missing">
@@ -86,9 +86,12 @@ async function end() {
         </template>
       </li>
     </ul>
-    <details v-if="safe.length">
-      <summary class="good">{{ $t('order.confirmed', { n: safe.length }) }}</summary>
+    <details v-if="safe.length || totals.confirmed > 0" data-testid="order-confirmed">
+      <summary class="good">{{ $t('order.confirmed', { n: Math.max(safe.length, totals.confirmed) }) }}</summary>
       <OrderEntries :order="{ ...order, called: safe }" />
+      <small v-if="totals.confirmed > safe.length" class="dim">
+        {{ reachWords.order.beyondList(totals.confirmed - safe.length) }}
+      </small>
     </details>
   </article>
 </template>

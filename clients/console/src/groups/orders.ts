@@ -1,3 +1,4 @@
+import { meantOf, type Tally } from '../delivery/delivery'
 import type { Num, Patch, RollCall, RollEntry } from '../wire/types'
 
 /** After this time an unconfirmed order is history: the person has left or was reached another way. */
@@ -11,6 +12,12 @@ export const openOrders = (all: Iterable<RollCall>): RollCall[] => [...all].filt
 export const missing = (r: RollCall): RollEntry[] =>
   r.called.filter((e) => e.state !== 'answered').sort((a, b) => Number(a.absent ?? false) - Number(b.absent ?? false))
 export const confirmed = (r: RollCall): RollEntry[] => r.called.filter((e) => e.state === 'answered').sort((a, b) => (a.at ?? 0) - (b.at ?? 0))
+/** An order's totals. The server's count of people also has those who aren't on the list, such as late joiners. */
+export function totalsOf(r: RollCall, people?: Tally): { all: number; confirmed: number; open: number } {
+  const all = people ? meantOf(people) : r.called.length
+  const open = Math.max(missing(r).length, people ? all - (people.confirmed ?? 0) : 0)
+  return { all, confirmed: all - open, open }
+}
 /** Whether somebody hasn't confirmed in time. */
 export const late = (r: RollCall): boolean => r.called.some((e) => e.state === 'silent')
 /** The number of people to search for, over all orders. */

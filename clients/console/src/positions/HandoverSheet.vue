@@ -6,7 +6,8 @@ import { useAlerts } from '../alerts/store'
 import { isMissedAt } from '../calls/direction'
 import { useCalls } from '../calls/store'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
-import { missing, openOrders } from '../groups/orders'
+import { useDeliveries } from '../delivery/store'
+import { missing, openOrders, totalsOf } from '../groups/orders'
 import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { useSession } from '../session/store'
@@ -47,7 +48,8 @@ const missed = computed(() => [...record.calls.values()].filter((c) => isMissedA
 const unconfirmed = (m: Message) => t('duty.unconfirmed', { n: notSigned(m).length, names: notSigned(m).map(record.nameOf).join('、') })
 function confirmations(r: RollCall): string {
   const some = missing(r)
-  if (!some.length) return t('order.confirmed', { n: r.called.length }) // other sites may still lack it
+  const { confirmed } = totalsOf(r, useDeliveries().summaries.get(r.id)?.people)
+  if (!some.length) return t('order.confirmed', { n: confirmed }) // other sites may still lack it
   return t('log.unconfirmed', { n: some.length, names: some.map((e) => nameWithSite(e.unit, e.name)).join('、') })
 }
 // Messages to be signed for may be older than those loaded.

@@ -1,6 +1,8 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { describe, expect, it, vi } from 'vitest'
-import { nextTick } from 'vue'
+import { nextTick, reactive } from 'vue'
+import { useDeliveries } from '../../src/delivery/store'
+import type { Summary } from '../../src/delivery/summary'
 import OrderEntries from '../../src/groups/OrderEntries.vue'
 import OrderHistory from '../../src/groups/OrderHistory.vue'
 import OrderList from '../../src/groups/OrderList.vue'
@@ -38,6 +40,22 @@ describe('orders to evacuate', () => {
     await vi.waitFor(() => expect(asked).toEqual(['/api/v1/roll-calls/a/stop']))
     hide()
     vi.unstubAllGlobals()
+  })
+  it('has one total after somebody has joined the group and signed', async () => {
+    setActivePinia(createPinia())
+    const count = (people: Summary['people'], done: boolean) =>
+      useDeliveries().summaries.set('a', { id: 'a', state: 'sent', done, people, sites: {}, unreached: [] })
+    const called = reactive<RollEntry[]>([{ unit: 1, state: 'answered' }, { unit: 2, state: 'waiting' }])
+    count({ sent: 1, confirmed: 2 }, false)
+    const hide = show(OrderList, { order: order('a', 1, called) })
+    expect(at('order-sum').textContent).toContain('3 人中 1 人待确认')
+    called[1].state = 'answered'
+    count({ confirmed: 3 }, true)
+    await nextTick()
+    expect(at('reach').textContent).toContain('共 3')
+    expect(at('order-sum').textContent).toContain('全部 3 人已确认')
+    expect(at('order-confirmed').textContent).toMatch(/已确认 3 人.*其中 1 人不在下令时的名单上/s)
+    hide()
   })
   it("doesn't call another site's member offline", () => {
     setActivePinia(createPinia())
