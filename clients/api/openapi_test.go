@@ -162,6 +162,7 @@ func operations() map[string]operation {
 		"GET /audit":                        {"The audit chain from an entry on; without from: its end. With who, since, until or kind, or newest=true, a search, the newest first: who is a part of a user's log-in or name, kind a list of actions or their first words. While next is given there may be more, also after a page that isn't full.", nil, list{state.Audit{}}, "from limit cursor newest who since until kind"},
 		"GET /status":                       {"What the node is doing.", nil, wire.Status{}, ""},
 		"GET /sites":                        {"How it stands with other sites, as all nodes of this one know it.", nil, list{wire.SiteState{}}, ""},
+		"GET /sites/{site}/name":            {"The name of another site. Every user may ask.", nil, wire.SiteName{}, ""},
 		"POST /sites/{site}/lost":           {"Hold a site for lost (失联): nobody there answers by any means that is at hand. It ends by itself when the site is heard again.", wire.LostRequest{}, nil, ""},
 		"DELETE /sites/{site}/lost":         {"Take it back.", nil, nil, ""},
 		"GET /layers":                       {"Drawings that lie under the positions; their content is a file.", nil, list{state.Layer{}}, ""},

@@ -40,6 +40,18 @@ func pathSite(r *http.Request) (fusion.Site, error) {
 	return fusion.Site(site), nil
 }
 
+// siteName needs no right: everybody must be able to tell another site's people from ours.
+func (s *Server) siteName(r *http.Request) (any, error) {
+	site, err := pathSite(r)
+	if err != nil {
+		return nil, err
+	}
+	return view(s, func(v *state.View) (wire.SiteName, error) {
+		name, err := v.SiteName(site)
+		return wire.SiteName{Site: site, Name: name}, err
+	})
+}
+
 // loseSite notes a person's report that nobody at a site answers by any means (失联). It refuses that for a
 // site that we can reach.
 func (s *Server) loseSite(r *http.Request) (any, error) {

@@ -112,6 +112,7 @@ func (s *Server) betweenSites() []route {
 		{method: "GET", path: v1 + "/fixes", guard: settled, serve: answer(s.listFixes)},
 		{method: "GET", path: v1 + "/messages/{id}/carriage", guard: settled, serve: withID(s.listCarriage)},
 		{method: "GET", path: v1 + "/sites", guard: settled, right: identity.SeeStatus, serve: answer(s.listSites)},
+		{method: "GET", path: v1 + "/sites/{site}/name", guard: settled, serve: answer(s.siteName)},
 		{method: "POST", path: v1 + "/sites/{site}/lost", guard: settled, right: identity.TalkAnywhere, limit: 64 << 10, serve: answer(s.loseSite)},
 		{method: "DELETE", path: v1 + "/sites/{site}/lost", guard: settled, right: identity.TalkAnywhere, serve: answer(s.findSite)},
 	}

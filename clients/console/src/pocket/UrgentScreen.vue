@@ -18,7 +18,7 @@ const asked = useAsked()
 const feed = useFeed()
 const place = usePlace()
 const u = computed(() => asked.list[0])
-const text = computed(() => (u.value.kind === 'alert' ? words.value.urgent.alarm(feed.nameOf(u.value.from)) : u.value.text))
+const text = computed(() => (u.value.kind === 'alert' ? words.value.urgent.alarm(feed.senderOf(u.value.from)) : u.value.text))
 const where = computed(() => {
   const at = u.value.place
   if (!at) return u.value.kind === 'alert' ? words.value.urgent.no_place : ''
@@ -53,7 +53,10 @@ watch(() => asked.list[0]?.id, (id, _, stopped) => {
       <p class="text">{{ text }}</p>
       <p v-if="u.kind === 'alert' && u.text">{{ u.text }}</p>
       <p v-if="where">{{ where }}</p>
-      <p>{{ words.urgent.by(u.from ? feed.nameOf(u.from) : u.by, clock(u.at).slice(0, 5)) }} · {{ words.urgent.to(u.groups.map(feed.nameOf).join('、')) }}</p>
+      <p>
+        {{ words.urgent.by(u.from ? feed.senderOf(u.from) : u.by, clock(u.at).slice(0, 5)) }} ·
+        {{ words.urgent.to(u.groups.map(feed.nameOf).join('、')) }}
+      </p>
       <p v-if="away" data-testid="missing">{{ words.urgent.who }}{{ away }}</p>
     </div>
     <button class="confirm" data-testid="confirm" @click="asked.confirm(u)">{{ button }}</button>

@@ -58,8 +58,9 @@ function speak(e: PointerEvent) {
     <div class="thread" data-testid="thread">
       <p v-if="!messages.length && !waiting.length" class="dim centre">{{ words.write.nothing }}</p>
       <article v-for="m in messages" :key="m.id" :class="{ mine: m.from === account.unit, flash: m.precedence !== 'routine' }" :data-testid="`message-${m.id}`">
-        <small>{{ m.from === account.unit ? words.write.me : feed.nameOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ elsewhere(m) }}</small>
+        <small>{{ m.from === account.unit ? words.write.me : feed.senderOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ elsewhere(m) }}</small>
         <p><b v-if="m.exercise" class="drill">{{ words.urgent.drill }}</b>{{ m.text }}</p>
+        <p v-if="feed.exerciseOver(m)" class="dim" data-testid="exercise-over">{{ words.urgent.exercise_over }}</p>
         <FileLink v-for="a in m.attachments ?? []" :key="a.hash" :file="a" />
         <p v-if="m.passed_on && m.from === account.unit" class="warn" data-testid="passed-on">{{ words.write.passed_on }}</p>
         <SentMarks v-if="m.from === account.unit" :summary="sent.get(m.id)" />

@@ -26,7 +26,7 @@ export const useAsked = defineStore('asked', () => {
   const minute = computed(() => Math.floor(now.value / 60e3) * 60e3)
   const open = computed(() => urgent({
     orders: feed.orders.values(), alerts: feed.alerts.values(), messages: feed.messages.values(), receipts: feed.receipts, done, since: feed.since,
-    notices: feed.notices.values(),
+    notices: feed.notices.values(), exerciseOver: feed.exerciseOver,
   }, account.unit, minute.value))
 
   const [floor, radio] = [useFloor(), useRadio()]

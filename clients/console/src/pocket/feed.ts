@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { computed, ref, shallowReactive } from 'vue'
+import { computed, ref, shallowReactive, watchEffect } from 'vue'
 import { STANDS_MS } from '../groups/orders'
 import { Resume } from '../record/resume'
 import { useLink } from '../session/link'
@@ -8,7 +8,9 @@ import type { OwnNotice } from '../warnings/types'
 import { WireError, all, get, query } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type { Alert, Burst, Conference, Event, Fix, Group, ID, List, Message, Num, Receipt, RollCall, Unit } from '../wire/types'
+import { otherSite } from './origin'
 import { note } from './outbox/shelf'
+import { words } from './words'
 
 /** What a phone keeps of each kind, the newest. */
 const KEEP = { message: 200, burst: 100, roll_call: 50, alert: 50 }
@@ -16,7 +18,10 @@ const FIRST = 60
 const SAVE_MS = 3000
 const LOAD_AGAIN_MS = 10000
 const NOTE = 'feed'
-interface Saved { user: string; seq: number; incarnation: number; tables: Record<string, [string | number, unknown][]>; heard: ID[]; since: number }
+interface Saved {
+  user: string; seq: number; incarnation: number; tables: Record<string, [string | number, unknown][]>; heard: ID[]
+  since: number; exercise?: string; ended?: number
+}
 
 /**
  * What a phone needs of the site's record. It is kept on the phone: the page shows it without a link, and asks
@@ -42,10 +47,13 @@ export const useFeed = defineStore('feed', () => {
   const loaded = ref(false)
   /** The exercise that goes on at the site. */
   const exercise = ref('')
+  /** When the site's last exercise ended. The next one may have the same name. */
+  const ended = ref(0)
+  const siteNames = shallowReactive(new Map<number, string>())
   const resume = new Resume()
   const tables = {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
-    own_notice: notices,
+    own_notice: notices, site_name: siteNames,
   } as Record<string, Map<string | number, unknown>>
   const numbered = ['group', 'unit', 'fix']
   const watchers: ((ev: Event) => void)[] = []
@@ -53,8 +61,18 @@ export const useFeed = defineStore('feed', () => {
   let user = ''
   let unit = 0
 
+  function takeSite(site: unknown, at: number): void {
+    const name = (site as { exercise?: string } | undefined)?.exercise ?? ''
+    if (exercise.value && !name) ended.value = Math.max(ended.value, at)
+    exercise.value = name
+    saveSoon()
+  }
+  /** Whether a thing belongs to an exercise of this site that has ended. The end of another site's isn't known. */
+  const exerciseOver = (x: { exercise?: string; at: number; from?: Num }): boolean =>
+    !!x.exercise && !otherSite(x.from ?? 0, unit) && (x.exercise !== exercise.value || x.at < ended.value)
+
   function apply(ev: Event): void {
-    if (ev.type === 'site') exercise.value = (ev.data as { exercise?: string }).exercise ?? ''
+    if (ev.type === 'site') takeSite(ev.data, ev.at)
     const table = tables[ev.type]
     if (ev.type === 'report' || ev.type === 'member') for (const w of watchers) w(ev) // these aren't kept here
     if (!table) return
@@ -129,7 +147,8 @@ export const useFeed = defineStore('feed', () => {
 
   link.on('welcome', (m) => {
     since.value ||= Number(m.time ?? Date.now())
-    exercise.value = (m.site as { exercise?: string } | undefined)?.exercise ?? ''
+    takeSite(m.site, Number(m.time ?? 0))
+    sitesAsked.clear()
     void loadNotices()
     if (loaded.value) return
     resume.begin(Number(m.seq ?? 0))
@@ -161,6 +180,7 @@ export const useFeed = defineStore('feed', () => {
     for (const [kind, most] of Object.entries(KEEP)) trim(tables[kind], most)
     const kept: Saved = {
       user, seq: resume.seq, incarnation: nodes.incarnation, since: since.value, heard: [...heard].slice(-300),
+      exercise: exercise.value, ended: ended.value,
       tables: Object.fromEntries(Object.entries(tables).map(([kind, t]) => [kind, [...t]])),
     }
     await note.write(NOTE, kept)
@@ -175,6 +195,7 @@ export const useFeed = defineStore('feed', () => {
     for (const [kind, rows] of Object.entries(kept.tables)) for (const [k, v] of rows) tables[kind]?.set(k, v)
     for (const id of kept.heard) heard.add(id)
     since.value = kept.since
+    if (!link.up) [exercise.value, ended.value] = [kept.exercise ?? '', kept.ended ?? 0]
     nodes.incarnation ||= kept.incarnation
     resume.begin(kept.seq)
     resume.ready()
@@ -194,9 +215,27 @@ export const useFeed = defineStore('feed', () => {
   const list = computed(() => [...groups.values()].filter((g) => !halls.value.has(g.number)).sort((a, b) => a.number - b.number))
   const nameOf = (n: Num | undefined): string => (n ? groups.get(n)?.name ?? units.get(n)?.name ?? String(n) : '')
 
+  const sitesAsked = shallowReactive(new Set<number>())
+  async function loadSiteName(site: number): Promise<void> {
+    sitesAsked.add(site)
+    const answer = await get<{ name: string }>(`/sites/${site}/name`).catch(() => undefined) // the next link asks again
+    if (answer?.name && user) { siteNames.set(site, answer.name); saveSoon() }
+  }
+  watchEffect(() => {
+    for (const from of [...[...alerts.values()].map((a) => a.unit), ...[...messages.values()].map((m) => m.from)]) {
+      const site = otherSite(from, unit)
+      if (site && unit && !siteNames.has(site) && !sitesAsked.has(site)) void loadSiteName(site)
+    }
+  })
+  /** A sender's name, with their site unless it is ours. Every site has a 值班员. */
+  function senderOf(from: Num | undefined): string {
+    const site = otherSite(from ?? 0, unit)
+    return site ? `${siteNames.get(site) ?? words.value.urgent.other_site} ${nameOf(from)}` : nameOf(from)
+  }
+
   return {
     groups, units, fixes, messages, alerts, orders, notices, bursts, receipts, heard, since, loaded, exercise, list,
-    watch, open, save, after, hear, nameOf, wipe, loadGroups, loadSaid,
+    watch, open, save, after, hear, nameOf, senderOf, exerciseOver, wipe, loadGroups, loadSaid,
   }
 })
 

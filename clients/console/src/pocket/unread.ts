@@ -17,8 +17,8 @@ export const useUnread = defineStore('unread', () => {
       || m.to.some((n) => n === account.unit || radio.scanned.includes(n)))
     .sort((a, b) => a.hlc - b.hlc || a.seq - b.seq)
     .slice(-SHOWN))
-  const list = computed(() => messages.value.filter((m) => m.from !== account.unit && m.at > feed.since && !fillsScreen(m) && !feed.heard.has(m.id)
-    && !['read', 'signed'].includes(feed.receipts.get(m.id)?.state ?? '')))
+  const list = computed(() => messages.value.filter((m) => m.from !== account.unit && m.at > feed.since && !feed.heard.has(m.id)
+    && (!fillsScreen(m) || feed.exerciseOver(m)) && !['read', 'signed'].includes(feed.receipts.get(m.id)?.state ?? '')))
   watch(() => list.value.length, (now, before) => {
     if (now <= before) return
     useVoice().tones.sound('message')

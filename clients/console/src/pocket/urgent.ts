@@ -16,6 +16,8 @@ interface Known {
   done: ReadonlySet<ID>
   /** When the phone was enrolled. */
   since: number
+  /** Whether a thing's exercise has ended, so that nobody waits for a confirmation. */
+  exerciseOver?: (x: { exercise?: string; at: number; from?: Num }) => boolean
 }
 const flash = ['flash-override', 'flash']
 /** Whether a message has to be confirmed, and not only read. */
@@ -27,7 +29,8 @@ const ranks = { order: 0, alert: 1, notice: 2, message: 3 }
 const rank = (u: Urgent): number => ranks[u.kind] + (u.notice && lifts(u.notice) || u.drill && u.kind !== 'alert' ? ranks.message + 1 : 0)
 
 /** What this unit has still to confirm: orders, alerts, warnings and messages. Warnings go by urgency, the rest by time. */
-export function urgent({ orders, alerts, messages, receipts, notices = [], done, since }: Known, unit: Num, now: number): Urgent[] {
+export function urgent(known: Known, unit: Num, now: number): Urgent[] {
+  const { orders, alerts, messages, receipts, notices = [], done, since, exerciseOver } = known
   const fresh = (at: number) => at > now - STANDS_MS
   const signed = (id: ID | undefined) => !!id && receipts.get(id)?.state === 'signed'
   const out: Urgent[] = []
@@ -37,6 +40,8 @@ export function urgent({ orders, alerts, messages, receipts, notices = [], done,
     if (o.message) ordered.add(o.message)
     const mine = entryOf(o, unit)
     if (!mine || mine.state === 'answered' || signed(o.message) || !fresh(o.start)) continue
+    // Another site's exercise ends its orders here too.
+    if (o.site ? o.exercise && o.end : exerciseOver?.({ exercise: o.exercise, at: o.start })) continue
     out.push({
       id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.groups ?? [o.group],
       message: o.message, drill: !!o.exercise,
@@ -50,7 +55,7 @@ export function urgent({ orders, alerts, messages, receipts, notices = [], done,
     })
   }
   for (const m of messages) {
-    if (ordered.has(m.id) || m.from === unit || m.expired || signed(m.id) || !fresh(m.at)) continue
+    if (ordered.has(m.id) || m.from === unit || m.expired || signed(m.id) || !fresh(m.at) || exerciseOver?.(m)) continue
     if (m.at < since - BEFORE_MS && !m.to.includes(unit)) continue
     const read = receipts.get(m.id)?.state === 'read'
     if (m.sign || flash.includes(m.precedence) && !read) {

@@ -6,9 +6,11 @@ import { useAccount } from '../../src/pocket/account'
 import { useAsked } from '../../src/pocket/asked'
 import { useFeed } from '../../src/pocket/feed'
 import { useOutbox } from '../../src/pocket/outbox/store'
+import UrgentScreen from '../../src/pocket/UrgentScreen.vue'
 import { useSession } from '../../src/session/store'
 import type { OwnNotice } from '../../src/warnings/types'
-import type { Me, RollCall } from '../../src/wire/types'
+import type { Alert, Me, Message, RollCall, Unit } from '../../src/wire/types'
+import { at, show } from './page'
 
 type State = ReturnType<typeof useFloor>['view']['state']
 const order = (state: string) => ({
@@ -28,7 +30,7 @@ beforeEach(async () => {
   useFeed().orders.set('o', order('waiting'))
   await vi.waitFor(() => expect(useAsked().list.length).toBe(1))
 })
-afterEach(() => { vi.useRealTimers() })
+afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
 it('confirms an order that came late when its reader has talked', async () => {
   wait()
@@ -68,4 +70,35 @@ it('asks the phone’s next user anew, and tells the site that they have the war
   vi.mocked(useOutbox().write).mockClear()
   asked.tell(warning, 'delivered')
   expect(useOutbox().write).toHaveBeenCalledWith({ kind: 'notice', notice: 'w', state: 'delivered' })
+})
+
+it('stops asking for what belongs to an ended exercise, but not for what is real or may still go on', async () => {
+  const feed = useFeed()
+  await feed.open('li', 10103)
+  const played = { ...order('waiting'), exercise: '防汛' }
+  const report = (id: string, from: number) =>
+    ({ id, from, to: [10001], at: Date.now(), sign: true, exercise: '防汛' }) as Message
+  feed.exercise = '防汛'
+  feed.orders.set('ours', { ...played, id: 'ours' }).set('theirs', { ...played, id: 'theirs', site: 2 })
+  feed.messages.set('report', report('report', 10102)).set('their report', report('their report', 20100))
+  const asked = () => useAsked().list.map((u) => u.id).sort()
+  expect(asked()).toEqual(['o', 'ours', 'report', 'their report', 'theirs'])
+  feed.exercise = ''
+  expect(asked()).toEqual(['o', 'their report', 'theirs'])
+  feed.orders.set('theirs', { ...played, id: 'theirs', site: 2, end: Date.now() })
+  expect(asked()).toEqual(['o', 'their report'])
+})
+
+it('names the site of an alert that is not ours', async () => {
+  vi.stubGlobal('fetch', (url: string) =>
+    Promise.resolve(new Response(url.endsWith('/sites/2/name') ? '{"name":"古市镇"}' : '{}')))
+  const feed = useFeed()
+  await feed.open('li', 10103)
+  feed.orders.clear()
+  for (const number of [10100, 20100]) feed.units.set(number, { number, name: '值班员' } as Unit)
+  expect([10100, 20100].map(feed.senderOf)).toEqual(['值班员', '其他站点 值班员'])
+  feed.alerts.set('a', { id: 'a', unit: 20100, state: 'raised', raised: Date.now() } as Alert)
+  const hide = show(UrgentScreen)
+  await vi.waitFor(() => expect(at('urgent').textContent).toContain('古市镇 值班员 发出紧急告警'))
+  hide()
 })
