@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -32,7 +33,32 @@ func ShortText(n state.Notice, r state.Recipient, characters int) string {
 	if r.MustConfirm && characters >= OneSMS/2 {
 		ask = " " + askReply
 	}
-	return mark + plain(n.Part(r.Part).Text().Short(characters-utf8.RuneCountInString(mark+ask))) + ask
+	return mark + plain(namedShort(n, n.Part(r.Part), characters-utf8.RuneCountInString(mark+ask))) + ask
+}
+
+// namedShort returns a part's short text, after the warning's name and colour if the text lacks them. The
+// sender's own wording for text messages stays as it is, and the name never pushes the instruction out.
+func namedShort(n state.Notice, p warning.Part, characters int) string {
+	t, hazard, colour := p.Text(), p.Hazard.Name(), p.Colour.Name()
+	named := func(s string) bool { return strings.Contains(s, hazard) && strings.Contains(s, colour) }
+	worded := slices.ContainsFunc(t.Wordings, func(w warning.Wording) bool { return w.Means == warning.SMS })
+	lifted := p.AllClear || n.Kind == state.WarningCancelled
+	text := t.Short(characters)
+	if worded || lifted || hazard == "" || colour == "" || named(text) || characters < OneSMS/2 {
+		return text
+	}
+	name := hazard + colour + "预警："
+	room := characters - utf8.RuneCountInString(name)
+	rest, instruction := t.Short(room), strings.Join(strings.Fields(t.Instruction), " ")
+	if strings.Contains(text, instruction) && !strings.Contains(rest, instruction) {
+		if rest = instruction; utf8.RuneCountInString(rest) > room {
+			return text
+		}
+	}
+	if named(rest) {
+		return rest
+	}
+	return name + rest
 }
 
 // StandInText asks a deputy to act for some people.
