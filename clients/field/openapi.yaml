@@ -50,6 +50,9 @@ paths:
   /v1/messages/{id}:
     get:
       summary: One message, how far it has come, and its receipts
+      description: >-
+        `names` has the recipients' names by number. A dispatcher has taken a report over once it has a signed
+        receipt of the duty room (the home site's number followed by 0000).
       parameters: [{$ref: "#/components/parameters/id"}]
       responses: {"200": {description: the message}, default: {$ref: "#/components/responses/Fault"}}
   /v1/messages/{id}/read:

@@ -47,3 +47,12 @@ func TestAReportIsAcceptedOnceOrRefusedWithItsCause(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEntryHasTheNamesThatTheTerminalKnows(t *testing.T) {
+	d := newDevice(t)
+	own := d.terminal.Unit()
+	e, err := d.terminal.Report(t.Context(), "王", field.Report{Kind: "FIRE", To: []fusion.Number{own, 10777}})
+	if err != nil || len(e.Names) != 1 || e.Names[own] != e.FromName {
+		t.Errorf("%+v, %v", e, err)
+	}
+}

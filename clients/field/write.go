@@ -50,6 +50,8 @@ type Entry struct {
 	Receipts []state.Receipt    `json:"receipts,omitempty"`
 	// MineWaits says that the home site doesn't know of Mine yet.
 	MineWaits bool `json:"mine_waits,omitempty"`
+	// Names are those of the recipients, as far as the terminal knows them.
+	Names map[fusion.Number]string `json:"names,omitempty"`
 }
 
 // room returns an error if the disk has too little space for what the user writes.
@@ -141,6 +143,9 @@ func (t *Terminal) entry(v *state.View, m state.Message) (Entry, error) {
 	if e.Receipts, err = v.Receipts(m.ID); err != nil {
 		return e, err
 	}
+	if e.Names, err = recipientNames(v, e); err != nil {
+		return e, err
+	}
 	if m.From != t.unit {
 		if e.ExerciseOver, err = v.ExerciseOver(m, t.home.Site); err != nil {
 			return e, err
@@ -155,6 +160,24 @@ func (t *Terminal) entry(v *state.View, m state.Message) (Entry, error) {
 		return e, err
 	}
 	return e, t.sent(v, &e)
+}
+
+func recipientNames(v *state.View, e Entry) (map[fusion.Number]string, error) {
+	numbers := slices.Clone(e.To)
+	for _, r := range e.Receipts {
+		numbers = append(numbers, r.Recipient)
+	}
+	names := make(map[fusion.Number]string)
+	for _, n := range numbers {
+		name, err := v.NameOf(n)
+		if err != nil {
+			return nil, err
+		}
+		if name != "" {
+			names[n] = name
+		}
+	}
+	return names, nil
 }
 
 // sent fills in how far a message of this terminal has come.

@@ -56,6 +56,7 @@ func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
 	s.run(s.phone, "reconnect()")
 	s.click(s.phone, "tab-write")
 	awaitText(t, s.phone, testID("passed-on"), "已转值班室")
+	awaitText(t, s.phone, testID("thread"), "【发往 指挥一组 未能送达，转值班室】桥断了救命")
 	s.check(s.phone.Until(s.ctx, `document.querySelector('[data-testid="text"]').placeholder === '发给 值班室'`))
 	s.writeAtPhone("演练到位")
 	awaitText(t, s.phone, testID("outbox"), "全部已发出")

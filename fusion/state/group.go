@@ -80,6 +80,7 @@ func (c *change) dropGroup(n fusion.Number) {
 	for _, m := range kv.List[Member](c, tMember.Of(n)) {
 		c.dropMember(m.Group, m.Unit)
 	}
+	c.keepGroupName(n)
 	c.Delete(tGroup.Of(n))
 	c.dropPositionGroup(n)
 	c.gone("group", n.String())

@@ -102,6 +102,9 @@ const tReport kv.Table = 0xA0
 // tUnreadText: seq of a text from outside that no dispatcher has read → ID.
 const tUnreadText kv.Table = 0xC8
 
+// tEndedGroup: number of a group that is gone → its last name.
+const tEndedGroup kv.Table = 0xC9
+
 // tMissed: message, site → Missed.
 const tMissed kv.Table = 0xCD
 

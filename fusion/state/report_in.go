@@ -158,6 +158,9 @@ func (c *change) takeCoded(m Message) error {
 	}
 	if same, there := c.repeated(m); there {
 		c.addCodedPhotos(same, m)
+		if same.State == ReportReceived && len(m.Attachments) == 0 {
+			c.signAsDutyRoom(m.ID)
+		}
 		return nil
 	}
 	unit, _ := kv.Get[Unit](c, tUnit.Of(m.From))
@@ -248,6 +251,7 @@ func (c *change) endWaiting(r Report) {
 	if r.Message.IsZero() {
 		return
 	}
+	c.signAsDutyRoom(r.Message)
 	// A terminal or a radio knows only its message, so that is signed for, if it went to this dispatcher.
 	user, _ := kv.Get[User](c, tUser.Named(c.cmd.By))
 	for _, n := range []fusion.Number{c.deskOf(c.cmd.By).Number, user.Unit} {

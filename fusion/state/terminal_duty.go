@@ -73,14 +73,25 @@ func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 		return m, refusal, cmp.Or(refusal, nobody)
 	}
 	m.To = append(reached, readers[:min(len(readers), max(MaxRecipients-len(reached), 1))]...)
-	return forDutyRoom(m, missed), refusal, nil
+	return c.forDutyRoom(m, missed), refusal, nil
+}
+
+// signAsDutyRoom tells a terminal that a dispatcher has taken over the report in its message. The terminal can't
+// see that in other receipts, since it doesn't know who is a dispatcher.
+func (c *change) signAsDutyRoom(message fusion.ID) {
+	m, there := kv.Get[Message](c, tMessage.OfID(message))
+	if !there || clusterVersion(c) < DutyRoomSince {
+		return
+	}
+	steps := []ReceiptStep{{State: Signed, At: c.at()}}
+	c.receiptToTerminal(m, Receipt{Message: m.ID, Recipient: DutyRoom(m.From), State: Signed, Steps: steps})
 }
 
 func (c *change) checkTerminalRecipient(from, to fusion.Number) error {
 	if kindOf(c, to) == "" {
 		return c.nobody(to)
 	}
-	if g, _ := kv.Get[Group](c, tGroup.Of(to)); g.Kind == TemporaryGroup && g.Ends != 0 && g.Ends <= c.at() {
+	if g, _ := kv.Get[Group](c, tGroup.Of(to)); g.endedBy(c.at()) {
 		return missing("recipient_unknown", "group %s has ended", to)
 	}
 	return cmp.Or(c.checkTerminalMember(from, to), reachable(to))
@@ -112,7 +123,7 @@ func (c *change) dutyReaders(from fusion.Number) (to []fusion.Number) {
 
 // forDutyRoom makes a message stand out until it is signed for, and says for whom it was meant. A coded report
 // stays as it is, since it is filed and shown anyway.
-func forDutyRoom(m Message, missed []fusion.Number) Message {
+func (c *change) forDutyRoom(m Message, missed []fusion.Number) Message {
 	if _, coded := report.Parse(strings.TrimSpace(m.Text)); coded {
 		return m
 	}
@@ -123,7 +134,9 @@ func forDutyRoom(m Message, missed []fusion.Number) Message {
 	if len(missed) == 0 {
 		return m
 	}
-	if text := "【发往 " + missed[0].String() + " 未能送达，转值班室】" + m.Text; len(text) <= MaxText {
+	// A living group keeps its number here: its name may be hidden from the sender, and the desk knows it.
+	name := cmp.Or(c.endedGroupName(missed[0]), missed[0].String())
+	if text := "【发往 " + name + " 未能送达，转值班室】" + m.Text; len(text) <= MaxText {
 		m.Text = text
 	}
 	return m

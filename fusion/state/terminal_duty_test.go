@@ -11,7 +11,7 @@ import (
 
 func TestATerminalsMessageWithoutARecipientGoesToTheDutyRoom(t *testing.T) {
 	const position, group = fusion.Number(10900), fusion.Number(10101)
-	const marked = "【发往 10101 未能送达，转值班室】救命"
+	const marked = "【发往 临时 未能送达，转值班室】救命"
 	for name, c := range map[string]struct {
 		to           fusion.Number
 		meanwhile    func(home *site)
@@ -24,7 +24,7 @@ func TestATerminalsMessageWithoutARecipientGoesToTheDutyRoom(t *testing.T) {
 		"the group has ended": {group, func(home *site) { home.at += 100_000 }, marked, "recipient_unknown"},
 		"the unit has left": {group, func(home *site) {
 			home.do(command.MemberDelete, state.Member{Group: group, Unit: unit})
-		}, marked, "not_a_member"},
+		}, "【发往 10101 未能送达，转值班室】救命", "not_a_member"},
 	} {
 		home, terminal := withTerminal(t)
 		home.do(command.PositionSet, state.Position{Number: position, Name: "值班席"})
@@ -71,5 +71,41 @@ func TestATerminalKnowsWhetherItsSignatureHasArrived(t *testing.T) {
 			t.Errorf("waits is %v", waits)
 		}
 		exchange(home, terminal)
+	}
+}
+
+func TestOnlyTakingAReportOverSignsForTheDutyRoom(t *testing.T) {
+	home, terminal := withTerminal(t)
+	home.do(command.MemberSet, state.Member{Group: 10100, Unit: 10002})
+	m := state.Message{From: unit, To: []fusion.Number{10100}, Text: codedText, Precedence: fusion.Flash}
+	signed := func(id fusion.ID, by fusion.Number) bool {
+		exchange(home, terminal)
+		r, _ := terminal.view().Receipt(id, by)
+		return r.State == state.Signed
+	}
+	id := terminal.do(command.MessagePost, m)
+	exchange(home, terminal)
+	home.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Signed})
+	if !signed(id, 10002) || signed(id, state.DutyRoom(unit)) {
+		t.Error("a teammate's signature is lost, or counts as the duty room's")
+	}
+	home.do(command.ReportReceive, state.ReportReceiving{ID: id.Derive("report")})
+	if !signed(id, state.DutyRoom(unit)) {
+		t.Error("the terminal isn't told that the report was taken over")
+	}
+	if again := terminal.do(command.MessagePost, m); !signed(again, state.DutyRoom(unit)) {
+		t.Error("a repetition of the report stays unsigned")
+	}
+}
+
+func TestATerminalKnowsTheNameOfAnEndedGroup(t *testing.T) {
+	home, terminal := withTerminal(t)
+	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	home.do(command.GroupDelete, state.NumberKey{Number: 10100})
+	exchange(home, terminal)
+	for n, want := range map[fusion.Number]string{10100: "指挥", unit: "山口", 10777: ""} {
+		if got := must[string](t)(terminal.view().NameOf(n)); got != want {
+			t.Errorf("%s is %q", n, got)
+		}
 	}
 }

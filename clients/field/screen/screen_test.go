@@ -371,3 +371,27 @@ func TestAnExercisesAlertsAreMarkedAndHideNoRealOne(t *testing.T) {
 	b.tell(screen.Changed{})
 	b.shows("紧急呼叫〔演练〕 14:28", "紧急呼叫 14:28")
 }
+
+func TestATeammateDoesNotSignForAReport(t *testing.T) {
+	b := newBench(t, "zh")
+	b.tell(tea.WindowSizeMsg{Width: 100, Height: 16})
+	m := state.Message{From: 10811, To: []fusion.Number{19941}, Text: "【初报】地点100000 事件11A01 失联7",
+		Precedence: fusion.Flash}
+	e := field.Entry{Message: m, Where: field.AtHome, Names: map[fusion.Number]string{10812: "小王", 19941: "临时抢险"},
+		Receipts: []state.Receipt{{Recipient: 10812, State: state.Signed}, {Recipient: 10901, State: state.Delivered}}}
+	b.d.messages = []field.Entry{e}
+	b.tell(screen.Changed{})
+	b.shows("本机 → 临时抢险", "站点已收 · 未见值班室签收 · 小王 已收到 · 10901 已送达", "【初报】洪水 失联7")
+	b.lacks("已签收")
+
+	e.Receipts = append(e.Receipts, state.Receipt{Recipient: state.DutyRoom(10811), State: state.Signed})
+	b.d.messages = []field.Entry{e}
+	b.tell(screen.Changed{})
+	b.shows("站点已收 · 值班室已签收 · 小王 已收到")
+	b.lacks("未见")
+
+	e.Text, e.Receipts = "到位", e.Receipts[:1]
+	b.d.messages = []field.Entry{e}
+	b.tell(screen.Changed{})
+	b.shows("站点已收 · 小王 已签收")
+}

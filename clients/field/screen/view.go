@@ -11,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -159,8 +160,9 @@ func (m *Model) toSign() []string {
 	if e.Precedence.Above(fusion.Immediate) {
 		style = red
 	}
+	text := clean(report.Readable(e.Text))
 	return []string{
-		style + m.fit(fmt.Sprintf(" %s %s %s", m.marked(kind, e.Exercise), m.clock(e.At), clean(e.Text))) + plain,
+		style + m.fit(fmt.Sprintf(" %s %s %s", m.marked(kind, e.Exercise), m.clock(e.At), text)) + plain,
 		style + m.fit(" "+fmt.Sprintf(m.w.howToSign, count)) + plain,
 	}
 }
@@ -222,7 +224,7 @@ func (m *Model) lines(e field.Entry) []string {
 	}
 	to := make([]string, len(e.To))
 	for i, n := range e.To {
-		to[i] = m.name(n)
+		to[i] = m.recipient(e, n)
 	}
 	head := fmt.Sprintf("%s %s → %s", m.clock(e.At), from, strings.Join(to, ","))
 	if m.isOrder(e) {
@@ -236,14 +238,14 @@ func (m *Model) lines(e field.Entry) []string {
 	if where := m.progress(e); where != "" {
 		head += " · " + where
 	}
-	for _, r := range e.Receipts {
-		head += fmt.Sprintf(" · %s %s", m.name(r.Recipient), m.w.receipt[r.State])
+	for _, receipt := range m.receipts(e) {
+		head += " · " + receipt
 	}
 	style := faint
 	if e.Precedence.Above(fusion.Priority) || e.Where == field.Refused || e.Where == field.Received && e.Mine < state.Read {
 		style = bold
 	}
-	text := clean(e.Text)
+	text := clean(report.Readable(e.Text))
 	for _, a := range e.Attachments {
 		text += fmt.Sprintf(" [%s: %s %d KB]", m.w.files, clean(a.Name), (a.Size+1023)/1024)
 	}

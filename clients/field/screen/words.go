@@ -13,6 +13,7 @@ type words struct {
 	report, nobodyAlerted, refused, telephone                                      string
 	dutyRoom, leftGroup, passedOn, lost, order, unsigned, howToSign                string
 	signedHere, signedAtHome, marked, nothingToMark, inExercise, exerciseOver      string
+	takenOver, notTakenOver, hasReport                                             string
 	reasons                                                                        map[string]string
 	where                                                                          map[field.Where]string
 	receipt                                                                        map[state.ReceiptState]string
@@ -43,6 +44,9 @@ func languages() map[string]*words {
 			howToSign:     "%d 条待签收：输入 /sign 并回车，确认收到",
 			signedHere:    "本机已签收，站点还不知道",
 			signedAtHome:  "已签收，站点已收",
+			takenOver:     "值班室已签收",
+			notTakenOver:  "未见值班室签收",
+			hasReport:     "已收到",
 			marked:        "%d 条%s",
 			nothingToMark: "没有待处理的消息",
 			nobodyAlerted: "没有链路，还没有人接警。",
@@ -73,6 +77,9 @@ func languages() map[string]*words {
 			howToSign:     "%d to sign for: type /sign and Enter to confirm",
 			signedHere:    "signed here, the site doesn't know yet",
 			signedAtHome:  "signed, and the site knows",
+			takenOver:     "the duty room has signed",
+			notTakenOver:  "no signature of the duty room yet",
+			hasReport:     "has it",
 			marked:        "%d %s",
 			nothingToMark: "no message waits for that",
 			nobodyAlerted: "No link, and nobody has taken the alert.",

@@ -135,3 +135,16 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestPeopleReadAReportsKindByName(t *testing.T) {
+	for text, want := range map[string]string{
+		"【初报】地点100000 事件FIRE 死亡30":        "【初报】火灾 死亡30",
+		"【续报2】地点330324 事件11A01 补充 事件FIRE": "【续报2】洪水 地点330324 补充 事件FIRE",
+		"【终报】地点100000 事件ZZZZZ":            "【终报】事件ZZZZZ",
+		"地点100000 事件FIRE":                 "地点100000 事件FIRE",
+	} {
+		if got := report.Readable(text); got != want {
+			t.Errorf("%s reads %s", text, got)
+		}
+	}
+}

@@ -36,6 +36,23 @@ func (f *Form) Text() string {
 	return b.String()
 }
 
+// Readable returns a coded report as people read it: with the kind's name, and without the code for "no place".
+// Any other text stays as it is.
+func Readable(text string) string {
+	f, coded := Parse(strings.TrimSpace(text))
+	if !coded {
+		return text
+	}
+	words := KindName(f.Event)
+	if words == f.Event {
+		words = "事件" + f.Event
+	}
+	if f.Place != NoPlace {
+		words += " 地点" + f.Division()
+	}
+	return strings.Replace(text, fmt.Sprintf("地点%d 事件%s", f.Place, f.Event), words, 1)
+}
+
 func degrees(v int32, plus, minus string) string {
 	if v < 0 {
 		v, plus = -v, minus

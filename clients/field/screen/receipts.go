@@ -1,0 +1,42 @@
+package screen
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/clients/field"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// receipts says who has the user's message. For a report only the duty room signs, and it comes first, since
+// a long line is cut.
+func (m *Model) receipts(e field.Entry) (out []string) {
+	dutyRoom := state.DutyRoom(m.status.Unit)
+	_, isReport := report.Parse(strings.TrimSpace(e.Text))
+	switch {
+	case slices.ContainsFunc(e.Receipts, func(r state.Receipt) bool { return r.Recipient == dutyRoom }):
+		out = append(out, m.w.takenOver)
+	case isReport && e.Where != field.Received && len(e.Attachments) == 0: // a photo only repeats its report's text
+		out = append(out, m.w.notTakenOver)
+	}
+	for _, r := range e.Receipts {
+		word := m.w.receipt[r.State]
+		if isReport && r.State == state.Signed {
+			word = m.w.hasReport
+		}
+		if r.Recipient != dutyRoom {
+			out = append(out, m.recipient(e, r.Recipient)+" "+word)
+		}
+	}
+	return out
+}
+
+// recipient returns how the screen shows one of a message's recipients.
+func (m *Model) recipient(e field.Entry, n fusion.Number) string {
+	if name := clean(e.Names[n]); name != "" && n != m.status.Unit {
+		return name
+	}
+	return m.name(n)
+}

@@ -1,0 +1,47 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/kv"
+)
+
+// keepGroupName remembers the name of a group that is about to go, since messages to it may still be on their way.
+func (c *change) keepGroupName(n fusion.Number) {
+	if g, there := kv.Get[Group](c, tGroup.Of(n)); there && clusterVersion(c) >= DutyRoomSince {
+		c.Save(tEndedGroup.Of(n), g.Name)
+	}
+}
+
+// endedGroupName returns the name of a group that has ended, and "" for any other number.
+func (c *change) endedGroupName(n fusion.Number) string {
+	if g, there := kv.Get[Group](c, tGroup.Of(n)); there && g.endedBy(c.at()) {
+		return g.Name
+	}
+	return formerName(c, n)
+}
+
+func (g Group) endedBy(now Millis) bool {
+	return g.Kind == TemporaryGroup && g.Ends != 0 && g.Ends <= now
+}
+
+// formerName returns the name of the last group with a number, unless the number is in use again.
+func formerName(r kv.Source, n fusion.Number) string {
+	if kindOf(r, n) != "" {
+		return ""
+	}
+	name, _ := kv.Get[string](r, tEndedGroup.Of(n))
+	return name
+}
+
+// NameOf returns the name of a unit or a group, also of one that has ended. It is "" for other numbers.
+func (v *View) NameOf(n fusion.Number) (string, error) {
+	return kv.Ask(v.r, func(r kv.Source) string {
+		if u, there := kv.Get[Unit](r, tUnit.Of(n)); there {
+			return u.Name
+		}
+		if g, there := kv.Get[Group](r, tGroup.Of(n)); there {
+			return g.Name
+		}
+		return formerName(r, n)
+	})
+}
