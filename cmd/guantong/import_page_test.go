@@ -81,6 +81,8 @@ func TestTheChecksOfListsAndMapsNameWhatTheyLeaveOut(t *testing.T) {
 	for _, text := range []string{"测试丙13900000004", "测试丁13900000005"} {
 		awaitText(t, b, `[data-testid="import-preview"]`, text)
 	}
+	chooseFile(t, b, "import-file", "短号.csv", "姓名,手机\n测试戊,1390000000\n测试己,13900000006\n")
+	awaitText(t, b, `.warn[data-testid="import-state"]`, "1 行有提示，请先核对。尚未导入：新建 2")
 
 	click("nav-plot", "layers-open")
 	chooseFile(t, b, "layer-file", "影像.kml", "<kml><GroundOverlay/></kml>")

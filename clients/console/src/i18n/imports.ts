@@ -7,6 +7,7 @@ export const zh = {
   state: {
     reading: '正在检查：已读 {rows} 条，已检查 {done} 条',
     checked: '检查通过，尚未导入：新建 {fresh}，修改 {changed}，无变化 {same}。',
+    warned: '{warned} 行有提示，请先核对。尚未导入：新建 {fresh}，修改 {changed}，无变化 {same}。',
     wrong: '{errors} 行有错误，未导入任何一行。请改正名单后重新选择。',
     refused: '这份名单无法导入：{why}', running: '正在导入：{done} / {rows}', waiting: '站点暂时无法保存，恢复后自动继续：{done} / {rows}',
     done: '已导入 {good} 条：新建 {fresh}，修改 {changed}，无变化 {same}。', partly: '已导入 {good} 条，{errors} 条未导入，原因见下表。改正后可再次导入同一名单。',
@@ -54,6 +55,7 @@ export const en = {
   line: 'Row', verdict: 'Result', only_wrong: 'Only the {n} rows with errors or warnings', all: 'All', before: 'Back', after: 'Next',
   state: {
     reading: 'Checking: {rows} rows read, {done} checked', checked: 'Checked, not imported yet: {fresh} new, {changed} changed, {same} unchanged.',
+    warned: 'Rows with warnings to look at first: {warned}. Not imported yet: {fresh} new, {changed} changed, {same} unchanged.',
     wrong: '{errors} rows are wrong, so nothing was imported. Mend the list and choose it again.',
     refused: 'The list can’t be imported: {why}', running: 'Importing: {done} / {rows}',
     waiting: 'The site can’t save at the moment. The import goes on by itself: {done} / {rows}',

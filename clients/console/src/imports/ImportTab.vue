@@ -24,11 +24,12 @@ const marked = computed(() => (now.value ? now.value.errors + now.value.warned :
 const used = computed(() => Object.entries(columns).filter(([k]) => k === 'number' || k === 'name' || lists.rows.some((r) => r.cells[k])))
 const mood = computed(() => {
   if (!now.value || ['refused', 'stopped'].includes(now.value.state) || now.value.errors) return 'bad'
-  return lists.busy || now.value.omitted?.length ? 'warn' : 'good'
+  return lists.busy || now.value.warned || now.value.omitted?.length ? 'warn' : 'good'
 })
 
 function told(i: Import): string {
   if (i.state === 'checked' && i.errors) return 'wrong'
+  if (i.state === 'checked' && i.warned) return 'warned'
   return i.state === 'done' && i.errors ? 'partly' : i.state
 }
 const figures = (i: Import) =>
