@@ -33,6 +33,7 @@ export const useLink = defineStore('link', () => {
     after = lastSeq
     socket.value?.stop()
     bye.value = ''
+    if (!ever.value) since.value = Date.now() // the time spent on logging in is no outage
     socket.value = new Socket({
       // By this name the server knows that we raise the alert for an emergency press ourselves.
       hello: () => ({

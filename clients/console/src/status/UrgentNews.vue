@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { reactive, watch } from 'vue'
+import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useAlerts } from '../alerts/store'
 import { useCalls } from '../calls/store'
@@ -25,7 +25,7 @@ const outside = useOutside()
 const status = useStatus()
 const { t, te } = useI18n()
 const MOST = 5
-const told = reactive<{ id: string; text: string }[]>([])
+const told = ref<{ id: string; text: string }[]>([])
 
 const news = () => [
   ...ordered.open.map((r) => ({ id: r.id, text: marked(r, `${t('ordered.title')}：${r.order}`) })),
@@ -41,13 +41,14 @@ const news = () => [
 let known = new Set<string>()
 watch(() => news().map((n) => n.id).join(), () => {
   const now = news()
-  for (const n of now) if (!known.has(n.id)) told.push(n)
-  told.splice(0, told.length - MOST)
+  const fresh = now.filter((n) => !known.has(n.id))
   known = new Set(now.map((n) => n.id))
+  // A sentence goes once it is no longer true, since screen readers can still reach it.
+  told.value = [...told.value.filter((n) => known.has(n.id)), ...fresh].slice(-MOST)
 }, { immediate: true })
 </script>
 
 <template><div class="sr" aria-live="assertive" aria-relevant="additions" data-testid="urgent-news"><p
-  v-for="(n, i) in told"
-  :key="n.id + i"
+  v-for="n in told"
+  :key="n.id"
 >{{ n.text }}</p></div></template>
