@@ -105,8 +105,25 @@ func (s *Server) enrolPhone(r *http.Request) (any, error) {
 	}
 	return view(s, func(v *state.View) (any, error) {
 		unit, err := v.Unit(p.Unit)
-		return wire.PhoneReply{ID: p.ID, Secret: secret, User: p.User, Unit: p.Unit, Name: unit.Name, Ends: p.Ends}, err
+		if err != nil {
+			return nil, err
+		}
+		reply := wire.PhoneReply{ID: p.ID, Secret: secret, User: p.User, Unit: p.Unit, Name: unit.Name, Ends: p.Ends}
+		reply.Group, err = firstGroup(v, i, p.Unit)
+		return reply, err
 	})
+}
+
+// firstGroup returns the group in which a new phone begins, or 0 if its user has none.
+func firstGroup(v *state.View, i state.PhoneInvitation, unit fusion.Number) (fusion.Number, error) {
+	if len(i.Groups) > 0 {
+		return i.Groups[0], nil
+	}
+	members, err := v.MembershipsOf(unit)
+	if len(members) == 0 {
+		return 0, err
+	}
+	return members[0].Group, err
 }
 
 func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation, q wire.PhoneRequest) (p state.EnrolledPhone, err error) {

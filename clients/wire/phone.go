@@ -20,6 +20,8 @@ type PhoneReply struct {
 	Unit   fusion.Number `json:"unit"`
 	Name   string        `json:"name"`           // of the unit
 	Ends   state.Millis  `json:"ends,omitempty"` // when the enrolment ends; 0: when it is revoked
+	// Group is the one to begin in: the invitation's first, or else the first that the user is a member of.
+	Group fusion.Number `json:"group,omitempty"`
 }
 
 // PhoneLogin is the body of POST /phones/session.

@@ -9,7 +9,7 @@ import { newID } from '../wire/id'
 import type { ID, LoginReply, Num } from '../wire/types'
 
 /** What the server gave this phone when it was enrolled. The secret takes the place of a password. invited: the code's end. */
-export interface Phone { id: ID; secret: string; user: string; unit: Num; name: string; invited?: string }
+export interface Phone { id: ID; secret: string; user: string; unit: Num; name: string; group?: Num; invited?: string }
 const KEPT = 'guantong.phone'
 const DUTY = 'guantong.duty'
 const CODE = 'guantong.invitation'

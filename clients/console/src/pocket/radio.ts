@@ -7,6 +7,7 @@ import { useSession } from '../session/store'
 import { now } from '../ui/time'
 import { useVoice } from '../voice/store'
 import type { ID, Num, Stream, Talk } from '../wire/types'
+import { useAccount } from './account'
 import { useFeed } from './feed'
 import type { Thrift } from './pace'
 import { LEAST_PACKET_MS, paceFor, packetFor, thrifts } from './pace'
@@ -28,6 +29,7 @@ export const useRadio = defineStore('radio', () => {
   const voice = useVoice()
   const link = useLink()
   const session = useSession()
+  const account = useAccount()
   const main = computed<Talk | undefined>(() => floor.selected[0])
   const group = computed<Num>(() => Number(main.value ?? 0))
   const scanned = computed<Num[]>(() => Object.entries(floor.uses).filter(([, u]) => u.listen).map(([t]) => Number(t)).filter(Boolean))
@@ -46,7 +48,9 @@ export const useRadio = defineStore('radio', () => {
     }
     const all = feed.list.filter((g) => g.kind !== 'broadcast')
     if (main.value || !all.length) return
-    choose((all.find((g) => scanned.value.includes(g.number)) ?? all[0]).number)
+    // The list also has open groups, in which the user's team may not be listening.
+    const ownFirst = [...all.filter((g) => g.number === account.phone?.group), ...all]
+    choose((ownFirst.find((g) => scanned.value.includes(g.number)) ?? ownFirst[0]).number)
     if (first && feed.list.length <= FEW) for (const g of feed.list) listen(g.number, true)
   }
   watch(() => [feed.loaded, feed.list, main.value, floor.view.state], keepGroup)
