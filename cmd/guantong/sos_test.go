@@ -129,6 +129,8 @@ func (s *sosScene) callsWithoutAGroup() {
 	first := s.alert(0)
 	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"]`, first.ID), "Wang")
 	s.isOfferedByMobileNumber()
+	s.must(s.desk.Click(s.ctx, "alert-"+first.ID.String()+"-write"),
+		s.desk.Until(s.ctx, `document.activeElement.dataset.testid === 'message-input'`))
 	s.must(s.desk.Click(s.ctx, "alert-"+first.ID.String()+"-ack"), s.shows("confirmed"))
 	taken := time.UnixMilli(int64(s.alert(0).AckedAt)).In(fusion.Beijing())
 	s.says("sos", "值班员已收到 "+taken.Format("15:04"))

@@ -65,7 +65,7 @@ const mayNotRing = ({ unit }: Alert): boolean =>
   !!unit && !!session.site && Math.floor(unit / 10000) !== session.site.number && !people.rings(unit)
 const unlinked = (a: Alert): boolean => fromTerminal(a) && link.up && !people.isOnline(a.unit)
 function show(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
-function write(a: Alert) { useMessages().open(a.unit); go('messages') }
+function write(a: Alert) { useMessages().writeTo(a.unit); go('messages') }
 const join = (a: Alert) => floor.select(String(a.group), true, true)
 /** "Take" was here a moment ago. The dialog keeps a double click from closing the alert. */
 const ending = ref<Alert>()

@@ -4,6 +4,7 @@ import { isOutgoing, resultOf } from '../calls/direction'
 import { inWords, reachWords } from '../delivery/summary'
 import { i18n } from '../i18n'
 import { confirmed, groupsOf, how, missing } from '../groups/orders'
+import { textOf } from '../messages/text'
 import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { clock, day, span } from '../ui/time'
@@ -62,7 +63,7 @@ export function linesOf(h: Happenings): Line[] {
 function messageText(m: Message, receipts: Receipt[]): string {
   const { t } = i18n.global
   const n = useRecord().nameOf
-  const said = `${n(m.from)} → ${m.to.map(n).join('、')}：${m.text || t('messages.files')}`
+  const said = `${n(m.from)} → ${m.to.map(n).join('、')}：${textOf(m) || t('messages.files')}`
   if (!m.sign) return said
   const signed = receipts.filter((r) => r.message === m.id && r.state === 'signed')
   const names = signed.map((r) => `${n(r.recipient)} ${clock(r.steps.find((s) => s.state === 'signed')?.at ?? m.at)}`).join('、')

@@ -1,12 +1,13 @@
 <script setup lang="ts">
 import Icon from '../ui/Icon.vue'
-import { computed, onUnmounted, reactive } from 'vue'
+import { computed, onUnmounted, reactive, ref, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
 import { isLong } from '../sites/condition'
 import OlderSites from '../sites/OlderSites.vue'
 import { takeDropped } from '../ui/drop'
 import { explain } from '../ui/fault'
+import { offerFocus } from '../ui/focus'
 import { toast } from '../ui/toast'
 import { octets } from '../ui/time'
 import type { Num } from '../wire/types'
@@ -37,6 +38,13 @@ const whole = computed(() => [w.text.trim(), props.suffix].filter(Boolean).join(
 const length = computed(() => characters(whole.value))
 const record = useRecord()
 const sitesMeant = computed(() => props.to.flatMap((n) => [Math.floor(n / 10000), ...(record.shared.get(n) ?? [])]))
+
+const field = ref<HTMLElement>()
+watchPostEffect(() => {
+  if (!field.value || props.thread === undefined || messages.cursorTo !== props.thread) return
+  offerFocus(field.value)
+  messages.cursorTo = undefined
+})
 
 function add(files: Given[]) {
   for (const { file, obstacle } of files) {
@@ -83,8 +91,8 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
     <OlderSites v-if="isLong(whole)" what="message" :to="sitesMeant" />
     <div class="row line">
       <textarea
-        v-model="w.text" class="grow" rows="2" data-testid="message-input" :placeholder="$t('messages.hint')" @input="w.refused = ''" @keydown="keys"
-        @paste="paste"
+        ref="field" v-model="w.text" class="grow" rows="2" data-testid="message-input" :placeholder="$t('messages.hint')"
+        @input="w.refused = ''" @keydown="keys" @paste="paste"
       ></textarea>
       <button class="primary" data-testid="message-send" :disabled="!ready">{{ $t('messages.send') }}</button>
     </div>

@@ -12,11 +12,12 @@ import { receiptStates } from '../wire/types'
 import { base, follow, release, source } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import { useLink } from '../session/link'
-import { linksIn, withoutLinks } from '../video/links'
+import { linksIn } from '../video/links'
 import SourceLinks from '../video/SourceLinks.vue'
 import CarriageLine from './CarriageLine.vue'
 import LongText from './LongText.vue'
 import SignList from './SignList.vue'
+import { textOf } from './text'
 import FileButton from '../duty/FileButton.vue'
 import { useOutside } from './outside'
 import { useMessages } from './store'
@@ -83,7 +84,7 @@ async function details() {
       <span v-if="m.expired" class="chip bad">{{ $t('messages.expired') }}</span>
       <small class="dim">{{ stamp(m.at) }}</small>
     </header>
-    <LongText v-if="m.text" :text="withoutLinks(m.text)" />
+    <LongText v-if="m.text" :text="textOf(m)" />
     <SourceLinks v-if="linksIn(m.text).length" :text="m.text" :message="m.id" />
     <div v-for="a in m.attachments ?? []" :key="a.hash" class="file">
       <template v-if="coming(a)">
@@ -116,7 +117,7 @@ async function details() {
         </template>
         <template v-else>{{ $t(`receipt.${best}`) }}</template>
       </button>
-      <FileButton v-if="!m.held" :thing="{ kind: 'message', key: m.id }" :title="withoutLinks(m.text)" />
+      <FileButton v-if="!m.held" :thing="{ kind: 'message', key: m.id }" :title="textOf(m)" />
     </footer>
     <ul v-if="open">
       <li v-for="r in receipts" :key="r.recipient">

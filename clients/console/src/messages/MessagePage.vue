@@ -13,11 +13,11 @@ import NumberPicker from '../ui/NumberPicker.vue'
 import { saveTable } from '../ui/table'
 import { stamp } from '../ui/time'
 import type { Num } from '../wire/types'
-import { withoutLinks } from '../video/links'
 import Composer from './Composer.vue'
 import MessageItem from './MessageItem.vue'
 import { useMessages } from './store'
 import { messageRows } from './table'
+import { textOf } from './text'
 import ThreadView from './ThreadView.vue'
 
 const messages = useMessages()
@@ -74,7 +74,7 @@ watch(q, () => { if (!q.value) messages.found = undefined })
             </span>
             <span class="row last">
               <span class="grow ellipsis dim">
-                {{ thread.last ? marked(thread.last, withoutLinks(thread.last.text) || $t('messages.files')) : thread.n }}
+                {{ thread.last ? marked(thread.last, textOf(thread.last) || $t('messages.files')) : thread.n }}
               </span>
               <b v-if="thread.unread" class="count">{{ thread.unread }}</b>
             </span>

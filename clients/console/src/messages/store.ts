@@ -51,7 +51,15 @@ export const useMessages = defineStore('messages', () => {
   const several = ref(false)
   const severalTo = ref<Num[]>([])
   function open(n: Num | undefined): void { several.value = false; found.value = undefined; current.value = n }
-  function toSeveral(to: Num[]): void { severalTo.value = to; several.value = true; found.value = undefined }
+  /** The thread (0: to several) whose field is to take the cursor as soon as it is shown. */
+  const cursorTo = ref<Num>()
+  function writeTo(n: Num): void { open(n); cursorTo.value = n }
+  function toSeveral(to: Num[]): void {
+    severalTo.value = to
+    several.value = true
+    found.value = undefined
+    cursorTo.value = 0
+  }
   /** Unfinished messages by thread (0: to several). Uploads go on while the writer looks elsewhere. */
   const writings = reactive(new Map<Num, Writing>())
   function writing(thread: Num): Writing {
@@ -270,5 +278,6 @@ export const useMessages = defineStore('messages', () => {
   return {
     outgoing, unsent, unsentIn, held, current, found, several, severalTo, toSeveral, open, writing, threads, threadsOf, isMine, unread, unreadCount,
     unreadTotal, unsigned, flashes, mustSign, receipt, receiptOf, recipientOf, read, send, push, loadThread, search, threadName,
+    cursorTo, writeTo,
   }
 })

@@ -1,9 +1,9 @@
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { clock, day } from '../ui/time'
-import { withoutLinks } from '../video/links'
 import type { Message } from '../wire/types'
 import { asked, notSigned } from './signing'
+import { textOf } from './text'
 
 /** Messages as a table, oldest first, with names and full dates. */
 export function messageRows(list: Message[]): string[][] {
@@ -11,7 +11,7 @@ export function messageRows(list: Message[]): string[][] {
   const record = useRecord()
   const signed = (m: Message) => (m.sign ? `${asked(m).length - notSigned(m).length}/${asked(m).length}` : '')
   const row = (m: Message) => [
-    `${day(m.at)} ${clock(m.at)}`, record.nameOf(m.from) || record.personOf(m.by), m.to.map(record.nameOf).join('、'), withoutLinks(m.text),
+    `${day(m.at)} ${clock(m.at)}`, record.nameOf(m.from) || record.personOf(m.by), m.to.map(record.nameOf).join('、'), textOf(m),
     (m.attachments ?? []).map((a) => a.name).join('、'),
     t(`precedence.${m.precedence}`), signed(m),
   ]

@@ -15,7 +15,7 @@ const messages = useMessages()
 const session = useSession()
 const call = () => attempt(() => calls.place({ to: props.person.number }))
 const dial = (digits: string) => attempt(() => calls.place({ digits }))
-function write(): void { messages.open(props.person.number); go('messages') }
+function write(): void { messages.writeTo(props.person.number); go('messages') }
 </script>
 
 <template>

@@ -94,7 +94,7 @@ function step(e: KeyboardEvent): void {
   e.preventDefault()
   rows[at + way]?.focus()
 }
-function write(p: Point): void { messages.current = p.unit; go('messages') }
+function write(p: Point): void { messages.writeTo(p.unit); go('messages') }
 watch(() => plot.selected, async (id) => {
   await nextTick()
   rows.value?.draw(id)
