@@ -38,6 +38,7 @@ func TestATeamBeginsInItsOwnGroupAndReadsNamesInsteadOfCodes(t *testing.T) {
 
 	coded := map[string]any{"to": []fusion.Number{rescuers}, "text": "【初报】地点100000 事件FIRE 死亡30", "sign": true}
 	s.call("POST", "/messages", coded, nil)
+	awaitText(t, s.phone, testID("urgent"), "【初报】火灾 死亡30")
 	s.click(s.desk, "nav-messages", "thread-"+rescuers.String())
 	awaitText(t, s.desk, testID("message-list"), "【初报】火灾 死亡30")
 }

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
+import { readable } from '../messages/readable'
 import { distance, way, wind } from '../plot/geo'
 import { clock } from '../ui/time'
 import { useVoice } from '../voice/store'
@@ -18,7 +19,8 @@ const asked = useAsked()
 const feed = useFeed()
 const place = usePlace()
 const u = computed(() => asked.list[0])
-const text = computed(() => (u.value.kind === 'alert' ? words.value.urgent.alarm(feed.senderOf(u.value.from)) : u.value.text))
+const text = computed(() =>
+  (u.value.kind === 'alert' ? words.value.urgent.alarm(feed.senderOf(u.value.from)) : readable(u.value.text, feed.nameOf)))
 const where = computed(() => {
   const at = u.value.place
   if (!at) return u.value.kind === 'alert' ? words.value.urgent.no_place : ''

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, watch } from 'vue'
+import { readable } from '../messages/readable'
 import { clock, local } from '../ui/time'
 import { useVoice } from '../voice/store'
 import type { Message } from '../wire/types'
@@ -59,7 +60,7 @@ function speak(e: PointerEvent) {
       <p v-if="!messages.length && !waiting.length" class="dim centre">{{ words.write.nothing }}</p>
       <article v-for="m in messages" :key="m.id" :class="{ mine: m.from === account.unit, flash: m.precedence !== 'routine' }" :data-testid="`message-${m.id}`">
         <small>{{ m.from === account.unit ? words.write.me : feed.senderOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ elsewhere(m) }}</small>
-        <p><b v-if="m.exercise" class="drill">{{ words.urgent.drill }}</b>{{ m.text }}</p>
+        <p><b v-if="m.exercise" class="drill">{{ words.urgent.drill }}</b>{{ readable(m.text, feed.nameOf) }}</p>
         <p v-if="feed.exerciseOver(m)" class="dim" data-testid="exercise-over">{{ words.urgent.exercise_over }}</p>
         <FileLink v-for="a in m.attachments ?? []" :key="a.hash" :file="a" />
         <p v-if="m.passed_on && m.from === account.unit" class="warn" data-testid="passed-on">{{ words.write.passed_on }}</p>

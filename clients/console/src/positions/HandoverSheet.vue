@@ -19,6 +19,7 @@ import type { Handover, List, Me, Message, Position, RollCall } from '../wire/ty
 import { get, post } from '../wire/http'
 import { useDuty } from '../duty/store'
 import { notSigned } from '../messages/signing'
+import { textOf } from '../messages/text'
 import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
 import HandoverReports from './HandoverReports.vue'
@@ -113,13 +114,13 @@ async function confirm() {
       <HandoverPart
         v-slot="{ row: m }" icon="pen" level="warn" :title="$t('handover.unsigned', { n: unsigned.length })" :rows="unsigned" :none="$t('handover.no_unsigned')"
       >
-        {{ stamp(m.at) }} · {{ record.nameOf(m.from) }}：{{ m.text || $t('messages.files') }}
+        {{ stamp(m.at) }} · {{ record.nameOf(m.from) }}：{{ textOf(m) || $t('messages.files') }}
       </HandoverPart>
       <HandoverPart
         v-if="awaited.length" v-slot="{ row: m }" icon="pen" level="warn" :title="$t('duty.awaited', { n: awaited.length })" :rows="awaited" none=""
         data-testid="handover-awaited"
       >
-        {{ stamp(m.at) }} → {{ m.to.map(record.nameOf).join('、') }}：{{ m.text || $t('messages.files') }} · {{ unconfirmed(m) }}
+        {{ stamp(m.at) }} → {{ m.to.map(record.nameOf).join('、') }}：{{ textOf(m) || $t('messages.files') }} · {{ unconfirmed(m) }}
       </HandoverPart>
       <HandoverPart
         v-slot="{ row: c }" icon="phone" level="warn" :title="$t('duty.waiting', { n: calls.waiting.length })" :rows="calls.waiting"
