@@ -20,6 +20,8 @@ type Lineage struct {
 	Others   []OtherIncarnation `cbor:"3,keyasint,omitempty"`
 	// Mark is our last op before an incarnation was replaced. Only a living one can acknowledge a later op.
 	Mark Described `cbor:"4,keyasint"`
+	// Original says that the followed one worked with us before the one that it has replaced.
+	Original bool `cbor:"5,keyasint,omitempty"`
 }
 
 // OtherIncarnation is an incarnation that isn't followed.
@@ -65,6 +67,10 @@ func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdic
 		return Accept
 	case standing == Rival || standing == Dismissed:
 		return Refuse
+	case standing == Replaced && l.Original: // a copy gains nothing by having been heard before
+		if !alsoFollowed {
+			return ChangeOver
+		}
 	case standing == Replaced && l.Since == 0: // the followed one only has the higher number, and may be a dead copy
 		return ChangeOver
 	case standing == Replaced && (!alsoFollowed || now-l.Since < settledAfter):

@@ -47,11 +47,9 @@ func (c *change) hear(h IncarnationHearing) {
 		c.probe(h.Site)
 	case ChangeOver:
 		action = "peer.incarnation"
-		wasThereBefore := l.knows(h.Incarnation)
+		known := l.knows(h.Incarnation) || len(ledger.Taken(c, h.Site, h.Incarnation)) > 0
 		c.follow(h.Site, &l, h.Incarnation, Replaced)
-		if wasThereBefore { // so the other one is the copy, and must not displace it
-			l.Since -= settledAfter
-		}
+		l.Original = known && ledger.Newer(was, h.Incarnation)
 		if recovers(h.Incarnation, was) {
 			l.dismissOthers(c.at())
 		}
@@ -71,7 +69,7 @@ func (c *change) follow(s fusion.Site, l *Lineage, incarnation uint64, previous 
 		l.note(OtherIncarnation{Incarnation: l.Followed, Standing: previous, At: c.at()})
 		c.notePeerIncarnation(s, incarnation)
 	}
-	l.Followed, l.Since, l.Mark = incarnation, c.at(), c.lastOp(s)
+	l.Followed, l.Since, l.Mark, l.Original = incarnation, c.at(), c.lastOp(s), false
 }
 
 func (c *change) notePeerIncarnation(s fusion.Site, incarnation uint64) {

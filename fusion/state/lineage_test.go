@@ -83,6 +83,29 @@ func TestAnUpgradedSiteGoesWithTheLivingSiteAndNotWithADeadCopyThatItHeardBefore
 	}
 }
 
+func TestACopyThatWasHeardBeforeAnUpgradeNeverKeepsTheLivingSiteOut(t *testing.T) {
+	for _, livingSiteIsHeard := range []bool{true, false} {
+		town, county := federatedBefore(t, 1, 2), federated(t, 2, 1)
+		town.raise(state.LineageSince - 1)
+		share(town, 2)
+		county.do(command.SitePlaceSet, state.SitePlace{Parent: 1}) // like every site, it describes itself
+		exchange(town, county)
+		spare := county.backup().restored(county.at)
+		town.callsForHelp()
+		exchange(town, spare)
+		town.raise(state.LineageSince)
+		town.hears(county, false) // by its link, before any letter
+		town.hears(spare, livingSiteIsHeard)
+		arrived := town.callsForHelp()
+		town.hears(county, true)
+		exchange(town, county)
+		if arrived(county); town.lineage(2).Followed != county.incarnation() {
+			t.Errorf("the living site is heard when the copy starts again: %t; %+v", livingSiteIsHeard, town.lineage(2))
+		}
+		wantAlarms(t, town, county, 1)
+	}
+}
+
 func TestTheAcknowledgementOfARivalDoesNotCount(t *testing.T) {
 	town, county, spare := twins(t)
 	town.hears(spare, true)
