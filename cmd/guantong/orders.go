@@ -19,6 +19,7 @@ func (s *server) openOrders() {
 		Talks: s.talks, NewID: newID, Now: time.Now, Log: s.log,
 		Past: store.Past, Find: store.Find, Record: store.Save, Joined: store.Joined, Members: store.Members, Write: store.Write,
 		Orphan:  func(node string) bool { return s.node.Leads() && !s.nodeAlive(node) },
+		AtPage:  s.atConsole,
 		Offline: func(unit fusion.Number) bool { return !s.presence.Of(unit).HasPage() && store.HasAccount(unit) },
 	})
 }

@@ -16,6 +16,7 @@ type answer struct {
 	unit    fusion.Number
 	net     string
 	message fusion.ID
+	shown   fusion.ID // the only order that a press confirms; zero: all
 }
 
 // answersMost limits the answers that are kept for orders whose node has failed, until another node takes
@@ -47,7 +48,11 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 	case e.Unit == 0 && e.Name == reminder, talk.Kind(e.Kind) == ended:
 	default:
 		g.hearOnAir(e.Talk.Group)
-		g.answered(answer{at: g.d.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net})
+		a := answer{at: g.d.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net}
+		if a.net == "" {
+			a.shown = g.onScreen(a.unit, a.group, a.at)
+		}
+		g.answered(a)
 	}
 }
 
@@ -94,6 +99,9 @@ func (o *order) take(a answer) {
 		}
 	case slices.Contains(o.groups, a.group) && !a.at.Before(o.since):
 		o.giveWay(a.group, a.at)
+		if !a.shown.IsZero() && a.shown != o.r.ID {
+			return
+		}
 		came := o.heardLater(a.unit, a.at)
 		o.confirm(a.at, func(x state.RollEntry) bool {
 			return (!x.Absent || came) && (x.Net != "" && x.Net == a.net || x.Net == "" && x.Unit != 0 && x.Unit == a.unit)

@@ -51,6 +51,7 @@ func (n *nodes) start(t *testing.T, name string) {
 		Talks: n.x, NewID: n.id, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: n.record,
 		Joined:  func(g fusion.Number) []fusion.Number { return []fusion.Number{g} },
 		Members: func(fusion.Number) []fusion.Number { return nil },
+		AtPage:  func(unit fusion.Number) bool { return unit == atPage },
 		Write: func(_ context.Context, id fusion.ID, _ desk.User, _ []fusion.Number, _ string) error {
 			n.mu.Lock()
 			defer n.mu.Unlock()

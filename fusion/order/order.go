@@ -43,15 +43,20 @@ type Deps struct {
 	Orphan func(node string) bool
 	// Offline reports whether a unit has an account, but no connected page. It may be nil.
 	Offline func(unit fusion.Number) bool
-	NewID   func() fusion.ID
-	Now     func() time.Time
-	Log     *slog.Logger
+	// AtPage reports whether a unit has a console or a phone's page open. It may be nil.
+	AtPage func(unit fusion.Number) bool
+	NewID  func() fusion.ID
+	Now    func() time.Time
+	Log    *slog.Logger
 }
 
 // Giver gives orders at this node. It is safe for concurrent use.
 type Giver struct {
 	cfg Config
 	d   Deps
+
+	past     []state.RollCall // the record's lists at pastRead; only Run uses both
+	pastRead time.Time
 
 	mu      sync.Mutex
 	ctx     context.Context // of Run; nil if it isn't running
