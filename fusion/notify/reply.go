@@ -38,7 +38,8 @@ func (s *Sender) Owners(number string) []fusion.Number {
 }
 
 // Replied takes a text from a number, and reports whether it confirmed a notice. That is the latest one that was
-// texted there, or one that the person still has to confirm. People who share a number confirm together.
+// texted there, or one that the person still has to confirm. People who share a number confirm together,
+// and the evidence says so.
 func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bool, err error) {
 	if !confirming.MatchString(strings.ToLower(typed.Compact(text))) {
 		return false, nil
@@ -48,13 +49,27 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 		if err != nil {
 			return nil, err
 		}
-		return texted(v, units)
+		found, err := texted(v, units)
+		for i, f := range found {
+			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
+		}
+		return found, err
 	})
 	for i := 0; i < len(found) && err == nil; i++ {
-		found[i].Note = Label(text)
 		err = s.findings.Add(ctx, found[i])
 	}
 	return len(found) > 0 && err == nil, err
+}
+
+// sharedNote warns that somebody else with the same number may have written a reply.
+func sharedNote(v *state.View, unit fusion.Number, confirmed []state.Finding) string {
+	own, _ := v.Unit(unit)
+	for _, f := range confirmed {
+		if other, _ := v.Unit(f.Unit); other.Name != own.Name {
+			return "与" + other.Name + "共用手机，未必是本人回复："
+		}
+	}
+	return ""
 }
 
 // texted returns a confirmation for each of the units that was sent a text for an open notice.

@@ -286,6 +286,23 @@ func TestOnlyAClearReplyConfirms(t *testing.T) {
 	})
 }
 
+func TestTheEvidenceSaysThatTwoPeopleShareTheMobileThatReplied(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		s.person(state.Contact{Unit: 10002, Duty: "镇长"})
+		s.person(state.Contact{Unit: 10003, Duty: "村长", Mobiles: []string{mobile(10002)}})
+		n := s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.until(5 * time.Second)
+		_, err := n.Replied(t.Context(), mobile(10002), "1")
+		s.ok(err)
+		s.until(10 * time.Second)
+		if got := s.recipient(id, 10003).Confirmed.Note; got != "与人10002共用手机，未必是本人回复：1" {
+			t.Errorf("the note: %q", got)
+		}
+	})
+}
+
 func TestAReplyDoesNotConfirmATextThatWasRefused(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := county(t)
