@@ -84,7 +84,7 @@ func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 	slices.Sort(missed)
 	for _, n := range missed {
 		if l.hasRoom(&s) {
-			s.Unreached = append(s.Unreached, l.named(n))
+			s.Unreached = append(s.Unreached, l.named(n, l.people[n].reason))
 		}
 	}
 	s.conclude()
@@ -100,8 +100,8 @@ func (l *list) hasRoom(s *Summary) bool {
 	return !full
 }
 
-func (l *list) named(n fusion.Number) Unreached {
-	w, why := l.otherWays(n), l.people[n].reason
+func (l *list) named(n fusion.Number, why Reason) Unreached {
+	w := l.otherWays(n)
 	if why == Offline && !l.foreign(n) {
 		why = w.reason
 	}

@@ -26,11 +26,6 @@ func (r *Reader) Steps(steps []state.RunStep) ([]Summary, error) {
 
 // addStep reports whether there is anything to say about a step. Messages that retention has deleted leave nothing.
 func (l *list) addStep(s state.RunStep) bool {
-	for _, name := range s.Result.Missing {
-		if !slices.ContainsFunc(s.Result.Asked, func(a state.Asked) bool { return a.Name == name }) {
-			l.noteOther(0, name, Missing)
-		}
-	}
 	var messages []state.Message
 	for _, id := range s.Result.Objects {
 		switch s.Step.Kind {
@@ -41,8 +36,12 @@ func (l *list) addStep(s state.RunStep) bool {
 		case state.CallStep, state.WarningStep:
 			l.addNotice(id)
 		case state.ConferenceStep:
-			l.addConference(id)
+			l.addConference(id, s.Result.Missing)
 		}
+	}
+	l.addMissing(s)
+	if s.Step.Kind == state.GroupStep {
+		l.addOutOfGroups(s.Result.Groups)
 	}
 	l.addWritten(messages, s.Result.Meant)
 	l.addNotice(s.Result.Notice)
@@ -51,6 +50,39 @@ func (l *list) addStep(s state.RunStep) bool {
 		clear(l.sites) // everybody has answered, by whatever way
 	}
 	return len(l.people)+len(l.sites)+len(l.others)+l.extra.Meant() > 0
+}
+
+// addMissing names what a step couldn't find or use, except for the people whom it lists anyway.
+func (l *list) addMissing(s state.RunStep) {
+	listed := make(map[string]bool)
+	for _, a := range s.Result.Asked {
+		listed[a.Name] = true
+	}
+	if s.Step.Kind == state.ConferenceStep {
+		for n := range l.people {
+			listed[l.person(n).name] = true
+		}
+	}
+	for _, name := range s.Result.Missing {
+		if !listed[name] {
+			l.noteOther(0, name, Missing)
+		}
+	}
+}
+
+// addOutOfGroups names the people who have no page open, and so don't hear a new group. It counts nobody, since
+// a page gives no receipt for a group.
+func (l *list) addOutOfGroups(groups []fusion.Number) {
+	for _, g := range groups {
+		members, err := l.v.Members(g)
+		l.found(err)
+		for _, m := range members {
+			u, err := l.v.Unit(m.Unit)
+			if why := l.person(m.Unit).obstacle; why != "" && l.found(err) && u.Kind != state.GatewayUnit {
+				l.others = append(l.others, l.named(m.Unit, why))
+			}
+		}
+	}
 }
 
 // addWritten lists the people of a step's messages. If the step has noted whom it meant, it doesn't matter what has
@@ -91,8 +123,9 @@ func (l *list) addAsked(s state.RunStep) {
 	}
 }
 
-// addConference lists those who were called to a conference. Coming confirms it.
-func (l *list) addConference(id fusion.ID) {
+// addConference lists those who were called to a conference. Coming confirms it. No call has gone to
+// the people in notRung.
+func (l *list) addConference(id fusion.ID, notRung []string) {
 	x, err := l.v.Conference(id)
 	if !l.found(err) {
 		return
@@ -114,6 +147,8 @@ func (l *list) addConference(id fusion.ID) {
 			continue
 		case len(a.Stays) > 0:
 			p.state = Confirmed
+		case a.Unit != 0 && slices.Contains(notRung, l.person(a.Unit).name):
+			p = unreachable(cmp.Or(l.person(a.Unit).obstacle, NoAnswer))
 		case x.End != 0 || l.live.Now-a.Called > comesWithin:
 			p = unreachable(NoAnswer)
 		}
