@@ -18,6 +18,7 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	} else {
 		l.addUnwritten(o)
 	}
+	signalOnly := l.signalOnly(o)
 	for _, e := range o.Called {
 		p := progress{state: Sent} // the signal was played to them
 		switch _, listed := l.people[e.Unit]; {
@@ -36,7 +37,23 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 			l.note(e.Unit, p)
 		}
 	}
-	return l.summary(o.ID, true)
+	s, err := l.summary(o.ID, true)
+	s.SignalOnly = signalOnly
+	return s, err
+}
+
+// signalOnly names the telephones and radios that have confirmed an order. The list must have only its message yet.
+func (l *list) signalOnly(o state.RollCall) (names []string) {
+	for _, e := range o.Called {
+		switch p := l.people[e.Unit]; {
+		case e.State != state.RollAnswered || e.How != state.RollByKey:
+		case e.Unit == 0:
+			names = append(names, e.Name)
+		case !l.foreign(e.Unit) && p.rank() < (progress{state: Delivered}).rank() && !l.live.Presence(e.Unit).HasPage():
+			names = append(names, l.person(e.Unit).name)
+		}
+	}
+	return names
 }
 
 // addUnwritten lists the sites of an order whose message isn't in the record.

@@ -128,6 +128,8 @@ type Summary struct {
 	Sites             Counts      `json:"sites"`
 	Unreached         []Unreached `json:"unreached"`      // sites first
 	More              int         `json:"more,omitempty"` // entries that Unreached leaves out
+	// SignalOnly names those who have confirmed an order's signal by a key, and given no receipt for its text.
+	SignalOnly []string `json:"signal_only,omitempty"`
 }
 
 // conclude sets State and Done. A site never confirms for its people, so its arrival is all that counts.

@@ -105,6 +105,6 @@ func (o *order) take(a answer) {
 		came := o.heardLater(a.unit, a.at)
 		o.confirm(a.at, func(x state.RollEntry) bool {
 			return (!x.Absent || came) && (x.Net != "" && x.Net == a.net || x.Net == "" && x.Unit != 0 && x.Unit == a.unit)
-		}, "key")
+		}, state.RollByKey)
 	}
 }

@@ -52,7 +52,7 @@ type RollEntry struct {
 
 	Name string `json:"name,omitempty"` // name of a radio system, which is a single entry
 	Net  string `json:"net,omitempty"`
-	// How it was confirmed: "key", RollBySignature, or RollByWord and the user who was told.
+	// How it was confirmed: RollByKey, RollBySignature, or RollByWord and the user who was told.
 	How string `json:"how,omitempty"`
 
 	// Absent: a member who wasn't connected to the group and so didn't hear the order.
@@ -85,6 +85,9 @@ func (r RollCall) needsSharing() bool {
 
 // RollByWord begins RollEntry.How if a user has spoken with the unit; the user's name follows.
 const RollByWord = "word:"
+
+// RollByKey is RollEntry.How for a unit that has pressed its talk key.
+const RollByKey = "key"
 
 // RollBySignature is RollEntry.How for a unit that has signed for the order's message.
 const RollBySignature = "message"

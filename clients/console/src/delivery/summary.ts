@@ -12,7 +12,7 @@ export interface Missed {
 /** How far something has come with everybody who was meant (fusion/delivery). Only `done` may be shown in green. */
 export interface Summary {
   id: ID; step?: number; state: DeliveryState; needs_confirmation?: boolean; done: boolean
-  people: Tally; sites: Tally; unreached: Missed[]; more?: number
+  people: Tally; sites: Tally; unreached: Missed[]; more?: number; signal_only?: string[]
 }
 
 export const reachWords = computed(() => (useSettings().locale === 'en' ? en : zh))

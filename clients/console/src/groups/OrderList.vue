@@ -37,6 +37,7 @@ const safe = computed(() => confirmed(props.order))
 /** The list has only the people who are known here, so it alone doesn't tell that everybody has confirmed. */
 const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
 const totals = computed(() => totalsOf(props.order, deliveries.summaries.get(props.order.id)?.people))
+const signalOnly = computed(() => deliveries.summaries.get(props.order.id)?.signal_only?.join('、'))
 const overdue = computed(() => late(props.order))
 const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const nameOf = (e: RollEntry) => nameWithSite(e.unit, e.name)
@@ -66,6 +67,7 @@ async function end() {
     <b v-if="order.unheard" class="bad" role="alert" data-testid="order-unheard">{{ $t('order.unheard') }}</b>
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
     <b v-if="order.called.length >= MOST" class="bad">{{ $t('folders.list_full', { n: MOST }) }}</b>
+    <b v-if="signalOnly" class="warn" data-testid="order-signal-only">{{ reachWords.order.signalOnly(signalOnly) }}</b>
     <LiveDelivery :id="order.id" />
     <b
       v-if="sought.length || done" role="status" class="sum"
