@@ -37,9 +37,8 @@ func (s *Sender) Owners(number string) []fusion.Number {
 	return units
 }
 
-// Replied takes a text from a number, and reports whether it confirmed a notice. That is the latest one that was
-// texted there, or one that the person still has to confirm. People who share a number confirm together,
-// and the evidence says so.
+// Replied takes a text from a number, and reports whether it confirmed a notice. People who share a number confirm
+// together, and the evidence says so.
 func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bool, err error) {
 	if !confirming.MatchString(strings.ToLower(typed.Compact(text))) {
 		return false, nil
@@ -49,7 +48,7 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 		if err != nil {
 			return nil, err
 		}
-		found, err := texted(v, units)
+		found, err := texted(v, units, state.MillisOf(s.d.Now()))
 		for i, f := range found {
 			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
 		}
@@ -72,36 +71,79 @@ func sharedNote(v *state.View, unit fusion.Number, confirmed []state.Finding) st
 	return ""
 }
 
-// texted returns a confirmation for each of the units that was sent a text for an open notice.
-func texted(v *state.View, units []fusion.Number) (found []state.Finding, err error) {
-	site, err1 := v.Site()
-	ids, err2 := v.OpenNotices()
+const (
+	// Within this time a second reply may be the operator's repetition of the first.
+	repeatedWithin = state.Millis(60_000)
+	// recentNotices is how many of the latest notices are searched for a text, besides the open ones.
+	recentNotices = 50
+)
+
+// sentText is a notice whose text has gone to a person.
+type sentText struct {
+	notice fusion.ID
+	to     state.Recipient
+}
+
+// texted returns a confirmation for each of the units whose reply is about an open notice.
+func texted(v *state.View, units []fusion.Number, now state.Millis) (found []state.Finding, err error) {
+	open, err1 := v.OpenNotices()
+	recent, err2 := v.Notices(0, 0, fusion.ID{}, recentNotices)
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
-	owes := func(r state.Recipient) bool { return r.MustConfirm && r.Confirmed.At == 0 || r.StandIn.Open }
+	ids := slices.Clone(open)
+	for _, n := range recent {
+		if !slices.Contains(open, n.ID) {
+			ids = append(ids, n.ID)
+		}
+	}
 	for _, unit := range units {
-		if u, _ := v.Unit(unit); u.Revoked {
+		texts, err := textsTo(v, unit, ids)
+		if err != nil {
+			return nil, err
+		}
+		if u, _ := v.Unit(unit); u.Revoked || len(texts) == 0 {
 			continue
 		}
-		var best state.Recipient
-		var notice fusion.ID
-		for _, id := range ids {
-			r, _, err := v.Recipient(id, site.Number, unit)
-			if err != nil {
-				return nil, err
-			}
-			order := cmp.Or(firstIf(textLeft(r), textLeft(best)), firstIf(owes(r), owes(best)),
-				cmp.Compare(best.Last(state.ByText).Began, r.Last(state.ByText).Began))
-			if (textLeft(r) || textMayHaveLeft(r)) && (notice.IsZero() || order < 0) {
-				best, notice = r, id
-			}
-		}
-		if !notice.IsZero() {
-			found = append(found, state.Finding{Notice: notice, Unit: unit, What: state.FoundConfirmed, Means: state.ByText, Via: best.Last(state.ByText).Via})
+		if t := answered(texts, now); slices.Contains(open, t.notice) {
+			found = append(found, state.Finding{Notice: t.notice, Unit: unit, What: state.FoundConfirmed,
+				Means: state.ByText, Via: t.to.Last(state.ByText).Via})
 		}
 	}
 	return found, nil
+}
+
+// textsTo lists the texts of some notices that a unit has got, the latest first. Doubtful ones come last.
+func textsTo(v *state.View, unit fusion.Number, notices []fusion.ID) (texts []sentText, _ error) {
+	site, err := v.Site()
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range notices {
+		r, _, err := v.Recipient(id, site.Number, unit)
+		if err != nil {
+			return nil, err
+		}
+		if textLeft(r) || textMayHaveLeft(r) {
+			texts = append(texts, sentText{id, r})
+		}
+	}
+	slices.SortStableFunc(texts, func(a, b sentText) int {
+		return cmp.Or(firstIf(textLeft(a.to), textLeft(b.to)),
+			cmp.Compare(b.to.Last(state.ByText).Began, a.to.Last(state.ByText).Began))
+	})
+	return texts, nil
+}
+
+// answered returns the text that a reply is about: the latest one, whatever it asks for. Only if that has had its
+// reply a while ago, it is the one before.
+func answered(texts []sentText, now state.Millis) sentText {
+	for _, t := range texts {
+		if proof := t.to.Confirmed; proof.Means != state.ByText || t.to.StandIn.Open || now-proof.At < repeatedWithin {
+			return t
+		}
+	}
+	return texts[0]
 }
 
 // textLeft reports whether a gateway took a text for a person. A reply can't be about one that was refused.

@@ -303,6 +303,37 @@ func TestTheEvidenceSaysThatTwoPeopleShareTheMobileThatReplied(t *testing.T) {
 	})
 }
 
+func TestAReplyIsAboutTheLatestText(t *testing.T) {
+	for _, laterOneEnds := range []bool{false, true} {
+		bubble.Test(t, func(t *testing.T) {
+			s := county(t)
+			s.person(state.Contact{Unit: 10002, Duty: "镇长"})
+			n := s.start("a", "sms")
+			earlier := s.warn(warning.Red)
+			s.until(5 * time.Second)
+			later := s.warn(warning.Orange)
+			s.until(10 * time.Second)
+			if laterOneEnds {
+				s.do(command.NoticeEnd, state.NoticeEnding{ID: later, Cause: state.NoticeStopped})
+			}
+			replyAt := func(at time.Duration) (confirmed [2]bool) {
+				s.until(at)
+				_, err := n.Replied(t.Context(), mobile(10002), "1")
+				s.ok(err)
+				return [2]bool{s.recipient(earlier, 10002).Confirmed.At != 0, s.recipient(later, 10002).Confirmed.At != 0}
+			}
+			for _, at := range []time.Duration{11 * time.Second, 13 * time.Second} { // the operator delivers it twice
+				if got := replyAt(at); got != [2]bool{false, !laterOneEnds} {
+					t.Errorf("the later one has ended: %t; confirmed after %s: %v", laterOneEnds, at, got)
+				}
+			}
+			if got := replyAt(80 * time.Second); got[0] == laterOneEnds {
+				t.Errorf("the later one has ended: %t; confirmed after another reply: %v", laterOneEnds, got)
+			}
+		})
+	}
+}
+
 func TestAReplyDoesNotConfirmATextThatWasRefused(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := county(t)
