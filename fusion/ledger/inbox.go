@@ -37,6 +37,14 @@ func Taken(r kv.Source, origin fusion.Site, incarnation uint64) op.Ranges {
 	return b.Taken
 }
 
+// Authors lists the incarnations of a site from which ops have come.
+func Authors(r kv.Source, origin fusion.Site) (incarnations []uint64) {
+	for _, k := range kv.Keys(r, tInbox.OfSite(origin), 0) {
+		incarnations = append(incarnations, k.LastU64())
+	}
+	return incarnations
+}
+
 func (l *Ledger) box(origin fusion.Site, incarnation uint64) *box {
 	k := string(inboxKey(origin, incarnation))
 	if l.boxes == nil {

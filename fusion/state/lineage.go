@@ -71,7 +71,7 @@ func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdic
 		if !alsoFollowed {
 			return ChangeOver
 		}
-	case standing == Replaced && l.Since == 0: // the followed one only has the higher number, and may be a dead copy
+	case l.onlyOutnumbered(incarnation, now):
 		return ChangeOver
 	case standing == Replaced && (!alsoFollowed || now-l.Since < settledAfter):
 		return Return
@@ -79,6 +79,14 @@ func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdic
 		return ChangeOver
 	}
 	return Contest
+}
+
+// onlyOutnumbered reports whether an incarnation has just lost to a higher number, as all did before an upgrade.
+// The followed one may then be a copy.
+func (l Lineage) onlyOutnumbered(incarnation uint64, now Millis) bool {
+	return l.Since == 0 && slices.ContainsFunc(l.Others, func(o OtherIncarnation) bool {
+		return o.Incarnation == incarnation && o.Standing == Replaced && now-o.At < settledAfter
+	})
 }
 
 // Standing returns why an incarnation isn't followed. It is empty for the followed one and for unknown ones.
@@ -132,6 +140,22 @@ func lineageOf(r kv.Source, s fusion.Site) Lineage {
 		l.Followed = p.Incarnation
 	}
 	return l
+}
+
+// beginLineages notes at the upgrade which earlier incarnations have worked with us, so that they may return.
+func (c *change) beginLineages() {
+	for _, p := range kv.List[Peer](c, tPeer.Key()) {
+		l := lineageOf(c, p.Site)
+		for _, heard := range ledger.Authors(c, p.Site) {
+			if ledger.Newer(l.Followed, heard) && !recovers(l.Followed, heard) {
+				l.note(OtherIncarnation{Incarnation: heard, Standing: Replaced, At: c.at()})
+			}
+		}
+		if len(l.Others) > 0 && !p.Site.Terminal() {
+			l.Mark = c.lastOp(p.Site)
+			c.saveLineage(p.Site, l)
+		}
+	}
 }
 
 // choosesAmong reports whether we choose among a site's incarnations. A terminal has no backups, so no copies.

@@ -47,9 +47,9 @@ func (c *change) hear(h IncarnationHearing) {
 		c.probe(h.Site)
 	case ChangeOver:
 		action = "peer.incarnation"
-		known := l.knows(h.Incarnation) || len(ledger.Taken(c, h.Site, h.Incarnation)) > 0
+		original := l.onlyOutnumbered(h.Incarnation, c.at())
 		c.follow(h.Site, &l, h.Incarnation, Replaced)
-		l.Original = known && ledger.Newer(was, h.Incarnation)
+		l.Original = original
 		if recovers(h.Incarnation, was) {
 			l.dismissOthers(c.at())
 		}

@@ -3,6 +3,7 @@ package state_test
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/command"
@@ -83,26 +84,43 @@ func TestAnUpgradedSiteGoesWithTheLivingSiteAndNotWithADeadCopyThatItHeardBefore
 	}
 }
 
+// upgradedAfterACopy returns a township that has heard a copy of its county before its own upgrade.
+func upgradedAfterACopy(t *testing.T) (town, county, spare *site) {
+	town, county = federatedBefore(t, 1, 2), federated(t, 2, 1)
+	town.raise(state.LineageSince - 1)
+	share(town, 2)
+	county.do(command.SitePlaceSet, state.SitePlace{Parent: 1}) // like every site, it describes itself
+	exchange(town, county)
+	spare = county.backup().restored(county.at)
+	town.callsForHelp()
+	exchange(town, spare)
+	town.raise(state.LineageSince)
+	return town, county, spare
+}
+
 func TestACopyThatWasHeardBeforeAnUpgradeNeverKeepsTheLivingSiteOut(t *testing.T) {
-	for _, livingSiteIsHeard := range []bool{true, false} {
-		town, county := federatedBefore(t, 1, 2), federated(t, 2, 1)
-		town.raise(state.LineageSince - 1)
-		share(town, 2)
-		county.do(command.SitePlaceSet, state.SitePlace{Parent: 1}) // like every site, it describes itself
-		exchange(town, county)
-		spare := county.backup().restored(county.at)
-		town.callsForHelp()
-		exchange(town, spare)
-		town.raise(state.LineageSince)
-		town.hears(county, false) // by its link, before any letter
-		town.hears(spare, livingSiteIsHeard)
-		arrived := town.callsForHelp()
-		town.hears(county, true)
-		exchange(town, county)
-		if arrived(county); town.lineage(2).Followed != county.incarnation() {
-			t.Errorf("the living site is heard when the copy starts again: %t; %+v", livingSiteIsHeard, town.lineage(2))
+	for _, copyRuns := range []bool{true, false} {
+		for _, livingSiteIsHeard := range []bool{true, false} {
+			town, county, spare := upgradedAfterACopy(t)
+			town.hears(county, copyRuns) // by its link, before any letter
+			town.hears(spare, livingSiteIsHeard)
+			arrived := town.callsForHelp()
+			town.hears(county, true)
+			exchange(town, county)
+			if arrived(county); town.lineage(2).Followed != county.incarnation() {
+				t.Errorf("the copy runs at the upgrade: %t; it next calls beside the living site: %t; %+v",
+					copyRuns, livingSiteIsHeard, town.lineage(2))
+			}
+			wantAlarms(t, town, county, 1)
 		}
-		wantAlarms(t, town, county, 1)
+	}
+}
+
+func TestADayAfterAnUpgradeAnOldMachineNoLongerDisplacesItsSuccessor(t *testing.T) {
+	town, old, successor := upgradedAfterACopy(t)
+	town.at += (25 * time.Hour).Milliseconds()
+	if town.hears(old, true); town.lineage(2).Followed != successor.incarnation() {
+		t.Errorf("%+v", town.lineage(2))
 	}
 }
 

@@ -113,6 +113,9 @@ func (c *change) raiseVersion(v VersionChange) error {
 	if old < DeliverySince && v.Version >= DeliverySince {
 		c.beginDeliveries()
 	}
+	if old < LineageSince && v.Version >= LineageSince {
+		c.beginLineages()
+	}
 	for later := old + 1; later <= v.Version; later++ {
 		c.ledger().Unblock(versionRef(later))
 	}
