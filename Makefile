@@ -1,4 +1,4 @@
-# Guantong 贯通. Two commands do everything: make run, make test.
+# Guantong 贯通. Two commands do everything: make run, make test. make check gives a quick answer.
 GO      ?= go
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS := -X main.version=$(VERSION)
@@ -11,13 +11,14 @@ export GOFLAGS += -trimpath
 export CGO_ENABLED := 0
 
 # What the tests need besides Go, Node and npm, by its Debian name.
-DEBIAN := chromium firefox-esr pulseaudio baresip sox sip-tester kamailio linphone-cli ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server libnss3-tools pebble fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user \
+DEBIAN := chromium firefox-esr pulseaudio baresip sox sip-tester kamailio linphone-cli ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server libnss3-tools pebble fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user openssl \
 	python3-gi gir1.2-gst-plugins-bad-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-nice gstreamer1.0-libav gstreamer1.0-plugins-base gstreamer1.0-plugins-good gstreamer1.0-plugins-bad gstreamer1.0-plugins-ugly
 
 # The linter, by its exact version.
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: run build programs page console package test test-go test-console test-package lint format vet staticcheck fuzz deps cross clean
+.PHONY: run build programs page console package lint format vet staticcheck fuzz deps cross clean
+.PHONY: check check-go check-console lint-console test test-go test-calm test-race test-console test-package
 
 # run builds the console and the server and starts one node with everything embedded in ./data.
 run: build
@@ -41,10 +42,32 @@ package: page
 	@mkdir -p bin
 	cmd/guantong/packaging/build amd64 arm64
 
-# test installs what is missing and runs everything.
+# check is the quick answer, and needs only Go and Node. It leaves out the tests that testbed/check/needs marks.
+check:
+	@$(MAKE) --no-print-directory -j4 check-console check-go lint-console lint
+
+# npm writes this file at the end of an installation.
+INSTALLED := $(CONSOLE)/node_modules/.package-lock.json
+
+$(INSTALLED): $(CONSOLE)/package-lock.json
+	cd $(CONSOLE) && npm ci --no-audit --no-fund --silent
+
+check-console: $(INSTALLED)
+	cd $(CONSOLE) && npm test
+
+# The caches lie in node_modules, so new packages empty them. ESLint's cache misses a finding that a changed type
+# causes in an unchanged file; test-console uses no cache and finds it.
+CACHE := $(CURDIR)/$(CONSOLE)/node_modules/.cache
+
+lint-console: $(INSTALLED)
+	cd $(CONSOLE) && npm run --silent check -- --incremental --tsBuildInfoFile '$(CACHE)/types.json'
+	cd $(CONSOLE) && npm run --silent lint -- --cache --cache-strategy content --cache-location '$(CACHE)/eslint.json'
+	cd $(CONSOLE) && npm run --silent compat
+
+# test installs what is missing and runs everything. The tests of test-race keep real time, so nothing runs beside them.
 test: deps programs
-	@$(MAKE) --no-print-directory -j2 lint test-console cross
-	@$(MAKE) --no-print-directory test-go
+	@$(MAKE) --no-print-directory -j2 test-console lint cross test-calm
+	@$(MAKE) --no-print-directory test-race
 
 deps:
 	@.ci/deps $(DEBIAN)
@@ -67,8 +90,9 @@ test-console:
 	cd $(CONSOLE) && npm run --silent compat && npm run --silent lint && npm test
 
 # These packages and their tests start no goroutine (a test of package fusion sees to it): the race detector has nothing to find there, and makes what calculates slow.
-CALM := fusion/audit fusion/bearer fusion/capxml fusion/clock fusion/command fusion/drawing fusion/floor fusion/journal/ogg fusion/kv fusion/ledger fusion/relay/op fusion/relay/bundle fusion/relay/compact \
-	fusion/relay/queue fusion/search fusion/state fusion/voice/codec fusion/voice/dsp fusion/voice/jitter fusion/voice/tone fusion/warning testbed/hearing testbed/speech transports/trunk370/dmr
+CALM := fusion/bearer fusion/drawing fusion/floor fusion/journal/ogg fusion/relay/op fusion/relay/bundle \
+	fusion/relay/compact fusion/relay/queue fusion/state fusion/voice/codec fusion/voice/dsp fusion/voice/jitter \
+	fusion/voice/tone fusion/warning testbed/check/hearing testbed/check/speech transports/trunk370/dmr
 
 # These wait for elections, outages and people most of the time: they begin first, and three packages at once keep two cores busy.
 LONG := cmd/guantong testbed/e2e cluster
@@ -90,10 +114,20 @@ TEST := $(GO) test -vet=off -ldflags='-s -w'
 # A node gives up when one write takes a second, as it may on a shared disk. So tests write to memory if there is room.
 MEMORY := $(shell findmnt -nbo AVAIL,OPTIONS /dev/shm 2>/dev/null | awk '$$1 > 16e9 && !/noexec/ { print "/dev/shm"; exit }')
 
-test-go: export TMPDIR ?= $(or $(MEMORY),/tmp)
-test-go:
+check-go test-calm test-race: export TMPDIR ?= $(or $(MEMORY),/tmp)
+
+# Many tests wait for timers, so more of them run at once than there are cores.
+check-go:
+	$(TEST) -short -p 4 -parallel 4 -timeout 5m ./...
+
+test-go: test-calm
+	@$(MAKE) --no-print-directory test-race
+
+test-calm:
 	$(TEST) -timeout 12m $(CALM:%=./%/...)
 	$(TEST) -timeout 12m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
+
+test-race:
 	CGO_ENABLED=1 $(TEST) -race -timeout 6m -run '^$(ALONE)$$' ./testbed/e2e
 	CGO_ENABLED=1 $(TEST) -race -p 3 -parallel 4 -timeout 25m -skip '^$(ALONE)$$' $(LONG:%=./%) $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/') $(foreach p,$(LONG),-e '/$p$$'))
 

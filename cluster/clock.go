@@ -4,8 +4,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/clock"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 )
 
 // hybridClock is the node's clock. The state holds its high-water mark: the latest stamp of all applied commands.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // The clock of the synctest bubble advances only while everybody waits, so waiting for the leader's next

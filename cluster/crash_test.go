@@ -15,8 +15,9 @@ import (
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // The test binary also runs as a child process that can be killed, or that gets a small disk of its own.
@@ -214,6 +215,7 @@ func checkAcked(t *testing.T, dir string, acked map[fusion.ID]bool) {
 
 // The test runs a child in its own mount namespace, with a small tmpfs that the child fills.
 func TestNodeSurvivesAFullDisk(t *testing.T) {
+	needs.Namespaces(t)
 	cmd := child(t, "full", t.TempDir())
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS}
 	if os.Geteuid() != 0 {

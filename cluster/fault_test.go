@@ -17,10 +17,10 @@ import (
 	"github.com/guantong-net/guantong/cluster/raftlog"
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/disk"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/fault/disk"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // failing is a LogStore whose disk fails on demand.

@@ -6,18 +6,18 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/guantong-net/guantong/cluster/shelf"
+	"github.com/guantong-net/guantong/cluster/filesync"
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Files stores files, which commands name by their hash. Package shelf implements it.
+// Files stores files, which commands name by their hash. Package filesync implements it.
 type Files interface {
 	// Spread returns nil once each file is synced on a majority of the voters. Errors: CutOff
 	// files_not_spread if too few voters answer, NotFound file_nowhere if all answer and none has the file.
-	Spread(ctx context.Context, names []string, voters []shelf.Peer) error
+	Spread(ctx context.Context, names []string, voters []filesync.Peer) error
 	// Has reports whether a file is on this node's disk.
 	Has(name string) bool
 }
@@ -51,7 +51,7 @@ func (n *Node) named(cmd command.Command) ([]string, error) {
 }
 
 // votingPeers lists the voters, including this node if it votes.
-func (n *Node) votingPeers() (list []shelf.Peer, err error) {
+func (n *Node) votingPeers() (list []filesync.Peer, err error) {
 	f := n.raft.GetConfiguration()
 	if err := f.Error(); err != nil {
 		return nil, n.fault(err)
@@ -59,14 +59,14 @@ func (n *Node) votingPeers() (list []shelf.Peer, err error) {
 	for _, s := range f.Configuration().Servers {
 		if s.Suffrage == raft.Voter {
 			_, address := addressOf(s.Address)
-			list = append(list, shelf.Peer{Node: string(s.ID), Address: address})
+			list = append(list, filesync.Peer{Node: string(s.ID), Address: address})
 		}
 	}
 	return list, nil
 }
 
 // OtherNodes lists the other nodes of the site with their addresses, voters or not.
-func (n *Node) OtherNodes() (list []shelf.Peer) {
+func (n *Node) OtherNodes() (list []filesync.Peer) {
 	f := n.raft.GetConfiguration()
 	if f.Error() != nil {
 		return nil
@@ -74,7 +74,7 @@ func (n *Node) OtherNodes() (list []shelf.Peer) {
 	for _, s := range f.Configuration().Servers {
 		if string(s.ID) != n.cfg.NodeID {
 			_, address := addressOf(s.Address)
-			list = append(list, shelf.Peer{Node: string(s.ID), Address: address})
+			list = append(list, filesync.Peer{Node: string(s.ID), Address: address})
 		}
 	}
 	return list

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster"
-	"github.com/guantong-net/guantong/cluster/shelf"
+	"github.com/guantong-net/guantong/cluster/filesync"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // disks records which files each node of a site has. The wire says which nodes can be reached.
@@ -49,7 +49,7 @@ type nodeDisk struct {
 
 func (d nodeDisk) Has(name string) bool { return d.has(d.self, name) }
 
-func (d nodeDisk) Spread(_ context.Context, names []string, voters []shelf.Peer) error {
+func (d nodeDisk) Spread(_ context.Context, names []string, voters []filesync.Peer) error {
 	for _, name := range names {
 		holders, answer := 0, 0
 		var lacking []string
@@ -206,7 +206,7 @@ type stubborn struct {
 	full *atomic.Int32 // remaining refusals
 }
 
-func (s stubborn) Spread(ctx context.Context, names []string, voters []shelf.Peer) error {
+func (s stubborn) Spread(ctx context.Context, names []string, voters []filesync.Peer) error {
 	if names[0] == s.name && s.full.Add(-1) >= 0 {
 		return fusion.E(fusion.CutOff, "files_not_spread", "the other disks are full")
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/cluster/store"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // HeldNews says that the outbox now holds a command, or that the site has refused a held one.

@@ -18,9 +18,9 @@ import (
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/store"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/powercut"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/fault/powercut"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // album copies node-3's directory at each step of an installation, as a kill at that moment would leave it.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // slowDisk is the write deadline of tests on the real clock: on a busy machine a flush may take seconds.

@@ -14,9 +14,9 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 const (
@@ -34,17 +34,6 @@ type outbox struct {
 
 	mu    sync.Mutex
 	watch jobs.Watchers[func(HeldNews)]
-}
-
-// holdable tells whether a command may be accepted without a quorum. It may if it only adds something, so
-// that a late arrival does no harm. Definitions and rights can't be held.
-func holdable(t command.Type) bool {
-	switch t {
-	case command.MessagePost, command.ReceiptAdd, command.AlertRaise, command.BurstIndex, command.CallLog, command.FileStored, command.AuditAdd,
-		command.EntryAdd, command.ReportGive, command.ReportAttach, command.NoticeFind:
-		return true
-	}
-	return false
 }
 
 // openOutbox opens the outbox, which may hold commands of an earlier run.
@@ -73,7 +62,7 @@ func (n *Node) hasOutbox() bool {
 // and returns held: accepted here, but not replicated yet. The outbox proposes it under the same request ID
 // once there is a leader, so it is applied once.
 func (n *Node) ProposeOrHold(ctx context.Context, cmd command.Command) (res state.Result, held bool, err error) {
-	if n.outbox == nil || !holdable(cmd.Type) {
+	if n.outbox == nil || state.ClassOf(cmd.Type) != state.Holdable {
 		res, err = n.Propose(ctx, cmd)
 		return res, false, err
 	}

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // raiseAgain proposes a held alert once more after the site has refused it: without its group, and under a new

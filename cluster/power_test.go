@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestNodeWithALowBatteryDoesNotLead(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/guantong-net/guantong/cluster/store"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Salvage describes what a fenced node's disk holds that its site may lack, because the site went on without
@@ -28,31 +28,6 @@ type Salvage struct {
 
 // maxSkipped limits the list of commands that are not proposed again.
 const maxSkipped = 10_000
-
-// lasting tells whether a fenced node's command is proposed again. It is if it only adds something.
-// Definitions and rights were changed in a state that the site no longer has; they are listed for the
-// operators instead.
-func lasting(t command.Type) bool {
-	switch t {
-	case command.AlertAck, command.AlertClear, command.FileStored, command.ObjectKeep, command.AuditAdd:
-		return true
-	case command.RelayTake: // it was acknowledged to another site, which won't send it again; duplicates are ignored
-		return true
-	}
-	return holdable(t)
-}
-
-// housekeeping tells whether a site makes such commands by itself, so that the operators needn't hear of
-// them.
-func housekeeping(t command.Type) bool {
-	switch t {
-	case command.Expire, command.EventsTrim, command.NodeSet, command.NodeWish, command.TokenAdd, command.TokenUse, command.SiteSet,
-		command.SiteRecover, command.VersionRaise, command.AlertEscalate, command.RelayForwarded,
-		command.NoticeList, command.NoticeClaim, command.NoticeOutlet, command.NoticeReport, command.StepProgress, command.InjectPlay:
-		return true
-	}
-	return false
-}
 
 // ReadSalvage reads the directory of a stopped, fenced node. It passes each command that has to be proposed
 // again to a callback: those of its log after the point where its site went on, then those of its outbox. If
@@ -123,7 +98,7 @@ func (n *Node) agrees(at Point, s *Salvage) bool {
 }
 
 func (s *Salvage) take(cmd command.Command, each func(command.Command) error) error {
-	switch {
+	switch class := state.ClassOf(cmd.Type); {
 	case cmd.Type == command.Batch:
 		var b state.BatchChange
 		if err := command.Unmarshal(cmd.Payload, &b); err != nil {
@@ -138,10 +113,10 @@ func (s *Salvage) take(cmd command.Command, each func(command.Command) error) er
 			}
 		}
 		return nil
-	case lasting(cmd.Type):
+	case class == state.Lasting || class == state.Holdable:
 		s.Commands++
 		return each(cmd)
-	case !housekeeping(cmd.Type) && len(s.Skipped) < maxSkipped:
+	case class == state.Defining && len(s.Skipped) < maxSkipped:
 		cmd.Payload = nil
 		s.Skipped = append(s.Skipped, cmd)
 	}

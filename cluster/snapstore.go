@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/guantong-net/guantong/cluster/store"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 // snapshots wraps Raft's snapshot files. It encrypts them if there is a key, and decrypts them for other

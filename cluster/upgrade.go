@@ -5,26 +5,26 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // raiseVersion raises the cluster version to the highest one that the programs of all nodes know. A node that
 // is down and was never asked blocks this, because it may come back with an old program.
 func (n *Node) raiseVersion(ctx context.Context, servers []member.Server) error {
-	all := n.machine.Version()
+	common := n.machine.Version()
 	n.steward.mu.Lock()
 	for _, s := range servers {
 		if s.ID != n.cfg.NodeID {
-			all = min(all, n.steward.seen[s.ID].knows)
+			common = min(common, n.steward.seen[s.ID].knows)
 		}
 	}
 	n.steward.mu.Unlock()
-	if all <= n.fsm.version.Load() {
+	if common <= n.fsm.version.Load() {
 		return nil
 	}
-	n.log.InfoContext(ctx, "every node knows a later cluster version", "version", all)
-	return n.Write(ctx, command.VersionRaise, fusion.ID{}, state.VersionChange{Version: all})
+	n.log.InfoContext(ctx, "every node knows a later cluster version", "version", common)
+	return n.Write(ctx, command.VersionRaise, fusion.ID{}, state.VersionChange{Version: common})
 }
 
 // raiseAlone raises the version in a site of one node, which has nobody to ask.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // shakyClock is a wall clock that people change, and an uptime that only grows.

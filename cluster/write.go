@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Write commits a command of the server itself. If the state refuses it, the refusal is the error. A zero id

@@ -55,8 +55,11 @@ func within(path string, folders ...string) bool {
 }
 
 // pure packages have no clock, no chance, no goroutine and no I/O: the same inputs give the same outputs on every node.
-var pure = []string{"fusion/clock", "fusion/command", "fusion/kv", "fusion/search", "fusion/ledger", "fusion/state", "fusion/floor", "fusion/audit",
-	"fusion/bearer", "fusion/relay/op", "fusion/relay/bundle", "fusion/relay/compact", "fusion/relay/queue", "fusion/warning"}
+var pure = []string{"fusion/state", "fusion/floor", "fusion/bearer", "fusion/relay/op", "fusion/relay/bundle",
+	"fusion/relay/compact", "fusion/relay/queue", "fusion/warning"}
+
+// isPure leaves out the reader of warnings' files, which only shares their folder.
+func isPure(path string) bool { return within(path, pure...) && path != "fusion/warning/capxml" }
 
 // impure is what pure packages may not import.
 var impure = []string{"os", "net", "sync", "math/rand", "crypto/rand", "io/fs", "syscall", "runtime"}
@@ -72,16 +75,16 @@ var owners = map[string][]string{
 	"github.com/pion/stun":          {"clients/webrtc", "clients/sdk"},
 	"github.com/thesyncim/gopus":    {"fusion/voice/codec"},
 	"github.com/quic-go/quic-go":    {"cluster/mux", "transports/internet"},
-	"github.com/emiago/sipgo":       {"transports/telephone", "transports/camera", "transports/sipdoor", "testbed"},
+	"github.com/emiago/sipgo":       {"transports/telephone", "transports/camera", "transports/sipstack", "testbed"},
 	"go.bug.st/serial":              {"transports/serial"},
-	"github.com/emmansun/gmsm":      {"transports/broadcast", "testbed/outside"},
+	"github.com/emmansun/gmsm":      {"transports/warnings/broadcast", "testbed/fake/outside"},
 	"github.com/chromedp":           {"testbed"},
 
 	"github.com/bluenviron/gortsplib":   {"transports/camera/rtsp"},
 	"github.com/bluenviron/gohlslib":    {"clients/hls"},
 	"github.com/datarhei/gosrt":         {"transports/camera/srt"},
-	"github.com/bluenviron/mediacommon": {"transports/camera", "fusion/video/record", "fusion/journal/mp4"},
-	"github.com/klauspost/reedsolomon":  {"fusion/video/far"},
+	"github.com/bluenviron/mediacommon": {"transports/camera", "fusion/video/recorder", "fusion/journal/mp4"},
+	"github.com/klauspost/reedsolomon":  {"fusion/video/remote"},
 }
 
 // TestPackagesWithoutTheRaceDetectorAreCalm looks for goroutines in the packages that the Makefile tests without it.
@@ -114,7 +117,7 @@ func TestPackagesWithoutTheRaceDetectorAreCalm(t *testing.T) {
 				return true
 			})
 			for _, imp := range file.Imports {
-				if imp.Path.Value == `"sync"` || imp.Path.Value == `"testing/synctest"` || strings.HasSuffix(imp.Path.Value, `/testbed/bubble"`) {
+				if imp.Path.Value == `"sync"` || imp.Path.Value == `"testing/synctest"` || strings.HasSuffix(imp.Path.Value, `/testbed/rig/bubble"`) {
 					t.Errorf("%s imports %s", path, imp.Path.Value)
 				}
 			}
@@ -138,9 +141,13 @@ func TestPackagesImportWhatTheDesignAllows(t *testing.T) {
 }
 
 // network is the folder of transports that a package is in: transports/internet of transports/internet/tcpcl.
+// Each gateway under transports/warnings is a network of its own.
 func network(at string) string {
-	folders := strings.SplitN(at, "/", 3)
-	return strings.Join(folders[:min(len(folders), 2)], "/")
+	folders, depth := strings.Split(at, "/"), 2
+	if within(at, "transports/warnings") {
+		depth = 3
+	}
+	return strings.Join(folders[:min(len(folders), depth)], "/")
 }
 
 func forbidden(at, imp string) string {
@@ -150,15 +157,15 @@ func forbidden(at, imp string) string {
 		return "package fusion imports the standard library only"
 	case within(at, "fusion") && inside && !within(own, "fusion"):
 		return "fusion declares the interfaces that it needs"
-	case within(at, pure...) && within(imp, impure...):
+	case isPure(at) && within(imp, impure...):
 		return "a pure package has no I/O, no locks and no chance"
-	case within(at, pure...) && inside && own != "fusion" && !within(own, pure...):
+	case isPure(at) && inside && own != "fusion" && !isPure(own):
 		return "a pure package imports pure ones only"
 	case within(at, "clients") && inside && within(own, "cluster"):
 		return "clients import no cluster"
 	case inside && within(own, "testbed") && !within(at, "testbed", "cmd/guantong-drill"):
 		return "only tests and the drill import testbed"
-	case within(at, "transports") && inside && within(own, "transports") && own != "transports" && !within(own, "transports/serial", "transports/sipdoor", "transports/web", network(at)):
+	case within(at, "transports") && inside && within(own, "transports") && own != "transports" && !within(own, "transports/serial", "transports/sipstack", "transports/httpgate", network(at)):
 		return "transports do not import one another"
 	case within(at, "transports", "cluster", "clients") && inside && within(own, "cmd"):
 		return "only cmd wires"
@@ -171,11 +178,11 @@ func forbidden(at, imp string) string {
 	return ""
 }
 
-// TestNothingOutlivesAGateway sees to it that each package of transports with a Run tests it by package owned.
+// TestNothingOutlivesAGateway sees to it that each package of transports with a Run tests it by package leaks.
 func TestNothingOutlivesAGateway(t *testing.T) {
 	for _, p := range packages(t) {
 		at := strings.TrimPrefix(p.ImportPath, module)
-		if !within(at, "transports") || slices.Contains(slices.Concat(p.TestImports, p.XTestImports), module+"testbed/owned") {
+		if !within(at, "transports") || slices.Contains(slices.Concat(p.TestImports, p.XTestImports), module+"testbed/check/leaks") {
 			continue
 		}
 		for _, file := range p.GoFiles {
@@ -184,7 +191,7 @@ func TestNothingOutlivesAGateway(t *testing.T) {
 				t.Fatal(err)
 			}
 			if bytes.Contains(code, []byte(") Run(ctx context.Context")) {
-				t.Errorf("%s: run it in a test by testbed/owned", filepath.Join(at, file))
+				t.Errorf("%s: run it in a test by testbed/check/leaks", filepath.Join(at, file))
 			}
 		}
 	}

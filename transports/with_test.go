@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -28,7 +28,7 @@ func TestAPartRunsAsLongAsItsGateway(t *testing.T) {
 		<-ctx.Done()
 		close(ended)
 	}
-	stop := owned.New(t).Run(transports.With(device{}, part).Run)
+	stop := leaks.New(t).Run(transports.With(device{}, part).Run)
 	<-began
 	stop()
 	<-ended

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/crypto/acme"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 const (

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -59,6 +60,7 @@ func rootOf(t *testing.T, s *httptest.Server) string {
 // localhost at a port.
 func startPebble(t *testing.T, checkAt int) (Settings, *peer.Process) {
 	t.Helper()
+	needs.Programs(t, "pebble")
 	lender := httptest.NewTLSServer(nil) // of a certificate for 127.0.0.1
 	lender.Close()
 	key, err := x509.MarshalPKCS8PrivateKey(lender.TLS.Certificates[0].PrivateKey)

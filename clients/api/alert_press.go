@@ -40,7 +40,7 @@ type emergencyPress struct {
 }
 
 // alertForPress sees to the alert of an emergency press, whether or not that gets the floor. It doesn't wait.
-func (c *conn) alertForPress(ctx context.Context, st *sight, talks []fusion.Talk) {
+func (c *conn) alertForPress(ctx context.Context, st *visibility, talks []fusion.Talk) {
 	p := emergencyPress{by: st.caller, at: msOf(c.s.d.Now())}
 	for _, t := range talks {
 		now, _ := c.s.d.Talks.State(t)

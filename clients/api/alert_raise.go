@@ -7,9 +7,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 const (
@@ -20,16 +20,18 @@ const (
 )
 
 // raiseAlert accepts every call for help of a caller who is logged in. Details that don't fit are left out.
-func (s *Server) raiseAlert(r *http.Request, q wire.AlertRequest) (any, error) {
+func (s *Server) raiseAlert(r *http.Request, q wire.AlertRequest) (holdable[state.Alert], error) {
 	id, err := s.requestID(r)
 	if err != nil {
-		return nil, err
+		return holdable[state.Alert]{}, err
 	}
 	return s.raise(r.Context(), callerOf(r), id, q)
 }
 
-// raise returns the recorded alert, or wire.Held. An alert that isn't recorded sounds at this node.
-func (s *Server) raise(ctx context.Context, c *caller, id fusion.ID, q wire.AlertRequest) (_ any, err error) {
+// raise records an alert, or holds it. An alert that isn't recorded sounds at this node.
+func (s *Server) raise(
+	ctx context.Context, c *caller, id fusion.ID, q wire.AlertRequest,
+) (_ holdable[state.Alert], err error) {
 	var a state.Alert
 	for range alertAttempts {
 		var held bool
@@ -37,12 +39,12 @@ func (s *Server) raise(ctx context.Context, c *caller, id fusion.ID, q wire.Aler
 		held, err = s.keepFor(ctx, c, id, command.AlertRaise, a)
 		if held {
 			s.soundFor(c, id, a)
-			return wire.Held{ID: id, Held: true}, nil
+			return holdable[state.Alert]{held: id}, nil
 		}
 		if err == nil {
 			var recorded state.Alert
 			if recorded, err = s.recordedAlert(c, id); err == nil {
-				return recorded, nil
+				return holdable[state.Alert]{recorded: recorded}, nil
 			}
 		}
 		if f := fusion.FaultOf(err); f != fusion.NotFound && f != fusion.Conflict {
@@ -52,7 +54,7 @@ func (s *Server) raise(ctx context.Context, c *caller, id fusion.ID, q wire.Aler
 		id = id.Derive("alert again")
 	}
 	s.soundFor(c, id, a)
-	return nil, err
+	return holdable[state.Alert]{}, err
 }
 
 // soundFor sounds an alert that isn't recorded, or not yet: somebody needs help.
@@ -69,7 +71,7 @@ func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 		a.Raised = a.Came - state.Millis(min(q.Age, maxAge.Milliseconds()))
 	}
 	// If the record can't be read, the alert goes without a group and in the form that every version knows.
-	version, _ := see(s, c, func(v *state.View, st *sight) (uint32, error) {
+	version, _ := see(s, c, func(v *state.View, st *visibility) (uint32, error) {
 		if _, err := v.Group(q.Group); err == nil && st.joins(q.Group) {
 			a.Group = q.Group
 		}

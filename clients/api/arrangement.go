@@ -3,19 +3,31 @@ package api
 import (
 	"net/http"
 
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
+
+func (s *Server) arrangementSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /me/arrangements/{name}", handler: answer(s.getArrangement),
+				summary: "A console layout that you have saved, such as a video wall. It is empty if there is none."},
+			{pattern: "PUT /me/arrangements/{name}", handler: withBody(s.putArrangement),
+				limit:   2 * state.MaxArrangementSize,
+				summary: "Save a console layout. An empty text deletes it."},
+		},
+	}
+}
 
 // getArrangement gives something that the caller has set up on the console, such as a video wall. Nobody sees
 // the arrangements of others.
-func (s *Server) getArrangement(r *http.Request) (any, error) {
+func (s *Server) getArrangement(r *http.Request) (state.Arrangement, error) {
 	return view(s, func(v *state.View) (state.Arrangement, error) {
 		return v.Arrangement(callerOf(r).user.Name, r.PathValue("name"))
 	})
 }
 
-func (s *Server) putArrangement(r *http.Request, a state.Arrangement) (any, error) {
+func (s *Server) putArrangement(r *http.Request, a state.Arrangement) (empty, error) {
 	a.User, a.Name = "", r.PathValue("name")
 	return s.do(r, command.ArrangementSet, a)
 }

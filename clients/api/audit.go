@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // auditor writes audit entries for what isn't a command: log-ins, rights used in live conversations,
@@ -68,12 +69,14 @@ func (a *auditor) note(e state.Audit) {
 
 // did notes an action of a caller.
 func (a *auditor) did(c *caller, action, target, detail string) {
-	a.note(state.Audit{By: c.user.Name, Action: action, Target: clip(target), Result: "ok", From: c.address, Detail: clip(detail)})
+	a.note(state.Audit{By: c.user.Name, Action: action, Target: input.Excerpt(target), Result: "ok", From: c.address,
+		Detail: input.Excerpt(detail)})
 }
 
 // refused notes that a caller's request was refused.
-func (a *auditor) refused(c *caller, rt route, r *http.Request, err error) {
-	a.refusal(state.Audit{By: c.user.Name, Action: "refused", Target: clip(rt.method + " " + r.URL.Path), Result: fusion.ReasonOf(err), From: c.address})
+func (a *auditor) refused(c *caller, r *http.Request, err error) {
+	a.refusal(state.Audit{By: c.user.Name, Action: "refused", Target: input.Excerpt(r.Method + " " + r.URL.Path),
+		Result: fusion.ReasonOf(err), From: c.address})
 }
 
 // refusal writes a refusal once, and counts its repetitions.
@@ -214,29 +217,13 @@ func (a *auditor) propose(ctx context.Context, batch []command.Command) error {
 
 // login notes a log-in or a failed attempt.
 func (a *auditor) login(user, address string, err error) {
-	e := state.Audit{By: clip(user), Action: "login", Result: "ok", From: address}
+	e := state.Audit{By: input.Excerpt(user), Action: "login", Result: "ok", From: address}
 	if err == nil {
 		a.note(e)
 		return
 	}
 	e.Result = fusion.ReasonOf(err)
 	a.refusal(e)
-}
-
-// clip makes a text from outside fit for an audit entry.
-func clip(s string) string {
-	out := make([]rune, 0, len(s))
-	size := 0
-	for _, r := range s {
-		if r < 0x20 || r >= 0x7F && r < 0xA0 || r == 0xFFFD {
-			r = '?'
-		}
-		if size += len(string(r)); size > 200 {
-			break
-		}
-		out = append(out, r)
-	}
-	return string(out)
 }
 
 // used notes that a caller has used a right in a live conversation.

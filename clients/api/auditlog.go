@@ -6,12 +6,26 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+func (s *Server) auditSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /audit", handler: answer(s.listAudit),
+				right: identity.ReadAudit, query: "from limit cursor newest who since until kind",
+				summary: "The audit chain in its order, beginning at `from`, or its last entries. `who`, `since`, " +
+					"`until`, `kind` or `newest=true` make it a search, the newest first. `who` is a part of a " +
+					"log-in or a name; `kind` lists actions or their first words. Continue while `next` is given, " +
+					"even after a short page."},
+		},
+	}
+}
+
 // listAudit gives a part of the audit chain in its order, so that it can be verified, or the entries that
 // match a search.
-func (s *Server) listAudit(r *http.Request) (any, error) {
+func (s *Server) listAudit(r *http.Request) (page[state.Audit], error) {
 	q := query{r: r}
 	f := state.AuditFilter{Since: q.millis("since"), Until: q.millis("until"), Before: uint64(q.integer("cursor")), Limit: q.limit()}
 	from, who := uint64(q.integer("from")), strings.ToLower(strings.TrimSpace(q.text("who")))
@@ -19,7 +33,7 @@ func (s *Server) listAudit(r *http.Request) (any, error) {
 		f.Actions = strings.Split(kinds, ",")
 	}
 	if q.err != nil {
-		return nil, q.err
+		return page[state.Audit]{}, q.err
 	}
 	looks := who != "" || f.Actions != nil || f.Since != 0 || f.Until != 0 || q.flag("newest")
 	return view(s, func(v *state.View) (page[state.Audit], error) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // searchAudit searches as a browser does, page by page.

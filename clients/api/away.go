@@ -5,8 +5,8 @@ import (
 	"maps"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
 const (

@@ -6,28 +6,44 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) listCalls(r *http.Request) (any, error) {
+func (s *Server) callSubject() subject {
+	return subject{
+		routes: append([]route{
+			{pattern: "GET /calls", handler: answer(s.listCalls),
+				summary: "The calls that are going on."},
+			{pattern: "GET /calls/log", handler: answer(s.listCallLog), query: "number result from to limit cursor",
+				summary: "Past calls, the newest first."},
+			{pattern: "POST /calls", handler: withBody(s.placeCall), limit: 1 << 10,
+				summary: "Place a call."},
+		}, s.callActionRoutes()...),
+		events: eventRules{
+			"call": seenIf((*visibility).call),
+		},
+	}
+}
+
+func (s *Server) listCalls(r *http.Request) (page[wire.CallInfo], error) {
 	all := s.d.Desk.Calls()
-	calls, err := see(s, callerOf(r), func(_ *state.View, st *sight) ([]wire.CallInfo, error) { return keep(all, st.live), nil })
+	calls, err := see(s, callerOf(r), func(_ *state.View, st *visibility) ([]wire.CallInfo, error) { return keep(all, st.live), nil })
 	return pageOf(calls), err
 }
 
-func (s *Server) placeCall(r *http.Request, p wire.Placing) (any, error) {
+func (s *Server) placeCall(r *http.Request, p wire.Placing) (wire.CallInfo, error) {
 	c := callerOf(r)
 	if err := s.mayPlace(c, p); err != nil {
-		return nil, err
+		return wire.CallInfo{}, err
 	}
 	id, err := s.requestID(r)
 	if err != nil {
-		return nil, err
+		return wire.CallInfo{}, err
 	}
 	call, err := s.d.Desk.Place(r.Context(), id, c.actor(), p)
 	if err != nil {
-		return nil, err
+		return wire.CallInfo{}, err
 	}
 	s.audit.did(c, "call.place", p.To.String()+p.Digits, call.ID.String())
 	return call, nil
@@ -65,59 +81,120 @@ type callBody struct {
 // callAction is an action on a live call.
 type callAction struct {
 	name       string
+	summary    string
 	dispatcher bool // only dispatchers
 	do         func(Desk, context.Context, fusion.ID, Actor, callBody) error
 }
 
-func deeds() []callAction {
+func callActions() []callAction {
 	plain := func(f func(Desk, context.Context, fusion.ID, Actor) error) func(Desk, context.Context, fusion.ID, Actor, callBody) error {
 		return func(d Desk, ctx context.Context, id fusion.ID, a Actor, _ callBody) error { return f(d, ctx, id, a) }
 	}
 	return []callAction{
-		{"answer", false, plain(Desk.Answer)},
-		{"hang", false, plain(Desk.Hang)},
-		{"hold", false, plain(Desk.Hold)},
-		{"resume", false, plain(Desk.Resume)},
-		{"pickup", true, plain(Desk.PickUp)},
-		{"dismiss", true, plain(Desk.Dismiss)},
-		{"transfer", true, func(d Desk, ctx context.Context, id fusion.ID, a Actor, b callBody) error {
-			if b.To == 0 {
-				return bad("bad_call", "a call is transferred to a number")
-			}
-			return d.HandOn(ctx, id, a, b.To)
-		}},
-		{"admit", true, func(d Desk, ctx context.Context, id fusion.ID, a Actor, b callBody) error {
-			if b.Group == 0 {
-				return bad("bad_call", "a call is let into a group")
-			}
-			return d.Admit(ctx, id, a, b.Group)
-		}},
+		{"answer", "Answer a call that rings for the caller.", false, plain(Desk.Answer)},
+		{"hang", "Hang up.", false, plain(Desk.Hang)},
+		{"hold", "Put a call on hold.", false, plain(Desk.Hold)},
+		{"resume", "Resume a call that is on hold.", false, plain(Desk.Resume)},
+		{"pickup", "Answer a call that rings or waits for somebody else.", true, plain(Desk.PickUp)},
+		{"dismiss", "Remove a call from the talk group that it was let into, and end it.", true, plain(Desk.Dismiss)},
+		{"transfer", "Transfer a call to the number `to`.", true,
+			func(d Desk, ctx context.Context, id fusion.ID, a Actor, b callBody) error {
+				if b.To == 0 {
+					return bad("bad_call", "a call is transferred to a number")
+				}
+				return d.HandOn(ctx, id, a, b.To)
+			}},
+		{"admit", "Let a call into the talk group `group`.", true,
+			func(d Desk, ctx context.Context, id fusion.ID, a Actor, b callBody) error {
+				if b.Group == 0 {
+					return bad("bad_call", "a call is let into a group")
+				}
+				return d.Admit(ctx, id, a, b.Group)
+			}},
 	}
 }
 
-func (s *Server) actOnCall(d callAction) serveFunc {
-	return withIDBody(func(r *http.Request, id fusion.ID, b callBody) (any, error) {
+func (s *Server) actOnCall(d callAction) handler {
+	return withIDBody(func(r *http.Request, id fusion.ID, b callBody) (callReply, error) {
 		c := callerOf(r)
 		call, there := s.d.Desk.Call(id)
-		allowed, err := see(s, c, func(_ *state.View, st *sight) (bool, error) {
+		allowed, err := see(s, c, func(_ *state.View, st *visibility) (bool, error) {
 			there = there && st.live(call)
 			return mayAct(st, call), nil
 		})
 		switch {
 		case err != nil:
-			return nil, err
+			return callReply{}, err
 		case !there:
-			return nil, fusion.E(fusion.NotFound, "call_unknown", "there is no such call")
+			return callReply{}, fusion.E(fusion.NotFound, "call_unknown", "there is no such call")
 		case !allowed || d.dispatcher && !c.may(identity.AdmitCall):
-			return nil, forbidden(string(identity.AdmitCall))
+			return callReply{}, forbidden(string(identity.AdmitCall))
 		}
 		if err := d.do(s.d.Desk, r.Context(), id, c.actor(), b); err != nil {
-			return nil, err
+			return callReply{}, err
 		}
 		s.audit.did(c, "call."+d.name, id.String(), "")
-		if call, there = s.d.Desk.Call(id); there {
-			return call, nil
-		}
-		return nil, nil
+		call, there = s.d.Desk.Call(id)
+		return callReply{call: call, ended: !there}, nil
 	})
+}
+
+// callReply is a call after an action. It is empty if the call has ended.
+type callReply struct {
+	call  wire.CallInfo
+	ended bool
+}
+
+func (callReply) forms() []any { return []any{wire.CallInfo{}, empty{}} }
+
+func (x callReply) form() any {
+	if x.ended {
+		return empty{}
+	}
+	return x.call
+}
+
+// mayAct reports whether the caller may act on a call: as a party to it, or as a dispatcher.
+func mayAct(st *visibility, c wire.CallInfo) bool { return st.party(c) || st.may(identity.AdmitCall) }
+
+func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
+	q := query{r: r}
+	f := state.CallFilter{Number: q.number(s, "number"), Result: q.text("result"), From: q.millis("from"), To: q.millis("to"), Before: q.cursor(), Limit: q.limit()}
+	if q.err != nil {
+		return page[state.CallRecord]{}, q.err
+	}
+	return see(s, callerOf(r), func(v *state.View, st *visibility) (page[state.CallRecord], error) {
+		if f.Number == 0 && !st.seesAll() && !st.may(identity.AdmitCall) {
+			f.Number = st.unit.Number
+		}
+		read := func(before fusion.ID) ([]state.CallRecord, error) {
+			f.Before = before
+			return v.Calls(f)
+		}
+		return seenPage(read, callID, f.Before, f.Limit, st.call)
+	})
+}
+
+func callID(c state.CallRecord) fusion.ID { return c.ID }
+
+func (s *Server) callActionRoutes() (routes []route) {
+	for _, a := range callActions() {
+		routes = append(routes,
+			route{pattern: "POST /calls/{id}/" + a.name, handler: s.actOnCall(a), limit: 1 << 10, summary: a.summary})
+	}
+	return routes
+}
+
+func (s *visibility) call(c state.CallRecord) bool {
+	return s.seesAll() || s.may(identity.AdmitCall) || s.own(c.From) || s.own(c.To) || s.own(c.Position) ||
+		c.By == s.user.Name
+}
+
+func (s *visibility) live(c wire.CallInfo) bool {
+	return s.may(identity.AdmitCall) || s.own(c.From) || s.own(c.To) || s.own(c.Position) || c.By == s.user.Name
+}
+
+// party reports whether the caller takes part in a call.
+func (s *visibility) party(c wire.CallInfo) bool {
+	return c.By == s.user.Name || s.unit.Number != 0 && (c.From == s.unit.Number || c.To == s.unit.Number)
 }

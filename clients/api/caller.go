@@ -10,7 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -31,8 +31,8 @@ type caller struct {
 
 func (c *caller) may(r identity.Right) bool { return c.rights.Has(r) }
 
-// sees reports whether the caller may see what is said in all groups.
-func (c *caller) sees() bool { return c.may(identity.TalkAnywhere) || c.may(identity.ReplayAll) }
+// seesAll reports whether the caller may see what is said in all groups.
+func (c *caller) seesAll() bool { return c.may(identity.TalkAnywhere) || c.may(identity.ReplayAll) }
 
 func (c *caller) need(r identity.Right) error {
 	if c.may(r) {

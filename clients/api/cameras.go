@@ -5,11 +5,39 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/record"
+	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
+
+// cameraSubject is what sources can do besides sending pictures.
+func (s *Server) cameraSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "POST /video/sources/{id}/steer", handler: withReader(s.steer),
+				right: identity.Steer, limit: 1 << 10,
+				summary: "Steer a camera: move it at some speeds until the next command, or use a preset. Only one " +
+					"user steers at a time."},
+			{pattern: "GET /video/sources/{id}/presets", handler: s.atSource(answer(s.listPresets)),
+				right:   identity.Steer,
+				summary: "A camera's presets."},
+			{pattern: "GET /video/sources/{id}/recordings", handler: s.atSource(answer(s.listClips)),
+				right: identity.ReplayAll, query: "from to",
+				summary: "The recordings on a camera's own device."},
+			{pattern: "POST /video/sources/{id}/replay", handler: s.atSource(withReader(s.replayClip)),
+				right: identity.ReplayAll, limit: 4 << 10,
+				summary: "Replay a device's own recording as a new source."},
+			{pattern: "POST /video/sources/{id}/download", handler: s.atSource(withReader(s.downloadClip)),
+				right: identity.ReplayAll, limit: 4 << 10,
+				summary: "Copy a device's own recording to the site, and protect it from deletion by age. The reply " +
+					"is the first part that the site lacks. It can be played while it is copied."},
+			{pattern: "POST /video/sources/{id}/play", handler: s.atSource(withReader(s.play)),
+				right: identity.ReplayAll, limit: 1 << 10,
+				summary: "Pause a replay of a device's own recording, change its speed, or seek in it."},
+		},
+	}
+}
 
 // maxPreset is the highest number of a camera preset (GB/T 28181 §A.3.4).
 const maxPreset = 255
@@ -17,26 +45,13 @@ const maxPreset = 255
 // maxSpan is the longest time for which a device is asked for its recordings at once.
 const maxSpan = 31 * 24 * time.Hour
 
-// cameras are the routes for what sources can do besides sending pictures.
-func (s *Server) cameras() []route {
-	source := "/api/v1/video/sources/{id}"
-	return []route{
-		{method: "POST", path: source + "/steer", guard: settled, right: identity.Steer, limit: 1 << 10, serve: answer(s.steer)},
-		{method: "GET", path: source + "/presets", guard: settled, right: identity.Steer, serve: s.atSource(answer(s.listPresets))},
-		{method: "GET", path: source + "/recordings", guard: settled, right: identity.ReplayAll, serve: s.atSource(answer(s.listClips))},
-		{method: "POST", path: source + "/replay", guard: settled, right: identity.ReplayAll, limit: 4 << 10, serve: s.atSource(answer(s.replayClip))},
-		{method: "POST", path: source + "/download", guard: settled, right: identity.ReplayAll, limit: 4 << 10, serve: s.atSource(answer(s.downloadClip))},
-		{method: "POST", path: source + "/play", guard: settled, right: identity.ReplayAll, limit: 1 << 10, serve: s.atSource(answer(s.play))},
-	}
-}
-
 // camera finds the source that a path names, if the caller may watch it.
 func (s *Server) camera(r *http.Request) (*video.Source, error) {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return nil, err
 	}
-	st, err := view(s, func(v *state.View) (*sight, error) { return sightOf(v, callerOf(r)) })
+	st, err := view(s, func(v *state.View) (*visibility, error) { return visibilityOf(v, callerOf(r)) })
 	if err != nil {
 		return nil, err
 	}
@@ -44,24 +59,24 @@ func (s *Server) camera(r *http.Request) (*video.Source, error) {
 }
 
 // steer moves a camera. The audit log has who took control and which presets changed, not every movement.
-func (s *Server) steer(r *http.Request) (any, error) {
+func (s *Server) steer(r *http.Request, read bodyReader[wire.VideoSteer]) (empty, error) {
 	src, err := s.camera(r)
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	var q wire.VideoSteer
-	if err := decode(r, &q); err != nil {
-		return nil, err
+	if err := read(&q); err != nil {
+		return empty{}, err
 	}
 	c := callerOf(r)
 	cmd, err := commandOf(q)
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	cmd.By = c.user.Name
 	began, err := src.Steer(cmd)
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	name := src.Info().Name
 	if began {
@@ -70,7 +85,7 @@ func (s *Server) steer(r *http.Request) (any, error) {
 	if cmd.Preset != 0 && cmd.Do != video.GoTo {
 		s.audit.did(c, "preset", name, q.Do)
 	}
-	return nil, nil
+	return empty{}, nil
 }
 
 func commandOf(q wire.VideoSteer) (video.Steer, error) {
@@ -97,14 +112,14 @@ func commandOf(q wire.VideoSteer) (video.Steer, error) {
 	return cmd, nil
 }
 
-func (s *Server) listPresets(r *http.Request) (any, error) {
+func (s *Server) listPresets(r *http.Request) (page[wire.VideoPreset], error) {
 	src, err := s.camera(r)
 	if err != nil {
-		return nil, err
+		return page[wire.VideoPreset]{}, err
 	}
 	all, err := src.Presets()
 	if err != nil {
-		return nil, err
+		return page[wire.VideoPreset]{}, err
 	}
 	list := make([]wire.VideoPreset, len(all))
 	for i, p := range all {
@@ -114,22 +129,23 @@ func (s *Server) listPresets(r *http.Request) (any, error) {
 }
 
 // listClips lists what the device itself has recorded.
-func (s *Server) listClips(r *http.Request) (any, error) {
+func (s *Server) listClips(r *http.Request) (page[wire.VideoClip], error) {
 	src, err := s.camera(r)
 	if err != nil {
-		return nil, err
+		return page[wire.VideoClip]{}, err
 	}
 	q := query{r: r}
 	from, to := timeOf(q.millis("from")), timeOf(q.millis("to"))
 	if q.err != nil {
-		return nil, q.err
+		return page[wire.VideoClip]{}, q.err
 	}
 	if !from.Before(to) || to.Sub(from) > maxSpan {
-		return nil, bad("bad_query", "from and to are a time of up to %d days", int(maxSpan/(24*time.Hour)))
+		return page[wire.VideoClip]{}, bad("bad_query",
+			"from and to are a time of up to %d days", int(maxSpan/(24*time.Hour)))
 	}
 	all, err := src.Recordings(r.Context(), from, to)
 	if err != nil {
-		return nil, err
+		return page[wire.VideoClip]{}, err
 	}
 	list := make([]wire.VideoClip, len(all))
 	for i, c := range all {
@@ -139,12 +155,14 @@ func (s *Server) listClips(r *http.Request) (any, error) {
 }
 
 // clip reads which recording of a device the request names.
-func (s *Server) clip(r *http.Request) (src *video.Source, clip video.Clip, err error) {
+func (s *Server) clip(
+	r *http.Request, read bodyReader[wire.VideoClip],
+) (src *video.Source, clip video.Clip, err error) {
 	if src, err = s.camera(r); err != nil {
 		return nil, clip, err
 	}
 	var q wire.VideoClip
-	if err := decode(r, &q); err != nil {
+	if err := read(&q); err != nil {
 		return nil, clip, err
 	}
 	clip = video.Clip{Name: q.Name, From: timeOf(q.From), To: timeOf(q.To), Octets: q.Size}
@@ -156,53 +174,53 @@ func (s *Server) clip(r *http.Request) (src *video.Source, clip video.Clip, err 
 
 // downloadClip copies a device's recording to this node's own, so that it is played, kept and exported like
 // them.
-func (s *Server) downloadClip(r *http.Request) (any, error) {
-	src, clip, err := s.clip(r)
+func (s *Server) downloadClip(r *http.Request, read bodyReader[wire.VideoClip]) (wire.VideoClip, error) {
+	src, clip, err := s.clip(r, read)
 	if err != nil {
-		return nil, err
+		return wire.VideoClip{}, err
 	}
-	if clip.To.Sub(clip.From) > record.MaxClip {
-		return nil, bad("bad_query", "a clip has %d hours at the most", int(record.MaxClip.Hours()))
+	if clip.To.Sub(clip.From) > recorder.MaxClip {
+		return wire.VideoClip{}, bad("bad_query", "a clip has %d hours at the most", int(recorder.MaxClip.Hours()))
 	}
 	if clip, err = s.d.Recordings.Fetch(r.Context(), src, clip); err != nil {
-		return nil, err
+		return wire.VideoClip{}, err
 	}
 	s.audit.did(callerOf(r), "download", src.Info().Name, clip.From.UTC().Format(time.RFC3339))
 	return wire.VideoClip{Name: clip.Name, From: msOf(clip.From), To: msOf(clip.To)}, nil
 }
 
 // replayClip makes a new source that shows a device's recording.
-func (s *Server) replayClip(r *http.Request) (any, error) {
-	src, clip, err := s.clip(r)
+func (s *Server) replayClip(r *http.Request, read bodyReader[wire.VideoClip]) (wire.VideoReplay, error) {
+	src, clip, err := s.clip(r, read)
 	if err != nil {
-		return nil, err
+		return wire.VideoReplay{}, err
 	}
 	id, err := src.Replay(r.Context(), clip)
 	if err != nil {
-		return nil, err
+		return wire.VideoReplay{}, err
 	}
 	s.audit.did(callerOf(r), "replay", src.Info().Name, clip.From.UTC().Format(time.RFC3339))
 	return wire.VideoReplay{Source: id}, nil
 }
 
 // play pauses a replay, or changes its speed or time.
-func (s *Server) play(r *http.Request) (any, error) {
+func (s *Server) play(r *http.Request, read bodyReader[wire.VideoPlay]) (empty, error) {
 	src, err := s.camera(r)
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	var q wire.VideoPlay
-	if err := decode(r, &q); err != nil {
-		return nil, err
+	if err := read(&q); err != nil {
+		return empty{}, err
 	}
 	at := time.Duration(-1)
 	if q.At != nil {
 		if *q.At < 0 || *q.At > maxSpan.Milliseconds() {
-			return nil, bad("bad_query", "at_ms is from the beginning of the clip")
+			return empty{}, bad("bad_query", "at_ms is from the beginning of the clip")
 		}
 		at = time.Duration(*q.At) * time.Millisecond
 	}
-	return nil, src.Play(q.Speed, at)
+	return empty{}, src.Play(q.Speed, at)
 }
 
 func timeOf(ms state.Millis) time.Time { return time.UnixMilli(int64(ms)) }

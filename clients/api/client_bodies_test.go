@@ -15,15 +15,16 @@ import (
 // The test calls every method of the Go client with all fields set, and reads the bodies as the server does.
 func TestTheServerTakesAllThatTheGoClientSends(t *testing.T) {
 	mux := http.NewServeMux()
-	for key, op := range operations() {
-		method, path, _ := strings.Cut(key, " ")
-		mux.HandleFunc(method+" /api/v1"+path, func(w http.ResponseWriter, r *http.Request) {
-			if _, raw := op.body.(media); op.body != nil && !raw {
-				if err := decode(r, reflect.New(reflect.TypeOf(op.body)).Interface()); err != nil {
-					t.Errorf("%s: %v", key, err)
+	for _, rt := range declared().routes {
+		method, path := rt.address()
+		mux.HandleFunc(method+" "+path, func(w http.ResponseWriter, r *http.Request) {
+			if body := rt.handler.body; isJSON(body) {
+				if err := decode(r, reflect.New(reflect.TypeOf(body)).Interface()); err != nil {
+					t.Errorf("%s: %v", rt.pattern, err)
 				}
 			}
-			_, _ = io.WriteString(w, map[bool]string{true: `{"done":true}`, false: "{}"}[strings.HasPrefix(path, "/uploads")])
+			isUpload := strings.Contains(path, "/uploads")
+			_, _ = io.WriteString(w, map[bool]string{true: `{"done":true}`, false: "{}"}[isUpload])
 		})
 	}
 	srv := httptest.NewServer(mux)

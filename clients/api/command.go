@@ -10,8 +10,8 @@ import (
 	"net/http"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // requestID gives a request's Idempotency-Key, or a new ID.
@@ -30,15 +30,15 @@ func (s *Server) requestID(r *http.Request) (fusion.ID, error) {
 // generator gives random octets that depend on the request ID, so that a repeated request makes the same
 // password.
 func (s *Server) generator(id fusion.ID, what string) io.Reader {
-	return &stream{key: s.secret, label: append(id[:], what...)}
+	return &keyStream{key: s.secret, label: append(id[:], what...)}
 }
 
-type stream struct {
+type keyStream struct {
 	key, label, left []byte
 	block            byte
 }
 
-func (g *stream) Read(p []byte) (int, error) {
+func (g *keyStream) Read(p []byte) (int, error) {
 	if len(g.left) == 0 {
 		m := hmac.New(sha256.New, g.key)
 		m.Write(g.label)
@@ -150,23 +150,13 @@ func view[T any](s *Server, f func(*state.View) (T, error)) (T, error) {
 }
 
 // see runs a query that needs to know what the caller may see.
-func see[T any](s *Server, c *caller, f func(*state.View, *sight) (T, error)) (T, error) {
+func see[T any](s *Server, c *caller, f func(*state.View, *visibility) (T, error)) (T, error) {
 	return view(s, func(v *state.View) (T, error) {
-		st, err := sightOf(v, c)
+		st, err := visibilityOf(v, c)
 		if err != nil {
 			var none T
 			return none, err
 		}
 		return f(v, st)
 	})
-}
-
-func ok(w http.ResponseWriter, v any) error {
-	writeJSON(w, http.StatusOK, v)
-	return nil
-}
-
-func done(w http.ResponseWriter) error {
-	w.WriteHeader(http.StatusNoContent)
-	return nil
 }

@@ -6,50 +6,61 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// conferences are the routes of conferences (会商).
-func (s *Server) conferences() []route {
-	v1 := "/api/v1"
-	return []route{
-		{method: "GET", path: v1 + "/conferences", guard: settled, serve: answer(s.listConferences)},
-		{method: "POST", path: v1 + "/conferences", guard: settled, right: identity.Patch, serve: withKey(s, s.openConference)},
-		{method: "GET", path: v1 + "/conferences/{id}", guard: settled, serve: withID(s.getConference)},
-		{method: "POST", path: v1 + "/conferences/{id}/acts", guard: settled, limit: 64 << 10, serve: withIDBody(s.actInConference)},
+// conferenceSubject is conferences (会商).
+func (s *Server) conferenceSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /conferences", handler: answer(s.listConferences), query: "limit cursor",
+				summary: "Conferences, the newest first."},
+			{pattern: "POST /conferences", handler: withKey(s, s.openConference), right: identity.Patch,
+				summary: "Open a conference in a new full-duplex group. The first unit of `line` is its chair."},
+			{pattern: "GET /conferences/{id}", handler: withID(s.getConference),
+				summary: "A conference, with its attendees and minutes."},
+			{pattern: "POST /conferences/{id}/acts", handler: withIDBody(s.actInConference), limit: 64 << 10,
+				summary: "Act in a conference. `act` is call, lock, quiet, mute, remove, hand, lead, show, decide, " +
+					"note or end. Everybody may raise their own hand; the rest is for the chair."},
+		},
+		events: eventRules{
+			"conference": seenIf((*visibility).conference),
+			"attendee":   seenIf((*visibility).attendee),
+			"minute":     seenIf((*visibility).minute),
+		},
 	}
 }
 
-func (s *Server) listConferences(r *http.Request) (any, error) {
+func (s *Server) listConferences(r *http.Request) (page[state.Conference], error) {
 	q := query{r: r}
 	before, limit := q.cursor(), q.limit()
 	if q.err != nil {
-		return nil, q.err
+		return page[state.Conference]{}, q.err
 	}
-	return see(s, callerOf(r), func(v *state.View, st *sight) (page[state.Conference], error) {
+	return see(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Conference], error) {
 		all, err := v.Conferences(state.MaxLimit) // the record keeps fewer
 		if err != nil {
 			return page[state.Conference]{}, err
 		}
-		return seenPage(behind(all, conferenceID), conferenceID, before, limit, func(x state.Conference) bool { return st.said([]fusion.Number{x.Group}) })
+		return seenPage(behind(all, conferenceID), conferenceID, before, limit, st.conference)
 	})
 }
 
 func conferenceID(x state.Conference) fusion.ID { return x.ID }
 
-func (s *Server) getConference(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) getConference(r *http.Request, id fusion.ID) (wire.ConferenceInfo, error) {
 	return s.conference(callerOf(r), id)
 }
 
 // conference reads a conference that the caller may see.
 func (s *Server) conference(c *caller, id fusion.ID) (wire.ConferenceInfo, error) {
-	return see(s, c, func(v *state.View, st *sight) (x wire.ConferenceInfo, err error) {
+	return see(s, c, func(v *state.View, st *visibility) (x wire.ConferenceInfo, err error) {
 		if x.Conference, err = v.Conference(id); err != nil {
 			return x, err
 		}
-		if !st.said([]fusion.Number{x.Conference.Group}) {
+		if !st.conference(x.Conference) {
 			return x, fusion.E(fusion.NotFound, "conference_unknown", "there is no such conference")
 		}
 		if x.Attendees, err = v.Attendees(id); err == nil {
@@ -62,22 +73,22 @@ func (s *Server) conference(c *caller, id fusion.ID) (wire.ConferenceInfo, error
 
 // openConference makes a group for the conference, adds its members, shares it with other sites and opens the
 // conference, all in one command.
-func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.ConferenceRequest) (any, error) {
+func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.ConferenceRequest) (state.Conference, error) {
 	c := callerOf(r)
 	own, err := s.known(q.Line) // chairs at other sites may be unknown here
 	if err != nil {
-		return nil, err
+		return state.Conference{}, err
 	}
 	g, units, again, err := s.planTemporary(c, id, Temporary{Name: q.Name, Units: append(slices.Clone(q.Units), own...), Groups: q.Groups, Minutes: longestGroup})
 	if err != nil {
-		return nil, err
+		return state.Conference{}, err
 	}
 	if !again {
 		if err := s.proposeConference(r, id, q, g, units); err != nil {
-			return nil, err
+			return state.Conference{}, err
 		}
 	}
-	return view(s, func(v *state.View) (any, error) { return v.Conference(id.Derive("conference")) })
+	return view(s, func(v *state.View) (state.Conference, error) { return v.Conference(id.Derive("conference")) })
 }
 
 // known gives those of the units that are in this site's record.
@@ -111,32 +122,32 @@ func (s *Server) proposeConference(r *http.Request, id fusion.ID, q wire.Confere
 	return b.commit(r.Context())
 }
 
-func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.ConferenceDeed) (any, error) {
+func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.ConferenceDeed) (state.Conference, error) {
 	c := callerOf(r)
 	x, err := s.conference(c, id)
 	if err != nil {
-		return nil, err
+		return state.Conference{}, err
 	}
 	if q.Act == state.ActHand && q.Who == "" {
 		q.Who = c.person()
 	}
 	if err := mayLead(c, x.Conference, q); err != nil {
-		return nil, err
+		return state.Conference{}, err
 	}
 	if q.Act == state.ActEnd {
 		if err := s.mayEnd(x.Conference); err != nil {
-			return nil, err
+			return state.Conference{}, err
 		}
 	}
 	switch q.Act {
 	case state.ActShow: // only what the chair may watch itself
-		st, err := s.sightFor(c)
+		st, err := s.visibilityFor(c)
 		if err != nil {
-			return nil, err
+			return state.Conference{}, err
 		}
 		src, err := s.source(st, q.Source)
 		if err != nil && q.On {
-			return nil, err
+			return state.Conference{}, err
 		}
 		if q.Text = ""; err == nil {
 			q.Text = src.Info().Name // the minutes are read long after the camera is gone
@@ -147,7 +158,7 @@ func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.Conferenc
 	}
 	request, err := s.requestID(r)
 	if err != nil {
-		return nil, err
+		return state.Conference{}, err
 	}
 	if q.Act == state.ActCall {
 		err = s.callToConference(r, request, x.Conference, q)
@@ -156,7 +167,7 @@ func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.Conferenc
 			state.ConferenceActing{Conference: id, Act: q.Act, On: q.On, Who: q.Who, Units: q.Units, Source: q.Source, Text: q.Text})
 	}
 	if err != nil {
-		return nil, err
+		return state.Conference{}, err
 	}
 	return object(s, (*state.View).Conference, id)
 }
@@ -189,7 +200,7 @@ func mayLead(c *caller, x state.Conference, q wire.ConferenceDeed) error {
 
 // shownTo gives the cameras that are shown in the caller's conferences. It gives nil for callers who may
 // watch every camera anyway.
-func (s *Server) shownTo(st *sight) map[fusion.ID]bool {
+func (s *Server) shownTo(st *visibility) map[fusion.ID]bool {
 	if st.may(identity.TalkAnywhere) {
 		return nil
 	}
@@ -210,4 +221,11 @@ func (s *Server) shownTo(st *sight) map[fusion.ID]bool {
 		s.d.Log.Error("cameras of conferences are not read", "error", err)
 	}
 	return out
+}
+
+func (s *visibility) conference(x state.Conference) bool { return s.hearsAny([]fusion.Number{x.Group}) }
+func (s *visibility) minute(x state.Minute) bool         { return s.hearsAny([]fusion.Number{x.Group}) }
+
+func (s *visibility) attendee(x state.Attendee) bool {
+	return x.Who == s.person() || s.hearsAny([]fusion.Number{x.Group})
 }

@@ -6,10 +6,10 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
@@ -104,14 +104,14 @@ func (s *Server) typed(c *caller, q *wire.ConferenceDeed) (cameras []video.Info,
 		q.Digits = n
 		return nil, nil
 	}
-	if typed.Compact(q.Number) == "" {
+	if input.Compact(q.Number) == "" {
 		return nil, nil
 	}
-	text := typed.Telephone(q.Number)
+	text := input.Telephone(q.Number)
 	if text == "" {
 		return nil, bad("bad_number", "%q is no number", q.Number)
 	}
-	st, err := s.sightFor(c)
+	st, err := s.visibilityFor(c)
 	if err != nil {
 		return nil, err
 	}
@@ -172,7 +172,7 @@ func (s *Server) reached(text string) (unit fusion.Number, err error) {
 
 // camerasBy finds the cameras that a number means: a camera's own number, or that of the unit that carries
 // it. Consoles are left out, since people there show themselves.
-func (s *Server) camerasBy(st *sight, text string, unit fusion.Number) ([]video.Info, error) {
+func (s *Server) camerasBy(st *visibility, text string, unit fusion.Number) ([]video.Info, error) {
 	shown := s.shownTo(st)
 	found := keep(s.d.Video.List(), func(i video.Info) bool {
 		mine := unit != 0 && i.Unit == unit && i.Kind != video.Console && i.Kind != video.Screen

@@ -12,9 +12,9 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
@@ -88,7 +88,7 @@ func TestATelephoneOfAnotherSiteIsLeftToThatSiteToRing(t *testing.T) {
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{9}, ed25519.SeedSize))
 	h.Do(command.PeerSet, state.Peer{Site: 9, Name: "县", CA: []byte{1}, Key: key.Public().(ed25519.PublicKey)})
-	o := op.Op{ID: fusion.ID{7}, Origin: 9, Incarnation: 1 << 32, HLC: 5, At: 5, Type: op.UnitDefined, Version: 1, Audience: []op.Place{{Site: 1, Seq: 1}},
+	o := op.Op{ID: fusion.ID{7}, Origin: 9, Incarnation: 1 << 32, HLC: 5, At: 5, Type: op.UnitDefined, Version: 1, Audience: []op.Sequence{{Site: 1, Seq: 1}},
 		Payload: must[[]byte](t)(op.MarshalPayload(map[int]any{1: 90821, 2: "县话机", 3: "person"}))}
 	h.Do(command.RelayTake, state.RelayTaking{From: 9, Letters: []state.RelayLetter{{Dest: 1, Data: must[[]byte](t)(op.Seal(&o, op.Key(key)))}}})
 	dora := login(t, h, "dora")

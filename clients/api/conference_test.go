@@ -10,9 +10,9 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/video"
 )
@@ -114,7 +114,7 @@ func TestWhoIsCutOffIsToldToLeaveAConferenceAndDoesNotEndItForAll(t *testing.T) 
 		{ID: fusion.ID{7}, Type: op.GroupDefined, Payload: must[[]byte](t)(op.MarshalPayload(map[int]any{1: hall, 2: "联合会商", 3: "temporary", 7: 1 << 50, 8: []int{1, 9}}))},
 		{ID: id, Type: op.ConferenceOpened, Payload: must[[]byte](t)(op.MarshalPayload(map[int]any{1: hall, 2: "联合会商"}))},
 	} {
-		o.Origin, o.Incarnation, o.HLC, o.At, o.Version, o.Audience = 9, 1<<32, 5, 5, 1, []op.Place{{Site: 1, Seq: uint64(i + 1)}}
+		o.Origin, o.Incarnation, o.HLC, o.At, o.Version, o.Audience = 9, 1<<32, 5, 5, 1, []op.Sequence{{Site: 1, Seq: uint64(i + 1)}}
 		h.Do(command.RelayTake, state.RelayTaking{From: 9, Letters: []state.RelayLetter{{Dest: 1, Data: must[[]byte](t)(op.Seal(&o, op.Key(key)))}}})
 	}
 	dora := login(t, h, "dora")

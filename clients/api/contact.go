@@ -3,33 +3,38 @@ package api
 import (
 	"fmt"
 	"net/http"
-	"slices"
 
-	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
-	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// people are the routes of the address book and of presence.
-func (s *Server) people() []route {
-	v1 := "/api/v1"
-	return []route{
-		{method: "GET", path: v1 + "/contacts", guard: settled, serve: listOf(s, (*state.View).Contacts, (*sight).contact, nil)},
-		{method: "GET", path: v1 + "/contacts/export", guard: settled, right: identity.Export, serve: s.exportContacts},
-		{method: "GET", path: v1 + "/contacts/{n}", guard: settled, serve: answer(s.getContact)},
-		{method: "PUT", path: v1 + "/contacts/{n}", guard: settled, right: identity.AdminObjects, serve: answer(s.putContact)},
-		{method: "GET", path: v1 + "/presence", guard: settled, serve: answer(s.listPresence)},
-		{method: "GET", path: v1 + "/numbers/free", guard: settled, right: identity.AdminObjects, serve: answer(s.freeNumber)},
+// contactSubject is the address book.
+func (s *Server) contactSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /contacts", handler: listOf(s, (*state.View).Contacts, (*visibility).contact, nil),
+				summary: "The address book, with telephone numbers and duties. Dispatchers and administrators get " +
+					"all entries, others their own."},
+			{pattern: "GET /contacts/export", handler: download("text/csv", s.exportContacts), right: identity.Export,
+				summary: "The address book as a CSV file that can be imported again."},
+			{pattern: "GET /contacts/{n}", handler: answer(s.getContact),
+				summary: "One entry of the address book. It is empty if the unit has none."},
+			{pattern: "PUT /contacts/{n}", handler: withReader(s.putContact), right: identity.AdminObjects,
+				summary: "Replace the telephone numbers and the duty of a unit."},
+		},
+		events: eventRules{
+			"contact": seenIf((*visibility).contact),
+		},
 	}
 }
 
 // contact reports whether the caller sees a unit's telephone numbers. They are personal data, like its
 // location: for those who call people, for administrators who write them down, and for the person.
-func (s *sight) contact(x state.Contact) bool {
+func (s *visibility) contact(x state.Contact) bool {
 	return s.seesContacts() || s.own(x.Unit)
 }
 
@@ -39,12 +44,12 @@ func (c *caller) seesContacts() bool {
 	return c.may(identity.TalkAnywhere) || c.may(identity.AdminObjects)
 }
 
-func (s *Server) getContact(r *http.Request) (any, error) {
+func (s *Server) getContact(r *http.Request) (state.Contact, error) {
 	n, err := pathNumber(r, "n")
 	if err != nil {
-		return nil, err
+		return state.Contact{}, err
 	}
-	return see(s, callerOf(r), func(v *state.View, st *sight) (state.Contact, error) {
+	return see(s, callerOf(r), func(v *state.View, st *visibility) (state.Contact, error) {
 		if !st.contact(state.Contact{Unit: n}) {
 			return state.Contact{}, st.need(identity.TalkAnywhere)
 		}
@@ -53,27 +58,27 @@ func (s *Server) getContact(r *http.Request) (any, error) {
 }
 
 // putContact replaces a unit's entry in the address book. An empty one is deleted.
-func (s *Server) putContact(r *http.Request) (any, error) {
+func (s *Server) putContact(r *http.Request, read bodyReader[state.Contact]) (state.Contact, error) {
 	n, err := pathNumber(r, "n")
 	if err != nil {
-		return nil, err
+		return state.Contact{}, err
 	}
 	old, err := view(s, func(v *state.View) (state.Contact, error) { return v.Contact(n) })
 	if err != nil {
-		return nil, err
+		return state.Contact{}, err
 	}
 	// A client that doesn't know these fields must not erase them.
 	x := state.Contact{Division: old.Division, Deputy: old.Deputy, Superior: old.Superior}
-	if _, err = putNumbered(r, &x, func(x *state.Contact) *fusion.Number { return &x.Unit }); err != nil {
-		return nil, err
+	if _, err = putNumbered(r, read, &x, func(x *state.Contact) *fusion.Number { return &x.Unit }); err != nil {
+		return state.Contact{}, err
 	}
-	if x.Division, err = divisionOf(string(x.Division)); err != nil {
-		return nil, err
+	if x.Division, err = roster.ReadDivision(string(x.Division)); err != nil {
+		return state.Contact{}, err
 	}
-	if x.Mobiles, err = telephoneNumbers(x.Mobiles); err != nil {
-		return nil, err
+	if x.Mobiles, err = roster.ReadTelephones(x.Mobiles); err != nil {
+		return state.Contact{}, err
 	}
-	x.Duty = typed.Visible(x.Duty)
+	x.Duty = input.Visible(x.Duty)
 	return set(s, r, command.ContactSet, x, (*state.View).Contact, n)
 }
 
@@ -97,100 +102,4 @@ func (s *Server) replaceInBook(r *http.Request, u state.Unit, from fusion.Number
 	b.add(fmt.Sprint(command.UnitSet), command.UnitSet, u)
 	b.add(fmt.Sprint(command.ContactSet), command.ContactSet, contact)
 	return b.commit(r.Context())
-}
-
-// divisionOf reads a division's code as people write it. It may be empty.
-func divisionOf(written string) (warning.Division, error) {
-	d, ok := warning.ParseDivision(typed.Number(written))
-	if !ok && written != "" {
-		return "", bad("bad_code", "%q is no division's code of 6, 9 or 12 digits", clip(written))
-	}
-	return d, nil
-}
-
-// telephoneNumbers reads numbers as people write them, also several in one text. Each is returned once.
-func telephoneNumbers(written []string) ([]string, error) {
-	out := []string{}
-	for _, text := range written {
-		numbers, ok := typed.Telephones(text)
-		if !ok {
-			return nil, bad("bad_telephone", "%q is no telephone number", clip(text))
-		}
-		for _, n := range numbers {
-			if !slices.Contains(out, n) {
-				out = append(out, n)
-			}
-		}
-	}
-	return out, nil
-}
-
-// listPresence tells for all units, or for the members of a group, who is online and since when the others
-// aren't.
-func (s *Server) listPresence(r *http.Request) (any, error) {
-	q := query{r: r}
-	group := q.number(s, "group")
-	if q.err != nil {
-		return nil, q.err
-	}
-	list, err := see(s, callerOf(r), func(v *state.View, st *sight) ([]wire.Presence, error) {
-		if group != 0 && !st.group(group) {
-			return nil, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
-		}
-		units, err := v.Units()
-		if group != 0 {
-			units, err = unitsIn(v, group)
-		}
-		out := make([]wire.Presence, 0, len(units))
-		for _, u := range units {
-			if u.Number.InBook() {
-				continue // nothing shows whether they are online
-			}
-			var p wire.Presence
-			if p, err = s.presenceIn(v, st, u); err != nil {
-				return nil, err
-			}
-			out = append(out, p)
-		}
-		return out, err
-	})
-	return pageOf(list), err
-}
-
-// unitsIn lists the members of a group.
-func unitsIn(v *state.View, group fusion.Number) ([]state.Unit, error) {
-	members, err := v.Members(group)
-	out := make([]state.Unit, len(members))
-	for i, m := range members {
-		if out[i], err = v.Unit(m.Unit); err != nil {
-			return nil, err
-		}
-	}
-	return out, err
-}
-
-// presenceIn tells whether a unit is online. The record knows of those who left before this node started.
-func (s *Server) presenceIn(v *state.View, st *sight, u state.Unit) (wire.Presence, error) {
-	p := presenceOf(s.d.Presence.Of(u.Number))
-	if p.Online {
-		return p, nil
-	}
-	seen, err := v.SeenOf(u.Number)
-	if err == nil && seen.At > p.Since {
-		p.Since, p.Via = seen.At, seen.Via
-	}
-	if err == nil && u.Kind == state.TerminalUnit {
-		var heard state.Millis
-		if heard, err = v.Heard(u.Number.Terminal()); heard > p.Since {
-			p.Since, p.Via = heard, "terminal"
-		}
-	}
-	if err != nil {
-		return p, err
-	}
-	last, err := v.Bursts(state.BurstFilter{Talker: u.Number, Limit: 1})
-	if len(last) > 0 && st.burst(last[0]) {
-		p.Heard = last[0].Start + state.Millis(last[0].Duration)
-	}
-	return p, err
 }

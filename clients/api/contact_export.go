@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // exportContacts writes the address book as a CSV table that spreadsheets open and the import reads.
@@ -54,7 +54,7 @@ func (s *Server) exportContacts(w http.ResponseWriter, r *http.Request) error {
 	for _, row := range rows {
 		row = row[:len(heads)]
 		for i := range row {
-			row[i] = typed.ToCell(row[i])
+			row[i] = input.ToCell(row[i])
 		}
 		_ = out.Write(row)
 	}

@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // maxBody is the largest JSON body in octets, unless a route sets its own limit.
@@ -153,9 +153,9 @@ func (q *query) meridian(name string) float64 {
 	if s == "" || s == "0" {
 		return 0
 	}
-	v, ok := typed.Degrees(s)
+	v, ok := input.Degrees(s)
 	if !ok || v < 70 || v > 140 {
-		q.err = cmp.Or(q.err, bad("bad_meridian", "%q is no meridian of China", clip(s)))
+		q.err = cmp.Or(q.err, bad("bad_meridian", "%q is no meridian of China", input.Excerpt(s)))
 	}
 	return v
 }
@@ -196,37 +196,4 @@ func pathNumber(r *http.Request, name string) (fusion.Number, error) {
 		return 0, bad("bad_number", "%q is no number", r.PathValue(name))
 	}
 	return n, nil
-}
-
-// Small bodies of requests. JSON finds their members in lower case, too.
-type (
-	changeBody   struct{ Old, New string }
-	passwordBody struct{ Password string }
-	codeBody     struct{ Code string }
-	exerciseBody struct{ Exercise string }
-	keepBody     struct{ Keep bool }
-	noteBody     struct {
-		Note string `json:"note"`
-	}
-	patchBody struct {
-		Name   string
-		Groups []fusion.Number
-	}
-	receiptBody struct {
-		Recipient fusion.Number
-		State     state.ReceiptState
-	}
-)
-
-// page is the answer that carries a list.
-type page[T any] struct {
-	Items []T    `json:"items"`
-	Next  string `json:"next,omitempty"`
-}
-
-func pageOf[T any](items []T) page[T] {
-	if items == nil {
-		items = []T{}
-	}
-	return page[T]{Items: items}
 }

@@ -6,27 +6,34 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
+
+// deliverySubject tells who has got something, and who isn't reached.
+func (s *Server) deliverySubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /deliveries", handler: answer(s.listDeliveries), query: "of",
+				summary: "The progress of up to 50 messages, orders or reports, with at most 20 names each. `of` " +
+					"lists their IDs, separated by commas."},
+			{pattern: "GET /deliveries/{id}", handler: withID(s.getDelivery),
+				summary: "The progress of a message, an order or a signed report with everybody who was meant. It " +
+					"names the sites and people that aren't reached, with the reason and what to do instead."},
+			{pattern: "GET /plan-runs/{id}/deliveries", handler: withID(s.listStepDeliveries),
+				summary: "The progress of each step of a run that is meant for somebody, with at most 200 names " +
+					"each."},
+			{pattern: "GET /unarrived-reports", handler: answer(s.listUnarrivedReports),
+				summary: "The reports that this site has signed and the site above doesn't have yet."},
+		},
+	}
+}
 
 // Limits of GET /deliveries, which pages repeat for all that they show.
 const (
 	maxDeliveries = 50
 	namesInList   = 20
 )
-
-// deliveries are the routes that tell who has got something, and who isn't reached.
-func (s *Server) deliveries() []route {
-	v1 := "/api/v1"
-	return []route{
-		{method: "GET", path: v1 + "/deliveries", guard: settled, serve: answer(s.listDeliveries)},
-		{method: "GET", path: v1 + "/deliveries/{id}", guard: settled, serve: withID(s.getDelivery)},
-		{method: "GET", path: v1 + "/plan-runs/{id}/deliveries", guard: settled, serve: withID(s.listStepDeliveries)},
-		{method: "GET", path: v1 + "/unarrived-reports", guard: settled, serve: answer(s.listUnarrivedReports)},
-		{method: "GET", path: v1 + "/unrecorded-orders", guard: settled, serve: answer(s.listUnrecordedOrders)},
-	}
-}
 
 // liveReach tells what can be reached now. Call it outside of a view, since the state of the links reads the record.
 func (s *Server) liveReach() (delivery.Live, error) {
@@ -37,7 +44,7 @@ func (s *Server) liveReach() (delivery.Live, error) {
 func (s *Server) reachBy(sites []wire.SiteState) delivery.Live {
 	live := delivery.Live{Now: msOf(s.d.Now()), CutOff: make(map[fusion.Site]bool), Presence: s.d.Presence.Of}
 	for _, x := range sites {
-		live.CutOff[x.Site] = x.State == "cut_off"
+		live.CutOff[x.Site] = x.State == "cut_off" || x.Stalled != 0
 	}
 	return live
 }
@@ -55,20 +62,21 @@ func readDeliveries[T any](s *Server, c *caller, read func(*state.View, *deliver
 	})
 }
 
-func (s *Server) getDelivery(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) getDelivery(r *http.Request, id fusion.ID) (delivery.Summary, error) {
 	c := callerOf(r)
 	return readDeliveries(s, c, func(v *state.View, reader *delivery.Reader) (delivery.Summary, error) {
-		return summaryOf(v, reader, &sight{caller: c}, id)
+		return summaryOf(v, reader, &visibility{caller: c}, id)
 	})
 }
 
 // listDeliveries leaves out what doesn't exist or the caller may not see, so that one ID doesn't fail the others.
-func (s *Server) listDeliveries(r *http.Request) (any, error) {
+func (s *Server) listDeliveries(r *http.Request) (page[delivery.Summary], error) {
 	var ids []fusion.ID
 	for text := range strings.SplitSeq(r.URL.Query().Get("of"), ",") {
 		id, err := fusion.ParseID(text)
 		if err != nil || len(ids) == maxDeliveries {
-			return nil, bad("bad_query", "of= lists 1 to %d IDs, separated by commas", maxDeliveries)
+			return page[delivery.Summary]{}, bad("bad_query",
+				"of= lists 1 to %d IDs, separated by commas", maxDeliveries)
 		}
 		ids = append(ids, id)
 	}
@@ -76,7 +84,7 @@ func (s *Server) listDeliveries(r *http.Request) (any, error) {
 	list, err := readDeliveries(s, c, func(v *state.View, reader *delivery.Reader) (out []delivery.Summary, _ error) {
 		reader.Names = namesInList
 		for _, id := range ids {
-			if x, err := summaryOf(v, reader, &sight{caller: c}, id); err == nil {
+			if x, err := summaryOf(v, reader, &visibility{caller: c}, id); err == nil {
 				out = append(out, x)
 			} else if fusion.FaultOf(err) != fusion.NotFound {
 				return nil, err
@@ -88,7 +96,7 @@ func (s *Server) listDeliveries(r *http.Request) (any, error) {
 }
 
 // summaryOf summarises the message, report or order with an ID. The caller needs the right to see all its receipts.
-func summaryOf(v *state.View, reader *delivery.Reader, st *sight, id fusion.ID) (none delivery.Summary, _ error) {
+func summaryOf(v *state.View, reader *delivery.Reader, st *visibility, id fusion.ID) (none delivery.Summary, _ error) {
 	m, err := v.Message(id)
 	if err == nil && st.receipt(m, state.Receipt{}) {
 		return reader.Message(m)
@@ -96,7 +104,7 @@ func summaryOf(v *state.View, reader *delivery.Reader, st *sight, id fusion.ID) 
 		return none, err
 	}
 	report, err := v.Report(id)
-	if err == nil && st.sees() && report.Signed != 0 && !report.Incoming {
+	if err == nil && st.seesAll() && report.Signed != 0 && !report.Incoming {
 		return reader.Report(report)
 	} else if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return none, err
@@ -110,9 +118,9 @@ func summaryOf(v *state.View, reader *delivery.Reader, st *sight, id fusion.ID) 
 	return none, fusion.E(fusion.NotFound, "delivery_unknown", "there is no such message, order or signed report")
 }
 
-func (s *Server) listStepDeliveries(r *http.Request, run fusion.ID) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) listStepDeliveries(r *http.Request, run fusion.ID) (page[delivery.Summary], error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[delivery.Summary]{}, err
 	}
 	list, err := readDeliveries(s, callerOf(r), func(v *state.View, reader *delivery.Reader) ([]delivery.Summary, error) {
 		if _, err := v.PlanRun(run); err != nil {
@@ -128,9 +136,9 @@ func (s *Server) listStepDeliveries(r *http.Request, run fusion.ID) (any, error)
 	return pageOf(list), err
 }
 
-func (s *Server) listUnarrivedReports(r *http.Request) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) listUnarrivedReports(r *http.Request) (page[wire.UnarrivedReport], error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[wire.UnarrivedReport]{}, err
 	}
 	list, err := readDeliveries(s, callerOf(r), func(v *state.View, reader *delivery.Reader) (out []wire.UnarrivedReport, _ error) {
 		reports, err := v.UnarrivedReports()

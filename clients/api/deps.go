@@ -14,15 +14,15 @@ import (
 	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/dial"
-	"github.com/guantong-net/guantong/fusion/files"
-	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/notify"
-	"github.com/guantong-net/guantong/fusion/presence"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/files"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/video"
 )
@@ -62,7 +62,7 @@ type Talks interface {
 }
 
 // Actor tells on whose behalf the switchboard acts.
-type Actor = desk.User
+type Actor = switchboard.User
 
 // Desk is the switchboard. This package checks who may call whom before it asks.
 type Desk interface {
@@ -185,7 +185,7 @@ type Config struct {
 	Trunks        []string
 	Classes       []string              // classes of service for telephones
 	Telephones    wire.TelephoneAddress // where telephones register
-	Emergency     dial.Plan             // emergency numbers, which anybody may call
+	Emergency     emergency.Plan        // emergency numbers, which anybody may call
 	DutyNumber    string                // people telephone it when their device can't raise an alert
 	MetricsToken  string                // for reading /metrics from other machines
 	RatePerSource float64               // requests a second [500]

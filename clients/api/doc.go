@@ -2,6 +2,9 @@
 // other programs log in here, read what they may see, change the record and take part in conversations.
 // clients/wire/PROTOCOL.md describes the API for people, openapi.yaml for programs.
 //
+// Each subject declares its routes, and who may see its events and files, at the top of its file. subject.go
+// lists them.
+//
 // Invariants:
 //   - Every right is checked here, for every request and every event that is sent. The page is never trusted.
 //   - Input is read only up to a limit, and limits per address apply before anything is allocated.
@@ -18,3 +21,5 @@
 // The package imports neither the cluster nor a transport. It declares what it needs in Deps, and cmd
 // connects it.
 package api
+
+//go:generate go test -run Generated -update

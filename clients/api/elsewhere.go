@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
 // Some data are at one node only: its recordings of pictures, and what a connected camera says. A client can
@@ -76,25 +77,27 @@ func (s *Server) elsewhere(r *http.Request, source fusion.ID) (string, error) {
 	case node == s.cfg.Node || node == "":
 		return "", nil
 	case !slices.Contains(s.d.Others.Names(), node):
-		return "", fusion.E(fusion.NotFound, "node_unknown", "there is no node %q", clip(node))
+		return "", fusion.E(fusion.NotFound, "node_unknown", "there is no node %q", input.Excerpt(node))
 	}
 	return node, nil
 }
 
 // atSource serves a route at the node that has the source in its path.
-func (s *Server) atSource(serve serveFunc) serveFunc {
-	return func(w http.ResponseWriter, r *http.Request) error {
+func (s *Server) atSource(h handler) handler {
+	return h.through(func(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
 		id, err := pathID(r, "id")
 		if err != nil {
 			return err
 		}
 		return s.at(id, serve, w, r)
-	}
+	})
 }
 
 // atNode serves a route at the node that its query names.
-func (s *Server) atNode(serve serveFunc) serveFunc {
-	return func(w http.ResponseWriter, r *http.Request) error { return s.at(fusion.ID{}, serve, w, r) }
+func (s *Server) atNode(h handler) handler {
+	return h.through(func(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
+		return s.at(fusion.ID{}, serve, w, r)
+	})
 }
 
 func (s *Server) at(source fusion.ID, serve serveFunc, w http.ResponseWriter, r *http.Request) error {

@@ -19,7 +19,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/record"
+	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
 
 // road connects two nodes of a site as their node ports do. Node "two" can't be reached.
@@ -55,7 +55,7 @@ func TestWhatOnlyAnotherNodeHasIsServed(t *testing.T) {
 	a := apitest.New(t, apitest.Options{Recordings: r})
 	camera := &dome{}
 	must[*video.Source](t)(a.Video.Add(video.Info{ID: id, Name: "坝顶", Groups: []fusion.Number{11001}, Powers: video.Steers | video.Records, Online: true}, camera))
-	b := apitest.New(t, apitest.Options{Beside: a, Others: &road{a, id}, Recordings: must[*record.Recorder](t)(record.Open(record.Config{Dir: t.TempDir(), Switch: sw}))})
+	b := apitest.New(t, apitest.Options{Beside: a, Others: &road{a, id}, Recordings: must[*recorder.Recorder](t)(recorder.Open(recorder.Config{Dir: t.TempDir(), Switch: sw}))})
 	must[*video.Source](t)(b.Video.Add(video.Info{ID: id, Name: "坝顶", Groups: []fusion.Number{11001}, Online: true}, &dome{}))
 	ask := func(user, method, path, body string, header ...string) (*http.Response, string) {
 		t.Helper()
@@ -140,15 +140,15 @@ func TestAnExportNamesTheNodesWhosePicturesItLacks(t *testing.T) {
 
 // archive is a recorder whose source was recorded very often.
 type archive struct {
-	*record.Recorder
+	*recorder.Recorder
 	began time.Time
 	spans int
 }
 
-func (a archive) Spans(id fusion.ID, _, _ time.Time) (list []record.Span) {
+func (a archive) Spans(id fusion.ID, _, _ time.Time) (list []recorder.Span) {
 	for i := range a.spans {
 		at := a.began.Add(time.Duration(i) * time.Second)
-		list = append(list, record.Span{Source: id, From: at, To: at.Add(time.Second / 2)})
+		list = append(list, recorder.Span{Source: id, From: at, To: at.Add(time.Second / 2)})
 	}
 	return list
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/dial"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
 // placings is a switchboard that remembers the calls that it should make.
@@ -29,7 +29,7 @@ func (p placings) Place(_ context.Context, _ fusion.ID, _ api.Actor, x wire.Plac
 func emergencyHouse(t *testing.T) (*apitest.House, placings) {
 	t.Helper()
 	desk := placings{asked: make(chan wire.Placing, 10)}
-	h := apitest.New(t, apitest.Options{Desk: desk, Config: api.Config{Emergency: dial.NewPlan(1, nil, []string{"9"})}})
+	h := apitest.New(t, apitest.Options{Desk: desk, Config: api.Config{Emergency: emergency.NewPlan(1, nil, []string{"9"})}})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	h.Do(command.UnitSet, state.Unit{Number: 10110, Name: "王小明", Kind: state.PersonUnit})
 	return h, desk

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strconv"
@@ -88,17 +87,6 @@ func retryAfter(err error) int {
 		return max(1, w.seconds)
 	}
 	return 1
-}
-
-func writeJSON(w http.ResponseWriter, code int, v any) {
-	data, err := json.Marshal(v)
-	if err != nil {
-		code, data = http.StatusInternalServerError, []byte(`{"error":{"fault":"broken","reason":"internal"}}`)
-	}
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Content-Length", strconv.Itoa(len(data)))
-	w.WriteHeader(code)
-	_, _ = w.Write(data) // it fails only if the client is gone
 }
 
 // loggedPath gives a request's path for the log, without the ticket that would let the log's readers in.

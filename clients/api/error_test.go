@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
 func TestNoTicketGetsIntoALog(t *testing.T) {

@@ -10,12 +10,55 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
+
+// exerciseSubject is exercises (演练).
+func (s *Server) exerciseSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /exercises", handler: answer(s.listExercises),
+				right: identity.ReplayAll, query: "from to limit cursor",
+				summary: "Exercises, the newest first."},
+			{pattern: "POST /exercises", handler: withKey(s, s.beginExercise),
+				right: identity.Exercise, limit: 2 * plan.MaxFile,
+				summary: "Begin an exercise. With a scenario it is double-blind, and the caller is its director."},
+			{pattern: "GET /exercises/gateways", handler: answer(s.listWaysOut), right: identity.Exercise,
+				summary: "The gateways that may take part in an exercise."},
+			{pattern: "GET /exercises/example", handler: example("双盲演练脚本.yaml", plan.ExampleScenario),
+				right:   identity.Exercise,
+				summary: "The file of a scenario to start from."},
+			{pattern: "POST /exercises/{id}/end", handler: s.byID(command.ExerciseEnd),
+				right: identity.Exercise, limit: 1 << 10,
+				summary: "End an exercise with its runs, warnings, orders and scripted alerts."},
+			{pattern: "POST /alerts/{id}/real", handler: s.byID(command.AlertReal),
+				right: identity.Exercise, limit: 1 << 10,
+				summary: "Declare an alert with an exercise's mark real. A new alert without the mark takes its " +
+					"place; its ID is the Idempotency-Key."},
+			{pattern: "GET /exercises/{id}/injects", handler: withID(s.listInjects), right: identity.Exercise,
+				summary: "The events of the scenario with their times, for the director only."},
+			{pattern: "POST /exercises/{id}/injects/{inject}/play", handler: s.changeInject(false),
+				right: identity.Exercise, limit: 1 << 10,
+				summary: "Play an event now; for the director only."},
+			{pattern: "POST /exercises/{id}/injects/{inject}/drop", handler: s.changeInject(true),
+				right: identity.Exercise, limit: 1 << 10,
+				summary: "Leave an event out; for the director only."},
+			{pattern: "GET /exercises/{id}/review", handler: s.reviewAsJSON(s.reviewExercise),
+				right:   identity.ReplayAll,
+				summary: "The review of an exercise. Only the director sees the scenario's events before the end."},
+			{pattern: "GET /exercises/{id}/review/file", handler: s.reviewAsFile(s.reviewExercise),
+				right:   identity.Export,
+				summary: "The review of an exercise as a table."},
+		},
+		events: eventRules{
+			"exercise": seenBy[state.Exercise]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
+		},
+	}
+}
 
 // PushGateway is the name by which push messages to phones take part in an exercise.
 const PushGateway = "push"
@@ -24,25 +67,7 @@ const PushGateway = "push"
 // closed for ever.
 const exerciseMinutes = 240
 
-// exercises are the routes of exercises (演练).
-func (s *Server) exercises() []route {
-	v1, write, read := "/api/v1", identity.Exercise, identity.ReplayAll
-	return []route{
-		{method: "GET", path: v1 + "/exercises", guard: settled, right: read, serve: answer(s.listExercises)},
-		{method: "POST", path: v1 + "/exercises", guard: settled, right: write, limit: 2 * plan.MaxFile, serve: withKey(s, s.beginExercise)},
-		{method: "GET", path: v1 + "/exercises/gateways", guard: settled, right: write, serve: answer(s.listWaysOut)},
-		{method: "GET", path: v1 + "/exercises/example", guard: settled, right: write, serve: example("双盲演练脚本.yaml", plan.ExampleScenario)},
-		{method: "POST", path: v1 + "/exercises/{id}/end", guard: settled, right: write, limit: 1 << 10, serve: s.byID(command.ExerciseEnd)},
-		{method: "POST", path: v1 + "/alerts/{id}/real", guard: settled, right: write, limit: 1 << 10, serve: s.byID(command.AlertReal)},
-		{method: "GET", path: v1 + "/exercises/{id}/injects", guard: settled, right: write, serve: withID(s.listInjects)},
-		{method: "POST", path: v1 + "/exercises/{id}/injects/{inject}/play", guard: settled, right: write, limit: 1 << 10, serve: s.changeInject(false)},
-		{method: "POST", path: v1 + "/exercises/{id}/injects/{inject}/drop", guard: settled, right: write, limit: 1 << 10, serve: s.changeInject(true)},
-		{method: "GET", path: v1 + "/exercises/{id}/review", guard: settled, right: read, serve: s.reviewAsJSON(s.reviewExercise)},
-		{method: "GET", path: v1 + "/exercises/{id}/review/file", guard: settled, right: identity.Export, serve: s.reviewAsFile(s.reviewExercise)},
-	}
-}
-
-func (s *Server) listExercises(r *http.Request) (any, error) {
+func (s *Server) listExercises(r *http.Request) (page[state.Exercise], error) {
 	return listSpan(s, r, (*state.View).Exercises, func(x state.Exercise) fusion.ID { return x.ID })
 }
 
@@ -65,26 +90,28 @@ func (s *Server) waysOut() (list []wire.ExerciseGateway) {
 	return list
 }
 
-func (s *Server) listWaysOut(*http.Request) (any, error) { return pageOf(s.waysOut()), nil }
+func (s *Server) listWaysOut(*http.Request) (page[wire.ExerciseGateway], error) {
+	return pageOf(s.waysOut()), nil
+}
 
-func (s *Server) beginExercise(r *http.Request, id fusion.ID, q wire.ExerciseRequest) (any, error) {
+func (s *Server) beginExercise(r *http.Request, id fusion.ID, q wire.ExerciseRequest) (state.Exercise, error) {
 	minutes := cmp.Or(q.Minutes, exerciseMinutes)
 	if minutes < 0 || minutes > state.MaxExercise/60 {
-		return nil, bad("bad_minutes", "an exercise lasts 1 to %d minutes", state.MaxExercise/60)
+		return state.Exercise{}, bad("bad_minutes", "an exercise lasts 1 to %d minutes", state.MaxExercise/60)
 	}
 	ways := s.waysOut()
 	for _, name := range q.Gateways {
 		if !slices.ContainsFunc(ways, func(g wire.ExerciseGateway) bool { return g.Name == name }) {
-			return nil, fusion.E(fusion.NotFound, "gateway_unknown", "no gateway %.64q", name)
+			return state.Exercise{}, fusion.E(fusion.NotFound, "gateway_unknown", "no gateway %.64q", name)
 		}
 	}
-	x := state.ExerciseBeginning{Name: typed.Visible(q.Name), Gateways: q.Gateways, Lasts: minutes * 60}
+	x := state.ExerciseBeginning{Name: input.Visible(q.Name), Gateways: q.Gateways, Lasts: minutes * 60}
 	var err error
 	if x.Injects, err = s.drawScenario(q.Scenario, time.Duration(minutes)*time.Minute); err != nil {
-		return nil, err
+		return state.Exercise{}, err
 	}
 	if _, err := s.propose(r.Context(), callerOf(r), id, command.ExerciseBegin, x); err != nil {
-		return nil, err
+		return state.Exercise{}, err
 	}
 	return object(s, (*state.View).Exercise, id)
 }
@@ -116,20 +143,20 @@ func (s *Server) needDirector(r *http.Request, id fusion.ID) error {
 	return err
 }
 
-func (s *Server) listInjects(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) listInjects(r *http.Request, id fusion.ID) (page[state.Inject], error) {
 	if err := s.needDirector(r, id); err != nil {
-		return nil, err
+		return page[state.Inject]{}, err
 	}
 	list, err := view(s, func(v *state.View) ([]state.Inject, error) { return v.Injects(id) })
 	return pageOf(list), err
 }
 
 // changeInject lets the director play an inject before its time, or drop it.
-func (s *Server) changeInject(drop bool) serveFunc {
-	return withID(func(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) changeInject(drop bool) handler {
+	return withID(func(r *http.Request, id fusion.ID) (empty, error) {
 		n, err := pathCount(r, "inject")
 		if err = cmp.Or(s.needDirector(r, id), err); err != nil {
-			return nil, err
+			return empty{}, err
 		}
 		return s.do(r, command.InjectPlay, state.InjectChange{Exercise: id, N: n, Drop: drop})
 	})

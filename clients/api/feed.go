@@ -10,8 +10,8 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/notify/silentphone"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/wake"
 )
 
 const (
@@ -88,7 +88,7 @@ func (f *eventFeed) begun() bool {
 
 // next gives the messages of the next events that the client may see, and moves on behind them. more tells
 // that further events may follow. Only the connection's writer calls it.
-func (f *eventFeed) next(s *Server, st *sight) (frames [][]byte, more bool, err error) {
+func (f *eventFeed) next(s *Server, st *visibility) (frames [][]byte, more bool, err error) {
 	f.mu.Lock()
 	after := f.after
 	f.mu.Unlock()
@@ -104,7 +104,7 @@ func (f *eventFeed) next(s *Server, st *sight) (frames [][]byte, more bool, err 
 				after = e.Seq
 				continue
 			}
-			seen, err := st.event(v, e.Event)
+			seen, err := s.eventRules.seen(st, v, e.Event)
 			if err != nil {
 				return err
 			}
@@ -122,7 +122,7 @@ func (f *eventFeed) next(s *Server, st *sight) (frames [][]byte, more bool, err 
 			default:
 				frames = appendFrame(frames, f.order(st, e.Event))
 			}
-			f.urgent = f.urgent || len(frames) > before && wake.Urgent(e.Event) && e.At > millisAgo(s, urgentAge)
+			f.urgent = f.urgent || len(frames) > before && silentphone.Urgent(e.Event) && e.At > millisAgo(s, urgentAge)
 		}
 		return nil
 	})
@@ -158,7 +158,7 @@ func joinFrames(frames [][]byte) (out [][]byte) {
 
 // order gives the message that tells a client about an order to itself, or nil. It leaves out who else has
 // confirmed: that may be hundreds a minute, and links may be thin.
-func (f *eventFeed) order(st *sight, e state.Event) []byte {
+func (f *eventFeed) order(st *visibility, e state.Event) []byte {
 	own, is := st.ownEvent(e)
 	r, _ := own.Data.(state.RollCall)
 	if !is || reflect.DeepEqual(f.told[r.ID], r) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestPositionsWaitForOthersAndNothingElseDoes(t *testing.T) {

@@ -5,15 +5,30 @@ import (
 	"net/http"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
+
+func (s *Server) fixSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "PUT /units/{n}/fix", handler: withReader(s.putFix), limit: 1 << 10,
+				summary: "Report a unit's location. The newest report counts."},
+			{pattern: "GET /fixes", handler: answer(s.listFixes), query: "limit cursor q",
+				summary: "The last location of each unit. Dispatchers get all, others their own. Use `limit` and " +
+					"`cursor` for pages."},
+		},
+		events: eventRules{
+			"fix": seenIf((*visibility).fix),
+		},
+	}
+}
 
 // listFixes lists where units were last. Others than dispatchers see themselves, and their teams if the site allows
 // it.
-func (s *Server) listFixes(r *http.Request) (any, error) {
-	list, err := see(s, callerOf(r), func(v *state.View, st *sight) ([]state.Fix, error) {
+func (s *Server) listFixes(r *http.Request) (page[state.Fix], error) {
+	list, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Fix, error) {
 		all, err := v.Fixes()
 		if err != nil {
 			return nil, err
@@ -22,14 +37,14 @@ func (s *Server) listFixes(r *http.Request) (any, error) {
 		return keep(all, func(f state.Fix) bool { return st.fix(f) || mates[f.Unit] }), err
 	})
 	if err != nil {
-		return nil, err
+		return page[state.Fix]{}, err
 	}
 	return choose(r, list, fixRow)
 }
 
 // mates returns the members of the caller's groups. Open groups don't count, since anybody may join them.
-func (s *Server) mates(v *state.View, st *sight) (map[fusion.Number]bool, error) {
-	if !s.cfg.TeamPlaces || st.sees() {
+func (s *Server) mates(v *state.View, st *visibility) (map[fusion.Number]bool, error) {
+	if !s.cfg.TeamPlaces || st.seesAll() {
 		return nil, nil
 	}
 	own, err := v.MembershipsOf(st.unit.Number)
@@ -45,18 +60,18 @@ func (s *Server) mates(v *state.View, st *sight) (map[fusion.Number]bool, error)
 }
 
 // fix reports whether the caller sees where a unit is: its own, or all if it may see everything.
-func (s *sight) fix(f state.Fix) bool { return s.sees() || s.own(f.Unit) }
+func (s *visibility) fix(f state.Fix) bool { return s.seesAll() || s.own(f.Unit) }
 
 // putFix sets where a unit is. The unit itself may do that, or a dispatcher who was told.
-func (s *Server) putFix(r *http.Request) (any, error) {
+func (s *Server) putFix(r *http.Request, read bodyReader[state.Fix]) (state.Fix, error) {
 	var f state.Fix
-	n, err := putNumbered(r, &f, func(f *state.Fix) *fusion.Number { return &f.Unit })
+	n, err := putNumbered(r, read, &f, func(f *state.Fix) *fusion.Number { return &f.Unit })
 	if err != nil {
-		return nil, err
+		return state.Fix{}, err
 	}
 	c := callerOf(r)
 	if n != c.unit.Number && !c.may(identity.TalkAnywhere) {
-		return nil, fusion.E(fusion.NotAllowed, "not_yours", "unit %s is another one", n)
+		return state.Fix{}, fusion.E(fusion.NotAllowed, "not_yours", "unit %s is another one", n)
 	}
 	f.Exercise = ""
 	return set(s, r, command.FixSet, f, (*state.View).Fix, n)

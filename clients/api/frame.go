@@ -150,7 +150,8 @@ type (
 func slotOf(slot int, info *voice.Info) slotFrame {
 	f := slotFrame{T: "slot", Slot: slot}
 	if info != nil {
-		f.Stream = &wire.Stream{Burst: info.Burst, Talk: info.Talk, Talker: info.Talker, Name: info.Name, Emergency: info.Emergency, Precedence: info.Precedence}
+		f.Stream = &wire.Stream{Burst: info.Burst, Talk: info.Talk, Talker: info.Talker, Name: info.Name,
+			Emergency: info.Emergency, Precedence: info.Precedence, Exercise: info.Exercise}
 	}
 	return f
 }

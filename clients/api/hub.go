@@ -13,9 +13,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/presence"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
@@ -247,7 +247,7 @@ func (h *hub) react(fresh []state.Event) {
 	rights, nodes := false, false
 	for _, e := range fresh {
 		nodes = nodes || e.Type == "node"
-		rights = rights || changesSight(e) || h.removes(e)
+		rights = rights || changesVisibility(e) || h.removes(e)
 		a, isAlert := e.Data.(state.Alert)
 		if isAlert && a.State == state.AlertRaised && a.Stage >= 1 {
 			h.each(func(c *conn) { c.sound(a) })

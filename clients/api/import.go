@@ -10,7 +10,8 @@ import (
 	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -26,34 +27,38 @@ const (
 
 // importNow imports a list and answers when it is in the record. beginImport imports larger ones in the
 // background.
-func (s *Server) importNow(r *http.Request) (any, error) {
+func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	c := callerOf(r)
 	if err := mayImport(c); err != nil {
-		return nil, err
+		return wire.ImportReply{}, err
 	}
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "text/csv" && kind != workbookType {
-		return nil, bad("bad_content_type", "the body is text/csv or %s", workbookType)
+		return wire.ImportReply{}, bad("bad_content_type", "the body is text/csv or %s", workbookType)
 	}
 	id, err := s.requestID(r)
 	if err == nil {
 		err = s.notOfList(id)
 	}
 	if err != nil {
-		return nil, err
+		return wire.ImportReply{}, err
 	}
 	file, err := io.ReadAll(r.Body)
 	if err != nil {
-		return nil, readError(err)
+		return wire.ImportReply{}, readError(err)
 	}
 	list, err := roster.Read(file, maxRows, func(int) {})
 	if err != nil {
-		return nil, err
+		return wire.ImportReply{}, err
 	}
 	if len(list.Ignored) > 0 {
-		return nil, bad("unknown_column", "no column %q; there are number, name, kind, org, department, duty, mobile, user, roles, extension, class, groups", clip(list.Ignored[0]))
+		return wire.ImportReply{}, bad("unknown_column",
+			"no column %q; there are number, name, kind, org, department, "+
+				"duty, mobile, user, roles, extension, class, groups", input.Excerpt(list.Ignored[0]))
 	}
 	q := query{r: r}
-	return s.importRows(r.Context(), importPass{s: s, c: c, id: id, own: q.flag("own"), list: list}, q.flag("check"))
+	im := s.newImport(c, id, list)
+	im.OwnParts = q.flag("own")
+	return s.importRows(r.Context(), c, im, q.flag("check"))
 }
 
 // notOfList refuses the key of a background import. Using it again would make the same passwords as on its
@@ -76,27 +81,34 @@ func mayImport(c *caller) error {
 }
 
 // importRows checks a list, and imports it if nothing is wrong.
-func (s *Server) importRows(ctx context.Context, ps importPass, checkOnly bool) (out wire.ImportReply, err error) {
-	note := func(plans []*rowPlan) {
-		for _, p := range plans {
-			if out.Rows = append(out.Rows, p.reply); p.reply.Error != "" {
+func (s *Server) importRows(
+	ctx context.Context, c *caller, im roster.Import, checkOnly bool,
+) (out wire.ImportReply, err error) {
+	note := func(results []roster.Result) {
+		for _, x := range results {
+			if out.Rows = append(out.Rows, x.Row); x.Row.Error != "" {
 				out.Errors++
 			}
 		}
 	}
 	// A check isn't audited, so it must not reveal the passwords of an earlier import.
-	hide := func(plans []*rowPlan) {
-		for _, p := range plans {
-			p.reply.Password, p.reply.Secret = "", ""
+	hide := func(results []roster.Result) {
+		for i := range results {
+			results[i].Row.Password, results[i].Row.Secret = "", ""
 		}
-		note(plans)
+		note(results)
 	}
-	out.Rows, out.Omitted = []wire.ImportRow{}, ps.list.Omitted()
-	if err := ps.check(ctx, hide); err != nil || out.Errors > 0 || checkOnly {
+	out.Rows, out.Omitted = []wire.ImportRow{}, im.List.Omitted()
+	if err := im.Check(ctx, hide); err != nil || out.Errors > 0 || checkOnly {
 		return out, err
 	}
 	out = wire.ImportReply{Rows: []wire.ImportRow{}, Applied: true, Omitted: out.Omitted}
-	err = ps.apply(ctx, nil, note)
-	s.audit.did(ps.c, "import", "", "")
+	err = im.Apply(ctx, nil, note)
+	s.audit.did(c, "import", "", "")
 	return out, err
+}
+
+// madePassword gives the password that the server makes for a request. It is the same each time.
+func (s *Server) madePassword(id fusion.ID, what string) (string, error) {
+	return identity.NewPassword(s.generator(id, what))
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // importJob is a list in this node's memory. It is read and checked, and imported when its user asks for
@@ -57,8 +57,10 @@ func (j *importJob) refuse(err error) {
 	j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "refused", f.Reason, f.Detail })
 }
 
-func (j *importJob) pass() importPass {
-	return importPass{s: j.s, c: j.c, id: j.info.ID, own: true, list: j.list, again: j.wait}
+func (j *importJob) newImport() roster.Import {
+	im := j.s.newImport(j.c, j.info.ID, j.list)
+	im.OwnParts, im.Again = true, j.wait
+	return im
 }
 
 // check reads the file and finds out what an import would do with each row.
@@ -76,7 +78,7 @@ func (j *importJob) check(file []byte) {
 		}
 		j.list, j.rows = list, make([]verdict, 0, list.Len())
 	})
-	if err := j.pass().check(j.ctx, j.note); err != nil {
+	if err := j.newImport().Check(j.ctx, j.note); err != nil {
 		j.refuse(err)
 		return
 	}
@@ -107,10 +109,10 @@ func (j *importJob) row(i int) wire.ImportLine {
 }
 
 // note keeps the results of some rows. It keeps no passwords: they are made again for the account sheets.
-func (j *importJob) note(plans []*rowPlan) {
+func (j *importJob) note(results []roster.Result) {
 	j.change(func(i *wire.Import) {
-		for _, p := range plans {
-			r := &p.reply
+		for _, x := range results {
+			r := &x.Row
 			j.rows = append(j.rows, j.verdict(r))
 			i.Done++
 			count(&i.New, r.Action == "create")
@@ -161,7 +163,7 @@ func (j *importJob) run() {
 		return
 	}
 	if err == nil {
-		err = j.pass().apply(j.ctx, j.step, j.note)
+		err = j.newImport().Apply(j.ctx, j.step, j.note)
 	}
 	if err == nil {
 		err = j.tell(true)
@@ -197,21 +199,14 @@ func (j *importJob) record(more int, ended bool) state.PeopleImport {
 }
 
 // step gives the command that notes some rows and the sheets of their new accounts.
-func (j *importJob) step(plans []*rowPlan) (command.Command, error) {
-	x := state.ImportStep{Import: j.record(len(plans), false)}
-	for _, p := range plans {
-		sheet := state.AccountSheet{Line: p.person.Serial, Unit: p.reply.Number, Request: p.rowID()}
-		if p.phc != "" {
-			sheet.User = p.user.Name
-		}
-		if p.secret {
-			sheet.Username = p.ext.Username
-		}
-		if sheet.User != "" || sheet.Username != "" {
-			x.Sheets = append(x.Sheets, sheet)
+func (j *importJob) step(results []roster.Result) (command.Command, error) {
+	x := state.ImportStep{Import: j.record(len(results), false)}
+	for _, r := range results {
+		if r.Sheet.User != "" || r.Sheet.Username != "" {
+			x.Sheets = append(x.Sheets, r.Sheet)
 		}
 	}
-	return j.s.build(j.c, plans[0].rowID().Derive(fmt.Sprint("step", len(plans))), command.PeopleImport, x)
+	return j.s.build(j.c, results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results))), command.PeopleImport, x)
 }
 
 // wait reports whether to try again after an error, and waits a second first. It tries again while the site

@@ -12,14 +12,14 @@ import (
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/dial"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
 // listHouse makes a site whose groups have names as people write them.
 func listHouse(t *testing.T) *apitest.House {
 	t.Helper()
-	h := apitest.New(t, apitest.Options{Config: api.Config{Emergency: dial.NewPlan(1, nil, nil), Classes: []string{"local"}}})
+	h := apitest.New(t, apitest.Options{Config: api.Config{Emergency: emergency.NewPlan(1, nil, nil), Classes: []string{"local"}}})
 	for n, name := range map[fusion.Number]string{11501: "巡堤一组", 11502: "转移 安置组"} {
 		must[state.Group](t)(login(t, h, "dave").PutGroup(t.Context(), state.Group{Number: n, Name: name, Kind: state.TalkGroup}))
 	}

@@ -18,37 +18,37 @@ func (s *Server) here(r *http.Request) (*importJob, error) {
 }
 
 // startImport imports a checked list in the background.
-func (s *Server) startImport(r *http.Request) (any, error) {
+func (s *Server) startImport(r *http.Request) (wire.Import, error) {
 	j, err := s.here(r)
 	if err != nil {
-		return nil, err
+		return wire.Import{}, err
 	}
 	if err := j.begin(callerOf(r)); err != nil {
-		return nil, err
+		return wire.Import{}, err
 	}
 	return j.state(), nil
 }
 
 // dropImport stops an import, or drops a list that isn't being imported.
-func (s *Server) dropImport(r *http.Request) (any, error) {
+func (s *Server) dropImport(r *http.Request) (empty, error) {
 	j, err := s.here(r)
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	s.imports.drop(j.info.ID)
-	return nil, nil
+	return empty{}, nil
 }
 
 // listImportRows gives rows of a list. With wrong=1 it gives only those with an error or a warning.
-func (s *Server) listImportRows(r *http.Request) (any, error) {
+func (s *Server) listImportRows(r *http.Request) (page[wire.ImportLine], error) {
 	j, err := s.here(r)
 	if err != nil {
-		return nil, err
+		return page[wire.ImportLine]{}, err
 	}
 	q := query{r: r}
 	after, limit, wrong := int(q.integer("cursor")), q.limit(), q.flag("wrong")
 	if q.err != nil {
-		return nil, q.err
+		return page[wire.ImportLine]{}, q.err
 	}
 	out := page[wire.ImportLine]{Items: []wire.ImportLine{}}
 	j.mu.Lock()

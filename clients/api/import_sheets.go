@@ -11,9 +11,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // countAge is how old the number of account sheets in a list of imports may be. Consoles ask for that list
@@ -72,15 +72,15 @@ func ownPart(c *caller, x *state.AccountSheet) bool {
 
 // listSheets gives account sheets with their passwords until somebody says that they are printed. Any node
 // can make the passwords again from the request ID and the site's key.
-func (s *Server) listSheets(r *http.Request) (any, error) {
+func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
 	_, info, err := s.imported(r)
 	if err != nil {
-		return nil, err
+		return page[wire.AccountSheet]{}, err
 	}
 	q, c := query{r: r}, callerOf(r)
 	after, limit := int(q.integer("cursor")), q.limit()
 	if q.err != nil {
-		return nil, q.err
+		return page[wire.AccountSheet]{}, q.err
 	}
 	out := page[wire.AccountSheet]{Items: []wire.AccountSheet{}}
 	err = s.d.Record.View(func(v *state.View) error {
@@ -99,7 +99,7 @@ func (s *Server) listSheets(r *http.Request) (any, error) {
 		return cmp.Or(err, failed)
 	})
 	if err != nil {
-		return nil, err
+		return page[wire.AccountSheet]{}, err
 	}
 	s.audit.did(c, "import.sheets", info.Name, fmt.Sprint(len(out.Items)))
 	return out, nil
@@ -119,17 +119,18 @@ func (s *Server) accountSheet(v *state.View, x state.AccountSheet) (wire.Account
 }
 
 // putSheetsAway notes that the sheets are printed. Their passwords are never shown again.
-func (s *Server) putSheetsAway(r *http.Request) (any, error) {
+func (s *Server) putSheetsAway(r *http.Request) (empty, error) {
 	_, info, err := s.imported(r)
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	if goesOn(info) { // it still makes new sheets
-		return nil, fusion.E(fusion.Conflict, "import_running", "the list %q is still being imported: print its sheets afterwards", info.Name)
+		return empty{}, fusion.E(fusion.Conflict, "import_running",
+			"the list %q is still being imported: print its sheets afterwards", info.Name)
 	}
 	c := callerOf(r)
 	x := state.SheetsPrinted{Import: info.ID, Users: c.may(identity.AdminUsers), Telephones: c.may(identity.AdminObjects)}
-	return nil, s.putAway(r.Context(), c, x)
+	return empty{}, s.putAway(r.Context(), c, x)
 }
 
 // putAway removes sheets from the record. Each command removes only some, so it repeats until none is left.

@@ -15,9 +15,42 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
+
+func (s *Server) importSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /imports", handler: answer(s.listImports),
+				summary: "The imports that are under way, and those whose account sheets aren't printed yet."},
+			{pattern: "POST /imports", handler: upload(octets, answer(s.beginImport)),
+				limit: maxList, timeout: uploadTimeout, query: "name",
+				summary: "Upload a list of people: CSV or .xlsx, with up to 100,000 rows. It is checked in the " +
+					"background, but not imported yet."},
+			{pattern: "GET /imports/{id}", handler: answer(s.getImport),
+				summary: "The progress of an import."},
+			{pattern: "DELETE /imports/{id}", handler: answer(s.dropImport),
+				summary: "Stop an import, or discard its list. Rows that were imported stay."},
+			{pattern: "GET /imports/{id}/rows", handler: answer(s.listImportRows), query: "wrong cursor limit",
+				summary: "The rows of a list, each with its result. `wrong=1` gives only rows with an error or a " +
+					"warning."},
+			{pattern: "POST /imports/{id}/start", handler: answer(s.startImport), limit: 1 << 10,
+				summary: "Import a checked list in the background."},
+			{pattern: "GET /imports/{id}/sheets", handler: answer(s.listSheets), query: "cursor limit",
+				summary: "The account sheets of an import, with passwords. They can be fetched until they are marked " +
+					"as printed."},
+			{pattern: "POST /imports/{id}/printed", handler: answer(s.putSheetsAway), limit: 1 << 10,
+				summary: "Mark the account sheets as printed. Their passwords can't be fetched again."},
+			{pattern: "POST /import", handler: upload("text/csv", answer(s.importNow)),
+				limit: maxImport, timeout: importTimeout, query: "check own",
+				summary: "Import units, contacts, users, extensions and memberships from a CSV file. Nothing is " +
+					"imported if a row is wrong, or with `check=1`. A row without a number means the person of that " +
+					"name, or a new one. `own=1` imports the parts that you have the right to change, and names " +
+					"those left to another administrator."},
+		},
+	}
+}
 
 const (
 	maxPeople = 100_000
@@ -140,30 +173,15 @@ func (m *imports) stopAll() {
 	}
 }
 
-// importing are the routes for lists that are imported in the background.
-func (s *Server) importing() []route {
-	one := "/api/v1/imports/{id}"
-	return []route{
-		{method: "GET", path: "/api/v1/imports", guard: settled, serve: answer(s.listImports)},
-		{method: "POST", path: "/api/v1/imports", guard: settled, limit: maxList, timeout: uploadTimeout, serve: answer(s.beginImport)},
-		{method: "GET", path: one, guard: settled, serve: answer(s.getImport)},
-		{method: "DELETE", path: one, guard: settled, serve: answer(s.dropImport)},
-		{method: "GET", path: one + "/rows", guard: settled, serve: answer(s.listImportRows)},
-		{method: "POST", path: one + "/start", guard: settled, limit: 1 << 10, serve: answer(s.startImport)},
-		{method: "GET", path: one + "/sheets", guard: settled, serve: answer(s.listSheets)},
-		{method: "POST", path: one + "/printed", guard: settled, limit: 1 << 10, serve: answer(s.putSheetsAway)},
-	}
-}
-
 // beginImport receives a list and checks it in the background. Only startImport imports it.
-func (s *Server) beginImport(r *http.Request) (any, error) {
+func (s *Server) beginImport(r *http.Request) (wire.Import, error) {
 	c := callerOf(r)
 	if err := mayImport(c); err != nil {
-		return nil, err
+		return wire.Import{}, err
 	}
 	id, err := s.requestID(r)
 	if err != nil {
-		return nil, err
+		return wire.Import{}, err
 	}
 	if j := s.imports.find(id); j != nil {
 		return j.state(), nil
@@ -173,16 +191,16 @@ func (s *Server) beginImport(r *http.Request) (any, error) {
 		file.Grow(int(r.ContentLength) + bytes.MinRead)
 	}
 	if _, err := io.Copy(&file, r.Body); err != nil {
-		return nil, readError(err)
+		return wire.Import{}, readError(err)
 	}
 	j := &importJob{s: s, c: c, used: s.d.Now(), said: make(map[string]*wire.ImportRow)}
 	j.info = wire.Import{ID: id, Name: fileName(r), By: c.user.Name, At: state.Millis(s.d.Now().UnixMilli()), State: "reading"}
 	j.ctx, j.stop = context.WithCancel(context.WithoutCancel(r.Context()))
 	if err := s.imports.add(j); err != nil {
-		return nil, err
+		return wire.Import{}, err
 	}
 	if !s.tasks.Go(func() { j.check(file.Bytes()) }) {
-		return nil, fusion.E(fusion.Busy, "shutting_down", "this node stops")
+		return wire.Import{}, fusion.E(fusion.Busy, "shutting_down", "this node stops")
 	}
 	return j.state(), nil
 }
@@ -190,7 +208,7 @@ func (s *Server) beginImport(r *http.Request) (any, error) {
 // fileName gives the name of the list's file without folders, at most its last 40 characters.
 func fileName(r *http.Request) string {
 	q := query{r: r}
-	name := []rune(path.Base(strings.ReplaceAll(typed.Visible(q.text("name")), "\\", "/")))
+	name := []rune(path.Base(strings.ReplaceAll(input.Visible(q.text("name")), "\\", "/")))
 	return string(name[max(0, len(name)-40):])
 }
 
@@ -259,15 +277,15 @@ func (s *Server) importOf(x state.PeopleImport) wire.Import {
 	return i
 }
 
-func (s *Server) listImports(r *http.Request) (any, error) {
+func (s *Server) listImports(r *http.Request) (page[wire.Import], error) {
 	if err := mayImport(callerOf(r)); err != nil {
-		return nil, err
+		return page[wire.Import]{}, err
 	}
 	all, err := s.allImports(callerOf(r), fusion.ID{})
 	return pageOf(all), err
 }
 
-func (s *Server) getImport(r *http.Request) (any, error) {
+func (s *Server) getImport(r *http.Request) (wire.Import, error) {
 	_, info, err := s.imported(r)
 	return info, err
 }

@@ -3,39 +3,67 @@ package api
 import (
 	"cmp"
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
+
+// incidentSubject is incidents (警情) and the duty log. Callers who may see everything read them; dispatchers write.
+func (s *Server) incidentSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /incidents", handler: answer(s.listIncidents), query: "open from to limit cursor q",
+				summary: "Incidents, the newest first. `open=1` gives the open ones, and `q` searches their titles " +
+					"and places."},
+			{pattern: "POST /incidents", handler: withBody(s.openIncident),
+				right: identity.TalkAnywhere, limit: 4 << 10,
+				summary: "Open an incident. It may begin with a call, an alert or a message."},
+			{pattern: "GET /incidents/items", handler: answer(s.listOpenItems), query: "limit cursor",
+				summary: "The IDs of everything that is filed under open incidents."},
+			{pattern: "GET /incidents/{id}", handler: withID(s.getIncident), query: "limit cursor",
+				summary: "An incident with everything that is filed under it, the latest first. Use `limit` and " +
+					"`cursor` for pages."},
+			{pattern: "PATCH /incidents/{id}", handler: withIDBody(s.changeIncident),
+				right: identity.TalkAnywhere, limit: entryBody,
+				summary: "Change the given fields of an incident. The state `closed` needs a result, and `open` " +
+					"reopens it."},
+			{pattern: "GET /incidents/{id}/items", handler: withID(s.listItems),
+				summary: "The IDs of everything that is filed under an incident."},
+			{pattern: "POST /incidents/{id}/items", handler: withIDBody(s.fileItem),
+				right: identity.TalkAnywhere, limit: 1 << 10,
+				summary: "File something under an incident. `kind` is message, alert, call, order, entry, burst, " +
+					"conference or unit. `key` is its ID, or a unit's number."},
+			{pattern: "DELETE /incidents/{id}/items/{kind}/{key}", handler: withID(s.unfileItem),
+				right:   identity.TalkAnywhere,
+				summary: "Remove something that was filed by mistake."},
+			{pattern: "PUT /positions/{n}/incident", handler: withNumberBody(s.setDeskIncident),
+				right: identity.TalkAnywhere, limit: 1 << 10,
+				summary: "Choose the incident that your position works on. Its new messages, orders, calls, patches " +
+					"and conferences are filed there. An empty ID ends that."},
+			{pattern: "GET /entries", handler: answer(s.listEntries), query: "from to limit cursor",
+				summary: "Entries of the duty log, the newest first."},
+			{pattern: "POST /entries", handler: withBody(s.addEntry), right: identity.TalkAnywhere, limit: entryBody,
+				summary: "Add an entry to the duty log. Entries can't be changed: `corrects` names an earlier one, " +
+					"which is then struck through."},
+		},
+		events: eventRules{
+			"incident":      seenBy[state.Incident]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
+			"incident_item": seenBy[state.IncidentItem]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
+			"entry":         seenBy[state.Entry]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
+		},
+	}
+}
 
 // entryBody is the largest body with an entry or a result. Their text may contain many JSON escapes.
 const entryBody = 64 << 10
 
-// incidents are the routes of incidents (警情) and of the duty log. Callers who may see everything read them;
-// dispatchers write.
-func (s *Server) incidents() []route {
-	v1, write := "/api/v1", identity.TalkAnywhere
-	return []route{
-		{method: "GET", path: v1 + "/incidents", guard: settled, serve: answer(s.listIncidents)},
-		{method: "POST", path: v1 + "/incidents", guard: settled, right: write, limit: 4 << 10, serve: withBody(s.openIncident)},
-		{method: "GET", path: v1 + "/incidents/items", guard: settled, serve: answer(s.listOpenItems)},
-		{method: "GET", path: v1 + "/incidents/{id}", guard: settled, serve: withID(s.getIncident)},
-		{method: "PATCH", path: v1 + "/incidents/{id}", guard: settled, right: write, limit: entryBody, serve: withIDBody(s.changeIncident)},
-		{method: "GET", path: v1 + "/incidents/{id}/items", guard: settled, serve: withID(s.listItems)},
-		{method: "POST", path: v1 + "/incidents/{id}/items", guard: settled, right: write, limit: 1 << 10, serve: withIDBody(s.fileItem)},
-		{method: "DELETE", path: v1 + "/incidents/{id}/items/{kind}/{key}", guard: settled, right: write, serve: withID(s.unfileItem)},
-		{method: "PUT", path: v1 + "/positions/{n}/incident", guard: settled, right: write, limit: 1 << 10, serve: withNumberBody(s.setDeskIncident)},
-		{method: "GET", path: v1 + "/entries", guard: settled, serve: answer(s.listEntries)},
-		{method: "POST", path: v1 + "/entries", guard: settled, right: write, limit: entryBody, serve: withBody(s.addEntry)},
-	}
-}
-
-// needSight refuses callers who may not see everything that is said.
-func (c *caller) needSight() error {
-	if c.sees() {
+// needSeesAll refuses callers who may not see everything that is said.
+func (c *caller) needSeesAll() error {
+	if c.seesAll() {
 		return nil
 	}
 	return forbidden(string(identity.ReplayAll))
@@ -44,31 +72,31 @@ func (c *caller) needSight() error {
 // desk gives the caller's position, or 0.
 func (c *caller) desk() fusion.Number { return c.actor().Position }
 
-func (s *Server) listIncidents(r *http.Request) (any, error) {
+func (s *Server) listIncidents(r *http.Request) (page[state.Incident], error) {
 	q := query{r: r}
 	if !q.flag("open") {
 		return listSpan(s, r, (*state.View).Incidents, incidentID)
 	}
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[state.Incident]{}, err
 	}
 	limit := int(min(q.integer("limit"), state.MaxLimit))
 	if q.err != nil {
-		return nil, q.err
+		return page[state.Incident]{}, q.err
 	}
 	open, err := view(s, (*state.View).OpenIncidents)
 	return pick(open, incidentRow, q.text("q"), q.text("cursor"), cmp.Or(limit, state.MaxLimit)), err
 }
 
 // listOpenItems lists what belongs to all open incidents. A page has only whole incidents.
-func (s *Server) listOpenItems(r *http.Request) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) listOpenItems(r *http.Request) (page[state.IncidentItem], error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[state.IncidentItem]{}, err
 	}
 	q := query{r: r}
 	after, limit := q.cursor(), q.limit()
 	if q.err != nil {
-		return nil, q.err
+		return page[state.IncidentItem]{}, q.err
 	}
 	var last fusion.ID
 	items, err := view(s, func(v *state.View) (items []state.IncidentItem, err error) {
@@ -76,7 +104,7 @@ func (s *Server) listOpenItems(r *http.Request) (any, error) {
 		return items, err
 	})
 	if err != nil {
-		return nil, err
+		return page[state.IncidentItem]{}, err
 	}
 	out := pageOf(items)
 	if !last.IsZero() {
@@ -85,78 +113,66 @@ func (s *Server) listOpenItems(r *http.Request) (any, error) {
 	return out, nil
 }
 
-func (s *Server) listEntries(r *http.Request) (any, error) {
+func (s *Server) listEntries(r *http.Request) (page[state.Entry], error) {
 	return listSpan(s, r, (*state.View).Entries, entryID)
 }
 
 func incidentID(x state.Incident) fusion.ID { return x.ID }
 func entryID(e state.Entry) fusion.ID       { return e.ID }
 
-// listSpan gives a page of what was made in a span of time. Only callers who may see everything get it.
-func listSpan[T any](s *Server, r *http.Request, read spanReader[T], id func(T) fusion.ID) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
-	}
-	q := query{r: r}
-	from, to, limit, before := q.millis("from"), q.millis("to"), q.limit(), q.cursor()
-	if q.err != nil {
-		return nil, q.err
-	}
-	found, err := view(s, func(v *state.View) ([]T, error) { return read(v, from, to, before, limit) })
-	out := pageOf(found)
-	if len(found) == limit {
-		out.Next = id(found[limit-1]).String()
-	}
-	return out, err
-}
-
-// spanReader reads a page of what was made in a span of time.
-type spanReader[T any] = func(v *state.View, from, to state.Millis, before fusion.ID, limit int) ([]T, error)
-
-func (s *Server) openIncident(r *http.Request, q wire.IncidentRequest) (any, error) {
-	id, err := s.change(r, command.IncidentOpen, state.IncidentOpening{Title: q.Title, Place: q.Place, Level: q.Level, Kind: q.Kind, Key: q.Key, Position: callerOf(r).desk()})
+func (s *Server) openIncident(r *http.Request, q wire.IncidentRequest) (state.Incident, error) {
+	id, err := s.change(r, command.IncidentOpen, state.IncidentOpening{Title: q.Title, Place: q.Place, Level: q.Level,
+		Kind: q.Kind, Key: q.Key, Position: callerOf(r).desk(), RealCall: q.Kind == state.CallItem && s.isRealCall(q.Key)})
 	if err != nil {
-		return nil, err
+		return state.Incident{}, err
 	}
 	return object(s, (*state.View).Incident, id)
 }
 
-func (s *Server) changeIncident(r *http.Request, id fusion.ID, q wire.IncidentPatch) (any, error) {
+// isRealCall reports whether a call goes on without an exercise's mark. It is false until every node can be told so.
+func (s *Server) isRealCall(key string) bool {
+	id, _ := fusion.ParseID(key)
+	version, _ := view(s, (*state.View).ClusterVersion)
+	return version >= state.RealCallSince &&
+		slices.ContainsFunc(s.d.Desk.Calls(), func(c wire.CallInfo) bool { return c.ID == id && c.Exercise == "" })
+}
+
+func (s *Server) changeIncident(r *http.Request, id fusion.ID, q wire.IncidentPatch) (state.Incident, error) {
 	x := state.IncidentChange{ID: id, Title: q.Title, Place: q.Place, Level: q.Level, State: q.State, Result: q.Result, Position: callerOf(r).desk()}
 	return set(s, r, command.IncidentSet, x, (*state.View).Incident, id)
 }
 
-func (s *Server) listItems(r *http.Request, id fusion.ID) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) listItems(r *http.Request, id fusion.ID) (page[state.IncidentItem], error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[state.IncidentItem]{}, err
 	}
 	items, err := view(s, func(v *state.View) ([]state.IncidentItem, error) { return v.IncidentItems(id) })
 	return pageOf(items), err
 }
 
-func (s *Server) fileItem(r *http.Request, id fusion.ID, q wire.IncidentThing) (any, error) {
+func (s *Server) fileItem(r *http.Request, id fusion.ID, q wire.IncidentThing) (empty, error) {
 	return s.do(r, command.IncidentFile, state.IncidentItem{Incident: id, Kind: q.Kind, Key: q.Key, Position: callerOf(r).desk()})
 }
 
-func (s *Server) unfileItem(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) unfileItem(r *http.Request, id fusion.ID) (empty, error) {
 	return s.do(r, command.IncidentUnfile, state.IncidentItem{Incident: id, Kind: state.ItemKind(r.PathValue("kind")), Key: r.PathValue("key")})
 }
 
-func (s *Server) setDeskIncident(r *http.Request, n fusion.Number, q wire.DeskIncident) (any, error) {
+func (s *Server) setDeskIncident(r *http.Request, n fusion.Number, q wire.DeskIncident) (state.Position, error) {
 	if callerOf(r).desk() != n {
-		return nil, fusion.E(fusion.NotAllowed, "not_yours", "you do not sit at position %s", n)
+		return state.Position{}, fusion.E(fusion.NotAllowed, "not_yours", "you do not sit at position %s", n)
 	}
 	return set(s, r, command.PositionIncident, state.PositionIncidentChange{Position: n, Incident: q.Incident}, (*state.View).Position, n)
 }
 
-func (s *Server) addEntry(r *http.Request, q wire.EntryRequest) (any, error) {
+func (s *Server) addEntry(r *http.Request, q wire.EntryRequest) (holdable[state.Entry], error) {
 	if err := s.named(q); err != nil {
-		return nil, err
+		return holdable[state.Entry]{}, err
 	}
 	e := state.Entry{Kind: state.NoteEntry, Text: q.Text, Incident: q.Incident, Corrects: q.Corrects, Position: callerOf(r).desk()}
 	id, held, err := s.keep(r, command.EntryAdd, e)
 	if err != nil {
-		return nil, err
+		return holdable[state.Entry]{}, err
 	}
 	return added(s, id, held, (*state.View).Entry)
 }
@@ -175,9 +191,9 @@ func (s *Server) named(q wire.EntryRequest) error {
 	})
 }
 
-func (s *Server) getIncident(r *http.Request, id fusion.ID) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) getIncident(r *http.Request, id fusion.ID) (wire.IncidentInfo, error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return wire.IncidentInfo{}, err
 	}
 	return view(s, func(v *state.View) (x wire.IncidentInfo, err error) {
 		if x.Incident, err = v.Incident(id); err != nil {

@@ -13,15 +13,15 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/dial"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
 // dutyHouse makes a site whose dispatcher dora has position 18001. The record's clock is ahead of the node's.
 func dutyHouse(t *testing.T) (*apitest.House, *sdk.Client) {
 	slow := func() time.Time { return time.Now().Add(-time.Minute) }
-	h := apitest.New(t, apitest.Options{Now: slow, Config: api.Config{Emergency: dial.NewPlan(1, nil, []string{"9"})}})
+	h := apitest.New(t, apitest.Options{Now: slow, Config: api.Config{Emergency: emergency.NewPlan(1, nil, []string{"9"})}})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora := login(t, h, "dora")
 	_ = must[state.Position](t)(dora.TakePosition(t.Context(), 18001, ""))

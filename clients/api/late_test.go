@@ -12,9 +12,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // otherSite enrols site 2. That site shares group 20100, sends it a message with a photo, and speaks there.
@@ -37,7 +37,7 @@ func otherSite(t *testing.T, h *apitest.House) (message, burst fusion.ID, photo,
 		{op.BurstKept, fusion.ID{2, 4}, map[int]any{1: burst, 2: []int{20100}, 3: 20001, 4: "县一队", 5: time.Now().UnixMilli(), 6: 3000, 7: 3000, 8: "opus", 9: speech, 10: 4000, 13: "released"}},
 	} {
 		a := op.Op{ID: o.id, Origin: 2, Incarnation: 1<<32 | 2, HLC: uint64(time.Now().UnixMilli()) << 16, At: time.Now().UnixMilli(), Type: o.kind, Version: 1, Precedence: uint8(fusion.Routine),
-			Audience: []op.Place{{Site: self.Number, Seq: uint64(i + 1)}}, Payload: must[[]byte](t)(op.MarshalPayload(o.payload))}
+			Audience: []op.Sequence{{Site: self.Number, Seq: uint64(i + 1)}}, Payload: must[[]byte](t)(op.MarshalPayload(o.payload))}
 		x.Letters = append(x.Letters, state.RelayLetter{Dest: self.Number, Data: must[[]byte](t)(op.Seal(&a, op.Key(key)))})
 	}
 	h.Do(command.RelayTake, x)

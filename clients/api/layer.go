@@ -8,27 +8,54 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/drawing"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
+
+func (s *Server) layerSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /layers", handler: listOf(s, (*state.View).Layers, nil, nil),
+				summary: "The map's layers. Each names the file with its content."},
+			{pattern: "POST /layers", handler: withBody(s.addLayer),
+				right: identity.AdminObjects, limit: 4 << 10, timeout: importTimeout,
+				summary: "Add a layer from a map file that was uploaded or read before. Anything but GeoJSON (RFC " +
+					"7946) in WGS 84 is converted to that."},
+			{pattern: "POST /layers/file", handler: upload(octets, answer(s.readMap)),
+				right: identity.AdminObjects, limit: drawing.MaxFile, timeout: uploadTimeout,
+				query: "datum meridian file",
+				summary: "Read a map file and describe it. POST /layers then adds it by its hash. `datum=gcj02` is " +
+					"for coordinates from a public map of China. `meridian` is the central meridian for metres " +
+					"without a zone number: 120, 120.5 or 120°30′. `file` gives the file an ID, by which a request " +
+					"without a body reads it again."},
+			{pattern: "DELETE /layers/{id}", handler: s.byID(command.LayerDrop), right: identity.AdminObjects,
+				summary: "Delete a layer."},
+		},
+		events: eventRules{
+			"layer": seenBy[state.Layer](everybody),
+		},
+		files: filesOf((*state.View).Layer, func(*visibility, state.Layer) bool { return true }),
+	}
+}
 
 // drawable is the largest layer that a console on an ordinary PC can load and draw.
 func drawable() drawing.Limits { return drawing.Limits{Octets: state.MaxLayerSize, Points: 600_000} }
 
 // readMap turns a map in any known format into GeoJSON and tells what it contains. POST /layers then adds it.
-func (s *Server) readMap(r *http.Request) (any, error) {
+func (s *Server) readMap(r *http.Request) (wire.LayerFile, error) {
 	if r.ContentLength > drawing.MaxFile {
-		return nil, mapTooLarge()
+		return wire.LayerFile{}, mapTooLarge()
 	}
 	q := query{r: r}
 	o := drawing.Options{Shifted: q.text("datum") == "gcj02", Meridian: q.meridian("meridian")}
 	if q.err != nil {
-		return nil, q.err
+		return wire.LayerFile{}, q.err
 	}
 	file, err := s.sentMap(r, &q)
 	if err != nil {
-		return nil, err
+		return wire.LayerFile{}, err
 	}
 	if file.id.IsZero() {
 		defer func() { _ = file.f.Close() }()
@@ -37,7 +64,7 @@ func (s *Server) readMap(r *http.Request) (any, error) {
 	}
 	d, err := s.draw(r.Context(), file.f, o)
 	if err != nil {
-		return nil, err
+		return wire.LayerFile{}, err
 	}
 	a, err := s.keepDrawing(r, d)
 	return wire.LayerFile{Hash: a.Hash, Size: a.Size, Summary: d.Summary}, err
@@ -139,19 +166,19 @@ func (s *Server) redraw(r *http.Request, file state.Attachment) (state.Attachmen
 }
 
 // addLayer shows a map on all consoles, below the units.
-func (s *Server) addLayer(r *http.Request, q wire.LayerRequest) (any, error) {
+func (s *Server) addLayer(r *http.Request, q wire.LayerRequest) (state.Layer, error) {
 	file, err := view(s, func(v *state.View) (state.Attachment, error) { return v.File(q.Hash) })
 	if err != nil {
-		return nil, err
+		return state.Layer{}, err
 	}
 	if !s.drawn.has("", q.Hash) {
 		if file, err = s.redraw(r, file); err != nil {
-			return nil, err
+			return state.Layer{}, err
 		}
 	}
 	id, err := s.change(r, command.LayerAdd, state.Layer{Name: q.Name, Hash: file.Hash, Size: file.Size})
 	if err != nil {
-		return nil, err
+		return state.Layer{}, err
 	}
 	return object(s, (*state.View).Layer, id)
 }

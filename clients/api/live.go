@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/presence"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
@@ -137,7 +137,8 @@ func talkState(st talk.State) wire.TalkState {
 		return out
 	}
 	return wire.TalkState{Talk: st.Talk, Patch: st.Patch, Seats: seats(st.Seats), Talker: st.Talker, Name: st.Name, Burst: st.Burst,
-		Since: msOf(st.Since), Emergency: st.Emergency, Net: st.Net, Alarms: st.Alarms, Queue: seats(st.Queue), Hearing: st.Hearing, Deaf: st.Deaf}
+		Since: msOf(st.Since), Emergency: st.Emergency, Exercise: st.Exercise, Net: st.Net, Alarms: st.Alarms,
+		Queue: seats(st.Queue), Hearing: st.Hearing, Deaf: st.Deaf}
 }
 
 func presenceOf(e presence.Entry) wire.Presence {

@@ -9,10 +9,36 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
+
+func (s *Server) loginSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "POST /login", handler: withWriter(s.login), guard: anybody, limit: 4 << 10,
+				summary: "Log in. If the reply has `needs_totp`, ask again with the one-time code."},
+			{pattern: "POST /logout", handler: withWriter(s.logout), guard: loggedIn, limit: 1 << 10,
+				summary: "End the session."},
+			{pattern: "GET /me", handler: answer(s.whoAmI), guard: loggedIn,
+				summary: "The user who is logged in, with unit, position and rights."},
+			{pattern: "POST /me/token", handler: withWriter(s.ownToken), guard: loggedIn, limit: 1 << 10,
+				summary: "The token of this session, so that a page can continue at another node."},
+			{pattern: "POST /me/renew", handler: withWriter(s.renew), guard: loggedIn, limit: 4 << 10,
+				summary: "Extend this session by giving the password again. If the reply has `needs_totp`, ask again " +
+					"with the one-time code."},
+			{pattern: "POST /me/password", handler: withBody(s.changePassword), guard: loggedIn, limit: 4 << 10,
+				summary: "Change your password. Your other sessions end."},
+			{pattern: "POST /me/totp", handler: withBody(s.beginTOTP), limit: 4 << 10,
+				summary: "Begin to set up a second factor."},
+			{pattern: "POST /me/totp/confirm", handler: withBody(s.confirmTOTP), limit: 1 << 10,
+				summary: "Confirm the second factor with a one-time code."},
+			{pattern: "DELETE /me/totp", handler: withBody(s.endTOTP), limit: 4 << 10,
+				summary: "Remove the second factor."},
+		},
+	}
+}
 
 var errWrongPassword = fusion.E(fusion.NotAllowed, "wrong_password", "user or password is wrong")
 
@@ -36,24 +62,26 @@ func (u *usedCodes) use(user string, step int64) bool {
 	return true
 }
 
-func (s *Server) login(w http.ResponseWriter, r *http.Request) error {
+func (s *Server) login(
+	w http.ResponseWriter, r *http.Request, read bodyReader[wire.LoginRequest],
+) (wire.LoginReply, error) {
 	if err := s.checkPage(r); err != nil {
-		return err
+		return wire.LoginReply{}, err
 	}
 	var q wire.LoginRequest
-	if err := decode(r, &q); err != nil {
-		return err
+	if err := read(&q); err != nil {
+		return wire.LoginReply{}, err
 	}
 	q.User = strings.ToLower(strings.TrimSpace(q.User))
 	if len(q.User) > 64 || len(q.TOTP) > 16 {
-		return bad("bad_login", "user name or code is too long")
+		return wire.LoginReply{}, bad("bad_login", "user name or code is too long")
 	}
 	c, needsCode, err := s.proven(r, q)
 	if err != nil {
-		return err
+		return wire.LoginReply{}, err
 	}
 	if needsCode {
-		return ok(w, wire.LoginReply{NeedsTOTP: true})
+		return wire.LoginReply{NeedsTOTP: true}, nil
 	}
 	return s.open(w, r, c, fusion.ID{})
 }
@@ -81,54 +109,58 @@ func (s *Server) proven(r *http.Request, q wire.LoginRequest) (c *caller, needsC
 
 // renew extends the caller's session after checking the password again. Nothing in the session stops, so that
 // nobody is cut off while talking.
-func (s *Server) renew(w http.ResponseWriter, r *http.Request) error {
+func (s *Server) renew(
+	w http.ResponseWriter, r *http.Request, read bodyReader[wire.RenewRequest],
+) (wire.RenewReply, error) {
 	var q wire.RenewRequest
-	if err := decode(r, &q); err != nil {
-		return err
+	if err := read(&q); err != nil {
+		return wire.RenewReply{}, err
 	}
 	if len(q.TOTP) > 16 {
-		return bad("bad_login", "the code is too long")
+		return wire.RenewReply{}, bad("bad_login", "the code is too long")
 	}
 	c := callerOf(r)
 	_, needsCode, err := s.proven(r, wire.LoginRequest{User: c.user.Name, Password: q.Password, TOTP: q.TOTP})
 	if err != nil {
-		return err
+		return wire.RenewReply{}, err
 	}
 	if needsCode {
-		return ok(w, wire.RenewReply{NeedsTOTP: true})
+		return wire.RenewReply{NeedsTOTP: true}, nil
 	}
 	expires, there := s.d.Sessions.Extend(c.session)
 	if !there {
-		return errLogin
+		return wire.RenewReply{}, errLogin
 	}
 	s.count.logins.WithLabelValues("ok").Inc()
 	if c.cookie { // the browser would drop it at the old time
 		tok, _ := token(r)
 		http.SetCookie(w, s.cookie(r, tok, expires))
 	}
-	return ok(w, wire.RenewReply{Expires: msOf(expires)})
+	return wire.RenewReply{Expires: msOf(expires)}, nil
 }
 
 // open begins a session for a caller who has proved its password, or for an enrolled phone.
-func (s *Server) open(w http.ResponseWriter, r *http.Request, c *caller, phone fusion.ID) error {
+func (s *Server) open(w http.ResponseWriter, r *http.Request, c *caller, phone fusion.ID) (wire.LoginReply, error) {
 	tok, session, err := s.d.Sessions.OpenPhone(c.user.Name, c.user.Epoch, phone)
 	if err != nil {
-		return err
+		return wire.LoginReply{}, err
 	}
 	return s.welcome(w, r, c, tok, session)
 }
 
 // welcome answers a log-in with the caller's session.
-func (s *Server) welcome(w http.ResponseWriter, r *http.Request, c *caller, tok string, session *identity.Session) error {
+func (s *Server) welcome(
+	w http.ResponseWriter, r *http.Request, c *caller, tok string, session *identity.Session,
+) (wire.LoginReply, error) {
 	c.session = session
 	if err := s.refresh(c); err != nil {
-		return err
+		return wire.LoginReply{}, err
 	}
 	s.count.logins.WithLabelValues("ok").Inc()
 	expires := s.d.Sessions.ExpiresOf(session)
 	http.SetCookie(w, s.cookie(r, tok, expires))
 	me := c.me()
-	return ok(w, wire.LoginReply{Token: tok, Expires: msOf(expires), Me: &me, Nodes: s.nodes()})
+	return wire.LoginReply{Token: tok, Expires: msOf(expires), Me: &me, Nodes: s.nodes()}, nil
 }
 
 func (s *Server) cookie(r *http.Request, value string, expires time.Time) *http.Cookie {
@@ -216,29 +248,7 @@ func (s *Server) proveCode(ctx context.Context, u state.User, secret state.UserS
 	return res.Err()
 }
 
-// secretOf makes the change of a user's secret. It fails if the user was changed since u was read: a new code
-// or second factor must not restore a password that was just replaced.
-func (s *Server) secretOf(u state.User, secret state.UserSecret) (state.UserSecretChange, error) {
-	x := state.UserSecretChange{Secret: secret, MustChange: u.MustChange, TOTP: u.TOTP}
-	version, err := view(s, (*state.View).ClusterVersion)
-	if version >= 4 {
-		x.Revision = u.Revision
-	}
-	return x, err
-}
-
-// setSecret changes the caller's own secret. edit sets what else changes with it.
-func (s *Server) setSecret(r *http.Request, secret state.UserSecret, edit func(*state.UserSecretChange)) error {
-	x, err := s.secretOf(callerOf(r).user, secret)
-	if err != nil {
-		return err
-	}
-	edit(&x)
-	_, err = s.change(r, command.UserSecretSet, x)
-	return err
-}
-
-func (s *Server) logout(w http.ResponseWriter, r *http.Request) error {
+func (s *Server) logout(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (empty, error) {
 	c := callerOf(r)
 	s.d.Sessions.End(c.session, "logged_out")
 	s.audit.did(c, "logout", "", "")
@@ -246,7 +256,7 @@ func (s *Server) logout(w http.ResponseWriter, r *http.Request) error {
 	gone := s.cookie(r, "", time.Unix(1, 0))
 	gone.MaxAge = -1
 	http.SetCookie(w, gone)
-	return done(w)
+	return empty{}, nil
 }
 
 // leaveSeat frees the position of a caller who logs out, unless the same user has another page open.
@@ -276,119 +286,16 @@ func (s *Server) free(ctx context.Context, c *caller) error {
 	return err
 }
 
-func (s *Server) whoAmI(r *http.Request) (any, error) { return callerOf(r).me(), nil }
+func (s *Server) whoAmI(r *http.Request) (wire.Me, error) { return callerOf(r).me(), nil }
 
-// reprove checks a logged-in user's password again before its credentials change.
-func (s *Server) reprove(ctx context.Context, c *caller, password string) (state.UserSecret, error) {
-	if wait := s.d.Throttle.Allow(c.source, c.user.Name); wait > 0 {
-		return state.UserSecret{}, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
+// ownToken gives a page its session's token, so that it can continue at another node. Foreign pages can't ask
+// for it, since changing requests with a cookie need our own Origin. A page that sends the token gets the
+// cookie again, because another node may have extended the session.
+func (s *Server) ownToken(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (wire.TokenReply, error) {
+	tok, cookie := token(r)
+	expires := s.d.Sessions.ExpiresOf(callerOf(r).session)
+	if !cookie && s.checkOrigin(r) == nil {
+		http.SetCookie(w, s.cookie(r, tok, expires))
 	}
-	secret, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(c.user.Name) })
-	if err != nil {
-		return secret, err
-	}
-	fits, err := s.d.Hasher.Verify(ctx, secret.Password, password, true)
-	if err != nil {
-		return secret, err
-	}
-	if !fits {
-		return secret, errWrongPassword
-	}
-	s.d.Throttle.Forgive(c.source, c.user.Name)
-	return secret, nil
-}
-
-func (s *Server) changePassword(r *http.Request, q changeBody) (any, error) {
-	c := callerOf(r)
-	secret, err := s.reprove(r.Context(), c, q.Old)
-	if err != nil {
-		return nil, err
-	}
-	if err := identity.CheckPassword(q.New, c.user.Name); err != nil {
-		return nil, err
-	}
-	if q.New == q.Old {
-		return nil, bad("same_password", "the new password is the old one")
-	}
-	if secret.Password, err = s.d.Hasher.Hash(r.Context(), q.New, true); err != nil {
-		return nil, err
-	}
-	// The user's other sessions end with the new epoch. This one has just proved its password and continues.
-	return nil, s.d.Sessions.Renew(c.session, c.user.Epoch+1, func() error { return s.replacePassword(r, secret) })
-}
-
-// replacePassword succeeds only if the record has the new password. A request with a used ID would get the
-// earlier answer and change nothing.
-func (s *Server) replacePassword(r *http.Request, secret state.UserSecret) error {
-	if err := s.setSecret(r, secret, func(x *state.UserSecretChange) { x.MustChange = false }); err != nil {
-		return err
-	}
-	is, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(secret.Name) })
-	if err == nil && is.Password != secret.Password {
-		err = fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request, or the password was changed again since")
-	}
-	return err
-}
-
-// beginTOTP asks for the password. Otherwise anybody at an unattended console could lock its user out for
-// good.
-func (s *Server) beginTOTP(r *http.Request, q passwordBody) (any, error) {
-	c := callerOf(r)
-	if c.user.TOTP {
-		return nil, fusion.E(fusion.Conflict, "totp_set", "a second factor is set up already; take it away first")
-	}
-	secret, err := s.reprove(r.Context(), c, q.Password)
-	if err != nil {
-		return nil, err
-	}
-	if secret.PendingTOTP, err = identity.NewTOTP(s.d.Rand); err != nil {
-		return nil, err
-	}
-	site, err := view(s, (*state.View).Site)
-	if err != nil {
-		return nil, err
-	}
-	if err := s.setSecret(r, secret, func(*state.UserSecretChange) {}); err != nil {
-		return nil, err
-	}
-	key, uri := identity.ShowTOTP(secret.PendingTOTP, site.Name, c.user.Name)
-	return TOTPReply{Secret: key, URI: uri}, nil
-}
-
-// TOTPReply shows the key of a second factor, once.
-type TOTPReply struct {
-	Secret string `json:"secret"` // base32, for typing
-	URI    string `json:"uri"`    // otpauth:, for a QR code
-}
-
-func (s *Server) confirmTOTP(r *http.Request, q codeBody) (any, error) {
-	c := callerOf(r)
-	if wait := s.d.Throttle.Allow(c.source, c.user.Name); wait > 0 {
-		return nil, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
-	}
-	secret, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(c.user.Name) })
-	if err != nil {
-		return nil, err
-	}
-	if len(secret.PendingTOTP) == 0 {
-		return nil, fusion.E(fusion.Conflict, "totp_not_begun", "no second factor waits to be confirmed")
-	}
-	step, err := identity.CheckTOTP(secret.PendingTOTP, q.Code, s.d.Now(), 0)
-	if err != nil {
-		return nil, err
-	}
-	s.d.Throttle.Forgive(c.source, c.user.Name)
-	secret.TOTP, secret.PendingTOTP, secret.LastTOTPStep = secret.PendingTOTP, nil, step
-	s.codes.use(c.user.Name, step)
-	return nil, s.setSecret(r, secret, func(x *state.UserSecretChange) { x.TOTP = true })
-}
-
-func (s *Server) endTOTP(r *http.Request, q passwordBody) (any, error) {
-	c := callerOf(r)
-	secret, err := s.reprove(r.Context(), c, q.Password)
-	if err != nil {
-		return nil, err
-	}
-	secret.TOTP, secret.PendingTOTP = nil, nil
-	return nil, s.setSecret(r, secret, func(x *state.UserSecretChange) { x.TOTP = false })
+	return wire.TokenReply{Token: tok, Expires: msOf(expires)}, nil
 }

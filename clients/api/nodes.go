@@ -48,7 +48,7 @@ func (s *Server) nodes() []wire.NodeInfo {
 	return out
 }
 
-func (s *Server) listNodes(_ *http.Request) (any, error) {
+func (s *Server) listNodes(_ *http.Request) (page[wire.NodeState], error) {
 	list := s.nodeStates()
 	for i, n := range list {
 		if n.Here {
@@ -56,7 +56,7 @@ func (s *Server) listNodes(_ *http.Request) (any, error) {
 			list[i].Status, list[i].Heard = &st, st.Time
 		}
 	}
-	return map[string]any{"items": list}, nil
+	return pageOf(list), nil
 }
 
 // pages lists the origins of the site's pages: the announced addresses of its nodes, and all names by which
@@ -73,18 +73,6 @@ func (s *Server) pages() (list []string) {
 // ofSite reports whether an Origin belongs to this site's pages.
 func (s *Server) ofSite(origin string) bool {
 	return origin != "" && slices.Contains(s.pages(), origin)
-}
-
-// ownToken gives a page its session's token, so that it can continue at another node. Foreign pages can't ask
-// for it, since changing requests with a cookie need our own Origin. A page that sends the token gets the
-// cookie again, because another node may have extended the session.
-func (s *Server) ownToken(w http.ResponseWriter, r *http.Request) error {
-	tok, cookie := token(r)
-	expires := s.d.Sessions.ExpiresOf(callerOf(r).session)
-	if !cookie && s.checkOrigin(r) == nil {
-		http.SetCookie(w, s.cookie(r, tok, expires))
-	}
-	return ok(w, wire.TokenReply{Token: tok, Expires: msOf(expires)})
 }
 
 // cors lets pages of the site's other nodes call here. They send a token, so their browsers need no cookie.

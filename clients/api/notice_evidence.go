@@ -5,12 +5,13 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -43,7 +44,7 @@ type recipientQuery struct {
 
 func readRecipientQuery(r *http.Request) (x recipientQuery, err error) {
 	q := query{r: r}
-	x = recipientQuery{site: fusion.Site(q.integer("site")), state: recipientStates[q.text("state")], text: typed.Visible(q.text("q")), limit: q.limit()}
+	x = recipientQuery{site: fusion.Site(q.integer("site")), state: recipientStates[q.text("state")], text: input.Visible(q.text("q")), limit: q.limit()}
 	if x.state == nil {
 		q.fail("state")
 	}
@@ -56,7 +57,7 @@ func readRecipientQuery(r *http.Request) (x recipientQuery, err error) {
 	if q.err != nil {
 		return x, q.err
 	}
-	x.division, err = divisionOf(q.text("division"))
+	x.division, err = roster.ReadDivision(q.text("division"))
 	return x, err
 }
 
@@ -65,13 +66,13 @@ func (x recipientQuery) chooses(r state.Recipient) bool {
 		(strings.Contains(r.Name, x.text) || strings.Contains(r.Duty, x.text) || r.Unit.String() == x.text)
 }
 
-func (s *Server) listRecipients(r *http.Request, id fusion.ID) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) listRecipients(r *http.Request, id fusion.ID) (page[state.Recipient], error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[state.Recipient]{}, err
 	}
 	q, err := readRecipientQuery(r)
 	if err != nil {
-		return nil, err
+		return page[state.Recipient]{}, err
 	}
 	return view(s, func(v *state.View) (page[state.Recipient], error) {
 		out, read := pageOf[state.Recipient](nil), 0
@@ -94,19 +95,19 @@ func (s *Server) listRecipients(r *http.Request, id fusion.ID) (any, error) {
 	})
 }
 
-func (s *Server) listNoticePlaces(r *http.Request, id fusion.ID) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) listNoticePlaces(r *http.Request, id fusion.ID) (page[state.PlaceTally], error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[state.PlaceTally]{}, err
 	}
 	q := query{r: r}
-	within, err := divisionOf(q.text("division"))
+	within, err := roster.ReadDivision(q.text("division"))
 	if err != nil {
-		return nil, err
+		return page[state.PlaceTally]{}, err
 	}
 	level := warning.Township
 	for name := q.text("level"); name != "" && level.String() != name; {
 		if level = (level + 1) % (warning.Village + 1); level == warning.Township {
-			return nil, bad("bad_query", "level is province, city, county, township or village")
+			return page[state.PlaceTally]{}, bad("bad_query", "level is province, city, county, township or village")
 		}
 	}
 	places, err := view(s, func(v *state.View) ([]state.PlaceTally, error) {
@@ -148,32 +149,32 @@ func (s *Server) aboutRecipient(r *http.Request, f state.Finding, action string)
 	return view(s, read)
 }
 
-func (s *Server) confirmByWord(r *http.Request, id fusion.ID, q wire.NoticeNote) (any, error) {
+func (s *Server) confirmByWord(r *http.Request, id fusion.ID, q wire.NoticeNote) (state.Recipient, error) {
 	f := state.Finding{Notice: id, What: state.FoundConfirmed, Means: state.ByOperator, Note: notify.Label(q.Note)}
 	return s.aboutRecipient(r, f, "notice.confirm")
 }
 
-func (s *Server) takeCall(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) takeCall(r *http.Request, id fusion.ID) (state.Recipient, error) {
 	c := callerOf(r)
 	x, err := s.aboutRecipient(r, state.Finding{Notice: id, What: state.FoundTaken, Other: c.unit.Number}, "notice.take")
 	switch {
 	case err != nil:
-		return nil, err
+		return state.Recipient{}, err
 	case x.Settled():
-		return nil, fusion.E(fusion.Conflict, "already_reached", "the person needs no call any more")
+		return state.Recipient{}, fusion.E(fusion.Conflict, "already_reached", "the person needs no call any more")
 	case x.Taken.By != c.user.Name:
-		return nil, fusion.E(fusion.Conflict, "call_taken", "%s has taken this call", x.Taken.By)
+		return state.Recipient{}, fusion.E(fusion.Conflict, "call_taken", "%s has taken this call", x.Taken.By)
 	}
 	return x, nil
 }
 
-func (s *Server) releaseCall(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) releaseCall(r *http.Request, id fusion.ID) (state.Recipient, error) {
 	return s.aboutRecipient(r, state.Finding{Notice: id, What: state.FoundReleased}, "notice.release")
 }
 
-func (s *Server) listDivisions(r *http.Request) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) listDivisions(r *http.Request) (page[notify.KnownDivision], error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[notify.KnownDivision]{}, err
 	}
 	list, err := view(s, notify.Divisions)
 	return pageOf(list), err

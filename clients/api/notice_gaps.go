@@ -4,32 +4,31 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// siteAnswersWithin is how long a site with a working link may take to say that it has a notice.
-const siteAnswersWithin = 30 * time.Second
-
 // silentSites lists the sites that haven't said that they got a notice in time, each with the likely reason.
 func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteState) ([]wire.SilentSite, error) {
-	silent, err := v.SilentSites(n)
+	silent, err := delivery.SilentSites(v, n, msOf(s.d.Now()), s.answersAreDue(n))
 	var list []wire.SilentSite
 	for _, site := range silent {
-		x := wire.SilentSite{SentSite: site}
+		x := wire.SilentSite{SentSite: site.SentSite}
 		flash, flashed, failed := v.NoticeFlash(n.ID, site.Site)
 		err = cmp.Or(err, failed)
 		switch {
 		case flash.Receipt >= state.Read:
 			x.Reason = "flash_read"
+		case slices.ContainsFunc(links, func(l wire.SiteState) bool { return l.Site == site.Site && l.Expelled != 0 }):
+			x.Reason = "expelled"
 		case linkDown(links, site.Site):
 			x.Reason = "link_down"
-		case flashed && s.answersAreDue(n):
+		case flashed && site.Overdue:
 			x.Reason = "flash_sent"
-		case s.answersAreDue(n):
+		case site.Overdue:
 			x.Reason = "no_word"
 		}
 		list = append(list, x)
@@ -42,7 +41,8 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 }
 
 func (s *Server) answersAreDue(n state.Notice) bool {
-	return s.d.Now().Sub(time.UnixMilli(int64(n.At))).Abs() >= siteAnswersWithin
+	age := msOf(s.d.Now()) - n.At
+	return max(age, -age) >= delivery.SiteAnswersWithin
 }
 
 func linkDown(links []wire.SiteState, site fusion.Site) bool {
@@ -52,13 +52,13 @@ func linkDown(links []wire.SiteState, site fusion.Site) bool {
 }
 
 // listNoticeGaps lists the open notices that a site or an outlet lacks. It is small, so pages ask for it often.
-func (s *Server) listNoticeGaps(r *http.Request) (any, error) {
-	if err := callerOf(r).needSight(); err != nil {
-		return nil, err
+func (s *Server) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) {
+	if err := callerOf(r).needSeesAll(); err != nil {
+		return page[wire.NoticeGaps]{}, err
 	}
 	links, err := s.d.Sites()
 	if err != nil {
-		return nil, err
+		return page[wire.NoticeGaps]{}, err
 	}
 	list, err := view(s, func(v *state.View) (list []wire.NoticeGaps, err error) {
 		ids, err := v.OpenNotices()

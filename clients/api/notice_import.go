@@ -9,24 +9,24 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/capxml"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/fusion/warning/capxml"
 )
 
 // importSource is the source of the warnings that people hand in as files.
 const importSource = "import"
 
 // importWarnings takes a file in CAP or the national layout. With check=1 it only says what would happen.
-func (s *Server) importWarnings(r *http.Request) (any, error) {
+func (s *Server) importWarnings(r *http.Request) (page[wire.ImportedWarning], error) {
 	data, err := io.ReadAll(r.Body)
 	if err != nil {
-		return nil, readError(err)
+		return page[wire.ImportedWarning]{}, readError(err)
 	}
 	messages, err := capxml.Read(data)
 	if err != nil {
-		return nil, err
+		return page[wire.ImportedWarning]{}, err
 	}
 	receive := s.d.Warnings
 	if (&query{r: r}).flag("check") {
@@ -45,7 +45,7 @@ func (s *Server) importWarnings(r *http.Request) (any, error) {
 		case err != nil && fusion.FaultOf(err) == fusion.BadRequest:
 			x.Result, x.Reason, x.Detail = "refused", fusion.ReasonOf(err), fusion.DetailOf(err)
 		case err != nil:
-			return nil, err
+			return page[wire.ImportedWarning]{}, err
 		case taken.Repeated:
 			x.Result, x.ID = "repeated", taken.ID
 		default:

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestAFileIsOnlyDistributedAfterItsCheckAndByADispatcher(t *testing.T) {
@@ -21,7 +21,7 @@ func TestAFileIsOnlyDistributedAfterItsCheckAndByADispatcher(t *testing.T) {
 	}})
 	h.Do(command.ContactSet, state.Contact{Unit: 12002, Mobiles: []string{"13900000002"}})
 	tokens := map[string]string{"dora": login(t, h, "dora").Token(), "alice": login(t, h, "alice").Token()}
-	file := string(must[[]byte](t)(os.ReadFile("../../fusion/capxml/testdata/cap.xml")))
+	file := string(must[[]byte](t)(os.ReadFile("../../fusion/warning/capxml/testdata/cap.xml")))
 	for _, c := range []struct {
 		user, request, body, want string
 		received                  int

@@ -9,8 +9,8 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // ownNotice returns a notice as one of its recipients sees it. there is false for anybody else.
@@ -35,7 +35,7 @@ func ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotic
 }
 
 // ownNoticeEvent gives the event that tells the caller of a notice for itself, if e is one.
-func (s *sight) ownNoticeEvent(v *state.View, e state.Event) (state.Event, bool, error) {
+func (s *visibility) ownNoticeEvent(v *state.View, e state.Event) (state.Event, bool, error) {
 	c, is := e.Data.(state.Concerned)
 	if !is || !c.Includes(s.unit.Number) {
 		return e, false, nil
@@ -51,7 +51,7 @@ func (s *sight) ownNoticeEvent(v *state.View, e state.Event) (state.Event, bool,
 	return e, there, err
 }
 
-func (s *Server) listOwnNotices(r *http.Request) (any, error) {
+func (s *Server) listOwnNotices(r *http.Request) (page[wire.OwnNotice], error) {
 	list, err := view(s, func(v *state.View) (list []wire.OwnNotice, err error) {
 		ids, err := v.OpenNotices()
 		for _, id := range ids {
@@ -73,30 +73,31 @@ func (s *Server) listOwnNotices(r *http.Request) (any, error) {
 	return pageOf(list), err
 }
 
-func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeReceipt) (any, error) {
+func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeReceipt) (empty, error) {
 	unit := callerOf(r).unit.Number
 	notice, err := view(s, func(v *state.View) (fusion.ID, error) { return standInNotice(v, id, unit) })
 	switch {
 	case err != nil:
-		return nil, err
+		return empty{}, err
 	case !notice.IsZero() && q.State == state.FoundConfirmed:
 		agreed := state.Finding{Notice: notice, Unit: unit, What: state.FoundAgreed, Means: state.ByPage, Attempt: id}
-		return nil, s.findings.Add(r.Context(), agreed)
+		return empty{}, s.findings.Add(r.Context(), agreed)
 	case !notice.IsZero():
 		id = notice
 	}
 	x, err := view(s, func(v *state.View) (state.Recipient, error) { return ownRecipient(v, id, unit) })
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	step, known := map[state.FindingKind]state.Proof{state.FoundDelivered: x.Delivered, state.FoundRead: x.Read, state.FoundConfirmed: x.Confirmed}[q.State]
 	if !known {
-		return nil, bad("bad_state", "the state is delivered, read or confirmed")
+		return empty{}, bad("bad_state", "the state is delivered, read or confirmed")
 	}
 	if step.At != 0 {
-		return nil, nil
+		return empty{}, nil
 	}
-	return nil, s.findings.Add(r.Context(), state.Finding{Notice: id, Unit: unit, What: q.State, Means: state.ByPage})
+	found := state.Finding{Notice: id, Unit: unit, What: q.State, Means: state.ByPage}
+	return empty{}, s.findings.Add(r.Context(), found)
 }
 
 // commitFindings commits the receipts of many pages. Without a quorum this node holds them.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -30,25 +30,31 @@ func (q orderRequest) to() (groups []fusion.Number) {
 
 // giveOrder gives an order in the caller's name. It has the request's ID, and the roll-calls show who has
 // confirmed it.
-func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (any, error) {
+func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (orderReply, error) {
 	groups := q.to()
 	if len(groups) > state.MaxRecipients {
-		return nil, bad("too_many_groups", "an order goes to at most %d groups", state.MaxRecipients)
+		return orderReply{}, bad("too_many_groups", "an order goes to at most %d groups", state.MaxRecipients)
 	}
 	given, err := s.d.Orders.Give(r.Context(), id, callerOf(r).actor(), groups, q.Text)
 	if err != nil {
-		return nil, err
+		return orderReply{}, err
 	}
 	for _, n := range groups {
 		s.audit.did(callerOf(r), "order.give", n.String(), q.Text)
 	}
-	return wire.GivenOrder{RollCall: given, Unrecorded: s.d.Backlog != nil && !s.d.Backlog.Recorded(r.Context(), id)}, nil
+	return orderReply{RollCall: given, Unrecorded: s.d.Backlog != nil && !s.d.Backlog.Recorded(r.Context(), id)}, nil
 }
 
+// orderReply has two forms, since an order that isn't recorded has its own status.
+type orderReply wire.GivenOrder
+
+func (orderReply) forms() []any { return []any{wire.GivenOrder{}, wire.GivenOrder{Unrecorded: true}} }
+func (x orderReply) form() any  { return wire.GivenOrder(x) }
+
 // listUnrecordedOrders gives the orders that the record lacks, or has only in an earlier state.
-func (s *Server) listUnrecordedOrders(r *http.Request) (any, error) {
+func (s *Server) listUnrecordedOrders(r *http.Request) (page[state.RollCall], error) {
 	var list []state.RollCall
-	if st := (&sight{caller: callerOf(r)}); s.d.Backlog != nil && st.rollCall(state.RollCall{}) {
+	if st := (&visibility{caller: callerOf(r)}); s.d.Backlog != nil && st.rollCall(state.RollCall{}) {
 		list = s.d.Backlog.Unrecorded()
 	}
 	return pageOf(list), nil
@@ -63,15 +69,15 @@ type reachedRequest struct {
 
 // confirmOrder notes that somebody on the list has confirmed. Callers confirm for themselves, dispatchers for
 // people with whom they have spoken.
-func (s *Server) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (any, error) {
+func (s *Server) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (empty, error) {
 	if c := callerOf(r); q != (reachedRequest{Unit: c.unit.Number}) {
 		if err := c.need(identity.TalkAnywhere); err != nil {
-			return nil, err
+			return empty{}, err
 		}
 	}
 	if err := s.d.Orders.Reached(id, callerOf(r).actor(), state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net}); err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	s.audit.did(callerOf(r), "order.reached", id.String(), cmp.Or(q.Name, q.Unit.String()))
-	return nil, nil
+	return empty{}, nil
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // write stores a new roll-call as the node that runs it does.
@@ -105,6 +105,22 @@ func TestTheShiftLogKeepsWhoHasConfirmedAnOrderAfterItsEnd(t *testing.T) {
 	}
 	if log := shiftLog(t, h, dora, start+6000, start+9000); len(log.RollCalls) != 0 {
 		t.Errorf("it was over by then: %+v", log.RollCalls)
+	}
+}
+
+func TestTheShiftLogAndTheSituationNameARadioThatHasConfirmedOnlyTheSignal(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	start := state.MillisOf(time.Now())
+	r := state.RollCall{ID: sdk.NewID(), Group: 11001, Lines: 1, By: "dora", Start: start, Order: "撤离",
+		Called: []state.RollEntry{{Name: "一队电台", Net: "dmr", State: state.RollAnswered, At: start, How: state.RollByKey}}}
+	write(t, h, r)
+	logged := shiftLog(t, h, login(t, h, "dora"), start-1000, start+1000).SignalOnly
+	if len(logged) != 1 || logged[0].Order != r.ID || fmt.Sprint(logged[0].Names) != "[一队电台]" {
+		t.Errorf("the log: %+v", logged)
+	}
+	shown := situationOf(t, h, linkOf(t, h, `{"name":"大厅"}`).Secret).Items
+	if len(shown) != 1 || fmt.Sprint(shown[0].SignalOnly) != "[一队电台]" {
+		t.Errorf("the situation: %+v", shown)
 	}
 }
 

@@ -12,29 +12,54 @@ import (
 	"strings"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// phones are the routes of smartphones that enrol with an invitation. Their handlers check who may do what,
-// since that depends on whom an invitation is for.
-func (s *Server) phones() []route {
-	v1 := "/api/v1/phones"
-	return []route{
-		{method: "POST", path: v1, limit: 4 << 10, serve: answer(s.enrolPhone)},
-		{method: "POST", path: v1 + "/session", limit: 1 << 10, serve: s.phoneSession},
-		{method: "GET", path: v1, guard: settled, serve: listOf(s, (*state.View).EnrolledPhones, (*sight).phone, phoneRow)},
-		{method: "GET", path: v1 + "/push", guard: settled, serve: answer(s.pushKey)},
-		{method: "PUT", path: v1 + "/push", guard: settled, limit: 4 << 10, serve: withBody(s.subscribePhone)},
-		{method: "GET", path: v1 + "/telephone", guard: settled, serve: answer(s.phoneTelephone)},
-		{method: "PUT", path: v1 + "/telephone", guard: settled, limit: 1 << 10, serve: withBody(s.enterTelephone)},
-		{method: "DELETE", path: v1 + "/{id}", guard: settled, serve: withID(s.revokePhone)},
-		{method: "GET", path: v1 + "/invitations", guard: settled, serve: answer(s.listPhoneInvitations)},
-		{method: "POST", path: v1 + "/invitations", guard: settled, limit: 4 << 10, serve: withBody(s.invitePhones)},
-		{method: "DELETE", path: v1 + "/invitations/{id}", guard: settled, serve: withID(s.endPhoneInvitation)},
+// phoneSubject is smartphones that enrol with an invitation. The handlers check who may do what, since that
+// depends on whom an invitation is for.
+func (s *Server) phoneSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "POST /phones", handler: withReader(s.enrolPhone), guard: anybody, limit: 4 << 10,
+				summary: "Enrol a phone with the code of an invitation. The same Idempotency-Key gives the same " +
+					"enrolment."},
+			{pattern: "POST /phones/session", handler: withWriter(s.phoneSession), guard: anybody, limit: 1 << 10,
+				summary: "Log in an enrolled phone. If the request carries the phone's session, that session is " +
+					"extended."},
+			{pattern: "GET /phones",
+				handler: listOf(s, (*state.View).EnrolledPhones, (*visibility).managesPhone, phoneRow),
+				query:   "limit cursor q",
+				summary: "Enrolled phones, the newest first, and some that have ended. You get your own, teams' " +
+					"phones with the right `patch`, and all with `admin_users`. Use `limit` and `cursor` for pages, " +
+					"and `q` to search names and numbers."},
+			{pattern: "GET /phones/push", handler: answer(s.pushKey),
+				summary: "The key with which a phone's browser subscribes to push messages. It is empty if the site " +
+					"sends none."},
+			{pattern: "PUT /phones/push", handler: withBody(s.subscribePhone), limit: 4 << 10,
+				summary: "Subscribe this phone to push messages. The body is the browser's PushSubscription."},
+			{pattern: "GET /phones/telephone", handler: answer(s.phoneTelephone),
+				summary: "The telephone that rings when something is urgent and this phone's page is silent."},
+			{pattern: "PUT /phones/telephone", handler: withBody(s.enterTelephone), limit: 1 << 10,
+				summary: "Enter the mobile number that rings. Only members of a team do this themselves."},
+			{pattern: "DELETE /phones/{id}", handler: withID(s.revokePhone),
+				summary: "Revoke a phone. Its sessions end at once."},
+			{pattern: "GET /phones/invitations", handler: answer(s.listPhoneInvitations),
+				summary: "Invitations, the newest first, and some that have ended. Those that can be used have their " +
+					"code."},
+			{pattern: "POST /phones/invitations", handler: withBody(s.invitePhones), limit: 4 << 10,
+				summary: "Invite the phones of a user (needs `admin_users`) or of a team (needs `patch`)."},
+			{pattern: "DELETE /phones/invitations/{id}", handler: withID(s.endPhoneInvitation),
+				summary: "Revoke an invitation. Phones that have enrolled stay."},
+		},
+		events: eventRules{
+			"phone":            seenIf((*visibility).managesPhone).deletionSeenBy(managesPhones),
+			"phone_invitation": seenIf((*visibility).invites).deletionSeenBy(managesPhones),
+		},
 	}
 }
 
@@ -71,42 +96,42 @@ func (s *Server) wrong(r *http.Request, what string) error {
 
 // enrolPhone enrols the phone that shows an invitation's code. The secret depends on the request's ID, so a
 // phone that lost the answer gets the same one.
-func (s *Server) enrolPhone(r *http.Request) (any, error) {
+func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest]) (wire.PhoneReply, error) {
 	if err := s.checkPage(r); err != nil {
-		return nil, err
+		return wire.PhoneReply{}, err
 	}
 	var q wire.PhoneRequest
-	if err := decode(r, &q); err != nil {
-		return nil, err
+	if err := read(&q); err != nil {
+		return wire.PhoneReply{}, err
 	}
 	id, err := s.requestID(r)
 	if err != nil {
-		return nil, err
+		return wire.PhoneReply{}, err
 	}
 	id = id.Derive("phone") // lists show a phone's ID, and whoever knows the request's gets the secret
 	hash := hashOfCode(q.Code)
 	i, err := surely(s, r, "invitation", func(v *state.View) (state.PhoneInvitation, error) { return v.PhoneInvitation(hash) })
 	if err != nil {
-		return nil, err
+		return wire.PhoneReply{}, err
 	}
 	p, err := view(s, func(v *state.View) (state.EnrolledPhone, error) { return v.EnrolledPhone(id) })
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
 		p, err = s.addPhone(r, id, i, q)
 	}
 	if err != nil {
-		return nil, err
+		return wire.PhoneReply{}, err
 	}
 	if p.Invitation != i.ID {
-		return nil, fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request")
+		return wire.PhoneReply{}, fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request")
 	}
 	secret, err := s.phoneSecret(id)
 	if err != nil {
-		return nil, err
+		return wire.PhoneReply{}, err
 	}
-	return view(s, func(v *state.View) (any, error) {
+	return view(s, func(v *state.View) (wire.PhoneReply, error) {
 		unit, err := v.Unit(p.Unit)
 		if err != nil {
-			return nil, err
+			return wire.PhoneReply{}, err
 		}
 		reply := wire.PhoneReply{ID: p.ID, Secret: secret, User: p.User, Unit: p.Unit, Name: unit.Name, Ends: p.Ends}
 		reply.Group, err = firstGroup(v, i, p.Unit)
@@ -167,12 +192,14 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 
 // teamNumbers gives free numbers for a new unit. There are many, since others may enrol at the same moment.
 func (s *Server) teamNumbers() (list []fusion.Number, err error) {
-	f, err := view(s, func(v *state.View) (*freeNumbers, error) { return newFreeNumbers(v, s.cfg.Emergency, "unit") })
+	f, err := view(s, func(v *state.View) (*roster.FreeNumbers, error) {
+		return roster.NewFreeNumbers(v, s.cfg.Emergency, "unit")
+	})
 	for range 100 {
 		if err != nil {
 			return nil, err
 		}
-		if n := f.next(); n != 0 {
+		if n := f.Next(); n != 0 {
 			list = append(list, n)
 		}
 	}
@@ -189,18 +216,20 @@ func (s *Server) phoneSecret(id fusion.ID) (string, error) {
 
 // phoneSession logs a phone in. A phone that still has a session keeps it for another term, so that nobody is
 // cut off while talking.
-func (s *Server) phoneSession(w http.ResponseWriter, r *http.Request) error {
+func (s *Server) phoneSession(
+	w http.ResponseWriter, r *http.Request, read bodyReader[wire.PhoneLogin],
+) (wire.LoginReply, error) {
 	if err := s.checkPage(r); err != nil {
-		return err
+		return wire.LoginReply{}, err
 	}
 	var q wire.PhoneLogin
-	if err := decode(r, &q); err != nil {
-		return err
+	if err := read(&q); err != nil {
+		return wire.LoginReply{}, err
 	}
 	c, err := s.provePhone(r, q)
 	if err != nil {
 		s.count.logins.WithLabelValues(fusion.ReasonOf(err)).Inc()
-		return err
+		return wire.LoginReply{}, err
 	}
 	if tok, _ := token(r); tok != "" {
 		if old, ok := s.d.Sessions.Find(tok); ok && old.Phone == q.ID {

@@ -12,9 +12,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Defaults of an invitation.
@@ -55,35 +55,38 @@ func rightToInvite(i state.PhoneInvitation) identity.Right {
 	return identity.Patch
 }
 
+// managesPhones reports whether the caller may have seen other people's phones and invitations.
+func managesPhones(c *caller) bool { return c.may(identity.AdminUsers) || c.may(identity.Patch) }
+
 // managesPhone reports whether the caller may see and revoke a phone.
 func (c *caller) managesPhone(p state.EnrolledPhone) bool {
 	return c.may(identity.AdminUsers) || p.User == c.user.Name || p.Team && c.may(identity.Patch)
 }
 
-func (s *Server) invitePhones(r *http.Request, q wire.PhoneInvitationRequest) (any, error) {
+func (s *Server) invitePhones(r *http.Request, q wire.PhoneInvitationRequest) (wire.PhoneInvitation, error) {
 	i, err := s.invitationOf(q)
 	if err != nil {
-		return nil, err
+		return wire.PhoneInvitation{}, err
 	}
 	if err := callerOf(r).need(rightToInvite(i)); err != nil {
-		return nil, err
+		return wire.PhoneInvitation{}, err
 	}
 	id, err := s.requestID(r)
 	if err != nil {
-		return nil, err
+		return wire.PhoneInvitation{}, err
 	}
 	code, err := s.phoneCode(id)
 	if err != nil {
-		return nil, err
+		return wire.PhoneInvitation{}, err
 	}
 	x := state.PhoneInviting{Invitation: i, Code: hashOfCode(code)}
 	if _, err := s.propose(r.Context(), callerOf(r), id, command.PhoneInvite, x); err != nil {
-		return nil, err
+		return wire.PhoneInvitation{}, err
 	}
-	return view(s, func(v *state.View) (any, error) {
+	return view(s, func(v *state.View) (wire.PhoneInvitation, error) {
 		made, err := v.PhoneInvitation(x.Code)
 		if err != nil {
-			return nil, err
+			return wire.PhoneInvitation{}, err
 		}
 		return s.withLinks(r, v, made)
 	})
@@ -140,7 +143,7 @@ func (s *Server) withLinks(r *http.Request, v *state.View, i state.PhoneInvitati
 	return out, nil
 }
 
-func (s *Server) listPhoneInvitations(r *http.Request) (any, error) {
+func (s *Server) listPhoneInvitations(r *http.Request) (page[wire.PhoneInvitation], error) {
 	c := callerOf(r)
 	list, err := view(s, func(v *state.View) (out []wire.PhoneInvitation, err error) {
 		all, err := v.PhoneInvitations()
@@ -156,15 +159,15 @@ func (s *Server) listPhoneInvitations(r *http.Request) (any, error) {
 	return pageOf(list), err
 }
 
-func (s *Server) endPhoneInvitation(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) endPhoneInvitation(r *http.Request, id fusion.ID) (empty, error) {
 	all, err := view(s, (*state.View).PhoneInvitations)
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	for _, i := range all {
 		if i.ID == id {
 			if err := callerOf(r).need(rightToInvite(i)); err != nil {
-				return nil, err
+				return empty{}, err
 			}
 		}
 	}
@@ -177,17 +180,17 @@ func phoneRow(p state.EnrolledPhone) entry {
 }
 
 // revokePhone ends a phone's enrolment, and its sessions at every node.
-func (s *Server) revokePhone(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) revokePhone(r *http.Request, id fusion.ID) (empty, error) {
 	p, err := view(s, func(v *state.View) (state.EnrolledPhone, error) { return v.EnrolledPhone(id) })
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	if !callerOf(r).managesPhone(p) {
-		return nil, forbidden(string(identity.AdminUsers))
+		return empty{}, forbidden(string(identity.AdminUsers))
 	}
 	if _, err := s.change(r, command.PhoneRevoke, state.IDKey{ID: id}); err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	s.d.Sessions.EndPhone(id, "revoked")
-	return nil, nil
+	return empty{}, nil
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Push tells how phones subscribe to push messages.
@@ -18,7 +18,7 @@ type Push interface {
 	Check(state.PhoneSubscription) error
 }
 
-func (s *Server) pushKey(*http.Request) (any, error) {
+func (s *Server) pushKey(*http.Request) (wire.PushKey, error) {
 	if s.d.Push == nil {
 		return wire.PushKey{}, nil
 	}
@@ -26,18 +26,18 @@ func (s *Server) pushKey(*http.Request) (any, error) {
 }
 
 // subscribePhone notes where the phone that asks gets push messages.
-func (s *Server) subscribePhone(r *http.Request, q wire.PushSubscription) (any, error) {
+func (s *Server) subscribePhone(r *http.Request, q wire.PushSubscription) (empty, error) {
 	x := state.PhoneSubscription{Phone: callerOf(r).session.Phone, Endpoint: q.Endpoint}
 	if x.Phone.IsZero() {
-		return nil, fusion.E(fusion.Conflict, "no_phone", "only an enrolled phone gets push messages")
+		return empty{}, fusion.E(fusion.Conflict, "no_phone", "only an enrolled phone gets push messages")
 	}
 	if x.Endpoint != "" {
 		x.Key, x.Auth = keyText(q.Keys.P256dh), keyText(q.Keys.Auth)
 		if s.d.Push == nil {
-			return nil, fusion.E(fusion.Conflict, "no_push", "this site sends no push messages")
+			return empty{}, fusion.E(fusion.Conflict, "no_push", "this site sends no push messages")
 		}
 		if err := s.d.Push.Check(x); err != nil {
-			return nil, err
+			return empty{}, err
 		}
 	}
 	return s.do(r, command.PhonePush, x)

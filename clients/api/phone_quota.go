@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/files"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
 // Limits of one phone at each node. A phone may be a stranger's, who got a forwarded invitation.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Ringing tells which of a unit's telephones can ring when its page is silent.
@@ -33,7 +33,7 @@ func (s *Server) ownPhone(c *caller) (p state.EnrolledPhone, entry state.Contact
 }
 
 // phoneTelephone tells a phone which telephone rings when its page is silent.
-func (s *Server) phoneTelephone(r *http.Request) (any, error) {
+func (s *Server) phoneTelephone(r *http.Request) (wire.PhoneTelephone, error) {
 	c := callerOf(r)
 	p, entry, err := s.ownPhone(c)
 	if err != nil || s.d.Ringing == nil {
@@ -49,23 +49,24 @@ func (s *Server) phoneTelephone(r *http.Request) (any, error) {
 
 // enterTelephone lets a member of a team enter the number that rings. Nobody else knows it: the unit was made for
 // the phone.
-func (s *Server) enterTelephone(r *http.Request, q wire.PhoneTelephoneRequest) (any, error) {
+func (s *Server) enterTelephone(r *http.Request, q wire.PhoneTelephoneRequest) (wire.PhoneTelephone, error) {
 	c := callerOf(r)
 	p, entry, err := s.ownPhone(c)
 	if err != nil {
-		return nil, err
+		return wire.PhoneTelephone{}, err
 	}
 	if !p.Team {
-		return nil, fusion.E(fusion.NotAllowed, "kept_by_administrator", "an administrator enters your number in the address book")
+		return wire.PhoneTelephone{}, fusion.E(fusion.NotAllowed, "kept_by_administrator",
+			"an administrator enters your number in the address book")
 	}
 	first, err := oneMobile(q.Number)
 	if err != nil {
-		return nil, err
+		return wire.PhoneTelephone{}, err
 	}
 	entry.Unit = c.unit.Number
 	entry.Mobiles = append(first, entry.Mobiles[min(1, len(entry.Mobiles)):]...)
 	if _, err := s.change(r, command.ContactSet, entry); err != nil {
-		return nil, err
+		return wire.PhoneTelephone{}, err
 	}
 	return s.phoneTelephone(r)
 }
@@ -75,10 +76,10 @@ func oneMobile(text string) ([]string, error) {
 	if strings.TrimSpace(text) == "" {
 		return []string{}, nil
 	}
-	if numbers, ok := typed.Telephones(text); ok && len(numbers) == 1 {
+	if numbers, ok := input.Telephones(text); ok && len(numbers) == 1 {
 		if m := mobileNumber.FindStringSubmatch(numbers[0]); m != nil {
 			return m[1:], nil
 		}
 	}
-	return nil, bad("bad_mobile", "%q is no mobile number of 11 digits", clip(text))
+	return nil, bad("bad_mobile", "%q is no mobile number of 11 digits", input.Excerpt(text))
 }

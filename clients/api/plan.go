@@ -9,80 +9,114 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// plans are the routes of plans (预案) and their runs. Callers who may see everything read them.
-func (s *Server) plans() []route {
-	v1, write, read := "/api/v1", identity.Plans, identity.ReplayAll
-	return []route{
-		{method: "GET", path: v1 + "/plans", guard: settled, right: read, serve: listOf(s, (*state.View).Plans, nil, nil)},
-		{method: "POST", path: v1 + "/plans", guard: settled, right: write, limit: plan.MaxFile, serve: withKey(s, s.addPlan)},
-		{method: "POST", path: v1 + "/plans/read", guard: settled, right: write, limit: plan.MaxFile, serve: answer(readPlan)},
-		{method: "POST", path: v1 + "/plans/check", guard: settled, right: write, limit: plan.MaxFile, serve: withBody(s.checkPlan)},
-		{method: "GET", path: v1 + "/plans/example", guard: settled, right: write, serve: example("防台风应急预案.yaml", plan.Typhoon)},
-		{method: "GET", path: v1 + "/plans/{id}", guard: settled, right: read, serve: answer(func(r *http.Request) (any, error) { return s.chosenPlan(r) })},
-		{method: "PUT", path: v1 + "/plans/{id}", guard: settled, right: write, limit: plan.MaxFile, serve: withIDBody(s.putPlan)},
-		{method: "DELETE", path: v1 + "/plans/{id}", guard: settled, right: write, serve: s.byID(command.PlanDelete)},
-		{method: "GET", path: v1 + "/plans/{id}/versions", guard: settled, right: read, serve: withID(s.listPlanVersions)},
-		{method: "GET", path: v1 + "/plans/{id}/file", guard: settled, right: identity.Export, serve: s.planFile},
-
-		{method: "GET", path: v1 + "/plan-runs", guard: settled, right: read, serve: answer(s.listRuns)},
-		{method: "POST", path: v1 + "/plan-runs", guard: settled, right: write, limit: 8 << 10, serve: withKey(s, s.startPlan)},
-		{method: "GET", path: v1 + "/plan-runs/{id}", guard: settled, right: read, serve: withID(s.getRun)},
-		{method: "POST", path: v1 + "/plan-runs/{id}/level", guard: settled, right: write, limit: 8 << 10, serve: withIDBody(s.setRunLevel)},
-		{method: "POST", path: v1 + "/plan-runs/{id}/end", guard: settled, right: write, limit: 8 << 10, serve: withIDBody(s.endRun)},
-		{method: "POST", path: v1 + "/plan-runs/{id}/steps", guard: settled, right: write, serve: withIDBody(s.addStep)},
-		{method: "POST", path: v1 + "/plan-runs/{id}/steps/{step}/skip", guard: settled, right: write, limit: 8 << 10, serve: withIDBody(s.skipStep)},
-		{method: "POST", path: v1 + "/plan-runs/{id}/steps/{step}/repeat", guard: settled, right: write, limit: 1 << 10, serve: withID(s.repeatStep)},
-		{method: "POST", path: v1 + "/plan-runs/{id}/steps/{step}/answer", guard: settled, limit: 8 << 10, serve: withIDBody(s.answerStep)},
-		{method: "GET", path: v1 + "/plan-runs/{id}/review", guard: settled, right: read, serve: s.reviewAsJSON(s.reviewRun)},
-		{method: "GET", path: v1 + "/plan-runs/{id}/review/file", guard: settled, right: identity.Export, serve: s.reviewAsFile(s.reviewRun)},
-		{method: "GET", path: v1 + "/tasks", guard: settled, serve: answer(s.listTasks)},
+// planSubject is plans (预案) and their runs. Callers who may see everything read them.
+func (s *Server) planSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /plans", handler: listOf(s, (*state.View).Plans, nil, nil), right: identity.ReplayAll,
+				summary: "The newest version of each plan."},
+			{pattern: "POST /plans", handler: withKey(s, s.addPlan), right: identity.Plans, limit: plan.MaxFile,
+				summary: "Save a new plan."},
+			{pattern: "POST /plans/read", handler: upload("application/yaml", answer(readPlan)),
+				right: identity.Plans, limit: plan.MaxFile,
+				summary: "Read the file of a plan. Nothing is saved."},
+			{pattern: "POST /plans/check", handler: withBody(s.checkPlan), right: identity.Plans, limit: plan.MaxFile,
+				summary: "The names in a plan that match nobody at this site now."},
+			{pattern: "GET /plans/example", handler: example("防台风应急预案.yaml", plan.Typhoon),
+				right:   identity.Plans,
+				summary: "The file of a typhoon plan to start from."},
+			{pattern: "GET /plans/{id}", handler: answer(s.chosenPlan), right: identity.ReplayAll, query: "version",
+				summary: "A plan: its newest version, or an earlier one."},
+			{pattern: "PUT /plans/{id}", handler: withIDBody(s.putPlan), right: identity.Plans, limit: plan.MaxFile,
+				summary: "Save a plan as a new version. Its runs keep the one that they began with."},
+			{pattern: "DELETE /plans/{id}", handler: s.byID(command.PlanDelete), right: identity.Plans,
+				summary: "Delete a plan with its versions. Its runs go on."},
+			{pattern: "GET /plans/{id}/versions", handler: withID(s.listPlanVersions), right: identity.ReplayAll,
+				summary: "The versions of a plan, the newest first."},
+			{pattern: "GET /plans/{id}/file", handler: download("application/yaml", s.planFile),
+				right: identity.Export, query: "version",
+				summary: "A plan as a file."},
+			{pattern: "GET /plan-runs", handler: answer(s.listRuns),
+				right: identity.ReplayAll, query: "open from to limit cursor",
+				summary: "Runs of plans, the newest first. `open=1` gives those that haven't ended."},
+			{pattern: "POST /plan-runs", handler: withKey(s, s.startPlan), right: identity.Plans, limit: 8 << 10,
+				summary: "Start a plan at a level. Its steps run with the caller's rights."},
+			{pattern: "GET /plan-runs/{id}", handler: withID(s.getRun), right: identity.ReplayAll,
+				summary: "A run with its steps."},
+			{pattern: "POST /plan-runs/{id}/level", handler: withIDBody(s.setRunLevel),
+				right: identity.Plans, limit: 8 << 10,
+				summary: "Raise or lower the level of a run."},
+			{pattern: "POST /plan-runs/{id}/end", handler: withIDBody(s.endRun), right: identity.Plans, limit: 8 << 10,
+				summary: "End a run, and do its closing steps."},
+			{pattern: "POST /plan-runs/{id}/steps", handler: withIDBody(s.addStep), right: identity.Plans,
+				summary: "Add a step to a run, at its present level."},
+			{pattern: "POST /plan-runs/{id}/steps/{step}/skip", handler: withIDBody(s.skipStep),
+				right: identity.Plans, limit: 8 << 10,
+				summary: "Skip a step that is waiting, has failed, or lacks answers."},
+			{pattern: "POST /plan-runs/{id}/steps/{step}/repeat", handler: withID(s.repeatStep),
+				right: identity.Plans, limit: 1 << 10,
+				summary: "Do a step again, as a new step with the caller's rights."},
+			{pattern: "POST /plan-runs/{id}/steps/{step}/answer", handler: withIDBody(s.answerStep), limit: 8 << 10,
+				summary: "Report a task as done. Answering for somebody else needs the right `plans`."},
+			{pattern: "GET /plan-runs/{id}/review", handler: s.reviewAsJSON(s.reviewRun), right: identity.ReplayAll,
+				summary: "The review of a run: the time of each step, who was late, and what failed."},
+			{pattern: "GET /plan-runs/{id}/review/file", handler: s.reviewAsFile(s.reviewRun), right: identity.Export,
+				summary: "The review of a run as a table."},
+			{pattern: "GET /tasks", handler: answer(s.listTasks),
+				summary: "The tasks of running plans that wait for the caller."},
+		},
+		events: eventRules{
+			"plan":      seenBy[state.Plan]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
+			"plan_run":  seenBy[state.PlanRun]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
+			"plan_step": seenIf((*visibility).step),
+		},
 	}
 }
 
-func (s *Server) addPlan(r *http.Request, id fusion.ID, q wire.PlanRequest) (any, error) {
+func (s *Server) addPlan(r *http.Request, id fusion.ID, q wire.PlanRequest) (state.Plan, error) {
 	if err := plan.Check(q.Content); err != nil {
-		return nil, err
+		return state.Plan{}, err
 	}
 	if _, err := s.propose(r.Context(), callerOf(r), id, command.PlanSet, state.PlanChange{Content: q.Content}); err != nil {
-		return nil, err
+		return state.Plan{}, err
 	}
 	return object(s, (*state.View).Plan, id)
 }
 
-func (s *Server) putPlan(r *http.Request, id fusion.ID, q wire.PlanRequest) (any, error) {
+func (s *Server) putPlan(r *http.Request, id fusion.ID, q wire.PlanRequest) (state.Plan, error) {
 	if err := plan.Check(q.Content); err != nil {
-		return nil, err
+		return state.Plan{}, err
 	}
 	return set(s, r, command.PlanSet, state.PlanChange{ID: id, Version: q.Version, Content: q.Content}, (*state.View).Plan, id)
 }
 
 // readPlan reads the file of a plan, and saves nothing: people look at it first.
-func readPlan(r *http.Request) (any, error) {
+func readPlan(r *http.Request) (state.PlanContent, error) {
 	file, err := io.ReadAll(r.Body)
 	if err != nil {
-		return nil, readError(err)
+		return state.PlanContent{}, readError(err)
 	}
 	return plan.Read(file)
 }
 
 // checkPlan lists the names in a plan that mean nobody at this site now.
-func (s *Server) checkPlan(r *http.Request, q wire.PlanRequest) (any, error) {
+func (s *Server) checkPlan(r *http.Request, q wire.PlanRequest) (page[wire.PlanGap], error) {
 	if err := plan.Check(q.Content); err != nil {
-		return nil, err
+		return page[wire.PlanGap]{}, err
 	}
 	missing, err := view(s, func(v *state.View) ([][]string, error) {
 		names, err := plan.NamesOf(v, q.Content.Roles)
 		return names.Unknown(q.Content.Steps), err
 	})
 	if err != nil {
-		return nil, err
+		return page[wire.PlanGap]{}, err
 	}
 	var gaps []wire.PlanGap
 	for i, step := range q.Content.Steps {
@@ -114,7 +148,7 @@ func (s *Server) chosenPlan(r *http.Request) (state.Plan, error) {
 	})
 }
 
-func (s *Server) listPlanVersions(_ *http.Request, id fusion.ID) (any, error) {
+func (s *Server) listPlanVersions(_ *http.Request, id fusion.ID) (page[wire.PlanVersion], error) {
 	all, err := view(s, func(v *state.View) ([]state.Plan, error) { return v.PlanVersions(id) })
 	var list []wire.PlanVersion
 	for _, p := range slices.Backward(all) {
@@ -139,16 +173,16 @@ func (s *Server) planFile(w http.ResponseWriter, r *http.Request) error {
 }
 
 // example serves a file to start from.
-func example(name, text string) serveFunc {
-	return func(w http.ResponseWriter, _ *http.Request) error {
+func example(name, text string) handler {
+	return download("application/yaml", func(w http.ResponseWriter, _ *http.Request) error {
 		asDownload(w, "application/yaml", name)
 		_, _ = io.WriteString(w, text)
 		return nil
-	}
+	})
 }
 
 // asDownload sets the headers of a text file that the browser saves.
 func asDownload(w http.ResponseWriter, kind, name string) {
 	w.Header().Set("Content-Type", kind+"; charset=utf-8")
-	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": typed.FileName(name, state.MaxFileName)}))
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": input.FileName(name, state.MaxFileName)}))
 }

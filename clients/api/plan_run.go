@@ -7,14 +7,14 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/delivery"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) listRuns(r *http.Request) (any, error) {
+func (s *Server) listRuns(r *http.Request) (page[state.PlanRun], error) {
 	if q := (query{r: r}); !q.flag("open") {
 		return listSpan(s, r, (*state.View).PlanRuns, func(x state.PlanRun) fusion.ID { return x.ID })
 	}
@@ -22,7 +22,7 @@ func (s *Server) listRuns(r *http.Request) (any, error) {
 	return pageOf(open), err
 }
 
-func (s *Server) getRun(_ *http.Request, id fusion.ID) (any, error) {
+func (s *Server) getRun(_ *http.Request, id fusion.ID) (wire.RunInfo, error) {
 	return view(s, func(v *state.View) (x wire.RunInfo, err error) {
 		if x.Run, err = v.PlanRun(id); err == nil {
 			x.Steps, err = v.RunSteps(id)
@@ -32,38 +32,38 @@ func (s *Server) getRun(_ *http.Request, id fusion.ID) (any, error) {
 	})
 }
 
-func (s *Server) startPlan(r *http.Request, id fusion.ID, q wire.RunRequest) (any, error) {
+func (s *Server) startPlan(r *http.Request, id fusion.ID, q wire.RunRequest) (wire.RunInfo, error) {
 	return s.decide(r, id, id, command.PlanStart, state.RunChange{ID: q.Plan, Level: q.Level, Note: q.Note, Exercise: q.Exercise})
 }
 
-func (s *Server) setRunLevel(r *http.Request, run fusion.ID, q wire.RunRequest) (any, error) {
+func (s *Server) setRunLevel(r *http.Request, run fusion.ID, q wire.RunRequest) (wire.RunInfo, error) {
 	if q.Level == state.AtEnd { // a forgotten member must not end a response
-		return nil, bad("bad_level", "a response level is 1 to 4")
+		return wire.RunInfo{}, bad("bad_level", "a response level is 1 to 4")
 	}
 	return s.changeRun(r, state.RunChange{ID: run, Level: q.Level, Note: q.Note})
 }
 
-func (s *Server) endRun(r *http.Request, run fusion.ID, q noteBody) (any, error) {
+func (s *Server) endRun(r *http.Request, run fusion.ID, q noteBody) (wire.RunInfo, error) {
 	return s.changeRun(r, state.RunChange{ID: run, Level: state.AtEnd, Note: q.Note})
 }
 
-func (s *Server) changeRun(r *http.Request, x state.RunChange) (any, error) {
+func (s *Server) changeRun(r *http.Request, x state.RunChange) (wire.RunInfo, error) {
 	id, err := s.requestID(r)
 	if err != nil {
-		return nil, err
+		return wire.RunInfo{}, err
 	}
 	return s.decide(r, id, x.ID, command.RunLevel, x)
 }
 
 // decide commits a decision on a run's level, and writes it into the duty log.
-func (s *Server) decide(r *http.Request, id, run fusion.ID, t command.Type, x state.RunChange) (any, error) {
+func (s *Server) decide(r *http.Request, id, run fusion.ID, t command.Type, x state.RunChange) (wire.RunInfo, error) {
 	c := callerOf(r)
 	if _, err := s.propose(r.Context(), c, id, t, x); err != nil {
-		return nil, err
+		return wire.RunInfo{}, err
 	}
 	now, err := view(s, func(v *state.View) (state.PlanRun, error) { return v.PlanRun(run) })
 	if err != nil {
-		return nil, err
+		return wire.RunInfo{}, err
 	}
 	text := "《" + now.Name + "》调整为" + plan.LevelName(x.Level) + "响应"
 	if t == command.PlanStart {
@@ -80,18 +80,18 @@ func (s *Server) decide(r *http.Request, id, run fusion.ID, t command.Type, x st
 	return s.getRun(r, run)
 }
 
-func (s *Server) addStep(r *http.Request, run fusion.ID, step state.Step) (any, error) {
+func (s *Server) addStep(r *http.Request, run fusion.ID, step state.Step) (empty, error) {
 	step.Level = 4 // any level passes the check; the record gives it the run's
 	if err := plan.CheckStep(step); err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	return s.do(r, command.StepAdd, state.StepChange{Run: run, Step: &step})
 }
 
 // changeStep commits a command about the step in the path.
-func (s *Server) changeStep(r *http.Request, t command.Type, x state.StepChange) (_ any, err error) {
+func (s *Server) changeStep(r *http.Request, t command.Type, x state.StepChange) (_ empty, err error) {
 	if x.N, err = pathCount(r, "step"); err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	return s.do(r, t, x)
 }
@@ -104,20 +104,20 @@ func pathCount(r *http.Request, name string) (int, error) {
 	return int(n), nil
 }
 
-func (s *Server) skipStep(r *http.Request, run fusion.ID, q noteBody) (any, error) {
+func (s *Server) skipStep(r *http.Request, run fusion.ID, q noteBody) (empty, error) {
 	return s.changeStep(r, command.StepSkip, state.StepChange{Run: run, Text: q.Note})
 }
 
-func (s *Server) repeatStep(r *http.Request, run fusion.ID) (any, error) {
+func (s *Server) repeatStep(r *http.Request, run fusion.ID) (empty, error) {
 	return s.changeStep(r, command.StepAdd, state.StepChange{Run: run})
 }
 
 // answerStep reports a task as done. People answer for themselves, dispatchers also for those who have told them.
-func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (any, error) {
-	st := &sight{caller: callerOf(r)}
+func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (empty, error) {
+	st := &visibility{caller: callerOf(r)}
 	n, err := pathCount(r, "step")
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	if q.Who == 0 {
 		step, _ := view(s, func(v *state.View) (state.RunStep, error) { return v.RunStep(run, n) })
@@ -127,19 +127,21 @@ func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (
 	}
 	if !st.own(q.Who) {
 		if err := st.need(identity.Plans); err != nil {
-			return nil, err
+			return empty{}, err
 		}
 	}
 	return s.do(r, command.StepAnswer, state.StepChange{Run: run, N: n, Who: q.Who, Text: q.Text})
 }
 
+func (s *visibility) step(x state.RunStep) bool { return s.seesAll() || s.askedBy(x) }
+
 // askedBy reports whether a step is a task for the caller or its position.
-func (s *sight) askedBy(step state.RunStep) bool {
+func (s *visibility) askedBy(step state.RunStep) bool {
 	return step.Step.Kind == state.TaskStep && slices.ContainsFunc(step.Result.Asked, func(a state.Asked) bool { return s.own(a.Number) })
 }
 
 // owes returns the caller's unit or position if a task still waits for its answer, or 0.
-func (s *sight) owes(step state.RunStep) fusion.Number {
+func (s *visibility) owes(step state.RunStep) fusion.Number {
 	for _, a := range step.Result.Asked {
 		if step.State == state.StepAsked && a.Answered == 0 && s.own(a.Number) {
 			return a.Number
@@ -149,8 +151,8 @@ func (s *sight) owes(step state.RunStep) fusion.Number {
 }
 
 // listTasks lists the tasks of running plans that wait for the caller.
-func (s *Server) listTasks(r *http.Request) (any, error) {
-	st := &sight{caller: callerOf(r)}
+func (s *Server) listTasks(r *http.Request) (page[state.RunStep], error) {
+	st := &visibility{caller: callerOf(r)}
 	tasks, err := view(s, func(v *state.View) (tasks []state.RunStep, err error) {
 		runs, err := v.OpenRuns()
 		for _, run := range runs {
@@ -185,12 +187,14 @@ func (s *Server) reviewWithDeliveries(review reviewer, r *http.Request, id fusio
 	})
 }
 
-func (s *Server) reviewAsJSON(review reviewer) serveFunc {
-	return withID(func(r *http.Request, id fusion.ID) (any, error) { return s.reviewWithDeliveries(review, r, id) })
+func (s *Server) reviewAsJSON(review reviewer) handler {
+	return withID(func(r *http.Request, id fusion.ID) (plan.Review, error) {
+		return s.reviewWithDeliveries(review, r, id)
+	})
 }
 
-func (s *Server) reviewAsFile(review reviewer) serveFunc {
-	return func(w http.ResponseWriter, r *http.Request) error {
+func (s *Server) reviewAsFile(review reviewer) handler {
+	return download("text/csv", func(w http.ResponseWriter, r *http.Request) error {
 		id, err := pathID(r, "id")
 		if err != nil {
 			return err
@@ -203,5 +207,5 @@ func (s *Server) reviewAsFile(review reviewer) serveFunc {
 		asDownload(w, "text/csv", x.Name+"-复盘.csv")
 		_ = x.WriteCSV(w) // an error means that the client has gone
 		return nil
-	}
+	})
 }

@@ -2,10 +2,10 @@ package api
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -20,6 +20,9 @@ func (w *stepWork) callList() error {
 		return errNobody
 	}
 	d := notify.CallListDraft{Title: w.step.Step.Title, Text: w.text, Audience: state.Audience{Units: own}}
+	if d.Audience.Groups, err = view(w.s, w.groupsWithForeignMembers); err != nil {
+		return err
+	}
 	if within := w.step.Step.Within; within > 0 {
 		d.Rule = &state.CallRule{Overdue: within}
 	}
@@ -28,6 +31,25 @@ func (w *stepWork) callList() error {
 		w.ask(w.units)
 	}
 	return err
+}
+
+// groupsWithForeignMembers lists those of the step's groups that have members at other sites. A call list that
+// names these groups shows those members as not called.
+func (w *stepWork) groupsWithForeignMembers(v *state.View) (groups []fusion.Number, _ error) {
+	for _, n := range w.to {
+		if kind, err := v.KindOf(n); err != nil {
+			return nil, err
+		} else if kind != "group" {
+			continue
+		}
+		list := state.Notice{Kind: state.CallList, Audience: state.Audience{Groups: []fusion.Number{n}}}
+		if foreign, err := v.ForeignMembers(list); err != nil {
+			return nil, err
+		} else if len(foreign) > 0 && len(groups) < state.MaxChosen {
+			groups = append(groups, n)
+		}
+	}
+	return groups, nil
 }
 
 // warn issues a warning for the step's divisions, or for the site's own.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
@@ -101,9 +101,7 @@ func (w *stepWork) confer() (err error) {
 		b.add("call", command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActCall, Units: units})
 		err = b.commit(w.r.Context())
 	} else if !there {
-		var made any
-		made, err = w.s.openConference(w.r, w.id, wire.ConferenceRequest{Name: plan.Title(w.step), Units: units})
-		x, _ = made.(state.Conference)
+		x, err = w.s.openConference(w.r, w.id, wire.ConferenceRequest{Name: plan.Title(w.step), Units: units})
 	}
 	if err != nil {
 		return err
@@ -145,9 +143,9 @@ func (w *stepWork) ring(x state.Conference, unit fusion.Number) error {
 func (s *Server) camerasNamed(roles []state.PlanRole, names []string) (found []video.Info, missing []string) {
 	all := s.d.Video.List()
 	for _, name := range plan.Expand(roles, names) {
-		word := typed.Compact(name)
+		word := input.Compact(name)
 		some := keep(all, func(i video.Info) bool {
-			return typed.Compact(i.Name) == word || slices.Contains(i.Numbers, word) || typed.Compact(i.Folder) == word
+			return input.Compact(i.Name) == word || slices.Contains(i.Numbers, word) || input.Compact(i.Folder) == word
 		})
 		if len(some) == 0 {
 			missing = append(missing, name)
@@ -174,7 +172,7 @@ func (w *stepWork) showCameras() error {
 	b := w.batch()
 	for n, i := range found {
 		if n >= stepCameras {
-			w.out.Missing = append(w.out.Missing, fusion.Label(cmp.Or(typed.Visible(i.Name), i.ID.String()), state.MaxName))
+			w.out.Missing = append(w.out.Missing, fusion.Label(cmp.Or(input.Visible(i.Name), i.ID.String()), state.MaxName))
 			continue
 		}
 		w.out.Objects = append(w.out.Objects, i.ID)

@@ -11,10 +11,30 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 )
+
+// playerSubject serves simple players. They use a session, or a ticket if they can send neither cookie nor header.
+func (s *Server) playerSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /video/sources/{id}/hls/{file}",
+				handler: download("application/vnd.apple.mpegurl", s.playSource), timeout: playTimeout,
+				summary: "Watch a source by low-latency HLS. Begin with the file index.m3u8."},
+			{pattern: "POST /video/sources/{id}/ticket", handler: withID(s.giveTicket), limit: 1 << 10,
+				summary: "Create a path at which a simple player can watch this source without logging in. It works " +
+					"as long as you may watch the source."},
+			{pattern: "DELETE /video/sources/{id}/ticket", handler: withID(s.endTickets),
+				summary: "Revoke your tickets for a source at this node. With the right `talk_anywhere` or " +
+					"`admin_users`, it revokes everybody's."},
+			{pattern: "GET /hls/{ticket}/{file}", handler: download("application/vnd.apple.mpegurl", s.playTicket),
+				root: true, guard: anybody, timeout: playTimeout,
+				summary: "Watch a source by HLS with a ticket."},
+		},
+	}
+}
 
 // Player serves sources of pictures to players without WebRTC (package hls).
 type Player interface {
@@ -25,21 +45,9 @@ type Player interface {
 // playTimeout limits one request of a player. A request for a playlist waits for new pictures.
 const playTimeout = time.Minute
 
-// players are the routes for simple players. They use a session, or a ticket if they can send neither cookie
-// nor header.
-func (s *Server) players() []route {
-	v1 := "/api/v1/video/sources/{id}"
-	return []route{
-		{method: "GET", path: v1 + "/hls/{file}", guard: settled, timeout: playTimeout, serve: s.playSource},
-		{method: "POST", path: v1 + "/ticket", guard: settled, limit: 1 << 10, serve: withID(s.giveTicket)},
-		{method: "DELETE", path: v1 + "/ticket", guard: settled, serve: withID(s.endTickets)},
-		{method: "GET", path: "/hls/{ticket}/{file}", timeout: playTimeout, serve: s.playTicket},
-	}
-}
-
 // shown finds a source that the caller may watch.
 func (s *Server) shown(c *caller, id fusion.ID) (video.Info, error) {
-	return see(s, c, func(_ *state.View, st *sight) (video.Info, error) {
+	return see(s, c, func(_ *state.View, st *visibility) (video.Info, error) {
 		src, err := s.source(st, id)
 		if err != nil {
 			return video.Info{}, err
@@ -123,7 +131,7 @@ func (t *tickets) end(source fusion.ID, user string) (n int) {
 
 // endTickets revokes the caller's tickets for a source. Callers who may see everything or administer users
 // revoke everybody's. The source itself may be gone.
-func (s *Server) endTickets(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) endTickets(r *http.Request, id fusion.ID) (empty, error) {
 	c := callerOf(r)
 	user := c.session.User
 	if c.may(identity.TalkAnywhere) || c.may(identity.AdminUsers) {
@@ -132,22 +140,22 @@ func (s *Server) endTickets(r *http.Request, id fusion.ID) (any, error) {
 	if n := s.tickets.end(id, user); n > 0 {
 		s.audit.did(c, "player_ticket_end", id.String(), strconv.Itoa(n))
 	}
-	return nil, nil
+	return empty{}, nil
 }
 
-func (s *Server) giveTicket(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) giveTicket(r *http.Request, id fusion.ID) (wire.VideoTicket, error) {
 	c := callerOf(r)
 	info, err := s.shown(c, id)
 	if err != nil {
-		return nil, err
+		return wire.VideoTicket{}, err
 	}
 	var key [16]byte
 	if _, err := io.ReadFull(s.d.Rand, key[:]); err != nil {
-		return nil, fmt.Errorf("ticket: %w", err)
+		return wire.VideoTicket{}, fmt.Errorf("ticket: %w", err)
 	}
 	one := ticket{source: id, caller: &caller{session: c.session, source: c.source, address: c.address}, until: s.d.Now().Add(ticketLife)}
 	if !s.tickets.add(hex.EncodeToString(key[:]), one, s.d.Now()) {
-		return nil, fusion.E(fusion.Busy, "too_many_tickets", "")
+		return wire.VideoTicket{}, fusion.E(fusion.Busy, "too_many_tickets", "")
 	}
 	s.audit.did(c, "player_ticket", info.Name, "")
 	return wire.VideoTicket{Path: "/hls/" + hex.EncodeToString(key[:]) + "/index.m3u8", Until: state.Millis(one.until.UnixMilli())}, nil

@@ -4,9 +4,9 @@ import (
 	"net/http"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // ownPosition gives the position in the path. Only its occupant and administrators may arrange it.
@@ -22,22 +22,24 @@ func ownPosition(r *http.Request) (fusion.Number, error) {
 	return n, c.need(identity.AdminObjects)
 }
 
-func (s *Server) getPositionGroups(r *http.Request) (any, error) {
+func (s *Server) getPositionGroups(r *http.Request) (state.PositionGroups, error) {
 	n, err := ownPosition(r)
 	if err != nil {
-		return nil, err
+		return state.PositionGroups{}, err
 	}
 	return object(s, (*state.View).PositionGroups, n)
 }
 
-func (s *Server) putPositionGroups(r *http.Request) (any, error) {
+func (s *Server) putPositionGroups(
+	r *http.Request, read bodyReader[state.PositionGroups],
+) (state.PositionGroups, error) {
 	if _, err := ownPosition(r); err != nil {
-		return nil, err
+		return state.PositionGroups{}, err
 	}
 	var p state.PositionGroups
-	n, err := putNumbered(r, &p, func(p *state.PositionGroups) *fusion.Number { return &p.Position })
+	n, err := putNumbered(r, read, &p, func(p *state.PositionGroups) *fusion.Number { return &p.Position })
 	if err != nil {
-		return nil, err
+		return state.PositionGroups{}, err
 	}
 	return set(s, r, command.PositionGroups, p, (*state.View).PositionGroups, n)
 }

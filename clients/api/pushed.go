@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 )
@@ -16,7 +16,7 @@ const pushFor = 24 * time.Hour
 // pushed finds a source that a dispatcher has pushed to the caller. The message itself grants the right: it
 // contains "video:" and the source's ID, and the right ends with the message's lifetime, after pushFor at the
 // latest.
-func (s *Server) pushed(st *sight, source, message fusion.ID) (*video.Source, error) {
+func (s *Server) pushed(st *visibility, source, message fusion.ID) (*video.Source, error) {
 	refused := fusion.E(fusion.NotFound, "source_unknown", "there is no such source for you")
 	err := s.d.Record.View(func(v *state.View) error {
 		m, err := v.Message(message)

@@ -58,7 +58,7 @@ func (s *recordingPage) page(before state.Millis, limit int) wire.VideoRecording
 }
 
 // listRecordings lists the recordings of one source, or of all that the caller may see.
-func (s *Server) listRecordings(r *http.Request) (any, error) {
+func (s *Server) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
 	q := query{r: r}
 	from, to := time.UnixMilli(q.integer("from")), time.UnixMilli(q.integer("to"))
 	before, limit := q.millis("cursor"), int(min(q.integer("limit"), maxStretches))
@@ -67,16 +67,16 @@ func (s *Server) listRecordings(r *http.Request) (any, error) {
 		only = q.id("source")
 	}
 	if q.err != nil {
-		return nil, q.err
+		return wire.VideoRecordings{}, q.err
 	}
 	if to.UnixMilli() == 0 {
 		to = s.d.Now().Add(time.Minute)
 	}
-	seen, err := see(s, callerOf(r), func(_ *state.View, st *sight) ([]video.Info, error) {
+	seen, err := see(s, callerOf(r), func(_ *state.View, st *visibility) ([]video.Info, error) {
 		return keep(s.d.Recordings.Sources(), st.pictures), nil
 	})
 	if err != nil {
-		return nil, err
+		return wire.VideoRecordings{}, err
 	}
 	all := s.recordedElsewhere(r, r.URL.Query())
 	for _, info := range seen {

@@ -11,22 +11,53 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/journal"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/record"
+	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
 
-// Recordings are the pictures that this node has recorded (package record).
+// recordingSubject is recorded pictures.
+func (s *Server) recordingSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /video/sources/{id}/record", handler: s.atSource(withID(s.recordState)),
+				summary: "Whether a source is being recorded at its node."},
+			{pattern: "POST /video/sources/{id}/record", handler: s.atSource(s.recordSource(true)),
+				right: identity.TalkAnywhere, limit: 1 << 10,
+				summary: "Record a source from now on, also after a restart. It has no effect on a source that is " +
+					"always recorded."},
+			{pattern: "DELETE /video/sources/{id}/record", handler: s.atSource(s.recordSource(false)),
+				right:   identity.TalkAnywhere,
+				summary: "Stop recording a source."},
+			{pattern: "GET /video/recordings", handler: answer(s.listRecordings), query: "source from to limit cursor",
+				summary: "The video recordings at all nodes of the site, the newest first. Each can be played as one " +
+					"file."},
+			{pattern: "GET /video/recordings/{source}/file", handler: s.atNode(download("video/mp4", s.recordingFile)),
+				timeout: downloadTimeout, query: "from to node",
+				summary: "A recording as MP4, beginning at a key frame. It has the same clock as talk bursts: second " +
+					"10 of the file is 10 s after `from`. Range requests work."},
+			{pattern: "GET /video/recordings/{source}/turns", handler: s.atNode(answer(s.recordingTurns)),
+				query: "from to node groups",
+				summary: "The talk bursts during a recording, in the source's groups or in `groups`. Each has its " +
+					"time in the file with the same `from` and `to`."},
+			{pattern: "POST /video/recordings/{source}/keep", handler: s.atNode(withReader(s.keepRecording)),
+				right: identity.Export, limit: 1 << 10, query: "node",
+				summary: "Protect a period of a recording from deletion by age, or end that."},
+		},
+	}
+}
+
+// Recordings are the pictures that this node has recorded (package recorder).
 type Recordings interface {
 	// Record begins or ends recording a source.
 	Record(source fusion.ID, on bool) error
 	Recording(source fusion.ID) (now, asked bool)
 	Sources() []video.Info
 	Source(fusion.ID) (info video.Info, there bool)
-	Spans(source fusion.ID, from, to time.Time) []record.Span
-	Open(source fusion.ID, from, to time.Time) (*record.Clip, error)
+	Spans(source fusion.ID, from, to time.Time) []recorder.Span
+	Open(source fusion.ID, from, to time.Time) (*recorder.Clip, error)
 	Keep(source fusion.ID, from, to time.Time, keep bool) error
 	// Fetch copies a recording from a camera's own device into these, and gives the part that is being
 	// copied.
@@ -34,41 +65,29 @@ type Recordings interface {
 	Age() time.Duration // after which recordings are deleted; 0: never
 }
 
-// recordings are the routes for recorded pictures.
-func (s *Server) recordings() []route {
-	v1 := "/api/v1/video"
-	return []route{
-		{method: "GET", path: v1 + "/sources/{id}/record", guard: settled, serve: s.atSource(withID(s.recordState))},
-		{method: "POST", path: v1 + "/sources/{id}/record", guard: settled, right: identity.TalkAnywhere, limit: 1 << 10, serve: s.atSource(s.recordSource(true))},
-		{method: "DELETE", path: v1 + "/sources/{id}/record", guard: settled, right: identity.TalkAnywhere, serve: s.atSource(s.recordSource(false))},
-		{method: "GET", path: v1 + "/recordings", guard: settled, serve: answer(s.listRecordings)},
-		{method: "GET", path: v1 + "/recordings/{source}/file", guard: settled, timeout: downloadTimeout, serve: s.atNode(s.recordingFile)},
-		{method: "GET", path: v1 + "/recordings/{source}/turns", guard: settled, serve: s.atNode(answer(s.recordingTurns))},
-		{method: "POST", path: v1 + "/recordings/{source}/keep", guard: settled, right: identity.Export, limit: 1 << 10, serve: s.atNode(answer(s.keepRecording))},
-	}
+// pictures reports whether the caller may see recorded pictures of a source.
+func (s *visibility) pictures(i video.Info) bool {
+	return s.seesAll() || s.own(i.Unit) || s.hearsAny(i.Groups)
 }
 
-// pictures reports whether the caller may see recorded pictures of a source.
-func (s *sight) pictures(i video.Info) bool { return s.sees() || s.own(i.Unit) || s.said(i.Groups) }
-
-func (s *Server) recordSource(on bool) serveFunc {
-	return withID(func(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) recordSource(on bool) handler {
+	return withID(func(r *http.Request, id fusion.ID) (empty, error) {
 		if on {
 			if err := s.recordable(callerOf(r), id); err != nil {
-				return nil, err
+				return empty{}, err
 			}
 		}
 		if err := s.d.Recordings.Record(id, on); err != nil {
-			return nil, err
+			return empty{}, err
 		}
 		s.audit.did(callerOf(r), "record_pictures", id.String(), strconv.FormatBool(on))
-		return nil, nil
+		return empty{}, nil
 	})
 }
 
-func (s *Server) recordState(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) recordState(r *http.Request, id fusion.ID) (wire.RecordState, error) {
 	if err := s.recordable(callerOf(r), id); err != nil {
-		return nil, err
+		return wire.RecordState{}, err
 	}
 	var st wire.RecordState
 	st.Now, st.Asked = s.d.Recordings.Recording(id)
@@ -78,7 +97,7 @@ func (s *Server) recordState(r *http.Request, id fusion.ID) (any, error) {
 // recordable checks that the caller may watch a source. It may be offline if this node has recorded it
 // before.
 func (s *Server) recordable(c *caller, id fusion.ID) error {
-	_, err := see(s, c, func(_ *state.View, st *sight) (bool, error) {
+	_, err := see(s, c, func(_ *state.View, st *visibility) (bool, error) {
 		if info, was := s.d.Recordings.Source(id); was && st.pictures(info) {
 			return true, nil
 		}
@@ -100,7 +119,7 @@ func (s *Server) recordedAt(r *http.Request) (info video.Info, from, to time.Tim
 	if q.err != nil {
 		return info, from, to, q.err
 	}
-	_, err = see(s, callerOf(r), func(_ *state.View, st *sight) (bool, error) {
+	_, err = see(s, callerOf(r), func(_ *state.View, st *visibility) (bool, error) {
 		var there bool
 		if info, there = s.d.Recordings.Source(id); !there || !st.pictures(info) {
 			return false, fusion.E(fusion.NotFound, "nothing_recorded", "there is no recording of this source")
@@ -151,21 +170,21 @@ func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
 }
 
 // keepRecording protects a recording from deletion by age, or ends that.
-func (s *Server) keepRecording(r *http.Request) (any, error) {
+func (s *Server) keepRecording(r *http.Request, read bodyReader[wire.KeepRecording]) (empty, error) {
 	info, _, _, err := s.recordedAt(r)
 	if err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	var q wire.KeepRecording
-	if err := decode(r, &q); err != nil {
-		return nil, err
+	if err := read(&q); err != nil {
+		return empty{}, err
 	}
 	from, to := time.UnixMilli(int64(q.From)), time.UnixMilli(int64(q.To))
 	if err := s.d.Recordings.Keep(info.ID, from, to, q.Keep); err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	s.audit.did(callerOf(r), "keep_pictures", info.Name, fmt.Sprintf("from %d to %d: %t", q.From, q.To, q.Keep))
-	return nil, nil
+	return empty{}, nil
 }
 
 // exportPictures adds the pictures of an export's groups from all nodes. Nodes that can't be reached are
@@ -190,7 +209,7 @@ func (s *Server) exportPictures(r *http.Request, set *journal.ExportSet) {
 
 // exportClips adds a recording to an export. Another node's is copied from there.
 func (s *Server) exportClips(r *http.Request, set *journal.ExportSet, x wire.VideoRecording) {
-	name, most, end := x.Name, state.Millis(record.MaxClip.Milliseconds()), min(x.To, set.To)
+	name, most, end := x.Name, state.Millis(recorder.MaxClip.Milliseconds()), min(x.To, set.To)
 	if x.Node != "" {
 		name += "@" + x.Node
 	}

@@ -17,15 +17,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
-	"github.com/guantong-net/guantong/fusion/video/record"
+	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
 
 // cinema makes a recorder with half a minute of one source, which group 11001 may watch.
-func cinema(t *testing.T, sw *video.Switch, id fusion.ID) (*record.Recorder, time.Time) {
+func cinema(t *testing.T, sw *video.Switch, id fusion.ID) (*recorder.Recorder, time.Time) {
 	var clock atomic.Int64
 	began := time.UnixMilli(1_700_000_000_000)
 	clock.Store(began.UnixMilli())
-	r := must[*record.Recorder](t)(record.Open(record.Config{Dir: t.TempDir(), Switch: sw, Now: func() time.Time { return time.UnixMilli(clock.Load()) }}))
+	r := must[*recorder.Recorder](t)(recorder.Open(recorder.Config{Dir: t.TempDir(), Switch: sw, Now: func() time.Time { return time.UnixMilli(clock.Load()) }}))
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()

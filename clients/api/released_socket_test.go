@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/released"
+	"github.com/guantong-net/guantong/testbed/check/released"
 )
 
 // frames gives a value of each type of the server's messages.
@@ -27,8 +27,8 @@ func frames() []any {
 // messages' names.
 func socketMessages(t *testing.T, lists released.Lists) {
 	t.Helper()
-	types := schemas{}
-	list := func(v any) []string { return fields("", types.of(reflect.TypeOf(v)), types) }
+	types := schemas{names: typeNames{}, all: node{}}
+	list := func(v any) []string { return fields("", types.of(reflect.TypeOf(v)), types.all) }
 	lists["WebSocket, fields of clients"] = list(clientFrame{})
 	lists["WebSocket, server: event"] = list(state.Event{})
 	for name := range handlers {

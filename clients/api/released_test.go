@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/guantong-net/guantong/fusion/identity"
-	"github.com/guantong-net/guantong/testbed/released"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/testbed/check/released"
 )
 
 // fields lists the members of a schema with their types, as path=type. A required member ends in "!".
@@ -31,6 +31,12 @@ func fields(path string, schema, types map[string]any, within ...string) (list [
 				}
 				list = append(list, f)
 			}
+		}
+		return list
+	}
+	if forms, is := schema["anyOf"].([]any); is {
+		for _, form := range forms {
+			list = append(list, fields(path, form.(map[string]any), types, within...)...)
 		}
 		return list
 	}
@@ -112,3 +118,7 @@ func TestTheAPIOfEveryReleaseWorks(t *testing.T) {
 	lists["metrics"] = released.Metrics(reg)
 	released.Hold(t, "api.txt", lists)
 }
+
+type zeros struct{}
+
+func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }

@@ -6,15 +6,15 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) listFieldReports(r *http.Request) (any, error) {
+func (s *Server) listFieldReports(r *http.Request) (page[state.Report], error) {
 	q := query{r: r}
 	limit, before := q.limit(), q.cursor()
 	if q.err != nil {
-		return nil, q.err
+		return page[state.Report]{}, q.err
 	}
 	found, err := view(s, func(v *state.View) ([]state.Report, error) {
 		return v.ReportsFrom(callerOf(r).unit.Number, before, limit)
@@ -27,22 +27,24 @@ func (s *Server) listFieldReports(r *http.Request) (any, error) {
 }
 
 // giveReport checks the form itself, because a node without a quorum answers before the record has seen it.
-func (s *Server) giveReport(r *http.Request, q wire.FieldReportRequest) (any, error) {
+func (s *Server) giveReport(r *http.Request, q wire.FieldReportRequest) (holdable[state.Report], error) {
 	x := state.FieldReport{Unit: callerOf(r).unit.Number, Thread: q.Thread, Stage: cmp.Or(q.Stage, state.FollowUpReport), Form: q.Form}
 	x.Written = s.writtenAt(q.Age)
 	if q.Stage == "" && q.Thread.IsZero() {
 		x.Stage = state.FirstReport
 	}
 	if err := cmp.Or(x.Stage.Check(), x.Form.Check(), s.mayAttach(r, q.Form.Photos)); err != nil {
-		return nil, err
+		return holdable[state.Report]{}, err
 	}
 	id, held, err := s.keep(r, command.ReportGive, x)
 	return s.ownReport(r, id, held, err)
 }
 
-func (s *Server) addReportPhotos(r *http.Request, id fusion.ID, q wire.ReportPhotoList) (any, error) {
+func (s *Server) addReportPhotos(
+	r *http.Request, id fusion.ID, q wire.ReportPhotoList,
+) (holdable[state.Report], error) {
 	if err := s.mayAttach(r, q.Photos); err != nil {
-		return nil, err
+		return holdable[state.Report]{}, err
 	}
 	_, held, err := s.keep(r, command.ReportAttach, state.ReportPhotos{ID: id, Unit: callerOf(r).unit.Number, Photos: q.Photos})
 	return s.ownReport(r, id, held, err)
@@ -56,12 +58,13 @@ func (s *Server) mayAttach(r *http.Request, photos []state.Attachment) error {
 }
 
 // ownReport answers a request that may be held. A request ID of somebody else doesn't show their report.
-func (s *Server) ownReport(r *http.Request, id fusion.ID, held bool, err error) (any, error) {
+func (s *Server) ownReport(r *http.Request, id fusion.ID, held bool, err error) (holdable[state.Report], error) {
 	if err != nil {
-		return nil, err
+		return holdable[state.Report]{}, err
 	}
 	if held {
-		return wire.Held{ID: id, Held: true}, nil
+		return holdable[state.Report]{held: id}, nil
 	}
-	return s.getReport(r, id)
+	recorded, err := s.getReport(r, id)
+	return holdable[state.Report]{recorded: recorded}, err
 }

@@ -4,10 +4,43 @@ import (
 	"cmp"
 	"math"
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
+
+// rollCallSubject is roll-calls (点名) and orders, which share their list.
+func (s *Server) rollCallSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /roll-calls", handler: answer(s.listRollCalls), query: "from to limit cursor",
+				summary: "Roll-calls and orders, the newest first, with who was called and who answered. Without the " +
+					"right `admit_call` or `replay_all` you get the orders that you must confirm, with only your " +
+					"entry."},
+			{pattern: "POST /roll-calls", handler: withKey(s, s.startRollCall),
+				right: identity.AdmitCall, limit: 16 << 10,
+				summary: "Call a list of units, `lines` at a time. People who answer join the group."},
+			{pattern: "POST /roll-calls/{id}/stop", handler: withID(s.stopRollCall),
+				right: identity.AdmitCall, limit: 1 << 10,
+				summary: "Stop a roll-call that this node runs, or an order at any node."},
+			{pattern: "POST /orders", handler: withKey(s, s.giveOrder), right: identity.TalkAnywhere, limit: 4 << 10,
+				summary: "Give an order that everybody in some groups, and in the groups patched to them, must hear " +
+					"and confirm. /roll-calls shows who has confirmed. Status 202 with `unrecorded` means that the " +
+					"signal sounds, but the order isn't stored yet."},
+			{pattern: "POST /orders/{id}/reached", handler: withIDBody(s.confirmOrder), limit: 1 << 10,
+				summary: "Confirm an order. With the right `talk_anywhere` you may confirm for a person you have " +
+					"spoken with."},
+			{pattern: "GET /unrecorded-orders", handler: answer(s.listUnrecordedOrders),
+				summary: "The orders that this node couldn't store yet, or only in an earlier state, because its " +
+					"disk is full or it has no quorum."},
+		},
+		events: eventRules{
+			"roll_call": seenIf((*visibility).rollCall),
+		},
+	}
+}
 
 // rollRequest begins a roll-call (点名).
 type rollRequest struct {
@@ -18,15 +51,15 @@ type rollRequest struct {
 
 // listRollCalls gives the last roll-calls and orders. Callers who may not see them get the orders that they
 // must confirm.
-func (s *Server) listRollCalls(r *http.Request) (any, error) {
+func (s *Server) listRollCalls(r *http.Request) (page[state.RollCall], error) {
 	q := query{r: r}
 	from, to, before, limit := q.millis("from"), q.millis("to"), q.cursor(), q.limit()
 	if q.err != nil {
-		return nil, q.err
+		return page[state.RollCall]{}, q.err
 	}
 	newest := from == 0 && to == 0 && before.IsZero()
 	to = cmp.Or(to, math.MaxInt64)
-	list, err := see(s, callerOf(r), func(v *state.View, st *sight) ([]state.RollCall, error) {
+	list, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.RollCall, error) {
 		whole := st.rollCall(state.RollCall{})
 		if whole && newest {
 			return v.RollCalls(limit + 1) // the last one only shows that there are more
@@ -44,7 +77,7 @@ func (s *Server) listRollCalls(r *http.Request) (any, error) {
 		return own, err
 	})
 	if err != nil {
-		return nil, err
+		return page[state.RollCall]{}, err
 	}
 	return seenPage(behind(list, rollCallID), rollCallID, before, limit, every)
 }
@@ -52,19 +85,20 @@ func (s *Server) listRollCalls(r *http.Request) (any, error) {
 func rollCallID(r state.RollCall) fusion.ID { return r.ID }
 
 // startRollCall begins a roll-call in the caller's name, with the request's ID.
-func (s *Server) startRollCall(r *http.Request, id fusion.ID, q rollRequest) (any, error) {
+func (s *Server) startRollCall(r *http.Request, id fusion.ID, q rollRequest) (state.RollCall, error) {
 	if len(q.Units) == 0 {
 		var err error
 		if q.Units, err = view(s, func(v *state.View) ([]fusion.Number, error) { return callable(v, q.Group, callerOf(r).unit.Number) }); err != nil {
-			return nil, err
+			return state.RollCall{}, err
 		}
 	}
 	if len(q.Units) == 0 {
-		return nil, bad("nobody_to_call", "group %s has no members who can be called: name the units", q.Group)
+		return state.RollCall{}, bad("nobody_to_call",
+			"group %s has no members who can be called: name the units", q.Group)
 	}
 	call, err := s.d.RollCalls.Start(r.Context(), id, callerOf(r).actor(), q.Group, q.Units, q.Lines)
 	if err != nil {
-		return nil, err
+		return state.RollCall{}, err
 	}
 	s.audit.did(callerOf(r), "roll_call.start", q.Group.String(), call.ID.String())
 	return call, nil
@@ -81,10 +115,38 @@ func callable(v *state.View, group, caller fusion.Number) (out []fusion.Number, 
 	return out, err
 }
 
-func (s *Server) stopRollCall(r *http.Request, id fusion.ID) (any, error) {
+func (s *Server) stopRollCall(r *http.Request, id fusion.ID) (empty, error) {
 	if err := s.d.RollCalls.Stop(id); err != nil {
-		return nil, err
+		return empty{}, err
 	}
 	s.audit.did(callerOf(r), "roll_call.stop", id.String(), "")
-	return nil, nil
+	return empty{}, nil
+}
+
+func (s *visibility) rollCall(r state.RollCall) bool { return s.seesAll() || s.may(identity.AdmitCall) }
+
+// ownOrder gives the part of an order that everybody on its list may see: the order and their own entry.
+// A leader's phone sees the whole list, so that they know who is still missing.
+func (s *visibility) ownOrder(r state.RollCall) (state.RollCall, bool) {
+	i := slices.IndexFunc(r.Called, func(e state.RollEntry) bool {
+		return e.Unit != 0 && e.Unit == s.unit.Number && e.Net == ""
+	})
+	if r.Order == "" || i < 0 {
+		return state.RollCall{}, false
+	}
+	if !identity.RightsOf(s.user.Roles).Has(identity.AdmitCall) {
+		r.Called = []state.RollEntry{r.Called[i]}
+	}
+	return r, true
+}
+
+// ownEvent gives an order's event with only the caller's own entry, for a caller who may not see the whole
+// order.
+func (s *visibility) ownEvent(e state.Event) (state.Event, bool) {
+	r, is := e.Data.(state.RollCall)
+	if !is {
+		return e, false
+	}
+	e.Data, is = s.ownOrder(r)
+	return e, is
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 )
 
 // A WebSocket's handler takes over its connection, and the HTTP server doesn't wait for such handlers.
@@ -29,7 +29,7 @@ func TestServeWaitsForHandlersThatTookTheirConnection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stop := owned.New(t).Run(func(ctx context.Context) error { return h.API.Serve(ctx, ln, nil) })
+	stop := leaks.New(t).Run(func(ctx context.Context) error { return h.API.Serve(ctx, ln, nil) })
 	if _, err := http.Get("http://" + ln.Addr().String()); err == nil {
 		t.Error("an answer came by a connection that was closed")
 	}

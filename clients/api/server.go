@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -15,20 +14,21 @@ import (
 	"github.com/guantong-net/guantong/clients/participant"
 	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // Server serves clients. Make one with New, start Run, and serve Handler.
 type Server struct {
+	offer
+
 	findings *notify.Batcher // receipts of notices
 	cfg      Config
 	d        Deps
 	handler  http.Handler
 	calls    http.Handler // only the API's routes
-	routes   []route
 	tickets  tickets
 	rate     *limiter
 	conns    *tally
@@ -82,7 +82,7 @@ func New(cfg Config, d Deps) (*Server, error) {
 	}
 	s.speech = participant.Deps{Talks: d.Talks, Media: d.Media, NewID: d.NewID, Go: s.tasks.Go, Stray: s.count.uplink.Inc}
 	s.pictures = pictures.Deps{Switch: d.Video, Media: d.Pictures, Go: s.tasks.Go}
-	s.routes = s.table()
+	s.offer = offerOf(s.subjects())
 	s.handler = s.mux()
 	return s, nil
 }
@@ -186,112 +186,6 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) err
 		return fmt.Errorf("serve API: %w", err)
 	}
 	return nil
-}
-
-// guard tells who may use a route.
-type guard uint8
-
-const (
-	anybody  guard = iota // no log-in needed
-	loggedIn              // logged in, even if the password must be changed first
-	settled               // logged in, with a password that needn't be changed
-	linked                // a situation screen, by its link's secret
-)
-
-// route is one address of the API.
-type route struct {
-	method, path string
-	guard        guard
-	right        identity.Right // "" for none
-	limit        int64          // octets of the body; 0: maxBody; -1: the handler limits it
-	timeout      time.Duration  // 0: callTimeout; -1: none
-	serve        serveFunc
-}
-
-// callTimeout is how long a request may take, including its commit.
-const callTimeout = 15 * time.Second
-
-// changes reports whether a request may change something.
-func changes(method string) bool { return method != http.MethodGet && method != http.MethodHead }
-
-// run checks who may use a route, serves it, and answers errors.
-func (s *Server) run(rt route) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if err := s.serve(rt, w, r); err != nil {
-			s.refuse(w, r, err)
-		}
-	})
-}
-
-func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
-	limit, timeout := cmp.Or(rt.limit, maxBody), cmp.Or(rt.timeout, callTimeout)
-	if limit > 0 {
-		r.Body = http.MaxBytesReader(w, r.Body, limit)
-	}
-	rc := http.NewResponseController(w)
-	if timeout > 0 {
-		ctx, cancel := context.WithTimeout(r.Context(), timeout)
-		defer cancel()
-		r = r.WithContext(ctx)
-		deadline := time.Now().Add(timeout)
-		_ = rc.SetReadDeadline(deadline) // an httptest.ResponseRecorder doesn't support it
-		_ = rc.SetWriteDeadline(deadline.Add(5 * time.Second))
-	}
-	if rt.guard == linked {
-		if err := s.admitScreen(r); err != nil {
-			return err
-		}
-	} else if rt.guard != anybody {
-		c, err := s.identify(r)
-		if err != nil {
-			return err
-		}
-		if err := s.admit(rt, r, c); err != nil {
-			return err
-		}
-		r = r.WithContext(withCaller(r.Context(), c))
-	}
-	err := rt.serve(w, r)
-	if c := callerOf(r); c != nil && err != nil && changes(r.Method) && fusion.FaultOf(err) == fusion.NotAllowed {
-		s.audit.refused(c, rt, r, err)
-	}
-	return err
-}
-
-// admit checks that the caller may use the route.
-func (s *Server) admit(rt route, r *http.Request, c *caller) error {
-	var err error
-	switch {
-	case c.cookie && changes(r.Method):
-		err = s.checkOrigin(r)
-	}
-	if err == nil && rt.guard == settled && c.mustChange() {
-		err = fusion.E(fusion.NotAllowed, "must_change", "change your password first")
-	}
-	if err == nil && rt.right != "" {
-		err = c.need(rt.right)
-	}
-	if err != nil && changes(r.Method) {
-		s.audit.refused(c, rt, r, err)
-	}
-	return err
-}
-
-// mux makes the handler of all routes.
-func (s *Server) mux() http.Handler {
-	mux := http.NewServeMux()
-	for _, rt := range s.routes {
-		mux.Handle(rt.method+" "+rt.path, s.run(rt))
-	}
-	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
-	s.calls = mux
-	mux.HandleFunc("GET "+reachPage, s.reach)
-	if s.d.Console != nil {
-		mux.Handle("/", s.d.Console)
-	} else {
-		mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
-	}
-	return s.tasks.Handler(s.limited(s.headers(s.cors(s.recovered(mux)))))
 }
 
 // contentPolicy lets the page load only what this node serves, and connect only to this node and (%s) the

@@ -7,23 +7,22 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/delivery"
-	"github.com/guantong-net/guantong/fusion/dial"
-	"github.com/guantong-net/guantong/fusion/identity"
-	"github.com/guantong-net/guantong/fusion/journal"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
 // shiftLog lists what happened at a position, by default in the last twelve hours.
-func (s *Server) shiftLog(r *http.Request, n fusion.Number) (any, error) {
+func (s *Server) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, error) {
 	q := query{r: r}
 	l := wire.ShiftLog{From: q.millis("from"), To: q.millis("to")}
 	if q.err != nil {
-		return nil, q.err
+		return wire.ShiftLog{}, q.err
 	}
 	live, err := s.liveReach()
 	if err != nil {
-		return nil, err
+		return wire.ShiftLog{}, err
 	}
 	err = s.d.Record.View(func(v *state.View) (err error) {
 		if l.Position, err = v.Position(n); err != nil {
@@ -52,12 +51,13 @@ type shift struct {
 	log       *wire.ShiftLog
 	sat       []string // users who had the position during that time
 	live      delivery.Live
-	emergency dial.Plan
+	emergency emergency.Plan
 	addresses bool // the caller may see from where people logged in
 }
 
 func (x *shift) gather() error {
-	for _, step := range []func() error{x.handovers, x.messages, x.calls, x.site, x.deliveries, x.logins} {
+	steps := []func() error{x.handovers, x.messages, x.calls, x.site, x.deliveries, x.signals, x.exercises, x.logins}
+	for _, step := range steps {
 		if err := step(); err != nil {
 			return err
 		}
@@ -88,11 +88,11 @@ func (x *shift) handovers() error {
 	return nil
 }
 
-// messages lists the messages to the position, those written there, and all texts from outside.
+// messages lists the messages to the position, those written there, and all pleas and texts from outside.
 func (x *shift) messages() (err error) {
 	l := x.log
 	l.Messages, err = messagesIn(x.v, state.MessageFilter{Since: l.From, Before: l.To}, func(m state.Message) bool {
-		return m.Outside != nil || m.Position == x.n || slices.Contains(m.To, x.n)
+		return m.Outside != nil || m.Plea != nil || m.Position == x.n || slices.Contains(m.To, x.n)
 	})
 	for _, m := range l.Messages {
 		if err != nil {
@@ -142,16 +142,69 @@ func (x *shift) deliveries() error {
 	}
 	l.Notices = []wire.LoggedNotice{}
 	for _, n := range notices {
-		tally, err := x.v.NoticeTally(n.ID)
-		if err != nil {
+		tally, uncounted := x.v.NoticeTally(n.ID)
+		foreign, err := x.v.ForeignMembers(n)
+		if err := cmp.Or(uncounted, err); err != nil {
 			return err
 		}
+		tally.Listed, tally.Unreachable = tally.Listed+len(foreign), tally.Unreachable+len(foreign)
 		l.Notices = append(l.Notices,
 			wire.LoggedNotice{ID: n.ID, Kind: n.Kind, At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise, Tally: tally})
 	}
 	reader := delivery.NewReader(x.v, x.live)
 	reader.Names = namesInLog
-	l.Shortfalls, err = reader.Shortfalls(l.RollCalls, notices)
+	if l.Shortfalls, err = reader.Shortfalls(l.RollCalls, notices); err != nil {
+		return err
+	}
+	steps, err := x.steps()
+	ofSteps, unread := reader.StepShortfalls(steps)
+	l.Shortfalls = append(l.Shortfalls, ofSteps...)
+	return cmp.Or(err, unread)
+}
+
+// steps lists the steps of plans that began during that time. Their run may have begun long before.
+func (x *shift) steps() (began []state.RunStep, _ error) {
+	runs, err := x.v.PlanRuns(0, x.log.To, fusion.ID{}, state.MaxLimit)
+	for _, run := range runs {
+		if run.Ended != 0 && run.Ended < x.log.From {
+			continue
+		}
+		all, err := x.v.RunSteps(run.ID)
+		if err != nil {
+			return nil, err
+		}
+		began = append(began, keep(all, func(s state.RunStep) bool { return x.within(s.Began) })...)
+	}
+	return began, err
+}
+
+// signals names the telephones and radios that have confirmed only an order's signal.
+func (x *shift) signals() error {
+	reader := delivery.NewReader(x.v, x.live)
+	for _, o := range x.log.RollCalls {
+		if o.Order == "" {
+			continue
+		}
+		s, err := reader.Order(o)
+		if err != nil {
+			return err
+		}
+		if len(s.SignalOnly) > 0 {
+			x.log.SignalOnly = append(x.log.SignalOnly, wire.SignalOnly{Order: o.ID, Names: s.SignalOnly})
+		}
+	}
+	return nil
+}
+
+// exercises lists when exercises began and ended. One that ended during that time may have begun long before.
+func (x *shift) exercises() error {
+	all, err := x.v.Exercises(0, x.log.To, fusion.ID{}, state.MaxLimit)
+	for _, e := range all {
+		x.log.Exercises = append(x.log.Exercises, keep([]wire.ExerciseChange{
+			{ID: e.ID, Name: e.Name, At: e.Began, By: e.Director},
+			{ID: e.ID, Name: e.Name, At: e.Ended, By: e.EndedBy, Ended: true},
+		}, func(c wire.ExerciseChange) bool { return c.At != 0 && x.within(c.At) })...)
+	}
 	return err
 }
 
@@ -170,36 +223,4 @@ func (x *shift) logins() error {
 		}
 		return nil
 	})
-}
-
-// gatherSound reads an export for people: only recordings, with names instead of numbers.
-func gatherSound(v *state.View, set *journal.ExportSet, talker fusion.Number) (err error) {
-	if set.Bursts, err = burstsIn(v, state.BurstFilter{From: set.From, To: set.To, Talker: talker}, func(b state.Burst) bool { return isAbout(set, b.Groups) }); err != nil {
-		return err
-	}
-	slices.Reverse(set.Bursts) // the oldest first
-	set.Sheet, err = sheetOf(v)
-	return err
-}
-
-// sheetOf gives the names of units, groups and users for the tables of an export.
-func sheetOf(v *state.View) (*journal.Sheet, error) {
-	names, people := make(map[fusion.Number]string), make(map[string]string)
-	units, err := v.Units()
-	for _, u := range units {
-		names[u.Number] = u.Name
-	}
-	groups, noGroups := v.Groups()
-	for _, g := range groups {
-		names[g.Number] = g.Name
-	}
-	users, noUsers := v.Users()
-	for _, u := range users {
-		people[u.Name] = names[u.Unit]
-	}
-	return &journal.Sheet{
-		Zone:   fusion.Beijing(),
-		Name:   func(n fusion.Number) string { return cmp.Or(names[n], n.String()) },
-		Person: func(user string) string { return cmp.Or(people[user], user) },
-	}, cmp.Or(err, noGroups, noUsers)
 }

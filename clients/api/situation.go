@@ -12,10 +12,30 @@ import (
 	"github.com/guantong-net/guantong/clients/situation"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
+
+// situationSubject is situation screens and their links.
+func (s *Server) situationSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /situation", handler: answer(s.getSituation), guard: linked,
+				summary: "The content of a situation screen. The bearer token is the secret of the screen's link, " +
+					"which is valid for nothing else."},
+			{pattern: "GET /situation/links", handler: listOf(s, (*state.View).SituationLinks, nil, nil),
+				right:   identity.AdminUsers,
+				summary: "The links of situation screens, the newest first, and some that have ended."},
+			{pattern: "POST /situation/links", handler: withKey(s, s.addSituationLink),
+				right: identity.AdminUsers, limit: 4 << 10,
+				summary: "Create a link for a situation screen. The reply shows its secret once."},
+			{pattern: "DELETE /situation/links/{id}", handler: s.byID(command.SituationLinkRevoke),
+				right:   identity.AdminUsers,
+				summary: "Revoke a link. Its screens go dark."},
+		},
+	}
+}
 
 const (
 	// situationAge is how old an answer may be. However many screens there are, the data are read only this
@@ -31,17 +51,6 @@ type situations struct {
 	mu   sync.Mutex
 	last wire.Situation
 	at   time.Time
-}
-
-// situationRoutes are the routes of situation screens and their links.
-func (s *Server) situationRoutes() []route {
-	links := "/api/v1/situation/links"
-	return []route{
-		{method: "GET", path: "/api/v1/situation", guard: linked, serve: answer(s.getSituation)},
-		{method: "GET", path: links, guard: settled, right: identity.AdminUsers, serve: listOf(s, (*state.View).SituationLinks, nil, nil)},
-		{method: "POST", path: links, guard: settled, right: identity.AdminUsers, limit: 4 << 10, serve: withKey(s, s.addSituationLink)},
-		{method: "DELETE", path: links + "/{id}", guard: settled, right: identity.AdminUsers, serve: s.byID(command.SituationLinkRevoke)},
-	}
 }
 
 // admitScreen checks the secret of a screen's link. The secret is valid for nothing else.
@@ -66,9 +75,9 @@ func (s *Server) admitScreen(r *http.Request) error {
 
 // getSituation answers a situation screen. If this node can't show new events, it refuses, and the screen
 // asks the next node.
-func (s *Server) getSituation(_ *http.Request) (any, error) {
+func (s *Server) getSituation(_ *http.Request) (wire.Situation, error) {
 	if s.d.Away() {
-		return nil, fusion.E(fusion.CutOff, whyAway, "this node cannot show what is new")
+		return wire.Situation{}, fusion.E(fusion.CutOff, whyAway, "this node cannot show what is new")
 	}
 	return s.situation()
 }
@@ -90,18 +99,20 @@ func (s *Server) situation() (wire.Situation, error) {
 
 // addSituationLink makes a link. Its secret depends on the request's ID, so a repeated request gets the same
 // one.
-func (s *Server) addSituationLink(r *http.Request, id fusion.ID, q wire.SituationLinkRequest) (any, error) {
+func (s *Server) addSituationLink(
+	r *http.Request, id fusion.ID, q wire.SituationLinkRequest,
+) (wire.SituationLinkReply, error) {
 	var raw [32]byte
 	if _, err := io.ReadFull(s.generator(id, "situation link"), raw[:]); err != nil {
-		return nil, fmt.Errorf("make link: %w", err)
+		return wire.SituationLinkReply{}, fmt.Errorf("make link: %w", err)
 	}
 	secret := base64.RawURLEncoding.EncodeToString(raw[:])
 	hash := sha256.Sum256([]byte(secret))
 	link := state.SituationLink{Name: q.Name, Hash: hash[:], Expires: q.Expires}
 	if _, err := s.propose(r.Context(), callerOf(r), id, command.SituationLinkAdd, link); err != nil {
-		return nil, err
+		return wire.SituationLinkReply{}, err
 	}
-	return view(s, func(v *state.View) (any, error) {
+	return view(s, func(v *state.View) (wire.SituationLinkReply, error) {
 		l, err := v.SituationLink(hash[:])
 		return wire.SituationLinkReply{Link: l, Secret: secret}, err
 	})

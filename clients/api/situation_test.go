@@ -18,8 +18,8 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
@@ -195,5 +195,65 @@ func TestTheSituationCountsWhatItLeavesOut(t *testing.T) {
 	got := situationOf(t, h, linkOf(t, h, `{"name":"大厅"}`).Secret)
 	if got.Counts["alert"] != 70 || len(got.Items) != 50 {
 		t.Errorf("%v, %d items", got.Counts, len(got.Items))
+	}
+}
+
+func TestTheScreenShowsATypedCallForHelpUntilADispatcherHasReadIt(t *testing.T) {
+	var ahead atomic.Int64
+	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }})
+	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	secret := linkOf(t, h, `{"name":"大厅"}`).Secret
+	pleas := func() int {
+		ahead.Add(int64(2 * time.Second)) // an answer is kept for a second
+		return situationOf(t, h, secret).Counts["text"]
+	}
+	post := func(user, path, body string) (m state.Message) {
+		code, text := asks(t, h, "POST", path, login(t, h, user).Token(), body)
+		if err := json.Unmarshal([]byte(text), &struct{ ID *fusion.ID }{&m.ID}); err != nil || code != http.StatusOK {
+			t.Fatalf("%s: %d %s", path, code, text)
+		}
+		return m
+	}
+	say := func(user, text string) fusion.ID {
+		return post(user, "/messages", fmt.Sprintf(`{"to":[11001],"text":%q}`, text)).ID
+	}
+	say("alice", "没有人被困")
+	say("dora", "请核实被困人数")
+	plea := say("alice", "救命，水到二楼了")
+	receipts := "/messages/" + plea.String() + "/receipts"
+	post("bob", receipts, `{"state":"read"}`) // a teammate
+	if got := pleas(); got != 1 {
+		t.Errorf("the screen has %d calls for help", got)
+	}
+	post("dora", "/positions/18001/take", "{}")
+	post("dora", receipts, `{"recipient":18001,"state":"read"}`)
+	if got := pleas(); got != 0 {
+		t.Errorf("after the dispatcher has read it, the screen has %d", got)
+	}
+}
+
+func TestTheScreenShowsAThreadThatHasWaitedThreeMinutes(t *testing.T) {
+	var ahead atomic.Int64
+	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }})
+	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	secret := linkOf(t, h, `{"name":"大厅"}`).Secret
+	after := func(d time.Duration) int {
+		ahead.Add(int64(d))
+		return situationOf(t, h, secret).Counts["unopened"]
+	}
+	code, text := asks(t, h, "POST", "/messages", login(t, h, "alice").Token(), `{"to":[11001],"text":"水齐腰了，车动不了"}`)
+	var m struct{ ID string }
+	if err := json.Unmarshal([]byte(text), &m); err != nil || code != http.StatusOK {
+		t.Fatal(code, text)
+	}
+	if early, late := after(0), after(4*time.Minute); early != 0 || late != 1 {
+		t.Errorf("at once the screen has %d threads, and later %d", early, late)
+	}
+	// The dispatcher is at no position, and no member of the group.
+	if code, text := asks(t, h, "POST", "/messages/"+m.ID+"/receipts", login(t, h, "dora").Token(), `{"state":"read"}`); code != http.StatusOK {
+		t.Fatal(code, text)
+	}
+	if got := after(2 * time.Second); got != 0 {
+		t.Errorf("after the dispatcher has read it, the screen has %d", got)
 	}
 }

@@ -62,7 +62,7 @@ func (c *conn) calm() {
 
 // needed leaves out what an idle client doesn't need: conversations that it isn't in and the names of all who
 // are, units that share no group with it, and a status that says nothing new.
-func (c *conn) needed(st *sight, d due) (due, error) {
+func (c *conn) needed(st *visibility, d due) (due, error) {
 	if !c.own.idle() {
 		return d, nil
 	}
@@ -97,7 +97,7 @@ func (c *conn) needed(st *sight, d due) (due, error) {
 }
 
 // mate reports whether a unit shares a group with the caller.
-func (s *sight) mate(v *state.View, unit fusion.Number) (bool, error) {
+func (s *visibility) mate(v *state.View, unit fusion.Number) (bool, error) {
 	members, err := v.MembershipsOf(unit)
 	for _, m := range members {
 		if s.groups[m.Group] {
@@ -113,7 +113,7 @@ const urgentAge = time.Minute
 func millisAgo(s *Server, d time.Duration) state.Millis { return msOf(s.d.Now().Add(-d)) }
 
 // probe asks an idle client to answer soon, because something urgent was sent. If its page is dead, the person's
-// telephone rings (package wake), which mustn't wait for three slow heartbeats.
+// telephone rings (package silentphone), which mustn't wait for three slow heartbeats.
 func (c *conn) probe() bool {
 	if !c.events.urgent {
 		return true

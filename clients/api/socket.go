@@ -16,8 +16,9 @@ import (
 	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
-	"github.com/guantong-net/guantong/fusion/presence"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -54,13 +55,13 @@ type conn struct {
 	writing sync.Mutex // held while something is sent
 	ended   bool       // the goodbye was sent, and nothing may follow
 
-	mu     sync.Mutex
-	caller *caller
-	sight  *sight
-	old    bool // caller and sight must be read again
-	end    string
-	stop   context.CancelFunc
-	alerts []fusion.ID // alerts that sounded before they were recorded
+	mu         sync.Mutex
+	caller     *caller
+	visibility *visibility
+	old        bool // caller and visibility must be read again
+	end        string
+	stop       context.CancelFunc
+	alerts     []fusion.ID // alerts that sounded before they were recorded
 }
 
 // socket accepts a WebSocket. With a cookie it must come from one of our own pages.
@@ -203,28 +204,28 @@ func (c *conn) stale() {
 }
 
 // who gives the caller with its present rights.
-func (c *conn) who() (*sight, error) {
+func (c *conn) who() (*visibility, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.old && c.sight != nil {
-		return c.sight, nil
+	if !c.old && c.visibility != nil {
+		return c.visibility, nil
 	}
 	fresh := &caller{session: c.caller.session, source: c.caller.source, address: c.caller.address, cookie: c.caller.cookie}
 	if err := c.s.refresh(fresh); err != nil {
 		return nil, err
 	}
-	st, err := view(c.s, func(v *state.View) (*sight, error) { return sightOf(v, fresh) })
+	st, err := view(c.s, func(v *state.View) (*visibility, error) { return visibilityOf(v, fresh) })
 	if err != nil {
 		return nil, err
 	}
-	c.sight, c.old = st, false
+	c.visibility, c.old = st, false
 	return st, nil
 }
 
 // sound tells a dispatcher's console to sound an alert that nobody has taken.
 func (c *conn) sound(a state.Alert) {
 	c.mu.Lock()
-	st := c.sight
+	st := c.visibility
 	c.mu.Unlock()
 	if st != nil && st.may(identity.TalkAnywhere) {
 		c.send(soundFrame{"sound", a})
@@ -234,7 +235,7 @@ func (c *conn) sound(a state.Alert) {
 // soundEarly sounds an alert that isn't recorded yet, once for each connection.
 func (c *conn) soundEarly(a state.Alert) {
 	c.mu.Lock()
-	again := c.sight == nil || slices.Contains(c.alerts, a.ID)
+	again := c.visibility == nil || slices.Contains(c.alerts, a.ID)
 	if !again {
 		c.alerts = append(c.alerts[max(0, len(c.alerts)-earlyMost):], a.ID)
 	}
@@ -287,7 +288,7 @@ func (c *conn) read(ctx context.Context) {
 }
 
 // knowing passes a handler what the client may see and do now.
-func knowing(f func(*conn, context.Context, clientFrame, *sight) error) func(*conn, context.Context, clientFrame) error {
+func knowing(f func(*conn, context.Context, clientFrame, *visibility) error) func(*conn, context.Context, clientFrame) error {
 	return func(c *conn, ctx context.Context, m clientFrame) error {
 		st, err := c.who()
 		if err != nil {
@@ -319,7 +320,7 @@ func (c *conn) handle(ctx context.Context, f clientFrame) {
 	h := handlers[f.T]
 	if h == nil {
 		c.s.count.frames.WithLabelValues("bad").Inc()
-		c.reply(f.ID, bad("bad_message", "there is no message %q", clip(f.T)))
+		c.reply(f.ID, bad("bad_message", "there is no message %q", input.Excerpt(f.T)))
 		return
 	}
 	c.s.count.frames.WithLabelValues(f.T).Inc()
@@ -329,7 +330,8 @@ func (c *conn) handle(ctx context.Context, f clientFrame) {
 	}
 	err := h(c, ctx, f)
 	if err != nil && fusion.FaultOf(err) == fusion.NotAllowed {
-		c.s.audit.refusal(state.Audit{By: c.caller.user.Name, Action: "refused", Target: clip(f.T + " " + f.Talk.String()), Result: fusion.ReasonOf(err), From: c.caller.address})
+		c.s.audit.refusal(state.Audit{By: c.caller.user.Name, Action: "refused",
+			Target: input.Excerpt(f.T + " " + f.Talk.String()), Result: fusion.ReasonOf(err), From: c.caller.address})
 	}
 	switch f.T {
 	case "hello", "offer", "join", "video_offer", "film": // these have answered if they succeeded
@@ -428,7 +430,7 @@ func (c *conn) tellLive(ended bool) {
 	c.live.status(c.s.statusNews())
 }
 
-func (c *conn) forceClear(_ context.Context, f clientFrame, st *sight) error {
+func (c *conn) forceClear(_ context.Context, f clientFrame, st *visibility) error {
 	if err := st.need(identity.ForceClear); err != nil {
 		return err
 	}
@@ -439,7 +441,7 @@ func (c *conn) forceClear(_ context.Context, f clientFrame, st *sight) error {
 	return nil
 }
 
-func (c *conn) endEmergency(_ context.Context, f clientFrame, st *sight) error {
+func (c *conn) endEmergency(_ context.Context, f clientFrame, st *visibility) error {
 	var whose fusion.Number // 0: everybody's
 	if !st.may(identity.ForceClear) {
 		whose = st.unit.Number // everybody may end their own
@@ -561,7 +563,7 @@ func (c *conn) putLive(again *time.Timer) bool {
 	return d.status == nil || c.put(d.status.frame(st.caller))
 }
 
-func (c *conn) mayHearOf(st *sight, t fusion.Talk) bool {
+func (c *conn) mayHearOf(st *visibility, t fusion.Talk) bool {
 	return t.Group != 0 && st.joins(t.Group) || c.speech.In(t)
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/participant"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
@@ -30,7 +30,7 @@ func (c *conn) rights() (participant.Rights, error) {
 	}, err
 }
 
-func (c *conn) joinOptions(st *sight, t fusion.Talk, monitor bool) (opt talk.JoinOptions, open bool, err error) {
+func (c *conn) joinOptions(st *visibility, t fusion.Talk, monitor bool) (opt talk.JoinOptions, open bool, err error) {
 	opt = talk.JoinOptions{Name: st.unit.Name, Via: "console", Terminal: c.id, Priority: identity.FloorPriority(st.user.Roles),
 		Dispatcher: st.may(identity.BreakIn), Monitor: monitor}
 	if monitor {
@@ -54,7 +54,7 @@ func (c *conn) joinOptions(st *sight, t fusion.Talk, monitor bool) (opt talk.Joi
 	return opt, open, err
 }
 
-func groupOptions(v *state.View, st *sight, n fusion.Number, opt *talk.JoinOptions) error {
+func groupOptions(v *state.View, st *visibility, n fusion.Number, opt *talk.JoinOptions) error {
 	g, err := v.Group(n)
 	if err != nil {
 		return err
@@ -74,7 +74,7 @@ func groupOptions(v *state.View, st *sight, n fusion.Number, opt *talk.JoinOptio
 	return nil
 }
 
-func (s *Server) callOptions(st *sight, t fusion.Talk, opt talk.JoinOptions) (talk.JoinOptions, bool, error) {
+func (s *Server) callOptions(st *visibility, t fusion.Talk, opt talk.JoinOptions) (talk.JoinOptions, bool, error) {
 	unknown := fusion.E(fusion.NotFound, "call_unknown", "there is no such call")
 	call, ok := s.d.Desk.Call(t.Call)
 	if !ok || !st.live(call) {
@@ -99,7 +99,7 @@ func (c *conn) offer(ctx context.Context, f clientFrame) error {
 }
 
 // join takes part in a conversation. Joining again only gives its present state.
-func (c *conn) join(ctx context.Context, f clientFrame, st *sight) error {
+func (c *conn) join(ctx context.Context, f clientFrame, st *visibility) error {
 	if f.Talk.IsZero() {
 		return bad("bad_message", "talk says which conversation")
 	}
@@ -120,7 +120,7 @@ func (c *conn) join(ctx context.Context, f clientFrame, st *sight) error {
 }
 
 // press asks for the floor in one conversation or in several at once (多选).
-func (c *conn) press(ctx context.Context, f clientFrame, st *sight) error {
+func (c *conn) press(ctx context.Context, f clientFrame, st *visibility) error {
 	if f.Emergency {
 		c.alertForPress(ctx, st, f.Talks)
 	}
@@ -152,7 +152,7 @@ func (c *conn) press(ctx context.Context, f clientFrame, st *sight) error {
 }
 
 // floorRequest gives the request for the floor that a press makes in one conversation.
-func (s *Server) floorRequest(st *sight, t fusion.Talk, f clientFrame) (q talk.Request, err error) {
+func (s *Server) floorRequest(st *visibility, t fusion.Talk, f clientFrame) (q talk.Request, err error) {
 	q = talk.Request{ID: burstOf(f.Request, st, t), Press: pressOf(f.Request, st), Emergency: f.Emergency, BreakIn: f.BreakIn}
 	if !f.Resume.IsZero() {
 		q.Resume = burstOf(f.Resume, st, t)
@@ -164,18 +164,18 @@ func (s *Server) floorRequest(st *sight, t fusion.Talk, f clientFrame) (q talk.R
 // pressOf gives the press ID that listeners see. It depends on the unit, so that no client can speak under
 // the ID of another's burst, which would replace its recording, or under an ID used for something else, which
 // would prevent one.
-func pressOf(request fusion.ID, st *sight) fusion.ID {
+func pressOf(request fusion.ID, st *visibility) fusion.ID {
 	return request.Derive("pressed by " + st.unit.Number.String())
 }
 
 // burstOf gives the ID of a press's burst in one conversation. It is the same at every node.
-func burstOf(request fusion.ID, st *sight, t fusion.Talk) fusion.ID {
+func burstOf(request fusion.ID, st *visibility, t fusion.Talk) fusion.ID {
 	return pressOf(request, st).Derive(t.String())
 }
 
 // pressPrecedence gives the precedence of a press: the group's own, unless the client names another. Only
 // dispatchers and emergencies may go above the group's.
-func (s *Server) pressPrecedence(st *sight, t fusion.Talk, f clientFrame) (fusion.Precedence, error) {
+func (s *Server) pressPrecedence(st *visibility, t fusion.Talk, f clientFrame) (fusion.Precedence, error) {
 	own := fusion.Routine
 	if t.Group != 0 {
 		g, err := view(s, func(v *state.View) (state.Group, error) { return v.Group(t.Group) })

@@ -11,7 +11,35 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
 )
+
+// statusSubject is for operators, supervisors and monitoring.
+func (s *Server) statusSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /status", handler: answer(s.getStatus), right: identity.SeeStatus,
+				summary: "The state of this node."},
+			{pattern: "GET /nodes", handler: answer(s.listNodes), right: identity.SeeStatus,
+				summary: "The state of the site's nodes as this node sees it. This node comes first."},
+			{pattern: "GET /gateways", handler: answer(s.listGateways), right: identity.SeeStatus,
+				summary: "The state of the gateways to radios and other systems, at all nodes of the site."},
+			{pattern: "GET /healthz", handler: download("text/plain", s.healthz), root: true, guard: anybody,
+				summary: "Answers while the process is serving."},
+			{pattern: "GET /readyz", handler: download("text/plain", s.readyz), root: true, guard: anybody,
+				summary: "Answers only while the node can do its work."},
+			{pattern: "GET /metrics", handler: download("text/plain", s.metrics), root: true, guard: anybody,
+				summary: "Prometheus metrics. Ask from loopback, or with the metrics token."},
+			{pattern: "GET /openapi.yaml", handler: download("application/yaml", s.describe),
+				root: true, guard: anybody,
+				summary: "This description."},
+		},
+		events: eventRules{
+			"node": seenBy[state.Node](holderOf(identity.SeeStatus)),
+		},
+	}
+}
 
 //go:embed openapi.yaml
 var openAPI []byte
@@ -30,7 +58,7 @@ func (s *Server) status() wire.Status {
 	return st
 }
 
-func (s *Server) getStatus(_ *http.Request) (any, error) { return s.status(), nil }
+func (s *Server) getStatus(_ *http.Request) (wire.Status, error) { return s.status(), nil }
 
 // healthz answers while the process is serving. readyz answers only if it can do its work. A console whose node
 // is lost asks the others by healthz, so pages of other origins may read it.
@@ -107,3 +135,7 @@ func newCounts(s *Server, reg *prometheus.Registry) (*counts, error) {
 
 // statusPeriod is how often clients get the status.
 const statusPeriod = 5 * time.Second
+
+func (s *Server) listGateways(_ *http.Request) (page[wire.GatewayState], error) {
+	return pageOf(s.d.Gateways()), nil
+}

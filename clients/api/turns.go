@@ -16,14 +16,14 @@ const longestTurn = time.Hour
 
 // recordingTurns lists what was said during a recording, with times in the file that has the same from and
 // to. That file begins with a key frame, and only this node knows which one.
-func (s *Server) recordingTurns(r *http.Request) (any, error) {
+func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
 	info, from, to, err := s.recordedAt(r)
 	if err != nil {
-		return nil, err
+		return wire.VideoTurns{}, err
 	}
 	groups, err := s.groupsIn(r)
 	if err != nil {
-		return nil, err
+		return wire.VideoTurns{}, err
 	}
 	if len(groups) == 0 {
 		groups = info.Groups
@@ -33,20 +33,20 @@ func (s *Server) recordingTurns(r *http.Request) (any, error) {
 	}
 	clip, err := s.d.Recordings.Open(info.ID, from, to)
 	if err != nil {
-		return nil, err
+		return wire.VideoTurns{}, err
 	}
 	if err := clip.Close(); err != nil {
-		return nil, err
+		return wire.VideoTurns{}, err
 	}
 	out := wire.VideoTurns{From: state.Millis(clip.From.UnixMilli()), To: state.Millis(clip.To.UnixMilli()), Items: []wire.VideoTurn{}}
-	bursts, err := see(s, callerOf(r), func(v *state.View, st *sight) ([]state.Burst, error) {
+	bursts, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Burst, error) {
 		f := state.BurstFilter{From: out.From - state.Millis(longestTurn.Milliseconds()), To: out.To}
 		return burstsIn(v, f, func(b state.Burst) bool {
 			return b.Start+state.Millis(b.Duration) > out.From && among(groups, b.Groups) && st.burst(b)
 		})
 	})
 	if err != nil {
-		return nil, err
+		return wire.VideoTurns{}, err
 	}
 	for _, b := range slices.Backward(bursts) {
 		out.Items = append(out.Items, wire.VideoTurn{AtMS: int64(b.Start - out.From), Burst: b})

@@ -6,34 +6,61 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+func (s *Server) videoSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /video/sources", handler: answer(s.listSources),
+				summary: "The cameras, screens and drones that you may watch."},
+			{pattern: "POST /whip", handler: upload(mediaSDP, stream(raw{http.StatusCreated, mediaSDP}, s.whip)),
+				limit: offerLimit, query: "name kind groups",
+				summary: "Send video by WHIP (RFC 9725). It is a source until the session ends, and the same unit " +
+					"and `name` give the same source. `kind` is mobile, body, drone, fixed, screen or console. " +
+					"`groups` may watch it, besides dispatchers."},
+			{pattern: "POST /whep/{id}", handler: upload(mediaSDP, stream(raw{http.StatusCreated, mediaSDP}, s.whep)),
+				limit: offerLimit, query: "layer",
+				summary: "Watch a source by WHEP. `layer=0` is the smallest picture."},
+			{pattern: "DELETE /whip/sessions/{id}", handler: download("text/plain", s.endOutsider),
+				summary: "End a WHIP session."},
+			{pattern: "PATCH /whip/sessions/{id}",
+				handler: upload(mediaCandidates, stream(raw{status: http.StatusNoContent}, s.trickle)), limit: 16 << 10,
+				summary: "Send ICE candidates. They are ignored, since the server has a fixed address."},
+			{pattern: "DELETE /whep/sessions/{id}", handler: download("text/plain", s.endOutsider),
+				summary: "End a WHEP session."},
+			{pattern: "PATCH /whep/sessions/{id}",
+				handler: upload(mediaCandidates, stream(raw{status: http.StatusNoContent}, s.trickle)), limit: 16 << 10,
+				summary: "Send ICE candidates. They are ignored, since the server has a fixed address."},
+		},
+	}
+}
+
 // watches reports whether the caller may watch a source. Dispatchers may watch all; everybody else, their own
 // and those for one of their groups.
-func (s *sight) watches(i video.Info) bool {
+func (s *visibility) watches(i video.Info) bool {
 	return s.may(identity.TalkAnywhere) || s.own(i.Unit) || slices.ContainsFunc(i.Groups, func(g fusion.Number) bool { return s.groups[g] })
 }
 
-// sightFor gives what a caller may see now.
-func (s *Server) sightFor(c *caller) (*sight, error) {
-	return view(s, func(v *state.View) (*sight, error) { return sightOf(v, c) })
+// visibilityFor gives what a caller may see now.
+func (s *Server) visibilityFor(c *caller) (*visibility, error) {
+	return view(s, func(v *state.View) (*visibility, error) { return visibilityOf(v, c) })
 }
 
 // source finds a source that the caller may watch. Any other one is reported as missing.
-func (s *Server) source(st *sight, id fusion.ID) (*video.Source, error) {
+func (s *Server) source(st *visibility, id fusion.ID) (*video.Source, error) {
 	if src := s.d.Video.Source(id); src != nil && (st.watches(src.Info()) || s.shownTo(st)[id]) {
 		return src, nil
 	}
 	return nil, fusion.E(fusion.NotFound, "source_unknown", "there is no such source for you")
 }
 
-func (s *Server) listSources(r *http.Request) (any, error) {
-	st, err := s.sightFor(callerOf(r))
+func (s *Server) listSources(r *http.Request) (page[wire.VideoSource], error) {
+	st, err := s.visibilityFor(callerOf(r))
 	if err != nil {
-		return nil, err
+		return page[wire.VideoSource]{}, err
 	}
 	shown, list := s.shownTo(st), []wire.VideoSource{}
 	for _, i := range s.d.Video.List() {

@@ -16,11 +16,12 @@ import (
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/testbed/check/needs"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
 )
 
 //go:embed testdata/video.html
@@ -85,6 +86,7 @@ type pageStats struct {
 
 // One page films and another watches, first in the small size and then in the large one.
 func TestOnePageFilmsAndAnotherWatches(t *testing.T) {
+	needs.Browser(t)
 	media := newWalls(t)
 	h := apitest.New(t, apitest.Options{Pictures: media.open, Console: http.HandlerFunc(serveVideoPage)})
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)

@@ -69,7 +69,7 @@ func (c *conn) watch(_ context.Context, f clientFrame) error {
 }
 
 // film makes the page's camera or screen a source. Asked again, it only changes the groups.
-func (c *conn) film(_ context.Context, f clientFrame, st *sight) error {
+func (c *conn) film(_ context.Context, f clientFrame, st *visibility) error {
 	track := slices.Index(tracks, f.What)
 	if track < 0 || len(f.Groups) > maxTalks {
 		return bad("bad_message", "what is camera or screen, for %d groups at the most", maxTalks)

@@ -27,10 +27,11 @@ import (
 // address.
 
 const (
-	mediaSDP     = "application/sdp"
-	maxOutsiders = 16 // sessions of one user
-	outsideCheck = 10 * time.Second
-	offerLimit   = 160 << 10
+	mediaSDP        = "application/sdp"
+	mediaCandidates = "application/trickle-ice-sdpfrag"
+	maxOutsiders    = 16 // sessions of one user
+	outsideCheck    = 10 * time.Second
+	offerLimit      = 160 << 10
 )
 
 // outsiders holds the sessions of such programs.
@@ -82,7 +83,7 @@ func (s *Server) filmedBy(r *http.Request, c *caller) (info video.Info, err erro
 	if _, known := kinds[kind]; !known || len(name) > 64 {
 		return info, bad("bad_query", "kind is mobile, body, drone, fixed, screen or console, and a name has 64 octets at the most")
 	}
-	st, err := s.sightFor(c)
+	st, err := s.visibilityFor(c)
 	if err != nil {
 		return info, err
 	}
@@ -245,7 +246,7 @@ func (o *outsider) watchOver() {
 		case <-tick.C:
 		}
 		o.s.d.Sessions.Touch(o.who.session)
-		if _, err := o.sight(); err != nil && fusion.FaultOf(err) != fusion.Broken {
+		if _, err := o.visibility(); err != nil && fusion.FaultOf(err) != fusion.Broken {
 			o.end()
 			return
 		}
@@ -253,18 +254,18 @@ func (o *outsider) watchOver() {
 	}
 }
 
-// sight gives what the program's user may see now.
-func (o *outsider) sight() (*sight, error) {
+// visibility gives what the program's user may see now.
+func (o *outsider) visibility() (*visibility, error) {
 	fresh := &caller{session: o.who.session, source: o.who.source, address: o.who.address}
 	if err := o.s.refresh(fresh); err != nil {
 		return nil, err
 	}
-	return o.s.sightFor(fresh)
+	return o.s.visibilityFor(fresh)
 }
 
 // May implements pictures.Client.
 func (o *outsider) May(source, _ fusion.ID) (*video.Source, error) {
-	st, err := o.sight()
+	st, err := o.visibility()
 	if err != nil {
 		return nil, err
 	}
@@ -273,7 +274,7 @@ func (o *outsider) May(source, _ fusion.ID) (*video.Source, error) {
 
 // Groups implements pictures.Client.
 func (o *outsider) Groups(all []fusion.Number) []fusion.Number {
-	st, err := o.sight()
+	st, err := o.visibility()
 	if err != nil {
 		return all
 	}
@@ -316,7 +317,8 @@ func (s *Server) trickle(w http.ResponseWriter, r *http.Request) error {
 		w.WriteHeader(http.StatusUnprocessableEntity)
 		return nil
 	}
-	return done(w)
+	w.WriteHeader(http.StatusNoContent)
+	return nil
 }
 
 func (s *Server) ownOutsider(r *http.Request) (*outsider, error) {

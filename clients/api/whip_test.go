@@ -12,11 +12,13 @@ import (
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // GStreamer sends pictures by WHIP, and another GStreamer watches them by WHEP.
 func TestGStreamerSendsByWHIPAndWatchesByWHEP(t *testing.T) {
+	needs.Programs(t, "/usr/bin/python3") // with GStreamer
 	media := newWalls(t)
 	h := apitest.New(t, apitest.Options{Pictures: media.open})
 	alice, bob := login(t, h, "alice"), login(t, h, "bob")

@@ -18,7 +18,7 @@ export default defineConfig(
     rules: { 'max-len': width },
   },
   {
-    files: ['{clients/api,cmd,testbed}/**/*.js'],
+    files: ['{clients/api,testbed}/**/*.js'],
     languageOptions: { sourceType: 'script' },
     // The pages of tests use what these scripts declare.
     rules: { 'no-unused-vars': ['error', { vars: 'local' }] },

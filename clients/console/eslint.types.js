@@ -31,6 +31,7 @@ function scriptOf(component) {
 
 /** A parser that knows the types of whole files and scripts. An expression in a template has none. */
 export const typed = {
+  meta: { name: 'typed' }, // ESLint's cache needs a name for each parser
   parseForESLint(code, settings) {
     const whole = program.getSourceFile(settings.filePath)?.text === code
     return parser.parseForESLint(code, { ...settings, programs: whole ? [program] : undefined })

@@ -18,10 +18,16 @@ export default defineConfig({
   esbuild: { minifyWhitespace: true, minifySyntax: true, minifyIdentifiers: false },
   define: { __VUE_I18N_LEGACY_API__: false, __INTLIFY_PROD_DEVTOOLS__: false },
   build: {
-    target, assetsInlineLimit: 0, modulePreload: { polyfill: false }, chunkSizeWarningLimit: 900, emptyOutDir: true, sourcemap: false,
+    target, assetsInlineLimit: 0, modulePreload: { polyfill: false }, chunkSizeWarningLimit: 1000, emptyOutDir: true, sourcemap: false,
     rollupOptions: { input: ['index.html', 'situation.html', 'm.html'], output },
   },
   server: { proxy: { '^/(api|trust)/': { target: process.env.GUANTONG_URL ?? 'https://localhost:8443', secure: false, ws: true } } },
-  // The time limit only ends a test that hangs: a shared machine may stand still for seconds.
-  test: { environment: 'happy-dom', setupFiles: ['test/unit/setup.ts'], include: ['test/unit/**/*.test.ts'], testTimeout: 60_000 },
+  test: {
+    environment: 'happy-dom', setupFiles: ['test/unit/setup.ts'], include: ['test/unit/**/*.test.ts'],
+    // Each file has its own globals and modules, but no process of its own that loads happy-dom again.
+    // Node doesn't free those modules, so a worker is replaced when it has grown.
+    pool: 'vmThreads', poolOptions: { vmThreads: { memoryLimit: '512MB' } },
+    // The time limit only ends a test that hangs: a shared machine may stand still for seconds.
+    testTimeout: 60_000,
+  },
 })

@@ -16,6 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -42,6 +43,7 @@ func (e *eye) Deliver(p *video.Packet, to []video.Target) {
 
 // The command runs ffmpeg. It films once somebody watches, and its pictures arrive complete.
 func TestACommandIsACamera(t *testing.T) {
+	needs.Programs(t, "ffmpeg")
 	server, err := webrtc.New(webrtc.Config{Listen: "127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)

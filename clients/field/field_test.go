@@ -20,12 +20,12 @@ import (
 
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/files"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/compact"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/storage/files"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 const unit = fusion.Number(10811)
@@ -58,9 +58,9 @@ func (m *memory) Update(f func(kv.Tx) error) error {
 	return nil
 }
 
-func credential(t *testing.T) trust.Credential {
+func credential(t *testing.T) pki.Credential {
 	t.Helper()
-	home, err := trust.NewAuthority("site 1", rand.Reader, time.Now())
+	home, err := pki.NewAuthority("site 1", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,8 +69,8 @@ func credential(t *testing.T) trust.Credential {
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
-	card := trust.Card{Site: 1, Name: "县", CA: home.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}
-	c, _, err := trust.NewCredential(unit, "山口", 1, card, key, time.Now())
+	card := pki.Card{Site: 1, Name: "县", CA: home.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}
+	c, _, err := pki.NewCredential(unit, "山口", 1, card, key, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ type device struct {
 	t        *testing.T
 	store    *memory
 	files    *files.Store
-	c        trust.Credential
+	c        pki.Credential
 	terminal *field.Terminal
 	api      *field.API
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/files"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
 func contents(t *testing.T, dir string) *files.Store {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // Reports as gpsd 3.22 writes them.

@@ -17,8 +17,8 @@ import (
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet"
 )
@@ -31,14 +31,14 @@ func made[T any](v T, err error) T {
 }
 
 // listenAsSite opens the node port of a site that has no terminal enrolled, and returns its address.
-func listenAsSite(t *testing.T, a *trust.Authority) string {
-	name := trust.NodeName{Site: 1, Incarnation: 1, Node: "node-1"}
-	key, request, err := trust.NewNodeKey(rand.Reader)
+func listenAsSite(t *testing.T, a *pki.Authority) string {
+	name := pki.NodeName{Site: 1, Incarnation: 1, Node: "node-1"}
+	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
 	cert := made(tls.X509KeyPair(made(a.IssueNode(request, name, time.Now())), key))
-	border := trust.Border{Self: name, Certificate: trust.Always(cert), Protocol: internet.Protocol, Now: time.Now,
+	border := pki.Border{Self: name, Certificate: pki.Always(cert), Protocol: internet.Protocol, Now: time.Now,
 		CA: func(fusion.Site) []byte { return nil }}
 	port := made(quic.ListenAddr("127.0.0.1:0", border.Server(), nil))
 	t.Cleanup(func() { _ = port.Close() })
@@ -46,11 +46,11 @@ func listenAsSite(t *testing.T, a *trust.Authority) string {
 }
 
 func TestARevokedTerminalAnswersAnAlertWithTheRefusalAndTheDutyNumber(t *testing.T) {
-	home := made(trust.NewAuthority("site 1", rand.Reader, time.Now()))
+	home := made(pki.NewAuthority("site 1", rand.Reader, time.Now()))
 	key := made(home.LetterKey())
-	card := trust.Card{Site: 1, Name: "县", CA: home.Root().Raw, Key: key.Public().(ed25519.PublicKey),
+	card := pki.Card{Site: 1, Name: "县", CA: home.Root().Raw, Key: key.Public().(ed25519.PublicKey),
 		Box: made(home.BoxKey()).PublicKey().Bytes()}
-	c, _, err1 := trust.NewCredential(unit, "山口", 1, card, key, time.Now())
+	c, _, err1 := pki.NewCredential(unit, "山口", 1, card, key, time.Now())
 	cert, self, err2 := c.Certificate(1<<32, time.Now())
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func TestARevokedTerminalAnswersAnAlertWithTheRefusalAndTheDutyNumber(t *testing
 		Credential: c, Incarnation: 1 << 32, Store: &memory{mem: kv.NewMemory()}, DutyNumber: "0577-67222222",
 	}))
 	peers := []transports.Peer{{Site: 1, CA: card.CA, Addresses: []string{listenAsSite(t, home)}}}
-	b := internet.New(internet.Config{Self: self, Certificate: trust.Always(cert), Admit: terminal.Admit,
+	b := internet.New(internet.Config{Self: self, Certificate: pki.Always(cert), Admit: terminal.Admit,
 		Dials: func() bool { return true }, Peers: func() []transports.Peer { return peers }})
 	outlet := made(internet.NewOutlet())
 	b.Open(outlet)

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // ReadReport reads a report as people type it, in Chinese or with the API's words:
@@ -20,7 +20,7 @@ func ReadReport(line string) Report {
 	r := Report{Counts: map[string]int{}, Supplies: map[string]string{}}
 	var text []string
 	for _, word := range strings.Fields(line) {
-		plain := strings.TrimRight(typed.Plain(word), ",;.")
+		plain := strings.TrimRight(input.Plain(word), ",;.")
 		if !r.readHead(plain) && !r.readFigure(plain) {
 			text = append(text, word)
 		}

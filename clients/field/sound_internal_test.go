@@ -13,7 +13,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/sdk/media"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestACommandIsTheMicrophone(t *testing.T) {

@@ -13,19 +13,19 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/files"
-	"github.com/guantong-net/guantong/fusion/incarnation"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/site/incarnation"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/transports"
 )
 
 // Config configures a Terminal.
 type Config struct {
-	Credential  trust.Credential
+	Credential  pki.Credential
 	Incarnation uint64
 	Store       Store
 	Files       *files.Store // attachments; nil: none are sent or received
@@ -49,7 +49,7 @@ const (
 type Terminal struct {
 	cfg     Config
 	unit    fusion.Number
-	home    trust.Card
+	home    pki.Card
 	record  *Record
 	files   *attachments // nil: none
 	guard   *incarnation.Guard
@@ -70,7 +70,7 @@ func New(ctx context.Context, cfg Config) (*Terminal, error) {
 	cfg.Log, cfg.Keep = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)), cmp.Or(cfg.Keep, DefaultKeep)
 	t := &Terminal{cfg: cfg, unit: cfg.Credential.Unit}
 	var err error
-	if t.home, err = trust.ReadCard(cfg.Credential.Home); err != nil {
+	if t.home, err = pki.ReadCard(cfg.Credential.Home); err != nil {
 		return nil, err
 	}
 	if t.record, err = OpenRecord(cfg.Store, cfg.Now, cfg.Credential.Made, cfg.Random); err != nil {
@@ -148,7 +148,7 @@ func (t *Terminal) upgrade(ctx context.Context) error {
 func (t *Terminal) Unit() fusion.Number { return t.unit }
 
 // Home returns the card of the home site.
-func (t *Terminal) Home() trust.Card { return t.home }
+func (t *Terminal) Home() pki.Card { return t.home }
 
 // Record returns the terminal's record.
 func (t *Terminal) Record() *Record { return t.record }

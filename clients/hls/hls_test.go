@@ -16,7 +16,8 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // camera is a source that ffmpeg feeds in real time.
@@ -29,6 +30,7 @@ func (camera) Rate(uint8, uint64) {}
 
 // film sends pictures from ffmpeg, with the given number of 20 ms packets of sound and then silence.
 func film(t *testing.T, src *video.Source, said int) {
+	needs.Programs(t, "ffmpeg")
 	cmd := exec.CommandContext(t.Context(), "ffmpeg", "-hide_banner", "-loglevel", "error", "-nostdin", "-re", "-f", "lavfi", "-i", "testsrc=size=320x240:rate=10",
 		"-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency", "-g", "10", "-f", "mpegts", "-")
 	out, err := cmd.StdoutPipe()
@@ -85,6 +87,7 @@ func TestAPlayerPlays(t *testing.T) {
 }
 
 func plays(t *testing.T, powers video.Power, said int) {
+	needs.Programs(t, "ffprobe")
 	sw := video.New(video.Deps{})
 	src, err := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true, Powers: powers}, camera{})
 	if err != nil {
@@ -97,7 +100,7 @@ func plays(t *testing.T, powers video.Power, said int) {
 		}
 	}))
 	t.Cleanup(web.Close)
-	owned.New(t).Run(s.Run)
+	leaks.New(t).Run(s.Run)
 	film(t, src, said)
 	limit, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()

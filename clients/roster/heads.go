@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 // column is a column that lists have.
@@ -71,7 +71,7 @@ func (c column) common() bool {
 
 // headWord removes what lists put around a heading: "*姓名", "手机（必填）", "单位：", "姓名2".
 func headWord(cell string) string {
-	word, _, _ := strings.Cut(strings.ToLower(typed.Compact(cell)), "(")
+	word, _, _ := strings.Cut(strings.ToLower(input.Compact(cell)), "(")
 	return strings.TrimRight(strings.Trim(word, "*:"), "123456789")
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 // everybody is the owner of a column that applies to all people of a row, such as their township.
@@ -29,7 +29,7 @@ func (h heads) newLayout(upper, cells []string) *layout {
 		if label == "" && distinct(upper) > 1 {
 			label = cellAt(upper, i)
 		}
-		l.labels, l.columns = append(l.labels, typed.Visible(label)), append(l.columns, h.of(label))
+		l.labels, l.columns = append(l.labels, input.Visible(label)), append(l.columns, h.of(label))
 	}
 	l.findNames()
 	if len(l.names) == 0 {

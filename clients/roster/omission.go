@@ -4,7 +4,7 @@ import (
 	"regexp"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 // maxOmissions limits the omissions that are listed. Those beyond it are counted in a last one.
@@ -40,7 +40,7 @@ func (o *omissions) note(kind wire.ImportOmission, line int, text string) {
 }
 
 func shorten(text string) string {
-	r := []rune(typed.Visible(text))
+	r := []rune(input.Visible(text))
 	return string(r[:min(len(r), exampleLength)])
 }
 
@@ -61,6 +61,6 @@ var mobileInText = regexp.MustCompile(`\b1[3-9]\d{9}\b`)
 var date = regexp.MustCompile(`^20\d\d[01]\d[0-3]\d$`)
 
 func holdsTelephone(cell string) bool {
-	found := telephoneInText.FindString(typed.Plain(cell))
+	found := telephoneInText.FindString(input.Plain(cell))
 	return found != "" && !date.MatchString(found)
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // Person is one person of a list. It may also be a telephone or a terminal.
@@ -84,7 +84,7 @@ func namesIn(cell string) (names []string, sure bool) {
 	for _, part := range strings.FieldsFunc(cell, Separator) {
 		words := strings.Fields(part)
 		if slices.ContainsFunc(words, func(w string) bool { return !personalName.MatchString(w) }) {
-			words = []string{typed.Name(part)}
+			words = []string{input.Name(part)}
 		}
 		names = append(names, words...)
 	}
@@ -107,7 +107,7 @@ func (x *Person) split() []*Person {
 		}
 		return []*Person{x}
 	}
-	numbers, _ := typed.Telephones(first)
+	numbers, _ := input.Telephones(first)
 	fits := len(numbers) == len(names) || sure && first == ""
 	if !fits || x.Cells[Number]+x.Cells[User]+x.Cells[Extension] != "" {
 		x.Naming = UnclearNames
@@ -122,7 +122,7 @@ func (x *Person) split() []*Person {
 	for _, c := range []column{Org, Department, Duty, Mobile, Telephone, Landline} {
 		values := strings.FieldsFunc(x.Cells[c], Separator)
 		if c.telephone() {
-			values, _ = typed.Telephones(x.Cells[c])
+			values, _ = input.Telephones(x.Cells[c])
 		} else if c != Duty { // a slash parts the levels of one organisation
 			values = strings.Split(x.Cells[c], "\n")
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/spreadsheet"
+	"github.com/guantong-net/guantong/fusion/input/spreadsheet"
 )
 
 // errNoHeads says that a table is no list of people.

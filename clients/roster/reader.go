@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/spreadsheet"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/input/spreadsheet"
 )
 
 const (
@@ -131,7 +131,7 @@ func (r *tableReader) lower(cells []string) bool {
 	known := false
 	for i, c := range cells {
 		is := r.heads.of(c) != noColumn
-		if c != "" && !is && typed.Visible(c) != cellAt(r.layout.labels, i) {
+		if c != "" && !is && input.Visible(c) != cellAt(r.layout.labels, i) {
 			return false
 		}
 		known = known || is
@@ -192,7 +192,7 @@ func (r *tableReader) title(cells []string) string {
 // no people below it.
 func (r *tableReader) endSection() {
 	text := cellAt(r.section.Cells, 0)
-	if holdsTelephone(text) || !r.sectionUsed && personalName.MatchString(typed.Name(text)) {
+	if holdsTelephone(text) || !r.sectionUsed && personalName.MatchString(input.Name(text)) {
 		r.omit("note", r.section.Number, noCell, text)
 	}
 }
@@ -205,7 +205,7 @@ func (r *tableReader) sums(cells []string) bool {
 }
 
 func isTotal(cell string) bool {
-	return slices.Contains([]string{"合计", "总计", "小计", "共计", "total"}, strings.ToLower(typed.Compact(cell)))
+	return slices.Contains([]string{"合计", "总计", "小计", "共计", "total"}, strings.ToLower(input.Compact(cell)))
 }
 
 // omitTelephones names a row that isn't read, if it has a telephone number.

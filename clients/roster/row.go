@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/spreadsheet"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/input/spreadsheet"
 )
 
 // add reads the people of a row. Rows that share a merged name cell are one person.
@@ -78,16 +78,16 @@ func (r *tableReader) meant(line, i int, cell string) string {
 	case isDitto(cell):
 		return r.previous[i]
 	}
-	cell = typed.FromCell(cell)
+	cell = input.FromCell(cell)
 	switch c := l.columns[i]; {
-	case c == Number && len(typed.Number(cell)) > ownDigits && l.hasShortNumbers(i):
+	case c == Number && len(input.Number(cell)) > ownDigits && l.hasShortNumbers(i):
 		r.omit("short_number", line, i, cell)
 		return ""
 	case (c == Duty || c == Org || c == Department) && mobileInText.MatchString(cell):
 		r.omit("telephone_elsewhere", line, i, cell)
 	case c.telephone():
 		var short []string
-		if cell, short = typed.CutShortNumbers(cell); short != nil {
+		if cell, short = input.CutShortNumbers(cell); short != nil {
 			r.omit("short_number", line, i, strings.Join(short, " "))
 		}
 	}
@@ -108,13 +108,13 @@ func (r *tableReader) omitUnknown(line, i int, cell string) {
 }
 
 func isDitto(cell string) bool {
-	return len(cell) < 10 && slices.Contains([]string{"同上", "同前", "〃", "″", "々", `"`, "”", "“"}, typed.Name(cell))
+	return len(cell) < 10 && slices.Contains([]string{"同上", "同前", "〃", "″", "々", `"`, "”", "“"}, input.Name(cell))
 }
 
 // saysNothing reports whether a cell is blank, or says that nothing is known. A number with a spreadsheet's
 // error isn't ignored: its person would get another number.
 func saysNothing(c column, cell string) bool {
-	word := strings.ToLower(typed.Compact(cell))
+	word := strings.ToLower(input.Compact(cell))
 	if strings.Trim(word, `-/\`) == "" || slices.Contains([]string{"无", "暂无", "没有", "暂缺", "空缺", "待定"}, word) {
 		return c != Name
 	}

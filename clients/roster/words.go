@@ -4,13 +4,13 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // UnitKind gives the kind of unit, or "" if it is unknown.
 func (x *Person) UnitKind() state.UnitKind {
-	switch strings.ToLower(typed.Compact(x.Cells[Kind])) {
+	switch strings.ToLower(input.Compact(x.Cells[Kind])) {
 	case "", "person", "人员", "个人":
 		return state.PersonUnit
 	case "phone", "电话", "话机", "固定电话":
@@ -30,7 +30,7 @@ var orgSteps = strings.NewReplacer("／", "/", "\\", "/", "＼", "/", ">", "/", 
 func orgPath(text string) string {
 	var levels []string
 	for _, l := range strings.Split(orgSteps.Replace(text), "/") {
-		if l = typed.Name(l); l != "" {
+		if l = input.Name(l); l != "" {
 			levels = append(levels, l)
 		}
 	}
@@ -69,7 +69,7 @@ func (x *Person) SectionOrg() string {
 }
 
 // Name gives the name without what people put around it.
-func (x *Person) Name() string { return typed.Name(x.Cells[Name]) }
+func (x *Person) Name() string { return input.Name(x.Cells[Name]) }
 
 // Reached reports whether a person needs a number that can be called: for a log-in, a telephone, a group, or
 // as a terminal.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 )
 
 // Delivery tells how far a message, an order or a signed report has come, and names all who aren't reached.

@@ -3,6 +3,7 @@ package sdk
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"sync"
 	"time"
@@ -123,6 +124,9 @@ func (r *Roamer) arrive(ctx context.Context, patience time.Duration) (*Session, 
 		one, stop := context.WithTimeout(ctx, patience)
 		defer stop()
 		s, err := r.open(one, n, r.Last(), r.handler(), true)
+		if errors.Is(err, context.DeadlineExceeded) { // a busy node may welcome the client in the next round
+			err = fusion.E(fusion.CutOff, "unreachable", "no welcome within %v", patience)
+		}
 		results <- result{s, err}
 	}
 	next := time.NewTimer(0)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // A satellite telephone needs more than a second for each of the four round trips before the welcome. On a
@@ -32,6 +32,24 @@ func TestASlowLinkIsWaitedForLongerRoundAfterRound(t *testing.T) {
 		}
 		if len(given) != 1 || given[0] != 3*time.Second {
 			t.Errorf("given up after %v", given)
+		}
+	})
+}
+
+// The node has taken the WebSocket, but is too busy to answer the hello in time.
+func TestAWelcomeThatComesTooLateIsNoReasonToGiveUp(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := New("https://a.test", Options{}).Roam(RoamConfig{After: -1})
+		attempts := 0
+		r.open = func(ctx context.Context, _ *place, _ int64, _ Handler, _ bool) (*Session, error) {
+			if attempts++; attempts == 3 {
+				return nil, fusion.E(fusion.NotAllowed, "reached", "the node has answered")
+			}
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		if err := r.Run(t.Context()); fusion.ReasonOf(err) != "reached" {
+			t.Errorf("after %d attempts: %v", attempts, err)
 		}
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -34,7 +34,7 @@ func (g *gathering) reports() error {
 // warnings lists the open warnings and call lists that haven't reached somebody, or still wait for a confirmation.
 func (g *gathering) warnings() error {
 	open, err := g.v.OpenNotices()
-	var items []wire.SituationItem
+	var warnings, callLists []wire.SituationItem
 	for _, id := range open {
 		n, err := g.v.Notice(id)
 		if err != nil {
@@ -48,12 +48,19 @@ func (g *gathering) warnings() error {
 		if err := cmp.Or(err, uncounted); err != nil {
 			return err
 		}
-		if missed := s.People.Unreachable + s.Sites.Unreachable; missed+tally.ToCall > 0 {
-			items = append(items, wire.SituationItem{ID: id.String(), What: n.Title, Exercise: n.Exercise, Since: n.At,
-				Count: missed, Names: namesOf(s.Unreached), ToCall: tally.ToCall, Overdue: tally.Overdue})
+		x := wire.SituationItem{ID: id.String(), What: n.Title, Exercise: n.Exercise, Since: n.At,
+			Count: s.People.Unreachable + s.Sites.Unreachable, Names: namesOf(s.Unreached),
+			ToCall: tally.ToCall, Overdue: tally.Overdue}
+		switch {
+		case x.Count+x.ToCall == 0:
+		case n.Kind.Warns():
+			warnings = append(warnings, x)
+		default:
+			callLists = append(callLists, x)
 		}
 	}
-	g.add("warning", longest(items))
+	// A plan starts many call lists, which would push a new warning off the screen.
+	g.add("warning", append(longest(warnings), longest(callLists)...))
 	return err
 }
 
@@ -98,6 +105,7 @@ func (g *gathering) addBeyondList(x *wire.SituationItem, order state.RollCall) e
 	s, err := g.reader.Order(order)
 	sites := slices.DeleteFunc(s.Unreached, func(u delivery.Unreached) bool { return u.Site == 0 })
 	x.Of, x.Count = s.People.Meant(), s.People.Meant()-s.People.Confirmed
+	x.SignalOnly = s.SignalOnly[:min(len(s.SignalOnly), mostNames)]
 	if x.Names = append(namesOf(sites), x.Names...); len(sites) > 0 {
 		x.State = "late"
 	} else if s.Done {

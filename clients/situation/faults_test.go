@@ -29,6 +29,10 @@ func TestStatusIsDegradedByEverythingThatShouldWorkAndDoesNot(t *testing.T) {
 			Live{Sites: []wire.SiteState{{State: "reachable", Links: fibreDown}}},
 			[]string{"link_down"},
 		},
+		"a site that takes nothing": {
+			Live{Sites: []wire.SiteState{{State: "reachable", Stalled: 1}}},
+			[]string{"site_cut_off"},
+		},
 		"a site and a gateway": {
 			Live{Sites: []wire.SiteState{{State: "cut_off"}}, Gateways: []wire.GatewayState{{Fault: "unplugged"}}},
 			[]string{"site_cut_off", "gateway_down"},

@@ -8,7 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -51,7 +51,7 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	g.nodes()
 	g.gateways()
 	for _, part := range []func() error{g.alerts, g.texts, g.incidents, g.orders, g.calls, g.people, g.talks,
-		g.requests, g.unsigned, g.reports, g.warnings, g.steps} {
+		g.requests, g.unsigned, g.unopened, g.reports, g.warnings, g.steps} {
 		if err := part(); err != nil {
 			return err
 		}
@@ -203,7 +203,7 @@ func (g *gathering) calls() error {
 			continue
 		}
 		x := wire.SituationItem{ID: c.ID.String(), State: c.State, Who: cmp.Or(c.FromName, g.name(c.From), c.Digits),
-			Where: g.name(cmp.Or(c.Position, c.To)), Since: c.Since}
+			Where: g.name(cmp.Or(c.Position, c.To)), Since: c.Since, Exercise: c.Exercise}
 		if c.From != 0 {
 			x.What = c.Digits // such as an emergency number
 		}
@@ -222,7 +222,8 @@ func (g *gathering) talks() error {
 			items[i].Where += "、" + group
 			continue
 		}
-		x := wire.SituationItem{ID: st.Burst.String(), Who: cmp.Or(st.Name, g.name(st.Talker)), Where: group, Since: st.Since}
+		x := wire.SituationItem{ID: st.Burst.String(), Who: cmp.Or(st.Name, g.name(st.Talker)), Where: group,
+			Since: st.Since, Exercise: st.Exercise}
 		if st.Emergency {
 			x.State = "emergency"
 		}

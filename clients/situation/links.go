@@ -28,6 +28,9 @@ func (g *gathering) sites() {
 			away = append(away, item)
 			continue
 		}
+		if x.Stalled != 0 {
+			away = append(away, wire.SituationItem{ID: siteID(x), State: "stalled", Who: x.Name, Since: x.Stalled})
+		}
 		for _, l := range x.Links {
 			if l.Down != 0 {
 				links = append(links, wire.SituationItem{ID: siteID(x) + "/" + l.Node + "/" + l.Bearer + "/" + l.Remote, Who: x.Name, What: l.Bearer, Where: l.Node, Since: l.Down})

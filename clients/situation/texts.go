@@ -2,21 +2,53 @@ package situation
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // mostTexts is how many unread texts are counted.
 const mostTexts = 200
 
-// texts lists the texts from outside that no dispatcher has read. Their words and numbers stay off the screen,
-// which visitors see.
+// A thread is shown when a message has waited unopenedAfter, and for a shift after its last one.
+const (
+	unopenedAfter = state.Millis(3 * 60_000)
+	unopenedFor   = state.Millis(12 * 3600_000)
+)
+
+// texts lists the texts from outside and the pleas that no dispatcher has read. Their words and numbers stay off the
+// screen, which visitors see.
 func (g *gathering) texts() error {
 	unread, err := g.v.UnreadTexts(mostTexts)
 	var items []wire.SituationItem
 	for _, m := range unread {
-		items = append(items, wire.SituationItem{ID: m.ID.String(), Who: m.Outside.Name, Since: m.At, Count: cmp.Or(m.Outside.Texts, 1)})
+		x := wire.SituationItem{ID: m.ID.String(), Since: m.At, Count: 1}
+		if m.Outside != nil {
+			x.Who, x.Count = m.Outside.Name, cmp.Or(m.Outside.Texts, 1)
+		} else {
+			x.State, x.Who, x.Exercise = "plea", g.nameWithSite(m.From), m.Exercise
+		}
+		items = append(items, x)
 	}
 	g.add("text", items)
+	return err
+}
+
+// unopened lists the threads with messages that have waited some minutes for a dispatcher.
+func (g *gathering) unopened() error {
+	threads, err := g.v.UnopenedThreads()
+	var items []wire.SituationItem
+	for _, t := range threads {
+		if g.out.Time-t.Since < unopenedAfter || g.out.Time-t.Latest > unopenedFor {
+			continue
+		}
+		x := wire.SituationItem{ID: fmt.Sprint(t.To, "/", t.From), Where: g.name(t.To), Since: t.Since, Count: t.Count}
+		if t.From != 0 {
+			x.Who = g.nameWithSite(t.From)
+		}
+		items = append(items, x)
+	}
+	g.add("unopened", longest(items))
 	return err
 }

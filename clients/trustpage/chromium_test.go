@@ -18,8 +18,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/testbed/check/needs"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
 )
 
 // serveSite serves the page by plain HTTP and beside an empty console, and returns both ports.
@@ -52,6 +53,7 @@ func serveSite(t *testing.T, name string) (plain, secure int) {
 
 // The test installs the CA by the page's own download and command.
 func TestChromiumTrustsTheSiteByWhatThePageSays(t *testing.T) {
+	needs.Browser(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	must := func(err error) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
 // language holds all texts of the page in one language.

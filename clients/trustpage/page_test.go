@@ -19,15 +19,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
 const siteName = "平江 <b>&"
 
 // issue makes a CA, and its certificate for some names.
-func issue(t *testing.T, names ...string) (*trust.Authority, tls.Certificate) {
+func issue(t *testing.T, names ...string) (*pki.Authority, tls.Certificate) {
 	t.Helper()
-	a, err := trust.NewAuthority("Guantong "+siteName, rand.Reader, time.Now())
+	a, err := pki.NewAuthority("Guantong "+siteName, rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,7 +172,7 @@ func TestTheDownloadsHoldTheCA(t *testing.T) {
 	ca := p.site.CA
 
 	crt := get(p.Alone(), "/trust/ca.crt")
-	if got, err := trust.ParseCertificate(crt.Body.Bytes()); err != nil || !got.Equal(ca) {
+	if got, err := pki.ParseCertificate(crt.Body.Bytes()); err != nil || !got.Equal(ca) {
 		t.Errorf("ca.crt: %v", err)
 	}
 

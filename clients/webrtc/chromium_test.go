@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,20 +20,11 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/guantong-net/guantong/fusion/voice"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 //go:embed testdata/page.html
 var page []byte
-
-// needChromium finds the browser, or fails with the name of its Debian package.
-func needChromium(t *testing.T) string {
-	t.Helper()
-	path, err := exec.LookPath("chromium")
-	if err != nil {
-		t.Fatal("this test needs a real browser: apt-get install chromium")
-	}
-	return path
-}
 
 // fakeMicrophone writes a WAV file of a tone with syllables: 48 kHz, mono, 10 s.
 func fakeMicrophone(t *testing.T) string {
@@ -155,8 +145,10 @@ type pageReport struct {
 
 func browser(t *testing.T) context.Context {
 	t.Helper()
+	needs.Browser(t)
 	opts := []chromedp.ExecAllocatorOption{
-		chromedp.ExecPath(needChromium(t)), chromedp.UserDataDir(t.TempDir()), chromedp.NoSandbox, chromedp.DisableGPU, chromedp.NoFirstRun,
+		chromedp.ExecPath("chromium"), chromedp.UserDataDir(t.TempDir()),
+		chromedp.NoSandbox, chromedp.DisableGPU, chromedp.NoFirstRun,
 		chromedp.Flag("headless", "new"), chromedp.Flag("disable-quic", true), chromedp.Flag("disable-background-networking", true),
 		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
 		chromedp.Flag("use-fake-ui-for-media-stream", true), chromedp.Flag("use-fake-device-for-media-stream", true),

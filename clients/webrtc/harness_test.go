@@ -11,7 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 )
 
 const patience = 30 * time.Second
@@ -68,7 +68,7 @@ func start(t testing.TB, cfg Config) *Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	owned.New(t).Run(s.Run)
+	leaks.New(t).Run(s.Run)
 	return s
 }
 

@@ -62,7 +62,7 @@ type Import struct {
 	Name string       `json:"name"` // the file's name
 	By   string       `json:"by"`
 	At   state.Millis `json:"at"`
-	// State is reading, checked, refused, running, waiting (for a quorum), done or stopped.
+	// State is one of: reading, checked, refused, running, waiting (for a quorum), done, stopped.
 	State   string   `json:"state"`
 	Sheet   string   `json:"sheet,omitempty"`   // the first sheet with people
 	Ignored []string `json:"ignored,omitempty"` // unknown headings

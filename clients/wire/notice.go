@@ -18,14 +18,14 @@ type NoticeInfo struct {
 	Unlisted []state.SiteTally `json:"unlisted,omitempty"`
 	// Stalled are sites that have stopped sending. Their people count as unreachable. Lists leave it out.
 	Stalled []state.StalledSite `json:"stalled,omitempty"`
-	// Foreign are members at other sites of the groups that it names. It doesn't reach them. Lists leave it out.
+	// Foreign are members at other sites of the groups that it names. It doesn't reach them.
 	Foreign []state.Unit `json:"foreign,omitempty"`
 }
 
 // SilentSite is a site at any depth below that was sent a notice, and hasn't said that it got it in time.
 type SilentSite struct {
 	state.SentSite
-	// Reason is link_down or no_word; flash_sent or flash_read for an older release, which gets a flash message
+	// Reason is link_down, no_word or expelled; flash_sent or flash_read for an older release, which gets a flash message
 	// instead; expired_there if it arrived after its end by that site's clock; or empty if it was sent only just now.
 	Reason string `json:"reason,omitempty"`
 }
@@ -91,7 +91,7 @@ type ImportedWarning struct {
 	ID         fusion.ID `json:"id,omitzero"` // of its notice
 	Identifier string    `json:"identifier,omitempty"`
 	Title      string    `json:"title,omitempty"`
-	Result     string    `json:"result"` // taken, repeated, ignored (a heartbeat, a draft or a receipt) or refused
+	Result     string    `json:"result"` // one of: taken, repeated, ignored (a heartbeat, draft or receipt), refused
 	Reason     string    `json:"reason,omitempty"`
 	Detail     string    `json:"detail,omitempty"`
 }

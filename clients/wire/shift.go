@@ -2,7 +2,7 @@ package wire
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -26,6 +26,25 @@ type ShiftLog struct {
 	// Shortfalls are the orders, warnings and call lists that haven't reached everybody until now.
 	Shortfalls []delivery.Shortfall `json:"shortfalls"`
 	Notices    []LoggedNotice       `json:"notices"`
+	// SignalOnly lists the orders that telephones or radios have confirmed without their text.
+	SignalOnly []SignalOnly `json:"signal_only,omitempty"`
+	// Exercises are the beginnings and ends of the site's exercises.
+	Exercises []ExerciseChange `json:"exercises,omitempty"`
+}
+
+// SignalOnly names the telephones and radios that have confirmed only an order's signal.
+type SignalOnly struct {
+	Order fusion.ID `json:"order"`
+	Names []string  `json:"names"`
+}
+
+// ExerciseChange is the beginning or the end of an exercise.
+type ExerciseChange struct {
+	ID    fusion.ID    `json:"id"` // of the exercise
+	Name  string       `json:"name"`
+	At    state.Millis `json:"at"`
+	By    string       `json:"by"`
+	Ended bool         `json:"ended,omitempty"`
 }
 
 // LoggedNotice is a warning, a change of one, or a call list, and how far it has come until now.

@@ -11,8 +11,8 @@ type SiteState struct {
 	Name   string      `json:"name"`
 	Code   string      `json:"code,omitempty"`   // its administrative division (GB/T 2260)
 	Parent fusion.Site `json:"parent,omitempty"` // the site above it
-	// State is reachable, forwarded (by another site or by foreign nodes), one_way (nothing comes back),
-	// cut_off (通信中断) or expelled.
+	// State is one of: reachable, forwarded (by another site or by foreign nodes), one_way (nothing comes back),
+	// cut_off (通信中断), expelled.
 	State    string        `json:"state"`
 	Via      []fusion.Site `json:"via,omitempty"`      // sites that forward to it
 	Links    []SiteLink    `json:"links"`              // of all our nodes, including broken ones (链路中断)
@@ -23,6 +23,8 @@ type SiteState struct {
 	Queue    []SiteQueue   `json:"queue"`              // the same by precedence, flash override first
 	Acked    uint64        `json:"acked"`
 	Taken    uint64        `json:"taken"` // ops from it that are in our record
+	// Stalled is since when it has acknowledged nothing, although ops wait and a fast link is up; 0 for the first 30 s.
+	Stalled state.Millis `json:"stalled,omitempty"`
 	// Blocked counts those of Taken that wait for another op, which hasn't arrived.
 	Blocked   int    `json:"blocked,omitempty"`
 	OnTheWay  int    `json:"on_the_way,omitempty"` // other sites' ops that we are forwarding to it
@@ -117,7 +119,7 @@ type CarriageInfo struct {
 // CarriageReport is a foreign node's status report on the bundle with the message (RFC 9171).
 type CarriageReport struct {
 	Node   string       `json:"node"`             // the node's ID
-	What   string       `json:"what"`             // received, forwarded, delivered, deleted
+	What   string       `json:"what"`             // one of: received, forwarded, delivered, deleted
 	Reason string       `json:"reason,omitempty"` // RFC 9171 9.5
 	At     state.Millis `json:"at"`
 }

@@ -19,10 +19,11 @@ type Situation struct {
 
 // SituationItem is something that a commander must know.
 type SituationItem struct {
-	// Kind is alert, incident (its state is its level), order, call, site, link, gateway, node, trouble (of a
-	// node), person, talk, request (another site asks to edit a group), unsigned (messages that still require a
-	// signature), report (it hasn't arrived above), step (of a plan, which hasn't reached somebody), warning (or a call
-	// list, likewise), or text (from outside, which no dispatcher has read).
+	// Kind is one of: alert, incident (its state is its level), order, call, site, link, gateway, node, trouble
+	// (of a node), person, talk, request (another site asks to edit a group), unsigned (messages that still
+	// require a signature), report (it hasn't arrived above), step (of a plan, which hasn't reached somebody),
+	// warning (or a call list, likewise), text (a plea or a text from outside, which no dispatcher has read),
+	// unopened (a thread whose messages have waited some minutes for a dispatcher).
 	Kind  string       `json:"kind"`
 	ID    string       `json:"id"` // stays the same while the item lasts
 	State string       `json:"state,omitempty"`
@@ -37,8 +38,10 @@ type SituationItem struct {
 	// ToCall counts those who are still to be called for a warning, and Overdue those of them whose time is up.
 	ToCall  int `json:"to_call,omitempty"`
 	Overdue int `json:"overdue,omitempty"`
-	// Exercise is the one that an alert, incident, order or warning belongs to.
+	// Exercise is the one that an alert, incident, order, warning, call or burst belongs to.
 	Exercise string `json:"exercise,omitempty"`
+	// SignalOnly names the first telephones and radios that have confirmed an order without its text.
+	SignalOnly []string `json:"signal_only,omitempty"`
 }
 
 // SituationLinkRequest makes a link for a situation screen.

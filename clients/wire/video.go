@@ -9,7 +9,7 @@ import (
 type VideoSource struct {
 	ID     fusion.ID       `json:"id"`
 	Name   string          `json:"name"`
-	Kind   string          `json:"kind"`            // console, screen, body, drone, mobile, fixed, field
+	Kind   string          `json:"kind"`            // one of: console, screen, body, drone, mobile, fixed, field
 	Codec  string          `json:"codec,omitempty"` // h264, h265, vp8; absent until it has sent
 	Unit   fusion.Number   `json:"unit,omitempty"`  // the unit that carries it
 	Groups []fusion.Number `json:"groups,omitempty"`
@@ -20,7 +20,7 @@ type VideoSource struct {
 	Numbers []string `json:"numbers,omitempty"`
 	Folder  string   `json:"folder,omitempty"` // path in its gateway's tree, separated by '/'
 	Online  bool     `json:"online"`
-	Powers  []string `json:"powers,omitempty"` // steers, records, speaks, sounds, plays
+	Powers  []string `json:"powers,omitempty"` // each is one of: steers, records, speaks, sounds, plays
 	// SteeredBy is the user who is steering it. Nobody else can for some seconds.
 	SteeredBy string `json:"steered_by,omitempty"`
 }
@@ -29,7 +29,7 @@ type VideoSource struct {
 type VideoSlot struct {
 	Slot    int       `json:"slot"`
 	Source  fusion.ID `json:"source"`         // zero: the slot is free
-	Step    string    `json:"step,omitempty"` // moving, slower (some pictures are left out), stills, nothing
+	Step    string    `json:"step,omitempty"` // one of: moving, slower (some pictures are left out), stills, nothing
 	Layer   int       `json:"layer,omitempty"`
 	EveryMS int64     `json:"every_ms,omitempty"` // time between stills
 	// Why is the reason for the step: way_too_thin, not_yet, no_key_frame or way_lost; or why the source has
@@ -44,7 +44,7 @@ type VideoSteer struct {
 	Tilt   float64 `json:"tilt,omitempty"`
 	Zoom   float64 `json:"zoom,omitempty"`
 	Preset int     `json:"preset,omitempty"`
-	Do     string  `json:"do,omitempty"` // what to do with the preset: go, set, forget
+	Do     string  `json:"do,omitempty"` // what to do with the preset, one of: go, set, forget
 }
 
 // VideoPreset is a view that a camera remembers.

@@ -44,8 +44,9 @@ type TokenReply struct {
 type Me struct {
 	User state.User `json:"user"`
 	Unit state.Unit `json:"unit"`
-	// Rights are those of package identity: talk_anywhere, break_in, force_clear, monitor, patch, admit_call,
-	// dial_out, replay_all, export, admin_objects, admin_users, read_audit, see_status, exercise, plans, steer.
+	// Rights are those of package identity. Each is one of: talk_anywhere, break_in, force_clear, monitor, patch,
+	// admit_call, dial_out, warn, replay_all, export, admin_objects, admin_users, read_audit, see_status,
+	// exercise, plans, steer.
 	Rights   []string        `json:"rights"`
 	Position *state.Position `json:"position,omitempty"`
 }
@@ -87,11 +88,11 @@ type NodeState struct {
 	URL     string   `json:"url,omitempty"`
 	Media   []string `json:"media,omitempty"`
 	Address string   `json:"address,omitempty"` // its node port
-	// Role is joining, learner, voter or removed. It is absent for a site of one node.
+	// Role is one of: joining, learner, voter, removed. It is absent for a site of one node.
 	Role string `json:"role,omitempty"`
-	Wish string `json:"wish,omitempty"` // drain, remove
+	Wish string `json:"wish,omitempty"` // one of: drain, remove
 	Why  string `json:"why,omitempty"`  // why it doesn't vote
-	// State is serving, behind, island, faulty, unreachable, joining, draining or removed.
+	// State is one of: serving, behind, island, faulty, unreachable, joining, draining, removed.
 	State     string `json:"state"`
 	Here      bool   `json:"here,omitempty"` // the node that answers
 	Leader    bool   `json:"leader,omitempty"`
@@ -185,6 +186,8 @@ type TalkState struct {
 	Burst     fusion.ID     `json:"burst,omitzero"`
 	Since     state.Millis  `json:"since,omitempty"`
 	Emergency bool          `json:"emergency,omitempty"` // the talker has an emergency call
+	// Exercise is the one that the burst belongs to. It may be another site's.
+	Exercise string `json:"exercise,omitempty"`
 	// Net is the talker's radio net. The talker's name is unverified then (未鉴权).
 	Net     string          `json:"net,omitempty"`
 	Alarms  []fusion.Number `json:"alarms,omitempty"` // units whose emergency call hasn't ended
@@ -221,8 +224,8 @@ type Placing struct {
 // CallInfo is a live call.
 type CallInfo struct {
 	ID fusion.ID `json:"id"`
-	// State is ringing, queued (at a position, or an emergency call that waits for a trunk), dialling,
-	// answered, held, in_group or ended.
+	// State is one of: ringing, queued (at a position, or an emergency call that waits for a trunk), dialling,
+	// answered, held, in_group, ended.
 	State    string        `json:"state"`
 	From     fusion.Number `json:"from,omitempty"`
 	FromName string        `json:"from_name,omitempty"`
@@ -332,6 +335,7 @@ type Stream struct {
 	Name       string            `json:"name"`
 	Emergency  bool              `json:"emergency"`
 	Precedence fusion.Precedence `json:"precedence"`
+	Exercise   string            `json:"exercise,omitempty"`
 }
 
 // HeldMessage is a message that a node holds without a quorum. If Refused is set, the site has refused it.

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 // Format identifies a manifest, in its first line.

@@ -13,8 +13,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/folder"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 const (
@@ -117,7 +117,7 @@ func (b backupDir) keep(path, hash string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	return errors.Join(os.Rename(path, to), folder.Sync(dir), folder.Sync(filepath.Dir(dir)))
+	return errors.Join(os.Rename(path, to), osdir.Sync(dir), osdir.Sync(filepath.Dir(dir)))
 }
 
 // open returns the decrypted content of a file. Its hash isn't checked yet.

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/folder"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 // Reading is a consistent snapshot of the site's state.
@@ -102,7 +102,7 @@ func Write(ctx context.Context, opt Options, source Source) (Result, error) {
 	if w.away != nil {
 		err = errors.Join(w.leave(path, filepath.Join(w.dir, manifestName)), w.away.out.Close())
 	} else {
-		err = errors.Join(os.Rename(path, filepath.Join(w.dir, manifestName)), folder.Sync(w.dir), w.sweep())
+		err = errors.Join(os.Rename(path, filepath.Join(w.dir, manifestName)), osdir.Sync(w.dir), w.sweep())
 	}
 	if err != nil {
 		return w.result, fmt.Errorf("backup: %w", err)
@@ -112,7 +112,7 @@ func Write(ctx context.Context, opt Options, source Source) (Result, error) {
 
 // prepare creates the directory. It refuses one that holds anything else.
 func (w *writing) prepare() error {
-	found, err := folder.Read(w.dir)
+	found, err := osdir.Read(w.dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -261,7 +261,7 @@ func (w *writing) sizeOf(hash string, r io.Reader) (int64, error) {
 
 // sweep removes objects that the new manifest doesn't name, and temporary files.
 func (w *writing) sweep() error {
-	err := folder.WalkDir(filepath.Join(w.dir, objectDir), func(path string, d fs.DirEntry, err error) error {
+	err := osdir.WalkDir(filepath.Join(w.dir, objectDir), func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || w.named[path] {
 			return err
 		}

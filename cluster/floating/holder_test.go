@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/floating"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // wire is a kernel that removes addresses after their lifetime, as Linux does.

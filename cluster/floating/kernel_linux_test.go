@@ -11,12 +11,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/guantong-net/guantong/cluster/floating"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // apart moves the test's thread into its own network namespace with the devices v0 and v1. The thread is not
 // used again.
 func apart(t *testing.T) {
 	t.Helper()
+	needs.Namespaces(t)
 	runtime.LockOSThread() // not unlocked: the thread ends with the test
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		t.Skip("no right to make a network namespace:", err)

@@ -6,7 +6,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // During a rolling upgrade, old nodes must be able to read the progress of new ones.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/frame"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Node is what other nodes may request from this one.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/frame"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // MaxFrame is the largest frame in octets: a command and the fields around it.

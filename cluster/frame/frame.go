@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // ErrInvalid means that a frame is too long or invalid.

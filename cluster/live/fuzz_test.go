@@ -14,7 +14,7 @@ func FuzzFrames(f *testing.F) {
 	f.Fuzz(func(_ *testing.T, frame []byte) {
 		for _, ordered := range []bool{false, true} {
 			if len(frame) > 0 {
-				l.hear(r, frame, ordered)
+				l.receive(r, frame, ordered)
 			}
 		}
 	})

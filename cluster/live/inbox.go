@@ -16,7 +16,7 @@ type eventKind uint8
 const (
 	nodeUp eventKind = iota
 	nodeDown
-	nodeSays
+	nodeMessage
 	newArbiter
 )
 
@@ -67,22 +67,22 @@ func (l *Link) dispatch(ctx context.Context) {
 			return
 		}
 		for _, e := range l.inbox.take() {
-			l.tell(e)
+			l.deliver(e)
 		}
 	}
 }
 
-func (l *Link) tell(e event) {
+func (l *Link) deliver(e event) {
 	switch e.kind {
 	case nodeUp:
-		for _, h := range l.order {
+		for _, h := range l.handlers {
 			h.Up(e.node)
 		}
 	case nodeDown:
-		for _, h := range l.order {
+		for _, h := range l.handlers {
 			h.Down(e.node)
 		}
-	case nodeSays:
+	case nodeMessage:
 		l.topics[e.topic].Hear(e.node, e.body)
 	case newArbiter:
 		l.cfg.Arbiter(e.arbiter, e.silent)

@@ -11,22 +11,22 @@ import (
 
 // Link connects this node to the others of its site. It is safe for concurrent use.
 type Link struct {
-	cfg    Config
-	topics map[string]Handler // don't change after Run
-	order  []Handler          // in the order of registration
-	routes atomic.Pointer[map[string]route]
+	cfg      Config
+	topics   map[string]Handler // don't change after Run
+	handlers []Handler          // in the order of registration
+	routes   atomic.Pointer[map[string]route]
 
-	mu      sync.Mutex
-	peers   map[string]*peer
-	arbiter Arbiter
-	orphan  time.Time // since when there is no leader; zero while there is one
-	outdone time.Time // since when a heard node follows a later office than this one; zero if none does
-	term    uint64    // this node's term when it was last checked
-	leads   bool
-	reign   uint64 // the office of the arbiter that this node followed last
-	begun   time.Time
-	boot    uint64 // random number of this process's life, sent in its heartbeats
-	beats   uint64 // heartbeats sent so far
+	mu              sync.Mutex
+	peers           map[string]*peer
+	arbiter         Arbiter
+	leaderlessSince time.Time // since when there is no leader; zero while there is one
+	outdatedSince   time.Time // since when a heard node follows a later epoch than this one; zero if none does
+	term            uint64    // this node's term when it was last checked
+	leads           bool
+	followedEpoch   uint64 // the epoch of the arbiter that this node followed last
+	begun           time.Time
+	boot            uint64 // random number of this process's life, sent in its heartbeats
+	beats           uint64 // heartbeats sent so far
 
 	inbox   inbox
 	strayed atomic.Uint64 // frames that were unreadable or couldn't be delivered
@@ -37,40 +37,40 @@ func New(cfg Config) *Link {
 	cfg.defaults()
 	l := &Link{cfg: cfg, topics: make(map[string]Handler), peers: make(map[string]*peer), inbox: inbox{wake: make(chan struct{}, 1)}}
 	l.routes.Store(&map[string]route{})
-	l.begun, l.boot = cfg.Now(), l.number()
-	l.orphan = l.begun
+	l.begun, l.boot = cfg.Now(), l.randomNumber()
+	l.leaderlessSince = l.begun
 	return l
 }
 
 // Topic registers the handler of a topic. Call it before Run.
 func (l *Link) Topic(name string, h Handler) *Topic {
 	l.topics[name] = h
-	l.order = append(l.order, h)
-	return &Topic{l: l, name: name}
+	l.handlers = append(l.handlers, h)
+	return &Topic{link: l, name: name}
 }
 
 // Topic sends messages to the same topic on other nodes.
 type Topic struct {
-	l    *Link
+	link *Link
 	name string
 }
 
 // Send sends a message to a node, in order. It drops the message if the node isn't up. It doesn't block.
 func (t *Topic) Send(node string, body []byte) {
-	t.l.mu.Lock()
-	defer t.l.mu.Unlock()
-	if p := t.l.peers[node]; p != nil && p.up {
-		t.l.post(p, t.name, body)
+	t.link.mu.Lock()
+	defer t.link.mu.Unlock()
+	if p := t.link.peers[node]; p != nil && p.up {
+		t.link.post(p, t.name, body)
 	}
 }
 
 // Broadcast sends a message to every node that is up.
 func (t *Topic) Broadcast(body []byte) {
-	t.l.mu.Lock()
-	defer t.l.mu.Unlock()
-	for _, p := range t.l.peers {
+	t.link.mu.Lock()
+	defer t.link.mu.Unlock()
+	for _, p := range t.link.peers {
 		if p.up {
-			t.l.post(p, t.name, body)
+			t.link.post(p, t.name, body)
 		}
 	}
 }
@@ -89,15 +89,15 @@ func (l *Link) Run(ctx context.Context) error {
 		l.tick(ctx, &running, odd)
 		select {
 		case <-ctx.Done():
-			l.shut()
+			l.closePaths()
 			return nil
 		case <-ticker.C:
 		}
 	}
 }
 
-// shut closes all paths, so that their goroutines end.
-func (l *Link) shut() {
+// closePaths closes all paths, so that their goroutines end.
+func (l *Link) closePaths() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, p := range l.peers {
@@ -117,7 +117,7 @@ func (l *Link) accept(ctx context.Context, running *sync.WaitGroup) {
 			return
 		}
 		l.mu.Lock()
-		l.take(ctx, running, l.peer(path.Node()), path)
+		l.adoptPath(ctx, running, l.peer(path.Node()), path)
 		l.mu.Unlock()
 	}
 }
@@ -140,7 +140,7 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, beats bool) {
 	}
 	for id, p := range l.peers {
 		_, known := nodes[id]
-		l.watch(p, now)
+		l.dropIfLost(p, now)
 		if !known && !p.up && p.path == nil {
 			delete(l.peers, id)
 			continue
@@ -154,7 +154,7 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, beats bool) {
 		}
 	}
 	l.reroute(now)
-	l.judge(now)
+	l.chooseArbiter(now)
 	for _, p := range l.peers {
 		l.resend(p, now)
 		if beats {
@@ -165,7 +165,7 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, beats bool) {
 
 // works reports whether there is a path to p that is heard, or too new to be.
 func (l *Link) works(p *peer, now time.Time) bool {
-	return p.path != nil && (now.Sub(p.heard) <= l.cfg.Lost || now.Sub(p.opened) <= l.cfg.Lost)
+	return p.path != nil && (now.Sub(p.heardDirectly) <= l.cfg.Lost || now.Sub(p.opened) <= l.cfg.Lost)
 }
 
 const redial = 200 * time.Millisecond
@@ -182,12 +182,12 @@ func (l *Link) dial(ctx context.Context, running *sync.WaitGroup, p *peer, addre
 		l.cfg.Log.Debug("a node is not reached", "node", p.id, "error", err)
 		return
 	}
-	l.take(ctx, running, p, path)
+	l.adoptPath(ctx, running, p, path)
 }
 
-// take makes path the one to p and serves it. A new path replaces the old one, since the other end saw a
+// adoptPath makes path the one to p and serves it. A new path replaces the old one, since the other end saw a
 // reason to open it. The caller holds l.mu.
-func (l *Link) take(ctx context.Context, running *sync.WaitGroup, p *peer, path Path) {
+func (l *Link) adoptPath(ctx context.Context, running *sync.WaitGroup, p *peer, path Path) {
 	if ctx.Err() != nil || p.id == l.cfg.Self {
 		_ = path.Close("not wanted")
 		return
@@ -196,7 +196,7 @@ func (l *Link) take(ctx context.Context, running *sync.WaitGroup, p *peer, path 
 		p.path.close("replaced")
 	}
 	r := newPathQueues(ctx, path)
-	p.path, p.opened, p.heard, p.hearsUs = r, l.cfg.Now(), time.Time{}, false
+	p.path, p.opened, p.heardDirectly, p.hearsUs = r, l.cfg.Now(), time.Time{}, false
 	running.Go(func() {
 		r.serve(l)
 		l.mu.Lock()
@@ -213,14 +213,14 @@ func (l *Link) take(ctx context.Context, running *sync.WaitGroup, p *peer, path 
 func (l *Link) peer(id string) *peer {
 	p := l.peers[id]
 	if p == nil {
-		p = &peer{id: id, mine: l.number()}
+		p = &peer{id: id, mine: l.randomNumber()}
 		l.peers[id] = p
 	}
 	return p
 }
 
-// number returns a random number for an association. It is never 0.
-func (l *Link) number() uint64 {
+// randomNumber returns a random number for an association. It is never 0.
+func (l *Link) randomNumber() uint64 {
 	var b [8]byte
 	if _, err := l.cfg.Rand.Read(b[:]); err != nil {
 		l.cfg.Log.Error("no random numbers", "error", err)
@@ -228,8 +228,8 @@ func (l *Link) number() uint64 {
 	return max(1, binary.BigEndian.Uint64(b[:]))
 }
 
-// stray counts a dropped frame.
-func (l *Link) stray(err error) {
+// countStray counts a dropped frame.
+func (l *Link) countStray(err error) {
 	l.strayed.Add(1)
 	if err != nil && !errors.Is(err, context.Canceled) {
 		l.cfg.Log.Debug("a frame was dropped", "error", err)

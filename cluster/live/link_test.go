@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/live"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // settle waits until the nodes have connected.

@@ -9,7 +9,7 @@ const (
 	maxUnacked      = 16384
 	maxUnackedBytes = 32 << 20
 	resendAfter     = 250 * time.Millisecond
-	resendMost      = 256 // messages at a time
+	maxResend       = 256 // messages at a time
 )
 
 // peer is what this node knows about another one. Guarded by Link.mu.
@@ -20,30 +20,30 @@ type peer struct {
 	dialing     bool
 	retry       time.Time
 
-	heard   time.Time // last heartbeat on the direct path
-	hearsUs bool      // the other node hears us on that path
-	known   time.Time // last heartbeat on any way
+	heardDirectly time.Time // last heartbeat on the direct path
+	hearsUs       bool      // the other node hears us on that path
+	heardAt       time.Time // last heartbeat on any way
 
 	// An association is one conversation between the two nodes. Each end has a random number for it, and
 	// takes a new one if it gives the association up.
-	mine, theirs uint64
-	up           bool
-	sent         uint64
-	unacked      []held
-	size         int
-	moved        time.Time // when unacked last got shorter or was sent again
-	received     uint64
+	mine, theirs  uint64
+	up            bool
+	sent          uint64
+	unacked       []unackedMessage
+	unackedOctets int
+	progressAt    time.Time // when unacked last got shorter or was sent again
+	received      uint64
 
-	leads  bool
-	office uint64 // leads and office: as in beat
-	reign  uint64
-	hears  []string
+	leads         bool
+	epoch         uint64 // leads and epoch: as in beat
+	followedEpoch uint64
+	hears         []string
 
 	boot, beats uint64 // of the last heartbeat
 }
 
-// held is a message that hasn't been acknowledged yet.
-type held struct {
+// unackedMessage is a message that hasn't been acknowledged yet.
+type unackedMessage struct {
 	seq   uint64
 	frame []byte
 }
@@ -53,12 +53,13 @@ func (l *Link) post(p *peer, topic string, body []byte) {
 	p.sent++
 	frame := frameOf(kindMessage, message{Mine: p.mine, Theirs: p.theirs, Seq: p.sent, Topic: topic, Body: body})
 	if len(p.unacked) == 0 {
-		p.moved = l.cfg.Now()
+		p.progressAt = l.cfg.Now()
 	}
-	p.unacked = append(p.unacked, held{p.sent, frame})
-	p.size += len(frame)
-	if len(p.unacked) > maxUnacked || p.size > maxUnackedBytes || len(frame) > maxFrame-256 {
-		l.cfg.Log.Error("a node does not take what it is sent", "node", p.id, "messages", len(p.unacked), "octets", p.size)
+	p.unacked = append(p.unacked, unackedMessage{p.sent, frame})
+	p.unackedOctets += len(frame)
+	if len(p.unacked) > maxUnacked || p.unackedOctets > maxUnackedBytes || len(frame) > maxFrame-256 {
+		l.cfg.Log.Error("a node does not take what it is sent",
+			"node", p.id, "messages", len(p.unacked), "octets", p.unackedOctets)
 		l.drop(p)
 		return
 	}
@@ -67,11 +68,11 @@ func (l *Link) post(p *peer, topic string, body []byte) {
 
 // resend sends messages again that have waited too long for an acknowledgement.
 func (l *Link) resend(p *peer, now time.Time) {
-	if !p.up || len(p.unacked) == 0 || now.Sub(p.moved) < resendAfter {
+	if !p.up || len(p.unacked) == 0 || now.Sub(p.progressAt) < resendAfter {
 		return
 	}
-	p.moved = now
-	for _, h := range p.unacked[:min(len(p.unacked), resendMost)] {
+	p.progressAt = now
+	for _, h := range p.unacked[:min(len(p.unacked), maxResend)] {
 		l.forward(p.id, h.frame, true)
 	}
 }
@@ -80,30 +81,30 @@ func (l *Link) resend(p *peer, now time.Time) {
 func (p *peer) acknowledge(seq uint64, now time.Time) {
 	n := 0
 	for n < len(p.unacked) && p.unacked[n].seq <= seq {
-		p.size -= len(p.unacked[n].frame)
+		p.unackedOctets -= len(p.unacked[n].frame)
 		n++
 	}
 	if n > 0 {
-		p.unacked, p.moved = slices.Delete(p.unacked, 0, n), now
+		p.unacked, p.progressAt = slices.Delete(p.unacked, 0, n), now
 	}
 }
 
-// hearBeat handles a heartbeat of p that came directly or through another node. The caller holds l.mu.
-func (l *Link) hearBeat(p *peer, b beat, direct bool, now time.Time) {
+// handleBeat handles a heartbeat of p that came directly or through another node. The caller holds l.mu.
+func (l *Link) handleBeat(p *peer, b beat, direct bool, now time.Time) {
 	if b.Boot != 0 && b.Boot == p.boot && b.Count <= p.beats {
 		// An old heartbeat: a stream that was blocked by a cut delivers it late. The latest one still counts
 		// for the direct path, even if a third node delivered it first. Otherwise a repaired path would never
 		// be used again.
 		if direct && b.Count == p.beats {
-			p.heard, p.hearsUs = now, b.You
+			p.heardDirectly, p.hearsUs = now, b.HearsYou
 		}
 		return
 	}
 	p.boot, p.beats = b.Boot, b.Count
-	p.known = now
-	p.leads, p.office, p.reign, p.hears = b.Leads, b.Office, b.Reign, b.Hears
+	p.heardAt = now
+	p.leads, p.epoch, p.followedEpoch, p.hears = b.Leads, b.Epoch, b.Followed, b.Hears
 	if direct {
-		p.heard, p.hearsUs = now, b.You
+		p.heardDirectly, p.hearsUs = now, b.HearsYou
 	}
 	if b.Mine != p.theirs {
 		if p.up {
@@ -124,12 +125,12 @@ func (l *Link) hearBeat(p *peer, b beat, direct bool, now time.Time) {
 
 // restart starts an association with the other end's number.
 func (p *peer) restart(theirs uint64) {
-	p.theirs, p.sent, p.received, p.unacked, p.size = theirs, 0, 0, nil, 0
+	p.theirs, p.sent, p.received, p.unacked, p.unackedOctets = theirs, 0, 0, nil, 0
 }
 
-// watch drops a node that hasn't been heard for too long.
-func (l *Link) watch(p *peer, now time.Time) {
-	if p.up && now.Sub(p.known) > l.cfg.Lost {
+// dropIfLost drops a node that hasn't been heard for too long.
+func (l *Link) dropIfLost(p *peer, now time.Time) {
+	if p.up && now.Sub(p.heardAt) > l.cfg.Lost {
 		l.drop(p)
 	}
 }
@@ -139,7 +140,7 @@ func (l *Link) drop(p *peer) {
 	if p.up {
 		l.down(p)
 	}
-	p.mine = l.number()
+	p.mine = l.randomNumber()
 	p.restart(p.theirs)
 }
 
@@ -149,8 +150,8 @@ func (l *Link) down(p *peer) {
 	l.inbox.put(event{kind: nodeDown, node: p.id})
 }
 
-// hearMessage handles a message of p that came on any way. The caller holds l.mu.
-func (l *Link) hearMessage(p *peer, m message) {
+// handleMessage handles a message of p that came on any way. The caller holds l.mu.
+func (l *Link) handleMessage(p *peer, m message) {
 	if !p.up || m.Mine != p.theirs || m.Theirs != p.mine || m.Seq != p.received+1 {
 		return // from another association, a duplicate, or out of order; the sender repeats missing ones
 	}
@@ -159,6 +160,6 @@ func (l *Link) hearMessage(p *peer, m message) {
 	}
 	p.received++
 	if l.topics[m.Topic] != nil { // a later version may have more topics
-		l.inbox.put(event{kind: nodeSays, node: p.id, topic: m.Topic, body: m.Body})
+		l.inbox.put(event{kind: nodeMessage, node: p.id, topic: m.Topic, body: m.Body})
 	}
 }

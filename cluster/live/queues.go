@@ -10,43 +10,44 @@ import (
 // datagram.
 const MaxFrame = 1000
 
-// speechLate is how long speech may wait for its path. Older speech is dropped.
-const speechLate = 200 * time.Millisecond
+// maxSpeechDelay is how long speech may wait for its path. Older speech is dropped.
+const maxSpeechDelay = 200 * time.Millisecond
 
 const (
 	streamQueue   = 2048
 	datagramQueue = 512
-	filmQueue     = 2048
+	pictureQueue  = 2048
 	bufferSize    = MaxFrame + 3 + 2*maxName
 )
 
 // pathQueues serves one path. Outgoing frames wait in queues, so that no sender waits for the other end.
 type pathQueues struct {
-	path  Path
-	ctx   context.Context
-	end   context.CancelFunc
-	out   chan []byte
-	loose chan *buffer
-	film  chan *buffer // picture frames, sent when loose is empty
-	pool  sync.Pool
+	path     Path
+	ctx      context.Context
+	cancel   context.CancelFunc
+	ordered  chan []byte
+	speech   chan *buffer
+	pictures chan *buffer // picture frames, sent when speech is empty
+	pool     sync.Pool
 }
 
 // buffer is a datagram in a queue.
 type buffer struct {
-	n    int
-	came time.Time
-	b    [bufferSize]byte
+	size     int
+	queuedAt time.Time
+	data     [bufferSize]byte
 }
 
 func newPathQueues(ctx context.Context, path Path) *pathQueues {
-	r := &pathQueues{path: path, out: make(chan []byte, streamQueue), loose: make(chan *buffer, datagramQueue), film: make(chan *buffer, filmQueue)}
-	r.ctx, r.end = context.WithCancel(ctx)
+	r := &pathQueues{path: path, ordered: make(chan []byte, streamQueue), speech: make(chan *buffer, datagramQueue),
+		pictures: make(chan *buffer, pictureQueue)}
+	r.ctx, r.cancel = context.WithCancel(ctx)
 	r.pool.New = func() any { return new(buffer) }
 	return r
 }
 
 func (r *pathQueues) close(reason string) {
-	r.end()
+	r.cancel()
 	_ = r.path.Close(reason)
 }
 
@@ -63,7 +64,7 @@ func (r *pathQueues) serve(l *Link) {
 		if err != nil {
 			return
 		}
-		l.hear(r, frame, true)
+		l.receive(r, frame, true)
 	}
 }
 
@@ -75,7 +76,7 @@ func (r *pathQueues) writeStream() {
 	}
 	for {
 		select {
-		case frame := <-r.out:
+		case frame := <-r.ordered:
 			if writeFrame(r.path, frame) != nil {
 				return
 			}
@@ -92,7 +93,7 @@ func (r *pathQueues) writeDatagrams() {
 		if d == nil {
 			return
 		}
-		err := r.path.SendDatagram(d.b[:d.n])
+		err := r.path.SendDatagram(d.data[:d.size])
 		r.pool.Put(d)
 		if err != nil {
 			return
@@ -106,17 +107,17 @@ func (r *pathQueues) next() *buffer {
 	for {
 		var d *buffer
 		select {
-		case d = <-r.loose:
+		case d = <-r.speech:
 		default:
 			select {
-			case d = <-r.loose:
-			case d = <-r.film:
+			case d = <-r.speech:
+			case d = <-r.pictures:
 				return d
 			case <-r.ctx.Done():
 				return nil
 			}
 		}
-		if time.Since(d.came) <= speechLate {
+		if time.Since(d.queuedAt) <= maxSpeechDelay {
 			return d
 		}
 		r.pool.Put(d)
@@ -131,7 +132,7 @@ func (r *pathQueues) readDatagrams(l *Link) {
 			return
 		}
 		if len(frame) > 0 {
-			l.hear(r, frame, false)
+			l.receive(r, frame, false)
 		}
 	}
 }
@@ -139,7 +140,7 @@ func (r *pathQueues) readDatagrams(l *Link) {
 // stream queues a frame for the stream. It returns false if the queue is full; messages are sent again later.
 func (r *pathQueues) stream(frame []byte) bool {
 	select {
-	case r.out <- frame:
+	case r.ordered <- frame:
 		return true
 	default:
 		return false
@@ -151,34 +152,34 @@ func (r *pathQueues) stream(frame []byte) bool {
 // receiver ignores the second copy.
 func (r *pathQueues) beat(frame []byte) {
 	r.datagram(frame, false)
-	if len(r.out) == 0 {
+	if len(r.ordered) == 0 {
 		r.stream(frame)
 	}
 }
 
-// datagram queues a complete frame. film puts it into the queue for pictures.
-func (r *pathQueues) datagram(frame []byte, film bool) bool {
+// datagram queues a complete frame. picture puts it into the queue for pictures.
+func (r *pathQueues) datagram(frame []byte, picture bool) bool {
 	if len(frame) > bufferSize {
 		return false
 	}
 	d := r.pool.Get().(*buffer)
-	d.n = copy(d.b[:], frame)
-	return r.queue(film, d)
+	d.size = copy(d.data[:], frame)
+	return r.queue(picture, d)
 }
 
 // frame queues a speech or picture frame.
 func (r *pathQueues) frame(kind byte, frame []byte) bool {
 	d := r.pool.Get().(*buffer)
-	d.b[0] = kind
-	d.n = 1 + copy(d.b[1:], frame)
-	return r.queue(kind == kindFilm, d)
+	d.data[0] = kind
+	d.size = 1 + copy(d.data[1:], frame)
+	return r.queue(kind == kindPicture, d)
 }
 
-func (r *pathQueues) queue(film bool, d *buffer) bool {
-	d.came = time.Now()
-	to := r.loose
-	if film {
-		to = r.film
+func (r *pathQueues) queue(picture bool, d *buffer) bool {
+	d.queuedAt = time.Now()
+	to := r.speech
+	if picture {
+		to = r.pictures
 	}
 	select {
 	case to <- d:

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // stuckPath accepts no datagrams for a while.
@@ -56,7 +56,7 @@ func TestOldSpeechIsDroppedAfterAStuckPath(t *testing.T) {
 			t.Errorf("only %d of 150 frames were sent", len(path.ages))
 		}
 		for _, age := range path.ages {
-			if age > speechLate {
+			if age > maxSpeechDelay {
 				t.Errorf("a frame was sent %v late", age)
 			}
 		}

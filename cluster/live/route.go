@@ -7,13 +7,13 @@ import (
 
 // route says how frames reach a node: on its own path, or on that of a relaying node.
 type route struct {
-	by    *pathQueues
+	path  *pathQueues
 	relay bool
 }
 
 // direct reports whether the path to p works in both directions.
 func (p *peer) direct(now time.Time, quiet time.Duration) bool {
-	return p.path != nil && p.hearsUs && now.Sub(p.heard) <= quiet
+	return p.path != nil && p.hearsUs && now.Sub(p.heardDirectly) <= quiet
 }
 
 // reroute determines the route to every node. The caller holds l.mu.
@@ -21,7 +21,7 @@ func (l *Link) reroute(now time.Time) {
 	routes := make(map[string]route, len(l.peers))
 	for id, p := range l.peers {
 		if p.direct(now, l.cfg.Quiet) {
-			routes[id] = route{by: p.path}
+			routes[id] = route{path: p.path}
 		}
 	}
 	for id, p := range l.peers {
@@ -29,9 +29,9 @@ func (l *Link) reroute(now time.Time) {
 			continue
 		}
 		if via := l.relayTo(id, now); via != nil {
-			routes[id] = route{by: via.path, relay: true}
+			routes[id] = route{path: via.path, relay: true}
 		} else if p.path != nil {
-			routes[id] = route{by: p.path} // the path may be about to work
+			routes[id] = route{path: p.path} // the path may be about to work
 		}
 	}
 	l.routes.Store(&routes)
@@ -61,9 +61,9 @@ func (l *Link) forward(to string, frame []byte, ordered bool) bool {
 		frame = relayed(to, l.cfg.Self, frame)
 	}
 	if ordered {
-		return r.by.stream(frame)
+		return r.path.stream(frame)
 	}
-	return r.by.datagram(frame, false)
+	return r.path.datagram(frame, false)
 }
 
 // SendFrame sends a speech frame to a node, soon or not at all. It doesn't block, and copies the frame.
@@ -71,7 +71,7 @@ func (l *Link) SendFrame(node string, frame []byte) { l.send(kindVoice, node, fr
 
 // SendPictures does the same with a picture frame, which has to wait for all speech. Both take at most
 // MaxFrame octets.
-func (l *Link) SendPictures(node string, frame []byte) { l.send(kindFilm, node, frame) }
+func (l *Link) SendPictures(node string, frame []byte) { l.send(kindPicture, node, frame) }
 
 func (l *Link) send(kind byte, node string, frame []byte) {
 	r, ok := (*l.routes.Load())[node]
@@ -79,11 +79,11 @@ func (l *Link) send(kind byte, node string, frame []byte) {
 		return
 	}
 	if !r.relay {
-		r.by.frame(kind, frame)
+		r.path.frame(kind, frame)
 		return
 	}
 	inner := append(make([]byte, 0, 1+len(frame)), kind)
-	r.by.datagram(relayed(node, l.cfg.Self, append(inner, frame...)), kind == kindFilm)
+	r.path.datagram(relayed(node, l.cfg.Self, append(inner, frame...)), kind == kindPicture)
 }
 
 // beatAll sends a heartbeat to all nodes. The caller holds l.mu.
@@ -96,12 +96,13 @@ func (l *Link) beatAll(now time.Time) {
 // beat sends a heartbeat to p on the direct path, and also through another node while that path doesn't work.
 // The caller holds l.mu.
 func (l *Link) beat(p *peer, now time.Time) {
-	b := beat{Mine: p.mine, Theirs: p.theirs, Ack: p.received, Reign: l.reign, You: p.path != nil && now.Sub(p.heard) <= l.cfg.Quiet}
+	b := beat{Mine: p.mine, Theirs: p.theirs, Ack: p.received, Followed: l.followedEpoch,
+		HearsYou: p.path != nil && now.Sub(p.heardDirectly) <= l.cfg.Quiet}
 	l.beats++
 	b.Boot, b.Count = l.boot, l.beats
-	// A former leader stops claiming the office, though it keeps the floors for now.
+	// A former leader stops claiming to arbitrate, though it keeps the floors for now.
 	if a := l.arbiter; a.Node == l.cfg.Self && (a.Island || l.leads) {
-		b.Office, b.Leads = a.office(), !a.Island
+		b.Epoch, b.Leads = a.epoch(), !a.Island
 	}
 	for id, q := range l.peers {
 		if id != p.id && q.direct(now, l.cfg.Quiet) && len(b.Hears) < maxHears {
@@ -113,53 +114,53 @@ func (l *Link) beat(p *peer, now time.Time) {
 		p.path.beat(frame)
 	}
 	if r, ok := (*l.routes.Load())[p.id]; ok && r.relay {
-		r.by.beat(relayed(p.id, l.cfg.Self, frame))
+		r.path.beat(relayed(p.id, l.cfg.Self, frame))
 	}
 }
 
-// hear handles a frame that came on a path, either on its stream (ordered) or in a datagram.
-func (l *Link) hear(r *pathQueues, frame []byte, ordered bool) {
+// receive handles a frame that came on a path, either on its stream (ordered) or in a datagram.
+func (l *Link) receive(r *pathQueues, frame []byte, ordered bool) {
 	from := r.path.Node()
 	if frame[0] == kindRelay {
-		to, origin, inner, err := unrelayed(frame)
+		to, origin, inner, err := parseRelayed(frame)
 		if err != nil {
-			l.stray(err)
+			l.countStray(err)
 			return
 		}
 		if to != l.cfg.Self {
-			l.bringOn(to, frame, ordered, inner[0] == kindFilm)
+			l.relayFrame(to, frame, ordered, inner[0] == kindPicture)
 			return
 		}
-		l.hearFrom(origin, inner, false)
+		l.handleFrame(origin, inner, false)
 		return
 	}
-	l.hearFrom(from, frame, true)
+	l.handleFrame(from, frame, true)
 }
 
-// bringOn forwards a frame to a node that we hear directly, and never to another relay, so that no frame
+// relayFrame forwards a frame to a node that we hear directly, and never to another relay, so that no frame
 // circulates.
-func (l *Link) bringOn(to string, frame []byte, ordered, film bool) {
+func (l *Link) relayFrame(to string, frame []byte, ordered, picture bool) {
 	r, ok := (*l.routes.Load())[to]
 	switch {
 	case !ok || r.relay:
-		l.stray(nil)
+		l.countStray(nil)
 	case ordered:
-		r.by.stream(frame)
+		r.path.stream(frame)
 	default:
-		r.by.datagram(frame, film)
+		r.path.datagram(frame, picture)
 	}
 }
 
-func (l *Link) hearFrom(node string, frame []byte, direct bool) {
+func (l *Link) handleFrame(node string, frame []byte, direct bool) {
 	switch frame[0] {
 	case kindVoice:
 		l.cfg.Frame(node, frame[1:])
-	case kindFilm:
+	case kindPicture:
 		l.cfg.Pictures(node, frame[1:])
 	case kindBeat:
 		var b beat
 		if err := decodeFrame(frame, &b); err != nil {
-			l.stray(err)
+			l.countStray(err)
 			return
 		}
 		l.mu.Lock()
@@ -168,28 +169,28 @@ func (l *Link) hearFrom(node string, frame []byte, direct bool) {
 		if p == nil {
 			return // not a node of the site, and without a path
 		}
-		now, up, leads, office, reign := l.cfg.Now(), p.up, p.leads, p.office, p.reign
+		now, up, leads, epoch, followed := l.cfg.Now(), p.up, p.leads, p.epoch, p.followedEpoch
 		routed := p.direct(now, l.cfg.Quiet)
-		l.hearBeat(p, b, direct, now)
+		l.handleBeat(p, b, direct, now)
 		if routed != p.direct(now, l.cfg.Quiet) {
 			l.reroute(now)
 		}
-		if up != p.up || leads != p.leads || office != p.office || reign != p.reign {
-			l.judge(now)
+		if up != p.up || leads != p.leads || epoch != p.epoch || followed != p.followedEpoch {
+			l.chooseArbiter(now)
 		}
 	case kindMessage:
 		var m message
 		if err := decodeFrame(frame, &m); err != nil {
-			l.stray(err)
+			l.countStray(err)
 			return
 		}
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if p := l.peers[node]; p != nil {
-			l.hearMessage(p, m)
+			l.handleMessage(p, m)
 		}
 	case kindHello:
 	default:
-		l.stray(nil)
+		l.countStray(nil)
 	}
 }

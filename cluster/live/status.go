@@ -23,8 +23,8 @@ func (l *Link) Peers() []PeerStatus {
 	var out []PeerStatus
 	for id, p := range l.peers {
 		s := PeerStatus{Node: id, Up: p.up, Direct: p.direct(now, l.cfg.Quiet), Held: len(p.unacked)}
-		if !p.known.IsZero() {
-			s.Heard = max(1, now.Sub(p.known).Milliseconds())
+		if !p.heardAt.IsZero() {
+			s.Heard = max(1, now.Sub(p.heardAt).Milliseconds())
 		}
 		if via := l.relayTo(id, now); !s.Direct && via != nil {
 			s.Via = via.id

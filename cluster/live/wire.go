@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // The first octet of a frame is its type. A relayed frame holds the names of receiver and sender, and then
@@ -16,7 +16,7 @@ const (
 	kindMessage = 'm' // on the stream
 	kindBeat    = 'b' // in a datagram and on the stream
 	kindVoice   = 'v' // in a datagram
-	kindFilm    = 'p' // in a datagram, after all others
+	kindPicture = 'p' // in a datagram, after all others
 	kindRelay   = 'r' // as the frame inside
 )
 
@@ -31,16 +31,16 @@ var ErrFrame = errors.New("live: bad frame")
 
 // beat is a heartbeat: the association's numbers, what was received, and the sender's view of the site.
 type beat struct {
-	Mine   uint64   `cbor:"1,keyasint"`            // the sender's number for this association
-	Theirs uint64   `cbor:"2,keyasint"`            // the receiver's number as the sender knows it; 0: not yet
-	Ack    uint64   `cbor:"3,keyasint"`            // the last message received in order
-	Office uint64   `cbor:"4,keyasint,omitempty"`  // the office in which the sender arbitrates; 0: it doesn't
-	Leads  bool     `cbor:"5,keyasint,omitempty"`  // the sender arbitrates as the Raft leader
-	Hears  []string `cbor:"6,keyasint,omitempty"`  // the nodes to which the sender has a working path
-	You    bool     `cbor:"7,keyasint,omitempty"`  // the sender hears the receiver directly
-	Reign  uint64   `cbor:"8,keyasint,omitempty"`  // the office that the sender followed last
-	Boot   uint64   `cbor:"9,keyasint,omitempty"`  // random number of the sender's process
-	Count  uint64   `cbor:"10,keyasint,omitempty"` // number of this heartbeat within that process
+	Mine     uint64   `cbor:"1,keyasint"`            // the sender's number for this association
+	Theirs   uint64   `cbor:"2,keyasint"`            // the receiver's number as the sender knows it; 0: not yet
+	Ack      uint64   `cbor:"3,keyasint"`            // the last message received in order
+	Epoch    uint64   `cbor:"4,keyasint,omitempty"`  // the epoch in which the sender arbitrates; 0: it doesn't
+	Leads    bool     `cbor:"5,keyasint,omitempty"`  // the sender arbitrates as the Raft leader
+	Hears    []string `cbor:"6,keyasint,omitempty"`  // the nodes to which the sender has a working path
+	HearsYou bool     `cbor:"7,keyasint,omitempty"`  // the sender hears the receiver directly
+	Followed uint64   `cbor:"8,keyasint,omitempty"`  // the epoch that the sender followed last
+	Boot     uint64   `cbor:"9,keyasint,omitempty"`  // random number of the sender's process
+	Count    uint64   `cbor:"10,keyasint,omitempty"` // number of this heartbeat within that process
 }
 
 // message is one message of a topic.
@@ -81,8 +81,8 @@ func relayed(to, from string, inner []byte) []byte {
 	return append(b, inner...)
 }
 
-// unrelayed unwraps a frame that relayed made.
-func unrelayed(frame []byte) (to, from string, inner []byte, err error) {
+// parseRelayed unwraps a frame that relayed made.
+func parseRelayed(frame []byte) (to, from string, inner []byte, err error) {
 	rest := frame[1:]
 	for _, name := range []*string{&to, &from} {
 		if len(rest) == 0 || int(rest[0]) > maxName || len(rest) < 1+int(rest[0]) {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
 )
 
 // EnrolRequest is what an invited site sends.
@@ -36,32 +36,32 @@ type EnrolReply struct {
 
 // Enrol enrols this site at the site that issued the token, and returns that site's card. The card's CA is
 // the one that the token names. If the other site refuses, the error is a *fusion.Error with its reason.
-func Enrol(ctx context.Context, t Token, address, card string, now func() time.Time) (trust.Card, error) {
+func Enrol(ctx context.Context, t Token, address, card string, now func() time.Time) (pki.Card, error) {
 	ctx, cancel := context.WithTimeout(ctx, joinLimit)
 	defer cancel()
 	conn, err := t.dial(ctx, address, mux.Enrol, now)
 	if err != nil {
-		return trust.Card{}, fmt.Errorf("enrol at %s: %w", address, err)
+		return pki.Card{}, fmt.Errorf("enrol at %s: %w", address, err)
 	}
 	defer func() { _ = conn.Close() }()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 	if err := writeFrame(conn, EnrolRequest{Version: Version, Site: t.Site, Secret: t.Secret[:], Card: card, At: now().UnixMilli()}); err != nil {
-		return trust.Card{}, fmt.Errorf("enrol: %w", err)
+		return pki.Card{}, fmt.Errorf("enrol: %w", err)
 	}
 	var r EnrolReply
 	if err := readFrame(conn, &r); err != nil {
-		return trust.Card{}, fmt.Errorf("enrol: %w", err)
+		return pki.Card{}, fmt.Errorf("enrol: %w", err)
 	}
 	if r.Reason != "" {
-		return trust.Card{}, &fusion.Error{Fault: fusion.Fault(r.Fault), Reason: r.Reason, Detail: r.Detail}
+		return pki.Card{}, &fusion.Error{Fault: fusion.Fault(r.Fault), Reason: r.Reason, Detail: r.Detail}
 	}
-	theirs, err := trust.ReadCard(r.Card)
+	theirs, err := pki.ReadCard(r.Card)
 	if err != nil {
-		return trust.Card{}, err
+		return pki.Card{}, err
 	}
 	if theirs.Site != t.Site || sha256.Sum256(theirs.CA) != t.CA {
-		return trust.Card{}, ErrOtherSite
+		return pki.Card{}, ErrOtherSite
 	}
 	return theirs, nil
 }
@@ -100,7 +100,7 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 	var q EnrolRequest
 	var r EnrolReply
 	err := readFrame(conn, &q)
-	card, bad := trust.ReadCard(q.Card)
+	card, bad := pki.ReadCard(q.Card)
 	if err == nil {
 		r.Card, err = e.enrol(ctx, q, card, bad, from)
 	}
@@ -118,7 +118,7 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 }
 
 // enrol checks a request, stores the site in the state, and returns our card.
-func (e *Enroller) enrol(ctx context.Context, q EnrolRequest, card trust.Card, unreadable error, from string) (string, error) {
+func (e *Enroller) enrol(ctx context.Context, q EnrolRequest, card pki.Card, unreadable error, from string) (string, error) {
 	sum := sha256.Sum256(q.Secret)
 	switch {
 	case q.Version != Version:
@@ -149,7 +149,7 @@ func (e *Enroller) enrol(ctx context.Context, q EnrolRequest, card trust.Card, u
 }
 
 // PeerOf returns the part of a card that the state keeps.
-func PeerOf(c trust.Card) state.Peer {
+func PeerOf(c pki.Card) state.Peer {
 	return state.Peer{Site: c.Site, Name: c.Name, Code: c.Code, Parent: c.Parent, CA: c.CA, Key: c.Key, Box: c.Box, Addresses: c.Addresses}
 }
 

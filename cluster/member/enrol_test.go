@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
 )
 
 func card(t *testing.T, site fusion.Site) string {
 	t.Helper()
-	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
+	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func card(t *testing.T, site fusion.Site) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := trust.Card{Site: site, Name: "县", CA: a.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}.Write(key)
+	text, err := pki.Card{Site: site, Name: "县", CA: a.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}.Write(key)
 	if err != nil {
 		t.Fatal(err)
 	}

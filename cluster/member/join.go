@@ -12,8 +12,8 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -23,7 +23,7 @@ const joinLimit = 30 * time.Second
 // ErrOtherSite means that the server doesn't belong to the site that issued the token.
 var ErrOtherSite = errors.New("member: the server is not of the site that the token is for: its CA is another one")
 
-// Join asks a node of a site to add this node. request is a certificate request (trust.NewNodeKey). If the
+// Join asks a node of a site to add this node. request is a certificate request (pki.NewNodeKey). If the
 // site refuses, the error is a *fusion.Error with its reason.
 func Join(ctx context.Context, t Token, address, node, announce string, request []byte, now func() time.Time) (Grant, error) {
 	ctx, cancel := context.WithTimeout(ctx, joinLimit)
@@ -48,7 +48,7 @@ func (t Token) dial(ctx context.Context, address, protocol string, now func() ti
 		return nil, err
 	}
 	tc := tls.Client(conn, &tls.Config{
-		MinVersion: tls.VersionTLS13, NextProtos: []string{protocol}, ServerName: trust.NodeHost,
+		MinVersion: tls.VersionTLS13, NextProtos: []string{protocol}, ServerName: pki.NodeHost,
 		// Only the hash of the CA is known yet, from the token. verify checks the chain against that.
 		InsecureSkipVerify: true, VerifyConnection: t.verify(now),
 	})
@@ -86,10 +86,10 @@ func (t Token) verify(now func() time.Time) func(tls.ConnectionState) error {
 			roots := x509.NewCertPool()
 			roots.AddCert(ca)
 			leaf := cs.PeerCertificates[0]
-			if _, err := leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: trust.NodeHost, CurrentTime: now()}); err != nil {
+			if _, err := leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: pki.NodeHost, CurrentTime: now()}); err != nil {
 				return err
 			}
-			name, err := trust.NodeNameOf(leaf)
+			name, err := pki.NodeNameOf(leaf)
 			if err == nil && name.Site != t.Site {
 				err = ErrOtherSite
 			}

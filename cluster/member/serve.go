@@ -13,13 +13,13 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
 )
 
 // Registrar answers nodes that want to join.
 type Registrar struct {
-	Authority *trust.Authority
+	Authority *pki.Authority
 	Site      func() (state.Site, error)
 	// Began returns how the site's incarnation began, and the cluster version that a new node must know.
 	Began func() (state.Recovery, uint32, error)
@@ -101,7 +101,7 @@ func (r *Registrar) note(ctx context.Context, q Request, from string, err error)
 		return
 	}
 	node := q.Node
-	if trust.CheckNodeID(node) != nil {
+	if pki.CheckNodeID(node) != nil {
 		node = ""
 	}
 	r.Note(ctx, node, from, refusal(err).Reason)
@@ -144,7 +144,7 @@ func (r *Registrar) grant(ctx context.Context, q Request, from string) (Grant, e
 	if err := r.Use(ctx, state.TokenUse{Hash: sum[:], Node: q.Node, Address: q.Address, Key: pin}, from); err != nil {
 		return Grant{}, applied{err}
 	}
-	chain, err := r.Authority.IssueNode(q.Certificate, trust.NodeName{Site: site.Number, Incarnation: site.Incarnation, Node: q.Node}, r.Now())
+	chain, err := r.Authority.IssueNode(q.Certificate, pki.NodeName{Site: site.Number, Incarnation: site.Incarnation, Node: q.Node}, r.Now())
 	if err != nil {
 		return Grant{}, err
 	}
@@ -165,7 +165,7 @@ func (r *Registrar) check(q Request, site state.Site) (pin string, err error) {
 	if q.Site != site.Number {
 		return "", fusion.E(fusion.NotAllowed, "other_site", "the token is for site %d, this is site %d", q.Site, site.Number)
 	}
-	if err := trust.CheckNodeID(q.Node); err != nil {
+	if err := pki.CheckNodeID(q.Node); err != nil {
 		return "", fusion.E(fusion.BadRequest, "bad_node", "%v", err)
 	}
 	if host, port, err := net.SplitHostPort(q.Address); err != nil || host == "" || port == "" || port == "0" || net.ParseIP(host).IsUnspecified() {
@@ -181,11 +181,11 @@ func (r *Registrar) check(q Request, site state.Site) (pin string, err error) {
 	if err != nil {
 		return "", fusion.E(fusion.BadRequest, "bad_request", "the certificate request cannot be read: %v", err)
 	}
-	return trust.KeyPin(&x509.Certificate{RawSubjectPublicKeyInfo: req.RawSubjectPublicKeyInfo}), nil
+	return pki.KeyPin(&x509.Certificate{RawSubjectPublicKeyInfo: req.RawSubjectPublicKeyInfo}), nil
 }
 
 // Admit refuses nodes that were removed, and nodes with another key than the one they joined with.
-func Admit(record state.Record, name trust.NodeName, pin string) error {
+func Admit(record state.Record, name pki.NodeName, pin string) error {
 	n, ok := state.Find(record, (*state.View).Node, name.Node)
 	switch {
 	case !ok:

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
 )
 
 // gate is a registrar that knows one token and counts how often it is used.
@@ -26,7 +26,7 @@ type gate struct {
 
 func newGate(t *testing.T) (*gate, Token) {
 	t.Helper()
-	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
+	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func (g *gate) ask(t *testing.T, octets []byte) (grant Grant) {
 
 func (g *gate) request(t *testing.T, token Token) Request {
 	t.Helper()
-	_, request, err := trust.NewNodeKey(rand.Reader)
+	_, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // callers is a listener for connections made by the test.
@@ -28,7 +28,7 @@ func TestSilentNewNodeDoesNotDelayAStop(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g, _ := newGate(t)
 		l := make(callers)
-		stop := owned.New(t).Run(func(ctx context.Context) error { return g.Serve(ctx, l) })
+		stop := leaks.New(t).Run(func(ctx context.Context) error { return g.Serve(ctx, l) })
 		here, there := net.Pipe()
 		l <- there
 		go func() { _, _ = here.Read(make([]byte, 1000)) }() // reads the refusal or the end

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 // Token is what an operator carries from a node of the site to a new one: "GTJ1." and then, in base64url (RFC
@@ -85,7 +85,7 @@ func ParseSiteInvitation(text string) (t Token, address string, err error) {
 }
 
 func parseInvitation(text, prefix string) (t Token, address string, err error) {
-	token, address, ok := strings.Cut(typed.Compact(text), "@")
+	token, address, ok := strings.Cut(input.Compact(text), "@")
 	if !ok || !strings.Contains(address, ":") {
 		return t, "", fmt.Errorf("%w and the address of a node: TOKEN@host:port", ErrBadToken)
 	}

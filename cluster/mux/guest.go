@@ -19,7 +19,7 @@ const guestStreams = 16
 
 // Guests are the connections of a protocol for nodes of other sites.
 type Guests struct {
-	m     *Mux
+	mux   *Mux
 	conf  *tls.Config
 	conns chan *quic.Conn
 }
@@ -29,7 +29,7 @@ type Guests struct {
 func (m *Mux) Guests(protocol string, conf *tls.Config) *Guests {
 	conf = conf.Clone()
 	conf.NextProtos, conf.MinVersion, conf.SessionTicketsDisabled = []string{protocol}, tls.VersionTLS13, true
-	g := &Guests{m: m, conf: conf, conns: make(chan *quic.Conn, waiting)}
+	g := &Guests{mux: m, conf: conf, conns: make(chan *quic.Conn, waiting)}
 	m.paths.mu.Lock()
 	defer m.paths.mu.Unlock()
 	m.paths.guests[protocol] = g
@@ -102,7 +102,7 @@ func (g *Guests) Accept(ctx context.Context) (*quic.Conn, error) {
 	select {
 	case c := <-g.conns:
 		return c, nil
-	case <-g.m.ctx.Done():
+	case <-g.mux.ctx.Done():
 		return nil, net.ErrClosed
 	case <-ctx.Done():
 		return nil, ctx.Err()
@@ -112,11 +112,11 @@ func (g *Guests) Accept(ctx context.Context) (*quic.Conn, error) {
 // Dial opens a connection from the same UDP port, so that a firewall has to know only one. conf is the
 // client's TLS configuration.
 func (g *Guests) Dial(ctx context.Context, address string, conf *tls.Config) (*quic.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, g.m.cfg.Handshake)
+	ctx, cancel := context.WithTimeout(ctx, g.mux.cfg.Handshake)
 	defer cancel()
 	conf = conf.Clone()
 	conf.NextProtos, conf.MinVersion = g.conf.NextProtos, tls.VersionTLS13
-	c := listenConfig(g.m)
+	c := listenConfig(g.mux)
 	c.KeepAlivePeriod, c.MaxIncomingStreams = guestIdle/3, -1
-	return quicnet.Dial(ctx, g.m.paths.transport, address, conf, c)
+	return quicnet.Dial(ctx, g.mux.paths.transport, address, conf, c)
 }

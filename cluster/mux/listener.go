@@ -12,7 +12,7 @@ const waiting = 64
 
 // protocolListener is the listener of one protocol.
 type protocolListener struct {
-	m      *Mux
+	mux    *Mux
 	conns  chan net.Conn
 	closed context.Context
 	close  context.CancelFunc
@@ -20,7 +20,7 @@ type protocolListener struct {
 
 // Listener returns the listener of a protocol. Closing it doesn't close the port. Call it once per protocol.
 func (m *Mux) Listener(protocol string) net.Listener {
-	l := &protocolListener{m: m, conns: make(chan net.Conn, waiting)}
+	l := &protocolListener{mux: m, conns: make(chan net.Conn, waiting)}
 	l.closed, l.close = context.WithCancel(m.ctx)
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -68,7 +68,7 @@ func (l *protocolListener) Close() error {
 }
 
 // Addr implements net.Listener.
-func (l *protocolListener) Addr() net.Addr { return l.m.Addr() }
+func (l *protocolListener) Addr() net.Addr { return l.mux.Addr() }
 
 // Stats counts the connections to the port.
 type Stats struct {

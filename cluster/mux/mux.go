@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -32,12 +32,12 @@ const (
 // Config configures a Mux. Zero numbers get the defaults named here.
 type Config struct {
 	Listen      string // host:port; port 0 takes a free one
-	Self        trust.NodeName
-	Certificate trust.Shown    // of Self, with the CA's certificate after it; its key never changes
+	Self        pki.NodeName
+	Certificate pki.Shown      // of Self, with the CA's certificate after it; its key never changes
 	Roots       *x509.CertPool // the site's CA
 	// Admit can refuse a node with a valid certificate, for example a removed one. nil accepts all. pin is
-	// trust.KeyPin.
-	Admit func(name trust.NodeName, pin string) error
+	// pki.KeyPin.
+	Admit func(name pki.NodeName, pin string) error
 	// Refused is called when a node with a certificate was refused because of its CA, site or incarnation, or
 	// by Admit, but only once a minute for the same address and reason. It must not block. Garbage and silent
 	// connections are only counted. May be nil.
@@ -57,7 +57,7 @@ func (c *Config) defaults() {
 	c.MaxOpen = cmp.Or(c.MaxOpen, 256)
 	c.Handshake = cmp.Or(c.Handshake, 5*time.Second)
 	if c.Admit == nil {
-		c.Admit = func(trust.NodeName, string) error { return nil }
+		c.Admit = func(pki.NodeName, string) error { return nil }
 	}
 	if c.Now == nil {
 		c.Now = time.Now
@@ -247,7 +247,7 @@ func (m *Mux) Dial(ctx context.Context, address, node, protocol string) (*tls.Co
 		return nil, fmt.Errorf("reach node %s: %w", node, err)
 	}
 	tc := tls.Client(conn, &tls.Config{
-		GetClientCertificate: m.cfg.Certificate.Client, RootCAs: m.cfg.Roots, ServerName: trust.NodeHost, NextProtos: []string{protocol},
+		GetClientCertificate: m.cfg.Certificate.Client, RootCAs: m.cfg.Roots, ServerName: pki.NodeHost, NextProtos: []string{protocol},
 		MinVersion: tls.VersionTLS13, VerifyConnection: m.admit(node), Time: m.cfg.Now,
 	})
 	if err := tc.HandshakeContext(ctx); err != nil {
@@ -306,12 +306,12 @@ func (m *Mux) overtaken(by uint64) {
 	}
 }
 
-func peer(cs tls.ConnectionState) (trust.NodeName, string, error) {
+func peer(cs tls.ConnectionState) (pki.NodeName, string, error) {
 	if len(cs.PeerCertificates) == 0 {
-		return trust.NodeName{}, "", trust.ErrNoNode
+		return pki.NodeName{}, "", pki.ErrNoNode
 	}
-	name, err := trust.NodeNameOf(cs.PeerCertificates[0])
-	return name, trust.KeyPin(cs.PeerCertificates[0]), err
+	name, err := pki.NodeNameOf(cs.PeerCertificates[0])
+	return name, pki.KeyPin(cs.PeerCertificates[0]), err
 }
 
 // Dialer returns Dial for one protocol.

@@ -17,24 +17,24 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
 // patience bounds what must happen, even if a busy machine stands still for seconds.
 const patience = 30 * time.Second
 
-func authority(t testing.TB) *trust.Authority {
+func authority(t testing.TB) *pki.Authority {
 	t.Helper()
-	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
+	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
 	return a
 }
 
-func nodeCertificate(t testing.TB, a *trust.Authority, name trust.NodeName) tls.Certificate {
+func nodeCertificate(t testing.TB, a *pki.Authority, name pki.NodeName) tls.Certificate {
 	t.Helper()
-	key, request, err := trust.NewNodeKey(rand.Reader)
+	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,10 +49,10 @@ func nodeCertificate(t testing.TB, a *trust.Authority, name trust.NodeName) tls.
 	return c
 }
 
-func open(t testing.TB, a *trust.Authority, name trust.NodeName, change func(*mux.Config)) *mux.Mux {
+func open(t testing.TB, a *pki.Authority, name pki.NodeName, change func(*mux.Config)) *mux.Mux {
 	t.Helper()
 	cfg := mux.Config{
-		Listen: "127.0.0.1:0", Self: name, Certificate: trust.Always(nodeCertificate(t, a, name)), Roots: a.Pool(),
+		Listen: "127.0.0.1:0", Self: name, Certificate: pki.Always(nodeCertificate(t, a, name)), Roots: a.Pool(),
 		Handshake: patience,
 	}
 	if change != nil {
@@ -66,7 +66,7 @@ func open(t testing.TB, a *trust.Authority, name trust.NodeName, change func(*mu
 	return m
 }
 
-func named(id string) trust.NodeName { return trust.NodeName{Site: 1, Node: id} }
+func named(id string) pki.NodeName { return pki.NodeName{Site: 1, Node: id} }
 
 // echo sends back what it receives, and reports the names of the connected nodes.
 func echo(l net.Listener) <-chan string {
@@ -172,7 +172,7 @@ func TestStrangersAreRefused(t *testing.T) {
 	told := make(map[string]int)
 	removed := fusion.E(fusion.NotAllowed, "removed", "")
 	m := open(t, a, named("node-1"), func(c *mux.Config) {
-		c.Admit = func(n trust.NodeName, _ string) error {
+		c.Admit = func(n pki.NodeName, _ string) error {
 			if n.Node == "gone" {
 				return removed
 			}
@@ -197,15 +197,15 @@ func TestStrangersAreRefused(t *testing.T) {
 	}
 	for name, cert := range map[string]tls.Certificate{
 		"another CA":          nodeCertificate(t, other, named("node-2")),
-		"another site":        nodeCertificate(t, a, trust.NodeName{Site: 2, Node: "node-2"}),
-		"another incarnation": nodeCertificate(t, a, trust.NodeName{Site: 1, Incarnation: 7, Node: "node-2"}),
-		"a later incarnation": nodeCertificate(t, a, trust.NodeName{Site: 1, Incarnation: 3<<32 | 7, Node: "node-2"}),
+		"another site":        nodeCertificate(t, a, pki.NodeName{Site: 2, Node: "node-2"}),
+		"another incarnation": nodeCertificate(t, a, pki.NodeName{Site: 1, Incarnation: 7, Node: "node-2"}),
+		"a later incarnation": nodeCertificate(t, a, pki.NodeName{Site: 1, Incarnation: 3<<32 | 7, Node: "node-2"}),
 		"a removed node":      nodeCertificate(t, a, named("gone")),
 		"a console":           console,
 		"nobody":              {},
 	} {
 		for _, protocols := range [][]string{{mux.Raft}, {mux.Join, mux.Raft}, {"h2"}, nil} {
-			c, err := tls.Dial("tcp", m.Addr().String(), &tls.Config{Certificates: []tls.Certificate{cert}, RootCAs: a.Pool(), ServerName: trust.NodeHost, NextProtos: protocols})
+			c, err := tls.Dial("tcp", m.Addr().String(), &tls.Config{Certificates: []tls.Certificate{cert}, RootCAs: a.Pool(), ServerName: pki.NodeHost, NextProtos: protocols})
 			if err == nil {
 				err = reaches(c)
 				_ = c.Close()
@@ -372,11 +372,11 @@ func TestRefusedPathsAreCountedAndReported(t *testing.T) {
 	m := open(t, a, named("node-1"), func(c *mux.Config) { c.Refused = func(_, reason string, _ error) { told <- reason } })
 	for want, cert := range map[string]tls.Certificate{
 		"other_ca":          nodeCertificate(t, other, named("node-2")),
-		"other_site":        nodeCertificate(t, a, trust.NodeName{Site: 2, Node: "node-2"}),
-		"other_incarnation": nodeCertificate(t, a, trust.NodeName{Site: 1, Incarnation: 7, Node: "node-2"}),
+		"other_site":        nodeCertificate(t, a, pki.NodeName{Site: 2, Node: "node-2"}),
+		"other_incarnation": nodeCertificate(t, a, pki.NodeName{Site: 1, Incarnation: 7, Node: "node-2"}),
 	} {
 		conn, err := quic.DialAddr(t.Context(), m.Addr().String(), &tls.Config{
-			Certificates: []tls.Certificate{cert}, RootCAs: a.Pool(), ServerName: trust.NodeHost, NextProtos: []string{mux.Live},
+			Certificates: []tls.Certificate{cert}, RootCAs: a.Pool(), ServerName: pki.NodeHost, NextProtos: []string{mux.Live},
 		}, &quic.Config{EnableDatagrams: true})
 		if err == nil { // with TLS 1.3 a client notices the refusal later
 			<-conn.Context().Done()
@@ -396,7 +396,7 @@ func TestRefusedPathsAreCountedAndReported(t *testing.T) {
 func TestRestartedNodeResetsOldPaths(t *testing.T) {
 	a := authority(t)
 	one, cert := open(t, a, named("node-1"), nil), nodeCertificate(t, a, named("node-2"))
-	same := func(c *mux.Config) { c.Certificate = trust.Always(cert) }
+	same := func(c *mux.Config) { c.Certificate = pki.Always(cert) }
 	two := open(t, a, named("node-2"), same)
 	address := two.Addr().String()
 	p, err := one.DialPath(t.Context(), address, "node-2")
@@ -430,7 +430,7 @@ func TestStrangersGetNoPath(t *testing.T) {
 	a, b := authority(t), authority(t)
 	gone := fusion.E(fusion.NotAllowed, "node_removed", "removed")
 	two := open(t, a, named("node-2"), func(c *mux.Config) {
-		c.Admit = func(name trust.NodeName, _ string) error {
+		c.Admit = func(name pki.NodeName, _ string) error {
 			if name.Node == "node-9" {
 				return gone
 			}
@@ -439,8 +439,8 @@ func TestStrangersGetNoPath(t *testing.T) {
 	})
 	for what, m := range map[string]*mux.Mux{
 		"another CA":          open(t, b, named("node-1"), nil),
-		"another site":        open(t, a, trust.NodeName{Site: 2, Node: "node-1"}, nil),
-		"another incarnation": open(t, a, trust.NodeName{Site: 1, Incarnation: 7, Node: "node-1"}, nil),
+		"another site":        open(t, a, pki.NodeName{Site: 2, Node: "node-1"}, nil),
+		"another incarnation": open(t, a, pki.NodeName{Site: 1, Incarnation: 7, Node: "node-1"}, nil),
 		"a removed node":      open(t, a, named("node-9"), nil),
 	} {
 		p, err := m.DialPath(t.Context(), two.Addr().String(), "node-2")

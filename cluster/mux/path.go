@@ -14,7 +14,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/transports/internet/quicnet"
 )
 
@@ -30,7 +30,7 @@ const pathIdle = 4 * time.Second
 type Path struct {
 	conn   *quic.Conn
 	stream *quic.Stream
-	peer   trust.NodeName
+	peer   pki.NodeName
 }
 
 // Node returns the ID of the node at the other end, from its certificate.
@@ -132,7 +132,7 @@ func (p *paths) close() error {
 func (m *Mux) pathTLS(node string) *tls.Config {
 	return &tls.Config{
 		GetCertificate: m.cfg.Certificate.Server, GetClientCertificate: m.cfg.Certificate.Client,
-		RootCAs: m.cfg.Roots, ClientCAs: m.cfg.Roots, ServerName: trust.NodeHost,
+		RootCAs: m.cfg.Roots, ClientCAs: m.cfg.Roots, ServerName: pki.NodeHost,
 		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS13, NextProtos: []string{Live},
 		VerifyConnection: m.admit(node), SessionTicketsDisabled: true, Time: m.cfg.Now,
 	}

@@ -12,16 +12,16 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/board"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/transports"
 )
 
 const (
-	goneShown    = 10 * time.Minute // for which the gateways of a lost node are shown
-	gatewaysTold = time.Second
-	gatewayAgain = 5 * time.Second // before a failed gateway is restarted
+	goneShown           = 10 * time.Minute // for which the gateways of a lost node are shown
+	gatewaysEvery       = time.Second
+	gatewayRestartAfter = 5 * time.Second // before a failed gateway is restarted
 )
 
 // Gateways runs this node's gateways (网关), and knows the state of those at other nodes.
@@ -30,13 +30,13 @@ type Gateways struct {
 	enter func(unit fusion.Number) (leave func()) // marks the unit of a radio channel as present
 	log   *slog.Logger
 	list  []transports.Gateway
-	table *board.Table[wire.GatewayState] // by name
+	table *gossip.Table[wire.GatewayState] // by name
 }
 
 // NewGateways starts sharing the state of gateways. enter marks the unit of a radio channel as present.
-func NewGateways(self string, open board.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Gateways {
+func NewGateways(self string, open gossip.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Gateways {
 	return &Gateways{self: self, enter: enter, log: log,
-		table: board.NewTable[wire.GatewayState](board.TableConfig{Open: open, Name: "gateways", Grace: goneShown, Limit: 1000, Log: log})}
+		table: gossip.NewTable[wire.GatewayState](gossip.TableConfig{Open: open, Name: "gateways", Grace: goneShown, Limit: 1000, Log: log})}
 }
 
 // Add adds a gateway. Call it before Run.
@@ -54,22 +54,22 @@ func (g *Gateways) AddShown(name, suffix string, state func() transports.Gateway
 	for g.Find(name) != nil {
 		name += suffix
 	}
-	g.list = append(g.list, shown{name, state})
+	g.list = append(g.list, shownGateway{name, state})
 }
 
-type shown struct {
+type shownGateway struct {
 	name  string
 	state func() transports.GatewayState
 }
 
-func (s shown) Name() string { return s.name }
+func (s shownGateway) Name() string { return s.name }
 
-func (s shown) Run(ctx context.Context) error {
+func (s shownGateway) Run(ctx context.Context) error {
 	<-ctx.Done()
 	return nil
 }
 
-func (s shown) State() transports.GatewayState { return s.state() }
+func (s shownGateway) State() transports.GatewayState { return s.state() }
 
 // Find returns this node's gateway with a name, or nil.
 func (g *Gateways) Find(name string) transports.Gateway {
@@ -87,14 +87,14 @@ func (g *Gateways) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	for _, gw := range g.list {
-		running.Go(func() { g.keep(ctx, gw) })
+		running.Go(func() { g.supervise(ctx, gw) })
 	}
 	told, onAir := make(map[string]wire.GatewayState), make(map[fusion.Number]func())
-	for range jobs.NowAndEvery(ctx, gatewaysTold) {
-		g.mark(onAir)
+	for range jobs.NowAndEvery(ctx, gatewaysEvery) {
+		g.markPresent(onAir)
 		for _, gw := range g.list {
 			st := g.State(gw)
-			if same(told[st.Name], st) {
+			if sameJSON(told[st.Name], st) {
 				continue
 			}
 			if told[st.Name] = st; st.Kind == "" {
@@ -107,8 +107,8 @@ func (g *Gateways) Run(ctx context.Context) error {
 	return nil
 }
 
-// mark marks the units of radio channels as present while their gateways can carry speech.
-func (g *Gateways) mark(onAir map[fusion.Number]func()) {
+// markPresent marks the units of radio channels as present while their gateways can carry speech.
+func (g *Gateways) markPresent(onAir map[fusion.Number]func()) {
 	up := make(map[fusion.Number]bool)
 	for _, gw := range g.list {
 		for _, c := range gw.State().Channels {
@@ -126,15 +126,15 @@ func (g *Gateways) mark(onAir map[fusion.Number]func()) {
 	}
 }
 
-// keep runs one gateway, and restarts it when it fails.
-func (g *Gateways) keep(ctx context.Context, gw transports.Gateway) {
+// supervise runs one gateway, and restarts it when it fails.
+func (g *Gateways) supervise(ctx context.Context, gw transports.Gateway) {
 	for {
 		err := gw.Run(ctx)
 		if ctx.Err() != nil {
 			return
 		}
 		g.log.Error("a gateway could not go on; it is begun anew", "gateway", gw.Name(), "error", err)
-		if !jobs.Pause(ctx, gatewayAgain) {
+		if !jobs.Pause(ctx, gatewayRestartAfter) {
 			return
 		}
 	}
@@ -179,7 +179,7 @@ func (g *Gateways) State(gw transports.Gateway) wire.GatewayState {
 	return out
 }
 
-func same[T any](a, b T) bool {
+func sameJSON[T any](a, b T) bool {
 	x, _ := json.Marshal(a) // both are sent as JSON anyway, so they can be encoded
 	y, _ := json.Marshal(b)
 	return string(x) == string(y)

@@ -4,14 +4,14 @@ import (
 	"log/slog"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/board"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
 	"github.com/guantong-net/guantong/transports"
 )
 
 func TestATrunkMayHaveTheNameOfARadioSystem(t *testing.T) {
-	g := NewGateways("node-1", board.Alone, nil, slog.New(slog.DiscardHandler))
+	g := NewGateways("node-1", gossip.Alone, nil, slog.New(slog.DiscardHandler))
 	up := func() transports.GatewayState { return transports.GatewayState{Kind: "trunk"} }
-	if err := g.Add(shown{"yantan", up}); err != nil || g.Add(shown{"yantan", up}) == nil {
+	if err := g.Add(shownGateway{"yantan", up}); err != nil || g.Add(shownGateway{"yantan", up}) == nil {
 		t.Errorf("%v; and two gateways may have one name", err)
 	}
 	for _, name := range []string{"yantan", "pstn"} {

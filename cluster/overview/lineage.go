@@ -21,8 +21,8 @@ func (c *Sites) LinkedElsewhere() []fusion.Site {
 // addLineages adds each site's incarnations and release.
 func (c *Sites) addLineages(v *state.View, sites []wire.SiteState) error {
 	var lost map[fusion.Site]uint64
-	if c.d.Losses != nil {
-		lost = c.d.Losses.Lost()
+	if c.deps.Losses != nil {
+		lost = c.deps.Losses.Lost()
 	}
 	reports, err := v.RivalReports()
 	for i := range sites {

@@ -13,24 +13,25 @@ import (
 	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/board"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 const (
 	factsKey   = "node"
 	factsEvery = time.Second
-	behindBy   = 1000 // log entries
-	// retold is the interval between attempts to record the addresses at which clients reach this node.
-	retold = 5 * time.Second
+	maxLag     = 1000 // log entries
+	// announceEvery is the interval between attempts to record the addresses at which clients reach this
+	// node.
+	announceEvery = 5 * time.Second
 )
 
 // NodesDeps are what Nodes need.
 type NodesDeps struct {
 	Node      *cluster.Node
-	Open      board.Open
+	Open      gossip.Open
 	Peers     func() []live.PeerStatus // the other nodes that this one has contact with
 	Status    func() wire.Status
 	Addresses func() state.NodeAddresses // where clients reach this node
@@ -41,9 +42,9 @@ type NodesDeps struct {
 
 // Nodes knows the status of the site's nodes.
 type Nodes struct {
-	d     NodesDeps
+	deps  NodesDeps
 	self  string
-	facts *board.Table[facts]
+	facts *gossip.Table[facts]
 }
 
 // facts is the status that a node sends to the others.
@@ -58,7 +59,9 @@ type facts struct {
 
 // NewNodes starts sharing the status of the nodes. self is this node's name.
 func NewNodes(self string, d NodesDeps) *Nodes {
-	return &Nodes{d: d, self: self, facts: board.NewTable[facts](board.TableConfig{Open: d.Open, Name: "nodes", Grace: time.Minute, Limit: 4, Log: d.Log})}
+	return &Nodes{deps: d, self: self,
+		facts: gossip.NewTable[facts](gossip.TableConfig{Open: d.Open, Name: "nodes", Grace: time.Minute, Limit: 4,
+			Log: d.Log})}
 }
 
 // Run sends this node's status to the others each second, and keeps its client addresses up to date in the
@@ -67,8 +70,8 @@ func (n *Nodes) Run(ctx context.Context) error {
 	var said time.Time
 	for now := range jobs.NowAndEvery(ctx, factsEvery) {
 		n.facts.Set(factsKey, n.own())
-		n.facts.Each(factsKey, func(node string, f facts, _ bool) { n.d.Origins.learn(node, f.Origins) })
-		if now.Sub(said) >= retold {
+		n.facts.Each(factsKey, func(node string, f facts, _ bool) { n.deps.Origins.learn(node, f.Origins) })
+		if now.Sub(said) >= announceEvery {
 			said = now
 			n.announce(ctx)
 		}
@@ -77,9 +80,9 @@ func (n *Nodes) Run(ctx context.Context) error {
 }
 
 func (n *Nodes) own() facts {
-	f := factsOf(n.d.Node.Status())
-	f.Status, f.Origins = n.d.Status(), n.d.Own()
-	n.d.Origins.learn(n.self, f.Origins)
+	f := factsOf(n.deps.Node.Status())
+	f.Status, f.Origins = n.deps.Status(), n.deps.Own()
+	n.deps.Origins.learn(n.self, f.Origins)
 	return f
 }
 
@@ -90,23 +93,23 @@ func factsOf(st cluster.Status) facts {
 // announce records the addresses at which clients reach this node, if they changed. Without a quorum it fails
 // and is tried again; until then the other nodes know the old addresses.
 func (n *Nodes) announce(ctx context.Context) {
-	want := n.d.Addresses()
-	old, ok := state.Find(n.d.Node, (*state.View).Node, want.Node)
+	want := n.deps.Addresses()
+	old, ok := state.Find(n.deps.Node, (*state.View).Node, want.Node)
 	if !ok || old.Role == state.NodeRemoved || old.Console == want.Console && slices.Equal(old.Media, want.Media) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, retold)
+	ctx, cancel := context.WithTimeout(ctx, announceEvery)
 	defer cancel()
-	if err := n.d.Node.Write(ctx, command.NodeAnnounce, fusion.ID{}, want); err != nil {
-		n.d.Log.Debug("the record does not know yet where clients reach this node", "error", err)
+	if err := n.deps.Node.Write(ctx, command.NodeAnnounce, fusion.ID{}, want); err != nil {
+		n.deps.Log.Debug("the record does not know yet where clients reach this node", "error", err)
 	}
 }
 
 // All returns the status of all nodes of the site, as far as this node knows it.
 func (n *Nodes) All() (list []wire.NodeState) {
-	st := n.d.Node.Status()
+	st := n.deps.Node.Status()
 	paths := make(map[string]live.PeerStatus)
-	for _, p := range n.d.Peers() {
+	for _, p := range n.deps.Peers() {
 		paths[p.Node] = p
 	}
 	known := map[string]facts{n.self: factsOf(st)}
@@ -118,8 +121,9 @@ func (n *Nodes) All() (list []wire.NodeState) {
 	nodes := st.Nodes
 	// The record need not list the only node of a site.
 	if !slices.ContainsFunc(nodes, func(x cluster.NodeStatus) bool { return x.ID == n.self }) {
-		at := n.d.Addresses()
-		nodes = append(nodes, cluster.NodeStatus{Node: state.Node{ID: n.self, Console: at.Console, Media: at.Media}, Leader: n.d.Node.Leads()})
+		at := n.deps.Addresses()
+		nodes = append(nodes, cluster.NodeStatus{Node: state.Node{ID: n.self, Console: at.Console, Media: at.Media},
+			Leader: n.deps.Node.Leads()})
 	}
 	for _, x := range nodes {
 		f, heard := known[x.ID]
@@ -158,7 +162,7 @@ func condition(n cluster.NodeStatus, s wire.NodeState) string {
 		when(noLeader, "island"),
 		when(s.Fault != "", "faulty"),
 		when(n.Wish != state.WishServe, "draining"),
-		when(s.Lag != nil && *s.Lag > behindBy, "behind"),
+		when(s.Lag != nil && *s.Lag > maxLag, "behind"),
 		"serving")
 }
 
@@ -170,7 +174,7 @@ func when(is bool, word string) string {
 }
 
 // Away reports whether clients are better served by another node.
-func (n *Nodes) Away() bool { return betterElsewhere(n.d.Node.Guard(), n.All) }
+func (n *Nodes) Away() bool { return betterElsewhere(n.deps.Node.Guard(), n.All) }
 
 // betterElsewhere reports whether this node's disk is so full that its state stands still, so that its
 // consoles would show nothing new, while another node serves.

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/guantong-net/guantong/fusion/folder"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
-// mostOrigins limits the URLs of one node's console.
-const mostOrigins = 32
+// maxOrigins limits the URLs of one node's console.
+const maxOrigins = 32
 
 // Origins holds the URLs at which people open the console of each node. They survive a restart: when a node
 // dies its page continues here, and the browser asks whether that is allowed.
@@ -42,7 +42,9 @@ func OpenOrigins(file string, log *slog.Logger) *Origins {
 
 // learn stores the URLs that a node sends.
 func (o *Origins) learn(node string, list []string) {
-	list = slices.DeleteFunc(slices.Clone(list[:min(len(list), mostOrigins)]), func(s string) bool { return !isOrigin(s) })
+	list = slices.DeleteFunc(slices.Clone(list[:min(len(list), maxOrigins)]), func(s string) bool {
+		return !isOrigin(s)
+	})
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if len(list) == 0 || slices.Equal(o.nodes[node], list) {
@@ -51,7 +53,7 @@ func (o *Origins) learn(node string, list []string) {
 	o.nodes[node] = list
 	b, err := json.Marshal(o.nodes)
 	if err == nil {
-		err = folder.WriteFile(o.file, b)
+		err = osdir.WriteFile(o.file, b)
 	}
 	if err != nil {
 		o.log.Warn("by what names the console is opened is not kept", "error", err)

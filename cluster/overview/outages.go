@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/outage"
+	"github.com/guantong-net/guantong/fusion/duty/outage"
 )
 
 // Outages returns for the duty log which nodes and links to other sites have failed. Those that were taken out

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/outage"
+	"github.com/guantong-net/guantong/fusion/duty/outage"
 )
 
 func TestWhatWasTakenAwayHasNotFailed(t *testing.T) {

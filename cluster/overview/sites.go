@@ -15,30 +15,30 @@ import (
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/board"
-	"github.com/guantong-net/guantong/fusion/bridge"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/incarnation"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
+	"github.com/guantong-net/guantong/fusion/site/incarnation"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/talk/intersite"
 )
 
 const (
-	contactsEvery = time.Second
-	wayLimit      = 400 * time.Millisecond // for a node to answer how messages go from it
-	keepDown      = 7 * 24 * time.Hour     // for which a lost bearer is still shown
-	asking        = 4                      // questions of other nodes that are answered at the same time
+	contactsEvery    = time.Second
+	wayTimeout       = 400 * time.Millisecond // for a node to answer how messages go from it
+	keepDown         = 7 * 24 * time.Hour     // for which a lost bearer is still shown
+	maxOpenQuestions = 4                      // questions of other nodes that are answered at the same time
 )
 
 // SitesDeps are what Sites need.
 type SitesDeps struct {
 	Node   *cluster.Node
-	Open   board.Open
+	Open   gossip.Open
 	Peers  func() []live.PeerStatus // the other nodes that this one has contact with
 	Relay  *relay.Relay             // nil: this node has no port for other sites
-	Bridge *bridge.Bridge           // nil: the same
+	Bridge *intersite.Bridge        // nil: the same
 	Gap    Gap
 	Losses *incarnation.Losses // nil: none are shown
 	Log    *slog.Logger
@@ -54,16 +54,18 @@ type Gap interface {
 
 // Sites shares the nodes' links to other sites, so that every node can answer for the whole site.
 type Sites struct {
-	d     SitesDeps
+	deps  SitesDeps
 	self  string
-	table *board.Table[contact]
-	topic board.Topic
+	table *gossip.Table[contact]
+	topic gossip.Topic
 	slots chan struct{}
 
-	mu   sync.Mutex
-	own  map[fusion.Site]contact
-	last uint64
-	open map[uint64]chan wayAnswer // questions that wait for answers
+	stalls stalls
+
+	mu           sync.Mutex
+	own          map[fusion.Site]contact
+	lastQuestion uint64
+	questions    map[uint64]chan wayAnswer // questions that wait for answers
 }
 
 // contact is a node's contact with a neighbour.
@@ -83,29 +85,30 @@ func othersBring(l wire.SiteLink) bool { return l.Others && l.Ready && l.Down ==
 
 // NewSites starts sharing the nodes' links to other sites. self is this node's name.
 func NewSites(self string, d SitesDeps) *Sites {
-	c := &Sites{d: d, self: self, slots: make(chan struct{}, asking), own: make(map[fusion.Site]contact), open: make(map[uint64]chan wayAnswer)}
-	c.table = board.NewTable[contact](board.TableConfig{Open: d.Open, Name: "sites", Limit: int(fusion.MaxSite), Log: d.Log})
+	c := &Sites{deps: d, self: self, slots: make(chan struct{}, maxOpenQuestions), own: make(map[fusion.Site]contact),
+		questions: make(map[uint64]chan wayAnswer)}
+	c.table = gossip.NewTable[contact](gossip.TableConfig{Open: d.Open, Name: "sites", Limit: int(fusion.MaxSite), Log: d.Log})
 	c.topic = d.Open("ways", c)
 	return c
 }
 
 // Run sends changes to the other nodes, once a second.
 func (c *Sites) Run(ctx context.Context) error {
-	terminals := linkedTerminals{enter: c.d.Terminal}
+	terminals := linkedTerminals{enter: c.deps.Terminal}
 	defer terminals.follow(nil)
 	for now := range jobs.NowAndEvery(ctx, contactsEvery) {
-		contacts := c.d.Relay.Contacts()
+		contacts := c.deps.Relay.Contacts()
 		terminals.follow(contacts)
-		c.tell(now, c.d.Gap.Contacts(contacts))
-		c.found(ctx)
+		c.publishAll(now, c.deps.Gap.Contacts(contacts))
+		c.recordFound(ctx)
 	}
 	return nil
 }
 
-// found records that a lost site (失联) is back once this node has a link to it. If the site is heard in other
-// ways, the record notices that itself.
-func (c *Sites) found(ctx context.Context) {
-	held, _ := state.Look(c.d.Node, (*state.View).Lost)
+// recordFound records that a lost site (失联) is back once this node has a link to it. If the site is heard in
+// other ways, the record notices that itself.
+func (c *Sites) recordFound(ctx context.Context) {
+	held, _ := state.Look(c.deps.Node, (*state.View).Lost)
 	for _, l := range held {
 		c.mu.Lock()
 		here := c.own[l.Site]
@@ -115,34 +118,35 @@ func (c *Sites) found(ctx context.Context) {
 			continue
 		}
 		one, cancel := context.WithTimeout(ctx, contactsEvery)
-		err := c.d.Node.Write(one, command.SiteFound, fusion.ID{}, state.PeerKey{Site: l.Site})
+		err := c.deps.Node.Write(one, command.SiteFound, fusion.ID{}, state.PeerKey{Site: l.Site})
 		cancel()
 		// Another node may have recorded it first; other errors are retried.
 		if err != nil && fusion.FaultOf(err) != fusion.NotFound {
-			c.d.Log.Warn("a lost site is there again, and it cannot be written down", "site", l.Site, "error", err)
+			c.deps.Log.Warn("a lost site is there again, and it cannot be written down", "site", l.Site, "error", err)
 		}
 	}
 }
 
-func (c *Sites) tell(now time.Time, contacts []relay.Contact) {
+func (c *Sites) publishAll(now time.Time, contacts []relay.Contact) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	there := make(map[fusion.Site]bool, len(contacts))
 	for _, x := range contacts {
 		there[x.Site] = true
-		c.say(x.Site, contact{Heard: x.Seen, Links: linksNow(c.self, c.own[x.Site].Links, x.Links, state.Millis(now.UnixMilli()))})
+		c.publish(x.Site, contact{Heard: x.Seen,
+			Links: linksNow(c.self, c.own[x.Site].Links, x.Links, state.Millis(now.UnixMilli()))})
 	}
 	for s := range c.own {
 		if !there[s] {
-			c.say(s, contact{})
+			c.publish(s, contact{})
 		}
 	}
 }
 
-// say sends this node's contact with one neighbour, if it has changed. The caller holds mu.
-func (c *Sites) say(s fusion.Site, now contact) {
+// publish sends this node's contact with one neighbour, if it has changed. The caller holds mu.
+func (c *Sites) publish(s fusion.Site, now contact) {
 	was, known := c.own[s]
-	if known && same(was, now) {
+	if known && sameJSON(was, now) {
 		return
 	}
 	key := strconv.Itoa(int(s))
@@ -208,11 +212,13 @@ func (c *Sites) FetchedElsewhere() []fusion.Site {
 // fastRate is a rate that no thin bearer reaches, in bit/s.
 const fastRate = 64_000
 
+func isFast(l wire.SiteLink) bool { return carries(l) && l.Rate >= fastRate }
+
 // FastElsewhere returns the sites to which other nodes of this site have fast links. Those nodes send what
 // waits for them.
 func (c *Sites) FastElsewhere() []fusion.Site {
 	return c.elsewhere(func(_ string, _ fusion.Site, x contact) bool {
-		return slices.ContainsFunc(x.Links, func(l wire.SiteLink) bool { return carries(l) && l.Rate >= fastRate })
+		return slices.ContainsFunc(x.Links, isFast)
 	})
 }
 
@@ -241,8 +247,9 @@ func fetchesFirst(node string, links []wire.SiteLink, other string, its []wire.S
 	return a > 0 && (a > b || a == b && node < other)
 }
 
-// of returns the contact that all nodes together have with a site. A bearer isn't down while any node has it.
-func (c *Sites) of(s fusion.Site) contact {
+// contactWith returns the contact that all nodes together have with a site. A bearer isn't down while any
+// node has it.
+func (c *Sites) contactWith(s fusion.Site) contact {
 	c.mu.Lock()
 	all := c.own[s]
 	all.Links = slices.Clone(all.Links)
@@ -281,23 +288,23 @@ func boolOrder(a, b bool) int {
 
 // All returns the state of all other sites.
 func (c *Sites) All() ([]wire.SiteState, error) {
-	if c.d.Relay == nil {
+	if c.deps.Relay == nil {
 		return nil, nil
 	}
-	list, err := c.d.Relay.Status()
+	list, err := c.deps.Relay.Status()
 	if err != nil {
 		return nil, err
 	}
-	speaks := make(map[fusion.Site]bridge.Status)
-	for _, x := range c.d.Bridge.Status() {
+	speaks := make(map[fusion.Site]intersite.Status)
+	for _, x := range c.deps.Bridge.Status() {
 		if !speaks[x.Site].Live {
 			speaks[x.Site] = x
 		}
 	}
 	contacts := make(map[fusion.Site]contact, len(list))
 	for _, x := range list {
-		here := c.of(x.Site)
-		at, _ := state.Find(c.d.Node, (*state.View).Heard, x.Site)
+		here := c.contactWith(x.Site)
+		at, _ := state.Find(c.deps.Node, (*state.View).Heard, x.Site)
 		here.Heard = max(here.Heard, at)
 		contacts[x.Site] = here
 	}
@@ -314,7 +321,8 @@ func (c *Sites) All() ([]wire.SiteState, error) {
 			Explained: x.Explained, Live: speech.Live, LiveGroups: speech.Groups, LiveBursts: speech.Sends, LiveRoom: speech.Room,
 		})
 	}
-	return out, c.d.Node.View(func(v *state.View) error { return c.addLineages(v, out) })
+	c.stalls.mark(out, state.MillisOf(time.Now()))
+	return out, c.deps.Node.View(func(v *state.View) error { return c.addLineages(v, out) })
 }
 
 // siteCondition describes in one word how a site is reached: the first that applies.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/board"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/transports/telephone"
 )
@@ -19,8 +19,8 @@ import (
 type Telephones struct {
 	node   string
 	enter  func(unit fusion.Number) (leave func()) // marks a unit as present
-	phones *board.Table[[]telephone.Contact]
-	failed *board.Table[failedPhone]
+	phones *gossip.Table[[]telephone.Contact]
+	failed *gossip.Table[failedPhone]
 	// Ends a telephone's presence; needs no lock, as the registrar reports one change at a time.
 	leave map[fusion.Number]func()
 
@@ -40,22 +40,24 @@ func (f failedPhone) age(now time.Time) time.Duration {
 }
 
 const (
-	// registrationMost is the longest time that a telephone's registration is valid.
-	registrationMost = time.Hour
-	failedKept       = 24 * time.Hour
-	failedMost       = 500
-	failedStrange    = 50              // of these, unknown user names: guesses must not displace real telephones
-	failedAgain      = 5 * time.Second // the same failure is reported at most this often
+	// maxRegistration is the longest time that a telephone's registration is valid.
+	maxRegistration   = time.Hour
+	failedKept        = 24 * time.Hour
+	maxFailed         = 500
+	maxFailedUnknown  = 50              // of these, unknown user names: guesses must not displace real telephones
+	failedReportEvery = 5 * time.Second // the same failure is reported at most this often
 )
 
 // NewTelephones starts sharing registrations with the other nodes. enter marks a unit as present.
-func NewTelephones(node string, open board.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Telephones {
+func NewTelephones(node string, open gossip.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Telephones {
 	return &Telephones{
 		node: node, enter: enter, leave: make(map[fusion.Number]func()), here: make(map[fusion.Number][]telephone.Contact), own: make(map[string]failedPhone),
 		// If a node dies, telephones that registered there can be called from here until their registration
 		// expires.
-		phones: board.NewTable[[]telephone.Contact](board.TableConfig{Open: open, Name: "telephones", Grace: registrationMost, Log: log}),
-		failed: board.NewTable[failedPhone](board.TableConfig{Open: open, Name: "failed registrations", Grace: failedKept, Limit: failedMost, Log: log}),
+		phones: gossip.NewTable[[]telephone.Contact](gossip.TableConfig{Open: open, Name: "telephones",
+			Grace: maxRegistration, Log: log}),
+		failed: gossip.NewTable[failedPhone](gossip.TableConfig{Open: open, Name: "failed registrations",
+			Grace: failedKept, Limit: maxFailed, Log: log}),
 	}
 }
 
@@ -95,7 +97,7 @@ func (r *Telephones) Refused(x telephone.Refusal) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	old, known := r.own[x.User]
-	if known && old.Last.Why == f.Last.Why && old.age(x.At) < failedAgain {
+	if known && old.Last.Why == f.Last.Why && old.age(x.At) < failedReportEvery {
 		return
 	}
 	if !known {
@@ -117,9 +119,9 @@ func (r *Telephones) makeRoom(x telephone.Refusal) {
 			alike[user] = f
 		}
 	}
-	most := failedMost - failedStrange
+	most := maxFailed - maxFailedUnknown
 	if x.Unit == 0 {
-		most = failedStrange
+		most = maxFailedUnknown
 	}
 	if len(alike) >= most {
 		drop(slices.MinFunc(slices.Collect(maps.Keys(alike)), func(a, b string) int { return cmp.Compare(alike[a].Last.At, alike[b].Last.At) }))
@@ -131,7 +133,8 @@ func (r *Telephones) All() []wire.Registration { return r.list(time.Now()) }
 
 // list returns the registrations of all telephones: first those of known units, then those of unknown users.
 func (r *Telephones) list(now time.Time) []wire.Registration {
-	l := registrationList{now: now, units: make(map[fusion.Number]*wire.Registration), strange: make(map[string]*wire.Registration)}
+	l := registrationList{now: now, units: make(map[fusion.Number]*wire.Registration),
+		unknown: make(map[string]*wire.Registration)}
 	r.mu.Lock()
 	for unit, contacts := range r.here {
 		l.registered(r.node, unit, contacts)
@@ -150,8 +153,8 @@ func (r *Telephones) list(now time.Time) []wire.Registration {
 	for _, unit := range slices.Sorted(maps.Keys(l.units)) {
 		out = append(out, *l.units[unit])
 	}
-	for _, user := range slices.Sorted(maps.Keys(l.strange)) {
-		out = append(out, *l.strange[user])
+	for _, user := range slices.Sorted(maps.Keys(l.unknown)) {
+		out = append(out, *l.unknown[user])
 	}
 	return out
 }
@@ -160,7 +163,7 @@ func (r *Telephones) list(now time.Time) []wire.Registration {
 type registrationList struct {
 	now     time.Time
 	units   map[fusion.Number]*wire.Registration
-	strange map[string]*wire.Registration // with an unknown user name, which is the key
+	unknown map[string]*wire.Registration // with an unknown user name, which is the key
 }
 
 func (l registrationList) registered(node string, unit fusion.Number, contacts []telephone.Contact) {
@@ -181,7 +184,7 @@ func (l registrationList) failed(user string, f failedPhone) {
 	if f.Unit != 0 {
 		x = entry(l.units, f.Unit)
 	} else {
-		x = entry(l.strange, user)
+		x = entry(l.unknown, user)
 	}
 	if x.Failed == nil || x.Failed.At < f.Last.At {
 		x.Unit, x.User, x.Failed = f.Unit, user, &f.Last

@@ -32,13 +32,13 @@ type wayMessage struct {
 	Answer *wayAnswer   `json:"answer,omitempty"`
 }
 
-// Up implements board.Handler.
+// Up implements gossip.Handler.
 func (c *Sites) Up(string) {}
 
-// Down implements board.Handler.
+// Down implements gossip.Handler.
 func (c *Sites) Down(string) {}
 
-// Hear implements board.Handler. It ignores a question while too many are being answered; the node that asked
+// Hear implements gossip.Handler. It ignores a question while too many are being answered; the node that asked
 // has a time limit.
 func (c *Sites) Hear(node string, data []byte) {
 	var m wayMessage
@@ -47,7 +47,7 @@ func (c *Sites) Hear(node string, data []byte) {
 	}
 	if m.Answer != nil {
 		c.mu.Lock()
-		answers := c.open[m.Answer.Number]
+		answers := c.questions[m.Answer.Number]
 		c.mu.Unlock()
 		m.Answer.Node = node
 		select {
@@ -55,7 +55,7 @@ func (c *Sites) Hear(node string, data []byte) {
 		default:
 		}
 	}
-	if m.Ask == nil || c.d.Relay == nil || len(m.Ask.Sites) > int(fusion.MaxSite) {
+	if m.Ask == nil || c.deps.Relay == nil || len(m.Ask.Sites) > int(fusion.MaxSite) {
 		return
 	}
 	select {
@@ -74,8 +74,8 @@ func (c *Sites) Hear(node string, data []byte) {
 func (c *Sites) ways(message fusion.ID, sites []fusion.Site) map[string]relay.Way {
 	out := make(map[string]relay.Way)
 	for _, s := range sites {
-		if w, ok, err := c.d.Relay.Way(message, s); err == nil && ok {
-			c.d.Gap.Amend(s, &w)
+		if w, ok, err := c.deps.Relay.Way(message, s); err == nil && ok {
+			c.deps.Gap.Amend(s, &w)
 			out[strconv.Itoa(int(s))] = w
 		}
 	}
@@ -85,7 +85,7 @@ func (c *Sites) ways(message fusion.ID, sites []fusion.Site) map[string]relay.Wa
 // Fill adds how a message goes to each site that it waits for. It combines the answers of all nodes that
 // arrive in time.
 func (c *Sites) Fill(ctx context.Context, list []wire.CarriageInfo) error {
-	if c.d.Relay == nil || len(list) == 0 {
+	if c.deps.Relay == nil || len(list) == 0 {
 		return nil
 	}
 	var sites []fusion.Site
@@ -106,7 +106,7 @@ func (c *Sites) Fill(ctx context.Context, list []wire.CarriageInfo) error {
 // ask sends a question to the other nodes that can be reached, and collects their answers.
 func (c *Sites) ask(ctx context.Context, message fusion.ID, sites []fusion.Site) (got []wayAnswer) {
 	others := 0
-	for _, p := range c.d.Peers() {
+	for _, p := range c.deps.Peers() {
 		if p.Up {
 			others++
 		}
@@ -116,13 +116,13 @@ func (c *Sites) ask(ctx context.Context, message fusion.ID, sites []fusion.Site)
 	}
 	answers := make(chan wayAnswer, others)
 	c.mu.Lock()
-	c.last++
-	n := c.last
-	c.open[n] = answers
+	c.lastQuestion++
+	n := c.lastQuestion
+	c.questions[n] = answers
 	c.mu.Unlock()
 	defer func() {
 		c.mu.Lock()
-		delete(c.open, n)
+		delete(c.questions, n)
 		c.mu.Unlock()
 	}()
 	data, err := json.Marshal(wayMessage{Ask: &wayQuestion{Number: n, Message: message, Sites: sites}})
@@ -130,7 +130,7 @@ func (c *Sites) ask(ctx context.Context, message fusion.ID, sites []fusion.Site)
 		return nil
 	}
 	c.topic.Broadcast(data)
-	limit := time.NewTimer(wayLimit)
+	limit := time.NewTimer(wayTimeout)
 	defer limit.Stop()
 	for len(got) < others {
 		select {

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/guantong-net/guantong/cluster/raftlog"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // aheadOf returns a log that may run ahead of its disk while leads is true.

@@ -16,8 +16,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/guantong-net/guantong/cluster/raftlog"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/disk"
+	"github.com/guantong-net/guantong/testbed/fault/disk"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // faulty is a LogStore and StableStore whose disk fails on demand.

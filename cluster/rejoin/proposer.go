@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster"
+	"github.com/guantong-net/guantong/cluster/filesync"
 	"github.com/guantong-net/guantong/cluster/forward"
-	"github.com/guantong-net/guantong/cluster/shelf"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/files"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
 // Proposer proposes a node's saved commands to the site.
@@ -22,7 +22,7 @@ type Proposer struct {
 	Node    string // name of this node
 	Peers   *forward.Client
 	Store   *files.Store // the files that commands name
-	Dial    shelf.Dial
+	Dial    filesync.Dial
 	NewID   func() fusion.ID
 
 	taken   int
@@ -43,7 +43,7 @@ func (p *Proposer) bring(ctx context.Context, cmd command.Command) error {
 		if _, here := p.Store.Has(name); !here {
 			continue
 		}
-		err := shelf.Push(ctx, p.Dial, shelf.Peer{Address: p.Address}, p.Store, name)
+		err := filesync.Push(ctx, p.Dial, filesync.Peer{Address: p.Address}, p.Store, name)
 		switch fusion.FaultOf(err) {
 		case fusion.CutOff, fusion.Busy, fusion.Full:
 			return err

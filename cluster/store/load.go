@@ -21,7 +21,7 @@ func (s *Store) Load(r io.Reader) error {
 	defer s.mu.Unlock()
 	next, err := s.build(r)
 	if err != nil {
-		return errors.Join(fmt.Errorf("load state: %w", err), os.RemoveAll(s.o.Dir+building))
+		return errors.Join(fmt.Errorf("load state: %w", err), os.RemoveAll(s.options.Dir+building))
 	}
 	old := s.now
 	s.swap.Lock()
@@ -36,7 +36,7 @@ func (s *Store) Load(r io.Reader) error {
 
 // build creates a database from a saved state, syncs it, and makes it the current one on the disk.
 func (s *Store) build(r io.Reader) (*database, error) {
-	dir := s.o.Dir + building
+	dir := s.options.Dir + building
 	if err := os.RemoveAll(dir); err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func (s *Store) build(r io.Reader) (*database, error) {
 		return nil, err
 	}
 	s.told("synced")
-	name, err := successor(s.o.Dir)
+	name, err := successor(s.options.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (s *Store) build(r io.Reader) (*database, error) {
 		return next, nil
 	}
 	// Otherwise the next start would use it and lose everything written until then.
-	if left := discard(s.o.Dir, name); left != nil {
+	if left := discard(s.options.Dir, name); left != nil {
 		err = errors.Join(err, fmt.Errorf("%w: the old state goes on, the new one cannot be removed: %w", ErrDamaged, left))
 	}
 	return nil, err
@@ -72,12 +72,12 @@ func (s *Store) takeOver(name string) (*database, error) {
 	if err := syncFile(filepath.Dir(name)); err != nil {
 		return nil, err
 	}
-	return openDatabase(s.o, name)
+	return openDatabase(s.options, name)
 }
 
 // fill writes a saved state to a new database and closes it, so that badger keeps nothing only in memory.
 func (s *Store) fill(dir string, r io.Reader) error {
-	db, err := badger.Open(tuned(s.o, dir).WithSyncWrites(false))
+	db, err := badger.Open(tuned(s.options, dir).WithSyncWrites(false))
 	if err != nil {
 		return err
 	}
@@ -85,9 +85,9 @@ func (s *Store) fill(dir string, r io.Reader) error {
 	defer batch.Cancel()
 	unchecked := loadCheck
 	err = loadRecords(r, func(key, value []byte) error {
-		if unchecked += len(key) + len(value); unchecked >= loadCheck && s.o.Guard != nil {
+		if unchecked += len(key) + len(value); unchecked >= loadCheck && s.options.Guard != nil {
 			unchecked = 0
-			if err := s.o.Guard.Check(0); err != nil {
+			if err := s.options.Guard.Check(0); err != nil {
 				return err
 			}
 		}
@@ -102,8 +102,8 @@ func (s *Store) fill(dir string, r io.Reader) error {
 
 // told reports a step of Load to a test.
 func (s *Store) told(step string) {
-	if s.o.Step != nil {
-		s.o.Step(step)
+	if s.options.Step != nil {
+		s.options.Step(step)
 	}
 }
 
@@ -115,10 +115,10 @@ func (s *Store) retire(old *database) {
 	err := old.badger.Close()
 	s.told("closed")
 	if !s.closed {
-		err = errors.Join(err, discard(s.o.Dir, old.dir))
+		err = errors.Join(err, discard(s.options.Dir, old.dir))
 	}
-	if err != nil && s.o.Logger != nil {
-		s.o.Logger.Warn("a state that was replaced takes space until the next start", "error", err)
+	if err != nil && s.options.Logger != nil {
+		s.options.Logger.Warn("a state that was replaced takes space until the next start", "error", err)
 	}
 	s.told("removed")
 }

@@ -14,7 +14,7 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/powercut"
+	"github.com/guantong-net/guantong/testbed/fault/powercut"
 )
 
 // savedState returns a state of a few hundred keys that all have the same value, and one more key named after

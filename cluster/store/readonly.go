@@ -27,7 +27,7 @@ func OpenReadOnly(o Options) (*Store, error) {
 	if err := d.inspect(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open store: %w", err), d.badger.Close())
 	}
-	return &Store{o: o, now: d}, nil
+	return &Store{options: o, now: d}, nil
 }
 
 // uncut matches badger's error about a memory table's log with unused space at its end. Badger passes the

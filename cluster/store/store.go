@@ -35,7 +35,7 @@ var ErrDamaged = errors.New("store: incomplete")
 
 // Store is an open store. It is safe for concurrent use; Updates run one at a time.
 type Store struct {
-	o Options
+	options Options
 
 	mu     sync.Mutex // held by writers
 	looked uint64     // the database's seq at the last Release
@@ -95,7 +95,7 @@ func Open(o Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
-	return &Store{o: o, now: d}, nil
+	return &Store{options: o, now: d}, nil
 }
 
 // use returns the current database. It stays open until leave.
@@ -126,8 +126,8 @@ func (s *Store) View(f func(*Tx) error) error {
 // transaction. Full disk_reserve means that the disk has no room even for commands that were already
 // accepted.
 func (s *Store) Update(f func(*Tx) error) error {
-	if s.o.Guard != nil {
-		if err := s.o.Guard.Critical(); err != nil {
+	if s.options.Guard != nil {
+		if err := s.options.Guard.Critical(); err != nil {
 			return err
 		}
 	}
@@ -156,7 +156,7 @@ func (s *Store) Close() error {
 	s.closed = true
 	err := s.now.badger.Close()
 	if err == nil {
-		_, err = settle(s.o.Dir)
+		_, err = settle(s.options.Dir)
 	}
 	if err != nil {
 		return fmt.Errorf("close store: %w", err)

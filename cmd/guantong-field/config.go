@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 	"github.com/guantong-net/guantong/transports/beidou"
 	"github.com/guantong-net/guantong/transports/serial"
 	"github.com/guantong-net/guantong/transports/shortwave"

@@ -12,9 +12,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/folder"
 	"github.com/guantong-net/guantong/fusion/relay"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 	"github.com/guantong-net/guantong/transports/courier"
 )
 
@@ -22,7 +22,7 @@ import (
 // wrote.
 type byHand struct {
 	terminal   *field.Terminal
-	credential trust.Credential
+	credential pki.Credential
 }
 
 func (b byHand) party() (courier.Party, error) {
@@ -90,7 +90,7 @@ func courierCommand(ctx context.Context, args []string, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		if err := folder.WriteFile(filepath.Clean(rest[0]), data); err != nil {
+		if err := osdir.WriteFile(filepath.Clean(rest[0]), data); err != nil {
 			return err
 		}
 		_, err = fmt.Fprintf(out, "%s is written; it stays owed until the home site has acknowledged it, whichever way\n", rest[0])

@@ -12,10 +12,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/guantong-net/guantong/fusion/folder"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 // The files of a terminal's directory, beside record/.
@@ -26,8 +26,8 @@ const (
 
 // identity identifies this terminal.
 type identity struct {
-	Incarnation uint64           `json:"incarnation"`
-	Credential  trust.Credential `json:"credential"`
+	Incarnation uint64         `json:"incarnation"`
+	Credential  pki.Credential `json:"credential"`
 }
 
 var errNotEnrolled = errors.New("this terminal is not enrolled: guantong field enrol UNIT FILE at its home site, then guantong-field enrol FILE here")
@@ -46,7 +46,7 @@ func enrolCommand(args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	credential, err := trust.ReadCredential(data)
+	credential, err := pki.ReadCredential(data)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func readIdentity(dir string, v sealed.Vault) (id identity, err error) {
 	}
 	data, err = json.Marshal(id.Credential)
 	if err == nil {
-		id.Credential, err = trust.ReadCredential(data)
+		id.Credential, err = pki.ReadCredential(data)
 	}
 	return id, err
 }
@@ -122,5 +122,5 @@ func token(dir string) (string, error) {
 	var b [24]byte
 	_, _ = rand.Read(b[:]) // never fails
 	text := hex.EncodeToString(b[:])
-	return text, folder.WriteFile(name, []byte(text))
+	return text, osdir.WriteFile(name, []byte(text))
 }

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
 // asTerminal is an environment variable that makes the test's own program run as the terminal.
@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 // enrolled creates the directory of a terminal whose home site doesn't exist.
 func enrolled(t *testing.T) config {
 	t.Helper()
-	home, err := trust.NewAuthority("site 1", crand.Reader, time.Now())
+	home, err := pki.NewAuthority("site 1", crand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,8 +48,8 @@ func enrolled(t *testing.T) config {
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
-	card := trust.Card{Site: 1, Name: "县", CA: home.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}
-	c, _, err := trust.NewCredential(10811, "山口", 1, card, key, time.Now())
+	card := pki.Card{Site: 1, Name: "县", CA: home.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}
+	c, _, err := pki.NewCredential(10811, "山口", 1, card, key, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
-	"github.com/guantong-net/guantong/testbed/released"
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
+	"github.com/guantong-net/guantong/testbed/check/released"
 )
 
 func TestConfigurationsOfEveryReleaseAreRead(t *testing.T) {

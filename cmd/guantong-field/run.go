@@ -20,12 +20,12 @@ import (
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/files"
-	"github.com/guantong-net/guantong/fusion/folder"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/storage/files"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/beidou"
 	"github.com/guantong-net/guantong/transports/internet"
@@ -162,8 +162,8 @@ func (d *device) openExtras(id identity) (err error) {
 // openBearers opens every bearer of this terminal.
 func (d *device) openBearers(id identity) (err error) {
 	now := d.terminal.Record().Now
-	var self trust.NodeName
-	cert, err := trust.Renewed(func() (c tls.Certificate, err error) {
+	var self pki.NodeName
+	cert, err := pki.Renewed(func() (c tls.Certificate, err error) {
 		c, self, err = id.Credential.Certificate(id.Incarnation, now())
 		return c, err
 	}, now, func(err error) { d.log.Error("the certificate could not be renewed", "error", err) })
@@ -231,7 +231,7 @@ func (d *device) openAPI() error {
 	if d.listener, err = net.Listen("tcp", d.cfg.Listen); err != nil {
 		return err
 	}
-	if err := folder.WriteFile(filepath.Join(d.cfg.Data, addressFile), []byte(d.listener.Addr().String())); err != nil {
+	if err := osdir.WriteFile(filepath.Join(d.cfg.Data, addressFile), []byte(d.listener.Addr().String())); err != nil {
 		return err
 	}
 	d.api = http.Server{Handler: d.asked.Handler(field.NewAPI(d.terminal, word, d.with, d.log)), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 20 * time.Second,

@@ -2,7 +2,7 @@ package main
 
 import (
 	"github.com/guantong-net/guantong/cluster/store"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // disk implements field.Store with the cluster's store.

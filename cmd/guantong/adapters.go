@@ -13,9 +13,9 @@ import (
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/forward"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // errNoMedia answers browsers if media.listen is empty.
@@ -29,21 +29,21 @@ func (s *server) openSpeech(ctx context.Context, offer string, events webrtc.Eve
 	return s.media.Open(ctx, offer, events)
 }
 
-// deskCalls implements api.Desk with the switchboards of all nodes of the site.
-type deskCalls struct {
-	*desk.Site
-	s *server
+// siteCalls implements api.Desk with the switchboards of all nodes of the site.
+type siteCalls struct {
+	*switchboard.Site
+	server *server
 }
 
 // Place implements api.Desk. Outside calls without a named trunk use the first one.
-func (d deskCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
+func (d siteCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
 	trunk := p.Trunk
-	if ways := d.s.cfg.dialled(); p.Digits != "" && trunk == "" && len(ways) > 0 {
+	if ways := d.server.cfg.outgoingTrunks(); p.Digits != "" && trunk == "" && len(ways) > 0 {
 		trunk = ways[0]
 	}
-	used, _ := state.Find(d.s.node, (*state.View).Used, id)
-	call := desk.Place{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: trunk, Group: p.Group, Floor: p.Floor}
-	if n, there := state.Find(d.s.node, (*state.View).Notice, p.Notice); there {
+	used, _ := state.Find(d.server.node, (*state.View).Used, id)
+	call := switchboard.CallRequest{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: trunk, Group: p.Group, Floor: p.Floor}
+	if n, there := state.Find(d.server.node, (*state.View).Notice, p.Notice); there {
 		call.Exercise, call.Real = n.Exercise, n.Exercise == ""
 	}
 	c, err := d.Site.Place(by, call)
@@ -51,13 +51,13 @@ func (d deskCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.P
 }
 
 // Call implements api.Desk.
-func (d deskCalls) Call(id fusion.ID) (wire.CallInfo, bool) {
+func (d siteCalls) Call(id fusion.ID) (wire.CallInfo, bool) {
 	c, ok := d.Site.Call(id)
 	return callInfo(c), ok
 }
 
 // Calls implements api.Desk.
-func (d deskCalls) Calls() []wire.CallInfo {
+func (d siteCalls) Calls() []wire.CallInfo {
 	calls := d.Site.Calls()
 	list := make([]wire.CallInfo, len(calls))
 	for i, c := range calls {
@@ -67,11 +67,11 @@ func (d deskCalls) Calls() []wire.CallInfo {
 }
 
 // Subscribe implements api.Desk.
-func (d deskCalls) Subscribe(f func(wire.CallInfo)) (cancel func()) {
-	return d.Site.Subscribe(func(c desk.Call) { f(callInfo(c)) })
+func (d siteCalls) Subscribe(f func(wire.CallInfo)) (cancel func()) {
+	return d.Site.Subscribe(func(c switchboard.Call) { f(callInfo(c)) })
 }
 
-func callInfo(c desk.Call) wire.CallInfo {
+func callInfo(c switchboard.Call) wire.CallInfo {
 	digits := cmp.Or(c.Digits, c.From.Digits)
 	return wire.CallInfo{
 		ID: c.ID, State: string(c.Status), From: c.From.Unit, FromName: c.From.Name, Digits: digits, Outside: c.Outside(), To: c.To,
@@ -81,11 +81,11 @@ func callInfo(c desk.Call) wire.CallInfo {
 }
 
 // heldMessages implements api.Held with the messages in this node's outbox.
-type heldMessages struct{ s *server }
+type heldMessages struct{ server *server }
 
 // Messages implements api.Held.
 func (h heldMessages) Messages(limit int) (list []state.Message, err error) {
-	err = h.s.node.EachHeld(func(c command.Command) bool {
+	err = h.server.node.EachHeld(func(c command.Command) bool {
 		if m, ok := h.message(c); ok {
 			list = append(list, m)
 		}
@@ -96,7 +96,7 @@ func (h heldMessages) Messages(limit int) (list []state.Message, err error) {
 
 // Subscribe implements api.Held.
 func (h heldMessages) Subscribe(f func(m state.Message, refused string)) (cancel func()) {
-	return h.s.node.WatchHeld(func(n cluster.HeldNews) {
+	return h.server.node.WatchHeld(func(n cluster.HeldNews) {
 		if m, ok := h.message(n.Command); ok {
 			f(m, n.Refused)
 		}
@@ -108,8 +108,8 @@ func (h heldMessages) message(c command.Command) (state.Message, bool) {
 		return state.Message{}, false
 	}
 	m, err := state.MessageOf(c)
-	if err == nil && m.Exercise == "" && !h.beforeExercise(m.Written) {
-		m.Exercise = h.s.directory.Exercise()
+	if err == nil && m.Exercise == "" && m.Outside == nil && !h.beforeExercise(m.Written) {
+		m.Exercise = h.server.directory.Exercise()
 	}
 	return m, err == nil
 }
@@ -119,25 +119,27 @@ func (h heldMessages) beforeExercise(written state.Millis) bool {
 	if written == 0 {
 		return false
 	}
-	x, err := state.Look(h.s.node, (*state.View).PresentExercise)
+	x, err := state.Look(h.server.node, (*state.View).PresentExercise)
 	return err == nil && written < x.Began
 }
 
-// forwarder implements api.Others.
-type forwarder struct {
+// requestForwarder implements api.Others.
+type requestForwarder struct {
 	forward.Requests
-	s *server
+	server *server
 }
 
 // Names implements api.Others.
-func (p *forwarder) Names() []string {
-	return slices.Sorted(maps.Keys(p.s.others()))
+func (p *requestForwarder) Names() []string {
+	return slices.Sorted(maps.Keys(p.server.otherAddresses()))
 }
 
 // Has implements api.Others.
-func (p *forwarder) Has(source fusion.ID) string { return p.s.far.From(source).Node }
+func (p *requestForwarder) Has(source fusion.ID) string {
+	return p.server.remoteVideo.From(source).Node
+}
 
-// serveAsked answers the requests of other nodes' clients until ctx ends.
-func (s *server) serveAsked(ctx context.Context) error {
-	return forward.ServeRequests(ctx, s.port.ask, s.api.api.ForNodes(), s.log)
+// serveClientRequests answers the requests of other nodes' clients until ctx ends.
+func (s *server) serveClientRequests(ctx context.Context) error {
+	return forward.ServeRequests(ctx, s.port.clientRequests, s.console.api.ForNodes(), s.log)
 }

@@ -22,8 +22,8 @@ func (c config) checkAnalogue() (errs []error) {
 	return errs
 }
 
-// analogueRadios creates the configured analogue radios.
-func (s *server) analogueRadios(d radio.Deps) (list []transports.Gateway, err error) {
+// openAnalogue creates the configured analogue radios.
+func (s *server) openAnalogue(d radio.Deps) (list []transports.Gateway, err error) {
 	for _, c := range s.cfg.Analogue {
 		c.Guard = ptt.Command
 		if slices.ContainsFunc(s.cfg.Shortwave, func(x shortwaveConfig) bool { return x.Net != "" && x.Net == cmp.Or(c.Net, c.Name) }) {

@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 
 	"github.com/guantong-net/guantong/cluster"
-	"github.com/guantong-net/guantong/fusion/audit"
+	"github.com/guantong-net/guantong/fusion/state/audit"
 )
 
 // auditCommand checks the audit chain of a stopped server.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/audit"
+	"github.com/guantong-net/guantong/fusion/state/audit"
 )
 
 func TestAnAuditChainIsHeldAgainstTheHeadThatWasKept(t *testing.T) {

@@ -22,8 +22,8 @@ import (
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/journal"
-	"github.com/guantong-net/guantong/fusion/sealed"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 // backupCommand asks the running server for a backup. The server writes it, so DIR must be on the server's
@@ -40,7 +40,7 @@ func backupCommand(ctx context.Context, args []string, out, errOut io.Writer) (e
 	if to == "" || len(rest) > 0 {
 		return fmt.Errorf("backup: -to DIR: %w", errUsage)
 	}
-	if to == onStandard {
+	if to == standardStream {
 		path, end, err2 := c.pipeTo(out, "pipe")
 		if err2 != nil {
 			return err2
@@ -51,8 +51,8 @@ func backupCommand(ctx context.Context, args []string, out, errOut io.Writer) (e
 	if to, err = filepath.Abs(to); err != nil {
 		return err
 	}
-	if !streams(to) {
-		if err := c.lend(to); err != nil {
+	if !isStream(to) {
+		if err := c.chownForServer(to); err != nil {
 			return err
 		}
 	}
@@ -60,24 +60,24 @@ func backupCommand(ctx context.Context, args []string, out, errOut io.Writer) (e
 	if err != nil {
 		return err
 	}
-	conn, err := c.call(ctx, fmt.Sprintf("backup %s %s", url.QueryEscape(to), hex.EncodeToString(key)))
+	conn, err := c.dialControl(ctx, fmt.Sprintf("backup %s %s", url.QueryEscape(to), hex.EncodeToString(key)))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	return followBackup(conn, out)
+	return awaitBackup(conn, out)
 }
 
-// backupNews is one line of the server's answer: progress, the result, or an error.
-type backupNews struct {
+// backupReply is one line of the server's answer: progress, the result, or an error.
+type backupReply struct {
 	Progress *backup.Progress `json:"progress,omitempty"`
 	Done     *backup.Result   `json:"done,omitempty"`
 	Error    string           `json:"error,omitempty"`
 }
 
-func followBackup(conn io.Reader, out io.Writer) error {
+func awaitBackup(conn io.Reader, out io.Writer) error {
 	for dec := json.NewDecoder(conn); ; {
-		var news backupNews
+		var news backupReply
 		if err := dec.Decode(&news); err != nil {
 			return fmt.Errorf("the backup was interrupted, the same command goes on with it: %w", err)
 		}
@@ -85,13 +85,13 @@ func followBackup(conn io.Reader, out io.Writer) error {
 		case news.Error != "":
 			return errors.New(news.Error)
 		case news.Done != nil:
-			return tellBackup(out, "backed up", *news.Done)
+			return printBackupResult(out, "backed up", *news.Done)
 		}
 	}
 }
 
-// tellBackup prints the result of a backup or restore, and which files are missing from it.
-func tellBackup(out io.Writer, what string, r backup.Result) error {
+// printBackupResult prints the result of a backup or restore, and which files are missing from it.
+func printBackupResult(out io.Writer, what string, r backup.Result) error {
 	_, err := fmt.Fprintf(out, "%s: site %d %s, incarnation %s, up to log entry %d, %s; %d files (%d were there already), %d octets\n",
 		what, r.About.Site, r.About.SiteName, state.IncarnationText(r.About.Incarnation), r.About.Index,
 		time.UnixMilli(r.About.At).Format(time.RFC3339), r.Files, r.Reused, r.Octets)
@@ -102,8 +102,8 @@ func tellBackup(out io.Writer, what string, r backup.Result) error {
 	return err
 }
 
-// tellEvery is the shortest interval between progress reports.
-const tellEvery = time.Second
+// progressEvery is the shortest interval between progress reports.
+const progressEvery = time.Second
 
 // backup writes a backup for an operator's program. It stops when that program ends.
 func (c *control) backup(ctx context.Context, conn net.Conn, words []string) error {
@@ -118,16 +118,16 @@ func (c *control) backup(ctx context.Context, conn net.Conn, words []string) err
 	}()
 	said := json.NewEncoder(conn)
 	var last time.Time
-	res, err := c.s.writeBackup(ctx, words, func(p backup.Progress) {
-		if now := time.Now(); now.Sub(last) >= tellEvery {
+	res, err := c.server.writeBackup(ctx, words, func(p backup.Progress) {
+		if now := time.Now(); now.Sub(last) >= progressEvery {
 			last = now
-			_ = said.Encode(backupNews{Progress: &p}) // the goroutine above notices if the program has ended
+			_ = said.Encode(backupReply{Progress: &p}) // the goroutine above notices if the program has ended
 		}
 	})
 	if err != nil {
-		return said.Encode(backupNews{Error: err.Error()})
+		return said.Encode(backupReply{Error: err.Error()})
 	}
-	return said.Encode(backupNews{Done: &res})
+	return said.Encode(backupReply{Done: &res})
 }
 
 func (s *server) writeBackup(ctx context.Context, words []string, note func(backup.Progress)) (res backup.Result, err error) {
@@ -151,8 +151,9 @@ func (s *server) writeBackup(ctx context.Context, words []string, note func(back
 	if err != nil {
 		return res, err
 	}
-	opt := backup.Options{Dir: dir, Key: key, Random: rand.Reader, Room: roomAt(filepath.Dir(dir), uint64(s.cfg.Disk.Reserve)), Note: note}
-	if streams(dir) {
+	opt := backup.Options{Dir: dir, Key: key, Random: rand.Reader,
+		Room: freeSpaceCheck(filepath.Dir(dir), uint64(s.cfg.Disk.Reserve)), Note: note}
+	if isStream(dir) {
 		res, err = s.streamBackup(ctx, dir, opt, source)
 	} else {
 		res, err = backup.Write(ctx, opt, source)
@@ -161,20 +162,20 @@ func (s *server) writeBackup(ctx context.Context, words []string, note func(back
 	if err != nil {
 		result = fusion.ReasonOf(err)
 	}
-	s.auditOwn(ctx, "site.backup", dir, result)
+	s.auditOperator(ctx, "site.backup", dir, result)
 	return res, err
 }
 
-// auditOwn audits what an operator did on this machine.
-func (s *server) auditOwn(ctx context.Context, action, target, result string) {
+// auditOperator audits what an operator did on this machine.
+func (s *server) auditOperator(ctx context.Context, action, target, result string) {
 	a := state.Audit{By: "operator", Action: action, Target: fusion.Shorten(target, 256), Result: result, From: "control socket of " + s.cfg.Node}
 	if err := s.proposeAudit(context.WithoutCancel(ctx), a); err != nil {
 		s.log.ErrorContext(ctx, "it was not audited", "action", action, "error", err)
 	}
 }
 
-// roomAt returns a check that fails if a write would leave less free space than the reserve.
-func roomAt(dir string, reserve uint64) func(int64) error {
+// freeSpaceCheck returns a check that fails if a write would leave less free space than the reserve.
+func freeSpaceCheck(dir string, reserve uint64) func(int64) error {
 	guard := store.NewGuard(reserve, store.FreeAt(dir), time.Now)
 	return func(octets int64) error { return guard.Check(int(octets)) }
 }
@@ -197,12 +198,12 @@ func (s *server) backupSource() (backup.Source, error) {
 		},
 		Reading: func() (backup.Reading, error) { return s.node.Reading() },
 		File:    func(hash string) (io.ReadCloser, error) { return s.library().Open(context.Background(), hash) },
-		Extra:   s.backedUp, Open: s.openSmall,
+		Extra:   s.smallFiles, Open: s.openSmallFile,
 	}, nil
 }
 
-// openSmall opens a small file of the data directory and decrypts it.
-func (s *server) openSmall(name string) (io.ReadCloser, error) {
+// openSmallFile opens a small file of the data directory and decrypts it.
+func (s *server) openSmallFile(name string) (io.ReadCloser, error) {
 	path := filepath.Join(s.cfg.Data, filepath.FromSlash(name))
 	switch {
 	case isFloorLog(name):
@@ -223,9 +224,9 @@ func (s *server) openSmall(name string) (io.ReadCloser, error) {
 
 func isFloorLog(name string) bool { return strings.HasPrefix(name, "journal/floor-") }
 
-// backedUp lists the small files that a backup contains. The node's own keys are left out, because a restored
-// server is a new node.
-func (s *server) backedUp() ([]string, error) {
+// smallFiles lists the small files that a backup contains. The node's own keys are left out, because a
+// restored server is a new node.
+func (s *server) smallFiles() ([]string, error) {
 	out := []string{"keys/ca.pem", "keys/ca.key"}
 	logs, err := os.ReadDir(filepath.Join(s.cfg.Data, "journal"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -18,15 +18,15 @@ import (
 // output, so a named pipe leads there.
 
 const (
-	onStandard  = "-"
-	outgoing    = "outgoing"  // in the data directory: the object that is being sent
-	incoming    = ".incoming" // suffix of the directory, beside the data, into which a backup is unpacked
-	readerSoon  = 5 * time.Second
-	readerAgain = 20 * time.Millisecond
+	standardStream = "-"
+	outgoingDir    = "outgoing"  // in the data directory: the object that is being sent
+	incomingSuffix = ".incoming" // suffix of the directory, beside the data, into which a backup is unpacked
+	readerTimeout  = 5 * time.Second
+	readerRetry    = 20 * time.Millisecond
 )
 
-// streams reports whether a path is a pipe or a device, such as a tape.
-func streams(path string) bool {
+// isStream reports whether a path is a pipe or a device, such as a tape.
+func isStream(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode()&(fs.ModeNamedPipe|fs.ModeDevice) != 0
 }
@@ -66,9 +66,9 @@ func (c config) pipeTo(out io.Writer, name string) (path string, end func() erro
 
 // openStream opens a device, or a pipe as soon as somebody reads it.
 func openStream(ctx context.Context, path string) (*os.File, error) {
-	ctx, cancel := context.WithTimeout(ctx, readerSoon)
+	ctx, cancel := context.WithTimeout(ctx, readerTimeout)
 	defer cancel()
-	tick := time.NewTicker(readerAgain)
+	tick := time.NewTicker(readerRetry)
 	defer tick.Stop()
 	for {
 		f, err := os.OpenFile(path, os.O_WRONLY|syscall.O_NONBLOCK, 0)
@@ -89,18 +89,18 @@ func (s *server) streamBackup(ctx context.Context, path string, opt backup.Optio
 	if err != nil {
 		return backup.Result{}, err
 	}
-	opt.Dir, opt.Stream = filepath.Join(s.cfg.Data, outgoing), f
-	opt.Room = roomAt(s.cfg.Data, uint64(s.cfg.Disk.Reserve))
+	opt.Dir, opt.Stream = filepath.Join(s.cfg.Data, outgoingDir), f
+	opt.Room = freeSpaceCheck(s.cfg.Data, uint64(s.cfg.Disk.Reserve))
 	res, err := backup.Write(ctx, opt, source)
 	return res, errors.Join(err, f.Close(), os.RemoveAll(opt.Dir))
 }
 
-// unpacked returns the directory of a backup. A backup that comes as a stream is unpacked first; done removes
-// that copy.
-func (c config) unpacked(from string) (dir string, done func() error, err error) {
+// unpackBackup returns the directory of a backup. A backup that comes as a stream is unpacked first; done
+// removes that copy.
+func (c config) unpackBackup(from string) (dir string, done func() error, err error) {
 	nothing := func() error { return nil }
 	var in io.ReadCloser = os.Stdin
-	if from != onStandard {
+	if from != standardStream {
 		if info, err := os.Stat(from); err != nil || info.IsDir() {
 			dir, err := filepath.Abs(from)
 			return dir, nothing, err
@@ -112,11 +112,12 @@ func (c config) unpacked(from string) (dir string, done func() error, err error)
 	if dir, err = filepath.Abs(c.Data); err != nil {
 		return "", nothing, errors.Join(err, in.Close())
 	}
-	dir += incoming
+	dir += incomingSuffix
 	done = func() error { return os.RemoveAll(dir) }
 	err = done()
 	if err == nil {
-		err = backup.Unpack(in, backup.Options{Dir: dir, Room: roomAt(filepath.Dir(dir), uint64(c.Disk.Reserve))})
+		err = backup.Unpack(in,
+			backup.Options{Dir: dir, Room: freeSpaceCheck(filepath.Dir(dir), uint64(c.Disk.Reserve))})
 	}
 	if err = errors.Join(err, in.Close()); err != nil {
 		return "", nothing, errors.Join(err, done())

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet/tcpcl"
 	"github.com/guantong-net/guantong/transports/internet/udpcl"
@@ -27,11 +27,12 @@ func (s *server) openBundles(ctx context.Context, peers func() []transports.Peer
 		return err
 	}
 	if len(byTCP) > 0 {
-		named, err := s.renewed("bundle node", s.bundleCertificate)
+		named, err := s.autoRenew("bundle node", s.bundleCertificate)
 		if err != nil {
 			return err
 		}
-		s.bundles.tcpcl = tcpcl.New(tcpcl.Config{Self: s.cfg.Site.Number, Certificate: s.port.cert, Named: named, Listen: s.cfg.Bundles.TCPCL, Peers: byTCP, Authority: authorityIn(peers),
+		s.bundles.tcpcl = tcpcl.New(tcpcl.Config{Self: s.cfg.Site.Number, Certificate: s.port.cert, Named: named,
+			Listen: s.cfg.Bundles.TCPCL, Peers: byTCP, Authority: caLookup(peers),
 			Dials: s.node.Leads, Keepalive: s.cfg.Bundles.Keepalive, Log: s.log})
 		s.bundles.all = append(s.bundles.all, s.bundles.tcpcl)
 		if err := s.bundles.tcpcl.Open(ctx); err != nil {
@@ -48,7 +49,7 @@ func (s *server) openBundles(ctx context.Context, peers func() []transports.Peer
 
 // bundleCertificate issues a new certificate for TCPCL, which names the site's node ID.
 func (s *server) bundleCertificate() (tls.Certificate, error) {
-	key, request, err := trust.NewNodeKey(rand.Reader)
+	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
@@ -59,8 +60,8 @@ func (s *server) bundleCertificate() (tls.Certificate, error) {
 	return tls.X509KeyPair(chain, key)
 }
 
-// authorityIn returns a function that finds the CA certificate of an enrolled site, or nil.
-func authorityIn(peers func() []transports.Peer) func(fusion.Site) []byte {
+// caLookup returns a function that finds the CA certificate of an enrolled site, or nil.
+func caLookup(peers func() []transports.Peer) func(fusion.Site) []byte {
 	return func(site fusion.Site) []byte {
 		for _, x := range peers() {
 			if x.Site == site {

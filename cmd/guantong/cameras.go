@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/radio"
-	"github.com/guantong-net/guantong/fusion/video/record"
+	"github.com/guantong-net/guantong/fusion/video/recorder"
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/camera/gb28181"
@@ -18,24 +18,24 @@ import (
 
 // camerasConfig configures external cameras, by protocol, and their recording.
 type camerasConfig struct {
-	Called    []calledCamera    `yaml:"called"`
+	Called    []pulledCamera    `yaml:"called"`
 	RTSP      rtsp.ServerConfig `yaml:"rtsp"`
 	SRT       srt.Settings      `yaml:"srt"`
 	GB28181   gb28181.Settings  `yaml:"gb28181"`
-	Recording record.Settings   `yaml:"recording"`
+	Recording recorder.Settings `yaml:"recording"`
 }
 
 func (c camerasConfig) check() error {
-	return errors.Join(slices.Concat(c.checkCalled(), c.SRT.Check(), c.GB28181.Check(), c.Recording.Check())...)
+	return errors.Join(slices.Concat(c.checkPulled(), c.SRT.Check(), c.GB28181.Check(), c.Recording.Check())...)
 }
 
 // openCameras creates the gateways to external cameras.
 func (s *server) openCameras(d radio.Deps) (list []transports.Gateway, err error) {
-	s.ears = sound.FindHelper()
+	s.aacDecoder = sound.FindHelper()
 	for _, open := range []func() ([]transports.Gateway, error){
-		s.openCalled,
-		s.openRTSPDoor,
-		s.openSRTDoor,
+		s.openPulledCameras,
+		s.openRTSPServer,
+		s.openSRTServer,
 		func() ([]transports.Gateway, error) { return s.openGB28181(d) },
 	} {
 		some, err := open()
@@ -47,7 +47,7 @@ func (s *server) openCameras(d radio.Deps) (list []transports.Gateway, err error
 	return list, nil
 }
 
-func (s *server) openRTSPDoor() ([]transports.Gateway, error) {
+func (s *server) openRTSPServer() ([]transports.Gateway, error) {
 	c := s.cfg.Cameras.RTSP
 	if c.Listen == "" {
 		return nil, nil
@@ -55,7 +55,7 @@ func (s *server) openRTSPDoor() ([]transports.Gateway, error) {
 	throttle := identity.NewThrottle(identity.ThrottleConfig{Now: time.Now})
 	c.Realm = s.cfg.Site.Realm
 	return []transports.Gateway{rtsp.NewServer(c, rtsp.Deps{
-		Switch: s.video, Allow: throttle.Allow, Success: throttle.Success, May: s.directory.MayWatch, Describe: s.directory.Describe, Ears: s.ears,
+		Switch: s.video, Allow: throttle.Allow, Success: throttle.Success, May: s.directory.MayWatch, Describe: s.directory.Describe, Ears: s.aacDecoder,
 		Rand: rand.Reader, Log: s.log,
 		Account: func(user string) (rtsp.Account, bool) {
 			a, ok := s.directory.ByUser(user)
@@ -64,7 +64,7 @@ func (s *server) openRTSPDoor() ([]transports.Gateway, error) {
 	})}, nil
 }
 
-func (s *server) openSRTDoor() (list []transports.Gateway, err error) {
+func (s *server) openSRTServer() (list []transports.Gateway, err error) {
 	c := s.cfg.Cameras.SRT
 	if c.Listen == "" {
 		return nil, nil
@@ -73,7 +73,7 @@ func (s *server) openSRTDoor() (list []transports.Gateway, err error) {
 	if err != nil {
 		return nil, err
 	}
-	door.Ears, door.Log = s.ears, s.log
+	door.Ears, door.Log = s.aacDecoder, s.log
 	d, err := srt.NewDoor(door, s.video)
 	if err != nil {
 		return nil, err

@@ -13,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/transports/camera/srt"
 )
 
-// calledCamera is a camera that we call when somebody watches it.
-type calledCamera struct {
+// pulledCamera is a camera that we call when somebody watches it.
+type pulledCamera struct {
 	camera.Settings `yaml:",inline"`
 	Address         string `yaml:"address"`
 	Second          string `yaml:"second"`
@@ -25,7 +25,7 @@ type calledCamera struct {
 	Fingerprint     string `yaml:"fingerprint"`
 }
 
-func (c camerasConfig) checkCalled() (errs []error) {
+func (c camerasConfig) checkPulled() (errs []error) {
 	for i, one := range c.Called {
 		if err := errors.Join(one.Settings.Check(), one.check()); err != nil {
 			errs = append(errs, fmt.Errorf("cameras.called[%d]: %w", i, err))
@@ -34,7 +34,7 @@ func (c camerasConfig) checkCalled() (errs []error) {
 	return errs
 }
 
-func (c calledCamera) check() error {
+func (c pulledCamera) check() error {
 	if !strings.HasPrefix(c.Address, srtScheme) {
 		return c.rtsp("").Check()
 	}
@@ -48,14 +48,14 @@ func (c calledCamera) check() error {
 	return s.Check()
 }
 
-func (c calledCamera) rtsp(password string) rtsp.Config {
+func (c pulledCamera) rtsp(password string) rtsp.Config {
 	return rtsp.Config{
 		PullConfig: camera.PullConfig{Name: c.Name}, Address: c.Address, Second: c.Second, User: c.User, Password: password, Transport: strings.ToLower(c.Transport), Fingerprint: c.Fingerprint,
 	}
 }
 
-// openCalled creates the gateways to cameras that we call.
-func (s *server) openCalled() (list []transports.Gateway, err error) {
+// openPulledCameras creates the gateways to cameras that we call.
+func (s *server) openPulledCameras() (list []transports.Gateway, err error) {
 	for _, one := range s.cfg.Cameras.Called {
 		gw, err := s.openCamera(one)
 		if err != nil {
@@ -66,7 +66,7 @@ func (s *server) openCalled() (list []transports.Gateway, err error) {
 	return list, nil
 }
 
-func (s *server) openCamera(one calledCamera) (*camera.Pull, error) {
+func (s *server) openCamera(one pulledCamera) (*camera.Pull, error) {
 	password, err := transports.PasswordBy(one.PasswordFile, one.PasswordFrom)
 	if err != nil {
 		return nil, err
@@ -77,11 +77,11 @@ func (s *server) openCamera(one calledCamera) (*camera.Pull, error) {
 		if err != nil {
 			return nil, err
 		}
-		c.Info, c.Log, c.Ears = info, s.log, s.ears
+		c.Info, c.Log, c.Ears = info, s.log, s.aacDecoder
 		return srt.New(c, s.video)
 	}
 	c := one.rtsp(password)
-	c.Info, c.Log, c.Ears = info, s.log, s.ears
+	c.Info, c.Log, c.Ears = info, s.log, s.aacDecoder
 	return rtsp.New(c, s.video)
 }
 
@@ -89,7 +89,7 @@ const srtScheme = "srt://"
 
 // srt returns the configuration of a camera that we call by SRT. Its user is the stream ID, its password the
 // passphrase.
-func (c calledCamera) srt(passphrase string) (srt.Config, error) {
+func (c pulledCamera) srt(passphrase string) (srt.Config, error) {
 	u, err := url.Parse(c.Address)
 	if err != nil || u.RawQuery != "" || strings.Trim(u.Path, "/") != "" {
 		return srt.Config{}, fmt.Errorf("address: %q is not srt://host:port; its stream ID is given as user, its passphrase by password_file", c.Address)

@@ -9,14 +9,15 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/conference"
-	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/talk/conference"
 )
 
-// newHouse creates the keeper of the conferences (会商), which applies their rules as the record has them.
-func (s *server) newHouse() *conference.Keeper {
+// newConferenceKeeper creates the keeper of the conferences (会商), which applies their rules as the record has
+// them.
+func (s *server) newConferenceKeeper() *conference.Keeper {
 	return conference.New(conference.Config{Site: s.cfg.Site.Number, Node: s.cfg.Node}, conference.Deps{
 		Attend: func(ctx context.Context, x state.Attendance) error {
 			return s.node.Write(ctx, command.ConferenceAttend, newID(), x)
@@ -24,13 +25,16 @@ func (s *server) newHouse() *conference.Keeper {
 		Act: func(ctx context.Context, a state.ConferenceActing) error {
 			return s.node.Write(ctx, command.ConferenceAct, newID(), a)
 		},
-		Sites: s.partners, Ring: s.summon, Leads: s.node.Leads, Alive: s.nodeAlive, Now: time.Now, Log: s.log,
+		Sites: s.conferenceSites, Ring: s.callToConference, Leads: s.node.Leads, Alive: s.nodeAlive, Now: time.Now,
+		Log: s.log,
 	})
 }
 
-// summon admits a person of this site to a conference that another site called them to, and rings their
-// telephone unless they are at a console.
-func (s *server) summon(ctx context.Context, x state.Conference, a state.Attendee) error {
+func (s *server) runConferences(ctx context.Context) error { return s.conferences.Run(ctx, s.talks) }
+
+// callToConference admits a person of this site to a conference that another site called them to, and rings
+// their telephone unless they are at a console.
+func (s *server) callToConference(ctx context.Context, x state.Conference, a state.Attendee) error {
 	if _, err := s.directory.Membership(a.Unit, x.Group); err != nil {
 		if err := s.node.Write(ctx, command.MemberSet, newID(), state.Member{Group: x.Group, Unit: a.Unit, Talk: true}); err != nil {
 			return err
@@ -41,7 +45,7 @@ func (s *server) summon(ctx context.Context, x state.Conference, a state.Attende
 	}
 	// A new leader derives the same ID, so there is one call.
 	sum := sha256.Sum256(fmt.Appendf(nil, "summoned\x00%s\x00%s\x00%d", x.ID, a.Who, a.Rings))
-	_, err := s.calls.Place(desk.User{Name: "system", Unit: x.Chair}, desk.Place{ID: fusion.ID(sum[:16]), To: a.Unit, Group: x.Group})
+	_, err := s.calls.Place(switchboard.User{Name: "system", Unit: x.Chair}, switchboard.CallRequest{ID: fusion.ID(sum[:16]), To: a.Unit, Group: x.Group})
 	return err
 }
 
@@ -50,10 +54,10 @@ func (s *server) nodeAlive(node string) bool {
 	return s.link != nil && slices.ContainsFunc(s.link.Peers(), func(p live.PeerStatus) bool { return p.Node == node && p.Up })
 }
 
-// partners returns the other sites that take part in a conference, and whether each is heard live.
-func (s *server) partners(group fusion.Number) map[fusion.Site]bool {
-	if s.bridge == nil {
+// conferenceSites returns the other sites that take part in a conference, and whether each is heard live.
+func (s *server) conferenceSites(group fusion.Number) map[fusion.Site]bool {
+	if s.intersite == nil {
 		return map[fusion.Site]bool{}
 	}
-	return s.bridge.Partners(group)
+	return s.intersite.Partners(group)
 }

@@ -15,29 +15,29 @@ import (
 	"github.com/guantong-net/guantong/clients/trustpage"
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/floating"
+	"github.com/guantong-net/guantong/cluster/power"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/alerting"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/notify/escalation"
 	"github.com/guantong-net/guantong/fusion/relay"
-	"github.com/guantong-net/guantong/fusion/trust"
-	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports/analogue"
 	"github.com/guantong-net/guantong/transports/beidou"
 	"github.com/guantong-net/guantong/transports/courier"
 	"github.com/guantong-net/guantong/transports/internet/dtn"
-	"github.com/guantong-net/guantong/transports/power"
 	"github.com/guantong-net/guantong/transports/satphone"
 	"github.com/guantong-net/guantong/transports/telephone"
 	"github.com/guantong-net/guantong/transports/trunk370"
 	"github.com/guantong-net/guantong/transports/vsat"
 )
 
-// manual is the commented configuration. The server takes its defaults from it, so the text is never wrong
-// about them.
+// defaultConfig is the commented configuration. The server takes its defaults from it, so the text is never
+// wrong about them.
 //
 //go:embed guantong.yaml
-var manual []byte
+var defaultConfig []byte
 
 type config struct {
 	Data        string                   `yaml:"data"`
@@ -49,7 +49,7 @@ type config struct {
 	VSAT        vsat.Settings            `yaml:"vsat"`
 	Gap         courier.GapSettings      `yaml:"gap"`
 	Contacts    []relay.ScheduledContact `yaml:"contacts"`
-	Distance    distanceConfig           `yaml:"distance"`
+	Distance    remoteVideoConfig        `yaml:"distance"`
 	Console     consoleConfig            `yaml:"console"`
 	Trust       trustpage.Settings       `yaml:"trust"`
 	ACME        acmecert.Settings        `yaml:"acme"`
@@ -107,8 +107,8 @@ type mediaConfig struct {
 }
 
 type deskConfig struct {
-	desk.Config `yaml:",inline"`
-	FlashHour   int `yaml:"flash_hour"`
+	switchboard.Config `yaml:",inline"`
+	FlashHour          int `yaml:"flash_hour"`
 }
 
 // alertsConfig sets when an alert that nobody takes is escalated.
@@ -121,8 +121,8 @@ type alertsConfig struct {
 	DutyNumber string `yaml:"duty_number"`
 }
 
-func (a alertsConfig) ladder() alerting.Ladder {
-	return alerting.Ladder{a.Sound, a.Duty, a.Parent}
+func (a alertsConfig) ladder() escalation.Ladder {
+	return escalation.Ladder{a.Sound, a.Duty, a.Parent}
 }
 
 type pushConfig struct {
@@ -167,7 +167,7 @@ func loadConfig(path string) (config, error) {
 		return c, err
 	}
 	c.completeNumbers()
-	c.takeOldNames()
+	c.applyOldKeys()
 	if err := c.check(); err != nil {
 		return c, fmt.Errorf("%s: %w", path, err)
 	}
@@ -175,14 +175,14 @@ func loadConfig(path string) (config, error) {
 }
 
 func loadDefaults() (c config, err error) {
-	if err := yamlfile.Decode(manual, &c); err != nil {
+	if err := yamlfile.Decode(defaultConfig, &c); err != nil {
 		return c, fmt.Errorf("built-in configuration: %w", err)
 	}
 	return c, nil
 }
 
-// takeOldNames reads keys by the names that they had in earlier versions (the tag "was").
-func (c *config) takeOldNames() {
+// applyOldKeys reads keys by the names that they had in earlier versions (the tag "was").
+func (c *config) applyOldKeys() {
 	c.Telephone.Announce = cmp.Or(c.Telephone.Announce, c.Telephone.Advertise)
 	g := &c.Cameras.GB28181
 	g.Announce = cmp.Or(g.Announce, g.OldAnnounce)
@@ -195,7 +195,7 @@ func (c config) check() error {
 	if c.Site.Number < 1 || c.Site.Number > fusion.MaxSite {
 		bad("site.number: %d is not 1 to %d", c.Site.Number, fusion.MaxSite)
 	}
-	errs = append(errs, c.checkNeeded()...)
+	errs = append(errs, c.checkRequired()...)
 	errs = append(errs, c.checkAddresses()...)
 	errs = append(errs, c.checkNumbers()...)
 	if (c.Console.Certificate == "") != (c.Console.Key == "") {
@@ -204,7 +204,7 @@ func (c config) check() error {
 	if _, err := floating.Parse(c.Nodes.Floating); c.Nodes.Floating != "" && err != nil {
 		bad("nodes.floating: %w", err)
 	}
-	if err := trust.CheckNodeID(c.Node); c.Nodes.Listen != "" && err != nil {
+	if err := pki.CheckNodeID(c.Node); c.Nodes.Listen != "" && err != nil {
 		bad("node: %q: %w", c.Node, err)
 	}
 	if err := c.Warnings.Check(); err != nil {
@@ -216,7 +216,7 @@ func (c config) check() error {
 	if _, _, err := power.Parse(c.Power.UPS); c.Power.UPS != "" && err != nil {
 		bad("power.ups: %q is not name@host:port", c.Power.UPS)
 	}
-	if c.Profile != "" && !loopback(c.Profile) {
+	if c.Profile != "" && !isLoopback(c.Profile) {
 		bad("profile: %q: loopback addresses only", c.Profile)
 	}
 	if c.Telephone.RTPLow%2 != 0 || c.Telephone.RTPHigh <= c.Telephone.RTPLow {
@@ -231,7 +231,7 @@ func (c config) check() error {
 	if _, err := logger(io.Discard, c.Log); err != nil {
 		bad("log: %w", err)
 	}
-	errs = append(errs, c.Cameras.check(), c.checkACME(), c.checkWays())
+	errs = append(errs, c.Cameras.check(), c.checkACME(), c.checkWarningGateways())
 	var satphones []string
 	for _, p := range c.Satphones {
 		satphones = append(satphones, p.Name)
@@ -243,15 +243,15 @@ func (c config) check() error {
 	)...)
 }
 
-func loopback(address string) bool {
+func isLoopback(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	ip := net.ParseIP(host)
 	return err == nil && (host == "localhost" || ip != nil && ip.IsLoopback())
 }
 
-// unused reports settings that can't take effect. "guantong config check" refuses them; the server starts
-// without them.
-func (c config) unused() error {
+// checkUnused reports settings that can't take effect. "guantong config check" refuses them; the server
+// starts without them.
+func (c config) checkUnused() error {
 	errs := c.DMR.Idle()
 	if c.VSAT.Listen != "" && c.Nodes.Listen == "" {
 		errs = append(errs, errors.New("vsat.listen: other sites need nodes.listen too; write, for example, \"[::]:7400\" there"))

@@ -6,11 +6,11 @@ import (
 	"net/netip"
 	"reflect"
 
-	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
-// checkNeeded reports required keys that are empty.
-func (c config) checkNeeded() (errs []error) {
+// checkRequired reports required keys that are empty.
+func (c config) checkRequired() (errs []error) {
 	for _, need := range []struct{ key, value, write string }{
 		{"data", c.Data, "./data"},
 		{"site.name", c.Site.Name, "贯通试用站"},

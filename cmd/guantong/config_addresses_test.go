@@ -17,7 +17,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
 // texts are the text values of a configuration by their full keys, such as "telephone.udp".

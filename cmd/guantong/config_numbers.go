@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
 )
 
 // eachNumber visits all numbers of units, groups and positions in a configuration, with their keys.
@@ -43,12 +43,12 @@ func (c config) checkNumbers() (errs []error) {
 	return errs
 }
 
-// askedAtOnce is how many numbers one request to the server may contain.
-const askedAtOnce = 1000
+// numbersPerRequest is how many numbers one request to the server may contain.
+const numbersPerRequest = 1000
 
-// missing asks the running server which numbers in the configuration don't exist at the site. asked is false
-// if there were numbers to check and no server could do it.
-func (c config) missing(ctx context.Context) (asked bool, err error) {
+// missingNumbers asks the running server which numbers in the configuration don't exist at the site. asked is
+// false if there were numbers to check and no server could do it.
+func (c config) missingNumbers(ctx context.Context) (asked bool, err error) {
 	keys := make(map[string][]string)
 	c.eachNumber(func(key string, v reflect.Value) {
 		if n := fusion.Number(v.Uint()); n.Site() == c.Site.Number {
@@ -56,8 +56,8 @@ func (c config) missing(ctx context.Context) (asked bool, err error) {
 		}
 	})
 	var errs []error
-	for some := range slices.Chunk(slices.Sorted(maps.Keys(keys)), askedAtOnce) {
-		var answer told
+	for some := range slices.Chunk(slices.Sorted(maps.Keys(keys)), numbersPerRequest) {
+		var answer controlReply
 		err := c.ask(ctx, controlLimit, "unknown "+strings.Join(some, " "), &answer)
 		// An older server doesn't know the question.
 		if _, refused := errors.AsType[*net.OpError](err); refused || answer.Error != "" {
@@ -73,12 +73,12 @@ func (c config) missing(ctx context.Context) (asked bool, err error) {
 	return true, errors.Join(errs...)
 }
 
-// unknown answers config check. It returns those of the given numbers that the record doesn't have.
-func (c *control) unknown(_ context.Context, words []string) (string, error) {
+// unknownNumbers answers config check. It returns those of the given numbers that the record doesn't have.
+func (c *control) unknownNumbers(_ context.Context, words []string) (string, error) {
 	var out []string
-	err := c.s.node.View(func(v *state.View) error {
+	err := c.server.node.View(func(v *state.View) error {
 		for _, w := range words[1:] {
-			n, err := fusion.ParseNumber(w, c.s.cfg.Site.Number)
+			n, err := fusion.ParseNumber(w, c.server.cfg.Site.Number)
 			if err != nil {
 				return err
 			}

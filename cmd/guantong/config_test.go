@@ -41,7 +41,7 @@ func TestKeysWorkByTheirOldNames(t *testing.T) {
 // Every key that can be set must be in the commented configuration.
 func TestTheManualNamesEveryKey(t *testing.T) {
 	var tree map[string]any
-	if err := yaml.Unmarshal(manual, &tree); err != nil {
+	if err := yaml.Unmarshal(defaultConfig, &tree); err != nil {
 		t.Fatal(err)
 	}
 	named(t, reflect.TypeFor[config](), tree, "")
@@ -88,7 +88,7 @@ func inComments(t *testing.T, typ reflect.Type, path string) {
 			inComments(t, typ.Field(i).Type, path)
 			continue
 		}
-		if key != "-" && !bytes.Contains(manual, []byte(key+":")) {
+		if key != "-" && !bytes.Contains(defaultConfig, []byte(key+":")) {
 			t.Errorf("%s%s is not explained in guantong.yaml", path, key)
 		}
 	}

@@ -16,9 +16,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster"
+	"github.com/guantong-net/guantong/cluster/filesync"
 	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/cluster/mux"
-	"github.com/guantong-net/guantong/cluster/shelf"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -36,7 +36,7 @@ type nodeStatus struct {
 	Voice   voice.Stats     `json:"voice"`
 	Trunks  map[string]bool `json:"trunks,omitempty"` // true: has an address, and is registered if it must be
 	Port    *mux.Stats      `json:"port,omitempty"`   // the port for other nodes
-	Files   shelf.Stats     `json:"files"`
+	Files   filesync.Stats  `json:"files"`
 	Link    *linkStatus     `json:"link,omitempty"` // floor control and speech between nodes
 }
 
@@ -49,7 +49,7 @@ type linkStatus struct {
 
 // control answers operators' commands on this machine.
 type control struct {
-	s        *server
+	server   *server
 	listener net.Listener
 }
 
@@ -64,7 +64,7 @@ func (s *server) openControl(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.control = &control{s: s, listener: l}
+	s.control = &control{server: s, listener: l}
 	return os.Chmod(path, 0o600)
 }
 
@@ -81,8 +81,8 @@ func (c *control) Run(ctx context.Context) error {
 // controlLimit limits an operator's command. It leaves time to elect another leader.
 const controlLimit = 30 * time.Second
 
-// lastWord is how long an operator's program has to read the answer when the server stops.
-const lastWord = time.Second
+// answerGrace is how long an operator's program has to read the answer when the server stops.
+const answerGrace = time.Second
 
 // maxLine limits the length of an operator's command, in octets.
 const maxLine = 16 << 10
@@ -92,7 +92,7 @@ func (c *control) answer(ctx context.Context, conn net.Conn) {
 	if conn.SetDeadline(time.Now().Add(controlLimit)) != nil {
 		return
 	}
-	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now().Add(lastWord)) })()
+	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now().Add(answerGrace)) })()
 	line, err := bufio.NewReader(io.LimitReader(conn, maxLine)).ReadString('\n')
 	if err != nil {
 		return
@@ -101,20 +101,20 @@ func (c *control) answer(ctx context.Context, conn net.Conn) {
 	words := strings.Fields(line)
 	if len(words) > 0 && words[0] == "backup" {
 		if err := c.backup(ctx, conn, words); err != nil {
-			c.s.log.InfoContext(ctx, "who asked for a backup has gone", "error", err)
+			c.server.log.InfoContext(ctx, "who asked for a backup has gone", "error", err)
 		}
 		return
 	}
 	if len(words) > 0 && words[0] == "try" {
-		if err := c.try(ctx, conn, words); err != nil {
-			c.s.log.InfoContext(ctx, "who tested a gateway has gone", "error", err)
+		if err := c.testGateway(ctx, conn, words); err != nil {
+			c.server.log.InfoContext(ctx, "who tested a gateway has gone", "error", err)
 		}
 		return
 	}
 	if len(words) == 1 && words[0] == "status" {
 		answer = c.status()
 	} else if len(words) == 1 && words[0] == "gateways" {
-		answer = c.s.gateways.All()
+		answer = c.server.gateways.All()
 	} else {
 		limit := controlLimit
 		if len(words) > 0 && words[0] == "courier" {
@@ -125,20 +125,20 @@ func (c *control) answer(ctx context.Context, conn net.Conn) {
 		}
 		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
-		answer = c.carryOut(ctx, words)
+		answer = c.execute(ctx, words)
 	}
 	_ = json.NewEncoder(conn).Encode(answer) // fails only if the operator's program has ended
 }
 
 func (c *control) status() nodeStatus {
-	s := c.s
+	s := c.server
 	st := nodeStatus{Node: s.siteStatus(), Record: s.node.Status(), Journal: s.recorder.Stats(), Voice: s.voice.Stats(),
-		Files: s.shelf.Stats()}
+		Files: s.fileSync.Stats()}
 	for _, t := range s.cfg.Telephone.Trunks {
 		if st.Trunks == nil {
 			st.Trunks = make(map[string]bool)
 		}
-		st.Trunks[t.Name] = s.phones.TrunkUp(t.Name)
+		st.Trunks[t.Name] = s.sip.TrunkUp(t.Name)
 	}
 	if s.port != nil {
 		port := s.port.mux.Stats()
@@ -151,9 +151,9 @@ func (c *control) status() nodeStatus {
 	return st
 }
 
-// call connects to the running server, over a socket that only its owner can open, and sends one line. The
-// server notices when ctx ends, and stops what it does.
-func (c config) call(ctx context.Context, line string) (net.Conn, error) {
+// dialControl connects to the running server, over a socket that only its owner can open, and sends one line.
+// The server notices when ctx ends, and stops what it does.
+func (c config) dialControl(ctx context.Context, line string) (net.Conn, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "unix", filepath.Join(c.Data, controlSocket))
 	if err != nil {
@@ -168,7 +168,7 @@ func (c config) call(ctx context.Context, line string) (net.Conn, error) {
 
 // ask sends one line to the running server, and reads its answer.
 func (c config) ask(ctx context.Context, limit time.Duration, line string, answer any) error {
-	conn, err := c.call(ctx, line)
+	conn, err := c.dialControl(ctx, line)
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (c config) ask(ctx context.Context, limit time.Duration, line string, answe
 
 // request has the running server carry out a command, and returns what it says.
 func (c config) request(ctx context.Context, limit time.Duration, words ...string) (string, error) {
-	var answer told
+	var answer controlReply
 	err := c.ask(ctx, limit, strings.Join(words, " "), &answer)
 	if err == nil && answer.Error != "" {
 		err = errors.New(answer.Error)
@@ -192,23 +192,23 @@ func (c config) request(ctx context.Context, limit time.Duration, words ...strin
 	return answer.Text, err
 }
 
-// told is the server's answer to an operator's command.
-type told struct {
+// controlReply is the server's answer to an operator's command.
+type controlReply struct {
 	Text  string `json:"text"`
 	Error string `json:"error,omitempty"`
 }
 
-// carryOut carries out an operator's command.
-func (c *control) carryOut(ctx context.Context, words []string) told {
+// execute carries out an operator's command.
+func (c *control) execute(ctx context.Context, words []string) controlReply {
 	if len(words) == 0 {
-		return told{Error: errUsage.Error()}
+		return controlReply{Error: errUsage.Error()}
 	}
 	ask := c.node
 	switch words[0] {
 	case "state":
-		ask = c.hash
+		ask = c.stateHash
 	case "unknown":
-		ask = c.unknown
+		ask = c.unknownNumbers
 	case "site":
 		ask, words = c.sites, words[1:]
 	case "field":
@@ -217,13 +217,13 @@ func (c *control) carryOut(ctx context.Context, words []string) told {
 		ask, words = c.courier, words[1:]
 	}
 	text, err := ask(ctx, words)
-	if errors.Is(err, errNoPort) && c.s.rehearsal {
+	if errors.Is(err, errNoPort) && c.server.rehearsal {
 		err = errRehearsal
 	}
 	if err != nil {
-		return told{Error: err.Error()}
+		return controlReply{Error: err.Error()}
 	}
-	return told{Text: text}
+	return controlReply{Text: text}
 }
 
 // statusCommand prints the running server's status, and fails if the server reports a fault.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/transports/courier"
 )
 
@@ -73,10 +73,10 @@ func (c config) exportAsRoot(ctx context.Context, path string, sites []string) (
 		err = errors.Join(err, end())
 	}
 	if err == nil {
-		err = f.keep()
+		err = f.commit()
 	}
 	if err != nil {
-		return "", errors.Join(err, f.drop())
+		return "", errors.Join(err, f.discard())
 	}
 	return strings.Replace(text, pipe, path, 1), f.Close()
 }
@@ -84,11 +84,11 @@ func (c config) exportAsRoot(ctx context.Context, path string, sites []string) (
 // courierFile is a file under construction. It gets its final name when it is complete.
 type courierFile struct {
 	*os.File
-	place string // final path; empty for a pipe or device, which exists already
+	finalPath string // final path; empty for a pipe or device, which exists already
 }
 
 func newCourierFile(ctx context.Context, path string) (courierFile, error) {
-	if streams(path) {
+	if isStream(path) {
 		f, err := openStream(ctx, path)
 		return courierFile{f, ""}, err
 	}
@@ -96,18 +96,18 @@ func newCourierFile(ctx context.Context, path string) (courierFile, error) {
 	return courierFile{f, path}, err
 }
 
-func (f courierFile) keep() error {
-	if f.place == "" {
+func (f courierFile) commit() error {
+	if f.finalPath == "" {
 		return nil
 	}
 	if err := f.Sync(); err != nil {
 		return err
 	}
-	return os.Rename(f.Name(), f.place)
+	return os.Rename(f.Name(), f.finalPath)
 }
 
-func (f courierFile) drop() error {
-	if f.place == "" {
+func (f courierFile) discard() error {
+	if f.finalPath == "" {
 		return f.Close()
 	}
 	return errors.Join(f.Close(), os.Remove(f.Name()))
@@ -115,14 +115,14 @@ func (f courierFile) drop() error {
 
 // courier carries out an operator's courier command.
 func (c *control) courier(ctx context.Context, words []string) (string, error) {
-	if c.s.relay == nil {
+	if c.server.relay == nil {
 		return "", errNoPort
 	}
 	switch {
 	case len(words) >= 2 && words[0] == "export":
-		return c.s.exportCourier(ctx, words[1], words[2:])
+		return c.server.exportCourier(ctx, words[1], words[2:])
 	case len(words) == 2 && words[0] == "import":
-		return c.s.importCourier(ctx, words[1])
+		return c.server.importCourier(ctx, words[1])
 	}
 	return "", fmt.Errorf("courier %q: %w", words, errUsage)
 }
@@ -136,7 +136,7 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 	}
 	wanted := make(map[fusion.Site]bool)
 	for _, word := range to {
-		n, err := address(word)
+		n, err := parseDestination(word)
 		if err != nil {
 			return "", err
 		}
@@ -148,7 +148,7 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, f.drop())
+			err = errors.Join(err, f.discard())
 		}
 	}()
 	b := bufio.NewWriterSize(f, 1<<20)
@@ -172,18 +172,18 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 	if err := errors.Join(w.Close(), b.Flush()); err != nil {
 		return "", err
 	}
-	if err := f.keep(); err != nil {
+	if err := f.commit(); err != nil {
 		return "", err
 	}
 	if err := f.Close(); err != nil {
 		return "", err
 	}
-	s.noteCourier(ctx, "courier.export", path, strings.ReplaceAll(said, "\n", "; "))
+	s.auditCourier(ctx, "courier.export", path, strings.ReplaceAll(said, "\n", "; "))
 	return said + "written to " + path + "; it stays owed until the other site has acknowledged it, whichever way", nil
 }
 
-// address parses the number of a site, or the full number of a field terminal's unit.
-func address(word string) (fusion.Site, error) {
+// parseDestination parses the number of a site, or the full number of a field terminal's unit.
+func parseDestination(word string) (fusion.Site, error) {
 	n, err := strconv.ParseUint(word, 10, 32)
 	if err != nil || !fusion.Site(n).Valid() {
 		return 0, fmt.Errorf("%q is no number of a site or a field terminal", word)
@@ -215,15 +215,16 @@ func (s *server) enrolled(n fusion.Site) (state.Peer, bool) {
 func (s *server) importCourier(ctx context.Context, path string) (string, error) {
 	said, err := s.courier().ReadFile(ctx, path)
 	if err != nil {
-		s.noteCourier(ctx, "courier.import", path, err.Error())
+		s.auditCourier(ctx, "courier.import", path, err.Error())
 		return "", fmt.Errorf("%s, then: %w", said, err)
 	}
-	s.noteCourier(ctx, "courier.import", path, said)
+	s.auditCourier(ctx, "courier.import", path, said)
 	return said, nil
 }
 
-func (s *server) noteCourier(ctx context.Context, action, path, detail string) {
-	err := s.order(ctx, command.AuditAdd, state.Audit{By: "operator", Action: action, Target: filepath.Base(path), Result: "ok", Detail: detail})
+func (s *server) auditCourier(ctx context.Context, action, path, detail string) {
+	err := s.writeAsOperator(ctx, command.AuditAdd,
+		state.Audit{By: "operator", Action: action, Target: filepath.Base(path), Result: "ok", Detail: detail})
 	if err != nil {
 		s.log.ErrorContext(ctx, "a courier file was not audited", "error", err)
 	}

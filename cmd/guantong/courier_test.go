@@ -23,7 +23,7 @@ func TestACourierFileThatFailsLeavesThePipeAndNothingElse(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := f.drop(); err != nil {
+		if err := f.discard(); err != nil {
 			t.Error(err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -50,9 +50,6 @@ func townshipOf(county *realSite, number fusion.Site) *realSite {
 }
 
 func TestATownshipsPageNamesWhomItDoesNotReach(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts servers")
-	}
 	t.Parallel()
 	county := newRealSite(t)
 	home := county.found()
@@ -77,6 +74,7 @@ func TestATownshipsPageNamesWhomItDoesNotReach(t *testing.T) {
 
 	showsMessageAndOrder(t, b, n)
 	showsCountysOrder(t, b, county, home)
+	keepsCallListOpen(t, county, home)
 	getsMembersOnceEnrolled(t, other, town)
 	showsPlanStep(t, b, n)
 	logsWhoIsNotReached(t, n)
@@ -113,6 +111,25 @@ func showsMessageAndOrder(t *testing.T, b *peer.Chromium, n *siteNode) {
 	order := callAPI[state.RollCall](t, n, http.MethodPost, "/orders", map[string]any{"group": 10001, "text": "全体撤离"})
 	clickOn(t, b, "nav-dispatch")
 	awaitText(t, b, fmt.Sprintf(`[data-testid="order-%s"] [data-unreached="site-8"]`, order.ID), "请电话通知该站点值班室")
+}
+
+// keepsCallListOpen expects the township's 70501 to be known at the county, which can't call him.
+func keepsCallListOpen(t *testing.T, county *realSite, home *siteNode) {
+	callAPI[state.Group](t, home, http.MethodPut, "/groups/10050", map[string]any{"name": "村主任组"})
+	callAPI[state.Member](t, home, http.MethodPut, "/groups/10050/members/70501", state.Member{Talk: true})
+	start := func(to state.Audience) string {
+		draft := map[string]any{"title": "到岗", "audience": to}
+		return "/notices/" + callAPI[wire.NoticeInfo](t, home, http.MethodPost, "/call-lists", draft).ID.String()
+	}
+	foreign := start(state.Audience{Groups: []fusion.Number{10050}})
+	local := start(state.Audience{Units: []fusion.Number{10802}})
+	county.until(time.Minute, "a later list of our own people to end", func() bool {
+		_ = home.session.Load().Call(t.Context(), http.MethodPost, local+"/recipients/10802/confirm", struct{}{}, nil)
+		return callAPI[wire.NoticeInfo](t, home, http.MethodGet, local, nil).Cause == state.NoticeDone
+	})
+	if x := callAPI[wire.NoticeInfo](t, home, http.MethodGet, foreign, nil); !x.Open() || len(x.Foreign) != 1 {
+		t.Errorf("the list has ended by %q, with these members of other sites: %v", x.Cause, x.Foreign)
+	}
 }
 
 // showsCountysOrder expects the township's page, and its member 70501 who has only a mobile.

@@ -8,17 +8,17 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/handset"
+	"github.com/guantong-net/guantong/fusion/notify/handset"
 	"github.com/guantong-net/guantong/fusion/radio"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/beidou"
 	"github.com/guantong-net/guantong/transports/satphone"
 	"github.com/guantong-net/guantong/transports/serial"
 )
 
-// errListens rejects a thin bearer on a node without a port for other sites and field terminals.
-var errListens = errors.New("other sites and field terminals need nodes.listen")
+// errNeedsNodePort rejects a thin bearer on a node without a port for other sites and field terminals.
+var errNeedsNodePort = errors.New("other sites and field terminals need nodes.listen")
 
 func (c config) checkDevices() (errs []error) {
 	names := make(map[string]bool)
@@ -32,7 +32,7 @@ func (c config) checkDevices() (errs []error) {
 		}
 		names[d.Name] = true
 		if peers > 0 && c.Nodes.Listen == "" {
-			more = errors.Join(more, errListens)
+			more = errors.Join(more, errNeedsNodePort)
 		}
 		if err = errors.Join(err, more); err != nil {
 			errs = append(errs, fmt.Errorf("%s[%d]: %w", kind, i, err))
@@ -62,7 +62,7 @@ func (s *server) openBeidou(radio.Deps) (list []transports.Gateway, err error) {
 		cfg.Words = func(from beidou.Number, text string) { people.Later(from.String(), text) }
 		cfg.Located = func(r beidou.Report, at time.Time) { people.Located(r.Card.String(), r.Lat, r.Lon, r.Accuracy, at) }
 		t = beidou.New(cfg)
-		s.ways.beidou = append(s.ways.beidou, t.Texter(c.Handsets.People))
+		s.warningGateways.beidou = append(s.warningGateways.beidou, t.Texter(c.Handsets.People))
 		list = append(list, transports.With(t, people.Run))
 		if len(cfg.Peers) > 0 {
 			s.thin = append(s.thin, t.Bearer())
@@ -80,7 +80,7 @@ func (s *server) openSatphones(radio.Deps) (list []transports.Gateway, err error
 		if err != nil {
 			return nil, err
 		}
-		cfg.Events, cfg.Incoming, cfg.Message, cfg.NewID, cfg.Log = s.board, s.board, people.Take, newID, s.log
+		cfg.Events, cfg.Incoming, cfg.Message, cfg.NewID, cfg.Log = s.switchboard, s.switchboard, people.Take, newID, s.log
 		p = satphone.New(cfg)
 		if len(cfg.Peers) > 0 {
 			s.thin = append(s.thin, p.Bearer())
@@ -99,6 +99,6 @@ func (s *server) openHandsets(name, by, via string, c handset.Config, send func(
 		Record: s.node, Inbox: func() (fusion.Number, bool) { return s.directory.TrunkEntry(name, "") }, Name: s.directory.Name, Heard: s.presence.Heard, Send: send,
 		Sent: sealed.JSON[map[string]int64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, fmt.Sprintf("sent-%x.json", sum[:8]))}, Log: s.log,
 		Replied: s.replied, Admits: s.directory.Admits,
-		Owners: func(number string) []fusion.Number { return s.sender.Owners(number) },
+		Owners: func(number string) []fusion.Number { return s.warningSender.Owners(number) },
 	})
 }

@@ -4,15 +4,16 @@ import (
 	"context"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/directory"
+	"github.com/guantong-net/guantong/fusion/people/directory"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
 // directory returns the configuration for package directory.
 func (c config) directory() directory.Config {
 	d := directory.Config{
-		Site: c.Site.Number, Entry: c.Telephone.Entry, Entries: make(map[string]fusion.Number), Trunks: c.dialled(), Emergency: c.emergencies(),
-		Classes: c.Telephone.Classes, Partners: c.Distance.Partners,
+		Site: c.Site.Number, Entry: c.Telephone.Entry, Entries: make(map[string]fusion.Number),
+		Trunks: c.outgoingTrunks(), Emergency: c.emergencies(), Classes: c.Telephone.Classes,
+		Partners: c.Distance.Partners,
 	}
 	for _, t := range c.Telephone.Trunks {
 		d.Entries[t.Name] = t.Entry

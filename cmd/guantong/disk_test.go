@@ -15,12 +15,12 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/files"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/warning"
-	"github.com/guantong-net/guantong/testbed/disk"
+	"github.com/guantong-net/guantong/testbed/fault/disk"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 

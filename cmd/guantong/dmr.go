@@ -28,14 +28,14 @@ func (s *server) openDMR(channels radio.Deps) (list []transports.Gateway, err er
 		reports := radios.NewReports(s.cfg.Site.Number, cfg, system.Carried(), radios.Deps{Record: s.node, Namesakes: carriers, Raise: s.alarms.Raise, Log: s.log})
 		d := trunk370.Deps{Radio: channels, Log: s.log, Talkers: talkers, Located: reports.Located, Alarm: reports.Alarmed}
 		if system.Texts != "" {
-			d.Text = s.texts.Hear
+			d.Text = s.radioTexts.Hear
 		}
 		gw, err := connector.Gateway(system, d)
 		if err != nil {
 			return nil, err
 		}
 		if system.Texts != "" {
-			s.texts.Add(gw, cfg)
+			s.radioTexts.Add(gw, cfg)
 		}
 		list = append(list, transports.With(gw, reports.Run))
 	}

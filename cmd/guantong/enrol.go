@@ -11,13 +11,13 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// inviteFor is how long an invitation is valid by default.
-const inviteFor = 24 * time.Hour
+// invitationLifetime is how long an invitation is valid by default.
+const invitationLifetime = 24 * time.Hour
 
 // inviteSite makes a token that enrols one other site once. The words are the site's number and, optionally,
 // how long the token is valid: "7 2h".
@@ -26,7 +26,7 @@ func (s *server) inviteSite(ctx context.Context, words []string) (string, error)
 	if err != nil {
 		return "", err
 	}
-	valid := inviteFor
+	valid := invitationLifetime
 	if len(words) > 1 {
 		if valid, err = time.ParseDuration(words[1]); err != nil || len(words) > 2 || valid < time.Second {
 			return "", errors.Join(fmt.Errorf("site invite %q: %w", words, errUsage), err)
@@ -38,7 +38,7 @@ func (s *server) inviteSite(ctx context.Context, words []string) (string, error)
 	}
 	expires := time.Now().Add(valid)
 	x := state.SiteInvitation{Hash: t.Hash(), Site: site, Expires: state.Millis(expires.UnixMilli())}
-	if err := s.order(ctx, command.SiteInvite, x); err != nil {
+	if err := s.writeAsOperator(ctx, command.SiteInvite, x); err != nil {
 		return "", err
 	}
 	return t.Invitation() + "@" + s.port.announce, nil
@@ -60,7 +60,7 @@ func (s *server) enrolAt(ctx context.Context, invitation string) (string, error)
 	if err != nil {
 		return "", err
 	}
-	mine, err := trust.ReadCard(own)
+	mine, err := pki.ReadCard(own)
 	if err != nil {
 		return "", err
 	}
@@ -75,7 +75,7 @@ func (s *server) enrolAt(ctx context.Context, invitation string) (string, error)
 	if old, there := state.Find(s.node, (*state.View).Peer, p.Site); there {
 		p.Revision, p.Store, p.Via = old.Revision, old.Store, old.Via
 	}
-	if err := s.order(ctx, command.PeerSet, p); err != nil {
+	if err := s.writeAsOperator(ctx, command.PeerSet, p); err != nil {
 		return "", fmt.Errorf("site %d has enrolled this one, but is not enrolled here: %w", p.Site, err)
 	}
 	return fmt.Sprintf("site %d %s and this one have enrolled each other\n  its fingerprint  %s\n  ours             %s", p.Site, p.Name,
@@ -91,18 +91,20 @@ func (s *server) mayEnrol() error {
 	return err
 }
 
-// serveInvited enrols other sites that present an invitation.
-func (s *server) serveInvited(ctx context.Context) error {
+// serveEnrolments enrols other sites that present an invitation.
+func (s *server) serveEnrolments(ctx context.Context) error {
 	e := &member.Enroller{
 		Self: s.cfg.Site.Number, Card: s.ownCard, Now: time.Now, Log: s.log,
 		Known: func(hash []byte) (bool, error) {
-			return s.soon(func(v *state.View) (bool, error) { return v.InvitationKnown(hash) })
+			return s.awaitKnown(func(v *state.View) (bool, error) { return v.InvitationKnown(hash) })
 		},
 		Use: func(ctx context.Context, x state.SiteEnrolling, from string) error {
 			return s.node.WriteAs(ctx, command.SiteEnrol, fusion.ID{}, "system", from, x)
 		},
 		Note: func(ctx context.Context, site fusion.Site, from, reason string) {
-			s.noteRefusal(ctx, state.Audit{By: "system", Action: "peer.enrol", Target: strconv.Itoa(int(site)), Result: reason, From: from})
+			s.auditRefusal(ctx, state.Audit{
+				By: "system", Action: "peer.enrol", Target: strconv.Itoa(int(site)), Result: reason, From: from,
+			})
 		},
 	}
 	return e.Serve(ctx, s.port.enrol)

@@ -68,9 +68,6 @@ func (r *realSite) fails(n *siteNode, words ...string) string {
 }
 
 func TestTwoSitesEnrolEachOtherByAnInvitationAndEveryNodeShowsTheLink(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts servers")
-	}
 	t.Parallel()
 	a := newRealSite(t)
 	first := a.found()

@@ -17,8 +17,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
 )
 
 const landslideScenario = `events:
@@ -118,6 +118,8 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	awaitText(t, s.phone, testID("urgent")+" "+testID("drill"), "演练")
 	awaitText(t, s.phone, testID("urgent")+" "+testID("emergency"), "紧急")
 	awaitText(t, s.phone, testID("urgent")+" "+testID("ptt"), "对 指挥一组")
+	s.click(s.desk, "nav-dispatch")
+	awaitText(t, s.desk, ".recent .emergency "+testID("drill"), "演练")
 	s.call("POST", "/warnings", notify.WarningDraft{Hazard: "11B01", Colour: warning.Blue, Audience: state.Audience{
 		Units: []fusion.Number{10801}, NamedOnly: true,
 	}}, nil)
@@ -162,7 +164,22 @@ func (s *exerciseSite) callsForARealList() {
 		_, _, err := s.exchange.ReadFrom(packet)
 		s.check(err)
 	}
+	s.opensARealIncident()
 	s.click(s.desk, "person-confirm")
+}
+
+// opensARealIncident opens an incident from the real call that goes on, and closes it again.
+func (s *exerciseSite) opensARealIncident() {
+	var calls struct{ Items []wire.CallInfo }
+	if s.call("GET", "/calls", nil, &calls); len(calls.Items) != 1 {
+		s.t.Fatalf("the calls: %+v", calls)
+	}
+	var x state.Incident
+	s.call("POST", "/incidents", wire.IncidentRequest{Title: "被困", Kind: state.CallItem, Key: calls.Items[0].ID.String()}, &x)
+	if x.Exercise != "" {
+		s.t.Errorf("a real call's incident has the mark %q", x.Exercise)
+	}
+	s.call("PATCH", "/incidents/"+x.ID.String(), map[string]string{"state": "closed", "result": "已获救"}, nil)
 }
 
 // logsAndReviews checks the duty log, its table and the review of an exercise that has ended.
@@ -170,6 +187,8 @@ func (s *exerciseSite) logsAndReviews(x state.Exercise) {
 	s.click(s.desk, "nav-positions")
 	awaitText(s.t, s.desk, "tr.alert", "【演练】会商室电话")
 	awaitText(s.t, s.desk, "tr.order", "【演练】立即撤离")
+	awaitText(s.t, s.desk, "tr.exercise", "开始演练：防汛")
+	awaitText(s.t, s.desk, "tr.exercise", "结束演练：防汛")
 	_, err := peer.Eval[bool](s.ctx, s.desk, `(URL.createObjectURL = (b) => { window.saved = b; return '#' }, true)`)
 	s.check(err)
 	s.click(s.desk, "log-export")

@@ -24,15 +24,15 @@ func (s *server) watchFaults(ctx context.Context) error {
 			live.Sites = sites
 			s.watchLosses(sites)
 		}
-		live.Nodes, live.Gateways = slices.DeleteFunc(s.nodes.All(), ownDisk), s.gateways.All()
+		live.Nodes, live.Gateways = slices.DeleteFunc(s.nodes.All(), isOwnFullDisk), s.gateways.All()
 		faults := situation.Faults(live)
 		s.faults.Store(&faults)
 	}
 	return nil
 }
 
-// ownDisk reports whether the fault is this node's full disk, which its status names more exactly.
-func ownDisk(n wire.NodeState) bool { return n.Here && strings.Contains(n.Fault, "disk_reserve") }
+// isOwnFullDisk reports whether the fault is this node's full disk, which its status names more exactly.
+func isOwnFullDisk(n wire.NodeState) bool { return n.Here && strings.Contains(n.Fault, "disk_reserve") }
 
 // siteStatus returns this node's status with the faults of the whole site.
 func (s *server) siteStatus() wire.Status {

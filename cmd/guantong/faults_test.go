@@ -46,20 +46,26 @@ func TestTopBarIsYellowWhileANodeIsDead(t *testing.T) {
 	const lights = `[data-testid="status-open"]`
 	awaitText(t, b, lights+" .good", "正常")
 
+	// On a busy machine a living node may seem faulty for a moment, so the test first waits for the real fault.
 	dies.Kill()
-	awaitText(t, b, lights+" .warn", "节点异常")
+	api := stays.session.Load()
+	r.until(time.Minute, "node-3 to be given up", func() bool {
+		nodes, _ := peer.List[wire.NodeState](t.Context(), api, "/nodes")
+		return slices.ContainsFunc(nodes, func(n wire.NodeState) bool { return n.Node == "node-3" && !n.Reachable })
+	})
+	r.until(time.Minute, "the API and the command to say node_down", func() bool {
+		var st wire.Status
+		return api.Call(t.Context(), http.MethodGet, "/status", nil, &st) == nil &&
+			slices.Contains(st.Degraded, "node_down") && slices.Contains(r.status(stays).Node.Degraded, "node_down")
+	})
 	awaitText(t, b, `.warn[data-notice="faults"]`, "节点 node-3")
 	awaitText(t, b, `[data-testid="nav-nodes"] b`, "1")
-	const saysNormal = `document.querySelector('` + lights + `').textContent.includes('正常')`
-	if green, err := peer.Eval[bool](t.Context(), b, saysNormal); green || err != nil {
-		t.Errorf("the top bar still says 正常 (%v)", err)
-	}
-	var st wire.Status
-	if err := stays.session.Load().Call(t.Context(), http.MethodGet, "/status", nil, &st); err != nil {
-		t.Fatal(err)
-	}
-	if !slices.Contains(st.Degraded, "node_down") || !slices.Contains(r.status(stays).Node.Degraded, "node_down") {
-		t.Errorf("the API says %v, the command %v", st.Degraded, r.status(stays).Node.Degraded)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	const onlyWarns = `document.querySelector('` + lights + ` .warn')?.textContent.includes('节点异常') &&
+		!document.querySelector('` + lights + `').textContent.includes('正常')`
+	if err := b.Until(ctx, onlyWarns); err != nil {
+		t.Errorf("the top bar doesn't say 节点异常 in place of 正常: %v\n%s", err, b.Describe(t.Context()))
 	}
 
 	r.again(dies)

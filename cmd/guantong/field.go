@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // fieldCommand carries out an operator's command for field terminals. A terminal's credential holds its keys,
@@ -61,7 +61,7 @@ func writeCredential(file string, enrol func() (string, error)) error {
 
 // terminals carries out an operator's command for field terminals at the server.
 func (c *control) terminals(ctx context.Context, words []string) (string, error) {
-	s := c.s
+	s := c.server
 	if s.port == nil {
 		return "", errNoPort
 	}
@@ -73,7 +73,7 @@ func (c *control) terminals(ctx context.Context, words []string) (string, error)
 		if err != nil {
 			return "", err
 		}
-		err = s.order(ctx, command.PeerCut, state.PeerKey{Site: unit.Terminal()})
+		err = s.writeAsOperator(ctx, command.PeerCut, state.PeerKey{Site: unit.Terminal()})
 		return fmt.Sprintf("terminal %s is cut out: nothing of it is taken any more, and nothing is kept for it", unit), err
 	case len(words) == 1 && words[0] == "list":
 		return s.listTerminals()
@@ -100,12 +100,12 @@ func (s *server) enrolTerminal(ctx context.Context, text string, addresses []str
 		home.Addresses = addresses
 	}
 	old, _ := state.Find(s.node, (*state.View).Peer, n.Terminal())
-	c, card, err := trust.NewCredential(n, unit.Name, uint32(old.Incarnation>>32)+1, home, key, time.Now())
+	c, card, err := pki.NewCredential(n, unit.Name, uint32(old.Incarnation>>32)+1, home, key, time.Now())
 	if err != nil {
 		return "", err
 	}
 	p := state.Peer{Site: card.Site, Name: card.Name, CA: card.CA, Key: card.Key, Box: card.Box, Revision: old.Revision, Store: old.Store}
-	if err := s.order(ctx, command.PeerSet, p); err != nil {
+	if err := s.writeAsOperator(ctx, command.PeerSet, p); err != nil {
 		return "", err
 	}
 	data, err := json.Marshal(c)

@@ -12,9 +12,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet"
 )
@@ -53,7 +53,7 @@ func (r *realSite) linkTerminal(t *testing.T, n *siteNode) (_ *field.Terminal, c
 	r.command(n, "field", "enrol", "0811", file, n.port)
 	data, err := os.ReadFile(file)
 	noError(t, err)
-	var c trust.Credential
+	var c pki.Credential
 	noError(t, json.Unmarshal(data, &c))
 	cert, self, err := c.Certificate(1<<32, time.Now())
 	noError(t, err)
@@ -61,7 +61,7 @@ func (r *realSite) linkTerminal(t *testing.T, n *siteNode) (_ *field.Terminal, c
 		field.Config{Credential: c, Incarnation: 1 << 32, Store: &memoryStore{mem: kv.NewMemory()}})
 	noError(t, err)
 	peers := []transports.Peer{{Site: 1, CA: terminal.Home().CA, Addresses: terminal.Home().Addresses}}
-	b := internet.New(internet.Config{Self: self, Certificate: trust.Always(cert), Admit: terminal.Admit,
+	b := internet.New(internet.Config{Self: self, Certificate: pki.Always(cert), Admit: terminal.Admit,
 		Dials: func() bool { return true }, Peers: func() []transports.Peer { return peers }})
 	outlet, err := internet.NewOutlet()
 	noError(t, err)

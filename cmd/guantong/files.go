@@ -6,18 +6,18 @@ import (
 	"net"
 	"time"
 
+	"github.com/guantong-net/guantong/cluster/filesync"
 	"github.com/guantong-net/guantong/cluster/mux"
-	"github.com/guantong-net/guantong/cluster/shelf"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/files"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
-// newShelf creates the keeper that shares the site's files among its nodes.
-func (s *server) newShelf() *shelf.Keeper {
-	c := shelf.Config{
-		Node: s.cfg.Node, Store: s.files, Bursts: ownBursts{s}, Record: shelf.Recorded{Record: s.node}, Peers: s.node.OtherNodes, Rate: int(s.cfg.Nodes.FilesRate),
+// newFileSync creates the keeper that shares the site's files among its nodes.
+func (s *server) newFileSync() *filesync.Keeper {
+	c := filesync.Config{
+		Node: s.cfg.Node, Store: s.files, Bursts: ownBursts{s}, Record: filesync.Recorded{Record: s.node}, Peers: s.node.OtherNodes, Rate: int(s.cfg.Nodes.FilesRate),
 		Now: time.Now, Log: s.log,
 		Dial: func(context.Context, string, string) (net.Conn, error) {
 			return nil, fusion.E(fusion.CutOff, "no_node_port", "this node has no port for others")
@@ -26,67 +26,67 @@ func (s *server) newShelf() *shelf.Keeper {
 	if s.port != nil {
 		c.Dial = s.port.mux.Dialer(mux.Files)
 	}
-	return shelf.New(c)
+	return filesync.New(c)
 }
 
-func (s *server) serveFiles(ctx context.Context) error { return s.shelf.Serve(ctx, s.port.files) }
+func (s *server) serveFiles(ctx context.Context) error { return s.fileSync.Serve(ctx, s.port.files) }
 
 // siteFiles implements cluster.Files. It looks the files up at each call, because they are opened after the
 // record.
-type siteFiles struct{ s *server }
+type siteFiles struct{ server *server }
 
 // Spread implements cluster.Files.
-func (f siteFiles) Spread(ctx context.Context, names []string, voters []shelf.Peer) error {
-	if f.s.shelf == nil {
+func (f siteFiles) Spread(ctx context.Context, names []string, voters []filesync.Peer) error {
+	if f.server.fileSync == nil {
 		return fusion.E(fusion.CutOff, "files_not_spread", "this node is starting")
 	}
-	return f.s.shelf.Spread(ctx, names, voters)
+	return f.server.fileSync.Spread(ctx, names, voters)
 }
 
 // Has implements cluster.Files.
 func (f siteFiles) Has(name string) bool {
-	if f.s.files == nil {
+	if f.server.files == nil {
 		return false
 	}
-	_, here := f.s.files.Has(name)
+	_, here := f.server.files.Has(name)
 	return here
 }
 
-// library gives access to every file of the site, whether it is on this node's disk or on another's.
-type library struct {
+// fileLibrary gives access to every file of the site, whether it is on this node's disk or on another's.
+type fileLibrary struct {
 	*files.Store
-	shelf *shelf.Keeper
+	fileSync *filesync.Keeper
 }
 
-func (s *server) library() library { return library{s.files, s.shelf} }
+func (s *server) library() fileLibrary { return fileLibrary{s.files, s.fileSync} }
 
 // Open implements api.Files.
-func (l library) Open(ctx context.Context, name string) (io.ReadSeekCloser, error) {
-	return l.shelf.Open(ctx, name)
+func (l fileLibrary) Open(ctx context.Context, name string) (io.ReadSeekCloser, error) {
+	return l.fileSync.Open(ctx, name)
 }
 
-// recordings implements journal.Files with the library.
-type recordings struct{ library }
+// journalFiles implements journal.Files with the library.
+type journalFiles struct{ fileLibrary }
 
 // Open implements journal.Files.
-func (r recordings) Open(name string) (journal.File, error) {
-	return r.library.Open(context.Background(), name)
+func (r journalFiles) Open(name string) (journal.File, error) {
+	return r.fileLibrary.Open(context.Background(), name)
 }
 
 // followFiles fetches the files that new entries of the record name, if they aren't here.
 func (s *server) followFiles(ctx context.Context) error {
 	for {
 		// After events were missed, Survey finds the files that they name.
-		err := s.node.Follow(ctx, func() error { s.shelf.Survey(); return nil }, func(e state.Event) { s.shelf.Follow(s.node, e) })
+		err := s.node.Follow(ctx, func() error { s.fileSync.Survey(); return nil }, func(e state.Event) { s.fileSync.Follow(s.node, e) })
 		if fusion.FaultOf(err) != fusion.Conflict {
 			return err
 		}
 	}
 }
 
-// ownBursts implements shelf.Bursts. It looks the recorder up at each call, because that is opened after the
-// shelf.
-type ownBursts struct{ s *server }
+// ownBursts implements filesync.Bursts. It looks the recorder up at each call, because that is opened after the
+// file sync.
+type ownBursts struct{ server *server }
 
-// Held implements shelf.Bursts.
-func (o ownBursts) Held(id fusion.ID) journal.Held { return o.s.recorder.Held(id) }
+// Held implements filesync.Bursts.
+func (o ownBursts) Held(id fusion.ID) journal.Held { return o.server.recorder.Held(id) }

@@ -8,31 +8,32 @@ import (
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// secret is a password that is shown once.
-type secret struct {
-	what, name, password string
+// firstPassword is a password that is shown once.
+type firstPassword struct {
+	kind, name, password string
 }
 
-// founding collects the commands that set up a site. They are committed as one, so a crash leaves all or
+// siteSetup collects the commands that set up a site. They are committed as one, so a crash leaves all or
 // nothing.
-type founding struct {
-	node    *cluster.Node
-	hasher  *identity.Hasher
-	cfg     config
-	batch   state.BatchChange
-	secrets []secret
+type siteSetup struct {
+	node      *cluster.Node
+	hasher    *identity.Hasher
+	cfg       config
+	batch     state.BatchChange
+	passwords []firstPassword
 }
 
-// found sets up a site. A trial site gets one administrator with all roles, three groups, a position, and two
-// telephones if any can register. A production site gets three separate administrators. Passwords are shown
-// before the commit, because nobody could log in if they were committed and never shown.
-func found(ctx context.Context, node *cluster.Node, hasher *identity.Hasher, cfg config, trial bool, out io.Writer) error {
-	f := &founding{node: node, hasher: hasher, cfg: cfg}
+// setUpSite sets up a site. A trial site gets one administrator with all roles, three groups, a position, and
+// two telephones if any can register. A production site gets three separate administrators. Passwords are
+// shown before the commit, because nobody could log in if they were committed and never shown.
+func setUpSite(ctx context.Context, node *cluster.Node, hasher *identity.Hasher, cfg config, trial bool,
+	out io.Writer) error {
+	f := &siteSetup{node: node, hasher: hasher, cfg: cfg}
 	incarnation, err := cfg.incarnation()
 	if err != nil {
 		return err
@@ -40,9 +41,9 @@ func found(ctx context.Context, node *cluster.Node, hasher *identity.Hasher, cfg
 	if err := f.add(command.SiteSet, state.Site{Number: cfg.Site.Number, Name: cfg.Site.Name, Realm: cfg.Site.Realm, Incarnation: incarnation, Trial: trial}); err != nil {
 		return err
 	}
-	build := f.production
+	build := f.addAdministrators
 	if trial {
-		build = f.trial
+		build = f.addTrialSite
 	}
 	if err := build(ctx); err != nil {
 		return err
@@ -51,7 +52,7 @@ func found(ctx context.Context, node *cluster.Node, hasher *identity.Hasher, cfg
 	if err != nil {
 		return err
 	}
-	if err := showSecrets(out, f.secrets); err != nil {
+	if err := showPasswords(out, f.passwords); err != nil {
 		return err
 	}
 	res, err := node.Propose(ctx, cmd)
@@ -64,7 +65,7 @@ func found(ctx context.Context, node *cluster.Node, hasher *identity.Hasher, cfg
 	return nil
 }
 
-func (f *founding) add(t command.Type, payload any) error {
+func (f *siteSetup) add(t command.Type, payload any) error {
 	cmd, err := f.node.Command(t, fusion.ID{}, "system", payload)
 	if err != nil {
 		return err
@@ -73,11 +74,11 @@ func (f *founding) add(t command.Type, payload any) error {
 	return nil
 }
 
-func (f *founding) number(local uint16) fusion.Number {
+func (f *siteSetup) number(local uint16) fusion.Number {
 	return fusion.NewNumber(f.cfg.Site.Number, local)
 }
 
-func (f *founding) trial(ctx context.Context) error {
+func (f *siteSetup) addTrialSite(ctx context.Context) error {
 	for i, name := range []string{"指挥一组", "抢险二组", "转移安置组"} {
 		g := state.Group{Number: f.number(uint16(i + 1)), Name: name, Kind: state.TalkGroup, Priority: 3, Precedence: fusion.Routine, Open: true}
 		if err := f.add(command.GroupSet, g); err != nil {
@@ -85,14 +86,14 @@ func (f *founding) trial(ctx context.Context) error {
 		}
 	}
 	all := []fusion.Role{fusion.Dispatcher, fusion.Operator, fusion.Auditor, fusion.SystemAdmin, fusion.SecurityAdmin, fusion.AuditAdmin}
-	if err := f.user(ctx, "admin", "值班员", 100, all); err != nil {
+	if err := f.addUser(ctx, "admin", "值班员", 100, all); err != nil {
 		return err
 	}
 	position := state.Position{Number: f.number(901), Name: "值班席"}
 	if f.cfg.Telephone.Listens() {
 		position.DutyPhone = f.number(801)
 		for i, name := range []string{"值班电话", "会商室电话"} {
-			if err := f.phone(uint16(801+i), name); err != nil {
+			if err := f.addTelephone(uint16(801+i), name); err != nil {
 				return err
 			}
 		}
@@ -100,7 +101,7 @@ func (f *founding) trial(ctx context.Context) error {
 	return f.add(command.PositionSet, position)
 }
 
-func (f *founding) production(ctx context.Context) error {
+func (f *siteSetup) addAdministrators(ctx context.Context) error {
 	for _, a := range []struct {
 		login, name string
 		local       uint16
@@ -110,14 +111,14 @@ func (f *founding) production(ctx context.Context) error {
 		{"secadmin", "安全管理员", 9992, fusion.SecurityAdmin},
 		{"auditadmin", "审计管理员", 9993, fusion.AuditAdmin},
 	} {
-		if err := f.user(ctx, a.login, a.name, a.local, []fusion.Role{a.role}); err != nil {
+		if err := f.addUser(ctx, a.login, a.name, a.local, []fusion.Role{a.role}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (f *founding) user(ctx context.Context, login, name string, local uint16, roles []fusion.Role) error {
+func (f *siteSetup) addUser(ctx context.Context, login, name string, local uint16, roles []fusion.Role) error {
 	password, err := identity.NewPassword(rand.Reader)
 	if err != nil {
 		return err
@@ -129,12 +130,12 @@ func (f *founding) user(ctx context.Context, login, name string, local uint16, r
 	if err := f.add(command.UnitSet, state.Unit{Number: f.number(local), Name: name, Kind: state.PersonUnit}); err != nil {
 		return err
 	}
-	f.secrets = append(f.secrets, secret{"user", login, password})
+	f.passwords = append(f.passwords, firstPassword{"user", login, password})
 	u := state.User{Name: login, Unit: f.number(local), Roles: roles, MustChange: true}
 	return f.add(command.UserSet, state.UserChange{User: u, Secret: &state.UserSecret{Name: login, Password: phc}})
 }
 
-func (f *founding) phone(local uint16, name string) error {
+func (f *siteSetup) addTelephone(local uint16, name string) error {
 	password, err := identity.NewPassword(rand.Reader)
 	if err != nil {
 		return err
@@ -144,19 +145,19 @@ func (f *founding) phone(local uint16, name string) error {
 	if err := f.add(command.UnitSet, state.Unit{Number: n, Name: name, Kind: state.PhoneUnit}); err != nil {
 		return err
 	}
-	f.secrets = append(f.secrets, secret{"telephone", username, password})
+	f.passwords = append(f.passwords, firstPassword{"telephone", username, password})
 	digests := identity.ExtensionSecret(username, f.cfg.Site.Realm, password)
 	digests.Unit = n
 	return f.add(command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: n, Username: username}, Secret: &digests})
 }
 
-// showSecrets prints the first passwords. They are shown only this once.
-func showSecrets(w io.Writer, secrets []secret) error {
+// showPasswords prints the first passwords. They are shown only this once.
+func showPasswords(w io.Writer, secrets []firstPassword) error {
 	if _, err := fmt.Fprint(w, "\n  A new site was set up. Write these down: they are shown only now.\n  新站点已建立。以下口令只显示这一次，请抄录保存。\n\n"); err != nil {
 		return err
 	}
 	for _, s := range secrets {
-		if _, err := fmt.Fprintf(w, "    %-10s %-12s password %s\n", s.what, s.name, s.password); err != nil {
+		if _, err := fmt.Fprintf(w, "    %-10s %-12s password %s\n", s.kind, s.name, s.password); err != nil {
 			return err
 		}
 	}

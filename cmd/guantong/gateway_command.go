@@ -38,11 +38,11 @@ func gatewayCommand(ctx context.Context, args []string, out io.Writer) error {
 		if err := c.ask(ctx, controlLimit, "gateways", &list); err != nil {
 			return err
 		}
-		return tellGateways(out, list)
+		return printGateways(out, list)
 	case args[0] != "test" || len(rest) != 1 || t.Listen < time.Second || t.Listen > time.Minute:
 		return fmt.Errorf("gateway test [-for 1s to 1m] [-transmit] [-report FILE] NAME: %w", errUsage)
 	}
-	news, err := tryGateway(ctx, c, rest[0], t, out)
+	news, err := testGateway(ctx, c, rest[0], t, out)
 	if err != nil {
 		return err
 	}
@@ -51,15 +51,15 @@ func gatewayCommand(ctx context.Context, args []string, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		if err := errors.Join(tellTrial(f, news), f.Close()); err != nil {
+		if err := errors.Join(printTestReport(f, news), f.Close()); err != nil {
 			return err
 		}
 	}
-	return tellTrial(out, news)
+	return printTestReport(out, news)
 }
 
-// trialNews is one line of the server's answer: progress, the result, or an error.
-type trialNews struct {
+// testReply is one line of the server's answer: progress, the result, or an error.
+type testReply struct {
 	Line    string               `json:"line,omitempty"`
 	Error   string               `json:"error,omitempty"`
 	Done    bool                 `json:"done,omitempty"`
@@ -69,15 +69,16 @@ type trialNews struct {
 	Found   []transports.Finding `json:"found,omitempty"`
 }
 
-// tryGateway asks the running server to test a gateway, and prints the progress.
-func tryGateway(ctx context.Context, c config, name string, t transports.Trial, out io.Writer) (news trialNews, err error) {
-	conn, err := c.call(ctx, fmt.Sprintf("try %s %s %t", url.QueryEscape(name), t.Listen, t.Transmit))
+// testGateway asks the running server to test a gateway, and prints the progress.
+func testGateway(ctx context.Context, c config, name string, t transports.Trial,
+	out io.Writer) (news testReply, err error) {
+	conn, err := c.dialControl(ctx, fmt.Sprintf("try %s %s %t", url.QueryEscape(name), t.Listen, t.Transmit))
 	if err != nil {
 		return news, err
 	}
 	defer func() { _ = conn.Close() }()
 	for dec := json.NewDecoder(conn); ; {
-		news = trialNews{}
+		news = testReply{}
 		if err := dec.Decode(&news); err != nil {
 			return news, fmt.Errorf("the test was interrupted: %w", err)
 		}
@@ -93,8 +94,8 @@ func tryGateway(ctx context.Context, c config, name string, t transports.Trial, 
 	}
 }
 
-// tellTrial writes the report of a test.
-func tellTrial(w io.Writer, n trialNews) error {
+// printTestReport writes the report of a test.
+func printTestReport(w io.Writer, n testReply) error {
 	g := n.Gateway
 	good := true
 	var b strings.Builder
@@ -119,7 +120,7 @@ func tellTrial(w io.Writer, n trialNews) error {
 	return err
 }
 
-func tellGateways(out io.Writer, list []wire.GatewayState) error {
+func printGateways(out io.Writer, list []wire.GatewayState) error {
 	w := tabwriter.NewWriter(out, 0, 8, 2, ' ', 0)
 	for _, g := range list {
 		how := "up"
@@ -136,8 +137,8 @@ func tellGateways(out io.Writer, list []wire.GatewayState) error {
 	return w.Flush()
 }
 
-// try tests a gateway of this node for an operator's program. It stops when that program ends.
-func (c *control) try(ctx context.Context, conn net.Conn, words []string) error {
+// testGateway tests a gateway of this node for an operator's program. It stops when that program ends.
+func (c *control) testGateway(ctx context.Context, conn net.Conn, words []string) error {
 	if err := conn.SetDeadline(time.Time{}); err != nil {
 		return err
 	}
@@ -148,21 +149,22 @@ func (c *control) try(ctx context.Context, conn net.Conn, words []string) error 
 		cancel()
 	}()
 	said := json.NewEncoder(conn)
-	gw, t, err := c.toTry(words)
+	gw, t, err := c.parseGatewayTest(words)
 	if err != nil {
-		return said.Encode(trialNews{Error: err.Error()})
+		return said.Encode(testReply{Error: err.Error()})
 	}
-	c.s.log.InfoContext(ctx, "a gateway is tested", "gateway", gw.Name(), "transmits", t.Transmit)
+	c.server.log.InfoContext(ctx, "a gateway is tested", "gateway", gw.Name(), "transmits", t.Transmit)
 	// The goroutine above notices if the program has ended.
-	found, err := gw.(transports.Tester).Test(ctx, t, func(line string) { _ = said.Encode(trialNews{Line: line}) })
+	found, err := gw.(transports.Tester).Test(ctx, t, func(line string) { _ = said.Encode(testReply{Line: line}) })
 	if err != nil {
-		return said.Encode(trialNews{Error: err.Error()})
+		return said.Encode(testReply{Error: err.Error()})
 	}
-	return said.Encode(trialNews{Done: true, At: time.Now(), Version: version, Gateway: c.s.gateways.State(gw), Found: found})
+	return said.Encode(testReply{Done: true, At: time.Now(), Version: version, Gateway: c.server.gateways.State(gw),
+		Found: found})
 }
 
-// toTry finds the gateway to test. The words are "try NAME DURATION TRANSMIT".
-func (c *control) toTry(words []string) (gw transports.Gateway, t transports.Trial, err error) {
+// parseGatewayTest finds the gateway to test. The words are "try NAME DURATION TRANSMIT".
+func (c *control) parseGatewayTest(words []string) (gw transports.Gateway, t transports.Trial, err error) {
 	if len(words) != 4 {
 		return nil, t, errUsage
 	}
@@ -174,7 +176,7 @@ func (c *control) toTry(words []string) (gw transports.Gateway, t transports.Tri
 		return nil, t, errUsage
 	}
 	t.Transmit = words[3] == "true"
-	if gw = c.s.gateways.Find(name); gw == nil {
+	if gw = c.server.gateways.Find(name); gw == nil {
 		return nil, t, fmt.Errorf("this node has no gateway %q", name)
 	}
 	if _, ok := gw.(transports.Tester); !ok {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/board"
 	"github.com/guantong-net/guantong/fusion/radio"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -18,27 +18,27 @@ func (s *server) gatewayKinds() []func(radio.Deps) ([]transports.Gateway, error)
 		s.openBeidou,
 		s.openSatphones,
 		s.openShortwave,
-		s.analogueRadios,
+		s.openAnalogue,
 		s.openDMR,
 		s.openCameras,
-		s.openWays,
+		s.openWarningGateways,
 	}
 }
 
 // openGateways creates the configured gateways. Trunks, and peers with other bundle software, are shown among
 // them.
 func (s *server) openGateways(context.Context) error {
-	s.nets = radio.NewNets(s.cfg.Node)
-	sent := board.NewTable[fusion.ID](board.TableConfig{Open: s.topics(), Name: "radio nets", Grace: time.Second, Limit: 1000, Log: s.log})
-	sent.Subscribe(func(c board.Change[fusion.ID]) { s.nets.Elsewhere(c.Node, c.Key, c.Value, !c.Gone) })
-	s.nets.Share(func(net string, burst fusion.ID, sends bool) {
+	s.radioNets = radio.NewNets(s.cfg.Node)
+	sent := gossip.NewTable[fusion.ID](gossip.TableConfig{Open: s.topics(), Name: "radio nets", Grace: time.Second, Limit: 1000, Log: s.log})
+	sent.Subscribe(func(c gossip.Change[fusion.ID]) { s.radioNets.Elsewhere(c.Node, c.Key, c.Value, !c.Gone) })
+	s.radioNets.Share(func(net string, burst fusion.ID, sends bool) {
 		if sends {
 			sent.Set(net, burst)
 		} else {
 			sent.Drop(net)
 		}
 	})
-	channels := radio.Deps{Talks: s.talks, Nets: s.nets, NewID: newID, Log: s.log}
+	channels := radio.Deps{Talks: s.talks, Nets: s.radioNets, NewID: newID, Log: s.log}
 	for _, open := range s.gatewayKinds() {
 		list, err := open(channels)
 		if err != nil {
@@ -51,7 +51,7 @@ func (s *server) openGateways(context.Context) error {
 		}
 	}
 	for i, t := range s.cfg.Telephone.Trunks {
-		s.gateways.AddShown(t.Name, " (SIP)", func() transports.GatewayState { return s.phones.Trunks()[i] })
+		s.gateways.AddShown(t.Name, " (SIP)", func() transports.GatewayState { return s.sip.Trunks()[i] })
 	}
 	at := make(map[bool]int) // how many peers there are before one, by UDPCL and by TCPCL
 	for _, p := range s.cfg.Bundles.Peers {

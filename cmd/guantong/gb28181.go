@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/radio"
-	"github.com/guantong-net/guantong/fusion/sealed"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/camera/gb28181"
 )
@@ -28,18 +28,20 @@ func (s *server) openGB28181(d radio.Deps) ([]transports.Gateway, error) {
 		return nil, fmt.Errorf("cameras.gb28181: %w", err)
 	}
 	gw, err := gb28181.New(cfg, gb28181.Deps{
-		Video: s.video, Radio: d, Located: s.cameraLocated, Alarm: s.cameraAlarm, Where: s.whereIs, Ears: s.ears, Log: s.log,
-		Places: sealed.JSON[map[gb28181.ID][]netip.Prefix]{Vault: s.vault, Name: s.keyFile("gb28181-places.json")}, Visits: sealed.JSON[map[gb28181.ID]gb28181.Visit]{Vault: s.vault, Name: s.keyFile("gb28181-registered.json")},
+		Video: s.video, Radio: d, Located: s.cameraLocated, Alarm: s.cameraAlarm, Where: s.lastLocation,
+		Ears: s.aacDecoder, Log: s.log,
+		Places: sealed.JSON[map[gb28181.ID][]netip.Prefix]{Vault: s.vault, Name: s.keyFile("gb28181-places.json")},
+		Visits: sealed.JSON[map[gb28181.ID]gb28181.Visit]{Vault: s.vault, Name: s.keyFile("gb28181-registered.json")},
 	})
 	if err != nil {
 		return nil, err
 	}
-	s.national = gw
+	s.gb28181 = gw
 	return []transports.Gateway{gw}, nil
 }
 
-// whereIs returns a unit's last position.
-func (s *server) whereIs(unit fusion.Number) (lat, lon float64, at time.Time, ok bool) {
+// lastLocation returns a unit's last position.
+func (s *server) lastLocation(unit fusion.Number) (lat, lon float64, at time.Time, ok bool) {
 	fix, ok := state.Find(s.node, (*state.View).Fix, unit)
 	return fix.Lat, fix.Lon, time.UnixMilli(int64(fix.At)), ok
 }
@@ -47,8 +49,8 @@ func (s *server) whereIs(unit fusion.Number) (lat, lon float64, at time.Time, ok
 // alertRaised reports a new alert to higher platforms. Exercises aren't reported, nor are later changes, such
 // as an escalation or a call to other sites.
 func (s *server) alertRaised(a state.Alert) {
-	if s.national != nil && a.State == state.AlertRaised && a.Stage == 0 && len(a.Calls) == 0 && a.Exercise == "" && time.Since(time.UnixMilli(int64(a.Raised))) < time.Minute {
-		s.national.Raised(gb28181.Alarm{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: a.Text, At: time.UnixMilli(int64(a.Raised)), Lat: a.Lat, Lon: a.Lon})
+	if s.gb28181 != nil && a.State == state.AlertRaised && a.Stage == 0 && len(a.Calls) == 0 && a.Exercise == "" && time.Since(time.UnixMilli(int64(a.Raised))) < time.Minute {
+		s.gb28181.Raised(gb28181.Alarm{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: a.Text, At: time.UnixMilli(int64(a.Raised)), Lat: a.Lat, Lon: a.Lon})
 	}
 }
 

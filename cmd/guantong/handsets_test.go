@@ -94,7 +94,7 @@ satphones:
 func TestASatellitePhoneWithSoundIsDialledLikeATrunk(t *testing.T) {
 	c := config{Telephone: telephone.Settings{Trunks: []telephone.TrunkSettings{{Trunk: telephone.Trunk{Name: "pstn"}}}},
 		Satphones: []satphone.Settings{{Device: serial.Device{Name: "texts"}}, {Device: serial.Device{Name: "sat"}, Record: []string{"arecord"}}}}
-	if got := c.dialled(); !slices.Equal(got, []string{"pstn", "sat"}) {
+	if got := c.outgoingTrunks(); !slices.Equal(got, []string{"pstn", "sat"}) {
 		t.Errorf("a dispatcher can call by %v", got)
 	}
 }

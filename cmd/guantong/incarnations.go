@@ -10,10 +10,10 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/incarnation"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/site/incarnation"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func (s *server) newGuard() *incarnation.Guard {
@@ -28,21 +28,21 @@ func (s *server) newGuard() *incarnation.Guard {
 
 // copyAlarm is an alarm about two incarnations of one site.
 type copyAlarm struct {
-	word  string // in the status
-	text  string // in the log
-	sites []fusion.Site
+	status  string // its name in the status
+	logText string // its message in the log
+	sites   []fusion.Site
 }
 
 // copyAlarms returns all kinds of such alarms. One is raised while it has sites.
 func (s *server) copyAlarms() []copyAlarm {
 	var contested, reporting, refusing []fusion.Site
-	if s.guard != nil {
+	if s.incarnationGuard != nil {
 		contested, _ = state.Look(s.node, (*state.View).Contested)
 		reports, _ := state.Look(s.node, (*state.View).RivalReports)
 		for _, r := range reports {
 			reporting = append(reporting, r.Site)
 		}
-		refusing = s.guard.RefusedBy()
+		refusing = s.incarnationGuard.RefusedBy()
 	}
 	return []copyAlarm{
 		{"twin_neighbour", "two incarnations of another site are running; decide with guantong site follow", contested},
@@ -53,14 +53,14 @@ func (s *server) copyAlarms() []copyAlarm {
 	}
 }
 
-// copyTroubles returns the words for the status that concern restored copies.
-func (s *server) copyTroubles() (words []string) {
+// copyAlarmStatuses returns the names of the raised alarms about restored copies, for the status.
+func (s *server) copyAlarmStatuses() (words []string) {
 	if s.rehearsal {
 		return []string{"rehearsal"}
 	}
 	for _, a := range s.copyAlarms() {
 		if len(a.sites) > 0 {
-			words = append(words, a.word)
+			words = append(words, a.status)
 		}
 	}
 	return words
@@ -72,13 +72,13 @@ func (s *server) logCopyAlarms(ctx context.Context) {
 	for range jobs.Every(ctx, time.Second) {
 		for _, a := range s.copyAlarms() {
 			switch {
-			case slices.Equal(a.sites, logged[a.word]):
+			case slices.Equal(a.sites, logged[a.status]):
 			case len(a.sites) > 0:
-				s.log.ErrorContext(ctx, a.text, "alarm", a.word, "sites", a.sites)
+				s.log.ErrorContext(ctx, a.logText, "alarm", a.status, "sites", a.sites)
 			default:
-				s.log.InfoContext(ctx, "an alarm about two incarnations is over", "alarm", a.word)
+				s.log.InfoContext(ctx, "an alarm about two incarnations is over", "alarm", a.status)
 			}
-			logged[a.word] = a.sites
+			logged[a.status] = a.sites
 		}
 	}
 }
@@ -108,10 +108,10 @@ func (s *server) followIncarnation(ctx context.Context, site, which string) (str
 	if err != nil {
 		return "", err
 	}
-	if err := s.order(ctx, command.PeerFollow, state.IncarnationChoice{Site: n, Incarnation: i}); err != nil {
+	if err := s.writeAsOperator(ctx, command.PeerFollow, state.IncarnationChoice{Site: n, Incarnation: i}); err != nil {
 		return "", err
 	}
-	if refusing := s.guard.RefusedBy(); n == s.cfg.Site.Number && len(refusing) > 0 {
+	if refusing := s.incarnationGuard.RefusedBy(); n == s.cfg.Site.Number && len(refusing) > 0 {
 		return fmt.Sprintf("the sites %v refuse this server and don't hear it: run the command there", refusing), nil
 	}
 	if n == s.cfg.Site.Number {
@@ -135,7 +135,7 @@ func (s *server) incarnationLines(x wire.SiteState) string {
 		fmt.Fprintf(&out, "\n  ALARM: it hears %s beside this site's incarnation %s; decide: guantong site follow %d INCARNATION",
 			strings.Join(x.OurRivals, " and "), own, s.cfg.Site.Number)
 	}
-	if slices.Contains(s.guard.RefusedBy(), x.Site) {
+	if slices.Contains(s.incarnationGuard.RefusedBy(), x.Site) {
 		fmt.Fprintf(&out, "\n  ALARM: it refuses this site's incarnation %s, because it follows another one; "+
 			"decide there: guantong site follow %d INCARNATION", own, s.cfg.Site.Number)
 	}

@@ -9,7 +9,7 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
 // errNoSite ends a server that finds no site and may not set up a trial site.
@@ -71,5 +71,5 @@ func (s *server) initSite(ctx context.Context, trial bool, out io.Writer) error 
 	if err != nil {
 		return err
 	}
-	return found(ctx, s.node, hasher, s.cfg, trial, out)
+	return setUpSite(ctx, s.node, hasher, s.cfg, trial, out)
 }

@@ -12,12 +12,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/folder"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // openAuthority opens the site's CA, or creates it for a new site.
-func (s *server) openAuthority() (*trust.Authority, error) {
+func (s *server) openAuthority() (*pki.Authority, error) {
 	certFile, keyFile := s.keyFile("ca.pem"), s.keyFile("ca.key")
 	cert, err := os.ReadFile(certFile)
 	if errors.Is(err, os.ErrNotExist) {
@@ -34,14 +34,14 @@ func (s *server) openAuthority() (*trust.Authority, error) {
 	if err != nil {
 		return nil, err
 	}
-	return trust.LoadAuthority(cert, key, rand.Reader)
+	return pki.LoadAuthority(cert, key, rand.Reader)
 }
 
-func (s *server) newAuthority(certFile, keyFile string) (*trust.Authority, error) {
+func (s *server) newAuthority(certFile, keyFile string) (*pki.Authority, error) {
 	if err := os.MkdirAll(filepath.Dir(keyFile), 0o700); err != nil {
 		return nil, err
 	}
-	a, err := trust.NewAuthority("Guantong "+s.cfg.Site.Name, rand.Reader, time.Now())
+	a, err := pki.NewAuthority("Guantong "+s.cfg.Site.Name, rand.Reader, time.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func (s *server) newAuthority(certFile, keyFile string) (*trust.Authority, error
 	if err := s.vault.WriteFile(keyFile, key); err != nil {
 		return nil, err
 	}
-	return a, errors.Join(folder.WriteFile(certFile, a.Certificate()), folder.Sync(s.cfg.Data))
+	return a, errors.Join(osdir.WriteFile(certFile, a.Certificate()), osdir.Sync(s.cfg.Data))
 }
 
 // certificate returns the server's certificate: the operator's own, or one that the site's CA issued for all
@@ -76,16 +76,16 @@ func (s *server) certificate() (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	err = errors.Join(s.vault.WriteFile(keyFile, key), folder.WriteFile(chainFile, chain))
+	err = errors.Join(s.vault.WriteFile(keyFile, key), osdir.WriteFile(chainFile, chain))
 	if err != nil && !errors.Is(err, syscall.ENOSPC) { // on a full disk it serves from memory
 		return tls.Certificate{}, err
 	}
 	return tls.X509KeyPair(chain, key)
 }
 
-// renewed keeps a certificate up to date while the server runs.
-func (s *server) renewed(whose string, get func() (tls.Certificate, error)) (trust.Shown, error) {
-	return trust.Renewed(get, time.Now, func(err error) { s.log.Error("the certificate could not be renewed", "of", whose, "error", err) })
+// autoRenew keeps a certificate up to date while the server runs.
+func (s *server) autoRenew(whose string, get func() (tls.Certificate, error)) (pki.Shown, error) {
+	return pki.Renewed(get, time.Now, func(err error) { s.log.Error("the certificate could not be renewed", "of", whose, "error", err) })
 }
 
 // serverNames returns the names and addresses by which the server may be reached.

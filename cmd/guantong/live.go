@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
-	"github.com/guantong-net/guantong/fusion/video/far"
+	"github.com/guantong-net/guantong/fusion/video/remote"
 )
 
 // openLive connects this node to the site's other nodes for floor control and speech. It needs the node port.
@@ -17,27 +17,27 @@ func (s *server) openLive(context.Context) error {
 	if s.port == nil {
 		return nil
 	}
-	s.others = latest(s.node, s.otherNodes)
-	pictures := func(node string, frame []byte) { s.far.Hear(far.Neighbour{Node: node}, frame) }
+	s.otherAddresses = cachedView(s.node, s.otherNodes)
+	pictures := func(node string, frame []byte) { s.remoteVideo.Hear(remote.Neighbour{Node: node}, frame) }
 	s.link = live.New(live.Config{
 		Pictures: pictures,
-		Self:     s.cfg.Node, Port: paths{s.port.mux}, Nodes: s.others, Frame: s.talks.Frame, Log: s.log,
+		Self:     s.cfg.Node, Port: livePort{s.port.mux}, Nodes: s.otherAddresses, Frame: s.talks.Frame, Log: s.log,
 		Standing: func() (uint64, bool) { return s.node.Epoch(), s.node.Leads() },
 		Arbiter: func(a live.Arbiter, silent []string) {
 			s.talks.Arbitrate(talk.Arbiter{Node: a.Node, Term: a.Term, Round: a.Round, Island: a.Island, Silent: silent})
 		},
 	})
 	s.talkTopic = s.link.Topic("talk", s.talks)
-	s.link.Topic("pictures", nodePictures{s})
+	s.link.Topic("pictures", nodeVideo{s})
 	return nil
 }
 
-// paths implements live.Port with the node port.
-type paths struct{ m *mux.Mux }
+// livePort implements live.Port with the node port.
+type livePort struct{ mux *mux.Mux }
 
 // Dial implements live.Port.
-func (p paths) Dial(ctx context.Context, address, node string) (live.Path, error) {
-	path, err := p.m.DialPath(ctx, address, node)
+func (p livePort) Dial(ctx context.Context, address, node string) (live.Path, error) {
+	path, err := p.mux.DialPath(ctx, address, node)
 	if err != nil {
 		return nil, err
 	}
@@ -45,17 +45,17 @@ func (p paths) Dial(ctx context.Context, address, node string) (live.Path, error
 }
 
 // Accept implements live.Port.
-func (p paths) Accept(ctx context.Context) (live.Path, error) {
-	path, err := p.m.AcceptPath(ctx)
+func (p livePort) Accept(ctx context.Context) (live.Path, error) {
+	path, err := p.mux.AcceptPath(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return path, nil
 }
 
-// latest returns a function that reads a value from the record, at most twice a second. While the record can't
-// be read, the last value counts.
-func latest[T any](r state.Record, get func(*state.View) (T, error)) func() T {
+// cachedView returns a function that reads a value from the record, at most twice a second. While the record
+// can't be read, the last value counts.
+func cachedView[T any](r state.Record, get func(*state.View) (T, error)) func() T {
 	var mu sync.Mutex
 	var read time.Time
 	var last T
@@ -85,13 +85,13 @@ func (s *server) otherNodes(v *state.View) (map[string]string, error) {
 }
 
 // talkNodes implements talk.Nodes: it sends the exchange's messages and speech to the site's other nodes.
-type talkNodes struct{ s *server }
+type talkNodes struct{ server *server }
 
 // Send implements talk.Nodes.
-func (t talkNodes) Send(node string, message []byte) { t.s.talkTopic.Send(node, message) }
+func (t talkNodes) Send(node string, message []byte) { t.server.talkTopic.Send(node, message) }
 
 // Broadcast implements talk.Nodes.
-func (t talkNodes) Broadcast(message []byte) { t.s.talkTopic.Broadcast(message) }
+func (t talkNodes) Broadcast(message []byte) { t.server.talkTopic.Broadcast(message) }
 
 // Frame implements talk.Nodes.
-func (t talkNodes) Frame(node string, frame []byte) { t.s.link.SendFrame(node, frame) }
+func (t talkNodes) Frame(node string, frame []byte) { t.server.link.SendFrame(node, frame) }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // watchLosses looks for ops that older sites gave to a restored copy of this site.
@@ -20,12 +20,12 @@ func (s *server) watchLosses(sites []wire.SiteState) {
 			gap = state.Gap{}
 		}
 		if err == nil {
-			s.losses.Observe(x.Site, gap, room && slices.ContainsFunc(x.Links, wideAndUp), time.Now())
+			s.losses.Observe(x.Site, gap, room && slices.ContainsFunc(x.Links, isFastAndUp), time.Now())
 		}
 	}
 }
 
-func wideAndUp(l wire.SiteLink) bool {
+func isFastAndUp(l wire.SiteLink) bool {
 	return l.Ready && l.Down == 0 && (l.Bearer == "internet" || l.Bearer == "vsat")
 }
 
@@ -35,7 +35,7 @@ func (s *server) settleLosses(ctx context.Context, site string) (string, error) 
 	if err != nil {
 		return "", err
 	}
-	err = s.order(ctx, command.GapSettle, state.PeerKey{Site: n})
+	err = s.writeAsOperator(ctx, command.GapSettle, state.PeerKey{Site: n})
 	return fmt.Sprintf("the ops that are missing from site %d raise no alarm any more", n), err
 }
 

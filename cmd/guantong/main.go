@@ -1,8 +1,8 @@
 // Command guantong is the server of a site (站点), and the tool with which its operators manage it.
 //
-// Start reading here and in server.go, which creates the server's parts and runs them. config.go reads
-// guantong.yaml, which contains the defaults and explains each key. Most other files connect one part to the
-// others. MANUAL.md is for operators.
+// Start reading here, in server.go, which creates the server's parts, and in parts.go, which lists those that
+// run. config.go reads guantong.yaml, which contains the defaults and explains each key. Most other files
+// connect one part to the others. MANUAL.md is for operators.
 package main
 
 import (
@@ -27,44 +27,44 @@ var version string
 
 const usage = `Guantong 贯通: emergency communications that go on when the network is gone.
 
-  guantong serve  [-config FILE] [-data DIR] [-no-trial]   run this site's server; the first start sets a trial site up, unless -no-trial is given
-  guantong init   [-config FILE] [-data DIR]     set a site up for production: three separate administrators
-  guantong init   [-config FILE] -trial | -join TOKEN@HOST:7400   set a trial site up; or join a site as one more node
+  guantong serve  [-config FILE] [-data DIR] [-no-trial]   run the server; the first start sets up a trial site, unless -no-trial is given
+  guantong init   [-config FILE] [-data DIR]     set up a site for production, with three separate administrators
+  guantong init   [-config FILE] -trial | -join TOKEN@HOST:7400   set up a trial site, or join a site as another node
   guantong config check [FILE]                   check a configuration; "guantong config show" prints the manual
-  guantong status [-config FILE]                 what the running server is doing
-  guantong token  [-config FILE] [-valid 1h]     a token by which one node joins the site: guantong serve -join TOKEN@HOST:7400
+  guantong status [-config FILE]                 show the running server's status
+  guantong token  [-config FILE] [-valid 1h]     print a token for a new node: guantong serve -join TOKEN@HOST:7400
   guantong handover [-config FILE] [NODE]        give leadership to another node
-  guantong node [-config FILE] drain|serve|remove NODE   take a node out of leading, back, or out of the site
-  guantong site [-config FILE] card              what another site enrols ours by
+  guantong node [-config FILE] drain|serve|remove NODE   stop a node from leading, allow it again, or remove the node
+  guantong site [-config FILE] card              print our site's card, which another site needs to enrol us
   guantong site [-config FILE] admit CARD [wait | HOST:7400 ...] [via=SITE,...]   enrol another site, or change how it is reached
-  guantong site [-config FILE] invite SITE [2h]  a token by which one other site is enrolled, once and in time
-  guantong site [-config FILE] enrol TOKEN@HOST:7400   enrol both: this site there, and that one here
-  guantong site [-config FILE] place CODE|none [under SITE]   the code of our division (GB/T 2260), and the site above ours
-  guantong site [-config FILE] cut SITE          cut another site out, at once
-  guantong site [-config FILE] follow SITE INCARNATION   two incarnations of a site, or of ours, are running: say which is the real one
-  guantong site [-config FILE] settle SITE       end the alarm about messages of that site that are missing here
-  guantong site [-config FILE] share GROUP [SITE ...]   which sites share a group of ours
-  guantong site [-config FILE] list              how it stands with other sites
-  guantong field [-config FILE] enrol UNIT FILE [HOST:7400 ...]   make the credential of a unit's field terminal; an earlier one is good no more
-  guantong field [-config FILE] cut UNIT         cut a field terminal out, at once
-  guantong field [-config FILE] list             how it stands with field terminals
-  guantong courier export [-config FILE] FILE [SITE ...]   what other sites are owed, in a sealed file to be carried there (离线摆渡)
-  guantong courier import [-config FILE] FILE    bring what such a file holds for this site into the record; again changes nothing
-  guantong courier show FILE                     from whom it is, for whom, when, how much
-  guantong warning check [-covers CODE|LAT,LON] [-signer KEY] FILE ...   what a warning's file says (预警), and what was mended
+  guantong site [-config FILE] invite SITE [2h]  print a token with which that site can enrol once, before it expires
+  guantong site [-config FILE] enrol TOKEN@HOST:7400   enrol this site and the inviting one with each other
+  guantong site [-config FILE] place CODE|none [under SITE]   set our division's code (GB/T 2260) and the site above ours
+  guantong site [-config FILE] cut SITE          stop all traffic with another site at once
+  guantong site [-config FILE] follow SITE INCARNATION   choose the real one, if a site and its restored copy are both running
+  guantong site [-config FILE] settle SITE       end the alarm about that site's missing messages
+  guantong site [-config FILE] share GROUP [SITE ...]   set the sites that share one of our groups
+  guantong site [-config FILE] list              list the other sites and their links
+  guantong field [-config FILE] enrol UNIT FILE [HOST:7400 ...]   write a field terminal's credential; this revokes the unit's earlier one
+  guantong field [-config FILE] cut UNIT         revoke a field terminal at once
+  guantong field [-config FILE] list             list the field terminals and their links
+  guantong courier export [-config FILE] FILE [SITE ...]   write what waits for other sites into an encrypted file, to carry there (离线摆渡)
+  guantong courier import [-config FILE] FILE    import such a file; a second import changes nothing
+  guantong courier show FILE                     show such a file's sender, recipients, time and size
+  guantong warning check [-covers CODE|LAT,LON] [-signer KEY] FILE ...   show what a warning's file says (预警), and which faults were corrected
   guantong warning convert -to cap FILE          print a warning as CAP 1.2
   guantong warning convert -to ebm -from ID -dest ID -number N -key KEY -cert-sn SN FILE   write a signed broadcast packet (应急广播); the manual has more options
-  guantong gateway list [-config FILE]           the radios and other devices that are plugged in, and how they are
-  guantong gateway test [-config FILE] [-for 5s] [-transmit] [-report FILE] NAME   put one into service: levels, squelch, key, lead and tail
-  guantong backup [-config FILE] -to DIR [-key FILE]     back the running site up; run again it goes on, or brings DIR up to date; -to - | ssh ...
-  guantong restore [-config FILE] -from DIR [-key FILE] [-check]   put a backup into an empty data directory, or only check it
-  guantong restore [-config FILE] -from DIR -rehearse    the same for a trial: the site will have no links and no gateways
-  guantong recover [-config FILE] -force         quorum is lost for good: this node, stopped, goes on as the whole site
-  guantong rejoin [-config FILE] -join TOKEN@HOST:7400   bring a stopped node of the site before a recovery back, with what only it has
-  guantong rekey [-config FILE] FILE             put a sealed data directory, with the server stopped, under another key
-  guantong state hash [-config FILE]             the last log entry that the running node's state holds, and the state's hash
+  guantong gateway list [-config FILE]           list the connected radios and other devices, with their states
+  guantong gateway test [-config FILE] [-for 5s] [-transmit] [-report FILE] NAME   test a radio's levels, squelch, keying, lead and tail
+  guantong backup [-config FILE] -to DIR [-key FILE]     back up the running site; a second run resumes or updates DIR; -to - | ssh ...
+  guantong restore [-config FILE] -from DIR [-key FILE] [-check]   restore a backup into an empty data directory, or only check it
+  guantong restore [-config FILE] -from DIR -rehearse    restore for a rehearsal, without links and gateways
+  guantong recover [-config FILE] -force         make this stopped node the whole site, if the others are lost for good
+  guantong rejoin [-config FILE] -join TOKEN@HOST:7400   bring back a stopped node after a recovery, with the data that only it has
+  guantong rekey [-config FILE] FILE             change the key of an encrypted data directory (with the server stopped)
+  guantong state hash [-config FILE]             print the running node's last applied log entry and its state's hash
   guantong audit verify [-config FILE] [-since HEAD]   check the audit chain (with the server stopped)
-  guantong ca [-config FILE] [-fingerprint]      the site's CA certificate, for browsers and telephones; or its fingerprints
+  guantong ca [-config FILE] [-fingerprint]      print the site's CA certificate for browsers and telephones, or its fingerprints
   guantong version
 `
 
@@ -175,7 +175,7 @@ func parseCommand(name string, args []string, more ...func(*flag.FlagSet)) (c co
 
 func configCommand(ctx context.Context, args []string, out io.Writer) error {
 	if len(args) == 1 && args[0] == "show" {
-		_, err := out.Write(manual)
+		_, err := out.Write(defaultConfig)
 		return err
 	}
 	if len(args) == 0 || args[0] != "check" || len(args) > 2 {
@@ -186,10 +186,10 @@ func configCommand(ctx context.Context, args []string, out io.Writer) error {
 		path = args[1]
 	}
 	c, err := loadConfig(path)
-	if err = errors.Join(err, c.unused(), c.flawedWays()); err != nil {
+	if err = errors.Join(err, c.checkUnused(), c.warningGatewayFlaws()); err != nil {
 		return err
 	}
-	asked, err := c.missing(ctx)
+	asked, err := c.missingNumbers(ctx)
 	if err != nil {
 		return err
 	}

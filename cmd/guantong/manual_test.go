@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// MANUAL.md and the list that "guantong help" prints must name the same commands.
+// The manual's page of commands and the list that "guantong help" prints must name the same commands.
 func TestTheManualKnowsTheCommands(t *testing.T) {
-	page, err := os.ReadFile("MANUAL.md")
+	page, err := os.ReadFile("manual/commands.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/cluster/live"
-	"github.com/guantong-net/guantong/fusion/bridge"
-	"github.com/guantong-net/guantong/fusion/video/far"
+	"github.com/guantong-net/guantong/fusion/talk/intersite"
+	"github.com/guantong-net/guantong/fusion/video/remote"
 )
 
 // metrics registers the figures of all parts.
@@ -25,7 +25,7 @@ func (s *server) metrics() *prometheus.Registry {
 	gauge := func(name, help string, f func() float64) {
 		reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "guantong_" + name, Help: help}, f))
 	}
-	c := s.phones.Counters()
+	c := s.sip.Counters()
 	counter("sip_malformed_total", "SIP messages that are not SIP, or too long.", c.Malformed.Load)
 	counter("sip_limited_total", "SIP messages dropped because their source sent too much.", c.Limited.Load)
 	counter("sip_challenged_total", "SIP requests answered by a challenge from the datagram alone.", c.Challenged.Load)
@@ -45,10 +45,10 @@ func (s *server) metrics() *prometheus.Registry {
 	s.mediaMetrics(counter, gauge)
 	s.powerMetrics(gauge)
 	s.copyMetrics(gauge)
-	s.wayMetrics(reg)
-	s.senderMetrics(reg)
+	s.warningGatewayMetrics(reg)
+	s.noticeMetrics(reg)
 	s.satelliteMetrics(counter, gauge)
-	gauge("sip_registrations", "Extensions that are registered now.", func() float64 { return float64(s.phones.Registrations()) })
+	gauge("sip_registrations", "Extensions that are registered now.", func() float64 { return float64(s.sip.Registrations()) })
 	counter("voice_packets_total", "Packets of talkers.", func() uint64 { return s.voice.Stats().Packets })
 	counter("voice_dropped_total", "Packets of talkers that were not usable.", func() uint64 { return s.voice.Stats().Dropped })
 	counter("voice_encoded_total", "20 ms frames encoded.", func() uint64 { return s.voice.Stats().Encoded })
@@ -56,11 +56,11 @@ func (s *server) metrics() *prometheus.Registry {
 	counter("journal_stored_total", "Bursts stored and indexed.", func() uint64 { return s.recorder.Stats().Stored })
 	counter("journal_dropped_total", "Packets that a slow disk lost from recordings.", func() uint64 { return s.recorder.Stats().Dropped })
 	counter("journal_failed_total", "Bursts that could not be recorded.", func() uint64 { return s.recorder.Stats().Failed })
-	counter("video_recorded_pictures_total", "Pictures that were recorded.", func() uint64 { return s.pictures.Stats().Pictures })
-	counter("video_recording_dropped_total", "Packets that a slow disk lost from recordings of pictures.", func() uint64 { return s.pictures.Stats().Dropped })
-	counter("video_recording_failed_total", "Pieces of recordings of pictures that could not be written.", func() uint64 { return s.pictures.Stats().Failed })
-	gauge("video_recorded_sources", "Sources that are being recorded.", func() float64 { return float64(s.pictures.Stats().Active) })
-	gauge("video_recordings_bytes", "Octets of all recordings of pictures.", func() float64 { return float64(s.pictures.Stats().Held) })
+	counter("video_recorded_pictures_total", "Pictures that were recorded.", func() uint64 { return s.videoRecorder.Stats().Pictures })
+	counter("video_recording_dropped_total", "Packets that a slow disk lost from recordings of pictures.", func() uint64 { return s.videoRecorder.Stats().Dropped })
+	counter("video_recording_failed_total", "Pieces of recordings of pictures that could not be written.", func() uint64 { return s.videoRecorder.Stats().Failed })
+	gauge("video_recorded_sources", "Sources that are being recorded.", func() float64 { return float64(s.videoRecorder.Stats().Active) })
+	gauge("video_recordings_bytes", "Octets of all recordings of pictures.", func() float64 { return float64(s.videoRecorder.Stats().Held) })
 	gauge("journal_copies", "Recordings of other nodes' bursts that wait for their index entry.", func() float64 { return float64(s.recorder.Stats().Copies) })
 	counter("journal_floor_dropped_total", "Floor events that were lost.", s.floorLog.Dropped)
 	gauge("disk_free_bytes", "Free octets of the data directory's disk.", func() float64 { return float64(s.node.Status().DiskFree) })
@@ -70,12 +70,12 @@ func (s *server) metrics() *prometheus.Registry {
 	gauge("record_fsync_p50_seconds", "How long an append to the log took until it was on the disk, within the last minute: the median.", func() float64 { p50, _, _ := s.node.Fsync(); return p50.Seconds() })
 	gauge("record_fsync_p99_seconds", "The same: the 99th percentile. Past nodes.slow_disk a leader hands over.", func() float64 { _, p99, _ := s.node.Fsync(); return p99.Seconds() })
 	counter("record_slow_disk_handovers_total", "Times that leadership was handed over because this node's disk was slow.", func() uint64 { return s.node.Status().HandedOver })
-	gauge("files_lacking", "Files that the record names and that are not on this node yet.", func() float64 { return float64(s.shelf.Stats().Lacking) })
-	gauge("files_nowhere", "Of these, files that no node has that answers.", func() float64 { return float64(s.shelf.Stats().Nowhere) })
-	counter("files_fetched_total", "Files that came from other nodes.", func() uint64 { return uint64(s.shelf.Stats().Fetched) })
-	counter("files_failed_total", "Attempts to fetch a file that failed.", func() uint64 { return uint64(s.shelf.Stats().Failed) })
-	counter("files_sent_bytes_total", "Octets of files sent to other nodes.", func() uint64 { return uint64(s.shelf.Stats().Sent) })
-	counter("files_received_bytes_total", "Octets of files that came from other nodes.", func() uint64 { return uint64(s.shelf.Stats().Came) })
+	gauge("files_lacking", "Files that the record names and that are not on this node yet.", func() float64 { return float64(s.fileSync.Stats().Lacking) })
+	gauge("files_nowhere", "Of these, files that no node has that answers.", func() float64 { return float64(s.fileSync.Stats().Nowhere) })
+	counter("files_fetched_total", "Files that came from other nodes.", func() uint64 { return uint64(s.fileSync.Stats().Fetched) })
+	counter("files_failed_total", "Attempts to fetch a file that failed.", func() uint64 { return uint64(s.fileSync.Stats().Failed) })
+	counter("files_sent_bytes_total", "Octets of files sent to other nodes.", func() uint64 { return uint64(s.fileSync.Stats().Sent) })
+	counter("files_received_bytes_total", "Octets of files that came from other nodes.", func() uint64 { return uint64(s.fileSync.Stats().Came) })
 	s.bundles.metrics(counter, gauge)
 	s.siteMetrics(counter, gauge)
 	s.pictureMetrics(counter, gauge)
@@ -100,66 +100,66 @@ func countUp(peers []live.PeerStatus, direct bool) (n int) {
 
 // siteMetrics registers the figures for speech between sites.
 func (s *server) siteMetrics(counter func(name, help string, f func() uint64), gauge func(name, help string, f func() float64)) {
-	if s.bridge == nil {
+	if s.intersite == nil {
 		return
 	}
-	total := func(of func(bridge.Status) uint64) func() uint64 {
+	total := func(of func(intersite.Status) uint64) func() uint64 {
 		return func() (n uint64) {
-			for _, x := range s.bridge.Status() {
+			for _, x := range s.intersite.Status() {
 				n += of(x)
 			}
 			return n
 		}
 	}
-	live := total(func(x bridge.Status) uint64 {
+	live := total(func(x intersite.Status) uint64 {
 		if x.Live {
 			return 1
 		}
 		return 0
 	})
 	gauge("sites_live", "Links by which another site is heard live.", func() float64 { return float64(live()) })
-	gauge("sites_bursts", "Bursts that go to other sites now.", func() float64 { return float64(total(func(x bridge.Status) uint64 { return uint64(x.Sends) })()) })
+	gauge("sites_bursts", "Bursts that go to other sites now.", func() float64 { return float64(total(func(x intersite.Status) uint64 { return uint64(x.Sends) })()) })
 	gauge("sites_budget_fullest", "Part of what a link gives to speech and pictures that has gone in its fullest second, on links that are up.", func() (most float64) {
-		for _, x := range s.bridge.Status() {
+		for _, x := range s.intersite.Status() {
 			most = max(most, x.Fullest)
 		}
 		return most
 	})
 	counter("sites_speech_refused_total", "Words and speech of other sites in groups that are not shared with them, or that came too fast, on links that are up.",
-		total(func(x bridge.Status) uint64 { return x.Refused }))
-	counter("sites_speech_dropped_total", "Datagrams of speech that had no room on a link to another site, on links that are up.", total(func(x bridge.Status) uint64 { return x.Dropped }))
-	counter("sites_speech_bad_total", "Live datagrams of other sites that were none, on links that are up.", total(func(x bridge.Status) uint64 { return x.Bad }))
+		total(func(x intersite.Status) uint64 { return x.Refused }))
+	counter("sites_speech_dropped_total", "Datagrams of speech that had no room on a link to another site, on links that are up.", total(func(x intersite.Status) uint64 { return x.Dropped }))
+	counter("sites_speech_bad_total", "Live datagrams of other sites that were none, on links that are up.", total(func(x intersite.Status) uint64 { return x.Bad }))
 }
 
 // pictureMetrics registers the figures for pictures that are exchanged with other nodes and sites.
 func (s *server) pictureMetrics(counter func(name, help string, f func() uint64), gauge func(name, help string, f func() float64)) {
-	if s.far == nil {
+	if s.remoteVideo == nil {
 		return
 	}
-	total := func(of func(far.Status) uint64) func() uint64 {
+	total := func(of func(remote.Status) uint64) func() uint64 {
 		return func() (n uint64) {
-			for _, x := range s.far.Status() {
+			for _, x := range s.remoteVideo.Status() {
 				n += of(x)
 			}
 			return n
 		}
 	}
-	streams := total(func(x far.Status) uint64 { return uint64(x.Goes) })
+	streams := total(func(x remote.Status) uint64 { return uint64(x.Goes) })
 	gauge("far_streams", "Streams of pictures that go to other nodes and sites now.", func() float64 { return float64(streams()) })
 	gauge("far_room_bits", "What pictures may take of the links to other sites now, in bit/s.", func() (room float64) {
-		for _, x := range s.far.Status() {
+		for _, x := range s.remoteVideo.Status() {
 			if x.Site != 0 {
 				room += float64(x.RoomRate)
 			}
 		}
 		return room
 	})
-	counter("far_datagrams_total", "Datagrams of pictures that went to other nodes and sites.", total(func(x far.Status) uint64 { return x.Sent }))
-	counter("far_again_total", "Those that were lost on the way and went again.", total(func(x far.Status) uint64 { return x.Again }))
-	counter("far_mended_total", "Datagrams that were lost on the way here and made again from others.", total(func(x far.Status) uint64 { return x.Mended }))
-	counter("far_missed_total", "Datagrams that never came.", total(func(x far.Status) uint64 { return x.Missed }))
-	counter("far_strange_total", "Datagrams that could not be read, or that nobody had asked for.", total(func(x far.Status) uint64 { return x.Strange }))
-	counter("far_unsaid_total", "Descriptions of sources for other nodes and sites that no datagram holds, so that they do not know of them.", total(func(x far.Status) uint64 { return x.Unsaid }))
+	counter("far_datagrams_total", "Datagrams of pictures that went to other nodes and sites.", total(func(x remote.Status) uint64 { return x.Sent }))
+	counter("far_again_total", "Those that were lost on the way and went again.", total(func(x remote.Status) uint64 { return x.Again }))
+	counter("far_mended_total", "Datagrams that were lost on the way here and made again from others.", total(func(x remote.Status) uint64 { return x.Mended }))
+	counter("far_missed_total", "Datagrams that never came.", total(func(x remote.Status) uint64 { return x.Missed }))
+	counter("far_strange_total", "Datagrams that could not be read, or that nobody had asked for.", total(func(x remote.Status) uint64 { return x.Strange }))
+	counter("far_unsaid_total", "Descriptions of sources for other nodes and sites that no datagram holds, so that they do not know of them.", total(func(x remote.Status) uint64 { return x.Unsaid }))
 }
 
 // mediaMetrics registers the figures of the browsers' media port.

@@ -20,26 +20,26 @@ import (
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/folder"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // nodePort is the port where the site's nodes meet, and where other sites and field terminals connect.
 type nodePort struct {
-	mux      *mux.Mux
-	peers    *forward.Client
-	self     trust.NodeName
-	cert     trust.Shown // certificate for self
-	announce string
-	joined   bool
-	forward  net.Listener                 // requests of other nodes
-	join     net.Listener                 // nodes that want to join
-	enrol    net.Listener                 // other sites that were invited
-	files    net.Listener                 // other nodes that fetch files
-	ask      net.Listener                 // requests of other nodes' clients
-	node     atomic.Pointer[cluster.Node] // nil until the record is open
+	mux            *mux.Mux
+	peers          *forward.Client
+	self           pki.NodeName
+	cert           pki.Shown // certificate for self
+	announce       string
+	joined         bool
+	forward        net.Listener                 // requests of other nodes
+	join           net.Listener                 // nodes that want to join
+	enrol          net.Listener                 // other sites that were invited
+	files          net.Listener                 // other nodes that fetch files
+	clientRequests net.Listener                 // requests of other nodes' clients
+	node           atomic.Pointer[cluster.Node] // nil until the record is open
 }
 
 // joinedFile marks a node that has joined an existing site. It is written last, when the join is complete.
@@ -68,14 +68,14 @@ func (s *server) joinSite(ctx context.Context) error {
 	if token.Site != s.cfg.Site.Number {
 		return fmt.Errorf("the token is for site %d, the configuration names site %d", token.Site, s.cfg.Site.Number)
 	}
-	announce, err := s.cfg.Nodes.toJoin()
+	announce, err := s.cfg.Nodes.addressForJoining()
 	if err != nil {
 		return err
 	}
 	if err := os.MkdirAll(filepath.Join(s.cfg.Data, "keys"), 0o700); err != nil {
 		return err
 	}
-	key, request, err := trust.NewNodeKey(rand.Reader)
+	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		return err
 	}
@@ -87,17 +87,18 @@ func (s *server) joinSite(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.vault.WriteFile(s.keyFile("node.key"), key), folder.WriteFile(s.keyFile("node.pem"), grant.Chain),
-		s.vault.WriteFile(s.keyFile("ca.key"), grant.CAKey), s.cfg.setIncarnation(grant.Incarnation), folder.WriteFile(s.keyFile("ca.pem"), grant.CA),
-		folder.WriteFile(s.keyFile(joinedFile), about))
+	return errors.Join(s.vault.WriteFile(s.keyFile("node.key"), key), osdir.WriteFile(s.keyFile("node.pem"), grant.Chain),
+		s.vault.WriteFile(s.keyFile("ca.key"), grant.CAKey), s.cfg.setIncarnation(grant.Incarnation), osdir.WriteFile(s.keyFile("ca.pem"), grant.CA),
+		osdir.WriteFile(s.keyFile(joinedFile), about))
 }
 
-// toJoin returns the address at which the site's nodes will reach this one, which must listen for them.
-func (c nodesConfig) toJoin() (string, error) {
+// addressForJoining returns the address at which the site's nodes will reach this one, which must listen for
+// them.
+func (c nodesConfig) addressForJoining() (string, error) {
 	if c.Listen == "" {
 		return "", errors.New(`to join a site this node must be reachable for the others: set nodes.listen in the configuration file, for example "[::]:7400"`)
 	}
-	return announced(c, "")
+	return announcedAddress(c, "")
 }
 
 // openNodePort opens the node port, if one is configured.
@@ -108,24 +109,26 @@ func (s *server) openNodePort(ctx context.Context) error {
 		}
 		return nil
 	}
-	p := &nodePort{joined: s.hasJoined(), self: trust.NodeName{Site: s.cfg.Site.Number, Node: s.cfg.Node}}
+	p := &nodePort{joined: s.hasJoined(), self: pki.NodeName{Site: s.cfg.Site.Number, Node: s.cfg.Node}}
 	var err error
 	if p.self.Incarnation, err = s.cfg.incarnation(); err != nil {
 		return err
 	}
-	if p.cert, err = s.renewed("node", func() (tls.Certificate, error) { return s.nodeCertificate(p.self) }); err != nil {
+	p.cert, err = s.autoRenew("node", func() (tls.Certificate, error) { return s.nodeCertificate(p.self) })
+	if err != nil {
 		return err
 	}
 	p.mux, err = mux.Open(ctx, mux.Config{
-		Listen: s.cfg.Nodes.Listen, Self: p.self, Certificate: p.cert, Roots: s.authority.Pool(), Admit: p.admit, Log: s.log, Refused: s.noteStranger,
+		Listen: s.cfg.Nodes.Listen, Self: p.self, Certificate: p.cert, Roots: s.authority.Pool(), Admit: p.admit,
+		Log: s.log, Refused: s.auditRefusedCaller,
 	})
 	if err != nil {
 		return err
 	}
 	s.port = p
 	p.forward, p.join, p.files, p.enrol = p.mux.Listener(mux.Forward), p.mux.Listener(mux.Join), p.mux.Listener(mux.Files), p.mux.Listener(mux.Enrol)
-	p.ask = p.mux.Listener(mux.Ask)
-	if p.announce, err = announced(s.cfg.Nodes, p.mux.Addr().String()); err != nil {
+	p.clientRequests = p.mux.Listener(mux.Ask)
+	if p.announce, err = announcedAddress(s.cfg.Nodes, p.mux.Addr().String()); err != nil {
 		return err
 	}
 	p.peers = forward.NewClient(p.mux.Dialer(mux.Forward))
@@ -134,7 +137,7 @@ func (s *server) openNodePort(ctx context.Context) error {
 
 // nodeCertificate returns this node's certificate for other nodes. A renewed certificate keeps its key,
 // because the others recognise the node by that.
-func (s *server) nodeCertificate(self trust.NodeName) (tls.Certificate, error) {
+func (s *server) nodeCertificate(self pki.NodeName) (tls.Certificate, error) {
 	chainFile, keyFile := s.keyFile("node.pem"), s.keyFile("node.key")
 	cert, err := s.loadPair(chainFile, keyFile)
 	if err == nil {
@@ -145,11 +148,11 @@ func (s *server) nodeCertificate(self trust.NodeName) (tls.Certificate, error) {
 	key, err := s.vault.ReadFile(keyFile)
 	var request []byte
 	if errors.Is(err, os.ErrNotExist) {
-		if key, request, err = trust.NewNodeKey(rand.Reader); err == nil {
+		if key, request, err = pki.NewNodeKey(rand.Reader); err == nil {
 			err = s.vault.WriteFile(keyFile, key)
 		}
 	} else if err == nil {
-		request, err = trust.RequestFor(key, rand.Reader)
+		request, err = pki.RequestFor(key, rand.Reader)
 	}
 	if err != nil {
 		return cert, err
@@ -158,15 +161,15 @@ func (s *server) nodeCertificate(self trust.NodeName) (tls.Certificate, error) {
 	if err != nil {
 		return cert, err
 	}
-	if err := folder.WriteFile(chainFile, chain); err != nil && !errors.Is(err, syscall.ENOSPC) {
+	if err := osdir.WriteFile(chainFile, chain); err != nil && !errors.Is(err, syscall.ENOSPC) {
 		return cert, err
 	}
 	return tls.X509KeyPair(chain, key)
 }
 
-// fill adds to the record's configuration how it reaches the other nodes, and how slow the leader's disk may
-// be.
-func (p *nodePort) fill(c *cluster.Config, cfg nodesConfig) {
+// configureCluster adds to the record's configuration how it reaches the other nodes, and how slow the
+// leader's disk may be.
+func (p *nodePort) configureCluster(c *cluster.Config, cfg nodesConfig) {
 	c.Watchdog.Limit = cmp.Or(cfg.SlowDisk, -1)
 	c.Transport, c.Peers, c.Join = cluster.NewTransport(p.mux, c.NodeID, p.announce, c.Logger), p.peers, p.joined
 }
@@ -198,11 +201,11 @@ func (s *server) serveNodes(ctx context.Context) error {
 	return forward.NewServer(s.node, s.log).Serve(ctx, s.port.forward)
 }
 
-// serveNewcomers lets new nodes join.
-func (s *server) serveNewcomers(ctx context.Context) error {
+// serveJoins lets new nodes join.
+func (s *server) serveJoins(ctx context.Context) error {
 	r := &member.Registrar{
-		Authority: s.authority, Site: func() (state.Site, error) { return siteOf(s.node) }, Began: s.howItBegan, Now: time.Now, Log: s.log, Note: s.noteNewcomer,
-		Known: s.tokenKnown,
+		Authority: s.authority, Site: func() (state.Site, error) { return siteOf(s.node) }, Began: s.incarnationOrigin,
+		Now: time.Now, Log: s.log, Note: s.auditRefusedJoin, Known: s.tokenKnown,
 		Use: func(ctx context.Context, u state.TokenUse, from string) error {
 			return s.node.WriteAs(ctx, command.TokenUse, fusion.ID{}, "system", from, u)
 		},
@@ -210,31 +213,31 @@ func (s *server) serveNewcomers(ctx context.Context) error {
 	return r.Serve(ctx, s.port.join)
 }
 
-// tokenLate is how long a token that the leader has accepted may take to reach this node.
-const tokenLate = 2 * time.Second
+// tokenDelay is how long a token that the leader has accepted may take to reach this node.
+const tokenDelay = 2 * time.Second
 
 // tokenKnown looks for a token. It may be presented before the record has brought it to this node.
 func (s *server) tokenKnown(hash []byte) (known bool, err error) {
-	return s.soon(func(v *state.View) (bool, error) { return v.TokenKnown(hash) })
+	return s.awaitKnown(func(v *state.View) (bool, error) { return v.TokenKnown(hash) })
 }
 
-// soon asks the record for something that may still be on its way to this node.
-func (s *server) soon(ask func(*state.View) (bool, error)) (known bool, err error) {
+// awaitKnown asks the record for something that may still be on its way to this node.
+func (s *server) awaitKnown(ask func(*state.View) (bool, error)) (known bool, err error) {
 	for began := time.Now(); ; {
 		known, err = state.Look(s.node, ask)
-		if err != nil || known || s.node.Leads() || time.Since(began) > tokenLate {
+		if err != nil || known || s.node.Leads() || time.Since(began) > tokenDelay {
 			return known, err
 		}
-		<-time.After(tokenLate / 20)
+		<-time.After(tokenDelay / 20)
 	}
 }
 
-func (s *server) noteNewcomer(ctx context.Context, node, from, reason string) {
-	s.noteRefusal(ctx, state.Audit{By: "system", Action: "node.join", Target: node, Result: reason, From: from})
+func (s *server) auditRefusedJoin(ctx context.Context, node, from, reason string) {
+	s.auditRefusal(ctx, state.Audit{By: "system", Action: "node.join", Target: node, Result: reason, From: from})
 }
 
-// noteStranger audits a caller that showed a certificate at the node port and was refused.
-func (s *server) noteStranger(from, reason string, refusal error) {
+// auditRefusedCaller audits a caller that showed a certificate at the node port and was refused.
+func (s *server) auditRefusedCaller(from, reason string, refusal error) {
 	if s.port == nil || s.port.node.Load() == nil {
 		return // the record isn't open yet
 	}
@@ -242,12 +245,12 @@ func (s *server) noteStranger(from, reason string, refusal error) {
 	go func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
-		s.noteRefusal(ctx, a)
+		s.auditRefusal(ctx, a)
 	}()
 }
 
-// noteRefusal audits that something was refused.
-func (s *server) noteRefusal(ctx context.Context, a state.Audit) {
+// auditRefusal audits that something was refused.
+func (s *server) auditRefusal(ctx context.Context, a state.Audit) {
 	if err := s.proposeAudit(ctx, a); err != nil {
 		s.log.ErrorContext(ctx, "a refusal was not audited", "reason", a.Result, "error", err)
 	}
@@ -257,13 +260,14 @@ func (s *server) proposeAudit(ctx context.Context, a state.Audit) error {
 	return s.node.WriteAs(ctx, command.AuditAdd, fusion.ID{}, a.By, a.From, a)
 }
 
-// order commits a command on behalf of an operator of this machine.
-func (s *server) order(ctx context.Context, t command.Type, payload any) error {
+// writeAsOperator commits a command on behalf of an operator of this machine.
+func (s *server) writeAsOperator(ctx context.Context, t command.Type, payload any) error {
 	return s.node.WriteAs(ctx, t, fusion.ID{}, "operator", "control socket of "+s.cfg.Node, payload)
 }
 
-// announced returns the address at which others reach this node. bound is the address in use, if known.
-func announced(c nodesConfig, bound string) (string, error) {
+// announcedAddress returns the address at which others reach this node. bound is the address in use, if
+// known.
+func announcedAddress(c nodesConfig, bound string) (string, error) {
 	if c.Announce != "" {
 		return c.Announce, nil
 	}
@@ -271,7 +275,7 @@ func announced(c nodesConfig, bound string) (string, error) {
 }
 
 // admit applies member.Admit, once the record is open.
-func (p *nodePort) admit(name trust.NodeName, pin string) error {
+func (p *nodePort) admit(name pki.NodeName, pin string) error {
 	if record := p.node.Load(); record != nil {
 		return member.Admit(record, name, pin)
 	}

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/member"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func (c *control) node(ctx context.Context, words []string) (string, error) {
-	s := c.s
+	s := c.server
 	if s.port == nil {
 		return "", errNoPort
 	}
@@ -43,7 +43,7 @@ func (c *control) node(ctx context.Context, words []string) (string, error) {
 		if !ok {
 			break
 		}
-		err := s.order(ctx, command.NodeWish, state.NodeWishChange{Node: words[2], Wish: wish})
+		err := s.writeAsOperator(ctx, command.NodeWish, state.NodeWishChange{Node: words[2], Wish: wish})
 		return words[1] + " " + words[2] + ": the leader carries it out; see guantong status", err
 	}
 	return "", fmt.Errorf("%q: %w", words, errUsage)
@@ -60,7 +60,7 @@ func (s *server) newToken(ctx context.Context, seconds string) (string, error) {
 		return "", err
 	}
 	expires := state.Millis(time.Now().Add(time.Duration(valid) * time.Second).UnixMilli())
-	err = s.order(ctx, command.TokenAdd, state.JoinToken{Hash: t.Hash(), Expires: expires})
+	err = s.writeAsOperator(ctx, command.TokenAdd, state.JoinToken{Hash: t.Hash(), Expires: expires})
 	return t.String() + "@" + s.port.announce, err
 }
 

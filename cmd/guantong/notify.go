@@ -8,28 +8,28 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
-	"github.com/guantong-net/guantong/fusion/wake"
+	"github.com/guantong-net/guantong/fusion/notify/silentphone"
 )
 
-// openSender creates the sender of warnings. It needs the gateways.
-func (s *server) openSender(context.Context) error {
-	s.sender = notify.New(s.cfg.Warnings, notify.Deps{
-		Node: s.cfg.Node, Record: s.node, Means: s.ways.means, Leads: s.node.Leads, Alive: s.nodeAlive,
-		Listening: s.atConsole, Registered: s.phones.Registered, Store: s.files.Take, NewID: newID, Now: time.Now, Log: s.log,
+// openWarningSender creates the sender of warnings. It needs the gateways.
+func (s *server) openWarningSender(context.Context) error {
+	s.warningSender = notify.New(s.cfg.Warnings, notify.Deps{
+		Node: s.cfg.Node, Record: s.node, Means: s.warningGateways.means, Leads: s.node.Leads, Alive: s.nodeAlive,
+		Listening: s.atConsole, Registered: s.sip.Registered, Store: s.files.Take, NewID: newID, Now: time.Now, Log: s.log,
 		Push: func(ctx context.Context, unit fusion.Number, notice fusion.ID, text, exercise string) {
-			s.pushTo(ctx, unit, wake.Thing{ID: notice, Kind: wake.Notice, Text: text, Exercise: exercise})
+			s.pushTo(ctx, unit, silentphone.Thing{ID: notice, Kind: silentphone.Notice, Text: text, Exercise: exercise})
 		},
 	})
 	return nil
 }
 
-// senderMetrics registers how far the open warnings and call lists have got.
-func (s *server) senderMetrics(reg prometheus.Registerer) {
+// noticeMetrics registers how far the open warnings and call lists have got.
+func (s *server) noticeMetrics(reg prometheus.Registerer) {
 	open := prometheus.NewDesc("guantong_notices_open", "Warnings and call lists that haven't ended.", nil, nil)
 	people := prometheus.NewDesc("guantong_notice_recipients", "This site's recipients of those, by how far they are.", []string{"state"}, nil)
 	attempts := prometheus.NewDesc("guantong_notice_attempts_total", "Texts, calls, announcements and publications of this node.", []string{"means", "outcome"}, nil)
 	reg.MustRegister(prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
-		stats := s.sender.Stats()
+		stats := s.warningSender.Stats()
 		out <- prometheus.MustNewConstMetric(open, prometheus.GaugeValue, float64(stats.Open))
 		t := stats.People
 		counts := map[string]int{"listed": t.Listed, "delivered": t.Delivered, "confirmed": t.Confirmed, "to_call": t.ToCall,

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/directory"
+	"github.com/guantong-net/guantong/fusion/people/directory"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/record"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 func TestEmergencyNumbersAreReadAsAChineseKeyboardTypesThem(t *testing.T) {
@@ -67,7 +67,7 @@ func TestAnEmergencyNumberIsNobodysShortNumber(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := record.New()
+	r, err := memstate.New()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +86,7 @@ func TestAnEmergencyNumberIsNobodysShortNumber(t *testing.T) {
 	if number, _ := d.Emergency("10110"); number != "" {
 		t.Errorf("the full number leads to %s", number)
 	}
-	if kind, n, ok := d.Resolve("10110"); !ok || kind != desk.ToUnit || n != 10110 {
+	if kind, n, ok := d.Resolve("10110"); !ok || kind != switchboard.ToUnit || n != 10110 {
 		t.Errorf("%d %s %t", kind, n, ok)
 	}
 }

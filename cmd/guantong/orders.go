@@ -4,8 +4,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/order"
-	"github.com/guantong-net/guantong/fusion/rollcall"
+	"github.com/guantong-net/guantong/fusion/notify/order"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
@@ -13,10 +12,11 @@ import (
 // orders (撤离), which everybody confirms.
 func (s *server) openOrders() {
 	store := order.Store{Record: s.node, NewID: newID, Log: s.log}
-	s.rolls = rollcall.New(rollcall.Config{Node: s.cfg.Node},
-		rollcall.Deps{Desk: s.calls, NewID: newID, Now: time.Now, Log: s.log, Open: store.Past, Record: store.Save})
+	s.rollCalls = order.NewRollCaller(order.RollCallConfig{Node: s.cfg.Node}, order.RollCallDeps{
+		Switchboard: s.calls, NewID: newID, Now: time.Now, Log: s.log, Open: store.Past, Record: store.Save,
+	})
 	s.orders = order.New(order.Config{Node: s.cfg.Node}, order.Deps{
-		Talks: s.talks, NewID: newID, Now: time.Now, Log: s.log,
+		Talks: s.talks, NewID: newID, Now: time.Now, Log: s.log, Exercise: s.directory.Exercise,
 		Past: store.Past, Find: store.Find, Record: store.Save, Joined: store.Joined, Members: store.Members, Write: store.Write,
 		Orphan:  func(node string) bool { return s.node.Leads() && !s.nodeAlive(node) },
 		AtPage:  s.atConsole,
@@ -34,7 +34,7 @@ func (s *server) noteFloor(e talk.FloorEvent) {
 
 // rollCalls implements api.RollCalls. Stop also ends orders.
 type rollCalls struct {
-	*rollcall.Caller
+	*order.RollCaller
 	orders *order.Giver
 }
 
@@ -43,5 +43,5 @@ func (r rollCalls) Stop(id fusion.ID) error {
 	if err := r.orders.Stop(id); fusion.FaultOf(err) != fusion.NotFound || err == nil {
 		return err
 	}
-	return r.Caller.Stop(id)
+	return r.RollCaller.Stop(id)
 }

@@ -16,10 +16,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
-	"github.com/guantong-net/guantong/testbed/outside"
+	"github.com/guantong-net/guantong/testbed/check/speech"
+	"github.com/guantong-net/guantong/testbed/fake/outside"
+	"github.com/guantong-net/guantong/testbed/fake/telephones"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
-	"github.com/guantong-net/guantong/testbed/telephones"
 )
 
 // outletScene is a site with a dispatcher's page, whose outlets fail each in its own way. The town head and the

@@ -13,18 +13,18 @@ import (
 	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/cluster/overview"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/board"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // topics returns how to open a topic that all nodes of the site share. Without a link to other nodes, topics
 // stay on this node.
-func (s *server) topics() board.Open {
+func (s *server) topics() gossip.Open {
 	if s.link == nil {
-		return board.Alone
+		return gossip.Alone
 	}
-	return func(name string, h board.Handler) board.Topic { return s.link.Topic(name, h) }
+	return func(name string, h gossip.Handler) gossip.Topic { return s.link.Topic(name, h) }
 }
 
 // openOverview starts sharing presence, node status, telephones, calls and links to other sites with the other
@@ -33,7 +33,7 @@ func (s *server) openOverview(context.Context) error {
 	enter := func(via string) func(fusion.Number) func() {
 		return func(unit fusion.Number) func() { return s.presence.Enter(unit, via) }
 	}
-	board.SharePresence(s.presence, s.topics(), s.log)
+	gossip.SharePresence(s.presence, s.topics(), s.log)
 	s.origins = overview.OpenOrigins(s.keyFile("origins.json"), s.log)
 	s.nodes = overview.NewNodes(s.cfg.Node, overview.NodesDeps{
 		Node: s.node, Open: s.topics(), Peers: s.peers, Status: s.status, Origins: s.origins, Own: s.ownOrigins, Log: s.log,
@@ -42,12 +42,12 @@ func (s *server) openOverview(context.Context) error {
 		},
 	})
 	s.sites = overview.NewSites(s.cfg.Node, overview.SitesDeps{
-		Node: s.node, Open: s.topics(), Peers: s.peers, Relay: s.relay, Bridge: s.bridge, Gap: s.gap, Log: s.log,
-		Losses: &s.losses, Terminal: enter("terminal"),
+		Node: s.node, Open: s.topics(), Peers: s.peers, Relay: s.relay, Bridge: s.intersite, Gap: s.oneWayDirectory,
+		Log: s.log, Losses: &s.losses, Terminal: enter("terminal"),
 	})
 	s.telephones = overview.NewTelephones(s.cfg.Node, s.topics(), enter("phone"), s.log)
 	s.gateways = overview.NewGateways(s.cfg.Node, s.topics(), enter("radio"), s.log)
-	s.calls = desk.NewSite(desk.SiteConfig{Self: s.cfg.Node, Open: s.topics(), Talks: s.talks, Record: s.callLog.Add, Log: s.log}, s.board)
+	s.calls = switchboard.NewSite(switchboard.SiteConfig{Self: s.cfg.Node, Open: s.topics(), Talks: s.talks, Record: s.callLog.Add, Log: s.log}, s.switchboard)
 	s.openOrders()
 	return nil
 }
@@ -64,9 +64,9 @@ func (s *server) peers() []live.PeerStatus {
 func (s *server) consoleURL() string {
 	address := s.cfg.Console.Announce
 	if address == "" {
-		_, port, err := net.SplitHostPort(s.api.listener.Addr().String())
+		_, port, err := net.SplitHostPort(s.console.listener.Addr().String())
 		if err != nil {
-			return s.api.URL()
+			return s.console.URL()
 		}
 		address = net.JoinHostPort(s.host(s.cfg.Console.Listen), port)
 	}
@@ -82,7 +82,7 @@ func (s *server) host(listen string) string {
 	}
 	nodes := s.cfg.Nodes
 	nodes.Listen = cmp.Or(nodes.Listen, listen)
-	if announced, err := announced(nodes, ""); err == nil {
+	if announced, err := announcedAddress(nodes, ""); err == nil {
 		if host, _, err := net.SplitHostPort(announced); err == nil {
 			return host
 		}
@@ -100,8 +100,8 @@ func (s *server) mediaAddresses() (list []string) {
 	return list[:min(len(list), 8)]
 }
 
-// float keeps the floating address at this node while it leads.
-func (s *server) float(ctx context.Context) error {
+// holdFloatingAddress keeps the floating address at this node while it leads.
+func (s *server) holdFloatingAddress(ctx context.Context) error {
 	a, err := floating.Parse(s.cfg.Nodes.Floating)
 	if err != nil {
 		return err
@@ -124,7 +124,8 @@ func (s *server) telephoneAddress() wire.TelephoneAddress {
 // the port where it listens and at the port that it announces.
 func (s *server) ownOrigins() (list []string) {
 	ports := []string{}
-	for _, address := range []string{s.api.listener.Addr().String(), strings.TrimPrefix(s.consoleURL(), "https://")} {
+	bound, announced := s.console.listener.Addr().String(), strings.TrimPrefix(s.consoleURL(), "https://")
+	for _, address := range []string{bound, announced} {
 		_, port, err := net.SplitHostPort(address)
 		if port = cmp.Or(port, "443"); (err == nil || port == "443") && !slices.Contains(ports, port) {
 			ports = append(ports, port)

@@ -21,9 +21,9 @@ func (c config) owner() (uid, gid int, other bool) {
 	return int(of.Uid), int(of.Gid), of.Uid != 0
 }
 
-// handBack gives the files that root created in the data directory to the directory's owner. It follows no
-// link out of the directory.
-func (c config) handBack() error {
+// restoreOwner gives the files that root created in the data directory to the directory's owner. It follows
+// no link out of the directory.
+func (c config) restoreOwner() error {
 	uid, gid, other := c.owner()
 	if !other {
 		return nil
@@ -44,8 +44,8 @@ func (c config) handBack() error {
 	}), root.Close())
 }
 
-// lend lets the server write into a directory that root names, if the directory is new or empty.
-func (c config) lend(dir string) error {
+// chownForServer lets the server write into a directory that root names, if the directory is new or empty.
+func (c config) chownForServer(dir string) error {
 	uid, gid, other := c.owner()
 	if !other {
 		return nil

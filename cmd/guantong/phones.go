@@ -8,37 +8,37 @@ import (
 
 	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/outward"
-	"github.com/guantong-net/guantong/fusion/wake"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/notify/silentphone"
 	"github.com/guantong-net/guantong/transports/webpush"
 )
 
-// wakeSilentPages rings the telephones of people whose phone's page is silent, until ctx ends.
-func (s *server) wakeSilentPages(ctx context.Context) error {
-	cfg := wake.Config{After: s.cfg.Alerts.Silent}
-	if trunks := s.cfg.dialled(); len(trunks) > 0 {
+// wakeSilentPhones rings the telephones of people whose phone's page is silent, until ctx ends.
+func (s *server) wakeSilentPhones(ctx context.Context) error {
+	cfg := silentphone.Config{After: s.cfg.Alerts.Silent}
+	if trunks := s.cfg.outgoingTrunks(); len(trunks) > 0 {
 		cfg.Trunk = trunks[0]
 	}
 	if cfg.After <= 0 {
 		cfg.Lines = -1
 	}
-	d := wake.Deps{
-		Record: s.node, Leads: s.node.Leads, Listening: s.atConsole, Registered: s.phones.Registered,
+	d := silentphone.Deps{
+		Record: s.node, Leads: s.node.Leads, Listening: s.atConsole, Registered: s.sip.Registered,
 		Place: s.calls.Place, Call: s.calls.Call, Now: time.Now, Log: s.log,
 	}
 	if s.push != nil {
-		d.Push = func(unit fusion.Number, x wake.Thing) { s.pushTo(ctx, unit, x) }
+		d.Push = func(unit fusion.Number, x silentphone.Thing) { s.pushTo(ctx, unit, x) }
 	}
-	return wake.New(cfg, d).Run(ctx)
+	return silentphone.New(cfg, d).Run(ctx)
 }
 
 // pushTo sends a push message to a unit's phones, unless it belongs to an exercise in which push takes no part.
-func (s *server) pushTo(ctx context.Context, unit fusion.Number, x wake.Thing) {
+func (s *server) pushTo(ctx context.Context, unit fusion.Number, x silentphone.Thing) {
 	if s.push == nil || !s.directory.Admits(api.PushGateway, x.Exercise) {
 		return
 	}
 	if x.Exercise != "" {
-		x.Text = outward.MarkedText(x.Text)
+		x.Text = notify.MarkedText(x.Text)
 	}
 	s.push.Push(ctx, unit, x)
 }
@@ -67,5 +67,5 @@ func (s *server) ringing(unit fusion.Number) (extension, outside bool) {
 	if s.cfg.Alerts.Silent <= 0 {
 		return false, false
 	}
-	return s.phones.Registered(unit), len(s.cfg.dialled()) > 0
+	return s.sip.Registered(unit), len(s.cfg.outgoingTrunks()) > 0
 }

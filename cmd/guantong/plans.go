@@ -11,9 +11,10 @@ import (
 )
 
 // runPlans does the steps of plans (预案) and plays the scenarios of exercises, until ctx ends.
-func (c *console) runPlans(ctx context.Context) error {
-	node := c.s.node
-	runner := plan.NewRunner(plan.Deps{Record: node, Leads: node.Leads, Do: c.api.DoStep, Now: time.Now, Log: c.s.log})
+func (s *server) runPlans(ctx context.Context) error {
+	node := s.node
+	runner := plan.NewRunner(plan.Deps{Record: node, Leads: node.Leads, Do: s.console.api.DoStep, Now: time.Now,
+		Log: s.log})
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return runner.Run(ctx) })
 	g.Go(func() error {

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
 )
 
 func TestATeamBeginsInItsOwnGroupAndReadsNamesInsteadOfCodes(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/cluster/power"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/transports/power"
 )
 
 // openPower prepares the watch over the configured UPS, and what to switch off when its battery runs low.
@@ -15,13 +15,13 @@ func (s *server) openPower(context.Context) (err error) {
 		return nil
 	}
 	s.power, err = power.New(power.Config{UPS: s.cfg.Power.UPS, Now: time.Now, Log: s.log})
-	s.shed = power.NewShedder(s.power.State, s.cfg.Power.Ladder, s.log)
+	s.shedder = power.NewShedder(s.power.State, s.cfg.Power.Ladder, s.log)
 	return err
 }
 
 // lowPower reports whether this node will lose its power, or stop, within minutes.
 func (s *server) lowPower() bool {
-	return s.shed != nil && s.shed.Ending()
+	return s.shedder != nil && s.shedder.Ending()
 }
 
 // powerStatus returns the state of the UPS, and how it degrades this node.
@@ -41,7 +41,7 @@ func (s *server) powerStatus() (*wire.Power, []string) {
 	if !st.Since.IsZero() {
 		p.Since = state.Millis(st.Since.UnixMilli())
 	}
-	why := s.shed.Degraded()
+	why := s.shedder.Degraded()
 	switch {
 	case !st.Known:
 		return p, append(why, "ups_unknown")
@@ -76,4 +76,9 @@ func (s *server) powerMetrics(gauge func(name, help string, f func() float64)) {
 		}
 		return -1
 	})
+}
+
+// watchBattery switches services off as the battery runs low, and stops the server before it is empty.
+func (s *server) watchBattery(ctx context.Context) error {
+	return s.shedder.Run(ctx, s.talks, func() bool { return len(s.node.OtherNodes()) > 0 && s.node.Leads() })
 }

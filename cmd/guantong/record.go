@@ -12,12 +12,12 @@ import (
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/files"
-	"github.com/guantong-net/guantong/fusion/identity"
 	"github.com/guantong-net/guantong/fusion/journal"
-	"github.com/guantong-net/guantong/fusion/lastseen"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
 // openData creates the data directory, and locks it against other servers.
@@ -49,7 +49,7 @@ func (s *server) openKeys(context.Context) (err error) {
 	if _, err = s.cfg.incarnation(); err != nil {
 		return err
 	}
-	s.cert, err = s.renewed("server", s.certificate)
+	s.cert, err = s.autoRenew("server", s.certificate)
 	return err
 }
 
@@ -60,9 +60,9 @@ func (s *server) openRecord(ctx context.Context) (err error) {
 		Retention: s.cfg.Retention,
 	}
 	if s.port != nil {
-		s.port.fill(&c, s.cfg.Nodes)
+		s.port.configureCluster(&c, s.cfg.Nodes)
 	} else {
-		c.WriteDeadline = aloneDeadline
+		c.WriteDeadline = singleNodeWriteDeadline
 	}
 	if s.node, err = cluster.Open(ctx, c); err == nil && s.port != nil {
 		s.port.node.Store(s.node)
@@ -70,9 +70,9 @@ func (s *server) openRecord(ctx context.Context) (err error) {
 	return err
 }
 
-// aloneDeadline is how long the disk of a lone node may hang before its log counts as failed. No other node
-// waits to take over, and the memory cards of small machines pause for seconds.
-const aloneDeadline = 10 * time.Second
+// singleNodeWriteDeadline is how long the disk of a lone node may hang before its log counts as failed. No
+// other node waits to take over, and the memory cards of small machines pause for seconds.
+const singleNodeWriteDeadline = 10 * time.Second
 
 // openSite sets up a trial site if there is no site, and checks that the configuration matches an existing
 // one.
@@ -93,7 +93,7 @@ func (s *server) openSite(ctx context.Context) (err error) {
 		return errNoSite
 	}
 	if site.Number == 0 {
-		return found(ctx, s.node, s.hasher, s.cfg, true, s.out)
+		return setUpSite(ctx, s.node, s.hasher, s.cfg, true, s.out)
 	}
 	if site.Number != s.cfg.Site.Number || site.Realm != s.cfg.Site.Realm {
 		return fmt.Errorf("the data is of site %d (realm %s), the configuration names site %d (realm %s)", site.Number, site.Realm, s.cfg.Site.Number,
@@ -118,7 +118,7 @@ func (s *server) openFiles(context.Context) (err error) {
 		UploadRoom: s.uploadRoom,
 	})
 	if err == nil {
-		s.shelf = s.newShelf()
+		s.fileSync = s.newFileSync()
 	}
 	return err
 }
@@ -133,11 +133,11 @@ func (s *server) openJournal(context.Context) (err error) {
 	s.openCoders()
 	dir := filepath.Join(s.cfg.Data, "journal")
 	entries := journal.Entries{Record: s.node, Site: s.cfg.Site.Number, Log: s.log}
-	c := journal.Config{Dir: dir, Vault: s.vault, Files: recordings{s.library()}, Log: s.log, Index: entries.Add, Coders: s.vocoders.Recordings(),
-		Codec2: s.codec2,
-		Room:   func(octets int64) error { return s.node.Guard().Check(int(octets)) }}
+	c := journal.Config{Dir: dir, Vault: s.vault, Files: journalFiles{s.library()}, Log: s.log, Index: entries.Add,
+		Coders: s.vocoders.Recordings(), Codec2: s.codec2,
+		Room: func(octets int64) error { return s.node.Guard().Check(int(octets)) }}
 	if s.port != nil {
-		c.Node, c.Site, c.Entry, c.IndexCopy = s.cfg.Node, s.shelf, entries.Of, entries.AddCopy
+		c.Node, c.Site, c.Entry, c.IndexCopy = s.cfg.Node, s.fileSync, entries.Of, entries.AddCopy
 	}
 	s.recorder, err = journal.Open(c)
 	if err != nil {
@@ -149,9 +149,9 @@ func (s *server) openJournal(context.Context) (err error) {
 
 // newLastSeen creates the keeper that records when units were last present. It must be created before this
 // node writes anything, because it reads when the record was last written.
-func (s *server) newLastSeen() *lastseen.Keeper {
+func (s *server) newLastSeen() *presence.LastSeen {
 	before, _ := state.Look(s.node, (*state.View).LastHLC)
-	return lastseen.New(lastseen.Deps{
+	return presence.NewLastSeen(presence.LastSeenDeps{
 		Known: s.presence.Known, Leads: s.node.Leads, Before: min(state.Millis(before>>16), state.Millis(time.Now().UnixMilli())), Now: time.Now, Log: s.log,
 		Kept: func() ([]state.Seen, error) { return state.Look(s.node, (*state.View).Seen) },
 		Record: func(ctx context.Context, x state.UnitsSeen) error {

@@ -5,17 +5,17 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/conference"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/talk/conference"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/far"
-	"github.com/guantong-net/guantong/fusion/video/record"
+	"github.com/guantong-net/guantong/fusion/video/recorder"
+	"github.com/guantong-net/guantong/fusion/video/remote"
 )
 
 // A conference has a shared screen, a camera that the chair shows, and a source of another site.
 func TestWhatAConferenceSeesIsRecorded(t *testing.T) {
 	sw := video.New(video.Deps{})
-	s := &server{house: conference.New(conference.Config{}, conference.Deps{Now: time.Now}), far: far.New(far.Config{Switch: sw})}
+	s := &server{conferences: conference.New(conference.Config{}, conference.Deps{Now: time.Now}), remoteVideo: remote.New(remote.Config{Switch: sw})}
 	screen, dam, away := video.Info{ID: fusion.ID{1}, Groups: []fusion.Number{19001}}, video.Info{ID: fusion.ID{2}}, video.Info{ID: fusion.ID{3}, Groups: []fusion.Number{19001}, Site: 2}
 	seen := func(want ...bool) {
 		t.Helper()
@@ -27,13 +27,13 @@ func TestWhatAConferenceSeesIsRecorded(t *testing.T) {
 	}
 	seen(false, false, false)
 	held := state.Conference{ID: fusion.ID{9}, Group: 19001}
-	s.house.Follow(held)
+	s.conferences.Follow(held)
 	seen(true, false, false)
 	held.Sources = []fusion.ID{dam.ID}
-	s.house.Follow(held)
+	s.conferences.Follow(held)
 	seen(true, true, false)
 	held.End = 1
-	s.house.Follow(held)
+	s.conferences.Follow(held)
 	seen(false, false, false)
 }
 
@@ -44,7 +44,7 @@ func TestAllMeansThisNodesOwn(t *testing.T) {
 		always    string
 		own, away bool
 	}{{"*", true, false}, {"大坝", true, true}, {string(video.Fixed), true, false}, {"水库", true, false}, {"水", false, false}} {
-		r := record.Settings{Always: []string{c.always}}
+		r := recorder.Settings{Always: []string{c.always}}
 		if own, away := r.Records(dam, true), r.Records(dam, false); own != c.own || away != c.away {
 			t.Errorf("%q: own %t, away %t", c.always, own, away)
 		}

@@ -15,8 +15,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// howItBegan returns how the site's incarnation began, and the cluster version that a new node must support.
-func (s *server) howItBegan() (began state.Recovery, version uint32, err error) {
+// incarnationOrigin returns how the site's incarnation began, and the cluster version that a new node must
+// support.
+func (s *server) incarnationOrigin() (began state.Recovery, version uint32, err error) {
 	site, err := siteOf(s.node)
 	if err != nil {
 		return began, 0, err
@@ -62,16 +63,16 @@ guantong rejoin -join TOKEN@HOST:7400, or with an empty data directory guantong 
 	return err
 }
 
-func (s *server) recover(ctx context.Context) (m unfinished, err error) {
+func (s *server) recover(ctx context.Context) (m unfinishedRepair, err error) {
 	if err := s.openData(ctx); err != nil {
 		return m, err
 	}
 	const name = "guantong recover -force"
-	if m, err = s.takeUp(name); err != nil {
+	if m, err = s.resumeRepair(name); err != nil {
 		return m, err
 	}
 	if m.Incarnation == 0 {
-		m = unfinished{Command: name, ID: newID()}
+		m = unfinishedRepair{Command: name, ID: newID()}
 		if m.Before, err = s.cfg.incarnation(); err != nil {
 			return m, err
 		}
@@ -96,31 +97,32 @@ func (s *server) recover(ctx context.Context) (m unfinished, err error) {
 	return m, s.cfg.markFinished()
 }
 
-// takeUp returns what an interrupted run of the same command left. It fails if another command was
+// resumeRepair returns what an interrupted run of the same command left. It fails if another command was
 // interrupted.
-func (s *server) takeUp(command string) (unfinished, error) {
+func (s *server) resumeRepair(command string) (unfinishedRepair, error) {
 	was, err := s.cfg.unfinished()
 	switch {
 	case err != nil || was == nil:
-		return unfinished{}, err
+		return unfinishedRepair{}, err
 	case was.Command != command:
-		return unfinished{}, s.cfg.refuseUnfinished()
+		return unfinishedRepair{}, s.cfg.refuseUnfinished()
 	}
 	return *was, nil
 }
 
 // recordConfig returns how commands open the record without other nodes.
 func (s *server) recordConfig() cluster.Config {
-	return cluster.Config{Dir: filepath.Join(s.cfg.Data, "record"), NodeID: s.cfg.Node, Key: s.recordKey(), Logger: s.log, Reserve: uint64(s.cfg.Disk.Reserve), WriteDeadline: aloneDeadline}
+	return cluster.Config{Dir: filepath.Join(s.cfg.Data, "record"), NodeID: s.cfg.Node, Key: s.recordKey(),
+		Logger: s.log, Reserve: uint64(s.cfg.Disk.Reserve), WriteDeadline: singleNodeWriteDeadline}
 }
 
-// hash returns the last log entry in this node's state, and the state's hash. Nodes that have applied the
-// same entries have the same hash.
-func (c *control) hash(_ context.Context, words []string) (string, error) {
+// stateHash returns the last log entry in this node's state, and the state's hash. Nodes that have applied
+// the same entries have the same hash.
+func (c *control) stateHash(_ context.Context, words []string) (string, error) {
 	if len(words) != 2 || words[1] != "hash" {
 		return "", fmt.Errorf("%q: %w", words, errUsage)
 	}
-	r, err := c.s.node.Reading()
+	r, err := c.server.node.Reading()
 	if err != nil {
 		return "", err
 	}

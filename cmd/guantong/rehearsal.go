@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	webconsole "github.com/guantong-net/guantong/clients/console"
-	"github.com/guantong-net/guantong/fusion/folder"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // rehearsalFile marks a data directory that was restored for a rehearsal. The mark stays with the data, so that no
@@ -24,7 +24,7 @@ var errRehearsal = errors.New("this is a rehearsal of a restore: it has no other
 func (c config) markRehearsal(rehearse bool) error {
 	name := filepath.Join(c.Data, rehearsalFile)
 	if rehearse {
-		return folder.WriteFile(name, []byte(rehearsalNote+"\n"))
+		return osdir.WriteFile(name, []byte(rehearsalNote+"\n"))
 	}
 	if err := os.Remove(name); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -32,8 +32,8 @@ func (c config) markRehearsal(rehearse bool) error {
 	return nil
 }
 
-// rehearses reports whether the data directory is a rehearsal's.
-func (c config) rehearses() (bool, error) {
+// isRehearsal reports whether the data directory is a rehearsal's.
+func (c config) isRehearsal() (bool, error) {
 	_, err := os.Stat(filepath.Join(c.Data, rehearsalFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
@@ -43,7 +43,7 @@ func (c config) rehearses() (bool, error) {
 
 // isolateRehearsal cuts the configuration of a rehearsal down, before any part reads it.
 func (s *server) isolateRehearsal(context.Context) (err error) {
-	if s.rehearsal, err = s.cfg.rehearses(); err != nil || !s.rehearsal {
+	if s.rehearsal, err = s.cfg.isRehearsal(); err != nil || !s.rehearsal {
 		return err
 	}
 	s.log.Warn("this is a rehearsal of a restore: links and gateways stay off")

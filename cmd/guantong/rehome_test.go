@@ -13,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk/media"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
 )
 
 // guest is a console that uses the Go client. It continues at another node when its own dies.
@@ -253,14 +253,14 @@ func (r *realSite) browse(t *testing.T, n *siteNode) *peer.Chromium {
 	for _, n := range r.nodes {
 		c.TrustAlso = append(c.TrustAlso, n.Trust)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
-	defer cancel()
 	b, err := peer.StartChromium(t.Context(), c)
 	if err != nil {
 		t.Log(err)
 		return nil
 	}
 	t.Cleanup(b.Close)
+	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second) // the browser's start has its own limit
+	defer cancel()
 	for _, err := range []error{
 		b.Open(ctx, "https://"+n.HTTP), b.Type(ctx, "login-user", n.User), b.Type(ctx, "login-password", n.Pass), b.Click(ctx, "login-submit"),
 		b.Until(ctx, `document.querySelector('[data-testid="media-state"][data-connected="true"]')`),

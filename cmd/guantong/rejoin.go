@@ -20,11 +20,11 @@ import (
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/cluster/rejoin"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/files"
-	"github.com/guantong-net/guantong/fusion/folder"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/files"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 const rejoinName = "guantong rejoin"
@@ -57,7 +57,7 @@ func (s *server) rejoin(ctx context.Context, out io.Writer) error {
 	if err := s.openData(ctx); err != nil {
 		return err
 	}
-	m, err := s.takeUp(rejoinName)
+	m, err := s.resumeRepair(rejoinName)
 	if err != nil {
 		return err
 	}
@@ -65,17 +65,17 @@ func (s *server) rejoin(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if m.Grant == nil {
-		g, address, err := s.askBack(ctx)
+		g, address, err := s.requestRejoin(ctx)
 		if err != nil {
 			return err
 		}
-		m = unfinished{Command: rejoinName, From: address, Incarnation: g.Incarnation, Grant: &g}
+		m = unfinishedRepair{Command: rejoinName, From: address, Incarnation: g.Incarnation, Grant: &g}
 		if err := s.cfg.setUnfinished(m); err != nil {
 			return err
 		}
 	}
 	if !m.Done {
-		if err := s.handIn(ctx, *m.Grant, m.From, out); err != nil {
+		if err := s.proposeSalvage(ctx, *m.Grant, m.From, out); err != nil {
 			return err
 		}
 		m.Done = true
@@ -83,11 +83,11 @@ func (s *server) rejoin(ctx context.Context, out io.Writer) error {
 			return err
 		}
 	}
-	return s.giveWay(*m.Grant, m.From)
+	return s.replaceRecord(*m.Grant, m.From)
 }
 
-// askBack presents the token to the site, and returns what the site grants.
-func (s *server) askBack(ctx context.Context) (g member.Grant, address string, err error) {
+// requestRejoin presents the token to the site, and returns what the site grants.
+func (s *server) requestRejoin(ctx context.Context) (g member.Grant, address string, err error) {
 	token, address, err := member.ParseInvitation(s.invitation)
 	if err != nil {
 		return g, "", err
@@ -99,7 +99,7 @@ func (s *server) askBack(ctx context.Context) (g member.Grant, address string, e
 	case token.Site != s.cfg.Site.Number || token.CA != sha256.Sum256(s.authority.Root().Raw):
 		return g, "", fmt.Errorf("the token is of another site: what this node holds does not belong there. With an empty data directory: guantong serve -join")
 	}
-	announce, err := s.cfg.Nodes.toJoin()
+	announce, err := s.cfg.Nodes.addressForJoining()
 	if err != nil {
 		return g, "", err
 	}
@@ -107,7 +107,7 @@ func (s *server) askBack(ctx context.Context) (g member.Grant, address string, e
 	if err != nil {
 		return g, "", err
 	}
-	request, err := trust.RequestFor(key, rand.Reader)
+	request, err := pki.RequestFor(key, rand.Reader)
 	if err != nil {
 		return g, "", err
 	}
@@ -121,8 +121,8 @@ func (s *server) askBack(ctx context.Context) (g member.Grant, address string, e
 	return g, address, nil
 }
 
-// handIn proposes again what only this node may have, then reports and audits the result.
-func (s *server) handIn(ctx context.Context, g member.Grant, address string, out io.Writer) error {
+// proposeSalvage proposes again what only this node may have, then reports and audits the result.
+func (s *server) proposeSalvage(ctx context.Context, g member.Grant, address string, out io.Writer) error {
 	key, err := s.vault.ReadFile(s.keyFile("node.key"))
 	if err != nil {
 		return err
@@ -131,8 +131,8 @@ func (s *server) handIn(ctx context.Context, g member.Grant, address string, out
 	if err != nil {
 		return err
 	}
-	self := trust.NodeName{Site: g.Site, Incarnation: g.Incarnation, Node: s.cfg.Node}
-	port, err := mux.Open(ctx, mux.Config{Listen: "127.0.0.1:0", Self: self, Certificate: trust.Always(cert), Roots: s.authority.Pool(), Log: slog.New(slog.DiscardHandler)})
+	self := pki.NodeName{Site: g.Site, Incarnation: g.Incarnation, Node: s.cfg.Node}
+	port, err := mux.Open(ctx, mux.Config{Listen: "127.0.0.1:0", Self: self, Certificate: pki.Always(cert), Roots: s.authority.Pool(), Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err
 	}
@@ -154,18 +154,18 @@ func (s *server) handIn(ctx context.Context, g member.Grant, address string, out
 	return h.Report(ctx, found, after, out)
 }
 
-// giveWay deletes this node's record and makes it a node of the present site. Its files stay, because they
-// are named by the hash of their content.
-func (s *server) giveWay(g member.Grant, address string) error {
+// replaceRecord deletes this node's record and makes it a node of the present site. Its files stay, because
+// they are named by the hash of their content.
+func (s *server) replaceRecord(g member.Grant, address string) error {
 	about, err := json.Marshal(map[string]any{"site": g.Site, "name": g.SiteName, "realm": g.Realm, "by": address})
 	if err != nil {
 		return err
 	}
 	for _, step := range []func() error{
 		func() error { return os.RemoveAll(filepath.Join(s.cfg.Data, "record")) },
-		func() error { return folder.WriteFile(s.keyFile("node.pem"), g.Chain) },
+		func() error { return osdir.WriteFile(s.keyFile("node.pem"), g.Chain) },
 		func() error { return s.cfg.setIncarnation(g.Incarnation) },
-		func() error { return folder.WriteFile(s.keyFile(joinedFile), about) },
+		func() error { return osdir.WriteFile(s.keyFile(joinedFile), about) },
 		s.cfg.markFinished,
 	} {
 		if err := step(); err != nil {

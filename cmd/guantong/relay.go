@@ -9,15 +9,15 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/guantong-net/guantong/cluster/filesync"
 	"github.com/guantong-net/guantong/cluster/live"
-	"github.com/guantong-net/guantong/cluster/shelf"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/bridge"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/talk/intersite"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet"
 )
@@ -32,9 +32,10 @@ func (s *server) openRelay(ctx context.Context) error {
 		return err
 	}
 	peers := s.peersBy("")
-	s.guard = s.newGuard()
+	s.incarnationGuard = s.newGuard()
 	b := internet.New(internet.Config{
-		Self: s.port.self, Certificate: s.port.cert, Peers: peers, Dials: s.node.Leads, Admit: s.guard.Admit, Log: s.log,
+		Self: s.port.self, Certificate: s.port.cert, Peers: peers, Dials: s.node.Leads, Admit: s.incarnationGuard.Admit,
+		Log: s.log,
 	})
 	b.Open(s.port.mux.Guests(internet.Protocol, b.ServerTLS()))
 	if err := s.openSatellite(); err != nil {
@@ -48,12 +49,12 @@ func (s *server) openRelay(ctx context.Context) error {
 		return err
 	}
 	var links *live.Topic
-	s.bridge = bridge.New(bridge.Config{
+	s.intersite = intersite.New(intersite.Config{
 		Self: s.cfg.Site.Number, Node: s.cfg.Node, Tell: func(m []byte) { links.Broadcast(m) }, Talks: s.talks, Shared: s.directory.SharedWith,
 		Holders: s.directory.Holders, Name: s.siteName, Codec2: s.codec2Decoder(), Log: s.log,
-		Beside: besideSpeech{s.far},
+		Beside: intersiteVideo{s.remoteVideo},
 	})
-	links = s.link.Topic("links", s.bridge.Nodes())
+	links = s.link.Topic("links", s.intersite.Nodes())
 	box, err := s.authority.BoxKey()
 	if err != nil {
 		return err
@@ -63,16 +64,20 @@ func (s *server) openRelay(ctx context.Context) error {
 		return err
 	}
 	s.relay = relay.New(relay.Config{Self: s.cfg.Site.Number, Key: op.Key(key), Box: box, Borders: borders,
-		Elsewhere: func() []fusion.Site { return s.sites.FastElsewhere() }, Fetched: func() []fusion.Site { return s.sites.FetchedElsewhere() }, Pass: s.newPassing().pass, Record: s.node,
-		Files: contents{s.library(), s.roomForOthers, &shelf.Resumer{Store: s.files, Keeper: s.shelf}}, Log: s.log})
+		Elsewhere: func() []fusion.Site { return s.sites.FastElsewhere() },
+		Fetched:   func() []fusion.Site { return s.sites.FetchedElsewhere() }, Pass: s.newFileMessagePasser().pass,
+		Record: s.node,
+		Files:  relayFiles{s.library(), s.roomForOthers, &filesync.Resumer{Store: s.files, Keeper: s.fileSync}},
+		Log:    s.log,
+		Sound:  func(a state.Alert) { s.console.api.Sound(a) }})
 	return nil
 }
 
-// contents gives the relay the site's files.
-type contents struct {
-	library
+// relayFiles gives the relay the site's files.
+type relayFiles struct {
+	fileLibrary
 	room    func(octets int64) error
-	resumer *shelf.Resumer
+	resumer *filesync.Resumer
 }
 
 // roomForOthers keeps the rest of a nearly full disk for this site's own data. Files of other sites wait
@@ -82,7 +87,7 @@ func (s *server) roomForOthers(octets int64) error {
 }
 
 // Receive implements relay.Files.
-func (c contents) Receive(name string, size int64) (relay.Part, error) {
+func (c relayFiles) Receive(name string, size int64) (relay.Part, error) {
 	if err := c.room(size); err != nil {
 		return nil, err
 	}
@@ -93,8 +98,8 @@ func (c contents) Receive(name string, size int64) (relay.Part, error) {
 	return p, nil
 }
 
-// carry runs the relay and its bearers.
-func (s *server) carry(ctx context.Context) error {
+// runRelay runs the relay and its bearers.
+func (s *server) runRelay(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -115,17 +120,17 @@ func (s *server) carry(ctx context.Context) error {
 			running.Go(func() { over(b.Name(), b.Run(ctx, s.linkUp)) })
 		}
 		running.Go(func() { s.relay.FollowSchedule(ctx, s.cfg.Contacts) })
-		running.Go(func() { s.guard.Run(ctx) })
+		running.Go(func() { s.incarnationGuard.Run(ctx) })
 		running.Go(func() { s.logCopyAlarms(ctx) })
-		running.Go(func() { s.tellRelease(ctx) })
+		running.Go(func() { s.announceRelease(ctx) })
 	})
 }
 
 // linkUp gives a new link to the relay, for what may wait, and to the bridge, for speech.
 func (s *server) linkUp(l transports.Link) {
 	s.relay.Up(l)
-	if k, ok := l.(bridge.Link); ok {
-		s.bridge.Up(k)
+	if k, ok := l.(intersite.Link); ok {
+		s.intersite.Up(k)
 	}
 }
 
@@ -141,59 +146,60 @@ func (s *server) siteName(n fusion.Site) string {
 // peersBy returns a function that lists the enrolled sites with their addresses of one scheme. Addresses of node
 // ports have none.
 func (s *server) peersBy(scheme string) func() []transports.Peer {
-	return latest(s.node, func(v *state.View) (out []transports.Peer, err error) {
+	return cachedView(s.node, func(v *state.View) (out []transports.Peer, err error) {
 		all, err := v.Peers()
 		for _, x := range all {
 			if x.Cut == 0 {
-				out = append(out, transports.Peer{Site: x.Site, CA: x.CA, Addresses: reached(x.Addresses, scheme)})
+				out = append(out,
+					transports.Peer{Site: x.Site, CA: x.CA, Addresses: addressesWithScheme(x.Addresses, scheme)})
 			}
 		}
 		return out, err
 	})
 }
 
-// passedRate limits the octets a second that are passed on, since speech between the nodes has the same link.
-// What doesn't fit is requested again.
-const passedRate = 8 << 20
+// filePassRate limits the octets a second that are passed on, since speech between the nodes has the same
+// link. What doesn't fit is requested again.
+const filePassRate = 8 << 20
 
-// passing gives the parts of attachments that other bundle software sends to this node to the node that has
-// requested them.
-type passing struct {
-	s     *server
-	topic *live.Topic
-	room  *rate.Limiter
+// fileMessagePasser gives the parts of attachments that other bundle software sends to this node to the node
+// that has requested them.
+type fileMessagePasser struct {
+	server  *server
+	topic   *live.Topic
+	limiter *rate.Limiter
 }
 
-func (s *server) newPassing() *passing {
-	p := &passing{s: s, room: rate.NewLimiter(passedRate, passedRate)}
+func (s *server) newFileMessagePasser() *fileMessagePasser {
+	p := &fileMessagePasser{server: s, limiter: rate.NewLimiter(filePassRate, filePassRate)}
 	p.topic = s.link.Topic("contents", p)
 	return p
 }
 
-func (p *passing) pass(x queue.Posted) {
+func (p *fileMessagePasser) pass(x queue.FileMessageIn) {
 	data, err := command.Marshal(x)
-	if err == nil && p.room.AllowN(time.Now(), len(data)) {
+	if err == nil && p.limiter.AllowN(time.Now(), len(data)) {
 		p.topic.Broadcast(data)
 	}
 }
 
 // Up implements live.Handler.
-func (p *passing) Up(string) {}
+func (p *fileMessagePasser) Up(string) {}
 
 // Down implements live.Handler.
-func (p *passing) Down(string) {}
+func (p *fileMessagePasser) Down(string) {}
 
 // Hear implements live.Handler.
-func (p *passing) Hear(_ string, data []byte) {
-	var x queue.Posted
+func (p *fileMessagePasser) Hear(_ string, data []byte) {
+	var x queue.FileMessageIn
 	if command.UnmarshalLoose(data, &x) == nil {
-		p.s.relay.Passed(x)
+		p.server.relay.Passed(x)
 	}
 }
 
-// reached returns the addresses that have the given scheme, without it. Addresses of node ports have no
-// scheme.
-func reached(addresses []string, scheme string) (out []string) {
+// addressesWithScheme returns the addresses that have the given scheme, without it. Addresses of node ports
+// have no scheme.
+func addressesWithScheme(addresses []string, scheme string) (out []string) {
 	for _, a := range addresses {
 		rest, has := strings.CutPrefix(a, scheme)
 		if has && !strings.Contains(rest, "://") {

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/released"
+	"github.com/guantong-net/guantong/testbed/check/released"
 )
 
 // unpack puts the data of a release into a folder of its own.
@@ -70,6 +70,18 @@ func opened(t *testing.T, all texts) *server {
 	return s
 }
 
+// stopClockAtLastMessage makes the API answer as on the day of the data, whose invitations and links have ended since.
+func (s *server) stopClockAtLastMessage(t *testing.T) {
+	t.Helper()
+	last, err := state.Look(s.node, func(v *state.View) ([]state.Message, error) {
+		return v.Messages(state.MessageFilter{Limit: 1})
+	})
+	if err != nil || len(last) == 0 {
+		t.Fatal(last, err)
+	}
+	s.now = func() time.Time { return time.UnixMilli(int64(last[0].At)) }
+}
+
 func (s *server) stateHash(t *testing.T) string {
 	t.Helper()
 	r, err := s.node.Reading()
@@ -89,6 +101,7 @@ func TestTheDataOfEveryReleaseOpensWhole(t *testing.T) {
 	for _, name := range released.Files(t, "data.tar.gz") {
 		all := listening(t, unpack(t, name))
 		s := opened(t, all)
+		s.stopClockAtLastMessage(t)
 		file := filepath.Join(filepath.Dir(name), "expect.json")
 		now := answers(t, s, expected(t, file))
 		if released.Making(filepath.Base(filepath.Dir(name))) {
@@ -137,7 +150,7 @@ func expected(t *testing.T, name string) (want map[string]any) {
 func answers(t *testing.T, s *server, asked map[string]any) map[string]any {
 	t.Helper()
 	user, there := state.Find(s.node, (*state.View).User, "admin")
-	token, _, err := s.api.sessions.Open("admin", user.Epoch)
+	token, _, err := s.console.sessions.Open("admin", user.Epoch)
 	if !there || err != nil {
 		t.Fatal(there, err)
 	}
@@ -145,7 +158,7 @@ func answers(t *testing.T, s *server, asked map[string]any) map[string]any {
 		r := httptest.NewRequest(http.MethodGet, "/api/v1"+path, nil)
 		r.Header.Set("Authorization", "Bearer "+token)
 		answer := httptest.NewRecorder()
-		s.api.api.Handler().ServeHTTP(answer, r)
+		s.console.api.Handler().ServeHTTP(answer, r)
 		if answer.Code != http.StatusOK {
 			t.Errorf("%s: %d %s", path, answer.Code, answer.Body)
 		}

@@ -7,13 +7,14 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// tellRelease has the other sites told what this one runs, after each upgrade and in each new incarnation.
-func (s *server) tellRelease(ctx context.Context) {
+// announceRelease has the other sites told what this one runs, after each upgrade and in each new
+// incarnation.
+func (s *server) announceRelease(ctx context.Context) {
 	name := fusion.Label(version, state.MaxName)
 	for range jobs.NowAndEvery(ctx, time.Second) {
 		site, _ := siteOf(s.node)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/outside"
+	"github.com/guantong-net/guantong/testbed/fake/outside"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/outside"
+	"github.com/guantong-net/guantong/testbed/fake/outside"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -59,6 +59,11 @@ func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
 	doubtsSentTexts(deskPage{t, b})
 
 	const strip = `[data-testid="outside-strip"] article`
+	o.check(o.gateway("sms").Reply(ctx, "+8613900001111", "谢谢你们"))
+	awaitText(t, b, strip, "谢谢你们")
+	o.check(b.Click(ctx, "outside-read"))
+	deskPage{t, b}.click("nav-messages", "thread-10901")
+	deskPage{t, b}.click("thread-10901", "message-list") // an open thread doesn't take the next text off the strip
 	o.check(o.gateway("sms").Reply(ctx, "+8613900001111", "收到，后山村有3人被困"))
 	o.check(o.gateway("sms").Reply(ctx, "13700002222", "救命 我家进水了"))
 	awaitText(t, b, strip, "会商室电话【短信 +8613900001111 未鉴权】收到，后山村有3人被困")

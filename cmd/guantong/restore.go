@@ -16,11 +16,11 @@ import (
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/backup"
-	"github.com/guantong-net/guantong/fusion/files"
-	"github.com/guantong-net/guantong/fusion/folder"
 	"github.com/guantong-net/guantong/fusion/journal"
-	"github.com/guantong-net/guantong/fusion/sealed"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/files"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 // restoreCommand restores a backup into an empty data directory, as a new incarnation of the site, or only
@@ -42,7 +42,7 @@ func restoreCommand(ctx context.Context, args []string, out io.Writer) (err erro
 	if from == "" || len(rest) > 0 {
 		return fmt.Errorf("restore: -from DIR: %w", errUsage)
 	}
-	from, done, err := c.unpacked(from)
+	from, done, err := c.unpackBackup(from)
 	if err != nil {
 		return err
 	}
@@ -57,13 +57,13 @@ func restoreCommand(ctx context.Context, args []string, out io.Writer) (err erro
 		if err != nil {
 			return err
 		}
-		return tellBackup(out, "whole", res)
+		return printBackupResult(out, "whole", res)
 	}
 	res, err := s.restore(ctx, opt, how)
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
-	if err := tellBackup(out, "restored", res); err != nil {
+	if err := printBackupResult(out, "restored", res); err != nil {
 		return err
 	}
 	note := restoreNote
@@ -83,8 +83,9 @@ type restoreOptions struct {
 	unseal   bool
 }
 
-// keepSealed refuses to write a sealed site's data, and the key of its CA, to the disk without encryption.
-func (s *server) keepSealed(opt backup.Options, about backup.About) error {
+// refuseUnsealing refuses to write a sealed site's data, and the key of its CA, to the disk without
+// encryption.
+func (s *server) refuseUnsealing(opt backup.Options, about backup.About) error {
 	key, err := s.cfg.sealKey()
 	if err != nil || key != nil || opt.Key == nil || about.Unsealed {
 		return err
@@ -121,15 +122,15 @@ func (s *server) restore(ctx context.Context, opt backup.Options, how restoreOpt
 	if res.About.Cluster > state.ClusterVersion {
 		return res, fmt.Errorf("the backup is of cluster version %d, this program knows %d: it takes a newer one", res.About.Cluster, state.ClusterVersion)
 	}
-	if err := s.keepSealed(opt, res.About); err != nil && !how.unseal {
+	if err := s.refuseUnsealing(opt, res.About); err != nil && !how.unseal {
 		return res, err
 	}
 	m, err := s.beginRestore(ctx, opt, res.About, how)
 	if err != nil {
 		return res, err
 	}
-	opt.Room = roomAt(s.cfg.Data, uint64(s.cfg.Disk.Reserve))
-	to := &restoring{s: s}
+	opt.Room = freeSpaceCheck(s.cfg.Data, uint64(s.cfg.Disk.Reserve))
+	to := &restoreTarget{server: s}
 	if to.files, err = files.Open(files.Config{Dir: filepath.Join(s.cfg.Data, "files"), Vault: s.vault, Now: time.Now, Rand: rand.Reader}); err != nil {
 		return res, err
 	}
@@ -147,32 +148,36 @@ func (s *server) restore(ctx context.Context, opt backup.Options, how restoreOpt
 
 // beginRestore checks that the directory is empty, or half restored from the same backup, and marks it as
 // unfinished.
-func (s *server) beginRestore(ctx context.Context, opt backup.Options, about backup.About, how restoreOptions) (unfinished, error) {
-	found, err := folder.Read(s.cfg.Data)
+func (s *server) beginRestore(ctx context.Context, opt backup.Options, about backup.About,
+	how restoreOptions) (unfinishedRepair, error) {
+	found, err := osdir.Read(s.cfg.Data)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return unfinished{}, err
+		return unfinishedRepair{}, err
 	}
 	if err := s.openData(ctx); err != nil {
-		return unfinished{}, err
+		return unfinishedRepair{}, err
 	}
 	from := fmt.Sprintf("%s@%d/%d", opt.Dir, about.Index, about.At)
 	was, err := s.cfg.unfinished()
 	switch {
 	case err != nil:
-		return unfinished{}, err
+		return unfinishedRepair{}, err
 	case was != nil && was.From == from:
 		// The files there are from this backup and were checked. The record is written last, so it may be
 		// incomplete.
 		return *was, os.RemoveAll(filepath.Join(s.cfg.Data, "record"))
 	case was != nil:
-		return unfinished{}, fmt.Errorf("%s is half way through %q, and this is another backup", s.cfg.Data, was.Command)
+		return unfinishedRepair{},
+			fmt.Errorf("%s is half way through %q, and this is another backup", s.cfg.Data, was.Command)
 	}
 	for _, f := range found {
 		if f.Name() != lockFile && f.Name() != sealed.VaultFile {
-			return unfinished{}, fmt.Errorf("%s holds %s: a backup is restored into an empty data directory", s.cfg.Data, f.Name())
+			return unfinishedRepair{},
+				fmt.Errorf("%s holds %s: a backup is restored into an empty data directory", s.cfg.Data, f.Name())
 		}
 	}
-	m := unfinished{Command: "guantong restore -from " + opt.Dir, From: from, ID: newID(), Before: about.Incarnation}
+	m := unfinishedRepair{Command: "guantong restore -from " + opt.Dir, From: from, ID: newID(),
+		Before: about.Incarnation}
 	if how.rehearse {
 		m.Command += " -rehearse"
 	}
@@ -182,7 +187,7 @@ func (s *server) beginRestore(ctx context.Context, opt backup.Options, about bac
 
 // beginIncarnation opens the record of this node, which is now the only one of its site, and starts the new
 // incarnation.
-func (s *server) beginIncarnation(ctx context.Context, m unfinished, r state.Recovery) error {
+func (s *server) beginIncarnation(ctx context.Context, m unfinishedRepair, r state.Recovery) error {
 	r.Incarnation, r.Before, r.Node = m.Incarnation, m.Before, s.cfg.Node
 	node, err := cluster.Open(ctx, s.recordConfig())
 	if err != nil {
@@ -194,30 +199,30 @@ func (s *server) beginIncarnation(ctx context.Context, m unfinished, r state.Rec
 	return s.cfg.setIncarnation(m.Incarnation)
 }
 
-// restoring implements backup.Target with the data directory.
-type restoring struct {
-	s     *server
-	files *files.Store
+// restoreTarget implements backup.Target with the data directory.
+type restoreTarget struct {
+	server *server
+	files  *files.Store
 }
 
 // HasFile implements backup.Target.
-func (r *restoring) HasFile(hash string) bool {
+func (r *restoreTarget) HasFile(hash string) bool {
 	_, ok := r.files.Has(hash)
 	return ok
 }
 
 // File implements backup.Target.
-func (r *restoring) File(hash string, in io.Reader) error {
+func (r *restoreTarget) File(hash string, in io.Reader) error {
 	_, err := r.files.Take(in)
 	return err
 }
 
 // Extra implements backup.Target.
-func (r *restoring) Extra(name string, in io.Reader) error {
+func (r *restoreTarget) Extra(name string, in io.Reader) error {
 	if !strings.HasPrefix(name, "keys/") && !strings.HasPrefix(name, "journal/") {
 		return fmt.Errorf("%w: a file %s has no place in a data directory", backup.ErrDamaged, name)
 	}
-	to := filepath.Join(r.s.cfg.Data, filepath.FromSlash(name))
+	to := filepath.Join(r.server.cfg.Data, filepath.FromSlash(name))
 	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return err
 	}
@@ -228,22 +233,22 @@ func (r *restoring) Extra(name string, in io.Reader) error {
 	switch {
 	case isFloorLog(name):
 		var box bytes.Buffer
-		if _, err := r.s.vault.LogWriter(&box, journal.FloorPurpose).Write(b); err != nil {
+		if _, err := r.server.vault.LogWriter(&box, journal.FloorPurpose).Write(b); err != nil {
 			return err
 		}
 		b = box.Bytes()
 	case isSecret(name):
-		return r.s.vault.WriteFile(to, b)
+		return r.server.vault.WriteFile(to, b)
 	}
-	return folder.WriteFile(to, b)
+	return osdir.WriteFile(to, b)
 }
 
 // State implements backup.Target.
-func (r *restoring) State(about backup.About, open func() (io.ReadCloser, error)) error {
-	return cluster.Seed(r.s.recordConfig(), cluster.Point{Index: about.Index, Term: about.Term}, open)
+func (r *restoreTarget) State(about backup.About, open func() (io.ReadCloser, error)) error {
+	return cluster.Seed(r.server.recordConfig(), cluster.Point{Index: about.Index, Term: about.Term}, open)
 }
 
 // Outbox implements backup.Target.
-func (r *restoring) Outbox(open func() (io.ReadCloser, error)) error {
-	return cluster.SeedOutbox(r.s.recordConfig(), open)
+func (r *restoreTarget) Outbox(open func() (io.ReadCloser, error)) error {
+	return cluster.SeedOutbox(r.server.recordConfig(), open)
 }

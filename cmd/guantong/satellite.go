@@ -27,7 +27,7 @@ func (s *server) openSatellite() error {
 		s.log.Warn("the satellite's socket keeps its usual buffers", "error", err)
 	}
 	c.Self, c.Certificate, c.Peers, c.Log = s.port.self, s.port.cert, s.peersBy(vsat.Scheme), s.log
-	c.Admit = s.guard.Admit
+	c.Admit = s.incarnationGuard.Admit
 	s.satellite = vsat.New(c.Config, conn)
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 type sealConfig struct {

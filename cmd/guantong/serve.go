@@ -12,10 +12,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/alerting"
+	"github.com/guantong-net/guantong/cluster/power"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/order"
-	"github.com/guantong-net/guantong/transports/power"
+	"github.com/guantong-net/guantong/fusion/notify/escalation"
+	"github.com/guantong-net/guantong/fusion/notify/order"
 )
 
 func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) error {
@@ -38,7 +38,7 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 	if err != nil {
 		return err
 	}
-	if err := c.unused(); err != nil {
+	if err := c.checkUnused(); err != nil {
 		log.Warn("a part of the configuration is not used", "error", err)
 	}
 	var kept backlog
@@ -53,8 +53,8 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 const restartAfter = time.Second
 
 // keepServing restarts a server that failed while it served: a disk that hung for a moment must not silence a
-// site until somebody comes. After a stop for lack of power it waits for powered first. If the very first
-// start fails, it returns the error, because the operator must act.
+// site until somebody comes. After a stop for lack of power it first waits until powered returns. If the very
+// first start fails, it returns the error, because the operator must act.
 func keepServing(ctx context.Context, log *slog.Logger, powered func(context.Context) error, serve func(ctx context.Context, first bool) (served bool, err error)) error {
 	for first := true; ; first = false {
 		served, err := serve(ctx, first)
@@ -77,7 +77,7 @@ func keepServing(ctx context.Context, log *slog.Logger, powered func(context.Con
 // backlog is what a server has in memory only, and hands to the next one when it starts over.
 type backlog struct {
 	orders order.Backlog
-	alarms alerting.Unrecorded
+	alarms escalation.Unrecorded
 }
 
 // serveOnce creates a server and serves until ctx ends or a part fails.
@@ -89,7 +89,8 @@ func serveOnce(ctx context.Context, c config, from siteSource, log *slog.Logger,
 	}
 	if first {
 		if _, err := fmt.Fprintf(out, "Guantong 贯通 %s: site %d %s\n  console %s\n  site CA certificate %s (SHA-256 %s)\n",
-			version, c.Site.Number, c.Site.Name, s.api.URL(), filepath.Join(c.Data, "keys", "ca.pem"), s.authority.Fingerprint()); err != nil {
+			version, c.Site.Number, c.Site.Name, s.console.URL(), filepath.Join(c.Data, "keys", "ca.pem"),
+			s.authority.Fingerprint()); err != nil {
 			return false, errors.Join(err, s.close())
 		}
 	}

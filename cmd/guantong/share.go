@@ -9,9 +9,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // sharersAnswerWithin is how long "site share" waits for the sites to say whom they have enrolled.
@@ -31,7 +31,7 @@ func (s *server) shareGroup(ctx context.Context, group string, with []string) (s
 		}
 		x.Sites = append(x.Sites, site)
 	}
-	if err := s.order(ctx, command.GroupShare, x); err != nil {
+	if err := s.writeAsOperator(ctx, command.GroupShare, x); err != nil {
 		return "", err
 	}
 	if len(x.Sites) == 0 {

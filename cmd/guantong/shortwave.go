@@ -44,7 +44,7 @@ func (c config) checkShortwave() (errs []error) {
 			err = errors.Join(err, errors.New("it needs a name of its own"))
 		}
 		if c.Nodes.Listen == "" {
-			err = errors.Join(err, errListens)
+			err = errors.Join(err, errNeedsNodePort)
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("shortwave[%d]: %w", i, err))

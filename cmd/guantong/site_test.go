@@ -22,6 +22,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -41,6 +42,7 @@ type realSite struct {
 
 func newRealSite(t *testing.T) *realSite {
 	t.Helper()
+	needs.Time(t, "it builds the server and starts real nodes")
 	binary, err := program()
 	if err != nil {
 		t.Fatal(err)

@@ -14,14 +14,14 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // sites carries out an operator's command about other sites.
 func (c *control) sites(ctx context.Context, words []string) (string, error) {
-	s := c.s
+	s := c.server
 	if s.port == nil {
 		return "", errNoPort
 	}
@@ -35,7 +35,7 @@ func (c *control) sites(ctx context.Context, words []string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		err = s.order(ctx, command.PeerCut, state.PeerKey{Site: n})
+		err = s.writeAsOperator(ctx, command.PeerCut, state.PeerKey{Site: n})
 		return fmt.Sprintf("site %d is cut out: nothing of it is taken any more, and nothing is kept for it", n), err
 	case len(words) == 3 && words[0] == "follow":
 		return s.followIncarnation(ctx, words[1], words[2])
@@ -73,16 +73,16 @@ func (s *server) ownCard() (string, error) {
 }
 
 // card describes this site, and returns the key that signs for it.
-func (s *server) card() (trust.Card, ed25519.PrivateKey, error) {
+func (s *server) card() (pki.Card, ed25519.PrivateKey, error) {
 	key, err := s.authority.LetterKey()
 	if err != nil {
-		return trust.Card{}, nil, err
+		return pki.Card{}, nil, err
 	}
 	box, err := s.authority.BoxKey()
 	if err != nil {
-		return trust.Card{}, nil, err
+		return pki.Card{}, nil, err
 	}
-	card := trust.Card{Box: box.PublicKey().Bytes(), Site: s.cfg.Site.Number, Name: s.cfg.Site.Name, CA: s.authority.Root().Raw,
+	card := pki.Card{Box: box.PublicKey().Bytes(), Site: s.cfg.Site.Number, Name: s.cfg.Site.Name, CA: s.authority.Root().Raw,
 		Key: key.Public().(ed25519.PublicKey), Addresses: []string{s.port.announce}}
 	place, _ := state.Look(s.node, (*state.View).Place)
 	card.Code, card.Parent = place.Code, place.Parent
@@ -99,7 +99,7 @@ func (s *server) card() (trust.Card, ed25519.PrivateKey, error) {
 // admitSite enrols another site by its card. Given addresses replace those on the card. With "wait" we don't
 // dial, but wait for the site's call. "via=3,4" names sites that forward to it.
 func (s *server) admitSite(ctx context.Context, text string, how []string) (string, error) {
-	card, err := trust.ReadCard(text)
+	card, err := pki.ReadCard(text)
 	if err != nil {
 		return "", err
 	}
@@ -127,7 +127,7 @@ func (s *server) admitSite(ctx context.Context, text string, how []string) (stri
 	if len(p.Addresses) == 0 && !wait {
 		p.Addresses = card.Addresses
 	}
-	if err := s.order(ctx, command.PeerSet, p); err != nil {
+	if err := s.writeAsOperator(ctx, command.PeerSet, p); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("site %d %s is enrolled; compare by telephone: %s", p.Site, p.Name, card.Fingerprint()), nil
@@ -146,7 +146,7 @@ func (s *server) placeSite(ctx context.Context, words []string) (string, error) 
 		}
 		p.Parent = n
 	}
-	if err := s.order(ctx, command.SitePlaceSet, p); err != nil {
+	if err := s.writeAsOperator(ctx, command.SitePlaceSet, p); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("this site is at %s, under site %d", cmp.Or(p.Code, "no division"), p.Parent), nil
@@ -156,7 +156,8 @@ func (s *server) listSites() (string, error) {
 	list, err := s.sites.All()
 	var out strings.Builder
 	for _, x := range list {
-		fmt.Fprintf(&out, "site %d %s%s: %s, %d links, %d wait (%d octets), %d acknowledged, %d taken", x.Site, x.Name, placed(x), x.State, len(x.Links),
+		fmt.Fprintf(&out, "site %d %s%s: %s, %d links, %d wait (%d octets), %d acknowledged, %d taken", x.Site, x.Name,
+			describePlace(x), x.State, len(x.Links),
 			x.Waiting, x.Octets, x.Acked, x.Taken)
 		out.WriteString(releaseLines(x) + s.incarnationLines(x) + s.lossLines(x))
 		if x.Live {
@@ -181,8 +182,8 @@ func (s *server) listSites() (string, error) {
 	return strings.TrimSuffix(out.String(), "\n") + gaps, cmp.Or(err, unread)
 }
 
-// placed describes a site's division and the site above it, for a line of the list.
-func placed(x wire.SiteState) string {
+// describePlace describes a site's division and the site above it, for a line of the list.
+func describePlace(x wire.SiteState) string {
 	out := ""
 	if x.Code != "" {
 		out += " [" + x.Code + "]"

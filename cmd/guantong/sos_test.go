@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
 )
 
 const rescuers fusion.Number = 10077
@@ -45,32 +45,33 @@ func newSOSScene(t *testing.T) *sosScene {
 	r := newRealSite(t)
 	n := r.foundWith("alerts:\n  duty_number: \"0577-67222222\"\n")
 	s := &sosScene{t: t, ctx: ctx, site: r, admin: n.session.Load(), desk: r.browse(t, n)}
-	said, err := speech.Load("pilot")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.phone, err = peer.StartChromium(t.Context(), peer.ChromiumConfig{Dir: t.TempDir(), Microphone: said.Loop(0, 30),
-		Trust: n.Trust, Width: 360, Height: 640, Touch: true, Deaf: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(s.phone.Close)
 	groups, err := peer.List[state.Group](ctx, s.admin, "/groups")
 	s.must(err)
 	for _, g := range groups {
 		g.Open = false // everybody may talk in a trial site's groups
 		s.call(http.MethodPut, "/groups/"+g.Number.String(), g)
 	}
-	var invited wire.PhoneInvitation
-	team := wire.PhoneInvitationRequest{Groups: []fusion.Number{everybody}}
-	s.must(s.admin.Call(ctx, http.MethodPost, "/phones/invitations", team, &invited))
-	s.must(s.phone.Open(ctx, "https://"+n.HTTP+"/m#"+invited.Code), s.phone.Type(ctx, "enrol-name", "Wang"),
-		s.phone.Click(ctx, "enrol-go"), s.phone.Until(ctx, `document.querySelector('[data-testid="ptt"].ready')`))
+	s.enrol(n, peer.ChromiumConfig{Trust: n.Trust})
 	s.says("group", "指挥一组")
 	phones, err := peer.List[state.EnrolledPhone](ctx, s.admin, "/phones")
 	s.must(err)
 	s.enrolled = phones[0]
 	return s
+}
+
+// enrol opens the phone's page at a node, in the group of everybody.
+func (s *sosScene) enrol(n *siteNode, c peer.ChromiumConfig) {
+	said, err := speech.Load("pilot")
+	s.must(err)
+	c.Dir, c.Microphone, c.Width, c.Height, c.Touch, c.Deaf = s.t.TempDir(), said.Loop(0, 30), 360, 640, true, true
+	s.phone, err = peer.StartChromium(s.t.Context(), c)
+	s.must(err)
+	s.t.Cleanup(s.phone.Close)
+	var invited wire.PhoneInvitation
+	team := wire.PhoneInvitationRequest{Groups: []fusion.Number{everybody}}
+	s.must(s.admin.Call(s.ctx, http.MethodPost, "/phones/invitations", team, &invited))
+	s.must(s.phone.Open(s.ctx, "https://"+n.HTTP+"/m#"+invited.Code), s.phone.Type(s.ctx, "enrol-name", "Wang"),
+		s.phone.Click(s.ctx, "enrol-go"), s.phone.Until(s.ctx, `document.querySelector('[data-testid="ptt"].ready')`))
 }
 
 // The order goes to a group that the phone hasn't chosen.

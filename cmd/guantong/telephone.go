@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/dial"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 	"github.com/guantong-net/guantong/transports/telephone"
 )
 
@@ -20,50 +20,52 @@ func (s *server) openTelephone(context.Context) (err error) {
 	}
 	c.Realm, c.Site, c.DutyUnits = s.cfg.Site.Realm, s.cfg.Site.Number, s.directory.DutyPhones()
 	c.TLSConfig = &tls.Config{GetCertificate: s.cert.Server, GetClientCertificate: s.cert.Client, MinVersion: tls.VersionTLS12}
-	s.phones, err = telephone.New(c, telephone.Deps{
-		Colleagues: s.directory.Colleagues, Accounts: s.directory, Incoming: s.board, Events: s.board, Log: s.log,
+	s.sip, err = telephone.New(c, telephone.Deps{
+		Colleagues: s.directory.Colleagues, Accounts: s.directory, Incoming: s.switchboard, Events: s.switchboard, Log: s.log,
 		Told: s.telephones.Registered, Refused: s.telephones.Refused, Elsewhere: s.telephones.Elsewhere,
-		Resolve: lookUp, Emergency: func(dialled string) bool { return s.cfg.emergencies().Emergency(dialled) != "" },
+		Resolve:   resolveHost,
+		Emergency: func(dialled string) bool { return s.cfg.emergencies().Emergency(dialled) != "" },
 	})
 	return err
 }
 
 // takeUpLine continues a telephone's call whose node is lost. A node that is itself cut off must not take telephones
 // away from a site that works.
-func (s *server) takeUpLine(ctx context.Context, carried string) (desk.Line, error) {
+func (s *server) takeUpLine(ctx context.Context, carried string) (switchboard.Line, error) {
 	if err := s.node.AwaitLeader(ctx); err != nil {
 		return nil, err
 	}
-	return s.phones.TakeUp(ctx, carried)
+	return s.sip.TakeUp(ctx, carried)
 }
 
-// dialler implements desk.Dialler. It looks the telephones up at each call, because they are created after
+// dialler implements switchboard.Dialler. It looks the telephones up at each call, because they are created after
 // the switchboard.
-type dialler struct{ s *server }
+type dialler struct{ server *server }
 
-func (d dialler) Dial(ctx context.Context, to desk.Target) (desk.Line, error) {
-	for _, p := range d.s.satphones {
+func (d dialler) Dial(ctx context.Context, to switchboard.Target) (switchboard.Line, error) {
+	for _, p := range d.server.satphones {
 		if to.Unit == 0 && to.Trunk == p.Name() { // a satellite phone is dialled like a trunk
 			return p.Dial(ctx, to)
 		}
 	}
-	return d.s.phones.Dial(ctx, to)
+	return d.server.sip.Dial(ctx, to)
 }
 
-func (d dialler) Registered(unit fusion.Number) bool { return d.s.phones.Registered(unit) }
+func (d dialler) Registered(unit fusion.Number) bool { return d.server.sip.Registered(unit) }
 
-// lookUp resolves a host name. The time limit keeps an unreachable name server from holding up a call.
-func lookUp(ctx context.Context, host string) ([]netip.Addr, error) {
+// resolveHost resolves a host name. The time limit keeps an unreachable name server from holding up a call.
+func resolveHost(ctx context.Context, host string) ([]netip.Addr, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 }
 
 // emergencies returns the site's emergency numbers.
-func (c config) emergencies() dial.Plan { return c.Telephone.Emergencies(c.Site.Number) }
+func (c config) emergencies() emergency.Plan { return c.Telephone.Emergencies(c.Site.Number) }
 
-// dialled returns the names that outgoing calls can use: trunks, then satellite phones that have audio.
-func (c config) dialled() (names []string) {
+// outgoingTrunks returns the names that outgoing calls can use: trunks, then satellite phones that have
+// audio.
+func (c config) outgoingTrunks() (names []string) {
 	for _, t := range c.Telephone.Trunks {
 		names = append(names, t.Name)
 	}

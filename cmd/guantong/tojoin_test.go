@@ -7,7 +7,7 @@ import (
 
 func TestANodeThatJoinsIsToldToListen(t *testing.T) {
 	for _, c := range []nodesConfig{{}, {Announce: "192.0.2.7:7400"}} {
-		if _, err := c.toJoin(); err == nil || !strings.Contains(err.Error(), "set nodes.listen") {
+		if _, err := c.addressForJoining(); err == nil || !strings.Contains(err.Error(), "set nodes.listen") {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/guantong-net/guantong/clients/acmecert"
 	"github.com/guantong-net/guantong/clients/trustpage"
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
 // defaultTrustListen is trust.listen in guantong.yaml. Nobody has asked for that port, so the server also starts
@@ -24,15 +24,15 @@ const defaultTrustListen = ":8080"
 
 // browserTrust gets browsers to trust the console: by the certificate page, or by a certificate from ACME.
 type browserTrust struct {
-	s     *server
-	page  *trustpage.Page
-	plain *trustpage.Listener // nil: no plain HTTP
-	acme  *acmecert.Keeper    // nil: no ACME
+	server *server
+	page   *trustpage.Page
+	plain  *trustpage.Listener // nil: no plain HTTP
+	acme   *acmecert.Keeper    // nil: no ACME
 }
 
 // openTrust needs the console's listener.
 func (s *server) openTrust(ctx context.Context) (*browserTrust, error) {
-	t := &browserTrust{s: s}
+	t := &browserTrust{server: s}
 	secret, err := s.authority.ACMEKey()
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (s *server) openTrust(ctx context.Context) (*browserTrust, error) {
 	}
 	t.page, err = trustpage.New(trustpage.Site{
 		Name: s.cfg.Site.Name, CA: s.authority.Root(), Shown: t.shown,
-		Port: s.api.listener.Addr().(*net.TCPAddr).Port, Announced: s.consoleURL(),
+		Port: s.console.listener.Addr().(*net.TCPAddr).Port, Announced: s.consoleURL(),
 	})
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func (t *browserTrust) shown(name string) *tls.Certificate {
 	if c := t.acme.For(name); c != nil {
 		return c
 	}
-	return t.s.cert()
+	return t.server.cert()
 }
 
 // certificate implements tls.Config.GetCertificate.
@@ -73,10 +73,11 @@ func (t *browserTrust) servePlain(ctx context.Context) error {
 // forInvitations returns what invitations say about the site's CA: nothing if the console has another's
 // certificate.
 func (t *browserTrust) forInvitations() *wire.SiteTrust {
-	if t.s.cfg.Console.Certificate != "" {
+	if t.server.cfg.Console.Certificate != "" {
 		return nil
 	}
-	return &wire.SiteTrust{Port: t.plain.Port(), Fingerprint: trustpage.FingerprintsOf(t.s.authority.Root()).SHA256}
+	return &wire.SiteTrust{Port: t.plain.Port(),
+		Fingerprint: trustpage.FingerprintsOf(t.server.authority.Root()).SHA256}
 }
 
 // checkACME reports settings of ACME that can't work.
@@ -101,7 +102,7 @@ func caCommand(args []string, out io.Writer) error {
 		return err
 	}
 	if fingerprint {
-		ca, err := trust.ParseCertificate(text)
+		ca, err := pki.ParseCertificate(text)
 		if err != nil {
 			return fmt.Errorf("read the site's CA: %w", err)
 		}

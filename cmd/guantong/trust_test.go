@@ -48,10 +48,10 @@ func TestThePlainPortLeadsToATrustedConsole(t *testing.T) {
 		}
 		return string(body), res.Header
 	}
-	invited := s.api.trust.forInvitations()
+	invited := s.console.trust.forInvitations()
 	ca, _ := get(fmt.Sprintf("http://127.0.0.1:%d/trust/ca.crt", invited.Port))
 	roots.AppendCertsFromPEM([]byte(ca))
-	page, header := get("https://" + s.api.listener.Addr().String() + "/trust")
+	page, header := get("https://" + s.console.listener.Addr().String() + "/trust")
 	if v := header.Get("Strict-Transport-Security"); v != "" {
 		t.Errorf("browsers are told to refuse the plain port: %s", v)
 	}

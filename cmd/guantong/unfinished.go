@@ -13,14 +13,14 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/folder"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
-// unfinished describes an unfinished restore, recovery or rejoin of a data directory. While its file exists no
-// server starts there, because the data is neither the old state nor the new one. Running the same command
-// again finishes it.
-type unfinished struct {
+// unfinishedRepair describes an unfinished restore, recovery or rejoin of a data directory. While its file
+// exists no server starts there, because the data is neither the old state nor the new one. Running the same
+// command again finishes it.
+type unfinishedRepair struct {
 	Command     string    `json:"command"` // the command that finishes it
 	From        string    `json:"from,omitempty"`
 	ID          fusion.ID `json:"id"`          // request ID of the new incarnation
@@ -38,7 +38,7 @@ const unfinishedFile = "mending.json"
 func (c config) unfinishedName() string { return filepath.Join(c.Data, unfinishedFile) }
 
 // unfinished reads the unfinished operation. It returns nil if there is none.
-func (c config) unfinished() (*unfinished, error) {
+func (c config) unfinished() (*unfinishedRepair, error) {
 	b, err := os.ReadFile(c.unfinishedName())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -46,24 +46,24 @@ func (c config) unfinished() (*unfinished, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := new(unfinished)
+	m := new(unfinishedRepair)
 	if err := json.Unmarshal(b, m); err != nil {
 		return nil, fmt.Errorf("%s: %w", c.unfinishedName(), err)
 	}
 	return m, nil
 }
 
-func (c config) setUnfinished(m unfinished) error {
+func (c config) setUnfinished(m unfinishedRepair) error {
 	b, err := json.Marshal(m)
 	if err != nil {
 		return err
 	}
-	return folder.WriteFile(c.unfinishedName(), b)
+	return osdir.WriteFile(c.unfinishedName(), b)
 }
 
 // markFinished marks the operation as finished.
 func (c config) markFinished() error {
-	return errors.Join(os.Remove(c.unfinishedName()), folder.Sync(c.Data))
+	return errors.Join(os.Remove(c.unfinishedName()), osdir.Sync(c.Data))
 }
 
 // refuseUnfinished fails if the data directory has an unfinished operation.
@@ -102,7 +102,7 @@ func (c config) incarnation() (uint64, error) {
 }
 
 func (c config) setIncarnation(i uint64) error {
-	return folder.WriteFile(filepath.Join(c.Data, "keys", incarnationFile), fmt.Appendln(nil, i))
+	return osdir.WriteFile(filepath.Join(c.Data, "keys", incarnationFile), fmt.Appendln(nil, i))
 }
 
 func nextIncarnation(before uint64) uint64 { return state.NextIncarnation(before, randomBits()) }

@@ -8,10 +8,10 @@ import (
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // Everybody who hears a burst knows its ID, and a client chooses the IDs of its own requests. So the IDs may
@@ -85,7 +85,7 @@ func TestWhatIsSaidIsInTheRecordAlsoWhenItsIDWasUsedForSomethingElse(t *testing.
 		t.Errorf("what was said first is now %+v", b)
 	}
 
-	desk.NewLog(n, newID, log).Add(state.CallRecord{ID: message, From: 10001, To: 10002, Start: 1000, End: 2000, Result: "answered"})
+	switchboard.NewLog(n, newID, log).Add(state.CallRecord{ID: message, From: 10001, To: 10002, Start: 1000, End: 2000, Result: "answered"})
 	calls, err := state.Look(n, func(v *state.View) ([]state.CallRecord, error) { return v.Calls(state.CallFilter{}) })
 	if err != nil || len(calls) != 1 {
 		t.Errorf("%d calls", len(calls))

@@ -9,16 +9,16 @@ import (
 	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/errand"
+	"github.com/guantong-net/guantong/fusion/video/clips"
 )
 
 // openVideo creates the switch for pictures. Other parts add their sources to it.
 func (s *server) openVideo(context.Context) error {
 	s.video = video.New(video.Deps{Log: s.log})
-	s.openDistance()
+	s.openRemoteVideo()
 	return nil
 }
 
@@ -30,11 +30,11 @@ func (s *server) openPictures(ctx context.Context, offer webrtc.VideoOffer, even
 	return s.media.OpenVideo(ctx, offer, events)
 }
 
-// newErrands returns the runner that fetches the stills and clips of this site's sources (调取画面) which people
-// request here or at other sites.
-func (s *server) newErrands() *errand.Runner {
-	return errand.New(errand.Deps{
-		Site: s.cfg.Site.Number, Recordings: s.pictures, Leads: s.node.Leads, Small: errand.FindSmall(), Store: s.storeClip, Now: time.Now, Log: s.log,
+// newClipRunner returns the runner that fetches the stills and clips of this site's sources (调取画面) which
+// people request here or at other sites.
+func (s *server) newClipRunner() *clips.Runner {
+	return clips.New(clips.Deps{
+		Site: s.cfg.Site.Number, Recordings: s.videoRecorder, Leads: s.node.Leads, Transcoder: clips.FindTranscoder(), Store: s.storeClip, Now: time.Now, Log: s.log,
 		Live: func(id fusion.ID) (info video.Info, online bool) {
 			if src := s.video.Source(id); src != nil {
 				info = src.Info()

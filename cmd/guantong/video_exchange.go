@@ -6,71 +6,72 @@ import (
 	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/bridge"
-	"github.com/guantong-net/guantong/fusion/video/far"
+	"github.com/guantong-net/guantong/fusion/talk/intersite"
+	"github.com/guantong-net/guantong/fusion/video/remote"
 )
 
-// distanceConfig limits which pictures partner sites (协作单位) see.
-type distanceConfig struct {
+// remoteVideoConfig limits which pictures partner sites (协作单位) see.
+type remoteVideoConfig struct {
 	Partners map[fusion.Site][]fusion.Number `yaml:"partners"`
 }
 
-// openDistance exchanges pictures with other nodes and sites. It needs the node port.
-func (s *server) openDistance() {
+// openRemoteVideo exchanges pictures with other nodes and sites. It needs the node port.
+func (s *server) openRemoteVideo() {
 	if s.port != nil {
-		s.far = far.New(far.Config{Self: s.cfg.Site.Number, Switch: s.video, Shared: s.directory.Pictures, Shown: s.house.Shows, Log: s.log})
+		s.remoteVideo = remote.New(remote.Config{Self: s.cfg.Site.Number, Switch: s.video, Shared: s.directory.Pictures, Shown: s.conferences.Shows, Log: s.log})
 	}
 }
 
-// besideSpeech implements bridge.Rider, so that pictures use the links to other sites together with speech.
-type besideSpeech struct{ x *far.Exchange }
+// intersiteVideo implements intersite.Rider, so that pictures use the links to other sites together with
+// speech.
+type intersiteVideo struct{ exchange *remote.Exchange }
 
-// Up implements bridge.Rider.
-func (r besideSpeech) Up(site fusion.Site, lane *bridge.Lane) {
-	r.x.Up(far.Neighbour{Site: site}, lane)
+// Up implements intersite.Rider.
+func (r intersiteVideo) Up(site fusion.Site, lane *intersite.Lane) {
+	r.exchange.Up(remote.Neighbour{Site: site}, lane)
 }
 
-// Down implements bridge.Rider.
-func (r besideSpeech) Down(site fusion.Site, lane *bridge.Lane) {
-	r.x.Down(far.Neighbour{Site: site}, lane)
+// Down implements intersite.Rider.
+func (r intersiteVideo) Down(site fusion.Site, lane *intersite.Lane) {
+	r.exchange.Down(remote.Neighbour{Site: site}, lane)
 }
 
-// Hear implements bridge.Rider.
-func (r besideSpeech) Hear(site fusion.Site, datagram []byte) {
-	r.x.Hear(far.Neighbour{Site: site}, datagram)
+// Hear implements intersite.Rider.
+func (r intersiteVideo) Hear(site fusion.Site, datagram []byte) {
+	r.exchange.Hear(remote.Neighbour{Site: site}, datagram)
 }
 
-// nodePictures implements live.Handler. It tells the picture exchange which nodes can be reached; the topic
+// nodeVideo implements live.Handler. It tells the picture exchange which nodes can be reached; the topic
 // itself carries no messages.
-type nodePictures struct{ s *server }
+type nodeVideo struct{ server *server }
 
 // Up implements live.Handler.
-func (n nodePictures) Up(node string) {
-	n.s.far.Up(far.Neighbour{Node: node}, nodeWay{n.s.link, node})
+func (n nodeVideo) Up(node string) {
+	n.server.remoteVideo.Up(remote.Neighbour{Node: node}, nodeVideoLink{n.server.link, node})
 }
 
 // Down implements live.Handler.
-func (n nodePictures) Down(node string) {
-	n.s.far.Down(far.Neighbour{Node: node}, nodeWay{n.s.link, node})
+func (n nodeVideo) Down(node string) {
+	n.server.remoteVideo.Down(remote.Neighbour{Node: node}, nodeVideoLink{n.server.link, node})
 }
 
 // Hear implements live.Handler.
-func (n nodePictures) Hear(string, []byte) {}
+func (n nodeVideo) Hear(string, []byte) {}
 
-// nodeWay implements far.Way for another node of the site. It sets no limit on the rate.
-type nodeWay struct {
+// nodeVideoLink implements remote.Way for another node of the site. It sets no limit on the rate.
+type nodeVideoLink struct {
 	link *live.Link
 	node string
 }
 
-// Send implements far.Way.
-func (w nodeWay) Send(datagram []byte, _ bool) bool {
+// Send implements remote.Way.
+func (w nodeVideoLink) Send(datagram []byte, _ bool) bool {
 	w.link.SendPictures(w.node, datagram)
 	return true
 }
 
-// Room implements far.Way.
-func (w nodeWay) Room() bearer.Live { return bearer.Live{Rate: 1 << 40, Size: live.MaxFrame} }
+// Room implements remote.Way.
+func (w nodeVideoLink) Room() bearer.Live { return bearer.Live{Rate: 1 << 40, Size: live.MaxFrame} }
 
-// Delay implements far.Way.
-func (w nodeWay) Delay() time.Duration { return time.Millisecond }
+// Delay implements remote.Way.
+func (w nodeVideoLink) Delay() time.Duration { return time.Millisecond }

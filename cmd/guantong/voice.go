@@ -6,16 +6,16 @@ import (
 
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/alerting"
-	"github.com/guantong-net/guantong/fusion/bridge"
-	"github.com/guantong-net/guantong/fusion/changes"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/directory"
-	"github.com/guantong-net/guantong/fusion/presence"
-	"github.com/guantong-net/guantong/fusion/sketch"
+	"github.com/guantong-net/guantong/fusion/notify/escalation"
+	"github.com/guantong-net/guantong/fusion/people/directory"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/relay/sketch"
+	"github.com/guantong-net/guantong/fusion/site/follow"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/talk/intersite"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec2"
 	"github.com/guantong-net/guantong/transports/trunk370/radios"
@@ -23,20 +23,20 @@ import (
 
 func (s *server) openVoice(context.Context) (err error) {
 	s.presence = presence.New(time.Now)
-	s.seen = s.newLastSeen()
+	s.lastSeen = s.newLastSeen()
 	if s.directory, err = directory.New(s.cfg.directory(), s.node, s.pageTakesCalls); err != nil {
 		return err
 	}
-	s.texts = radios.NewTexts(s.node, s.directory.Admits, s.log)
-	s.alarms = alerting.NewAlarms(s.node, newID, func(a state.Alert) { s.api.api.Sound(a) }, s.log)
-	s.callLog = desk.NewLog(s.node, newID, s.log)
+	s.radioTexts = radios.NewTexts(s.node, s.directory.Admits, s.log)
+	s.alarms = escalation.NewAlarms(s.node, newID, func(a state.Alert) { s.console.api.Sound(a) }, s.log)
+	s.callLog = switchboard.NewLog(s.node, newID, s.log)
 	s.voice = voice.New(voice.Config{}, voice.Deps{Log: s.log, Coders: codec2.Coders{Coders: s.vocoders, Programs: s.codec2}})
-	s.house = s.newHouse()
-	if err := changes.LoadConferences(s.node, s.house); err != nil {
+	s.conferences = s.newConferenceKeeper()
+	if err := follow.LoadConferences(s.node, s.conferences); err != nil {
 		return err
 	}
 	d := talk.Deps{
-		House:  s.house,
+		House:  s.conferences,
 		Switch: s.voice, Recorder: s.recorder, Groups: s.directory.Group, Exercise: s.directory.Exercise, Admits: s.directory.Admits, NewID: newID,
 		Note: s.noteFloor, Epoch: s.node.Epoch(), Self: s.cfg.Node, Site: s.cfg.Site.Number, Log: s.log,
 	}
@@ -46,7 +46,7 @@ func (s *server) openVoice(context.Context) (err error) {
 	s.talks = talk.New(d)
 	c := s.cfg.Desk.Config
 	c.PickUp = string(s.cfg.Telephone.PickUp)
-	s.board = desk.New(c, desk.Deps{
+	s.switchboard = switchboard.New(c, switchboard.Deps{
 		Talks: s.talks, Dialler: dialler{s}, Directory: s.directory, Fence: s.directory,
 		Log: s.log, NewID: newID, Record: s.callLog.Add, TakeUp: s.takeUpLine, Abandoned: s.emergencyCallAbandoned,
 	})
@@ -54,7 +54,7 @@ func (s *server) openVoice(context.Context) (err error) {
 }
 
 // emergencyCallAbandoned raises an alert, since a missed call alone is easily overlooked.
-func (s *server) emergencyCallAbandoned(c desk.Call) {
+func (s *server) emergencyCallAbandoned(c switchboard.Call) {
 	alert := state.Alert{Unit: c.From.Unit, Device: state.EmergencyCall, Text: "拨打 " + c.Digits + " 无人接听，请立即回拨"}
 	s.alarms.RaiseOf("telephone "+c.From.Unit.String(), "call "+c.ID.String(), func() state.Alert { return alert })
 }
@@ -92,15 +92,15 @@ func (s *server) wantsCodec2() bool {
 }
 
 // codec2Decoder returns what makes the bridge's Codec2 decoders, or nil if the programs aren't installed.
-func (s *server) codec2Decoder() func(func([]int16)) (bridge.Decoder, error) {
+func (s *server) codec2Decoder() func(func([]int16)) (intersite.Decoder, error) {
 	if s.codec2 == nil {
 		return nil
 	}
-	return func(heard func([]int16)) (bridge.Decoder, error) { return s.codec2.Decoder(heard) }
+	return func(heard func([]int16)) (intersite.Decoder, error) { return s.codec2.Decoder(heard) }
 }
 
-// sketches sends recorded speech, coded very low, to sites that only thin bearers reach.
-func (s *server) sketches(ctx context.Context) error {
+// sendSketches sends recorded speech, coded very low, to sites that only thin bearers reach.
+func (s *server) sendSketches(ctx context.Context) error {
 	if s.codec2 == nil || len(s.thin) == 0 {
 		<-ctx.Done()
 		return nil

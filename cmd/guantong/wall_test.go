@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/sdk"
-	"github.com/guantong-net/guantong/testbed/load"
 	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
 const (

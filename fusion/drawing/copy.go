@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"github.com/guantong-net/guantong/fusion/drawing/projection"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 const (
@@ -20,7 +20,7 @@ const (
 // nameReader returns a function that decodes names. A shapefile's table seldom says whether it uses GBK, so
 // the decision is based on all names together.
 func nameReader(all []byte) func([]byte) string {
-	var g typed.Guess
+	var g input.Guess
 	g.Add(all)
 	gbk := !g.UTF8()
 	return func(name []byte) string {
@@ -29,7 +29,7 @@ func nameReader(all []byte) func([]byte) string {
 				name = text
 			}
 		}
-		text := typed.Name(strings.ReplaceAll(strings.ToValidUTF8(string(name), ""), string(utf8.RuneError), ""))
+		text := input.Name(strings.ReplaceAll(strings.ToValidUTF8(string(name), ""), string(utf8.RuneError), ""))
 		if r := []rune(text); len(r) > longName {
 			text = string(r[:longName])
 		}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/drawing/projection"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 // Options are what a person knows about a file.
@@ -117,7 +117,7 @@ func errFormat() error {
 
 // text reads GeoJSON, KML or GPX.
 func (d *Drawing) text(f io.ReadSeeker, p *shapeCollector, o Options) error {
-	decoded, plain, err := typed.Reader(f)
+	decoded, plain, err := input.Reader(f)
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 // nameProperties lists the properties that may hold an object's name, the best first. Surveyors abbreviate 名称
@@ -18,7 +18,7 @@ func nameProperties() []string {
 
 // rank rates how likely a property contains the object's name. 0 means that it doesn't.
 func rank(property string) int {
-	p := strings.ToLower(typed.Compact(property))
+	p := strings.ToLower(input.Compact(property))
 	if i := slices.Index(nameProperties(), p); i >= 0 {
 		return 100 - i
 	}

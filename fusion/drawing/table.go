@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/traditionalchinese"
 
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 // table reads the names of a shapefile's objects from its .dbf file. Their encoding is detected from all
@@ -59,7 +59,7 @@ func openTable(r io.Reader, page string) *table {
 
 // headOf decodes the name of a column. Some programs cut it after ten octets, in the middle of a character.
 func headOf(name []byte) string {
-	var g typed.Guess
+	var g input.Guess
 	if rest := g.Add(name); g.UTF8() {
 		return string(name[:len(name)-len(rest)])
 	}

@@ -41,10 +41,10 @@ func (m *Machine) indicator(emergency bool) Indicator {
 	return i
 }
 
-// give grants the floor: the stream opens, the talker is told, then everybody else (§6.3.4.4.2).
-func (m *Machine) give(h Holding, r rank, s *seat) {
+// grant grants the floor: the stream opens, the talker is told, then everybody else (§6.3.4.4.2).
+func (m *Machine) grant(h Holding, r rank, s *seat) {
 	m.install(h, r, s)
-	m.say(m.stream(BurstStart))
+	m.emit(m.stream(BurstStart))
 	m.tellGranted()
 	m.tellTaken()
 }
@@ -77,12 +77,12 @@ func (m *Machine) stream(t Type) Output {
 
 func (m *Machine) tellGranted() {
 	o := m.stream(FloorGranted)
-	o.To, o.Left, o.Indicator, o.MayRequest = m.hold.Seat, m.left(), m.indicator(m.hold.Emergency), true
-	m.say(o)
+	o.To, o.Left, o.Indicator, o.MayRequest = m.hold.Seat, m.talkTimeLeft(), m.indicator(m.hold.Emergency), true
+	m.emit(o)
 }
 
-// left gives the remaining talk time: all of it before the first packet (§6.3.4.4.8).
-func (m *Machine) left() time.Duration {
+// talkTimeLeft gives the remaining talk time: all of it before the first packet (§6.3.4.4.8).
+func (m *Machine) talkTimeLeft() time.Duration {
 	if m.t2.IsZero() {
 		return m.cfg.TalkLimit
 	}
@@ -102,7 +102,7 @@ func (m *Machine) tellTaken() {
 func (m *Machine) taken(s *seat, to fusion.ID) {
 	o := m.stream(FloorTaken)
 	o.To, o.Seq, o.Indicator, o.MayRequest = to, m.seq, m.indicator(m.hold.Emergency), m.mayRequest(s)
-	m.say(o)
+	m.emit(o)
 }
 
 // tellIdle tells everybody that the floor is free, except those who wait for a new arbiter: the message would
@@ -122,12 +122,12 @@ func (m *Machine) tellIdle() {
 }
 
 func (m *Machine) idle(s *seat, to fusion.ID) {
-	m.say(Output{Type: FloorIdle, To: to, Seq: m.seq, Indicator: m.indicator(false), MayRequest: m.mayRequest(s)})
+	m.emit(Output{Type: FloorIdle, To: to, Seq: m.seq, Indicator: m.indicator(false), MayRequest: m.mayRequest(s)})
 }
 
 func (m *Machine) tellEnd() {
 	for _, s := range m.seats {
-		m.say(Output{Type: CallEnd, To: s.ID, Indicator: m.indicator(false)})
+		m.emit(Output{Type: CallEnd, To: s.ID, Indicator: m.indicator(false)})
 	}
 }
 
@@ -135,7 +135,7 @@ func (m *Machine) tellEnd() {
 func (m *Machine) endBurst(why EndCause, cut bool) {
 	o := m.stream(BurstEnd)
 	o.Ended, o.Cut = why, cut
-	m.say(o)
+	m.emit(o)
 	m.tail = tail{}
 	if !cut {
 		m.tail = tail{seat: m.hold.Seat, burst: m.hold.Burst, until: m.now.Add(m.cfg.Tail)}
@@ -154,7 +154,7 @@ func (m *Machine) tellRevoke(why RevokeCause, grace time.Duration) {
 	if why == BurstTooLong || why == RevokedByAnother {
 		o.Retry = m.cfg.RetryAfter
 	}
-	m.say(o)
+	m.emit(o)
 }
 
 // raise gives the present burst the requested rank, if that is higher.

@@ -139,7 +139,7 @@ func (m *Machine) Alarm(units ...fusion.Number) {
 func (m *Machine) Handle(now time.Time, in Input) []Output {
 	m.begin(now)
 	m.serve()
-	if !m.take(in) {
+	if !m.prepare(in) {
 		m.strays++
 		return m.out
 	}
@@ -162,8 +162,8 @@ func (m *Machine) begin(now time.Time) {
 	m.out = m.out[:0]
 }
 
-// take prepares an input for the guards. It is false if the seat hasn't joined.
-func (m *Machine) take(in Input) bool {
+// prepare prepares an input for the guards. It is false if the seat hasn't joined.
+func (m *Machine) prepare(in Input) bool {
 	if in.Kind > Close {
 		return false
 	}
@@ -182,13 +182,13 @@ func (m *Machine) take(in Input) bool {
 	}
 	switch in.Kind {
 	case Request, BreakIn, EmergencyRaise, Carry, Meet:
-		m.weigh()
+		m.computeRank()
 	}
 	return true
 }
 
-// weigh computes the request's effective priority (§4.1.1.4).
-func (m *Machine) weigh() {
+// computeRank computes the request's effective priority (§4.1.1.4).
+func (m *Machine) computeRank() {
 	if !m.in.Precedence.Valid() {
 		m.in.Precedence = fusion.Routine
 	}
@@ -287,8 +287,8 @@ func (m *Machine) Deadline() time.Time {
 	return at
 }
 
-// say adds an output.
-func (m *Machine) say(o Output) {
+// emit adds an output.
+func (m *Machine) emit(o Output) {
 	o.Epoch = m.epoch
 	m.out = append(m.out, o)
 }

@@ -50,7 +50,8 @@ func (m *Machine) gather(floors []*Machine) (winner *Machine) {
 		for _, s := range f.seats {
 			for _, p := range s.parts {
 				n := m.sit(p)
-				n.retry, n.scolded, n.strayed = latest(n.retry, s.retry), latest(n.scolded, s.scolded), latest(n.strayed, s.strayed)
+				n.retry, n.warnedAt = latest(n.retry, s.retry), latest(n.warnedAt, s.warnedAt)
+				n.strayed = latest(n.strayed, s.strayed)
 			}
 		}
 		for _, a := range f.alarms {
@@ -86,7 +87,7 @@ func (m *Machine) retire(f *Machine) {
 	m.tellRevoke(BurstPreempted, 0)
 	o := m.stream(BurstEnd)
 	o.Ended, o.Cut = Superseded, true
-	m.say(o)
+	m.emit(o)
 	m.hold = h
 }
 
@@ -107,7 +108,7 @@ func (m *Machine) mergeQueues(floors []*Machine) {
 	slices.SortStableFunc(all, func(a, b entry) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.arrival, b.arrival)) })
 	for i := range all {
 		m.arrivals++
-		all[i].arrival, all[i].seat, all[i].told = m.arrivals, m.byID[all[i].Seat], 0
+		all[i].arrival, all[i].seat, all[i].reportedPosition = m.arrivals, m.byID[all[i].Seat], 0
 	}
 	m.queue = all
 	m.sort()
@@ -163,7 +164,7 @@ func (m *Machine) split(cfg Config, epoch uint64) *Machine {
 		for _, part := range s.parts {
 			if part.Group == cfg.Group {
 				n := p.sit(part)
-				n.retry, n.scolded, n.strayed = s.retry, s.scolded, s.strayed
+				n.retry, n.warnedAt, n.strayed = s.retry, s.warnedAt, s.strayed
 			}
 		}
 	}
@@ -178,7 +179,7 @@ func (m *Machine) split(cfg Config, epoch uint64) *Machine {
 	}
 	for _, e := range m.queue {
 		if e.Group == cfg.Group && p.byID[e.Seat] != nil {
-			e.seat, e.told = p.byID[e.Seat], 0
+			e.seat, e.reportedPosition = p.byID[e.Seat], 0
 			p.queue = append(p.queue, e)
 		}
 	}

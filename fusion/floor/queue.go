@@ -7,11 +7,11 @@ import (
 
 // entry is one queued request.
 type entry struct {
-	Holding // Since: when it was queued
-	rank    rank
-	seat    *seat
-	arrival uint64 // between equals the lower one goes first
-	told    int    // the last position that was told
+	Holding          // Since: when it was queued
+	rank             rank
+	seat             *seat
+	arrival          uint64 // between equals the lower one goes first
+	reportedPosition int    // the last position that was told
 }
 
 // expires says when a request has waited too long; zero: never. An emergency waits until it is granted.
@@ -92,11 +92,12 @@ func (m *Machine) sort() {
 func (m *Machine) tellPositions() {
 	for i := range m.queue {
 		e := &m.queue[i]
-		if e.told == i+1 {
+		if e.reportedPosition == i+1 {
 			continue
 		}
-		e.told = i + 1
-		m.say(Output{Type: QueuePositionInfo, To: e.Seat, Burst: e.Burst, Position: e.told, Waiting: len(m.queue),
+		e.reportedPosition = i + 1
+		m.emit(Output{Type: QueuePositionInfo, To: e.Seat, Burst: e.Burst, Position: e.reportedPosition,
+			Waiting:    len(m.queue),
 			Precedence: e.Precedence, Emergency: e.Emergency, Indicator: m.indicator(e.Emergency)})
 	}
 }
@@ -105,7 +106,7 @@ func (m *Machine) tellPositions() {
 func (m *Machine) cancel(i int) {
 	e := m.queue[i]
 	m.queue = slices.Delete(m.queue, i, i+1)
-	m.say(Output{Type: QueueCancel, To: e.Seat, Burst: e.Burst, Indicator: m.indicator(false)})
+	m.emit(Output{Type: QueueCancel, To: e.Seat, Burst: e.Burst, Indicator: m.indicator(false)})
 }
 
 func (m *Machine) cancelAll() {

@@ -14,7 +14,7 @@ type seat struct {
 	Participant               // the rights of all parts together
 	parts       []Participant // in the order of joining; messages go to the first
 	retry       time.Time     // T9: no ordinary request before this time
-	scolded     time.Time     // when the seat was last told that it sends without permission
+	warnedAt    time.Time     // when the seat was last told that it sends without permission
 	strayed     time.Time     // when it last sent without permission
 }
 
@@ -82,8 +82,8 @@ func (m *Machine) sameDevice(p Participant) *seat {
 	return nil
 }
 
-// rise removes the leg of the input with its queued request, and the seat with its last leg.
-func (m *Machine) rise() {
+// unseat removes the leg of the input with its queued request, and the seat with its last leg.
+func (m *Machine) unseat() {
 	s, id := m.seat, m.in.Seat
 	delete(m.byID, id)
 	m.drop(func(e *entry) bool { return e.Seat == id })

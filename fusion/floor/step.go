@@ -201,7 +201,7 @@ func deny(c DenyCause) action {
 		if c == RetryAfter {
 			o.Retry = max(m.seat.retry.Sub(m.now), m.t3.Sub(m.now), m.settle.Sub(m.now))
 		}
-		m.say(o)
+		m.emit(o)
 	}, FloorDeny)
 }
 
@@ -235,7 +235,7 @@ func revoke(why RevokeCause, ended EndCause) action {
 
 var (
 	sit       = act("seat", func(m *Machine) { m.seat = m.sit(m.in.Who) })
-	rise      = act("unseat", (*Machine).rise)
+	rise      = act("unseat", (*Machine).unseat)
 	sayIdle   = act("tell it Idle", func(m *Machine) { m.idle(m.seat, m.answerTo()) }, FloorIdle)
 	sayTaken  = act("tell it Taken", func(m *Machine) { m.taken(m.seat, m.answerTo()) }, FloorTaken)
 	allIdle   = act("tell all Idle; a broadcast ends", (*Machine).tellIdle, FloorIdle, CallEnd)
@@ -243,21 +243,21 @@ var (
 	positions = act("tell changed positions", (*Machine).tellPositions, QueuePositionInfo)
 	position  = act("tell its position", func(m *Machine) {
 		if i := m.queued(m.seat); i >= 0 {
-			m.queue[i].told = 0
+			m.queue[i].reportedPosition = 0
 		}
 	})
 	notQueued = act("tell it is not queued", func(m *Machine) {
-		m.say(Output{Type: QueuePositionInfo, To: m.in.Seat, Waiting: len(m.queue), Indicator: m.indicator(false)})
+		m.emit(Output{Type: QueuePositionInfo, To: m.in.Seat, Waiting: len(m.queue), Indicator: m.indicator(false)})
 	}, QueuePositionInfo)
 
 	grant = act("grant", func(m *Machine) {
 		m.declare()
-		m.give(m.asked(), m.ask, m.seat)
+		m.grant(m.asked(), m.ask, m.seat)
 	}, BurstStart, FloorGranted, FloorTaken)
 	grantNext = act("grant the next", func(m *Machine) {
 		e := m.queue[0]
 		e.Since = m.now
-		m.give(e.Holding, e.rank, e.seat)
+		m.grant(e.Holding, e.rank, e.seat)
 	}, BurstStart, FloorGranted, FloorTaken)
 	regrant = act("grant again, raise its rank", func(m *Machine) {
 		m.raise()
@@ -305,12 +305,13 @@ var (
 	goBack  = act("stop T4", func(m *Machine) { m.t4 = time.Time{} })
 	heard   = act("restart T1, start T2", (*Machine).heardTalker)
 	heardT1 = act("restart T1", func(m *Machine) { m.t1 = m.after(m.cfg.EndOfMedia) })
-	passOn  = act("it is the tail", func(m *Machine) { m.say(Output{Type: MediaTail, To: m.in.Seat, Burst: m.tail.burst}) }, MediaTail)
-	scold   = act("discard; revoke #3 once per T8", (*Machine).scold, MediaDiscard, FloorRevoke)
+	passOn  = act("it is the tail",
+		func(m *Machine) { m.emit(Output{Type: MediaTail, To: m.in.Seat, Burst: m.tail.burst}) }, MediaTail)
+	scold   = act("discard; revoke #3 once per T8", (*Machine).refusePacket, MediaDiscard, FloorRevoke)
 	warning = act("warn it", func(m *Machine) {
 		o := m.stream(TalkWarning)
-		o.To, o.Left = m.hold.Seat, m.left()
-		m.say(o)
+		o.To, o.Left = m.hold.Seat, m.talkTimeLeft()
+		m.emit(o)
 	}, TalkWarning)
 	extend  = act("start T2 again", (*Machine).startT2)
 	reweigh = act("take its precedence over", func(m *Machine) {
@@ -338,9 +339,10 @@ var (
 	reject = act("end the reported burst, revoke #4", func(m *Machine) {
 		h := m.asked()
 		if m.hold.seat == nil || m.hold.Seat != h.Seat {
-			m.say(Output{Type: FloorRevoke, To: h.Seat, Burst: h.Burst, Revoked: BurstPreempted, Talker: h.Seat, Unit: h.Unit, Indicator: m.indicator(h.Emergency)})
+			m.emit(Output{Type: FloorRevoke, To: h.Seat, Burst: h.Burst, Revoked: BurstPreempted, Talker: h.Seat,
+				Unit: h.Unit, Indicator: m.indicator(h.Emergency)})
 		}
-		m.say(Output{Type: BurstEnd, Burst: h.Burst, Talker: h.Seat, Unit: h.Unit, Group: h.Group,
+		m.emit(Output{Type: BurstEnd, Burst: h.Burst, Talker: h.Seat, Unit: h.Unit, Group: h.Group,
 			Precedence: h.Precedence, Emergency: h.Emergency, Ended: Superseded, Cut: true})
 	}, FloorRevoke, BurstEnd)
 )
@@ -379,13 +381,13 @@ func (m *Machine) startT2() {
 	}
 }
 
-// scold refuses a packet, and tells its sender from time to time (§6.3.5.7).
-func (m *Machine) scold() {
-	m.say(Output{Type: MediaDiscard, To: m.in.Seat})
+// refusePacket refuses a packet, and tells its sender from time to time (§6.3.5.7).
+func (m *Machine) refusePacket() {
+	m.emit(Output{Type: MediaDiscard, To: m.in.Seat})
 	m.seat.strayed = m.now
-	if !m.seat.scolded.IsZero() && m.now.Sub(m.seat.scolded) < m.cfg.RevokeEvery {
+	if !m.seat.warnedAt.IsZero() && m.now.Sub(m.seat.warnedAt) < m.cfg.RevokeEvery {
 		return
 	}
-	m.seat.scolded = m.now
-	m.say(Output{Type: FloorRevoke, To: m.in.Seat, Revoked: NoPermission, Indicator: m.indicator(false)})
+	m.seat.warnedAt = m.now
+	m.emit(Output{Type: FloorRevoke, To: m.in.Seat, Revoked: NoPermission, Indicator: m.indicator(false)})
 }

@@ -13,6 +13,8 @@ import (
 	"text/tabwriter"
 
 	"pgregory.net/rapid"
+
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 var update = flag.Bool("update", false, "write TABLE.md anew")
@@ -40,6 +42,7 @@ func TestTableIsPrinted(t *testing.T) {
 // TestTable proves that the server's table has a row for every state and input, and that random walks take every row that can
 // be taken from every state and input it is for, and no other.
 func TestTable(t *testing.T) {
+	needs.Time(t, "it makes thousands of random walks")
 	whole(t, transitions)
 
 	seen := map[seenRow]int{}

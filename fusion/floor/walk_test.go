@@ -294,7 +294,7 @@ func (w *walker) consistent() {
 		t.Fatalf("%s: somebody waits in %v", w.step, m.state)
 	}
 	for i, e := range m.queue {
-		if e.told != i+1 {
+		if e.reportedPosition != i+1 {
 			t.Fatalf("%s: %x was not told its position", w.step, e.Seat[1])
 		}
 		if e.seat == m.hold.seat || !w.joined[e.Seat] {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestWaitReturnsWhenTheLastJobIsDone(t *testing.T) {

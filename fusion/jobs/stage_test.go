@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestStagesStopOneAfterTheOther(t *testing.T) {

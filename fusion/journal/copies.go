@@ -32,23 +32,23 @@ type Site interface {
 }
 
 const (
-	settleEvery = time.Second
-	settleGrace = 5 * time.Second  // time after the end of a burst for its own node to index it
-	patience    = 10 * time.Minute // how long to wait for a node that should index the burst, but doesn't
-	longestLull = 5 * time.Minute  // longest time between two checks of a copy that is still needed
+	settleEvery      = time.Second
+	settleGrace      = 5 * time.Second  // time after the end of a burst for its own node to index it
+	originTimeout    = 10 * time.Minute // how long to wait for a node that should index the burst, but doesn't
+	maxCheckInterval = 5 * time.Minute  // longest time between two checks of a copy that is still needed
 )
 
-// kept is a finished copy. It belongs to the goroutine that decides about copies.
-type kept struct {
-	name   string
-	ended  time.Time
-	read   bool // the following fields are known
-	id     fusion.ID
-	origin string
-	heard  int64 // ms
-	next   time.Time
-	lull   time.Duration
-	w      waiting
+// storedCopy is a finished copy. It belongs to the goroutine that decides about copies.
+type storedCopy struct {
+	name     string
+	ended    time.Time
+	measured bool // the following fields are known
+	id       fusion.ID
+	origin   string
+	heard    int64 // ms
+	next     time.Time
+	interval time.Duration
+	pending  unindexed
 }
 
 // Held returns what this node has of a burst.
@@ -58,16 +58,16 @@ func (r *Recorder) Held(id fusion.ID) Held {
 	h := Held{None: true}
 	for _, rec := range r.active {
 		if rec.meta.ID == id {
-			h.None, h.Open, h.Own = false, true, h.Own || !rec.copy()
+			h.None, h.Open, h.Own = false, true, h.Own || !rec.isCopy()
 		}
 	}
-	if r.waits[id] > 0 {
+	if r.unindexed[id] > 0 {
 		h.None, h.Own = false, true
 	}
 	for name, k := range r.copies {
 		if idIn(name) == id {
 			// It will soon be known how complete it is.
-			h.None, h.Heard, h.Open = false, max(h.Heard, k.heard), h.Open || !k.read
+			h.None, h.Heard, h.Open = false, max(h.Heard, k.heard), h.Open || !k.measured
 		}
 	}
 	return h
@@ -100,7 +100,7 @@ func (r *Recorder) settleAll(ctx context.Context) {
 // quorum the others would fail too.
 func (r *Recorder) settleSome(ctx context.Context, now time.Time) {
 	r.mu.Lock()
-	var due []*kept
+	var due []*storedCopy
 	for _, k := range r.copies {
 		if !k.next.After(now) {
 			due = append(due, k)
@@ -118,7 +118,7 @@ func (r *Recorder) settleSome(ctx context.Context, now time.Time) {
 			r.mu.Unlock()
 			continue
 		}
-		k.next = now.Add(k.lull)
+		k.next = now.Add(k.interval)
 		if err != nil {
 			r.cfg.Log.Warn("copy of a burst not settled yet", "file", k.name, "error", err)
 			return
@@ -128,12 +128,12 @@ func (r *Recorder) settleSome(ctx context.Context, now time.Time) {
 
 // settle decides about one copy. It is deleted if the index entry has as much speech and its file is
 // available. It is indexed if no other node will do that better. Otherwise it waits.
-func (r *Recorder) settle(ctx context.Context, k *kept, now time.Time) (settled bool, err error) {
+func (r *Recorder) settle(ctx context.Context, k *storedCopy, now time.Time) (settled bool, err error) {
 	path := filepath.Join(r.cfg.Dir, copyDir, k.name)
-	k.lull = settleEvery
+	k.interval = settleEvery
 	if err := r.measure(k, path); err != nil {
 		if !damaged(err) {
-			k.lull = longestLull // the disk failed. Read this copy later and go on with the others
+			k.interval = maxCheckInterval // the disk failed. Read this copy later and go on with the others
 			return false, err
 		}
 		return true, r.setAside(k.name, path, err)
@@ -145,16 +145,16 @@ func (r *Recorder) settle(ctx context.Context, k *kept, now time.Time) (settled 
 	if indexed && entry.Heard >= k.heard {
 		if !r.cfg.Site.Located(ctx, entry.File) {
 			// This copy may be all that remains of the burst.
-			k.lull = min(longestLull, max(settleEvery, now.Sub(k.ended)/4))
+			k.interval = min(maxCheckInterval, max(settleEvery, now.Sub(k.ended)/4))
 			return false, nil
 		}
 		return true, os.Remove(path)
 	}
-	if now.Sub(k.ended) < settleGrace || !r.mine(ctx, k, indexed, now) {
+	if now.Sub(k.ended) < settleGrace || !r.shouldIndex(ctx, k, indexed, now) {
 		return false, nil
 	}
-	err = r.commit(ctx, &k.w, path, r.cfg.IndexCopy)
-	if taken(err) {
+	err = r.commit(ctx, &k.pending, path, r.cfg.IndexCopy)
+	if isDeleted(err) {
 		return true, os.Remove(path)
 	}
 	if err == nil {
@@ -164,11 +164,11 @@ func (r *Recorder) settle(ctx context.Context, k *kept, now time.Time) (settled 
 }
 
 // measure reads how much speech a copy has.
-func (r *Recorder) measure(k *kept, path string) error {
-	if k.read {
+func (r *Recorder) measure(k *storedCopy, path string) error {
+	if k.measured {
 		return nil
 	}
-	s, err := sound(r.cfg.Vault.OpenFile(path))
+	s, err := validate(r.cfg.Vault.OpenFile(path))
 	if err != nil {
 		return err
 	}
@@ -177,19 +177,20 @@ func (r *Recorder) measure(k *kept, path string) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	k.read, k.id, k.origin, k.heard, k.w = true, s.meta.ID, s.meta.Origin, s.heard.Milliseconds(), waiting{name: k.name}
+	k.measured, k.id, k.origin, k.heard = true, s.meta.ID, s.meta.Origin, s.heard.Milliseconds()
+	k.pending = unindexed{name: k.name}
 	return nil
 }
 
 var errOtherBurst = errors.New("journal: a copy holds another burst than its name says")
 
-// mine reports whether this node should index its copy: the burst's own node doesn't, no node has a more
-// complete copy, and of those with an equal one this node has the lowest name.
-func (r *Recorder) mine(ctx context.Context, k *kept, indexed bool, now time.Time) bool {
+// shouldIndex reports whether this node should index its copy: the burst's own node doesn't, no node has a
+// more complete copy, and of those with an equal one this node has the lowest name.
+func (r *Recorder) shouldIndex(ctx context.Context, k *storedCopy, indexed bool, now time.Time) bool {
 	if h := r.Held(k.id); h.Open || h.Heard > k.heard {
 		return false // this node has another piece of it
 	}
-	if now.Sub(k.ended) > patience {
+	if now.Sub(k.ended) > originTimeout {
 		return true // the record keeps the most complete one anyway
 	}
 	answers := r.cfg.Site.Copies(ctx, k.id)

@@ -27,11 +27,12 @@ type town struct {
 	index map[fusion.ID]state.Burst
 	times int
 	lost  bool // no node has any content
-	rest  map[string][]waiting
+	rest  map[string][]unindexed
 }
 
 func newTown(t *testing.T) *town {
-	c := &town{t: t, nodes: make(map[string]*fixture), dead: make(map[string]bool), index: make(map[fusion.ID]state.Burst), quorum: true, rest: make(map[string][]waiting)}
+	c := &town{t: t, nodes: make(map[string]*fixture), dead: make(map[string]bool),
+		index: make(map[fusion.ID]state.Burst), quorum: true, rest: make(map[string][]unindexed)}
 	for _, id := range []string{"node-1", "node-2", "node-3"} {
 		c.open(id, t.TempDir())
 	}
@@ -107,8 +108,8 @@ func (c *town) speak(id codec.ID, origin string, missed map[string][]int) fusion
 func (c *town) settle(after time.Duration) {
 	for _, node := range []string{"node-3", "node-2", "node-1"} {
 		if f := c.nodes[node]; !c.dead[node] {
-			c.rest[node] = f.indexSome(c.t.Context(), append(c.rest[node], append(crashed(f), f.take()...)...))
-			f.crash = nil
+			c.rest[node] = f.indexSome(c.t.Context(), append(c.rest[node], append(crashed(f), f.takeFinished()...)...))
+			f.recovered = nil
 			f.settleSome(c.t.Context(), time.Now().Add(after))
 		}
 	}
@@ -241,7 +242,7 @@ func TestACopyOutlivesAPowerCutInTheMiddleOfTheBurst(t *testing.T) {
 	c.open("node-2", c.nodes["node-2"].dir) // the power fails at both nodes
 	c.dead["node-1"] = true
 	c.settle(0)
-	if h := c.nodes["node-2"].Held(b.Burst); h.Open || h.Own || h.None || len(c.nodes["node-2"].crash) != 0 {
+	if h := c.nodes["node-2"].Held(b.Burst); h.Open || h.Own || h.None || len(c.nodes["node-2"].recovered) != 0 {
 		t.Errorf("%+v", h)
 	}
 	c.settle(10 * time.Second)
@@ -327,7 +328,7 @@ func TestAPieceThatComesAfterRetentionHasTakenItsBurstIsDropped(t *testing.T) {
 	say(t, rec, codec.PCMA, 20)
 	rec.End("released", time.Now())
 	f.drain(time.Now())
-	rest := f.indexSome(t.Context(), f.take())
+	rest := f.indexSome(t.Context(), f.takeFinished())
 	if left, _ := filepath.Glob(filepath.Join(f.dir, doneDir, "*")); len(rest) > 0 || len(left) > 0 || !f.Held(b.Burst).None {
 		t.Errorf("tried again: %v, left behind: %v, %+v", rest, left, f.Held(b.Burst))
 	}

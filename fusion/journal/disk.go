@@ -13,26 +13,26 @@ import (
 
 const (
 	// Octets that must be free in addition to the reserve while a burst is recorded.
-	wantRoom   = 1 << 20
-	probeEvery = 5 * time.Second // how often a broken disk is tested
-	probeSize  = 4096
+	minFreeOctets = 1 << 20
+	probeEvery    = 5 * time.Second // how often a broken disk is tested
+	probeSize     = 4096
 )
 
-// room returns an error if only the disk's reserve is left.
-func (r *Recorder) room() error {
+// checkRoom returns an error if only the disk's reserve is left.
+func (r *Recorder) checkRoom() error {
 	if r.cfg.Room == nil {
 		return nil
 	}
-	return r.cfg.Room(wantRoom)
+	return r.cfg.Room(minFreeOctets)
 }
 
 // tryDisk tests whether a failed disk works again, so that the warning disappears even if nobody talks.
 func (r *Recorder) tryDisk(now time.Time) {
-	if !r.broken.Load() || now.Sub(r.probe) < probeEvery {
+	if !r.broken.Load() || now.Sub(r.probedAt) < probeEvery {
 		return
 	}
-	r.probe = now
-	if r.room() == nil && writeProbe(filepath.Join(r.cfg.Dir, "probe")) == nil {
+	r.probedAt = now
+	if r.checkRoom() == nil && writeProbe(filepath.Join(r.cfg.Dir, "probe")) == nil {
 		r.broken.Store(false)
 		r.cfg.Log.Info("recordings can be written again")
 	}
@@ -73,8 +73,8 @@ func (r *recent) add(id fusion.ID) bool {
 	return true
 }
 
-// another derives a new ID from one that was used before.
-func another(id fusion.ID, at time.Time) (out fusion.ID) {
+// derivedID derives a new ID from one that was used before.
+func derivedID(id fusion.ID, at time.Time) (out fusion.ID) {
 	sum := sha256.Sum256(binary.BigEndian.AppendUint64(id[:], uint64(at.UnixNano())))
 	copy(out[:], sum[:])
 	return out

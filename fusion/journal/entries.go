@@ -6,8 +6,8 @@ import (
 	"log/slog"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Record is the site's record. cluster.Node implements it.
@@ -51,11 +51,11 @@ func (e Entries) Add(ctx context.Context, b state.Burst) error {
 	if err != nil || there {
 		return err
 	}
-	return e.addApart(ctx, b)
+	return e.addUnderNewID(ctx, b)
 }
 
-// addApart enters a burst under a new ID, because its own ID is in use.
-func (e Entries) addApart(ctx context.Context, b state.Burst) error {
+// addUnderNewID enters a burst under a new ID, because its own ID is in use.
+func (e Entries) addUnderNewID(ctx context.Context, b state.Burst) error {
 	e.Log.Warn("the ID of a burst is used by something else: its recording gets another", "burst", b.ID.String(), "talker", b.Talker.String())
 	sum := sha256.Sum256(append([]byte("another"), append(b.ID[:], b.File...)...))
 	b.ID = fusion.ID(sum[:16])
@@ -73,7 +73,7 @@ func sameBurst(a, b state.Burst) bool {
 // may be far from ours.
 func (e Entries) AddCopy(ctx context.Context, b state.Burst) error {
 	if old, there, err := e.Of(b.ID); err == nil && there && b.Talker.Site() == e.Site && !sameBurst(old, b) {
-		return e.addApart(ctx, b)
+		return e.addUnderNewID(ctx, b)
 	}
 	sum := sha256.Sum256(append(b.ID[:], b.File...))
 	return e.Record.Write(ctx, command.BurstIndex, fusion.ID(sum[:16]), b)

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // ExportSet is the content of an export.
@@ -83,7 +83,7 @@ type exported struct {
 // conferences, roll-calls, orders, floor events, and a manifest with each file's hash. The manifest also
 // names recordings that this node lacks and files that it can read only in part.
 func (r *Recorder) Export(ctx context.Context, w io.Writer, set ExportSet) error {
-	e := &exporter{zip: zip.NewWriter(w), log: r.cfg.Log, man: manifest{
+	e := &exporter{zip: zip.NewWriter(w), log: r.cfg.Log, manifest: manifest{
 		Format: "guantong-export-1", Site: set.Site, From: set.From, To: set.To, Groups: set.Groups, By: set.By, At: set.At, HashedBy: "sha256", Missing: slices.Clone(set.Missing),
 	}}
 	if set.Sheet != nil {
@@ -147,9 +147,9 @@ func (e *exporter) finish(ctx context.Context, set ExportSet) error {
 }
 
 type exporter struct {
-	zip *zip.Writer
-	log *slog.Logger
-	man manifest
+	zip      *zip.Writer
+	log      *slog.Logger
+	manifest manifest
 }
 
 // add stores one file. Audio and pictures aren't compressed, because they wouldn't shrink.
@@ -163,7 +163,7 @@ func (e *exporter) add(name string, at time.Time, deflate bool, write func(io.Wr
 		return fmt.Errorf("export %s: %w", name, err)
 	}
 	hash := sha256.New()
-	sum := &counting{w: io.MultiWriter(w, hash)}
+	sum := &countingWriter{w: io.MultiWriter(w, hash)}
 	err = write(sum)
 	if sum.failed != nil {
 		return fmt.Errorf("export %s: %w", name, sum.failed)
@@ -171,20 +171,21 @@ func (e *exporter) add(name string, at time.Time, deflate bool, write func(io.Wr
 	if err != nil {
 		e.log.Error("a file is exported only as far as it can be read", "file", name, "error", err)
 	}
-	e.man.Files = append(e.man.Files, exported{Name: name, Size: sum.n, Hash: "sha256:" + hex.EncodeToString(hash.Sum(nil)), Damaged: err != nil})
+	e.manifest.Files = append(e.manifest.Files,
+		exported{Name: name, Size: sum.count, Hash: "sha256:" + hex.EncodeToString(hash.Sum(nil)), Damaged: err != nil})
 	return nil
 }
 
-// counting counts what is written, and remembers whether writing itself failed.
-type counting struct {
+// countingWriter counts what is written, and remembers whether writing itself failed.
+type countingWriter struct {
 	w      io.Writer
-	n      int64
+	count  int64
 	failed error
 }
 
-func (c *counting) Write(p []byte) (int, error) {
+func (c *countingWriter) Write(p []byte) (int, error) {
 	n, err := c.w.Write(p)
-	c.n += int64(n)
+	c.count += int64(n)
 	if err != nil {
 		c.failed = err
 	}
@@ -192,7 +193,7 @@ func (c *counting) Write(p []byte) (int, error) {
 }
 
 func (e *exporter) json(name string, data any) error {
-	return e.add(name, time.UnixMilli(int64(e.man.At)), true, func(w io.Writer) error {
+	return e.add(name, time.UnixMilli(int64(e.manifest.At)), true, func(w io.Writer) error {
 		enc := json.NewEncoder(w)
 		enc.SetIndent("", "  ")
 		return enc.Encode(data)
@@ -213,7 +214,7 @@ func (e *exporter) floor(set ExportSet) error {
 func (e *exporter) burst(ctx context.Context, r *Recorder, b state.Burst) error {
 	f, _, err := r.Audio(ctx, b, false)
 	if err != nil {
-		e.man.Missing = append(e.man.Missing, b.ID.String())
+		e.manifest.Missing = append(e.manifest.Missing, b.ID.String())
 		return nil
 	}
 	defer func() { _ = f.Close() }()
@@ -225,13 +226,16 @@ func (e *exporter) burst(ctx context.Context, r *Recorder, b state.Burst) error 
 func (e *exporter) attachment(r *Recorder, message fusion.ID, number int, a state.Attachment) error {
 	f, err := r.cfg.Files.Open(a.Hash)
 	if err != nil {
-		e.man.Missing = append(e.man.Missing, a.Hash)
+		e.manifest.Missing = append(e.manifest.Missing, a.Hash)
 		return nil
 	}
 	defer func() { _ = f.Close() }()
 	// Two attachments may have the same name.
 	name := fmt.Sprintf("attachments/%s-%d-%s", message, number, safeName(a.Name))
-	return e.add(name, time.UnixMilli(int64(e.man.At)), false, func(w io.Writer) error { _, err := io.Copy(w, f); return err })
+	return e.add(name, time.UnixMilli(int64(e.manifest.At)), false, func(w io.Writer) error {
+		_, err := io.Copy(w, f)
+		return err
+	})
 }
 
 // unpackedName is how many octets a sender's file name may have after the message's ID.
@@ -245,7 +249,7 @@ func safeName(s string) string {
 			out[i] = '_'
 		}
 	}
-	return typed.FileName(string(out), unpackedName)
+	return input.FileName(string(out), unpackedName)
 }
 
 func (e *exporter) close() error {
@@ -255,7 +259,7 @@ func (e *exporter) close() error {
 	}
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
-	if err := enc.Encode(e.man); err != nil {
+	if err := enc.Encode(e.manifest); err != nil {
 		return fmt.Errorf("export manifest: %w", err)
 	}
 	return e.zip.Close()

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
@@ -81,7 +81,7 @@ func (l *FloorLog) Run(ctx context.Context) error {
 type dayFile struct {
 	dir, day string
 	vault    sealed.Vault
-	f        *os.File
+	file     *os.File
 	w        *bufio.Writer
 }
 
@@ -100,7 +100,7 @@ func (d *dayFile) write(e talk.FloorEvent) error {
 		if _, err := f.WriteString("\n"); err != nil {
 			return errors.Join(err, f.Close())
 		}
-		d.day, d.f, d.w = day, f, bufio.NewWriterSize(d.vault.LogWriter(f, FloorPurpose), 32<<10)
+		d.day, d.file, d.w = day, f, bufio.NewWriterSize(d.vault.LogWriter(f, FloorPurpose), 32<<10)
 	}
 	b, err := json.Marshal(e)
 	if err != nil {
@@ -125,9 +125,9 @@ func (d *dayFile) close() {
 
 // drop closes the file. A writer that has failed once stays failed, so the next event opens the file again.
 func (d *dayFile) drop() {
-	if d.f != nil {
-		_ = d.f.Close()
-		d.f, d.w, d.day = nil, nil, ""
+	if d.file != nil {
+		_ = d.file.Close()
+		d.file, d.w, d.day = nil, nil, ""
 	}
 }
 

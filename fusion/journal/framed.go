@@ -22,10 +22,10 @@ import (
 const framedMagic = "GTREC1\n"
 
 const (
-	frameHead  = 12
-	maxMeta    = 64 << 10
-	maxPayload = codec.MaxPayload
-	crcOctets  = 4
+	frameHeaderSize = 12
+	maxMeta         = 64 << 10
+	maxPayload      = codec.MaxPayload
+	crcOctets       = 4
 )
 
 // ErrFormat means that a file isn't a valid recording.
@@ -76,11 +76,11 @@ func (f *framedWriter) packet(p frame) error {
 
 // framedReader reads the container.
 type framedReader struct {
-	r     *bufio.Reader
-	meta  meta
-	whole int64 // valid octets so far
-	crc   *crc32.Table
-	buf   []byte
+	r           *bufio.Reader
+	meta        meta
+	validOctets int64 // valid octets so far
+	crc         *crc32.Table
+	buf         []byte
 }
 
 func newFramedReader(r io.Reader) (*framedReader, error) {
@@ -103,14 +103,14 @@ func newFramedReader(r io.Reader) (*framedReader, error) {
 	if err := json.Unmarshal(body[:n], &f.meta); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrFormat, err)
 	}
-	f.whole = int64(len(head) + len(body))
+	f.validOctets = int64(len(head) + len(body))
 	return f, nil
 }
 
 // next returns the next packet, which is valid until the next call. It returns io.EOF at the end, or where
 // the file is damaged.
 func (f *framedReader) next() (frame, error) {
-	var head [frameHead]byte
+	var head [frameHeaderSize]byte
 	if _, err := io.ReadFull(f.r, head[:]); err != nil {
 		return frame{}, io.EOF
 	}
@@ -120,16 +120,16 @@ func (f *framedReader) next() (frame, error) {
 	}
 	f.buf = append(f.buf[:0], head[:]...)
 	f.buf = append(f.buf, make([]byte, n+crcOctets)...)
-	if _, err := io.ReadFull(f.r, f.buf[frameHead:]); err != nil {
+	if _, err := io.ReadFull(f.r, f.buf[frameHeaderSize:]); err != nil {
 		return frame{}, io.EOF
 	}
-	end := frameHead + n
+	end := frameHeaderSize + n
 	if crc32.Checksum(f.buf[:end], f.crc) != binary.BigEndian.Uint32(f.buf[end:]) {
 		return frame{}, io.EOF
 	}
-	f.whole += int64(len(f.buf))
+	f.validOctets += int64(len(f.buf))
 	return frame{
 		seq: binary.BigEndian.Uint16(head[2:]), stamp: binary.BigEndian.Uint32(head[4:]), at: binary.BigEndian.Uint32(head[8:]),
-		payload: f.buf[frameHead:end],
+		payload: f.buf[frameHeaderSize:end],
 	}, nil
 }

@@ -14,54 +14,54 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/floor"
-	"github.com/guantong-net/guantong/fusion/folder"
 	"github.com/guantong-net/guantong/fusion/journal/ogg"
-	"github.com/guantong-net/guantong/fusion/sealed"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
 // peakCount is how many values the small waveform has.
 const peakCount = 64
 
-// lastChance is how long indexing goes on after the recorder was stopped.
-const lastChance = 5 * time.Second
+// stopGrace is how long indexing goes on after the recorder was stopped.
+const stopGrace = 5 * time.Second
 
-// waiting is a finished recording that must be indexed.
-type waiting struct {
-	name string
-	b    *state.Burst // set once it has been read
+// unindexed is a finished recording that must be indexed.
+type unindexed struct {
+	name  string
+	entry *state.Burst // set once it has been read
 }
 
 // indexAll indexes finished recordings until the writer has stopped, beginning with those that a crash left.
 // Failed ones are tried again.
 func (r *Recorder) indexAll(ctx context.Context, stopped <-chan struct{}) {
-	var list []waiting
-	for _, name := range r.crash {
-		list = append(list, waiting{name: name})
+	var list []unindexed
+	for _, name := range r.recovered {
+		list = append(list, unindexed{name: name})
 	}
 	retry := time.NewTicker(retryEvery)
 	defer retry.Stop()
 	for {
-		list = r.indexSome(ctx, append(list, r.take()...))
+		list = r.indexSome(ctx, append(list, r.takeFinished()...))
 		select {
 		case <-r.todo:
 		case <-retry.C:
 		case <-stopped:
-			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastChance)
+			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopGrace)
 			defer cancel()
-			r.indexSome(last, append(list, r.take()...))
+			r.indexSome(last, append(list, r.takeFinished()...))
 			return
 		}
 	}
 }
 
-// take returns the recordings that were finished since the last call.
-func (r *Recorder) take() (list []waiting) {
+// takeFinished returns the recordings that were finished since the last call.
+func (r *Recorder) takeFinished() (list []unindexed) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range r.finished {
-		list = append(list, waiting{name: name})
+		list = append(list, unindexed{name: name})
 	}
 	r.finished = nil
 	return list
@@ -70,7 +70,7 @@ func (r *Recorder) take() (list []waiting) {
 // indexSome indexes what it can and returns the rest. The first failure ends the round, because without a
 // quorum the others would fail too. The next round begins with another recording, so that none blocks the
 // others.
-func (r *Recorder) indexSome(ctx context.Context, list []waiting) (rest []waiting) {
+func (r *Recorder) indexSome(ctx context.Context, list []unindexed) (rest []unindexed) {
 	for i := range list {
 		if ctx.Err() != nil {
 			return list[i:]
@@ -86,32 +86,33 @@ func (r *Recorder) indexSome(ctx context.Context, list []waiting) (rest []waitin
 // index stores one finished recording and commits its entry. It may be repeated, even after a crash at any
 // step: until the entry is committed, the file has a link in the recorder's directory. That link also tells
 // files.Prune that the file is still needed.
-func (r *Recorder) index(ctx context.Context, w *waiting) error {
+func (r *Recorder) index(ctx context.Context, w *unindexed) error {
 	entry := r.cfg.Index
 	if isPiece(w.name) && r.cfg.IndexCopy != nil {
 		entry = r.cfg.IndexCopy
 	}
 	path := filepath.Join(r.cfg.Dir, doneDir, w.name)
 	err := r.commit(ctx, w, path, entry)
-	if taken(err) {
+	if isDeleted(err) {
 		err = os.Remove(path)
 	}
 	if err == nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		id := idIn(w.name)
-		if r.waits[id]--; r.waits[id] <= 0 {
-			delete(r.waits, id)
+		if r.unindexed[id]--; r.unindexed[id] <= 0 {
+			delete(r.unindexed, id)
 		}
 	}
 	return err
 }
 
-// taken reports whether retention has deleted the burst, so there is nothing to index.
-func taken(err error) bool { return fusion.ReasonOf(err) == "burst_gone" }
+// isDeleted reports whether retention has deleted the burst, so there is nothing to index.
+func isDeleted(err error) bool { return fusion.ReasonOf(err) == "burst_gone" }
 
 // commit does the work of index, for a recording in any directory of the recorder.
-func (r *Recorder) commit(ctx context.Context, w *waiting, path string, entry func(context.Context, state.Burst) error) error {
+func (r *Recorder) commit(ctx context.Context, w *unindexed, path string,
+	entry func(context.Context, state.Burst) error) error {
 	if err := w.read(r.cfg.Vault, path); err != nil {
 		if damaged(err) {
 			return r.setAside(w.name, path, err)
@@ -122,7 +123,7 @@ func (r *Recorder) commit(ctx context.Context, w *waiting, path string, entry fu
 	if err := os.Link(path, keep); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
-	b := *w.b
+	b := *w.entry
 	var err error
 	if b.File, b.Size, err = r.cfg.Files.Adopt(path); err == nil {
 		err = entry(ctx, b)
@@ -151,8 +152,8 @@ func damaged(err error) bool {
 }
 
 // read makes the index entry, once.
-func (w *waiting) read(v sealed.Vault, path string) error {
-	if w.b != nil {
+func (w *unindexed) read(v sealed.Vault, path string) error {
+	if w.entry != nil {
 		return nil
 	}
 	b, err := describe(v.OpenFile(path))
@@ -161,7 +162,7 @@ func (w *waiting) read(v sealed.Vault, path string) error {
 	}
 	b.EndCause, _, _ = strings.Cut(w.name, ".")
 	b.NotLive = b.EndCause == floor.Outranked.String()
-	w.b = &b
+	w.entry = &b
 	return nil
 }
 
@@ -178,34 +179,35 @@ func (r *Recorder) setAside(name, path string, why error) error {
 // recover cleans up the directory after a crash, and lists the recordings that must be indexed. Files that it
 // can't repair stay for the next start, so that people can talk meanwhile.
 func (r *Recorder) recover() ([]string, error) {
-	live, err := folder.Read(filepath.Join(r.cfg.Dir, liveDir))
+	live, err := osdir.Read(filepath.Join(r.cfg.Dir, liveDir))
 	if err != nil {
 		return nil, err
 	}
 	for _, e := range live {
-		if _, _, err := r.mend(e.Name()); err != nil {
+		if _, _, err := r.repair(e.Name()); err != nil {
 			r.failed.Add(1)
 			r.cfg.Log.Error("interrupted recording waits for the next start", "file", e.Name(), "error", err)
 		}
 	}
-	copies, err := r.sealed(copyDir)
+	copies, err := r.listFinished(copyDir)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range copies {
-		r.copies[name] = &kept{name: name, ended: time.Now()}
+		r.copies[name] = &storedCopy{name: name, ended: time.Now()}
 	}
-	names, err := r.sealed(doneDir)
+	names, err := r.listFinished(doneDir)
 	for _, name := range names {
-		r.know(name)
+		r.noteUnindexed(name)
 	}
 	return names, err
 }
 
-// sealed lists the finished recordings of a directory. It first renames files whose indexing was interrupted.
-func (r *Recorder) sealed(dir string) ([]string, error) {
+// listFinished lists the finished recordings of a directory. It first renames files whose indexing was
+// interrupted.
+func (r *Recorder) listFinished(dir string) ([]string, error) {
 	dir = filepath.Join(r.cfg.Dir, dir)
-	done, err := folder.Read(dir)
+	done, err := osdir.Read(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -227,20 +229,20 @@ func (r *Recorder) sealed(dir string) ([]string, error) {
 	return names, nil
 }
 
-// know remembers the burst ID of a waiting recording, so that no other one takes its name.
-func (r *Recorder) know(name string) {
+// noteUnindexed remembers the burst ID of a waiting recording, so that no other one takes its name.
+func (r *Recorder) noteUnindexed(name string) {
 	if id := idIn(name); !id.IsZero() {
 		r.seen.add(id)
-		r.waits[id]++
+		r.unindexed[id]++
 	}
 }
 
-// mend cuts an interrupted recording after its last valid page or packet, and returns its new name, or "" if
-// nothing was said. If the disk can't read all of it, the file stays unchanged, because there may be more
+// repair cuts an interrupted recording after its last valid page or packet, and returns its new name, or ""
+// if nothing was said. If the disk can't read all of it, the file stays unchanged, because there may be more
 // speech.
-func (r *Recorder) mend(name string) (string, meta, error) {
+func (r *Recorder) repair(name string) (string, meta, error) {
 	path := filepath.Join(r.cfg.Dir, liveDir, name)
-	s, err := sound(r.cfg.Vault.OpenPart(path))
+	s, err := validate(r.cfg.Vault.OpenPart(path))
 	if err != nil && !damaged(err) {
 		return "", s.meta, err
 	}
@@ -248,7 +250,7 @@ func (r *Recorder) mend(name string) (string, meta, error) {
 		r.cfg.Log.Warn("interrupted recording holds nothing", "file", name)
 		return "", s.meta, os.Remove(path)
 	}
-	if err := r.cut(path, s.whole); err != nil {
+	if err := r.truncate(path, s.validOctets); err != nil {
 		return "", s.meta, err
 	}
 	dir := filepath.Join(r.cfg.Dir, s.meta.dir())
@@ -256,11 +258,11 @@ func (r *Recorder) mend(name string) (string, meta, error) {
 	if err := os.Rename(path, filepath.Join(dir, name)); err != nil {
 		return "", s.meta, err
 	}
-	return name, s.meta, folder.Sync(dir)
+	return name, s.meta, osdir.Sync(dir)
 }
 
-// cut ends an interrupted recording after its valid part.
-func (r *Recorder) cut(path string, size int64) error {
+// truncate ends an interrupted recording after its valid part.
+func (r *Recorder) truncate(path string, size int64) error {
 	f, err := r.cfg.Vault.Resume(path)
 	if err != nil {
 		return err
@@ -273,15 +275,15 @@ func (r *Recorder) cut(path string, size int64) error {
 
 // validity says how much of a file is valid.
 type validity struct {
-	meta    meta
-	whole   int64 // valid octets
-	packets int
-	heard   time.Duration
+	meta        meta
+	validOctets int64 // valid octets
+	packets     int
+	heard       time.Duration
 }
 
-// sound checks a file without decoding the speech. It fails if the file isn't a recording, or if the disk
+// validate checks a file without decoding the speech. It fails if the file isn't a recording, or if the disk
 // fails.
-func sound(f *sealed.File, opened error) (s validity, err error) {
+func validate(f *sealed.File, opened error) (s validity, err error) {
 	p, err := openPackets(f, opened)
 	if err != nil {
 		return s, err
@@ -294,7 +296,7 @@ func measure(p *packets) (s validity, err error) {
 	s.meta = p.meta
 	for {
 		if _, err := p.next(); err != nil {
-			s.whole, s.heard = p.whole(), p.heard
+			s.validOctets, s.heard = p.validOctets(), p.heard
 			return s, p.src.failed
 		}
 		s.packets++
@@ -358,7 +360,7 @@ func (w *waveform) peaks() []byte {
 
 // packets reads both kinds of recordings.
 type packets struct {
-	f      io.Closer
+	file   io.Closer
 	src    *source
 	meta   meta
 	ogg    *ogg.Reader
@@ -377,7 +379,7 @@ func openPackets(f *sealed.File, opened error) (*packets, error) {
 		_ = f.Close()
 		return nil, err
 	}
-	p.f = f
+	p.file = f
 	return p, nil
 }
 
@@ -431,13 +433,13 @@ func (p *packets) length() time.Duration {
 	}
 }
 
-func (p *packets) close() { _ = p.f.Close() }
+func (p *packets) close() { _ = p.file.Close() }
 
-func (p *packets) whole() int64 {
+func (p *packets) validOctets() int64 {
 	if p.ogg != nil {
 		return p.ogg.Whole()
 	}
-	return p.framed.whole
+	return p.framed.validOctets
 }
 
 func (p *packets) next() (frame, error) {

@@ -23,11 +23,12 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/journal/ogg"
-	"github.com/guantong-net/guantong/fusion/sealed"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // shelf implements Files in one directory.
@@ -196,6 +197,7 @@ func TestABurstIsStoredIndexedAndReplayed(t *testing.T) {
 // ffmpegSeconds returns the length of the audio according to an independent decoder.
 func ffmpegSeconds(t *testing.T, r io.Reader) float64 {
 	t.Helper()
+	needs.Programs(t, "ffmpeg")
 	cmd := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", "-", "-f", "s16le", "-ar", "16000", "-ac", "1", "-")
 	cmd.Stdin = r
 	out, err := cmd.Output()
@@ -240,7 +242,7 @@ func TestABurstIsIndexedOnceTheRecordPlaneTakesItAgain(t *testing.T) {
 	say(t, rec, codec.Opus, 50)
 	rec.End("released", time.Now())
 	f.drain(time.Now())
-	rest := f.indexSome(t.Context(), f.take())
+	rest := f.indexSome(t.Context(), f.takeFinished())
 	if len(rest) != 1 {
 		t.Fatal("indexed in spite of the failure")
 	}
@@ -248,8 +250,8 @@ func TestABurstIsIndexedOnceTheRecordPlaneTakesItAgain(t *testing.T) {
 	if rest := f.indexSome(t.Context(), rest); len(rest) != 0 || len(f.bursts()) != 1 {
 		t.Fatal("not indexed when it could be")
 	}
-	if again := open(t, dir); len(again.crash) != 0 {
-		t.Errorf("left to be indexed: %v", again.crash)
+	if again := open(t, dir); len(again.recovered) != 0 {
+		t.Errorf("left to be indexed: %v", again.recovered)
 	}
 }
 
@@ -287,7 +289,7 @@ func TestAPacketIsTakenWithoutAllocating(t *testing.T) {
 	p := &voice.Packet{Codec: codec.Opus, Payload: make([]byte, 80), Arrived: time.Now()}
 	for range 2 {
 		rec.pending = make([]byte, 0, maxPending)
-		rec.take()
+		rec.takePending()
 	}
 	if n := testing.AllocsPerRun(1000, func() { rec.Packet(p) }); n > 0 {
 		t.Errorf("%v allocations a packet", n)

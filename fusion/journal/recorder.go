@@ -12,8 +12,8 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/sealed"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -72,20 +72,20 @@ type Config struct {
 
 // Recorder records bursts. Begin is safe for concurrent use, and Run does the writing.
 type Recorder struct {
-	cfg   Config
-	wake  chan struct{}
-	todo  chan struct{} // signals that finished has entries
-	crash []string      // recordings that were found at the start
-	probe time.Time     // when a broken disk was last tested; belongs to the writer
+	cfg       Config
+	wake      chan struct{}
+	todo      chan struct{} // signals that finished has entries
+	recovered []string      // recordings that were found at the start
+	probedAt  time.Time     // when a broken disk was last tested; belongs to the writer
 
-	mu       sync.Mutex
-	active   []*recording
-	finished []string // recordings that must be indexed, by file name
-	seen     recent
-	over     bool
-	waits    map[fusion.ID]int // how many of our own recordings of a burst aren't indexed yet
-	copies   map[string]*kept  // finished copies, by file name
-	replays  *replays
+	mu        sync.Mutex
+	active    []*recording
+	finished  []string // recordings that must be indexed, by file name
+	seen      recent
+	stopped   bool
+	unindexed map[fusion.ID]int      // how many of our own recordings of a burst aren't indexed yet
+	copies    map[string]*storedCopy // finished copies, by file name
+	replays   *replays
 
 	dropped atomic.Uint64
 	failed  atomic.Uint64
@@ -108,14 +108,15 @@ func Open(cfg Config) (*Recorder, error) {
 	if cfg.Coders == nil {
 		cfg.Coders = codec.Builtin{}
 	}
-	r := &Recorder{cfg: cfg, wake: make(chan struct{}, 1), todo: make(chan struct{}, 1), waits: make(map[fusion.ID]int), copies: make(map[string]*kept), replays: newReplays()}
+	r := &Recorder{cfg: cfg, wake: make(chan struct{}, 1), todo: make(chan struct{}, 1),
+		unindexed: make(map[fusion.ID]int), copies: make(map[string]*storedCopy), replays: newReplays()}
 	for _, d := range []string{liveDir, doneDir, copyDir} {
 		if err := os.MkdirAll(filepath.Join(cfg.Dir, d), 0o700); err != nil {
 			return nil, fmt.Errorf("open journal: %w", err)
 		}
 	}
 	var err error
-	if r.crash, err = r.recover(); err != nil {
+	if r.recovered, err = r.recover(); err != nil {
 		return nil, fmt.Errorf("open journal: %w", err)
 	}
 	return r, nil
@@ -123,21 +124,21 @@ func Open(cfg Config) (*Recorder, error) {
 
 // Begin implements talk.Recorder.
 func (r *Recorder) Begin(b talk.BurstInfo) talk.Recording {
-	rec := &recording{r: r, meta: metaOf(b), began: b.Start, codec: codecNamed(b.Codec)}
+	rec := &recording{recorder: r, meta: metaOf(b), began: b.Start, codec: codecNamed(b.Codec)}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if rec.pieces() {
-		if !r.over {
+	if rec.inPieces() {
+		if !r.stopped {
 			r.active = append(r.active, rec)
 		}
 		return rec
 	}
 	if !r.seen.add(rec.meta.ID) { // a client used an ID twice: keep this burst too, under its own ID
 		r.cfg.Log.Warn("burst ID used twice", "burst", rec.meta.ID.String(), "talker", b.Talker.String())
-		rec.meta.ID = another(rec.meta.ID, b.Start)
+		rec.meta.ID = derivedID(rec.meta.ID, b.Start)
 		r.seen.add(rec.meta.ID)
 	}
-	if !r.over {
+	if !r.stopped {
 		r.active = append(r.active, rec)
 	}
 	return rec
@@ -180,7 +181,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 // stop ends what is still being recorded.
 func (r *Recorder) stop() {
 	r.mu.Lock()
-	r.over = true
+	r.stopped = true
 	active := append([]*recording(nil), r.active...)
 	r.mu.Unlock()
 	for _, rec := range active {
@@ -193,12 +194,12 @@ func (r *Recorder) stop() {
 func (r *Recorder) finish(name string, m meta) {
 	r.mu.Lock()
 	if m.Origin != "" {
-		r.copies[name] = &kept{name: name, ended: time.Now()}
+		r.copies[name] = &storedCopy{name: name, ended: time.Now()}
 		r.mu.Unlock()
 		return
 	}
 	r.finished = append(r.finished, name)
-	r.waits[m.ID]++
+	r.unindexed[m.ID]++
 	r.mu.Unlock()
 	jobs.Poke(r.todo)
 }
@@ -226,10 +227,10 @@ func (r *Recorder) drain(now time.Time) {
 
 // recording is one burst. The voice path adds packets, and the Recorder's goroutine writes them.
 type recording struct {
-	r     *Recorder
-	meta  meta
-	began time.Time
-	codec codecID
+	recorder *Recorder
+	meta     meta
+	began    time.Time
+	codec    codecID
 
 	mu      sync.Mutex // held only briefly
 	pending []byte     // packets, as frames without a checksum
@@ -243,16 +244,16 @@ type recording struct {
 	failed bool
 }
 
-// copy reports whether the talker is at another node.
-func (c *recording) copy() bool { return c.meta.Origin != "" }
+// isCopy reports whether the talker is at another node.
+func (c *recording) isCopy() bool { return c.meta.Origin != "" }
 
-// pieces reports whether the burst may be recorded in several pieces, one for each time that the connection
+// inPieces reports whether the burst may be recorded in several pieces, one for each time that the connection
 // to its talker was interrupted.
-func (c *recording) pieces() bool { return c.copy() || c.meta.Site != 0 }
+func (c *recording) inPieces() bool { return c.isCopy() || c.meta.Site != 0 }
 
 // name returns the file name without its ending.
 func (c *recording) name() string {
-	if c.pieces() {
+	if c.inPieces() {
 		return fmt.Sprintf("%s-%016x", c.meta.ID, uint64(c.began.UnixNano()))
 	}
 	return c.meta.ID.String()
@@ -263,9 +264,9 @@ func (c *recording) Packet(p *voice.Packet) {
 	at := uint32(max(0, p.Arrived.Sub(c.began).Milliseconds()))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.ended || len(p.Payload) > maxPayload || len(c.pending)+frameHead+len(p.Payload) > maxPending {
+	if c.ended || len(p.Payload) > maxPayload || len(c.pending)+frameHeaderSize+len(p.Payload) > maxPending {
 		c.lost++
-		c.r.dropped.Add(1)
+		c.recorder.dropped.Add(1)
 		return
 	}
 	c.pending = appendFrame(c.pending, frame{seq: p.Seq, stamp: p.Time, at: at, payload: p.Payload})
@@ -278,11 +279,11 @@ func (c *recording) End(cause string, _ time.Time) {
 		c.ended, c.cause = true, cause
 	}
 	c.mu.Unlock()
-	jobs.Poke(c.r.wake)
+	jobs.Poke(c.recorder.wake)
 }
 
-// take returns the pending packets and replaces them by an empty buffer.
-func (c *recording) take() (b []byte, ended bool, cause string) {
+// takePending returns the pending packets and replaces them by an empty buffer.
+func (c *recording) takePending() (b []byte, ended bool, cause string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	b = c.pending
@@ -293,14 +294,14 @@ func (c *recording) take() (b []byte, ended bool, cause string) {
 
 // write writes what has come. It returns true when the recording is over.
 func (c *recording) write(now time.Time) (over bool) {
-	b, ended, cause := c.take()
+	b, ended, cause := c.takePending()
 	if !c.failed {
 		if err := c.put(b, now, ended, cause); err != nil {
 			c.fail(err)
 		}
 	}
 	if ended {
-		c.tellLost()
+		c.logLost()
 	}
 	if ended && c.failed {
 		c.salvage()
@@ -308,21 +309,21 @@ func (c *recording) write(now time.Time) (over bool) {
 	return ended
 }
 
-// tellLost logs that a recording has gaps that listeners didn't hear.
-func (c *recording) tellLost() {
+// logLost logs that a recording has gaps that listeners didn't hear.
+func (c *recording) logLost() {
 	c.mu.Lock()
 	lost := c.lost
 	c.mu.Unlock()
 	if lost > 0 {
-		c.r.cfg.Log.Warn("packets are missing from a recording", "burst", c.meta.ID.String(), "packets", lost)
+		c.recorder.cfg.Log.Warn("packets are missing from a recording", "burst", c.meta.ID.String(), "packets", lost)
 	}
 }
 
 func (c *recording) fail(err error) {
 	c.failed = true
-	c.r.failed.Add(1)
-	c.r.broken.Store(true)
-	c.r.cfg.Log.Error("recording failed", "burst", c.meta.ID.String(), "error", err)
+	c.recorder.failed.Add(1)
+	c.recorder.broken.Store(true)
+	c.recorder.cfg.Log.Error("recording failed", "burst", c.meta.ID.String(), "error", err)
 	if c.out != nil {
 		c.out.abandon()
 	}
@@ -333,12 +334,12 @@ func (c *recording) salvage() {
 	if c.out == nil {
 		return
 	}
-	name, _, err := c.r.mend(c.out.name)
+	name, _, err := c.recorder.repair(c.out.name)
 	if err != nil {
-		c.r.cfg.Log.Error("recording waits for the next start", "burst", c.meta.ID.String(), "error", err)
+		c.recorder.cfg.Log.Error("recording waits for the next start", "burst", c.meta.ID.String(), "error", err)
 	}
 	if name != "" {
-		c.r.finish(name, c.meta)
+		c.recorder.finish(name, c.meta)
 	}
 }
 
@@ -347,11 +348,12 @@ func (c *recording) put(b []byte, now time.Time, ended bool, cause string) error
 		if len(b) == 0 {
 			return nil // nothing was said, so there is nothing to keep
 		}
-		if err := c.r.room(); err != nil {
+		if err := c.recorder.checkRoom(); err != nil {
 			return err
 		}
 		var err error
-		if c.out, err = newSink(c.r.cfg.Vault, filepath.Join(c.r.cfg.Dir, liveDir), c.name(), c.meta, c.codec); err != nil {
+		dir := filepath.Join(c.recorder.cfg.Dir, liveDir)
+		if c.out, err = newSink(c.recorder.cfg.Vault, dir, c.name(), c.meta, c.codec); err != nil {
 			return err
 		}
 	}
@@ -361,12 +363,12 @@ func (c *recording) put(b []byte, now time.Time, ended bool, cause string) error
 	if !ended {
 		return c.flush(now)
 	}
-	name, err := c.out.finish(filepath.Join(c.r.cfg.Dir, c.meta.dir()), cause)
+	name, err := c.out.finish(filepath.Join(c.recorder.cfg.Dir, c.meta.dir()), cause)
 	if err != nil {
 		return err
 	}
-	c.r.broken.Store(false)
-	c.r.finish(name, c.meta)
+	c.recorder.broken.Store(false)
+	c.recorder.finish(name, c.meta)
 	return nil
 }
 
@@ -375,5 +377,5 @@ func (c *recording) flush(now time.Time) error {
 	if err != nil || !synced {
 		return err
 	}
-	return c.r.room()
+	return c.recorder.checkRoom()
 }

@@ -63,7 +63,7 @@ func (r *Recorder) Audio(ctx context.Context, b state.Burst, raw bool) (f File, 
 	if err != nil {
 		return nil, "", err
 	}
-	return memory{bytes.NewReader(out.data), out.torn}, OggType, nil
+	return memoryFile{bytes.NewReader(out.data), out.torn}, OggType, nil
 }
 
 func (r *Recorder) open(b state.Burst) (File, error) {
@@ -85,14 +85,14 @@ func storedAs(b state.Burst) string {
 	return RawType
 }
 
-// memory is a converted file. If the original couldn't be read to its end, reading this one ends with an
+// memoryFile is a converted file. If the original couldn't be read to its end, reading this one ends with an
 // error too.
-type memory struct {
+type memoryFile struct {
 	io.ReadSeeker
 	torn error
 }
 
-func (m memory) Read(b []byte) (int, error) {
+func (m memoryFile) Read(b []byte) (int, error) {
 	n, err := m.ReadSeeker.Read(b)
 	if errors.Is(err, io.EOF) && m.torn != nil {
 		err = m.torn
@@ -100,7 +100,7 @@ func (m memory) Read(b []byte) (int, error) {
 	return n, err
 }
 
-func (memory) Close() error { return nil }
+func (memoryFile) Close() error { return nil }
 
 // errTorn means that only the first part of a recording could be read.
 var errTorn = errors.New("journal: a recording cannot be read to its end")
@@ -114,7 +114,7 @@ func (r *Recorder) Speech(ctx context.Context, b state.Burst, most time.Duration
 	defer func() { _ = f.Close() }()
 	limit := int(most.Seconds() * codec.PCMRate)
 	var out []int16
-	err = r.speak(ctx, f, b, limit, func(pcm []int16) error {
+	err = r.decode(ctx, f, b, limit, func(pcm []int16) error {
 		out = append(out, pcm...)
 		return nil
 	})
@@ -124,12 +124,12 @@ func (r *Recorder) Speech(ctx context.Context, b state.Burst, most time.Duration
 	return out[:min(len(out), limit)], err
 }
 
-// speak passes the speech of any recording to emit in pieces, until ctx ends. If only the first part can be
+// decode passes the speech of any recording to emit in pieces, until ctx ends. If only the first part can be
 // read, it then returns errTorn.
-func (r *Recorder) speak(ctx context.Context, f io.Reader, b state.Burst, limit int, emit func([]int16) error) error {
+func (r *Recorder) decode(ctx context.Context, f io.Reader, b state.Burst, limit int, emit func([]int16) error) error {
 	br := newPeeker(f)
 	if head, _ := br.Peek(codec2.HeadLength); codec2.Is(head) {
-		return r.speakCodec2(ctx, br, b, emit)
+		return r.decodeCodec2(ctx, br, b, emit)
 	}
 	p, err := newPackets(br)
 	if err == nil {
@@ -149,7 +149,7 @@ func (r *Recorder) speak(ctx context.Context, f io.Reader, b state.Burst, limit 
 	return err
 }
 
-func (r *Recorder) speakCodec2(ctx context.Context, f io.Reader, b state.Burst, emit func([]int16) error) error {
+func (r *Recorder) decodeCodec2(ctx context.Context, f io.Reader, b state.Burst, emit func([]int16) error) error {
 	if r.cfg.Codec2 == nil {
 		return fusion.E(fusion.NotFound, "needs_codec2", "recording of %s came by a thin bearer, and the Debian package codec2 is not installed here", b.ID)
 	}
@@ -179,7 +179,7 @@ func (r *Recorder) convert(ctx context.Context, f io.Reader, b state.Burst) (out
 	if c.enc, err = codec.NewEncoder(codec.Params{ID: codec.Opus, Bitrate: replayBitrate}); err != nil {
 		return out, err
 	}
-	if err := r.speak(ctx, f, b, maxReplay, c.add); errors.Is(err, errTorn) {
+	if err := r.decode(ctx, f, b, maxReplay, c.add); errors.Is(err, errTorn) {
 		out.torn = err
 	} else if err != nil {
 		return out, fmt.Errorf("replay %s: %w", b.ID, err)

@@ -5,9 +5,9 @@ import (
 	"sync"
 )
 
-// replaysMost is how many octets of converted recordings are kept. Players request a recording in parts, and
-// a vocoder chip converts it only in real time.
-const replaysMost = 16 << 20
+// maxCachedOctets is how many octets of converted recordings are kept. Players request a recording in parts,
+// and a vocoder chip converts it only in real time.
+const maxCachedOctets = 16 << 20
 
 // replay is a converted recording.
 type replay struct {
@@ -68,7 +68,7 @@ func (c *replays) keep(file string, data []byte) {
 	defer c.mu.Unlock()
 	c.files[file] = data
 	c.order, c.size = append(c.order, file), c.size+len(data)
-	for c.size > replaysMost && len(c.order) > 1 {
+	for c.size > maxCachedOctets && len(c.order) > 1 {
 		c.size -= len(c.files[c.order[0]])
 		delete(c.files, c.order[0])
 		c.order = c.order[1:]

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestOneRecordingIsConvertedAtATimeAndOnceForAll(t *testing.T) {

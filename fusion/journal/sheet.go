@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
@@ -41,7 +41,7 @@ func (r *Recorder) exportSheet(ctx context.Context, e *exporter, set ExportSet) 
 		rows = append(rows, row)
 		length, err := r.length(ctx, b)
 		if err != nil {
-			e.man.Missing = append(e.man.Missing, b.ID.String())
+			e.manifest.Missing = append(e.manifest.Missing, b.ID.String())
 			row[len(row)-1] = "没有录音"
 			continue
 		}
@@ -78,18 +78,18 @@ func (s *Sheet) row(number int, b state.Burst) (row []string, file string) {
 
 // length returns the number of samples of a recording, which the head of a WAV file needs.
 func (r *Recorder) length(ctx context.Context, b state.Burst) (samples int, err error) {
-	err = r.each(ctx, b, func(pcm []int16) error { samples += len(pcm); return nil })
+	err = r.decodeReadable(ctx, b, func(pcm []int16) error { samples += len(pcm); return nil })
 	return samples, err
 }
 
-// each passes the speech of a recording to emit, as far as it can be read.
-func (r *Recorder) each(ctx context.Context, b state.Burst, emit func([]int16) error) error {
+// decodeReadable passes the speech of a recording to emit, as far as it can be read.
+func (r *Recorder) decodeReadable(ctx context.Context, b state.Burst, emit func([]int16) error) error {
 	f, err := r.open(b)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	if err := r.speak(ctx, f, b, maxReplay, emit); !errors.Is(err, errTorn) {
+	if err := r.decode(ctx, f, b, maxReplay, emit); !errors.Is(err, errTorn) {
 		return err
 	}
 	return nil
@@ -113,7 +113,7 @@ func (r *Recorder) writeWAV(ctx context.Context, w io.Writer, b state.Burst, sam
 	if _, err := out.Write(head); err != nil {
 		return err
 	}
-	err := r.each(ctx, b, func(pcm []int16) error { return binary.Write(out, binary.LittleEndian, pcm) })
+	err := r.decodeReadable(ctx, b, func(pcm []int16) error { return binary.Write(out, binary.LittleEndian, pcm) })
 	return errors.Join(err, out.Flush())
 }
 
@@ -127,7 +127,7 @@ func writeTable(w io.Writer, rows [][]string) error {
 	for _, row := range rows {
 		safe := make([]string, len(row))
 		for i, cell := range row {
-			safe[i] = typed.ToCell(cell)
+			safe[i] = input.ToCell(cell)
 		}
 		if err := c.Write(safe); err != nil {
 			return err

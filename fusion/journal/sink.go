@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/folder"
 	"github.com/guantong-net/guantong/fusion/journal/ogg"
-	"github.com/guantong-net/guantong/fusion/sealed"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
@@ -28,18 +28,18 @@ func appendFrame(dst []byte, f frame) []byte {
 }
 
 func cutFrame(b []byte) (f frame, rest []byte, ok bool) {
-	if len(b) < frameHead {
+	if len(b) < frameHeaderSize {
 		return frame{}, nil, false
 	}
 	n := int(binary.BigEndian.Uint16(b))
 	f = frame{seq: binary.BigEndian.Uint16(b[2:]), stamp: binary.BigEndian.Uint32(b[4:]), at: binary.BigEndian.Uint32(b[8:])}
-	f.payload = b[frameHead : frameHead+n]
-	return f, b[frameHead+n:], true
+	f.payload = b[frameHeaderSize : frameHeaderSize+n]
+	return f, b[frameHeaderSize+n:], true
 }
 
 // sink writes the file of one recording.
 type sink struct {
-	f      *sealed.File
+	file   *sealed.File
 	name   string
 	synced time.Time
 	dirty  bool
@@ -57,7 +57,7 @@ func newSink(v sealed.Vault, dir, name string, m meta, id codecID) (*sink, error
 	if err != nil {
 		return nil, err
 	}
-	s := &sink{f: f, name: name, synced: time.Now()}
+	s := &sink{file: f, name: name, synced: time.Now()}
 	if id == codec.Opus {
 		s.opus, err = newOpusFile(f, m)
 	} else {
@@ -101,7 +101,7 @@ func (s *sink) flush(now time.Time) (synced bool, err error) {
 		return false, nil
 	}
 	s.synced, s.dirty = now, false
-	return true, s.f.Sync()
+	return true, s.file.Sync()
 }
 
 // finish closes and syncs the file, and moves it to dir with a name that says why the burst ended.
@@ -111,17 +111,17 @@ func (s *sink) finish(dir, cause string) (string, error) {
 			return "", err
 		}
 	}
-	if err := finish(s.f); err != nil {
+	if err := finish(s.file); err != nil {
 		return "", err
 	}
-	if err := s.f.Close(); err != nil {
+	if err := s.file.Close(); err != nil {
 		return "", err
 	}
 	name := cause + "." + s.name
-	if err := os.Rename(s.f.Name(), filepath.Join(dir, name)); err != nil {
+	if err := os.Rename(s.file.Name(), filepath.Join(dir, name)); err != nil {
 		return "", err
 	}
-	return name, folder.Sync(dir)
+	return name, osdir.Sync(dir)
 }
 
 // finish ends a file at its present length and syncs it.
@@ -136,7 +136,7 @@ func finish(f *sealed.File) error {
 	return f.Sync()
 }
 
-func (s *sink) abandon() { _ = s.f.Close() }
+func (s *sink) abandon() { _ = s.file.Close() }
 
 // opusFile writes packets into Ogg by their timestamps. Empty frames replace missing packets, so that time
 // stays correct.
@@ -170,7 +170,7 @@ func (o *opusFile) packet(f frame) error {
 		case gap < 0 && gap > -maxGap:
 			return nil // too late: its time has been filled
 		case gap > 0 && gap <= maxGap:
-			if err := o.quiet(int(gap)); err != nil {
+			if err := o.fillGap(int(gap)); err != nil {
 				return err
 			}
 		}
@@ -181,8 +181,8 @@ func (o *opusFile) packet(f frame) error {
 	return o.w.Packet(f.payload, samples)
 }
 
-// quiet fills a gap with empty frames (RFC 7845 §4.1), which a decoder conceals.
-func (o *opusFile) quiet(samples int) error {
+// fillGap fills a gap with empty frames (RFC 7845 §4.1), which a decoder conceals.
+func (o *opusFile) fillGap(samples int) error {
 	d, err := codec.OpusDuration(o.silence[:])
 	if err != nil {
 		return nil

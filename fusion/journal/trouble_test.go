@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/sealed"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // cutPower panics before or after a step, like a power failure at that moment.
@@ -56,7 +56,7 @@ func TestAPowerCutAtAnyStepOfIndexingLosesNothingAndRepeatsNothing(t *testing.T)
 			f.drain(time.Now())
 			func() {
 				defer func() { _ = recover() }()
-				f.indexSome(t.Context(), f.take())
+				f.indexSome(t.Context(), f.takeFinished())
 			}()
 			for range 2 { // and once more after that start
 				f = open(t, dir)
@@ -81,9 +81,9 @@ func TestAPowerCutAtAnyStepOfIndexingLosesNothingAndRepeatsNothing(t *testing.T)
 	}
 }
 
-func crashed(f *fixture) (list []waiting) {
-	for _, name := range f.crash {
-		list = append(list, waiting{name: name})
+func crashed(f *fixture) (list []unindexed) {
+	for _, name := range f.recovered {
+		list = append(list, unindexed{name: name})
 	}
 	return list
 }
@@ -226,7 +226,7 @@ func TestTheFloorLogGoesOnAfterATornLineAndAFailedWrite(t *testing.T) {
 			t.Fatal(err)
 		}
 		if i == 1 {
-			_ = d.f.Close() // everything written from here on fails
+			_ = d.file.Close() // everything written from here on fails
 		}
 		d.flush()
 	}

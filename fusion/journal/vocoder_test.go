@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/fusion/voice/codec2"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // chip decodes a radio's frames, like the coders of package vocoder, and counts them.
@@ -65,6 +66,7 @@ func TestSpeechOfARadiosVocoderIsIndexedWithoutOneAndReplayedWithOne(t *testing.
 
 // TestARecordingThatCameByAThinBearerIsReplayed uses c2dec.
 func TestARecordingThatCameByAThinBearerIsReplayed(t *testing.T) {
+	needs.Programs(t, "c2enc", "c2dec")
 	f := open(t, t.TempDir())
 	programs, err := codec2.Find()
 	if err != nil {

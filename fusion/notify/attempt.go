@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // attempt is a text, call, announcement or publication that this node has claimed.
@@ -78,7 +78,7 @@ func (s *Sender) record(ctx context.Context, a *attempt, r result) error {
 			Attempt: a.id, Outcome: r.outcome, Note: r.detail, Reason: s.reason(r.reason)})
 	}
 	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: a.notice.ID, References: r.references,
-		Attempt: state.Attempt{ID: a.id, Means: a.means, Via: a.via, Node: s.d.Node, Outcome: r.outcome,
+		Attempt: state.Attempt{ID: a.id, Means: a.means, Via: a.via, Node: s.deps.Node, Outcome: r.outcome,
 			Detail: r.detail, Reason: s.reason(r.reason)}})
 }
 
@@ -103,17 +103,18 @@ func (s *Sender) persist(ctx context.Context, write func(context.Context) error)
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)
 	defer cancel()
 	if err := write(last); err != nil {
-		s.d.Log.Warn("evidence of a warning is lost since this node stops", "error", err)
+		s.deps.Log.Warn("evidence of a warning is lost since this node stops", "error", err)
 	}
 }
 
 // claim asks the record for texts or calls, and returns the attempts that this node has got.
 func (s *Sender) claim(ctx context.Context, l *live, means state.Medium, items []state.Claim) (map[fusion.ID]bool, error) {
-	if err := s.write(ctx, command.NoticeClaim, state.Claims{Notice: l.ID, Node: s.d.Node, Means: means, Lines: s.cfg.Lines, Items: items}); err != nil {
+	if err := s.write(ctx, command.NoticeClaim,
+		state.Claims{Notice: l.ID, Node: s.deps.Node, Means: means, Lines: s.cfg.Lines, Items: items}); err != nil {
 		return nil, err
 	}
 	got := make(map[fusion.ID]bool)
-	return got, s.d.Record.View(func(v *state.View) error {
+	return got, s.deps.Record.View(func(v *state.View) error {
 		for _, c := range items {
 			r, _, err := v.Recipient(l.ID, s.site, c.Unit)
 			if err != nil {
@@ -159,8 +160,9 @@ func (s *Sender) superviseCall(ctx context.Context, a *attempt, p *person) {
 		a.handed = true
 		by := p.Taken
 		s.attempts.Go(func() {
-			if err := s.d.Means.Caller.TakeOver(ctx, a.id, by.By, by.Unit); err != nil {
-				s.d.Log.InfoContext(ctx, "a call can't be handed over, so it ends and the dispatcher can dial", "user", by.By, "error", err)
+			if err := s.deps.Means.Caller.TakeOver(ctx, a.id, by.By, by.Unit); err != nil {
+				s.deps.Log.InfoContext(ctx, "a call can't be handed over, so it ends and the dispatcher can dial",
+					"user", by.By, "error", err)
 				a.drop()
 			}
 		})
@@ -172,29 +174,29 @@ const deadAfter = 10 * time.Second
 
 // orphaned reports whether nobody will end an attempt: this node doesn't know it any more, or its node is dead.
 func (s *Sender) orphaned(id fusion.ID, node string) bool {
-	if node == s.d.Node {
+	if node == s.deps.Node {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		return s.running[id] == nil
 	}
-	if s.d.Alive(node) {
+	if s.deps.Alive(node) {
 		return false
 	}
 	if _, watched := s.silent[node]; !watched {
 		s.silent[node] = time.Now()
 	}
-	return s.d.Leads() && time.Since(s.silent[node]) >= deadAfter
+	return s.deps.Leads() && time.Since(s.silent[node]) >= deadAfter
 }
 
 // releaseOrphans ends the orphaned texts and calls, so that they are tried again.
 func (s *Sender) releaseOrphans(ctx context.Context) error {
 	for node := range s.silent {
-		if s.d.Alive(node) {
+		if s.deps.Alive(node) {
 			delete(s.silent, node)
 		}
 	}
 	// Calls of ended notices count too, since they keep a line and a person busy.
-	open, err := state.Look(s.d.Record, (*state.View).NoticeCalls)
+	open, err := state.Look(s.deps.Record, (*state.View).NoticeCalls)
 	for _, l := range s.notices {
 		for _, p := range l.people {
 			if p.text.UnderWay() {

@@ -19,16 +19,16 @@ const (
 
 // telephones lists a person's telephones in the order in which they ring. "" is the extension.
 func (s *Sender) telephones(exercise string, p *person) (numbers []string) {
-	if !p.Unit.InBook() && s.d.Registered(p.Unit) {
+	if !p.Unit.InBook() && s.deps.Registered(p.Unit) {
 		numbers = []string{""}
 	}
-	if noTrunk := s.d.Means.NoTrunk; noTrunk != nil && noTrunk(exercise) {
+	if noTrunk := s.deps.Means.NoTrunk; noTrunk != nil && noTrunk(exercise) {
 		return numbers
 	}
 	return append(numbers, p.contact.Mobiles...)
 }
 
-func (s *Sender) noSpeech() bool { return s.d.Means.NoSpeech != nil && s.d.Means.NoSpeech() }
+func (s *Sender) noSpeech() bool { return s.deps.Means.NoSpeech != nil && s.deps.Means.NoSpeech() }
 
 // callsMade counts a person's calls. A request to stand in begins the rounds anew.
 func (p *person) callsMade() int { return max(0, p.Calls-p.StandIn.Calls) }
@@ -72,21 +72,23 @@ func (l *live) callDue(p *person, telephones int) (time.Time, bool) {
 
 // plannedCall is a call that is due.
 type plannedCall struct {
-	l      *live
-	p      *person
+	notice *live
+	person *person
 	due    time.Time
 	digits string
 }
 
 // placeCalls fills the site's free lines.
 func (s *Sender) placeCalls(ctx context.Context, now time.Time) error {
-	if s.d.Means.Caller == nil || len(s.notices) == 0 {
+	if s.deps.Means.Caller == nil || len(s.notices) == 0 {
 		return nil
 	}
-	calls, err := state.Look(s.d.Record, func(v *state.View) ([]plannedCall, error) { return s.planCalls(v, now) })
+	calls, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedCall, error) { return s.planCalls(v, now) })
 	for _, l := range s.notices {
 		if err == nil {
-			err = s.claimCalls(ctx, l, slices.DeleteFunc(slices.Clone(calls), func(c plannedCall) bool { return c.l != l }))
+			err = s.claimCalls(ctx, l, slices.DeleteFunc(slices.Clone(calls), func(c plannedCall) bool {
+				return c.notice != l
+			}))
 		}
 	}
 	return err
@@ -95,13 +97,14 @@ func (s *Sender) placeCalls(ctx context.Context, now time.Time) error {
 // order puts the more urgent call first. Among equally urgent people the one who has waited longest comes first,
 // so that those who never answer can't keep the lines.
 func (a plannedCall) order(b plannedCall) int {
-	if first := cmp.Or(firstIf(a.l.Exercise == "", b.l.Exercise == ""), firstIf(a.p.MustConfirm, b.p.MustConfirm)); first != 0 {
+	if first := cmp.Or(firstIf(a.notice.Exercise == "", b.notice.Exercise == ""),
+		firstIf(a.person.MustConfirm, b.person.MustConfirm)); first != 0 {
 		return first
 	}
-	if a.l == b.l {
+	if a.notice == b.notice {
 		return a.due.Compare(b.due)
 	}
-	return cmp.Or(moreUrgent(a.l.Notice, b.l.Notice), a.due.Compare(b.due))
+	return cmp.Or(moreUrgent(a.notice.Notice, b.notice.Notice), a.due.Compare(b.due))
 }
 
 // shortlist keeps the calls for the free lines. Sorting all that are due would hold up the texts of a long list.
@@ -119,7 +122,7 @@ func (s *shortlist) add(c plannedCall) {
 	if i < 0 {
 		i = len(s.calls)
 	}
-	same := func(other plannedCall) bool { return other.p.Unit == c.p.Unit }
+	same := func(other plannedCall) bool { return other.person.Unit == c.person.Unit }
 	if !slices.ContainsFunc(s.calls[:i], same) {
 		s.calls = slices.Insert(slices.DeleteFunc(s.calls, same), i, c)
 		s.calls = s.calls[:min(len(s.calls), s.lines)]
@@ -139,7 +142,7 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 				continue
 			}
 			// Nobody is due earlier than this, and knowing it needs no address book.
-			c := plannedCall{l: l, p: p, due: p.call.ended}
+			c := plannedCall{notice: l, person: p, due: p.call.ended}
 			if p.call.ID.IsZero() {
 				c.due = l.firstCall(p)
 			}
@@ -171,7 +174,7 @@ func (s *Sender) claimCalls(ctx context.Context, l *live, calls []plannedCall) e
 	}
 	claims := make([]state.Claim, len(calls))
 	for i, c := range calls {
-		claims[i] = state.Claim{Unit: c.p.Unit, Attempt: s.d.NewID(), After: c.p.call.ID, Via: "mobile"}
+		claims[i] = state.Claim{Unit: c.person.Unit, Attempt: s.deps.NewID(), After: c.person.call.ID, Via: "mobile"}
 		if c.digits == "" {
 			claims[i].Via = "extension"
 		}
@@ -179,7 +182,8 @@ func (s *Sender) claimCalls(ctx context.Context, l *live, calls []plannedCall) e
 	got, err := s.claim(ctx, l, state.ByCall, claims)
 	for i, c := range calls {
 		if got[claims[i].Attempt] {
-			s.call(ctx, &attempt{id: claims[i].Attempt, means: state.ByCall, via: claims[i].Via, notice: l.Notice, unit: c.p.Unit}, c, recording)
+			s.call(ctx, &attempt{id: claims[i].Attempt, means: state.ByCall, via: claims[i].Via, notice: l.Notice,
+				unit: c.person.Unit}, c, recording)
 		}
 	}
 	return err
@@ -190,7 +194,9 @@ func (s *Sender) recording(n state.Notice) (string, error) {
 	if n.Recording == nil {
 		return "", nil
 	}
-	here, err := state.Look(s.d.Record, func(v *state.View) (bool, error) { return v.FileReferenced(n.Recording.Hash) })
+	here, err := state.Look(s.deps.Record, func(v *state.View) (bool, error) {
+		return v.FileReferenced(n.Recording.Hash)
+	})
 	if !here {
 		return "", err
 	}
@@ -198,7 +204,7 @@ func (s *Sender) recording(n state.Notice) (string, error) {
 }
 
 func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording string) {
-	n, p := a.notice, c.p
+	n, p := a.notice, c.person
 	if p.postponed++; p.call.Outcome != state.AttemptPostponed {
 		p.postponed = 0
 	}
@@ -206,7 +212,7 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 	call := Call{ID: a.id, Unit: a.unit, Digits: c.digits, Ring: s.cfg.Ring,
 		Speech: Speech{Text: SpokenText(n, p.Part), Recording: recording, Level: n.Level(), Exercise: n.Exercise}}
 	var unspoken bool
-	if names := c.l.standsFor(p); names != "" {
+	if names := c.notice.standsFor(p); names != "" {
 		call.Text = StandInText(names) + "。" + call.Text
 		// A recording lacks the request, so it is played only if the text can't be read out.
 		if unspoken = s.noSpeech(); !unspoken {
@@ -223,7 +229,7 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 		}
 	}
 	s.start(ctx, a, s.cfg.Ring+talkWithin, func(ctx context.Context) result {
-		outcome, err := s.d.Means.Caller.Call(ctx, call)
+		outcome, err := s.deps.Means.Caller.Call(ctx, call)
 		r := resultOf(state.AttemptEnd(outcome), err)
 		if r.outcome == state.AttemptPostponed && counts {
 			r.outcome = state.AttemptFailed

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // takenFor is how long the system leaves a person to a dispatcher who has taken the call and notes no result.
@@ -19,7 +19,7 @@ const takenFor = 5 * time.Minute
 // keepDeadlines ends notices, calls deputies and reports who is overdue. Only the leader does.
 func (s *Sender) keepDeadlines(ctx context.Context) (err error) {
 	for _, l := range s.notices {
-		if s.d.Leads() && !l.behind {
+		if s.deps.Leads() && !l.behind {
 			err = cmp.Or(err, s.keepDeadlinesOf(ctx, l), s.noteObstacles(ctx, l))
 		}
 	}
@@ -36,7 +36,7 @@ func (s *Sender) keepDeadlinesOf(ctx context.Context, l *live) error {
 	}
 	d := deadlines{live: l, now: time.Now(), superiors: make(map[fusion.Number][]*person)}
 	d.relieveDeputies()
-	err = s.d.Record.View(func(v *state.View) (err error) {
+	err = s.deps.Record.View(func(v *state.View) (err error) {
 		for i := 0; i < len(l.people) && err == nil && len(d.found) < state.MaxListed; i++ {
 			p := l.people[i]
 			if s.field.wroteTo(p) && (p.Confirmed.At == 0 || p.StandIn.Open) {
@@ -74,7 +74,7 @@ func (s *Sender) ending(l *live) (state.NoticeEnd, error) {
 		return "", nil
 	}
 	if !l.About.IsZero() {
-		needed, err := state.Look(s.d.Record, func(v *state.View) (bool, error) { return s.needsSuperior(v, l) })
+		needed, err := state.Look(s.deps.Record, func(v *state.View) (bool, error) { return s.needsSuperior(v, l) })
 		if err != nil {
 			return "", err
 		}
@@ -82,8 +82,15 @@ func (s *Sender) ending(l *live) (state.NoticeEnd, error) {
 			return state.NoticeDone, nil
 		}
 	}
-	tally, err := state.Look(s.d.Record, func(v *state.View) (state.Tally, error) { return v.NoticeTally(l.ID) })
+	tally, err := state.Look(s.deps.Record, func(v *state.View) (state.Tally, error) { return v.NoticeTally(l.ID) })
 	if err != nil || tally.ToCall > 0 {
+		return "", err
+	}
+	// Members at other sites are never called from here, so the list stays until it is stopped or too old.
+	foreign, err := state.Look(s.deps.Record, func(v *state.View) ([]state.Unit, error) {
+		return v.ForeignMembers(l.Notice)
+	})
+	if err != nil || len(foreign) > 0 {
 		return "", err
 	}
 	return state.NoticeDone, nil
@@ -181,7 +188,8 @@ func (s *Sender) callSuperior(ctx context.Context, l *live, superior fusion.Numb
 	first := slices.MinFunc(late, func(a, b *person) int { return cmp.Compare(a.Unit, b.Unit) })
 	err := s.writeOnce(ctx, command.NoticeAdd, l.ID.Derive("overdue "+first.Unit.String()), n)
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
-		s.d.Log.WarnContext(ctx, "the superior of somebody who is overdue isn't in the address book", "unit", first.Unit.String())
+		s.deps.Log.WarnContext(ctx, "the superior of somebody who is overdue isn't in the address book",
+			"unit", first.Unit.String())
 		return nil
 	}
 	return err

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 func (w Writer) part(d WarningDraft, earlier state.Notice) (p warning.Part, err error) {
 	var known bool
-	if p.Hazard, known = warning.ParseHazard(typed.Code(string(d.Hazard))); !known {
+	if p.Hazard, known = warning.ParseHazard(input.Code(string(d.Hazard))); !known {
 		p.Hazard = warning.HazardNamed(string(d.Hazard))
 	}
 	if p.Colour = d.Colour; p.Hazard == "" || p.Colour == warning.NoColour {
@@ -86,7 +86,7 @@ func (w Writer) period(d WarningDraft, hours int) (warning.Period, error) {
 }
 
 func (w Writer) area(d WarningDraft, earlier state.Notice) (area warning.Area, err error) {
-	divisions, unreadable := warning.ParseDivisions(typed.Plain(strings.Join(d.Divisions, ",")))
+	divisions, unreadable := warning.ParseDivisions(input.Plain(strings.Join(d.Divisions, ",")))
 	if len(unreadable) > 0 {
 		return nil, refuse("bad_code", "%.20q is no division's code of 6, 9 or 12 digits", unreadable[0])
 	}

@@ -16,10 +16,10 @@ const maxForecast = 50
 // Forecast looks at the ways to a notice's recipients before it is sent.
 func (s *Sender) Forecast(v *state.View, n state.Notice) (f Forecast, err error) {
 	f.NoSpeech = s.noSpeech()
-	people, err := Choose(v, n, s.cfg, s.d.Now())
+	people, err := Choose(v, n, s.cfg, s.deps.Now())
 	for i := 0; i < len(people) && err == nil; i++ {
 		p := &person{Recipient: people[i]}
-		if err = p.look(v); !p.Unit.InBook() && s.d.Listening(p.Unit) || len(s.gatewaysTo(n, p)) > 0 {
+		if err = p.look(v); !p.Unit.InBook() && s.deps.Listening(p.Unit) || len(s.gatewaysTo(n, p)) > 0 {
 			continue
 		}
 		if p.Unreachable = s.obstacleWithoutTexts(p, len(s.telephones(n.Exercise, p))); p.Unreachable == "" {

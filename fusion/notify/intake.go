@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -16,7 +16,7 @@ import (
 // changes nothing.
 func (s *Sender) Receive(ctx context.Context, r Received) (Taken, error) {
 	taken := Taken{ID: state.NoticeID(r.Warning)}
-	known, there := state.Find(s.d.Record, (*state.View).Notice, taken.ID)
+	known, there := state.Find(s.deps.Record, (*state.View).Notice, taken.ID)
 	if taken.Repeated = there && known.Watched == 0; taken.Repeated {
 		return taken, nil
 	}
@@ -30,17 +30,17 @@ func (s *Sender) Receive(ctx context.Context, r Received) (Taken, error) {
 	}
 	// A real warning stays real while the site has an exercise.
 	if w.Status == warning.Exercise {
-		site, err := state.Look(s.d.Record, (*state.View).Site)
+		site, err := state.Look(s.deps.Record, (*state.View).Site)
 		if n.Exercise = site.Exercise; err != nil {
 			return taken, err
 		}
 	}
 	if n.Original, err = s.keep(r.Warning.Original, taken.ID); err != nil {
 		// The warning matters more than its file.
-		s.d.Log.WarnContext(ctx, "a warning's original isn't kept", "source", r.Source, "error", err)
+		s.deps.Log.WarnContext(ctx, "a warning's original isn't kept", "source", r.Source, "error", err)
 		n.Notes.Add("the original file couldn't be stored")
 	}
-	return taken, s.d.Record.WriteAs(ctx, command.NoticeAdd, s.d.NewID(), cmp.Or(r.By, "system"), n.Source, n)
+	return taken, s.deps.Record.WriteAs(ctx, command.NoticeAdd, s.deps.NewID(), cmp.Or(r.By, "system"), n.Source, n)
 }
 
 // keep stores the file in which a warning came, if there is one.
@@ -51,7 +51,7 @@ func (s *Sender) keep(o warning.Original, id fusion.ID) (*state.Attachment, erro
 	if len(o.Data) > state.MaxFileSize {
 		return nil, fmt.Errorf("it has %d octets", len(o.Data))
 	}
-	hash, err := s.d.Store(bytes.NewReader(o.Data))
+	hash, err := s.deps.Store(bytes.NewReader(o.Data))
 	if err != nil {
 		return nil, err
 	}

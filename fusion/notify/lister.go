@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // lister writes the lists of recipients, at the leader. It works beside the rounds, so that the first people get
@@ -37,7 +37,7 @@ const relistEvery = time.Minute
 func (l *lister) run(ctx context.Context) {
 	jobs.Poke(l.news)
 	for range jobs.EveryOrPoked(ctx, roundEvery, l.news) {
-		if !l.d.Leads() {
+		if !l.deps.Leads() {
 			clear(l.known)
 			l.people = nil
 			continue
@@ -50,7 +50,7 @@ func (l *lister) run(ctx context.Context) {
 func (l *lister) step(ctx context.Context) error {
 	var x *listing
 	var fresh []state.Recipient
-	err := l.d.Record.View(func(v *state.View) (err error) {
+	err := l.deps.Record.View(func(v *state.View) (err error) {
 		if x, err = l.next(v); x == nil || err != nil {
 			return err
 		}
@@ -65,7 +65,9 @@ func (l *lister) step(ctx context.Context) error {
 		return err
 	}
 	x.at = time.Now()
-	if x.notice, err = state.Look(l.d.Record, func(v *state.View) (state.Notice, error) { return v.Notice(x.notice.ID) }); err != nil {
+	if x.notice, err = state.Look(l.deps.Record, func(v *state.View) (state.Notice, error) {
+		return v.Notice(x.notice.ID)
+	}); err != nil {
 		clear(l.known)
 	}
 	jobs.Poke(l.news)
@@ -86,7 +88,7 @@ func (l *lister) next(v *state.View) (*listing, error) {
 		return nil, err
 	}
 	l.known = open
-	due := slices.DeleteFunc(slices.Collect(maps.Values(open)), func(x *listing) bool { return !x.due(l.d.Now()) })
+	due := slices.DeleteFunc(slices.Collect(maps.Values(open)), func(x *listing) bool { return !x.due(l.deps.Now()) })
 	if len(due) == 0 {
 		if time.Since(l.readAt) > relistEvery/2 {
 			l.people = nil
@@ -128,12 +130,12 @@ func (l *lister) choose(v *state.View, x *listing) (fresh []state.Recipient, err
 	if err := x.readUnits(v); err != nil {
 		return nil, err
 	}
-	all, err := chooseAmong(v, l.people, x.notice, l.cfg, l.d.Now())
+	all, err := chooseAmong(v, l.people, x.notice, l.cfg, l.deps.Now())
 	fresh = slices.DeleteFunc(all, func(r state.Recipient) bool { return x.units[r.Unit] })
 	rules := l.rules(x.notice)
 	for i, r := range fresh {
 		fresh[i].MustConfirm = r.Rule > 0 && r.Rule <= len(rules) && rules[r.Rule-1].Confirm
-		if !r.Unit.InBook() && l.d.Listening(r.Unit) {
+		if !r.Unit.InBook() && l.deps.Listening(r.Unit) {
 			fresh[i].Sent.Means = state.ByPage
 		}
 	}
@@ -178,7 +180,7 @@ func (l *lister) list(ctx context.Context, x *listing, fresh []state.Recipient) 
 		}
 		for _, r := range some {
 			if x.units[r.Unit] = true; !r.Unit.InBook() && r.Sent.Means == "" && n.Kind != state.WarningExpired {
-				l.d.Push(ctx, r.Unit, n.ID, ShortText(n, state.Recipient{Part: r.Part}, OneSMS), n.Exercise)
+				l.deps.Push(ctx, r.Unit, n.ID, ShortText(n, state.Recipient{Part: r.Part}, OneSMS), n.Exercise)
 			}
 		}
 	}

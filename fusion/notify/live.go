@@ -60,7 +60,7 @@ func (s *Sender) see(old *seenAttempt, a state.Attempt) {
 // after a start must the wall clock tell how long ago that was.
 func (s *Sender) steady(at state.Millis) time.Time {
 	const starting, fresh = time.Minute, 5 * time.Second
-	age := max(0, s.d.Now().Sub(time.UnixMilli(int64(at))))
+	age := max(0, s.deps.Now().Sub(time.UnixMilli(int64(at))))
 	if time.Since(s.began) > starting {
 		age = min(age, fresh)
 	}
@@ -73,7 +73,7 @@ const changesAtOnce = 5000
 // refresh reads what has changed in the record.
 func (s *Sender) refresh() error {
 	stale := s.stale.Swap(false)
-	err := s.d.Record.View(func(v *state.View) error {
+	err := s.deps.Record.View(func(v *state.View) error {
 		if stale {
 			if err := s.field.refresh(v); err != nil {
 				return err
@@ -96,7 +96,7 @@ func (s *Sender) refresh() error {
 			if err := s.readChanges(v, l); err != nil {
 				return err
 			}
-			l.over = l.hadItsTime(s.d.Now())
+			l.over = l.hadItsTime(s.deps.Now())
 		}
 		return nil
 	})
@@ -188,7 +188,8 @@ func (s *Sender) readChanges(v *state.View, l *live) error {
 		l.tally.Add(p.Tally(), -1)
 		l.tally.Add(r.Tally(), 1)
 		p.Recipient, p.judged = r, time.Time{}
-		if a := r.Last(state.ByText); a.ID != p.text.ID && a.Node != s.d.Node && a.Outcome != state.AttemptPostponed {
+		if a := r.Last(state.ByText); a.ID != p.text.ID && a.Node != s.deps.Node &&
+			a.Outcome != state.AttemptPostponed {
 			s.texted[a.Via] = time.Now()
 		}
 		s.see(&p.text, r.Last(state.ByText))

@@ -3,7 +3,7 @@ package notify
 import (
 	"regexp"
 
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 )
 
 // Mobile numbers in China, which include those of 天通, and international numbers.
@@ -12,7 +12,7 @@ var textable = regexp.MustCompile(`^((\+?86|0086)?1[3-9]\d{9}|\+([0-79]|8[0-57-9
 // Mobile returns the person's first number that can get texts, or "". Address books also have fixed lines.
 func (p Person) Mobile() string {
 	for _, written := range p.Mobiles {
-		if number := typed.Telephone(written); textable.MatchString(number) {
+		if number := input.Telephone(written); textable.MatchString(number) {
 			return number
 		}
 	}

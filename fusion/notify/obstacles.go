@@ -21,7 +21,7 @@ func (s *Sender) noteObstacles(ctx context.Context, l *live) error {
 		return nil
 	}
 	var found []state.Finding
-	err := s.d.Record.View(func(v *state.View) error {
+	err := s.deps.Record.View(func(v *state.View) error {
 		looks := 0
 		for _, p := range l.people {
 			if p.Reached() || time.Since(p.judged) < lookAgain || s.tooEarly(p) {
@@ -94,7 +94,7 @@ func (s *Sender) obstacle(l *live, p *person) state.Obstacle {
 // obstacleWithoutTexts returns why no call reaches a person who can't get texts, or "" if one will be made.
 func (s *Sender) obstacleWithoutTexts(p *person, telephones int) state.Obstacle {
 	switch {
-	case telephones > 0 && p.OnCallList() && s.cfg.Lines > 0 && s.d.Means.Caller != nil:
+	case telephones > 0 && p.OnCallList() && s.cfg.Lines > 0 && s.deps.Means.Caller != nil:
 		return ""
 	case telephones > 0:
 		return state.NotCalled
@@ -108,7 +108,7 @@ func (s *Sender) obstacleWithoutTexts(p *person, telephones int) state.Obstacle 
 
 // gatewaysTo lists this node's gateways that may text a notice to a person.
 func (s *Sender) gatewaysTo(n state.Notice, p *person) (names []string) {
-	for _, t := range s.d.Means.Texters {
+	for _, t := range s.deps.Means.Texters {
 		number, _ := t.Address(Person{Unit: p.Unit, Name: p.Name, Mobiles: p.contact.Mobiles}, n.Exercise)
 		if number != "" && s.texts(n) {
 			names = append(names, t.Name())
@@ -128,7 +128,7 @@ func (s *Sender) allResting(names []string) bool {
 // textedElsewhere reports whether a person may be waiting for a gateway that only another node has.
 func (s *Sender) textedElsewhere(p *person) bool {
 	for name, at := range s.texted {
-		ours := slices.ContainsFunc(s.d.Means.Texters, func(t Texter) bool { return t.Name() == name })
+		ours := slices.ContainsFunc(s.deps.Means.Texters, func(t Texter) bool { return t.Name() == name })
 		if name != "" && !ours && time.Since(at) < otherGatewayFor {
 			return Person{Mobiles: p.contact.Mobiles}.Mobile() != ""
 		}

@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // OutletFailed notes that an outlet has refused a publication after taking it. reference is one that Publish
 // returned. A refusal of a notice that has ended changes nothing. After an error the outlet should report again.
 func (s *Sender) OutletFailed(ctx context.Context, outlet, reference string, cause error) error {
-	o, err := state.Look(s.d.Record, func(v *state.View) (state.NoticeOutlet, error) {
+	o, err := state.Look(s.deps.Record, func(v *state.View) (state.NoticeOutlet, error) {
 		return published(v, outlet, reference)
 	})
 	if err != nil || o.Outcome != state.AttemptSent {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -75,10 +75,10 @@ func (s *Sender) wants(t target, n state.Notice, h history) bool {
 }
 
 func (s *Sender) targets(v *state.View, n state.Notice) (list []target, err error) {
-	for _, o := range s.d.Means.Outlets {
+	for _, o := range s.deps.Means.Outlets {
 		list = append(list, target{outlet: o})
 	}
-	if s.d.Means.Announcer == nil {
+	if s.deps.Means.Announcer == nil {
 		return list, nil
 	}
 	groups := slices.Concat(n.Audience.Announce, s.cfg.Announce)
@@ -106,7 +106,9 @@ func (s *Sender) publish(ctx context.Context, now time.Time) (failed error) {
 		if l.published || l.over || l.Listed == 0 && len(l.people) == 0 || now.Before(l.came) {
 			continue
 		}
-		steps, err := state.Look(s.d.Record, func(v *state.View) ([]plannedOutlet, error) { return s.planOutlets(v, l, now) })
+		steps, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedOutlet, error) {
+			return s.planOutlets(v, l, now)
+		})
 		l.published = l.published && err == nil
 		for _, x := range steps {
 			if err == nil {
@@ -139,7 +141,8 @@ func (s *Sender) planOutlets(v *state.View, l *live, now time.Time) (steps []pla
 		last := l.outlets[string(means)+via]
 		s.see(&last, o.Attempt)
 		l.outlets[string(means)+via] = last
-		x := plannedOutlet{t, state.OutletStep{Notice: l.ID, After: o.ID, Attempt: state.Attempt{ID: s.d.NewID(), Means: means, Via: via, Node: s.d.Node}}, h.references}
+		x := plannedOutlet{t, state.OutletStep{Notice: l.ID, After: o.ID,
+			Attempt: state.Attempt{ID: s.deps.NewID(), Means: means, Via: via, Node: s.deps.Node}}, h.references}
 		switch {
 		case o.UnderWay() && s.orphaned(o.ID, o.Node):
 			x.step.Attempt.ID, x.step.Attempt.Outcome = o.ID, state.AttemptInterrupted
@@ -175,7 +178,7 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, x plannedOutlet
 	if x.outlet == nil {
 		speech := Speech{Text: SpokenText(n, s.partHere(n)), Recording: recording, Level: n.Level(), Exercise: n.Exercise}
 		s.start(ctx, a, announceWithin, func(within context.Context) result {
-			heard, err := s.d.Means.Announcer.Announce(within, a.id, x.group, speech)
+			heard, err := s.deps.Means.Announcer.Announce(within, a.id, x.group, speech)
 			for i := 0; i < len(heard) && err == nil; i++ {
 				s.later(ctx, state.Finding{Notice: n.ID, Unit: heard[i], What: state.FoundDelivered, Means: state.ByRadio, Via: a.via})
 			}
@@ -194,10 +197,11 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, x plannedOutlet
 
 // partHere returns the most severe part of a warning that may concern the site's division.
 func (s *Sender) partHere(n state.Notice) int {
-	place, err := state.Look(s.d.Record, (*state.View).Place)
+	place, err := state.Look(s.deps.Record, (*state.View).Place)
 	if !n.Kind.Warns() || err != nil {
 		return 0
 	}
-	part, _ := resident{Contact: state.Contact{Division: state.DivisionOf(place.Code)}}.part(n.Warning.Warning, s.d.Now())
+	part, _ := resident{Contact: state.Contact{Division: state.DivisionOf(place.Code)}}.part(n.Warning.Warning,
+		s.deps.Now())
 	return part
 }

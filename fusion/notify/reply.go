@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // confirming matches the replies that confirm. Not every reply does: telephones answer by themselves while their
@@ -25,14 +25,14 @@ var acknowledging = regexp.MustCompile(`^(1|ok|好的?|明白了?|知道了|谢�
 
 // OnlyAcknowledges reports whether a text tells dispatchers no more than that something was received.
 func OnlyAcknowledges(text string) bool {
-	return acknowledging.MatchString(strings.ToLower(typed.Compact(text)))
+	return acknowledging.MatchString(strings.ToLower(input.Compact(text)))
 }
 
 // Owners returns the units that have a number, including revoked ones. If the address book can't be read, the
 // number is a stranger's.
 func (s *Sender) Owners(number string) []fusion.Number {
-	units, _ := state.Look(s.d.Record, func(v *state.View) ([]fusion.Number, error) {
-		return s.numbers.find(v, s.d.Means.Texters, number)
+	units, _ := state.Look(s.deps.Record, func(v *state.View) ([]fusion.Number, error) {
+		return s.numbers.find(v, s.deps.Means.Texters, number)
 	})
 	return units
 }
@@ -40,15 +40,15 @@ func (s *Sender) Owners(number string) []fusion.Number {
 // Replied takes a text from a number, and reports whether it confirmed a notice. People who share a number confirm
 // together, and the evidence says so.
 func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bool, err error) {
-	if !confirming.MatchString(strings.ToLower(typed.Compact(text))) {
+	if !confirming.MatchString(strings.ToLower(input.Compact(text))) {
 		return false, nil
 	}
-	found, err := state.Look(s.d.Record, func(v *state.View) ([]state.Finding, error) {
-		units, err := s.numbers.find(v, s.d.Means.Texters, number)
+	found, err := state.Look(s.deps.Record, func(v *state.View) ([]state.Finding, error) {
+		units, err := s.numbers.find(v, s.deps.Means.Texters, number)
 		if err != nil {
 			return nil, err
 		}
-		found, err := texted(v, units, state.MillisOf(s.d.Now()))
+		found, err := texted(v, units)
 		for i, f := range found {
 			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
 		}
@@ -71,12 +71,8 @@ func sharedNote(v *state.View, unit fusion.Number, confirmed []state.Finding) st
 	return ""
 }
 
-const (
-	// Within this time a second reply may be the operator's repetition of the first.
-	repeatedWithin = state.Millis(60_000)
-	// recentNotices is how many of the latest notices are searched for a text, besides the open ones.
-	recentNotices = 50
-)
+// recentNotices is how many of the latest notices are searched for a text, besides the open ones.
+const recentNotices = 50
 
 // sentText is a notice whose text has gone to a person.
 type sentText struct {
@@ -84,8 +80,9 @@ type sentText struct {
 	to     state.Recipient
 }
 
-// texted returns a confirmation for each of the units whose reply is about an open notice.
-func texted(v *state.View, units []fusion.Number, now state.Millis) (found []state.Finding, err error) {
+// texted returns a confirmation for each of the units whose latest text is of an open notice. A second reply doesn't
+// confirm an earlier text, because it may be the operator's repetition of the first.
+func texted(v *state.View, units []fusion.Number) (found []state.Finding, err error) {
 	open, err1 := v.OpenNotices()
 	recent, err2 := v.Notices(0, 0, fusion.ID{}, recentNotices)
 	if err := cmp.Or(err1, err2); err != nil {
@@ -105,7 +102,7 @@ func texted(v *state.View, units []fusion.Number, now state.Millis) (found []sta
 		if u, _ := v.Unit(unit); u.Revoked || len(texts) == 0 {
 			continue
 		}
-		if t := answered(texts, now); slices.Contains(open, t.notice) {
+		if t := texts[0]; slices.Contains(open, t.notice) {
 			found = append(found, state.Finding{Notice: t.notice, Unit: unit, What: state.FoundConfirmed,
 				Means: state.ByText, Via: t.to.Last(state.ByText).Via})
 		}
@@ -135,17 +132,6 @@ func textsTo(v *state.View, unit fusion.Number, notices []fusion.ID) (texts []se
 	return texts, nil
 }
 
-// answered returns the text that a reply is about: the latest one, whatever it asks for. Only if that has had its
-// reply a while ago, it is the one before.
-func answered(texts []sentText, now state.Millis) sentText {
-	for _, t := range texts {
-		if proof := t.to.Confirmed; proof.Means != state.ByText || t.to.StandIn.Open || now-proof.At < repeatedWithin {
-			return t
-		}
-	}
-	return texts[0]
-}
-
 // textLeft reports whether a gateway took a text for a person. A reply can't be about one that was refused.
 func textLeft(r state.Recipient) bool {
 	return r.Delivered.Means == state.ByText || slices.ContainsFunc(r.Attempts, func(a state.Attempt) bool {
@@ -169,7 +155,7 @@ type numberIndex struct {
 // sameNumber returns a number without what networks put before it.
 func sameNumber(number string) string {
 	const mobileDigits = 11
-	digits := strings.TrimLeft(typed.Telephone(number), "+0")
+	digits := strings.TrimLeft(input.Telephone(number), "+0")
 	return digits[max(0, len(digits)-mobileDigits):]
 }
 

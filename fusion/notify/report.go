@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Evidence gathers before it goes to the sites above. The pause grows with a notice's age, to spare the links.
@@ -26,7 +26,7 @@ func (p pace) due() bool { return time.Since(p.last) >= min(time.Since(p.first)/
 func (s *Sender) report(ctx context.Context) {
 	paces, failed := make(map[fusion.ID]pace), ""
 	for range jobs.Every(ctx, shortestReport) {
-		if s.d.Leads() {
+		if s.deps.Leads() {
 			s.complain(ctx, &failed, "the evidence of a warning doesn't go to the site above", s.reportDue(ctx, paces))
 		}
 		maps.DeleteFunc(paces, func(_ fusion.ID, p pace) bool { return time.Since(p.last) > 10*longestReport })
@@ -34,7 +34,7 @@ func (s *Sender) report(ctx context.Context) {
 }
 
 func (s *Sender) reportDue(ctx context.Context, paces map[fusion.ID]pace) error {
-	behind, err := state.Look(s.d.Record, (*state.View).Unreported)
+	behind, err := state.Look(s.deps.Record, (*state.View).Unreported)
 	for id, changes := range behind {
 		p, known := paces[id]
 		if !known {
@@ -56,6 +56,6 @@ func (s *Sender) reportDue(ctx context.Context, paces map[fusion.ID]pace) error 
 }
 
 func (s *Sender) unreported(id fusion.ID) (bool, error) {
-	behind, err := state.Look(s.d.Record, (*state.View).Unreported)
+	behind, err := state.Look(s.deps.Record, (*state.View).Unreported)
 	return behind[id] > 0, err
 }

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Record is the site's record. cluster.Node implements it.
@@ -44,7 +44,7 @@ type Deps struct {
 // Sender brings notices to people. Every node runs one.
 type Sender struct {
 	cfg      Config
-	d        Deps
+	deps     Deps
 	findings *Batcher
 	numbers  numberIndex
 	field    *terminals
@@ -73,10 +73,11 @@ type Sender struct {
 
 // New makes a Sender.
 func New(cfg Config, d Deps) *Sender {
-	s := &Sender{cfg: cfg, d: d, work: make(chan struct{}, 1), news: make(chan struct{}, 1), silent: make(map[string]time.Time),
+	s := &Sender{cfg: cfg, deps: d, work: make(chan struct{}, 1), news: make(chan struct{}, 1),
+		silent: make(map[string]time.Time),
 		texted: make(map[string]time.Time), running: make(map[fusion.ID]*attempt), gateways: make(map[string]*gateway)}
 	s.field = &terminals{record: d.Record, from: cfg.Unit, newID: d.NewID}
-	s.d.Means.Texters = append([]Texter{s.field}, d.Means.Texters...)
+	s.deps.Means.Texters = append([]Texter{s.field}, d.Means.Texters...)
 	s.findings = NewBatcher(func(ctx context.Context, x state.Findings) error {
 		return d.Record.WriteOrHold(ctx, command.NoticeFind, d.NewID(), x)
 	})
@@ -132,7 +133,7 @@ func (s *Sender) complain(ctx context.Context, last *string, what string, err er
 		reason = fusion.ReasonOf(err)
 	}
 	if reason != "" && reason != *last && ctx.Err() == nil {
-		s.d.Log.WarnContext(ctx, what, "error", err)
+		s.deps.Log.WarnContext(ctx, what, "error", err)
 	}
 	*last = reason
 }
@@ -145,7 +146,7 @@ func (s *Sender) round(ctx context.Context) error {
 	s.count()
 	s.supervise(ctx)
 	now := time.Now()
-	if !s.d.Leads() {
+	if !s.deps.Leads() {
 		now = now.Add(-followerWait)
 	}
 	// A step that fails doesn't keep the others from trying.
@@ -161,11 +162,11 @@ func (s *Sender) round(ctx context.Context) error {
 const commitWithin = 10 * time.Second
 
 func (s *Sender) write(ctx context.Context, t command.Type, payload any) error {
-	return s.writeOnce(ctx, t, s.d.NewID(), payload)
+	return s.writeOnce(ctx, t, s.deps.NewID(), payload)
 }
 
 func (s *Sender) writeOnce(ctx context.Context, t command.Type, id fusion.ID, payload any) error {
 	ctx, cancel := context.WithTimeout(ctx, commitWithin)
 	defer cancel()
-	return s.d.Record.WriteAs(ctx, t, id, "system", "", payload)
+	return s.deps.Record.WriteAs(ctx, t, id, "system", "", payload)
 }

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // about reports whether something happened at a time, or some rounds later.
@@ -322,13 +322,10 @@ func TestAReplyIsAboutTheLatestText(t *testing.T) {
 				s.ok(err)
 				return [2]bool{s.recipient(earlier, 10002).Confirmed.At != 0, s.recipient(later, 10002).Confirmed.At != 0}
 			}
-			for _, at := range []time.Duration{11 * time.Second, 13 * time.Second} { // the operator delivers it twice
+			for _, at := range []time.Duration{11 * time.Second, 13 * time.Second, 80 * time.Second} { // repetitions
 				if got := replyAt(at); got != [2]bool{false, !laterOneEnds} {
 					t.Errorf("the later one has ended: %t; confirmed after %s: %v", laterOneEnds, at, got)
 				}
-			}
-			if got := replyAt(80 * time.Second); got[0] == laterOneEnds {
-				t.Errorf("the later one has ended: %t; confirmed after another reply: %v", laterOneEnds, got)
 			}
 		})
 	}

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // terminals is the Texter for field terminals (野外终端). They get a message, which waits for their thin link.

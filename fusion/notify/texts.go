@@ -69,7 +69,9 @@ func (s *Sender) sendTexts(ctx context.Context, now time.Time) error {
 		if len(room) == 0 || len(l.people) == 0 || l.over || !s.texts(l.Notice) {
 			continue
 		}
-		texts, err := state.Look(s.d.Record, func(v *state.View) ([]plannedText, error) { return s.planTexts(v, l, now, room) })
+		texts, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedText, error) {
+			return s.planTexts(v, l, now, room)
+		})
 		if err != nil {
 			return err
 		}
@@ -88,11 +90,11 @@ func (s *Sender) texts(n state.Notice) bool {
 // room returns how many more texts each gateway takes now, if it takes any. A node that doesn't lead leaves a
 // gateway to the node that is using it: together they would exceed its rate.
 func (s *Sender) room() map[string]int {
-	leads := s.d.Leads()
+	leads := s.deps.Leads()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	room := make(map[string]int)
-	for _, t := range s.d.Means.Texters {
+	for _, t := range s.deps.Means.Texters {
 		if s.gateways[t.Name()] == nil {
 			s.gateways[t.Name()] = &gateway{}
 		}
@@ -142,7 +144,7 @@ func (s *Sender) route(l *live, p *person, room map[string]int) (t plannedText, 
 	who := Person{Unit: p.Unit, Name: p.Name, Mobiles: p.contact.Mobiles}
 	fewest, characters := 0, 0
 	p.gateways = []string{}
-	for _, texter := range s.d.Means.Texters {
+	for _, texter := range s.deps.Means.Texters {
 		number, limit := texter.Address(who, l.Exercise)
 		if number == "" || texter.Name() == terminalsName && p.waitsForTerminal() {
 			continue
@@ -178,7 +180,8 @@ func (s *Sender) claimTexts(ctx context.Context, l *live, texts []plannedText) e
 	}
 	claims := make([]state.Claim, len(texts))
 	for i, t := range texts {
-		claims[i] = state.Claim{Unit: t.unit, Attempt: s.d.NewID(), After: l.byUnit[t.unit].text.ID, Via: t.texter.Name()}
+		claims[i] = state.Claim{Unit: t.unit, Attempt: s.deps.NewID(), After: l.byUnit[t.unit].text.ID,
+			Via: t.texter.Name()}
 	}
 	got, err := s.claim(ctx, l, state.ByText, claims)
 	for i, t := range texts {

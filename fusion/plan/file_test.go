@@ -10,10 +10,10 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/record"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 func TestAPlanSurvivesItsFile(t *testing.T) {
@@ -82,7 +82,7 @@ func FuzzRead(f *testing.F) {
 
 // scenario reads a file at a site that has the names of a trial site.
 func scenario(t *testing.T, file string, seed uint64) ([]state.Inject, error) {
-	r, err := record.New()
+	r, err := memstate.New()
 	for _, err := range []error{err,
 		r.Do(command.UnitSet, state.Unit{Number: 10801, Name: "值班电话", Kind: state.PhoneUnit}, state.Unit{Number: 10802, Name: "会商室电话", Kind: state.PhoneUnit}),
 		r.Do(command.GroupSet, state.Group{Number: 10002, Name: "抢险二组", Kind: state.TalkGroup}),

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 // Names finds whom the names in a plan mean at this site now. It is valid as long as its View.
 type Names struct {
-	v      *state.View
+	view   *state.View
 	site   fusion.Site
 	roles  []state.PlanRole
 	opened map[string]fusion.Number   // the groups of the run, by the titles of their steps
@@ -20,7 +20,7 @@ type Names struct {
 }
 
 // key lets names match however they were typed: 张　三, ０８０１.
-func key(name string) string { return typed.Compact(name) }
+func key(name string) string { return input.Compact(name) }
 
 // NamesOf reads the site's names. roles are those of the plan.
 func NamesOf(v *state.View, roles []state.PlanRole) (*Names, error) {
@@ -28,7 +28,7 @@ func NamesOf(v *state.View, roles []state.PlanRole) (*Names, error) {
 	groups, err2 := v.Groups()
 	positions, err3 := v.Positions()
 	contacts, err4 := v.Contacts()
-	n := &Names{v: v, site: site.Number, roles: roles, opened: make(map[string]fusion.Number),
+	n := &Names{view: v, site: site.Number, roles: roles, opened: make(map[string]fusion.Number),
 		named: make(map[string][]fusion.Number), duties: make(map[string][]fusion.Number)}
 	add := func(to map[string][]fusion.Number, name string, number fusion.Number) {
 		to[key(name)] = append(to[key(name)], number)
@@ -63,7 +63,7 @@ func (n *Names) Opened(steps []state.RunStep) {
 		if s.Step.Kind != state.GroupStep || len(s.Result.Groups) == 0 {
 			continue
 		}
-		if g, err := n.v.Group(s.Result.Groups[0]); err == nil && g.Name == Title(s) {
+		if g, err := n.view.Group(s.Result.Groups[0]); err == nil && g.Name == Title(s) {
 			n.opened[key(s.Step.Title)] = g.Number
 		}
 	}
@@ -94,7 +94,7 @@ func (n *Names) Find(s state.Step) (found []fusion.Number, missing []string) {
 			found = append(found, numbers...)
 		}
 	}
-	return once(found), missing
+	return distinct(found), missing
 }
 
 // Expand replaces the roles in a list by their entries.
@@ -126,16 +126,16 @@ func (n *Names) one(name string, opening bool) []fusion.Number {
 
 // Kind returns "group", "position", "unit", or "" for a free number.
 func (n *Names) Kind(number fusion.Number) string {
-	kind, _ := n.v.KindOf(number)
+	kind, _ := n.view.KindOf(number)
 	return kind
 }
 
 // Name returns the name of a unit or position.
 func (n *Names) Name(number fusion.Number) string {
-	if u, err := n.v.Unit(number); err == nil {
+	if u, err := n.view.Unit(number); err == nil {
 		return u.Name
 	}
-	p, _ := n.v.Position(number)
+	p, _ := n.view.Position(number)
 	return p.Name
 }
 
@@ -146,33 +146,33 @@ func (n *Names) Members(numbers []fusion.Number) (out []fusion.Number) {
 			out = append(out, number)
 			continue
 		}
-		members, _ := n.v.Members(number)
+		members, _ := n.view.Members(number)
 		for _, m := range members {
-			if u, err := n.v.Unit(m.Unit); err == nil && !u.Revoked && u.Kind != state.GatewayUnit {
+			if u, err := n.view.Unit(m.Unit); err == nil && !u.Revoked && u.Kind != state.GatewayUnit {
 				out = append(out, m.Unit)
 			}
 		}
 	}
-	return once(out)
+	return distinct(out)
 }
 
 // Units is like Members, but also replaces each position: by the person who sits there, or by its telephones.
 func (n *Names) Units(numbers []fusion.Number) (out []fusion.Number) {
 	for _, number := range n.Members(numbers) {
-		p, err := n.v.Position(number)
+		p, err := n.view.Position(number)
 		if err != nil {
 			out = append(out, number)
-		} else if u, err := n.v.User(p.Occupant); err == nil {
+		} else if u, err := n.view.User(p.Occupant); err == nil {
 			out = append(out, u.Unit)
 		} else {
 			out = append(append(out, p.Phones...), p.DutyPhone)
 		}
 	}
-	return once(out)
+	return distinct(out)
 }
 
-// once removes zeros and repetitions, and keeps the order.
-func once(list []fusion.Number) []fusion.Number {
+// distinct removes zeros and repetitions, and keeps the order.
+func distinct(list []fusion.Number) []fusion.Number {
 	seen := map[fusion.Number]bool{0: true}
 	return slices.DeleteFunc(list, func(n fusion.Number) bool {
 		was := seen[n]

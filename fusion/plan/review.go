@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -187,5 +187,5 @@ func addressee(v *state.View, i state.Inject) string {
 		return "值班席位"
 	}
 	g, _ := v.Group(i.To[0])
-	return cmp.Or(g.Name, (&Names{v: v}).Name(i.To[0]), i.To[0].String())
+	return cmp.Or(g.Name, (&Names{view: v}).Name(i.To[0]), i.To[0].String())
 }

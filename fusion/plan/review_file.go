@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/delivery"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
 )
 
 var stateWords = map[state.StepState]string{
@@ -47,7 +47,7 @@ func (r Review) WriteCSV(w io.Writer) error {
 	out := csv.NewWriter(w)
 	for _, row := range rows {
 		for i := range row {
-			row[i] = typed.ToCell(row[i])
+			row[i] = input.ToCell(row[i])
 		}
 	}
 	return out.WriteAll(rows)

@@ -12,8 +12,8 @@ import (
 
 // handReview collects what people did in an exercise without a plan or the scenario.
 type handReview struct {
-	v        *state.View
-	x        state.Exercise
+	view     *state.View
+	exercise state.Exercise
 	until    state.Millis
 	scripted map[fusion.ID]bool // what steps and injects have made
 	lines    []ReviewLine
@@ -22,7 +22,8 @@ type handReview struct {
 // reviewByHand lists the warnings, call lists, orders, incidents and alerts that people began themselves.
 // Without alerts it leaves those out, since the list would tell which of the others are scripted.
 func reviewByHand(v *state.View, x state.Exercise, runs []state.PlanRun, alerts bool) ([]ReviewLine, error) {
-	h := &handReview{v: v, x: x, until: cmp.Or(x.Ended, math.MaxInt64-1) + 1, scripted: make(map[fusion.ID]bool)}
+	h := &handReview{view: v, exercise: x, until: cmp.Or(x.Ended, math.MaxInt64-1) + 1,
+		scripted: make(map[fusion.ID]bool)}
 	err := errors.Join(h.findScripted(runs), h.notices(), h.orders(), h.incidents())
 	if alerts {
 		err = errors.Join(err, h.alerts())
@@ -36,7 +37,7 @@ func reviewByHand(v *state.View, x state.Exercise, runs []state.PlanRun, alerts 
 
 func (h *handReview) findScripted(runs []state.PlanRun) error {
 	for _, r := range runs {
-		steps, err := h.v.RunSteps(r.ID)
+		steps, err := h.view.RunSteps(r.ID)
 		if err != nil {
 			return err
 		}
@@ -47,7 +48,7 @@ func (h *handReview) findScripted(runs []state.PlanRun) error {
 			h.scripted[s.Result.Notice] = true
 		}
 	}
-	injects, err := h.v.Injects(h.x.ID)
+	injects, err := h.view.Injects(h.exercise.ID)
 	for _, i := range injects {
 		h.scripted[i.Object] = true
 	}
@@ -56,7 +57,7 @@ func (h *handReview) findScripted(runs []state.PlanRun) error {
 
 // add adds a line if its object belongs to the exercise.
 func (h *handReview) add(id fusion.ID, mark string, l ReviewLine) {
-	if mark != h.x.Name || h.scripted[id] || l.Due < h.x.Began || l.Due >= h.until {
+	if mark != h.exercise.Name || h.scripted[id] || l.Due < h.exercise.Began || l.Due >= h.until {
 		return
 	}
 	if l.State = state.StepDone; l.Answered < l.Asked {
@@ -66,12 +67,12 @@ func (h *handReview) add(id fusion.ID, mark string, l ReviewLine) {
 }
 
 func (h *handReview) notices() error {
-	list, err := h.v.Notices(h.x.Began, h.until, fusion.ID{}, state.MaxLimit)
+	list, err := h.view.Notices(h.exercise.Began, h.until, fusion.ID{}, state.MaxLimit)
 	for _, n := range list {
 		if !n.About.IsZero() {
 			continue // the system's own call to a superior
 		}
-		tally, err := h.v.NoticeTally(n.ID)
+		tally, err := h.view.NoticeTally(n.ID)
 		if err != nil {
 			return err
 		}
@@ -85,7 +86,7 @@ func (h *handReview) notices() error {
 }
 
 func (h *handReview) orders() error {
-	list, err := h.v.RollCalls(state.MaxLimit)
+	list, err := h.view.RollCalls(state.MaxLimit)
 	for _, r := range list {
 		l := ReviewLine{Kind: "order", Title: r.Order, By: r.By, Due: r.Start, Asked: len(r.Called), Answered: r.Answered()}
 		if r.Order == "" {
@@ -102,7 +103,7 @@ func (h *handReview) orders() error {
 }
 
 func (h *handReview) incidents() error {
-	list, err := h.v.Incidents(h.x.Began, h.until, fusion.ID{}, state.MaxLimit)
+	list, err := h.view.Incidents(h.exercise.Began, h.until, fusion.ID{}, state.MaxLimit)
 	for _, x := range list {
 		h.add(x.ID, x.Exercise, ReviewLine{Kind: "incident", Title: x.Title, By: x.By, Due: x.Opened, Ended: x.Closed})
 	}
@@ -110,8 +111,8 @@ func (h *handReview) incidents() error {
 }
 
 func (h *handReview) alerts() error {
-	list, err := h.v.Alerts(state.AlertFilter{From: h.x.Began, To: h.until, Limit: state.MaxLimit})
-	names := &Names{v: h.v}
+	list, err := h.view.Alerts(state.AlertFilter{From: h.exercise.Began, To: h.until, Limit: state.MaxLimit})
+	names := &Names{view: h.view}
 	for _, a := range list {
 		if !a.Into.IsZero() {
 			continue // a later alert has taken its place

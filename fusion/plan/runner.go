@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Record is the site's record. cluster.Node implements it.
@@ -33,19 +33,19 @@ type Deps struct {
 const (
 	roundEvery = time.Second
 	tryWithin  = 15 * time.Second // for one attempt
-	// patience is how long a step is tried again after errors that may pass.
-	patience = state.Millis(30_000)
+	// retryFor is how long a step is tried again after errors that may pass.
+	retryFor = state.Millis(30_000)
 )
 
 // Runner does the steps and plays the injects that are due, while its node leads. It keeps nothing in memory, so
 // another leader continues from the record.
 type Runner struct {
-	d    Deps
+	deps Deps
 	poke chan struct{}
 }
 
 // NewRunner makes a Runner. It works only while Run runs.
-func NewRunner(d Deps) *Runner { return &Runner{d: d, poke: make(chan struct{}, 1)} }
+func NewRunner(d Deps) *Runner { return &Runner{deps: d, poke: make(chan struct{}, 1)} }
 
 // Wake starts the next round at once. It doesn't block.
 func (r *Runner) Wake() { jobs.Poke(r.poke) }
@@ -54,7 +54,7 @@ func (r *Runner) Wake() { jobs.Poke(r.poke) }
 func (r *Runner) Run(ctx context.Context) error {
 	for range jobs.EveryOrPoked(ctx, roundEvery, r.poke) {
 		if err := r.Round(ctx); err != nil && ctx.Err() == nil {
-			r.d.Log.WarnContext(ctx, "a plan or an exercise is held up, trying on", "error", err)
+			r.deps.Log.WarnContext(ctx, "a plan or an exercise is held up, trying on", "error", err)
 		}
 	}
 	return nil
@@ -62,20 +62,20 @@ func (r *Runner) Run(ctx context.Context) error {
 
 // Round does once what is due.
 func (r *Runner) Round(ctx context.Context) error {
-	if !r.d.Leads() {
+	if !r.deps.Leads() {
 		return nil
 	}
 	errs := []error{r.direct(ctx)}
-	steps, err := state.Look(r.d.Record, (*state.View).PendingSteps)
+	steps, err := state.Look(r.deps.Record, (*state.View).PendingSteps)
 	for _, s := range steps {
-		if r.due(s) && r.d.Leads() && ctx.Err() == nil {
+		if r.due(s) && r.deps.Leads() && ctx.Err() == nil {
 			errs = append(errs, r.step(ctx, s))
 		}
 	}
 	return errors.Join(append(errs, err)...)
 }
 
-func (r *Runner) now() state.Millis { return state.MillisOf(r.d.Now()) }
+func (r *Runner) now() state.Millis { return state.MillisOf(r.deps.Now()) }
 
 // due reports whether a step's time has come. One without a delay doesn't wait for the clock, since that of the node
 // which took the request may be ahead of ours.
@@ -91,19 +91,19 @@ func (r *Runner) step(ctx context.Context, s state.RunStep) error {
 			return err
 		}
 	}
-	s, err := state.Look(r.d.Record, func(v *state.View) (state.RunStep, error) { return v.RunStep(s.Run, s.N) })
+	s, err := state.Look(r.deps.Record, func(v *state.View) (state.RunStep, error) { return v.RunStep(s.Run, s.N) })
 	if err != nil || s.State != state.StepRunning { // somebody has skipped it, or its level is over
 		return err
 	}
 	try, cancel := context.WithTimeout(ctx, tryWithin)
 	defer cancel()
-	outcome, err := r.d.Do(try, s)
+	outcome, err := r.deps.Do(try, s)
 	if err != nil && !r.final(s, err) {
 		return err
 	}
 	if err != nil {
-		outcome.Reason, outcome.Detail = fusion.ReasonOf(err), fusion.Label(typed.Visible(fusion.DetailOf(err)), 500)
-		r.d.Log.WarnContext(ctx, "a step of a plan has failed", "run", s.Run.String(), "step", s.N, "error", err)
+		outcome.Reason, outcome.Detail = fusion.ReasonOf(err), fusion.Label(input.Visible(fusion.DetailOf(err)), 500)
+		r.deps.Log.WarnContext(ctx, "a step of a plan has failed", "run", s.Run.String(), "step", s.N, "error", err)
 	}
 	change.Outcome = &outcome
 	return r.write(ctx, command.StepProgress, "system", change)
@@ -113,21 +113,21 @@ func (r *Runner) step(ctx context.Context, s state.RunStep) error {
 func (r *Runner) final(s state.RunStep, err error) bool {
 	switch fusion.FaultOf(err) {
 	case fusion.CutOff, fusion.Busy, fusion.Broken:
-		return r.now()-s.Began > patience && r.d.Leads()
+		return r.now()-s.Began > retryFor && r.deps.Leads()
 	}
 	return true
 }
 
 // direct ends the exercise if its time is over, or plays the injects that are due.
 func (r *Runner) direct(ctx context.Context) error {
-	x, err := state.Look(r.d.Record, (*state.View).PresentExercise)
+	x, err := state.Look(r.deps.Record, (*state.View).PresentExercise)
 	if err != nil || x.ID.IsZero() {
 		return err
 	}
 	if x.Until != 0 && x.Until <= r.now() {
 		return r.write(ctx, command.ExerciseEnd, "system", state.IDKey{ID: x.ID})
 	}
-	injects, err := state.Look(r.d.Record, func(v *state.View) ([]state.Inject, error) { return v.Injects(x.ID) })
+	injects, err := state.Look(r.deps.Record, func(v *state.View) ([]state.Inject, error) { return v.Injects(x.ID) })
 	for _, i := range injects {
 		if err == nil && i.At == 0 && i.Due <= r.now() {
 			err = r.write(ctx, command.InjectPlay, x.Director, state.InjectChange{Exercise: x.ID, N: i.N})
@@ -140,7 +140,7 @@ func (r *Runner) direct(ctx context.Context) error {
 func (r *Runner) write(ctx context.Context, t command.Type, by string, payload any) error {
 	ctx, cancel := context.WithTimeout(ctx, tryWithin)
 	defer cancel()
-	err := r.d.Record.WriteAs(ctx, t, fusion.ID{}, by, "", payload)
+	err := r.deps.Record.WriteAs(ctx, t, fusion.ID{}, by, "", payload)
 	if err != nil && fusion.FaultOf(err) == fusion.Conflict {
 		return nil
 	}

@@ -11,14 +11,15 @@ type Alarmer interface {
 
 // reportAlarm tells the gateway once of each emergency call: no dispatcher may be listening to its group.
 func (c *Channel) reportAlarm() {
-	m, before := c.m, c.alarmed
-	c.alarmed = m.cfg.MayEmergency && m.call.Emergency && (m.rx == asking || m.rx == talking || m.rx == shut)
+	m, before := c.machine, c.alarmed
+	c.alarmed = m.cfg.MayEmergency && m.call.Emergency &&
+		(m.rx == rxRequesting || m.rx == rxTalking || m.rx == rxRefused)
 	a, can := c.air.(Alarmer)
 	if !can || !c.alarmed || before {
 		return
 	}
 	var group fusion.Number
-	if m.closed != NoGroup {
+	if m.refusal != NoGroup {
 		group = m.cfg.Routes[m.route].Group
 	}
 	a.Alarm(m.call, group)

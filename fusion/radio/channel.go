@@ -28,43 +28,43 @@ type Deps struct {
 }
 
 const (
-	joinEvery  = 2 * time.Second // how often a missing group is tried again
-	waitMost   = 400             // packets from the radio side that may wait for the channel's goroutine
-	keptMost   = 3 * time.Second // how much speech is kept while the floor decides
-	bufferMost = 64              // free buffers that are kept for reuse
+	joinEvery        = 2 * time.Second // how often a missing group is tried again
+	maxQueuedPackets = 400             // packets from the radio side that may wait for the channel's goroutine
+	maxKeptSpeech    = 3 * time.Second // how much speech is kept while the floor decides
+	maxFreeBuffers   = 64              // free buffers that are kept for reuse
 )
 
 // Channel makes a half-duplex channel of a foreign system a leg of talk groups. Its gateway creates and runs
 // it, reports what it hears, and implements Air. All methods may be called from any goroutine, but Carrier,
 // Speech and Gone must keep the order in which things happened.
 type Channel struct {
-	cfg Config
-	d   Deps
-	air Air
-	id  fusion.ID // identifies the device, so that it hears a patch of several of its groups only once
+	cfg  Config
+	deps Deps
+	air  Air
+	id   fusion.ID // identifies the device, so that it hears a patch of several of its groups only once
 
-	mute atomic.Bool // the transmitter failed when it was last keyed
+	txFailed atomic.Bool // the transmitter failed when it was last keyed
 
-	mu     sync.Mutex
-	events []event
-	free   [][]byte
-	packs  int // how many events are speech
-	tracks map[int]*track
-	last   int
-	state  State
-	wake   chan struct{}
+	mu            sync.Mutex
+	events        []event
+	free          [][]byte
+	queuedPackets int // how many events are speech
+	tracks        map[int]*track
+	lastHandle    int
+	state         State
+	wake          chan struct{}
 
 	// Only the goroutine of Run uses what follows.
-	m      *Machine
-	seats  []talk.Seat // by route; nil: not joined
-	up     bool
-	work   []event
-	kept   []event // speech that waits for the floor
-	packet voice.Packet
-	fresh  bool   // the next packet is the first of its burst
-	hears  string // the net on which somebody talks
-	orders chan order
-	over   <-chan struct{} // closed when Run ends
+	machine    *Machine
+	seats      []talk.Seat // by route; nil: not joined
+	up         bool
+	work       []event
+	kept       []event // speech that waits for the floor
+	packet     voice.Packet
+	fresh      bool   // the next packet is the first of its burst
+	heardNet   string // the net on which somebody talks
+	txCommands chan txCommand
+	done       <-chan struct{} // closed when Run ends
 
 	alarmed bool // the present call was reported as an emergency
 }
@@ -76,8 +76,9 @@ func NewChannel(cfg Config, d Deps, air Air) (*Channel, error) {
 	}
 	cfg = cfg.withDefaults()
 	c := &Channel{
-		cfg: cfg, d: d, air: air, id: d.NewID(), tracks: make(map[int]*track), wake: make(chan struct{}, 1), m: NewMachine(cfg, d.NewID), seats: make([]talk.Seat, len(cfg.Routes)),
-		orders: make(chan order, 16),
+		cfg: cfg, deps: d, air: air, id: d.NewID(), tracks: make(map[int]*track), wake: make(chan struct{}, 1),
+		machine: NewMachine(cfg, d.NewID), seats: make([]talk.Seat, len(cfg.Routes)),
+		txCommands: make(chan txCommand, 16),
 	}
 	c.state = State{Name: cfg.Name, Unit: cfg.Unit, OwnKind: cfg.OwnKind}
 	for _, r := range cfg.Routes {
@@ -88,19 +89,19 @@ func NewChannel(cfg Config, d Deps, air Air) (*Channel, error) {
 }
 
 // Up says whether the gateway can carry speech. A new channel can't until Up(true).
-func (c *Channel) Up(on bool) { c.note(event{kind: up, on: on}) }
+func (c *Channel) Up(on bool) { c.post(event{kind: onUp, on: on}) }
 
 // Carrier says that somebody talks on the radio side. It may be repeated when more is known about the talker.
 // A different talker needs Gone first.
-func (c *Channel) Carrier(call Call) { c.note(event{kind: carrier, call: call}) }
+func (c *Channel) Carrier(call Call) { c.post(event{kind: onCarrier, call: call}) }
 
 // Gone says that the talker on the radio side has stopped.
-func (c *Channel) Gone() { c.note(event{kind: gone}) }
+func (c *Channel) Gone() { c.post(event{kind: onCarrierGone}) }
 
 // Speech hands in the next packet heard there, in Config.Format. missing packets before it were lost. The
 // payload is copied.
 func (c *Channel) Speech(payload []byte, missing int) {
-	c.note(event{kind: speech, payload: payload, missing: missing})
+	c.post(event{kind: onRadioSpeech, payload: payload, missing: missing})
 }
 
 // State returns the channel's state.
@@ -110,22 +111,22 @@ func (c *Channel) State() State {
 	return c.state
 }
 
-// note queues an event for the channel's goroutine. It never blocks, because callers hold their own locks.
-func (c *Channel) note(e event) {
+// post queues an event for the channel's goroutine. It never blocks, because callers hold their own locks.
+func (c *Channel) post(e event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.add(e)
+	c.postLocked(e)
 }
 
-// add is note for callers that hold c.mu.
-func (c *Channel) add(e event) {
+// postLocked is post for callers that hold c.mu.
+func (c *Channel) postLocked(e event) {
 	e.at = time.Now()
-	if e.kind == speech {
-		if c.packs == waitMost {
+	if e.kind == onRadioSpeech {
+		if c.queuedPackets == maxQueuedPackets {
 			c.state.Lost++
 			return
 		}
-		c.packs++
+		c.queuedPackets++
 		var b []byte
 		if n := len(c.free); n > 0 {
 			b, c.free = c.free[n-1], c.free[:n-1]
@@ -138,11 +139,11 @@ func (c *Channel) add(e event) {
 
 // Run carries speech until ctx ends.
 func (c *Channel) Run(ctx context.Context) error {
-	c.d.Nets.add(c)
-	defer c.d.Nets.remove(c)
+	c.deps.Nets.add(c)
+	defer c.deps.Nets.remove(c)
 	var transmitter sync.WaitGroup
 	ctx, stop := context.WithCancel(ctx)
-	c.over = ctx.Done()
+	c.done = ctx.Done()
 	transmitter.Go(func() { c.transmit(ctx) })
 	defer transmitter.Wait()
 	defer stop()
@@ -156,13 +157,13 @@ func (c *Channel) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-c.wake:
-			c.serve()
+			c.handleEvents()
 		case <-timer.C:
-			c.act(c.m.Tick(time.Now()))
+			c.act(c.machine.Tick(time.Now()))
 		case <-join.C:
 			c.join(ctx)
 		}
-		if at := c.m.Deadline(); at.IsZero() {
+		if at := c.machine.Deadline(); at.IsZero() {
 			timer.Stop()
 		} else {
 			timer.Reset(time.Until(at))
@@ -176,12 +177,13 @@ func (c *Channel) join(ctx context.Context) {
 		if c.seats[i] != nil {
 			continue
 		}
-		seat, err := c.d.Talks.Join(ctx, fusion.GroupTalk(r.Group), &leg{c, i}, talk.JoinOptions{
+		seat, err := c.deps.Talks.Join(ctx, fusion.GroupTalk(r.Group), &leg{c, i}, talk.JoinOptions{
 			Name: c.cfg.Name, Via: "radio", Terminal: c.id, MayTalk: true, MayEmergency: c.cfg.MayEmergency, Net: r.Net,
 			Gateway: cmp.Or(c.cfg.Gateway, c.cfg.Name),
 		})
 		if err != nil {
-			c.d.Log.Debug("a radio channel's group is not there", "channel", c.cfg.Name, "group", r.Group, "error", err)
+			c.deps.Log.Debug("a radio channel's group is not there",
+				"channel", c.cfg.Name, "group", r.Group, "error", err)
 			continue
 		}
 		c.seats[i] = seat

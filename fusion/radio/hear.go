@@ -11,7 +11,7 @@ const (
 	// After a talker has stopped, the floor has this long to answer their request.
 	answerWithin = 2 * time.Second
 	// Our own speech may take up to this long to return by another gateway. A later carrier is a talker.
-	slowest = 1500 * time.Millisecond
+	maxEchoDelay = 1500 * time.Millisecond
 )
 
 // These causes, besides those of the floor, say why somebody on the radio side isn't heard.
@@ -27,46 +27,47 @@ func (m *Machine) Carrier(now time.Time, c Call) []Action {
 	if !m.up {
 		return m.acts
 	}
-	if m.rx != quiet && !m.gone {
-		m.learn(c)
+	if m.rx != rxIdle && !m.talkerStopped {
+		m.updateCall(c)
 		return m.acts
 	}
 	m.call = c
-	if m.rx == quiet {
-		m.route = m.whither(c)
-		m.rx, m.closed = doubted, ""
+	if m.rx == rxIdle {
+		m.route = m.routeOf(c)
+		m.rx, m.refusal = rxMaybeEcho, ""
 		m.began = now
 		if m.route < 0 {
 			m.route = 0
 			m.refuse(NoGroup)
 		}
-		m.decide()
+		m.classifyCarrier()
 	}
-	if m.gone { // they pressed again before the floor answered, so both presses are one burst
-		m.gone, m.rxAt = false, time.Time{}
+	if m.talkerStopped { // they pressed again before the floor answered, so both presses are one burst
+		m.talkerStopped, m.rxAt = false, time.Time{}
 	}
 	m.choose()
 	return m.acts
 }
 
-// learn updates a call with new information. If it turns out to be an emergency, the floor is requested
+// updateCall updates a call with new information. If it turns out to be an emergency, the floor is requested
 // again.
-func (m *Machine) learn(c Call) {
+func (m *Machine) updateCall(c Call) {
 	urgent := c.Emergency && !m.call.Emergency
 	m.call = c
-	if urgent && m.cfg.MayEmergency && (m.rx == asking || m.rx == talking || m.rx == shut && m.closed != NoGroup) {
-		m.ask()
+	if urgent && m.cfg.MayEmergency &&
+		(m.rx == rxRequesting || m.rx == rxTalking || m.rx == rxRefused && m.refusal != NoGroup) {
+		m.requestFloor()
 	}
 }
 
-// whither chooses the route of a call. Of the routes that fit its address it takes the one that spoke last,
+// routeOf chooses the route of a call. Of the routes that fit its address it takes the one that spoke last,
 // or else the most important.
-func (m *Machine) whither(c Call) int {
+func (m *Machine) routeOf(c Call) int {
 	best := -1
 	for i, r := range m.cfg.Routes {
 		switch {
 		case c.Address != 0 && r.Address != 0 && r.Address != c.Address:
-		case i == m.stayed && m.stay.After(m.now):
+		case i == m.hangRoute && m.hangUntil.After(m.now):
 			return i
 		case best < 0 || r.Priority > m.cfg.Routes[best].Priority:
 			best = i
@@ -75,37 +76,38 @@ func (m *Machine) whither(c Call) int {
 	return best
 }
 
-// decide classifies a carrier: our own echo, a talker whom another gateway brings already, or a new talker.
-func (m *Machine) decide() {
-	if m.rx == asking && m.gone { // the floor didn't answer in time
+// classifyCarrier classifies a carrier: our own echo, a talker whom another gateway brings already, or a new
+// talker.
+func (m *Machine) classifyCarrier() {
+	if m.rx == rxRequesting && m.talkerStopped { // the floor didn't answer in time
 		m.do(Action{Act: LetGo, Route: m.route})
-		m.silence()
+		m.resetRx()
 	}
-	if m.rx != ours && m.rx != doubted {
+	if m.rx != rxOwn && m.rx != rxMaybeEcho {
 		return
 	}
 	net := m.cfg.Routes[m.route].Net
 	if m.covered(net) {
-		if m.rx == doubted {
+		if m.rx == rxMaybeEcho {
 			m.count.echoes++
 		}
-		m.rx, m.rxAt = ours, time.Time{}
+		m.rx, m.rxAt = rxOwn, time.Time{}
 		return
 	}
-	stop := m.over[net]
+	stop := m.lastUsed[net]
 	if !m.cfg.Duplex && m.unkeyed.After(stop) {
 		stop = m.unkeyed
 	}
-	if until := stop.Add(max(m.cfg.Echo, m.lag)); !stop.IsZero() && until.After(m.now) {
-		m.rx, m.rxAt = doubted, until
+	if until := stop.Add(max(m.cfg.Echo, m.echoDelay)); !stop.IsZero() && until.After(m.now) {
+		m.rx, m.rxAt = rxMaybeEcho, until
 		return
 	}
-	m.ask()
+	m.requestFloor()
 }
 
 // covered reports whether speech on a net is our own, or already reaches us through another gateway.
 func (m *Machine) covered(net string) bool {
-	if m.sent[net] || !m.cfg.Duplex && m.tx != off {
+	if m.sentByOthers[net] || !m.cfg.Duplex && m.tx != txOff {
 		return true
 	}
 	for i := range m.streams {
@@ -116,67 +118,69 @@ func (m *Machine) covered(net string) bool {
 	return false
 }
 
-func (m *Machine) ask() {
-	m.rx, m.rxAt, m.burst = asking, time.Time{}, m.newID()
+func (m *Machine) requestFloor() {
+	m.rx, m.rxAt, m.burst = rxRequesting, time.Time{}, m.newID()
 	m.do(Action{Act: Ask, Route: m.route, Burst: m.burst, Emergency: m.call.Emergency && m.cfg.MayEmergency})
 }
 
 func (m *Machine) refuse(why string) {
-	m.rx, m.rxAt, m.closed = shut, time.Time{}, why
+	m.rx, m.rxAt, m.refusal = rxRefused, time.Time{}, why
 	m.count.refused++
 	m.do(Action{Act: Shut, Route: m.route, Cause: why})
-	if m.gone {
-		m.silence()
+	if m.talkerStopped {
+		m.resetRx()
 	}
 }
 
 // Gone says that the talker on the radio side has stopped.
 func (m *Machine) Gone(now time.Time) []Action {
 	m.step(now)
-	m.measure()
+	m.measureEcho()
 	switch m.rx {
-	case quiet:
-	case asking:
-		if !m.gone {
-			m.gone, m.rxAt = true, now.Add(answerWithin)
+	case rxIdle:
+	case rxRequesting:
+		if !m.talkerStopped {
+			m.talkerStopped, m.rxAt = true, now.Add(answerWithin)
 		}
-	case talking:
+	case rxTalking:
 		m.do(Action{Act: LetGo, Route: m.route})
-		m.linger(m.route)
-		m.silence()
+		m.startHang(m.route)
+		m.resetRx()
 	default:
-		m.silence()
+		m.resetRx()
 	}
 	m.choose()
 	return m.acts
 }
 
-// hears returns the net on which somebody talks, or "".
-func (m *Machine) hears() string {
-	if m.rx == asking && !m.gone || m.rx == talking || m.rx == shut {
+// heardNet returns the net on which somebody talks, or "".
+func (m *Machine) heardNet() string {
+	if m.rx == rxRequesting && !m.talkerStopped || m.rx == rxTalking || m.rx == rxRefused {
 		return m.cfg.Routes[m.route].Net
 	}
 	return ""
 }
 
-func (m *Machine) silence() {
-	m.rx, m.gone, m.rxAt, m.call, m.closed = quiet, false, time.Time{}, Call{}, ""
+func (m *Machine) resetRx() {
+	m.rx, m.talkerStopped, m.rxAt, m.call, m.refusal = rxIdle, false, time.Time{}, Call{}, ""
 }
 
-// measure learns how long our own speech takes to return by another gateway. If it was a real talker instead,
-// no harm is done: people who talk right after us wait slightly longer for the floor, and lose nothing.
-func (m *Machine) measure() {
-	if m.rx == quiet || m.gone {
+// measureEcho learns how long our own speech takes to return by another gateway. If it was a real talker
+// instead, no harm is done: people who talk right after us wait slightly longer for the floor, and lose
+// nothing.
+func (m *Machine) measureEcho() {
+	if m.rx == rxIdle || m.talkerStopped {
 		return
 	}
-	stop := m.over[m.cfg.Routes[m.route].Net]
-	if after := m.now.Sub(stop); !stop.IsZero() && m.began.Before(stop.Add(slowest)) && after > 0 && after < slowest {
-		m.lag = max(m.lag, after*5/4)
+	stop := m.lastUsed[m.cfg.Routes[m.route].Net]
+	if after := m.now.Sub(stop); !stop.IsZero() && m.began.Before(stop.Add(maxEchoDelay)) && after > 0 &&
+		after < maxEchoDelay {
+		m.echoDelay = max(m.echoDelay, after*5/4)
 	}
 }
 
-// linger reserves the channel for a route for a while, so that an answer gets through.
-func (m *Machine) linger(route int) { m.stayed, m.stay = route, m.now.Add(m.cfg.Hang) }
+// startHang reserves the channel for a route for a while, so that an answer gets through.
+func (m *Machine) startHang(route int) { m.hangRoute, m.hangUntil = route, m.now.Add(m.cfg.Hang) }
 
 // Told handles an indication from the floor of a route's group.
 func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
@@ -190,16 +194,16 @@ func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
 			m.do(Action{Act: LetGo, Route: route})
 			i.Cause = InQueue
 		}
-		if !mine || m.rx != asking {
+		if !mine || m.rx != rxRequesting {
 			break
 		}
 		if m.covered(m.cfg.Routes[route].Net) {
-			m.rx = ours
+			m.rx = rxOwn
 			break
 		}
 		m.refuse(i.Cause)
 	case talk.Revoked, talk.Ended:
-		if (mine || i.Kind == talk.Ended && route == m.route) && (m.rx == talking || m.rx == asking) {
+		if (mine || i.Kind == talk.Ended && route == m.route) && (m.rx == rxTalking || m.rx == rxRequesting) {
 			m.refuse(i.Cause)
 		}
 	}
@@ -209,17 +213,17 @@ func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
 
 func (m *Machine) granted(route int, mine bool) {
 	switch {
-	case !mine || m.rx != asking && m.rx != talking:
+	case !mine || m.rx != rxRequesting && m.rx != rxTalking:
 		m.do(Action{Act: LetGo, Route: route})
-	case m.gone: // the talker has finished, and all of their speech is here
-		m.rx = talking
+	case m.talkerStopped: // the talker has finished, and all of their speech is here
+		m.rx = rxTalking
 		m.count.bursts++
 		m.do(Action{Act: Flush, Route: route})
 		m.do(Action{Act: LetGo, Route: route})
-		m.linger(route)
-		m.silence()
+		m.startHang(route)
+		m.resetRx()
 	default:
-		m.rx = talking
+		m.rx = rxTalking
 		m.count.bursts++
 		m.do(Action{Act: Flush, Route: route})
 	}
@@ -228,15 +232,15 @@ func (m *Machine) granted(route int, mine bool) {
 // Sending says that another of our gateways starts or stops sending a burst to a net.
 func (m *Machine) Sending(now time.Time, net string, burst fusion.ID, on bool) []Action {
 	m.step(now)
-	m.served(net, burst, on)
+	m.markServed(net, burst, on)
 	if on {
-		m.sent[net] = true
-	} else if m.sent[net] {
-		delete(m.sent, net)
-		m.ceased(net)
+		m.sentByOthers[net] = true
+	} else if m.sentByOthers[net] {
+		delete(m.sentByOthers, net)
+		m.noteSilent(net)
 	}
-	if m.rx == doubted || m.rx == ours {
-		m.decide()
+	if m.rx == rxMaybeEcho || m.rx == rxOwn {
+		m.classifyCarrier()
 	}
 	m.choose()
 	return m.acts

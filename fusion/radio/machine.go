@@ -43,41 +43,41 @@ const (
 	Pass      // give it to the group of the returned route, after the kept speech
 )
 
-// hearing is the state of the radio side.
-type hearing uint8
+// rxState is the state of the radio side.
+type rxState uint8
 
 const (
-	quiet   hearing = iota // no carrier
-	ours                   // our own transmission, or a talker whom another gateway brings already
-	doubted                // perhaps an echo of a transmission that has just ended
-	asking                 // the floor was requested
-	talking                // the group hears the talker
-	shut                   // the talker isn't heard until they let go
+	rxIdle       rxState = iota // no carrier
+	rxOwn                       // our own transmission, or a talker whom another gateway brings already
+	rxMaybeEcho                 // perhaps an echo of a transmission that has just ended
+	rxRequesting                // the floor was requested
+	rxTalking                   // the group hears the talker
+	rxRefused                   // the talker isn't heard until they let go
 )
 
-// sending is the state of the transmitter.
-type sending uint8
+// txState is the state of the transmitter.
+type txState uint8
 
 const (
-	off     sending = iota
-	keying          // KeyUp was ordered
-	leading         // on the air, but speech doesn't get through yet
-	on              // speech is sent
-	letting         // the stream has ended, and the rest of it is sent
-	tailing         // everything is sent, and the carrier stays for a moment
-	downing         // KeyDown was ordered
+	txOff      txState = iota
+	txKeying           // KeyUp was ordered
+	txLead             // on the air, but speech doesn't get through yet
+	txSending          // speech is sent
+	txDraining         // the stream has ended, and the rest of it is sent
+	txTail             // everything is sent, and the carrier stays for a moment
+	txUnkeying         // KeyDown was ordered
 )
 
 // stream is one burst of a group that reaches the channel.
 type stream struct {
-	id     int
-	info   voice.Info
-	route  int
-	came   bool      // speech has come in a codec that the channel takes
-	since  time.Time // when its first speech came
-	ended  time.Time // when the burst ended; zero: it continues
-	failed time.Time // when the transmitter may be tried for it again after a failure
-	served bool      // another of our gateways sends it to the net
+	id        int
+	info      voice.Info
+	route     int
+	hasSpeech bool      // speech has come in a codec that the channel takes
+	since     time.Time // when its first speech came
+	ended     time.Time // when the burst ended; zero: it continues
+	retryAt   time.Time // when the transmitter may be tried for it again after a failure
+	served    bool      // another of our gateways sends it to the net
 }
 
 // Machine decides for one channel. The caller passes the time in. Each method returns the actions to take,
@@ -89,32 +89,32 @@ type Machine struct {
 	up    bool
 	count counts
 
-	rx     hearing
-	call   Call
-	route  int       // the route of the current or last talker
-	burst  fusion.ID // the ID of the floor request
-	gone   bool      // the talker stopped before the floor answered
-	rxAt   time.Time // when the state changes by itself; zero: never
-	began  time.Time
-	closed string // the cause why the talker isn't heard
-	newID  func() fusion.ID
+	rx            rxState
+	call          Call
+	route         int       // the route of the current or last talker
+	burst         fusion.ID // the ID of the floor request
+	talkerStopped bool      // the talker stopped before the floor answered
+	rxAt          time.Time // when the state changes by itself; zero: never
+	began         time.Time
+	refusal       string // the cause why the talker isn't heard
+	newID         func() fusion.ID
 
-	tx      sending
-	streams []stream
-	newest  int       // the ID of the latest stream
-	stream  int       // the stream that is sent
-	warm    bool      // the transmitter was already on the air when keyed for this stream
-	through time.Time // when speech gets through after keying
-	txAt    time.Time
-	unkeyed time.Time // when we last stopped sending
+	tx       txState
+	streams  []stream
+	newest   int       // the ID of the latest stream
+	stream   int       // the stream that is sent
+	warm     bool      // the transmitter was already on the air when keyed for this stream
+	leadEnds time.Time // when speech gets through after keying
+	txAt     time.Time
+	unkeyed  time.Time // when we last stopped sending
 
-	stayed int // the route that spoke last; it has the channel until stay, for an answer
-	stay   time.Time
+	hangRoute int // the route that spoke last; it has the channel until hangUntil, for an answer
+	hangUntil time.Time
 
-	sent map[string]bool      // nets to which another of our gateways is sending
-	busy map[string]bool      // nets on which a modem hears others
-	over map[string]time.Time // when a net was last in use by us or by a talker from another gateway
-	lag  time.Duration        // how long our own speech takes to return by another gateway
+	sentByOthers map[string]bool      // nets to which another of our gateways is sending
+	busy         map[string]bool      // nets on which a modem hears others
+	lastUsed     map[string]time.Time // when a net was last in use by us or by a talker from another gateway
+	echoDelay    time.Duration        // how long our own speech takes to return by another gateway
 }
 
 // counts are the counters of a channel.
@@ -122,7 +122,8 @@ type counts struct{ bursts, refused, echoes, sent, failed uint64 }
 
 // NewMachine makes the machine of a channel from a checked Config. newID makes the IDs of bursts.
 func NewMachine(cfg Config, newID func() fusion.ID) *Machine {
-	return &Machine{cfg: cfg.withDefaults(), newID: newID, sent: make(map[string]bool), busy: make(map[string]bool), over: make(map[string]time.Time)}
+	return &Machine{cfg: cfg.withDefaults(), newID: newID, sentByOthers: make(map[string]bool),
+		busy: make(map[string]bool), lastUsed: make(map[string]time.Time)}
 }
 
 // step begins an input at a time.
@@ -138,12 +139,12 @@ func (m *Machine) Up(now time.Time, on bool) []Action {
 	m.step(now)
 	m.up = on
 	if !on {
-		if m.rx == asking || m.rx == talking {
+		if m.rx == rxRequesting || m.rx == rxTalking {
 			m.do(Action{Act: LetGo, Route: m.route})
 		}
-		m.silence()
-		if m.tx != off && m.tx != downing {
-			m.down()
+		m.resetRx()
+		if m.tx != txOff && m.tx != txUnkeying {
+			m.unkey()
 		}
 	}
 	m.choose()
@@ -153,9 +154,9 @@ func (m *Machine) Up(now time.Time, on bool) []Action {
 // Gate says what to do with speech from the radio side now, and which route it belongs to.
 func (m *Machine) Gate() (Gate, int) {
 	switch m.rx {
-	case doubted, asking:
+	case rxMaybeEcho, rxRequesting:
 		return Keep, m.route
-	case talking:
+	case rxTalking:
 		return Pass, m.route
 	}
 	return Drop, m.route
@@ -164,18 +165,18 @@ func (m *Machine) Gate() (Gate, int) {
 // Deadline returns when Tick must be called. Zero means not before the next input.
 func (m *Machine) Deadline() time.Time {
 	at := soonest(m.rxAt, m.txAt)
-	if m.tx == off { // a burst may wait for a time limit to pass
+	if m.tx == txOff { // a burst may wait for a time limit to pass
 		for i := range m.streams {
 			s := &m.streams[i]
-			if s.came && !s.ended.IsZero() {
+			if s.hasSpeech && !s.ended.IsZero() {
 				at = soonest(at, s.ended.Add(m.cfg.Wait))
 			}
-			if s.failed.After(m.now) {
-				at = soonest(at, s.failed)
+			if s.retryAt.After(m.now) {
+				at = soonest(at, s.retryAt)
 			}
 		}
-		if len(m.streams) > 0 && m.stay.After(m.now) {
-			at = soonest(at, m.stay)
+		if len(m.streams) > 0 && m.hangUntil.After(m.now) {
+			at = soonest(at, m.hangUntil)
 		}
 	}
 	return at
@@ -193,7 +194,7 @@ func (m *Machine) Tick(now time.Time) []Action {
 	m.step(now)
 	if due(m.rxAt, now) {
 		m.rxAt = time.Time{}
-		m.decide()
+		m.classifyCarrier()
 	}
 	if due(m.txAt, now) {
 		m.txAt = time.Time{}

@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// between separates the channel's name from the caller's.
-const between = " · "
+// nameSeparator separates the channel's name from the caller's.
+const nameSeparator = " · "
 
 // callerName names a caller for the groups. The channel comes first, since a radio's own name is only a
 // claim.
 func callerName(channel string, c Call) string {
 	if who := c.Who(); who != "" {
-		return channel + between + who
+		return channel + nameSeparator + who
 	}
 	return channel
 }
@@ -20,11 +20,11 @@ func callerName(channel string, c Call) string {
 // Caller splits the name of a talker on a radio into the channel and the radio's number and alias. ok is
 // false for other names.
 func Caller(name string) (channel string, c Call, ok bool) {
-	i := strings.LastIndex(name, between)
+	i := strings.LastIndex(name, nameSeparator)
 	if i < 0 {
 		return "", c, false
 	}
-	channel, number := name[:i], name[i+len(between):]
+	channel, number := name[:i], name[i+len(nameSeparator):]
 	if j := strings.LastIndexByte(number, ' '); j >= 0 {
 		c.Name, number = number[:j], number[j+1:]
 	}

@@ -13,25 +13,25 @@ import (
 type Nets struct {
 	self string
 
-	mu     sync.Mutex
-	here   map[string]*holding             // by net
-	others map[string]map[string]fusion.ID // by net and node: the burst being sent
-	all    map[*Channel]bool
-	shared map[string]*shared // by net: those that also carry data
-	share  func(net string, burst fusion.ID, sends bool)
+	mu       sync.Mutex
+	holders  map[string]*netHolder           // by net
+	others   map[string]map[string]fusion.ID // by net and node: the burst being sent
+	channels map[*Channel]bool
+	shared   map[string]*sharedNet // by net: those that also carry data
+	share    func(net string, burst fusion.ID, sends bool)
 }
 
-// holding is a channel that is sending a burst to a net.
-type holding struct {
-	c     *Channel
-	burst fusion.ID
+// netHolder is a channel that is sending a burst to a net.
+type netHolder struct {
+	channel *Channel
+	burst   fusion.ID
 }
 
 // NewNets makes the Nets of the node named self.
 func NewNets(self string) *Nets {
 	return &Nets{
-		self: self, here: make(map[string]*holding), others: make(map[string]map[string]fusion.ID), all: make(map[*Channel]bool), shared: make(map[string]*shared),
-		share: func(string, fusion.ID, bool) {},
+		self: self, holders: make(map[string]*netHolder), others: make(map[string]map[string]fusion.ID),
+		channels: make(map[*Channel]bool), shared: make(map[string]*sharedNet), share: func(string, fusion.ID, bool) {},
 	}
 }
 
@@ -55,66 +55,66 @@ func (n *Nets) Elsewhere(node, net string, burst fusion.ID, sends bool) {
 	} else if delete(n.others[net], node); len(n.others[net]) == 0 {
 		delete(n.others, net)
 	}
-	h := n.here[net]
+	h := n.holders[net]
 	if h != nil && sends && node < n.self {
-		h.c.note(event{kind: yields})
+		h.channel.post(event{kind: onYield})
 	}
 	if h == nil && (sends || len(n.others[net]) == 0) {
-		n.tell(net, burst, sends, nil)
+		n.notifyChannels(net, burst, sends, nil)
 	}
-	n.stir(net)
+	n.reconsider(net)
 }
 
-// take reserves a net for a burst of a channel. It returns false if another sender has the net, or if it is
-// data's turn.
-func (n *Nets) take(net string, burst fusion.ID, emergency bool, c *Channel) bool {
+// reserve reserves a net for a burst of a channel. It returns false if another sender has the net, or if it
+// is data's turn.
+func (n *Nets) reserve(net string, burst fusion.ID, emergency bool, c *Channel) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	h := n.here[net]
-	if h != nil && h.c != c || h == nil && len(n.others[net]) > 0 {
+	h := n.holders[net]
+	if h != nil && h.channel != c || h == nil && len(n.others[net]) > 0 {
 		return false
 	}
 	if h == nil || h.burst != burst {
 		if !emergency {
-			n.pass(net)
+			n.grantToData(net)
 		}
 		if n.yieldsTo(net, emergency) {
 			return false
 		}
-		n.here[net] = &holding{c, burst}
-		n.tell(net, burst, true, c)
+		n.holders[net] = &netHolder{c, burst}
+		n.notifyChannels(net, burst, true, c)
 		n.share(net, burst, true)
 	}
 	return true
 }
 
-// free releases a net.
-func (n *Nets) free(net string, c *Channel) {
+// release releases a net.
+func (n *Nets) release(net string, c *Channel) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	h := n.here[net]
-	if h == nil || h.c != c {
+	h := n.holders[net]
+	if h == nil || h.channel != c {
 		return
 	}
-	delete(n.here, net)
+	delete(n.holders, net)
 	if len(n.others[net]) == 0 {
-		n.tell(net, h.burst, false, c)
+		n.notifyChannels(net, h.burst, false, c)
 	}
 	for _, burst := range n.others[net] { // the other channels know already
-		c.note(event{kind: netSent, net: net, burst: burst, on: true})
+		c.post(event{kind: onNetSending, net: net, burst: burst, on: true})
 	}
 	n.share(net, h.burst, false)
 	if s := n.shared[net]; s != nil {
-		s.quiet = time.Now()
-		n.stir(net)
+		s.quietSince = time.Now()
+		n.reconsider(net)
 	}
 }
 
-// tell informs the other channels. n.mu is held.
-func (n *Nets) tell(net string, burst fusion.ID, on bool, but *Channel) {
-	for c := range n.all {
+// notifyChannels informs the other channels. n.mu is held.
+func (n *Nets) notifyChannels(net string, burst fusion.ID, on bool, but *Channel) {
+	for c := range n.channels {
 		if c != but {
-			c.note(event{kind: netSent, net: net, burst: burst, on: on})
+			c.post(event{kind: onNetSending, net: net, burst: burst, on: on})
 		}
 	}
 }
@@ -122,21 +122,21 @@ func (n *Nets) tell(net string, burst fusion.ID, on bool, but *Channel) {
 func (n *Nets) add(c *Channel) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.all[c] = true
-	for net, h := range n.here {
-		c.note(event{kind: netSent, net: net, burst: h.burst, on: true})
+	n.channels[c] = true
+	for net, h := range n.holders {
+		c.post(event{kind: onNetSending, net: net, burst: h.burst, on: true})
 	}
 	for net, nodes := range n.others {
 		for _, burst := range nodes {
-			c.note(event{kind: netSent, net: net, burst: burst, on: true})
+			c.post(event{kind: onNetSending, net: net, burst: burst, on: true})
 		}
 	}
 	for net, s := range n.shared {
 		if s.turn != nil {
-			c.note(event{kind: netSent, net: net, on: true})
+			c.post(event{kind: onNetSending, net: net, on: true})
 		}
-		if !s.busy.IsZero() && time.Since(s.busy) < deafTo {
-			c.note(event{kind: netBusy, net: net, on: true})
+		if !s.busySince.IsZero() && time.Since(s.busySince) < noiseAfter {
+			c.post(event{kind: onNetBusy, net: net, on: true})
 		}
 	}
 }
@@ -144,11 +144,11 @@ func (n *Nets) add(c *Channel) {
 func (n *Nets) remove(c *Channel) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	delete(n.all, c)
+	delete(n.channels, c)
 	for net, s := range n.shared {
 		if _, there := s.heard[c]; there {
 			delete(s.heard, c)
-			n.stir(net)
+			n.reconsider(net)
 		}
 	}
 }

@@ -8,16 +8,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// again is how long a failed transmitter rests before the next attempt for the same burst.
-const again = 2 * time.Second
+// keyRetryAfter is how long a failed transmitter rests before the next attempt for the same burst.
+const keyRetryAfter = 2 * time.Second
 
 // Begin says that a burst begins in a route's group. The caller chooses its ID. The transmitter is keyed when
 // the first speech comes.
 func (m *Machine) Begin(now time.Time, id, route int, info voice.Info) []Action {
 	m.step(now)
 	m.streams, m.newest = append(m.streams, stream{id: id, route: route, info: info}), id
-	if m.rx == shut && m.closed != NoGroup && info.Net == m.cfg.Routes[m.route].Net && info.Net != "" {
-		m.rx, m.closed = ours, "" // another gateway brings the talker who was refused here
+	if m.rx == rxRefused && m.refusal != NoGroup && info.Net == m.cfg.Routes[m.route].Net && info.Net != "" {
+		m.rx, m.refusal = rxOwn, "" // another gateway brings the talker who was refused here
 	}
 	m.choose()
 	return m.acts
@@ -26,8 +26,8 @@ func (m *Machine) Begin(now time.Time, id, route int, info voice.Info) []Action 
 // Speech says that the first speech of a burst has come.
 func (m *Machine) Speech(now time.Time, id int) []Action {
 	m.step(now)
-	if s := m.find(id); s != nil && !s.came {
-		s.came, s.since = true, now
+	if s := m.find(id); s != nil && !s.hasSpeech {
+		s.hasSpeech, s.since = true, now
 	}
 	m.choose()
 	return m.acts
@@ -42,37 +42,37 @@ func (m *Machine) End(now time.Time, id int) []Action {
 	}
 	s.ended = now
 	if s.info.Net != "" {
-		m.ceased(s.info.Net)
-		if m.rx == ours {
-			m.decide()
+		m.noteSilent(s.info.Net)
+		if m.rx == rxOwn {
+			m.classifyCarrier()
 		}
 	}
-	if m.sends(id) && m.tx == on {
-		m.finish()
+	if m.sends(id) && m.tx == txSending {
+		m.drain()
 	}
 	m.choose()
 	return m.acts
 }
 
-// ceased notes that a net has become silent. It keeps only this channel's own nets, since the number of other
-// names is unlimited.
-func (m *Machine) ceased(net string) {
+// noteSilent notes that a net has become silent. It keeps only this channel's own nets, since the number of
+// other names is unlimited.
+func (m *Machine) noteSilent(net string) {
 	if slices.ContainsFunc(m.cfg.Routes, func(r Route) bool { return r.Net == net }) {
-		m.over[net] = m.now
+		m.lastUsed[net] = m.now
 	}
 }
 
 // Keyed says, after KeyUp, that the transmitter is on the air.
 func (m *Machine) Keyed(now time.Time) []Action {
 	m.step(now)
-	if m.tx == keying {
+	if m.tx == txKeying {
 		m.count.sent++
 		if !m.warm {
-			m.through = now.Add(m.cfg.Lead)
+			m.leadEnds = now.Add(m.cfg.Lead)
 		}
-		m.tx, m.txAt = leading, m.through
-		if !m.through.After(now) {
-			m.speak()
+		m.tx, m.txAt = txLead, m.leadEnds
+		if !m.leadEnds.After(now) {
+			m.startSpeech()
 		}
 	}
 	m.choose()
@@ -83,7 +83,7 @@ func (m *Machine) Keyed(now time.Time) []Action {
 // or a more important group may go first.
 func (m *Machine) KeyLater(now, until time.Time) []Action {
 	m.step(now)
-	if m.tx == keying {
+	if m.tx == txKeying {
 		m.txAt = until
 	}
 	m.choose()
@@ -92,37 +92,37 @@ func (m *Machine) KeyLater(now, until time.Time) []Action {
 
 // KeyFailed says, after KeyUp, that the transmitter didn't come on. If another gateway has the net, we wait
 // until it is free. Otherwise the transmitter isn't tried again at once.
-func (m *Machine) KeyFailed(now time.Time, h hitch) []Action {
+func (m *Machine) KeyFailed(now time.Time, h keyFailure) []Action {
 	m.step(now)
-	if s := m.find(m.stream); h != netTaken && m.tx == keying {
-		if h == broken {
+	if s := m.find(m.stream); h != netTaken && m.tx == txKeying {
+		if h == transmitterBroken {
 			m.count.failed++
 		}
 		if s != nil {
-			s.failed = now.Add(again)
+			s.retryAt = now.Add(keyRetryAfter)
 		}
 	}
-	m.stop()
+	m.noteUnkeyed()
 	m.choose()
 	return m.acts
 }
 
-// stop notes that we aren't on the air.
-func (m *Machine) stop() {
-	m.tx, m.txAt, m.unkeyed = off, time.Time{}, m.now
-	if m.rx == ours || m.rx == doubted {
-		m.decide()
+// noteUnkeyed notes that we aren't on the air.
+func (m *Machine) noteUnkeyed() {
+	m.tx, m.txAt, m.unkeyed = txOff, time.Time{}, m.now
+	if m.rx == rxOwn || m.rx == rxMaybeEcho {
+		m.classifyCarrier()
 	}
 }
 
 // Yield takes the transmitter off the air because another sender has the net.
 func (m *Machine) Yield(now time.Time) []Action {
 	m.step(now)
-	if m.tx != off && m.tx != downing {
+	if m.tx != txOff && m.tx != txUnkeying {
 		if s := m.find(m.stream); s != nil {
-			s.failed = now.Add(again)
+			s.retryAt = now.Add(keyRetryAfter)
 		}
-		m.down()
+		m.unkey()
 	}
 	return m.acts
 }
@@ -131,11 +131,11 @@ func (m *Machine) Yield(now time.Time) []Action {
 // when speech comes.
 func (m *Machine) Starved(now time.Time, id int) []Action {
 	m.step(now)
-	if m.tx != off && m.tx != downing && m.stream == id {
+	if m.tx != txOff && m.tx != txUnkeying && m.stream == id {
 		if s := m.find(id); s != nil {
-			s.came = false
+			s.hasSpeech = false
 		}
-		m.down()
+		m.unkey()
 	}
 	return m.acts
 }
@@ -143,15 +143,15 @@ func (m *Machine) Starved(now time.Time, id int) []Action {
 // Drained says, after LetOut, that all of a burst has been sent.
 func (m *Machine) Drained(now time.Time, id int) []Action {
 	m.step(now)
-	if m.tx == letting && m.stream == id {
+	if m.tx == txDraining && m.stream == id {
 		if s := m.find(id); s != nil {
-			m.linger(s.route)
+			m.startHang(s.route)
 		}
 		m.remove(id)
-		m.tx, m.txAt = tailing, now.Add(m.cfg.Tail)
+		m.tx, m.txAt = txTail, now.Add(m.cfg.Tail)
 		m.choose()
-		if m.tx == tailing && m.cfg.Tail == 0 {
-			m.down()
+		if m.tx == txTail && m.cfg.Tail == 0 {
+			m.unkey()
 		}
 	}
 	return m.acts
@@ -160,8 +160,8 @@ func (m *Machine) Drained(now time.Time, id int) []Action {
 // Unkeyed says, after KeyDown, that the transmitter is off the air.
 func (m *Machine) Unkeyed(now time.Time) []Action {
 	m.step(now)
-	if m.tx == downing {
-		m.stop()
+	if m.tx == txUnkeying {
+		m.noteUnkeyed()
 	}
 	m.choose()
 	return m.acts
@@ -170,48 +170,48 @@ func (m *Machine) Unkeyed(now time.Time) []Action {
 // advance handles a timer of the transmitter.
 func (m *Machine) advance() {
 	switch m.tx {
-	case keying:
+	case txKeying:
 		if s := m.find(m.stream); s != nil {
 			m.key(s, m.warm)
 		} else {
-			m.down()
+			m.unkey()
 		}
-	case leading:
-		m.speak()
-	case tailing:
+	case txLead:
+		m.startSpeech()
+	case txTail:
 		m.choose()
-		if m.tx == tailing {
-			m.down()
+		if m.tx == txTail {
+			m.unkey()
 		}
 	}
 }
 
-func (m *Machine) down() {
-	m.tx, m.txAt = downing, time.Time{}
+func (m *Machine) unkey() {
+	m.tx, m.txAt = txUnkeying, time.Time{}
 	m.do(Action{Act: KeyDown})
 }
 
-// speak starts the speech once it gets through.
-func (m *Machine) speak() {
-	m.tx, m.txAt = on, time.Time{}
+// startSpeech starts the speech once it gets through.
+func (m *Machine) startSpeech() {
+	m.tx, m.txAt = txSending, time.Time{}
 	m.do(Action{Act: SpeakNow, Stream: m.stream})
 	if s := m.find(m.stream); s == nil || !s.ended.IsZero() {
-		m.finish()
+		m.drain()
 	}
 }
 
-func (m *Machine) finish() {
-	m.tx = letting
+func (m *Machine) drain() {
+	m.tx = txDraining
 	m.do(Action{Act: LetOut, Stream: m.stream})
 }
 
 // choose keys the transmitter for the most important burst, unless that is being sent already.
 func (m *Machine) choose() {
-	m.forget()
+	m.dropEnded()
 	var best *stream
 	for i := range m.streams {
 		s := &m.streams[i]
-		if m.wants(s) && (best == nil || m.above(s, best)) {
+		if m.shouldSend(s) && (best == nil || m.above(s, best)) {
 			best = s
 		}
 	}
@@ -219,44 +219,45 @@ func (m *Machine) choose() {
 		return
 	}
 	switch m.tx {
-	case off:
-		if m.free(best) {
+	case txOff:
+		if m.canKey(best) {
 			m.key(best, false)
 		}
-	case tailing:
-		if m.near(best) {
+	case txTail:
+		if m.hangAllows(best) {
 			m.key(best, true)
 		}
-	case keying, leading, on, letting:
-		if m.tx == keying && m.txAt.IsZero() {
+	case txKeying, txLead, txSending, txDraining:
+		if m.tx == txKeying && m.txAt.IsZero() {
 			return // the transmitter's answer is due any moment
 		}
-		if now := m.find(m.stream); now == nil || m.above(best, now) && !goesOn(now, best) {
-			m.key(best, m.tx != keying || m.warm)
+		if now := m.find(m.stream); now == nil || m.above(best, now) && !sameTalker(now, best) {
+			m.key(best, m.tx != txKeying || m.warm)
 		}
 	}
 }
 
-// goesOn reports whether a talker has raised an emergency while talking. What they said before is then heard
-// first.
-func goesOn(before, after *stream) bool {
+// sameTalker reports whether a talker has raised an emergency while talking. Their earlier speech is then
+// heard first.
+func sameTalker(before, after *stream) bool {
 	a, b := &before.info, &after.info
 	return before.route == after.route && (a.Net != "" && a.Net == b.Net || a.Talker != 0 && a.Talker == b.Talker)
 }
 
 func (m *Machine) key(s *stream, warm bool) {
-	m.stream, m.warm, m.tx, m.txAt = s.id, warm, keying, time.Time{}
+	m.stream, m.warm, m.tx, m.txAt = s.id, warm, txKeying, time.Time{}
 	m.do(Action{Act: KeyUp, Stream: s.id, Route: s.route, Emergency: s.info.Emergency})
 }
 
-// wants reports whether a burst should go to the radio side now. A burst that came from there never does.
-func (m *Machine) wants(s *stream) bool {
-	return m.up && s.came && !s.served && s.info.Net != m.cfg.Routes[s.route].Net && !s.failed.After(m.now)
+// shouldSend reports whether a burst should go to the radio side now. A burst that came from there never
+// does.
+func (m *Machine) shouldSend(s *stream) bool {
+	return m.up && s.hasSpeech && !s.served && s.info.Net != m.cfg.Routes[s.route].Net && !s.retryAt.After(m.now)
 }
 
-// served marks a burst that another gateway sends to the net of its route. If that gateway stops before the
-// burst ends, any gateway may take over.
-func (m *Machine) served(net string, burst fusion.ID, on bool) {
+// markServed marks a burst that another gateway sends to the net of its route. If that gateway stops before
+// the burst ends, any gateway may take over.
+func (m *Machine) markServed(net string, burst fusion.ID, on bool) {
 	for i := range m.streams {
 		if s := &m.streams[i]; s.info.Burst == burst && m.cfg.Routes[s.route].Net == net && (on || s.ended.IsZero()) {
 			s.served = on
@@ -272,34 +273,37 @@ func (m *Machine) above(a, b *stream) bool {
 	return m.cfg.Routes[a.route].Priority > m.cfg.Routes[b.route].Priority
 }
 
-// free reports whether the channel can be keyed for a burst now.
-func (m *Machine) free(s *stream) bool {
+// canKey reports whether the channel can be keyed for a burst now.
+func (m *Machine) canKey(s *stream) bool {
 	net := m.cfg.Routes[s.route].Net
-	if m.sent[net] || m.busy[net] && !m.cfg.Duplex && !s.info.Emergency {
+	if m.sentByOthers[net] || m.busy[net] && !m.cfg.Duplex && !s.info.Emergency {
 		return false
 	}
-	return s.info.Emergency || (m.cfg.Duplex || m.rx == quiet || m.gone) && m.near(s)
+	return s.info.Emergency || (m.cfg.Duplex || m.rx == rxIdle || m.talkerStopped) && m.hangAllows(s)
 }
 
-// waits returns the net for which speech waits because something else is being sent there. An emergency comes
-// first.
-func (m *Machine) waits() (net string, emergency bool) {
+// waitingNet returns the net for which speech waits because something else is being sent there. An emergency
+// comes first.
+func (m *Machine) waitingNet() (net string, emergency bool) {
 	for i := range m.streams {
-		if s := &m.streams[i]; m.wants(s) && !m.sends(s.id) && m.sent[m.cfg.Routes[s.route].Net] && (net == "" || s.info.Emergency) {
+		if s := &m.streams[i]; m.shouldSend(s) && !m.sends(s.id) && m.sentByOthers[m.cfg.Routes[s.route].Net] &&
+			(net == "" || s.info.Emergency) {
 			net, emergency = m.cfg.Routes[s.route].Net, s.info.Emergency
 		}
 	}
 	return net, emergency
 }
 
-// near reports whether a burst may use the channel now, which may be reserved for an answer in another group.
-func (m *Machine) near(s *stream) bool {
-	return !m.stay.After(m.now) || s.route == m.stayed || s.info.Emergency || m.cfg.Routes[s.route].Priority > m.cfg.Routes[m.stayed].Priority
+// hangAllows reports whether a burst may use the channel now, which may be reserved for an answer in another
+// group.
+func (m *Machine) hangAllows(s *stream) bool {
+	return !m.hangUntil.After(m.now) || s.route == m.hangRoute || s.info.Emergency ||
+		m.cfg.Routes[s.route].Priority > m.cfg.Routes[m.hangRoute].Priority
 }
 
 // sends reports whether the transmitter is sending a burst or about to.
 func (m *Machine) sends(id int) bool {
-	return m.tx != off && m.tx != tailing && m.tx != downing && m.stream == id
+	return m.tx != txOff && m.tx != txTail && m.tx != txUnkeying && m.stream == id
 }
 
 func (m *Machine) find(id int) *stream {
@@ -311,10 +315,10 @@ func (m *Machine) find(id int) *stream {
 	return nil
 }
 
-// forget drops ended bursts that waited too long or aren't for the radio side.
-func (m *Machine) forget() {
+// dropEnded drops ended bursts that waited too long or aren't for the radio side.
+func (m *Machine) dropEnded() {
 	m.streams = slices.DeleteFunc(m.streams, func(s stream) bool {
-		return !s.ended.IsZero() && !m.sends(s.id) && (!m.wants(&s) || !m.now.Before(s.ended.Add(m.cfg.Wait)))
+		return !s.ended.IsZero() && !m.sends(s.id) && (!m.shouldSend(&s) || !m.now.Before(s.ended.Add(m.cfg.Wait)))
 	})
 }
 

@@ -8,83 +8,83 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// serve handles the queued events in order.
-func (c *Channel) serve() {
+// handleEvents handles the queued events in order.
+func (c *Channel) handleEvents() {
 	c.mu.Lock()
 	c.work, c.events = c.events, c.work[:0]
-	c.packs = 0
+	c.queuedPackets = 0
 	c.mu.Unlock()
 	for i := range c.work {
-		c.one(&c.work[i])
+		c.handle(&c.work[i])
 		c.work[i] = event{}
 	}
 }
 
-func (c *Channel) one(e *event) {
+func (c *Channel) handle(e *event) {
 	switch e.kind {
-	case speech:
-		c.hear(e)
+	case onRadioSpeech:
+		c.handleRadioSpeech(e)
 		return
-	case up:
-		c.turn(e.on)
+	case onUp:
+		c.setUp(e.on)
 		return
-	case carrier:
-		c.act(c.m.Carrier(e.at, e.call))
-	case gone:
-		c.act(c.m.Gone(e.at))
-	case begins:
-		c.act(c.m.Begin(e.at, e.stream, e.route, e.info))
-	case speaks:
-		c.act(c.m.Speech(e.at, e.stream))
-	case ends:
-		c.act(c.m.End(e.at, e.stream))
-	case told:
-		c.told(e)
-	case keyed:
-		c.works(true)
-		c.act(c.m.Keyed(e.at))
-	case keyFailed:
-		if e.hitch == broken {
-			c.works(false)
+	case onCarrier:
+		c.act(c.machine.Carrier(e.at, e.call))
+	case onCarrierGone:
+		c.act(c.machine.Gone(e.at))
+	case onBurstBegin:
+		c.act(c.machine.Begin(e.at, e.stream, e.route, e.info))
+	case onBurstSpeech:
+		c.act(c.machine.Speech(e.at, e.stream))
+	case onBurstEnd:
+		c.act(c.machine.End(e.at, e.stream))
+	case onIndication:
+		c.handleIndication(e)
+	case onKeyed:
+		c.setTxWorks(true)
+		c.act(c.machine.Keyed(e.at))
+	case onKeyFailed:
+		if e.failure == transmitterBroken {
+			c.setTxWorks(false)
 		}
-		c.act(c.m.KeyFailed(e.at, e.hitch))
-	case keyLater:
-		c.act(c.m.KeyLater(e.at, e.until))
-	case unkeyed:
-		c.act(c.m.Unkeyed(e.at))
-	case drained:
-		c.act(c.m.Drained(e.at, e.stream))
-	case netSent:
-		c.act(c.m.Sending(e.at, e.net, e.burst, e.on))
-	case netBusy:
-		c.act(c.m.Busy(e.at, e.net, e.on))
-	case yields:
-		c.act(c.m.Yield(e.at))
-	case starved:
-		c.act(c.m.Starved(e.at, e.stream))
+		c.act(c.machine.KeyFailed(e.at, e.failure))
+	case onKeyLater:
+		c.act(c.machine.KeyLater(e.at, e.until))
+	case onUnkeyed:
+		c.act(c.machine.Unkeyed(e.at))
+	case onDrained:
+		c.act(c.machine.Drained(e.at, e.stream))
+	case onNetSending:
+		c.act(c.machine.Sending(e.at, e.net, e.burst, e.on))
+	case onNetBusy:
+		c.act(c.machine.Busy(e.at, e.net, e.on))
+	case onYield:
+		c.act(c.machine.Yield(e.at))
+	case onStarved:
+		c.act(c.machine.Starved(e.at, e.stream))
 	}
-	c.share()
-	c.show(e)
+	c.reportToNets()
+	c.updateState(e)
 }
 
-// share tells Nets who talks on a net and which speech waits, since data may share the frequency.
-func (c *Channel) share() {
-	if net := c.m.hears(); net != c.hears {
-		if c.hears != "" {
-			c.d.Nets.hears(c.hears, c, false)
+// reportToNets tells Nets who talks on a net and which speech waits, since data may share the frequency.
+func (c *Channel) reportToNets() {
+	if net := c.machine.heardNet(); net != c.heardNet {
+		if c.heardNet != "" {
+			c.deps.Nets.setHearing(c.heardNet, c, false)
 		}
-		if c.hears = net; net != "" {
-			c.d.Nets.hears(net, c, true)
+		if c.heardNet = net; net != "" {
+			c.deps.Nets.setHearing(net, c, true)
 		}
 	}
-	if net, emergency := c.m.waits(); net != "" {
-		c.d.Nets.waits(net, emergency)
+	if net, emergency := c.machine.waitingNet(); net != "" {
+		c.deps.Nets.speechWaits(net, emergency)
 	}
 }
 
-// works tells the groups at once whether the radio side hears them.
-func (c *Channel) works(on bool) {
-	if c.mute.Swap(!on) == !on {
+// setTxWorks tells the groups at once whether the radio side hears them.
+func (c *Channel) setTxWorks(on bool) {
+	if c.txFailed.Swap(!on) == !on {
 		return
 	}
 	for _, s := range c.seats {
@@ -94,13 +94,13 @@ func (c *Channel) works(on bool) {
 	}
 }
 
-// turn puts the channel into or out of service. Out of service, it neither hears nor is heard.
-func (c *Channel) turn(on bool) {
+// setUp puts the channel into or out of service. Out of service, it neither hears nor is heard.
+func (c *Channel) setUp(on bool) {
 	if c.up == on {
 		return
 	}
 	c.up = on
-	c.act(c.m.Up(time.Now(), on))
+	c.act(c.machine.Up(time.Now(), on))
 	for _, s := range c.seats {
 		if s != nil {
 			s.Hold(!on)
@@ -111,11 +111,11 @@ func (c *Channel) turn(on bool) {
 	c.mu.Unlock()
 }
 
-func (c *Channel) told(e *event) {
-	if e.told.Kind == talk.Ended {
+func (c *Channel) handleIndication(e *event) {
+	if e.indication.Kind == talk.Ended {
 		c.seats[e.route] = nil
 	}
-	c.act(c.m.Told(e.at, e.route, e.told))
+	c.act(c.machine.Told(e.at, e.route, e.indication))
 }
 
 // act carries out the machine's actions.
@@ -124,7 +124,7 @@ func (c *Channel) act(acts []Action) {
 	for _, a := range acts {
 		switch a.Act {
 		case Ask:
-			c.ask(a)
+			c.requestFloor(a)
 		case LetGo:
 			if s := c.seats[a.Route]; s != nil {
 				s.Release()
@@ -132,46 +132,48 @@ func (c *Channel) act(acts []Action) {
 		case Flush:
 			c.flush(a.Route)
 		case Shut:
-			c.drop()
+			c.dropKept()
 			if r, ok := c.air.(Refuser); ok {
 				r.Refuse(a.Cause)
 			}
 		case KeyUp:
 			c.keyUp(a)
 		case SpeakNow, LetOut, KeyDown:
-			c.order(order{act: a.Act, stream: a.Stream})
+			c.command(txCommand{act: a.Act, stream: a.Stream})
 		}
 	}
-	if g, _ := c.m.Gate(); g == Drop {
-		c.drop()
+	if g, _ := c.machine.Gate(); g == Drop {
+		c.dropKept()
 	}
-	c.sweep()
+	c.dropStaleTracks()
 }
 
-func (c *Channel) ask(a Action) {
+func (c *Channel) requestFloor(a Action) {
 	s := c.seats[a.Route]
 	if s == nil {
-		c.note(event{kind: told, route: a.Route, told: talk.Indication{Kind: talk.Denied, Request: a.Burst, Cause: NoGroup}})
+		c.post(event{kind: onIndication, route: a.Route,
+			indication: talk.Indication{Kind: talk.Denied, Request: a.Burst, Cause: NoGroup}})
 		return
 	}
 	c.fresh = true
-	s.Request(talk.Request{ID: a.Burst, Ordinary: true, Emergency: a.Emergency, Name: callerName(c.cfg.Name, c.m.call)})
+	s.Request(talk.Request{ID: a.Burst, Ordinary: true, Emergency: a.Emergency,
+		Name: callerName(c.cfg.Name, c.machine.call)})
 }
 
-// hear handles a packet from the radio side.
-func (c *Channel) hear(e *event) {
-	switch g, route := c.m.Gate(); g {
+// handleRadioSpeech handles a packet from the radio side.
+func (c *Channel) handleRadioSpeech(e *event) {
+	switch g, route := c.machine.Gate(); g {
 	case Pass:
 		c.push(route, e)
 	case Keep:
-		for len(c.kept) > 0 && e.at.Sub(c.kept[0].at) > keptMost {
-			c.give(c.kept[0].payload)
+		for len(c.kept) > 0 && e.at.Sub(c.kept[0].at) > maxKeptSpeech {
+			c.recycle(c.kept[0].payload)
 			c.kept = append(c.kept[:0], c.kept[1:]...)
 		}
 		c.kept = append(c.kept, *e)
 		return
 	}
-	c.give(e.payload)
+	c.recycle(e.payload)
 }
 
 // push gives a packet to a group.
@@ -198,77 +200,77 @@ func (c *Channel) push(route int, e *event) {
 func (c *Channel) flush(route int) {
 	for i := range c.kept {
 		c.push(route, &c.kept[i])
-		c.give(c.kept[i].payload)
+		c.recycle(c.kept[i].payload)
 		c.kept[i] = event{}
 	}
 	c.kept = c.kept[:0]
 }
 
-func (c *Channel) drop() {
+func (c *Channel) dropKept() {
 	for i := range c.kept {
-		c.give(c.kept[i].payload)
+		c.recycle(c.kept[i].payload)
 		c.kept[i] = event{}
 	}
 	c.kept = c.kept[:0]
 }
 
-// give returns a buffer for reuse.
-func (c *Channel) give(b []byte) {
+// recycle returns a buffer for reuse.
+func (c *Channel) recycle(b []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.free) < bufferMost {
+	if len(c.free) < maxFreeBuffers {
 		c.free = append(c.free, b)
 	}
 }
 
 func (c *Channel) keyUp(a Action) {
-	s := c.m.find(a.Stream)
+	s := c.machine.find(a.Stream)
 	if s == nil {
-		c.note(event{kind: keyFailed})
+		c.post(event{kind: onKeyFailed})
 		return
 	}
 	r := c.cfg.Routes[s.route]
-	c.order(order{act: KeyUp, stream: s.id, to: Transmission{
+	c.command(txCommand{act: KeyUp, stream: s.id, to: Transmission{
 		Burst: s.info.Burst, Route: r, Talker: s.info.Talker, Name: s.info.Name, Precedence: s.info.Precedence, Emergency: s.info.Emergency,
 	}})
 }
 
-// order passes an order to the transmitter.
-func (c *Channel) order(o order) {
+// command passes a command to the transmitter.
+func (c *Channel) command(o txCommand) {
 	select {
-	case c.orders <- o:
-	case <-c.over:
+	case c.txCommands <- o:
+	case <-c.done:
 	}
 }
 
-// sweep drops the speech of bursts that the machine has forgotten.
-func (c *Channel) sweep() {
+// dropStaleTracks drops the speech of bursts that the machine has forgotten.
+func (c *Channel) dropStaleTracks() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.tracks) == len(c.m.streams) {
+	if len(c.tracks) == len(c.machine.streams) {
 		return
 	}
 	for id := range c.tracks {
-		if c.m.find(id) == nil && !c.pending(id) {
+		if c.machine.find(id) == nil && !c.pending(id) {
 			delete(c.tracks, id)
 		}
 	}
 }
 
 // pending reports whether the event for a burst's beginning is still queued. c.mu is held.
-func (c *Channel) pending(id int) bool { return id > c.m.newest }
+func (c *Channel) pending(id int) bool { return id > c.machine.newest }
 
-// show updates the State.
-func (c *Channel) show(e *event) {
+// updateState updates the State.
+func (c *Channel) updateState(e *event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	st, m := &c.state, c.m
-	st.Heard, st.Sends, st.Group, st.Closed = "", "", 0, m.closed
-	if m.rx == asking || m.rx == talking || m.rx == shut {
+	st, m := &c.state, c.machine
+	st.Heard, st.Sends, st.Group, st.Closed = "", "", 0, m.refusal
+	if m.rx == rxRequesting || m.rx == rxTalking || m.rx == rxRefused {
 		st.Heard, st.Group, st.Last = m.call.Who(), c.cfg.Routes[m.route].Group, e.at
 		st.Heard = cmp.Or(st.Heard, c.cfg.Name)
 	}
-	if s := m.find(m.stream); s != nil && m.tx != off && m.tx != downing {
+	if s := m.find(m.stream); s != nil && m.tx != txOff && m.tx != txUnkeying {
 		st.Sends, st.Group = s.info.Name, c.cfg.Routes[s.route].Group
 	}
 	st.Bursts, st.Refused, st.Echoes, st.Sent, st.Failed = m.count.bursts, m.count.refused, m.count.echoes, m.count.sent, m.count.failed

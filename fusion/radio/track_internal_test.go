@@ -6,7 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // TestSpeechThatWaitedForDataIsHeardLateAndWhole sends 20 s of speech, of which the first 12 wait.

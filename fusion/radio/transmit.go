@@ -8,17 +8,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// hitch says why a transmitter didn't come on.
-type hitch uint8
+// keyFailure says why a transmitter didn't come on.
+type keyFailure uint8
 
 const (
-	netTaken    hitch = iota // another gateway or data has the net
-	nobodyThere              // ErrNobody
-	broken
+	netTaken    keyFailure = iota // another gateway or data has the net
+	nobodyThere                   // ErrNobody
+	transmitterBroken
 )
 
-// order tells the transmitter what to do: KeyUp, SpeakNow, LetOut or KeyDown.
-type order struct {
+// txCommand tells the transmitter what to do: KeyUp, SpeakNow, LetOut or KeyDown.
+type txCommand struct {
 	act    Act
 	stream int
 	to     Transmission
@@ -26,33 +26,33 @@ type order struct {
 
 // transmitter is the state of what is on the air. Only the goroutine of transmit uses it.
 type transmitter struct {
-	c       *Channel
-	on      bool
-	net     string
-	track   *track // the speech being sent; nil: silence
-	stream  int
-	out     bool // the burst has ended, and the rest of the track goes out
-	next    time.Time
-	alive   time.Time // when there was last speech or an order
-	starved bool      // the channel has been told that no speech comes
-	silence []byte
-	buf     []byte
+	channel  *Channel
+	on       bool
+	net      string
+	track    *track // the speech being sent; nil: silence
+	stream   int
+	draining bool // the burst has ended, and the rest of the track goes out
+	next     time.Time
+	activeAt time.Time // when there was last speech or a command
+	starved  bool      // the channel has been told that no speech comes
+	silence  []byte
+	buf      []byte
 }
 
-// transmit carries out the machine's orders and gives the Air its speech evenly, until ctx ends.
+// transmit carries out the machine's commands and gives the Air its speech evenly, until ctx ends.
 func (c *Channel) transmit(ctx context.Context) {
-	t := &transmitter{c: c}
-	defer t.down()
+	t := &transmitter{channel: c}
+	defer t.unkey()
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case o := <-c.orders:
-			t.obey(o)
+		case o := <-c.txCommands:
+			t.execute(o)
 		case <-timer.C:
-			t.frames()
+			t.sendDue()
 		}
 		if t.on {
 			timer.Reset(time.Until(t.next))
@@ -62,42 +62,42 @@ func (c *Channel) transmit(ctx context.Context) {
 	}
 }
 
-func (t *transmitter) obey(o order) {
-	t.alive, t.starved = time.Now(), false
+func (t *transmitter) execute(o txCommand) {
+	t.activeAt, t.starved = time.Now(), false
 	switch o.act {
 	case KeyUp:
 		t.key(o)
 	case SpeakNow:
-		t.c.mu.Lock()
-		t.track = t.c.tracks[o.stream]
-		t.c.mu.Unlock()
+		t.channel.mu.Lock()
+		t.track = t.channel.tracks[o.stream]
+		t.channel.mu.Unlock()
 		if t.track != nil {
 			t.track.begin()
 		}
-		t.stream, t.out = o.stream, false
+		t.stream, t.draining = o.stream, false
 	case LetOut:
 		if t.track != nil && t.stream == o.stream {
 			t.track.drain()
-			t.out = true
+			t.draining = true
 		} else {
-			t.c.note(event{kind: drained, stream: o.stream})
+			t.channel.post(event{kind: onDrained, stream: o.stream})
 		}
 	case KeyDown:
-		t.down()
-		t.c.note(event{kind: unkeyed})
+		t.unkey()
+		t.channel.post(event{kind: onUnkeyed})
 	}
 }
 
-func (t *transmitter) key(o order) {
+func (t *transmitter) key(o txCommand) {
 	t.track, t.stream = nil, o.stream
-	c := t.c
-	if !c.d.Nets.take(o.to.Route.Net, o.to.Burst, o.to.Emergency, c) {
-		t.down()
-		c.note(event{kind: keyFailed}) // another gateway sends there, or data
+	c := t.channel
+	if !c.deps.Nets.reserve(o.to.Route.Net, o.to.Burst, o.to.Emergency, c) {
+		t.unkey()
+		c.post(event{kind: onKeyFailed}) // another gateway sends there, or data
 		return
 	}
 	if t.on && t.net != o.to.Route.Net {
-		c.d.Nets.free(t.net, c)
+		c.deps.Nets.release(t.net, c)
 	}
 	t.net = o.to.Route.Net
 	err := c.air.Key(o.to)
@@ -105,33 +105,33 @@ func (t *transmitter) key(o order) {
 		if !t.on {
 			t.on, t.next = true, time.Now() // keep the net reserved
 		}
-		c.note(event{kind: keyLater, until: later.At})
+		c.post(event{kind: onKeyLater, until: later.At})
 		return
 	}
 	if err != nil {
 		h := nobodyThere
 		if !errors.Is(err, ErrNobody) {
-			h = broken
-			c.d.Log.Warn("a radio's transmitter does not come on", "channel", c.cfg.Name, "error", err)
+			h = transmitterBroken
+			c.deps.Log.Warn("a radio's transmitter does not come on", "channel", c.cfg.Name, "error", err)
 		}
 		t.on = true // the transmitter may be on all the same, so take it off
-		t.down()
-		c.note(event{kind: keyFailed, hitch: h})
+		t.unkey()
+		c.post(event{kind: onKeyFailed, failure: h})
 		return
 	}
 	if !t.on {
 		t.on, t.next = true, time.Now()
 	}
-	c.note(event{kind: keyed})
+	c.post(event{kind: onKeyed})
 }
 
-func (t *transmitter) down() {
+func (t *transmitter) unkey() {
 	if !t.on {
 		return
 	}
-	t.c.air.Unkey()
+	t.channel.air.Unkey()
 	t.on, t.track = false, nil
-	t.c.d.Nets.free(t.net, t.c)
+	t.channel.deps.Nets.release(t.net, t.channel)
 }
 
 // A silent talker loses the floor after some seconds, which ends the burst. These limits apply if that end
@@ -141,58 +141,59 @@ const (
 	deadAfter    = 12 * time.Second // the channel has hung, so the transmitter goes off the air by itself
 )
 
-// feed checks that there is still something to send.
-func (t *transmitter) feed(now time.Time) {
+// checkStarved checks that there is still something to send.
+func (t *transmitter) checkStarved(now time.Time) {
 	if t.track != nil {
-		if at := t.track.newest(); at.After(t.alive) {
-			t.alive, t.starved = at, false
+		if at := t.track.newest(); at.After(t.activeAt) {
+			t.activeAt, t.starved = at, false
 		}
 	}
-	idle := now.Sub(t.alive)
+	idle := now.Sub(t.activeAt)
 	if idle > starvedAfter && !t.starved {
 		t.starved = true
-		t.c.d.Log.Warn("a radio's transmitter has nothing to send, and is taken off the air", "channel", t.c.cfg.Name)
-		t.c.note(event{kind: starved, stream: t.stream})
+		t.channel.deps.Log.Warn("a radio's transmitter has nothing to send, and is taken off the air",
+			"channel", t.channel.cfg.Name)
+		t.channel.post(event{kind: onStarved, stream: t.stream})
 		if t.track != nil {
-			t.track.forget() // after the note, so that new speech keys the transmitter again
+			t.track.forget() // after the event, so that new speech keys the transmitter again
 		}
 	}
 	if idle > deadAfter {
-		t.down()
+		t.unkey()
 	}
 }
 
-// lateMost is how many pieces are made up for after a delay of this machine. More are left out.
-const lateMost = 5
+// maxLateFrames is how many pieces are made up for after a delay of this machine. More are left out.
+const maxLateFrames = 5
 
-// frames gives the Air the pieces that are due.
-func (t *transmitter) frames() {
-	now, every := time.Now(), t.c.cfg.Frame
-	if now.Sub(t.next) > lateMost*every {
+// sendDue gives the Air the pieces that are due.
+func (t *transmitter) sendDue() {
+	now, every := time.Now(), t.channel.cfg.Frame
+	if now.Sub(t.next) > maxLateFrames*every {
 		t.next = now
 	}
-	t.feed(now)
+	t.checkStarved(now)
 	for t.on && !t.next.After(now) {
 		t.buf = t.buf[:0]
 		if t.track != nil {
 			t.buf = t.track.next(t.buf, now)
 		} else {
-			t.buf = append(t.buf, t.quiet()...)
+			t.buf = append(t.buf, t.silentFrame()...)
 		}
-		t.c.air.Send(t.buf)
+		t.channel.air.Send(t.buf)
 		t.next = t.next.Add(every)
-		if t.track != nil && t.out && t.track.done() {
+		if t.track != nil && t.draining && t.track.done() {
 			t.track = nil
-			t.c.note(event{kind: drained, stream: t.stream})
+			t.channel.post(event{kind: onDrained, stream: t.stream})
 		}
 	}
 }
 
-// quiet returns a piece of silence.
-func (t *transmitter) quiet() []byte {
+// silentFrame returns a piece of silence.
+func (t *transmitter) silentFrame() []byte {
 	if t.silence == nil {
-		if f, ok := t.c.cfg.Format.Frames(); ok {
-			for range int(t.c.cfg.Frame / f.Time) {
+		if f, ok := t.channel.cfg.Format.Frames(); ok {
+			for range int(t.channel.cfg.Frame / f.Time) {
 				t.silence = append(t.silence, f.Silence...)
 			}
 		} else {

@@ -16,17 +16,17 @@ import (
 const (
 	// Ordinary data may begin after such a silence. Another station calls with urgent data after 1.5 s of
 	// silence, so it goes first, and the two don't collide.
-	pauseOf = 3 * time.Second
+	pauseBeforeData = 3 * time.Second
 	// Ordinary data waits for a pause this long at most, and then goes between two talkers.
-	patience  = 20 * time.Second
-	deafTo    = time.Minute            // a carrier that stays for longer is noise, not a talker
-	afterData = 500 * time.Millisecond // after data's turn, waiting speech has this long to get on the air
+	maxDataWait = 20 * time.Second
+	noiseAfter  = time.Minute            // a carrier that stays for longer is noise, not a talker
+	afterData   = 500 * time.Millisecond // after data's turn, waiting speech has this long to get on the air
 )
 
 // Turn is data's time on a net. Until End, no channel of ours sends there, and nothing heard there counts as
 // speech.
 type Turn struct {
-	n         *Nets
+	nets      *Nets
 	net       string
 	speech    chan struct{}
 	emergency chan struct{}
@@ -38,43 +38,43 @@ func (t *Turn) Speech() <-chan struct{} { return t.speech }
 // Emergency is closed when an emergency waits. The turn must then end at once, at whatever cost.
 func (t *Turn) Emergency() <-chan struct{} { return t.emergency }
 
-// nobody is the burst ID that stands for data.
-var nobody fusion.ID
+// dataBurst is the burst ID that stands for data.
+var dataBurst fusion.ID
 
-// claim is data that waits for its turn.
-type claim struct {
+// dataRequest is data that waits for its turn.
+type dataRequest struct {
 	urgent  bool
 	since   time.Time
 	granted *Turn
-	stir    chan struct{} // signals a change
+	changed chan struct{} // signals a change
 }
 
-// shared is the state of a net that carries data too. It is never removed, since nets are few.
-type shared struct {
-	turn   *Turn // the data that is on the air
-	claims []*claim
-	heard  map[*Channel]time.Time // the channels that hear a talker there, and since when
-	busy   time.Time              // since when a modem hears others; zero: it doesn't
-	quiet  time.Time              // when the last talker stopped
-	first  time.Time              // until then only speech may begin
+// sharedNet is the state of a net that carries data too. It is never removed, since nets are few.
+type sharedNet struct {
+	turn            *Turn // the data that is on the air
+	requests        []*dataRequest
+	heard           map[*Channel]time.Time // the channels that hear a talker there, and since when
+	busySince       time.Time              // since when a modem hears others; zero: it doesn't
+	quietSince      time.Time              // when the last talker stopped
+	speechOnlyUntil time.Time              // until then only speech may begin
 }
 
-// due returns when a claim may have the net if nothing changes.
-func (s *shared) due(c *claim) time.Time {
+// due returns when a request may have the net if nothing changes.
+func (s *sharedNet) due(c *dataRequest) time.Time {
 	at := c.since
 	if !c.urgent {
-		at = s.quiet.Add(pauseOf)
-		if late := c.since.Add(patience); late.Before(at) {
+		at = s.quietSince.Add(pauseBeforeData)
+		if late := c.since.Add(maxDataWait); late.Before(at) {
 			at = late
 		}
 	}
 	for _, since := range s.heard {
-		at = later(at, since.Add(deafTo))
+		at = later(at, since.Add(noiseAfter))
 	}
-	if !s.busy.IsZero() {
-		at = later(at, s.busy.Add(deafTo))
+	if !s.busySince.IsZero() {
+		at = later(at, s.busySince.Add(noiseAfter))
 	}
-	return later(at, s.first)
+	return later(at, s.speechOnlyUntil)
 }
 
 func later(a, b time.Time) time.Time {
@@ -84,9 +84,9 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// next returns the claim whose turn it is, urgent ones first, or nil.
-func (s *shared) next(now time.Time) (best *claim) {
-	for _, c := range s.claims {
+// next returns the request whose turn it is, urgent ones first, or nil.
+func (s *sharedNet) next(now time.Time) (best *dataRequest) {
+	for _, c := range s.requests {
 		if !s.due(c).After(now) && (best == nil || c.urgent && !best.urgent) {
 			best = c
 		}
@@ -94,11 +94,11 @@ func (s *shared) next(now time.Time) (best *claim) {
 	return best
 }
 
-// of returns the shared state of a net, and creates it if needed. n.mu is held.
-func (n *Nets) of(net string) *shared {
+// sharedNet returns the shared state of a net, and creates it if needed. n.mu is held.
+func (n *Nets) sharedNet(net string) *sharedNet {
 	s := n.shared[net]
 	if s == nil {
-		s = &shared{heard: make(map[*Channel]time.Time)}
+		s = &sharedNet{heard: make(map[*Channel]time.Time)}
 		n.shared[net] = s
 	}
 	return s
@@ -106,17 +106,17 @@ func (n *Nets) of(net string) *shared {
 
 // Turn waits for data's turn on a net. Urgent data goes as soon as the current talker has finished.
 func (n *Nets) Turn(ctx context.Context, net string, urgent bool) (*Turn, error) {
-	c := &claim{urgent: urgent, since: time.Now(), stir: make(chan struct{}, 1)}
+	c := &dataRequest{urgent: urgent, since: time.Now(), changed: make(chan struct{}, 1)}
 	n.mu.Lock()
-	s := n.of(net)
-	s.claims = append(s.claims, c)
+	s := n.sharedNet(net)
+	s.requests = append(s.requests, c)
 	n.mu.Unlock()
 	for {
 		n.mu.Lock()
-		n.pass(net)
+		n.grantToData(net)
 		granted, at := c.granted, s.due(c)
 		if granted == nil && ctx.Err() != nil {
-			s.claims = slices.DeleteFunc(s.claims, func(x *claim) bool { return x == c })
+			s.requests = slices.DeleteFunc(s.requests, func(x *dataRequest) bool { return x == c })
 			n.mu.Unlock()
 			return nil, ctx.Err()
 		}
@@ -124,12 +124,12 @@ func (n *Nets) Turn(ctx context.Context, net string, urgent bool) (*Turn, error)
 		if granted != nil {
 			return granted, nil
 		}
-		var due <-chan time.Time // nil if it is due already: the current user of the net wakes the claim
+		var due <-chan time.Time // nil if it is due already: the current user of the net wakes the request
 		if wait := time.Until(at); wait > 0 {
 			due = time.After(wait)
 		}
 		select {
-		case <-c.stir:
+		case <-c.changed:
 		case <-due:
 		case <-ctx.Done():
 		}
@@ -141,14 +141,14 @@ func (n *Nets) Turn(ctx context.Context, net string, urgent bool) (*Turn, error)
 func (n *Nets) Begun(net string) *Turn {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if t := n.of(net).turn; t != nil {
+	if t := n.sharedNet(net).turn; t != nil {
 		return t
 	}
-	if h := n.here[net]; h != nil {
-		h.c.note(event{kind: yields})
-		delete(n.here, net)
+	if h := n.holders[net]; h != nil {
+		h.channel.post(event{kind: onYield})
+		delete(n.holders, net)
 	}
-	return n.begin(net)
+	return n.beginTurn(net)
 }
 
 // Busy says whether a modem hears others on a net, be it speech or data. While it does, nobody here talks
@@ -156,61 +156,61 @@ func (n *Nets) Begun(net string) *Turn {
 func (n *Nets) Busy(net string, on bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	s := n.of(net)
-	if on == !s.busy.IsZero() {
+	s := n.sharedNet(net)
+	if on == !s.busySince.IsZero() {
 		return
 	}
-	if s.busy = (time.Time{}); on {
+	if s.busySince = (time.Time{}); on {
 		since := time.Now()
-		s.busy = since
-		time.AfterFunc(deafTo, func() {
+		s.busySince = since
+		time.AfterFunc(noiseAfter, func() {
 			n.mu.Lock()
 			defer n.mu.Unlock()
-			if s.busy.Equal(since) { // it is noise, and must not hold anybody up
-				n.tellBusy(net, false)
+			if s.busySince.Equal(since) { // it is noise, and must not hold anybody up
+				n.notifyBusy(net, false)
 			}
 		})
 	}
-	n.tellBusy(net, on)
-	n.stir(net)
+	n.notifyBusy(net, on)
+	n.reconsider(net)
 }
 
-func (n *Nets) tellBusy(net string, on bool) {
-	for c := range n.all {
-		c.note(event{kind: netBusy, net: net, on: on})
+func (n *Nets) notifyBusy(net string, on bool) {
+	for c := range n.channels {
+		c.post(event{kind: onNetBusy, net: net, on: on})
 	}
 }
 
-// begin gives the net to data. n.mu is held.
-func (n *Nets) begin(net string) *Turn {
-	t := &Turn{n: n, net: net, speech: make(chan struct{}), emergency: make(chan struct{})}
-	n.of(net).turn = t
-	n.tell(net, nobody, true, nil)
-	n.share(net, nobody, true)
+// beginTurn gives the net to data. n.mu is held.
+func (n *Nets) beginTurn(net string) *Turn {
+	t := &Turn{nets: n, net: net, speech: make(chan struct{}), emergency: make(chan struct{})}
+	n.sharedNet(net).turn = t
+	n.notifyChannels(net, dataBurst, true, nil)
+	n.share(net, dataBurst, true)
 	return t
 }
 
 // End releases the net. Further calls do nothing.
 func (t *Turn) End() {
-	n := t.n
+	n := t.nets
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	s := n.of(t.net)
+	s := n.sharedNet(t.net)
 	if s.turn != t {
 		return
 	}
 	s.turn = nil
-	if closed(t.speech) {
-		s.first = time.Now().Add(afterData)
+	if isClosed(t.speech) {
+		s.speechOnlyUntil = time.Now().Add(afterData)
 	}
 	if len(n.others[t.net]) == 0 {
-		n.tell(t.net, nobody, false, nil)
+		n.notifyChannels(t.net, dataBurst, false, nil)
 	}
-	n.share(t.net, nobody, false)
-	n.stir(t.net)
+	n.share(t.net, dataBurst, false)
+	n.reconsider(t.net)
 }
 
-func closed(c <-chan struct{}) bool {
+func isClosed(c <-chan struct{}) bool {
 	select {
 	case <-c:
 		return true
@@ -219,30 +219,31 @@ func closed(c <-chan struct{}) bool {
 	}
 }
 
-// stir calls pass after a change, and wakes the claims so that they compute their time again. n.mu is held.
-func (n *Nets) stir(net string) {
-	n.pass(net)
+// reconsider calls grantToData after a change, and wakes the requests so that they compute their time again.
+// n.mu is held.
+func (n *Nets) reconsider(net string) {
+	n.grantToData(net)
 	if s := n.shared[net]; s != nil {
-		for _, c := range s.claims {
+		for _, c := range s.requests {
 			c.wake()
 		}
 	}
 }
 
-// pass gives the net to data if it is free and data's turn. n.mu is held.
-func (n *Nets) pass(net string) {
+// grantToData gives the net to data if it is free and data's turn. n.mu is held.
+func (n *Nets) grantToData(net string) {
 	s := n.shared[net]
-	if s == nil || len(s.claims) == 0 {
+	if s == nil || len(s.requests) == 0 {
 		return
 	}
-	if c := s.next(time.Now()); c != nil && n.here[net] == nil && s.turn == nil && len(n.others[net]) == 0 {
-		s.claims = slices.DeleteFunc(s.claims, func(x *claim) bool { return x == c })
-		c.granted = n.begin(net)
+	if c := s.next(time.Now()); c != nil && n.holders[net] == nil && s.turn == nil && len(n.others[net]) == 0 {
+		s.requests = slices.DeleteFunc(s.requests, func(x *dataRequest) bool { return x == c })
+		c.granted = n.beginTurn(net)
 		c.wake()
 	}
 }
 
-func (c *claim) wake() { jobs.Poke(c.stir) }
+func (c *dataRequest) wake() { jobs.Poke(c.changed) }
 
 // yieldsTo reports whether speech must wait for data, which is on the air or due between two talkers. n.mu is
 // held.
@@ -251,32 +252,32 @@ func (n *Nets) yieldsTo(net string, emergency bool) bool {
 	return s != nil && (s.turn != nil || !emergency && s.next(time.Now()) != nil)
 }
 
-// waits says that a channel has speech for a net but can't send it, because the net is in use.
-func (n *Nets) waits(net string, emergency bool) {
+// speechWaits says that a channel has speech for a net but can't send it, because the net is in use.
+func (n *Nets) speechWaits(net string, emergency bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	s := n.shared[net]
 	if s == nil || s.turn == nil {
 		return
 	}
-	if !closed(s.turn.speech) {
+	if !isClosed(s.turn.speech) {
 		close(s.turn.speech)
 	}
-	if emergency && !closed(s.turn.emergency) {
+	if emergency && !isClosed(s.turn.emergency) {
 		close(s.turn.emergency)
 	}
 }
 
-// hears says whether a channel hears somebody on a net.
-func (n *Nets) hears(net string, c *Channel, on bool) {
+// setHearing says whether a channel hears somebody on a net.
+func (n *Nets) setHearing(net string, c *Channel, on bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	s := n.of(net)
+	s := n.sharedNet(net)
 	if on {
 		s.heard[c] = time.Now()
 		return
 	}
 	delete(s.heard, c)
-	s.quiet = time.Now()
-	n.stir(net)
+	s.quietSince = time.Now()
+	n.reconsider(net)
 }

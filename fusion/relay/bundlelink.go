@@ -68,15 +68,15 @@ func (l *bundleLink) send(x queue.Send) (err error) {
 func (l *bundleLink) receive(ctx context.Context) (queue.Received, error) {
 	for {
 		b, err := l.ReceiveBundle(ctx)
-		if err != nil || !l.ours(b) {
+		if err != nil || !l.handleReport(b) {
 			return queue.Received{Bundle: b}, err
 		}
 	}
 }
 
-// ours handles bundles that aren't for the relay: reports on our bundles, and answers to reports that we
-// sent.
-func (l *bundleLink) ours(p bearer.Bundle) bool {
+// handleReport handles bundles that aren't for the relay: reports on our bundles, and answers to reports that
+// we sent.
+func (l *bundleLink) handleReport(p bearer.Bundle) bool {
 	if p.Answer != bearer.NoAnswer {
 		return p.Transfer&reportMark != 0
 	}
@@ -88,7 +88,7 @@ func (l *bundleLink) ours(p bearer.Bundle) bool {
 		return false // the queue will count it as malformed
 	}
 	if !b.Primary.Is(bundle.AdminRecord) || b.Primary.Destination.NodeID() != l.relay.node() {
-		l.reports.came(p, b)
+		l.reports.noteRequest(p, b)
 		return false
 	}
 	l.relay.reported.add(b, l.relay.node(), l.relay.cfg.Now())

@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Selection chooses what of everything that a site is owed goes into an export.
@@ -18,17 +18,17 @@ type Selection interface {
 	Lacks(mark uint64) bool
 }
 
-// all selects everything, for an export that is carried by hand.
-type all struct{}
+// selectAll selects everything, for an export that is carried by hand.
+type selectAll struct{}
 
-func (all) Letter(queue.Letter) bool       { return true }
-func (all) Content(queue.Hash, int64) bool { return true }
-func (all) Lacks(uint64) bool              { return true }
+func (selectAll) Letter(queue.Letter) bool       { return true }
+func (selectAll) Content(queue.Hash, int64) bool { return true }
+func (selectAll) Lacks(uint64) bool              { return true }
 
 // Export calls each with every bundle that a site is owed, to be carried there without a link. It stays owed
 // until it is acknowledged.
 func (r *Relay) Export(ctx context.Context, to fusion.Site, each func(bundle []byte) error) error {
-	return r.ExportSome(ctx, to, all{}, each)
+	return r.ExportSome(ctx, to, selectAll{}, each)
 }
 
 // ExportSome is Export for a selection.

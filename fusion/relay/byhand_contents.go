@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // contentService is the ipn service of a site for contents that are carried by hand. Its bundles contain
@@ -20,28 +20,28 @@ import (
 // each content has a hash.
 const contentService = 2
 
-// carried is the payload of such a bundle.
-type carried struct {
+// contentPayload is the payload of such a bundle.
+type contentPayload struct {
 	Hash   queue.Hash `cbor:"1,keyasint,omitzero"`
 	Size   int64      `cbor:"2,keyasint,omitempty"`
 	Offset int64      `cbor:"3,keyasint,omitempty"`
 	Data   []byte     `cbor:"4,keyasint,omitempty"`
 	// Everything that the sender lacks from the receiver, the most urgent first.
-	Lacks []lack `cbor:"5,keyasint,omitempty"`
+	Lacks []missingContent `cbor:"5,keyasint,omitempty"`
 }
 
-// lack is a content that a site lacks completely or in part.
-type lack struct {
+// missingContent is a content that a site lacks completely or in part.
+type missingContent struct {
 	Hash queue.Hash `cbor:"1,keyasint"`
 	Size int64      `cbor:"2,keyasint"`
 }
 
 const (
-	carriedPiece  = 256 << 10
-	maxCarried    = 4 << 30  // octets of contents in one export
-	maxLacks      = maxFirst // missing contents in one list
-	carriedLife   = 366 * 24 * 3600 * 1000
-	carriedBundle = carriedPiece + 1<<10
+	exportPieceSize       = 256 << 10
+	maxExportOctets       = 4 << 30       // octets of contents in one export
+	maxMissingListed      = maxConsidered // missing contents in one list
+	contentBundleLifetime = 366 * 24 * 3600 * 1000
+	maxContentBundle      = exportPieceSize + 1<<10
 )
 
 // exportContents adds contents to an export: those that the exported ops name, and those that the site has
@@ -50,19 +50,19 @@ func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue
 	if r.cfg.Files == nil {
 		return nil
 	}
-	lacks, err := r.lacks(to)
+	lacks, err := r.missingFrom(to)
 	if err != nil {
 		return err
 	}
-	write := func(c carried, n uint64) error {
-		data, err := r.carry(to, c, n)
+	write := func(c contentPayload, n uint64) error {
+		data, err := r.contentBundle(to, c, n)
 		if err != nil {
 			return err
 		}
 		return each(data)
 	}
-	if part.Lacks(markOf(lacks)) {
-		if err := write(carried{Lacks: lacks}, 0); err != nil {
+	if part.Lacks(hashOfList(lacks)) {
+		if err := write(contentPayload{Lacks: lacks}, 0); err != nil {
 			return err
 		}
 	}
@@ -74,14 +74,14 @@ func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue
 	list = append(list, r.fetch.byHand[to]...)
 	r.mu.Unlock()
 	done := make(map[queue.Hash]bool)
-	left, n := int64(maxCarried), uint64(0)
+	left, n := int64(maxExportOctets), uint64(0)
 	for _, x := range list {
 		if done[x.Hash] || x.Size > left || !part.Content(x.Hash, x.Size) {
 			continue
 		}
 		done[x.Hash] = true
 		for at := int64(0); at < x.Size; {
-			data, err := r.readAt(ctx, nameOf(x.Hash), at, int(min(carriedPiece, x.Size-at)))
+			data, err := r.readAt(ctx, nameOf(x.Hash), at, int(min(exportPieceSize, x.Size-at)))
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -92,7 +92,7 @@ func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue
 				break
 			}
 			n++
-			if err := write(carried{Hash: x.Hash, Size: x.Size, Offset: at, Data: data}, n); err != nil {
+			if err := write(contentPayload{Hash: x.Hash, Size: x.Size, Offset: at, Data: data}, n); err != nil {
 				return err
 			}
 			at += int64(len(data))
@@ -102,8 +102,8 @@ func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue
 	return nil
 }
 
-// markOf returns a hash that distinguishes two lists, or 0 for an empty list.
-func markOf(list []lack) uint64 {
+// hashOfList returns a hash that distinguishes two lists, or 0 for an empty list.
+func hashOfList(list []missingContent) uint64 {
 	if len(list) == 0 {
 		return 0
 	}
@@ -114,19 +114,19 @@ func markOf(list []lack) uint64 {
 	return sum.Sum64() | 1
 }
 
-// carry returns a bundle of the content service.
-func (r *Relay) carry(to fusion.Site, c carried, n uint64) ([]byte, error) {
+// contentBundle returns a bundle of the content service.
+func (r *Relay) contentBundle(to fusion.Site, c contentPayload, n uint64) ([]byte, error) {
 	payload, err := command.Marshal(c)
 	if err != nil {
 		return nil, err
 	}
 	p := bundle.Primary{CRC: bundle.CRC32C, Source: bundle.Site(r.cfg.Self), Destination: bundle.IPN(uint32(to), contentService),
-		Created: bundle.Timestamp{Time: bundle.DTNTimeOf(r.cfg.Now()), Seq: n}, Lifetime: carriedLife}
+		Created: bundle.Timestamp{Time: bundle.DTNTimeOf(r.cfg.Now()), Seq: n}, Lifetime: contentBundleLifetime}
 	return bundle.New(p, payload).Append(nil)
 }
 
-// lacks lists what we lack from a site, as far as one bundle can say it.
-func (r *Relay) lacks(of fusion.Site) (list []lack, err error) {
+// missingFrom lists what we lack from a site, as far as one bundle can say it.
+func (r *Relay) missingFrom(of fusion.Site) (list []missingContent, err error) {
 	var q missing
 	err = r.cfg.Record.View(func(v *state.View) error {
 		return v.EachContent(func(x state.Content) bool {
@@ -138,14 +138,14 @@ func (r *Relay) lacks(of fusion.Site) (list []lack, err error) {
 	})
 	for _, x := range q.first() {
 		if h, ok := hashOf(x.Hash); ok {
-			list = append(list, lack{h, x.Size})
+			list = append(list, missingContent{h, x.Size})
 		}
 	}
 	return list, err
 }
 
 // namedBy lists the contents that ops name, in order.
-func (r *Relay) namedBy(owed []queue.Key) (list []lack, err error) {
+func (r *Relay) namedBy(owed []queue.Key) (list []missingContent, err error) {
 	err = r.cfg.Record.View(func(v *state.View) error {
 		for _, k := range owed {
 			if k.Kind != op.OpLetter || k.Author != r.cfg.Self {
@@ -164,7 +164,7 @@ func (r *Relay) namedBy(owed []queue.Key) (list []lack, err error) {
 			}
 			for name, size := range names {
 				if h, ok := hashOf(name); ok {
-					list = append(list, lack{h, size})
+					list = append(list, missingContent{h, size})
 				}
 			}
 		}
@@ -173,13 +173,13 @@ func (r *Relay) namedBy(owed []queue.Key) (list []lack, err error) {
 	return list, err
 }
 
-// byHand keeps a file's contents open while it is imported. What came stays on the disk.
-type byHand struct {
+// contentImport keeps a file's contents open while it is imported. The received chunks stay on the disk.
+type contentImport struct {
 	relay *Relay
 	parts map[queue.Hash]Part
 }
 
-func (b *byHand) close() error {
+func (b *contentImport) close() error {
 	var errs []error
 	for _, p := range b.parts {
 		errs = append(errs, p.Close())
@@ -188,20 +188,21 @@ func (b *byHand) close() error {
 }
 
 // isContents reports whether a bundle belongs to the content service, and decodes it.
-func isContents(data []byte) (c carried, is bool, err error) {
-	b, err := bundle.Decode(data, bundle.Limits{Octets: max(carriedBundle, op.MaxLetter+1<<10)})
+func isContents(data []byte) (c contentPayload, is bool, err error) {
+	b, err := bundle.Decode(data, bundle.Limits{Octets: max(maxContentBundle, op.MaxLetter+1<<10)})
 	if err != nil || !b.Primary.Destination.IsIPN() || b.Primary.Destination.Service() != contentService {
 		return c, false, nil // malformed bundles are counted with the letters
 	}
 	err = command.Unmarshal(b.Payload(), &c)
-	if err == nil && (c.Offset < 0 || c.Size < 0 || len(c.Lacks) > maxLacks || int64(len(c.Data)) > c.Size || c.Offset > c.Size-int64(len(c.Data))) {
+	if err == nil && (c.Offset < 0 || c.Size < 0 || len(c.Lacks) > maxMissingListed || int64(len(c.Data)) > c.Size ||
+		c.Offset > c.Size-int64(len(c.Data))) {
 		err = fusion.E(fusion.BadRequest, "content_malformed", "octets that do not fit a content")
 	}
 	return c, true, err
 }
 
-// take stores octets that are missing and continue what is here. Fresh means that something was new.
-func (b *byHand) take(from fusion.Site, c carried) (fresh bool, err error) {
+// store stores octets that are missing and continue what is here. Fresh means that something was new.
+func (b *contentImport) store(from fusion.Site, c contentPayload) (fresh bool, err error) {
 	if len(c.Data) == 0 {
 		b.relay.mu.Lock()
 		defer b.relay.mu.Unlock()
@@ -242,7 +243,7 @@ func (r *Relay) content(name string) (x state.Content, there bool, err error) {
 }
 
 // importContents separates the contents from the other bundles of a file.
-func (r *Relay) importContents(bundles [][]byte, out *Imported) (letters [][]byte, contents []carried) {
+func (r *Relay) importContents(bundles [][]byte, out *Imported) (letters [][]byte, contents []contentPayload) {
 	for _, data := range bundles {
 		c, is, err := isContents(data)
 		switch {
@@ -258,12 +259,12 @@ func (r *Relay) importContents(bundles [][]byte, out *Imported) (letters [][]byt
 }
 
 // takeContents stores contents, and notes in the record those that are complete.
-func (r *Relay) takeContents(ctx context.Context, from fusion.Site, contents []carried, out *Imported) error {
-	b := &byHand{relay: r, parts: make(map[queue.Hash]Part)}
+func (r *Relay) takeContents(ctx context.Context, from fusion.Site, contents []contentPayload, out *Imported) error {
+	b := &contentImport{relay: r, parts: make(map[queue.Hash]Part)}
 	touched := make(map[queue.Hash]bool)
 	var failed error
 	for _, c := range contents {
-		fresh, err := b.take(from, c)
+		fresh, err := b.store(from, c)
 		if fusion.ReasonOf(err) == "hash_mismatch" {
 			out.Rejected["hash_mismatch"]++
 			continue

@@ -9,8 +9,9 @@ import (
 
 func FuzzCarriedContents(f *testing.F) {
 	d := New(Config{Self: 1, Now: func() time.Time { return time.UnixMilli(1_800_000_000_000) }})
-	for i, c := range []carried{{Hash: queue.Hash{1}, Size: 10, Offset: 5, Data: []byte("speech")[:5]}, {Lacks: []lack{{queue.Hash{2}, 9}}}, {}} {
-		data, err := d.carry(2, c, uint64(i))
+	for i, c := range []contentPayload{{Hash: queue.Hash{1}, Size: 10, Offset: 5, Data: []byte("speech")[:5]},
+		{Lacks: []missingContent{{queue.Hash{2}, 9}}}, {}} {
+		data, err := d.contentBundle(2, c, uint64(i))
 		if err != nil {
 			f.Fatal(err)
 		}

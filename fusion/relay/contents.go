@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Files stores contents.
@@ -42,19 +42,20 @@ type Part interface {
 }
 
 const (
-	maxFetched    = 16 // contents that are fetched at once
-	progressEvery = 5 * time.Second
-	restFor       = 30 * time.Second
-	alteredFor    = 10 * time.Minute
-	stalledFor    = time.Minute // how long another node may make no progress
-	readLimit     = 20 * time.Second
+	maxFetched         = 16 // contents that are fetched at once
+	progressEvery      = 5 * time.Second
+	retryAfter         = 30 * time.Second
+	mismatchRetryAfter = 10 * time.Minute
+	stalledFor         = time.Minute // how long another node may make no progress
+	readTimeout        = 20 * time.Second
 	// spokenGrace is how long a recording of another site isn't requested: a site that heard the burst live
 	// will soon have its own.
 	spokenGrace = 10 * time.Second
 )
 
-// fetching is the state of the contents that this node fetches. What isn't guarded belongs to its goroutine.
-type fetching struct {
+// fetchState is the state of the contents that this node fetches. What isn't guarded belongs to its
+// goroutine.
+type fetchState struct {
 	kick chan struct{}
 
 	pieces  []queue.Piece          // guarded by Relay.mu
@@ -62,26 +63,27 @@ type fetching struct {
 	forward map[queue.Hash]forward // guarded by Relay.mu
 	here    map[string]bool        // contents whose arrival is being proposed; guarded by Relay.mu
 	// What sites lack, according to files that were carried by hand; guarded by Relay.mu.
-	byHand map[fusion.Site][]lack
+	byHand map[fusion.Site][]missingContent
 
-	parts map[queue.Hash]Part
-	rest  map[queue.Hash]time.Time // contents that couldn't be stored: not requested before this time
-	noted map[queue.Hash]int64     // octets that the record was told of
-	last  time.Time                // when the record was last told
-	left  map[fusion.Site]stall    // sites whose contents another node fetches
-	scan  time.Time                // the list of missing contents isn't read before this time
+	parts      map[queue.Hash]Part
+	retryAt    map[queue.Hash]time.Time // contents that couldn't be stored: not requested before this time
+	recorded   map[queue.Hash]int64     // octets that the record was told of
+	recordedAt time.Time                // when the record was last told
+	stalls     map[fusion.Site]stall    // sites whose contents another node fetches
+	nextScan   time.Time                // the list of missing contents isn't read before this time
 }
 
 // stall is another node's progress with the contents of a site.
 type stall struct {
-	missing int64     // missing octets, and one for each content
-	since   time.Time // since when they haven't decreased
-	over    bool      // it took too long: this node fetches them too
+	missing  int64     // missing octets, and one for each content
+	since    time.Time // since when they haven't decreased
+	timedOut bool      // it took too long: this node fetches them too
 }
 
-func newFetching() fetching {
-	return fetching{kick: make(chan struct{}, 1), forward: make(map[queue.Hash]forward), here: make(map[string]bool), byHand: make(map[fusion.Site][]lack),
-		parts: make(map[queue.Hash]Part), rest: make(map[queue.Hash]time.Time), left: make(map[fusion.Site]stall)}
+func newFetchState() fetchState {
+	return fetchState{kick: make(chan struct{}, 1), forward: make(map[queue.Hash]forward), here: make(map[string]bool),
+		byHand: make(map[fusion.Site][]missingContent),
+		parts:  make(map[queue.Hash]Part), retryAt: make(map[queue.Hash]time.Time), stalls: make(map[fusion.Site]stall)}
 }
 
 const prefix = "sha256:"
@@ -105,26 +107,26 @@ func (r *Relay) onContent(x queue.Output) {
 		x.Data = bytes.Clone(x.Data)
 		r.fetch.pieces = append(r.fetch.pieces, x)
 		r.fetch.octets += len(x.Data)
-		r.getsOn(x.Want.Hash)
+		r.noteProgress(x.Want.Hash)
 		jobs.Poke(r.fetch.kick)
 	case queue.Asked:
-		r.asked(x.Want)
+		r.fetchForNeighbour(x.Want)
 	case queue.Lost:
-		r.running.Go(func() { r.lost(x.Want) })
+		r.running.Go(func() { r.noteGone(x.Want) })
 	}
 }
 
 // read gives a link the octets that a neighbour has requested.
 func (r *Relay) read(x queue.Read) {
 	in := queue.Octets{Link: x.Link, Ask: x.Ask}
-	ctx, cancel := context.WithTimeout(r.runCtx(), readLimit)
+	ctx, cancel := context.WithTimeout(r.runCtx(), readTimeout)
 	defer cancel()
 	data, err := r.readAt(ctx, nameOf(x.Hash), x.Offset, x.Length)
-	in.Recording = err == nil && r.recording(nameOf(x.Hash))
+	in.Recording = err == nil && r.isRecording(nameOf(x.Hash))
 	switch in.Data = data; {
 	case err != nil && fusion.FaultOf(err) == fusion.NotFound:
 		in.NotHere = true
-		in.Gone = x.From == r.cfg.Self && !r.named(nameOf(x.Hash))
+		in.Gone = x.From == r.cfg.Self && !r.expected(nameOf(x.Hash))
 	case err != nil && ctx.Err() == nil:
 		r.log.Warn("a content for another site cannot be read", "content", nameOf(x.Hash), "error", err)
 	}
@@ -148,21 +150,21 @@ func (r *Relay) readAt(ctx context.Context, name string, at int64, n int) ([]byt
 	return b[:n], err
 }
 
-// recording reports whether a content is a recording.
-func (r *Relay) recording(name string) bool {
+// isRecording reports whether a content is a recording.
+func (r *Relay) isRecording(name string) bool {
 	yes, err := state.Look(r.cfg.Record, func(v *state.View) (bool, error) { return v.Recording(name) })
 	return yes && err == nil // after an error, it isn't slowed down
 }
 
-// named reports whether the record says that the site has a content, or soon will. Then it is worth asking
+// expected reports whether the record says that the site has a content, or soon will. Then it is worth asking
 // again.
-func (r *Relay) named(name string) bool {
+func (r *Relay) expected(name string) bool {
 	yes, err := state.Look(r.cfg.Record, func(v *state.View) (bool, error) { return v.FileExpected(name) })
 	return yes || err != nil
 }
 
-// lost notes in the record that another site no longer has a content.
-func (r *Relay) lost(w queue.Want) {
+// noteGone notes in the record that another site no longer has a content.
+func (r *Relay) noteGone(w queue.Want) {
 	r.handle(queue.Here{Hash: w.Hash, Gone: true})
 	r.mu.Lock()
 	delete(r.fetch.forward, w.Hash)
@@ -196,14 +198,14 @@ func (r *Relay) fetchAll(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			for h := range r.fetch.parts {
-				r.putAway(h)
+				r.stopFetching(h)
 			}
 			return
 		case <-r.fetch.kick:
 			continue
 		case <-tick.C:
 		}
-		if err := r.seek(ctx, &proposing); err != nil && ctx.Err() == nil {
+		if err := r.requestMissing(ctx, &proposing); err != nil && ctx.Err() == nil {
 			r.log.WarnContext(ctx, "contents of other sites wait", "error", err)
 		}
 	}
@@ -222,8 +224,8 @@ func (r *Relay) writePieces() {
 		for _, p := range pieces {
 			if err := r.writePiece(p); err != nil {
 				r.log.Warn("a content of another site begins anew or goes on later", "content", nameOf(p.Want.Hash), "error", err)
-				r.putAway(p.Want.Hash)
-				r.rest(p.Want.Hash, err)
+				r.stopFetching(p.Want.Hash)
+				r.postpone(p.Want.Hash, err)
 			}
 		}
 		jobs.Poke(r.room)
@@ -241,15 +243,15 @@ func (r *Relay) writePiece(p queue.Piece) error {
 	if part.Offset() < p.Want.Size {
 		return nil
 	}
-	return r.keep(p.Want.Hash, part)
+	return r.commitContent(p.Want.Hash, part)
 }
 
-// keep stores a complete content.
-func (r *Relay) keep(h queue.Hash, part Part) error {
+// commitContent stores a complete content.
+func (r *Relay) commitContent(h queue.Hash, part Part) error {
 	if err := part.Commit(); err != nil {
 		return err
 	}
-	r.putAway(h)
+	r.stopFetching(h)
 	r.handle(queue.Here{Hash: h})
 	r.mu.Lock()
 	delete(r.fetch.forward, h)
@@ -257,18 +259,18 @@ func (r *Relay) keep(h queue.Hash, part Part) error {
 	return nil
 }
 
-// rest postpones a content that couldn't be stored. One with a wrong hash would only come again with the same
-// error, so it waits longer.
-func (r *Relay) rest(h queue.Hash, err error) {
-	wait := restFor
+// postpone postpones a content that couldn't be stored. One with a wrong hash would only come again with the
+// same error, so it waits longer.
+func (r *Relay) postpone(h queue.Hash, err error) {
+	wait := retryAfter
 	if fusion.ReasonOf(err) == "hash_mismatch" {
-		wait = alteredFor
+		wait = mismatchRetryAfter
 	}
-	r.fetch.rest[h] = r.cfg.Now().Add(wait)
+	r.fetch.retryAt[h] = r.cfg.Now().Add(wait)
 }
 
-// putAway stops fetching a content. What has come stays on the disk.
-func (r *Relay) putAway(h queue.Hash) {
+// stopFetching stops fetching a content. The received chunks stay on the disk.
+func (r *Relay) stopFetching(h queue.Hash) {
 	if part := r.fetch.parts[h]; part != nil {
 		delete(r.fetch.parts, h)
 		if err := part.Close(); err != nil {
@@ -278,13 +280,13 @@ func (r *Relay) putAway(h queue.Hash) {
 	r.handle(queue.Unwant{Hash: h})
 }
 
-// seek finds the contents that can be fetched now, and requests them.
-func (r *Relay) seek(ctx context.Context, proposing *sync.WaitGroup) error {
+// requestMissing finds the contents that can be fetched now, and requests them.
+func (r *Relay) requestMissing(ctx context.Context, proposing *sync.WaitGroup) error {
 	now := r.cfg.Now()
-	if now.Before(r.fetch.scan) {
+	if now.Before(r.fetch.nextScan) {
 		return nil
 	}
-	maps.DeleteFunc(r.fetch.rest, func(_ queue.Hash, t time.Time) bool { return !now.Before(t) })
+	maps.DeleteFunc(r.fetch.retryAt, func(_ queue.Hash, t time.Time) bool { return !now.Before(t) })
 	list, here, err := r.lacking()
 	if err != nil {
 		return err
@@ -326,7 +328,7 @@ func (r *Relay) openSome(ctx context.Context, list []queue.Want) (open []queue.W
 	}
 	for h := range r.fetch.parts {
 		if !wanted[h] {
-			r.putAway(h)
+			r.stopFetching(h)
 		}
 	}
 	return open
@@ -334,7 +336,7 @@ func (r *Relay) openSome(ctx context.Context, list []queue.Want) (open []queue.W
 
 // open prepares a content's file, and sets how much of it is here.
 func (r *Relay) open(ctx context.Context, w *queue.Want) bool {
-	if !r.fetch.rest[w.Hash].IsZero() {
+	if !r.fetch.retryAt[w.Hash].IsZero() {
 		return false
 	}
 	part := r.fetch.parts[w.Hash]
@@ -343,15 +345,15 @@ func (r *Relay) open(ctx context.Context, w *queue.Want) bool {
 		if part, err = r.cfg.Files.Receive(nameOf(w.Hash), w.Size); err != nil {
 			r.log.DebugContext(ctx, "a content of another site waits", "content", nameOf(w.Hash), "error", err)
 			if fusion.FaultOf(err) != fusion.Busy {
-				r.rest(w.Hash, err)
+				r.postpone(w.Hash, err)
 			}
 			return false
 		}
 		r.fetch.parts[w.Hash] = part
 		if part.Offset() == w.Size { // it was complete before this node was killed
-			if err := r.keep(w.Hash, part); err != nil {
-				r.putAway(w.Hash)
-				r.rest(w.Hash, err)
+			if err := r.commitContent(w.Hash, part); err != nil {
+				r.stopFetching(w.Hash)
+				r.postpone(w.Hash, err)
 			}
 			return false
 		}
@@ -367,14 +369,14 @@ func (r *Relay) lacking() (list []queue.Want, here []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	left := r.leave(a.missing)
+	left := r.leftToOthers(a.missing)
 	var first []state.Content
 	for s, q := range a.of {
 		if !left[s] {
 			first = append(first, q.first()...)
 		}
 	}
-	slices.SortFunc(first, func(a, b state.Content) int { return cmp.Or(sooner(a, b), cmp.Compare(a.Hash, b.Hash)) })
+	slices.SortFunc(first, func(a, b state.Content) int { return cmp.Or(byUrgency(a, b), cmp.Compare(a.Hash, b.Hash)) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, x := range first {
@@ -383,7 +385,7 @@ func (r *Relay) lacking() (list []queue.Want, here []string, err error) {
 		switch m := r.letters.Machine(); {
 		case !ok || !m.Reaches(x.From, x.Precedence):
 		case len(first) > maxFetched && !m.Brings(w): // nobody has it now, so another one takes its turn
-			r.fetch.rest[h] = r.cfg.Now().Add(restFor)
+			r.fetch.retryAt[h] = r.cfg.Now().Add(retryAfter)
 		default:
 			list = append(list, w)
 		}
@@ -392,8 +394,8 @@ func (r *Relay) lacking() (list []queue.Want, here []string, err error) {
 	return list, a.here, nil
 }
 
-// leave returns the sites whose contents are left to another node, as long as it makes progress.
-func (r *Relay) leave(missing map[fusion.Site]int64) map[fusion.Site]bool {
+// leftToOthers returns the sites whose contents are left to another node, as long as it makes progress.
+func (r *Relay) leftToOthers(missing map[fusion.Site]int64) map[fusion.Site]bool {
 	if r.cfg.Fetched == nil {
 		return nil
 	}
@@ -402,16 +404,16 @@ func (r *Relay) leave(missing map[fusion.Site]int64) map[fusion.Site]bool {
 		if missing[s] == 0 {
 			continue
 		}
-		is, known := r.fetch.left[s]
+		is, known := r.fetch.stalls[s]
 		if !known || missing[s] < is.missing {
 			is.since = now
 		}
 		is.missing = missing[s]
-		is.over = is.over || now.Sub(is.since) >= stalledFor
-		r.fetch.left[s] = is
-		left[s] = !is.over
+		is.timedOut = is.timedOut || now.Sub(is.since) >= stalledFor
+		r.fetch.stalls[s] = is
+		left[s] = !is.timedOut
 	}
-	maps.DeleteFunc(r.fetch.left, func(s fusion.Site, _ stall) bool {
+	maps.DeleteFunc(r.fetch.stalls, func(s fusion.Site, _ stall) bool {
 		_, still := left[s]
 		return !still
 	})
@@ -432,16 +434,16 @@ func (r *Relay) proposeHere(ctx context.Context, name string) {
 // progress returns how much has come, for the record. It does so only now and then.
 func (r *Relay) progress(open []queue.Want) (x state.ContentProgress) {
 	now := r.cfg.Now()
-	if now.Sub(r.fetch.last) < progressEvery {
+	if now.Sub(r.fetch.recordedAt) < progressEvery {
 		return x
 	}
-	r.fetch.last = now
+	r.fetch.recordedAt = now
 	noted := make(map[queue.Hash]int64)
 	for _, w := range open {
-		if noted[w.Hash] = w.Have; w.For == 0 && w.Have != r.fetch.noted[w.Hash] {
+		if noted[w.Hash] = w.Have; w.For == 0 && w.Have != r.fetch.recorded[w.Hash] {
 			x.Items = append(x.Items, state.ContentOctets{Hash: nameOf(w.Hash), Have: w.Have})
 		}
 	}
-	r.fetch.noted = noted
+	r.fetch.recorded = noted
 	return x
 }

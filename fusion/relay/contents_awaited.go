@@ -10,25 +10,25 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// maxFirst is how many contents of one site are considered at a time. The others wait.
-const maxFirst = 1000
+// maxConsidered is how many contents of one site are considered at a time. The others wait.
+const maxConsidered = 1000
 
 // missing lists the missing contents of one site. It keeps only the most urgent ones, and of these the
 // oldest.
 type missing []state.Content
 
 func (q *missing) add(x state.Content) {
-	if *q = append(*q, x); len(*q) >= 2*maxFirst {
+	if *q = append(*q, x); len(*q) >= 2*maxConsidered {
 		*q = q.first()
 	}
 }
 
 func (q missing) first() missing {
-	slices.SortStableFunc(q, sooner)
-	return q[:min(len(q), maxFirst)]
+	slices.SortStableFunc(q, byUrgency)
+	return q[:min(len(q), maxConsidered)]
 }
 
-func sooner(a, b state.Content) int {
+func byUrgency(a, b state.Content) int {
 	return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(a.Since, b.Since))
 }
 
@@ -63,10 +63,10 @@ func (r *Relay) awaited() (awaited, error) {
 			}
 			a.missing[x.From] += x.Size - x.Have + 1
 			if size, there := r.cfg.Files.Has(x.Hash); there && size == x.Size {
-				if len(a.here) < maxFirst {
+				if len(a.here) < maxConsidered {
 					a.here = append(a.here, x.Hash)
 				}
-			} else if !x.Gone && !r.maybeHeard(x) && r.fetch.rest[h].IsZero() {
+			} else if !x.Gone && !r.maybeHeard(x) && r.fetch.retryAt[h].IsZero() {
 				q := a.of[x.From]
 				q.add(x)
 				a.of[x.From] = q
@@ -74,7 +74,7 @@ func (r *Relay) awaited() (awaited, error) {
 			return true
 		})
 	})
-	r.fetch.scan = began.Add(scanShare * r.cfg.Now().Sub(began))
+	r.fetch.nextScan = began.Add(scanShare * r.cfg.Now().Sub(began))
 	return a, err
 }
 

@@ -23,8 +23,8 @@ type forward struct {
 	asked time.Time // zero: the neighbour has been told "later"
 }
 
-// asked starts fetching a content for a neighbour. The caller holds mu.
-func (r *Relay) asked(w queue.Want) {
+// fetchForNeighbour starts fetching a content for a neighbour. The caller holds mu.
+func (r *Relay) fetchForNeighbour(w queue.Want) {
 	if _, known := r.fetch.forward[w.Hash]; !known && len(r.fetch.forward) >= maxForward || !r.letters.Machine().Brings(w) {
 		r.running.Go(func() { r.handle(queue.NotNow{Hash: w.Hash}) })
 		return
@@ -34,8 +34,8 @@ func (r *Relay) asked(w queue.Want) {
 	jobs.Poke(r.fetch.kick)
 }
 
-// getsOn notes progress of a content. The caller holds mu.
-func (r *Relay) getsOn(h queue.Hash) {
+// noteProgress notes progress of a content. The caller holds mu.
+func (r *Relay) noteProgress(h queue.Hash) {
 	if f, is := r.fetch.forward[h]; is {
 		f.until = r.cfg.Now().Add(forwardFor)
 		r.fetch.forward[h] = f
@@ -47,10 +47,11 @@ func (r *Relay) getsOn(h queue.Hash) {
 func (r *Relay) forwards(ours map[queue.Hash]bool, left map[fusion.Site]bool) (list []queue.Want) {
 	now := r.cfg.Now()
 	for h, f := range r.fetch.forward {
-		over := now.After(f.until) || ours[h] && left[f.want.From] || !r.fetch.rest[h].IsZero() || !r.letters.Machine().Brings(f.want)
+		over := now.After(f.until) || ours[h] && left[f.want.From] || !r.fetch.retryAt[h].IsZero() ||
+			!r.letters.Machine().Brings(f.want)
 		if over || !f.asked.IsZero() && now.Sub(f.asked) >= parkedFor {
 			f.asked = time.Time{}
-			r.give(queue.NotNow{Hash: h})
+			r.handleLocked(queue.NotNow{Hash: h})
 		}
 		if over {
 			delete(r.fetch.forward, h)

@@ -13,11 +13,11 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // anyLink is what all kinds of links have in common.
@@ -78,30 +78,32 @@ type Config struct {
 	Fetched func() []fusion.Site
 	// Pass offers what a site behind a foreign node says about a content to the other nodes of this site,
 	// which give it to Passed. It must not block. It is nil if there are no other nodes.
-	Pass  func(queue.Posted)
+	Pass  func(queue.FileMessageIn)
 	Texts *Texts // shared by all thin bearers; nil: New makes one
 	// Borders are the rules for bundles that go through foreign nodes, by bearer.ForeignNeighbour.
 	Borders map[fusion.Site]queue.Border
-	Now     func() time.Time
-	Log     *slog.Logger
+	// Sound announces another site's alert that the record doesn't take, again each second. It may be nil.
+	Sound func(state.Alert)
+	Now   func() time.Time
+	Log   *slog.Logger
 }
 
 const (
-	syncEvery    = time.Second           // without any other event: another node may have changed the record
-	syncPause    = 20 * time.Millisecond // shortest time between two readings of the record
-	maxHeld      = 16 << 20              // received octets that aren't in the record; above that, links wait
-	proposeLimit = 30 * time.Second
+	syncEvery      = time.Second           // without any other event: another node may have changed the record
+	syncPause      = 20 * time.Millisecond // shortest time between two readings of the record
+	maxHeld        = 16 << 20              // received octets that aren't in the record; above that, links wait
+	proposeTimeout = 30 * time.Second
 )
 
 // openLink is a link that is up.
 type openLink struct {
 	anyLink
-	id    queue.LinkID
-	frame chan queue.Send
-	is    bearer.Profile // the properties that the relay was last told
-	leads []fusion.Site  // the same for the sites that a foreign node brings bundles to
-	drop  chan struct{}  // signals that drops has new entries
-	drops []uint64       // transfers on a thin link that need not go on; guarded by Relay.mu
+	id      queue.LinkID
+	frame   chan queue.Send
+	profile bearer.Profile // the properties that the relay was last told
+	carries []fusion.Site  // the same for the sites that a foreign node brings bundles to
+	drop    chan struct{}  // signals that drops has new entries
+	drops   []uint64       // transfers on a thin link that need not go on; guarded by Relay.mu
 }
 
 // Relay is the relay of one node. Safe for concurrent use.
@@ -111,15 +113,15 @@ type Relay struct {
 	kick     chan struct{} // there may be something to propose
 	room     chan struct{} // fewer received octets wait
 	running  sync.WaitGroup
-	fetch    fetching
+	fetch    fetchState
 	reported reports // status reports of foreign nodes on our bundles
 
-	mu      sync.Mutex
-	letters *queue.Letters
-	links   map[queue.LinkID]*openLink
-	last    queue.LinkID
-	ctx     context.Context // the context of Run; nil before
-	over    bool
+	mu       sync.Mutex
+	letters  *queue.Letters
+	links    map[queue.LinkID]*openLink
+	lastLink queue.LinkID
+	ctx      context.Context // the context of Run; nil before
+	stopped  bool
 }
 
 // New makes a node's relay.
@@ -130,7 +132,7 @@ func New(cfg Config) *Relay {
 	cfg.Texts, cfg.Log = cmp.Or(cfg.Texts, new(Texts)), cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Relay{
 		cfg: cfg, log: cfg.Log, kick: make(chan struct{}, 1), room: make(chan struct{}, 1),
-		links: make(map[queue.LinkID]*openLink), fetch: newFetching(),
+		links: make(map[queue.LinkID]*openLink), fetch: newFetchState(),
 		letters: queue.NewLetters(queue.LettersConfig{Self: cfg.Self, Key: cfg.Key, Record: cfg.Record, Borders: cfg.Borders}),
 	}
 }
@@ -146,6 +148,7 @@ func (r *Relay) Run(ctx context.Context, begun func(context.Context)) error {
 	defer r.closeAll()
 	r.running.Go(func() { r.follow(ctx) })
 	r.running.Go(func() { r.fetchAll(ctx) })
+	r.running.Go(func() { r.soundUnrecorded(ctx) })
 	begun(ctx)
 	r.propose(ctx)
 	return nil
@@ -154,7 +157,7 @@ func (r *Relay) Run(ctx context.Context, begun func(context.Context)) error {
 func (r *Relay) closeAll() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.over = true
+	r.stopped = true
 	for _, c := range r.links {
 		c.Close("this node stops")
 	}
@@ -174,15 +177,16 @@ func (r *Relay) upWide(l wideLink, carries []fusion.Site) {
 func (r *Relay) up(l anyLink, p bearer.Profile, carries []fusion.Site, run func(context.Context, *openLink)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.ctx == nil || r.over {
+	if r.ctx == nil || r.stopped {
 		l.Close("this node does not carry")
 		return
 	}
-	r.last++
-	c := &openLink{anyLink: l, id: r.last, frame: make(chan queue.Send, 4), is: l.Profile(), leads: carries, drop: make(chan struct{}, 1)}
+	r.lastLink++
+	c := &openLink{anyLink: l, id: r.lastLink, frame: make(chan queue.Send, 4), profile: l.Profile(), carries: carries,
+		drop: make(chan struct{}, 1)}
 	r.links[c.id] = c
 	r.log.Info("a link to another site is up", "site", l.Neighbour(), "bearer", l.Profile().Name, "remote", l.Remote())
-	r.give(queue.LinkUp{Link: c.id, Neighbour: l.Neighbour(), Profile: p, Carries: carries})
+	r.handleLocked(queue.LinkUp{Link: c.id, Neighbour: l.Neighbour(), Profile: p, Carries: carries})
 	run(r.ctx, c)
 }
 
@@ -195,7 +199,7 @@ func (r *Relay) down(c *openLink) {
 	}
 	delete(r.links, c.id)
 	r.log.Info("a link to another site is over", "site", c.Neighbour(), "bearer", c.Profile().Name, "remote", c.Remote())
-	r.give(queue.LinkDown{Link: c.id})
+	r.handleLocked(queue.LinkDown{Link: c.id})
 }
 
 // reject counts a refused message of a thin bearer.
@@ -209,14 +213,14 @@ func (r *Relay) reject(reason string) {
 func (r *Relay) handle(in queue.Input) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.give(in)
+	r.handleLocked(in)
 }
 
-// give is handle for a caller that holds mu.
-func (r *Relay) give(in queue.Input) { r.carryOut(r.letters.Handle(r.cfg.Now(), in)) }
+// handleLocked is handle for a caller that holds mu.
+func (r *Relay) handleLocked(in queue.Input) { r.carryOut(r.letters.Handle(r.cfg.Now(), in)) }
 
 // Passed takes what another node of this site has offered with Config.Pass.
-func (r *Relay) Passed(x queue.Posted) {
+func (r *Relay) Passed(x queue.FileMessageIn) {
 	x.Passed = true
 	r.handle(queue.Heard{Site: x.From})
 	r.handle(x)
@@ -243,7 +247,7 @@ func (r *Relay) carryOut(out []queue.Output) {
 			}
 		case queue.Stray:
 			if r.cfg.Pass != nil {
-				r.cfg.Pass(queue.Posted(x))
+				r.cfg.Pass(queue.FileMessageIn(x))
 			}
 		case queue.Met:
 			r.log.Info("another site answers", "site", x.Neighbour)
@@ -283,15 +287,15 @@ func (r *Relay) receive(ctx context.Context, c *openLink, l wideLink) {
 		}
 		x.Link = c.id
 		r.handle(x)
-		if !r.lessen(c) {
+		if !r.waitForRoom(c) {
 			return
 		}
 	}
 }
 
-// lessen waits while too many received octets aren't in the record yet. It returns false if the link has
+// waitForRoom waits while too many received octets aren't in the record yet. It returns false if the link has
 // ended.
-func (r *Relay) lessen(c *openLink) bool {
+func (r *Relay) waitForRoom(c *openLink) bool {
 	for r.held() > maxHeld {
 		select {
 		case <-r.room:
@@ -313,7 +317,7 @@ func (r *Relay) held() int {
 // follow reads the record again whenever it has changed.
 func (r *Relay) follow(ctx context.Context) {
 	for {
-		r.weather()
+		r.updateProfiles()
 		last, err := state.Look(r.cfg.Record, (*state.View).LastEvent)
 		if err == nil {
 			err = r.sync()
@@ -333,18 +337,19 @@ func (r *Relay) follow(ctx context.Context) {
 	}
 }
 
-// weather tells the relay when a link's properties have changed. A satellite modem gets slower in the rain.
-func (r *Relay) weather() {
+// updateProfiles tells the relay when a link's properties have changed. A satellite modem gets slower in the
+// rain.
+func (r *Relay) updateProfiles() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, c := range r.links {
-		if p := c.Profile(); p.Rate != c.is.Rate || p.Delay != c.is.Delay {
-			c.is = p
+		if p := c.Profile(); p.Rate != c.profile.Rate || p.Delay != c.profile.Delay {
+			c.profile = p
 			r.carryOut(r.letters.Handle(r.cfg.Now(), queue.Weather{Link: c.id, Rate: p.Rate, Delay: p.Delay}))
 		}
-		if l, is := c.anyLink.(*bundleLink); is && !slices.Equal(l.Carries(), c.leads) {
-			c.leads = l.Carries()
-			r.carryOut(r.letters.Handle(r.cfg.Now(), queue.Carries{Link: c.id, Sites: c.leads}))
+		if l, is := c.anyLink.(*bundleLink); is && !slices.Equal(l.Carries(), c.carries) {
+			c.carries = l.Carries()
+			r.carryOut(r.letters.Handle(r.cfg.Now(), queue.Carries{Link: c.id, Sites: c.carries}))
 		}
 	}
 }
@@ -384,14 +389,14 @@ func (r *Relay) propose(ctx context.Context) {
 			return
 		case <-r.kick:
 		case <-timer.C:
-			r.handle(r.passing())
+			r.handle(r.tickInput())
 		}
 		timer.Stop()
 	}
 }
 
-// passing returns the input for time that has passed.
-func (r *Relay) passing() queue.Input {
+// tickInput returns the input for time that has passed.
+func (r *Relay) tickInput() queue.Input {
 	if r.cfg.Elsewhere == nil {
 		return queue.Tick{}
 	}
@@ -405,7 +410,7 @@ func (r *Relay) next() (*queue.Proposal, time.Time) {
 }
 
 func (r *Relay) settle(ctx context.Context, p *queue.Proposal) {
-	err := r.takeIn(ctx, p)
+	err := r.commitLetters(ctx, p)
 	if err != nil && ctx.Err() == nil {
 		r.log.WarnContext(ctx, "what came from other sites waits", "error", err)
 	}
@@ -419,7 +424,7 @@ func (r *Relay) settle(ctx context.Context, p *queue.Proposal) {
 }
 
 func (r *Relay) commit(ctx context.Context, p *queue.Proposal) error {
-	ctx, cancel := context.WithTimeout(ctx, proposeLimit)
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	cmd, err := r.cfg.Record.Command(p.Type, fusion.ID{}, "relay", p.Payload)
 	if err != nil {

@@ -14,13 +14,13 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func siteKey(s fusion.Site) op.Key {
@@ -176,6 +176,8 @@ func (p *pipe) Receive(ctx context.Context) ([]byte, error) {
 type pair struct {
 	r [2]*record
 	d [2]*relay.Relay
+
+	sounded sync.Map // the alerts that were announced without the record, by their texts
 }
 
 func start(t *testing.T, borders ...map[fusion.Site]queue.Border) *pair {
@@ -186,6 +188,7 @@ func start(t *testing.T, borders ...map[fusion.Site]queue.Border) *pair {
 		self, other := fusion.Site(i+1), fusion.Site(2-i)
 		p.r[i] = newRecord(t, self, other)
 		c := relay.Config{Self: self, Key: siteKey(self), Record: p.r[i]}
+		c.Sound = func(a state.Alert) { p.sounded.Store(a.Text, a) }
 		if len(borders) > 0 {
 			c.Borders = borders[i%len(borders)]
 		}
@@ -289,6 +292,35 @@ func TestWhatComesInWaitsForAQuorumAndIsNotLost(t *testing.T) {
 		time.Sleep(time.Minute)
 		if got := p.r[1].texts(t); len(got) != 10 {
 			t.Errorf("%d messages of 10", len(got))
+		}
+	})
+}
+
+func TestAnotherSitesAlertSoundsWhileThereIsNoQuorum(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		p := start(t)
+		p.connect()
+		raise := func(text string) fusion.ID {
+			defer time.Sleep(5 * time.Second)
+			return p.r[0].do(t, command.AlertRaise, state.Alert{Unit: 10001, Group: 10100, Text: text})
+		}
+		raise("recorded")
+		p.r[1].setCutOff(true)
+		p.r[0].do(t, command.MessagePost, post(1))
+		id := raise("waiting")
+		if _, early := p.sounded.Load("recorded"); early {
+			t.Error("an alert that the record took is announced beside it")
+		}
+		got, _ := p.sounded.LoadAndDelete("waiting")
+		if a, _ := got.(state.Alert); a.ID != id || a.Unit != 10001 || a.By != "zhang@1" || a.Group != 10100 {
+			t.Fatalf("announced: %+v", got)
+		}
+		p.r[0].do(t, command.AlertAck, state.AlertChange{ID: id})
+		time.Sleep(5 * time.Second)
+		p.sounded.Clear()
+		time.Sleep(5 * time.Second)
+		if _, still := p.sounded.Load("waiting"); still {
+			t.Error("it is announced after it was taken")
 		}
 	})
 }

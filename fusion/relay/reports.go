@@ -84,21 +84,21 @@ func (r *reports) get(id bundle.ID) []NodeReport {
 type reporter struct {
 	mu     sync.Mutex
 	asked  map[uint64]*bundle.Bundle // by the transfer's number
-	earned int
+	budget int
 	last   time.Time
 	number uint64
 }
 
 const asksForReport = bundle.ReportReception | bundle.ReportForwarding | bundle.ReportDelivery | bundle.ReportDeletion
 
-// came notes a bundle that requests a report.
-func (r *reporter) came(p bearer.Bundle, b *bundle.Bundle) {
+// noteRequest notes a bundle that requests a report.
+func (r *reporter) noteRequest(p bearer.Bundle, b *bundle.Bundle) {
 	if b.Primary.Flags&asksForReport == 0 || b.Primary.Offset > 0 { // only the first fragment gets a report
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.earned = min(r.earned+len(p.Data), 64<<10)
+	r.budget = min(r.budget+len(p.Data), 64<<10)
 	if r.asked == nil {
 		r.asked = make(map[uint64]*bundle.Bundle)
 	}
@@ -130,9 +130,9 @@ func (r *reporter) answered(p bearer.Bundle, self bundle.EID, now time.Time) (ou
 		return out, false
 	}
 	data, err := report.Append(nil)
-	if err != nil || len(data) > r.earned {
+	if err != nil || len(data) > r.budget {
 		return out, false
 	}
-	r.earned, r.last = r.earned-len(data), now
+	r.budget, r.last = r.budget-len(data), now
 	return bearer.Bundle{Transfer: reportMark | r.number, Data: data}, true
 }

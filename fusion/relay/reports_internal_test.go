@@ -13,7 +13,7 @@ func TestTheReportOnAFragmentHasItsLength(t *testing.T) {
 	for i, length := range []int{5000, 100, 30_000} {
 		number := uint64(i)
 		b := bundle.New(bundle.Primary{Flags: bundle.IsFragment | bundle.ReportReception, Source: bundle.IPN(7, 1), Destination: bundle.Site(1), ReportTo: bundle.IPN(7, 0), Total: 40_000, Lifetime: 1000}, make([]byte, length))
-		r.came(bearer.Bundle{Transfer: number, Data: make([]byte, length)}, b)
+		r.noteRequest(bearer.Bundle{Transfer: number, Data: make([]byte, length)}, b)
 		out, due := r.answered(bearer.Bundle{Answer: bearer.Taken, Transfer: number}, bundle.Site(1), time.Unix(1e9+int64(i), 0))
 		if !due {
 			t.Fatalf("no report on %d octets", length)

@@ -8,10 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// takeIn brings a neighbour's letters into the record. Letters whose sketches (bursts coded at a low rate)
-// can't be stored are left out, so that they don't delay others. Package queue tries them again, and then tells
-// the neighbour "later".
-func (r *Relay) takeIn(ctx context.Context, p *queue.Proposal) error {
+// commitLetters brings a neighbour's letters into the record. Letters whose sketches (bursts coded at a low
+// rate) can't be stored are left out, so that they don't delay others. Package queue tries them again, and
+// then tells the neighbour "later".
+func (r *Relay) commitLetters(ctx context.Context, p *queue.Proposal) error {
 	x, is := p.Payload.(state.RelayTaking)
 	if !is || len(x.Letters) == 0 {
 		return r.commit(ctx, p)

@@ -11,10 +11,10 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/sketch"
+	"github.com/guantong-net/guantong/fusion/relay/sketch"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func (w *row) burst(i int, id fusion.ID) (b state.Burst) {

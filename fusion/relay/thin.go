@@ -31,12 +31,13 @@ func (r *Relay) UpThin(l ThinLink) {
 		return
 	}
 	p := l.Profile()
-	s := &slow{relay: r, link: l, end: newEnd(p, r.cfg.Self < l.Neighbour(), rand.Uint32()|1), below: make(map[uint64]slowTransfer), asked: -1,
-		result: make(chan error, 1), words: queue.NewThin(queue.ThinConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in,
+	s := &thinSession{relay: r, link: l, fragmenter: newFragmenter(p, r.cfg.Self < l.Neighbour(), rand.Uint32()|1),
+		transfers: make(map[uint64]thinTransfer), reportedFull: -1, result: make(chan error, 1),
+		codec: queue.NewThin(queue.ThinConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in,
 			Record: r.cfg.Record, Key: r.cfg.Key, Coder: r.cfg.Texts})}
 	p.Packet, p.Bundles = p.Frame, true
 	r.up(l, p, nil, func(ctx context.Context, c *openLink) {
-		s.c = c
+		s.open = c
 		r.running.Go(func() { s.run(ctx) })
 	})
 }
@@ -82,50 +83,50 @@ func (c *Texts) Decode(data []byte) (string, error) {
 	return coder.Decode(data)
 }
 
-// pause is how long nothing is sent after the device has refused a packet.
-const pause = time.Second
+// refusalPause is how long nothing is sent after the device has refused a packet.
+const refusalPause = time.Second
 
-// slowTransfer is a transfer that the Machine has given to the link and that hasn't left it yet.
-type slowTransfer struct {
+// thinTransfer is a transfer that the Machine has given to the link and that hasn't left it yet.
+type thinTransfer struct {
 	level  fusion.Precedence
 	octets int
 }
 
-// slow runs a thin link. One goroutine does everything but wait for the device.
-type slow struct {
-	relay *Relay
-	c     *openLink
-	link  ThinLink
-	words *queue.Thin
-	end   end
-	came  uint64 // counts the frames that have arrived
-	below map[uint64]slowTransfer
-	asked int // the number of full levels that the Machine was last told; -1: it has sent a frame since
+// thinSession runs a thin link. One goroutine does everything but wait for the device.
+type thinSession struct {
+	relay        *Relay
+	open         *openLink
+	link         ThinLink
+	codec        *queue.Thin
+	fragmenter   fragmenter
+	received     uint64 // counts the frames that have arrived
+	transfers    map[uint64]thinTransfer
+	reportedFull int // the number of full levels that the Machine was last told; -1: it has sent a frame since
 
-	result chan error // the result for the packet that is with the device
-	level  fusion.Precedence
-	recall context.CancelFunc // cancels that packet; nil: the device has none
-	rests  time.Time          // nothing is sent before this time, because the device has refused a packet
+	result      chan error // the result for the packet that is with the device
+	level       fusion.Precedence
+	cancelSend  context.CancelFunc // cancels that packet; nil: the device has none
+	pausedUntil time.Time          // nothing is sent before this time, because the device has refused a packet
 }
 
-func (s *slow) run(ctx context.Context) {
+func (s *thinSession) run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	defer s.relay.down(s.c)
+	defer s.relay.down(s.open)
 	defer cancel()
 	packets := make(chan []byte)
 	s.relay.running.Go(func() { s.receive(ctx, packets) })
 	for {
-		wait := s.turn(ctx)
+		wait := s.step(ctx)
 		timer := time.NewTimer(wait)
 		select {
-		case x := <-s.c.frame:
-			s.take(x)
+		case x := <-s.open.frame:
+			s.enqueue(x)
 		case p := <-packets:
-			s.hear(p)
-		case <-s.c.drop:
-			s.forget()
+			s.handlePacket(p)
+		case <-s.open.drop:
+			s.dropTransfers()
 		case err := <-s.result:
-			s.sent(err)
+			s.handleResult(err)
 		case <-timer.C:
 		case <-s.link.Done():
 			timer.Stop()
@@ -135,135 +136,135 @@ func (s *slow) run(ctx context.Context) {
 	}
 }
 
-// turn does what can be done now, and returns how long there will be nothing else to do.
-func (s *slow) turn(ctx context.Context) time.Duration {
-	for s.ask() {
+// step does what can be done now, and returns how long there will be nothing else to do.
+func (s *thinSession) step(ctx context.Context) time.Duration {
+	for s.reportRoom() {
 		select {
-		case x := <-s.c.frame:
-			s.take(x)
+		case x := <-s.open.frame:
+			s.enqueue(x)
 			continue
 		default:
 		}
 		break
 	}
 	now := time.Now()
-	if s.recall != nil {
-		if s.end.More(s.level) {
-			s.recall()
+	if s.cancelSend != nil {
+		if s.fragmenter.More(s.level) {
+			s.cancelSend()
 		}
 		return time.Hour
 	}
-	if now.Before(s.rests) {
-		return s.rests.Sub(now)
+	if now.Before(s.pausedUntil) {
+		return s.pausedUntil.Sub(now)
 	}
-	packet, level := s.end.Next(now)
+	packet, level := s.fragmenter.Next(now)
 	if packet != nil {
 		ctx, cancel := context.WithCancel(ctx)
-		s.level, s.recall = level, cancel
+		s.level, s.cancelSend = level, cancel
 		s.relay.running.Go(func() { s.result <- s.link.SendPacket(ctx, level, packet) })
 		return time.Hour
 	}
-	due, ok := s.end.Due(now)
+	due, ok := s.fragmenter.Due(now)
 	if !ok {
 		return time.Hour
 	}
 	return max(due.Sub(now), time.Millisecond)
 }
 
-// ask tells the Machine which levels have room. It returns false if the Machine knows already.
-func (s *slow) ask() bool {
+// reportRoom tells the Machine which levels have room. It returns false if the Machine knows already.
+func (s *thinSession) reportRoom() bool {
 	octets, most := 0, fusion.Routine+1
-	for _, t := range s.below {
+	for _, t := range s.transfers {
 		octets += t.octets
 		most = min(most, t.level)
 	}
 	full := 0
-	if octets >= s.end.Window() {
+	if octets >= s.fragmenter.Window() {
 		full = int(fusion.Routine+1) - int(most)
 	}
-	if full == s.asked {
+	if full == s.reportedFull {
 		return false
 	}
-	s.asked = full
-	s.relay.handle(queue.Room{Link: s.c.id, Full: full})
+	s.reportedFull = full
+	s.relay.handle(queue.Room{Link: s.open.id, Full: full})
 	return true
 }
 
-// take passes on what the Machine sends.
-func (s *slow) take(x queue.Send) {
-	s.asked = -1
+// enqueue passes on what the Machine sends.
+func (s *thinSession) enqueue(x queue.Send) {
+	s.reportedFull = -1
 	b := x.Bundle
-	frame, err := s.words.Out(s.relay.cfg.Now(), b.Data)
+	frame, err := s.codec.Out(s.relay.cfg.Now(), b.Data)
 	if errors.Is(err, queue.ErrSilent) {
-		s.relay.handle(queue.Left{Link: s.c.id, Transfer: b.Transfer})
+		s.relay.handle(queue.Left{Link: s.open.id, Transfer: b.Transfer})
 		return
 	}
 	if err == nil {
-		err = s.end.Send(time.Now(), b.Transfer, x.Level, frame)
+		err = s.fragmenter.Send(time.Now(), b.Transfer, x.Level, frame)
 	}
 	if err != nil {
 		s.relay.log.Debug("a thin bearer does not take an op", "site", s.link.Neighbour(), "error", err)
 		if b.Answer = bearer.Refused; fusion.FaultOf(err) == fusion.Full {
 			b.Answer = bearer.Later
 		}
-		s.relay.handle(queue.Received{Link: s.c.id, Bundle: b})
+		s.relay.handle(queue.Received{Link: s.open.id, Bundle: b})
 		return
 	}
-	s.below[b.Transfer] = slowTransfer{x.Level, len(frame)}
+	s.transfers[b.Transfer] = thinTransfer{x.Level, len(frame)}
 }
 
-// sent handles the result of a packet.
-func (s *slow) sent(err error) {
-	s.recall()
-	s.recall = nil
+// handleResult handles the result of a packet.
+func (s *thinSession) handleResult(err error) {
+	s.cancelSend()
+	s.cancelSend = nil
 	if err != nil {
-		s.end.Back()
-		if !s.end.More(s.level) {
-			s.rests = time.Now().Add(pause)
+		s.fragmenter.Back()
+		if !s.fragmenter.More(s.level) {
+			s.pausedUntil = time.Now().Add(refusalPause)
 		}
 		return
 	}
-	s.leave()
+	s.reportDone()
 }
 
-// forget removes transfers that need not go on.
-func (s *slow) forget() {
+// dropTransfers removes transfers that need not go on.
+func (s *thinSession) dropTransfers() {
 	s.relay.mu.Lock()
-	drops := s.c.drops
-	s.c.drops = nil
+	drops := s.open.drops
+	s.open.drops = nil
 	s.relay.mu.Unlock()
 	for _, transfer := range drops {
-		if s.end.Drop(transfer) {
-			delete(s.below, transfer)
-			s.relay.handle(queue.Left{Link: s.c.id, Transfer: transfer})
+		if s.fragmenter.Drop(transfer) {
+			delete(s.transfers, transfer)
+			s.relay.handle(queue.Left{Link: s.open.id, Transfer: transfer})
 		}
 	}
 }
 
-// leave tells the Machine which transfers have left the link.
-func (s *slow) leave() {
-	for _, transfer := range s.end.Done() {
-		delete(s.below, transfer)
-		s.relay.handle(queue.Left{Link: s.c.id, Transfer: transfer})
+// reportDone tells the Machine which transfers have left the link.
+func (s *thinSession) reportDone() {
+	for _, transfer := range s.fragmenter.Done() {
+		delete(s.transfers, transfer)
+		s.relay.handle(queue.Left{Link: s.open.id, Transfer: transfer})
 	}
 }
 
-// hear processes a received packet.
-func (s *slow) hear(packet []byte) {
-	for _, f := range s.end.Receive(time.Now(), packet) {
-		data, err := s.words.In(s.relay.cfg.Now(), f)
+// handlePacket processes a received packet.
+func (s *thinSession) handlePacket(packet []byte) {
+	for _, f := range s.fragmenter.Receive(time.Now(), packet) {
+		data, err := s.codec.In(s.relay.cfg.Now(), f)
 		if err != nil {
 			s.relay.reject(fusion.ReasonOf(err))
 			s.relay.log.Debug("what came by a thin bearer is not taken", "site", s.link.Neighbour(), "octets", len(f), "error", err)
 			continue
 		}
-		s.came++
-		s.relay.handle(queue.Received{Link: s.c.id, Bundle: bearer.Bundle{Transfer: s.came, Data: data}})
+		s.received++
+		s.relay.handle(queue.Received{Link: s.open.id, Bundle: bearer.Bundle{Transfer: s.received, Data: data}})
 	}
-	s.leave()
+	s.reportDone()
 }
 
-func (s *slow) receive(ctx context.Context, packets chan<- []byte) {
+func (s *thinSession) receive(ctx context.Context, packets chan<- []byte) {
 	for {
 		p, err := s.link.ReceivePacket(ctx)
 		if err != nil {
@@ -275,7 +276,7 @@ func (s *slow) receive(ctx context.Context, packets chan<- []byte) {
 		case <-ctx.Done():
 			return
 		}
-		if !s.relay.lessen(s.c) {
+		if !s.relay.waitForRoom(s.open) {
 			return
 		}
 	}

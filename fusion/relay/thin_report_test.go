@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestAnIncidentReportCrossesBeidouWithItsFiguresFirst(t *testing.T) {

@@ -102,7 +102,7 @@ func (r *Relay) Way(message fusion.ID, to fusion.Site) (Way, bool, error) {
 	if err != nil {
 		return Way{}, false, err
 	}
-	k := queue.Key{Dest: to, Kind: op.OpLetter, Author: r.cfg.Self, Incarnation: x.Incarnation, Seq: x.Place(to)}
+	k := queue.Key{Dest: to, Kind: op.OpLetter, Author: r.cfg.Self, Incarnation: x.Incarnation, Seq: x.SequenceAt(to)}
 	found, ok := r.letters.Machine().Expect(k)
 	if !ok {
 		return Way{}, false, nil

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // inTheFuture calls f while the site's clock is a year ahead.

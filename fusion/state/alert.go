@@ -4,8 +4,49 @@ import (
 	"cmp"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// alertSubject declares emergency alerts.
+func alertSubject() subject {
+	return subject{
+		commands: commands{
+			command.AlertRaise: onCommand[Alert]{
+				run: (*change).raiseAlert, class: Holdable, reserve: alertReserveUse,
+				version: func(x Alert) uint32 { return needs(GatherSince, x.needsGathering()) },
+			},
+			command.AlertAck: onCommand[AlertChange]{
+				run: (*change).ackAlert, audit: "alert.acknowledge", class: Lasting, reserve: alertReserveUse,
+			},
+			command.AlertClear: onCommand[AlertChange]{
+				run: (*change).clearAlert, audit: "alert.clear", class: Lasting, reserve: alertReserveUse,
+				version: func(x AlertChange) uint32 { return needs(DutyLogSince, x.Result != "") },
+			},
+			command.AlertEscalate: onCommand[AlertChange]{
+				run: (*change).escalateAlert, class: Housekeeping, reserve: alertReserveUse,
+			},
+			command.AlertReal: onCommand[IDKey]{
+				run: (*change).declareReal, since: 10, audit: "exercise.real", reserve: wholeReserve,
+			},
+		},
+		events: events{"alert": eventOf[Alert]},
+		ops: ops{
+			op.AlertChanged: onOp[alertOp]{
+				fromSite: (*change).takeAlert, fromTerminal: (*change).alertOfTerminal,
+				fromHome: (*change).alertFromHome, vital: true,
+				brings: refBy(func(x alertOp) string { return alertRef(x.Alert) }),
+			},
+			op.AlertClimbed: onOp[callsOp]{fromSite: (*change).takeCalls, vital: true},
+		},
+		again: resenders{
+			"alert": resend(tAlert.OfID, (*change).alertAgain),
+			"calls": resend(tAlert.OfID, (*change).callsAgain),
+		},
+		retention: retainBy(messageAge, (*change).retainAlerts, alertsBefore),
+	}
+}
 
 // maxStage is the stage at which the parent site is asked. Each further stage asks a site above that.
 const maxStage = 3
@@ -151,4 +192,28 @@ func (c *change) dropAlert(a Alert) {
 	c.Delete(tAlert.OfID(a.ID), tAlertTime.At(int64(a.Raised), a.ID), tAlertOpen.OfID(a.ID))
 	c.bury(a.ID)
 	c.gone("alert", a.ID.String())
+}
+
+func alertReserveUse(cmd command.Command) ReserveUse {
+	if cmd.By == "system" { // a gateway's alarms are limited by its air time
+		return WholeReserve
+	}
+	return ReserveShare
+}
+
+func openAlert(r kv.Source) func(kv.Key) bool {
+	return func(k kv.Key) bool { return kv.Has(r, tAlertOpen.OfID(k.LastID())) }
+}
+
+// retainAlerts deletes cleared alerts. An open one stays, however old.
+func (c *change) retainAlerts(until Millis, limit *int) {
+	c.EachUntil(tAlertTime, int64(until-1), limit, openAlert(c), func(k kv.Key) {
+		if a, there := kv.Get[Alert](c, tAlert.OfID(k.LastID())); there {
+			c.dropAlert(a)
+		}
+	})
+}
+
+func alertsBefore(r kv.Source, until Millis, limit int) []kv.Key {
+	return kv.Until(r, tAlertTime, int64(until-1), limit, openAlert(r))
 }

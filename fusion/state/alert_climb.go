@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // An alert that nobody takes climbs the tree of sites: see Alerts in DESIGN.md.
@@ -98,8 +98,8 @@ func answersFor(r kv.Source, a Alert, self fusion.Site) bool {
 		slices.Contains(lineAbove(r, a.Unit.Site()), self)
 }
 
-// askedOf returns how a site was asked to take an alert; its own confirmation counts most. A site that shares
-// the alert's group has the alert without being asked.
+// askedOf returns how a site was asked to take an alert; its own confirmation counts most. A site that got the
+// alert through its group has it without being asked.
 func askedOf(r kv.Source, a Alert, s fusion.Site) (best AlertCall) {
 	self, _ := kv.Get[Site](r, tSite.Key())
 	for _, x := range a.Calls {
@@ -107,10 +107,20 @@ func askedOf(r kv.Source, a Alert, s fusion.Site) (best AlertCall) {
 			best = x
 		}
 	}
-	if !best.Had && sharedBy(r, a.Group, s) && !ledger.Waits(r, s, alertRef(a.ID)) {
+	if !best.Had && gotThroughGroup(r, a, self.Number, s) {
 		best = AlertCall{From: a.Unit.Site(), To: s, At: cmp.Or(a.Came, a.Raised), Had: true}
 	}
 	return best
+}
+
+// gotThroughGroup reports whether a site that shares an alert's group has the alert from there. Only the unit's own
+// site can tell: it sends to each sharer itself, and may not have enrolled that one, or be cut off from it.
+func gotThroughGroup(r kv.Source, a Alert, self, s fusion.Site) bool {
+	if !sharedBy(r, a.Group, s) || ledger.Waits(r, s, alertRef(a.ID)) {
+		return false
+	}
+	p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
+	return clusterVersion(r) < GatherSince || a.Unit.Site() == self && p.live()
 }
 
 // lineAbove lists the sites above a site, the nearest first, as far as the tree is known here.
@@ -221,7 +231,10 @@ func (c *change) spread(a Alert, from fusion.Site, byGroup bool) {
 			line = append(line, x.From)
 		}
 	}
-	if line = without(without(line, from, self), sharers...); len(line) > 0 {
+	if !byGroup || !c.gathers() { // otherwise a sharer that we have asked may not hear from the sender
+		line = without(line, sharers...)
+	}
+	if line = without(line, from, self); len(line) > 0 {
 		a.Group = 0
 		c.sendAlert(a, c.opID(alertRef(a.ID)+" up"), line)
 	}
@@ -302,3 +315,5 @@ func addCall(all []AlertCall, x AlertCall) ([]AlertCall, bool) {
 	slices.SortStableFunc(all, func(a, b AlertCall) int { return cmp.Compare(a.At, b.At) })
 	return all, true
 }
+
+func (c *change) callsAgain(a Alert, _ fusion.Site) { c.tellCalls(a, 0) }

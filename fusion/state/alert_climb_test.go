@@ -9,11 +9,11 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/alerting"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/ledger"
+	"github.com/guantong-net/guantong/fusion/notify/escalation"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // branch is a chain of sites, with site 1 at the top, that share a clock. Each escalates alerts by its own
@@ -72,7 +72,7 @@ func (b *branch) carry(from, to *site) {
 
 // pass advances the clock step by step.
 func (b *branch) pass(d time.Duration) {
-	ladder := alerting.Ladder{15 * time.Second, 30 * time.Second, time.Minute}
+	ladder := escalation.Ladder{15 * time.Second, 30 * time.Second, time.Minute}
 	for range int(d / b.step) {
 		b.now += b.step.Milliseconds()
 		for _, s := range b.sites {
@@ -257,6 +257,56 @@ func TestASiteAboveThatSharesTheGroupCarriesTheAlertOn(t *testing.T) {
 	b.taken(id, 1, 1, 2, 3)
 }
 
+// The middle site shares its group with both others. An alert from below doesn't get to the top through the group.
+func TestASiteAboveThatSharesTheGroupButLacksTheAlertIsAsked(t *testing.T) {
+	for _, enrolled := range []bool{false, true} {
+		for taker := fusion.Site(1); taker <= 3; taker++ {
+			b := newBranch(t, 3)
+			if !enrolled {
+				b.sites[0], b.sites[2] = federated(t, 1, 2), federated(t, 3, 2)
+				b.site(3).do(command.SitePlaceSet, state.SitePlace{Parent: 2})
+			}
+			b.part(true, 3, 1)
+			share(b.site(2), 1, 3)
+			b.now += 60_000
+			b.pass(3 * time.Second)
+			b.site(3).at = b.now - 1000
+			id := b.site(3).do(command.AlertRaise, state.Alert{Unit: 30001, Group: 20100, Text: "塌方"})
+			b.pass(70 * time.Second)
+			if !b.knows(1, id) {
+				t.Fatalf("enrolled: %t; the top is not asked: %v", enrolled, asked(alertOf(b.site(2), id)))
+			}
+			b.ack(taker, id)
+			b.pass(3 * time.Second)
+			b.taken(id, taker, 1, 2, 3)
+		}
+	}
+}
+
+func TestAnAlertThatIsDeclaredRealGoesAtOnceAsFarAsTheMarkedOneHadClimbed(t *testing.T) {
+	for _, climbed := range []fusion.Site{2, 1} {
+		b := newBranch(t, 3)
+		b.part(true, 3, 1)
+		b.site(3).do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+		b.now = b.site(3).at + 1000
+		marked := b.raise(3)
+		b.pass(time.Duration(3-climbed) * 65 * time.Second)
+		b.site(3).at = b.now - 1000
+		actual := b.site(3).do(command.AlertReal, state.IDKey{ID: marked})
+		b.pass(3 * time.Second)
+		if b.knows(1, actual) != (climbed == 1) || !b.knows(2, actual) {
+			t.Fatalf("the marked alert was at site %d; the real one is at the top: %t", climbed, b.knows(1, actual))
+		}
+		old, next := alertOf(b.site(climbed), marked), alertOf(b.site(climbed), actual)
+		if old.State != state.AlertCleared || next.State != state.AlertRaised || next.Exercise != "" {
+			t.Errorf("site %d has %+v and %+v", climbed, old, next)
+		}
+		b.ack(climbed, actual)
+		b.pass(3 * time.Second)
+		b.taken(actual, climbed, 2, 3)
+	}
+}
+
 func TestAnAlertThatClimbsBehindACutKeepsItsGroup(t *testing.T) {
 	for name, meanwhile := range map[string]func(*branch, fusion.ID){
 		"nobody takes it": func(*branch, fusion.ID) {},
@@ -300,7 +350,7 @@ func TestASiteSpeaksForThoseBelowItThatAreNotKnownAbove(t *testing.T) {
 			{Type: op.AlertChanged, Payload: must[[]byte](t)(op.MarshalPayload(map[int]any{1: alert, 2: x.unit, 3: "li@9", 4: 0, 8: start}))},
 		} {
 			o.ID, o.Origin, o.Incarnation, o.Version = fusion.ID{8, byte(i), byte(x.unit >> 8), byte(x.unit)}, 2, 1<<32|2, 1
-			o.Audience = []op.Place{{Site: 1, Seq: uint64(1000+i) + uint64(x.unit)}}
+			o.Audience = []op.Sequence{{Site: 1, Seq: uint64(1000+i) + uint64(x.unit)}}
 			b.site(1).take(2, must[[]byte](t)(op.Seal(&o, siteKey(2))))
 		}
 		if _, err := b.site(1).view().Alert(alert); (err == nil) != x.may {

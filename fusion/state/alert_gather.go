@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // A device has at most one open alert, however often its key is pressed: see Alerts in DESIGN.md.
@@ -120,6 +120,7 @@ func (c *change) succeed(old, a Alert, id fusion.ID) {
 		next.Came, next.Stage = cmp.Or(old.Came, old.Raised), min(max(old.Stage, soundStage), dutyStage)
 	}
 	c.openAlert(next)
+	c.followUp(next, old)
 	for _, k := range kv.Keys(c, tIncidentOpen.Key(), 0) {
 		item := IncidentItem{Incident: k.LastID(), Kind: AlertItem, Key: old.ID.String()}
 		if item, filed := kv.Get[IncidentItem](c, item.key()); filed {

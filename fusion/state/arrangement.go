@@ -3,8 +3,18 @@ package state
 import (
 	"unicode/utf8"
 
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// arrangementSubject declares what users set up on the console.
+func arrangementSubject() subject {
+	return subject{
+		commands: commands{
+			command.ArrangementSet: onCommand[Arrangement]{run: (*change).setArrangement},
+		},
+	}
+}
 
 // Arrangement is something that a user has set up on the console, such as a video wall, and finds again at
 // any position. Only the console interprets its text.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestEntriesOfANodeThatWasCutOffHideNoOthers(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // sitrep makes a text of common words, and now and then a long one of rare characters.

@@ -3,8 +3,40 @@ package state
 import (
 	"cmp"
 
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// burstSubject declares recorded bursts of speech.
+func burstSubject() subject {
+	return subject{
+		commands: commands{
+			command.BurstIndex: onCommand[Burst]{
+				run: (*change).indexBurst, class: Holdable,
+				files: func(x Burst) []string { return []string{x.File} },
+			},
+			command.BurstSketch: onCommand[Sketch]{run: (*change).sendSketch},
+		},
+		events: events{"burst": eventOf[Burst]},
+		ops: ops{
+			op.BurstKept: onOp[burstOp]{
+				fromSite: (*change).takeBurst,
+				brings:   refBy(func(x burstOp) string { return burstRef(x.Burst) }),
+				files:    func(x burstOp) []Attachment { return []Attachment{{Hash: x.File, Size: x.Size}} },
+			},
+			op.BurstSketched: onOp[sketchOp]{fromSite: (*change).takeSketch},
+			op.BurstHeard:    onOp[heardOp]{fromSite: (*change).takeHeard},
+		},
+		again: resenders{
+			"burst": resend(tBurst.OfID, (*change).burstAgain),
+			"heard": resend(tBurst.OfID, (*change).heardAgain),
+		},
+		holder:    holds[Burst]{key: tBurst.OfID, files: Burst.files, arrived: (*change).recordingArrived},
+		retention: retainBy(recordingAge, (*change).retainBursts, burstsBefore),
+	}
+}
 
 // indexBurst adds a recording to the index. Its file was synced before the command was proposed. The talker's
 // node proposes its recording under the burst's own ID; other nodes' copies have request IDs of their own.
@@ -116,76 +148,30 @@ func (c *change) keepObject(x KeepChange) error {
 	return nil
 }
 
-// logCall logs a call, or marks a logged call as returned.
-func (c *change) logCall(r CallRecord) error {
-	if r.ID.IsZero() {
-		r.ID = c.cmd.ID
+// files lists no recording that is still on its way from another site.
+func (b Burst) files() ([]string, FileWorth) {
+	w := FileWorth{Urgent: b.Precedence.Above(fusion.Immediate), Keep: b.Keep, At: b.Start}
+	if b.OnItsWay() {
+		return nil, w
 	}
-	c.target = r.ID.String()
-	for _, label := range []string{r.FromName, r.ToDigits, r.By, r.Exercise} {
-		if err := checkLabel("call's label", label); err != nil {
-			return err
+	return []string{b.File}, w
+}
+
+func burstsBefore(r kv.Source, until Millis, limit int) []kv.Key {
+	return kv.Until(r, tBurstTime, int64(until-1), limit, flaggedBurst(r))
+}
+
+func flaggedBurst(r kv.Source) func(kv.Key) bool {
+	return func(k kv.Key) bool {
+		b, _ := kv.Get[Burst](r, tBurst.OfID(k.LastID()))
+		return b.Keep
+	}
+}
+
+func (c *change) retainBursts(until Millis, limit *int) {
+	c.EachUntil(tBurstTime, int64(until-1), limit, flaggedBurst(c), func(k kv.Key) {
+		if b, there := kv.Get[Burst](c, tBurst.OfID(k.LastID())); there {
+			c.dropBurst(b)
 		}
-	}
-	switch r.Result {
-	case "answered", "missed", "busy", "refused", "failed":
-	default:
-		return bad("bad_call", "no result of a call %q", r.Result)
-	}
-	old, there := kv.Get[CallRecord](c, tCall.OfID(r.ID))
-	switch {
-	case there:
-		r.Start, r.Returned = old.Start, r.Returned || old.Returned
-	case r.ID != c.cmd.ID:
-		return bad("bad_id", "a new call record's ID is its request ID")
-	default:
-		c.object = true
-	}
-	c.Set(tCallTime.At(int64(r.Start), r.ID), kv.Present)
-	c.Save(tCall.OfID(r.ID), r)
-	c.filePlaced(r)
-	c.emit("call", r.ID.String(), r)
-	return nil
-}
-
-func (c *change) dropCall(r CallRecord) {
-	c.Delete(tCall.OfID(r.ID), tCallTime.At(int64(r.Start), r.ID))
-	c.bury(r.ID)
-	c.gone("call", r.ID.String())
-}
-
-// storedFile describes a file whose content is synced.
-type storedFile struct {
-	Attachment
-	At Millis `json:"at"`
-}
-
-// storeFile records that a file's content is synced. If it is stored again, its grace period starts again.
-// That period counts from the latest stamp: a command that was held in an outbox may come late, with the
-// message that names the file right behind it.
-func (c *change) storeFile(a Attachment) error {
-	c.target = a.Hash
-	if err := c.checkAttachment(a); err != nil {
-		return err
-	}
-	k := tFile.Named(a.Hash)
-	old, there := kv.Get[storedFile](c, k)
-	if there {
-		c.Delete(fileTimeKey(old))
-	}
-	f := storedFile{Attachment: a, At: max(c.at(), Millis(c.n.HLC>>16))}
-	c.Set(fileTimeKey(f), kv.Present)
-	c.Save(k, f)
-	return nil
-}
-
-func fileTimeKey(f storedFile) kv.Key { return tFileTime.Key().Time(int64(f.At)).Text(f.Hash) }
-
-// watchFile makes retention check a stored file again, because an object that named it is being deleted.
-func (c *change) watchFile(hash string) {
-	f, there := kv.Get[storedFile](c, tFile.Named(hash))
-	if !there {
-		return
-	}
-	c.Set(fileTimeKey(f), kv.Present)
+	})
 }

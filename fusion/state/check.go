@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // Limits of what a command may carry, in octets unless noted otherwise.

@@ -6,9 +6,38 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// conferenceSubject declares conferences.
+func conferenceSubject() subject {
+	return subject{
+		commands: commands{
+			command.ConferenceOpen: onCommand[ConferenceOpening]{
+				run: (*change).openConference, audit: "conference.open",
+			},
+			command.ConferenceAct: onCommand[ConferenceActing]{
+				run: (*change).actInConference, audit: "conference.act",
+			},
+			command.ConferenceAttend: onCommand[Attendance]{run: (*change).attendConference},
+		},
+		events: events{
+			"conference": eventOf[Conference],
+			"attendee":   eventOf[Attendee],
+			"minute":     eventOf[Minute],
+		},
+		ops: ops{
+			op.ConferenceOpened: onOp[conferenceOp]{
+				fromSite: (*change).takeConference, brings: refByID(conferenceRef),
+			},
+			op.ConferenceActed:    onOp[actOp]{fromSite: (*change).takeAct},
+			op.ConferenceAttended: onOp[attendOp]{fromSite: (*change).takeAttendance},
+		},
+		retention: retainBy(messageAge, (*change).retainConferences, conferencesBefore),
+	}
+}
 
 // Conference (会商) takes place in a temporary group of its own. While it is held, the group is full-duplex:
 // everybody who speaks is heard.

@@ -2,8 +2,8 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // Content is a file that an object of another site names and that isn't here yet (附件传送中). Its octets travel
@@ -53,45 +53,16 @@ func awaitOfKey(hash string, id fusion.ID) kv.Key { return tAwaitOf.Named(hash).
 // ContentsOf returns the files that an op names, with their sizes.
 func ContentsOf(o *op.Op) (map[string]int64, error) {
 	names := make(map[string]int64)
-	switch o.Type {
-	case op.MessageSent:
-		x, err := opPayload[messageOp](o)
-		if err != nil {
-			return nil, err
-		}
-		for _, a := range x.Attachments {
-			names[a.Hash] = a.Size
-		}
-	case op.MailSent:
-		x, err := opPayload[mailOp](o)
-		if err != nil {
-			return nil, err
-		}
-		for _, a := range x.Attachments {
-			names[a.Hash] = a.Size
-		}
-	case op.ReportSent:
-		x, err := opPayload[reportOp](o)
-		if err != nil {
-			return nil, err
-		}
-		for _, a := range x.Form.Photos {
-			names[a.Hash] = a.Size
-		}
-	case op.NoticeSent:
-		x, err := opPayload[noticeOp](o)
-		if err != nil {
-			return nil, err
-		}
-		if x.Recording != nil {
-			names[x.Recording.Hash] = x.Recording.Size
-		}
-	case op.BurstKept:
-		x, err := opPayload[burstOp](o)
-		if err != nil {
-			return nil, err
-		}
-		names[x.File] = x.Size
+	r, known := declared.ops[o.Type]
+	if !known {
+		return names, nil
+	}
+	files, err := r.files(o)
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range files {
+		names[a.Hash] = a.Size
 	}
 	return names, nil
 }
@@ -165,19 +136,11 @@ func (c *change) contentHere(k ContentKey) error {
 // arrive completes an object that waited for a file.
 func (c *change) arrive(hash string, id fusion.ID) {
 	c.Set(tFileRef.Named(hash).ID(id), kv.Present)
-	if m, there := kv.Get[Message](c, tMessage.OfID(id)); there {
-		c.emit("message", id.String(), m)
-		return
+	for _, h := range c.rules.holders {
+		if h.arrive(c, id) {
+			return
+		}
 	}
-	if r, there := kv.Get[Report](c, reportKey(id)); there {
-		c.saveReport(r)
-		return
-	}
-	said, there := kv.Get[Burst](c, saidKey(id))
-	if !there {
-		return
-	}
-	c.arriveBurst(said)
 }
 
 // progress records how much of some files has arrived, so that consoles can show it.

@@ -4,8 +4,20 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// entrySubject declares the entries of the duty log.
+func entrySubject() subject {
+	return subject{
+		commands: commands{
+			command.EntryAdd: onCommand[Entry]{run: (*change).addEntry, since: 5, class: Holdable},
+		},
+		events:    events{"entry": eventOf[Entry]},
+		retention: retainBy(messageAge, (*change).retainEntries, entriesBefore),
+	}
+}
 
 // Entry is a line of the duty log (值班日志) that no other object represents: a dispatcher's note, or a change
 // that would leave no trace otherwise. Its text never changes.

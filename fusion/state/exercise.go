@@ -6,8 +6,31 @@ import (
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// exerciseSubject declares exercises.
+func exerciseSubject() subject {
+	return subject{
+		commands: commands{
+			command.ExerciseBegin: onCommand[ExerciseBeginning]{
+				run: (*change).beginExercise, since: 9, audit: "exercise.begin",
+			},
+			command.ExerciseEnd: onCommand[IDKey]{
+				run: (*change).endExercise, since: 9, audit: "exercise.end", reserve: wholeReserve,
+			},
+			// Not audited: the audit must not tell a scenario.
+			command.InjectPlay: onCommand[InjectChange]{run: (*change).playInject, since: 9, class: Housekeeping},
+		},
+		events: events{"exercise": eventOf[Exercise]},
+		ops: ops{
+			op.ExerciseTold: onOp[exerciseOp]{fromHome: (*change).takeExercise},
+		},
+		retention: retainBy(messageAge, (*change).retainExercises, exercisesBefore),
+	}
+}
 
 // Exercise (演练) is a time in which everything at the site is marked with the exercise's name (Site.Exercise).
 type Exercise struct {

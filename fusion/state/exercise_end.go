@@ -5,12 +5,15 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // exerciseEndsSince is the cluster version from which orders carry an exercise's mark, an exercise's end
 // also ends them and its scripted alerts, and an alert can be declared real.
 const exerciseEndsSince = 10
+
+// RealCallSince is the cluster version that added IncidentOpening.RealCall.
+const RealCallSince = 10
 
 // EndedWithExercise is the result of a scripted alert that was still open when its exercise ended.
 const EndedWithExercise = "演练结束"
@@ -87,6 +90,35 @@ func (c *change) markOfOrder() string {
 	return c.self().Exercise
 }
 
+// markOfIncident returns the mark of a new incident. One that is opened from a real message, alert, call or order is
+// real during an exercise too.
+func (c *change) markOfIncident(o IncidentOpening) string {
+	present := c.self().Exercise
+	if present == "" || clusterVersion(c) < exerciseEndsSince {
+		return present
+	}
+	id, _ := fusion.ParseID(o.Key)
+	var actual bool
+	switch o.Kind {
+	case MessageItem:
+		m, there := kv.Get[Message](c, tMessage.OfID(id))
+		actual = there && m.Exercise == ""
+	case AlertItem:
+		a, there := kv.Get[Alert](c, tAlert.OfID(id))
+		actual = there && a.Exercise == ""
+	case CallItem:
+		r, there := kv.Get[CallRecord](c, tCall.OfID(id))
+		actual = o.RealCall || there && r.Exercise == ""
+	case OrderItem:
+		r, there := kv.Get[RollCall](c, tRollCall.OfID(id))
+		actual = there && r.Exercise == ""
+	}
+	if actual {
+		return ""
+	}
+	return present
+}
+
 // markOfEntry returns the mark of a new entry of the duty log. Failures are always real, and an incident's
 // entries are as real as the incident, whenever they are written.
 func (c *change) markOfEntry(e Entry) string {
@@ -99,4 +131,17 @@ func (c *change) markOfEntry(e Entry) string {
 		}
 	}
 	return c.self().Exercise
+}
+
+// inRealDanger reports whether a unit has an open alert without a mark during an exercise. Its messages and reports
+// are real then, and so are the answers to it.
+func (c *change) inRealDanger(unit fusion.Number) bool {
+	return c.gathers() && c.self().Exercise != "" && slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
+		return a.Exercise == "" && a.Unit == unit
+	})
+}
+
+// concernsRealDanger leaves out a message that also goes to others: that may well belong to the exercise.
+func (c *change) concernsRealDanger(m Message) bool {
+	return c.inRealDanger(m.From) || len(m.To) == 1 && c.inRealDanger(m.To[0])
 }

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // exercising begins an exercise at a cluster version, and plays its scripted alert.
@@ -57,6 +57,32 @@ func TestAlertDuringAnExerciseCanBeDeclaredRealUnlessItIsScripted(t *testing.T) 
 	s.refused("alert_over", command.AlertReal, state.IDKey{ID: marked})
 }
 
+func TestTheWordsOfSomebodyWithARealAlertAreRealDuringAnExercise(t *testing.T) {
+	s, _, _ := exercising(t, state.ClusterVersion)
+	marks := func() (got [4]string) {
+		for i, m := range []state.Message{
+			{From: 10001, To: []fusion.Number{10002}},
+			{From: 10002, To: []fusion.Number{10001}},
+			{From: 10002, To: []fusion.Number{10001, 10003}},
+		} {
+			m.Text = "二楼"
+			got[i] = must[state.Message](t)(s.view().Message(s.do(command.MessagePost, m))).Exercise
+		}
+		report := state.FieldReport{Unit: 10001, Stage: state.FirstReport, Form: landslide(0)}
+		got[3] = s.reportOf(s.do(command.ReportGive, report)).Exercise
+		return got
+	}
+	played := [4]string{"防汛", "防汛", "防汛", "防汛"}
+	marked := s.do(command.AlertRaise, state.Alert{Unit: 10001})
+	before := marks()
+	actual := s.do(command.AlertReal, state.IDKey{ID: marked})
+	during := marks()
+	s.do(command.AlertClear, state.AlertChange{ID: actual})
+	if after := marks(); before != played || during != [4]string{2: "防汛"} || after != played {
+		t.Errorf("before the real alert: %q; during it: %q; after it: %q", before, during, after)
+	}
+}
+
 func TestEntriesAreAsRealAsTheirSubject(t *testing.T) {
 	s, x, _ := exercising(t, state.ClusterVersion)
 	mark := func(e state.Entry) string {
@@ -69,6 +95,23 @@ func TestEntriesAreAsRealAsTheirSubject(t *testing.T) {
 	s.do(command.ExerciseEnd, state.IDKey{ID: x})
 	if got := mark(state.Entry{Kind: state.NoteEntry, Text: "已处置", Incident: played}); got != "防汛" {
 		t.Errorf("a late note about the exercise's incident has the mark %q", got)
+	}
+}
+
+func TestAnIncidentThatIsOpenedFromSomethingRealIsRealDuringAnExercise(t *testing.T) {
+	s, _, scripted := exercising(t, state.ClusterVersion)
+	text := s.do(command.MessagePost, state.Message{To: []fusion.Number{10001}, Text: "救命",
+		Precedence: fusion.Immediate, Outside: &state.Outside{Number: "13999990000"}})
+	emergency := s.do(command.AlertRaise, state.Alert{Unit: 10001, Device: state.EmergencyCall})
+	for _, from := range []struct {
+		kind state.ItemKind
+		id   fusion.ID
+		mark string
+	}{{state.MessageItem, text, ""}, {state.AlertItem, emergency, ""}, {state.AlertItem, scripted, "防汛"}} {
+		id := s.do(command.IncidentOpen, state.IncidentOpening{Title: "被困", Kind: from.kind, Key: from.id.String()})
+		if x := must[state.Incident](t)(s.view().Incident(id)); x.Exercise != from.mark {
+			t.Errorf("from %+v: marked %q", from, x.Exercise)
+		}
 	}
 }
 

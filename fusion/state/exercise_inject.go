@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // Inject (导调事件) is an event of a double-blind exercise's scenario. Only the director may know of it in advance,

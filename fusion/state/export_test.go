@@ -3,7 +3,7 @@ package state
 import (
 	"crypto/sha256"
 
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // HashDefinitions covers the definitions only (site, groups, members, units, users, extensions, positions),

@@ -2,77 +2,31 @@ package state
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// FilesOf lists the files that a command names, each once. They must be on the disks of a majority before the
-// command is proposed.
-func FilesOf(cmd command.Command) ([]string, error) {
-	var names []string
-	err := filesOf(cmd, func(name string) {
-		for _, n := range names {
-			if n == name {
-				return
-			}
-		}
-		names = append(names, name)
-	})
-	return names, err
-}
-
-func filesOf(cmd command.Command, add func(string)) error {
-	switch cmd.Type {
-	case command.MessagePost:
-		m, err := payload[Message](cmd)
-		for _, a := range m.Attachments {
-			add(a.Hash)
-		}
-		return err
-	case command.BurstIndex:
-		b, err := payload[Burst](cmd)
-		add(b.File)
-		return err
-	case command.ContentHere:
-		k, err := payload[ContentKey](cmd)
-		add(k.Hash)
-		return err
-	case command.RelayTake:
-		return sketchesIn(cmd, add)
-	case command.PictureReply:
-		x, err := payload[PictureReply](cmd)
-		for _, a := range x.Files {
-			add(a.Hash)
-		}
-		return err
-	case command.ReportDraft, command.ReportGive, command.ReportAttach:
-		return photosIn(cmd, add)
-	case command.NoticeAdd:
-		n, err := payload[Notice](cmd)
-		for _, a := range n.Files() {
-			add(a.Hash)
-		}
-		return err
-	case command.LayerAdd:
-		l, err := payload[Layer](cmd)
-		add(l.Hash)
-		return err
-	case command.FileStored:
-		a, err := payload[Attachment](cmd)
-		add(a.Hash)
-		return err
-	case command.Batch:
-		b, err := payload[BatchChange](cmd)
-		for _, inner := range b.Commands {
-			if inner.Type != command.Batch { // refused when it is applied
-				err = errors.Join(err, filesOf(inner, add))
-			}
-		}
-		return err
+// fileSubject declares stored files, and those that are still to come from other sites.
+func fileSubject() subject {
+	return subject{
+		commands: commands{
+			command.FileStored: onCommand[Attachment]{
+				run: (*change).storeFile, class: Holdable,
+				files: func(x Attachment) []string { return []string{x.Hash} },
+			},
+			command.ContentHere: onCommand[ContentKey]{
+				run:   (*change).contentHere,
+				files: func(x ContentKey) []string { return []string{x.Hash} },
+			},
+			command.ContentAt:   onCommand[ContentProgress]{run: (*change).progress},
+			command.ContentGone: onCommand[ContentKey]{run: (*change).contentGone},
+		},
+		events:    events{"content": eventOf[Content]},
+		retention: retainBy(fileAge, (*change).retainFiles, filesBefore),
 	}
-	return nil
 }
 
 // FileWorth says how valuable a file is, according to the objects that name it.
@@ -82,45 +36,148 @@ type FileWorth struct {
 	At     Millis // time of the newest one
 }
 
-func (w *FileWorth) add(p fusion.Precedence, keep bool, at Millis) {
-	w.Urgent, w.Keep, w.At = w.Urgent || p.Above(fusion.Immediate), w.Keep || keep, max(w.At, at)
+// fileHolder is a kind of object that names files.
+type fileHolder interface {
+	filesIn(object any) ([]string, FileWorth)
+	worthOf(r kv.Source, id fusion.ID) (w FileWorth, there bool)
+	arrive(c *change, id fusion.ID) (there bool)
+}
+
+// holds declares that objects of type T name files.
+type holds[T any] struct {
+	key   func(fusion.ID) kv.Key
+	files func(T) ([]string, FileWorth)
+	// arrived completes an object whose file has come from another site, and reports whether there is such an
+	// object. It may be nil.
+	arrived func(*change, fusion.ID) bool
+}
+
+func (h holds[T]) filesIn(object any) ([]string, FileWorth) {
+	if x, is := object.(T); is {
+		return h.files(x)
+	}
+	return nil, FileWorth{}
+}
+
+func (h holds[T]) worthOf(r kv.Source, id fusion.ID) (FileWorth, bool) {
+	x, there := kv.Get[T](r, h.key(id))
+	_, w := h.files(x)
+	return w, there
+}
+
+func (h holds[T]) arrive(c *change, id fusion.ID) bool { return h.arrived != nil && h.arrived(c, id) }
+
+func hashesOf(files []Attachment) (hashes []string) {
+	for _, a := range files {
+		hashes = append(hashes, a.Hash)
+	}
+	return hashes
+}
+
+// FilesOf lists the files that a command names, each once. They must be on the disks of a majority before the
+// command is proposed.
+func FilesOf(cmd command.Command) ([]string, error) {
+	inner, err := commandsIn(cmd)
+	var names []string
+	for _, x := range append(inner, cmd) {
+		r, known := declared.commands[x.Type]
+		if !known {
+			continue
+		}
+		some, unread := r.files(x)
+		for _, name := range some {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+		err = errors.Join(err, unread)
+	}
+	return names, err
+}
+
+// FilesIn lists the files that the object of an event names, and how valuable it makes them.
+func FilesIn(e Event) ([]string, FileWorth) {
+	for _, h := range declared.holders {
+		if names, w := h.filesIn(e.Data); len(names) > 0 {
+			return names, w
+		}
+	}
+	return nil, FileWorth{}
 }
 
 // FileWorth returns how valuable a file is. If no object names it, there is false.
 func (v *View) FileWorth(hash string) (w FileWorth, there bool, err error) {
 	ids, err := v.FileRefs(hash, DefaultLimit)
-	for _, id := range ids {
-		if err != nil {
-			return w, there, err
-		}
-		var named bool
-		named, err = v.addWorth(&w, id)
-		there = there || named
+	if err != nil {
+		return w, false, err
 	}
+	err = v.try(func(r kv.Source) {
+		for _, id := range ids {
+			if x, named := worthOf(r, id); named {
+				w, there = FileWorth{Urgent: w.Urgent || x.Urgent, Keep: w.Keep || x.Keep, At: max(w.At, x.At)}, true
+			}
+		}
+	})
 	return w, there, err
 }
 
-// addWorth adds an object that names the file. It returns false if there is no such object.
-func (v *View) addWorth(w *FileWorth, id fusion.ID) (bool, error) {
-	if m, there, err := kv.Find[Message](v.r, tMessage.OfID(id)); err != nil || there {
-		w.add(m.Precedence, m.Keep, m.At)
-		return there, err
+func worthOf(r kv.Source, id fusion.ID) (FileWorth, bool) {
+	for _, h := range declared.holders {
+		if w, there := h.worthOf(r, id); there {
+			return w, true
+		}
 	}
-	if r, there, err := kv.Find[Report](v.r, reportKey(id)); err != nil || there {
-		w.add(fusion.Immediate, true, r.At)
-		return there, err
+	return FileWorth{}, false
+}
+
+// storedFile describes a file whose content is synced.
+type storedFile struct {
+	Attachment
+	At Millis `json:"at"`
+}
+
+// storeFile records that a file's content is synced. If it is stored again, its grace period starts again.
+// That period counts from the latest stamp: a command that was held in an outbox may come late, with the
+// message that names the file right behind it.
+func (c *change) storeFile(a Attachment) error {
+	c.target = a.Hash
+	if err := c.checkAttachment(a); err != nil {
+		return err
 	}
-	if n, there, err := kv.Find[Notice](v.r, noticeKey(id)); err != nil || there {
-		w.add(n.Level(), n.Open(), n.At)
-		return there, err
-	}
-	if l, there, err := kv.Find[Layer](v.r, tLayer.OfID(id)); err != nil || there {
-		w.add(fusion.Routine, true, l.At)
-		return there, err
-	}
-	b, there, err := kv.Find[Burst](v.r, tBurst.OfID(id))
+	k := tFile.Named(a.Hash)
+	old, there := kv.Get[storedFile](c, k)
 	if there {
-		w.add(b.Precedence, b.Keep, b.Start)
+		c.Delete(fileTimeKey(old))
 	}
-	return there, err
+	f := storedFile{Attachment: a, At: max(c.at(), Millis(c.n.HLC>>16))}
+	c.Set(fileTimeKey(f), kv.Present)
+	c.Save(k, f)
+	return nil
+}
+
+func fileTimeKey(f storedFile) kv.Key { return tFileTime.Key().Time(int64(f.At)).Text(f.Hash) }
+
+// watchFile makes retention check a stored file again, because an object that named it is being deleted.
+func (c *change) watchFile(hash string) {
+	f, there := kv.Get[storedFile](c, tFile.Named(hash))
+	if !there {
+		return
+	}
+	c.Set(fileTimeKey(f), kv.Present)
+}
+
+// retainFiles deletes stored files that no object has named in time. A file with references isn't watched any
+// more, until one of them is deleted (watchFile).
+func (c *change) retainFiles(until Millis, limit *int) {
+	c.EachUntil(tFileTime, int64(until-1), limit, nil, func(k kv.Key) {
+		hash := string(k[9:])
+		c.Delete(k)
+		if !kv.Any(c, tFileRef.Named(hash)) {
+			c.Delete(tFile.Named(hash))
+		}
+	})
+}
+
+func filesBefore(r kv.Source, until Millis, limit int) []kv.Key {
+	return kv.Until(r, tFileTime, int64(until-1), limit, nil)
 }

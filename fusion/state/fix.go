@@ -5,10 +5,24 @@ import (
 	"math"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
+
+// fixSubject declares where units are.
+func fixSubject() subject {
+	return subject{
+		commands: commands{
+			command.FixSet: onCommand[Fix]{run: (*change).setFix},
+		},
+		events: events{"fix": eventOf[Fix]},
+		ops: ops{
+			op.UnitFixed: onOp[fixOp]{fromSite: (*change).takeFix, fromTerminal: (*change).fixOfTerminal},
+		},
+	}
+}
 
 // Fix is the last known position of a unit (定位). The newest measurement counts, in whatever order they
 // arrive.

@@ -5,8 +5,43 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// groupSubject declares groups, their members and patches.
+func groupSubject() subject {
+	return subject{
+		commands: commands{
+			command.GroupSet:    onCommand[Group]{run: (*change).setGroup, audit: "group.set"},
+			command.GroupDelete: onCommand[NumberKey]{run: (*change).deleteGroup, audit: "group.delete"},
+			command.GroupShare:  onCommand[GroupSharing]{run: (*change).shareGroup, audit: "group.share"},
+			command.MemberSet:   onCommand[Member]{run: (*change).setMember, audit: "member.set"},
+			command.MemberDelete: onCommand[Member]{
+				run: (*change).deleteMember, audit: "member.delete", reserve: wholeReserve,
+			},
+			command.PatchSet:  onCommand[Patch]{run: (*change).setPatch, audit: "patch.set"},
+			command.PatchPart: onCommand[IDKey]{run: (*change).partPatch, audit: "patch.part"},
+		},
+		events: events{
+			"group":  eventOf[Group],
+			"member": eventOf[Member],
+			"patch":  eventOf[Patch],
+		},
+		ops: ops{
+			op.GroupDefined: onOp[groupOp]{
+				fromSite: (*change).defineGroup, fromHome: (*change).defineGroup, vital: true, brings: groupRefs,
+			},
+			op.GroupGone:      onOp[groupOp]{fromSite: (*change).endGroup, fromHome: (*change).endGroup, vital: true},
+			op.MembersChanged: onOp[membersOp]{fromSite: (*change).takeMembers, vital: true},
+		},
+		again: resenders{
+			"group": resendNumber((*change).groupAgain),
+		},
+		lifetimes: retainBy(currentTime, (*change).endTemporary, groupsOver),
+	}
+}
 
 func (c *change) setGroup(g Group) error {
 	c.target = g.Number.String()
@@ -215,4 +250,37 @@ func (c *change) dropPatch(p Patch) {
 	c.bury(p.ID)
 	c.logPatch(PartedEntry, p)
 	c.gone("patch", p.ID.String())
+}
+
+func (c *change) endTemporary(now Millis, limit *int) {
+	for _, g := range kv.List[Group](c, tGroup.Key()) {
+		if g.Kind == TemporaryGroup && g.Ends <= now && *limit != 0 && c.Roomy() {
+			c.leavePatch(g.Number)
+			c.dropGroup(g.Number)
+			*limit--
+		}
+	}
+}
+
+// leavePatch removes a group from its patch. A patch with one group left ends.
+func (c *change) leavePatch(n fusion.Number) {
+	id := kv.IDAt(c, tPatchOf.Of(n))
+	if id.IsZero() {
+		return
+	}
+	p, _ := kv.Get[Patch](c, tPatch.OfID(id))
+	if len(p.Groups) <= 2 {
+		c.dropPatch(p)
+		return
+	}
+	p.Groups = slices.DeleteFunc(p.Groups, func(g fusion.Number) bool { return g == n })
+	c.Delete(tPatchOf.Of(n))
+	c.Save(tPatch.OfID(p.ID), p)
+	c.emit("patch", p.ID.String(), p)
+}
+
+func groupsOver(r kv.Source, now Millis, _ int) []Group {
+	return slices.DeleteFunc(kv.List[Group](r, tGroup.Key()), func(g Group) bool {
+		return g.Kind != TemporaryGroup || g.Ends > now
+	})
 }

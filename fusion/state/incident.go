@@ -6,8 +6,34 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// incidentSubject declares incidents, and what is filed under them.
+func incidentSubject() subject {
+	return subject{
+		commands: commands{
+			command.IncidentOpen: onCommand[IncidentOpening]{
+				run: (*change).openIncident, since: 5, audit: "incident.open",
+				version: func(x IncidentOpening) uint32 { return needs(RealCallSince, x.RealCall) },
+			},
+			command.IncidentSet: onCommand[IncidentChange]{
+				run: (*change).setIncident, since: 5, audit: "incident.set",
+			},
+			command.IncidentFile: onCommand[IncidentItem]{run: (*change).fileItem, since: 5},
+			command.IncidentUnfile: onCommand[IncidentItem]{
+				run: (*change).unfileItem, since: 5, audit: "incident.unfile",
+			},
+			command.PositionIncident: onCommand[PositionIncidentChange]{run: (*change).setPositionIncident, since: 5},
+		},
+		events: events{
+			"incident":      eventOf[Incident],
+			"incident_item": eventOf[IncidentItem],
+		},
+		retention: retainBy(messageAge, (*change).retainIncidents, incidentsBefore),
+	}
+}
 
 // Incident (警情) gathers what belongs to one emergency, from the first report to the result. Its changes are
 // Entries.
@@ -48,6 +74,8 @@ type IncidentOpening struct {
 	Position fusion.Number `json:"position,omitempty"`
 	Kind     ItemKind      `json:"kind,omitempty"`
 	Key      string        `json:"key,omitempty"`
+	// RealCall says that Key is a real call that still goes on. The record learns of a call only at its end.
+	RealCall bool `json:"real_call,omitempty"`
 }
 
 // IncidentChange changes an incident. Empty fields change nothing.
@@ -63,8 +91,8 @@ type IncidentChange struct {
 
 func (c *change) openIncident(o IncidentOpening) error {
 	c.target = c.cmd.ID.String()
-	site, _ := kv.Get[Site](c, tSite.Key())
-	x := Incident{ID: c.cmd.ID, By: c.cmd.By, Position: o.Position, Opened: c.at(), Began: c.at(), Exercise: site.Exercise}
+	x := Incident{ID: c.cmd.ID, By: c.cmd.By, Position: o.Position, Opened: c.at(), Began: c.at(),
+		Exercise: c.markOfIncident(o)}
 	if o.Kind != "" {
 		var err error
 		if x.Began, err = c.began(o.Kind, o.Key); err != nil {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // IncidentItem says that an object belongs to an incident. The object itself doesn't change.

@@ -4,7 +4,7 @@ import (
 	"crypto/sha256"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // SiteInvitation lets another site enrol once with a token, until it expires. By, At and Used are set by

@@ -2,10 +2,10 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// These are the tables of a site's state, except for those of the packages ledger and search. An octet is
+// These are the tables of a site's state, except for those of the packages delivery and search. An octet is
 // never reused for another kind of record.
 const (
 	tCounters        kv.Table = 'C' // counters, a single record
@@ -99,8 +99,11 @@ const (
 // "a", incident of an active chain; "n", year → last issue; "s" → ReportRules.
 const tReport kv.Table = 0xA0
 
-// tUnreadText: seq of a text from outside that no dispatcher has read → ID.
+// tUnreadText: seq of a plea or a text from outside that no dispatcher has read → ID.
 const tUnreadText kv.Table = 0xC8
+
+// tUnopened: recipient, sender or 0 → UnopenedThread.
+const tUnopened kv.Table = 0xCA
 
 // tEndedGroup: number of a group that is gone → its last name.
 const tEndedGroup kv.Table = 0xC9

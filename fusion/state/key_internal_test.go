@@ -10,7 +10,7 @@ import (
 // Two tables with the same octet would read each other's records.
 func TestEachTableHasALetterOfItsOwn(t *testing.T) {
 	of := make(map[string]string)
-	for _, name := range []string{"key.go", "../ledger/ledger.go", "../search/gram.go"} {
+	for _, name := range []string{"key.go", "ledger/ledger.go", "search/gram.go"} {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		if err != nil {
 			t.Fatal(err)

@@ -2,9 +2,9 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // burstOp describes a burst of one of the site's own units in shared groups. Its recording follows as a file.
@@ -236,3 +236,24 @@ func (c *change) takeHeard(x heardOp, o *op.Op, _ uint64) error {
 
 // final reports whether the state can no longer change through anything that a link brings.
 func (s CarriageState) final() bool { return s == HeardLive || s == HeardLate || s == NotToHear }
+
+func (c *change) recordingArrived(id fusion.ID) bool {
+	said, there := kv.Get[Burst](c, saidKey(id))
+	if there {
+		c.arriveBurst(said)
+	}
+	return there
+}
+
+func (c *change) burstAgain(b Burst, dest fusion.Site) {
+	c.Delete(tCarriage.OfID(b.ID).Site(dest))
+	c.sendBurst(b, []fusion.Site{dest})
+}
+
+func (c *change) heardAgain(b Burst, _ fusion.Site) {
+	if !b.Late {
+		c.sayHeard(b, HeardLive)
+	} else if !b.OnItsWay() {
+		c.sayHeard(b, HeardLate)
+	}
+}

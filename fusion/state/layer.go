@@ -2,8 +2,24 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// layerSubject declares the drawings on the map.
+func layerSubject() subject {
+	return subject{
+		commands: commands{
+			command.LayerAdd: onCommand[Layer]{
+				run: (*change).addLayer, audit: "layer.add",
+				files: func(x Layer) []string { return []string{x.Hash} },
+			},
+			command.LayerDrop: onCommand[IDKey]{run: (*change).dropLayer, audit: "layer.drop"},
+		},
+		events: events{"layer": eventOf[Layer]},
+		holder: holds[Layer]{key: tLayer.OfID, files: Layer.files},
+	}
+}
 
 // Layer is a map drawing under the positions on the console: boundaries, roads, waters. An administrator
 // uploads it as GeoJSON (RFC 7946), because online maps aren't available in an emergency. Its content is a
@@ -65,4 +81,8 @@ func (v *View) Layers() ([]Layer, error) { return all[Layer](v, tLayer.Key()) }
 // Layer returns a layer.
 func (v *View) Layer(id fusion.ID) (Layer, error) {
 	return one[Layer](v, tLayer.OfID(id), "layer_unknown", "layer")
+}
+
+func (l Layer) files() ([]string, FileWorth) {
+	return []string{l.Hash}, FileWorth{Keep: true, At: l.At}
 }

@@ -6,10 +6,10 @@ import (
 	"errors"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // host is the state machine as the ledger sees it.
@@ -57,7 +57,7 @@ func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 	if _, done := recall(c, c.n, cmd); done {
 		return ledger.Outcome{} // it came before, under another number
 	}
-	inner := &change{Overlay: kv.NewOverlay(c.Overlay), cmd: cmd, n: c.n}
+	inner := &change{Overlay: kv.NewOverlay(c.Overlay), rules: c.rules, cmd: cmd, n: c.n}
 	err := inner.runOp(o, seq)
 	c.Fail(inner.Failed())
 	if errors.Is(err, errLater) {
@@ -76,11 +76,11 @@ func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 	inner.Merge(c.Overlay)
 	c.n = inner.n
 	c.events = append(c.events, inner.events...)
-	return ledger.Outcome{Brings: refsOf(o)}
+	return ledger.Outcome{Brings: c.refsOf(o)}
 }
 
 func (c *change) refuseOp(o *op.Op, cmd command.Command, refusal *fusion.Error) {
-	inner := &change{Overlay: c.Overlay, cmd: cmd, n: c.n}
+	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, n: c.n}
 	inner.remember(Result{Fault: uint8(refusal.Fault), Reason: refusal.Reason, Detail: refusal.Detail})
 	inner.tellRefused(o, refusal)
 	c.chain(Audit{By: cmd.By, Action: "relay.refused", Target: o.ID.String(), Result: refusal.Reason, From: "site " + siteName(o.Origin),

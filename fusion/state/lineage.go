@@ -5,9 +5,32 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
+
+// lineageSubject declares the incarnations of other sites.
+func lineageSubject() subject {
+	return subject{
+		commands: commands{
+			command.PeerHeard: onCommand[IncarnationHearing]{
+				run: (*change).hearIncarnation, since: 10, reserve: wholeReserve,
+			},
+			command.PeerFollow: onCommand[IncarnationChoice]{
+				run: (*change).chooseIncarnation, since: 10, audit: "peer.follow", reserve: wholeReserve,
+			},
+		},
+		ops: ops{
+			op.RivalsHeard:       onOp[rivalsOp]{fromSite: (*change).takeRivals, vital: true},
+			op.IncarnationChosen: onOp[choiceOp]{fromSite: (*change).takeChoice, vital: true},
+		},
+		again: resenders{
+			rivalsRef: func(c *change, dest fusion.Site, _ string) { c.tellRivals(dest) },
+		},
+	}
+}
 
 // LineageSince is the cluster version since which a site chooses among the incarnations of another one. Before,
 // the highest won for good. See "Two incarnations of a site" in fusion/relay/DESIGN.md.

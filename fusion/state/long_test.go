@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // raise brings a site to a version in single steps, as upgrades do.

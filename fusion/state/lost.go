@@ -4,8 +4,20 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// lostSubject declares sites that were reported lost.
+func lostSubject() subject {
+	return subject{
+		commands: commands{
+			command.SiteLost:  onCommand[Lost]{run: (*change).loseSite, audit: "site.lost"},
+			command.SiteFound: onCommand[PeerKey]{run: (*change).findSite, audit: "site.found"},
+		},
+		events: events{"lost": eventOf[Lost]},
+	}
+}
 
 // Lost records that a person considers another site lost (失联): every means was tried, and nobody there
 // answered. If only the links are down, the console shows 通信中断 by itself. The record ends when the site is

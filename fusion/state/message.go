@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // MessageOf returns the message that a command will post, without its Seq.
@@ -21,6 +21,7 @@ func MessageOf(cmd command.Command) (Message, error) {
 	m.ID, m.By, m.Seq, m.Expired, m.Keep = cmd.ID, cmd.By, 0, false, false
 	m.HLC = cmp.Or(m.HLC, cmd.HLC)
 	m.At = cmp.Or(m.At, Millis(cmd.At))
+	m.Plea = pleaOf(m)
 	return m, nil
 }
 
@@ -59,6 +60,7 @@ func (c *change) acceptMessage(m Message, files func(Message) error) error {
 	}
 	c.stampMessage(&m)
 	c.object = true
+	c.awaitReader(&m)
 	c.indexMessage(m)
 	c.saveMessage(m)
 	c.accept(m, kinds)
@@ -162,7 +164,7 @@ func (c *change) checkFiles(m Message) error {
 func (c *change) stampMessage(m *Message) {
 	site, _ := kv.Get[Site](c, tSite.Key())
 	// The gateway says whether a text from outside belongs to the exercise.
-	if m.Outside == nil && !c.writtenBeforeExercise(*m) {
+	if m.Outside == nil && !c.writtenBeforeExercise(*m) && !c.concernsRealDanger(*m) {
 		m.Exercise = cmp.Or(m.Exercise, site.Exercise)
 	}
 	c.n.Message++
@@ -240,13 +242,13 @@ func (c *change) addReceipt(x ReceiptChange) error {
 		c.Delete(tUnsigned.Of(x.Recipient).U64(m.Seq))
 	}
 	c.relayReceipt(m, c.saveReceipt(r, x.State))
-	c.readOutside(m, x.State)
+	c.readAtDesk(m, x.State)
 	return nil
 }
 
 func (c *change) checkRecipient(m Message, n fusion.Number) error {
-	if m.Outside != nil && kindOf(c, n) != "" {
-		return nil // every dispatcher may read it
+	if c.mayReadAtDesk(m, n) {
+		return nil
 	}
 	for _, to := range m.To {
 		if c.gathers() && isEndedGroup(c, to) && kindOf(c, n) != "" {
@@ -293,6 +295,7 @@ func (c *change) dropMessage(m Message) {
 	carried := kv.Keys(c, tCarriage.OfID(m.ID), 0)
 	missed := kv.Keys(c, tMissed.OfID(m.ID), 0)
 	c.Delete(slices.Concat(doomed, receipts, carried, missed)...)
+	c.forgetUnopened(m)
 	c.bury(m.ID)
 	c.gone("message", m.ID.String())
 }

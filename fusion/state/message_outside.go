@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// OutsideSince is the cluster version that added Message.Outside.
+// OutsideSince is the cluster version that added Message.Outside and Message.Plea.
 const OutsideSince = 10
 
 // Outside marks a message that came as a text by SMS, satellite telephone or Beidou. It may be a call for help,
@@ -19,7 +19,7 @@ type Outside struct {
 	Name   string `json:"name,omitempty"` // everybody with that number in the address book
 	// Texts counts the texts in the message. There are several only in a flood, maybe of several strangers.
 	Texts  int    `json:"texts,omitempty"`
-	ReadBy string `json:"read_by,omitempty"` // the user who read it first
+	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
 }
 
 const (
@@ -67,32 +67,6 @@ func (c *change) floodFrom(unit fusion.Number) (last Message, flood bool) {
 		}
 	}
 	return last, len(ids) == floodMessages
-}
-
-// readOutside notes the first reader of a text from outside, so that the other desks stop announcing it.
-func (c *change) readOutside(m Message, r ReceiptState) {
-	if m.Outside != nil && m.Outside.ReadBy == "" && r >= Read {
-		m.Outside.ReadBy = c.cmd.By
-		c.Delete(tUnreadText.Seq(m.Seq))
-		c.saveMessage(m)
-	}
-}
-
-// waitsForReader reports whether a text from outside says more than "received", and nobody has read it.
-func (m Message) waitsForReader() bool {
-	return m.Outside != nil && m.Outside.ReadBy == "" && m.Precedence != fusion.Routine
-}
-
-// UnreadTexts lists the texts from outside that no dispatcher has read, the oldest first.
-func (v *View) UnreadTexts(limit int) ([]Message, error) {
-	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
-		kv.Scan(r, tUnreadText.Key(), nil, false, func(_ kv.Key, id []byte) bool {
-			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
-			out = append(out, m)
-			return len(out) < clampLimit(limit)
-		})
-		return out
-	})
 }
 
 func (c *change) saveMessage(m Message) {

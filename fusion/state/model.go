@@ -169,6 +169,7 @@ type Message struct {
 	Expired     bool              `json:"expired,omitempty"`
 	Keep        bool              `json:"keep,omitempty"` // flagged: retention doesn't delete it
 	Outside     *Outside          `json:"outside,omitempty"`
+	Plea        *Plea             `json:"plea,omitempty"`
 	// Written is when it was written, if it then waited for a network.
 	Written Millis `json:"written,omitempty"`
 	// DutyRoom says that the duty room got it. In a command it lets the duty room stand in for recipients.
@@ -293,7 +294,7 @@ type CallRecord struct {
 	Start    Millis        `json:"start"`
 	Answered Millis        `json:"answered,omitempty"`
 	End      Millis        `json:"end"`
-	Result   string        `json:"result"`             // answered, missed, busy, refused, failed
+	Result   string        `json:"result"`             // one of: answered, missed, busy, refused, failed
 	Returned bool          `json:"returned,omitempty"` // a missed call that somebody has returned
 	Exercise string        `json:"exercise,omitempty"`
 }

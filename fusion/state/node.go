@@ -6,8 +6,27 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// nodeSubject declares the site's nodes.
+func nodeSubject() subject {
+	return subject{
+		commands: commands{
+			command.NodeSet: onCommand[Node]{run: (*change).setNode, audit: "node.set", class: Housekeeping},
+			command.NodeWish: onCommand[NodeWishChange]{
+				run: (*change).wishNode, audit: "node.wish", class: Housekeeping,
+			},
+			command.NodeAnnounce: onCommand[NodeAddresses]{run: (*change).announceNode},
+			command.TokenAdd: onCommand[JoinToken]{
+				run: (*change).addToken, audit: "node.token", class: Housekeeping,
+			},
+			command.TokenUse: onCommand[TokenUse]{run: (*change).useToken, audit: "node.join", class: Housekeeping},
+		},
+		events: events{"node": eventOf[Node]},
+	}
+}
 
 // NodeRole is a node's role in the site's quorum.
 type NodeRole string

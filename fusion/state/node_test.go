@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func token(c byte) []byte { return bytes.Repeat([]byte{c}, 32) }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -36,7 +36,7 @@ type Notice struct {
 	At     Millis        `json:"at"`               // when this site got it
 	Source string        `json:"source,omitempty"` // the intake that it came by
 	Above  []fusion.Site `json:"above,omitempty"`  // the sites that get our evidence
-	Below  []fusion.Site `json:"below,omitempty"`  // the sites that we sent it to
+	Below  []fusion.Site `json:"below,omitempty"`  // the sites that we sent it to, or would but for a cut
 	// Watched is the site below that distributes it, and has told us because somebody is overdue there.
 	Watched fusion.Site `json:"watched,omitempty"`
 	// Escalated says that the parent site was told for that reason. It gets the later messages too.

@@ -1,13 +1,15 @@
 package state_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -28,9 +30,33 @@ func TestASilentSiteIsNamedTwoLevelsUp(t *testing.T) {
 	silent(state.SentSite{Site: 2, Name: "站2"})
 	spreadEvidence(province, city)
 	silent(state.SentSite{Site: 3, Name: "站3"})
+	n := province.notice(id)
+	for after, want := range map[state.Millis]int{1000: 0, 50_000: 1} { // as the large screen and plans read it
+		got := must[delivery.Summary](t)(delivery.NewReader(province.view(), delivery.Live{Now: n.At + after}).Notice(n))
+		if got.Sites.Unreachable != want || want == 1 && got.Unreached[0].Name != "站3" {
+			t.Errorf("after %d ms: %+v", after, got)
+		}
+	}
 	spreadEvidence(city, county)
 	spreadEvidence(province, city)
 	silent()
+}
+
+func TestASiteThatWasCutOutIsNamedForAMonthAndGetsNothing(t *testing.T) {
+	province, city := federated(t, 1, 2), federated(t, 2, 1)
+	province.do(command.SitePlaceSet, state.SitePlace{Code: "330000"})
+	city.do(command.SitePlaceSet, state.SitePlace{Code: "331100", Parent: 1})
+	spreadEvidence(province, city)
+	province.do(command.PeerCut, state.PeerKey{Site: 2})
+	for i, want := range [][]state.SentSite{{{Site: 2, Name: "站2"}}, nil} {
+		w := rainstorm(warning.Alert, fmt.Sprint(i), int(province.at-start)/60_000)
+		n := province.notice(province.warn(w))
+		got := must[[]state.SentSite](t)(province.view().SilentSites(n))
+		if !n.Open() || !slices.Equal(got, want) || len(must[[]state.Carriage](t)(province.view().Carriages(n.ID))) != 0 {
+			t.Errorf("warning %d (open: %t) names %+v, want %+v", i, n.Open(), got, want)
+		}
+		province.at += (31 * 24 * time.Hour).Milliseconds()
+	}
 }
 
 func TestASiteWhoseClockIsPastAWarningsEndIsNamedAbove(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -19,7 +19,7 @@ const (
 	MaxNotes       = 48
 	MaxNote        = 300 // octets
 	maxIdentifier  = 256 // octets
-	maxChosen      = 64  // groups or duties that an audience names
+	MaxChosen      = 64  // groups or duties that an audience names
 	maxRuleTime    = 24 * 3600
 	maxRounds      = 100
 )
@@ -118,8 +118,9 @@ func checkDivision(d warning.Division) error {
 }
 
 func (a Audience) check() error {
-	if len(a.Units) > MaxNamed || len(a.Groups) > maxChosen || len(a.Duties) > maxChosen || len(a.Announce) > maxChosen {
-		return bad("audience_too_large", "an audience names at most %d units, and %d groups or duties", MaxNamed, maxChosen)
+	if len(a.Units) > MaxNamed || len(a.Groups) > MaxChosen || len(a.Duties) > MaxChosen || len(a.Announce) > MaxChosen {
+		return bad("audience_too_large",
+			"an audience names at most %d units, and %d groups or duties", MaxNamed, MaxChosen)
 	}
 	for _, duty := range a.Duties {
 		if err := checkName("duty", duty); err != nil {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // NoticeOutlet says how a notice left by an outlet, or as an announcement in a group. Its attempt is the latest

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // noticeOp carries a notice down the tree of sites, or up when somebody is overdue.
@@ -47,9 +47,25 @@ func (c *change) sendDown(n *Notice, earlier []Notice) {
 			}
 		}
 	}
-	n.Below = c.livePeers(n.Below)
-	c.sendNotice(*n, n.Below)
-	c.flashDown(*n, n.Below)
+	live := c.livePeers(n.Below)
+	n.Below = append(c.justCutOut(n.Below, live), live...)
+	c.sendNotice(*n, live)
+	c.flashDown(*n, live)
+}
+
+// missedAfterCut is how long a site that was cut out still counts as meant: its people are there all the same.
+const missedAfterCut = Millis(30 * 24 * 3600e3)
+
+// justCutOut returns those of the meant sites that were cut out lately, unless a live one has taken their place.
+func (c *change) justCutOut(meant, live []fusion.Site) (cut []fusion.Site) {
+	for _, s := range slices.Compact(slices.Sorted(slices.Values(meant))) {
+		p := c.peerOf(s)
+		replaced := slices.ContainsFunc(live, func(other fusion.Site) bool { return c.peerOf(other).Code == p.Code })
+		if c.knowsObstacles() && p.Cut != 0 && c.at()-p.Cut < missedAfterCut && !replaced {
+			cut = append(cut, s)
+		}
+	}
+	return cut
 }
 
 func (c *change) sendNotice(n Notice, to []fusion.Site) {

@@ -1,7 +1,7 @@
 package state
 
 import (
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // noticesBefore lists the time keys of notices that came before a time and have ended.

@@ -2,8 +2,8 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // forgetAfter is how long the request ID of a command is remembered: from the command on, or from the
@@ -95,3 +95,8 @@ func forgetUntil(stamp, now Millis) Millis {
 
 // stamped returns the physical time in the command's hybrid logical clock.
 func stamped(cmd command.Command) Millis { return Millis(cmd.HLC >> 16) }
+
+func outcomesOver(r kv.Source, now Millis, limit int) []kv.Key {
+	n, _ := kv.Get[counters](r, tCounters.Key())
+	return kv.Until(r, tDoneTime, int64(forgetUntil(Millis(n.HLC>>16), now)), limit, nil)
+}

@@ -10,8 +10,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // try applies a person's command, which the site may refuse.

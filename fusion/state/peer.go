@@ -7,9 +7,31 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// peerSubject declares the other sites.
+func peerSubject() subject {
+	return subject{
+		commands: commands{
+			command.PeerSet:      onCommand[Peer]{run: (*change).setPeer, audit: "peer.set"},
+			command.PeerCut:      onCommand[PeerKey]{run: (*change).cutPeer, audit: "peer.cut", reserve: wholeReserve},
+			command.SiteInvite:   onCommand[SiteInvitation]{run: (*change).inviteSite, audit: "peer.invite"},
+			command.SiteEnrol:    onCommand[SiteEnrolling]{run: (*change).enrolInvited, audit: "peer.enrol"},
+			command.SitePlaceSet: onCommand[SitePlace]{run: (*change).setPlace, audit: "site.place"},
+		},
+		events: events{
+			"peer":  eventOf[Peer],
+			"place": eventOf[SitePlace],
+		},
+		ops: ops{
+			op.SiteDescribed: onOp[siteOp]{fromSite: (*change).describeSite, vital: true},
+		},
+		retention: expiry{run: (*change).forgetSent}, // ledgerDue covers it
+	}
+}
 
 // Peer is another site, with which ours exchanges ops. People of both sites enrolled it by exchanging the
 // sites' cards.
@@ -254,4 +276,12 @@ func (c *change) unshare(n fusion.Number) {
 		return
 	}
 	c.tellGroupGone(n, sites)
+}
+
+// forgetSent deletes what the ledger knows of deleted messages.
+func (c *change) forgetSent(x ExpireChange, limit *int) error {
+	for _, p := range kv.List[Peer](c, tPeer.Key()) {
+		c.ledger().ForgetSent(p.Site, int64(x.Messages), limit)
+	}
+	return nil
 }

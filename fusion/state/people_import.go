@@ -6,8 +6,21 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// importSubject declares imports of people.
+func importSubject() subject {
+	return subject{
+		commands: commands{
+			command.PeopleImport: onCommand[ImportStep]{run: (*change).stepImport, since: 6},
+			command.SheetsPrinted: onCommand[SheetsPrinted]{
+				run: (*change).putSheetsAway, since: 6, audit: "import.printed",
+			},
+		},
+	}
+}
 
 // PeopleImport (批量导入) is the import of a list of people. By and At are set by Apply.
 type PeopleImport struct {

@@ -4,8 +4,31 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// phoneSubject declares smartphones and their invitations.
+func phoneSubject() subject {
+	return subject{
+		commands: commands{
+			command.PhoneInvite: onCommand[PhoneInviting]{run: (*change).invitePhones, since: 8, audit: "phone.invite"},
+			command.PhoneInviteEnd: onCommand[IDKey]{
+				run: (*change).endPhoneInvitation, since: 8, audit: "phone.uninvite", reserve: wholeReserve,
+			},
+			command.PhoneEnrol: onCommand[PhoneEnrolling]{run: (*change).enrolPhone, since: 8, audit: "phone.enrol"},
+			command.PhoneRevoke: onCommand[IDKey]{
+				run: (*change).revokePhone, since: 8, audit: "phone.revoke", reserve: reserveShare,
+			},
+			command.PhonePush: onCommand[PhoneSubscription]{run: (*change).subscribePhone, since: 8},
+		},
+		events: events{
+			"phone":            eventOf[EnrolledPhone],
+			"phone_invitation": eventOf[PhoneInvitation],
+		},
+		retention: expiry{run: (*change).retainPhones, due: phonesExpire},
+	}
+}
 
 // EnrolledPhone is a smartphone (手机) that logs in with a secret of its own instead of a password. Apply sets
 // everything but Name.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // PhoneInvitation (手机邀请) is a code with which phones enrol: those of one user, or those of a team. Each phone

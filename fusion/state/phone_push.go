@@ -2,7 +2,7 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // PhoneSubscription is where a phone gets push messages (RFC 8030). It is in no event, since whoever knows it can

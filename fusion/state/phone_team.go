@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // newTeamMember makes the unit and the user of a team's phone. The user has no password: only this phone can
@@ -156,7 +156,13 @@ func phonesDue(r kv.Source, now, until Millis, limit int) (over, old []EnrolledP
 	return over, old
 }
 
-func (c *change) retainPhones(now, until Millis, limit *int) error {
+func phonesExpire(r kv.Source, x ExpireChange) bool {
+	over, old := phonesDue(r, x.Now, x.Messages, 1)
+	return len(over)+len(old) > 0
+}
+
+func (c *change) retainPhones(x ExpireChange, limit *int) error {
+	now, until := x.Now, x.Messages
 	over, old := phonesDue(c, now, until, *limit)
 	for _, p := range append(over, old...) {
 		if !c.Roomy() {

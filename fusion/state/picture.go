@@ -5,10 +5,32 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
+
+// pictureSubject declares requests for pictures.
+func pictureSubject() subject {
+	return subject{
+		commands: commands{
+			command.PictureAsk: onCommand[PictureRequest]{run: (*change).askPictures, audit: "pictures.ask"},
+			command.PictureReply: onCommand[PictureReply]{
+				run:   (*change).replyPictures,
+				files: func(x PictureReply) []string { return hashesOf(x.Files) },
+			},
+		},
+		events: events{"picture": eventOf[PictureRequest]},
+		ops: ops{
+			op.PicturesAsked: onOp[pictureOp]{
+				fromSite: (*change).takePictureRequest,
+				brings:   refBy(func(x pictureOp) string { return pictureRef(x.ID) }),
+			},
+			op.PicturesRefused: onOp[noPictureOp]{fromSite: (*change).takeNoPictures},
+		},
+	}
+}
 
 // PictureRequest (调取画面) asks a site for a still or a clip from one of its sources, for times when no link can
 // carry live video. The answer is a message to a group in the asking unit's name, with the pictures attached.

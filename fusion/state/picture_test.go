@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 var wanted = fusion.ID{0xaa, 1}
@@ -120,7 +120,7 @@ func TestNobodyWritesInTheNameOfOthers(t *testing.T) {
 		a.do(command.PictureAsk, ask(2))
 		x := good
 		change(&x)
-		o := op.Op{ID: wanted, Origin: 2, Incarnation: 1<<32 | 2, HLC: 1, At: 1, Type: op.MessageSent, Version: 1, Precedence: level, Audience: []op.Place{{Site: 1, Seq: 1000}}, By: "wang",
+		o := op.Op{ID: wanted, Origin: 2, Incarnation: 1<<32 | 2, HLC: 1, At: 1, Type: op.MessageSent, Version: 1, Precedence: level, Audience: []op.Sequence{{Site: 1, Seq: 1000}}, By: "wang",
 			Payload: must[[]byte](t)(op.MarshalPayload(x))}
 		a.take(2, must[[]byte](t)(op.Seal(&o, siteKey(2))))
 		if m, err := a.view().Message(wanted); (err == nil) != (i == 6) {

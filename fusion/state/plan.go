@@ -5,8 +5,38 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// planSubject declares plans and their runs.
+func planSubject() subject {
+	return subject{
+		commands: commands{
+			command.PlanSet:    onCommand[PlanChange]{run: (*change).setPlan, since: 9, audit: "plan.set"},
+			command.PlanDelete: onCommand[IDKey]{run: (*change).deletePlan, since: 9, audit: "plan.delete"},
+			command.PlanStart: onCommand[RunChange]{
+				run: (*change).startPlan, since: 9, audit: "plan.start", reserve: wholeReserve,
+			},
+			command.RunLevel: onCommand[RunChange]{
+				run: (*change).setRunLevel, since: 9, audit: "plan.level", reserve: wholeReserve,
+			},
+			command.StepAdd:  onCommand[StepChange]{run: (*change).addStep, since: 9, audit: "step.add"},
+			command.StepSkip: onCommand[StepChange]{run: (*change).skipStep, since: 9, audit: "step.skip"},
+			command.StepProgress: onCommand[StepChange]{
+				run: (*change).progressStep, since: 9, class: Housekeeping, reserve: wholeReserve,
+				version: StepChange.version,
+			},
+			command.StepAnswer: onCommand[StepChange]{run: (*change).answerStep, since: 9, audit: "step.answer"},
+		},
+		events: events{
+			"plan":      eventOf[Plan],
+			"plan_run":  eventOf[PlanRun],
+			"plan_step": eventOf[RunStep],
+		},
+		retention: retainBy(messageAge, (*change).retainRuns, runsBefore),
+	}
+}
 
 // Plan (预案) is one version of a response plan. A change makes a new version; a run keeps the one it began with.
 type Plan struct {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // outlives reports whether a step's level is over.

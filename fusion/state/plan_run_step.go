@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // StepChange names a step of a run. The command says which other fields count.
@@ -190,4 +190,8 @@ func pendingRunSteps(r kv.Source) (out []RunStep) {
 		out = append(out, s)
 	}
 	return out
+}
+
+func (x StepChange) version() uint32 {
+	return needs(DeliverySince, x.Outcome != nil && x.Outcome.namesPeople())
 }

@@ -4,8 +4,27 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// positionSubject declares the dispatchers' positions.
+func positionSubject() subject {
+	return subject{
+		commands: commands{
+			command.PositionSet:    onCommand[Position]{run: (*change).setPosition, audit: "position.set"},
+			command.PositionDelete: onCommand[NumberKey]{run: (*change).deletePosition, audit: "position.delete"},
+			command.PositionTake:   onCommand[HandoverChange]{run: (*change).takePosition, audit: "position.take"},
+			command.PositionGroups: onCommand[PositionGroups]{
+				run: (*change).setPositionGroups, since: 5, audit: "position.groups",
+			},
+		},
+		events: events{
+			"position": eventOf[Position],
+			"handover": eventOf[Handover],
+		},
+	}
+}
 
 func (c *change) setPosition(p Position) error {
 	c.target = p.Number.String()

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // Recovery records how an incarnation of the site began: from the data of one node, or from a backup. An

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestARecoveryBeginsAnIncarnationOfOneNodeAndVoidsWhatTheOthersHold(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // backup copies a site as it is now, to be restored later.
@@ -99,7 +99,7 @@ func TestWhatASiteHasLostWithABackupIsSentAgainAndAppliedOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o, is := c.(*op.Op); is && o.Place(3) == 0 {
+		if o, is := c.(*op.Op); is && o.SequenceAt(3) == 0 {
 			t.Errorf("%+v", o)
 		}
 	}

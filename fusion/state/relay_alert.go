@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 type alertOp struct {
@@ -208,6 +208,9 @@ func (c *change) mergeAlert(a Alert, there bool, x alertOp, from fusion.Site) {
 	if news || a.Group != before.Group || !slices.Equal(a.Calls, before.Calls) || !a.saysTheSame(before) {
 		c.saveAlert(a)
 	}
+	if !there && !terminal && c.gathers() && a.State == AlertRaised {
+		c.followUp(a, c.predecessorOf(a))
+	}
 	c.keepLaterPress(before, a)
 }
 
@@ -234,4 +237,17 @@ func homeName(name string, from fusion.Site) string {
 		return name
 	}
 	return foreignName(name, from)
+}
+
+// alertAgain sends an alert again to a site that shares its group, or that was asked to take it.
+func (c *change) alertAgain(a Alert, dest fusion.Site) {
+	self := c.self().Number
+	switch {
+	case self.Terminal():
+		c.sendAlert(a, a.ID, []fusion.Site{dest})
+	case c.sharedWith(a.Group, dest):
+		c.tellAlert(a, self, []fusion.Site{dest})
+	case a.named(dest) || a.Unit.Site() == dest:
+		c.called(a, dest)
+	}
 }

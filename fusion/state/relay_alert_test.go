@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 func alertOf(s *site, id fusion.ID) state.Alert { return must[state.Alert](s.t)(s.view().Alert(id)) }

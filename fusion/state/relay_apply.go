@@ -2,14 +2,12 @@ package state
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // copyOf marks a number as another site's, and identifies the op that last defined it here.
@@ -17,110 +15,6 @@ type copyOf struct {
 	Incarnation uint64 `cbor:"1,keyasint"`
 	Seq         uint64 `cbor:"2,keyasint"`
 	Gone        bool   `cbor:"3,keyasint,omitempty"`
-}
-
-// opVersion is the payload version of all types that this program knows.
-const opVersion = 1
-
-// opPayload decodes the payload of an op. If it has an unknown field, the op waits for an upgrade.
-func opPayload[T any](o *op.Op) (T, error) {
-	var v T
-	err := command.Unmarshal(o.Payload, &v)
-	if errors.Is(err, command.ErrUnknownField) {
-		return v, errLater
-	}
-	if err != nil {
-		return v, bad("bad_payload", "the payload of an op of type %d cannot be read", o.Type)
-	}
-	return v, nil
-}
-
-// runOp applies an op. The handlers check that each site speaks only for what belongs to it.
-func (c *change) runOp(o *op.Op, seq uint64) error {
-	if o.Version != opVersion {
-		return errLater
-	}
-	if o.Origin.Terminal() {
-		return c.runTerminalOp(o, seq)
-	}
-	if c.terminal() {
-		return c.runHomeOp(o, seq)
-	}
-	switch o.Type {
-	case op.GroupDefined:
-		return applied(c, o, seq, (*change).defineGroup)
-	case op.GroupGone:
-		return applied(c, o, seq, (*change).endGroup)
-	case op.UnitDefined:
-		return applied(c, o, seq, (*change).defineUnit)
-	case op.MessageSent:
-		return applied(c, o, seq, (*change).takeMessage)
-	case op.ReceiptMade:
-		return applied(c, o, seq, (*change).takeReceipt)
-	case op.AlertChanged:
-		return applied(c, o, seq, (*change).takeAlert)
-	case op.AlertClimbed:
-		return applied(c, o, seq, (*change).takeCalls)
-	case op.BurstKept:
-		return applied(c, o, seq, (*change).takeBurst)
-	case op.BurstSketched:
-		return applied(c, o, seq, (*change).takeSketch)
-	case op.BurstHeard:
-		return applied(c, o, seq, (*change).takeHeard)
-	case op.ReportBriefed:
-		return applied(c, o, seq, (*change).takeBrief)
-	case op.ReportSent:
-		return applied(c, o, seq, (*change).takeReport)
-	case op.ReportAnswered:
-		return applied(c, o, seq, (*change).takeReportReceipt)
-	case op.GroupRequested:
-		return applied(c, o, seq, (*change).takeRequest)
-	case op.RequestAnswered:
-		return applied(c, o, seq, (*change).takeAnswer)
-	case op.UnitFixed:
-		return applied(c, o, seq, (*change).takeFix)
-	case op.MembersChanged:
-		return applied(c, o, seq, (*change).takeMembers)
-	case op.SharersEnrolled:
-		return applied(c, o, seq, (*change).takeEnrolment)
-	case op.SharersNamed:
-		return applied(c, o, seq, (*change).takeSiteNames)
-	case op.OrderChanged:
-		return applied(c, o, seq, (*change).takeOrder)
-	case op.MessageMissed:
-		return applied(c, o, seq, (*change).takeMissed)
-	case op.NoticeSent:
-		return applied(c, o, seq, (*change).takeNotice)
-	case op.EvidenceSent:
-		return applied(c, o, seq, (*change).takeEvidence)
-	case op.RivalsHeard:
-		return applied(c, o, seq, (*change).takeRivals)
-	case op.IncarnationChosen:
-		return applied(c, o, seq, (*change).takeChoice)
-	case op.ReleaseTold:
-		return applied(c, o, seq, (*change).takeRelease)
-	case op.SiteDescribed:
-		return applied(c, o, seq, (*change).describeSite)
-	case op.ConferenceOpened:
-		return applied(c, o, seq, (*change).takeConference)
-	case op.ConferenceActed:
-		return applied(c, o, seq, (*change).takeAct)
-	case op.ConferenceAttended:
-		return applied(c, o, seq, (*change).takeAttendance)
-	case op.PicturesAsked:
-		return applied(c, o, seq, (*change).takePictureRequest)
-	case op.PicturesRefused:
-		return applied(c, o, seq, (*change).takeNoPictures)
-	}
-	return errLater
-}
-
-func applied[T any](c *change, o *op.Op, seq uint64, f func(*change, T, *op.Op, uint64) error) error {
-	x, err := opPayload[T](o)
-	if err != nil {
-		return err
-	}
-	return f(c, x, o, seq)
 }
 
 // latest reports whether an op is newer than the known definition of a number, and records it as the latest.
@@ -256,6 +150,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	c.n.Message++
 	m.Seq = c.n.Message
 	c.object = true
+	c.awaitReader(&m)
 	c.indexMessage(m)
 	c.Save(tMessage.OfID(m.ID), m)
 	c.awaitFiles(m, o.Origin)

@@ -4,10 +4,29 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
+
+// groupEditSubject declares edits of another site's groups.
+func groupEditSubject() subject {
+	return subject{
+		commands: commands{
+			command.EditAnswer: onCommand[RequestAnswer]{run: (*change).answerRequest, audit: "group.answer"},
+			command.EditEnd:    onCommand[OverlayEnd]{run: (*change).endOverlay, audit: "group.withdraw"},
+		},
+		events: events{
+			"overlay": eventOf[Overlay],
+			"request": eventOf[GroupRequest],
+		},
+		ops: ops{
+			op.GroupRequested:  onOp[editOp]{fromSite: (*change).takeRequest},
+			op.RequestAnswered: onOp[answerOp]{fromSite: (*change).takeAnswer},
+		},
+	}
+}
 
 // EditState is the state of an edit of another site's group.
 type EditState string

@@ -5,10 +5,24 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
+
+// enrolmentSubject declares which sites of a shared group know each other.
+func enrolmentSubject() subject {
+	return subject{
+		ops: ops{
+			op.SharersEnrolled: onOp[enrolmentOp]{fromSite: (*change).takeEnrolment},
+			op.SharersNamed:    onOp[siteNamesOp]{fromSite: (*change).takeSiteNames},
+		},
+		again: resenders{
+			enrolmentRef: (*change).enrolmentAgain,
+			siteNamesRef: (*change).siteNamesAgain,
+		},
+	}
+}
 
 // A site sends only to the sites that it has enrolled, and a group's home site passes nothing on. So each site tells
 // the home site which of the other sharing sites it reaches, and gets the names of the rest.
@@ -193,4 +207,12 @@ func sharings(r kv.Source) (out []GroupSharing) {
 		last.Sites = append(last.Sites, k.LastSite())
 	}
 	return out
+}
+
+func (c *change) enrolmentAgain(dest fusion.Site, _ string) {
+	again(c, toldEnrolmentKey(dest), func(x enrolmentOp) { c.sendEnrolment(x, dest) })
+}
+
+func (c *change) siteNamesAgain(dest fusion.Site, _ string) {
+	again(c, heardEnrolmentKey(dest), func(x heardEnrolment) { c.sendSiteNames(x, dest) })
 }

@@ -2,7 +2,7 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // heardOf records that something from a site has arrived, in any way. Unlike the nodes' own knowledge, this

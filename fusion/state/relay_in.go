@@ -5,9 +5,30 @@ import (
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
+
+// relaySubject declares how letters of other sites are taken in, and how long ours wait.
+func relaySubject() subject {
+	return subject{
+		commands: commands{
+			// It was acknowledged to another site, which won't send it again. Duplicates are ignored.
+			command.RelayTake: onCommand[RelayTaking]{
+				run: (*change).takeLetters, class: Lasting,
+				files: RelayTaking.sketches,
+			},
+			command.RelayForwarded: onCommand[RelayForwarding]{
+				run: (*change).forwarded, class: Housekeeping, reserve: wholeReserve,
+			},
+			command.GapSettle: onCommand[PeerKey]{run: (*change).settleGap, since: 10, audit: "peer.settle"},
+		},
+		events:    events{"carriage": eventOf[Carriage]},
+		lifetimes: expiry{run: (*change).expireLetters, due: ledgerDue},
+	}
+}
 
 // RelayTaking holds letters from other sites. The proposing node has verified their signatures. Without
 // letters, the command only continues with waiting ops: see View.Unblocked.
@@ -92,37 +113,26 @@ func (c *change) forwarded(x RelayForwarding) error {
 	return nil
 }
 
-// refOf returns the object that an op brings, for which other ops may wait.
-func refOf(o *op.Op) string {
-	switch o.Type {
-	case op.GroupDefined:
-		if x, err := opPayload[groupOp](o); err == nil {
-			return groupRef(x.Number)
-		}
-	case op.UnitDefined:
-		if x, err := opPayload[unitOp](o); err == nil {
-			return unitRef(x.Number)
-		}
-	case op.MessageSent:
-		return messageRef(o.ID)
-	case op.ConferenceOpened:
-		return conferenceRef(o.ID)
-	case op.PicturesAsked:
-		if x, err := opPayload[pictureOp](o); err == nil {
-			return pictureRef(x.ID)
-		}
-	case op.NoticeSent:
-		if x, err := opPayload[noticeOp](o); err == nil {
-			return noticeRef(x.noticeID())
-		}
-	case op.BurstKept:
-		if x, err := opPayload[burstOp](o); err == nil {
-			return burstRef(x.Burst)
-		}
-	case op.AlertChanged:
-		if x, err := opPayload[alertOp](o); err == nil {
-			return alertRef(x.Alert)
+// expireLetters gives up the letters whose time is over, and those for sites that were cut out.
+func (c *change) expireLetters(x ExpireChange, limit *int) error {
+	c.ledger().Expire(int64(x.Now), limit)
+	if *limit <= 0 || !c.Roomy() {
+		return nil
+	}
+	for _, p := range kv.List[Peer](c, tPeer.Key()) {
+		if !p.live() {
+			c.ledger().Forget(p.Site, limit)
 		}
 	}
-	return ""
+	return nil
+}
+
+func ledgerDue(r kv.Source, x ExpireChange) bool {
+	var all, cut []fusion.Site
+	for _, p := range kv.List[Peer](r, tPeer.Key()) {
+		if all = append(all, p.Site); !p.live() {
+			cut = append(cut, p.Site)
+		}
+	}
+	return ledger.Due(r, int64(x.Now), int64(x.Messages), all, cut)
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // DeliverySince is the cluster version that added pending introductions, enrolments, the index of reports that

@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // orderOp is what the site that gave an order and one other site tell each other. It names only the other site's
-// people. The text and the groups are those of the order's message. See "Other sites" in fusion/order/DESIGN.md.
+// people. The text and the groups are those of the order's message. See "Other sites" in fusion/notify/order/DESIGN.md.
 type orderOp struct {
 	ID        fusion.ID        `cbor:"1,keyasint"`
 	Confirmed []confirmationOp `cbor:"2,keyasint,omitempty"`
@@ -187,6 +187,14 @@ func (r *RollCall) keepConfirmations(old RollCall, self fusion.Site) {
 		}
 		if i := slices.IndexFunc(r.Called, e.Same); i >= 0 {
 			r.Called[i] = e
+		}
+	}
+}
+
+func (c *change) orderAgain(dest fusion.Site, name string) {
+	if id, err := idIn(name); err == nil {
+		if r, there := findRollCall(c, id); there {
+			c.sendOrder(r, dest)
 		}
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // countyAndTownship share group 10100. Its members are the county's 10002, and the township's 20001 to 20003.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // A site may write into another site's group before we know that the home site shares it with them. Such an
@@ -46,20 +46,6 @@ func (c *change) noteUnshared(group fusion.Number, before, now []fusion.Site) {
 	}
 }
 
-// refsOf returns everything that an op brings for which other ops may wait.
-func refsOf(o *op.Op) []string {
-	refs := []string{refOf(o)}
-	if o.Type != op.GroupDefined {
-		return refs
-	}
-	if x, err := opPayload[groupOp](o); err == nil {
-		for _, s := range x.Sites {
-			refs = append(refs, shareRef(x.Number, s))
-		}
-	}
-	return refs
-}
-
 // sharedWith reports whether a group is shared with a site, or belongs to it.
 func (c *change) sharedWith(group fusion.Number, s fusion.Site) bool {
 	return sharedBy(c, group, s)
@@ -75,4 +61,14 @@ func sharedBy(r kv.Source, group fusion.Number, s fusion.Site) bool {
 // without returns a list of sites without some of them.
 func without(all []fusion.Site, some ...fusion.Site) []fusion.Site {
 	return slices.DeleteFunc(slices.Clone(all), func(s fusion.Site) bool { return slices.Contains(some, s) })
+}
+
+// groupRefs returns what a group's definition brings: the group, and that each of its sites shares it.
+func groupRefs(o *op.Op) []string {
+	x, _ := opPayload[groupOp](o) // it was read when the op was applied
+	refs := []string{groupRef(x.Number)}
+	for _, s := range x.Sites {
+		refs = append(refs, shareRef(x.Number, s))
+	}
+	return refs
 }

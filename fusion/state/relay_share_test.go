@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // The home site is cut off from one site when it begins to share the group with another. What the new one

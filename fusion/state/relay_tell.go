@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // These are the payloads of ops. Their keys are numbers, since a bearer may be thin. If a receiver doesn't
@@ -221,4 +221,19 @@ func (c *change) tellUnitOnce(n fusion.Number, level uint8, to fusion.Site) {
 		return
 	}
 	c.tellUnit(n, level, []fusion.Site{to})
+}
+
+func (c *change) groupAgain(n fusion.Number, dest fusion.Site) {
+	g, there := kv.Get[Group](c, tGroup.Of(n))
+	sharers := c.sharers(n)
+	if !there || !slices.Contains(sharers, dest) {
+		c.tellGroupGone(n, []fusion.Site{dest})
+		return
+	}
+	c.sendGroup(g, sharers, []fusion.Site{dest})
+}
+
+// unitAgain sends a unit at flash precedence, ahead of anything that may refer to it.
+func (c *change) unitAgain(n fusion.Number, dest fusion.Site) {
+	again(c, tUnit.Of(n), func(u Unit) { c.sendUnit(u, uint8(fusion.Flash), []fusion.Site{dest}) })
 }

@@ -10,10 +10,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 func siteKey(s fusion.Site) op.Key {
@@ -211,7 +211,7 @@ func TestASiteSpeaksForItselfAlone(t *testing.T) {
 		{Type: op.MessageSent, Payload: []byte{0xff}},
 	} {
 		o.ID, o.Origin, o.Incarnation, o.Version = fusion.ID{0xaa, byte(i)}, 3, 1, 1
-		o.Audience = []op.Place{{Site: 2, Seq: uint64(i + 1)}}
+		o.Audience = []op.Sequence{{Site: 2, Seq: uint64(i + 1)}}
 		b.take(3, must[[]byte](t)(op.Seal(&o, siteKey(3))))
 	}
 	in := must[ledger.Inbox](t)(b.view().Inbox(3, 1))
@@ -229,7 +229,7 @@ func TestASiteSpeaksForItselfAlone(t *testing.T) {
 
 func TestWhatIsNotKnownYetIsKeptAndAcknowledged(t *testing.T) {
 	b := federated(t, 2, 1)
-	o := op.Op{ID: fusion.ID{1}, Origin: 1, Incarnation: 1, Type: 999, Version: 1, Audience: []op.Place{{Site: 2, Seq: 1}}, Payload: []byte{0xa0}}
+	o := op.Op{ID: fusion.ID{1}, Origin: 1, Incarnation: 1, Type: 999, Version: 1, Audience: []op.Sequence{{Site: 2, Seq: 1}}, Payload: []byte{0xa0}}
 	b.take(1, must[[]byte](t)(op.Seal(&o, siteKey(1))))
 	if in := must[ledger.Inbox](t)(b.view().Inbox(1, 1)); in.Taken.Whole() != 1 || must[int](t)(b.view().Blocked(1)) != 1 {
 		t.Errorf("%+v", in)
@@ -650,7 +650,7 @@ func TestABurstGoesOnlyToThoseWhoShareItsGroup(t *testing.T) {
 		t.Errorf("%+v", list)
 	}
 	x := map[int]any{1: said.ID, 2: []fusion.Number{20100}, 3: fusion.Number(10001), 5: 1000, 6: 10, 8: "opus", 9: said.File, 10: 100}
-	o := op.Op{ID: fusion.ID{9}, Origin: 1, Incarnation: 1<<32 | 1, At: 1, Type: op.BurstKept, Version: 1, Audience: []op.Place{{Site: 2, Seq: 1}}, Payload: must[[]byte](t)(op.MarshalPayload(x))}
+	o := op.Op{ID: fusion.ID{9}, Origin: 1, Incarnation: 1<<32 | 1, At: 1, Type: op.BurstKept, Version: 1, Audience: []op.Sequence{{Site: 2, Seq: 1}}, Payload: must[[]byte](t)(op.MarshalPayload(x))}
 	b.take(1, must[[]byte](t)(op.Seal(&o, siteKey(1))))
 	if in := must[ledger.Inbox](t)(b.view().Inbox(1, 1<<32|1)); in.Refused != 1 {
 		t.Errorf("a burst in a group that is not shared: %+v", in)

@@ -5,10 +5,26 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
+
+// releaseSubject declares the releases that sites run.
+func releaseSubject() subject {
+	return subject{
+		commands: commands{
+			command.ReleaseSet: onCommand[ReleaseName]{run: (*change).setRelease, since: 10},
+		},
+		ops: ops{
+			op.ReleaseTold: onOp[releaseOp]{fromSite: (*change).takeRelease},
+		},
+		again: resenders{
+			releaseRef: func(c *change, dest fusion.Site, _ string) { c.tellRelease([]fusion.Site{dest}) },
+		},
+	}
+}
 
 // ReleasesSince is the cluster version since which sites tell one another their release. See "Older sites" in
 // DESIGN.md.

@@ -5,9 +5,8 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // See Incident reports in DESIGN.md.
@@ -117,21 +116,6 @@ func (c *change) personName() string {
 	user, _ := kv.Get[User](c, tUser.Named(c.cmd.By))
 	unit, _ := kv.Get[Unit](c, tUnit.Of(user.Unit))
 	return cmp.Or(unit.Name, c.cmd.By)
-}
-
-// photosIn visits the photos of a command that drafts or gives a report, or adds photos to one.
-func photosIn(cmd command.Command, add func(string)) error {
-	var x struct {
-		Form   ReportForm   `json:"form"`
-		Photos []Attachment `json:"photos"`
-	}
-	if err := command.UnmarshalLoose(cmd.Payload, &x); err != nil {
-		return bad("bad_payload", "%v", err)
-	}
-	for _, a := range append(x.Form.Photos, x.Photos...) {
-		add(a.Hash)
-	}
-	return nil
 }
 
 // holdPhotos keeps stored files for a report.

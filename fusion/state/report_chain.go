@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // ReportChain is the state of an incident's reporting: what was sent, what waits, and what is due next.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // ReportRules are a site's rules for its own reports. They differ from place to place.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // FieldReport is a unit's report to its own site. Nobody has to sign it.
@@ -113,7 +113,7 @@ func (c *change) giveReport(x FieldReport) error {
 	}
 	r := Report{ID: c.cmd.ID, Thread: cmp.Or(x.Thread, c.cmd.ID), Stage: x.Stage, Form: x.Form, Unit: x.Unit, Office: unit.Name,
 		By: c.cmd.By, Exercise: c.self().Exercise}
-	if c.beforeExercise(x.Written) {
+	if c.beforeExercise(x.Written) || c.inRealDanger(x.Unit) {
 		r.Exercise = ""
 	}
 	earlier := c.thread(r)

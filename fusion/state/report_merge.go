@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // ReportMerging joins two incidents that are the same. Incident is closed, and its reports go to Into.

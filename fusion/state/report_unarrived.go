@@ -1,7 +1,7 @@
 package state
 
 import (
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 func unarrivedKey() kv.Key { return tReport.Named("p") }

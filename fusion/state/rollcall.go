@@ -4,8 +4,30 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// rollCallSubject declares roll-calls and the lists of orders.
+func rollCallSubject() subject {
+	return subject{
+		commands: commands{
+			command.RollCallSet: onCommand[RollCall]{
+				run:     (*change).setRollCall,
+				reserve: reserveIf(func(r RollCall) bool { return r.Order != "" }),
+				version: RollCall.version,
+			},
+		},
+		events: events{"roll_call": eventOf[RollCall]},
+		ops: ops{
+			op.OrderChanged: onOp[orderOp]{fromSite: (*change).takeOrder, vital: true},
+		},
+		again: resenders{
+			"order": (*change).orderAgain,
+		},
+	}
+}
 
 // RollCall (点名) calls the units in a list one after another, and records who answered. Those who answer join
 // the group and report there. With an Order, such as 撤离, nobody is called: the units have heard it, and
@@ -76,6 +98,10 @@ func (r RollCall) At(version uint32) RollCall {
 		r.Groups = nil
 	}
 	return r
+}
+
+func (r RollCall) version() uint32 {
+	return max(needs(DeliverySince, r.needsSharing()), needs(groupsSince, len(r.Groups) > 0))
 }
 
 // needsSharing reports whether a list has a field that came with the lists of other sites' orders.

@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/search"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/search"
 )
 
 // maxQuery limits the octets of a query.

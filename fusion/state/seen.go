@@ -2,7 +2,7 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // Seen is when, and by which way, a unit was last online (最后在线). Unlike presence it survives a restart.

@@ -4,8 +4,22 @@ import (
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// siteSubject declares this site.
+func siteSubject() subject {
+	return subject{
+		commands: commands{
+			command.SiteSet: onCommand[Site]{run: (*change).setSite, audit: "site.set", class: Housekeeping},
+			command.SiteRecover: onCommand[Recovery]{
+				run: (*change).recoverSite, audit: "site.recover", class: Housekeeping,
+			},
+		},
+		events: events{"site": eventOf[Site]},
+	}
+}
 
 // setSite sets up or changes the site. The number and the incarnation can't change here; only recovery makes
 // a new incarnation. Trial can be allowed at the first set-up only, and can be withdrawn later.

@@ -6,8 +6,23 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// situationLinkSubject declares the links of large screens.
+func situationLinkSubject() subject {
+	return subject{
+		commands: commands{
+			command.SituationLinkAdd: onCommand[SituationLink]{
+				run: (*change).addSituationLink, since: 5, audit: "situation.link",
+			},
+			command.SituationLinkRevoke: onCommand[IDKey]{
+				run: (*change).revokeSituationLink, since: 5, audit: "situation.revoke", reserve: wholeReserve,
+			},
+		},
+	}
+}
 
 // SituationLink lets a large screen (态势大屏) show the situation without a log-in. By, At, Revoked and RevokedBy
 // are set by Apply.

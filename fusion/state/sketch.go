@@ -6,10 +6,9 @@ import (
 	"encoding/hex"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // Sketch sends a burst of ours in a very low-rate codec (低码率话音) to a site that only a thin bearer reaches.
@@ -119,18 +118,17 @@ func (c *change) takeSketch(x sketchOp, o *op.Op, _ uint64) error {
 // MayHoldSketch is a quick test for letters without a sketch, since thousands may come at once.
 func MayHoldSketch(letter []byte) bool { return bytes.Contains(letter, []byte(sketchHead)) }
 
-// sketchesIn adds the files of the sketches in a command's letters.
-func sketchesIn(cmd command.Command, add func(string)) error {
-	x, err := payload[RelayTaking](cmd)
+// sketches lists the files of the sketches in the letters.
+func (x RelayTaking) sketches() (names []string) {
 	for _, l := range x.Letters {
 		if !MayHoldSketch(l.Data) {
 			continue
 		}
 		if _, content, err := op.Read(l.Data); err == nil {
 			if name, _, ok := SketchIn(content); ok {
-				add(name)
+				names = append(names, name)
 			}
 		}
 	}
-	return err
+	return names
 }

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // A field terminal (野外终端) keeps a record of its own; its home site is its only peer. See Field terminals in
@@ -181,21 +181,6 @@ func (c *change) partTerminal(group, unit fusion.Number) {
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID("gone " + ref + " to " + unit.String()), Type: op.GroupGone, Precedence: uint8(fusion.Immediate)},
 		About: ref, Stays: true},
 		groupOp{Number: group}, []fusion.Site{unit.Terminal()})
-}
-
-// runTerminalOp applies an op of one of our terminals, which may speak for its own unit only.
-func (c *change) runTerminalOp(o *op.Op, seq uint64) error {
-	switch o.Type {
-	case op.MessageSent:
-		return applied(c, o, seq, (*change).postForTerminal)
-	case op.ReceiptMade:
-		return applied(c, o, seq, (*change).receiptOfTerminal)
-	case op.AlertChanged:
-		return applied(c, o, seq, (*change).alertOfTerminal)
-	case op.UnitFixed:
-		return applied(c, o, seq, (*change).fixOfTerminal)
-	}
-	return errLater
 }
 
 func itsOwn(n fusion.Number, o *op.Op) error {

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // DutyRoomSince is the cluster version since which the duty room gets stray messages of terminals and phones.
@@ -46,6 +46,8 @@ func (c *change) postForPhone(m Message) error {
 	if err != nil {
 		return err
 	}
+	c.byPhone = true
+	defer func() { c.byPhone = false }()
 	return c.acceptMessage(m, c.checkFiles)
 }
 

@@ -4,10 +4,20 @@ import (
 	"cmp"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
+
+// terminalSubject declares what only a field terminal's record has.
+func terminalSubject() subject {
+	return subject{
+		events: events{"refused": eventOf[SendRefusal]},
+		ops: ops{
+			op.SendRefused: onOp[refusedOp]{fromHome: (*change).takeRefusal},
+		},
+	}
+}
 
 // This file is for the record of a field terminal itself.
 
@@ -23,29 +33,6 @@ type SendRefusal struct {
 func (c *change) terminal() bool {
 	self := c.self()
 	return self.Number.Terminal()
-}
-
-// runHomeOp applies an op of the home site, which has already checked who may say it.
-func (c *change) runHomeOp(o *op.Op, seq uint64) error {
-	switch o.Type {
-	case op.GroupDefined:
-		return applied(c, o, seq, (*change).defineGroup)
-	case op.GroupGone:
-		return applied(c, o, seq, (*change).endGroup)
-	case op.UnitDefined:
-		return applied(c, o, seq, (*change).defineUnit)
-	case op.MailSent:
-		return applied(c, o, seq, (*change).takeMail)
-	case op.ReceiptMade:
-		return applied(c, o, seq, (*change).receiptFromHome)
-	case op.AlertChanged:
-		return applied(c, o, seq, (*change).alertFromHome)
-	case op.ExerciseTold:
-		return applied(c, o, seq, (*change).takeExercise)
-	case op.SendRefused:
-		return applied(c, o, seq, (*change).takeRefusal)
-	}
-	return errLater
 }
 
 // takeMail stores a message, and reports it as delivered.

@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 const unit = fusion.Number(10001)
@@ -156,6 +156,8 @@ func TestATerminalsWordsFromBeforeAnExerciseStayReal(t *testing.T) {
 	early, alert := terminal.do(command.MessagePost, m), terminal.do(command.AlertRaise, state.Alert{Unit: unit})
 	home.at = terminal.at + 10_000
 	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	exchange(home, terminal)
+	home.do(command.AlertClear, state.AlertChange{ID: alert}) // while it is open, all its unit's words are real
 	terminal.at, m.Text = home.at+10_000, "演练：到位"
 	late := terminal.do(command.MessagePost, m)
 	exchange(home, terminal)
@@ -245,7 +247,7 @@ func TestATerminalSpeaksForItselfAlone(t *testing.T) {
 			t.Errorf("%+v, %v, %v", r, there, err)
 		}
 	}
-	x := op.Op{ID: fusion.ID{9}, Origin: unit.Terminal(), Incarnation: 1<<32 | 7, At: 1, Type: op.GroupDefined, Version: 1, Audience: []op.Place{{Site: 1, Seq: 3}}}
+	x := op.Op{ID: fusion.ID{9}, Origin: unit.Terminal(), Incarnation: 1<<32 | 7, At: 1, Type: op.GroupDefined, Version: 1, Audience: []op.Sequence{{Site: 1, Seq: 3}}}
 	home.take(unit.Terminal(), must[[]byte](t)(op.Seal(&x, siteKey(unit.Terminal()))))
 	if n := must[int](t)(home.view().Blocked(unit.Terminal())); n != 1 {
 		t.Errorf("a definition of a terminal: %d wait", n)

@@ -1,6 +1,6 @@
 package state
 
-import "github.com/guantong-net/guantong/fusion/kv"
+import "github.com/guantong-net/guantong/fusion/state/kv"
 
 // Crowd sets the number of letters that a site forwards.
 func Crowd(m *kv.Memory, letters int) error {

@@ -5,17 +5,17 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // letter makes a letter of a site that sends anything it likes.
 func letter(t testing.TB, from, to fusion.Site, seq uint64, o op.Op, payload map[int]any) []byte {
 	o.Origin, o.Incarnation, o.Version, o.Payload = from, 1<<32|uint64(from), 1, must[[]byte](t)(op.MarshalPayload(payload))
 	o.ID = fusion.ID{0xee, byte(from), byte(to), byte(seq >> 16), byte(seq >> 8), byte(seq)}
-	o.Audience = []op.Place{{Site: to, Seq: seq}}
+	o.Audience = []op.Sequence{{Site: to, Seq: seq}}
 	return must[[]byte](t)(op.Seal(&o, siteKey(from)))
 }
 

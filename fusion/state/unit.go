@@ -4,8 +4,49 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// unitSubject declares units, their telephones and their lines in the address book.
+func unitSubject() subject {
+	return subject{
+		commands: commands{
+			command.UnitSet: onCommand[Unit]{
+				run: (*change).setUnit, audit: "unit.set",
+				reserve: reserveIf(func(u Unit) bool { return u.Revoked }),
+				version: func(x Unit) uint32 { return needs(inBookSince, x.Number.InBook()) },
+			},
+			command.UnitDelete: onCommand[NumberKey]{
+				run: (*change).deleteUnit, audit: "unit.delete", reserve: wholeReserve,
+			},
+			command.ExtensionSet: onCommand[ExtensionChange]{run: (*change).setExtension, audit: "extension.set"},
+			command.ExtensionDelete: onCommand[NumberKey]{
+				run: (*change).deleteExtension, audit: "extension.delete", reserve: wholeReserve,
+			},
+			command.ContactSet: onCommand[Contact]{
+				run: (*change).setContact, since: 5, audit: "contact.set",
+				version: func(x Contact) uint32 { return needs(noticesSince, x.forWarnings()) },
+			},
+			command.UnitsSeen: onCommand[UnitsSeen]{run: (*change).seeUnits, since: 5},
+		},
+		events: events{
+			"unit":      eventOf[Unit],
+			"extension": eventOf[Extension],
+			"contact":   eventOf[Contact],
+		},
+		ops: ops{
+			op.UnitDefined: onOp[unitOp]{
+				fromSite: (*change).defineUnit, fromHome: (*change).defineUnit, vital: true,
+				brings: refBy(func(x unitOp) string { return unitRef(x.Number) }),
+			},
+		},
+		again: resenders{
+			"unit": resendNumber((*change).unitAgain),
+		},
+	}
+}
 
 func (c *change) setUnit(u Unit) error {
 	c.target = u.Number.String()

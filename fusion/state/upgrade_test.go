@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // goldenBetween is the log of a site at cluster version 4 that gets ops from sites with a newer version. Its
@@ -62,10 +62,10 @@ func goldenBetween(t *testing.T) []command.Command {
 		{Type: op.UnitDefined, Version: 2, Payload: more},
 		{Type: 999, Version: 1, Payload: more},
 	} {
-		o.ID, o.Origin, o.Incarnation, o.At, o.Audience = fusion.ID{9, byte(i)}, 1, 1<<32|1, 1, []op.Place{{Site: 2, Seq: uint64(100 + i)}}
+		o.ID, o.Origin, o.Incarnation, o.At, o.Audience = fusion.ID{9, byte(i)}, 1, 1<<32|1, 1, []op.Sequence{{Site: 2, Seq: uint64(100 + i)}}
 		take(1, 2, seal(&o, 1))
 	}
-	through := op.Op{ID: fusion.ID{8}, Origin: 3, Incarnation: 1<<32 | 3, At: b.at, Type: op.MessageSent, Version: 1, Audience: []op.Place{{Site: 1, Seq: 1}}, Payload: more}
+	through := op.Op{ID: fusion.ID{8}, Origin: 3, Incarnation: 1<<32 | 3, At: b.at, Type: op.MessageSent, Version: 1, Audience: []op.Sequence{{Site: 1, Seq: 1}}, Payload: more}
 	take(3, 1, seal(&through, 3))
 	take(1, 3, seal(&op.Ack{By: 1, Origin: 3, Incarnation: 1<<32 | 3, Numbers: op.Span(1, 1)}, 1))
 	for len(log)%10 != 0 {

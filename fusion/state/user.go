@@ -5,8 +5,30 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
+
+// userSubject declares users.
+func userSubject() subject {
+	return subject{
+		commands: commands{
+			command.UserSet: onCommand[UserChange]{
+				run: (*change).setUser, audit: "user.set", reserve: reserveIf(UserChange.shutsOut),
+			},
+			command.UserDelete: onCommand[NameKey]{
+				run: (*change).deleteUser, audit: "user.delete", reserve: wholeReserve,
+			},
+			command.UserSecretSet: onCommand[UserSecretChange]{
+				run: (*change).setUserSecret, audit: "user.secret", reserve: reserveShare,
+			},
+			command.UserEndSessions: onCommand[NameKey]{
+				run: (*change).endSessions, audit: "user.end_sessions", reserve: reserveShare,
+			},
+		},
+		events: events{"user": eventOf[User]},
+	}
+}
 
 func (c *change) setUser(x UserChange) error {
 	u := x.User
@@ -195,4 +217,9 @@ func (c *change) vacate(name string) {
 		}
 		c.handOver(p, "", "")
 	}
+}
+
+// shutsOut reports whether a change ends a user's phones and sessions, as a new password does.
+func (x UserChange) shutsOut() bool {
+	return x.User.Disabled || x.Secret != nil && x.User.Revision != 0
 }

@@ -1,13 +1,15 @@
 package state
 
 import (
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"maps"
+
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // ClusterVersion is the newest cluster version whose commands this program knows. DESIGN.md lists what each
 // version has added. A release that adds a command, or a field of one, raises it by one and names what is new
-// in laterCommands or Machine.Since.
+// in the command's declaration: see onCommand.
 //
 // The site has a version of its own, in its state. It is raised when every node has announced that it knows
 // the new one; until then nobody proposes the new commands, since an old node would have to stop.
@@ -24,67 +26,24 @@ func (m *Machine) Version() uint32 { return m.version }
 // Since returns the cluster version that the site must have before a command may be proposed. A batch needs
 // the highest version of its commands.
 func (m *Machine) Since(cmd command.Command) uint32 {
-	since := max(m.handlers[cmd.Type].since, 1)
-	switch cmd.Type {
-	case command.RollCallSet:
-		if r, err := payload[RollCall](cmd); err == nil && r.needsSharing() {
-			return DeliverySince
-		} else if err == nil && len(r.Groups) > 0 {
-			return groupsSince
-		}
-	case command.UnitSet:
-		if u, err := payload[Unit](cmd); err == nil && u.Number.InBook() {
-			return inBookSince
-		}
-	case command.ContactSet:
-		if x, err := payload[Contact](cmd); err == nil && x.forWarnings() {
-			return noticesSince
-		}
-	case command.AlertRaise:
-		if a, err := payload[Alert](cmd); err == nil && a.needsGathering() {
-			return GatherSince
-		}
-	case command.AlertClear:
-		if x, err := payload[AlertChange](cmd); err == nil && x.Result != "" {
-			return DutyLogSince
-		}
-	case command.MessagePost:
-		if x, err := payload[Message](cmd); err == nil && x.Outside != nil {
-			return OutsideSince
-		} else if err == nil && (x.DutyRoom || x.PassedOn) {
-			return DutyRoomSince
-		} else if err == nil && x.Written != 0 {
-			return WrittenSince
-		}
-	case command.ReportGive:
-		if x, err := payload[FieldReport](cmd); err == nil && x.Written != 0 {
-			return max(since, WrittenSince)
-		}
-	case command.NoticeFind:
-		if x, err := payload[Findings](cmd); err == nil && x.haveReasons() {
-			return ObstaclesSince
-		}
-	case command.NoticeOutlet:
-		if x, err := payload[OutletStep](cmd); err == nil && x.Attempt.Reason != "" {
-			return ObstaclesSince
-		}
-	case command.CallLog:
-		if r, err := payload[CallRecord](cmd); err == nil && r.Exercise != "" {
-			return PlansSince
-		}
-	case command.StepProgress:
-		if x, err := payload[StepChange](cmd); err == nil && x.Outcome != nil && x.Outcome.namesPeople() {
-			return DeliverySince
-		}
-	case command.Batch:
-		b, _ := payload[BatchChange](cmd)
-		for _, inner := range b.Commands {
-			if inner.Type != command.Batch {
-				since = max(since, m.Since(inner))
-			}
-		}
+	r, known := m.rules.commands[cmd.Type]
+	if !known {
+		return 1
+	}
+	since := max(r.since, r.version(cmd), 1)
+	inner, _ := commandsIn(cmd)
+	for _, x := range inner {
+		since = max(since, m.Since(x))
 	}
 	return since
+}
+
+// needs returns the version that added a field if a payload uses that field, and else 0.
+func needs(version uint32, used bool) uint32 {
+	if used {
+		return version
+	}
+	return 0
 }
 
 // Extended makes the machine of a later version, for tests of an upgrade. It knows one more type of command,
@@ -92,9 +51,10 @@ func (m *Machine) Since(cmd command.Command) uint32 {
 func Extended(version uint32, t command.Type) *Machine {
 	m := New()
 	m.version = version
-	h := m.handlers[command.AuditAdd]
-	h.since = version
-	m.handlers[t] = h
+	rules, later := *m.rules, m.rules.commands[command.AuditAdd]
+	later.since = version
+	rules.commands = maps.Clone(rules.commands)
+	rules.commands[t], m.rules = later, &rules
 	return m
 }
 

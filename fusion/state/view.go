@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
-	"github.com/guantong-net/guantong/fusion/ledger"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // View answers queries on one consistent state. If an object doesn't exist, the error is a *fusion.Error with
@@ -122,15 +122,17 @@ func (v *View) User(name string) (User, error) {
 
 // UsersOf lists the users who log in as a unit.
 func (v *View) UsersOf(unit fusion.Number) ([]User, error) {
-	return kv.Ask(v.r, func(r kv.Source) []User {
-		prefix := tUserOfUnit.Of(unit)
-		out := []User{}
-		for _, k := range kv.Keys(r, prefix, 0) {
-			u, _ := kv.Get[User](r, tUser.Named(string(k[len(prefix):])))
-			out = append(out, u)
-		}
-		return out
-	})
+	return kv.Ask(v.r, func(r kv.Source) []User { return usersOf(r, unit) })
+}
+
+func usersOf(r kv.Source, unit fusion.Number) []User {
+	prefix := tUserOfUnit.Of(unit)
+	out := []User{}
+	for _, k := range kv.Keys(r, prefix, 0) {
+		u, _ := kv.Get[User](r, tUser.Named(string(k[len(prefix):])))
+		out = append(out, u)
+	}
+	return out
 }
 
 // UserSecret returns a user's credentials.

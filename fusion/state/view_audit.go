@@ -5,7 +5,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // AuditFilter selects audit entries. Zero fields match all.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // MemberNumbers lists a group's members by number. Unlike Members it includes those of other sites whose units

@@ -6,7 +6,7 @@ import (
 	"hash"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/kv"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // Events lists the events after a sequence number, at most limit (0: DefaultLimit). If some of them are

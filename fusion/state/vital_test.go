@@ -3,8 +3,8 @@ package state_test
 import (
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestAPasswordsResetMayUseTheReserveButANewUserMayNot(t *testing.T) {

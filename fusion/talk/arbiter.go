@@ -25,58 +25,59 @@ func (p *proxy) End(voice.Info, int)          {}
 func (p *proxy) Indicate(Indication)          {}
 
 // proxySeat makes the seat of another node's leg.
-func (x *Exchange) proxySeat(node string, c seatInfo) *seat {
-	s := &seat{x: x, id: c.ID, talk: c.Talk, node: node, leg: &proxy{c.Unit}, speaker: Speaker{Unit: c.Unit}}
-	s.learn(c)
+func (x *Exchange) proxySeat(node string, info seatInfo) *seat {
+	s := &seat{exchange: x, id: info.ID, talk: info.Talk, node: node, leg: &proxy{info.Unit},
+		speaker: Speaker{Unit: info.Unit}}
+	s.update(info)
 	return s
 }
 
-// learn copies what another node says about its seat.
-func (s *seat) learn(c seatInfo) {
+// update copies what another node says about its seat.
+func (s *seat) update(info seatInfo) {
 	s.opt = JoinOptions{
-		Name: c.Name, Via: c.Via, Terminal: c.Terminal, MayTalk: c.MayTalk, MayEmergency: c.MayEmergency, Priority: c.Priority,
-		Dispatcher: c.Dispatcher, Monitor: c.Monitor, Site: c.Site, Net: c.Net,
+		Name: info.Name, Via: info.Via, Terminal: info.Terminal, MayTalk: info.MayTalk, MayEmergency: info.MayEmergency,
+		Priority: info.Priority, Dispatcher: info.Dispatcher, Monitor: info.Monitor, Site: info.Site, Net: info.Net,
 	}
-	s.says = c.Says
-	s.deaf, s.hearing = c.Deaf, c.Hearing
+	s.talkerName = info.TalkerName
+	s.deaf, s.siteListeners = info.Deaf, info.Hearing
 }
 
-// describe gives what other nodes need to know about the seat, as learn reads it.
+// describe gives what other nodes need to know about the seat, as update reads it.
 func (s *seat) describe() seatInfo {
 	o := s.opt
 	return seatInfo{
 		ID: s.id, Talk: s.talk, Unit: s.unit(), Name: o.Name, Via: o.Via, Terminal: o.Terminal, Priority: o.Priority, MayTalk: o.MayTalk,
-		MayEmergency: o.MayEmergency, Dispatcher: o.Dispatcher, Monitor: o.Monitor, Deaf: !s.able(), Site: o.Site, Hearing: s.hearing,
-		Says: s.says, Net: o.Net,
+		MayEmergency: o.MayEmergency, Dispatcher: o.Dispatcher, Monitor: o.Monitor, Deaf: !s.canHear(), Site: o.Site,
+		Hearing: s.siteListeners, TalkerName: s.talkerName, Net: o.Net,
 	}
 }
 
 // arbitrate handles a message from another node to the arbiter. x.mu is held.
-func (x *Exchange) arbitrate(node string, w nodeMessage) {
-	if x.site.arbiter.Node != x.d.Self || w.Epoch != x.site.arbiter.epoch() {
+func (x *Exchange) arbitrate(node string, msg nodeMessage) {
+	if x.nodes.arbiter.Node != x.deps.Self || msg.Epoch != x.nodes.arbiter.epoch() {
 		x.send(node, nodeMessage{Refuse: true})
 		return
 	}
-	if w.Input != nil {
-		x.takeInput(node, *w.Input)
+	if msg.Input != nil {
+		x.applyRemoteInput(node, *msg.Input)
 		return
 	}
-	here := make(map[fusion.ID]bool, len(w.Sync.Seats))
-	for _, c := range w.Sync.Seats {
-		here[c.ID] = true
-		x.takeInput(node, input{Kind: floor.Join, Seat: c.ID, Talk: c.Talk, Info: &c})
-		x.remind(node, c)
+	here := make(map[fusion.ID]bool, len(msg.Inventory.Seats))
+	for _, info := range msg.Inventory.Seats {
+		here[info.ID] = true
+		x.applyRemoteInput(node, floorRequest{Kind: floor.Join, Seat: info.ID, Talk: info.Talk, Info: &info})
+		x.resendHolder(node, info)
 	}
-	for _, in := range append(w.Sync.Carries, w.Sync.Asks...) {
-		x.takeInput(node, in)
+	for _, in := range append(msg.Inventory.OnAir, msg.Inventory.Pending...) {
+		x.applyRemoteInput(node, in)
 	}
-	has := make(map[fusion.ID]bool, len(w.Sync.Carries)+len(w.Sync.Asks))
-	for _, in := range append(w.Sync.Carries, w.Sync.Asks...) {
+	has := make(map[fusion.ID]bool, len(msg.Inventory.OnAir)+len(msg.Inventory.Pending))
+	for _, in := range append(msg.Inventory.OnAir, msg.Inventory.Pending...) {
 		has[in.Burst] = true
 	}
-	for _, r := range x.distinct() {
+	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
-		for _, s := range slices.Clone(r.order) {
+		for _, s := range slices.Clone(r.joined) {
 			if s.node == node && !here[s.id] {
 				r.dismiss(s)
 			}
@@ -85,28 +86,28 @@ func (x *Exchange) arbitrate(node string, w nodeMessage) {
 			// It released the floor, and the message was lost.
 			r.handle(floor.Input{Kind: floor.Release, Seat: h.Seat})
 		}
-		r.forget()
+		r.closeIfUnused()
 		r.mu.Unlock()
 	}
-	x.site.told[node] = true
-	delete(x.site.awaited, node)
-	delete(x.site.asked, node)
-	for _, other := range w.Sync.Hears {
-		if !x.site.told[other] && !x.site.awaited[other] && other != x.d.Self {
-			x.await(other)
+	x.nodes.reported[node] = true
+	delete(x.nodes.awaited, node)
+	delete(x.nodes.awaitedSince, node)
+	for _, other := range msg.Inventory.Hears {
+		if !x.nodes.reported[other] && !x.nodes.awaited[other] && other != x.deps.Self {
+			x.awaitReport(other)
 		}
 	}
 	x.settle()
-	x.tellStates(node)
+	x.sendStates(node)
 }
 
-// takeInput tells the floor what happened at a seat of another node. x.mu is held.
-func (x *Exchange) takeInput(node string, in input) {
+// applyRemoteInput tells the floor what happened at a seat of another node. x.mu is held.
+func (x *Exchange) applyRemoteInput(node string, in floorRequest) {
 	r := x.rooms[in.Talk]
 	if r == nil && in.Kind == floor.Join && in.Talk.Group != 0 {
-		r, _ = x.find(in.Talk) // a group that isn't known here yet is asked for later (Regroup)
+		r, _ = x.findRoom(in.Talk) // a group that isn't known here yet is asked for later (Regroup)
 	}
-	if r == nil || r.free { // a call that isn't known here yet is asked for later (OpenCall)
+	if r == nil || r.duplex { // a call that isn't known here yet is asked for later (OpenCall)
 		return
 	}
 	r.mu.Lock()
@@ -121,21 +122,21 @@ func (x *Exchange) takeInput(node string, in input) {
 		r.admit(s)
 	case s == nil || s.node != node: // it has left, or belongs to another node
 	case in.Kind == floor.Join && in.Info != nil:
-		s.learn(*in.Info)
+		s.update(*in.Info)
 	case in.Kind == floor.Leave:
 		s.ended = in.Ended
 		r.dismiss(s)
-		r.forget()
+		r.closeIfUnused()
 	case in.Kind == floor.Meet && in.Info != nil:
-		s.learn(*in.Info)
+		s.update(*in.Info)
 		s.speaker.Unit = in.Unit
 		r.handle(in.floor(time.Now()))
 	case in.Kind == floor.Carry:
 		s.speaker.Unit = in.Unit
-		r.carry(s, in)
+		r.adoptBurst(s, in)
 	default:
 		if in.Info != nil {
-			s.learn(*in.Info) // the name of this talker
+			s.update(*in.Info) // the name of this talker
 		}
 		r.handle(in.floor(time.Now()))
 	}
@@ -144,75 +145,75 @@ func (x *Exchange) takeInput(node string, in input) {
 
 // holder tells who has the floor, if the room has one.
 func (r *room) holder() (floor.Holding, bool) {
-	if r.m == nil {
+	if r.floor == nil {
 		return floor.Holding{}, false
 	}
-	return r.m.Holder()
+	return r.floor.Holder()
 }
 
-// remind tells a seat of another node who talks. A message sent under an earlier arbiter may have been lost.
-// x.mu is held.
-func (x *Exchange) remind(node string, c seatInfo) {
-	r := x.rooms[c.Talk]
-	if r == nil || r.free {
+// resendHolder tells a seat of another node who talks. A message sent under an earlier arbiter may have been
+// lost. x.mu is held.
+func (x *Exchange) resendHolder(node string, info seatInfo) {
+	r := x.rooms[info.Talk]
+	if r == nil || r.duplex {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s := r.seats[c.ID]
-	if h, talks := r.m.Holder(); s == nil || s.node != node || talks && h.Seat == s.id {
+	s := r.seats[info.ID]
+	if h, talks := r.floor.Holder(); s == nil || s.node != node || talks && h.Seat == s.id {
 		return
 	}
 	r.handle(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 }
 
-// carry takes over a burst that another node has on the air. Its talker was granted the floor before.
-func (r *room) carry(s *seat, in input) {
-	outs := slices.Clone(r.m.Handle(time.Now(), in.floor(time.Now())))
+// adoptBurst takes over a burst that another node has on the air. Its talker was granted the floor before.
+func (r *room) adoptBurst(s *seat, in floorRequest) {
+	outs := slices.Clone(r.floor.Handle(time.Now(), in.floor(time.Now())))
 	outs = slices.DeleteFunc(outs, func(o floor.Output) bool { return o.Type == floor.FloorGranted && o.To == s.id })
 	r.runAll(outs)
-	r.arm()
+	r.resetTimer()
 }
 
 // lead makes this node the arbiter of a room that it followed, or starts a new epoch: another node may have
 // arbitrated in between. r.mu and x.mu are held.
 func (r *room) lead(a Arbiter) {
-	if r.free {
+	if r.duplex {
 		return
 	}
-	now, alarms := time.Now(), r.m.Emergencies()
+	now, alarms := time.Now(), r.floor.Emergencies()
 	if r.follows {
 		alarms = nil // a follower knew only its own seats
 	}
 	r.follows, r.arbiter = false, a
-	r.m = floor.Resume(r.m.Config(), a.epoch(), now)
-	r.m.Alarm(alarms...)
+	r.floor = floor.Resume(r.floor.Config(), a.epoch(), now)
+	r.floor.Alarm(alarms...)
 	for _, t := range r.talks {
-		r.m.Alarm(r.x.site.shown[t].State.Alarms...)
+		r.floor.Alarm(r.exchange.nodes.states[t].State.Alarms...)
 	}
-	switch b := r.air; { // a talker whose node was lost, or is about to be found lost, may come back
-	case b != nil && !b.ours:
-		r.m.Missing(b.info.Burst, b.info.Talker)
+	switch b := r.onAir; { // a talker whose node was lost, or is about to be found lost, may come back
+	case b != nil && !b.local:
+		r.floor.Missing(b.info.Burst, b.info.Talker)
 	case b == nil:
-		r.m.Missing(r.lost.burst, r.lost.talker)
+		r.floor.Missing(r.lost.burst, r.lost.talker)
 	}
 	var outs []floor.Output
-	do := func(in floor.Input) { outs = append(outs, r.m.Handle(now, in)...) }
-	for _, s := range r.order {
+	do := func(in floor.Input) { outs = append(outs, r.floor.Handle(now, in)...) }
+	for _, s := range r.joined {
 		do(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 	}
 	outs = outs[:0] // the seats know who talks, and are told when that changes
-	for _, b := range r.carried() {
+	for _, b := range r.carryRequests() {
 		do(b.floor(now))
 		outs = slices.DeleteFunc(outs, func(o floor.Output) bool { return o.Type == floor.FloorGranted })
 	}
-	for _, s := range r.order {
-		if s.waits != nil {
-			do(s.waits.floor(now))
+	for _, s := range r.joined {
+		if s.pending != nil {
+			do(s.pending.floor(now))
 		}
 	}
 	r.runAll(slices.Clone(outs))
-	r.arm()
+	r.resetTimer()
 	r.changed()
 }
 
@@ -220,81 +221,82 @@ func (r *room) lead(a Arbiter) {
 // node that hasn't reported, its talker keeps the floor until that node is down or the wait is over
 // (floor.Config.Settle). r.mu and x.mu are held.
 func (r *room) settle() {
-	if r.follows || r.m == nil || !r.m.Settling() || r.x.settling() {
+	if r.follows || r.floor == nil || !r.floor.Settling() || r.exchange.settling() {
 		return
 	}
-	s := &r.x.site
-	if a := r.air; a != nil && !a.ours && !s.told[a.origin] && slices.Contains(s.up, a.origin) {
+	s := &r.exchange.nodes
+	if burst := r.onAir; burst != nil && !burst.local && !s.reported[burst.origin] &&
+		slices.Contains(s.up, burst.origin) {
 		return
 	}
-	r.runAll(slices.Clone(r.m.Settle(time.Now())))
-	r.arm()
+	r.runAll(slices.Clone(r.floor.Settle(time.Now())))
+	r.resetTimer()
 	r.changed()
 }
 
-// lose removes a node that is down: its seats leave and its bursts end. r.mu is held.
-func (r *room) lose(node string) {
-	for _, s := range slices.Clone(r.order) {
+// removeNode removes a node that is down: its seats leave and its bursts end. r.mu is held.
+func (r *room) removeNode(node string) {
+	for _, s := range slices.Clone(r.joined) {
 		if s.node == node {
 			r.dismiss(s)
 		}
 	}
-	for _, a := range r.bursts() {
-		if a.origin == node {
-			r.endOf(a, ending{Burst: a.info.Burst, Cause: nodeLost, Cut: true})
+	for _, burst := range r.bursts() {
+		if burst.origin == node {
+			r.endRemoteBurst(burst, burstEnd{Burst: burst.info.Burst, Cause: nodeLost, Cut: true})
 		}
 	}
 }
 
-// relay sends the floor's outputs to the nodes whose seats they concern. Equal messages for one node are
-// joined.
-func (r *room) relay(outs []floor.Output) {
-	byNode := make(map[string][]order)
+// sendOutputs sends the floor's outputs to the nodes whose seats they concern. Equal messages for one node
+// are joined.
+func (r *room) sendOutputs(outs []floor.Output) {
+	byNode := make(map[string][]floorMessage)
 	for _, o := range outs {
-		s := r.seats[subject(o)]
-		if s == nil || s.node == "" || !slices.Contains(*r.x.others.Load(), s.node) {
+		s := r.seats[seatOf(o)]
+		if s == nil || s.node == "" || !slices.Contains(*r.exchange.speechNodes.Load(), s.node) {
 			continue // a node that comes back must not get messages for the seats that it had before
 		}
 		list := byNode[s.node]
-		w := r.orderOf(o, s)
-		if n := len(list); n > 0 && list[n-1].same(w) {
+		msg := r.floorMessageOf(o, s)
+		if n := len(list); n > 0 && list[n-1].sameExceptRecipients(msg) {
 			list[n-1].To = append(list[n-1].To, s.id)
 		} else {
-			byNode[s.node] = append(list, w)
+			byNode[s.node] = append(list, msg)
 		}
 	}
 	for node, list := range byNode {
-		r.x.send(node, nodeMessage{Epoch: r.arbiter.epoch(), Orders: list})
+		r.exchange.send(node, nodeMessage{Epoch: r.arbiter.epoch(), Floor: list})
 	}
 }
 
-// subject gives the seat that an output is about; its node carries the output out.
-func subject(o floor.Output) fusion.ID {
+// seatOf gives the seat that an output is about; its node carries the output out.
+func seatOf(o floor.Output) fusion.ID {
 	if o.Type == floor.BurstStart || o.Type == floor.BurstEnd {
 		return o.Talker
 	}
 	return o.To
 }
 
-func (r *room) orderOf(o floor.Output, s *seat) order {
-	w := order{
+func (r *room) floorMessageOf(o floor.Output, s *seat) floorMessage {
+	msg := floorMessage{
 		Type: o.Type, To: []fusion.ID{s.id}, Burst: o.Burst, Unit: o.Unit, Precedence: o.Precedence, Emergency: o.Emergency, Deny: o.Deny,
 		Revoked: o.Revoked, Ended: o.Ended, Cut: o.Cut, Left: o.Left, Position: o.Position, Site: o.Site,
 	}
 	if t := r.seats[o.Talker]; t != nil {
-		w.Name = t.name()
+		msg.Name = t.name()
 	}
 	switch o.Type {
 	case floor.FloorGranted:
-		w.Hearing, w.Turn = r.hearing(s), r.turn()
+		msg.Hearing, msg.Turn = r.countListeners(s), r.nextGrantNumber()
 	case floor.BurstStart:
-		w.Turn = r.turn()
+		msg.Turn = r.nextGrantNumber()
 	}
-	return w
+	return msg
 }
 
-// same reports whether two orders differ only in their recipients.
-func (o order) same(p order) bool {
+// sameExceptRecipients reports whether two messages differ only in their recipients.
+func (o floorMessage) sameExceptRecipients(p floorMessage) bool {
 	switch o.Type {
 	case floor.FloorTaken, floor.FloorIdle:
 		return o.Type == p.Type && o.Burst == p.Burst && o.Name == p.Name && o.Unit == p.Unit && o.Precedence == p.Precedence && o.Emergency == p.Emergency
@@ -302,7 +304,7 @@ func (o order) same(p order) bool {
 	return false
 }
 
-// turn numbers a grant. The later one counts, in whatever order the nodes learn of them.
-func (r *room) turn() uint64 {
-	return r.arbiter.epoch()<<24 | r.x.turns.Add(1)&0xffffff
+// nextGrantNumber numbers a grant. The later one counts, in whatever order the nodes learn of them.
+func (r *room) nextGrantNumber() uint64 {
+	return r.arbiter.epoch()<<24 | r.exchange.turns.Add(1)&0xffffff
 }

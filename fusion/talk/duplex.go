@@ -10,154 +10,159 @@ import (
 )
 
 // A full-duplex call has no floor: each seat that may talk has a stream of its own, which all others hear.
-// For a telephone the voice switch mixes them. A participant at another node is a "side": its node announces
-// the stream and sends it, as for a burst.
+// For a telephone the voice switch mixes them. A participant at another node has a remote stream: its node
+// announces the stream and sends it, as for a burst.
 
 func (r *room) admitDuplex(s *seat) {
-	for _, a := range r.spoken() {
-		r.hearTurn(a, s, false)
+	for _, burst := range r.duplexStreams() {
+		r.attachTurn(burst, s, false)
 	}
 	if !s.opt.MayTalk || s.opt.Monitor {
 		return
 	}
-	if r.hall != nil {
-		s.mic.Store(newMic(s))
+	if r.conference != nil {
+		s.detector.Store(newSpeechDetector(s))
 		return
 	}
-	a := r.broadcast(s, voice.Info{Burst: r.x.d.NewID(), Talk: s.talk, Talker: s.leg.Unit(), Name: s.opt.Name, Exercise: s.mark()})
-	for _, o := range r.order {
-		r.attach(a, o, false)
+	burst := r.openLocalBurst(s,
+		voice.Info{Burst: r.exchange.deps.NewID(), Talk: s.talk, Talker: s.leg.Unit(), Name: s.opt.Name,
+			Exercise: s.exercise()})
+	for _, o := range r.joined {
+		r.attach(burst, o, false)
 	}
-	a.free = true
-	s.out.Store(a)
-	if !r.x.alone() {
-		r.x.send("", nodeMessage{Begin: a.begin()})
+	burst.duplex = true
+	s.out.Store(burst)
+	if !r.exchange.alone() {
+		r.exchange.send("", nodeMessage{Begin: burst.startMessage()})
 	}
 }
 
 func (r *room) dismissDuplex(s *seat) {
-	for _, a := range r.spoken() {
-		if a.talker != s {
-			r.detach(a, s)
+	for _, burst := range r.duplexStreams() {
+		if burst.talker != s {
+			r.detach(burst, s)
 		}
 	}
 	cause := "left"
 	if s.ended != 0 {
 		cause = s.ended.String()
 	}
-	r.hush(s, cause)
+	r.endStream(s, cause)
 }
 
-// hush ends the stream of a seat at this node.
-func (r *room) hush(s *seat, cause string) {
-	if a := s.out.Swap(nil); a != nil {
-		a.cause = cause
-		r.tellEnd(a, false)
-		a.over()
-		if a.hall {
-			r.unlane(a, cause)
+// endStream ends the stream of a seat at this node.
+func (r *room) endStream(s *seat, cause string) {
+	if burst := s.out.Swap(nil); burst != nil {
+		burst.cause = cause
+		r.broadcastEnd(burst, false)
+		burst.close()
+		if burst.inConference {
+			r.freeLane(burst, cause)
 		}
 	}
 }
 
-func (r *room) rehearDuplex(s *seat) {
-	for _, a := range r.spoken() {
+func (r *room) applyHoldDuplex(s *seat) {
+	for _, burst := range r.duplexStreams() {
 		switch {
-		case a.talker == s:
+		case burst.talker == s:
 		case s.held:
-			r.detach(a, s)
+			r.detach(burst, s)
 		default:
-			r.attach(a, s, false)
+			r.attach(burst, s, false)
 		}
 	}
 }
 
-// spoken lists the streams of a full-duplex call.
-func (r *room) spoken() []*air {
-	list := slices.Clone(r.sides)
-	for _, o := range r.order {
-		if a := o.out.Load(); a != nil && a.free {
-			list = append(list, a)
+// duplexStreams lists the streams of a full-duplex call.
+func (r *room) duplexStreams() []*liveBurst {
+	list := slices.Clone(r.remoteStreams)
+	for _, o := range r.joined {
+		if burst := o.out.Load(); burst != nil && burst.duplex {
+			list = append(list, burst)
 		}
 	}
 	return list
 }
 
 // bursts lists all streams in the room, from any node.
-func (r *room) bursts() []*air {
-	list := append(slices.Clone(r.tails), r.spoken()...)
-	if r.air != nil {
-		list = append(list, r.air)
+func (r *room) bursts() []*liveBurst {
+	list := append(slices.Clone(r.tails), r.duplexStreams()...)
+	if r.onAir != nil {
+		list = append(list, r.onAir)
 	}
 	return list
 }
 
 // announce tells another node of all bursts from this one.
 func (r *room) announce(node string) {
-	for _, a := range r.bursts() {
-		if a.ours && !a.finished {
-			r.x.send(node, nodeMessage{Begin: a.begin()})
+	for _, burst := range r.bursts() {
+		if burst.local && !burst.finished {
+			r.exchange.send(node, nodeMessage{Begin: burst.startMessage()})
 		}
 	}
 }
 
-// hearSide adds a stream from another node.
-func (r *room) hearSide(a *air) {
-	a.free, a.hall = true, r.hall != nil
-	r.sides = append(r.sides, a)
-	if a.hall {
-		r.enlane(a)
+// addRemoteStream adds a stream from another node.
+func (r *room) addRemoteStream(burst *liveBurst) {
+	burst.duplex, burst.inConference = true, r.conference != nil
+	r.remoteStreams = append(r.remoteStreams, burst)
+	if burst.inConference {
+		r.assignLane(burst)
 		r.watchTurns()
 	}
-	for _, s := range r.order {
+	for _, s := range r.joined {
 		// Its first packets may have overtaken the announcement.
-		r.hearTurn(a, s, a.hall && time.Since(a.start) < comingUp)
+		r.attachTurn(burst, s, burst.inConference && time.Since(burst.start) < lateEntryGrace)
 	}
 	r.changed()
 }
 
-// partSide removes a stream from another node. Its last packets may still arrive.
-func (r *room) partSide(a *air) {
-	n := len(r.sides)
-	if r.sides = slices.DeleteFunc(r.sides, func(o *air) bool { return o == a }); len(r.sides) < n {
-		r.tails = append(r.tails, a)
+// removeRemoteStream removes a stream from another node. Its last packets may still arrive.
+func (r *room) removeRemoteStream(burst *liveBurst) {
+	n := len(r.remoteStreams)
+	r.remoteStreams = slices.DeleteFunc(r.remoteStreams, func(o *liveBurst) bool { return o == burst })
+	if len(r.remoteStreams) < n {
+		r.tails = append(r.tails, burst)
 		r.changed()
-		if a.hall {
-			r.unlane(a, a.cause)
+		if burst.inConference {
+			r.freeLane(burst, burst.cause)
 		}
 	}
 }
 
-// partSides ends all streams from other nodes when the call is over: those nodes may report it later, or
-// never.
-func (r *room) partSides() {
-	for _, a := range r.sides {
-		a.cause = "left"
-		a.over()
+// endRemoteStreams ends all streams from other nodes when the call is over: those nodes may report it later,
+// or never.
+func (r *room) endRemoteStreams() {
+	for _, burst := range r.remoteStreams {
+		burst.cause = "left"
+		burst.close()
 	}
-	r.sides = nil
+	r.remoteStreams = nil
 }
 
-// showSides adds the participants at other nodes and sites to what is shown.
-func (r *room) showSides(st *State) {
-	for _, a := range r.sides {
-		st.Seats = append(st.Seats, a.talker.shown())
+// addRemoteSeats adds the participants at other nodes and sites to what is shown.
+func (r *room) addRemoteSeats(st *State) {
+	for _, burst := range r.remoteStreams {
+		st.Seats = append(st.Seats, burst.talker.state())
 		st.Seats[len(st.Seats)-1].Talk = true
-		st.Seats[len(st.Seats)-1].Speaks = a.hall
+		st.Seats[len(st.Seats)-1].Speaks = burst.inConference
 		st.Hearing++
 	}
-	for _, s := range r.order {
-		if a := s.out.Load(); a != nil && a.hall && s.opt.Site != 0 { // at another site
-			st.Seats = append(st.Seats, SeatState{Unit: a.info.Talker, Name: a.info.Name, Via: s.opt.Via, Talk: true, Speaks: true})
+	for _, s := range r.joined {
+		if burst := s.out.Load(); burst != nil && burst.inConference && s.opt.Site != 0 { // at another site
+			st.Seats = append(st.Seats,
+				SeatState{Unit: burst.info.Talker, Name: burst.info.Name, Via: s.opt.Via, Talk: true, Speaks: true})
 		}
 	}
-	if r.hall != nil {
-		r.showMain(st)
+	if r.conference != nil {
+		r.addMainSpeaker(st)
 	}
 }
 
-// tellOf tells a node what this one knows about a call that the other has just learned of. x.mu is held.
-func (x *Exchange) tellOf(node string, t fusion.Talk) {
+// describeCall tells a node what this one knows about a call that the other has just learned of. x.mu is
+// held.
+func (x *Exchange) describeCall(node string, t fusion.Talk) {
 	r := x.rooms[t]
 	if r == nil {
 		return
@@ -165,15 +170,15 @@ func (x *Exchange) tellOf(node string, t fusion.Talk) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.announce(node)
-	if r.free || !r.follows || node != x.site.arbiter.Node {
+	if r.duplex || !r.follows || node != x.nodes.arbiter.Node {
 		return
 	}
 	var all inventory
-	r.takeStock(&all)
-	for _, c := range all.Seats {
-		r.toArbiter(input{Kind: floor.Join, Seat: c.ID, Talk: c.Talk, Info: &c})
+	r.addToInventory(&all)
+	for _, info := range all.Seats {
+		r.toArbiter(floorRequest{Kind: floor.Join, Seat: info.ID, Talk: info.Talk, Info: &info})
 	}
-	for _, in := range append(all.Carries, all.Asks...) {
+	for _, in := range append(all.OnAir, all.Pending...) {
 		r.toArbiter(in)
 	}
 }

@@ -28,27 +28,28 @@ func (o *inOrder) Packet(p *voice.Packet) {
 func TestAPacketDoesNotOvertakeThoseThatCameBeforeTheAnnouncement(t *testing.T) {
 	sw := voice.New(voice.Config{}, voice.Deps{})
 	defer sw.Close()
-	var in incoming
-	burst := fusion.ID{1}
+	var in incomingBursts
+	burstID := fusion.ID{1}
 	frame := func(seq uint16) []byte {
-		return appendFrame(nil, burst, &voice.Packet{Codec: codec.Opus, Seq: seq, Time: uint32(seq) * 960, Payload: []byte{0x48, 1, 2, 3}})
+		return appendFrame(nil, burstID,
+			&voice.Packet{Codec: codec.Opus, Seq: seq, Time: uint32(seq) * 960, Payload: []byte{0x48, 1, 2, 3}})
 	}
 	for seq := range uint16(3) {
-		if in.findOrKeep(burst, frame(seq), time.Now()) != nil {
+		if in.findOrKeep(burstID, frame(seq), time.Now()) != nil {
 			t.Fatal("the burst is known")
 		}
 	}
 	var passing sync.WaitGroup
 	var heard inOrder
-	a := &air{info: voice.Info{Burst: burst}}
+	burst := &liveBurst{info: voice.Info{Burst: burstID}}
 	heard.first = func() {
-		passing.Go(func() { in.findOrKeep(burst, frame(3), time.Now()).hear(frame(3), time.Now()) })
+		passing.Go(func() { in.findOrKeep(burstID, frame(3), time.Now()).receive(frame(3), time.Now()) })
 		for range 1000 { // as long as that may take
 			runtime.Gosched()
 		}
 	}
-	a.stream = sw.Open(a.info, codec.Opus, &heard, nil)
-	a.catchUp(&in)
+	burst.stream = sw.Open(burst.info, codec.Opus, &heard, nil)
+	burst.catchUp(&in)
 	passing.Wait()
 	if !slices.Equal(heard.seqs, []uint16{0, 1, 2, 3}) {
 		t.Errorf("heard in the order %v", heard.seqs)

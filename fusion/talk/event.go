@@ -20,21 +20,21 @@ type FloorEvent struct {
 	By    string        `json:"by,omitempty"` // the dispatcher who did it, if one did
 }
 
-// note writes an event about a seat to the journal.
-func (r *room) note(s *seat, kind string, burst fusion.ID, cause string) {
-	e := FloorEvent{At: time.Now(), Talk: r.talks[0], Kind: kind, Burst: burst, Cause: cause}
+// logEvent writes an event about a seat to the journal.
+func (r *room) logEvent(s *seat, kind string, burstID fusion.ID, cause string) {
+	e := FloorEvent{At: time.Now(), Talk: r.talks[0], Kind: kind, Burst: burstID, Cause: cause}
 	if s != nil {
 		e.Talk, e.Unit, e.Name, e.Net = s.talk, s.unit(), s.name(), s.opt.Net
 	}
-	r.x.note(e)
+	r.exchange.note(e)
 }
 
 // note writes an event to the journals of all nodes, so that each is complete.
 func (x *Exchange) note(e FloorEvent) {
-	x.d.Note(e)
+	x.deps.Note(e)
 	if !x.alone() {
-		n := &noted{At: e.At.UnixMilli(), Event: e}
+		n := &journalEntry{At: e.At.UnixMilli(), Event: e}
 		n.Event.At = time.Time{}
-		x.send("", nodeMessage{Note: n})
+		x.send("", nodeMessage{Journal: n})
 	}
 }

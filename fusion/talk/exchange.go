@@ -60,34 +60,35 @@ type Deps struct {
 
 // Exchange holds all conversations of a node. Its methods may be called from any goroutine.
 type Exchange struct {
-	d Deps
+	deps Deps
 
-	mu      sync.Mutex // taken before the lock of any room
-	rooms   map[fusion.Talk]*room
-	seats   map[fusion.ID]*seat // at this node
-	site    site
-	turns   atomic.Uint64 // the grants that this node gave as arbiter
-	frames  sync.Pool
-	others  atomic.Pointer[[]string] // the nodes that speech goes to
-	pressMu sync.Mutex
-	heard   map[press]*seat // the seat by which a device hears a press that goes to several conversations
-	watch   jobs.Watchers[func(State)]
-	closed  bool
-	quiet   atomic.Bool // only emergency calls may talk
+	mu             sync.Mutex // taken before the lock of any room
+	rooms          map[fusion.Talk]*room
+	seats          map[fusion.ID]*seat // at this node
+	nodes          otherNodes
+	turns          atomic.Uint64 // the grants that this node gave as arbiter
+	frames         sync.Pool
+	speechNodes    atomic.Pointer[[]string] // the nodes that speech goes to
+	pressMu        sync.Mutex
+	pressListeners map[pressKey]*seat // the seat by which a device hears a press that goes to several conversations
+	watchers       jobs.Watchers[func(State)]
+	closed         bool
+	quiet          atomic.Bool // only emergency calls may talk
 
-	showing sync.Mutex // States are published one at a time, so that the last one is the newest
+	publishMu sync.Mutex // States are published one at a time, so that the last one is the newest
 }
 
-// press identifies a press and a device that hears it.
-type press struct {
+// pressKey identifies a press and a device that hears it.
+type pressKey struct {
 	terminal, press fusion.ID
 }
 
 // New makes an exchange without conversations.
 func New(d Deps) *Exchange {
-	x := &Exchange{d: d, rooms: make(map[fusion.Talk]*room), seats: make(map[fusion.ID]*seat), heard: make(map[press]*seat)}
-	x.others.Store(new([]string))
-	x.site.shown = make(map[fusion.Talk]shownState)
+	x := &Exchange{deps: d, rooms: make(map[fusion.Talk]*room), seats: make(map[fusion.ID]*seat),
+		pressListeners: make(map[pressKey]*seat)}
+	x.speechNodes.Store(new([]string))
+	x.nodes.states = make(map[fusion.Talk]sharedState)
 	x.frames.New = func() any { return new([]byte) }
 	return x
 }
@@ -95,7 +96,7 @@ func New(d Deps) *Exchange {
 // Join adds a leg to a conversation: an existing group, or a call that was opened. The leg hears at once what
 // is being said.
 func (x *Exchange) Join(_ context.Context, t fusion.Talk, leg Leg, opt JoinOptions) (Seat, error) {
-	s := &seat{x: x, id: x.d.NewID(), talk: t, leg: leg, opt: opt}
+	s := &seat{exchange: x, id: x.deps.NewID(), talk: t, leg: leg, opt: opt}
 	if s.opt.Terminal.IsZero() {
 		s.opt.Terminal = s.id
 	}
@@ -107,10 +108,10 @@ func (x *Exchange) Join(_ context.Context, t fusion.Talk, leg Leg, opt JoinOptio
 	if t.Group == 0 && x.quiet.Load() {
 		return nil, fusion.E(fusion.Busy, PowerLow, "this node saves its battery: no calls")
 	}
-	if err := x.enters(s); err != nil {
+	if err := x.checkEntry(s); err != nil {
 		return nil, err
 	}
-	r, err := x.find(t)
+	r, err := x.findRoom(t)
 	if err != nil {
 		return nil, err
 	}
@@ -122,25 +123,25 @@ func (x *Exchange) Join(_ context.Context, t fusion.Talk, leg Leg, opt JoinOptio
 	return s, nil
 }
 
-// find gives the room of a conversation. A group's room is made when the first participant comes. x.mu is
+// findRoom gives the room of a conversation. A group's room is made when the first participant comes. x.mu is
 // held.
-func (x *Exchange) find(t fusion.Talk) (*room, error) {
+func (x *Exchange) findRoom(t fusion.Talk) (*room, error) {
 	if r := x.rooms[t]; r != nil {
 		return r, nil
 	}
 	if t.Group == 0 {
 		return nil, fusion.E(fusion.NotFound, "call_unknown", "no such call: %s", t)
 	}
-	g, ok := x.d.Groups(t.Group)
+	g, ok := x.deps.Groups(t.Group)
 	if !ok {
 		return nil, fusion.E(fusion.NotFound, "group_unknown", "no such group: %s", t)
 	}
 	if g.Duplex {
-		r := x.openHall(t)
+		r := x.openConference(t)
 		x.rooms[t] = r
 		return r, nil
 	}
-	r := x.open([]fusion.Talk{t}, x.newFloor(x.floorConfig(t.Group, g)))
+	r := x.newRoom([]fusion.Talk{t}, x.newFloor(x.floorConfig(t.Group, g)))
 	x.rooms[t] = r
 	return r, nil
 }
@@ -149,7 +150,7 @@ func (x *Exchange) find(t fusion.Talk) (*room, error) {
 // air. x.mu is held.
 func (x *Exchange) newFloor(c floor.Config) *floor.Machine {
 	now := time.Now()
-	if x.alone() || x.site.arbiter.Node != x.d.Self || !x.settling() {
+	if x.alone() || x.nodes.arbiter.Node != x.deps.Self || !x.settling() {
 		return floor.New(c, x.epoch())
 	}
 	return floor.Resume(c, x.epoch(), now)
@@ -158,14 +159,14 @@ func (x *Exchange) newFloor(c floor.Config) *floor.Machine {
 // epoch gives the number of the current arbiter's term. x.mu is held.
 func (x *Exchange) epoch() uint64 {
 	if x.alone() {
-		return x.d.Epoch
+		return x.deps.Epoch
 	}
-	return x.site.arbiter.epoch()
+	return x.nodes.arbiter.epoch()
 }
 
-// ordinary gives the precedence of a press that names none.
-func (x *Exchange) ordinary(t fusion.Talk) fusion.Precedence {
-	if g, ok := x.d.Groups(t.Group); ok && t.Group != 0 {
+// defaultPrecedence gives the precedence of a press that names none.
+func (x *Exchange) defaultPrecedence(t fusion.Talk) fusion.Precedence {
+	if g, ok := x.deps.Groups(t.Group); ok && t.Group != 0 {
 		return g.Prec
 	}
 	return fusion.Routine
@@ -173,7 +174,7 @@ func (x *Exchange) ordinary(t fusion.Talk) fusion.Precedence {
 
 func (x *Exchange) floorConfig(n fusion.Number, g GroupConfig) floor.Config {
 	c := floorConfig(n, g)
-	c.Self = x.d.Site
+	c.Self = x.deps.Site
 	return c
 }
 
@@ -208,11 +209,11 @@ func (x *Exchange) OpenCall(id fusion.ID, halfDuplex bool) fusion.Talk {
 		// Not floor.Private, which ends when one side leaves: here the switchboard ends calls.
 		m = x.newFloor(floor.DefaultConfig())
 	}
-	r := x.open([]fusion.Talk{t}, m)
-	r.free, r.follows = m == nil, r.follows && m != nil
+	r := x.newRoom([]fusion.Talk{t}, m)
+	r.duplex, r.follows = m == nil, r.follows && m != nil
 	x.rooms[t] = r
 	if !x.alone() {
-		x.send("", nodeMessage{Ask: &t}) // other nodes may have opened it earlier
+		x.send("", nodeMessage{Query: &t}) // other nodes may have opened it earlier
 	}
 	return t
 }
@@ -244,7 +245,7 @@ func (x *Exchange) CloseGroup(n fusion.Number) {
 // Regroup applies a group's new settings: talk limit, priority, kind. The talker and the queue stay. Only
 // when the group becomes a conference must everybody join anew.
 func (x *Exchange) Regroup(n fusion.Number) {
-	if x.turnsHall(n) {
+	if x.becameConference(n) {
 		x.CloseGroup(n)
 		return
 	}
@@ -254,33 +255,33 @@ func (x *Exchange) Regroup(n fusion.Number) {
 	r := x.rooms[t]
 	if r == nil {
 		if !x.alone() {
-			x.send("", nodeMessage{Ask: &t}) // others may have joined or talked before the group was known here
+			x.send("", nodeMessage{Query: &t}) // others may have joined or talked before the group was known here
 		}
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.free {
+	if r.duplex {
 		return
 	}
 	var cfgs []floor.Config
 	for _, t := range r.talks {
-		if g, ok := x.d.Groups(t.Group); ok {
+		if g, ok := x.deps.Groups(t.Group); ok {
 			cfgs = append(cfgs, x.floorConfig(t.Group, g))
 		}
 	}
 	if len(cfgs) > 0 {
-		r.reshape(r.config(cfgs))
+		r.reconfigure(r.config(cfgs))
 	}
 }
 
-// turnsHall reports whether a group has just become a conference, and its room still has a floor.
-func (x *Exchange) turnsHall(n fusion.Number) bool {
+// becameConference reports whether a group has just become a conference, and its room still has a floor.
+func (x *Exchange) becameConference(n fusion.Number) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	r := x.rooms[fusion.GroupTalk(n)]
-	g, ok := x.d.Groups(n)
-	return r != nil && ok && g.Duplex && r.hall == nil
+	g, ok := x.deps.Groups(n)
+	return r != nil && ok && g.Duplex && r.conference == nil
 }
 
 // ForceClear takes the floor from its holder and empties the queue (强拆).
@@ -299,27 +300,27 @@ func (x *Exchange) handle(t fusion.Talk, in floor.Input) error {
 	x.mu.Lock()
 	defer x.mu.Unlock() // else a patch that replaces the room meanwhile would miss the input
 	r := x.rooms[t]
-	if r == nil && x.elsewhere(t, in) {
+	if r == nil && x.forwardToArbiter(t, in) {
 		return nil
 	}
-	if r == nil || r.free {
+	if r == nil || r.duplex {
 		return fusion.E(fusion.NotFound, "talk_unknown", "nobody is in %s", t)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.handle(in)
 	r.changed()
-	r.forget()
+	r.closeIfUnused()
 	return nil
 }
 
-// tidy closes a room that is no longer needed.
-func (x *Exchange) tidy(r *room) {
+// closeIfUnused closes a room that is no longer needed.
+func (x *Exchange) closeIfUnused(r *room) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.forget()
+	r.closeIfUnused()
 }
 
 // Revoke takes the right to talk from a unit in one conversation, or (zero Talk) removes it from all.
@@ -338,7 +339,7 @@ func (x *Exchange) Revoke(unit fusion.Number, t fusion.Talk, cause string) {
 	x.mu.Unlock()
 	for _, s := range all {
 		if s.node != "" {
-			s.deprive() // its own node learns of this, too, and tells it why
+			s.revokeRemote() // its own node learns of this, too, and tells it why
 			continue
 		}
 		s.end(cause)
@@ -349,7 +350,7 @@ func (x *Exchange) Revoke(unit fusion.Number, t fusion.Talk, cause string) {
 func (x *Exchange) State(t fusion.Talk) (State, bool) {
 	x.mu.Lock()
 	r := x.rooms[t]
-	if s, ok := x.site.shown[t]; ok {
+	if s, ok := x.nodes.states[t]; ok {
 		x.mu.Unlock()
 		return s.State, len(s.State.Seats) > 0 || r != nil
 	}
@@ -365,9 +366,9 @@ func (x *Exchange) State(t fusion.Talk) (State, bool) {
 // Talking counts the conversations in which somebody talks now.
 func (x *Exchange) Talking() int {
 	n := 0
-	for _, r := range x.all() {
+	for _, r := range x.allRooms() {
 		r.mu.Lock()
-		if r.air != nil {
+		if r.onAir != nil {
 			n++
 		}
 		r.mu.Unlock()
@@ -375,24 +376,24 @@ func (x *Exchange) Talking() int {
 	return n
 }
 
-// all lists every room once.
-func (x *Exchange) all() []*room {
+// allRooms lists every room once.
+func (x *Exchange) allRooms() []*room {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.distinct()
+	return x.allRoomsLocked()
 }
 
 // Subscribe calls f with each new State, at most 20 times a second per conversation. f must not block.
 func (x *Exchange) Subscribe(f func(State)) (cancel func()) {
-	return x.watch.Add(&x.mu, f)
+	return x.watchers.Add(&x.mu, f)
 }
 
 // publish tells all subscribers the present state of some conversations.
 func (x *Exchange) publish(talks []fusion.Talk) {
-	x.showing.Lock()
-	defer x.showing.Unlock()
+	x.publishMu.Lock()
+	defer x.publishMu.Unlock()
 	x.mu.Lock()
-	fs := slices.Collect(x.watch.All)
+	fs := slices.Collect(x.watchers.All)
 	x.mu.Unlock()
 	for _, t := range talks {
 		s, _ := x.State(t)
@@ -400,7 +401,7 @@ func (x *Exchange) publish(talks []fusion.Talk) {
 			f(s)
 		}
 	}
-	x.showOthers(talks)
+	x.broadcastStates(talks)
 }
 
 // Close ends all conversations and their recordings. Nobody can join afterwards.
@@ -408,9 +409,9 @@ func (x *Exchange) Close() {
 	x.mu.Lock()
 	x.closed = true
 	// The legs of other nodes stay in their conversations, under another arbiter: they must not hear of this.
-	x.others.Store(new([]string))
+	x.speechNodes.Store(new([]string))
 	x.mu.Unlock()
-	for _, r := range x.all() {
+	for _, r := range x.allRooms() {
 		r.clear("shutting_down")
 	}
 	x.mu.Lock()
@@ -421,7 +422,7 @@ func (x *Exchange) Close() {
 		r.mu.Unlock()
 	}
 	clear(x.rooms)
-	if x.site.resync != nil {
-		x.site.resync.Stop()
+	if x.nodes.resync != nil {
+		x.nodes.resync.Stop()
 	}
 }

@@ -6,5 +6,5 @@ func (x *Exchange) Left() (rooms, claims int) {
 	defer x.mu.Unlock()
 	x.pressMu.Lock()
 	defer x.pressMu.Unlock()
-	return len(x.rooms), len(x.heard)
+	return len(x.rooms), len(x.pressListeners)
 }

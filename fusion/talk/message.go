@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/floor"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
@@ -20,17 +20,17 @@ var errMessage = errors.New("talk: bad message from another node")
 type nodeMessage struct {
 	Epoch uint64 `cbor:"1,keyasint,omitempty"` // the arbiter's epoch, if the message belongs to one
 	// A node to the arbiter: everything about its seats and bursts.
-	Sync   *inventory `cbor:"2,keyasint,omitempty"`
-	Input  *input     `cbor:"3,keyasint,omitempty"` // a node to the arbiter: what happened at a seat
-	Orders []order    `cbor:"4,keyasint,omitempty"` // the arbiter to a node: what the floor says
-	States *states    `cbor:"5,keyasint,omitempty"` // the arbiter to all
-	Begin  *begin     `cbor:"6,keyasint,omitempty"` // the talker's node to all
-	End    *ending    `cbor:"7,keyasint,omitempty"` // the talker's node to all
-	Note   *noted     `cbor:"8,keyasint,omitempty"` // a node to all, for the journal
+	Inventory *inventory     `cbor:"2,keyasint,omitempty"`
+	Input     *floorRequest  `cbor:"3,keyasint,omitempty"` // a node to the arbiter: what happened at a seat
+	Floor     []floorMessage `cbor:"4,keyasint,omitempty"` // the arbiter to a node: what the floor says
+	States    *stateList     `cbor:"5,keyasint,omitempty"` // the arbiter to all
+	Begin     *burstStart    `cbor:"6,keyasint,omitempty"` // the talker's node to all
+	End       *burstEnd      `cbor:"7,keyasint,omitempty"` // the talker's node to all
+	Journal   *journalEntry  `cbor:"8,keyasint,omitempty"` // a node to all, for the journal
 	// "I am not the arbiter: report again when you know who is".
 	Refuse bool `cbor:"9,keyasint,omitempty"`
 
-	Ask *fusion.Talk `cbor:"10,keyasint,omitempty"` // "what do you know about this call? It is new to me"
+	Query *fusion.Talk `cbor:"10,keyasint,omitempty"` // "what do you know about this call? It is new to me"
 }
 
 // seatInfo describes a seat for other nodes.
@@ -49,21 +49,21 @@ type seatInfo struct {
 	Deaf         bool          `cbor:"12,keyasint,omitempty"` // speech would not reach it now
 	Site         fusion.Site   `cbor:"13,keyasint,omitempty"` // the other site that the seat represents
 	Hearing      int           `cbor:"14,keyasint,omitempty"` // how many hear there
-	Says         string        `cbor:"15,keyasint,omitempty"` // the present talker's name
+	TalkerName   string        `cbor:"15,keyasint,omitempty"` // the present talker's name
 	Net          string        `cbor:"16,keyasint,omitempty"` // the radio net that the seat represents
 }
 
 // inventory is a node's report to the arbiter.
 type inventory struct {
-	Seats   []seatInfo `cbor:"1,keyasint,omitempty"`
-	Carries []input    `cbor:"2,keyasint,omitempty"` // bursts of its seats that are on the air
-	Asks    []input    `cbor:"3,keyasint,omitempty"` // requests without a final answer
+	Seats   []seatInfo     `cbor:"1,keyasint,omitempty"`
+	OnAir   []floorRequest `cbor:"2,keyasint,omitempty"` // bursts of its seats that are on the air
+	Pending []floorRequest `cbor:"3,keyasint,omitempty"` // requests without a final answer
 	// The other nodes that it hears, and that may have bursts on the air, too.
 	Hears []string `cbor:"4,keyasint,omitempty"`
 }
 
-// input is a floor.Input on its way to the arbiter.
-type input struct {
+// floorRequest is a floor.Input on its way to the arbiter.
+type floorRequest struct {
 	Kind       floor.Kind        `cbor:"1,keyasint"`
 	Seat       fusion.ID         `cbor:"2,keyasint"`
 	Talk       fusion.Talk       `cbor:"3,keyasint"`
@@ -80,7 +80,7 @@ type input struct {
 	Site  fusion.Site    `cbor:"12,keyasint,omitempty"` // for a site's seat: the talker's site
 }
 
-func (i input) floor(now time.Time) floor.Input {
+func (i floorRequest) floor(now time.Time) floor.Input {
 	in := floor.Input{Kind: i.Kind, Seat: i.Seat, Burst: i.Burst, Precedence: i.Precedence, Emergency: i.Emergency, Resume: i.Resume, Unit: i.Unit, Ended: i.Ended, Site: i.Site}
 	if i.Kind == floor.Carry {
 		in.Since = now.Add(-time.Duration(i.Age) * time.Millisecond)
@@ -88,8 +88,8 @@ func (i input) floor(now time.Time) floor.Input {
 	return in
 }
 
-// order is a floor.Output for seats of another node.
-type order struct {
+// floorMessage is a floor.Output for seats of another node.
+type floorMessage struct {
 	Type floor.Type `cbor:"1,keyasint"`
 	// The recipients; for BurstStart and BurstEnd the talker's seat.
 	To         []fusion.ID       `cbor:"2,keyasint"`
@@ -110,16 +110,16 @@ type order struct {
 	Site fusion.Site `cbor:"16,keyasint,omitempty"` // the talker's site
 }
 
-// output is the reverse of orderOf, for one of the seats.
-func (o *order) output(to fusion.ID) floor.Output {
+// output is the reverse of floorMessageOf, for one of the seats.
+func (o *floorMessage) output(to fusion.ID) floor.Output {
 	return floor.Output{
 		Type: o.Type, To: to, Talker: to, Burst: o.Burst, Unit: o.Unit, Precedence: o.Precedence, Emergency: o.Emergency,
 		Deny: o.Deny, Revoked: o.Revoked, Ended: o.Ended, Cut: o.Cut, Left: o.Left, Position: o.Position, Site: o.Site,
 	}
 }
 
-// begin announces a burst to the other nodes.
-type begin struct {
+// burstStart announces a burst to the other nodes.
+type burstStart struct {
 	Burst      fusion.ID         `cbor:"1,keyasint"`
 	Talk       fusion.Talk       `cbor:"2,keyasint"`
 	Seat       fusion.ID         `cbor:"3,keyasint"`
@@ -138,48 +138,48 @@ type begin struct {
 	Net        string            `cbor:"16,keyasint,omitempty"`
 }
 
-// ending is the end of a burst. Without Cut its last packets may still come.
-type ending struct {
+// burstEnd is the end of a burst. Without Cut its last packets may still come.
+type burstEnd struct {
 	Burst fusion.ID `cbor:"1,keyasint"`
 	Cause string    `cbor:"2,keyasint"`
 	Cut   bool      `cbor:"3,keyasint,omitempty"`
 }
 
-// noted is an entry for the journals of other nodes.
-type noted struct {
+// journalEntry is an entry for the journals of other nodes.
+type journalEntry struct {
 	At    int64      `cbor:"1,keyasint"` // milliseconds UTC
 	Event FloorEvent `cbor:"2,keyasint"`
 }
 
-// states tells the states of conversations.
-type states struct {
-	List []shownState `cbor:"1,keyasint,omitempty"`
-	All  bool         `cbor:"2,keyasint,omitempty"` // conversations that aren't listed are empty
+// stateList tells the states of conversations.
+type stateList struct {
+	List []sharedState `cbor:"1,keyasint,omitempty"`
+	All  bool          `cbor:"2,keyasint,omitempty"` // conversations that aren't listed are empty
 }
 
-// shownState is a State as it is sent to other nodes.
-type shownState struct {
+// sharedState is a State as it is sent to other nodes.
+type sharedState struct {
 	State State `cbor:"1,keyasint"`
 	Age   int64 `cbor:"2,keyasint,omitempty"` // milliseconds since the burst began
 }
 
-func encodeMessage(w nodeMessage) ([]byte, error) { return command.Marshal(w) }
+func encodeMessage(msg nodeMessage) ([]byte, error) { return command.Marshal(msg) }
 
-func decodeMessage(b []byte) (w nodeMessage, err error) {
-	if err := command.UnmarshalLoose(b, &w); err != nil {
-		return w, fmt.Errorf("%w: %w", errMessage, err)
+func decodeMessage(b []byte) (msg nodeMessage, err error) {
+	if err := command.UnmarshalLoose(b, &msg); err != nil {
+		return msg, fmt.Errorf("%w: %w", errMessage, err)
 	}
-	return w, nil
+	return msg, nil
 }
 
 // A frame of speech between nodes: burst (16 octets), codec, flags, sequence number, timestamp, payload.
 const (
-	frameHead   = 16 + 1 + 1 + 2 + 4
-	frameMarker = 1
+	frameHeaderSize = 16 + 1 + 1 + 2 + 4
+	frameMarker     = 1
 )
 
-func appendFrame(b []byte, burst fusion.ID, p *voice.Packet) []byte {
-	b = append(b, burst[:]...)
+func appendFrame(b []byte, burstID fusion.ID, p *voice.Packet) []byte {
+	b = append(b, burstID[:]...)
 	flags := byte(0)
 	if p.Marker {
 		flags = frameMarker
@@ -192,10 +192,10 @@ func appendFrame(b []byte, burst fusion.ID, p *voice.Packet) []byte {
 
 // parseFrame reads a frame without its burst ID. The packet's payload stays part of b.
 func parseFrame(b []byte, p *voice.Packet) error {
-	if len(b) < frameHead {
+	if len(b) < frameHeaderSize {
 		return fmt.Errorf("%w: a frame of %d octets", errMessage, len(b))
 	}
 	p.Codec, p.Marker = codec.ID(b[16]), b[17]&frameMarker != 0
-	p.Seq, p.Time, p.Payload = binary.BigEndian.Uint16(b[18:]), binary.BigEndian.Uint32(b[20:]), b[frameHead:]
+	p.Seq, p.Time, p.Payload = binary.BigEndian.Uint16(b[18:]), binary.BigEndian.Uint32(b[20:]), b[frameHeaderSize:]
 	return nil
 }

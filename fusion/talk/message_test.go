@@ -11,24 +11,26 @@ import (
 )
 
 func FuzzDecodeWord(f *testing.F) {
-	for _, w := range []nodeMessage{
-		{Epoch: 3, Sync: &inventory{Seats: []seatInfo{{ID: fusion.ID{1}, Talk: fusion.GroupTalk(10001), Name: "张三"}}, Asks: []input{{Kind: floor.Request}}}},
-		{Orders: []order{{Type: floor.FloorTaken, To: []fusion.ID{{1}, {2}}}}},
-		{States: &states{List: []shownState{{State: State{Talk: fusion.GroupTalk(10001)}}}, All: true}},
-		{Begin: &begin{Burst: fusion.ID{1}}}, {End: &ending{Burst: fusion.ID{1}}}, {Note: &noted{At: 1}}, {Refuse: true},
+	for _, msg := range []nodeMessage{
+		{Epoch: 3, Inventory: &inventory{Seats: []seatInfo{{ID: fusion.ID{1}, Talk: fusion.GroupTalk(10001),
+			Name: "张三"}}, Pending: []floorRequest{{Kind: floor.Request}}}},
+		{Floor: []floorMessage{{Type: floor.FloorTaken, To: []fusion.ID{{1}, {2}}}}},
+		{States: &stateList{List: []sharedState{{State: State{Talk: fusion.GroupTalk(10001)}}}, All: true}},
+		{Begin: &burstStart{Burst: fusion.ID{1}}}, {End: &burstEnd{Burst: fusion.ID{1}}},
+		{Journal: &journalEntry{At: 1}}, {Refuse: true},
 	} {
-		b, err := encodeMessage(w)
+		b, err := encodeMessage(msg)
 		if err != nil {
 			f.Fatal(err)
 		}
 		f.Add(b)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		w, err := decodeMessage(b)
+		msg, err := decodeMessage(b)
 		if err != nil {
 			return
 		}
-		if _, err := encodeMessage(w); err != nil {
+		if _, err := encodeMessage(msg); err != nil {
 			t.Fatalf("read, but not written: %v", err)
 		}
 	})

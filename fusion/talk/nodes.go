@@ -33,44 +33,44 @@ func (a Arbiter) epoch() uint64 {
 // arbiter.
 const resyncAfter = 50 * time.Millisecond
 
-// site is what an exchange knows about the other nodes. Exchange.mu guards it, except incoming.
-type site struct {
-	arbiter Arbiter
-	up      []string
-	awaited map[string]bool      // nodes whose report this node, as a new arbiter, waits for
-	told    map[string]bool      // nodes that have reported
-	until   time.Time            // the end of that wait
-	asked   map[string]time.Time // when the wait began, for nodes that haven't reported since
-	shown   map[fusion.Talk]shownState
-	resync  *time.Timer
+// otherNodes is what an exchange knows about the other nodes. Exchange.mu guards it, except incoming.
+type otherNodes struct {
+	arbiter      Arbiter
+	up           []string
+	awaited      map[string]bool      // nodes whose report this node, as a new arbiter, waits for
+	reported     map[string]bool      // nodes that have reported
+	waitUntil    time.Time            // the end of that wait
+	awaitedSince map[string]time.Time // when the wait began, for nodes that haven't reported since
+	states       map[fusion.Talk]sharedState
+	resync       *time.Timer
 
-	incoming incoming
+	incoming incomingBursts
 }
 
 // alone reports whether there are no other nodes.
-func (x *Exchange) alone() bool { return x.d.Nodes == nil }
+func (x *Exchange) alone() bool { return x.deps.Nodes == nil }
 
-// rules reports whether this node is the arbiter. x.mu is held.
-func (x *Exchange) rules() bool { return x.alone() || x.site.arbiter.Node == x.d.Self }
+// isArbiter reports whether this node is the arbiter. x.mu is held.
+func (x *Exchange) isArbiter() bool { return x.alone() || x.nodes.arbiter.Node == x.deps.Self }
 
-func (x *Exchange) send(node string, w nodeMessage) {
-	b, err := encodeMessage(w)
+func (x *Exchange) send(node string, msg nodeMessage) {
+	b, err := encodeMessage(msg)
 	if err != nil {
-		x.d.Log.Error("a message for another node cannot be written", "error", err)
+		x.deps.Log.Error("a message for another node cannot be written", "error", err)
 		return
 	}
 	if node == "" {
-		x.d.Nodes.Broadcast(b)
+		x.deps.Nodes.Broadcast(b)
 		return
 	}
-	x.d.Nodes.Send(node, b)
+	x.deps.Nodes.Send(node, b)
 }
 
 // toArbiter reports what happened at a seat of this node. While there is no arbiter, the seats keep it for
 // the next one. x.mu is not needed.
-func (r *room) toArbiter(in input) {
+func (r *room) toArbiter(in floorRequest) {
 	if a := r.arbiter; a.Node != "" {
-		r.x.send(a.Node, nodeMessage{Epoch: a.epoch(), Input: &in})
+		r.exchange.send(a.Node, nodeMessage{Epoch: a.epoch(), Input: &in})
 	}
 }
 
@@ -81,14 +81,14 @@ func (x *Exchange) Arbitrate(a Arbiter) {
 	if x.closed || x.alone() {
 		return
 	}
-	x.site.arbiter = a
+	x.nodes.arbiter = a
 	switch {
-	case a.Node != x.d.Self:
-		x.site.awaited, x.site.told, x.site.asked = nil, nil, nil
-		for _, r := range x.distinct() {
+	case a.Node != x.deps.Self:
+		x.nodes.awaited, x.nodes.reported, x.nodes.awaitedSince = nil, nil, nil
+		for _, r := range x.allRoomsLocked() {
 			r.mu.Lock()
 			r.follow(a)
-			r.forget()
+			r.closeIfUnused()
 			r.mu.Unlock()
 		}
 		x.report()
@@ -100,27 +100,27 @@ func (x *Exchange) Arbitrate(a Arbiter) {
 // takeOver makes this node the arbiter: for its own seats at once, for those of other nodes when they have
 // reported.
 func (x *Exchange) takeOver(a Arbiter) {
-	x.site.awaited, x.site.told = make(map[string]bool), make(map[string]bool)
-	x.site.asked = make(map[string]time.Time)
-	x.site.until = time.Now().Add(floorConfig(0, GroupConfig{}).Settle)
-	for _, node := range x.site.up {
+	x.nodes.awaited, x.nodes.reported = make(map[string]bool), make(map[string]bool)
+	x.nodes.awaitedSince = make(map[string]time.Time)
+	x.nodes.waitUntil = time.Now().Add(floorConfig(0, GroupConfig{}).Settle)
+	for _, node := range x.nodes.up {
 		if !slices.Contains(a.Silent, node) {
-			x.site.awaited[node], x.site.asked[node] = true, time.Now()
+			x.nodes.awaited[node], x.nodes.awaitedSince[node] = true, time.Now()
 		}
 	}
-	for t, s := range x.site.shown {
+	for t, s := range x.nodes.states {
 		if len(s.State.Alarms) > 0 {
-			_, _ = x.find(t) // an emergency outlives its arbiter, even in a group without participants here
+			_, _ = x.findRoom(t) // an emergency outlives its arbiter, even in a group without participants here
 		}
 	}
-	for _, r := range x.distinct() {
+	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
 		r.lead(a)
-		r.forget()
+		r.closeIfUnused()
 		r.mu.Unlock()
 	}
-	shown := x.site.shown
-	x.site.shown = make(map[fusion.Talk]shownState)
+	shown := x.nodes.states
+	x.nodes.states = make(map[fusion.Talk]sharedState)
 	for t := range shown {
 		if x.rooms[t] == nil {
 			go x.publish([]fusion.Talk{t})
@@ -131,41 +131,41 @@ func (x *Exchange) takeOver(a Arbiter) {
 
 // settle lets floors grant again once the other nodes have reported what they have on the air. x.mu is held.
 func (x *Exchange) settle() {
-	if x.alone() || x.site.arbiter.Node != x.d.Self {
+	if x.alone() || x.nodes.arbiter.Node != x.deps.Self {
 		return
 	}
-	for _, r := range x.distinct() {
+	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
 		r.settle()
 		r.mu.Unlock()
 	}
 }
 
-// await stops floors from granting until a returning node has reported what it has on the air: it may have
-// had its own arbiter. x.mu is held.
-func (x *Exchange) await(node string) {
-	if x.site.arbiter.Node != x.d.Self {
+// awaitReport stops floors from granting until a returning node has reported what it has on the air: it may
+// have had its own arbiter. x.mu is held.
+func (x *Exchange) awaitReport(node string) {
+	if x.nodes.arbiter.Node != x.deps.Self {
 		return
 	}
 	now, wait := time.Now(), floorConfig(0, GroupConfig{}).Settle
 	// A node that comes and goes without reporting must not keep the floors closed. So its wait isn't
 	// extended, and the next one begins after a pause.
-	if now.Sub(x.site.asked[node]) > 2*wait {
-		x.site.asked[node] = now
+	if now.Sub(x.nodes.awaitedSince[node]) > 2*wait {
+		x.nodes.awaitedSince[node] = now
 	}
-	until := x.site.asked[node].Add(wait)
+	until := x.nodes.awaitedSince[node].Add(wait)
 	if !until.After(now) {
 		return
 	}
-	x.site.awaited[node] = true
-	if until.After(x.site.until) {
-		x.site.until = until
+	x.nodes.awaited[node] = true
+	if until.After(x.nodes.waitUntil) {
+		x.nodes.waitUntil = until
 	}
-	for _, r := range x.distinct() {
+	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
-		if !r.follows && r.m != nil {
-			r.runAll(slices.Clone(r.m.Await(now, x.site.until)))
-			r.arm()
+		if !r.follows && r.floor != nil {
+			r.runAll(slices.Clone(r.floor.Await(now, x.nodes.waitUntil)))
+			r.resetTimer()
 		}
 		r.mu.Unlock()
 	}
@@ -173,11 +173,11 @@ func (x *Exchange) await(node string) {
 
 // settling reports whether reports of other nodes are still missing. x.mu is held.
 func (x *Exchange) settling() bool {
-	return len(x.site.awaited) > 0 && time.Now().Before(x.site.until)
+	return len(x.nodes.awaited) > 0 && time.Now().Before(x.nodes.waitUntil)
 }
 
-// distinct lists every room once. x.mu is held.
-func (x *Exchange) distinct() []*room {
+// allRoomsLocked lists every room once. x.mu is held.
+func (x *Exchange) allRoomsLocked() []*room {
 	seen := make(map[*room]bool, len(x.rooms))
 	var list []*room
 	for _, r := range x.rooms {
@@ -191,34 +191,34 @@ func (x *Exchange) distinct() []*room {
 
 // report tells the arbiter everything about this node's seats and bursts. x.mu is held.
 func (x *Exchange) report() {
-	a := x.site.arbiter
-	if a.Node == "" || a.Node == x.d.Self || !slices.Contains(x.site.up, a.Node) {
+	a := x.nodes.arbiter
+	if a.Node == "" || a.Node == x.deps.Self || !slices.Contains(x.nodes.up, a.Node) {
 		return
 	}
 	var all inventory
-	for _, node := range x.site.up {
+	for _, node := range x.nodes.up {
 		if node != a.Node && !slices.Contains(a.Silent, node) {
 			all.Hears = append(all.Hears, node)
 		}
 	}
-	for _, r := range x.distinct() {
+	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
 		// After sending: else a press or a release could overtake the report and be undone by it.
 		defer r.mu.Unlock()
-		r.takeStock(&all)
+		r.addToInventory(&all)
 	}
-	x.send(a.Node, nodeMessage{Epoch: a.epoch(), Sync: &all})
+	x.send(a.Node, nodeMessage{Epoch: a.epoch(), Inventory: &all})
 }
 
 // reportSoon reports again in a moment. x.mu is held.
 func (x *Exchange) reportSoon() {
-	if x.site.resync != nil {
+	if x.nodes.resync != nil {
 		return
 	}
-	x.site.resync = time.AfterFunc(resyncAfter, func() {
+	x.nodes.resync = time.AfterFunc(resyncAfter, func() {
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		x.site.resync = nil
+		x.nodes.resync = nil
 		if !x.closed {
 			x.report()
 		}
@@ -232,52 +232,52 @@ func (x *Exchange) Up(node string) {
 	if x.closed {
 		return
 	}
-	if !slices.Contains(x.site.up, node) {
-		x.site.up = append(x.site.up, node)
-		x.await(node)
-		x.reach()
+	if !slices.Contains(x.nodes.up, node) {
+		x.nodes.up = append(x.nodes.up, node)
+		x.awaitReport(node)
+		x.updateSpeechNodes()
 	}
-	for _, r := range x.distinct() {
+	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
 		r.announce(node)
 		r.mu.Unlock()
 	}
-	switch x.site.arbiter.Node {
-	case x.d.Self:
-		x.tellStates(node)
+	switch x.nodes.arbiter.Node {
+	case x.deps.Self:
+		x.sendStates(node)
 	case node:
 		x.report()
 	}
 }
 
-// reach updates the list of nodes that speech goes to. x.mu is held.
-func (x *Exchange) reach() {
-	list := slices.Clone(x.site.up)
-	x.others.Store(&list)
+// updateSpeechNodes updates the list of nodes that speech goes to. x.mu is held.
+func (x *Exchange) updateSpeechNodes() {
+	list := slices.Clone(x.nodes.up)
+	x.speechNodes.Store(&list)
 }
 
 // Down notes that a node is gone: its seats leave and its bursts end.
 func (x *Exchange) Down(node string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.site.up = slices.DeleteFunc(x.site.up, func(n string) bool { return n == node })
-	x.reach()
-	for _, r := range x.distinct() {
+	x.nodes.up = slices.DeleteFunc(x.nodes.up, func(n string) bool { return n == node })
+	x.updateSpeechNodes()
+	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
-		r.lose(node)
-		r.forget()
+		r.removeNode(node)
+		r.closeIfUnused()
 		r.mu.Unlock()
 	}
-	delete(x.site.awaited, node)
-	delete(x.site.told, node)
+	delete(x.nodes.awaited, node)
+	delete(x.nodes.reported, node)
 	x.settle()
 }
 
 // Hear handles a message from another node.
 func (x *Exchange) Hear(node string, message []byte) {
-	w, err := decodeMessage(message)
+	msg, err := decodeMessage(message)
 	if err != nil {
-		x.d.Log.Warn("a message of another node cannot be read", "node", node, "error", err)
+		x.deps.Log.Warn("a message of another node cannot be read", "node", node, "error", err)
 		return
 	}
 	x.mu.Lock()
@@ -286,24 +286,24 @@ func (x *Exchange) Hear(node string, message []byte) {
 		return
 	}
 	switch {
-	case w.Begin != nil:
-		x.hearBegin(node, *w.Begin)
-	case w.End != nil:
-		x.hearEnd(node, *w.End)
-	case w.Ask != nil:
-		x.tellOf(node, *w.Ask)
-	case w.Note != nil:
-		w.Note.Event.At = time.UnixMilli(w.Note.At)
-		x.d.Note(w.Note.Event)
-	case w.Sync != nil || w.Input != nil:
-		x.arbitrate(node, w)
-	case node != x.site.arbiter.Node:
+	case msg.Begin != nil:
+		x.handleBurstStart(node, *msg.Begin)
+	case msg.End != nil:
+		x.handleBurstEnd(node, *msg.End)
+	case msg.Query != nil:
+		x.describeCall(node, *msg.Query)
+	case msg.Journal != nil:
+		msg.Journal.Event.At = time.UnixMilli(msg.Journal.At)
+		x.deps.Note(msg.Journal.Event)
+	case msg.Inventory != nil || msg.Input != nil:
+		x.arbitrate(node, msg)
+	case node != x.nodes.arbiter.Node:
 		// Messages of a former arbiter no longer count.
-	case w.Refuse:
+	case msg.Refuse:
 		x.reportSoon()
-	case w.States != nil:
-		x.hearStates(*w.States)
-	case w.Epoch == x.site.arbiter.epoch():
-		x.obey(w.Orders)
+	case msg.States != nil:
+		x.handleStates(*msg.States)
+	case msg.Epoch == x.nodes.arbiter.epoch():
+		x.applyFloorMessages(msg.Floor)
 	}
 }

@@ -21,9 +21,9 @@ func (x *Exchange) Patch(id fusion.ID, groups []fusion.Number) error {
 	if x.closed {
 		return fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
 	}
-	rooms, err := x.parts(id, groups)
+	rooms, err := x.roomsToPatch(id, groups)
 	if err != nil || rooms == nil {
-		x.sweep(groups)
+		x.closeUnusedRooms(groups)
 		return err
 	}
 	for _, r := range rooms { // in the order of their numbers
@@ -34,28 +34,28 @@ func (x *Exchange) Patch(id fusion.ID, groups []fusion.Number) error {
 	return nil
 }
 
-// sweep closes the rooms that were made for a patch that failed. x.mu is held.
-func (x *Exchange) sweep(groups []fusion.Number) {
+// closeUnusedRooms closes the rooms that were made for a patch that failed. x.mu is held.
+func (x *Exchange) closeUnusedRooms(groups []fusion.Number) {
 	for _, g := range groups {
 		if r := x.rooms[fusion.GroupTalk(g)]; r != nil {
 			r.mu.Lock()
-			r.forget()
+			r.closeIfUnused()
 			r.mu.Unlock()
 		}
 	}
 }
 
-// parts finds the rooms of the groups to be patched; none if this patch exists already. x.mu is held.
-func (x *Exchange) parts(id fusion.ID, groups []fusion.Number) ([]*room, error) {
+// roomsToPatch finds the rooms of the groups to be patched; none if this patch exists already. x.mu is held.
+func (x *Exchange) roomsToPatch(id fusion.ID, groups []fusion.Number) ([]*room, error) {
 	var rooms []*room
 	standing := 0
 	for _, g := range groups {
 		t := fusion.GroupTalk(g)
-		r, err := x.find(t)
+		r, err := x.findRoom(t)
 		switch {
 		case err != nil:
 			return nil, err
-		case r.free:
+		case r.duplex:
 			return nil, fusion.E(fusion.Conflict, "conference", "a conference is held in group %s", g)
 		case r.patch == id:
 			standing++
@@ -75,32 +75,32 @@ func (x *Exchange) parts(id fusion.ID, groups []fusion.Number) ([]*room, error) 
 func (x *Exchange) merge(id fusion.ID, rooms []*room) {
 	var floors []*floor.Machine
 	var cfgs []floor.Config
-	p := x.open(nil, nil)
+	p := x.newRoom(nil, nil)
 	p.follows = rooms[0].follows
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.patch = id
-	var airs []*air
+	var bursts []*liveBurst
 	for _, r := range rooms {
-		cfgs = append(cfgs, r.m.Config())
-		floors = append(floors, r.m)
+		cfgs = append(cfgs, r.floor.Config())
+		floors = append(floors, r.floor)
 		p.talks = append(p.talks, r.talks...)
-		if r.air != nil {
-			airs = append(airs, r.air)
+		if r.onAir != nil {
+			bursts = append(bursts, r.onAir)
 		}
 		p.tails, r.tails = append(p.tails, r.tails...), nil
 	}
 	var outs []floor.Output
-	p.m, outs = floor.Merge(p.config(cfgs), x.epoch(), time.Now(), floors...)
+	p.floor, outs = floor.Merge(p.config(cfgs), x.epoch(), time.Now(), floors...)
 	for _, r := range rooms {
 		r.move(p, func(*seat) bool { return true })
-		r.air = nil
+		r.onAir = nil
 		r.close()
 	}
 	for _, t := range p.talks {
 		x.rooms[t] = p
 	}
-	p.resume(airs, outs)
+	p.resume(bursts, outs)
 }
 
 // config gives the settings of a room's floor: the group's own, or for a patch those that suit all its
@@ -118,54 +118,55 @@ func (r *room) config(cfgs []floor.Config) floor.Config {
 	return c
 }
 
-// reshape gives the floor new settings. x.mu and r.mu are held.
-func (r *room) reshape(c floor.Config) {
-	if c == r.m.Config() {
+// reconfigure gives the floor new settings. x.mu and r.mu are held.
+func (r *room) reconfigure(c floor.Config) {
+	if c == r.floor.Config() {
 		return
 	}
 	var outs []floor.Output
-	r.m, outs = floor.Merge(c, r.x.epoch(), time.Now(), r.m)
-	airs := []*air{r.air}
-	r.air = nil
-	r.resume(airs, outs)
+	r.floor, outs = floor.Merge(c, r.exchange.epoch(), time.Now(), r.floor)
+	bursts := []*liveBurst{r.onAir}
+	r.onAir = nil
+	r.resume(bursts, outs)
 }
 
 // resume continues the burst that the new floor has kept, and carries out what the floor says.
-func (r *room) resume(airs []*air, outs []floor.Output) {
-	r.air = r.keeps(airs)
-	for _, a := range airs {
-		if a != nil && a != r.air && (r.follows || !a.ours) {
-			r.linger(a)
+func (r *room) resume(bursts []*liveBurst, outs []floor.Output) {
+	r.onAir = r.survivingBurst(bursts)
+	for _, burst := range bursts {
+		if burst != nil && burst != r.onAir && (r.follows || !burst.local) {
+			r.keepAsTail(burst)
 		}
 	}
 	var rest []floor.Output
 	for _, o := range outs {
 		switch {
 		case r.follows:
-		case o.Type == floor.BurstEnd && (r.air == nil || o.Burst != r.air.info.Burst):
-			r.drop(airs, o)
-			r.relay([]floor.Output{o})
+		case o.Type == floor.BurstEnd && (r.onAir == nil || o.Burst != r.onAir.info.Burst):
+			r.dropBurst(bursts, o)
+			r.sendOutputs([]floor.Output{o})
 		default:
 			rest = append(rest, o)
 		}
 	}
 	r.runAll(rest)
-	if r.air != nil {
-		r.relisten()
+	if r.onAir != nil {
+		r.updateListeners()
 	}
-	r.arm()
-	r.witness("")
+	r.resetTimer()
+	r.notifySiteLegs("")
 	r.changed()
 }
 
-// keeps finds the burst that stays on the air: the floor holder's, or under another node's floor the latest.
-func (r *room) keeps(airs []*air) (best *air) {
+// survivingBurst finds the burst that stays on the air: the floor holder's, or under another node's floor the
+// latest.
+func (r *room) survivingBurst(bursts []*liveBurst) (best *liveBurst) {
 	if !r.follows {
-		return pick(airs, r.m)
+		return holderBurst(bursts, r.floor)
 	}
-	for _, a := range airs {
-		if a != nil && (best == nil || a.turn > best.turn) {
-			best = a
+	for _, burst := range bursts {
+		if burst != nil && (best == nil || burst.turn > best.turn) {
+			best = burst
 		}
 	}
 	return best
@@ -176,7 +177,7 @@ func (r *room) keeps(airs []*air) (best *air) {
 func (x *Exchange) Part(id fusion.ID) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	p := x.patched(id)
+	p := x.patchRoom(id)
 	if p == nil {
 		return fusion.E(fusion.NotFound, "patch_unknown", "no patch %s stands", id)
 	}
@@ -185,13 +186,13 @@ func (x *Exchange) Part(id fusion.ID) error {
 	var rooms []*room
 	var cfgs []floor.Config
 	for _, t := range p.talks {
-		g, _ := x.d.Groups(t.Group)
+		g, _ := x.deps.Groups(t.Group)
 		cfgs = append(cfgs, x.floorConfig(t.Group, g))
 	}
-	machines, outs := p.m.Part(x.epoch(), time.Now(), cfgs...)
+	machines, outs := p.floor.Part(x.epoch(), time.Now(), cfgs...)
 	outs = slices.Clone(outs)
 	for i, m := range machines {
-		r := x.open([]fusion.Talk{p.talks[i]}, m)
+		r := x.newRoom([]fusion.Talk{p.talks[i]}, m)
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		rooms = append(rooms, r)
@@ -201,7 +202,7 @@ func (x *Exchange) Part(id fusion.ID) error {
 	return nil
 }
 
-func (x *Exchange) patched(id fusion.ID) *room {
+func (x *Exchange) patchRoom(id fusion.ID) *room {
 	for _, r := range x.rooms {
 		if r.patch == id && !id.IsZero() {
 			return r
@@ -212,32 +213,32 @@ func (x *Exchange) patched(id fusion.ID) *room {
 
 // split moves the participants of a patch to the rooms of their groups. All locks are held.
 func (x *Exchange) split(p *room, rooms []*room, outs []floor.Output) {
-	airs := []*air{p.air}
+	bursts := []*liveBurst{p.onAir}
 	for _, r := range rooms {
 		p.move(r, func(s *seat) bool { return s.talk == r.talks[0] })
 	}
 	for _, r := range rooms {
-		if r.air = r.parted(airs); r.air != nil {
+		if r.onAir = r.burstAfterPatch(bursts); r.onAir != nil {
 			for _, o := range rooms {
-				for _, s := range o.order {
+				for _, s := range o.joined {
 					if o != r && s.node == "" {
-						o.detach(r.air, s)
+						o.detach(r.onAir, s)
 					}
 				}
 			}
-			r.relisten()
+			r.updateListeners()
 		}
 	}
-	for _, a := range p.tails {
-		if r := x.rooms[a.talker.talk]; r != nil {
-			r.tails = append(r.tails, a)
+	for _, burst := range p.tails {
+		if r := x.rooms[burst.talker.talk]; r != nil {
+			r.tails = append(r.tails, burst)
 		}
 	}
 	p.tails = nil
 	for _, r := range rooms {
-		r.restore() // a burst that was replaced in the patch is on the air again in its own group
+		r.restoreReplaced() // a burst that was replaced in the patch is on the air again in its own group
 	}
-	p.air = nil
+	p.onAir = nil
 	p.close()
 	for _, o := range outs {
 		who := o.To
@@ -248,67 +249,67 @@ func (x *Exchange) split(p *room, rooms []*room, outs []floor.Output) {
 		for _, r := range rooms {
 			switch {
 			case r.seats[who] == nil || r.follows:
-			case o.Type == floor.BurstEnd && (r.air == nil || o.Burst != r.air.info.Burst):
-				r.drop(airs, o)
-				r.relay([]floor.Output{o})
+			case o.Type == floor.BurstEnd && (r.onAir == nil || o.Burst != r.onAir.info.Burst):
+				r.dropBurst(bursts, o)
+				r.sendOutputs([]floor.Output{o})
 			default:
 				r.runAll([]floor.Output{o})
 			}
 		}
 	}
 	for _, r := range rooms {
-		r.arm()
+		r.resetTimer()
 		r.changed()
-		r.forget()
+		r.closeIfUnused()
 	}
 }
 
 // move takes the matching seats from r to another room. Both locks are held.
 func (r *room) move(to *room, belongs func(*seat) bool) {
-	for _, s := range slices.Clone(r.order) {
+	for _, s := range slices.Clone(r.joined) {
 		if !belongs(s) {
 			continue
 		}
 		delete(r.seats, s.id)
-		r.order = slices.DeleteFunc(r.order, func(o *seat) bool { return o == s })
+		r.joined = slices.DeleteFunc(r.joined, func(o *seat) bool { return o == s })
 		to.seats[s.id] = s
-		to.order = append(to.order, s)
+		to.joined = append(to.joined, s)
 		s.room.Store(to)
 	}
 }
 
-// parted finds the burst that continues in one of the groups of an ended patch.
-func (r *room) parted(airs []*air) *air {
-	a := r.keeps(airs)
-	if a != nil && r.follows && a.talker.talk != r.talks[0] {
+// burstAfterPatch finds the burst that continues in one of the groups of an ended patch.
+func (r *room) burstAfterPatch(bursts []*liveBurst) *liveBurst {
+	burst := r.survivingBurst(bursts)
+	if burst != nil && r.follows && burst.talker.talk != r.talks[0] {
 		return nil
 	}
-	return a
+	return burst
 }
 
-// pick finds the burst of the floor holder.
-func pick(airs []*air, m *floor.Machine) *air {
+// holderBurst finds the burst of the floor holder.
+func holderBurst(bursts []*liveBurst, m *floor.Machine) *liveBurst {
 	h, ok := m.Holder()
-	for _, a := range airs {
-		if ok && a != nil && a.info.Burst == h.Burst {
-			return a
+	for _, burst := range bursts {
+		if ok && burst != nil && burst.info.Burst == h.Burst {
+			return burst
 		}
 	}
 	return nil
 }
 
-// drop ends a burst that lost the floor when groups were patched or parted; its recording is kept. Bursts of
-// other nodes are ended by their nodes.
-func (r *room) drop(airs []*air, o floor.Output) {
-	for _, a := range airs {
-		if a == nil || a.info.Burst != o.Burst || !a.ours {
+// dropBurst ends a burst that lost the floor when groups were patched or parted; its recording is kept.
+// Bursts of other nodes are ended by their nodes.
+func (r *room) dropBurst(bursts []*liveBurst, o floor.Output) {
+	for _, burst := range bursts {
+		if burst == nil || burst.info.Burst != o.Burst || !burst.local {
 			continue
 		}
-		a.talker.out.Store(nil)
-		a.cause = o.Ended.String()
-		r.note(a.talker, "ended", a.info.Burst, a.cause)
-		r.tellEnd(a, true)
-		r.release(a)
-		a.over()
+		burst.talker.out.Store(nil)
+		burst.cause = o.Ended.String()
+		r.logEvent(burst.talker, "ended", burst.info.Burst, burst.cause)
+		r.broadcastEnd(burst, true)
+		r.releasePresses(burst)
+		burst.close()
 	}
 }

@@ -29,7 +29,7 @@ func (x *Exchange) Quiet(on bool) {
 		s.Release()
 		s.leg.Indicate(Indication{Talk: s.talk, Kind: Revoked, Cause: PowerLow, Revoked: floor.NoResourcesLeft})
 	}
-	for _, r := range x.all() {
+	for _, r := range x.allRooms() {
 		r.mu.Lock()
 		calls := r.talks
 		r.mu.Unlock()
@@ -45,12 +45,12 @@ func (x *Exchange) talkers() (list []*seat) {
 	all := slices.Collect(maps.Values(x.seats))
 	x.mu.Unlock()
 	for _, s := range all {
-		a := s.out.Load()
-		if a == nil || a.free || !s.here() {
+		burst := s.out.Load()
+		if burst == nil || burst.duplex || !s.isLocal() {
 			continue
 		}
 		r := s.lock()
-		if !s.urgent(a.info.Burst) {
+		if !s.isEmergency(burst.info.Burst) {
 			list = append(list, s)
 		}
 		r.mu.Unlock()
@@ -58,13 +58,15 @@ func (x *Exchange) talkers() (list []*seat) {
 	return list
 }
 
-// here reports whether the seat belongs to a person at this node, and not to another node or site.
-func (s *seat) here() bool { return s.node == "" && (s.opt.Site == 0 || s.opt.Site == s.x.d.Site) }
+// isLocal reports whether the seat belongs to a person at this node, and not to another node or site.
+func (s *seat) isLocal() bool {
+	return s.node == "" && (s.opt.Site == 0 || s.opt.Site == s.exchange.deps.Site)
+}
 
-// urgent reports whether a burst is an emergency call. The room's lock is held.
-func (s *seat) urgent(burst fusion.ID) bool {
-	for _, q := range s.asked {
-		if q.ID == burst {
+// isEmergency reports whether a burst is an emergency call. The room's lock is held.
+func (s *seat) isEmergency(burstID fusion.ID) bool {
+	for _, q := range s.requests {
+		if q.ID == burstID {
 			return q.Emergency
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/talk"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestANodeThatSavesItsBatteryCarriesEmergenciesOnly(t *testing.T) {

@@ -15,16 +15,16 @@ import (
 // recording survives the loss of the talker's node.
 
 const (
-	earlyBursts = 64              // bursts whose frames came before their announcement
-	tailMost    = 2 * time.Second // how long a replaced burst may continue without its end
+	maxEarlyBursts = 64              // bursts whose frames came before their announcement
+	maxTail        = 2 * time.Second // how long a replaced burst may continue without its end
 )
 
-// incoming finds the burst of a frame. It has its own lock, held only for moments: each talker sends 50
+// incomingBursts finds the burst of a frame. It has its own lock, held only for moments: each talker sends 50
 // frames a second.
-type incoming struct {
-	mu    sync.Mutex
-	airs  map[fusion.ID]*air
-	early voice.Early[fusion.ID]
+type incomingBursts struct {
+	mu     sync.Mutex
+	bursts map[fusion.ID]*liveBurst
+	early  voice.Early[fusion.ID]
 }
 
 // lostBurst describes the burst that was on the air when its node was lost. Its talker may come back by
@@ -42,41 +42,42 @@ type lostBurst struct {
 const nodeLost = "node_lost"
 
 // push sends one packet of a talker at this node to all listeners, here and at other nodes.
-func (a *air) push(p *voice.Packet) {
-	a.stream.Push(p)
-	x := a.talker.x
+func (burst *liveBurst) push(p *voice.Packet) {
+	burst.stream.Push(p)
+	x := burst.talker.exchange
 	if x.alone() {
 		return
 	}
 	b := x.frames.Get().(*[]byte)
-	frame := appendFrame((*b)[:0], a.info.Burst, p)
-	for _, node := range *x.others.Load() {
-		x.d.Nodes.Frame(node, frame)
+	frame := appendFrame((*b)[:0], burst.info.Burst, p)
+	for _, node := range *x.speechNodes.Load() {
+		x.deps.Nodes.Frame(node, frame)
 	}
 	*b = frame
 	x.frames.Put(b)
 }
 
-// begin announces a burst of this node.
-func (a *air) begin() *begin {
-	i := a.info
-	return &begin{
-		Burst: i.Burst, Talk: a.talker.talk, Seat: a.talker.id, Terminal: a.talker.opt.Terminal, Talker: i.Talker, Name: i.Name, Precedence: i.Precedence,
-		Emergency: i.Emergency, Exercise: i.Exercise, Codec: a.stream.Source(), Press: a.press, Turn: a.turn, Age: time.Since(a.start).Milliseconds(),
-		Via: a.talker.opt.Via, Site: i.Site, Net: i.Net,
+// startMessage announces a burst of this node.
+func (burst *liveBurst) startMessage() *burstStart {
+	i := burst.info
+	return &burstStart{
+		Burst: i.Burst, Talk: burst.talker.talk, Seat: burst.talker.id, Terminal: burst.talker.opt.Terminal,
+		Talker: i.Talker, Name: i.Name, Precedence: i.Precedence, Emergency: i.Emergency, Exercise: i.Exercise,
+		Codec: burst.stream.Source(), Press: burst.press, Turn: burst.turn, Age: time.Since(burst.start).Milliseconds(),
+		Via: burst.talker.opt.Via, Site: i.Site, Net: i.Net,
 	}
 }
 
-// hearBegin opens a burst that another node has announced. x.mu is held.
-func (x *Exchange) hearBegin(node string, b begin) {
+// handleBurstStart opens a burst that another node has announced. x.mu is held.
+func (x *Exchange) handleBurstStart(node string, b burstStart) {
 	r := x.rooms[b.Talk]
 	if r == nil {
 		if b.Talk.Group == 0 {
 			return // a call that isn't known here yet is asked for later (OpenCall)
 		}
 		var err error
-		if r, err = x.find(b.Talk); err != nil {
-			x.d.Log.Warn("a burst of another node in a group that is not known here", "node", node, "talk", b.Talk.String())
+		if r, err = x.findRoom(b.Talk); err != nil {
+			x.deps.Log.Warn("a burst of another node in a group that is not known here", "node", node, "talk", b.Talk.String())
 			return
 		}
 	}
@@ -85,255 +86,257 @@ func (x *Exchange) hearBegin(node string, b begin) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if a := x.site.incoming.find(b.Burst); a != nil {
-		if b.Turn <= a.turn || x.rooms[a.talker.talk] != r {
+	if burst := x.nodes.incoming.find(b.Burst); burst != nil {
+		if b.Turn <= burst.turn || x.rooms[burst.talker.talk] != r {
 			return
 		}
 		// Another site's burst continues over another link: the end of the old stream must not end the new
 		// one.
-		r.endOf(a, ending{Burst: b.Burst, Cause: floor.LinkLost.String(), Cut: true})
+		r.endRemoteBurst(burst, burstEnd{Burst: b.Burst, Cause: floor.LinkLost.String(), Cut: true})
 	}
-	r.hearBegin(node, b)
+	r.startRemoteBurst(node, b)
 }
 
-func (r *room) hearBegin(node string, b begin) {
+func (r *room) startRemoteBurst(node string, b burstStart) {
 	s := r.seats[b.Seat]
 	if s == nil || s.node != node {
-		s = r.x.proxySeat(node, seatInfo{ID: b.Seat, Talk: b.Talk, Unit: b.Talker, Name: b.Name, Terminal: b.Terminal, Via: b.Via, Site: b.Site, Net: b.Net})
+		s = r.exchange.proxySeat(node, seatInfo{ID: b.Seat, Talk: b.Talk, Unit: b.Talker, Name: b.Name, Terminal: b.Terminal, Via: b.Via, Site: b.Site, Net: b.Net})
 	}
 	info := voice.Info{
 		Burst: b.Burst, Talk: b.Talk, Talker: b.Talker, Name: b.Name, Precedence: b.Precedence, Emergency: b.Emergency, Exercise: b.Exercise, Site: b.Site, Net: b.Net,
 	}
 	age := min(max(time.Duration(b.Age)*time.Millisecond, 0), time.Hour)
-	a := r.open(s, info, b.Codec, node, time.Now().Add(-age))
-	a.press, a.turn = b.Press, b.Turn
-	a.catchUp(&r.x.site.incoming)
-	if r.free {
-		r.hearSide(a)
+	burst := r.openBurst(s, info, b.Codec, node, time.Now().Add(-age))
+	burst.press, burst.turn = b.Press, b.Turn
+	burst.catchUp(&r.exchange.nodes.incoming)
+	if r.duplex {
+		r.addRemoteStream(burst)
 		return
 	}
-	if r.air != nil && r.air.turn > a.turn {
-		r.linger(a) // another burst has replaced it already: recorded, not heard
+	if r.onAir != nil && r.onAir.turn > burst.turn {
+		r.keepAsTail(burst) // another burst has replaced it already: recorded, not heard
 		return
 	}
-	r.replace()
-	r.air, r.lost = a, lostBurst{}
-	hears := r.m.Hears()
-	for _, l := range r.order {
+	r.takeOffAir()
+	r.onAir, r.lost = burst, lostBurst{}
+	hears := r.floor.Hears()
+	for _, l := range r.joined {
 		if slices.Contains(hears, l.id) {
-			r.attach(a, l, true)
+			r.attach(burst, l, true)
 		}
 	}
-	r.witness("")
+	r.notifySiteLegs("")
 	r.changed()
 }
 
-// replace takes the present burst off the air for a later one. Its node ends it.
-func (r *room) replace() {
-	if r.air != nil {
-		r.linger(r.air)
-		r.air = nil
+// takeOffAir takes the present burst off the air for a later one. Its node ends it.
+func (r *room) takeOffAir() {
+	if r.onAir != nil {
+		r.keepAsTail(r.onAir)
+		r.onAir = nil
 	}
 }
 
-// linger keeps a replaced burst open until its end comes.
-func (r *room) linger(a *air) {
-	r.tails = append(r.tails, a)
-	if a.timer == nil {
-		a.timer = time.AfterFunc(tailMost, func() { r.x.wipe(a) })
+// keepAsTail keeps a replaced burst open until its end comes.
+func (r *room) keepAsTail(burst *liveBurst) {
+	r.tails = append(r.tails, burst)
+	if burst.timer == nil {
+		burst.timer = time.AfterFunc(maxTail, func() { r.exchange.closeTail(burst) })
 	}
 }
 
-// restore puts a replaced burst back on the air if it still continues. That happens when two grants met, and
-// the other one was withdrawn.
-func (r *room) restore() {
-	if r.air != nil || r.m == nil {
+// restoreReplaced puts a replaced burst back on the air if it still continues. That happens when two grants
+// met, and the other one was withdrawn.
+func (r *room) restoreReplaced() {
+	if r.onAir != nil || r.floor == nil {
 		return
 	}
-	for _, a := range r.tails {
-		if !a.finished && (r.air == nil || a.turn > r.air.turn) {
-			r.air = a
+	for _, burst := range r.tails {
+		if !burst.finished && (r.onAir == nil || burst.turn > r.onAir.turn) {
+			r.onAir = burst
 		}
 	}
-	if r.air == nil {
+	if r.onAir == nil {
 		return
 	}
-	if r.air.timer != nil {
-		r.air.timer.Stop()
-		r.air.timer = nil
+	if r.onAir.timer != nil {
+		r.onAir.timer.Stop()
+		r.onAir.timer = nil
 	}
-	r.tails = slices.DeleteFunc(r.tails, func(a *air) bool { return a == r.air })
-	r.relisten()
+	r.tails = slices.DeleteFunc(r.tails, func(burst *liveBurst) bool { return burst == r.onAir })
+	r.updateListeners()
 	r.changed()
 }
 
-// carried describes this node's bursts on the air for the arbiter.
-func (r *room) carried() (list []input) {
-	for _, a := range append(slices.Clone(r.tails), r.air) {
-		if a != nil && a.ours && !a.finished {
-			list = append(list, a.carried())
+// carryRequests describes this node's bursts on the air for the arbiter.
+func (r *room) carryRequests() (list []floorRequest) {
+	for _, burst := range append(slices.Clone(r.tails), r.onAir) {
+		if burst != nil && burst.local && !burst.finished {
+			list = append(list, burst.carryRequest())
 		}
 	}
 	return list
 }
 
-// wipe closes a burst whose last packets had their time.
-func (x *Exchange) wipe(a *air) {
+// closeTail closes a burst whose last packets had their time.
+func (x *Exchange) closeTail(burst *liveBurst) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	// By its conversation, not by its seat: the seat may have left before a patch moved the burst.
-	r := x.rooms[a.talker.talk]
+	r := x.rooms[burst.talker.talk]
 	if r == nil {
 		return // closed together with its bursts
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.air == a {
+	if r.onAir == burst {
 		return // it is on the air again
 	}
-	r.tails = slices.DeleteFunc(r.tails, func(t *air) bool { return t == a })
-	if a.ours && !a.finished {
-		a.cause = floor.Superseded.String()
-		a.talker.out.CompareAndSwap(a, nil)
-		r.tellKept(a.talker)
-		r.tellEnd(a, true)
+	r.tails = slices.DeleteFunc(r.tails, func(t *liveBurst) bool { return t == burst })
+	if burst.local && !burst.finished {
+		burst.cause = floor.Superseded.String()
+		burst.talker.out.CompareAndSwap(burst, nil)
+		r.indicateDeferred(burst.talker)
+		r.broadcastEnd(burst, true)
 	}
-	if !a.finished {
-		r.release(a)
+	if !burst.finished {
+		r.releasePresses(burst)
 	}
-	a.over()
-	r.forget()
+	burst.close()
+	r.closeIfUnused()
 }
 
-// hearEnd ends a burst of another node. x.mu is held.
-func (x *Exchange) hearEnd(node string, e ending) {
-	a := x.site.incoming.find(e.Burst)
-	if a == nil || a.origin != node {
+// handleBurstEnd ends a burst of another node. x.mu is held.
+func (x *Exchange) handleBurstEnd(node string, e burstEnd) {
+	burst := x.nodes.incoming.find(e.Burst)
+	if burst == nil || burst.origin != node {
 		return
 	}
-	r := x.rooms[a.talker.talk]
+	r := x.rooms[burst.talker.talk]
 	if r == nil {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.endOf(a, e)
+	r.endRemoteBurst(burst, e)
 	r.settle()
-	r.forget()
+	r.closeIfUnused()
 }
 
-// endOf ends one burst of another node, on the air or replaced.
-func (r *room) endOf(a *air, e ending) {
-	a.cause, a.finished = e.Cause, true
-	r.partSide(a)
-	if r.air == a {
-		r.air = nil
+// endRemoteBurst ends one burst of another node, on the air or replaced.
+func (r *room) endRemoteBurst(burst *liveBurst, e burstEnd) {
+	burst.cause, burst.finished = e.Cause, true
+	r.removeRemoteStream(burst)
+	if r.onAir == burst {
+		r.onAir = nil
 		if e.Cause == nodeLost {
-			r.lost = lostBurst{a.info.Burst, a.info.Talker, a.origin, a.turn, a.info.Precedence, a.info.Emergency}
+			r.lost = lostBurst{burst.info.Burst, burst.info.Talker, burst.origin, burst.turn, burst.info.Precedence,
+				burst.info.Emergency}
 		}
-		r.tails = append(r.tails, a)
+		r.tails = append(r.tails, burst)
 		r.changed()
 	}
-	r.release(a) // a device that heard the press here may hear the rest in another conversation
-	if a.timer != nil {
-		a.timer.Stop()
+	r.releasePresses(burst) // a device that heard the press here may hear the rest in another conversation
+	if burst.timer != nil {
+		burst.timer.Stop()
 	}
-	defer r.witness(e.Cause)
-	defer r.restore()
+	defer r.notifySiteLegs(e.Cause)
+	defer r.restoreReplaced()
 	if e.Cut {
-		r.tails = slices.DeleteFunc(r.tails, func(t *air) bool { return t == a })
-		a.over()
+		r.tails = slices.DeleteFunc(r.tails, func(t *liveBurst) bool { return t == burst })
+		burst.close()
 		return
 	}
-	a.timer = time.AfterFunc(tailTime, func() { r.x.wipe(a) })
+	burst.timer = time.AfterFunc(tailTime, func() { r.exchange.closeTail(burst) })
 }
 
 // Frame handles a frame of speech from another node. It allocates nothing for a burst that is on the air.
 func (x *Exchange) Frame(node string, frame []byte) {
-	if len(frame) < frameHead {
+	if len(frame) < frameHeaderSize {
 		return
 	}
 	now := time.Now()
-	if a := x.site.incoming.findOrKeep(fusion.ID(frame[:16]), frame, now); a != nil && a.origin == node {
-		a.hear(frame, now)
+	if burst := x.nodes.incoming.findOrKeep(fusion.ID(frame[:16]), frame, now); burst != nil && burst.origin == node {
+		burst.receive(frame, now)
 	}
 }
 
 // catchUp plays the packets that came before the burst was announced. New packets wait meanwhile: if one
 // overtook them, they would count as repetitions.
-func (a *air) catchUp(in *incoming) {
-	a.hearing.Lock()
-	defer a.hearing.Unlock()
-	for _, f := range in.add(a) {
-		a.take(f, time.Now())
+func (burst *liveBurst) catchUp(in *incomingBursts) {
+	burst.packetMu.Lock()
+	defer burst.packetMu.Unlock()
+	for _, f := range in.add(burst) {
+		burst.pushFrame(f, time.Now())
 	}
 }
 
-// hear handles a packet from another node. Two paths may deliver packets at the same time.
-func (a *air) hear(frame []byte, at time.Time) {
-	a.hearing.Lock()
-	defer a.hearing.Unlock()
-	a.take(frame, at)
+// receive handles a packet from another node. Two paths may deliver packets at the same time.
+func (burst *liveBurst) receive(frame []byte, at time.Time) {
+	burst.packetMu.Lock()
+	defer burst.packetMu.Unlock()
+	burst.pushFrame(frame, at)
 }
 
-// take passes a packet on to the stream. a.hearing is held.
-func (a *air) take(frame []byte, at time.Time) {
-	if parseFrame(frame, &a.packet) == nil {
-		a.packet.Arrived = at
-		a.stream.Push(&a.packet)
+// pushFrame passes a packet on to the stream. packetMu is held.
+func (burst *liveBurst) pushFrame(frame []byte, at time.Time) {
+	if parseFrame(frame, &burst.packet) == nil {
+		burst.packet.Arrived = at
+		burst.stream.Push(&burst.packet)
 	}
 }
 
-func (in *incoming) find(burst fusion.ID) *air {
+func (in *incomingBursts) find(burstID fusion.ID) *liveBurst {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	return in.airs[burst]
+	return in.bursts[burstID]
 }
 
 // findOrKeep finds the burst of a frame, or keeps the frame until the burst is announced.
-func (in *incoming) findOrKeep(burst fusion.ID, frame []byte, now time.Time) *air {
+func (in *incomingBursts) findOrKeep(burstID fusion.ID, frame []byte, now time.Time) *liveBurst {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if a := in.airs[burst]; a != nil {
-		return a
+	if burst := in.bursts[burstID]; burst != nil {
+		return burst
 	}
-	in.early.Most = earlyBursts
-	in.early.Keep(burst, frame, now)
+	in.early.Most = maxEarlyBursts
+	in.early.Keep(burstID, frame, now)
 	return nil
 }
 
 // add registers a burst and gives its packets that came before.
-func (in *incoming) add(a *air) [][]byte {
+func (in *incomingBursts) add(burst *liveBurst) [][]byte {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.airs == nil {
-		in.airs = make(map[fusion.ID]*air)
+	if in.bursts == nil {
+		in.bursts = make(map[fusion.ID]*liveBurst)
 	}
-	in.airs[a.info.Burst] = a
-	return in.early.Take(a.info.Burst, time.Now())
+	in.bursts[burst.info.Burst] = burst
+	return in.early.Take(burst.info.Burst, time.Now())
 }
 
-func (in *incoming) remove(burst fusion.ID) {
+func (in *incomingBursts) remove(burstID fusion.ID) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	delete(in.airs, burst)
+	delete(in.bursts, burstID)
 }
 
-// open begins a stream and its recording.
-func (r *room) open(s *seat, info voice.Info, source codec.ID, origin string, start time.Time) *air {
-	a := &air{info: info, talker: s, start: start, origin: origin, ours: origin == ""}
-	a.rec = r.x.d.Recorder.Begin(BurstInfo{Info: info, Groups: r.groups(), Start: start, Codec: source.String(), Origin: origin})
+// openBurst begins a stream and its recording.
+func (r *room) openBurst(s *seat, info voice.Info, source codec.ID, origin string, start time.Time) *liveBurst {
+	burst := &liveBurst{info: info, talker: s, start: start, origin: origin, local: origin == ""}
+	burst.recording = r.exchange.deps.Recorder.Begin(BurstInfo{Info: info, Groups: r.groups(), Start: start,
+		Codec: source.String(), Origin: origin})
 	var self voice.Sink
-	if a.ours {
-		self = s.ear()
+	if burst.local {
+		self = s.sink()
 	}
-	a.stream = r.x.d.Switch.Open(info, source, a.rec, self)
-	return a
+	burst.stream = r.exchange.deps.Switch.Open(info, source, burst.recording, self)
+	return burst
 }
 
-// tellEnd tells the other nodes that a burst of this node has ended.
-func (r *room) tellEnd(a *air, cut bool) {
-	if a.ours && !r.x.alone() {
-		r.x.send("", nodeMessage{End: &ending{Burst: a.info.Burst, Cause: a.cause, Cut: cut}})
+// broadcastEnd tells the other nodes that a burst of this node has ended.
+func (r *room) broadcastEnd(burst *liveBurst, cut bool) {
+	if burst.local && !r.exchange.alone() {
+		r.exchange.send("", nodeMessage{End: &burstEnd{Burst: burst.info.Burst, Cause: burst.cause, Cut: cut}})
 	}
 }

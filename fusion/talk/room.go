@@ -10,89 +10,90 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// showEvery is the least time between two published States of a conversation.
-const showEvery = 50 * time.Millisecond
+// publishEvery is the least time between two published States of a conversation.
+const publishEvery = 50 * time.Millisecond
 
-// comingUp is how old a burst may be for a new participant to hear it from its beginning: the participant's
-// media wasn't up yet when the burst began. Later ones hear what is said now.
-const comingUp = 500 * time.Millisecond
+// lateEntryGrace is how old a burst may be for a new participant to hear it from its beginning: the
+// participant's media wasn't up yet when the burst began. Later ones hear what is said now.
+const lateEntryGrace = 500 * time.Millisecond
 
 // room is one floor and its participants: a group, a patch of groups, or a call. A full-duplex call has no
-// floor (m is nil).
+// floor (floor is nil).
 type room struct {
-	x     *Exchange
-	talks []fusion.Talk // more than one in a patch
-	patch fusion.ID
+	exchange *Exchange
+	talks    []fusion.Talk // more than one in a patch
+	patch    fusion.ID
 
-	mu    sync.Mutex
-	gone  bool // a patch was made or ended: the seats are in other rooms
-	over  bool // a call that was closed
-	m     *floor.Machine
-	free  bool // a full-duplex call: no floor, m is nil
-	seats map[fusion.ID]*seat
-	order []*seat // in the order of joining
-	air   *air    // the burst on the air
-	tails []*air  // bursts that were replaced, or have ended and may still get their last packets
-	sides []*air  // in a full-duplex call: the streams of other nodes
-	hall  *hall   // set in a conference, where only speakers have a stream
-	timer *time.Timer
-	show  *time.Timer   // runs until the next State is published
-	now   *voice.Packet // the packet that is being handled
+	mu            sync.Mutex
+	closed        bool // a patch was made or ended: the seats are in other rooms
+	callClosed    bool // a call that was closed
+	floor         *floor.Machine
+	duplex        bool // a full-duplex call: floor is nil
+	seats         map[fusion.ID]*seat
+	joined        []*seat      // in the order of joining
+	onAir         *liveBurst   // the burst on the air
+	tails         []*liveBurst // bursts that were replaced, or have ended and may still get their last packets
+	remoteStreams []*liveBurst // in a full-duplex call: the streams of other nodes
+	conference    *conference  // set in a conference, where only speakers have a stream
+	timer         *time.Timer
+	publishTimer  *time.Timer   // runs until the next State is published
+	packet        *voice.Packet // the packet that is being handled
 
 	follows bool      // another node arbitrates
 	arbiter Arbiter   // the node that does
 	lost    lostBurst // the burst that was on the air when its node was lost
 }
 
-func (x *Exchange) open(talks []fusion.Talk, m *floor.Machine) *room {
-	r := &room{x: x, talks: talks, m: m, seats: make(map[fusion.ID]*seat), arbiter: x.site.arbiter}
-	r.follows = len(talks) > 0 && !x.rules()
+func (x *Exchange) newRoom(talks []fusion.Talk, m *floor.Machine) *room {
+	r := &room{exchange: x, talks: talks, floor: m, seats: make(map[fusion.ID]*seat), arbiter: x.nodes.arbiter}
+	r.follows = len(talks) > 0 && !x.isArbiter()
 	return r
 }
 
 // admit adds a seat, which hears at once what is being said. r.mu is held, as for all that follow.
 func (r *room) admit(s *seat) {
 	r.seats[s.id] = s
-	r.order = append(r.order, s)
-	if r.m == nil {
+	r.joined = append(r.joined, s)
+	if r.floor == nil {
 		r.admitDuplex(s)
 		r.changed()
 		return
 	}
 	r.handle(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 	if r.follows {
-		s.told = s.able()
+		s.reportedHearing = s.canHear()
 	}
-	if r.air != nil && r.hears(s) {
-		r.attach(r.air, s, time.Since(r.air.start) < comingUp)
+	if r.onAir != nil && r.isListener(s) {
+		r.attach(r.onAir, s, time.Since(r.onAir.start) < lateEntryGrace)
 	}
 	if s.opt.Site != 0 {
-		r.witness("")
+		r.notifySiteLegs("")
 	}
 	r.changed()
 }
 
-// hears reports whether the floor counts s as a listener. A device that is in two patched groups counts once.
-func (r *room) hears(s *seat) bool { return slices.Contains(r.m.Hears(), s.id) }
+// isListener reports whether the floor counts s as a listener. A device that is in two patched groups counts
+// once.
+func (r *room) isListener(s *seat) bool { return slices.Contains(r.floor.Hears(), s.id) }
 
 // dismiss removes a seat and ends what it does.
 func (r *room) dismiss(s *seat) {
 	if r.seats[s.id] == nil {
 		return
 	}
-	for _, a := range r.bursts() {
+	for _, burst := range r.bursts() {
 		if s.node == "" {
-			r.detach(a, s)
+			r.detach(burst, s)
 		}
 	}
-	if r.m == nil {
+	if r.floor == nil {
 		r.dismissDuplex(s)
 	} else {
 		r.handle(floor.Input{Kind: floor.Leave, Seat: s.id, Ended: s.ended})
 	}
 	r.unseat(s)
-	if r.m != nil && r.air != nil {
-		r.relisten()
+	if r.floor != nil && r.onAir != nil {
+		r.updateListeners()
 	}
 	r.changed()
 }
@@ -100,21 +101,21 @@ func (r *room) dismiss(s *seat) {
 // unseat only removes a seat.
 func (r *room) unseat(s *seat) {
 	delete(r.seats, s.id)
-	r.order = slices.DeleteFunc(r.order, func(o *seat) bool { return o == s })
+	r.joined = slices.DeleteFunc(r.joined, func(o *seat) bool { return o == s })
 }
 
-// relisten makes the listeners those whom the floor counts now. When one seat of a device leaves, another
-// takes its place; when a patch brings several together, one continues to hear.
-func (r *room) relisten() {
-	hears := r.m.Hears()
-	for _, s := range r.order {
+// updateListeners makes the listeners those whom the floor counts now. When one seat of a device leaves,
+// another takes its place; when a patch brings several together, one continues to hear.
+func (r *room) updateListeners() {
+	hears := r.floor.Hears()
+	for _, s := range r.joined {
 		if !slices.Contains(hears, s.id) {
-			r.detach(r.air, s)
+			r.detach(r.onAir, s)
 		}
 	}
-	for _, s := range r.order {
-		if slices.Contains(hears, s.id) && r.air.talker != s {
-			r.attach(r.air, s, false)
+	for _, s := range r.joined {
+		if slices.Contains(hears, s.id) && r.onAir.talker != s {
+			r.attach(r.onAir, s, false)
 		}
 	}
 }
@@ -122,22 +123,22 @@ func (r *room) relisten() {
 // handle gives the floor one input and carries out what it answers.
 func (r *room) handle(in floor.Input) {
 	if r.follows {
-		r.pass(in)
+		r.passToArbiter(in)
 		return
 	}
-	r.runAll(slices.Clone(r.m.Handle(time.Now(), in)))
-	r.arm()
+	r.runAll(slices.Clone(r.floor.Handle(time.Now(), in)))
+	r.resetTimer()
 }
 
 // runAll carries out what the floor says, here or at the nodes concerned.
 func (r *room) runAll(outs []floor.Output) {
 	for _, o := range outs {
-		if s := r.seats[subject(o)]; s == nil || s.node == "" || o.Type == floor.BurstEnd {
+		if s := r.seats[seatOf(o)]; s == nil || s.node == "" || o.Type == floor.BurstEnd {
 			r.run(o)
 		}
 	}
-	if !r.x.alone() {
-		r.relay(outs)
+	if !r.exchange.alone() {
+		r.sendOutputs(outs)
 	}
 }
 
@@ -145,19 +146,19 @@ func (r *room) runAll(outs []floor.Output) {
 func (r *room) tick() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.gone || r.follows {
+	if r.closed || r.follows {
 		return
 	}
-	if outs := slices.Clone(r.m.Tick(time.Now())); len(outs) > 0 {
+	if outs := slices.Clone(r.floor.Tick(time.Now())); len(outs) > 0 {
 		r.runAll(outs)
 		r.changed() // somebody at another node may have left the queue
 	}
-	r.arm()
+	r.resetTimer()
 }
 
-// arm sets the timer to the floor's next deadline.
-func (r *room) arm() {
-	at := r.m.Deadline()
+// resetTimer sets the timer to the floor's next deadline.
+func (r *room) resetTimer() {
+	at := r.floor.Deadline()
 	if r.follows {
 		at = time.Time{}
 	}
@@ -176,10 +177,10 @@ func (r *room) arm() {
 func (r *room) run(o floor.Output) {
 	switch o.Type {
 	case floor.BurstStart:
-		r.start(o, r.turn())
+		r.startBurst(o, r.nextGrantNumber())
 		r.changed()
 	case floor.BurstEnd:
-		r.finish(o)
+		r.finishBurst(o)
 		r.changed()
 	case floor.MediaTail:
 		r.tailPacket(o)
@@ -189,15 +190,15 @@ func (r *room) run(o floor.Output) {
 			name = t.name()
 		}
 		if s := r.seats[o.To]; s != nil && o.Type == floor.FloorGranted {
-			hearing = r.hearing(s)
+			hearing = r.countListeners(s)
 		}
-		r.tell(o, name, hearing)
+		r.indicate(o, name, hearing)
 	}
 }
 
-// tell passes a floor message on to a leg of this node. name is the talker's, hearing the number of
+// indicate passes a floor message on to a leg of this node. name is the talker's, hearing the number of
 // listeners.
-func (r *room) tell(o floor.Output, name string, hearing int) {
+func (r *room) indicate(o floor.Output, name string, hearing int) {
 	s := r.seats[o.To]
 	if s == nil {
 		return
@@ -226,71 +227,73 @@ func (r *room) tell(o floor.Output, name string, hearing int) {
 		return
 	}
 	if in.Kind == Granted || in.Kind == Denied || in.Kind == Unqueued {
-		if s.waits != nil && s.waits.Burst == o.Burst {
-			s.waits = nil
+		if s.pending != nil && s.pending.Burst == o.Burst {
+			s.pending = nil
 		}
 	}
-	if (in.Kind == Taken || in.Kind == Idle) && s.last == (toldLast{in.Kind, in.Burst}) && s.opt.Site == 0 {
+	if (in.Kind == Taken || in.Kind == Idle) && s.last == (lastIndication{in.Kind, in.Burst}) && s.opt.Site == 0 {
 		return // a new arbiter repeats what the old one said
 	}
-	s.last = toldLast{in.Kind, in.Burst}
+	s.last = lastIndication{in.Kind, in.Burst}
 	s.leg.Indicate(in)
 	if s.opt.Site != 0 {
 		return // messages to another site aren't for the journal of this one
 	}
 	switch in.Kind {
 	case Granted, Denied, Queued, Unqueued, Revoked:
-		r.note(s, string(in.Kind), o.Burst, in.Cause)
+		r.logEvent(s, string(in.Kind), o.Burst, in.Cause)
 	}
 }
 
 // clear ends the conversation for everybody.
 func (r *room) clear(cause string) {
 	r.mu.Lock()
-	all := slices.Clone(r.order)
+	all := slices.Clone(r.joined)
 	r.mu.Unlock()
 	for _, s := range all {
 		s.end(cause)
 	}
 	r.mu.Lock()
-	r.over = true
+	r.callClosed = true
 	r.mu.Unlock()
-	r.x.tidy(r)
+	r.exchange.closeIfUnused(r)
 }
 
-// forget closes a room that nothing needs any more: no participants, patch, open call or emergency is left.
-// An emergency stays even without the unit's legs. x.mu and r.mu are held.
-func (r *room) forget() {
+// closeIfUnused closes a room that nothing needs any more: no participants, patch, open call or emergency is
+// left. An emergency stays even without the unit's legs. x.mu and r.mu are held.
+func (r *room) closeIfUnused() {
 	call := r.talks[0].Group == 0
-	if call && r.over {
-		r.partSides()
+	if call && r.callClosed {
+		r.endRemoteStreams()
 	}
-	if r.air != nil && !r.air.ours || slices.ContainsFunc(r.tails, func(a *air) bool { return !a.ours }) {
+	remote := func(burst *liveBurst) bool { return !burst.local }
+	if r.onAir != nil && remote(r.onAir) || slices.ContainsFunc(r.tails, remote) {
 		return // bursts of other nodes are recorded here even without listeners
 	}
-	if len(r.seats) > 0 || r.gone || !r.patch.IsZero() || call && !r.over || r.m != nil && len(r.m.Emergencies()) > 0 || r.hall != nil && len(r.sides) > 0 {
+	if len(r.seats) > 0 || r.closed || !r.patch.IsZero() || call && !r.callClosed ||
+		r.floor != nil && len(r.floor.Emergencies()) > 0 || r.conference != nil && len(r.remoteStreams) > 0 {
 		return
 	}
 	r.changed()
 	r.close()
 	for _, t := range r.talks {
-		if r.x.rooms[t] == r {
-			delete(r.x.rooms, t)
+		if r.exchange.rooms[t] == r {
+			delete(r.exchange.rooms, t)
 		}
 	}
 }
 
 // close stops the room's timers and streams.
 func (r *room) close() {
-	r.gone = true
+	r.closed = true
 	if r.timer != nil {
 		r.timer.Stop()
 	}
-	if r.hall != nil {
-		r.partSides()
+	if r.conference != nil {
+		r.endRemoteStreams()
 	}
-	for _, a := range r.tails {
-		a.over()
+	for _, burst := range r.tails {
+		burst.close()
 	}
 	r.tails = nil
 }
@@ -300,7 +303,7 @@ func (r *room) seated(t fusion.Talk) []*seat {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var list []*seat
-	for _, s := range r.order {
+	for _, s := range r.joined {
 		if s.talk == t {
 			list = append(list, s)
 		}
@@ -310,32 +313,32 @@ func (r *room) seated(t fusion.Talk) []*seat {
 
 // changed has the State published soon.
 func (r *room) changed() {
-	if r.show != nil || r.gone {
+	if r.publishTimer != nil || r.closed {
 		return
 	}
-	r.show = time.AfterFunc(showEvery, func() {
+	r.publishTimer = time.AfterFunc(publishEvery, func() {
 		r.mu.Lock()
-		r.show = nil
-		r.hearers()
+		r.publishTimer = nil
+		r.reportHearing()
 		r.mu.Unlock()
-		r.x.publish(r.talks)
+		r.exchange.publish(r.talks)
 	})
 }
 
-// hearing counts those who would hear the talker.
-func (r *room) hearing(talker *seat) int {
+// countListeners counts those who would hear the talker.
+func (r *room) countListeners(talker *seat) int {
 	n := 0
-	counted := make(map[fusion.ID]bool, len(r.order))
-	for _, s := range r.order {
-		if s.opt.Monitor || s.same(talker) || counted[s.opt.Terminal] || !s.able() {
+	counted := make(map[fusion.ID]bool, len(r.joined))
+	for _, s := range r.joined {
+		if s.opt.Monitor || s.sameDevice(talker) || counted[s.opt.Terminal] || !s.canHear() {
 			continue
 		}
 		counted[s.opt.Terminal] = true
 		n++
 	}
-	for _, s := range r.order {
+	for _, s := range r.joined {
 		if s != talker {
-			n += s.hearing // those at another site
+			n += s.siteListeners // those at another site
 		}
 	}
 	return n
@@ -345,32 +348,32 @@ func (r *room) hearing(talker *seat) int {
 func (r *room) state(t fusion.Talk) State {
 	st := State{Talk: t, Patch: r.patch}
 	var talker *seat
-	if r.air != nil {
-		a := r.air
-		talker = a.talker
-		st.Talker, st.Name, st.Burst, st.Since, st.Emergency = a.info.Talker, a.info.Name, a.info.Burst, a.start, a.info.Emergency
-		st.Net = a.info.Net
+	if r.onAir != nil {
+		burst := r.onAir
+		talker = burst.talker
+		st.Talker, st.Name, st.Burst, st.Since = burst.info.Talker, burst.info.Name, burst.info.Burst, burst.start
+		st.Emergency, st.Net, st.Exercise = burst.info.Emergency, burst.info.Net, burst.info.Exercise
 	}
-	for _, s := range r.order {
+	for _, s := range r.joined {
 		if s.opt.Monitor {
 			continue
 		}
 		if s.talk == t {
-			st.Seats = append(st.Seats, s.shown())
+			st.Seats = append(st.Seats, s.state())
 		}
-		if s.talk == t && !s.able() {
+		if s.talk == t && !s.canHear() {
 			st.Deaf = append(st.Deaf, s.opt.Name)
 		}
 	}
-	st.Hearing = r.hearing(talker)
-	if r.m == nil {
-		r.showSides(&st)
+	st.Hearing = r.countListeners(talker)
+	if r.floor == nil {
+		r.addRemoteSeats(&st)
 		return st
 	}
-	st.Alarms = r.m.Emergencies()
-	for _, w := range r.m.Queue() {
+	st.Alarms = r.floor.Emergencies()
+	for _, w := range r.floor.Queue() {
 		if s := r.seats[w.Seat]; s != nil {
-			st.Queue = append(st.Queue, s.shown())
+			st.Queue = append(st.Queue, s.state())
 		}
 	}
 	return st

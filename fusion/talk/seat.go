@@ -14,45 +14,45 @@ import (
 // mediaEvery is how often the floor is told that a talker's speech still arrives.
 const mediaEvery = int64(500 * time.Millisecond)
 
-// askedMost is how many requests of a seat are remembered.
-const askedMost = 4
+// maxRequests is how many requests of a seat are remembered.
+const maxRequests = 4
 
 // seat implements Seat.
 type seat struct {
-	x    *Exchange
-	id   fusion.ID
-	talk fusion.Talk
-	leg  Leg
-	opt  JoinOptions
+	exchange *Exchange
+	id       fusion.ID
+	talk     fusion.Talk
+	leg      Leg
+	opt      JoinOptions
 	// The leg's node, if it is another one: then the seat represents it at the arbiter.
 	node string
 	room atomic.Pointer[room] // changes with patches
 
-	out   atomic.Pointer[air] // where the seat's speech goes while it may talk
-	media atomic.Int64        // when the floor was last told that speech arrives
-	mute  atomic.Bool         // on hold
-	mic   atomic.Pointer[mic] // in a conference: detects speech
+	out             atomic.Pointer[liveBurst]      // where the seat's speech goes while it may talk
+	mediaReportedAt atomic.Int64                   // when the floor was last told that speech arrives
+	onHold          atomic.Bool                    // on hold
+	detector        atomic.Pointer[speechDetector] // in a conference: detects speech
 
 	// Guarded by the room's lock.
-	held  bool
-	asked []Request // the last few: a queued request may be granted after it was repeated under another ID
-	left  bool
-	waits *input // the request without a final answer, for a new arbiter
-	last  toldLast
-	kept  *order // who has the floor, as the arbiter said while this seat talked
-	told  bool   // whether the arbiter was told that the seat hears
-	deaf  bool   // another node's seat can't hear now, as that node says
+	held            bool
+	requests        []Request // the last few: a queued request may be granted after it was repeated under another ID
+	left            bool
+	pending         *floorRequest // the request without a final answer, for a new arbiter
+	last            lastIndication
+	deferred        *floorMessage // who has the floor, as the arbiter said while this seat talked
+	reportedHearing bool          // whether the arbiter was told that the seat hears
+	deaf            bool          // another node's seat can't hear now, as that node says
 
-	says string // the present talker's name (Request.Name)
+	talkerName string // the present talker's name (Request.Name)
 
 	// For a seat that represents another site:
-	speaker Speaker        // the talker there
-	ended   floor.EndCause // why that burst ended
-	hearing int            // how many hear there
+	speaker       Speaker        // the talker there
+	ended         floor.EndCause // why that burst ended
+	siteListeners int            // how many hear there
 }
 
-// toldLast is the last floor message to a leg.
-type toldLast struct {
+// lastIndication is the last floor message to a leg.
+type lastIndication struct {
 	kind  Kind
 	burst fusion.ID
 }
@@ -75,61 +75,62 @@ func (s *seat) participant() floor.Participant {
 		MayTalk: s.opt.MayTalk, MayEmergency: s.opt.MayEmergency, Dispatcher: s.opt.Dispatcher, Monitor: s.opt.Monitor,
 		Shared: s.opt.Net != "",
 	}
-	if g, ok := s.x.d.Groups(s.talk.Group); ok {
+	if g, ok := s.exchange.deps.Groups(s.talk.Group); ok {
 		p.GroupPriority = g.Priority
 	}
 	return p
 }
 
-func (s *seat) shown() SeatState {
-	a := s.out.Load()
-	return SeatState{Unit: s.leg.Unit(), Name: s.opt.Name, Via: s.opt.Via, Net: s.opt.Net, Talk: s.opt.MayTalk, Speaks: a != nil && a.hall}
+func (s *seat) state() SeatState {
+	burst := s.out.Load()
+	return SeatState{Unit: s.leg.Unit(), Name: s.opt.Name, Via: s.opt.Via, Net: s.opt.Net, Talk: s.opt.MayTalk,
+		Speaks: burst != nil && burst.inConference}
 }
 
 // name gives the present talker's name.
-func (s *seat) name() string { return cmp.Or(s.says, s.opt.Name) }
+func (s *seat) name() string { return cmp.Or(s.talkerName, s.opt.Name) }
 
-// same reports whether both seats belong to one device.
-func (s *seat) same(o *seat) bool { return o != nil && s.opt.Terminal == o.opt.Terminal }
+// sameDevice reports whether both seats belong to one device.
+func (s *seat) sameDevice(o *seat) bool { return o != nil && s.opt.Terminal == o.opt.Terminal }
 
 // press gives the press whose request led to a burst.
-func (s *seat) press(burst fusion.ID) fusion.ID {
-	for _, q := range s.asked {
-		if q.ID == burst {
+func (s *seat) press(burstID fusion.ID) fusion.ID {
+	for _, q := range s.requests {
+		if q.ID == burstID {
 			return q.Press
 		}
 	}
 	return fusion.ID{}
 }
 
-// ear gives the sink that hears for the seat.
-func (s *seat) ear() voice.Sink {
+// sink gives the sink that hears for the seat.
+func (s *seat) sink() voice.Sink {
 	if l, ok := s.leg.(Listener); ok {
 		return l.Sink()
 	}
 	return s.leg
 }
 
-// able reports whether speech would reach the leg now.
-func (s *seat) able() bool {
-	if s.held || s.deaf || s.opt.Gateway != "" && s.fenced(s.x.d.Exercise()) {
+// canHear reports whether speech would reach the leg now.
+func (s *seat) canHear() bool {
+	if s.held || s.deaf || s.opt.Gateway != "" && s.fenced(s.exchange.deps.Exercise()) {
 		return false
 	}
 	h, ok := s.leg.(Hearer)
 	return !ok || h.Hears()
 }
 
-// mark returns the exercise that the leg's speech belongs to.
-func (s *seat) mark() string {
+// exercise returns the exercise that the leg's speech belongs to.
+func (s *seat) exercise() string {
 	if s.opt.Mark != nil {
 		return *s.opt.Mark
 	}
-	return s.x.d.Exercise()
+	return s.exchange.deps.Exercise()
 }
 
 // fenced reports whether speech with an exercise's mark is kept from the leg.
 func (s *seat) fenced(mark string) bool {
-	return s.opt.Gateway != "" && s.x.d.Admits != nil && !s.x.d.Admits(s.opt.Gateway, mark)
+	return s.opt.Gateway != "" && s.exchange.deps.Admits != nil && !s.exchange.deps.Admits(s.opt.Gateway, mark)
 }
 
 // Request implements Seat.
@@ -137,25 +138,25 @@ func (s *seat) Request(q Request) {
 	r := s.lock()
 	defer r.mu.Unlock()
 	if q.ID.IsZero() {
-		q.ID = s.x.d.NewID()
+		q.ID = s.exchange.deps.NewID()
 	}
-	if r.hall != nil {
-		r.askHall(s, q)
+	if r.conference != nil {
+		r.requestInConference(s, q)
 	}
-	if s.left || r.m == nil {
+	if s.left || r.floor == nil {
 		return
 	}
-	if s.x.quiet.Load() && !q.Emergency && s.here() {
+	if s.exchange.quiet.Load() && !q.Emergency && s.isLocal() {
 		s.leg.Indicate(Indication{Talk: s.talk, Kind: Denied, Request: q.ID, Cause: PowerLow})
 		return
 	}
 	if q.Ordinary {
-		q.Precedence = s.x.ordinary(s.talk)
+		q.Precedence = s.exchange.defaultPrecedence(s.talk)
 	}
-	if len(s.asked) == askedMost {
-		s.asked = slices.Delete(s.asked, 0, 1)
+	if len(s.requests) == maxRequests {
+		s.requests = slices.Delete(s.requests, 0, 1)
 	}
-	s.asked, s.says = append(s.asked, q), q.Name
+	s.requests, s.talkerName = append(s.requests, q), q.Name
 	if s.held { // a request ends the hold
 		s.hold(r, false)
 	}
@@ -166,7 +167,8 @@ func (s *seat) Request(q Request) {
 	case q.BreakIn:
 		in.Kind = floor.BreakIn
 	}
-	s.waits = &input{Kind: in.Kind, Seat: s.id, Talk: s.talk, Burst: in.Burst, Precedence: in.Precedence, Emergency: in.Emergency, Resume: in.Resume}
+	s.pending = &floorRequest{Kind: in.Kind, Seat: s.id, Talk: s.talk, Burst: in.Burst, Precedence: in.Precedence,
+		Emergency: in.Emergency, Resume: in.Resume}
 	r.handle(in)
 }
 
@@ -174,15 +176,15 @@ func (s *seat) Request(q Request) {
 func (s *seat) Release() {
 	r := s.lock()
 	defer r.mu.Unlock()
-	if r.hall != nil {
-		r.hand(s, false)
+	if r.conference != nil {
+		r.raiseHand(s, false)
 		if s.opt.Net != "" {
-			r.hush(s, "released")
+			r.endStream(s, "released")
 			r.changed()
 		}
 	}
-	if !s.left && r.m != nil {
-		s.waits = nil
+	if !s.left && r.floor != nil {
+		s.pending = nil
 		r.handle(floor.Input{Kind: floor.Release, Seat: s.id})
 		r.changed()
 	}
@@ -190,39 +192,39 @@ func (s *seat) Release() {
 
 // Push implements Seat.
 func (s *seat) Push(p *voice.Packet) {
-	if m := s.mic.Load(); m != nil {
+	if m := s.detector.Load(); m != nil {
 		m.push(p)
 		return
 	}
-	a := s.out.Load()
-	if a == nil {
-		s.tellMedia(p) // it may be the end of a burst; any other is refused
+	burst := s.out.Load()
+	if burst == nil {
+		s.reportMedia(p) // it may be the end of a burst; any other is refused
 		return
 	}
-	if a.free && s.mute.Load() {
+	if burst.duplex && s.onHold.Load() {
 		return
 	}
-	a.push(p)
-	if a.free {
+	burst.push(p)
+	if burst.duplex {
 		return
 	}
 	at := p.Arrived.UnixNano()
-	if d := at - s.media.Load(); d > mediaEvery || d < 0 { // also when the clock was set back
-		s.media.Store(at)
-		s.tellMedia(nil)
+	if d := at - s.mediaReportedAt.Load(); d > mediaEvery || d < 0 { // also when the clock was set back
+		s.mediaReportedAt.Store(at)
+		s.reportMedia(nil)
 	}
 }
 
-// tellMedia tells the floor that speech arrives. The packet is nil if the seat has the floor.
-func (s *seat) tellMedia(p *voice.Packet) {
+// reportMedia tells the floor that speech arrives. The packet is nil if the seat has the floor.
+func (s *seat) reportMedia(p *voice.Packet) {
 	r := s.lock()
 	defer r.mu.Unlock()
-	if s.left || r.m == nil {
+	if s.left || r.floor == nil {
 		return
 	}
-	r.now = p
+	r.packet = p
 	r.handle(floor.Input{Kind: floor.Media, Seat: s.id})
-	r.now = nil
+	r.packet = nil
 }
 
 // Hold implements Seat.
@@ -232,8 +234,8 @@ func (s *seat) Hold(on bool) {
 	if s.left || s.held == on {
 		return
 	}
-	if on && r.m != nil {
-		s.waits = nil
+	if on && r.floor != nil {
+		s.pending = nil
 		r.handle(floor.Input{Kind: floor.Release, Seat: s.id})
 	}
 	s.hold(r, on)
@@ -241,8 +243,8 @@ func (s *seat) Hold(on bool) {
 
 func (s *seat) hold(r *room, on bool) {
 	s.held = on
-	s.mute.Store(on)
-	r.rehear(s)
+	s.onHold.Store(on)
+	r.applyHold(s)
 	r.changed()
 }
 
@@ -257,17 +259,17 @@ func (s *seat) Notice() {
 func (s *seat) Leave() { s.leave() }
 
 func (s *seat) leave() bool {
-	s.x.mu.Lock()
-	defer s.x.mu.Unlock()
+	s.exchange.mu.Lock()
+	defer s.exchange.mu.Unlock()
 	r := s.lock()
 	defer r.mu.Unlock()
 	if s.left {
 		return false
 	}
-	s.left, s.waits = true, nil
-	delete(s.x.seats, s.id)
+	s.left, s.pending = true, nil
+	delete(s.exchange.seats, s.id)
 	r.dismiss(s)
-	r.forget()
+	r.closeIfUnused()
 	return true
 }
 

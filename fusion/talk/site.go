@@ -38,7 +38,7 @@ type SiteSeat interface {
 	// when the floor here is free, or Denied.
 	Meet(Speaker)
 	// Over says that a burst has ended there, and why.
-	Over(burst fusion.ID, why floor.EndCause)
+	Over(burstID fusion.ID, why floor.EndCause)
 	// Hearing says how many hear there.
 	Hearing(n int)
 	// Push sends one packet of the burst that Meet named.
@@ -70,38 +70,39 @@ func (s *seat) unit() fusion.Number {
 func (s *seat) Meet(p Speaker) {
 	r := s.lock()
 	defer r.mu.Unlock()
-	if !s.left && r.hall != nil && s.opt.Site != 0 {
-		r.meet(s, p)
+	if !s.left && r.conference != nil && s.opt.Site != 0 {
+		r.admitSiteTurn(s, p)
 	}
-	if s.left || r.m == nil || s.opt.Site == 0 {
+	if s.left || r.floor == nil || s.opt.Site == 0 {
 		return
 	}
 	s.speaker, s.opt.Name, s.opt.Net = p, p.Name, p.Net
 	in := floor.Input{Kind: floor.Meet, Seat: s.id, Unit: p.Unit, Burst: p.Burst, Precedence: p.Precedence, Emergency: p.Emergency, Site: p.Site}
-	c := s.describe()
-	s.waits = &input{Kind: in.Kind, Seat: s.id, Talk: s.talk, Info: &c, Unit: p.Unit, Burst: p.Burst, Precedence: p.Precedence, Emergency: p.Emergency, Site: p.Site}
+	info := s.describe()
+	s.pending = &floorRequest{Kind: in.Kind, Seat: s.id, Talk: s.talk, Info: &info, Unit: p.Unit, Burst: p.Burst,
+		Precedence: p.Precedence, Emergency: p.Emergency, Site: p.Site}
 	r.handle(in)
 }
 
 // Over implements SiteSeat.
-func (s *seat) Over(burst fusion.ID, why floor.EndCause) {
+func (s *seat) Over(burstID fusion.ID, why floor.EndCause) {
 	r := s.lock()
 	defer r.mu.Unlock()
-	if r.hall != nil && s.speaker.Burst == burst {
+	if r.conference != nil && s.speaker.Burst == burstID {
 		s.speaker = Speaker{}
 	}
-	if a := s.out.Load(); !s.left && r.hall != nil && a != nil && a.info.Burst == burst {
-		r.hush(s, why.String())
+	if burst := s.out.Load(); !s.left && r.conference != nil && burst != nil && burst.info.Burst == burstID {
+		r.endStream(s, why.String())
 		r.changed()
 	}
-	if s.left || r.m == nil {
+	if s.left || r.floor == nil {
 		return
 	}
-	s.waits = nil
-	if a := s.out.Load(); a != nil && a.info.Burst != burst {
+	s.pending = nil
+	if burst := s.out.Load(); burst != nil && burst.info.Burst != burstID {
 		return // the next burst has begun
 	}
-	r.handle(floor.Input{Kind: floor.Release, Seat: s.id, Burst: burst, Ended: why})
+	r.handle(floor.Input{Kind: floor.Release, Seat: s.id, Burst: burstID, Ended: why})
 	r.changed()
 }
 
@@ -109,19 +110,19 @@ func (s *seat) Over(burst fusion.ID, why floor.EndCause) {
 func (s *seat) Hearing(n int) {
 	r := s.lock()
 	defer r.mu.Unlock()
-	if s.left || s.hearing == n {
+	if s.left || s.siteListeners == n {
 		return
 	}
-	s.hearing = n
+	s.siteListeners = n
 	if r.follows {
-		c := s.describe()
-		r.toArbiter(input{Kind: floor.Join, Seat: s.id, Talk: s.talk, Info: &c})
+		info := s.describe()
+		r.toArbiter(floorRequest{Kind: floor.Join, Seat: s.id, Talk: s.talk, Info: &info})
 	}
 	r.changed()
 }
 
 // Reformat implements SiteSeat.
-func (s *seat) Reformat() { s.x.d.Switch.Reformat(s.ear()) }
+func (s *seat) Reformat() { s.exchange.deps.Switch.Reformat(s.sink()) }
 
 // LeaveFor implements SiteSeat.
 func (s *seat) LeaveFor(why floor.EndCause) {
@@ -131,14 +132,14 @@ func (s *seat) LeaveFor(why floor.EndCause) {
 	s.leave()
 }
 
-// witness tells the legs of other sites what is on the air. r.mu is held.
-func (r *room) witness(cause string) {
-	for _, s := range r.order {
+// notifySiteLegs tells the legs of other sites what is on the air. r.mu is held.
+func (r *room) notifySiteLegs(cause string) {
+	for _, s := range r.joined {
 		w, ok := s.leg.(SiteLeg)
 		switch {
 		case !ok:
-		case r.air != nil:
-			w.OnAir(r.air.info, "")
+		case r.onAir != nil:
+			w.OnAir(r.onAir.info, "")
 		default:
 			w.OnAir(voice.Info{}, cause)
 		}

@@ -39,6 +39,7 @@ type State struct {
 	Burst     fusion.ID // zero when nobody talks
 	Since     time.Time
 	Emergency bool            // the talker has an emergency
+	Exercise  string          // the exercise that the burst belongs to, maybe another site's
 	Net       string          // the talker's radio net, which can't prove who talks
 	Alarms    []fusion.Number // units whose emergency call isn't over; 0 is a caller without a unit
 	Queue     []SeatState     // next first

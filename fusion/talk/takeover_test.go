@@ -8,7 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/talk"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // learns tells one node who arbitrates.

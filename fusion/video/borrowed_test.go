@@ -71,7 +71,7 @@ func TestASmallerLayerIsTriedWhenTheWayIsThin(t *testing.T) {
 	c.run(5 * time.Second)
 	c.size[0] = 400
 	c.key[0] = true
-	c.now = c.now.Add(retry)
+	c.now = c.now.Add(absentLayerRetry)
 	v.Limit(3000) // too slow even for one still a minute from the large layer
 	c.run(10 * time.Second)
 	if s := v.Shown(); s.Step != Stills || s.Layer != 0 {

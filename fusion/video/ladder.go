@@ -65,14 +65,14 @@ func (s Shown) under(above Shown) Shown {
 
 // The ladder's rules.
 const (
-	climb       = 3 * time.Second  // how long there must be room before a step up
-	climbSoon   = time.Second      // the same for a new viewer, whose link is still being measured
-	climbMost   = time.Minute      // longest such wait, after steps up that didn't last
-	flap        = 10 * time.Second // a step up that is undone sooner than this didn't last
-	stillSoon   = 2 * time.Second  // shortest time between stills
-	stillRare   = time.Minute      // longest time between stills; a slower link gets nothing
-	thinnest    = 64_000           // bit/s: a source is never asked to send less
-	headroomPct = 110              // a layer's rate, in percent, that must fit the limit, since rates vary
+	stepUpAfter      = 3 * time.Second  // how long there must be room before a step up
+	firstStepUpAfter = time.Second      // the same for a new viewer, whose link is still being measured
+	maxStepUpAfter   = time.Minute      // longest such wait, after steps up that didn't last
+	flapWindow       = 10 * time.Second // a step up that is undone sooner than this didn't last
+	minStillEvery    = 2 * time.Second  // shortest time between stills
+	maxStillEvery    = time.Minute      // longest time between stills; a slower link gets nothing
+	minSourceRate    = 64_000           // bit/s: a source is never asked to send less
+	headroomPct      = 110              // a layer's rate, in percent, that must fit the limit, since rates vary
 	// Time that a source needs to reduce its rate or start a smaller layer; moving pictures continue
 	// meanwhile, though they don't fit.
 	adaptTime   = 2 * time.Second
@@ -86,27 +86,27 @@ const unmeasured = 1
 
 // offer is what the ladder can choose from: the rate of each layer, and the size of a still.
 type offer struct {
-	bps   [MaxLayers]uint64 // 0: no packets arrive
-	slow  [MaxLayers]uint64 // the lowest rate with pictures left out; 0: not possible
-	still int               // octets
+	bps     [MaxLayers]uint64 // 0: no packets arrive
+	reduced [MaxLayers]uint64 // the lowest rate with pictures left out; 0: not possible
+	still   int               // octets
 }
 
 // ladder chooses a viewer's step. The caller gives it the time.
 type ladder struct {
-	now   Shown
-	began time.Time
-	room  time.Time     // since when there has been room for a better step
-	wait  time.Duration // how long there must be room
-	moved time.Time     // time of the last step up, unless that didn't last
-	fell  uint64        // the limit at the last step down
-	tight time.Time     // since when the source has been adapting to a lower limit
+	current         Shown
+	began           time.Time
+	roomSince       time.Time     // since when there has been room for a better step
+	wait            time.Duration // how long there must be room
+	steppedUpAt     time.Time     // time of the last step up, unless that didn't last
+	limitAtStepDown uint64        // the limit at the last step down
+	adaptingSince   time.Time     // since when the source has been adapting to a lower limit
 }
 
-// want returns the best step for a limit. The present step matters only because its layer may exceed the
+// bestStep returns the best step for a limit. The present step matters only because its layer may exceed the
 // limit briefly.
-func want(o offer, most uint8, limit uint64, was Shown) Shown {
+func bestStep(o offer, maxLayer uint8, limit uint64, was Shown) Shown {
 	lowest := -1
-	for i := min(int(most), MaxLayers-1); i >= 0; i-- {
+	for i := min(int(maxLayer), MaxLayers-1); i >= 0; i-- {
 		if o.bps[i] == 0 {
 			continue
 		}
@@ -119,7 +119,7 @@ func want(o offer, most uint8, limit uint64, was Shown) Shown {
 		}
 		if o.bps[i]*pct/100 <= limit {
 			s := Shown{Layer: uint8(i), Why: LinkTooThin}
-			if i == o.top(most) {
+			if i == o.top(maxLayer) {
 				s.Why = AsAsked
 			}
 			return s
@@ -129,13 +129,14 @@ func want(o offer, most uint8, limit uint64, was Shown) Shown {
 	switch {
 	case lowest < 0:
 		return Shown{Step: Nothing, Why: NotYet}
-	case o.slow[lowest] != 0 && o.slow[lowest]*slowerPct(was)/100 <= limit:
+	case o.reduced[lowest] != 0 && o.reduced[lowest]*slowerPct(was)/100 <= limit:
 		return Shown{Layer: uint8(lowest), Slower: true, Why: LinkTooThin}
 	case o.still == 0 || limit == 0:
 		return Shown{Step: Nothing, Why: LinkTooThin}
 	}
-	every := max(stillSoon, time.Duration(float64(o.still*8)*1.25/float64(limit)*float64(time.Second)).Truncate(time.Second)+time.Second)
-	if every > stillRare {
+	every := max(minStillEvery,
+		time.Duration(float64(o.still*8)*1.25/float64(limit)*float64(time.Second)).Truncate(time.Second)+time.Second)
+	if every > maxStillEvery {
 		return Shown{Step: Nothing, Why: LinkTooThin}
 	}
 	return Shown{Step: Stills, Layer: uint8(lowest), Every: every, Why: LinkTooThin}
@@ -148,9 +149,9 @@ func slowerPct(was Shown) uint64 {
 	return headroomPct
 }
 
-// top returns the largest layer that is being sent, up to most.
-func (o offer) top(most uint8) int {
-	for i := min(int(most), MaxLayers-1); i > 0; i-- {
+// top returns the largest layer that is being sent, up to maxLayer.
+func (o offer) top(maxLayer uint8) int {
+	for i := min(int(maxLayer), MaxLayers-1); i > 0; i-- {
 		if o.bps[i] != 0 {
 			return i
 		}
@@ -172,60 +173,61 @@ func (a Shown) betterThan(b Shown) bool {
 // step chooses the present step. It goes down at once, and up after there has been room for a while. That
 // wait doubles if a step up didn't last. There is no wait if the limit is as before and the source now sends
 // less, so that it fits.
-func (l *ladder) step(now time.Time, o offer, most uint8, limit uint64) Shown {
+func (l *ladder) step(now time.Time, o offer, maxLayer uint8, limit uint64) Shown {
 	if l.began.IsZero() {
 		l.began = now
 	}
-	to := want(o, most, limit, l.now)
-	if l.waits(now, o, to, limit) {
-		return l.now
+	to := bestStep(o, maxLayer, limit, l.current)
+	if l.awaitsSource(now, o, to, limit) {
+		return l.current
 	}
-	if !l.moved.IsZero() && now.Sub(l.moved) >= flap {
-		l.wait = climb // the last step up has lasted
+	if !l.steppedUpAt.IsZero() && now.Sub(l.steppedUpAt) >= flapWindow {
+		l.wait = stepUpAfter // the last step up has lasted
 	}
 	switch {
-	case !to.betterThan(l.now):
-		if l.now.betterThan(to) && now.Sub(l.moved) < flap {
+	case !to.betterThan(l.current):
+		if l.current.betterThan(to) && now.Sub(l.steppedUpAt) < flapWindow {
 			// Count a failed step up only once.
-			l.wait, l.moved = min(2*max(l.wait, climb), climbMost), time.Time{}
+			l.wait, l.steppedUpAt = min(2*max(l.wait, stepUpAfter), maxStepUpAfter), time.Time{}
 		}
-		if l.now.betterThan(to) {
-			l.fell = limit
+		if l.current.betterThan(to) {
+			l.limitAtStepDown = limit
 		}
-		l.now, l.room = to, time.Time{}
-	case l.now.Slower && to.Step == Moving && to.Layer < l.now.Layer:
+		l.current, l.roomSince = to, time.Time{}
+	case l.current.Slower && to.Step == Moving && to.Layer < l.current.Layer:
 		// A smaller layer has begun and needs less.
-		l.now, l.room = to, time.Time{}
-	case l.now.Step == Stills && to.Step == Moving && !to.Slower && limit <= l.fell+l.fell/10:
-		l.now, l.room = to, time.Time{}
-	case l.now.Why != LinkTooThin: // the viewer had the best that there was
-		l.now, l.room, l.wait = to, time.Time{}, climb
-	case l.room.IsZero():
-		l.room = now
-	case now.Sub(l.room) >= l.patience(now):
-		l.now, l.room, l.moved = to, time.Time{}, now
+		l.current, l.roomSince = to, time.Time{}
+	case l.current.Step == Stills && to.Step == Moving && !to.Slower && limit <= l.limitAtStepDown+l.limitAtStepDown/10:
+		l.current, l.roomSince = to, time.Time{}
+	case l.current.Why != LinkTooThin: // the viewer had the best that there was
+		l.current, l.roomSince, l.wait = to, time.Time{}, stepUpAfter
+	case l.roomSince.IsZero():
+		l.roomSince = now
+	case now.Sub(l.roomSince) >= l.stepUpDelay(now):
+		l.current, l.roomSince, l.steppedUpAt = to, time.Time{}, now
 	}
-	return l.now
+	return l.current
 }
 
-// waits reports whether moving pictures continue for a moment after the limit has dropped, while the source
-// reduces its rate. Otherwise they would stop just before they fit again.
-func (l *ladder) waits(now time.Time, o offer, to Shown, limit uint64) bool {
-	if l.now.Step != Moving || l.now.Slower || to.Step != Stills || l.began.Equal(now) || limit < thinnest || o.bps[l.now.Layer] > adaptExcess*limit {
-		l.tight = time.Time{}
+// awaitsSource reports whether moving pictures continue for a moment after the limit has dropped, while the
+// source reduces its rate. Otherwise they would stop just before they fit again.
+func (l *ladder) awaitsSource(now time.Time, o offer, to Shown, limit uint64) bool {
+	if l.current.Step != Moving || l.current.Slower || to.Step != Stills || l.began.Equal(now) ||
+		limit < minSourceRate || o.bps[l.current.Layer] > adaptExcess*limit {
+		l.adaptingSince = time.Time{}
 		return false
 	}
-	if l.tight.IsZero() {
-		l.tight = now
+	if l.adaptingSince.IsZero() {
+		l.adaptingSince = now
 	}
-	l.now.Why, l.room = LinkTooThin, time.Time{}
-	return now.Sub(l.tight) < adaptTime
+	l.current.Why, l.roomSince = LinkTooThin, time.Time{}
+	return now.Sub(l.adaptingSince) < adaptTime
 }
 
-// patience returns how long there must be room before a step up.
-func (l *ladder) patience(now time.Time) time.Duration {
-	if l.wait <= climb && now.Sub(l.began) < flap {
-		return climbSoon
+// stepUpDelay returns how long there must be room before a step up.
+func (l *ladder) stepUpDelay(now time.Time) time.Duration {
+	if l.wait <= stepUpAfter && now.Sub(l.began) < flapWindow {
+		return firstStepUpAfter
 	}
-	return max(l.wait, climb)
+	return max(l.wait, stepUpAfter)
 }

@@ -6,11 +6,11 @@ import "time"
 const (
 	keptPackets = 512  // the last packets, to repeat lost ones
 	keyPackets  = 700  // of a key frame; a larger one isn't kept
-	farAway     = 3000 // a larger jump in the numbers can't be a loss
+	maxSeqJump  = 3000 // a larger jump in the numbers can't be a loss
 )
 
-// held is a kept packet. Its payload buffer is reused.
-type held struct {
+// keptPacket is a kept packet. Its payload buffer is reused.
+type keptPacket struct {
 	seq     uint16
 	time    uint32
 	marker  bool
@@ -19,13 +19,13 @@ type held struct {
 	payload []byte
 }
 
-func (h *held) keep(p *Packet) {
+func (h *keptPacket) keep(p *Packet) {
 	h.seq, h.time, h.marker, h.codec, h.used = p.Seq, p.Time, p.Marker, p.Codec, true
 	h.payload = append(h.payload[:0], p.Payload...)
 }
 
-// picture is a whole key frame. It is never changed after it was shown.
-type picture struct {
+// keyFrame is a whole key frame. It is never changed after it was shown.
+type keyFrame struct {
 	packets []piece
 	data    []byte // all payloads in a row
 	codec   Codec
@@ -41,7 +41,7 @@ type piece struct {
 }
 
 // packet returns the i-th packet.
-func (k *picture) packet(i int) Packet {
+func (k *keyFrame) packet(i int) Packet {
 	p, from := &k.packets[i], 0
 	if i > 0 {
 		from = k.packets[i-1].end
@@ -51,123 +51,123 @@ func (k *picture) packet(i int) Packet {
 
 // layer is one size of a source's pictures. Source.mu guards it.
 type layer struct {
-	last    []held // a ring, by sequence number
-	key     *picture
-	making  *picture
-	making0 uint32 // timestamp of the key frame in making
-	broken  bool   // the key frame in making has no coded picture yet
-	seen    bool
-	next    uint16 // sequence number after the highest one so far
-	rate    meter
-	run     run
-	asked   time.Time // when a key frame was last requested
-	asks    int       // number of these requests, for a source that can answer them
-	stray   uint16    // the last number that was far from all others
-	strayed bool      // stray is valid
-	told    uint64    // highest rate that the source was told for this layer, in bit/s; 0: nobody watches it
-	came    time.Time // when the last packet came
-	woken   time.Time // when the source was last told to send it again after a pause
-	absent  time.Time // when the source was found not to send it
+	recent         []keptPacket // a ring, by sequence number
+	key            *keyFrame
+	partial        *keyFrame
+	partialTime    uint32 // timestamp of the partial key frame
+	noPictureYet   bool   // the partial key frame has no coded picture yet
+	seen           bool
+	next           uint16 // sequence number after the highest one so far
+	rate           meter
+	gop            gop
+	keyRequestedAt time.Time // when a key frame was last requested
+	keyRequests    int       // number of these requests, for a source that can answer them
+	stray          uint16    // the last number that was far from all others
+	strayed        bool      // stray is valid
+	requestedRate  uint64    // highest rate that the source was told for this layer, in bit/s; 0: nobody watches it
+	lastPacket     time.Time // when the last packet came
+	resumedAt      time.Time // when the source was last told to send it again after a pause
+	absentAt       time.Time // when the source was found not to send it
 }
 
-// fate says what to do with a packet because of its number.
-type fate uint8
+// seqVerdict says what to do with a packet because of its number.
+type seqVerdict uint8
 
 const (
-	inOrder fate = iota
-	late         // it fills a gap
-	anew         // the source has restarted its numbering, so older packets don't count
-	stray        // far from all other numbers: drop it
+	inOrder   seqVerdict = iota
+	late                 // it fills a gap
+	restarted            // the source has restarted its numbering, so older packets don't count
+	stray                // far from all other numbers: drop it
 )
 
-// take keeps a packet and reports its marks. A late packet is only kept to be repeated.
-func (l *layer) take(c Codec, p *Packet, now time.Time) (m mark, f fate) {
-	m = look(c, p.Payload)
-	if l.last == nil {
-		l.last = make([]held, keptPackets)
+// take keeps a packet and reports its flags. A late packet is only kept to be repeated.
+func (l *layer) take(c Codec, p *Packet, now time.Time) (m payloadFlags, f seqVerdict) {
+	m = flagsOf(c, p.Payload)
+	if l.recent == nil {
+		l.recent = make([]keptPacket, keptPackets)
 	}
-	f = l.place(p.Seq, m)
+	f = l.checkSeq(p.Seq, m)
 	if f == stray {
 		return m, f
 	}
-	if f == anew {
-		clear(l.last)
+	if f == restarted {
+		clear(l.recent)
 	}
-	l.last[p.Seq%keptPackets].keep(p)
+	l.recent[p.Seq%keptPackets].keep(p)
 	l.rate.add(now, len(p.Payload))
-	l.came = now
+	l.lastPacket = now
 	if f == late {
 		return m, f
 	}
 	gap := l.seen && p.Seq != l.next
 	l.collect(p, m, now, gap)
-	l.run.note(p, m, gap, l.asks, now)
+	l.gop.note(p, m, gap, l.keyRequests, now)
 	l.seen, l.next = true, p.Seq+1
 	return m, f
 }
 
-// place judges a sequence number. One far from the others is accepted if a key frame begins there, or if the
-// next packet follows it (RFC 3550 appendix A.1).
-func (l *layer) place(seq uint16, m mark) fate {
+// checkSeq judges a sequence number. One far from the others is accepted if a key frame begins there, or if
+// the next packet follows it (RFC 3550 appendix A.1).
+func (l *layer) checkSeq(seq uint16, m payloadFlags) seqVerdict {
 	ahead := seq - l.next
 	switch {
-	case !l.seen || ahead < farAway:
+	case !l.seen || ahead < maxSeqJump:
 		return inOrder
 	case -ahead <= keptPackets:
 		return late
-	case m&starts != 0 || l.strayed && seq == l.stray+1:
+	case m&startsKey != 0 || l.strayed && seq == l.stray+1:
 		l.strayed = false
-		return anew
+		return restarted
 	}
 	l.stray, l.strayed = seq, true
 	return stray
 }
 
 // collect assembles a key frame from its packets.
-func (l *layer) collect(p *Packet, m mark, now time.Time, gap bool) {
-	if l.making != nil && (gap || p.Time != l.making0) {
-		l.making = nil
+func (l *layer) collect(p *Packet, m payloadFlags, now time.Time, gap bool) {
+	if l.partial != nil && (gap || p.Time != l.partialTime) {
+		l.partial = nil
 	}
-	if l.making == nil {
-		if m&starts == 0 {
+	if l.partial == nil {
+		if m&startsKey == 0 {
 			return
 		}
-		l.making, l.making0, l.broken = l.sheet(now), p.Time, true
-		l.making.codec = p.Codec
+		l.partial, l.partialTime, l.noPictureYet = l.newKeyFrame(now), p.Time, true
+		l.partial.codec = p.Codec
 	}
-	k := l.making
+	k := l.partial
 	if len(k.packets) == keyPackets {
-		l.making = nil
+		l.partial = nil
 		return
 	}
 	k.data = append(k.data, p.Payload...)
 	k.packets = append(k.packets, piece{seq: p.Seq, time: p.Time, marker: p.Marker, end: len(k.data)})
 	if m&intra != 0 {
-		l.broken = false
+		l.noPictureYet = false
 	}
 	if p.Marker {
-		if !l.broken {
+		if !l.noPictureYet {
 			l.key = k
 		}
-		l.making = nil
+		l.partial = nil
 	}
 }
 
-// sheet returns an empty picture with room for one as large as the last.
-func (l *layer) sheet(now time.Time) *picture {
-	k := &picture{at: now}
+// newKeyFrame returns an empty picture with room for one as large as the last.
+func (l *layer) newKeyFrame(now time.Time) *keyFrame {
+	k := &keyFrame{at: now}
 	if l.key != nil {
 		k.packets, k.data = make([]piece, 0, len(l.key.packets)+8), make([]byte, 0, len(l.key.data)*5/4)
 	}
 	return k
 }
 
-// again finds a recently sent packet.
-func (l *layer) again(seq uint16) *held {
-	if l.last == nil {
+// findRecent finds a recently sent packet.
+func (l *layer) findRecent(seq uint16) *keptPacket {
+	if l.recent == nil {
 		return nil
 	}
-	if h := &l.last[seq%keptPackets]; h.used && h.seq == seq {
+	if h := &l.recent[seq%keptPackets]; h.used && h.seq == seq {
 		return h
 	}
 	return nil
@@ -203,5 +203,5 @@ func (m *meter) roll(now time.Time) {
 	}
 }
 
-// rest drops a span in which the layer wasn't wanted.
-func (m *meter) rest(now time.Time) { m.since, m.octets = now, 0 }
+// discardSpan drops a span in which the layer wasn't wanted.
+func (m *meter) discardSpan(now time.Time) { m.since, m.octets = now, 0 }

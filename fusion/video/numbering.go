@@ -1,53 +1,55 @@
 package video
 
-// shifts is how many changes of a viewer's numbering are remembered, for late packets and for repeated ones.
-const shifts = 64
+// maxShifts is how many changes of a viewer's numbering are remembered, for late packets and for repeated
+// ones.
+const maxShifts = 64
 
-// keysHeld is for how many shifts the key frame is kept in memory. One takes up to a megabyte for each
+// keptKeyFrames is for how many shifts the key frame is kept in memory. One takes up to a megabyte for each
 // viewer, and nobody asks for packets of older ones.
-const keysHeld = 2
+const keptKeyFrames = 2
 
 // numbering gives a viewer continuous sequence numbers and timestamps, whichever layers it gets and whatever
 // is left out. Packets that were lost before the switch stay a gap.
 type numbering struct {
-	made [shifts]shift // a ring; the newest one is at n-1
-	n    int
-	next uint16 // the number after the highest one so far
-	time uint32 // timestamp of the last packet
+	shifts [maxShifts]shift // a ring; the newest one is at n-1
+	count  int
+	next   uint16 // the number after the highest one so far
+	time   uint32 // timestamp of the last packet
 }
 
 // shift converts a layer's numbers to the viewer's, from one of the viewer's numbers on.
 type shift struct {
 	layer uint8
-	kept  bool     // for the packets of a kept key frame, not of the stream
-	key   *picture // that key frame, only for the last shifts
-	from  uint16   // the viewer's first number with this shift
-	add   uint16   // viewer's number = layer's number + add
-	time  uint32   // the same for timestamps
+	kept  bool      // for the packets of a kept key frame, not of the stream
+	key   *keyFrame // that key frame, only for the last shifts
+	from  uint16    // the viewer's first number with this shift
+	add   uint16    // viewer's number = layer's number + add
+	time  uint32    // the same for timestamps
 }
 
 // begin starts a new run: the layer's number seq becomes the viewer's next one, and the timestamp advances by
 // ahead ticks.
-func (n *numbering) begin(layer uint8, key *picture, seq uint16, time, ahead uint32) {
+func (n *numbering) begin(layer uint8, key *keyFrame, seq uint16, time, ahead uint32) {
 	n.push(shift{layer: layer, kept: key != nil, key: key, from: n.next, add: n.next - seq, time: n.time + ahead - time})
 }
 
-// closes continues the run after packets were left out: the layer's number seq becomes the viewer's next one.
-func (n *numbering) closes(seq uint16) {
+// closeGap continues the run after packets were left out: the layer's number seq becomes the viewer's next
+// one.
+func (n *numbering) closeGap(seq uint16) {
 	s := *n.last()
 	s.from, s.add = n.next, n.next-seq
 	n.push(s)
 }
 
 func (n *numbering) push(s shift) {
-	n.made[n.n%shifts] = s
-	n.n++
-	if n.n > keysHeld {
-		n.made[(n.n-keysHeld-1)%shifts].key = nil
+	n.shifts[n.count%maxShifts] = s
+	n.count++
+	if n.count > keptKeyFrames {
+		n.shifts[(n.count-keptKeyFrames-1)%maxShifts].key = nil
 	}
 }
 
-func (n *numbering) last() *shift { return &n.made[(n.n-1)%shifts] }
+func (n *numbering) last() *shift { return &n.shifts[(n.count-1)%maxShifts] }
 
 // pass returns the viewer's number and timestamp of a packet that comes in order.
 func (n *numbering) pass(seq uint16, time uint32) (uint16, uint32) {
@@ -61,8 +63,8 @@ func (n *numbering) pass(seq uint16, time uint32) (uint16, uint32) {
 // meant to get it, or if the packet is too old to tell.
 func (n *numbering) late(layer uint8, seq uint16, time uint32) (uint16, uint32, bool) {
 	end := n.next
-	for i := n.n - 1; i >= 0 && i >= n.n-shifts; i-- {
-		s := &n.made[i%shifts]
+	for i := n.count - 1; i >= 0 && i >= n.count-maxShifts; i-- {
+		s := &n.shifts[i%maxShifts]
 		if out := seq + s.add; s.layer == layer && !s.kept && out-s.from < 1<<15 && end-out-1 < 1<<15 {
 			return out, time + s.time, true
 		}
@@ -76,8 +78,8 @@ func (n *numbering) find(out uint16) (s shift, seq uint16, ok bool) {
 	if n.next-out-1 >= 1<<15 {
 		return shift{}, 0, false
 	}
-	for i := n.n - 1; i >= 0 && i >= n.n-shifts; i-- {
-		if s := n.made[i%shifts]; out-s.from < 1<<15 {
+	for i := n.count - 1; i >= 0 && i >= n.count-maxShifts; i-- {
+		if s := n.shifts[i%maxShifts]; out-s.from < 1<<15 {
 			return s, out - s.add, true
 		}
 	}

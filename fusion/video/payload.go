@@ -1,28 +1,28 @@
 package video
 
-// mark says what a packet's payload contains.
-type mark uint8
+// payloadFlags says what a packet's payload contains.
+type payloadFlags uint8
 
 const (
-	starts mark = 1 << iota // parameter sets, or the first packet of a key frame
-	intra                   // part of a key frame's coded pictures
-	coded                   // part of any coded picture
+	startsKey payloadFlags = 1 << iota // parameter sets, or the first packet of a key frame
+	intra                              // part of a key frame's coded pictures
+	coded                              // part of any coded picture
 	// Part of a picture that no other picture needs, except ones that can be left out, too.
-	loose
+	droppable
 )
 
 // Begins reports whether a payload begins a key frame or its parameter sets.
-func (c Codec) Begins(payload []byte) bool { return look(c, payload)&starts != 0 }
+func (c Codec) Begins(payload []byte) bool { return flagsOf(c, payload)&startsKey != 0 }
 
-// look reads the first octets of a payload. An unknown payload has no marks.
-func look(c Codec, p []byte) mark {
+// flagsOf reads the first octets of a payload. An unknown payload has no flags.
+func flagsOf(c Codec, p []byte) payloadFlags {
 	switch c {
 	case H264:
-		return lookH264(p)
+		return flagsOfH264(p)
 	case H265:
-		return lookH265(p)
+		return flagsOfH265(p)
 	case VP8:
-		return lookVP8(p)
+		return flagsOfVP8(p)
 	}
 	return 0
 }
@@ -36,13 +36,13 @@ const (
 	h264FUA   = 28
 )
 
-func lookH264(p []byte) mark {
+func flagsOfH264(p []byte) payloadFlags {
 	if len(p) < 2 {
 		return 0
 	}
 	switch kind := p[0] & 0x1f; kind {
 	case h264STAPA:
-		return aggregate(p[1:], func(unit []byte) mark { return nalH264(unit[0]&0x1f, unit[0], true) })
+		return aggregate(p[1:], func(unit []byte) payloadFlags { return nalH264(unit[0]&0x1f, unit[0], true) })
 	case h264FUA:
 		return nalH264(p[1]&0x1f, p[0], p[1]&0x80 != 0)
 	default:
@@ -50,9 +50,9 @@ func lookH264(p []byte) mark {
 	}
 }
 
-// aggregate combines the marks of several units in one packet, since parameter sets may follow a delimiter or
+// aggregate combines the flags of several units in one packet, since parameter sets may follow a delimiter or
 // a message.
-func aggregate(p []byte, of func(unit []byte) mark) (m mark) {
+func aggregate(p []byte, of func(unit []byte) payloadFlags) (m payloadFlags) {
 	for len(p) > 2 {
 		size := int(p[0])<<8 | int(p[1])
 		if size == 0 || size > len(p)-2 {
@@ -64,17 +64,17 @@ func aggregate(p []byte, of func(unit []byte) mark) (m mark) {
 	return m
 }
 
-// nalH264 returns the marks for a unit's type. head is the octet with its nal_ref_idc.
-func nalH264(kind, head byte, first bool) mark {
+// nalH264 returns the flags for a unit's type. head is the octet with its nal_ref_idc.
+func nalH264(kind, head byte, first bool) payloadFlags {
 	switch {
 	case kind == h264SPS || kind == h264PPS:
-		return starts
+		return startsKey
 	case kind == h264IDR && first:
-		return starts | intra | coded
+		return startsKey | intra | coded
 	case kind == h264IDR:
 		return intra | coded
 	case kind > 0 && kind < h264IDR && head&0x60 == 0:
-		return coded | loose
+		return coded | droppable
 	case kind > 0 && kind < h264IDR:
 		return coded
 	}
@@ -91,14 +91,14 @@ const (
 	h265FU  = 49
 )
 
-func lookH265(p []byte) mark {
+func flagsOfH265(p []byte) payloadFlags {
 	if len(p) < 3 {
 		return 0
 	}
 	kind, first := p[0]>>1&0x3f, true
 	switch kind {
 	case h265AP:
-		return aggregate(p[2:], func(unit []byte) mark {
+		return aggregate(p[2:], func(unit []byte) payloadFlags {
 			if len(unit) < 2 {
 				return 0
 			}
@@ -110,26 +110,26 @@ func lookH265(p []byte) mark {
 	return nalH265(kind, p[1], first)
 }
 
-// nalH265 returns the marks for a unit's type. head is the octet with its sub-layer. Below 16, even types are
+// nalH265 returns the flags for a unit's type. head is the octet with its sub-layer. Below 16, even types are
 // pictures that no other picture of their sub-layer needs.
-func nalH265(kind, head byte, first bool) mark {
+func nalH265(kind, head byte, first bool) payloadFlags {
 	switch {
 	case kind >= h265VPS && kind <= h265PPS:
-		return starts
+		return startsKey
 	case kind >= h265BLA && kind <= h265CRA && first:
-		return starts | intra | coded
+		return startsKey | intra | coded
 	case kind >= h265BLA && kind <= h265CRA:
 		return intra | coded
 	case kind < h265BLA && (kind%2 == 0 || head&7 > 1):
-		return coded | loose
+		return coded | droppable
 	case kind < h265BLA:
 		return coded
 	}
 	return 0
 }
 
-// lookVP8 reads the payload descriptor (RFC 7741 §4.2) and the first bit of the frame.
-func lookVP8(p []byte) mark {
+// flagsOfVP8 reads the payload descriptor (RFC 7741 §4.2) and the first bit of the frame.
+func flagsOfVP8(p []byte) payloadFlags {
 	if len(p) < 2 {
 		return 0
 	}
@@ -149,13 +149,13 @@ func lookVP8(p []byte) mark {
 		}
 		if ext&0x30 != 0 {
 			if ext&0x20 != 0 && at < len(p) && p[at]>>6 != 0 { // a temporal layer above the lowest one
-				m |= loose
+				m |= droppable
 			}
 			at++
 		}
 	}
 	if first && at < len(p) && p[at]&1 == 0 {
-		return starts | intra | coded
+		return startsKey | intra | coded
 	}
 	return m
 }

@@ -7,91 +7,91 @@ import "time"
 
 const (
 	// Longest standstill before a key frame; after 2 s the console shows that the picture stands still.
-	standMost  = 1800 * time.Millisecond
-	movesLeast = 4                // at least this part of the time between two key frames has moving pictures
-	runMost    = 10 * time.Second // longest time between two key frames
-	slowPct    = 90               // percent of the limit to use, since the rate varies
+	maxStandstill = 1800 * time.Millisecond
+	minMovingPart = 4                // at least this part of the time between two key frames has moving pictures
+	maxGOP        = 10 * time.Second // longest time between two key frames
+	slowPct       = 90               // percent of the limit to use, since the rate varies
 	// Percent of a layer that pictures nobody needs must make up to be worth leaving out.
-	loosePct = 20
+	droppablePct = 20
 )
 
-// run describes a layer's pictures since the last key frame. Source.mu guards it.
-type run struct {
-	began    time.Time
-	asks     int    // requests for key frames at its beginning
-	octets   int    // of the pictures that others need
-	key      int    // of those, the key frame's
-	pictures uint32 // pictures told apart so far, in all runs
-	kind     mark   // marks of the current picture; 0: not known yet
-	time     uint32
-	torn     bool // packets before it are missing, perhaps its own
+// gop is a group of pictures: a layer's pictures since the last key frame. Source.mu guards it.
+type gop struct {
+	began       time.Time
+	keyRequests int          // requests for key frames at its beginning
+	octets      int          // of the pictures that others need
+	key         int          // of those, the key frame's
+	pictures    uint32       // pictures told apart so far, in all GOPs
+	kind        payloadFlags // flags of the current picture; 0: not known yet
+	time        uint32
+	afterGap    bool // packets before it are missing, perhaps its own
 
-	whole  finishedRun // the last complete run of a camera that makes key frames regularly
-	before finishedRun // the run before whole
-	spare  meter       // rate of the pictures that nobody needs
-	seen   bool        // a packet has come
-	full   bool        // this run began with a key frame
+	last          finishedGOP // the last complete GOP of a camera that makes key frames regularly
+	before        finishedGOP // the GOP before last
+	droppableRate meter       // rate of the pictures that nobody needs
+	seen          bool        // a packet has come
+	fromKeyFrame  bool        // this GOP began with a key frame
 }
 
-// finishedRun is a finished run.
-type finishedRun struct {
+// finishedGOP is a finished GOP.
+type finishedGOP struct {
 	lasted      time.Duration
 	octets, key int
 }
 
 // note takes a packet that came in order.
-func (r *run) note(p *Packet, m mark, gap bool, asks int, now time.Time) {
-	if !r.seen || p.Time != r.time {
-		r.seen, r.time, r.kind, r.torn = true, p.Time, 0, gap
-	} else if r.kind == 0 && gap {
-		r.torn = true
+func (g *gop) note(p *Packet, flags payloadFlags, gap bool, keyRequests int, now time.Time) {
+	if !g.seen || p.Time != g.time {
+		g.seen, g.time, g.kind, g.afterGap = true, p.Time, 0, gap
+	} else if g.kind == 0 && gap {
+		g.afterGap = true
 	}
-	if r.kind == 0 && m&(starts|coded) != 0 {
-		r.kind = m | coded
-		r.pictures++
-		if m&starts != 0 {
-			r.end(asks, now)
+	if g.kind == 0 && flags&(startsKey|coded) != 0 {
+		g.kind = flags | coded
+		g.pictures++
+		if flags&startsKey != 0 {
+			g.end(keyRequests, now)
 		}
 	}
-	if r.kind&loose == 0 {
-		r.octets += len(p.Payload)
-		r.spare.add(now, 0)
+	if g.kind&droppable == 0 {
+		g.octets += len(p.Payload)
+		g.droppableRate.add(now, 0)
 	} else {
-		r.spare.add(now, len(p.Payload))
+		g.droppableRate.add(now, len(p.Payload))
 	}
-	if r.kind&starts != 0 {
-		r.key += len(p.Payload)
+	if g.kind&startsKey != 0 {
+		g.key += len(p.Payload)
 	}
-	if r.whole.lasted > 0 && now.Sub(r.began) > 2*r.whole.lasted {
-		r.whole, r.before = finishedRun{}, finishedRun{} // the camera no longer makes key frames regularly
+	if g.last.lasted > 0 && now.Sub(g.began) > 2*g.last.lasted {
+		g.last, g.before = finishedGOP{}, finishedGOP{} // the camera no longer makes key frames regularly
 	}
 }
 
-// end finishes a run. If a key frame was requested during it, its length says nothing about the next one.
-func (r *run) end(asks int, now time.Time) {
-	over := finishedRun{lasted: now.Sub(r.began), octets: r.octets, key: r.key}
-	if r.full && r.asks == asks && over.lasted <= runMost {
-		r.whole, r.before = over, r.whole
+// end finishes a GOP. If a key frame was requested during it, its length says nothing about the next one.
+func (g *gop) end(keyRequests int, now time.Time) {
+	over := finishedGOP{lasted: now.Sub(g.began), octets: g.octets, key: g.key}
+	if g.fromKeyFrame && g.keyRequests == keyRequests && over.lasted <= maxGOP {
+		g.last, g.before = over, g.last
 	}
-	r.full, r.began, r.asks, r.octets, r.key = true, now, asks, 0, 0
+	g.fromKeyFrame, g.began, g.keyRequests, g.octets, g.key = true, now, keyRequests, 0, 0
 }
 
 // steady reports whether key frames come by themselves and regularly.
-func (r *run) steady() bool {
-	a, b := r.whole.lasted, r.before.lasted
+func (g *gop) steady() bool {
+	a, b := g.last.lasted, g.before.lasted
 	return a > 0 && b > 0 && a < b*5/4 && b < a*5/4
 }
 
-// least returns the lowest useful rate with pictures left out, in bit/s, or 0 if none can be left out.
-func (r *run) least(all uint64) (bps uint64) {
-	if r.spare.bps < all && r.spare.bps > all*loosePct/100 {
-		bps = all - r.spare.bps
+// minRate returns the lowest useful rate with pictures left out, in bit/s, or 0 if none can be left out.
+func (g *gop) minRate(all uint64) (bps uint64) {
+	if g.droppableRate.bps < all && g.droppableRate.bps > all*droppablePct/100 {
+		bps = all - g.droppableRate.bps
 	}
-	if !r.steady() {
+	if !g.steady() {
 		return bps
 	}
-	w := r.whole
-	moves := max(w.lasted/movesLeast, w.lasted-standMost)
+	w := g.last
+	moves := max(w.lasted/minMovingPart, w.lasted-maxStandstill)
 	octets := float64(w.key) + float64(w.octets-w.key)*moves.Seconds()/w.lasted.Seconds()
 	cut := uint64(octets * 8 / w.lasted.Seconds())
 	if bps == 0 || cut < bps {
@@ -100,38 +100,38 @@ func (r *run) least(all uint64) (bps uint64) {
 	return bps
 }
 
-// spent reports whether the run has used up what the link can carry until the next key frame.
-func (r *run) spent(limit uint64) bool {
-	return r.steady() && float64(r.octets*8) >= float64(limit)*slowPct/100*r.whole.lasted.Seconds()
+// spent reports whether the GOP has used up what the link can carry until the next key frame.
+func (g *gop) spent(limit uint64) bool {
+	return g.steady() && float64(g.octets*8) >= float64(limit)*slowPct/100*g.last.lasted.Seconds()
 }
 
-// slower is the state of a viewer for whom pictures are left out.
-type slower struct {
+// frameDropper is the state of a viewer for whom pictures are left out.
+type frameDropper struct {
 	picture uint32 // the last picture that was decided on
-	takes   bool   // that picture is shown
+	shown   bool   // that picture is shown
 	cut     bool   // a picture that others need was left out, so nothing is shown until the next key frame
-	closes  bool   // packets were left out since the last one shown
+	dropped bool   // packets were left out since the last one shown
 }
 
-// leaves reports whether to leave out a packet for this viewer. run.note must have seen the packet.
-func (s *slower) leaves(r *run, slow bool, limit uint64) bool {
-	if r.kind == 0 && (slow || s.cut) {
+// drops reports whether to leave out a packet for this viewer. gop.note must have seen the packet.
+func (s *frameDropper) drops(g *gop, slow bool, limit uint64) bool {
+	if g.kind == 0 && (slow || s.cut) {
 		return true // a message or a delimiter, which browsers don't need
 	}
-	if s.picture != r.pictures {
-		s.picture = r.pictures
-		switch took := s.takes; {
-		case r.kind&starts != 0:
-			s.takes, s.cut = true, false
+	if s.picture != g.pictures {
+		s.picture = g.pictures
+		switch took := s.shown; {
+		case g.kind&startsKey != 0:
+			s.shown, s.cut = true, false
 		case s.cut:
-			s.takes = false
+			s.shown = false
 		case !slow:
-			s.takes = true
+			s.shown = true
 		default:
-			s.takes = r.kind&loose == 0 && !r.spent(limit)
-			s.cut = !s.takes && r.kind&loose == 0 || r.torn && (!s.takes || !took || s.closes)
-			s.takes = s.takes && !s.cut
+			s.shown = g.kind&droppable == 0 && !g.spent(limit)
+			s.cut = !s.shown && g.kind&droppable == 0 || g.afterGap && (!s.shown || !took || s.dropped)
+			s.shown = s.shown && !s.cut
 		}
 	}
-	return !s.takes
+	return !s.shown
 }

@@ -188,7 +188,7 @@ func TestOnlyACameraWithKeyFramesOfItsOwnIsCutShort(t *testing.T) {
 		v.KeyFrame()
 		c.run(time.Second)
 	}
-	if bps := c.src.layers[0].run.least(320_000); bps != 0 {
+	if bps := c.src.layers[0].gop.minRate(320_000); bps != 0 {
 		t.Errorf("it could go by %d bit/s", bps)
 	}
 }

@@ -37,13 +37,13 @@ func (v *View) Listen(on bool) {
 	s.mu.Lock()
 	defer s.unlock()
 	_, can := v.sink.(Listener)
-	if v.listens = on && can && !v.gone; !v.gone {
-		s.count()
+	if v.listens = on && can && !v.ended; !v.ended {
+		s.updateListeners()
 	}
 }
 
-// count tells the origin if somebody has begun to listen, or nobody listens any more. mu is held.
-func (s *Source) count() {
+// updateListeners tells the origin if somebody has begun to listen, or nobody listens any more. mu is held.
+func (s *Source) updateListeners() {
 	heard := false
 	for _, v := range s.views {
 		heard = heard || v.listens
@@ -52,7 +52,7 @@ func (s *Source) count() {
 		return
 	}
 	if m, ok := s.origin.(Microphone); ok {
-		s.todo = append(s.todo, func() { m.Listen(heard) })
+		s.pendingCalls = append(s.pendingCalls, func() { m.Listen(heard) })
 	}
 }
 

@@ -11,14 +11,14 @@ import (
 
 // Times and limits of a source.
 const (
-	linger   = 5 * time.Second         // how long it runs on without viewers
-	keySoon  = 500 * time.Millisecond  // shortest time between two requests for a key frame
-	keyAgain = 2 * time.Second         // a kept key frame older than this isn't used for a new still
-	keyEach  = 2500 * time.Millisecond // how often one viewer may ask for a key frame
-	keyBurst = 3                       // how many it may ask for in a row
-	silent   = 3 * time.Second         // a layer without packets for this long is no longer offered
-	blind    = 3 * time.Second         // a viewer who waits longer than this for a key frame is told
-	retry    = 30 * time.Second        // when a layer that the source doesn't send is tried again
+	linger             = 5 * time.Second         // how long it runs on without viewers
+	minKeyRequestEvery = 500 * time.Millisecond  // shortest time between two requests for a key frame
+	maxKeyAge          = 2 * time.Second         // a kept key frame older than this isn't used for a new still
+	viewerKeyEvery     = 2500 * time.Millisecond // how often one viewer may ask for a key frame
+	keyBurst           = 3                       // how many it may ask for in a row
+	layerTimeout       = 3 * time.Second         // a layer without packets for this long is no longer offered
+	keyWaitNotice      = 3 * time.Second         // a viewer who waits longer than this for a key frame is told
+	absentLayerRetry   = 30 * time.Second        // when a layer that the source doesn't send is tried again
 	// A source is told a rate that is a fifth below the limit, since pictures vary in size.
 	spareShare = 5
 )
@@ -28,26 +28,26 @@ const Unlimited = 1 << 40
 
 // Source is one camera, screen or drone in the switch. Its methods may be called from any goroutine.
 type Source struct {
-	sw      *Switch
-	id      fusion.ID
-	origin  Origin
-	brought bool // its pictures come unasked: the Origin is a Brought
-	stats   *counters
-	heard   atomic.Bool // somebody listens; changed with mu held
+	videoSwitch *Switch
+	id          fusion.ID
+	origin      Origin
+	brought     bool // its pictures come unasked: the Origin is a Brought
+	stats       *counters
+	heard       atomic.Bool // somebody listens; changed with mu held
 
-	mu        sync.Mutex // also held while an Outlet delivers
-	info      Info
-	gone      bool
-	running   bool
-	unwatched time.Time // since when it has had no viewers
-	layers    [MaxLayers]layer
-	views     []*View
-	above     Shown    // for a source at another node or site (Borrowed): the step at which its pictures arrive
-	most      int      // for the same: the largest layer that was asked for, plus 1
-	batches   []batch  // reused for each packet
-	todo      []func() // due calls of Origin and Sink, made by unlock
-	draining  bool     // an unlock is making those calls
-	hold      hold     // who steers the camera
+	mu             sync.Mutex // also held while an Outlet delivers
+	info           Info
+	removed        bool
+	running        bool
+	unwatched      time.Time // since when it has had no viewers
+	layers         [MaxLayers]layer
+	views          []*View
+	upstream       Shown       // for a source at another node or site (Borrowed): the step at which its pictures arrive
+	upstreamLayers int         // for the same: the largest layer that was asked for, plus 1
+	batches        []batch     // reused for each packet
+	pendingCalls   []func()    // due calls of Origin and Sink, made by unlock
+	draining       bool        // an unlock is making those calls
+	reservation    reservation // who steers the camera
 }
 
 type batch struct {
@@ -62,18 +62,18 @@ func (s *Source) unlock() {
 		return
 	}
 	s.draining = true
-	for len(s.todo) > 0 {
-		f := s.todo[0]
-		s.todo = s.todo[1:]
+	for len(s.pendingCalls) > 0 {
+		f := s.pendingCalls[0]
+		s.pendingCalls = s.pendingCalls[1:]
 		s.mu.Unlock()
 		f()
 		s.mu.Lock()
 	}
-	s.todo, s.draining = nil, false
+	s.pendingCalls, s.draining = nil, false
 	s.mu.Unlock()
 }
 
-func (s *Source) now() time.Time { return s.sw.deps.Now() }
+func (s *Source) now() time.Time { return s.videoSwitch.deps.Now() }
 
 // Info returns the source's present description.
 func (s *Source) Info() Info {
@@ -92,17 +92,17 @@ func (s *Source) Change(info Info) {
 	coded := info.Codec != s.info.Codec
 	s.info = info
 	if coded {
-		s.forget()
+		s.dropKept()
 		s.dismissOtherCodecs()
 	}
 	if !info.Online {
 		if s.brought {
-			s.forget()
+			s.dropKept()
 		}
 		s.dismissAll("offline")
 	}
 	s.unlock()
-	s.sw.changed()
+	s.videoSwitch.changed()
 }
 
 // dismissOtherCodecs ends the views that can't show the source's codec.
@@ -119,21 +119,21 @@ func (s *Source) Above(step Shown) {
 	now := s.now()
 	s.mu.Lock()
 	defer s.unlock()
-	s.above = step
+	s.upstream = step
 	for _, v := range s.views {
 		s.adapt(v, now)
 	}
 }
 
-// forget drops the kept packets and key frames, since the codec has changed or the pictures have stopped.
-func (s *Source) forget() {
+// dropKept drops the kept packets and key frames, since the codec has changed or the pictures have stopped.
+func (s *Source) dropKept() {
 	for i := range s.layers {
 		l := &s.layers[i]
-		l.key, l.making = nil, nil
-		clear(l.last)
+		l.key, l.partial = nil, nil
+		clear(l.recent)
 	}
 	for _, v := range s.views {
-		v.waits, v.still = true, nil
+		v.needsKey, v.still = true, nil
 	}
 }
 
@@ -151,13 +151,13 @@ func (s *Source) Remove() { s.RemoveFor("removed") }
 
 // RemoveFor does the same and gives viewers a reason, in snake_case.
 func (s *Source) RemoveFor(reason string) {
-	s.sw.forget(s)
+	s.videoSwitch.forget(s)
 	s.mu.Lock()
-	s.gone = true
+	s.removed = true
 	s.dismissAll(reason)
 	s.stopOrigin()
 	s.unlock()
-	s.sw.changed()
+	s.videoSwitch.changed()
 }
 
 // Push passes on a packet of the source. Without viewers it is dropped, except that a Brought source keeps
@@ -182,11 +182,11 @@ func (s *Source) Push(p *Packet) {
 	case stray:
 		s.stats.dropped.Add(1)
 		return
-	case anew:
+	case restarted:
 		for _, v := range s.views {
 			if v.layer == p.Layer {
-				v.waits, v.still = true, nil
-				s.ask(p.Layer, now)
+				v.needsKey, v.still = true, nil
+				s.requestKeyFrame(p.Layer, now)
 			}
 		}
 	}
@@ -199,7 +199,7 @@ func (s *Source) Push(p *Packet) {
 		s.batches[i].to = s.batches[i].to[:0]
 	}
 	for _, v := range s.views {
-		if t, ok := v.sees(p, m, f == late, now); ok {
+		if t, ok := v.target(p, m, f == late, now); ok {
 			b := s.batch(v.outlet)
 			b.to = append(b.to, t)
 		}
@@ -227,34 +227,34 @@ func (s *Source) watch(v *View) error {
 	now := s.now()
 	s.mu.Lock()
 	defer s.unlock()
-	if s.gone || !s.info.Online {
+	if s.removed || !s.info.Online {
 		return errOffline
 	}
 	s.views = append(s.views, v)
 	if !s.running {
-		s.running, s.most = true, 0 // another switch begins with the largest layer
+		s.running, s.upstreamLayers = true, 0 // another switch begins with the largest layer
 		if !s.brought {
 			s.layers = [MaxLayers]layer{}
 		}
-		s.todo = append(s.todo, s.origin.Start)
+		s.pendingCalls = append(s.pendingCalls, s.origin.Start)
 	}
 	s.unwatched = time.Time{}
 	s.dismissOtherCodecs() // the codec may have become known since Begin
 	s.adapt(v, now)
-	s.tellRates(now)
+	s.requestRates(now)
 	return nil
 }
 
 // dismiss ends a view.
 func (s *Source) dismiss(v *View, reason string) {
-	if v.gone {
+	if v.ended {
 		return
 	}
-	v.gone = true
+	v.ended = true
 	s.views = slices.DeleteFunc(s.views, func(o *View) bool { return o == v })
 	s.batches = slices.DeleteFunc(s.batches, func(b batch) bool { return b.outlet == v.outlet })
-	s.todo = append(s.todo, func() { v.sink.End(v.handle, reason) })
-	s.count()
+	s.pendingCalls = append(s.pendingCalls, func() { v.sink.End(v.handle, reason) })
+	s.updateListeners()
 	if len(s.views) == 0 {
 		s.unwatched = s.now()
 	}
@@ -271,22 +271,23 @@ func (s *Source) stopOrigin() {
 	if s.running {
 		s.running = false
 		s.layers = [MaxLayers]layer{} // frees megabytes for each source
-		s.todo = append(s.todo, s.origin.Stop)
+		s.pendingCalls = append(s.pendingCalls, s.origin.Stop)
 	}
 }
 
-// ask requests a key frame, once for all viewers who need one. It returns false if that was just done.
-func (s *Source) ask(layer uint8, now time.Time) bool {
+// requestKeyFrame requests a key frame, once for all viewers who need one. It returns false if that was just
+// done.
+func (s *Source) requestKeyFrame(layer uint8, now time.Time) bool {
 	l := &s.layers[layer]
-	if now.Sub(l.asked) < keySoon {
+	if now.Sub(l.keyRequestedAt) < minKeyRequestEvery {
 		return false
 	}
-	l.asked = now
+	l.keyRequestedAt = now
 	if _, timed := s.origin.(Timed); !timed {
-		l.asks++
+		l.keyRequests++
 	}
 	s.stats.keys.Add(1)
-	s.todo = append(s.todo, func() { s.origin.KeyFrame(layer) })
+	s.pendingCalls = append(s.pendingCalls, func() { s.origin.KeyFrame(layer) })
 	return true
 }
 
@@ -312,7 +313,7 @@ func (s *Source) offer() (o offer) {
 		}
 	}
 	for i := range s.layers {
-		o.slow[i] = s.layers[i].run.least(o.bps[i])
+		o.reduced[i] = s.layers[i].gop.minRate(o.bps[i])
 	}
 	for i := range s.layers {
 		if k := s.layers[i].key; k != nil {
@@ -325,70 +326,71 @@ func (s *Source) offer() (o offer) {
 
 // step chooses a viewer's step. A viewer of one fixed layer gets it as soon as it is sent.
 func (s *Source) step(v *View, now time.Time) (to Shown) {
-	if v.one == 0 {
-		return v.ladder.step(now, s.offer(), s.reach(v.most), v.limit)
+	if v.fixedLayer == 0 {
+		return v.ladder.step(now, s.offer(), s.topLayer(v.maxLayer), v.limit)
 	}
-	if to.Layer = v.one - 1; v.limit == 0 || !s.layers[to.Layer].seen {
+	if to.Layer = v.fixedLayer - 1; v.limit == 0 || !s.layers[to.Layer].seen {
 		to.Step = Nothing
 	}
 	return to
 }
 
-// reach returns the largest layer for a viewer that wants none above most. If no layer that small is being
-// sent, it is the smallest one that is.
-func (s *Source) reach(most uint8) uint8 {
+// topLayer returns the largest layer for a viewer that wants none above maxLayer. If no layer that small is
+// being sent, it is the smallest one that is.
+func (s *Source) topLayer(maxLayer uint8) uint8 {
 	for i := range s.layers {
 		if s.layers[i].seen {
-			return max(most, uint8(i))
+			return max(maxLayer, uint8(i))
 		}
 	}
-	return most
+	return maxLayer
 }
 
 // adapt moves a viewer to the step that its link can carry now, and sends it what is due.
 func (s *Source) adapt(v *View, now time.Time) {
-	if v.gone {
+	if v.ended {
 		return
 	}
 	to := s.step(v, now)
-	if to.Step == Moving && v.waits && now.Sub(v.last) > blind && now.Sub(v.since) > blind {
+	if to.Step == Moving && v.needsKey && now.Sub(v.sentAt) > keyWaitNotice && now.Sub(v.since) > keyWaitNotice {
 		to.Why = NoKeyFrame
 	}
-	if to != v.told {
-		if to.Step == Moving && v.told.Step != Moving {
-			v.waits, v.wished = true, time.Time{}
+	if to != v.step {
+		if to.Step == Moving && v.step.Step != Moving {
+			v.needsKey, v.stillRequestedAt = true, time.Time{}
 		}
-		v.told = to
+		v.step = to
 	}
-	said := to.under(s.above)
-	if v.one != 0 {
-		said = s.above // the viewers behind it have steps of their own
+	said := to.under(s.upstream)
+	if v.fixedLayer != 0 {
+		said = s.upstream // the viewers behind it have steps of their own
 	}
-	if said != v.said || !v.begun {
-		v.said, v.begun = said, true
-		s.todo = append(s.todo, func() { v.sink.Show(v.handle, said) })
+	if said != v.shown || !v.begun {
+		v.shown, v.begun = said, true
+		s.pendingCalls = append(s.pendingCalls, func() { v.sink.Show(v.handle, said) })
 	}
 	k := s.layers[to.Layer].key
 	switch to.Step {
 	case Moving:
-		if v.waits && k != nil && v.still == nil {
-			v.show(to.Layer, k, now)
+		if v.needsKey && k != nil && v.still == nil {
+			v.sendKeyFrame(to.Layer, k, now)
 		}
-		if v.waits || v.layer != to.Layer || v.slower.cut && !to.Slower {
-			s.ask(to.Layer, now)
+		if v.needsKey || v.layer != to.Layer || v.dropper.cut && !to.Slower {
+			s.requestKeyFrame(to.Layer, now)
 		}
 	case Stills, Nothing:
-		wished := !v.wished.IsZero()
-		if fresh := k != nil && k != v.still; fresh && wished && k.at.After(v.wished) || fresh && to.Step == Stills && now.Sub(v.stillAt) >= to.Every {
-			v.show(to.Layer, k, now)
+		wished := !v.stillRequestedAt.IsZero()
+		if fresh := k != nil && k != v.still; fresh && wished && k.at.After(v.stillRequestedAt) ||
+			fresh && to.Step == Stills && now.Sub(v.stillAt) >= to.Every {
+			v.sendKeyFrame(to.Layer, k, now)
 		} else if wished {
-			s.ask(to.Layer, now)
+			s.requestKeyFrame(to.Layer, now)
 		}
 		if to.Step == Nothing {
 			return
 		}
-		if now.Sub(v.stillAt) >= to.Every-keySoon && (k == nil || now.Sub(k.at) > keyAgain) {
-			s.ask(to.Layer, now)
+		if now.Sub(v.stillAt) >= to.Every-minKeyRequestEvery && (k == nil || now.Sub(k.at) > maxKeyAge) {
+			s.requestKeyFrame(to.Layer, now)
 		}
 	}
 }
@@ -397,7 +399,7 @@ func (s *Source) adapt(v *View, now time.Time) {
 func (s *Source) tick(now time.Time) {
 	s.mu.Lock()
 	defer s.unlock()
-	s.letGo(now)
+	s.expireSteering(now)
 	if !s.running {
 		return
 	}
@@ -407,80 +409,81 @@ func (s *Source) tick(now time.Time) {
 	}
 	for i := range s.layers {
 		l := &s.layers[i]
-		if l.told == 0 {
+		if l.requestedRate == 0 {
 			continue // it is paused, and its rate is remembered
 		}
 		l.rate.roll(now)
-		if l.seen && s.above.Step == Moving && now.Sub(l.came) > silent && now.Sub(l.woken) > silent {
+		if l.seen && s.upstream.Step == Moving && now.Sub(l.lastPacket) > layerTimeout &&
+			now.Sub(l.resumedAt) > layerTimeout {
 			l.rate, l.seen = meter{}, false
 		}
-		if !l.seen && now.Sub(l.woken) > silent {
-			l.absent = now
+		if !l.seen && now.Sub(l.resumedAt) > layerTimeout {
+			l.absentAt = now
 		}
 	}
 	for _, v := range s.views {
 		s.adapt(v, now)
 	}
-	s.tellRates(now)
+	s.requestRates(now)
 }
 
-// tellRates tells the origin the rate for each layer: the highest limit among its viewers. A viewer who gets
-// stills because the smallest layer doesn't fit counts for that layer. A viewer who waits for the first
+// requestRates tells the origin the rate for each layer: the highest limit among its viewers. A viewer who
+// gets stills because the smallest layer doesn't fit counts for that layer. A viewer who waits for the first
 // packet counts for all layers.
-func (s *Source) tellRates(now time.Time) {
+func (s *Source) requestRates(now time.Time) {
 	var need [MaxLayers]uint64
 	most := 0
 	for _, v := range s.views {
-		most = max(most, int(v.most)+1)
-		if v.one != 0 {
-			need[v.one-1] = max(need[v.one-1], v.limit)
+		most = max(most, int(v.maxLayer)+1)
+		if v.fixedLayer != 0 {
+			need[v.fixedLayer-1] = max(need[v.fixedLayer-1], v.limit)
 			continue
 		}
-		bps := max(v.limit-v.limit/spareShare, thinnest)
+		bps := max(v.limit-v.limit/spareShare, minSourceRate)
 		switch {
-		case v.told.Why == NotYet:
-			for i := range min(int(v.most)+1, MaxLayers) {
+		case v.step.Why == NotYet:
+			for i := range min(int(v.maxLayer)+1, MaxLayers) {
 				need[i] = max(need[i], bps)
 			}
-		case v.told.Step != Nothing || !v.wished.IsZero():
-			need[v.told.Layer] = max(need[v.told.Layer], bps)
+		case v.step.Step != Nothing || !v.stillRequestedAt.IsZero():
+			need[v.step.Layer] = max(need[v.step.Layer], bps)
 		}
 		// A smaller layer may exist that nobody has wanted so far.
-		if v.told.Why == LinkTooThin && v.limit > 0 || v.told.Layer > v.most {
-			known := int(v.told.Layer)
-			if v.told.Step == Nothing {
-				known = min(int(v.most)+1, MaxLayers)
+		if v.step.Why == LinkTooThin && v.limit > 0 || v.step.Layer > v.maxLayer {
+			known := int(v.step.Layer)
+			if v.step.Step == Nothing {
+				known = min(int(v.maxLayer)+1, MaxLayers)
 			}
 			for i := range known {
-				if l := &s.layers[i]; !l.seen && (l.absent.IsZero() || now.Sub(l.absent) > retry) {
+				if l := &s.layers[i]; !l.seen && (l.absentAt.IsZero() || now.Sub(l.absentAt) > absentLayerRetry) {
 					need[i] = max(need[i], bps)
 				}
 			}
 		}
 		// A larger layer may exist that nobody has wanted so far.
-		if v.told.Step == Moving && v.told.Why == AsAsked {
-			for i := int(v.told.Layer) + 1; i <= min(int(v.most), MaxLayers-1); i++ {
-				if l := &s.layers[i]; !l.seen && (l.absent.IsZero() || now.Sub(l.absent) > retry) {
+		if v.step.Step == Moving && v.step.Why == AsAsked {
+			for i := int(v.step.Layer) + 1; i <= min(int(v.maxLayer), MaxLayers-1); i++ {
+				if l := &s.layers[i]; !l.seen && (l.absentAt.IsZero() || now.Sub(l.absentAt) > absentLayerRetry) {
 					need[i] = max(need[i], bps)
 				}
 			}
 		}
 	}
-	if b, ok := s.origin.(Borrowed); ok && most != 0 && most != s.most {
-		s.most = most
-		s.todo = append(s.todo, func() { b.Most(uint8(most - 1)) })
+	if b, ok := s.origin.(Borrowed); ok && most != 0 && most != s.upstreamLayers {
+		s.upstreamLayers = most
+		s.pendingCalls = append(s.pendingCalls, func() { b.Most(uint8(most - 1)) })
 	}
 	for i := range need {
 		l := &s.layers[i]
-		if need[i] == l.told {
+		if need[i] == l.requestedRate {
 			continue
 		}
-		if l.told == 0 {
-			l.woken = now
-			l.rate.rest(now)
+		if l.requestedRate == 0 {
+			l.resumedAt = now
+			l.rate.discardSpan(now)
 		}
 		layer, bps := uint8(i), need[i]
-		l.told = bps
-		s.todo = append(s.todo, func() { s.origin.Rate(layer, bps) })
+		l.requestedRate = bps
+		s.pendingCalls = append(s.pendingCalls, func() { s.origin.Rate(layer, bps) })
 	}
 }

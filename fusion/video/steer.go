@@ -14,11 +14,11 @@ const (
 	// A movement ends after this long without a repetition, since the user may be gone.
 	LetGo = 2500 * time.Millisecond
 
-	refusal = time.Second / 2 // how long to wait for a refusal, which also delays the next command
+	refusalWait = time.Second / 2 // how long to wait for a refusal, which also delays the next command
 )
 
-// hold says who steers a camera.
-type hold struct {
+// reservation says who steers a camera.
+type reservation struct {
 	by    string
 	last  time.Time     // time of the last command
 	moves time.Duration // how long the movement may last from then on; 0: no movement
@@ -43,7 +43,7 @@ func (s *Source) Steer(c Steer) (began bool, err error) {
 	}); err != nil {
 		return began, err
 	}
-	late := time.NewTimer(refusal)
+	late := time.NewTimer(refusalWait)
 	defer late.Stop()
 	select {
 	case err = <-done:
@@ -63,7 +63,7 @@ func (s *Source) Point(c Steer, then func(error)) (began bool, err error) {
 	switch holder := s.holder(); {
 	case !can || s.info.Powers&Steers == 0:
 		err = errCannot
-	case s.gone || !s.info.Online:
+	case s.removed || !s.info.Online:
 		err = errOffline
 	case holder != "" && holder != c.By:
 		err = fusion.E(fusion.Busy, "steered_by_another", "%s", holder)
@@ -72,39 +72,39 @@ func (s *Source) Point(c Steer, then func(error)) (began bool, err error) {
 		s.mu.Unlock()
 		return false, err
 	}
-	began = s.hold.by == ""
-	s.hold = hold{by: c.By, last: now}
+	began = s.reservation.by == ""
+	s.reservation = reservation{by: c.By, last: now}
 	if c.Preset == 0 && (c.Pan != 0 || c.Tilt != 0 || c.Zoom != 0) {
-		s.hold.moves = cmp.Or(c.Lasts, LetGo)
+		s.reservation.moves = cmp.Or(c.Lasts, LetGo)
 	}
-	s.todo = append(s.todo, func() { camera.Steer(c, then) })
+	s.pendingCalls = append(s.pendingCalls, func() { camera.Steer(c, then) })
 	s.unlock()
 	if began {
-		s.sw.changed()
+		s.videoSwitch.changed()
 	}
 	return began, nil
 }
 
 // holder returns who steers the camera: as the camera's own node reports it, or else as known here.
-func (s *Source) holder() string { return cmp.Or(s.info.SteeredBy, s.hold.by) }
+func (s *Source) holder() string { return cmp.Or(s.info.SteeredBy, s.reservation.by) }
 
-// letGo ends a movement that is no longer repeated, and the reservation some time later.
-func (s *Source) letGo(now time.Time) {
-	if s.hold.by == "" {
+// expireSteering ends a movement that is no longer repeated, and the reservation some time later.
+func (s *Source) expireSteering(now time.Time) {
+	if s.reservation.by == "" {
 		return
 	}
-	idle := now.Sub(s.hold.last)
-	if s.hold.moves > 0 && idle >= s.hold.moves {
-		s.hold.moves = 0
+	idle := now.Sub(s.reservation.last)
+	if s.reservation.moves > 0 && idle >= s.reservation.moves {
+		s.reservation.moves = 0
 		if camera, ok := s.origin.(Steerer); ok {
-			stop := Steer{By: s.hold.by}
+			stop := Steer{By: s.reservation.by}
 			// If the camera can't be reached, it can't be stopped either.
-			s.todo = append(s.todo, func() { camera.Steer(stop, func(error) {}) })
+			s.pendingCalls = append(s.pendingCalls, func() { camera.Steer(stop, func(error) {}) })
 		}
 	}
-	if idle >= max(HoldFor, s.hold.moves) {
-		s.hold = hold{}
-		s.todo = append(s.todo, s.sw.changed)
+	if idle >= max(HoldFor, s.reservation.moves) {
+		s.reservation = reservation{}
+		s.pendingCalls = append(s.pendingCalls, s.videoSwitch.changed)
 	}
 }
 
@@ -167,7 +167,7 @@ func await[T any](ctx context.Context, s *Source, f func(then func(T, error))) (
 	}
 	got := make(chan answer, 1)
 	s.mu.Lock()
-	s.todo = append(s.todo, func() {
+	s.pendingCalls = append(s.pendingCalls, func() {
 		f(func(v T, err error) {
 			select {
 			case got <- answer{v, err}:

@@ -29,9 +29,9 @@ type Switch struct {
 	deps  Deps
 	stats counters
 
-	mu      sync.Mutex
-	sources map[fusion.ID]*Source
-	watch   jobs.Watchers[func()]
+	mu       sync.Mutex
+	sources  map[fusion.ID]*Source
+	watchers jobs.Watchers[func()]
 }
 
 type counters struct{ packets, dropped, sent, again, kept, keys atomic.Uint64 }
@@ -92,7 +92,7 @@ func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
 			}
 		}
 	}
-	s := &Source{sw: sw, id: info.ID, origin: origin, stats: &sw.stats, info: info}
+	s := &Source{videoSwitch: sw, id: info.ID, origin: origin, stats: &sw.stats, info: info}
 	_, s.brought = origin.(Brought)
 	sw.mu.Lock()
 	_, taken := sw.sources[info.ID]
@@ -123,13 +123,13 @@ func (sw *Switch) forget(s *Source) {
 
 // Subscribe calls f when a source was added, removed or described anew. f must not block or call the switch.
 func (sw *Switch) Subscribe(f func()) (cancel func()) {
-	return sw.watch.Add(&sw.mu, f)
+	return sw.watchers.Add(&sw.mu, f)
 }
 
 func (sw *Switch) changed() {
 	sw.mu.Lock()
 	defer sw.mu.Unlock()
-	for f := range sw.watch.All {
+	for f := range sw.watchers.All {
 		f()
 	}
 }
@@ -167,29 +167,29 @@ func (sw *Switch) Watch(id fusion.ID, sink Sink) (*View, error) {
 	return sw.WatchUpTo(id, sink, MaxLayers-1)
 }
 
-// WatchUpTo does the same for a viewer that wants no layer above most: see View.Most.
-func (sw *Switch) WatchUpTo(id fusion.ID, sink Sink, most uint8) (*View, error) {
-	return sw.WatchWithin(id, sink, Unlimited, most)
+// WatchUpTo does the same for a viewer that wants no layer above maxLayer: see View.Most.
+func (sw *Switch) WatchUpTo(id fusion.ID, sink Sink, maxLayer uint8) (*View, error) {
+	return sw.WatchWithin(id, sink, Unlimited, maxLayer)
 }
 
 // WatchWithin does the same with a limit from the beginning, in bit/s: see View.Limit.
-func (sw *Switch) WatchWithin(id fusion.ID, sink Sink, bps uint64, most uint8) (*View, error) {
-	return sw.show(id, &View{sink: sink, limit: bps, most: most})
+func (sw *Switch) WatchWithin(id fusion.ID, sink Sink, bps uint64, maxLayer uint8) (*View, error) {
+	return sw.addView(id, &View{sink: sink, limit: bps, maxLayer: maxLayer})
 }
 
 // WatchLayer shows a single layer to a sink that has viewers of its own, such as another node's switch. There
-// is no ladder; with a limit of 0 the layer is paused. most is the largest layer that those viewers want. It
-// is passed on if the source itself is borrowed.
-func (sw *Switch) WatchLayer(id fusion.ID, sink Sink, layer uint8, bps uint64, most uint8) (*View, error) {
-	return sw.show(id, &View{sink: sink, limit: bps, most: most, one: layer + 1})
+// is no ladder; with a limit of 0 the layer is paused. maxLayer is the largest layer that those viewers want.
+// It is passed on if the source itself is borrowed.
+func (sw *Switch) WatchLayer(id fusion.ID, sink Sink, layer uint8, bps uint64, maxLayer uint8) (*View, error) {
+	return sw.addView(id, &View{sink: sink, limit: bps, maxLayer: maxLayer, fixedLayer: layer + 1})
 }
 
-func (sw *Switch) show(id fusion.ID, v *View) (*View, error) {
+func (sw *Switch) addView(id fusion.ID, v *View) (*View, error) {
 	s := sw.Source(id)
 	if s == nil {
 		return nil, fusion.E(fusion.NotFound, "source_unknown", "")
 	}
-	v.source, v.outlet, v.waits, v.since = s, v.sink.Outlet(), true, s.now()
+	v.source, v.outlet, v.needsKey, v.since = s, v.sink.Outlet(), true, s.now()
 	info := s.Info()
 	if !v.takes(info.Codec) {
 		if o, can := s.origin.(Versatile); can && o.Recode() {

@@ -323,11 +323,11 @@ func TestAGapStaysAndIsFilled(t *testing.T) {
 // packet.
 func TestParametersAreFoundBehindADelimiter(t *testing.T) {
 	packet := []byte{0x18, 0, 2, 0x09, 0x10, 0, 4, 0x67, 0x42, 0xc0, 0x0d, 0, 3, 0x68, 0xce, 0x3c}
-	if m := look(H264, packet); m != starts {
+	if m := flagsOf(H264, packet); m != startsKey {
 		t.Errorf("H.264: %b", m)
 	}
 	packet = []byte{48 << 1, 1, 0, 3, 35 << 1, 1, 0x10, 0, 3, 33 << 1, 1, 1}
-	if m := look(H265, packet); m != starts {
+	if m := flagsOf(H265, packet); m != startsKey {
 		t.Errorf("H.265: %b", m)
 	}
 }
@@ -339,20 +339,20 @@ func TestPicturesThatNobodyNeedsAreTold(t *testing.T) {
 		name   string
 		codec  Codec
 		packet []byte
-		want   mark
+		want   payloadFlags
 	}{
 		{"H.264: a reference", H264, []byte{0x41, 1}, coded},
-		{"H.264: a B picture", H264, []byte{0x01, 1}, coded | loose},
-		{"H.264: part of one", H264, []byte{0x1c, 0x41, 1}, coded | loose},
+		{"H.264: a B picture", H264, []byte{0x01, 1}, coded | droppable},
+		{"H.264: part of one", H264, []byte{0x1c, 0x41, 1}, coded | droppable},
 		{"H.264: a message", H264, []byte{0x06, 1}, 0},
 		{"H.265: TRAIL_R", H265, []byte{1 << 1, 1, 0}, coded},
-		{"H.265: TRAIL_N", H265, []byte{0, 1, 0}, coded | loose},
-		{"H.265: TRAIL_R of the second sub-layer, part of it", H265, []byte{49 << 1, 2, 0x81}, coded | loose},
+		{"H.265: TRAIL_N", H265, []byte{0, 1, 0}, coded | droppable},
+		{"H.265: TRAIL_R of the second sub-layer, part of it", H265, []byte{49 << 1, 2, 0x81}, coded | droppable},
 		{"VP8: without layers", VP8, []byte{0x10, 1, 0}, coded},
 		{"VP8: the lowest layer", VP8, []byte{0x90, 0xe0, 5, 7, 0x00, 1}, coded},
-		{"VP8: the one above", VP8, []byte{0x90, 0xe0, 5, 7, 0x40, 1}, coded | loose},
+		{"VP8: the one above", VP8, []byte{0x90, 0xe0, 5, 7, 0x40, 1}, coded | droppable},
 	} {
-		if m := look(x.codec, x.packet); m != x.want {
+		if m := flagsOf(x.codec, x.packet); m != x.want {
 			t.Errorf("%s: %b, want %b", x.name, m, x.want)
 		}
 	}
@@ -364,7 +364,7 @@ func FuzzLook(f *testing.F) {
 	f.Add([]byte{0x90, 0x80, 0x80, 1, 0})
 	f.Fuzz(func(_ *testing.T, p []byte) {
 		for c := range VP8 + 1 {
-			look(c, p)
+			flagsOf(c, p)
 		}
 	})
 }
@@ -443,13 +443,13 @@ func TestAViewerOfStillsKeepsTheLastOnes(t *testing.T) {
 	v.Limit(20_000)
 	c.run(2 * time.Minute)
 	held := 0
-	for _, s := range v.numbers.made {
+	for _, s := range v.numbers.shifts {
 		if s.key != nil {
 			held++
 		}
 	}
-	if held != 2 || v.numbers.n < 10 {
-		t.Errorf("%d pictures are held of %d", held, v.numbers.n)
+	if held != 2 || v.numbers.count < 10 {
+		t.Errorf("%d pictures are held of %d", held, v.numbers.count)
 	}
 	sent := len(e.got)
 	for _, back := range []int{1, 6, 20} { // of the last still, the one before it, and an old one
@@ -519,12 +519,12 @@ func TestASourceThatRestsKeepsNoPictures(t *testing.T) {
 	c := newCamera(t, 500)
 	v := c.watch(&eye{})
 	c.run(2 * time.Second)
-	if c.src.layers[0].last == nil || c.src.layers[0].key == nil {
+	if c.src.layers[0].recent == nil || c.src.layers[0].key == nil {
 		t.Fatal("nothing was kept while it was watched")
 	}
 	v.Close()
 	c.run(linger + time.Second)
-	if l := &c.src.layers[0]; l.last != nil || l.key != nil || l.making != nil {
+	if l := &c.src.layers[0]; l.recent != nil || l.key != nil || l.partial != nil {
 		t.Error("nobody watches, and its pictures are kept")
 	}
 }

@@ -11,25 +11,25 @@ type View struct {
 	handle int
 
 	// Guarded by source.mu.
-	gone    bool
-	listens bool   // it also gets the source's sound
-	limit   uint64 // bit/s
-	most    uint8  // the largest layer that it wants
-	one     uint8  // the only layer that it gets, plus 1; 0: its ladder chooses
-	ladder  ladder
-	told    Shown // the result of its own ladder
-	said    Shown // what the sink was told: told, limited by Source.above
-	begun   bool
-	layer   uint8     // the layer that it gets
-	waits   bool      // it needs a key frame before anything can be shown
-	since   time.Time // when it began to watch
-	numbers numbering
-	slower  slower
-	last    time.Time // when the last packet was sent
-	still   *picture  // the last key frame that was sent as a still
-	stillAt time.Time
-	wished  time.Time // since when a requested still has been missing
-	begged  time.Time // until when it has used up its requests for key frames
+	ended              bool
+	listens            bool   // it also gets the source's sound
+	limit              uint64 // bit/s
+	maxLayer           uint8  // the largest layer that it wants
+	fixedLayer         uint8  // the only layer that it gets, plus 1; 0: its ladder chooses
+	ladder             ladder
+	step               Shown // the result of its own ladder
+	shown              Shown // what the sink was told: step, limited by Source.upstream
+	begun              bool
+	layer              uint8     // the layer that it gets
+	needsKey           bool      // it needs a key frame before anything can be shown
+	since              time.Time // when it began to watch
+	numbers            numbering
+	dropper            frameDropper
+	sentAt             time.Time // when the last packet was sent
+	still              *keyFrame // the last key frame that was sent as a still
+	stillAt            time.Time
+	stillRequestedAt   time.Time // since when a requested still has been missing
+	keyBudgetUsedUntil time.Time // until when it has used up its requests for key frames
 }
 
 // codecNotTaken is the reason given to a Choosy sink that can't show the codec.
@@ -48,8 +48,8 @@ func (v *View) Limit(bps uint64) {
 	v.limit = bps
 	now := v.source.now()
 	v.source.adapt(v, now)
-	if v.one != 0 {
-		v.source.tellRates(now) // other viewers depend on it
+	if v.fixedLayer != 0 {
+		v.source.requestRates(now) // other viewers depend on it
 	}
 }
 
@@ -57,37 +57,38 @@ func (v *View) Limit(bps uint64) {
 func (v *View) Most(layer uint8) {
 	v.source.mu.Lock()
 	defer v.source.unlock()
-	v.most = layer
+	v.maxLayer = layer
 	v.source.adapt(v, v.source.now())
 }
 
 // KeyFrame says that the viewer can't continue without a key frame. Since that costs all viewers, each one
-// may ask keyBurst times in a row and then once per keyEach. A viewer of stills needs none.
+// may ask keyBurst times in a row and then once per viewerKeyEvery. A viewer of stills needs none.
 func (v *View) KeyFrame() {
 	v.source.mu.Lock()
 	defer v.source.unlock()
 	now := v.source.now()
-	if v.gone || v.told.Step != Moving && !v.last.IsZero() || v.begged.Sub(now) > (keyBurst-1)*keyEach {
+	if v.ended || v.step.Step != Moving && !v.sentAt.IsZero() ||
+		v.keyBudgetUsedUntil.Sub(now) > (keyBurst-1)*viewerKeyEvery {
 		return
 	}
-	if !v.source.ask(v.layer, now) {
+	if !v.source.requestKeyFrame(v.layer, now) {
 		return // another request has just been made
 	}
-	if v.begged.Before(now) {
-		v.begged = now
+	if v.keyBudgetUsedUntil.Before(now) {
+		v.keyBudgetUsedUntil = now
 	}
-	v.begged = v.begged.Add(keyEach)
+	v.keyBudgetUsedUntil = v.keyBudgetUsedUntil.Add(viewerKeyEvery)
 }
 
 // Lost repeats packets by the viewer's own sequence numbers, if they are still kept.
 func (v *View) Lost(seqs ...uint16) {
 	v.source.mu.Lock()
 	defer v.source.unlock()
-	if v.gone {
+	if v.ended {
 		return
 	}
 	for _, out := range seqs {
-		if p, ok := v.had(out); ok {
+		if p, ok := v.findSent(out); ok {
 			v.source.stats.again.Add(1)
 			to := [1]Target{{Sink: v.sink, Handle: v.handle, Seq: out, Time: p.Time}}
 			v.outlet.Deliver(&p, to[:])
@@ -100,16 +101,16 @@ func (v *View) Lost(seqs ...uint16) {
 func (v *View) Still() {
 	v.source.mu.Lock()
 	defer v.source.unlock()
-	if v.gone || v.said.Step == Moving || v.limit == 0 {
+	if v.ended || v.shown.Step == Moving || v.limit == 0 {
 		return
 	}
 	if b, ok := v.source.origin.(Borrowed); ok {
-		v.source.todo = append(v.source.todo, b.Still)
+		v.source.pendingCalls = append(v.source.pendingCalls, b.Still)
 	}
-	if now := v.source.now(); v.told.Step != Moving && v.wished.IsZero() {
-		v.wished = now
-		v.source.tellRates(now)
-		v.source.ask(v.told.Layer, now)
+	if now := v.source.now(); v.step.Step != Moving && v.stillRequestedAt.IsZero() {
+		v.stillRequestedAt = now
+		v.source.requestRates(now)
+		v.source.requestKeyFrame(v.step.Layer, now)
 	}
 }
 
@@ -117,7 +118,7 @@ func (v *View) Still() {
 func (v *View) Shown() Shown {
 	v.source.mu.Lock()
 	defer v.source.unlock()
-	return v.said
+	return v.shown
 }
 
 // Close ends the view. The sink's End gets the reason closed.
@@ -127,8 +128,8 @@ func (v *View) Close() {
 	v.source.dismiss(v, "closed")
 }
 
-// had finds a packet that the viewer was sent, with the viewer's timestamp.
-func (v *View) had(out uint16) (Packet, bool) {
+// findSent finds a packet that the viewer was sent, with the viewer's timestamp.
+func (v *View) findSent(out uint16) (Packet, bool) {
 	s, seq, ok := v.numbers.find(out)
 	if !ok {
 		return Packet{}, false
@@ -145,59 +146,59 @@ func (v *View) had(out uint16) (Packet, bool) {
 		p.Time += s.time
 		return p, true
 	}
-	h := v.source.layers[s.layer].again(seq)
+	h := v.source.layers[s.layer].findRecent(seq)
 	if h == nil {
 		return Packet{}, false
 	}
 	return Packet{Layer: s.layer, Marker: h.marker, Seq: seq, Time: h.time + s.time, Codec: h.codec, Payload: h.payload}, true
 }
 
-// sees returns the viewer's numbers for a packet. ok is false if the viewer doesn't get it.
-func (v *View) sees(p *Packet, m mark, late bool, now time.Time) (t Target, ok bool) {
+// target returns the viewer's numbers for a packet. ok is false if the viewer doesn't get it.
+func (v *View) target(p *Packet, m payloadFlags, late bool, now time.Time) (t Target, ok bool) {
 	t = Target{Sink: v.sink, Handle: v.handle}
-	if v.told.Step != Moving {
+	if v.step.Step != Moving {
 		return t, false
 	}
 	if late {
-		if !v.waits && p.Layer == v.layer {
+		if !v.needsKey && p.Layer == v.layer {
 			t.Seq, t.Time, ok = v.numbers.late(p.Layer, p.Seq, p.Time)
 		}
 		return t, ok
 	}
-	if v.waits || p.Layer != v.layer {
-		if p.Layer != v.told.Layer || m&starts == 0 {
+	if v.needsKey || p.Layer != v.layer {
+		if p.Layer != v.step.Layer || m&startsKey == 0 {
 			return t, false
 		}
-		v.numbers.begin(p.Layer, nil, p.Seq, p.Time, v.ahead(now))
-		v.layer, v.waits, v.slower = p.Layer, false, slower{}
+		v.numbers.begin(p.Layer, nil, p.Seq, p.Time, v.timestampGap(now))
+		v.layer, v.needsKey, v.dropper = p.Layer, false, frameDropper{}
 	}
 	// Until the smaller layer has begun.
-	slow := v.told.Slower || v.told.Layer < p.Layer && v.told.Why == LinkTooThin
-	if v.slower.leaves(&v.source.layers[p.Layer].run, slow, v.limit) {
-		v.slower.closes = true
+	slow := v.step.Slower || v.step.Layer < p.Layer && v.step.Why == LinkTooThin
+	if v.dropper.drops(&v.source.layers[p.Layer].gop, slow, v.limit) {
+		v.dropper.dropped = true
 		return t, false
 	}
-	if v.slower.closes {
-		v.slower.closes = false
-		v.numbers.closes(p.Seq)
+	if v.dropper.dropped {
+		v.dropper.dropped = false
+		v.numbers.closeGap(p.Seq)
 	}
 	t.Seq, t.Time = v.numbers.pass(p.Seq, p.Time)
-	v.last = now
+	v.sentAt = now
 	return t, true
 }
 
-// ahead returns how far the timestamp advances at a break in the viewer's stream.
-func (v *View) ahead(now time.Time) uint32 {
-	if v.last.IsZero() {
+// timestampGap returns how far the timestamp advances at a break in the viewer's stream.
+func (v *View) timestampGap(now time.Time) uint32 {
+	if v.sentAt.IsZero() {
 		return 0
 	}
-	return uint32(max(now.Sub(v.last), time.Millisecond) * ClockRate / time.Second)
+	return uint32(max(now.Sub(v.sentAt), time.Millisecond) * ClockRate / time.Second)
 }
 
-// show sends a whole kept key frame.
-func (v *View) show(layer uint8, k *picture, now time.Time) {
+// sendKeyFrame sends a whole kept key frame.
+func (v *View) sendKeyFrame(layer uint8, k *keyFrame, now time.Time) {
 	first := &k.packets[0]
-	v.numbers.begin(layer, k, first.seq, first.time, v.ahead(now))
+	v.numbers.begin(layer, k, first.seq, first.time, v.timestampGap(now))
 	for i := range k.packets {
 		p := k.packet(i)
 		p.Layer = layer
@@ -205,7 +206,7 @@ func (v *View) show(layer uint8, k *picture, now time.Time) {
 		to[0].Seq, to[0].Time = v.numbers.pass(p.Seq, p.Time)
 		v.outlet.Deliver(&p, to[:])
 	}
-	v.last, v.still, v.stillAt, v.waits, v.wished = now, k, now, true, time.Time{}
+	v.sentAt, v.still, v.stillAt, v.needsKey, v.stillRequestedAt = now, k, now, true, time.Time{}
 	v.source.stats.kept.Add(1)
 }
 

@@ -34,7 +34,7 @@ func (s *Stream) Attach(sink Sink, fromStart bool) bool {
 		m = &member{stream: s, sink: sink, outlet: outlet, format: format}
 		s.members[sink] = m
 		if single {
-			m.ear = sw.earOf(sink)
+			m.single = sw.earOf(sink)
 		}
 	}
 	if !m.want {
@@ -75,15 +75,15 @@ func (s *Stream) lateness(m *member) (preRoll, late bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	age := s.burst.age(s.sw.deps.Now())
-	late = m.ear != nil && s.burst.whole() && age > inTime
+	late = m.single != nil && s.burst.whole() && age > inTime
 	return !late, late
 }
 
 func (sw *Switch) earOf(sink Sink) *singleStream {
-	e := sw.ears[sink]
+	e := sw.singleStreams[sink]
 	if e == nil {
 		e = &singleStream{}
-		sw.ears[sink] = e
+		sw.singleStreams[sink] = e
 	}
 	e.refs++
 	return e
@@ -95,9 +95,9 @@ func (s *Stream) forget(m *member) {
 		return
 	}
 	delete(s.members, m.sink)
-	if m.ear != nil {
-		if m.ear.refs--; m.ear.refs == 0 {
-			delete(s.sw.ears, m.sink)
+	if m.single != nil {
+		if m.single.refs--; m.single.refs == 0 {
+			delete(s.sw.singleStreams, m.sink)
 		}
 	}
 	s.sw.retire(s)

@@ -9,11 +9,11 @@ const (
 
 // record is one kept packet.
 type record struct {
-	at, n   int // position and length in the arena
-	seq     uint16
-	marker  bool
-	stamp   uint32
-	arrived time.Time
+	at, length int // position and length in the arena
+	seq        uint16
+	marker     bool
+	stamp      uint32
+	arrived    time.Time
 }
 
 // burst keeps the last packets of a stream for late listeners and for the decoder. Packets are numbered from
@@ -43,7 +43,7 @@ func (b *burst) add(p *Packet) {
 		b.head++
 	}
 	copy(b.arena[at:], p.Payload)
-	*b.record(b.tail) = record{at: at, n: n, seq: p.Seq, marker: p.Marker, stamp: p.Time, arrived: p.Arrived}
+	*b.record(b.tail) = record{at: at, length: n, seq: p.Seq, marker: p.Marker, stamp: p.Time, arrived: p.Arrived}
 	b.tail++
 	b.write = at + n
 }
@@ -52,14 +52,14 @@ func (b *burst) add(p *Packet) {
 func (b *burst) free(from, to int) {
 	for b.head < b.tail {
 		r := b.record(b.head)
-		if r.at >= to || r.at+r.n <= from {
+		if r.at >= to || r.at+r.length <= from {
 			return
 		}
 		b.head++
 	}
 }
 
-func (b *burst) payload(r *record) []byte { return b.arena[r.at : r.at+r.n] }
+func (b *burst) payload(r *record) []byte { return b.arena[r.at : r.at+r.length] }
 
 // whole reports whether the stream's first packet is still kept, or hasn't come yet.
 func (b *burst) whole() bool { return b.head == 0 }

@@ -5,9 +5,9 @@ import "time"
 // lateFrames is how many late ticks are made up for; more are skipped.
 const lateFrames = 5
 
-// wind starts the clock's goroutine if it isn't running. It ends with the last feed, or when the Switch is
-// closed. Switch.mu is held.
-func (sw *Switch) wind() {
+// startClock starts the clock's goroutine if it isn't running. It ends with the last feed, or when the Switch
+// is closed. Switch.mu is held.
+func (sw *Switch) startClock() {
 	if sw.running || sw.closed {
 		return
 	}

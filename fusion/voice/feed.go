@@ -63,7 +63,7 @@ func (sw *Switch) openFeed(s *Stream, from uint64, owner *member) *feed {
 	if owner != nil {
 		s.own++
 	}
-	sw.wind()
+	sw.startClock()
 	return f
 }
 

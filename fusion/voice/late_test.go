@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestALateTelephoneGetsTheBurstFromItsBeginningAndCatchesUp(t *testing.T) {

@@ -8,7 +8,7 @@ type member struct {
 	sink   Sink
 	outlet Outlet
 	format codec.Params
-	ear    *singleStream // set for a single-stream sink
+	single *singleStream // set for a single-stream sink
 
 	want   bool // it should hear the stream
 	have   bool // Begin has been called and End has not
@@ -108,23 +108,23 @@ func (sw *Switch) park(m *member) bool {
 func (sw *Switch) enter(m *member) {
 	m.out = false
 	m.preRoll, m.late = m.stream.lateness(m)
-	if m.ear == nil {
+	if m.single == nil {
 		sw.move(m, sw.route(m))
 		return
 	}
-	m.ear.members = append(m.ear.members, m)
-	sw.reroute(m.ear)
+	m.single.members = append(m.single.members, m)
+	sw.reroute(m.single)
 }
 
 func (sw *Switch) exit(m *member) {
 	m.out = true
 	sw.move(m, nil)
 	m.own = nil
-	if m.ear == nil {
+	if m.single == nil {
 		return
 	}
-	m.ear.remove(m)
-	sw.reroute(m.ear)
+	m.single.remove(m)
+	sw.reroute(m.single)
 }
 
 func (e *singleStream) remove(m *member) {

@@ -70,8 +70,8 @@ func (sw *Switch) Reformat(sink Sink) {
 		m.format = format
 		switch {
 		case !m.have || m.out || s.draining: // it begins with the new format, or is about to end
-		case m.ear != nil:
-			sw.reroute(m.ear)
+		case m.single != nil:
+			sw.reroute(m.single)
 		default:
 			sw.move(m, sw.route(m))
 		}

@@ -88,7 +88,7 @@ func (s *Stream) Push(p *Packet) {
 	if f := s.direct.fan.Load(); f != nil {
 		f.deliver(p)
 		if len(f.fresh) > 0 {
-			s.welcome(f, p)
+			s.deliverToNewcomers(f, p)
 		}
 	}
 	s.delivered()
@@ -127,8 +127,8 @@ func (s *Stream) admit(p *Packet) bool {
 	return true
 }
 
-// welcome delivers p to newcomers, after the pre-roll that they asked for.
-func (s *Stream) welcome(f *fanout, p *Packet) {
+// deliverToNewcomers delivers p to newcomers, after the pre-roll that they asked for.
+func (s *Stream) deliverToNewcomers(f *fanout, p *Packet) {
 	for i := range f.fresh {
 		n := &f.fresh[i]
 		if !n.preRoll || !s.preRoll(n, p) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // TestBeginAndEndFrameEveryPacketUnderChurn attaches, detaches, talks and closes from many goroutines. fakeSink checks the
@@ -49,7 +49,7 @@ func TestBeginAndEndFrameEveryPacketUnderChurn(t *testing.T) {
 		}
 	}
 	sw.mu.Lock()
-	ears, mixes := len(sw.ears), len(sw.mixes)
+	ears, mixes := len(sw.singleStreams), len(sw.mixes)
 	sw.mu.Unlock()
 	if ears != 0 || mixes != 0 {
 		t.Errorf("%d ears and %d mixes left over", ears, mixes)

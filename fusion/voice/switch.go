@@ -66,17 +66,17 @@ type Switch struct {
 	wg     sync.WaitGroup
 	quit   chan struct{}
 
-	mu       sync.Mutex // membership; never held while a sink or an outlet is called
-	closed   bool
-	serial   uint64
-	streams  map[*Stream]struct{}
-	ears     map[Sink]*singleStream
-	feeds    []*feed   // replaced, never changed
-	mixes    []*mix    // replaced, never changed
-	running  bool      // the clock's goroutine runs
-	ticking  bool      // a tick is being delivered
-	parked   []*member // settled after the tick
-	stranded []*member // settled when mu is released
+	mu            sync.Mutex // membership; never held while a sink or an outlet is called
+	closed        bool
+	serial        uint64
+	streams       map[*Stream]struct{}
+	singleStreams map[Sink]*singleStream
+	feeds         []*feed   // replaced, never changed
+	mixes         []*mix    // replaced, never changed
+	running       bool      // the clock's goroutine runs
+	ticking       bool      // a tick is being delivered
+	parked        []*member // settled after the tick
+	stranded      []*member // settled when mu is released
 
 	stats counters
 }
@@ -110,10 +110,10 @@ func New(cfg Config, deps Deps) *Switch {
 	cfg.Jitter.Coders = deps.Coders
 	return &Switch{
 		cfg: cfg, deps: deps,
-		bursts:  sync.Pool{New: func() any { return new(burst) }},
-		quit:    make(chan struct{}),
-		streams: make(map[*Stream]struct{}),
-		ears:    make(map[Sink]*singleStream),
+		bursts:        sync.Pool{New: func() any { return new(burst) }},
+		quit:          make(chan struct{}),
+		streams:       make(map[*Stream]struct{}),
+		singleStreams: make(map[Sink]*singleStream),
 	}
 }
 

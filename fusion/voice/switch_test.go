@@ -7,7 +7,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func info(n byte) Info {

@@ -6,6 +6,6 @@
 // An area often can't tell whether it covers something: division codes say nothing about a position, and a
 // polygon says nothing about a division. The answer is then Unknown, which never means safe.
 //
-// The package has no I/O, no clock and no goroutines. The packages fusion/capxml and transports/broadcast read and
+// The package has no I/O, no clock and no goroutines. The packages fusion/warning/capxml and transports/warnings/broadcast read and
 // write the formats.
 package warning

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"flag"
 	"fmt"
 	"net/http"
 	"net/netip"
@@ -19,15 +20,26 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // program is the server under test, built once by TestMain.
 var program string
 
+// needsProgram marks a test that starts the program. A short run doesn't build it.
+func needsProgram(t *testing.T) {
+	t.Helper()
+	needs.Time(t, "it builds and starts the server")
+}
+
 func TestMain(m *testing.M) { os.Exit(run(m)) }
 
 func run(m *testing.M) int {
+	flag.Parse()
+	if testing.Short() { // no short test starts the server
+		return m.Run()
+	}
 	dir, err := os.MkdirTemp("", "guantong-e2e-")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -71,6 +83,7 @@ type sharedBench struct {
 // server returns the shared server.
 func server(t *testing.T) *bench {
 	t.Helper()
+	needsProgram(t)
 	shared.once.Do(func() {
 		life, stop := context.WithCancel(context.Background())
 		shared.stop = stop
@@ -105,6 +118,7 @@ func (s *sharedBench) end() {
 // ownServer starts a server for one test.
 func ownServer(t *testing.T) *bench {
 	t.Helper()
+	needsProgram(t)
 	dir := t.TempDir()
 	b, err := open(t.Context(), dir, filepath.Join(dir, "data"))
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/site"
+	"github.com/guantong-net/guantong/testbed/rig/site"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet/tcpcl"
 	"github.com/guantong-net/guantong/transports/internet/udpcl"
@@ -95,6 +95,7 @@ type bundleDuo struct {
 
 func startBundleDuo(t *testing.T, bundles func(i int) string) *bundleDuo {
 	t.Helper()
+	needsProgram(t)
 	u := &bundleDuo{group: fusion.NewNumber(1, 1)}
 	for i := range u.sites {
 		more := fmt.Sprintf("site:\n  number: %d\n  name: 站%d\n%s", i+1, i+1, bundles(i+1))

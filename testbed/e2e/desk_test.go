@@ -14,10 +14,10 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/talk"
-	"github.com/guantong-net/guantong/testbed/load"
+	"github.com/guantong-net/guantong/testbed/check/speech"
+	"github.com/guantong-net/guantong/testbed/fake/telephones"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
-	"github.com/guantong-net/guantong/testbed/telephones"
+	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
 // certificate is shared by all media clients, because creating one takes longer than a call.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/disk"
+	"github.com/guantong-net/guantong/testbed/fault/disk"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 

@@ -16,11 +16,11 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/hearing"
+	"github.com/guantong-net/guantong/testbed/check/hearing"
+	"github.com/guantong-net/guantong/testbed/check/speech"
+	"github.com/guantong-net/guantong/testbed/fake/telephones"
+	"github.com/guantong-net/guantong/testbed/fake/trunked"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/peer/trunked"
-	"github.com/guantong-net/guantong/testbed/speech"
-	"github.com/guantong-net/guantong/testbed/telephones"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/speech"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
 // earpiece records what a person hears.

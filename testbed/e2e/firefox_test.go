@@ -11,10 +11,10 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/hearing"
-	"github.com/guantong-net/guantong/testbed/load"
+	"github.com/guantong-net/guantong/testbed/check/hearing"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
+	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
 // foxPage is a dispatcher's page in Firefox.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/speech"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
 // badSIP returns messages that no telephone sends.

@@ -14,6 +14,7 @@ import (
 // operate runs an operator's command, and returns its output and its status.
 func operate(t *testing.T, args ...string) (said string, code int) {
 	t.Helper()
+	needsProgram(t)
 	cmd := exec.CommandContext(t.Context(), program, args...)
 	cmd.WaitDelay = time.Second
 	out, err := cmd.CombinedOutput()

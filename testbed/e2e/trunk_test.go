@@ -11,9 +11,9 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/speech"
+	"github.com/guantong-net/guantong/testbed/fake/telephones"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/speech"
-	"github.com/guantong-net/guantong/testbed/telephones"
 )
 
 // outside returns a telephone at an address of the exchange. It has no account here.

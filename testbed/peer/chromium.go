@@ -21,7 +21,7 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
-	"github.com/guantong-net/guantong/testbed/speech"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
 //go:embed chromium.js
@@ -34,6 +34,7 @@ type ChromiumConfig struct {
 	// Server certificate whose key is trusted, so that the page is a secure context.
 	Trust     *x509.Certificate
 	TrustAlso []*x509.Certificate // certificates of the site's other nodes
+	TrustAll  bool                // for nodes whose certificates are made after the browser's start
 	// PEM file of a CA to install, as an administrator would; needs libnss3-tools.
 	Authority string
 	Resolve   string // Chromium's host-resolver-rules, such as MAP console.example 127.0.0.1
@@ -138,6 +139,9 @@ func flags(c ChromiumConfig, wav string) []chromedp.ExecAllocatorOption {
 	}
 	if c.Resolve != "" {
 		out = append(out, chromedp.Flag("host-resolver-rules", c.Resolve))
+	}
+	if c.TrustAll {
+		out = append(out, chromedp.IgnoreCertErrors)
 	}
 	var pins []string
 	for _, cert := range append([]*x509.Certificate{c.Trust}, c.TrustAlso...) {

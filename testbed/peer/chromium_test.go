@@ -10,8 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/hearing"
-	"github.com/guantong-net/guantong/testbed/speech"
+	"github.com/guantong-net/guantong/testbed/check/hearing"
+	"github.com/guantong-net/guantong/testbed/check/needs"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
 // echoPage sends its microphone to itself through a real peer connection.
@@ -30,6 +31,7 @@ const echoPage = `<!doctype html><button data-testid="ptt" data-state="idle">tal
 </script>`
 
 func TestAPageIsHeardThroughItsTap(t *testing.T) {
+	needs.Browser(t)
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/html")
 		_, _ = io.WriteString(w, echoPage)

@@ -9,5 +9,5 @@
 //     those of the machine's monotonic clock, so that pages on one machine can be compared.
 //   - A server's CPU time and memory are those of its own process, read from /proc.
 //
-// Only tests and cmd/guantong-drill may import it.
+// Only tests and the drills may import it.
 package peer

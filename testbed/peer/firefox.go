@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/speech"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
 var (

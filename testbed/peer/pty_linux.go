@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/guantong-net/guantong/testbed/pty"
+	"github.com/guantong-net/guantong/testbed/fake/pty"
 )
 
 // servePTY serves the device's side of a pseudo terminal until ctx ends. path is the host's side.

@@ -3,7 +3,6 @@ package peer
 import (
 	"context"
 	"fmt"
-	"os/exec"
 	"time"
 )
 
@@ -11,25 +10,21 @@ import (
 // testing.
 type Test interface {
 	Helper()
-	Skip(args ...any)
 	Fatal(args ...any)
 	Cleanup(f func())
 }
 
 // Rigctld starts Hamlib's rigctld with its dummy radio (-m 1), and returns its address when it is ready. It
-// ends with the test.
+// ends with the test. The caller marks the test with needs.Programs.
 func Rigctld(t Test, args ...string) (address string) {
 	t.Helper()
-	path, err := exec.LookPath("rigctld")
-	if err != nil {
-		t.Skip("needs rigctld (Debian libhamlib-utils)")
-	}
 	ports, err := FreePorts(1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	address = fmt.Sprintf("127.0.0.1:%d", ports[0])
-	p, err := StartProcess(context.Background(), "", nil, path, append([]string{"-m", "1", "-T", "127.0.0.1", "-t", fmt.Sprint(ports[0])}, args...)...)
+	args = append([]string{"-m", "1", "-T", "127.0.0.1", "-t", fmt.Sprint(ports[0])}, args...)
+	p, err := StartProcess(context.Background(), "", nil, "rigctld", args...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/guantong-net/guantong/testbed/speech"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
 // rawTap is the recording of a tap, as console.js returns it.

@@ -66,10 +66,10 @@ func (c Config) withDefaults() Config {
 // Check returns an error for settings that can't work.
 func (c Config) Check() error {
 	c = c.withDefaults()
-	key, errKey := parseSwitch(c.Key, []string{"", "vox", "rig", "rts", "dtr"})
-	_, errSquelch := parseSwitch(c.Squelch, []string{"level", "voice", "rig", "cts", "dsr", "dcd", "ri"})
+	key, errKey := parseControl(c.Key, []string{"", "vox", "rig", "rts", "dtr"})
+	_, errSquelch := parseControl(c.Squelch, []string{"level", "voice", "rig", "cts", "dsr", "dcd", "ri"})
 	errs := []error{errKey, errSquelch}
-	if key.reverse { // a serial line is down while its port is closed
+	if key.inverted { // a serial line is down while its port is closed
 		errs = append(errs, fmt.Errorf("key: %q: a cable that keys when its line is down leaves the radio on the air whenever the server is not running: turn it round", c.Key))
 	}
 	if c.Name == "" || len(c.Groups) == 0 {
@@ -98,33 +98,33 @@ func (c Config) Check() error {
 // hearsOnly reports whether the radio has no transmitter.
 func (c Config) hearsOnly() bool { return c.Key == "" }
 
-// toggle is a parsed Key or Squelch.
-type toggle struct {
-	kind    string // vox, level, voice, rig, or a line
-	at      string // the port or address
-	reverse bool
+// control is a parsed Key or Squelch.
+type control struct {
+	kind     string // vox, level, voice, rig, or a line
+	address  string // the port or address
+	inverted bool
 }
 
-func (t toggle) line() serial.Line { return serial.Line(t.kind) }
+func (t control) line() serial.Line { return serial.Line(t.kind) }
 
-func parseSwitch(s string, kinds []string) (t toggle, err error) {
+func parseControl(s string, kinds []string) (t control, err error) {
 	rest, reverse := strings.CutPrefix(s, "!")
-	t.reverse = reverse
-	t.kind, t.at, _ = strings.Cut(rest, ":")
+	t.inverted = reverse
+	t.kind, t.address, _ = strings.Cut(rest, ":")
 	if !slices.Contains(kinds, t.kind) {
 		return t, fmt.Errorf("%q: one of %s", s, strings.Join(slices.DeleteFunc(slices.Clone(kinds), func(k string) bool { return k == "" }), ", "))
 	}
 	switch t.kind {
 	case "", "vox", "level", "voice":
-		if t.at != "" || reverse {
+		if t.address != "" || reverse {
 			return t, fmt.Errorf("%q: %s stands alone", s, t.kind)
 		}
 	case "rig":
-		if _, _, err := net.SplitHostPort(t.at); err != nil {
+		if _, _, err := net.SplitHostPort(t.address); err != nil {
 			return t, fmt.Errorf("%q: rig:HOST:PORT", s)
 		}
 	default:
-		if t.at == "" {
+		if t.address == "" {
 			return t, fmt.Errorf("%q: %s:/dev/…", s, t.kind)
 		}
 	}

@@ -81,7 +81,7 @@ func (k rigKey) close()                                   { _ = k.Close() }
 // lineKey keys by a line of a serial port. After a failure it opens the port again, so that a reconnected
 // cable works at the next press, and the radio is received meanwhile.
 type lineKey struct {
-	toggle
+	control
 	ports  *ports
 	worked bool // if not, the port may have no such line
 }
@@ -89,7 +89,7 @@ type lineKey struct {
 func (k *lineKey) press(_ context.Context, on bool) error {
 	err := k.put(on)
 	if err != nil && k.worked {
-		k.ports.drop(k.at)
+		k.ports.drop(k.address)
 		err = k.put(on)
 	}
 	k.worked = k.worked || err == nil
@@ -97,7 +97,7 @@ func (k *lineKey) press(_ context.Context, on bool) error {
 }
 
 func (k *lineKey) put(on bool) error {
-	l, err := k.ports.lines(k.at)
+	l, err := k.ports.lines(k.address)
 	if err != nil {
 		return err
 	}
@@ -119,17 +119,17 @@ func (noKey) press(_ context.Context, on bool) error {
 }
 func (noKey) close() {}
 
-func newKey(t toggle, p *ports) (key, error) {
+func newKey(t control, p *ports) (key, error) {
 	switch t.kind {
 	case "":
 		return noKey{}, nil
 	case "vox":
 		return voxKey{}, nil
 	case "rig":
-		return rigKey{rig.New(t.at)}, nil
+		return rigKey{rig.New(t.address)}, nil
 	}
-	_, err := p.lines(t.at)
-	return &lineKey{toggle: t, ports: p}, err
+	_, err := p.lines(t.address)
+	return &lineKey{control: t, ports: p}, err
 }
 
 // squelch detects received signals, frame by frame.
@@ -142,17 +142,17 @@ type squelch interface {
 
 // levelSquelch opens above a level, and closes after hold quieter frames.
 type levelSquelch struct {
-	least float64 // dBm0
-	hold  int     // frames
-	loud  int
-	quiet int
-	open  bool
+	threshold float64 // dBm0
+	hold      int     // frames
+	loud      int
+	quiet     int
+	open      bool
 }
 
 func (s *levelSquelch) early() int { return 10 }
 
 func (s *levelSquelch) heard(pcm *frame) (bool, error) {
-	if tone.Level(pcm[:]) >= s.least {
+	if tone.Level(pcm[:]) >= s.threshold {
 		s.loud, s.quiet = s.loud+1, 0
 	} else {
 		s.loud, s.quiet = 0, s.quiet+1
@@ -180,26 +180,26 @@ func (s *voiceSquelch) heard(pcm *frame) (bool, error) {
 }
 
 type lineSquelch struct {
-	toggle
+	control
 	ports *ports
 }
 
 func (s lineSquelch) early() int { return 0 } // before the signal there is only noise
 
 func (s lineSquelch) heard(*frame) (bool, error) {
-	l, err := s.ports.lines(s.at) // the key may have opened the port again
+	l, err := s.ports.lines(s.address) // the key may have opened the port again
 	if err != nil {
 		return false, err
 	}
 	up, err := l.Get(s.line())
-	return up != s.reverse, err
+	return up != s.inverted, err
 }
 
 // rigSquelch asks rigctld in a separate goroutine, because the sound must not wait for the answer.
 type rigSquelch struct {
-	reverse bool
-	open    atomic.Bool
-	failed  atomic.Pointer[error]
+	inverted bool
+	open     atomic.Bool
+	failed   atomic.Pointer[error]
 }
 
 // rigEvery is the interval between two questions to rigctld. Frames are kept for that long, so the first
@@ -215,7 +215,7 @@ func (s *rigSquelch) heard(*frame) (bool, error) {
 	return s.open.Load(), nil
 }
 
-func (s *rigSquelch) ask(ctx context.Context, r *rig.Rig) {
+func (s *rigSquelch) poll(ctx context.Context, r *rig.Rig) {
 	defer func() { _ = r.Close() }()
 	for range jobs.NowAndEvery(ctx, rigEvery) {
 		open, err := r.Open(ctx)
@@ -223,22 +223,22 @@ func (s *rigSquelch) ask(ctx context.Context, r *rig.Rig) {
 			s.failed.Store(&err)
 			return
 		}
-		s.open.Store(open != s.reverse)
+		s.open.Store(open != s.inverted)
 	}
 }
 
 // newSquelch returns the squelch that c selects. If run isn't nil, it must run in a separate goroutine.
-func newSquelch(c Config, t toggle, p *ports) (s squelch, run func(context.Context), err error) {
+func newSquelch(c Config, t control, p *ports) (s squelch, run func(context.Context), err error) {
 	switch t.kind {
 	case "level":
-		return &levelSquelch{least: c.Level, hold: int(c.Hold / frameTime)}, nil, nil
+		return &levelSquelch{threshold: c.Level, hold: int(c.Hold / frameTime)}, nil, nil
 	case "voice":
 		return &voiceSquelch{voice: tone.NewVoice(tone.VoiceConfig{Hang: c.Hold})}, nil, nil
 	case "rig":
-		r := &rigSquelch{reverse: t.reverse}
-		return r, func(ctx context.Context) { r.ask(ctx, rig.New(t.at)) }, nil
+		r := &rigSquelch{inverted: t.inverted}
+		return r, func(ctx context.Context) { r.poll(ctx, rig.New(t.address)) }, nil
 	}
-	if _, err := p.lines(t.at); err != nil {
+	if _, err := p.lines(t.address); err != nil {
 		return nil, nil, fmt.Errorf("squelch: %w", err)
 	}
 	return lineSquelch{t, p}, nil, nil

@@ -44,11 +44,11 @@ func plugged(t *testing.T, fault *error) (*Gateway, *[]*cable) {
 		all = append(all, &cable{fault: *fault})
 		return all[len(all)-1], nil
 	}
-	s, err := g.plug(t.Context())
+	s, err := g.openDevices(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { g.unplug(s) })
+	t.Cleanup(func() { g.closeDevices(s) })
 	return g, &all
 }
 

@@ -21,16 +21,16 @@ import (
 // Gateway is one analogue radio. It implements transports.Gateway, and radio.Air for its channel.
 type Gateway struct {
 	cfg     Config
-	d       radio.Deps
+	deps    radio.Deps
 	channel *radio.Channel
 	open    func(name string) (serial.Port, error)
 	key     *ptt.Key
-	made    time.Time
-	// patience is how long sound may be missing before a received signal counts as over.
-	patience time.Duration
+	created time.Time
+	// soundTimeout is how long sound may be missing before a received signal counts as over.
+	soundTimeout time.Duration
 
 	mu      sync.Mutex
-	set     *set // the open devices; nil while some are missing
+	devices *devices // the open devices; nil while some are missing
 	up      bool
 	since   time.Time
 	fault   string
@@ -41,12 +41,12 @@ type Gateway struct {
 }
 
 const (
-	again = 2 * time.Second // until missing devices are tried again
-	// The transmitter is released after still without outgoing sound. A received signal is over after missing
-	// without incoming sound. Silence is sound too.
-	still      = 2 * time.Second
-	missing    = 2 * time.Second
-	missedMost = 5 // times in a row that sound is missing before a command is started again
+	retryAfter = 2 * time.Second // until missing devices are tried again
+	// The transmitter is released after idleRelease without outgoing sound. A received signal is over after
+	// soundTimeout without incoming sound. Silence is sound too.
+	idleRelease  = 2 * time.Second
+	soundTimeout = 2 * time.Second
+	maxMissed    = 5 // times in a row that sound is missing before a command is started again
 )
 
 // New returns the gateway of a radio.
@@ -55,7 +55,8 @@ func New(cfg Config, d radio.Deps) (*Gateway, error) {
 		return nil, fmt.Errorf("radio %s: %w", cfg.Name, err)
 	}
 	cfg = cfg.withDefaults()
-	g := &Gateway{cfg: cfg, d: d, open: openPort, key: ptt.New(still), made: time.Now(), patience: missing, since: time.Now()}
+	g := &Gateway{cfg: cfg, deps: d, open: openPort, key: ptt.New(idleRelease), created: time.Now(),
+		soundTimeout: soundTimeout, since: time.Now()}
 	c := radio.Config{
 		Name: cfg.Name, Unit: cfg.Unit, Format: codec.L16, Lead: cfg.Lead, Tail: cfg.Tail, Hang: cfg.Hang, Echo: cfg.Echo, Wait: cfg.Wait, Duplex: cfg.Duplex, HearsOnly: cfg.hearsOnly(),
 	}
@@ -78,8 +79,8 @@ func (g *Gateway) Run(ctx context.Context) error {
 	defer stop()
 	channel.Go(func() { _ = g.channel.Run(ctx) })
 	// A serial line drops when the process ends.
-	if key, _ := parseSwitch(g.cfg.Key, []string{"rig"}); key.kind == "rig" && g.cfg.Guard != nil {
-		channel.Go(func() { g.key.Guard(ctx, g.d.Log.With("radio", g.cfg.Name), g.cfg.Guard, key.at) })
+	if key, _ := parseControl(g.cfg.Key, []string{"rig"}); key.kind == "rig" && g.cfg.Guard != nil {
+		channel.Go(func() { g.key.Guard(ctx, g.deps.Log.With("radio", g.cfg.Name), g.cfg.Guard, key.address) })
 	}
 	for ctx.Err() == nil {
 		err := g.serve(ctx)
@@ -88,7 +89,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 			break
 		}
 		g.failed(err)
-		jobs.Pause(ctx, again)
+		jobs.Pause(ctx, retryAfter)
 	}
 	return nil
 }
@@ -102,7 +103,7 @@ func (g *Gateway) failed(err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.up || g.why == "" {
-		g.d.Log.Warn("an analogue radio is not there", "radio", g.cfg.Name, "error", err)
+		g.deps.Log.Warn("an analogue radio is not there", "radio", g.cfg.Name, "error", err)
 	}
 	if g.up {
 		g.since = time.Now()
@@ -110,7 +111,7 @@ func (g *Gateway) failed(err error) {
 	g.up, g.fault, g.why = false, fault, err.Error()
 }
 
-func (g *Gateway) came() {
+func (g *Gateway) noteUp() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.up, g.since, g.fault, g.why = true, time.Now(), "", ""

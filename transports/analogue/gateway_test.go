@@ -20,7 +20,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/serial/rig"
@@ -109,7 +110,7 @@ func run(t *testing.T, c Config, e *exchange) *Gateway {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g.patience = time.Minute
+	g.soundTimeout = time.Minute
 	begin(t, g)
 	until(t, "it is up", func() bool { return g.State().Up && g.State().Channels[0].Up })
 	return g
@@ -117,7 +118,7 @@ func run(t *testing.T, c Config, e *exchange) *Gateway {
 
 func begin(t *testing.T, g *Gateway) {
 	t.Helper()
-	owned.New(t).Run(g.Run)
+	leaks.New(t).Run(g.Run)
 }
 
 // until waits for up to half a minute, because the machine may be busy.
@@ -147,6 +148,7 @@ func fifo(t *testing.T, name string) (path string, f *os.File) {
 }
 
 func TestRadioReceivesAndTransmits(t *testing.T) {
+	needs.Programs(t, "rigctld")
 	t.Parallel()
 	e := newExchange(t)
 	from, in := fifo(t, "in")
@@ -174,7 +176,7 @@ func TestRadioReceivesAndTransmits(t *testing.T) {
 	var heard atomic.Int64
 	go func() {
 		var pcm frame
-		for sound := bufio.NewReader(out); hear(sound, &pcm) == nil; {
+		for sound := bufio.NewReader(out); readFrame(sound, &pcm) == nil; {
 			if tonality(&pcm) > 0.5 {
 				heard.Add(1)
 			}
@@ -204,6 +206,7 @@ func TestRadioReceivesAndTransmits(t *testing.T) {
 }
 
 func TestTransmitterFaultIsReportedAtOnce(t *testing.T) {
+	needs.Programs(t, "rigctld")
 	t.Parallel()
 	e := newExchange(t)
 	from, _ := fifo(t, "in")
@@ -226,6 +229,7 @@ func TestTransmitterFaultIsReportedAtOnce(t *testing.T) {
 // TestRestartReleasesTheTransmitter keys the transmitter first, as a process that died would have left
 // it. It is released even without a sound card.
 func TestRestartReleasesTheTransmitter(t *testing.T) {
+	needs.Programs(t, "rigctld")
 	t.Parallel()
 	address := peer.Rigctld(t, "-P", "RIG")
 	r := rig.New(address)
@@ -302,7 +306,7 @@ func TestHungCommandIsRestarted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g.patience = 100 * time.Millisecond
+	g.soundTimeout = 100 * time.Millisecond
 	begin(t, g)
 	until(t, "it is begun a second time", func() bool { b, _ := os.ReadFile(begun); return len(b) > 1 })
 }

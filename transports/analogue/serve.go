@@ -24,8 +24,8 @@ var (
 	errHangs = errors.New("no sound comes, not even silence: the command of record hangs")
 )
 
-// set holds the open devices of a radio.
-type set struct {
+// devices holds the open devices of a radio.
+type devices struct {
 	in, out *stream // nil if the radio only receives
 	ports   ports
 	key     key
@@ -33,20 +33,20 @@ type set struct {
 	run     func(context.Context)
 
 	broken atomic.Pointer[error] // why the outgoing sound has failed
-	said   atomic.Int64          // when the last frame was sent, since Gateway.made
+	sentAt atomic.Int64          // when the last frame was sent, since Gateway.created
 	raw    [frameOctets]byte
 }
 
-// plug opens all devices. The key comes first, because an earlier process may have left the transmitter on,
-// and it must be released even if there is no sound card.
-func (g *Gateway) plug(ctx context.Context) (_ *set, err error) {
-	s := &set{ports: ports{open: g.open}}
+// openDevices opens all devices. The key comes first, because an earlier process may have left the
+// transmitter on, and it must be released even if there is no sound card.
+func (g *Gateway) openDevices(ctx context.Context) (_ *devices, err error) {
+	s := &devices{ports: ports{open: g.open}}
 	defer func() {
 		if err != nil {
-			g.unplug(s)
+			g.closeDevices(s)
 		}
 	}()
-	k, err := parseSwitch(g.cfg.Key, []string{"", "vox", "rig", "rts", "dtr"})
+	k, err := parseControl(g.cfg.Key, []string{"", "vox", "rig", "rts", "dtr"})
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +54,7 @@ func (g *Gateway) plug(ctx context.Context) (_ *set, err error) {
 		return nil, fmt.Errorf("key: %w", err)
 	}
 	g.key.Connect(s.key.press)
-	q, err := parseSwitch(g.cfg.Squelch, []string{"level", "voice", "rig", "cts", "dsr", "dcd", "ri"})
+	q, err := parseControl(g.cfg.Squelch, []string{"level", "voice", "rig", "cts", "dsr", "dcd", "ri"})
 	if err != nil {
 		return nil, err
 	}
@@ -72,8 +72,8 @@ func (g *Gateway) plug(ctx context.Context) (_ *set, err error) {
 	return s, nil
 }
 
-// unplug closes everything, the key last.
-func (g *Gateway) unplug(s *set) {
+// closeDevices closes everything, the key last.
+func (g *Gateway) closeDevices(s *devices) {
 	g.key.Disconnect()
 	for _, x := range []*stream{s.in, s.out} {
 		if x != nil {
@@ -88,7 +88,7 @@ func (g *Gateway) unplug(s *set) {
 
 // serve carries speech until a device fails.
 func (g *Gateway) serve(ctx context.Context) error {
-	s, err := g.plug(ctx)
+	s, err := g.openDevices(ctx)
 	if err != nil {
 		return err
 	}
@@ -99,32 +99,32 @@ func (g *Gateway) serve(ctx context.Context) error {
 		g.key.Release() // even if everything else has failed
 		stop()
 		beside.Wait()
-		g.unplug(s)
+		g.closeDevices(s)
 	}()
 	beside.Go(func() { g.key.Watch(ctx) })
 	if s.run != nil {
 		beside.Go(func() { s.run(ctx) })
 	}
 	if s.out != nil {
-		beside.Go(func() { g.rest(ctx, s) })
+		beside.Go(func() { g.feedSilence(ctx, s) })
 	}
 	over := context.AfterFunc(ctx, func() { _ = s.in.SetReadDeadline(time.Now()) })
 	defer over()
 	g.use(s)
-	g.came()
+	g.noteUp()
 	g.channel.Up(true)
 	return g.listen(ctx, s)
 }
 
-func (g *Gateway) use(s *set) {
+func (g *Gateway) use(s *devices) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.set = s
+	g.devices = s
 }
 
 // next reads the next 20 ms of received sound. It returns os.ErrDeadlineExceeded if they don't come within
 // limit.
-func (s *set) next(ctx context.Context, sound *bufio.Reader, limit time.Duration, pcm *frame) error {
+func (s *devices) next(ctx context.Context, sound *bufio.Reader, limit time.Duration, pcm *frame) error {
 	_ = s.in.SetReadDeadline(time.Now().Add(limit)) // regular files have no deadline and don't block
 	// The end of ctx sets a deadline too, which this may have replaced.
 	if err := ctx.Err(); err != nil {
@@ -133,7 +133,7 @@ func (s *set) next(ctx context.Context, sound *bufio.Reader, limit time.Duration
 	if why := s.broken.Load(); why != nil {
 		return fmt.Errorf("play: %w", *why)
 	}
-	err := hear(sound, pcm)
+	err := readFrame(sound, pcm)
 	if errors.Is(err, io.EOF) {
 		return errEnded
 	}
@@ -142,14 +142,14 @@ func (s *set) next(ctx context.Context, sound *bufio.Reader, limit time.Duration
 
 // listen passes the received sound to the channel until the sound ends. If it only stops, a received signal
 // counts as over, or nobody else could talk on the channel.
-func (g *Gateway) listen(ctx context.Context, s *set) error {
+func (g *Gateway) listen(ctx context.Context, s *devices) error {
 	sound, missed := bufio.NewReaderSize(s.in, frameOctets), 0
 	var raw [frameOctets]byte
 	var pcm frame
 	var before [][frameOctets]byte // frames that may belong to the first syllable
 	factor, open := gain(g.cfg.ReceiveGain), false
 	for {
-		err := s.next(ctx, sound, g.patience, &pcm)
+		err := s.next(ctx, sound, g.soundTimeout, &pcm)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			if open {
 				open = false
@@ -157,7 +157,7 @@ func (g *Gateway) listen(ctx context.Context, s *set) error {
 			}
 			missed++
 			// Only a command can hang. A file may be a FIFO without a writer.
-			if missed >= missedMost && s.in.end != nil && g.channel.State().Sends == "" {
+			if missed >= maxMissed && s.in.end != nil && g.channel.State().Sends == "" {
 				return errHangs
 			}
 			continue
@@ -210,13 +210,14 @@ func (g *Gateway) measure(pcm *frame, clipped int, heard bool) {
 	}
 }
 
-// rest sends silence to the sound card while nobody talks, so that it keeps running and speech isn't late.
-func (g *Gateway) rest(ctx context.Context, s *set) {
+// feedSilence sends silence to the sound card while nobody talks, so that it keeps running and speech isn't
+// late.
+func (g *Gateway) feedSilence(ctx context.Context, s *devices) {
 	info, err := s.out.Stat()
 	file := err == nil && info.Mode().IsRegular()
 	var silence [frameOctets]byte
 	for now := range jobs.Every(ctx, frameTime) {
-		if !file && now.Sub(g.made)-time.Duration(s.said.Load()) > 2*frameTime {
+		if !file && now.Sub(g.created)-time.Duration(s.sentAt.Load()) > 2*frameTime {
 			g.write(s, silence[:])
 		}
 	}
@@ -224,7 +225,7 @@ func (g *Gateway) rest(ctx context.Context, s *set) {
 
 // write sends a frame to the sound card. A frame that isn't accepted in time is dropped, or the sound would
 // be later and later.
-func (g *Gateway) write(s *set, b []byte) {
+func (g *Gateway) write(s *devices, b []byte) {
 	// Regular files have no deadline and don't block.
 	_ = s.out.SetWriteDeadline(time.Now().Add(frameTime / 2))
 	_, err := s.out.Write(b)
@@ -246,7 +247,7 @@ func (g *Gateway) Key(radio.Transmission) error { return g.key.Press() }
 // Send implements radio.Air.
 func (g *Gateway) Send(payload []byte) {
 	g.mu.Lock()
-	s := g.set
+	s := g.devices
 	g.mu.Unlock()
 	if s == nil || s.out == nil || len(payload) != frameOctets {
 		return
@@ -259,7 +260,7 @@ func (g *Gateway) Send(payload []byte) {
 	for i := range codec.FrameSamples {
 		binary.LittleEndian.PutUint16(s.raw[2*i:], uint16(pcm[i]))
 	}
-	s.said.Store(int64(time.Since(g.made)))
+	s.sentAt.Store(int64(time.Since(g.created)))
 	g.key.Alive()
 	g.write(s, s.raw[:])
 }

@@ -71,8 +71,8 @@ func open(ctx context.Context, command []string, out bool) (*stream, error) {
 	}}, nil
 }
 
-// hear reads 20 ms. If that fails, a part that has arrived is kept for the next call.
-func hear(r *bufio.Reader, pcm *frame) error {
+// readFrame reads 20 ms. If that fails, a part that has arrived is kept for the next call.
+func readFrame(r *bufio.Reader, pcm *frame) error {
 	raw, err := r.Peek(frameOctets)
 	if err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 
 func TestASoundCardsOffsetIsNoSignal(t *testing.T) {
 	for _, kind := range []string{"level", "voice"} {
-		s, _, err := newSquelch(Config{Level: -40, Hold: 5 * frameTime}, toggle{kind: kind}, nil)
+		s, _, err := newSquelch(Config{Level: -40, Hold: 5 * frameTime}, control{kind: kind}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

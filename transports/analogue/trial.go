@@ -24,10 +24,10 @@ type sample struct {
 }
 
 const (
-	trialTone  = 1000.0 // Hz
-	trialLevel = 8000   // amplitude: -9 dBm0
-	wantLevel  = -15.0  // dBm0 of speech
-	pressed    = 1500 * time.Millisecond
+	trialTone     = 1000.0 // Hz
+	trialLevel    = 8000   // amplitude: -9 dBm0
+	wantLevel     = -15.0  // dBm0 of speech
+	trialToneTime = 1500 * time.Millisecond
 )
 
 // errBusy means that the transmitter can't be tested now.
@@ -37,7 +37,7 @@ var errBusy = errors.New("somebody is heard on the frequency: try when it is fre
 func (g *Gateway) Test(ctx context.Context, t transports.Trial, say func(string)) ([]transports.Finding, error) {
 	samples := make(chan sample, 64)
 	g.mu.Lock()
-	s := g.set
+	s := g.devices
 	if s == nil || g.trial != nil {
 		defer g.mu.Unlock()
 		if s != nil {
@@ -149,7 +149,8 @@ func (g *Gateway) judgeSquelch(quiet, loud, open float64) transports.Finding {
 
 // tryTransmitter transmits a tone. If the radio, a second receiver or a cable brings the tone back, it also
 // measures the delays.
-func (g *Gateway) tryTransmitter(ctx context.Context, s *set, samples <-chan sample, say func(string)) ([]transports.Finding, error) {
+func (g *Gateway) tryTransmitter(ctx context.Context, s *devices, samples <-chan sample,
+	say func(string)) ([]transports.Finding, error) {
 	if g.cfg.hearsOnly() {
 		return []transports.Finding{{Name: "transmitter", Value: "none: the radio only hears", Good: true}}, nil
 	}
@@ -161,7 +162,7 @@ func (g *Gateway) tryTransmitter(ctx context.Context, s *set, samples <-chan sam
 		g.key.Release()
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.channel.Up(g.set == s) // the devices may be gone
+		g.channel.Up(g.devices == s) // the devices may be gone
 	}()
 	say("transmits a tone of 1 kHz")
 	began := time.Now()
@@ -173,18 +174,19 @@ func (g *Gateway) tryTransmitter(ctx context.Context, s *set, samples <-chan sam
 	if !found[0].Good {
 		found[0].Advice = "it answers slowly: a line of a serial port keys at once"
 	}
-	came, _, err := g.sound(ctx, s, samples, began, pressed, true)
+	came, _, err := g.sendTone(ctx, s, samples, began, trialToneTime, true)
 	if err != nil {
 		return found, err
 	}
 	stopped := time.Now()
-	_, last, err := g.sound(ctx, s, samples, stopped, pressed, false)
-	return append(found, g.judgeWay(came, last)), err
+	_, last, err := g.sendTone(ctx, s, samples, stopped, trialToneTime, false)
+	return append(found, g.judgeDelays(came, last)), err
 }
 
-// sound sends the tone, or silence, for a while. It returns when the tone was first and last received,
+// sendTone sends the tone, or silence, for a while. It returns when the tone was first and last received,
 // counted from since, or -1 if it wasn't.
-func (g *Gateway) sound(ctx context.Context, s *set, samples <-chan sample, since time.Time, d time.Duration, on bool) (first, last time.Duration, err error) {
+func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sample, since time.Time, d time.Duration,
+	on bool) (first, last time.Duration, err error) {
 	first, last = -1, -1
 	tick := time.NewTicker(frameTime)
 	defer tick.Stop()
@@ -216,9 +218,9 @@ func (g *Gateway) sound(ctx context.Context, s *set, samples <-chan sample, sinc
 	return first, last, nil
 }
 
-// judgeWay checks lead and tail by the tone's delays: first since the key was pressed, last since the tone
+// judgeDelays checks lead and tail by the tone's delays: first since the key was pressed, last since the tone
 // ended.
-func (g *Gateway) judgeWay(first, last time.Duration) transports.Finding {
+func (g *Gateway) judgeDelays(first, last time.Duration) transports.Finding {
 	f := transports.Finding{Name: "way round", Good: true}
 	if first < 0 {
 		f.Value = "the tone was not heard back"

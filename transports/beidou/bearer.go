@@ -21,15 +21,15 @@ const (
 	minPacket = 32 // octets; a card with smaller messages carries only texts
 	delay     = 20 * time.Second
 	maxHeld   = 64 // received packets that wait for a reader
-	// againAfter is the pause before a link that its user has closed is reported again. The peer may not be
+	// reofferAfter is the pause before a link that its user has closed is reported again. The peer may not be
 	// enrolled yet.
-	againAfter = 10 * time.Second
+	reofferAfter = 10 * time.Second
 )
 
 // Bearer carries packets of the relay to and from the peers' cards.
 func (t *Terminal) Bearer() transports.ThinBearer { return bearer{t} }
 
-type bearer struct{ t *Terminal }
+type bearer struct{ terminal *Terminal }
 
 // Name implements transports.ThinBearer.
 func (b bearer) Name() string { return "beidou" }
@@ -37,21 +37,21 @@ func (b bearer) Name() string { return "beidou" }
 // Run implements transports.ThinBearer. There is a link to each peer while the terminal has a card that may
 // send.
 func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
-	defer b.t.carry(Card{})
+	defer b.terminal.updateLinks(Card{})
 	for {
-		b.t.mu.Lock()
-		card := b.t.status.Card
-		if !b.t.status.Condition.works() {
+		b.terminal.mu.Lock()
+		card := b.terminal.status.Card
+		if !b.terminal.status.Condition.works() {
 			card = Card{}
 		}
-		b.t.mu.Unlock()
-		for _, l := range b.t.carry(card) {
+		b.terminal.mu.Unlock()
+		for _, l := range b.terminal.updateLinks(card) {
 			up(l)
 		}
-		again := time.NewTimer(againAfter)
+		again := time.NewTimer(reofferAfter)
 		select {
 		case <-ctx.Done():
-		case <-b.t.turned:
+		case <-b.terminal.changed:
 		case <-again.C:
 		}
 		again.Stop()
@@ -61,11 +61,11 @@ func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 	}
 }
 
-// turn makes Bearer check what the terminal can do now.
-func (t *Terminal) turn() { jobs.Poke(t.turned) }
+// signalChange makes Bearer check what the terminal can do now.
+func (t *Terminal) signalChange() { jobs.Poke(t.changed) }
 
-// carry closes the links of a card that is no longer there, and returns new links for the present one.
-func (t *Terminal) carry(card Card) (begin []*link) {
+// updateLinks closes the links of a card that is no longer there, and returns new links for the present one.
+func (t *Terminal) updateLinks(card Card) (begin []*link) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for n, l := range t.links {
@@ -75,7 +75,7 @@ func (t *Terminal) carry(card Card) (begin []*link) {
 		}
 		select {
 		case <-l.Done():
-			if t.cfg.Now().Sub(l.begun) >= againAfter {
+			if t.cfg.Now().Sub(l.begun) >= reofferAfter {
 				delete(t.links, n)
 			}
 		default:
@@ -88,7 +88,7 @@ func (t *Terminal) carry(card Card) (begin []*link) {
 		if t.links[p.Card] != nil || p.Card == card.Number {
 			continue
 		}
-		l := &link{t: t, peer: p, card: card, begun: t.cfg.Now(), Packets: transports.NewPackets(maxHeld)}
+		l := &link{terminal: t, peer: p, card: card, begun: t.cfg.Now(), Packets: transports.NewPackets(maxHeld)}
 		if t.links == nil {
 			t.links = make(map[Number]*link)
 		}
@@ -100,10 +100,10 @@ func (t *Terminal) carry(card Card) (begin []*link) {
 
 // link is the link to a peer. It implements transports.ThinLink.
 type link struct {
-	t     *Terminal
-	peer  Peer
-	card  Card // our card
-	begun time.Time
+	terminal *Terminal
+	peer     Peer
+	card     Card // our card
+	begun    time.Time
 	*transports.Packets
 }
 
@@ -122,7 +122,7 @@ func (l *link) Remote() string { return fmt.Sprintf("%s → %s", l.card.Number, 
 // Close implements transports.ThinLink.
 func (l *link) Close(string) {
 	if l.End() {
-		l.t.turn()
+		l.terminal.signalChange()
 	}
 }
 
@@ -140,7 +140,8 @@ func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet [
 		return transports.ErrNotSent
 	}
 	result := make(chan error, 1)
-	back, err := l.t.Send(Message{To: l.peer.Card, Level: level, Packet: append([]byte(nil), packet...), Done: func(err error) { result <- err }})
+	back, err := l.terminal.Send(Message{To: l.peer.Card, Level: level, Packet: append([]byte(nil), packet...),
+		Done: func(err error) { result <- err }})
 	if err != nil {
 		return errors.Join(transports.ErrNotSent, err)
 	}

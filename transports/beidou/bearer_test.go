@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/bubble"
 	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/beidou"
 	"github.com/guantong-net/guantong/transports/contract"

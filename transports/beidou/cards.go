@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/folder"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // Cards records when each card last sent and which terminal it is in, so that no card sends before its period
@@ -149,7 +149,7 @@ func (c *Cards) save() error {
 	c.mu.Unlock()
 	b, err := json.Marshal(r)
 	if err == nil {
-		err = folder.WriteFile(c.file, b)
+		err = osdir.WriteFile(c.file, b)
 	}
 	if err == nil {
 		return nil

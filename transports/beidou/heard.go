@@ -2,8 +2,8 @@ package beidou
 
 import "time"
 
-// take handles a report of the terminal.
-func (s *session) take(x any) {
+// handleReport handles a report of the terminal.
+func (s *session) handleReport(x any) {
 	now := s.cfg.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -46,11 +46,11 @@ func (s *session) card(now time.Time, c Card) {
 	s.status.Card = c
 	switch {
 	case c.Number == 0 || c.Bits == 0:
-		s.become(Cardless)
+		s.setCondition(Cardless)
 	case !s.cfg.Cards.claim(c.Number, s.Terminal):
-		s.become(Doubled)
+		s.setCondition(Doubled)
 	case was != Held:
-		s.become(Ready)
+		s.setCondition(Ready)
 	}
 	if s.status.Condition != was {
 		s.log.Info("a Beidou terminal speaks", "condition", string(s.status.Condition), "card", c.Number.String(), "period", c.Period, "bits", c.Bits)
@@ -58,7 +58,7 @@ func (s *session) card(now time.Time, c Card) {
 			s.ask = now.Add(checkEvery)
 		}
 	}
-	s.turn()
+	s.signalChange()
 }
 
 // received handles a message. The caller holds mu.
@@ -82,7 +82,7 @@ func (s *session) received(m Received) {
 func (s *session) sent(q *queued, card Card) {
 	s.note(card) // the period starts now, since the terminal sent before it reported that
 	s.status.Sent++
-	s.become(Ready)
+	s.setCondition(Ready)
 	s.status.Why = Sent
 	if q == nil {
 		return
@@ -113,17 +113,17 @@ func (s *session) answered(f Feedback) {
 			s.late, wait = q, f.Wait+lateFor
 		}
 	case Garbled:
-		if q.tries++; q.tries < garbledMost {
+		if q.tries++; q.tries < maxGarbled {
 			wait = time.Second
 		}
 	case NoPermission:
 		s.done(q, ErrForbidden)
 		wait = 0
 	case NoCard:
-		s.become(Cardless)
+		s.setCondition(Cardless)
 		s.ask = s.cfg.Now()
 	case Inhibited, Silence, NoSignal, LowPower:
-		s.become(Held)
+		s.setCondition(Held)
 		s.status.Why = f.Reason
 		if wait = heldFor; f.Reason == NoSignal {
 			wait = noSignalFor
@@ -132,8 +132,8 @@ func (s *session) answered(f Feedback) {
 	// level.
 	default:
 		s.note(card)
-		if s.box.remove(q) {
-			s.box.add(q)
+		if s.outbox.remove(q) {
+			s.outbox.add(q)
 		}
 		return
 	}

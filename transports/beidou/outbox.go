@@ -35,9 +35,9 @@ const maxWaiting = 256
 // queued is a waiting message and its progress.
 type queued struct {
 	Message
-	parts [][]byte // the parts still to be sent with the present card; nil if not split yet
-	cut   Card     // the card for which it was split
-	tries int      // attempts for the first part
+	parts    [][]byte // the parts still to be sent with the present card; nil if not split yet
+	splitFor Card     // the card for which it was split
+	tries    int      // attempts for the first part
 	// unwanted says that the message was taken back while the terminal had it. If the terminal didn't send
 	// it, it isn't repeated.
 	unwanted bool
@@ -80,9 +80,9 @@ func (o *outbox) remove(q *queued) bool {
 	return i >= 0
 }
 
-// yield removes the latest of the least urgent messages to make room for a more urgent one. It returns nil if
+// evict removes the latest of the least urgent messages to make room for a more urgent one. It returns nil if
 // there is none. The message that the terminal has (out) stays.
-func (o *outbox) yield(level fusion.Precedence, out *queued) *queued {
+func (o *outbox) evict(level fusion.Precedence, out *queued) *queued {
 	for l := fusion.Routine; level.Above(l); l-- {
 		for _, q := range slices.Backward(o.levels[l]) {
 			if q != out {

@@ -12,7 +12,7 @@ const (
 	checkEvery   = time.Minute      // to notice a changed card
 	silentFor    = 3 * time.Minute  // after this time without data the port is reopened
 	answerWithin = 15 * time.Second // limit for the answer to a request to send
-	garbledMost  = 3
+	maxGarbled   = 3
 	heldFor      = time.Minute // pause for a card that may not send
 	noSignalFor  = 10 * time.Second
 	// Time after the period in which the terminal may send a refused message itself.
@@ -64,7 +64,7 @@ func (s *session) read(ctx context.Context) error {
 // run asks and sends whatever is due.
 func (s *session) run(ctx context.Context) error {
 	s.mu.Lock()
-	s.become(Mute)
+	s.setCondition(Mute)
 	s.status.Heard, s.ask = s.cfg.Now(), s.cfg.Now()
 	s.mu.Unlock()
 	for {
@@ -80,7 +80,7 @@ func (s *session) run(ctx context.Context) error {
 		case err := <-s.gone:
 			return errors.Join(errGone, err)
 		case x := <-s.heard:
-			s.take(x)
+			s.handleReport(x)
 			s.carryOut()
 		case <-s.poke:
 		case <-timer.C:
@@ -110,7 +110,7 @@ func (s *session) write(x ...Sentence) {
 
 // done removes a message and tells its sender, unless that was done before.
 func (s *session) done(q *queued, err error) {
-	if s.box.remove(q) {
+	if s.outbox.remove(q) {
 		s.todo = append(s.todo, func() { q.done(err) })
 	}
 }
@@ -126,10 +126,12 @@ func (s *session) due() (next time.Time) {
 		return now
 	}
 	if !now.Before(s.ask) {
-		s.question(now)
+		s.askCard(now)
 	}
 	next = earlier(silent, s.ask)
-	for _, q := range s.box.take(func(q *queued) bool { return q != s.out && !q.Expires.IsZero() && now.After(q.Expires) }) {
+	for _, q := range s.outbox.take(func(q *queued) bool {
+		return q != s.out && !q.Expires.IsZero() && now.After(q.Expires)
+	}) {
 		s.todo = append(s.todo, func() { q.done(ErrExpired) })
 	}
 	if s.out != nil && now.Before(s.limit) {
@@ -146,11 +148,11 @@ func (s *session) due() (next time.Time) {
 	switch {
 	case now.Before(at):
 		return earlier(next, at)
-	case s.box.first() != nil:
+	case s.outbox.first() != nil:
 		s.send(now)
 		return now
 	}
-	s.become(Ready)
+	s.setCondition(Ready)
 	s.status.Why = Sent
 	return next
 }
@@ -162,9 +164,9 @@ func earlier(a, b time.Time) time.Time {
 	return a
 }
 
-// question asks for the card, and for the beams if the terminal doesn't report them itself. Until the card is
+// askCard asks for the card, and for the beams if the terminal doesn't report them itself. Until the card is
 // known, it asks in the sentences of both generations.
-func (s *session) question(now time.Time) {
+func (s *session) askCard(now time.Time) {
 	g, known := s.status.Card.Generation, s.status.Card.Number != 0
 	if s.ask = now.Add(askEvery); s.status.Condition.works() {
 		s.ask = now.Add(checkEvery)
@@ -182,9 +184,9 @@ func (s *session) question(now time.Time) {
 
 // send passes the next part of the most urgent message to the terminal.
 func (s *session) send(now time.Time) {
-	q, card := s.box.first(), s.status.Card
-	if q.parts == nil || q.cut != card {
-		if err := s.cut(q, card); err != nil {
+	q, card := s.outbox.first(), s.status.Card
+	if q.parts == nil || q.splitFor != card {
+		if err := s.split(q, card); err != nil {
 			s.done(q, err)
 			return
 		}
@@ -218,9 +220,9 @@ func (d Dialect) words() Coding {
 	return d.Text
 }
 
-// cut splits a message into parts that fit the card.
-func (s *session) cut(q *queued, card Card) (err error) {
-	q.cut = card
+// split splits a message into parts that fit the card.
+func (s *session) split(q *queued, card Card) (err error) {
+	q.splitFor = card
 	if q.Text != "" {
 		coding := s.cfg.Dialect.words()
 		q.parts, err = cutWords(coding, q.Text, card.Octets(coding))

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/handset"
+	"github.com/guantong-net/guantong/fusion/notify/handset"
 	"github.com/guantong-net/guantong/transports/serial"
 )
 

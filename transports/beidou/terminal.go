@@ -74,13 +74,13 @@ type Terminal struct {
 	log  *slog.Logger
 	poke chan struct{}
 
-	mu     sync.Mutex
-	status Status
-	box    outbox
-	out    *queued // the message whose first part the terminal has, without an answer yet
-	over   bool
-	links  map[Number]*link // links to the peers, while it can send
-	turned chan struct{}    // signals Bearer that the condition has changed
+	mu      sync.Mutex
+	status  Status
+	outbox  outbox
+	out     *queued // the message whose first part the terminal has, without an answer yet
+	stopped bool
+	links   map[Number]*link // links to the peers, while it can send
+	changed chan struct{}    // signals Bearer that the condition has changed
 }
 
 // New returns a terminal. It accepts messages, but does nothing before Run.
@@ -89,7 +89,8 @@ func New(cfg Config) *Terminal {
 		cfg.Now = time.Now
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	return &Terminal{cfg: cfg, log: cfg.Log.With("terminal", cfg.Name), poke: make(chan struct{}, 1), turned: make(chan struct{}, 1), status: Status{Name: cfg.Name, Condition: Unplugged}}
+	return &Terminal{cfg: cfg, log: cfg.Log.With("terminal", cfg.Name), poke: make(chan struct{}, 1),
+		changed: make(chan struct{}, 1), status: Status{Name: cfg.Name, Condition: Unplugged}}
 }
 
 // Status returns the terminal's status.
@@ -97,7 +98,7 @@ func (t *Terminal) Status() Status {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := t.status
-	s.Waiting = t.box.waiting()
+	s.Waiting = t.outbox.waiting()
 	if s.Condition.works() {
 		s.Next = t.cfg.Cards.next(s.Card.Number, s.Card.Period)
 	}
@@ -123,22 +124,22 @@ func (t *Terminal) Send(m Message) (back func(), err error) {
 func (t *Terminal) queue(q *queued) (less *queued, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.over {
+	if t.stopped {
 		return nil, ErrStopped
 	}
-	if t.box.waiting() >= maxWaiting {
-		if less = t.box.yield(q.Level, t.out); less == nil {
+	if t.outbox.waiting() >= maxWaiting {
+		if less = t.outbox.evict(q.Level, t.out); less == nil {
 			return nil, ErrFull
 		}
 	}
-	t.box.add(q)
+	t.outbox.add(q)
 	t.wake()
 	return less, nil
 }
 
 func (t *Terminal) takeBack(q *queued) {
 	t.mu.Lock()
-	there := q != t.out && t.box.remove(q)
+	there := q != t.out && t.outbox.remove(q)
 	if q == t.out {
 		q.unwanted = true
 	}
@@ -151,20 +152,20 @@ func (t *Terminal) takeBack(q *queued) {
 func (t *Terminal) wake() { jobs.Poke(t.poke) }
 
 const (
-	reopenAfter = time.Second // first pause before the port is reopened
-	reopenMost  = 10 * time.Second
+	reopenAfter    = time.Second // first pause before the port is reopened
+	maxReopenAfter = 10 * time.Second
 )
 
 // work runs sessions with the terminal until ctx ends. Messages that still wait then get ErrStopped.
 func (t *Terminal) work(ctx context.Context) {
 	defer t.finish()
-	for wait := reopenAfter; ctx.Err() == nil; wait = min(2*wait, reopenMost) {
+	for wait := reopenAfter; ctx.Err() == nil; wait = min(2*wait, maxReopenAfter) {
 		port, err := t.cfg.Open(ctx)
 		if err == nil {
 			began := t.cfg.Now()
 			err = t.serve(ctx, port)
 			t.cfg.Cards.release(t)
-			if t.cfg.Now().Sub(began) > reopenMost {
+			if t.cfg.Now().Sub(began) > maxReopenAfter {
 				wait = reopenAfter
 			}
 		}
@@ -175,14 +176,14 @@ func (t *Terminal) work(ctx context.Context) {
 
 func (t *Terminal) unplugged(ctx context.Context, err error) {
 	t.mu.Lock()
-	if q := t.out; q != nil && q.unwanted && t.box.remove(q) {
+	if q := t.out; q != nil && q.unwanted && t.outbox.remove(q) {
 		defer q.done(ErrTakenBack)
 	}
 	defer t.mu.Unlock()
 	was := t.status.Condition
-	t.become(Unplugged)
+	t.setCondition(Unplugged)
 	t.status.Condition, t.status.Card, t.status.Beams, t.status.Fault, t.out = Unplugged, Card{}, nil, "", nil
-	t.turn()
+	t.signalChange()
 	if err != nil && ctx.Err() == nil {
 		t.status.Fault = err.Error()
 		if was != Unplugged {
@@ -191,8 +192,8 @@ func (t *Terminal) unplugged(ctx context.Context, err error) {
 	}
 }
 
-// become sets the condition. The caller holds mu.
-func (t *Terminal) become(c Condition) {
+// setCondition sets the condition. The caller holds mu.
+func (t *Terminal) setCondition(c Condition) {
 	if (c == Ready) != (t.status.Condition == Ready) {
 		t.status.Since = t.cfg.Now()
 	}
@@ -201,8 +202,8 @@ func (t *Terminal) become(c Condition) {
 
 func (t *Terminal) finish() {
 	t.mu.Lock()
-	t.over = true
-	left := t.box.take(func(*queued) bool { return true })
+	t.stopped = true
+	left := t.outbox.take(func(*queued) bool { return true })
 	t.mu.Unlock()
 	for _, q := range left {
 		q.done(ErrStopped)

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports/beidou"
 )
 
@@ -55,7 +55,7 @@ func newStation(t *testing.T, device *peer.BeidouTerminal, cards *beidou.Cards) 
 		},
 		Words: func(_ beidou.Number, w string) { s.mu.Lock(); defer s.mu.Unlock(); s.words = append(s.words, w) },
 	})
-	s.stop = owned.New(t).Run(s.Run)
+	s.stop = leaks.New(t).Run(s.Run)
 	return s
 }
 
@@ -264,7 +264,7 @@ func TestConfirmationBeforeTheCardIsKnown(t *testing.T) {
 		s := beidou.New(beidou.Config{
 			Cards: beidou.NewCards("", boot(time.Now()), time.Now), Open: func(context.Context) (io.ReadWriteCloser, error) { return host, nil },
 		})
-		defer owned.New(t).Run(s.Run)()
+		defer leaks.New(t).Run(s.Run)()
 		go func() { _, _ = io.Copy(io.Discard, end) }()
 		if _, err := end.Write(beidou.NewSentence("BDFKI", "TXA", "Y", "Y", "0", "0000").Append(nil)); err != nil {
 			t.Fatal(err)

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/handset"
+	"github.com/guantong-net/guantong/fusion/notify/handset"
 )
 
 // warningCharacters fill two messages of a common card, which sends one a minute.

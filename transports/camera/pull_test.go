@@ -12,8 +12,8 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -121,7 +121,7 @@ func TestACameraIsCalledWhileSomebodyWatches(t *testing.T) {
 		running.Go(func() { _ = sw.Run(ctx) })
 		defer running.Wait()
 		defer cancel()
-		defer owned.New(t).Run(p.Run)()
+		defer leaks.New(t).Run(p.Run)()
 		calls := func() int { _, n := l.counts(); return n }
 		looks := func() int { n, _ := l.counts(); return n }
 		expect := func(what string, is bool) {

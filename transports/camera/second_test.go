@@ -9,8 +9,8 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // lens is one stream of a camera: 25 pictures a second with the given number of packets, and a key frame
@@ -70,7 +70,7 @@ func doubled(t *testing.T, codec video.Codec, f func(sw *video.Switch, small *le
 		running.Go(func() { _ = sw.Run(ctx) })
 		defer running.Wait()
 		defer cancel()
-		defer owned.New(t).Run(p.Run)()
+		defer leaks.New(t).Run(p.Run)()
 		pass(time.Second)
 		f(sw, small)
 	})

@@ -12,7 +12,7 @@ import (
 	"io"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Magic is the first line of a file.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/folder"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // The names of files in a one-way directory. The gateway must carry only files with Suffix, since others are
@@ -45,7 +45,7 @@ type Outlet struct {
 
 // Waiting returns the size of the files that wait to be collected, and the time of the oldest.
 func (o Outlet) Waiting() (octets int64, since time.Time, err error) {
-	found, err := folder.Read(o.Dir)
+	found, err := osdir.Read(o.Dir)
 	for _, f := range found {
 		info, failed := f.Info()
 		if failed != nil || !strings.HasSuffix(f.Name(), Suffix) {
@@ -70,9 +70,9 @@ func (o Outlet) Clear() error {
 
 // Batch writes the bundles for one site into one or more files. Without bundles it writes no file.
 type Batch struct {
-	o      Outlet
+	outlet Outlet
 	to     fusion.Site
-	f      *os.File
+	file   *os.File
 	buf    *bufio.Writer
 	w      *Writer
 	octets int64
@@ -80,11 +80,11 @@ type Batch struct {
 }
 
 // Batch begins a batch for a site.
-func (o Outlet) Batch(to fusion.Site) *Batch { return &Batch{o: o, to: to} }
+func (o Outlet) Batch(to fusion.Site) *Batch { return &Batch{outlet: o, to: to} }
 
 // Add adds a bundle.
 func (b *Batch) Add(bundle []byte) error {
-	if b.w != nil && b.octets+int64(len(bundle)) > b.o.Largest {
+	if b.w != nil && b.octets+int64(len(bundle)) > b.outlet.Largest {
 		if err := b.end(); err != nil {
 			return err
 		}
@@ -99,30 +99,31 @@ func (b *Batch) Add(bundle []byte) error {
 }
 
 func (b *Batch) begin() (err error) {
-	if err := b.o.Room(b.o.Largest); err != nil {
+	if err := b.outlet.Room(b.outlet.Largest); err != nil {
 		return err
 	}
-	if b.f, err = os.CreateTemp(b.o.Dir, newPrefix+"*"+partSuffix); err != nil {
+	if b.file, err = os.CreateTemp(b.outlet.Dir, newPrefix+"*"+partSuffix); err != nil {
 		return err
 	}
-	b.octets, b.buf = 0, bufio.NewWriterSize(b.f, 256<<10)
-	b.w, err = b.o.Begin(b.buf, b.to)
+	b.octets, b.buf = 0, bufio.NewWriterSize(b.file, 256<<10)
+	b.w, err = b.outlet.Begin(b.buf, b.to)
 	return err
 }
 
 // end completes a file. It keeps its temporary name until Close.
 func (b *Batch) end() error {
 	// Other users may read the file, since the gateway runs as one and the content is encrypted.
-	err := errors.Join(b.w.Close(), b.buf.Flush(), b.f.Chmod(0o644), b.f.Sync(), b.f.Close())
+	err := errors.Join(b.w.Close(), b.buf.Flush(), b.file.Chmod(0o644), b.file.Sync(), b.file.Close())
 	b.w = nil
 	if err != nil {
-		return errors.Join(err, os.Remove(b.f.Name()))
+		return errors.Join(err, os.Remove(b.file.Name()))
 	}
-	at := b.o.Now().UTC().Format("20060102T150405.000")
+	at := b.outlet.Now().UTC().Format("20060102T150405.000")
 	// The random part keeps names unique if the clock is set back.
-	drawn := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(b.f.Name()), newPrefix), partSuffix)
-	name := fmt.Sprintf("gt-%d-%d-%s-%04d-%s%s", b.o.From, b.to, strings.ReplaceAll(at, ".", ""), len(b.ready), drawn, Suffix)
-	b.ready = append(b.ready, [2]string{b.f.Name(), filepath.Join(b.o.Dir, name)})
+	drawn := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(b.file.Name()), newPrefix), partSuffix)
+	name := fmt.Sprintf("gt-%d-%d-%s-%04d-%s%s", b.outlet.From, b.to, strings.ReplaceAll(at, ".", ""), len(b.ready),
+		drawn, Suffix)
+	b.ready = append(b.ready, [2]string{b.file.Name(), filepath.Join(b.outlet.Dir, name)})
 	return nil
 }
 
@@ -143,14 +144,14 @@ func (b *Batch) Close() (files int, err error) {
 	if len(b.ready) == 0 {
 		return 0, nil
 	}
-	return len(b.ready), folder.Sync(b.o.Dir)
+	return len(b.ready), osdir.Sync(b.outlet.Dir)
 }
 
 // Drop removes all files that don't have their final name yet.
 func (b *Batch) Drop() error {
 	var errs []error
 	if b.w != nil {
-		errs = append(errs, b.f.Close(), os.Remove(b.f.Name()))
+		errs = append(errs, b.file.Close(), os.Remove(b.file.Name()))
 		b.w = nil
 	}
 	for _, f := range b.ready {
@@ -179,13 +180,13 @@ type Inlet struct {
 	Patience time.Duration                      // how long an incomplete file may stay without growing
 	Take     func(path string) (Verdict, error) // imports a file; importing it again must do no harm
 
-	seen map[string]sight
+	seen map[string]observation
 	// stuck has the files that couldn't be moved or deleted after their import, for example in a read-only
 	// directory.
-	stuck map[string]sight
+	stuck map[string]observation
 }
 
-type sight struct {
+type observation struct {
 	size  int64
 	at    time.Time // the file's modification time
 	since time.Time // when we first saw it with this size and time
@@ -203,9 +204,9 @@ type Seen struct {
 // look.
 func (in *Inlet) Look(now time.Time) (s Seen) {
 	if in.seen == nil {
-		in.seen, in.stuck = make(map[string]sight), make(map[string]sight)
+		in.seen, in.stuck = make(map[string]observation), make(map[string]observation)
 	}
-	found, err := folder.Read(in.Dir) // sorted by name, and so by time
+	found, err := osdir.Read(in.Dir) // sorted by name, and so by time
 	if err != nil {
 		s.Trouble = err
 		return s
@@ -222,7 +223,7 @@ func (in *Inlet) Look(now time.Time) (s Seen) {
 			break // there is no room for the others either
 		}
 	}
-	for _, m := range []map[string]sight{in.seen, in.stuck} {
+	for _, m := range []map[string]observation{in.seen, in.stuck} {
 		for name := range m {
 			if !there[name] {
 				delete(m, name)
@@ -238,7 +239,7 @@ func (in *Inlet) consider(name string, info fs.FileInfo, now time.Time, s *Seen)
 	}
 	x, known := in.seen[name]
 	if !known || x.size != info.Size() || !x.at.Equal(info.ModTime()) {
-		in.seen[name] = sight{size: info.Size(), at: info.ModTime(), since: now}
+		in.seen[name] = observation{size: info.Size(), at: info.ModTime(), since: now}
 		s.Waiting++
 		return
 	}
@@ -256,10 +257,10 @@ func (in *Inlet) consider(name string, info fs.FileInfo, now time.Time, s *Seen)
 	switch v {
 	case Taken:
 		s.Taken++
-		err = in.putAway(name, takenDir, in.Keep)
+		err = in.archive(name, takenDir, in.Keep)
 	case Refused:
 		s.Refused++
-		err = in.putAway(name, refusedDir, true)
+		err = in.archive(name, refusedDir, true)
 	case Cut:
 		x.tried = true
 		in.seen[name] = x
@@ -269,15 +270,15 @@ func (in *Inlet) consider(name string, info fs.FileInfo, now time.Time, s *Seen)
 		s.Waiting++
 	}
 	if err != nil {
-		in.stuck[name] = sight{size: info.Size(), at: info.ModTime()}
+		in.stuck[name] = observation{size: info.Size(), at: info.ModTime()}
 	}
 	if err = errors.Join(why, err); err != nil {
 		s.Trouble = fmt.Errorf("%s: %w", name, err)
 	}
 }
 
-// putAway moves a file into a subfolder, or deletes it.
-func (in *Inlet) putAway(name, folder string, keep bool) error {
+// archive moves a file into a subfolder, or deletes it.
+func (in *Inlet) archive(name, folder string, keep bool) error {
 	path := filepath.Join(in.Dir, name)
 	if !keep {
 		return os.Remove(path)

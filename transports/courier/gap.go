@@ -27,7 +27,7 @@ const GapBearer = "gap"
 const (
 	gapEvery    = time.Second
 	gapPatience = time.Hour           // with an incomplete file that doesn't grow
-	gapPutAway  = 30 * 24 * time.Hour // how long files are kept in the subfolders
+	gapKeepFor  = 30 * 24 * time.Hour // how long files are kept in the subfolders
 	gapShare    = 20                  // writing takes at most one part in so many of the time
 )
 
@@ -45,22 +45,22 @@ type GapDeps struct {
 
 // Gap runs this node's one-way directory (网闸). The methods Contacts and Amend may be called on a nil Gap.
 type Gap struct {
-	d     GapDeps
+	deps  GapDeps
 	began time.Time
 	out   Outlet
 	in    *Inlet
 	sites []fusion.Site
 
-	mu      sync.Mutex // guards the fields below
-	turns   map[fusion.Site]*Turns
-	trouble string // why nothing can be written, as a word for the console
-	broken  string // the last error of an incoming file
+	mu          sync.Mutex // guards the fields below
+	turns       map[fusion.Site]*Turns
+	trouble     string // why nothing can be written, as a word for the console
+	importError string // the last error of an incoming file
 }
 
 // NewGap makes a Gap that writes into out for some sites, each in its turns, and reads from in. out has no Dir,
 // or in is nil, if there is only one of them.
 func NewGap(out Outlet, in *Inlet, turns map[fusion.Site]*Turns, d GapDeps) *Gap {
-	g := &Gap{d: d, began: time.Now(), out: out, in: in, sites: slices.Sorted(maps.Keys(turns)), turns: turns}
+	g := &Gap{deps: d, began: time.Now(), out: out, in: in, sites: slices.Sorted(maps.Keys(turns)), turns: turns}
 	g.out.Begin = g.begin
 	if in != nil {
 		in.Patience = gapPatience
@@ -70,11 +70,11 @@ func NewGap(out Outlet, in *Inlet, turns map[fusion.Site]*Turns, d GapDeps) *Gap
 
 // begin starts a file for a site.
 func (g *Gap) begin(b *bufio.Writer, to fusion.Site) (*Writer, error) {
-	box, err := g.d.Box(to)
+	box, err := g.deps.Box(to)
 	if err != nil {
 		return nil, err
 	}
-	w, err := g.d.Party.Begin(b)
+	w, err := g.deps.Party.Begin(b)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +90,7 @@ func (g *Gap) Run(ctx context.Context) error {
 	}
 	if g.out.Dir != "" {
 		if err := g.out.Clear(); err != nil {
-			g.d.Log.WarnContext(ctx, "the one-way directory cannot be tidied up", "error", err)
+			g.deps.Log.WarnContext(ctx, "the one-way directory cannot be tidied up", "error", err)
 		}
 		g.write(ctx)
 	}
@@ -110,7 +110,7 @@ func (g *Gap) write(ctx context.Context) {
 		}
 		begun := time.Now()
 		for _, to := range g.sites {
-			g.say(ctx, g.writeFor(ctx, to, begun))
+			g.noteWriteError(ctx, g.writeFor(ctx, to, begun))
 		}
 		wait.Reset(max(gapEvery, gapShare*time.Since(begun)))
 	}
@@ -120,7 +120,7 @@ func (g *Gap) write(ctx context.Context) {
 var errNotFetched = fusion.E(fusion.Full, "not_fetched", "too much waits in the directory: nobody takes the files away")
 
 func (g *Gap) writeFor(ctx context.Context, to fusion.Site, now time.Time) error {
-	if _, err := g.d.Box(to); err != nil {
+	if _, err := g.deps.Box(to); err != nil {
 		return err
 	}
 	waiting, _, err := g.out.Waiting()
@@ -134,7 +134,7 @@ func (g *Gap) writeFor(ctx context.Context, to fusion.Site, now time.Time) error
 	defer g.mu.Unlock()
 	turns, batch := g.turns[to], g.out.Batch(to)
 	turns.Begin(now)
-	if err := g.d.Export(ctx, to, turns, batch.Add); err != nil {
+	if err := g.deps.Export(ctx, to, turns, batch.Add); err != nil {
 		return errors.Join(err, batch.Drop())
 	}
 	files, err := batch.Close()
@@ -143,13 +143,13 @@ func (g *Gap) writeFor(ctx context.Context, to fusion.Site, now time.Time) error
 	}
 	turns.Written()
 	if files > 0 {
-		g.d.Log.InfoContext(ctx, "written for the one-way directory", "site", to, "files", files)
+		g.deps.Log.InfoContext(ctx, "written for the one-way directory", "site", to, "files", files)
 	}
 	return nil
 }
 
-// say stores why nothing can be written, and logs it once.
-func (g *Gap) say(ctx context.Context, err error) {
+// noteWriteError stores why nothing can be written, and logs it once.
+func (g *Gap) noteWriteError(ctx context.Context, err error) {
 	word := ""
 	if err != nil && ctx.Err() == nil {
 		if word = fusion.ReasonOf(err); fusion.FaultOf(err) == fusion.Broken || word == "" {
@@ -159,59 +159,59 @@ func (g *Gap) say(ctx context.Context, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if word != g.trouble && word != "" {
-		g.d.Log.WarnContext(ctx, "nothing can be written into the one-way directory", "error", err)
+		g.deps.Log.WarnContext(ctx, "nothing can be written into the one-way directory", "error", err)
 	}
 	g.trouble = word
 }
 
 // watch imports incoming files.
 func (g *Gap) watch(ctx context.Context) {
-	g.in.Take = func(path string) (Verdict, error) { return g.take(ctx, path) }
+	g.in.Take = func(path string) (Verdict, error) { return g.importFile(ctx, path) }
 	trimmed := time.Time{}
 	for now := range jobs.Every(ctx, gapEvery) {
-		g.heard(ctx, g.in.Look(now))
+		g.noteImportError(ctx, g.in.Look(now))
 		if now.Sub(trimmed) > time.Hour {
 			trimmed = now
-			if err := g.in.Trim(now.Add(-gapPutAway)); err != nil {
-				g.d.Log.WarnContext(ctx, "old files of the one-way directory are not deleted", "error", err)
+			if err := g.in.Trim(now.Add(-gapKeepFor)); err != nil {
+				g.deps.Log.WarnContext(ctx, "old files of the one-way directory are not deleted", "error", err)
 			}
 		}
 	}
 }
 
-func (g *Gap) heard(ctx context.Context, seen Seen) {
+func (g *Gap) noteImportError(ctx context.Context, seen Seen) {
 	text := ""
 	if seen.Trouble != nil {
 		text = seen.Trouble.Error()
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if text != "" && text != g.broken && ctx.Err() == nil {
-		g.d.Log.WarnContext(ctx, "a file of the one-way directory was not taken", "error", seen.Trouble)
+	if text != "" && text != g.importError && ctx.Err() == nil {
+		g.deps.Log.WarnContext(ctx, "a file of the one-way directory was not taken", "error", seen.Trouble)
 	}
 	if text != "" || seen.Taken > 0 {
-		g.broken = text
+		g.importError = text
 	}
 }
 
-// take imports one file, and returns what to do with it.
-func (g *Gap) take(ctx context.Context, path string) (Verdict, error) {
-	what, err := g.d.Party.ReadFile(ctx, path)
+// importFile imports one file, and returns what to do with it.
+func (g *Gap) importFile(ctx context.Context, path string) (Verdict, error) {
+	what, err := g.deps.Party.ReadFile(ctx, path)
 	switch fault := fusion.FaultOf(err); {
 	case err == nil:
-		g.d.Log.InfoContext(ctx, "taken from the one-way directory", "file", filepath.Base(path), "what", what)
+		g.deps.Log.InfoContext(ctx, "taken from the one-way directory", "file", filepath.Base(path), "what", what)
 		return Taken, nil
-	case errors.Is(err, ErrCut), errors.Is(err, ErrBad), errors.Is(err, ErrNoFile) && short(path):
+	case errors.Is(err, ErrCut), errors.Is(err, ErrBad), errors.Is(err, ErrNoFile) && lacksMagic(path):
 		return Cut, err // some programs create the whole file empty, then copy into it
 	case ctx.Err() != nil, fault == fusion.Full, fault == fusion.Busy, fault == fusion.CutOff, fault == fusion.Broken:
 		return Later, err
 	}
-	g.d.Refused(ctx, path, err)
+	g.deps.Refused(ctx, path, err)
 	return Refused, err
 }
 
-// short reports whether a file is shorter than its first line.
-func short(path string) bool {
+// lacksMagic reports whether a file is shorter than its first line.
+func lacksMagic(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Size() < int64(len(Magic))
 }

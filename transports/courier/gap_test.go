@@ -9,7 +9,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/transports/courier"
 )
 
@@ -22,7 +22,7 @@ func (k keys) BoxKey() (*ecdh.PrivateKey, error) { return k.box, nil }
 func TestAOneWayDirectoryBringsBundlesToTheOtherSite(t *testing.T) {
 	dir, here, there := t.TempDir(), newKeys(t), newKeys(t)
 	got := make(chan string, 10)
-	from, to := owned.New(t), owned.New(t)
+	from, to := leaks.New(t), leaks.New(t)
 	out := courier.NewGap(
 		courier.Outlet{Dir: dir, From: 1, Largest: 1 << 20, Most: 1 << 20, Room: func(int64) error { return nil }, Now: time.Now}, nil,
 		map[fusion.Site]*courier.Turns{2: {Again: time.Hour}},

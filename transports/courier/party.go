@@ -15,7 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay"
 )
 
-// Authority has the keys of a Party. *trust.Authority implements it.
+// Authority has the keys of a Party. *pki.Authority implements it.
 type Authority interface {
 	LetterKey() (ed25519.PrivateKey, error)
 	BoxKey() (*ecdh.PrivateKey, error)
@@ -67,7 +67,7 @@ func (p Party) Read(ctx context.Context, file io.Reader) (sum relay.Imported, ot
 			err = packet.Verify(key)
 		}
 		if err == nil && h.Dest == p.Self {
-			err = p.take(ctx, h.From, &packet, box, &sum)
+			err = p.importPacket(ctx, h.From, &packet, box, &sum)
 		} else if err == nil {
 			others += int(h.Count)
 		}
@@ -77,7 +77,8 @@ func (p Party) Read(ctx context.Context, file io.Reader) (sum relay.Imported, ot
 	}
 }
 
-func (p Party) take(ctx context.Context, from fusion.Site, packet *Packet, box *ecdh.PrivateKey, sum *relay.Imported) error {
+func (p Party) importPacket(ctx context.Context, from fusion.Site, packet *Packet, box *ecdh.PrivateKey,
+	sum *relay.Imported) error {
 	bundles, err := packet.Open(box)
 	if err != nil {
 		return err

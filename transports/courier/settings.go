@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/typed/yamlfile"
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
 // GapSettings are the section "gap" of the configuration file.

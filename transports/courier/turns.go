@@ -17,15 +17,15 @@ type Turns struct {
 	Again  time.Duration // time until the first repetition; the time doubles after each
 	Times  int           // maximum number of repetitions
 
-	now      time.Time
-	together bool      // the gathered letters go now, too
-	gathered time.Time // when they last went
-	letters  map[queue.Key]turn
-	contents map[queue.Hash]turn
-	lacks    turn
-	chosen   []func()
-	seen     map[queue.Key]bool
-	forgot   time.Time
+	now          time.Time
+	sendGathered bool      // the gathered letters go now, too
+	gathered     time.Time // when they last went
+	letters      map[queue.Key]turn
+	contents     map[queue.Hash]turn
+	lacks        turn
+	chosen       []func()
+	seen         map[queue.Key]bool
+	prunedAt     time.Time
 }
 
 type turn struct {
@@ -39,7 +39,7 @@ func (t *Turns) Begin(now time.Time) {
 	if t.letters == nil {
 		t.letters, t.contents = make(map[queue.Key]turn), make(map[queue.Hash]turn)
 	}
-	t.now, t.together = now, now.Sub(t.gathered) >= t.Gather || now.Before(t.gathered)
+	t.now, t.sendGathered = now, now.Sub(t.gathered) >= t.Gather || now.Before(t.gathered)
 	t.chosen, t.seen = nil, make(map[queue.Key]bool)
 }
 
@@ -65,7 +65,7 @@ func (t *Turns) Letter(x queue.Letter) bool {
 	if x.Kind == op.AckLetter && x.Mark == 0 { // it only says that this site is there
 		return false
 	}
-	if !t.due(was, x.Mark) || !t.together && x.Precedence > fusion.Immediate {
+	if !t.due(was, x.Mark) || !t.sendGathered && x.Precedence > fusion.Immediate {
 		return false
 	}
 	t.chosen = append(t.chosen, func() { t.letters[x.Key] = t.next(was, x.Mark) })
@@ -85,7 +85,7 @@ func (t *Turns) Content(hash queue.Hash, _ int64) bool {
 // Lacks implements relay.Selection.
 func (t *Turns) Lacks(mark uint64) bool {
 	was := t.lacks
-	if was.mark == mark && (mark == 0 || !t.due(was, mark)) || !t.together {
+	if was.mark == mark && (mark == 0 || !t.due(was, mark)) || !t.sendGathered {
 		return false
 	}
 	t.chosen = append(t.chosen, func() { t.lacks = t.next(was, mark) })
@@ -100,7 +100,7 @@ func (t *Turns) Written() {
 	for _, f := range t.chosen {
 		f()
 	}
-	if t.together {
+	if t.sendGathered {
 		t.gathered = t.now
 	}
 	for k := range t.letters {
@@ -108,10 +108,10 @@ func (t *Turns) Written() {
 			delete(t.letters, k)
 		}
 	}
-	if t.now.Sub(t.forgot) < time.Hour {
+	if t.now.Sub(t.prunedAt) < time.Hour {
 		return
 	}
-	t.forgot = t.now
+	t.prunedAt = t.now
 	maps.DeleteFunc(t.contents, func(_ queue.Hash, x turn) bool { return t.now.Sub(x.last) > forgetContents })
 }
 

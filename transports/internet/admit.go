@@ -8,7 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
 // notAdmitted is the error code of a connection that Config.Admit has refused or ended.
@@ -18,7 +18,7 @@ const notAdmitted quic.ApplicationErrorCode = 2
 const badCertificate quic.TransportErrorCode = 0x100 + 42
 
 // admit asks Config.Admit about a connection, and closes it if it is refused.
-func (b *Bearer) admit(conn *quic.Conn, name trust.NodeName) bool {
+func (b *Bearer) admit(conn *quic.Conn, name pki.NodeName) bool {
 	if b.cfg.Admit == nil {
 		return true
 	}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -33,8 +33,8 @@ type Port interface {
 
 // Config configures a Bearer. Zero durations get the defaults named here.
 type Config struct {
-	Self        trust.NodeName
-	Certificate trust.Shown              // of this node
+	Self        pki.NodeName
+	Certificate pki.Shown                // of this node
 	Peers       func() []transports.Peer // those that are enrolled now
 	Dials       func() bool              // reports whether this node dials for its site
 	Admit       bearer.Admit             // nil: every enrolled site is admitted
@@ -60,7 +60,7 @@ const liveOverhead = 40 + 8 + 13 + 3 + 16
 // Bearer makes links over QUIC. It is safe for concurrent use.
 type Bearer struct {
 	cfg    Config
-	border *trust.Border
+	border *pki.Border
 	port   Port
 
 	mu    sync.Mutex
@@ -80,7 +80,7 @@ func New(cfg Config) *Bearer {
 		cfg.Profile = DefaultProfile()
 	}
 	ca := func(s fusion.Site) []byte { return transports.AuthorityOf(cfg.Peers(), s) }
-	return &Bearer{cfg: cfg, links: make(map[fusion.Site]*link), border: &trust.Border{Self: cfg.Self, Certificate: cfg.Certificate, Protocol: Protocol, CA: ca, Now: cfg.Now}}
+	return &Bearer{cfg: cfg, links: make(map[fusion.Site]*link), border: &pki.Border{Self: cfg.Self, Certificate: cfg.Certificate, Protocol: Protocol, CA: ca, Now: cfg.Now}}
 }
 
 // Name implements transports.Bearer.
@@ -109,7 +109,7 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.Link)) error {
 			}
 			return fmt.Errorf("accept from other sites: %w", err)
 		}
-		b.take(conn, false)
+		b.adopt(conn, false)
 	}
 }
 
@@ -172,7 +172,7 @@ func (b *Bearer) has(s fusion.Site) bool {
 func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 	for _, a := range p.Addresses {
 		conn, err := b.port.Dial(ctx, a, b.border.Client(p.Site))
-		if err == nil && b.take(conn, true) {
+		if err == nil && b.adopt(conn, true) {
 			b.pauseIfRefused(ctx, conn)
 			return
 		}
@@ -183,9 +183,9 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 	}
 }
 
-// take turns a connection into a link, and passes it on. It keeps only one link for each neighbour. It returns
-// false if the other end isn't admitted.
-func (b *Bearer) take(conn *quic.Conn, outgoing bool) bool {
+// adopt turns a connection into a link, and passes it on. It keeps only one link for each neighbour. It
+// returns false if the other end isn't admitted.
+func (b *Bearer) adopt(conn *quic.Conn, outgoing bool) bool {
 	name, err := b.border.Verify(conn.ConnectionState().TLS)
 	if err != nil { // the site was removed during the handshake
 		_ = conn.CloseWithError(1, "not enrolled")

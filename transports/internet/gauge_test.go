@@ -51,19 +51,20 @@ func (p *pipe) run(g *gauge, asked float64, d time.Duration) {
 		p.waiting, p.carried = p.waiting-out, p.carried+out
 		late := p.waiting / p.rate
 		p.worst = max(p.worst, late)
-		trip := p.way + time.Duration(late*float64(time.Second)) + time.Duration(p.rand.Int64N(int64(p.jitter)+1))
-		p.flying = append(p.flying, flying{p.now.Add(trip), trip, p.lost})
+		rtt := p.way + time.Duration(late*float64(time.Second)) + time.Duration(p.rand.Int64N(int64(p.jitter)+1))
+		p.flying = append(p.flying, flying{p.now.Add(rtt), rtt, p.lost})
 		p.now = p.now.Add(step)
 		for len(p.flying) > 0 && !p.flying[0].back.After(p.now) {
 			p.latest, p.missed = p.flying[0].trip, p.flying[0].lost
 			p.trip += (p.latest - p.trip) / 8
 			p.flying = p.flying[1:]
 		}
-		if p.now.UnixNano()%int64(glance) == 0 {
-			g.glance(p.now, uint64(p.sent))
+		if p.now.UnixNano()%int64(sampleEvery) == 0 {
+			g.sample(p.now, uint64(p.sent))
 		}
 		if p.now.UnixNano()%int64(gaugeEvery) == 0 {
-			g.tick(p.now, reading{sent: uint64(p.sent), lost: uint64(p.missed), trip: p.trip, latest: p.latest, least: p.least, busy: p.busy})
+			g.tick(p.now, reading{sent: uint64(p.sent), lost: uint64(p.missed), smoothedRTT: p.trip,
+				latestRTT: p.latest, minRTT: p.least, busy: p.busy})
 		}
 	}
 }
@@ -81,9 +82,11 @@ func TestSlowPathIsFullWithoutAQueue(t *testing.T) {
 			p := newPipe(rate, way)
 			p.run(&g, 1e9, 20*time.Second)
 			p.run(&g, 1e9, time.Minute)
-			late, most := time.Duration(p.worst*float64(time.Second)), queueMost+way+150*time.Millisecond
-			if share := p.carried / 60 / rate; late > most || share < 0.85 || g.carries < rate*0.8 || g.carries > rate*1.05 {
-				t.Errorf("%.0f bit/s, %v: %v late (at most %v), used %.2f, believed %.0f", rate, way, late, most, share, g.carries)
+			late, most := time.Duration(p.worst*float64(time.Second)), maxQueueDelay+way+150*time.Millisecond
+			if share := p.carried / 60 / rate; late > most || share < 0.85 || g.capacity < rate*0.8 ||
+				g.capacity > rate*1.05 {
+				t.Errorf("%.0f bit/s, %v: %v late (at most %v), used %.2f, believed %.0f", rate, way, late, most, share,
+					g.capacity)
 			}
 		}
 	}
@@ -95,8 +98,8 @@ func TestFasterAndLongerPathsAreUsed(t *testing.T) {
 	p.run(&g, 1e9, 20*time.Second)
 	p.rate, p.room = 8_000_000, 8_000_000
 	p.run(&g, 1e9, 30*time.Second)
-	if g.carries < 6_000_000 {
-		t.Errorf("after it became faster: %.0f bit/s", g.carries)
+	if g.capacity < 6_000_000 {
+		t.Errorf("after it became faster: %.0f bit/s", g.capacity)
 	}
 	p.way = 300 * time.Millisecond
 	p.run(&g, 1e9, 10*time.Second)
@@ -118,10 +121,10 @@ func TestPathWithVaryingDelayIsUsed(t *testing.T) {
 		p.way, p.jitter = x.later, x.jitter
 		p.run(&g, 1e9, time.Minute)
 		p.run(&g, 1e9, time.Minute)
-		if share := p.carried / 60 / p.rate; share < 0.7 || g.carries < p.rate*0.75 {
-			t.Errorf("%v: used %.2f, believed %.0f", x, share, g.carries)
+		if share := p.carried / 60 / p.rate; share < 0.7 || g.capacity < p.rate*0.75 {
+			t.Errorf("%v: used %.2f, believed %.0f", x, share, g.capacity)
 		} else {
-			t.Logf("%v: used %.2f, believed %.0f, %.3f s late", x, share, g.carries, p.worst)
+			t.Logf("%v: used %.2f, believed %.0f, %.3f s late", x, share, g.capacity, p.worst)
 		}
 	}
 }
@@ -133,12 +136,12 @@ func TestPicturesAloneShowTheRate(t *testing.T) {
 	asked := 2_000_000.0
 	for range 100 {
 		p.run(&g, asked, 200*time.Millisecond)
-		if g.carries != 0 {
-			asked = min(2_000_000, g.carries*livePart)
+		if g.capacity != 0 {
+			asked = min(2_000_000, g.capacity*livePart)
 		}
 	}
-	if g.carries < 350_000 || g.carries > 800_000 || p.worst > 0.2 {
-		t.Errorf("believed %.0f bit/s, %.3f s late", g.carries, p.worst)
+	if g.capacity < 350_000 || g.capacity > 800_000 || p.worst > 0.2 {
+		t.Errorf("believed %.0f bit/s, %.3f s late", g.capacity, p.worst)
 	}
 }
 
@@ -153,13 +156,13 @@ func TestFastPathIsNotLimited(t *testing.T) {
 }
 
 func TestOldEstimateGrows(t *testing.T) {
-	g := gauge{carries: 100_000, pace: 95_000}
+	g := gauge{capacity: 100_000, pace: 95_000}
 	now := time.Unix(1_800_000_000, 0)
 	for range 20 * 60 * 4 {
 		now = now.Add(gaugeEvery)
-		g.tick(now, reading{trip: 50 * time.Millisecond, least: 50 * time.Millisecond})
+		g.tick(now, reading{smoothedRTT: 50 * time.Millisecond, minRTT: 50 * time.Millisecond})
 	}
-	if g.carries < 5_000_000 {
-		t.Errorf("after 20 quiet minutes: %.0f bit/s", g.carries)
+	if g.capacity < 5_000_000 {
+		t.Errorf("after 20 quiet minutes: %.0f bit/s", g.capacity)
 	}
 }

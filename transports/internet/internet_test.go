@@ -11,8 +11,8 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/trust"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/contract"
 	"github.com/guantong-net/guantong/transports/internet"
@@ -21,7 +21,7 @@ import (
 // site is one site's node port with the bearer on it.
 type site struct {
 	number    fusion.Site
-	authority *trust.Authority
+	authority *pki.Authority
 	port      *mux.Mux
 	bearer    *internet.Bearer
 	links     chan transports.Link
@@ -33,18 +33,18 @@ type site struct {
 
 func newSite(t *testing.T, number fusion.Site) *site {
 	t.Helper()
-	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
+	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
 	return openSite(t, number, a)
 }
 
-func openSite(t *testing.T, number fusion.Site, a *trust.Authority) *site {
+func openSite(t *testing.T, number fusion.Site, a *pki.Authority) *site {
 	t.Helper()
 	s := &site{number: number, authority: a, links: make(chan transports.Link, 16)}
-	name := trust.NodeName{Site: number, Incarnation: 1, Node: "node-1"}
-	key, request, err := trust.NewNodeKey(rand.Reader)
+	name := pki.NodeName{Site: number, Incarnation: 1, Node: "node-1"}
+	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,13 +56,13 @@ func openSite(t *testing.T, number fusion.Site, a *trust.Authority) *site {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.port, err = mux.Open(t.Context(), mux.Config{Listen: "127.0.0.1:0", Self: name, Certificate: trust.Always(cert), Roots: a.Pool()}); err != nil {
+	if s.port, err = mux.Open(t.Context(), mux.Config{Listen: "127.0.0.1:0", Self: name, Certificate: pki.Always(cert), Roots: a.Pool()}); err != nil {
 		t.Fatal(err)
 	}
-	s.bearer = internet.New(internet.Config{Self: name, Certificate: trust.Always(cert), Every: 50 * time.Millisecond, Dials: s.dials.Load, Peers: s.known})
+	s.bearer = internet.New(internet.Config{Self: name, Certificate: pki.Always(cert), Every: 50 * time.Millisecond, Dials: s.dials.Load, Peers: s.known})
 	s.bearer.Open(s.port.Guests(internet.Protocol, s.bearer.ServerTLS()))
 	t.Cleanup(func() { _ = s.port.Close() })
-	owned.New(t).Run(func(ctx context.Context) error {
+	leaks.New(t).Run(func(ctx context.Context) error {
 		return s.bearer.Run(ctx, func(l transports.Link) { s.links <- l })
 	})
 	return s

@@ -15,7 +15,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet/quicnet"
 )
@@ -27,24 +27,24 @@ const levels = int(fusion.Routine) + 1
 // since the stream's last one, so that Receive can return those first.
 type link struct {
 	conn     *quic.Conn
-	peer     trust.NodeName
+	peer     pki.NodeName
 	profile  transports.Profile // assumed; Profile returns what was measured
 	outgoing bool
 
-	waits queue
-	mu    sync.Mutex
-	gauge gauge
-	free  time.Time // for Send: when the path will have carried what was sent
+	waiting   busyTimer
+	mu        sync.Mutex
+	gauge     gauge
+	drainedAt time.Time // for Send: when the path will have carried what was sent
 
-	streams [levels]*quic.SendStream // for Send
-	sent    counts                   // for Send: number of frames by level
-	said    [levels]counts           // for Send: the part of sent that each stream has announced
-	buf     []byte                   // for Send
+	streams   [levels]*quic.SendStream // for Send
+	sent      counts                   // for Send: number of frames by level
+	announced [levels]counts           // for Send: the part of sent that each stream has announced
+	buf       []byte                   // for Send
 
 	received [levels]chan arrival
 	heads    [levels]*arrival  // for Receive: the next frame of each level
-	given    counts            // for Receive: number of returned frames by level
-	news     chan struct{}     // signals that a frame has arrived
+	returned counts            // for Receive: number of returned frames by level
+	readable chan struct{}     // signals that a frame has arrived
 	live     chan liveDatagram // speech datagrams that wait for QUIC
 	pictures chan []byte       // picture datagrams, sent while no speech waits
 	readers  sync.WaitGroup
@@ -59,25 +59,26 @@ type arrival struct {
 	behind counts
 }
 
-// ahead is how many frames of a level are read in advance.
-const ahead = 4
+// readAhead is how many frames of a level are read in advance.
+const readAhead = 4
 
 const (
 	liveWaiting     = 64                     // speech datagrams that may wait for QUIC
-	liveLate        = 200 * time.Millisecond // speech that has waited longer is dropped
+	maxLiveDelay    = 200 * time.Millisecond // speech that has waited longer is dropped
 	picturesWaiting = 2                      // few, so that the sender can choose the next picture late
 	livePart        = 0.8                    // the part of the path's rate for live speech and pictures
 	paceSlack       = 50 * time.Millisecond
 )
 
-func newLink(conn *quic.Conn, peer trust.NodeName, p transports.Profile, outgoing bool) *link {
-	l := &link{conn: conn, peer: peer, profile: p, outgoing: outgoing, news: make(chan struct{}, 1), live: make(chan liveDatagram, liveWaiting), pictures: make(chan []byte, picturesWaiting)}
+func newLink(conn *quic.Conn, peer pki.NodeName, p transports.Profile, outgoing bool) *link {
+	l := &link{conn: conn, peer: peer, profile: p, outgoing: outgoing, readable: make(chan struct{}, 1),
+		live: make(chan liveDatagram, liveWaiting), pictures: make(chan []byte, picturesWaiting)}
 	for i := range l.received {
-		l.received[i] = make(chan arrival, ahead)
+		l.received[i] = make(chan arrival, readAhead)
 	}
 	l.readers.Go(l.accept)
 	l.readers.Go(l.sendLive)
-	l.readers.Go(l.watch)
+	l.readers.Go(l.measure)
 	return l
 }
 
@@ -89,15 +90,15 @@ func (l *link) Profile() transports.Profile {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.profile
-	if c := l.gauge.carries; c != 0 {
+	if c := l.gauge.capacity; c != 0 {
 		p.Rate, p.Live.Rate = min(p.Rate, int64(c)), min(p.Live.Rate, int64(c*livePart))
 	}
 	return p
 }
 
-// watch measures the path.
-func (l *link) watch() {
-	ticker := time.NewTicker(glance)
+// measure measures the path.
+func (l *link) measure() {
+	ticker := time.NewTicker(sampleEvery)
 	defer ticker.Stop()
 	for n := 1; ; n++ {
 		select {
@@ -107,9 +108,10 @@ func (l *link) watch() {
 		}
 		s, now := l.conn.ConnectionStats(), time.Now()
 		l.mu.Lock()
-		l.gauge.glance(now, s.BytesSent)
-		if n%int(gaugeEvery/glance) == 0 {
-			l.gauge.tick(now, reading{sent: s.BytesSent, lost: s.BytesLost, trip: s.SmoothedRTT, latest: s.LatestRTT, least: s.MinRTT, busy: l.waits.busy(now)})
+		l.gauge.sample(now, s.BytesSent)
+		if n%int(gaugeEvery/sampleEvery) == 0 {
+			l.gauge.tick(now, reading{sent: s.BytesSent, lost: s.BytesLost, smoothedRTT: s.SmoothedRTT,
+				latestRTT: s.LatestRTT, minRTT: s.MinRTT, busy: l.waiting.busy(now)})
 		}
 		l.mu.Unlock()
 	}
@@ -120,13 +122,13 @@ func (l *link) watch() {
 func (l *link) pace(octets int) {
 	now := time.Now()
 	l.mu.Lock()
-	if earliest := now.Add(-paceSlack); l.free.Before(earliest) {
-		l.free = earliest
+	if earliest := now.Add(-paceSlack); l.drainedAt.Before(earliest) {
+		l.drainedAt = earliest
 	}
 	if p := l.gauge.pace; p != 0 {
-		l.free = l.free.Add(time.Duration(float64(octets) * 8 / p * float64(time.Second)))
+		l.drainedAt = l.drainedAt.Add(time.Duration(float64(octets) * 8 / p * float64(time.Second)))
 	}
-	wait := l.free.Sub(now)
+	wait := l.drainedAt.Sub(now)
 	l.mu.Unlock()
 	if wait < time.Millisecond {
 		return // the next wait makes up for it
@@ -161,28 +163,28 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 	if s == nil {
 		var err error
 		if s, err = l.conn.OpenUniStream(); err != nil {
-			return l.over(err)
+			return l.closedError(err)
 		}
 		l.streams[level] = s
 		l.buf = append(l.buf, byte(level))
 	}
 	l.buf = binary.AppendUvarint(l.buf, uint64(len(frame)))
 	for i := range level {
-		l.buf = binary.AppendUvarint(l.buf, l.sent[i]-l.said[level][i])
-		l.said[level][i] = l.sent[i]
+		l.buf = binary.AppendUvarint(l.buf, l.sent[i]-l.announced[level][i])
+		l.announced[level][i] = l.sent[i]
 	}
 	l.sent[level]++
 	l.buf = append(l.buf, frame...)
-	l.waits.begin(time.Now())
-	defer func() { l.waits.end(time.Now()) }()
+	l.waiting.begin(time.Now())
+	defer func() { l.waiting.end(time.Now()) }()
 	if _, err := s.Write(l.buf); err != nil {
-		return l.over(err)
+		return l.closedError(err)
 	}
 	l.pace(len(l.buf))
 	return nil
 }
 
-func (l *link) over(err error) error {
+func (l *link) closedError(err error) error {
 	return fmt.Errorf("%w: %w", transports.ErrClosed, err)
 }
 
@@ -193,9 +195,9 @@ func (l *link) Receive(ctx context.Context) ([]byte, error) {
 			return f, nil
 		}
 		select {
-		case <-l.news:
+		case <-l.readable:
 		case <-l.Done():
-			return nil, l.over(context.Cause(l.conn.Context()))
+			return nil, l.closedError(context.Cause(l.conn.Context()))
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -214,16 +216,16 @@ func (l *link) next() []byte {
 				continue
 			}
 		}
-		if a := l.heads[level]; l.given.reach(a.behind) {
+		if a := l.heads[level]; l.returned.covers(a.behind) {
 			l.heads[level] = nil
-			l.given[level]++
+			l.returned[level]++
 			return a.frame
 		}
 	}
 	return nil
 }
 
-func (c counts) reach(other counts) bool {
+func (c counts) covers(other counts) bool {
 	for i := range c {
 		if c[i] < other[i] {
 			return false
@@ -241,7 +243,7 @@ func (l *link) accept() {
 			return
 		}
 		r := bufio.NewReader(s)
-		_ = s.SetReadDeadline(time.Now().Add(headLimit))
+		_ = s.SetReadDeadline(time.Now().Add(headerTimeout))
 		level, err := r.ReadByte()
 		if err != nil || int(level) >= levels || seen[level] {
 			l.Close("a stream of no level, or one too many")
@@ -253,8 +255,8 @@ func (l *link) accept() {
 	}
 }
 
-// headLimit is how long a stream may take to name its level. The first octet is sent with its opening.
-const headLimit = 10 * time.Second
+// headerTimeout is how long a stream may take to name its level. The first octet is sent with its opening.
+const headerTimeout = 10 * time.Second
 
 // maxFrame is the largest accepted frame, whatever the other end's profile says.
 const maxFrame = 64 << 10
@@ -272,7 +274,7 @@ func (l *link) read(r *bufio.Reader, level int) {
 		case <-l.Done():
 			return
 		}
-		jobs.Poke(l.news)
+		jobs.Poke(l.readable)
 	}
 }
 
@@ -303,7 +305,7 @@ func (l *link) SendLive(datagram []byte) error {
 		return transports.ErrTooLarge
 	}
 	if l.conn.Context().Err() != nil {
-		return l.over(context.Cause(l.conn.Context()))
+		return l.closedError(context.Cause(l.conn.Context()))
 	}
 	d := liveDatagram{time.Now(), bytes.Clone(datagram)}
 	for {
@@ -345,9 +347,9 @@ type liveDatagram struct {
 // is dropped.
 func (l *link) sendLive() {
 	for {
-		l.waits.begin(time.Now())
+		l.waiting.begin(time.Now())
 		err := quicnet.Ready(l.conn)
-		l.waits.end(time.Now())
+		l.waiting.end(time.Now())
 		if err != nil {
 			return
 		}
@@ -374,7 +376,7 @@ func (l *link) nextLive() []byte {
 				return nil
 			}
 		}
-		if time.Since(s.at) <= liveLate {
+		if time.Since(s.at) <= maxLiveDelay {
 			return s.data
 		}
 	}
@@ -384,7 +386,7 @@ func (l *link) nextLive() []byte {
 func (l *link) ReceiveLive(ctx context.Context) ([]byte, error) {
 	d, err := l.conn.ReceiveDatagram(ctx)
 	if err != nil && ctx.Err() == nil {
-		err = l.over(err)
+		err = l.closedError(err)
 	}
 	return d, err
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/contract"
 	"github.com/guantong-net/guantong/transports/internet"
@@ -28,8 +28,8 @@ func dialOutWith(t *testing.T, home *site, unit fusion.Number, admit bearer.Admi
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
-	card := trust.Card{Site: home.number, Name: "站", CA: home.authority.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}
-	c, its, err := trust.NewCredential(unit, "山口", 1, card, key, time.Now())
+	card := pki.Card{Site: home.number, Name: "站", CA: home.authority.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}
+	c, its, err := pki.NewCredential(unit, "山口", 1, card, key, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func dialOutWith(t *testing.T, home *site, unit fusion.Number, admit bearer.Admi
 		t.Fatal(err)
 	}
 	peer := transports.Peer{Site: home.number, CA: card.CA, Addresses: []string{home.port.Addr().String()}}
-	b := internet.New(internet.Config{Self: self, Certificate: trust.Always(cert), Admit: admit,
+	b := internet.New(internet.Config{Self: self, Certificate: pki.Always(cert), Admit: admit,
 		Every: 50 * time.Millisecond, Dials: func() bool { return true },
 		Peers: func() []transports.Peer { return []transports.Peer{peer} }})
 	b.Open(o)

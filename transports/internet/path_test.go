@@ -12,9 +12,9 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/trust"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	path "github.com/guantong-net/guantong/testbed/link"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	path "github.com/guantong-net/guantong/testbed/fault/link"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports/internet/quicnet"
 )
 
@@ -33,7 +33,7 @@ type ends struct {
 func newEnds(t *testing.T, shape path.Shape) *ends {
 	t.Helper()
 	e := &ends{Pair: path.NewPair(path.Config{Up: shape, Down: shape})}
-	name := trust.NodeName{Site: 1, Incarnation: 1, Node: "node-1"}
+	name := pki.NodeName{Site: 1, Incarnation: 1, Node: "node-1"}
 	a, b := &quic.Transport{Conn: e.A}, &quic.Transport{Conn: e.B}
 	conf := quicnet.Config(quic.Config{MaxIdleTimeout: 15 * time.Second, MaxIncomingUniStreams: 16})
 	l, err := b.Listen(&tls.Config{Certificates: []tls.Certificate{newCertificate(t)}, NextProtos: []string{Protocol}}, conf)
@@ -63,7 +63,7 @@ func newEnds(t *testing.T, shape path.Shape) *ends {
 
 func newCertificate(t *testing.T) tls.Certificate {
 	t.Helper()
-	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
+	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -136,8 +136,8 @@ func TestSpeechIsRecentAfterAnOutage(t *testing.T) {
 		late     time.Duration // at most
 		heard    int           // of 250, at least
 	}{
-		"cut":  {func(e *ends) { e.Cut() }, liveLate + 50*time.Millisecond, 60},
-		"thin": {func(e *ends) { e.Reshape(thin, wide) }, liveLate + 2*queue, 150},
+		"cut":  {func(e *ends) { e.Cut() }, maxLiveDelay + 50*time.Millisecond, 60},
+		"thin": {func(e *ends) { e.Reshape(thin, wide) }, maxLiveDelay + 2*queue, 150},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {

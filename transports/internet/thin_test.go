@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/link"
+	"github.com/guantong-net/guantong/testbed/fault/link"
 	"github.com/guantong-net/guantong/transports"
 )
 

@@ -33,11 +33,11 @@ func (r refusal) Error() string { return fmt.Sprintf("satphone: the modem says %
 // modem sends AT commands to one port (V.250 and 3GPP 27.007), one at a time, and keeps the unsolicited lines
 // that arrive in between. Only one goroutine uses it, apart from read.
 type modem struct {
-	port  io.ReadWriteCloser
-	lines chan string // "> " is the prompt for a PDU
-	gone  chan error
-	news  []string // unsolicited lines in order; the PDU of a +CDS follows after a line feed
-	echo  bool     // the modem has echoed a command since ATE0
+	port        io.ReadWriteCloser
+	lines       chan string // "> " is the prompt for a PDU
+	gone        chan error
+	unsolicited []string // unsolicited lines in order; the PDU of a +CDS follows after a line feed
+	echo        bool     // the modem has echoed a command since ATE0
 }
 
 // read splits the port's input into lines until the port fails.
@@ -73,19 +73,20 @@ func (m *modem) read(ctx context.Context) {
 	}
 }
 
-// unasked holds the prefixes of unsolicited lines.
-var unasked = []string{"RING", "+CRING:", "+CLIP:", "+CMTI:", "+CDS:", "+CDSI:", "NO CARRIER", "BUSY", "NO ANSWER"}
+// unsolicitedPrefixes holds the prefixes of unsolicited lines.
+var unsolicitedPrefixes = []string{"RING", "+CRING:", "+CLIP:", "+CMTI:", "+CDS:", "+CDSI:", "NO CARRIER", "BUSY",
+	"NO ANSWER"}
 
 // banners are lines that a modem prints when it has started.
 var banners = []string{"RDY", "^SYSSTART", "PB DONE", "+CFUN: 1"}
 
-func begins(line string, with []string) bool {
+func hasAnyPrefix(line string, with []string) bool {
 	return slices.ContainsFunc(with, func(w string) bool { return strings.HasPrefix(line, w) })
 }
 
-// hear handles a line that no command waits for.
-func (m *modem) hear(ctx context.Context, line string) error {
-	if begins(line, banners) {
+// queueUnsolicited handles a line that no command waits for.
+func (m *modem) queueUnsolicited(ctx context.Context, line string) error {
+	if hasAnyPrefix(line, banners) {
 		return errRestart
 	}
 	if strings.HasPrefix(line, "+CDS:") {
@@ -95,8 +96,8 @@ func (m *modem) hear(ctx context.Context, line string) error {
 		}
 		line += "\n" + pdu
 	}
-	if begins(line, unasked) && len(m.news) < 256 {
-		m.news = append(m.news, line)
+	if hasAnyPrefix(line, unsolicitedPrefixes) && len(m.unsolicited) < 256 {
+		m.unsolicited = append(m.unsolicited, line)
 	}
 	return nil
 }
@@ -148,12 +149,13 @@ func (m *modem) do(ctx context.Context, command, body string, limit time.Duratio
 				}
 				answer = append(answer, pdu)
 			}
-		case strings.HasPrefix(command, "ATD") && begins(line, []string{"NO CARRIER", "BUSY", "NO ANSWER", "NO DIALTONE"}):
+		case strings.HasPrefix(command, "ATD") &&
+			hasAnyPrefix(line, []string{"NO CARRIER", "BUSY", "NO ANSWER", "NO DIALTONE"}):
 			return nil, fmt.Errorf("%w: %s", errNoAnswer, line)
 		case line == "ERROR" || strings.HasPrefix(line, "+CM") && strings.Contains(line, " ERROR:"):
 			return nil, refused(line)
 		default:
-			if err := m.hear(ctx, line); err != nil {
+			if err := m.queueUnsolicited(ctx, line); err != nil {
 				return nil, err
 			}
 		}

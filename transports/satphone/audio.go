@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/fusion/voice/jitter"
@@ -16,9 +16,9 @@ import (
 const (
 	frameTime   = 20 * time.Millisecond
 	frameOctets = 2 * codec.FrameSamples
-	// After speech was played, the caller's voice is ignored for echoOf: the phone sends back what it plays,
-	// with the delay of the satellite.
-	echoOf = 1200 * time.Millisecond
+	// After speech was played, the caller's voice is ignored for echoWindow: the phone sends back what it
+	// plays, with the delay of the satellite.
+	echoWindow = 1200 * time.Millisecond
 )
 
 // Sound is an open audio port: reading returns the caller's voice, and writing plays sound to the caller.
@@ -29,32 +29,34 @@ type Sound interface {
 
 // audio carries the sound of one call until it is closed, with one goroutine for each direction.
 type audio struct {
-	l     *line
-	port  Sound
-	over  chan struct{}
-	ended sync.WaitGroup
+	line   *line
+	port   Sound
+	closed chan struct{}
+	ended  sync.WaitGroup
 
-	mu     sync.Mutex
-	player *jitter.Player  // of the stream that is played; nil if none
-	tones  *tone.Generator // nil if none are played
-	heard  time.Time       // when speech was last played
+	mu       sync.Mutex
+	player   *jitter.Player  // of the stream that is played; nil if none
+	tones    *tone.Generator // nil if none are played
+	playedAt time.Time       // when speech was last played
 }
 
-func newAudio(l *line, port Sound) *audio { return &audio{l: l, port: port, over: make(chan struct{})} }
+func newAudio(l *line, port Sound) *audio {
+	return &audio{line: l, port: port, closed: make(chan struct{})}
+}
 
 func (a *audio) start() {
-	a.ended.Go(a.listen)
-	a.ended.Go(a.speak)
+	a.ended.Go(a.readLoop)
+	a.ended.Go(a.writeLoop)
 }
 
 func (a *audio) close() {
-	close(a.over)
+	close(a.closed)
 	_ = a.port.Close() // ends both goroutines
 	a.ended.Wait()
 }
 
-// stream prepares for a new stream, and reports whether that worked.
-func (a *audio) stream() bool {
+// beginStream prepares for a new stream, and reports whether that worked.
+func (a *audio) beginStream() bool {
 	p, err := jitter.New(codec.L16, jitter.Config{})
 	if err != nil {
 		return false
@@ -74,8 +76,8 @@ func (a *audio) drain() {
 	}
 }
 
-// hear adds a packet to the stream.
-func (a *audio) hear(p *voice.Packet) {
+// putPacket adds a packet to the stream.
+func (a *audio) putPacket(p *voice.Packet) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.player != nil {
@@ -99,7 +101,7 @@ func (a *audio) frame(now time.Time, pcm *[codec.FrameSamples]int16) {
 	clear(pcm[:])
 	if a.player != nil {
 		if a.player.Frame(now, pcm) == jitter.Speech {
-			a.heard = now
+			a.playedAt = now
 		}
 		if a.player.Done() {
 			a.player = nil
@@ -117,15 +119,15 @@ func (a *audio) frame(now time.Time, pcm *[codec.FrameSamples]int16) {
 	}
 }
 
-// speak writes a frame to the port every 20 ms.
-func (a *audio) speak() {
+// writeLoop writes a frame to the port every 20 ms.
+func (a *audio) writeLoop() {
 	tick := time.NewTicker(frameTime)
 	defer tick.Stop()
 	var pcm [codec.FrameSamples]int16
 	raw := make([]byte, frameOctets)
 	for {
 		select {
-		case <-a.over:
+		case <-a.closed:
 			return
 		case now := <-tick.C:
 			a.frame(now, &pcm)
@@ -134,30 +136,30 @@ func (a *audio) speak() {
 			binary.LittleEndian.PutUint16(raw[2*i:], uint16(v))
 		}
 		if _, err := a.port.Write(raw); err != nil {
-			a.l.Hang(desk.Failed)
+			a.line.Hang(switchboard.Failed)
 			return
 		}
 	}
 }
 
-// listen reads the caller's voice.
-func (a *audio) listen() {
+// readLoop reads the caller's voice.
+func (a *audio) readLoop() {
 	raw := make([]byte, frameOctets)
 	var pcm [codec.FrameSamples]int16
 	s := newSpeech(a)
 	for {
 		if _, err := io.ReadFull(a.port, raw); err != nil {
 			select {
-			case <-a.over:
+			case <-a.closed:
 			default:
-				a.l.Hang(desk.Failed)
+				a.line.Hang(switchboard.Failed)
 			}
 			return
 		}
 		for i := range pcm {
 			pcm[i] = int16(binary.LittleEndian.Uint16(raw[2*i:]))
 		}
-		s.take(&pcm, time.Now())
+		s.process(&pcm, time.Now())
 	}
 }
 
@@ -165,5 +167,5 @@ func (a *audio) listen() {
 func (a *audio) echoes(now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return now.Sub(a.heard) < echoOf
+	return now.Sub(a.playedAt) < echoWindow
 }

@@ -30,7 +30,7 @@ const (
 	packetDelay  = 10 * time.Second // from phone to phone
 	packetLife   = 10 * time.Minute // by then the relay has sent the packet again
 	packetsHeld  = 64
-	linkAgain    = 10 * time.Second // until a link that was closed from above is offered again
+	reofferAfter = 10 * time.Second // until a link that was closed from above is offered again
 )
 
 // encodePacket returns the PDU for a packet.
@@ -66,31 +66,32 @@ func packetIn(t *tpdu.TPDU) ([]byte, bool) {
 // Bearer returns the bearer that carries relay packets between this phone and its peers.
 func (p *Phone) Bearer() transports.ThinBearer { return bearer{p} }
 
-type bearer struct{ p *Phone }
+type bearer struct{ phone *Phone }
 
 // Name implements transports.ThinBearer.
 func (bearer) Name() string { return bearerName }
 
 // Run implements transports.ThinBearer. Each peer has a link while the phone has a network.
 func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
-	again := time.NewTicker(linkAgain)
+	again := time.NewTicker(reofferAfter)
 	defer again.Stop()
-	defer b.p.carry(false)
+	defer b.phone.updateLinks(false)
 	for {
-		for _, l := range b.p.carry(b.p.Status().Condition == Ready) {
+		for _, l := range b.phone.updateLinks(b.phone.Status().Condition == Ready) {
 			up(l)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-b.p.turned:
+		case <-b.phone.readyChanged:
 		case <-again.C:
 		}
 	}
 }
 
-// carry closes all links if the phone isn't ready. Otherwise it opens the missing links and returns them.
-func (p *Phone) carry(ready bool) (begin []*link) {
+// updateLinks closes all links if the phone isn't ready. Otherwise it opens the missing links and returns
+// them.
+func (p *Phone) updateLinks(ready bool) (begin []*link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, peer := range p.cfg.Peers {
@@ -99,8 +100,8 @@ func (p *Phone) carry(ready bool) (begin []*link) {
 		case l != nil && !ready:
 			l.End()
 			p.links[i] = nil
-		case l == nil && ready, l != nil && closed(l) && time.Since(l.begun) >= linkAgain:
-			p.links[i] = &link{p: p, peer: peer, begun: time.Now(), Packets: transports.NewPackets(packetsHeld)}
+		case l == nil && ready, l != nil && closed(l) && time.Since(l.begun) >= reofferAfter:
+			p.links[i] = &link{phone: p, peer: peer, begun: time.Now(), Packets: transports.NewPackets(packetsHeld)}
 			begin = append(begin, p.links[i])
 		}
 	}
@@ -116,9 +117,9 @@ func closed(l *link) bool {
 	}
 }
 
-// heard passes a packet to the link of its sender. The sender's number may be forged, so the relay
+// handlePacket passes a packet to the link of its sender. The sender's number may be forged, so the relay
 // authenticates each packet.
-func (p *Phone) heard(from string, packet []byte) {
+func (p *Phone) handlePacket(from string, packet []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, l := range p.links {
@@ -134,7 +135,7 @@ func (p *Phone) heard(from string, packet []byte) {
 // link is the transports.ThinLink to one peer.
 type link struct {
 	*transports.Packets
-	p     *Phone
+	phone *Phone
 	peer  Peer
 	begun time.Time
 }
@@ -146,7 +147,7 @@ func (l *link) Neighbour() fusion.Site { return l.peer.Site }
 func (l *link) Profile() transports.Profile {
 	return transports.Profile{Name: bearerName, Rate: int64(packetOctets * 8 * time.Second / packetEvery), Delay: packetDelay, Frame: packetOctets,
 		// A period means that packets may arrive in another order.
-		Lowest: l.p.cfg.Lowest, Period: packetEvery}
+		Lowest: l.phone.cfg.Lowest, Period: packetEvery}
 }
 
 // Remote implements transports.ThinLink.
@@ -167,20 +168,21 @@ func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet [
 		return transports.ErrNotSent
 	}
 	result := make(chan error, 1)
-	m := &sending{Message: Message{To: l.peer.Number, Level: level, Expires: time.Now().Add(packetLife), Done: func(err error) { result <- err }}, packet: append([]byte(nil), packet...)}
-	if err := l.p.queue(m); err != nil {
+	m := &outgoing{Message: Message{To: l.peer.Number, Level: level, Expires: time.Now().Add(packetLife),
+		Done: func(err error) { result <- err }}, packet: append([]byte(nil), packet...)}
+	if err := l.phone.queue(m); err != nil {
 		return errors.Join(transports.ErrNotSent, err)
 	}
 	var err error
 	select {
 	case err = <-result:
 	case <-ctx.Done():
-		if l.p.withdraw(m) {
+		if l.phone.withdraw(m) {
 			return transports.ErrNotSent
 		}
 		err = <-result
 	case <-l.Done():
-		l.p.withdraw(m)
+		l.phone.withdraw(m)
 		return transports.ErrClosed
 	}
 	if err != nil {

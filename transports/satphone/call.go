@@ -7,20 +7,20 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
 )
 
 const (
-	ringEvery   = 8 * time.Second // an incoming call that hasn't rung for this long is over
-	setupLimit  = 2 * time.Minute // until an outgoing call is answered
-	lookSetup   = time.Second     // interval for reading the state of a call until it is answered
-	lookUp      = 5 * time.Second
-	answerLimit = 20 * time.Second
+	ringEvery      = 8 * time.Second // an incoming call that hasn't rung for this long is over
+	setupLimit     = 2 * time.Minute // until an outgoing call is answered
+	pollSetupEvery = time.Second     // interval for reading the state of a call until it is answered
+	pollCallEvery  = 5 * time.Second
+	answerLimit    = 20 * time.Second
 )
 
-// Dial implements desk.Dialler for digits by this phone. A phone has one line.
-func (p *Phone) Dial(_ context.Context, to desk.Target) (desk.Line, error) {
+// Dial implements switchboard.Dialler for digits by this phone. A phone has one line.
+func (p *Phone) Dial(_ context.Context, to switchboard.Target) (switchboard.Line, error) {
 	digits := strings.NewReplacer(" ", "", "-", "").Replace(to.Digits)
 	if !Dialable(digits) {
 		return nil, fusion.E(fusion.BadRequest, "digits_bad", "")
@@ -35,13 +35,13 @@ func (p *Phone) Dial(_ context.Context, to desk.Target) (desk.Line, error) {
 	case p.call != nil:
 		return nil, fusion.E(fusion.Busy, "calls_full", "")
 	}
-	p.call = p.newLine(desk.Caller{Digits: digits, Trunk: p.cfg.Name}, true)
+	p.call = p.newLine(switchboard.Caller{Digits: digits, Trunk: p.cfg.Name}, true)
 	p.call.patient = to.Patient
 	p.wake()
 	return p.call, nil
 }
 
-// Registered implements desk.Dialler. No unit is registered at a phone.
+// Registered implements switchboard.Dialler. No unit is registered at a phone.
 func (p *Phone) Registered(fusion.Number) bool { return false }
 
 func (p *Phone) current() *line {
@@ -51,7 +51,7 @@ func (p *Phone) current() *line {
 }
 
 // hungUp ends a call and tells the switchboard, both only once.
-func (p *Phone) hungUp(l *line, cause desk.Cause) {
+func (p *Phone) hungUp(l *line, cause switchboard.Cause) {
 	p.mu.Lock()
 	if p.call == l {
 		p.call = nil
@@ -72,11 +72,11 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 	if l := s.current(); l != nil {
 		return nil
 	}
-	if kind != "+CLIP" && len(s.news) > 0 && strings.HasPrefix(s.news[0], "+CLIP:") {
+	if kind != "+CLIP" && len(s.unsolicited) > 0 && strings.HasPrefix(s.unsolicited[0], "+CLIP:") {
 		return nil // the next line has the caller's number
 	}
 	if number == "" {
-		a, err := s.may(ctx, "AT+CLCC")
+		a, err := s.optional(ctx, "AT+CLCC")
 		if err != nil {
 			return err
 		}
@@ -86,10 +86,10 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 			}
 		}
 	}
-	from := desk.Caller{Digits: number, Trunk: s.cfg.Name}
+	from := switchboard.Caller{Digits: number, Trunk: s.cfg.Name}
 	if s.cfg.Sound == nil {
 		s.missed(from)
-		return s.hook(ctx)
+		return s.hangUp(ctx)
 	}
 	l := s.newLine(from, false)
 	s.mu.Lock()
@@ -106,34 +106,34 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 }
 
 // missed reports a call to a phone without sound, so that dispatchers can call back in another way.
-func (s *session) missed(from desk.Caller) {
+func (s *session) missed(from switchboard.Caller) {
 	m := transports.MissedCall{At: time.Now(), Number: from.Digits, Cause: transports.MissedNoSound}
 	s.set(func(x *Status) { x.Missed = m })
-	if board, ok := s.cfg.Incoming.(desk.MissedCalls); ok {
+	if board, ok := s.cfg.Incoming.(switchboard.MissedCalls); ok {
 		board.Missed(from, "", string(m.Cause))
 	}
 }
 
-// clear ends a call that was left over from a crash or a disconnected port, because it would cost money. A
-// call that is still ringing goes on.
-func (s *session) clear(ctx context.Context) error {
-	a, err := s.may(ctx, "AT+CLCC")
+// endStaleCall ends a call that was left over from a crash or a disconnected port, because it would cost
+// money. A call that is still ringing goes on.
+func (s *session) endStaleCall(ctx context.Context) error {
+	a, err := s.optional(ctx, "AT+CLCC")
 	if err != nil {
 		return err
 	}
 	for _, x := range a {
 		if f := fields(x); len(f) > 3 && f[3] == "0" && f[2] <= "3" {
-			return s.hook(ctx)
+			return s.hangUp(ctx)
 		}
 	}
 	return nil
 }
 
-// hook hangs up.
-func (s *session) hook(ctx context.Context) error {
-	_, err := s.do(ctx, "AT+CHUP", "", quick)
+// hangUp hangs up.
+func (s *session) hangUp(ctx context.Context) error {
+	_, err := s.do(ctx, "AT+CHUP", "", localTimeout)
 	if _, ok := errors.AsType[refusal](err); ok {
-		_, err = s.may(ctx, "ATH")
+		_, err = s.optional(ctx, "ATH")
 	}
 	return err
 }
@@ -141,21 +141,21 @@ func (s *session) hook(ctx context.Context) error {
 // lost handles the modem's message that the call is over.
 func (s *session) lost() {
 	if l := s.current(); l != nil {
-		s.hungUp(l, l.lostFor())
+		s.hungUp(l, l.endCause())
 	}
 }
 
-// calls does what is due for the current call, and returns when it has to run again.
-func (s *session) calls(ctx context.Context) (next time.Time, err error) {
+// serveCall does what is due for the current call, and returns when it has to run again.
+func (s *session) serveCall(ctx context.Context) (next time.Time, err error) {
 	l := s.current()
 	if l == nil {
 		return time.Now().Add(pollEvery), nil
 	}
 	now := time.Now()
-	state, hang, answer := l.wants()
+	state, hang, answer := l.pending()
 	switch {
 	case hang != "":
-		err := s.hook(ctx)
+		err := s.hangUp(ctx)
 		s.hungUp(l, hang)
 		return now, err
 	case state == dialling:
@@ -163,33 +163,33 @@ func (s *session) calls(ctx context.Context) (next time.Time, err error) {
 	case answer != nil:
 		_, err := s.do(ctx, "ATA", "", answerLimit)
 		if _, ok := errors.AsType[refusal](err); ok {
-			s.hungUp(l, desk.NoAnswer)
+			s.hungUp(l, switchboard.NoAnswer)
 			return now, nil
 		}
 		if err != nil {
 			return now, err // the session ends, and with it the call
 		}
-		if err := s.talk(ctx, l); err != nil {
+		if err := s.startSound(ctx, l); err != nil {
 			s.log.WarnContext(ctx, "a call has no sound", "error", err)
-			l.Hang(desk.Failed)
+			l.Hang(switchboard.Failed)
 		}
 		return now, nil
-	case state == ringsHere && now.Sub(s.rang) > ringEvery:
-		s.hungUp(l, desk.NoAnswer)
+	case state == ringingIn && now.Sub(s.rang) > ringEvery:
+		s.hungUp(l, switchboard.NoAnswer)
 		return now, nil
-	case state == ringsHere:
+	case state == ringingIn:
 		return s.rang.Add(ringEvery + time.Second), nil
-	case !now.Before(s.look):
-		return now, s.follow(ctx, l, state)
+	case !now.Before(s.callPollAt):
+		return now, s.pollCall(ctx, l, state)
 	}
-	return s.look, nil
+	return s.callPollAt, nil
 }
 
 // dial starts an outgoing call. Some modems answer OK when the call has started, and others when it was
-// answered, so follow reads the call's state.
+// answered, so pollCall reads the call's state.
 func (s *session) dial(ctx context.Context, l *line) error {
-	l.set(ringsThere)
-	s.look = time.Now()
+	l.set(ringingOut)
+	s.callPollAt = time.Now()
 	_, err := s.do(ctx, "ATD"+l.caller.Digits+";", "", setupLimit)
 	var r refusal
 	switch {
@@ -197,29 +197,29 @@ func (s *session) dial(ctx context.Context, l *line) error {
 		s.hungUp(l, causeOf(err))
 		return nil
 	case errors.As(err, &r):
-		s.hungUp(l, desk.Failed)
+		s.hungUp(l, switchboard.Failed)
 		return nil
 	}
 	return err
 }
 
-func causeOf(err error) desk.Cause {
+func causeOf(err error) switchboard.Cause {
 	if strings.Contains(err.Error(), "BUSY") {
-		return desk.BusyHere
+		return switchboard.BusyHere
 	}
-	return desk.NoAnswer
+	return switchboard.NoAnswer
 }
 
-// follow asks the modem for the call's state (3GPP 27.007 §7.18).
-func (s *session) follow(ctx context.Context, l *line, state callState) error {
-	s.look = time.Now().Add(lookSetup)
-	if state == speaks {
-		s.look = time.Now().Add(lookUp)
+// pollCall asks the modem for the call's state (3GPP 27.007 §7.18).
+func (s *session) pollCall(ctx context.Context, l *line, state callState) error {
+	s.callPollAt = time.Now().Add(pollSetupEvery)
+	if state == connected {
+		s.callPollAt = time.Now().Add(pollCallEvery)
 	}
-	a, err := s.do(ctx, "AT+CLCC", "", quick)
+	a, err := s.do(ctx, "AT+CLCC", "", localTimeout)
 	if _, ok := errors.AsType[refusal](err); ok { // no AT+CLCC here: OK has meant that the call was answered
-		if s.look = time.Now().Add(time.Hour); state == ringsThere {
-			return s.taken(ctx, l)
+		if s.callPollAt = time.Now().Add(time.Hour); state == ringingOut {
+			return s.answered(ctx, l)
 		}
 		return nil
 	}
@@ -234,34 +234,34 @@ func (s *session) follow(ctx context.Context, l *line, state callState) error {
 	}
 	switch {
 	case there == "":
-		if state == speaks || time.Since(l.began) > 3*time.Second {
-			s.hungUp(l, l.lostFor())
+		if state == connected || time.Since(l.began) > 3*time.Second {
+			s.hungUp(l, l.endCause())
 		}
-	case there == "0" && state == ringsThere:
-		return s.taken(ctx, l)
-	case there == "3" && l.rings():
+	case there == "0" && state == ringingOut:
+		return s.answered(ctx, l)
+	case there == "3" && l.noteAlerting():
 		s.cfg.Events.Answered(l, true)
 	case l.patient && there == "3":
-	case state == ringsThere && time.Since(l.began) > setupLimit:
-		l.Hang(desk.NoAnswer)
+	case state == ringingOut && time.Since(l.began) > setupLimit:
+		l.Hang(switchboard.NoAnswer)
 	}
 	return nil
 }
 
-// taken starts the sound of an outgoing call that was answered.
-func (s *session) taken(ctx context.Context, l *line) error {
-	if err := s.talk(ctx, l); err != nil {
+// answered starts the sound of an outgoing call that was answered.
+func (s *session) answered(ctx context.Context, l *line) error {
+	if err := s.startSound(ctx, l); err != nil {
 		s.log.WarnContext(ctx, "a call has no sound", "error", err)
-		l.Hang(desk.Failed)
+		l.Hang(switchboard.Failed)
 		return nil
 	}
 	s.cfg.Events.Answered(l, false)
 	return nil
 }
 
-// talk opens the audio port and starts the sound of a call.
-func (s *session) talk(ctx context.Context, l *line) error {
-	s.look = time.Now().Add(lookUp)
+// startSound opens the audio port and starts the sound of a call.
+func (s *session) startSound(ctx context.Context, l *line) error {
+	s.callPollAt = time.Now().Add(pollCallEvery)
 	sound, err := s.cfg.Sound(ctx)
 	if err != nil {
 		return err

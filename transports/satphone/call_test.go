@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/bubble"
 	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // seat counts what a call does in a group.
@@ -145,7 +145,7 @@ func TestRefusedCallerAsksAgainAfterAPause(t *testing.T) {
 			t.Errorf("asked %d times", x.requests)
 		}
 		x.mu.Unlock()
-		l.Hang(desk.Normal)
+		l.Hang(switchboard.Normal)
 		time.Sleep(time.Second)
 	})
 }
@@ -174,7 +174,7 @@ func TestLeftoverCallIsEnded(t *testing.T) {
 }
 
 // hears plays a second of speech from the group to the caller.
-func hears(t *testing.T, l desk.Line, far *caller) {
+func hears(t *testing.T, l switchboard.Line, far *caller) {
 	t.Helper()
 	if _, ok := l.Begin(voice.Info{}); !ok {
 		t.Error("it does not want to hear")
@@ -204,11 +204,11 @@ func TestOutgoingCalls(t *testing.T) {
 				s := newStation(t, q)
 				defer s.stop()
 				time.Sleep(10 * time.Second)
-				l, err := s.Dial(t.Context(), desk.Target{Digits: "1740 1234567", Trunk: "sat"})
+				l, err := s.Dial(t.Context(), switchboard.Target{Digits: "1740 1234567", Trunk: "sat"})
 				if err != nil {
 					t.Fatal(err)
 				}
-				if _, err := s.Dial(t.Context(), desk.Target{Digits: "139"}); fusion.FaultOf(err) != fusion.Busy {
+				if _, err := s.Dial(t.Context(), switchboard.Target{Digits: "139"}); fusion.FaultOf(err) != fusion.Busy {
 					t.Error("a second call:", err)
 				}
 				call := <-s.modem.Dialled()
@@ -217,7 +217,7 @@ func TestOutgoingCalls(t *testing.T) {
 				far := &caller{Conn: <-s.far}
 				go far.listen()
 				time.Sleep(5 * time.Second)
-				l.Hang(desk.Normal)
+				l.Hang(switchboard.Normal)
 				<-call.Over
 				time.Sleep(time.Second)
 				_, events := s.got()
@@ -238,7 +238,7 @@ func TestUnansweredCalls(t *testing.T) {
 		<-s.incoming
 		call.HangUp()
 		time.Sleep(time.Second)
-		if _, err := s.Dial(t.Context(), desk.Target{Digits: "139"}); err != nil {
+		if _, err := s.Dial(t.Context(), switchboard.Target{Digits: "139"}); err != nil {
 			t.Fatal(err)
 		}
 		out := <-s.modem.Dialled()
@@ -250,7 +250,7 @@ func TestUnansweredCalls(t *testing.T) {
 		}
 		s.modem.Ring("139")
 		l := <-s.incoming
-		l.Hang(desk.Refused)
+		l.Hang(switchboard.Refused)
 		time.Sleep(10 * time.Second)
 		if _, events := s.got(); !strings.HasSuffix(events, "ended refused") {
 			t.Error(events)

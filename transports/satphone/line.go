@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -17,30 +17,30 @@ type callState int
 
 const (
 	dialling   callState = iota // the modem has not been told yet
-	ringsThere                  // an outgoing call
-	ringsHere                   // an incoming one
-	speaks
-	over
+	ringingOut                  // an outgoing call
+	ringingIn                   // an incoming one
+	connected
+	callEnded
 )
 
-// line is one call. It implements desk.Line, and the session carries out what it wants from the modem.
+// line is one call. It implements switchboard.Line, and the session carries out what it wants from the modem.
 type line struct {
-	p       *Phone
+	phone   *Phone
 	id      fusion.ID
-	caller  desk.Caller
+	caller  switchboard.Caller
 	began   time.Time
 	out     bool
 	patient bool // may ring without a time limit
 
-	mu      sync.Mutex
-	state   callState
-	hang    desk.Cause
-	answer  *answering
-	alerted bool
-	seat    talk.Seat
-	full    bool
-	press   press
-	audio   *audio // nil until the call is answered
+	mu         sync.Mutex
+	state      callState
+	hang       switchboard.Cause
+	answer     *answering
+	alerted    bool
+	seat       talk.Seat
+	fullDuplex bool
+	press      press
+	audio      *audio // nil until the call is answered
 }
 
 // answering is an attempt to answer a call. All callers of Answer wait for the same attempt.
@@ -55,37 +55,37 @@ func (a *answering) end(err error) {
 	close(a.done)
 }
 
-var _ desk.Line = (*line)(nil)
+var _ switchboard.Line = (*line)(nil)
 
-func (p *Phone) newLine(c desk.Caller, out bool) *line {
-	l := &line{p: p, id: p.cfg.NewID(), caller: c, began: time.Now(), out: out, state: ringsHere}
+func (p *Phone) newLine(c switchboard.Caller, out bool) *line {
+	l := &line{phone: p, id: p.cfg.NewID(), caller: c, began: time.Now(), out: out, state: ringingIn}
 	if out {
 		l.state = dialling
 	}
 	return l
 }
 
-// ID implements desk.Line.
+// ID implements switchboard.Line.
 func (l *line) ID() fusion.ID { return l.id }
 
-// Caller implements desk.Line.
-func (l *line) Caller() desk.Caller { return l.caller }
+// Caller implements switchboard.Line.
+func (l *line) Caller() switchboard.Caller { return l.caller }
 
 // Unit implements talk.Leg. It is 0, because a caller's number may be forged.
 func (l *line) Unit() fusion.Number { return 0 }
 
-// Ringing implements desk.Line. The telephone network lets the caller hear that it rings.
+// Ringing implements switchboard.Line. The telephone network lets the caller hear that it rings.
 func (l *line) Ringing() {}
 
-// Answer implements desk.Line.
+// Answer implements switchboard.Line.
 func (l *line) Answer(ctx context.Context) error {
 	l.mu.Lock()
 	a := l.answer
 	switch {
-	case l.state == speaks:
+	case l.state == connected:
 		l.mu.Unlock()
 		return nil
-	case a == nil && l.state != ringsHere:
+	case a == nil && l.state != ringingIn:
 		l.mu.Unlock()
 		return errNoAnswer
 	case a == nil:
@@ -93,7 +93,7 @@ func (l *line) Answer(ctx context.Context) error {
 		l.answer = a
 	}
 	l.mu.Unlock()
-	l.p.wake()
+	l.phone.wake()
 	select {
 	case <-a.done:
 		return a.err
@@ -102,16 +102,16 @@ func (l *line) Answer(ctx context.Context) error {
 	}
 }
 
-// Hang implements desk.Line.
-func (l *line) Hang(cause desk.Cause) {
+// Hang implements switchboard.Line.
+func (l *line) Hang(cause switchboard.Cause) {
 	l.mu.Lock()
 	l.hang = cmp.Or(l.hang, cause)
 	l.mu.Unlock()
-	l.p.wake()
+	l.phone.wake()
 }
 
-// wants returns what the session has to do for the call. It returns each answer only once.
-func (l *line) wants() (state callState, hang desk.Cause, answer *answering) {
+// pending returns what the session has to do for the call. It returns each answer only once.
+func (l *line) pending() (state callState, hang switchboard.Cause, answer *answering) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.answer != nil && !l.answer.begun {
@@ -126,8 +126,8 @@ func (l *line) set(s callState) {
 	l.mu.Unlock()
 }
 
-// rings notes that the other telephone rings, and reports whether that is new.
-func (l *line) rings() bool {
+// noteAlerting notes that the other telephone rings, and reports whether that is new.
+func (l *line) noteAlerting() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	was := l.alerted
@@ -135,21 +135,21 @@ func (l *line) rings() bool {
 	return !was
 }
 
-// lostFor returns the cause if the other end, or the network, has ended the call.
-func (l *line) lostFor() desk.Cause {
+// endCause returns the cause if the other end, or the network, has ended the call.
+func (l *line) endCause() switchboard.Cause {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.state == ringsThere {
-		return desk.NoAnswer
+	if l.state == ringingOut {
+		return switchboard.NoAnswer
 	}
-	return desk.Normal
+	return switchboard.Normal
 }
 
 // begin marks the call as answered, and starts its sound.
 func (l *line) begin(sound Sound) {
 	a := newAudio(l, sound)
 	l.mu.Lock()
-	l.state, l.audio = speaks, a
+	l.state, l.audio = connected, a
 	answer := l.answer
 	l.answer = nil
 	l.mu.Unlock()
@@ -162,12 +162,12 @@ func (l *line) begin(sound Sound) {
 // end ends the call, and reports false if it was over already.
 func (l *line) end() bool {
 	l.mu.Lock()
-	if l.state == over {
+	if l.state == callEnded {
 		l.mu.Unlock()
 		return false
 	}
 	a, seat, answer := l.audio, l.seat, l.answer
-	l.state, l.audio, l.seat, l.answer = over, nil, nil, nil
+	l.state, l.audio, l.seat, l.answer = callEnded, nil, nil, nil
 	l.mu.Unlock()
 	if answer != nil {
 		answer.end(errNoAnswer)
@@ -181,15 +181,15 @@ func (l *line) end() bool {
 	return true
 }
 
-// Sit implements desk.Line.
+// Sit implements switchboard.Line.
 func (l *line) Sit(seat talk.Seat, fullDuplex bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.seat, l.full, l.press = seat, fullDuplex, press{}
+	l.seat, l.fullDuplex, l.press = seat, fullDuplex, press{}
 }
 
-// Play implements desk.Line.
-func (l *line) Play(t desk.Tone) {
+// Play implements switchboard.Line.
+func (l *line) Play(t switchboard.Tone) {
 	if a := l.sound(); a != nil {
 		a.play(patternOf(t))
 	}
@@ -213,7 +213,7 @@ func (l *line) SingleStream() bool { return true }
 // Begin implements voice.Sink.
 func (l *line) Begin(voice.Info) (int, bool) {
 	a := l.sound()
-	return 0, a != nil && a.stream()
+	return 0, a != nil && a.beginStream()
 }
 
 // End implements voice.Sink.
@@ -231,7 +231,7 @@ func (outlet) Deliver(p *voice.Packet, to []voice.Target) {
 	for i := range to {
 		if l, ok := to[i].Sink.(*line); ok {
 			if a := l.sound(); a != nil {
-				a.hear(p)
+				a.putPacket(p)
 			}
 		}
 	}

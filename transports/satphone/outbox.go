@@ -41,13 +41,13 @@ var (
 
 const maxWaiting = 256
 
-// sending is a queued text or packet.
-type sending struct {
+// outgoing is a queued text or packet.
+type outgoing struct {
 	Message
 	segments []segment // not sent yet; nil before the text is encoded
 	refs     []int     // the network's references of sent segments that have no report yet
 	tries    int
-	after    time.Time // the next try
+	retryAt  time.Time // the next try
 	unsent   bool
 	packet   []byte // a relay packet instead of a text
 	begun    bool   // the modem is sending it
@@ -55,8 +55,8 @@ type sending struct {
 
 // outbox holds the waiting texts by precedence and age, and the sent texts that wait for delivery reports.
 type outbox struct {
-	levels [fusion.Routine + 1][]*sending
-	sent   []*sending
+	levels [fusion.Routine + 1][]*outgoing
+	sent   []*outgoing
 }
 
 func (o *outbox) waiting() (n int) {
@@ -66,7 +66,7 @@ func (o *outbox) waiting() (n int) {
 	return n
 }
 
-func (o *outbox) all() (out []*sending) {
+func (o *outbox) all() (out []*outgoing) {
 	for i, l := range o.levels {
 		out, o.levels[i] = append(out, l...), nil
 	}
@@ -74,14 +74,14 @@ func (o *outbox) all() (out []*sending) {
 }
 
 // first returns the most urgent text that is due. If none is due, it returns nil and the time of the next.
-func (o *outbox) first(now time.Time) (due *sending, next time.Time) {
+func (o *outbox) first(now time.Time) (due *outgoing, next time.Time) {
 	for _, l := range o.levels {
 		for _, m := range l {
-			if !now.Before(m.after) {
+			if !now.Before(m.retryAt) {
 				return m, now
 			}
-			if next.IsZero() || m.after.Before(next) {
-				next = m.after
+			if next.IsZero() || m.retryAt.Before(next) {
+				next = m.retryAt
 			}
 		}
 	}
@@ -89,7 +89,7 @@ func (o *outbox) first(now time.Time) (due *sending, next time.Time) {
 }
 
 // expired returns the texts whose lifetime is over.
-func (o *outbox) expired(now time.Time) (out []*sending) {
+func (o *outbox) expired(now time.Time) (out []*outgoing) {
 	for _, l := range o.levels {
 		for _, m := range l {
 			if !m.Expires.IsZero() && now.After(m.Expires) {
@@ -100,9 +100,9 @@ func (o *outbox) expired(now time.Time) (out []*sending) {
 	return out
 }
 
-// yield removes the newest of the least urgent texts, to make room for one of the given level. It returns nil
+// evict removes the newest of the least urgent texts, to make room for one of the given level. It returns nil
 // if none is less urgent. A text that the modem is sending stays.
-func (o *outbox) yield(level fusion.Precedence) *sending {
+func (o *outbox) evict(level fusion.Precedence) *outgoing {
 	for l := fusion.Routine; level.Above(l); l-- {
 		for _, m := range slices.Backward(o.levels[l]) {
 			if !m.begun {
@@ -115,7 +115,7 @@ func (o *outbox) yield(level fusion.Precedence) *sending {
 }
 
 // remove removes a text, and reports whether it was there.
-func (o *outbox) remove(m *sending) bool {
+func (o *outbox) remove(m *outgoing) bool {
 	level := min(m.Level, fusion.Routine)
 	for i, x := range o.levels[level] {
 		if x == m {
@@ -127,7 +127,7 @@ func (o *outbox) remove(m *sending) bool {
 }
 
 // await keeps a sent text until its delivery reports have arrived.
-func (o *outbox) await(m *sending) {
+func (o *outbox) await(m *outgoing) {
 	if m.Delivered != nil {
 		o.sent = append(o.sent[max(0, len(o.sent)+1-maxWaiting):], m)
 	}
@@ -174,10 +174,10 @@ func (p *Phone) Offer(m Message) (back func(), err error) {
 	if !Dialable(m.To) || m.Text == "" {
 		return nil, ErrText
 	}
-	x := &sending{Message: m}
+	x := &outgoing{Message: m}
 	return func() {
 		p.mu.Lock()
-		there := !x.begun && p.box.remove(x)
+		there := !x.begun && p.outbox.remove(x)
 		p.mu.Unlock()
 		if there {
 			x.done(ErrTakenBack)
@@ -185,7 +185,7 @@ func (p *Phone) Offer(m Message) (back func(), err error) {
 	}, p.queue(x)
 }
 
-func (p *Phone) queue(m *sending) error {
+func (p *Phone) queue(m *outgoing) error {
 	less, err := p.add(m)
 	if less != nil {
 		less.done(ErrFull)
@@ -194,44 +194,45 @@ func (p *Phone) queue(m *sending) error {
 }
 
 // add queues a message. It returns the one that was given up to make room, or nil.
-func (p *Phone) add(m *sending) (less *sending, err error) {
+func (p *Phone) add(m *outgoing) (less *outgoing, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.over {
+	if p.stopped {
 		return nil, ErrStopped
 	}
-	if p.box.waiting() >= maxWaiting {
-		if less = p.box.yield(m.Level); less == nil {
+	if p.outbox.waiting() >= maxWaiting {
+		if less = p.outbox.evict(m.Level); less == nil {
 			return nil, ErrFull
 		}
 	}
 	level := min(m.Level, fusion.Routine)
-	p.box.levels[level] = append(p.box.levels[level], m)
+	p.outbox.levels[level] = append(p.outbox.levels[level], m)
 	p.wake()
 	return less, nil
 }
 
 // withdraw takes a message back, and reports false if the modem is already sending it.
-func (p *Phone) withdraw(m *sending) bool {
+func (p *Phone) withdraw(m *outgoing) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if m.begun {
 		return false
 	}
-	p.box.remove(m)
+	p.outbox.remove(m)
 	return true
 }
 
-// hopeless holds the codes of +CMS ERROR after which another attempt is useless (3GPP 27.005 §3.2.5, 23.040,
-// 24.011): the number doesn't exist or is barred, or the message is invalid.
-var hopeless = map[int]bool{1: true, 8: true, 10: true, 28: true, 30: true, 50: true, 69: true, 95: true, 96: true, 304: true, 305: true}
+// permanentErrors holds the codes of +CMS ERROR after which another attempt is useless (3GPP 27.005 §3.2.5,
+// 23.040, 24.011): the number doesn't exist or is barred, or the message is invalid.
+var permanentErrors = map[int]bool{1: true, 8: true, 10: true, 28: true, 30: true, 50: true, 69: true, 95: true,
+	96: true, 304: true, 305: true}
 
-// again schedules the next attempt after a failed one. It returns false if another one is useless.
-func (m *sending) again(err error, now time.Time) bool {
-	if r, ok := errors.AsType[refusal](err); ok && r.kind == "CMS" && hopeless[r.code] {
+// scheduleRetry schedules the next attempt after a failed one. It returns false if another one is useless.
+func (m *outgoing) scheduleRetry(err error, now time.Time) bool {
+	if r, ok := errors.AsType[refusal](err); ok && r.kind == "CMS" && permanentErrors[r.code] {
 		return false
 	}
-	m.after = now.Add(min(10*time.Second<<m.tries, 5*time.Minute))
+	m.retryAt = now.Add(min(10*time.Second<<m.tries, 5*time.Minute))
 	m.tries = min(m.tries+1, 8)
 	return true
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/warthog618/sms"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -36,8 +36,8 @@ type Config struct {
 	Lowest fusion.Precedence
 	Keys   bool // callers press * to talk and # to stop; else they just speak
 
-	Events   desk.LineEvents
-	Incoming desk.Incoming
+	Events   switchboard.LineEvents
+	Incoming switchboard.Incoming
 	// Message accepts a received text, which is then deleted from the card. After an error it stays there,
 	// unless the error means that the text can never be accepted (fusion.BadRequest, NotAllowed, Conflict).
 	// The sender's number may be forged.
@@ -78,28 +78,30 @@ type Status struct {
 	Missed     transports.MissedCall
 }
 
-// Phone is one satellite phone, or another modem with AT commands, at this machine. It is a desk.Dialler with
+// Phone is one satellite phone, or another modem with AT commands, at this machine. It is a switchboard.Dialler with
 // one line. It is safe for concurrent use.
 type Phone struct {
-	cfg     Config
-	log     *slog.Logger
-	poke    chan struct{}
-	turned  chan struct{} // signals that the phone became ready, or stopped being ready
-	encoder *sms.Encoder  // only for the session's goroutine, like doubt
-	doubt   bool          // the PIN was entered, and the card hasn't accepted it yet
+	cfg          Config
+	log          *slog.Logger
+	poke         chan struct{}
+	readyChanged chan struct{} // signals that the phone became ready, or stopped being ready
+	encoder      *sms.Encoder  // only for the session's goroutine, like pinPending
+	pinPending   bool          // the PIN was entered, and the card hasn't accepted it yet
 
-	mu     sync.Mutex
-	status Status
-	call   *line // nil: none
-	box    outbox
-	over   bool
-	links  []*link // to each peer; nil if there is no link
+	mu      sync.Mutex
+	status  Status
+	call    *line // nil: none
+	outbox  outbox
+	stopped bool
+	links   []*link // to each peer; nil if there is no link
 }
 
 // New returns a phone that queues texts. Run starts it.
 func New(cfg Config) *Phone {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	return &Phone{cfg: cfg, log: cfg.Log.With("phone", cfg.Name), poke: make(chan struct{}, 1), turned: make(chan struct{}, 1), links: make([]*link, len(cfg.Peers)), encoder: sms.NewEncoder(sms.AsSubmit), status: Status{Name: cfg.Name, Condition: Unplugged, Signal: 99}}
+	return &Phone{cfg: cfg, log: cfg.Log.With("phone", cfg.Name), poke: make(chan struct{}, 1),
+		readyChanged: make(chan struct{}, 1), links: make([]*link, len(cfg.Peers)),
+		encoder: sms.NewEncoder(sms.AsSubmit), status: Status{Name: cfg.Name, Condition: Unplugged, Signal: 99}}
 }
 
 // Status returns the phone's current state.
@@ -107,7 +109,7 @@ func (p *Phone) Status() Status {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.status
-	s.Waiting, s.InCall = p.box.waiting(), p.call != nil
+	s.Waiting, s.InCall = p.outbox.waiting(), p.call != nil
 	return s
 }
 
@@ -117,23 +119,23 @@ func (p *Phone) set(f func(*Status)) {
 	was := p.status.Condition == Ready
 	if f(&p.status); was != (p.status.Condition == Ready) {
 		p.status.Since = time.Now()
-		jobs.Poke(p.turned)
+		jobs.Poke(p.readyChanged)
 	}
 }
 
 func (p *Phone) wake() { jobs.Poke(p.poke) }
 
 const (
-	reopenAfter = time.Second
-	reopenMost  = 10 * time.Second
-	hungTwice   = 2 // silent sessions in a row before the modem's power is reset
+	reopenAfter      = time.Second
+	maxReopenAfter   = 10 * time.Second
+	hangsBeforeReset = 2 // silent sessions in a row before the modem's power is reset
 )
 
 // Run talks to the modem until ctx ends. The texts that still wait then fail with ErrStopped.
 func (p *Phone) Run(ctx context.Context) error {
 	defer p.finish()
 	hung := 0
-	for wait := reopenAfter; ctx.Err() == nil; wait = min(2*wait, reopenMost) {
+	for wait := reopenAfter; ctx.Err() == nil; wait = min(2*wait, maxReopenAfter) {
 		port, err := p.cfg.Open(ctx)
 		if err == nil {
 			began := time.Now()
@@ -146,7 +148,7 @@ func (p *Phone) Run(ctx context.Context) error {
 		p.expire(time.Now())
 		if errors.Is(err, errHung) {
 			p.set(func(s *Status) { s.Resets++ })
-			if hung++; hung >= hungTwice && p.cfg.Reset != nil {
+			if hung++; hung >= hangsBeforeReset && p.cfg.Reset != nil {
 				hung = 0
 				if err := p.cfg.Reset(ctx); err != nil && ctx.Err() == nil {
 					p.log.WarnContext(ctx, "a modem that hangs could not be reset", "error", err)
@@ -180,8 +182,8 @@ func (p *Phone) ended(ctx context.Context, err error) {
 
 func (p *Phone) finish() {
 	p.mu.Lock()
-	p.over = true
-	left := p.box.all()
+	p.stopped = true
+	left := p.outbox.all()
 	p.mu.Unlock()
 	for _, m := range left {
 		m.done(ErrStopped)
@@ -197,7 +199,7 @@ func (p *Phone) serve(ctx context.Context, port io.ReadWriteCloser) error {
 	closing.Go(func() { s.read(ctx) })
 	err := s.run(ctx)
 	if c := p.current(); c != nil {
-		p.hungUp(c, desk.Failed)
+		p.hungUp(c, switchboard.Failed)
 	}
 	cancel()
 	closing.Wait()

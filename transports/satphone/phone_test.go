@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports/satphone"
 )
 
@@ -30,7 +30,7 @@ type station struct {
 	refuse   bool             // texts fail for now
 	never    map[string]error // errors for texts, by sender
 	events   []string
-	incoming chan desk.Line
+	incoming chan switchboard.Line
 	far      chan net.Conn // the other end of the audio port
 	cable    io.Closer
 }
@@ -40,7 +40,7 @@ const otherPIN = "9999"
 
 func newStation(t *testing.T, q peer.ATQuirks, waiting ...satphone.Message) *station {
 	t.Helper()
-	s := &station{modem: peer.NewATModem(q), incoming: make(chan desk.Line, 1), far: make(chan net.Conn, 1)}
+	s := &station{modem: peer.NewATModem(q), incoming: make(chan switchboard.Line, 1), far: make(chan net.Conn, 1)}
 	last, pin := byte(0), q.PIN
 	if pin == otherPIN {
 		pin = "1234"
@@ -79,7 +79,7 @@ func newStation(t *testing.T, q peer.ATQuirks, waiting ...satphone.Message) *sta
 			t.Fatal(err)
 		}
 	}
-	s.stop = owned.New(t).Run(s.Run)
+	s.stop = leaks.New(t).Run(s.Run)
 	return s
 }
 
@@ -89,13 +89,13 @@ func (s *station) note(e string) {
 	s.events = append(s.events, e)
 }
 
-func (s *station) Incoming(l desk.Line, _ string) { s.incoming <- l }
-func (s *station) Held(desk.Line, bool)           {}
-func (s *station) Transfer(desk.Line, string)     {}
-func (s *station) Answered(_ desk.Line, early bool) {
+func (s *station) Incoming(l switchboard.Line, _ string) { s.incoming <- l }
+func (s *station) Held(switchboard.Line, bool)           {}
+func (s *station) Transfer(switchboard.Line, string)     {}
+func (s *station) Answered(_ switchboard.Line, early bool) {
 	s.note(map[bool]string{true: "rings", false: "answered"}[early])
 }
-func (s *station) Ended(_ desk.Line, c desk.Cause) { s.note("ended " + string(c)) }
+func (s *station) Ended(_ switchboard.Line, c switchboard.Cause) { s.note("ended " + string(c)) }
 
 func (s *station) got() (texts, events string) {
 	s.mu.Lock()

@@ -12,12 +12,12 @@ import (
 )
 
 const (
-	quick     = 5 * time.Second  // for commands that the modem answers by itself
-	slow      = 90 * time.Second // for commands that need the network
-	pollEvery = 30 * time.Second // for signal and network
-	listEvery = 5 * time.Minute  // for messages on the card, in case one wasn't announced
-	bootLimit = 40 * time.Second
-	restartAt = 3 // after so many unanswered commands the modem is told to restart
+	localTimeout   = 5 * time.Second  // for commands that the modem answers by itself
+	networkTimeout = 90 * time.Second // for commands that need the network
+	pollEvery      = 30 * time.Second // for signal and network
+	listEvery      = 5 * time.Minute  // for messages on the card, in case one wasn't announced
+	bootLimit      = 40 * time.Second
+	restartAt      = 3 // after so many unanswered commands the modem is told to restart
 )
 
 // session is the dialogue with a working modem. Only one goroutine uses it, apart from read.
@@ -25,12 +25,12 @@ type session struct {
 	*Phone
 	modem
 
-	poll   time.Time
-	list   time.Time
-	stored []stored
-	memory string    // selected for message commands; empty if not known
-	rang   time.Time // the last RING
-	look   time.Time // when to read the state of the call
+	pollAt     time.Time
+	listAt     time.Time
+	stored     []stored
+	memory     string    // selected for message commands; empty if not known
+	rang       time.Time // the last RING
+	callPollAt time.Time // when to read the state of the call
 }
 
 func (s *session) run(ctx context.Context) error {
@@ -48,7 +48,7 @@ func (s *session) run(ctx context.Context) error {
 			err = ctx.Err()
 		case err = <-s.gone:
 		case l := <-s.lines:
-			err = s.hear(ctx, l)
+			err = s.queueUnsolicited(ctx, l)
 		case <-s.poke:
 		case <-timer.C:
 		}
@@ -59,18 +59,18 @@ func (s *session) run(ctx context.Context) error {
 	}
 }
 
-// must sends a command that every modem knows.
-func (s *session) must(ctx context.Context, command string) ([]string, error) {
-	a, err := s.do(ctx, command, "", quick)
+// required sends a command that every modem knows.
+func (s *session) required(ctx context.Context, command string) ([]string, error) {
+	a, err := s.do(ctx, command, "", localTimeout)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", command, err)
 	}
 	return a, nil
 }
 
-// may sends a command that some modems don't know. Their refusal is no error.
-func (s *session) may(ctx context.Context, command string) ([]string, error) {
-	a, err := s.do(ctx, command, "", quick)
+// optional sends a command that some modems don't know. Their refusal is no error.
+func (s *session) optional(ctx context.Context, command string) ([]string, error) {
+	a, err := s.do(ctx, command, "", localTimeout)
 	if _, ok := errors.AsType[refusal](err); ok {
 		return nil, nil
 	}
@@ -79,30 +79,30 @@ func (s *session) may(ctx context.Context, command string) ([]string, error) {
 
 // setUp waits until the modem answers, and configures it.
 func (s *session) setUp(ctx context.Context) error {
-	if err := s.find(ctx); err != nil {
+	if err := s.awaitModem(ctx); err != nil {
 		return err
 	}
 	s.set(func(x *Status) { x.Condition, x.Fault = Searching, "" })
 	for _, c := range []string{"ATE0", "AT+CMEE=1"} {
-		if _, err := s.must(ctx, c); err != nil {
+		if _, err := s.required(ctx, c); err != nil {
 			return err
 		}
 	}
 	if err := s.unlock(ctx); err != nil {
 		return err
 	}
-	if _, err := s.must(ctx, "AT+CMGF=0"); err != nil {
+	if _, err := s.required(ctx, "AT+CMGF=0"); err != nil {
 		return err
 	}
 	for _, c := range []string{"AT+CLIP=1", "AT+CRC=0"} {
-		if _, err := s.may(ctx, c); err != nil {
+		if _, err := s.optional(ctx, c); err != nil {
 			return err
 		}
 	}
 	// New messages on the card are announced. Status reports come directly, or through the card, or not at
 	// all, depending on the modem.
 	for _, c := range []string{"AT+CNMI=2,1,0,1,0", "AT+CNMI=2,1,0,2,0", "AT+CNMI=2,1"} {
-		_, err := s.do(ctx, c, "", quick)
+		_, err := s.do(ctx, c, "", localTimeout)
 		var r refusal
 		if err == nil {
 			break
@@ -112,12 +112,12 @@ func (s *session) setUp(ctx context.Context) error {
 		}
 	}
 	s.echo, s.memory = false, ""
-	return s.clear(ctx)
+	return s.endStaleCall(ctx)
 }
 
-// find waits until the modem answers. A silent modem may wait for the end of a PDU, or may need a restart.
-// After the restart, find waits as long as a modem takes to start.
-func (s *session) find(ctx context.Context) error {
+// awaitModem waits until the modem answers. A silent modem may wait for the end of a PDU, or may need a
+// restart. After the restart, it waits as long as a modem takes to start.
+func (s *session) awaitModem(ctx context.Context) error {
 	for tries, until := 1, time.Now().Add(bootLimit); ; tries++ {
 		_, err := s.do(ctx, "AT", "", 2*time.Second)
 		var r refusal
@@ -145,20 +145,20 @@ var errCard = errors.New("satphone: no card, or a locked one")
 // unlock enters the card's PIN. It never repeats a wrong one, because the third would lock the card.
 func (s *session) unlock(ctx context.Context) error {
 	for range 2 {
-		a, err := s.do(ctx, "AT+CPIN?", "", quick)
+		a, err := s.do(ctx, "AT+CPIN?", "", localTimeout)
 		var r refusal
 		state := strings.TrimSpace(strings.Join(a, ""))
 		switch {
 		case err != nil && !errors.As(err, &r):
 			return err
 		case state == "READY":
-			s.doubt = false
+			s.pinPending = false
 			return nil
-		case state != "SIM PIN" || s.cfg.PIN == "" || s.doubt:
+		case state != "SIM PIN" || s.cfg.PIN == "" || s.pinPending:
 			s.set(func(x *Status) { x.Condition = Cardless })
 			return fmt.Errorf("%w: %s", errCard, state)
 		}
-		s.doubt = true
+		s.pinPending = true
 		if _, err := s.do(ctx, `AT+CPIN="`+s.cfg.PIN+`"`, "", 15*time.Second); err != nil {
 			return err
 		}
@@ -168,26 +168,26 @@ func (s *session) unlock(ctx context.Context) error {
 
 // due does all that is due, calls first, and returns when it has to run again.
 func (s *session) due(ctx context.Context) (next time.Time, err error) {
-	for len(s.news) > 0 {
-		line := s.news[0]
-		s.news = s.news[1:]
-		if err := s.told(ctx, line); err != nil {
+	for len(s.unsolicited) > 0 {
+		line := s.unsolicited[0]
+		s.unsolicited = s.unsolicited[1:]
+		if err := s.handleUnsolicited(ctx, line); err != nil {
 			return next, err
 		}
 	}
-	next, err = s.calls(ctx)
+	next, err = s.serveCall(ctx)
 	if err != nil {
 		return next, err
 	}
 	now := time.Now()
-	if !now.Before(s.poll) {
-		s.poll = now.Add(pollEvery)
-		if err := s.ask(ctx); err != nil {
+	if !now.Before(s.pollAt) {
+		s.pollAt = now.Add(pollEvery)
+		if err := s.pollNetwork(ctx); err != nil {
 			return next, err
 		}
 	}
-	if !now.Before(s.list) {
-		s.list = now.Add(listEvery)
+	if !now.Before(s.listAt) {
+		s.listAt = now.Add(listEvery)
 		if err := s.readAll(ctx); err != nil {
 			return next, err
 		}
@@ -196,10 +196,10 @@ func (s *session) due(ctx context.Context) (next time.Time, err error) {
 		return next, err
 	}
 	later, err := s.send(ctx)
-	if len(s.news) > 0 {
+	if len(s.unsolicited) > 0 {
 		return time.Now(), err
 	}
-	for _, t := range []time.Time{s.poll, s.list, later} {
+	for _, t := range []time.Time{s.pollAt, s.listAt, later} {
 		if next.IsZero() || !t.IsZero() && t.Before(next) {
 			next = t
 		}
@@ -207,8 +207,8 @@ func (s *session) due(ctx context.Context) (next time.Time, err error) {
 	return next, err
 }
 
-// told handles an unsolicited line.
-func (s *session) told(ctx context.Context, line string) error {
+// handleUnsolicited handles an unsolicited line.
+func (s *session) handleUnsolicited(ctx context.Context, line string) error {
 	kind, rest, _ := strings.Cut(line, ":")
 	switch kind {
 	case "RING", "+CRING", "+CLIP":
@@ -216,10 +216,10 @@ func (s *session) told(ctx context.Context, line string) error {
 	case "NO CARRIER", "BUSY", "NO ANSWER":
 		s.lost()
 	case "+CMTI", "+CDSI":
-		if at, ok := placeOf(rest); ok {
+		if at, ok := parseLocation(rest); ok {
 			return s.readOne(ctx, at)
 		}
-		s.list = time.Time{} // some modems don't say where the message is
+		s.listAt = time.Time{} // some modems don't say where the message is
 	case "+CDS":
 		_, pdu, _ := strings.Cut(rest, "\n")
 		s.report(pdu)
@@ -227,10 +227,10 @@ func (s *session) told(ctx context.Context, line string) error {
 	return nil
 }
 
-// ask reads the signal and the network. If the modem echoes commands, it has restarted unnoticed, and ask
-// configures it again.
-func (s *session) ask(ctx context.Context) error {
-	signal, err := s.may(ctx, "AT+CSQ")
+// pollNetwork reads the signal and the network. If the modem echoes commands, it has restarted unnoticed, and
+// pollNetwork configures it again.
+func (s *session) pollNetwork(ctx context.Context) error {
+	signal, err := s.optional(ctx, "AT+CSQ")
 	if err != nil {
 		return err
 	}
@@ -261,7 +261,7 @@ func (s *session) ask(ctx context.Context) error {
 // registered asks for the networks for calls, for 4G and for data. One of them is enough to send texts.
 func (s *session) registered(ctx context.Context) (bool, error) {
 	for _, network := range []string{"AT+CREG?", "AT+CEREG?", "AT+CGREG?"} {
-		a, err := s.may(ctx, network)
+		a, err := s.optional(ctx, network)
 		// An unsolicited line with the same name may come before the answer.
 		if err != nil || len(a) > 0 && isRegistered(a[len(a)-1]) {
 			return err == nil, err

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/handset"
+	"github.com/guantong-net/guantong/fusion/notify/handset"
 	"github.com/guantong-net/guantong/transports/serial"
 )
 

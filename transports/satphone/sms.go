@@ -54,7 +54,7 @@ func encode(e *sms.Encoder, to, text string, valid time.Duration) ([]segment, er
 	return out, nil
 }
 
-func (m *sending) encode(e *sms.Encoder, valid time.Duration) ([]segment, error) {
+func (m *outgoing) encode(e *sms.Encoder, valid time.Duration) ([]segment, error) {
 	if m.packet == nil {
 		return encode(e, m.To, m.Text, valid)
 	}
@@ -106,34 +106,35 @@ func decode(pdu string) (t *tpdu.TPDU, err error) {
 
 // stored is a message in the modem's memory.
 type stored struct {
-	place
-	pdu   string
-	t     *tpdu.TPDU
-	came  time.Time
-	shown bool // it was passed on, in a text that is still incomplete
+	location
+	pdu        string
+	message    *tpdu.TPDU
+	receivedAt time.Time
+	shown      bool // it was passed on, in a text that is still incomplete
 }
 
 // joinKey identifies a text that may consist of several messages.
 type joinKey struct {
 	from     string
 	ref, all int
-	alone    place // of a text in one message
+	alone    location // of a text in one message
 }
 
 const (
 	// showAfter is how long a part waits for the rest. Then the text is passed on as it is, because half a call
 	// for help is still one.
 	showAfter = time.Minute
-	// patience is how long the parts stay on the card, so that the text can be passed on again when it is whole.
-	patience = 30 * time.Minute
+	// keepPartsFor is how long the parts stay on the card, so that the text can be passed on again when it is
+	// whole.
+	keepPartsFor = 30 * time.Minute
 )
 
 // text is a received text, with the messages that it came in.
 type text struct {
 	from  string
-	words string
-	at    time.Time // when the network accepted it
-	parts []place   // where they are stored
+	body  string
+	at    time.Time  // when the network accepted it
+	parts []location // where they are stored
 
 	missing int  // parts that haven't come
 	due     bool // it is to be passed on now
@@ -145,10 +146,10 @@ func join(have []stored, now time.Time) (out []text) {
 	joins := make(map[joinKey][]stored)
 	var order []joinKey
 	for _, s := range have {
-		all, part, ref, ok := s.t.ConcatInfo()
-		k := joinKey{from: s.t.OA.Number(), ref: ref, all: all}
+		all, part, ref, ok := s.message.ConcatInfo()
+		k := joinKey{from: s.message.OA.Number(), ref: ref, all: all}
 		if !ok || all < 1 || part < 1 || part > all {
-			k.ref, k.all, k.alone = -1, 1, s.place
+			k.ref, k.all, k.alone = -1, 1, s.location
 		}
 		if joins[k] == nil {
 			order = append(order, k)
@@ -161,21 +162,21 @@ func join(have []stored, now time.Time) (out []text) {
 		for i, s := range joins[k] {
 			n := 0
 			if k.ref >= 0 {
-				_, part, _, _ := s.t.ConcatInfo()
+				_, part, _, _ := s.message.ConcatInfo()
 				n = part - 1
 			}
 			if parts[n] == nil {
 				x.missing--
 			}
 			parts[n] = &joins[k][i]
-			x.parts = append(x.parts, s.place)
+			x.parts = append(x.parts, s.location)
 			unshown = unshown || !s.shown
-			x.due = x.due || !s.shown && now.Sub(s.came) >= showAfter
-			x.final = x.final || now.Sub(s.came) > patience
+			x.due = x.due || !s.shown && now.Sub(s.receivedAt) >= showAfter
+			x.final = x.final || now.Sub(s.receivedAt) > keepPartsFor
 		}
 		x.final = x.final || x.missing == 0
 		x.due = x.due || x.final && unshown
-		x.words, x.at = words(parts)
+		x.body, x.at = words(parts)
 		out = append(out, x)
 	}
 	return out
@@ -192,7 +193,7 @@ func words(parts []*stored) (string, time.Time) {
 		}
 		var run []*tpdu.TPDU
 		for ; i < len(parts) && parts[i] != nil; i++ {
-			run = append(run, parts[i].t)
+			run = append(run, parts[i].message)
 		}
 		i--
 		if at.IsZero() {

@@ -18,8 +18,9 @@ func TestDecodeReadsForeignPDUs(t *testing.T) {
 			t.Errorf("%s: %v", pdu, err)
 			continue
 		}
-		got := join([]stored{{place{"SM", 1}, pdu, x, time.Now(), false}}, time.Now())
-		if len(got) != 1 || strings.TrimPrefix(got[0].from, "+") != strings.TrimPrefix(want[0], "+") || got[0].words != want[1] {
+		got := join([]stored{{location{"SM", 1}, pdu, x, time.Now(), false}}, time.Now())
+		if len(got) != 1 || strings.TrimPrefix(got[0].from, "+") != strings.TrimPrefix(want[0], "+") ||
+			got[0].body != want[1] {
 			t.Errorf("%+v, not %v", got, want)
 		}
 	}
@@ -69,7 +70,7 @@ func FuzzDecode(f *testing.F) {
 		var have []stored
 		for i, pdu := range []string{a, b} {
 			if x, err := decode(pdu); err == nil {
-				have = append(have, stored{place{"SM", i}, pdu, x, now.Add(-time.Hour), false})
+				have = append(have, stored{location{"SM", i}, pdu, x, now.Add(-time.Hour), false})
 			}
 		}
 		parts := 0

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -24,7 +24,7 @@ type press struct {
 // callers don't use keys, their voice operates the talk key, and the start of the first word isn't lost. Only
 // the listening goroutine uses it.
 type speech struct {
-	a      *audio
+	audio  *audio
 	muter  *tone.Muter
 	voice  *tone.Voice
 	clean  []int16
@@ -37,37 +37,37 @@ type speech struct {
 }
 
 func newSpeech(a *audio) *speech {
-	return &speech{a: a, muter: tone.NewMuter(), voice: tone.NewVoice(tone.VoiceConfig{}), gap: true}
+	return &speech{audio: a, muter: tone.NewMuter(), voice: tone.NewVoice(tone.VoiceConfig{}), gap: true}
 }
 
-func (s *speech) take(pcm *[codec.FrameSamples]int16, now time.Time) {
-	l := s.a.l
+func (s *speech) process(pcm *[codec.FrameSamples]int16, now time.Time) {
+	l := s.audio.line
 	s.clean, s.events = s.muter.Feed(s.clean, pcm[:], s.events[:0])
 	for _, e := range s.events {
 		switch {
 		case e.Begin && e.Digit == '*':
-			l.down()
+			l.pressKey()
 		case e.Begin && e.Digit == '#':
-			l.up()
+			l.releaseKey()
 		}
 	}
 	n := 0
 	for ; len(s.clean)-n >= codec.FrameSamples; n += codec.FrameSamples {
 		copy(s.frame[:], s.clean[n:])
-		seat, full, down, refused := l.sits()
-		if full || l.p.cfg.Keys {
+		seat, full, down, refused := l.seatState()
+		if full || l.phone.cfg.Keys {
 			s.push(seat, s.frame[:], now, full || down)
 			continue
 		}
 		was := s.voice.Active()
 		s.voiced = s.voice.Feed(s.voiced[:0], &s.frame)
 		switch on := s.voice.Active(); {
-		case on && !down && !refused && !s.a.echoes(now):
-			l.down()
+		case on && !down && !refused && !s.audio.echoes(now):
+			l.pressKey()
 		case was && !on:
-			l.up()
+			l.releaseKey()
 		}
-		_, _, down, _ = l.sits()
+		_, _, down, _ = l.seatState()
 		for i := 0; i+codec.FrameSamples <= len(s.voiced); i += codec.FrameSamples {
 			s.push(seat, s.voiced[i:i+codec.FrameSamples], now, down)
 		}
@@ -91,28 +91,28 @@ func (s *speech) push(seat talk.Seat, pcm []int16, now time.Time, heard bool) {
 	s.gap = false
 }
 
-func (l *line) sits() (seat talk.Seat, full, down, refused bool) {
+func (l *line) seatState() (seat talk.Seat, full, down, refused bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.seat, l.full, l.press.down, l.press.refused
+	return l.seat, l.fullDuplex, l.press.down, l.press.refused
 }
 
-// down presses the talk key, which requests the floor.
-func (l *line) down() {
+// pressKey presses the talk key, which requests the floor.
+func (l *line) pressKey() {
 	l.mu.Lock()
 	seat := l.seat
-	if seat == nil || l.full || l.press.down {
+	if seat == nil || l.fullDuplex || l.press.down {
 		l.mu.Unlock()
 		return
 	}
-	l.press = press{down: true, request: l.p.cfg.NewID()}
+	l.press = press{down: true, request: l.phone.cfg.NewID()}
 	req := talk.Request{ID: l.press.request, Ordinary: true}
 	l.mu.Unlock()
 	seat.Request(req)
 }
 
-// up releases the talk key and the floor.
-func (l *line) up() {
+// releaseKey releases the talk key and the floor.
+func (l *line) releaseKey() {
 	l.mu.Lock()
 	seat, was := l.seat, l.press.down
 	l.press = press{}
@@ -131,7 +131,7 @@ func (l *line) Indicate(i talk.Indication) {
 		if p = tone.Grant(); i.Hearing == 0 {
 			p = tone.Deaf()
 		}
-		if !l.p.cfg.Keys {
+		if !l.phone.cfg.Keys {
 			p = tone.Pattern{} // the caller is already speaking
 		}
 	case talk.Denied, talk.Unqueued:
@@ -150,18 +150,18 @@ func (l *line) Indicate(i talk.Indication) {
 	}
 }
 
-// patternOf returns the tone pattern for a desk.Tone.
-func patternOf(t desk.Tone) tone.Pattern {
+// patternOf returns the tone pattern for a switchboard.Tone.
+func patternOf(t switchboard.Tone) tone.Pattern {
 	switch t {
-	case desk.RingBack:
+	case switchboard.RingBack:
 		return tone.RingBack()
-	case desk.Waiting, desk.OnHold:
+	case switchboard.Waiting, switchboard.OnHold:
 		return tone.Waiting()
-	case desk.NotInGroup:
+	case switchboard.NotInGroup:
 		return tone.Deny()
-	case desk.GroupJoined, desk.ConferenceJoined:
+	case switchboard.GroupJoined, switchboard.ConferenceJoined:
 		return tone.Grant()
-	case desk.ConferenceOver, desk.ConferenceRemoved:
+	case switchboard.ConferenceOver, switchboard.ConferenceRemoved:
 		return tone.Revoked()
 	}
 	return tone.Pattern{}

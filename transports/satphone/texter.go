@@ -1,6 +1,6 @@
 package satphone
 
-import "github.com/guantong-net/guantong/fusion/handset"
+import "github.com/guantong-net/guantong/fusion/notify/handset"
 
 // warningCharacters fill five messages. A longer text would hold up everybody behind it.
 const warningCharacters = 335

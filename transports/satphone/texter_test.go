@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/handset"
 	"github.com/guantong-net/guantong/fusion/notify"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/fusion/notify/handset"
 	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestAWarningReachesAllThroughAModemThatRefusesHalf(t *testing.T) {

@@ -15,17 +15,17 @@ import (
 )
 
 const (
-	maxStored  = 256
-	validFor   = 24 * time.Hour
-	takeWithin = 10 * time.Second
+	maxStored      = 256
+	validFor       = 24 * time.Hour
+	deliverTimeout = 10 * time.Second
 )
 
 // readOne reads a message that the modem has announced.
-func (s *session) readOne(ctx context.Context, at place) error {
-	if err := s.use(ctx, at.memory); err != nil || s.elsewhere(at) {
+func (s *session) readOne(ctx context.Context, at location) error {
+	if err := s.selectMemory(ctx, at.memory); err != nil || s.elsewhere(at) {
 		return err // readAll reads it later
 	}
-	a, err := s.do(ctx, "AT+CMGR="+strconv.Itoa(at.index), "", quick)
+	a, err := s.do(ctx, "AT+CMGR="+strconv.Itoa(at.index), "", localTimeout)
 	if _, ok := errors.AsType[refusal](err); ok || err == nil && len(a) < 2 {
 		return nil
 	}
@@ -40,7 +40,7 @@ func (s *session) readAll(ctx context.Context) error {
 	before, read := s.stored, false
 	s.stored = nil
 	for _, memory := range memories {
-		if err := s.use(ctx, memory); err != nil {
+		if err := s.selectMemory(ctx, memory); err != nil {
 			return err
 		}
 		if s.memory != memory {
@@ -58,8 +58,9 @@ func (s *session) readAll(ctx context.Context) error {
 	}
 	for i := range s.stored {
 		x := &s.stored[i]
-		if j := slices.IndexFunc(before, func(o stored) bool { return o.place == x.place && o.pdu == x.pdu }); j >= 0 {
-			x.came, x.shown = before[j].came, before[j].shown
+		same := func(o stored) bool { return o.location == x.location && o.pdu == x.pdu }
+		if j := slices.IndexFunc(before, same); j >= 0 {
+			x.receivedAt, x.shown = before[j].receivedAt, before[j].shown
 		}
 	}
 	return nil
@@ -77,7 +78,7 @@ func (s *session) readMemory(ctx context.Context, memory string) error {
 		if err != nil || len(f) > 1 && f[1] != "0" && f[1] != "1" { // an outgoing message
 			continue
 		}
-		if err := s.keep(ctx, place{memory, index}, a[i+1]); err != nil {
+		if err := s.keep(ctx, location{memory, index}, a[i+1]); err != nil {
 			return err
 		}
 	}
@@ -85,7 +86,7 @@ func (s *session) readMemory(ctx context.Context, memory string) error {
 }
 
 // keep stores a text until deliver passes it on. It handles status reports and relay packets at once.
-func (s *session) keep(ctx context.Context, at place, pdu string) error {
+func (s *session) keep(ctx context.Context, at location, pdu string) error {
 	t, err := decode(pdu)
 	if err == nil && len(s.stored) >= maxStored {
 		return nil // it stays on the card, and readAll reads it again
@@ -100,22 +101,22 @@ func (s *session) keep(ctx context.Context, at place, pdu string) error {
 		return s.remove(ctx, at)
 	}
 	if packet, yes := packetIn(t); yes {
-		s.heard(t.OA.Number(), packet)
+		s.handlePacket(t.OA.Number(), packet)
 		return s.remove(ctx, at)
 	}
 	// Some modems have two names for one memory.
 	same := func(o stored) bool { return o.index == at.index && o.pdu == pdu }
 	if !slices.ContainsFunc(s.stored, same) {
-		s.stored = append(s.stored, stored{place: at, pdu: pdu, t: t, came: time.Now()})
+		s.stored = append(s.stored, stored{location: at, pdu: pdu, message: t, receivedAt: time.Now()})
 	}
 	return nil
 }
 
-func (s *session) remove(ctx context.Context, at place) error {
-	if err := s.use(ctx, at.memory); err != nil || s.elsewhere(at) {
+func (s *session) remove(ctx context.Context, at location) error {
+	if err := s.selectMemory(ctx, at.memory); err != nil || s.elsewhere(at) {
 		return err // the message is delivered again, which does no harm
 	}
-	_, err := s.may(ctx, "AT+CMGD="+strconv.Itoa(at.index))
+	_, err := s.optional(ctx, "AT+CMGD="+strconv.Itoa(at.index))
 	return err
 }
 
@@ -133,7 +134,7 @@ func (s *session) deliver(ctx context.Context) error {
 	s.set(func(x *Status) { x.Incomplete = incomplete })
 	for _, x := range texts {
 		if x.due && !s.pass(ctx, x) {
-			if time.Since(began) >= takeWithin {
+			if time.Since(began) >= deliverTimeout {
 				return nil // accepting texts is slow at the moment, and calls mustn't wait
 			}
 			continue
@@ -146,22 +147,24 @@ func (s *session) deliver(ctx context.Context) error {
 				return err
 			}
 		}
-		s.stored = slices.DeleteFunc(s.stored, func(have stored) bool { return slices.Contains(x.parts, have.place) })
+		s.stored = slices.DeleteFunc(s.stored, func(have stored) bool {
+			return slices.Contains(x.parts, have.location)
+		})
 	}
 	return nil
 }
 
 // pass passes a text on. It reports false if that has to be tried again.
 func (s *session) pass(ctx context.Context, x text) bool {
-	taking, cancel := context.WithTimeout(ctx, takeWithin)
+	taking, cancel := context.WithTimeout(ctx, deliverTimeout)
 	defer cancel()
-	switch err := s.cfg.Message(taking, x.from, x.words, x.at); {
+	switch err := s.cfg.Message(taking, x.from, x.body, x.at); {
 	case err == nil:
 		s.set(func(x *Status) { x.Received++ })
 		if x.missing > 0 {
 			s.log.WarnContext(ctx, "a text is shown without some of its parts", "from", x.from, "missing", x.missing)
 		}
-	case untakeable(err):
+	case isPermanent(err):
 		s.set(func(x *Status) { x.Refused++ })
 		s.log.WarnContext(ctx, "a short message can never be taken, and is deleted", "from", x.from, "error", err)
 	default:
@@ -169,14 +172,14 @@ func (s *session) pass(ctx context.Context, x text) bool {
 		return false
 	}
 	for i := range s.stored {
-		s.stored[i].shown = s.stored[i].shown || slices.Contains(x.parts, s.stored[i].place)
+		s.stored[i].shown = s.stored[i].shown || slices.Contains(x.parts, s.stored[i].location)
 	}
 	return true
 }
 
-// untakeable reports whether another attempt would fail the same way. Other errors and time-outs pass, and
+// isPermanent reports whether another attempt would fail the same way. Other errors and time-outs pass, and
 // somebody may still configure an unknown sender or recipient.
-func untakeable(err error) bool {
+func isPermanent(err error) bool {
 	switch fusion.FaultOf(err) {
 	case fusion.BadRequest, fusion.NotAllowed, fusion.Conflict:
 		return true
@@ -189,7 +192,7 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 	now := time.Now()
 	s.expire(now)
 	s.mu.Lock()
-	m, next := s.box.first(now)
+	m, next := s.outbox.first(now)
 	ready := s.status.Condition == Ready
 	if m != nil {
 		m.begun = ready
@@ -213,19 +216,19 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 		m.unsent = true
 	}
 	x := m.segments[0]
-	a, err := s.do(ctx, "AT+CMGS="+strconv.Itoa(x.octets), x.pdu, slow)
+	a, err := s.do(ctx, "AT+CMGS="+strconv.Itoa(x.octets), x.pdu, networkTimeout)
 	if err != nil {
-		return now, s.untaken(ctx, m, err)
+		return now, s.sendFailed(ctx, m, err)
 	}
 	s.mu.Lock()
-	m.segments, m.tries, m.after = m.segments[1:], 0, time.Time{}
+	m.segments, m.tries, m.retryAt = m.segments[1:], 0, time.Time{}
 	m.unsent = len(m.segments) > 0
 	if ref, err := strconv.Atoi(strings.TrimSpace(strings.Join(a, ""))); err == nil {
 		m.refs = append(m.refs, ref)
 	}
 	s.status.Sent++
 	if len(m.refs) == 1 {
-		s.box.await(m)
+		s.outbox.await(m)
 	}
 	s.mu.Unlock()
 	if !m.unsent {
@@ -234,11 +237,11 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 	return now, nil
 }
 
-// untaken schedules another attempt, or gives the text up. If the modem didn't answer, the text has to wait
-// too, or it would be the first again after each restart of the modem. That error ends the session.
-func (s *session) untaken(ctx context.Context, m *sending, err error) error {
+// sendFailed schedules another attempt, or gives the text up. If the modem didn't answer, the text has to
+// wait too, or it would be the first again after each restart of the modem. That error ends the session.
+func (s *session) sendFailed(ctx context.Context, m *outgoing, err error) error {
 	s.log.InfoContext(ctx, "a short message was not taken", "error", err)
-	if !m.again(err, time.Now()) {
+	if !m.scheduleRetry(err, time.Now()) {
 		s.settle(m, fmt.Errorf("%w: %w", ErrRefused, err))
 	}
 	s.mu.Lock()
@@ -254,7 +257,7 @@ func (s *session) untaken(ctx context.Context, m *sending, err error) error {
 // can look for another way.
 func (p *Phone) expire(now time.Time) {
 	p.mu.Lock()
-	late := p.box.expired(now)
+	late := p.outbox.expired(now)
 	p.mu.Unlock()
 	for _, m := range late {
 		p.settle(m, ErrExpired)
@@ -262,9 +265,9 @@ func (p *Phone) expire(now time.Time) {
 }
 
 // settle removes a text from the queue and tells its sender the result, unless that was done before.
-func (p *Phone) settle(m *sending, err error) {
+func (p *Phone) settle(m *outgoing, err error) {
 	p.mu.Lock()
-	there := p.box.remove(m)
+	there := p.outbox.remove(m)
 	p.mu.Unlock()
 	if there {
 		m.done(err)
@@ -283,7 +286,7 @@ func (s *session) report(pdu string) {
 
 func (s *session) reported(t *tpdu.TPDU) {
 	s.mu.Lock()
-	tell, ok := s.box.reported(t)
+	tell, ok := s.outbox.reported(t)
 	s.mu.Unlock()
 	if tell != nil {
 		tell(ok)

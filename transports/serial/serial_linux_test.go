@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/pty"
+	"github.com/guantong-net/guantong/testbed/fake/pty"
 	"github.com/guantong-net/guantong/transports/serial"
 )
 

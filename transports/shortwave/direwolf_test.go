@@ -2,15 +2,15 @@ package shortwave_test
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay"
-	"github.com/guantong-net/guantong/testbed/outpost"
-	"github.com/guantong-net/guantong/testbed/peer/hf"
+	"github.com/guantong-net/guantong/testbed/check/needs"
+	"github.com/guantong-net/guantong/testbed/fake/hf"
+	"github.com/guantong-net/guantong/testbed/rig/outpost"
 	"github.com/guantong-net/guantong/transports/serial"
 	"github.com/guantong-net/guantong/transports/shortwave"
 )
@@ -18,13 +18,11 @@ import (
 // joined configures two radios with real modems that hear each other's sound.
 func joined(t *testing.T, baud int, noise float64) (ctx context.Context, configs [2]shortwave.Config) {
 	t.Helper()
+	needs.Programs(t, "direwolf")
 	ctx, stop := context.WithCancel(context.Background())
 	sound, err := hf.Direwolves(ctx, t.TempDir(), baud, noise)
 	if err != nil {
 		stop()
-		if errors.Is(err, hf.ErrNoDirewolf) {
-			t.Skip(err)
-		}
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // A call is cancelled in favour of something more urgent, but not because the radio has to change its

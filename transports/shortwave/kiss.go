@@ -86,10 +86,10 @@ const (
 
 var errCall = errors.New("a call sign has 1 to 6 letters and digits, and perhaps -1 to -15 behind them")
 
-// call is a call sign as in an AX.25 frame: shifted letters, and the number.
-type call [addressSize]byte
+// callSign is a call sign as in an AX.25 frame: shifted letters, and the number.
+type callSign [addressSize]byte
 
-func parseCall(text string) (c call, err error) {
+func parseCall(text string) (c callSign, err error) {
 	name, number, has := strings.Cut(strings.ToUpper(text), "-")
 	n := 0
 	if has {
@@ -114,7 +114,7 @@ func parseCall(text string) (c call, err error) {
 }
 
 // appendHead writes the header of a frame.
-func appendHead(b []byte, to, from call) []byte {
+func appendHead(b []byte, to, from callSign) []byte {
 	to[longestCall] |= reserved | commandBit
 	from[longestCall] |= reserved | lastAddress
 	return append(append(append(b, to[:]...), from[:]...), unconnected, noLayer3)
@@ -122,11 +122,11 @@ func appendHead(b []byte, to, from call) []byte {
 
 // parseHead reads the header. ok is false for other kinds of frames, which stations on the frequency may
 // send, too.
-func parseHead(b []byte) (to, from call, rest []byte, ok bool) {
+func parseHead(b []byte) (to, from callSign, rest []byte, ok bool) {
 	if len(b) <= headSize || b[headSize-2]&^0x10 != unconnected || b[headSize-1] != noLayer3 || b[2*addressSize-1]&lastAddress == 0 {
 		return to, from, nil, false
 	}
-	to, from = call(b[:addressSize]), call(b[addressSize:2*addressSize])
+	to, from = callSign(b[:addressSize]), callSign(b[addressSize:2*addressSize])
 	to[longestCall] &= highestNumber << 1
 	from[longestCall] &= highestNumber << 1
 	return to, from, b[headSize:], true

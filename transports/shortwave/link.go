@@ -17,7 +17,7 @@ type link struct {
 	profile transports.Profile
 	remote  string
 	send    sender
-	call    call
+	call    callSign
 	*transports.Packets
 }
 

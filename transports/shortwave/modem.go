@@ -18,24 +18,24 @@ import (
 // Limits for a modem that repeats lost data itself.
 const (
 	callLimit    = 2 * time.Minute // for a requested link
-	firstAgain   = 15 * time.Second
+	firstBackoff = 15 * time.Second
 	callSteps    = 15 * time.Second // between two attempts of a call, with some reserve
-	lastAgain    = 5 * time.Minute  // longest pause after unanswered calls
+	maxBackoff   = 5 * time.Minute  // longest pause after unanswered calls
 	drainLimit   = 5 * time.Minute  // until the modem has sent what it has
 	commandLimit = 256              // octets of a command line
 	answerWithin = 2 * time.Second
 )
 
-// silence is the pause before an unanswered station is called again.
-type silence struct {
+// backoff is the pause before an unanswered station is called again.
+type backoff struct {
 	length time.Duration
 	until  time.Time
 }
 
 // longer returns the next pause after another unanswered call. If two stations call each other, the patient
 // one waits longer. Otherwise they could always call at the same moment and never hear each other.
-func (s silence) longer(most time.Duration, patient bool) silence {
-	s.length = min(max(2*s.length, firstAgain), most)
+func (s backoff) longer(most time.Duration, patient bool) backoff {
+	s.length = min(max(2*s.length, firstBackoff), most)
 	s.until = time.Now().Add(s.length)
 	if patient {
 		s.until = s.until.Add(s.length/3 + callSteps)
@@ -45,21 +45,21 @@ func (s silence) longer(most time.Duration, patient bool) silence {
 
 // modem is a session with a modem that has a link state.
 type modem struct {
-	r        *Radio
+	radio    *Radio
 	data     serial.Port
 	commands serial.Port
 	all      *stations
 
-	mu      sync.Mutex
-	with    call // the station that we are linked with; zero if there is none
-	calling bool // a call was made, and the modem hasn't reported the result
-	waits   int  // octets that the modem has yet to send
-	used    time.Time
-	changed chan struct{} // closed when any of these fields has changed
-	answers int           // number of OK and WRONG answers
-	over    bool          // the modem is gone
-	pause   map[call]silence
-	urgent  map[call]silence // for flash and above, so that less urgent calls don't delay them
+	mu         sync.Mutex
+	linkedWith callSign // the station that we are linked with; zero if there is none
+	calling    bool     // a call was made, and the modem hasn't reported the result
+	unsent     int      // octets that the modem has yet to send
+	used       time.Time
+	changed    chan struct{} // closed when any of these fields has changed
+	answers    int           // number of OK and WRONG answers
+	gone       bool          // the modem is gone
+	pause      map[callSign]backoff
+	urgent     map[callSign]backoff // for flash and above, so that less urgent calls don't delay them
 }
 
 // useModem uses a modem with a link state until one of its ports fails.
@@ -69,7 +69,8 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	m := &modem{r: r, data: p, commands: commands, all: newStations(), changed: make(chan struct{}), pause: make(map[call]silence), urgent: make(map[call]silence)}
+	m := &modem{radio: r, data: p, commands: commands, all: newStations(), changed: make(chan struct{}),
+		pause: make(map[callSign]backoff), urgent: make(map[callSign]backoff)}
 	over := make(chan error, 3)
 	var running sync.WaitGroup
 	running.Go(func() { over <- m.hearCommands() })
@@ -78,7 +79,7 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	if err := m.setUp(ctx); err != nil {
 		over <- err
 	} else {
-		m.all.meet(ctx, r, m.transmit)
+		m.all.offerLinks(ctx, r, m.transmit)
 	}
 	select {
 	case err = <-over:
@@ -87,7 +88,7 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	}
 	cancel()
 	r.key.Release() // the modem can't send PTT OFF any more
-	m.change(func() { m.over = true })
+	m.change(func() { m.gone = true })
 	r.air.busy(false)
 	r.air.end()
 	err = errors.Join(err, p.Close(), commands.Close())
@@ -100,14 +101,14 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 // servers. Other modems refuse this command. The refusal has to be read before the first call, because it
 // would look like the answer to that.
 func (m *modem) setUp(ctx context.Context) error {
-	if err := m.say("P2P SESSION"); err != nil {
+	if err := m.sendCommand("P2P SESSION"); err != nil {
 		return err
 	}
 	m.wait(ctx, answerWithin, func() bool { return m.answers > 0 })
-	return errors.Join(m.say("MYCALL "+m.r.cfg.Call), m.say("LISTEN ON"))
+	return errors.Join(m.sendCommand("MYCALL "+m.radio.cfg.Call), m.sendCommand("LISTEN ON"))
 }
 
-func (m *modem) say(command string) error {
+func (m *modem) sendCommand(command string) error {
 	if _, err := m.commands.Write([]byte(command + "\r")); err != nil {
 		return fmt.Errorf("tell the modem %s: %w", command, err)
 	}
@@ -142,10 +143,10 @@ func (m *modem) hearCommands() error {
 		case "CONNECTED":
 			m.connected(words[1:])
 		case "DISCONNECTED":
-			m.change(func() { m.with, m.waits, m.calling = call{}, 0, false })
-			m.r.air.end()
+			m.change(func() { m.linkedWith, m.unsent, m.calling = callSign{}, 0, false })
+			m.radio.air.end()
 		case "BUSY":
-			m.r.air.busy(len(words) > 1 && words[1] == "ON")
+			m.radio.air.busy(len(words) > 1 && words[1] == "ON")
 		case "OK":
 			m.change(func() { m.answers++ })
 		case "WRONG":
@@ -153,13 +154,13 @@ func (m *modem) hearCommands() error {
 			m.change(func() { m.answers++ })
 		case "BUFFER":
 			if n, err := strconv.Atoi(strings.Join(words[1:], "")); err == nil {
-				m.change(func() { m.waits = n })
+				m.change(func() { m.unsent = n })
 			}
 		case "PTT":
 			if on := len(words) > 1 && words[1] == "ON"; !on {
-				m.r.key.Release()
-			} else if err := m.r.key.Press(); err != nil && m.r.keys() {
-				m.r.cfg.Log.Warn("the transmitter is not keyed", "radio", m.r.cfg.Name, "error", err)
+				m.radio.key.Release()
+			} else if err := m.radio.key.Press(); err != nil && m.radio.keys() {
+				m.radio.cfg.Log.Warn("the transmitter is not keyed", "radio", m.radio.cfg.Name, "error", err)
 			}
 		}
 	}
@@ -172,7 +173,7 @@ func (m *modem) refused() {
 	calling := m.calling
 	m.mu.Unlock()
 	if calling {
-		_ = m.say("DISCONNECT") // if the modem is gone, reading from it fails
+		_ = m.sendCommand("DISCONNECT") // if the modem is gone, reading from it fails
 		m.change(func() { m.calling = false })
 	}
 }
@@ -181,17 +182,17 @@ func (m *modem) refused() {
 func (m *modem) connected(words []string) {
 	for _, w := range words[:min(2, len(words))] {
 		c, err := parseCall(w)
-		if err != nil || c == m.r.self {
+		if err != nil || c == m.radio.self {
 			continue
 		}
 		if m.all.of(c) == nil {
-			m.r.counters.Strange.Add(1)
-			_ = m.say("DISCONNECT") // if the modem is gone, reading from it fails
+			m.radio.counters.Strange.Add(1)
+			_ = m.sendCommand("DISCONNECT") // if the modem is gone, reading from it fails
 			return
 		}
-		m.r.air.linked()
+		m.radio.air.linked()
 		m.change(func() {
-			m.with, m.used, m.calling = c, time.Now(), false
+			m.linkedWith, m.used, m.calling = c, time.Now(), false
 			delete(m.pause, c)
 			delete(m.urgent, c)
 		})
@@ -207,14 +208,14 @@ func (m *modem) hearData() error {
 			return fmt.Errorf("read from the modem: %w", err)
 		}
 		m.mu.Lock()
-		from := m.with
+		from := m.linkedWith
 		m.used = time.Now()
 		m.mu.Unlock()
-		if l := m.all.of(from); l != nil && len(p) <= m.r.cfg.Packet {
-			m.r.counters.Received.Add(1)
+		if l := m.all.of(from); l != nil && len(p) <= m.radio.cfg.Packet {
+			m.radio.counters.Received.Add(1)
 			l.Hear(p)
 		} else {
-			m.r.counters.Strange.Add(1)
+			m.radio.counters.Strange.Add(1)
 		}
 	}
 }
@@ -225,7 +226,7 @@ func (m *modem) wait(ctx context.Context, limit time.Duration, holds func() bool
 	defer timer.Stop()
 	for {
 		m.mu.Lock()
-		yes, over, changed := holds(), m.over, m.changed
+		yes, over, changed := holds(), m.gone, m.changed
 		m.mu.Unlock()
 		if yes || over {
 			return yes
@@ -249,68 +250,70 @@ func (m *modem) transmit(ctx context.Context, to *link, level fusion.Precedence,
 		rest = time.Until(m.urgent[to.call].until)
 	}
 	m.mu.Unlock()
-	if rest > 0 && !m.wait(ctx, rest, func() bool { return m.with == to.call }) && ctx.Err() != nil {
+	if rest > 0 && !m.wait(ctx, rest, func() bool { return m.linkedWith == to.call }) && ctx.Err() != nil {
 		return transports.ErrNotSent
 	}
-	if err := m.r.gate.enter(ctx, level); err != nil {
+	if err := m.radio.gate.enter(ctx, level); err != nil {
 		return err
 	}
-	defer m.r.gate.leave()
+	defer m.radio.gate.leave()
 	if err := m.call(ctx, to, level); err != nil {
 		return err
 	}
 	octets := appendKISS(nil, packet)
-	m.change(func() { m.waits, m.used = m.waits+len(octets), time.Now() })
+	m.change(func() { m.unsent, m.used = m.unsent+len(octets), time.Now() })
 	if _, err := m.data.Write(octets); err != nil {
 		to.Close("the modem takes nothing")
 		return fmt.Errorf("write to the modem: %w", err)
 	}
-	m.r.counters.Sent.Add(1)
-	m.wait(context.WithoutCancel(ctx), drainLimit, func() bool { return m.waits <= m.r.cfg.Packet || m.with != to.call })
+	m.radio.counters.Sent.Add(1)
+	m.wait(context.WithoutCancel(ctx), drainLimit, func() bool {
+		return m.unsent <= m.radio.cfg.Packet || m.linkedWith != to.call
+	})
 	return nil
 }
 
 // call requests a link with a station, after closing one with another station.
 func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) error {
 	m.mu.Lock()
-	with := m.with
+	with := m.linkedWith
 	m.mu.Unlock()
 	if with == to.call {
 		return nil
 	}
-	if with != (call{}) {
-		if err := m.say("DISCONNECT"); err != nil {
+	if with != (callSign{}) {
+		if err := m.sendCommand("DISCONNECT"); err != nil {
 			return err
 		}
-		m.wait(ctx, callLimit, func() bool { return m.with == call{} })
+		m.wait(ctx, callLimit, func() bool { return m.linkedWith == callSign{} })
 	}
 	// Only now, because a more urgent sender would have to wait for the end of that link, too.
-	ctx, done := m.r.gate.yield(ctx)
+	ctx, done := m.radio.gate.yield(ctx)
 	defer done()
 	if err := m.turn(ctx, level); err != nil {
 		return err
 	}
 	m.mu.Lock()
-	with = m.with
+	with = m.linkedWith
 	m.mu.Unlock()
 	switch with {
 	case to.call: // it has called us
 		return nil
-	case call{}:
+	case callSign{}:
 		if ctx.Err() != nil {
-			m.r.air.end()
+			m.radio.air.end()
 			return transports.ErrNotSent
 		}
 	default:
 		return transports.ErrNotSent
 	}
-	m.r.counters.Calls.Add(1)
+	m.radio.counters.Calls.Add(1)
 	m.change(func() { m.calling = true })
-	if err := m.say("CONNECT " + m.r.cfg.Call + " " + to.station.Call); err != nil {
+	if err := m.sendCommand("CONNECT " + m.radio.cfg.Call + " " + to.station.Call); err != nil {
 		return err
 	}
 	there := false
-	if m.wait(ctx, callLimit, func() bool { there = m.with == to.call; return there || !m.calling }); there {
+	if m.wait(ctx, callLimit, func() bool { there = m.linkedWith == to.call; return there || !m.calling }); there {
 		return nil
 	}
 	if !errors.Is(context.Cause(ctx), errOvertaken) { // if it was cancelled, the station may be there
@@ -322,12 +325,12 @@ func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) err
 
 // unanswered lengthens the pause before the station is called again.
 func (m *modem) unanswered(to *link, level fusion.Precedence) {
-	m.r.counters.Unanswered.Add(1)
+	m.radio.counters.Unanswered.Add(1)
 	m.change(func() {
-		patient := m.r.cfg.Call > to.station.Call
-		m.pause[to.call] = m.pause[to.call].longer(lastAgain, patient)
+		patient := m.radio.cfg.Call > to.station.Call
+		m.pause[to.call] = m.pause[to.call].longer(maxBackoff, patient)
 		if !fusion.Flash.Above(level) {
-			m.urgent[to.call] = m.urgent[to.call].longer(lastAgain, patient)
+			m.urgent[to.call] = m.urgent[to.call].longer(maxBackoff, patient)
 		}
 	})
 }
@@ -339,9 +342,9 @@ func (m *modem) abort() {
 	calling := m.calling
 	m.mu.Unlock()
 	if calling {
-		_ = m.say("ABORT") // if the modem is gone, reading from it fails
+		_ = m.sendCommand("ABORT") // if the modem is gone, reading from it fails
 	}
-	m.r.air.end()
+	m.radio.air.end()
 	m.wait(context.Background(), callSteps, func() bool { return !m.calling })
 	m.change(func() { m.calling = false })
 }
@@ -351,10 +354,10 @@ func (m *modem) turn(ctx context.Context, level fusion.Precedence) error {
 	waits, stop := context.WithCancel(ctx)
 	called := make(chan bool, 1)
 	go func() {
-		called <- m.wait(waits, time.Hour, func() bool { return m.with != call{} })
+		called <- m.wait(waits, time.Hour, func() bool { return m.linkedWith != callSign{} })
 		stop()
 	}()
-	err := m.r.air.begin(waits, level)
+	err := m.radio.air.begin(waits, level)
 	stop()
 	if <-called {
 		return nil
@@ -364,7 +367,7 @@ func (m *modem) turn(ctx context.Context, level fusion.Precedence) error {
 
 // hangUp closes the link when both ends are silent, or when speech is waiting for the frequency.
 func (m *modem) hangUp(ctx context.Context) {
-	ticker := time.NewTicker(max(m.r.cfg.Idle/4, time.Second))
+	ticker := time.NewTicker(max(m.radio.cfg.Idle/4, time.Second))
 	defer ticker.Stop()
 	for {
 		m.mu.Lock()
@@ -375,17 +378,17 @@ func (m *modem) hangUp(ctx context.Context) {
 			return
 		case <-changed:
 			continue
-		case <-m.r.air.emergency():
-			_ = m.say("ABORT")
-			m.r.air.end()
+		case <-m.radio.air.emergency():
+			_ = m.sendCommand("ABORT")
+			m.radio.air.end()
 			continue
 		case <-ticker.C:
 		}
 		m.mu.Lock()
-		linked, idle := m.with != call{}, m.waits == 0 && time.Since(m.used) >= m.r.cfg.Idle
+		linked, idle := m.linkedWith != callSign{}, m.unsent == 0 && time.Since(m.used) >= m.radio.cfg.Idle
 		m.mu.Unlock()
-		if linked && (idle || m.r.air.over()) {
-			_ = m.say("DISCONNECT") // if the modem is gone, reading from it fails
+		if linked && (idle || m.radio.air.over()) {
+			_ = m.sendCommand("DISCONNECT") // if the modem is gone, reading from it fails
 		}
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/transports/serial/rig"
 	"github.com/guantong-net/guantong/transports/shortwave"
@@ -14,12 +15,13 @@ import (
 
 // The test uses hamlib's rigctld with its dummy radio.
 func TestRadioIsTunedByThePlan(t *testing.T) {
+	needs.Programs(t, "rigctld")
 	address := peer.Rigctld(t, "-P", "RIG")
 	a, _ := wire(false)
 	c := shortwave.Config{Rate: 300, Open: opens(func() net.Conn { return a }), Tuner: &shortwave.Tuner{Rig: rig.New(address), Plan: []shortwave.Slot{{Frequency: 7_050_000, Mode: "PKTUSB"}}}}
 	c.Call, c.Stations = stationOf(0)
 	radio := shortwave.New(c)
-	owned.New(t).Run(radio.Run)
+	leaks.New(t).Run(radio.Run)
 	asks := rig.New(address)
 	defer func() { _ = asks.Close() }()
 	for {
@@ -36,13 +38,14 @@ func TestRadioIsTunedByThePlan(t *testing.T) {
 
 // A modem that dies never sends PTT OFF, but the transmitter must be released.
 func TestDeadModemReleasesTheTransmitter(t *testing.T) {
+	needs.Programs(t, "rigctld")
 	address := peer.Rigctld(t, "-P", "RIG")
 	data, _ := net.Pipe()
 	commands, modem := net.Pipe()
 	c := shortwave.Config{Rate: 300, Open: opens(func() net.Conn { return data }), Commands: opens(func() net.Conn { return commands }), Tuner: &shortwave.Tuner{Rig: rig.New(address), Keys: true}}
 	c.Call, c.Stations = stationOf(0)
 	radio := shortwave.New(c)
-	owned.New(t).Run(radio.Run)
+	leaks.New(t).Run(radio.Run)
 	go func() { _, _ = io.Copy(io.Discard, modem) }()
 	if _, err := modem.Write([]byte("PTT ON\r")); err != nil {
 		t.Fatal(err)

@@ -56,7 +56,7 @@ func (c Config) Check() error {
 	if _, err := parseCall(c.Call); err != nil {
 		return err
 	}
-	seen := map[call]bool{}
+	seen := map[callSign]bool{}
 	for _, s := range c.Stations {
 		x, err := parseCall(s.Call)
 		if err != nil {
@@ -97,7 +97,7 @@ type Counters struct {
 // Radio is a radio with its modem. It is safe for concurrent use.
 type Radio struct {
 	cfg      Config
-	self     call
+	self     callSign
 	gate     gate
 	air      airtime
 	key      *ptt.Key
@@ -120,16 +120,17 @@ func New(cfg Config) *Radio {
 			cfg.Delay = 4 * time.Second
 		}
 	}
-	r := &Radio{cfg: cfg, air: airtime{nets: cfg.Nets, net: cfg.Net}, key: ptt.New(longestKey), up: make(chan transports.ThinLink)}
+	r := &Radio{cfg: cfg, air: airtime{nets: cfg.Nets, net: cfg.Net}, key: ptt.New(maxKeyTime),
+		up: make(chan transports.ThinLink)}
 	r.self, _ = parseCall(cfg.Call)
 	none := "not opened yet"
 	r.fault.Store(&none)
 	return r
 }
 
-// longestKey is how long a modem with a link state may transmit without a pause, with some reserve. It then
+// maxKeyTime is how long a modem with a link state may transmit without a pause, with some reserve. It then
 // listens for the acknowledgement.
-const longestKey = 30 * time.Second
+const maxKeyTime = 30 * time.Second
 
 // keys reports whether this program keys the transmitter.
 func (r *Radio) keys() bool { return r.cfg.Tuner != nil && r.cfg.Tuner.Keys }
@@ -146,7 +147,7 @@ func (r *Radio) Counters() *Counters { return &r.counters }
 // Bearer reports the links to the stations while Run runs.
 func (r *Radio) Bearer() transports.ThinBearer { return bearer{r} }
 
-type bearer struct{ r *Radio }
+type bearer struct{ radio *Radio }
 
 // Name implements transports.ThinBearer.
 func (bearer) Name() string { return name }
@@ -155,7 +156,7 @@ func (bearer) Name() string { return name }
 func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 	for {
 		select {
-		case l := <-b.r.up:
+		case l := <-b.radio.up:
 			up(l)
 		case <-ctx.Done():
 			return nil
@@ -163,8 +164,8 @@ func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 	}
 }
 
-// takes returns how long a packet occupies the frequency.
-func (r *Radio) takes(octets int) time.Duration {
+// packetTime returns how long a packet occupies the frequency.
+func (r *Radio) packetTime(octets int) time.Duration {
 	return r.cfg.Keying + time.Duration(octets+headSize+frameOctets)*8*time.Second/time.Duration(r.cfg.Rate)
 }
 
@@ -172,7 +173,7 @@ func (r *Radio) takes(octets int) time.Duration {
 func (r *Radio) profile() transports.Profile {
 	p := transports.Profile{Name: name, Rate: r.cfg.Rate, Delay: r.cfg.Delay, Frame: r.cfg.Packet, Lowest: r.cfg.Lowest}
 	if r.cfg.Commands == nil {
-		p.Rate = max(int64(float64(8*r.cfg.Packet)/r.takes(r.cfg.Packet).Seconds()), 1)
+		p.Rate = max(int64(float64(8*r.cfg.Packet)/r.packetTime(r.cfg.Packet).Seconds()), 1)
 		p.HalfDuplex = true
 	}
 	return p
@@ -212,8 +213,8 @@ func (r *Radio) Run(ctx context.Context) error {
 	return nil
 }
 
-// renew is the pause before a link that its user has closed is reported again.
-const renew = 30 * time.Second
+// reofferAfter is the pause before a link that its user has closed is reported again.
+const reofferAfter = 30 * time.Second
 
 // sender makes the modem send a packet to a station.
 type sender func(ctx context.Context, to *link, level fusion.Precedence, packet []byte) error
@@ -221,14 +222,14 @@ type sender func(ctx context.Context, to *link, level fusion.Precedence, packet 
 // stations holds the links of one session with the modem.
 type stations struct {
 	mu   sync.Mutex
-	all  map[call]*link
+	all  map[callSign]*link
 	runs sync.WaitGroup
 }
 
-func newStations() *stations { return &stations{all: make(map[call]*link)} }
+func newStations() *stations { return &stations{all: make(map[callSign]*link)} }
 
-// meet reports a link for each station until ctx ends.
-func (s *stations) meet(ctx context.Context, r *Radio, send sender) {
+// offerLinks reports a link for each station until ctx ends.
+func (s *stations) offerLinks(ctx context.Context, r *Radio, send sender) {
 	for _, x := range r.cfg.Stations {
 		c, _ := parseCall(x.Call) // Check has already parsed it
 		s.runs.Go(func() {
@@ -246,14 +247,14 @@ func (s *stations) meet(ctx context.Context, r *Radio, send sender) {
 				case <-ctx.Done():
 				}
 				l.Close("the modem is gone")
-				jobs.Pause(ctx, renew)
+				jobs.Pause(ctx, reofferAfter)
 			}
 		})
 	}
 }
 
 // of returns the link to a station, or nil if it isn't listed.
-func (s *stations) of(c call) *link {
+func (s *stations) of(c callSign) *link {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.all[c]

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/peer/hf"
+	"github.com/guantong-net/guantong/testbed/fake/hf"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/contract"
 	"github.com/guantong-net/guantong/transports/serial"

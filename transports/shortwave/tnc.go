@@ -14,7 +14,7 @@ import (
 func (r *Radio) useKISS(ctx context.Context, p serial.Port) error {
 	ctx, cancel := context.WithCancel(ctx)
 	all := newStations()
-	all.meet(ctx, r, func(ctx context.Context, to *link, level fusion.Precedence, packet []byte) error {
+	all.offerLinks(ctx, r, func(ctx context.Context, to *link, level fusion.Precedence, packet []byte) error {
 		return r.transmit(ctx, p, to, level, packet)
 	})
 	defer r.air.end()
@@ -60,7 +60,7 @@ func (r *Radio) transmit(ctx context.Context, p serial.Port, to *link, level fus
 	}
 	r.counters.Sent.Add(1)
 	select {
-	case <-time.After(r.takes(len(packet))):
+	case <-time.After(r.packetTime(len(packet))):
 	case <-to.Done():
 	}
 	return nil

@@ -14,12 +14,12 @@ const (
 	// TurnMost is how long data may keep a frequency while speech is waiting. A packet that is being sent is
 	// completed.
 	TurnMost = 30 * time.Second
-	// packetsMost is the same for a KISS modem, which doesn't need to set up a link first.
-	packetsMost = 10 * time.Second
-	// between is how long the turn lasts after a packet if no other one follows.
-	between = 300 * time.Millisecond
-	// listens is how long a calling station may be silent between two attempts.
-	listens = 1500 * time.Millisecond
+	// maxPacketTurn is the same for a KISS modem, which doesn't need to set up a link first.
+	maxPacketTurn = 10 * time.Second
+	// turnLinger is how long the turn lasts after a packet if no other one follows.
+	turnLinger = 300 * time.Millisecond
+	// listenGap is how long a calling station may be silent between two attempts.
+	listenGap = 1500 * time.Millisecond
 )
 
 // airtime manages data's turns on a frequency that people also talk on. Without Config.Nets nobody does, and
@@ -28,11 +28,11 @@ type airtime struct {
 	nets *radio.Nets
 	net  string
 
-	mu    sync.Mutex
-	turn  *radio.Turn // nil if it isn't data's turn
-	since time.Time
-	last  int // number of the last packet; the turn ends if no other one follows
-	hears int // number of the modem's reports about the frequency
+	mu          sync.Mutex
+	turn        *radio.Turn // nil if it isn't data's turn
+	since       time.Time
+	last        int // number of the last packet; the turn ends if no other one follows
+	busyReports int // number of the modem's reports about the frequency
 }
 
 // begin waits until a packet may be sent. It returns ErrNotSent if ctx ends first.
@@ -42,9 +42,9 @@ func (a *airtime) begin(ctx context.Context, level fusion.Precedence) error {
 	}
 	a.mu.Lock()
 	a.last++
-	on := a.turn != nil && !a.wanted(packetsMost)
+	on := a.turn != nil && !a.wanted(maxPacketTurn)
 	if !on {
-		a.give()
+		a.release()
 	}
 	a.mu.Unlock()
 	if on {
@@ -57,7 +57,7 @@ func (a *airtime) begin(ctx context.Context, level fusion.Precedence) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.turn != turn { // otherwise another station has called meanwhile
-		a.give()
+		a.release()
 	}
 	a.turn, a.since = turn, time.Now()
 	return nil
@@ -82,15 +82,15 @@ func (a *airtime) busy(on bool) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.hears++; on {
+	if a.busyReports++; on {
 		a.nets.Busy(a.net, true)
 		return
 	}
-	now := a.hears
-	time.AfterFunc(listens, func() {
+	now := a.busyReports
+	time.AfterFunc(listenGap, func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if a.hears == now {
+		if a.busyReports == now {
 			a.nets.Busy(a.net, false)
 		}
 	})
@@ -135,11 +135,11 @@ func (a *airtime) pause() {
 		return
 	}
 	last := a.last
-	time.AfterFunc(between, func() {
+	time.AfterFunc(turnLinger, func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		if a.last == last {
-			a.give()
+			a.release()
 		}
 	})
 }
@@ -148,10 +148,10 @@ func (a *airtime) pause() {
 func (a *airtime) end() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.give()
+	a.release()
 }
 
-func (a *airtime) give() {
+func (a *airtime) release() {
 	if a.turn != nil {
 		a.turn.End()
 		a.turn = nil

@@ -5,7 +5,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // localAddr returns our address as the peer should see it.
@@ -13,7 +13,7 @@ func (s *Server) localAddr(peer netip.Addr) netip.Addr {
 	if s.cfg.Advertise.IsValid() {
 		return s.cfg.Advertise
 	}
-	return sipdoor.OwnAddress(peer)
+	return sipstack.OwnAddress(peer)
 }
 
 func (s *Server) localPort(transport string) int {
@@ -31,8 +31,8 @@ func (s *Server) contact(user, transport string, peer netip.Addr) *sip.ContactHe
 }
 
 // way says how we send to a peer.
-func (s *Server) way(transport string, peer netip.AddrPort) sipdoor.Way {
-	w := sipdoor.Way{Transport: transport, Peer: peer, Own: netip.AddrPortFrom(s.localAddr(peer.Addr()), uint16(s.localPort(transport)))}
+func (s *Server) way(transport string, peer netip.AddrPort) sipstack.Way {
+	w := sipstack.Way{Transport: transport, Peer: peer, Own: netip.AddrPortFrom(s.localAddr(peer.Addr()), uint16(s.localPort(transport)))}
 	if transport == "UDP" {
 		w.Socket = s.udp
 	}

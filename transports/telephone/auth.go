@@ -7,8 +7,8 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/identity"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // failures slows down password guessing. It counts per address and user, so that guesses from elsewhere never
@@ -17,7 +17,7 @@ type failures struct {
 	mu    sync.Mutex
 	max   int
 	after int
-	m     map[failKey]*failure
+	byKey map[failKey]*failure
 }
 
 type failKey struct {
@@ -26,19 +26,19 @@ type failKey struct {
 }
 
 type failure struct {
-	n     int
+	count int
 	until time.Time
 }
 
 func newFailures(after, max int) *failures {
-	return &failures{after: after, max: max, m: make(map[failKey]*failure)}
+	return &failures{after: after, max: max, byKey: make(map[failKey]*failure)}
 }
 
 // blocked reports whether to refuse this user from this address without checking the password.
 func (f *failures) blocked(k failKey, now time.Time) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	e := f.m[k]
+	e := f.byKey[k]
 	return e != nil && now.Before(e.until)
 }
 
@@ -46,25 +46,25 @@ func (f *failures) blocked(k failKey, now time.Time) bool {
 func (f *failures) failed(k failKey, now time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	e := f.m[k]
+	e := f.byKey[k]
 	if e == nil {
-		if len(f.m) >= f.max {
-			for old := range f.m {
-				delete(f.m, old)
+		if len(f.byKey) >= f.max {
+			for old := range f.byKey {
+				delete(f.byKey, old)
 				break
 			}
 		}
 		e = &failure{}
-		f.m[k] = e
+		f.byKey[k] = e
 	}
-	if e.n++; e.n >= f.after {
-		e.until = now.Add(min(time.Second<<min(e.n-f.after, 10), 5*time.Minute))
+	if e.count++; e.count >= f.after {
+		e.until = now.Add(min(time.Second<<min(e.count-f.after, 10), 5*time.Minute))
 	}
 }
 
 func (f *failures) passed(k failKey) {
 	f.mu.Lock()
-	delete(f.m, k)
+	delete(f.byKey, k)
 	f.mu.Unlock()
 }
 
@@ -78,16 +78,16 @@ func (s *Server) guesser(src netip.Addr, user string) failKey {
 }
 
 // sourceOf returns the address that a request came from.
-func sourceOf(req *sip.Request) netip.AddrPort { return sipdoor.Source(req) }
+func sourceOf(req *sip.Request) netip.AddrPort { return sipstack.Source(req) }
 
 // hopOf returns the address for requests to the sender of a request.
-func hopOf(req *sip.Request) netip.AddrPort { return sipdoor.Back(req, sourceOf(req)) }
+func hopOf(req *sip.Request) netip.AddrPort { return sipstack.Back(req, sourceOf(req)) }
 
 // authenticate finds the extension that a request belongs to. If it reports false, it has answered the
 // request.
 func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Account, bool) {
 	src, now := sourceOf(req), s.now()
-	c, ok := sipdoor.CredentialsFor(req, s.cfg.Realm)
+	c, ok := sipstack.CredentialsFor(req, s.cfg.Realm)
 	if !ok {
 		s.respond(tx, s.challenge(req, src.Addr(), false))
 		return Account{}, false
@@ -102,12 +102,12 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 		return Account{}, false
 	}
 	state, made := s.nonces.Check(now, c.Nonce, src.Addr())
-	if state != sipdoor.Good || c.Realm != s.cfg.Realm {
+	if state != sipstack.Good || c.Realm != s.cfg.Realm {
 		s.counters.AuthStale.Add(1)
 		if c.Realm != s.cfg.Realm {
 			s.refused(req, c.User, RefusedRealm)
 		}
-		s.respond(tx, s.challenge(req, src.Addr(), state == sipdoor.Stale))
+		s.respond(tx, s.challenge(req, src.Addr(), state == sipstack.Stale))
 		return Account{}, false
 	}
 	acc, found := s.deps.Accounts.ByUser(c.User)
@@ -119,7 +119,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 		s.respond(tx, sip.NewResponseFromRequest(req, sip.StatusForbidden, "Forbidden", nil))
 		return Account{}, false
 	}
-	if s.nonces.Use(c.Nonce, made, c.Count()) != sipdoor.Good {
+	if s.nonces.Use(c.Nonce, made, c.Count()) != sipstack.Good {
 		s.counters.AuthStale.Add(1)
 		s.respond(tx, s.challenge(req, src.Addr(), true))
 		return Account{}, false
@@ -128,13 +128,13 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 	return acc, true
 }
 
-func secretOf(acc Account) sipdoor.Secret {
-	return sipdoor.Secret{MD5: acc.HA1MD5, SHA256: acc.HA1SHA256}
+func secretOf(acc Account) sipstack.Secret {
+	return sipstack.Secret{MD5: acc.HA1MD5, SHA256: acc.HA1SHA256}
 }
 
 // sameTarget reports whether the digest was made for this request's target (RFC 7616 §3.4.6). It compares
 // only the user, since some NATs rewrite the host.
 func sameTarget(uri string, req *sip.Request) bool {
 	var u sip.Uri
-	return sip.ParseUri(uri, &u) == nil && sipdoor.User(u) == sipdoor.User(req.Recipient)
+	return sip.ParseUri(uri, &u) == nil && sipstack.User(u) == sipstack.User(req.Recipient)
 }

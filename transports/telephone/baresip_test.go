@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -17,6 +18,7 @@ func toneFile(t testing.TB, rate string) string { return synth(t, rate, "sine", 
 // synth makes a sound file with sox.
 func synth(t testing.TB, rate string, sound ...string) string {
 	t.Helper()
+	needs.Programs(t, "sox")
 	channels := "1"
 	if rate == "48000" {
 		channels = "2" // baresip needs Opus in stereo
@@ -32,6 +34,7 @@ func synth(t testing.TB, rate string, sound ...string) string {
 
 func phone(t testing.TB, p peer.Phone) *peer.Baresip {
 	t.Helper()
+	needs.Programs(t, "baresip")
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 	defer cancel()
 	live, stop := context.WithCancel(context.Background())

@@ -11,23 +11,23 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
-// call is one telephone call and implements desk.Line. Once it is set up, its only goroutines are the two
+// call is one telephone call and implements switchboard.Line. Once it is set up, its only goroutines are the two
 // that read its sockets.
 type call struct {
-	s       *Server
+	server  *Server
 	id      fusion.ID
-	caller  desk.Caller
+	caller  switchboard.Caller
 	account Account // the extension; zero for a trunk's call
 	login   string  // of account, see loginOf
 	trunk   *trunk
-	m       *media
+	media   *media
 	secure  bool // signalling runs over TLS
 	urgent  bool // an emergency call: it may use the capacity that is kept free
 	adopted bool // it was taken over from another node
@@ -56,14 +56,14 @@ type call struct {
 	elsewhere    bool    // it ended after somebody had answered: this telephone or another one
 	rung         *dialog // dialog of the first telephone that rings, until one answers
 	rungTag      string  // that telephone's tag
-	d            *dialog
+	dialog       *dialog
 	params       codec.Params // what the telephone is sent
 	format       codec.Params // what conversations send and get; stays when the telephone changes its codec
 	fixed        bool         // conversations rely on format already
 	early        bool
 	held         bool
 	seat         talk.Seat
-	full         bool
+	fullDuplex   bool
 	keys         keys
 	player       *player
 	timer        sessionTimer
@@ -83,34 +83,34 @@ const (
 	ended
 )
 
-var _ desk.Line = (*call)(nil)
+var _ switchboard.Line = (*call)(nil)
 
 // errGone says that the far end has gone.
 var errGone = fusion.E(fusion.Conflict, "caller_gone", "")
 
 func (s *Server) newCall(acc Account, t *trunk) (*call, error) {
-	m, err := newMedia(s.ports, &s.counters, s.now, sipdoor.Random)
+	m, err := newMedia(s.ports, &s.counters, s.now, sipstack.Random)
 	if err != nil {
 		return nil, err
 	}
 	m.bitrate = s.cfg.OpusBitrate
 	return &call{
-		s: s, id: newID(), account: acc, trunk: t, m: m, settled: make(chan struct{}), acked: make(chan struct{}), acks: make(chan struct{}, 1),
-		cancel: func() {}, login: loginOf(acc),
+		server: s, id: newID(), account: acc, trunk: t, media: m, settled: make(chan struct{}),
+		acked: make(chan struct{}), acks: make(chan struct{}, 1), cancel: func() {}, login: loginOf(acc),
 	}, nil
 }
 
-// ID implements desk.Line.
+// ID implements switchboard.Line.
 func (c *call) ID() fusion.ID { return c.id }
 
-// Caller implements desk.Line.
-func (c *call) Caller() desk.Caller { return c.caller }
+// Caller implements switchboard.Line.
+func (c *call) Caller() switchboard.Caller { return c.caller }
 
 // Unit implements talk.Leg.
 func (c *call) Unit() fusion.Number { return c.account.Unit }
 
 // Outlet implements voice.Sink.
-func (c *call) Outlet() voice.Outlet { return c.s.outlet }
+func (c *call) Outlet() voice.Outlet { return c.server.outlet }
 
 // Format implements voice.Sink. It is final once the call has been answered.
 func (c *call) Format() codec.Params {
@@ -139,37 +139,37 @@ func (c *call) Begin(voice.Info) (int, bool) {
 	if c.player != nil && !c.player.signal {
 		c.stopLocked()
 	} else if c.player != nil {
-		c.player.then = desk.Silence // no prompt begins over speech
+		c.player.then = switchboard.Silence // no prompt begins over speech
 	}
-	c.m.begin()
+	c.media.begin()
 	return 0, true
 }
 
 // End implements voice.Sink.
-func (c *call) End(voice.Info, int) { c.m.begin() }
+func (c *call) End(voice.Info, int) { c.media.begin() }
 
 // forward sends one packet of a stream. The payload is in buf, behind room for the header.
 func (c *call) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 	if !c.muteStream.Load() {
-		c.m.forward(p, buf, n, now)
+		c.media.forward(p, buf, n, now)
 	}
 }
 
-// Ringing implements desk.Line.
+// Ringing implements switchboard.Line.
 func (c *call) Ringing() {
 	if c.invite == nil {
 		return
 	}
-	c.s.background.Go(func() {
+	c.server.background.Go(func() {
 		c.mu.Lock()
-		d, over := c.d, c.state != ringing
+		d, over := c.dialog, c.state != ringing
 		c.mu.Unlock()
 		switch {
 		case over:
 		case has(c.invite, "Require", "100rel"):
 			c.ringReliably(c.response(d, 180, "Ringing"))
 		default:
-			c.s.respond(c.tx, c.response(d, 180, "Ringing"))
+			c.server.respond(c.tx, c.response(d, 180, "Ringing"))
 		}
 	})
 }
@@ -182,15 +182,15 @@ func (c *call) response(d *dialog, code int, reason string) *sip.Response {
 		to.Params.Add("tag", d.localTag)
 	}
 	if code > 100 && code < 300 {
-		res.AppendHeader(c.s.contact(d.contact, d.transport, d.hop().Addr()))
+		res.AppendHeader(c.server.contact(d.contact, d.transport, d.hop().Addr()))
 	}
 	return res
 }
 
-// Sit implements desk.Line.
+// Sit implements switchboard.Line.
 func (c *call) Sit(seat talk.Seat, fullDuplex bool) {
 	c.mu.Lock()
-	c.seat, c.full = seat, fullDuplex
+	c.seat, c.fullDuplex = seat, fullDuplex
 	c.keys.reset()
 	held := c.held
 	c.mu.Unlock()
@@ -199,20 +199,20 @@ func (c *call) Sit(seat talk.Seat, fullDuplex bool) {
 	}
 }
 
-// Hang implements desk.Line.
-func (c *call) Hang(cause desk.Cause) {
-	c.finish(cause, cause != desk.Moved)
+// Hang implements switchboard.Line.
+func (c *call) Hang(cause switchboard.Cause) {
+	c.finish(cause, cause != switchboard.Moved)
 }
 
 // finish ends the call; only the first call of it counts. tell says whether the far end still has to be told.
-func (c *call) finish(cause desk.Cause, tell bool) {
+func (c *call) finish(cause switchboard.Cause, tell bool) {
 	c.mu.Lock()
 	if c.state == ended {
 		c.mu.Unlock()
 		return
 	}
-	was, d, seat := c.state, c.d, c.seat
-	c.state, c.seat, c.elsewhere = ended, nil, cause == desk.Elsewhere || was == up
+	was, d, seat := c.state, c.dialog, c.seat
+	c.state, c.seat, c.elsewhere = ended, nil, cause == switchboard.Elsewhere || was == up
 	c.stopLocked()
 	tr := c.transfer
 	c.mu.Unlock()
@@ -223,45 +223,45 @@ func (c *call) finish(cause desk.Cause, tell bool) {
 	if seat != nil {
 		seat.Leave()
 	}
-	c.m.close()
-	c.s.background.Go(func() {
+	c.media.close()
+	c.server.background.Go(func() {
 		// First the switchboard, since telling a dead far end takes time.
-		c.s.deps.Events.Ended(c, cause)
-		c.s.changed(c.account.Unit)
+		c.server.deps.Events.Ended(c, cause)
+		c.server.changed(c.account.Unit)
 		if tell {
-			c.tell(was, d, cause, tr)
+			c.endAtFarEnd(was, d, cause, tr)
 		}
 		close(c.settled)
-		c.s.calls.remove(c)
+		c.server.calls.remove(c)
 		if d != nil {
-			c.s.calls.removeDialog(d)
-			d.end(c.s.guard)
+			c.server.calls.removeDialog(d)
+			d.end(c.server.guard)
 		}
 	})
 }
 
-// tell ends the call at the far end: with a BYE, or by refusing its INVITE. A ringing outgoing call needs
-// nothing, since its context has cancelled it.
-func (c *call) tell(was callState, d *dialog, cause desk.Cause, tr *transfer) {
+// endAtFarEnd ends the call at the far end: with a BYE, or by refusing its INVITE. A ringing outgoing call
+// needs nothing, since its context has cancelled it.
+func (c *call) endAtFarEnd(was callState, d *dialog, cause switchboard.Cause, tr *transfer) {
 	switch {
 	case was == up:
 		if tr != nil {
 			tr.end(cause)
 			tr.done()
 		}
-		c.s.bye(d, cause)
+		c.server.bye(d, cause)
 	case c.invite != nil:
 		code, reason := codeOf(cause)
-		c.s.respond(c.tx, c.response(d, code, reason))
+		c.server.respond(c.tx, c.response(d, code, reason))
 	}
 }
 
-func (s *Server) bye(d *dialog, cause desk.Cause) {
+func (s *Server) bye(d *dialog, cause switchboard.Cause) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	_, err := s.ask(ctx, d, func() *sip.Request {
 		req := s.inDialog(d, sip.BYE, 0)
-		if cause != desk.Normal {
+		if cause != switchboard.Normal {
 			code, _ := codeOf(cause)
 			req.AppendHeader(sip.NewHeader("Reason", `SIP;cause=`+strconv.Itoa(code)))
 		}
@@ -277,8 +277,8 @@ func (s *Server) roundTrip(ctx context.Context, req *sip.Request) (*sip.Response
 	if err := s.reach(ctx, req); err != nil {
 		return nil, err
 	}
-	res, err := s.client.Do(ctx, req, sipdoor.AsBuilt)
-	if err = sipdoor.Final(res, err); errors.Is(err, sipdoor.ErrMutilated) {
+	res, err := s.client.Do(ctx, req, sipstack.AsBuilt)
+	if err = sipstack.Final(res, err); errors.Is(err, sipstack.ErrMutilated) {
 		s.counters.Malformed.Add(1)
 	}
 	if err != nil {
@@ -292,7 +292,7 @@ func (s *Server) reinvite(ctx context.Context, d *dialog, req *sip.Request) (*si
 	if err := s.reach(ctx, req); err != nil {
 		return nil, err
 	}
-	tx, err := s.client.TransactionRequest(ctx, req, sipdoor.AsBuilt)
+	tx, err := s.client.TransactionRequest(ctx, req, sipstack.AsBuilt)
 	if err != nil {
 		return nil, err
 	}
@@ -303,17 +303,17 @@ func (s *Server) reinvite(ctx context.Context, d *dialog, req *sip.Request) (*si
 			switch {
 			case res == nil || res.IsProvisional():
 				continue
-			case !sipdoor.Complete(res):
+			case !sipstack.Complete(res):
 				s.counters.Malformed.Add(1)
 				tx.Terminate()
-				return nil, sipdoor.ErrMutilated
+				return nil, sipstack.ErrMutilated
 			case res.IsSuccess():
 				d.refreshed(res)
 				s.ack(d, res)
 			}
 			return res, nil
 		case <-tx.Done():
-			return nil, sipdoor.Final(nil, tx.Err())
+			return nil, sipstack.Final(nil, tx.Err())
 		case <-ctx.Done():
 			tx.Terminate()
 			return nil, ctx.Err()
@@ -322,46 +322,46 @@ func (s *Server) reinvite(ctx context.Context, d *dialog, req *sip.Request) (*si
 }
 
 // codeOf translates a cause into a SIP status (RFC 3261 §21).
-func codeOf(cause desk.Cause) (int, string) {
+func codeOf(cause switchboard.Cause) (int, string) {
 	switch cause {
-	case desk.BusyHere:
+	case switchboard.BusyHere:
 		return 486, "Busy Here"
-	case desk.NoAnswer:
+	case switchboard.NoAnswer:
 		return 480, "Temporarily Unavailable"
-	case desk.NotAllowed:
+	case switchboard.NotAllowed:
 		return 403, "Forbidden"
-	case desk.NotFound:
+	case switchboard.NotFound:
 		return 404, "Not Found"
-	case desk.Overloaded:
+	case switchboard.Overloaded:
 		return 503, "Service Unavailable"
-	case desk.Failed:
+	case switchboard.Failed:
 		return 500, "Server Internal Error"
 	}
 	return 603, "Decline"
 }
 
 // causeOf translates the final answer to our INVITE into a cause.
-func causeOf(code int) desk.Cause {
+func causeOf(code int) switchboard.Cause {
 	switch code {
 	case 301, 302:
-		return desk.Forwarded
+		return switchboard.Forwarded
 	case 486, 600:
-		return desk.BusyHere
+		return switchboard.BusyHere
 	case 408, 480, 487:
-		return desk.NoAnswer
+		return switchboard.NoAnswer
 	case 401, 403, 407:
-		return desk.NotAllowed
+		return switchboard.NotAllowed
 	case 404, 410, 484, 604:
-		return desk.NotFound
+		return switchboard.NotFound
 	case 603:
-		return desk.Refused
+		return switchboard.Refused
 	case 503:
-		return desk.Overloaded
+		return switchboard.Overloaded
 	}
-	return desk.Failed
+	return switchboard.Failed
 }
 
-// ForwardedTo implements desk.Forwarder.
+// ForwardedTo implements switchboard.Forwarder.
 func (c *call) ForwardedTo() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -377,12 +377,12 @@ func (c *call) settle(sess session) error {
 	}
 	c.params, c.events = codec.Params{ID: sess.codec}, sess.hasEvent
 	if sess.codec == codec.Opus {
-		c.params.Bitrate = c.s.cfg.OpusBitrate
+		c.params.Bitrate = c.server.cfg.OpusBitrate
 	}
 	if !c.fixed {
 		c.format = c.params
 	}
-	if err := c.m.apply(sess); err != nil {
+	if err := c.media.apply(sess); err != nil {
 		return errors.Join(errGone, err)
 	}
 	return nil

@@ -6,23 +6,23 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/typed"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // withheldName is shown for callers who withhold their number from others, though we may know it.
 const withheldName = "号码保密"
 
 // callerOf describes the caller. For a trunk's call these are claims of the far end.
-func (s *Server) callerOf(req *sip.Request, acc Account, t *trunk) desk.Caller {
+func (s *Server) callerOf(req *sip.Request, acc Account, t *trunk) switchboard.Caller {
 	addr := sourceOf(req).String()
 	if t == nil {
-		return desk.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: addr}
+		return switchboard.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: addr}
 	}
 	from := req.From()
-	name := clean(sipdoor.DisplayName(from.DisplayName))
-	who := desk.Caller{Name: name, Digits: clean(callerID(from.Address)), Trunk: t.cfg.Name, Addr: addr}
+	name := clean(sipstack.DisplayName(from.DisplayName))
+	who := switchboard.Caller{Name: name, Digits: clean(callerID(from.Address)), Trunk: t.cfg.Name, Addr: addr}
 	hidden := unnamed(who.Digits)
 	who.Withheld = hidden || wantsPrivacy(req)
 	if hidden {
@@ -36,8 +36,8 @@ func (s *Server) callerOf(req *sip.Request, acc Account, t *trunk) desk.Caller {
 
 // callerID returns the number in a SIP or tel URI (RFC 3966) without separators.
 func callerID(u sip.Uri) string {
-	text := sipdoor.User(u)
-	if number := typed.Telephone(text); number != "" {
+	text := sipstack.User(u)
+	if number := input.Telephone(text); number != "" {
 		return number
 	}
 	return text
@@ -58,7 +58,7 @@ func asserted(req *sip.Request) (name string) {
 	for _, header := range []string{"P-Asserted-Identity", "Remote-Party-ID"} {
 		for _, h := range req.GetHeaders(header) {
 			for _, one := range addresses(h.Value()) {
-				u, err := sipdoor.AddressURI(one)
+				u, err := sipstack.AddressURI(one)
 				if err != nil {
 					continue
 				}

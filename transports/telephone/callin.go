@@ -12,11 +12,11 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/transports"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // onInvite takes a new call or a change of an existing one. The stack ends the transaction when this returns,
@@ -57,16 +57,16 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	s.counters.CallsIn.Add(1)
-	if !tx.OnCancel(func(*sip.Request) { c.finish(desk.Normal, false) }) {
-		c.finish(desk.Normal, false)
+	if !tx.OnCancel(func(*sip.Request) { c.finish(switchboard.Normal, false) }) {
+		c.finish(switchboard.Normal, false)
 		return
 	}
 	if s.outdated(acc) {
-		c.finish(desk.NotAllowed, true)
+		c.finish(switchboard.NotAllowed, true)
 		<-c.settled
 		return
 	}
-	s.respond(tx, c.response(c.d, 100, "Trying"))
+	s.respond(tx, c.response(c.dialog, 100, "Trying"))
 	if old != nil {
 		s.deps.Events.TakeOver(c, old)
 	} else {
@@ -79,7 +79,7 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 // trunk. A ringing call may be a colleague's; the switchboard decides about that. A code other than 0 refuses
 // the new call.
 func (s *Server) replaced(req *sip.Request, acc Account, t *trunk) (old *call, code int, reason string) {
-	name := sipdoor.Value(req, "Replaces")
+	name := sipstack.Value(req, "Replaces")
 	if name == "" {
 		return nil, 0, ""
 	}
@@ -125,7 +125,7 @@ func (s *Server) whoCalls(req *sip.Request, tx sip.ServerTransaction) (Account, 
 
 // trunkOf returns the trunk that a request comes from, or nil.
 func (s *Server) trunkOf(req *sip.Request) *trunk {
-	if c, _ := sipdoor.CredentialsFor(req, s.cfg.Realm); c.Realm == s.cfg.Realm {
+	if c, _ := sipstack.CredentialsFor(req, s.cfg.Realm); c.Realm == s.cfg.Realm {
 		return nil
 	}
 	for _, t := range s.trunks {
@@ -140,7 +140,7 @@ func (s *Server) trunkOf(req *sip.Request) *trunk {
 // exchange and a telephone on one machine or behind one NAT.
 func (s *Server) besideTrunk(req *sip.Request, t *trunk) bool {
 	src := sourceOf(req)
-	acc, known := s.deps.Accounts.ByUser(sipdoor.User(req.From().Address))
+	acc, known := s.deps.Accounts.ByUser(sipstack.User(req.From().Address))
 	return known && t.hostAt(src) == "" && s.registrar.from(acc.Unit, src.Addr())
 }
 
@@ -152,7 +152,7 @@ func (s *Server) incoming(req *sip.Request, tx sip.ServerTransaction, acc Accoun
 		return nil, 422, "Session Interval Too Small"
 	}
 	urgent := s.deps.Emergency != nil && s.deps.Emergency(t.called(req))
-	c := &call{s: s, account: acc, trunk: t, urgent: urgent}
+	c := &call{server: s, account: acc, trunk: t, urgent: urgent}
 	if !s.calls.fits(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
 		return nil, 503, "Service Unavailable"
 	}
@@ -162,23 +162,23 @@ func (s *Server) incoming(req *sip.Request, tx sip.ServerTransaction, acc Accoun
 	}
 	c.invite, c.tx, c.secure, c.timer, c.urgent = req, tx, transport == "TLS", timer, urgent
 	c.caller = s.callerOf(req, acc, t)
-	c.m.signal = sourceOf(req).Addr()
+	c.media.signal = sourceOf(req).Addr()
 	if code, reason := c.takeOffer(req); code != 0 {
 		s.counters.BadSDP.Add(1)
-		c.m.close()
+		c.media.close()
 		return nil, code, reason
 	}
-	c.d = s.uasDialog(req)
-	c.d.trunk = t
-	c.d.toGateway()
+	c.dialog = s.uasDialog(req)
+	c.dialog.trunk = t
+	c.dialog.toGateway()
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
-		c.m.close()
+		c.media.close()
 		return nil, 503, "Service Unavailable"
 	}
-	s.guard.Hold(c.d.dest)
-	s.calls.addDialog(c.d, c)
-	c.heardSIP.Store(c.m.at(s.now()))
-	c.m.start(c)
+	s.guard.Hold(c.dialog.dest)
+	s.calls.addDialog(c.dialog, c)
+	c.heardSIP.Store(c.media.at(s.now()))
+	c.media.start(c)
 	s.changed(acc.Unit)
 	return c, 0, ""
 }
@@ -231,7 +231,7 @@ func (c *call) takeOffer(req *sip.Request) (int, string) {
 // refusalOf returns the status to refuse a session description with.
 func refusalOf(err error) (int, string) {
 	switch {
-	case errors.Is(err, sipdoor.ErrOtherBody):
+	case errors.Is(err, sipstack.ErrOtherBody):
 		return 415, "Unsupported Media Type"
 	case errors.Is(err, errBadSDP):
 		return 400, "Bad Session Description"
@@ -245,7 +245,7 @@ func (c *call) agree(d description) (session, error) {
 	if err != nil || sess.in == nil {
 		return sess, err
 	}
-	if old := c.m.session(); old.out != nil && old.out.suite == sess.in.suite {
+	if old := c.media.session(); old.out != nil && old.out.suite == sess.in.suite {
 		sess.out = old.out // a re-INVITE keeps our key
 		return sess, nil
 	}
@@ -258,13 +258,13 @@ func (c *call) codecs() []codec.ID {
 	if c.trunk != nil {
 		return c.trunk.cfg.Codecs
 	}
-	return c.s.cfg.Codecs
+	return c.server.cfg.Codecs
 }
 
 // await returns when the call is answered and acknowledged, or over. It ends a call that isn't answered in
 // time.
 func (c *call) await() {
-	setup := time.NewTimer(c.s.cfg.Timers.Setup)
+	setup := time.NewTimer(c.server.cfg.Timers.Setup)
 	defer setup.Stop()
 	select {
 	case <-c.settled:
@@ -274,7 +274,7 @@ func (c *call) await() {
 		rings := c.state == ringing
 		c.mu.Unlock()
 		if rings {
-			c.finish(desk.NoAnswer, true)
+			c.finish(switchboard.NoAnswer, true)
 		}
 		select {
 		case <-c.settled:
@@ -287,15 +287,15 @@ func (c *call) await() {
 func (c *call) local(d *dialog) local {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	addr := c.s.localAddr(d.hop().Addr())
+	addr := c.server.localAddr(d.hop().Addr())
 	if !c.origin.Addr.IsValid() {
-		c.origin = origin{ID: uint64(c.m.ssrc), Addr: addr}
+		c.origin = origin{ID: uint64(c.media.ssrc), Addr: addr}
 	}
 	c.origin.Version++
-	return local{addr: netip.AddrPortFrom(addr, c.m.port), origin: c.origin}
+	return local{addr: netip.AddrPortFrom(addr, c.media.port), origin: c.origin}
 }
 
-// Answer implements desk.Line. It repeats the 200 until the ACK comes (RFC 3261 §13.3.1.4).
+// Answer implements switchboard.Line. It repeats the 200 until the ACK comes (RFC 3261 §13.3.1.4).
 func (c *call) Answer(ctx context.Context) error {
 	c.mu.Lock()
 	if c.invite == nil || c.state != ringing {
@@ -310,15 +310,15 @@ func (c *call) Answer(ctx context.Context) error {
 		return errGone
 	}
 	c.state = up
-	d := c.d
+	d := c.dialog
 	c.mu.Unlock()
-	c.s.changed(c.account.Unit)
+	c.server.changed(c.account.Unit)
 	res := c.accept(d)
 	if err := c.tx.Respond(res); err != nil {
-		c.finish(desk.Normal, false)
+		c.finish(switchboard.Normal, false)
 		return errGone
 	}
-	c.s.background.Go(func() { c.untilAcked(res) })
+	c.server.background.Go(func() { c.untilAcked(res) })
 	return c.awaitAck(ctx)
 }
 
@@ -340,11 +340,11 @@ func (c *call) accept(d *dialog) *sip.Response {
 	res.AppendHeader(sip.NewHeader("Allow", allowed))
 	res.AppendHeader(sip.NewHeader("Supported", supported))
 	c.timer.answer(res, c.invite)
-	c.timer.refreshed(c.s.now())
+	c.timer.refreshed(c.server.now())
 	ct := sip.ContentTypeHeader("application/sdp")
 	res.AppendHeader(&ct)
 	if c.offered {
-		res.SetBody(c.local(d).answer(c.m.session()))
+		res.SetBody(c.local(d).answer(c.media.session()))
 		return res
 	}
 	res.SetBody(c.makeOffer(d, c.secure))
@@ -376,7 +376,7 @@ func (c *call) makeOffer(d *dialog, secure bool) []byte {
 func (c *call) takeAnswer(body []byte, secure bool) error {
 	d, err := parseSDP(body)
 	if err != nil {
-		c.s.counters.BadSDP.Add(1)
+		c.server.counters.BadSDP.Add(1)
 		return err
 	}
 	sess, err := agree(d, c.codecs(), secure)
@@ -418,7 +418,7 @@ func (c *call) untilAcked(res *sip.Response) {
 		interval = min(2*interval, sip.T2)
 		_ = c.tx.Respond(res)
 	}
-	c.finish(desk.Failed, true)
+	c.finish(switchboard.Failed, true)
 }
 
 // onAck takes the ACK of a 2xx, which may bring the answer to our offer.
@@ -430,7 +430,7 @@ func (s *Server) onAck(req *sip.Request, _ sip.ServerTransaction) {
 	seq := req.CSeq().SeqNo
 	c.reack.Store(seq)
 	jobs.Poke(c.acks)
-	c.heardSIP.Store(c.m.at(s.now()))
+	c.heardSIP.Store(c.media.at(s.now()))
 	c.mu.Lock()
 	first, late := c.invite != nil && c.state == up && !c.fixed, c.asked != 0 && c.asked == seq
 	c.fixed = c.fixed || first && c.offered
@@ -455,7 +455,7 @@ func (s *Server) firstAck(c *call, req *sip.Request) {
 		}
 		if err != nil {
 			c.trunk.noteMissed(c.caller, transports.MissedCodec, codecNames(body))
-			c.finish(desk.Failed, true)
+			c.finish(switchboard.Failed, true)
 			return
 		}
 		c.fix()

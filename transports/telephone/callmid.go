@@ -6,8 +6,8 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // inCall finds the call of a request inside a dialog and checks the request's CSeq. If it returns nil, it has
@@ -19,7 +19,7 @@ func (s *Server) inCall(req *sip.Request, tx sip.ServerTransaction) (*call, *dia
 		return nil, nil
 	}
 	c.mu.Lock()
-	d, over := c.d, c.state == ended
+	d, over := c.dialog, c.state == ended
 	c.mu.Unlock()
 	if d == nil || over {
 		s.respond(tx, sip.NewResponseFromRequest(req, 481, "Call/Transaction Does Not Exist", nil))
@@ -36,7 +36,7 @@ func (s *Server) inCall(req *sip.Request, tx sip.ServerTransaction) (*call, *dia
 		s.respond(tx, sip.NewResponseFromRequest(req, 500, "Out of Order", nil))
 		return nil, nil
 	}
-	c.heardSIP.Store(c.m.at(s.now()))
+	c.heardSIP.Store(c.media.at(s.now()))
 	return c, d
 }
 
@@ -62,8 +62,8 @@ func (c *call) goAfter(d *dialog, req *sip.Request) {
 	if src == d.hop() || sip.NetworkToUpper(req.Transport()) != d.transport || (c.trunk != nil && !c.trunk.owns(src.Addr())) {
 		return
 	}
-	d.move(src, c.s.guard)
-	c.m.signalled(src.Addr())
+	d.move(src, c.server.guard)
+	c.media.signalled(src.Addr())
 }
 
 func (s *Server) onBye(req *sip.Request, tx sip.ServerTransaction) {
@@ -73,7 +73,7 @@ func (s *Server) onBye(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	if c, _ := s.inCall(req, tx); c != nil {
 		s.respond(tx, sip.NewResponseFromRequest(req, 200, "OK", nil))
-		c.finish(desk.Normal, false)
+		c.finish(switchboard.Normal, false)
 	}
 }
 
@@ -90,7 +90,7 @@ func (s *Server) onNotify(req *sip.Request, tx sip.ServerTransaction) {
 
 func (s *Server) onOptions(req *sip.Request, tx sip.ServerTransaction) {
 	if c := s.calls.byRequest(req); c != nil {
-		c.heardSIP.Store(c.m.at(s.now()))
+		c.heardSIP.Store(c.media.at(s.now()))
 	}
 	s.respond(tx, s.optionsAnswer(req))
 }
@@ -177,7 +177,7 @@ func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTrans
 	c.timer.renewed(timer, s.now())
 	c.mu.Unlock()
 	if body != nil {
-		c.hears(sess.send)
+		c.setHeld(sess.send)
 	} else {
 		s.deps.Events.Held(c, c.isHeld()) // tells other nodes, too: the telephone's address may have changed
 	}
@@ -202,15 +202,15 @@ func (c *call) answeredLate(ack *sip.Request) {
 	}
 	sess, err := c.takeLaterAnswer(body)
 	if err != nil {
-		c.s.counters.BadSDP.Add(1)
-		c.s.deps.Log.Info("telephone: answer in an ACK", "call", c.id, "error", err)
+		c.server.counters.BadSDP.Add(1)
+		c.server.deps.Log.Info("telephone: answer in an ACK", "call", c.id, "error", err)
 		return
 	}
-	c.hears(sess.send)
+	c.setHeld(sess.send)
 }
 
-// hears records whether the far end wants to hear us. If it doesn't, it has put us on hold.
-func (c *call) hears(hears bool) {
+// setHeld records whether the far end wants to hear us. If it doesn't, it has put us on hold.
+func (c *call) setHeld(hears bool) {
 	c.mu.Lock()
 	was := c.held
 	c.held = !hears
@@ -219,7 +219,7 @@ func (c *call) hears(hears bool) {
 		c.hold(!hears)
 		return
 	}
-	c.s.deps.Events.Held(c, !hears)
+	c.server.deps.Events.Held(c, !hears)
 }
 
 func (c *call) isOver() bool {
@@ -273,7 +273,7 @@ func (c *call) renegotiate(body []byte, ours []format) (session, error) {
 	if err != nil {
 		return session{}, err
 	}
-	old := c.m.session()
+	old := c.media.session()
 	sess, err := c.agree(d.prefer(old.codec))
 	if err != nil {
 		return sess, err
@@ -290,12 +290,12 @@ func (c *call) renegotiate(body []byte, ours []format) (session, error) {
 
 // takeLaterAnswer takes the answer to an offer that we made during the call.
 func (c *call) takeLaterAnswer(body []byte) (session, error) {
-	return c.renegotiate(body, offered(c.codecs(), c.m.session()))
+	return c.renegotiate(body, offered(c.codecs(), c.media.session()))
 }
 
 // repeatOffer offers only what is agreed already.
 func (c *call) repeatOffer(d *dialog) []byte {
-	s := c.m.session()
+	s := c.media.session()
 	s.send, s.recv = true, true
 	return c.local(d).answer(s)
 }
@@ -303,7 +303,7 @@ func (c *call) repeatOffer(d *dialog) []byte {
 // offerAgain offers all our codecs, for an INVITE without an offer: the far end may be another telephone now
 // (RFC 6337 §5.1).
 func (c *call) offerAgain(d *dialog) []byte {
-	s, l := c.m.session(), c.local(d)
+	s, l := c.media.session(), c.local(d)
 	if s.out != nil {
 		l.keys = []crypto{*s.out}
 	}
@@ -321,11 +321,11 @@ func (c *call) hold(held bool) {
 	if seat != nil {
 		seat.Hold(held)
 	}
-	c.s.deps.Events.Held(c, held)
+	c.server.deps.Events.Held(c, held)
 }
 
 // gone handles the far end's RTCP BYE. That only ends its stream, so ask whether the call still exists.
-func (c *call) gone() { c.s.background.Go(c.ping) }
+func (c *call) gone() { c.server.background.Go(c.ping) }
 
 // tick does what is due during a call: session refresh, asking a silent peer, RTCP reports and keep-alives.
 func (c *call) tick(now time.Time) {
@@ -338,25 +338,25 @@ func (c *call) tick(now time.Time) {
 	playing, params := c.player != nil, c.params
 	c.mu.Unlock()
 	if expired {
-		c.s.counters.CallsSilent.Add(1)
-		c.finish(desk.Failed, true)
+		c.server.counters.CallsSilent.Add(1)
+		c.finish(switchboard.Failed, true)
 		return
 	}
 	if refresh {
-		c.s.background.Go(c.refresh)
+		c.server.background.Go(c.refresh)
 	}
-	c.m.loosen(now)
-	at := c.m.at(now)
-	if heard := max(c.m.heard.Load(), c.heardSIP.Load()); at-heard > int64(c.s.cfg.Timers.PeerSilence) {
-		c.s.background.Go(c.ping)
+	c.media.loosen(now)
+	at := c.media.at(now)
+	if heard := max(c.media.heard.Load(), c.heardSIP.Load()); at-heard > int64(c.server.cfg.Timers.PeerSilence) {
+		c.server.background.Go(c.ping)
 	}
 	if last := c.reported.Load(); at-last > int64(5*time.Second) {
 		c.reported.Store(at)
-		c.m.report(now)
+		c.media.report(now)
 	}
-	if !playing && at-c.m.lastSent.Load() > int64(c.s.cfg.Timers.KeepAlive) {
-		if f, err := c.s.library.silence(params); err == nil {
-			c.m.frame(new(scratch), f, true, now)
+	if !playing && at-c.media.lastSent.Load() > int64(c.server.cfg.Timers.KeepAlive) {
+		if f, err := c.server.library.silence(params); err == nil {
+			c.media.frame(new(scratch), f, true, now)
 		}
 	}
 }
@@ -369,22 +369,22 @@ func (c *call) ping() {
 	}
 	defer c.pinging.Store(false)
 	c.mu.Lock()
-	d, over := c.d, c.state != up
+	d, over := c.dialog, c.state != up
 	c.mu.Unlock()
 	if over {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), c.s.cfg.Timers.PingTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), c.server.cfg.Timers.PingTimeout)
 	defer cancel()
-	res, err := c.s.ask(ctx, d, func() *sip.Request { return c.s.inDialog(d, sip.OPTIONS, 0) })
+	res, err := c.server.ask(ctx, d, func() *sip.Request { return c.server.inDialog(d, sip.OPTIONS, 0) })
 	switch {
 	case err == nil && res.StatusCode != 481 && res.StatusCode != 408:
 		c.misses.Store(0)
-		c.heardSIP.Store(c.m.at(c.s.now()))
+		c.heardSIP.Store(c.media.at(c.server.now()))
 	case err == nil || c.misses.Add(1) >= 2:
-		c.s.counters.CallsSilent.Add(1)
-		c.s.deps.Log.Info("telephone: call cleared, the peer is gone", "call", c.id, "addr", c.caller.Addr)
-		c.finish(desk.Failed, true)
+		c.server.counters.CallsSilent.Add(1)
+		c.server.deps.Log.Info("telephone: call cleared, the peer is gone", "call", c.id, "addr", c.caller.Addr)
+		c.finish(switchboard.Failed, true)
 	}
 }
 
@@ -396,12 +396,12 @@ func (c *call) refresh() {
 	}
 	defer c.changing.Store(false)
 	c.mu.Lock()
-	d, st, over := c.d, c.timer, c.state != up
+	d, st, over := c.dialog, c.timer, c.state != up
 	c.mu.Unlock()
 	if over {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), c.s.cfg.Timers.PingTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), c.server.cfg.Timers.PingTimeout)
 	defer cancel()
 	method := sip.INVITE
 	if st.update {
@@ -413,9 +413,9 @@ func (c *call) refresh() {
 	}
 	if res.IsSuccess() {
 		c.moved(res)
-		c.heardSIP.Store(c.m.at(c.s.now()))
+		c.heardSIP.Store(c.media.at(c.server.now()))
 	} else if res.StatusCode == 481 || res.StatusCode == 408 {
-		c.finish(desk.Failed, true)
+		c.finish(switchboard.Failed, true)
 	}
 }
 
@@ -426,16 +426,16 @@ func (c *call) renew(ctx context.Context, d *dialog, method sip.RequestMethod) (
 		c.mu.Lock()
 		st := c.timer
 		c.mu.Unlock()
-		res, err := c.s.ask(ctx, d, func() *sip.Request { return c.renewal(d, method, st) })
+		res, err := c.server.ask(ctx, d, func() *sip.Request { return c.renewal(d, method, st) })
 		if err != nil {
 			return nil, err
 		}
 		if res.IsSuccess() {
 			c.mu.Lock()
-			c.timer.confirmed(res, c.s.now())
+			c.timer.confirmed(res, c.server.now())
 			c.mu.Unlock()
 		}
-		if !c.tooShort(res) || try == attempts {
+		if !c.tooShort(res) || try == maxAttempts {
 			return res, nil
 		}
 	}
@@ -452,14 +452,14 @@ func (c *call) tooShort(res *sip.Response) bool {
 func (c *call) moved(res *sip.Response) {
 	if body, err := described(res); err == nil && body != nil {
 		if _, err := c.takeLaterAnswer(body); err != nil {
-			c.s.deps.Log.Info("telephone: answer to a refresh", "call", c.id, "error", err)
+			c.server.deps.Log.Info("telephone: answer to a refresh", "call", c.id, "error", err)
 		}
 	}
 }
 
 // renewal builds the request that renews the call as agreed.
 func (c *call) renewal(d *dialog, method sip.RequestMethod, st sessionTimer) *sip.Request {
-	req := c.s.inDialog(d, method, 0)
+	req := c.server.inDialog(d, method, 0)
 	req.AppendHeader(sip.NewHeader("Supported", supported))
 	st.ask(req)
 	if method == sip.INVITE {
@@ -471,7 +471,7 @@ func (c *call) renewal(d *dialog, method sip.RequestMethod, st sessionTimer) *si
 // ack sends the ACK of a 2xx (RFC 3261 §13.2.2.4).
 func (s *Server) ack(d *dialog, res *sip.Response) {
 	req := s.inDialog(d, sip.ACK, res.CSeq().SeqNo)
-	if err := s.client.WriteRequest(req, sipdoor.AsBuilt); err != nil {
+	if err := s.client.WriteRequest(req, sipstack.AsBuilt); err != nil {
 		s.deps.Log.Debug("telephone: ACK", "error", err)
 	}
 }

@@ -10,32 +10,32 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // branch is one INVITE of an outgoing call: to one contact of an extension, or to one host of a trunk.
 type branch struct {
-	target    sip.Uri
-	transport string
-	dest      netip.AddrPort
-	from, to  party
-	user      string // in our Contact header
-	trunk     *trunk
-	patience  time.Duration // how long to wait for the first answer; 0: as long as the call rings
-	patient   bool          // it may ring without a limit
+	target        sip.Uri
+	transport     string
+	dest          netip.AddrPort
+	from, to      party
+	user          string // in our Contact header
+	trunk         *trunk
+	answerTimeout time.Duration // how long to wait for the first answer; 0: as long as the call rings
+	patient       bool          // it may ring without a limit
 }
 
-// Dial implements desk.Dialler. An extension rings at all its contacts, and the first one to answer gets the
+// Dial implements switchboard.Dialler. An extension rings at all its contacts, and the first one to answer gets the
 // call.
-func (s *Server) Dial(ctx context.Context, to desk.Target) (desk.Line, error) {
+func (s *Server) Dial(ctx context.Context, to switchboard.Target) (switchboard.Line, error) {
 	if to.Unit != 0 {
 		return s.dialUnit(to)
 	}
 	return s.dialTrunk(ctx, to)
 }
 
-func (s *Server) dialUnit(to desk.Target) (desk.Line, error) {
+func (s *Server) dialUnit(to switchboard.Target) (switchboard.Line, error) {
 	acc, ok := s.deps.Accounts.ByUnit(to.Unit)
 	if !ok {
 		return nil, fusion.E(fusion.NotFound, "extension_unknown", "")
@@ -46,9 +46,9 @@ func (s *Server) dialUnit(to desk.Target) (desk.Line, error) {
 	}
 	var branches []branch
 	for _, b := range contacts {
-		host := sipdoor.Host(s.localAddr(b.flow.Addr()))
+		host := sipstack.Host(s.localAddr(b.flow.Addr()))
 		branches = append(branches, branch{
-			target: b.contact, transport: b.transport, dest: b.flow, user: to.From, patience: b.patience,
+			target: b.contact, transport: b.transport, dest: b.flow, user: to.From, answerTimeout: b.answerTimeout,
 			from: party{"", sip.Uri{Scheme: "sip", User: to.From, Host: host}},
 			to:   party{"", sip.Uri{Scheme: "sip", User: acc.User, Host: host}},
 		})
@@ -57,12 +57,12 @@ func (s *Server) dialUnit(to desk.Target) (desk.Line, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.caller = desk.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: branches[0].dest.String()}
+	c.caller = switchboard.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: branches[0].dest.String()}
 	c.launch(func(ctx context.Context) int { return c.fork(ctx, branches) })
 	return c, nil
 }
 
-func (s *Server) dialTrunk(ctx context.Context, to desk.Target) (desk.Line, error) {
+func (s *Server) dialTrunk(ctx context.Context, to switchboard.Target) (switchboard.Line, error) {
 	t := s.trunk(to.Trunk)
 	if t == nil {
 		return nil, fusion.E(fusion.NotFound, "trunk_unknown", "%s", to.Trunk)
@@ -79,7 +79,7 @@ func (s *Server) dialTrunk(ctx context.Context, to desk.Target) (desk.Line, erro
 		b := t.branch(to, h)
 		b.patient = to.Patient
 		if len(hosts) > 1 || to.Hasty {
-			b.patience = 5 * time.Second
+			b.answerTimeout = 5 * time.Second
 		}
 		branches = append(branches, b)
 	}
@@ -87,7 +87,7 @@ func (s *Server) dialTrunk(ctx context.Context, to desk.Target) (desk.Line, erro
 	if err != nil {
 		return nil, err
 	}
-	c.caller = desk.Caller{Digits: to.Digits, Trunk: t.cfg.Name, Addr: hosts[0].String()}
+	c.caller = switchboard.Caller{Digits: to.Digits, Trunk: t.cfg.Name, Addr: hosts[0].String()}
 	c.launch(func(ctx context.Context) int { return c.oneByOne(ctx, branches) })
 	return c, nil
 }
@@ -99,7 +99,7 @@ func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, urgent bool) (
 	if err != nil {
 		return nil, err
 	}
-	c.m.signal, c.urgent = peer, urgent
+	c.media.signal, c.urgent = peer, urgent
 	if urgent {
 		c.rings, c.cancel = context.WithCancel(context.Background())
 	} else {
@@ -107,17 +107,17 @@ func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, urgent bool) (
 	}
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
 		c.cancel()
-		c.m.close()
+		c.media.close()
 		return nil, fusion.E(fusion.Busy, "calls_full", "")
 	}
 	s.counters.CallsOut.Add(1)
-	c.m.start(c)
+	c.media.start(c)
 	return c, nil
 }
 
 // launch starts to ring. try returns the status that ended the attempt, or 0 if the call was answered.
 func (c *call) launch(try func(context.Context) int) {
-	c.s.background.Go(func() {
+	c.server.background.Go(func() {
 		defer c.cancel()
 		if code := try(c.rings); code != 0 {
 			c.finish(causeOf(code), false)
@@ -181,15 +181,15 @@ func (c *call) oneByOne(ctx context.Context, branches []branch) int {
 // status that refused it.
 func (c *call) ring(ctx context.Context, b branch) int {
 	d := &dialog{
-		callID: sipdoor.Tag() + sipdoor.Tag(), localTag: sipdoor.Tag(), local: b.from, remote: b.to, target: b.target,
+		callID: sipstack.Tag() + sipstack.Tag(), localTag: sipstack.Tag(), local: b.from, remote: b.to, target: b.target,
 		transport: b.transport, dest: b.dest, contact: b.user, trunk: b.trunk,
 	}
-	c.s.calls.addDialog(d, c)
-	c.s.guard.Hold(b.dest)
+	c.server.calls.addDialog(d, c)
+	c.server.guard.Hold(b.dest)
 	code := c.attempt(ctx, b, d)
-	c.s.guard.Release(b.dest)
+	c.server.guard.Release(b.dest)
 	if code != 0 {
-		c.s.calls.removeDialog(d)
+		c.server.calls.removeDialog(d)
 	}
 	return code
 }
@@ -198,15 +198,15 @@ func (c *call) ring(ctx context.Context, b branch) int {
 // redirected, with a longer session interval when asked for one, and without SRTP when that was refused.
 func (c *call) attempt(ctx context.Context, b branch, d *dialog) int {
 	secure, p := d.transport == "TLS", b.trunk.proof()
-	for range attempts {
+	for range maxAttempts {
 		req := c.inviteOut(d, b, secure)
 		p.Add(req)
 		d.prove(req)
 		res, again := c.follow(ctx, req, d, secure, b)
 		if res != nil {
-			b.trunk.judge(res.StatusCode, true)
+			b.trunk.recordAnswer(res.StatusCode, true)
 		} else if !again && ctx.Err() == nil {
-			b.trunk.judge(0, false)
+			b.trunk.recordAnswer(0, false)
 		}
 		switch {
 		case res == nil && again && ctx.Err() == nil:
@@ -215,7 +215,7 @@ func (c *call) attempt(ctx context.Context, b branch, d *dialog) int {
 		case res.IsSuccess():
 			return 0
 		case c.tooShort(res):
-		case sipdoor.Challenged(res):
+		case sipstack.Challenged(res):
 			if p.Take(res) != nil {
 				return res.StatusCode
 			}
@@ -262,11 +262,11 @@ func dialable(digits string) bool {
 	return digits != "" && len(digits) <= 32 && strings.Trim(digits, "0123456789*#+") == ""
 }
 
-// attempts is how often at most an INVITE is sent again because of its answers.
-const attempts = 6
+// maxAttempts is how often at most an INVITE is sent again because of its answers.
+const maxAttempts = 6
 
 func (c *call) inviteOut(d *dialog, b branch, secure bool) *sip.Request {
-	req := c.s.inDialog(d, sip.INVITE, 0)
+	req := c.server.inDialog(d, sip.INVITE, 0)
 	req.AppendHeader(sip.NewHeader("Allow", allowed))
 	req.AppendHeader(sip.NewHeader("Supported", supported))
 	c.mu.Lock()
@@ -287,22 +287,22 @@ func (c *call) inviteOut(d *dialog, b branch, secure bool) *sip.Request {
 // waiting, since an answer may cross the CANCEL (RFC 3261 §9.1). again says that the call may be tried over
 // another transport.
 func (c *call) follow(ctx context.Context, req *sip.Request, d *dialog, secure bool, b branch) (res *sip.Response, again bool) {
-	err := c.s.reach(ctx, req)
+	err := c.server.reach(ctx, req)
 	var tx sip.ClientTransaction
 	if err == nil {
-		tx, err = c.s.client.TransactionRequest(context.WithoutCancel(ctx), req, sipdoor.AsBuilt)
+		tx, err = c.server.client.TransactionRequest(context.WithoutCancel(ctx), req, sipstack.AsBuilt)
 	}
 	if err != nil {
-		c.s.deps.Log.Info("telephone: INVITE", "dest", d.dest, "error", err)
+		c.server.deps.Log.Info("telephone: INVITE", "dest", d.dest, "error", err)
 		return nil, b.trunk.unanswered(req)
 	}
-	c.s.ackAgain(tx, d)
+	c.server.ackAgain(tx, d)
 	silent := within(b.forAnswer(req))
 	life := c.newLife(b)
 	defer life.stop()
 	done, heard, cancelled := ctx.Done(), false, false
 	var limit <-chan time.Time
-	second := &repeats{s: c.s}
+	second := &retransmitter{server: c.server}
 	defer second.stop()
 	for {
 		select {
@@ -311,7 +311,7 @@ func (c *call) follow(ctx context.Context, req *sip.Request, d *dialog, secure b
 				tx.Terminate()
 				return nil, false
 			}
-			silent, life.unheard = nil, 0
+			silent, life.unanswered = nil, 0
 			second.stop()
 			if res.IsProvisional() {
 				if !heard && cancelled {
@@ -332,7 +332,7 @@ func (c *call) follow(ctx context.Context, req *sip.Request, d *dialog, secure b
 				tx.Terminate()
 				return nil, false
 			}
-			req, silent = second.by("UDP", req, d), within(b.patience)
+			req, silent = second.by("UDP", req, d), within(b.answerTimeout)
 		case <-life.tick:
 			if heard && !cancelled && !life.ask(req) {
 				c.sendCancel(req) // the far end may still be ringing, though it doesn't answer questions
@@ -364,13 +364,13 @@ func within(d time.Duration) <-chan time.Time {
 
 // concluded takes the final answer to an INVITE. It returns nil if the answer lacks headers.
 func (c *call) concluded(tx sip.ClientTransaction, res *sip.Response, d *dialog, secure bool) *sip.Response {
-	if !sipdoor.Complete(res) {
-		c.s.counters.Malformed.Add(1)
+	if !sipstack.Complete(res) {
+		c.server.counters.Malformed.Add(1)
 		tx.Terminate()
 		return nil
 	}
 	if res.IsSuccess() {
-		c.taken(res, d, secure)
+		c.handleSuccess(res, d, secure)
 	} // the stack acknowledges refusals and their repetitions
 	return res
 }
@@ -380,7 +380,7 @@ func (c *call) concluded(tx sip.ClientTransaction, res *sip.Response, d *dialog,
 // them up.
 func (s *Server) ackAgain(tx sip.ClientTransaction, d *dialog) {
 	tx.OnRetransmission(func(res *sip.Response) {
-		if !res.IsSuccess() || !sipdoor.Complete(res) {
+		if !res.IsSuccess() || !sipstack.Complete(res) {
 			return
 		}
 		of, hangUp := d.fork(res)
@@ -389,7 +389,7 @@ func (s *Server) ackAgain(tx sip.ClientTransaction, d *dialog) {
 		}
 		s.ack(of, res)
 		if hangUp {
-			s.background.Go(func() { s.bye(of, desk.Normal) })
+			s.background.Go(func() { s.bye(of, switchboard.Normal) })
 		}
 	})
 }
@@ -397,7 +397,7 @@ func (s *Server) ackAgain(tx sip.ClientTransaction, d *dialog) {
 // sendCancel cancels our INVITE (RFC 3261 §9.1). If somebody else has answered, it says so, so that the
 // telephone lists no missed call (RFC 3326).
 func (c *call) sendCancel(invite *sip.Request) {
-	s, req := c.s, sipdoor.Cancel(invite)
+	s, req := c.server, sipstack.Cancel(invite)
 	c.mu.Lock()
 	if c.elsewhere || c.state == up {
 		req.AppendHeader(sip.NewHeader("Reason", `SIP;cause=200;text="Call completed elsewhere"`))
@@ -406,7 +406,7 @@ func (c *call) sendCancel(invite *sip.Request) {
 	s.background.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
-		if _, err := s.client.Do(ctx, req, sipdoor.AsBuilt); err != nil {
+		if _, err := s.client.Do(ctx, req, sipstack.AsBuilt); err != nil {
 			s.deps.Log.Debug("telephone: CANCEL", "error", err)
 		}
 	})
@@ -429,7 +429,7 @@ func (c *call) progress(res *sip.Response, d *dialog, secure bool) {
 		d.described = body
 		d.mu.Unlock()
 		if err := c.takeAnswer(body, secure); err != nil {
-			c.s.deps.Log.Debug("telephone: early media", "error", err)
+			c.server.deps.Log.Debug("telephone: early media", "error", err)
 		}
 	}
 	c.mu.Lock()
@@ -443,30 +443,30 @@ func (c *call) progress(res *sip.Response, d *dialog, secure bool) {
 	if !first {
 		return
 	}
-	c.s.changed(c.account.Unit)
-	c.s.deps.Events.Answered(c, true)
+	c.server.changed(c.account.Unit)
+	c.server.deps.Events.Answered(c, true)
 }
 
-// taken handles a 2xx. The first one gets the call; any other is acknowledged and hung up.
-func (c *call) taken(res *sip.Response, d *dialog, secure bool) {
+// handleSuccess handles a 2xx. The first one gets the call; any other is acknowledged and hung up.
+func (c *call) handleSuccess(res *sip.Response, d *dialog, secure bool) {
 	d.confirm(res)
-	c.s.ack(d, res)
-	now := c.s.now()
+	c.server.ack(d, res)
+	now := c.server.now()
 	c.mu.Lock()
 	won := c.state == ringing
 	if won {
-		c.state, c.d, c.secure = up, d, secure
+		c.state, c.dialog, c.secure = up, d, secure
 		c.timer.confirmed(res, now)
-		c.s.guard.Hold(d.dest)
+		c.server.guard.Hold(d.dest)
 	}
 	c.mu.Unlock()
 	if !won {
-		c.s.calls.removeDialog(d)
-		c.s.background.Go(func() { c.s.bye(d, desk.Normal) })
+		c.server.calls.removeDialog(d)
+		c.server.background.Go(func() { c.server.bye(d, switchboard.Normal) })
 		return
 	}
 	c.cancel()
-	c.heardSIP.Store(c.m.at(now))
+	c.heardSIP.Store(c.media.at(now))
 	body, err := described(res)
 	if body == nil {
 		d.mu.Lock()
@@ -477,10 +477,10 @@ func (c *call) taken(res *sip.Response, d *dialog, secure bool) {
 		err = c.takeAnswer(body, secure)
 	}
 	if err != nil {
-		c.finish(desk.Failed, true)
+		c.finish(switchboard.Failed, true)
 		return
 	}
 	c.fix()
-	c.s.deps.Events.Answered(c, false)
-	c.s.changed(c.account.Unit)
+	c.server.deps.Events.Answered(c, false)
+	c.server.changed(c.account.Unit)
 }

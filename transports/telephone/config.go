@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
@@ -78,7 +78,7 @@ type Timers struct {
 	MinExpires time.Duration // shortest registration; default 60 s
 	MaxExpires time.Duration // longest registration; default 1 h
 	// How long a call may ring; default 3 min. The switchboard answers waiting callers before that
-	// (desk.Config.Greet).
+	// (switchboard.Config.Greet).
 	Setup time.Duration
 	// Without RTP, RTCP and SIP for this long, the peer is asked by OPTIONS; default 30 s.
 	PeerSilence time.Duration
@@ -102,17 +102,17 @@ type Accounts interface {
 
 // Events tells the switchboard what telephones do.
 type Events interface {
-	desk.LineEvents
+	switchboard.LineEvents
 	// Join says that a telephone asks to connect the far ends of two of its calls.
-	Join(line, with desk.Line)
+	Join(line, with switchboard.Line)
 	// TakeOver says that a new line replaces an old one of the same telephone or trunk.
-	TakeOver(line, old desk.Line)
+	TakeOver(line, old switchboard.Line)
 }
 
 // Deps are what the gateway needs.
 type Deps struct {
 	Accounts Accounts
-	Incoming desk.Incoming
+	Incoming switchboard.Incoming
 	Events   Events
 	Log      *slog.Logger
 	Now      func() time.Time // default time.Now

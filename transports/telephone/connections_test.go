@@ -5,14 +5,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // An exchange never logs in, but its connection stays open while the position rings and during the call.
 func TestATrunksOwnConnectionStays(t *testing.T) {
 	const limit = 200 * time.Millisecond
-	b, rings := newBoard(t), make(chan desk.Line, 1)
-	b.manual = func(l desk.Line, _ string) { rings <- l }
+	b, rings := newBoard(t), make(chan switchboard.Line, 1)
+	b.manual = func(l switchboard.Line, _ string) { rings <- l }
 	s := serve(t, Config{
 		TCP: "127.0.0.1:0", Timers: Timers{StrangerConn: limit}, Trunks: []Trunk{{Name: "x", Hosts: []string{"127.0.0.1:9"}}},
 	}, book{}, b, b)
@@ -30,6 +30,6 @@ func TestATrunksOwnConnectionStays(t *testing.T) {
 		t.Fatal(err)
 	}
 	time.Sleep(2 * limit)
-	line.Hang(desk.Normal)
+	line.Hang(switchboard.Normal)
 	far.await("BYE sip:1001@")
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // dialog is the state of a SIP dialog (RFC 3261 §12). Requests go to the address that the first one came from
@@ -42,7 +42,7 @@ type party struct {
 // uasDialog makes the called side's dialog from an INVITE (RFC 3261 §12.1.1).
 func (s *Server) uasDialog(req *sip.Request) *dialog {
 	d := &dialog{
-		callID: req.CallID().Value(), localTag: sipdoor.Tag(), rseq: req.CSeq().SeqNo, lseq: 1,
+		callID: req.CallID().Value(), localTag: sipstack.Tag(), rseq: req.CSeq().SeqNo, lseq: 1,
 		local:     party{req.To().DisplayName, *req.To().Address.Clone()},
 		remote:    party{req.From().DisplayName, *req.From().Address.Clone()},
 		transport: sip.NetworkToUpper(req.Transport()), dest: hopOf(req), contact: req.Recipient.User,
@@ -52,7 +52,7 @@ func (s *Server) uasDialog(req *sip.Request) *dialog {
 	if c := req.Contact(); c != nil {
 		d.target = *c.Address.Clone()
 	}
-	d.routes = sipdoor.Routes(req)
+	d.routes = sipstack.Routes(req)
 	return d
 }
 
@@ -64,7 +64,7 @@ func (d *dialog) confirm(res *sip.Response) {
 	if c := res.Contact(); c != nil {
 		d.target = *c.Address.Clone()
 	}
-	d.routes = sipdoor.Routes(res)
+	d.routes = sipstack.Routes(res)
 	d.toGateway()
 }
 
@@ -76,7 +76,7 @@ func (d *dialog) hop() netip.AddrPort {
 }
 
 // move sends further requests to another address, and makes the guard treat that one as known instead.
-func (d *dialog) move(to netip.AddrPort, g *sipdoor.Guard) {
+func (d *dialog) move(to netip.AddrPort, g *sipstack.Guard) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !d.over {
@@ -94,7 +94,7 @@ func (d *dialog) follow(newer *dialog) {
 }
 
 // end releases the call's source at the guard.
-func (d *dialog) end(g *sipdoor.Guard) {
+func (d *dialog) end(g *sipstack.Guard) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !d.over {
@@ -129,9 +129,9 @@ func (s *Server) inDialog(d *dialog, method sip.RequestMethod, ackOf uint32) *si
 		d.lseq++
 		seq = d.lseq
 	}
-	req := sipdoor.Request{
-		Way: s.way(d.transport, d.dest), Method: method, Target: d.target, Branch: sipdoor.Tag(), Routes: d.routes, CallID: d.callID, Seq: seq, User: d.contact,
-		From: sipdoor.Party{Name: d.local.name, URI: d.local.uri, Tag: d.localTag}, To: sipdoor.Party{Name: d.remote.name, URI: d.remote.uri, Tag: d.remoteTag},
+	req := sipstack.Request{
+		Way: s.way(d.transport, d.dest), Method: method, Target: d.target, Branch: sipstack.Tag(), Routes: d.routes, CallID: d.callID, Seq: seq, User: d.contact,
+		From: sipstack.Party{Name: d.local.name, URI: d.local.uri, Tag: d.localTag}, To: sipstack.Party{Name: d.remote.name, URI: d.remote.uri, Tag: d.remoteTag},
 	}.Build()
 	if method == sip.ACK {
 		for _, h := range d.proven {

@@ -1,5 +1,5 @@
 // Package telephone is the telephone gateway: a SIP registrar and user agent (RFC 3261) with the RTP legs of
-// its calls, and the trunks to other SIP servers. The switchboard (fusion/desk) decides where calls go. Only
+// its calls, and the trunks to other SIP servers. The switchboard (fusion/switchboard) decides where calls go. Only
 // cmd and tests import this package.
 //
 // Invariants:

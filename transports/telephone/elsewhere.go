@@ -11,9 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// elsewherePatience is how long to wait for the first answer of a telephone that registered at another node.
+// elsewhereTimeout is how long to wait for the first answer of a telephone that registered at another node.
 // The telephone may have died together with that node.
-const elsewherePatience = 4 * time.Second
+const elsewhereTimeout = 4 * time.Second
 
 // contacts returns where a unit can be called from here: its registrations at this node first, the newest
 // first, then those at other nodes. A telephone that is registered at several nodes appears once.
@@ -61,7 +61,8 @@ func (s *Server) foreign(unit fusion.Number, c Contact) (*binding, bool) {
 	default:
 		return nil, false
 	}
-	return &binding{unit: unit, contact: uri, key: c.Key, transport: c.Transport, flow: netip.AddrPortFrom(host.Unmap(), port), expires: c.Expires, patience: elsewherePatience}, true
+	return &binding{unit: unit, contact: uri, key: c.Key, transport: c.Transport,
+		flow: netip.AddrPortFrom(host.Unmap(), port), expires: c.Expires, answerTimeout: elsewhereTimeout}, true
 }
 
 // samePhone reports whether two contacts are one telephone: the same instance (RFC 5626), or the same

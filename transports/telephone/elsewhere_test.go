@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -54,12 +54,12 @@ func TestATelephoneOfAnotherNodeIsCalledFromHere(t *testing.T) {
 			if !a.Registered(11001) || !b.Registered(11001) || a.Registrations() != 0 {
 				t.Fatal("not known at both nodes")
 			}
-			line, err := a.Dial(t.Context(), desk.Target{Unit: 11001, From: "2000"})
+			line, err := a.Dial(t.Context(), switchboard.Target{Unit: 11001, From: "2000"})
 			if err != nil {
 				t.Fatal(err)
 			}
 			here.wait("an answer", here.has("answered"))
-			line.Hang(desk.Normal)
+			line.Hang(switchboard.Normal)
 			here.wait("the end", here.has("ended normal"))
 		})
 	}
@@ -79,7 +79,7 @@ func TestATelephoneAtTwoNodesIsCalledOnce(t *testing.T) {
 		bad.Key, bad.URI = "w", "nonsense"
 		return []Contact{one, two, old, tls, nat, bad}
 	}})
-	if got := s.contacts(11001); len(got) != 1 || got[0].patience == 0 {
+	if got := s.contacts(11001); len(got) != 1 || got[0].answerTimeout == 0 {
 		t.Errorf("%d contacts: %+v", len(got), got)
 	}
 }

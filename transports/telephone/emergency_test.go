@@ -15,44 +15,44 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/dial"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // office is a site with a switchboard, telephones and one trunk to a test's exchange.
 type office struct {
-	desk.Directory
+	switchboard.Directory
 	*Server
 	ready       chan struct{} // closed when Server is set
-	switchboard *desk.Switchboard
+	switchboard *switchboard.Switchboard
 	records     chan state.CallRecord
 }
 
 func (o *office) Emergency(dialled string) (string, []string) {
-	n := dial.NewPlan(1, nil, []string{"9"}).Emergency(dialled)
+	n := emergency.NewPlan(1, nil, []string{"9"}).Emergency(dialled)
 	return n, []string{"exchange"}
 }
 
 // Resolve finds a colleague under every number, even 110.
-func (o *office) Resolve(digits string) (desk.DestKind, fusion.Number, bool) {
+func (o *office) Resolve(digits string) (switchboard.DestKind, fusion.Number, bool) {
 	n, err := fusion.ParseNumber(digits, 1)
-	return desk.ToUnit, n, err == nil
+	return switchboard.ToUnit, n, err == nil
 }
-func (o *office) Class(fusion.Number) desk.Class     { return desk.Class{} }
-func (o *office) Extension(n fusion.Number) bool     { return o.Server.Registered(n) }
-func (o *office) Online(fusion.Number) bool          { return false }
-func (o *office) Colleagues(_, _ fusion.Number) bool { return true }
-func (o *office) Name(n fusion.Number) string        { return n.String() }
-func (o *office) Incoming(l desk.Line, d string)     { <-o.ready; o.switchboard.Incoming(l, d) }
-func (o *office) Answered(l desk.Line, early bool)   { o.switchboard.Answered(l, early) }
-func (o *office) Held(l desk.Line, held bool)        { o.switchboard.Held(l, held) }
-func (o *office) Transfer(l desk.Line, d string)     { o.switchboard.Transfer(l, d) }
-func (o *office) Join(l, with desk.Line)             { o.switchboard.Join(l, with) }
-func (o *office) TakeOver(l, old desk.Line)          { o.switchboard.TakeOver(l, old) }
-func (o *office) Ended(l desk.Line, c desk.Cause)    { o.switchboard.Ended(l, c) }
+func (o *office) Class(fusion.Number) switchboard.Class         { return switchboard.Class{} }
+func (o *office) Extension(n fusion.Number) bool                { return o.Server.Registered(n) }
+func (o *office) Online(fusion.Number) bool                     { return false }
+func (o *office) Colleagues(_, _ fusion.Number) bool            { return true }
+func (o *office) Name(n fusion.Number) string                   { return n.String() }
+func (o *office) Incoming(l switchboard.Line, d string)         { <-o.ready; o.switchboard.Incoming(l, d) }
+func (o *office) Answered(l switchboard.Line, early bool)       { o.switchboard.Answered(l, early) }
+func (o *office) Held(l switchboard.Line, held bool)            { o.switchboard.Held(l, held) }
+func (o *office) Transfer(l switchboard.Line, d string)         { o.switchboard.Transfer(l, d) }
+func (o *office) Join(l, with switchboard.Line)                 { o.switchboard.Join(l, with) }
+func (o *office) TakeOver(l, old switchboard.Line)              { o.switchboard.TakeOver(l, old) }
+func (o *office) Ended(l switchboard.Line, c switchboard.Cause) { o.switchboard.Ended(l, c) }
 
 // silentTalks implements conversations in which nobody speaks.
 type silentTalks struct{}
@@ -68,7 +68,7 @@ func newOffice(t *testing.T, cfg Config, exchange *Server, accounts ...Account) 
 	o := &office{ready: make(chan struct{}), records: make(chan state.CallRecord, 10)}
 	cfg.UDP = "127.0.0.1:0"
 	cfg.Trunks = []Trunk{{Name: "exchange", Hosts: []string{exchange.Addr("udp").String()}, User: "1001", Password: "pw-1001"}}
-	o.switchboard = desk.New(desk.Config{Greet: 300 * time.Millisecond, Retry: 300 * time.Millisecond}, desk.Deps{
+	o.switchboard = switchboard.New(switchboard.Config{Greet: 300 * time.Millisecond, Retry: 300 * time.Millisecond}, switchboard.Deps{
 		Talks: silentTalks{}, Dialler: o, Directory: o, Log: slog.New(slog.DiscardHandler), Record: func(r state.CallRecord) { o.records <- r },
 		NewID: func() (id fusion.ID) { _, _ = rand.Read(id[:]); return id },
 	})
@@ -114,9 +114,9 @@ func TestAnEmergencyCallThatWaitsIsKeptAndHearsWhy(t *testing.T) {
 	const limit = time.Second
 	police := newBoard(t)
 	var free atomic.Bool
-	police.manual = func(l desk.Line, _ string) {
+	police.manual = func(l switchboard.Line, _ string) {
 		if !free.Load() {
-			l.Hang(desk.Overloaded)
+			l.Hang(switchboard.Overloaded)
 			return
 		}
 		l.Ringing()
@@ -132,14 +132,14 @@ func TestAnEmergencyCallThatWaitsIsKeptAndHearsWhy(t *testing.T) {
 		t.Fatal(err)
 	}
 	police.wait("tries for longer than the limit", func() bool { return police.count("incoming 110") > 3 && time.Since(began) > 2*limit })
-	if c := o.switchboard.Calls(); len(c) != 1 || c[0].Status != desk.StatusQueued || !c[0].Answered.IsZero() {
+	if c := o.switchboard.Calls(); len(c) != 1 || c[0].Status != switchboard.StatusQueued || !c[0].Answered.IsZero() {
 		t.Fatalf("%+v", c)
 	}
 	free.Store(true)
-	changes := make(chan desk.Call, 100)
-	defer o.switchboard.Subscribe(func(c desk.Call) { changes <- c })()
+	changes := make(chan switchboard.Call, 100)
+	defer o.switchboard.Subscribe(func(c switchboard.Call) { changes <- c })()
 	for c := range changes {
-		if c.Status == desk.StatusDialling {
+		if c.Status == switchboard.StatusDialling {
 			break
 		}
 	}
@@ -155,7 +155,7 @@ func TestAnEmergencyCallThatWaitsIsKeptAndHearsWhy(t *testing.T) {
 	if err := last.Answer(ctx); err != nil {
 		t.Fatal(err)
 	}
-	if c := <-changes; c.Status != desk.StatusAnswered || c.Answered.Sub(c.Started) < 4*limit {
+	if c := <-changes; c.Status != switchboard.StatusAnswered || c.Answered.Sub(c.Started) < 4*limit {
 		t.Errorf("%+v", c)
 	}
 	if err := caller.Command("hangup"); err != nil {
@@ -184,12 +184,12 @@ func TestAFarEndThatRingsForLongIsAskedWhetherItIsStillThere(t *testing.T) {
 		near := newBoard(t)
 		s := serve(t, Config{UDP: "127.0.0.1:0", Timers: Timers{PeerSilence: 50 * time.Millisecond, Setup: time.Millisecond},
 			Trunks: []Trunk{{Name: "x", Hosts: []string{conn.LocalAddr().String()}}}}, book{}, near, near)
-		if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110", Patient: true}); err != nil {
+		if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110", Patient: true}); err != nil {
 			t.Fatal(err)
 		}
 		branches, buf := make(map[string]int), make([]byte, 8192)
 		say := func(code int, reason string) {}
-		for asked := 0; asked < 6 && !(gone && asked > unheardMost); asked++ {
+		for asked := 0; asked < 6 && !(gone && asked > maxUnanswered); asked++ {
 			n, from, err := conn.ReadFrom(buf)
 			if err != nil {
 				t.Fatal(err)
@@ -241,7 +241,7 @@ func TestAnExchangeThatOnlyTriesIsGivenUp(t *testing.T) {
 		Trunks: []Trunk{{Name: "x", Hosts: []string{conn.LocalAddr().String()}}}}, book{}, near, near)
 	answered := make(chan error, 1)
 	go func() { answered <- alwaysTrying(conn) }()
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110", Patient: true}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110", Patient: true}); err != nil {
 		t.Fatal(err)
 	}
 	near.wait("the end", near.has("ended no_answer"))

@@ -8,7 +8,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // A colleague's key names the ringing call. The telephone that was called lists no missed call.
@@ -30,7 +30,7 @@ func TestAColleaguePicksUpByReplacingACallThatRings(t *testing.T) {
 	called.await("CANCEL ", `Reason: SIP;cause=200;text="Call completed elsewhere"`)
 	called.say(invite, 487, "")
 	caller.taken(2)
-	if calls := d.o.switchboard.Calls(); len(calls) != 1 || calls[0].Status != desk.StatusAnswered || calls[0].To != 11002 {
+	if calls := d.o.switchboard.Calls(); len(calls) != 1 || calls[0].Status != switchboard.StatusAnswered || calls[0].To != 11002 {
 		t.Errorf("%+v", calls)
 	}
 }
@@ -114,7 +114,7 @@ func TestABusyTelephoneIsCalledASecondTime(t *testing.T) {
 	busy.accept(busy.rung())
 	third.taken(2)
 	for _, c := range d.o.switchboard.Calls() {
-		if c.Status != desk.StatusAnswered {
+		if c.Status != switchboard.StatusAnswered {
 			t.Errorf("%+v", c)
 		}
 	}
@@ -164,7 +164,7 @@ func TestASlowExchangeRingsOnce(t *testing.T) {
 			})
 		}
 	}()
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	first := <-came

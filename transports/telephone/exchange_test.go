@@ -13,9 +13,9 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // byTrunk returns a server with one trunk to a gateway.
@@ -36,7 +36,7 @@ func TestATrunkIsAddressedByItsDomain(t *testing.T) {
 		t.Errorf("registered by\n%s", req)
 	}
 	say(200, "Contact: "+req.Contact().Value()+";expires=600\n", "")
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	if req, _ = g.next(t, sip.INVITE); !containsAll("INVITE sip:110@carrier.example SIP/2.0\r\n", "To: <sip:110@carrier.example>")(req.String()) {
@@ -103,7 +103,7 @@ func TestALongRequestGoesByTCPWhereTheExchangeHasIt(t *testing.T) {
 				}
 			}()
 		}
-		if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+		if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 			t.Fatal(err)
 		}
 		if !has {
@@ -131,7 +131,7 @@ func TestALongRequestGoesByTCPWhereTheExchangeHasIt(t *testing.T) {
 
 func TestTheCallerOfATrunk(t *testing.T) {
 	s := &Server{}
-	for headers, want := range map[string]desk.Caller{
+	for headers, want := range map[string]switchboard.Caller{
 		"From: <tel:+8613900001234>;tag=1\r\n":                               {Digits: "+8613900001234"},
 		"From: <tel:+86-139-0000-1234;phone-context=+86>;tag=1\r\n":          {Digits: "+8613900001234"},
 		"From: \"张\" <sip:%2B8613900001234;npdi=yes@10.0.0.1>;tag=1\r\n":     {Digits: "+8613900001234", Name: "张"},
@@ -189,7 +189,7 @@ func TestAForwardedTelephoneHasTheOtherOneRing(t *testing.T) {
 // names another host.
 func TestATrunkMayNameAnotherNumber(t *testing.T) {
 	g, b, s := byTrunk(t, Trunk{})
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "12345"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "12345"}); err != nil {
 		t.Fatal(err)
 	}
 	_, say := g.next(t, sip.INVITE)
@@ -204,7 +204,7 @@ func TestATrunkMayNameAnotherNumber(t *testing.T) {
 
 func TestAnotherNumberIsProvenAnew(t *testing.T) {
 	g, b, s := byTrunk(t, Trunk{User: "8000", Password: "secret"})
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "12345"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "12345"}); err != nil {
 		t.Fatal(err)
 	}
 	for i, number := range []string{"12345", "67890"} {
@@ -226,15 +226,15 @@ func TestAnotherNumberIsProvenAnew(t *testing.T) {
 // After a power cut the exchange's name is often resolved late.
 func TestATrunkIsUpAgainWhenItsNameIsFound(t *testing.T) {
 	x := newTrunk(&Server{now: time.Now}, Trunk{Name: "x"})
-	x.looked(x.noAddress())
+	x.recordCheck(x.noAddress())
 	if !errors.Is(x.fault.err, errNoName) {
 		t.Errorf("%v", x.fault.err)
 	}
-	if x.looked(nil); x.fault.err != nil {
+	if x.recordCheck(nil); x.fault.err != nil {
 		t.Errorf("it has an address, and %v", x.fault.err)
 	}
-	x.judge(401, true)
-	if x.looked(nil); !errors.Is(x.fault.err, errPassword) {
+	x.recordAnswer(401, true)
+	if x.recordCheck(nil); !errors.Is(x.fault.err, errPassword) {
 		t.Errorf("calls are refused, and the fault is %v", x.fault.err)
 	}
 }
@@ -324,7 +324,7 @@ func TestAnExchangeThatIsAwayIsMissedWithoutARegistration(t *testing.T) {
 // While the first host is down, calls go to the one that answers.
 func TestATrunkKeepsToTheHostThatAnswers(t *testing.T) {
 	first, second := netip.MustParseAddrPort("192.0.2.1:5060"), netip.MustParseAddrPort("192.0.2.2:5060")
-	x := newTrunk(&Server{guard: sipdoor.NewGuard(sipdoor.Limits{}, time.Now)}, Trunk{Name: "x", Hosts: []string{first.String(), second.String()}})
+	x := newTrunk(&Server{guard: sipstack.NewGuard(sipstack.Limits{}, time.Now)}, Trunk{Name: "x", Hosts: []string{first.String(), second.String()}})
 	x.resolve(t.Context())
 	x.prefer(second)
 	x.resolve(t.Context())

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 )
 
 // book implements Accounts with a list.
@@ -47,10 +47,10 @@ func extension(unit fusion.Number, user string) Account {
 type board struct {
 	t      *testing.T
 	full   bool
-	manual func(desk.Line, string)
+	manual func(switchboard.Line, string)
 
 	mu     sync.Mutex
-	lines  []desk.Line
+	lines  []switchboard.Line
 	seats  []*seat
 	digits []string
 	events []string
@@ -106,7 +106,7 @@ func (b *board) count(e string) (n int) {
 	return n
 }
 
-func (b *board) Incoming(l desk.Line, digits string) {
+func (b *board) Incoming(l switchboard.Line, digits string) {
 	b.mu.Lock()
 	b.lines = append(b.lines, l)
 	b.digits = append(b.digits, digits)
@@ -128,7 +128,7 @@ func (b *board) Incoming(l desk.Line, digits string) {
 	}()
 }
 
-func (b *board) sit(l desk.Line) {
+func (b *board) sit(l switchboard.Line) {
 	s := &seat{b: b, leg: l}
 	b.mu.Lock()
 	b.seats = append(b.seats, s)
@@ -137,7 +137,7 @@ func (b *board) sit(l desk.Line) {
 	b.note("seated")
 }
 
-func (b *board) Answered(l desk.Line, early bool) {
+func (b *board) Answered(l switchboard.Line, early bool) {
 	if early {
 		b.note("early")
 		return
@@ -146,33 +146,33 @@ func (b *board) Answered(l desk.Line, early bool) {
 	b.note("answered")
 }
 
-func (b *board) Held(_ desk.Line, held bool) {
+func (b *board) Held(_ switchboard.Line, held bool) {
 	if held {
 		b.note("held")
 	} else {
 		b.note("resumed")
 	}
 }
-func (b *board) Transfer(l desk.Line, digits string) {
+func (b *board) Transfer(l switchboard.Line, digits string) {
 	b.note("transfer " + digits)
-	l.Hang(desk.Normal)
+	l.Hang(switchboard.Normal)
 }
-func (b *board) Join(l, with desk.Line) {
+func (b *board) Join(l, with switchboard.Line) {
 	b.note("join")
-	with.Hang(desk.Normal)
-	l.Hang(desk.Normal)
+	with.Hang(switchboard.Normal)
+	l.Hang(switchboard.Normal)
 }
-func (b *board) TakeOver(l, old desk.Line) {
+func (b *board) TakeOver(l, old switchboard.Line) {
 	b.note("taken over")
-	old.Hang(desk.Normal)
+	old.Hang(switchboard.Normal)
 	b.Incoming(l, "")
 }
-func (b *board) Ended(_ desk.Line, cause desk.Cause) { b.note("ended " + string(cause)) }
+func (b *board) Ended(_ switchboard.Line, cause switchboard.Cause) { b.note("ended " + string(cause)) }
 
 // seat grants the floor at once and sends its speech to all other seats of the board.
 type seat struct {
 	b       *board
-	leg     desk.Line
+	leg     switchboard.Line
 	mu      sync.Mutex
 	talking bool
 	packets int
@@ -257,13 +257,16 @@ var rtpRanges = struct {
 func rtpRange(n uint16) (low, high uint16) {
 	rtpRanges.Lock()
 	defer rtpRanges.Unlock()
+	if rtpRanges.next+n > 29000 { // only with -count; the first tests are long over
+		rtpRanges.next = 21000
+	}
 	low = rtpRanges.next
 	rtpRanges.next += n
 	return low, low + n - 1
 }
 
 // serve runs a server until the test ends.
-func serve(t testing.TB, cfg Config, acc Accounts, in desk.Incoming, ev Events) *Server {
+func serve(t testing.TB, cfg Config, acc Accounts, in switchboard.Incoming, ev Events) *Server {
 	t.Helper()
 	return serveWith(t, cfg, Deps{Accounts: acc, Incoming: in, Events: ev})
 }
@@ -273,7 +276,7 @@ func serveWith(t testing.TB, cfg Config, deps Deps) *Server {
 	if cfg.RTPLow == 0 {
 		cfg.RTPLow, cfg.RTPHigh = rtpRange(40)
 	}
-	run := owned.New(t)
+	run := leaks.New(t)
 	deps.Log = run.Log()
 	s, err := New(cfg, deps)
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/emiago/sipgo/sip"
 	"github.com/icholy/digest"
 
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // farEnd is a telephone or an exchange whose messages the test writes itself. It has one call and accepts
@@ -55,7 +55,7 @@ func newFarEnd(t testing.TB, network, addr, from string) *farEnd {
 
 func (f *farEnd) read() {
 	defer close(f.heard)
-	stream, buf := sipdoor.Parser().NewSIPStream(), make([]byte, 8192)
+	stream, buf := sipstack.Parser().NewSIPStream(), make([]byte, 8192)
 	for {
 		n, err := f.conn.Read(buf)
 		if err != nil {
@@ -75,7 +75,7 @@ func (f *farEnd) read() {
 func hangUp(t testing.TB, s *Server) {
 	t.Cleanup(func() {
 		for _, c := range s.calls.all() {
-			c.Hang(desk.Normal)
+			c.Hang(switchboard.Normal)
 		}
 		for deadline := time.Now().Add(10 * time.Second); s.Calls() > 0 && time.Now().Before(deadline); time.Sleep(time.Millisecond) {
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -32,6 +33,7 @@ Content-Length: 0
 // TestAFloodDoesNotKeepAPhoneOut floods the server with REGISTER, INVITE and malformed datagrams while a
 // registered telephone calls.
 func TestAFloodDoesNotKeepAPhoneOut(t *testing.T) {
+	needs.Programs(t, "sipp")
 	b := newBoard(t)
 	s := serve(t, Config{UDP: "127.0.0.1:0", DutyUnits: []fusion.Number{11001}}, book{extension(11001, "1001"), extension(11002, "1002")}, b, b)
 	duty := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: s.Addr("udp").String(), Source: toneFile(t, "8000")})
@@ -107,6 +109,7 @@ func rubbish(ctx context.Context, t *testing.T, addr string) {
 // TestAStrangerIsAnsweredWithoutMemory checks that an unknown source gets only a challenge, and that the
 // stack doesn't learn of it.
 func TestAStrangerIsAnsweredWithoutMemory(t *testing.T) {
+	needs.Programs(t, "sipp")
 	b := newBoard(t)
 	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
 	dir := t.TempDir()

@@ -7,7 +7,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 func FuzzSDP(f *testing.F) {
@@ -77,7 +77,7 @@ func FuzzStranger(f *testing.F) {
 		f.Add([]byte(request(m, 1, "")))
 	}
 	f.Add([]byte("INVITE sip:x SIP/2.0\r\nv: SIP/2.0/UDP 1.1.1.1;branch=z9hG4bKx\r\nf: <sip:a@b>;tag=1\r\nt: <sip:a@b>\r\ni: 1\r\nCSeq: 1 INVITE\r\nAuthorization: Digest username=\"x\", nonce=\"y\", response=\"z\"\r\n\r\n"))
-	s := &Server{now: time.Now, calls: newCalls(), nonces: sipdoor.NewNonces(time.Minute, 100)}
+	s := &Server{now: time.Now, calls: newCalls(), nonces: sipstack.NewNonces(time.Minute, 100)}
 	s.deps.Accounts = book{extension(11001, "1001")}
 	src := netip.MustParseAddrPort("192.0.2.1:5060")
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -86,7 +86,7 @@ func FuzzStranger(f *testing.F) {
 			return
 		}
 		req, ok := m.(*sip.Request)
-		if !ok || !sipdoor.Complete(req) {
+		if !ok || !sipstack.Complete(req) {
 			return
 		}
 		pass, answer := s.stranger(req, src)

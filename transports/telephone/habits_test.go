@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // Some telephones subscribe to their voice mail again and again while they are refused.
@@ -26,7 +26,7 @@ func TestATelephoneIsToldThatItHasNoMail(t *testing.T) {
 
 func TestATelephoneMayRequireToHearThatItRings(t *testing.T) {
 	b := newBoard(t)
-	b.manual = func(l desk.Line, _ string) { l.Ringing() }
+	b.manual = func(l switchboard.Line, _ string) { l.Ringing() }
 	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
 	far := newFarEnd(t, "udp", s.Addr("udp").String(), "127.0.0.1")
 	hangUp(t, s)

@@ -3,7 +3,6 @@ package telephone
 import (
 	"context"
 	_ "embed"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -24,8 +23,8 @@ type kamailio struct {
 	dir    string
 }
 
-// errNoKamailio names the missing package.
-var errNoKamailio = errors.New("kamailio is missing: install the Debian package kamailio")
+// kamailioProgram has a full path, because its folder is often not in PATH.
+const kamailioProgram = "/usr/sbin/kamailio"
 
 // startKamailio starts an exchange with its files in dir. It has its own address, so that its calls can be
 // told from those of telephones. It ends with live.
@@ -43,12 +42,8 @@ func startKamailio(ctx, live context.Context, dir string) (*kamailio, error) {
 
 // Start starts it again at the same ports. It has lost all registrations.
 func (k *kamailio) Start(ctx, live context.Context) (err error) {
-	program := "/usr/sbin/kamailio" // often not in PATH
-	if _, err := os.Stat(program); err != nil {
-		return errNoKamailio
-	}
 	// On SIGTERM it also ends its child processes, if this process dies.
-	k.Process, err = peer.StartProcess(live, k.dir, nil, "setpriv", "--pdeathsig", "TERM", program, "-DD", "-E",
+	k.Process, err = peer.StartProcess(live, k.dir, nil, "setpriv", "--pdeathsig", "TERM", kamailioProgram, "-DD", "-E",
 		"-f", filepath.Join(k.dir, "kamailio.cfg"), "-w", k.dir, "-Y", k.dir, "-m", "16", "-M", "4",
 		"-l", "udp:"+k.Trunks, "-l", "udp:"+k.Phones)
 	if err != nil {

@@ -8,8 +8,9 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/transports"
 )
@@ -26,6 +27,7 @@ type town struct {
 
 func newTown(t *testing.T) *town {
 	t.Helper()
+	needs.Programs(t, kamailioProgram)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	t.Cleanup(cancel)
 	k, err := startKamailio(ctx, context.WithoutCancel(t.Context()), t.TempDir())
@@ -125,7 +127,9 @@ func (o *town) callIn() {
 	o.until("told that the call is up", func() bool { return c.reack.Load() > 0 })
 	o.change(c, "hold", "held")
 	o.change(c, "resume", "resumed")
-	res, err := o.server.ask(o.ctx, c.d, func() *sip.Request { return c.renewal(c.d, sip.INVITE, sessionTimer{}) })
+	res, err := o.server.ask(o.ctx, c.dialog, func() *sip.Request {
+		return c.renewal(c.dialog, sip.INVITE, sessionTimer{})
+	})
 	if err != nil || !res.IsSuccess() {
 		o.Errorf("our re-INVITE: %v, %v", res, err)
 	}
@@ -133,10 +137,10 @@ func (o *town) callIn() {
 }
 
 // dial calls through the trunk and returns when the telephone rings.
-func (o *town) dial(digits string) desk.Line {
+func (o *town) dial(digits string) switchboard.Line {
 	o.Helper()
 	before := o.board.seen("early")
-	line, err := o.server.Dial(o.ctx, desk.Target{Trunk: "town", Digits: digits, From: "8000"})
+	line, err := o.server.Dial(o.ctx, switchboard.Target{Trunk: "town", Digits: digits, From: "8000"})
 	if err != nil {
 		o.Fatal(err)
 	}
@@ -157,14 +161,14 @@ func (o *town) hung(hang func()) {
 
 func (o *town) cancel() {
 	line := o.dial("1001")
-	o.hung(func() { line.Hang(desk.NoAnswer) })
+	o.hung(func() { line.Hang(switchboard.NoAnswer) })
 	o.board.wait("the end", o.board.has("ended no_answer"))
 }
 
 func (o *town) callOut() {
 	line := o.dial("1001")
 	o.do("accept", "answered")
-	o.hung(func() { line.Hang(desk.Normal) })
+	o.hung(func() { line.Hang(switchboard.Normal) })
 }
 
 // forwardAndTransfer calls a number that the exchange forwards. The telephone that answers then transfers the

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/floor"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 )
@@ -60,21 +60,21 @@ func (c *call) event(e event, ts uint32) {
 // key handles one press: * requests the floor and # releases it. Other keys mean nothing in a conversation.
 func (c *call) key(key byte, by way) {
 	c.mu.Lock()
-	if !c.keys.fresh(key, by, c.s.now()) {
+	if !c.keys.fresh(key, by, c.server.now()) {
 		c.mu.Unlock()
-		c.s.counters.KeysCollapsed.Add(1)
+		c.server.counters.KeysCollapsed.Add(1)
 		return
 	}
 	c.mu.Unlock()
-	c.s.counters.Keys.Add(1)
-	if listener, ok := c.s.deps.Events.(desk.KeyEvents); ok {
+	c.server.counters.Keys.Add(1)
+	if listener, ok := c.server.deps.Events.(switchboard.KeyEvents); ok {
 		listener.Keyed(c, key)
 	}
 	switch key {
 	case '*':
 		c.press()
 	case '#':
-		c.unpress()
+		c.release()
 	}
 }
 
@@ -82,7 +82,7 @@ func (c *call) press() {
 	c.mu.Lock()
 	seat := c.seat
 	// In a conference the keys raise and lower a hand, any number of times.
-	if seat == nil || c.keys.pressed && !c.full {
+	if seat == nil || c.keys.pressed && !c.fullDuplex {
 		c.mu.Unlock()
 		return
 	}
@@ -92,9 +92,9 @@ func (c *call) press() {
 	seat.Request(req)
 }
 
-func (c *call) unpress() {
+func (c *call) release() {
 	c.mu.Lock()
-	seat, was := c.seat, c.keys.pressed || c.full
+	seat, was := c.seat, c.keys.pressed || c.fullDuplex
 	c.keys.reset()
 	c.mu.Unlock()
 	if seat != nil && was {
@@ -144,8 +144,8 @@ func (c *call) Indicate(i talk.Indication) {
 // telephone-events.
 func (c *call) audio(p *voice.Packet) {
 	c.mu.Lock()
-	seat, heard := c.seat, c.full || c.keys.pressed
-	listen := !c.full && !c.events
+	seat, heard := c.seat, c.fullDuplex || c.keys.pressed
+	listen := !c.fullDuplex && !c.events
 	c.mu.Unlock()
 	if seat == nil {
 		return

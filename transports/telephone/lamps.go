@@ -10,7 +10,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // Telephones have keys with a lamp that shows whether a colleague's telephone rings or is in use (RFC 4235).
@@ -25,7 +25,7 @@ const (
 
 // onLamp handles a subscription to a colleague's calls.
 func (s *Server) onLamp(req *sip.Request, tx sip.ServerTransaction, owner Account) {
-	shown, known := s.deps.Accounts.ByUser(sipdoor.User(req.Recipient))
+	shown, known := s.deps.Accounts.ByUser(sipstack.User(req.Recipient))
 	if !known || s.deps.Colleagues == nil || !s.deps.Colleagues(owner.Unit, shown.Unit) {
 		s.respond(tx, sip.NewResponseFromRequest(req, 404, "Not Found", nil))
 		return
@@ -40,8 +40,8 @@ func (s *Server) onLamp(req *sip.Request, tx sip.ServerTransaction, owner Accoun
 	}
 	if x == nil {
 		x = &lamp{
-			d: d, owner: owner.Unit, login: loginOf(owner), phone: phoneOf(req), shows: shown.Unit, user: shown.User,
-			expires: until,
+			dialog: d, owner: owner.Unit, login: loginOf(owner), phone: phoneOf(req), shows: shown.Unit,
+			user: shown.User, expires: until,
 		}
 		if !s.lamps.add(x) {
 			s.respond(tx, sip.NewResponseFromRequest(req, 503, "Service Unavailable", nil))
@@ -75,20 +75,20 @@ func (s *Server) showAgain(now time.Time) {
 // show sends a lamp the current calls, unless it knows them already. always sends them anyway, as a new or
 // renewed subscription needs.
 func (s *Server) show(x *lamp, always bool) {
-	x.telling.Lock()
-	defer x.telling.Unlock()
+	x.notifying.Lock()
+	defer x.notifying.Unlock()
 	calls := s.callsOf(x.shows)
-	if x.knows && calls == x.said && !always {
+	if x.confirmed && calls == x.lastBody && !always {
 		return
 	}
-	x.said = calls
+	x.lastBody = calls
 	body := fmt.Sprintf("<?xml version=\"1.0\"?>\n<dialog-info xmlns=\"urn:ietf:params:xml:ns:dialog-info\" version=\"%d\" state=\"full\" entity=\"sip:%s@%s\">\n%s</dialog-info>\n",
-		x.version, escaped(x.user), sipdoor.Host(s.localAddr(x.d.hop().Addr())), calls)
+		x.version, escaped(x.user), sipstack.Host(s.localAddr(x.dialog.hop().Addr())), calls)
 	x.version++
-	code := s.notify(x.d, lampEvent, stateFor(s.lamps.left(x, s.now())), lampContent, body)
-	x.knows = code >= 200 && code < 300
+	code := s.notify(x.dialog, lampEvent, stateFor(s.lamps.left(x, s.now())), lampContent, body)
+	x.confirmed = code >= 200 && code < 300
 	switch {
-	case x.knows:
+	case x.confirmed:
 		s.lamps.confirmed(x)
 	case code == 0 || code == 408 || code >= 500 && code < 600: // it may work again soon
 		s.lamps.missed(x, s.now())
@@ -102,7 +102,7 @@ func (s *Server) callsOf(unit fusion.Number) string {
 	var list []string
 	for _, c := range s.calls.all() {
 		c.mu.Lock()
-		d, tag, state, direction := c.d, c.rungTag, "early", "recipient"
+		d, tag, state, direction := c.dialog, c.rungTag, "early", "recipient"
 		d = cmp.Or(d, c.rung)
 		if c.invite != nil {
 			direction = "initiator"

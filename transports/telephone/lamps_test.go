@@ -17,7 +17,8 @@ func TestANewLampTakesThePlaceOfTheTelephonesOldestOne(t *testing.T) {
 			if phone == "old" && i == lampsOfPhone {
 				continue
 			}
-			if !l.add(&lamp{d: &dialog{callID: phone + fmt.Sprint(i)}, owner: 11002, phone: phone, expires: time.Unix(int64(i), 0)}) {
+			if !l.add(&lamp{dialog: &dialog{callID: phone + fmt.Sprint(i)}, owner: 11002, phone: phone,
+				expires: time.Unix(int64(i), 0)}) {
 				t.Fatalf("lamp %d is refused", i)
 			}
 		}
@@ -26,7 +27,8 @@ func TestANewLampTakesThePlaceOfTheTelephonesOldestOne(t *testing.T) {
 		t.Errorf("%d lamps; the oldest ones are %v and %v", len(l.all), l.all[dialogKey("new0", "")], l.all[dialogKey("old0", "")])
 	}
 	for i := range 2 * lampsOfUnit {
-		l.add(&lamp{d: &dialog{callID: fmt.Sprint(i)}, owner: 11002, phone: fmt.Sprint(i), expires: time.Unix(1e6, 0)})
+		l.add(&lamp{dialog: &dialog{callID: fmt.Sprint(i)}, owner: 11002, phone: fmt.Sprint(i),
+			expires: time.Unix(1e6, 0)})
 	}
 	if len(l.all) != lampsOfUnit {
 		t.Errorf("one extension has %d lamps", len(l.all))
@@ -39,7 +41,7 @@ func TestALampIsToldAgain(t *testing.T) {
 	t.Cleanup(func() { g.over.Store(true) })
 	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{}, b, b)
 	at, uri := netip.MustParseAddrPort(g.addr), sip.Uri{Scheme: "sip", User: "1002", Host: "127.0.0.1"}
-	x := &lamp{owner: 11002, shows: 11003, expires: s.now().Add(time.Hour), d: &dialog{
+	x := &lamp{owner: 11002, shows: 11003, expires: s.now().Add(time.Hour), dialog: &dialog{
 		callID: "lamp", localTag: "a", remoteTag: "b", local: party{"", uri}, remote: party{"", uri}, target: uri, transport: "UDP", dest: at,
 	}}
 	s.lamps.add(x)
@@ -51,15 +53,15 @@ func TestALampIsToldAgain(t *testing.T) {
 	first, say := g.next(t, sip.NOTIFY)
 	say(503, "", "")
 	<-over
-	s.showAgain(s.now().Add(lampAgainMost))
+	s.showAgain(s.now().Add(maxLampAgain))
 	second, say := g.next(t, sip.NOTIFY)
 	for second.CSeq().SeqNo == first.CSeq().SeqNo { // the first one was sent twice
 		second, say = g.next(t, sip.NOTIFY)
 	}
 	say(200, "", "")
-	x.telling.Lock()
-	defer x.telling.Unlock()
-	if again := s.lamps.due(s.now().Add(time.Hour)); !x.knows || len(again) > 0 {
-		t.Errorf("it knows: %t; %d lamps are told a third time", x.knows, len(again))
+	x.notifying.Lock()
+	defer x.notifying.Unlock()
+	if again := s.lamps.due(s.now().Add(time.Hour)); !x.confirmed || len(again) > 0 {
+		t.Errorf("it knows: %t; %d lamps are told a third time", x.confirmed, len(again))
 	}
 }

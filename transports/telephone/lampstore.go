@@ -11,31 +11,31 @@ import (
 )
 
 const (
-	lampsOfPhone  = 128              // lamps of one telephone
-	lampsOfUnit   = 5 * lampsOfPhone // lamps of one extension, which may have several telephones
-	lampsOfAll    = 8192             // lamps of all telephones
-	lampAgain     = 5 * time.Second  // wait before a notification is repeated for the first time
-	lampAgainMost = time.Minute      // longest wait
+	lampsOfPhone = 128              // lamps of one telephone
+	lampsOfUnit  = 5 * lampsOfPhone // lamps of one extension, which may have several telephones
+	lampsOfAll   = 8192             // lamps of all telephones
+	lampAgain    = 5 * time.Second  // wait before a notification is repeated for the first time
+	maxLampAgain = time.Minute      // longest wait
 )
 
 // lamp is one such key of a telephone.
 type lamp struct {
-	d     *dialog
-	owner fusion.Number // the extension that the key belongs to
-	login string        // of that extension, see loginOf
-	phone string        // which of the extension's telephones it belongs to
-	shows fusion.Number
-	user  string // user name of the extension shown
+	dialog *dialog
+	owner  fusion.Number // the extension that the key belongs to
+	login  string        // of that extension, see loginOf
+	phone  string        // which of the extension's telephones it belongs to
+	shows  fusion.Number
+	user   string // user name of the extension shown
 
 	// The lock of lamps guards these.
 	expires time.Time
-	again   time.Time // when to repeat the last notification; zero: it was confirmed, or is under way
+	retryAt time.Time // when to repeat the last notification; zero: it was confirmed, or is under way
 	misses  int       // notifications in a row that weren't confirmed
 
-	telling sync.Mutex // held while notifying, so that the last notification is the newest
-	version int
-	said    string
-	knows   bool // the telephone has confirmed said
+	notifying sync.Mutex // held while notifying, so that the last notification is the newest
+	version   int
+	lastBody  string
+	confirmed bool // the telephone has confirmed lastBody
 }
 
 // lamps holds the lamps of all telephones by their dialogs.
@@ -55,7 +55,7 @@ func (l *lamps) renew(d *dialog, owner fusion.Number, until time.Time) *lamp {
 		return nil
 	}
 	x.expires = until
-	x.d.follow(d)
+	x.dialog.follow(d)
 	return x
 }
 
@@ -76,7 +76,7 @@ func (l *lamps) add(x *lamp) bool {
 	if len(l.all) >= lampsOfAll {
 		return false
 	}
-	l.all[dialogKey(x.d.callID, x.d.localTag)] = x
+	l.all[dialogKey(x.dialog.callID, x.dialog.localTag)] = x
 	return true
 }
 
@@ -99,7 +99,7 @@ func (l *lamps) makeRoom(most int, match func(*lamp) bool) {
 func (l *lamps) remove(x *lamp) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	delete(l.all, dialogKey(x.d.callID, x.d.localTag))
+	delete(l.all, dialogKey(x.dialog.callID, x.dialog.localTag))
 }
 
 // has reports whether a dialog belongs to a lamp.
@@ -137,14 +137,14 @@ func (l *lamps) removeIf(match func(*lamp) bool) {
 func (l *lamps) missed(x *lamp, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	x.again = now.Add(min(lampAgain<<min(x.misses, 10), lampAgainMost))
+	x.retryAt = now.Add(min(lampAgain<<min(x.misses, 10), maxLampAgain))
 	x.misses++
 }
 
 func (l *lamps) confirmed(x *lamp) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	x.again, x.misses = time.Time{}, 0
+	x.retryAt, x.misses = time.Time{}, 0
 }
 
 // due returns the lamps whose notification has to be repeated now.
@@ -152,8 +152,8 @@ func (l *lamps) due(now time.Time) (list []*lamp) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, x := range l.all {
-		if !x.again.IsZero() && !now.Before(x.again) {
-			x.again = time.Time{}
+		if !x.retryAt.IsZero() && !now.Before(x.retryAt) {
+			x.retryAt = time.Time{}
 			list = append(list, x)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 
@@ -24,15 +23,9 @@ type linphoneProgram struct {
 	console *os.File
 }
 
-// errNoLinphone names the missing package.
-var errNoLinphone = errors.New("linphonec is missing: install the Debian package linphone-cli")
-
 // startLinphone starts a telephone with its files in dir, and waits until it has registered. It ends with
 // live. It uses only the Phone's user, password, server and source.
 func startLinphone(ctx, live context.Context, dir string, p peer.Phone) (*linphoneProgram, error) {
-	if _, err := exec.LookPath("linphonec"); err != nil {
-		return nil, errNoLinphone
-	}
 	config := strings.NewReplacer("USER", p.User, "PASSWORD", p.Password, "SERVER", p.Server).Replace(linphoneConfig)
 	if err := os.WriteFile(filepath.Join(dir, "linphonerc"), []byte(config), 0o600); err != nil {
 		return nil, fmt.Errorf("linphone: %w", err)

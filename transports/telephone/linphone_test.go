@@ -8,15 +8,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/fusion/voice/tone"
+	"github.com/guantong-net/guantong/testbed/check/needs"
+	spoken "github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
-	spoken "github.com/guantong-net/guantong/testbed/speech"
 )
 
 func linphone(t *testing.T, p peer.Phone) *linphoneProgram {
 	t.Helper()
+	needs.Programs(t, "linphonec")
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	l, err := startLinphone(ctx, context.WithoutCancel(t.Context()), t.TempDir(), p)
@@ -36,6 +38,7 @@ func linphone(t *testing.T, p peer.Phone) *linphoneProgram {
 // run. Whatever its configuration says, linphone chooses its address by the route to a public one.
 func alone(t *testing.T) bool {
 	t.Helper()
+	needs.Namespaces(t)
 	const mark = "GUANTONG_TEST_ALONE"
 	if os.Getenv(mark) != "" {
 		return true
@@ -111,13 +114,13 @@ func TestLinphoneTalksInAGroup(t *testing.T) {
 	call := func(command, says string) func() error { return func() error { return l.Do(ctx, command, says) } }
 	press := func(key string) func() error { return func() error { return l.Command(key) } }
 
-	line, err := s.Dial(ctx, desk.Target{Unit: 11001, From: "2000"})
+	line, err := s.Dial(ctx, switchboard.Target{Unit: 11001, From: "2000"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	b.wait("the ringing", b.has("early"))
 	do(call("answer", "Media streams established"), "answered")
-	line.Hang(desk.Normal)
+	line.Hang(switchboard.Normal)
 	b.wait("the end", b.has("ended normal"))
 
 	// It plays the tone of key 0.

@@ -37,7 +37,7 @@ func TestSilenceEndsNoCall(t *testing.T) {
 	s, b, _ := silentCall(t, 20*time.Second)
 	c := b.lines[0].(*call)
 	for range 2 {
-		before := c.m.at(s.now())
+		before := c.media.at(s.now())
 		answered := func() bool { return c.heardSIP.Load() > before+int64(time.Second/2) } // later than the ACK
 		for deadline := time.Now().Add(30 * time.Second); !answered(); time.Sleep(10 * time.Millisecond) {
 			if time.Now().After(deadline) {
@@ -83,7 +83,7 @@ func TestAClockThatIsSetBackKeepsNoDeadTelephone(t *testing.T) {
 	far.taken(2)
 	b.wait("a seat", b.has("seated"))
 	c := b.lines[0].(*call)
-	if !newMouth(t, "127.0.0.1", c).speak(20*time.Second, func() bool { return c.m.heard.Load() != 0 }) {
+	if !newMouth(t, "127.0.0.1", c).speak(20*time.Second, func() bool { return c.media.heard.Load() != 0 }) {
 		t.Fatal("it is not heard")
 	}
 	before := clock.now()

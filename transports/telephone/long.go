@@ -7,14 +7,14 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 const (
-	longRequest = 1300             // octets from which a request should use TCP (RFC 3261 §18.1.1)
-	tcpPatience = time.Second      // for an exchange to accept a connection
-	tcpAnswer   = 2 * time.Second  // for the first answer to a call over TCP
-	tcpAgain    = 10 * time.Minute // after a failure, TCP isn't tried again for this long
+	longRequest       = 1300             // octets from which a request should use TCP (RFC 3261 §18.1.1)
+	tcpConnectTimeout = time.Second      // for an exchange to accept a connection
+	tcpAnswerTimeout  = 2 * time.Second  // for the first answer to a call over TCP
+	tcpAgain          = 10 * time.Minute // after a failure, TCP isn't tried again for this long
 )
 
 // byTCP sends a long request to an exchange over TCP if it listens there, since the network may lose
@@ -24,7 +24,7 @@ func (s *Server) byTCP(ctx context.Context, req *sip.Request, dest netip.AddrPor
 	if t == nil || !t.mayTCP(dest, s.now()) || len(req.String()) <= longRequest {
 		return
 	}
-	if s.connect(ctx, "tcp", "", dest, tcpPatience) != nil {
+	if s.connect(ctx, "tcp", "", dest, tcpConnectTimeout) != nil {
 		t.noTCP(dest, s.now())
 		return
 	}
@@ -36,10 +36,11 @@ func (s *Server) byTCP(ctx context.Context, req *sip.Request, dest netip.AddrPor
 // forAnswer returns how long to wait for the first answer; 0 means as long as the call rings. It is short
 // over TCP, since some exchanges accept connections but ignore calls on them.
 func (b branch) forAnswer(req *sip.Request) time.Duration {
-	if b.transport == "UDP" && req.Transport() == "TCP" && (b.patience == 0 || b.patience > tcpAnswer) {
-		return tcpAnswer
+	if b.transport == "UDP" && req.Transport() == "TCP" &&
+		(b.answerTimeout == 0 || b.answerTimeout > tcpAnswerTimeout) {
+		return tcpAnswerTimeout
 	}
-	return b.patience
+	return b.answerTimeout
 }
 
 // unanswered notes that a request over TCP got no answer, and reports whether to try UDP.
@@ -48,7 +49,7 @@ func (t *trunk) unanswered(req *sip.Request) bool {
 		return false
 	}
 	if dest, err := netip.ParseAddrPort(req.Destination()); err == nil {
-		t.noTCP(sipdoor.Canonical(dest), t.s.now())
+		t.noTCP(sipstack.Canonical(dest), t.server.now())
 	}
 	return true
 }
@@ -56,12 +57,12 @@ func (t *trunk) unanswered(req *sip.Request) bool {
 func (t *trunk) mayTCP(a netip.AddrPort, now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	at, failed := t.deaf[a]
+	at, failed := t.refusedTCP[a]
 	return !failed || now.Sub(at) > tcpAgain
 }
 
 func (t *trunk) noTCP(a netip.AddrPort, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.deaf[a] = now
+	t.refusedTCP[a] = now
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // media is the RTP leg of one call. It has two sockets, each with a goroutine that sleeps in the kernel until
@@ -36,11 +36,11 @@ type media struct {
 	mu     sync.Mutex // guards everything below, and keeps the socket open while it sends
 	closed bool
 	ready  bool
-	s      session
+	agreed session
 	out    sender
 	// Where packets go: the latched source, or before that the described address.
 	peer            netip.AddrPort
-	spoke           int64 // time of the last RTP from peer, as at gives it
+	peerSentAt      int64 // time of the last RTP from peer, as at gives it
 	latch           bool
 	locked          bool // the kernel drops packets from other sources
 	loose           bool // nothing has come for a while, so another port of the same address may continue
@@ -49,10 +49,10 @@ type media struct {
 	ts              uint32
 	src             stream
 	srtpIn, srtpOut *srtpPair
-	said            uint8    // payload type of the last speech
+	speechType      uint8    // payload type of the last speech
 	recoder         *recoder // set while the speech to send comes in another codec
 	stats           mediaStats
-	aside           uint16 // received packets without speech, which took numbers of its sequence
+	nonSpeech       uint16 // received packets without speech, which took numbers of its sequence
 }
 
 // stream is the position in the stream that is being forwarded.
@@ -117,13 +117,13 @@ func (m *media) apply(s session) error {
 		return err
 	}
 	s.addr, s.rtcp = m.placed(s.addr), m.placed(s.rtcp)
-	if !m.ready || s.addr != m.s.addr {
+	if !m.ready || s.addr != m.agreed.addr {
 		m.unlatch(s.addr)
 	}
-	if m.s.codec != s.codec {
+	if m.agreed.codec != s.codec {
 		m.src.running = false
 	}
-	m.s, m.ready = s, true
+	m.agreed, m.ready = s, true
 	return nil
 }
 
@@ -151,7 +151,7 @@ func (m *media) signalled(from netip.Addr) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.signal != from && m.ready && !m.closed {
-		m.unlatch(m.s.addr)
+		m.unlatch(m.agreed.addr)
 	}
 	m.signal = from
 }
@@ -176,7 +176,7 @@ func (m *media) protect(s session) error {
 func (m *media) session() session {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.s
+	return m.agreed
 }
 
 func (m *media) close() {
@@ -204,14 +204,14 @@ func (m *media) readRTP() {
 			continue
 		}
 		failures = 0
-		m.datagram(buf[:n], sipdoor.Canonical(src), &p)
+		m.datagram(buf[:n], sipstack.Canonical(src), &p)
 	}
 }
 
 // datagram handles one datagram of the RTP port.
 func (m *media) datagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 	m.mu.Lock()
-	if !m.may(src) {
+	if !m.accepts(src) {
 		m.mu.Unlock()
 		m.counters.ForeignRTP.Add(1)
 		return
@@ -230,23 +230,23 @@ func (m *media) datagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 		}
 	}
 	r, ok := parseRTP(b)
-	f, agreed := m.s.format(r.pt)
+	f, agreed := m.agreed.format(r.pt)
 	if !ok || len(r.payload) > codec.MaxPayload || !agreed && r.pt != comfortNoise {
 		m.mu.Unlock()
 		m.counters.BadRTP.Add(1)
 		return
 	}
 	now := m.now()
-	m.take(src, m.at(now))
+	m.latchTo(src, m.at(now))
 	speech := agreed && !f.event
 	if newest := m.stats.take(r); newest && !speech {
-		m.aside++
+		m.nonSpeech++
 	}
-	if speech && r.pt != m.said {
-		m.said, r.marker = r.pt, true // another codec may have another clock
+	if speech && r.pt != m.speechType {
+		m.speechType, r.marker = r.pt, true // another codec may have another clock
 	}
 	// Without this, listeners would take a key press for lost speech and conceal it.
-	recv, seq := m.s.recv, r.seq-m.aside
+	recv, seq := m.agreed.recv, r.seq-m.nonSpeech
 	m.mu.Unlock()
 
 	m.heard.Store(m.at(now))
@@ -274,24 +274,24 @@ const comfortNoise = 13
 // can change the port without the telephone's knowledge.
 const quietTime = 2 * time.Second
 
-// may reports whether to accept media from src. Once latched, that is only the latched source; before, it is
-// the described address or the one that signalling comes from. The caller holds the lock.
-func (m *media) may(src netip.AddrPort) bool {
+// accepts reports whether to accept media from src. Once latched, that is only the latched source; before, it
+// is the described address or the one that signalling comes from. The caller holds the lock.
+func (m *media) accepts(src netip.AddrPort) bool {
 	if !m.ready || m.closed {
 		return false
 	}
 	if m.latch {
 		return src == m.peer || m.loose && src.Addr() == m.peer.Addr() && m.quiet(m.now())
 	}
-	return src.Addr() == m.s.addr.Addr() || src.Addr() == m.signal
+	return src.Addr() == m.agreed.addr.Addr() || src.Addr() == m.signal
 }
 
 // quiet reports whether no speech has come for quietTime. The caller holds the lock.
-func (m *media) quiet(now time.Time) bool { return m.at(now)-m.spoke >= int64(quietTime) }
+func (m *media) quiet(now time.Time) bool { return m.at(now)-m.peerSentAt >= int64(quietTime) }
 
-// take latches to the source of a valid packet. Our packets go there, too (RFC 4961).
-func (m *media) take(src netip.AddrPort, at int64) {
-	m.spoke = at
+// latchTo latches to the source of a valid packet. Our packets go there, too (RFC 4961).
+func (m *media) latchTo(src netip.AddrPort, at int64) {
+	m.peerSentAt = at
 	if m.latch && !m.loose {
 		return
 	}
@@ -340,9 +340,10 @@ func (m *media) readRTCP() {
 			continue
 		}
 		failures = 0
-		src = sipdoor.Canonical(src)
+		src = sipstack.Canonical(src)
 		m.mu.Lock()
-		ok := m.ready && (src.Addr() == m.s.rtcp.Addr() || src.Addr() == m.signal || (m.latch && src.Addr() == m.peer.Addr()))
+		ok := m.ready && (src.Addr() == m.agreed.rtcp.Addr() || src.Addr() == m.signal ||
+			(m.latch && src.Addr() == m.peer.Addr()))
 		m.mu.Unlock()
 		if !ok {
 			m.counters.ForeignRTP.Add(1)

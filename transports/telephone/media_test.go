@@ -30,7 +30,8 @@ func TestAKeyIsNoGapInTheSpeech(t *testing.T) {
 	const speech, keys = 8, 101
 	from := netip.MustParseAddrPort("127.0.0.2:4000")
 	on := &numbers{}
-	m := &media{counters: &Counters{}, now: time.Now, on: on, ready: true, latch: true, peer: from, s: session{codec: codec.PCMA, pt: speech, event: keys, hasEvent: true, recv: true}}
+	m := &media{counters: &Counters{}, now: time.Now, on: on, ready: true, latch: true, peer: from,
+		agreed: session{codec: codec.PCMA, pt: speech, event: keys, hasEvent: true, recv: true}}
 	var p voice.Packet
 	for _, x := range []struct {
 		seq uint16

@@ -19,10 +19,10 @@ type scratch struct {
 func (m *media) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.ready || m.closed || !m.s.send {
+	if !m.ready || m.closed || !m.agreed.send {
 		return
 	}
-	if p.Codec != m.s.codec {
+	if p.Codec != m.agreed.codec {
 		m.recode(p, now)
 		return
 	}
@@ -44,7 +44,7 @@ func (m *media) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 
 // elapsed returns the time since the last packet in units of the codec's clock, at least 20 ms.
 func (m *media) elapsed(now time.Time) uint32 {
-	clock := int64(m.s.codec.Clock())
+	clock := int64(m.agreed.codec.Clock())
 	d := m.at(now) - m.lastSent.Load()
 	if m.lastSent.Load() == 0 || d < 0 || d > int64(24*time.Hour) {
 		d = 0
@@ -57,7 +57,7 @@ func (m *media) emit(buf *scratch, n int, marker bool, step uint16, advance uint
 	m.seq += step
 	m.ts += advance
 	b := buf.plain[:rtpHeader+n]
-	voice.PutRTPHeader(b, m.s.pt, marker, m.seq, m.ts, m.ssrc)
+	voice.PutRTPHeader(b, m.agreed.pt, marker, m.seq, m.ts, m.ssrc)
 	if m.srtpOut != nil {
 		var err error
 		if b, err = m.srtpOut.seal(buf.sealed[:0], b); err != nil {
@@ -78,12 +78,12 @@ func (m *media) emit(buf *scratch, n int, marker bool, step uint16, advance uint
 func (m *media) frame(buf *scratch, payload []byte, first bool, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.ready || m.closed || !m.s.send {
+	if !m.ready || m.closed || !m.agreed.send {
 		return
 	}
 	m.src.running = false
 	n := copy(buf.plain[rtpHeader:], payload)
-	advance := uint32(m.s.codec.Clock() / 50)
+	advance := uint32(m.agreed.codec.Clock() / 50)
 	if first {
 		advance = m.elapsed(now)
 	}
@@ -107,7 +107,7 @@ func (m *media) report(now time.Time) {
 	sinceSent := m.at(now) - m.lastSent.Load()
 	r := report{
 		ssrc: m.ssrc, peer: m.stats.peerSSRC, ntp: ntp(now), packets: m.stats.packets, octets: m.stats.octets,
-		rtpTime: m.ts + uint32(sinceSent*int64(m.s.codec.Clock())/int64(time.Second)),
+		rtpTime: m.ts + uint32(sinceSent*int64(m.agreed.codec.Clock())/int64(time.Second)),
 		highest: m.stats.highest, sent: m.stats.packets > 0, heard: m.stats.received > 0,
 	}
 	if expected := m.stats.highest - m.stats.base + 1; r.heard && expected > m.stats.received {
@@ -120,12 +120,12 @@ func (m *media) report(now time.Time) {
 			return
 		}
 	}
-	if m.s.mux {
+	if m.agreed.mux {
 		m.out.send(b)
 		return
 	}
-	to := m.s.rtcp
-	if m.latch && m.peer.Addr() != m.s.addr.Addr() {
+	to := m.agreed.rtcp
+	if m.latch && m.peer.Addr() != m.agreed.addr.Addr() {
 		return // through a NAT only the RTP port can be reached
 	}
 	_, _ = m.rtcp.WriteToUDPAddrPort(b, to)

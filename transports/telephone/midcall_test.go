@@ -10,7 +10,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
@@ -89,7 +89,7 @@ func TestATelephoneThatNamesItsHostMayChangeItsPort(t *testing.T) {
 	_, far, c := inCall(t, "8")
 	far.ask("INVITE", 3, "", strings.Replace(speechBy(5000, "8"), "c=IN IP4 127.0.0.1", "c=IN IP4 desk-7.example", 1))
 	far.taken(3)
-	if at := c.m.session().addr; at.String() != "127.0.0.1:5000" {
+	if at := c.media.session().addr; at.String() != "127.0.0.1:5000" {
 		t.Errorf("speech goes to %s", at)
 	}
 }
@@ -105,9 +105,9 @@ func TestTheAnswerInALaterACKIsTaken(t *testing.T) {
 			t.Fatalf("offered %s", offer)
 		}
 		far.ask("ACK", seq, "", speechBy(5000+2*i, "0")+last)
-		b.wait("the new address", func() bool { return c.m.session().addr.Port() == uint16(5000+2*i) })
-		if c.m.session().codec != codec.PCMU {
-			t.Errorf("speech goes out as %v", c.m.session().codec)
+		b.wait("the new address", func() bool { return c.media.session().addr.Port() == uint16(5000+2*i) })
+		if c.media.session().codec != codec.PCMU {
+			t.Errorf("speech goes out as %v", c.media.session().codec)
 		}
 		if last != "" {
 			b.wait("hold", b.has("held"))
@@ -122,8 +122,8 @@ func TestALaterAnswerMayHaveNumbersOfItsOwn(t *testing.T) {
 	far.ask("INVITE", 3, "", "")
 	far.await("SIP/2.0 200 ", "CSeq: 3 INVITE", "a=rtpmap:96 opus/48000/2")
 	far.ask("ACK", 3, "", speechBy(5000, "107")+"a=rtpmap:107 opus/48000/2\r\n")
-	b.wait("the new address", func() bool { return c.m.session().addr.Port() == 5000 })
-	s := c.m.session()
+	b.wait("the new address", func() bool { return c.media.session().addr.Port() == 5000 })
+	s := c.media.session()
 	for _, pt := range []uint8{96, 107} {
 		if f, ok := s.format(pt); !ok || f.id != codec.Opus {
 			t.Errorf("payload type %d is not heard", pt)
@@ -211,7 +211,7 @@ func (g *gateway) next(t *testing.T, method sip.RequestMethod) (*sip.Request, fu
 // Some gateways send their session description while ringing and don't repeat it.
 func TestADescriptionWhileItRingsCountsWhenTheCallIsTaken(t *testing.T) {
 	g, b, s := byTrunk(t, Trunk{})
-	line, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"})
+	line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -220,22 +220,23 @@ func TestADescriptionWhileItRingsCountsWhenTheCallIsTaken(t *testing.T) {
 	say(180, "", "")
 	b.wait("the ringing", b.has("early"))
 	say(183, "", speechBy(4000, "8"))
-	for deadline := time.Now().Add(20 * time.Second); c.m.session().addr.Port() != 4000; time.Sleep(time.Millisecond) {
+	deadline := time.Now().Add(20 * time.Second)
+	for ; c.media.session().addr.Port() != 4000; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("what it says while it rings isn't read")
 		}
 	}
 	say(200, "", "")
 	b.wait("the answer", b.has("answered"))
-	if c.m.session().addr.Port() != 4000 || c.Format().ID != codec.PCMA {
-		t.Errorf("%+v", c.m.session())
+	if c.media.session().addr.Port() != 4000 || c.Format().ID != codec.PCMA {
+		t.Errorf("%+v", c.media.session())
 	}
 }
 
 // An extension rings at several telephones, and one of them sends its media address late.
 func TestATelephoneThatStillRingsDoesNotTakeSpeechAway(t *testing.T) {
 	g, b, s := byTrunk(t, Trunk{})
-	line, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"})
+	line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -246,7 +247,7 @@ func TestATelephoneThatStillRingsDoesNotTakeSpeechAway(t *testing.T) {
 	describe(late, []byte(speechBy(5000, "8")))
 	c := line.(*call)
 	c.progress(late, &dialog{}, false)
-	if port := c.m.session().addr.Port(); port != 4000 {
+	if port := c.media.session().addr.Port(); port != 4000 {
 		t.Errorf("speech goes to port %d", port)
 	}
 }
@@ -254,7 +255,7 @@ func TestATelephoneThatStillRingsDoesNotTakeSpeechAway(t *testing.T) {
 // Some exchanges ask for a password even to end a call, and a proxy before them for another one.
 func TestARequestInACallIsProvenWhereItIsAsked(t *testing.T) {
 	g, b, s := byTrunk(t, Trunk{User: "8000", Password: "secret"})
-	line, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"})
+	line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -279,7 +280,7 @@ func TestARequestInACallIsProvenWhereItIsAsked(t *testing.T) {
 			break
 		}
 	}
-	line.Hang(desk.Normal)
+	line.Hang(switchboard.Normal)
 	_, say = g.next(t, sip.BYE)
 	say(407, "Proxy-Authenticate: "+fmt.Sprintf(asks, 4, "")+"\n", "")
 	req, say = g.next(t, sip.BYE)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -17,7 +17,7 @@ func (t *trunk) missed(req *sip.Request, code int) {
 	if t == nil || code == 422 {
 		return
 	}
-	from := t.s.callerOf(req, Account{}, t)
+	from := t.server.callerOf(req, Account{}, t)
 	cause, detail := transports.MissedRequest, ""
 	switch code {
 	case 488:
@@ -32,7 +32,7 @@ func (t *trunk) missed(req *sip.Request, code int) {
 		cause = transports.MissedFailed
 	}
 	t.noteMissed(from, cause, detail)
-	if board, ok := t.s.deps.Incoming.(desk.MissedCalls); ok {
+	if board, ok := t.server.deps.Incoming.(switchboard.MissedCalls); ok {
 		board.Missed(from, t.called(req), strings.TrimSpace(string(cause)+" "+detail))
 	}
 }
@@ -42,23 +42,23 @@ func (t *trunk) takesCodecOf(d description) bool {
 }
 
 // turnedAway notes a trunk's call that the switchboard ends unanswered, if the cause is ours.
-func (t *trunk) turnedAway(from desk.Caller, cause desk.Cause) {
+func (t *trunk) turnedAway(from switchboard.Caller, cause switchboard.Cause) {
 	switch cause {
-	case desk.BusyHere, desk.Overloaded:
+	case switchboard.BusyHere, switchboard.Overloaded:
 		t.noteMissed(from, transports.MissedFull, "")
-	case desk.NotFound:
+	case switchboard.NotFound:
 		t.noteMissed(from, transports.MissedNoPosition, "")
-	case desk.Failed:
+	case switchboard.Failed:
 		t.noteMissed(from, transports.MissedFailed, "")
 	}
 }
 
 // noteMissed keeps a missed call for the trunk's state.
-func (t *trunk) noteMissed(from desk.Caller, cause transports.MissCause, detail string) {
+func (t *trunk) noteMissed(from switchboard.Caller, cause transports.MissCause, detail string) {
 	if t == nil {
 		return
 	}
-	m := transports.MissedCall{At: t.s.now(), Number: from.Digits, Cause: cause, Detail: detail}
+	m := transports.MissedCall{At: t.server.now(), Number: from.Digits, Cause: cause, Detail: detail}
 	if from.Withheld {
 		m.Number = withheldName
 	}

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
 )
 
-func (b *board) Missed(from desk.Caller, dialled, cause string) {
+func (b *board) Missed(from switchboard.Caller, dialled, cause string) {
 	b.note(fmt.Sprintf("missed %s to %s: %s", from.Digits, dialled, cause))
 }
 
@@ -78,7 +78,7 @@ func TestACallOnAFullTrunkIsMissed(t *testing.T) {
 
 func TestATrunkShowsWhyTheSwitchboardTurnedACallAway(t *testing.T) {
 	b := newBoard(t)
-	b.manual = func(l desk.Line, _ string) { l.Hang(desk.NotFound) }
+	b.manual = func(l switchboard.Line, _ string) { l.Hang(switchboard.NotFound) }
 	s, far := fromOutside(t, b, "udp")
 	far.ask("INVITE", 1, "", offering("RTP/AVP 8"))
 	far.await("SIP/2.0 404")

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
@@ -20,7 +20,8 @@ type mouth struct {
 
 func newMouth(t testing.TB, from string, c *call) *mouth {
 	t.Helper()
-	conn, err := net.DialUDP("udp", &net.UDPAddr{IP: net.ParseIP(from)}, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: int(c.m.port)})
+	conn, err := net.DialUDP("udp", &net.UDPAddr{IP: net.ParseIP(from)},
+		&net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: int(c.media.port)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +69,8 @@ func TestATelephoneThatChangesItsNetworkKeepsItsCall(t *testing.T) {
 		thief.ask(method, 10+i, "", speechAt("127.0.0.3", 4000))
 		thief.await("SIP/2.0 401 ", method)
 	}
-	if got := c.m.session().addr.Addr().String(); got != "10.9.9.9" || c.d.hop().Addr().String() != "127.0.0.2" {
+	if got := c.media.session().addr.Addr().String(); got != "10.9.9.9" ||
+		c.dialog.hop().Addr().String() != "127.0.0.2" {
 		t.Fatalf("the call was taken over: speech goes to %s", got)
 	}
 
@@ -82,7 +84,7 @@ func TestATelephoneThatChangesItsNetworkKeepsItsCall(t *testing.T) {
 	if !newMouth(t, "127.0.0.4", c).speak(20*time.Second, heard) {
 		t.Fatal("it is not heard from its new network")
 	}
-	c.Hang(desk.Normal)
+	c.Hang(switchboard.Normal)
 	next.await("BYE sip:1001@127.0.0.4")
 	b.wait("the end", b.has("ended normal"))
 	_ = s.background.Wait(t.Context())

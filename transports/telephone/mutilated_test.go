@@ -12,7 +12,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 var methods = []string{"REGISTER", "INVITE", "ACK", "BYE", "CANCEL", "INFO", "UPDATE", "REFER", "NOTIFY", "OPTIONS", "MESSAGE"}
@@ -113,7 +113,7 @@ func TestAnswersWithoutTheirHeaders(t *testing.T) {
 		})
 		b := newBoard(t)
 		s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{far}}}}, book{}, b, b)
-		if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+		if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 			t.Fatal(err)
 		}
 		b.wait("the end of a call without "+without, func() bool { return strings.Contains(strings.Join(b.events, ","), "ended") })
@@ -143,7 +143,7 @@ func TestALostACKIsRepeated(t *testing.T) {
 	})
 	b := newBoard(t)
 	s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{far}}}}, book{}, b, b)
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	b.wait("the answer", b.has("answered"))

@@ -43,16 +43,16 @@ func legs(t testing.TB, to []netip.AddrPort, latched bool) (*outlet, []voice.Tar
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(c.m.close)
+		t.Cleanup(c.media.close)
 		c.state = up
 		if err := c.settle(session{codec: codec.PCMA, pt: 8, addr: a, send: true, recv: true}); err != nil {
 			t.Fatal(err)
 		}
-		c.m.start(c)
+		c.media.start(c)
 		if latched {
-			c.m.mu.Lock()
-			c.m.take(a, 1)
-			c.m.mu.Unlock()
+			c.media.mu.Lock()
+			c.media.latchTo(a, 1)
+			c.media.mu.Unlock()
 		}
 		c.Begin(voice.Info{})
 		targets = append(targets, voice.Target{Sink: c})

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -54,7 +54,7 @@ func TestBaresipOverTLSWithSRTP(t *testing.T) {
 	b.wait("a request through SRTP", b.has("request"))
 	b.wait("speech through SRTP", b.has("pushed 50"))
 	c := b.lines[0].(*call)
-	if c.m.session().in == nil {
+	if c.media.session().in == nil {
 		t.Fatal("the media is in the clear")
 	}
 	if n := s.counters.BadRTP.Load(); n > 2 { // packets that baresip sent before it had our key
@@ -105,7 +105,7 @@ func TestDialBaresip(t *testing.T) {
 	b.full = true
 	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001"), extension(11002, "1002")}, b, b)
 	auto := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: s.Addr("udp").String(), Source: toneFile(t, "8000"), AnswerMode: "auto"})
-	line, err := s.Dial(t.Context(), desk.Target{Unit: 11001, From: "2000"})
+	line, err := s.Dial(t.Context(), switchboard.Target{Unit: 11001, From: "2000"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func TestDialBaresip(t *testing.T) {
 	if line.Format().ID.Clock() != 8000 {
 		t.Fatalf("format %v", line.Format())
 	}
-	line.Hang(desk.Normal)
+	line.Hang(switchboard.Normal)
 	b.wait("end", b.has("ended normal"))
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
@@ -122,16 +122,16 @@ func TestDialBaresip(t *testing.T) {
 		t.Fatal(err)
 	}
 	manual := phone(t, peer.Phone{User: "1002", Password: "pw-1002", Server: s.Addr("udp").String()})
-	if line, err = s.Dial(t.Context(), desk.Target{Unit: 11002, From: "2000"}); err != nil {
+	if line, err = s.Dial(t.Context(), switchboard.Target{Unit: 11002, From: "2000"}); err != nil {
 		t.Fatal(err)
 	}
 	b.wait("ringing", b.has("early"))
-	line.Hang(desk.NoAnswer)
+	line.Hang(switchboard.NoAnswer)
 	b.wait("end of the ringing", b.has("ended no_answer"))
 	if err := manual.Log().Wait(ctx, containsAll("session closed")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Dial(t.Context(), desk.Target{Unit: 11003}); err == nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Unit: 11003}); err == nil {
 		t.Fatal("an unknown extension was dialled")
 	}
 }

@@ -3,27 +3,27 @@ package telephone
 import (
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // player plays one clip on one call, in a goroutine of its own.
 type player struct {
 	stop   chan struct{}
-	signal bool      // a floor tone, which plays over a stream
-	marks  bool      // it says that the call is an exercise
-	then   desk.Tone // what follows such a mark
+	signal bool             // a floor tone, which plays over a stream
+	marks  bool             // it says that the call is an exercise
+	then   switchboard.Tone // what follows such a mark
 }
 
-// Play implements desk.Line.
-func (c *call) Play(t desk.Tone) {
+// Play implements switchboard.Line.
+func (c *call) Play(t switchboard.Tone) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.playTone(t)
 }
 
 // playTone is Play for a caller that holds c.mu.
-func (c *call) playTone(t desk.Tone) {
-	marks := t == desk.InExercise
+func (c *call) playTone(t switchboard.Tone) {
+	marks := t == switchboard.InExercise
 	if c.player != nil && c.player.marks && !marks {
 		c.player.then = t
 		return
@@ -58,10 +58,10 @@ func (c *call) playLocked(cl clip, words, loop, signal bool) {
 	c.player = p
 	c.muteStream.Store(signal)
 	params := c.params
-	c.s.background.Go(func() {
-		frames, err := c.s.library.frames(cl, words, params)
+	c.server.background.Go(func() {
+		frames, err := c.server.library.frames(cl, words, params)
 		if err != nil {
-			c.s.deps.Log.Error("telephone: prompt", "error", err)
+			c.server.deps.Log.Error("telephone: prompt", "error", err)
 		}
 		for err == nil && c.playOnce(p, frames) && loop && wait(p.stop, cl.pause) {
 		}
@@ -81,7 +81,7 @@ func (c *call) playOnce(p *player, frames [][]byte) bool {
 	defer tick.Stop()
 	buf := new(scratch)
 	for i, f := range frames {
-		c.m.frame(buf, f, i == 0, c.s.now())
+		c.media.frame(buf, f, i == 0, c.server.now())
 		select {
 		case <-p.stop:
 			return false

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
@@ -30,29 +30,29 @@ type note struct {
 	ms int
 }
 
-// program returns the clip for a desk.Tone. The ring-back tone is China's: 450 Hz, 1 s on, 4 s off (ITU-T
+// program returns the clip for a switchboard.Tone. The ring-back tone is China's: 450 Hz, 1 s on, 4 s off (ITU-T
 // E.180, national table).
-func program(t desk.Tone) (c clip, loop, ok bool) {
+func program(t switchboard.Tone) (c clip, loop, ok bool) {
 	switch t {
-	case desk.RingBack:
+	case switchboard.RingBack:
 		return clip{notes: []note{{450, 1000}}, pause: 4 * time.Second}, true, true
-	case desk.Waiting:
+	case switchboard.Waiting:
 		return clip{prompt: "waiting", pause: 6 * time.Second}, true, true
-	case desk.TrunkBusy:
+	case switchboard.TrunkBusy:
 		return clip{prompt: "trunk_busy", pause: 4 * time.Second}, true, true
-	case desk.OnHold:
+	case switchboard.OnHold:
 		return clip{prompt: "on_hold", pause: 10 * time.Second}, true, true
-	case desk.NotInGroup:
+	case switchboard.NotInGroup:
 		return clip{prompt: "not_in_group"}, false, true
-	case desk.GroupJoined:
+	case switchboard.GroupJoined:
 		return clip{prompt: "group_joined"}, false, true
-	case desk.InExercise:
+	case switchboard.InExercise:
 		return clip{prompt: "exercise"}, false, true
-	case desk.ConferenceJoined:
+	case switchboard.ConferenceJoined:
 		return clip{prompt: "conference_joined"}, false, true
-	case desk.ConferenceOver:
+	case switchboard.ConferenceOver:
 		return clip{notes: []note{{400, 350}}, prompt: "conference_over"}, false, true
-	case desk.ConferenceRemoved:
+	case switchboard.ConferenceRemoved:
 		return clip{notes: []note{{400, 350}}, prompt: "conference_removed"}, false, true
 	}
 	return clip{}, false, false

@@ -6,21 +6,21 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // proof returns our credentials for a trunk. For a nil trunk they are empty.
-func (t *trunk) proof() sipdoor.Proof {
+func (t *trunk) proof() sipstack.Proof {
 	if t == nil {
-		return sipdoor.Proof{}
+		return sipstack.Proof{}
 	}
-	return sipdoor.Proof{User: t.cfg.User, Password: t.cfg.Password}
+	return sipstack.Proof{User: t.cfg.User, Password: t.cfg.Password}
 }
 
 // unproved translates the reason why a trunk's challenge wasn't answered into the text that the console
 // knows.
 func unproved(err error) error {
-	if errors.Is(err, sipdoor.ErrRefused) {
+	if errors.Is(err, sipstack.ErrRefused) {
 		return errPassword
 	}
 	return err
@@ -45,6 +45,6 @@ func (s *Server) ask(ctx context.Context, d *dialog, build func() *sip.Request) 
 // prove keeps an INVITE's credentials for its ACK.
 func (d *dialog) prove(invite *sip.Request) {
 	d.mu.Lock()
-	d.proven = sipdoor.Proved(invite)
+	d.proven = sipstack.Proved(invite)
 	d.mu.Unlock()
 }

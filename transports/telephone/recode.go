@@ -33,8 +33,8 @@ func newRecoder(from codec.ID, to codec.Params) (*recoder, error) {
 // recode sends a packet of a stream in the telephone's codec. The caller holds the lock.
 func (m *media) recode(p *voice.Packet, now time.Time) {
 	r := m.recoder
-	if r == nil || r.from != p.Codec || r.to != m.s.codec {
-		to := codec.Params{ID: m.s.codec}
+	if r == nil || r.from != p.Codec || r.to != m.agreed.codec {
+		to := codec.Params{ID: m.agreed.codec}
 		if to.ID == codec.Opus {
 			to.Bitrate = m.bitrate
 		}
@@ -55,7 +55,7 @@ func (m *media) recode(p *voice.Packet, now time.Time) {
 		m.counters.SendFailed.Add(1)
 		return
 	}
-	frame := uint32(m.s.codec.Clock() / 50)
+	frame := uint32(m.agreed.codec.Clock() / 50)
 	i := 0
 	for ; len(r.pcm)-i >= codec.FrameSamples; i += codec.FrameSamples {
 		out, err := r.enc.Encode(r.buf.plain[rtpHeader:rtpHeader], r.pcm[i:i+codec.FrameSamples])

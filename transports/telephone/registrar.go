@@ -11,7 +11,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // registrar keeps in memory where the extensions are registered (RFC 3261 §10).
@@ -20,8 +20,8 @@ type registrar struct {
 	bindings map[fusion.Number][]*binding
 	duty     map[netip.Addr]int // how many duty telephones are registered from each address
 	isDuty   func(fusion.Number) bool
-	guard    *sipdoor.Guard
-	told     func(fusion.Number, []Contact) // called with the lock held
+	guard    *sipstack.Guard
+	onChange func(fusion.Number, []Contact) // called with the lock held
 }
 
 // binding is one contact of an extension. Requests for it go the way that it registered (RFC 5626).
@@ -33,13 +33,13 @@ type binding struct {
 	transport string         // "UDP", "TCP", "TLS"
 	flow      netip.AddrPort // where requests go
 	// Where its messages come from; some telephones send from another port than they listen at.
-	source   netip.AddrPort
-	by       sipdoor.Registration
-	expires  time.Time
-	patience time.Duration // how long to wait for the first answer; 0: no limit
+	source        netip.AddrPort
+	by            sipstack.Registration
+	expires       time.Time
+	answerTimeout time.Duration // how long to wait for the first answer; 0: no limit
 }
 
-func newRegistrar(g *sipdoor.Guard, duty []fusion.Number) *registrar {
+func newRegistrar(g *sipstack.Guard, duty []fusion.Number) *registrar {
 	return &registrar{
 		bindings: make(map[fusion.Number][]*binding), duty: make(map[netip.Addr]int), guard: g,
 		isDuty: func(n fusion.Number) bool { return slices.Contains(duty, n) },
@@ -74,7 +74,7 @@ func (r *registrar) add(b *binding, maxContacts, maxUnits int) error {
 		list = list[1:]
 	}
 	r.bindings[b.unit] = append(list, b)
-	r.tell(b.unit)
+	r.report(b.unit)
 	r.guard.Hold(b.source)
 	if r.isDuty(b.unit) {
 		r.duty[b.flow.Addr()]++
@@ -112,13 +112,13 @@ func (r *registrar) removeIf(match func(*binding) bool) {
 		} else {
 			r.bindings[unit] = kept
 		}
-		r.tell(unit)
+		r.report(unit)
 	}
 }
 
-// tell reports all current contacts of an extension. The caller holds the lock.
-func (r *registrar) tell(unit fusion.Number) {
-	if r.told == nil {
+// report reports all current contacts of an extension. The caller holds the lock.
+func (r *registrar) report(unit fusion.Number) {
+	if r.onChange == nil {
 		return
 	}
 	list := make([]Contact, 0, len(r.bindings[unit]))
@@ -127,7 +127,7 @@ func (r *registrar) tell(unit fusion.Number) {
 			Key: b.key, URI: b.contact.String(), Transport: b.transport, Flow: b.flow, Expires: b.expires, Login: b.login,
 		})
 	}
-	r.told(unit, list)
+	r.onChange(unit, list)
 }
 
 func (r *registrar) flowClosed(src netip.AddrPort) {
@@ -177,7 +177,7 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 	if !ok {
 		return
 	}
-	if to := req.To(); to == nil || sipdoor.User(to.Address) != acc.User {
+	if to := req.To(); to == nil || sipstack.User(to.Address) != acc.User {
 		s.refused(req, acc.User, RefusedNumber)
 		s.respond(tx, sip.NewResponseFromRequest(req, 403, "Forbidden", nil))
 		return
@@ -227,7 +227,7 @@ func (s *Server) bind(acc Account, c *sip.ContactHeader, req *sip.Request) (code
 	}
 	b := &binding{
 		unit: acc.Unit, contact: *c.Address.Clone(), key: key, transport: sip.NetworkToUpper(req.Transport()),
-		flow: hopOf(req), source: sourceOf(req), by: sipdoor.RegistrationOf(req, s.cfg.Realm),
+		flow: hopOf(req), source: sourceOf(req), by: sipstack.RegistrationOf(req, s.cfg.Realm),
 		expires: now.Add(min(expires, s.cfg.Timers.MaxExpires)), login: loginOf(acc),
 	}
 	err := s.registrar.add(b, s.cfg.Limits.Contacts, s.cfg.Limits.Registrations)

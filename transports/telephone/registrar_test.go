@@ -7,7 +7,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // register registers extension 1001 with this CSeq and returns the answer.
@@ -56,7 +56,7 @@ func TestATelephoneWithoutRportIsAnsweredWhereItListens(t *testing.T) {
 	register(1, "")
 	register(2, listens.login("REGISTER"))
 	listens.await("SIP/2.0 200 ", "CSeq: 2 REGISTER")
-	if _, err := s.Dial(t.Context(), desk.Target{Unit: 11001, From: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Unit: 11001, From: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	invite := listens.await("INVITE sip:1001@" + at).(*sip.Request)

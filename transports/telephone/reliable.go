@@ -20,7 +20,7 @@ func (c *call) ringReliably(res *sip.Response) {
 		if over {
 			return
 		}
-		c.s.respond(c.tx, res)
+		c.server.respond(c.tx, res)
 		t := time.NewTimer(interval)
 		select {
 		case <-c.settled:

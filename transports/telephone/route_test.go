@@ -9,13 +9,13 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // called dials through the trunk and returns the INVITE and a function that answers it.
 func (g *gateway) called(t *testing.T, s *Server) (*sip.Request, func(code int, headers, body string)) {
 	t.Helper()
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	return g.next(t, sip.INVITE)
@@ -47,7 +47,7 @@ func TestARefusalIsAcknowledgedAgain(t *testing.T) {
 // A proxy lets several telephones ring, and many of them answer at the same moment.
 func TestWhoeverTakesACallSecondIsHungUp(t *testing.T) {
 	g, b, s := byTrunk(t, Trunk{})
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	invite, send := <-g.asked, <-g.says

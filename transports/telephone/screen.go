@@ -5,12 +5,12 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // screen decides which datagrams reach the stack.
-func (s *Server) screen() *sipdoor.Screen {
-	return &sipdoor.Screen{
+func (s *Server) screen() *sipstack.Screen {
+	return &sipstack.Screen{
 		Guard: s.guard, Parser: s.parser, Stranger: s.stranger, Response: s.answered,
 		Limited: &s.counters.Limited, Malformed: &s.counters.Malformed,
 	}
@@ -28,20 +28,20 @@ func (s *Server) answered(res sip.Message) bool {
 }
 
 // connections limits the open TCP and TLS connections.
-func (s *Server) connections() *sipdoor.Connections {
+func (s *Server) connections() *sipstack.Connections {
 	l := s.cfg.Limits
-	return &sipdoor.Connections{
+	return &sipstack.Connections{
 		Guard: s.guard, Most: l.Conns, Kept: l.DutyConns, Stranger: l.ConnsPerAddr, Login: s.cfg.Timers.StrangerConn,
 		Reserved: s.registrar.dutyAddr, Closed: s.registrar.flowClosed, Limited: &s.counters.Limited, Refused: &s.counters.ConnsRefused,
 	}
 }
 
 // ofSenders returns the limits on what telephones, trunks and strangers send.
-func (l Limits) ofSenders() sipdoor.Limits {
-	return sipdoor.Limits{
-		Stranger:  sipdoor.Rate{Second: l.StrangerRate, Burst: float64(l.StrangerBurst)},
-		Strangers: sipdoor.Rate{Second: l.StrangersRate, Burst: float64(l.StrangersBurst)},
-		Known:     sipdoor.Rate{Second: l.PhoneRate, Burst: float64(l.PhoneBurst)},
+func (l Limits) ofSenders() sipstack.Limits {
+	return sipstack.Limits{
+		Stranger:  sipstack.Rate{Second: l.StrangerRate, Burst: float64(l.StrangerBurst)},
+		Strangers: sipstack.Rate{Second: l.StrangersRate, Burst: float64(l.StrangersBurst)},
+		Known:     sipstack.Rate{Second: l.PhoneRate, Burst: float64(l.PhoneBurst)},
 		Sources:   l.Sources,
 	}
 }
@@ -53,7 +53,7 @@ func (s *Server) stranger(req *sip.Request, src netip.AddrPort) (pass bool, answ
 		return true, nil
 	}
 	shown := s.nonces.Shown(s.now(), req, src.Addr())
-	if shown == sipdoor.Good {
+	if shown == sipstack.Good {
 		return true, nil
 	}
 	switch req.Method {
@@ -61,7 +61,7 @@ func (s *Server) stranger(req *sip.Request, src netip.AddrPort) (pass bool, answ
 		return false, nil
 	case sip.REGISTER, sip.INVITE, sip.SUBSCRIBE:
 		s.counters.Challenged.Add(1)
-		return false, s.challenge(req, src.Addr(), shown == sipdoor.Stale)
+		return false, s.challenge(req, src.Addr(), shown == sipstack.Stale)
 	case sip.OPTIONS:
 		return false, s.optionsAnswer(req)
 	case sip.BYE, sip.CANCEL, sip.INFO, sip.UPDATE, sip.REFER, sip.NOTIFY, sip.PRACK:
@@ -71,7 +71,7 @@ func (s *Server) stranger(req *sip.Request, src netip.AddrPort) (pass bool, answ
 }
 
 func (s *Server) challenge(req *sip.Request, addr netip.Addr, stale bool) *sip.Response {
-	c := sipdoor.Challenge{Realm: s.cfg.Realm, Nonce: s.nonces.Make(s.now(), addr), Algorithms: s.algorithms(req), Stale: stale}
+	c := sipstack.Challenge{Realm: s.cfg.Realm, Nonce: s.nonces.Make(s.now(), addr), Algorithms: s.algorithms(req), Stale: stale}
 	return c.Answer(req)
 }
 
@@ -79,7 +79,7 @@ func (s *Server) challenge(req *sip.Request, addr netip.Addr, stale bool) *sip.R
 // libre) give up if there is another challenge beside it. So SHA-256 is used only for extensions without an
 // MD5 secret, or if the configuration says so.
 func (s *Server) algorithms(req *sip.Request) []string {
-	user := sipdoor.User(req.From().Address)
+	user := sipstack.User(req.From().Address)
 	if acc, ok := s.deps.Accounts.ByUser(user); ok && acc.HA1MD5 == "" {
 		return []string{"SHA-256"}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // Limits of a session description: its length in bytes, its media lines, and the payload types of each line.
@@ -266,4 +266,4 @@ func formatOf(pt uint8, name string) (format, bool) {
 }
 
 // described returns the session description of a message, or nil if it has none.
-func described(m sip.Message) ([]byte, error) { return sipdoor.Body(m, sipdoor.SDP) }
+func described(m sip.Message) ([]byte, error) { return sipstack.Body(m, sipstack.SDP) }

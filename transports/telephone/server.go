@@ -17,23 +17,23 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
-// Server is the telephone gateway. It implements desk.Dialler.
+// Server is the telephone gateway. It implements switchboard.Dialler.
 type Server struct {
 	cfg       Config
 	deps      Deps
 	now       func() time.Time
 	counters  Counters
-	guard     *sipdoor.Guard
-	nonces    *sipdoor.Nonces
+	guard     *sipstack.Guard
+	nonces    *sipstack.Nonces
 	failures  *failures
 	registrar *registrar
-	conns     *sipdoor.Connections
+	conns     *sipstack.Connections
 	calls     *calls
 	lamps     lamps
 	ports     *ports
@@ -46,14 +46,14 @@ type Server struct {
 
 	udp        *net.UDPConn
 	tcp, tls   net.Listener
-	opened     map[string]*sipdoor.Opened // connections that we open to trunks, by network
-	reads      sync.WaitGroup             // goroutines that read the sockets
-	asked      jobs.Group                 // handlers of requests
-	background jobs.Group                 // work for calls and trunks
-	silent     atomic.Bool                // the stack is closed; it would open a new socket for each request
+	opened     map[string]*sipstack.Opened // connections that we open to trunks, by network
+	reads      sync.WaitGroup              // goroutines that read the sockets
+	asked      jobs.Group                  // handlers of requests
+	background jobs.Group                  // work for calls and trunks
+	silent     atomic.Bool                 // the stack is closed; it would open a new socket for each request
 }
 
-var _ desk.Dialler = (*Server)(nil)
+var _ switchboard.Dialler = (*Server)(nil)
 
 // New binds the listeners, so that it can report an address in use. Run serves them.
 func New(cfg Config, deps Deps) (*Server, error) {
@@ -73,14 +73,14 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		failures: newFailures(cfg.Limits.AuthFailures, cfg.Limits.Sources),
 		lamps:    lamps{all: make(map[string]*lamp)},
 		calls:    newCalls(), ports: newPorts(cfg.RTPLow, cfg.RTPHigh), outlet: newOutlet(deps.Now), library: newLibrary(),
-		parser: sipdoor.Parser(), opened: map[string]*sipdoor.Opened{"tcp": sipdoor.NewOpened(), "tls": sipdoor.NewOpened()},
+		parser: sipstack.Parser(), opened: map[string]*sipstack.Opened{"tcp": sipstack.NewOpened(), "tls": sipstack.NewOpened()},
 	}
 	s.parser.MaxMessageLength = cfg.Limits.MessageBytes
-	s.guard = sipdoor.NewGuard(cfg.Limits.ofSenders(), s.now)
+	s.guard = sipstack.NewGuard(cfg.Limits.ofSenders(), s.now)
 	s.registrar = newRegistrar(s.guard, cfg.DutyUnits)
-	s.registrar.told = deps.Told
+	s.registrar.onChange = deps.Told
 	s.conns = s.connections()
-	s.nonces = sipdoor.NewNonces(cfg.Timers.NonceLife, cfg.Limits.Sources)
+	s.nonces = sipstack.NewNonces(cfg.Timers.NonceLife, cfg.Limits.Sources)
 	for _, t := range cfg.Trunks {
 		s.trunks = append(s.trunks, newTrunk(s, t))
 	}
@@ -92,7 +92,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 
 // stack makes the SIP stack with our handlers.
 func (s *Server) stack() (err error) {
-	if s.ua, s.client, err = sipdoor.Stack(s.parser, s.trunkTLS(), &s.counters.Malformed, &s.asked, s.handle); err != nil {
+	if s.ua, s.client, err = sipstack.Stack(s.parser, s.trunkTLS(), &s.counters.Malformed, &s.asked, s.handle); err != nil {
 		return fmt.Errorf("telephone: %w", err)
 	}
 	return nil
@@ -101,7 +101,7 @@ func (s *Server) stack() (err error) {
 // handle takes every request, also from strangers. Receive makes sure that the required headers exist, since
 // no handler checks that.
 func (s *Server) handle(req *sip.Request, tx sip.ServerTransaction) {
-	tx, ok := sipdoor.Receive(req, tx, &s.counters.Malformed)
+	tx, ok := sipstack.Receive(req, tx, &s.counters.Malformed)
 	if !ok {
 		return
 	}
@@ -157,7 +157,7 @@ func (s *Server) listen() (err error) {
 		if s.udp, err = net.ListenUDP("udp", addr); err != nil {
 			return fmt.Errorf("telephone: %w", err)
 		}
-		sipdoor.Attach(s.ua, s.udp)
+		sipstack.Attach(s.ua, s.udp)
 	}
 	if s.cfg.TCP != "" {
 		if s.tcp, err = transports.ListenTCP(context.Background(), s.cfg.TCP); err != nil {
@@ -212,11 +212,11 @@ func (s *Server) Run(ctx context.Context) error {
 		s.reads.Go(func() { failed <- tp.ServeUDP(s.screen().Socket(s.udp)) })
 	}
 	if s.tcp != nil {
-		s.reads.Go(func() { failed <- tp.ServeTCP(sipdoor.Keep(s.conns.Listen(s.tcp), tp.Pool("tcp"))) })
+		s.reads.Go(func() { failed <- tp.ServeTCP(sipstack.Keep(s.conns.Listen(s.tcp), tp.Pool("tcp"))) })
 	}
 	if s.tls != nil {
 		s.reads.Go(func() {
-			failed <- tp.ServeTLS(sipdoor.Keep(tls.NewListener(s.conns.Listen(s.tls), s.cfg.TLSConfig), tp.Pool("tls")))
+			failed <- tp.ServeTLS(sipstack.Keep(tls.NewListener(s.conns.Listen(s.tls), s.cfg.TLSConfig), tp.Pool("tls")))
 		})
 	}
 	s.reads.Go(func() { _ = tp.ServeTCP(s.opened["tcp"]) })
@@ -250,7 +250,7 @@ func orClosed(err error) error {
 
 func (s *Server) shutdown() {
 	for _, c := range s.calls.close() {
-		c.Hang(desk.Normal)
+		c.Hang(switchboard.Normal)
 	}
 	grace, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
@@ -280,7 +280,7 @@ func (s *Server) tick(now time.Time) {
 	}
 }
 
-// Registered implements desk.Dialler. A telephone that is registered at another node counts if it can be
+// Registered implements switchboard.Dialler. A telephone that is registered at another node counts if it can be
 // called from here.
 func (s *Server) Registered(unit fusion.Number) bool {
 	return len(s.contacts(unit)) > 0

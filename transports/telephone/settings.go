@@ -7,25 +7,25 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/dial"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 	"github.com/guantong-net/guantong/transports"
 )
 
 // Settings are the section "telephone" of the configuration file.
 type Settings struct {
-	UDP       string          `yaml:"udp" address:"host:port"`
-	TCP       string          `yaml:"tcp" address:"host:port"`
-	TLS       string          `yaml:"tls" address:"host:port"`
-	RTPLow    uint16          `yaml:"rtp_low"`
-	RTPHigh   uint16          `yaml:"rtp_high"`
-	Announce  string          `yaml:"announce" address:"IP"`
-	Advertise string          `yaml:"advertise" address:"IP" was:"announce"`
-	Entry     fusion.Number   `yaml:"entry"`
-	Trunks    []TrunkSettings `yaml:"trunks"`
-	Classes   []desk.Class    `yaml:"classes"`
-	Emergency dial.DigitsList `yaml:"emergency"`
-	PickUp    dial.Digits     `yaml:"pick_up"`
+	UDP       string               `yaml:"udp" address:"host:port"`
+	TCP       string               `yaml:"tcp" address:"host:port"`
+	TLS       string               `yaml:"tls" address:"host:port"`
+	RTPLow    uint16               `yaml:"rtp_low"`
+	RTPHigh   uint16               `yaml:"rtp_high"`
+	Announce  string               `yaml:"announce" address:"IP"`
+	Advertise string               `yaml:"advertise" address:"IP" was:"announce"`
+	Entry     fusion.Number        `yaml:"entry"`
+	Trunks    []TrunkSettings      `yaml:"trunks"`
+	Classes   []switchboard.Class  `yaml:"classes"`
+	Emergency emergency.DigitsList `yaml:"emergency"`
+	PickUp    emergency.Digits     `yaml:"pick_up"`
 }
 
 // TrunkSettings are a Trunk in the configuration file.
@@ -71,7 +71,7 @@ func (c Settings) Check(satphones []string) (errs []error) {
 
 // Emergencies returns the site's emergency numbers, and the codes for an outside line that people may dial
 // first.
-func (c Settings) Emergencies(site fusion.Site) dial.Plan {
+func (c Settings) Emergencies(site fusion.Site) emergency.Plan {
 	var numbers, codes []string
 	for _, n := range c.Emergency {
 		numbers = append(numbers, string(n))
@@ -83,7 +83,7 @@ func (c Settings) Emergencies(site fusion.Site) dial.Plan {
 			}
 		}
 	}
-	return dial.NewPlan(site, numbers, codes)
+	return emergency.NewPlan(site, numbers, codes)
 }
 
 // Config returns the gateway's configuration, with the passwords of the trunks.

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // loginOf identifies the user name and password that an account has now. It can't be used to log in.
@@ -40,7 +40,7 @@ func (s *Server) Recheck(unit fusion.Number) {
 	for _, c := range s.calls.all() {
 		if stale(c.account.Unit, c.login) {
 			s.deps.Log.Info("telephone: call ended, its account is gone or has a new password", "unit", c.account.Unit)
-			c.finish(desk.NotAllowed, true)
+			c.finish(switchboard.NotAllowed, true)
 		}
 	}
 }

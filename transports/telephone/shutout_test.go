@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/fusion/identity"
-	"github.com/guantong-net/guantong/testbed/telephones"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/testbed/fake/telephones"
 )
 
 // changingBook is a book that a test replaces.
@@ -39,8 +39,8 @@ func TestAnOldPasswordIsWorthNothingAtAnotherNode(t *testing.T) {
 	b := serveWith(t, cfg, Deps{Accounts: accounts, Incoming: next, Events: next, Elsewhere: site.elsewhere("b")})
 	handset(t, a)
 	old.wait("a seat", old.has("seated"))
-	carried := old.lines[0].(desk.Carrier).Carry()
-	old.lines[0].Hang(desk.Moved)
+	carried := old.lines[0].(switchboard.Carrier).Carry()
+	old.lines[0].Hang(switchboard.Moved)
 	if !b.Registered(11001) {
 		t.Fatal("the other node doesn't know the telephone")
 	}

@@ -26,7 +26,7 @@ func TestSpeechGoesOnAfterItsSourceChanges(t *testing.T) {
 	}{"a new SSRC": {2, 8000}, "a new SSRC with near numbers": {2, 30}, "one source counts anew": {1, 500}} {
 		for _, talker := range []session{{codec: codec.PCMA, pt: 8, recv: true}, {codec: codec.PCMU, pt: 0, recv: true}} {
 			o, to := legs(t, farEnds(t, 1), false)
-			m := &media{counters: &Counters{}, now: time.Now, ready: true, latch: true, peer: from, s: talker}
+			m := &media{counters: &Counters{}, now: time.Now, ready: true, latch: true, peer: from, agreed: talker}
 			m.on = &passOn{outlet: o, to: to}
 			say := func(ssrc uint32, first uint16) {
 				for seq := first; seq != first+50; seq++ {
@@ -37,7 +37,7 @@ func TestSpeechGoesOnAfterItsSourceChanges(t *testing.T) {
 			}
 			say(1, 9000)
 			say(c.ssrc, 9050-c.back)
-			if sent := to[0].Sink.(*call).s.counters.PacketsOut.Load(); sent != 100 {
+			if sent := to[0].Sink.(*call).server.counters.PacketsOut.Load(); sent != 100 {
 				t.Errorf("%s, in %v: the listener got %d of 100 packets", name, talker.codec, sent)
 			}
 		}
@@ -51,7 +51,7 @@ func TestAStreamThatStepsFarBackIsStillSent(t *testing.T) {
 		for _, seq := range []uint16{9000, 9002, 9001, 9002, 1000, 1001} { // one is late, and one repeated
 			o.Deliver(&voice.Packet{Codec: id, Seq: seq, Time: 160, Payload: make([]byte, 160)}, to)
 		}
-		if sent := to[0].Sink.(*call).s.counters.PacketsOut.Load(); sent != 4 {
+		if sent := to[0].Sink.(*call).server.counters.PacketsOut.Load(); sent != 4 {
 			t.Errorf("%v: %d packets were sent, want 4", id, sent)
 		}
 	}

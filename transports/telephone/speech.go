@@ -140,12 +140,12 @@ func (c *call) voice(on bool) {
 	if on {
 		c.press()
 	} else {
-		c.unpress()
+		c.release()
 	}
 }
 
 func (c *call) isFull() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.full
+	return c.fullDuplex
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // Telephones subscribe to their voice mail as soon as they have registered (RFC 3842), and some try again at
@@ -24,7 +24,7 @@ func (s *Server) onSubscribe(req *sip.Request, tx sip.ServerTransaction) {
 	if !ok {
 		return
 	}
-	event, _, _ := strings.Cut(sipdoor.Value(req, "Event"), ";")
+	event, _, _ := strings.Cut(sipstack.Value(req, "Event"), ";")
 	switch strings.TrimSpace(event) {
 	case lampEvent:
 		s.onLamp(req, tx, acc)
@@ -48,7 +48,7 @@ func (s *Server) subscription(req *sip.Request, longest time.Duration) (*dialog,
 		d.localTag = tag
 	}
 	d.lseq = uint32(s.now().Unix()) // always grows, without being stored
-	if n, err := strconv.ParseUint(sipdoor.Value(req, "Expires"), 10, 32); err == nil {
+	if n, err := strconv.ParseUint(sipstack.Value(req, "Expires"), 10, 32); err == nil {
 		longest = min(longest, time.Duration(n)*time.Second)
 	}
 	return d, longest

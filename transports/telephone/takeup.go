@@ -12,9 +12,9 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // A call can outlive its node. Another node continues it inside the same dialog, with a re-INVITE that
@@ -75,19 +75,20 @@ const (
 	maxStanding  = 8192 // octets
 )
 
-// Carry implements desk.Carrier. It returns "" for calls that no other node can continue: those of a trunk,
+// Carry implements switchboard.Carrier. It returns "" for calls that no other node can continue: those of a trunk,
 // whose far end knows only this node's address, and those over TLS or through a NAT, where the telephone
 // answers only the connection that it opened itself.
 func (c *call) Carry() string {
 	c.mu.Lock()
-	d, st := c.d, carriedCall{Unit: c.account.Unit, Addr: c.caller.Addr, Origin: c.origin, Interval: int64(c.timer.interval / time.Second)}
+	d, st := c.dialog, carriedCall{Unit: c.account.Unit, Addr: c.caller.Addr, Origin: c.origin,
+		Interval: int64(c.timer.interval / time.Second)}
 	st.Login = c.login
 	able := c.state == up && c.trunk == nil && !c.secure && d != nil
 	c.mu.Unlock()
 	if !able {
 		return ""
 	}
-	s := c.m.session()
+	s := c.media.session()
 	st.Codec, st.Payload, st.Media, st.Control, st.Mux = s.codec, s.pt, s.addr, s.rtcp, s.mux
 	st.Lines, st.Line = s.media, s.index
 	if f, ok := s.format(s.event); ok && s.hasEvent {
@@ -98,7 +99,7 @@ func (c *call) Carry() string {
 	st.Local, st.Remote = endOf(d.local), endOf(d.remote)
 	st.Target, st.Routes, st.Transport, st.Hop, st.LocalSeq, st.RemoteSeq = d.target.String(), d.routes, d.transport, d.dest, d.lseq, d.rseq
 	d.mu.Unlock()
-	if _, err := c.s.revive(st); err != nil {
+	if _, err := c.server.revive(st); err != nil {
 		return ""
 	}
 	data, err := json.Marshal(st)
@@ -145,9 +146,9 @@ func (st carriedCall) session() session {
 	return s
 }
 
-// TakeUp continues a line of another node (desk.Carrier). It returns when the telephone has agreed. After an
+// TakeUp continues a line of another node (switchboard.Carrier). It returns when the telephone has agreed. After an
 // error the call is over.
-func (s *Server) TakeUp(ctx context.Context, carried string) (desk.Line, error) {
+func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, error) {
 	var st carriedCall
 	if len(carried) > maxStanding {
 		return nil, fusion.E(fusion.BadRequest, "bad_dialog", "%d octets", len(carried))
@@ -167,23 +168,23 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (desk.Line, error) 
 	if err != nil {
 		return nil, err
 	}
-	c.caller = desk.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: st.Addr}
-	c.m.signal, c.state, c.d, c.origin, c.adopted = d.dest.Addr(), up, d, st.Origin, true
+	c.caller = switchboard.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: st.Addr}
+	c.media.signal, c.state, c.dialog, c.origin, c.adopted = d.dest.Addr(), up, d, st.Origin, true
 	c.timer.interval, c.timer.ours = time.Duration(st.Interval)*time.Second, true
 	c.timer.refreshed(s.now())
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
-		c.m.close()
+		c.media.close()
 		return nil, fusion.E(fusion.Busy, "calls_full", "")
 	}
 	s.guard.Hold(d.dest)
 	s.calls.addDialog(d, c)
-	c.heardSIP.Store(c.m.at(s.now()))
-	c.m.start(c)
+	c.heardSIP.Store(c.media.at(s.now()))
+	c.media.start(c)
 	if err = c.settle(st.session()); err == nil {
 		err = c.claim(ctx, d)
 	}
 	if err != nil {
-		c.finish(desk.Moved, false)
+		c.finish(switchboard.Moved, false)
 		return nil, err
 	}
 	c.fix()
@@ -196,7 +197,7 @@ func (c *call) claim(ctx context.Context, d *dialog) error {
 	c.changing.Store(true)
 	defer c.changing.Store(false)
 	for range takeUpTries {
-		res, err := c.again(ctx, d)
+		res, err := c.sendReinvite(ctx, d)
 		switch {
 		case err != nil:
 			return fusion.E(fusion.CutOff, "no_answer", "%v", err)
@@ -205,7 +206,7 @@ func (c *call) claim(ctx context.Context, d *dialog) error {
 		case res.StatusCode != 491:
 			return fusion.E(fusion.Conflict, "call_over", "%d %s", res.StatusCode, res.Reason)
 		}
-		again := time.NewTimer(time.Duration(sipdoor.Random()%200) * 10 * time.Millisecond)
+		again := time.NewTimer(time.Duration(sipstack.Random()%200) * 10 * time.Millisecond)
 		select {
 		case <-again.C:
 		case <-ctx.Done():
@@ -216,8 +217,8 @@ func (c *call) claim(ctx context.Context, d *dialog) error {
 	return fusion.E(fusion.Busy, "call_changing", "the telephone is changing the call itself")
 }
 
-// again sends one re-INVITE.
-func (c *call) again(ctx context.Context, d *dialog) (*sip.Response, error) {
+// sendReinvite sends one re-INVITE.
+func (c *call) sendReinvite(ctx context.Context, d *dialog) (*sip.Response, error) {
 	ctx, cancel := context.WithTimeout(ctx, takeUpAnswer)
 	defer cancel()
 	return c.renew(ctx, d, sip.INVITE)

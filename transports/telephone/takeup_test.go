@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -26,11 +26,11 @@ func TestAnotherNodeGoesOnWithACallOfBaresip(t *testing.T) {
 				t.Fatal(err)
 			}
 			old.wait("a seat", old.has("seated"))
-			carried := old.lines[0].(desk.Carrier).Carry()
+			carried := old.lines[0].(switchboard.Carrier).Carry()
 			if carried == "" {
 				t.Fatal("nobody else can go on with the call")
 			}
-			old.lines[0].Hang(desk.Moved) // as if its node had died: the telephone isn't told
+			old.lines[0].Hang(switchboard.Moved) // as if its node had died: the telephone isn't told
 			old.wait("the end", old.has("ended moved"))
 
 			line, err := b.TakeUp(ctx, carried)
@@ -85,8 +85,8 @@ func TestCallsThatAreTakenOverDontCountAgainstTheirExtension(t *testing.T) {
 	takeOver := func(n int) {
 		handset(t, a)
 		old.wait("a seat", func() bool { return old.count("seated") == n+1 })
-		carried := old.lines[n].(desk.Carrier).Carry()
-		old.lines[n].Hang(desk.Moved)
+		carried := old.lines[n].(switchboard.Carrier).Carry()
+		old.lines[n].Hang(switchboard.Moved)
 		if _, err := b.TakeUp(t.Context(), carried); err != nil {
 			t.Fatalf("call %d isn't taken over: %v", n+1, err)
 		}

@@ -18,8 +18,8 @@ type sessionTimer struct {
 	running  bool
 }
 
-// longestTimer is the longest session interval that is granted or asked for.
-const longestTimer = 24 * time.Hour
+// maxSessionInterval is the longest session interval that is granted or asked for.
+const maxSessionInterval = 24 * time.Hour
 
 // readTimer reads the timer that an INVITE or UPDATE asks for. ok is false if the interval is below our
 // minimum (RFC 4028 §6).
@@ -36,7 +36,7 @@ func readTimer(req *sip.Request, t Timers) (st sessionTimer, ok bool) {
 	if interval < t.MinSE {
 		return st, false
 	}
-	st.interval = min(interval, longestTimer)
+	st.interval = min(interval, maxSessionInterval)
 	st.ours = refresher == "uas" || !has(req, "Supported", "timer")
 	return st, true
 }
@@ -89,7 +89,7 @@ func (st *sessionTimer) tooShort(res *sip.Response) bool {
 		return false
 	}
 	least, _ := parseExpires(h.Value())
-	if least <= max(st.interval, st.least) || least > longestTimer {
+	if least <= max(st.interval, st.least) || least > maxSessionInterval {
 		return false
 	}
 	st.least = least

@@ -10,22 +10,22 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // transfer is a REFER (RFC 3515) that the switchboard carries out. The far end is told the result.
 type transfer struct {
-	s     *Server
-	d     *dialog
-	ready chan struct{} // closed when the REFER has been answered and progress reported
-	once  sync.Once
+	server *Server
+	dialog *dialog
+	ready  chan struct{} // closed when the REFER has been answered and progress reported
+	once   sync.Once
 
 	mu    sync.Mutex
-	ended desk.Cause // the switchboard's result; empty: not known yet
+	ended switchboard.Cause // the switchboard's result; empty: not known yet
 }
 
-var _ desk.Referrer = (*call)(nil)
+var _ switchboard.Referrer = (*call)(nil)
 
 // transferTime is how long a transfer may take: the target rings, and after that perhaps the telephone that
 // asked.
@@ -38,13 +38,13 @@ func (s *Server) onRefer(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	to, digits, replaces := req.ReferTo(), "", ""
 	if to != nil {
-		digits, replaces = sipdoor.User(to.Address), replacesIn(to.Address)
+		digits, replaces = sipstack.User(to.Address), replacesIn(to.Address)
 	}
 	if to == nil || len(req.GetHeaders("Refer-To")) != 1 || digits == "" && replaces == "" || len(digits) > 64 {
 		s.respond(tx, sip.NewResponseFromRequest(req, 400, "Bad Refer-To", nil))
 		return
 	}
-	tr := &transfer{s: s, d: d, ready: make(chan struct{})}
+	tr := &transfer{server: s, dialog: d, ready: make(chan struct{})}
 	c.mu.Lock()
 	busy, over := c.transfer != nil && !c.transfer.over(), c.state != up
 	if !busy && !over {
@@ -81,7 +81,7 @@ func (c *call) expect(tr *transfer, late <-chan time.Time) {
 	select {
 	case <-c.settled:
 	case <-late:
-		if tr.end(desk.NoAnswer) {
+		if tr.end(switchboard.NoAnswer) {
 			tr.done()
 		}
 	}
@@ -104,7 +104,7 @@ func replacesIn(u sip.Uri) string {
 func (s *Server) join(c *call, replaces string) {
 	other := s.calls.named(replaces)
 	if other == nil || other == c || !s.ofOnePhone(c, other) {
-		c.Transferred(desk.NotFound)
+		c.Transferred(switchboard.NotFound)
 		return
 	}
 	s.deps.Events.Join(c, other)
@@ -117,10 +117,10 @@ func (s *Server) ofOnePhone(a, b *call) bool {
 		return true
 	}
 	a.mu.Lock()
-	d := a.d
+	d := a.dialog
 	a.mu.Unlock()
 	b.mu.Lock()
-	e := b.d
+	e := b.dialog
 	b.mu.Unlock()
 	return d != nil && e != nil && d.hop() == e.hop()
 }
@@ -142,7 +142,7 @@ func (t *calls) named(replaces string) *call {
 			continue
 		}
 		c.mu.Lock()
-		d, early := c.d, c.state == ringing && c.invite == nil
+		d, early := c.dialog, c.state == ringing && c.invite == nil
 		c.mu.Unlock()
 		// While a telephone rings, only our tag identifies the call.
 		if early || d != nil && d.remoteTag == tags[way[1]] {
@@ -159,18 +159,18 @@ func (c *call) isRinging() bool {
 	return c.state == ringing
 }
 
-// Transferred implements desk.Referrer.
-func (c *call) Transferred(cause desk.Cause) {
+// Transferred implements switchboard.Referrer.
+func (c *call) Transferred(cause switchboard.Cause) {
 	c.mu.Lock()
 	tr := c.transfer
 	c.mu.Unlock()
 	if tr != nil && tr.end(cause) {
-		c.s.background.Go(tr.done)
+		c.server.background.Go(tr.done)
 	}
 }
 
 // end stores the result and reports whether it is the first one.
-func (t *transfer) end(cause desk.Cause) (first bool) {
+func (t *transfer) end(cause switchboard.Cause) (first bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if first = t.ended == ""; first {
@@ -193,7 +193,7 @@ func (t *transfer) done() {
 		cause := t.ended
 		t.mu.Unlock()
 		status := "200 OK"
-		if cause != desk.Normal {
+		if cause != switchboard.Normal {
 			code, reason := codeOf(cause)
 			status = strconv.Itoa(code) + " " + reason
 		}
@@ -203,5 +203,5 @@ func (t *transfer) done() {
 
 // notify sends the state as a sipfrag (RFC 3515 §2.4.4).
 func (t *transfer) notify(status, state string) {
-	t.s.notify(t.d, "refer", state, "message/sipfrag;version=2.0", "SIP/2.0 "+status+"\r\n")
+	t.server.notify(t.dialog, "refer", state, "message/sipfrag;version=2.0", "SIP/2.0 "+status+"\r\n")
 }

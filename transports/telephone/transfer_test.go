@@ -9,7 +9,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
 // desktop is a telephone with several calls, each over its own socket, at a site with a switchboard.
@@ -75,7 +75,7 @@ func TestAnAttendedTransferJoinsTheTwoCalls(t *testing.T) {
 		first.await("BYE ")
 		second.await("BYE ")
 		calls := d.o.switchboard.Calls()
-		if len(calls) != 1 || calls[0].Status != desk.StatusAnswered || calls[0].From.Unit != 11002 || calls[0].To != 11003 {
+		if len(calls) != 1 || calls[0].Status != switchboard.StatusAnswered || calls[0].From.Unit != 11002 || calls[0].To != 11003 {
 			t.Errorf("%+v", calls)
 		}
 	}
@@ -104,7 +104,7 @@ func TestATransferThatFailsSaysWhy(t *testing.T) {
 			}
 			first.await("NOTIFY ", "SIP/2.0 "+c.status)
 			calls := d.o.switchboard.Calls()
-			if len(calls) != 1 || calls[0].Status != desk.StatusAnswered {
+			if len(calls) != 1 || calls[0].Status != switchboard.StatusAnswered {
 				t.Errorf("the caller is cut off: %+v", calls)
 			}
 		})
@@ -115,7 +115,7 @@ func TestATransferThatFailsSaysWhy(t *testing.T) {
 func TestATransferIsNotEndedByTheOneBefore(t *testing.T) {
 	first, next := &transfer{}, &transfer{}
 	c := &call{settled: make(chan struct{}), transfer: first}
-	if !first.end(desk.BusyHere) || !first.over() {
+	if !first.end(switchboard.BusyHere) || !first.over() {
 		t.Fatal("it has not ended")
 	}
 	c.transfer = next
@@ -180,5 +180,22 @@ func TestAnInviteReplacesACallOfItsOwnTelephoneOnly(t *testing.T) {
 			t.Errorf("%s: %s", c.user, res)
 		}
 	}
+	first.await("BYE ")
+}
+
+// The answer is out, so the call is no longer one to pick up, although its ACK is lost or still on its way.
+func TestAnInviteReplacesACallWhoseAnswerIsNotAcknowledgedYet(t *testing.T) {
+	d := newDesktop(t)
+	colleague := d.colleague("1002")
+	first := d.call("first", "1002")
+	colleague.accept(colleague.rung())
+	tag, _ := first.await("SIP/2.0 200 ", "CSeq: 2 INVITE").(*sip.Response).To().Params.Get("tag")
+	replaces := "Replaces: first;to-tag=" + tag + ";from-tag=far\r\n"
+	f := newFarEnd(t, "udp", d.o.Addr("udp").String(), "127.0.0.1")
+	hangUp(t, d.o.Server)
+	f.to, f.id = "<sip:1002@127.0.0.1>", "again"
+	f.ask("INVITE", 1, replaces, speechAt("127.0.0.1", 4000))
+	f.ask("INVITE", 2, replaces+f.login("INVITE"), speechAt("127.0.0.1", 4000))
+	f.taken(2)
 	first.await("BYE ")
 }

@@ -16,31 +16,32 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // trunk is the state of one configured trunk.
 type trunk struct {
-	s          *Server
+	server     *Server
 	cfg        Trunk
 	registered atomic.Bool
 
-	mu    sync.Mutex
-	addrs []netip.AddrPort             // addresses of all hosts, the one in use first
-	found map[string][]netip.AddrPort  // the last known addresses of each host
-	deaf  map[netip.AddrPort]time.Time // addresses that refused TCP for long requests, and when
-	fault fault
-	last  outage
+	mu         sync.Mutex
+	addrs      []netip.AddrPort             // addresses of all hosts, the one in use first
+	found      map[string][]netip.AddrPort  // the last known addresses of each host
+	refusedTCP map[netip.AddrPort]time.Time // addresses that refused TCP for long requests, and when
+	fault      fault
+	last       outage
 
 	lastMissed transports.MissedCall
 
-	greeting greeting // belongs to run
+	options optionsProbe // belongs to run
 }
 
 func newTrunk(s *Server, cfg Trunk) *trunk {
-	return &trunk{s: s, cfg: cfg, found: make(map[string][]netip.AddrPort), deaf: make(map[netip.AddrPort]time.Time)}
+	return &trunk{server: s, cfg: cfg, found: make(map[string][]netip.AddrPort),
+		refusedTCP: make(map[netip.AddrPort]time.Time)}
 }
 
 func (s *Server) trunk(name string) *trunk {
@@ -109,7 +110,7 @@ func (t *trunk) resolve(ctx context.Context) {
 		t.found[h] = last
 		t.mu.Unlock()
 		if err != nil && ctx.Err() == nil && (!again || len(last) > 0) {
-			t.s.deps.Log.Warn("telephone: trunk host", "trunk", t.cfg.Name, "host", host, "error", err)
+			t.server.deps.Log.Warn("telephone: trunk host", "trunk", t.cfg.Name, "host", host, "error", err)
 		}
 		addrs = append(addrs, last...)
 	}
@@ -119,7 +120,7 @@ func (t *trunk) resolve(ctx context.Context) {
 	}
 	t.addrs = addrs
 	t.mu.Unlock()
-	t.s.expectTrunks()
+	t.server.expectTrunks()
 }
 
 // needsNames reports whether one of the hosts is a name, which may take long to look up.
@@ -135,10 +136,10 @@ func (t *trunk) lookUp(ctx context.Context, host string) ([]netip.Addr, error) {
 	if a, err := netip.ParseAddr(host); err == nil {
 		return []netip.Addr{a}, nil
 	}
-	if t.s.deps.Resolve == nil {
+	if t.server.deps.Resolve == nil {
 		return nil, errors.New("telephone: nobody looks names up")
 	}
-	return t.s.deps.Resolve(ctx, host)
+	return t.server.deps.Resolve(ctx, host)
 }
 
 // hostAt returns the configured host that was found at an address, or "".
@@ -213,7 +214,7 @@ func (t *trunk) domain(a netip.AddrPort) string {
 			return name
 		}
 	}
-	return sipdoor.Host(a.Addr())
+	return sipstack.Host(a.Addr())
 }
 
 // uri returns an address at the exchange. With a configured domain it has no port, since that only serves to
@@ -227,7 +228,7 @@ func (t *trunk) uri(user string, a netip.AddrPort) sip.Uri {
 }
 
 // branch makes the INVITE parameters for one host.
-func (t *trunk) branch(to desk.Target, host netip.AddrPort) branch {
+func (t *trunk) branch(to switchboard.Target, host netip.AddrPort) branch {
 	user := cmp.Or(t.cfg.User, to.From)
 	return branch{
 		target: t.uri(to.Digits, host), transport: sip.NetworkToUpper(t.cfg.Transport), dest: host, user: user, trunk: t,
@@ -236,9 +237,9 @@ func (t *trunk) branch(to desk.Target, host netip.AddrPort) branch {
 	}
 }
 
-// nameless is the longest pause between attempts while a trunk has no address. After a power cut names are
-// often resolved late, and until then the trunk's own calls are treated as a stranger's.
-const nameless = 10 * time.Second
+// maxResolvePause is the longest pause between attempts while a trunk has no address. After a power cut names
+// are often resolved late, and until then the trunk's own calls are treated as a stranger's.
+const maxResolvePause = 10 * time.Second
 
 // run maintains the trunk's addresses, and its registration if it has one, until ctx ends. After each failed
 // round it waits twice as long, up to a minute.
@@ -249,23 +250,23 @@ func (t *trunk) run(ctx context.Context) {
 		t.resolve(ctx)
 		next, err := t.ready(ctx, d)
 		if ctx.Err() == nil {
-			t.looked(err)
+			t.recordCheck(err)
 		}
 		if err == nil {
 			backoff, said = time.Second, ""
 		} else if ctx.Err() == nil {
 			if said != err.Error() {
 				said = err.Error()
-				t.s.deps.Log.Warn("telephone: trunk is not up", "trunk", t.cfg.Name, "error", err)
+				t.server.deps.Log.Warn("telephone: trunk is not up", "trunk", t.cfg.Name, "error", err)
 			}
 			next = backoff
 			backoff = min(2*backoff, time.Minute)
 			if !t.located() {
-				next = min(next, nameless)
+				next = min(next, maxResolvePause)
 			}
 		}
 		// So that a thousand sites don't register at the same moment.
-		next -= time.Duration(sipdoor.Random() % uint64(next/5+1))
+		next -= time.Duration(sipstack.Random() % uint64(next/5+1))
 		timer := time.NewTimer(next)
 		select {
 		case <-ctx.Done():
@@ -283,12 +284,12 @@ func (t *trunk) ready(ctx context.Context, d *dialog) (time.Duration, error) {
 	if t.cfg.Register {
 		granted, err := t.registerAny(ctx, d, t.cfg.Expires)
 		t.registered.Store(err == nil)
-		return min(max(granted*4/5, time.Second), t.s.cfg.Timers.TrunkCheck), err
+		return min(max(granted*4/5, time.Second), t.server.cfg.Timers.TrunkCheck), err
 	}
 	if !t.located() {
 		return time.Second, t.noAddress()
 	}
-	return t.s.cfg.Timers.TrunkCheck, t.greet(ctx, d)
+	return t.server.cfg.Timers.TrunkCheck, t.sendOptions(ctx, d)
 }
 
 func (t *trunk) noAddress() error {
@@ -296,7 +297,7 @@ func (t *trunk) noAddress() error {
 }
 
 func (t *trunk) registration() *dialog {
-	return &dialog{callID: sipdoor.Tag() + sipdoor.Tag(), localTag: sipdoor.Tag(), contact: t.cfg.User,
+	return &dialog{callID: sipstack.Tag() + sipstack.Tag(), localTag: sipstack.Tag(), contact: t.cfg.User,
 		transport: sip.NetworkToUpper(t.cfg.Transport)}
 }
 
@@ -313,7 +314,7 @@ func (t *trunk) unregister(d *dialog) {
 func (t *trunk) registerAny(ctx context.Context, d *dialog, expires time.Duration) (granted time.Duration, err error) {
 	err = t.noAddress()
 	for _, a := range t.inOrder() {
-		try, cancel := context.WithTimeout(ctx, t.s.cfg.Timers.PingTimeout)
+		try, cancel := context.WithTimeout(ctx, t.server.cfg.Timers.PingTimeout)
 		granted, err = t.register(try, d, a, expires)
 		cancel()
 		if err == nil {
@@ -339,11 +340,11 @@ func (t *trunk) address(d *dialog, host netip.AddrPort) {
 func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, expires time.Duration) (time.Duration, error) {
 	t.address(d, host)
 	p := t.proof()
-	for range attempts {
-		req := t.s.inDialog(d, sip.REGISTER, 0)
+	for range maxAttempts {
+		req := t.server.inDialog(d, sip.REGISTER, 0)
 		req.AppendHeader(sip.NewHeader("Expires", seconds(expires)))
 		p.Add(req)
-		res, err := t.s.roundTrip(ctx, req)
+		res, err := t.server.roundTrip(ctx, req)
 		if err != nil && t.unanswered(req) && ctx.Err() == nil {
 			continue
 		}
@@ -353,7 +354,7 @@ func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, ex
 		switch {
 		case res.IsSuccess():
 			return granted(res, req.Contact(), expires), nil
-		case sipdoor.Challenged(res):
+		case sipstack.Challenged(res):
 			if err := p.Take(res); err != nil {
 				return 0, fmt.Errorf("telephone: trunk %s: %w", t.cfg.Name, unproved(err))
 			}

@@ -13,7 +13,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 	"golang.org/x/sys/unix"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
@@ -38,7 +38,7 @@ func TestATrunkRegistersAndCalls(t *testing.T) {
 	if !exchange.Registered(11001) {
 		t.Fatal("the exchange does not know the trunk")
 	}
-	line, err := s.Dial(t.Context(), desk.Target{Trunk: "exchange", Digits: "95001", From: "057112345678"})
+	line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "exchange", Digits: "95001", From: "057112345678"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,13 +47,13 @@ func TestATrunkRegistersAndCalls(t *testing.T) {
 	if got := far.lines[0].Caller(); got.Unit != 11001 {
 		t.Fatalf("the exchange sees %+v", got)
 	}
-	line.Hang(desk.Normal)
+	line.Hang(switchboard.Normal)
 	far.wait("its end there", far.has("ended normal"))
 	near.wait("its end here", near.has("ended normal"))
 
 	// In the other direction the exchange calls its subscriber. There it is a call from the trunk, with no
 	// known extension.
-	back, err := exchange.Dial(t.Context(), desk.Target{Unit: 11001, From: "110"})
+	back, err := exchange.Dial(t.Context(), switchboard.Target{Unit: 11001, From: "110"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,26 +62,26 @@ func TestATrunkRegistersAndCalls(t *testing.T) {
 	if got := near.lines[0].Caller(); got.Trunk != "exchange" || got.Unit != 0 || got.Digits != "110" {
 		t.Fatalf("caller %+v", got)
 	}
-	near.lines[0].Hang(desk.Normal)
+	near.lines[0].Hang(switchboard.Normal)
 	far.wait("end", func() bool { return far.count("ended normal") == 2 })
 	_ = back
 }
 
 func TestATrunkThatRefusesSaysWhy(t *testing.T) {
 	far, near := newBoard(t), newBoard(t)
-	far.manual = func(l desk.Line, _ string) { l.Hang(desk.BusyHere) }
+	far.manual = func(l switchboard.Line, _ string) { l.Hang(switchboard.BusyHere) }
 	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, far, far)
 	s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{
 		Name: "x", Hosts: []string{exchange.Addr("udp").String()}, User: "1001", Password: "pw-1001",
 	}}}, book{}, near, near)
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	near.wait("busy", near.has("ended busy"))
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "sip:evil"}); err == nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "sip:evil"}); err == nil {
 		t.Fatal("digits that are none were dialled")
 	}
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "y", Digits: "110"}); err == nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "y", Digits: "110"}); err == nil {
 		t.Fatal("a trunk that is none was dialled")
 	}
 }
@@ -108,7 +108,7 @@ func TestATrunkIsFoundByItsName(t *testing.T) {
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	far.wait("the call", far.has("incoming 110"))
@@ -134,7 +134,7 @@ func TestATrunkByTLSShowsACertificateOfItsName(t *testing.T) {
 			}}}, Deps{Accounts: book{}, Incoming: near, Events: near, Resolve: func(context.Context, string) ([]netip.Addr, error) {
 				return []netip.Addr{netip.MustParseAddr("127.0.0.1")}, nil
 			}})
-			line, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"})
+			line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -143,7 +143,7 @@ func TestATrunkByTLSShowsACertificateOfItsName(t *testing.T) {
 				return
 			}
 			near.wait("the answer", near.has("answered"))
-			line.Hang(desk.Normal)
+			line.Hang(switchboard.Normal)
 			far.wait("the end there", far.has("ended normal"))
 		})
 	}
@@ -156,7 +156,7 @@ func TestAConnectionToATrunkEndsWhenNothingArrives(t *testing.T) {
 	exchange := serve(t, Config{TCP: "127.0.0.1:0"}, book{extension(11001, "1001")}, far, far)
 	addr := exchange.Addr("tcp").String()
 	s := serve(t, Config{TCP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{addr}, Transport: "tcp", User: "1001", Password: "pw-1001"}}}, book{}, near, near)
-	if _, err := s.Dial(t.Context(), desk.Target{Trunk: "x", Digits: "110"}); err != nil {
+	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	near.wait("the answer", near.has("answered"))

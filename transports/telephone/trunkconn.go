@@ -9,7 +9,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 const connectTime = 8 * time.Second // for opening a connection to a trunk, including TLS
@@ -25,14 +25,14 @@ func (s *Server) reach(ctx context.Context, req *sip.Request) error {
 		return nil
 	}
 	if network == "udp" {
-		s.byTCP(ctx, req, sipdoor.Canonical(dest))
+		s.byTCP(ctx, req, sipstack.Canonical(dest))
 		return nil
 	}
-	t := s.trunkAt(network, sipdoor.Canonical(dest))
+	t := s.trunkAt(network, sipstack.Canonical(dest))
 	if t == nil || s.opened[network] == nil {
 		return nil
 	}
-	return s.connect(ctx, network, t.hostAt(sipdoor.Canonical(dest)), dest, connectTime)
+	return s.connect(ctx, network, t.hostAt(sipstack.Canonical(dest)), dest, connectTime)
 }
 
 // connect makes sure that there is a connection to a trunk's host.
@@ -47,7 +47,7 @@ func (s *Server) connect(ctx context.Context, network, name string, dest netip.A
 // open connects to a trunk. The stack alone would expect a certificate for the IP address, but exchanges have
 // one for their name.
 func (s *Server) open(ctx context.Context, network, name string, dest netip.AddrPort) (net.Conn, error) {
-	d := sipdoor.Dialer()
+	d := sipstack.Dialer()
 	if network == "tcp" {
 		return d.DialContext(ctx, "tcp", dest.String())
 	}

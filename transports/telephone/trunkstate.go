@@ -60,7 +60,7 @@ func (o outage) fact() transports.Fact {
 func (t *trunk) note(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if now := t.s.now(); t.fault.since.IsZero() || (err == nil) != (t.fault.err == nil) {
+	if now := t.server.now(); t.fault.since.IsZero() || (err == nil) != (t.fault.err == nil) {
 		if t.fault.err != nil {
 			t.last = outage{t.fault, now}
 		}
@@ -69,8 +69,8 @@ func (t *trunk) note(err error) {
 	t.fault.err = err
 }
 
-// back notes that the exchange answers again. It may still refuse calls.
-func (t *trunk) back() {
+// noteAnswering notes that the exchange answers again. It may still refuse calls.
+func (t *trunk) noteAnswering() {
 	t.mu.Lock()
 	silent := errors.Is(t.fault.err, errSilent)
 	t.mu.Unlock()
@@ -79,9 +79,9 @@ func (t *trunk) back() {
 	}
 }
 
-// looked records the result of a check. Without a registration, a known address doesn't prove that the
+// recordCheck records the result of a check. Without a registration, a known address doesn't prove that the
 // exchange accepts calls.
-func (t *trunk) looked(err error) {
+func (t *trunk) recordCheck(err error) {
 	t.mu.Lock()
 	last := t.fault.err
 	t.mu.Unlock()
@@ -90,9 +90,9 @@ func (t *trunk) looked(err error) {
 	}
 }
 
-// judge records the answer to a call. Without a registration, only this shows that the trunk's calls are
-// refused.
-func (t *trunk) judge(code int, heard bool) {
+// recordAnswer records the answer to a call. Without a registration, only this shows that the trunk's calls
+// are refused.
+func (t *trunk) recordAnswer(code int, heard bool) {
 	switch {
 	case t == nil || t.cfg.Register:
 	case !heard:

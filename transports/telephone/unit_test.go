@@ -8,9 +8,9 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/desk"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 func TestWrongPasswordsSlowDownTheirSourceOnly(t *testing.T) {
@@ -32,7 +32,7 @@ func TestANetworkOfIPv6GuessesAsOne(t *testing.T) {
 	var l Limits
 	l.defaults()
 	now := time.Unix(1000, 0)
-	s := &Server{deps: Deps{Accounts: book{extension(11001, "1001")}}, registrar: newRegistrar(sipdoor.NewGuard(l.ofSenders(), time.Now), nil)}
+	s := &Server{deps: Deps{Accounts: book{extension(11001, "1001")}}, registrar: newRegistrar(sipstack.NewGuard(l.ofSenders(), time.Now), nil)}
 	f, at := newFailures(5, 100), func(i int) netip.Addr { return netip.AddrFrom16([16]byte{0x20, 1, 15: byte(i)}) }
 	for i := range 6 {
 		f.failed(s.guesser(at(i), "1001"), now)
@@ -129,7 +129,7 @@ func TestSessionTimer(t *testing.T) {
 }
 
 func TestEveryCauseHasItsCode(t *testing.T) {
-	for _, c := range []desk.Cause{desk.BusyHere, desk.NoAnswer, desk.NotAllowed, desk.NotFound, desk.Refused, desk.Overloaded, desk.Failed} {
+	for _, c := range []switchboard.Cause{switchboard.BusyHere, switchboard.NoAnswer, switchboard.NotAllowed, switchboard.NotFound, switchboard.Refused, switchboard.Overloaded, switchboard.Failed} {
 		if code, _ := codeOf(c); causeOf(code) != c {
 			t.Errorf("%s → %d → %s", c, code, causeOf(code))
 		}
@@ -139,7 +139,7 @@ func TestEveryCauseHasItsCode(t *testing.T) {
 func TestEveryPromptCanBePlayed(t *testing.T) {
 	l := newLibrary()
 	for _, p := range []codec.Params{{ID: codec.PCMA}, {ID: codec.G722}, {ID: codec.Opus, Bitrate: 24000}} {
-		for _, tone := range []desk.Tone{desk.RingBack, desk.Waiting, desk.OnHold, desk.NotInGroup, desk.GroupJoined, desk.InExercise} {
+		for _, tone := range []switchboard.Tone{switchboard.RingBack, switchboard.Waiting, switchboard.OnHold, switchboard.NotInGroup, switchboard.GroupJoined, switchboard.InExercise} {
 			c, _, ok := program(tone)
 			f, err := l.frames(c, true, p)
 			if !ok || err != nil || len(f) < 40 || len(f) > 500 {
@@ -177,7 +177,7 @@ func TestRegistrarKeepsTheNewestContacts(t *testing.T) {
 	l := Limits{}
 	l.defaults()
 	now := time.Unix(1000, 0)
-	r := newRegistrar(sipdoor.NewGuard(l.ofSenders(), func() time.Time { return now }), nil)
+	r := newRegistrar(sipstack.NewGuard(l.ofSenders(), func() time.Time { return now }), nil)
 	from := func(i int) netip.AddrPort { return netip.AddrPortFrom(netip.MustParseAddr("192.0.2.1"), uint16(i+1)) }
 	known := func() (n int) {
 		for i := range 7 {
@@ -189,7 +189,7 @@ func TestRegistrarKeepsTheNewestContacts(t *testing.T) {
 	}
 	for i := range 7 {
 		b := &binding{unit: 1, key: string(rune('a' + i)), flow: from(i), source: from(i),
-			by: sipdoor.Registration{CallID: "x", Seq: uint32(i)}, expires: now.Add(time.Minute), contact: sip.Uri{}, transport: "TCP"}
+			by: sipstack.Registration{CallID: "x", Seq: uint32(i)}, expires: now.Add(time.Minute), contact: sip.Uri{}, transport: "TCP"}
 		if err := r.add(b, 5, 10); err != nil {
 			t.Fatal(err)
 		}
@@ -198,7 +198,7 @@ func TestRegistrarKeepsTheNewestContacts(t *testing.T) {
 	if len(got) != 5 || got[0].key != "g" || known() != 5 {
 		t.Fatalf("%d contacts, %d flows", len(got), known())
 	}
-	if err := r.add(&binding{unit: 1, key: "g", by: sipdoor.Registration{CallID: "x", Seq: 1}}, 5, 10); err == nil {
+	if err := r.add(&binding{unit: 1, key: "g", by: sipstack.Registration{CallID: "x", Seq: 1}}, 5, 10); err == nil {
 		t.Error("an old CSeq is taken")
 	}
 	r.flowClosed(got[0].flow)

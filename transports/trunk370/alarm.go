@@ -23,7 +23,7 @@ const (
 	alarmAgain = 30 * time.Second
 	// A radio in an emergency marks each of its calls; after such a pause it is a new emergency.
 	emergencyAgain = 5 * time.Minute
-	alarmsMost     = 1024 // radios of a slot whose alarms are remembered
+	maxAlarms      = 1024 // radios of a slot whose alarms are remembered
 )
 
 // alarms tells new alarms from repetitions.
@@ -34,7 +34,7 @@ type alarms map[uint32]time.Time // by radio: when its last alarm came
 func (a alarms) fresh(from uint32, now time.Time, pause time.Duration) bool {
 	maps.DeleteFunc(a, func(_ uint32, last time.Time) bool { return now.Sub(last) > emergencyAgain })
 	last, known := a[from]
-	if known || len(a) < alarmsMost {
+	if known || len(a) < maxAlarms {
 		a[from] = now
 	}
 	return !known || now.Sub(last) > pause
@@ -59,12 +59,12 @@ func (s *slot) control(t *dmr.Traffic, now time.Time) {
 
 // raise reports a radio's emergency, unless it repeats one within pause. s.mu is held.
 func (s *slot) raise(from uint32, group fusion.Number, now time.Time, pause time.Duration) {
-	if !s.cfg.Emergency || s.g.d.Alarm == nil {
-		s.g.count("alarm_not_wanted")
+	if !s.cfg.Emergency || s.gateway.deps.Alarm == nil {
+		s.gateway.count("alarm_not_wanted")
 		return
 	}
 	if s.alarms.fresh(from, now, pause) {
-		s.g.d.Alarm(Alarm{Gateway: s.g.cfg.Name, Unit: s.cfg.Unit, Group: group, Radio: from})
+		s.gateway.deps.Alarm(Alarm{Gateway: s.gateway.cfg.Name, Unit: s.cfg.Unit, Group: group, Radio: from})
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/peer/trunked"
+	"github.com/guantong-net/guantong/testbed/fake/trunked"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
@@ -19,7 +19,7 @@ func TestAnEmergencyCallRaisesAnAlarmEvenIfNobodyCanHearIt(t *testing.T) {
 		var mu sync.Mutex
 		var got []Alarm
 		g.slots[0].mu.Lock()
-		g.d.Alarm = func(a Alarm) { mu.Lock(); defer mu.Unlock(); got = append(got, a) }
+		g.deps.Alarm = func(a Alarm) { mu.Lock(); defer mu.Unlock(); got = append(got, a) }
 		g.slots[0].mu.Unlock()
 		for i, call := range []dmr.Call{
 			{Source: 2000, Destination: 11001},
@@ -41,12 +41,12 @@ func TestAnEmergencyCallRaisesAnAlarmEvenIfNobodyCanHearIt(t *testing.T) {
 
 func TestNoAlarmIsDroppedWhenManyRadiosAreInAnEmergency(t *testing.T) {
 	known, now := make(alarms), time.Now()
-	for radio := range uint32(alarmsMost + 10) {
+	for radio := range uint32(maxAlarms + 10) {
 		if !known.fresh(radio, now, alarmAgain) {
 			t.Fatalf("the alarm of radio %d is dropped", radio)
 		}
 	}
-	if len(known) != alarmsMost {
+	if len(known) != maxAlarms {
 		t.Errorf("%d radios are remembered", len(known))
 	}
 }

@@ -101,7 +101,7 @@ func (c Config) channel(s Slot) radio.Config {
 	}
 	return radio.Config{
 		Name: name, Gateway: c.Name, Unit: s.Unit, Routes: s.Routes, Format: codec.AMBE2, OwnKind: c.OwnKind, Frame: burstTime, Hang: s.Hang, Duplex: true, MayEmergency: s.Emergency,
-		Wait: time.Second + hostBehind*burstTime, // includes the time for the end of the last call
+		Wait: time.Second + hostDelay*burstTime, // includes the time for the end of the last call
 	}
 }
 

@@ -27,7 +27,7 @@ type System interface {
 // Gateway is one radio system with its time slots. It implements transports.Gateway.
 type Gateway struct {
 	cfg    Config
-	d      Deps
+	deps   Deps
 	system System
 	slots  [2]*slot // nil: slot not used
 
@@ -45,11 +45,11 @@ func New(cfg Config, d Deps, connect func(heard func(*dmr.Traffic)) System) (*Ga
 	if d.Talkers == nil {
 		d.Talkers = NewTalkers()
 	}
-	g := &Gateway{cfg: cfg, d: d, bad: make(map[string]uint64)}
+	g := &Gateway{cfg: cfg, deps: d, bad: make(map[string]uint64)}
 	for _, s := range cfg.Slots {
-		slot := &slot{g: g, cfg: s, texts: make(chan dmr.Packet, textsWait), alarms: make(alarms)}
+		slot := &slot{gateway: g, cfg: s, texts: make(chan dmr.Packet, textsWait), alarms: make(alarms)}
 		var err error
-		if slot.ch, err = radio.NewChannel(cfg.channel(s), d.Radio, slot); err != nil {
+		if slot.channel, err = radio.NewChannel(cfg.channel(s), d.Radio, slot); err != nil {
 			return nil, err
 		}
 		g.slots[s.Number-1] = slot
@@ -73,7 +73,7 @@ func (g *Gateway) State() transports.GatewayState {
 	maps.Copy(st.Bad, g.bad)
 	for _, s := range g.slots {
 		if s != nil {
-			st.Channels = append(st.Channels, s.ch.State())
+			st.Channels = append(st.Channels, s.channel.State())
 		}
 	}
 	return st
@@ -92,7 +92,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 	running.Go(func() { over <- g.system.Run(ctx) })
 	for _, s := range g.slots {
 		if s != nil {
-			running.Go(func() { _ = s.ch.Run(ctx) }) // it returns when ctx ends
+			running.Go(func() { _ = s.channel.Run(ctx) }) // it returns when ctx ends
 			running.Go(func() { s.write(ctx) })
 		}
 	}
@@ -102,8 +102,8 @@ func (g *Gateway) Run(ctx context.Context) error {
 		up := g.system.State().Up
 		for _, s := range g.slots {
 			if s != nil {
-				s.ch.Up(up)
-				s.look(time.Now())
+				s.channel.Up(up)
+				s.expireCall(time.Now())
 			}
 		}
 		select {
@@ -120,7 +120,7 @@ func (g *Gateway) heard(t *dmr.Traffic) {
 		g.count("other_slot")
 		return
 	}
-	g.slots[t.Slot-1].hear(t, time.Now())
+	g.slots[t.Slot-1].handleBurst(t, time.Now())
 }
 
 func (g *Gateway) count(what string) {

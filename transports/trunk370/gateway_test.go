@@ -16,9 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/owned"
-	"github.com/guantong-net/guantong/testbed/peer/trunked"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/fake/trunked"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr/fec"
@@ -151,7 +151,7 @@ func (s *site) slot(name string, texts func(Text), routes ...radio.Route) (*Gate
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.stops = append(s.stops, owned.New(s.t).Run(g.Run))
+	s.stops = append(s.stops, leaks.New(s.t).Run(g.Run))
 	time.Sleep(time.Second)
 	return g, w
 }
@@ -402,7 +402,7 @@ func TestTheTalkersAliasAndPositionAreTaken(t *testing.T) {
 		defer s.close()
 		g, a := s.radio("a", nil, 10001)
 		var fixes []Fix
-		g.d.Located = func(f Fix) { fixes = append(fixes, f) }
+		g.deps.Located = func(f Fix) { fixes = append(fixes, f) }
 		place := dmr.Place{Latitude: 28.125, Longitude: 112.5, Accuracy: 20} // exact in the units of DMR
 		// say sends a call with a position in its speech, the way MMDVMHost passes it on.
 		say := func(stream uint32, from uint32, embedded []dmr.LC) {
@@ -493,7 +493,7 @@ func TestARadioRaisesAnAlarmWithoutAWord(t *testing.T) {
 		defer s.close()
 		g, a := s.radio("a", nil, 10001)
 		var got []Alarm
-		g.d.Alarm = func(a Alarm) { got = append(got, a) }
+		g.deps.Alarm = func(a Alarm) { got = append(got, a) }
 		press := func(radio, group uint32) {
 			block := dmr.EmergencyAlarm(radio, group)
 			for n := range 4 { // a radio sends several for each try
@@ -591,7 +591,7 @@ func TestACallWaitsForTheEndOfTheOneBefore(t *testing.T) {
 		if len(calls) != 2 || calls[1].Call.Options != dmr.Emergency || len(spoken(calls[1], 2)) != 96-6 {
 			t.Fatalf("%d calls, the last one %+v", len(calls), calls[len(calls)-1].Call)
 		}
-		if pause := calls[1].Began.Sub(calls[0].Ended); pause < hostBehind*burstTime {
+		if pause := calls[1].Began.Sub(calls[0].Ended); pause < hostDelay*burstTime {
 			t.Errorf("it begins %v after the end of the one before", pause)
 		}
 		if faults := c.Faults(); len(faults) > 0 {

@@ -10,47 +10,47 @@ import (
 
 // slot is a time slot. It passes radios' speech to its channel, and the channel's speech to the radios.
 type slot struct {
-	g   *Gateway
-	cfg Slot
-	ch  *radio.Channel
+	gateway *Gateway
+	cfg     Slot
+	channel *radio.Channel
 
-	mu      sync.Mutex
-	talking bool // a radio is talking
-	call    dmr.Call
-	name    string
-	stream  uint32
-	last    time.Time // when the last burst of the call came
-	heard   time.Time // when the last burst of any kind came
-	seq     byte
-	index   byte
-	secret  bool
-	private int  // bursts in a row that claim to be encrypted
-	colour  byte // the colour code of the last of them
-	parts   dmr.Collector
-	names   dmr.Namer
-	placed  time.Time // when the caller's position was last passed on
-	data    dmr.Assembler
-	caller  uint32 // the last radio that made a unit call here
-	text    lastText
-	alarms  alarms
+	mu           sync.Mutex
+	talking      bool // a radio is talking
+	call         dmr.Call
+	name         string
+	stream       uint32
+	last         time.Time // when the last burst of the call came
+	heard        time.Time // when the last burst of any kind came
+	seq          byte
+	index        byte
+	encrypted    bool
+	encryptedRun int  // bursts in a row that claim to be encrypted
+	colour       byte // the colour code of the last of them
+	parts        dmr.Collector
+	names        dmr.Namer
+	positionAt   time.Time // when the caller's position was last passed on
+	data         dmr.Assembler
+	caller       uint32 // the last radio that made a unit call here
+	text         lastText
+	alarms       alarms
 
 	air   air
 	texts chan dmr.Packet
 }
 
-// silent is how long a call without a terminator lasts after its last burst. It is longer than a fade, and
-// than a busy machine may pause.
-const silent = 900 * time.Millisecond
+// callTimeout is how long a call without a terminator lasts after its last burst. It is longer than a fade,
+// and than a busy machine may pause.
+const callTimeout = 900 * time.Millisecond
 
-// secretAfter is how many bursts in a row must claim to be encrypted if the header was lost. In a weak
+// encryptedAfter is how many bursts in a row must claim to be encrypted if the header was lost. In a weak
 // signal, bit errors produce such a claim now and then.
-const secretAfter = 3
+const encryptedAfter = 3
 
-// lostMost is how many missing bursts in a row are made up for.
-const lostMost = 8
+// maxLostBursts is how many missing bursts in a row are made up for.
+const maxLostBursts = 8
 
-// hear handles a burst from the radio system.
-func (s *slot) hear(t *dmr.Traffic, now time.Time) {
+// handleBurst handles a burst from the radio system.
+func (s *slot) handleBurst(t *dmr.Traffic, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.heard = now
@@ -66,7 +66,7 @@ func (s *slot) hear(t *dmr.Traffic, now time.Time) {
 		s.begin(t, now)
 	case t.Type == dmr.PrivacyHeader:
 		s.begin(t, now)
-		s.hide()
+		s.muteEncrypted()
 	case t.Type == dmr.Terminator:
 		if t.Stream == s.stream {
 			s.end()
@@ -87,45 +87,47 @@ func (s *slot) begin(t *dmr.Traffic, now time.Time) {
 	if s.talking {
 		return
 	}
-	s.talking, s.call, s.stream, s.seq, s.index, s.secret, s.private = true, t.Call, t.Stream, t.Seq, dmr.Superframe-1, false, 0
-	s.name = s.g.d.Talkers.of(t.Call.Source, now).name // from its last call
-	s.parts, s.names, s.placed = dmr.Collector{}, dmr.Namer{}, time.Time{}
+	s.talking, s.call, s.stream, s.seq, s.index = true, t.Call, t.Stream, t.Seq, dmr.Superframe-1
+	s.encrypted, s.encryptedRun = false, 0
+	s.name = s.gateway.deps.Talkers.of(t.Call.Source, now).name // from its last call
+	s.parts, s.names, s.positionAt = dmr.Collector{}, dmr.Namer{}, time.Time{}
 	if t.Call.Options&dmr.Privacy != 0 {
-		s.hide()
+		s.muteEncrypted()
 		return
 	}
 	if t.Call.Unit {
 		s.caller = t.Call.Source
 	}
-	s.tell()
+	s.reportTalker()
 }
 
-// tell reports the talker to the channel, with all that is known so far.
-func (s *slot) tell() {
+// reportTalker reports the talker to the channel, with all that is known so far.
+func (s *slot) reportTalker() {
 	address := s.call.Destination
 	if s.call.Unit {
 		address |= UnitCall
 	}
-	s.ch.Carrier(radio.Call{Address: address, Unit: s.call.Source, Name: s.name, Emergency: s.call.Options&dmr.Emergency != 0})
+	s.channel.Carrier(radio.Call{Address: address, Unit: s.call.Source, Name: s.name,
+		Emergency: s.call.Options&dmr.Emergency != 0})
 }
 
-// hide silences an encrypted call. We have no key, and even radios that have it would hear only noise,
-// because the header is lost on the way.
-func (s *slot) hide() {
-	if !s.secret {
-		s.secret = true
-		s.g.count("encrypted")
+// muteEncrypted silences an encrypted call. We have no key, and even radios that have it would hear only
+// noise, because the header is lost on the way.
+func (s *slot) muteEncrypted() {
+	if !s.encrypted {
+		s.encrypted = true
+		s.gateway.count("encrypted")
 		if s.call.Options&dmr.Emergency != 0 { // its speech is lost, but not its call for help
 			s.raise(s.call.Source, s.groupAt(s.call.Destination), s.last, emergencyAgain)
 		}
-		s.ch.Gone()
+		s.channel.Gone()
 	}
 }
 
 func (s *slot) end() {
 	if s.talking {
 		s.talking = false
-		s.ch.Gone()
+		s.channel.Gone()
 	}
 }
 
@@ -138,31 +140,31 @@ func (s *slot) speech(t *dmr.Traffic, now time.Time) {
 	}
 	s.seq, s.index = t.Seq, t.Index
 	s.embedded(t, missing, now)
-	if s.secret {
+	if s.encrypted {
 		return
 	}
 	var payload [27]byte
 	for i, f := range t.Burst.Frames() {
 		copy(payload[9*i:], f[:])
 	}
-	s.ch.Speech(payload[:], missing)
+	s.channel.Speech(payload[:], missing)
 }
 
 // missing returns how many bursts were lost before this one. It compares the sequence numbers of the stream,
 // or the positions in the superframe if the sender doesn't count.
 func (s *slot) missing(t *dmr.Traffic) int {
 	if n := int(t.Seq - s.seq - 1); t.Seq != s.seq {
-		return min(n, lostMost)
+		return min(n, maxLostBursts)
 	}
 	return int(t.Index+dmr.Superframe-s.index-1) % dmr.Superframe
 }
 
-// look ends a call from which nothing has come for a while.
-func (s *slot) look(now time.Time) {
+// expireCall ends a call from which nothing has come for a while.
+func (s *slot) expireCall(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.talking && now.Sub(s.last) > silent {
-		s.g.count("without_end")
+	if s.talking && now.Sub(s.last) > callTimeout {
+		s.gateway.count("without_end")
 		s.end()
 	}
 }

@@ -32,38 +32,38 @@ func (s *slot) embedded(t *dmr.Traffic, missing int, now time.Time) {
 		return
 	}
 	if emb.Privacy {
-		if s.private == 0 || emb.Colour != s.colour {
-			s.private, s.colour = 0, emb.Colour
+		if s.encryptedRun == 0 || emb.Colour != s.colour {
+			s.encryptedRun, s.colour = 0, emb.Colour
 		}
-		if s.private++; s.private >= secretAfter {
-			s.hide()
+		if s.encryptedRun++; s.encryptedRun >= encryptedAfter {
+			s.muteEncrypted()
 		}
 		s.parts.Lose()
 		return
 	}
-	s.private = 0
+	s.encryptedRun = 0
 	if lc, ok := s.parts.Add(emb, fragment); ok {
-		s.learn(lc, now)
+		s.handleLinkControl(lc, now)
 	}
 }
 
-// learn handles a link control of the current or last talker.
-func (s *slot) learn(lc dmr.LC, now time.Time) {
+// handleLinkControl handles a link control of the current or last talker.
+func (s *slot) handleLinkControl(lc dmr.LC, now time.Time) {
 	if name, ok := s.names.Add(lc); ok && name != s.name && s.talking {
 		s.name = name
-		s.g.d.Talkers.named(s.call.Source, name)
-		s.tell()
+		s.gateway.deps.Talkers.named(s.call.Source, name)
+		s.reportTalker()
 	}
 	if call, is := lc.Call(); is && call.Source == s.call.Source && call.Options != s.call.Options {
 		// The header was lost, or the talker pressed the red key during the call.
 		s.call.Options = call.Options
-		s.tell()
+		s.reportTalker()
 	}
 	if place, ok := lc.Place(); ok {
-		s.g.d.Talkers.located(s.call.Source, place, now)
-		if now.Sub(s.placed) >= placeEvery {
-			s.placed = now
-			s.g.located(Fix{s.g.cfg.Name, s.call.Source, place})
+		s.gateway.deps.Talkers.located(s.call.Source, place, now)
+		if now.Sub(s.positionAt) >= placeEvery {
+			s.positionAt = now
+			s.gateway.located(Fix{s.gateway.cfg.Name, s.call.Source, place})
 		}
 	}
 }
@@ -80,15 +80,15 @@ func (g *Gateway) Told(n homebrew.Notice) {
 			continue
 		}
 		s.mu.Lock()
-		if s.call.Source == n.Radio && !s.secret {
-			s.learn(n.LC, time.Now())
+		if s.call.Source == n.Radio && !s.encrypted {
+			s.handleLinkControl(n.LC, time.Now())
 		}
 		s.mu.Unlock()
 	}
 }
 
 func (g *Gateway) located(f Fix) {
-	if g.d.Located != nil {
-		g.d.Located(f)
+	if g.deps.Located != nil {
+		g.deps.Located(f)
 	}
 }

@@ -37,9 +37,9 @@ type traffic struct {
 // headers is how often the header is sent, since one may get lost.
 const headers = 2
 
-// hostBehind is the delay of MMDVMHost in bursts. It buffers 360 ms, and sends the header more often than we
+// hostDelay is the delay of MMDVMHost in bursts. It buffers 360 ms, and sends the header more often than we
 // do.
-const hostBehind = 8
+const hostDelay = 8
 
 // send numbers a burst and sends it.
 func (n *traffic) send(system System, t *dmr.Traffic) error {
@@ -48,7 +48,7 @@ func (n *traffic) send(system System, t *dmr.Traffic) error {
 	return system.Send(t)
 }
 
-func (s *slot) put(t dmr.Traffic) error { return s.air.stream.send(s.g.system, &t) }
+func (s *slot) put(t dmr.Traffic) error { return s.air.stream.send(s.gateway.system, &t) }
 
 // Key implements radio.Air.
 func (s *slot) Key(t radio.Transmission) error {
@@ -56,7 +56,7 @@ func (s *slot) Key(t radio.Transmission) error {
 	if err != nil {
 		return err
 	}
-	if s.air.goesOn(call, t.Name, s.g.cfg.Radio) {
+	if s.air.goesOn(call, t.Name, s.gateway.cfg.Radio) {
 		return nil
 	}
 	s.air.mu.Lock()
@@ -73,7 +73,7 @@ func (s *slot) Key(t radio.Transmission) error {
 		alias = radio.Alias(s.air.channel, s.air.caller)
 	}
 	s.air.told = profile{}
-	w := dmr.NewWriter(dmr.Base, s.g.cfg.Colour, call, alias)
+	w := dmr.NewWriter(dmr.Base, s.gateway.cfg.Colour, call, alias)
 	for range headers {
 		if err := s.put(dmr.Traffic{Data: true, Type: dmr.VoiceHeader, Burst: w.Header()}); err != nil {
 			return err
@@ -124,7 +124,7 @@ func (a *air) introduce(w *dmr.Writer, known *Talkers) {
 func (s *slot) callFor(t radio.Transmission) (call dmr.Call, err error) {
 	call = dmr.Call{Source: uint32(t.Talker), Destination: t.Route.Address}
 	if t.Talker == 0 || t.Talker > maxNumber {
-		call.Source = s.g.cfg.Radio
+		call.Source = s.gateway.cfg.Radio
 	}
 	if _, caller, ok := radio.Caller(t.Name); ok && caller.Unit <= maxNumber {
 		// All radios of a slot use the same unit here, but other radios know them by their own numbers.
@@ -160,11 +160,11 @@ func (s *slot) voice(frames [3]dmr.Frame) {
 		return
 	}
 	if s.air.writer.Whole() {
-		s.air.introduce(s.air.writer, s.g.d.Talkers)
+		s.air.introduce(s.air.writer, s.gateway.deps.Talkers)
 	}
 	b, index := s.air.writer.Voice(frames)
 	if err := s.put(dmr.Traffic{Index: byte(index), Burst: b}); err != nil {
-		s.g.count("not_sent")
+		s.gateway.count("not_sent")
 	}
 }
 
@@ -185,11 +185,11 @@ func (s *slot) finish() {
 	for !w.Whole() {
 		s.voice([3]dmr.Frame{silence, silence, silence})
 	}
-	if !s.g.cfg.Modem {
-		s.air.clear = time.Now().Add(hostBehind * burstTime)
+	if !s.gateway.cfg.Modem {
+		s.air.clear = time.Now().Add(hostDelay * burstTime)
 	}
 	if err := s.put(dmr.Traffic{Data: true, Type: dmr.Terminator, Burst: w.End()}); err != nil {
-		s.g.count("not_sent")
+		s.gateway.count("not_sent")
 	}
 	s.air.writer = nil
 }

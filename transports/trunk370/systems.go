@@ -112,15 +112,15 @@ func (d *Door) State() transports.GatewayState {
 		st.Fault, st.Why = transports.FaultNoAnswer, "its port cannot be opened: perhaps another program has it"
 	}
 	for way, name := range []string{homebrew.ByLogin: "unknown_repeater", homebrew.ByHost: "without_dmrgateway", homebrew.ByTrunking: "trunking_enabled"} {
-		if who := d.knocked(homebrew.Way(way)); who != "" {
+		if who := d.refusedFor(homebrew.Way(way)); who != "" {
 			st.Facts = append(st.Facts, transports.Fact{Name: name, Value: who})
 		}
 	}
 	return st
 }
 
-// knocked lists the repeaters that were refused for one reason.
-func (d *Door) knocked(way homebrew.Way) string {
+// refusedFor lists the repeaters that were refused for one reason.
+func (d *Door) refusedFor(way homebrew.Way) string {
 	var who []string
 	for _, s := range d.master.Unknown() {
 		if s.Way == way {

@@ -28,8 +28,8 @@ type profile struct {
 }
 
 const (
-	talkersMost = 4096
-	placeLife   = 2 * time.Minute // how long a position is sent with the talker's speech
+	maxTalkers = 4096
+	placeLife  = 2 * time.Minute // how long a position is sent with the talker's speech
 )
 
 // NewTalkers knows nobody yet.
@@ -57,7 +57,7 @@ func (t *Talkers) located(radio uint32, place dmr.Place, now time.Time) {
 func (t *Talkers) change(radio uint32, edit func(*talker)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(t.known) >= talkersMost {
+	if len(t.known) >= maxTalkers {
 		clear(t.known) // radios send it again in their next call
 	}
 	who := t.known[radio]

@@ -36,9 +36,9 @@ type lastText struct {
 	at time.Time
 }
 
-// again reports whether a packet repeats the last text. If a person writes the same words twice, the second
-// packet has a different sequence number.
-func (l *lastText) again(p *dmr.Packet) bool {
+// repeatedBy reports whether a packet repeats the last text. If a person writes the same words twice, the
+// second packet has a different sequence number.
+func (l *lastText) repeatedBy(p *dmr.Packet) bool {
 	return p.Address == l.Address && p.Sequence == l.Sequence && bytes.Equal(p.Body, l.Body) && time.Since(l.at) < sameWithin
 }
 
@@ -85,25 +85,25 @@ func (s *slot) packet(t *dmr.Traffic) {
 	if !ok {
 		return
 	}
-	if p.Format == dmr.Confirmed && !p.Group && p.Destination == s.g.cfg.Radio {
+	if p.Format == dmr.Confirmed && !p.Group && p.Destination == s.gateway.cfg.Radio {
 		answer := dmr.Packet{
 			Address: dmr.Address{Source: p.Destination, Destination: p.Source}, Format: dmr.Response, Service: p.Service, Sequence: p.Sequence, Answer: dmr.Acknowledged,
 		}
 		if s.queue(answer) != nil {
-			s.g.count("not_acknowledged")
+			s.gateway.count("not_acknowledged")
 		}
 	}
 	text, ok := dmr.ReadText(p)
 	switch {
 	case !ok:
-		s.g.count("other_data")
+		s.gateway.count("other_data")
 		return
-	case s.text.again(&p):
+	case s.text.repeatedBy(&p):
 		s.text.at = time.Now()
 		return
 	}
 	s.text = lastText{p, time.Now()}
-	out := Text{Gateway: s.g.cfg.Name, Slot: s.cfg.Number, Radio: text.Source, Body: text.Body}
+	out := Text{Gateway: s.gateway.cfg.Name, Slot: s.cfg.Number, Radio: text.Source, Body: text.Body}
 	address := text.Destination
 	if !text.Group {
 		address |= UnitCall
@@ -113,11 +113,11 @@ func (s *slot) packet(t *dmr.Traffic) {
 			out.Group = r.Group
 		}
 	}
-	if s.g.d.Text == nil || out.Group == 0 && (text.Group || text.Destination != s.g.cfg.Radio) {
-		s.g.count("other_text")
+	if s.gateway.deps.Text == nil || out.Group == 0 && (text.Group || text.Destination != s.gateway.cfg.Radio) {
+		s.gateway.count("other_text")
 		return
 	}
-	s.g.d.Text(out)
+	s.gateway.deps.Text(out)
 }
 
 // write sends queued packets, one burst every 60 ms, while nobody talks on the slot.
@@ -133,7 +133,7 @@ func (s *slot) write(ctx context.Context) {
 			}
 			for range times {
 				s.transmit(ctx, p)
-				s.rest(ctx, p)
+				s.awaitRepeater(ctx, p)
 			}
 		}
 	}
@@ -144,12 +144,12 @@ func (s *slot) transmit(ctx context.Context, p dmr.Packet) {
 	lead := preambles
 	if p.Format == dmr.Response {
 		lead = 0 // the receiver is awake, since it waits for the answer
-	} else if !s.g.cfg.Modem {
+	} else if !s.gateway.cfg.Modem {
 		lead = 1
 	}
-	bursts, err := p.Bursts(dmr.Base.Data(), s.g.cfg.Colour, lead)
+	bursts, err := p.Bursts(dmr.Base.Data(), s.gateway.cfg.Colour, lead)
 	if err != nil {
-		s.g.count("not_sent")
+		s.gateway.count("not_sent")
 		return
 	}
 	tick := time.NewTicker(burstTime)
@@ -163,13 +163,13 @@ func (s *slot) transmit(ctx context.Context, p dmr.Packet) {
 		case <-tick.C:
 		}
 		if time.Since(began) > freeWithin {
-			s.g.count("not_sent")
+			s.gateway.count("not_sent")
 			return
 		}
 		if i == 0 && lead > 0 && !s.quiet() {
 			continue
 		}
-		if !s.one(&n, &bursts[i]) {
+		if !s.sendDataBurst(&n, &bursts[i]) {
 			i, n.stream, n.seq = 0, rand.Uint32(), 0
 			continue
 		}
@@ -184,17 +184,17 @@ func (s *slot) quiet() bool {
 	return time.Since(s.heard) >= quietBefore
 }
 
-// rest waits while a repeater sends what it has added to a text. The repeater's queue holds about 8 s, and
-// anything beyond that is lost.
-func (s *slot) rest(ctx context.Context, p dmr.Packet) {
-	if s.g.cfg.Modem || p.Format == dmr.Response {
+// awaitRepeater waits while a repeater sends what it has added to a text. The repeater's queue holds about 8
+// s, and anything beyond that is lost.
+func (s *slot) awaitRepeater(ctx context.Context, p dmr.Packet) {
+	if s.gateway.cfg.Modem || p.Format == dmr.Response {
 		return
 	}
 	jobs.Pause(ctx, hostAdds*burstTime)
 }
 
-// one sends a burst of data. It returns false if somebody talks on the slot or the system is away.
-func (s *slot) one(n *traffic, b *dmr.Burst) bool {
+// sendDataBurst sends a burst of data. It returns false if somebody talks on the slot or the system is away.
+func (s *slot) sendDataBurst(n *traffic, b *dmr.Burst) bool {
 	s.mu.Lock()
 	busy := s.talking
 	s.mu.Unlock()
@@ -205,5 +205,5 @@ func (s *slot) one(n *traffic, b *dmr.Burst) bool {
 	}
 	typ, _ := b.SlotType()
 	t := dmr.Traffic{Data: true, Type: typ.Type, Burst: *b}
-	return n.send(s.g.system, &t) == nil
+	return n.send(s.gateway.system, &t) == nil
 }

@@ -3,44 +3,44 @@ package vsat
 import "time"
 
 const (
-	tick       = 100 * time.Microsecond // unit of the times in acknowledgements
-	ackEvery   = 75 * time.Millisecond  // shortest time between two
-	ackSlowly  = 500 * time.Millisecond // if only live frames came, for which nobody waits
-	maxAckWait = 2 * time.Second
-	ackShare   = 50 // acknowledgements take at most this fraction of the return rate
-	keptSpans  = 256
-	saidAgain  = 8 // number of acknowledgements that name a packet, so that several in a row may be lost
+	tick         = 100 * time.Microsecond // unit of the times in acknowledgements
+	ackEvery     = 75 * time.Millisecond  // shortest time between two
+	liveAckDelay = 500 * time.Millisecond // if only live frames came, for which nobody waits
+	maxAckWait   = 2 * time.Second
+	ackShare     = 50 // acknowledgements take at most this fraction of the return rate
+	keptSpans    = 256
+	ackRepeats   = 8 // number of acknowledgements that name a packet, so that several in a row may be lost
 )
 
 // arrivals records the numbers of received packets and builds the acknowledgements.
 type arrivals struct {
 	spans  [keptSpans]span // newest first
-	n      int
+	count  int
 	floor  uint64 // lower numbers count as received
 	octets uint64
 
-	largestAt time.Time
-	began     time.Time
-	back      int64         // bit/s towards the other end
-	every     time.Duration // between two acknowledgements
-	tops      [saidAgain]uint64
-	saidAt    time.Time
-	dueAt     time.Time // zero if nothing has to be acknowledged
+	largestAt     time.Time
+	began         time.Time
+	returnRate    int64         // bit/s towards the other end
+	every         time.Duration // between two acknowledgements
+	recentLargest [ackRepeats]uint64
+	ackedAt       time.Time
+	dueAt         time.Time // zero if nothing has to be acknowledged
 }
 
 func newArrivals(now time.Time, back int64) arrivals {
-	return arrivals{began: now, back: back, every: ackEvery}
+	return arrivals{began: now, returnRate: back, every: ackEvery}
 }
 
-// spent sets the time until the next acknowledgement by the size of the last one, so that they take a small
-// share of the return rate.
-func (a *arrivals) spent(octets int) {
-	a.every = min(max(ackEvery, lasts(octets*ackShare, a.back)), maxAckWait)
+// paceAcks sets the time until the next acknowledgement by the size of the last one, so that they take a
+// small share of the return rate.
+func (a *arrivals) paceAcks(octets int) {
+	a.every = min(max(ackEvery, airTime(octets*ackShare, a.returnRate)), maxAckWait)
 }
 
 // expected returns the highest received number plus one.
 func (a *arrivals) expected() uint64 {
-	if a.n == 0 {
+	if a.count == 0 {
 		return 0
 	}
 	return a.spans[0].hi + 1
@@ -51,7 +51,7 @@ func (a *arrivals) has(number uint64) bool {
 	if number < a.floor {
 		return true
 	}
-	for _, s := range a.spans[:a.n] {
+	for _, s := range a.spans[:a.count] {
 		if number > s.hi {
 			return false
 		}
@@ -69,38 +69,38 @@ func (a *arrivals) add(now time.Time, number uint64, size int) {
 		a.largestAt = now
 	}
 	i := 0
-	for i < a.n && a.spans[i].lo > number {
+	for i < a.count && a.spans[i].lo > number {
 		i++ // then a.spans[i] is the first that begins at or below number
 	}
-	above, below := i > 0 && a.spans[i-1].lo == number+1, i < a.n && a.spans[i].hi+1 == number
+	above, below := i > 0 && a.spans[i-1].lo == number+1, i < a.count && a.spans[i].hi+1 == number
 	switch {
 	case above && below:
 		a.spans[i-1].lo = a.spans[i].lo
-		copy(a.spans[i:], a.spans[i+1:a.n])
-		a.n--
+		copy(a.spans[i:], a.spans[i+1:a.count])
+		a.count--
 	case above:
 		a.spans[i-1].lo = number
 	case below:
 		a.spans[i].hi = number
 	default:
-		if a.n == keptSpans {
-			a.n--
-			a.floor = a.spans[a.n].hi + 1
-			if i > a.n {
+		if a.count == keptSpans {
+			a.count--
+			a.floor = a.spans[a.count].hi + 1
+			if i > a.count {
 				return
 			}
 		}
-		copy(a.spans[i+1:a.n+1], a.spans[i:a.n])
+		copy(a.spans[i+1:a.count+1], a.spans[i:a.count])
 		a.spans[i] = span{number, number}
-		a.n++
+		a.count++
 	}
 }
 
-// owe requests an acknowledgement, either soon or later.
-func (a *arrivals) owe(now time.Time, soon bool) {
-	at := a.saidAt.Add(a.every)
+// scheduleAck requests an acknowledgement, either soon or later.
+func (a *arrivals) scheduleAck(now time.Time, soon bool) {
+	at := a.ackedAt.Add(a.every)
 	if !soon {
-		at = now.Add(max(ackSlowly, a.every))
+		at = now.Add(max(liveAckDelay, a.every))
 	}
 	if at.Before(now) {
 		at = now
@@ -110,16 +110,17 @@ func (a *arrivals) owe(now time.Time, soon bool) {
 	}
 }
 
-// say fills in an acknowledgement.
-func (a *arrivals) say(now time.Time, out *ack) {
+// fillAck fills in an acknowledgement.
+func (a *arrivals) fillAck(now time.Time, out *ack) {
 	// The transmitter may have read the clock before the reader did.
 	out.arrived, out.held = uint64(max(a.largestAt.Sub(a.began), 0)/tick), uint64(max(now.Sub(a.largestAt), 0)/tick)
 	out.interval, out.octets = uint64(a.every/time.Millisecond), a.octets
-	oldest := a.tops[saidAgain-1]
-	for out.n = 0; out.n < min(a.n, maxSpans) && (out.n == 0 || a.spans[out.n].hi >= oldest); out.n++ {
-		out.spans[out.n] = a.spans[out.n]
+	oldest := a.recentLargest[ackRepeats-1]
+	limit := min(a.count, maxSpans)
+	for out.count = 0; out.count < limit && (out.count == 0 || a.spans[out.count].hi >= oldest); out.count++ {
+		out.spans[out.count] = a.spans[out.count]
 	}
-	copy(a.tops[1:], a.tops[:])
-	a.tops[0] = out.largest()
-	a.saidAt, a.dueAt = now, time.Time{}
+	copy(a.recentLargest[1:], a.recentLargest[:])
+	a.recentLargest[0] = out.largest()
+	a.ackedAt, a.dueAt = now, time.Time{}
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -31,8 +31,8 @@ type Conn interface {
 
 // Config configures the bearer. Zero values of the last fields get the defaults named here.
 type Config struct {
-	Self        trust.NodeName           `yaml:"-"`
-	Certificate trust.Shown              `yaml:"-"`  // of this node; its key never changes
+	Self        pki.NodeName             `yaml:"-"`
+	Certificate pki.Shown                `yaml:"-"`  // of this node; its key never changes
 	Peers       func() []transports.Peer `yaml:"-"`  // the sites that are enrolled now
 	Admit       bearer.Admit             `yaml:"-"`  // nil: every enrolled site is admitted
 	Up          int64                    `yaml:"up"` // bit/s of the modem, like Down, including IP headers
@@ -56,25 +56,25 @@ const (
 // Bearer makes links over a satellite modem. It is safe for concurrent use.
 type Bearer struct {
 	cfg      Config
-	border   *trust.Border
+	border   *pki.Border
 	conn     Conn
 	transmit *transmitter
-	door     *handshakeGate
+	gate     *handshakeGate
 	secret   []byte // for reset tokens; the same after a restart
 
-	mu        sync.Mutex
-	greetings map[uint32]*greeting
-	sessions  map[uint32]*session
-	list      []*session // the same sessions in order of arrival; replaced, never changed
-	links     map[trust.NodeName]*session
-	up        func(transports.Link)
-	resetAt   time.Time // when a reset was last sent
-	failed    uint64
-	refused   uint64
-	past      Stats // of ended sessions
-	running   sync.WaitGroup
-	ctx       context.Context // that of Run; nil before it
-	stopped   chan struct{}   // closed when nothing more is sent
+	mu         sync.Mutex
+	handshakes map[uint32]*handshake
+	sessions   map[uint32]*session
+	list       []*session // the same sessions in order of arrival; replaced, never changed
+	links      map[pki.NodeName]*session
+	up         func(transports.Link)
+	resetAt    time.Time // when a reset was last sent
+	failed     uint64
+	refused    uint64
+	past       Stats // of ended sessions
+	running    sync.WaitGroup
+	ctx        context.Context // that of Run; nil before it
+	stopped    chan struct{}   // closed when nothing more is sent
 }
 
 // New returns the bearer on a socket, which it owns from now on.
@@ -87,11 +87,12 @@ func New(cfg Config, conn Conn) *Bearer {
 		cfg.Now = time.Now
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	b := &Bearer{cfg: cfg, conn: conn, greetings: make(map[uint32]*greeting), sessions: make(map[uint32]*session), links: make(map[trust.NodeName]*session), stopped: make(chan struct{})}
+	b := &Bearer{cfg: cfg, conn: conn, handshakes: make(map[uint32]*handshake), sessions: make(map[uint32]*session),
+		links: make(map[pki.NodeName]*session), stopped: make(chan struct{})}
 	b.transmit = &transmitter{conn: conn, rate: cfg.Up, kick: make(chan struct{}, 1), sessions: b.all, now: b.now}
-	b.door = newHandshakeGate(b.now)
+	b.gate = newHandshakeGate(b.now)
 	ca := func(s fusion.Site) []byte { return transports.AuthorityOf(cfg.Peers(), s) }
-	b.border = &trust.Border{Self: cfg.Self, Certificate: cfg.Certificate, Protocol: Protocol, CA: ca, Now: cfg.Now}
+	b.border = &pki.Border{Self: cfg.Self, Certificate: cfg.Certificate, Protocol: Protocol, CA: ca, Now: cfg.Now}
 	b.secret = resetSecret(cfg.Certificate())
 	return b
 }
@@ -107,10 +108,11 @@ func random8() (t [8]byte) {
 // Name implements transports.Bearer.
 func (b *Bearer) Name() string { return Name }
 
-// terms returns this end's parameters for the association with the number local.
-func (b *Bearer) terms(local uint32) terms {
+// parameters returns this end's parameters for the association with the number local.
+func (b *Bearer) parameters(local uint32) parameters {
 	window := uint64(float64(b.cfg.Down) / 8 * windowTime.Seconds())
-	return terms{window: min(max(window, minWindow), maxWindow), rate: b.cfg.Down, packet: maxPacket, reset: b.resetToken(local)}
+	return parameters{window: min(max(window, minWindow), maxWindow), rate: b.cfg.Down, packet: maxPacket,
+		reset: b.resetToken(local)}
 }
 
 func (b *Bearer) all() []*session {
@@ -140,7 +142,7 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.Link)) error {
 	case <-ctx.Done():
 	}
 	cancel()
-	b.farewell()
+	b.closeSessions()
 	stop()
 	<-sent
 	close(b.stopped)
@@ -155,11 +157,11 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.Link)) error {
 	return err
 }
 
-// farewell ends all sessions and waits briefly until the other ends have been told.
-func (b *Bearer) farewell() {
+// closeSessions ends all sessions and waits briefly until the other ends have been told.
+func (b *Bearer) closeSessions() {
 	for _, s := range b.all() {
 		s.mu.Lock()
-		s.end("this node stops", farewells)
+		s.end("this node stops", closeRepeats)
 		s.mu.Unlock()
 	}
 	deadline := time.After(time.Second)
@@ -167,7 +169,7 @@ func (b *Bearer) farewell() {
 		waiting := slices.ContainsFunc(b.all(), func(s *session) bool {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			return s.farewells > 0
+			return s.closesLeft > 0
 		})
 		if !waiting {
 			return
@@ -204,12 +206,12 @@ func (b *Bearer) receive(packet []byte, from netip.AddrPort) {
 		if s != nil {
 			s.receive(b.now(), packet, from)
 		} else {
-			b.unknown(packet, from)
+			b.sendReset(packet, from)
 		}
 	case len(packet) == resetLength && packet[0] == markReset:
 		for _, s := range b.all() {
 			if s.remote == binary.BigEndian.Uint32(packet[1:]) {
-				s.resets(packet[5:])
+				s.handleReset(packet[5:])
 			}
 		}
 	case len(packet) > 0 && packet[0] == markHello:
@@ -218,7 +220,7 @@ func (b *Bearer) receive(packet []byte, from netip.AddrPort) {
 			b.refuse()
 			return
 		}
-		b.greet(h, from, len(packet))
+		b.handleHello(h, from, len(packet))
 	}
 }
 
@@ -228,40 +230,40 @@ func (b *Bearer) refuse() {
 	b.refused++
 }
 
-// greet handles a packet of a handshake.
-func (b *Bearer) greet(h hello, from netip.AddrPort, size int) {
+// handleHello handles a packet of a handshake.
+func (b *Bearer) handleHello(h hello, from netip.AddrPort, size int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if g := b.known(h, from); g != nil {
+	if g := b.findHandshake(h, from); g != nil {
 		select {
 		case g.inbox <- h:
 		default: // the other end repeats it
 		}
 		return
 	}
-	if h.to != 0 || h.kind != kindInitial || size < helloLeast || b.ctx == nil || b.ctx.Err() != nil {
+	if h.to != 0 || h.kind != kindInitial || size < minHelloSize || b.ctx == nil || b.ctx.Err() != nil {
 		b.refused++
 		return
 	}
-	all, same := b.waiting(from.Addr())
-	switch b.door.admit(from, h, all, same) {
+	all, same := b.countIncoming(from.Addr())
+	switch b.gate.admit(from, h, all, same) {
 	case refused:
 		b.refused++
-	case asked:
-		b.transmit.send(hello{kind: kindCookie, to: h.from, token: b.door.cookie(from, h.from, 0)}.append(nil), from)
+	case needsCookie:
+		b.transmit.send(hello{kind: kindCookie, to: h.from, token: b.gate.cookie(from, h.from, 0)}.append(nil), from)
 	case admitted:
-		g := b.newGreeting(0, from)
-		g.from, g.sure, g.came = h.from, len(h.token) > 0, size
-		b.running.Go(func() { _ = b.run(g, &h) })
+		g := b.newHandshake(0, from)
+		g.from, g.validated, g.received = h.from, len(h.token) > 0, size
+		b.running.Go(func() { _ = b.runHandshake(g, &h) })
 	}
 }
 
-// known returns the handshake that a packet belongs to. The caller holds mu.
-func (b *Bearer) known(h hello, from netip.AddrPort) *greeting {
+// findHandshake returns the handshake that a packet belongs to. The caller holds mu.
+func (b *Bearer) findHandshake(h hello, from netip.AddrPort) *handshake {
 	if h.to != 0 {
-		return b.greetings[h.to]
+		return b.handshakes[h.to]
 	}
-	for _, g := range b.greetings {
+	for _, g := range b.handshakes {
 		if !g.outgoing() && g.from == h.from && g.to == from {
 			return g
 		}
@@ -269,10 +271,10 @@ func (b *Bearer) known(h hello, from netip.AddrPort) *greeting {
 	return nil
 }
 
-// waiting counts the incoming handshakes in progress, all of them and those from one address. The caller
-// holds mu.
-func (b *Bearer) waiting(from netip.Addr) (all, same int) {
-	for _, g := range b.greetings {
+// countIncoming counts the incoming handshakes in progress, all of them and those from one address. The
+// caller holds mu.
+func (b *Bearer) countIncoming(from netip.Addr) (all, same int) {
+	for _, g := range b.handshakes {
 		if !g.outgoing() {
 			all++
 			if g.to.Addr() == from {
@@ -283,24 +285,24 @@ func (b *Bearer) waiting(from netip.Addr) (all, same int) {
 	return all, same
 }
 
-// newGreeting creates a handshake with an unused number. The caller holds mu.
-func (b *Bearer) newGreeting(want fusion.Site, to netip.AddrPort) *greeting {
+// newHandshake creates a handshake with an unused number. The caller holds mu.
+func (b *Bearer) newHandshake(want fusion.Site, to netip.AddrPort) *handshake {
 	id := uint32(0)
-	for id == 0 || b.greetings[id] != nil || b.sessions[id] != nil {
+	for id == 0 || b.handshakes[id] != nil || b.sessions[id] != nil {
 		r := random8()
 		id = binary.BigEndian.Uint32(r[:])
 	}
-	g := &greeting{b: b, want: want, to: to, inbox: make(chan hello, 16), x: &exchange{local: id}}
-	b.greetings[id] = g
+	g := &handshake{bearer: b, want: want, to: to, inbox: make(chan hello, 16), tls: &tlsHandshake{local: id}}
+	b.handshakes[id] = g
 	return g
 }
 
-// run performs a handshake and removes it afterwards.
-func (b *Bearer) run(g *greeting, first *hello) error {
-	local := g.x.local
+// runHandshake performs a handshake and removes it afterwards.
+func (b *Bearer) runHandshake(g *handshake, first *hello) error {
+	local := g.tls.local
 	err := g.run(b.ctx, first)
 	b.mu.Lock()
-	delete(b.greetings, local)
+	delete(b.handshakes, local)
 	if err != nil {
 		b.failed++
 	}

@@ -19,15 +19,15 @@ const (
 )
 
 const (
-	version      = 1
-	helloHead    = 14 // mark, version, kind, to (4), from (4), number (2), length of the token
-	tokenSize    = 16
-	helloData    = 1100 // TLS octets in a packet
-	helloLeast   = 1200 // first packets are padded to this size, so that forging an address doesn't pay
-	maxTLS       = 16 << 10
-	maxHeld      = 8 // packets that arrived before their keys
-	helloLevels  = 2
-	handshakeBit = 1
+	version         = 1
+	helloHeaderSize = 14 // mark, version, kind, to (4), from (4), number (2), length of the token
+	tokenSize       = 16
+	helloData       = 1100 // TLS octets in a packet
+	minHelloSize    = 1200 // first packets are padded to this size, so that forging an address doesn't pay
+	maxTLS          = 16 << 10
+	maxHeld         = 8 // packets that arrived before their keys
+	helloLevels     = 2
+	handshakeBit    = 1
 )
 
 // hello is a packet of the handshake.
@@ -41,16 +41,16 @@ type hello struct {
 }
 
 func readHello(b []byte) (h hello, ok bool) {
-	if len(b) < helloHead || b[0] != markHello || b[1] != version || b[2] > byte(kindCookie) {
+	if len(b) < helloHeaderSize || b[0] != markHello || b[1] != version || b[2] > byte(kindCookie) {
 		return h, false
 	}
 	n := int(b[13])
-	if n > tokenSize || len(b) < helloHead+n {
+	if n > tokenSize || len(b) < helloHeaderSize+n {
 		return h, false
 	}
 	return hello{
 		kind: kind(b[2]), to: binary.BigEndian.Uint32(b[3:]), from: binary.BigEndian.Uint32(b[7:]), number: binary.BigEndian.Uint16(b[11:]),
-		token: b[helloHead : helloHead+n], head: b[:helloHead+n], body: b[helloHead+n:],
+		token: b[helloHeaderSize : helloHeaderSize+n], head: b[:helloHeaderSize+n], body: b[helloHeaderSize+n:],
 	}, true
 }
 
@@ -95,51 +95,51 @@ func (c *crypto) add(body []byte) ([]byte, error) {
 	return c.in[from:c.taken], nil
 }
 
-// exchange is a TLS handshake in the form for QUIC. It uses no sockets and no clocks.
-type exchange struct {
-	tls           *tls.QUICConn
+// tlsHandshake is a TLS handshake in the form for QUIC. It uses no sockets and no clocks.
+type tlsHandshake struct {
+	conn          *tls.QUICConn
 	client        bool
 	local, remote uint32
 	token         []byte
 	levels        [helloLevels]crypto
 	sent          uint16     // packets
-	open          *direction // the publicly known key
+	initial       *direction // the publicly known key
 	tx, rx        *direction
 	appTx, appRx  *direction
 	held          [][]byte
-	ours          terms
-	theirs        terms
-	told          bool
+	ours          parameters
+	theirs        parameters
+	hasParameters bool
 	done          bool
 }
 
-func newExchange(ctx context.Context, conf *tls.Config, client bool, ours terms) (*exchange, error) {
+func newTLSHandshake(ctx context.Context, conf *tls.Config, client bool, ours parameters) (*tlsHandshake, error) {
 	open, err := newDirection(tls.TLS_AES_128_GCM_SHA256, []byte("guantong vsat initial, version 1"))
 	if err != nil {
 		return nil, err
 	}
-	e := &exchange{client: client, ours: ours, open: open}
+	e := &tlsHandshake{client: client, ours: ours, initial: open}
 	q := &tls.QUICConfig{TLSConfig: conf}
 	if client {
-		e.tls = tls.QUICClient(q)
+		e.conn = tls.QUICClient(q)
 	} else {
-		e.tls = tls.QUICServer(q)
+		e.conn = tls.QUICServer(q)
 	}
-	e.tls.SetTransportParameters(ours.append(nil))
-	if err := e.tls.Start(ctx); err != nil {
+	e.conn.SetTransportParameters(ours.append(nil))
+	if err := e.conn.Start(ctx); err != nil {
 		return nil, err
 	}
 	return e, e.events()
 }
 
-func (t terms) append(b []byte) []byte {
+func (t parameters) append(b []byte) []byte {
 	for _, v := range []uint64{t.window, uint64(t.rate), uint64(t.packet)} {
 		b = binary.AppendUvarint(b, v)
 	}
 	return append(b, t.reset[:]...)
 }
 
-func readTerms(b []byte) (t terms, err error) {
+func readParameters(b []byte) (t parameters, err error) {
 	r := reader{rest: b}
 	t.window = r.number()
 	rate, packet := r.number(), r.number()
@@ -152,9 +152,9 @@ func readTerms(b []byte) (t terms, err error) {
 }
 
 // events handles the events of crypto/tls.
-func (e *exchange) events() (err error) {
+func (e *tlsHandshake) events() (err error) {
 	for {
-		ev := e.tls.NextEvent()
+		ev := e.conn.NextEvent()
 		switch ev.Kind {
 		case tls.QUICNoEvent:
 			return nil
@@ -171,8 +171,8 @@ func (e *exchange) events() (err error) {
 		case tls.QUICSetWriteSecret:
 			err = e.secret(ev, &e.tx, &e.appTx)
 		case tls.QUICTransportParameters:
-			e.theirs, err = readTerms(ev.Data)
-			e.told = true
+			e.theirs, err = readParameters(ev.Data)
+			e.hasParameters = true
 		case tls.QUICHandshakeDone:
 			e.done = true
 		}
@@ -182,7 +182,7 @@ func (e *exchange) events() (err error) {
 	}
 }
 
-func (e *exchange) secret(ev tls.QUICEvent, handshake, application **direction) (err error) {
+func (e *tlsHandshake) secret(ev tls.QUICEvent, handshake, application **direction) (err error) {
 	switch ev.Level {
 	case tls.QUICEncryptionLevelHandshake:
 		*handshake, err = newDirection(ev.Suite, ev.Data)
@@ -193,15 +193,15 @@ func (e *exchange) secret(ev tls.QUICEvent, handshake, application **direction) 
 }
 
 // receive handles a packet. news tells whether it contained anything new.
-func (e *exchange) receive(h hello) (news bool, err error) {
-	if news, err = e.take(h); err != nil {
+func (e *tlsHandshake) receive(h hello) (news bool, err error) {
+	if news, err = e.handlePacket(h); err != nil {
 		return news, err
 	}
 	held := e.held
 	e.held = nil
 	for _, b := range held {
 		if again, ok := readHello(b); ok {
-			more, err := e.take(again)
+			more, err := e.handlePacket(again)
 			news = news || more
 			if err != nil {
 				return news, err
@@ -211,8 +211,8 @@ func (e *exchange) receive(h hello) (news bool, err error) {
 	return news, nil
 }
 
-func (e *exchange) take(h hello) (news bool, err error) {
-	key, level, at := e.open, 0, tls.QUICEncryptionLevelInitial
+func (e *tlsHandshake) handlePacket(h hello) (news bool, err error) {
+	key, level, at := e.initial, 0, tls.QUICEncryptionLevelInitial
 	if h.kind == kindHandshake {
 		if e.rx == nil {
 			if len(e.held) < maxHeld {
@@ -230,14 +230,14 @@ func (e *exchange) take(h hello) (news bool, err error) {
 	if err != nil || len(data) == 0 {
 		return false, err
 	}
-	if err := e.tls.HandleData(at, data); err != nil {
+	if err := e.conn.HandleData(at, data); err != nil {
 		return true, fmt.Errorf("vsat: handshake: %w", err)
 	}
 	return true, e.events()
 }
 
 // flight returns packets with everything that this end has to say now.
-func (e *exchange) flight() (packets [][]byte, err error) {
+func (e *tlsHandshake) flight() (packets [][]byte, err error) {
 	for level := range helloLevels {
 		if e.client && level == 0 && e.done {
 			continue
@@ -254,7 +254,7 @@ func (e *exchange) flight() (packets [][]byte, err error) {
 	return packets, nil
 }
 
-func (e *exchange) packet(level, offset int, data []byte) ([]byte, error) {
+func (e *tlsHandshake) packet(level, offset int, data []byte) ([]byte, error) {
 	e.sent++
 	if e.sent == 0 {
 		return nil, errHello // packet numbers are never reused
@@ -262,14 +262,16 @@ func (e *exchange) packet(level, offset int, data []byte) ([]byte, error) {
 	h := hello{kind: kindInitial, to: e.remote, from: e.local, number: e.sent, token: e.token}
 	body := binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(nil, uint16(offset)), uint16(len(data)))
 	body = append(body, data...)
-	key := e.open
+	key := e.initial
 	if level == handshakeBit {
 		h.kind, key = kindHandshake, e.tx
-	} else if short := helloLeast - helloHead - len(h.token) - tagSize - len(body); e.client && short > 0 {
+	} else if short := minHelloSize - helloHeaderSize - len(h.token) - tagSize - len(body); e.client && short > 0 {
 		body = append(body, make([]byte, short)...)
 	}
 	return key.seal(h.append(nil), body, uint64(e.sent))
 }
 
-// said returns how many octets this end has to say in total.
-func (e *exchange) said() int { return len(e.levels[0].out) + len(e.levels[handshakeBit].out) }
+// outputSize returns how many octets this end has to say in total.
+func (e *tlsHandshake) outputSize() int {
+	return len(e.levels[0].out) + len(e.levels[handshakeBit].out)
+}

@@ -24,8 +24,10 @@ func ends(t *testing.T, now time.Time) (a, b *session) {
 		return d
 	}
 	c := sessionConfig{
-		local: 1, remote: 2, outgoing: true, to: there, tx: key(0), rx: key(1), packet: 1350, rate: 10_000_000, ours: terms{window: minWindow, packet: maxPacket},
-		theirs: terms{window: minWindow, packet: maxPacket}, silence: 15 * time.Second, token: random8, wake: func() {},
+		local: 1, remote: 2, outgoing: true, to: there, tx: key(0), rx: key(1), packet: 1350, rate: 10_000_000,
+		ours:   parameters{window: minWindow, packet: maxPacket},
+		theirs: parameters{window: minWindow, packet: maxPacket}, silence: 15 * time.Second, token: random8,
+		wake: func() {},
 	}
 	a = newSession(c, now)
 	c.local, c.remote, c.outgoing, c.to, c.tx, c.rx = 2, 1, false, here, key(1), key(0)
@@ -55,7 +57,7 @@ func over(s *session) bool {
 func TestInvalidPacketsEndTheLink(t *testing.T) {
 	now := time.Now()
 	ackOf := func(hi uint64) []byte {
-		a := ack{n: 1}
+		a := ack{count: 1}
 		a.spans[0] = span{hi, hi}
 		return a.append(nil)
 	}
@@ -135,7 +137,7 @@ func TestNewAddressIsUsedOnceItAnswers(t *testing.T) {
 	if to != moved || b.to != here {
 		t.Fatalf("the question goes to %v; what else there is to %v", to, b.to)
 	}
-	token := b.moved.token
+	token := b.migration.token
 	answer := append([]byte{chunkResponse}, token[:]...)
 	b.receive(now, says(t, a, 1, answer), here) // from the old address it proves nothing
 	b.receive(now, says(t, a, 2, append([]byte{chunkResponse}, make([]byte, 8)...)), moved)
@@ -210,14 +212,14 @@ func TestArrivalsRememberReceivedPackets(t *testing.T) {
 		}
 		came[x] = true
 		a.add(now, x, 100)
-		for i := range a.n - 1 {
+		for i := range a.count - 1 {
 			if s, below := a.spans[i], a.spans[i+1]; s.lo > s.hi || below.hi+1 >= s.lo {
 				t.Fatalf("%v before %v", s, below)
 			}
 		}
 	}
 	var out ack
-	a.say(now, &out)
+	a.fillAck(now, &out)
 	var back chunk
 	if rd := (reader{rest: out.append(nil)}); !rd.next(&back) || back.ack != out {
 		t.Errorf("%+v\nwant %+v", back.ack, out)
@@ -228,30 +230,31 @@ func TestCookieIsValidForOneAddressAndATime(t *testing.T) {
 	now := time.Now()
 	d := newHandshakeGate(func() time.Time { return now })
 	h := hello{from: 7}
-	for range freeGreetings {
+	for range cookieThreshold {
 		if d.admit(here, h, 0, 0) != admitted {
 			t.Fatal("the first are let in")
 		}
 	}
-	if d.admit(here, h, freeGreetings, 0) != asked || d.admit(here, h, maxGreetings, 0) != refused || d.admit(here, h, 0, fromOne) != refused {
+	if d.admit(here, h, cookieThreshold, 0) != needsCookie || d.admit(here, h, maxHandshakes, 0) != refused ||
+		d.admit(here, h, 0, maxPerAddress) != refused {
 		t.Error("the door stands open")
 	}
 	h.token = d.cookie(here, 7, 0)
-	if d.admit(here, h, freeGreetings, 0) != admitted || d.admit(there, h, freeGreetings, 0) == admitted {
+	if d.admit(here, h, cookieThreshold, 0) != admitted || d.admit(there, h, cookieThreshold, 0) == admitted {
 		t.Error("a cookie is for one address")
 	}
 	now = now.Add(cookieTime + time.Second)
-	if d.admit(here, h, freeGreetings, 0) != admitted {
+	if d.admit(here, h, cookieThreshold, 0) != admitted {
 		t.Error("a cookie outlives one change")
 	}
 	now = now.Add(cookieTime + time.Second)
-	if d.admit(here, h, freeGreetings, 0) == admitted {
+	if d.admit(here, h, cookieThreshold, 0) == admitted {
 		t.Error("a cookie lives for ever")
 	}
 }
 
 func FuzzSession(f *testing.F) {
-	a := ack{n: 1}
+	a := ack{count: 1}
 	f.Add(a.append(nil), []byte{chunkPing})
 	f.Add([]byte{chunkData | 4, 0, 3, 2, 'h', 'i'}, []byte{chunkRepair, 0, 3, 4, 1, 9})
 	f.Add([]byte{chunkLive, 0, 1, 'x', chunkChallenge, 1, 2, 3, 4, 5, 6, 7, 8}, []byte{chunkClose, 'b', 'y', 'e'})
@@ -263,7 +266,7 @@ func FuzzSession(f *testing.F) {
 		}
 		for step := range 4 {
 			at := now.Add(time.Duration(step) * time.Second)
-			b.wants(at)
+			b.urgency(at)
 			b.build(at, nil)
 		}
 	})
@@ -282,6 +285,6 @@ func FuzzHello(f *testing.F) {
 		}
 		var c crypto
 		_, _ = c.add(h.body)
-		_, _ = readTerms(h.body)
+		_, _ = readParameters(h.body)
 	})
 }

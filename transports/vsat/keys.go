@@ -31,11 +31,11 @@ type generation struct {
 
 // direction encrypts or decrypts the packets of one direction.
 type direction struct {
-	hash          func() hash.Hash
-	aead          func(key []byte) (cipher.AEAD, error)
-	keySize       int
-	now           generation
-	before, after *generation
+	hash           func() hash.Hash
+	aead           func(key []byte) (cipher.AEAD, error)
+	keySize        int
+	current        generation
+	previous, next *generation
 }
 
 func newDirection(suite uint16, secret []byte) (*direction, error) {
@@ -54,7 +54,7 @@ func newDirection(suite uint16, secret []byte) (*direction, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.now = *g
+	d.current = *g
 	return d, nil
 }
 
@@ -84,22 +84,22 @@ func (d *direction) generation(number uint64, secret []byte) (*generation, error
 	return &generation{number: number, secret: secret, aead: aead, iv: iv}, err
 }
 
-func (d *direction) following() (*generation, error) {
-	if d.after == nil {
-		secret, err := d.label(d.now.secret, "update", len(d.now.secret))
+func (d *direction) nextGeneration() (*generation, error) {
+	if d.next == nil {
+		secret, err := d.label(d.current.secret, "update", len(d.current.secret))
 		if err != nil {
 			return nil, err
 		}
-		if d.after, err = d.generation(d.now.number+1, secret); err != nil {
+		if d.next, err = d.generation(d.current.number+1, secret); err != nil {
 			return nil, err
 		}
 	}
-	return d.after, nil
+	return d.next, nil
 }
 
-func (d *direction) step() {
-	before := d.now
-	d.before, d.now, d.after = &before, *d.after, nil
+func (d *direction) advance() {
+	before := d.current
+	d.previous, d.current, d.next = &before, *d.next, nil
 }
 
 func (g *generation) nonce(number uint64) (n [12]byte) {
@@ -110,26 +110,26 @@ func (g *generation) nonce(number uint64) (n [12]byte) {
 
 // seal encrypts plain and appends it to header, which is authenticated, too. The numbers must increase.
 func (d *direction) seal(header, plain []byte, number uint64) ([]byte, error) {
-	if number>>generationBits > d.now.number {
-		if _, err := d.following(); err != nil {
+	if number>>generationBits > d.current.number {
+		if _, err := d.nextGeneration(); err != nil {
 			return nil, err
 		}
-		d.step()
+		d.advance()
 	}
-	nonce := d.now.nonce(number)
-	return d.now.aead.Seal(header, nonce[:], plain, header), nil
+	nonce := d.current.nonce(number)
+	return d.current.aead.Seal(header, nonce[:], plain, header), nil
 }
 
 // open decrypts in place.
 func (d *direction) open(header, sealed []byte, number uint64) ([]byte, error) {
-	g := &d.now
+	g := &d.current
 	switch n := number >> generationBits; {
-	case n == d.now.number:
-	case d.before != nil && n == d.before.number:
-		g = d.before
-	case n == d.now.number+1:
+	case n == d.current.number:
+	case d.previous != nil && n == d.previous.number:
+		g = d.previous
+	case n == d.current.number+1:
 		var err error
-		if g, err = d.following(); err != nil {
+		if g, err = d.nextGeneration(); err != nil {
 			return nil, err
 		}
 	default:
@@ -140,8 +140,8 @@ func (d *direction) open(header, sealed []byte, number uint64) ([]byte, error) {
 	if err != nil {
 		return nil, errForged
 	}
-	if g == d.after {
-		d.step()
+	if g == d.next {
+		d.advance()
 	}
 	return plain, nil
 }

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/bridge"
 	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/talk/intersite"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/far"
+	"github.com/guantong-net/guantong/fusion/video/remote"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
@@ -24,9 +24,9 @@ const village = fusion.Number(10100) // a shared group of site 1
 type town struct {
 	number fusion.Site
 	talks  *talk.Exchange
-	bridge *bridge.Bridge
+	bridge *intersite.Bridge
 	sw     *video.Switch
-	far    *far.Exchange
+	far    *remote.Exchange
 	mu     sync.Mutex
 	ids    byte
 }
@@ -46,10 +46,10 @@ type noTape struct{}
 func (noTape) Packet(*voice.Packet)  {}
 func (noTape) End(string, time.Time) {}
 
-// Up, Down and Hear implement bridge.Rider.
-func (t *town) Up(s fusion.Site, l *bridge.Lane)    { t.far.Up(far.Neighbour{Site: s}, l) }
-func (t *town) Down(s fusion.Site, l *bridge.Lane)  { t.far.Down(far.Neighbour{Site: s}, l) }
-func (t *town) Hear(s fusion.Site, datagram []byte) { t.far.Hear(far.Neighbour{Site: s}, datagram) }
+// Up, Down and Hear implement intersite.Rider.
+func (t *town) Up(s fusion.Site, l *intersite.Lane)   { t.far.Up(remote.Neighbour{Site: s}, l) }
+func (t *town) Down(s fusion.Site, l *intersite.Lane) { t.far.Down(remote.Neighbour{Site: s}, l) }
+func (t *town) Hear(s fusion.Site, datagram []byte)   { t.far.Hear(remote.Neighbour{Site: s}, datagram) }
 
 // build returns a running town and the function that stops it.
 func build(t *testing.T, number fusion.Site) (*town, func()) {
@@ -61,8 +61,8 @@ func build(t *testing.T, number fusion.Site) (*town, func()) {
 		Exercise: func() string { return "" }, Note: func(talk.FloorEvent) {},
 	})
 	shared := func(fusion.Site) []fusion.Number { return []fusion.Number{village} }
-	x.far = far.New(far.Config{Self: number, Switch: x.sw, Shared: shared})
-	x.bridge = bridge.New(bridge.Config{Self: number, Node: "n1", Talks: x.talks, Beside: x, Shared: shared, Name: func(s fusion.Site) string { return fmt.Sprint("site ", s) }})
+	x.far = remote.New(remote.Config{Self: number, Switch: x.sw, Shared: shared})
+	x.bridge = intersite.New(intersite.Config{Self: number, Node: "n1", Talks: x.talks, Beside: x, Shared: shared, Name: func(s fusion.Site) string { return fmt.Sprint("site ", s) }})
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	for _, run := range []func(context.Context) error{x.sw.Run, x.far.Run, x.bridge.Run} {
@@ -240,8 +240,8 @@ func TestTheLadderBesideSpeech(t *testing.T) {
 		b, stopB := build(t, 2)
 		defer stopB()
 		time.Sleep(time.Second)
-		a.bridge.Up(p.links[0].(bridge.Link))
-		b.bridge.Up(p.links[1].(bridge.Link))
+		a.bridge.Up(p.links[0].(intersite.Link))
+		b.bridge.Up(p.links[1].(intersite.Link))
 		c, filming := &lens{}, make(chan struct{})
 		c.src, _ = a.sw.Add(video.Info{ID: fusion.ID{1}, Name: "坝顶", Codec: video.H264, Online: true, Groups: []fusion.Number{village}}, c)
 		ctx, stop := context.WithCancel(t.Context())

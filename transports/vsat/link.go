@@ -24,16 +24,17 @@ func (l *link) Neighbour() fusion.Site { return l.peer.Site }
 // frameTime is the longest transmission time of a frame, because more urgent frames have to wait for it.
 const frameTime = 20 * time.Millisecond
 
-// mostFrame is the longest frame on a fast link. Enough data is then queued while the processor is busy.
-const mostFrame = 16 << 10
+// maxLinkFrame is the longest frame on a fast link. Enough data is then queued while the processor is busy.
+const maxLinkFrame = 16 << 10
 
 // Profile implements transports.Link. Rate is the present rate. Frame follows from the agreed rate and never
 // changes.
 func (l *link) Profile() transports.Profile {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	frame := min(max(int(float64(l.rate.most)/8*frameTime.Seconds()), 1024), mostFrame)
-	return transports.Profile{Name: Name, Rate: l.rate.now, Delay: l.flights.srtt / 2, Frame: frame, Lowest: fusion.Routine, Live: l.liveProfile()}
+	frame := min(max(int(float64(l.rate.max)/8*frameTime.Seconds()), 1024), maxLinkFrame)
+	return transports.Profile{Name: Name, Rate: l.rate.current, Delay: l.flights.srtt / 2, Frame: frame,
+		Lowest: fusion.Routine, Live: l.liveProfile()}
 }
 
 // Remote implements transports.Link.
@@ -53,7 +54,7 @@ func (l *link) Done() <-chan struct{} { return l.done }
 func (l *link) Close(reason string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.end(reason, farewells)
+	l.end(reason, closeRepeats)
 }
 
 func (l *link) ended() error {
@@ -68,13 +69,13 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 		return transports.ErrTooLarge
 	}
 	l.mu.Lock()
-	if l.over {
+	if l.isEnded {
 		l.mu.Unlock()
 		return l.ended()
 	}
 	l.out[level].add(frame)
 	l.wake()
-	for l.pending() > max(len(frame), l.packet) && !l.over {
+	for l.pending() > max(len(frame), l.packet) && !l.isEnded {
 		l.mu.Unlock()
 		select {
 		case <-l.room:
@@ -82,7 +83,7 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 		}
 		l.mu.Lock()
 	}
-	over := l.over
+	over := l.isEnded
 	l.mu.Unlock()
 	if over {
 		return l.ended()
@@ -99,7 +100,7 @@ func (l *link) Receive(ctx context.Context) ([]byte, error) {
 			return nil, l.ended()
 		}
 		select {
-		case <-l.news:
+		case <-l.readable:
 		case <-l.done:
 		case <-ctx.Done():
 			return nil, ctx.Err()
@@ -111,7 +112,7 @@ func (l *link) Receive(ctx context.Context) ([]byte, error) {
 func (l *link) take() (frame []byte, over bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.over {
+	if l.isEnded {
 		return nil, true
 	}
 	for i := range l.in {
@@ -119,8 +120,8 @@ func (l *link) take() (frame []byte, over bool) {
 		if frame = s.take(); frame == nil {
 			continue
 		}
-		if s.limit()-l.told[i] >= s.window/4 {
-			l.arrivals.owe(l.now(), true)
+		if s.limit()-l.sentLimits[i] >= s.window/4 {
+			l.arrivals.scheduleAck(l.now(), true)
 			l.wake()
 		}
 		return frame, false
@@ -135,10 +136,10 @@ func (l *link) SendLive(datagram []byte) error {
 	switch {
 	case len(datagram) == 0 || len(datagram) > l.liveProfile().Size:
 		return transports.ErrTooLarge
-	case l.over:
+	case l.isEnded:
 		return fmt.Errorf("%w: %s", transports.ErrClosed, l.reason)
 	}
-	l.live.push(datagram, l.rate.now)
+	l.live.push(datagram, l.rate.current)
 	l.liveAt = l.now()
 	l.wake()
 	return nil
@@ -148,9 +149,9 @@ func (l *link) SendLive(datagram []byte) error {
 func (l *link) ReceiveLive(ctx context.Context) ([]byte, error) {
 	for {
 		l.mu.Lock()
-		d, over := l.live.receive(), l.over
+		d, over := l.live.receive(), l.isEnded
 		if len(l.live.in) > 0 {
-			signal(l.liveNews) // there may be several readers
+			signal(l.liveReadable) // there may be several readers
 		}
 		l.mu.Unlock()
 		switch {
@@ -160,7 +161,7 @@ func (l *link) ReceiveLive(ctx context.Context) ([]byte, error) {
 			return d, nil
 		}
 		select {
-		case <-l.liveNews:
+		case <-l.liveReadable:
 		case <-l.done:
 		case <-ctx.Done():
 			return nil, ctx.Err()

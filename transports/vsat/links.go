@@ -12,15 +12,15 @@ import (
 )
 
 const (
-	linger    = 500 * time.Millisecond // how long an ended session stays, so that the other end is told
-	notTaken  = 30 * time.Second       // pause before a site that refused the link is dialled again
-	maxAssocs = 1024
+	linger       = 500 * time.Millisecond // how long an ended session stays, so that the other end is told
+	refusedPause = 30 * time.Second       // pause before a site that refused the link is dialled again
+	maxAssocs    = 1024
 )
 
 var errFull = errors.New("vsat: too many links")
 
 // register makes a session known, so that its packets reach it.
-func (b *Bearer) register(g *greeting, s *session) error {
+func (b *Bearer) register(g *handshake, s *session) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.sessions) >= maxAssocs {
@@ -28,13 +28,13 @@ func (b *Bearer) register(g *greeting, s *session) error {
 	}
 	b.sessions[s.local] = s
 	b.list = append(slices.Clone(b.list), s)
-	b.running.Go(func() { b.bury(s) })
+	b.running.Go(func() { b.removeAfterEnd(s) })
 	b.transmit.wake()
 	return nil
 }
 
-// bury removes a session after its end.
-func (b *Bearer) bury(s *session) {
+// removeAfterEnd removes a session after its end.
+func (b *Bearer) removeAfterEnd(s *session) {
 	<-s.done
 	b.mu.Lock()
 	if b.links[s.peer] == s {
@@ -54,10 +54,10 @@ func (b *Bearer) bury(s *session) {
 	b.past.add(s.counts())
 }
 
-// take keeps one link per neighbouring node and reports it. Of two links dialled from the same side it keeps
+// adopt keeps one link per neighbouring node and reports it. Of two links dialled from the same side it keeps
 // the newer one. Of two from different sides it keeps the one that the site with the lower number dialled, so
 // both ends make the same choice.
-func (b *Bearer) take(s *session) {
+func (b *Bearer) adopt(s *session) {
 	if !b.admit(s) {
 		return
 	}
@@ -77,7 +77,7 @@ func (b *Bearer) take(s *session) {
 func (s *session) close(reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.end(reason, farewells)
+	s.end(reason, closeRepeats)
 }
 
 // counts returns the counters of a session.
@@ -85,7 +85,7 @@ func (s *session) counts() Stats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	c := s.stats
-	c.LiveDropped, c.LiveMended = s.live.lost, s.live.mender.mended
+	c.LiveDropped, c.LiveMended = s.live.lost, s.live.decoder.recovered
 	return c
 }
 
@@ -149,7 +149,7 @@ func (b *Bearer) dialAll(ctx context.Context) {
 				d.after = b.now().Add(b.cfg.Every / 2)
 			}
 			if errors.Is(o.err, errRefused) {
-				d.after = b.now().Add(notTaken)
+				d.after = b.now().Add(refusedPause)
 			}
 			under[o.site] = d
 		case <-ticker.C:
@@ -169,9 +169,9 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) (err error) {
 		}
 		for _, at := range to {
 			b.mu.Lock()
-			g := b.newGreeting(p.Site, at)
+			g := b.newHandshake(p.Site, at)
 			b.mu.Unlock()
-			if err = b.run(g, nil); err == nil || ctx.Err() != nil {
+			if err = b.runHandshake(g, nil); err == nil || ctx.Err() != nil {
 				return err
 			}
 		}
@@ -184,7 +184,7 @@ func (b *Bearer) Rate() int64 {
 	rate := b.cfg.Up
 	for _, s := range b.all() {
 		s.mu.Lock()
-		rate = min(rate, s.rate.now)
+		rate = min(rate, s.rate.current)
 		s.mu.Unlock()
 	}
 	return rate

@@ -9,35 +9,35 @@ import (
 )
 
 const (
-	liveSize    = 1100 // octets of a datagram
-	liveWaiting = 250 * time.Millisecond
-	liveKept    = 64
-	ackRoom     = 140                      // room that a packet keeps for an acknowledgement
-	liveHead    = headerSize + tagSize + 8 // overhead of a datagram in its own packet, without IP and UDP
-	liveUsual   = 120                      // usual datagram in octets: 60 ms at 16 kbit/s
-	liveShare   = 2                        // speech may use at most this fraction of the rate
-	livePack    = 60 * time.Millisecond    // long, because each datagram is expensive
-	liveThin    = 256_000                  // bit/s below which a datagram holds twice as much
-	liveLeast   = 32_000                   // bit/s that speech may use, if a fifth is left for the rest
+	liveSize     = 1100 // octets of a datagram
+	liveWaiting  = 250 * time.Millisecond
+	liveKept     = 64
+	ackRoom      = 140                      // room that a packet keeps for an acknowledgement
+	liveOverhead = headerSize + tagSize + 8 // overhead of a datagram in its own packet, without IP and UDP
+	liveUsual    = 120                      // usual datagram in octets: 60 ms at 16 kbit/s
+	liveShare    = 2                        // speech may use at most this fraction of the rate
+	livePack     = 60 * time.Millisecond    // long, because each datagram is expensive
+	liveThin     = 256_000                  // bit/s below which a datagram holds twice as much
+	minLiveRate  = 32_000                   // bit/s that speech may use, if a fifth is left for the rest
 )
 
 // live handles the live datagrams of a session.
 type live struct {
-	out    [][]byte // waiting to be sent
-	octets int
-	next   uint64
-	mixer  repairEncoder
-	mender repairDecoder
-	in     [][]byte // waiting for a reader
-	lost   uint64   // dropped here for lack of room
+	out     [][]byte // waiting to be sent
+	octets  int
+	next    uint64
+	encoder repairEncoder
+	decoder repairDecoder
+	in      [][]byte // waiting for a reader
+	lost    uint64   // dropped here for lack of room
 }
 
 // push queues a datagram. If too much is waiting, it drops the oldest ones.
 func (l *live) push(datagram []byte, rate int64) {
 	l.out = append(l.out, slices.Clone(datagram))
-	l.octets += len(datagram) + liveHead
-	for len(l.out) > 1 && lasts(l.octets, rate) > liveWaiting {
-		l.octets -= len(l.out[0]) + liveHead
+	l.octets += len(datagram) + liveOverhead
+	for len(l.out) > 1 && airTime(l.octets, rate) > liveWaiting {
+		l.octets -= len(l.out[0]) + liveOverhead
 		l.out[0] = nil
 		l.out = l.out[1:]
 		l.lost++
@@ -46,13 +46,13 @@ func (l *live) push(datagram []byte, rate int64) {
 
 // waiting reports whether there is anything to send.
 func (l *live) waiting(now time.Time) bool {
-	due := l.mixer.due()
+	due := l.encoder.due()
 	return len(l.out) > 0 || !due.IsZero() && !due.After(now)
 }
 
 // later returns when a repair will be due, or zero if none will or one is due already.
 func (l *live) later(now time.Time) time.Time {
-	if due := l.mixer.due(); due.After(now) {
+	if due := l.encoder.due(); due.After(now) {
 		return due
 	}
 	return time.Time{}
@@ -61,19 +61,19 @@ func (l *live) later(now time.Time) time.Time {
 // write adds datagrams to a packet as long as they fit. A repair gets a packet without them, or it could be
 // lost together with them.
 func (l *live) write(now time.Time, b []byte, room int) []byte {
-	if due := l.mixer.due(); !due.IsZero() && (!due.After(now) || l.mixer.count >= repairEach) {
-		return l.mixer.write(b)
+	if due := l.encoder.due(); !due.IsZero() && (!due.After(now) || l.encoder.count >= repairEach) {
+		return l.encoder.write(b)
 	}
-	for first := true; len(l.out) > 0 && l.mixer.count < repairEach; first = false {
+	for first := true; len(l.out) > 0 && l.encoder.count < repairEach; first = false {
 		d := l.out[0]
 		if !first && len(b)+len(d)+uvarintSize(l.next)+4 > room {
 			break // the first one always fits: the profile allows for it
 		}
 		b = binary.AppendUvarint(append(b, chunkLive), l.next)
 		b = append(binary.AppendUvarint(b, uint64(len(d))), d...)
-		l.mixer.add(now, l.next, d)
+		l.encoder.add(now, l.next, d)
 		l.next++
-		l.octets -= len(d) + liveHead
+		l.octets -= len(d) + liveOverhead
 		l.out[0] = nil
 		l.out = l.out[1:]
 	}
@@ -82,7 +82,7 @@ func (l *live) write(now time.Time, b []byte, room int) []byte {
 
 // take handles a received datagram or repair. Without a reader only the latest ones are kept.
 func (l *live) take(c *chunk) {
-	for _, d := range l.mender.take(c) {
+	for _, d := range l.decoder.take(c) {
 		l.keep(d)
 	}
 }
@@ -106,13 +106,14 @@ func (l *live) keep(d []byte) {
 // liveProfile says what speech may use at the present rate. Overhead includes the repairs for datagrams of
 // the usual length.
 func (s *session) liveProfile() bearer.Live {
-	now, pack := s.rate.now, livePack
+	now, pack := s.rate.current, livePack
 	if now < liveThin {
 		pack *= 2
 	}
 	return bearer.Live{
-		Rate: max(now/liveShare, min(now*4/5, liveLeast)), Size: min(liveSize, s.packet-liveHead-ackRoom), Pack: pack,
-		Overhead: s.overhead + liveHead + (s.overhead+liveHead+liveUsual)/repairEach, Pictures: s.overhead + picturesHead,
+		Rate: max(now/liveShare, min(now*4/5, minLiveRate)), Size: min(liveSize, s.packet-liveOverhead-ackRoom),
+		Pack: pack, Overhead: s.overhead + liveOverhead + (s.overhead+liveOverhead+liveUsual)/repairEach,
+		Pictures: s.overhead + picturesOverhead,
 	}
 }
 

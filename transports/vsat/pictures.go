@@ -12,14 +12,14 @@ import (
 // data doesn't wait behind them.
 const picturesWaiting = 2
 
-// picturesHead is the overhead of a picture datagram in its packet, without IP and UDP.
-const picturesHead = headerSize + tagSize + 3
+// picturesOverhead is the overhead of a picture datagram in its packet, without IP and UDP.
+const picturesOverhead = headerSize + tagSize + 3
 
 // SendPictures implements transports.Pictures.
 func (l *link) SendPictures(datagram []byte) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.over || len(datagram) == 0 || len(datagram) > l.liveProfile().Size {
+	if l.isEnded || len(datagram) == 0 || len(datagram) > l.liveProfile().Size {
 		return true // too late, or too long: it is dropped
 	}
 	l.liveAt = l.now()
@@ -42,10 +42,10 @@ func (s *session) picturesAt(now time.Time) (at time.Time) {
 			return at
 		}
 	}
-	if s.rests.After(s.free) {
-		return s.rests
+	if s.drainUntil.After(s.nextSendAt) {
+		return s.drainUntil
 	}
-	return s.free
+	return s.nextSendAt
 }
 
 // writePictures adds one picture datagram to a packet if it may be sent now.

@@ -18,7 +18,7 @@ func TestPicturesDoNotDelaySpeech(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			done := make(chan int)
 			go func() {
-				// 10 ms, as fusion/bridge cuts them.
+				// 10 ms, as fusion/talk/intersite cuts them.
 				film, went := append([]byte{0x41}, make([]byte, max(rate/8/100, 200))...), 0
 				for ctx.Err() == nil {
 					if p.links[0].(transports.Pictures).SendPictures(film) {

@@ -9,32 +9,32 @@ import (
 const (
 	repairEach = 3 // live datagrams per repair; one of them may be lost
 	// Then a repair covers fewer datagrams, because the talker may have stopped.
-	repairWait = 150 * time.Millisecond
-	repairKept = 64 // datagrams that a receiver remembers
-	repairOpen = 8  // repairs that a receiver remembers
-	repairMost = 16 // datagrams that a repair of another version may cover
+	repairWait     = 150 * time.Millisecond
+	repairKept     = 64 // datagrams that a receiver remembers
+	repairOpen     = 8  // repairs that a receiver remembers
+	maxRepairCount = 16 // datagrams that a repair of another version may cover
 )
 
 // repairEncoder builds repairs: the XOR of several live datagrams, and of their lengths.
 type repairEncoder struct {
-	first uint64
-	count int
-	mix   uint64
-	data  []byte
-	since time.Time
+	first     uint64
+	count     int
+	lengthXOR uint64
+	data      []byte
+	since     time.Time
 }
 
 func (m *repairEncoder) add(now time.Time, sequence uint64, datagram []byte) {
 	if m.count == 0 {
-		m.first, m.since, m.mix, m.data = sequence, now, 0, m.data[:0]
+		m.first, m.since, m.lengthXOR, m.data = sequence, now, 0, m.data[:0]
 	}
 	m.count++
-	m.mix ^= uint64(len(datagram))
-	m.data = blend(m.data, datagram)
+	m.lengthXOR ^= uint64(len(datagram))
+	m.data = xorInto(m.data, datagram)
 }
 
-// blend XORs with into into. The shorter one counts as padded with zeros.
-func blend(into, with []byte) []byte {
+// xorInto XORs with into into. The shorter one counts as padded with zeros.
+func xorInto(into, with []byte) []byte {
 	for len(into) < len(with) {
 		into = append(into, 0)
 	}
@@ -58,7 +58,7 @@ func (m *repairEncoder) due() time.Time {
 // write adds the repair to a packet and starts the next one.
 func (m *repairEncoder) write(b []byte) []byte {
 	b = append(binary.AppendUvarint(append(b, chunkRepair), m.first), byte(m.count))
-	b = binary.AppendUvarint(binary.AppendUvarint(b, m.mix), uint64(len(m.data)))
+	b = binary.AppendUvarint(binary.AppendUvarint(b, m.lengthXOR), uint64(len(m.data)))
 	b = append(b, m.data...)
 	m.count = 0
 	return b
@@ -66,9 +66,9 @@ func (m *repairEncoder) write(b []byte) []byte {
 
 // repairDecoder recovers lost datagrams.
 type repairDecoder struct {
-	came    [repairKept]knownDatagram
-	repairs []repair
-	mended  uint64
+	known     [repairKept]knownDatagram
+	repairs   []repair
+	recovered uint64
 }
 
 // knownDatagram is a datagram that was received or recovered.
@@ -79,14 +79,14 @@ type knownDatagram struct {
 }
 
 type repair struct {
-	first uint64
-	count int
-	mix   uint64
-	data  []byte
+	first     uint64
+	count     int
+	lengthXOR uint64
+	data      []byte
 }
 
 func (m *repairDecoder) has(sequence uint64) bool {
-	c := &m.came[sequence%repairKept]
+	c := &m.known[sequence%repairKept]
 	return c.known && c.sequence >= sequence // an older one is too late anyway
 }
 
@@ -96,18 +96,18 @@ func (m *repairDecoder) take(c *chunk) (out [][]byte) {
 		if len(c.data) == 0 || m.has(c.offset) {
 			return nil
 		}
-		out = append(out, m.note(c.offset, slices.Clone(c.data)))
+		out = append(out, m.remember(c.offset, slices.Clone(c.data)))
 	} else {
-		if c.count < 1 || c.count > repairMost || c.offset > 1<<62 {
+		if c.count < 1 || c.count > maxRepairCount || c.offset > 1<<62 {
 			return nil
 		}
-		m.repairs = append(m.repairs, repair{c.offset, c.count, c.mix, slices.Clone(c.data)})
+		m.repairs = append(m.repairs, repair{c.offset, c.count, c.lengthXOR, slices.Clone(c.data)})
 		if len(m.repairs) > repairOpen {
 			m.repairs = m.repairs[1:]
 		}
 	}
 	m.repairs = slices.DeleteFunc(m.repairs, func(r repair) bool {
-		found, done := m.mend(r)
+		found, done := m.recoverOne(r)
 		if found != nil {
 			out = append(out, found)
 		}
@@ -116,21 +116,21 @@ func (m *repairDecoder) take(c *chunk) (out [][]byte) {
 	return out
 }
 
-func (m *repairDecoder) note(sequence uint64, data []byte) []byte {
-	m.came[sequence%repairKept] = knownDatagram{true, sequence, data}
+func (m *repairDecoder) remember(sequence uint64, data []byte) []byte {
+	m.known[sequence%repairKept] = knownDatagram{true, sequence, data}
 	return data
 }
 
-// mend tries to recover a datagram with a repair. done means that the repair isn't needed any more.
-func (m *repairDecoder) mend(r repair) (found []byte, done bool) {
+// recoverOne tries to recover a datagram with a repair. done means that the repair isn't needed any more.
+func (m *repairDecoder) recoverOne(r repair) (found []byte, done bool) {
 	missing, at := 0, uint64(0)
-	length, data := r.mix, slices.Clone(r.data)
+	length, data := r.lengthXOR, slices.Clone(r.data)
 	for s := r.first; s < r.first+uint64(r.count); s++ {
-		c := &m.came[s%repairKept]
+		c := &m.known[s%repairKept]
 		switch {
 		case c.known && c.sequence == s:
 			length ^= uint64(len(c.data))
-			data = blend(data, c.data)
+			data = xorInto(data, c.data)
 		case c.known && c.sequence > s:
 			return nil, true // too old
 		default:
@@ -143,6 +143,6 @@ func (m *repairDecoder) mend(r repair) (found []byte, done bool) {
 	if length == 0 || length > uint64(len(data)) {
 		return nil, true
 	}
-	m.mended++
-	return m.note(at, data[:length]), true
+	m.recovered++
+	return m.remember(at, data[:length]), true
 }

@@ -40,13 +40,13 @@ func (b *Bearer) resetToken(local uint32) (t [resetSize]byte) {
 	return t
 }
 
-// unknown answers a packet of an unknown association. The answer repeats the association's number from the
+// sendReset answers a packet of an unknown association. The answer repeats the association's number from the
 // packet, and the other end recognizes the token.
-func (b *Bearer) unknown(packet []byte, from netip.AddrPort) {
+func (b *Bearer) sendReset(packet []byte, from netip.AddrPort) {
 	local := binary.BigEndian.Uint32(packet[1:])
 	b.mu.Lock()
 	now := b.now()
-	soon := now.Sub(b.resetAt) < resetEvery || b.greetings[local] != nil
+	soon := now.Sub(b.resetAt) < resetEvery || b.handshakes[local] != nil
 	if !soon {
 		b.resetAt = now
 	}

@@ -10,11 +10,11 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
-// terms are an end's parameters, sent in the handshake.
-type terms struct {
+// parameters are an end's parameters, sent in the handshake.
+type parameters struct {
 	window uint64 // octets of each level that it accepts before they are read
 	rate   int64  // bit/s that it can receive; 0 if it doesn't say
 	packet int    // largest UDP payload that it accepts
@@ -24,13 +24,13 @@ type terms struct {
 // sessionConfig holds the results of the handshake.
 type sessionConfig struct {
 	local, remote uint32 // numbers of the association; each end chose the one by which it receives
-	peer          trust.NodeName
+	peer          pki.NodeName
 	outgoing      bool
 	to            netip.AddrPort
 	tx, rx        *direction
 	packet        int   // octets of UDP payload
 	rate          int64 // bit/s
-	ours, theirs  terms
+	ours, theirs  parameters
 	silence       time.Duration
 	token         func() [8]byte // random
 	wake          func()         // wakes the transmitter
@@ -42,40 +42,40 @@ type session struct {
 	sessionConfig
 	overhead int // octets of IP and UDP headers
 
-	room, news, liveNews chan struct{} // wake senders and readers
-	done, confirmed      chan struct{}
+	room, readable, liveReadable chan struct{} // wake senders and readers
+	done, confirmed              chan struct{}
 
-	mu        sync.Mutex
-	flights   flights
-	arrivals  arrivals
-	out       [levels]outStream
-	in        [levels]inStream
-	told      [levels]uint64 // limits that were sent to the other end
-	live      live
-	pictures  [][]byte // waiting to be sent
-	rate      rate
-	free      time.Time // when the next packet may be sent
-	rests     time.Time // until then only live data is sent
-	heardAt   time.Time
-	saidAt    time.Time
-	liveAt    time.Time // when live data was last to be sent
-	feltAt    time.Time // when the link's rate was last tested, see feels
-	felt      int       // number of these tests
-	backAt    time.Time // when something came back after an interruption
-	feelLive  bool      // the next live datagram asks for an acknowledgement
-	ping      bool
-	answer    []byte // to a challenge
-	moved     move
-	reason    string // why the session ended
-	farewells int    // how often the other end still has to be told of the end
-	over      bool
-	stats     Stats
-	plain     []byte // buffer of build
-	lostNow   []*piece
+	mu           sync.Mutex
+	flights      sentPackets
+	arrivals     arrivals
+	out          [levels]outStream
+	in           [levels]inStream
+	sentLimits   [levels]uint64 // limits that were sent to the other end
+	live         live
+	pictures     [][]byte // waiting to be sent
+	rate         rate
+	nextSendAt   time.Time // when the next packet may be sent
+	drainUntil   time.Time // until then only live data is sent
+	heardAt      time.Time
+	sentAt       time.Time
+	liveAt       time.Time // when live data was last to be sent
+	rateTestAt   time.Time // when the link's rate was last tested, see testsRate
+	rateTests    int       // number of these tests
+	resumedAt    time.Time // when something came back after an interruption
+	testWithLive bool      // the next live datagram asks for an acknowledgement
+	ping         bool
+	answer       []byte // to a challenge
+	migration    migration
+	reason       string // why the session ended
+	closesLeft   int    // how often the other end still has to be told of the end
+	isEnded      bool
+	stats        Stats
+	plain        []byte // buffer of build
+	lostNow      []*piece
 }
 
-// move is an address to which the other end may have moved.
-type move struct {
+// migration is an address to which the other end may have moved.
+type migration struct {
 	to     netip.AddrPort
 	token  [8]byte
 	asking bool
@@ -83,29 +83,31 @@ type move struct {
 }
 
 const (
-	// credit is how late the transmitter may be without losing rate. It then sends several packets at once,
-	// which wait that long in the modem.
-	credit = 40 * time.Millisecond
-	// longest is the longest transmission time of a packet, because urgent packets have to wait for it.
-	longest   = 50 * time.Millisecond
-	farewells = 2
-	helloPing = time.Second // between two pings of an end that may not send because its window is full
-	feelEvery = 150 * time.Millisecond
-	feelFor   = time.Second
-	searchFor = 2 * time.Second
-	feelMost  = 16 // unanswered tests
+	// pacingCredit is how late the transmitter may be without losing rate. It then sends several packets at
+	// once, which wait that long in the modem.
+	pacingCredit = 40 * time.Millisecond
+	// maxPacketTime is the longest transmission time of a packet, because urgent packets have to wait for it.
+	maxPacketTime    = 50 * time.Millisecond
+	closeRepeats     = 2
+	windowPingEvery  = time.Second // between two pings of an end that may not send because its window is full
+	rateTestEvery    = 150 * time.Millisecond
+	rateTestFor      = time.Second
+	searchFor        = 2 * time.Second
+	maxOpenRateTests = 16 // unanswered tests
 )
 
 func newSession(c sessionConfig, now time.Time) *session {
 	s := &session{
-		sessionConfig: c, overhead: 28, flights: newFlights(now), arrivals: newArrivals(now, c.rate), rate: newRate(c.rate, now), heardAt: now, saidAt: now, free: now, ping: true,
-		room: make(chan struct{}, 1), news: make(chan struct{}, 1), liveNews: make(chan struct{}, 1), done: make(chan struct{}), confirmed: make(chan struct{}),
+		sessionConfig: c, overhead: 28, flights: newSentPackets(now), arrivals: newArrivals(now, c.rate),
+		rate: newRate(c.rate, now), heardAt: now, sentAt: now, nextSendAt: now, ping: true,
+		room: make(chan struct{}, 1), readable: make(chan struct{}, 1), liveReadable: make(chan struct{}, 1),
+		done: make(chan struct{}), confirmed: make(chan struct{}),
 	}
 	if !c.to.Addr().Unmap().Is4() {
 		s.overhead = 48
 	}
 	for i := range levels {
-		s.out[i].limit, s.in[i].window, s.told[i] = c.theirs.window, c.ours.window, c.ours.window
+		s.out[i].limit, s.in[i].window, s.sentLimits[i] = c.theirs.window, c.ours.window, c.ours.window
 	}
 	return s
 }
@@ -114,16 +116,16 @@ func signal(c chan struct{}) { jobs.Poke(c) }
 
 // end ends the session and tells the other end so several times. The caller holds mu.
 func (s *session) end(reason string, tell int) {
-	if s.over {
+	if s.isEnded {
 		return
 	}
-	s.over, s.reason, s.farewells = true, reason, tell
+	s.isEnded, s.reason, s.closesLeft = true, reason, tell
 	close(s.done)
 	s.wake()
 }
 
-// resets handles a reset: the other end was restarted and doesn't know this session (RFC 9000 §10.3).
-func (s *session) resets(token []byte) {
+// handleReset handles a reset: the other end was restarted and doesn't know this session (RFC 9000 §10.3).
+func (s *session) handleReset(token []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if subtle.ConstantTimeCompare(token, s.theirs.reset[:]) == 1 {
@@ -158,7 +160,7 @@ func (s *session) receive(now time.Time, packet []byte, from netip.AddrPort) {
 	s.heardAt = now
 	s.stats.Received++
 	s.stats.ReceivedOctets += uint64(size)
-	if s.over {
+	if s.isEnded {
 		return
 	}
 	select {
@@ -167,23 +169,23 @@ func (s *session) receive(now time.Time, packet []byte, from netip.AddrPort) {
 		close(s.confirmed)
 	}
 	if newest && from != s.to && !s.outgoing {
-		s.strays(now, from)
+		s.challenge(now, from)
 	}
-	if err := s.chunks(now, plain, from); err != nil {
-		s.end(err.Error(), farewells)
+	if err := s.handleChunks(now, plain, from); err != nil {
+		s.end(err.Error(), closeRepeats)
 	}
 	s.wake()
 }
 
-// strays challenges a new address from which the other end seems to send.
-func (s *session) strays(now time.Time, from netip.AddrPort) {
-	if s.moved.to != from || now.Sub(s.moved.askAt) > time.Second {
-		s.moved = move{to: from, token: s.token(), asking: true, askAt: now}
+// challenge challenges a new address from which the other end seems to send.
+func (s *session) challenge(now time.Time, from netip.AddrPort) {
+	if s.migration.to != from || now.Sub(s.migration.askAt) > time.Second {
+		s.migration = migration{to: from, token: s.token(), asking: true, askAt: now}
 	}
 }
 
-// chunks handles the chunks of a packet.
-func (s *session) chunks(now time.Time, plain []byte, from netip.AddrPort) error {
+// handleChunks handles the chunks of a packet.
+func (s *session) handleChunks(now time.Time, plain []byte, from netip.AddrPort) error {
 	r := reader{rest: plain}
 	var c chunk
 	soon, late := false, false
@@ -192,7 +194,7 @@ func (s *session) chunks(now time.Time, plain []byte, from netip.AddrPort) error
 		case chunkPing:
 			soon = true
 		case chunkAck:
-			if err := s.acked(now, &c.ack); err != nil {
+			if err := s.handleAck(now, &c.ack); err != nil {
 				return err
 			}
 		case chunkClose:
@@ -201,8 +203,8 @@ func (s *session) chunks(now time.Time, plain []byte, from netip.AddrPort) error
 		case chunkChallenge:
 			s.answer, soon = append([]byte(nil), c.data...), true
 		case chunkResponse:
-			if s.moved.to == from && s.moved.to.IsValid() && string(c.data) == string(s.moved.token[:]) {
-				s.to, s.moved = from, move{}
+			if s.migration.to == from && s.migration.to.IsValid() && string(c.data) == string(s.migration.token[:]) {
+				s.to, s.migration = from, migration{}
 				s.stats.Moved++
 			}
 		case chunkData:
@@ -212,23 +214,23 @@ func (s *session) chunks(now time.Time, plain []byte, from netip.AddrPort) error
 				return err
 			}
 			if n > 0 {
-				signal(s.news)
+				signal(s.readable)
 			}
 		case chunkLive, chunkRepair:
 			late = true
 			s.live.take(&c)
-			signal(s.liveNews)
+			signal(s.liveReadable)
 		case chunkPictures:
 			soon = true // there are many, and they show the state of the link
 			s.live.put(c.data)
-			signal(s.liveNews)
+			signal(s.liveReadable)
 		}
 	}
 	if r.bad {
 		return errMalformed
 	}
 	if soon || late {
-		s.arrivals.owe(now, soon)
+		s.arrivals.scheduleAck(now, soon)
 	}
 	return nil
 }
@@ -245,34 +247,34 @@ func printable(b []byte) string {
 	return string(out)
 }
 
-// acked handles an acknowledgement.
-func (s *session) acked(now time.Time, a *ack) error {
+// handleAck handles an acknowledgement.
+func (s *session) handleAck(now time.Time, a *ack) error {
 	cut := s.flights.stalled(now)
 	f, known, err := s.flights.ack(now, a)
 	if err != nil {
 		return err
 	}
 	if cut && !s.flights.stalled(now) {
-		s.rate.back(now)
-		s.backAt = now
+		s.rate.resume(now)
+		s.resumedAt = now
 	}
 	if known {
 		if rest := s.rate.sample(now, f, a, s.flights.srtt); rest > 0 {
-			s.rests = now.Add(rest)
+			s.drainUntil = now.Add(rest)
 		}
 	}
 	for i, limit := range a.limits {
 		s.out[i].limit = max(s.out[i].limit, limit)
 	}
-	s.lose(now)
+	s.requeueLost(now)
 	return nil
 }
 
-// lose queues the pieces of lost packets again.
-func (s *session) lose(now time.Time) {
+// requeueLost queues the pieces of lost packets again.
+func (s *session) requeueLost(now time.Time) {
 	s.lostNow = s.flights.missing(now, s.lostNow[:0])
 	for _, p := range s.lostNow {
-		s.out[p.level].lose(p)
+		s.out[p.level].requeue(p)
 		s.stats.Again++
 	}
 }
@@ -285,17 +287,17 @@ func (s *session) pending() (n int) {
 	return n
 }
 
-// short returns the present length of packets.
-func (s *session) short() int {
-	return min(s.packet, max(minShort, int(float64(s.rate.now)/8*longest.Seconds())))
+// packetLength returns the present length of packets.
+func (s *session) packetLength() int {
+	return min(s.packet, max(minPacketLength, int(float64(s.rate.current)/8*maxPacketTime.Seconds())))
 }
 
-// minShort is the least length that short returns.
-const minShort = 400
+// minPacketLength is the least length that packetLength returns.
+const minPacketLength = 400
 
-// lonely reports whether live frames get packets of their own, because other data in the packet would delay
-// them.
-func (s *session) lonely() bool { return lasts(s.packet, s.rate.now) > longest/4 }
+// liveGoesAlone reports whether live frames get packets of their own, because other data in the packet would
+// delay them.
+func (s *session) liveGoesAlone() bool { return airTime(s.packet, s.rate.current) > maxPacketTime/4 }
 
 // The urgency of what a session has to send. Lower is more urgent. The levels of precedence start at
 // urgencyLevels.
@@ -306,26 +308,26 @@ const (
 	urgencyLevels
 )
 
-// wants returns the urgency of the most urgent thing to send, and when it may be sent. With urgencyNone, it
+// urgency returns the urgency of the most urgent thing to send, and when it may be sent. With urgencyNone, it
 // returns when to ask again.
-func (s *session) wants(now time.Time) (urgency int, at time.Time) {
+func (s *session) urgency(now time.Time) (urgency int, at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.over {
-		if s.farewells > 0 {
+	if s.isEnded {
+		if s.closesLeft > 0 {
 			return urgencyControl, now
 		}
 		return urgencyNone, time.Time{}
 	}
 	s.timers(now)
-	if s.over {
+	if s.isEnded {
 		return urgencyNone, time.Time{}
 	}
-	if s.control(now) {
+	if s.hasControl(now) {
 		return urgencyControl, now
 	}
 	urgency, at = s.next(now)
-	if due := s.again(now); urgency == urgencyNone || at.After(now) && due.Before(at) {
+	if due := s.wakeAt(now); urgency == urgencyNone || at.After(now) && due.Before(at) {
 		return urgencyNone, due
 	}
 	return urgency, at
@@ -334,7 +336,7 @@ func (s *session) wants(now time.Time) (urgency int, at time.Time) {
 // next returns the most urgent waiting data and when it may be sent.
 func (s *session) next(now time.Time) (urgency int, at time.Time) {
 	if s.live.waiting(now) {
-		return urgencyLive, s.free
+		return urgencyLive, s.nextSendAt
 	}
 	if s.flights.stalled(now) {
 		return urgencyNone, at
@@ -344,26 +346,26 @@ func (s *session) next(now time.Time) (urgency int, at time.Time) {
 	}
 	for i := range s.out {
 		if s.out[i].ready() {
-			if s.rests.After(s.free) {
-				return urgencyLevels + i, s.rests
+			if s.drainUntil.After(s.nextSendAt) {
+				return urgencyLevels + i, s.drainUntil
 			}
-			return urgencyLevels + i, s.free
+			return urgencyLevels + i, s.nextSendAt
 		}
 	}
 	return urgencyNone, at
 }
 
-func (s *session) control(now time.Time) bool {
-	return s.ping || s.answer != nil || s.moved.asking || !s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now)
+func (s *session) hasControl(now time.Time) bool {
+	return s.ping || s.answer != nil || s.migration.asking || !s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now)
 }
 
-// again returns when to ask again even if nothing happens.
-func (s *session) again(now time.Time) time.Time {
+// wakeAt returns when to ask again even if nothing happens.
+func (s *session) wakeAt(now time.Time) time.Time {
 	at := s.heardAt.Add(s.silence)
-	if s.feels(now) {
-		at = s.feltAt.Add(s.feeler(now))
+	if s.testsRate(now) {
+		at = s.rateTestAt.Add(s.rateTestInterval(now))
 	}
-	for _, t := range []time.Time{s.arrivals.dueAt, s.flights.timer(), s.live.later(now), s.saidAt.Add(s.chatter())} {
+	for _, t := range []time.Time{s.arrivals.dueAt, s.flights.timer(), s.live.later(now), s.sentAt.Add(s.keepAlive())} {
 		if !t.IsZero() && t.Before(at) {
 			at = t
 		}
@@ -371,10 +373,10 @@ func (s *session) again(now time.Time) time.Time {
 	return at
 }
 
-// chatter is the time after which something is sent even if there is nothing to say.
-func (s *session) chatter() time.Duration {
-	if s.flights.asks == 0 && s.pending() > 0 {
-		return helloPing // an acknowledgement with a larger window may have been lost
+// keepAlive is the time after which something is sent even if there is nothing to say.
+func (s *session) keepAlive() time.Duration {
+	if s.flights.awaitingAck == 0 && s.pending() > 0 {
+		return windowPingEvery // an acknowledgement with a larger window may have been lost
 	}
 	return s.silence / 3
 }
@@ -385,76 +387,77 @@ func (s *session) timers(now time.Time) {
 		s.end("the other end is silent", 0)
 		return
 	}
-	if s.flights.asks > 0 && now.Sub(s.flights.newsAt) >= s.silence {
-		s.end("nothing is acknowledged", farewells)
+	if s.flights.awaitingAck > 0 && now.Sub(s.flights.progressAt) >= s.silence {
+		s.end("nothing is acknowledged", closeRepeats)
 		return
 	}
 	if t := s.flights.timer(); !t.IsZero() && !t.After(now) {
-		s.lose(now)
+		s.requeueLost(now)
 		if t = s.flights.timer(); !t.IsZero() && !t.After(now) {
 			if p := s.flights.probe(); p != nil {
-				s.out[p.level].lose(p)
+				s.out[p.level].requeue(p)
 			}
 			s.ping = true
 			s.stats.Probes++
 		}
 	}
-	if now.Sub(s.saidAt) >= s.chatter() {
+	if now.Sub(s.sentAt) >= s.keepAlive() {
 		s.ping = true
 	}
 	// Alternately a short packet alone and a longer one with the next datagram. A search needs only its own.
-	if s.feels(now) && now.Sub(s.feltAt) >= s.feeler(now) {
-		s.feltAt, s.felt = now, s.felt+1
-		if s.feelLive = s.felt%2 == 0 && !s.searches(now); !s.feelLive {
+	if s.testsRate(now) && now.Sub(s.rateTestAt) >= s.rateTestInterval(now) {
+		s.rateTestAt, s.rateTests = now, s.rateTests+1
+		if s.testWithLive = s.rateTests%2 == 0 && !s.searches(now); !s.testWithLive {
 			s.ping = true
 		}
 	}
 }
 
-// feels reports whether to test the link's rate often: rain has lowered it, and somebody has speech or
+// testsRate reports whether to test the link's rate often: rain has lowered it, and somebody has speech or
 // pictures to send. See leap.
-func (s *session) feels(now time.Time) bool {
-	return s.rate.now < s.rate.most && now.Sub(s.liveAt) < feelFor && (s.flights.asks < feelMost || s.flights.stalled(now))
+func (s *session) testsRate(now time.Time) bool {
+	return s.rate.current < s.rate.max && now.Sub(s.liveAt) < rateTestFor &&
+		(s.flights.awaitingAck < maxOpenRateTests || s.flights.stalled(now))
 }
 
 // searches reports whether the tests use packets of full length: while nothing comes back, and shortly
 // afterwards. A long packet that arrives soon proves that the link is fast.
 func (s *session) searches(now time.Time) bool {
-	return s.rate.now < s.rate.most && (s.flights.stalled(now) || now.Sub(s.backAt) < searchFor)
+	return s.rate.current < s.rate.max && (s.flights.stalled(now) || now.Sub(s.resumedAt) < searchFor)
 }
 
 // searchLength is the length of a search's packets. The longer they are, the less unsteady delays hide, so
 // they are twice as long as usual while nothing comes back.
 func (s *session) searchLength(now time.Time) int {
 	if s.flights.stalled(now) {
-		return min(s.packet, 2*s.short())
+		return min(s.packet, 2*s.packetLength())
 	}
-	return s.short()
+	return s.packetLength()
 }
 
-// feeler is the time between two tests. They use a fiftieth of the rate. A search uses an eighth, and up to a
-// quarter while nothing comes back.
-func (s *session) feeler(now time.Time) time.Duration {
+// rateTestInterval is the time between two tests. They use a fiftieth of the rate. A search uses an eighth,
+// and up to a quarter while nothing comes back.
+func (s *session) rateTestInterval(now time.Time) time.Duration {
 	if s.searches(now) {
-		return max(feelEvery, 8*lasts(s.short(), s.rate.now))
+		return max(rateTestEvery, 8*airTime(s.packetLength(), s.rate.current))
 	}
-	return max(feelEvery, 50*lasts(headerSize+tagSize+1+s.overhead, s.rate.now))
+	return max(rateTestEvery, 50*airTime(headerSize+tagSize+1+s.overhead, s.rate.current))
 }
 
 // build writes the next datagram to buf. It returns nil if there is nothing to send after all.
 func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	b, pieces, asks, to := s.plain[:0], []*piece(nil), false, s.to
-	if s.over {
-		if s.farewells == 0 {
+	b, pieces, wantsAck, to := s.plain[:0], []*piece(nil), false, s.to
+	if s.isEnded {
+		if s.closesLeft == 0 {
 			return nil, to
 		}
-		s.farewells--
+		s.closesLeft--
 		b = append(append(b, chunkClose), fusion.Shorten(s.reason, maxReason)...)
 	} else {
 		long := s.ping && s.searches(now)
-		b, pieces, asks, to = s.fill(now, b)
+		b, pieces, wantsAck, to = s.fill(now, b)
 		if room := s.searchLength(now) - headerSize - tagSize; long && len(b) < room {
 			b = append(b, make([]byte, room-len(b))...) // filled with chunkPadding
 		}
@@ -471,51 +474,51 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 		return nil, to
 	}
 	size := len(packet) + s.overhead
-	s.flights.sent(now, size, asks, pieces)
-	s.flights.list[len(s.flights.list)-1].model = s.rate.model.sends(now, size, s.rate.now)
-	if earliest := now.Add(-credit); s.free.Before(earliest) {
-		s.free = earliest
+	s.flights.sent(now, size, wantsAck, pieces)
+	s.flights.list[len(s.flights.list)-1].model = s.rate.model.add(now, size, s.rate.current)
+	if earliest := now.Add(-pacingCredit); s.nextSendAt.Before(earliest) {
+		s.nextSendAt = earliest
 	}
-	s.free = s.free.Add(lasts(size, s.rate.now))
-	s.saidAt = now
+	s.nextSendAt = s.nextSendAt.Add(airTime(size, s.rate.current))
+	s.sentAt = now
 	s.stats.Sent++
 	s.stats.SentOctets += uint64(size)
 	return packet, to
 }
 
 // fill adds chunks to a packet, the urgent ones first.
-func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, asks bool, to netip.AddrPort) {
+func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, wantsAck bool, to netip.AddrPort) {
 	to = s.to
-	room := s.short() - headerSize - tagSize
-	if !s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now) && s.arrivals.n > 0 {
+	room := s.packetLength() - headerSize - tagSize
+	if !s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now) && s.arrivals.count > 0 {
 		b = s.writeAck(now, b)
 	}
 	if s.answer != nil {
 		b = append(append(b, chunkResponse), s.answer...)
 		s.answer = nil
 	}
-	if s.moved.asking {
-		s.moved.asking = false
-		return append(append(b, chunkChallenge), s.moved.token[:]...), nil, true, s.moved.to
+	if s.migration.asking {
+		s.migration.asking = false
+		return append(append(b, chunkChallenge), s.migration.token[:]...), nil, true, s.migration.to
 	}
 	probing := s.ping
 	if s.ping {
-		b, asks, s.ping = append(b, chunkPing), true, false
+		b, wantsAck, s.ping = append(b, chunkPing), true, false
 	}
-	if s.free.After(now) {
-		return b, nil, asks, to // the rest has to wait for its turn
+	if s.nextSendAt.After(now) {
+		return b, nil, wantsAck, to // the rest has to wait for its turn
 	}
 	before := len(b)
 	if b = s.live.write(now, b, room); len(b) == before {
 		if b = s.writePictures(now, b); len(b) > before {
-			return b, nil, asks, to
+			return b, nil, wantsAck, to
 		}
 	}
-	if len(b) > before && s.feelLive {
-		b, asks, s.feelLive = append(b, chunkPing), true, false
+	if len(b) > before && s.testWithLive {
+		b, wantsAck, s.testWithLive = append(b, chunkPing), true, false
 	}
-	if len(b) > before && s.lonely() || (s.flights.stalled(now) || s.rests.After(now)) && !probing {
-		return b, nil, asks, to
+	if len(b) > before && s.liveGoesAlone() || (s.flights.stalled(now) || s.drainUntil.After(now)) && !probing {
+		return b, nil, wantsAck, to
 	}
 	for i := range s.out {
 		for room-len(b) >= minPiece && s.out[i].ready() {
@@ -523,13 +526,13 @@ func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, as
 			if b, p = s.writePiece(b, i, room); p == nil {
 				break
 			}
-			pieces, asks = append(pieces, p), true
+			pieces, wantsAck = append(pieces, p), true
 		}
 	}
 	if len(pieces) > 0 {
 		signal(s.room)
 	}
-	return b, pieces, asks, to
+	return b, pieces, wantsAck, to
 }
 
 // minPiece is the least room for which another piece is worth while.
@@ -538,8 +541,8 @@ const minPiece = 24
 func (s *session) writePiece(b []byte, level, room int) ([]byte, *piece) {
 	o := &s.out[level]
 	offset := o.offset
-	if len(o.again) > 0 {
-		offset = o.again[0].offset
+	if len(o.lost) > 0 {
+		offset = o.lost[0].offset
 	}
 	left := room - len(b) - 1 - uvarintSize(offset)
 	p := o.cut(level, left)
@@ -557,16 +560,16 @@ func (s *session) writePiece(b []byte, level, room int) ([]byte, *piece) {
 
 func (s *session) writeAck(now time.Time, b []byte) []byte {
 	var a ack
-	s.arrivals.say(now, &a)
+	s.arrivals.fillAck(now, &a)
 	for i := range s.in {
 		if s.in[i].next > 0 || len(s.in[i].early) > 0 || s.in[i].limit() != s.ours.window {
 			a.has |= 1 << i
 			a.limits[i] = s.in[i].limit()
-			s.told[i] = a.limits[i]
+			s.sentLimits[i] = a.limits[i]
 		}
 	}
 	before := len(b)
 	b = a.append(b)
-	s.arrivals.spent(len(b) - before + headerSize + tagSize + s.overhead)
+	s.arrivals.paceAcks(len(b) - before + headerSize + tagSize + s.overhead)
 	return b
 }

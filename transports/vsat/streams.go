@@ -12,46 +12,46 @@ type outStream struct {
 	pending []byte   // not sent yet
 	offset  uint64   // offset of pending
 	limit   uint64   // end of the other end's window
-	again   []*piece // lost pieces, by offset
+	lost    []*piece // lost pieces, by offset
 }
 
 func (s *outStream) add(frame []byte) {
 	s.pending = append(binary.AppendUvarint(s.pending, uint64(len(frame))), frame...)
 }
 
-// lose queues a piece to be sent again.
-func (s *outStream) lose(p *piece) {
-	i, _ := slices.BinarySearchFunc(s.again, p, func(a, b *piece) int { return cmp.Compare(a.offset, b.offset) })
-	if i < len(s.again) && s.again[i] == p {
+// requeue queues a piece to be sent again.
+func (s *outStream) requeue(p *piece) {
+	i, _ := slices.BinarySearchFunc(s.lost, p, func(a, b *piece) int { return cmp.Compare(a.offset, b.offset) })
+	if i < len(s.lost) && s.lost[i] == p {
 		return
 	}
-	s.again = slices.Insert(s.again, i, p)
+	s.lost = slices.Insert(s.lost, i, p)
 }
 
-// settle removes pieces that have arrived after all.
-func (s *outStream) settle() {
-	for len(s.again) > 0 && s.again[0].acked {
-		s.again = s.again[1:]
+// dropAcked removes pieces that have arrived after all.
+func (s *outStream) dropAcked() {
+	for len(s.lost) > 0 && s.lost[0].acked {
+		s.lost = s.lost[1:]
 	}
 }
 
 // ready reports whether anything may be sent.
 func (s *outStream) ready() bool {
-	s.settle()
-	return len(s.again) > 0 || len(s.pending) > 0 && s.offset < s.limit
+	s.dropAcked()
+	return len(s.lost) > 0 || len(s.pending) > 0 && s.offset < s.limit
 }
 
 // cut returns the next piece with at most room octets, lost ones first, or nil if nothing may be sent.
 func (s *outStream) cut(level, room int) *piece {
-	s.settle()
-	if len(s.again) > 0 {
-		p := s.again[0]
+	s.dropAcked()
+	if len(s.lost) > 0 {
+		p := s.lost[0]
 		if len(p.data) > room {
 			first := &piece{level: level, offset: p.offset, data: p.data[:room]}
 			p.offset, p.data = p.offset+uint64(room), p.data[room:]
 			return first
 		}
-		s.again = s.again[1:]
+		s.lost = s.lost[1:]
 		return p
 	}
 	n := min(len(s.pending), room)
@@ -85,12 +85,12 @@ func (s segment) end() uint64 { return s.offset + uint64(len(s.data)) }
 
 // inStream is the incoming stream of one level.
 type inStream struct {
-	next   uint64 // everything before this offset has arrived
-	whole  []byte // received in order, but not a complete frame yet
-	early  []segment
-	frames [][]byte
-	taken  uint64 // octets of the frames that were read
-	window uint64
+	next      uint64 // everything before this offset has arrived
+	assembled []byte // received in order, but not a complete frame yet
+	early     []segment
+	frames    [][]byte
+	taken     uint64 // octets of the frames that were read
+	window    uint64
 }
 
 // limit returns the end of the window.
@@ -108,11 +108,11 @@ func (s *inStream) add(offset uint64, data []byte) (frames int, err error) {
 	if end <= s.next {
 		return 0, nil
 	}
-	s.whole = append(s.whole, data[s.next-offset:]...)
+	s.assembled = append(s.assembled, data[s.next-offset:]...)
 	s.next = end
 	for len(s.early) > 0 && s.early[0].offset <= s.next {
 		if e := s.early[0]; e.end() > s.next {
-			s.whole = append(s.whole, e.data[s.next-e.offset:]...)
+			s.assembled = append(s.assembled, e.data[s.next-e.offset:]...)
 			s.next = e.end()
 		}
 		s.early[0] = segment{}
@@ -141,7 +141,7 @@ func (s *inStream) keep(offset uint64, data []byte) error {
 
 // cut moves complete frames out of the data received in order.
 func (s *inStream) cut() (frames int, err error) {
-	rest := s.whole
+	rest := s.assembled
 	for {
 		n, size := binary.Uvarint(rest)
 		if size < 0 || size > 0 && (n == 0 || n > maxFrame) {
@@ -154,7 +154,7 @@ func (s *inStream) cut() (frames int, err error) {
 		rest = rest[size+int(n):]
 		frames++
 	}
-	s.whole = s.whole[:copy(s.whole, rest)]
+	s.assembled = s.assembled[:copy(s.assembled, rest)]
 	return frames, nil
 }
 

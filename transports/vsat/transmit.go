@@ -49,10 +49,10 @@ func (t *transmitter) run(ctx context.Context) {
 }
 
 func (t *transmitter) spent(now time.Time, octets int) {
-	if earliest := now.Add(-credit); t.free.Before(earliest) {
+	if earliest := now.Add(-pacingCredit); t.free.Before(earliest) {
 		t.free = earliest
 	}
-	t.free = t.free.Add(lasts(octets, t.rate))
+	t.free = t.free.Add(airTime(octets, t.rate))
 }
 
 // pick returns the session with the most urgent data to send now. If there is none, at says when to check
@@ -63,7 +63,7 @@ func (t *transmitter) pick(now time.Time) (best *session, at time.Time) {
 	list := t.sessions()
 	for i := range list {
 		s := list[(i+t.turn)%len(list)]
-		u, when := s.wants(now)
+		u, when := s.urgency(now)
 		if u > urgencyControl && when.Before(t.free) {
 			when = t.free
 		}

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/trust"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/contract"
 	"github.com/guantong-net/guantong/transports/vsat"
@@ -22,9 +22,9 @@ import (
 // site is a site with the bearer on a socket.
 type site struct {
 	number    fusion.Site
-	authority *trust.Authority
+	authority *pki.Authority
 	bearer    *vsat.Bearer
-	cert      trust.Shown
+	cert      pki.Shown
 	at        netip.AddrPort
 	links     chan transports.Link
 	stop      func()
@@ -33,9 +33,9 @@ type site struct {
 	peers []transports.Peer
 }
 
-func newAuthority(t *testing.T) *trust.Authority {
+func newAuthority(t *testing.T) *pki.Authority {
 	t.Helper()
-	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
+	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,11 +43,11 @@ func newAuthority(t *testing.T) *trust.Authority {
 }
 
 // openSite opens a site on a socket. stop or the end of the test closes it.
-func openSite(t *testing.T, number fusion.Site, a *trust.Authority, conn vsat.Conn, at netip.AddrPort, change func(*vsat.Config)) *site {
+func openSite(t *testing.T, number fusion.Site, a *pki.Authority, conn vsat.Conn, at netip.AddrPort, change func(*vsat.Config)) *site {
 	t.Helper()
 	s := &site{number: number, authority: a, at: at, links: make(chan transports.Link, 16)}
-	name := trust.NodeName{Site: number, Incarnation: 1, Node: "node-1"}
-	key, request, err := trust.NewNodeKey(rand.Reader)
+	name := pki.NodeName{Site: number, Incarnation: 1, Node: "node-1"}
+	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,13 +59,13 @@ func openSite(t *testing.T, number fusion.Site, a *trust.Authority, conn vsat.Co
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := vsat.Config{Self: name, Certificate: trust.Always(cert), Every: 50 * time.Millisecond, Peers: s.known, Up: 100_000_000, Down: 100_000_000}
+	cfg := vsat.Config{Self: name, Certificate: pki.Always(cert), Every: 50 * time.Millisecond, Peers: s.known, Up: 100_000_000, Down: 100_000_000}
 	if change != nil {
 		change(&cfg)
 	}
 	s.cert = cfg.Certificate
 	s.bearer = vsat.New(cfg, conn)
-	s.stop = owned.New(t).Run(func(ctx context.Context) error { return s.bearer.Run(ctx, func(l transports.Link) { s.links <- l }) })
+	s.stop = leaks.New(t).Run(func(ctx context.Context) error { return s.bearer.Run(ctx, func(l transports.Link) { s.links <- l }) })
 	return s
 }
 

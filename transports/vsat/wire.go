@@ -45,13 +45,13 @@ var errMalformed = errors.New("vsat: a packet that cannot be read")
 
 // chunk is a chunk of a packet. data points into the packet.
 type chunk struct {
-	kind   byte
-	level  int
-	offset uint64 // offset of data; sequence number of live and repair
-	count  int    // repair: number of datagrams that it covers
-	mix    uint64 // repair: XOR of the lengths
-	data   []byte
-	ack    ack
+	kind      byte
+	level     int
+	offset    uint64 // offset of data; sequence number of live and repair
+	count     int    // repair: number of datagrams that it covers
+	lengthXOR uint64 // repair: XOR of the lengths
+	data      []byte
+	ack       ack
 }
 
 // span is a range of packet numbers, including both ends.
@@ -66,7 +66,7 @@ type ack struct {
 	has      byte   // bit mask of the levels that have a limit
 	limits   [levels]uint64
 	spans    [maxSpans]span // newest first
-	n        int
+	count    int
 }
 
 // maxTicks is the longest valid time: three years.
@@ -88,9 +88,9 @@ func (a *ack) append(b []byte) []byte {
 			b = binary.AppendUvarint(b, limit)
 		}
 	}
-	b = append(b, byte(a.n))
+	b = append(b, byte(a.count))
 	b = binary.AppendUvarint(b, a.spans[0].hi)
-	for i, s := range a.spans[:a.n] {
+	for i, s := range a.spans[:a.count] {
 		if i > 0 {
 			b = binary.AppendUvarint(b, a.spans[i-1].lo-s.hi-2)
 		}
@@ -139,13 +139,14 @@ func (r *reader) ack(a *ack) {
 			a.limits[i] = r.number()
 		}
 	}
-	a.n = int(r.octet())
-	if a.n < 1 || a.n > maxSpans || a.has>>levels != 0 || max(a.arrived, a.held, a.interval) > maxTicks || a.octets > 1<<62 {
+	a.count = int(r.octet())
+	if a.count < 1 || a.count > maxSpans || a.has>>levels != 0 || max(a.arrived, a.held, a.interval) > maxTicks ||
+		a.octets > 1<<62 {
 		r.bad = true
 		return
 	}
 	top := r.number()
-	for i := range a.n {
+	for i := range a.count {
 		if i > 0 {
 			gap := r.number()
 			if low := a.spans[i-1].lo; gap+2 > low || gap+2 < gap {
@@ -187,7 +188,7 @@ func (r *reader) next(c *chunk) bool {
 	case c.kind == chunkPictures:
 		c.data = r.take(r.number())
 	case c.kind == chunkRepair:
-		c.offset, c.count, c.mix = r.number(), int(r.octet()), r.number()
+		c.offset, c.count, c.lengthXOR = r.number(), int(r.octet()), r.number()
 		c.data = r.take(r.number())
 	case c.kind >= chunkData && c.kind < chunkDataEnd+byte(levels) && c.kind&7 < byte(levels):
 		c.level, c.offset = int(c.kind&7), r.number()

@@ -9,9 +9,9 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/notify/silentphone"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/wake"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Record has the subscriptions. cluster.Node implements it.
@@ -54,7 +54,7 @@ func subscription(x state.PhoneSubscription) Subscription {
 }
 
 // Push tells the phones of a unit of something urgent. It waits for nothing; without internet nothing comes of it.
-func (p *Phones) Push(ctx context.Context, unit fusion.Number, x wake.Thing) {
+func (p *Phones) Push(ctx context.Context, unit fusion.Number, x silentphone.Thing) {
 	list, err := state.Look(p.record, func(v *state.View) ([]state.PhoneSubscription, error) {
 		return v.PhoneSubscriptions(unit, state.Millis(time.Now().UnixMilli()))
 	})

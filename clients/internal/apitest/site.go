@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
 // site holds the nodes that share one record and its conversations. Each learns of the others' log-ins.

@@ -7,9 +7,9 @@ import (
 	"io"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/warning"
-	"github.com/guantong-net/guantong/transports/broadcast"
+	"github.com/guantong-net/guantong/transports/warnings/broadcast"
 )
 
 // check prints what was understood of each file, and fails if any message was refused.
@@ -89,13 +89,13 @@ type place struct {
 }
 
 func parsePlace(s string) (place, error) {
-	s = typed.Compact(s)
+	s = input.Compact(s)
 	if d, ok := warning.ParseDivision(s); ok {
 		return place{s, func(a warning.Area) warning.Cover { return a.CoversDivision(d) }}, nil
 	}
 	north, east, _ := strings.Cut(s, ",")
-	lat, latOK := typed.Degrees(north)
-	lon, lonOK := typed.Degrees(east)
+	lat, latOK := input.Degrees(north)
+	lon, lonOK := input.Degrees(east)
 	if p := (warning.Point{Lat: lat, Lon: lon}); latOK && lonOK && p.Valid() {
 		return place{s, func(a warning.Area) warning.Cover { return a.CoversPosition(p) }}, nil
 	}

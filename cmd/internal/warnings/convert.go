@@ -4,10 +4,10 @@ import (
 	"flag"
 	"fmt"
 
-	"github.com/guantong-net/guantong/fusion/capxml"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/warning"
-	"github.com/guantong-net/guantong/transports/broadcast"
+	"github.com/guantong-net/guantong/fusion/warning/capxml"
+	"github.com/guantong-net/guantong/transports/warnings/broadcast"
 )
 
 // convert writes one file's warning as CAP or as broadcast packets.
@@ -42,7 +42,7 @@ func (c Command) convert(args []string) error {
 	case len(messages) > 1:
 		return fmt.Errorf("%s has %d messages, and convert takes one", files[0], len(messages))
 	case m.Err != nil:
-		return fmt.Errorf("%s: refused: %s", files[0], typed.Visible(cause(m.Err)))
+		return fmt.Errorf("%s: refused: %s", files[0], input.Visible(cause(m.Err)))
 	}
 	c.printNotes(m.Notes)
 	if m.packet != nil && len(m.packet.Attachments) > 0 {
@@ -62,6 +62,6 @@ func (c Command) convert(args []string) error {
 
 func (c Command) printNotes(notes warning.Notes) {
 	for _, note := range notes {
-		_, _ = fmt.Fprintln(c.Err, "note:", typed.Visible(note))
+		_, _ = fmt.Fprintln(c.Err, "note:", input.Visible(note))
 	}
 }

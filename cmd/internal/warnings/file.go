@@ -7,9 +7,9 @@ import (
 	"io"
 	"os"
 
-	"github.com/guantong-net/guantong/fusion/capxml"
 	"github.com/guantong-net/guantong/fusion/warning"
-	"github.com/guantong-net/guantong/transports/broadcast"
+	"github.com/guantong-net/guantong/fusion/warning/capxml"
+	"github.com/guantong-net/guantong/transports/warnings/broadcast"
 )
 
 const maxFile = max(capxml.MaxArchive, broadcast.MaxPacket)

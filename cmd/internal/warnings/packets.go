@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/warning"
-	"github.com/guantong-net/guantong/transports/broadcast"
+	"github.com/guantong-net/guantong/transports/warnings/broadcast"
 )
 
 // packetOptions are the flags of "convert -to ebm".
@@ -32,8 +32,8 @@ func (o *packetOptions) declare(flags *flag.FlagSet) {
 	flags.Func("from", "", func(s string) (err error) { e.From, err = parseResource(s); return err })
 	flags.Func("dest", "", func(s string) (err error) { e.To, err = parseResource(s); return err })
 	// flag.Uint64 would read a number with zeros in front, as packet IDs have it, as octal.
-	flags.Func("number", "", func(s string) (err error) { e.Number, err = strconv.ParseUint(typed.Code(s), 10, 64); return err })
-	flags.Func("cancels", "", func(s string) error { e.Cancels = typed.Code(s); return nil })
+	flags.Func("number", "", func(s string) (err error) { e.Number, err = strconv.ParseUint(input.Code(s), 10, 64); return err })
+	flags.Func("cancels", "", func(s string) error { e.Cancels = input.Code(s); return nil })
 	flags.StringVar(&e.Signer.Certificate, "cert-sn", "", "")
 	flags.StringVar(&o.keyFile, "key", "", "")
 	flags.StringVar(&o.soundFile, "sound", "", "")
@@ -41,13 +41,13 @@ func (o *packetOptions) declare(flags *flag.FlagSet) {
 	flags.DurationVar(&o.duration, "for", 0, "")
 	flags.Func("event", "", func(s string) error {
 		var ok bool
-		if o.hazard, ok = warning.ParseHazard(typed.Compact(s)); !ok {
+		if o.hazard, ok = warning.ParseHazard(input.Compact(s)); !ok {
 			return errors.New("give a national event code such as 11B03")
 		}
 		return nil
 	})
 	flags.Func("area", "", func(s string) error {
-		divisions, unreadable := warning.ParseDivisions(typed.Plain(s))
+		divisions, unreadable := warning.ParseDivisions(input.Plain(s))
 		if o.divisions = append(o.divisions, divisions...); len(divisions) == 0 || len(unreadable) > 0 {
 			return errors.New("give division codes of 6, 9 or 12 digits, with commas between them")
 		}

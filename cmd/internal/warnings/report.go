@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/typed"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -24,8 +24,8 @@ type report struct {
 
 // line prints a value unless it is empty. It removes control characters, which would steer the terminal.
 func (r *report) line(label string, words ...string) {
-	if value := typed.Visible(strings.Join(words, " ")); value != "" {
-		fmt.Fprintf(r, "  %-12s %s\n", typed.Visible(label), value)
+	if value := input.Visible(strings.Join(words, " ")); value != "" {
+		fmt.Fprintf(r, "  %-12s %s\n", input.Visible(label), value)
 	}
 }
 
@@ -34,11 +34,11 @@ func (r *report) message(m named, relations []string) {
 		r.WriteByte('\n')
 	}
 	if m.Err != nil {
-		fmt.Fprintf(r, "%s: refused: %s\n", typed.Visible(m.name), typed.Visible(cause(m.Err)))
+		fmt.Fprintf(r, "%s: refused: %s\n", input.Visible(m.name), input.Visible(cause(m.Err)))
 		return
 	}
 	w := m.Warning
-	fmt.Fprintf(r, "%s: %s\n", typed.Visible(m.name), typed.Visible(w.Original.Format))
+	fmt.Fprintf(r, "%s: %s\n", input.Visible(m.name), input.Visible(w.Original.Format))
 	r.line("message", fmt.Sprintf("%s, %s, %s", w.Kind, w.Status, w.Scope))
 	r.line("audience", w.Audience)
 	r.line("identifier", w.ID.Identifier)

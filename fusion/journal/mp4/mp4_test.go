@@ -9,9 +9,11 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion/journal/ogg"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 func TestSpeechInMP4HasItsLengthAtTheBeginning(t *testing.T) {
+	needs.Programs(t, "ffprobe")
 	var in bytes.Buffer
 	w, err := ogg.NewWriter(&in, 1, nil)
 	for range 150 {

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 func stream(t testing.TB, packets int) []byte {
@@ -82,6 +84,7 @@ func TestAPageWithOneWrongBitEndsTheStream(t *testing.T) {
 
 // ffmpeg is an independent reader.
 func TestFfprobeReadsTheStream(t *testing.T) {
+	needs.Programs(t, "ffprobe")
 	name := filepath.Join(t.TempDir(), "a.ogg")
 	var b bytes.Buffer
 	w, _ := NewWriter(&b, 1, nil)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // shape is something that we write, with the result that an independent decoder must get.
@@ -128,9 +129,7 @@ func blur(got, want any) any {
 
 func TestAnIndependentDecoderReadsEveryShapeThatWeWrite(t *testing.T) {
 	const python = "/usr/bin/python3"
-	if err := exec.CommandContext(t.Context(), python, "-c", "import cbor2").Run(); err != nil {
-		t.Skip("python3-cbor2 is not installed: make deps")
-	}
+	needs.Programs(t, python) // with cbor2
 	shapes := append(append(bundleShapes(t), securityShapes(t)...), reportShapes()...)
 	var in bytes.Buffer
 	for _, s := range shapes {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // capture returns a capture file with one UDP packet to the UDPCL port for each bundle.
@@ -33,10 +34,7 @@ func capture(bundles [][]byte) []byte {
 
 // Wireshark's dissector is an independent decoder: it must find every block and accept every CRC.
 func TestWiresharkReadsWhatWeWrite(t *testing.T) {
-	tshark, err := exec.LookPath("tshark")
-	if err != nil {
-		t.Skip("tshark is not installed: make deps")
-	}
+	needs.Programs(t, "tshark")
 	var bundles [][]byte
 	checks := 0
 	for _, s := range append(bundleShapes(t), securityShapes(t)...) {
@@ -55,7 +53,7 @@ func TestWiresharkReadsWhatWeWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	var errOut bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), tshark, "-r", file, "-V")
+	cmd := exec.CommandContext(t.Context(), "tshark", "-r", file, "-V")
 	cmd.Stderr = &errOut
 	raw, err := cmd.Output()
 	if err != nil {

@@ -12,12 +12,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/clock"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/relay/compact/text"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/clock"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 const (
@@ -80,7 +80,7 @@ func born(t testing.TB, seq uint64, m message, level fusion.Precedence) *op.Op {
 	}
 	at := now.Add(-time.Minute).UnixMilli()
 	o := &op.Op{ID: compact.ThinID(village, villages, county, seq), Origin: village, Incarnation: villages, HLC: uint64(clock.At(at)), At: at, Type: op.MessageSent, Version: 1,
-		Precedence: uint8(level), Audience: []op.Place{{Site: county, Seq: seq}}, By: "field", Payload: payload}
+		Precedence: uint8(level), Audience: []op.Sequence{{Site: county, Seq: seq}}, By: "field", Payload: payload}
 	if level <= fusion.Flash {
 		o.Lifetime = 72 * 3600
 	}
@@ -179,7 +179,7 @@ func TestAnyOpIsExpandedWithoutLoss(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		whole := rapid.Uint64Range(0, 1<<20).Draw(t, "whole")
 		seq := whole + rapid.Uint64Range(1, 5000).Draw(t, "seq")
-		o := &op.Op{Origin: village, Incarnation: villages, Type: op.MessageSent, Version: 1, Audience: []op.Place{{Site: county, Seq: seq}}, By: "field"}
+		o := &op.Op{Origin: village, Incarnation: villages, Type: op.MessageSent, Version: 1, Audience: []op.Sequence{{Site: county, Seq: seq}}, By: "field"}
 		o.At = (now.Unix() - rapid.Int64Range(-1000, 400000).Draw(t, "age")) * 1000
 		o.HLC = uint64(clock.At(o.At))
 		o.ID = compact.ThinID(village, villages, county, seq)
@@ -233,7 +233,7 @@ func odd(t *rapid.T, o *op.Op, m *message) {
 	case 8:
 		m.Files = []string{"x"}
 	case 9:
-		o.Audience = append(o.Audience, op.Place{Site: county + 1, Seq: 4})
+		o.Audience = append(o.Audience, op.Sequence{Site: county + 1, Seq: 4})
 	case 10:
 		o.Version = 2
 	}
@@ -307,7 +307,7 @@ func TestAMessageToATerminalIsSmall(t *testing.T) {
 	}
 	at := now.UnixMilli() - 1234
 	o := &op.Op{ID: fusion.ID(sum[:16]), Origin: home, Incarnation: countys, HLC: uint64(clock.At(at)) + 3, At: at, Type: op.MailSent, Version: 1, Precedence: uint8(fusion.Flash), Lifetime: 72 * 3600,
-		Audience: []op.Place{{Site: terminal, Seq: 9}}, By: "wang", Payload: payload}
+		Audience: []op.Sequence{{Site: terminal, Seq: 9}}, By: "wang", Payload: payload}
 	frame, err := compact.NewSealer(ctx, coder).Op(now, o, 3)
 	if err != nil {
 		t.Fatal(err)

@@ -20,7 +20,7 @@ const (
 	tagDomain = "guantong thin frame/1"
 )
 
-// Keys derives the two keys of a pair of sites, one for each direction, from their box keys (trust.Card.Box).
+// Keys derives the two keys of a pair of sites, one for each direction, from their box keys (pki.Card.Box).
 // It uses X25519 (RFC 7748) and HKDF-SHA256 (RFC 5869) with both sites and both public keys, so both ends get
 // the same keys.
 func Keys(self fusion.Site, own *ecdh.PrivateKey, peer fusion.Site, box []byte) (out, in Key, err error) {

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Content is the content of a frame. One field is set.
@@ -77,7 +77,7 @@ func (o *Opener) expand(now time.Time, body []byte) (Content, error) {
 func (o *Opener) first(c *Content) error {
 	switch {
 	case c.Op != nil && c.Op.Incarnation == o.ctx.Incarnation:
-		seq := c.Op.Place(o.ctx.To)
+		seq := c.Op.SequenceAt(o.ctx.To)
 		if o.taken.Has(seq) {
 			return ErrReplay
 		}
@@ -135,7 +135,7 @@ func expand(ctx *Context, coder Coder, now time.Time, whole uint64, body []byte)
 func (c *Content) canonicalize(ctx *Context, level fusion.Precedence) (err error) {
 	switch {
 	case c.Op != nil:
-		if c.Op.Origin != ctx.From || c.Op.Place(ctx.To) == 0 || c.Op.Level() != level {
+		if c.Op.Origin != ctx.From || c.Op.SequenceAt(ctx.To) == 0 || c.Op.Level() != level {
 			return ErrNotOurs
 		}
 		c.canonical, err = command.Marshal(c.Op)

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/clock"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/clock"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // said is how the rule recorded writes an op's payload.
@@ -105,13 +105,13 @@ func (p *pass) unless(s *string, usual string) {
 
 // audience reads or writes the op's numbers at sites other than the destination.
 func (p *pass) audience() {
-	others := slices.DeleteFunc(slices.Clone(p.op.Audience), func(x op.Place) bool { return x.Site == p.To })
+	others := slices.DeleteFunc(slices.Clone(p.op.Audience), func(x op.Sequence) bool { return x.Site == p.To })
 	more := len(others) > 0
 	if p.Flag(&more); more {
 		n := uint64(len(others))
 		p.Bits(&n, 6)
 		if p.Reading {
-			others = make([]op.Place, n)
+			others = make([]op.Sequence, n)
 		}
 		for i := range others {
 			bits.Field(p.Packer, &others[i].Site, 24)
@@ -119,8 +119,8 @@ func (p *pass) audience() {
 		}
 	}
 	if p.Reading {
-		p.op.Audience = append(others, op.Place{Site: p.To, Seq: p.seq})
-		slices.SortFunc(p.op.Audience, func(a, b op.Place) int { return int(a.Site) - int(b.Site) })
+		p.op.Audience = append(others, op.Sequence{Site: p.To, Seq: p.seq})
+		slices.SortFunc(p.op.Audience, func(a, b op.Sequence) int { return int(a.Site) - int(b.Site) })
 	}
 }
 
@@ -231,7 +231,7 @@ func (p *pass) completeRecorded(level fusion.Precedence, how said, coder Coder, 
 
 // writeRecorded encodes an op by the rule recorded, without a tag. It returns nil if the op doesn't fit.
 func (s *Sealer) writeRecorded(now time.Time, o *op.Op, how said, msg message, about fusion.ID, whole uint64) ([]byte, error) {
-	p := pass{Context: &s.ctx, Packer: &bits.Packer{}, now: now.Unix(), whole: whole, op: *o, msg: msg, about: about, seq: o.Place(s.ctx.To)}
+	p := pass{Context: &s.ctx, Packer: &bits.Packer{}, now: now.Unix(), whole: whole, op: *o, msg: msg, about: about, seq: o.SequenceAt(s.ctx.To)}
 	p.recorded(&how)
 	if p.Bad {
 		return nil, nil

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/clock"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 )
 
 // firstReport is the report of a village that is cut off.

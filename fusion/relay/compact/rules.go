@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/clock"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/clock"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // rule says what a frame leaves out. A number is never reused.
@@ -217,6 +217,6 @@ func (p *pass) complete(level fusion.Precedence, words string) (*op.Op, error) {
 	}
 	o := p.op
 	o.Origin, o.Incarnation, o.Type, o.Version, o.Precedence, o.Payload = p.From, p.Incarnation, op.MessageSent, 1, uint8(level), payload
-	o.Audience = []op.Place{{Site: p.To, Seq: p.seq}}
+	o.Audience = []op.Sequence{{Site: p.To, Seq: p.seq}}
 	return &o, nil
 }

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // MaxFrame is the largest frame in octets. Anything larger is too much for a thin bearer.
@@ -57,7 +57,7 @@ func (s *Sealer) finish(frame, expanded []byte) ([]byte, error) {
 // Op encodes an op by the rule that leaves out the most. The other end has acknowledged all numbers up to
 // whole.
 func (s *Sealer) Op(now time.Time, o *op.Op, whole uint64) ([]byte, error) {
-	if o.Origin != s.ctx.From || o.Place(s.ctx.To) == 0 {
+	if o.Origin != s.ctx.From || o.SequenceAt(s.ctx.To) == 0 {
 		return nil, ErrNotOurs
 	}
 	expanded, err := command.Marshal(o)
@@ -89,7 +89,7 @@ func (s *Sealer) shortest(now time.Time, o *op.Op, whole uint64, expanded []byte
 		}
 		return frame, nil
 	}
-	seq, age := o.Place(s.ctx.To), now.Unix()-o.At/1000
+	seq, age := o.SequenceAt(s.ctx.To), now.Unix()-o.At/1000
 	near := seq <= whole+seqAhead && seq+seqBehind > whole && age <= timeRange && age >= -timeRange
 	message := o.Type == op.MessageSent && o.Version == 1 && len(o.Audience) == 1
 	if near && message {
@@ -115,7 +115,7 @@ func (s *Sealer) shortest(now time.Time, o *op.Op, whole uint64, expanded []byte
 
 // byRule encodes an op by a rule, without a tag. It returns nil if the op doesn't fit.
 func (s *Sealer) byRule(now time.Time, r rule, o *op.Op, whole uint64) ([]byte, error) {
-	p := pass{Context: &s.ctx, Packer: &bits.Packer{}, now: now.Unix(), whole: whole, op: *o, seq: o.Place(s.ctx.To)}
+	p := pass{Context: &s.ctx, Packer: &bits.Packer{}, now: now.Unix(), whole: whole, op: *o, seq: o.SequenceAt(s.ctx.To)}
 	if command.Unmarshal(o.Payload, &p.msg) != nil {
 		return nil, nil // for example, a message with attachments
 	}

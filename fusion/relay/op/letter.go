@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Kind says what a letter holds.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Type says what an op does at its destination. A number is never reused. Package state declares each type's
@@ -74,8 +74,8 @@ type Flags uint8
 // NoTime marks an op of a node without a trusted clock. Its timestamps must not be used for ordering.
 const NoTime Flags = 1
 
-// Place is the op's number at one destination.
-type Place struct {
+// Sequence is the op's number at one destination.
+type Sequence struct {
 	_    struct{} `cbor:",toarray"`
 	Site fusion.Site
 	Seq  uint64 // counts from 1 without gaps, for each (origin, incarnation, site)
@@ -93,7 +93,7 @@ type Op struct {
 	Version     uint8 // version of the payload's format
 	Precedence  uint8 // a fusion.Precedence
 	Lifetime    uint32
-	Audience    []Place
+	Audience    []Sequence
 	Exercise    string // the exercise (演练) that it belongs to; empty: none
 	By          string // the user who caused it
 	Flags       Flags
@@ -111,8 +111,8 @@ func (o *Op) Ends() int64 {
 	return o.At + int64(o.Lifetime)*1000
 }
 
-// Place returns the op's number at a site, or 0 if the op isn't for that site.
-func (o *Op) Place(s fusion.Site) uint64 {
+// SequenceAt returns the op's number at a site, or 0 if the op isn't for that site.
+func (o *Op) SequenceAt(s fusion.Site) uint64 {
 	for _, p := range o.Audience {
 		if p.Site == s {
 			return p.Seq

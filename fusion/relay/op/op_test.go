@@ -26,7 +26,7 @@ func keys(s fusion.Site) ed25519.PublicKey {
 
 func sample() *op.Op {
 	return &op.Op{ID: fusion.ID{1}, Origin: 1, Incarnation: 1<<32 | 5, HLC: 77 << 16, At: 77, Type: op.MessageSent, Version: 1, Precedence: uint8(fusion.Flash),
-		Lifetime: 60, Audience: []op.Place{{Site: 2, Seq: 9}, {Site: 3, Seq: 4}}, By: "zhang", Payload: []byte("水位上涨")}
+		Lifetime: 60, Audience: []op.Sequence{{Site: 2, Seq: 9}, {Site: 3, Seq: 4}}, By: "zhang", Payload: []byte("水位上涨")}
 }
 
 func TestALetterIsReadAsItWasSealed(t *testing.T) {
@@ -74,9 +74,9 @@ func TestWhatIsNoOpIsNotSealed(t *testing.T) {
 	for name, change := range map[string]func(*op.Op){
 		"no ID":           func(o *op.Op) { o.ID = fusion.ID{} },
 		"no audience":     func(o *op.Op) { o.Audience = nil },
-		"itself":          func(o *op.Op) { o.Audience = []op.Place{{Site: 1, Seq: 1}} },
-		"a site twice":    func(o *op.Op) { o.Audience = []op.Place{{Site: 2, Seq: 1}, {Site: 2, Seq: 2}} },
-		"no number":       func(o *op.Op) { o.Audience = []op.Place{{Site: 2}} },
+		"itself":          func(o *op.Op) { o.Audience = []op.Sequence{{Site: 1, Seq: 1}} },
+		"a site twice":    func(o *op.Op) { o.Audience = []op.Sequence{{Site: 2, Seq: 1}, {Site: 2, Seq: 2}} },
+		"no number":       func(o *op.Op) { o.Audience = []op.Sequence{{Site: 2}} },
 		"bad precedence":  func(o *op.Op) { o.Precedence = 5 },
 		"no such site":    func(o *op.Op) { o.Origin = fusion.MaxSite + 1 },
 		"too large":       func(o *op.Op) { o.Payload = make([]byte, op.MaxPayload+1) },

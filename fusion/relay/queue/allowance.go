@@ -11,21 +11,22 @@ import (
 // disks nor ring all day. The first number may come at once, and is more than a long outage accumulates; the
 // second is restored each second. The rest waits at that site.
 const (
-	allowedOctets = 512 << 20
-	octetsBack    = 16 << 10 // 1.4 GB a day
-	allowedUrgent = 2000     // flash and above
-	urgentBack    = 0.5
+	octetsAtOnce    = 512 << 20
+	octetsPerSecond = 16 << 10 // 1.4 GB a day
+	urgentAtOnce    = 2000     // flash and above
+	urgentPerSecond = 0.5
 )
 
 // allowance is what a site may still bring in.
 type allowance struct{ octets, urgent *rate.Limiter }
 
-// allows charges a letter to its author's allowance. It returns false if the letter has to come later.
-func (q *Letters) allows(c op.Content, octets int) bool {
-	a, known := q.allowed[op.Author(c)]
+// chargeAllowance charges a letter to its author's allowance. It returns false if the letter has to come
+// later.
+func (q *Letters) chargeAllowance(c op.Content, octets int) bool {
+	a, known := q.allowances[op.Author(c)]
 	if !known {
-		a = allowance{rate.NewLimiter(octetsBack, allowedOctets), rate.NewLimiter(urgentBack, allowedUrgent)}
-		q.allowed[op.Author(c)] = a
+		a = allowance{rate.NewLimiter(octetsPerSecond, octetsAtOnce), rate.NewLimiter(urgentPerSecond, urgentAtOnce)}
+		q.allowances[op.Author(c)] = a
 	}
 	urgent := levelOf(c) < int(fusion.Immediate)
 	if urgent && a.urgent.TokensAt(q.now) < 1 || !a.octets.AllowN(q.now, octets) {

@@ -15,13 +15,13 @@ func TestASiteMayBringInSoMuchAndItsFlashDoesNotEndWithItsRoutine(t *testing.T) 
 	o.begin(time.Unix(1e9, 0))
 	bring := func(from fusion.Site, p fusion.Precedence, octets, times int) (taken int) {
 		for range times {
-			if o.allows(&op.Op{Origin: from, Precedence: uint8(p)}, octets) {
+			if o.chargeAllowance(&op.Op{Origin: from, Precedence: uint8(p)}, octets) {
 				taken++
 			}
 		}
 		return taken
 	}
-	if n := bring(2, fusion.Flash, 100, 5000); n != allowedUrgent {
+	if n := bring(2, fusion.Flash, 100, 5000); n != urgentAtOnce {
 		t.Errorf("%d flash letters at once", n)
 	}
 	if n := bring(2, fusion.Routine, 100, 100); n != 100 {
@@ -30,7 +30,7 @@ func TestASiteMayBringInSoMuchAndItsFlashDoesNotEndWithItsRoutine(t *testing.T) 
 	if n := bring(3, fusion.Flash, 100, 10); n != 10 {
 		t.Errorf("another site pays for it: %d", n)
 	}
-	if n := bring(2, fusion.Routine, 1<<20, 1000); n > allowedOctets>>20 || n < 500 {
+	if n := bring(2, fusion.Routine, 1<<20, 1000); n > octetsAtOnce>>20 || n < 500 {
 		t.Errorf("%d MiB at once", n)
 	}
 	o.begin(o.now.Add(time.Hour))
@@ -47,12 +47,13 @@ func TestWhoSpeaksForItselfNeedsNobodyWhoVouches(t *testing.T) {
 	if !o.mayVouch(2, 3) || o.mayVouch(4, 3) {
 		t.Error("who forwards may vouch, and nobody else")
 	}
-	o.m.Handle(now, LinkUp{Link: 1, Neighbour: 3, Profile: bearer.Profile{Name: "wired", Rate: 1000, Frame: 200, Lowest: fusion.Routine}})
-	o.m.Handle(now, Received{Link: 1, Data: (&frame{kind: helloFrame, site: 3}).append(nil)})
+	o.machine.Handle(now, LinkUp{Link: 1, Neighbour: 3,
+		Profile: bearer.Profile{Name: "wired", Rate: 1000, Frame: 200, Lowest: fusion.Routine}})
+	o.machine.Handle(now, Received{Link: 1, Data: (&frame{kind: helloFrame, site: 3}).append(nil)})
 	if o.mayVouch(2, 3) {
 		t.Error("another site still speaks in its name")
 	}
-	o.m.Handle(now, LinkDown{Link: 1})
+	o.machine.Handle(now, LinkDown{Link: 1})
 	if !o.mayVouch(2, 3) {
 		t.Error("when its link is gone nobody speaks for it")
 	}

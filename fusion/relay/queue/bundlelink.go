@@ -16,7 +16,7 @@ func (f *frame) bundle() bearer.Bundle {
 	return b
 }
 
-// frameOf is the reverse.
+// frameOf is the reverse of frame.bundle.
 func frameOf(b bearer.Bundle) frame {
 	switch b.Answer {
 	case bearer.NoAnswer:

@@ -9,26 +9,26 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// letters is the ipn service of a site that receives letters.
-const letters = 1
+// letterService is the ipn service of a site that receives letters.
+const letterService = 1
 
 // How long a bundle may travel, unless its letter has a shorter lifetime.
 const (
-	opLife    = 366 * 24 * time.Hour
-	replyLife = 24 * time.Hour
+	opLifetime    = 366 * 24 * time.Hour
+	replyLifetime = 24 * time.Hour
 )
 
 // Bundle returns a letter's bundle, or nil if the letter is no longer owed. An op always gives the same
 // octets; voids and acknowledgements have the latest numbers.
 func (q *Letters) Bundle(k Key) (data []byte, err error) {
-	data, err = state.Look(q.cfg.Record, func(v *state.View) ([]byte, error) { return q.write(v, k) })
+	data, err = state.Look(q.cfg.Record, func(v *state.View) ([]byte, error) { return q.writeBundle(v, k) })
 	if fusion.FaultOf(err) == fusion.NotFound && err != nil {
 		return nil, nil
 	}
 	return data, err
 }
 
-func (q *Letters) write(v *state.View, k Key) ([]byte, error) {
+func (q *Letters) writeBundle(v *state.View, k Key) ([]byte, error) {
 	if k.Author != q.cfg.Self {
 		return q.writeTransit(v, k)
 	}
@@ -38,12 +38,13 @@ func (q *Letters) write(v *state.View, k Key) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		return q.seal(&x, k, 0)
+		return q.signAndWrap(&x, k, 0)
 	case op.VoidLetter:
 		streams, err := v.Streams(k.Dest)
 		for _, s := range streams {
 			if s.Incarnation == k.Incarnation && len(s.Voids) > 0 {
-				return q.seal(&op.Void{Origin: q.cfg.Self, Incarnation: k.Incarnation, Dest: k.Dest, Numbers: first(s.Voids)}, k, 0)
+				return q.signAndWrap(&op.Void{Origin: q.cfg.Self, Incarnation: k.Incarnation, Dest: k.Dest,
+					Numbers: fittingRanges(s.Voids)}, k, 0)
 			}
 		}
 		return nil, err
@@ -64,16 +65,17 @@ func (q *Letters) writeAck(v *state.View, k Key) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return q.seal(&op.Ack{By: q.cfg.Self, Origin: k.Dest, Incarnation: k.Incarnation, Numbers: first(in.Taken), ByIncarnation: self.Incarnation}, k, 0)
+	return q.signAndWrap(&op.Ack{By: q.cfg.Self, Origin: k.Dest, Incarnation: k.Incarnation,
+		Numbers: fittingRanges(in.Taken), ByIncarnation: self.Incarnation}, k, 0)
 }
 
-// first returns as many ranges as fit into a letter.
-func first(r op.Ranges) op.Ranges { return r[:min(len(r), op.MaxRanges)] }
+// fittingRanges returns as many ranges as fit into a letter.
+func fittingRanges(r op.Ranges) op.Ranges { return r[:min(len(r), op.MaxRanges)] }
 
-// sequence returns the sequence number of a creation timestamp. It has only 32 bits, because ION truncates
-// longer ones: the highest 2 for the kind, the lowest for the destination. The rest tells apart bundles of
-// the same millisecond.
-func sequence(kind op.Kind, dest fusion.Site, n uint64) uint64 {
+// creationSequence returns the sequence number of a creation timestamp. It has only 32 bits, because ION
+// truncates longer ones: the highest 2 for the kind, the lowest for the destination. The rest tells apart
+// bundles of the same millisecond.
+func creationSequence(kind op.Kind, dest fusion.Site, n uint64) uint64 {
 	address := 12
 	if dest.Terminal() {
 		address = 24
@@ -81,12 +83,12 @@ func sequence(kind op.Kind, dest fusion.Site, n uint64) uint64 {
 	return uint64(kind)<<30 | n<<address&(1<<30-1) | uint64(dest)
 }
 
-func (q *Letters) seal(c op.Content, k Key, hops uint8) ([]byte, error) {
+func (q *Letters) signAndWrap(c op.Content, k Key, hops uint8) ([]byte, error) {
 	letter, err := op.Seal(c, q.cfg.Key)
 	if err != nil {
 		return nil, err
 	}
-	return wrap(q.now, q.cfg.Self, letter, c, k, hops)
+	return wrapInBundle(q.now, q.cfg.Self, letter, c, k, hops)
 }
 
 func (q *Letters) writeTransit(v *state.View, k Key) ([]byte, error) {
@@ -102,32 +104,35 @@ func (q *Letters) writeTransit(v *state.View, k Key) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return wrap(q.now, q.cfg.Self, letter, c, k, hops)
+	return wrapInBundle(q.now, q.cfg.Self, letter, c, k, hops)
 }
 
 // BundleID returns the identity of the bundle that brings an op to a destination. Other nodes use it in
 // status reports.
 func BundleID(x *op.Op, dest fusion.Site) bundle.ID {
-	created := bundle.Timestamp{Time: bundle.DTNTimeOf(time.UnixMilli(x.At)), Seq: sequence(op.OpLetter, dest, x.Place(dest))}
+	created := bundle.Timestamp{Time: bundle.DTNTimeOf(time.UnixMilli(x.At)),
+		Seq: creationSequence(op.OpLetter, dest, x.SequenceAt(dest))}
 	return bundle.ID{Source: bundle.Site(x.Origin), Created: created}
 }
 
-// wrap puts a letter into a bundle. An op's bundle has the op's own time and number, so that every node
-// writes the same bundle every time.
-func wrap(now time.Time, self fusion.Site, letter []byte, c op.Content, k Key, hops uint8) ([]byte, error) {
-	p := bundle.Primary{CRC: bundle.CRC32C, Source: bundle.Site(k.Author), Destination: bundle.IPN(uint32(k.Dest), letters)}
+// wrapInBundle puts a letter into a bundle. An op's bundle has the op's own time and number, so that every
+// node writes the same bundle every time.
+func wrapInBundle(now time.Time, self fusion.Site, letter []byte, c op.Content, k Key, hops uint8) ([]byte, error) {
+	p := bundle.Primary{CRC: bundle.CRC32C, Source: bundle.Site(k.Author),
+		Destination: bundle.IPN(uint32(k.Dest), letterService)}
 	level := fusion.Immediate
 	switch x := c.(type) {
 	case *op.Op:
 		p.Created = BundleID(x, k.Dest).Created
-		p.Lifetime = uint64(opLife.Milliseconds())
+		p.Lifetime = uint64(opLifetime.Milliseconds())
 		if x.Lifetime > 0 {
 			p.Lifetime = uint64(x.Lifetime) * 1000
 		}
 		level = x.Level()
 	default:
-		p.Created = bundle.Timestamp{Time: bundle.DTNTimeOf(now), Seq: sequence(k.Kind, k.Dest, k.Incarnation^k.Incarnation>>32)}
-		p.Lifetime = uint64(replyLife.Milliseconds())
+		p.Created = bundle.Timestamp{Time: bundle.DTNTimeOf(now),
+			Seq: creationSequence(k.Kind, k.Dest, k.Incarnation^k.Incarnation>>32)}
+		p.Lifetime = uint64(replyLifetime.Milliseconds())
 	}
 	b := bundle.New(p, letter)
 	b.SetPrecedence(level)

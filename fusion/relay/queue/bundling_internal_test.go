@@ -14,7 +14,7 @@ func TestSequenceNumbersHave32BitsAndDiffer(t *testing.T) {
 		for _, kind := range []op.Kind{op.OpLetter, op.VoidLetter, op.AckLetter} {
 			for _, n := range []uint64{0, 1, 255, 1 << 17} {
 				k := Key{Dest: dest, Kind: kind, Seq: n}
-				s := sequence(kind, dest, n)
+				s := creationSequence(kind, dest, n)
 				if old, twice := seen[s]; twice || s > math.MaxUint32 {
 					t.Errorf("%+v has %#x, as %+v", k, s, old)
 				}
@@ -22,7 +22,8 @@ func TestSequenceNumbersHave32BitsAndDiffer(t *testing.T) {
 			}
 		}
 	}
-	if s := sequence(op.OpLetter, fusion.NewNumber(fusion.MaxSite, 9999).Terminal(), math.MaxUint64); s > math.MaxUint32 {
+	if s := creationSequence(op.OpLetter, fusion.NewNumber(fusion.MaxSite, 9999).Terminal(),
+		math.MaxUint64); s > math.MaxUint32 {
 		t.Errorf("to a terminal: %#x", s)
 	}
 }

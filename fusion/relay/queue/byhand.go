@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // Owed lists everything that a destination must get now, from this site or through it: first what we have of
@@ -22,13 +22,13 @@ func (q *Letters) Owed(dest fusion.Site) ([]Letter, error) {
 		k := Key{Dest: dest, Kind: op.AckLetter, Author: q.cfg.Self, Incarnation: b.Incarnation}
 		list = append(list, Letter{Key: k, Precedence: fusion.Immediate, Mark: b.Taken.Count()})
 	}
-	var waiting []*letter
-	for k, e := range q.m.letters {
+	var waiting []*queuedLetter
+	for k, e := range q.machine.letters {
 		if k.Dest == dest && (k.Kind != op.AckLetter || k.Author != q.cfg.Self) {
 			waiting = append(waiting, e)
 		}
 	}
-	slices.SortFunc(waiting, func(a, b *letter) int {
+	slices.SortFunc(waiting, func(a, b *queuedLetter) int {
 		return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(a.order, b.order))
 	})
 	for _, e := range waiting {
@@ -58,7 +58,7 @@ func (q *Letters) Inspect(bundles [][]byte) ([]Inspected, error) {
 			out = append(out, Inspected{Reason: reason})
 			continue
 		}
-		there, err := q.there(&x)
+		there, err := q.inRecord(&x)
 		if err != nil {
 			return nil, err
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // decide chooses the bearer that delivers a letter first. Flash and above gets two.
-func (m *Machine) decide(e *letter) Decision {
+func (m *Machine) decide(e *queuedLetter) Decision {
 	d := Decision{Key: e.Key, Precedence: e.Precedence, Size: e.Size}
 	all := m.choices(e)
 	if len(all) == 0 {
@@ -42,7 +42,7 @@ func bestTwo(all []Choice) (chosen, others []Choice) {
 }
 
 // choices lists the bearers that could carry a letter, the earliest delivery first.
-func (m *Machine) choices(e *letter) []Choice {
+func (m *Machine) choices(e *queuedLetter) []Choice {
 	var all []Choice
 	for _, n := range m.neighbours(e) {
 		hop := time.Duration(0)
@@ -51,17 +51,17 @@ func (m *Machine) choices(e *letter) []Choice {
 		}
 		up := make(map[string]bool)
 		for _, l := range m.links {
-			if l.neighbour != n || !l.profile.takes(e) || !l.bringsTo(e.Dest) || m.spares(l, e) {
+			if l.neighbour != n || !l.profile.accepts(e) || !l.bringsTo(e.Dest) || m.leftToOtherNode(l, e) {
 				continue
 			}
 			up[l.profile.Name] = true
-			ahead := l.before(e.Precedence)
-			expected := hop + m.penalty(l, e) + l.reckoned.expected(ahead, e.Size)
+			ahead := l.octetsBefore(e.Precedence)
+			expected := hop + m.penalty(l, e) + l.routingProfile.expected(ahead, e.Size)
 			all = append(all, Choice{Neighbour: n, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: expected})
 		}
 		for _, c := range m.contacts {
 			p := profile(c.Profile)
-			if c.Neighbour != n || !p.takes(e) || up[p.Name] || !c.To.After(m.now) {
+			if c.Neighbour != n || !p.accepts(e) || up[p.Name] || !c.To.After(m.now) {
 				continue
 			}
 			wait := max(c.From.Sub(m.now), 0)
@@ -77,7 +77,7 @@ func (m *Machine) choices(e *letter) []Choice {
 
 // neighbours lists the neighbours that a letter may be sent to: its destination and sites that forward to it,
 // but never the one that brought it.
-func (m *Machine) neighbours(e *letter) []fusion.Site {
+func (m *Machine) neighbours(e *queuedLetter) []fusion.Site {
 	out := []fusion.Site{e.Dest}
 	for _, n := range m.routes[e.Dest] {
 		if n != e.From && n != e.Author && !slices.Contains(out, n) {
@@ -103,11 +103,11 @@ func (m *Machine) carries(neighbour, to fusion.Site) bool {
 	return slices.ContainsFunc(m.links, func(l *link) bool { return l.neighbour == neighbour && slices.Contains(l.carries, to) })
 }
 
-// before returns how many octets go before a letter that is queued now.
-func (l *link) before(p fusion.Precedence) int64 {
-	n := l.below(p)
+// octetsBefore returns how many octets go before a letter that is queued now.
+func (l *link) octetsBefore(p fusion.Precedence) int64 {
+	n := l.octetsInDevice(p)
 	for level := range int(p) + 1 {
-		n += l.ahead[level]
+		n += l.queuedOctets[level]
 		if t := l.current[level]; t != nil {
 			n += int64(len(t.data) - t.offset)
 		}
@@ -121,10 +121,10 @@ func (m *Machine) Explain(k Key) (Decision, bool) {
 	if !there {
 		return Decision{}, false
 	}
-	d := e.choice
-	d.Handed = e.taker()
-	if e.left.Bearer != "" && len(e.queued)+len(e.active) == 0 {
-		d.Sent, d.Again = e.left.Bearer, max(e.retry.Sub(m.now), 0)
+	d := e.decision
+	d.Handed = e.confirmedBy()
+	if e.lastUnconfirmed.Bearer != "" && len(e.queued)+len(e.active) == 0 {
+		d.Sent, d.Again = e.lastUnconfirmed.Bearer, max(e.retryAt.Sub(m.now), 0)
 	}
 	return d, true
 }
@@ -155,16 +155,16 @@ func (m *Machine) Links() []LinkState {
 	var out []LinkState
 	for _, l := range m.links {
 		s := LinkState{Link: l.id, Neighbour: l.neighbour, Bearer: l.profile.Name, Carries: l.carries, OneWay: l.profile.OneWay,
-			Since: l.since, Ready: m.answers(l), Rate: l.profile.Rate}
+			Since: l.since, Ready: m.reachable(l), Rate: l.profile.Rate}
 		for level := range levels {
 			for _, x := range l.queue[level] {
-				if !x.e.gone && x.round == x.e.round {
+				if !x.letter.withdrawn && x.generation == x.letter.generation {
 					s.Queue[level].Count++
 				}
 			}
-			s.Queue[level].Octets = l.ahead[level]
+			s.Queue[level].Octets = l.queuedOctets[level]
 		}
-		s.Drained, s.Drains = l.profile.expected(l.before(fusion.Routine), 0), l.drains()
+		s.Drained, s.Drains = l.profile.expected(l.octetsBefore(fusion.Routine), 0), l.drainTimes()
 		out = append(out, s)
 	}
 	return out
@@ -179,7 +179,7 @@ func (m *Machine) Waiting(dest fusion.Site) (queues [levels]Queue, handed int) {
 		}
 		queues[e.Precedence].Count++
 		queues[e.Precedence].Octets += int64(e.Size)
-		if e.handed != 0 {
+		if e.handedTo != 0 {
 			handed++
 		}
 	}

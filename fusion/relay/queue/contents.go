@@ -72,42 +72,42 @@ func (Asked) output() {}
 func (Lost) output()  {}
 
 const (
-	asksOfLevel = 2         // contents of one level that are requested from a neighbour at once
-	maxServed   = 32        // contents that a neighbour may request at once
-	readOctets  = 128 << 10 // octets that are read at once
+	requestsPerLevel = 2         // contents of one level that are requested from a neighbour at once
+	maxServed        = 32        // contents that a neighbour may request at once
+	readOctets       = 128 << 10 // octets that are read at once
 
 	// A recording's share of a link's rate. With all overhead that is below 30 %, so that live speech and new
 	// messages find the link's buffers empty.
 	recordingShare = 0.25
 )
 
-// wanted is a Want and its progress.
-type wanted struct {
+// download is a Want and its progress.
+type download struct {
 	Want
-	order uint64
-	link  *link // the link that it was requested on; nil: none
-	ask   uint64
-	whole bool // complete, and waits for Unwant
-	later map[LinkID]time.Time
+	order    uint64
+	link     *link // the link that it was requested on; nil: none
+	request  uint64
+	complete bool // complete, and waits for Unwant
+	retryAt  map[LinkID]time.Time
 
-	pull   *pull // its progress on a link of whole bundles; nil: it wasn't requested there
-	silent int   // consecutive requests there without an answer
+	pull       *pull // its progress on a link of whole bundles; nil: it wasn't requested there
+	unanswered int   // consecutive requests there without an answer
 }
 
-// served is a content that a neighbour has requested.
-type served struct {
-	ask     uint64
-	want    Want
-	at      int64  // the next octet to be sent
-	end     int64  // the offset after the last one
-	buf     []byte // octets from at on
-	reading bool
-	parked  bool // it isn't here yet
-	speech  bool // it is a recording
-	posted  bool // it goes in bundles, to want.For
+// upload is a content that a neighbour has requested.
+type upload struct {
+	request   uint64
+	want      Want
+	offset    int64  // the next octet to be sent
+	end       int64  // the offset after the last one
+	buf       []byte // octets from offset on
+	reading   bool
+	parked    bool // it isn't here yet
+	recording bool // it is a recording
+	inBundles bool // it goes in bundles, to want.For
 }
 
-func (in Wants) happen(m *Machine) {
+func (in Wants) apply(m *Machine) {
 	named := make(map[Hash]bool, len(in.List))
 	for _, w := range in.List {
 		if w.Have >= w.Size {
@@ -117,78 +117,79 @@ func (in Wants) happen(m *Machine) {
 		old := m.wants[w.Hash]
 		if old == nil {
 			m.order++
-			m.wants[w.Hash] = &wanted{Want: w, order: m.order, later: make(map[LinkID]time.Time)}
+			m.wants[w.Hash] = &download{Want: w, order: m.order, retryAt: make(map[LinkID]time.Time)}
 		} else if w.Precedence < old.Precedence && old.link == nil {
 			old.Precedence = w.Precedence
 		}
 	}
 	for h, w := range m.wants {
 		if !named[h] {
-			m.stop(w)
+			m.cancelDownload(w)
 			delete(m.wants, h)
 		}
 	}
 }
 
-// stop tells a neighbour to send no more of a content.
-func (m *Machine) stop(w *wanted) {
+// cancelDownload tells a neighbour to send no more of a content.
+func (m *Machine) cancelDownload(w *download) {
 	if w.link == nil {
 		return
 	}
 	if w.pull == nil { // in bundles, it ends by itself after the requested octets
-		w.link.answer(&frame{kind: stopFrame, transfer: w.ask})
+		w.link.queueControl(&frame{kind: stopFrame, transfer: w.request})
 	}
-	w.leave()
+	w.endRequest()
 }
 
-// leave ends the request for a content on its link.
-func (w *wanted) leave() {
-	delete(w.link.asks, w.ask)
+// endRequest ends the request for a content on its link.
+func (w *download) endRequest() {
+	delete(w.link.downloads, w.request)
 	w.link, w.pull = nil, nil
 }
 
-func (in Unwant) happen(m *Machine) {
+func (in Unwant) apply(m *Machine) {
 	if w := m.wants[in.Hash]; w != nil {
-		m.stop(w)
+		m.cancelDownload(w)
 		delete(m.wants, in.Hash)
 	}
 }
 
-// askAll requests idle contents from the best source: the most urgent first, then those that have waited
-// longest.
-func (m *Machine) askAll() {
+// startDownloads requests idle contents from the best source: the most urgent first, then those that have
+// waited longest.
+func (m *Machine) startDownloads() {
 	if len(m.wants) == 0 {
 		return
 	}
-	var idle []*wanted
+	var idle []*download
 	for _, w := range m.wants {
-		if w.link == nil && !w.whole {
+		if w.link == nil && !w.complete {
 			idle = append(idle, w)
 		}
 	}
-	slices.SortFunc(idle, func(a, b *wanted) int {
+	slices.SortFunc(idle, func(a, b *download) int {
 		return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(a.order, b.order))
 	})
 	for _, w := range idle {
-		if l := m.source(w); l != nil {
-			l.next++
-			w.link, w.ask = l, l.next
-			l.asks[w.ask] = w
+		if l := m.bestSource(w); l != nil {
+			l.lastNumber++
+			w.link, w.request = l, l.lastNumber
+			l.downloads[w.request] = w
 			if l.profile.Bundles {
 				m.beginPull(w)
 				continue
 			}
-			l.answer(&frame{kind: askFrame, transfer: w.ask, hash: w.Hash, total: uint64(w.Size), offset: uint64(w.Have),
-				level: uint8(w.Precedence), site: w.From, hops: w.Hops})
+			l.queueControl(&frame{kind: requestFrame, transfer: w.request, hash: w.Hash, total: uint64(w.Size),
+				offset: uint64(w.Have), level: uint8(w.Precedence), site: w.From, hops: w.Hops})
 		}
 	}
 }
 
-// source returns the best link for a content: one that leads to its owner, else to a site that forwards for
-// it; of these the fastest.
-func (m *Machine) source(w *wanted) (best *link) {
+// bestSource returns the best link for a content: one that leads to its owner, else to a site that forwards
+// for it; of these the fastest.
+func (m *Machine) bestSource(w *download) (best *link) {
 	for _, l := range m.links {
-		if !m.brings(l, w.Want) || m.now.Before(w.later[l.id]) || l.askedAt(w.Precedence) >= asksOfLevel {
+		if !m.canBring(l, w.Want) || m.now.Before(w.retryAt[l.id]) ||
+			l.countDownloads(w.Precedence) >= requestsPerLevel {
 			continue
 		}
 		direct := l.neighbour == w.From
@@ -199,18 +200,18 @@ func (m *Machine) source(w *wanted) (best *link) {
 	return best
 }
 
-// leads reports whether a link leads to a site and carries contents of a precedence.
-func (m *Machine) leads(l *link, to fusion.Site, p fusion.Precedence) bool {
+// carriesFilesTo reports whether a link leads to a site and carries contents of a precedence.
+func (m *Machine) carriesFilesTo(l *link, to fusion.Site, p fusion.Precedence) bool {
 	able := !l.profile.OneWay
 	if l.profile.Bundles {
-		able = l.profile.Packet == 0 && m.cfg.Post != nil
+		able = l.profile.Packet == 0 && m.cfg.WriteFileMessage != nil
 	}
-	return able && l.ready && p <= l.profile.Lowest && m.askable(l, to) != 0
+	return able && l.ready && p <= l.profile.Lowest && m.providerFor(l, to) != 0
 }
 
-// askable returns the site behind a link that can provide another site's contents: that site itself, or one
-// that forwards for it. 0: there is none.
-func (m *Machine) askable(l *link, to fusion.Site) fusion.Site {
+// providerFor returns the site behind a link that can provide another site's contents: that site itself, or
+// one that forwards for it. 0: there is none.
+func (m *Machine) providerFor(l *link, to fusion.Site) fusion.Site {
 	reached := func(s fusion.Site) bool {
 		return l.neighbour == s || bearer.IsForeign(l.neighbour) && slices.Contains(l.carries, s)
 	}
@@ -223,14 +224,14 @@ func (m *Machine) askable(l *link, to fusion.Site) fusion.Site {
 	return 0
 }
 
-// brings reports whether a content can come by a link. It is never requested from the site that wants it.
-func (m *Machine) brings(l *link, w Want) bool {
-	return m.leads(l, w.From, w.Precedence) && m.askable(l, w.From) != w.For
+// canBring reports whether a content can come by a link. It is never requested from the site that wants it.
+func (m *Machine) canBring(l *link, w Want) bool {
+	return m.carriesFilesTo(l, w.From, w.Precedence) && m.providerFor(l, w.From) != w.For
 }
 
 // Reaches reports whether any link can bring a site's contents.
 func (m *Machine) Reaches(site fusion.Site, p fusion.Precedence) bool {
-	return slices.ContainsFunc(m.links, func(l *link) bool { return m.leads(l, site, p) })
+	return slices.ContainsFunc(m.links, func(l *link) bool { return m.carriesFilesTo(l, site, p) })
 }
 
 // Brings reports whether a content can come now: a link leads to its owner without going through the
@@ -238,18 +239,18 @@ func (m *Machine) Reaches(site fusion.Site, p fusion.Precedence) bool {
 func (m *Machine) Brings(w Want) bool {
 	var later map[LinkID]time.Time
 	if old := m.wants[w.Hash]; old != nil {
-		if old.link != nil || old.whole {
+		if old.link != nil || old.complete {
 			return true
 		}
-		later = old.later
+		later = old.retryAt
 	}
 	return slices.ContainsFunc(m.links, func(l *link) bool {
-		return m.brings(l, w) && !m.now.Before(later[l.id])
+		return m.canBring(l, w) && !m.now.Before(later[l.id])
 	})
 }
 
-func (l *link) askedAt(p fusion.Precedence) (n int) {
-	for _, w := range l.asks {
+func (l *link) countDownloads(p fusion.Precedence) (n int) {
+	for _, w := range l.downloads {
 		if w.Precedence == p {
 			n++
 		}
@@ -257,43 +258,44 @@ func (l *link) askedAt(p fusion.Precedence) (n int) {
 	return n
 }
 
-// asked handles a neighbour's request.
-func (m *Machine) asked(l *link, f frame) {
+// handleRequest handles a neighbour's request.
+func (m *Machine) handleRequest(l *link, f frame) {
 	w := Want{Hash: f.hash, Size: int64(f.total), From: f.site, Precedence: fusion.Precedence(f.level), For: l.neighbour, Hops: f.hops + 1}
-	if w.Size <= 0 || f.offset >= f.total || !w.Precedence.Valid() || l.serving(f.transfer) != nil {
+	if w.Size <= 0 || f.offset >= f.total || !w.Precedence.Valid() || l.findUpload(f.transfer) != nil {
 		m.breakLink(l, "a request that cannot be")
 		return
 	}
-	if len(l.served) >= maxServed || f.hops >= maxHops {
-		l.answer(&frame{kind: lackFrame, transfer: f.transfer, later: true})
+	if len(l.uploads) >= maxServed || f.hops >= maxHops {
+		l.queueControl(&frame{kind: unavailableFrame, transfer: f.transfer, later: true})
 		return
 	}
-	l.served = append(l.served, &served{ask: f.transfer, want: w, at: int64(f.offset), end: w.Size})
+	l.uploads = append(l.uploads, &upload{request: f.transfer, want: w, offset: int64(f.offset), end: w.Size})
 }
 
-func (l *link) serving(ask uint64) *served {
-	for _, s := range l.served {
-		if s.ask == ask {
+func (l *link) findUpload(ask uint64) *upload {
+	for _, s := range l.uploads {
+		if s.request == ask {
 			return s
 		}
 	}
 	return nil
 }
 
-// servable returns the content of a level whose next octets are ready to send, and reads ahead.
-func (m *Machine) servable(l *link, p fusion.Precedence) *served {
-	for _, s := range l.served {
-		if s.want.Precedence != p || s.parked || s.posted && len(l.posts) >= maxPosts {
+// nextUpload returns the content of a level whose next octets are ready to send, and reads ahead.
+func (m *Machine) nextUpload(l *link, p fusion.Precedence) *upload {
+	for _, s := range l.uploads {
+		if s.want.Precedence != p || s.parked || s.inBundles && len(l.unansweredChunks) >= maxFileMessages {
 			continue
 		}
-		if rest := s.end - s.at - int64(len(s.buf)); rest > 0 && !s.reading && len(s.buf) < readOctets/2 {
+		if rest := s.end - s.offset - int64(len(s.buf)); rest > 0 && !s.reading && len(s.buf) < readOctets/2 {
 			s.reading = true
-			m.give(Read{Link: l.id, Ask: s.ask, Hash: s.want.Hash, From: s.want.From, Offset: s.at + int64(len(s.buf)), Length: int(min(rest, readOctets))})
+			m.emit(Read{Link: l.id, Ask: s.request, Hash: s.want.Hash, From: s.want.From,
+				Offset: s.offset + int64(len(s.buf)), Length: int(min(rest, readOctets))})
 		}
 		if len(s.buf) == 0 {
 			return nil
 		}
-		if s.speech && m.now.Before(l.fill) {
+		if s.recording && m.now.Before(l.recordingPausedUntil) {
 			continue
 		}
 		return s
@@ -301,19 +303,20 @@ func (m *Machine) servable(l *link, p fusion.Precedence) *served {
 	return nil
 }
 
-// slice returns the next frame of a content, or nil if it can't be written.
-func (m *Machine) slice(l *link, s *served) *frame {
-	n := min(l.pieceOctets(), len(s.buf))
-	f := &frame{kind: pieceFrame, transfer: s.ask, data: s.buf[:n]}
-	if s.posted {
-		f = m.postPiece(l, s, s.buf[:n])
+// nextChunkFrame returns the next frame of a content, or nil if it can't be written.
+func (m *Machine) nextChunkFrame(l *link, s *upload) *frame {
+	n := min(l.chunkSize(), len(s.buf))
+	f := &frame{kind: chunkFrame, transfer: s.request, data: s.buf[:n]}
+	if s.inBundles {
+		f = m.chunkInBundle(l, s, s.buf[:n])
 	}
 	s.buf = s.buf[n:]
-	if s.speech && l.profile.Rate > 0 {
-		l.fill = m.now.Add(time.Duration(float64(n+frameHead) * 8 / (recordingShare * float64(l.profile.Rate)) * float64(time.Second)))
+	if s.recording && l.profile.Rate > 0 {
+		seconds := float64(n+frameOverhead) * 8 / (recordingShare * float64(l.profile.Rate))
+		l.recordingPausedUntil = m.now.Add(time.Duration(seconds * float64(time.Second)))
 	}
-	if s.at += int64(n); s.at == s.end || f == nil {
-		l.forget(s)
+	if s.offset += int64(n); s.offset == s.end || f == nil {
+		l.removeUpload(s)
 	}
 	return f
 }
@@ -321,75 +324,78 @@ func (m *Machine) slice(l *link, s *served) *frame {
 // Wake returns when the next link may go on with a recording; zero: none waits for that.
 func (m *Machine) Wake() (at time.Time) {
 	for _, l := range m.links {
-		waits := func(s *served) bool { return s.speech && len(s.buf) > 0 }
-		if l.room && m.now.Before(l.fill) && (at.IsZero() || l.fill.Before(at)) && slices.ContainsFunc(l.served, waits) {
-			at = l.fill
+		waits := func(s *upload) bool { return s.recording && len(s.buf) > 0 }
+		if l.hasRoom && m.now.Before(l.recordingPausedUntil) && (at.IsZero() || l.recordingPausedUntil.Before(at)) &&
+			slices.ContainsFunc(l.uploads, waits) {
+			at = l.recordingPausedUntil
 		}
 	}
 	return at
 }
 
-func (l *link) forget(s *served) {
-	l.served = slices.DeleteFunc(l.served, func(x *served) bool { return x == s })
+func (l *link) removeUpload(s *upload) {
+	l.uploads = slices.DeleteFunc(l.uploads, func(x *upload) bool { return x == s })
 }
 
-func (in Octets) happen(m *Machine) {
+func (in Octets) apply(m *Machine) {
 	l := m.link(in.Link)
 	if l == nil {
 		return
 	}
-	s := l.serving(in.Ask)
+	s := l.findUpload(in.Ask)
 	if s == nil {
 		return // the request was withdrawn
 	}
-	s.reading, s.speech = false, in.Recording
+	s.reading, s.recording = false, in.Recording
 	switch {
 	case len(in.Data) > 0:
-		s.buf = append(s.buf, in.Data[:min(int64(len(in.Data)), s.end-s.at-int64(len(s.buf)))]...)
+		s.buf = append(s.buf, in.Data[:min(int64(len(in.Data)), s.end-s.offset-int64(len(s.buf)))]...)
 	case in.NotHere && !in.Gone && s.want.From != m.cfg.Self:
 		s.parked = true
-		m.give(Asked{s.want})
+		m.emit(Asked{s.want})
 	default:
-		m.lacks(l, s, in.Gone)
+		m.sendUnavailable(l, s, in.Gone)
 	}
 }
 
-// lacks tells the requester that a content isn't available now, or never again.
-func (m *Machine) lacks(l *link, s *served, gone bool) {
-	l.forget(s)
-	if s.posted {
-		m.say(l, s.want.For, Post{Kind: LackPost, Hash: s.want.Hash, Size: s.want.Size, Level: s.want.Precedence, Gone: gone})
+// sendUnavailable tells the requester that a content isn't available now, or never again.
+func (m *Machine) sendUnavailable(l *link, s *upload, gone bool) {
+	l.removeUpload(s)
+	if s.inBundles {
+		m.sendFileMessage(l, s.want.For,
+			FileMessage{Kind: FileUnavailable, Hash: s.want.Hash, Size: s.want.Size, Level: s.want.Precedence,
+				Gone: gone})
 		return
 	}
-	l.answer(&frame{kind: lackFrame, transfer: s.ask, later: !gone})
+	l.queueControl(&frame{kind: unavailableFrame, transfer: s.request, later: !gone})
 }
 
-func (in Here) happen(m *Machine) {
+func (in Here) apply(m *Machine) {
 	for _, l := range m.links {
-		for _, s := range slices.Clone(l.served) {
+		for _, s := range slices.Clone(l.uploads) {
 			if s.want.Hash != in.Hash || !s.parked {
 				continue
 			}
 			if s.parked = false; in.Gone {
-				m.lacks(l, s, true)
+				m.sendUnavailable(l, s, true)
 			}
 		}
 	}
 }
 
-func (in NotNow) happen(m *Machine) {
+func (in NotNow) apply(m *Machine) {
 	for _, l := range m.links {
-		for _, s := range slices.Clone(l.served) {
+		for _, s := range slices.Clone(l.uploads) {
 			if s.want.Hash == in.Hash && s.parked {
-				m.lacks(l, s, false)
+				m.sendUnavailable(l, s, false)
 			}
 		}
 	}
 }
 
-// piece handles octets of a content that a neighbour sent.
-func (m *Machine) piece(l *link, f frame) {
-	w := l.asks[f.transfer]
+// handleChunk handles octets of a content that a neighbour sent.
+func (m *Machine) handleChunk(l *link, f frame) {
+	w := l.downloads[f.transfer]
 	if w == nil {
 		return // the request was stopped while this was on its way
 	}
@@ -397,38 +403,39 @@ func (m *Machine) piece(l *link, f frame) {
 		m.breakLink(l, "a piece that does not fit")
 		return
 	}
-	m.give(Piece{Want: w.Want, Data: f.data})
+	m.emit(Piece{Want: w.Want, Data: f.data})
 	if w.Have += int64(len(f.data)); w.Have == w.Size {
-		w.whole, w.link = true, nil
-		delete(l.asks, f.transfer)
+		w.complete, w.link = true, nil
+		delete(l.downloads, f.transfer)
 	}
 }
 
-// lack handles a neighbour's answer that it doesn't have a content.
-func (m *Machine) lack(l *link, f frame) {
-	w := l.asks[f.transfer]
+// handleUnavailable handles a neighbour's answer that it doesn't have a content.
+func (m *Machine) handleUnavailable(l *link, f frame) {
+	w := l.downloads[f.transfer]
 	if w != nil {
-		m.lacking(w, !f.later, laterRetry)
+		m.postponeDownload(w, !f.later, laterRetry)
 	}
 }
 
-// lacking lets a content rest that its link doesn't bring now, or never. Others of its level then go first.
-func (m *Machine) lacking(w *wanted, gone bool, rest time.Duration) {
+// postponeDownload lets a content rest that its link doesn't bring now, or never. Others of its level then go
+// first.
+func (m *Machine) postponeDownload(w *download, gone bool, rest time.Duration) {
 	l := w.link
-	w.leave()
+	w.endRequest()
 	m.order++
 	w.order = m.order
-	w.later[l.id] = m.now.Add(rest)
+	w.retryAt[l.id] = m.now.Add(rest)
 	if gone {
-		w.later[l.id] = m.now.Add(maxRetry)
-		m.give(Lost{w.Want})
+		w.retryAt[l.id] = m.now.Add(maxRetry)
+		m.emit(Lost{w.Want})
 	}
 }
 
-// unask frees what was requested on a link for other links.
-func (l *link) unask() {
-	for _, w := range l.asks {
-		w.leave()
-		delete(w.later, l.id)
+// releaseDownloads frees what was requested on a link for other links.
+func (l *link) releaseDownloads() {
+	for _, w := range l.downloads {
+		w.endRequest()
+		delete(w.retryAt, l.id)
 	}
 }

@@ -16,7 +16,9 @@ func TestRecordingsLeaveMostOfALinkToOthers(t *testing.T) {
 		began := now
 		m.Handle(now, LinkUp{Link: 1, Neighbour: 2, Profile: bearer.Profile{Name: "vsat", Rate: rate, Frame: 500, Lowest: fusion.Routine}})
 		m.Handle(now, Received{Link: 1, Data: (&frame{kind: helloFrame, site: 2}).append(nil)})
-		m.Handle(now, Received{Link: 1, Data: (&frame{kind: askFrame, transfer: 7, total: size, level: uint8(fusion.Routine), site: 1}).append(nil)})
+		m.Handle(now, Received{Link: 1,
+			Data: (&frame{kind: requestFrame, transfer: 7, total: size, level: uint8(fusion.Routine),
+				site: 1}).append(nil)})
 		sent := 0
 		for steps := 0; sent < size && steps < 10_000; steps++ {
 			out := slices.Clone(m.Handle(now, Room{Link: 1}))
@@ -25,7 +27,7 @@ func TestRecordingsLeaveMostOfALinkToOthers(t *testing.T) {
 				out = out[1:]
 				switch x := x.(type) {
 				case Send:
-					if f, ok := parseFrame(x.Data); ok && f.kind == pieceFrame {
+					if f, ok := parseFrame(x.Data); ok && f.kind == chunkFrame {
 						sent += len(f.data)
 					}
 					now = now.Add(time.Duration(len(x.Data)) * 8 * time.Second / rate) // the link is busy with it

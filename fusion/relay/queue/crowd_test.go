@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // passing puts letters from one site to another into the record of this one, which forwards them.
@@ -27,7 +27,7 @@ func (s *site) passing(from, to fusion.Site, letters ...op.Content) {
 }
 
 func said(from, to fusion.Site, seq uint64, p fusion.Precedence) *op.Op {
-	return &op.Op{ID: fusion.ID{byte(from), byte(seq >> 8), byte(seq)}, Origin: from, Incarnation: 1, Type: op.MessageSent, Version: 1, Precedence: uint8(p), Audience: []op.Place{{Site: to, Seq: seq}}}
+	return &op.Op{ID: fusion.ID{byte(from), byte(seq >> 8), byte(seq)}, Origin: from, Incarnation: 1, Type: op.MessageSent, Version: 1, Precedence: uint8(p), Audience: []op.Sequence{{Site: to, Seq: seq}}}
 }
 
 func TestTheUrgentIsQueuedBehindTenThousandLettersOfAnotherSite(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/kv"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // forgetPeers gives a site a new record that knows only some of the others.

@@ -13,19 +13,19 @@ func (m *Machine) Expect(k Key) (Decision, bool) {
 	if !there {
 		return Decision{}, false
 	}
-	d := Decision{Key: k, Precedence: e.Precedence, Size: e.Size, Handed: e.taker()}
+	d := Decision{Key: k, Precedence: e.Precedence, Size: e.Size, Handed: e.confirmedBy()}
 	for _, l := range e.active {
 		left := e.Size
-		if t := l.current[e.Precedence]; t != nil && t.e == e {
+		if t := l.current[e.Precedence]; t != nil && t.letter == e {
 			left = len(t.data) - t.offset
 		}
-		d.Chosen = append(d.Chosen, l.choice(m.urgent(l, e), left))
+		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e), left))
 	}
 	for _, l := range e.queued {
-		d.Chosen = append(d.Chosen, l.choice(m.urgent(l, e)+l.earlier(e), e.Size))
+		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e)+l.octetsOfLevelBefore(e), e.Size))
 	}
-	if len(d.Chosen) == 0 && e.left.Bearer != "" {
-		d.Chosen = append(d.Chosen, e.left)
+	if len(d.Chosen) == 0 && e.lastUnconfirmed.Bearer != "" {
+		d.Chosen = append(d.Chosen, e.lastUnconfirmed)
 	}
 	if len(d.Chosen) == 0 && d.Handed == 0 {
 		if now := m.decide(e); len(now.Chosen) > 0 && now.Chosen[0].Link == 0 {
@@ -44,36 +44,36 @@ func (l *link) choice(ahead int64, size int) Choice {
 	return Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: l.stall + l.profile.expected(ahead, size)}
 }
 
-// urgent returns how many octets of higher precedence go before a letter.
-func (m *Machine) urgent(l *link, e *letter) int64 {
+// moreUrgentOctets returns how many octets of higher precedence go before a letter.
+func (m *Machine) moreUrgentOctets(l *link, e *queuedLetter) int64 {
 	if e.Precedence == 0 {
 		return 0
 	}
-	return l.before(e.Precedence - 1)
+	return l.octetsBefore(e.Precedence - 1)
 }
 
-// earlier returns how many octets of the same precedence go before a letter.
-func (l *link) earlier(e *letter) int64 {
+// octetsOfLevelBefore returns how many octets of the same precedence go before a letter.
+func (l *link) octetsOfLevelBefore(e *queuedLetter) int64 {
 	n := int64(0)
-	if t := l.current[e.Precedence]; t != nil && t.e != e {
+	if t := l.current[e.Precedence]; t != nil && t.letter != e {
 		n = int64(len(t.data) - t.offset)
 	}
 	for _, s := range l.queue[e.Precedence] {
-		if s.e == e && s.round == e.round {
+		if s.letter == e && s.generation == e.generation {
 			break
 		}
-		if !s.e.gone && s.round == s.e.round {
-			n += l.size(s.e)
+		if !s.letter.withdrawn && s.generation == s.letter.generation {
+			n += l.size(s.letter)
 		}
 	}
 	return n
 }
 
-// drains returns how long it takes to deliver what is queued at each precedence.
-func (l *link) drains() (out [levels]time.Duration) {
+// drainTimes returns how long it takes to deliver what is queued at each precedence.
+func (l *link) drainTimes() (out [levels]time.Duration) {
 	for level := range levels {
-		if l.ahead[level] > 0 || l.current[level] != nil {
-			out[level] = l.profile.expected(l.before(fusion.Precedence(level)), 0)
+		if l.queuedOctets[level] > 0 || l.current[level] != nil {
+			out[level] = l.profile.expected(l.octetsBefore(fusion.Precedence(level)), 0)
 		}
 	}
 	return out

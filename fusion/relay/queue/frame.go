@@ -13,27 +13,27 @@ import (
 type frameKind byte
 
 const (
-	helloFrame   frameKind = 1 // the sender's site, and the partial transfers that it keeps
-	dataFrame    frameKind = 2 // a piece of a transfer
-	takenFrame   frameKind = 3 // the transfer is in the receiver's record
-	refusedFrame frameKind = 4 // the receiver didn't take it
-	dropFrame    frameKind = 5 // the sender gives up a transfer
-	askFrame     frameKind = 6 // a request for a content, from an offset to its end
-	pieceFrame   frameKind = 7 // the content's next octets
-	lackFrame    frameKind = 8 // the content isn't available, now or ever
-	stopFrame    frameKind = 9 // the content is no longer wanted
+	helloFrame       frameKind = 1 // the sender's site, and the partial transfers that it keeps
+	dataFrame        frameKind = 2 // a piece of a transfer
+	takenFrame       frameKind = 3 // the transfer is in the receiver's record
+	refusedFrame     frameKind = 4 // the receiver didn't take it
+	dropFrame        frameKind = 5 // the sender gives up a transfer
+	requestFrame     frameKind = 6 // a request for a content, from an offset to its end
+	chunkFrame       frameKind = 7 // the content's next octets
+	unavailableFrame frameKind = 8 // the content isn't available, now or ever
+	stopFrame        frameKind = 9 // the content is no longer wanted
 )
 
 // frameVersion is the version of the protocol between two sites.
 const frameVersion = 1
 
-// maxHolds limits the partial transfers that a Hello lists.
-const maxHolds = 32
+// maxHelloPartials limits the partial transfers that a Hello lists.
+const maxHelloPartials = 32
 
 // Digest identifies a transfer's data by the first half of its SHA-256.
 type Digest [16]byte
 
-type hold struct {
+type partialTransfer struct {
 	digest Digest
 	have   uint64
 }
@@ -41,44 +41,44 @@ type hold struct {
 // frame is a link frame. Its kind decides which fields are used.
 type frame struct {
 	kind     frameKind
-	site     fusion.Site // hello: the sender; ask: the site that owns the content
-	holds    []hold      // hello
-	transfer uint64      // all but hello. For contents: the request's number
-	first    bool        // data: the transfer's first frame on this link
-	digest   Digest      // data, when first
-	total    uint64      // data, when first; ask
-	offset   uint64      // data, ask
-	data     []byte      // data, piece
-	later    bool        // refused: it may be sent again; lack: it may be asked for again
-	hash     Hash        // ask
-	level    uint8       // ask: the content's precedence
-	hops     uint8       // ask: how many sites the request has passed
+	site     fusion.Site       // hello: the sender; request: the site that owns the content
+	partials []partialTransfer // hello
+	transfer uint64            // all but hello. For contents: the request's number
+	first    bool              // data: the transfer's first frame on this link
+	digest   Digest            // data, when first
+	total    uint64            // data, when first; request
+	offset   uint64            // data, request
+	data     []byte            // data, chunk
+	later    bool              // refused: it may be sent again; unavailable: it may be asked for again
+	hash     Hash              // request
+	level    uint8             // request: the content's precedence
+	hops     uint8             // request: how many sites the request has passed
 }
 
-// frameHead is the largest size of a data frame without its data.
-const frameHead = 2 + 3*binary.MaxVarintLen64 + len(Digest{})
+// frameOverhead is the largest size of a data frame without its data.
+const frameOverhead = 2 + 3*binary.MaxVarintLen64 + len(Digest{})
 
 func (f *frame) append(b []byte) []byte {
 	b = append(b, byte(f.kind))
 	switch f.kind {
 	case helloFrame:
 		b = binary.AppendUvarint(binary.AppendUvarint(b, frameVersion), uint64(f.site))
-		b = binary.AppendUvarint(b, uint64(len(f.holds)))
-		for _, h := range f.holds {
+		b = binary.AppendUvarint(b, uint64(len(f.partials)))
+		for _, h := range f.partials {
 			b = binary.AppendUvarint(append(b, h.digest[:]...), h.have)
 		}
 	case dataFrame:
-		b = append(binary.AppendUvarint(b, f.transfer), flag(f.first))
+		b = append(binary.AppendUvarint(b, f.transfer), boolOctet(f.first))
 		if f.first {
 			b = binary.AppendUvarint(append(b, f.digest[:]...), f.total)
 		}
 		b = append(binary.AppendUvarint(b, f.offset), f.data...)
-	case refusedFrame, lackFrame:
-		b = append(binary.AppendUvarint(b, f.transfer), flag(f.later))
-	case askFrame:
+	case refusedFrame, unavailableFrame:
+		b = append(binary.AppendUvarint(b, f.transfer), boolOctet(f.later))
+	case requestFrame:
 		b = append(append(binary.AppendUvarint(b, f.transfer), f.hash[:]...), f.level, f.hops)
 		b = binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(b, uint64(f.site)), f.total), f.offset)
-	case pieceFrame:
+	case chunkFrame:
 		b = append(binary.AppendUvarint(b, f.transfer), f.data...)
 	default:
 		b = binary.AppendUvarint(b, f.transfer)
@@ -86,7 +86,7 @@ func (f *frame) append(b []byte) []byte {
 	return b
 }
 
-func flag(yes bool) byte {
+func boolOctet(yes bool) byte {
 	if yes {
 		return 1
 	}
@@ -119,11 +119,11 @@ func parseFrame(b []byte) (f frame, ok bool) {
 		}
 		f.offset = r.uint()
 		f.data, r.Rest = r.Rest, nil
-	case refusedFrame, lackFrame:
+	case refusedFrame, unavailableFrame:
 		f.transfer, f.later = r.uint(), r.Take(1)[0]&1 != 0
-	case askFrame:
-		r.ask(&f)
-	case pieceFrame:
+	case requestFrame:
+		r.request(&f)
+	case chunkFrame:
 		f.transfer = r.uint()
 		f.data, r.Rest = r.Rest, nil
 	case takenFrame, dropFrame, stopFrame:
@@ -139,18 +139,19 @@ func (r *frameReader) hello(f *frame) {
 		r.OK = false
 	}
 	site, n := r.uint(), r.uint()
-	// Machine.hello checks that the site is the neighbour.
-	if site > math.MaxUint32 || !fusion.Site(site).Valid() && !bearer.IsForeign(fusion.Site(site)) || n > maxHolds {
+	// Machine.handleHello checks that the site is the neighbour.
+	if site > math.MaxUint32 || !fusion.Site(site).Valid() && !bearer.IsForeign(fusion.Site(site)) ||
+		n > maxHelloPartials {
 		r.OK = false
 		return
 	}
 	f.site = fusion.Site(site)
 	for range n {
-		f.holds = append(f.holds, hold{Digest(r.Take(len(Digest{}))), r.uint()})
+		f.partials = append(f.partials, partialTransfer{Digest(r.Take(len(Digest{}))), r.uint()})
 	}
 }
 
-func (r *frameReader) ask(f *frame) {
+func (r *frameReader) request(f *frame) {
 	f.transfer, f.hash = r.uint(), Hash(r.Take(len(Hash{})))
 	f.level, f.hops = r.Take(1)[0], r.Take(1)[0]
 	site := r.uint()

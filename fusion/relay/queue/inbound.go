@@ -10,31 +10,32 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // arrival is a letter that came by a link and is not in the record yet.
 type arrival struct {
-	link     LinkID
-	transfer uint64
-	letter   state.RelayLetter
-	content  op.Content
-	left     uint64 // of an acknowledgement: how many of its numbers the record lacks
-	tries    int    // proposals of which the record took nothing
+	link       LinkID
+	transfer   uint64
+	letter     state.RelayLetter
+	content    op.Content
+	unrecorded uint64 // for an acknowledgement: how many of its numbers the record lacks
+	tries      int    // proposals of which the record took nothing
+	arrivedAt  time.Time
 }
 
 // batch is what came from one neighbour and goes into the record together.
 type batch struct {
-	letters  []arrival
-	octets   int
-	urgent   bool
-	under    bool      // a proposal is under way
-	proposed time.Time // when the last one was made
-	most     int       // letters in the next proposal, after one that was too large for the record; 0: no limit
+	letters    []arrival
+	octets     int
+	urgent     bool
+	inFlight   []arrival // the letters of the proposal that is under way
+	proposedAt time.Time // when the last one was made
+	limit      int       // letters in the next proposal, after one that was too large for the record; 0: no limit
 }
 
 const (
@@ -47,19 +48,19 @@ const (
 	maxHops      = 8
 )
 
-// arrived verifies a bundle and queues its letter for the record. A letter that is already there is only
-// answered.
-func (q *Letters) arrived(a Arrived) {
+// handleArrived verifies a bundle and queues its letter for the record. A letter that is already there is
+// only answered.
+func (q *Letters) handleArrived(a Arrived) {
 	x := arrival{link: a.Link, transfer: a.Transfer}
-	data, cut := q.join(a)
+	data, cut := q.reassemble(a)
 	if cut {
 		if x.link, x.transfer = 0, 0; data == nil { // the fragments were answered already
 			return
 		}
 	}
 	b, reason := q.unwrap(a.Neighbour, data)
-	if reason == "" && q.isPost(b) {
-		q.takePost(x, b)
+	if reason == "" && q.isFileMessage(b) {
+		q.takeFileMessage(x, b)
 		return
 	}
 	later := false
@@ -74,21 +75,22 @@ func (q *Letters) arrived(a Arrived) {
 	if bearer.IsForeign(a.Neighbour) {
 		q.feed(Heard{Site: op.Author(x.content)})
 	}
-	there, err := q.there(&x)
+	there, err := q.inRecord(&x)
 	if err != nil {
 		q.feed(Reject{Link: a.Link, Transfer: a.Transfer, Later: true})
 		return
 	}
 	if there {
-		q.settle(x)
+		q.confirmTaken(x)
 		q.acknowledgeContent(x.content, true)
 		return
 	}
-	if !q.allows(x.content, len(x.letter.Data)) {
+	if !q.chargeAllowance(x.content, len(x.letter.Data)) {
 		q.rejected["more_than_allowed"]++
 		q.feed(Reject{Link: a.Link, Transfer: a.Transfer, Later: true})
 		return
 	}
+	x.arrivedAt = q.now
 	q.batchOf(a.Neighbour).add(x)
 }
 
@@ -101,10 +103,10 @@ func (q *Letters) batchOf(neighbour fusion.Site) *batch {
 	return b
 }
 
-// takePost passes on a Post. It is answered at once, because lost octets are requested again.
-func (q *Letters) takePost(x arrival, b *bundle.Bundle) {
-	q.settle(x)
-	in, err := q.openPost(b)
+// takeFileMessage passes on a FileMessage. It is answered at once, because lost octets are requested again.
+func (q *Letters) takeFileMessage(x arrival, b *bundle.Bundle) {
+	q.confirmTaken(x)
+	in, err := q.openFileMessage(b)
 	if err != nil {
 		q.rejected[fusion.ReasonOf(err)]++
 		return
@@ -144,7 +146,8 @@ func (q *Letters) unwrap(neighbour fusion.Site, data []byte) (b *bundle.Bundle, 
 }
 
 func (q *Letters) openLetter(b *bundle.Bundle, x *arrival) (reason string, later bool) {
-	if dest := b.Primary.Destination; !dest.IsIPN() || dest.Allocator() != 0 || dest.Service() != letters || !fusion.Site(dest.Node()).Valid() {
+	if dest := b.Primary.Destination; !dest.IsIPN() || dest.Allocator() != 0 || dest.Service() != letterService ||
+		!fusion.Site(dest.Node()).Valid() {
 		return "bundle_for_no_one", false
 	}
 	x.letter.Dest = fusion.Site(b.Primary.Destination.Node())
@@ -155,9 +158,9 @@ func (q *Letters) openLetter(b *bundle.Bundle, x *arrival) (reason string, later
 		return "site_unknown", true // this site may enrol it soon
 	}
 	if err != nil {
-		return fusion.ReasonOf(err), errors.Is(err, op.ErrVoucher) && q.laterVouched(x.letter.Data)
+		return fusion.ReasonOf(err), errors.Is(err, op.ErrVoucher) && q.mayBeVouchedLater(x.letter.Data)
 	}
-	if destOf(x.content, x.letter.Dest) == 0 {
+	if sequenceAt(x.content, x.letter.Dest) == 0 {
 		return "letter_not_for_it", false
 	}
 	if x.letter.Dest == q.cfg.Self {
@@ -186,18 +189,18 @@ func (q *Letters) verify(data []byte) (op.Content, error) {
 // terminal's home site or forwards for the author. An author with its own link to us speaks for itself, so
 // that a site in the wrong hands can't forge its letters.
 func (q *Letters) mayVouch(by, author fusion.Site) bool {
-	return by == author.Home() || slices.Contains(q.peers[author].Via, by) && !q.m.ownLink(author)
+	return by == author.Home() || slices.Contains(q.peers[author].Via, by) && !q.machine.hasOwnLink(author)
 }
 
-// laterVouched reports whether a letter may be taken later although nobody may vouch for it now. Meanwhile
-// its author uses its own link.
-func (q *Letters) laterVouched(data []byte) bool {
+// mayBeVouchedLater reports whether a letter may be taken later although nobody may vouch for it now.
+// Meanwhile its author uses its own link.
+func (q *Letters) mayBeVouchedLater(data []byte) bool {
 	l, c, err := op.Read(data)
 	return err == nil && slices.Contains(q.peers[op.Author(c)].Via, l.Voucher())
 }
 
-// ownLink reports whether a site has its own link to us, by which its letters come with its signature.
-func (m *Machine) ownLink(s fusion.Site) bool {
+// hasOwnLink reports whether a site has its own link to us, by which its letters come with its signature.
+func (m *Machine) hasOwnLink(s fusion.Site) bool {
 	return slices.ContainsFunc(m.links, func(l *link) bool { return l.neighbour == s && l.ready && l.profile.Packet == 0 && !l.profile.OneWay })
 }
 
@@ -214,11 +217,11 @@ func (q *Letters) openTransit(b *bundle.Bundle, x *arrival) (reason string, late
 	return "", false
 }
 
-// destOf returns a letter's number at a destination, 1 if it has none, or 0 if it isn't for that site.
-func destOf(c op.Content, dest fusion.Site) uint64 {
+// sequenceAt returns a letter's number at a destination, 1 if it has none, or 0 if it isn't for that site.
+func sequenceAt(c op.Content, dest fusion.Site) uint64 {
 	switch c := c.(type) {
 	case *op.Op:
-		return c.Place(dest)
+		return c.SequenceAt(dest)
 	case *op.Void:
 		if c.Dest == dest {
 			return 1
@@ -238,8 +241,8 @@ func (q *Letters) keyOf(s fusion.Site) ed25519.PublicKey {
 	return nil
 }
 
-// there reports whether a letter is already in the record.
-func (q *Letters) there(x *arrival) (yes bool, err error) {
+// inRecord reports whether a letter is already in the record.
+func (q *Letters) inRecord(x *arrival) (yes bool, err error) {
 	err = q.cfg.Record.View(func(v *state.View) error {
 		if x.letter.Dest != q.cfg.Self {
 			k, _ := ledger.TransitOf(x.letter.Dest, x.content)
@@ -253,7 +256,7 @@ func (q *Letters) there(x *arrival) (yes bool, err error) {
 		switch c := x.content.(type) {
 		case *op.Op:
 			taken, err := q.takenOf(v, stream{c.Origin, c.Incarnation})
-			yes = taken.Has(c.Place(q.cfg.Self))
+			yes = taken.Has(c.SequenceAt(q.cfg.Self))
 			return err
 		case *op.Void:
 			taken, err := q.takenOf(v, stream{c.Origin, c.Incarnation})
@@ -283,13 +286,13 @@ func (q *Letters) takenOf(v *state.View, s stream) (op.Ranges, error) {
 	return in.Taken, err
 }
 
-// settle tells the neighbour that a letter is in the record.
-func (q *Letters) settle(x arrival) { q.feed(Taken{Link: x.link, Transfer: x.transfer}) }
+// confirmTaken tells the neighbour that a letter is in the record.
+func (q *Letters) confirmTaken(x arrival) { q.feed(Taken{Link: x.link, Transfer: x.transfer}) }
 
 // acknowledgeContent queues the acknowledgement for a letter.
 func (q *Letters) acknowledgeContent(c op.Content, anew bool) {
 	s, ok := streamOf(c)
-	if !ok || destOf(c, q.cfg.Self) == 0 {
+	if !ok || sequenceAt(c, q.cfg.Self) == 0 {
 		return
 	}
 	in, err := state.Look(q.cfg.Record, func(v *state.View) (ledger.Inbox, error) { return v.Inbox(s.dest, s.incarnation) })
@@ -298,16 +301,29 @@ func (q *Letters) acknowledgeContent(c op.Content, anew bool) {
 	}
 }
 
-// aroundLetter is about what a letter costs in memory besides its octets.
-const aroundLetter = 1 << 10
+// letterOverhead is about what a letter costs in memory besides its octets.
+const letterOverhead = 1 << 10
 
 // Held returns about how many octets wait to be proposed. While that is much, don't read from links.
 func (q *Letters) Held() int {
 	n := 0
 	for _, b := range q.batches {
-		n += b.octets + aroundLetter*len(b.letters)
+		n += b.octets + letterOverhead*len(b.letters)
 	}
 	return n
+}
+
+// Unrecorded lists this site's ops of one type that came before a time, and still wait for the record.
+func (q *Letters) Unrecorded(t op.Type, before time.Time) (ops []*op.Op) {
+	for _, b := range q.batches {
+		for _, x := range slices.Concat(b.inFlight, b.letters) {
+			if o, is := x.content.(*op.Op); is && o.Type == t && x.letter.Dest == q.cfg.Self &&
+				x.arrivedAt.Before(before) {
+				ops = append(ops, o)
+			}
+		}
+	}
+	return ops
 }
 
 // Next returns the next command that is due, or nil. Then wake is the latest time to ask again; zero: after
@@ -319,37 +335,38 @@ func (q *Letters) Next(now time.Time) (p *Proposal, wake time.Time) {
 			wake = t
 		}
 	}
-	if at := q.m.Wake(); !at.IsZero() {
+	if at := q.machine.Wake(); !at.IsZero() {
 		sooner(at)
 	}
 	for _, s := range slices.Sorted(maps.Keys(q.batches)) {
 		b := q.batches[s]
-		if b.under || len(b.letters) == 0 {
+		if len(b.inFlight) > 0 || len(b.letters) == 0 {
 			continue
 		}
 		every := batchEvery
 		if bearer.IsForeign(s) {
 			every = foreignEvery
 		}
-		if due := b.proposed.Add(every); !b.urgent && b.octets < batchOctets && len(b.letters) < state.MaxLetters && now.Before(due) {
+		if due := b.proposedAt.Add(every); !b.urgent && b.octets < batchOctets && len(b.letters) < state.MaxLetters &&
+			now.Before(due) {
 			sooner(due)
 			continue
 		}
 		return b.propose(s, now), time.Time{}
 	}
-	if q.goOn {
-		q.goOn = false
+	if q.unblocked {
+		q.unblocked = false
 		return &Proposal{Type: command.RelayTake, Payload: state.RelayTaking{From: q.cfg.Self}, from: q.cfg.Self}, time.Time{}
 	}
-	if len(q.handed) > 0 {
-		if due := q.forgot.Add(batchEvery); now.Before(due) {
+	if len(q.forwarded) > 0 {
+		if due := q.removalProposedAt.Add(batchEvery); now.Before(due) {
 			sooner(due)
 			return nil, wake
 		}
-		n := min(len(q.handed), page)
-		p = &Proposal{Type: command.RelayForwarded, keys: slices.Clone(q.handed[:n])}
+		n := min(len(q.forwarded), pageSize)
+		p = &Proposal{Type: command.RelayForwarded, keys: slices.Clone(q.forwarded[:n])}
 		p.Payload = state.RelayForwarding{Keys: p.keys}
-		q.handed, q.forgot = slices.Clone(q.handed[n:]), now
+		q.forwarded, q.removalProposedAt = slices.Clone(q.forwarded[n:]), now
 		return p, time.Time{}
 	}
 	return nil, wake
@@ -360,8 +377,8 @@ func (b *batch) propose(from fusion.Site, now time.Time) *Proposal {
 	slices.SortStableFunc(b.letters, func(x, y arrival) int { return levelOf(x.content) - levelOf(y.content) })
 	n, octets := 0, 0
 	most := state.MaxLetters
-	if b.most > 0 {
-		most = min(most, b.most)
+	if b.limit > 0 {
+		most = min(most, b.limit)
 	}
 	for n < len(b.letters) && n < most && (n == 0 || octets+len(b.letters[n].letter.Data) <= 2*batchOctets) {
 		octets += len(b.letters[n].letter.Data)
@@ -375,7 +392,7 @@ func (b *batch) propose(from fusion.Site, now time.Time) *Proposal {
 	p.Payload = taking
 	b.letters = slices.Clone(b.letters[n:])
 	b.octets -= octets
-	b.under, b.proposed, b.urgent = true, now, len(b.letters) > 0
+	b.inFlight, b.proposedAt, b.urgent = p.letters, now, len(b.letters) > 0
 	return p
 }
 
@@ -392,11 +409,11 @@ func (q *Letters) Settled(now time.Time, p *Proposal, failed error) []Output {
 	q.begin(now)
 	if p.Type == command.RelayForwarded {
 		if failed != nil {
-			q.handed = append(q.handed, p.keys...)
+			q.forwarded = append(q.forwarded, p.keys...)
 			return q.out
 		}
 		for _, k := range p.keys {
-			delete(q.leaving, k)
+			delete(q.awaitingRemoval, k)
 		}
 		return q.out
 	}
@@ -404,32 +421,32 @@ func (q *Letters) Settled(now time.Time, p *Proposal, failed error) []Output {
 	if b == nil {
 		return q.out // it had no letters
 	}
-	b.under = false
+	b.inFlight = nil
 	clear(q.taken) // the record has changed
 	told := make(map[stream]op.Content)
 	var rest []arrival
 	moved := 0
 	for _, x := range p.letters {
-		there, err := q.there(&x)
+		there, err := q.inRecord(&x)
 		if err == nil && there {
-			q.settle(x)
+			q.confirmTaken(x)
 			moved++
 			if s, ok := streamOf(x.content); ok && (told[s] == nil || levelOf(x.content) < levelOf(told[s])) {
 				told[s] = x.content
 			}
 			continue
 		}
-		left := q.left(x.content)
-		if left != x.left {
+		left := q.unrecordedNumbers(x.content)
+		if left != x.unrecorded {
 			moved++
 		}
-		x.left = left
+		x.unrecorded = left
 		rest = append(rest, x)
 	}
 	if fusion.FaultOf(failed) == fusion.Full && q.keepVital(b, rest) {
 		return q.out
 	}
-	alone := b.narrow(len(p.letters), moved, len(rest), failed)
+	alone := b.adjustLimit(len(p.letters), moved, len(rest), failed)
 	for _, x := range rest {
 		if moved == 0 {
 			x.tries++
@@ -465,27 +482,27 @@ func (q *Letters) keepVital(b *batch, refused []arrival) bool {
 	return true
 }
 
-// narrow makes the proposals smaller while the record refuses them for their size or has no room for all
+// adjustLimit makes the proposals smaller while the record refuses them for their size or has no room for all
 // letters, and larger again later. It returns true if a letter was refused alone: that one must not delay the
 // neighbour's others.
-func (b *batch) narrow(letters, moved, rest int, failed error) (alone bool) {
+func (b *batch) adjustLimit(letters, moved, rest int, failed error) (alone bool) {
 	switch {
 	case fusion.ReasonOf(failed) == "too_large":
-		b.most = max(letters/2, 1)
+		b.limit = max(letters/2, 1)
 		return letters == 1
 	case failed == nil && rest > 0:
-		b.most = moved + moved/4 + 1
-	case failed == nil && b.most < state.MaxLetters:
-		b.most *= 2
+		b.limit = moved + moved/4 + 1
+	case failed == nil && b.limit < state.MaxLetters:
+		b.limit *= 2
 	case failed == nil:
-		b.most = 0
+		b.limit = 0
 	}
 	return false
 }
 
-// left counts the numbers of an acknowledgement that aren't in the record yet. A long one takes several
-// commands.
-func (q *Letters) left(c op.Content) (n uint64) {
+// unrecordedNumbers counts the numbers of an acknowledgement that aren't in the record yet. A long one takes
+// several commands.
+func (q *Letters) unrecordedNumbers(c op.Content) (n uint64) {
 	a, ok := c.(*op.Ack)
 	if !ok {
 		return 0

@@ -27,7 +27,7 @@ type Letter struct {
 	Size       int         // approximate octets
 	Ends       time.Time   // end of its lifetime; zero: none
 	From       fusion.Site // the neighbour that brought it; 0: it is ours
-	Mark       uint64      // of a void or an acknowledgement: a higher mark replaces a lower one
+	Mark       uint64      // for a void or an acknowledgement: a higher mark replaces a lower one
 }
 
 // LinkID identifies one link to one neighbour.
@@ -41,7 +41,7 @@ type Contact struct {
 }
 
 // Input is one thing that happened: one of the types below.
-type Input interface{ happen(m *Machine) }
+type Input interface{ apply(m *Machine) }
 
 // The inputs.
 type (
@@ -55,7 +55,7 @@ type (
 		Link      LinkID
 		Neighbour fusion.Site
 		Profile   bearer.Profile
-		// Of a foreign node: the sites that it brings bundles to; none: it only sends to us.
+		// For a foreign node: the sites that it brings bundles to; none: it only sends to us.
 		Carries []fusion.Site
 	}
 	// Weather reports a link's present rate and delay. Delivery estimates use them at once; the choice of
@@ -201,14 +201,14 @@ func (d Decision) String() string {
 	case len(d.Chosen) == 0:
 		return what + "held: no bearer is up, and none is planned"
 	}
-	out := what + list(d.Chosen, " and ")
+	out := what + describeChoices(d.Chosen, " and ")
 	if len(d.Others) > 0 {
-		out += "; not " + list(d.Others, ", ")
+		out += "; not " + describeChoices(d.Others, ", ")
 	}
 	return out
 }
 
-func list(choices []Choice, between string) string {
+func describeChoices(choices []Choice, between string) string {
 	var all []string
 	for _, c := range choices {
 		through := fmt.Sprintf("site %d", c.Neighbour)

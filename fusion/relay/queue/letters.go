@@ -9,11 +9,11 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/command"
-	"github.com/guantong-net/guantong/fusion/ledger"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // Record is the site's record, as this node has it.
@@ -21,7 +21,7 @@ type Record interface {
 	View(f func(*state.View) error) error
 }
 
-// LettersConfig configures an Letters.
+// LettersConfig configures a Letters.
 type LettersConfig struct {
 	Self    fusion.Site
 	Key     op.Signer // the site's
@@ -47,42 +47,53 @@ type cursor struct {
 // Letters connects a Machine with the record. It returns the Machine's outputs, except Arrived and Handed,
 // which it handles itself. Not safe for concurrent use.
 type Letters struct {
-	cfg      LettersConfig
-	m        *Machine
-	now      time.Time
-	out      []Output
-	peers    map[fusion.Site]state.Peer
-	cursors  map[stream]cursor
-	transits map[Key]ledger.TransitKey
-	batches  map[fusion.Site]*batch
-	handed   []ledger.TransitKey        // forwarded letters that the record may forget
-	leaving  map[ledger.TransitKey]bool // forwarded letters that the record still has
-	forgot   time.Time                  // when the record was last asked to forget some
-	goOn     bool                       // the record has ops that waited for others and can be applied now
-	rejected map[string]uint64          // refused bundles, by reason
-	taken    map[stream]op.Ranges       // an origin's numbers in the record, kept until the record changes
-	parts    *bundle.Reassembler        // joins fragments of letters
-	allowed  map[fusion.Site]allowance  // for each site that has sent something
+	cfg               LettersConfig
+	machine           *Machine
+	now               time.Time
+	out               []Output
+	peers             map[fusion.Site]state.Peer
+	cursors           map[stream]cursor
+	transits          map[Key]ledger.TransitKey
+	batches           map[fusion.Site]*batch
+	forwarded         []ledger.TransitKey        // forwarded letters that the record may forget
+	awaitingRemoval   map[ledger.TransitKey]bool // forwarded letters that the record still has
+	removalProposedAt time.Time                  // when the record was last asked to forget some
+	unblocked         bool                       // the record has ops that waited for others and can be applied now
+	rejected          map[string]uint64          // refused bundles, by reason
+	taken             map[stream]op.Ranges       // an origin's numbers in the record, kept until the record changes
+	letterFragments   *bundle.Reassembler        // joins fragments of letters
+	allowances        map[fusion.Site]allowance  // for each site that has sent something
 	// Destinations with more letters than are queued: not read again before.
-	crowded map[fusion.Site]time.Time
-	pieces  *bundle.Reassembler // joins fragments of contents, so that they take no room from letters
-	posted  uint32              // how many Posts were written
+	rereadAt         map[fusion.Site]time.Time
+	fileFragments    *bundle.Reassembler // joins fragments of contents, so that they take no room from letters
+	fileMessageCount uint32              // how many FileMessages were written
 
 	replacing map[fusion.Site]bool // neighbours whose new incarnation wasn't met yet
 }
 
 // NewLetters makes a node's Letters. Sync then loads the record into it.
 func NewLetters(cfg LettersConfig) *Letters {
-	q := &Letters{cfg: cfg, peers: make(map[fusion.Site]state.Peer), cursors: make(map[stream]cursor), transits: make(map[Key]ledger.TransitKey),
-		leaving: make(map[ledger.TransitKey]bool), batches: make(map[fusion.Site]*batch), rejected: make(map[string]uint64), taken: make(map[stream]op.Ranges),
-		parts: bundle.NewReassembler(partsHold()), allowed: make(map[fusion.Site]allowance), crowded: make(map[fusion.Site]time.Time),
-		pieces: bundle.NewReassembler(piecesHold()), replacing: make(map[fusion.Site]bool)}
-	q.m = New(Config{Self: cfg.Self, Load: q.Bundle, Post: q.writePost})
+	q := &Letters{
+		cfg:             cfg,
+		peers:           make(map[fusion.Site]state.Peer),
+		cursors:         make(map[stream]cursor),
+		transits:        make(map[Key]ledger.TransitKey),
+		awaitingRemoval: make(map[ledger.TransitKey]bool),
+		batches:         make(map[fusion.Site]*batch),
+		rejected:        make(map[string]uint64),
+		taken:           make(map[stream]op.Ranges),
+		letterFragments: bundle.NewReassembler(letterFragmentLimits()),
+		allowances:      make(map[fusion.Site]allowance),
+		rereadAt:        make(map[fusion.Site]time.Time),
+		fileFragments:   bundle.NewReassembler(fileFragmentLimits()),
+		replacing:       make(map[fusion.Site]bool),
+	}
+	q.machine = New(Config{Self: cfg.Self, Load: q.Bundle, WriteFileMessage: q.writeFileMessage})
 	return q
 }
 
 // Machine returns the queues and links. Callers may only read them.
-func (q *Letters) Machine() *Machine { return q.m }
+func (q *Letters) Machine() *Machine { return q.machine }
 
 // Rejected counts refused bundles by reason.
 func (q *Letters) Rejected() map[string]uint64 { return q.rejected }
@@ -93,25 +104,25 @@ func (q *Letters) Handle(now time.Time, in Input) []Output {
 	q.feed(in)
 	switch in := in.(type) {
 	case LinkUp:
-		q.met(in)
+		q.handleLinkUp(in)
 	case Carries:
-		if l := q.m.link(in.Link); l != nil { // its Hello came before it led to these sites
-			q.recall(in.Sites)
-			q.greet(l.neighbour)
+		if l := q.machine.link(in.Link); l != nil { // its Hello came before it led to these sites
+			q.loadLastHeard(in.Sites)
+			q.acknowledgeAll(l.neighbour)
 		}
 	}
 	return q.out
 }
 
-// met handles a new link without a Hello, or whose Hello says nothing of the sites behind it.
-func (q *Letters) met(up LinkUp) {
+// handleLinkUp handles a new link without a Hello, or whose Hello says nothing of the sites behind it.
+func (q *Letters) handleLinkUp(up LinkUp) {
 	switch {
 	case up.Profile.Packet > 0:
-		q.reborn(up.Neighbour)
+		q.acknowledgeAfterRestore(up.Neighbour)
 	case bearer.IsForeign(up.Neighbour):
-		q.recall(up.Carries)
+		q.loadLastHeard(up.Carries)
 		if up.Profile.OneWay { // tells the sites behind it that this one is back
-			q.greet(up.Neighbour)
+			q.acknowledgeAll(up.Neighbour)
 		}
 	}
 }
@@ -125,15 +136,15 @@ func (q *Letters) begin(now time.Time) {
 
 // feed gives the Machine an input and handles its outputs.
 func (q *Letters) feed(in Input) {
-	for _, x := range slices.Clone(q.m.Handle(q.now, in)) {
+	for _, x := range slices.Clone(q.machine.Handle(q.now, in)) {
 		switch x := x.(type) {
 		case Arrived:
-			q.arrived(x)
+			q.handleArrived(x)
 		case Handed:
-			q.handedOn(x)
+			q.handleHanded(x)
 		case Met:
 			q.out = append(q.out, x)
-			q.greet(x.Neighbour)
+			q.acknowledgeAll(x.Neighbour)
 			q.metSuccessor(x.Neighbour)
 		default:
 			q.out = append(q.out, x)
@@ -156,7 +167,7 @@ func (q *Letters) Sync(now time.Time) ([]Output, error) {
 			q.forget(s)
 		}
 	}
-	for _, l := range q.m.Links() {
+	for _, l := range q.machine.Links() {
 		if p := q.peers[l.Neighbour]; !bearer.IsForeign(l.Neighbour) && (p.Site == 0 || p.Cut != 0) {
 			q.out = append(q.out, Break{Link: l.Link, Reason: "the site is not enrolled, or was cut out"})
 		}
@@ -167,7 +178,7 @@ func (q *Letters) Sync(now time.Time) ([]Output, error) {
 // forget drops what came from a removed site and isn't in the record yet. The record itself refuses what is
 // being proposed.
 func (q *Letters) forget(s fusion.Site) {
-	delete(q.m.partials, s)
+	delete(q.machine.partials, s)
 	if b := q.batches[s]; b != nil {
 		b.letters, b.octets = nil, 0
 	}
@@ -186,7 +197,7 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 	if q.setPeers(peers) {
 		inputs = append(inputs, Routes{To: q.routes()})
 	}
-	if q.goOn, err = v.Unblocked(); err != nil {
+	if q.unblocked, err = v.Unblocked(); err != nil {
 		return nil, err
 	}
 	for _, p := range peers {
@@ -238,7 +249,7 @@ func (q *Letters) opKey(s stream, seq uint64) Key {
 	return Key{Dest: s.dest, Kind: op.OpLetter, Author: q.cfg.Self, Incarnation: s.incarnation, Seq: seq}
 }
 
-const page = 1000 // entries read at once
+const pageSize = 1000 // entries read at once
 
 // readStream offers a stream's new ops, and withdraws those that were acknowledged or given up.
 func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
@@ -262,7 +273,7 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 		inputs = append(inputs, Withdraw{void.Key})
 	}
 	for c.offered < st.Last {
-		list, err := v.Outgoing(s.dest, s.incarnation, c.offered+1, page)
+		list, err := v.Outgoing(s.dest, s.incarnation, c.offered+1, pageSize)
 		if err != nil {
 			return nil, err
 		}
@@ -274,7 +285,7 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 			inputs = append(inputs, Offer{letter})
 			c.offered = x.Seq
 		}
-		if len(list) < page {
+		if len(list) < pageSize {
 			c.offered = st.Last
 		}
 	}
@@ -284,24 +295,24 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 }
 
 const (
-	maxOnTheWay  = 10_000      // other sites' letters that are queued for one destination
-	crowdedEvery = time.Second // how often a destination with more of them is read
+	maxTransitLetters = 10_000      // other sites' letters that are queued for one destination
+	crowdedEvery      = time.Second // how often a destination with more of them is read
 )
 
 // mostUrgent returns the letters from other sites to queue for a destination. The record sorts them by
 // author, so a flash may be the last.
 func (q *Letters) mostUrgent(v *state.View, dest fusion.Site) ([]ledger.Transit, error) {
 	list, err := v.Transits(dest, math.MaxInt)
-	if err != nil || len(list) <= maxOnTheWay {
+	if err != nil || len(list) <= maxTransitLetters {
 		return list, err
 	}
-	q.crowded[dest] = q.now.Add(crowdedEvery)
+	q.rereadAt[dest] = q.now.Add(crowdedEvery)
 	slices.SortStableFunc(list, func(a, b ledger.Transit) int { return cmp.Compare(a.Precedence, b.Precedence) })
-	return list[:maxOnTheWay], nil
+	return list[:maxTransitLetters], nil
 }
 
 func (q *Letters) readTransits(v *state.View, dest fusion.Site) ([]Input, error) {
-	if q.now.Before(q.crowded[dest]) {
+	if q.now.Before(q.rereadAt[dest]) {
 		return nil, nil
 	}
 	list, err := q.mostUrgent(v, dest)
@@ -316,12 +327,12 @@ func (q *Letters) readTransits(v *state.View, dest fusion.Site) ([]Input, error)
 			k.Seq = t.Seq
 		}
 		here[k] = true
-		if q.leaving[t.TransitKey] {
+		if q.awaitingRemoval[t.TransitKey] {
 			continue
 		}
 		if t.Ends > 0 && int64(t.Ends) <= q.now.UnixMilli() { // its origin sends a void for its number
-			q.handed = append(q.handed, t.TransitKey)
-			q.leaving[t.TransitKey] = true
+			q.forwarded = append(q.forwarded, t.TransitKey)
+			q.awaitingRemoval[t.TransitKey] = true
 			delete(q.transits, k)
 			inputs = append(inputs, Withdraw{k})
 			continue
@@ -345,27 +356,27 @@ func (q *Letters) readTransits(v *state.View, dest fusion.Site) ([]Input, error)
 	return inputs, nil
 }
 
-// handedOn handles a letter that a neighbour has in its record. Acknowledgements and forwarded letters are
-// then done.
-func (q *Letters) handedOn(h Handed) {
+// handleHanded handles a letter that a neighbour has in its record. Acknowledgements and forwarded letters
+// are then done.
+func (q *Letters) handleHanded(h Handed) {
 	if h.Key.Kind == op.AckLetter && h.Key.Author == q.cfg.Self {
 		q.feed(Withdraw{h.Key})
 		return
 	}
 	if t, there := q.transits[h.Key]; there && h.Key.Author != q.cfg.Self {
 		delete(q.transits, h.Key)
-		q.handed = append(q.handed, t)
-		q.leaving[t] = true
+		q.forwarded = append(q.forwarded, t)
+		q.awaitingRemoval[t] = true
 		q.feed(Withdraw{h.Key})
 	}
 }
 
-// greet tells a neighbour what our record has from the sites that are reached through it, before anything
-// else, so that nothing is sent twice.
-func (q *Letters) greet(neighbour fusion.Site) {
+// acknowledgeAll tells a neighbour what our record has from the sites that are reached through it, before
+// anything else, so that nothing is sent twice.
+func (q *Letters) acknowledgeAll(neighbour fusion.Site) {
 	var origins []fusion.Site
 	for s, p := range q.peers {
-		if p.Cut == 0 && (s == neighbour || slices.Contains(p.Via, neighbour) || q.m.carries(neighbour, s)) {
+		if p.Cut == 0 && (s == neighbour || slices.Contains(p.Via, neighbour) || q.machine.carries(neighbour, s)) {
 			origins = append(origins, s)
 		}
 	}
@@ -388,9 +399,10 @@ func (q *Letters) greet(neighbour fusion.Site) {
 	}
 }
 
-// reborn tells a neighbour on a thin link what we have from it, if this site was restored from a backup and
-// not heard since. We may lack ops that we had acknowledged, and thin links have no Hello that would show it.
-func (q *Letters) reborn(neighbour fusion.Site) {
+// acknowledgeAfterRestore tells a neighbour on a thin link what we have from it, if this site was restored
+// from a backup and not heard since. We may lack ops that we had acknowledged, and thin links have no Hello
+// that would show it.
+func (q *Letters) acknowledgeAfterRestore(neighbour fusion.Site) {
 	// After an error, it is acknowledged when something comes.
 	_ = q.cfg.Record.View(func(v *state.View) error {
 		self, err := v.Site()

@@ -15,127 +15,134 @@ type Config struct {
 	// Load returns a letter's bundle, the same octets each time, or nil if the letter no longer exists. After
 	// an error it is called again later.
 	Load func(Key) ([]byte, error)
-	// Post writes the bundle of a Post. If it is nil, contents go in frames only.
-	Post func(to fusion.Site, x Post) ([]byte, error)
+	// WriteFileMessage writes the bundle of a FileMessage. If it is nil, contents go in frames only.
+	WriteFileMessage func(to fusion.Site, x FileMessage) ([]byte, error)
 }
 
 const (
-	levels      = int(fusion.Routine) + 1
-	maxInbound  = 16            // incomplete incoming transfers of a link
-	maxPartials = 8             // partial transfers that are kept for each neighbour
-	maxAnswers  = 8192          // answers that a neighbour may leave unread before its link is closed
-	maxBundle   = 1 << 20       // largest transfer from a neighbour in octets
-	maxSent     = 1024          // unanswered transfers on a link, except flash and above
-	minFrame    = frameHead + 8 // smallest frame that can carry data
+	levels           = int(fusion.Routine) + 1
+	maxInbound       = 16                // incomplete incoming transfers of a link
+	maxPartials      = 8                 // partial transfers that are kept for each neighbour
+	maxControlFrames = 8192              // answers that a neighbour may leave unread before its link is closed
+	maxBundle        = 1 << 20           // largest transfer from a neighbour in octets
+	maxSent          = 1024              // unanswered transfers on a link, except flash and above
+	minFrame         = frameOverhead + 8 // smallest frame that can carry data
 
-	scanEvery  = time.Second      // how often due letters are looked for
-	laterRetry = 10 * time.Second // first wait after a neighbour said "later"
-	firstRetry = time.Minute      // first wait for an acknowledgement before a letter is sent again
-	maxRetry   = time.Hour        // longest such wait
-	swallowed  = time.Minute      // without a neighbour's answer for so long, a letter goes another way too
-	detourCost = 2 * time.Second  // penalty for a path through another site when bearers are chosen
+	scanEvery       = time.Second      // how often due letters are looked for
+	laterRetry      = 10 * time.Second // first wait after a neighbour said "later"
+	firstRetry      = time.Minute      // first wait for an acknowledgement before a letter is sent again
+	maxRetry        = time.Hour        // longest such wait
+	unansweredLimit = time.Minute      // without a neighbour's answer for so long, a letter goes another way too
+	detourCost      = 2 * time.Second  // penalty for a path through another site when bearers are chosen
 )
 
-// letter is a letter and its state: queued, being sent, waiting to be sent again, or without a bearer.
-type letter struct {
+// queuedLetter is a letter and its state: queued, being sent, waiting to be sent again, or without a bearer.
+type queuedLetter struct {
 	Letter
-	order  uint64
-	round  uint64  // counts how often it left the queues: its older slots are void
-	queued []*link // links that have it in a queue
-	active []*link // links that are sending it, or wait for the answer
-	handed fusion.Site
-	left   Choice    // the link that last sent it without a confirmation; Bearer is empty: none
-	retry  time.Time // when it is queued again; zero: it isn't waiting
-	narrow bool      // it waits only because a thin link is slow or didn't take it: see widen
-	tries  int
-	gone   bool
-	choice Decision
-	sent   time.Time // when a link of bundles last sent it without a confirmation; zero: never
+	order           uint64
+	generation      uint64  // counts how often it left the queues: its older queue entries are void
+	queued          []*link // links that have it in a queue
+	active          []*link // links that are sending it, or wait for the answer
+	handedTo        fusion.Site
+	lastUnconfirmed Choice    // the link that last sent it without a confirmation; Bearer is empty: none
+	retryAt         time.Time // when it is queued again; zero: it isn't waiting
+	waitsForThin    bool      // it waits only because a thin link is slow or didn't take it: see addFastLink
+	tries           int
+	withdrawn       bool
+	decision        Decision
+	sentAt          time.Time // when a link of bundles last sent it without a confirmation; zero: never
 
 	refusals int    // consecutive answers of "later"
-	missed   LinkID // the card that last sent it in vain; 0: none
+	missedBy LinkID // the card that last sent it in vain; 0: none
 }
 
-// slot is an entry in a queue. It is void once the entry's round has changed.
-type slot struct {
-	e     *letter
-	round uint64
+// queueEntry is an entry in a queue. It is void once the letter's generation has changed.
+type queueEntry struct {
+	letter     *queuedLetter
+	generation uint64
 }
 
 // outgoing is a transfer that we send.
 type outgoing struct {
 	number uint64
-	e      *letter
+	letter *queuedLetter
 	digest Digest
 	data   []byte
 	offset int
 	began  bool      // its first frame was sent
-	whole  time.Time // when all of it was sent
+	sentAt time.Time // when all of it was sent
 }
 
 // incoming is a transfer that a neighbour sends.
 type incoming struct {
-	digest Digest
-	total  int
-	data   []byte
-	whole  bool // complete, and waits for Taken or Reject
+	digest   Digest
+	total    int
+	data     []byte
+	complete bool // complete, and waits for Taken or Reject
 }
 
 type link struct {
-	id        LinkID
-	neighbour fusion.Site
-	profile   profile   // its present properties
-	reckoned  profile   // the properties by which bearers are chosen
-	better    time.Time // since when profile is clearly better than reckoned; zero: it isn't
-	carries   []fusion.Site
-	since     time.Time
-	ready     bool      // the neighbour has said Hello
-	room      bool      // it can take a frame
-	full      int       // except for so many of the least urgent levels
-	hush      time.Time // thin: no separate acknowledgement before this time
-	heard     time.Time // thin: when something last came by it
-	doubt     bool      // thin: an acknowledgement is overdue since then
-	answers   []*frame
-	queue     [levels][]slot
-	ahead     [levels]int64 // octets in queue
-	current   [levels]*outgoing
-	sent      map[uint64]*outgoing // sent completely, and not answered
-	holds     map[Digest]uint64    // partial transfers that the neighbour had when the link came up
-	next      uint64
-	in        map[uint64]*incoming
-	asks      map[uint64]*wanted // contents requested from the neighbour
-	served    []*served          // contents that it has requested, in order
-	posts     map[uint64]bool    // bundles with pieces of contents that have no answer yet
-	fill      time.Time          // no more of a recording is sent before this time
+	id                   LinkID
+	neighbour            fusion.Site
+	profile              profile   // its present properties
+	routingProfile       profile   // the properties by which bearers are chosen
+	betterSince          time.Time // since when profile is clearly better than routingProfile; zero: it isn't
+	carries              []fusion.Site
+	since                time.Time
+	ready                bool      // the neighbour has said Hello
+	hasRoom              bool      // it can take a frame
+	fullLevels           int       // except for so many of the least urgent levels
+	ackPausedUntil       time.Time // thin: no separate acknowledgement before this time
+	heardAt              time.Time // thin: when something last came by it
+	ackOverdue           bool      // thin: an acknowledgement is overdue since heardAt
+	controlFrames        []*frame
+	queue                [levels][]queueEntry
+	queuedOctets         [levels]int64 // octets in queue
+	current              [levels]*outgoing
+	sent                 map[uint64]*outgoing // sent completely, and not answered
+	peerPartials         map[Digest]uint64    // partial transfers that the neighbour had when the link came up
+	lastNumber           uint64
+	incoming             map[uint64]*incoming
+	downloads            map[uint64]*download // contents requested from the neighbour
+	uploads              []*upload            // contents that it has requested, in order
+	unansweredChunks     map[uint64]bool      // bundles with pieces of contents that have no answer yet
+	recordingPausedUntil time.Time            // no more of a recording is sent before this time
 
-	moved time.Time     // thin: when a transfer last left it, or it got one after having none
-	stall time.Duration // thin: for how long its transfers are overdue; see reckonStall
+	progressAt time.Time     // thin: when a transfer last left it, or it got one after having none
+	stall      time.Duration // thin: for how long its transfers are overdue; see updateStall
 }
 
 // Machine holds the queues and links of one node. Not safe for concurrent use.
 type Machine struct {
-	cfg      Config
-	now      time.Time
-	out      []Output
-	letters  map[Key]*letter
-	wants    map[Hash]*wanted
-	order    uint64
-	links    []*link // sorted by ID
-	routes   map[fusion.Site][]fusion.Site
-	contacts []Contact
-	others   map[fusion.Site]bool // see Elsewhere
-	partials map[fusion.Site][]*incoming
-	seen     map[fusion.Site]time.Time // when a neighbour, or a site behind a foreign node, was last heard
-	silences map[fusion.Site]*silence  // for sites behind foreign nodes
-	mended   map[fusion.Site]time.Time // when lost letters to them were last looked for
-	scanned  time.Time
-	broken   uint64
+	cfg              Config
+	now              time.Time
+	out              []Output
+	letters          map[Key]*queuedLetter
+	wants            map[Hash]*download
+	order            uint64
+	links            []*link // sorted by ID
+	routes           map[fusion.Site][]fusion.Site
+	contacts         []Contact
+	reachedElsewhere map[fusion.Site]bool // see Elsewhere
+	partials         map[fusion.Site][]*incoming
+	seen             map[fusion.Site]time.Time // when a neighbour, or a site behind a foreign node, was last heard
+	silences         map[fusion.Site]*silence  // for sites behind foreign nodes
+	checkedForLoss   map[fusion.Site]time.Time // when lost letters to them were last looked for
+	scanned          time.Time
+	broken           uint64
 }
 
 // New makes a Machine without letters and links.
 func New(cfg Config) *Machine {
-	return &Machine{cfg: cfg, letters: make(map[Key]*letter), wants: make(map[Hash]*wanted), partials: make(map[fusion.Site][]*incoming),
-		seen: make(map[fusion.Site]time.Time), silences: make(map[fusion.Site]*silence), mended: make(map[fusion.Site]time.Time)}
+	return &Machine{
+		cfg:            cfg,
+		letters:        make(map[Key]*queuedLetter),
+		wants:          make(map[Hash]*download),
+		partials:       make(map[fusion.Site][]*incoming),
+		seen:           make(map[fusion.Site]time.Time),
+		silences:       make(map[fusion.Site]*silence),
+		checkedForLoss: make(map[fusion.Site]time.Time),
+	}
 }
 
 // Handle processes one input and returns what to do, in order. It ignores a clock that goes back. The result
@@ -145,18 +152,18 @@ func (m *Machine) Handle(now time.Time, in Input) []Output {
 		m.now = now
 	}
 	m.out = m.out[:0]
-	in.happen(m)
+	in.apply(m)
 	if m.now.Sub(m.scanned) >= scanEvery {
 		m.scan()
 	}
-	m.askAll()
+	m.startDownloads()
 	for _, l := range m.links {
-		m.serve(l)
+		m.sendNext(l)
 	}
 	return m.out
 }
 
-func (m *Machine) give(o Output) { m.out = append(m.out, o) }
+func (m *Machine) emit(o Output) { m.out = append(m.out, o) }
 
 func (m *Machine) link(id LinkID) *link {
 	for _, l := range m.links {
@@ -167,9 +174,9 @@ func (m *Machine) link(id LinkID) *link {
 	return nil
 }
 
-func (Tick) happen(*Machine) {}
+func (Tick) apply(*Machine) {}
 
-func (in Offer) happen(m *Machine) {
+func (in Offer) apply(m *Machine) {
 	old, there := m.letters[in.Letter.Key]
 	if there && (in.Letter.Kind == op.OpLetter || in.Letter.Mark <= old.Mark) {
 		return
@@ -178,53 +185,53 @@ func (in Offer) happen(m *Machine) {
 		m.withdraw(old)
 	}
 	m.order++
-	e := &letter{Letter: in.Letter, order: m.order}
+	e := &queuedLetter{Letter: in.Letter, order: m.order}
 	m.letters[e.Key] = e
 	m.enqueue(e)
 }
 
-func (in Withdraw) happen(m *Machine) {
+func (in Withdraw) apply(m *Machine) {
 	if e, there := m.letters[in.Key]; there {
 		m.withdraw(e)
 	}
 }
 
-func (m *Machine) withdraw(e *letter) {
+func (m *Machine) withdraw(e *queuedLetter) {
 	m.unqueue(e)
-	m.dropBelow(e)
-	e.gone = true
+	m.cancelThinTransfers(e)
+	e.withdrawn = true
 	delete(m.letters, e.Key)
 }
 
 // unqueue removes a letter from all queues. Transfers that have begun go on.
-func (m *Machine) unqueue(e *letter) {
+func (m *Machine) unqueue(e *queuedLetter) {
 	for _, l := range e.queued {
-		l.ahead[e.Precedence] -= l.size(e)
+		l.queuedOctets[e.Precedence] -= l.size(e)
 	}
 	e.queued = nil
-	e.round++
+	e.generation++
 }
 
 // enqueue puts a letter into the queues of the links that deliver it first.
-func (m *Machine) enqueue(e *letter) {
+func (m *Machine) enqueue(e *queuedLetter) {
 	m.unqueue(e)
-	e.retry, e.left, e.narrow = time.Time{}, Choice{}, false
-	e.choice = m.decide(e)
-	for _, c := range e.choice.Chosen {
+	e.retryAt, e.lastUnconfirmed, e.waitsForThin = time.Time{}, Choice{}, false
+	e.decision = m.decide(e)
+	for _, c := range e.decision.Chosen {
 		if l := m.link(c.Link); c.Link != 0 && l != nil && !slices.Contains(e.active, l) {
-			if l.hushes(e, m.now) {
-				e.retry, e.narrow = l.hush, true
+			if l.delaysAck(e, m.now) {
+				e.retryAt, e.waitsForThin = l.ackPausedUntil, true
 				continue
 			}
-			l.line(e)
+			l.enqueue(e)
 		}
 	}
 }
 
-// line adds a letter to the link's queue.
-func (l *link) line(e *letter) {
-	l.queue[e.Precedence] = append(l.queue[e.Precedence], slot{e, e.round})
-	l.ahead[e.Precedence] += l.size(e)
+// enqueue adds a letter to the link's queue.
+func (l *link) enqueue(e *queuedLetter) {
+	l.queue[e.Precedence] = append(l.queue[e.Precedence], queueEntry{e, e.generation})
+	l.queuedOctets[e.Precedence] += l.size(e)
 	e.queued = append(e.queued, l)
 }
 
@@ -232,21 +239,21 @@ func (l *link) line(e *letter) {
 // neighbour. A letter that only thin links have carried goes by a fast link too. A stuck letter also goes by
 // the link that is best now.
 func (m *Machine) requeue() {
-	var all []*letter
+	var all []*queuedLetter
 	for _, e := range m.letters {
 		m.unqueue(e)
-		if e.thinly() || len(e.active) == 0 && e.retry.IsZero() {
+		if e.onlyThin() || len(e.active) == 0 && e.retryAt.IsZero() {
 			all = append(all, e)
 		}
 	}
 	for _, l := range m.links {
-		l.queue, l.ahead = [levels][]slot{}, [levels]int64{}
+		l.queue, l.queuedOctets = [levels][]queueEntry{}, [levels]int64{}
 	}
-	slices.SortFunc(all, func(a, b *letter) int { return cmp.Compare(a.order, b.order) })
+	slices.SortFunc(all, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
 	for _, e := range all {
-		thinly := e.thinly()
+		thinly := e.onlyThin()
 		if thinly {
-			m.widen(e)
+			m.addFastLink(e)
 		}
 		if !thinly || e.stuck() {
 			m.enqueue(e)
@@ -254,65 +261,67 @@ func (m *Machine) requeue() {
 	}
 }
 
-func (in Routes) happen(m *Machine) {
+func (in Routes) apply(m *Machine) {
 	m.routes = in.To
 	m.requeue()
 }
 
-func (in Plan) happen(m *Machine) {
+func (in Plan) apply(m *Machine) {
 	m.contacts = in.Contacts
 	m.requeue()
 }
 
-func (in LinkUp) happen(m *Machine) {
+func (in LinkUp) apply(m *Machine) {
 	p := profile(in.Profile)
 	if m.link(in.Link) != nil || !p.Bundles && p.Frame < minFrame {
-		m.give(Break{in.Link, "a link of that name is there, or its frames are too small"})
+		m.emit(Break{in.Link, "a link of that name is there, or its frames are too small"})
 		return
 	}
-	l := &link{id: in.Link, neighbour: in.Neighbour, profile: p, reckoned: p, carries: in.Carries, since: m.now, ready: p.silent(),
-		sent: make(map[uint64]*outgoing), holds: make(map[Digest]uint64), in: make(map[uint64]*incoming),
-		asks: make(map[uint64]*wanted), posts: make(map[uint64]bool)}
+	l := &link{id: in.Link, neighbour: in.Neighbour, profile: p, routingProfile: p, carries: in.Carries, since: m.now,
+		ready: p.dataOnly(), sent: make(map[uint64]*outgoing), peerPartials: make(map[Digest]uint64),
+		incoming:  make(map[uint64]*incoming),
+		downloads: make(map[uint64]*download), unansweredChunks: make(map[uint64]bool)}
 	m.links = append(m.links, l)
 	slices.SortFunc(m.links, func(a, b *link) int { return cmp.Compare(a.id, b.id) })
 	switch {
-	case p.silent():
+	case p.dataOnly():
 	case p.Bundles: // the neighbour doesn't know our frames, so it can't say Hello
-		m.heard(l.neighbour)
-		l.heard = m.now
-		m.hello(l, frame{site: l.neighbour})
+		m.noteHeard(l.neighbour)
+		l.heardAt = m.now
+		m.handleHello(l, frame{site: l.neighbour})
 	default:
 		hello := frame{kind: helloFrame, site: m.cfg.Self}
 		for _, p := range m.partials[in.Neighbour] {
-			hello.holds = append(hello.holds, hold{p.digest, uint64(len(p.data))})
+			hello.partials = append(hello.partials, partialTransfer{p.digest, uint64(len(p.data))})
 		}
-		l.answer(&hello)
+		l.queueControl(&hello)
 	}
-	m.hurry(l)
+	m.releaseForNewLink(l)
 	m.requeue()
 }
 
-// hurry prepares letters for a new link. It frees what a site on the way has taken if the link leads to the
-// destination itself, and what was refused for now. Tries on thin links don't delay a letter on a fast one.
-func (m *Machine) hurry(l *link) {
+// releaseForNewLink prepares letters for a new link. It frees what a site on the way has taken if the link
+// leads to the destination itself, and what was refused for now. Tries on thin links don't delay a letter on
+// a fast one.
+func (m *Machine) releaseForNewLink(l *link) {
 	for _, e := range m.letters {
-		if e.Dest == l.neighbour && e.handed != 0 && e.handed != l.neighbour {
-			e.handed, e.retry, e.narrow = 0, time.Time{}, false
+		if e.Dest == l.neighbour && e.handedTo != 0 && e.handedTo != l.neighbour {
+			e.handedTo, e.retryAt, e.waitsForThin = 0, time.Time{}, false
 		}
-		if l.profile.Packet > 0 || e.handed != 0 || !slices.Contains(m.neighbours(e), l.neighbour) {
+		if l.profile.Packet > 0 || e.handedTo != 0 || !slices.Contains(m.neighbours(e), l.neighbour) {
 			continue
 		}
 		switch {
-		case e.thinly():
+		case e.onlyThin():
 			e.tries = 0
 		case e.refusals > 0:
-			e.retry = time.Time{}
+			e.retryAt = time.Time{}
 		}
 		e.refusals = 0
 	}
 }
 
-func (in LinkDown) happen(m *Machine) {
+func (in LinkDown) apply(m *Machine) {
 	l := m.link(in.Link)
 	if l == nil {
 		return
@@ -323,34 +332,34 @@ func (in LinkDown) happen(m *Machine) {
 	}
 	for _, t := range l.current {
 		if t != nil {
-			l.done(t)
+			l.endTransfer(t)
 		}
 	}
 	for _, t := range l.sent {
-		l.done(t)
+		l.endTransfer(t)
 	}
-	for _, p := range l.in {
+	for _, p := range l.incoming {
 		m.keepPartial(l.neighbour, p)
 	}
-	l.unask()
+	l.releaseDownloads()
 	if l.profile.blind() {
-		m.recover(l.neighbour)
+		m.releaseBlindLetters(l.neighbour)
 	}
 	m.requeue()
 }
 
-// done notes that a link no longer carries a letter.
-func (l *link) done(t *outgoing) {
-	t.e.active = without(t.e.active, l)
+// endTransfer notes that a link no longer carries a letter.
+func (l *link) endTransfer(t *outgoing) {
+	t.letter.active = without(t.letter.active, l)
 	delete(l.sent, t.number)
-	if l.current[t.e.Precedence] == t {
-		l.current[t.e.Precedence] = nil
+	if l.current[t.letter.Precedence] == t {
+		l.current[t.letter.Precedence] = nil
 	}
 }
 
 // keepPartial keeps the beginning of a transfer, so that it can be resumed.
 func (m *Machine) keepPartial(from fusion.Site, p *incoming) {
-	if p.whole || len(p.data) == 0 {
+	if p.complete || len(p.data) == 0 {
 		return
 	}
 	kept := slices.DeleteFunc(m.partials[from], func(x *incoming) bool { return x.digest == p.digest })
@@ -378,30 +387,30 @@ func (m *Machine) takePartial(from fusion.Site, d Digest, have int) *incoming {
 func (m *Machine) scan() {
 	before := m.scanned
 	m.scanned = m.now
-	var due []*letter
+	var due []*queuedLetter
 	for _, e := range m.letters {
 		switch {
 		case !e.Ends.IsZero() && !m.now.Before(e.Ends):
 			m.withdraw(e) // the record gives it up, and tells its sender
-		case !e.retry.IsZero() && !m.now.Before(e.retry):
-			if l := m.link(e.left.Link); l != nil {
-				l.doubt = true
+		case !e.retryAt.IsZero() && !m.now.Before(e.retryAt):
+			if l := m.link(e.lastUnconfirmed.Link); l != nil {
+				l.ackOverdue = true
 				if l.profile.Period > 0 { // unlike a modem, a card can't tell whether its packets arrive
-					e.missed = l.id
+					e.missedBy = l.id
 				}
 			}
-			e.handed = 0
+			e.handedTo = 0
 			due = append(due, e)
 		}
 	}
 	m.enqueueAll(due)
 	m.probe()
 	m.detour()
-	m.pullOn()
+	m.retryPulls()
 	changed := false
 	for _, l := range m.links {
-		changed = l.reckon(m.now) || changed
-		changed = l.reckonStall(m.now) || changed
+		changed = l.updateRoutingProfile(m.now) || changed
+		changed = l.updateStall(m.now) || changed
 	}
 	if changed {
 		m.requeue()
@@ -416,8 +425,8 @@ func (m *Machine) scan() {
 }
 
 // enqueueAll queues letters in their original order.
-func (m *Machine) enqueueAll(list []*letter) {
-	slices.SortFunc(list, func(a, b *letter) int { return cmp.Compare(a.order, b.order) })
+func (m *Machine) enqueueAll(list []*queuedLetter) {
+	slices.SortFunc(list, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
 	for _, e := range list {
 		m.enqueue(e)
 	}
@@ -426,22 +435,23 @@ func (m *Machine) enqueueAll(list []*letter) {
 // detour sends a letter another way too if the neighbour that has it doesn't answer: that neighbour may be
 // broken, or swallow it.
 func (m *Machine) detour() {
-	var held []*letter
+	var held []*queuedLetter
 	for _, l := range m.links {
 		for _, t := range l.sent {
-			if l.profile.Packet == 0 && !t.e.gone && len(t.e.queued) == 0 && len(t.e.active) == 1 && m.now.Sub(t.whole) >= swallowed {
-				held = append(held, t.e)
+			if l.profile.Packet == 0 && !t.letter.withdrawn && len(t.letter.queued) == 0 && len(t.letter.active) == 1 &&
+				m.now.Sub(t.sentAt) >= unansweredLimit {
+				held = append(held, t.letter)
 			}
 		}
 	}
-	slices.SortFunc(held, func(a, b *letter) int { return cmp.Compare(a.order, b.order) })
+	slices.SortFunc(held, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
 	for _, e := range held {
 		for _, c := range m.choices(e) {
 			l := m.link(c.Link)
-			if l == nil || slices.Contains(e.active, l) || !m.answers(l) || l.hushes(e, m.now) {
+			if l == nil || slices.Contains(e.active, l) || !m.reachable(l) || l.delaysAck(e, m.now) {
 				continue
 			}
-			l.line(e)
+			l.enqueue(e)
 			break
 		}
 	}

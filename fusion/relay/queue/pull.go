@@ -10,213 +10,220 @@ import (
 
 // Limits for contents in bundles.
 const (
-	maxPosts     = 8         // unanswered pieces on a link: urgent bundles wait behind them at the other end
-	maxPiece     = 32 << 10  // largest piece in octets
-	maxLossy     = 2 << 10   // the same where one lost datagram costs the whole piece
-	minPiece     = 1 << 10   // smallest piece
-	minWindow    = 64 << 10  // fewest octets that are requested ahead
-	maxWindow    = 512 << 10 // and most
-	maxEarly     = 512       // pieces of one content that wait behind a gap
-	reordered    = 4         // a gap counts as lost once so many later pieces are here
-	pullPatience = 5 * time.Second
-	pullTries    = 3
+	maxFileMessages  = 8         // unanswered pieces on a link: urgent bundles wait behind them at the other end
+	maxChunk         = 32 << 10  // largest piece in octets
+	maxLossyChunk    = 2 << 10   // the same where one lost datagram costs the whole piece
+	minChunk         = 1 << 10   // smallest piece
+	minWindow        = 64 << 10  // fewest octets that are requested ahead
+	maxWindow        = 512 << 10 // most octets that are requested ahead
+	maxOutOfOrder    = 512       // pieces of one content that wait behind a gap
+	reorderTolerance = 4         // a gap counts as lost once so many later pieces are here
+	pullTimeout      = 5 * time.Second
+	pullTries        = 3
 )
 
 // pull is a content's progress on a link of whole bundles. Octets are requested some way ahead, and lost ones
 // again.
 type pull struct {
-	from   fusion.Site // the site that is asked
-	asked  int64       // everything up to here was requested
-	mended int64       // gaps up to here were requested again
-	early  []chunk     // octets behind a gap, in order
-	last   time.Time   // when something new came, or was last requested again
-	tries  int         // how often it was requested again since something came
+	from        fusion.Site // the site that is asked
+	requestedTo int64       // everything up to here was requested
+	repeatedTo  int64       // gaps up to here were requested again
+	outOfOrder  []chunk     // octets behind a gap, in order
+	progressAt  time.Time   // when something new came, or was last requested again
+	tries       int         // how often it was requested again since something came
 }
 
 // chunk is a part of a content.
 type chunk struct {
-	at   int64
-	data []byte
+	offset int64
+	data   []byte
 }
 
-func (c chunk) end() int64 { return c.at + int64(len(c.data)) }
+func (c chunk) end() int64 { return c.offset + int64(len(c.data)) }
 
-// pieceOctets returns how much of a content goes into one frame. In a bundle that is a quarter of a second's
+// chunkSize returns how much of a content goes into one frame. In a bundle that is a quarter of a second's
 // worth, since nothing can overtake within a bundle.
-func (l *link) pieceOctets() int {
+func (l *link) chunkSize() int {
 	if !l.profile.Bundles {
-		return l.profile.Frame - frameHead
+		return l.profile.Frame - frameOverhead
 	}
-	most := maxPiece
+	most := maxChunk
 	if l.profile.OneWay {
-		most = maxLossy
+		most = maxLossyChunk
 	}
-	return int(min(max(l.profile.Rate/32, minPiece), int64(most)))
+	return int(min(max(l.profile.Rate/32, minChunk), int64(most)))
 }
 
 // window returns how much of a content is requested ahead: two seconds' worth.
 func (l *link) window() int64 { return min(max(l.profile.Rate/4, minWindow), maxWindow) }
 
-// say puts a Post on a link, ahead of everything that waits there.
-func (m *Machine) say(l *link, to fusion.Site, x Post) {
-	if f := m.postFrame(l, to, x); f != nil {
-		l.answer(f)
+// sendFileMessage puts a FileMessage on a link, ahead of everything that waits there.
+func (m *Machine) sendFileMessage(l *link, to fusion.Site, x FileMessage) {
+	if f := m.fileMessageFrame(l, to, x); f != nil {
+		l.queueControl(f)
 	}
 }
 
-// postFrame returns the frame with a Post's bundle, or nil if it can't be written.
-func (m *Machine) postFrame(l *link, to fusion.Site, x Post) *frame {
-	data, err := m.cfg.Post(to, x)
+// fileMessageFrame returns the frame with a FileMessage's bundle, or nil if it can't be written.
+func (m *Machine) fileMessageFrame(l *link, to fusion.Site, x FileMessage) *frame {
+	data, err := m.cfg.WriteFileMessage(to, x)
 	if err != nil {
 		return nil
 	}
-	l.next++
-	return &frame{kind: dataFrame, transfer: l.next, data: data}
+	l.lastNumber++
+	return &frame{kind: dataFrame, transfer: l.lastNumber, data: data}
 }
 
-// postPiece returns the frame with the next octets that a site has requested in a bundle.
-func (m *Machine) postPiece(l *link, s *served, data []byte) *frame {
-	out := m.postFrame(l, s.want.For, Post{Kind: PiecePost, Hash: s.want.Hash, Size: s.want.Size, Level: s.want.Precedence, Offset: s.at, Data: data})
+// chunkInBundle returns the frame with the next octets that a site has requested in a bundle.
+func (m *Machine) chunkInBundle(l *link, s *upload, data []byte) *frame {
+	out := m.fileMessageFrame(l, s.want.For,
+		FileMessage{Kind: FileChunk, Hash: s.want.Hash, Size: s.want.Size, Level: s.want.Precedence, Offset: s.offset,
+			Data: data})
 	if !l.profile.OneWay && out != nil {
-		l.posts[l.next] = true
+		l.unansweredChunks[l.lastNumber] = true
 	}
 	return out
 }
 
-func (m *Machine) beginPull(w *wanted) {
-	w.pull = &pull{from: m.askable(w.link, w.From), asked: w.Have, mended: w.Have, last: m.now}
-	m.askAhead(w)
+func (m *Machine) beginPull(w *download) {
+	w.pull = &pull{from: m.providerFor(w.link, w.From), requestedTo: w.Have, repeatedTo: w.Have, progressAt: m.now}
+	m.requestAhead(w)
 }
 
-func (m *Machine) askAhead(w *wanted) {
+func (m *Machine) requestAhead(w *download) {
 	window := w.link.window()
-	for p := w.pull; p.asked < w.Size && p.asked-w.Have < window; {
-		n := min(window/2, w.Size-p.asked)
-		m.askFor(w, p.asked, n)
-		p.asked += n
+	for p := w.pull; p.requestedTo < w.Size && p.requestedTo-w.Have < window; {
+		n := min(window/2, w.Size-p.requestedTo)
+		m.requestRange(w, p.requestedTo, n)
+		p.requestedTo += n
 	}
 }
 
-func (m *Machine) askFor(w *wanted, at, n int64) {
-	m.say(w.link, w.pull.from, Post{Kind: AskPost, Hash: w.Hash, Size: w.Size, Level: w.Precedence, Offset: at, Length: n, Whose: w.From, Hops: w.Hops})
+func (m *Machine) requestRange(w *download, at, n int64) {
+	m.sendFileMessage(w.link, w.pull.from,
+		FileMessage{Kind: FileRequest, Hash: w.Hash, Size: w.Size, Level: w.Precedence, Offset: at, Length: n,
+			Whose: w.From, Hops: w.Hops})
 }
 
-// askAgain requests what is missing between two offsets.
-func (m *Machine) askAgain(w *wanted, from, to int64) {
-	for _, c := range append(slices.Clone(w.pull.early), chunk{at: to}) {
-		if gap := min(c.at, to) - from; gap > 0 {
-			m.askFor(w, from, gap)
+// requestGaps requests what is missing between two offsets.
+func (m *Machine) requestGaps(w *download, from, to int64) {
+	for _, c := range append(slices.Clone(w.pull.outOfOrder), chunk{offset: to}) {
+		if gap := min(c.offset, to) - from; gap > 0 {
+			m.requestRange(w, from, gap)
 		}
 		from = max(from, c.end())
 	}
-	w.pull.mended = max(w.pull.mended, to)
+	w.pull.repeatedTo = max(w.pull.repeatedTo, to)
 }
 
-// pullOn requests again what doesn't come. After several tries without an answer the content rests.
-func (m *Machine) pullOn() {
+// retryPulls requests again what doesn't come. After several tries without an answer the content rests.
+func (m *Machine) retryPulls() {
 	for _, w := range m.wants {
 		p := w.pull
 		if p == nil {
 			continue
 		}
-		patience := pullPatience + 2*w.link.profile.Delay + w.link.profile.air(2*w.link.window())
-		if m.now.Sub(p.last) < patience<<p.tries {
+		patience := pullTimeout + 2*w.link.profile.Delay + w.link.profile.airTime(2*w.link.window())
+		if m.now.Sub(p.progressAt) < patience<<p.tries {
 			continue
 		}
 		if p.tries++; p.tries > pullTries {
-			w.silent++
-			m.lacking(w, false, min(laterRetry<<min(w.silent, 20), calmRetry))
+			w.unanswered++
+			m.postponeDownload(w, false, min(laterRetry<<min(w.unanswered, 20), nonUrgentRetry))
 			continue
 		}
-		p.last = m.now
-		m.askAgain(w, w.Have, p.asked)
+		p.progressAt = m.now
+		m.requestGaps(w, w.Have, p.requestedTo)
 	}
 }
 
-func (in Posted) happen(m *Machine) {
-	w := m.wants[in.Post.Hash]
+func (in FileMessageIn) apply(m *Machine) {
+	w := m.wants[in.Message.Hash]
 	switch {
-	case in.Post.Kind == AskPost:
-		if !m.askedByPost(in.From, in.Post) {
-			m.stray(in)
+	case in.Message.Kind == FileRequest:
+		if !m.takeFileRequest(in.From, in.Message) {
+			m.passOnStray(in)
 		}
-	case w == nil || w.pull == nil || w.Size != in.Post.Size || in.From != w.pull.from:
+	case w == nil || w.pull == nil || w.Size != in.Message.Size || in.From != w.pull.from:
 		// The content came another way meanwhile, or a site sends it that wasn't asked, and could spoil it.
-		m.stray(in)
-	case in.Post.Kind == LackPost:
-		m.lacking(w, in.Post.Gone, laterRetry)
-	case in.Post.Kind == PiecePost:
-		m.pulled(w, chunk{in.Post.Offset, in.Post.Data})
+		m.passOnStray(in)
+	case in.Message.Kind == FileUnavailable:
+		m.postponeDownload(w, in.Message.Gone, laterRetry)
+	case in.Message.Kind == FileChunk:
+		m.handlePulledChunk(w, chunk{in.Message.Offset, in.Message.Data})
 	}
 }
 
-// stray offers a Post to the site's other nodes, but only once.
-func (m *Machine) stray(in Posted) {
+// passOnStray offers a FileMessage to the site's other nodes, but only once.
+func (m *Machine) passOnStray(in FileMessageIn) {
 	if !in.Passed {
-		m.give(Stray(in))
+		m.emit(Stray(in))
 	}
 }
 
-// pulled handles a piece. Pieces behind a gap wait until it is closed.
-func (m *Machine) pulled(w *wanted, c chunk) {
+// handlePulledChunk handles a piece. Pieces behind a gap wait until it is closed.
+func (m *Machine) handlePulledChunk(w *download, c chunk) {
 	p := w.pull
-	i, there := slices.BinarySearchFunc(p.early, c.at, func(x chunk, at int64) int { return cmp.Compare(x.at, at) })
-	if there || c.end() <= w.Have || c.end() > p.asked || len(p.early) >= maxEarly {
+	i, there := slices.BinarySearchFunc(p.outOfOrder, c.offset, func(x chunk, at int64) int {
+		return cmp.Compare(x.offset, at)
+	})
+	if there || c.end() <= w.Have || c.end() > p.requestedTo || len(p.outOfOrder) >= maxOutOfOrder {
 		return
 	}
-	p.early = slices.Insert(p.early, i, c)
-	p.last, p.tries, w.silent = m.now, 0, 0
-	for len(p.early) > 0 && p.early[0].at <= w.Have {
-		first := p.early[0]
-		if p.early = p.early[1:]; first.end() <= w.Have {
+	p.outOfOrder = slices.Insert(p.outOfOrder, i, c)
+	p.progressAt, p.tries, w.unanswered = m.now, 0, 0
+	for len(p.outOfOrder) > 0 && p.outOfOrder[0].offset <= w.Have {
+		first := p.outOfOrder[0]
+		if p.outOfOrder = p.outOfOrder[1:]; first.end() <= w.Have {
 			continue
 		}
-		data := first.data[w.Have-first.at:]
-		m.give(Piece{Want: w.Want, Data: data})
+		data := first.data[w.Have-first.offset:]
+		m.emit(Piece{Want: w.Want, Data: data})
 		w.Have += int64(len(data))
 	}
 	if w.Have == w.Size {
-		w.whole = true
-		w.leave()
+		w.complete = true
+		w.endRequest()
 		return
 	}
-	if late := c.at - reordered*int64(len(c.data)); late > max(p.mended, w.Have) {
-		m.askAgain(w, max(p.mended, w.Have), late)
+	if late := c.offset - reorderTolerance*int64(len(c.data)); late > max(p.repeatedTo, w.Have) {
+		m.requestGaps(w, max(p.repeatedTo, w.Have), late)
 	}
-	m.askAhead(w)
+	m.requestAhead(w)
 }
 
-// askedByPost handles a request that came in a bundle. The answer goes by the best link to the requester; it
+// takeFileRequest handles a request that came in a bundle. The answer goes by the best link to the requester; it
 // returns false if there is none. Octets that are on their way aren't sent twice.
-func (m *Machine) askedByPost(from fusion.Site, x Post) bool {
-	l := m.wayBack(from, x.Level)
+func (m *Machine) takeFileRequest(from fusion.Site, x FileMessage) bool {
+	l := m.bundleLinkTo(from, x.Level)
 	if l == nil {
 		return false
 	}
 	w := Want{Hash: x.Hash, Size: x.Size, From: x.Whose, Precedence: x.Level, For: from, Hops: x.Hops + 1}
-	for _, s := range l.served {
+	for _, s := range l.uploads {
 		switch {
-		case !s.posted || s.want.Hash != x.Hash || s.want.For != from:
+		case !s.inBundles || s.want.Hash != x.Hash || s.want.For != from:
 		case x.Offset == s.end:
 			s.end += x.Length
 			return true
-		case x.Offset >= s.at && x.Offset+x.Length <= s.end:
+		case x.Offset >= s.offset && x.Offset+x.Length <= s.end:
 			return true
 		}
 	}
 	m.order++
-	s := &served{ask: m.order, want: w, at: x.Offset, end: x.Offset + x.Length, posted: true}
-	l.served = append(l.served, s)
-	if x.Hops >= maxHops || len(l.served) > maxServed {
-		m.lacks(l, s, false)
+	s := &upload{request: m.order, want: w, offset: x.Offset, end: x.Offset + x.Length, inBundles: true}
+	l.uploads = append(l.uploads, s)
+	if x.Hops >= maxHops || len(l.uploads) > maxServed {
+		m.sendUnavailable(l, s, false)
 	}
 	return true
 }
 
-// wayBack returns the fastest link of whole bundles that leads to a site.
-func (m *Machine) wayBack(to fusion.Site, p fusion.Precedence) (best *link) {
+// bundleLinkTo returns the fastest link of whole bundles that leads to a site.
+func (m *Machine) bundleLinkTo(to fusion.Site, p fusion.Precedence) (best *link) {
 	for _, l := range m.links {
-		if l.profile.Bundles && m.leads(l, to, p) && m.askable(l, to) == to && (best == nil || l.profile.Rate > best.profile.Rate) {
+		if l.profile.Bundles && m.carriesFilesTo(l, to, p) && m.providerFor(l, to) == to &&
+			(best == nil || l.profile.Rate > best.profile.Rate) {
 			best = l
 		}
 	}

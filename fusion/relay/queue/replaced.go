@@ -10,10 +10,10 @@ import (
 // taken, and that one's acknowledgements no longer count.
 type replaced struct{ neighbour fusion.Site }
 
-func (in replaced) happen(m *Machine) {
+func (in replaced) apply(m *Machine) {
 	for _, e := range m.letters {
-		if e.handed == in.neighbour {
-			e.handed, e.retry, e.tries = 0, time.Time{}, 0
+		if e.handedTo == in.neighbour {
+			e.handedTo, e.retryAt, e.tries = 0, time.Time{}, 0
 		}
 	}
 	m.requeue()

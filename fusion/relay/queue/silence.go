@@ -13,11 +13,11 @@ import (
 // do.
 
 const (
-	answerTime   = 5 * time.Second  // an acknowledgement should have come by then
-	urgentAnswer = time.Second      // the same for flash and above: better twice than late
-	silentAfter  = time.Minute      // a site that owes an answer for so long counts as cut off
-	probeEvery   = 15 * time.Second // how often a silent site gets the most urgent message again, at first
-	maxProbe     = 5 * time.Minute  // and in the end
+	ackTimeout       = 5 * time.Second  // an acknowledgement should have come by then
+	urgentAckTimeout = time.Second      // the same for flash and above: better twice than late
+	silentAfter      = time.Minute      // a site that owes an answer for so long counts as cut off
+	probeEvery       = 15 * time.Second // how often a silent site gets the most urgent message again, at first
+	maxProbeInterval = 5 * time.Minute  // the longest time between such repetitions
 )
 
 // silence describes a site that owes us an answer.
@@ -25,75 +25,75 @@ type silence struct {
 	since, probed time.Time
 }
 
-// heard notes that something came from a neighbour, or from a site behind a foreign node. Letters that seem
-// to be lost are sent again at once.
-func (m *Machine) heard(site fusion.Site) {
+// noteHeard notes that something came from a neighbour, or from a site behind a foreign node. Letters that
+// seem to be lost are sent again at once.
+func (m *Machine) noteHeard(site fusion.Site) {
 	before := m.seen[site]
 	m.seen[site] = m.now
 	delete(m.silences, site)
-	if m.now.Sub(m.mended[site]) < scanEvery {
+	if m.now.Sub(m.checkedForLoss[site]) < scanEvery {
 		return
 	}
-	m.mended[site] = m.now
-	var lost []*letter
+	m.checkedForLoss[site] = m.now
+	var lost []*queuedLetter
 	for _, e := range m.letters {
-		if (e.Dest == site || e.handed == site) && e.resting() && m.lost(e, before) {
+		if (e.Dest == site || e.handedTo == site) && e.awaitsForeignAck() && m.seemsLost(e, before) {
 			lost = append(lost, e)
 		}
 	}
 	m.enqueueAll(lost)
 }
 
-// lost decides whether a letter got lost: its acknowledgement should have come by now. The wait doubles with
-// each try, because a slow node may still have the letter. A lost acknowledgement is replaced when its op
-// comes again.
-func (m *Machine) lost(e *letter, heardBefore time.Time) bool {
-	answer, wait := answerTime, m.now.Sub(e.sent)
+// seemsLost decides whether a letter got lost: its acknowledgement should have come by now. The wait doubles
+// with each try, because a slow node may still have the letter. A lost acknowledgement is replaced when its
+// op comes again.
+func (m *Machine) seemsLost(e *queuedLetter, heardBefore time.Time) bool {
+	answer, wait := ackTimeout, m.now.Sub(e.sentAt)
 	if e.Precedence.Above(fusion.Immediate) {
-		answer = urgentAnswer
+		answer = urgentAckTimeout
 	}
 	if e.Kind == op.AckLetter || wait < answer {
 		return false
 	}
-	return e.sent.After(heardBefore) || e.Author == m.cfg.Self && wait >= answer<<min(e.tries, 10)/2
+	return e.sentAt.After(heardBefore) || e.Author == m.cfg.Self && wait >= answer<<min(e.tries, 10)/2
 }
 
-// resting reports whether a letter went to a foreign node that doesn't confirm what it gets, and waits to be
-// sent again.
-func (e *letter) resting() bool {
-	return bearer.IsForeign(e.handed) && !e.sent.IsZero() && !e.retry.IsZero() && len(e.active)+len(e.queued) == 0
+// awaitsForeignAck reports whether a letter went to a foreign node that doesn't confirm what it gets, and
+// waits to be sent again.
+func (e *queuedLetter) awaitsForeignAck() bool {
+	return bearer.IsForeign(e.handedTo) && !e.sentAt.IsZero() && !e.retryAt.IsZero() && len(e.active)+len(e.queued) == 0
 }
 
-func (in Heard) happen(m *Machine) { m.heard(in.Site) }
+func (in Heard) apply(m *Machine) { m.noteHeard(in.Site) }
 
-// leftBlind notes that a letter was sent on a link where nobody confirms what arrives.
-func (m *Machine) leftBlind(l *link, e *letter) {
-	e.sent = m.now
-	e.left = Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Expected: l.profile.Delay}
-	m.expects(e)
+// sentBlind notes that a letter was sent on a link where nobody confirms what arrives.
+func (m *Machine) sentBlind(l *link, e *queuedLetter) {
+	e.sentAt = m.now
+	e.lastUnconfirmed = Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Expected: l.profile.Delay}
+	m.expectAck(e)
 }
 
-// recover frees the letters that were sent on such a link when the link ends. Nobody knows whether they
-// arrived, so they are queued again.
-func (m *Machine) recover(neighbour fusion.Site) {
+// releaseBlindLetters frees the letters that were sent on such a link when the link ends. Nobody knows
+// whether they arrived, so they are queued again.
+func (m *Machine) releaseBlindLetters(neighbour fusion.Site) {
 	for _, e := range m.letters {
-		if e.handed == neighbour && e.resting() {
-			e.handed, e.retry, e.tries, e.left = 0, time.Time{}, 0, Choice{}
+		if e.handedTo == neighbour && e.awaitsForeignAck() {
+			e.handedTo, e.retryAt, e.tries, e.lastUnconfirmed = 0, time.Time{}, 0, Choice{}
 		}
 	}
 }
 
-// taker returns the neighbour that has confirmed a letter; 0: none.
-func (e *letter) taker() fusion.Site {
-	if e.resting() {
+// confirmedBy returns the neighbour that has confirmed a letter; 0: none.
+func (e *queuedLetter) confirmedBy() fusion.Site {
+	if e.awaitsForeignAck() {
 		return 0
 	}
-	return e.handed
+	return e.handedTo
 }
 
-// expects notes that a site behind a foreign node owes us an acknowledgement.
-func (m *Machine) expects(e *letter) {
-	if bearer.IsForeign(e.handed) && e.Kind == op.OpLetter && !e.gone && m.silences[e.Dest] == nil {
+// expectAck notes that a site behind a foreign node owes us an acknowledgement.
+func (m *Machine) expectAck(e *queuedLetter) {
+	if bearer.IsForeign(e.handedTo) && e.Kind == op.OpLetter && !e.withdrawn && m.silences[e.Dest] == nil {
 		m.silences[e.Dest] = &silence{since: m.now, probed: m.now}
 	}
 }
@@ -101,9 +101,9 @@ func (m *Machine) expects(e *letter) {
 // probe repeats the most urgent unacknowledged message to each silent site, so that both sides notice when
 // the path works again. It does so less and less often.
 func (m *Machine) probe() {
-	var all []*letter
+	var all []*queuedLetter
 	for site, s := range m.silences {
-		if m.now.Sub(s.probed) < min(max(m.now.Sub(s.since)/8, probeEvery), maxProbe) {
+		if m.now.Sub(s.probed) < min(max(m.now.Sub(s.since)/8, probeEvery), maxProbeInterval) {
 			continue
 		}
 		s.probed = m.now
@@ -116,9 +116,9 @@ func (m *Machine) probe() {
 
 // unacknowledged returns the most urgent op of ours that was sent to a site without confirmation; of several,
 // the first.
-func (m *Machine) unacknowledged(site fusion.Site) (first *letter) {
+func (m *Machine) unacknowledged(site fusion.Site) (first *queuedLetter) {
 	for _, e := range m.letters {
-		if e.Dest != site || e.Kind != op.OpLetter || e.Author != m.cfg.Self || !e.resting() {
+		if e.Dest != site || e.Kind != op.OpLetter || e.Author != m.cfg.Self || !e.awaitsForeignAck() {
 			continue
 		}
 		if first == nil || e.Precedence < first.Precedence || e.Precedence == first.Precedence && e.order < first.order {
@@ -135,17 +135,17 @@ func (m *Machine) Answers(site fusion.Site) bool {
 	return !m.seen[site].IsZero() && (s == nil || m.now.Sub(s.since) < silentAfter)
 }
 
-// recall reads from the record when sites behind a foreign node were last heard, since this node may have
-// restarted meanwhile.
-func (q *Letters) recall(sites []fusion.Site) {
+// loadLastHeard reads from the record when sites behind a foreign node were last heard, since this node may
+// have restarted meanwhile.
+func (q *Letters) loadLastHeard(sites []fusion.Site) {
 	_ = q.cfg.Record.View(func(v *state.View) error { // after an error, the next letter tells
 		for _, s := range sites {
 			at, err := v.Heard(s)
 			if err != nil {
 				return err
 			}
-			if at > 0 && q.m.seen[s].IsZero() {
-				q.m.seen[s] = time.UnixMilli(int64(at))
+			if at > 0 && q.machine.seen[s].IsZero() {
+				q.machine.seen[s] = time.UnixMilli(int64(at))
 			}
 		}
 		return nil

@@ -16,27 +16,28 @@ import (
 // time at most, and an op is repeated only once its acknowledgement is overdue.
 
 const (
-	ackOctets  = 32 // approximate octets of an acknowledgement
-	chatter    = 10 // pause after a separate acknowledgement, in multiples of its own time on the air
-	sealed     = 60 // approximate octets that an op's bundle has more than its frame
-	leastFrame = 40 // approximate octets of the smallest frame
+	ackOctets      = 32 // approximate octets of an acknowledgement
+	ackPauseFactor = 10 // pause after a separate acknowledgement, in multiples of its own time on the air
+	bundleOverhead = 60 // approximate octets that an op's bundle has more than its frame
+	minThinFrame   = 40 // approximate octets of the smallest frame
 )
 
-// profile is how the Machine reckons with a bearer.
+// profile adds the Machine's estimates to a bearer's profile.
 type profile bearer.Profile
 
-// silent reports whether only data frames go by the link.
-func (p *profile) silent() bool { return p.OneWay || p.Packet > 0 }
+// dataOnly reports whether only data frames go by the link.
+func (p *profile) dataOnly() bool { return p.OneWay || p.Packet > 0 }
 
-// tells reports whether the Machine answers bundles on the link. Blind links can't carry the answers, but
-// package relay makes status reports of them.
-func (p *profile) tells() bool { return !p.silent() || p.blind() }
+// answersBundles reports whether the Machine answers bundles on the link. Blind links can't carry the
+// answers, but package relay makes status reports of them.
+func (p *profile) answersBundles() bool { return !p.dataOnly() || p.blind() }
 
 // blind reports whether the link carries whole bundles and nobody confirms them.
 func (p *profile) blind() bool { return p.OneWay && p.Bundles && p.Packet == 0 }
 
-// takes reports whether a bearer may carry a letter: its precedence is allowed there, and it isn't too large.
-func (p *profile) takes(e *letter) bool {
+// accepts reports whether a bearer may carry a letter: its precedence is allowed there, and it isn't too
+// large.
+func (p *profile) accepts(e *queuedLetter) bool {
 	return e.Precedence <= p.Lowest && (p.Packet == 0 || p.octets(e.Size) <= compact.MaxFrame/2)
 }
 
@@ -45,12 +46,12 @@ func (p *profile) octets(size int) int {
 	if p.Packet == 0 || size == 0 {
 		return size
 	}
-	return max(size-sealed, leastFrame)
+	return max(size-bundleOverhead, minThinFrame)
 }
 
-// air returns how long it takes to send some octets. If the bearer has a Period, each packet takes at least
-// that long.
-func (p *profile) air(octets int64) time.Duration {
+// airTime returns how long it takes to send some octets. If the bearer has a Period, each packet takes at
+// least that long.
+func (p *profile) airTime(octets int64) time.Duration {
 	const longest = 365 * 24 * 3600
 	seconds := min(float64(octets)*8/float64(max(p.Rate, 1)), longest)
 	air := time.Duration(seconds * float64(time.Second))
@@ -63,50 +64,52 @@ func (p *profile) air(octets int64) time.Duration {
 
 // expected estimates the time until a letter is delivered, with other octets ahead of it.
 func (p *profile) expected(ahead int64, size int) time.Duration {
-	out := p.air(ahead+int64(p.octets(size))) + p.Delay
+	out := p.airTime(ahead+int64(p.octets(size))) + p.Delay
 	if p.Period > 0 && p.Packet > 0 {
 		out -= p.Period // the last packet is sent at the beginning of its period
 	}
 	return max(out, p.Delay)
 }
 
-// answer returns how long after sending a letter its acknowledgement may take.
-func (p *profile) answer(e *letter) time.Duration {
+// ackTimeout returns how long after sending a letter its acknowledgement may take.
+func (p *profile) ackTimeout(e *queuedLetter) time.Duration {
 	if p.Packet == 0 {
 		return 0
 	}
-	wait := 2*(p.Delay+p.Period) + 2*p.air(ackOctets) + 10*time.Second
+	wait := 2*(p.Delay+p.Period) + 2*p.airTime(ackOctets) + 10*time.Second
 	if e.Precedence.Above(fusion.Immediate) {
 		return wait
 	}
-	return wait + (chatter+1)*p.air(ackOctets)
+	return wait + (ackPauseFactor+1)*p.airTime(ackOctets)
 }
 
-// hushes reports whether an acknowledgement must wait on a thin link until the pause is over or something
+// delaysAck reports whether an acknowledgement must wait on a thin link until the pause is over or something
 // else is sent. Urgent ones don't wait.
-func (l *link) hushes(e *letter, now time.Time) bool {
-	return l.profile.Packet > 0 && e.Kind == op.AckLetter && !e.Precedence.Above(fusion.Immediate) && now.Before(l.hush)
+func (l *link) delaysAck(e *queuedLetter, now time.Time) bool {
+	return l.profile.Packet > 0 && e.Kind == op.AckLetter && !e.Precedence.Above(fusion.Immediate) &&
+		now.Before(l.ackPausedUntil)
 }
 
-// speaks notes that a transfer begins on a thin link. An acknowledgement starts a pause; anything else takes
-// the waiting acknowledgements along.
-func (m *Machine) speaks(l *link, e *letter) {
+// scheduleAcks notes that a transfer begins on a thin link. An acknowledgement starts a pause; anything else
+// takes the waiting acknowledgements along.
+func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 	if l.profile.Packet == 0 {
 		return
 	}
 	if e.Kind == op.AckLetter {
-		l.hush = m.now.Add(chatter * l.profile.air(ackOctets))
+		l.ackPausedUntil = m.now.Add(ackPauseFactor * l.profile.airTime(ackOctets))
 		return
 	}
-	var waiting []*letter
+	var waiting []*queuedLetter
 	for k, x := range m.letters {
-		if k.Kind == op.AckLetter && k.Dest == l.neighbour && !x.retry.IsZero() && x.left.Bearer == "" && x.handed == 0 && len(x.active) == 0 {
+		if k.Kind == op.AckLetter && k.Dest == l.neighbour && !x.retryAt.IsZero() && x.lastUnconfirmed.Bearer == "" &&
+			x.handedTo == 0 && len(x.active) == 0 {
 			waiting = append(waiting, x)
 		}
 	}
-	slices.SortFunc(waiting, func(a, b *letter) int { return cmp.Compare(a.order, b.order) })
+	slices.SortFunc(waiting, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
 	for _, x := range waiting {
-		l.hush = m.now
+		l.ackPausedUntil = m.now
 		m.enqueue(x)
 	}
 }
@@ -114,112 +117,115 @@ func (m *Machine) speaks(l *link, e *letter) {
 // Spare returns the size of the largest op that an idle thin bearer could bring to a site within a time. It
 // returns 0 if there is no such bearer, or if contents reach the site another way.
 func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Duration) (most int64) {
-	if m.others[dest] || m.Reaches(dest, p) {
+	if m.reachedElsewhere[dest] || m.Reaches(dest, p) {
 		return 0
 	}
 	for _, l := range m.links {
-		if l.neighbour != dest || l.profile.Packet == 0 || p > l.profile.Lowest || !m.answers(l) || l.before(fusion.Routine) > 0 {
+		if l.neighbour != dest || l.profile.Packet == 0 || p > l.profile.Lowest || !m.reachable(l) ||
+			l.octetsBefore(fusion.Routine) > 0 {
 			continue
 		}
 		octets := int64(within.Seconds() * float64(l.profile.Rate) / 8)
 		if l.profile.Period > 0 {
 			octets = min(octets, int64(within/l.profile.Period)*int64(l.profile.Packet))
 		}
-		most = max(most, min(octets, compact.MaxFrame/2)-frameAround)
+		most = max(most, min(octets, compact.MaxFrame/2)-thinFrameOverhead)
 	}
 	return most
 }
 
-// frameAround is the size of a frame around an op's payload if nothing in it can be shortened, with a
+// thinFrameOverhead is the size of a frame around an op's payload if nothing in it can be shortened, with a
 // reserve.
-const frameAround = 100
+const thinFrameOverhead = 100
 
 // size estimates a letter's size on the link.
-func (l *link) size(e *letter) int64 { return int64(l.profile.octets(e.Size)) }
+func (l *link) size(e *queuedLetter) int64 { return int64(l.profile.octets(e.Size)) }
 
-// below returns how many octets of a level or above a thin link has accepted and not sent yet.
-func (l *link) below(p fusion.Precedence) (n int64) {
+// octetsInDevice returns how many octets of a level or above a thin link has accepted and not sent yet.
+func (l *link) octetsInDevice(p fusion.Precedence) (n int64) {
 	if l.profile.Packet == 0 {
 		return 0
 	}
 	for _, t := range l.sent {
-		if t.e.Precedence <= p {
-			n += l.size(t.e)
+		if t.letter.Precedence <= p {
+			n += l.size(t.letter)
 		}
 	}
 	return n
 }
 
-func (in Left) happen(m *Machine) {
+func (in Left) apply(m *Machine) {
 	l := m.link(in.Link)
 	if l == nil {
 		return
 	}
 	if t := l.sent[in.Transfer]; t != nil {
-		l.done(t)
-		if !t.e.gone { // a withdrawn letter leaves a dead link too
-			l.moved = m.now
+		l.endTransfer(t)
+		if !t.letter.withdrawn { // a withdrawn letter leaves a dead link too
+			l.progressAt = m.now
 		}
-		m.unheard(l, t.e)
+		m.sentUnconfirmed(l, t.letter)
 	}
 }
 
-// thinly reports whether only thin links have carried a letter so far, without a confirmation.
-func (e *letter) thinly() bool {
+// onlyThin reports whether only thin links have carried a letter so far, without a confirmation.
+func (e *queuedLetter) onlyThin() bool {
 	wide := slices.ContainsFunc(e.active, func(l *link) bool { return l.profile.Packet == 0 })
-	return e.handed == 0 && !wide && (len(e.active) > 0 || e.narrow)
+	return e.handedTo == 0 && !wide && (len(e.active) > 0 || e.waitsForThin)
 }
 
-// widen sends such a letter by the best fast link too. The thin link goes on, because the fast one may fail.
-// The receiver recognises duplicates by their ID.
-func (m *Machine) widen(e *letter) {
-	chosen := slices.DeleteFunc(slices.Clone(e.choice.Chosen), func(c Choice) bool { return !slices.Contains(e.active, m.link(c.Link)) })
+// addFastLink sends such a letter by the best fast link too. The thin link goes on, because the fast one may
+// fail. The receiver recognises duplicates by their ID.
+func (m *Machine) addFastLink(e *queuedLetter) {
+	chosen := slices.DeleteFunc(slices.Clone(e.decision.Chosen), func(c Choice) bool {
+		return !slices.Contains(e.active, m.link(c.Link))
+	})
 	for _, c := range m.choices(e) {
 		if l := m.link(c.Link); l != nil && l.profile.Packet == 0 {
-			l.line(e)
+			l.enqueue(e)
 			chosen = append(chosen, c)
 			break
 		}
 	}
-	e.choice.Chosen, e.choice.Others = chosen, nil
+	e.decision.Chosen, e.decision.Others = chosen, nil
 }
 
-// dropBelow tells thin links to abandon an op that was withdrawn. An acknowledgement is still finished,
-// because the newer one that replaces it has to wait.
-func (m *Machine) dropBelow(e *letter) {
+// cancelThinTransfers tells thin links to abandon an op that was withdrawn. An acknowledgement is still
+// finished, because the newer one that replaces it has to wait.
+func (m *Machine) cancelThinTransfers(e *queuedLetter) {
 	for _, l := range e.active {
 		for _, t := range l.sent {
-			if t.e == e && e.Kind == op.OpLetter && l.profile.Packet > 0 {
-				m.give(Drop{Link: l.id, Transfer: t.number})
+			if t.letter == e && e.Kind == op.OpLetter && l.profile.Packet > 0 {
+				m.emit(Drop{Link: l.id, Transfer: t.number})
 			}
 		}
 	}
 }
 
-func (in Elsewhere) happen(m *Machine) {
+func (in Elsewhere) apply(m *Machine) {
 	others := make(map[fusion.Site]bool, len(in.Sites))
 	for _, s := range in.Sites {
 		others[s] = true
 	}
-	if !maps.Equal(others, m.others) {
-		m.others = others
+	if !maps.Equal(others, m.reachedElsewhere) {
+		m.reachedElsewhere = others
 		m.requeue()
 	}
 }
 
-// spares reports whether a letter is left to another node of this site, which has a faster link.
-func (m *Machine) spares(l *link, e *letter) bool {
-	return l.profile.Packet > 0 && m.others[e.Dest] && !e.Precedence.Above(fusion.Immediate)
+// leftToOtherNode reports whether a letter is left to another node of this site, which has a faster link.
+func (m *Machine) leftToOtherNode(l *link, e *queuedLetter) bool {
+	return l.profile.Packet > 0 && m.reachedElsewhere[e.Dest] && !e.Precedence.Above(fusion.Immediate)
 }
 
-// proof is how long a thin link counts as working after something was heard on it.
-const proof = time.Hour
+// thinAliveFor is how long a thin link counts as working after something was heard on it.
+const thinAliveFor = time.Hour
 
-// answers reports whether the neighbour is reachable. On a thin link that means that it was heard lately, and
-// no acknowledgement is overdue.
-func (m *Machine) answers(l *link) bool {
+// reachable reports whether the neighbour is reachable. On a thin link that means that it was heard lately,
+// and no acknowledgement is overdue.
+func (m *Machine) reachable(l *link) bool {
 	if l.profile.Packet == 0 {
 		return l.ready
 	}
-	return !l.doubt && !l.heard.IsZero() && m.now.Sub(l.heard) < proof
+	return !l.ackOverdue && !l.heardAt.IsZero() && m.now.Sub(l.heardAt) < thinAliveFor
 }

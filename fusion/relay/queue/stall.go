@@ -10,17 +10,17 @@ import (
 // A thin link stays up while its device is plugged in, even if the card is under a roof or the other station
 // is off. So the time that was lost on it counts against it when a bearer is chosen.
 
-// reckonStall updates how long a thin link has been stalled, and reports whether that has changed. It grows
+// updateStall updates how long a thin link has been stalled, and reports whether that has changed. It grows
 // in doubling steps, because each change has all bearers chosen again.
-func (l *link) reckonStall(now time.Time) bool {
+func (l *link) updateStall(now time.Time) bool {
 	overdue := time.Duration(0)
 	if l.profile.Packet > 0 && len(l.sent) > 0 {
-		overdue = now.Sub(l.moved) - l.profile.expected(l.below(fusion.Routine), 0)
+		overdue = now.Sub(l.progressAt) - l.profile.expected(l.octetsInDevice(fusion.Routine), 0)
 	}
 	switch {
-	case overdue >= max(2*l.stall, swallowed):
+	case overdue >= max(2*l.stall, unansweredLimit):
 		l.stall = overdue
-	case l.stall > 0 && (len(l.sent) == 0 || now.Sub(l.moved) < l.stall):
+	case l.stall > 0 && (len(l.sent) == 0 || now.Sub(l.progressAt) < l.stall):
 		l.stall = 0
 	default:
 		return false
@@ -29,15 +29,15 @@ func (l *link) reckonStall(now time.Time) bool {
 }
 
 // stuck reports whether only stalled links have a letter, and nothing else is going to send it.
-func (e *letter) stuck() bool {
+func (e *queuedLetter) stuck() bool {
 	works := func(l *link) bool { return l.stall == 0 }
-	return len(e.active) > 0 && !slices.ContainsFunc(e.active, works) && len(e.queued) == 0 && e.retry.IsZero()
+	return len(e.active) > 0 && !slices.ContainsFunc(e.active, works) && len(e.queued) == 0 && e.retryAt.IsZero()
 }
 
 // penalty returns the time that is added to a link's estimate for a letter: its stall, and the wait for an
 // acknowledgement that never came after this link had sent the letter.
-func (m *Machine) penalty(l *link, e *letter) time.Duration {
-	if e.missed == l.id {
+func (m *Machine) penalty(l *link, e *queuedLetter) time.Duration {
+	if e.missedBy == l.id {
 		return l.stall + m.retryAfter(l, e)
 	}
 	return l.stall

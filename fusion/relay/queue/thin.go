@@ -27,33 +27,35 @@ type ThinConfig struct {
 // Thin converts bundles into short frames of package compact, for one thin link. Frames that arrive become
 // bundles that this site vouches for. Not safe for concurrent use.
 type Thin struct {
-	cfg   ThinConfig
-	lives map[fusion.Site]uint64 // each site's last known incarnation
+	cfg          ThinConfig
+	incarnations map[fusion.Site]uint64 // each site's last known incarnation
 }
 
 // NewThin makes a Thin for one link.
-func NewThin(cfg ThinConfig) *Thin { return &Thin{cfg: cfg, lives: make(map[fusion.Site]uint64)} }
+func NewThin(cfg ThinConfig) *Thin {
+	return &Thin{cfg: cfg, incarnations: make(map[fusion.Site]uint64)}
+}
 
 // Flags of the header that precedes a frame when the receiver can't know its author, destination or
 // incarnation otherwise.
 const (
-	said     = 0xe0
-	saidLife = 0x01 // 8 octets: the author's incarnation
-	saidFrom = 0x02 // 3 octets: the author, if it isn't the sender
-	saidTo   = 0x04 // 3 octets: the destination, if it isn't the receiver
-	saidPeer = 0x08 // 8 octets: the acknowledged incarnation, if the destination isn't the receiver
+	headerMark          = 0xe0
+	hasIncarnation      = 0x01 // 8 octets: the author's incarnation
+	hasAuthor           = 0x02 // 3 octets: the author, if it isn't the sender
+	hasDestination      = 0x04 // 3 octets: the destination, if it isn't the receiver
+	hasAckedIncarnation = 0x08 // 8 octets: the acknowledged incarnation, if the destination isn't the receiver
 )
 
 // ErrSilent is an error of Out: an empty acknowledgement isn't sent on thin links, and counts as sent.
 var ErrSilent = errors.New("relay: it says nothing")
 
-// way says who sends a frame to whom, and what the other end knows already.
-type way struct {
-	from, to    fusion.Site
-	incarnation uint64
-	whole       uint64 // all numbers up to this one are acknowledged
-	known       bool   // the other end knows the incarnation
-	peer        uint64 // the destination's incarnation that is acknowledged
+// thinHeader says who sends a frame to whom, and what the other end knows already.
+type thinHeader struct {
+	from, to         fusion.Site
+	incarnation      uint64
+	ackedTo          uint64 // all numbers up to this one are acknowledged
+	known            bool   // the other end knows the incarnation
+	ackedIncarnation uint64 // the destination's incarnation that is acknowledged
 }
 
 // Out converts a bundle into a short frame for the thin link. An error means that it can't go this way.
@@ -70,19 +72,19 @@ func (t *Thin) Out(now time.Time, data []byte) ([]byte, error) {
 }
 
 func (t *Thin) seal(now time.Time, content op.Content, dest fusion.Site) ([]byte, error) {
-	w := way{from: op.Author(content), to: dest}
+	w := thinHeader{from: op.Author(content), to: dest}
 	switch c := content.(type) {
 	case *op.Op:
 		w.incarnation = c.Incarnation
 	case *op.Void:
 		w.incarnation = c.Incarnation
 	case *op.Ack:
-		w.incarnation, w.peer = c.ByIncarnation, c.Incarnation
+		w.incarnation, w.ackedIncarnation = c.ByIncarnation, c.Incarnation
 		if len(c.Numbers) == 0 {
 			return nil, ErrSilent
 		}
 	}
-	if err := t.look(&w); err != nil {
+	if err := t.readAcked(&w); err != nil {
 		return nil, err
 	}
 	s := compact.NewSealer(t.context(w, t.cfg.Out), t.cfg.Coder)
@@ -90,21 +92,21 @@ func (t *Thin) seal(now time.Time, content op.Content, dest fusion.Site) ([]byte
 	var err error
 	switch c := content.(type) {
 	case *op.Op:
-		frame, err = s.Op(now, c, w.whole)
+		frame, err = s.Op(now, c, w.ackedTo)
 	case *op.Void:
 		frame, err = s.Void(c)
 	case *op.Ack:
 		frame, err = s.Ack(c)
 	}
-	return append(t.head(w), frame...), err
+	return append(t.header(w), frame...), err
 }
 
-func (t *Thin) context(w way, key compact.Key) compact.Context {
+func (t *Thin) context(w thinHeader, key compact.Key) compact.Context {
 	return compact.Context{From: w.from, To: w.to, Incarnation: w.incarnation, Key: key}
 }
 
-// look reads which of our numbers the neighbour has acknowledged.
-func (t *Thin) look(w *way) error {
+// readAcked reads which of our numbers the neighbour has acknowledged.
+func (t *Thin) readAcked(w *thinHeader) error {
 	if w.from != t.cfg.Self || w.to != t.cfg.Neighbour {
 		return nil
 	}
@@ -112,33 +114,33 @@ func (t *Thin) look(w *way) error {
 		streams, err := v.Streams(w.to)
 		for _, s := range streams {
 			if s.Incarnation == w.incarnation {
-				w.whole, w.known = s.Acked.Whole(), len(s.Acked) > 0
+				w.ackedTo, w.known = s.Acked.Whole(), len(s.Acked) > 0
 			}
 		}
 		return err
 	})
 }
 
-// head returns the header for what the frame itself doesn't say, or nil.
-func (t *Thin) head(w way) []byte {
-	b := []byte{said}
+// header returns the header for what the frame itself doesn't say, or nil.
+func (t *Thin) header(w thinHeader) []byte {
+	b := []byte{headerMark}
 	if !w.known {
-		b[0] |= saidLife
+		b[0] |= hasIncarnation
 		b = binary.BigEndian.AppendUint64(b, w.incarnation)
 	}
 	if w.from != t.cfg.Self {
-		b[0] |= saidFrom
+		b[0] |= hasAuthor
 		b = append(b, byte(w.from>>16), byte(w.from>>8), byte(w.from))
 	}
 	if w.to != t.cfg.Neighbour {
-		b[0] |= saidTo
+		b[0] |= hasDestination
 		b = append(b, byte(w.to>>16), byte(w.to>>8), byte(w.to))
-		if w.peer != 0 {
-			b[0] |= saidPeer
-			b = binary.BigEndian.AppendUint64(b, w.peer)
+		if w.ackedIncarnation != 0 {
+			b[0] |= hasAckedIncarnation
+			b = binary.BigEndian.AppendUint64(b, w.ackedIncarnation)
 		}
 	}
-	if b[0] == said {
+	if b[0] == headerMark {
 		return nil
 	}
 	return b
@@ -146,8 +148,8 @@ func (t *Thin) head(w way) []byte {
 
 // In expands a received frame into a bundle.
 func (t *Thin) In(now time.Time, frame []byte) ([]byte, error) {
-	w := way{from: t.cfg.Neighbour, to: t.cfg.Self}
-	body, err := t.behead(&w, frame)
+	w := thinHeader{from: t.cfg.Neighbour, to: t.cfg.Self}
+	body, err := t.readHeader(&w, frame)
 	if err != nil {
 		return nil, err
 	}
@@ -159,12 +161,12 @@ func (t *Thin) In(now time.Time, frame []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return wrap(now, t.cfg.Self, letter, c, Key{Dest: w.to, Author: w.from}, 0)
+	return wrapInBundle(now, t.cfg.Self, letter, c, Key{Dest: w.to, Author: w.from}, 0)
 }
 
-// maySpeak refuses a message in the name of a site that the neighbour doesn't forward for. The neighbour's
+// checkAuthor refuses a message in the name of a site that the neighbour doesn't forward for. The neighbour's
 // tag is the only proof of what it says.
-func (t *Thin) maySpeak(author fusion.Site) error {
+func (t *Thin) checkAuthor(author fusion.Site) error {
 	if author == t.cfg.Neighbour {
 		return nil
 	}
@@ -177,36 +179,36 @@ func (t *Thin) maySpeak(author fusion.Site) error {
 	})
 }
 
-// behead reads the header that may precede a frame.
-func (t *Thin) behead(w *way, b []byte) ([]byte, error) {
-	if len(b) == 0 || b[0]&0xf0 != said {
+// readHeader reads the header that may precede a frame.
+func (t *Thin) readHeader(w *thinHeader, b []byte) ([]byte, error) {
+	if len(b) == 0 || b[0]&0xf0 != headerMark {
 		return b, nil
 	}
 	flags, r := b[0], bits.Reader{Rest: b[1:], OK: true}
-	if flags&saidLife != 0 {
+	if flags&hasIncarnation != 0 {
 		w.incarnation, w.known = binary.BigEndian.Uint64(r.Take(8)), true
 	}
 	site := func(s *fusion.Site) {
 		x := r.Take(3)
 		*s = fusion.Site(x[0])<<16 | fusion.Site(x[1])<<8 | fusion.Site(x[2])
 	}
-	if flags&saidFrom != 0 {
+	if flags&hasAuthor != 0 {
 		site(&w.from)
 	}
-	if flags&saidTo != 0 {
+	if flags&hasDestination != 0 {
 		site(&w.to)
 	}
-	if flags&saidPeer != 0 {
-		w.peer = binary.BigEndian.Uint64(r.Take(8))
+	if flags&hasAckedIncarnation != 0 {
+		w.ackedIncarnation = binary.BigEndian.Uint64(r.Take(8))
 	}
 	if !r.OK || len(r.Rest) == 0 || !w.from.Valid() || !w.to.Valid() || w.from == t.cfg.Self {
 		return nil, compact.ErrMalformed
 	}
-	return r.Rest, t.maySpeak(w.from)
+	return r.Rest, t.checkAuthor(w.from)
 }
 
 // open finds the incarnation with which a frame can be decoded.
-func (t *Thin) open(now time.Time, w way, body []byte) (op.Content, error) {
+func (t *Thin) open(now time.Time, w thinHeader, body []byte) (op.Content, error) {
 	lives, own, taken, err := t.candidates(w)
 	if err != nil {
 		return nil, err
@@ -220,7 +222,7 @@ func (t *Thin) open(now time.Time, w way, body []byte) (op.Content, error) {
 			if err != nil && !errors.Is(err, compact.ErrReplay) { // a repeated frame is acknowledged again
 				continue
 			}
-			t.lives[w.from] = life
+			t.incarnations[w.from] = life
 			switch {
 			case c.Op != nil:
 				return c.Op, nil
@@ -237,7 +239,7 @@ func (t *Thin) open(now time.Time, w way, body []byte) (op.Content, error) {
 
 // candidates lists the incarnations in which the author may write, and those of ours that it may refer to,
 // the latest first.
-func (t *Thin) candidates(w way) (lives, own []uint64, taken map[uint64]op.Ranges, err error) {
+func (t *Thin) candidates(w thinHeader) (lives, own []uint64, taken map[uint64]op.Ranges, err error) {
 	taken = make(map[uint64]op.Ranges)
 	add := func(list *[]uint64, n uint64) {
 		if n != 0 && !slices.Contains(*list, n) {
@@ -247,9 +249,9 @@ func (t *Thin) candidates(w way) (lives, own []uint64, taken map[uint64]op.Range
 	if w.known {
 		add(&lives, w.incarnation)
 	} else {
-		add(&lives, t.lives[w.from])
+		add(&lives, t.incarnations[w.from])
 	}
-	add(&own, w.peer)
+	add(&own, w.ackedIncarnation)
 	err = t.cfg.Record.View(func(v *state.View) error {
 		self, err1 := v.Site()
 		add(&own, self.Incarnation)

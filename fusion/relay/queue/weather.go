@@ -6,38 +6,38 @@ import "time"
 // letters that keep changing bearers arrive later than on either of them.
 const betterFor = 10 * time.Second
 
-func (in Weather) happen(m *Machine) {
+func (in Weather) apply(m *Machine) {
 	l := m.link(in.Link)
 	if l == nil {
 		return
 	}
 	l.profile.Rate, l.profile.Delay = in.Rate, in.Delay
-	if l.reckon(m.now) {
+	if l.updateRoutingProfile(m.now) {
 		m.requeue()
 	}
 }
 
-func (in Carries) happen(m *Machine) {
+func (in Carries) apply(m *Machine) {
 	if l := m.link(in.Link); l != nil {
 		l.carries = in.Sites
 		m.requeue()
 	}
 }
 
-// reckon updates the profile by which bearers are chosen, once the link clearly differs from it. It reports
-// whether it did.
-func (l *link) reckon(now time.Time) bool {
-	is, was := l.profile, l.reckoned
+// updateRoutingProfile updates the profile by which bearers are chosen, once the link clearly differs from
+// it. It reports whether it did.
+func (l *link) updateRoutingProfile(now time.Time) bool {
+	is, was := l.profile, l.routingProfile
 	const jitter = 50 * time.Millisecond
 	worse := is.Rate < was.Rate/5*4 || is.Delay > 2*was.Delay+jitter
 	if better := is.Rate > was.Rate/2*3 || 2*is.Delay+jitter < was.Delay; !better {
-		l.better = time.Time{}
-	} else if l.better.IsZero() {
-		l.better = now
+		l.betterSince = time.Time{}
+	} else if l.betterSince.IsZero() {
+		l.betterSince = now
 	}
-	if !worse && (l.better.IsZero() || now.Sub(l.better) < betterFor) {
+	if !worse && (l.betterSince.IsZero() || now.Sub(l.betterSince) < betterFor) {
 		return false
 	}
-	l.reckoned, l.better = is, time.Time{}
+	l.routingProfile, l.betterSince = is, time.Time{}
 	return true
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // origin is a camera that does nothing.
@@ -80,6 +81,7 @@ func listen_(t *testing.T) (*video.Source, *ear, *video.View) {
 // tone makes a second of a tone in one of ffmpeg's codecs.
 func tone(t *testing.T, args ...string) []byte {
 	t.Helper()
+	needs.Programs(t, "ffmpeg")
 	cmd := exec.CommandContext(t.Context(), "ffmpeg", append([]string{"-loglevel", "error", "-f", "lavfi", "-i", "sine=frequency=600:duration=2,volume=4"}, append(args, "pipe:1")...)...)
 	b, err := cmd.Output()
 	if err != nil {
@@ -128,6 +130,7 @@ func awaitRoom(t *testing.T, r *run) {
 }
 
 func TestTheHelperDecodesAACAndMPEGAsItComes(t *testing.T) {
+	needs.Programs(t, "ffmpeg")
 	h := FindHelper()
 	if h == nil {
 		t.Fatal("ffmpeg is not installed")

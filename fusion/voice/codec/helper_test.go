@@ -8,24 +8,16 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
-)
 
-// need fails the test if a program is missing, and names its Debian package.
-func need(t testing.TB, program, pkg string) {
-	t.Helper()
-	if _, err := exec.LookPath(program); err != nil {
-		t.Fatalf("%s is missing: apt-get install %s", program, pkg)
-	}
-}
+	"github.com/guantong-net/guantong/testbed/check/needs"
+)
 
 // speech returns a few seconds of synthetic speech at 16 kHz.
 func speech(t testing.TB, text string) []int16 {
 	t.Helper()
-	need(t, "espeak-ng", "espeak-ng")
 	dir := t.TempDir()
 	wav := filepath.Join(dir, "s.wav")
 	run(t, nil, "espeak-ng", "-v", "cmn", "-w", wav, text)
-	need(t, "ffmpeg", "ffmpeg")
 	raw := run(t, nil, "ffmpeg", "-v", "error", "-i", wav, "-ar", "16000", "-ac", "1", "-f", "s16le", "-")
 	pcm := fromBytes(raw)
 	return pcm[:len(pcm)/FrameSamples*FrameSamples]
@@ -33,7 +25,7 @@ func speech(t testing.TB, text string) []int16 {
 
 func run(t testing.TB, stdin []byte, name string, args ...string) []byte {
 	t.Helper()
-	need(t, name, name)
+	needs.Programs(t, name)
 	cmd := exec.Command(name, args...)
 	cmd.Stdin, cmd.Stderr = bytes.NewReader(stdin), os.Stderr
 	out, err := cmd.Output()

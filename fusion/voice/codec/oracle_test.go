@@ -126,7 +126,6 @@ func TestOtherDecodersPlayOurOpus(t *testing.T) {
 
 // opusdec decodes a file with the program opusdec, to 16 kHz.
 func opusdec(t *testing.T, file string) []int16 {
-	need(t, "opusdec", "opus-tools")
 	out := file + ".raw"
 	run(t, nil, "opusdec", "--quiet", "--rate", "16000", "--no-dither", file, out)
 	raw, err := os.ReadFile(out)

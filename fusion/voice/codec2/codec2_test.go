@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 func programs(t *testing.T) *Programs {
 	t.Helper()
+	needs.Programs(t, "c2enc", "c2dec")
 	p, err := Find()
 	if err != nil {
 		t.Fatal(err)

@@ -7,5 +7,5 @@
 //
 // If the programs aren't installed, Find fails, and everything else works as before.
 //
-// 700 bit/s isn't used, because one of the four voices of package testbed/speech loses every third syllable there.
+// 700 bit/s isn't used, because one of the four voices of package testbed/check/speech loses every third syllable there.
 package codec2

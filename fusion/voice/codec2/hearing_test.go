@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/hearing"
-	"github.com/guantong-net/guantong/testbed/speech"
+	"github.com/guantong-net/guantong/testbed/check/hearing"
+	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
 func load(t *testing.T, name string) speech.Sound {

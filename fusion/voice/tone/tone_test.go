@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 func pcmOf(p Pattern, d time.Duration) []int16 {
@@ -128,11 +129,7 @@ func TestDTMFIsFoundThroughG711AndNoise(t *testing.T) {
 // spoken returns speech in several voices, made by espeak-ng.
 func spoken(t testing.TB) []int16 {
 	t.Helper()
-	for _, prog := range []string{"espeak-ng", "ffmpeg"} {
-		if _, err := exec.LookPath(prog); err != nil {
-			t.Fatalf("%s is missing: apt-get install %s", prog, prog)
-		}
-	}
+	needs.Programs(t, "espeak-ng", "ffmpeg")
 	var all []int16
 	for _, v := range []struct{ voice, text string }{
 		{"cmn", "洪水已经越过堤坝，请三号救援队立即前往东门集合。一二三四五六七八九十。收到请回答。我们需要更多的船和药品。"},

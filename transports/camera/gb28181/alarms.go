@@ -13,49 +13,51 @@ import (
 )
 
 const (
-	alarmEach = 5 * time.Second // shortest time between two alerts of one unit for the same kind of alarm
-	alarmTold = time.Minute     // how often the log mentions alarms that raise no alert
+	minAlarmInterval = 5 * time.Second // shortest time between two alerts of one unit for the same kind of alarm
+	alarmLogEvery    = time.Minute     // how often the log mentions alarms that raise no alert
 )
 
-// alarmed turns an alarm into an alert and confirms it to the device (GB/T 28181 §9.4).
-func (d *device) alarmed(m message) {
-	d.later(func(ctx context.Context) {
+// handleAlarm turns an alarm into an alert and confirms it to the device (GB/T 28181 §9.4).
+func (d *device) handleAlarm(m message) {
+	d.enqueue(func(ctx context.Context) {
 		// On failure the device repeats the alarm.
-		_ = d.tell(ctx, message{XMLName: element("Response"), CmdType: "Alarm", SN: m.SN, DeviceID: d.id, Result: "OK"})
+		_ = d.send(ctx, message{XMLName: element("Response"), CmdType: "Alarm", SN: m.SN, DeviceID: d.id, Result: "OK"})
 	})
-	now := d.s.deps.Now()
+	now := d.server.deps.Now()
 	a := Alarm{Text: strings.TrimSpace(m.AlarmDescription), At: now}
 	a.Grade, _ = strconv.Atoi(m.AlarmPriority)
 	a.Method, _ = strconv.Atoi(m.AlarmMethod)
 	if !d.address(&a, m.DeviceID) {
 		return
 	}
-	if d.s.cfg.Alarms == 0 || a.Grade > d.s.cfg.Alarms {
-		d.s.bad.graded.Add(1)
-		d.unraised(m, a, "it is of no grade that raises an alert")
+	if d.server.cfg.Alarms == 0 || a.Grade > d.server.cfg.Alarms {
+		d.server.bad.graded.Add(1)
+		d.logUnraised(m, a, "it is of no grade that raises an alert")
 		return
 	}
 	if a.Unit == 0 {
-		d.s.bad.nobodys.Add(1)
-		d.s.mu.Lock()
-		d.s.nobodys = strings.TrimSpace(fmt.Sprintf("%s %s %s", a.Device, now.In(fusion.Beijing()).Format("01-02 15:04:05"), clip(a.Text)))
-		d.s.mu.Unlock()
-		d.unraised(m, a, "nobody carries the device, and it has no alert_unit")
+		d.server.bad.unitless.Add(1)
+		d.server.mu.Lock()
+		d.server.lastUnitless = strings.TrimSpace(fmt.Sprintf("%s %s %s", a.Device,
+			now.In(fusion.Beijing()).Format("01-02 15:04:05"), clip(a.Text)))
+		d.server.mu.Unlock()
+		d.logUnraised(m, a, "nobody carries the device, and it has no alert_unit")
 		return
 	}
 	// Method and grade are limited separately, so that motion seen by a camera never delays its red key.
-	if !d.seldom(fmt.Sprintf("alarm %d %d", min(max(a.Method, 0), 9), min(max(a.Grade, 0), 9)), a.Unit, now, alarmEach) {
-		d.s.bad.alarms.Add(1)
+	if !d.rateLimit(fmt.Sprintf("alarm %d %d", min(max(a.Method, 0), 9), min(max(a.Grade, 0), 9)), a.Unit, now,
+		minAlarmInterval) {
+		d.server.bad.alarms.Add(1)
 		return
 	}
-	if lat, lon, ok := place(m.Longitude, m.Latitude); ok {
+	if lat, lon, ok := parsePosition(m.Longitude, m.Latitude); ok {
 		a.Lat, a.Lon = &lat, &lon
 	}
 	// A device repeats an unconfirmed alarm with another SN, so the ID leaves out the SN.
 	sum := sha256.Sum256(fmt.Appendf(nil, "gb28181 alarm/1\x00%s\x00%s\x00%s\x00%s", d.id, m.DeviceID, m.AlarmTime, m.AlarmMethod))
 	a.ID = fusion.ID(sum[:16])
-	if d.s.deps.Alarm != nil {
-		d.s.deps.Alarm(a)
+	if d.server.deps.Alarm != nil {
+		d.server.deps.Alarm(a)
 	}
 }
 
@@ -65,7 +67,7 @@ func (d *device) address(a *Alarm, id ID) bool {
 	if _, cfg := d.unitOf(id); cfg.ID == "" {
 		return false
 	}
-	own := d.s.known[id]
+	own := d.server.known[id]
 	for _, c := range []Device{own, d.cfg} {
 		if a.Unit = cmp.Or(c.Unit, c.AlertUnit); a.Unit == 0 {
 			continue
@@ -79,15 +81,16 @@ func (d *device) address(a *Alarm, id ID) bool {
 		}
 		break
 	}
-	d.s.mu.Lock()
-	defer d.s.mu.Unlock()
-	a.Device = cmp.Or(own.Name, d.cfg.Name, clip(strings.TrimSpace(d.about.DeviceName)), string(id))
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
+	a.Device = cmp.Or(own.Name, d.cfg.Name, clip(strings.TrimSpace(d.info.DeviceName)), string(id))
 	return true
 }
 
-// unraised logs now and then that an alarm raises no alert.
-func (d *device) unraised(m message, a Alarm, why string) {
-	if d.seldom("log "+why, a.Unit, a.At, alarmTold) {
-		d.s.deps.Log.Info("GB/T 28181: an alarm raises no alert", "why", why, "id", d.id, "of", m.DeviceID, "unit", a.Unit, "grade", a.Grade, "method", a.Method, "text", a.Text)
+// logUnraised logs now and then that an alarm raises no alert.
+func (d *device) logUnraised(m message, a Alarm, why string) {
+	if d.rateLimit("log "+why, a.Unit, a.At, alarmLogEvery) {
+		d.server.deps.Log.Info("GB/T 28181: an alarm raises no alert", "why", why, "id", d.id, "of", m.DeviceID,
+			"unit", a.Unit, "grade", a.Grade, "method", a.Method, "text", a.Text)
 	}
 }

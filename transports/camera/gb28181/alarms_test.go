@@ -15,7 +15,7 @@ import (
 // and sets the time.
 type desk struct {
 	t      *testing.T
-	s      *Server
+	server *Server
 	d      *device
 	now    time.Time
 	alarms []Alarm
@@ -27,7 +27,7 @@ func newDesk(t *testing.T, cfg Config) *desk {
 	x := &desk{t: t, now: time.Date(2026, 8, 1, 8, 0, 0, 0, fusion.Beijing()), fixes: make(map[fusion.Number]string)}
 	cfg.ID, cfg.Low, cfg.High = ours, 41000, 42999
 	var err error
-	x.s, err = New(cfg, Deps{
+	x.server, err = New(cfg, Deps{
 		Video: video.New(video.Deps{}), Now: func() time.Time { return x.now }, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 		Alarm: func(a Alarm) { x.alarms = append(x.alarms, a) },
 		Located: func(u fusion.Number, lat, lon float64, at time.Time) {
@@ -37,10 +37,12 @@ func newDesk(t *testing.T, cfg Config) *desk {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own := x.s.known[deviceID]
+	own := x.server.known[deviceID]
 	own.ID = deviceID
-	x.d = &device{s: x.s, id: deviceID, cfg: own, errands: errands{s: x.s}, cameras: make(map[ID]*camera), folders: make(map[ID]folder), follows: make(map[string]*subscription), lately: make(map[string]time.Time)}
-	x.s.devices[deviceID] = x.d
+	x.d = &device{server: x.server, id: deviceID, cfg: own, tasks: taskQueue{server: x.server},
+		cameras: make(map[ID]*camera), folders: make(map[ID]folder), subscriptions: make(map[string]*subscription),
+		lastAllowed: make(map[string]time.Time)}
+	x.server.devices[deviceID] = x.d
 	return x
 }
 
@@ -51,14 +53,14 @@ func (x *desk) say(text string) {
 	if err != nil {
 		x.t.Fatal(err)
 	}
-	x.d.take(m, false)
+	x.d.handleDocument(m, false)
 }
 
 // alarm raises an alarm for the device or one behind it.
 func (x *desk) alarm(id string, grade, method int, text string) {
 	x.t.Helper()
 	x.say(fmt.Sprintf("<Notify><CmdType>Alarm</CmdType><SN>1</SN><DeviceID>%s</DeviceID><AlarmPriority>%d</AlarmPriority><AlarmMethod>%d</AlarmMethod><AlarmTime>%s</AlarmTime><AlarmDescription>%s</AlarmDescription></Notify>",
-		id, grade, method, x.now.Format(moment), text))
+		id, grade, method, x.now.Format(timeLayout), text))
 }
 
 // Neither an alarm of too low a grade nor one of another kind may delay the red key.
@@ -74,8 +76,8 @@ func TestARedKeyIsNotHeldBack(t *testing.T) {
 	if len(x.alarms) != 2 || x.alarms[1].Text != "求救" || x.alarms[0].Text != "越界" {
 		t.Errorf("%+v", x.alarms)
 	}
-	if x.s.bad.graded.Load() != 1 || x.s.bad.alarms.Load() != 1 {
-		t.Errorf("%d of no grade, %d too many", x.s.bad.graded.Load(), x.s.bad.alarms.Load())
+	if x.server.bad.graded.Load() != 1 || x.server.bad.alarms.Load() != 1 {
+		t.Errorf("%d of no grade, %d too many", x.server.bad.graded.Load(), x.server.bad.alarms.Load())
 	}
 }
 
@@ -87,16 +89,18 @@ func TestAnAlarmOfWhatNobodyCarries(t *testing.T) {
 	x.d.entry(&catalogue{named: make(map[ID]bool)}, deviceItem{DeviceID: box})
 	x.d.entry(&catalogue{named: make(map[ID]bool)}, deviceItem{DeviceID: input})
 	x.alarm(box, 1, 2, "水位超限")
-	if len(x.alarms) != 0 || x.s.bad.nobodys.Load() != 1 {
-		t.Errorf("%+v, %d counted", x.alarms, x.s.bad.nobodys.Load())
+	if len(x.alarms) != 0 || x.server.bad.unitless.Load() != 1 {
+		t.Errorf("%+v, %d counted", x.alarms, x.server.bad.unitless.Load())
 	}
-	if f := x.s.State().Facts; f[len(f)-1] != (transports.Fact{Name: "alarm_of_nobody", Value: "大坝录像机 08-01 08:00:00 水位超限"}) {
+	if f := x.server.State().Facts; f[len(f)-1] != (transports.Fact{Name: "alarm_of_nobody",
+		Value: "大坝录像机 08-01 08:00:00 水位超限"}) {
 		t.Errorf("the gateways page says %+v", f)
 	}
 	x.alarm(foreign, 1, 2, "冒充")
 	x.alarm(input, 1, 2, "水位超限")
-	if len(x.alarms) != 1 || x.alarms[0].Unit != 10810 || x.alarms[0].Group != group || x.alarms[0].Device != "闸门" || x.s.bad.claims.Load() != 1 {
-		t.Errorf("%+v, %d claims", x.alarms, x.s.bad.claims.Load())
+	if len(x.alarms) != 1 || x.alarms[0].Unit != 10810 || x.alarms[0].Group != group || x.alarms[0].Device != "闸门" ||
+		x.server.bad.claims.Load() != 1 {
+		t.Errorf("%+v, %d claims", x.alarms, x.server.bad.claims.Load())
 	}
 	if _, alerts := x.d.expects(); !alerts {
 		t.Error("the recorder's alarms are not followed")

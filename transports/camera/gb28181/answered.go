@@ -7,14 +7,15 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
-// answered makes our side of a dialog that a peer's INVITE or SUBSCRIBE begins (RFC 3261 §12.1.1).
-func (s *Server) answered(req *sip.Request) *dialog {
+// acceptDialog makes our side of a dialog that a peer's INVITE or SUBSCRIBE begins (RFC 3261 §12.1.1).
+func (s *Server) acceptDialog(req *sip.Request) *dialog {
 	d := &dialog{
-		s: s, hop: hop{sip.NetworkToUpper(req.Transport()), sourceOf(req)}, callID: req.CallID().Value(), localTag: sipdoor.Tag(), lseq: 1,
-		local: *req.To().Address.Clone(), remote: *req.From().Address.Clone(), target: *req.From().Address.Clone(), acked: make(chan struct{}),
+		server: s, hop: hop{sip.NetworkToUpper(req.Transport()), sourceOf(req)}, callID: req.CallID().Value(),
+		localTag: sipstack.Tag(), lseq: 1, local: *req.To().Address.Clone(), remote: *req.From().Address.Clone(),
+		target: *req.From().Address.Clone(), acked: make(chan struct{}),
 	}
 	d.ack = sync.OnceFunc(func() { close(d.acked) })
 	if u := s.upwardOf(req); u != nil {
@@ -24,7 +25,7 @@ func (s *Server) answered(req *sip.Request) *dialog {
 	if c := req.Contact(); c != nil {
 		d.target = *c.Address.Clone()
 	}
-	d.routes = sipdoor.Routes(req)
+	d.routes = sipstack.Routes(req)
 	return d
 }
 
@@ -32,21 +33,21 @@ func (s *Server) answered(req *sip.Request) *dialog {
 func (d *dialog) accept(req *sip.Request, sdp []byte) *sip.Response {
 	res := sip.NewResponseFromRequest(req, 200, "OK", sdp)
 	d.localTag, _ = res.To().Params.Get("tag")
-	if st := d.s.running(); st != nil {
-		res.AppendHeader(d.s.way(st, d.hop).Contact(sipdoor.User(req.Recipient)))
+	if st := d.server.running(); st != nil {
+		res.AppendHeader(d.server.way(st, d.hop).Contact(sipstack.User(req.Recipient)))
 	}
 	kind := sip.ContentTypeHeader(contentSDP)
 	res.AppendHeader(&kind)
 	return res
 }
 
-// take answers a peer's call and repeats the answer until its ACK comes. If none comes, it calls end. ctx is
-// the call's.
-func (d *dialog) take(ctx context.Context, end func(), tx sip.ServerTransaction, res *sip.Response) error {
+// answerCall answers a peer's call and repeats the answer until its ACK comes. If none comes, it calls end.
+// ctx is the call's.
+func (d *dialog) answerCall(ctx context.Context, end func(), tx sip.ServerTransaction, res *sip.Response) error {
 	if err := tx.Respond(res); err != nil {
 		return err
 	}
-	d.s.spawn(func(context.Context) {
+	d.server.spawn(func(context.Context) {
 		if !d.repeat(ctx, tx, res) {
 			end()
 		}

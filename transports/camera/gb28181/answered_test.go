@@ -7,8 +7,8 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // counted is a transaction that counts the answers sent.

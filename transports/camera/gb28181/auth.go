@@ -9,30 +9,30 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/fusion/identity"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 const (
-	nonceLife  = 5 * time.Minute // devices with an older nonce get a new one
-	noncesMost = 1 << 16         // used nonces that are remembered
+	nonceLife = 5 * time.Minute // devices with an older nonce get a new one
+	maxNonces = 1 << 16         // used nonces that are remembered
 )
 
 // challenge asks for a digest. Devices of 2016 know only MD5 without qop (GB/T 28181-2016 §9.1.2.1).
 func (s *Server) challenge(req *sip.Request, a netip.Addr, stale bool) *sip.Response {
-	c := sipdoor.Challenge{Realm: s.cfg.ID.Domain(), Nonce: s.nonces.Make(s.deps.Now(), a), Algorithms: []string{"MD5"}, Plain: true, Stale: stale}
+	c := sipstack.Challenge{Realm: s.cfg.ID.Domain(), Nonce: s.nonces.Make(s.deps.Now(), a), Algorithms: []string{"MD5"}, Plain: true, Stale: stale}
 	return c.Answer(req)
 }
 
-// proves reports whether a REGISTER has the right digest for a device's password. Its URI may be any SIP
+// checkDigest reports whether a REGISTER has the right digest for a device's password. Its URI may be any SIP
 // address, since devices write all kinds there.
-func (s *Server) proves(c sipdoor.Credentials, id ID, password string) bool {
+func (s *Server) checkDigest(c sipstack.Credentials, id ID, password string) bool {
 	scheme, _, _ := strings.Cut(strings.ToLower(c.URI), ":")
 	if c.User != string(id) || c.Realm != s.cfg.ID.Domain() || password == "" || !slices.Contains([]string{"sip", "sips", "tel"}, scheme) {
 		return false
 	}
 	secret := identity.ExtensionSecret(string(id), c.Realm, password)
-	return c.Prove(sipdoor.Secret{MD5: secret.MD5, SHA256: secret.SHA256}, sip.REGISTER)
+	return c.Prove(sipstack.Secret{MD5: secret.MD5, SHA256: secret.SHA256}, sip.REGISTER)
 }
 
 // expiresOf returns the requested lifetime of a registration, limited to a sensible range.

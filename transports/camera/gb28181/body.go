@@ -6,7 +6,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // document returns the MANSCDP document of a message.
@@ -17,12 +17,12 @@ func document(m sip.Message) []byte {
 }
 
 // described returns the session description of a message.
-func described(m sip.Message) string { return string(bodyOf(m, sipdoor.SDP)) }
+func described(m sip.Message) string { return string(bodyOf(m, sipstack.SDP)) }
 
 // bodyOf returns the part of a body that is of a kind, or the whole body if there is none: devices often give
 // no media type, or a wrong one.
-func bodyOf(m sip.Message, is sipdoor.Kind) []byte {
-	if part, err := sipdoor.Body(m, is); err == nil && part != nil {
+func bodyOf(m sip.Message, is sipstack.Kind) []byte {
+	if part, err := sipstack.Body(m, is); err == nil && part != nil {
 		return part
 	}
 	return m.Body()

@@ -7,7 +7,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // kept is a transaction that keeps the last answer.
@@ -24,7 +24,7 @@ func (k *kept) Respond(res *sip.Response) error {
 // Some devices use tel addresses for themselves and for us.
 func TestADeviceRegistersByATelAddress(t *testing.T) {
 	const id = "34020000001320000002"
-	s, p := still(t), sipdoor.Proof{User: id, Password: password}
+	s, p := still(t), sipstack.Proof{User: id, Password: password}
 	res, err := p.Send(func() *sip.Request {
 		m, err := sip.ParseMessage([]byte(strings.ReplaceAll(request("REGISTER", 1), "sip:"+deviceID+"@3402000000", "tel:"+id)))
 		if err != nil {

@@ -17,21 +17,21 @@ import (
 // camera is one camera of a device, and a source of the video switch. It implements video.Origin,
 // video.Steerer and video.Archive.
 type camera struct {
-	d      *device
+	device *device
 	id     ID
 	source *video.Source // nil: the switch has no room for it
 
-	mu      sync.Mutex
-	item    deviceItem
-	off     bool // its device reports it as off
-	gone    bool // it is no longer in its device's catalogue
-	live    *session
-	second  *cameras.Second    // the smaller stream; nil: there is none, or the camera isn't called
-	single  context.CancelFunc // ends second
-	presets []video.Preset
-	learned time.Time // when the presets were last requested
-	asked   time.Time // when a key frame was last requested
-	moving  *movement
+	mu             sync.Mutex
+	item           deviceItem
+	off            bool // its device reports it as off
+	gone           bool // it is no longer in its device's catalogue
+	live           *session
+	second         *cameras.Second    // the smaller stream; nil: there is none, or the camera isn't called
+	stopSecond     context.CancelFunc // ends second
+	presets        []video.Preset
+	presetsAskedAt time.Time // when the presets were last requested
+	keyRequestedAt time.Time // when a key frame was last requested
+	moving         *movement
 }
 
 var (
@@ -39,8 +39,8 @@ var (
 	_ video.Archive = (*camera)(nil)
 )
 
-// newCamera is called with s.mu held, so it doesn't add the camera to the switch; show does.
-func newCamera(d *device, id ID) *camera { return &camera{d: d, id: id} }
+// newCamera is called with Server.mu held, so it doesn't add the camera to the switch; show does.
+func newCamera(d *device, id ID) *camera { return &camera{device: d, id: id} }
 
 // describe takes a catalogue entry.
 func (c *camera) describe(it deviceItem) {
@@ -55,15 +55,15 @@ func (c *camera) describe(it deviceItem) {
 	it.PTZType = cmp.Or(it.PTZType, c.item.PTZType)
 	c.item = it
 	c.mu.Unlock()
-	c.show()
+	c.publish()
 }
 
-// turn records that the camera went on or off.
-func (c *camera) turn(on bool) {
+// setOn records that the camera went on or off.
+func (c *camera) setOn(on bool) {
 	c.mu.Lock()
 	c.off = !on
 	c.mu.Unlock()
-	c.show()
+	c.publish()
 }
 
 // fixedBox is the PTZType of a camera that can't move (枪机).
@@ -71,36 +71,37 @@ const fixedBox = "3"
 
 // info describes the camera's present state for the switch.
 func (c *camera) info() video.Info {
-	s := c.d.s
+	s := c.device.server
 	own := s.known[c.id]
-	unit, _ := c.d.unitOf(c.id)
+	unit, _ := c.device.unitOf(c.id)
 	c.mu.Lock()
 	it, off := c.item, c.off
 	c.mu.Unlock()
 	s.mu.Lock() // never lock this before c.mu
-	online := c.d.online
-	folder := c.d.path(cmp.Or(it.ParentID, it.CivilCode))
+	online := c.device.online
+	folder := c.device.path(cmp.Or(it.ParentID, it.CivilCode))
 	s.mu.Unlock()
 	moves := it.PTZType
 	if it.Info != nil && it.Info.PTZType != "" {
 		moves = it.Info.PTZType
 	}
 	i := video.Info{
-		ID: sourceID(c.d.id, c.id), Name: cmp.Or(own.Name, it.Name, c.d.cfg.Name, string(c.id)), Kind: kindOf(own, c.d.cfg), Unit: unit, Place: cmp.Or(own.Place, c.d.cfg.Place),
-		Groups: slices.Concat(own.Watchers, c.d.cfg.Watchers), Folder: folder, Online: online && !off, Powers: video.Records,
-		Numbers: slices.Compact([]string{string(c.id), string(c.d.id)}),
+		ID: sourceID(c.device.id, c.id), Name: cmp.Or(own.Name, it.Name, c.device.cfg.Name, string(c.id)),
+		Kind: kindOf(own, c.device.cfg), Unit: unit, Place: cmp.Or(own.Place, c.device.cfg.Place),
+		Groups: slices.Concat(own.Watchers, c.device.cfg.Watchers), Folder: folder, Online: online && !off,
+		Powers: video.Records, Numbers: slices.Compact([]string{string(c.id), string(c.device.id)}),
 	}
 	if moves != fixedBox && i.Kind != video.Body {
 		i.Powers |= video.Steers
 	}
-	if t := s.talkOf(c.d.id); t != nil {
+	if t := s.talkOf(c.device.id); t != nil {
 		i.Powers |= video.Speaks
 	}
 	return i
 }
 
-// show updates the camera in the switch if its state has changed.
-func (c *camera) show() {
+// publish updates the camera in the switch if its state has changed.
+func (c *camera) publish() {
 	i := c.info()
 	c.mu.Lock()
 	src, gone := c.source, c.gone
@@ -109,10 +110,10 @@ func (c *camera) show() {
 		return
 	}
 	if src == nil {
-		fresh, err := c.d.s.deps.Video.Add(i, c)
+		fresh, err := c.device.server.deps.Video.Add(i, c)
 		if err != nil {
 			if fusion.FaultOf(err) != fusion.Conflict {
-				c.d.s.deps.Log.Warn("GB/T 28181: a camera is left out", "id", c.id, "error", err)
+				c.device.server.deps.Log.Warn("GB/T 28181: a camera is left out", "id", c.id, "error", err)
 			}
 			return
 		}
@@ -156,7 +157,7 @@ func (c *camera) lose() {
 	if n != nil {
 		n.end("offline")
 	}
-	c.show()
+	c.publish()
 }
 
 // Start implements video.Origin: it calls the camera.
@@ -164,13 +165,13 @@ func (c *camera) Start() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.source != nil {
-		c.alone()
-		c.double()
+		c.endSecond()
+		c.prepareSecond()
 		v := callPurpose{kind: "Play", ended: c.ended}
 		if c.second != nil {
-			v.layer, v.came = cameras.LargeLayer, c.beside
+			v.layer, v.onFirstPicture = cameras.LargeLayer, c.noteMainStream
 		}
-		c.live = c.d.begin(c.id, c.source, c.live, v)
+		c.live = c.device.begin(c.id, c.source, c.live, v)
 	}
 }
 
@@ -179,7 +180,7 @@ func (c *camera) ended(n *session, why string) {
 	c.mu.Lock()
 	mine, src := c.live == n, c.source
 	if mine {
-		c.alone()
+		c.endSecond()
 	}
 	c.mu.Unlock()
 	if mine && src != nil {
@@ -191,34 +192,36 @@ func (c *camera) ended(n *session, why string) {
 func (c *camera) Stop() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.alone()
+	c.endSecond()
 	if c.live != nil {
 		c.live.stop()
 	}
 }
 
-// keySoon is the shortest time between two requests for a key frame.
-const keySoon = time.Second
+// minKeyRequestEvery is the shortest time between two requests for a key frame.
+const minKeyRequestEvery = time.Second
 
 // KeyFrame implements video.Origin (GB/T 28181 §A.2.3.1.8).
 func (c *camera) KeyFrame(uint8) {
-	now := c.d.s.deps.Now()
+	now := c.device.server.deps.Now()
 	c.mu.Lock()
-	soon := now.Sub(c.asked) < keySoon || c.live == nil || !c.live.plays()
+	soon := now.Sub(c.keyRequestedAt) < minKeyRequestEvery || c.live == nil || !c.live.plays()
 	if !soon {
-		c.asked = now
+		c.keyRequestedAt = now
 	}
 	c.mu.Unlock()
 	if !soon {
 		// Many cameras ignore this; their next regular key frame comes soon.
-		c.d.later(func(ctx context.Context) { _ = c.d.control(ctx, message{DeviceID: c.id, IFrame: "Send"}) })
+		c.device.enqueue(func(ctx context.Context) {
+			_ = c.device.control(ctx, message{DeviceID: c.id, IFrame: "Send"})
+		})
 	}
 }
 
 func (c *camera) there() bool {
-	c.d.s.mu.Lock()
-	defer c.d.s.mu.Unlock()
-	return c.d.online
+	c.device.server.mu.Lock()
+	defer c.device.server.mu.Unlock()
+	return c.device.online
 }
 
 // presetsKept is how long a list of presets is valid.
@@ -226,13 +229,13 @@ const presetsKept = 30 * time.Second
 
 // Presets implements video.Steerer. It returns the known presets, and asks the camera again if they are old.
 func (c *camera) Presets() []video.Preset {
-	now := c.d.s.deps.Now()
+	now := c.device.server.deps.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if now.Sub(c.learned) > presetsKept {
-		c.learned = now
-		c.d.later(func(ctx context.Context) {
-			c.d.ask(ctx, message{CmdType: "PresetQuery", DeviceID: c.id}, func(m message, err error) bool {
+	if now.Sub(c.presetsAskedAt) > presetsKept {
+		c.presetsAskedAt = now
+		c.device.enqueue(func(ctx context.Context) {
+			c.device.ask(ctx, message{CmdType: "PresetQuery", DeviceID: c.id}, func(m message, err error) bool {
 				if err == nil {
 					c.remember(m)
 				}

@@ -18,7 +18,7 @@ func TestACameraIsDescribedWhileItIsAsked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := newCamera(&device{s: s, id: deviceID, errands: errands{s: s}}, deviceID)
+	c := newCamera(&device{server: s, id: deviceID, tasks: taskQueue{server: s}}, deviceID)
 	var both sync.WaitGroup
 	both.Go(func() {
 		for range 50_000 {

@@ -18,9 +18,9 @@ type folder struct{ name, parent string }
 // catalogue is the state of a catalogue that is arriving. Cameras appear as soon as they are named. Those
 // that are missing are removed once the catalogue is complete.
 type catalogue struct {
-	named map[ID]bool
-	came  int
-	extra int // entries beyond the limit
+	named    map[ID]bool
+	received int
+	extra    int // entries beyond the limit
 }
 
 // maxDepth limits the depth of folders. Deeper levels and loops are cut off.
@@ -29,51 +29,51 @@ const maxDepth = 8
 // askCatalogue asks a device for its catalogue.
 func (d *device) askCatalogue(ctx context.Context) {
 	c := &catalogue{named: make(map[ID]bool)}
-	d.s.mu.Lock()
-	d.listed = d.s.deps.Now()
-	d.s.mu.Unlock()
+	d.server.mu.Lock()
+	d.catalogueAskedAt = d.server.deps.Now()
+	d.server.mu.Unlock()
 	d.ask(ctx, message{CmdType: "Catalog", DeviceID: d.id}, func(m message, err error) bool {
 		if err != nil {
-			d.s.mu.Lock()
+			d.server.mu.Lock()
 			d.late = c
-			came := c.came // a piece may be arriving at this moment
-			d.s.mu.Unlock()
+			came := c.received // a piece may be arriving at this moment
+			d.server.mu.Unlock()
 			d.complete(c, false)
-			d.s.deps.Log.Info("GB/T 28181: a catalogue is not whole", "id", d.id, "entries", came, "error", err)
+			d.server.deps.Log.Info("GB/T 28181: a catalogue is not whole", "id", d.id, "entries", came, "error", err)
 			return true
 		}
-		return d.piece(c, m)
+		return d.addEntries(c, m)
 	})
 }
 
 // takeLate takes entries that arrive after the time limit. Platforms with thousands of cameras take minutes.
 func (d *device) takeLate(m message) {
-	d.s.mu.Lock()
+	d.server.mu.Lock()
 	c := d.late
 	if c == nil {
 		c = &catalogue{named: make(map[ID]bool)}
 		m.SumNum = ""
 	}
-	d.s.mu.Unlock()
+	d.server.mu.Unlock()
 	if m.SumNum == "" { // without a total it is unknown when the catalogue is complete
 		for _, it := range m.items() {
 			d.entry(c, it)
 		}
 		return
 	}
-	d.piece(c, m)
+	d.addEntries(c, m)
 }
 
-// piece takes some entries and reports whether the catalogue is complete.
-func (d *device) piece(c *catalogue, m message) bool {
+// addEntries takes some entries and reports whether the catalogue is complete.
+func (d *device) addEntries(c *catalogue, m message) bool {
 	for _, it := range m.items() {
 		d.entry(c, it)
 	}
-	d.s.mu.Lock()
-	c.came += len(m.items())
+	d.server.mu.Lock()
+	c.received += len(m.items())
 	total, err := strconv.Atoi(m.SumNum)
-	whole := err != nil || c.came >= total
-	d.s.mu.Unlock()
+	whole := err != nil || c.received >= total
+	d.server.mu.Unlock()
 	if whole {
 		d.complete(c, true)
 	}
@@ -89,8 +89,8 @@ func (m *message) items() []deviceItem {
 
 // entry adds one entry of a catalogue.
 func (d *device) entry(c *catalogue, it deviceItem) {
-	full := func() bool { return len(d.cameras)+len(d.folders)+len(d.boxes) >= d.s.cfg.Cameras }
-	d.s.mu.Lock()
+	full := func() bool { return len(d.cameras)+len(d.folders)+len(d.boxes) >= d.server.cfg.Cameras }
+	d.server.mu.Lock()
 	switch {
 	case it.DeviceID == d.id && !it.DeviceID.camera():
 	case it.DeviceID.folder():
@@ -98,17 +98,17 @@ func (d *device) entry(c *catalogue, it deviceItem) {
 			d.folders[it.DeviceID] = folder{clip(it.Name), clip(cmp.Or(it.ParentID, it.CivilCode))}
 		} else {
 			c.extra++
-			d.s.bad.catalogue.Add(1)
+			d.server.bad.catalogue.Add(1)
 		}
 	case it.DeviceID.camera():
 		if d.cameras[it.DeviceID] == nil && full() {
 			c.extra++
-			d.s.bad.catalogue.Add(1)
+			d.server.bad.catalogue.Add(1)
 			break
 		}
 		c.named[it.DeviceID] = true
 		cam := d.find(it.DeviceID) // under the lock, since several pieces may arrive at the same time
-		d.s.mu.Unlock()
+		d.server.mu.Unlock()
 		cam.describe(it)
 		return
 	case it.DeviceID.Valid() && !full():
@@ -117,7 +117,7 @@ func (d *device) entry(c *catalogue, it deviceItem) {
 		}
 		d.boxes[it.DeviceID] = true
 	}
-	d.s.mu.Unlock()
+	d.server.mu.Unlock()
 }
 
 // clip limits the length of a device's text.
@@ -131,12 +131,12 @@ func clip(s string) string {
 
 // camera finds or makes a camera of a device.
 func (d *device) camera(id ID) *camera {
-	d.s.mu.Lock()
-	defer d.s.mu.Unlock()
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
 	return d.find(id)
 }
 
-// find is like camera, with s.mu held.
+// find is like camera, with Server.mu held.
 func (d *device) find(id ID) *camera {
 	c := d.cameras[id]
 	if c == nil {
@@ -148,17 +148,17 @@ func (d *device) find(id ID) *camera {
 
 // complete ends a catalogue. If a device names no camera, the device itself is one.
 func (d *device) complete(c *catalogue, whole bool) {
-	d.s.mu.Lock()
+	d.server.mu.Lock()
 	itself := len(c.named) == 0 && (len(d.cameras) == 0 || d.cameras[d.id] != nil)
 	if whole {
 		d.late = nil
 	}
-	d.s.mu.Unlock()
+	d.server.mu.Unlock()
 	if itself {
 		d.camera(d.id).describe(deviceItem{DeviceID: d.id, Name: d.cfg.Name, Status: "ON"})
 	}
 	var gone []*camera
-	d.s.mu.Lock()
+	d.server.mu.Lock()
 	if whole {
 		for id, cam := range d.cameras {
 			if !c.named[id] && !(itself && id == d.id) {
@@ -167,13 +167,13 @@ func (d *device) complete(c *catalogue, whole bool) {
 			}
 		}
 	}
-	d.s.mu.Unlock()
+	d.server.mu.Unlock()
 	for _, cam := range gone {
 		cam.remove()
 	}
-	d.each(func(c *camera) { c.show() }) // their folders are known now
-	d.refresh()                          // it may now be known which units carry them
-	if t := d.s.talkOf(d.id); t != nil {
+	d.each(func(c *camera) { c.publish() }) // their folders are known now
+	d.refresh()                             // it may now be known which units carry them
+	if t := d.server.talkOf(d.id); t != nil {
 		t.wake()
 	}
 }
@@ -183,19 +183,19 @@ func (d *device) changed(m message) {
 	for _, it := range m.items() {
 		switch event := strings.ToUpper(strings.TrimSpace(it.Event)); event {
 		case "DEL":
-			d.s.mu.Lock()
+			d.server.mu.Lock()
 			c := d.cameras[it.DeviceID]
 			delete(d.cameras, it.DeviceID)
-			d.s.mu.Unlock()
+			d.server.mu.Unlock()
 			if c != nil {
 				c.remove()
 			}
 		case "ON", "ONLINE", "OFF", "OFFLINE", "VLOST", "DEFECT":
-			d.s.mu.Lock()
+			d.server.mu.Lock()
 			c := d.cameras[it.DeviceID]
-			d.s.mu.Unlock()
+			d.server.mu.Unlock()
 			if c != nil {
-				c.turn(!isOff(event))
+				c.setOn(!isOff(event))
 			}
 		default:
 			d.entry(&catalogue{named: make(map[ID]bool)}, it)
@@ -209,8 +209,8 @@ func sourceID(device, camera ID) fusion.ID {
 	return fusion.ID(sum[:16])
 }
 
-// path returns a camera's place in the tree: its device, then the folders of the catalogue. Called with s.mu
-// held.
+// path returns a camera's place in the tree: its device, then the folders of the catalogue. Called with
+// Server.mu held.
 func (d *device) path(parent string) string {
 	var parts []string
 	for range maxDepth {
@@ -222,7 +222,7 @@ func (d *device) path(parent string) string {
 		parts = append([]string{strings.ReplaceAll(f.name, "/", "-")}, parts...)
 		parent = f.parent
 	}
-	name := cmp.Or(d.cfg.Name, clip(strings.TrimSpace(d.about.DeviceName)), string(d.id))
+	name := cmp.Or(d.cfg.Name, clip(strings.TrimSpace(d.info.DeviceName)), string(d.id))
 	return strings.Join(append([]string{strings.ReplaceAll(name, "/", "-")}, parts...), "/")
 }
 

@@ -14,14 +14,14 @@ type counters struct {
 	catalogue                 atomic.Uint64 // entries beyond the limit
 	// Media: not RTP, another SSRC than agreed, from another stream or sender, lost packets, incomplete
 	// pictures.
-	rtp, ssrc, foreign, lost, spoilt atomic.Uint64
+	rtp, ssrc, foreign, lost, incomplete atomic.Uint64
 	// Unusable session descriptions; pictures that never came or stopped.
-	sdp, promised atomic.Uint64
+	sdp, noPictures atomic.Uint64
 	// Alarms without an alert: too many from one unit, grade too low, no unit for the device.
-	alarms, graded, nobodys atomic.Uint64
-	positions               atomic.Uint64 // unreadable positions of carried devices
-	orders                  atomic.Uint64 // commands of higher platforms that we don't support
-	unheard                 atomic.Uint64 // microphones that need ffmpeg, which isn't installed
+	alarms, graded, unitless atomic.Uint64
+	positions                atomic.Uint64 // unreadable positions of carried devices
+	orders                   atomic.Uint64 // commands of higher platforms that we don't support
+	unheard                  atomic.Uint64 // microphones that need ffmpeg, which isn't installed
 }
 
 // each calls f for every reason that has occurred. Reasons are in snake_case.
@@ -32,7 +32,10 @@ func (c *counters) each(f func(reason string, n uint64)) {
 	}{
 		{"device_unknown", &c.unknown}, {"password_wrong", &c.password}, {"nonce_stale", &c.stale}, {"guesses_slowed", &c.guesses}, {"not_registered", &c.strangers}, {"flood", &c.flood}, {"sip_malformed", &c.malformed},
 		{"charset_wrong", &c.charset}, {"document_bad", &c.document}, {"claim_of_another", &c.claims}, {"catalogue_cut_off", &c.catalogue}, {"rtp_bad", &c.rtp}, {"ssrc_wrong", &c.ssrc},
-		{"rtp_foreign", &c.foreign}, {"rtp_lost", &c.lost}, {"pictures_spoilt", &c.spoilt}, {"sdp_bad", &c.sdp}, {"pictures_missing", &c.promised}, {"alarms_too_many", &c.alarms}, {"alarms_graded_out", &c.graded}, {"alarms_of_nobody", &c.nobodys}, {"position_bad", &c.positions}, {"order_unknown", &c.orders}, {"sound_unheard", &c.unheard},
+		{"rtp_foreign", &c.foreign}, {"rtp_lost", &c.lost}, {"pictures_spoilt", &c.incomplete}, {"sdp_bad", &c.sdp},
+		{"pictures_missing", &c.noPictures}, {"alarms_too_many", &c.alarms}, {"alarms_graded_out", &c.graded},
+		{"alarms_of_nobody", &c.unitless}, {"position_bad", &c.positions}, {"order_unknown", &c.orders},
+		{"sound_unheard", &c.unheard},
 	} {
 		if n := e.n.Load(); n > 0 {
 			f(e.name, n)

@@ -13,38 +13,38 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/radio"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // device is a registered device: a camera, a recorder with cameras behind it, or a lower platform.
 type device struct {
-	s       *Server
-	id      ID
-	cfg     Device
-	errands errands
+	server *Server
+	id     ID
+	cfg    Device
+	tasks  taskQueue
 
-	// Guarded by s.mu.
-	online    bool
-	since     time.Time
-	flow      netip.AddrPort // its address
-	transport string         // UDP or TCP
-	by        sipdoor.Registration
-	heard     time.Time // time of the last sign of life
-	about     message   // its DeviceInfo
-	cameras   map[ID]*camera
-	folders   map[ID]folder
-	boxes     map[ID]bool // other entries of its catalogue: alarm inputs and outputs
-	listed    time.Time   // when its catalogue was last requested
-	late      *catalogue  // a catalogue that didn't complete in time; nil: none
-	limit     sipdoor.Bucket
-	lately    map[string]time.Time // when something about a unit was last accepted, for seldom
-	follows   map[string]*subscription
+	// Guarded by Server.mu.
+	online           bool
+	since            time.Time
+	flow             netip.AddrPort // its address
+	transport        string         // UDP or TCP
+	by               sipstack.Registration
+	heard            time.Time // time of the last sign of life
+	info             message   // its DeviceInfo
+	cameras          map[ID]*camera
+	folders          map[ID]folder
+	boxes            map[ID]bool // other entries of its catalogue: alarm inputs and outputs
+	catalogueAskedAt time.Time   // when its catalogue was last requested
+	late             *catalogue  // a catalogue that didn't complete in time; nil: none
+	limit            sipstack.Bucket
+	lastAllowed      map[string]time.Time // when something about a unit was last accepted, for rateLimit
+	subscriptions    map[string]*subscription
 }
 
 // onRegister registers devices (GB/T 28181 §9.1).
 func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
-	id, src := ID(sipdoor.User(req.From().Address)), sourceOf(req)
-	c, ok := sipdoor.CredentialsFor(req, s.cfg.ID.Domain())
+	id, src := ID(sipstack.User(req.From().Address)), sourceOf(req)
+	c, ok := sipstack.CredentialsFor(req, s.cfg.ID.Domain())
 	if !ok {
 		s.send(tx, s.challenge(req, src.Addr(), false))
 		return
@@ -56,14 +56,14 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	state, made := s.nonces.Check(s.deps.Now(), c.Nonce, src.Addr())
-	if state != sipdoor.Good {
+	if state != sipstack.Good {
 		s.bad.stale.Add(1)
-		s.send(tx, s.challenge(req, src.Addr(), state == sipdoor.Stale))
+		s.send(tx, s.challenge(req, src.Addr(), state == sipstack.Stale))
 		return
 	}
-	right := s.proves(c, id, s.passwordOf(cfg))
+	right := s.checkDigest(c, id, s.passwordOf(cfg))
 	s.mu.Lock()
-	counts := s.guesses.judge(s.deps.Now(), src.Addr(), id, cfg.Password == "", right)
+	counts := s.lockouts.check(s.deps.Now(), src.Addr(), id, cfg.Password == "", right)
 	s.mu.Unlock()
 	if !counts {
 		s.bad.guesses.Add(1) // not logged, since there may be very many
@@ -76,7 +76,7 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	// Each nonce works once, so an overheard digest is useless.
-	if s.nonces.Use(c.Nonce, made, c.Count()) != sipdoor.Good {
+	if s.nonces.Use(c.Nonce, made, c.Count()) != sipstack.Good {
 		s.bad.stale.Add(1)
 		s.send(tx, s.challenge(req, src.Addr(), true))
 		return
@@ -104,9 +104,9 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 		d.lose("it has signed off")
 	case anew:
 		d.restarted()
-		d.found()
+		d.queryAll()
 	case fresh:
-		d.found()
+		d.queryAll()
 	}
 }
 
@@ -120,18 +120,18 @@ func (s *Server) accept(id ID) (cfg Device, ok bool) {
 	return cfg, id.Valid() && s.passwordOf(cfg) != "" && (listed || s.cfg.Secret != "")
 }
 
-const toldBurst = 20 // refusals that may be logged at once; without a limit strangers could fill the disk
+const refusalLogBurst = 20 // refusals that may be logged at once; without a limit strangers could fill the disk
 
-func toldRate() sipdoor.Rate { return sipdoor.Rate{Second: 0.1, Burst: toldBurst} }
+func toldRate() sipstack.Rate { return sipstack.Rate{Second: 0.1, Burst: refusalLogBurst} }
 
 // messageRate limits the messages of one device. It is high because catalogues arrive one entry at a time.
-func messageRate() sipdoor.Rate { return sipdoor.Rate{Second: 500, Burst: 5000} }
+func messageRate() sipstack.Rate { return sipstack.Rate{Second: 500, Burst: 5000} }
 
 func (s *Server) refuse(counter interface{ Add(uint64) uint64 }, id ID, src netip.AddrPort) {
 	counter.Add(1)
 	who := string(id[:min(len(id), 20)]) + " at " + src.String()
 	s.mu.Lock()
-	known := s.refused == who || !s.told.Take(s.deps.Now(), 1, toldRate())
+	known := s.refused == who || !s.refusalLog.Take(s.deps.Now(), 1, toldRate())
 	s.refused = who
 	s.mu.Unlock()
 	if !known {
@@ -157,14 +157,16 @@ func (s *Server) admit(id ID, cfg Device, req *sip.Request, life time.Duration) 
 		if len(s.devices) >= s.cfg.Accepted {
 			return nil, false, false
 		}
-		d = &device{s: s, id: id, cfg: cfg, errands: errands{s: s}, cameras: make(map[ID]*camera), folders: make(map[ID]folder), follows: make(map[string]*subscription), lately: make(map[string]time.Time)}
+		d = &device{server: s, id: id, cfg: cfg, tasks: taskQueue{server: s}, cameras: make(map[ID]*camera),
+			folders: make(map[ID]folder), subscriptions: make(map[string]*subscription),
+			lastAllowed: make(map[string]time.Time)}
 		s.devices[id] = d
 	}
-	s.guesses.been(id, src.Addr())
+	s.lockouts.rememberPlace(id, src.Addr())
 	if life == 0 {
 		return d, false, false
 	}
-	by := sipdoor.RegistrationOf(req, s.cfg.ID.Domain())
+	by := sipstack.RegistrationOf(req, s.cfg.ID.Domain())
 	fresh, anew = !d.online || d.flow != src, d.online && by.Restarted(d.by)
 	d.by = by
 	if d.online {
@@ -179,23 +181,23 @@ func (s *Server) admit(id ID, cfg Device, req *sip.Request, life time.Duration) 
 
 // restarted drops what a restarted device has forgotten: its call for speech and our subscriptions.
 func (d *device) restarted() {
-	d.s.mu.Lock()
-	clear(d.follows)
-	d.s.mu.Unlock()
+	d.server.mu.Lock()
+	clear(d.subscriptions)
+	d.server.mu.Unlock()
 	// Some devices change their Call-ID each time without restarting.
-	if t := d.s.talkOf(d.id); t != nil && !t.speaks() {
-		t.hang()
+	if t := d.server.talkOf(d.id); t != nil && !t.speaks() {
+		t.hangUp()
 	}
 }
 
-// found asks a device that has just come online about itself and its cameras.
-func (d *device) found() {
-	d.s.deps.Log.Info("GB/T 28181: a device is there", "id", d.id)
-	d.later(d.askCatalogue) // this comes first, since some devices never answer the other questions
+// queryAll asks a device that has just come online about itself and its cameras.
+func (d *device) queryAll() {
+	d.server.deps.Log.Info("GB/T 28181: a device is there", "id", d.id)
+	d.enqueue(d.askCatalogue) // this comes first, since some devices never answer the other questions
 	d.refresh()
-	d.each(func(c *camera) { c.show() })
-	d.s.spawn(func(ctx context.Context) { d.query(ctx, message{CmdType: "DeviceInfo", DeviceID: d.id}) })
-	if t := d.s.talkOf(d.id); t != nil && d.id.camera() { // otherwise this waits until its cameras are known
+	d.each(func(c *camera) { c.publish() })
+	d.server.spawn(func(ctx context.Context) { d.query(ctx, message{CmdType: "DeviceInfo", DeviceID: d.id}) })
+	if t := d.server.talkOf(d.id); t != nil && d.id.camera() { // otherwise this waits until its cameras are known
 		t.wake()
 	}
 }
@@ -203,8 +205,8 @@ func (d *device) found() {
 // speaker returns the ID that a broadcast to a device is for: its own if it is a camera, or else that of its
 // first camera.
 func (d *device) speaker() ID {
-	d.s.mu.Lock()
-	defer d.s.mu.Unlock()
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
 	if d.id.camera() || len(d.cameras) == 0 {
 		return d.id
 	}
@@ -213,39 +215,39 @@ func (d *device) speaker() ID {
 
 // lose takes a device and its cameras offline.
 func (d *device) lose(why string) {
-	d.s.mu.Lock()
+	d.server.mu.Lock()
 	was := d.online
 	d.online = false
 	if was {
-		d.since = d.s.deps.Now()
-		d.s.guard.ReleaseHost(d.flow.Addr())
+		d.since = d.server.deps.Now()
+		d.server.guard.ReleaseHost(d.flow.Addr())
 	}
-	clear(d.follows)
-	d.s.mu.Unlock()
+	clear(d.subscriptions)
+	d.server.mu.Unlock()
 	if !was {
 		return
 	}
-	d.errands.forget()
-	d.s.deps.Log.Warn("GB/T 28181: a device is lost", "id", d.id, "why", why)
+	d.tasks.forget()
+	d.server.deps.Log.Warn("GB/T 28181: a device is lost", "id", d.id, "why", why)
 	d.each(func(c *camera) { c.lose() })
-	if t := d.s.talkOf(d.id); t != nil {
-		t.hang()
+	if t := d.server.talkOf(d.id); t != nil {
+		t.hangUp()
 	}
 }
 
-// later queues an errand for a device. It reports false if the device is offline or the queue is full.
-func (d *device) later(f errand) bool {
-	d.s.mu.Lock()
+// enqueue queues a task for a device. It reports false if the device is offline or the queue is full.
+func (d *device) enqueue(f task) bool {
+	d.server.mu.Lock()
 	online := d.online
-	d.s.mu.Unlock()
-	return online && d.errands.add(f)
+	d.server.mu.Unlock()
+	return online && d.tasks.add(f)
 }
 
 // each calls f for every camera, without holding the lock.
 func (d *device) each(f func(*camera)) {
-	d.s.mu.Lock()
+	d.server.mu.Lock()
 	list := slices.Collect(maps.Values(d.cameras))
-	d.s.mu.Unlock()
+	d.server.mu.Unlock()
 	for _, c := range list {
 		f(c)
 	}
@@ -258,7 +260,7 @@ func (s *Server) sweep(now time.Time) {
 	s.guard.Sweep()
 	s.nonces.Expire(now)
 	s.mu.Lock()
-	s.guesses.forget(now)
+	s.lockouts.forget(now)
 	for _, d := range s.devices {
 		switch {
 		case !d.online:
@@ -274,7 +276,7 @@ func (s *Server) sweep(now time.Time) {
 	for _, d := range gone {
 		d.lose("it gives no sign of life")
 	}
-	for _, u := range s.ups {
+	for _, u := range s.platforms {
 		u.tick(now)
 	}
 	for _, d := range due {
@@ -286,16 +288,16 @@ func (s *Server) sweep(now time.Time) {
 // unitOf returns the unit that carries a device or one of its cameras. The camera's own entry counts first.
 // For an ID that belongs to another device it returns none, since a device may only report about itself.
 func (d *device) unitOf(id ID) (unit fusion.Number, cfg Device) {
-	own, known := d.s.known[id]
-	d.s.mu.Lock()
+	own, known := d.server.known[id]
+	d.server.mu.Lock()
 	mine := d.cameras[id] != nil || d.boxes[id]
-	_, registered := d.s.devices[id]
-	d.s.mu.Unlock()
+	_, registered := d.server.devices[id]
+	d.server.mu.Unlock()
 	switch {
 	case id == d.id || !mine && !known && !registered: // some devices write any ID there
 		return d.cfg.Unit, d.cfg
 	case !mine:
-		d.s.bad.claims.Add(1)
+		d.server.bad.claims.Add(1)
 		return 0, Device{}
 	case own.Unit != 0:
 		return own.Unit, own

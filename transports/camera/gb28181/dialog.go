@@ -10,7 +10,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // hop is where requests to a peer go: through the socket or connection that the peer knows us by.
@@ -21,7 +21,7 @@ type hop struct {
 
 // dialog is a call, a subscription or a single request (RFC 3261 §12).
 type dialog struct {
-	s                           *Server
+	server                      *Server
 	hop                         hop
 	callID, localTag, remoteTag string
 	local, remote               sip.Uri
@@ -30,8 +30,8 @@ type dialog struct {
 	bye                         func()   // called when the peer hangs up
 	finished                    func()   // called when the recording that the peer plays has ended
 	info                        func(*sip.Request) int
-	proof                       sipdoor.Proof // for peers that ask for our credentials
-	acked                       chan struct{} // for a peer's call: closed by its ACK
+	proof                       sipstack.Proof // for peers that ask for our credentials
+	acked                       chan struct{}  // for a peer's call: closed by its ACK
 	ack                         func()
 
 	mu   sync.Mutex
@@ -40,19 +40,20 @@ type dialog struct {
 
 // sourceOf returns the address at which a request's sender can be reached. Some devices send from other ports
 // than they listen at.
-func sourceOf(req *sip.Request) netip.AddrPort { return sipdoor.Back(req, sipdoor.Source(req)) }
+func sourceOf(req *sip.Request) netip.AddrPort { return sipstack.Back(req, sipstack.Source(req)) }
 
 var errNotRunning = errors.New("the gateway does not run")
 
-// patience is how long a peer may take to answer a request. Calls may take longer.
-const patience = 8 * time.Second
+// requestTimeout is how long a peer may take to answer a request. Calls may take longer.
+const requestTimeout = 8 * time.Second
 
-// to makes a dialog with a peer, from our own ID to an ID there.
-func (s *Server) to(h hop, own, id ID, domain string) *dialog {
-	host := sipdoor.Host(h.to.Addr())
+// newDialog makes a dialog with a peer, from our own ID to an ID there.
+func (s *Server) newDialog(h hop, own, id ID, domain string) *dialog {
+	host := sipstack.Host(h.to.Addr())
 	d := &dialog{
-		s: s, hop: h, callID: sipdoor.Tag() + sipdoor.Tag(), localTag: sipdoor.Tag(), lseq: uint32(sipdoor.Random()>>48) + 1,
-		local: sip.Uri{Scheme: "sip", User: string(own), Host: own.Domain()}, remote: sip.Uri{Scheme: "sip", User: string(id), Host: domain},
+		server: s, hop: h, callID: sipstack.Tag() + sipstack.Tag(), localTag: sipstack.Tag(),
+		lseq: uint32(sipstack.Random()>>48) + 1, local: sip.Uri{Scheme: "sip", User: string(own), Host: own.Domain()},
+		remote: sip.Uri{Scheme: "sip", User: string(id), Host: domain},
 		target: sip.Uri{Scheme: "sip", User: string(id), Host: host, Port: int(h.to.Port())},
 	}
 	if domain == "" {
@@ -63,18 +64,18 @@ func (s *Server) to(h hop, own, id ID, domain string) *dialog {
 	return d
 }
 
-// keep lets the peer's requests find the dialog until forget.
-func (d *dialog) keep() {
-	d.s.mu.Lock()
-	defer d.s.mu.Unlock()
-	d.s.dialogs[d.callID] = d
+// register lets the peer's requests find the dialog until unregister.
+func (d *dialog) register() {
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
+	d.server.dialogs[d.callID] = d
 }
 
-func (d *dialog) forget() {
-	d.s.mu.Lock()
-	defer d.s.mu.Unlock()
-	if d.s.dialogs[d.callID] == d {
-		delete(d.s.dialogs, d.callID)
+func (d *dialog) unregister() {
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
+	if d.server.dialogs[d.callID] == d {
+		delete(d.server.dialogs, d.callID)
 	}
 }
 
@@ -102,8 +103,8 @@ func (s *Server) running() *stack {
 }
 
 // way says how we send to a peer.
-func (s *Server) way(st *stack, h hop) sipdoor.Way {
-	w := sipdoor.Way{Transport: h.transport, Peer: h.to, Own: netip.AddrPortFrom(s.localAddr(h.to.Addr()), uint16(st.port))}
+func (s *Server) way(st *stack, h hop) sipstack.Way {
+	w := sipstack.Way{Transport: h.transport, Peer: h.to, Own: netip.AddrPortFrom(s.localAddr(h.to.Addr()), uint16(st.port))}
 	if h.transport == "UDP" {
 		w.Socket = st.udp
 	}
@@ -119,9 +120,10 @@ func (d *dialog) request(st *stack, method sip.RequestMethod, ackOf uint32, kind
 		d.lseq++
 		seq = d.lseq
 	}
-	req := sipdoor.Request{
-		Way: d.s.way(st, d.hop), Method: method, Target: d.target, Branch: sipdoor.Tag(), Routes: d.routes, CallID: d.callID, Seq: seq, User: sipdoor.User(d.local),
-		From: sipdoor.Party{URI: d.local, Tag: d.localTag}, To: sipdoor.Party{URI: d.remote, Tag: d.remoteTag},
+	req := sipstack.Request{
+		Way: d.server.way(st, d.hop), Method: method, Target: d.target, Branch: sipstack.Tag(), Routes: d.routes,
+		CallID: d.callID, Seq: seq, User: sipstack.User(d.local), From: sipstack.Party{URI: d.local, Tag: d.localTag},
+		To: sipstack.Party{URI: d.remote, Tag: d.remoteTag},
 	}.Build()
 	for _, h := range more {
 		req.AppendHeader(h)
@@ -144,22 +146,22 @@ func (r refusal) Error() string { return fmt.Sprintf("%d %s", r.code, r.reason) 
 
 // do sends a request and waits for its final answer.
 func (d *dialog) do(ctx context.Context, method sip.RequestMethod, kind string, body []byte, more ...sip.Header) (*sip.Response, error) {
-	st := d.s.running()
+	st := d.server.running()
 	if st == nil {
 		return nil, errNotRunning
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	build := func() *sip.Request { return d.request(st, method, 0, kind, body, more...) }
 	res, err := d.proof.Send(build, func(req *sip.Request) (*sip.Response, error) {
 		if err := st.reach(ctx, d.hop); err != nil {
 			return nil, err
 		}
-		res, err := st.client.Do(ctx, req, sipdoor.AsBuilt)
-		return res, sipdoor.Final(res, err)
+		res, err := st.client.Do(ctx, req, sipstack.AsBuilt)
+		return res, sipstack.Final(res, err)
 	})
-	if errors.Is(err, sipdoor.ErrMutilated) {
-		d.s.bad.malformed.Add(1)
+	if errors.Is(err, sipstack.ErrMutilated) {
+		d.server.bad.malformed.Add(1)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", method, err)
@@ -178,23 +180,23 @@ func (d *dialog) confirm(res *sip.Response) {
 	if c := res.Contact(); c != nil {
 		d.target = *c.Address.Clone()
 	}
-	d.routes = sipdoor.Routes(res)
+	d.routes = sipstack.Routes(res)
 }
 
-// callTime is how long a peer may take to answer a call. A recorder may have to wake a camera first.
-const callTime = 20 * time.Second
+// inviteTimeout is how long a peer may take to answer a call. A recorder may have to wake a camera first.
+const inviteTimeout = 20 * time.Second
 
 // invite calls and returns the session description of the answer. If ctx ends first, the call is cancelled,
 // or hung up if the answer crossed the CANCEL.
 func (d *dialog) invite(ctx context.Context, offer string, more ...sip.Header) (string, error) {
-	st := d.s.running()
+	st := d.server.running()
 	if st == nil {
 		return "", errNotRunning
 	}
 	req := d.request(st, sip.INVITE, 0, contentSDP, []byte(offer), more...)
-	ctx, cancel := context.WithTimeout(ctx, callTime)
+	ctx, cancel := context.WithTimeout(ctx, inviteTimeout)
 	defer cancel()
-	tx, err := st.client.TransactionRequest(context.WithoutCancel(ctx), req, sipdoor.AsBuilt)
+	tx, err := st.client.TransactionRequest(context.WithoutCancel(ctx), req, sipstack.AsBuilt)
 	if err != nil {
 		return "", fmt.Errorf("INVITE: %w", err)
 	}
@@ -207,8 +209,8 @@ func (d *dialog) invite(ctx context.Context, offer string, more ...sip.Header) (
 	res, err := final(ctx, tx)
 	if err != nil {
 		defer tx.Terminate()
-		if errors.Is(err, sipdoor.ErrMutilated) {
-			d.s.bad.malformed.Add(1)
+		if errors.Is(err, sipstack.ErrMutilated) {
+			d.server.bad.malformed.Add(1)
 		} else {
 			d.abandon(st, req, tx)
 		}
@@ -228,7 +230,7 @@ func (d *dialog) acknowledge(st *stack, invite *sip.Request) error {
 	if st.silent.Load() {
 		return errNotRunning
 	}
-	if err := st.client.WriteRequest(d.request(st, sip.ACK, invite.CSeq().SeqNo, "", nil), sipdoor.AsBuilt); err != nil {
+	if err := st.client.WriteRequest(d.request(st, sip.ACK, invite.CSeq().SeqNo, "", nil), sipstack.AsBuilt); err != nil {
 		return fmt.Errorf("ACK: %w", err)
 	}
 	return nil
@@ -241,12 +243,12 @@ func final(ctx context.Context, tx sip.ClientTransaction) (*sip.Response, error)
 			if res == nil || res.IsProvisional() {
 				continue
 			}
-			if !sipdoor.Complete(res) {
-				return nil, sipdoor.ErrMutilated
+			if !sipstack.Complete(res) {
+				return nil, sipstack.ErrMutilated
 			}
 			return res, nil
 		case <-tx.Done():
-			return nil, sipdoor.Final(nil, tx.Err())
+			return nil, sipstack.Final(nil, tx.Err())
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -261,19 +263,19 @@ func (d *dialog) abandon(st *stack, invite *sip.Request, tx sip.ClientTransactio
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	if _, err := st.client.Do(ctx, sipdoor.Cancel(invite), sipdoor.AsBuilt); err != nil {
+	if _, err := st.client.Do(ctx, sipstack.Cancel(invite), sipstack.AsBuilt); err != nil {
 		return // the peer can't be reached
 	}
 	if res, err := final(ctx, tx); err == nil && res.IsSuccess() {
 		d.confirm(res)
 		_ = d.acknowledge(st, invite)
-		d.hang()
+		d.hangUp()
 	}
 }
 
-// hang ends the call. It ignores the result: if the peer can't be reached, its media is no longer accepted
+// hangUp ends the call. It ignores the result: if the peer can't be reached, its media is no longer accepted
 // anyway.
-func (d *dialog) hang() {
+func (d *dialog) hangUp() {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	_, _ = d.do(ctx, sip.BYE, "", nil)
@@ -287,7 +289,7 @@ func (s *Server) onBye(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	s.answer(tx, req, 200, "OK")
-	d.forget()
+	d.unregister()
 	if d.bye != nil {
 		d.bye()
 	}

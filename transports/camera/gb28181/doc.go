@@ -13,7 +13,7 @@
 //     registered from.
 //   - A device can only report about itself. Its reports never change another device.
 //   - Memory is bounded for each device. A catalogue of a million cameras is cut off, and a counter shows it.
-//   - A device that doesn't answer delays no other one: each has its own queue of errands.
+//   - A device that doesn't answer delays no other one: each has its own queue of tasks.
 //   - Nothing waits for a device while it holds a lock, and the switch is never called with a lock held.
 //
 // The package ps reads and writes program streams. Only cmd imports gb28181. DESIGN.md lists the quirks of

@@ -100,11 +100,11 @@ func TestDamagedDocumentsAreReadAsFarAsTheyGo(t *testing.T) {
 func TestTimesAsDevicesWriteThem(t *testing.T) {
 	want := time.Date(2022, 5, 24, 0, 7, 21, 0, fusion.Beijing())
 	for _, s := range []string{"2022-05-24T00:07:21", "2022-5-24T0:07:21", "2022-5-24T0:7:21", " 2022-05-24 00:07:21 ", "2022-05-24T00:07:21.000", "2022-05-23T16:07:21Z", "2022-05-24T00:07:21+08:00", "2022/5/24 0:07:21", "20220524T000721"} {
-		if got, ok := when(s); !ok || !got.Equal(want) {
+		if got, ok := parseTime(s); !ok || !got.Equal(want) {
 			t.Errorf("%q: %v, %v", s, got, ok)
 		}
 	}
-	if got, ok := when("yesterday"); ok {
+	if got, ok := parseTime("yesterday"); ok {
 		t.Error(got)
 	}
 }
@@ -146,7 +146,7 @@ func TestArrivals(t *testing.T) {
 	now := time.Unix(1000, 0)
 	var got []string
 	var bad counters
-	a := &arrivals{ssrc: 7, bad: &bad, now: func() time.Time { return now }, each: func(p *rtp.Packet, gap bool) {
+	a := &reorderBuffer{ssrc: 7, bad: &bad, now: func() time.Time { return now }, each: func(p *rtp.Packet, gap bool) {
 		mark := ""
 		if gap {
 			mark = "!"
@@ -218,8 +218,8 @@ func FuzzDocument(f *testing.F) {
 		m, _, err := decode(b)
 		if err == nil {
 			_, _ = encode(m)
-			place(m.Longitude, m.Latitude)
-			when(m.Time)
+			parsePosition(m.Longitude, m.Latitude)
+			parseTime(m.Time)
 			steerOf(m.PTZCmd)
 		}
 	})

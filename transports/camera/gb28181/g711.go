@@ -19,11 +19,11 @@ type g711Converter struct {
 }
 
 const (
-	hearQueue = 50                // packets of sound that may wait: a second
-	hearDrift = videoClock / 5    // how far sound may drift from the pictures
-	hearFrame = videoClock / 50   // 20 ms
-	hearSpeed = videoClock / 1000 // one millisecond on the pictures' clock
-	hearLate  = time.Second / 5   // after this long without sound, silence is sent
+	soundQueue    = 50                // packets of sound that may wait: a second
+	maxSoundDrift = videoClock / 5    // how far sound may drift from the pictures
+	soundFrame    = videoClock / 50   // 20 ms
+	ticksPerMS    = videoClock / 1000 // one millisecond on the pictures' clock
+	silenceAfter  = time.Second / 5   // after this long without sound, silence is sent
 )
 
 func newG711Converter() (h *g711Converter, err error) {
@@ -51,11 +51,11 @@ func (h *g711Converter) code(opus []byte, now uint32) (pcma []byte, at uint32) {
 	}
 	h.pcm = append(h.pcm[:0], rest...)
 	// The microphone's clock runs differently.
-	if away := int32(now - h.at); away > hearDrift || away < -hearDrift {
+	if away := int32(now - h.at); away > maxSoundDrift || away < -maxSoundDrift {
 		h.at = now
 	}
 	at = h.at
-	h.at += hearFrame * uint32(len(h.coded)/pcmaPacket)
+	h.at += soundFrame * uint32(len(h.coded)/pcmaPacket)
 	return h.coded, at
 }
 
@@ -63,13 +63,13 @@ func (h *g711Converter) code(opus []byte, now uint32) (pcma []byte, at uint32) {
 // time on the pictures' clock.
 func (h *g711Converter) silence(now uint32) (pcma []byte, at uint32) {
 	missing := int32(now - h.at)
-	if missing > hearDrift || missing < -hearDrift {
-		missing, h.at = hearFrame, now-hearFrame
+	if missing > maxSoundDrift || missing < -maxSoundDrift {
+		missing, h.at = soundFrame, now-soundFrame
 	}
 	at, h.coded = h.at, h.coded[:0]
-	for ; missing >= hearFrame; missing -= hearFrame {
+	for ; missing >= soundFrame; missing -= soundFrame {
 		h.coded = append(h.coded, quietFrame[:]...)
-		h.at += hearFrame
+		h.at += soundFrame
 	}
 	return h.coded, at
 }
@@ -78,37 +78,37 @@ func (h *g711Converter) silence(now uint32) (pcma []byte, at uint32) {
 var quietFrame = [pcmaPacket]byte(bytes.Repeat([]byte{0xD5}, pcmaPacket))
 
 // Hear implements video.Listener.
-func (w *showing) Hear(_ int, s *video.Sound) {
+func (w *platformCall) Hear(_ int, s *video.Sound) {
 	select {
 	case w.sounds <- append([]byte(nil), s.Payload...):
 	default: // the network is slow; drop old sound, so that listeners stay close to the present
 	}
 }
 
-// speak puts a piece of sound into the stream.
-func (t *program) speak(opus []byte) error {
+// addSound puts a piece of sound into the stream.
+func (t *program) addSound(opus []byte) error {
 	if t.writer.Sound == 0 || !t.begun {
 		return nil
 	}
-	t.spoke = time.Now()
-	now := t.time + uint32(time.Since(t.shown).Milliseconds())*hearSpeed
-	pcma, at := t.hearing.code(opus, now)
-	return t.say(pcma, at)
+	t.soundAt = time.Now()
+	now := t.time + uint32(time.Since(t.shown).Milliseconds())*ticksPerMS
+	pcma, at := t.converter.code(opus, now)
+	return t.writeSound(pcma, at)
 }
 
 // silence fills gaps in the sound. Platforms believe the first program stream map, so it names sound from the
 // start, and players wait for a stream that is named there.
 func (t *program) silence() error {
-	if t.writer.Sound == 0 || time.Since(t.spoke) < hearLate {
+	if t.writer.Sound == 0 || time.Since(t.soundAt) < silenceAfter {
 		return nil
 	}
-	return t.say(t.hearing.silence(t.time))
+	return t.writeSound(t.converter.silence(t.time))
 }
 
-func (t *program) say(pcma []byte, at uint32) error {
+func (t *program) writeSound(pcma []byte, at uint32) error {
 	if len(pcma) == 0 {
 		return nil
 	}
 	t.buf = t.writer.Speech(t.buf[:0], pcma, uint64(at))
-	return t.w.packets(&t.head, t.buf, at, false)
+	return t.call.packets(&t.head, t.buf, at, false)
 }

@@ -222,12 +222,12 @@ func number(s string) (float64, bool) {
 	return v, err == nil && v == v && v-v == 0
 }
 
-// moment is the format of times: without a zone, in Beijing time (GB/T 28181-2016 §A.2.1).
-const moment = "2006-01-02T15:04:05"
+// timeLayout is the format of times: without a zone, in Beijing time (GB/T 28181-2016 §A.2.1).
+const timeLayout = "2006-01-02T15:04:05"
 
-// when reads a time in any of the formats that devices use. The layouts also accept 9:5:3 for 09:05:03, and
-// fractions of seconds.
-func when(s string) (time.Time, bool) {
+// parseTime reads a time in any of the formats that devices use. The layouts also accept 9:5:3 for 09:05:03,
+// and fractions of seconds.
+func parseTime(s string) (time.Time, bool) {
 	s = strings.TrimSpace(s)
 	for _, layout := range []string{"2006-1-2T15:4:5", "2006-1-2 15:4:5", "2006-1-2T15:4:5Z07:00", "2006/1/2 15:4:5", "20060102T150405", "20060102150405"} {
 		if t, err := time.ParseInLocation(layout, s, fusion.Beijing()); err == nil {
@@ -237,8 +237,9 @@ func when(s string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// place reads a position. It reports false for an invalid one and for 0, 0, which devices send without a fix.
-func place(longitude, latitude string) (lat, lon float64, ok bool) {
+// parsePosition reads a position. It reports false for an invalid one and for 0, 0, which devices send
+// without a fix.
+func parsePosition(longitude, latitude string) (lat, lon float64, ok bool) {
 	lon, a := number(longitude)
 	lat, b := number(latitude)
 	return lat, lon, a && b && (lat != 0 || lon != 0) && lat >= -90 && lat <= 90 && lon >= -180 && lon <= 180

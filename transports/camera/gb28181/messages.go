@@ -10,7 +10,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // question is a query whose answer comes in separate messages, perhaps in several pieces (GB/T 28181 §9.5).
@@ -37,18 +37,19 @@ func (s *Server) number() string {
 }
 
 func (d *device) hop() hop {
-	d.s.mu.Lock()
-	defer d.s.mu.Unlock()
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
 	return hop{d.transport, d.flow}
 }
 
-// tell sends a document to a device and waits for its confirmation.
-func (d *device) tell(ctx context.Context, m message) error {
+// send sends a document to a device and waits for its confirmation.
+func (d *device) send(ctx context.Context, m message) error {
 	body, err := encode(m)
 	if err != nil {
 		return err
 	}
-	_, err = d.s.to(d.hop(), d.s.cfg.ID, cmp.Or(m.DeviceID, m.TargetID), "").do(ctx, sip.MESSAGE, contentXML, body)
+	dialog := d.server.newDialog(d.hop(), d.server.cfg.ID, cmp.Or(m.DeviceID, m.TargetID), "")
+	_, err = dialog.do(ctx, sip.MESSAGE, contentXML, body)
 	if err != nil {
 		return fmt.Errorf("%s to %s: %w", m.CmdType, d.id, err)
 	}
@@ -57,31 +58,32 @@ func (d *device) tell(ctx context.Context, m message) error {
 
 // query sends a question without waiting for the answer.
 func (d *device) query(ctx context.Context, m message) {
-	m.XMLName, m.SN = element("Query"), d.s.number()
-	if err := d.tell(ctx, m); err != nil {
-		d.s.deps.Log.Debug("GB/T 28181: a question is not taken", "error", err)
+	m.XMLName, m.SN = element("Query"), d.server.number()
+	if err := d.send(ctx, m); err != nil {
+		d.server.deps.Log.Debug("GB/T 28181: a question is not taken", "error", err)
 	}
 }
 
 // control sends a command.
 func (d *device) control(ctx context.Context, m message) error {
-	m.XMLName, m.CmdType, m.SN = element("Control"), "DeviceControl", d.s.number()
-	return d.tell(ctx, m)
+	m.XMLName, m.CmdType, m.SN = element("Control"), "DeviceControl", d.server.number()
+	return d.send(ctx, m)
 }
 
 // ask sends a question and calls take with each piece of the answer until take returns true. If no more
 // pieces come, it calls take with an error.
 func (d *device) ask(ctx context.Context, m message, take func(message, error) bool) {
-	m.XMLName, m.SN = element("Query"), d.s.number()
+	m.XMLName, m.SN = element("Query"), d.server.number()
 	key := askedKey(d.id, m.CmdType, m.SN)
-	d.s.mu.Lock()
-	d.s.asked[key] = &question{take: take, until: d.s.deps.Now().Add(patience + answerTime), more: pieceTime}
-	d.s.mu.Unlock()
-	if err := d.tell(ctx, m); err != nil {
-		d.s.mu.Lock()
-		_, there := d.s.asked[key]
-		delete(d.s.asked, key)
-		d.s.mu.Unlock()
+	d.server.mu.Lock()
+	d.server.questions[key] = &question{take: take, until: d.server.deps.Now().Add(requestTimeout + answerTime),
+		more: pieceTime}
+	d.server.mu.Unlock()
+	if err := d.send(ctx, m); err != nil {
+		d.server.mu.Lock()
+		_, there := d.server.questions[key]
+		delete(d.server.questions, key)
+		d.server.mu.Unlock()
 		if there {
 			take(message{}, err)
 		}
@@ -91,19 +93,19 @@ func (d *device) ask(ctx context.Context, m message, take func(message, error) b
 // replied passes a piece of an answer to the question that it belongs to. It reports false if there is none.
 func (d *device) replied(m message) bool {
 	key := askedKey(d.id, m.CmdType, m.SN)
-	d.s.mu.Lock()
-	q := d.s.asked[key]
+	d.server.mu.Lock()
+	q := d.server.questions[key]
 	if q != nil {
-		q.until = d.s.deps.Now().Add(q.more)
+		q.until = d.server.deps.Now().Add(q.more)
 	}
-	d.s.mu.Unlock()
+	d.server.mu.Unlock()
 	if q == nil {
 		return false
 	}
 	if q.take(m, nil) {
-		d.s.mu.Lock()
-		delete(d.s.asked, key)
-		d.s.mu.Unlock()
+		d.server.mu.Lock()
+		delete(d.server.questions, key)
+		d.server.mu.Unlock()
 	}
 	return true
 }
@@ -112,10 +114,10 @@ func (d *device) replied(m message) bool {
 func (s *Server) forgetQuestions(now time.Time) {
 	var over []*question
 	s.mu.Lock()
-	for key, q := range s.asked {
+	for key, q := range s.questions {
 		if now.After(q.until) {
 			over = append(over, q)
-			delete(s.asked, key)
+			delete(s.questions, key)
 		}
 	}
 	s.mu.Unlock()
@@ -129,7 +131,7 @@ func (s *Server) forgetQuestions(now time.Time) {
 func (s *Server) from(req *sip.Request, tx sip.ServerTransaction) *device {
 	src, now := sourceOf(req), s.deps.Now()
 	s.mu.Lock()
-	d := s.devices[ID(sipdoor.User(req.From().Address))]
+	d := s.devices[ID(sipstack.User(req.From().Address))]
 	if d == nil { // some devices send messages in the name of one of their cameras
 		for _, other := range s.devices {
 			if other.flow == src {
@@ -167,41 +169,41 @@ func (s *Server) onMessage(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	if d := s.from(req, tx); d != nil {
-		d.hear(req, tx)
+		d.handleRequest(req, tx)
 	}
 }
 
 // onNotify handles reports that we have subscribed to (GB/T 28181 §9.11).
 func (s *Server) onNotify(req *sip.Request, tx sip.ServerTransaction) {
 	if d := s.from(req, tx); d != nil {
-		d.hear(req, tx)
+		d.handleRequest(req, tx)
 	}
 }
 
-func (d *device) hear(req *sip.Request, tx sip.ServerTransaction) {
+func (d *device) handleRequest(req *sip.Request, tx sip.ServerTransaction) {
 	if len(req.Body()) == 0 { // a NOTIFY without a body only reports the state of the subscription
-		d.s.answer(tx, req, 200, "OK")
+		d.server.answer(tx, req, 200, "OK")
 		return
 	}
 	m, mistold, err := decode(document(req))
 	if mistold {
-		d.s.bad.charset.Add(1)
+		d.server.bad.charset.Add(1)
 	}
 	if err != nil {
-		d.s.bad.document.Add(1)
-		d.s.answer(tx, req, 400, "Bad document")
+		d.server.bad.document.Add(1)
+		d.server.answer(tx, req, 400, "Bad document")
 		return
 	}
-	d.s.answer(tx, req, 200, "OK")
-	if m.CmdType == "MediaStatus" && m.NotifyType == recordingOver && d.s.overIn(req) {
+	d.server.answer(tx, req, 200, "OK")
+	if m.CmdType == "MediaStatus" && m.NotifyType == recordingOver && d.server.overIn(req) {
 		return
 	}
-	d.take(m, req.Method == sip.NOTIFY)
+	d.handleDocument(m, req.Method == sip.NOTIFY)
 }
 
-// take handles a document. notified says that it came by a subscription; some devices then still call it a
-// Response.
-func (d *device) take(m message, notified bool) {
+// handleDocument handles a document. notified says that it came by a subscription; some devices then still
+// call it a Response.
+func (d *device) handleDocument(m message, notified bool) {
 	switch m.CmdType {
 	case "Keepalive":
 	case "Catalog":
@@ -215,21 +217,21 @@ func (d *device) take(m message, notified bool) {
 			d.takeLate(m)
 		}
 	case "DeviceInfo":
-		d.s.mu.Lock()
-		d.about = m
-		d.s.mu.Unlock()
+		d.server.mu.Lock()
+		d.info = m
+		d.server.mu.Unlock()
 	case "MobilePosition":
 		d.located(m)
 	case "Alarm":
 		if notified || m.XMLName.Local == "Notify" {
-			d.alarmed(m)
+			d.handleAlarm(m)
 		}
 	case "MediaStatus":
 		if m.NotifyType == recordingOver {
-			d.over(m.DeviceID)
+			d.endReplays(m.DeviceID)
 		}
 	case "Broadcast":
-		if t := d.s.talkOf(d.id); t != nil && m.Result != "" && m.Result != "OK" {
+		if t := d.server.talkOf(d.id); t != nil && m.Result != "" && m.Result != "OK" {
 			t.refused("it refuses the broadcast: " + m.Result)
 		}
 	default:

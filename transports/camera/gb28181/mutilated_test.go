@@ -12,7 +12,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 )
 
 var methods = []string{"REGISTER", "MESSAGE", "NOTIFY", "INVITE", "INFO", "SUBSCRIBE", "BYE", "ACK", "CANCEL", "OPTIONS", "UPDATE", "PUBLISH"}
@@ -44,7 +44,7 @@ func TestRequestsWithoutTheirHeaders(t *testing.T) {
 		for _, method := range methods {
 			for _, without := range []string{"From", "To", "Call-ID", "CSeq", "Via", "Contact"} {
 				n++
-				c, err := net.Dial(network, x.s.Addr())
+				c, err := net.Dial(network, x.server.Addr())
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -61,7 +61,7 @@ func TestRequestsWithoutTheirHeaders(t *testing.T) {
 			}
 		}
 	}
-	if x.s.bad.malformed.Load() == 0 {
+	if x.server.bad.malformed.Load() == 0 {
 		t.Error("they are not counted")
 	}
 	x.registered(gbcamera.Config{})
@@ -78,9 +78,9 @@ func TestAnswersWithoutTheirHeaders(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			x.s.mu.Lock()
-			d := x.s.devices[deviceID]
-			x.s.mu.Unlock()
+			x.server.mu.Lock()
+			d := x.server.devices[deviceID]
+			x.server.mu.Unlock()
 			ended := make(chan string, 1)
 			d.begin(deviceID, src, nil, callPurpose{kind: "Play", ended: func(_ *session, why string) { ended <- why }})
 			if why := <-ended; why != "device_silent" {

@@ -20,8 +20,8 @@ type subscription struct {
 }
 
 const (
-	followTime = time.Hour
-	followEach = 5 * time.Second // between positions
+	subscriptionLife = time.Hour
+	positionEvery    = 5 * time.Second // between positions
 
 	catalogueOld = 30 * time.Minute // a catalogue older than this is requested again
 )
@@ -35,20 +35,20 @@ func (d *device) refresh() {
 	}
 	carried, alerts := d.expects()
 	if carried {
-		wanted["presence"] = message{CmdType: "MobilePosition", Interval: seconds(followEach)}
+		wanted["presence"] = message{CmdType: "MobilePosition", Interval: seconds(positionEvery)}
 	}
 	if alerts {
 		wanted["Alarm"] = message{CmdType: "Alarm", StartPriority: "0", EndPriority: "0", AlarmMethod: "0"}
 	}
-	now, at := d.s.deps.Now(), d.hop()
+	now, at := d.server.deps.Now(), d.hop()
 	for event, m := range wanted {
-		d.s.mu.Lock()
-		f := d.follows[event]
+		d.server.mu.Lock()
+		f := d.subscriptions[event]
 		due := f == nil || f.at != at || now.After(f.again)
-		d.s.mu.Unlock()
+		d.server.mu.Unlock()
 		if due {
 			m.DeviceID = d.id
-			d.later(func(ctx context.Context) { d.subscribe(ctx, event, m) })
+			d.enqueue(func(ctx context.Context) { d.subscribe(ctx, event, m) })
 		}
 	}
 }
@@ -56,40 +56,41 @@ func (d *device) refresh() {
 // expects reports whether somebody carries a device or a camera behind it, and whether their alarms can raise
 // alerts.
 func (d *device) expects() (carried, alerts bool) {
-	d.s.mu.Lock()
-	defer d.s.mu.Unlock()
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
 	look := func(c Device) { carried, alerts = carried || c.Unit != 0, alerts || c.Unit != 0 || c.AlertUnit != 0 }
 	look(d.cfg)
 	for id := range d.cameras {
-		look(d.s.known[id])
+		look(d.server.known[id])
 	}
 	for id := range d.boxes {
-		look(d.s.known[id])
+		look(d.server.known[id])
 	}
 	return carried, alerts
 }
 
 func (d *device) subscribe(ctx context.Context, event string, m message) {
 	at := d.hop()
-	d.s.mu.Lock()
-	f := d.follows[event]
+	d.server.mu.Lock()
+	f := d.subscriptions[event]
 	if f == nil || f.at != at {
 		f = &subscription{at: at}
-		d.follows[event] = f
+		d.subscriptions[event] = f
 	}
-	f.again = d.s.deps.Now().Add(followTime / 2)
-	d.s.mu.Unlock()
+	f.again = d.server.deps.Now().Add(subscriptionLife / 2)
+	d.server.mu.Unlock()
 	if f.dialog == nil {
-		f.dialog = d.s.to(at, d.s.cfg.ID, d.id, "")
+		f.dialog = d.server.newDialog(at, d.server.cfg.ID, d.id, "")
 	}
-	m.XMLName, m.SN = element("Query"), d.s.number()
+	m.XMLName, m.SN = element("Query"), d.server.number()
 	body, err := encode(m)
 	if err != nil {
 		return
 	}
-	res, err := f.dialog.do(ctx, sip.SUBSCRIBE, contentXML, body, sip.NewHeader("Event", event), sip.NewHeader("Expires", seconds(followTime)))
+	res, err := f.dialog.do(ctx, sip.SUBSCRIBE, contentXML, body, sip.NewHeader("Event", event),
+		sip.NewHeader("Expires", seconds(subscriptionLife)))
 	if err != nil {
-		d.s.deps.Log.Info("GB/T 28181: a device cannot be followed", "id", d.id, "event", event, "error", err)
+		d.server.deps.Log.Info("GB/T 28181: a device cannot be followed", "id", d.id, "event", event, "error", err)
 		f.dialog = nil
 		return
 	}
@@ -98,20 +99,20 @@ func (d *device) subscribe(ctx context.Context, event string, m message) {
 
 // tick renews what is due.
 func (d *device) tick(now time.Time) {
-	d.s.mu.Lock()
-	due, old := false, !d.listed.IsZero() && now.Sub(d.listed) > catalogueOld
-	for _, f := range d.follows {
+	d.server.mu.Lock()
+	due, old := false, !d.catalogueAskedAt.IsZero() && now.Sub(d.catalogueAskedAt) > catalogueOld
+	for _, f := range d.subscriptions {
 		due = due || now.After(f.again)
 	}
 	if old {
-		d.listed = now
+		d.catalogueAskedAt = now
 	}
-	d.s.mu.Unlock()
+	d.server.mu.Unlock()
 	if due {
 		d.refresh()
 	}
 	if old {
-		d.later(d.askCatalogue)
+		d.enqueue(d.askCatalogue)
 	}
 }
 
@@ -134,35 +135,35 @@ func (d *device) fix(id ID, longitude, latitude, taken string) {
 	if unit == 0 {
 		return
 	}
-	lat, lon, ok := place(longitude, latitude)
+	lat, lon, ok := parsePosition(longitude, latitude)
 	if !ok {
 		if v, is := number(longitude); !is || v != 0 { // 0, 0 means that the device has no fix yet
-			d.s.bad.positions.Add(1)
+			d.server.bad.positions.Add(1)
 		}
 		return
 	}
-	now := d.s.deps.Now()
-	at, ok := when(taken)
+	now := d.server.deps.Now()
+	at, ok := parseTime(taken)
 	if !ok || at.After(now.Add(time.Minute)) || now.Sub(at) > 24*time.Hour {
 		at = now // the device's clock is wrong
 	}
-	if d.s.deps.Located != nil && d.seldom("at", unit, now, fixEach) {
-		d.s.deps.Located(unit, lat, lon, at)
+	if d.server.deps.Located != nil && d.rateLimit("at", unit, now, minFixInterval) {
+		d.server.deps.Located(unit, lat, lon, at)
 	}
 }
 
-// fixEach is the shortest time between two recorded positions of one unit.
-const fixEach = time.Second
+// minFixInterval is the shortest time between two recorded positions of one unit.
+const minFixInterval = time.Second
 
-// seldom reports whether enough time has passed since it last allowed the same thing for this unit. Its
+// rateLimit reports whether enough time has passed since it last allowed the same thing for this unit. Its
 // memory is bounded, since only configured units appear in it.
-func (d *device) seldom(what string, unit fusion.Number, now time.Time, each time.Duration) bool {
+func (d *device) rateLimit(what string, unit fusion.Number, now time.Time, each time.Duration) bool {
 	key := what + " " + unit.String()
-	d.s.mu.Lock()
-	defer d.s.mu.Unlock()
-	if now.Sub(d.lately[key]) < each {
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
+	if now.Sub(d.lastAllowed[key]) < each {
 		return false
 	}
-	d.lately[key] = now
+	d.lastAllowed[key] = now
 	return true
 }

@@ -3,7 +3,7 @@ package gb28181
 import (
 	"testing"
 
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 )
 
 // Positions as devices send them: by the standard of 2016, by that of 2022 (an IP camera's own NOTIFY), and
@@ -38,11 +38,11 @@ func TestPositionsOfEachFormat(t *testing.T) {
 		{"that is none", list(item(deviceID, "2026-08-01T07:59:23", "E121.44", "N31.2")), "", "", 1},
 	} {
 		clear(x.fixes)
-		clear(x.d.lately)
-		before := x.s.bad.positions.Load()
+		clear(x.d.lastAllowed)
+		before := x.server.bad.positions.Load()
 		x.say(c.text)
-		if x.fixes[10801] != c.first || x.fixes[10802] != c.second || x.s.bad.positions.Load()-before != c.bad {
-			t.Errorf("%s: %v, %d cannot be read", c.name, x.fixes, x.s.bad.positions.Load()-before)
+		if x.fixes[10801] != c.first || x.fixes[10802] != c.second || x.server.bad.positions.Load()-before != c.bad {
+			t.Errorf("%s: %v, %d cannot be read", c.name, x.fixes, x.server.bad.positions.Load()-before)
 		}
 	}
 }

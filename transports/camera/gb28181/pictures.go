@@ -8,10 +8,10 @@ import (
 	"github.com/guantong-net/guantong/transports/camera/gb28181/ps"
 )
 
-// gatherer joins whole pictures from a program stream in RTP packets. A picture normally ends when the next
+// assembler joins whole pictures from a program stream in RTP packets. A picture normally ends when the next
 // one begins. If a device marks the last packet of each picture correctly (RFC 2250 §2.1), the picture ends
 // there, which saves a frame of delay.
-type gatherer struct {
+type assembler struct {
 	picture func(video.Codec, frame.Picture)
 	// The payload is valid only during the call; nil: sound isn't needed.
 	speech  func(kind byte, payload []byte)
@@ -21,31 +21,31 @@ type gatherer struct {
 	now    uint32 // RTP timestamp of the packet that is being read
 	codec  video.Codec
 
-	data   []byte // the picture so far
-	open   bool
-	spoilt bool
-	time   uint32 // when it is shown
-	begun  uint32 // RTP timestamp of its first packet
-	kind   byte   // stream type in the program stream map
+	data       []byte // the picture so far
+	open       bool
+	incomplete bool
+	time       uint32 // when it is shown
+	begun      uint32 // RTP timestamp of its first packet
+	kind       byte   // stream type in the program stream map
 
 	marked bool // the previous packet had a marker
 	marks  int  // correct markers in a row
 }
 
-// trusted is how many markers must have been correct before they are used.
-const trusted = 3
+// trustedMarkers is how many markers must have been correct before they are used.
+const trustedMarkers = 3
 
-func newGatherer(picture func(video.Codec, frame.Picture), speech func(byte, []byte), missing func()) *gatherer {
-	g := &gatherer{picture: picture, speech: speech, missing: missing}
+func newGatherer(picture func(video.Codec, frame.Picture), speech func(byte, []byte), missing func()) *assembler {
+	g := &assembler{picture: picture, speech: speech, missing: missing}
 	g.reader = ps.NewReader(g.piece)
 	return g
 }
 
 // push takes the payload of the next RTP packet. gap says that packets before it are missing.
-func (g *gatherer) push(payload []byte, time uint32, mark, gap bool) {
+func (g *assembler) push(payload []byte, time uint32, mark, gap bool) {
 	if gap {
 		g.reader.Lost()
-		g.spoilt, g.marked = g.open, false
+		g.incomplete, g.marked = g.open, false
 	}
 	if g.marked {
 		if bytes.HasPrefix(payload, []byte{0, 0, 1, 0xba}) {
@@ -56,12 +56,12 @@ func (g *gatherer) push(payload []byte, time uint32, mark, gap bool) {
 	}
 	g.now, g.marked = time, mark
 	g.reader.Write(payload)
-	if mark && g.marks >= trusted && g.open && !g.reader.Middle() {
+	if mark && g.marks >= trustedMarkers && g.open && !g.reader.Middle() {
 		g.finish()
 	}
 }
 
-func (g *gatherer) piece(p ps.Piece) {
+func (g *assembler) piece(p ps.Piece) {
 	if !p.Video {
 		if g.speech != nil && len(p.Data) > 0 {
 			g.speech(p.Type, p.Data)
@@ -81,16 +81,16 @@ func (g *gatherer) piece(p ps.Piece) {
 		}
 	}
 	if !g.open || len(g.data)+len(p.Data) > frame.MaxPicture {
-		g.spoilt = g.open
+		g.incomplete = g.open
 		return
 	}
 	g.data = append(g.data, p.Data...)
 }
 
 // finish passes on the picture so far.
-func (g *gatherer) finish() {
-	data, spoilt := g.data, g.spoilt
-	g.open, g.spoilt = false, false
+func (g *assembler) finish() {
+	data, spoilt := g.data, g.incomplete
+	g.open, g.incomplete = false, false
 	if !spoilt && !bytes.HasPrefix(data, []byte{0, 0, 1}) && !bytes.HasPrefix(data, []byte{0, 0, 0, 1}) {
 		spoilt = len(data) > 0 // its beginning is missing
 	}

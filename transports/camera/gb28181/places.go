@@ -24,8 +24,8 @@ func (s *Server) loadPlaces() {
 		return
 	}
 	for id, list := range all {
-		if len(s.guesses.places) < s.cfg.Accepted && id.Valid() && len(list) <= placesMost {
-			s.guesses.places[id] = list
+		if len(s.lockouts.places) < s.cfg.Accepted && id.Valid() && len(list) <= maxPlaces {
+			s.lockouts.places[id] = list
 		}
 	}
 }
@@ -33,11 +33,11 @@ func (s *Server) loadPlaces() {
 // savePlaces stores the places if they have changed.
 func (s *Server) savePlaces() {
 	s.mu.Lock()
-	news := s.guesses.news && s.deps.Places != nil
-	s.guesses.news = false
+	news := s.lockouts.dirty && s.deps.Places != nil
+	s.lockouts.dirty = false
 	var all map[ID][]netip.Prefix
 	if news {
-		all = maps.Clone(s.guesses.places) // its lists are never modified
+		all = maps.Clone(s.lockouts.places) // its lists are never modified
 	}
 	s.mu.Unlock()
 	if news {

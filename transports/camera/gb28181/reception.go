@@ -8,7 +8,7 @@ import (
 	"github.com/pion/rtcp"
 	"github.com/pion/rtp"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // reception builds the RTCP reports about a device's stream (RFC 3550 §6.4.2). Without them many devices stop
@@ -18,21 +18,21 @@ type reception struct {
 	name  string // our CNAME
 	clock uint32 // clock rate of the stream's timestamps, in Hz
 
-	mu      sync.Mutex
-	ssrc    uint32
-	got     uint32 // received packets; 0: none yet
-	first   uint32 // sequence numbers extended to 32 bits
-	highest uint32
-	transit uint32 // transit time of the previous packet, in units of the stream's clock
-	jitter  float64
-	told    time.Time // time of the last report
-	before  struct{ expected, got uint32 }
-	sender  uint32    // middle 32 bits of the NTP time in its last report
-	came    time.Time // when that report arrived
+	mu             sync.Mutex
+	ssrc           uint32
+	received       uint32 // received packets; 0: none yet
+	first          uint32 // sequence numbers extended to 32 bits
+	highest        uint32
+	transit        uint32 // transit time of the previous packet, in units of the stream's clock
+	jitter         float64
+	reportedAt     time.Time // time of the last report
+	before         struct{ expected, received uint32 }
+	sender         uint32    // middle 32 bits of the NTP time in its last report
+	senderReportAt time.Time // when that report arrived
 }
 
-// reportEach is the time between reports (RFC 3550 §6.2).
-const reportEach = 5 * time.Second
+// reportEvery is the time between reports (RFC 3550 §6.2).
+const reportEvery = 5 * time.Second
 
 const (
 	videoClock  = 90_000
@@ -40,11 +40,11 @@ const (
 )
 
 func (s *Server) reception(clock uint32) *reception {
-	return &reception{own: uint32(sipdoor.Random()), name: string(s.cfg.ID), clock: clock}
+	return &reception{own: uint32(sipstack.Random()), name: string(s.cfg.ID), clock: clock}
 }
 
-// tell sends the next report if it is due. It ignores errors, since another report follows.
-func (r *reception) tell(l *lane, now time.Time) {
+// sendReport sends the next report if it is due. It ignores errors, since another report follows.
+func (r *reception) sendReport(l *rtpConn, now time.Time) {
 	if b := r.due(now); b != nil {
 		_ = l.report(b)
 	}
@@ -58,17 +58,17 @@ func (r *reception) packet(h *rtp.Header, now time.Time) {
 	transit := arrived - h.Timestamp
 	ahead := h.SequenceNumber - uint16(r.highest)
 	// The first packet, or a new sequence.
-	if r.got == 0 || h.SSRC != r.ssrc || ahead >= jump && -ahead >= 100 {
-		r.ssrc, r.got, r.jitter, r.sender = h.SSRC, 0, 0, 0
+	if r.received == 0 || h.SSRC != r.ssrc || ahead >= maxSeqJump && -ahead >= 100 {
+		r.ssrc, r.received, r.jitter, r.sender = h.SSRC, 0, 0, 0
 		r.first, r.highest = uint32(h.SequenceNumber), uint32(h.SequenceNumber)
-		r.before.expected, r.before.got = 0, 0
+		r.before.expected, r.before.received = 0, 0
 	} else {
 		r.jitter += (math.Abs(float64(int32(transit-r.transit))) - r.jitter) / 16 // RFC 3550 §6.4.1
 		if ahead < 1<<15 {
 			r.highest += uint32(ahead)
 		}
 	}
-	r.got++
+	r.received++
 	r.transit = transit
 }
 
@@ -81,7 +81,7 @@ func (r *reception) control(b []byte, now time.Time) {
 	for _, p := range list {
 		if sr, ok := p.(*rtcp.SenderReport); ok {
 			r.mu.Lock()
-			r.sender, r.came = uint32(sr.NTPTime>>16), now
+			r.sender, r.senderReportAt = uint32(sr.NTPTime>>16), now
 			r.mu.Unlock()
 		}
 	}
@@ -91,12 +91,12 @@ func (r *reception) control(b []byte, now time.Time) {
 func (r *reception) due(now time.Time) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if now.Sub(r.told) < reportEach {
+	if now.Sub(r.reportedAt) < reportEvery {
 		return nil
 	}
-	r.told = now
+	r.reportedAt = now
 	report := &rtcp.ReceiverReport{SSRC: r.own}
-	if r.got > 0 {
+	if r.received > 0 {
 		report.Reports = []rtcp.ReceptionReport{r.block(now)}
 	}
 	// A packet always contains both (RFC 3550 §6.1).
@@ -110,17 +110,17 @@ func (r *reception) due(now time.Time) []byte {
 // block reports the losses in all and since the last report (RFC 3550 appendix A.3). Called with r.mu held.
 func (r *reception) block(now time.Time) rtcp.ReceptionReport {
 	expected := r.highest - r.first + 1
-	lately, got := expected-r.before.expected, r.got-r.before.got
-	r.before.expected, r.before.got = expected, r.got
+	lately, got := expected-r.before.expected, r.received-r.before.received
+	r.before.expected, r.before.received = expected, r.received
 	b := rtcp.ReceptionReport{SSRC: r.ssrc, LastSequenceNumber: r.highest, Jitter: uint32(r.jitter), LastSenderReport: r.sender}
-	if expected > r.got {
-		b.TotalLost = min(expected-r.got, 1<<23-1)
+	if expected > r.received {
+		b.TotalLost = min(expected-r.received, 1<<23-1)
 	}
 	if lately > got {
 		b.FractionLost = uint8(min(256*uint64(lately-got)/uint64(lately), 255))
 	}
 	if r.sender != 0 {
-		b.Delay = uint32(now.Sub(r.came) * 65536 / time.Second)
+		b.Delay = uint32(now.Sub(r.senderReportAt) * 65536 / time.Second)
 	}
 	return b
 }

@@ -41,7 +41,7 @@ func TestAReceiverReport(t *testing.T) {
 	if want := (rtcp.ReceptionReport{SSRC: 9, FractionLost: 25, TotalLost: 10, LastSequenceNumber: 1<<16 + 64, LastSenderReport: 0x33445566, Delay: 32768}); got != want {
 		t.Errorf("%+v, not %+v", got, want)
 	}
-	if r.due(now.Add(reportEach-1)) != nil || r.due(now.Add(reportEach)) == nil {
+	if r.due(now.Add(reportEvery-1)) != nil || r.due(now.Add(reportEvery)) == nil {
 		t.Error("not every 5 s")
 	}
 }

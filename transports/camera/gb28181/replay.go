@@ -23,9 +23,10 @@ func (c *camera) Recordings(from, to time.Time, then func([]video.Clip, error)) 
 	var mu sync.Mutex // pieces may arrive at the same time
 	var list []video.Clip
 	came, done := 0, false
-	asked := c.d.later(func(ctx context.Context) {
-		q := message{CmdType: "RecordInfo", DeviceID: c.id, StartTime: from.In(fusion.Beijing()).Format(moment), EndTime: to.In(fusion.Beijing()).Format(moment), Secrecy: "0", Type: "all"}
-		c.d.ask(ctx, q, func(m message, err error) bool {
+	asked := c.device.enqueue(func(ctx context.Context) {
+		q := message{CmdType: "RecordInfo", DeviceID: c.id, StartTime: from.In(fusion.Beijing()).Format(timeLayout),
+			EndTime: to.In(fusion.Beijing()).Format(timeLayout), Secrecy: "0", Type: "all"}
+		c.device.ask(ctx, q, func(m message, err error) bool {
 			mu.Lock()
 			defer mu.Unlock()
 			if done {
@@ -53,8 +54,8 @@ func (c *camera) Recordings(from, to time.Time, then func([]video.Clip, error)) 
 
 func appendClips(list []video.Clip, items []recordItem) []video.Clip {
 	for _, it := range items {
-		from, a := when(it.StartTime)
-		to, b := when(it.EndTime)
+		from, a := parseTime(it.StartTime)
+		to, b := parseTime(it.EndTime)
 		if !a || !b || !to.After(from) || len(list) >= maxClips {
 			continue
 		}
@@ -68,13 +69,13 @@ func appendClips(list []video.Clip, items []recordItem) []video.Clip {
 // it, and networks can carry it.
 const fetchSpeed = 4
 
-// unseen is how long a replay waits for its first viewer.
-const unseen = time.Minute
+// firstViewerTimeout is how long a replay waits for its first viewer.
+const firstViewerTimeout = time.Minute
 
 // replay is a recording being played, as a source of its own. It implements video.Origin and video.Player.
 type replay struct {
-	c    *camera
-	clip video.Clip
+	camera *camera
+	clip   video.Clip
 
 	mu     sync.Mutex
 	source *video.Source
@@ -96,17 +97,17 @@ func (c *camera) Replay(clip video.Clip, then func(fusion.ID, error)) {
 		then(fusion.ID{}, fusion.E(fusion.BadRequest, "clip_bad", "it ends before it begins"))
 		return
 	}
-	r := &replay{c: c, clip: clip, speed: 1}
+	r := &replay{camera: c, clip: clip, speed: 1}
 	i := c.info()
 	i.ID, i.Powers, i.Name = newID(), video.Plays, fmt.Sprintf("%s %s", i.Name, clip.From.In(fusion.Beijing()).Format("01-02 15:04"))
-	src, err := c.d.s.deps.Video.Add(i, r)
+	src, err := c.device.server.deps.Video.Add(i, r)
 	if err != nil {
 		then(fusion.ID{}, err)
 		return
 	}
 	r.mu.Lock()
 	r.source = src
-	r.idle = time.AfterFunc(unseen, src.Remove)
+	r.idle = time.AfterFunc(firstViewerTimeout, src.Remove)
 	r.mu.Unlock()
 	then(i.ID, nil)
 }
@@ -125,7 +126,7 @@ func (r *replay) Start() {
 	if r.clip.Fetch {
 		kind, speed = "Download", fetchSpeed
 	}
-	r.call = r.c.d.begin(r.c.id, r.source, r.call, callPurpose{
+	r.call = r.camera.device.begin(r.camera.id, r.source, r.call, callPurpose{
 		kind: kind, speed: speed, from: r.clip.From, to: r.clip.To, ended: func(_ *session, why string) { r.source.RemoveFor(why) },
 		paused: func() bool {
 			r.mu.Lock()
@@ -180,9 +181,10 @@ func (r *replay) Play(speed float64, at time.Duration) error {
 	}
 	r.speed = speed
 	d := r.call.dialog.Load()
-	r.c.d.later(func(ctx context.Context) {
+	r.camera.device.enqueue(func(ctx context.Context) {
 		if _, err := d.do(ctx, sip.INFO, contentPlay, []byte(text)); err != nil {
-			r.c.d.s.deps.Log.Warn("GB/T 28181: a recorder does not obey", "id", r.c.id, "error", err)
+			r.camera.device.server.deps.Log.Warn("GB/T 28181: a recorder does not obey", "id", r.camera.id,
+				"error", err)
 		}
 	})
 	return nil
@@ -201,16 +203,17 @@ func (s *Server) overIn(req *sip.Request) bool {
 	return true
 }
 
-// over ends all replays of a camera. Some recorders report the end outside the call, and name only the camera.
-func (d *device) over(camera ID) {
-	d.s.mu.Lock()
+// endReplays ends all replays of a camera. Some recorders report the end outside the call, and name only the
+// camera.
+func (d *device) endReplays(camera ID) {
+	d.server.mu.Lock()
 	var ended []*dialog
-	for _, x := range d.s.dialogs {
+	for _, x := range d.server.dialogs {
 		if x.hop.to.Addr() == d.flow.Addr() && x.finished != nil && (x.remote.User == string(camera) || camera == d.id) {
 			ended = append(ended, x)
 		}
 	}
-	d.s.mu.Unlock()
+	d.server.mu.Unlock()
 	for _, x := range ended {
 		x.finished()
 	}

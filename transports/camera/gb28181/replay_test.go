@@ -21,9 +21,9 @@ func TestTheEndOfARecordingEndsOnlyItsCall(t *testing.T) {
 			s := still(t)
 			var over []string
 			for _, id := range []string{"first", "second"} {
-				d := s.to(hop{"UDP", netip.MustParseAddrPort("127.0.0.1:5060")}, ours, deviceID, "")
+				d := s.newDialog(hop{"UDP", netip.MustParseAddrPort("127.0.0.1:5060")}, ours, deviceID, "")
 				d.callID, d.finished = id, func() { over = append(over, id) }
-				d.keep()
+				d.register()
 			}
 			text := strings.Replace(request("MESSAGE", 1), "Call-ID: MESSAGE1", "Call-ID: "+c.callID, 1)
 			m, err := sip.ParseMessage([]byte(text))

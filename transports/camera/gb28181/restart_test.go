@@ -7,7 +7,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 )
 
 // A body camera that has restarted can't hang up its old call. It is called again.
@@ -15,7 +15,7 @@ func TestABodyCameraThatRestarts(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Devices: []Device{{ID: deviceID, Password: password, Unit: 10801, Groups: []fusion.Number{group}}}}, 1)
 	first := x.registered(gbcamera.Config{})
-	x.until("it talks", func() bool { return first.Talks() && x.s.State().Channels[0].Up })
+	x.until("it talks", func() bool { return first.Talks() && x.server.State().Channels[0].Up })
 	first.Close()
 	second := x.registered(gbcamera.Config{})
 	x.until("it talks again", second.Talks)
@@ -28,9 +28,9 @@ func TestASilentCallIsMadeAnew(t *testing.T) {
 	x := newSite(t, Config{Devices: []Device{{ID: deviceID, Password: password, Unit: 10801, Groups: []fusion.Number{group}}}}, 10)
 	x.registered(gbcamera.Config{})
 	line := func() *line {
-		x.s.talks[0].mu.Lock()
-		defer x.s.talks[0].mu.Unlock()
-		return x.s.talks[0].line
+		x.server.talks[0].mu.Lock()
+		defer x.server.talks[0].mu.Unlock()
+		return x.server.talks[0].line
 	}
 	x.until("a call", func() bool { return line() != nil })
 	first := line()
@@ -68,8 +68,8 @@ func TestACallThatBringsNoSound(t *testing.T) {
 			t.Errorf("%d: %v", i, got)
 		}
 	}
-	tb.mutes = 1
-	if !tb.silenced(began, after(time.Hour), after(2*time.Hour)) || tb.mutes != 0 {
+	tb.silentCalls = 1
+	if !tb.silenced(began, after(time.Hour), after(2*time.Hour)) || tb.silentCalls != 0 {
 		t.Error("a call that was good for an hour is no habit")
 	}
 }
@@ -86,9 +86,9 @@ func TestRunReturnsWhenHandlersAreDone(t *testing.T) {
 	stopped := make(chan struct{})
 	go func() { defer close(stopped); x.stop() }()
 	x.until("the gateway stops", func() bool {
-		x.s.mu.Lock()
-		defer x.s.mu.Unlock()
-		return x.s.life == nil || x.s.life.Err() != nil
+		x.server.mu.Lock()
+		defer x.server.mu.Unlock()
+		return x.server.life == nil || x.server.life.Err() != nil
 	})
 	x.mu.Unlock()
 	<-stopped

@@ -6,7 +6,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // connectionTime is how long a connection may stay open if no device is registered from its address.
@@ -15,22 +15,22 @@ const connectionTime = 30 * time.Second
 // limits returns what devices and strangers may send. They are high, since hundreds of devices may be behind
 // one address. The SIP stack keeps each message for half a minute in case it is repeated, so the limit on
 // octets also bounds a device's memory.
-func (c Config) limits() sipdoor.Limits {
-	return sipdoor.Limits{
-		Stranger: sipdoor.Rate{Second: 500, Burst: 2500}, Strangers: sipdoor.Rate{Second: 1000, Burst: 5000},
-		Octets: sipdoor.Rate{Second: 512 << 10, Burst: 4 << 20}, Sources: 2 * c.Accepted, From: c.From,
+func (c Config) limits() sipstack.Limits {
+	return sipstack.Limits{
+		Stranger: sipstack.Rate{Second: 500, Burst: 2500}, Strangers: sipstack.Rate{Second: 1000, Burst: 5000},
+		Octets: sipstack.Rate{Second: 512 << 10, Burst: 4 << 20}, Sources: 2 * c.Accepted, From: c.From,
 	}
 }
 
 // screen decides which datagrams reach the stack.
-func (s *Server) screen(parser *sip.Parser) *sipdoor.Screen {
-	return &sipdoor.Screen{Guard: s.guard, Parser: parser, Stranger: s.stranger, Limited: &s.bad.flood, Malformed: &s.bad.malformed}
+func (s *Server) screen(parser *sip.Parser) *sipstack.Screen {
+	return &sipstack.Screen{Guard: s.guard, Parser: parser, Stranger: s.stranger, Limited: &s.bad.flood, Malformed: &s.bad.malformed}
 }
 
 // connections limits the open TCP connections.
-func (s *Server) connections() *sipdoor.Connections {
+func (s *Server) connections() *sipstack.Connections {
 	n := s.cfg.Accepted
-	return &sipdoor.Connections{
+	return &sipstack.Connections{
 		Guard: s.guard, Most: 2 * n, Kept: n / 2, Stranger: n, Login: connectionTime, Limited: &s.bad.flood, Refused: &s.bad.flood,
 		// All devices of a site may be behind one address, and reconnect while their old connections still
 		// exist.
@@ -48,10 +48,10 @@ func (s *Server) stranger(req *sip.Request, src netip.AddrPort) (pass bool, answ
 		return true, nil
 	case req.Method == sip.REGISTER:
 		shown := s.nonces.Shown(s.deps.Now(), req, src.Addr())
-		if shown == sipdoor.Good {
+		if shown == sipstack.Good {
 			return true, nil
 		}
-		return false, s.challenge(req, src.Addr(), shown == sipdoor.Stale)
+		return false, s.challenge(req, src.Addr(), shown == sipstack.Stale)
 	}
 	s.bad.strangers.Add(1)
 	if req.Method == sip.ACK {

@@ -14,35 +14,39 @@ func validSecond(s string) bool {
 	return len(s) <= 64 && !strings.ContainsFunc(s, func(r rune) bool { return r <= ' ' || r > '~' })
 }
 
-// smaller returns the attribute that requests a camera's smaller stream (子码流), or "" if none is configured.
-func (c *camera) smaller() string { return cmp.Or(c.d.s.known[c.id].Second, c.d.cfg.Second) }
+// secondAttribute returns the attribute that requests a camera's smaller stream (子码流), or "" if none is
+// configured.
+func (c *camera) secondAttribute() string {
+	return cmp.Or(c.device.server.known[c.id].Second, c.device.cfg.Second)
+}
 
-// double prepares the smaller stream of a camera that is being called. It lasts as long as the call. c.mu is
-// held.
-func (c *camera) double() {
-	attribute, src := c.smaller(), c.source
+// prepareSecond prepares the smaller stream of a camera that is being called. It lasts as long as the call.
+// c.mu is held.
+func (c *camera) prepareSecond() {
+	attribute, src := c.secondAttribute(), c.source
 	if attribute == "" {
 		return
 	}
 	second := cameras.NewSecond(func(ctx context.Context) error {
-		n := &session{d: c.d, id: c.id, source: src, view: callPurpose{kind: "Play", second: attribute}, done: make(chan struct{})}
+		n := &session{device: c.device, id: c.id, source: src, view: callPurpose{kind: "Play", second: attribute},
+			done: make(chan struct{})}
 		ctx, n.stop = context.WithCancel(ctx)
 		defer n.stop()
 		return n.serve(ctx)
 	})
 	ctx, stop := context.WithCancel(context.Background())
-	if !c.d.s.spawn(func(life context.Context) {
+	if !c.device.server.spawn(func(life context.Context) {
 		defer context.AfterFunc(life, stop)()
 		second.Run(ctx)
 	}) {
 		stop()
 		return
 	}
-	c.second, c.single = second, stop
+	c.second, c.stopSecond = second, stop
 }
 
-// beside notes that the larger stream has arrived. Only then is it known who needs the smaller one.
-func (c *camera) beside() {
+// noteMainStream notes that the larger stream has arrived. Only then is it known who needs the smaller one.
+func (c *camera) noteMainStream() {
 	c.mu.Lock()
 	second := c.second
 	c.mu.Unlock()
@@ -51,11 +55,11 @@ func (c *camera) beside() {
 	}
 }
 
-// alone ends the smaller stream. c.mu is held.
-func (c *camera) alone() {
+// endSecond ends the smaller stream. c.mu is held.
+func (c *camera) endSecond() {
 	if c.second != nil {
-		c.single()
-		c.second, c.single = nil, nil
+		c.stopSecond()
+		c.second, c.stopSecond = nil, nil
 	}
 }
 

@@ -20,38 +20,38 @@ import (
 
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/transports"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // Server is the gateway. It implements transports.Gateway.
 type Server struct {
-	cfg    Config
-	deps   Deps
-	known  map[ID]Device // the configured devices and cameras
-	nonces *sipdoor.Nonces
-	guard  *sipdoor.Guard // knows the addresses of registered devices and higher platforms
-	bad    counters
-	ports  ports
-	talks  []*talkback
-	ups    []*upward
+	cfg       Config
+	deps      Deps
+	known     map[ID]Device // the configured devices and cameras
+	nonces    *sipstack.Nonces
+	guard     *sipstack.Guard // knows the addresses of registered devices and higher platforms
+	bad       counters
+	ports     ports
+	talks     []*talkback
+	platforms []*platformClient
 
-	mu       sync.Mutex
-	life     context.Context // context of Run; nil: it isn't running
-	jobs     jobs.Group      // work on behalf of devices
-	stack    *stack
-	since    time.Time
-	why      string // why it can't listen
-	devices  map[ID]*device
-	guesses  guesses
-	visits   map[ID]Visit
-	visited  bool               // some registrations aren't saved yet
-	visitsAt time.Time          // when they were last saved
-	dialogs  map[string]*dialog // by Call-ID
-	asked    map[string]*question
-	sn       uint64
-	refused  string         // the last refused registration, to show
-	nobodys  string         // the last alarm without a unit, to show
-	told     sipdoor.Bucket // limits the log entries about refusals
+	mu           sync.Mutex
+	life         context.Context // context of Run; nil: it isn't running
+	jobs         jobs.Group      // work on behalf of devices
+	stack        *stack
+	since        time.Time
+	why          string // why it can't listen
+	devices      map[ID]*device
+	lockouts     lockouts
+	visits       map[ID]Visit
+	visited      bool               // some registrations aren't saved yet
+	visitsAt     time.Time          // when they were last saved
+	dialogs      map[string]*dialog // by Call-ID
+	questions    map[string]*question
+	sn           uint64
+	refused      string          // the last refused registration, to show
+	lastUnitless string          // the last alarm without a unit, to show
+	refusalLog   sipstack.Bucket // limits the log entries about refusals
 }
 
 var _ transports.Gateway = (*Server)(nil)
@@ -63,7 +63,7 @@ type stack struct {
 	parser *sip.Parser
 	udp    *net.UDPConn
 	tcp    net.Listener
-	opened *sipdoor.Opened // connections to higher platforms
+	opened *sipstack.Opened // connections to higher platforms
 	port   int
 	reads  sync.WaitGroup // goroutines that read the sockets
 	asked  jobs.Group     // handlers of requests
@@ -81,11 +81,14 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	deps.Log = cmp.Or(deps.Log, slog.New(slog.DiscardHandler))
 	cfg = cfg.withDefaults()
 	s := &Server{
-		cfg: cfg, deps: deps, known: make(map[ID]Device), devices: make(map[ID]*device), dialogs: make(map[string]*dialog), visits: make(map[ID]Visit), asked: make(map[string]*question), since: deps.Now(),
-		guard: sipdoor.NewGuard(cfg.limits(), deps.Now), guesses: guesses{locks: make(map[guess]*lock), places: make(map[ID][]netip.Prefix)}, ports: ports{low: cfg.Low, high: cfg.High},
+		cfg: cfg, deps: deps, known: make(map[ID]Device), devices: make(map[ID]*device),
+		dialogs: make(map[string]*dialog), visits: make(map[ID]Visit), questions: make(map[string]*question),
+		since: deps.Now(), guard: sipstack.NewGuard(cfg.limits(), deps.Now),
+		lockouts: lockouts{locks: make(map[lockoutKey]*lock), places: make(map[ID][]netip.Prefix)},
+		ports:    ports{low: cfg.Low, high: cfg.High},
 	}
-	s.nonces = sipdoor.NewNonces(nonceLife, noncesMost)
-	s.sn = sipdoor.Random() >> 40
+	s.nonces = sipstack.NewNonces(nonceLife, maxNonces)
+	s.sn = sipstack.Random() >> 40
 	s.loadPlaces()
 	s.loadVisits()
 	for _, d := range cfg.Devices {
@@ -100,7 +103,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		s.talks = append(s.talks, t)
 	}
 	for _, p := range cfg.Upwards {
-		s.ups = append(s.ups, newUpward(s, p))
+		s.platforms = append(s.platforms, newUpward(s, p))
 	}
 	return s, nil
 }
@@ -136,7 +139,7 @@ func (s *Server) Run(ctx context.Context) error {
 	for _, t := range s.talks {
 		s.jobs.Go(func() { _ = t.channel.Run(ctx) })
 	}
-	for _, u := range s.ups {
+	for _, u := range s.platforms {
 		s.jobs.Go(func() { u.run(ctx) })
 	}
 	tick := time.NewTicker(time.Second)
@@ -159,7 +162,7 @@ func (s *Server) read(st *stack) (failed <-chan error) {
 	ended := make(chan error, 2)
 	tp := st.ua.TransportLayer()
 	st.reads.Go(func() { ended <- tp.ServeUDP(s.screen(st.parser).Socket(st.udp)) })
-	st.reads.Go(func() { ended <- tp.ServeTCP(sipdoor.Keep(s.connections().Listen(st.tcp), tp.Pool("tcp"))) })
+	st.reads.Go(func() { ended <- tp.ServeTCP(sipstack.Keep(s.connections().Listen(st.tcp), tp.Pool("tcp"))) })
 	st.reads.Go(func() { _ = tp.ServeTCP(st.opened) })
 	return ended
 }
@@ -170,12 +173,12 @@ func (st *stack) reach(ctx context.Context, h hop) error {
 		return nil
 	}
 	return st.opened.Reach(ctx, st.ua, "tcp", h.to, func(ctx context.Context) (net.Conn, error) {
-		return sipdoor.Dialer().DialContext(ctx, "tcp", h.to.String())
+		return sipstack.Dialer().DialContext(ctx, "tcp", h.to.String())
 	})
 }
 
-// farewell is how long peers may take to answer when the gateway hangs up.
-const farewell = 4 * time.Second
+// hangUpTimeout is how long peers may take to answer when the gateway hangs up.
+const hangUpTimeout = 4 * time.Second
 
 // closeDown ends all calls, closes the sockets and takes all devices offline.
 func (s *Server) closeDown(stop func()) {
@@ -183,7 +186,7 @@ func (s *Server) closeDown(stop func()) {
 	stop() // from here on no new work begins
 	st := s.stack
 	s.mu.Unlock()
-	grace, cancel := context.WithTimeout(context.Background(), farewell)
+	grace, cancel := context.WithTimeout(context.Background(), hangUpTimeout)
 	defer cancel()
 	_ = s.jobs.Wait(grace)
 	st.close(&s.jobs)
@@ -213,8 +216,8 @@ func (st *stack) close(under *jobs.Group) {
 	_ = st.ua.Close() // closes what a handler opened at the same moment
 }
 
-// anyPort is how many ports are tried if the configuration leaves the port open.
-const anyPort = 20
+// portTries is how many ports are tried if the configuration leaves the port open.
+const portTries = 20
 
 // listen makes the SIP stack and binds its sockets.
 func (s *Server) listen() (*stack, error) {
@@ -222,8 +225,8 @@ func (s *Server) listen() (*stack, error) {
 	if err != nil {
 		return nil, fmt.Errorf("GB/T 28181: %w", err)
 	}
-	st := &stack{opened: sipdoor.NewOpened()}
-	for range anyPort {
+	st := &stack{opened: sipstack.NewOpened()}
+	for range portTries {
 		if st.udp, err = net.ListenUDP("udp", at); err != nil {
 			return nil, fmt.Errorf("GB/T 28181: %w", err)
 		}
@@ -240,7 +243,7 @@ func (s *Server) listen() (*stack, error) {
 	if err := s.handlers(st); err != nil {
 		return nil, errors.Join(err, st.udp.Close(), st.tcp.Close())
 	}
-	sipdoor.Attach(st.ua, st.udp)
+	sipstack.Attach(st.ua, st.udp)
 	return st, nil
 }
 
@@ -255,9 +258,9 @@ func hostText(a *net.UDPAddr) string {
 const maxMessage = 65_535
 
 func (s *Server) handlers(st *stack) (err error) {
-	st.parser = sipdoor.Parser()
+	st.parser = sipstack.Parser()
 	st.parser.MaxMessageLength = maxMessage
-	if st.ua, st.client, err = sipdoor.Stack(st.parser, nil, &s.bad.malformed, &st.asked, s.handle); err != nil {
+	if st.ua, st.client, err = sipstack.Stack(st.parser, nil, &s.bad.malformed, &st.asked, s.handle); err != nil {
 		return fmt.Errorf("GB/T 28181: %w", err)
 	}
 	return nil
@@ -266,7 +269,7 @@ func (s *Server) handlers(st *stack) (err error) {
 // handle takes every request, also from strangers. Receive makes sure that the required headers exist, since
 // no handler checks that.
 func (s *Server) handle(req *sip.Request, tx sip.ServerTransaction) {
-	tx, ok := sipdoor.Receive(req, tx, &s.bad.malformed)
+	tx, ok := sipstack.Receive(req, tx, &s.bad.malformed)
 	if !ok {
 		return
 	}
@@ -322,5 +325,5 @@ func (s *Server) localAddr(peer netip.Addr) netip.Addr {
 	if s.cfg.Advertise.IsValid() {
 		return s.cfg.Advertise
 	}
-	return sipdoor.OwnAddress(peer)
+	return sipstack.OwnAddress(peer)
 }

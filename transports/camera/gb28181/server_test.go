@@ -19,8 +19,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/video/frame"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/owned"
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/check/needs"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 )
 
 const (
@@ -33,7 +34,7 @@ const (
 // site is a gateway with a video switch, and a group with a listener.
 type site struct {
 	t       *testing.T
-	s       *Server
+	server  *Server
 	video   *video.Switch
 	devices []*gbcamera.Device
 	stop    func() // stops the gateway
@@ -85,8 +86,8 @@ func newSite(t *testing.T, cfg Config, pace time.Duration) *site {
 		cfg.Listen = "127.0.0.1:0"
 	}
 	var err error
-	gateway := owned.New(t)
-	x.s, err = New(cfg, Deps{
+	gateway := leaks.New(t)
+	x.server, err = New(cfg, Deps{
 		Video: x.video, Radio: radio.Deps{Talks: talks, Nets: radio.NewNets("n1"), NewID: newID, Log: slog.New(slog.DiscardHandler)}, Now: now, Log: gateway.Log(),
 		Located: func(u fusion.Number, _, _ float64, _ time.Time) {
 			x.mu.Lock()
@@ -109,7 +110,7 @@ func newSite(t *testing.T, cfg Config, pace time.Duration) *site {
 	ctx, stop := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { _ = x.video.Run(ctx) })
-	x.stop = gateway.Run(x.s.Run)
+	x.stop = gateway.Run(x.server.Run)
 	t.Cleanup(func() {
 		x.stop() // while its devices still answer
 		stop()
@@ -123,7 +124,7 @@ func newSite(t *testing.T, cfg Config, pace time.Duration) *site {
 			}
 		}
 	})
-	x.until("the gateway listens", func() bool { return x.s.Addr() != "" })
+	x.until("the gateway listens", func() bool { return x.server.Addr() != "" })
 	return x
 }
 
@@ -150,12 +151,12 @@ func (x *site) until(what string, is func() bool) {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	x.t.Fatalf("not in half a minute: %s; %+v", what, x.s.State())
+	x.t.Fatalf("not in half a minute: %s; %+v", what, x.server.State())
 }
 
 func (x *site) device(c gbcamera.Config) *gbcamera.Device {
 	x.t.Helper()
-	c.Server, c.Platform = x.s.Addr(), ours
+	c.Server, c.Platform = x.server.Addr(), ours
 	if c.ID == "" {
 		c.ID = deviceID
 	}
@@ -249,6 +250,7 @@ var filmed = sync.OnceValues(func() (*gbcamera.Clip, error) { return gbcamera.Fi
 
 func clipOf(t *testing.T) *gbcamera.Clip {
 	t.Helper()
+	needs.Programs(t, "ffmpeg")
 	c, err := filmed()
 	if err != nil {
 		t.Fatal(err)
@@ -292,11 +294,12 @@ func TestQuirks(t *testing.T) {
 		bad  func(*counters) uint64
 		none bool // no picture comes
 	}{
-		"no map":            {q: gbcamera.Quirks{NoMap: true}},
-		"no marks":          {q: gbcamera.Quirks{NoMarks: true}},
-		"wrong SSRC":        {q: gbcamera.Quirks{WrongSSRC: true}, bad: func(c *counters) uint64 { return c.ssrc.Load() }},
-		"wrong charset":     {q: gbcamera.Quirks{Charset: true}, bad: func(c *counters) uint64 { return c.charset.Load() }},
-		"promises":          {q: gbcamera.Quirks{Promises: true}, bad: func(c *counters) uint64 { return c.promised.Load() }, none: true},
+		"no map":        {q: gbcamera.Quirks{NoMap: true}},
+		"no marks":      {q: gbcamera.Quirks{NoMarks: true}},
+		"wrong SSRC":    {q: gbcamera.Quirks{WrongSSRC: true}, bad: func(c *counters) uint64 { return c.ssrc.Load() }},
+		"wrong charset": {q: gbcamera.Quirks{Charset: true}, bad: func(c *counters) uint64 { return c.charset.Load() }},
+		"promises": {q: gbcamera.Quirks{Promises: true},
+			bad: func(c *counters) uint64 { return c.noPictures.Load() }, none: true},
 		"endless catalogue": {q: gbcamera.Quirks{Claims: 1 << 20}, bad: func(c *counters) uint64 { return c.catalogue.Load() }},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -311,7 +314,7 @@ func TestQuirks(t *testing.T) {
 				x.until("ten pictures", func() bool { return e.seen() >= 10 })
 			}
 			if c.bad != nil {
-				x.until("it is counted", func() bool { return c.bad(&x.s.bad) > 0 })
+				x.until("it is counted", func() bool { return c.bad(&x.server.bad) > 0 })
 			}
 			if n := len(x.video.List()); n > 300 {
 				t.Errorf("%d cameras", n)
@@ -348,7 +351,7 @@ func TestStrangersAreNotHeard(t *testing.T) {
 	x.until("its own position, and the other one refused", func() bool {
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		return slices.Contains(x.fixes, 10801) && x.s.bad.claims.Load() == 1
+		return slices.Contains(x.fixes, 10801) && x.server.bad.claims.Load() == 1
 	})
 	if slices.Contains(x.fixes, 10802) {
 		t.Error("a device has moved somebody else")
@@ -452,7 +455,7 @@ func talksInItsGroup(t *testing.T, way string) {
 	for i := range loud {
 		loud[i], quiet[i] = []byte{0xaa, 0x2a}[i/4%2], 0xd5 // 1 kHz, near full scale
 	}
-	x.until("it is up", func() bool { return x.s.State().Channels[0].Up })
+	x.until("it is up", func() bool { return x.server.State().Channels[0].Up })
 	for i := range 100 {
 		b := quiet
 		if i > 20 {
@@ -468,9 +471,9 @@ func talksInItsGroup(t *testing.T, way string) {
 		defer x.mu.Unlock()
 		return x.heard > 10
 	})
-	x.until("it is not listened to any more", func() bool { return x.s.State().Channels[0].Heard == "" })
+	x.until("it is not listened to any more", func() bool { return x.server.State().Channels[0].Heard == "" })
 	for i := range 50 { // The device plays the group's speech, in frames like those of the radio channel.
-		x.s.talks[0].Send(make([]byte, 2*codec.FrameSamples))
+		x.server.talks[0].Send(make([]byte, 2*codec.FrameSamples))
 		if i%5 == 0 {
 			time.Sleep(time.Millisecond)
 		}

@@ -20,7 +20,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	cameras "github.com/guantong-net/guantong/transports/camera"
 	"github.com/guantong-net/guantong/transports/camera/gb28181/ps"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // callPurpose says what a camera is called for.
@@ -30,9 +30,9 @@ type callPurpose struct {
 	speed    int         // of a download
 	paused   func() bool // a paused replay sends nothing
 	// Called when the call has ended by itself, so that viewers can be told.
-	ended func(n *session, why string)
-	layer uint8  // the layer of its pictures
-	came  func() // called with the first picture; may be nil
+	ended          func(n *session, why string)
+	layer          uint8  // the layer of its pictures
+	onFirstPicture func() // called with the first picture; may be nil
 	// Requests the smaller stream, which has no sound and doesn't affect the camera's state; empty: the
 	// camera's main stream.
 	second string
@@ -40,25 +40,25 @@ type callPurpose struct {
 
 // session is one call to a camera, from the INVITE to its end.
 type session struct {
-	d      *device
-	id     ID
-	source *video.Source
-	view   callPurpose
-	stop   context.CancelFunc
-	done   chan struct{}
-	dialog atomic.Pointer[dialog] // set once the call is answered
-	why    atomic.Pointer[string] // why it ended by itself
-	over   atomic.Bool            // the recorder has reported the end of the recording
-	once   sync.Once
-	ears   *sound.Feed // only for the receiving goroutine
+	device    *device
+	id        ID
+	source    *video.Source
+	view      callPurpose
+	stop      context.CancelFunc
+	done      chan struct{}
+	dialog    atomic.Pointer[dialog] // set once the call is answered
+	why       atomic.Pointer[string] // why it ended by itself
+	over      atomic.Bool            // the recorder has reported the end of the recording
+	once      sync.Once
+	soundFeed *sound.Feed // only for the receiving goroutine
 }
 
 // begin calls a camera once the call before is over.
 func (d *device) begin(id ID, source *video.Source, before *session, v callPurpose) *session {
-	n := &session{d: d, id: id, source: source, view: v, done: make(chan struct{})}
+	n := &session{device: d, id: id, source: source, view: v, done: make(chan struct{})}
 	ctx, stop := context.WithCancel(context.Background())
 	n.stop = stop
-	started := d.s.spawn(func(life context.Context) {
+	started := d.server.spawn(func(life context.Context) {
 		defer close(n.done)
 		defer stop()
 		defer context.AfterFunc(life, stop)()
@@ -97,7 +97,7 @@ func (n *session) run(ctx context.Context) {
 		text := reasonOf(err)
 		why = &text
 	}
-	n.d.s.deps.Log.Info("GB/T 28181: a camera gives no pictures", "id", n.id, "why", *why, "error", err)
+	n.device.server.deps.Log.Info("GB/T 28181: a camera gives no pictures", "id", n.id, "why", *why, "error", err)
 	if *why != codecChanged { // viewers know this already
 		n.view.ended(n, *why)
 	}
@@ -123,7 +123,7 @@ func reasonOf(err error) string {
 // ssrc makes the SSRC of a stream: 0 for live or 1 for recorded, five digits of our domain, and four new ones
 // (GB/T 28181-2022 §C.2.3).
 func (s *Server) ssrc(recorded bool) uint32 {
-	n := uint32(sipdoor.Random() % 10000)
+	n := uint32(sipstack.Random() % 10000)
 	domain := uint32(0)
 	for _, c := range []byte(s.cfg.ID[3:8]) {
 		domain = domain*10 + uint32(c-'0')
@@ -137,8 +137,8 @@ func (s *Server) ssrc(recorded bool) uint32 {
 
 // serve is the call itself.
 func (n *session) serve(ctx context.Context) error {
-	s, h := n.d.s, n.d.hop()
-	media := cmp.Or(n.d.cfg.Media, s.cfg.Media)
+	s, h := n.device.server, n.device.hop()
+	media := cmp.Or(n.device.cfg.Media, s.cfg.Media)
 	l, err := openLane(&s.ports, media)
 	if err != nil {
 		return err
@@ -153,19 +153,19 @@ func (n *session) serve(ctx context.Context) error {
 	if n.view.kind != "Play" {
 		offer.user = n.id
 	}
-	d := s.to(h, s.cfg.ID, n.id, "")
+	d := s.newDialog(h, s.cfg.ID, n.id, "")
 	d.bye = func() { n.end("device_hung_up") }
 	if n.view.kind != "Play" {
 		d.bye = func() { n.end("recording_over") } // many recorders report the end only by hanging up
 		d.finished = func() { n.over.Store(true) } // its last pictures are still on their way
 	}
-	d.keep()
-	defer d.forget()
+	d.register()
+	defer d.unregister()
 	text, err := d.invite(ctx, offer.write(s.cfg.ID), sip.NewHeader("Subject", fmt.Sprintf("%s:%010d,%s:0", n.id, ssrc, s.cfg.ID)))
 	if err != nil {
 		return err
 	}
-	defer d.hang()
+	defer d.hangUp()
 	n.dialog.Store(d)
 	answer, err := parseSDP(text)
 	if err != nil {
@@ -175,7 +175,7 @@ func (n *session) serve(ctx context.Context) error {
 	if answer.ssrc != 0 {
 		ssrc = answer.ssrc // some devices choose another SSRC and announce it
 	}
-	return n.take(ctx, l, answer, ssrc, h.to.Addr())
+	return n.receive(ctx, l, answer, ssrc, h.to.Addr())
 }
 
 const (
@@ -184,24 +184,25 @@ const (
 	lastPicture  = time.Second / 2  // after a recorder has reported the end
 )
 
-// take receives until the call is over.
-func (n *session) take(ctx context.Context, l *lane, answer description, ssrc uint32, device netip.Addr) error {
-	s := n.d.s
-	if err := l.aim(ctx, netip.AddrPortFrom(answer.addr, answer.port)); err != nil {
+// receive receives until the call is over.
+func (n *session) receive(ctx context.Context, l *rtpConn, answer description, ssrc uint32, device netip.Addr) error {
+	s := n.device.server
+	if err := l.setPeer(ctx, netip.AddrPortFrom(answer.addr, answer.port)); err != nil {
 		return err
 	}
 	from := []netip.Addr{device}
 	if !slices.Contains(from, answer.addr) {
 		from = append(from, answer.addr)
 	}
-	a := &arrivals{ssrc: ssrc, bad: &s.bad, now: s.deps.Now, each: n.reader(answer), told: s.reception(videoClock)}
-	l.control = func(b []byte) { a.told.control(b, s.deps.Now()) }
+	a := &reorderBuffer{ssrc: ssrc, bad: &s.bad, now: s.deps.Now, each: n.reader(answer),
+		reception: s.reception(videoClock)}
+	l.control = func(b []byte) { a.reception.control(b, s.deps.Now()) }
 	over := make(chan error, 1)
 	go func() { over <- l.receive(from, a.push, func() { s.bad.foreign.Add(1) }) }()
-	defer func() { // no goroutine reads the lane after this
+	defer func() { // no goroutine reads the connection after this
 		l.close()
 		<-over
-		n.deaf()
+		n.endSound()
 	}()
 	began := s.deps.Now()
 	tick := time.NewTicker(time.Second)
@@ -217,14 +218,14 @@ func (n *session) take(ctx context.Context, l *lane, answer description, ssrc ui
 			}
 			return err
 		case <-tick.C:
-			a.told.tell(l, s.deps.Now())
+			a.reception.sendReport(l, s.deps.Now())
 			last := a.last.Load()
 			if n.over.Load() && s.deps.Now().Sub(time.Unix(0, last)) > lastPicture {
 				n.end("recording_over")
 				return nil
 			}
 			if last == 0 && s.deps.Now().Sub(began) > firstPicture || last != 0 && s.deps.Now().Sub(time.Unix(0, last)) > noPicture && !(n.view.paused != nil && n.view.paused()) {
-				s.bad.promised.Add(1)
+				s.bad.noPictures.Add(1)
 				return errSilent
 			}
 		}
@@ -234,38 +235,38 @@ func (n *session) take(ctx context.Context, l *lane, answer description, ssrc ui
 // microphone returns the handler for the sound that comes with the pictures. Viewers can hear it, and so do
 // the device's talk groups if its speech comes no other way.
 func (n *session) microphone() func(kind byte, b []byte) {
-	s := n.d.s
+	s := n.device.server
 	var t *talkback
 	if n.view.kind == "Play" {
-		t = s.talkOf(n.d.id)
+		t = s.talkOf(n.device.id)
 	}
 	var came byte
 	return func(kind byte, b []byte) {
 		if t != nil && kind == ps.G711A {
-			t.overheard(b)
+			t.handlePictureSound(b)
 		}
 		if kind != came { // most devices announce the type with the first picture and never change it
 			came = kind
-			n.deaf()
-			n.ears = s.ears(n.source, kind)
+			n.endSound()
+			n.soundFeed = s.newSoundFeed(n.source, kind)
 		}
-		if n.ears != nil {
-			n.ears.Push(b)
+		if n.soundFeed != nil {
+			n.soundFeed.Push(b)
 		}
 	}
 }
 
-// deaf ends the conversion of the device's sound.
-func (n *session) deaf() {
-	if n.ears != nil {
-		n.ears.Close()
-		n.ears = nil
+// endSound ends the conversion of the device's sound.
+func (n *session) endSound() {
+	if n.soundFeed != nil {
+		n.soundFeed.Close()
+		n.soundFeed = nil
 	}
 }
 
-// ears makes the feed that brings a device's sound to its viewers, or returns nil if it can't be decoded. It
-// also records that the device has a microphone, which wasn't known before.
-func (s *Server) ears(src *video.Source, kind byte) *sound.Feed {
+// newSoundFeed makes the feed that brings a device's sound to its viewers, or returns nil if it can't be
+// decoded. It also records that the device has a microphone, which wasn't known before.
+func (s *Server) newSoundFeed(src *video.Source, kind byte) *sound.Feed {
 	coding := map[byte]sound.Coding{ps.G711A: sound.PCMA, ps.G711U: sound.PCMU, ps.AAC: sound.AAC}[kind]
 	if coding != 0 && !coding.Heard(s.deps.Ears) {
 		s.bad.unheard.Add(1)
@@ -288,7 +289,7 @@ func (s *Server) ears(src *video.Source, kind byte) *sound.Feed {
 // reader returns the handler for RTP packets. Pictures go to the source, and sound to viewers and talk
 // groups.
 func (n *session) reader(answer description) func(*rtp.Packet, bool) {
-	s, feed, came := n.d.s, cameras.NewFeed(n.source), n.view.came
+	s, feed, came := n.device.server, cameras.NewFeed(n.source), n.view.onFirstPicture
 	feed.Layer, feed.Second = n.view.layer, n.view.second != ""
 	show := func(c video.Codec, pic frame.Picture) {
 		if !feed.Push(c, pic) {
@@ -299,7 +300,7 @@ func (n *session) reader(answer description) func(*rtp.Packet, bool) {
 		}
 	}
 	missing := func() {
-		s.bad.spoilt.Add(1)
+		s.bad.incomplete.Add(1)
 		feed.Lost()
 	}
 	var speech func(byte, []byte)

@@ -3,15 +3,18 @@ package gb28181
 import (
 	"testing"
 
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/check/needs"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 )
 
 // An independent SIP implementation (SIPp) plays a camera that registers, raises an alarm, sends its
 // catalogue, and is called and hung up.
 func TestACameraOfSipp(t *testing.T) {
+	needs.Programs(t, "sipp")
 	t.Parallel()
 	x := newSite(t, Config{Secret: password, Devices: []Device{{ID: deviceID, Unit: 10801}}}, 1)
-	d, err := gbcamera.StartSipp(t.Context(), t.TempDir(), gbcamera.Config{ID: deviceID, Server: x.s.Addr(), Platform: ours, Password: password})
+	d, err := gbcamera.StartSipp(t.Context(), t.TempDir(),
+		gbcamera.Config{ID: deviceID, Server: x.server.Addr(), Platform: ours, Password: password})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +48,7 @@ func TestACameraOfSipp(t *testing.T) {
 	if err := d.End(); err != nil {
 		t.Error(err)
 	}
-	if n := x.s.bad.malformed.Load() + x.s.bad.document.Load() + x.s.bad.sdp.Load(); n != 0 {
+	if n := x.server.bad.malformed.Load() + x.server.bad.document.Load() + x.server.bad.sdp.Load(); n != 0 {
 		t.Errorf("%d messages are not understood", n)
 	}
 }

@@ -24,7 +24,8 @@ func (s *Server) State() transports.GatewayState {
 			lost, lostAt = id, d.since
 		}
 	}
-	known, refused, nobodys, closed := len(s.devices), s.refused, s.nobodys, s.guesses.closed(s.deps.Now())
+	known, refused, nobodys := len(s.devices), s.refused, s.lastUnitless
+	closed := s.lockouts.commonLockedUntil(s.deps.Now())
 	s.mu.Unlock()
 	if st.Why != "" {
 		st.Fault = transports.FaultNoAnswer
@@ -42,7 +43,7 @@ func (s *Server) State() transports.GatewayState {
 	if !closed.IsZero() {
 		st.Facts = append(st.Facts, transports.Fact{Name: "password_guessed", Value: closed.In(fusion.Beijing()).Format("15:04:05")})
 	}
-	for _, u := range s.ups {
+	for _, u := range s.platforms {
 		u.mu.Lock()
 		value := "up"
 		if !u.up {

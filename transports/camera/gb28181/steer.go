@@ -15,7 +15,7 @@ type movement struct {
 	done chan struct{}
 }
 
-// Steer implements video.Steerer. Commands don't queue behind other errands, nor wait for the answer to the
+// Steer implements video.Steerer. Commands don't queue behind other tasks, nor wait for the answer to the
 // previous command.
 func (c *camera) Steer(s video.Steer, then func(error)) {
 	cmd, err := ptzOf(s)
@@ -27,14 +27,14 @@ func (c *camera) Steer(s video.Steer, then func(error)) {
 		return
 	}
 	order := func(ctx context.Context) error {
-		return c.d.control(ctx, message{DeviceID: c.id, PTZCmd: cmd.String(), Info: &messageInfo{Priority: "5"}})
+		return c.device.control(ctx, message{DeviceID: c.id, PTZCmd: cmd.String(), Info: &messageInfo{Priority: "5"}})
 	}
 	started := false
 	if s.Preset != 0 && s.Do != video.GoTo {
 		c.mu.Lock()
-		c.learned = time.Time{}
+		c.presetsAskedAt = time.Time{}
 		c.mu.Unlock()
-		started = c.d.s.spawn(func(ctx context.Context) { then(c.obeyed(order(ctx))) })
+		started = c.device.server.spawn(func(ctx context.Context) { then(c.commandResult(order(ctx))) })
 	} else {
 		started = c.move(order, then)
 	}
@@ -51,7 +51,7 @@ func (c *camera) move(order func(context.Context) error, then func(error)) bool 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	before := c.moving
-	started := c.d.s.spawn(func(life context.Context) {
+	started := c.device.server.spawn(func(life context.Context) {
 		defer close(m.done)
 		defer stop()
 		defer context.AfterFunc(life, stop)()
@@ -66,7 +66,7 @@ func (c *camera) move(order func(context.Context) error, then func(error)) bool 
 		if ctx.Err() != nil {
 			err = nil // a later command has replaced it
 		}
-		then(c.obeyed(err))
+		then(c.commandResult(err))
 	})
 	if started {
 		c.moving = m
@@ -76,12 +76,12 @@ func (c *camera) move(order func(context.Context) error, then func(error)) bool 
 	return started
 }
 
-// obeyed logs a failed command and returns the error for its sender.
-func (c *camera) obeyed(err error) error {
+// commandResult logs a failed command and returns the error for its sender.
+func (c *camera) commandResult(err error) error {
 	if err == nil {
 		return nil
 	}
-	c.d.s.deps.Log.Warn("GB/T 28181: a camera does not obey", "id", c.id, "error", err)
+	c.device.server.deps.Log.Warn("GB/T 28181: a camera does not obey", "id", c.id, "error", err)
 	if r, ok := errors.AsType[refusal](err); ok {
 		return fusion.E(fusion.BadRequest, "camera_cannot", "%v", r)
 	}

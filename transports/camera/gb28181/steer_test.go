@@ -6,7 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 )
 
 // A camera turns and stops while its device is busy with another request.
@@ -17,7 +17,7 @@ func TestSteeringPassesWhatElseIsAsked(t *testing.T) {
 	c := x.video.Origin(x.sources(1)[0].ID).(*camera)
 	answered := make(chan struct{})
 	defer close(answered)
-	if !c.d.later(func(context.Context) { <-answered }) {
+	if !c.device.enqueue(func(context.Context) { <-answered }) {
 		t.Fatal("it is away")
 	}
 	for _, s := range []video.Steer{{Pan: 0.5}, {}} {

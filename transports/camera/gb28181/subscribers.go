@@ -11,7 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // subscriber is a subscription of a higher platform (GB/T 28181 §9.11): to the state of our cameras, the
@@ -24,8 +24,8 @@ type subscriber struct {
 	interval time.Duration // time between positions
 	next     time.Time
 
-	told    map[ID]string    // for a catalogue: the last reported state of each camera
-	located map[ID]time.Time // for positions: the time of the last reported one
+	reported map[ID]string    // for a catalogue: the last reported state of each camera
+	located  map[ID]time.Time // for positions: the time of the last reported one
 }
 
 const (
@@ -53,7 +53,8 @@ func (s *Server) onSubscribe(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	f := refresh
 	if f == nil {
-		f = &subscriber{dialog: s.answered(req), query: m, told: make(map[ID]string), located: make(map[ID]time.Time)}
+		f = &subscriber{dialog: s.acceptDialog(req), query: m, reported: make(map[ID]string),
+			located: make(map[ID]time.Time)}
 		if h := req.GetHeader("Event"); h != nil {
 			f.event = h.Value()
 		}
@@ -71,24 +72,24 @@ func (s *Server) onSubscribe(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	if st := s.running(); st != nil {
-		res.AppendHeader(s.way(st, f.dialog.hop).Contact(sipdoor.User(req.Recipient)))
+		res.AppendHeader(s.way(st, f.dialog.hop).Contact(sipstack.User(req.Recipient)))
 	}
 	res.AppendHeader(sip.NewHeader("Expires", seconds(life)))
 	s.send(tx, res)
 	if life == 0 {
 		// Required by RFC 6665 §4.4.1.
-		u.errands.add(func(ctx context.Context) { _ = f.notify(ctx, nil, "terminated;reason=timeout") })
+		u.tasks.add(func(ctx context.Context) { _ = f.notify(ctx, nil, "terminated;reason=timeout") })
 	}
 }
 
-func (u *upward) subscriber(callID string) *subscriber {
+func (u *platformClient) subscriber(callID string) *subscriber {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.subscribers[callID]
 }
 
 // subscribe adds, renews or ends a subscription. It reports false if there are too many.
-func (u *upward) subscribe(f *subscriber, life, interval time.Duration) bool {
+func (u *platformClient) subscribe(f *subscriber, life, interval time.Duration) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	id := f.dialog.callID
@@ -99,13 +100,13 @@ func (u *upward) subscribe(f *subscriber, life, interval time.Duration) bool {
 	if u.subscribers[id] == nil && len(u.subscribers) >= maxSubscribers {
 		return false
 	}
-	f.until, f.interval = u.s.deps.Now().Add(life), interval
+	f.until, f.interval = u.server.deps.Now().Add(life), interval
 	u.subscribers[id] = f
 	return true
 }
 
 // tick reports news to the subscribers, once a second.
-func (u *upward) tick(now time.Time) {
+func (u *platformClient) tick(now time.Time) {
 	var due []*subscriber
 	u.mu.Lock()
 	for id, f := range u.subscribers {
@@ -121,7 +122,7 @@ func (u *upward) tick(now time.Time) {
 	u.mu.Unlock()
 	for _, f := range due {
 		for _, m := range u.news(f) {
-			if !u.errands.add(func(ctx context.Context) { u.report(ctx, f, m) }) {
+			if !u.tasks.add(func(ctx context.Context) { u.report(ctx, f, m) }) {
 				break // The platform doesn't answer. It can ask later for what it has missed.
 			}
 		}
@@ -129,7 +130,7 @@ func (u *upward) tick(now time.Time) {
 }
 
 // news returns the documents that a subscriber hasn't received yet. Only tick calls it.
-func (u *upward) news(f *subscriber) (list []message) {
+func (u *platformClient) news(f *subscriber) (list []message) {
 	for _, o := range u.cfg.Cameras {
 		src := u.source(o.ID)
 		if f.query.CmdType == "MobilePosition" {
@@ -142,10 +143,10 @@ func (u *upward) news(f *subscriber) (list []message) {
 		if src != nil && src.Info().Online {
 			event = "ON"
 		}
-		if f.told[o.ID] == event {
+		if f.reported[o.ID] == event {
 			continue
 		}
-		f.told[o.ID] = event
+		f.reported[o.ID] = event
 		it := u.item(o)
 		it.Event = event
 		list = append(list, message{CmdType: "Catalog", DeviceID: u.cfg.User, SumNum: "1", Devices: &deviceList{Num: "1", Items: []deviceItem{it}}})
@@ -154,23 +155,25 @@ func (u *upward) news(f *subscriber) (list []message) {
 }
 
 // position returns a carried camera's position if it is newer than the last reported one.
-func (u *upward) position(f *subscriber, id ID, src *video.Source) (m message, news bool) {
-	if src == nil || src.Info().Unit == 0 || u.s.deps.Where == nil {
+func (u *platformClient) position(f *subscriber, id ID, src *video.Source) (m message, news bool) {
+	if src == nil || src.Info().Unit == 0 || u.server.deps.Where == nil {
 		return m, false
 	}
-	lat, lon, at, ok := u.s.deps.Where(src.Info().Unit)
+	lat, lon, at, ok := u.server.deps.Where(src.Info().Unit)
 	if !ok || !at.After(f.located[id]) {
 		return m, false
 	}
 	f.located[id] = at
 	return message{
-		CmdType: "MobilePosition", DeviceID: id, Time: at.In(fusion.Beijing()).Format(moment), Longitude: fmt.Sprintf("%.6f", lon), Latitude: fmt.Sprintf("%.6f", lat), Speed: "0", Direction: "0", Altitude: "0",
+		CmdType: "MobilePosition", DeviceID: id, Time: at.In(fusion.Beijing()).Format(timeLayout),
+		Longitude: fmt.Sprintf("%.6f", lon), Latitude: fmt.Sprintf("%.6f", lat), Speed: "0", Direction: "0",
+		Altitude: "0",
 	}, true
 }
 
 // Raised reports a unit's alert to the higher platforms that subscribed to alarms and see the unit's camera.
 func (s *Server) Raised(a Alarm) {
-	for _, u := range s.ups {
+	for _, u := range s.platforms {
 		u.mu.Lock()
 		var list []*subscriber
 		for _, f := range u.subscribers {
@@ -184,19 +187,20 @@ func (s *Server) Raised(a Alarm) {
 			continue
 		}
 		m := message{
-			CmdType: "Alarm", DeviceID: id, AlarmPriority: "1", AlarmMethod: "2", AlarmTime: a.At.In(fusion.Beijing()).Format(moment), AlarmDescription: a.Text,
+			CmdType: "Alarm", DeviceID: id, AlarmPriority: "1", AlarmMethod: "2",
+			AlarmTime: a.At.In(fusion.Beijing()).Format(timeLayout), AlarmDescription: a.Text,
 		}
 		if a.Lat != nil && a.Lon != nil {
 			m.Latitude, m.Longitude = fmt.Sprintf("%.6f", *a.Lat), fmt.Sprintf("%.6f", *a.Lon)
 		}
 		for _, f := range list {
-			u.errands.add(func(ctx context.Context) { u.report(ctx, f, m) })
+			u.tasks.add(func(ctx context.Context) { u.report(ctx, f, m) })
 		}
 	}
 }
 
 // carriedBy returns the platform's ID for a unit's camera, or "" if the platform sees none.
-func (u *upward) carriedBy(unit fusion.Number) ID {
+func (u *platformClient) carriedBy(unit fusion.Number) ID {
 	for _, o := range u.cfg.Cameras {
 		if src := u.source(o.ID); src != nil && unit != 0 && src.Info().Unit == unit {
 			return o.ID
@@ -207,8 +211,8 @@ func (u *upward) carriedBy(unit fusion.Number) ID {
 
 // report sends a document to a subscriber. If the platform no longer knows the subscription, it ends (RFC
 // 6665 §4.2.2).
-func (u *upward) report(ctx context.Context, f *subscriber, m message) {
-	m.XMLName, m.SN = element("Notify"), u.s.number()
+func (u *platformClient) report(ctx context.Context, f *subscriber, m message) {
+	m.XMLName, m.SN = element("Notify"), u.server.number()
 	body, err := encode(m)
 	if err == nil {
 		err = f.notify(ctx, body, fmt.Sprintf("active;expires=%d", u.left(f)))
@@ -216,17 +220,18 @@ func (u *upward) report(ctx context.Context, f *subscriber, m message) {
 	if err == nil {
 		return
 	}
-	u.s.deps.Log.Info("GB/T 28181: a higher platform refuses or ignores a notification", "name", u.cfg.Name, "what", m.CmdType, "error", err)
+	u.server.deps.Log.Info("GB/T 28181: a higher platform refuses or ignores a notification", "name", u.cfg.Name,
+		"what", m.CmdType, "error", err)
 	if r, refused := err.(refusal); refused && r.code == 481 {
 		u.subscribe(f, 0, 0)
 	}
 }
 
 // left returns how many seconds a subscription still lasts.
-func (u *upward) left(f *subscriber) int {
+func (u *platformClient) left(f *subscriber) int {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return max(0, int(f.until.Sub(u.s.deps.Now()).Seconds()))
+	return max(0, int(f.until.Sub(u.server.deps.Now()).Seconds()))
 }
 
 func (f *subscriber) notify(ctx context.Context, body []byte, state string) error {

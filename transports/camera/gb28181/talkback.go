@@ -19,39 +19,39 @@ import (
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/fusion/voice/tone"
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // talkback makes a device with a loudspeaker a leg of talk groups. It implements radio.Air. A broadcast (GB/T
 // 28181 §9.12) asks the device to call us. The call then stays up, so that no speech has to wait for it.
 // DESIGN.md tells when the device's microphone is heard.
 type talkback struct {
-	s       *Server
+	server  *Server
 	cfg     Device
 	channel *radio.Channel
 
-	mu      sync.Mutex
-	line    *line
-	asking  bool
-	poke    chan struct{} // wakes keep at once
-	invited time.Time     // when it was last asked to call us
-	mutes   int           // calls in a row that soon brought no sound
+	mu          sync.Mutex
+	line        *line
+	asking      bool
+	poke        chan struct{} // wakes askLoop at once
+	invited     time.Time     // when it was last asked to call us
+	silentCalls int           // calls in a row that soon brought no sound
 
 	hearing sync.Mutex
 	decoder codec.Decoder
 	voice   *tone.Voice
 	pcm     []int16
 	open    bool
-	came    time.Time    // when sound last came from the microphone
+	soundAt time.Time    // when sound last came from the microphone
 	sent    atomic.Int64 // when speech was last sent, in Unix ns
 }
 
 // line is the device's call for speech.
 type line struct {
 	dialog *dialog
-	lane   *lane
+	conn   *rtpConn
 	ssrc   uint32
-	both   bool // the device's speech comes on this call, too
+	twoWay bool // the device's speech comes on this call, too
 	cancel context.CancelFunc
 
 	seq     uint16
@@ -63,16 +63,16 @@ type line struct {
 var _ radio.Air = (*talkback)(nil)
 
 const (
-	deaf       = 400 * time.Millisecond // how long the microphone is ignored after speech was sent
-	callBack   = 10 * time.Second       // how long a device may take to call us
-	askAgain   = 30 * time.Second       // how long to wait before asking again
-	pcmaPacket = 160                    // octets in 20 ms
+	echoWindow      = 400 * time.Millisecond // how long the microphone is ignored after speech was sent
+	callBackTimeout = 10 * time.Second       // how long a device may take to call us
+	askAgain        = 30 * time.Second       // how long to wait before asking again
+	pcmaPacket      = 160                    // octets in 20 ms
 	// After this long without a packet the device's talk ends, so that others can talk.
-	mute = 600 * time.Millisecond
+	talkTimeout = 600 * time.Millisecond
 )
 
 func newTalkback(s *Server, cfg Device) (*talkback, error) {
-	t := &talkback{s: s, cfg: cfg, poke: make(chan struct{}, 1), voice: tone.NewVoice(tone.VoiceConfig{})}
+	t := &talkback{server: s, cfg: cfg, poke: make(chan struct{}, 1), voice: tone.NewVoice(tone.VoiceConfig{})}
 	var err error
 	if t.decoder, err = codec.NewDecoder(codec.PCMA); err != nil {
 		return nil, err
@@ -95,40 +95,41 @@ func (t *talkback) wake() {
 		jobs.Poke(t.poke)
 		return
 	}
-	if !t.s.spawn(t.keep) {
+	if !t.server.spawn(t.askLoop) {
 		t.mu.Lock()
 		t.asking = false
 		t.mu.Unlock()
 	}
 }
 
-func (t *talkback) keep(ctx context.Context) {
+func (t *talkback) askLoop(ctx context.Context) {
 	defer func() {
 		t.mu.Lock()
 		t.asking = false
 		t.mu.Unlock()
 	}()
 	for ctx.Err() == nil {
-		t.s.mu.Lock()
-		d := t.s.devices[t.cfg.ID]
+		t.server.mu.Lock()
+		d := t.server.devices[t.cfg.ID]
 		online := d != nil && d.online
-		t.s.mu.Unlock()
+		t.server.mu.Unlock()
 		if !online {
 			return
 		}
 		t.mu.Lock()
-		idle := t.line == nil && t.s.deps.Now().Sub(t.invited) > callBack
+		idle := t.line == nil && t.server.deps.Now().Sub(t.invited) > callBackTimeout
 		if idle {
-			t.invited = t.s.deps.Now()
+			t.invited = t.server.deps.Now()
 		}
 		t.mu.Unlock()
 		if idle {
-			d.later(func(ctx context.Context) {
+			d.enqueue(func(ctx context.Context) {
 				t.mu.Lock()
-				t.invited = t.s.deps.Now() // it may have waited behind other errands
+				t.invited = t.server.deps.Now() // it may have waited behind other tasks
 				t.mu.Unlock()
-				m := message{XMLName: element("Notify"), CmdType: "Broadcast", SN: t.s.number(), SourceID: t.s.cfg.ID, TargetID: d.speaker()}
-				if err := d.tell(ctx, m); err != nil {
+				m := message{XMLName: element("Notify"), CmdType: "Broadcast", SN: t.server.number(),
+					SourceID: t.server.cfg.ID, TargetID: d.speaker()}
+				if err := d.send(ctx, m); err != nil {
 					t.refused(err.Error())
 				}
 			})
@@ -142,14 +143,14 @@ func (t *talkback) keep(ctx context.Context) {
 }
 
 func (t *talkback) refused(why string) {
-	t.s.deps.Log.Warn("GB/T 28181: a device does not talk back", "id", t.cfg.ID, "why", why)
+	t.server.deps.Log.Warn("GB/T 28181: a device does not talk back", "id", t.cfg.ID, "why", why)
 }
 
 // expects reports whether the device was asked to call.
 func (t *talkback) expects() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.line == nil && !t.invited.IsZero() && t.s.deps.Now().Sub(t.invited) < callBack
+	return t.line == nil && !t.invited.IsZero() && t.server.deps.Now().Sub(t.invited) < callBackTimeout
 }
 
 // onInvite handles calls: of devices for speech, and of higher platforms for pictures.
@@ -167,15 +168,15 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		s.answer(tx, req, 403, "Nobody asked")
 		return
 	}
-	if err := t.take(req, tx); err != nil {
+	if err := t.answerCall(req, tx); err != nil {
 		s.bad.sdp.Add(1)
 		s.deps.Log.Warn("GB/T 28181: a device's call for speech cannot be taken", "id", d.id, "error", err)
 		s.answer(tx, req, 488, "Not Acceptable Here")
 	}
 }
 
-// take answers the device's call.
-func (t *talkback) take(req *sip.Request, tx sip.ServerTransaction) error {
+// answerCall answers the device's call.
+func (t *talkback) answerCall(req *sip.Request, tx sip.ServerTransaction) error {
 	offer, err := parseSDP(described(req))
 	if err != nil {
 		return err
@@ -183,7 +184,7 @@ func (t *talkback) take(req *sip.Request, tx sip.ServerTransaction) error {
 	if offer.media != "audio" || !slices.Contains(offer.payloads, payloadPCMA) {
 		return fmt.Errorf("%w: no G.711 A-law", errBadSDP)
 	}
-	s, media := t.s, answering(offer)
+	s, media := t.server, answering(offer)
 	enc, err := codec.NewEncoder(codec.Params{ID: codec.PCMA})
 	if err != nil {
 		return err
@@ -192,27 +193,29 @@ func (t *talkback) take(req *sip.Request, tx sip.ServerTransaction) error {
 	if err != nil {
 		return err
 	}
-	n := &line{lane: l, ssrc: offer.ssrc, both: offer.way != "recvonly", encoder: enc, seq: uint16(sipdoor.Random()), time: uint32(sipdoor.Random())}
+	n := &line{conn: l, ssrc: offer.ssrc, twoWay: offer.way != "recvonly", encoder: enc, seq: uint16(sipstack.Random()),
+		time: uint32(sipstack.Random())}
 	if n.ssrc == 0 {
 		n.ssrc = s.ssrc(false)
 	}
 	answer := description{
 		session: "Play", addr: s.localAddr(sourceOf(req).Addr()), port: l.port, media: "audio", tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPCMA},
-		formats: map[int]string{payloadPCMA: "PCMA/8000"}, way: map[bool]string{true: "sendrecv", false: "sendonly"}[n.both], ssrc: n.ssrc,
+		formats: map[int]string{payloadPCMA: "PCMA/8000"},
+		way:     map[bool]string{true: "sendrecv", false: "sendonly"}[n.twoWay], ssrc: n.ssrc,
 	}
-	n.dialog = s.answered(req)
+	n.dialog = s.acceptDialog(req)
 	res := n.dialog.accept(req, []byte(answer.write(s.cfg.ID)))
 	ctx, cancel := context.WithCancel(context.Background())
 	n.cancel, n.dialog.bye = cancel, cancel
-	n.dialog.keep()
-	err = n.dialog.take(ctx, cancel, tx, res)
+	n.dialog.register()
+	err = n.dialog.answerCall(ctx, cancel, tx, res)
 	started := err == nil && s.spawn(func(life context.Context) {
 		defer context.AfterFunc(life, cancel)()
 		t.serve(ctx, n, netip.AddrPortFrom(offer.addr, offer.port), sourceOf(req).Addr())
 	})
 	if !started {
 		cancel()
-		n.dialog.forget()
+		n.dialog.unregister()
 		l.close()
 	}
 	return err
@@ -222,50 +225,51 @@ func (t *talkback) take(req *sip.Request, tx sip.ServerTransaction) error {
 func (t *talkback) serve(ctx context.Context, n *line, to netip.AddrPort, device netip.Addr) {
 	defer n.cancel()
 	silent := false
-	err := n.lane.aim(ctx, to)
+	err := n.conn.setPeer(ctx, to)
 	if err == nil {
 		t.mu.Lock()
 		t.line = n
 		t.channel.Up(true)
 		t.mu.Unlock()
-		t.s.deps.Log.Info("GB/T 28181: a device talks in its groups", "id", t.cfg.ID, "both ways", n.both)
-		a := &arrivals{ssrc: 0, bad: &t.s.bad, now: t.s.deps.Now, each: func(p *rtp.Packet, _ bool) {
-			if n.both && p.PayloadType == payloadPCMA {
-				t.hear(p.Payload)
+		t.server.deps.Log.Info("GB/T 28181: a device talks in its groups", "id", t.cfg.ID, "both ways", n.twoWay)
+		a := &reorderBuffer{ssrc: 0, bad: &t.server.bad, now: t.server.deps.Now, each: func(p *rtp.Packet, _ bool) {
+			if n.twoWay && p.PayloadType == payloadPCMA {
+				t.handleSound(p.Payload)
 			}
-		}, told: t.s.reception(speechClock)}
-		n.lane.control = func(b []byte) { a.told.control(b, t.s.deps.Now()) }
+		}, reception: t.server.reception(speechClock)}
+		n.conn.control = func(b []byte) { a.reception.control(b, t.server.deps.Now()) }
 		over := make(chan error, 1)
 		go func() {
-			over <- n.lane.receive([]netip.Addr{device, to.Addr()}, a.push, func() { t.s.bad.foreign.Add(1) })
+			over <- n.conn.receive([]netip.Addr{device, to.Addr()}, a.push, func() { t.server.bad.foreign.Add(1) })
 			n.cancel()
 		}()
-		began := t.s.deps.Now()
-		t.attend(ctx, func(now time.Time) {
-			a.told.tell(n.lane, now)
-			if silent = n.both && t.silenced(began, time.Unix(0, a.last.Load()), now); silent {
+		began := t.server.deps.Now()
+		t.watchSound(ctx, func(now time.Time) {
+			a.reception.sendReport(n.conn, now)
+			if silent = n.twoWay && t.silenced(began, time.Unix(0, a.last.Load()), now); silent {
 				n.cancel()
 			}
 		})
-		n.lane.close()
+		n.conn.close()
 		err = <-over
 	}
-	n.lane.close()
+	n.conn.close()
 	t.drop(n)
-	n.dialog.forget()
-	n.dialog.hang()
+	n.dialog.unregister()
+	n.dialog.hangUp()
 	if silent { // the device may only have room for one call
 		t.wake()
 	}
-	t.s.deps.Log.Info("GB/T 28181: a device's call for speech is over", "id", t.cfg.ID, "silent", silent, "error", err)
+	t.server.deps.Log.Info("GB/T 28181: a device's call for speech is over", "id", t.cfg.ID, "silent", silent,
+		"error", err)
 }
 
 // A restarted device has forgotten its call, so a call without any packets is made again. Some devices send
 // only while somebody speaks and look the same, so this happens only a few times.
 const (
-	lineSilent = 10 * time.Second // without a packet, for a device that sends and receives
-	mutesMost  = 2
-	lineLong   = time.Minute // after this long with sound, mutes begins again at 0
+	lineSilent     = 10 * time.Second // without a packet, for a device that sends and receives
+	maxSilentCalls = 2
+	lineLong       = time.Minute // after this long with sound, silentCalls begins again at 0
 )
 
 // silenced reports whether to give up a call because nothing arrives.
@@ -275,11 +279,11 @@ func (t *talkback) silenced(began, last, now time.Time) bool {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if now.Sub(last) <= lineSilent || t.mutes >= mutesMost {
+	if now.Sub(last) <= lineSilent || t.silentCalls >= maxSilentCalls {
 		return false
 	}
-	if t.mutes++; last.Sub(began) > lineLong {
-		t.mutes = 0
+	if t.silentCalls++; last.Sub(began) > lineLong {
+		t.silentCalls = 0
 	}
 	t.invited = time.Time{}
 	return true
@@ -300,13 +304,13 @@ func (t *talkback) drop(n *line) {
 	}
 }
 
-// attend ends the device's talk if its sound stops in the middle. It runs until ctx ends and calls look a few
-// times a second.
-func (t *talkback) attend(ctx context.Context, look func(time.Time)) {
-	for range jobs.Every(ctx, mute/2) {
-		look(t.s.deps.Now())
+// watchSound ends the device's talk if its sound stops in the middle. It runs until ctx ends and calls look a
+// few times a second.
+func (t *talkback) watchSound(ctx context.Context, look func(time.Time)) {
+	for range jobs.Every(ctx, talkTimeout/2) {
+		look(t.server.deps.Now())
 		t.hearing.Lock()
-		if t.open && time.Since(t.came) > mute {
+		if t.open && time.Since(t.soundAt) > talkTimeout {
 			t.close()
 		}
 		t.hearing.Unlock()
@@ -317,11 +321,11 @@ func (t *talkback) attend(ctx context.Context, look func(time.Time)) {
 func (t *talkback) speaks() bool {
 	t.hearing.Lock()
 	defer t.hearing.Unlock()
-	return time.Since(t.came) < mute
+	return time.Since(t.soundAt) < talkTimeout
 }
 
-// hang ends the call. The device may be asked at once to call again.
-func (t *talkback) hang() {
+// hangUp ends the call. The device may be asked at once to call again.
+func (t *talkback) hangUp() {
 	t.mu.Lock()
 	n := t.line
 	if n != nil {
@@ -372,26 +376,26 @@ func (t *talkback) Send(payload []byte) {
 	if n.buf, err = n.encoder.Encode(append(n.buf[:0], head...), pcm[:]); err != nil {
 		return
 	}
-	if n.lane.send(n.buf) != nil && n.lane.media != UDP {
+	if n.conn.send(n.buf) != nil && n.conn.media != UDP {
 		n.cancel() // the device calls again
 	}
 }
 
-// overheard takes the sound that comes with the pictures. It is used only if the call brings none.
-func (t *talkback) overheard(pcma []byte) {
+// handlePictureSound takes the sound that comes with the pictures. It is used only if the call brings none.
+func (t *talkback) handlePictureSound(pcma []byte) {
 	t.mu.Lock()
-	wanted := t.line != nil && !t.line.both
+	wanted := t.line != nil && !t.line.twoWay
 	t.mu.Unlock()
 	if wanted {
-		t.hear(pcma)
+		t.handleSound(pcma)
 	}
 }
 
-// hear takes the microphone's sound in G.711 A-law.
-func (t *talkback) hear(pcma []byte) {
+// handleSound takes the microphone's sound in G.711 A-law.
+func (t *talkback) handleSound(pcma []byte) {
 	t.hearing.Lock()
 	defer t.hearing.Unlock()
-	t.came = time.Now()
+	t.soundAt = time.Now()
 	var err error
 	if t.pcm, err = t.decoder.Decode(t.pcm, pcma[:min(len(pcma), 8*pcmaPacket)]); err != nil {
 		return
@@ -403,7 +407,7 @@ func (t *talkback) hear(pcma []byte) {
 }
 
 func (t *talkback) frame(pcm *[codec.FrameSamples]int16) {
-	if time.Since(time.Unix(0, t.sent.Load())) < deaf {
+	if time.Since(time.Unix(0, t.sent.Load())) < echoWindow {
 		t.close()
 		return
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/guantong-net/guantong/transports/sipdoor"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // Visit is a remembered registration. Many recorders register only once and then send only signs of life,
@@ -29,8 +29,8 @@ type Visits interface {
 }
 
 const (
-	visitLife  = 7 * 24 * time.Hour // after this long without a sign of life a device must register again
-	visitsEach = 10 * time.Minute   // time between saves if there are no new registrations
+	visitLife       = 7 * 24 * time.Hour // after this long without a sign of life a device must register again
+	saveVisitsEvery = 10 * time.Minute   // time between saves if there are no new registrations
 )
 
 // markOf identifies a password without revealing it.
@@ -39,7 +39,7 @@ func markOf(id ID, password string) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// visit remembers a registration. Called with s.mu held.
+// visit remembers a registration. Called with Server.mu held.
 func (s *Server) visit(id ID, from netip.Addr, password string, now time.Time) {
 	v := Visit{From: from, At: now, Mark: markOf(id, password)}
 	old := s.visits[id]
@@ -48,9 +48,9 @@ func (s *Server) visit(id ID, from netip.Addr, password string, now time.Time) {
 }
 
 // remembers reports whether a request is a sign of life from a device that has registered from the same
-// address. Called with s.mu held.
+// address. Called with Server.mu held.
 func (s *Server) remembers(req *sip.Request, from netip.Addr, now time.Time) bool {
-	id := ID(sipdoor.User(req.From().Address))
+	id := ID(sipstack.User(req.From().Address))
 	v, there := s.visits[id]
 	return there && v.From == from && now.Sub(v.At) < visitLife && req.Method == sip.MESSAGE && bytes.Contains(req.Body(), []byte("Keepalive")) &&
 		v.Mark == markOf(id, s.passwordOf(s.known[id]))
@@ -61,7 +61,7 @@ func (s *Server) revive(req *sip.Request, from netip.Addr, now time.Time) *devic
 	s.mu.Lock()
 	known := s.remembers(req, from, now)
 	s.mu.Unlock()
-	id := ID(sipdoor.User(req.From().Address))
+	id := ID(sipstack.User(req.From().Address))
 	cfg, ok := s.accept(id)
 	if !known || !ok {
 		return nil
@@ -71,9 +71,9 @@ func (s *Server) revive(req *sip.Request, from netip.Addr, now time.Time) *devic
 		return nil
 	}
 	s.mu.Lock()
-	d.by = sipdoor.Registration{} // so that its next REGISTER doesn't look like a restart
+	d.by = sipstack.Registration{} // so that its next REGISTER doesn't look like a restart
 	s.mu.Unlock()
-	d.found()
+	d.queryAll()
 	return d
 }
 
@@ -104,7 +104,7 @@ func (s *Server) saveVisits(now time.Time) {
 			delete(s.visits, id)
 		}
 	}
-	due := s.deps.Visits != nil && (s.visited || now.Sub(s.visitsAt) > visitsEach)
+	due := s.deps.Visits != nil && (s.visited || now.Sub(s.visitsAt) > saveVisitsEvery)
 	var all map[ID]Visit
 	if due {
 		s.visited, s.visitsAt, all = false, now, maps.Clone(s.visits)

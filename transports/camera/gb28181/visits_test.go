@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 )
 
 // Recorders that register once and then send only signs of life stay online while these arrive, also after a
@@ -19,9 +19,9 @@ func TestASignOfLifeOfAKnownDeviceIsARegistration(t *testing.T) {
 	x := newSite(t, Config{Secret: password}, 1)
 	d := x.registered(gbcamera.Config{Name: "坝顶"})
 	x.sources(1)
-	x.s.mu.Lock()
-	known := x.s.devices[deviceID]
-	x.s.mu.Unlock()
+	x.server.mu.Lock()
+	known := x.server.devices[deviceID]
+	x.server.mu.Unlock()
 	known.lose("it was silent")
 	x.sources(0)
 	if err := d.Alive(t.Context()); err != nil {
@@ -29,9 +29,9 @@ func TestASignOfLifeOfAKnownDeviceIsARegistration(t *testing.T) {
 	}
 	x.sources(1)
 
-	x.s.mu.Lock()
-	kept := maps.Clone(x.s.visits)
-	x.s.mu.Unlock()
+	x.server.mu.Lock()
+	kept := maps.Clone(x.server.visits)
+	x.server.mu.Unlock()
 	for name, c := range map[string]struct {
 		secret string
 		id     string
@@ -49,9 +49,9 @@ func TestASignOfLifeOfAKnownDeviceIsARegistration(t *testing.T) {
 			y := newSite(t, Config{Secret: c.secret}, 1)
 			v := kept[deviceID]
 			c.spoil(&v)
-			y.s.mu.Lock()
-			y.s.visits[deviceID] = v
-			y.s.mu.Unlock()
+			y.server.mu.Lock()
+			y.server.visits[deviceID] = v
+			y.server.mu.Unlock()
 			if err := y.device(gbcamera.Config{ID: c.id, Name: "坝顶"}).Alive(t.Context()); (err == nil) != c.known {
 				t.Errorf("its sign of life: %v", err)
 			}
@@ -69,9 +69,9 @@ func TestALateCatalogueIsTaken(t *testing.T) {
 	const platform = "34020000002000000009"
 	x.registered(gbcamera.Config{ID: platform, Name: "镇", Quirks: gbcamera.Quirks{Refuses: "Catalog"}})
 	x.sources(1) // the platform itself, while it names no other camera
-	x.s.mu.Lock()
-	d := x.s.devices[platform]
-	x.s.mu.Unlock()
+	x.server.mu.Lock()
+	d := x.server.devices[platform]
+	x.server.mu.Unlock()
 	piece := func(root, event string, ids ...ID) message {
 		m := message{XMLName: element(root), CmdType: "Catalog", DeviceID: platform, SN: "old", SumNum: "3", Devices: &deviceList{}}
 		for _, id := range ids {
@@ -80,15 +80,15 @@ func TestALateCatalogueIsTaken(t *testing.T) {
 		return m
 	}
 	const one, two, three = "34020000001310000001", "34020000001310000002", "34020000001310000003"
-	d.take(piece("Response", "", one, two), false)
+	d.handleDocument(piece("Response", "", one, two), false)
 	x.sources(3)
-	d.take(piece("Response", "", three), false)
+	d.handleDocument(piece("Response", "", three), false)
 	for _, i := range x.sources(3) {
 		if i.Name != "井口" {
 			t.Errorf("%+v", i)
 		}
 	}
-	d.take(piece("Response", "OFF", one), true) // a notification, though it calls itself a Response
+	d.handleDocument(piece("Response", "OFF", one), true) // a notification, though it calls itself a Response
 	x.sources(2)
 }
 
@@ -97,13 +97,13 @@ func TestALateCatalogueIsTaken(t *testing.T) {
 func TestTheCatalogueIsAskedForFirst(t *testing.T) {
 	s := still(t)
 	d := s.devices[deviceID]
-	d.errands.running = true // keeps the errands waiting
-	d.found()
-	if len(d.errands.list) == 0 {
+	d.tasks.running = true // keeps the tasks waiting
+	d.queryAll()
+	if len(d.tasks.list) == 0 {
 		t.Fatal("nothing is asked for")
 	}
-	d.errands.list[0](t.Context()) // without sockets it returns at once
-	if d.listed.IsZero() {
+	d.tasks.list[0](t.Context()) // without sockets it returns at once
+	if d.catalogueAskedAt.IsZero() {
 		t.Error("something else is asked for first")
 	}
 }
@@ -119,14 +119,14 @@ func TestMediaWaitForThePortOfThePeer(t *testing.T) {
 	if err := free.Close(); err != nil {
 		t.Fatal(err)
 	}
-	l := &lane{media: TCPActive, joined: make(chan struct{})}
+	l := &rtpConn{media: TCPActive, connected: make(chan struct{})}
 	defer l.close()
 	var aiming sync.WaitGroup
 	defer aiming.Wait()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	aiming.Go(func() {
-		if err := l.aim(ctx, peer); err != nil {
+		if err := l.setPeer(ctx, peer); err != nil {
 			t.Error(err)
 		}
 	})
@@ -136,7 +136,7 @@ func TestMediaWaitForThePortOfThePeer(t *testing.T) {
 	}
 	defer func() { _ = open.Close() }()
 	select {
-	case <-l.joined:
+	case <-l.connected:
 	case <-ctx.Done():
 		t.Error("there is no connection")
 	}

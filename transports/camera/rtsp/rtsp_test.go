@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/identity"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/camera"
 )
@@ -58,7 +59,7 @@ func open(t *testing.T, s *Server) (address string) {
 	return s.Addr().String()
 }
 
-func run(t *testing.T, gw transports.Gateway) { owned.New(t).Run(gw.Run) }
+func run(t *testing.T, gw transports.Gateway) { leaks.New(t).Run(gw.Run) }
 
 func newSwitch(t *testing.T) *video.Switch {
 	sw := video.New(video.Deps{})
@@ -103,6 +104,7 @@ func (e *eye) Deliver(p *video.Packet, to []video.Target) {
 // ffmpeg runs ffmpeg until the test ends.
 func ffmpeg(t *testing.T, args ...string) {
 	t.Helper()
+	needs.Programs(t, "ffmpeg")
 	cmd := exec.CommandContext(t.Context(), "ffmpeg", append([]string{"-hide_banner", "-loglevel", "error", "-nostdin"}, args...)...)
 	var out strings.Builder
 	cmd.Stderr = &out

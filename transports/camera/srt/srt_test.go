@@ -17,7 +17,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
 	"github.com/guantong-net/guantong/fusion/video/sound"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/camera"
 )
@@ -25,6 +26,7 @@ import (
 // film makes ffmpeg send a test picture as a transport stream, in real time, to an address.
 func film(t *testing.T, codec, to string, options ...string) {
 	t.Helper()
+	needs.Programs(t, "ffmpeg")
 	args := []string{"-hide_banner", "-loglevel", "error", "-nostdin", "-re", "-f", "lavfi", "-i", "testsrc=size=320x240:rate=10", "-f", "lavfi", "-i", "sine=frequency=600",
 		"-c:v", codec, "-preset", "ultrafast", "-tune", "zerolatency", "-g", "10", "-f", "mpegts"}
 	cmd := exec.CommandContext(t.Context(), "ffmpeg", append(append(args, options...), to)...)
@@ -42,7 +44,7 @@ func film(t *testing.T, codec, to string, options ...string) {
 	})
 }
 
-func run(t *testing.T, f func(context.Context) error) { owned.New(t).Run(f) }
+func run(t *testing.T, f func(context.Context) error) { leaks.New(t).Run(f) }
 
 // await waits until a condition holds.
 func await(t *testing.T, what string, is func() bool) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/link"
+	"github.com/guantong-net/guantong/testbed/fault/link"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // TestEveryDatagramIsCountedOut sends datagrams of all sizes, including too large ones, over a path that

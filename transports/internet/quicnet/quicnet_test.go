@@ -15,14 +15,14 @@ import (
 	"github.com/quic-go/quic-go"
 	"github.com/quic-go/quic-go/qlog"
 
-	"github.com/guantong-net/guantong/fusion/trust"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/link"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	"github.com/guantong-net/guantong/testbed/fault/link"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func serverTLS(t *testing.T) *tls.Config {
 	t.Helper()
-	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
+	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

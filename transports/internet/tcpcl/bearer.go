@@ -16,7 +16,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -34,9 +34,9 @@ const (
 // Config configures a Bearer. Zero durations take the given defaults.
 type Config struct {
 	Self        fusion.Site
-	Certificate trust.Shown // this node's certificate for our own sites
-	Named       trust.Shown // this node's certificate for foreign nodes, made by trust.IssueBundleNode
-	Listen      string      // host:port; if it is empty, the node only dials
+	Certificate pki.Shown // this node's certificate for our own sites
+	Named       pki.Shown // this node's certificate for foreign nodes, made by pki.IssueBundleNode
+	Listen      string    // host:port; if it is empty, the node only dials
 	Peers       []*Peer
 	// Authority returns the DER certificate of one of our sites' authority. It is nil if the site isn't
 	// enrolled, or was cut off.
@@ -130,7 +130,7 @@ func (b *Bearer) Addr() net.Addr {
 
 // params returns our SESS_INIT.
 func (b *Bearer) params() Init {
-	return Init{Keepalive: uint16(b.cfg.Keepalive / time.Second), SegmentMRU: maxSegment, TransferMRU: maxBundle, NodeID: trust.NodeID(b.cfg.Self)}
+	return Init{Keepalive: uint16(b.cfg.Keepalive / time.Second), SegmentMRU: maxSegment, TransferMRU: maxBundle, NodeID: pki.NodeID(b.cfg.Self)}
 }
 
 // Run implements transports.BundleBearer.
@@ -230,7 +230,7 @@ func (b *Bearer) leave(from netip.Addr) {
 // meet turns a connection into a link.
 func (b *Bearer) meet(ctx context.Context, conn net.Conn, candidates []*Peer, active bool) bool {
 	tune(conn)
-	c := &contact{b: b, conn: conn, candidates: candidates, active: active}
+	c := &contact{bearer: b, conn: conn, candidates: candidates, active: active}
 	s, err := c.establish(ctx)
 	if err != nil {
 		b.count.Failed.Add(1)

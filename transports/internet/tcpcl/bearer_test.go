@@ -23,8 +23,8 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
-	"github.com/guantong-net/guantong/fusion/trust"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/fusion/site/pki"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet/tcpcl"
 )
@@ -34,7 +34,7 @@ func loopback() []netip.Prefix { return []netip.Prefix{netip.MustParsePrefix("12
 // site is a site that runs the bearer.
 type site struct {
 	number    fusion.Site
-	authority *trust.Authority
+	authority *pki.Authority
 	cert      tls.Certificate // for our own sites
 	named     tls.Certificate // for foreign nodes
 	bearer    *tcpcl.Bearer
@@ -44,17 +44,17 @@ type site struct {
 
 func newSite(t *testing.T, number fusion.Site) *site {
 	t.Helper()
-	a, err := trust.NewAuthority("test", rand.Reader, time.Now())
+	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
-	key, request, err := trust.NewNodeKey(rand.Reader)
+	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
-	name := trust.NodeName{Site: number, Incarnation: 1, Node: "node-1"}
+	name := pki.NodeName{Site: number, Incarnation: 1, Node: "node-1"}
 	var certs [2]tls.Certificate
-	for i, issue := range []func([]byte, trust.NodeName, time.Time) ([]byte, error){a.IssueNode, a.IssueBundleNode} {
+	for i, issue := range []func([]byte, pki.NodeName, time.Time) ([]byte, error){a.IssueNode, a.IssueBundleNode} {
 		chain, err := issue(request, name, time.Now())
 		if err != nil {
 			t.Fatal(err)
@@ -78,7 +78,7 @@ func (s *site) open(t *testing.T, peers []*tcpcl.Peer, enrolled ...*site) string
 
 func (s *site) listen(t *testing.T, peers []*tcpcl.Peer, enrolled ...*site) string {
 	t.Helper()
-	s.bearer = tcpcl.New(tcpcl.Config{Self: s.number, Certificate: trust.Always(s.cert), Named: trust.Always(s.named), Listen: "127.0.0.1:0", Peers: peers, Every: 20 * time.Millisecond, Dials: s.leads.Load,
+	s.bearer = tcpcl.New(tcpcl.Config{Self: s.number, Certificate: pki.Always(s.cert), Named: pki.Always(s.named), Listen: "127.0.0.1:0", Peers: peers, Every: 20 * time.Millisecond, Dials: s.leads.Load,
 		Authority: func(n fusion.Site) []byte {
 			for _, x := range enrolled {
 				if x.number == n {
@@ -95,7 +95,7 @@ func (s *site) listen(t *testing.T, peers []*tcpcl.Peer, enrolled ...*site) stri
 
 func (s *site) run(t *testing.T) {
 	t.Helper()
-	owned.New(t).Run(func(ctx context.Context) error {
+	leaks.New(t).Run(func(ctx context.Context) error {
 		return s.bearer.Run(ctx, func(l transports.BundleLink) { s.links <- l })
 	})
 }
@@ -299,7 +299,7 @@ func relayNode(t *testing.T, change func(*x509.Certificate)) (tls.Certificate, *
 // that might not match.
 func onlyNodeID(cs tls.ConnectionState) error {
 	c := cs.PeerCertificates[0]
-	ids, err := trust.NodeIDsOf(c)
+	ids, err := pki.NodeIDsOf(c)
 	if err == nil && (!slices.Contains(ids, "ipn:1.0") || len(c.DNSNames) > 0) {
 		err = fmt.Errorf("it shows a certificate of %q and %q", ids, c.DNSNames)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet/tcpcl"
 )
@@ -101,7 +101,7 @@ func patient(t *testing.T, p *tcpcl.Peer) (*tcpcl.Bearer, chan transports.Bundle
 		t.Fatal(err)
 	}
 	links := make(chan transports.BundleLink, 16)
-	owned.New(t).Run(func(ctx context.Context) error {
+	leaks.New(t).Run(func(ctx context.Context) error {
 		return b.Run(ctx, func(l transports.BundleLink) { links <- l })
 	})
 	return b, links

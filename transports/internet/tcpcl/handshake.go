@@ -9,7 +9,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
 // handshakeLimit is the longest time for a connection to become a session.
@@ -17,7 +17,7 @@ const handshakeLimit = 30 * time.Second
 
 // contact is a connection that isn't a session yet.
 type contact struct {
-	b          *Bearer
+	bearer     *Bearer
 	conn       net.Conn
 	candidates []*Peer // the peers that the other end may be
 	active     bool    // we dialled
@@ -45,7 +45,7 @@ func (c *contact) establish(ctx context.Context) (*session, error) {
 	tcp := c.conn // c.conn becomes the TLS connection later
 	stop := context.AfterFunc(ctx, func() { _ = tcp.Close() })
 	defer stop()
-	_ = c.conn.SetDeadline(c.b.cfg.Now().Add(handshakeLimit))
+	_ = c.conn.SetDeadline(c.bearer.cfg.Now().Add(handshakeLimit))
 	s, err := c.negotiate(ctx)
 	if r, ok := errors.AsType[refusal](err); ok {
 		_, _ = c.conn.Write(Term{Reason: r.reason}.Append(nil))
@@ -61,7 +61,7 @@ func (c *contact) negotiate(ctx context.Context) (*session, error) {
 	if err := c.headers(ctx); err != nil {
 		return nil, err
 	}
-	mine := c.b.params()
+	mine := c.bearer.params()
 	send := func() error { _, err := c.conn.Write(mine.Append(nil)); return err }
 	if c.active {
 		if err := send(); err != nil {
@@ -129,12 +129,12 @@ func (c *contact) headers(ctx context.Context) error {
 }
 
 func (c *contact) startTLS(ctx context.Context) error {
-	conf := c.b.tlsConfig(c.candidates)
+	conf := c.bearer.tlsConfig(c.candidates)
 	conn := tls.Server(c.conn, conf)
 	if c.active {
 		conf.ServerName = c.candidates[0].Host
 		if c.candidates[0].Site != 0 {
-			conf.ServerName = trust.NodeHost
+			conf.ServerName = pki.NodeHost
 		}
 		conn = tls.Client(c.conn, conf)
 	}
@@ -187,7 +187,7 @@ func (c *contact) agree(theirs Init) (*Peer, error) {
 	if theirs.SegmentMRU < minSegment || theirs.TransferMRU < minSegment {
 		return nil, refuseContact("it takes segments of %d octets and bundles of %d", theirs.SegmentMRU, theirs.TransferMRU)
 	}
-	peer, err := c.b.identify(c.candidates, theirs.NodeID, c.state)
+	peer, err := c.bearer.identify(c.candidates, theirs.NodeID, c.state)
 	if err != nil {
 		return nil, refusal{TermContactFailure, fmt.Errorf("%w: %w", errOther, err)}
 	}
@@ -200,12 +200,12 @@ const minSegment = 256
 func (c *contact) session(peer *Peer, mine, theirs Init, rest []byte) *session {
 	s := newSession(c.conn, peer, mine, theirs)
 	s.early = rest
-	s.outgoing, s.count, s.log, s.now = c.active, &c.b.count, c.b.cfg.Log, c.b.cfg.Now
+	s.outgoing, s.count, s.log, s.now = c.active, &c.bearer.count, c.bearer.cfg.Log, c.bearer.cfg.Now
 	s.sends = true
 	if !c.active && peer.Address != "" && peer.Site == 0 {
 		// The node may drop what we send on a connection that it dialled, as HDTN does if configured so. So
 		// we send there only while dialling the node fails.
-		s.spare = c.b.missed[peer].Load
+		s.spare = c.bearer.missed[peer].Load
 	}
 	s.profile = peer.Profile
 	if s.profile.Name == "" {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
-	"github.com/guantong-net/guantong/fusion/trust"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
 // tlsConfig makes the TLS configuration for one connection. The certificate must suit one of the candidates.
@@ -15,7 +15,7 @@ import (
 func (b *Bearer) tlsConfig(candidates []*Peer) *tls.Config {
 	return &tls.Config{
 		GetCertificate: func(h *tls.ClientHelloInfo) (*tls.Certificate, error) {
-			return b.certificate(h.ServerName == trust.NodeHost), nil
+			return b.certificate(h.ServerName == pki.NodeHost), nil
 		},
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			return b.certificate(candidates[0].Site != 0), nil
@@ -47,7 +47,7 @@ func (b *Bearer) certificate(site bool) *tls.Certificate {
 // that it was enrolled with.
 func (b *Bearer) certified(p *Peer, cs tls.ConnectionState) error {
 	if p.Site != 0 {
-		name, err := trust.VerifySite(cs, b.cfg.Authority, b.cfg.Now())
+		name, err := pki.VerifySite(cs, b.cfg.Authority, b.cfg.Now())
 		if err == nil && name.Site != p.Site {
 			err = fusion.E(fusion.NotAllowed, "other_site", "it is site %d, not %d", name.Site, p.Site)
 		}
@@ -94,7 +94,7 @@ func (b *Bearer) identify(candidates []*Peer, node string, state *tls.Connection
 // named checks that a certificate names the peer's node. One of our own sites may be named by its node name
 // instead.
 func (b *Bearer) named(p *Peer, c *x509.Certificate) error {
-	ids, err := trust.NodeIDsOf(c)
+	ids, err := pki.NodeIDsOf(c)
 	switch {
 	case err != nil:
 		return err

@@ -16,6 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/transports/internet/tcpcl"
 )
 
@@ -110,10 +111,7 @@ func (w *wire) capture() []byte {
 // TestWiresharkReadsASession checks a whole session with Wireshark's dissector, which the authors of the RFC
 // wrote.
 func TestWiresharkReadsASession(t *testing.T) {
-	tshark, err := exec.LookPath("tshark")
-	if err != nil {
-		t.Skip("tshark is not installed: make deps")
-	}
+	needs.Programs(t, "tshark")
 	w := &wire{}
 	x, y := newSite(t, 1), newSite(t, 1500)
 	at := y.open(t, []*tcpcl.Peer{{Name: "1", Node: bundle.Site(1), Plain: true, From: loopback()}})
@@ -148,7 +146,7 @@ func TestWiresharkReadsASession(t *testing.T) {
 	}
 	var errOut bytes.Buffer
 	// -2 reads twice, since some packets make sense only with later ones.
-	cmd := exec.CommandContext(t.Context(), tshark, "-2", "-r", file, "-V")
+	cmd := exec.CommandContext(t.Context(), "tshark", "-2", "-r", file, "-V")
 	cmd.Stderr = &errOut
 	raw, err := cmd.Output()
 	if err != nil {

@@ -15,10 +15,10 @@ import (
 
 // link carries bundles to and from one peer. It implements transports.BundleLink.
 type link struct {
-	b     *Bearer
-	peer  *Peer
-	sends bool
-	to    netip.AddrPort
+	bearer *Bearer
+	peer   *Peer
+	sends  bool
+	to     netip.AddrPort
 
 	events chan bearer.Bundle
 	done   chan struct{}
@@ -32,7 +32,7 @@ type link struct {
 }
 
 func newLink(b *Bearer, p *Peer, sends bool) *link {
-	return &link{b: b, peer: p, sends: sends, events: make(chan bearer.Bundle, 256), done: make(chan struct{})}
+	return &link{bearer: b, peer: p, sends: sends, events: make(chan bearer.Bundle, 256), done: make(chan struct{})}
 }
 
 // Neighbour implements transports.BundleLink.
@@ -78,16 +78,16 @@ func (l *link) over() bool {
 // came passes a received bundle on. If nobody takes it in time, it is lost, which UDP allows anyway. The
 // caller holds the bearer's mu.
 func (l *link) came(data []byte) {
-	l.b.count.Received.Add(1)
+	l.bearer.count.Received.Add(1)
 	if len(data) > maxBundle {
-		l.b.count.Dropped.Add(1)
+		l.bearer.count.Dropped.Add(1)
 		return
 	}
 	l.number++
 	select {
 	case l.events <- bearer.Bundle{Transfer: l.number, Data: data}:
 	default:
-		l.b.count.Dropped.Add(1)
+		l.bearer.count.Dropped.Add(1)
 	}
 }
 
@@ -114,7 +114,7 @@ func (l *link) SendBundle(p bearer.Bundle) error {
 	}
 	parts, err := b.Fragments(l.peer.datagram())
 	if err != nil { // it must not be fragmented, or its blocks are too large; another bearer may carry it
-		l.b.count.Failed.Add(1)
+		l.bearer.count.Failed.Add(1)
 		return nil
 	}
 	for _, x := range parts {
@@ -131,7 +131,7 @@ func (l *link) SendBundle(p bearer.Bundle) error {
 
 // send sends a datagram when the rate allows it.
 func (l *link) send(data []byte) error {
-	now := l.b.cfg.Now()
+	now := l.bearer.cfg.Now()
 	if wait := l.free.Sub(now); wait > 0 {
 		t := time.NewTimer(wait)
 		defer t.Stop()
@@ -139,7 +139,7 @@ func (l *link) send(data []byte) error {
 		case <-t.C:
 		case <-l.done:
 		}
-		now = l.b.cfg.Now()
+		now = l.bearer.cfg.Now()
 	}
 	if l.over() {
 		return transports.ErrClosed
@@ -155,15 +155,15 @@ func (l *link) send(data []byte) error {
 
 // put sends a datagram at once. Errors are treated like loss on the path.
 func (l *link) put(data []byte, now time.Time) {
-	_, err := l.b.conn.WriteToUDPAddrPort(data, l.to)
+	_, err := l.bearer.conn.WriteToUDPAddrPort(data, l.to)
 	if err != nil { // this may have been the ICMP error of an earlier datagram
-		_, err = l.b.conn.WriteToUDPAddrPort(data, l.to)
+		_, err = l.bearer.conn.WriteToUDPAddrPort(data, l.to)
 	}
 	if err != nil {
-		l.b.count.Failed.Add(1)
+		l.bearer.count.Failed.Add(1)
 		return
 	}
-	l.b.count.Sent.Add(1)
+	l.bearer.count.Sent.Add(1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.last = now

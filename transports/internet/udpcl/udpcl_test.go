@@ -17,7 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
-	"github.com/guantong-net/guantong/testbed/owned"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet/udpcl"
 )
@@ -109,7 +109,7 @@ func open(t *testing.T, peers ...*udpcl.Peer) *node {
 	if err := n.bearer.Open(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	owned.New(t).Run(func(ctx context.Context) error {
+	leaks.New(t).Run(func(ctx context.Context) error {
 		return n.bearer.Run(ctx, func(l transports.BundleLink) { n.links <- l })
 	})
 	return n

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/transports/serial/ptt"
 	"github.com/guantong-net/guantong/transports/serial/rig"
@@ -28,6 +29,7 @@ func TestMain(m *testing.M) {
 // TestGuardReleasesForADeadServer needs the second process, because rigctld itself keeps the transmitter
 // on.
 func TestGuardReleasesForADeadServer(t *testing.T) {
+	needs.Programs(t, "rigctld")
 	r := rig.New(peer.Rigctld(t, "-P", "RIG"))
 	defer func() { _ = r.Close() }()
 	k := ptt.New(time.Hour)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports/serial/ptt"
 	"github.com/guantong-net/guantong/transports/serial/rig"
 )

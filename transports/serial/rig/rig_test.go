@@ -8,10 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 func TestRigControlsTheDummyRadio(t *testing.T) {
+	needs.Programs(t, "rigctld")
 	r := New(peer.Rigctld(t, "-P", "RIG"))
 	ctx := t.Context()
 	for _, on := range []bool{true, false} {
@@ -40,6 +42,7 @@ func TestRigControlsTheDummyRadio(t *testing.T) {
 }
 
 func TestRadioWithoutAKeyRefuses(t *testing.T) {
+	needs.Programs(t, "rigctld")
 	r := New(peer.Rigctld(t))
 	var refused Refusal
 	if err := r.Transmit(t.Context(), true); !errors.As(err, &refused) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/owned"
-	"github.com/guantong-net/guantong/testbed/peer/trunked"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/fake/trunked"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
@@ -40,7 +40,7 @@ func serve(t *testing.T, a Account, now func() time.Time) (*Master, <-chan dmr.T
 	if err := m.Open(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	owned.New(t).Run(m.Run)
+	leaks.New(t).Run(m.Run)
 	return m, heard
 }
 

@@ -18,9 +18,9 @@ type callTracker struct {
 	packet dmr.Address   // the parties of the last data packet
 }
 
-// keptMost limits the speech that is kept until the parties are known. Two superframes contain at least one
+// maxKept limits the speech that is kept until the parties are known. Two superframes contain at least one
 // complete link control.
-const keptMost = 2 * dmr.Superframe
+const maxKept = 2 * dmr.Superframe
 
 func (e *callTracker) begin(call dmr.Call) {
 	e.known, e.call, e.stream, e.seq, e.parts = true, call, rand.Uint32(), 0, dmr.Collector{}
@@ -40,8 +40,8 @@ func (e *callTracker) lost(slot byte) {
 	e.known, e.kept = false, e.kept[:0]
 }
 
-// take handles a burst.
-func (e *callTracker) take(t dmr.Traffic) {
+// handleBurst handles a burst.
+func (e *callTracker) handleBurst(t dmr.Traffic) {
 	switch {
 	case !t.Data:
 		e.speech(t)
@@ -69,7 +69,7 @@ func (e *callTracker) speech(t dmr.Traffic) {
 		e.pass(t)
 		return
 	}
-	if len(e.kept) == keptMost {
+	if len(e.kept) == maxKept {
 		e.kept = append(e.kept[:0], e.kept[1:]...)
 	}
 	e.kept = append(e.kept, t)

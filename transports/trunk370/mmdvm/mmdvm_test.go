@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/owned"
-	"github.com/guantong-net/guantong/testbed/peer/trunked"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/fake/trunked"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
@@ -80,7 +80,7 @@ func plugIn(t *testing.T, version trunked.ModemConfig, cfg Config, test func(*be
 		b := &bench{modem: trunked.NewModem(version)}
 		cfg.Open, cfg.Heard = b.open, b.hear
 		m := New(cfg)
-		stop := owned.New(t).Run(m.Run)
+		stop := leaks.New(t).Run(m.Run)
 		time.Sleep(5 * time.Second)
 		if s := m.State(); !s.Up || !strings.Contains(version.Version, s.Device) || s.Device == "" {
 			t.Fatalf("%+v", s)
@@ -222,8 +222,8 @@ func FuzzModem(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, line []byte) {
 		m := New(Config{Duplex: true, Heard: func(*dmr.Traffic) {}})
-		for i := range m.ears {
-			m.ears[i].heard = m.repeat
+		for i := range m.trackers {
+			m.trackers[i].heard = m.repeat
 		}
 		r, buf := bufio.NewReader(bytes.NewReader(line)), make([]byte, maxFrame)
 		for {
@@ -231,7 +231,7 @@ func FuzzModem(f *testing.F) {
 			if err != nil {
 				return
 			}
-			m.take(frame{command, payload})
+			m.handleFrame(frame{command, payload})
 			_, _ = parseVersion(payload)
 			_, _ = parseStatus(byte(len(payload)), payload)
 		}

@@ -18,15 +18,15 @@ import (
 
 // Times and limits.
 const (
-	bootTime    = 2 * time.Second // many boards restart when their port is opened
-	answerIn    = 1500 * time.Millisecond
-	answerTries = 6
-	statusEvery = 250 * time.Millisecond
-	silentMost  = 3 * time.Second // longest time without an answer to getStatus
-	sendEvery   = 10 * time.Millisecond
-	againAfter  = 3 * time.Second
-	queueMost   = 64              // bursts that may wait for a slot: 4 s
-	hang        = 4 * time.Second // how long a repeater's carrier stays on after the last burst
+	bootTime      = 2 * time.Second // many boards restart when their port is opened
+	answerTimeout = 1500 * time.Millisecond
+	answerTries   = 6
+	statusEvery   = 250 * time.Millisecond
+	statusTimeout = 3 * time.Second // longest time without an answer to getStatus
+	sendEvery     = 10 * time.Millisecond
+	reopenAfter   = 3 * time.Second
+	maxQueued     = 64              // bursts that may wait for a slot: 4 s
+	hang          = 4 * time.Second // how long a repeater's carrier stays on after the last burst
 )
 
 // Config configures a modem.
@@ -86,19 +86,19 @@ type Modem struct {
 	mu    sync.Mutex
 	state State
 	queue [2][]dmr.Traffic
-	lanes [2]lane
+	slots [2]slotArbiter
 
 	// Only the session's goroutine uses what follows.
-	ears  [2]callTracker
-	space [2]int
-	last  time.Time // when something was last sent
+	trackers [2]callTracker
+	space    [2]int
+	sentAt   time.Time // when something was last sent
 }
 
 // New makes a modem.
 func New(cfg Config) *Modem {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	if cfg.Again <= 0 {
-		cfg.Again = againAfter
+		cfg.Again = reopenAfter
 	}
 	cfg.Boot = cmp.Or(cfg.Boot, bootTime)
 	return &Modem{cfg: cfg, state: State{Bad: make(map[string]uint64)}}
@@ -127,10 +127,10 @@ func (m *Modem) Send(t *dmr.Traffic) error {
 	switch {
 	case !m.state.Up || !m.cfg.Duplex && t.Slot == 1:
 		return ErrAway
-	case len(*q)+len(m.lanes[t.Slot-1].behind) >= queueMost:
+	case len(*q)+len(m.slots[t.Slot-1].held) >= maxQueued:
 		return ErrFull
 	}
-	*q = append(*q, m.lanes[t.Slot-1].send(*t, time.Now(), m.edge)...)
+	*q = append(*q, m.slots[t.Slot-1].send(*t, time.Now(), m.boundary)...)
 	return nil
 }
 
@@ -138,8 +138,8 @@ func (m *Modem) Send(t *dmr.Traffic) error {
 func (m *Modem) Run(ctx context.Context) error {
 	for {
 		err := m.session(ctx)
-		for i := range m.ears {
-			m.ears[i].lost(byte(i + 1)) // end the call of whoever was talking
+		for i := range m.trackers {
+			m.trackers[i].lost(byte(i + 1)) // end the call of whoever was talking
 		}
 		m.mu.Lock()
 		if m.state.Up || m.state.Since.IsZero() {
@@ -182,11 +182,11 @@ func (m *Modem) session(ctx context.Context) error {
 	m.mu.Lock()
 	m.state.Open = true
 	m.mu.Unlock()
-	for i := range m.ears {
-		m.ears[i] = callTracker{heard: m.repeat}
+	for i := range m.trackers {
+		m.trackers[i] = callTracker{heard: m.repeat}
 	}
 	m.mu.Lock()
-	m.lanes = [2]lane{}
+	m.slots = [2]slotArbiter{}
 	m.mu.Unlock()
 	v, err := m.setUp(ctx, port, frames)
 	if err != nil {
@@ -251,7 +251,7 @@ func ask(ctx context.Context, port io.Writer, f []byte, frames <-chan frame) ([]
 	if _, err := port.Write(f); err != nil {
 		return nil, fmt.Errorf("write to the modem: %w", err)
 	}
-	timer := time.NewTimer(answerIn)
+	timer := time.NewTimer(answerTimeout)
 	defer timer.Stop()
 	command := f[2]
 	for {

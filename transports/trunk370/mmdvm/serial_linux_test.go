@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/testbed/peer/trunked"
-	"github.com/guantong-net/guantong/testbed/pty"
+	"github.com/guantong-net/guantong/testbed/fake/pty"
+	"github.com/guantong-net/guantong/testbed/fake/trunked"
 	"github.com/guantong-net/guantong/transports/serial"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )

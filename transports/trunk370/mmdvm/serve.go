@@ -14,7 +14,7 @@ func (m *Modem) serve(ctx context.Context, port io.Writer, frames <-chan frame, 
 	tick := time.NewTicker(sendEvery)
 	defer tick.Stop()
 	heard, asked, keyed := time.Now(), time.Time{}, false
-	m.space, m.last = [2]int{}, time.Time{}
+	m.space, m.sentAt = [2]int{}, time.Time{}
 	for {
 		select {
 		case f := <-frames:
@@ -22,13 +22,13 @@ func (m *Modem) serve(ctx context.Context, port io.Writer, frames <-chan frame, 
 				s, err := parseStatus(protocol, f.payload)
 				if err == nil {
 					heard = time.Now()
-					m.told(s)
+					m.handleStatus(s)
 				}
 				continue
 			}
-			m.take(f)
+			m.handleFrame(f)
 		case now := <-tick.C:
-			if now.Sub(heard) > silentMost {
+			if now.Sub(heard) > statusTimeout {
 				return errSilent
 			}
 			out := m.next(now, &keyed)
@@ -52,7 +52,7 @@ func (m *Modem) serve(ctx context.Context, port io.Writer, frames <-chan frame, 
 	}
 }
 
-func (m *Modem) told(s status) {
+func (m *Modem) handleStatus(s status) {
 	m.space = s.space
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -79,19 +79,19 @@ func (m *Modem) next(now time.Time, keyed *bool) (out []byte) {
 		t := (*q)[0]
 		*q = append((*q)[:0], (*q)[1:]...)
 		m.space[i]--
-		m.last = now
-		m.mark(&t)
+		m.sentAt = now
+		m.setSync(&t)
 		out = appendBurst(out, &t)
 	}
-	if *keyed && now.Sub(m.last) > hang {
+	if *keyed && now.Sub(m.sentAt) > hang {
 		*keyed = false
 		out = appendFrame(out, dmrStart, 0)
 	}
 	return out
 }
 
-// mark writes the sync word of the modem's side. A hot spot uses the one of a radio.
-func (m *Modem) mark(t *dmr.Traffic) {
+// setSync writes the sync word of the modem's side. A hot spot uses the one of a radio.
+func (m *Modem) setSync(t *dmr.Traffic) {
 	side := dmr.Base
 	if !m.cfg.Duplex {
 		side = dmr.Mobile
@@ -104,8 +104,8 @@ func (m *Modem) mark(t *dmr.Traffic) {
 	}
 }
 
-// take handles a frame that isn't a status.
-func (m *Modem) take(f frame) {
+// handleFrame handles a frame that isn't a status.
+func (m *Modem) handleFrame(f frame) {
 	switch f.command {
 	case data1, data2:
 		t, err := parseBurst(f.command, f.payload)
@@ -113,14 +113,14 @@ func (m *Modem) take(f frame) {
 			m.count("broken")
 			return
 		}
-		if t.Data && t.Type == dmr.Control && m.wakes(&t) {
+		if t.Data && t.Type == dmr.Control && m.handleActivation(&t) {
 			return
 		}
-		m.ears[t.Slot-1].take(t)
+		m.trackers[t.Slot-1].handleBurst(t)
 	case lost1:
-		m.ears[0].lost(1)
+		m.trackers[0].lost(1)
 	case lost2:
-		m.ears[1].lost(2)
+		m.trackers[1].lost(2)
 	case nak:
 		m.count("refused")
 	case ack, getVersion:
@@ -131,8 +131,9 @@ func (m *Modem) take(f frame) {
 	}
 }
 
-// wakes keys the repeater if a radio asks for it. Radios talk only while they hear a repeater's carrier.
-func (m *Modem) wakes(t *dmr.Traffic) bool {
+// handleActivation keys the repeater if a radio asks for it. Radios talk only while they hear a repeater's
+// carrier.
+func (m *Modem) handleActivation(t *dmr.Traffic) bool {
 	block, ok := t.Burst.ControlBlock(dmr.Control)
 	if !ok || dmr.CSBK(block).Opcode() != dmr.OpActivate {
 		return false
@@ -145,8 +146,8 @@ func (m *Modem) wakes(t *dmr.Traffic) bool {
 	return true
 }
 
-// edge makes the header or terminator for the call of a burst.
-func (m *Modem) edge(t dmr.Traffic, of dmr.DataType) dmr.Traffic {
+// boundary makes the header or terminator for the call of a burst.
+func (m *Modem) boundary(t dmr.Traffic, of dmr.DataType) dmr.Traffic {
 	t.Data, t.Type, t.Index = true, of, 0
 	t.Burst = dmr.NewVoiceLC(dmr.BaseData, dmr.SlotType{Colour: m.cfg.Colour, Type: of}, t.Call.LC())
 	return t
@@ -157,11 +158,11 @@ func (m *Modem) repeat(t *dmr.Traffic) {
 	if m.cfg.Duplex {
 		out := *t
 		if out.Burst == (dmr.Burst{}) { // the call was lost, so its terminator has no content
-			out = m.edge(out, dmr.Terminator)
+			out = m.boundary(out, dmr.Terminator)
 		}
 		m.mu.Lock()
-		if q := &m.queue[t.Slot-1]; m.state.Up && len(*q) < queueMost {
-			*q = append(*q, m.lanes[t.Slot-1].repeat(out, time.Now(), m.edge)...)
+		if q := &m.queue[t.Slot-1]; m.state.Up && len(*q) < maxQueued {
+			*q = append(*q, m.slots[t.Slot-1].repeat(out, time.Now(), m.boundary)...)
 		}
 		m.mu.Unlock()
 	}

@@ -31,7 +31,7 @@ func (r *Texts) redirect(v *state.View, m state.Message, t trunk370.Text) (state
 	m.Outside = &state.Outside{Number: strconv.FormatUint(uint64(t.Radio), 10)}
 	site, err := v.Site()
 	if site.Exercise != "" && r.admits(t.Gateway, site.Exercise) {
-		m.Exercise = site.Exercise
+		m.CameInExercise(site.Exercise)
 	}
 	return m, err
 }

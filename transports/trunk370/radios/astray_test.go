@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/record"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 	"github.com/guantong-net/guantong/transports/trunk370"
 )
 
 func TestARadiosTextReachesTheDeskWhenItsGroupAndUnitAreGone(t *testing.T) {
-	site, err := record.New()
+	site, err := memstate.New()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/board"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -18,8 +18,8 @@ import (
 // another node.
 type Namesakes struct {
 	record state.Record
-	began  state.Millis               // the source of older positions is unknown
-	told   *board.Table[state.Millis] // by unit: when a radio last reported its position here
+	began  state.Millis                // the source of older positions is unknown
+	told   *gossip.Table[state.Millis] // by unit: when a radio last reported its position here
 
 	mu    sync.Mutex
 	moved map[fusion.Number][]state.Millis // when radios reported a unit's position at any node, in order
@@ -33,10 +33,10 @@ const (
 )
 
 // NewNamesakes makes Namesakes. open opens the topic that the nodes share.
-func NewNamesakes(r state.Record, now time.Time, open board.Open) *Namesakes {
+func NewNamesakes(r state.Record, now time.Time, open gossip.Open) *Namesakes {
 	n := &Namesakes{record: r, began: state.Millis(now.UnixMilli()), moved: make(map[fusion.Number][]state.Millis)}
-	n.told = board.NewTable[state.Millis](board.TableConfig{Open: open, Name: "radio positions"})
-	n.told.Subscribe(func(c board.Change[state.Millis]) {
+	n.told = gossip.NewTable[state.Millis](gossip.TableConfig{Open: open, Name: "radio positions"})
+	n.told.Subscribe(func(c gossip.Change[state.Millis]) {
 		if unit, err := fusion.ParseNumber(c.Key, 0); err == nil && !c.Gone {
 			n.add(unit, c.Value)
 		}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/transports/trunk370"
 )
 
@@ -18,7 +18,7 @@ import (
 type Deps struct {
 	Record    Record
 	Namesakes *Namesakes
-	Raise     func(key string, alert func() state.Alert) // raises the alert of an alarm: alerting.Alarms.Raise
+	Raise     func(key string, alert func() state.Alert) // raises the alert of an alarm: escalation.Alarms.Raise
 	Log       *slog.Logger
 }
 
@@ -27,7 +27,7 @@ type Reports struct {
 	site    fusion.Site
 	cfg     trunk370.Config
 	carried map[uint32]fusion.Number // the units that the configuration names, by radio
-	d       Deps
+	deps    Deps
 	places  chan trunk370.Fix
 }
 
@@ -40,7 +40,7 @@ const recordWithin = 30 * time.Second
 // NewReports makes the Reports of a system of this site. carried has the units that are known to carry a
 // radio, by its number.
 func NewReports(site fusion.Site, cfg trunk370.Config, carried map[uint32]fusion.Number, d Deps) *Reports {
-	return &Reports{site: site, cfg: cfg, carried: carried, d: d, places: make(chan trunk370.Fix, placesWait)}
+	return &Reports{site: site, cfg: cfg, carried: carried, deps: d, places: make(chan trunk370.Fix, placesWait)}
 }
 
 // Located takes a position that a radio or repeater reports. It doesn't wait.
@@ -58,7 +58,8 @@ func (w *Reports) Run(ctx context.Context) {
 		case f := <-w.places:
 			for _, unit := range w.at(f.Radio) {
 				if err := w.move(ctx, unit, f); err != nil {
-					w.d.Log.Warn("a radio's position was not taken", "gateway", w.cfg.Name, "radio", f.Radio, "unit", unit, "error", err)
+					w.deps.Log.Warn("a radio's position was not taken", "gateway", w.cfg.Name, "radio", f.Radio,
+						"unit", unit, "error", err)
 				}
 			}
 		case <-ctx.Done():
@@ -88,7 +89,8 @@ func (w *Reports) carrier(radio uint32) fusion.Number {
 	if unit := w.carried[radio]; unit != 0 {
 		return unit
 	}
-	if n := fusion.Number(radio); n.Valid() && n.Site() == w.site && w.d.Namesakes.carries(n, w.groups(), time.Now()) {
+	if n := fusion.Number(radio); n.Valid() && n.Site() == w.site &&
+		w.deps.Namesakes.carries(n, w.groups(), time.Now()) {
 		return n
 	}
 	return 0
@@ -96,19 +98,19 @@ func (w *Reports) carrier(radio uint32) fusion.Number {
 
 // move records a unit's position, if the unit exists.
 func (w *Reports) move(ctx context.Context, unit fusion.Number, f trunk370.Fix) error {
-	if _, there := state.Find(w.d.Record, (*state.View).Unit, unit); !there {
+	if _, there := state.Find(w.deps.Record, (*state.View).Unit, unit); !there {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, recordWithin)
 	defer cancel()
 	fix := state.Fix{Unit: unit, Lat: f.Latitude, Lon: f.Longitude, Accuracy: f.Accuracy, At: state.Millis(time.Now().UnixMilli())}
-	w.d.Namesakes.note(fix)
-	return w.d.Record.WriteOrHold(ctx, command.FixSet, fusion.ID{}, fix)
+	w.deps.Namesakes.note(fix)
+	return w.deps.Record.WriteOrHold(ctx, command.FixSet, fusion.ID{}, fix)
 }
 
 // Alarmed raises an alert for a radio's alarm.
 func (w *Reports) Alarmed(a trunk370.Alarm) {
-	w.d.Raise(fmt.Sprintf("radio %s %d %s", a.Gateway, a.Radio, a.Group), func() state.Alert { return w.alert(a) })
+	w.deps.Raise(fmt.Sprintf("radio %s %d %s", a.Gateway, a.Radio, a.Group), func() state.Alert { return w.alert(a) })
 }
 
 // alert returns the alert for the unit that carries the radio, or else for the unit of the slot. If the record
@@ -117,7 +119,7 @@ func (w *Reports) alert(a trunk370.Alarm) state.Alert {
 	out := state.Alert{Group: a.Group, Text: fmt.Sprintf("【%s】电台 %d 发出紧急告警（号码未鉴权）", a.Gateway, a.Radio)}
 	out.Device = fmt.Sprintf("radio %d %s", a.Radio, a.Gateway)
 	for _, unit := range append([]fusion.Number{w.carrier(a.Radio), a.Unit}, w.at(0)...) {
-		if _, there := state.Find(w.d.Record, (*state.View).Unit, unit); there {
+		if _, there := state.Find(w.deps.Record, (*state.View).Unit, unit); there {
 			out.Unit = unit
 			return out
 		}

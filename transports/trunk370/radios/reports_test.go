@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/board"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/radio"
+	"github.com/guantong-net/guantong/fusion/site/gossip"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/testbed/bubble"
-	"github.com/guantong-net/guantong/testbed/owned"
-	"github.com/guantong-net/guantong/testbed/record"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 	"github.com/guantong-net/guantong/transports/trunk370"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
@@ -23,7 +23,7 @@ import (
 // radioSite has units 10821 to 10824. All but the last one are members of the radios' group.
 func radioSite(t *testing.T) (*Reports, func(command.Type, any)) {
 	t.Helper()
-	r, err := record.New()
+	r, err := memstate.New()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func radioSite(t *testing.T) (*Reports, func(command.Type, any)) {
 	}
 	cfg := trunk370.Config{Slots: []trunk370.Slot{{Number: 1, Unit: 10870, Routes: []radio.Route{{Group: 10001, Address: 1}}}, {Number: 2, Unit: 10870}}}
 	return NewReports(1, cfg, map[uint32]fusion.Number{4602002: 10824}, Deps{
-		Record: r, Namesakes: NewNamesakes(r, time.Now().Add(-time.Second), board.Alone), Log: slog.New(slog.DiscardHandler),
+		Record: r, Namesakes: NewNamesakes(r, time.Now().Add(-time.Second), gossip.Alone), Log: slog.New(slog.DiscardHandler),
 	}), do
 }
 
@@ -52,7 +52,7 @@ func TestAPositionIsOfTheUnitThatCarriesTheRadio(t *testing.T) {
 	phone, radio := state.Fix{Unit: 10822, Lat: 28, Lon: 120, At: now}, state.Fix{Unit: 10823, Lat: 28, Lon: 120, At: now}
 	do(command.FixSet, phone)
 	do(command.FixSet, radio)
-	w.d.Namesakes.note(radio)
+	w.deps.Namesakes.note(radio)
 	for name, test := range map[string]struct {
 		radio uint32
 		want  []fusion.Number
@@ -77,7 +77,7 @@ func TestAPositionThatTheRecordDidNotTakeHoldsUpNoneAfterIt(t *testing.T) {
 	fix := state.Fix{Unit: 10823, Lat: 28, Lon: 120, At: state.Millis(time.Now().UnixMilli())}
 	do(command.FixSet, fix)
 	for range 3 { // only the first one is in the record
-		w.d.Namesakes.note(fix)
+		w.deps.Namesakes.note(fix)
 		if got := w.at(10823); !slices.Equal(got, []fusion.Number{10823}) {
 			t.Fatalf("%v", got)
 		}
@@ -106,16 +106,16 @@ func TestAnAlarmOfAnUnknownUnitIsOfTheRepeater(t *testing.T) {
 }
 
 // bus carries the messages of a topic between nodes.
-type bus []board.Handler
+type bus []gossip.Handler
 
-func (b *bus) open(_ string, h board.Handler) board.Topic {
+func (b *bus) open(_ string, h gossip.Handler) gossip.Topic {
 	*b = append(*b, h)
 	return busTopic{b, h}
 }
 
 type busTopic struct {
 	bus *bus
-	own board.Handler
+	own gossip.Handler
 }
 
 func (busTopic) Send(string, []byte) {}
@@ -133,7 +133,7 @@ func TestEveryNodeKnowsWhichPositionsCameFromRadios(t *testing.T) {
 	w, do := radioSite(t)
 	var site bus
 	began := time.Now().Add(-time.Minute)
-	a, b := NewNamesakes(w.d.Record, began, site.open), NewNamesakes(w.d.Record, began, site.open)
+	a, b := NewNamesakes(w.deps.Record, began, site.open), NewNamesakes(w.deps.Record, began, site.open)
 	now := time.Now()
 	fix := state.Fix{Unit: 10821, Lat: 28, Lon: 120, At: state.Millis(now.Add(-time.Second).UnixMilli())}
 	for range 2 * movesKept { // only the first one is in the record
@@ -156,13 +156,13 @@ func TestEveryNodeKnowsWhichPositionsCameFromRadios(t *testing.T) {
 func TestAPositionIsWrittenDown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		w, _ := radioSite(t)
-		server := owned.New(t)
-		texts := NewTexts(w.d.Record, state.Exercise{}.Admits, server.Log())
-		defer owned.New(t).Run(texts.Run)()
+		server := leaks.New(t)
+		texts := NewTexts(w.deps.Record, state.Exercise{}.Admits, server.Log())
+		defer leaks.New(t).Run(texts.Run)()
 		defer server.Run(func(ctx context.Context) error { w.Run(ctx); return nil })()
 		w.Located(trunk370.Fix{Radio: 10821, Place: dmr.Place{Latitude: 28, Longitude: 120}})
 		synctest.Wait()
-		if at, known := state.Find(w.d.Record, (*state.View).Fix, 10821); !known || at.Lat != 28 {
+		if at, known := state.Find(w.deps.Record, (*state.View).Fix, 10821); !known || at.Lat != 28 {
 			t.Errorf("%+v", at)
 		}
 	})

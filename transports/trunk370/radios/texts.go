@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/command"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/transports/trunk370"
 )
 
@@ -25,6 +25,7 @@ type Texts struct {
 	admits func(gateway, mark string) bool
 	log    *slog.Logger
 	heard  chan trunk370.Text
+	newest uint64 // the Seq of the newest message seen; only follow uses it
 
 	mu    sync.Mutex
 	ways  []route
@@ -124,11 +125,11 @@ func (r *Texts) routeOf(t trunk370.Text) (route, bool) {
 	return r.ways[i], true
 }
 
-// follow sends messages to radios.
+// follow sends new messages to radios.
 func (r *Texts) follow(ctx context.Context) {
 	for {
 		err := r.record.Follow(ctx, func() error { return nil }, func(e state.Event) {
-			if m, is := e.Data.(state.Message); is {
+			if m, is := e.Data.(state.Message); is && r.isNew(m) {
 				r.send(m)
 			}
 		})
@@ -137,6 +138,14 @@ func (r *Texts) follow(ctx context.Context) {
 		}
 		// Events were missed: old messages aren't worth air time.
 	}
+}
+
+// isNew is false when the record tells of a message again, because it has expired, was read or got its files. On
+// the air that would look like a new order.
+func (r *Texts) isNew(m state.Message) bool {
+	fresh := m.Seq > r.newest && !m.Expired && !m.Keep && !m.ReadAtDesk()
+	r.newest = max(r.newest, m.Seq)
+	return fresh
 }
 
 // send sends a message to the radios of its groups, and to those that wrote as the units that it is addressed

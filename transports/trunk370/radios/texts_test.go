@@ -11,7 +11,7 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370"
 )
 
-// writer state.Record the texts that go to radios.
+// writer records the texts that go to radios.
 type writer struct{ sent []string }
 
 func (w *writer) Name() string { return "dmr" }
@@ -67,5 +67,23 @@ func TestAnExercisesMessageGoesMarkedAndOnlyToRadiosThatTakePart(t *testing.T) {
 	r.send(m)
 	if want := []string{"1 10001 0 【演练】撤离"}; !slices.Equal(w.sent, want) {
 		t.Errorf("%q", w.sent)
+	}
+}
+
+func TestAMessageThatOnlyChangedIsNotSentAgain(t *testing.T) {
+	r := textSlots(&writer{})
+	for i, test := range []struct {
+		m    state.Message
+		want bool
+	}{
+		{state.Message{Seq: 3, Expired: true}, false}, // from before this node started
+		{state.Message{Seq: 4, Plea: &state.Plea{ReadBy: "zhang"}}, false},
+		{state.Message{Seq: 7}, true},
+		{state.Message{Seq: 7}, false},
+		{state.Message{Seq: 8, Plea: &state.Plea{}}, true},
+	} {
+		if got := r.isNew(test.m); got != test.want {
+			t.Errorf("event %d is new: %t", i, got)
+		}
 	}
 }

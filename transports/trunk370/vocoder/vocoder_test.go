@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
-	"github.com/guantong-net/guantong/testbed/owned"
-	"github.com/guantong-net/guantong/testbed/peer/trunked"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/testbed/fake/trunked"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
@@ -60,7 +60,7 @@ func (b *bench) pull(out bool) {
 func plugIn(t *testing.T, b *bench) *Port {
 	t.Helper()
 	p := New(Config{Open: b.open, Again: time.Millisecond})
-	owned.New(t).Run(p.Run)
+	leaks.New(t).Run(p.Run)
 	within(t, "the chip is there", func() bool { return p.State().Up })
 	return p
 }

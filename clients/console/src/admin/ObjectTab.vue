@@ -6,21 +6,21 @@ import { fieldsOf, saveContact } from '../people/edit'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
-import { plain } from '../typed/text'
+import { plain } from '../input/text'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import LongList from '../ui/LongList.vue'
 import { toast } from '../ui/toast'
 import { del, put } from '../wire/http'
 import ShadowNote from '../calls/ShadowNote.vue'
-import PhoneState from '../phones/PhoneState.vue'
-import StrangePhones from '../phones/StrangePhones.vue'
+import PhoneState from '../telephones/PhoneState.vue'
+import StrangePhones from '../telephones/StrangePhones.vue'
 import type { Kind, Row } from './kinds'
 import { dialled } from './kinds'
 import ObjectForm from './ObjectForm.vue'
 import type { Credential } from './sheets'
 
-const InviteDialog = defineAsyncComponent(() => import('../invite/InviteDialog.vue'))
+const InviteDialog = defineAsyncComponent(() => import('../phone/invite/InviteDialog.vue'))
 const props = defineProps<{ kind: Kind }>()
 const emit = defineEmits<{ credentials: [Credential[]] }>()
 const { t, te } = useI18n()

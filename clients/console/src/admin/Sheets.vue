@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import Icon from '../ui/Icon.vue'
 import { computed } from 'vue'
-import { server } from '../phones/store'
+import { server } from '../telephones/store'
 import { useSession } from '../session/store'
 import type { Credential } from './sheets'
 defineProps<{ list: Credential[] }>()

@@ -1,6 +1,10 @@
 import type { Right } from '../session/store'
-import type { Extension, Group, Position, Unit, User } from '../wire/types'
-import { precedences, roles } from '../wire/types'
+import type { Extension, Group, Position, Role, Unit, User } from '../wire/types'
+import { precedences } from '../ui/precedences'
+
+const roles: Role[] = [
+  'dispatcher', 'commander', 'operator', 'auditor', 'unit', 'system_admin', 'security_admin', 'audit_admin',
+]
 
 export interface Field {
   name: string

@@ -7,7 +7,7 @@ import { useFloor } from '../floor/store'
 import { useMessages } from '../messages/store'
 import CallButton from '../people/CallButton.vue'
 import { usePeople } from '../people/store'
-import { usePlot } from '../plot/store'
+import { usePlot } from '../map/store'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -25,6 +25,7 @@ import { alertWords } from './words'
 import FileButton from '../duty/FileButton.vue'
 import ClearDialog from './ClearDialog.vue'
 import DeclareReal from '../plans/DeclareReal.vue'
+import EndExercise from '../plans/EndExercise.vue'
 import RealMark from '../plans/RealMark.vue'
 
 const alerts = useAlerts()
@@ -40,6 +41,7 @@ onMounted(() => { if (!sites.loaded) void sites.load() }) // for the names of ot
 const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 1 : 0))
 /** A unit sees its group's alerts and who handles them, but only dispatchers can take or close them. */
 const may = computed(() => session.has('talk_anywhere'))
+const realInExercise = computed(() => may.value && !!session.site?.exercise && alerts.open.some((a) => !a.exercise))
 /** The alert's position, or the unit's last known position if the alert has none. */
 function place(a: Alert): string {
   const p = plot.placeOf(a)
@@ -75,6 +77,9 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
 
 <template>
   <section v-if="alerts.open.length" class="alerts scroll" :aria-label="$t('alerts.title')" v-bind="hold">
+    <p v-if="realInExercise" class="marked" data-testid="answer-marked">
+      <b>{{ $t('exercise.answer_marked') }}</b> <EndExercise class="small primary" />
+    </p>
     <LongList v-slot="{ row: a }" :rows="placed" :by="(a) => a.id" :step="8" :height="48">
       <div class="alert" :class="[a.state, { night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`" :data-state="a.state">
         <span class="icon" :class="{ pulse: a.state === 'raised' }" aria-hidden="true"><Icon name="siren" /></span>
@@ -120,6 +125,7 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
 
 <style scoped>
 .alerts { max-height: 11.5rem; overflow: auto; }
+.marked { margin: 0; padding: .15rem .8rem; background: var(--bad-bg); border-left: .5rem solid var(--bad); }
 .alert { display: flex; gap: .6rem; align-items: center; padding: .3rem .8rem; border-left: .5rem solid; }
 .raised { background: var(--alarm); color: var(--alarm-ink); border-color: var(--alarm-dim); font-size: 1.1rem; }
 .acknowledged { background: var(--wait-bg); border-color: var(--wait); }

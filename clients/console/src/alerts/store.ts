@@ -82,8 +82,8 @@ export const useAlerts = defineStore('alerts', () => {
     sounding.add(a?.id ?? String(m.alert ?? ''))
   })
   record.watch((ev) => {
-    if (ev.type !== 'alert' || ev.gone) return
-    const a = ev.data as Alert
+    if (ev.type !== 'alert' || !ev.data) return
+    const a = ev.data
     if (a.state === 'raised' && a.stage === 0) voice.tones.sound('revoked')
     if (a.state !== 'raised') sounding.delete(a.id)
     for (const press of a.gathered ?? []) record.alerts.delete(press) // it sounded before it was recorded

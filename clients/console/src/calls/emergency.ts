@@ -1,4 +1,4 @@
-import { telephone, plain } from '../typed/text'
+import { telephone, plain } from '../input/text'
 import type { Num } from '../wire/types'
 
 /** The server's table from dialled digits, with and without the outside prefix, to emergency numbers. */

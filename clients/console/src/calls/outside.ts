@@ -1,4 +1,4 @@
-import { plain, telephone } from '../typed/text'
+import { plain, telephone } from '../input/text'
 
 /** Finds the one telephone number in copied text such as 张三 138 5771 2345, or gives ''. */
 export function outsideNumber(text: string): string {

@@ -8,10 +8,8 @@ import { useRecord } from '../record/store'
 import { toast } from '../ui/toast'
 import { ringWhile } from '../voice/ringer'
 import { all, post } from '../wire/http'
-import type { CallInfo, ID, Num } from '../wire/types'
+import type { CallInfo, ID, Num, Placing } from '../wire/types'
 import { isMissed } from './direction'
-
-export interface Placing { to?: Num; digits?: string; trunk?: string; group?: Num; floor?: boolean; notice?: ID }
 
 /** The number in an outside caller's ID: "张3 <13800001234>", or the number alone. */
 export const callerID = (from: string): string => (/<([^<>]*)>$/.exec(from)?.[1] ?? from).replace(/[^\d+*#]/g, '')

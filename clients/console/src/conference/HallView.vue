@@ -10,7 +10,7 @@ import { now, span } from '../ui/time'
 import { toast } from '../ui/toast'
 import { filmFault, useFilm } from '../video/film'
 import type { What } from '../video/session'
-import type { Conference } from '../wire/types'
+import type { Act, Conference } from '../wire/types'
 import CallDialog from './CallDialog.vue'
 import MinutesList from './MinutesList.vue'
 import PersonRow from './PersonRow.vue'
@@ -29,7 +29,7 @@ const showing = ref(false)
 const decision = ref('')
 const c = computed(() => props.conference)
 const there = computed(() => store.persons.filter((p) => p.there).length)
-const act = (act: string, more: object = {}) => attempt(() => store.act(c.value, { act, ...more }))
+const act = (act: Act, more: object = {}) => attempt(() => store.act(c.value, { act, ...more }))
 async function end() { if (await ask(t('conference.end_sure', { name: c.value.name }), t('conference.end'), true)) await act('end') }
 async function decide() { const text = decision.value.trim(); if (text && await act('decide', { text })) decision.value = '' }
 /** Whether this conference sees the camera or screen. One that others already see can be shared here, too. */

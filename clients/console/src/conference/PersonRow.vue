@@ -4,14 +4,15 @@ import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { span } from '../ui/time'
-import type { Conference } from '../wire/types'
+import type { Act, Conference } from '../wire/types'
 import type { Person } from './rules'
 import { useConference } from './store'
 
 const props = defineProps<{ conference: Conference; person: Person }>()
 const store = useConference()
 const { t } = useI18n()
-const act = (act: string, on = false) => attempt(() => store.act(props.conference, { act, on, who: props.person.who }))
+const act = (act: Act, on = false) =>
+  attempt(() => store.act(props.conference, { act, on, who: props.person.who }))
 async function remove() { if (await ask(t('conference.remove_sure', { name: props.person.name }), t('conference.remove'), true)) await act('remove', true) }
 async function lead() { if (await ask(t('conference.lead_sure', { name: props.person.name }), t('conference.lead'))) {
   await attempt(() => store.act(props.conference, { act: 'lead', units: [props.person.unit!] }))

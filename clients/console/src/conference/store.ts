@@ -7,13 +7,11 @@ import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { toast } from '../ui/toast'
 import { WireError, get, post } from '../wire/http'
-import type { Attendee, Conference, ID, Indication, Minute, Num } from '../wire/types'
+import type { Attendee, Conference, ConferenceDeed, ConferenceInfo, ID, Indication, Minute, Num } from '../wire/types'
 import { isThere, mayLead, people, personOf, pictures } from './rules'
 import { useFilm } from '../video/film'
 import { useVideo } from '../video/store'
 import { Word } from './word'
-
-export interface Deed { act: string; on?: boolean; who?: string; units?: Num[]; number?: string; digits?: string; trunk?: string; source?: ID; text?: string }
 
 /** The site's conferences (会商), and the one that this page has joined. */
 export const useConference = defineStore('conference', () => {
@@ -59,7 +57,7 @@ export const useConference = defineStore('conference', () => {
   async function load(c: Conference): Promise<void> {
     const asked = events
     const older = (key: string) => (told.get(key) ?? 0) > asked
-    const info = await get<{ conference: Conference; attendees: Attendee[]; minutes: Minute[] }>(`/conferences/${c.id}`)
+    const info = await get<ConferenceInfo>(`/conferences/${c.id}`)
     if (!older(c.id)) record.conferences.set(c.id, info.conference)
     for (const a of info.attendees) if (!older(`${a.conference}/${a.who}`)) record.attendees.set(`${a.conference}/${a.who}`, a)
     for (const m of info.minutes) record.minutes.set(m.id, m)
@@ -90,7 +88,7 @@ export const useConference = defineStore('conference', () => {
     floor.setOpenLine(on, 'conference')
     if (now.value) link.tell('mic', { talk: talkOf(now.value), on })
   }
-  const act = (c: Conference, d: Deed) => post<Conference>(`/conferences/${c.id}/acts`, d)
+  const act = (c: Conference, d: ConferenceDeed) => post<Conference>(`/conferences/${c.id}/acts`, d)
 
   const word = new Word((a) => a.conference === now.value?.id && isMe(a), () => openMic(false))
   watch(() => me.value?.silent, (silent) => { if (silent && mic.value) openMic(false) }) // muted while this page was away

@@ -18,7 +18,7 @@ export class Word {
   constructor(here: (a: Attendee) => boolean, private shut: () => void) {
     // If the person wasn't muted, the only sign is that the chair lowers the raised hand.
     useRecord().watch((ev) => {
-      const a = ev.type === 'attendee' ? ev.data as Attendee | undefined : undefined
+      const a = ev.type === 'attendee' ? ev.data : undefined
       if (!a || !here(a)) return
       if (this.asks && !a.hand.on && !a.muted.on && a.muted.at === a.hand.at) this.give()
       this.asks = a.hand.on

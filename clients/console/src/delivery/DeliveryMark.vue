@@ -1,5 +1,6 @@
 <script setup lang="ts">
-import { toneOf, type DeliveryState } from './delivery'
+import type { DeliveryState } from '../wire/types'
+import { toneOf } from './delivery'
 import { deliveryWords } from './words'
 
 defineProps<{ state: DeliveryState; count?: number; reason?: string; needsConfirmation?: boolean }>()

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
+import type { Counts } from '../wire/types'
 import DeliveryMark from './DeliveryMark.vue'
-import { deliveryStates, meantOf, worstOf, type Tally, type Unreached } from './delivery'
+import { deliveryStates, meantOf, worstOf, type UnreachedLine } from './delivery'
 import { deliveryWords } from './words'
 
-const props = defineProps<{ tally: Tally; unreached?: Unreached[]; needsConfirmation?: boolean }>()
-defineSlots<{ action?: (props: { who: Unreached }) => unknown }>()
+const props = defineProps<{ tally: Counts; unreached?: UnreachedLine[]; needsConfirmation?: boolean }>()
+defineSlots<{ action?: (props: { who: UnreachedLine }) => unknown }>()
 
 const shownAtFirst = 3
 const unfolded = ref(false)

@@ -1,8 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { Summary } from '../wire/types'
 import { meantOf } from './delivery'
 import DeliverySummary from './DeliverySummary.vue'
-import { inWords, reachWords, type Summary } from './summary'
+import { inWords, reachWords } from './summary'
 
 /** Shows the server's summary: those who aren't reached, then the counts of people and of other sites. */
 const props = defineProps<{ summary: Summary }>()

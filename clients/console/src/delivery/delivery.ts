@@ -1,8 +1,7 @@
-/** How far something got with one recipient. Only the recipient's own word makes it delivered or confirmed. */
-export type DeliveryState = 'waiting' | 'sent' | 'delivered' | 'confirmed' | 'unreachable'
+import type { Counts, DeliveryState } from '../wire/types'
 
 /** A person, a site or an outlet that is meant to get something, and wasn't reached. */
-export interface Unreached {
+export interface UnreachedLine {
   key: string | number
   name: string
   reason: string
@@ -10,22 +9,19 @@ export interface Unreached {
   advice: string
 }
 
-/** The recipients in each state. Each recipient counts once, so the sum is everybody who was meant. */
-export type Tally = Partial<Record<DeliveryState, number>>
-
 /** The states in the order in which they are shown, the worst first. */
 export const deliveryStates: readonly DeliveryState[] = ['unreachable', 'waiting', 'sent', 'delivered', 'confirmed']
 
-export function tallyOf(states: Iterable<DeliveryState>): Tally {
-  const tally: Tally = {}
+export function tallyOf(states: Iterable<DeliveryState>): Counts {
+  const tally: Counts = {}
   for (const state of states) tally[state] = (tally[state] ?? 0) + 1
   return tally
 }
 
-export const meantOf = (tally: Tally): number => deliveryStates.reduce((n, state) => n + (tally[state] ?? 0), 0)
+export const meantOf = (tally: Counts): number => deliveryStates.reduce((n, state) => n + (tally[state] ?? 0), 0)
 
 /** The state of the whole is that of its worst recipient. Something for nobody has reached nobody. */
-export const worstOf = (tally: Tally): DeliveryState => deliveryStates.find((state) => tally[state]) ?? 'unreachable'
+export const worstOf = (tally: Counts): DeliveryState => deliveryStates.find((state) => tally[state]) ?? 'unreachable'
 
 /** The colour of a state. Where a confirmation is wanted, a delivery alone isn't green. */
 export function toneOf(state: DeliveryState, needsConfirmation = false): 'good' | 'warn' | 'bad' {

@@ -2,8 +2,7 @@ import { defineStore } from 'pinia'
 import { shallowReactive, watch } from 'vue'
 import { useRecord } from '../record/store'
 import { get } from '../wire/http'
-import type { ID, List } from '../wire/types'
-import type { Summary } from './summary'
+import type { ID, List, Summary } from '../wire/types'
 
 /** Presence and links make no events, so whatever isn't done is asked for again at this interval. */
 const AGAIN_MS = 5000

@@ -1,24 +1,13 @@
 import { computed } from 'vue'
-import { en, zh } from '../i18n/reach'
+import { en, zh } from './reach_texts'
 import { useSettings } from '../ui/settings'
-import type { ID, Num } from '../wire/types'
-import type { DeliveryState, Tally, Unreached } from './delivery'
-
-/** A site or a person that the server names as not reached. */
-export interface Missed {
-  site?: number; unit?: Num; name: string; reason: string; obstacle?: string; advice: string; people?: number; telephone?: string
-}
-
-/** How far something has come with everybody who was meant (fusion/delivery). Only `done` may be shown in green. */
-export interface Summary {
-  id: ID; step?: number; state: DeliveryState; needs_confirmation?: boolean; done: boolean
-  people: Tally; sites: Tally; unreached: Missed[]; more?: number; signal_only?: string[]
-}
+import type { Unreached } from '../wire/types'
+import type { UnreachedLine } from './delivery'
 
 export const reachWords = computed(() => (useSettings().locale === 'en' ? en : zh))
 
 /** Puts the server's entry into words. A newer server may know more reasons than this page. */
-export function inWords(x: Missed): Unreached {
+export function inWords(x: Unreached): UnreachedLine {
   const words = reachWords.value
   const name = x.name || (x.site ? words.site(x.site) : String(x.unit))
   return {

@@ -1,5 +1,5 @@
 import { computed } from 'vue'
-import { en, zh } from '../i18n/delivery'
+import { en, zh } from './state_texts'
 import { useSettings } from '../ui/settings'
 
 /** These texts don't go through vue-i18n, because the phone's page doesn't load the console's. */

@@ -28,7 +28,7 @@ async function write() {
   busy.value = true
   const done = await attempt(async () => {
     const e = await duty.write(text.value.trim(), { incident: under.value || undefined, corrects: props.corrects }, id)
-    if (e.held) toast(t('duty.held'), 'warn')
+    if ('held' in e && e.held) toast(t('duty.held'), 'warn')
   })
   busy.value = false
   if (!done) return

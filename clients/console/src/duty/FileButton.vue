@@ -2,15 +2,14 @@
 import { computed } from 'vue'
 import { markedTitle } from '../plans/marked'
 import { attempt } from '../ui/fault'
-import type { ID } from '../wire/types'
+import type { ID, IncidentThing } from '../wire/types'
 import { useDuty } from './store'
-import type { Thing } from './types'
 
 /**
  * Files a thing under an incident by one click: this position's incident, or the only open one. A list offers
  * the others. A quiet button is shown only while an incident is open.
  */
-const props = defineProps<{ thing: Thing; title?: string; quiet?: boolean }>()
+const props = defineProps<{ thing: IncidentThing; title?: string; quiet?: boolean }>()
 const duty = useDuty()
 const under = computed(() => duty.under(props.thing))
 const target = computed(() => {

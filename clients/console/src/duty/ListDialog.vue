@@ -7,11 +7,11 @@ import { attempt } from '../ui/fault'
 import LongList from '../ui/LongList.vue'
 import Modal from '../ui/Modal.vue'
 import { now, span } from '../ui/time'
+import type { Incident, IncidentThing } from '../wire/types'
 import { useDuty } from './store'
-import type { Incident, Thing } from './types'
 
 /** All open incidents, to view one or to file a thing under it. */
-const props = defineProps<{ thing?: Thing }>()
+const props = defineProps<{ thing?: IncidentThing }>()
 const emit = defineEmits<{ close: [] }>()
 const duty = useDuty()
 const typed = ref('')

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { ref } from 'vue'
+import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import type { Opening } from './store'
@@ -8,6 +9,7 @@ import { useDuty } from './store'
 const props = defineProps<{ from: Opening }>()
 const emit = defineEmits<{ close: [] }>()
 const duty = useDuty()
+const session = useSession()
 const title = ref((props.from.title ?? '').replace(/\s+/g, ' ').trim().slice(0, 40))
 const place = ref('')
 const level = ref(0)
@@ -26,6 +28,7 @@ async function open() {
 <template>
   <Modal :title="$t('duty.open')" @close="emit('close')">
     <form id="incident-open" class="form" @submit.prevent="open">
+      <p v-if="session.site?.exercise" class="warn">{{ $t('exercise.incident_marked') }}</p>
       <label class="field">
         <span>{{ $t('duty.title') }}</span>
         <input v-model="title" autofocus maxlength="40" data-testid="incident-title" :placeholder="$t('duty.title_hint')" />

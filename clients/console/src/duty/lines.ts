@@ -9,14 +9,19 @@ import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { clock, day, span } from '../ui/time'
 import { word, writerOf } from '../warnings/words'
-import type { Alert, CallRecord, Handover, Message, Receipt, RollCall, RollEntry } from '../wire/types'
-import type { Entry, Happenings, LoggedNotice, Shortfall, Thing } from './types'
+import type {
+  Alert, CallRecord, Entry, Handover, IncidentChange, IncidentInfo, IncidentThing, ItemKind, LoggedNotice, Message,
+  Receipt, RollCall, RollEntry, ShiftLog, Shortfall,
+} from '../wire/types'
+
+/** What happened at a position during a period, or in an incident. */
+export type Happenings = Partial<ShiftLog & IncidentInfo>
 
 /** One line of the log, as the page and the exported table show it. */
 export interface Line {
   at: number; kind: string; text: string; by: string; id: string
   /** The object of this line, so that it can be filed under an incident. */
-  thing?: Thing
+  thing?: IncidentThing
   /** A corrected entry is struck through and stands before its correction. */
   struck?: boolean
   entry?: Entry
@@ -26,7 +31,7 @@ export interface Line {
 export function linesOf(h: Happenings): Line[] {
   const { t } = i18n.global
   const record = useRecord()
-  const line = (kind: string, at: number, id: string, by: string | undefined, text: string, thing?: Thing['kind']): Line =>
+  const line = (kind: string, at: number, id: string, by: string | undefined, text: string, thing?: ItemKind): Line =>
     ({ kind, at, id: kind + id, by: writerOf(by ?? ''), text: text.replace(/\s+/g, ' ').trim(), thing: thing && { kind: thing, key: id } })
   const entries = h.entries ?? []
   const lines = [
@@ -35,7 +40,9 @@ export function linesOf(h: Happenings): Line[] {
       : line('message', m.at, m.id, m.by, messageText(m, h.receipts ?? []), 'message'))),
     ...(h.alerts ?? []).map((a) => line('alert', a.raised, a.id, a.by, alertText(a), 'alert')),
     ...(h.calls ?? []).map((c) => line('call', c.start, c.id, c.by, callText(c), 'call')),
-    ...(h.roll_calls ?? []).map((r) => line(r.order ? 'order' : 'roll_call', r.start, r.id, r.by, rollText(r), 'order')),
+    ...(h.roll_calls ?? []).map((r) => line(r.order ? 'order' : 'roll_call', r.start, r.id, r.by, rollText(r, h), 'order')),
+    ...(h.exercises ?? []).map((x) => line('exercise', x.at, `${x.id}${x.ended ? ' end' : ''}`, x.by,
+      `${t(x.ended ? 'exercise.stop' : 'exercise.start')}：${x.name}`)),
     ...(h.notices ?? []).map((x) => line(x.kind === 'call_list' ? x.kind : 'warning', x.at, x.id, x.by, noticeText(x))),
     ...(h.shortfalls ?? []).map((x) => line('shortfall', x.at, x.id, x.by, shortfallText(x))),
     ...(h.handovers ?? []).map((x) => line('handover', x.at, x.id, x.to || x.from, handoverText(x))),
@@ -63,7 +70,8 @@ export function linesOf(h: Happenings): Line[] {
 function messageText(m: Message, receipts: Receipt[]): string {
   const { t } = i18n.global
   const n = useRecord().nameOf
-  const said = `${n(m.from)} → ${m.to.map(n).join('、')}：${textOf(m) || t('messages.files')}`
+  const words = `${n(m.from)} → ${m.to.map(n).join('、')}：${textOf(m) || t('messages.files')}`
+  const said = m.plea ? `${words} · ${readerText(m.plea.read_by)}` : words
   if (!m.sign) return said
   const signed = receipts.filter((r) => r.message === m.id && r.state === 'signed')
   const names = signed.map((r) => `${n(r.recipient)} ${clock(r.steps.find((s) => s.state === 'signed')?.at ?? m.at)}`).join('、')
@@ -73,8 +81,12 @@ function messageText(m: Message, receipts: Receipt[]): string {
 /** A text by SMS, satellite telephone or Beidou. Its label has the sender's number. */
 function outsideText({ outside, text }: Message): string {
   const { t } = i18n.global
-  const read = outside?.read_by ? t('duty.text_read', { who: useRecord().personOf(outside.read_by) }) : t('duty.text_unread')
-  return `${outside?.name || t('warnings.outside.stranger')}：${text} · ${read}`
+  return `${outside?.name || t('warnings.outside.stranger')}：${text} · ${readerText(outside?.read_by)}`
+}
+
+function readerText(user: string | undefined): string {
+  const { t } = i18n.global
+  return user ? t('duty.text_read', { who: useRecord().personOf(user) }) : t('duty.text_unread')
 }
 
 function alertText(a: Alert): string {
@@ -96,16 +108,18 @@ function callText(c: CallRecord): string {
 }
 
 /** A roll-call or an order with its whole list, because the log is printed and signed. */
-function rollText(r: RollCall): string {
+function rollText(r: RollCall, h: Happenings): string {
   const { t } = i18n.global
   const record = useRecord()
   const name = (x: RollEntry) => nameWithSite(x.unit, x.name)
   const [yes, no] = [confirmed(r), missing(r)]
+  const signalOnly = h.signal_only?.find((x) => x.order === r.id)?.names.join('、')
   const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personOf(how(x).user) })}）` : '')
   return [
     [r.order, groupsOf(r).map(record.nameOf).join('、')].filter(Boolean).join(' · '), yes.length
       && t('log.confirmed', { n: yes.length, all: r.called.length, names: yes.map((x) => `${name(x)} ${clock(x.at ?? r.start)}${means(x)}`).join('、') }),
     no.length && t('log.unconfirmed', { n: no.length, names: no.map(name).join('、') }),
+    signalOnly && t('duty.signal_only', { names: signalOnly }),
   ].filter(Boolean).join(' · ')
 }
 
@@ -133,7 +147,7 @@ function handoverText(h: Handover): string {
 function entryText(e: Entry): string {
   const { t } = i18n.global
   const n = useRecord().nameOf
-  const c = e.change ?? {}
+  const c: Partial<IncidentChange> = e.change ?? {}
   switch (e.kind) {
     case 'patched': case 'parted': return `${e.text}：${(e.groups ?? []).map(n).join(' + ')}`
     case 'incident': {

@@ -7,14 +7,15 @@ import { clock } from '../ui/time'
 import { toast } from '../ui/toast'
 import { all, del, patch, post, put } from '../wire/http'
 import { newID } from '../wire/id'
-import type { Event, Handover, ID, Num, Position } from '../wire/types'
-import type { Entry, Incident, IncidentItem, Thing } from './types'
+import type {
+  Entry, Event, Handover, Held, ID, Incident, IncidentItem, IncidentThing, Num, Position,
+} from '../wire/types'
 
 /** How long the notice of a takeover stays on the screen. */
 const TOLD_MS = 10 * 60e3
 
 /** A thing from which an incident is being opened, with a suggested title. */
-export interface Opening { thing?: Thing; title?: string }
+export interface Opening { thing?: IncidentThing; title?: string }
 
 /** The open incidents, the things filed under them, and the duty log's entries. */
 export const useDuty = defineStore('duty', () => {
@@ -28,7 +29,7 @@ export const useDuty = defineStore('duty', () => {
   const opening = ref<Opening>()
   const shown = ref<ID>()
   /** The list of all open incidents is shown, to view one or to file a thing. */
-  const choosing = ref<{ thing?: Thing }>()
+  const choosing = ref<{ thing?: IncidentThing }>()
   const writing = ref(false)
 
   const reads = computed(() => session.has('talk_anywhere') || session.has('replay_all'))
@@ -37,7 +38,7 @@ export const useDuty = defineStore('duty', () => {
   /** The incident that this position works on. The server files the position's new items there. */
   const current = computed(() => open.value.find((x) => x.id === session.position?.incident))
   /** A page shows hundreds of things, mostly unfiled. Only filed ones need the search. */
-  function under(t: Thing): Incident[] {
+  function under(t: IncidentThing): Incident[] {
     const of = filed.get(`${t.kind}/${t.key}`)
     return of?.size ? open.value.filter((x) => of.has(x.id)) : []
   }
@@ -59,10 +60,10 @@ export const useDuty = defineStore('duty', () => {
     else if (h.from === session.name) left = h.position
   }
   record.watch((ev: Event) => {
-    if (ev.type === 'handover' && !ev.gone) tellTaken(ev.data as Handover)
+    if (ev.type === 'handover' && ev.data) tellTaken(ev.data)
     if (!['incident', 'incident_item', 'entry'].includes(ev.type)) return
     if (ev.type === 'incident' && ev.gone) incidents.delete(ev.key)
-    else if (ev.type === 'incident') incidents.set(ev.key, ev.data as Incident)
+    else if (ev.type === 'incident' && ev.data) incidents.set(ev.key, ev.data)
     if (ev.type === 'incident_item') mark(ev.key, !!ev.gone)
     changes.value++
   })
@@ -83,12 +84,12 @@ export const useDuty = defineStore('duty', () => {
     void load().catch(() => undefined)
   }, { immediate: true })
 
-  async function start(q: { title: string; place?: string; level?: number }, thing?: Thing): Promise<void> {
+  async function start(q: { title: string; place?: string; level?: number }, thing?: IncidentThing): Promise<void> {
     const x = await post<Incident>('/incidents', { ...q, ...thing })
     incidents.set(x.id, x)
     if (session.position && !current.value) await workOn(x.id)
   }
-  const file = (incident: ID, t: Thing) => post(`/incidents/${incident}/items`, { kind: t.kind, key: t.key })
+  const file = (incident: ID, t: IncidentThing) => post(`/incidents/${incident}/items`, { kind: t.kind, key: t.key })
   const unfile = (i: IncidentItem) => del(`/incidents/${i.incident}/items/${i.kind}/${i.key}`)
   const change = (incident: ID, q: Partial<Incident>) => patch<Incident>(`/incidents/${incident}`, q)
   async function workOn(incident: ID | undefined): Promise<void> {
@@ -96,7 +97,8 @@ export const useDuty = defineStore('duty', () => {
     if (desk && session.me) session.me.position = await put<Position>(`/positions/${desk.number}/incident`, { incident: incident ?? '' })
   }
   /** Writes a line. Retries under the same ID write it only once. */
-  const write = (text: string, more: { incident?: ID; corrects?: ID } = {}, id = newID()) => post<Entry>('/entries', { text, ...more }, id)
+  const write = (text: string, more: { incident?: ID; corrects?: ID } = {}, id = newID()) =>
+    post<Entry | Held>('/entries', { text, ...more }, id)
 
   return { incidents, changes, opening, shown, choosing, writing, reads, writes, open, current, under, start, file, unfile, change, workOn, write }
 })

@@ -1,6 +1,5 @@
 import { get, query } from '../wire/http'
-import type { ID } from '../wire/types'
-import type { IncidentInfo } from './types'
+import type { ID, IncidentInfo } from '../wire/types'
 
 /** The number of things on one page of an incident. */
 const PAGE = 500

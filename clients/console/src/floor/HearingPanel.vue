@@ -6,6 +6,7 @@ import { useStatus } from '../status/store'
 import Icon from '../ui/Icon.vue'
 import { useVoice } from '../voice/store'
 import type { Talk } from '../wire/types'
+import { listenersOf, othersIn } from './hearing'
 import { useFloor } from './store'
 
 /** Shows who would hear this person in the selected talks. */
@@ -17,17 +18,19 @@ const session = useSession()
 const status = useStatus()
 const showDeaf = ref(false)
 
-/** The number of people who would hear us. The server's count differs: it leaves out the talker. */
+const self = computed(() => ({ unit: session.unit, connected: voice.connected }))
 const others = (talk: string): number => {
   const s = floor.states.get(talk)
-  if (!s) return 0
-  const counted = s.talker !== session.unit && voice.connected && s.seats.some((x) => x.unit === session.unit)
-  const talker = s.talker && s.talker !== session.unit && !s.deaf?.includes(s.name ?? '') ? 1 : 0
-  return Math.max(0, s.hearing - (counted ? 1 : 0) + talker)
+  return s ? othersIn(s, self.value) : 0
 }
 /** Selected groups in which nobody would hear, if there are several. */
 const empty = computed(() => (props.talks.length > 1 ? props.talks.filter(({ talk }) => floor.states.has(talk) && others(talk) === 0) : []))
-const hearing = computed(() => floor.selected.reduce((n, talk) => n + others(talk), 0))
+const partlySelected = computed(() => [...record.patches.values()]
+  .filter((p) => p.groups.some((g) => !floor.selected.includes(String(g)))).map((p) => p.id))
+const listeners = computed(() =>
+  listenersOf(floor.selected.flatMap((talk) => floor.states.get(talk) ?? []), self.value, partlySelected.value))
+const hearing = computed(() => listeners.value.n)
+const hearingKey = computed(() => (listeners.value.exact ? 'ptt.hear' : 'ptt.hear_at_least'))
 const deaf = computed(() => [...new Set(floor.selected.flatMap((talk) => floor.states.get(talk)?.deaf ?? []))])
 /** The groups' members, to show how many are online. Listeners are counted separately. */
 const members = computed(() => new Set([
@@ -43,7 +46,7 @@ const known = computed(() => floor.selected.length > 0 && floor.selected.every((
 <template>
   <section class="ears" data-testid="hearing" :data-hearing="hearing">
     <template v-if="known">
-      <b :class="hearing ? 'good' : 'bad'">{{ hearing ? $t('ptt.hear', { n: hearing }) : $t('ptt.hear_none') }}</b>
+      <b :class="hearing ? 'good' : 'bad'">{{ hearing ? $t(hearingKey, { n: hearing }) : $t('ptt.hear_none') }}</b>
       <button v-if="deaf.length" class="deaf small" :aria-expanded="showDeaf" @click="showDeaf = !showDeaf">
         <Icon name="warn" /> {{ $t('ptt.deaf', { n: deaf.length }) }}：{{ deaf.slice(0, 3).join('、') }}{{ deaf.length > 3 ? '…' : '' }}
       </button>

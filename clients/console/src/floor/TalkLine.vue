@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useRecord } from '../record/store'
 import Icon from '../ui/Icon.vue'
 import { now, span } from '../ui/time'
+import SpeechMark from './SpeechMark.vue'
 import { useFloor } from './store'
 
 /** Shows the talkers in the groups heard here: emergencies first, then the longest. */
@@ -16,7 +17,7 @@ const talks = computed(() => [...floor.states.values()].filter((s) => (s.talker 
 <template>
   <div class="row talks" data-testid="talk-line">
     <span v-for="s in talks.slice(0, MOST)" :key="s.talk" class="ellipsis" :class="{ bad: s.emergency }">
-      <Icon :name="s.emergency ? 'siren' : 'speak'" /> {{ record.nameOf(Number(s.talk)) }}：<b>{{ s.name
+      <SpeechMark :of="s" /> <Icon :name="s.emergency ? 'siren' : 'speak'" /> {{ record.nameOf(Number(s.talk)) }}：<b>{{ s.name
         || record.nameOf(s.talker) }}</b> {{ span(now - (s.since ?? now)) }}
     </span>
     <span v-if="talks.length > MOST">+{{ talks.length - MOST }}</span>

@@ -30,6 +30,7 @@ export class Ptt {
   answers = new Map<Talk, TalkAnswer>()
   cause = ''
   place = 0
+  /** The most listeners in one talk. A sum would count somebody who listens to several talks again. */
   hearing = 0
   limit = 0
   private mic = false
@@ -124,7 +125,7 @@ export class Ptt {
     const again = this.spoke !== ''
     this.spoke = ''
     this.answers.set(ind.talk, 'granted')
-    this.hearing = first ? ind.hearing : this.hearing + ind.hearing
+    this.hearing = first ? ind.hearing : Math.max(this.hearing, ind.hearing)
     this.limit = ind.limit && this.limit ? Math.min(ind.limit, this.limit) : (ind.limit ?? this.limit)
     return this.settle(first && !again ? (ind.hearing > 0 ? 'grant' : 'nobody') : undefined)
   }

@@ -22,7 +22,7 @@ import OrderPanel from './OrderPanel.vue'
 import { shown } from './shown'
 import TemporaryDialog from './TemporaryDialog.vue'
 
-const InviteDialog = defineAsyncComponent(() => import('../invite/InviteDialog.vue'))
+const InviteDialog = defineAsyncComponent(() => import('../phone/invite/InviteDialog.vue'))
 
 const record = useRecord()
 const floor = useFloor()

@@ -4,6 +4,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import MemberCount from '../people/MemberCount.vue'
 import Precedence from '../ui/Precedence.vue'
+import SpeechMark from '../floor/SpeechMark.vue'
 import { useFloor } from '../floor/store'
 import { useRecord } from '../record/store'
 import GapMark from '../sites/GapMark.vue'
@@ -81,6 +82,7 @@ function only() { if (!props.patching) floor.select(talk.value, true, true) }
     </div>
     <div v-if="!brief" class="talker" :data-testid="`talker-${group.number}`" :data-talker="state?.talker || undefined" :data-since="state?.since">
       <template v-if="busy">
+        <SpeechMark v-if="state" :of="state" />
         <span class="who ellipsis">
           <Icon :name="state?.emergency ? 'siren' : 'speak'" /> {{ mine
             ? $t('groups.me')

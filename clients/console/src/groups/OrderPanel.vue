@@ -5,7 +5,7 @@ import { useFloor } from '../floor/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
-import { attempt } from '../ui/fault'
+import { attempt, explain } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import NumberPicker from '../ui/NumberPicker.vue'
 import { newID } from '../wire/id'
@@ -26,6 +26,7 @@ const choosing = ref(false)
 const receivers = ref<Num[]>([])
 const text = ref('')
 const busy = ref(false)
+const refusal = ref('')
 let key = ''
 
 const { open, isUnrecorded, refresh } = useOpenOrders()
@@ -36,6 +37,7 @@ const names = computed(() => groups.value.map(record.nameOf).join('、'))
 function begin(groups = floor.selected.map(Number).filter((n) => record.groups.has(n))) {
   receivers.value = groups
   text.value = t('order.text')
+  refusal.value = ''
   key = newID()
   choosing.value = true
 }
@@ -45,7 +47,8 @@ async function give() {
   const words = text.value.trim()
   if (!(await ask(t('order.sure', { groups: names.value, text: words }), t('order.give'), true))) return
   busy.value = true
-  if (await attempt(() => post('/orders', { groups: receivers.value, text: words }, key))) choosing.value = false
+  const send = () => post('/orders', { groups: receivers.value, text: words }, key)
+  if (await attempt(send, (err) => (refusal.value = explain(err)))) choosing.value = false
   busy.value = false
   await refresh()
 }
@@ -62,6 +65,7 @@ async function give() {
       <NumberPicker v-model="receivers" :kinds="['group']" data-testid="order-groups" />
       <input v-model="text" maxlength="100" required data-testid="order-text" :aria-label="$t('order.words')" />
       <small class="dim">{{ groups.length > receivers.length ? $t('order.patched', { groups: names }) : $t('order.what') }}</small>
+      <b v-if="refusal" class="bad" data-testid="order-refused">{{ refusal }}</b>
       <div class="row acts">
         <button type="button" class="grow" @click="choosing = false">{{ $t('ui.cancel') }}</button>
         <button class="danger grow" data-testid="order-give" :disabled="!receivers.length || !text.trim() || busy">{{ $t('order.give') }}</button>

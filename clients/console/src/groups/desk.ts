@@ -5,7 +5,7 @@ import { useSession } from '../session/store'
 import { remembered } from '../ui/settings'
 import { toast } from '../ui/toast'
 import { get } from '../wire/http'
-import type { Num } from '../wire/types'
+import type { Num, PositionGroups } from '../wire/types'
 
 interface Seat { seat: string; groups: Num[] }
 
@@ -25,7 +25,7 @@ export function keepDeskGroups(): void {
     const position = session.position!
     let groups: Num[]
     // The next load of the page tries again.
-    try { groups = (await get<{ groups: Num[] }>(`/positions/${position.number}/groups`)).groups ?? [] } catch { return }
+    try { groups = (await get<PositionGroups>(`/positions/${position.number}/groups`)).groups ?? [] } catch { return }
     if (seat() !== now) return
     localStorage.setItem(key(), JSON.stringify({ seat: now, groups } satisfies Seat))
     for (const n of before.groups) if (!groups.includes(n) && !floor.use(String(n)).selected && floor.use(String(n)).listen) void floor.listen(String(n), false)

@@ -5,7 +5,7 @@ import { useSession } from '../session/store'
 import { now } from '../ui/time'
 import { post, WireError } from '../wire/http'
 import type { ID, RollCall } from '../wire/types'
-import { entryOf, STANDS_MS } from './orders'
+import { entryOf, realThenNewest, STANDS_MS } from './orders'
 
 /** The orders (撤离) that this person still has to confirm, even if the list is closed. */
 export const useOrdered = defineStore('ordered', () => {
@@ -18,7 +18,7 @@ export const useOrdered = defineStore('ordered', () => {
   /** A closed list takes no confirmations, but its message can still be signed for. */
   const signed = (r: RollCall) => !!r.message && record.receipts.get(r.message)?.get(session.unit)?.state === 'signed'
   const open = computed(() => given.value.filter((r) => entryOf(r, session.unit)?.state !== 'answered' && !signed(r)
-    && !done.has(r.id)).sort((a, b) => b.start - a.start))
+    && !done.has(r.id)).sort(realThenNewest))
 
   async function confirm(r: RollCall): Promise<void> {
     if (!r.message || !(await sign(r.message)) && !r.end) await post(`/orders/${r.id}/reached`, { unit: session.unit })

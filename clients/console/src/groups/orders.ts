@@ -1,5 +1,5 @@
-import { meantOf, type Tally } from '../delivery/delivery'
-import type { Num, Patch, RollCall, RollEntry } from '../wire/types'
+import { meantOf } from '../delivery/delivery'
+import type { Counts, Num, Patch, RollCall, RollEntry } from '../wire/types'
 
 /** After this time an unconfirmed order is history: the person has left or was reached another way. */
 export const STANDS_MS = 24 * 3600e3
@@ -7,21 +7,29 @@ export const STANDS_MS = 24 * 3600e3
 /** The groups that an order reaches, with everything patched to them. */
 export const reached = (to: Num[], patchOf: (n: Num) => Patch | undefined): Num[] => [...new Set(to.flatMap((n) => patchOf(n)?.groups ?? [n]))]
 export const groupsOf = (r: RollCall): Num[] => r.groups ?? [r.group]
-/** The open orders (撤离), newest first. */
-export const openOrders = (all: Iterable<RollCall>): RollCall[] => [...all].filter((r) => r.order && !r.end).sort((a, b) => b.start - a.start)
+export const realThenNewest = (a: RollCall, b: RollCall): number =>
+  Number(!!a.exercise) - Number(!!b.exercise) || b.start - a.start
+/** The open orders (撤离). */
+export const openOrders = (all: Iterable<RollCall>): RollCall[] =>
+  [...all].filter((r) => r.order && !r.end).sort(realThenNewest)
 export const missing = (r: RollCall): RollEntry[] =>
   r.called.filter((e) => e.state !== 'answered').sort((a, b) => Number(a.absent ?? false) - Number(b.absent ?? false))
 export const confirmed = (r: RollCall): RollEntry[] => r.called.filter((e) => e.state === 'answered').sort((a, b) => (a.at ?? 0) - (b.at ?? 0))
-/** An order's totals. The server's count of people also has those who aren't on the list, such as late joiners. */
-export function totalsOf(r: RollCall, people?: Tally): { all: number; confirmed: number; open: number } {
-  const all = people ? meantOf(people) : r.called.length
-  const open = Math.max(missing(r).length, people ? all - (people.confirmed ?? 0) : 0)
+/**
+ * An order's totals. The server's count of people also has those who aren't on the list, such as late joiners. The
+ * list may have listeners whom that count lacks.
+ */
+export function totalsOf(r: RollCall, people?: Counts): { all: number; confirmed: number; open: number } {
+  const meant = people ? meantOf(people) : 0
+  const open = Math.max(missing(r).length, meant - (people?.confirmed ?? 0))
+  const all = Math.max(meant, r.called.length)
   return { all, confirmed: all - open, open }
 }
 /** Whether somebody hasn't confirmed in time. */
 export const late = (r: RollCall): boolean => r.called.some((e) => e.state === 'silent')
-/** The number of people to search for, over all orders. */
-export const wanted = (all: Iterable<RollCall>): number => openOrders(all).filter(late).reduce((n, r) => n + missing(r).length, 0)
+/** The number of people to search for, over all orders. Somebody in several groups counts once. */
+export const wanted = (all: Iterable<RollCall>): number =>
+  new Set(openOrders(all).filter(late).flatMap(missing).map((e) => e.unit || e.name)).size
 /** How an entry was confirmed. For "word": a dispatcher (user) spoke with the person. */
 export function how(e: RollEntry): { by: 'key' | 'message' | 'word'; user: string } {
   const word = 'word:'

@@ -2,6 +2,7 @@
 import Icon from '../ui/Icon.vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import SpeechMark from '../floor/SpeechMark.vue'
 import HomeSite from '../sites/HomeSite.vue'
 import { useRecord } from '../record/store'
 import Precedence from '../ui/Precedence.vue'
@@ -49,7 +50,10 @@ function seek(e: MouseEvent) {
       {{ active && replay.playing ? '■' : '▶' }}
     </button>
     <time>{{ stamp(b.start) }}</time>
-    <b class="ellipsis"><Icon v-if="b.emergency" name="siren" /> {{ b.name || record.nameOf(b.talker) }} <HomeSite :number="b.talker" /></b>
+    <b class="ellipsis">
+      <SpeechMark v-if="compact || !b.exercise" :of="b" /> <Icon v-if="b.emergency" name="siren" />
+      {{ b.name || record.nameOf(b.talker) }} <HomeSite :number="b.talker" />
+    </b>
     <span class="dim ellipsis">
       <span v-if="b.late" class="chip" :class="coming?.gone ? 'bad' : 'warn'" :title="b.arrived ? $t('journal.late_at', { at: stamp(b.arrived) }) : ''">
         {{ lateness }}

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { marked } from '../plans/marked'
 import { useRecord } from '../record/store'
 import { stamp } from '../ui/time'
 import { go } from '../ui/view'
@@ -13,7 +14,9 @@ const recent = computed(() => [...record.bursts.values()].sort((a, b) => b.start
 <template>
   <div class="room"><section class="panel recent">
     <div class="row"><h2 class="grow">{{ $t('journal.recent') }}</h2><button class="small" @click="go('journal')">{{ $t('journal.all') }}</button></div>
-    <p v-if="late.playing" class="queue" role="status">{{ $t('journal.late_from', { name: late.playing.name, at: stamp(late.playing.start) }) }}</p>
+    <p v-if="late.playing" class="queue" role="status">
+      {{ marked(late.playing, $t('journal.late_from', { name: late.playing.name, at: stamp(late.playing.start) })) }}
+    </p>
     <p v-else-if="late.waiting.length" class="queue row" data-testid="late-queue" :data-count="late.waiting.length">
       <span class="grow">{{ $t('journal.queue', { n: late.waiting.length }) }}</span>
       <button class="small" @click="late.now()">{{ $t('journal.play_queue') }}</button>

@@ -66,7 +66,7 @@ export const useLate = defineStore('late', () => {
     stop()
   })
   watch(now, look)
-  record.watch((ev) => { if (ev.type === 'burst' && ev.data && heardHere(ev.data as Burst)) queue.add(ev.data as Burst, now.value) })
+  record.watch((ev) => { if (ev.type === 'burst' && ev.data && heardHere(ev.data)) queue.add(ev.data, now.value) })
   watch(() => useSession().phase, (p) => { if (p !== 'ready') { queue.clear(); playing.value = undefined; stop() } })
 
   const waiting = computed(() => queue.waiting)

@@ -35,7 +35,10 @@ let leave: (() => void) | undefined
 watch(waits, (on) => { leave?.(); leave = on ? sites.followMessage(props.message) : undefined }, { immediate: true })
 onUnmounted(() => leave?.())
 
-const marks = { arrived: '✓', unseen: '?', expired: '✖', evicted: '✖', taken: '➜', passed: '➜', sending: '➜', written: '➜', planned: '○', held: '○' }
+const marks = {
+  arrived: '✓', unseen: '?', expired: '✖', evicted: '✖', not_enrolled: '✖',
+  taken: '➜', passed: '➜', sending: '➜', written: '➜', planned: '○', held: '○',
+}
 const bearer = (b: string) => (te(`sites.bearer.${b}`) ? t(`sites.bearer.${b}`) : b)
 /** Names all bearers in use. The earliest arrival is shown. */
 function words(c: CarriageInfo): string {

@@ -7,8 +7,8 @@ import { useRecord } from '../record/store'
 import Precedence from '../ui/Precedence.vue'
 import { attempt } from '../ui/fault'
 import { octets, stamp } from '../ui/time'
-import type { Attachment, Message, Receipt } from '../wire/types'
-import { receiptStates } from '../wire/types'
+import type { Attachment, Receipt } from '../wire/types'
+import { receiptStates, type ShownMessage } from './message'
 import { base, follow, release, source } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import { useLink } from '../session/link'
@@ -23,7 +23,7 @@ import { useOutside } from './outside'
 import { useMessages } from './store'
 import RealMark from '../plans/RealMark.vue'
 
-const props = defineProps<{ message: Message; showTo?: boolean }>()
+const props = defineProps<{ message: ShownMessage; showTo?: boolean }>()
 const messages = useMessages()
 const record = useRecord()
 const link = useLink()

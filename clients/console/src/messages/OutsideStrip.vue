@@ -1,9 +1,37 @@
 <script setup lang="ts">
+import { computed, onUnmounted, shallowReactive, watch } from 'vue'
+import RealMark from '../plans/RealMark.vue'
+import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
 import { stamp } from '../ui/time'
-import { useOutside } from './outside'
+import { go } from '../ui/view'
+import type { ID, Message } from '../wire/types'
+import { byNeed, useOutside } from './outside'
+import { useMessages } from './store'
 
-/** Shows texts from mobiles, satellite telephones and Beidou on every page, until a dispatcher has read them. */
+const KEEP_PLACE_MS = 5000
+
+/** Shows pleas and texts from outside on every page, until a dispatcher has read them. */
 const outside = useOutside()
+const messages = useMessages()
+const [record, session] = [useRecord(), useSession()]
+
+/** Rows that a colleague has just read keep their place, or a click that was meant for one would clear the next. */
+const justRead = shallowReactive(new Map<ID, { m: Message; by: string; timer: ReturnType<typeof setTimeout> }>())
+watch(() => outside.unread, (_, before) => {
+  for (const m of before) {
+    const now = record.messages.get(m.id)
+    const by = (now?.plea ?? now?.outside)?.read_by
+    if (by && by !== session.name) justRead.set(m.id, { m, by, timer: setTimeout(() => justRead.delete(m.id), KEEP_PLACE_MS) })
+  }
+})
+onUnmounted(() => justRead.forEach((row) => clearTimeout(row.timer)))
+const rows = computed(() => [...outside.unread, ...[...justRead.values()].map((row) => row.m)].sort(byNeed))
+
+function open(m: Message) {
+  messages.open(messages.threadsOf(m)[0])
+  go('messages')
+}
 </script>
 
 <template>
@@ -11,15 +39,20 @@ const outside = useOutside()
     v-if="outside.unread.length" class="outside noprint" :aria-label="$t('warnings.outside.title')"
     data-testid="outside-strip"
   >
-    <b v-if="outside.unread.length > 1" class="count" data-testid="outside-count">
+    <b v-if="rows.length > 1" class="count" data-testid="outside-count">
       {{ $t('warnings.outside.unread', { n: outside.unread.reduce((n, m) => n + (m.outside?.texts ?? 1), 0) }) }}
     </b>
-    <article v-for="m in outside.unread" :key="m.id" :data-testid="`outside-${m.id}`">
-      <span v-if="m.exercise" class="chip">{{ $t('warnings.outside.in_exercise') }}</span>
+    <article v-for="m in rows" :key="m.id" :data-testid="`outside-${m.id}`">
+      <span v-if="m.exercise" class="chip">{{ $t('exercise.tag') }}</span>
+      <RealMark :mark="m.exercise" />
       <b>{{ outside.senderOf(m) }}</b>
-      <p class="grow">{{ m.text }}</p>
-      <small>{{ stamp(m.at) }}</small>
-      <button class="small primary" data-testid="outside-read" @click="outside.read(m)">
+      <p class="grow">{{ m.text || m.attachments?.[0]?.name }}</p>
+      <small>{{ stamp(m.written ?? m.at) }}</small>
+      <button v-if="m.plea" class="small" data-testid="help-open" @click="open(m)">{{ $t('messages.help_open') }}</button>
+      <button v-if="justRead.has(m.id)" class="small" disabled>
+        {{ $t('duty.text_read', { who: record.personOf(justRead.get(m.id)?.by) }) }}
+      </button>
+      <button v-else class="small primary" data-testid="outside-read" @click="outside.read(m)">
         {{ $t('warnings.outside.read') }}
       </button>
     </article>

@@ -40,13 +40,23 @@ async function bottom() {
   await nextTick()
   last = true
   down()
-  look()
 }
-function look() { if (document.visibilityState === 'visible') void messages.read(props.number) }
+/** The thread may be open at an empty desk, so a new message is read only after a sign of a person. */
+let hasNews = false
+function look() {
+  if (document.visibilityState !== 'visible') return
+  hasNews = false
+  void messages.read(props.number)
+}
 onMounted(look) // known messages are seen even if loading fails
 useEvent('visibilitychange', look, document)
-onMounted(() => void attempt(async () => { more.value = (await messages.loadThread(props.number)) >= 50; await bottom() }))
-watch(() => [shown.value.length, waiting.value.length], bottom)
+for (const sign of ['pointermove', 'pointerdown', 'keydown'] as const) useEvent(sign, () => { if (hasNews) look() })
+onMounted(() => void attempt(async () => {
+  more.value = (await messages.loadThread(props.number)) >= 50
+  await bottom()
+  look()
+}))
+watch(() => [shown.value.length, waiting.value.length], () => { hasNews = true; void bottom() })
 </script>
 
 <template>

@@ -3,10 +3,12 @@ import { computed, onScopeDispose, reactive, watch } from 'vue'
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { nameWithSite } from '../sites/person'
 import { attempt } from '../ui/fault'
 import { useVoice } from '../voice/store'
 import { post } from '../wire/http'
 import type { ID, Message } from '../wire/types'
+import { waitsForReader, type ShownMessage } from './message'
 import { useMessages } from './store'
 
 const SOUND_EVERY_MS = 10_000
@@ -14,30 +16,37 @@ const SOUND_EVERY_MS = 10_000
 /** Words of distress. They only decide the order: every text is shown. */
 const DISTRESS = /救|困|埋|伤|死|淹|塌|失联|进水|危险|着火|sos|help/i
 
-/** Likely calls for help come first, then people of the address book, and of each the one who has waited longest. */
+/**
+ * What is real comes before an exercise. Then likely calls for help come first, then people of the address book, and
+ * of each the one who has waited longest.
+ */
 export function byNeed(a: Message, b: Message): number {
-  const need = (m: Message) => (DISTRESS.test(m.text) ? 2 : 0) + (m.outside?.name ? 1 : 0)
+  const need = (m: Message) =>
+    (m.exercise ? 0 : 4) + (m.plea || DISTRESS.test(m.text) ? 2 : 0) + (m.outside?.name ? 1 : 0)
   return need(b) - need(a) || a.at - b.at
 }
 
-/** The texts from outside that no dispatcher has read. They concern every dispatcher, whatever their position. */
+/** The pleas and texts from outside that no dispatcher has read. They concern every dispatcher, at any position. */
 export const useOutside = defineStore('outside', () => {
   const [record, session, messages, voice] = [useRecord(), useSession(), useMessages(), useVoice()]
   const { t } = i18n.global
   /** Messages that were read here while the node had no quorum, so that the record doesn't show it yet. */
   const readHere = reactive(new Set<ID>())
-  const waits = (m: Message) => !!m.outside && !m.outside.read_by && m.precedence !== 'routine' && !readHere.has(m.id)
+  const waits = (m: Message) => waitsForReader(m) && !readHere.has(m.id)
   const unread = computed(() => {
     if (!session.has('talk_anywhere')) return []
-    const held = [...messages.held.values()].filter((m) => !record.messages.has(m.id))
+    // A held message is marked by its words alone, also if a desk wrote it.
+    const held = [...messages.held.values()]
+      .filter((m) => !record.messages.has(m.id) && !(m.plea && (m.from_position || messages.isMine(m))))
     return [...record.messages.values(), ...held].filter(waits).sort(byNeed)
   })
 
-  function senderOf({ outside }: Message): string {
-    const name = outside?.name || t('warnings.outside.stranger')
-    return (outside?.texts ?? 1) > 1 ? t('warnings.outside.gathered', { name, n: outside?.texts }) : name
+  function senderOf({ outside, from }: Message): string {
+    if (!outside) return nameWithSite(from)
+    const name = outside.name || t('warnings.outside.stranger')
+    return (outside.texts ?? 1) > 1 ? t('warnings.outside.gathered', { name, n: outside.texts }) : name
   }
-  async function read(m: Message): Promise<void> {
+  async function read(m: ShownMessage): Promise<void> {
     if (m.held) { readHere.add(m.id); return }
     await attempt(async () => {
       const body = { recipient: messages.recipientOf(m), state: 'read' }

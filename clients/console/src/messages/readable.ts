@@ -1,4 +1,4 @@
-import { zh } from '../i18n/report_form'
+import { zh } from '../reports/form_texts'
 import type { Num } from '../wire/types'
 
 const CODED = /^(【(?:初报|续报|终报)\d*】)地点(\d{6}) 事件([0-9A-Z]+)(?= |$)/

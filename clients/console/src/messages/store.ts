@@ -10,8 +10,8 @@ import { toast } from '../ui/toast'
 import { useVoice } from '../voice/store'
 import { post, WireError } from '../wire/http'
 import { newID } from '../wire/id'
-import type { Attachment, Message, Num, Precedence, Receipt, ReceiptState } from '../wire/types'
-import { receiptStates } from '../wire/types'
+import type { Attachment, HeldMessage, Message, Num, Precedence, Receipt, ReceiptState } from '../wire/types'
+import { receiptStates, waitsForReader, type ShownMessage } from './message'
 import type { Writing } from './writing'
 import { blank, isBlank } from './writing'
 
@@ -44,7 +44,7 @@ export const useMessages = defineStore('messages', () => {
   const link = useLink()
   const outgoing = reactive(new Map<string, Outgoing>())
   /** Messages accepted by this node without a quorum. Shown until the record has the same IDs. */
-  const held = reactive(new Map<string, Message>())
+  const held = reactive(new Map<string, ShownMessage>())
   const current = ref<Num>()
   const found = ref<Message[]>()
   /** A message to several recipients is being written, in place of a thread. */
@@ -116,8 +116,9 @@ export const useMessages = defineStore('messages', () => {
   /** Addressed to us, our position, or a group. Other positions' messages are theirs to read. */
   const concerns = (m: Message) => m.to.some((t) => mineNumbers.value.includes(t) || record.groups.has(t) || hasEnded(t))
   const toRead = (m: Message) => !isMine(m) && concerns(m) && !reached(receiptOf(m, recipientOf(m)), 'read')
-  const unread = (m: Message) => !m.held && !seen.has(m.id) && toRead(m)
-  const mustSign = (m: Message) => !m.held && !!m.sign && !isMine(m) && !reached(receiptOf(m, recipientOf(m)), 'signed')
+  const unread = (m: ShownMessage) => !m.held && !seen.has(m.id) && toRead(m)
+  const mustSign = (m: ShownMessage) =>
+    !m.held && !!m.sign && !isMine(m) && !reached(receiptOf(m, recipientOf(m)), 'signed')
   const seen = reactive(new Set<string>())
   const unreadCount = (n: Num) => (threads.value.get(n) ?? []).filter(unread).length
   const unreadTotal = computed(() => [...record.messages.values()].filter(unread).length)
@@ -125,10 +126,13 @@ export const useMessages = defineStore('messages', () => {
 
   /** Messages that somebody has looked at here. They are silent even if the receipt wasn't sent. */
   const looked = reactive(new Set<string>())
-  /** Flash messages (特提) that nobody has looked at. They sound repeatedly. */
+  /** A dispatcher reads what may call for help by its own button, since an open thread may hide it. */
+  const needsButton = (m: Message) => waitsForReader(m) && (!m.plea || session.has('talk_anywhere'))
+  const insists = (m: Message) => flash.includes(m.precedence) || (!!m.plea && !session.has('talk_anywhere'))
+  /** Flash messages (特提) that nobody has looked at, and pleas if the user isn't a dispatcher. They sound repeatedly. */
   const flashes = computed(() => [
     ...record.messages.values(), ...held.values(),
-  ].filter((m) => flash.includes(m.precedence) && !m.expired && !looked.has(m.id) && toRead(m)))
+  ].filter((m) => insists(m) && !m.expired && !looked.has(m.id) && toRead(m)))
   let again: ReturnType<typeof setInterval> | undefined
   watch(() => flashes.value.length > 0, (on) => {
     clearInterval(again)
@@ -145,7 +149,7 @@ export const useMessages = defineStore('messages', () => {
   /** Marks a thread's messages as read. */
   async function read(n: Num): Promise<void> {
     for (const m of flashes.value) if (threadsOf(m).includes(n)) looked.add(m.id)
-    for (const m of (threads.value.get(n) ?? []).filter(unread)) {
+    for (const m of (threads.value.get(n) ?? []).filter((m) => unread(m) && !needsButton(m))) {
       try { await receipt(m, 'read') } catch { seen.delete(m.id); return }
     }
   }
@@ -159,7 +163,7 @@ export const useMessages = defineStore('messages', () => {
   async function push(out: Outgoing): Promise<void> {
     out.trying = true
     try {
-      const m = await post<Message & { held?: boolean }>('/messages', out.draft, out.id)
+      const m = await post<ShownMessage>('/messages', out.draft, out.id)
       if (out.aside) toast(i18n.global.t(m.held ? 'messages.held' : 'messages.sent'), m.held ? 'warn' : 'info')
       if (m.held) { // on the disk of a node without a quorum: accepted once there is one
         out.trying = false
@@ -221,19 +225,19 @@ export const useMessages = defineStore('messages', () => {
   })
 
   record.watch((ev) => {
-    if (ev.type !== 'message' || ev.gone) return
+    if (ev.type !== 'message' || !ev.data) return
     outgoing.delete(ev.key) // a held message is accepted now
     const shown = held.delete(ev.key)
-    const m = ev.data as Message
+    const m = ev.data
     if (isMine(m)) return
-    if (!shown && !m.outside?.read_by) voice.tones.sound('message')
+    if (!shown && !m.outside?.read_by && !m.plea?.read_by) voice.tones.sound('message')
     void delivered([m])
   })
 
   // The next user must neither send nor see the previous user's pending messages.
   session.whenOther(() => { outgoing.clear(); held.clear(); seen.clear(); looked.clear(); forgetWritings(); open(undefined) })
 
-  link.on('held', (f) => takeHeld(f as unknown as { message: Message; refused?: string }))
+  link.on('held', (f) => takeHeld(f as unknown as HeldMessage))
   // Another node holds other messages. Those written here stay visible until the site has them.
   link.on('down', () => { for (const m of [...held.values()]) if (!isMine(m)) held.delete(m.id) })
   /** The held messages that the current node has reported. */
@@ -251,7 +255,7 @@ export const useMessages = defineStore('messages', () => {
     for (const out of [...ours, ...[...outgoing.values()].filter((o) => o.held)]) {
       if (out.draft.attachments.length || told.has(out.id) || !(held.has(out.id) || outgoing.has(out.id))) continue
       try {
-        const m = await post<Message & { held?: boolean }>('/messages', out.draft, out.id)
+        const m = await post<ShownMessage>('/messages', out.draft, out.id)
         if (m.held) continue
         record.messages.set(m.id, m)
         held.delete(m.id)
@@ -261,7 +265,7 @@ export const useMessages = defineStore('messages', () => {
       }
     }
   }
-  function takeHeld({ message: m, refused: reason }: { message: Message; refused?: string }): void {
+  function takeHeld({ message: m, refused: reason }: HeldMessage): void {
     if (reason) {
       const known = held.delete(m.id) || outgoing.has(m.id)
       if (known && isMine(m)) refused({ id: m.id, draft: draftOf(m), at: m.at, trying: false }, new WireError('bad_request', reason))

@@ -1,4 +1,5 @@
 import { i18n } from '../i18n'
+import { marked } from '../plans/marked'
 import { useRecord } from '../record/store'
 import { clock, day } from '../ui/time'
 import type { Message } from '../wire/types'
@@ -11,8 +12,8 @@ export function messageRows(list: Message[]): string[][] {
   const record = useRecord()
   const signed = (m: Message) => (m.sign ? `${asked(m).length - notSigned(m).length}/${asked(m).length}` : '')
   const row = (m: Message) => [
-    `${day(m.at)} ${clock(m.at)}`, record.nameOf(m.from) || record.personOf(m.by), m.to.map(record.nameOf).join('、'), textOf(m),
-    (m.attachments ?? []).map((a) => a.name).join('、'),
+    `${day(m.at)} ${clock(m.at)}`, record.nameOf(m.from) || record.personOf(m.by), m.to.map(record.nameOf).join('、'),
+    marked(m, textOf(m)), (m.attachments ?? []).map((a) => a.name).join('、'),
     t(`precedence.${m.precedence}`), signed(m),
   ]
   return [

@@ -1,5 +1,5 @@
 import { WireError, get, post, send } from '../wire/http'
-import { fileName } from '../typed/text'
+import { fileName } from '../input/text'
 import type { Attachment, Upload } from '../wire/types'
 import { sha256 } from './sha256'
 

@@ -2,17 +2,14 @@ import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
-import { deadline } from '../wire/deadline'
-import { base } from '../wire/http'
 import { nodes } from '../wire/nodes'
-import { reach, widen } from '../wire/reach'
 import type { NodeInfo } from '../wire/types'
+import { prober, urls } from './probe'
 
 /** The time from arrival to the first check, between checks, and between them without another node. */
 const FIRST_MS = 5000
 const EVERY_MS = 60000
 const AGAIN_MS = 10000
-const ANSWER_MS = 5000
 
 /**
  * Checks in advance whether this page could continue at another node. 'trust': no other node answers this
@@ -27,17 +24,11 @@ export const useNext = defineStore('next', () => {
   const obstacle = computed(() => (!alone.value ? undefined : shut.value.every((n) => n.url.includes('[')) ? 'ipv6' : 'trust'))
   let timer: ReturnType<typeof setTimeout> | undefined
   let known = ''
-  /** The nodes for which this page's content policy was last renewed. */
-  let allowed = ''
+  const probe = prober()
 
   async function look(): Promise<void> {
     const others = nodes.besides(link.node)
-    const names = urls(others)
-    let open = await Promise.all(others.map(answers))
-    if (open.includes(false) && names !== allowed && await widen()) {
-      allowed = names
-      open = await Promise.all(others.map(answers))
-    }
+    const open = await probe(others)
     shut.value = others.filter((_, i) => !open[i])
     alone.value = others.length > 0 && shut.value.length === others.length
   }
@@ -54,15 +45,3 @@ export const useNext = defineStore('next', () => {
   })
   return { obstacle, shut, look }
 })
-
-const urls = (list: NodeInfo[]): string => list.map((n) => n.url).join()
-
-/** Any answer shows that the browser allows requests to the node and reads its replies. */
-async function answers(n: NodeInfo): Promise<boolean> {
-  try {
-    await reach().fetch(n.url + base + '/me', {
-      headers: nodes.headers(), credentials: 'omit', cache: 'no-store', signal: deadline(ANSWER_MS),
-    })
-    return true
-  } catch { return false }
-}

@@ -11,7 +11,7 @@ import ReachButtons from './ReachButtons.vue'
 import StateOf from './StateOf.vue'
 import { usePeople } from './store'
 
-const InviteDialog = defineAsyncComponent(() => import('../invite/InviteDialog.vue'))
+const InviteDialog = defineAsyncComponent(() => import('../phone/invite/InviteDialog.vue'))
 const people = usePeople()
 const session = useSession()
 const text = ref('')

@@ -1,5 +1,5 @@
 import { folded, search } from '../record/find'
-import { telephone } from '../typed/text'
+import { telephone } from '../input/text'
 import type { Contact, Num, Unit } from '../wire/types'
 import { initials } from './initials'
 

@@ -20,7 +20,7 @@ export const usePeople = defineStore('people', () => {
 
   record.watch((ev) => {
     if (ev.type !== 'contact') return
-    if (ev.gone) contacts.delete(Number(ev.key)); else if (ev.data) contacts.set(Number(ev.key), ev.data as Contact)
+    if (ev.gone) contacts.delete(Number(ev.key)); else if (ev.data) contacts.set(Number(ev.key), ev.data)
   })
   link.on('welcome', () => { loading = undefined })
 

@@ -6,8 +6,8 @@ import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
+import type { Asked, RunStep } from '../wire/types'
 import { usePlans } from './store'
-import type { Asked, RunStep } from './types'
 
 /** Reports a task as done: for somebody who has told the dispatcher, or without who for oneself. */
 const props = defineProps<{ step: RunStep; who?: Asked }>()

@@ -3,9 +3,9 @@ import { computed, ref } from 'vue'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { all, base, follow, post, WireError } from '../wire/http'
+import type { Exercise, ExerciseGateway } from '../wire/types'
 import { firstOf, realWarnings } from './real'
 import { usePlans } from './store'
-import type { Exercise } from './types'
 import { refusal } from './words'
 
 /** The server's limit for a scenario. */
@@ -15,7 +15,7 @@ const emit = defineEmits<{ close: [] }>()
 const store = usePlans()
 const name = ref('')
 const hours = ref(4)
-const gateways = ref<{ name: string; kind: string }[]>([])
+const gateways = ref<ExerciseGateway[]>([])
 const taking = ref<string[]>([])
 const picker = ref<HTMLInputElement>()
 const failed = ref('')

@@ -5,9 +5,9 @@ import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import { now, span, stamp } from '../ui/time'
 import { all, post } from '../wire/http'
+import type { Exercise, Inject } from '../wire/types'
 import { keepReading } from './reading'
 import ReviewSheet from './ReviewSheet.vue'
-import type { Exercise, Inject } from './types'
 import { failure } from './words'
 
 /** An exercise with its review. Its director also sees the scenario, but only on request: others may look on. */
@@ -20,6 +20,7 @@ const path = `/exercises/${props.exercise.id}`
 const directs = computed(() => props.exercise.director === session.name && !props.exercise.ended)
 async function read() { if (directs.value) injects.value = await all<Inject>(`${path}/injects`) }
 keepReading(read)
+const dueOf = (i: Inject): number => i.due ?? props.exercise.began + i.after * 1000
 const change = (i: Inject, deed: 'play' | 'drop') => attempt(async () => { await post(`${path}/injects/${i.n}/${deed}`); await read() })
 </script>
 
@@ -38,11 +39,12 @@ const change = (i: Inject, deed: 'play' | 'drop') => attempt(async () => { await
         {{ $t(revealed ? 'plans.hide_scenario' : 'plans.show_scenario') }}
       </button>
       <div v-for="i in revealed ? injects : []" :key="i.n" class="row" :data-testid="`inject-${i.n}`">
-        <span>{{ stamp(i.at || i.due) }}</span><b>{{ i.title }}</b><span class="dim grow ellipsis">{{ record.nameOf(i.from) }}：{{ i.text }}</span>
+        <span>{{ stamp(i.at || dueOf(i)) }}</span><b>{{ i.title }}</b>
+        <span class="dim grow ellipsis">{{ record.nameOf(i.from) }}：{{ i.text }}</span>
         <span v-if="i.reason" class="bad">{{ failure(i.reason) }}</span>
         <span v-else-if="i.at" class="dim">{{ $t(i.dropped ? 'plans.dropped' : 'plans.played') }}</span>
         <template v-else>
-          <span>{{ $t('plans.starts_in', { time: span(i.due - now) }) }}</span>
+          <span>{{ $t('plans.starts_in', { time: span(dueOf(i) - now) }) }}</span>
           <button class="small" @click="change(i, 'play')">{{ $t('plans.play') }}</button>
           <button class="small" @click="change(i, 'drop')">{{ $t('plans.drop') }}</button>
         </template>

@@ -2,9 +2,8 @@
 import { onUnmounted, ref, watch } from 'vue'
 import { attempt } from '../ui/fault'
 import { useWarnings } from '../warnings/store'
-import type { NoticeInfo, Tally } from '../warnings/types'
 import { get } from '../wire/http'
-import type { ID } from '../wire/types'
+import type { ID, NoticeInfo, Tally } from '../wire/types'
 
 /** How many people are overdue on the warning or the call list of a step. */
 const props = defineProps<{ notice: ID }>()

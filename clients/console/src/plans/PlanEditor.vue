@@ -4,20 +4,20 @@ import { useI18n } from 'vue-i18n'
 import { ask } from '../ui/ask'
 import Modal from '../ui/Modal.vue'
 import { post, put } from '../wire/http'
+import type { Plan, PlanContent } from '../wire/types'
 import { tidy } from './board'
 import NamesField from './NamesField.vue'
 import StepForm from './StepForm.vue'
 import { usePlans } from './store'
-import type { Content, Plan } from './types'
-import { levels } from './types'
+import { levels } from './levels'
 import { levelName, refusal } from './words'
 
 /** Writes a plan. plan: the one that gets a new version; without it a new plan is made. */
-const props = defineProps<{ content: Content; plan?: Plan }>()
+const props = defineProps<{ content: PlanContent; plan?: Plan }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const store = usePlans()
-const copy = JSON.parse(JSON.stringify(props.content)) as Content
+const copy = JSON.parse(JSON.stringify(props.content)) as PlanContent
 const draft = reactive({
   ...copy, roles: copy.roles ?? [], levels: levels.map((level) => copy.levels?.find((l) => l.level === level) ?? { level }),
 })
@@ -35,7 +35,9 @@ function moveUp(i: number) {
   opened.value = -1
 }
 async function save() {
-  const content: Content = { ...draft, steps: draft.steps.map(tidy), levels: draft.levels.filter((l) => l.trigger || l.signer) }
+  const content: PlanContent = {
+    ...draft, steps: draft.steps.map(tidy), levels: draft.levels.filter((l) => l.trigger || l.signer),
+  }
   saving.value = true
   try {
     const saved = await (props.plan ? put<Plan>(`/plans/${props.plan.id}`, { version: props.plan.version, content }) : post<Plan>('/plans', { content }))

@@ -4,6 +4,7 @@ import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { send } from '../wire/http'
+import type { Plan, PlanContent } from '../wire/types'
 import ExerciseDialog from './ExerciseDialog.vue'
 import ExerciseView from './ExerciseView.vue'
 import PlanEditor from './PlanEditor.vue'
@@ -11,12 +12,11 @@ import PlanView from './PlanView.vue'
 import RunBoard from './RunBoard.vue'
 import type { Chosen } from './store'
 import { usePlans } from './store'
-import type { Content, Plan } from './types'
 import { levelName, refusal } from './words'
 
 const store = usePlans()
 const session = useSession()
-const editing = ref<{ content: Content; plan?: Plan }>()
+const editing = ref<{ content: PlanContent; plan?: Plan }>()
 const beginning = ref(false)
 const picker = ref<HTMLInputElement>()
 const plans = computed(() => [...store.plans.values()].sort((a, b) => a.content.name.localeCompare(b.content.name, 'zh')))
@@ -34,7 +34,8 @@ const shown = computed<Chosen | undefined>(() => {
 })
 const is = (id: string) => shown.value?.id === id
 
-const edit = (content: () => Promise<Content>) => attempt(async () => { editing.value = { content: await content() } }, refusal)
+const edit = (content: () => Promise<PlanContent>) =>
+  attempt(async () => { editing.value = { content: await content() } }, refusal)
 const example = () => edit(async () => await store.read(await (await send('GET', '/plans/example')).blob()))
 async function picked() {
   const file = picker.value?.files?.[0]

@@ -7,24 +7,23 @@ import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { all, base, del, follow, get, post } from '../wire/http'
-import type { List } from '../wire/types'
+import type { List, Plan, PlanContent, PlanGap, PlanVersion } from '../wire/types'
 import { inForce } from './board'
 import { usePlans } from './store'
-import type { Content, Gap, Plan, Version } from './types'
-import { END, levels } from './types'
+import { END, levels } from './levels'
 import { lasting, levelName } from './words'
 
 /** A plan before it is started: what each level does, and which of its names mean nobody. */
 const props = defineProps<{ plan: Plan }>()
-const emit = defineEmits<{ edit: [content: Content] }>()
+const emit = defineEmits<{ edit: [content: PlanContent] }>()
 const { t } = useI18n()
 const store = usePlans()
 const session = useSession()
 const record = useRecord()
 const level = ref(4)
 const starting = ref(false)
-const gaps = ref<Gap[]>([])
-const versions = ref<Version[]>([])
+const gaps = ref<PlanGap[]>([])
+const versions = ref<PlanVersion[]>([])
 const run = computed(() => store.running.find((r) => r.plan === props.plan.id))
 const about = computed(() => props.plan.content.levels?.find((l) => l.level === level.value))
 const rows = computed(() => props.plan.content.steps.map((step, i) => ({ step, missing: gaps.value.find((g) => g.step === i + 1)?.missing })))
@@ -33,8 +32,10 @@ const lacking = computed(() => [...new Set(rows.value.flatMap((r) => r.missing ?
 const file = computed(() => `/plans/${props.plan.id}/file`)
 
 watch(() => props.plan.version, () => attempt(async () => {
-  versions.value = await all<Version>(`/plans/${props.plan.id}/versions`)
-  if (store.writes) gaps.value = (await post<List<Gap>>('/plans/check', { content: props.plan.content })).items ?? []
+  versions.value = await all<PlanVersion>(`/plans/${props.plan.id}/versions`)
+  if (store.writes) {
+    gaps.value = (await post<List<PlanGap>>('/plans/check', { content: props.plan.content })).items ?? []
+  }
 }), { immediate: true })
 
 async function start() {

@@ -6,8 +6,8 @@ import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { day, clock, span, stamp } from '../ui/time'
 import { base, follow, get } from '../wire/http'
+import type { Review, ReviewLine } from '../wire/types'
 import { keepReading } from './reading'
-import type { Review, ReviewLine } from './types'
 import { failure, levelName } from './words'
 
 /** The review (复盘) of the run or exercise at a path: the time of each step, who was late, and what failed. */

@@ -7,6 +7,7 @@ import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { now, span, stamp } from '../ui/time'
 import { post } from '../wire/http'
+import type { PlanRun, RunStep, Step } from '../wire/types'
 import { sections, tidy } from './board'
 import { useStepDeliveries } from './deliveries'
 import { keepReading } from './reading'
@@ -14,12 +15,11 @@ import ReviewSheet from './ReviewSheet.vue'
 import StepForm from './StepForm.vue'
 import StepRow from './StepRow.vue'
 import { usePlans } from './store'
-import type { Run, RunStep, Step } from './types'
-import { END, levels } from './types'
+import { END, levels } from './levels'
 import { levelName, refusal } from './words'
 
 /** A response with each step and its state. Steps that need a dispatcher come first. */
-const props = defineProps<{ run: Run }>()
+const props = defineProps<{ run: PlanRun }>()
 const { t } = useI18n()
 const store = usePlans()
 const record = useRecord()

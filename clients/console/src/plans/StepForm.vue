@@ -1,10 +1,14 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { Step, StepKind } from '../wire/types'
 import { fields } from './board'
 import NamesField from './NamesField.vue'
-import type { Step } from './types'
-import { END, kinds, levels } from './types'
+import { END, levels } from './levels'
 import { levelName } from './words'
+
+const kinds: StepKind[] = [
+  'message', 'task', 'call', 'group', 'patch', 'conference', 'cameras', 'warning', 'reports',
+]
 
 /** The fields of one step. A step that is added to a run has no level to choose. */
 defineProps<{ levelled?: boolean; own?: string[] }>()

@@ -11,15 +11,15 @@ import { clock, now, span, stamp } from '../ui/time'
 import { go } from '../ui/view'
 import Picture from '../video/Picture.vue'
 import { useWarnings } from '../warnings/store'
+import type { Asked, PlanRun, RunStep } from '../wire/types'
 import AnswerDialog from './AnswerDialog.vue'
 import { deadline, overdue, repeatable } from './board'
 import { useStepDeliveries } from './deliveries'
 import NoticeTally from './NoticeTally.vue'
 import { usePlans } from './store'
-import type { Asked, Run, RunStep } from './types'
 import { failure, levelName } from './words'
 
-const props = defineProps<{ step: RunStep; run: Run; trouble?: boolean }>()
+const props = defineProps<{ step: RunStep; run: PlanRun; trouble?: boolean }>()
 defineEmits<{ amend: [] }>()
 const { t } = useI18n()
 const store = usePlans()

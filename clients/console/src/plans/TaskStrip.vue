@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { now, span } from '../ui/time'
+import type { RunStep } from '../wire/types'
 import AnswerDialog from './AnswerDialog.vue'
 import { deadline, overdue } from './board'
 import { usePlans } from './store'
-import type { RunStep } from './types'
 
 /** Shows on every page the task of this person or position that is due first. */
 const store = usePlans()

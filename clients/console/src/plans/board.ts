@@ -1,6 +1,5 @@
-import type { Summary } from '../delivery/summary'
-import type { Kind, Run, RunStep, Step } from './types'
-import { END } from './types'
+import type { PlanRun, RunStep, Step, StepKind, Summary } from '../wire/types'
+import { END } from './levels'
 
 export const deadline = (s: RunStep): number | undefined => (s.step.within && s.began ? s.began + s.step.within * 1000 : undefined)
 export const overdue = (s: RunStep, now: number): boolean => s.state === 'asked' && now > (deadline(s) ?? Infinity)
@@ -8,7 +7,7 @@ export const overdue = (s: RunStep, now: number): boolean => s.state === 'asked'
 export const inForce = (s: Step, level: number): boolean => s.level !== END && s.level >= level
 
 /** Whether the server would repeat a step. Each is repeated once; its repetition can be repeated in turn. */
-export function repeatable(s: RunStep, run: Run, all: RunStep[]): boolean {
+export function repeatable(s: RunStep, run: PlanRun, all: RunStep[]): boolean {
   const present = run.ended ? s.step.level === END && !run.exercise : inForce(s.step, run.level)
   return present && s.state !== 'waiting' && s.state !== 'running' && !all.some((o) => o.repeats === s.n)
 }
@@ -17,20 +16,22 @@ export function repeatable(s: RunStep, run: Run, all: RunStep[]): boolean {
 type Reach = (s: RunStep) => Summary | null | undefined
 
 /** Whether a dispatcher has to do something about a step: it has failed, can't reach somebody, or answers are overdue. */
-export function needsSomebody(s: RunStep, run: Run, all: RunStep[], now: number, reach?: Reach): boolean {
+export function needsSomebody(s: RunStep, run: PlanRun, all: RunStep[], now: number, reach?: Reach): boolean {
   const misses = (s.state === 'done' || s.state === 'asked') && reach?.(s)?.state === 'unreachable'
   return overdue(s, now) || ((s.state === 'failed' || misses) && repeatable(s, run, all))
 }
 
 /** Whether a step that is done still concerns the dispatcher: it has missed somebody, or people are called, confer or watch. */
-const goesOn = (s: RunStep, run: Run, all: RunStep[]): boolean =>
+const goesOn = (s: RunStep, run: PlanRun, all: RunStep[]): boolean =>
   s.state === 'done' && repeatable(s, run, all) && (!!s.result.missing || ['call', 'conference', 'cameras'].includes(s.step.kind))
 
 /** Steps that have missed somebody come first. Pictures are large, so they come last. */
 const rank = (s: RunStep): number => (s.step.kind === 'cameras' ? 3 : s.result.missing ? 0 : s.state === 'done' ? 2 : 1)
 
 /** Splits a run's steps into those that need somebody, those under way, and the rest. */
-export function sections(run: Run, all: RunStep[], now: number, reach?: Reach): Record<'trouble' | 'open' | 'over', RunStep[]> {
+export function sections(
+  run: PlanRun, all: RunStep[], now: number, reach?: Reach,
+): Record<'trouble' | 'open' | 'over', RunStep[]> {
   const unfinished = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach?.(s)?.done === false
   const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || goesOn(s, run, all) || unfinished(s)
   const part = (s: RunStep) => (needsSomebody(s, run, all, now, reach) ? 'trouble' : open(s) ? 'open' : 'over')
@@ -42,7 +43,7 @@ export function sections(run: Run, all: RunStep[], now: number, reach?: Reach): 
 export const names = (text: string): string[] => text.split(/[,，、;；\n\t]/).map((n) => n.trim()).filter(Boolean)
 
 /** The fields that each kind of step has, besides level, title and delay. */
-export const fields: Record<Kind, (keyof Step)[]> = {
+export const fields: Record<StepKind, (keyof Step)[]> = {
   message: ['to', 'text', 'within', 'urgent', 'again'], task: ['to', 'text', 'within', 'urgent'], call: ['to', 'text', 'within', 'again'],
   group: ['to'], patch: ['to'], conference: ['to'], cameras: ['to'], warning: ['hazard', 'colour', 'text', 'divisions', 'lasts'], reports: ['every', 'at'],
 }

@@ -1,10 +1,8 @@
 import { defineStore } from 'pinia'
 import { shallowReactive, watch } from 'vue'
-import type { Summary } from '../delivery/summary'
 import { useRecord } from '../record/store'
 import { all } from '../wire/http'
-import type { ID } from '../wire/types'
-import type { RunStep } from './types'
+import type { ID, RunStep, Summary } from '../wire/types'
 
 /** Whom the steps of runs have reached. */
 export const useStepDeliveries = defineStore('step-deliveries', () => {

@@ -4,11 +4,10 @@ import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { now } from '../ui/time'
 import { all, get, post, send } from '../wire/http'
-import type { Event, ID, List } from '../wire/types'
+import type { Event, Exercise, ID, List, Plan, PlanContent, PlanRun, RunInfo, RunStep } from '../wire/types'
 import { needsSomebody } from './board'
 import { useStepDeliveries } from './deliveries'
-import type { Content, Exercise, Plan, Run, RunStep } from './types'
-import { END } from './types'
+import { END } from './levels'
 
 /** How many past runs and exercises are listed. */
 const PAST = 30
@@ -23,7 +22,7 @@ export const usePlans = defineStore('plans', () => {
   const session = useSession()
   const deliveries = useStepDeliveries()
   const plans = shallowReactive(new Map<ID, Plan>())
-  const runs = shallowReactive(new Map<ID, Run>())
+  const runs = shallowReactive(new Map<ID, PlanRun>())
   const steps = shallowReactive(new Map<string, RunStep>())
   const exercises = shallowReactive(new Map<ID, Exercise>())
   const tables: Record<string, Map<string, unknown>> = { plan: plans, plan_run: runs, plan_step: steps, exercise: exercises }
@@ -39,7 +38,8 @@ export const usePlans = defineStore('plans', () => {
     return of
   })
   const stepsOf = (run: ID): RunStep[] => byRun.value.get(run) ?? []
-  const troubleIn = (r: Run): number => stepsOf(r.id).filter((s) => needsSomebody(s, r, stepsOf(r.id), now.value, deliveries.of)).length
+  const troubleIn = (r: PlanRun): number =>
+    stepsOf(r.id).filter((s) => needsSomebody(s, r, stepsOf(r.id), now.value, deliveries.of)).length
   const trouble = computed(() => running.value.reduce((n, r) => n + troubleIn(r), 0))
   /** The tasks that wait for this person or position. */
   const tasks = computed(() => {
@@ -55,13 +55,15 @@ export const usePlans = defineStore('plans', () => {
   }
   const id = (x: { id: ID }) => x.id
   const stepKey = (s: RunStep) => `${s.run}/${s.n}`
-  async function loadRun(run: ID): Promise<void> { fill(steps, (await get<{ steps: RunStep[] }>(`/plan-runs/${run}`)).steps, stepKey) }
+  async function loadRun(run: ID): Promise<void> {
+    fill(steps, (await get<RunInfo>(`/plan-runs/${run}`)).steps, stepKey)
+  }
   async function load(): Promise<void> {
     if (!reads.value) { fill(steps, await all<RunStep>('/tasks'), stepKey); return }
-    fill(runs, await all<Run>('/plan-runs?open=1'), id)
+    fill(runs, await all<PlanRun>('/plan-runs?open=1'), id)
     await Promise.all(running.value.map((r) => loadRun(r.id)))
     fill(plans, await all<Plan>('/plans'), id)
-    fill(runs, (await get<List<Run>>(`/plan-runs?limit=${PAST}`)).items ?? [], id)
+    fill(runs, (await get<List<PlanRun>>(`/plan-runs?limit=${PAST}`)).items ?? [], id)
     fill(exercises, (await get<List<Exercise>>(`/exercises?limit=${PAST}`)).items ?? [], id)
   }
   let retry: ReturnType<typeof setTimeout> | undefined
@@ -78,15 +80,15 @@ export const usePlans = defineStore('plans', () => {
   onScopeDispose(() => clearInterval(reach))
 
   async function start(plan: ID, level: number): Promise<void> {
-    const { run } = await post<{ run: Run }>('/plan-runs', { plan, level, exercise: session.site?.exercise ?? '' })
+    const { run } = await post<RunInfo>('/plan-runs', { plan, level, exercise: session.site?.exercise ?? '' })
     fill(runs, [run], id)
     chosen.value = { kind: 'run', id: run.id }
   }
   const setLevel = (run: ID, level: number) => (level === END ? post(`/plan-runs/${run}/end`) : post(`/plan-runs/${run}/level`, { level }))
   const act = (s: RunStep, deed: 'skip' | 'repeat' | 'answer', body = {}) => post(`/plan-runs/${s.run}/steps/${s.n}/${deed}`, body)
   /** The server reads the file, in whatever encoding it was saved. */
-  const read = async (file: Blob): Promise<Content> =>
-    await (await send('POST', '/plans/read', file, { 'Content-Type': 'application/yaml' })).json() as Content
+  const read = async (file: Blob): Promise<PlanContent> =>
+    await (await send('POST', '/plans/read', file, { 'Content-Type': 'application/yaml' })).json() as PlanContent
 
   return { plans, runs, exercises, chosen, reads, writes, running, exercise, trouble, tasks, stepsOf, troubleIn, loadRun, start, setLevel, act, read }
 })

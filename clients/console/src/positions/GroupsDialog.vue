@@ -6,7 +6,7 @@ import Modal from '../ui/Modal.vue'
 import NumberPicker from '../ui/NumberPicker.vue'
 import { toast } from '../ui/toast'
 import { get, put } from '../wire/http'
-import type { Num, Position } from '../wire/types'
+import type { Num, Position, PositionGroups } from '../wire/types'
 
 /** Edits the groups of a position. */
 const props = defineProps<{ position: Position }>()
@@ -14,7 +14,7 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const groups = ref<Num[]>()
 const path = `/positions/${props.position.number}/groups`
-onMounted(() => attempt(async () => { groups.value = (await get<{ groups: Num[] }>(path)).groups ?? [] }))
+onMounted(() => attempt(async () => { groups.value = (await get<PositionGroups>(path)).groups ?? [] }))
 async function save() {
   if (await attempt(() => put(path, { groups: groups.value }))) { toast(t('folders.desk_saved', { n: groups.value!.length })); emit('close') }
 }

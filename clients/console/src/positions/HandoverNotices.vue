@@ -2,13 +2,18 @@
 import { computed } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { useOutside } from '../messages/outside'
+import { useMessages } from '../messages/store'
 import { stamp } from '../ui/time'
 import NoticeBadge from '../warnings/NoticeBadge.vue'
 import { useWarnings } from '../warnings/store'
 import HandoverPart from './HandoverPart.vue'
 
-/** The hand-over's unread texts from outside, open warnings and open call lists. */
+/** The hand-over's unread texts from outside, pleas and threads, open warnings and open call lists. */
 const [outside, warnings] = [useOutside(), useWarnings()]
+const messages = useMessages()
+const texts = computed(() => outside.unread.filter((m) => !m.plea))
+const pleas = computed(() => outside.unread.filter((m) => m.plea))
+const threads = computed(() => [...messages.threads.keys()].filter((n) => messages.unreadCount(n)))
 const parts = computed(() => {
   const open = warnings.open.filter((n) => n.kind !== 'expiry')
   return [
@@ -20,10 +25,22 @@ const parts = computed(() => {
 
 <template>
   <HandoverPart
-    v-if="outside.unread.length" v-slot="{ row: m }" icon="siren" level="bad" :rows="outside.unread" none=""
-    :title="$t('duty.unread_texts', { n: outside.unread.length })" data-testid="handover-outside"
+    v-if="texts.length" v-slot="{ row: m }" icon="siren" level="bad" :rows="texts" none=""
+    :title="$t('duty.unread_texts', { n: texts.length })" data-testid="handover-outside"
   >
     {{ stamp(m.at) }} · {{ outside.senderOf(m) }}：{{ m.text }}
+  </HandoverPart>
+  <HandoverPart
+    v-if="pleas.length" v-slot="{ row: m }" icon="siren" level="bad" :rows="pleas" none=""
+    :title="$t('handover.pleas', { n: pleas.length })" data-testid="handover-pleas"
+  >
+    {{ stamp(m.at) }} · {{ outside.senderOf(m) }}：{{ m.text }}
+  </HandoverPart>
+  <HandoverPart
+    v-if="threads.length" v-slot="{ row: n }" icon="pen" level="warn" :rows="threads" none=""
+    :title="$t('handover.threads', { n: threads.length })" data-testid="handover-threads"
+  >
+    {{ $t('handover.thread', { name: messages.threadName(n), n: messages.unreadCount(n) }) }}
   </HandoverPart>
   <p v-if="warnings.failed" class="bad" role="alert">{{ $t('warnings.failed') }} {{ warnings.failed }}</p>
   <HandoverPart

@@ -22,6 +22,7 @@ import { notSigned } from '../messages/signing'
 import { textOf } from '../messages/text'
 import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
+import HandoverPlans from './HandoverPlans.vue'
 import HandoverReports from './HandoverReports.vue'
 import { failures, loadSigning, notes, toSign, unsignedOf } from './open'
 
@@ -81,6 +82,9 @@ async function confirm() {
         <template v-if="doing !== 'note'"> → {{ $t('handover.to') }} <b>{{ doing === 'take' ? record.personOf(session.name) : $t('positions.empty') }}</b>
         </template>
       </p>
+      <p v-if="session.site?.exercise" class="warn" data-testid="handover-exercise">
+        <b>{{ $t('handover.exercise', { name: session.site.exercise }) }}</b>
+      </p>
       <p v-for="h in before" :key="h.id" class="note" data-testid="handover-before">
         <b>{{ $t('duty.note_from', { who: record.personOf(h.from), at: stamp(h.at) }) }}</b> {{ h.note }}
       </p>
@@ -98,6 +102,7 @@ async function confirm() {
         {{ nameWithSite(a.unit) }} · {{ stamp(a.raised) }} · {{ $t(`alerts.state.${a.state}`) }} {{ record.personOf(a.acked_by) }} {{ a.text }}
       </HandoverPart>
       <HandoverNotices />
+      <HandoverPlans />
       <HandoverReports />
       <HandoverPart
         v-slot="{ row: r }" icon="siren" level="bad" :title="$t('handover.orders', { n: orders.length })" :rows="orders" :none="$t('handover.no_orders')"

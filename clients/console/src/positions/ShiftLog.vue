@@ -1,12 +1,12 @@
 <script setup lang="ts">
-import { computed, ref, watch } from 'vue'
+import { computed, onUnmounted, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import EntryLine from '../duty/EntryLine.vue'
 import type { Line } from '../duty/lines'
 import { kindName, linesOf, rowsOf } from '../duty/lines'
 import LineTable from '../duty/LineTable.vue'
 import { useDuty } from '../duty/store'
-import type { Happenings, Incident } from '../duty/types'
+import type { Happenings } from '../duty/lines'
 import { markedTitle } from '../plans/marked'
 import { folded } from '../record/find'
 import { useRecord } from '../record/store'
@@ -15,8 +15,10 @@ import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { saveTable } from '../ui/table'
 import { day, fromField, now, stamp, toField } from '../ui/time'
-import type { Handover, List, Position } from '../wire/types'
+import type { Handover, Incident, List, Position } from '../wire/types'
 import { get, query } from '../wire/http'
+
+const READ_AGAIN_MS = 15_000
 
 const props = defineProps<{ position: Position }>()
 const { t } = useI18n()
@@ -32,17 +34,25 @@ const lines = ref<Line[]>([])
 const handovers = ref<Handover[]>([])
 const incidents = ref<Incident[]>([])
 
+const span = () => query({ from: fromField(from.value), to: fromField(to.value) })
+async function readLines() {
+  const asked = span()
+  const happenings = await get<Happenings>(`/positions/${props.position.number}/log${asked}`)
+  if (asked === span()) lines.value = linesOf(happenings)
+}
 async function load() {
   await attempt(async () => {
     const n = props.position.number
-    const span = { from: fromField(from.value), to: fromField(to.value) }
-    lines.value = linesOf(await get<Happenings>(`/positions/${n}/log${query(span)}`))
+    await readLines()
     handovers.value = ((await get<List<Handover>>(`/positions/${n}/handovers`)).items ?? []).sort((a, b) => b.at - a.at)
-    if (duty.reads) incidents.value = (await get<List<Incident>>(`/incidents${query(span)}`)).items ?? []
+    if (duty.reads) incidents.value = (await get<List<Incident>>(`/incidents${span()}`)).items ?? []
   })
 }
 watch([from, to], load, { immediate: true })
 watch(() => [props.position.since, duty.changes], load)
+// Lines come from many kinds of events, and some only from the passing of time. The banner tells of a lost link.
+const again = setInterval(() => { if (!to.value) readLines().catch(() => undefined) }, READ_AGAIN_MS)
+onUnmounted(() => clearInterval(again))
 function last(minutes: number) { from.value = toField(now.value - minutes * 60e3); to.value = '' }
 
 const kinds = computed(() => [...new Set(lines.value.map((l) => l.kind))])

@@ -1,4 +1,4 @@
-import { compact, digits } from '../typed/text'
+import { compact, digits } from '../input/text'
 import type { Num } from '../wire/types'
 
 /** A unit, group or position in a search. */

@@ -1,18 +1,22 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowReactive, toRaw } from 'vue'
-import { WireError, all, get, query } from '../wire/http'
+import { all, get, query } from '../wire/http'
 import type {
-  Alert, Attendee, Burst, CallRecord, Carriage, Conference, Content, Event, Extension, Fix, Group, GroupRequest, Handover, ID, Layer, List, Lost, Member,
-  Message, Minute, Num, Overlay, Patch, Position, Receipt, RollCall, SiteState, Unit, User,
+  Alert, Attendee, Burst, CallRecord, Carriage, Conference, Content, Edits, Event, Extension, Fix, Group, GroupRequest,
+  Handover, ID, Layer, List, Lost, Member, Message, Minute, Num, Overlay, Patch, Person, Position, Receipt, RollCall,
+  Site, SiteState, Unit, User,
 } from '../wire/types'
 import { STANDS_MS } from '../groups/orders'
 import { i18n } from '../i18n'
+import { waitsForReader } from '../messages/message'
 import { useSession } from '../session/store'
 import { useLink } from '../session/link'
 import { inBook } from './find'
+import { failures, mayPass, type Failure, type Job } from './jobs'
 import { Resume } from './resume'
 
 const KEEP_BURSTS = 600
+const LOAD_AGAIN_MS = 3000
 const KEEP_MESSAGES = 2000
 /** More than messages and bursts, because the journal also shows older bursts with theirs. */
 const KEEP_CARRIAGES = 5000
@@ -74,23 +78,23 @@ export const useRecord = defineStore('record', () => {
       if (ev.gone) table.delete(key)
       else if (ev.data) table.set(key, ev.data)
     }
-    if (ev.type === 'receipt' && ev.data) mark(ev.data as Receipt)
-    if (ev.type === 'carriage' && ev.data) carry(ev.data as Carriage)
+    if (ev.type === 'receipt' && ev.data) mark(ev.data)
+    if (ev.type === 'carriage' && ev.data) carry(ev.data)
     if (ev.type === 'group' && useSession().has('see_status')) edited()
-    if (ev.type === 'position') followSeat(ev)
+    if (ev.type === 'position' && ev.data) followSeat(ev.data)
     if (ev.type === 'user' && ev.key === useSession().name) void useSession().refresh()
     if (ev.type === 'unit' || ev.type === 'user') meetSoon()
-    if (ev.type === 'site') followSite(ev.data as { name: string; exercise?: string })
+    if (ev.type === 'site' && ev.data) followSite(ev.data)
     if (ev.type === 'burst') trim(bursts, KEEP_BURSTS)
     if (ev.type === 'message') {
       if (ev.gone) receipts.delete(ev.key)
-      for (const id of trim(messages, KEEP_MESSAGES)) receipts.delete(id)
+      for (const id of trim(messages, KEEP_MESSAGES, waitsForReader)) receipts.delete(id)
     }
     for (const w of watchers) w(ev)
   }
 
   /** The exercise is missing if none is running. */
-  function followSite(now: { name: string; exercise?: string }): void {
+  function followSite(now: Site): void {
     const session = useSession()
     if (session.site) session.site = { ...session.site, name: now.name, exercise: now.exercise ?? '' }
   }
@@ -104,10 +108,9 @@ export const useRecord = defineStore('record', () => {
     if (carriages.size > KEEP_CARRIAGES) carriages.delete(carriages.keys().next().value!)
   }
 
-  function followSeat(ev: Event): void {
+  function followSeat(p: Position): void {
     const session = useSession()
-    if (!session.me || ev.gone) return
-    const p = ev.data as Position
+    if (!session.me) return
     if (p.occupant && p.occupant === session.name) session.me.position = p
     else if (session.me.position?.number === p.number) session.me.position = undefined
   }
@@ -124,7 +127,7 @@ export const useRecord = defineStore('record', () => {
     }
   }
 
-  const meet = () => list<{ user: string; unit: Num }>('/people', (p) => people.set(p.user, p.unit)).catch(() => undefined)
+  const meet = () => list<Person>('/people', (p) => people.set(p.user, p.unit)).catch(() => undefined)
   let meeting: ReturnType<typeof setTimeout> | undefined
   /** Waits a moment, because new users often come by the hundred. */
   function meetSoon(): void { clearTimeout(meeting); meeting = setTimeout(() => void meet(), 2000) }
@@ -138,46 +141,54 @@ export const useRecord = defineStore('record', () => {
     failed.value = undefined
     const session = useSession()
     const admin = session.has('admin_objects') || session.has('admin_users')
+    const needed = (read: Job['read']): Job => ({ read, needed: true })
+    const wanted = (read: Job['read']): Job => ({ read })
     // Browsers make six requests at a time, in this order: first what talking needs, large lists later.
-    const needed: Promise<void>[] = [
-      list<Group>('/groups', (v) => groups.set(v.number, v)),
-      list<Patch>('/patches', (v) => patches.set(v.id, v)),
-      list<Position>('/positions', (v) => positions.set(v.number, v)),
-    ]
-    const jobs: Promise<void>[] = [
-      list<Conference>('/conferences?limit=1000', (v) => conferences.set(v.id, v)),
-      list<Alert>('/alerts?open=1', (v) => alerts.set(v.id, v)),
+    const jobs = [
+      needed(() => list<Group>('/groups', (v) => groups.set(v.number, v))),
+      needed(() => list<Patch>('/patches', (v) => patches.set(v.id, v))),
+      needed(() => list<Position>('/positions', (v) => positions.set(v.number, v))),
+      wanted(() => list<Conference>('/conferences?limit=1000', (v) => conferences.set(v.id, v))),
+      wanted(() => list<Alert>('/alerts?open=1', (v) => alerts.set(v.id, v))),
       // Orders stay valid, however many roll-calls there were since.
-      list<RollCall>('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: 200 }), (v) => rollcalls.set(v.id, v), 200),
-      loadMessages({ limit: 200 }, 200).then(() => undefined),
+      wanted(() => list<RollCall>('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: 200 }), (v) => rollcalls.set(v.id, v), 200)),
+      wanted(() => loadMessages({ limit: 200 }, 200)),
       // A call for help stays on the screen until somebody reads it, however many messages came since.
-      list<Message>('/messages?unread_texts=1&limit=1000', (v) => messages.set(v.id, v)),
-      loadBursts({ limit: 200 }, 200).then(() => undefined),
-      list<CallRecord>('/calls/log?limit=200', (v) => calls.set(v.id, v), 200), list<RollCall>('/roll-calls?limit=20', (v) => rollcalls.set(v.id, v), 20),
-      list<Content>('/contents', (v) => contents.set(v.hash, v)), list<Layer>('/layers', (v) => layers.set(v.id, v)),
+      wanted(() => list<Message>('/messages?unread_texts=1&limit=1000', (v) => messages.set(v.id, v))),
+      wanted(() => loadBursts({ limit: 200 }, 200)),
+      wanted(() => list<CallRecord>('/calls/log?limit=200', (v) => calls.set(v.id, v), 200)),
+      wanted(() => list<RollCall>('/roll-calls?limit=20', (v) => rollcalls.set(v.id, v), 20)),
+      wanted(() => list<Content>('/contents', (v) => contents.set(v.hash, v))),
+      wanted(() => list<Layer>('/layers', (v) => layers.set(v.id, v))),
+      needed(() => list<Unit>('/units', (v) => units.set(v.number, v))),
+      wanted(() => list<Fix>('/fixes', (v) => fixes.set(v.unit, v))),
     ]
-    needed.push(list<Unit>('/units', (v) => units.set(v.number, v)))
-    jobs.push(list<Fix>('/fixes', (v) => fixes.set(v.unit, v)))
-    // Lists that this role may not see are refused and stay empty. After a broken link the next welcome loads
-    // again.
+    const reading = failures(jobs)
     const optional: Promise<void>[] = admin ? [
       list<User>('/users', (v) => users.set(v.name, v)), list<Extension>('/extensions', (v) => extensions.set(v.unit, v)),
     ] : []
     if (session.has('see_status')) optional.push(loadEdits(), list<SiteState>('/sites', (s) => { if (s.lost) lost.set(s.site, s.lost) }))
-    const [must, may] = await Promise.all([needed, [...jobs, meet(), ...optional]].map((all) => Promise.allSettled(all)))
+    const [missing] = await Promise.all([reading, Promise.allSettled([meet(), ...optional])])
     if (mine !== loads) return
-    const refused = (err: unknown) => err instanceof WireError && !err.transient
-    const hard = [...must, ...may.slice(0, jobs.length).filter((r) => r.status === 'rejected' && !refused(r.reason))].find((r) => r.status === 'rejected')
-    if (hard?.status === 'rejected') failed.value = hard.reason
-    loaded.value = !hard
+    finishLoad(mine, missing)
     await settle(resume.ready())
+  }
+
+  /** Asks again for the lists that a busy node didn't give. Until they are there, no page says who wasn't reached. */
+  function finishLoad(mine: number, missing: Failure[]): void {
+    if (mine !== loads) return
+    failed.value = missing[0]?.error
+    loaded.value = !missing.length
+    if (!missing.some(mayPass)) return
+    const again = async () => { if (mine === loads) finishLoad(mine, await failures(missing.map((f) => f.job))) }
+    setTimeout(() => void again(), LOAD_AGAIN_MS)
   }
 
   let editing: ReturnType<typeof setTimeout> | undefined
   /** The sites that share a group have no event of their own, so any change of a group reloads them. */
   function edited(): void { clearTimeout(editing); editing = setTimeout(() => void loadEdits().catch(() => undefined), 1000) }
   async function loadEdits(): Promise<void> {
-    const e = await get<{ overlays: Overlay[]; requests: GroupRequest[]; shared?: { group: Num; sites: number[] }[] }>('/groups/edits')
+    const e = await get<Edits>('/groups/edits')
     shared.clear()
     for (const s of e.shared ?? []) shared.set(s.group, s.sites)
     for (const o of e.overlays) overlays.set(o.group, o)
@@ -278,10 +289,10 @@ export const useRecord = defineStore('record', () => {
   }
 })
 
-/** Deletes the oldest entries above the limit and returns their keys. */
-function trim<T extends { seq: number }>(map: Map<string, T>, keep: number): string[] {
+/** Deletes the oldest entries above the limit, except those that must stay, and returns their keys. */
+function trim<T extends { seq: number }>(map: Map<string, T>, keep: number, stays?: (v: T) => boolean): string[] {
   if (map.size <= keep * 1.1) return []
-  const old = [...map.entries()].sort((a, b) => a[1].seq - b[1].seq).slice(0, map.size - keep).map(([k]) => k)
+  const old = [...map].filter(([, v]) => !stays?.(v)).sort((a, b) => b[1].seq - a[1].seq).slice(keep).map(([k]) => k)
   for (const k of old) map.delete(k)
   return old
 }

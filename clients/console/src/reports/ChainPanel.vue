@@ -6,6 +6,7 @@ import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { now, span, stamp } from '../ui/time'
 import { post } from '../wire/http'
+import type { IncidentReports, Report, ReportChain } from '../wire/types'
 import LineDialog from './LineDialog.vue'
 import MergeDialog from './MergeDialog.vue'
 import { doubles, dueOf, higherLevel, nextStage, prefilled, urgency } from './next'
@@ -13,7 +14,6 @@ import ReportCard from './ReportCard.vue'
 import ReportEditor from './ReportEditor.vue'
 import { useReports } from './store'
 import TimesDialog from './TimesDialog.vue'
-import type { Chain, IncidentReports, Report } from './types'
 import { isCutOff, useUnarrived } from './unarrived'
 import { countdown, deadlineOf, notArrived, progress, stageWord } from './words'
 
@@ -46,7 +46,7 @@ const editing = ref<{ draft?: Report; final?: boolean }>()
 const note = (text: string) => post(`/incidents/${x.value.id}/${dialog.value}`, { text })
 
 /** The incident that was reported upwards goes on; otherwise the earlier one. */
-async function merge(other: Chain): Promise<void> {
+async function merge(other: ReportChain): Promise<void> {
   const [into, from] = [chain.value!, other].sort((a, b) => Number(b.sent > 0) - Number(a.sent > 0) || a.began - b.began)
   if (await ask(t('reports.merge_sure', { from: from.title, into: into.title }), t('reports.merge'))) {
     await attempt(() => post(`/incidents/${from.incident}/merge`, { into: into.incident }))

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { ref } from 'vue'
-import { visible } from '../typed/text'
+import { visible } from '../input/text'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useDuty } from '../duty/store'
-import type { Incident } from '../duty/types'
+import type { Incident } from '../wire/types'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { stamp } from '../ui/time'

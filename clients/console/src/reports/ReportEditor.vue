@@ -3,20 +3,20 @@ import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { upload } from '../messages/upload'
 import { useRecord } from '../record/store'
-import { parsePlace } from '../typed/place'
-import { visible } from '../typed/text'
+import { parsePlace } from '../input/place'
+import { visible } from '../input/text'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { fromField, now, toField } from '../ui/time'
 import { WireError, get, post, put } from '../wire/http'
 import { newID } from '../wire/id'
+import type { IncidentReports, Report, ReportForm } from '../wire/types'
 import { dueOf, higherLevel, nextStage, prefilled, urgency } from './next'
 import ReportPhoto from './ReportPhoto.vue'
 import { useReports } from './store'
 import { countsOf, filled } from './typed'
-import type { Form, IncidentReports, Report } from './types'
-import { supplies, supplyStates } from './types'
+import { supplies, supplyStates } from './supplies'
 import { countdown, stageWord, word } from './words'
 
 /** Writes the next report about an incident, changes its draft, or reports a new incident. */
@@ -25,7 +25,8 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const reports = useReports()
 const record = useRecord()
-const start: Form = props.draft?.form ?? (props.of ? prefilled(props.of) : { kind: 'OTHER', title: '', learned: now.value })
+const start: ReportForm = props.draft?.form
+  ?? (props.of ? prefilled(props.of) : { kind: 'OTHER', title: '', learned: now.value })
 const f = reactive({
   ...start, level: start.level ?? 0, final: props.final ?? props.draft?.stage === 'final', details: { ...start.details },
   supplies: Object.fromEntries(supplies.map((k) => [k, start.supplies?.[k] ?? ''])),
@@ -46,7 +47,7 @@ const due = computed(() => props.of?.chain && dueOf({ ...props.of.chain, phone_d
 const texts = ['text', 'measures', 'trend', 'requests'] as const
 const busy = ref(false)
 
-function form(): Form {
+function form(): ReportForm {
   const line = (text?: string) => visible(text ?? '') || undefined
   // The field has no seconds. Unless it was changed, they are kept: the deadline would come up to a minute earlier.
   const time = (text: string, was?: number) => (was && text === toField(was) ? was : fromField(text))

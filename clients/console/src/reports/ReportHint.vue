@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { marked } from '../plans/marked'
 import { now } from '../ui/time'
 import { dueOf, urgency } from './next'
 import { useReports } from './store'
@@ -26,7 +27,7 @@ const due = computed(() => reports.pressing && dueOf(reports.pressing))
     v-if="due" class="small" :class="urgency(due, now) === 'bad' ? 'danger' : 'warn'" :title="reports.pressing.title" data-testid="reports-due"
     @click="reports.open(reports.pressing.incident)"
   >
-    {{ countdown(due, now) }}
+    {{ marked(reports.pressing, countdown(due, now)) }}
   </button>
 </template>
 

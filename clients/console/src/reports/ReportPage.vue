@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, onUnmounted, ref, shallowRef, watch } from 'vue'
 import { useDuty } from '../duty/store'
-import type { Incident } from '../duty/types'
+import type { Incident } from '../wire/types'
 import { attempt } from '../ui/fault'
 import { now, stamp } from '../ui/time'
 import { all } from '../wire/http'

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useBodyClass } from '../ui/element'
+import type { Kind, Report, ReportRules } from '../wire/types'
 import { date, moment, sections, stageName } from './prose'
 import ReportPhoto from './ReportPhoto.vue'
-import type { Kind, Report, Rules } from './types'
 
 /** A report on A4, as duty rooms print it: a red masthead, the issue, office and signer over a red rule, and the imprint at the end. */
-const props = defineProps<{ report: Report; rules?: Rules; kinds: Kind[] }>()
+const props = defineProps<{ report: Report; rules?: ReportRules; kinds: Kind[] }>()
 useBodyClass('with-paper')
 const r = computed(() => props.report)
 /** Our rules say nothing about another office's paper. */

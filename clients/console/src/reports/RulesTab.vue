@@ -1,22 +1,22 @@
 <script setup lang="ts">
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { plain } from '../typed/text'
+import { plain } from '../input/text'
 import { attempt } from '../ui/fault'
 import { toast } from '../ui/toast'
 import { get, put } from '../wire/http'
-import type { Rules } from './types'
+import type { ReportRules } from '../wire/types'
 
 /** The administrator's rules for incident reports: deadlines, signers, and the words of the print-out. */
 const { t } = useI18n()
-const rules = ref<Rules>()
+const rules = ref<ReportRules>()
 const signers = ref('')
 const names = computed(() => plain(signers.value).toLowerCase().split(/[ ,;]+/).filter(Boolean))
-function show(x: Rules): void { rules.value = x; signers.value = x.signers?.join(' ') ?? '' }
-onMounted(() => attempt(async () => show(await get<Rules>('/report-rules'))))
+function show(x: ReportRules): void { rules.value = x; signers.value = x.signers?.join(' ') ?? '' }
+onMounted(() => attempt(async () => show(await get<ReportRules>('/report-rules'))))
 const save = () => attempt(async () => {
   const limits = rules.value!.limits.map((l) => ({ phone: l.phone || 0, written: l.written || 0 }))
-  show(await put<Rules>('/report-rules', { ...rules.value, limits, signers: names.value }))
+  show(await put<ReportRules>('/report-rules', { ...rules.value, limits, signers: names.value }))
   toast(t('reports.rules.saved'))
 })
 </script>

@@ -2,14 +2,14 @@
 import { computed, ref } from 'vue'
 import { useSession } from '../session/store'
 import OlderSites from '../sites/OlderSites.vue'
-import { cleanName } from '../typed/text'
+import { cleanName } from '../input/text'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import Modal from '../ui/Modal.vue'
 import { post } from '../wire/http'
+import type { Report } from '../wire/types'
 import ReportSheet from './ReportSheet.vue'
 import { useReports } from './store'
-import type { Report } from './types'
 
 /** A report as it is printed. A draft is signed here, so that the signer sees what goes out. */
 const props = defineProps<{ report: Report }>()

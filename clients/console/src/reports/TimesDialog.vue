@@ -3,15 +3,16 @@ import { computed, ref } from 'vue'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { put } from '../wire/http'
-import type { ID } from '../wire/types'
+import type { ID, ReportTimes } from '../wire/types'
 import { timesOf } from './typed'
-import type { Times } from './types'
 
-const props = defineProps<{ incident: ID; times?: Times }>()
+const props = defineProps<{ incident: ID; times?: ReportTimes }>()
 const emit = defineEmits<{ close: [] }>()
 const text = ref(props.times?.at?.join(' ') ?? '07:00 17:00')
 const at = computed(() => timesOf(text.value))
-async function set(times: Times) { if (await attempt(() => put(`/incidents/${props.incident}/report-times`, times))) emit('close') }
+async function set(times: ReportTimes) {
+  if (await attempt(() => put(`/incidents/${props.incident}/report-times`, times))) emit('close')
+}
 </script>
 
 <template>

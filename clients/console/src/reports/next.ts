@@ -1,11 +1,11 @@
-import { way } from '../plot/geo'
-import { cleanName } from '../typed/text'
+import { way } from '../map/geo'
+import { cleanName } from '../input/text'
 import type { Level } from '../ui/level'
-import type { Chain, Form, IncidentReports, Report } from './types'
+import type { IncidentReports, Report, ReportChain, ReportForm } from '../wire/types'
 
 /** The next deadline of a chain. */
 export interface Due { what: 'phone' | 'first' | 'follow_up'; at: number }
-export function dueOf(c: Chain): Due | undefined {
+export function dueOf(c: ReportChain): Due | undefined {
   if (c.phone_due && (!c.due || c.phone_due <= c.due)) return { what: 'phone', at: c.phone_due }
   return c.due ? { what: c.sent ? 'follow_up' : 'first', at: c.due } : undefined
 }
@@ -16,23 +16,24 @@ const NEAR_MS = 2 * 3600e3
 export const urgency = (due: Due, now: number): Level => (due.at - now < SOON_MS ? 'bad' : due.at - now <= NEAR_MS ? 'warn' : 'dim')
 
 /** Whether somebody has to do something about a chain soon. */
-export const asks = (c: Chain, now: number): boolean => c.waiting > 0 || !!c.draft || (dueOf(c)?.at ?? Infinity) - now <= NEAR_MS
+export const asks = (c: ReportChain, now: number): boolean =>
+  c.waiting > 0 || !!c.draft || (dueOf(c)?.at ?? Infinity) - now <= NEAR_MS
 
 /** The chain with the earliest deadline comes first. A report that waits counts as due at once, since nobody knows yet what it says. */
-export function byUrgency(a: Chain, b: Chain): number {
-  const at = (c: Chain) => dueOf(c)?.at ?? Number.MAX_SAFE_INTEGER
+export function byUrgency(a: ReportChain, b: ReportChain): number {
+  const at = (c: ReportChain) => dueOf(c)?.at ?? Number.MAX_SAFE_INTEGER
   return Number(b.waiting > 0) - Number(a.waiting > 0) || at(a) - at(b) || b.began - a.began
 }
 
-export const nextStage = (c: Chain | undefined, final = false): Pick<Report, 'stage' | 'number'> =>
+export const nextStage = (c: ReportChain | undefined, final = false): Pick<Report, 'stage' | 'number'> =>
   (final ? { stage: 'final' } : c?.sent ? { stage: 'follow_up', number: c.sent } : { stage: 'first' })
 
 const SAME_PLACE_M = 2000
 const SAME_TIME_MS = 6 * 3600e3
 /** The open incidents that may be the same as this one: close in time, and close in place. Witnesses often disagree about the kind. */
-export function doubles(c: Chain, all: Chain[]): Chain[] {
+export function doubles(c: ReportChain, all: ReportChain[]): ReportChain[] {
   const named = (a = '', b = '') => Math.min(a.length, b.length) > 2 && (a.includes(b) || b.includes(a))
-  const near = (o: Chain) => (c.lat !== undefined && o.lat !== undefined
+  const near = (o: ReportChain) => (c.lat !== undefined && o.lat !== undefined
     ? way({ lat: c.lat, lon: c.lon ?? 0 }, { lat: o.lat, lon: o.lon ?? 0 }).metres <= SAME_PLACE_M
     : named(cleanName(c.place ?? ''), cleanName(o.place ?? '')) || c.title === o.title)
   return all.filter((o) => o.incident !== c.incident && !o.closed && o.exercise === c.exercise && Math.abs(o.began - c.began) <= SAME_TIME_MS && near(o))
@@ -55,13 +56,15 @@ export function higherLevel(counts: Record<string, number> | undefined, chosen =
  * two senders mostly count the same people. Texts are taken only from what came after our last report: a follow-up
  * doesn't tell the beginning again. Photos come late, so all are offered that we haven't sent.
  */
-export function prefilled({ incident, chain, reports }: IncidentReports): Form {
+export function prefilled({ incident, chain, reports }: IncidentReports): ReportForm {
   const when = (r: Report) => (r.incoming ? r.at : r.signed ?? r.at)
   const known = reports.filter((r) => r.state !== 'draft').sort((a, b) => when(a) - when(b))
   const last = known.filter((r) => !r.incoming).at(-1)
   const fresh = known.slice(last ? known.indexOf(last) + 1 : 0)
-  const latest = <K extends keyof Form>(key: K) => known.map((r) => r.form[key]).filter((v) => v !== undefined).at(-1)
-  const merged = <K extends 'counts' | 'supplies' | 'details'>(key: K) => Object.assign({}, ...known.map((r) => r.form[key])) as Form[K]
+  const latest = <K extends keyof ReportForm>(key: K) =>
+    known.map((r) => r.form[key]).filter((v) => v !== undefined).at(-1)
+  const merged = <K extends 'counts' | 'supplies' | 'details'>(key: K) =>
+    Object.assign({}, ...known.map((r) => r.form[key])) as ReportForm[K]
   const told = (key: 'text' | 'measures' | 'trend' | 'requests') => [...new Set(fresh.map((r) => r.form[key]).filter(Boolean))].join('\n')
   const photos = new Map(known.flatMap((r) => r.form.photos ?? []).map((a) => [a.hash, a]))
   for (const r of known) if (!r.incoming) r.form.photos?.forEach((a) => photos.delete(a.hash))

@@ -1,6 +1,6 @@
-import { zh } from '../i18n/report_form'
+import type { Report } from '../wire/types'
+import { zh } from './form_texts'
 import { toField } from '../ui/time'
-import type { Report } from './types'
 
 // The print-out goes to Chinese offices, so it is Chinese in every language of the console.
 

@@ -1,7 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useDuty } from '../duty/store'
-import type { Entry } from '../duty/types'
 import { i18n } from '../i18n'
 import { marked } from '../plans/marked'
 import { useRecord } from '../record/store'
@@ -11,18 +10,17 @@ import { now } from '../ui/time'
 import { toast } from '../ui/toast'
 import { go } from '../ui/view'
 import { all, get } from '../wire/http'
-import type { Event, ID } from '../wire/types'
+import type { Event, ID, IncidentReports, Kind, ReportChain, ReportRules } from '../wire/types'
 import { asks, byUrgency, dueOf, urgency } from './next'
-import type { Chain, IncidentReports, Kind, Report, Rules } from './types'
 import { useUnarrived } from './unarrived'
 import { word } from './words'
 
 /** What is due and what waits in all incidents, and the reports of the one that is shown. */
 export const useReports = defineStore('reports', () => {
   const [record, session, duty, unarrived] = [useRecord(), useSession(), useDuty(), useUnarrived()]
-  const chains = reactive(new Map<ID, Chain>())
+  const chains = reactive(new Map<ID, ReportChain>())
   const kinds = shallowRef<Kind[]>([])
-  const rules = shallowRef<Rules>()
+  const rules = shallowRef<ReportRules>()
   const chosen = ref<ID>()
   const shown = shallowRef<IncidentReports>()
   /** The report whose sheet is open. */
@@ -60,8 +58,8 @@ export const useReports = defineStore('reports', () => {
   }
   watch(chosen, () => { shown.value = undefined; void reload() })
 
-  function follow(ev: Event): void {
-    const c = ev.data as Chain | undefined
+  function follow(ev: Extract<Event, { type: 'report_chain' }>): void {
+    const c = ev.data
     if (c) chains.set(ev.key, c)
     else chains.delete(ev.key)
     if (ev.key !== chosen.value) return
@@ -70,17 +68,19 @@ export const useReports = defineStore('reports', () => {
   }
   record.watch((ev: Event) => {
     if (ev.type === 'report_chain') follow(ev)
-    const entry = ev.type === 'entry' ? ev.data as Entry | undefined : undefined
+    const entry = ev.type === 'entry' ? ev.data : undefined
     if (entry?.kind === 'report_in' && duty.writes) {
       toast(i18n.global.t('reports.came', { title: marked(entry, entry.text) }), 'warn')
     }
-    if (ev.type === 'report_rules') rules.value = ev.data as Rules
-    if (ev.type === 'report' && (ev.data as Report | undefined)?.incident === chosen.value) void reload()
+    if (ev.type === 'report_rules') rules.value = ev.data
+    if (ev.type === 'report' && ev.data?.incident === chosen.value) void reload()
   })
   /** Events that arrive during the load are newer than the list. */
   async function load(): Promise<void> {
-    for (const c of await withUnarrived(all<Chain>('/report-chains'))) if (!chains.has(c.incident)) chains.set(c.incident, c)
-    ;[kinds.value, rules.value] = await Promise.all([all<Kind>('/report-kinds'), get<Rules>('/report-rules')])
+    for (const c of await withUnarrived(all<ReportChain>('/report-chains'))) {
+      if (!chains.has(c.incident)) chains.set(c.incident, c)
+    }
+    ;[kinds.value, rules.value] = await Promise.all([all<Kind>('/report-kinds'), get<ReportRules>('/report-rules')])
     await reload()
   }
   watch(() => record.loaded && duty.reads, (ready) => {

@@ -1,4 +1,4 @@
-import { compact, plain } from '../typed/text'
+import { compact, plain } from '../input/text'
 
 const MOST = 2 ** 20 - 1
 

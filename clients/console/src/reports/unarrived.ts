@@ -1,16 +1,12 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
-import type { Summary } from '../delivery/summary'
 import { useDuty } from '../duty/store'
 import { useRecord } from '../record/store'
 import { all } from '../wire/http'
-import type { ID } from '../wire/types'
-import type { Report } from './types'
+import type { ID, UnarrivedReport } from '../wire/types'
 
 /** A signed report of which nobody above has said yet that they have it. It has no delivery until the server has told. */
-export interface Unarrived extends Pick<Report, 'incident' | 'stage' | 'number' | 'signed' | 'due' | 'to' | 'to_name' | 'exercise'> {
-  report: ID; title: string; delivery?: Summary
-}
+export type Unarrived = Omit<UnarrivedReport, 'delivery'> & Partial<Pick<UnarrivedReport, 'delivery'>>
 
 /** The state of a link makes no event, so the list is read again at this interval until it is empty. */
 const AGAIN_MS = 3000
@@ -33,18 +29,19 @@ export const useUnarrived = defineStore('unarrived', () => {
     const mine = ++asked
     clearTimeout(timer)
     if (!record.loaded || !duty.reads) { list.value = []; known.value = false; return }
-    const answer = await all<Unarrived>('/unarrived-reports').catch(() => undefined)
+    const answer = await all<UnarrivedReport>('/unarrived-reports').catch(() => undefined)
     if (mine !== asked) return latest
     known.value = !!answer
-    if (answer) list.value = answer.sort((a, b) => a.signed! - b.signed!)
+    if (answer) list.value = answer.sort((a, b) => a.signed - b.signed)
     if (!answer || answer.length) timer = setTimeout(() => void load(), AGAIN_MS)
   }
   // The report's event comes before its chain's, so the chain is never green in between.
   record.watch((ev) => {
-    const r = ev.type === 'report' ? ev.data as Report | undefined : undefined
+    const r = ev.type === 'report' ? ev.data : undefined
     if (!r?.signed || r.incoming) return
     const others = list.value.filter((x) => x.report !== r.id)
-    list.value = r.state === 'signed' ? [...others, { ...r, report: r.id, title: r.form.title }] : others
+    const signed = { ...r, signed: r.signed, report: r.id, title: r.form.title }
+    list.value = r.state === 'signed' ? [...others, signed] : others
     void load()
   })
   watch(() => record.loaded && duty.reads, load, { immediate: true })

@@ -1,7 +1,7 @@
 import { i18n } from '../i18n'
 import { span } from '../ui/time'
+import type { Report, ReportChain } from '../wire/types'
 import type { Due } from './next'
-import type { Chain, Report } from './types'
 import { isCutOff, type Unarrived } from './unarrived'
 
 const { t, te } = i18n.global
@@ -11,7 +11,8 @@ export const word = (list: string, key: string, otherwise = key): string =>
   (/^\w+$/.test(key) && te(`reports.form.${list}.${key}`) ? t(`reports.form.${list}.${key}`) : otherwise)
 export const stageWord = (r: Pick<Report, 'stage' | 'number'>): string => word('stage', r.stage) + (r.number ? ` ${r.number}` : '')
 /** How far a chain has come, while nothing is due. */
-export const progress = (c?: Chain): string => t(c?.final ? 'reports.finished' : c?.sent ? 'reports.sent' : 'reports.not_due', { n: c?.sent })
+export const progress = (c?: ReportChain): string =>
+  t(c?.final ? 'reports.finished' : c?.sent ? 'reports.sent' : 'reports.not_due', { n: c?.sent })
 /** Says that a report hasn't arrived above, why, and what to do. */
 export function notArrived(x: Unarrived): string {
   const words = { stage: stageWord(x), to: x.to_name ?? '' }

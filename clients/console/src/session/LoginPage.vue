@@ -2,7 +2,7 @@
 import { computed, ref } from 'vue'
 import { explain } from '../ui/fault'
 import { useSettings } from '../ui/settings'
-import { code as oneTimeCode, compact } from '../typed/text'
+import { code as oneTimeCode, compact } from '../input/text'
 import { useVoice } from '../voice/store'
 import CodeField from './CodeField.vue'
 import { useSession } from './store'

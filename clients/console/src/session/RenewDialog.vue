@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { code as oneTimeCode } from '../typed/text'
+import { code as oneTimeCode } from '../input/text'
 import { explain } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { stamp } from '../ui/time'

@@ -1,12 +1,13 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { attempt } from '../ui/fault'
-import { code as oneTimeCode } from '../typed/text'
+import { code as oneTimeCode } from '../input/text'
 import { del, post } from '../wire/http'
+import type { TOTPReply } from '../wire/types'
 import { useSession } from './store'
 
 const session = useSession()
-const pending = ref<{ secret: string; uri: string }>()
+const pending = ref<TOTPReply>()
 const code = ref('')
 const password = ref('')
 

@@ -2,6 +2,7 @@ import { nextTick, watch } from 'vue'
 import { WireError, get, put } from '../wire/http'
 import { useLink } from './link'
 import { useSession } from './store'
+import type { Arrangement } from '../wire/types'
 
 /** Waits for further changes, and sends only the last one. */
 const SAVE_MS = 2000
@@ -34,7 +35,7 @@ export function keepArranged(name: string, of: Arranged): () => void {
     const before = of.text()
     if (localStorage.getItem(unsaved(user))) void send()
     else try {
-      const { text } = await get<{ text: string }>(`/me/arrangements/${name}`)
+      const { text } = await get<Arrangement>(`/me/arrangements/${name}`)
       if (text && session.name === user && of.text() === before) of.take(text)
     } catch { /* this browser's version stays */ }
     await nextTick()

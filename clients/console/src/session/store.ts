@@ -3,12 +3,10 @@ import { computed, ref } from 'vue'
 import { grown } from '../wire/again'
 import { WireError, get, post, whenLoggedOut } from '../wire/http'
 import { nodes } from '../wire/nodes'
-import type { LoginReply, Me, SiteInfo } from '../wire/types'
+import type { LoginReply, Me, RenewReply, SiteInfo, TokenReply } from '../wire/types'
 
 export type Phase = 'loading' | 'login' | 'password' | 'ready'
-export type Right =
-  | 'talk_anywhere' | 'break_in' | 'force_clear' | 'monitor' | 'patch' | 'admit_call' | 'dial_out' | 'replay_all' | 'export'
-  | 'admin_objects' | 'admin_users' | 'read_audit' | 'see_status' | 'exercise' | 'plans' | 'steer' | 'warn'
+export type Right = Me['rights'][number]
 
 /** The least time between two attempts to enter at a server that doesn't answer. */
 const RESUME_MS = 2000
@@ -42,7 +40,7 @@ export const useSession = defineStore('session', () => {
   /** The browser's cookie is only valid for the page's own node. The token is for the others. */
   async function fetchToken(): Promise<void> {
     try {
-      const reply = await post<{ token: string; expires?: number }>('/me/token')
+      const reply = await post<TokenReply>('/me/token')
       nodes.token = reply.token
       expires.value = reply.expires ?? 0
     } catch { /* then this page stays at its own node */ }
@@ -83,7 +81,7 @@ export const useSession = defineStore('session', () => {
 
   /** Extends the session. Returns false if the second factor is still missing. */
   async function renew(password: string, totp: string): Promise<boolean> {
-    const reply = await post<{ expires?: number; needs_totp?: boolean }>('/me/renew', { password, ...(totp ? { totp } : {}) })
+    const reply = await post<RenewReply>('/me/renew', { password, ...(totp ? { totp } : {}) })
     if (reply.needs_totp) return false
     expires.value = reply.expires ?? 0
     return true

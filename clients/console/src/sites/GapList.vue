@@ -3,14 +3,15 @@ import { computed, onMounted } from 'vue'
 import { reachWords } from '../delivery/summary'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
-import { useGaps, type Gap } from './gaps'
+import type { SharingGap } from '../wire/types'
+import { useGaps } from './gaps'
 
 /** Lists, group by group, the sites that don't get each other's messages. */
 const [gaps, record, session] = [useGaps(), useRecord(), useSession()]
 onMounted(gaps.load)
 const words = computed(() => reachWords.value.gaps)
 const groups = computed(() => [...new Set(gaps.all.map((g) => g.group))])
-function missed(g: Gap): string {
+function missed(g: SharingGap): string {
   const names = gaps.namesOf(g.not_reached!)
   return g.from === session.site?.number ? words.value.own(names) : words.value.other(gaps.nameOf(g.from), names)
 }

@@ -4,8 +4,10 @@ import Modal from '../ui/Modal.vue'
 import { attempt } from '../ui/fault'
 import { now, span } from '../ui/time'
 import { post } from '../wire/http'
-import type { Means, SiteState } from '../wire/types'
-import { means } from '../wire/types'
+import type { SiteState } from '../wire/types'
+
+const means = ['phone', 'satphone', 'radio', 'shortwave', 'beidou', 'neighbour', 'messenger'] as const
+type Means = (typeof means)[number]
 
 /** Declares a site lost (失联). Each means of contact needs an answer, so none is preselected. */
 const props = defineProps<{ site: SiteState }>()

@@ -6,7 +6,7 @@ import { unshownOf } from './older'
 export function level(s: SiteState): Level {
   if (s.state === 'expelled') return 'dim'
   const doubtful = s.rivals?.length || s.our_rivals?.length || unshownOf(s).length
-  if (s.state === 'reachable' || s.state === 'forwarded') return doubtful ? 'warn' : 'good'
+  if (s.state === 'reachable' || s.state === 'forwarded') return doubtful || s.stalled ? 'warn' : 'good'
   if (s.state === 'one_way') return urgent(s) || s.links.some((l) => l.trouble) ? 'warn' : 'good'
   return isLost(s) || urgent(s) ? 'bad' : 'warn'
 }
@@ -40,7 +40,7 @@ export function queued(l: SiteLink): { precedence: number; count: number; octets
 /** The overall state of the sites: the most important fact first. */
 export function verdict(list: SiteState[]): { id: 'none' | 'all_well' | 'some_cut' | 'some_urgent' | 'some_lost'; level: Level; n: number; all: number } {
   const live = list.filter((s) => s.state !== 'expelled')
-  const cut = live.filter((s) => s.state === 'cut_off')
+  const cut = live.filter((s) => s.state === 'cut_off' || s.stalled)
   const out = { n: cut.length, all: live.length }
   if (!live.length) return { id: 'none', level: 'dim', ...out }
   if (!cut.length) return { id: 'all_well', level: 'good', ...out }
@@ -92,7 +92,9 @@ export function changed(from: Group, to: Group): (keyof Group)[] {
   return fields.filter((f) => (from[f] || undefined) !== (to[f] || undefined))
 }
 
-export type CarriageWord = 'arrived' | 'unseen' | 'expired' | 'evicted' | 'taken' | 'passed' | 'sending' | 'written' | 'planned' | 'held'
+export type CarriageWord =
+  | 'arrived' | 'unseen' | 'expired' | 'evicted' | 'not_enrolled'
+  | 'taken' | 'passed' | 'sending' | 'written' | 'planned' | 'held'
 
 /** A message's progress towards a site, as one word. */
 export function carried(c: Pick<CarriageInfo, 'site' | 'state'> & Partial<CarriageInfo>): CarriageWord {
@@ -120,5 +122,6 @@ export function mayHide(site: number, text: string, receipts: Iterable<number>):
 }
 
 export const carriageLevel: Record<CarriageWord, Level> = {
-  arrived: 'good', unseen: 'warn', expired: 'bad', evicted: 'bad', taken: 'dim', passed: 'dim', sending: 'dim', written: 'dim', planned: 'warn', held: 'warn',
+  arrived: 'good', unseen: 'warn', expired: 'bad', evicted: 'bad', not_enrolled: 'bad',
+  taken: 'dim', passed: 'dim', sending: 'dim', written: 'dim', planned: 'warn', held: 'warn',
 }

@@ -4,11 +4,8 @@ import { reachWords } from '../delivery/summary'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { get } from '../wire/http'
-import type { Num } from '../wire/types'
+import type { Edits, SharingGap } from '../wire/types'
 import { useSites } from './store'
-
-/** Says that what one site writes in a shared group doesn't reach some others, or that it hasn't said yet. */
-export interface Gap { group: Num; from: number; not_reached?: number[]; unknown?: number[] }
 
 /** Whether a carriage stands for a site to which nothing is sent. Lists have such entries, but events don't. */
 export const notEnrolled = (c: { state: string }): boolean => c.state === 'not_enrolled'
@@ -20,7 +17,7 @@ const GATHER_MS = 1000
 /** The gaps in shared groups: this site's own, and in its own groups those between the other sites. */
 export const useGaps = defineStore('gaps', () => {
   const [record, session, sites] = [useRecord(), useSession(), useSites()]
-  const all = shallowRef<Gap[]>([])
+  const all = shallowRef<SharingGap[]>([])
   const named = shallowRef(new Map<number, string>())
   const own = computed(() => new Map(all.value.filter((g) => g.from === session.site?.number).map((g) => [g.group, g.not_reached ?? []])))
   let timer: ReturnType<typeof setTimeout> | undefined
@@ -29,7 +26,7 @@ export const useGaps = defineStore('gaps', () => {
   async function load(): Promise<void> {
     if (!record.loaded || !session.has('see_status')) { all.value = []; return }
     try {
-      const answer = await get<{ gaps?: Gap[]; sites?: { site: number; name: string }[] }>('/groups/edits')
+      const answer = await get<Edits>('/groups/edits')
       all.value = answer.gaps ?? []
       named.value = new Map(answer.sites?.map((s) => [s.site, s.name]))
       if (all.value.length) loadIn(AGAIN_MS)

@@ -14,4 +14,5 @@ export function isBelow(s: SiteState, top: number, list: SiteState[]): boolean {
 }
 
 /** Counts the items that a site has taken and may not show, by kind. Empty kinds are left out. */
-export const unshownOf = (s: SiteState): [string, number][] => Object.entries(s.unshown ?? {}).filter(([, n]) => n > 0)
+export const unshownOf = (s: SiteState): [string, number][] =>
+  Object.entries({ ...s.unshown }).filter(([, n]) => n > 0)

@@ -8,7 +8,7 @@ import { span } from '../ui/time'
 import { toast } from '../ui/toast'
 import { useVoice } from '../voice/store'
 import { get } from '../wire/http'
-import type { CarriageInfo, ID, List, Lost, SiteState } from '../wire/types'
+import type { CarriageInfo, ID, List, SiteState } from '../wire/types'
 
 /** How often visible data is refreshed. */
 const EVERY_MS = 5000
@@ -58,7 +58,7 @@ export const useSites = defineStore('sites', () => {
     else if (!need && timer) { clearInterval(timer); timer = undefined }
   }
   record.watch((ev) => {
-    const l = ev.type === 'lost' ? ev.data as Lost | undefined : undefined
+    const l = ev.type === 'lost' ? ev.data : undefined
     if (!l) return
     if (l.heard && !l.ended_by) {
       useVoice().tones.sound('message')

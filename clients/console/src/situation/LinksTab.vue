@@ -7,30 +7,30 @@ import { attempt } from '../ui/fault'
 import { fromField, now, stamp } from '../ui/time'
 import { toast } from '../ui/toast'
 import { all, del, post } from '../wire/http'
-import type { ScreenLink } from './types'
+import type { SituationLink, SituationLinkReply } from '../wire/types'
 
 /** Creates, lists and revokes the links for situation screens. */
 const { t } = useI18n()
 const record = useRecord()
-const links = ref<ScreenLink[]>([])
+const links = ref<SituationLink[]>([])
 const name = ref('')
 const until = ref('')
 const fresh = ref<{ name: string; url: string }>()
 const busy = ref(false)
-const load = () => attempt(async () => { links.value = await all<ScreenLink>('/situation/links') })
+const load = () => attempt(async () => { links.value = await all<SituationLink>('/situation/links') })
 onMounted(load)
 
-const ended = (l: ScreenLink) => !!l.revoked || (!!l.expires && l.expires <= now.value)
-const state = (l: ScreenLink) =>
+const ended = (l: SituationLink) => !!l.revoked || (!!l.expires && l.expires <= now.value)
+const state = (l: SituationLink) =>
   (l.revoked ? t('situation.revoked', { by: record.personOf(l.revoked_by), at: stamp(l.revoked) }) : t(ended(l) ? 'situation.expired' : 'situation.valid'))
 const field = computed(() => (until.value ? fromField(until.value) : undefined))
 
 async function create() {
   busy.value = true
   await attempt(async () => {
-    const made = await post<{
-      link: ScreenLink; secret: string
-    }>('/situation/links', { name: name.value.trim(), ...(field.value ? { expires: field.value } : {}) })
+    const made = await post<SituationLinkReply>('/situation/links', {
+      name: name.value.trim(), ...(field.value ? { expires: field.value } : {}),
+    })
     fresh.value = { name: made.link.name, url: `${location.origin}/situation.html#${made.secret}` }
     name.value = until.value = ''
   })
@@ -42,7 +42,7 @@ async function copy(e: MouseEvent) {
   shown?.select() // without clipboard access the user can copy by keyboard
   if (navigator.clipboard && await attempt(() => navigator.clipboard.writeText(fresh.value!.url))) toast(t('situation.copied'))
 }
-async function revoke(l: ScreenLink) {
+async function revoke(l: SituationLink) {
   if (!(await ask(t('situation.revoke_sure', { name: l.name }), t('situation.revoke'), true))) return
   if (await attempt(() => del(`/situation/links/${l.id}`)) && fresh.value?.name === l.name) fresh.value = undefined
   await load()

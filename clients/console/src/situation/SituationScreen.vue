@@ -11,7 +11,7 @@ const FROZEN_MS = 8000
 /** Titles longer than this get a smaller font. */
 const LONG = 10
 /** The kinds that carry an exercise's mark. Without one they are real. */
-const MARKED = ['alert', 'incident', 'order', 'warning']
+const MARKED = ['alert', 'incident', 'order', 'warning', 'call']
 
 const feed = follow(secretOf(location, localStorage))
 onUnmounted(feed.stop)
@@ -61,7 +61,7 @@ const newsAt = computed(() => (feed.news.value ? clock(feed.news.value.time) : '
       <aside>
         <SituationList name="away" :list="board.away" :now="second" />
         <SituationList name="decisions" :list="board.decisions" :now="second" />
-        <SituationList name="talking" :list="board.talking" :now="second" />
+        <SituationList name="talking" :list="board.talking" :now="second" :in-exercise="!!feed.news.value?.exercise" />
       </aside>
     </main>
     <p v-else class="calm">{{ $t('situation.loading') }}</p>

@@ -3,7 +3,7 @@ import { deadline } from '../wire/deadline'
 import { WireError, send } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import { now, setServerTime } from '../ui/time'
-import type { Situation } from './types'
+import type { Situation } from '../wire/types'
 
 const EVERY_MS = 2000
 /** A node that hasn't answered by then is left for the next one. */

@@ -1,7 +1,9 @@
-import type { Item, Kind, Situation } from './types'
+import type { Situation, SituationItem } from '../wire/types'
+
+export type Kind = SituationItem['kind']
 
 /** The items that fit, and the number of the others, in total and by kind. */
-export interface Fitted { shown: Item[]; more: number; rest: [Kind, number][] }
+export interface Fitted { shown: SituationItem[]; more: number; rest: [Kind, number][] }
 export interface Board { urgent: Fitted; away: Fitted; decisions: Fitted; talking: Fitted; verdict: Verdict }
 /** waiting: nobody handles it. handled: somebody does. trouble: not urgent, but something is wrong. */
 export interface Verdict { id: 'waiting' | 'handled' | 'trouble' | 'well'; n: number; level: 'bad' | 'warn' | 'good' }
@@ -10,12 +12,12 @@ export interface Verdict { id: 'waiting' | 'handled' | 'trouble' | 'well'; n: nu
 export const ROWS = { urgent: 6, away: 6, decisions: 2, talking: 4 }
 const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
   urgent: ['alert', 'text', 'incident', 'order', 'call', 'warning'],
-  away: ['report', 'step', 'site', 'node', 'gateway', 'link', 'trouble', 'person'], decisions: ['request', 'unsigned'],
-  talking: ['talk'],
+  away: ['report', 'step', 'site', 'node', 'gateway', 'link', 'trouble', 'person'],
+  decisions: ['request', 'unsigned', 'unopened'], talking: ['talk'],
 }
 
 /** Most serious first: items that nobody handles, then the others, and then those of an exercise. */
-export function rank(x: Item): number {
+export function rank(x: SituationItem): number {
   const by: Record<string, number> = {
     'alert raised': 0, text: 0.5,
     'order late': 1, call: 2, 'incident 1': 3, 'incident 2': 3, 'order waiting': 4, warning: 4.5, incident: 5, alert: 6, order: 7,
@@ -25,7 +27,7 @@ export function rank(x: Item): number {
 }
 
 /** If the list doesn't fit, the last row shows the number of the remaining items. */
-export function fit(list: Item[], rows: number, counts: [Kind, number][]): Fitted {
+export function fit(list: SituationItem[], rows: number, counts: [Kind, number][]): Fitted {
   const all = counts.reduce((n, [, count]) => n + count, 0)
   const shown = all <= rows ? list : list.slice(0, rows - 1)
   const rest = counts.map(([k, n]): [Kind, number] => [k, n - shown.filter((x) => x.kind === k).length]).filter(([, n]) => n > 0)
@@ -41,7 +43,8 @@ export function arrange(s: Situation): Board {
   return { urgent: part('urgent'), away: part('away'), decisions: part('decisions'), talking: part('talking'), verdict: verdict(s) }
 }
 
-const handled = (x: Item) => x.kind === 'incident' || (x.kind === 'alert' && x.state === 'acknowledged') || (x.kind === 'order' && x.state === 'confirmed')
+const handled = (x: SituationItem) => x.kind === 'incident'
+  || (x.kind === 'alert' && x.state === 'acknowledged') || (x.kind === 'order' && x.state === 'confirmed')
 
 /** The overall state. People who are offline don't count as trouble. */
 function verdict(s: Situation): Verdict {

@@ -1,6 +1,6 @@
 import { i18n } from '../i18n'
 import { clock, day, span } from '../ui/time'
-import type { Item } from './types'
+import type { SituationItem } from '../wire/types'
 
 type Say = (key: string, args?: Record<string, unknown>) => string
 const { t, te } = i18n.global as unknown as { t: Say; te: (key: string) => boolean }
@@ -8,16 +8,17 @@ const say: Say = (key, args = {}) => t(`situation.${key}`, args)
 const known = (key: string, otherwise = ''): string => (te(key) ? t(key) : otherwise)
 
 /** The headline of an item, in the words that a commander needs first. */
-export function title(x: Item): string {
+export function title(x: SituationItem): string {
   switch (x.kind) {
-    case 'site': return say(x.state === 'lost' ? 'site_lost' : 'site', { ...x })
+    case 'site': return say(x.state === 'lost' || x.state === 'stalled' ? `site_${x.state}` : 'site', { ...x })
     case 'node': return say('node', { who: x.who, state: known(`nodes.state.${x.state}`, x.state) })
     case 'gateway': return say(x.state === 'down' ? 'gateway_down' : 'gateway', { who: x.who, what: known(`gateways.fault.${x.what}`, x.what) })
     case 'trouble': return say('trouble', { where: x.where, state: known(`degraded.${x.state}`, x.state) })
-    case 'text': return say('text', { who: x.who || t('warnings.outside.stranger') })
+    case 'text': return say(x.state === 'plea' ? 'plea' : 'text', { who: x.who || t('warnings.outside.stranger') })
     case 'step': return say('step', { what: x.what, n: x.count, names: x.names?.join('、') })
     case 'warning': return x.what ?? ''
     case 'unsigned': return say('unsigned', { where: x.where, n: x.count })
+    case 'unopened': return say(x.who ? 'unopened_from' : 'unopened', { who: x.who, where: x.where, n: x.count })
     case 'person': case 'incident': return say(x.kind, { who: x.who })
     case 'talk': return x.where ? `${x.who} · ${x.where}` : x.who ?? ''
     default: return say(x.kind, { ...x })
@@ -25,7 +26,7 @@ export function title(x: Item): string {
 }
 
 /** The state of an item: who handles it, and who is missing. */
-export function detail(x: Item): string {
+export function detail(x: SituationItem): string {
   const names = x.names?.length ? (x.names.length < (x.count ?? 0) ? say('names', { names: x.names.join('、') }) : x.names.join('、')) : ''
   const parts = {
     alert: [say(`alert_${x.state}`, { by: x.by }), x.where, x.what],
@@ -34,7 +35,7 @@ export function detail(x: Item): string {
       x.state === 'confirmed'
         ? say('order_confirmed', { of: x.of })
         : x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites'),
-      names, x.where,
+      names, x.signal_only && say('signal_only', { names: x.signal_only.join('、') }), x.where,
     ],
     warning: [
       x.overdue && say('overdue', { n: x.overdue }), x.to_call && say('to_call', { n: x.to_call }),

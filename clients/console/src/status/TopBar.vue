@@ -1,88 +1,30 @@
 <script setup lang="ts">
 import Icon from '../ui/Icon.vue'
 import { computed } from 'vue'
-import { useCalls } from '../calls/store'
-import { useConference } from '../conference/store'
-import { useDuty } from '../duty/store'
-import { useGateways } from '../gateways/store'
-import { wanted } from '../groups/orders'
 import { useMessages } from '../messages/store'
-import { usePlans } from '../plans/store'
-import { useRecord } from '../record/store'
-import { useReports } from '../reports/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import KeysDialog from '../ui/KeysDialog.vue'
+import { currentName, useMenu } from '../ui/menu'
 import { keysOf } from '../ui/pagekeys'
 import SettingsDialog from '../ui/SettingsDialog.vue'
 import { clock, day, now } from '../ui/time'
 import { useUi } from '../ui/ui'
-import type { View } from '../ui/view'
-import { go, view } from '../ui/view'
+import { go } from '../ui/view'
 import { useVoice } from '../voice/store'
-import { useWarnings } from '../warnings/store'
 import { diskLow } from './disk'
 import { cause } from './faults'
 import StatusPanel from './StatusPanel.vue'
 import { useStatus } from './store'
 
 const session = useSession()
-const record = useRecord()
 const link = useLink()
 const voice = useVoice()
-const calls = useCalls()
-const conference = useConference()
 const messages = useMessages()
 const status = useStatus()
 const ui = useUi()
-const gateways = useGateways()
-const duty = useDuty()
-const reports = useReports()
-const plans = usePlans()
-const warnings = useWarnings()
+const menu = useMenu()
 
-const tabs = computed(() => {
-  const all: { id: View; show: boolean; badge?: number | string; urgent?: boolean }[] = [
-    { id: 'dispatch', show: true, badge: wanted(record.watched), urgent: true },
-    { id: 'calls', show: true, badge: calls.waiting.length || calls.missed.length, urgent: calls.ringing.length > 0 },
-    {
-      id: 'conference', show: true, badge: conference.calling.length || (conference.now && view.value !== 'conference' ? 1 : 0),
-      urgent: conference.calling.length > 0,
-    },
-    { id: 'messages', show: true, badge: messages.unreadTotal || messages.flashes.length, urgent: messages.unsigned.length > 0 || messages.flashes.length > 0 },
-    { id: 'journal', show: true },
-    { id: 'plot', show: true },
-    { id: 'video', show: true },
-    { id: 'positions', show: true },
-    { id: 'people', show: true },
-    {
-      id: 'warnings', show: warnings.reads, badge: warnings.unreached ? `✕${warnings.unreached}` : warnings.inForce.length,
-      urgent: warnings.unreached > 0 || warnings.inForce.some((n) => n.colour === 'red' && !n.exercise),
-    },
-    {
-      id: 'callboard', show: warnings.reads, urgent: warnings.overdue + warnings.unreachedByLists > 0,
-      badge: warnings.overdue || (warnings.unreachedByLists ? `✕${warnings.unreachedByLists}` : warnings.toCall),
-    },
-    { id: 'reports', show: duty.reads, badge: reports.asking, urgent: reports.urgent },
-    { id: 'plans', show: plans.reads, badge: plans.trouble || plans.running.length, urgent: plans.trouble > 0 },
-    {
-      id: 'sites', show: session.has('see_status'), urgent: lost.value > 0,
-      badge: edits.value.length + Math.max(lost.value, faults('site').length),
-    },
-    { id: 'gateways', show: session.has('see_status'), badge: gateways.faulty, urgent: true },
-    { id: 'nodes', show: session.has('see_status'), badge: illNodes.value },
-    { id: 'admin', show: session.has('admin_objects') || session.has('admin_users') },
-    { id: 'audit', show: session.has('read_audit') },
-  ]
-  return all.filter((t) => t.show)
-})
-/** Requests that wait for this site, and refused changes that were made here. */
-const edits = computed(() => [
-  ...[...record.requests.values()].filter((r) => r.state === 'pending'), ...[...record.overlays.values()].filter((o) => o.state === 'refused'),
-])
-const lost = computed(() => [...record.lost.values()].filter((l) => !l.heard).length)
-const faults = (...kinds: string[]) => (status.status?.faults ?? []).filter((f) => kinds.includes(f.kind))
-const illNodes = computed(() => new Set(faults('node', 'trouble').map((f) => f.who ?? f.where)).size)
 const trouble = computed(() => cause(status.status))
 const low = computed(() => diskLow(status.status))
 const diskPart = computed(() => (status.status?.disk_total ? Math.round((100 * status.status.disk_free) / status.status.disk_total) : undefined))
@@ -101,10 +43,11 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
     </span>
     <nav :aria-label="$t('nav.label')">
       <button
-        v-for="(t, i) in tabs" :key="t.id" :class="{ on: view === t.id }" :aria-current="view === t.id ? 'page' : undefined" :data-testid="`nav-${t.id}`"
-        :title="keysOf(i)" @click="go(t.id)"
+        v-for="({ name, badge }, i) in menu" :key="name" :class="{ on: name === currentName }"
+        :aria-current="name === currentName ? 'page' : undefined" :data-testid="`nav-${name}`" :title="keysOf(i)"
+        @click="go(name)"
       >
-        {{ $t(`nav.${t.id}`) }}<b v-if="t.badge" :class="{ urgent: t.urgent }">{{ t.badge }}</b>
+        {{ $t(`nav.${name}`) }}<b v-if="badge?.count" :class="{ urgent: badge.urgent }">{{ badge.count }}</b>
       </button>
     </nav>
     <span class="grow"></span>

@@ -34,7 +34,7 @@ const news = () => [
     id: a.id, text: marked(a, `${t('alerts.title')}：${record.nameOf(a.unit)} ${record.nameOf(a.group)}`),
   })),
   ...outside.unread.map((m) => ({ id: m.id, text: `${outside.senderOf(m)}：${m.text}` })),
-  ...calls.ringing.map((c) => ({ id: c.id, text: `${t('calls.incoming')}：${calls.partyOf(c)}` })),
+  ...calls.ringing.map((c) => ({ id: c.id, text: marked(c, `${t('calls.incoming')}：${calls.partyOf(c)}`) })),
   ...called.list.map((c) => ({ id: c.id, text: t('conference.called', { name: c.name }) })),
   ...status.notices.filter((n) => n.level !== 'info').map((n) => ({ id: n.id, text: te(`notice.${n.id}`) ? t(`notice.${n.id}`, n.args ?? {}) : n.id })),
 ]

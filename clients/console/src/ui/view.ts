@@ -1,11 +1,10 @@
 import { ref } from 'vue'
-import type { View } from './views'
-import { views } from './views'
+// Only the type is imported, because the pages import this file.
+import type { PageName } from '../pages'
 
-export type { View } from './views'
-const ofHash = (): View => views.find((v) => v === location.hash.slice(1)) ?? 'dispatch'
+/** The name in the address, by which a wall screen can open a certain page. It may be empty or unknown. */
+export const view = ref(location.hash.slice(1))
+window.addEventListener('hashchange', () => { view.value = location.hash.slice(1) })
 
-/** The current page. It is part of the address, so that a wall screen can open a certain page. */
-export const view = ref<View>(ofHash())
-window.addEventListener('hashchange', () => { view.value = ofHash() })
-export function go(v: View): void { location.hash = v; view.value = v }
+export const isShown = (name: PageName): boolean => view.value === name
+export function go(name: PageName): void { location.hash = name; view.value = name }

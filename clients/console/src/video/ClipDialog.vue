@@ -6,7 +6,7 @@ import Modal from '../ui/Modal.vue'
 import { attempt } from '../ui/fault'
 import { fromField, now, octets, span, stamp, toField } from '../ui/time'
 import { del, get, post, query, release, source as place } from '../wire/http'
-import type { ID, List, VideoClip, VideoRecording, VideoSource } from '../wire/types'
+import type { List, RecordState, VideoClip, VideoRecording, VideoReplay, VideoSource } from '../wire/types'
 import { useWalls } from './walls'
 
 /** The recordings of a source, by our nodes and by the device itself. */
@@ -24,7 +24,7 @@ const next = ref<string>()
 const clips = ref<VideoClip[]>()
 const busy = ref(false)
 const shown = ref<{ r: VideoRecording; url: string }>()
-const recording = ref<{ now: boolean; asked: boolean }>()
+const recording = ref<RecordState>()
 const path = `/video/sources/${props.source.id}`
 const device = computed(() => props.source.powers?.includes('records') && session.has('replay_all'))
 const many = computed(() => ours.value?.some((r) => r.node) && (session.site?.nodes?.length ?? 0) > 1)
@@ -51,9 +51,11 @@ async function look(): Promise<void> {
 }
 async function play(c: VideoClip): Promise<void> {
   busy.value = true
-  if (await attempt(async () => walls.open((await post<{
-    source: ID
-  }>(`${path}/replay`, c)).source, props.source.name, undefined, { from: c.from, to: c.to }))) emit('close')
+  const opened = await attempt(async () => {
+    const { source } = await post<VideoReplay>(`${path}/replay`, c)
+    return walls.open(source, props.source.name, undefined, { from: c.from, to: c.to })
+  })
+  if (opened) emit('close')
   busy.value = false
 }
 /** Copies the device's recording to ours, as far as it is missing there. */
@@ -73,7 +75,9 @@ onUnmounted(() => { left = true; release(shown.value?.url) })
 async function keep(r: VideoRecording): Promise<void> {
   if (await attempt(() => post(`/video/recordings/${r.source}/keep${query({ node: r.node })}`, { from: r.from, to: r.to, keep: !r.kept }))) await look()
 }
-const ask = async (): Promise<void> => { recording.value = await get<{ now: boolean; asked: boolean }>(`${path}/record`).catch(() => undefined) }
+const ask = async (): Promise<void> => {
+  recording.value = await get<RecordState>(`${path}/record`).catch(() => undefined)
+}
 async function record(): Promise<void> {
   if (await attempt(() => (recording.value?.asked ? del(`${path}/record`) : post(`${path}/record`)))) { await ask(); setTimeout(() => void ask(), 2000) }
 }

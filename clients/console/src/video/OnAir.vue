@@ -4,7 +4,7 @@ import { useRecord } from '../record/store'
 import Icon from '../ui/Icon.vue'
 import { explain } from '../ui/fault'
 import { toast } from '../ui/toast'
-import { go, view } from '../ui/view'
+import { go, isShown } from '../ui/view'
 import { filmFault, useFilm } from './film'
 
 /** Shows on every page that others see or hear this desk, with a button to end it. */
@@ -15,7 +15,10 @@ const turn = () => film.turn().catch((err: unknown) => toast(filmFault('camera',
 </script>
 
 <template>
-  <div v-if="conference.mic && conference.now && view !== 'conference'" class="onair night" role="status" data-testid="onair-mic">
+  <div
+    v-if="conference.mic && conference.now && !isShown('conference')" class="onair night" role="status"
+    data-testid="onair-mic"
+  >
     <Icon name="mic" /><b>{{ $t('conference.mic_open_there') }}</b><span class="grow">{{ conference.now.name }}</span>
     <button class="small" data-testid="onair-mic-stop" @click="conference.openMic(false)">{{ $t('conference.mic_shut') }}</button>
     <button class="small" @click="go('conference')">{{ $t('conference.back') }}</button>

@@ -1,6 +1,7 @@
-import type { ID, VideoKind, VideoSource } from '../wire/types'
-import { videoKinds } from '../wire/types'
+import type { ID, VideoSource } from '../wire/types'
 import { divisionsOf } from './places'
+
+const videoKinds: VideoSource['kind'][] = ['body', 'drone', 'mobile', 'fixed', 'field', 'console', 'screen']
 
 /** Whether an ID is empty. */
 export const isNone = (id: ID | undefined): boolean => !id || /^0+$/.test(id)
@@ -12,7 +13,7 @@ export interface Branch { key: string; name: string; branches: Branch[]; sources
 /** Names for the tree's branches; undefined if unknown. codeOf: a site's division. */
 export interface Names {
   site: (n: number) => string; codeOf: (site: number) => string | undefined; place: (code: string) => string | undefined; unknown: (code: string) => string;
-  kind: (k: VideoKind) => string; unplaced: string; direct: string
+  kind: (k: VideoSource['kind']) => string; unplaced: string; direct: string
 }
 
 const order = new Intl.Collator('zh-CN', { numeric: true })

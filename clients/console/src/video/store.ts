@@ -129,7 +129,7 @@ export const useVideo = defineStore('video', () => {
     if (r.state === 'sent') toast(t('video.fetch.came', { name: r.text }))
     else toast(t('video.fetch.refused', { name: r.text, why: te(why) ? t(why) : r.reason ?? '' }), 'warn')
   }
-  useRecord().watch((ev) => { if (ev.type === 'picture' && ev.data) fetched(ev.data as PictureRequest) })
+  useRecord().watch((ev) => { if (ev.type === 'picture' && ev.data) fetched(ev.data) })
 
   /** A unique number for a frame that shows pictures. */
   const frame = (): number => ++frames

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { onUnmounted, ref, shallowRef } from 'vue'
-import type { Place } from '../plot/geo'
-import PlotView from '../plot/PlotView.vue'
-import { usePlot } from '../plot/store'
+import type { Place } from '../map/geo'
+import PlotView from '../map/PlotView.vue'
+import { usePlot } from '../map/store'
 import Modal from '../ui/Modal.vue'
 import AreaShapes from './AreaShapes.vue'
 import type { Tool } from './shapes'
 import { draw, extent, finished } from './shapes'
-import type { Shapes } from './types'
+import type { Shapes } from './shapes'
 
 /** Draws an area on the map. Each click counts at once, so no shape has to be closed or saved. */
 const area = defineModel<Shapes>({ required: true })

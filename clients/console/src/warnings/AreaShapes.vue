@@ -1,7 +1,7 @@
 <script setup lang="ts">
-import type { Frame, Place } from '../plot/geo'
-import { distance, spot } from '../plot/geo'
-import type { Shapes } from './types'
+import type { Frame, Place } from '../map/geo'
+import { distance, spot } from '../map/geo'
+import type { Shapes } from './shapes'
 
 /** Draws an area over the map. corners marks the points that were clicked. */
 const props = defineProps<{ frame: Frame; shapes: Shapes; corners?: boolean }>()

@@ -5,12 +5,12 @@ import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import Icon from '../ui/Icon.vue'
 import { now, span, stamp } from '../ui/time'
+import type { Notice, Recipient } from '../wire/types'
 import { callsOf, stateOf } from './delivery'
 import PageTurner from './PageTurner.vue'
 import { useRecipients } from './paging'
 import { board, keyOf, settled } from './recipients'
 import { useWarnings } from './store'
-import type { Notice, Recipient } from './types'
 import { meansOf, resultOf, word } from './words'
 
 /** One list of the call board. */

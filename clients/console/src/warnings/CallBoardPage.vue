@@ -3,6 +3,7 @@ import { computed, onMounted, ref, shallowRef, watch } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
 import Modal from '../ui/Modal.vue'
 import { span } from '../ui/time'
+import type { Notice, Recipient } from '../wire/types'
 import BoardList from './BoardList.vue'
 import CallListDialog from './CallListDialog.vue'
 import NoticeActions from './NoticeActions.vue'
@@ -10,7 +11,6 @@ import NoticeBadge from './NoticeBadge.vue'
 import NoticeDelivery from './NoticeDelivery.vue'
 import PersonDialog from './PersonDialog.vue'
 import { useWarnings } from './store'
-import type { Notice, Recipient } from './types'
 
 /** The call board (叫应): who is overdue, who is being called, who is left, and who has confirmed. */
 const warnings = useWarnings()

@@ -5,12 +5,11 @@ import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { WireError, post } from '../wire/http'
 import { newID } from '../wire/id'
-import type { Attachment } from '../wire/types'
+import type { Attachment, NoticeInfo } from '../wire/types'
 import AudienceFields from './AudienceFields.vue'
 import type { Whom } from './form'
 import { audienceOf } from './form'
 import { useWarnings } from './store'
-import type { NoticeInfo } from './types'
 import VoiceField from './VoiceField.vue'
 
 /** Calls people until they confirm something that is no warning. */

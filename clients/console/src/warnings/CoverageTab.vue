@@ -1,19 +1,18 @@
 <script setup lang="ts">
 import { computed, onUnmounted, ref, shallowRef, watch } from 'vue'
-import type { Place } from '../plot/geo'
-import { spot } from '../plot/geo'
-import PlotView from '../plot/PlotView.vue'
-import { usePlot } from '../plot/store'
+import type { Place } from '../map/geo'
+import { spot } from '../map/geo'
+import PlotView from '../map/PlotView.vue'
+import { usePlot } from '../map/store'
 import { marks } from '../ui/level'
 import { query } from '../wire/http'
-import type { List } from '../wire/types'
+import type { List, Notice, Tally } from '../wire/types'
 import AreaShapes from './AreaShapes.vue'
 import { condition, levelOf, levels, percent, worstFirst } from './division'
 import { areaOf } from './notice'
 import { useReading } from './reading'
 import { extent } from './shapes'
 import { useWarnings } from './store'
-import type { Notice, Tally } from './types'
 
 /** Coverage by place, as a list with the worst first, and on the map. */
 const props = defineProps<{ notice: Notice }>()

@@ -5,8 +5,8 @@ import { ask } from '../ui/ask'
 import { attempt, explain } from '../ui/fault'
 import { toast } from '../ui/toast'
 import { WireError, send } from '../wire/http'
+import type { ImportedWarning, List } from '../wire/types'
 import { useWarnings } from './store'
-import type { Imported } from './types'
 
 /** Hands in a CAP file. Its warnings are distributed at once, so the dispatcher first sees what they say. */
 const warnings = useWarnings()
@@ -17,12 +17,12 @@ const MOST = 32 << 20
 const WITHIN_MS = 120000
 const NAMED = 5
 
-async function hand(file: File, path: string): Promise<Imported[]> {
+async function hand(file: File, path: string): Promise<ImportedWarning[]> {
   if (file.size > MOST) throw new WireError('bad_request', 'warning_too_large')
   const res = await send('POST', path, file, { 'Content-Type': 'application/octet-stream' }, WITHIN_MS)
-  return ((await res.json()) as { items: Imported[] }).items
+  return ((await res.json()) as List<ImportedWarning>).items
 }
-function report(list: Imported[]): void {
+function report(list: ImportedWarning[]): void {
   for (const m of list.slice(0, NAMED)) {
     if (m.result === 'refused') toast(`${m.identifier ?? ''} ${explain(new WireError('bad_request', m.reason!, m.detail))}`, 'error')
     else if (m.result !== 'taken') toast(t(`warnings.import.${m.result}`))

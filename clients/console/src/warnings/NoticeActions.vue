@@ -6,10 +6,10 @@ import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { fromField, now, toField } from '../ui/time'
 import { post } from '../wire/http'
+import type { Notice, NoticeInfo } from '../wire/types'
 import { updating } from './form'
 import { changeable, endOf, warns } from './notice'
 import { useWarnings } from './store'
-import type { Notice, NoticeInfo } from './types'
 import { minute } from './words'
 
 /** Updates, extends or cancels a warning, or stops the sending. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { Notice } from '../wire/types'
 import { lifts, tint } from './own'
-import type { Notice } from './types'
 import RealMark from '../plans/RealMark.vue'
 
 /** A notice's colour as a word, and the mark of an exercise. The badge is pale when the notice has ended. */

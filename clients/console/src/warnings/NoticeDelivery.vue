@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { tallyOf, type Unreached } from '../delivery/delivery'
+import { tallyOf, type UnreachedLine } from '../delivery/delivery'
+import type { Notice, NoticeInfo, Recipient } from '../wire/types'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useGateways } from '../gateways/store'
 import { useSession } from '../session/store'
@@ -9,7 +10,6 @@ import { useRecipients } from './paging'
 import { useReading } from './reading'
 import { keyOf, settled, type Filter } from './recipients'
 import { useWarnings } from './store'
-import type { Notice, NoticeInfo, Recipient } from './types'
 import { foreignMember, stalledSite, unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
 
 /** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
@@ -51,7 +51,7 @@ const unreachedPeople = computed(() => [
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 const unchecked = computed(() => [...new Set(gateways.list.filter((g) => g.fault === 'unchecked').map((g) => g.name))])
-const ours = (who: Unreached) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
+const ours = (who: UnreachedLine) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
 </script>
 
 <template>

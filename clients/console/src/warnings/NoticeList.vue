@@ -1,13 +1,18 @@
 <script setup lang="ts">
 import DeliveryMark from '../delivery/DeliveryMark.vue'
+import type { Notice } from '../wire/types'
 import { percent } from './division'
 import NoticeBadge from './NoticeBadge.vue'
 import { useWarnings } from './store'
-import type { Notice } from './types'
 import { minute, word } from './words'
 
 defineProps<{ list: Notice[] }>()
 const warnings = useWarnings()
+
+function deliveredShare({ id }: Notice): number {
+  const { listed, delivered } = warnings.tallyOf(id)
+  return percent({ listed: listed + warnings.foreignOf(id), delivered })
+}
 </script>
 
 <template>
@@ -26,7 +31,7 @@ const warnings = useWarnings()
         :reason="warnings.silentOf(n.id).slice(0, 3).map((s) => s.name).join('、')"
       />
       <span v-if="warnings.tallyOf(n.id).listed && !warnings.silentOf(n.id).length">
-        {{ $t('warnings.step.delivered') }} {{ percent(warnings.tallyOf(n.id)) }}%
+        {{ $t('warnings.step.delivered') }} {{ deliveredShare(n) }}%
       </span>
       <b v-if="!n.cause && warnings.tallyOf(n.id).overdue" class="bad">{{ $t('warnings.overdue', { n: warnings.tallyOf(n.id).overdue }) }}</b>
     </small>

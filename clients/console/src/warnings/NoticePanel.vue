@@ -2,6 +2,7 @@
 import { computed, ref, shallowRef } from 'vue'
 import { attempt } from '../ui/fault'
 import { go } from '../ui/view'
+import type { Notice, Recipient } from '../wire/types'
 import CoverageTab from './CoverageTab.vue'
 import { endOf, flagsOf } from './notice'
 import NoticeActions from './NoticeActions.vue'
@@ -13,7 +14,6 @@ import PersonDialog from './PersonDialog.vue'
 import type { Filter } from './recipients'
 import SpreadTab from './SpreadTab.vue'
 import { useWarnings } from './store'
-import type { Notice, Recipient } from './types'
 import { minute, word, writerOf } from './words'
 
 /** One notice: what it says, how far it has got, and what can be done with it. */

@@ -2,23 +2,23 @@
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { base, follow } from '../wire/http'
+import type { Notice, WarningPart } from '../wire/types'
 import FileAudio from './FileAudio.vue'
 import { endOfPart, partsOf, textOf } from './notice'
 import NoticeBadge from './NoticeBadge.vue'
 import { useWarnings } from './store'
-import type { Notice, Part } from './types'
 import { minute } from './words'
 
 /** All that a notice says, and where it came from. */
 defineProps<{ notice: Notice }>()
 const warnings = useWarnings()
 const NAMED = 60
-function placesOf(p: Part): string {
+function placesOf(p: WarningPart): string {
   const names = [...new Set([...textOf(p).places ?? [], ...(p.area ?? []).flatMap((z) => z.divisions ?? []).map(warnings.nameOf)])]
   return names.slice(0, NAMED).join('、') + (names.length > NAMED ? '…' : '')
 }
-const wording = (p: Part, means: string) => textOf(p).wordings?.find((w) => w.means === means)?.text
-const rows = (p: Part) => Object.entries({
+const wording = (p: WarningPart, means: string) => textOf(p).wordings?.find((w) => w.means === means)?.text
+const rows = (p: WarningPart) => Object.entries({
   'text.description': textOf(p).description, 'text.instruction': textOf(p).instruction, 'form.area': placesOf(p), 'form.issuer': textOf(p).issuer,
   'form.starts': p.period.onset && minute(Date.parse(p.period.onset)), 'form.ends': endOfPart(p) && minute(endOfPart(p)),
   'text.short': wording(p, 'SMS'), 'text.spoken': wording(p, 'SPEAKER'),

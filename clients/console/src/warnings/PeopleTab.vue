@@ -1,8 +1,9 @@
 <script setup lang="ts">
 import { shallowRef } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
-import { plain } from '../typed/text'
+import { plain } from '../input/text'
 import { stamp } from '../ui/time'
+import type { Notice, Recipient } from '../wire/types'
 import { stateOf } from './delivery'
 import PageTurner from './PageTurner.vue'
 import { useRecipients } from './paging'
@@ -10,7 +11,6 @@ import PersonDialog from './PersonDialog.vue'
 import type { Filter, State } from './recipients'
 import { keyOf, late } from './recipients'
 import { useWarnings } from './store'
-import type { Notice, Recipient } from './types'
 import { meansOf, word } from './words'
 
 /** The evidence for each person. */

@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed, onMounted, onUnmounted, ref, shallowRef } from 'vue'
-import type { Placing } from '../calls/store'
 import { resultOf as resultOfCall } from '../calls/direction'
 import { useCalls } from '../calls/store'
 import { usePeople } from '../people/store'
@@ -11,10 +10,9 @@ import Icon from '../ui/Icon.vue'
 import Modal from '../ui/Modal.vue'
 import { stamp } from '../ui/time'
 import { get, post } from '../wire/http'
-import type { Contact } from '../wire/types'
+import type { Contact, Notice, Placing, Recipient } from '../wire/types'
 import { keyOf, settled } from './recipients'
 import { useWarnings } from './store'
-import type { Notice, Recipient } from './types'
 import { meansOf, resultOf, word } from './words'
 import RealMark from '../plans/RealMark.vue'
 

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { stamp } from '../ui/time'
+import type { Notice, NoticeInfo } from '../wire/types'
 import { stateOfOutlet, stateOfSite } from './delivery'
 import { percent } from './division'
 import { useReading } from './reading'
-import type { Notice, NoticeInfo } from './types'
 import { failureOf, meansOf, word } from './words'
 
 /** Which sites have a notice, and how it left by announcements and outlets. */

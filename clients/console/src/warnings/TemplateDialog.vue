@@ -6,21 +6,21 @@ import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { toast } from '../ui/toast'
 import { all, del, put } from '../wire/http'
-import type { Template } from './types'
-import { colours, textFields } from './types'
+import type { WarningTemplate } from '../wire/types'
+import { colours, textFields } from './fields'
 import { word } from './words'
 
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const list = shallowRef<Template[]>([])
+const list = shallowRef<WarningTemplate[]>([])
 const hazard = ref('11B03')
 const colour = ref<string>('red')
 const hazards = computed(() => [...new Set(list.value.map((x) => x.hazard))])
 const stored = computed(() => list.value.find((x) => x.hazard === hazard.value && x.colour === colour.value))
-const edited = ref<Template>()
+const edited = ref<WarningTemplate>()
 const changed = computed(() => JSON.stringify(edited.value) !== JSON.stringify(stored.value))
 const path = computed(() => `/warning-templates/${hazard.value}/${colour.value}`)
-const load = () => attempt(async () => { list.value = await all<Template>('/warning-templates') })
+const load = () => attempt(async () => { list.value = await all<WarningTemplate>('/warning-templates') })
 watch(stored, (x) => { edited.value = x && { ...x } })
 onMounted(load)
 

@@ -1,12 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { WarningPreview } from '../wire/types'
 import { textOf } from './notice'
-import type { Preview, Texts } from './types'
-import { textFields } from './types'
+import type { Texts } from './fields'
+import { textFields } from './fields'
 
 /** A warning's texts in all lengths. Each shows what the server would write, until the dispatcher changes it. */
 const own = defineModel<Partial<Texts>>({ required: true })
-const props = defineProps<{ preview?: Preview }>()
+const props = defineProps<{ preview?: WarningPreview }>()
 const written = computed((): Partial<Texts> => {
   const text = textOf(props.preview?.warning.parts?.[0])
   const wording = (means: string) => text.wordings?.find((w) => w.means === means)?.text

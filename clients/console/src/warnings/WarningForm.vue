@@ -8,6 +8,7 @@ import { ask } from '../ui/ask'
 import { explain } from '../ui/fault'
 import { WireError, all, post } from '../wire/http'
 import { newID } from '../wire/id'
+import type { NoticeInfo, WarningTemplate } from '../wire/types'
 import AreaFields from './AreaFields.vue'
 import AudienceFields from './AudienceFields.vue'
 import type { Form } from './form'
@@ -16,8 +17,7 @@ import { endOfPart, textOf } from './notice'
 import { usePreview } from './preview'
 import { useWarnings } from './store'
 import TextFields from './TextFields.vue'
-import type { NoticeInfo, Template } from './types'
-import { colours } from './types'
+import { colours } from './fields'
 import { unreachedPerson } from './unreached'
 import VoiceField from './VoiceField.vue'
 import { minute, word } from './words'
@@ -29,7 +29,7 @@ const { t } = useI18n()
 const common = ['11B03', '11B01', '11A01', '11B37', '11B31', '11B25']
 const others = ref<string[]>([])
 onMounted(async () => {
-  const templates = await all<Template>('/warning-templates').catch(() => [])
+  const templates = await all<WarningTemplate>('/warning-templates').catch(() => [])
   others.value = [...new Set([...templates.map((x) => x.hazard), form.value.hazard])].filter((h) => h && !common.includes(h))
 })
 
@@ -54,7 +54,8 @@ async function issue(): Promise<void> {
     at: minute(endOfPart(part.value!)), n: preview.value!.people - unreachable.value,
   }
   const question = [
-    t('warnings.form.ask', summary), unreachable.value && t('warnings.form.unreachable', { n: unreachable.value }),
+    t('warnings.form.ask', summary), t(`warnings.form.${form.value.reach === 'named' ? 'only_here' : 'sites_below'}`),
+    unreachable.value && t('warnings.form.unreachable', { n: unreachable.value }),
     mute.value && t('warnings.voice.mute'),
   ].filter(Boolean).join('\n')
   if (!await ask(question, verb.value, true)) return

@@ -1,5 +1,4 @@
-import type { DeliveryState, Tally as Delivery } from '../delivery/delivery'
-import type { Attempt, Recipient, SilentSite, StalledSite, Tally } from './types'
+import type { Attempt, Counts, DeliveryState, Recipient, SilentSite, StalledSite, Tally } from '../wire/types'
 
 // How far a notice got, in the states that all pages share.
 
@@ -12,7 +11,7 @@ export function stateOf(r: Recipient, stalled: StalledSite[] = []): DeliveryStat
 }
 
 /** Counts each person once. A site's tally may arrive before its people do, so no count exceeds what is left. */
-export function deliveryOf(t: Tally, stalled: StalledSite[] = []): Delivery {
+export function deliveryOf(t: Tally, stalled: StalledSite[] = []): Counts {
   const bounced = Math.min(t.bounced ?? 0, t.sent - t.delivered)
   const stuck = stalled.reduce((n, s) => n + s.people, 0)
   const unsent = Math.min((t.unreachable ?? 0) - (t.bounced ?? 0) + stuck, t.listed - t.sent)

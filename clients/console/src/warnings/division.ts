@@ -1,5 +1,5 @@
-import { plain } from '../typed/text'
-import type { Tally } from './types'
+import { plain } from '../input/text'
+import type { Tally } from '../wire/types'
 
 // Codes of administrative divisions (行政区划) have 12 digits. Zeros at the end mean "all of it".
 

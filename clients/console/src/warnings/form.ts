@@ -1,8 +1,9 @@
 import { fromField, toField } from '../ui/time'
 import { newID } from '../wire/id'
-import type { Attachment, ID, Num } from '../wire/types'
+import type { Attachment, Audience, ID, Notice, Num, WarningColour, WarningDraft } from '../wire/types'
 import { areaOf, endOf, partsOf, textOf } from './notice'
-import type { Audience, Colour, Draft, Notice, Shapes, Texts } from './types'
+import type { Texts } from './fields'
+import type { Shapes } from './shapes'
 
 /** Who gets a notice. all: everybody in the area; duty: those there who have a duty; named: only the named. */
 export interface Whom { reach: 'all' | 'duty' | 'named'; duties: string; units: Num[]; groups: Num[]; announce: Num[] }
@@ -13,7 +14,8 @@ export interface Form extends Shapes, Whom {
   key: ID
   /** The warning that this one updates. */
   earlier?: Notice
-  hazard: string; colour?: Colour; divisions: string[]; place: string; issuer: string; starts: string; ends: string; actual: boolean
+  hazard: string; colour?: WarningColour; divisions: string[]; place: string; issuer: string
+  starts: string; ends: string; actual: boolean
   /** The texts that the dispatcher has changed. The others follow the template. */
   texts: Partial<Texts>
   recording?: Attachment
@@ -75,7 +77,7 @@ export function lacks(f: Form): string | undefined {
 }
 
 /** The draft for the preview. */
-export function draftOf(f: Form, nameOf: (code: string) => string): Draft {
+export function draftOf(f: Form, nameOf: (code: string) => string): WarningDraft & { audience: Audience } {
   return {
     hazard: f.hazard, colour: f.colour!, ...area(f), place: f.place || placeOf(f, nameOf), issuer: f.issuer, starts: fromField(f.starts),
     ends: fromField(f.ends), ...inherited(f), ...f.texts, recording: f.recording, audience: audienceOf(f), actual: f.actual,
@@ -83,7 +85,7 @@ export function draftOf(f: Form, nameOf: (code: string) => string): Draft {
 }
 
 /** The draft that is sent. self is the dispatcher's unit. */
-export function requestOf(f: Form, nameOf: (code: string) => string, self: Num): Draft {
+export function requestOf(f: Form, nameOf: (code: string) => string, self: Num): WarningDraft {
   const d = draftOf(f, nameOf)
   if (!f.earlier) return d
   const named = (a: Audience) => [a.duties, a.units, a.groups, a.announce].some((list) => list?.length)

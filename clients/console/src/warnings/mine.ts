@@ -6,26 +6,26 @@ import { useSession } from '../session/store'
 import { now } from '../ui/time'
 import { ringWhile } from '../voice/ringer'
 import { WireError, all, post } from '../wire/http'
-import type { ID } from '../wire/types'
+import type { ID, OwnNotice } from '../wire/types'
 import { lifts, refresh, standing } from './own'
 import { useWarnings } from './store'
-import type { OwnNotice, Step } from './types'
+import type { OwnStep } from './own'
 
 const AGAIN_MS = 5000
 const AT_DESK_MS = 2 * 60e3
-const steps: Step[] = ['delivered', 'read', 'confirmed']
+const steps: OwnStep[] = ['delivered', 'read', 'confirmed']
 
 /** The notices that the console's own user has to confirm. */
 export const useMine = defineStore('mine', () => {
   const [record, session, link, warnings] = [useRecord(), useSession(), useLink(), useWarnings()]
   const notices = shallowReactive(new Map<ID, OwnNotice>())
   /** The furthest step of each notice on this page. It counts at once, so that a broken link never locks the page. */
-  const reached = reactive(new Map<ID, Step>())
+  const reached = reactive(new Map<ID, OwnStep>())
   const unsent = reactive(new Set<ID>())
   const current = computed(() => standing(notices.values()))
   const open = computed(() => current.value.filter((n) => !n.confirmed && reached.get(n.id) !== 'confirmed'))
 
-  function tell(n: OwnNotice, step: Step): void {
+  function tell(n: OwnNotice, step: OwnStep): void {
     if (n[step] || steps.indexOf(reached.get(n.id)!) >= steps.indexOf(step)) return
     reached.set(n.id, step)
     unsent.add(n.id)
@@ -48,7 +48,7 @@ export const useMine = defineStore('mine', () => {
   }
   watch(current, (list) => { for (const n of list) tell(n, wrote(n) ? 'confirmed' : 'delivered') })
 
-  record.watch((ev) => { if (ev.type === 'own_notice' && ev.data) notices.set(ev.key, ev.data as OwnNotice) })
+  record.watch((ev) => { if (ev.type === 'own_notice' && ev.data) notices.set(ev.key, ev.data) })
   async function load(): Promise<void> {
     if (!record.loaded || !link.up) return
     try { await refresh(notices, () => all<OwnNotice>('/me/notices')) } catch (err) {

@@ -1,17 +1,20 @@
-import type { Notice, Part, Shapes, Text } from './types'
+import type { Notice, WarningPart, WarningText } from '../wire/types'
+import type { Shapes } from './shapes'
 
 export const warns = (n: Notice): boolean => ['alert', 'update', 'extension'].includes(n.kind)
 
 /** Whether this site can update, extend or cancel a notice. It also can after a stop or an expiry. */
 export const changeable = (n: Notice): boolean => warns(n) && !n.watched && !n.replaced_by && n.cause !== 'test'
 
-export const partsOf = (n: Notice): Part[] => (warns(n) ? n.warning?.parts ?? [] : [])
+export const partsOf = (n: Notice): WarningPart[] => (warns(n) ? n.warning?.parts ?? [] : [])
 
 /** A part's Chinese text, or else its first. */
-export const textOf = (p: Part | undefined): Text => p?.texts?.find((t) => t.language?.startsWith('zh')) ?? p?.texts?.[0] ?? {}
+export const textOf = (p: WarningPart | undefined): WarningText =>
+  p?.texts?.find((t) => t.language?.startsWith('zh')) ?? p?.texts?.[0] ?? {}
 
 /** When a part is over; 0: when it is cancelled. */
-export const endOfPart = (p: Part): number => Math.max(...[p.period.expires, p.period.event_ends].map((t) => (t ? Date.parse(t) : 0)))
+export const endOfPart = (p: WarningPart): number =>
+  Math.max(...[p.period.expires, p.period.event_ends].map((t) => (t ? Date.parse(t) : 0)))
 
 /** When the last part is over; 0: when it is cancelled. */
 export function endOf(n: Notice): number {

@@ -1,10 +1,12 @@
-import type { ID } from '../wire/types'
-import type { Kind, OwnNotice } from './types'
+import type { FindingKind, ID, NoticeKind, OwnNotice } from '../wire/types'
+
+/** What a recipient's device reports of a notice. */
+export type OwnStep = Extract<FindingKind, 'delivered' | 'read' | 'confirmed'>
 
 // A recipient's own notices. The console and the phone's page share this file.
 
 /** Whether a notice says that a danger is over. */
-export const lifts = (n: { kind: Kind }): boolean => n.kind === 'cancel' || n.kind === 'expiry'
+export const lifts = (n: { kind: NoticeKind }): boolean => n.kind === 'cancel' || n.kind === 'expiry'
 
 const severity = { red: 0, unknown: 1, orange: 1, yellow: 2, blue: 3 }
 

@@ -2,11 +2,10 @@ import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { explain } from '../ui/fault'
 import { GATHER_MS } from '../ui/gather'
 import { get, query } from '../wire/http'
-import type { ID, List } from '../wire/types'
+import type { ID, List, Recipient } from '../wire/types'
 import type { Filter, Page } from './recipients'
 import { fold, matches } from './recipients'
 import { useWarnings } from './store'
-import type { Recipient } from './types'
 
 /** A request reads more than a page if the page leaves some of the answer out. */
 const WIDE = 500

@@ -1,14 +1,14 @@
 import { computed, ref, shallowRef, watch } from 'vue'
 import { explain } from '../ui/fault'
 import { WireError, post } from '../wire/http'
-import type { Draft, Preview } from './types'
+import type { WarningDraft, WarningPreview } from '../wire/types'
 
 const TYPING_MS = 300
 const AGAIN_MS = 3000
 
 /** What a draft would say and to how many people. fresh: the answer belongs to the draft as it is now. */
-export function usePreview(draft: () => Draft | undefined) {
-  const preview = shallowRef<Preview>()
+export function usePreview(draft: () => WarningDraft | undefined) {
+  const preview = shallowRef<WarningPreview>()
   const failed = ref('')
   const asked = computed(() => JSON.stringify(draft()))
   const answered = ref<string>()
@@ -19,7 +19,7 @@ export function usePreview(draft: () => Draft | undefined) {
     let current = true
     async function read(): Promise<void> {
       try {
-        const got = await post<Preview>('/warnings/preview', JSON.parse(body))
+        const got = await post<WarningPreview>('/warnings/preview', JSON.parse(body))
         if (current) [preview.value, answered.value, failed.value] = [got, body, '']
       } catch (err) {
         if (!current) return

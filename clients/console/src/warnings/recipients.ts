@@ -1,5 +1,5 @@
+import type { Recipient } from '../wire/types'
 import { contains } from './division'
-import type { Recipient } from './types'
 
 const answered = (r: Recipient) => !!r.confirmed || !!r.covered || (!!r.delivered && !r.must_confirm)
 /** Whether nothing more needs to be done for the person, also as a deputy. */

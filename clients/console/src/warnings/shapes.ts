@@ -1,6 +1,8 @@
-import type { Place } from '../plot/geo'
-import { way } from '../plot/geo'
-import type { Shapes } from './types'
+import type { Place } from '../map/geo'
+import { way } from '../map/geo'
+import type { WarningCircle } from '../wire/types'
+
+export interface Shapes { polygons: Place[][]; circles: WarningCircle[] }
 
 export type Tool = 'polygon' | 'circle'
 

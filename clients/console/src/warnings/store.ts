@@ -9,7 +9,7 @@ import { toast } from '../ui/toast'
 import { go } from '../ui/view'
 import { divisions as names, readDivisions } from '../video/places'
 import { all, get, query } from '../wire/http'
-import type { Event, ID, List } from '../wire/types'
+import type { Event, ID, KnownDivision, List, Notice, NoticeInfo, NoticeProgress, Tally } from '../wire/types'
 import { deliveryOf } from './delivery'
 import { shortCode } from './division'
 import { useForeign } from './foreign'
@@ -17,7 +17,6 @@ import type { Form } from './form'
 import { useGaps } from './gaps'
 import { warns } from './notice'
 import { byUrgency } from './own'
-import type { KnownDivision, Notice, NoticeInfo, Progress, Tally } from './types'
 
 const PAGE = 50
 const AGAIN_MS = 5000
@@ -41,7 +40,7 @@ export const useWarnings = defineStore('warnings', () => {
   const chosen = ref<ID>()
   /** The warning that is being written. It stays while the dispatcher answers a call on another page. */
   const form = ref<Form>()
-  const followers = new Set<(p: Progress) => void>()
+  const followers = new Set<(p: NoticeProgress) => void>()
 
   const open = computed(() => [...notices.values()].filter((n) => !n.cause).sort(byUrgency))
   const ended = computed(() => [...notices.values()].filter((n) => n.cause).sort((a, b) => b.at - a.at))
@@ -51,13 +50,15 @@ export const useWarnings = defineStore('warnings', () => {
   watch(overdue, (now, before) => { if (now && !before && writes.value) toast(i18n.global.t('warnings.board.late'), 'error') })
 
   const gaps = useGaps(() => open.value.length > 0)
-  const foreign = useForeign(() => open.value)
+  const foreign = useForeign(notices)
+  const foreignOf = (id: ID): number => foreign.get(id) ?? 0
   const silentOf = (id: ID) => gaps.value.get(id)?.silent?.filter((s) => s.reason) ?? []
   const stalledOf = (id: ID) => gaps.value.get(id)?.stalled ?? []
-  /** Counts the people, sites and outlets that an open notice doesn't reach. An expiry is worth no telephone call. */
+  /** Counts the people, sites and outlets that a notice doesn't reach. An expiry is worth no telephone call. */
   function unreachedOf({ id, kind, cause }: Notice): number {
-    if (cause || kind === 'expiry') return 0
-    const people = (deliveryOf(tallyOf(id), stalledOf(id)).unreachable ?? 0) + (foreign.get(id) ?? 0)
+    if (kind === 'expiry') return 0
+    if (cause) return cause === 'done' ? foreignOf(id) : 0 // a list ends by itself without them
+    const people = (deliveryOf(tallyOf(id), stalledOf(id)).unreachable ?? 0) + foreignOf(id)
     return people + silentOf(id).length + (gaps.value.get(id)?.outlets?.length ?? 0)
   }
   const unreachedIn = (lists: boolean) => computed(() =>
@@ -73,6 +74,7 @@ export const useWarnings = defineStore('warnings', () => {
   function take({ tally, ...n }: NoticeInfo): void {
     if (!notices.has(n.id)) notices.set(n.id, n)
     if (!latest.has(n.id)) latest.set(n.id, tally)
+    foreign.set(n.id, n.foreign?.length ?? 0)
   }
   function arrive(n: Notice): void {
     const news = !notices.has(n.id) && !n.cause && n.kind !== 'expiry' && (n.by !== session.name || !!n.source)
@@ -82,14 +84,17 @@ export const useWarnings = defineStore('warnings', () => {
     if (n.replaced_by && !form.value) chosen.value = n.replaced_by
   }
   record.watch((ev: Event) => {
-    if (ev.type === 'notice' && ev.gone) { notices.delete(ev.key); latest.delete(ev.key) } else if (ev.type === 'notice' && ev.data) arrive(ev.data as Notice)
+    if (ev.type === 'notice' && ev.gone) {
+      notices.delete(ev.key)
+      latest.delete(ev.key)
+    } else if (ev.type === 'notice' && ev.data) arrive(ev.data)
     if (ev.type !== 'notice_progress' || !ev.data) return
-    const p = ev.data as Progress
+    const p = ev.data
     latest.set(p.notice, p.tally)
     for (const f of followers) f(p)
   })
   /** Calls f with each change of a list of recipients, until the returned function is called. */
-  function follow(f: (p: Progress) => void): () => void { followers.add(f); return () => followers.delete(f) }
+  function follow(f: (p: NoticeProgress) => void): () => void { followers.add(f); return () => followers.delete(f) }
 
   async function readOlder(): Promise<void> {
     const page = await get<List<NoticeInfo>>('/notices' + query({ limit: PAGE, cursor: older.value }))
@@ -134,6 +139,6 @@ export const useWarnings = defineStore('warnings', () => {
   return {
     reads, writes, notices, loads, loaded, failed, older, chosen, form, open, ended, inForce, toCall, overdue, divisions, own,
     unreached, unreachedByLists, unreachedOf, silentOf, tallyOf, take, follow, readOlder, show, readPlaces, nameOf,
-    stalledOf,
+    stalledOf, foreignOf,
   }
 })

@@ -1,10 +1,10 @@
-import type { Unreached } from '../delivery/delivery'
+import type { UnreachedLine } from '../delivery/delivery'
+import type { Attempt, Recipient, SilentSite, SiteTally, StalledSite } from '../wire/types'
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
 import { keyOf } from './recipients'
-import type { Attempt, Recipient, SilentSite, SiteTally, StalledSite } from './types'
 import { failureOf, meansOf, word } from './words'
 
 // The reason and the advice for each person, site and outlet that a notice doesn't reach.
@@ -18,32 +18,32 @@ function adviceFor(r: Recipient): string {
   return word('advice', r.unreachable ?? '') + deputy
 }
 
-export const unreachedPerson = (r: Recipient): Unreached => ({
+export const unreachedPerson = (r: Recipient): UnreachedLine => ({
   key: keyOf(r), name: [r.name, r.duty].filter(Boolean).join(' '), reason: word('unreached', r.unreachable ?? ''),
   advice: adviceFor(r),
 })
 
-export const unreachedSite = (s: SilentSite): Unreached => ({
+export const unreachedSite = (s: SilentSite): UnreachedLine => ({
   key: `site-${s.site}`, name: t('warnings.whole_site', { name: s.name || s.site }),
   reason: word('unreached', s.reason ?? ''), advice: t('warnings.advice.site'),
 })
 
 /** A site that has the warning, and hasn't yet said which of its people don't. */
-export const unlistedSite = (s: SiteTally): Unreached => ({
+export const unlistedSite = (s: SiteTally): UnreachedLine => ({
   key: `site-${s.site}`, name: s.name || String(s.site), reason: t('warnings.unlisted', { n: s.listed - s.delivered }),
   advice: t('warnings.advice.unlisted'),
 })
 
-export const stalledSite = (s: StalledSite): Unreached => ({
+export const stalledSite = (s: StalledSite): UnreachedLine => ({
   key: `site-${s.site}`, name: s.name || String(s.site), reason: t('warnings.stalled', { n: s.people }),
   advice: t('warnings.advice.unlisted'),
 })
 
-export const unreachedOutlet = (o: Attempt): Unreached => ({
+export const unreachedOutlet = (o: Attempt): UnreachedLine => ({
   key: `${o.means}-${o.via}`, name: meansOf(o), reason: failureOf(o), advice: word('advice', o.means),
 })
 
 /** A member of a named group who belongs to another site. */
-export const foreignMember = (u: { number: number; name: string }): Unreached => ({
+export const foreignMember = (u: { number: number; name: string }): UnreachedLine => ({
   key: u.number, name: u.name, reason: t('warnings.foreign'), advice: t('warnings.advice.foreign'),
 })

@@ -3,7 +3,7 @@ import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { useSites } from '../sites/store'
 import { stamp } from '../ui/time'
-import type { Attempt, Proof } from './types'
+import type { Attempt, Proof } from '../wire/types'
 
 const { t, te } = i18n.global
 

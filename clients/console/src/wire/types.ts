@@ -1,232 +1,3052 @@
-// The objects of the client protocol (clients/wire, fusion/state) by their JSON names. Times are in
-// milliseconds UTC.
-import type { Item as SituationItem } from '../situation/types'
+// Written by `go generate ./clients/api` from the routes and their types. Don't edit it.
+// Times are in milliseconds UTC, unless the Go type says otherwise.
 
-export type Num = number
-export type ID = string
-export type Talk = string
-export type Precedence = 'flash-override' | 'flash' | 'immediate' | 'priority' | 'routine'
-export const precedences: Precedence[] = ['flash-override', 'flash', 'immediate', 'priority', 'routine']
-export type Role = 'dispatcher' | 'commander' | 'operator' | 'auditor' | 'unit' | 'system_admin' | 'security_admin' | 'audit_admin'
-export const roles: Role[] = ['dispatcher', 'commander', 'operator', 'auditor', 'unit', 'system_admin', 'security_admin', 'audit_admin']
+export interface List<T> {
+  items: T[]
+  next?: string
+}
 
-export interface Group {
-  number: Num; name: string; kind: 'talk' | 'broadcast' | 'temporary'; priority: number; precedence: Precedence; talk_limit?: number; open: boolean;
-  ends?: number; revision: number
+/** wire.AccountSheet */
+export interface AccountSheet {
+  line: number
+  number: Num
+  name: string
+  user?: string
+  password?: string
+  username?: string
+  secret?: string
 }
-export interface Member { group: Num; unit: Num; talk: boolean; priority: number }
-export interface Unit { number: Num; name: string; kind: 'person' | 'phone' | 'terminal' | 'gateway'; org?: string; revoked?: boolean; revision: number }
-/** A unit's entry in the address book. */
-export interface Contact { unit: Num; mobiles: string[]; duty?: string; division?: string; deputy?: Num; superior?: Num; revision: number }
-export interface User { name: string; unit: Num; roles: Role[]; disabled?: boolean; must_change?: boolean; totp?: boolean; revision: number }
-export interface Extension { unit: Num; username: string; class: string; vad: boolean; revision: number }
-export interface Position {
-  incident?: ID; number: Num; name: string; phones?: Num[]; duty_phone?: Num; overflow?: Num; occupant?: string; since?: number; revision: number
-}
-export interface Handover { id: ID; position: Num; from: string; to: string; at: number; note?: string; alerts?: ID[]; patches?: ID[]; unsigned?: ID[] }
-export interface Patch { id: ID; name: string; groups: Num[]; by: string; at: number }
-export interface Attachment { hash: string; name: string; type: string; size: number }
-/** A file from another site that is still arriving. */
-export interface Content { hash: string; name?: string; size: number; from: number; since: number; have: number; gone?: boolean; of: ID[] }
-export interface Message {
-  id: ID; from: Num; by?: string; from_position?: Num; to: Num[]; text: string; attachments?: Attachment[]; precedence: Precedence
-  lifetime?: number; sign?: boolean; exercise?: string; hlc: number; at: number; seq: number; expired?: boolean
-  duty_room?: boolean; passed_on?: boolean
-  /** It came by SMS, satellite telephone or Beidou. A stranger's message is from 0. */
-  outside?: { number: string; name?: string; texts?: number; read_by?: string }
-  /** Accepted by this node without a quorum, so it isn't in the record yet. */
-  held?: boolean
-}
-export type ReceiptState = 'accepted' | 'delivered' | 'read' | 'signed'
-export const receiptStates: ReceiptState[] = ['accepted', 'delivered', 'read', 'signed']
-export interface Receipt { message: ID; recipient: Num; state: ReceiptState; steps: { state: ReceiptState; at: number; by?: string }[] }
+
+/** state.Act */
+export type Act =
+    | 'call'
+    | 'lock'
+    | 'quiet'
+    | 'mute'
+    | 'remove'
+    | 'hand'
+    | 'lead'
+    | 'show'
+    | 'decide'
+    | 'note'
+    | 'end'
+    | 'away'
+    | 'go_on'
+
+/** state.Alert */
 export interface Alert {
-  id: ID; unit: Num; by?: string; group?: Num; text?: string; lat?: number; lon?: number; state: 'raised' | 'acknowledged' | 'cleared'; raised: number
-  acked_at?: number; acked_by?: string; acked_position?: Num; cleared_at?: number; cleared_by?: string; result?: string; exercise?: string; stage: number
-  /**
-   * came: when this site learned of another site's alert. calls: the sites that were asked to take it, and
-   * whether they have received it.
-   */
-  came?: number; calls?: { from: number; to: number; at: number; had?: boolean }[]
-  /** Further presses of the same key: how many in all, the latest, their request IDs, and the alert that continues this one. */
-  presses?: number; pressed?: number; gathered?: ID[]; into?: ID
+  id: ID
+  unit: Num
+  by?: string
+  group?: Num
+  text?: string
+  lat?: number
+  lon?: number
+  state: AlertState
+  raised: number
+  acked_at?: number
+  acked_by?: string
+  acked_position?: Num
+  cleared_at?: number
+  cleared_by?: string
+  exercise?: string
+  stage: number
+  came?: number
+  calls?: AlertCall[]
+  result?: string
+  device?: string
+  presses?: number
+  pressed?: number
+  first?: number
+  gathered?: ID[]
+  into?: ID
 }
+
+/** state.AlertCall */
+export interface AlertCall {
+  from: number
+  to: number
+  at: number
+  had?: boolean
+}
+
+/** wire.AlertDeed */
+export interface AlertDeed {
+  position?: Num
+  result?: string
+}
+
+/** wire.AlertRequest */
+export interface AlertRequest {
+  group?: Num
+  text?: string
+  lat?: number
+  lon?: number
+  age_ms?: number
+}
+
+/** state.AlertState */
+export type AlertState = 'raised' | 'acknowledged' | 'cleared'
+
+/** state.Arrangement */
+export interface Arrangement {
+  user: string
+  name: string
+  text: string
+}
+
+/** state.Asked */
+export interface Asked {
+  number: Num
+  name: string
+  answered?: number
+  by?: string
+  text?: string
+}
+
+/** state.Attachment */
+export interface Attachment {
+  hash: string
+  name: string
+  type: string
+  size: number
+}
+
+/** state.Attempt */
+export interface Attempt {
+  id: ID
+  means: Medium
+  via?: string
+  node: string
+  began: number
+  ended?: number
+  outcome?: AttemptEnd
+  detail?: string
+  reason?: string
+  stand_in?: boolean
+}
+
+/** state.AttemptEnd */
+export type AttemptEnd =
+    | 'sent'
+    | 'failed'
+    | 'postponed'
+    | 'interrupted'
+    | 'confirmed'
+    | 'answered'
+    | 'no_answer'
+    | 'busy'
+    | 'taken_over'
+    | 'dropped'
+
+/** state.Attendee */
+export interface Attendee {
+  conference: ID
+  group: Num
+  who: string
+  unit?: Num
+  name: string
+  via?: string
+  node?: string
+  site?: number
+  called?: number
+  rings?: number
+  seen?: number
+  stays: Stay[]
+  talked?: number
+  muted: Mark
+  removed: Mark
+  hand: Mark
+}
+
+/** state.Audience */
+export interface Audience {
+  duties?: string[]
+  units?: Num[]
+  groups?: Num[]
+  named_only?: boolean
+  announce?: Num[]
+}
+
+/** state.Audit */
+export interface Audit {
+  seq: number
+  at: number
+  by: string
+  action: string
+  target?: string
+  result: string
+  from?: string
+  detail?: string
+  alg: string
+  prev: string
+  hash: string
+}
+
+/** state.Burst */
 export interface Burst {
-  id: ID; groups?: Num[]; call?: ID; talker: Num; name: string; start: number; duration_ms: number; codec: string; file: string; size: number
-  peaks?: string; precedence: Precedence; emergency?: boolean; end_cause: string; not_live?: boolean; site?: number; exercise?: string; seq: number
-  /** late: from another site, and not heard here live. arrived: when its recording arrived. */
-  late?: boolean; arrived?: number
-  /** The recording is a low-rate one from a thin bearer. The full one follows. */
+  id: ID
+  groups?: Num[]
+  call?: ID
+  talker: Num
+  site?: number
+  name: string
+  start: number
+  duration_ms: number
+  heard_ms?: number
+  codec: string
+  file: string
+  size: number
+  peaks?: string
+  precedence: Precedence
+  emergency?: boolean
+  end_cause: string
+  not_live?: boolean
+  exercise?: string
+  seq: number
+  keep?: boolean
+  late?: boolean
+  arrived?: number
   thin?: boolean
 }
-export interface CallRecord {
-  id: ID; from?: Num; from_name: string; outside?: boolean; to?: Num; to_digits?: string; position?: Num; by?: string; start: number; answered?: number
-  end: number; result: 'answered' | 'missed' | 'busy' | 'refused' | 'failed'; returned?: boolean; exercise?: string
-}
-/** 点名: a list of units that are called one after the other. */
-export interface RollCall {
-  id: ID; group: Num; lines: number; by: string; node: string; start: number; end?: number; cause?: 'done' | 'stopped' | 'interrupted'; called: RollEntry[]
-  /** An order that was announced and has to be confirmed, instead of calls. */
-  order?: string; groups?: Num[]; message?: ID; unheard?: boolean; unwritten?: boolean; exercise?: string
-  /** The other site that gave the order. The list then has only our people. */
-  site?: number
-}
-/** absent: a member who was offline when the order was given. */
-export interface RollEntry {
-  absent?: boolean; name?: string; net?: string; how?: string; unit: Num; state: 'waiting' | 'calling' | 'answered' | 'silent'; at?: number; tries?: number;
-  call?: ID; offline?: boolean
-}
-/** A unit's last position in WGS 84. */
-export interface Fix { unit: Num; lat: number; lon: number; accuracy_m?: number; at: number; exercise?: string }
-/** A drawing under the positions. */
-export interface Layer { id: ID; name: string; hash: string; size: number; by: string; at: number }
-/** 失联: a person has declared a site lost. heard: when it was heard again. */
-export interface Lost { site: number; at: number; by: string; tried: Means[]; lacking?: Means[]; note?: string; heard?: number; ended_by?: string }
-export type Means = 'phone' | 'satphone' | 'radio' | 'shortwave' | 'beidou' | 'neighbour' | 'messenger'
-export const means: Means[] = ['phone', 'satphone', 'radio', 'shortwave', 'beidou', 'neighbour', 'messenger']
-export interface Audit {
-  seq: number; at: number; by: string; action: string; target?: string; result: string; from?: string; detail?: string; prev: string; hash: string
-}
-export interface Event { seq: number; at: number; type: string; key: string; gone?: boolean; data?: unknown }
 
-export interface Me { user: User; unit: Unit; rights: string[]; position?: Position }
-export interface LoginReply { token?: string; expires?: number; needs_totp?: boolean; me?: Me; nodes?: NodeInfo[] }
-/** down: the reporting node can't reach it. */
-export interface NodeInfo { node?: string; url: string; media?: string[]; down?: boolean }
-export interface SiteInfo {
-  number: number; name: string; code?: string; parent?: number; exercise?: string; version: string; node: string; nodes: NodeInfo[]; trunks?: string[];
-  telephones?: { host: string; udp?: number; tcp?: number; tls?: number }; emergency?: Record<string, string>; incarnation?: number
-  duty_number?: string
+/** wire.BurstPage */
+export interface BurstPage {
+  items: Burst[]
+  next?: string
+  carriages?: Carriage[]
 }
-export type NodeCondition = 'serving' | 'behind' | 'island' | 'faulty' | 'unreachable' | 'joining' | 'draining' | 'removed'
-export interface NodeState {
-  node: string; url?: string; media?: string[]; address?: string; role?: 'joining' | 'learner' | 'voter' | 'removed'; wish?: string; why?: string;
-  state: NodeCondition
-  here?: boolean; leader?: boolean; reachable: boolean; via?: string; since?: number; heard?: number; lag?: number; held?: number; fault?: string;
-  status?: Status
+
+/** wire.CallInfo */
+export interface CallInfo {
+  id: ID
+  state: 'ringing' | 'queued' | 'dialling' | 'answered' | 'held' | 'in_group' | 'ended'
+  from?: Num
+  from_name?: string
+  digits?: string
+  outside?: boolean
+  to?: Num
+  position?: Num
+  group?: Num
+  by?: string
+  by_unit?: Num
+  talk?: Talk
+  floor?: boolean
+  since: number
+  cause?: string
+  exercise?: string
 }
-/** A telephone's registration. unit is missing if no unit has this account. */
-export interface Registration {
-  user?: string; unit?: Num; at: { from: string; transport: string; node: string; expires: number }[];
-  failed?: { at: number; from: string; node: string; why: string }
+
+/** notify.CallListDraft */
+export interface CallListDraft {
+  title: string
+  text?: string
+  recording?: Attachment
+  audience: Audience
+  rule?: CallRule
+  actual?: boolean
 }
-/** A gateway (网关) to a foreign system. bars: -1 if unknown. */
-export interface GatewayState {
-  name: string; node: string; kind: string; device?: string; port?: string; up: boolean; since?: number; signal?: string; bars: number; fault?: string;
-  why?: string
-  channels: GatewayChannel[]; facts: { name: string; value: string }[]; bad?: Record<string, number>
+
+/** state.CallRecord */
+export interface CallRecord {
+  id: ID
+  from?: Num
+  from_name: string
+  outside?: boolean
+  to?: Num
+  to_digits?: string
+  position?: Num
+  by?: string
+  start: number
+  answered?: number
+  end: number
+  result: 'answered' | 'missed' | 'busy' | 'refused' | 'failed'
+  returned?: boolean
+  exercise?: string
 }
-export interface GatewayChannel {
-  name: string; unit: Num; up: boolean; groups: Num[]; nets: string[]; own_kind?: boolean; heard?: string; sends?: string; group?: Num; closed?: string;
-  last?: number
-  bursts: number; refused: number; sent: number; failed: number
+
+/** state.CallRule */
+export interface CallRule {
+  name: string
+  confirm: boolean
+  unread_s: number
+  read_s: number
+  again_s: number
+  rounds: number
+  overdue_s: number
 }
-export interface SiteQueue { count: number; octets: number; drain_ms?: number }
-export interface SiteLink {
-  node: string; bearer: string; remote: string; since: number; down?: number; ready: boolean; rate: number; queue: SiteQueue[]; drain_ms: number;
-  others?: boolean; one_way?: boolean; clear?: boolean; trouble?: string
+
+/** state.Carriage */
+export interface Carriage {
+  message: ID
+  site: number
+  state: CarriageState
+  at: number
+  sketched?: boolean
 }
-export interface SiteState {
-  site: number; name: string; code?: string; parent?: number; state: 'reachable' | 'forwarded' | 'one_way' | 'cut_off' | 'expelled'; via?: number[];
-  links: SiteLink[]; heard?: number; expelled?: number; waiting: number; octets: number
-  queue: SiteQueue[]; acked: number; taken: number; blocked?: number; on_the_way?: number; explained?: string
-  live?: boolean; live_groups?: number; live_bursts?: number; live_room?: number; lost?: Lost
-  release?: string; cluster_version?: number; shows_warnings?: boolean; shows_long_texts?: boolean
-  unshown?: { messages?: number; reports?: number; warnings?: number }
-  incarnation?: string; rivals?: { incarnation: string; since: number; address?: string }[]; our_rivals?: string[]; missing?: number
+
+/** wire.CarriageHop */
+export interface CarriageHop {
+  site: number
+  node: string
+  bearer: string
+  up: boolean
+  ahead: number
+  arrives: number
 }
-export type CarriageState = 'waiting' | 'arrived' | 'unshown' | 'expired' | 'evicted' | 'live' | 'late' | 'thin' | 'gone'
-export interface Carriage { message: ID; site: number; state: CarriageState; at: number; sketched?: boolean }
-/** A report about a message by a node with other bundle software. */
-export interface CarriageReport { node: string; what: 'received' | 'forwarded' | 'delivered' | 'deleted'; reason?: string; at: number }
-export interface CarriageHop { site: number; node: string; bearer: string; up: boolean; ahead: number; arrives: number }
-export interface CarriageInfo extends Carriage {
-  name: string; handed?: number; hops?: CarriageHop[]; passed?: CarriageHop[]; explained?: string; reports?: CarriageReport[]
+
+/** wire.CarriageInfo */
+export interface CarriageInfo {
+  message: ID
+  site: number
+  name: string
+  state: CarriageState
+  at: number
+  handed?: number
+  hops?: CarriageHop[]
+  passed?: CarriageHop[]
+  explained?: string
+  reports?: CarriageReport[]
 }
-export type EditState = 'pending' | 'accepted' | 'refused' | 'withdrawn'
-export interface Overlay {
-  group: Num; request: ID; wanted: Group; home: Group; state: EditState; overtaken?: boolean; by: string; at: number; note?: string; answered?: string;
-  answer_at?: number
+
+/** wire.CarriageReport */
+export interface CarriageReport {
+  node: string
+  what: 'received' | 'forwarded' | 'delivered' | 'deleted'
+  reason?: string
+  at: number
 }
-export interface GroupRequest {
-  id: ID; site: number; group: Num; wanted: Group; seen: Group; state: EditState; by: string; at: number; note?: string; answered?: string; answer_at?: number
+
+/** state.CarriageState */
+export type CarriageState =
+    | 'waiting'
+    | 'arrived'
+    | 'unshown'
+    | 'expired'
+    | 'evicted'
+    | 'not_enrolled'
+    | 'live'
+    | 'late'
+    | 'gone'
+    | 'thin'
+
+/** drawing.City */
+export interface City {
+  name: string
+  metres: number
+  bearing: number
 }
-export interface Upload { id: ID; offset: number; size: number; done: boolean; file?: Attachment }
-export interface SeatInfo { unit?: Num; name: string; via: string; talk: boolean; speaks?: boolean }
-/** 会商: a full-duplex group with a chair. */
-export interface Mark { on: boolean; at?: number }
+
+/** state.Conference */
 export interface Conference {
-  id: ID; group: Num; name: string; by: string; opener?: Num; start: number; end?: number; line: Num[]; chair?: Num; locked: Mark; quiet: Mark; sources: ID[];
+  id: ID
+  group: Num
+  name: string
+  by: string
+  opener?: Num
+  start: number
+  end?: number
+  goes_on?: number
+  line: Num[]
+  line_at?: number
+  chair?: Num
+  locked: Mark
+  quiet: Mark
+  sources: ID[]
   away?: number[]
 }
-export interface Attendee {
-  conference: ID; group: Num; who: string; unit?: Num; name: string; via?: string; node?: string; site?: number; called?: number;
-  stays: { came: number; left?: number }[]; talked?: number; muted: Mark; removed: Mark; hand: Mark
+
+/** wire.ConferenceDeed */
+export interface ConferenceDeed {
+  act: Act
+  on?: boolean
+  who?: string
+  units?: Num[]
+  number?: string
+  digits?: string
+  trunk?: string
+  source?: ID
+  text?: string
 }
-export interface Minute { id: ID; conference: ID; group: Num; at: number; by: string; kind: string; on?: boolean; who?: string; text?: string }
-export interface TalkState {
-  talk: Talk; patch?: ID; seats: SeatInfo[]; talker?: Num; name?: string; burst?: ID; since?: number; emergency?: boolean; net?: string; alarms?: Num[];
-  queue?: SeatInfo[]; hearing: number; deaf?: string[]
+
+/** wire.ConferenceInfo */
+export interface ConferenceInfo {
+  conference: Conference
+  attendees: Attendee[]
+  minutes: Minute[]
 }
-export interface CallInfo {
-  id: ID; state: 'ringing' | 'queued' | 'dialling' | 'answered' | 'held' | 'in_group' | 'ended'; from?: Num; from_name?: string; digits?: string;
-  outside?: boolean; exercise?: string
-  to?: Num; position?: Num; group?: Num; by?: string; by_unit?: Num; talk?: Talk; floor?: boolean; since: number; cause?: string
+
+/** wire.ConferenceRequest */
+export interface ConferenceRequest {
+  name: string
+  line?: Num[]
+  units?: Num[]
+  groups?: Num[]
+  sites?: number[]
 }
-export interface Presence { unit: Num; online: boolean; via?: string; ways?: string[]; node?: string; since: number; heard?: number }
-export interface Status {
-  node: string; version: string; uptime_s: number; time: number; leader: boolean; quorum: boolean; degraded: string[]; disk_free: number; disk_total: number
-  consoles: number; phones: number; calls: number; talking: number; rss: number; clock_error_ms: number; files_lacking?: number; power?: Power
-  nodes?: NodeInfo[]; faults?: SituationItem[]
+
+/** state.Contact */
+export interface Contact {
+  unit: Num
+  mobiles: string[]
+  duty?: string
+  revision: number
+  division?: string
+  deputy?: Num
+  superior?: Num
 }
+
+/** state.Content */
+export interface Content {
+  hash: string
+  name?: string
+  type?: string
+  size: number
+  from: number
+  precedence: Precedence
+  since: number
+  have: number
+  gone?: boolean
+  of: ID[]
+}
+
+/** delivery.Counts */
+export interface Counts {
+  unreachable?: number
+  waiting?: number
+  sent?: number
+  delivered?: number
+  confirmed?: number
+}
+
+/** delivery.Advice */
+export type DeliveryAdvice = 'call' | 'radio' | 'in_person' | 'call_site' | 'report_by_phone' | 'check_plan'
+
+/** delivery.Reason */
+export type DeliveryReason =
+    | 'offline'
+    | 'only_mobile'
+    | 'only_telephone'
+    | 'only_radio'
+    | 'no_device'
+    | 'vacant'
+    | 'revoked'
+    | 'deleted'
+    | 'no_members'
+    | 'no_answer'
+    | 'no_receipt'
+    | 'no_report'
+    | 'other_site'
+    | 'not_shared'
+    | 'not_warned'
+    | 'missing'
+    | 'link_down'
+    | 'not_enrolled'
+    | 'not_sent'
+    | 'expired'
+    | 'store_full'
+    | 'old_release'
+
+/** delivery.State */
+export type DeliveryState = 'unreachable' | 'waiting' | 'sent' | 'delivered' | 'confirmed'
+
+/** state.Described */
+export interface Described {
+  incarnation: number
+  seq: number
+}
+
+/** wire.DeskIncident */
+export interface DeskIncident {
+  incident: ID
+}
+
+/** wire.DeskLogin */
+export interface DeskLogin {
+  at: number
+  user: string
+  action: string
+  from?: string
+}
+
+/** wire.EditAnswer */
+export interface EditAnswer {
+  id: ID
+  accept: boolean
+  note?: string
+}
+
+/** state.EditState */
+export type EditState = 'pending' | 'accepted' | 'refused' | 'withdrawn'
+
+/** wire.Edits */
+export interface Edits {
+  overlays: Overlay[]
+  requests: GroupRequest[]
+  shared: GroupSharing[]
+  gaps: SharingGap[]
+  sites: SiteName[]
+}
+
+/** state.EnrolledPhone */
+export interface EnrolledPhone {
+  id: ID
+  invitation: ID
+  name: string
+  user: string
+  unit: Num
+  team?: boolean
+  at: number
+  ends?: number
+  revoked?: number
+  revoked_by?: string
+}
+
+/** state.Entry */
+export interface Entry {
+  id: ID
+  at: number
+  kind: EntryKind
+  by: string
+  position?: Num
+  text: string
+  groups?: Num[]
+  incident?: ID
+  change?: IncidentChange
+  corrects?: ID
+  corrected?: ID
+  exercise?: string
+}
+
+/** state.EntryKind */
+export type EntryKind =
+    | 'note'
+    | 'patched'
+    | 'parted'
+    | 'incident'
+    | 'node_down'
+    | 'node_up'
+    | 'link_down'
+    | 'link_up'
+    | 'report_in'
+    | 'report_phoned'
+    | 'report_sent'
+    | 'report_received'
+    | 'report_waived'
+    | 'report_merged'
+
+/** wire.EntryRequest */
+export interface EntryRequest {
+  text: string
+  incident?: ID
+  corrects?: ID
+}
+
+/** state.Event. It has no data if its object is gone. */
+export type Event = {
+  [T in keyof EventObjects]: { seq: number; at: number; type: T; key: string; gone?: boolean; data?: EventObjects[T] }
+}[keyof EventObjects]
+
+/** The object of each type of event. */
+export interface EventObjects {
+  alert: Alert
+  attendee: Attendee
+  burst: Burst
+  call: CallRecord
+  carriage: Carriage
+  conference: Conference
+  contact: Contact
+  content: Content
+  entry: Entry
+  exercise: Exercise
+  extension: Extension
+  fix: Fix
+  group: Group
+  handover: Handover
+  incident: Incident
+  incident_item: IncidentItem
+  layer: Layer
+  lost: Lost
+  member: Member
+  message: Message
+  minute: Minute
+  node: Node
+  notice: Notice
+  notice_outlet: NoticeOutlet
+  notice_progress: NoticeProgress
+  overlay: Overlay
+  own_notice: OwnNotice
+  patch: Patch
+  peer: Peer
+  phone: EnrolledPhone
+  phone_invitation: StoredPhoneInvitation
+  picture: PictureRequest
+  place: SitePlace
+  plan: Plan
+  plan_run: PlanRun
+  plan_step: RunStep
+  position: Position
+  receipt: Receipt
+  report: Report
+  report_chain: ReportChain
+  report_rules: ReportRules
+  request: GroupRequest
+  roll_call: RollCall
+  site: Site
+  unit: Unit
+  user: User
+  warning_template: WarningTemplate
+}
+
+/** state.Exercise */
+export interface Exercise {
+  id: ID
+  name: string
+  director: string
+  gateways?: string[]
+  began: number
+  until?: number
+  ended?: number
+  ended_by?: string
+}
+
+/** wire.ExerciseChange */
+export interface ExerciseChange {
+  id: ID
+  name: string
+  at: number
+  by: string
+  ended?: boolean
+}
+
+/** wire.ExerciseGateway */
+export interface ExerciseGateway {
+  name: string
+  kind: string
+}
+
+/** wire.ExerciseRequest */
+export interface ExerciseRequest {
+  name: string
+  gateways?: string[]
+  minutes?: number
+  scenario?: string
+}
+
+/** state.Extension */
+export interface Extension {
+  unit: Num
+  username: string
+  class: string
+  vad: boolean
+  revision: number
+}
+
+/** wire.ExtensionPut */
+export interface ExtensionPut {
+  extension: Extension
+  password?: string
+}
+
+/** wire.FailedRegistration */
+export interface FailedRegistration {
+  at: number
+  from: string
+  node: string
+  why: string
+}
+
+/** wire.Fault */
+export interface Fault {
+  fault: string
+  reason: string
+  detail?: string
+}
+
+/** wire.FieldReportRequest */
+export interface FieldReportRequest {
+  thread?: ID
+  stage?: ReportStage
+  form: ReportForm
+  age_ms?: number
+}
+
+/** state.FindingKind */
+export type FindingKind =
+    | 'delivered'
+    | 'read'
+    | 'confirmed'
+    | 'ended'
+    | 'deputy'
+    | 'stand_in'
+    | 'covered'
+    | 'overdue'
+    | 'taken'
+    | 'released'
+    | 'obstacle'
+    | 'agreed'
+    | 'relieved'
+
+/** state.Fix */
+export interface Fix {
+  unit: Num
+  lat: number
+  lon: number
+  accuracy_m?: number
+  at: number
+  exercise?: string
+}
+
+/** wire.FreeNumber */
+export interface FreeNumber {
+  number: Num
+}
+
+/** wire.GatewayChannel */
+export interface GatewayChannel {
+  name: string
+  unit: Num
+  up: boolean
+  groups: Num[]
+  nets: string[]
+  own_kind?: boolean
+  heard?: string
+  sends?: string
+  group?: Num
+  closed?: string
+  last?: number
+  bursts: number
+  refused: number
+  sent: number
+  failed: number
+}
+
+/** wire.GatewayFact */
+export interface GatewayFact {
+  name: string
+  value: string
+}
+
+/** wire.GatewayState */
+export interface GatewayState {
+  name: string
+  node: string
+  kind: string
+  device?: string
+  port?: string
+  up: boolean
+  since?: number
+  signal?: string
+  bars: number
+  fault?: string
+  why?: string
+  channels: GatewayChannel[]
+  facts: GatewayFact[]
+  bad?: Record<string, number>
+}
+
+/** wire.GivenOrder */
+export interface GivenOrder {
+  id: ID
+  group: Num
+  lines: number
+  by: string
+  node: string
+  start: number
+  end?: number
+  cause?: RollEnd
+  called: RollEntry[]
+  order?: string
+  message?: ID
+  unheard?: boolean
+  unwritten?: boolean
+  groups?: Num[]
+  exercise?: string
+  site?: number
+  unrecorded?: boolean
+}
+
+/** state.Group */
+export interface Group {
+  number: Num
+  name: string
+  kind: GroupKind
+  priority: number
+  precedence: Precedence
+  talk_limit?: number
+  open: boolean
+  ends?: number
+  revision: number
+}
+
+/** state.GroupKind */
+export type GroupKind = 'talk' | 'broadcast' | 'temporary'
+
+/** state.GroupRequest */
+export interface GroupRequest {
+  id: ID
+  site: number
+  group: Num
+  wanted: Group
+  seen: Group
+  state: EditState
+  by: string
+  at: number
+  hlc: number
+  note?: string
+  answered?: string
+  answer_at?: number
+}
+
+/** state.GroupSharing */
+export interface GroupSharing {
+  group: Num
+  sites: number[]
+}
+
+/** state.Handover */
+export interface Handover {
+  id: ID
+  position: Num
+  from: string
+  to: string
+  at: number
+  note?: string
+  alerts?: ID[]
+  patches?: ID[]
+  unsigned?: ID[]
+  incidents?: ID[]
+}
+
+/** wire.Held */
+export interface Held {
+  id: ID
+  held: boolean
+}
+
+/** wire.HeldMessage */
+export interface HeldMessage {
+  message: Message
+  refused?: string
+}
+
+/** fusion.ID */
+export type ID = string
+
+/** wire.Import */
+export interface Import {
+  id: ID
+  name: string
+  by: string
+  at: number
+  state: 'reading' | 'checked' | 'refused' | 'running' | 'waiting' | 'done' | 'stopped'
+  sheet?: string
+  ignored?: string[]
+  rows: number
+  done: number
+  new: number
+  changed: number
+  errors: number
+  warned: number
+  left: number
+  error?: string
+  detail?: string
+  sheets: number
+  worksheets?: string[]
+  omitted?: ImportOmission[]
+}
+
+/** wire.ImportLine */
+export interface ImportLine {
+  sheet?: string
+  line: number
+  number?: Num
+  name?: string
+  action: string
+  error?: string
+  detail?: string
+  warning?: string
+  warnings?: ImportWarning[]
+  left?: string[]
+  user?: string
+  password?: string
+  username?: string
+  secret?: string
+  cells: Record<string, string>
+}
+
+/** wire.ImportOmission */
+export interface ImportOmission {
+  reason: string
+  sheet?: string
+  column?: string
+  head?: string
+  line: number
+  example: string
+  count: number
+}
+
+/** wire.ImportReply */
+export interface ImportReply {
+  rows: ImportRow[]
+  errors: number
+  applied: boolean
+  omitted?: ImportOmission[]
+}
+
+/** wire.ImportRow */
+export interface ImportRow {
+  sheet?: string
+  line: number
+  number?: Num
+  name?: string
+  action: string
+  error?: string
+  detail?: string
+  warning?: string
+  warnings?: ImportWarning[]
+  left?: string[]
+  user?: string
+  password?: string
+  username?: string
+  secret?: string
+}
+
+/** wire.ImportWarning */
+export interface ImportWarning {
+  warning: string
+  detail: string
+}
+
+/** wire.ImportedWarning */
+export interface ImportedWarning {
+  id?: ID
+  identifier?: string
+  title?: string
+  result: 'taken' | 'repeated' | 'ignored' | 'refused'
+  reason?: string
+  detail?: string
+}
+
+/** state.Incident */
+export interface Incident {
+  id: ID
+  title: string
+  place?: string
+  level?: number
+  state: IncidentState
+  result?: string
+  by: string
+  position?: Num
+  opened: number
+  began: number
+  closed?: number
+  closed_by?: string
+  exercise?: string
+}
+
+/** state.IncidentChange */
+export interface IncidentChange {
+  id: ID
+  title?: string
+  place?: string
+  level?: number
+  state?: IncidentState
+  result?: string
+  position?: Num
+}
+
+/** wire.IncidentInfo */
+export interface IncidentInfo {
+  incident: Incident
+  items: IncidentItem[]
+  messages: Message[]
+  receipts: Receipt[]
+  alerts: Alert[]
+  calls: CallRecord[]
+  roll_calls: RollCall[]
+  entries: Entry[]
+  bursts: Burst[]
+  conferences: Conference[]
+  next?: string
+}
+
+/** state.IncidentItem */
+export interface IncidentItem {
+  incident: ID
+  kind: ItemKind
+  key: string
+  at: number
+  by: string
+  position?: Num
+}
+
+/** wire.IncidentPatch */
+export interface IncidentPatch {
+  title?: string
+  place?: string
+  level?: number
+  state?: IncidentState
+  result?: string
+}
+
+/** wire.IncidentReports */
+export interface IncidentReports {
+  incident: Incident
+  chain?: ReportChain
+  reports: Report[]
+}
+
+/** wire.IncidentRequest */
+export interface IncidentRequest {
+  title: string
+  place?: string
+  level?: number
+  kind?: ItemKind
+  key?: string
+}
+
+/** state.IncidentState */
+export type IncidentState = 'open' | 'closed'
+
+/** wire.IncidentThing */
+export interface IncidentThing {
+  kind: ItemKind
+  key: string
+}
+
+/** talk.Indication */
+export interface Indication {
+  talk: Talk
+  kind: IndicationKind
+  request?: ID
+  burst?: ID
+  talker?: Num
+  name?: string
+  site?: number
+  emergency?: boolean
+  precedence: Precedence
+  cause?: string
+  place?: number
+  limit?: number
+  hearing: number
+}
+
+/** talk.Kind */
+export type IndicationKind =
+    | 'granted'
+    | 'taken'
+    | 'denied'
+    | 'idle'
+    | 'revoked'
+    | 'queued'
+    | 'unqueued'
+    | 'expiring'
+    | 'ended'
+
+/** state.Inject */
+export interface Inject {
+  n: number
+  kind: InjectKind
+  title: string
+  from: Num
+  to?: Num[]
+  text: string
+  urgent?: boolean
+  lat?: number
+  lon?: number
+  after: number
+  within?: number
+  due?: number
+  at?: number
+  dropped?: boolean
+  object?: ID
+  reason?: string
+}
+
+/** state.InjectKind */
+export type InjectKind = 'message' | 'alert'
+
+/** state.ItemKind */
+export type ItemKind =
+    | 'message'
+    | 'alert'
+    | 'call'
+    | 'order'
+    | 'entry'
+    | 'burst'
+    | 'conference'
+    | 'unit'
+
+/** wire.KeepRecording */
+export interface KeepRecording {
+  from: number
+  to: number
+  keep: boolean
+}
+
+/** report.Kind */
+export interface Kind {
+  code: string
+  name: string
+  counts: string[]
+  details: string[]
+  supplies?: boolean
+}
+
+/** notify.KnownDivision */
+export interface KnownDivision {
+  code: string
+  name?: string
+  own?: boolean
+  people: number
+  centre?: WarningPoint
+}
+
+/** plan.LateAnswer */
+export interface LateAnswer {
+  name: string
+  answered?: number
+}
+
+/** state.Layer */
+export interface Layer {
+  id: ID
+  name: string
+  hash: string
+  size: number
+  by: string
+  at: number
+}
+
+/** wire.LayerFile */
+export interface LayerFile {
+  hash: string
+  size: number
+  points: number
+  lines: number
+  areas: number
+  named: number
+  skipped?: number
+  some?: string[]
+  folders?: string[]
+  south: number
+  west: number
+  north: number
+  east: number
+  near?: City
+  projection: string
+  datum?: string
+  metres?: boolean
+  within?: number
+  unnamed?: number
+  corrected?: number
+  deleted?: number
+  pictures?: number
+  links?: number
+}
+
+/** wire.LayerRequest */
+export interface LayerRequest {
+  name: string
+  hash: string
+}
+
+/** state.LevelChange */
+export interface LevelChange {
+  level: number
+  at: number
+  by: string
+  note?: string
+}
+
+/** wire.LoggedNotice */
+export interface LoggedNotice {
+  id: ID
+  kind: NoticeKind
+  at: number
+  by: string
+  title: string
+  exercise?: string
+  tally: Tally
+}
+
+/** wire.LoginReply */
+export interface LoginReply {
+  token?: string
+  expires?: number
+  needs_totp?: boolean
+  me?: Me
+  nodes?: NodeInfo[]
+}
+
+/** wire.LoginRequest */
+export interface LoginRequest {
+  user: string
+  password: string
+  totp?: string
+}
+
+/** state.Lost */
+export interface Lost {
+  site: number
+  at: number
+  by: string
+  tried: string[]
+  lacking?: string[]
+  note?: string
+  heard?: number
+  ended_by?: string
+}
+
+/** wire.LostRequest */
+export interface LostRequest {
+  tried: string[]
+  lacking?: string[]
+  note?: string
+}
+
+/** state.Mark */
+export interface Mark {
+  on: boolean
+  at?: number
+}
+
+/** wire.Me */
+export interface Me {
+  user: User
+  unit: Unit
+  rights: (
+    | 'talk_anywhere'
+    | 'break_in'
+    | 'force_clear'
+    | 'monitor'
+    | 'patch'
+    | 'admit_call'
+    | 'dial_out'
+    | 'warn'
+    | 'replay_all'
+    | 'export'
+    | 'admin_objects'
+    | 'admin_users'
+    | 'read_audit'
+    | 'see_status'
+    | 'exercise'
+    | 'plans'
+    | 'steer')[]
+  position?: Position
+}
+
+/** state.Medium */
+export type Medium = 'page' | 'text' | 'call' | 'radio' | 'operator' | 'outlet'
+
+/** state.Member */
+export interface Member {
+  group: Num
+  unit: Num
+  talk: boolean
+  priority: number
+}
+
+/** state.Message */
+export interface Message {
+  id: ID
+  from: Num
+  by?: string
+  from_position?: Num
+  to: Num[]
+  text: string
+  attachments?: Attachment[]
+  precedence: Precedence
+  lifetime?: number
+  sign?: boolean
+  exercise?: string
+  hlc: number
+  at: number
+  seq: number
+  expired?: boolean
+  keep?: boolean
+  outside?: Outside
+  plea?: Plea
+  written?: number
+  duty_room?: boolean
+  passed_on?: boolean
+}
+
+/** wire.MessagePage */
+export interface MessagePage {
+  items: Message[]
+  next?: string
+  receipts?: Receipt[]
+  carriages?: Carriage[]
+}
+
+/** wire.MessageRequest */
+export interface MessageRequest {
+  to: Num[]
+  text: string
+  attachments?: Attachment[]
+  precedence: Precedence
+  lifetime?: number
+  sign?: boolean
+  age_ms?: number
+}
+
+/** state.Minute */
+export interface Minute {
+  id: ID
+  conference: ID
+  group: Num
+  at: number
+  by: string
+  kind: string
+  on?: boolean
+  who?: string
+  text?: string
+}
+
+/** state.Node */
+export interface Node {
+  node: string
+  address: string
+  role: NodeRole
+  wish?: NodeWish
+  key?: string
+  since: number
+  console?: string
+  media?: string[]
+  revision: number
+}
+
+/** wire.NodeInfo */
+export interface NodeInfo {
+  node?: string
+  url: string
+  media?: string[]
+  down?: boolean
+}
+
+/** state.NodeRole */
+export type NodeRole = 'joining' | 'learner' | 'voter' | 'removed'
+
+/** wire.NodeState */
+export interface NodeState {
+  node: string
+  url?: string
+  media?: string[]
+  address?: string
+  role?: 'joining' | 'learner' | 'voter' | 'removed'
+  wish?: 'drain' | 'remove'
+  why?: string
+  state:
+    | 'serving'
+    | 'behind'
+    | 'island'
+    | 'faulty'
+    | 'unreachable'
+    | 'joining'
+    | 'draining'
+    | 'removed'
+  here?: boolean
+  leader?: boolean
+  reachable: boolean
+  via?: string
+  since?: number
+  heard?: number
+  lag?: number
+  held?: number
+  fault?: string
+  status?: Status
+}
+
+/** state.NodeWish */
+export type NodeWish = '' | 'drain' | 'remove'
+
+/** state.Notice */
+export interface Notice {
+  id: ID
+  kind: NoticeKind
+  title: string
+  text?: string
+  colour: WarningColour
+  warning?: StoredWarning
+  audience: Audience
+  exercise?: string
+  recording?: Attachment
+  original?: Attachment
+  signed?: boolean
+  notes?: string[]
+  by: string
+  at: number
+  source?: string
+  above?: number[]
+  below?: number[]
+  watched?: number
+  escalated?: boolean
+  replaces?: ID[]
+  replaced_by?: ID
+  orphan?: boolean
+  about?: ID
+  rules?: CallRule[]
+  listed?: number
+  elsewhere?: boolean
+  ended?: number
+  cause?: NoticeEnd
+}
+
+/** state.NoticeEnd */
+export type NoticeEnd = 'replaced' | 'cancelled' | 'expired' | 'stopped' | 'done' | 'test'
+
+/** wire.NoticeGaps */
+export interface NoticeGaps {
+  notice: ID
+  silent?: SilentSite[]
+  stalled?: StalledSite[]
+  outlets?: NoticeOutlet[]
+}
+
+/** wire.NoticeInfo */
+export interface NoticeInfo {
+  id: ID
+  kind: NoticeKind
+  title: string
+  text?: string
+  colour: WarningColour
+  warning?: StoredWarning
+  audience: Audience
+  exercise?: string
+  recording?: Attachment
+  original?: Attachment
+  signed?: boolean
+  notes?: string[]
+  by: string
+  at: number
+  source?: string
+  above?: number[]
+  below?: number[]
+  watched?: number
+  escalated?: boolean
+  replaces?: ID[]
+  replaced_by?: ID
+  orphan?: boolean
+  about?: ID
+  rules?: CallRule[]
+  listed?: number
+  elsewhere?: boolean
+  ended?: number
+  cause?: NoticeEnd
+  tally: Tally
+  sites?: SiteTally[]
+  outlets?: NoticeOutlet[]
+  silent?: SilentSite[]
+  unlisted?: SiteTally[]
+  stalled?: StalledSite[]
+  foreign?: Unit[]
+}
+
+/** state.NoticeKind */
+export type NoticeKind = 'alert' | 'update' | 'extension' | 'cancel' | 'expiry' | 'call_list'
+
+/** wire.NoticeNote */
+export interface NoticeNote {
+  note?: string
+}
+
+/** state.NoticeOutlet */
+export interface NoticeOutlet {
+  notice: ID
+  id: ID
+  means: Medium
+  via?: string
+  node: string
+  began: number
+  ended?: number
+  outcome?: AttemptEnd
+  detail?: string
+  reason?: string
+  stand_in?: boolean
+  tries: number
+  references?: string[]
+}
+
+/** state.NoticeProgress */
+export interface NoticeProgress {
+  notice: ID
+  tally: Tally
+  recipients?: Recipient[]
+}
+
+/** wire.NoticeReceipt */
+export interface NoticeReceipt {
+  state: FindingKind
+}
+
+/** fusion.Number */
+export type Num = number
+
+/** state.Obstacle */
+export type Obstacle =
+    | 'no_address'
+    | 'offline'
+    | 'no_gateway'
+    | 'not_called'
+    | 'text_failed'
+    | 'gateway_down'
+    | 'call_failed'
+    | 'no_answer'
+    | 'no_speech'
+    | 'cut_short'
+    | 'gateways_shut'
+    | 'terminal_silent'
+
+/** state.Outside */
+export interface Outside {
+  number: string
+  name?: string
+  texts?: number
+  read_by?: string
+}
+
+/** state.Overlay */
+export interface Overlay {
+  group: Num
+  request: ID
+  wanted: Group
+  home: Group
+  state: EditState
+  overtaken?: boolean
+  by: string
+  at: number
+  note?: string
+  answered?: string
+  answer_at?: number
+}
+
+/** wire.OwnNotice */
+export interface OwnNotice {
+  id: ID
+  kind: NoticeKind
+  hazard?: string
+  colour: WarningColour
+  title: string
+  description?: string
+  instruction?: string
+  issuer?: string
+  exercise?: string
+  at: number
+  ends?: number
+  replaces?: ID[]
+  cause?: NoticeEnd
+  must_confirm?: boolean
+  delivered?: number
+  read?: number
+  confirmed?: number
+}
+
+/** state.Patch */
+export interface Patch {
+  id: ID
+  name: string
+  groups: Num[]
+  by: string
+  at: number
+}
+
+/** state.Peer */
+export interface Peer {
+  site: number
+  name: string
+  ca: string
+  key: string
+  box?: string
+  code?: string
+  parent?: number
+  addresses?: string[]
+  via?: number[]
+  store?: number
+  since: number
+  incarnation: number
+  cut?: number
+  revision: number
+  described: Described
+}
+
+/** wire.Person */
+export interface Person {
+  user: string
+  unit: Num
+}
+
+/** wire.PhoneInvitation */
+export interface PhoneInvitation {
+  id: ID
+  user?: string
+  groups?: Num[]
+  team?: string
+  uses: number
+  used: number
+  ends: number
+  lasts?: number
+  by: string
+  at: number
+  revoked?: number
+  revoked_by?: string
+  code?: string
+  links?: string[]
+  local?: boolean
+  trust?: SiteTrust
+}
+
+/** wire.PhoneInvitationRequest */
+export interface PhoneInvitationRequest {
+  user?: string
+  groups?: Num[]
+  team?: string
+  uses?: number
+  minutes?: number
+  days?: number
+}
+
+/** wire.PhoneLogin */
+export interface PhoneLogin {
+  id: ID
+  secret: string
+}
+
+/** wire.PhoneReply */
+export interface PhoneReply {
+  id: ID
+  secret: string
+  user: string
+  unit: Num
+  name: string
+  ends?: number
+  group?: Num
+}
+
+/** wire.PhoneRequest */
+export interface PhoneRequest {
+  code: string
+  name: string
+}
+
+/** wire.PhoneTelephone */
+export interface PhoneTelephone {
+  extension: boolean
+  outside: boolean
+  number: string
+  may_enter: boolean
+}
+
+/** wire.PhoneTelephoneRequest */
+export interface PhoneTelephoneRequest {
+  number: string
+}
+
+/** wire.PictureAsk */
+export interface PictureAsk {
+  group: Num
+  seconds?: number
+  from?: number
+  text?: string
+  precedence: Precedence
+  site?: number
+}
+
+/** state.PictureRequest */
+export interface PictureRequest {
+  id: ID
+  source: ID
+  site: number
+  group: Num
+  unit: Num
+  text: string
+  from: number
+  seconds?: number
+  precedence: Precedence
+  by: string
+  at: number
+  state: PictureState
+  reason?: string
+}
+
+/** state.PictureState */
+export type PictureState = 'asked' | 'sent' | 'refused'
+
+/** state.PlaceTally */
+export interface PlaceTally {
+  division: string
+  listed: number
+  sent: number
+  delivered: number
+  read: number
+  confirmed: number
+  must_confirm: number
+  to_call: number
+  calling: number
+  overdue: number
+  unreachable?: number
+  bounced?: number
+}
+
+/** wire.Placing */
+export interface Placing {
+  to?: Num
+  digits?: string
+  trunk?: string
+  group?: Num
+  floor?: boolean
+  notice?: ID
+}
+
+/** state.Plan */
+export interface Plan {
+  id: ID
+  version: number
+  by: string
+  at: number
+  content: PlanContent
+}
+
+/** state.PlanContent */
+export interface PlanContent {
+  name: string
+  note?: string
+  levels?: PlanLevel[]
+  roles?: PlanRole[]
+  steps: Step[]
+}
+
+/** wire.PlanGap */
+export interface PlanGap {
+  step: number
+  missing: string[]
+}
+
+/** state.PlanLevel */
+export interface PlanLevel {
+  level: number
+  trigger?: string
+  signer?: string
+}
+
+/** wire.PlanRequest */
+export interface PlanRequest {
+  version?: number
+  content: PlanContent
+}
+
+/** state.PlanRole */
+export interface PlanRole {
+  name: string
+  to: string[]
+}
+
+/** state.PlanRun */
+export interface PlanRun {
+  id: ID
+  plan: ID
+  version: number
+  name: string
+  level: number
+  changes: LevelChange[]
+  started: number
+  ended?: number
+  steps: number
+  exercise?: string
+}
+
+/** wire.PlanVersion */
+export interface PlanVersion {
+  version: number
+  name: string
+  by: string
+  at: number
+  steps: number
+}
+
+/** state.Plea */
+export interface Plea {
+  read_by?: string
+}
+
+/** state.Position */
+export interface Position {
+  number: Num
+  name: string
+  duty_phone?: Num
+  overflow?: Num
+  occupant?: string
+  since?: number
+  revision: number
+  phones?: Num[]
+  incident?: ID
+}
+
+/** state.PositionGroups */
+export interface PositionGroups {
+  position: Num
+  groups: Num[]
+}
+
+/** wire.Power */
 export interface Power {
-  ups: string; known: boolean; on_battery?: boolean; low?: boolean; replace?: boolean; charge?: number; runtime_s?: number; since?: number; text?: string;
+  ups: string
+  known: boolean
+  on_battery?: boolean
+  low?: boolean
+  replace?: boolean
+  charge?: number
+  runtime_s?: number
+  since?: number
+  text?: string
   fault?: string
 }
-export type IndicationKind = 'granted' | 'taken' | 'denied' | 'idle' | 'revoked' | 'queued' | 'unqueued' | 'ended'
-export interface Indication {
-  talk: Talk; kind: IndicationKind; request?: ID; burst?: ID; talker?: Num; name?: string; site?: number; emergency?: boolean; precedence: Precedence;
-  cause?: string
-  place?: number; limit?: number; hearing: number
+
+/** fusion.Precedence */
+export type Precedence = 'flash-override' | 'flash' | 'immediate' | 'priority' | 'routine'
+
+/** wire.Presence */
+export interface Presence {
+  unit: Num
+  online: boolean
+  via?: string
+  ways?: string[]
+  node?: string
+  since: number
+  heard?: number
 }
-export interface Stream { burst: ID; talk: Talk; talker: Num; name: string; emergency?: boolean; precedence: Precedence }
-export type VideoKind = 'console' | 'screen' | 'body' | 'drone' | 'mobile' | 'fixed' | 'field'
-export const videoKinds: VideoKind[] = ['body', 'drone', 'mobile', 'fixed', 'field', 'console', 'screen']
-/** A source of pictures. */
+
+/** files.Promise */
+export interface Promise {
+  name: string
+  type: string
+  size: number
+  hash: string
+}
+
+/** state.Proof */
+export interface Proof {
+  at: number
+  means: Medium
+  via?: string
+  note?: string
+}
+
+/** wire.PushKey */
+export interface PushKey {
+  key: string
+}
+
+/** wire.PushKeys */
+export interface PushKeys {
+  p256dh: string
+  auth: string
+}
+
+/** wire.PushSubscription */
+export interface PushSubscription {
+  endpoint: string
+  expirationTime?: number
+  keys: PushKeys
+}
+
+/** state.Receipt */
+export interface Receipt {
+  message: ID
+  recipient: Num
+  state: ReceiptState
+  steps: ReceiptStep[]
+}
+
+/** state.ReceiptState */
+export type ReceiptState = 'accepted' | 'delivered' | 'read' | 'signed'
+
+/** state.ReceiptStep */
+export interface ReceiptStep {
+  state: ReceiptState
+  at: number
+  by?: string
+}
+
+/** state.Recipient */
+export interface Recipient {
+  site: number
+  unit: Num
+  name: string
+  duty?: string
+  division?: string
+  why: Why
+  part?: number
+  rule?: number
+  must_confirm?: boolean
+  listed: number
+  sent?: Proof
+  delivered?: Proof
+  read?: Proof
+  confirmed?: Proof
+  deputy?: Num
+  covered?: number
+  overdue?: number
+  calling?: boolean
+  taken?: Taking
+  texts?: number
+  calls?: number
+  attempts?: Attempt[]
+  unreachable?: Obstacle
+  unplaced?: number
+  stand_in?: StandIn
+}
+
+/** wire.RecordState */
+export interface RecordState {
+  now: boolean
+  asked: boolean
+}
+
+/** wire.RegisteredAt */
+export interface RegisteredAt {
+  from: string
+  transport: string
+  node: string
+  expires: number
+}
+
+/** wire.Registration */
+export interface Registration {
+  user?: string
+  unit?: Num
+  at: RegisteredAt[]
+  failed?: FailedRegistration
+}
+
+/** wire.RenewReply */
+export interface RenewReply {
+  expires?: number
+  needs_totp?: boolean
+}
+
+/** wire.RenewRequest */
+export interface RenewRequest {
+  password: string
+  totp?: string
+}
+
+/** state.Report */
+export interface Report {
+  id: ID
+  incident: ID
+  thread?: ID
+  stage: ReportStage
+  number?: number
+  state: ReportState
+  form: ReportForm
+  brief?: boolean
+  incoming?: boolean
+  site?: number
+  unit?: Num
+  message?: ID
+  office: string
+  editor?: string
+  by: string
+  at: number
+  signer?: string
+  signed_by?: string
+  signed?: number
+  issue?: number
+  due?: number
+  late?: boolean
+  to?: number
+  to_name?: string
+  arrived?: number
+  receipt?: ReportReceipt
+  exercise?: string
+  revision: number
+}
+
+/** state.ReportCall */
+export interface ReportCall {
+  at: number
+  by: string
+  whom: string
+  late?: boolean
+}
+
+/** state.ReportChain */
+export interface ReportChain {
+  incident: ID
+  title: string
+  place?: string
+  level?: number
+  began: number
+  closed?: boolean
+  kind?: string
+  lat?: number
+  lon?: number
+  thread?: ID
+  sent: number
+  final?: boolean
+  draft?: ID
+  waiting: number
+  learned?: number
+  phoned?: ReportCall
+  waived?: string
+  times?: ReportTimes
+  regular?: number
+  raised?: number
+  shift?: number
+  phone_due?: number
+  due?: number
+  merged_into?: ID
+  exercise?: string
+}
+
+/** wire.ReportDraft */
+export interface ReportDraft {
+  incident?: ID
+  revision?: number
+  final?: boolean
+  form: ReportForm
+}
+
+/** state.ReportForm */
+export interface ReportForm {
+  kind: string
+  title: string
+  level?: number
+  place?: string
+  division?: string
+  lat?: number
+  lon?: number
+  occurred?: number
+  learned?: number
+  source?: string
+  counts?: Record<string, number>
+  supplies?: Record<string, string>
+  details?: Record<string, string>
+  text?: string
+  measures?: string
+  trend?: string
+  requests?: string
+  contact?: string
+  photos?: Attachment[]
+}
+
+/** state.ReportLimit */
+export interface ReportLimit {
+  phone: number
+  written: number
+}
+
+/** wire.ReportMerge */
+export interface ReportMerge {
+  into: ID
+}
+
+/** wire.ReportNote */
+export interface ReportNote {
+  text: string
+}
+
+/** wire.ReportPhotoList */
+export interface ReportPhotoList {
+  photos: Attachment[]
+}
+
+/** state.ReportReceipt */
+export interface ReportReceipt {
+  at: number
+  by: string
+  name: string
+  note?: string
+  phoned?: boolean
+}
+
+/** state.ReportRules */
+export interface ReportRules {
+  limits: ReportLimit[]
+  signers?: string[]
+  masthead?: string
+  to?: string
+  copies?: string
+  phone?: string
+  revision: number
+}
+
+/** wire.ReportSignature */
+export interface ReportSignature {
+  revision: number
+  signer?: string
+}
+
+/** state.ReportStage */
+export type ReportStage = 'first' | 'follow_up' | 'final'
+
+/** state.ReportState */
+export type ReportState = 'draft' | 'signed' | 'arrived' | 'received'
+
+/** wire.ReportTakeOver */
+export interface ReportTakeOver {
+  name?: string
+  note?: string
+}
+
+/** state.ReportTimes */
+export interface ReportTimes {
+  every?: number
+  at?: string[]
+}
+
+/** plan.Review */
+export interface Review {
+  name: string
+  exercise?: string
+  began: number
+  ended?: number
+  runs: PlanRun[]
+  lines: ReviewLine[]
+  by_hand?: ReviewLine[]
+}
+
+/** plan.ReviewLine */
+export interface ReviewLine {
+  run?: ID
+  n: number
+  level: number
+  kind: string
+  title: string
+  state: StepState
+  by?: string
+  note?: string
+  due: number
+  ended?: number
+  deadline?: number
+  asked?: number
+  answered?: number
+  late?: LateAnswer[]
+  reason?: string
+  detail?: string
+  missing?: string[]
+  delivery?: Summary
+}
+
+/** fusion.Role */
+export type Role =
+    | 'dispatcher'
+    | 'commander'
+    | 'operator'
+    | 'auditor'
+    | 'unit'
+    | 'system_admin'
+    | 'security_admin'
+    | 'audit_admin'
+
+/** state.RollCall */
+export interface RollCall {
+  id: ID
+  group: Num
+  lines: number
+  by: string
+  node: string
+  start: number
+  end?: number
+  cause?: RollEnd
+  called: RollEntry[]
+  order?: string
+  message?: ID
+  unheard?: boolean
+  unwritten?: boolean
+  groups?: Num[]
+  exercise?: string
+  site?: number
+}
+
+/** state.RollEnd */
+export type RollEnd = 'done' | 'stopped' | 'interrupted'
+
+/** state.RollEntry */
+export interface RollEntry {
+  unit: Num
+  state: RollState
+  at?: number
+  tries?: number
+  call?: ID
+  name?: string
+  net?: string
+  how?: string
+  absent?: boolean
+  offline?: boolean
+}
+
+/** state.RollState */
+export type RollState = 'waiting' | 'calling' | 'answered' | 'silent'
+
+/** wire.RunInfo */
+export interface RunInfo {
+  run: PlanRun
+  steps: RunStep[]
+}
+
+/** wire.RunRequest */
+export interface RunRequest {
+  plan?: ID
+  level: number
+  note?: string
+  exercise?: string
+}
+
+/** state.RunStep */
+export interface RunStep {
+  run: ID
+  n: number
+  step: Step
+  state: StepState
+  by: string
+  added?: boolean
+  repeats?: number
+  due: number
+  began?: number
+  ended?: number
+  ended_by?: string
+  note?: string
+  result: StepOutcome
+  closed?: boolean
+  exercise?: string
+}
+
+/** wire.SeatInfo */
+export interface SeatInfo {
+  unit?: Num
+  name: string
+  via: string
+  talk: boolean
+  speaks?: boolean
+}
+
+/** state.SharingGap */
+export interface SharingGap {
+  group: Num
+  from: number
+  not_reached?: number[]
+  unknown?: number[]
+}
+
+/** wire.ShiftLog */
+export interface ShiftLog {
+  position: Position
+  from: number
+  to: number
+  handovers: Handover[]
+  messages: Message[]
+  alerts: Alert[]
+  calls: CallRecord[]
+  roll_calls: RollCall[]
+  unsigned: Message[]
+  receipts: Receipt[]
+  entries: Entry[]
+  conferences: Conference[]
+  logins: DeskLogin[]
+  shortfalls: Shortfall[]
+  notices: LoggedNotice[]
+  signal_only?: SignalOnly[]
+  exercises?: ExerciseChange[]
+}
+
+/** delivery.Shortfall */
+export interface Shortfall {
+  id: ID
+  kind: string
+  at: number
+  by: string
+  title: string
+  exercise?: string
+  unreached: Unreached[]
+  more?: number
+}
+
+/** wire.SignalOnly */
+export interface SignalOnly {
+  order: ID
+  names: string[]
+}
+
+/** wire.SilentSite */
+export interface SilentSite {
+  site: number
+  name: string
+  reason?: string
+}
+
+/** state.Site */
+export interface Site {
+  number: number
+  name: string
+  realm: string
+  exercise?: string
+  incarnation: number
+  trial?: boolean
+}
+
+/** wire.SiteInfo */
+export interface SiteInfo {
+  number: number
+  name: string
+  code?: string
+  parent?: number
+  exercise?: string
+  version: string
+  node: string
+  nodes: NodeInfo[]
+  trunks?: string[]
+  telephones: TelephoneAddress
+  emergency?: Record<string, string>
+  duty_number?: string
+  incarnation: number
+}
+
+/** wire.SiteLink */
+export interface SiteLink {
+  node: string
+  bearer: string
+  remote: string
+  since: number
+  down?: number
+  ready: boolean
+  rate: number
+  queue: SiteQueue[]
+  drain_ms: number
+  others: boolean
+  one_way: boolean
+  clear: boolean
+  trouble?: string
+}
+
+/** wire.SiteName */
+export interface SiteName {
+  site: number
+  name: string
+}
+
+/** state.SitePlace */
+export interface SitePlace {
+  code?: string
+  parent?: number
+}
+
+/** wire.SiteQueue */
+export interface SiteQueue {
+  count: number
+  octets: number
+  drain_ms?: number
+}
+
+/** wire.SiteRival */
+export interface SiteRival {
+  incarnation: string
+  since: number
+  address?: string
+}
+
+/** wire.SiteState */
+export interface SiteState {
+  site: number
+  name: string
+  code?: string
+  parent?: number
+  state: 'reachable' | 'forwarded' | 'one_way' | 'cut_off' | 'expelled'
+  via?: number[]
+  links: SiteLink[]
+  heard?: number
+  expelled?: number
+  waiting: number
+  octets: number
+  queue: SiteQueue[]
+  acked: number
+  taken: number
+  stalled?: number
+  blocked?: number
+  on_the_way?: number
+  explained?: string
+  live?: boolean
+  live_groups?: number
+  live_bursts?: number
+  live_room?: number
+  lost?: Lost
+  release?: string
+  cluster_version?: number
+  shows_warnings?: boolean
+  shows_long_texts?: boolean
+  unshown?: Unshown
+  incarnation?: string
+  rivals?: SiteRival[]
+  our_rivals?: string[]
+  missing?: number
+}
+
+/** state.SiteTally */
+export interface SiteTally {
+  site: number
+  name: string
+  came: number
+  listed: number
+  sent: number
+  delivered: number
+  read: number
+  confirmed: number
+  must_confirm: number
+  to_call: number
+  calling: number
+  overdue: number
+  unreachable?: number
+  bounced?: number
+}
+
+/** wire.SiteTrust */
+export interface SiteTrust {
+  port?: number
+  fingerprint: string
+}
+
+/** wire.Situation */
+export interface Situation {
+  site: string
+  exercise?: string
+  node: string
+  version: string
+  time: number
+  nodes: NodeInfo[]
+  items: SituationItem[]
+  real_warnings?: string[]
+  counts: Record<string, number>
+}
+
+/** wire.SituationItem */
+export interface SituationItem {
+  kind:
+    | 'alert'
+    | 'incident'
+    | 'order'
+    | 'call'
+    | 'site'
+    | 'link'
+    | 'gateway'
+    | 'node'
+    | 'trouble'
+    | 'person'
+    | 'talk'
+    | 'request'
+    | 'unsigned'
+    | 'report'
+    | 'step'
+    | 'warning'
+    | 'text'
+    | 'unopened'
+  id: string
+  state?: string
+  who?: string
+  what?: string
+  where?: string
+  by?: string
+  since?: number
+  count?: number
+  of?: number
+  names?: string[]
+  to_call?: number
+  overdue?: number
+  exercise?: string
+  signal_only?: string[]
+}
+
+/** state.SituationLink */
+export interface SituationLink {
+  id: ID
+  name: string
+  expires?: number
+  by: string
+  at: number
+  revoked?: number
+  revoked_by?: string
+}
+
+/** wire.SituationLinkReply */
+export interface SituationLinkReply {
+  link: SituationLink
+  secret: string
+}
+
+/** wire.SituationLinkRequest */
+export interface SituationLinkRequest {
+  name: string
+  expires?: number
+}
+
+/** state.StalledSite */
+export interface StalledSite {
+  site: number
+  name: string
+  people: number
+}
+
+/** state.StandIn */
+export interface StandIn {
+  for: string
+  round: number
+  open?: boolean
+  agreed?: number
+}
+
+/** wire.Status */
+export interface Status {
+  node: string
+  version: string
+  uptime_s: number
+  time: number
+  leader: boolean
+  quorum: boolean
+  degraded: string[]
+  disk_free: number
+  disk_total: number
+  consoles: number
+  phones: number
+  calls: number
+  talking: number
+  rss: number
+  clock_error_ms: number
+  nodes?: NodeInfo[]
+  files_lacking?: number
+  power?: Power
+  faults?: SituationItem[]
+}
+
+/** state.Stay */
+export interface Stay {
+  came: number
+  left?: number
+}
+
+/** state.Step */
+export interface Step {
+  level: number
+  kind: StepKind
+  title: string
+  to?: string[]
+  text?: string
+  after?: number
+  within?: number
+  again?: boolean
+  urgent?: boolean
+  hazard?: string
+  colour?: string
+  divisions?: string[]
+  lasts?: number
+  every?: number
+  at?: string[]
+}
+
+/** state.StepKind */
+export type StepKind =
+    | 'group'
+    | 'patch'
+    | 'call'
+    | 'message'
+    | 'warning'
+    | 'conference'
+    | 'cameras'
+    | 'reports'
+    | 'task'
+
+/** state.StepOutcome */
+export interface StepOutcome {
+  reason?: string
+  detail?: string
+  missing?: string[]
+  objects?: ID[]
+  groups?: Num[]
+  asked?: Asked[]
+  times?: ReportTimes
+  notice?: ID
+  meant?: Num[]
+}
+
+/** state.StepState */
+export type StepState = 'waiting' | 'running' | 'asked' | 'done' | 'failed' | 'skipped' | 'cancelled'
+
+/** state.PhoneInvitation */
+export interface StoredPhoneInvitation {
+  id: ID
+  user?: string
+  groups?: Num[]
+  team?: string
+  uses: number
+  used: number
+  ends: number
+  lasts?: number
+  by: string
+  at: number
+  revoked?: number
+  revoked_by?: string
+}
+
+/** state.StoredWarning */
+export interface StoredWarning {
+  id: WarningID
+  kind: WarningKind
+  refers?: WarningID[]
+  status: WarningStatus
+  scope: WarningScope
+  audience?: string
+  note?: string
+  parts?: WarningPart[]
+}
+
+/** wire.Stream */
+export interface Stream {
+  burst: ID
+  talk: Talk
+  talker: Num
+  name: string
+  emergency: boolean
+  precedence: Precedence
+  exercise?: string
+}
+
+/** delivery.Summary */
+export interface Summary {
+  id: ID
+  step?: number
+  state: DeliveryState
+  needs_confirmation?: boolean
+  done: boolean
+  people: Counts
+  sites: Counts
+  unreached: Unreached[]
+  more?: number
+  signal_only?: string[]
+}
+
+/** api.TOTPReply */
+export interface TOTPReply {
+  secret: string
+  uri: string
+}
+
+/** state.Taking */
+export interface Taking {
+  by: string
+  unit: Num
+  at: number
+}
+
+/** fusion.Talk */
+export type Talk = string
+
+/** wire.TalkState */
+export interface TalkState {
+  talk: Talk
+  patch?: ID
+  seats: SeatInfo[]
+  talker?: Num
+  name?: string
+  burst?: ID
+  since?: number
+  emergency?: boolean
+  exercise?: string
+  net?: string
+  alarms?: Num[]
+  queue?: SeatInfo[]
+  hearing: number
+  deaf?: string[]
+}
+
+/** state.Tally */
+export interface Tally {
+  listed: number
+  sent: number
+  delivered: number
+  read: number
+  confirmed: number
+  must_confirm: number
+  to_call: number
+  calling: number
+  overdue: number
+  unreachable?: number
+  bounced?: number
+}
+
+/** wire.TaskAnswer */
+export interface TaskAnswer {
+  who?: Num
+  text?: string
+}
+
+/** wire.TelephoneAddress */
+export interface TelephoneAddress {
+  host: string
+  udp?: number
+  tcp?: number
+  tls?: number
+}
+
+/** api.Temporary */
+export interface Temporary {
+  name: string
+  units: Num[]
+  groups: Num[]
+  minutes: number
+}
+
+/** wire.TokenReply */
+export interface TokenReply {
+  token: string
+  expires?: number
+}
+
+/** wire.UnarrivedReport */
+export interface UnarrivedReport {
+  report: ID
+  incident: ID
+  title: string
+  stage: ReportStage
+  number?: number
+  signed: number
+  due?: number
+  to?: number
+  to_name?: string
+  exercise?: string
+  delivery: Summary
+}
+
+/** state.Unit */
+export interface Unit {
+  number: Num
+  name: string
+  kind: UnitKind
+  org?: string
+  revoked?: boolean
+  revision: number
+}
+
+/** state.UnitKind */
+export type UnitKind = 'person' | 'phone' | 'terminal' | 'gateway'
+
+/** delivery.Unreached */
+export interface Unreached {
+  site?: number
+  unit?: Num
+  name: string
+  reason: DeliveryReason
+  advice: DeliveryAdvice
+  people?: number
+  telephone?: string
+  obstacle?: Obstacle
+}
+
+/** state.Unshown */
+export interface Unshown {
+  messages?: number
+  reports?: number
+  warnings?: number
+}
+
+/** wire.Upload */
+export interface Upload {
+  id: ID
+  offset: number
+  size: number
+  done: boolean
+  file?: Attachment
+}
+
+/** state.User */
+export interface User {
+  name: string
+  unit: Num
+  roles: Role[]
+  disabled?: boolean
+  must_change?: boolean
+  totp?: boolean
+  revision: number
+}
+
+/** wire.UserPut */
+export interface UserPut {
+  user: User
+  password?: string
+}
+
+/** wire.VideoClip */
+export interface VideoClip {
+  name: string
+  from: number
+  to: number
+  size?: number
+}
+
+/** wire.VideoPlay */
+export interface VideoPlay {
+  speed: number
+  at_ms?: number
+}
+
+/** wire.VideoPreset */
+export interface VideoPreset {
+  number: number
+  name: string
+}
+
+/** wire.VideoRate */
+export interface VideoRate {
+  what: string
+  layer: number
+  bps: number
+}
+
+/** wire.VideoRecording */
+export interface VideoRecording {
+  source: ID
+  name: string
+  folder?: string
+  groups?: Num[]
+  from: number
+  to: number
+  size: number
+  kept?: boolean
+  live?: boolean
+  node?: string
+  until?: number
+}
+
+/** wire.VideoRecordings */
+export interface VideoRecordings {
+  items: VideoRecording[]
+  next?: string
+  unreached?: string[]
+}
+
+/** wire.VideoReplay */
+export interface VideoReplay {
+  source: ID
+}
+
+/** wire.VideoSlot */
+export interface VideoSlot {
+  slot: number
+  source: ID
+  step?: 'moving' | 'slower' | 'stills' | 'nothing'
+  layer?: number
+  every_ms?: number
+  why?: string
+}
+
+/** wire.VideoSource */
 export interface VideoSource {
-  id: ID; name: string; kind: VideoKind; codec?: string; unit?: Num; groups?: Num[]; site?: number; place?: string; numbers?: string[]; folder?: string;
-  online: boolean; powers?: ('steers' | 'records' | 'speaks' | 'sounds' | 'plays')[]
-  /** The user who steers the camera. Others are locked out for some seconds. */
+  id: ID
+  name: string
+  kind: 'console' | 'screen' | 'body' | 'drone' | 'mobile' | 'fixed' | 'field'
+  codec?: string
+  unit?: Num
+  groups?: Num[]
+  site?: number
+  place?: string
+  numbers?: string[]
+  folder?: string
+  online: boolean
+  powers?: ('steers' | 'records' | 'speaks' | 'sounds' | 'plays')[]
   steered_by?: string
 }
-/** A requested still or clip. It arrives as a message with this ID. */
-export interface PictureRequest {
-  id: ID; source: ID; site: number; group: Num; unit: Num; text: string; from: number; seconds?: number; precedence: Precedence; by: string; at: number;
-  state: 'asked' | 'sent' | 'refused'; reason?: string
+
+/** wire.VideoSteer */
+export interface VideoSteer {
+  pan?: number
+  tilt?: number
+  zoom?: number
+  preset?: number
+  do?: 'go' | 'set' | 'forget'
 }
-/** What a slot shows from now on. Without a source: nothing more, and why. */
-export interface VideoSlot { slot: number; source: ID; step?: 'moving' | 'slower' | 'stills' | 'nothing'; layer?: number; every_ms?: number; why?: string }
-/** A movement with speeds from -1 to 1 (right, up and in are positive), or a preset. */
-export interface VideoSteer { pan?: number; tilt?: number; zoom?: number; preset?: number; do?: 'go' | 'set' | 'forget' }
-export interface VideoPreset { number: number; name: string }
-/** A period recorded by a node. until: when it will be deleted. */
-export interface VideoRecording {
-  source: ID; name: string; folder?: string; from: number; to: number; size: number; kept?: boolean; live?: boolean; node?: string; until?: number
+
+/** wire.VideoTicket */
+export interface VideoTicket {
+  path: string
+  until: number
 }
-export interface VideoClip { name: string; from: number; to: number; size?: number }
-export interface ImportLine {
-  line: number; number?: Num; name?: string; action: string; error?: string; detail?: string; warnings?: { warning: string; detail: string }[]; left?: string[];
-  cells: Record<string, string>; sheet?: string
+
+/** wire.VideoTurn */
+export interface VideoTurn {
+  at_ms: number
+  burst: Burst
 }
-/** A sheet, or cells of one kind, that an import leaves out. */
-export interface ImportOmission {
-  reason: string; sheet?: string; column?: string; head?: string; line: number; example: string; count: number
+
+/** wire.VideoTurns */
+export interface VideoTurns {
+  from: number
+  to: number
+  items: VideoTurn[]
 }
-/** An import of a list of people, also while its account sheets wait to be printed. */
-export interface Import {
-  id: ID; name: string; by: string; at: number; state: 'reading' | 'checked' | 'refused' | 'running' | 'waiting' | 'done' | 'stopped'; sheet?: string;
-  ignored?: string[]; worksheets?: string[]; omitted?: ImportOmission[]
-  rows: number; done: number; new: number; changed: number; errors: number; warned: number; left: number; error?: string; detail?: string; sheets: number
+
+/** warning.Circle */
+export interface WarningCircle {
+  centre: WarningPoint
+  metres: number
 }
-export interface AccountSheet { line: number; number: Num; name: string; user?: string; password?: string; username?: string; secret?: string }
-export interface List<T> { items: T[] | null; next?: string }
+
+/** warning.Code */
+export interface WarningCode {
+  system?: string
+  value?: string
+}
+
+/** warning.Colour */
+export type WarningColour = 'unknown' | 'red' | 'orange' | 'yellow' | 'blue'
+
+/** notify.WarningDraft */
+export interface WarningDraft {
+  hazard: string
+  colour: WarningColour
+  divisions?: string[]
+  polygons?: WarningPoint[][]
+  circles?: WarningCircle[]
+  place?: string
+  issuer?: string
+  starts?: number
+  ends?: number
+  headline?: string
+  description?: string
+  instruction?: string
+  short?: string
+  spoken?: string
+  recording?: Attachment
+  audience?: Audience
+  actual?: boolean
+}
+
+/** wire.WarningExtension */
+export interface WarningExtension {
+  ends: number
+}
+
+/** warning.ID */
+export interface WarningID {
+  sender?: string
+  identifier?: string
+  sent?: string
+}
+
+/** warning.Kind */
+export type WarningKind = 'alert' | 'update' | 'cancel'
+
+/** warning.Means */
+export type WarningMeans = 'SMS' | 'SPEAKER' | 'BROADCAST'
+
+/** warning.Part */
+export interface WarningPart {
+  hazard?: string
+  colour: WarningColour
+  period: WarningPeriod
+  area?: WarningZone[]
+  texts?: WarningText[]
+  all_clear?: boolean
+  urgency?: string
+  certainty?: string
+  categories?: string[]
+  responses?: string[]
+}
+
+/** warning.Period */
+export interface WarningPeriod {
+  effective?: string
+  onset?: string
+  expires?: string
+  event_ends?: string
+}
+
+/** warning.Point */
+export interface WarningPoint {
+  lat: number
+  lon: number
+}
+
+/** wire.WarningPreview */
+export interface WarningPreview {
+  warning: WarningWarning
+  short: string
+  spoken: string
+  exercise?: string
+  notes?: string[]
+  people: number
+  unknown: number
+  unreachable: number
+  unreached?: Recipient[]
+  no_speech?: boolean
+}
+
+/** warning.Scope */
+export type WarningScope = 'public' | 'restricted' | 'private'
+
+/** warning.Status */
+export type WarningStatus = 'actual' | 'exercise' | 'test'
+
+/** state.WarningTemplate */
+export interface WarningTemplate {
+  hazard: string
+  colour: WarningColour
+  headline: string
+  description: string
+  instruction: string
+  short: string
+  spoken: string
+  hours: number
+  revision: number
+}
+
+/** warning.Text */
+export interface WarningText {
+  language?: string
+  event?: string
+  issuer?: string
+  places?: string[]
+  headline?: string
+  description?: string
+  instruction?: string
+  web?: string
+  wordings?: WarningWording[]
+}
+
+/** warning.Warning */
+export interface WarningWarning {
+  id: WarningID
+  kind: WarningKind
+  refers?: WarningID[]
+  status: WarningStatus
+  scope: WarningScope
+  audience?: string
+  note?: string
+  parts?: WarningPart[]
+}
+
+/** warning.Wording */
+export interface WarningWording {
+  means?: WarningMeans
+  text?: string
+}
+
+/** warning.Zone */
+export interface WarningZone {
+  divisions?: string[]
+  codes?: WarningCode[]
+  polygons?: WarningPoint[][]
+  circles?: WarningCircle[]
+  lines?: WarningPoint[][]
+  lost_divisions?: boolean
+  lost_shapes?: boolean
+}
+
+/** wire.Welcome */
+export interface Welcome {
+  seq: number
+  site: SiteInfo
+  me: Me
+  time: number
+}
+
+/** state.Why */
+export type Why = 'area' | 'unknown' | 'named' | 'earlier' | 'deputy'

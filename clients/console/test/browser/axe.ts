@@ -2,11 +2,10 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { AxeResults } from 'axe-core'
 import type { Page } from 'playwright-core'
-import { views } from '../../src/ui/views.ts'
 import * as data from '../mock/data.ts'
 import { Mock } from '../mock/server.ts'
 import { own, warn } from '../mock/warnings.ts'
-import { launch, login } from './launch.ts'
+import { launch, login, pageNames } from './launch.ts'
 
 // npm run axe [-- DIST [FOLDER]]: checks every page and the dialogs of the top bar with axe-core, light and
 // dark. Fails on a serious or critical finding. FOLDER is for pictures of the pages.
@@ -80,7 +79,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
   await page.getByTestId('login-user').waitFor()
   await check(page, `${colorScheme}-login`)
   await login(page, url)
-  for (const view of views) {
+  for (const view of await pageNames(page)) {
     await page.getByTestId(`nav-${view}`).click()
     await check(page, `${colorScheme}-${view}`)
   }

@@ -39,3 +39,7 @@ export async function login(page: Page, url: string): Promise<void> {
   await page.getByTestId('login-submit').click()
   await page.getByTestId('nav-dispatch').waitFor()
 }
+
+/** The names of the pages in the menu. The mock's user has all of them, which `pages.test.ts` checks. */
+export const pageNames = (page: Page): Promise<string[]> => page.locator('nav [data-testid^="nav-"]')
+  .evaluateAll((buttons) => buttons.map((button) => button.dataset.testid!.slice('nav-'.length)))

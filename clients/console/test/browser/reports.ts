@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import type { Chain, IncidentReports } from '../../src/reports/types.ts'
+import type { IncidentReports, ReportChain } from '../../src/wire/types.ts'
 import { Checks, expect, until } from './day/checks.ts'
 import { FRESH, login, open, whole } from './day/desk.ts'
 import { trusting } from './day/trust.ts'
@@ -17,7 +17,7 @@ const c = new Checks()
 const site = await Site.prepare(program)
 const browser = await launchAt(await trusting(c, site.node))
 const shot = async (page: Page, name: string) => { await page.waitForTimeout(400); await page.screenshot({ path: join(folder, `${name}.png`) }) }
-const chains = () => site.list<Chain>('/report-chains')
+const chains = () => site.list<ReportChain>('/report-chains')
 const reports = async () => (await site.dispatcher<IncidentReports>('GET', `/incidents/${(await chains())[0].incident}/reports`)).reports
 try {
   await site.found()

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import type { NoticeInfo, Recipient } from '../../src/warnings/types.ts'
+import type { NoticeInfo, Recipient } from '../../src/wire/types.ts'
 import { Checks, expect, until } from './day/checks.ts'
 import { FRESH, go, login, open, whole } from './day/desk.ts'
 import { trusting } from './day/trust.ts'

@@ -86,8 +86,9 @@ class Scripts {
   }
 
   private checkDeclaration(file: string, declaration: ts.Node): Finding[] {
-    // The bundler numbers names that several modules use.
-    const where = ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText().replace(/\$\w+$/, '') ?? 'top level'
+    // The bundler numbers names that several modules use, and `$` is one of its digits.
+    const name = ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText()
+    const where = name?.replace(/\$[\w$]+$/, '') ?? 'top level'
     const tested = testedNames(declaration)
     const used: string[] = []
     const found: Finding[] = []

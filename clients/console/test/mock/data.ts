@@ -104,8 +104,10 @@ export const nodes = (list: { node: string; url: string }[]): NodeState[] => {
 const queue = (...count: number[]) => [0, 1, 2, 3, 4].map((i) => ({
   count: count[i] ?? 0, octets: (count[i] ?? 0) * 420, ...(count[i] ? { drain_ms: count.slice(0, i + 1).reduce((n, c) => n + c * 380, 300) } : {}),
 }))
-const siteLink = (bearer: string, rate: number, more: Partial<SiteLink> = {}): SiteLink =>
-  ({ node: 'node-1', bearer, remote: '10.2.0.1:7400', since: START, ready: true, rate, queue: queue(), drain_ms: 0, ...more })
+const siteLink = (bearer: string, rate: number, more: Partial<SiteLink> = {}): SiteLink => ({
+  node: 'node-1', bearer, remote: '10.2.0.1:7400', since: START, ready: true, rate, queue: queue(), drain_ms: 0,
+  others: false, one_way: false, clear: false, ...more,
+})
 /**
  * A province, its cities and their counties: one reached by both bearers, one by satellite only, one through
  * another site, and one cut off.

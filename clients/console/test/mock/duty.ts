@@ -1,5 +1,4 @@
-import type { Entry, Incident, IncidentInfo } from '../../src/duty/types.ts'
-import type { Contact, Handover, Presence, Registration } from '../../src/wire/types.ts'
+import type { Contact, Entry, Handover, Incident, IncidentInfo, Presence, Registration } from '../../src/wire/types.ts'
 import * as data from './data.ts'
 
 const at = (min: number) => data.START + min * 60e3
@@ -19,9 +18,14 @@ const wrong = entry(97, '张村来电：桥面垮塌，2 人被困', { incident:
 const right = entry(99, '张村来电：桥面垮塌，3 人被困', { incident: bridge, corrects: wrong.id })
 wrong.corrected = right.id
 export const entries: Entry[] = [
-  entry(31, '北堤 12 号桩管涌', { kind: 'incident', incident: incidents[1].id, change: { state: 'open', place: '北堤', level: 3 } }),
+  entry(31, '北堤 12 号桩管涌', {
+    kind: 'incident', incident: incidents[1].id, change: { id: incidents[1].id, state: 'open', place: '北堤', level: 3 },
+  }),
   entry(61, '东岸联合处置', { kind: 'patched', groups: [10004, 10005] }),
-  entry(95, '张村桥梁垮塌', { kind: 'incident', incident: bridge, change: { state: 'open', place: '张村 2 组', level: 2 } }), wrong, right,
+  entry(95, '张村桥梁垮塌', {
+    kind: 'incident', incident: bridge, change: { id: bridge, state: 'open', place: '张村 2 组', level: 2 },
+  }),
+  wrong, right,
   entry(118, '大邑县', { kind: 'link_down', by: 'system' }),
 ]
 const handover = (min: number, from: string, to: string, note = ''): Handover => ({ id: data.id(), position: 10901, from, to, at: at(min), note })
@@ -34,6 +38,7 @@ export const log = (from: number) => ({
 })
 export const info = (id: string): IncidentInfo => ({
   incident: incidents.find((x) => x.id === id)!, entries: entries.filter((e) => e.incident === id), messages: [data.messages[5]], calls: [data.callLog[1]],
+  receipts: [], alerts: [], roll_calls: [], bursts: [], conferences: [],
   items: [
     { incident: id, kind: 'unit', key: '10103', at: at(96), by: 'wangfang' },
     { incident: id, kind: 'message', key: data.messages[5].id, at: at(96), by: 'wangfang' },

@@ -1,4 +1,4 @@
-import type { Exercise, Inject, Plan, Review, Run, RunStep, Step } from '../../src/plans/types.ts'
+import type { Exercise, Inject, Plan, PlanRun, Review, RunStep, Step } from '../../src/wire/types.ts'
 import { sources } from './video.ts'
 import * as data from './data.ts'
 
@@ -26,7 +26,7 @@ export const plan: Plan = {
     roles: [{ name: '防指领导', to: ['指挥长', '副指挥长'] }, { name: '成员单位', to: ['气象局局长', '水利局局长'] }, { name: '乡镇负责人', to: ['乡镇长'] }],
   },
 }
-export const run: Run = {
+export const run: PlanRun = {
   id: 'b2'.repeat(16), plan: plan.id, version: 3, name: plan.content.name, level: 2, started: began, steps: 10,
   changes: [{ level: 4, at: began, by: 'admin' }, { level: 2, at: began + 190 * MINUTE, by: 'admin' }],
 }
@@ -43,8 +43,14 @@ const runSteps: RunStep[] = steps.slice(0, 10).map((step, i) => {
 })
 export const exercise: Exercise = { id: 'b3'.repeat(16), name: '2026 防汛演练', director: 'admin', gateways: ['pdt'], began, until: began + 240 * MINUTE }
 const injects: Inject[] = [
-  { n: 1, kind: 'alert', title: '山体滑坡', from: 10102, text: '后山村发生山体滑坡，两户房屋被埋。', due: began + 20 * MINUTE, at: began + 20 * MINUTE },
-  { n: 2, kind: 'message', title: '道路中断', from: 10103, text: '通往后山村的县道塌方。', due: began + 215 * MINUTE },
+  {
+    n: 1, kind: 'alert', title: '山体滑坡', from: 10102, text: '后山村发生山体滑坡，两户房屋被埋。',
+    after: 20 * 60, due: began + 20 * MINUTE, at: began + 20 * MINUTE,
+  },
+  {
+    n: 2, kind: 'message', title: '道路中断', from: 10103, text: '通往后山村的县道塌方。',
+    after: 215 * 60, due: began + 215 * MINUTE,
+  },
 ]
 const review: Review = {
   name: run.name, began, runs: [run],

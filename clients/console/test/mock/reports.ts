@@ -1,4 +1,4 @@
-import type { Chain, Kind, Report, Rules } from '../../src/reports/types.ts'
+import type { Kind, Report, ReportChain, ReportRules } from '../../src/wire/types.ts'
 import * as data from './data.ts'
 import { incidents } from './duty.ts'
 
@@ -6,10 +6,13 @@ const kinds: Kind[] = [
   { code: '11A01', name: '洪水', counts: ['dead', 'missing', 'injured', 'trapped'], details: ['river', 'water_level'], supplies: true },
   { code: 'OTHER', name: '其他事件', counts: ['dead', 'missing', 'injured', 'trapped'], details: ['cause'] },
 ]
-const rules: Rules = { limits: [[0, 60], [15, 30], [15, 30], [30, 60], [0, 120]].map(([phone, written]) => ({ phone, written })), revision: 0 }
+const rules: ReportRules = {
+  limits: [[0, 60], [15, 30], [15, 30], [30, 60], [0, 120]].map(([phone, written]) => ({ phone, written })),
+  revision: 0,
+}
 const [bridge] = incidents
 /** The bridge's first report was signed, and a follow-up is due in a few hours. */
-const chain = (): Chain => ({
+const chain = (): ReportChain => ({
   incident: bridge.id, title: bridge.title, place: bridge.place, level: bridge.level, began: bridge.began, sent: 1, waiting: 0, times: { every: 240 },
   due: Date.now() + 3 * 3600e3,
 })

@@ -12,6 +12,9 @@ import { Live } from './live.ts'
 import { phones } from './phones.ts'
 import { situation } from './situation.ts'
 
+/** The mock also passes on objects as a page has sent them, so their type isn't known. */
+type AnyEvent = Omit<Event, 'type' | 'data'> & { type: string; data?: unknown }
+
 const types: Record<string, string> = {
   '.html': 'text/html; charset=utf-8', '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml', '.json': 'application/json', '.png': 'image/png',
 }
@@ -23,7 +26,7 @@ const ID = /^[0-9a-f]{32}$/
 /** A server for tests. It follows the client protocol strictly and keeps everything in memory. */
 export class Mock {
   readonly live = new Live(this)
-  readonly events: Event[] = []
+  readonly events: AnyEvent[] = []
   readonly requests: string[] = []
   private server: Server
   private uploads = new Map<string, { id: string; size: number; name: string; type: string; hash: string; data: Buffer }>()
@@ -70,7 +73,8 @@ export class Mock {
 
   /** Sends a durable event, as after a commit. */
   commit(type: string, key: string | number, value?: unknown): void {
-    const ev: Event = { seq: ++this.seq, at: Date.now(), type, key: String(key), ...(value === undefined ? { gone: true } : { data: value }) }
+    const change = value === undefined ? { gone: true } : { data: value }
+    const ev: AnyEvent = { seq: ++this.seq, at: Date.now(), type, key: String(key), ...change }
     for (const m of [this, ...this.others]) {
       m.seq = this.seq
       m.events.push(ev)

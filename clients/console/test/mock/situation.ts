@@ -1,10 +1,10 @@
-import type { Item, Kind, Situation } from '../../src/situation/types.ts'
-import type { NodeInfo } from '../../src/wire/types.ts'
+import type { Kind } from '../../src/situation/order.ts'
+import type { NodeInfo, Situation, SituationItem } from '../../src/wire/types.ts'
 import { START, id } from './data.ts'
 
 const minutes = (n: number) => Date.now() - n * 60e3
-const item = (kind: Kind, more: Partial<Item>): Item => ({ kind, id: id(), ...more })
-const items = (): Item[] => [
+const item = (kind: Kind, more: Partial<SituationItem>): SituationItem => ({ kind, id: id(), ...more })
+const items = (): SituationItem[] => [
   item('alert', { state: 'raised', who: '赵磊', where: '抢险一队', since: minutes(1) }),
   item('incident', { state: '2', who: '张村桥梁垮塌', where: '张村 2 组', since: START + 94 * 60e3 }),
   item('incident', { state: '3', who: '北堤 12 号桩管涌', where: '北堤', since: START + 30 * 60e3 }),

@@ -1,8 +1,11 @@
 import { contains } from '../../src/warnings/division.ts'
 import type { State } from '../../src/warnings/recipients.ts'
 import { late, matches, onLine } from '../../src/warnings/recipients.ts'
-import type { Draft, KnownDivision, Notice, OwnNotice, Part, Preview, Recipient, Tally, Template } from '../../src/warnings/types.ts'
-import { colours } from '../../src/warnings/types.ts'
+import type {
+  KnownDivision, Notice, OwnNotice, Recipient, StoredWarning, Tally, WarningDraft, WarningPart, WarningPreview,
+  WarningTemplate,
+} from '../../src/wire/types.ts'
+import { colours } from '../../src/warnings/fields.ts'
 import * as data from './data.ts'
 import type { Mock } from './server.ts'
 
@@ -12,11 +15,12 @@ const divisions: KnownDivision[] = [
   { code: '331124101000', name: '古市镇', people: 3, centre: { lat: 28.53, lon: 119.4 } },
 ]
 const texts = { headline: '县气象台发布暴雨红色预警', description: '未来 3 小时雨量将达 100 毫米以上。', instruction: '山洪、滑坡危险区人员请立即转移。' }
-const part = (d: Partial<Draft>): Part => ({
+const part = (d: Partial<WarningDraft>): WarningPart => ({
   hazard: '11B03', colour: d.colour ?? 'red', period: { expires: new Date(d.ends ?? at + 6 * 3600e3).toISOString() }, area: [{ divisions: [divisions[0].code] }],
   texts: [{ language: 'zh-CN', places: ['松阳县'], ...texts, headline: d.headline ?? texts.headline }],
 })
-const warning = (d: Partial<Draft>) => ({ id: { sender: 'weather', identifier: '1' }, scope: 'public', parts: [part(d)] })
+const warning = (d: Partial<WarningDraft>): StoredWarning =>
+  ({ id: { sender: 'weather', identifier: '1' }, kind: 'alert', status: 'actual', scope: 'public', parts: [part(d)] })
 const rain: Notice = {
   id: data.id(9201), kind: 'alert', title: texts.headline, colour: 'red', warning: warning({}), audience: {}, by: 'wangfang', at, listed: at,
   rules: [{ name: '责任人', confirm: true, unread_s: 180, read_s: 480, again_s: 120, rounds: 10, overdue_s: 900 }],
@@ -25,7 +29,12 @@ const notices = [rain]
 const text = { at: at + 2000, means: 'text' } as const
 /** One person in each state of the call board. */
 const people = ([
-  { overdue: at + 900e3, calls: 3, attempts: [{ id: data.id(9202), means: 'call', via: 'mobile', began: at + 600e3, outcome: 'no_answer' }] },
+  {
+    overdue: at + 900e3, calls: 3,
+    attempts: [
+      { id: data.id(9202), means: 'call', via: 'mobile', node: 'node-1', began: at + 600e3, outcome: 'no_answer' },
+    ],
+  },
   { calling: true }, { delivered: text }, { must_confirm: false, duty: '' },
   { delivered: text, read: text, confirmed: { at: at + 200e3, means: 'call', via: 'mobile' } }, { must_confirm: false, duty: '', delivered: text },
 ] satisfies Partial<Recipient>[]).map((more, i): Recipient => ({
@@ -42,7 +51,8 @@ function tally(list: Recipient[]): Tally {
 }
 const info = (n: Notice) => ({ ...n, tally: tally(people), sites: [{ site: 1, name: '本站点', came: n.at, ...tally(people) }] })
 const templates = ['11B01', '11B03', '11B04'].flatMap((hazard) =>
-  colours.map((colour): Template => ({ hazard, colour, hours: 6, revision: 0, ...texts, short: texts.instruction, spoken: texts.instruction })))
+  colours.map((colour): WarningTemplate =>
+    ({ hazard, colour, hours: 6, revision: 0, ...texts, short: texts.instruction, spoken: texts.instruction })))
 
 /** The user's own notices, and the receipts that pages have sent. */
 export const own: OwnNotice[] = []
@@ -66,7 +76,7 @@ function read([, kind, key, verb]: string[], q: URLSearchParams): unknown {
   return { items: people.filter((r) => matches({ state: (q.get('state') ?? '') as State, division: q.get('division') ?? '', q: q.get('q') ?? '' }, r)) }
 }
 
-function issue(mock: Mock, d: Partial<Draft>, verb: string | undefined, earlier: Notice | undefined): Notice {
+function issue(mock: Mock, d: Partial<WarningDraft>, verb: string | undefined, earlier: Notice | undefined): Notice {
   const kind = verb === 'cancel' ? 'cancel' : verb === 'extend' ? 'extension' : verb ? 'update' : 'alert'
   const n: Notice = { ...rain, id: data.id(), kind, colour: d.colour ?? 'red', warning: warning(d), at: Date.now(), replaces: earlier && [earlier.id] }
   if (earlier) mock.commit('notice', earlier.id, Object.assign(earlier, { cause: kind === 'cancel' ? 'cancelled' : 'replaced', replaced_by: n.id }))
@@ -81,13 +91,20 @@ export const answers = (path: string): boolean => /^\/(notices|notice-gaps|warni
 export function answer(mock: Mock, c: { user: string; method: string; path: string; query: URLSearchParams; body: () => object }): unknown {
   const steps = c.path.split('/')
   if (c.method === 'GET') return read(steps, c.query)
-  const [[, kind, key, verb, unit, deed], body] = [steps, c.body() as Partial<Draft> & { state: string; note: string }]
-  if (key === 'preview') return { warning: warning(body), short: texts.instruction, spoken: texts.instruction, people: people.length, unknown: 1 } satisfies Preview
+  const [, kind, key, verb, unit, deed] = steps
+  const body = c.body() as Partial<WarningDraft> & { state: string; note: string }
+  if (key === 'preview') {
+    const counts = { people: people.length, unknown: 1, unreachable: 0 }
+    const { instruction } = texts
+    return { warning: warning(body), short: instruction, spoken: instruction, ...counts } satisfies WarningPreview
+  }
   if (kind === 'warnings') return issue(mock, body, verb, notices.find((n) => n.id === key))
   if (verb === 'receipts') receipts.push([key, body.state])
   const r = people.find((x) => x.unit === Number(unit))
   if (!r) return undefined
-  r.taken = deed === 'take' ? { by: c.user, at: Date.now() } : undefined
+  r.taken = deed === 'take'
+    ? { by: c.user, unit: data.users.find((u) => u.name === c.user)?.unit ?? 0, at: Date.now() }
+    : undefined
   if (deed === 'confirm') r.confirmed = { at: Date.now(), means: 'operator', via: c.user, note: body.note }
   mock.commit('notice_progress', key, { notice: key, tally: tally(people), recipients: [r] })
   return r

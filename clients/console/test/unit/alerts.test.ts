@@ -48,7 +48,7 @@ describe('an alert at the desk', () => {
   afterEach(() => { hide(); vi.unstubAllGlobals() })
 
   it('can be answered by a message if it comes from a phone without a group', async () => {
-    useRecord().alerts.set('a', { ...raised, device: 'phone 1' } as Alert)
+    useRecord().alerts.set('a', { ...raised, device: 'phone 1' })
     await nextTick()
     at('alert-a-write').click()
     expect(useMessages().current).toBe(10002)
@@ -73,7 +73,7 @@ describe('an alert at the desk', () => {
   it("says so when its field terminal's link is down", async () => {
     useLink().up = true
     useStatus().presence.set(10002, { unit: 10002, online: true, via: 'terminal', since: 1 })
-    useRecord().alerts.set('a', { ...raised, device: 'terminal' } as Alert)
+    useRecord().alerts.set('a', { ...raised, device: 'terminal' })
     await nextTick()
     expect(at('alert-a-unlinked')).toBeNull()
     useStatus().presence.set(10002, { unit: 10002, online: false, via: 'terminal', since: 2 })

@@ -1,12 +1,14 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { beforeEach, expect, it } from 'vitest'
 import { action, detail, kinds, person, result, source, target } from '../../src/audit/words'
-import zh from '../../src/i18n/zh'
+import { zh } from '../../src/i18n/table'
 import { useRecord } from '../../src/record/store'
 import type { Audit } from '../../src/wire/types'
 
-const entry = (more: Partial<Audit>): Audit =>
-  ({ seq: 1, at: Date.UTC(2026, 0, 2, 3, 4), by: 'zhang3', action: 'group.set', result: 'ok', prev: '', hash: '', ...more })
+const entry = (more: Partial<Audit>): Audit => ({
+  seq: 1, at: Date.UTC(2026, 0, 2, 3, 4), by: 'zhang3', action: 'group.set', result: 'ok',
+  alg: '', prev: '', hash: '', ...more,
+})
 beforeEach(() => {
   setActivePinia(createPinia())
   const record = useRecord()

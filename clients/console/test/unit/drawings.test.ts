@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { worker } from '../../src/plot/drawings'
+import { worker } from '../../src/map/drawings'
 
 const look = { ratio: 1, size: 16, font: 'sans-serif', area: '#111', line: '#222', name: '#333' }
 const frame = { centre: { lat: 28, lon: 120 }, scale: 100, width: 800, height: 500 }

@@ -6,19 +6,21 @@ import FileButton from '../../src/duty/FileButton.vue'
 import { linesOf, rowsOf } from '../../src/duty/lines'
 import { useDuty } from '../../src/duty/store'
 import { readWhole } from '../../src/duty/whole'
-import type { Entry, Incident } from '../../src/duty/types'
 import { notes } from '../../src/positions/open'
 import ShiftLog from '../../src/positions/ShiftLog.vue'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { tableOf } from '../../src/ui/table'
 import { toasts } from '../../src/ui/toast'
-import type { Event, Handover, Me, Message, Patch, Receipt } from '../../src/wire/types'
+import type {
+  Entry, Event, Handover, Incident, IncidentItem, LoggedNotice, Me, Message, Patch, Receipt, Unreached,
+} from '../../src/wire/types'
 import { at, show } from './page'
 
 let asked: string[]
 let answer: unknown
-let tell: (type: string, key: string, data: unknown) => void
+let tell: (ev: Event) => void
+const first = { seq: 1, at: 0 }
 beforeEach(() => {
   setActivePinia(createPinia())
   asked = []
@@ -30,7 +32,7 @@ beforeEach(() => {
   const record = useRecord()
   const watchers: ((e: Event) => void)[] = []
   record.watch = (f) => { watchers.push(f) }
-  tell = (type, key, data) => watchers.forEach((f) => f({ seq: 1, at: 0, type, key, data }))
+  tell = (ev) => watchers.forEach((f) => f(ev))
   useSession().me = {
     user: { name: 'li' }, unit: { number: 10101, name: '李' }, rights: ['talk_anywhere', 'replay_all', 'export'], position: { number: 10901, name: '值班席' },
   } as unknown as Me
@@ -70,11 +72,12 @@ it('files a thing under the only open incident by one click, or offers a new inc
   const hide = show(FileButton, { thing: { kind: 'message', key: 'm' }, title: '桥垮了' })
   at('file-m-new').click()
   expect(duty.opening).toEqual({ thing: { kind: 'message', key: 'm' }, title: '桥垮了' })
-  tell('incident', 'i', incident('i', '溃坝'))
+  tell({ ...first, type: 'incident', key: 'i', data: incident('i', '溃坝') })
   await nextTick()
   at('file-m-now').click()
   await vi.waitFor(() => expect(asked).toContain('POST /incidents/i/items {"kind":"message","key":"m"}'))
-  tell('incident_item', 'i/message/m', {})
+  const item: IncidentItem = { incident: 'i', kind: 'message', key: 'm', at: 1, by: 'li' }
+  tell({ ...first, type: 'incident_item', key: 'i/message/m', data: item })
   await nextTick()
   expect(at('file-m-now')).toBeNull()
   hide()
@@ -82,7 +85,10 @@ it('files a thing under the only open incident by one click, or offers a new inc
 
 it('shows the most serious of many incidents, and lists the others', async () => {
   const duty = useDuty()
-  for (let i = 0; i < 40; i++) tell('incident', `i${i}`, { ...incident(`i${i}`, `第 ${i} 起`), level: i === 30 ? 1 : 4, place: i === 35 ? '张村' : '' })
+  for (let i = 0; i < 40; i++) {
+    const data = { ...incident(`i${i}`, `第 ${i} 起`), level: i === 30 ? 1 : 4, place: i === 35 ? '张村' : '' }
+    tell({ ...first, type: 'incident', key: `i${i}`, data })
+  }
   const hide = show(DutyStrip)
   expect(at('incident-i30')).not.toBeNull()
   expect(document.querySelectorAll('[data-testid^="incident-i"]')).toHaveLength(12)
@@ -112,7 +118,8 @@ it('reads an incident page by page', async () => {
 
 it('tells the previous dispatcher who took the position over', () => {
   useDuty()
-  const h = (from: string, to: string) => tell('handover', 'h', { id: 'h', position: 10901, from, to, at: 1 })
+  const h = (from: string, to: string) =>
+    tell({ ...first, type: 'handover', key: 'h', data: { id: 'h', position: 10901, from, to, at: 1 } })
   h('li', '')
   expect(toasts.length).toBe(0)
   h('', 'wang')
@@ -164,7 +171,7 @@ it('gives a text from outside its own line, with its sender and its reader, also
 })
 
 it('names the sites and people that a warning has not reached', () => {
-  const unreached = [
+  const unreached: Unreached[] = [
     { site: 8, name: '乙镇', reason: 'link_down', advice: 'call_site' }, { unit: 10501, name: '村主任', reason: 'not_warned', advice: 'in_person' },
   ]
   const [, row] = rowsOf(linesOf({ shortfalls: [{ id: 'w1', kind: 'warning', at: 1, by: '', title: '暴雨红色预警', unreached, more: 2 }] }))
@@ -173,8 +180,12 @@ it('names the sites and people that a warning has not reached', () => {
 
 it('logs a warning with its counts, and why it has missed somebody', () => {
   const warning = { id: 'w1', at: 1, by: 'system', title: '台风红色预警' }
-  const unreached = [{ unit: 20801, name: '古市镇 值班电话', reason: 'not_warned', obstacle: 'no_answer', advice: 'in_person' }]
-  const notices = [{ ...warning, kind: 'alert', tally: { listed: 12, delivered: 2, confirmed: 1 } }]
+  const unreached: Unreached[] = [
+    { unit: 20801, name: '古市镇 值班电话', reason: 'not_warned', obstacle: 'no_answer', advice: 'in_person' },
+  ]
+  const rest = { sent: 2, read: 1, must_confirm: 12, to_call: 0, calling: 0, overdue: 0 }
+  const tally = { listed: 12, delivered: 2, confirmed: 1, ...rest }
+  const notices: LoggedNotice[] = [{ ...warning, kind: 'alert', tally }]
   expect(rowsOf(linesOf({ notices, shortfalls: [{ ...warning, kind: 'warning', unreached }] })).slice(1).map((row) => row.slice(1))).toEqual([
     ['预警', '首发 台风红色预警 · 应通知 12 人，已送达 2 人，已确认 1 人', '系统'],
     ['未送达', '预警 台风红色预警：古市镇 值班电话（电话无人接听或占线）', '系统'],

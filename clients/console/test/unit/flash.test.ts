@@ -1,5 +1,6 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import OutsideStrip from '../../src/messages/OutsideStrip.vue'
 import ThreadView from '../../src/messages/ThreadView.vue'
 import { useMessages } from '../../src/messages/store'
 import { useRecord } from '../../src/record/store'
@@ -31,8 +32,8 @@ beforeEach(() => {
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
 const message = (precedence: string) => ({ id: 'a', from: 10002, to: [10100], text: '溃堤', precedence, hlc: 1, at: 1, seq: 1 }) as Message
-const come = async (m: Message) => {
-  tell.event({ t: 'event', seq: 1, at: 1, type: 'message', key: m.id, data: m })
+const come = async (m: Message, seq = 1) => {
+  tell.event({ t: 'event', seq, at: 1, type: 'message', key: m.id, data: m })
   await useRecord().load() // only waits for the requests
   await vi.advanceTimersByTimeAsync(0)
 }
@@ -67,6 +68,25 @@ it('stops the sound when somebody returns to the open thread', async () => {
   hide()
 })
 
+it.each(['pointermove', 'pointerdown', 'keydown'])('reads a message in the open thread only after a %s', async (sign) => {
+  const hide = show(ThreadView, { number: 10100 })
+  await come(message('flash'))
+  await vi.advanceTimersByTimeAsync(5000)
+  expect(tones).toBe(2)
+  window.dispatchEvent(new Event(sign))
+  await vi.advanceTimersByTimeAsync(20000)
+  expect(tones).toBe(2)
+  hide()
+})
+
+it.each([['immediate', 0], ['routine', 1]])('reads a text from outside (%s) with its thread %i times', async (precedence, n) => {
+  await come({ ...message(precedence), outside: { number: '13800003333' } })
+  const asked = vi.fn((_: string, __: RequestInit) => Promise.reject(new TypeError('no way')))
+  vi.stubGlobal('fetch', asked)
+  await useMessages().read(10100)
+  expect(asked.mock.calls.filter(([, init]) => String(init.body).includes('"read"'))).toHaveLength(n)
+})
+
 it.each([
   ['a stranger', 10001, { from: undefined, text: '【短信 13800003333 未鉴权】救命' }, true],
   ['a mobile of the address book', 20000001, { from: 20000001, text: '【短信 13800003333 未鉴权】救命' }, true],
@@ -78,6 +98,76 @@ it.each([
   expect(at('message-list').textContent).toMatch(/救命|溃堤/)
   expect(!!document.querySelector('[data-testid="no-reply"]')).toBe(warns)
   hide()
+})
+
+it('repeats the sound of a routine message that calls for help', async () => {
+  await come({ ...message('routine'), text: '救命 水到二楼了', plea: {} })
+  const hide = show(TopBar)
+  await vi.advanceTimersByTimeAsync(5000)
+  expect([badge().className, tones]).toEqual(['urgent', 2])
+  hide()
+})
+
+it('shows a plea on every page until its own button is pressed, although its thread is open', async () => {
+  useSession().me!.rights = ['talk_anywhere']
+  await come({ ...message('routine'), to: [10001], text: '孩子被水冲走了', duty_room: true, sign: true, plea: {} })
+  const receipts: string[] = []
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
+    if (url.endsWith('/receipts')) receipts.push((JSON.parse(init.body as string) as { state: string }).state)
+    return Promise.resolve(new Response('{"held":true}'))
+  })
+  const hide = show(OutsideStrip)
+  at('help-open').click()
+  await useMessages().read(useMessages().current!)
+  expect([useMessages().current, receipts]).toEqual([10002, []])
+  expect(at('outside-strip').textContent).toContain('孩子被水冲走了')
+  at('outside-read').click()
+  await vi.waitFor(() => expect([receipts, at('outside-strip')]).toEqual([['read'], null]))
+  hide()
+})
+
+it('counts the pleas, and puts real ones before those of an exercise', async () => {
+  useSession().me!.rights = ['talk_anywhere']
+  await come({ ...message('routine'), text: '救命 甲', exercise: '防台', plea: {} })
+  await come({ ...message('routine'), id: 'b', at: 2, text: '救命 乙', plea: {} }, 2)
+  const hide = show(OutsideStrip)
+  expect(at('outside-strip').textContent).toMatch(/2 条.*救命 乙.*演练.*救命 甲/s)
+  hide()
+})
+
+it('shows a plea to another position until any dispatcher has read it, also after it has expired', async () => {
+  useSession().me!.rights = ['talk_anywhere']
+  const plea = { ...message('routine'), to: [10200], text: '救命', expired: true }
+  await come({ ...plea, plea: {} })
+  const hide = show(OutsideStrip)
+  expect(at('outside-strip').textContent).toContain('救命')
+  await come({ ...plea, plea: { read_by: 'wang' } }, 2)
+  expect([at('outside-strip'), tones]).toEqual([null, 1])
+  hide()
+})
+
+it('keeps the place of a row that a colleague has read, for a few seconds', async () => {
+  useSession().me!.rights = ['talk_anywhere']
+  const first = { ...message('routine'), text: '救命 甲' }
+  await come({ ...first, plea: {} })
+  await come({ ...message('routine'), id: 'b', at: 2, text: '救命 乙', plea: {} }, 2)
+  const hide = show(OutsideStrip)
+  await come({ ...first, plea: { read_by: 'wang' } }, 3)
+  expect(at('outside-strip').textContent).toMatch(/1 条.*救命 甲.*wang 已看到.*救命 乙/s)
+  await vi.advanceTimersByTimeAsync(5000)
+  expect(at('outside-strip').textContent).not.toContain('救命 甲')
+  hide()
+})
+
+it('keeps unread calls for help, however many messages follow', async () => {
+  await come(message('routine'))
+  const waiting = [{ id: 'plea', plea: {} }, { id: 'text', outside: { number: '13800003333' } }, { id: 'plain' }]
+  const later = Array.from({ length: 2300 }, (_, i) => ({ id: String(i) }))
+  ;[...waiting, ...later].forEach((fields, i) => {
+    const m = { ...message('priority'), ...fields, seq: i + 1 }
+    tell.event({ t: 'event', seq: i + 2, at: 1, type: 'message', key: m.id, data: m })
+  })
+  expect(waiting.map((m) => useRecord().messages.has(m.id))).toEqual([true, true, false])
 })
 
 it('sounds once for other messages', async () => {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { bad, level, ordered, verdict } from '../../src/gateways/condition'
 import { whyOf } from '../../src/gateways/why'
-import zh from '../../src/i18n/zh'
+import { zh } from '../../src/gateways/texts'
 import type { GatewayState } from '../../src/wire/types'
 
 const gateway = (name: string, more: Partial<GatewayState> = {}): GatewayState =>

@@ -1,13 +1,13 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
+import { usePlans } from '../../src/plans/store'
 import HandoverSheet from '../../src/positions/HandoverSheet.vue'
 import { useRecord } from '../../src/record/store'
 import { useReports } from '../../src/reports/store'
 import { useSession } from '../../src/session/store'
 import { useWarnings } from '../../src/warnings/store'
-import type { NoticeInfo } from '../../src/warnings/types'
-import type { Me, Message, RollCall } from '../../src/wire/types'
+import type { Conference, Me, Message, NoticeInfo, PlanRun, RollCall, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
 it('shows the running evacuation and the missing people at a hand-over', async () => {
@@ -39,12 +39,16 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
   take({ id: 'c', kind: 'call_list', title: '水库泄洪' })
   const text = { id: 'm', at: 1, to: [], text: '救命 车被冲走', precedence: 'immediate', outside: {} }
   useRecord().messages.set('m', text as unknown as Message)
+  const typed = { id: 'p', at: 2, from: 10102, to: [10101], text: '有人被困', precedence: 'routine', plea: {} }
+  useRecord().messages.set('p', typed as unknown as Message)
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
   expect(at('handover-warnings').textContent).toMatch(/暴雨红色预警.*无法送达 9/s)
   expect(at('handover-warnings').children.length).toBe(1)
   expect(at('handover-call_lists').textContent).toMatch(/水库泄洪.*待叫应 4/s)
   expect(at('handover-outside').textContent).toContain('陌生号码：救命 车被冲走')
+  expect(at('handover-pleas').textContent).toContain('10102：有人被困')
+  expect(at('handover-threads').textContent).toContain('10102：1 条未读')
   hide()
   vi.unstubAllGlobals()
 })
@@ -52,6 +56,7 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
 it('lists reports that wait, and marks what belongs to an exercise', async () => {
   setActivePinia(createPinia())
   vi.stubGlobal('fetch', () => Promise.resolve(new Response('{"items":[]}')))
+  useSession().site = { exercise: '防台' } as SiteInfo
   useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
   const { chains } = useReports()
   chains.set('a', { incident: 'a', title: '滑坡', began: 1, sent: 0, waiting: 2 })
@@ -61,6 +66,34 @@ it('lists reports that wait, and marks what belongs to an exercise', async () =>
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
   const rows = [...at('handover-reports').children].map((row) => row.textContent!.replace(/\s/g, ''))
   expect(rows.sort()).toEqual(['【演练】地震·1份待签收', '滑坡·2份待签收'])
+  expect(at('handover-exercise').textContent).toContain('演练“防台”尚未结束')
+  hide()
+  vi.unstubAllGlobals()
+})
+
+it('lists running plans with their overdue tasks and coming steps, and conferences', async () => {
+  setActivePinia(createPinia())
+  const run = { id: 'r', name: '台风夜', level: 4, started: 1 }
+  const step = (n: number, title: string, kind: string, state: string, more = {}) =>
+    ({ run: 'r', n, state, due: 1, began: 1, step: { level: 4, kind, title, within: 60 }, result: {}, ...more })
+  const asked = [{ number: 10102, name: '吴网格' }, { number: 10103, name: '周一', answered: 2 }]
+  const steps = [
+    step(1, '建组', 'group', 'done'), step(2, '泄洪通知', 'message', 'waiting'),
+    step(3, '巡堤', 'task', 'asked', { result: { asked } }),
+  ]
+  const answerTo = (url: string) => (url.endsWith('/plan-runs/r') ? { run, steps } : { items: [] })
+  vi.stubGlobal('fetch', (url: string) => Promise.resolve(new Response(JSON.stringify(answerTo(url)))))
+  useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
+  const plans = usePlans()
+  plans.runs.set('r', run as PlanRun)
+  plans.runs.set('old', { ...run, id: 'old', name: '去年', ended: 2 } as PlanRun)
+  await plans.loadRun('r')
+  useRecord().conferences.set('c', { id: 'c', name: '防汛会商', by: 'wang', start: 1 } as Conference)
+  const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
+  await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
+  expect(at('handover-plans').textContent).toMatch(/台风夜 · Ⅳ级响应.*巡堤 · 已超时 · .*吴网格.*泄洪通知 · .* 执行/s)
+  expect(at('handover-plans').textContent).not.toMatch(/建组|周一|去年/)
+  expect(at('handover-conferences').textContent).toContain('防汛会商')
   hide()
   vi.unstubAllGlobals()
 })

@@ -1,13 +1,12 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { decodeQR } from 'qr/decode.js'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import InvitationSheet from '../../src/invite/InvitationSheet.vue'
-import InviteDialog from '../../src/invite/InviteDialog.vue'
-import { QUIET, qrPath } from '../../src/invite/qr'
-import type { EnrolledPhone, Invitation } from '../../src/invite/types'
+import InvitationSheet from '../../src/phone/invite/InvitationSheet.vue'
+import InviteDialog from '../../src/phone/invite/InviteDialog.vue'
+import { QUIET, qrPath } from '../../src/phone/invite/qr'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
-import type { Event } from '../../src/wire/types'
+import type { EnrolledPhone, Event, PhoneInvitation } from '../../src/wire/types'
 import { at, show } from './page'
 
 /** What a camera sees of a code: its dark modules on white. */
@@ -31,7 +30,7 @@ it('draws a code that a camera reads, with the edge that it needs', () => {
   expect(Math.max(...columns.map((c) => c[1]))).toBe(code.size - QUIET)
 })
 
-const invitation: Invitation = {
+const invitation: PhoneInvitation = {
   id: '1', groups: [10001], team: '抢险一队', uses: 20, used: 0, ends: Date.now() + 3600e3, by: 'dora', at: Date.now(), code: 'abc',
   links: ['https://localhost:8443/m#abc'], local: true,
 }

@@ -6,6 +6,7 @@ import OrderPanel from '../../src/groups/OrderPanel.vue'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { useLink } from '../../src/session/link'
+import * as asking from '../../src/ui/ask'
 import type { Incoming } from '../../src/wire/socket'
 import type { Me, RollCall, RollEntry } from '../../src/wire/types'
 import { at, show } from './page'
@@ -108,6 +109,20 @@ it("can be confirmed by a listener who isn't a member of the group", async () =>
     await vi.waitFor(() => expect(at(`ordered-${id}`)).toBeNull())
   }
   expect(asked.map(([path]) => path)).toEqual(['/messages/m-a/receipts', '/orders/a/reached', '/messages/m-over/receipts'])
+})
+
+it('keeps the reason of a refused order in its form', async () => {
+  await arrive()
+  hide()
+  useSession().me!.rights = ['talk_anywhere']
+  vi.spyOn(asking, 'ask').mockResolvedValue(true)
+  const refusal = JSON.stringify({ error: { fault: 'conflict', reason: 'nobody_there' } })
+  hide = show(OrderPanel)
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response(refusal, { status: 409 })))
+  at('order-begin').click()
+  await nextTick()
+  at('order').querySelector('form')!.dispatchEvent(new Event('submit'))
+  await vi.waitFor(() => expect(at('order-refused').textContent).toContain('命令没有发出：本站看不到该组的其他成员'))
 })
 
 it("doesn't show the dispatchers' list to the recipients", async () => {

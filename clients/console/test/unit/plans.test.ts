@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { names, repeatable, sections, tidy } from '../../src/plans/board'
-import type { Run, RunStep, StepState } from '../../src/plans/types'
+import type { PlanRun, RunStep, StepState } from '../../src/wire/types'
 
-const run = { id: 'r', level: 3 } as Run
+const run = { id: 'r', level: 3 } as PlanRun
 const step = (n: number, state: StepState, more: Partial<RunStep> = {}, level = 4): RunStep =>
   ({ run: 'r', n, state, by: 'zhang', due: 0, began: 1000, step: { level, kind: 'task', title: '巡堤', within: 60 }, result: {}, ...more })
 const numbers = (all: RunStep[], now: number) => Object.values(sections(run, all, now)).map((list) => list.map((s) => s.n))

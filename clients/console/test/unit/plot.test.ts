@@ -1,7 +1,7 @@
 import { describe, expect, it, test } from 'vitest'
-import { read } from '../../src/plot/drawing'
-import { around, clusters, distance, grid, place, round125, spot, way, wind } from '../../src/plot/geo'
-import { names } from '../../src/plot/labels'
+import { read } from '../../src/map/drawing'
+import { around, clusters, distance, grid, place, round125, spot, way, wind } from '../../src/map/geo'
+import { names } from '../../src/map/labels'
 
 const wenzhou = { lat: 28.0, lon: 120.7 }
 test('distance and bearing match the real ones', () => {

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import type { Incident } from '../../src/duty/types'
-import type { Item, Task } from '../../src/pocket/outbox/item'
-import { next } from '../../src/pocket/outbox/item'
+import type { Incident, Report, ReportChain, ReportForm } from '../../src/wire/types'
+import type { Item, Task } from '../../src/phone/outbox/item'
+import { next } from '../../src/phone/outbox/item'
 import { byUrgency, doubles, dueOf, levelBy, prefilled } from '../../src/reports/next'
 import { numeral, sections } from '../../src/reports/prose'
 import { countsOf, timesOf } from '../../src/reports/typed'
-import type { Chain, Form, Report } from '../../src/reports/types'
 
 const NOON = Date.parse('2026-08-10T12:00:00+08:00')
 const at = (min: number) => NOON + min * 60e3
-const chain = (incident: string, more: Partial<Chain> = {}): Chain => ({ incident, title: incident, began: NOON, sent: 0, waiting: 0, ...more })
-const report = (min: number, form: Partial<Form>, more: Partial<Report> = {}): Report => ({
+const chain = (incident: string, more: Partial<ReportChain> = {}): ReportChain =>
+  ({ incident, title: incident, began: NOON, sent: 0, waiting: 0, ...more })
+const report = (min: number, form: Partial<ReportForm>, more: Partial<Report> = {}): Report => ({
   id: String(min), incident: 'x', stage: 'first', state: 'arrived', incoming: true, office: '岩坦镇', by: 'wang', at: at(min), revision: 1,
   form: { kind: '11B37', title: '山早村滑坡', ...form }, ...more,
 })

@@ -9,7 +9,8 @@ import { useVoice } from '../../src/voice/store'
 import { Tones } from '../../src/voice/tones'
 import type { Stream } from '../../src/wire/types'
 
-const stream = (talk: string, more: Partial<Stream> = {}): Stream => ({ burst: 'b', talk, talker: 1, name: 'x', precedence: 'routine', ...more })
+const stream = (talk: string, more: Partial<Stream> = {}): Stream =>
+  ({ burst: 'b', talk, talker: 1, name: 'x', emergency: false, precedence: 'routine', ...more })
 const hearing: Record<string, Hearing> = { '1': { volume: 0.5, side: 'left' }, '2': { volume: 0, side: 'both' } }
 const at = (streams: (Stream | null)[], duck = false) => route(streams, (t) => hearing[t], duck)
 

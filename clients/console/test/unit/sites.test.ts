@@ -6,8 +6,10 @@ const site = (more: Partial<SiteState>): SiteState => ({
   site: 2, name: '县', state: 'cut_off', links: [], waiting: 0, octets: 0, queue: [0, 0, 0, 0, 0].map((count) => ({ count, octets: 0 })), acked: 0, taken: 0,
   ...more,
 })
-const link = (more: Partial<SiteLink>): SiteLink =>
-  ({ node: 'a', bearer: 'vsat', remote: 'x:1', since: 1, ready: true, rate: 1, queue: [], drain_ms: 0, ...more })
+const link = (more: Partial<SiteLink>): SiteLink => ({
+  node: 'a', bearer: 'vsat', remote: 'x:1', since: 1, ready: true, rate: 1, queue: [], drain_ms: 0,
+  others: false, one_way: false, clear: false, ...more,
+})
 const waits = { queue: [0, 3, 0, 0, 9].map((count) => ({ count, octets: count })) }
 
 test('a site that is cut off is an alarm only if something urgent waits for it', () => {

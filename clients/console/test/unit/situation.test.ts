@@ -4,18 +4,20 @@ import { i18n } from '../../src/i18n'
 import { follow, secretOf } from '../../src/situation/feed'
 import { ROWS, arrange } from '../../src/situation/order'
 import SituationScreen from '../../src/situation/SituationScreen.vue'
-import type { Item, Kind, Situation } from '../../src/situation/types'
+import type { Situation, SituationItem } from '../../src/wire/types'
+import type { Kind } from '../../src/situation/order'
 import { detail, lasted, since, title } from '../../src/situation/words'
 import { now } from '../../src/ui/time'
 import { nodes } from '../../src/wire/nodes'
 
 const noon = Date.parse('2026-08-12T04:00:00Z') // 12:00 in Beijing
-const situation = (items: Item[], more: Partial<Situation> = {}): Situation => {
+const situation = (items: SituationItem[], more: Partial<Situation> = {}): Situation => {
   const counts: Partial<Record<Kind, number>> = {}
   for (const x of items) counts[x.kind] = (counts[x.kind] ?? 0) + 1
   return { site: '江州市', node: 'a', version: '1', time: noon, nodes: [], items, counts, ...more }
 }
-const alert = (id: string, state = 'raised'): Item => ({ kind: 'alert', id, state, who: id, since: noon - 65e3 })
+const alert = (id: string, state = 'raised'): SituationItem =>
+  ({ kind: 'alert', id, state, who: id, since: noon - 65e3 })
 
 let answers: (url: string) => Response | Promise<Response>
 let asked: { url: string; bearer: string | null }[]
@@ -47,7 +49,7 @@ it("shows unhandled items first, and counts those that don't fit", () => {
 })
 
 it('is calm while somebody talks, but not if a site is cut off', () => {
-  const says = (...items: Item[]) => arrange(situation(items)).verdict.id
+  const says = (...items: SituationItem[]) => arrange(situation(items)).verdict.id
   expect(says({ kind: 'talk', id: 'b' }, { kind: 'person', id: '10001' })).toBe('well')
   expect(says({ kind: 'site', id: '3', state: 'cut_off' })).toBe('trouble')
   expect(says({ kind: 'incident', id: 'i', state: '1' }, alert('taken', 'acknowledged'))).toBe('handled')
@@ -138,12 +140,12 @@ it('continues at another node, and reloads itself when possible', async () => {
 })
 
 it('does not say that all is well while a warning has missed people', () => {
-  const warning: Item = { kind: 'warning', id: 'w', what: '台风红色预警', count: 8, to_call: 10, overdue: 3 }
+  const warning: SituationItem = { kind: 'warning', id: 'w', what: '台风红色预警', count: 8, to_call: 10, overdue: 3 }
   expect([title(warning), detail(warning)]).toEqual(['台风红色预警', '3 人超时未确认 · 10 人待叫应 · 8 处未送达'])
   expect(arrange(situation([warning])).verdict.id).toBe('waiting')
 })
 
 it('lets nothing of an exercise push a real emergency off the screen', () => {
-  const items: Item[] = [{ ...alert('played'), exercise: '防台' }, alert('real', 'acknowledged')]
+  const items: SituationItem[] = [{ ...alert('played'), exercise: '防台' }, alert('real', 'acknowledged')]
   expect(arrange(situation(items)).urgent.shown.map((x) => x.id)).toEqual(['real', 'played'])
 })

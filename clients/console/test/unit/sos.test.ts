@@ -2,12 +2,12 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { sendAlert } from '../../src/alerts/send'
 import { useAlerts } from '../../src/alerts/store'
-import { useAccount } from '../../src/pocket/account'
-import EmergencyState from '../../src/pocket/EmergencyState.vue'
-import type { Item, ItemState } from '../../src/pocket/outbox/item'
-import { memory } from '../../src/pocket/outbox/shelf'
-import { useOutbox } from '../../src/pocket/outbox/store'
-import { progressOf } from '../../src/pocket/progress'
+import { useAccount } from '../../src/phone/account'
+import EmergencyState from '../../src/phone/EmergencyState.vue'
+import type { Item, ItemState } from '../../src/phone/outbox/item'
+import { memory } from '../../src/phone/outbox/shelf'
+import { useOutbox } from '../../src/phone/outbox/store'
+import { progressOf } from '../../src/phone/progress'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { useSettings } from '../../src/ui/settings'
@@ -76,6 +76,8 @@ it('sounds again at a desk that silenced an alert when its key is pressed again'
 
 it('keeps a desk\'s alert while its session has ended, and says whom to telephone', async () => {
   vi.useFakeTimers()
+  // The record is taken now, because a late action of an earlier test's store makes its Pinia the active one.
+  const record = useRecord()
   const session = useSession()
   session.site = { duty_number: '67222222' } as SiteInfo
   session.phase = 'ready'
@@ -86,5 +88,5 @@ it('keeps a desk\'s alert while its session has ended, and says whom to telephon
   ;[loggedIn, session.me] = [true, me]
   await vi.advanceTimersByTimeAsync(2000)
   await raised
-  expect([useRecord().alerts.has('a'), toasts.length]).toEqual([true, 0])
+  expect([record.alerts.has('a'), toasts.length]).toEqual([true, 0])
 })

@@ -2,19 +2,23 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import en from '../../src/i18n/en'
-import zh from '../../src/i18n/zh'
+import type { Texts } from '../../src/i18n/table'
+import { en, textFiles, zh } from '../../src/i18n/table'
 import { sources } from './sources'
 
-type Tree = { [k: string]: string | Tree }
-const flat = (t: Tree, prefix = ''): [string, string][] =>
+const flat = (t: Texts, prefix = ''): [string, string][] =>
   Object.entries(t).flatMap(([k, v]) => (typeof v === 'string' ? [[prefix + k, v] as [string, string]] : flat(v, `${prefix}${k}.`)))
 
 describe('the texts', () => {
   const keys = new Set(flat(zh).map(([k]) => k))
+  it('has each key from one folder only', () => {
+    // A key also gets lost if another folder has a section of that name.
+    const declared = Object.values(textFiles).flatMap((file) => flat(file.zh).map(([k]) => k))
+    expect(declared.filter((k, i) => declared.indexOf(k) !== i || !keys.has(k))).toEqual([])
+  })
   it('has every text that the sources use by a fixed key', () => {
     const missing: string[] = []
-    for (const f of sources('src').filter((n) => !n.includes('i18n'))) {
+    for (const f of sources('src')) {
       for (const m of readFileSync(f, 'utf8').matchAll(/\bt\('([a-z_.\d]+)'/gi)) if (!keys.has(m[1])) missing.push(`${f}: ${m[1]}`)
     }
     expect(missing).toEqual([])
@@ -25,14 +29,15 @@ describe('the texts', () => {
       readdirSync(`../../${folder}`).filter((f) => f.endsWith('.go') && !f.endsWith('_test.go')).map((f) => go(`${folder}/${f}`)).join('\n')
     const api = all('clients/api')
     const actions = [
-      ...[...go('fusion/state/audit.go').matchAll(/return "([a-z_]+\.[a-z_]+)"|trimAction = "([a-z.]+)"/g)].map((m) => m[1] ?? m[2]),
+      ...[...all('fusion/state').matchAll(/(?:\baudit:|trimAction =)\s+"([a-z_.]+)"/g)].map((m) => m[1]),
       ...[...(api + all('cluster')).matchAll(/\.did\([\w.]+(?:\(\w+\))?, "([a-z_.]+)",|Action: "([a-z_.]+)"/g)].map((m) => m[1] ?? m[2]),
       ...[...go('clients/api/call.go').matchAll(/^\t\t\{"(\w+)", (?:true|false), /gm)].map((m) => `call.${m[1]}`),
       ...[
         ...api.matchAll(/\.used\([\w.]+, identity\.(\w+),/g),
-      ].map((m) => new RegExp(`\\b${m[1]}\\s+Right = "(\\w+)"`).exec(go('fusion/identity/right.go'))![1]),
+      ].map((m) => new RegExp(`\\b${m[1]}\\s+Right = "(\\w+)"`).exec(go('fusion/people/identity/right.go'))![1]),
     ]
     expect(actions.length).toBeGreaterThan(35)
+    expect(actions).toContain('group.set')
     expect(actions.filter((a) => !keys.has(`action.${a.replaceAll('.', '_')}`))).toEqual([])
   })
   it('has a word and advice for every fault of a gateway', () => {

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { parsePlace, places } from '../../src/typed/place'
-import { cleanName, code, compact, digits, fileName, telephone } from '../../src/typed/text'
+import { parsePlace, places } from '../../src/input/place'
+import { cleanName, code, compact, digits, fileName, telephone } from '../../src/input/text'
 
 // The server's tests use the same table.
-const cases = JSON.parse(readFileSync('../../fusion/typed/testdata/cases.json', 'utf8')) as
+const cases = JSON.parse(readFileSync('../../fusion/input/testdata/cases.json', 'utf8')) as
   Record<'telephone' | 'number' | 'code' | 'compact' | 'name' | 'file', Record<string, string>> & { place: Record<string, [number, number] | null> }
 
 describe('text as people type it', () => {

@@ -7,13 +7,12 @@ import NoticeDelivery from '../../src/warnings/NoticeDelivery.vue'
 import OwnWarning from '../../src/warnings/OwnWarning.vue'
 import PeopleTab from '../../src/warnings/PeopleTab.vue'
 import { useWarnings } from '../../src/warnings/store'
-import type { Draft, NoticeInfo } from '../../src/warnings/types'
 import WarningForm from '../../src/warnings/WarningForm.vue'
 import { question } from '../../src/ui/ask'
-import type { Event, Me } from '../../src/wire/types'
+import type { Event, Me, NoticeInfo, OwnNotice, WarningDraft } from '../../src/wire/types'
 import { at, show } from './page'
 
-let posted: { path: string; body: Draft & { state: string }; key: string }[]
+let posted: { path: string; body: WarningDraft & { state: string }; key: string }[]
 let reachable: boolean
 let watchers: ((ev: Event) => void)[]
 let hide: () => void
@@ -27,7 +26,10 @@ beforeEach(() => {
   useRecord().watch = (f) => { watchers.push(f) }
   vi.stubGlobal('fetch', (url: string, q: RequestInit) => {
     const key = (q.headers as Record<string, string>)['Idempotency-Key']
-    if (q.method === 'POST') posted.push({ path: url.replace('/api/v1', ''), body: JSON.parse(String(q.body)) as Draft & { state: string }, key })
+    if (q.method === 'POST') {
+      const body = JSON.parse(String(q.body)) as WarningDraft & { state: string }
+      posted.push({ path: url.replace('/api/v1', ''), body, key })
+    }
     const answer = { id: 'new', items: [], people: 7, warning: { parts: [{ period: {}, texts: [{ headline: '暴雨' }] }] } }
     return reachable ? Promise.resolve({ ok: true, text: () => Promise.resolve(JSON.stringify(answer)) }) : Promise.reject(new Error('no network'))
   })
@@ -36,7 +38,7 @@ afterEach(() => { hide(); vi.useRealTimers(); vi.unstubAllGlobals() })
 
 it('covers the console until it is confirmed, and brings the confirmation through an outage', async () => {
   hide = show(OwnWarning)
-  const data = { id: 'n', kind: 'alert', colour: 'red', title: '<b>暴雨</b>', exercise: '防汛演练', at: 1 }
+  const data: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '<b>暴雨</b>', exercise: '防汛演练', at: 1 }
   for (const f of watchers) f({ seq: 1, at: 1, type: 'own_notice', key: 'n', data })
   await pass()
   expect(at('own-warning').textContent).toMatch(/演练.*<b>暴雨<\/b>/)

@@ -1,7 +1,7 @@
 // @vitest-environment node
 import { describe, expect, it } from 'vitest'
-import { worker } from '../../src/plot/drawings'
-import { urgent } from '../../src/pocket/urgent'
+import { worker } from '../../src/map/drawings'
+import { urgent } from '../../src/phone/urgent'
 import { deliveryOf } from '../../src/warnings/delivery'
 import { condition, contains, percent, readCodes, shortCode } from '../../src/warnings/division'
 import { blank, contradicts, lacks, requestOf, updating } from '../../src/warnings/form'
@@ -9,18 +9,18 @@ import { endOf, flagsOf } from '../../src/warnings/notice'
 import { refresh, standing } from '../../src/warnings/own'
 import { board, fold, matches } from '../../src/warnings/recipients'
 import { draw, finished } from '../../src/warnings/shapes'
-import type { Notice, OwnNotice, Part, Recipient, Shapes, Tally } from '../../src/warnings/types'
+import type { Shapes } from '../../src/warnings/shapes'
 import { silent, wav } from '../../src/warnings/wav'
 import { verdict } from '../../src/warnings/ways'
-import type { GatewayState, Message } from '../../src/wire/types'
+import type { GatewayState, Message, Notice, OwnNotice, Recipient, Tally, WarningPart } from '../../src/wire/types'
 
-const part: Part = {
+const part: WarningPart = {
   hazard: '11B03', colour: 'orange', period: { expires: '2026-07-01T20:00:00+08:00' }, area: [{ divisions: ['331124101000'] }],
   texts: [{ language: 'en', description: 'Rain' }, { language: 'zh-CN', places: ['古市镇'], description: '古市镇有暴雨', instruction: '转移到学校' }],
 }
 const notice = (more: Partial<Notice> = {}, parts = [part]): Notice => ({
   id: 'n', kind: 'alert', title: '暴雨', colour: 'orange', audience: {}, by: 'wangfang', at: 1,
-  warning: { id: { sender: 's', identifier: 'i' }, scope: 'public', parts }, ...more,
+  warning: { id: { sender: 's', identifier: 'i' }, kind: 'alert', status: 'actual', scope: 'public', parts }, ...more,
 })
 const own = (id: string, more: Partial<OwnNotice> = {}): OwnNotice => ({ id, kind: 'alert', colour: 'blue', title: id, at: 1, ...more })
 const person = (unit: number, more: Partial<Recipient> = {}): Recipient =>
@@ -86,13 +86,14 @@ describe('the evidence', () => {
   it('puts everybody who is to be called into one list of the board', () => {
     const lists = (more: Partial<Recipient>) => Object.entries(board).filter(([, f]) => matches(f, person(1, more))).map(([name]) => name).join()
     expect([
-      { delivered: proof }, { calling: true }, { taken: { by: 'w', at: 1 } }, { overdue: 1, calling: true }, { must_confirm: false },
+      { delivered: proof }, { calling: true }, { taken: { by: 'w', unit: 1, at: 1 } },
+      { overdue: 1, calling: true }, { must_confirm: false },
       { overdue: 1, calling: true, confirmed: proof }, { must_confirm: false, delivered: proof },
     ].map(lists)).toEqual(['left', 'calling', 'calling', 'overdue', 'unreached', 'confirmed', ''])
   })
   it('keeps a covered person on the board, and a deputy who has to agree among those left', () => {
     const lists = (r: Recipient) => Object.entries(board).filter(([, f]) => matches(f, r)).map(([name]) => name).join()
-    const asked = { confirmed: proof, stand_in: { for: '镇长', open: true } }
+    const asked = { confirmed: proof, stand_in: { for: '镇长', round: 1, open: true } }
     expect([{ covered: 1, overdue: 1 }, asked, { ...asked, calling: true }].map((more) => lists(person(1, more))))
       .toEqual(['confirmed', 'left', 'calling'])
   })

@@ -19,16 +19,16 @@ const (
 	maxFragments = (MaxMessage + fragmentSize - 1) / fragmentSize
 	version      = 1
 
-	maxBitmap = 6               // octets of a report's bitmap
-	window    = 1 + 8*maxBitmap // fragments that a report can describe
-	wholeMark = 7               // stands in place of the bitmap's length
+	maxBitmap    = 6               // octets of a report's bitmap
+	window       = 1 + 8*maxBitmap // fragments that a report can describe
+	completeMark = 7               // stands in place of the bitmap's length
 )
 
 // kind says what a frame is.
 type kind uint8
 
 const (
-	hello  kind = iota // introduces the sender's life, and names the life of the other end that it knows
+	hello  kind = iota // introduces the sender's epoch, and names the other end's epoch as far as it knows
 	poll               // asks how much of these transfers has arrived
 	report             // says how much has arrived
 	answer             // the same, and everything sent before the poll has arrived or is lost
@@ -46,20 +46,20 @@ const (
 	wantBit   = 0x01 // hello: an answer is wanted
 )
 
-// place is a slot with the parity of its transfer.
-type place struct{ slot, parity uint8 }
+// transferID is a slot with the parity of its transfer.
+type transferID struct{ slot, parity uint8 }
 
 // entry is a report's statement about one transfer: either it is complete, or everything below base has
 // arrived, and what the bitmap says. The bitmap's first bit stands for base + 1.
 type entry struct {
-	place
-	whole  bool
-	base   uint8 // modulo 256: the sender knows which fragment is meant
-	bitmap []byte
+	transferID
+	complete bool
+	base     uint8 // modulo 256: the sender knows which fragment is meant
+	bitmap   []byte
 }
 
 func (e *entry) size() int {
-	if e.whole {
+	if e.complete {
 		return 1
 	}
 	return 2 + len(e.bitmap)
@@ -68,38 +68,38 @@ func (e *entry) size() int {
 // has reports whether the fragment at a distance from the base has arrived.
 func (e *entry) has(from int) bool {
 	bit := from - 1
-	return e.whole || from < 0 || bit >= 0 && bit/8 < len(e.bitmap) && e.bitmap[bit/8]&(1<<(bit%8)) != 0
+	return e.complete || from < 0 || bit >= 0 && bit/8 < len(e.bitmap) && e.bitmap[bit/8]&(1<<(bit%8)) != 0
 }
 
 // frame is one frame. Its kind decides which fields are used.
 type frame struct {
-	kind       kind
-	over       bool
-	own, known uint32 // hello
-	want       bool   // hello
-	asked      []place
-	entries    []entry
-	place
+	kind        kind
+	over        bool
+	own, known  uint32 // hello
+	wantsAnswer bool   // hello
+	polled      []transferID
+	entries     []entry
+	transferID
 	last  bool
 	index uint8 // modulo 256
 	data  []byte
 }
 
-// life is the direction and session that a checksum covers. So a frame of another one, such as an end's own
-// echo, is invalid.
-type life struct {
+// checksumContext is the direction and session that a checksum covers. So a frame of another one, such as an
+// end's own echo, is invalid.
+type checksumContext struct {
 	caller     bool
 	own, other uint32 // epochs; 0 in a hello, which announces them
 }
 
-// near returns the number closest to at whose lowest octet is low.
-func near(at int, low uint8) int { return at + int(int8(low-uint8(at))) }
+// unwrapIndex returns the number closest to at whose lowest octet is low.
+func unwrapIndex(at int, low uint8) int { return at + int(int8(low-uint8(at))) }
 
 // fragments returns how many fragments a message of that length has.
 func fragments(length int) int { return (length + fragmentSize - 1) / fragmentSize }
 
 // append appends the encoded frame to b.
-func (f *frame) append(b []byte, l life) []byte {
+func (f *frame) append(b []byte, l checksumContext) []byte {
 	from := len(b)
 	first := byte(0)
 	if f.over {
@@ -116,7 +116,7 @@ func (f *frame) append(b []byte, l life) []byte {
 	switch f.kind {
 	case hello:
 		first |= version << 1
-		if f.want {
+		if f.wantsAnswer {
 			first |= wantBit
 		}
 		b = binary.BigEndian.AppendUint32(append(b, first), f.own)
@@ -124,7 +124,7 @@ func (f *frame) append(b []byte, l life) []byte {
 		l.own, l.other = 0, 0
 	case poll:
 		b = append(b, first)
-		for _, p := range f.asked {
+		for _, p := range f.polled {
 			b = append(b, p.parity<<4|p.slot)
 		}
 	case data:
@@ -140,14 +140,14 @@ func (f *frame) append(b []byte, l life) []byte {
 
 func (e *entry) append(b []byte) []byte {
 	head := e.parity<<7 | e.slot<<3
-	if e.whole {
-		return append(b, head|wholeMark)
+	if e.complete {
+		return append(b, head|completeMark)
 	}
 	return append(append(b, head|byte(len(e.bitmap)), e.base), e.bitmap...)
 }
 
 // parse decodes what append wrote. The frame's data shares memory with b.
-func parse(b []byte, l life) (f frame, ok bool) {
+func parse(b []byte, l checksumContext) (f frame, ok bool) {
 	if len(b) > FrameSize || len(b) < 1+crcSize {
 		return f, false
 	}
@@ -169,7 +169,7 @@ func parse(b []byte, l life) (f frame, ok bool) {
 	case poll:
 		f.poll(&r)
 	case data:
-		f.place, f.last = place{first & slotMask, first & parityBit >> 4}, first&lastBit != 0
+		f.transferID, f.last = transferID{first & slotMask, first & parityBit >> 4}, first&lastBit != 0
 		f.index = r.Take(1)[0]
 		f.data, r.Rest = r.Rest, nil
 		r.OK = r.OK && f.fits()
@@ -182,7 +182,7 @@ func parse(b []byte, l life) (f frame, ok bool) {
 }
 
 func (f *frame) hello(first byte, r *bits.Reader) {
-	f.want = first&wantBit != 0
+	f.wantsAnswer = first&wantBit != 0
 	f.own, f.known = binary.BigEndian.Uint32(r.Take(4)), binary.BigEndian.Uint32(r.Take(4))
 	r.OK = r.OK && first>>1&7 == version && f.own != 0
 }
@@ -190,8 +190,8 @@ func (f *frame) hello(first byte, r *bits.Reader) {
 func (f *frame) poll(r *bits.Reader) {
 	for len(r.Rest) > 0 && r.OK {
 		o := r.Take(1)[0]
-		f.asked = append(f.asked, place{o & slotMask, o >> 4 & 1})
-		r.OK = o>>5 == 0 && len(f.asked) <= slots
+		f.polled = append(f.polled, transferID{o & slotMask, o >> 4 & 1})
+		r.OK = o>>5 == 0 && len(f.polled) <= slots
 	}
 }
 
@@ -202,16 +202,16 @@ func (f *frame) fits() bool {
 
 func readEntry(r *bits.Reader) (e entry) {
 	head := r.Take(1)[0]
-	e.place = place{head >> 3 & slotMask, head >> 7}
-	if e.whole = head&7 == wholeMark; !e.whole {
+	e.transferID = transferID{head >> 3 & slotMask, head >> 7}
+	if e.complete = head&7 == completeMark; !e.complete {
 		e.base = r.Take(1)[0]
 		e.bitmap = r.Take(int(head & 7))
 	}
 	return e
 }
 
-// checksum is CRC-16 (CCITT polynomial, initial value FFFF) over the life and the frame.
-func checksum(b []byte, l life) uint16 {
+// checksum is CRC-16 (CCITT polynomial, initial value FFFF) over the checksumContext and the frame.
+func checksum(b []byte, l checksumContext) uint16 {
 	var head [9]byte
 	if l.caller {
 		head[0] = 1

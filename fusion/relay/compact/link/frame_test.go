@@ -15,7 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 )
 
-var session = life{caller: true, own: 0x11223344, other: 0x55667788}
+var session = checksumContext{caller: true, own: 0x11223344, other: 0x55667788}
 
 // The checksums were computed with Python's binascii.crc_hqx.
 func TestGoldenFrames(t *testing.T) {
@@ -23,10 +23,13 @@ func TestGoldenFrames(t *testing.T) {
 		frame frame
 		want  string
 	}{
-		"hello":  {frame{kind: hello, own: 0x11223344, known: 0x55667788, want: true}, "031122334455667788f455"},
-		"poll":   {frame{kind: poll, over: true, asked: []place{{3, 1}, {4, 0}}}, "501304e68e"},
-		"report": {frame{kind: report, entries: []entry{{place: place{1, 0}, whole: true}, {place: place{2, 1}, base: 200, bitmap: []byte{0x05}}}}, "200f91c805dfd0"},
-		"data":   {frame{kind: data, place: place{5, 1}, last: true, index: 1, data: []byte("end")}, "b501656e648c9a"},
+		"hello": {frame{kind: hello, own: 0x11223344, known: 0x55667788, wantsAnswer: true}, "031122334455667788f455"},
+		"poll":  {frame{kind: poll, over: true, polled: []transferID{{3, 1}, {4, 0}}}, "501304e68e"},
+		"report": {frame{kind: report,
+			entries: []entry{{transferID: transferID{1, 0}, complete: true},
+				{transferID: transferID{2, 1}, base: 200, bitmap: []byte{0x05}}}}, "200f91c805dfd0"},
+		"data": {frame{kind: data, transferID: transferID{5, 1}, last: true, index: 1, data: []byte("end")},
+			"b501656e648c9a"},
 	} {
 		got := c.frame.append(nil, session)
 		if hex.EncodeToString(got) != c.want {
@@ -46,9 +49,12 @@ func TestChecksumIsTheOneOfTheStandard(t *testing.T) {
 
 func TestAnAlteredFrameOrOneOfAnotherLifeIsNoise(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		f := frame{kind: data, place: place{3, 0}, last: true, index: 9, data: rapid.SliceOfN(rapid.Byte(), 1, fragmentSize).Draw(t, "data")}
+		f := frame{kind: data, transferID: transferID{3, 0}, last: true, index: 9,
+			data: rapid.SliceOfN(rapid.Byte(), 1, fragmentSize).Draw(t, "data")}
 		raw := f.append(nil, session)
-		for _, l := range []life{{caller: false, own: session.own, other: session.other}, {caller: true, own: session.own + 1, other: session.other}, {caller: true, own: session.own, other: session.other ^ 1<<31}} {
+		for _, l := range []checksumContext{{caller: false, own: session.own, other: session.other},
+			{caller: true, own: session.own + 1, other: session.other},
+			{caller: true, own: session.own, other: session.other ^ 1<<31}} {
 			if _, ok := parse(raw, l); ok {
 				t.Fatalf("taken in %+v", l)
 			}
@@ -77,7 +83,7 @@ func TestFragmentsTileAMessage(t *testing.T) {
 func TestANumberIsFoundNearAnother(t *testing.T) {
 	for at := range 1000 {
 		for to := at - 128; to < at+128; to++ {
-			if got := near(at, uint8(to)); got != to {
+			if got := unwrapIndex(at, uint8(to)); got != to {
 				t.Fatalf("%d near %d: %d", to, at, got)
 			}
 		}
@@ -91,7 +97,7 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 		now := time.Unix(0, 0)
 		m := New(Config{Caller: true, Epoch: 7})
 		h := frame{kind: hello, own: 9, known: 7}
-		m.Receive(now, h.append(nil, life{own: 9, other: 7}))
+		m.Receive(now, h.append(nil, checksumContext{own: 9, other: 7}))
 		id := uint64(0)
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {
 			if rapid.Bool().Draw(t, "say") {
@@ -107,7 +113,7 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 				}
 			}
 			for level, q := range m.queue {
-				if len(q) > 0 && m.free(fusion.Precedence(level)) {
+				if len(q) > 0 && m.hasSlot(fusion.Precedence(level)) {
 					best = min(best, level)
 				}
 			}
@@ -116,15 +122,17 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 				now = now.Add(time.Second)
 				continue
 			}
-			at := slices.IndexFunc(m.active, func(o *outgoing) bool { return o.place.slot == raw[0]&slotMask })
+			at := slices.IndexFunc(m.active, func(o *outgoing) bool { return o.transfer.slot == raw[0]&slotMask })
 			if got := int(m.active[at].level); got != best {
 				t.Fatalf("a fragment of level %d went, one of level %d could have", got, best)
 			}
-			now = now.Add(m.air(len(raw)))
+			now = now.Add(m.airTime(len(raw)))
 			if in := rapid.IntRange(0, 3).Draw(t, "report"); in == 0 {
 				o := m.active[rapid.IntRange(0, len(m.active)-1).Draw(t, "of")]
-				f := frame{kind: report, entries: []entry{{place: o.place, base: uint8(rapid.IntRange(o.base, o.next).Draw(t, "base"))}}}
-				m.Receive(now, f.append(nil, life{own: 9, other: 7}))
+				f := frame{kind: report,
+					entries: []entry{{transferID: o.transfer,
+						base: uint8(rapid.IntRange(o.base, o.next).Draw(t, "base"))}}}
+				m.Receive(now, f.append(nil, checksumContext{own: 9, other: 7}))
 			}
 		}
 	})
@@ -132,9 +140,10 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 
 // FuzzReceive gives octets with a valid checksum to an end that is in a session.
 func FuzzReceive(f *testing.F) {
-	for _, x := range []frame{{kind: poll, asked: []place{{3, 1}}}, {kind: report, entries: []entry{{place: place{0, 0}, base: 2, bitmap: []byte{1}}}},
-		{kind: data, index: 77, data: make([]byte, fragmentSize)}, {kind: hello, own: 9, known: 7, want: true}} {
-		raw := x.append(nil, life{own: 9, other: 7})
+	for _, x := range []frame{{kind: poll, polled: []transferID{{3, 1}}},
+		{kind: report, entries: []entry{{transferID: transferID{0, 0}, base: 2, bitmap: []byte{1}}}},
+		{kind: data, index: 77, data: make([]byte, fragmentSize)}, {kind: hello, own: 9, known: 7, wantsAnswer: true}} {
+		raw := x.append(nil, checksumContext{own: 9, other: 7})
 		f.Add(raw[:len(raw)-crcSize])
 	}
 	f.Fuzz(func(t *testing.T, octets []byte) {
@@ -144,7 +153,7 @@ func FuzzReceive(f *testing.F) {
 			now := time.Unix(0, 0)
 			m := New(Config{Caller: true, Epoch: 7, HalfDuplex: half})
 			h := frame{kind: hello, own: 9, known: 7}
-			m.Receive(now, h.append(nil, life{own: 9, other: 7}))
+			m.Receive(now, h.append(nil, checksumContext{own: 9, other: 7}))
 			if err := m.Send(now, 1, 4, make([]byte, 300)); err != nil {
 				t.Fatal(err)
 			}
@@ -152,9 +161,9 @@ func FuzzReceive(f *testing.F) {
 				n := min(len(octets), 1+int(octets[0])%(FrameSize-crcSize))
 				body := octets[:n]
 				octets = octets[n:]
-				l := life{own: 9, other: 7}
+				l := checksumContext{own: 9, other: 7}
 				if body[0]>>typeShift&3 == byte(hello) && body[0]&dataBit == 0 {
-					l = life{}
+					l = checksumContext{}
 				}
 				m.Receive(now, binary.BigEndian.AppendUint16(bytes.Clone(body), checksum(body, l)))
 				now = now.Add(time.Second)
@@ -164,7 +173,7 @@ func FuzzReceive(f *testing.F) {
 				m.Due(now)
 			}
 			for i := range m.incoming {
-				if in := &m.incoming[i]; len(in.data) > MaxMessage || len(in.there) > maxFragments {
+				if in := &m.incoming[i]; len(in.data) > MaxMessage || len(in.arrived) > maxFragments {
 					t.Fatalf("slot %d holds %d octets", i, len(in.data))
 				}
 			}

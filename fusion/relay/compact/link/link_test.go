@@ -11,7 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/compact/link"
-	"github.com/guantong-net/guantong/testbed/thin"
+	"github.com/guantong-net/guantong/testbed/fault/thin"
 )
 
 var start = time.Date(2026, 8, 1, 0, 0, 0, 0, time.UTC)

@@ -33,15 +33,15 @@ func (c *Config) defaults() {
 }
 
 const (
-	levels     = int(fusion.Routine) + 1
-	reserved   = 4 // slots that only flash and above may take
-	deaf       = 3 // after so many attempts without an answer, only attempts are sent
-	hurry      = 4 // frames of flash that may go before a waiting report
-	shortFrame = 8 // octets of a typical report
-	reportGap  = 8 // fragments after which a report is due
+	levels               = int(fusion.Routine) + 1
+	reserved             = 4 // slots that only flash and above may take
+	maxMisses            = 3 // after so many attempts without an answer, only attempts are sent
+	maxFlashBeforeReport = 4 // frames of flash that may go before a waiting report
+	shortFrame           = 8 // octets of a typical report
+	reportGap            = 8 // fragments after which a report is due
 
 	turnOctets = 8 * FrameSize    // half duplex: what an end sends in one turn
-	patience   = 30 * time.Second // longest time between attempts to reach an end that doesn't answer
+	maxBackoff = 30 * time.Second // longest time between attempts to reach an end that doesn't answer
 	maxQueue   = 1 << 20          // octets of unacknowledged messages; twice as many for flash and above
 )
 
@@ -56,34 +56,34 @@ type Machine struct {
 	cfg   Config
 	stats Stats
 
-	peer      uint32 // the other end's epoch; 0: unknown
-	up        bool   // the other end knows our epoch
-	greet     bool   // the other end has asked for our epoch
-	helloAt   time.Time
-	misses    int // attempts since the other end was last heard
-	nonce     uint32
-	seq       uint64 // counts the frames sent
-	pollSeq   uint64
-	hurried   int
-	order     uint64
-	octets    int // octets of unacknowledged messages
-	queue     [levels][]*outgoing
-	active    []*outgoing // messages in slots, the most urgent and oldest first
-	parity    [slots]uint8
-	used      [slots]bool
-	nextSlot  uint8
-	incoming  [slots]incoming
-	delivered [][]byte
-	done      []uint64
-	turn      turn
-	flight    int // how many fragments of a message may be sent after the first unconfirmed one
+	peer             uint32 // the other end's epoch; 0: unknown
+	up               bool   // the other end knows our epoch
+	owesHello        bool   // the other end has asked for our epoch
+	helloAt          time.Time
+	misses           int // attempts since the other end was last heard
+	nonce            uint32
+	seq              uint64 // counts the frames sent
+	pollSeq          uint64
+	flashSinceReport int
+	order            uint64
+	octets           int // octets of unacknowledged messages
+	queue            [levels][]*outgoing
+	active           []*outgoing // messages in slots, the most urgent and oldest first
+	parity           [slots]uint8
+	used             [slots]bool
+	nextSlot         uint8
+	incoming         [slots]incoming
+	delivered        [][]byte
+	done             []uint64
+	turn             turn
+	flight           int // how many fragments of a message may be sent after the first unconfirmed one
 }
 
 // New makes an end of a link without messages.
 func New(cfg Config) *Machine {
 	cfg.defaults()
 	m := &Machine{cfg: cfg, nonce: cfg.Epoch}
-	m.flight = min(window, 2*reportGap+1+int(cfg.RoundTrip/m.air(FrameSize)))
+	m.flight = min(window, 2*reportGap+1+int(cfg.RoundTrip/m.airTime(FrameSize)))
 	return m
 }
 
@@ -110,7 +110,7 @@ func (m *Machine) Send(now time.Time, id uint64, level fusion.Precedence, messag
 	m.order++
 	o := &outgoing{id: id, level: level, order: m.order, data: message, fragments: make([]fragment, fragments(len(message)))}
 	m.queue[level] = append(m.queue[level], o)
-	if level <= fusion.Flash && m.misses >= deaf && m.helloAt.After(now) {
+	if level <= fusion.Flash && m.misses >= maxMisses && m.helloAt.After(now) {
 		m.helloAt = now
 	}
 	return nil
@@ -131,26 +131,26 @@ func (m *Machine) Drop(id uint64) bool {
 
 // Receive processes a frame from the path. It returns the messages that are complete now, in order.
 func (m *Machine) Receive(now time.Time, octets []byte) [][]byte {
-	f, ok := parse(octets, life{caller: !m.cfg.Caller, own: m.peer, other: m.cfg.Epoch})
+	f, ok := parse(octets, checksumContext{caller: !m.cfg.Caller, own: m.peer, other: m.cfg.Epoch})
 	if !ok || f.kind != hello && m.peer == 0 {
 		m.stats.Noise++
 		return nil
 	}
 	m.delivered = nil
 	if f.kind == hello {
-		m.meet(now, &f)
+		m.handleHello(now, &f)
 	} else {
-		m.heard(now)
+		m.noteHeard(now)
 		switch f.kind {
 		case data:
-			m.take(&f)
+			m.handleFragment(&f)
 		case poll:
-			m.polled(&f)
+			m.handlePoll(&f)
 		default:
-			m.reported(now, &f)
+			m.handleReport(now, &f)
 		}
 	}
-	m.hear(now, f.over)
+	m.updateTurn(now, f.over)
 	return m.delivered
 }
 
@@ -188,17 +188,17 @@ func (m *Machine) Next(now time.Time, room int) []byte {
 		return nil
 	}
 	f := s.frame
-	size := len(f.append(nil, life{}))
+	size := len(f.append(nil, checksumContext{}))
 	if size > room {
 		return nil
 	}
-	s.sent(now.Add(m.air(size)))
+	s.sent(now.Add(m.airTime(size)))
 	m.handOver(now, &f, size)
-	return f.append(make([]byte, 0, size), life{caller: m.cfg.Caller, own: m.cfg.Epoch, other: m.peer})
+	return f.append(make([]byte, 0, size), checksumContext{caller: m.cfg.Caller, own: m.cfg.Epoch, other: m.peer})
 }
 
-// air returns how long it takes to send octets.
-func (m *Machine) air(octets int) time.Duration {
+// airTime returns how long it takes to send octets.
+func (m *Machine) airTime(octets int) time.Duration {
 	return time.Duration(octets) * 8 * time.Second / time.Duration(m.cfg.Rate)
 }
 
@@ -206,40 +206,40 @@ func (m *Machine) air(octets int) time.Duration {
 // its own or, in half duplex, a turn.
 func (m *Machine) answerTime() time.Duration {
 	if m.cfg.HalfDuplex {
-		return m.cfg.RoundTrip + m.air(3*FrameSize)
+		return m.cfg.RoundTrip + m.airTime(3*FrameSize)
 	}
-	return m.cfg.RoundTrip + m.air(FrameSize+shortFrame)
+	return m.cfg.RoundTrip + m.airTime(FrameSize+shortFrame)
 }
 
 // backoff returns the time until the next attempt. It doubles each time and differs between the ends, so that
 // they don't always collide.
 func (m *Machine) backoff() time.Duration {
-	d := min(m.answerTime()<<min(max(m.misses-1, 0), 8), patience)
+	d := min(m.answerTime()<<min(max(m.misses-1, 0), 8), maxBackoff)
 	m.nonce = m.nonce*1664525 + 1013904223
 	part := time.Duration(m.nonce>>24) * d / 1024
 	if !m.cfg.Caller {
-		part += m.air(2*FrameSize) + d/4
+		part += m.airTime(2*FrameSize) + d/4
 	}
-	return min(d, patience*2/3) + part
+	return min(d, maxBackoff*2/3) + part
 }
 
-// meet processes a hello.
-func (m *Machine) meet(now time.Time, f *frame) {
+// handleHello processes a hello.
+func (m *Machine) handleHello(now time.Time, f *frame) {
 	if f.own != m.peer {
 		m.peer, m.up = f.own, false
 		m.incoming = [slots]incoming{}
 		m.restart()
 	}
-	m.greet = m.greet || f.want
+	m.owesHello = m.owesHello || f.wantsAnswer
 	if m.up = f.known == m.cfg.Epoch; m.up {
-		m.heard(now)
+		m.noteHeard(now)
 	}
 }
 
-// heard notes that the other end is there and knows our epoch.
-func (m *Machine) heard(now time.Time) {
-	if m.misses >= deaf {
-		m.askAll(now)
+// noteHeard notes that the other end is there and knows our epoch.
+func (m *Machine) noteHeard(now time.Time) {
+	if m.misses >= maxMisses {
+		m.pollAll(now)
 	}
 	m.misses, m.up = 0, true
 }

@@ -7,21 +7,21 @@ import (
 
 // incoming is the transfer in one of the other end's slots.
 type incoming struct {
-	begun  bool
-	parity uint8
-	whole  bool
-	data   []byte
-	there  []bool
-	count  int
-	end    int  // number of fragments; 0: not known yet
-	base   int  // the first missing fragment
-	fresh  int  // fragments since our last report
-	tell   bool // a report is due
-	asked  bool // and was requested by a poll
+	begun     bool
+	parity    uint8
+	complete  bool
+	data      []byte
+	arrived   []bool
+	count     int
+	end       int  // number of fragments; 0: not known yet
+	base      int  // the first missing fragment
+	fresh     int  // fragments since our last report
+	reportDue bool // a report is due
+	polled    bool // and was requested by a poll
 }
 
-// open returns the transfer at a place. It ends the slot's previous transfer.
-func (m *Machine) open(p place) *incoming {
+// open returns the transfer with an ID. It ends the slot's previous transfer.
+func (m *Machine) open(p transferID) *incoming {
 	in := &m.incoming[p.slot]
 	if !in.begun || in.parity != p.parity {
 		*in = incoming{begun: true, parity: p.parity}
@@ -29,71 +29,71 @@ func (m *Machine) open(p place) *incoming {
 	return in
 }
 
-// take processes a fragment.
-func (m *Machine) take(f *frame) {
-	in := m.open(f.place)
-	index := near(in.base, f.index)
-	if in.whole || index < len(in.there) && (index < 0 || in.there[index]) {
-		in.tell = true // our report was lost
+// handleFragment processes a fragment.
+func (m *Machine) handleFragment(f *frame) {
+	in := m.open(f.transferID)
+	index := unwrapIndex(in.base, f.index)
+	if in.complete || index < len(in.arrived) && (index < 0 || in.arrived[index]) {
+		in.reportDue = true // our report was lost
 		return
 	}
-	if in.end > 0 && (index >= in.end || f.last) || f.last && index < len(in.there)-1 || index >= maxFragments {
+	if in.end > 0 && (index >= in.end || f.last) || f.last && index < len(in.arrived)-1 || index >= maxFragments {
 		m.stats.Noise++
 		return
 	}
-	gap := index > len(in.there)
+	gap := index > len(in.arrived)
 	from, to := index*fragmentSize, index*fragmentSize+len(f.data)
 	if to > len(in.data) {
 		in.data = append(in.data, make([]byte, to-len(in.data))...)
-		in.there = append(in.there, make([]bool, index+1-len(in.there))...)
+		in.arrived = append(in.arrived, make([]bool, index+1-len(in.arrived))...)
 	}
 	copy(in.data[from:to], f.data)
-	in.there[index] = true
+	in.arrived[index] = true
 	in.count++
 	in.fresh++
 	if f.last {
 		in.end = index + 1
 	}
-	for in.base < len(in.there) && in.there[in.base] {
+	for in.base < len(in.arrived) && in.arrived[in.base] {
 		in.base++
 	}
 	if in.count == in.end {
 		m.delivered = append(m.delivered, in.data)
-		*in = incoming{begun: true, parity: in.parity, whole: true, tell: true}
+		*in = incoming{begun: true, parity: in.parity, complete: true, reportDue: true}
 		return
 	}
-	in.tell = in.tell || gap || in.fresh >= reportGap
+	in.reportDue = in.reportDue || gap || in.fresh >= reportGap
 }
 
-// polled processes a poll.
-func (m *Machine) polled(f *frame) {
-	for _, p := range f.asked {
+// handlePoll processes a poll.
+func (m *Machine) handlePoll(f *frame) {
+	for _, p := range f.polled {
 		in := m.open(p)
-		in.tell, in.asked = true, true
+		in.reportDue, in.polled = true, true
 	}
 }
 
-// tellAll makes a turn's reports cover every incomplete message.
-func (m *Machine) tellAll() {
+// reportAll makes a turn's reports cover every incomplete message.
+func (m *Machine) reportAll() {
 	for i := range m.incoming {
 		in := &m.incoming[i]
-		in.tell = in.tell || in.begun && !in.whole
+		in.reportDue = in.reportDue || in.begun && !in.complete
 	}
 }
 
-// reports reports whether a report is due.
-func (m *Machine) reports() bool {
-	return slices.ContainsFunc(m.incoming[:], func(in incoming) bool { return in.tell })
+// reportDue reports whether a report is due.
+func (m *Machine) reportDue() bool {
+	return slices.ContainsFunc(m.incoming[:], func(in incoming) bool { return in.reportDue })
 }
 
 // report returns a report about as many transfers as fit into a frame.
-func (m *Machine) report() sending {
+func (m *Machine) report() pendingFrame {
 	f := frame{kind: report}
 	size := 1 + crcSize
 	var told []*incoming
 	for i := range m.incoming {
 		in := &m.incoming[i]
-		if !in.tell {
+		if !in.reportDue {
 			continue
 		}
 		e := in.entry(uint8(i))
@@ -101,22 +101,22 @@ func (m *Machine) report() sending {
 			break
 		}
 		f.entries, told = append(f.entries, e), append(told, in)
-		if in.asked {
+		if in.polled {
 			f.kind = answer
 		}
 	}
-	return sending{f, func(time.Time) {
-		m.hurried = 0
+	return pendingFrame{f, func(time.Time) {
+		m.flashSinceReport = 0
 		for _, in := range told {
-			in.tell, in.asked, in.fresh = false, false, 0
+			in.reportDue, in.polled, in.fresh = false, false, 0
 		}
 	}}
 }
 
 func (in *incoming) entry(slot uint8) entry {
-	e := entry{place: place{slot, in.parity}, whole: in.whole, base: uint8(in.base)}
-	for i := in.base + 1; i < min(len(in.there), in.base+window); i++ {
-		if !in.there[i] {
+	e := entry{transferID: transferID{slot, in.parity}, complete: in.complete, base: uint8(in.base)}
+	for i := in.base + 1; i < min(len(in.arrived), in.base+window); i++ {
+		if !in.arrived[i] {
 			continue
 		}
 		bit := i - in.base - 1

@@ -10,7 +10,7 @@ import (
 // fragment is the state of one of our fragments.
 type fragment struct {
 	first, latest uint64 // numbers of the frames that sent it; 0: never
-	there, lost   bool
+	arrived, lost bool
 }
 
 // outgoing is a message that we send.
@@ -20,41 +20,41 @@ type outgoing struct {
 	order     uint64
 	data      []byte
 	fragments []fragment
-	place     place
+	transfer  transferID
 	base      int       // the first fragment that isn't confirmed
 	next      int       // the first fragment that was never sent
-	ask       time.Time // when to ask how much has arrived
+	pollAt    time.Time // when to ask how much has arrived
 }
 
 // ready returns the next fragment to send. Ok is false if there is none, or if it must wait for a report.
 func (o *outgoing) ready(flight int) (index int, ok bool) {
 	for i := o.base; i < o.next; i++ {
-		if o.fragments[i].lost && !o.fragments[i].there {
+		if o.fragments[i].lost && !o.fragments[i].arrived {
 			return i, true
 		}
 	}
 	return o.next, o.next < len(o.fragments) && o.next < o.base+flight
 }
 
-// sending is a frame, with a function to call when it is sent. Ends is when its last octet leaves.
-type sending struct {
+// pendingFrame is a frame, with a function to call when it is sent. Ends is when its last octet leaves.
+type pendingFrame struct {
 	frame frame
 	sent  func(ends time.Time)
 }
 
 // choose returns what is sent next.
-func (m *Machine) choose(now time.Time) (sending, bool) {
-	if m.greet {
+func (m *Machine) choose(now time.Time) (pendingFrame, bool) {
+	if m.owesHello {
 		return m.hello(now), true
 	}
-	if !m.up || m.misses >= deaf {
+	if !m.up || m.misses >= maxMisses {
 		if m.Idle() || now.Before(m.helloAt) {
-			return sending{}, false
+			return pendingFrame{}, false
 		}
 		return m.hello(now), true
 	}
-	reports, asks := m.reports(), len(m.late(now)) > 0
-	if !reports && !asks || m.hurried < hurry {
+	reports, asks := m.reportDue(), len(m.overdue(now)) > 0
+	if !reports && !asks || m.flashSinceReport < maxFlashBeforeReport {
 		if s, ok := m.fragment(fusion.Flash); ok {
 			return s, true
 		}
@@ -70,32 +70,32 @@ func (m *Machine) choose(now time.Time) (sending, bool) {
 
 // Due returns when Next will have something to send if nothing else happens. Ok is false if never.
 func (m *Machine) Due(now time.Time) (at time.Time, ok bool) {
-	if at, ok = m.ripe(now); !ok || !m.cfg.HalfDuplex {
+	if at, ok = m.dueFullDuplex(now); !ok || !m.cfg.HalfDuplex {
 		return at, ok
 	}
 	switch t := &m.turn; {
-	case t.whose == theirs && t.deadline.After(at):
+	case t.owner == theirs && t.deadline.After(at):
 		at = t.deadline
-	case t.whose == nobody && t.after.After(at):
+	case t.owner == nobody && t.after.After(at):
 		at = t.after
 	}
 	return at, true
 }
 
-// ripe is Due without the turns of half duplex.
-func (m *Machine) ripe(now time.Time) (at time.Time, ok bool) {
-	if m.greet {
+// dueFullDuplex is Due without the turns of half duplex.
+func (m *Machine) dueFullDuplex(now time.Time) (at time.Time, ok bool) {
+	if m.owesHello {
 		return now, true
 	}
-	if !m.up || m.misses >= deaf {
+	if !m.up || m.misses >= maxMisses {
 		return later(m.helloAt, now), !m.Idle()
 	}
 	if _, ok := m.choose(now); ok {
 		return now, true
 	}
 	for _, o := range m.active {
-		if !ok || o.ask.Before(at) {
-			at, ok = o.ask, true
+		if !ok || o.pollAt.Before(at) {
+			at, ok = o.pollAt, true
 		}
 	}
 	return later(at, now), ok
@@ -109,10 +109,10 @@ func later(a, b time.Time) time.Time {
 }
 
 // hello returns a hello frame. It counts as an attempt to reach the other end, unless that end asked for it.
-func (m *Machine) hello(now time.Time) sending {
-	want := !m.up || m.misses >= deaf
-	return sending{frame{kind: hello, own: m.cfg.Epoch, known: m.peer, want: want}, func(ends time.Time) {
-		m.greet = false
+func (m *Machine) hello(now time.Time) pendingFrame {
+	want := !m.up || m.misses >= maxMisses
+	return pendingFrame{frame{kind: hello, own: m.cfg.Epoch, known: m.peer, wantsAnswer: want}, func(ends time.Time) {
+		m.owesHello = false
 		if want {
 			m.attempt(ends)
 		}
@@ -129,7 +129,7 @@ func (m *Machine) attempt(ends time.Time) {
 }
 
 // fragment returns the most urgent fragment that can be sent, of a message with at least that precedence.
-func (m *Machine) fragment(floor fusion.Precedence) (sending, bool) {
+func (m *Machine) fragment(floor fusion.Precedence) (pendingFrame, bool) {
 	if m.cfg.WholeMessages {
 		for _, o := range m.active {
 			if i, ok := o.ready(m.flight); ok && o.next > 0 && o.next < len(o.fragments) {
@@ -144,31 +144,31 @@ func (m *Machine) fragment(floor fusion.Precedence) (sending, bool) {
 				return m.sendFragment(m.active[at], i), true
 			}
 		}
-		if len(m.queue[level]) > 0 && m.free(level) {
+		if len(m.queue[level]) > 0 && m.hasSlot(level) {
 			return m.sendFragment(m.queue[level][0], 0), true
 		}
 	}
-	return sending{}, false
+	return pendingFrame{}, false
 }
 
-// free reports whether there is a slot for a message of that level.
-func (m *Machine) free(level fusion.Precedence) bool {
+// hasSlot reports whether there is a slot for a message of that level.
+func (m *Machine) hasSlot(level fusion.Precedence) bool {
 	if level <= fusion.Flash {
 		return len(m.active) < slots
 	}
 	return len(m.active) < slots-reserved
 }
 
-func (m *Machine) sendFragment(o *outgoing, i int) sending {
-	f := frame{kind: data, last: i == len(o.fragments)-1, index: uint8(i), place: o.place}
+func (m *Machine) sendFragment(o *outgoing, i int) pendingFrame {
+	f := frame{kind: data, last: i == len(o.fragments)-1, index: uint8(i), transferID: o.transfer}
 	waits := !slices.Contains(m.active, o)
 	if waits {
-		f.place = m.vacant()
+		f.transferID = m.vacant()
 	}
 	f.data = o.data[i*fragmentSize : min((i+1)*fragmentSize, len(o.data))]
-	return sending{f, func(ends time.Time) {
+	return pendingFrame{f, func(ends time.Time) {
 		if waits {
-			m.begin(o, f.place)
+			m.begin(o, f.transferID)
 		}
 		m.seq++
 		x := &o.fragments[i]
@@ -179,25 +179,25 @@ func (m *Machine) sendFragment(o *outgoing, i int) sending {
 		}
 		x.latest, x.lost = m.seq, false
 		o.next = max(o.next, i+1)
-		o.ask = ends.Add(m.answerTime())
-		if m.hurried++; !m.reports() {
-			m.hurried = 0
+		o.pollAt = ends.Add(m.answerTime())
+		if m.flashSinceReport++; !m.reportDue() {
+			m.flashSinceReport = 0
 		}
 	}}
 }
 
 // vacant returns the slot for a new message.
-func (m *Machine) vacant() place {
+func (m *Machine) vacant() transferID {
 	s := m.nextSlot
 	for m.used[s] {
 		s = (s + 1) % slots
 	}
-	return place{s, m.parity[s]}
+	return transferID{s, m.parity[s]}
 }
 
-func (m *Machine) begin(o *outgoing, p place) {
+func (m *Machine) begin(o *outgoing, p transferID) {
 	m.queue[o.level] = m.queue[o.level][1:]
-	o.place = p
+	o.transfer = p
 	m.used[p.slot], m.nextSlot = true, (p.slot+1)%slots
 	at, _ := slices.BinarySearchFunc(m.active, o, func(a, b *outgoing) int {
 		if a.level != b.level {
@@ -208,10 +208,10 @@ func (m *Machine) begin(o *outgoing, p place) {
 	m.active = slices.Insert(m.active, at, o)
 }
 
-// late returns the messages that have been sent and not reported on for too long.
-func (m *Machine) late(now time.Time) (due []*outgoing) {
+// overdue returns the messages that have been sent and not reported on for too long.
+func (m *Machine) overdue(now time.Time) (due []*outgoing) {
 	for _, o := range m.active {
-		if _, more := o.ready(m.flight); !more && !now.Before(o.ask) {
+		if _, more := o.ready(m.flight); !more && !now.Before(o.pollAt) {
 			due = append(due, o)
 		}
 	}
@@ -219,31 +219,31 @@ func (m *Machine) late(now time.Time) (due []*outgoing) {
 }
 
 // poll asks how much of them has arrived.
-func (m *Machine) poll(now time.Time) sending {
-	f, due := frame{kind: poll}, m.late(now)
+func (m *Machine) poll(now time.Time) pendingFrame {
+	f, due := frame{kind: poll}, m.overdue(now)
 	for _, o := range due {
-		f.asked = append(f.asked, o.place)
+		f.polled = append(f.polled, o.transfer)
 	}
-	return sending{f, func(ends time.Time) {
+	return pendingFrame{f, func(ends time.Time) {
 		m.seq++
 		m.pollSeq = m.seq
 		m.attempt(ends)
 		for _, o := range due {
-			o.ask = m.helloAt
+			o.pollAt = m.helloAt
 		}
-		m.hurried = 0
+		m.flashSinceReport = 0
 	}}
 }
 
-// askAll makes the next frame ask about everything that is being sent.
-func (m *Machine) askAll(now time.Time) {
+// pollAll makes the next frame ask about everything that is being sent.
+func (m *Machine) pollAll(now time.Time) {
 	for _, o := range m.active {
-		o.ask = now
+		o.pollAt = now
 	}
 }
 
-// reported processes a report.
-func (m *Machine) reported(now time.Time, f *frame) {
+// handleReport processes a report.
+func (m *Machine) handleReport(now time.Time, f *frame) {
 	// Missing fragments that were sent before this frame are lost, because the path keeps order.
 	high := uint64(0)
 	switch {
@@ -256,16 +256,16 @@ func (m *Machine) reported(now time.Time, f *frame) {
 	var bases []int
 	for i := range f.entries {
 		e := &f.entries[i]
-		at := slices.IndexFunc(m.active, func(o *outgoing) bool { return o.place == e.place })
+		at := slices.IndexFunc(m.active, func(o *outgoing) bool { return o.transfer == e.transferID })
 		if at < 0 {
 			continue
 		}
 		o := m.active[at]
-		base := near(o.base, e.base)
-		if !e.whole && base > o.next {
+		base := unwrapIndex(o.base, e.base)
+		if !e.complete && base > o.next {
 			continue
 		}
-		high = max(high, o.note(e, base))
+		high = max(high, o.markArrived(e, base))
 		if o.base == len(o.fragments) {
 			m.finish(at)
 			continue
@@ -273,42 +273,43 @@ func (m *Machine) reported(now time.Time, f *frame) {
 		spoken, bases = append(spoken, o), append(bases, base)
 	}
 	for i, o := range spoken {
-		o.miss(bases[i], high)
-		o.ask = now.Add(m.answerTime())
+		o.markLost(bases[i], high)
+		o.pollAt = now.Add(m.answerTime())
 	}
 }
 
-// note marks the fragments that have arrived, and returns the latest frame that is known to have arrived.
-func (o *outgoing) note(e *entry, base int) (high uint64) {
+// markArrived marks the fragments that have arrived, and returns the latest frame that is known to have
+// arrived.
+func (o *outgoing) markArrived(e *entry, base int) (high uint64) {
 	for i := o.base; i < o.next; i++ {
 		x := &o.fragments[i]
-		if x.there || !e.has(i-base) {
+		if x.arrived || !e.has(i-base) {
 			continue
 		}
-		x.there = true
+		x.arrived = true
 		if x.first == x.latest { // if it was sent twice, nobody knows which one arrived
 			high = max(high, x.latest)
 		}
 	}
-	for o.base < o.next && o.fragments[o.base].there {
+	for o.base < o.next && o.fragments[o.base].arrived {
 		o.base++
 	}
 	return high
 }
 
-// miss marks fragments as lost if the entry lacks them although a later frame has arrived.
-func (o *outgoing) miss(base int, high uint64) {
+// markLost marks fragments as lost if the entry lacks them although a later frame has arrived.
+func (o *outgoing) markLost(base int, high uint64) {
 	for i := o.base; i < min(o.next, base+window); i++ {
 		x := &o.fragments[i]
-		x.lost = x.lost || !x.there && x.latest < high
+		x.lost = x.lost || !x.arrived && x.latest < high
 	}
 }
 
 func (m *Machine) finish(at int) {
 	o := m.active[at]
 	m.active = slices.Delete(m.active, at, at+1)
-	m.used[o.place.slot] = false
-	m.parity[o.place.slot] ^= 1
+	m.used[o.transfer.slot] = false
+	m.parity[o.transfer.slot] ^= 1
 	m.octets -= len(o.data)
 	m.done = append(m.done, o.id)
 }
@@ -317,7 +318,7 @@ func (m *Machine) finish(at int) {
 func (m *Machine) restart() {
 	for _, o := range slices.Backward(m.active) {
 		clear(o.fragments)
-		o.base, o.next, o.ask = 0, 0, time.Time{}
+		o.base, o.next, o.pollAt = 0, 0, time.Time{}
 		m.queue[o.level] = slices.Insert(m.queue[o.level], 0, o)
 	}
 	m.active, m.parity, m.used = nil, [slots]uint8{}, [slots]bool{}

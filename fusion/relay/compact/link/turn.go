@@ -2,18 +2,18 @@ package link
 
 import "time"
 
-// whose says who may send on a half-duplex path.
-type whose uint8
+// turnOwner says who may send on a half-duplex path.
+type turnOwner uint8
 
 const (
-	nobody whose = iota // either end may begin
+	nobody turnOwner = iota // either end may begin
 	ours
 	theirs // until deadline
 )
 
 // turn is the state of a half-duplex path.
 type turn struct {
-	whose    whose
+	owner    turnOwner
 	after    time.Time // nobody: we don't begin before this time
 	deadline time.Time // theirs: if they haven't sent by then, the turn is over
 	used     int       // octets that we have sent in our turn
@@ -23,13 +23,13 @@ type turn struct {
 // mayTalk reports whether we may send a frame.
 func (m *Machine) mayTalk(now time.Time) bool {
 	t := &m.turn
-	if t.whose == theirs {
+	if t.owner == theirs {
 		if now.Before(t.deadline) {
 			return false
 		}
 		m.giveUp(now)
 	}
-	if t.whose == nobody {
+	if t.owner == nobody {
 		if now.Before(t.after) {
 			return false
 		}
@@ -41,27 +41,27 @@ func (m *Machine) mayTalk(now time.Time) bool {
 // giveUp ends the other end's turn, because it didn't answer or didn't pass the turn back.
 func (m *Machine) giveUp(now time.Time) {
 	t := &m.turn
-	t.whose, t.after = nobody, now
+	t.owner, t.after = nobody, now
 	if !t.spoke {
 		m.misses++
 		t.after = now.Add(m.backoff())
 		m.helloAt = t.after
-		m.askAll(t.after)
+		m.pollAll(t.after)
 	}
 }
 
 // fallSilent ends our turn when we have nothing to send.
 func (m *Machine) fallSilent(now time.Time) {
-	if m.turn.whose == ours {
-		m.quiet(now)
+	if m.turn.owner == ours {
+		m.freePath(now)
 	}
 }
 
-// quiet frees the path. The caller may begin first.
-func (m *Machine) quiet(now time.Time) {
-	m.turn.whose, m.turn.after = nobody, now.Add(m.cfg.RoundTrip)
+// freePath frees the path. The caller may begin first.
+func (m *Machine) freePath(now time.Time) {
+	m.turn.owner, m.turn.after = nobody, now.Add(m.cfg.RoundTrip)
 	if !m.cfg.Caller {
-		m.turn.after = m.turn.after.Add(m.air(2 * FrameSize))
+		m.turn.after = m.turn.after.Add(m.airTime(2 * FrameSize))
 	}
 }
 
@@ -71,30 +71,30 @@ func (m *Machine) handOver(now time.Time, f *frame, size int) {
 		return
 	}
 	t := &m.turn
-	ends := now.Add(m.air(size))
-	t.whose, t.used = ours, t.used+size
+	ends := now.Add(m.airTime(size))
+	t.owner, t.used = ours, t.used+size
 	_, more := m.choose(ends)
 	if more && t.used+FrameSize <= turnOctets {
 		return
 	}
 	f.over = true
-	if m.Idle() && !f.want {
-		m.quiet(ends)
+	if m.Idle() && !f.wantsAnswer {
+		m.freePath(ends)
 		return
 	}
-	t.whose, t.spoke, t.deadline = theirs, false, ends.Add(m.cfg.RoundTrip+m.air(2*FrameSize))
+	t.owner, t.spoke, t.deadline = theirs, false, ends.Add(m.cfg.RoundTrip+m.airTime(2*FrameSize))
 }
 
-// hear updates the turn after a frame from the other end.
-func (m *Machine) hear(now time.Time, over bool) {
+// updateTurn updates the turn after a frame from the other end.
+func (m *Machine) updateTurn(now time.Time, over bool) {
 	if !m.cfg.HalfDuplex {
 		return
 	}
 	t := &m.turn
 	if over {
-		t.whose, t.used = ours, 0
-		m.tellAll()
+		t.owner, t.used = ours, 0
+		m.reportAll()
 		return
 	}
-	t.whose, t.spoke, t.deadline = theirs, true, now.Add(m.cfg.RoundTrip+m.air(FrameSize))
+	t.owner, t.spoke, t.deadline = theirs, true, now.Add(m.cfg.RoundTrip+m.airTime(FrameSize))
 }

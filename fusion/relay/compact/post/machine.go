@@ -21,7 +21,7 @@ const (
 	maxWaiting  = 256 << 10 // octets of frames that wait to be sent; twice as many for flash and above
 	maxKept     = 16        // frames that were sent in pieces, and may be requested again
 	maxPartials = 16        // incomplete incoming frames
-	maxAsks     = 4         // how often missing pieces are requested
+	maxNacks    = 4         // how often missing pieces are requested
 )
 
 // Errors of Send.
@@ -32,42 +32,42 @@ var (
 
 // outgoing is a frame that waits, or has waiting pieces.
 type outgoing struct {
-	id    uint64
-	level fusion.Precedence
-	order uint64
-	data  []byte
-	size  int // octets of a piece; 0: the frame is not split
-	name  name
-	left  []int // pieces to send
-	again bool  // pieces of it were requested: the frame was sent before
+	id             uint64
+	level          fusion.Precedence
+	order          uint64
+	data           []byte
+	size           int // octets of a piece; 0: the frame is not split
+	frameID        frameID
+	unsent         []int // pieces to send
+	retransmission bool  // pieces of it were requested: the frame was sent before
 }
 
 // partial is an incomplete incoming frame.
 type partial struct {
-	name   name
-	pieces [][]byte
-	count  int
-	ask    time.Time // when to request the rest
-	asks   int
+	frameID frameID
+	pieces  [][]byte
+	count   int
+	nackAt  time.Time // when to request the rest
+	nacks   int
 }
 
 // Machine is one end. Not safe for concurrent use.
 type Machine struct {
-	cfg      Config
-	order    uint64
-	octets   int
-	waiting  []*outgoing // the most urgent and oldest first
-	kept     []*outgoing
-	partials []*partial
-	done     []uint64
-	last     []taken // contents of the latest packet from Next
+	cfg        Config
+	order      uint64
+	octets     int
+	waiting    []*outgoing // the most urgent and oldest first
+	kept       []*outgoing
+	partials   []*partial
+	done       []uint64
+	lastPacket []packed // contents of the latest packet from Next
 }
 
-// taken is a part of an outgoing frame that is in a packet.
-type taken struct {
-	o     *outgoing
-	index int // the piece; -1: the whole frame
-	ask   *partial
+// packed is a part of an outgoing frame that is in a packet.
+type packed struct {
+	frame   *outgoing
+	index   int // the piece; -1: the whole frame
+	nackFor *partial
 }
 
 // New makes an end without frames.
@@ -78,7 +78,8 @@ func New(cfg Config) *Machine {
 
 // Send queues a frame. Once all of it was sent, Done returns its ID. The data must not change until then.
 func (m *Machine) Send(_ time.Time, id uint64, level fusion.Precedence, frame []byte) error {
-	if len(frame) == 0 || frame[0] >= many || !level.Valid() || len(frame) > maxPieces*(m.cfg.Packet-pieceHead) {
+	if len(frame) == 0 || frame[0] >= kindMany || !level.Valid() ||
+		len(frame) > maxPieces*(m.cfg.Packet-pieceHeaderSize) {
 		return ErrFrame
 	}
 	limit := maxWaiting
@@ -91,11 +92,11 @@ func (m *Machine) Send(_ time.Time, id uint64, level fusion.Precedence, frame []
 	m.order++
 	o := &outgoing{id: id, level: level, order: m.order, data: frame}
 	if len(frame) > m.cfg.Packet {
-		o.size = m.cfg.Packet - pieceHead
+		o.size = m.cfg.Packet - pieceHeaderSize
 		n := (len(frame) + o.size - 1) / o.size
-		o.name = name{sumOf(frame), uint8(n - 1)}
+		o.frameID = frameID{sumOf(frame), uint8(n - 1)}
 		for i := range n {
-			o.left = append(o.left, i)
+			o.unsent = append(o.unsent, i)
 		}
 	}
 	m.queue(o)
@@ -116,43 +117,43 @@ func (m *Machine) queue(o *outgoing) {
 // Drop removes a frame that isn't needed any more. It returns false if the frame was sent, or if so few
 // pieces are left that the other end would request them as often.
 func (m *Machine) Drop(id uint64) bool {
-	i := slices.IndexFunc(m.waiting, func(o *outgoing) bool { return o.id == id && !o.again })
+	i := slices.IndexFunc(m.waiting, func(o *outgoing) bool { return o.id == id && !o.retransmission })
 	if i < 0 {
 		return false
 	}
 	o := m.waiting[i]
-	if n := len(o.left); o.size > 0 && n <= maxAsks && n <= int(o.name.last) {
+	if n := len(o.unsent); o.size > 0 && n <= maxNacks && n <= int(o.frameID.last) {
 		return false
 	}
 	m.octets -= len(o.data)
 	m.waiting = slices.Delete(m.waiting, i, i+1)
-	m.last = slices.DeleteFunc(m.last, func(t taken) bool { return t.o == o })
+	m.lastPacket = slices.DeleteFunc(m.lastPacket, func(t packed) bool { return t.frame == o })
 	return true
 }
 
 // Next returns the packet to send now and its precedence, or nil. The packet counts as sent unless Back is
 // called before the next Next.
 func (m *Machine) Next(now time.Time) (packet []byte, level fusion.Precedence) {
-	m.last = nil
+	m.lastPacket = nil
 	if len(m.waiting) == 0 {
-		return m.ask(now), fusion.Immediate
+		return m.nextNack(now), fusion.Immediate
 	}
 	o := m.waiting[0]
 	if o.size > 0 {
-		i := o.left[0]
-		m.take(taken{o: o, index: i})
-		return appendPiece(o.name, i, o.data[i*o.size:min((i+1)*o.size, len(o.data))]), o.level
+		i := o.unsent[0]
+		m.markSent(packed{frame: o, index: i})
+		return appendPiece(o.frameID, i, o.data[i*o.size:min((i+1)*o.size, len(o.data))]), o.level
 	}
-	m.take(taken{o: o, index: -1})
-	return m.share(now, o), o.level
+	m.markSent(packed{frame: o, index: -1})
+	return m.fillPacket(now, o), o.level
 }
 
-// share adds other frames that fit into the same packet, the most urgent first.
-func (m *Machine) share(now time.Time, first *outgoing) []byte {
+// fillPacket adds other frames that fit into the same packet, the most urgent first.
+func (m *Machine) fillPacket(now time.Time, first *outgoing) []byte {
 	packet, room := []byte(nil), m.cfg.Packet-1-lengthOf(first.data)
 	add := func(frame []byte) {
 		if packet == nil {
-			packet = appendFrame([]byte{many}, first.data)
+			packet = appendFrame([]byte{kindMany}, first.data)
 		}
 		packet = appendFrame(packet, frame)
 		room -= lengthOf(frame)
@@ -160,11 +161,11 @@ func (m *Machine) share(now time.Time, first *outgoing) []byte {
 	for _, o := range slices.Clone(m.waiting) {
 		if o.size == 0 && lengthOf(o.data) <= room {
 			add(o.data)
-			m.take(taken{o: o, index: -1})
+			m.markSent(packed{frame: o, index: -1})
 		}
 	}
-	if p := m.due(now); p != nil && room > pieceHead+maxPieces/8 {
-		add(m.ask(now))
+	if p := m.dueForNack(now); p != nil && room > pieceHeaderSize+maxPieces/8 {
+		add(m.nextNack(now))
 	}
 	if packet == nil {
 		return first.data
@@ -180,41 +181,41 @@ func appendFrame(b, frame []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(frame))), frame...)
 }
 
-// take notes that a packet contains something, which then no longer waits.
-func (m *Machine) take(t taken) {
-	m.last = append(m.last, t)
+// markSent notes that a packet contains something, which then no longer waits.
+func (m *Machine) markSent(t packed) {
+	m.lastPacket = append(m.lastPacket, t)
 	if t.index >= 0 {
-		if t.o.left = t.o.left[1:]; len(t.o.left) > 0 {
+		if t.frame.unsent = t.frame.unsent[1:]; len(t.frame.unsent) > 0 {
 			return
 		}
-		if m.kept = append(m.kept, t.o); len(m.kept) > maxKept {
+		if m.kept = append(m.kept, t.frame); len(m.kept) > maxKept {
 			m.kept = m.kept[1:]
 		}
 	}
-	m.waiting = slices.DeleteFunc(m.waiting, func(o *outgoing) bool { return o == t.o })
-	m.octets -= len(t.o.data)
-	if !t.o.again {
-		m.done = append(m.done, t.o.id)
+	m.waiting = slices.DeleteFunc(m.waiting, func(o *outgoing) bool { return o == t.frame })
+	m.octets -= len(t.frame.data)
+	if !t.frame.retransmission {
+		m.done = append(m.done, t.frame.id)
 	}
 }
 
 // Back says that the latest packet wasn't sent. Its contents wait again.
 func (m *Machine) Back() {
-	for _, t := range m.last {
+	for _, t := range m.lastPacket {
 		switch {
-		case t.ask != nil:
-			t.ask.ask, t.ask.asks = time.Time{}, t.ask.asks-1
+		case t.nackFor != nil:
+			t.nackFor.nackAt, t.nackFor.nacks = time.Time{}, t.nackFor.nacks-1
 			continue
 		case t.index >= 0:
-			t.o.left = slices.Insert(t.o.left, 0, t.index)
-			m.kept = slices.DeleteFunc(m.kept, func(o *outgoing) bool { return o == t.o })
+			t.frame.unsent = slices.Insert(t.frame.unsent, 0, t.index)
+			m.kept = slices.DeleteFunc(m.kept, func(o *outgoing) bool { return o == t.frame })
 		}
-		if !slices.Contains(m.waiting, t.o) {
-			m.queue(t.o)
-			m.done = slices.DeleteFunc(m.done, func(id uint64) bool { return id == t.o.id })
+		if !slices.Contains(m.waiting, t.frame) {
+			m.queue(t.frame)
+			m.done = slices.DeleteFunc(m.done, func(id uint64) bool { return id == t.frame.id })
 		}
 	}
-	m.last = nil
+	m.lastPacket = nil
 }
 
 // More reports whether something more urgent than that level waits.
@@ -235,8 +236,8 @@ func (m *Machine) Due(now time.Time) (at time.Time, ok bool) {
 		return now, true
 	}
 	for _, p := range m.partials {
-		if p.asks < maxAsks && (!ok || p.ask.Before(at)) {
-			at, ok = p.ask, true
+		if p.nacks < maxNacks && (!ok || p.nackAt.Before(at)) {
+			at, ok = p.nackAt, true
 		}
 	}
 	if at.Before(now) {

@@ -9,47 +9,47 @@ import (
 
 // The first octet of a packet that isn't simply a frame. Those of package compact's frames are lower.
 const (
-	many  = 0xf0 // several frames, each after its length
-	piece = 0xf1 // a piece of a frame that doesn't fit into a packet
-	lack  = 0xf2 // a request for missing pieces
+	kindMany  = 0xf0 // several frames, each after its length
+	kindPiece = 0xf1 // a piece of a frame that doesn't fit into a packet
+	kindNack  = 0xf2 // a request for missing pieces
 )
 
-// pieceHead is the size of a piece's head: kind, sum, index, and the last index.
-const pieceHead = 5
+// pieceHeaderSize is the size of a piece's header: kind, sum, index, and the last index.
+const pieceHeaderSize = 5
 
 const maxPieces = 256
 
-// name identifies a split frame. A repeated frame has the same name, so its pieces fill the gaps of the first
-// attempt.
-type name struct {
+// frameID identifies a split frame. A repeated frame has the same ID, so its pieces fill the gaps of the
+// first attempt.
+type frameID struct {
 	sum  uint16
 	last uint8 // index of the last piece
 }
 
 func sumOf(b []byte) uint16 { return bits.CRC16(0xffff, b) }
 
-func (n name) head(kind byte) []byte { return binary.BigEndian.AppendUint16([]byte{kind}, n.sum) }
+func (n frameID) header(kind byte) []byte { return binary.BigEndian.AppendUint16([]byte{kind}, n.sum) }
 
 // appendPiece returns the packet of a piece.
-func appendPiece(n name, index int, data []byte) []byte {
-	return slices.Concat(n.head(piece), []byte{byte(index), n.last}, data)
+func appendPiece(n frameID, index int, data []byte) []byte {
+	return slices.Concat(n.header(kindPiece), []byte{byte(index), n.last}, data)
 }
 
-// appendLack returns the request for missing pieces, with a bit for each piece.
-func appendLack(n name, missing []int) []byte {
+// appendNack returns the request for missing pieces, with a bit for each piece.
+func appendNack(n frameID, missing []int) []byte {
 	there := make([]byte, missing[len(missing)-1]/8+1)
 	for _, i := range missing {
 		there[i/8] |= 1 << (i % 8)
 	}
-	return slices.Concat(n.head(lack), []byte{n.last}, there)
+	return slices.Concat(n.header(kindNack), []byte{n.last}, there)
 }
 
-// parseLack decodes what appendLack wrote.
-func parseLack(b []byte) (n name, missing []int, ok bool) {
+// parseNack decodes what appendNack wrote.
+func parseNack(b []byte) (n frameID, missing []int, ok bool) {
 	if len(b) < 5 {
 		return n, nil, false
 	}
-	n = name{binary.BigEndian.Uint16(b[1:]), b[3]}
+	n = frameID{binary.BigEndian.Uint16(b[1:]), b[3]}
 	for i := range min(8*(len(b)-4), int(n.last)+1) {
 		if b[4+i/8]&(1<<(i%8)) != 0 {
 			missing = append(missing, i)

@@ -15,7 +15,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/guantong-net/guantong/testbed/thin"
+	"github.com/guantong-net/guantong/testbed/fault/thin"
 )
 
 func TestEmergencyMessagesAreSmall(t *testing.T) {

@@ -11,7 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/testbed/peer/gbcamera"
+	"github.com/guantong-net/guantong/testbed/check/needs"
+	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 	"github.com/guantong-net/guantong/transports/camera/gb28181/ps"
 )
 
@@ -67,6 +68,7 @@ func TestItReadsWhatCamerasSend(t *testing.T) {
 
 // ffmpeg's own stream is read octet for octet, whatever the size of the pieces.
 func TestItReadsWhatFFmpegWrites(t *testing.T) {
+	needs.Programs(t, "ffmpeg")
 	clip, err := gbcamera.Film(t.Context(), 1, "320x180")
 	if err != nil {
 		t.Fatal(err)
@@ -89,6 +91,7 @@ func TestItReadsWhatFFmpegWrites(t *testing.T) {
 
 // ffprobe finds every picture in what we write, and so does our own reader.
 func TestFFprobeReadsWhatWeWrite(t *testing.T) {
+	needs.Programs(t, "ffmpeg", "ffprobe")
 	clip, err := gbcamera.Film(t.Context(), 1, "320x180")
 	if err != nil {
 		t.Fatal(err)

@@ -1,0 +1,186 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/journal/mp4"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+func (s *Server) burstSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /bursts", handler: answer(s.listBursts),
+				query:   "group call talker from to before limit cursor carriages",
+				summary: "Recorded talk bursts, the newest first. `carriages=1` adds which other sites have each."},
+			{pattern: "GET /bursts/{id}", handler: withID(s.getBurst),
+				summary: "One talk burst. `late` marks another site's burst that wasn't heard here live, or only in " +
+					"part. `arrived` is when its recording came."},
+			{pattern: "GET /bursts/{id}/carriage", handler: withID(s.burstCarriage),
+				summary: "A burst's state at each other site: waiting, arrived (announced, but without its " +
+					"recording), live, late, gone (deleted here), expired or evicted."},
+			{pattern: "GET /bursts/{id}/audio", handler: download("audio/ogg", s.burstAudio),
+				timeout: downloadTimeout, query: "raw as",
+				summary: "A burst's recording as Ogg Opus. `as=mp4` gives MP4 for iPhones, and `raw=1` the stored " +
+					"form. Range requests work."},
+			{pattern: "POST /bursts/{id}/keep", handler: withIDBody(s.keepObject),
+				right: identity.Export, limit: 1 << 10,
+				summary: "Protect a burst from deletion by age, or end that."},
+			{pattern: "GET /export", handler: download("application/zip", s.export),
+				right: identity.Export, timeout: exportTimeout, query: "from to groups video sound talker",
+				summary: "Export a period as ZIP, with a manifest of hashes. `sound=1` gives only the speech: WAV " +
+					"files, and a table with names and Beijing time. `talker` limits that to one unit."},
+		},
+		events: eventRules{
+			"burst": seenIf((*visibility).burst),
+		},
+		files: filesOf((*state.View).Burst, (*visibility).burst),
+	}
+}
+
+func (s *Server) listBursts(r *http.Request) (wire.BurstPage, error) {
+	q := query{r: r}
+	f := state.BurstFilter{Group: q.number(s, "group"), Talker: q.number(s, "talker"), From: q.millis("from"), To: q.millis("to"), Limit: q.limit()}
+	call := q.id("call")
+	if q.err != nil {
+		return wire.BurstPage{}, q.err
+	}
+	ways := q.flag("carriages")
+	return see(s, callerOf(r), func(v *state.View, st *visibility) (out wire.BurstPage, err error) {
+		if f.Before, err = q.burstBefore(v); err != nil {
+			return out, err
+		}
+		if f.Group != 0 && !st.seesAll() && !st.groups[f.Group] {
+			return out, fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", f.Group)
+		}
+		found, err := bursts(v, st, f, func(b state.Burst) bool { return call.IsZero() || b.Call == call })
+		out.Items, out.Next = found.Items, found.Next
+		for _, b := range found.Items {
+			if err != nil || !ways {
+				break
+			}
+			var some []state.Carriage
+			some, err = delivery.Carriages(v, b.ID, b.Talker, b.Groups, b.Start)
+			out.Carriages = append(out.Carriages, some...)
+		}
+		return out, err
+	})
+}
+
+// burstBefore reads where a list continues: after a burst's ID or the sequence number of its event.
+func (q *query) burstBefore(v *state.View) (fusion.ID, error) {
+	text := cmp.Or(q.text("cursor"), q.text("before"))
+	if text == "" {
+		return fusion.ID{}, nil
+	}
+	if id, err := fusion.ParseID(text); len(text) == 32 && err == nil {
+		return id, nil
+	}
+	seq, err := strconv.ParseUint(text, 10, 64)
+	if err != nil || seq == 0 {
+		return fusion.ID{}, bad("bad_query", "before=%q cannot be read", text)
+	}
+	events, err := v.Events(seq-1, 1)
+	if err != nil {
+		return fusion.ID{}, err
+	}
+	if len(events) == 1 {
+		if b, ok := events[0].Data.(state.Burst); ok {
+			return b.ID, nil
+		}
+	}
+	return fusion.ID{}, bad("bad_query", "event %d is no burst", seq)
+}
+
+func bursts(v *state.View, st *visibility, f state.BurstFilter, pass func(state.Burst) bool) (page[state.Burst], error) {
+	read := func(before fusion.ID) ([]state.Burst, error) {
+		f.Before = before
+		return v.Bursts(f)
+	}
+	return seenPage(read, burstID, f.Before, f.Limit, func(b state.Burst) bool { return st.burst(b) && pass(b) })
+}
+
+func burstID(b state.Burst) fusion.ID { return b.ID }
+
+func seenBurst(v *state.View, st *visibility, id fusion.ID) (state.Burst, error) {
+	b, err := v.Burst(id)
+	if err == nil && !st.burst(b) {
+		err = fusion.E(fusion.NotFound, "burst_unknown", "there is no such burst")
+	}
+	return b, err
+}
+
+func (s *Server) getBurst(r *http.Request, id fusion.ID) (state.Burst, error) {
+	return see(s, callerOf(r), func(v *state.View, st *visibility) (state.Burst, error) { return seenBurst(v, st, id) })
+}
+
+// burstCarriage tells which other sites heard a burst live, got it later, or don't have it yet.
+func (s *Server) burstCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
+	return s.carriage(r, func(v *state.View, st *visibility) ([]state.Carriage, error) {
+		b, err := seenBurst(v, st, id)
+		if err != nil {
+			return nil, err
+		}
+		return delivery.Carriages(v, b.ID, b.Talker, b.Groups, b.Start)
+	})
+}
+
+func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r, "id")
+	if err != nil {
+		return err
+	}
+	c := callerOf(r)
+	b, err := see(s, c, func(v *state.View, st *visibility) (state.Burst, error) {
+		b, err := seenBurst(v, st, id)
+		if err == nil && b.OnItsWay() {
+			err = onItsWay(v, b.File)
+		}
+		return b, err
+	})
+	if err != nil {
+		return err
+	}
+	q := query{r: r}
+	raw, as := q.flag("raw"), q.text("as")
+	if as != "" && as != "mp4" || as != "" && raw {
+		return bad("bad_query", "as=mp4 or raw=1 is another form of the recording, not %q", input.Excerpt(as))
+	}
+	f, kind, err := s.d.Journal.Audio(r.Context(), b, raw)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }()
+	sound := io.ReadSeeker(f)
+	if as == "mp4" {
+		data, err := mp4.FromOgg(f)
+		if err != nil {
+			return err
+		}
+		sound, kind = bytes.NewReader(data), mp4.Type
+	}
+	if r.Header.Get("Range") == "" || strings.HasPrefix(r.Header.Get("Range"), "bytes=0-") {
+		s.audit.did(c, "replay", id.String(), "")
+	}
+	h := w.Header()
+	h.Set("Content-Type", kind)
+	h.Set("Cache-Control", "private, max-age=3600")
+	h.Set("ETag", strconv.Quote(b.File+strconv.FormatBool(raw)+as))
+	http.ServeContent(w, r, "", time.UnixMilli(int64(b.Start)), sound)
+	return nil
+}
+
+func (s *visibility) burst(b state.Burst) bool {
+	return s.seesAll() || s.own(b.Talker) || s.hearsAny(b.Groups)
+}

@@ -1,0 +1,67 @@
+package api
+
+import (
+	"net/http"
+	"strconv"
+
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+func (s *Server) eventSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /events", handler: answer(s.listEvents), query: "after limit cursor",
+				summary: "The stored events after a sequence number. A list shorter than `limit` ends with the " +
+					"newest event."},
+			{pattern: "GET /ws", handler: stream(raw{status: http.StatusSwitchingProtocols}, s.socket),
+				timeout: -1, query: "gather",
+				summary: "Open the WebSocket. PROTOCOL.md describes its messages."},
+		},
+	}
+}
+
+func (s *Server) listEvents(r *http.Request) (page[state.Event], error) {
+	q := query{r: r}
+	after, limit := uint64(q.integer("after")), q.limit()
+	if c := q.text("cursor"); c != "" {
+		after = uint64(q.integer("cursor"))
+	}
+	if q.err != nil {
+		return page[state.Event]{}, q.err
+	}
+	return see(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Event], error) {
+		return s.events(v, st, after, limit)
+	})
+}
+
+// events lists the events that the caller may see. A list shorter than the limit reaches to the last event.
+func (s *Server) events(v *state.View, st *visibility, after uint64, limit int) (page[state.Event], error) {
+	out := pageOf[state.Event](nil)
+	for {
+		some, err := v.Events(after, limit)
+		if err != nil || len(some) == 0 {
+			return out, err
+		}
+		for _, e := range some {
+			after = e.Seq
+			seen, err := s.eventRules.seen(st, v, e)
+			if err != nil {
+				return out, err
+			}
+			if !seen {
+				if e, seen, err = st.ownNoticeEvent(v, e); err != nil {
+					return out, err
+				}
+			}
+			if !seen {
+				if e, seen = st.ownEvent(e); !seen {
+					continue
+				}
+			}
+			if out.Items = append(out.Items, e); len(out.Items) == limit {
+				out.Next = strconv.FormatUint(after, 10)
+				return out, nil
+			}
+		}
+	}
+}

@@ -1,0 +1,170 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/journal"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// maxExport is how many objects of each kind an export may have.
+const maxExport = 50_000
+
+func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
+	site, err := view(s, (*state.View).Site)
+	if err != nil {
+		return err
+	}
+	c := callerOf(r)
+	q := query{r: r}
+	set := journal.ExportSet{Site: site, From: q.millis("from"), To: q.millis("to"), By: c.user.Name, At: state.Millis(s.d.Now().UnixMilli()), Floor: s.d.FloorLog}
+	if set.Groups, err = s.groupsIn(r); err != nil {
+		return err
+	}
+	if q.err != nil {
+		return q.err
+	}
+	set.To = cmp.Or(set.To, set.At)
+	if set.From >= set.To {
+		return bad("bad_span", "the span ends before it begins")
+	}
+	talker := q.number(s, "talker")
+	if q.err != nil {
+		return q.err
+	}
+	leave, free := s.exports.enter("")
+	if !free {
+		return fusion.E(fusion.Busy, "export_busy", "other exports are under way")
+	}
+	defer leave()
+	err = s.d.Record.View(func(v *state.View) error {
+		if q.flag("sound") {
+			return gatherSound(v, &set, talker)
+		}
+		return gather(v, &set)
+	})
+	if err != nil {
+		return err
+	}
+	if q.flag("video") {
+		s.exportPictures(r, &set)
+	}
+	s.audit.did(c, "export", q.text("groups"), fmt.Sprintf("from %d to %d", set.From, set.To))
+	h := w.Header()
+	h.Set("Content-Type", "application/zip")
+	h.Set("Content-Disposition", fmt.Sprintf(`attachment; filename="guantong-%d-%d.zip"`, set.From, set.To))
+	if err := s.d.Journal.Export(r.Context(), w, set); err != nil {
+		s.d.Log.Error("export broke off", "by", c.user.Name, "error", err)
+		panic(http.ErrAbortHandler) // only this tells the client that the body is incomplete
+	}
+	return nil
+}
+
+// isAbout reports whether an export includes what belongs to some groups.
+func isAbout(set *journal.ExportSet, ns []fusion.Number) bool {
+	return among(set.Groups, ns)
+}
+
+// gather reads the objects of an export.
+func gather(v *state.View, set *journal.ExportSet) (err error) {
+	chosen := func(ns []fusion.Number) bool { return isAbout(set, ns) }
+	if set.Names, err = sheetOf(v); err != nil {
+		return err
+	}
+	if set.Bursts, err = burstsIn(v, state.BurstFilter{From: set.From, To: set.To}, func(b state.Burst) bool { return chosen(b.Groups) }); err != nil {
+		return err
+	}
+	set.Messages, err = messagesIn(v, state.MessageFilter{Since: set.From, Before: set.To}, func(m state.Message) bool { return chosen(m.To) })
+	for _, m := range set.Messages {
+		if err != nil {
+			break
+		}
+		var receipts []state.Receipt
+		receipts, err = v.Receipts(m.ID)
+		set.Receipts = append(set.Receipts, receipts...)
+	}
+	if err != nil {
+		return err
+	}
+	if err := gatherConferences(v, set, chosen); err != nil {
+		return err
+	}
+	if set.RollCalls, err = rollCallsIn(v, set.From, set.To, func(r state.RollCall) bool { return chosen(r.To()) }); err != nil {
+		return err
+	}
+	if set.Alerts, err = alertsIn(v, set.From, set.To, func(a state.Alert) bool { return chosen([]fusion.Number{a.Group}) }); err != nil || len(set.Groups) > 0 {
+		return err
+	}
+	if set.Incidents, err = spanOf(v, (*state.View).Incidents, set.From, set.To, incidentID, every); err != nil {
+		return err
+	}
+	for _, x := range set.Incidents {
+		reports, err := v.Reports(x.ID)
+		if err != nil {
+			return err
+		}
+		set.Reports = append(set.Reports, reports...)
+	}
+	if set.Entries, err = spanOf(v, (*state.View).Entries, set.From, set.To, entryID, every); err != nil {
+		return err
+	}
+	set.Calls, err = callsIn(v, state.CallFilter{From: set.From, To: set.To}, every)
+	return err
+}
+
+// gatherConferences reads the conferences that were held during a span of time. Each is complete, with
+// decisions that were taken after the span.
+func gatherConferences(v *state.View, set *journal.ExportSet, chosen func([]fusion.Number) bool) error {
+	var err error
+	if set.Conferences, err = conferencesIn(v, set.From, set.To, func(x state.Conference) bool { return chosen([]fusion.Number{x.Group}) }); err != nil {
+		return err
+	}
+	for _, x := range set.Conferences {
+		people, err := v.Attendees(x.ID)
+		if err != nil {
+			return err
+		}
+		minutes, err := v.Minutes(x.ID)
+		if err != nil {
+			return err
+		}
+		set.Attendees, set.Minutes = append(set.Attendees, people...), append(set.Minutes, minutes...)
+	}
+	return nil
+}
+
+// gatherSound reads an export for people: only recordings, with names instead of numbers.
+func gatherSound(v *state.View, set *journal.ExportSet, talker fusion.Number) (err error) {
+	if set.Bursts, err = burstsIn(v, state.BurstFilter{From: set.From, To: set.To, Talker: talker}, func(b state.Burst) bool { return isAbout(set, b.Groups) }); err != nil {
+		return err
+	}
+	slices.Reverse(set.Bursts) // the oldest first
+	set.Sheet, err = sheetOf(v)
+	return err
+}
+
+// sheetOf gives the names of units, groups and users for the tables of an export.
+func sheetOf(v *state.View) (*journal.Sheet, error) {
+	names, people := make(map[fusion.Number]string), make(map[string]string)
+	units, err := v.Units()
+	for _, u := range units {
+		names[u.Number] = u.Name
+	}
+	groups, noGroups := v.Groups()
+	for _, g := range groups {
+		names[g.Number] = g.Name
+	}
+	users, noUsers := v.Users()
+	for _, u := range users {
+		people[u.Name] = names[u.Unit]
+	}
+	return &journal.Sheet{
+		Zone:   fusion.Beijing(),
+		Name:   func(n fusion.Number) string { return cmp.Or(names[n], n.String()) },
+		Person: func(user string) string { return cmp.Or(people[user], user) },
+	}, cmp.Or(err, noGroups, noUsers)
+}

@@ -1,0 +1,218 @@
+package api
+
+import (
+	"errors"
+	"mime"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/files"
+)
+
+func (s *Server) fileSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "POST /uploads", handler: withKey(s, s.beginUpload), limit: 4 << 10,
+				summary: "Begin an upload, or resume one with the same content."},
+			{pattern: "GET /uploads/{id}", handler: withID(s.uploadState),
+				summary: "The progress of an upload."},
+			{pattern: "PATCH /uploads/{id}", handler: upload(octets, withID(s.appendUpload)),
+				limit: maxChunk, timeout: uploadTimeout,
+				summary: "Send a part of the file, from the position in the header Upload-Offset. Acknowledged " +
+					"octets are on disk."},
+			{pattern: "GET /files/{hash}", handler: download(octets, s.getFile),
+				timeout: downloadTimeout, query: "name type",
+				summary: "Download a file. Range requests work."},
+			{pattern: "GET /contents", handler: answer(s.listContents),
+				summary: "The attachments and recordings that are still arriving from other sites, with their " +
+					"progress."},
+		},
+		events: eventRules{
+			"content": seenIfFound((*visibility).content),
+		},
+	}
+}
+
+// maxChunk is the largest PATCH of an upload: a whole file.
+const maxChunk = state.MaxFileSize + 1
+
+func (s *Server) beginUpload(r *http.Request, id fusion.ID, p files.Promise) (wire.Upload, error) {
+	undo, err := s.perPhone.upload(callerOf(r), p, s.d.Now())
+	if err != nil {
+		return wire.Upload{}, err
+	}
+	u, err := s.d.Files.Begin(id, callerOf(r).user.Name, p)
+	if err != nil {
+		undo()
+		return wire.Upload{}, err
+	}
+	return s.uploaded(r, u)
+}
+
+// uploaded gives an upload's state. It notes a complete file in the record first.
+func (s *Server) uploaded(r *http.Request, u files.Upload) (wire.Upload, error) {
+	out := wire.Upload{ID: u.ID, Offset: u.Offset, Size: u.Size, Done: u.Done}
+	if u.Done {
+		a := state.Attachment{Hash: u.Hash, Name: u.Name, Type: u.Type, Size: u.Size}
+		// If it is held, so is any message that names the file.
+		if _, err := s.keepAs(r, s.d.NewID(), command.FileStored, a); err != nil {
+			return wire.Upload{}, err
+		}
+		out.File = &a
+		s.owners.add(u.Owner, u.Hash)
+	}
+	return out, nil
+}
+
+func (s *Server) appendUpload(r *http.Request, id fusion.ID) (wire.Upload, error) {
+	offset, err := strconv.ParseInt(r.Header.Get("Upload-Offset"), 10, 64)
+	if err != nil || offset < 0 {
+		return wire.Upload{}, bad("bad_offset", "the header Upload-Offset says where the octets belong")
+	}
+	u, err := s.d.Files.Append(r.Context(), id, callerOf(r).user.Name, offset, r.Body)
+	if err != nil {
+		return wire.Upload{}, err
+	}
+	return s.uploaded(r, u)
+}
+
+func (s *Server) uploadState(r *http.Request, id fusion.ID) (wire.Upload, error) {
+	u, err := s.d.Files.State(id, callerOf(r).user.Name)
+	return wire.Upload{ID: u.ID, Offset: u.Offset, Size: u.Size, Done: u.Done}, err
+}
+
+// maxFileRefs is how many objects with a file are checked to find one that the caller may see.
+const maxFileRefs = 1000
+
+// maySeeFile checks that the caller may have a file: it uploaded the file, or sees something that contains
+// it.
+func (s *Server) maySeeFile(v *state.View, st *visibility, hash string) error {
+	if st.seesAll() || s.owners.has(st.user.Name, hash) {
+		return nil
+	}
+	ids, err := v.FileRefs(hash, maxFileRefs)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if slices.ContainsFunc(s.fileRules, func(seen fileRule) bool { return seen(st, v, id) }) {
+			return nil
+		}
+	}
+	return fusion.E(fusion.NotFound, "file_unknown", "there is no such file")
+}
+
+func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
+	hash := r.PathValue("hash")
+	q := query{r: r}
+	name, kind := q.text("name"), q.text("type")
+	_, err := see(s, callerOf(r), func(v *state.View, st *visibility) (bool, error) {
+		x, there, err := v.Content(hash)
+		if err != nil {
+			return false, err
+		}
+		if !there {
+			return true, s.maySeeFile(v, st, hash)
+		}
+		if seen, err := st.content(v, x); err != nil || !seen {
+			return false, errors.Join(err, fusion.E(fusion.NotFound, "file_unknown", "there is no such file"))
+		}
+		return false, onItsWay(v, hash)
+	})
+	if err != nil {
+		return err
+	}
+	f, err := s.d.Files.Open(r.Context(), hash)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }()
+	disposition, kind := shownAs(kind)
+	h := w.Header()
+	h.Set("Content-Type", kind)
+	if v := mime.FormatMediaType(disposition, map[string]string{"filename": input.FileName(name, state.MaxFileName)}); name != "" && v != "" {
+		disposition = v
+	}
+	h.Set("Content-Disposition", disposition)
+	h.Set("Content-Security-Policy", "default-src 'none'; sandbox")
+	h.Set("Cache-Control", "private, max-age=86400, immutable")
+	h.Set("ETag", strconv.Quote(hash))
+	http.ServeContent(w, r, "", time.Time{}, f) // the ETag is the hash, so no date is needed
+	return nil
+}
+
+// shownAs lets a browser show file types that can't run anything. It must save all others.
+func shownAs(kind string) (disposition, shown string) {
+	base, _, err := mime.ParseMediaType(kind)
+	if err != nil {
+		return "attachment", "application/octet-stream"
+	}
+	switch base {
+	case "image/png", "image/jpeg", "image/gif", "image/webp", "video/mp4", "video/webm", "application/pdf":
+		return "inline", base
+	case "text/plain":
+		return "inline", "text/plain; charset=utf-8"
+	}
+	if strings.HasPrefix(base, "audio/") {
+		return "inline", base
+	}
+	return "attachment", "application/octet-stream"
+}
+
+// listContents lists the files of other sites that are still being transferred.
+func (s *Server) listContents(r *http.Request) (page[state.Content], error) {
+	found, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Content, error) {
+		all, err := v.Contents(state.MaxLimit)
+		if err != nil {
+			return nil, err
+		}
+		list := []state.Content{}
+		for _, x := range all {
+			seen, err := st.content(v, x)
+			if err != nil {
+				return nil, err
+			}
+			if seen {
+				list = append(list, x)
+			}
+		}
+		return list, nil
+	})
+	return pageOf(found), err
+}
+
+// onItsWay gives the reason why a file isn't here: it is still being transferred, or its site has deleted it.
+// It gives nil if no transfer is known.
+func onItsWay(v *state.View, hash string) error {
+	x, there, err := v.Content(hash)
+	switch {
+	case err != nil || !there:
+		return err
+	case x.Gone:
+		return fusion.E(fusion.NotFound, "file_gone", "site %d, whose file it is, has it no more", x.From)
+	}
+	return fusion.E(fusion.NotFound, "file_on_its_way", "it is on its way from site %d: %d of %d octets are here", x.From, x.Have, x.Size)
+}
+
+// content reports whether the caller may see a file that is still being transferred: it must see something
+// that names the file.
+func (s *visibility) content(v *state.View, x state.Content) (bool, error) {
+	if s.seesAll() {
+		return true, nil
+	}
+	for _, id := range x.Of {
+		seen, err := s.messageOrBurst(v, id)
+		if err != nil || seen {
+			return seen, err
+		}
+	}
+	return false, nil
+}

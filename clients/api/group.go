@@ -1,0 +1,110 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func (s *Server) groupSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /groups", handler: listOf(s, (*state.View).Groups, (*visibility).defined, groupRow),
+				query: "limit cursor q",
+				summary: "The groups that you may see. Use `limit` and `cursor` for pages, and `q` to search names " +
+					"and numbers."},
+			{pattern: "PUT /groups/{n}", handler: withReader(s.putGroup), right: identity.AdminObjects,
+				summary: "Create a group (revision 0), or change it."},
+			{pattern: "DELETE /groups/{n}", handler: s.deleteNumbered(command.GroupDelete),
+				right: identity.AdminObjects, query: "revision",
+				summary: "Delete a group."},
+			{pattern: "GET /groups/{n}/members", handler: withNumber(s.listMembers), query: "limit cursor q",
+				summary: "The members of a group. Use `limit` and `cursor` for pages, and `q` to search names and " +
+					"numbers."},
+			{pattern: "PUT /groups/{n}/members/{unit}", handler: withReader(s.putMember), right: identity.AdminObjects,
+				summary: "Add a unit to a group, or change its right to talk there."},
+			{pattern: "DELETE /groups/{n}/members/{unit}", handler: answer(s.deleteMember),
+				right:   identity.AdminObjects,
+				summary: "Remove a unit from a group."},
+			{pattern: "POST /groups/temporary", handler: withReader(s.addTemporary), right: identity.Patch,
+				summary: "Create a temporary group from units and from the members of other groups."},
+		},
+		events: eventRules{
+			"group":  seenIf((*visibility).defined),
+			"member": seenIf((*visibility).member),
+		},
+	}
+}
+
+func (s *Server) putGroup(r *http.Request, read bodyReader[state.Group]) (state.Group, error) {
+	g := state.Group{Precedence: fusion.Routine, Kind: state.TalkGroup}
+	n, err := putNumbered(r, read, &g, func(g *state.Group) *fusion.Number { return &g.Number })
+	if err != nil {
+		return state.Group{}, err
+	}
+	return set(s, r, command.GroupSet, g, (*state.View).Group, n)
+}
+
+func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Member], error) {
+	members, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Member, error) {
+		if !st.group(n) {
+			return nil, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
+		}
+		if _, err := v.Group(n); err != nil {
+			return nil, err
+		}
+		return v.Members(n)
+	})
+	if err != nil {
+		return page[state.Member]{}, err
+	}
+	return choose(r, members, memberRow)
+}
+
+// memberOf reads the group and the unit in the path.
+func memberOf(r *http.Request) (group, unit fusion.Number, err error) {
+	if group, err = pathNumber(r, "n"); err != nil {
+		return 0, 0, err
+	}
+	unit, err = pathNumber(r, "unit")
+	return group, unit, err
+}
+
+func (s *Server) putMember(r *http.Request, read bodyReader[state.Member]) (state.Member, error) {
+	group, unit, err := memberOf(r)
+	if err != nil {
+		return state.Member{}, err
+	}
+	m := state.Member{Talk: true}
+	if err := read(&m); err != nil {
+		return state.Member{}, err
+	}
+	if m.Group != 0 && m.Group != group || m.Unit != 0 && m.Unit != unit {
+		return state.Member{}, bad("key_mismatch", "address and body name different members")
+	}
+	m.Group, m.Unit = group, unit
+	if _, err := s.change(r, command.MemberSet, m); err != nil {
+		return state.Member{}, err
+	}
+	return view(s, func(v *state.View) (state.Member, error) { return v.Member(group, unit) })
+}
+
+func (s *Server) deleteMember(r *http.Request) (empty, error) {
+	group, unit, err := memberOf(r)
+	if err != nil {
+		return empty{}, err
+	}
+	return s.do(r, command.MemberDelete, state.Member{Group: group, Unit: unit})
+}
+
+// group reports whether the caller may see a group's definition.
+func (s *visibility) group(n fusion.Number) bool {
+	return s.groups[n] || s.seesAll() || s.may(identity.AdminObjects)
+}
+
+func (s *visibility) defined(g state.Group) bool { return s.group(g.Number) }
+
+func (s *visibility) member(m state.Member) bool { return m.Unit == s.unit.Number || s.group(m.Group) }

@@ -1,0 +1,120 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// Temporary is the body of POST /groups/temporary.
+type Temporary struct {
+	Name    string          `json:"name"`
+	Units   []fusion.Number `json:"units"`
+	Groups  []fusion.Number `json:"groups"` // adds all members of these groups
+	Minutes int             `json:"minutes"`
+}
+
+const (
+	firstTemporary = state.FirstTemporary
+	lastTemporary  = 9999
+	longestGroup   = 7 * 24 * 60 // minutes
+)
+
+func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (state.Group, error) {
+	q := Temporary{Minutes: 120}
+	if err := read(&q); err != nil {
+		return state.Group{}, err
+	}
+	if q.Minutes < 1 || q.Minutes > longestGroup {
+		return state.Group{}, bad("bad_minutes", "a temporary group lasts 1 to %d minutes", longestGroup)
+	}
+	id, err := s.requestID(r)
+	if err != nil {
+		return state.Group{}, err
+	}
+	c := callerOf(r)
+	g, units, again, err := s.planTemporary(c, id, q)
+	if err != nil {
+		return state.Group{}, err
+	}
+	if again {
+		return g, nil
+	}
+	b := &batch{s: s, c: c, id: id}
+	b.add("group", command.GroupSet, g)
+	b.members(g.Number, units)
+	if err := b.commit(r.Context()); err != nil {
+		return state.Group{}, err
+	}
+	return object(s, (*state.View).Group, g.Number)
+}
+
+// planTemporary finds a free number and all members. again says that this request has already made the group.
+func (s *Server) planTemporary(c *caller, id fusion.ID, q Temporary) (g state.Group, units []fusion.Number, again bool, err error) {
+	err = s.d.Record.View(func(v *state.View) error {
+		site, err := v.Site()
+		if err != nil {
+			return err
+		}
+		res, known, err := v.Outcome(id)
+		if err != nil {
+			return err
+		}
+		if again = known && res.Err() == nil; known && !again {
+			return res.Err()
+		}
+		if units, err = membersOf(v, c, q); err != nil {
+			return err
+		}
+		span := lastTemporary - firstTemporary + 1
+		for i := range span {
+			n := fusion.NewNumber(site.Number, uint16(firstTemporary+(int(id[0])<<8+int(id[1])+i)%span))
+			kind, err := v.KindOf(n)
+			if err != nil {
+				return err
+			}
+			if again && kind == "group" {
+				if g, err = v.Group(n); err != nil || g.Name == q.Name {
+					return err
+				}
+			}
+			if !again && kind == "" {
+				ends := s.d.Now().UnixMilli() + int64(q.Minutes)*60_000
+				g = state.Group{Number: n, Name: q.Name, Kind: state.TemporaryGroup, Precedence: fusion.Routine, Ends: state.Millis(ends)}
+				return nil
+			}
+		}
+		return fusion.E(fusion.Busy, "no_number", "all numbers of temporary groups are taken")
+	})
+	return g, units, again, err
+}
+
+func membersOf(v *state.View, c *caller, q Temporary) ([]fusion.Number, error) {
+	seen := make(map[fusion.Number]bool)
+	var out []fusion.Number
+	add := func(n fusion.Number) {
+		if n != 0 && !seen[n] {
+			seen[n] = true
+			out = append(out, n)
+		}
+	}
+	add(c.unit.Number)
+	for _, n := range q.Units {
+		add(n)
+	}
+	for _, g := range q.Groups {
+		members, err := v.Members(g)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range members {
+			add(m.Unit)
+		}
+	}
+	if len(out) > state.MaxMembers {
+		return nil, bad("too_many_members", "a group has at most %d members", state.MaxMembers)
+	}
+	return out, nil
+}

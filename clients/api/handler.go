@@ -1,0 +1,137 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// The functions here make handlers of plain functions. Q is the type of the request's body, and A that of the
+// reply. A handler reads its path first, then its body.
+
+// handler serves a route. It keeps an example of its body and of each reply, for the API's description.
+type handler struct {
+	serve   serveFunc
+	body    any // empty if there is none
+	replies []any
+}
+
+type serveFunc = func(http.ResponseWriter, *http.Request) error
+
+// bodyReader decodes a request's body. Members that the body lacks keep their values.
+type bodyReader[Q any] func(into *Q) error
+
+// withWriter lets f set headers and cookies. All handlers with a JSON reply are made by it.
+func withWriter[Q, A any](f func(http.ResponseWriter, *http.Request, bodyReader[Q]) (A, error)) handler {
+	var body Q
+	var example A
+	return handler{body: body, replies: formsOf(example), serve: func(w http.ResponseWriter, r *http.Request) error {
+		reply, err := f(w, r, func(into *Q) error { return decode(r, into) })
+		if err == nil {
+			writeReply(w, reply)
+		}
+		return err
+	}}
+}
+
+// withReader lets f read the body itself, after its own checks or over its defaults.
+func withReader[Q, A any](f func(*http.Request, bodyReader[Q]) (A, error)) handler {
+	return withWriter(func(_ http.ResponseWriter, r *http.Request, read bodyReader[Q]) (A, error) { return f(r, read) })
+}
+
+// answer serves a request that has no JSON body.
+func answer[A any](f func(*http.Request) (A, error)) handler {
+	return withReader(func(r *http.Request, _ bodyReader[empty]) (A, error) { return f(r) })
+}
+
+// withBody passes the request's body to f.
+func withBody[Q, A any](f func(*http.Request, Q) (A, error)) handler {
+	return withReader(func(r *http.Request, read bodyReader[Q]) (none A, _ error) {
+		var q Q
+		if err := read(&q); err != nil {
+			return none, err
+		}
+		return f(r, q)
+	})
+}
+
+// withKey passes the request's ID and its body to f.
+func withKey[Q, A any](s *Server, f func(*http.Request, fusion.ID, Q) (A, error)) handler {
+	return withBody(func(r *http.Request, q Q) (none A, _ error) {
+		id, err := s.requestID(r)
+		if err != nil {
+			return none, err
+		}
+		return f(r, id, q)
+	})
+}
+
+// withID passes the ID in the path to f.
+func withID[A any](f func(*http.Request, fusion.ID) (A, error)) handler {
+	return withPath(pathID, "id", f)
+}
+
+// withIDBody passes the ID in the path and the body to f.
+func withIDBody[Q, A any](f func(*http.Request, fusion.ID, Q) (A, error)) handler {
+	return withPathBody(pathID, "id", f)
+}
+
+// withNumber passes the number in the path to f.
+func withNumber[A any](f func(*http.Request, fusion.Number) (A, error)) handler {
+	return withPath(pathNumber, "n", f)
+}
+
+// withNumberBody passes the number in the path and the body to f.
+func withNumberBody[Q, A any](f func(*http.Request, fusion.Number, Q) (A, error)) handler {
+	return withPathBody(pathNumber, "n", f)
+}
+
+// pathReader reads the part of a path that has a name.
+type pathReader[K any] = func(r *http.Request, name string) (K, error)
+
+func withPath[K, A any](path pathReader[K], name string, f func(*http.Request, K) (A, error)) handler {
+	return answer(func(r *http.Request) (none A, _ error) {
+		key, err := path(r, name)
+		if err != nil {
+			return none, err
+		}
+		return f(r, key)
+	})
+}
+
+func withPathBody[K, Q, A any](path pathReader[K], name string, f func(*http.Request, K, Q) (A, error)) handler {
+	return withReader(func(r *http.Request, read bodyReader[Q]) (none A, _ error) {
+		key, err := path(r, name)
+		if err != nil {
+			return none, err
+		}
+		var q Q
+		if err := read(&q); err != nil {
+			return none, err
+		}
+		return f(r, key, q)
+	})
+}
+
+// stream serves a route that writes its reply itself.
+func stream(reply raw, serve serveFunc) handler {
+	return handler{serve: serve, body: empty{}, replies: []any{reply}}
+}
+
+// download serves a file or a text of a media type.
+func download(mediaType string, serve serveFunc) handler {
+	return stream(raw{http.StatusOK, mediaType}, serve)
+}
+
+// upload declares that h reads a body of a media type.
+func upload(mediaType string, h handler) handler {
+	h.body = raw{mediaType: mediaType}
+	return h
+}
+
+// through puts a function in front of h, which decides whether h serves a request.
+func (h handler) through(front func(http.ResponseWriter, *http.Request, serveFunc) error) handler {
+	serve := h.serve
+	h.serve = func(w http.ResponseWriter, r *http.Request) error { return front(w, r, serve) }
+	return h
+}

@@ -1,0 +1,53 @@
+package api
+
+import (
+	"github.com/guantong-net/guantong/clients/roster"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// newImport prepares the import of a list in a caller's name.
+func (s *Server) newImport(c *caller, id fusion.ID, list *roster.List) roster.Import {
+	return roster.Import{
+		Server: roster.Server{
+			Record: s.d.Record, Machine: s.machine, Emergency: s.cfg.Emergency, Classes: s.cfg.Classes,
+			Password: s.madePassword, Hash: s.d.Hasher.HashMade, Fault: shown,
+		},
+		ID: id, List: list,
+		Administrator: func(v *state.View) (roster.Administrator, error) { return s.administratorNow(v, c) },
+	}
+}
+
+// administrator is a caller as a roster.Administrator.
+type administrator struct {
+	s *Server
+	c *caller
+}
+
+// administratorNow gives the caller with its user's present rights.
+func (s *Server) administratorNow(v *state.View, c *caller) (administrator, error) {
+	now := *c
+	var err error
+	now.user, now.unit, err = accountOf(v, c.user.Name)
+	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
+		return administrator{}, err
+	}
+	now.rights = identity.RightsOf(now.user.Roles)
+	if err != nil || now.user.Disabled || now.unit.Revoked {
+		now.rights = nil
+	}
+	return administrator{s, &now}, mayImport(&now)
+}
+
+func (a administrator) May(r identity.Right) bool   { return a.c.may(r) }
+func (a administrator) Need(r identity.Right) error { return a.c.need(r) }
+
+func (a administrator) MayGiveRoles(u state.User, site state.Site) error {
+	return a.c.ownRoles(u, site)
+}
+
+func (a administrator) Command(id fusion.ID, t command.Type, payload any) (command.Command, error) {
+	return a.s.build(a.c, id, t, payload)
+}

@@ -1,0 +1,203 @@
+package api
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// mailCursor tells where the next page begins: "hlc.seq" of this page's last message.
+func mailCursor(m state.Message) string {
+	return strconv.FormatUint(m.HLC, 10) + "." + strconv.FormatUint(m.Seq, 10)
+}
+
+// before reads where a list continues: a cursor, a message's ID, an HLC, or a time in milliseconds.
+func (q *query) before(v *state.View, f *state.MessageFilter) error {
+	text := cmp.Or(q.text("cursor"), q.text("before"))
+	if text == "" {
+		return nil
+	}
+	if id, err := fusion.ParseID(text); len(text) == 32 && err == nil {
+		m, err := v.Message(id)
+		f.BeforeHLC, f.BeforeSeq = m.HLC, m.Seq
+		return err
+	}
+	hlc, seq, both := strings.Cut(text, ".")
+	n, err := strconv.ParseUint(hlc, 10, 64)
+	if err != nil || n == 0 {
+		return bad("bad_query", "before=%q cannot be read", text)
+	}
+	switch {
+	case both:
+		f.BeforeHLC = n
+		if f.BeforeSeq, err = strconv.ParseUint(seq, 10, 64); err != nil {
+			return bad("bad_query", "before=%q cannot be read", text)
+		}
+	case n >= 1<<48: // too large for milliseconds: it is an HLC
+		f.BeforeHLC = n
+	default:
+		f.Before = state.Millis(n)
+	}
+	return nil
+}
+
+func (s *Server) listMessages(r *http.Request) (wire.MessagePage, error) {
+	q := query{r: r}
+	limit, receipts := q.limit(), q.flag("receipts")
+	with := q.number(s, "to")
+	if q.err != nil {
+		return wire.MessagePage{}, q.err
+	}
+	return see(s, callerOf(r), func(v *state.View, st *visibility) (wire.MessagePage, error) {
+		some, err := q.messages(v, st, with, limit)
+		out := wire.MessagePage{Items: some.Items, Next: some.Next}
+		if err == nil && receipts {
+			out.Receipts, err = receiptsFor(v, st, some.Items)
+		}
+		if err == nil && receipts {
+			out.Carriages, err = carriagesFor(v, some.Items)
+		}
+		return out, err
+	})
+}
+
+// messages gives a page of search results or of a list.
+func (q *query) messages(v *state.View, st *visibility, with fusion.Number, limit int) (page[state.Message], error) {
+	if text := q.text("q"); text != "" {
+		return q.search(v, st, state.Query{Text: text, Limit: limit, Before: uint64(q.integer("cursor"))}, with)
+	}
+	if q.flag("unread_texts") {
+		list, err := v.UnreadTexts(limit)
+		return pageOf(slices.DeleteFunc(list, func(m state.Message) bool { return !st.message(m) })), err
+	}
+	f := state.MessageFilter{With: with, Limit: limit}
+	if err := q.before(v, &f); err != nil {
+		return page[state.Message]{}, err
+	}
+	return messages(v, st, f)
+}
+
+// maxReceipts limits the receipts in a list of messages. Clients ask for more message by message.
+const maxReceipts = 2000
+
+// receiptsFor gives the receipts that a console needs: the caller's own, and all for messages that the caller
+// sent.
+func receiptsFor(v *state.View, st *visibility, list []state.Message) ([]state.Receipt, error) {
+	var out []state.Receipt
+	for _, m := range list {
+		all, err := v.Receipts(m.ID)
+		if err != nil {
+			return nil, err
+		}
+		sent := st.own(m.From) || m.By == st.user.Name
+		for _, r := range all {
+			if len(out) == maxReceipts {
+				return out, nil
+			}
+			if sent || st.own(r.Recipient) {
+				out = append(out, r)
+			}
+		}
+	}
+	return out, nil
+}
+
+// carriagesFor tells how far messages have come on their way to other sites. No limit is needed, since a
+// message goes to few sites.
+func carriagesFor(v *state.View, list []state.Message) (out []state.Carriage, err error) {
+	for _, m := range list {
+		some, err := delivery.Carriages(v, m.ID, m.From, m.To, m.At)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, some...)
+	}
+	return out, nil
+}
+
+// messages lists what the caller may see, the newest first.
+func messages(v *state.View, st *visibility, f state.MessageFilter) (page[state.Message], error) {
+	mailboxes := []fusion.Number{f.With}
+	if f.With == 0 && !st.seesAll() {
+		mailboxes = st.mailboxes()
+	}
+	var all []state.Message
+	seen := make(map[fusion.ID]bool)
+	for _, n := range mailboxes {
+		f.With = n
+		some, err := mailbox(v, st, f)
+		if err != nil {
+			return page[state.Message]{}, err
+		}
+		for _, m := range some {
+			if !seen[m.ID] {
+				seen[m.ID] = true
+				all = append(all, m)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b state.Message) int {
+		return cmp.Or(cmp.Compare(b.HLC, a.HLC), cmp.Compare(b.Seq, a.Seq))
+	})
+	out := pageOf(all[:min(len(all), f.Limit)])
+	if len(all) >= f.Limit {
+		out.Next = mailCursor(out.Items[len(out.Items)-1])
+	}
+	return out, nil
+}
+
+// mailboxes gives the numbers whose messages the caller gets.
+func (s *visibility) mailboxes() []fusion.Number {
+	out := []fusion.Number{s.unit.Number}
+	if s.position != nil {
+		out = append(out, s.position.Number)
+	}
+	for g := range s.groups {
+		out = append(out, g)
+	}
+	return out
+}
+
+func mailbox(v *state.View, st *visibility, f state.MessageFilter) ([]state.Message, error) {
+	var out []state.Message
+	for range maxPages {
+		some, err := v.Messages(f)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range some {
+			if st.message(m) && len(out) < f.Limit {
+				out = append(out, m)
+			}
+		}
+		if len(some) < f.Limit || len(out) == f.Limit {
+			break
+		}
+		last := some[len(some)-1]
+		f.BeforeHLC, f.BeforeSeq, f.Before = last.HLC, last.Seq, 0
+	}
+	return out, nil
+}
+
+// search finds messages that the caller may see. A page may be short or even empty and still have a next one.
+func (q *query) search(v *state.View, st *visibility, s state.Query, with fusion.Number) (page[state.Message], error) {
+	if q.err != nil {
+		return page[state.Message]{}, q.err
+	}
+	s.Keep = func(m state.Message) bool {
+		return st.message(m) && (with == 0 || m.From == with || slices.Contains(m.To, with))
+	}
+	found, next, err := v.Search(s)
+	out := pageOf(found)
+	if next > 0 {
+		out.Next = strconv.FormatUint(next, 10)
+	}
+	return out, err
+}

@@ -1,0 +1,162 @@
+package api
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// reprove checks a logged-in user's password again before its credentials change.
+func (s *Server) reprove(ctx context.Context, c *caller, password string) (state.UserSecret, error) {
+	if wait := s.d.Throttle.Allow(c.source, c.user.Name); wait > 0 {
+		return state.UserSecret{}, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
+	}
+	secret, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(c.user.Name) })
+	if err != nil {
+		return secret, err
+	}
+	fits, err := s.d.Hasher.Verify(ctx, secret.Password, password, true)
+	if err != nil {
+		return secret, err
+	}
+	if !fits {
+		return secret, errWrongPassword
+	}
+	s.d.Throttle.Forgive(c.source, c.user.Name)
+	return secret, nil
+}
+
+type changeBody struct {
+	Old string `json:"old"`
+	New string `json:"new"`
+}
+
+func (s *Server) changePassword(r *http.Request, q changeBody) (empty, error) {
+	c := callerOf(r)
+	secret, err := s.reprove(r.Context(), c, q.Old)
+	if err != nil {
+		return empty{}, err
+	}
+	if err := identity.CheckPassword(q.New, c.user.Name); err != nil {
+		return empty{}, err
+	}
+	if q.New == q.Old {
+		return empty{}, bad("same_password", "the new password is the old one")
+	}
+	if secret.Password, err = s.d.Hasher.Hash(r.Context(), q.New, true); err != nil {
+		return empty{}, err
+	}
+	// The user's other sessions end with the new epoch. This one has just proved its password and continues.
+	return empty{}, s.d.Sessions.Renew(c.session, c.user.Epoch+1, func() error { return s.replacePassword(r, secret) })
+}
+
+// replacePassword succeeds only if the record has the new password. A request with a used ID would get the
+// earlier answer and change nothing.
+func (s *Server) replacePassword(r *http.Request, secret state.UserSecret) error {
+	if err := s.setSecret(r, secret, func(x *state.UserSecretChange) { x.MustChange = false }); err != nil {
+		return err
+	}
+	is, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(secret.Name) })
+	if err == nil && is.Password != secret.Password {
+		err = fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request, or the password was changed again since")
+	}
+	return err
+}
+
+type passwordBody struct {
+	Password string `json:"password"`
+}
+
+// beginTOTP asks for the password. Otherwise anybody at an unattended console could lock its user out for
+// good.
+func (s *Server) beginTOTP(r *http.Request, q passwordBody) (TOTPReply, error) {
+	c := callerOf(r)
+	if c.user.TOTP {
+		return TOTPReply{}, fusion.E(fusion.Conflict, "totp_set",
+			"a second factor is set up already; take it away first")
+	}
+	secret, err := s.reprove(r.Context(), c, q.Password)
+	if err != nil {
+		return TOTPReply{}, err
+	}
+	if secret.PendingTOTP, err = identity.NewTOTP(s.d.Rand); err != nil {
+		return TOTPReply{}, err
+	}
+	site, err := view(s, (*state.View).Site)
+	if err != nil {
+		return TOTPReply{}, err
+	}
+	if err := s.setSecret(r, secret, func(*state.UserSecretChange) {}); err != nil {
+		return TOTPReply{}, err
+	}
+	key, uri := identity.ShowTOTP(secret.PendingTOTP, site.Name, c.user.Name)
+	return TOTPReply{Secret: key, URI: uri}, nil
+}
+
+// TOTPReply shows the key of a second factor, once.
+type TOTPReply struct {
+	Secret string `json:"secret"` // base32, for typing
+	URI    string `json:"uri"`    // otpauth:, for a QR code
+}
+
+type codeBody struct {
+	Code string `json:"code"`
+}
+
+func (s *Server) confirmTOTP(r *http.Request, q codeBody) (empty, error) {
+	c := callerOf(r)
+	if wait := s.d.Throttle.Allow(c.source, c.user.Name); wait > 0 {
+		return empty{}, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
+	}
+	secret, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(c.user.Name) })
+	if err != nil {
+		return empty{}, err
+	}
+	if len(secret.PendingTOTP) == 0 {
+		return empty{}, fusion.E(fusion.Conflict, "totp_not_begun", "no second factor waits to be confirmed")
+	}
+	step, err := identity.CheckTOTP(secret.PendingTOTP, q.Code, s.d.Now(), 0)
+	if err != nil {
+		return empty{}, err
+	}
+	s.d.Throttle.Forgive(c.source, c.user.Name)
+	secret.TOTP, secret.PendingTOTP, secret.LastTOTPStep = secret.PendingTOTP, nil, step
+	s.codes.use(c.user.Name, step)
+	return empty{}, s.setSecret(r, secret, func(x *state.UserSecretChange) { x.TOTP = true })
+}
+
+func (s *Server) endTOTP(r *http.Request, q passwordBody) (empty, error) {
+	c := callerOf(r)
+	secret, err := s.reprove(r.Context(), c, q.Password)
+	if err != nil {
+		return empty{}, err
+	}
+	secret.TOTP, secret.PendingTOTP = nil, nil
+	return empty{}, s.setSecret(r, secret, func(x *state.UserSecretChange) { x.TOTP = false })
+}
+
+// secretOf makes the change of a user's secret. It fails if the user was changed since u was read: a new code
+// or second factor must not restore a password that was just replaced.
+func (s *Server) secretOf(u state.User, secret state.UserSecret) (state.UserSecretChange, error) {
+	x := state.UserSecretChange{Secret: secret, MustChange: u.MustChange, TOTP: u.TOTP}
+	version, err := view(s, (*state.View).ClusterVersion)
+	if version >= 4 {
+		x.Revision = u.Revision
+	}
+	return x, err
+}
+
+// setSecret changes the caller's own secret. edit sets what else changes with it.
+func (s *Server) setSecret(r *http.Request, secret state.UserSecret, edit func(*state.UserSecretChange)) error {
+	x, err := s.secretOf(callerOf(r).user, secret)
+	if err != nil {
+		return err
+	}
+	edit(&x)
+	_, err = s.change(r, command.UserSecretSet, x)
+	return err
+}

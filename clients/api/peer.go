@@ -1,0 +1,152 @@
+package api
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// peerSubject is other sites.
+func (s *Server) peerSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /sites", handler: answer(s.listSites), right: identity.SeeStatus,
+				summary: "The state of the other sites and of the links to them."},
+			{pattern: "GET /sites/{site}/name", handler: answer(s.siteName),
+				summary: "The name of another site. Every user may ask."},
+			{pattern: "POST /sites/{site}/lost", handler: withReader(s.loseSite),
+				right: identity.TalkAnywhere, limit: 64 << 10,
+				summary: "Report a site as lost (失联): nobody there answers by any available means. The report ends " +
+					"when the site is heard again."},
+			{pattern: "DELETE /sites/{site}/lost", handler: answer(s.findSite), right: identity.TalkAnywhere,
+				summary: "Withdraw the report that a site is lost."},
+		},
+		events: eventRules{
+			"peer":     seenBy[state.Peer](holderOf(identity.SeeStatus)),
+			"lost":     seenBy[state.Lost](holderOf(identity.SeeStatus)),
+			"carriage": seenIfFound((*visibility).carriage),
+			"refused":  seenBy[state.SendRefusal](nobody),
+		},
+	}
+}
+
+func (s *Server) listSites(_ *http.Request) (page[wire.SiteState], error) {
+	list, err := s.siteStates()
+	return pageOf(list), err
+}
+
+// siteStates gives the state of other sites, and which of them people have reported as lost.
+func (s *Server) siteStates() ([]wire.SiteState, error) {
+	list, err := s.d.Sites()
+	if err != nil {
+		return nil, err
+	}
+	lost, err := view(s, (*state.View).Lost)
+	for _, l := range lost {
+		if i := slices.IndexFunc(list, func(x wire.SiteState) bool { return x.Site == l.Site }); i >= 0 {
+			list[i].Lost = &l
+		}
+	}
+	return list, err
+}
+
+func pathSite(r *http.Request) (fusion.Site, error) {
+	site, err := strconv.ParseUint(r.PathValue("site"), 10, 16)
+	if err != nil {
+		return 0, bad("bad_peer", "%q is no site", r.PathValue("site"))
+	}
+	return fusion.Site(site), nil
+}
+
+// siteName needs no right: everybody must be able to tell another site's people from ours.
+func (s *Server) siteName(r *http.Request) (wire.SiteName, error) {
+	site, err := pathSite(r)
+	if err != nil {
+		return wire.SiteName{}, err
+	}
+	return view(s, func(v *state.View) (wire.SiteName, error) {
+		name, err := v.SiteName(site)
+		return wire.SiteName{Site: site, Name: name}, err
+	})
+}
+
+// loseSite notes a person's report that nobody at a site answers by any means (失联). It refuses that for a
+// site that we can reach.
+func (s *Server) loseSite(r *http.Request, read bodyReader[wire.LostRequest]) (empty, error) {
+	site, err := pathSite(r)
+	if err != nil {
+		return empty{}, err
+	}
+	var q wire.LostRequest
+	if err := read(&q); err != nil {
+		return empty{}, err
+	}
+	list, err := s.d.Sites()
+	if err != nil {
+		return empty{}, err
+	}
+	if slices.ContainsFunc(list, func(x wire.SiteState) bool {
+		return x.Site == site && (x.State == "reachable" || x.State == "forwarded")
+	}) {
+		return empty{}, fusion.E(fusion.Conflict, "site_reachable", "site %d is reached by our own links", site)
+	}
+	return s.do(r, command.SiteLost, state.Lost{Site: site, Tried: q.Tried, Lacking: q.Lacking, Note: q.Note})
+}
+
+// findSite withdraws such a report.
+func (s *Server) findSite(r *http.Request) (empty, error) {
+	site, err := pathSite(r)
+	if err != nil {
+		return empty{}, err
+	}
+	return s.do(r, command.SiteFound, state.PeerKey{Site: site})
+}
+
+// listCarriage tells how far a message has come on its way to each other site.
+func (s *Server) listCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
+	return s.carriage(r, func(v *state.View, st *visibility) ([]state.Carriage, error) {
+		m, err := seenMessage(v, st, id)
+		if err != nil {
+			return nil, err
+		}
+		return delivery.Carriages(v, m.ID, m.From, m.To, m.At)
+	})
+}
+
+// carriage adds the sites' names and the routes to the carriages that read finds.
+func (s *Server) carriage(
+	r *http.Request, read func(*state.View, *visibility) ([]state.Carriage, error),
+) (page[wire.CarriageInfo], error) {
+	names := make(map[fusion.Site]string)
+	found, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Carriage, error) {
+		found, err := read(v, st)
+		for i := 0; i < len(found) && err == nil; i++ {
+			names[found[i].Site], err = v.SiteName(found[i].Site)
+		}
+		return found, err
+	})
+	if err != nil {
+		return page[wire.CarriageInfo]{}, err
+	}
+	list := []wire.CarriageInfo{}
+	waits := false
+	for _, c := range found {
+		list = append(list, wire.CarriageInfo{Message: c.Message, Site: c.Site, Name: names[c.Site], State: c.State, At: c.At})
+		waits = waits || c.State == state.Waiting
+	}
+	if waits {
+		err = s.d.Ways(r.Context(), list)
+	}
+	return pageOf(list), err
+}
+
+func (s *visibility) carriage(v *state.View, c state.Carriage) (bool, error) {
+	return s.messageOrBurst(v, c.Message)
+}

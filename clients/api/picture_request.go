@@ -1,0 +1,94 @@
+package api
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// pictureRequestSubject is pictures that arrive by message (调取画面).
+func (s *Server) pictureRequestSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "POST /video/sources/{id}/fetch", handler: withReader(s.fetchPictures), limit: 32 << 10,
+				summary: "Ask for a still or a clip. It arrives as a message to a group, as soon as the links allow."},
+			{pattern: "GET /video/requests",
+				handler: listOf(s, (*state.View).PictureRequests, (*visibility).fetched, nil),
+				summary: "The requests for stills and clips, with their progress or the reason for a refusal. " +
+					"Dispatchers and auditors get all, others their own."},
+		},
+		events: eventRules{
+			"picture": seenIf((*visibility).fetched),
+		},
+	}
+}
+
+// fetched reports whether the caller sees a request for pictures: its own, or all if it may see everything.
+func (s *visibility) fetched(r state.PictureRequest) bool {
+	return s.seesAll() || s.own(r.Unit) || r.By == s.user.Name
+}
+
+// fetchPictures asks for a still or a clip. If the source is at another site, that site decides whether the
+// group may see it.
+func (s *Server) fetchPictures(r *http.Request, read bodyReader[wire.PictureAsk]) (state.PictureRequest, error) {
+	source, err := pathID(r, "id")
+	if err != nil {
+		return state.PictureRequest{}, err
+	}
+	q := wire.PictureAsk{Precedence: fusion.Routine}
+	if err := read(&q); err != nil {
+		return state.PictureRequest{}, err
+	}
+	id, err := s.requestID(r)
+	if err != nil {
+		return state.PictureRequest{}, err
+	}
+	c := callerOf(r)
+	if err := s.d.Record.View(func(v *state.View) error { return mayWrite(v, c, q.Group) }); err != nil {
+		return state.PictureRequest{}, err
+	}
+	if q.Site, err = s.siteOfSource(c, source, q); err != nil {
+		return state.PictureRequest{}, err
+	}
+	if q.From == 0 {
+		q.From = state.Millis(s.d.Now().Add(-time.Duration(q.Seconds) * time.Second).UnixMilli())
+	}
+	x := state.PictureRequest{ID: id.Derive("pictures"), Source: source, Site: q.Site, Group: q.Group, Unit: c.unit.Number, Text: q.Text, From: q.From, Seconds: q.Seconds, Precedence: q.Precedence}
+	if _, err := s.propose(r.Context(), c, id, command.PictureAsk, x); err != nil {
+		return state.PictureRequest{}, err
+	}
+	return view(s, func(v *state.View) (state.PictureRequest, error) { return v.PictureRequest(x.ID) })
+}
+
+// siteOfSource gives the site to ask; 0 is ours. If a link has been cut for long, this site no longer knows
+// the source, and the caller names the site.
+func (s *Server) siteOfSource(c *caller, source fusion.ID, q wire.PictureAsk) (fusion.Site, error) {
+	st, err := s.visibilityFor(c)
+	if err != nil {
+		return 0, err
+	}
+	src, err := s.source(st, source)
+	if err == nil {
+		info := src.Info()
+		if info.Site != 0 && !slices.Contains(info.Groups, q.Group) {
+			return 0, fusion.E(fusion.NotAllowed, "source_not_shown", "site %d does not show this source to group %s", info.Site, q.Group)
+		}
+		return info.Site, nil
+	}
+	site, failed := view(s, (*state.View).Site)
+	if failed != nil {
+		return 0, failed
+	}
+	if s.d.Video.Source(source) == nil && q.Site != 0 && q.Site != site.Number {
+		return q.Site, nil
+	}
+	if info, there := s.d.Recordings.Source(source); there && st.pictures(info) {
+		return 0, nil
+	}
+	return 0, err
+}

@@ -1,0 +1,89 @@
+package api
+
+import (
+	"encoding/json"
+	"net/http"
+	"strconv"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// empty is a reply without a body, or a request without one.
+type empty struct{}
+
+// raw describes a body that isn't JSON.
+type raw struct {
+	status    int    // of a reply
+	mediaType string // "": no body
+}
+
+// octets is the media type of a file of any kind.
+const octets = "application/octet-stream"
+
+// varying is a reply that has several forms.
+type varying interface {
+	forms() []any // an example of each
+	form() any    // the one to send
+}
+
+func formsOf(reply any) []any {
+	if v, is := reply.(varying); is {
+		return v.forms()
+	}
+	return []any{reply}
+}
+
+// holdable is the reply to a request that a node without a quorum may hold on its disk.
+type holdable[T any] struct {
+	recorded T
+	held     fusion.ID // zero unless it is held
+}
+
+func (h holdable[T]) forms() []any { return []any{h.recorded, wire.Held{}} }
+
+func (h holdable[T]) form() any {
+	if h.held.IsZero() {
+		return h.recorded
+	}
+	return wire.Held{ID: h.held, Held: true}
+}
+
+// replyStatus gives the HTTP status of one form of a reply.
+func replyStatus(form any) int {
+	switch x := form.(type) {
+	case empty:
+		return http.StatusNoContent
+	case raw:
+		return x.status
+	case wire.Held:
+		return http.StatusAccepted
+	case wire.GivenOrder:
+		if x.Unrecorded {
+			return http.StatusAccepted
+		}
+	}
+	return http.StatusOK
+}
+
+func writeReply(w http.ResponseWriter, reply any) {
+	if v, is := reply.(varying); is {
+		reply = v.form()
+	}
+	if status := replyStatus(reply); status == http.StatusNoContent {
+		w.WriteHeader(status)
+	} else {
+		writeJSON(w, status, reply)
+	}
+}
+
+func writeJSON(w http.ResponseWriter, code int, v any) {
+	data, err := json.Marshal(v)
+	if err != nil {
+		code, data = http.StatusInternalServerError, []byte(`{"error":{"fault":"broken","reason":"internal"}}`)
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Content-Length", strconv.Itoa(len(data)))
+	w.WriteHeader(code)
+	_, _ = w.Write(data) // it fails only if the client is gone
+}

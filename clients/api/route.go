@@ -1,0 +1,134 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+)
+
+// guard tells who may use a route.
+type guard uint8
+
+const (
+	settled  guard = iota // logged in, with a password that needn't be changed; the default
+	loggedIn              // logged in, even if the password must be changed first
+	linked                // a situation screen, by its link's secret
+	anybody               // no log-in needed
+)
+
+// route is one address of the API. openapi.yaml and the console's types are generated from the routes.
+type route struct {
+	pattern string // the method, and the path below apiRoot
+	handler handler
+	summary string // for the API's users
+	query   string // the names of its query parameters, separated by blanks
+
+	guard   guard
+	right   identity.Right // "" for none
+	limit   int64          // octets of the body; 0: maxBody; -1: the handler limits it
+	timeout time.Duration  // 0: callTimeout; -1: none
+	root    bool           // the path isn't below apiRoot
+}
+
+const apiRoot = "/api/v1"
+
+// address gives the route's method and its whole path.
+func (rt route) address() (method, path string) {
+	method, path, _ = strings.Cut(rt.pattern, " ")
+	if !rt.root {
+		path = apiRoot + path
+	}
+	return method, path
+}
+
+// callTimeout is how long a request may take, including its commit.
+const callTimeout = 15 * time.Second
+
+// changes reports whether a request may change something.
+func changes(method string) bool { return method != http.MethodGet && method != http.MethodHead }
+
+// run checks who may use a route, serves it, and answers errors.
+func (s *Server) run(rt route) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if err := s.serve(rt, w, r); err != nil {
+			s.refuse(w, r, err)
+		}
+	})
+}
+
+func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
+	limit, timeout := cmp.Or(rt.limit, maxBody), cmp.Or(rt.timeout, callTimeout)
+	if limit > 0 {
+		r.Body = http.MaxBytesReader(w, r.Body, limit)
+	}
+	rc := http.NewResponseController(w)
+	if timeout > 0 {
+		ctx, cancel := context.WithTimeout(r.Context(), timeout)
+		defer cancel()
+		r = r.WithContext(ctx)
+		deadline := time.Now().Add(timeout)
+		_ = rc.SetReadDeadline(deadline) // an httptest.ResponseRecorder doesn't support it
+		_ = rc.SetWriteDeadline(deadline.Add(5 * time.Second))
+	}
+	if rt.guard == linked {
+		if err := s.admitScreen(r); err != nil {
+			return err
+		}
+	} else if rt.guard != anybody {
+		c, err := s.identify(r)
+		if err != nil {
+			return err
+		}
+		if err := s.admit(rt, r, c); err != nil {
+			return err
+		}
+		r = r.WithContext(withCaller(r.Context(), c))
+	}
+	err := rt.handler.serve(w, r)
+	if c := callerOf(r); c != nil && err != nil && changes(r.Method) && fusion.FaultOf(err) == fusion.NotAllowed {
+		s.audit.refused(c, r, err)
+	}
+	return err
+}
+
+// admit checks that the caller may use the route.
+func (s *Server) admit(rt route, r *http.Request, c *caller) error {
+	var err error
+	switch {
+	case c.cookie && changes(r.Method):
+		err = s.checkOrigin(r)
+	}
+	if err == nil && rt.guard == settled && c.mustChange() {
+		err = fusion.E(fusion.NotAllowed, "must_change", "change your password first")
+	}
+	if err == nil && rt.right != "" {
+		err = c.need(rt.right)
+	}
+	if err != nil && changes(r.Method) {
+		s.audit.refused(c, r, err)
+	}
+	return err
+}
+
+// mux makes the handler of all routes.
+func (s *Server) mux() http.Handler {
+	mux := http.NewServeMux()
+	for _, rt := range s.routes {
+		method, path := rt.address()
+		mux.Handle(method+" "+path, s.run(rt))
+	}
+	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
+	s.calls = mux
+	mux.HandleFunc("GET "+reachPage, s.reach)
+	if s.d.Console != nil {
+		mux.Handle("/", s.d.Console)
+	} else {
+		mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
+	}
+	return s.tasks.Handler(s.limited(s.headers(s.cors(s.recovered(mux)))))
+}

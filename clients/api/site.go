@@ -1,0 +1,56 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func (s *Server) siteSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /site", handler: answer(s.siteInfo),
+				summary: "This site, with the nodes that a client can switch to."},
+			{pattern: "PUT /site/exercise", handler: withBody(s.setExercise), right: identity.Exercise,
+				summary: "Begin an exercise. An empty name ends it."},
+		},
+		events: eventRules{
+			"site":  seenBy[state.Site](everybody),
+			"place": seenBy[state.SitePlace](everybody),
+		},
+	}
+}
+
+func (s *Server) siteInfo(_ *http.Request) (wire.SiteInfo, error) {
+	return s.info()
+}
+
+func (s *Server) info() (wire.SiteInfo, error) {
+	site, err := view(s, (*state.View).Site)
+	if err != nil {
+		return wire.SiteInfo{}, err
+	}
+	place, err := view(s, (*state.View).Place)
+	return wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent, Exercise: site.Exercise, Version: s.cfg.Version, Node: s.cfg.Node,
+		Nodes: s.nodes(), Trunks: s.cfg.Trunks, Telephones: s.cfg.Telephones, Emergency: s.cfg.Emergency, Incarnation: site.Incarnation,
+		DutyNumber: s.cfg.DutyNumber}, err
+}
+
+type exerciseBody struct {
+	Exercise string `json:"exercise"`
+}
+
+func (s *Server) setExercise(r *http.Request, q exerciseBody) (wire.SiteInfo, error) {
+	site, err := view(s, (*state.View).Site)
+	if err != nil {
+		return wire.SiteInfo{}, err
+	}
+	site.Exercise = q.Exercise
+	if _, err := s.change(r, command.SiteSet, site); err != nil {
+		return wire.SiteInfo{}, err
+	}
+	return s.siteInfo(r)
+}

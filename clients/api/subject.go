@@ -1,0 +1,74 @@
+package api
+
+import "maps"
+
+// subject declares what the API offers of one kind of object.
+type subject struct {
+	routes []route
+	events eventRules // who may see its events
+	files  fileRule   // who may fetch the files that its objects name; nil if they name none
+}
+
+// subjects lists them all.
+func (s *Server) subjects() []subject {
+	return []subject{
+		s.loginSubject(),
+		s.arrangementSubject(),
+		s.siteSubject(),
+		s.unitSubject(),
+		s.userSubject(),
+		s.extensionSubject(),
+		s.contactSubject(),
+		s.importSubject(),
+		s.phoneSubject(),
+		s.groupSubject(),
+		s.groupEditSubject(),
+		s.patchSubject(),
+		s.positionSubject(),
+		s.messageSubject(),
+		s.fileSubject(),
+		s.alertSubject(),
+		s.callSubject(),
+		s.rollCallSubject(),
+		s.conferenceSubject(),
+		s.burstSubject(),
+		s.fixSubject(),
+		s.layerSubject(),
+		s.incidentSubject(),
+		s.reportSubject(),
+		s.warningSubject(),
+		s.noticeSubject(),
+		s.deliverySubject(),
+		s.planSubject(),
+		s.exerciseSubject(),
+		s.videoSubject(),
+		s.cameraSubject(),
+		s.recordingSubject(),
+		s.pictureRequestSubject(),
+		s.playerSubject(),
+		s.situationSubject(),
+		s.peerSubject(),
+		s.eventSubject(),
+		s.auditSubject(),
+		s.statusSubject(),
+	}
+}
+
+// offer has the declarations of all subjects.
+type offer struct {
+	routes     []route
+	eventRules eventRules
+	fileRules  []fileRule
+}
+
+func offerOf(subjects []subject) offer {
+	all := offer{eventRules: eventRules{}}
+	for _, x := range subjects {
+		all.routes = append(all.routes, x.routes...)
+		maps.Copy(all.eventRules, x.events)
+		if x.files != nil {
+			all.fileRules = append(all.fileRules, x.files)
+		}
+	}
+	return all
+}

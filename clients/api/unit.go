@@ -1,0 +1,81 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/guantong-net/guantong/clients/roster"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func (s *Server) unitSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /units", handler: listOf(s, (*state.View).Units, nil, unitRow).through(s.wholeOrPage),
+				query:   "limit cursor q",
+				summary: "All units. Use `limit` and `cursor` for pages, and `q` to search names and numbers."},
+			{pattern: "PUT /units/{n}", handler: withReader(s.putUnit), right: identity.AdminObjects, query: "instead",
+				summary: "Create or change a unit. With `instead`, a person who is only in the address book gets " +
+					"this number."},
+			{pattern: "DELETE /units/{n}", handler: s.deleteNumbered(command.UnitDelete),
+				right: identity.AdminObjects, query: "revision",
+				summary: "Delete a unit."},
+			{pattern: "GET /presence", handler: answer(s.listPresence), query: "group",
+				summary: "For all units, or for a `group`'s members: who is online and by what, and when the others " +
+					"were last seen."},
+			{pattern: "GET /numbers/free", handler: answer(s.freeNumber), right: identity.AdminObjects, query: "kind",
+				summary: "The next free number. `kind` is unit, group or position."},
+		},
+		events: eventRules{
+			"unit": seenBy[state.Unit](everybody),
+		},
+	}
+}
+
+// wholeOrPage answers a request for all units with the list that is already encoded.
+func (s *Server) wholeOrPage(w http.ResponseWriter, r *http.Request, servePage serveFunc) error {
+	if q := r.URL.Query(); q.Get("limit") == "" && q.Get("q") == "" {
+		return s.units.serve(s, w, r)
+	}
+	return servePage(w, r)
+}
+
+func (s *Server) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Unit, error) {
+	u := state.Unit{Kind: state.PersonUnit}
+	n, err := putNumbered(r, read, &u, func(u *state.Unit) *fusion.Number { return &u.Number })
+	if err != nil {
+		return state.Unit{}, err
+	}
+	if q := (query{r: r}); q.text("instead") != "" {
+		err = s.replaceInBook(r, u, fusion.Number(q.integer("instead")))
+	} else {
+		_, err = s.change(r, command.UnitSet, u)
+	}
+	if err != nil {
+		return state.Unit{}, err
+	}
+	return object(s, (*state.View).Unit, n)
+}
+
+// freeNumber suggests a number for a new unit, group or position.
+func (s *Server) freeNumber(r *http.Request) (wire.FreeNumber, error) {
+	q := query{r: r}
+	kind := q.text("kind")
+	if kind != "unit" && kind != "group" && kind != "position" {
+		return wire.FreeNumber{}, bad("bad_query", "kind is unit, group or position")
+	}
+	f, err := view(s, func(v *state.View) (*roster.FreeNumbers, error) {
+		return roster.NewFreeNumbers(v, s.cfg.Emergency, kind)
+	})
+	if err != nil {
+		return wire.FreeNumber{}, err
+	}
+	n := f.Next()
+	if n == 0 {
+		return wire.FreeNumber{}, fusion.E(fusion.Full, "no_number_left", "all numbers of the site are used")
+	}
+	return wire.FreeNumber{Number: n}, nil
+}

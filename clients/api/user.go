@@ -1,0 +1,139 @@
+package api
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func (s *Server) userSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /people", handler: listOf(s, people, nil, personRow), query: "limit cursor q",
+				summary: "The unit of each user. Use `limit` and `cursor` for pages, and `q` to search names and " +
+					"numbers."},
+			{pattern: "GET /users", handler: listOf(s, (*state.View).Users, nil, userRow),
+				right: identity.AdminUsers, query: "limit cursor q",
+				summary: "All users. Use `limit` and `cursor` for pages, and `q` to search names and numbers."},
+			{pattern: "PUT /users/{name}", handler: withBody(s.putUser), right: identity.AdminUsers,
+				summary: "Create or change a user. If the server has made a password, the reply shows it once."},
+			{pattern: "DELETE /users/{name}", handler: answer(s.deleteUser), right: identity.AdminUsers,
+				summary: "Delete a user, and end the user's sessions."},
+		},
+		events: eventRules{
+			"user": seenIf((*visibility).account).deletionSeenBy(holderOf(identity.AdminUsers)),
+		},
+	}
+}
+
+// people tells which unit each user is, and nothing else of the users. Consoles need it for names.
+func people(v *state.View) ([]wire.Person, error) {
+	users, err := v.Users()
+	out := make([]wire.Person, 0, len(users))
+	for _, u := range users {
+		out = append(out, wire.Person{User: u.Name, Unit: u.Unit})
+	}
+	return out, err
+}
+
+// putUser creates or changes a user. A new user without a password gets one, and a given password replaces
+// the old one. Either must be changed at the first log-in.
+func (s *Server) putUser(r *http.Request, q wire.UserPut) (userReply, error) {
+	name := r.PathValue("name")
+	if q.User.Name != "" && q.User.Name != name {
+		return userReply{}, bad("key_mismatch", "the address says %q, the body %q", name, q.User.Name)
+	}
+	q.User.Name = name
+	if err := s.checkOwnRoles(callerOf(r), q.User); err != nil {
+		return userReply{}, err
+	}
+	id, err := s.requestID(r)
+	if err != nil {
+		return userReply{}, err
+	}
+	change := state.UserChange{User: q.User}
+	made := ""
+	if q.User.Revision == 0 && q.Password == "" {
+		if made, err = identity.NewPassword(s.generator(id, "user")); err != nil {
+			return userReply{}, err
+		}
+		q.Password = made
+	}
+	if q.Password != "" {
+		if change.Secret, err = s.newSecret(r, q.Password, name); err != nil {
+			return userReply{}, err
+		}
+		change.User.MustChange = true
+	}
+	if _, err := s.propose(r.Context(), callerOf(r), id, command.UserSet, change); err != nil {
+		return userReply{}, err
+	}
+	u, err := view(s, func(v *state.View) (state.User, error) { return v.User(name) })
+	if err != nil {
+		return userReply{}, err
+	}
+	return userReply{User: u, Password: made}, nil
+}
+
+// userReply is the user alone, unless the server has made a password.
+type userReply wire.UserPut
+
+func (userReply) forms() []any { return []any{state.User{}, wire.UserPut{}} }
+
+func (x userReply) form() any {
+	if x.Password == "" {
+		return x.User
+	}
+	return wire.UserPut(x)
+}
+
+func (s *Server) newSecret(r *http.Request, password, user string) (*state.UserSecret, error) {
+	if err := identity.CheckPassword(password, user); err != nil {
+		return nil, err
+	}
+	phc, err := s.d.Hasher.Hash(r.Context(), password, true)
+	return &state.UserSecret{Name: user, Password: phc}, err
+}
+
+// checkOwnRoles prevents administrators from giving themselves more roles, except on a trial node, where
+// there may be nobody else.
+func (s *Server) checkOwnRoles(c *caller, u state.User) error {
+	if u.Name != c.user.Name {
+		return nil
+	}
+	site, err := view(s, (*state.View).Site)
+	if err != nil {
+		return err
+	}
+	return c.ownRoles(u, site)
+}
+
+// ownRoles does the same if the site was already read.
+func (c *caller) ownRoles(u state.User, site state.Site) error {
+	more := slices.ContainsFunc(u.Roles, func(r fusion.Role) bool { return !slices.Contains(c.user.Roles, r) })
+	if u.Name == c.user.Name && more && !site.Trial {
+		return fusion.E(fusion.NotAllowed, "own_roles", "another administrator has to give you roles")
+	}
+	return nil
+}
+
+func (s *Server) deleteUser(r *http.Request) (empty, error) {
+	name := r.PathValue("name")
+	if name == callerOf(r).user.Name {
+		return empty{}, fusion.E(fusion.Conflict, "own_user", "you cannot delete yourself")
+	}
+	if _, err := s.change(r, command.UserDelete, state.NameKey{Name: name}); err != nil {
+		return empty{}, err
+	}
+	s.d.Sessions.EndUser(name, ^uint64(0), "revoked")
+	return empty{}, nil
+}
+
+func (s *visibility) account(u state.User) bool {
+	return s.may(identity.AdminUsers) || u.Name == s.user.Name
+}

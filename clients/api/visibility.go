@@ -1,0 +1,107 @@
+package api
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// visibility tells what a caller may see. A unit sees the groups that it may join, and what is addressed to it,
+// its position or those groups. Dispatchers see everything. Administrators see definitions, but nothing that
+// was said.
+type visibility struct {
+	*caller
+	groups map[fusion.Number]bool // groups that it may join
+}
+
+func visibilityOf(v *state.View, c *caller) (*visibility, error) {
+	s := &visibility{caller: c, groups: make(map[fusion.Number]bool)}
+	members, err := v.MembershipsOf(c.unit.Number)
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range members {
+		s.groups[m.Group] = true
+	}
+	groups, err := v.Groups()
+	if err != nil {
+		return nil, err
+	}
+	for _, g := range groups {
+		if g.Open {
+			s.groups[g.Number] = true
+		}
+	}
+	// People who were removed from a conference stay members of its group, but see and hear no more of it.
+	for n := range s.groups {
+		out, err := v.RemovedFrom(n, s.person())
+		if err != nil {
+			return nil, err
+		}
+		if out {
+			delete(s.groups, n)
+		}
+	}
+	return s, nil
+}
+
+// person gives the caller's name in a conference.
+func (c *caller) person() string { return state.Person(c.unit.Number, c.user.Name) }
+
+// joins reports whether the caller may join a group.
+func (s *visibility) joins(n fusion.Number) bool { return s.groups[n] || s.may(identity.TalkAnywhere) }
+
+// hearsAny reports whether the caller may see what is said in any of these groups.
+func (s *visibility) hearsAny(ns []fusion.Number) bool {
+	return s.seesAll() || slices.ContainsFunc(ns, func(n fusion.Number) bool { return s.groups[n] })
+}
+
+// own reports whether a number is the caller's unit or position.
+func (s *visibility) own(n fusion.Number) bool {
+	return n != 0 && (n == s.unit.Number || s.position != nil && n == s.position.Number)
+}
+
+// messageOrBurst reports whether a message or a burst exists and the caller may see it.
+func (s *visibility) messageOrBurst(v *state.View, id fusion.ID) (bool, error) {
+	m, err := v.Message(id)
+	if err == nil {
+		return s.message(m), nil
+	}
+	if fusion.FaultOf(err) != fusion.NotFound {
+		return false, err
+	}
+	b, err := v.Burst(id)
+	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
+		return false, nil
+	}
+	return err == nil && s.burst(b), err
+}
+
+// changesVisibility reports whether an event may change what callers see or may do.
+func changesVisibility(e state.Event) bool {
+	switch e.Type {
+	case "group", "member", "user", "unit", "position", "conference": // a conference lets its members watch cameras
+		return true
+	}
+	p, is := e.Data.(state.EnrolledPhone)
+	return is && p.Revoked != 0
+}
+
+// removes reports whether an event removes somebody from a conference or admits them again. An attendee's
+// other events are frequent and change no rights. It takes no lock, since only hub.react calls it.
+func (h *hub) removes(e state.Event) bool {
+	a, is := e.Data.(state.Attendee)
+	if !is || a.Removed == h.removed[e.Key] {
+		return false
+	}
+	if h.removed == nil || len(h.removed) >= maxRemembered {
+		h.removed = make(map[string]state.Mark) // forgetting only causes an unnecessary check of rights
+	}
+	h.removed[e.Key] = a.Removed
+	return true
+}
+
+// maxRemembered limits the attendees whose removal the hub remembers.
+const maxRemembered = 10_000

@@ -1,0 +1,116 @@
+package api
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/fusion/warning/capxml"
+)
+
+// warningSubject issues and changes warnings (预警). Each message of a warning becomes a notice.
+func (s *Server) warningSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "POST /warnings", handler: withBody(s.issueWarning), right: identity.Warn, limit: draftBody,
+				summary: "Issue a warning. Empty texts come from the template. The notice's ID is the " +
+					"Idempotency-Key."},
+			{pattern: "POST /warnings/preview", handler: withBody(s.previewWarning),
+				right: identity.Warn, limit: draftBody,
+				summary: "Preview a warning: its texts, how many people of this site it is for, and whom it wouldn't " +
+					"reach. Nothing is sent."},
+			{pattern: "POST /warnings/import", handler: upload(octets, answer(s.importWarnings)),
+				right: identity.Warn, limit: capxml.MaxArchive, timeout: 2 * time.Minute, query: "check",
+				summary: "Send the warnings in a file: CAP or the national layout, also zipped. `check=1` only lists " +
+					"them."},
+			{pattern: "POST /warnings/{id}/update", handler: withIDBody(s.updateWarning),
+				right: identity.Warn, limit: draftBody,
+				summary: "Replace a warning by a new notice. Hazard, colour, area and audience stay unless they are " +
+					"given."},
+			{pattern: "POST /warnings/{id}/extend", handler: withIDBody(s.extendWarning),
+				right: identity.Warn, limit: 1 << 10,
+				summary: "Replace a warning by a new notice with a later end."},
+			{pattern: "POST /warnings/{id}/cancel", handler: withIDBody(s.cancelWarning),
+				right: identity.Warn, limit: 4 << 10,
+				summary: "Cancel a warning. The reply is the new notice that tells its recipients."},
+			{pattern: "GET /warning-templates", handler: listOf(s, (*state.View).WarningTemplates, nil, nil),
+				right:   identity.Warn,
+				summary: "The templates by hazard and colour. Those with revision 0 are built in."},
+			{pattern: "PUT /warning-templates/{hazard}/{colour}", handler: withBody(s.putTemplate),
+				right: identity.Warn, limit: draftBody,
+				summary: "Change a template, or make one for another hazard."},
+			{pattern: "DELETE /warning-templates/{hazard}/{colour}", handler: answer(s.resetTemplate),
+				right:   identity.Warn,
+				summary: "Return to the built-in template."},
+		},
+		events: eventRules{
+			"warning_template": seenBy[state.WarningTemplate](holderOf(identity.Warn)),
+		},
+	}
+}
+
+func (s *Server) issueWarning(r *http.Request, d notify.WarningDraft) (wire.NoticeInfo, error) {
+	return s.addNotice(r, func(w notify.Writer) (state.Notice, error) { return w.Issue(d) })
+}
+
+func (s *Server) updateWarning(r *http.Request, id fusion.ID, d notify.WarningDraft) (wire.NoticeInfo, error) {
+	return s.addNotice(r, func(w notify.Writer) (state.Notice, error) { return w.Update(id, d) })
+}
+
+func (s *Server) extendWarning(r *http.Request, id fusion.ID, q wire.WarningExtension) (wire.NoticeInfo, error) {
+	return s.addNotice(r, func(w notify.Writer) (state.Notice, error) { return w.Extend(id, q.Ends) })
+}
+
+func (s *Server) cancelWarning(r *http.Request, id fusion.ID, q wire.NoticeNote) (wire.NoticeInfo, error) {
+	return s.addNotice(r, func(w notify.Writer) (state.Notice, error) { return w.Cancel(id, q.Note) })
+}
+
+func (s *Server) previewWarning(_ *http.Request, d notify.WarningDraft) (wire.WarningPreview, error) {
+	return view(s, func(v *state.View) (p wire.WarningPreview, err error) {
+		n, err := notify.Writer{View: v, ID: s.d.NewID(), Now: s.d.Now()}.Issue(d)
+		if err != nil {
+			return p, err
+		}
+		n.Kind = state.WarningIssued
+		people, err := notify.Choose(v, n, notify.Config{}, s.d.Now())
+		p = wire.WarningPreview{Warning: n.Warning.Warning, Exercise: n.Exercise, Notes: n.Notes, People: len(people),
+			Short: notify.ShortText(n, state.Recipient{}, notify.OneSMS), Spoken: notify.SpokenText(n, 0)}
+		for _, x := range people {
+			if x.Why == state.MaybeInArea {
+				p.Unknown++
+			}
+		}
+		if err == nil && s.d.Forecast != nil {
+			p.Forecast, err = s.d.Forecast(v, n)
+		}
+		return p, err
+	})
+}
+
+func (s *Server) putTemplate(r *http.Request, t state.WarningTemplate) (state.WarningTemplate, error) {
+	if t.Headline == "" {
+		return state.WarningTemplate{}, bad("title_missing", "a template needs a headline")
+	}
+	return s.setTemplate(r, t)
+}
+
+func (s *Server) resetTemplate(r *http.Request) (state.WarningTemplate, error) {
+	return s.setTemplate(r, state.WarningTemplate{})
+}
+
+func (s *Server) setTemplate(r *http.Request, t state.WarningTemplate) (state.WarningTemplate, error) {
+	t.Hazard = warning.Hazard(r.PathValue("hazard"))
+	if err := t.Colour.UnmarshalText([]byte(r.PathValue("colour"))); err != nil {
+		return state.WarningTemplate{}, bad("bad_template", "%v", err)
+	}
+	if _, err := s.change(r, command.TemplateSet, t); err != nil {
+		return state.WarningTemplate{}, err
+	}
+	return view(s, func(v *state.View) (state.WarningTemplate, error) { return v.WarningTemplate(t.Hazard, t.Colour) })
+}

@@ -1,0 +1,113 @@
+import { defineStore } from 'pinia'
+import { computed, nextTick, ref, watch } from 'vue'
+import { useAlerts } from '../alerts/store'
+import { useCalls } from '../calls/store'
+import { useOrdered } from '../groups/ordered'
+import { i18n } from '../i18n'
+import { useOutside } from '../messages/outside'
+import { marked, markedTitle } from '../plans/marked'
+import { useRecord } from '../record/store'
+import { useLink } from '../session/link'
+import { useSession } from '../session/store'
+import { useSettings } from '../ui/settings'
+import { go } from '../ui/view'
+import { useMine } from '../warnings/mine'
+import type { Notice } from './desktop'
+import { Desktop, front } from './desktop'
+
+/** After a reconnect the lists are loaded again. Until then a missing notice isn't over. */
+const SETTLE_MS = 3000
+export type Obstacle = '' | 'insecure' | 'unsupported' | 'denied' | 'unasked'
+
+/** Why notifications aren't possible: the browser's rules, or the person's choice. */
+export function obstacleOf(): Obstacle {
+  if (!window.isSecureContext) return 'insecure'
+  if (typeof Notification === 'undefined') return 'unsupported'
+  return Notification.permission === 'granted' ? '' : Notification.permission === 'denied' ? 'denied' : 'unasked'
+}
+
+/** Brings the page to the front and scrolls to the element. */
+async function bring(id: string): Promise<void> {
+  window.focus()
+  await nextTick()
+  document.querySelector(`[data-testid="${id}"]`)?.scrollIntoView({ block: 'center' })
+}
+
+/** Desktop notifications for calls, alerts, orders and warnings that wait for this person. */
+export const useNotify = defineStore('notify', () => {
+  const settings = useSettings()
+  const record = useRecord()
+  const session = useSession()
+  const link = useLink()
+  const [alerts, calls, ordered] = [useAlerts(), useCalls(), useOrdered()]
+  const [mine, outside] = [useMine(), useOutside()]
+  const { t } = i18n.global
+  const obstacle = ref(obstacleOf())
+  /** The first notice that would have been shown before the person was asked about notifications. */
+  const missed = ref('')
+
+  const notices = computed<Notice[]>(() => [
+    ...alerts.unacknowledged.filter((a) => a.unit !== session.unit).map((a) => ({
+      tag: `alert-${a.id}`, title: marked(a, t('notify.alert', { who: record.nameOf(a.unit) })),
+      body: [record.nameOf(a.group), a.text].filter(Boolean).join(' · '), open: () => void bring(`alert-${a.id}`),
+    })),
+    ...ordered.open.map((r) => ({
+      tag: `order-${r.id}`, title: marked(r, t('notify.order', { text: r.order })),
+      body: t('notify.order_by', { by: record.personOf(r.by) }), open: () => void bring(`ordered-${r.id}`),
+    })),
+    ...mine.open.map((n) => ({
+      tag: `warning-${n.id}`, title: markedTitle(n), body: n.instruction ?? '', open: () => window.focus(),
+    })),
+    ...outside.unread.map((m) => ({
+      tag: `outside-${m.id}`, title: outside.senderOf(m), body: m.text, open: () => void bring(`outside-${m.id}`),
+    })),
+    ...calls.ringing.map((c) => ({
+      tag: `call-${c.id}`, title: marked(c, t('notify.call', { who: calls.partyOf(c) })),
+      body: record.nameOf(c.position ?? c.to), open: () => { go('calls'); void bring(`call-${c.id}`) },
+    })),
+  ])
+
+  function show(n: Notice): Notification | undefined {
+    obstacle.value = obstacleOf()
+    if (obstacle.value === 'unasked' && !settings.notify_hinted) missed.value ||= n.title
+    if (obstacle.value || !settings.notify) return undefined
+    try {
+      // The console has its own sounds. The notification stays until it is answered.
+      const shown = new Notification(n.title, { body: n.body, tag: n.tag, icon: '/icon.svg', silent: true, requireInteraction: true })
+      shown.onclick = () => { shown.close(); n.open() }
+      return shown
+    } catch { obstacle.value = 'unsupported'; return undefined } // some mobile browsers define Notification but can't show any
+  }
+
+  const channel = typeof BroadcastChannel === 'undefined' ? undefined : new BroadcastChannel('guantong.front')
+  const desktop = new Desktop({ show, front: front(channel) })
+  const settled = ref(false)
+  let timer = 0
+  watch(() => link.up, (up) => {
+    clearTimeout(timer)
+    settled.value = false
+    if (up) timer = window.setTimeout(() => { settled.value = true }, SETTLE_MS)
+  }, { immediate: true })
+  let last: Notice[] = []
+  watch([notices, settled, () => session.phase], () => {
+    const now = notices.value
+    if (session.phase !== 'ready') last = [] // nothing stays on the screen after a log-out
+    else last = settled.value ? now : [...now, ...last.filter((n) => !now.some((x) => x.tag === n.tag))]
+    desktop.tell(last)
+  }, { immediate: true })
+  window.addEventListener('focus', () => { obstacle.value = obstacleOf(); desktop.seen() })
+
+  /** Asks the browser for permission. Must be called directly by a click, or browsers ignore it. */
+  async function ask(): Promise<void> {
+    const answer = Notification.requestPermission()
+    settings.notify = settings.notify_hinted = true
+    missed.value = ''
+    await answer
+    obstacle.value = obstacleOf()
+  }
+  const test = () => show({ tag: 'test', title: t('notify.test_title'), body: t('notify.test_body'), open: () => window.focus() })
+  /** The hint is shown only once, whatever the answer. */
+  function dismiss(): void { settings.notify_hinted = true; missed.value = '' }
+
+  return { obstacle, missed, ask, test, dismiss }
+})

@@ -1,0 +1,187 @@
+<script setup lang="ts">
+import { computed, nextTick, onUnmounted, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import CallButton from '../people/CallButton.vue'
+import { useMessages } from '../messages/store'
+import { find } from '../record/find'
+import { useRecord } from '../record/store'
+import HomeSite from '../sites/HomeSite.vue'
+import { useSession } from '../session/store'
+import { places } from '../input/place'
+import Icon from '../ui/Icon.vue'
+import { attempt } from '../ui/fault'
+import LongList from '../ui/LongList.vue'
+import NameList from '../ui/NameList.vue'
+import UnitField from '../ui/UnitField.vue'
+import { span, stamp } from '../ui/time'
+import { go } from '../ui/view'
+import UnitPictures from '../video/UnitPictures.vue'
+import { put } from '../wire/http'
+import type { Fix, Num } from '../wire/types'
+import type { Place } from './geo'
+import { distance, wind } from './geo'
+import LayerDialog from './LayerDialog.vue'
+import PlotView from './PlotView.vue'
+import type { Point } from './store'
+import { ageOf, usePlot } from './store'
+
+const plot = usePlot()
+const record = useRecord()
+const session = useSession()
+const messages = useMessages()
+const { t } = useI18n()
+const layers = ref(false)
+const typed = ref('')
+const site = computed(() => session.site?.number ?? 0)
+const wrong = ref('')
+const list = ref<HTMLElement>()
+const rows = ref<{ draw: (id: string) => void }>()
+const now = computed(() => plot.minute)
+onUnmounted(plot.follow())
+
+const coordinates = (p: Place) => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
+/** Spelled out for comparison with coordinates that were read out. */
+const inWords = (p: Place) => t('plot.place', {
+  lat: `${t(p.lat < 0 ? 'plot.south' : 'plot.northern')} ${Math.abs(p.lat).toFixed(5)}°`,
+  lon: `${t(p.lon < 0 ? 'plot.west' : 'plot.east')} ${Math.abs(p.lon).toFixed(5)}°`,
+})
+/** The typed coordinates in the other order, if that is possible too. */
+const otherwise = ref<Place>()
+function point(at: Place): void { plot.chosen = { at, name: inWords(at) } }
+function swap(): void { const at = otherwise.value!; otherwise.value = plot.chosen?.at; point(at) }
+const named = computed(() => plot.points.map((p) => ({ number: p.unit, name: p.name, p })))
+/** Takes the name or number of something on the map, or coordinates. */
+function measure(): void {
+  const [at, other] = places(typed.value)
+  const fits = at ? [] : find(named.value, typed.value, site.value)
+  const units = new Set(fits.map((f) => f.number)).size // a unit with an alert has two points: the alert comes first
+  const found = units === 1 ? fits[0].p : undefined
+  wrong.value = !typed.value.trim() || at || found ? '' : units ? t('journal.several', { n: units }) : t('plot.not_found')
+  otherwise.value = other
+  if (at) point(at)
+  else if (found) plot.chosen = { id: found.id, at: found.at, name: found.name }
+  if (!wrong.value) typed.value = ''
+}
+/** Enters a position that a unit has reported by radio. */
+const unit = ref<Num>()
+const here = computed(() => (plot.chosen && !plot.chosen.id && session.has('talk_anywhere') ? plot.chosen.at : undefined))
+async function enter(): Promise<void> {
+  const at = here.value
+  const n = unit.value
+  if (!n || !at) return
+  if (!(await attempt(async () => { record.fixes.set(n, await put<Fix>(`/units/${n}/fix`, { unit: n, lat: at.lat, lon: at.lon, at: 0 })) }))) return
+  unit.value = undefined
+  plot.chosen = undefined
+  plot.selected = `u${n}`
+}
+const from = (p: Point) => { plot.chosen = { id: p.id, at: p.at, name: p.name } }
+function ago(p: Point): string {
+  const ms = Math.max(0, now.value - p.time)
+  if (ms < 90e3) return t('plot.now')
+  return ms < 3600e3
+    ? t('plot.minutes', { n: Math.round(ms / 60e3) })
+    : ms < 48 * 3600e3 ? t('plot.hours', { n: Math.floor(ms / 3600e3) })
+    : t('plot.days', { n: Math.floor(ms / 86400e3) })
+}
+const heading = (p: Point) =>
+  (p.way && p.way.metres >= 1 ? `${t(`plot.wind.w${wind(p.way.bearing)}`)} ${String(Math.round(p.way.bearing) % 360).padStart(3, '0')}°` : '')
+function step(e: KeyboardEvent): void {
+  const way = e.key === 'ArrowDown' ? 1 : e.key === 'ArrowUp' ? -1 : 0
+  const rows = [...(list.value?.querySelectorAll<HTMLElement>('.line') ?? [])]
+  const at = rows.indexOf(document.activeElement as HTMLElement)
+  if (!way || at < 0) return
+  e.preventDefault()
+  rows[at + way]?.focus()
+}
+function write(p: Point): void { messages.writeTo(p.unit); go('messages') }
+watch(() => plot.selected, async (id) => {
+  await nextTick()
+  rows.value?.draw(id)
+  await nextTick()
+  list.value?.querySelector(`[data-point="${id}"]`)?.scrollIntoView({ block: 'nearest' })
+}, { immediate: true })
+</script>
+
+<template>
+  <div class="page two" data-testid="plot-page">
+    <PlotView @select="plot.selected = $event.id" @measure="($event) => { otherwise = undefined; point($event) }" />
+    <aside class="panel side">
+      <header class="row">
+        <h2 class="grow">{{ $t('plot.title') }} <small class="num">{{ plot.points.length }}</small></h2>
+        <button class="small" data-testid="layers-open" @click="layers = true">
+          {{ $t('layers.title') }}<template v-if="record.layers.size"> {{ record.layers.size }}</template>
+        </button>
+      </header>
+      <form class="from" @submit.prevent="measure">
+        <p>
+          <span class="dim">{{ $t('plot.from') }}</span> <b data-testid="plot-from">{{ plot.from?.name
+            ?? $t('plot.nowhere') }}</b> <button
+            v-if="plot.chosen" type="button" class="plain small" :aria-label="$t('ui.remove')"
+            @click="plot.chosen = otherwise = undefined"
+          >✕</button> <button
+            v-if="otherwise && plot.chosen && !plot.chosen.id" type="button" class="small"
+            data-testid="plot-swap" @click="swap"
+          >
+            {{ $t('plot.swap', { place: inWords(otherwise) }) }}
+          </button>
+        </p>
+        <div class="row">
+          <input v-model="typed" class="grow" list="plot-names" :placeholder="$t('plot.from_hint')" data-testid="plot-origin" @input="wrong = ''" />
+          <button>{{ $t('plot.measure') }}</button>
+        </div>
+        <NameList id="plot-names" :typed="typed" :rows="named" :value="(p) => p.name" />
+        <small :class="wrong ? 'bad' : 'dim'">{{ wrong || $t('plot.how') }}</small>
+      </form>
+      <form v-if="here" class="row enter" @submit.prevent="enter">
+        <UnitField v-model="unit" class="grow" :placeholder="$t('plot.is_here')" data-testid="plot-who" />
+        <button data-testid="plot-enter" :disabled="!unit">{{ $t('plot.enter') }}</button>
+      </form>
+      <div ref="list" class="scroll grow" @keydown="step">
+        <LongList ref="rows" v-slot="{ row: p }" :rows="plot.points" :by="(p) => p.id" :height="52">
+          <article :class="{ on: plot.selected === p.id, alert: p.alert }" :data-point="p.id" :data-testid="`point-${p.id}`">
+            <button class="line plain" :aria-expanded="plot.selected === p.id" @click="plot.selected = plot.selected === p.id ? '' : p.id">
+              <b class="ellipsis"><Icon v-if="p.alert" name="siren" /> {{ p.name }} <HomeSite :number="p.unit" /></b>
+              <b class="far">{{ p.way ? distance(p.way.metres) : '' }}</b>
+              <span class="age" :class="p.alert ? 'bad' : ageOf(now - p.time)">{{ p.alert ? $t('plot.alerted', { t: span(now - p.time) }) : ago(p) }}</span>
+              <span class="dim far">{{ heading(p) }}</span>
+            </button>
+            <div v-if="plot.selected === p.id" class="more">
+              <UnitPictures :unit="p.unit" />
+              <p>
+                {{ coordinates(p.at) }}<template v-if="p.fix?.accuracy_m"> ± {{ distance(p.fix.accuracy_m) }}</template> · {{ stamp(p.time) }}<template
+                  v-if="p.fix?.exercise"
+                > · {{ $t('exercise.mark', { name: p.fix.exercise }) }}</template>
+                <template v-if="p.alert?.text"> · {{ p.alert.text }}</template>
+              </p>
+              <div class="row">
+                <button class="small" data-testid="measure-here" @click="from(p)">{{ $t('plot.measure_here') }}</button>
+                <CallButton v-if="p.unit !== session.unit" :unit="p.unit" small>
+                  <Icon name="phone" /> {{ $t('calls.private') }}
+                </CallButton>
+                <button v-if="p.unit !== session.unit" class="small" @click="write(p)"><Icon name="mail" /> {{ $t('nav.messages') }}</button>
+              </div>
+            </div>
+          </article>
+        </LongList>
+        <p v-if="!plot.points.length" class="empty">{{ $t('plot.none') }}</p>
+      </div>
+    </aside>
+    <LayerDialog v-if="layers" @close="layers = false" />
+  </div>
+</template>
+
+<style scoped>
+.two { display: grid; grid-template-columns: minmax(0, 1fr) minmax(19rem, 24%); grid-template-rows: minmax(0, 1fr); }
+.side { display: flex; flex-direction: column; gap: .5rem; min-height: 0; padding: .7rem; }
+.from { display: grid; grid-template-columns: minmax(0, 1fr); gap: .3rem; border-bottom: 1px solid var(--line); padding-bottom: .5rem; }
+.from p { margin: 0; font-size: 1.05rem; } .from input { min-width: 0; }
+.enter { flex-wrap: nowrap; } .enter input { min-width: 0; } .enter { border-bottom: 1px solid var(--line); padding-bottom: .5rem; }
+article { border-bottom: 1px solid var(--line); } article.on { background: var(--on); } article.alert { background: var(--bad-bg); }
+.line {
+  display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 0 .5rem; width: 100%; text-align: left; border-radius: 0; padding: .3rem .4rem;
+  font-size: 1.05rem;
+}
+.far { text-align: right; } .line span { font-size: .92rem; }
+.fresh { color: var(--talk); } .old { color: var(--wait); } .past { color: var(--dim); } .more { padding: 0 .4rem .5rem; font-size: .92rem; }
+.more p { margin: 0 0 .3rem; }
+</style>

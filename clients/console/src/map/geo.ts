@@ -1,0 +1,100 @@
+import type { Place } from '../input/place'
+
+export type { Place }
+
+const EARTH = 6371008.8 // mean radius, m
+const rad = (d: number) => (d * Math.PI) / 180
+const deg = (r: number) => (r * 180) / Math.PI
+
+/** The distance in metres along the ground, and the initial bearing in degrees from true north. */
+export function way(a: Place, b: Place): { metres: number; bearing: number } {
+  const [p, q, d] = [rad(a.lat), rad(b.lat), rad(b.lon - a.lon)]
+  const h = Math.sin((q - p) / 2) ** 2 + Math.cos(p) * Math.cos(q) * Math.sin(d / 2) ** 2
+  const bearing = deg(Math.atan2(Math.sin(d) * Math.cos(q), Math.cos(p) * Math.sin(q) - Math.sin(p) * Math.cos(q) * Math.cos(d)))
+  return { metres: 2 * EARTH * Math.asin(Math.min(1, Math.sqrt(h))), bearing: (bearing + 360) % 360 }
+}
+
+/** The nearest of eight compass directions, clockwise from 0 for north, as used over radio. */
+export const wind = (bearing: number): number => Math.round(bearing / 45) % 8
+
+/** A distance in readable form: 85 m, 1.2 km, 34 km. */
+export function distance(m: number): string {
+  if (m < 1000) return `${m < 100 ? Math.round(m) : Math.round(m / 10) * 10} m`
+  return `${m < 9950 ? (m / 1000).toFixed(1) : Math.round(m / 1000)} km`
+}
+
+/** The largest value of 1, 2 or 5 × 10ⁿ up to `most`, for grids, scales and rings. */
+export function round125(most: number): number {
+  const ten = 10 ** Math.floor(Math.log10(most))
+  return ten * (most / ten >= 5 ? 5 : most / ten >= 2 ? 2 : 1)
+}
+
+/** The visible part of the ground, treated as flat, which suffices for a province. scale: m per pixel. */
+export interface Frame { centre: Place; scale: number; width: number; height: number }
+export interface Spot { x: number; y: number }
+
+const perDegree = rad(1) * EARTH
+export function spot(f: Frame, p: Place): Spot {
+  return {
+    x: f.width / 2 + ((p.lon - f.centre.lon) * perDegree * Math.cos(rad(f.centre.lat))) / f.scale,
+    y: f.height / 2 - ((p.lat - f.centre.lat) * perDegree) / f.scale,
+  }
+}
+export function place(f: Frame, s: Spot): Place {
+  return {
+    lat: f.centre.lat + ((f.height / 2 - s.y) * f.scale) / perDegree,
+    lon: f.centre.lon + ((s.x - f.width / 2) * f.scale) / (perDegree * Math.cos(rad(f.centre.lat))),
+  }
+}
+
+export const SCALES = { least: 0.25, most: 6000 } // m for a pixel
+/** The frame that shows all positions, with a margin. */
+export function around(places: Place[], width: number, height: number): Frame {
+  if (!places.length) return { centre: { lat: 35, lon: 105 }, scale: SCALES.most, width, height }
+  const [s, n, w, e] = [
+    Math.min(...places.map((p) => p.lat)), Math.max(...places.map((p) => p.lat)), Math.min(...places.map((p) => p.lon)), Math.max(...places.map((p) => p.lon)),
+  ]
+  const centre = { lat: (s + n) / 2, lon: (w + e) / 2 }
+  const need = Math.max(((n - s) * perDegree) / Math.max(60, height - 130), ((e - w) * perDegree * Math.cos(rad(centre.lat))) / Math.max(60, width - 260))
+  return { centre, scale: Math.min(SCALES.most, Math.max(2, need)), width, height }
+}
+
+/** The visible lines of a grid of degrees, at least `apart` pixels from each other. */
+export function grid(f: Frame, apart: number): { lats: number[]; lons: number[]; digits: number } {
+  const least = (apart * f.scale) / perDegree
+  const step = 1 / round125(1 / least)
+  const digits = Math.max(0, Math.ceil(-Math.log10(step) - 1e-9))
+  const [a, b] = [place(f, { x: 0, y: f.height }), place(f, { x: f.width, y: 0 })]
+  const lines = (from: number, to: number) => Array.from({
+    length: Math.max(0, Math.floor(to / step) - Math.ceil(from / step) + 1),
+  }, (_, i) => Number(((Math.ceil(from / step) + i) * step).toFixed(digits)))
+  return { lats: lines(a.lat, b.lat), lons: lines(a.lon, b.lon), digits }
+}
+
+/** A point on the screen. The heaviest of several merged points names the mark. */
+export interface Mark<T> { at: Spot; weight: number; of: T }
+export interface Cluster<T> { at: Spot; of: T[] }
+
+/** Merges points until no two marks are closer than `apart` pixels. The heaviest stays in place. */
+export function clusters<T>(marks: Mark<T>[], apart: number): Cluster<T>[] {
+  const out: Cluster<T>[] = []
+  const fields = new Map<number, Cluster<T>[]>() // grid squares of width `apart`, so that only neighbouring squares are searched
+  const field = (x: number, y: number) => x * 1e6 + y
+  for (const m of [...marks].sort((a, b) => b.weight - a.weight)) {
+    const [x, y] = [Math.floor(m.at.x / apart), Math.floor(m.at.y / apart)]
+    let near: Cluster<T> | undefined
+    let least = apart ** 2
+    for (let i = 0; i < 9; i++) {
+      for (const c of fields.get(field(x - 1 + (i % 3), y - 1 + Math.floor(i / 3))) ?? []) {
+        const d = (c.at.x - m.at.x) ** 2 + (c.at.y - m.at.y) ** 2
+        if (d < least) [near, least] = [c, d]
+      }
+    }
+    if (near) { near.of.push(m.of); continue }
+    const c = { at: m.at, of: [m.of] }
+    out.push(c)
+    const here = fields.get(field(x, y))
+    if (here) here.push(c); else fields.set(field(x, y), [c])
+  }
+  return out
+}

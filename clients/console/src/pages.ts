@@ -1,0 +1,60 @@
+import AdminPage from './admin/AdminPage.vue'
+import AuditPage from './audit/AuditPage.vue'
+import { useCallsBadge } from './calls/badge'
+import CallPage from './calls/CallPage.vue'
+import { useConferenceBadge } from './conference/badge'
+import ConferencePage from './conference/ConferencePage.vue'
+import { useDuty } from './duty/store'
+import { useGatewaysBadge } from './gateways/badge'
+import GatewaysPage from './gateways/GatewaysPage.vue'
+import { useOrdersBadge } from './groups/badge'
+import DispatchPage from './groups/DispatchPage.vue'
+import JournalPage from './journal/JournalPage.vue'
+import PlotPage from './map/PlotPage.vue'
+import { useMessagesBadge } from './messages/badge'
+import MessagePage from './messages/MessagePage.vue'
+import { useNodesBadge } from './nodes/badge'
+import NodesPage from './nodes/NodesPage.vue'
+import PeoplePage from './people/PeoplePage.vue'
+import { usePlansBadge } from './plans/badge'
+import PlanPage from './plans/PlanPage.vue'
+import { usePlans } from './plans/store'
+import PositionPage from './positions/PositionPage.vue'
+import { useReportsBadge } from './reports/badge'
+import ReportPage from './reports/ReportPage.vue'
+import { useSession } from './session/store'
+import { useSitesBadge } from './sites/badge'
+import SitesPage from './sites/SitesPage.vue'
+import { page } from './ui/page'
+import VideoPage from './video/VideoPage.vue'
+import { useCallBoardBadge, useWarningsBadge } from './warnings/badge'
+import CallBoardPage from './warnings/CallBoardPage.vue'
+import { useWarnings } from './warnings/store'
+import WarningsPage from './warnings/WarningsPage.vue'
+
+/**
+ * The pages of the desk, in the order of the menu. A page's name is its address (`#calls`) and the key of its title
+ * (`nav.calls`).
+ */
+export const pages = {
+  dispatch: page(DispatchPage, { useBadge: useOrdersBadge, largeTalkKey: true, callCards: true }),
+  calls: page(CallPage, { useBadge: useCallsBadge, largeTalkKey: true, callCards: true }),
+  conference: page(ConferencePage, { useBadge: useConferenceBadge }),
+  messages: page(MessagePage, { useBadge: useMessagesBadge }),
+  journal: page(JournalPage),
+  plot: page(PlotPage, { largeTalkKey: true }),
+  video: page(VideoPage, { largeTalkKey: true }),
+  positions: page(PositionPage),
+  people: page(PeoplePage),
+  warnings: page(WarningsPage, { inMenu: () => useWarnings().reads, useBadge: useWarningsBadge }),
+  callboard: page(CallBoardPage, { inMenu: () => useWarnings().reads, useBadge: useCallBoardBadge }),
+  reports: page(ReportPage, { inMenu: () => useDuty().reads, useBadge: useReportsBadge }),
+  plans: page(PlanPage, { inMenu: () => usePlans().reads, useBadge: usePlansBadge }),
+  sites: page(SitesPage, { inMenu: () => useSession().has('see_status'), useBadge: useSitesBadge }),
+  gateways: page(GatewaysPage, { inMenu: () => useSession().has('see_status'), useBadge: useGatewaysBadge }),
+  nodes: page(NodesPage, { inMenu: () => useSession().has('see_status'), useBadge: useNodesBadge }),
+  admin: page(AdminPage, { inMenu: () => useSession().has('admin_objects') || useSession().has('admin_users') }),
+  audit: page(AuditPage, { inMenu: () => useSession().has('read_audit') }),
+}
+
+export type PageName = keyof typeof pages

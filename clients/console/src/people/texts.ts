@@ -1,0 +1,66 @@
+// Texts of the address book, and of presence.
+export const zh = {
+  nav: { people: '通讯录' },
+  people: {
+    find: '姓名、首字母、号码、手机、职务或单位', all: '全部', none: '没有找到',
+    empty: '通讯录还是空的。管理员可在“管理”中批量导入，或逐人填写手机和职务。', shown: '{n} 人',
+    only_online: '只看在线', name: '姓名', duty: '职务', org: '单位', state: '状态', reach: '联系', call: '呼叫',
+    call_hint: '在其调度台和电话上振铃', no_ring: '调度台和电话都不在线', write: '写消息', mobile: '拨打 {number}',
+    no_out: '您没有拨打外线的权限', export: '导出通讯录', online: '在线', last: '最后在线 {t}', heard: '最后听到 {t}',
+    never: '从未上线', in_book: '仅在通讯录', give_number: '分配号码', count: '{n} / {all} 人在线',
+    others: '未在线 {n} 人', mobile_only: '手机网页不能单呼 请拨打手机', mobile_unknown: '手机网页不能单呼 没有手机号',
+    elsewhere: '其他站点人员，请在组内呼叫或致电其站点',
+    via: {
+      console: '调度台', mobile: '手机', phone: '电话', radio: '电台', beidou: '北斗', satellite: '卫星电话',
+      terminal: '野外终端', outside: '外线', site: '其他站点',
+    },
+    report: '已应答点名，请在组内报到', reported: '已应答点名',
+    number: {
+      bad: '号码须为 {site} 开头的 {digits} 位数，如 {free}（可用）', taken: '这个号码已有人使用，可用 {free}',
+      free: '{free} 可用',
+    },
+    whom: { nobody: '本组没有固定成员，请选择要点名的人员。', others: '加入其他人员' },
+    step: {
+      objects: '第 1 步，由您（系统管理员）完成：导入人员、通讯录、话机和通话组。'
+        + '第 2 步：安全管理员用同一个文件导入登录名。',
+      users: '第 2 步，由您（安全管理员）完成：为已导入的人员建立登录名。'
+        + '第 1 步（人员、通讯录、话机和通话组）由系统管理员用同一个文件完成。',
+      done: '已导入。', left_user: '还有 {n} 个登录名：请安全管理员用同一个文件导入。',
+      left_unit: '{n} 行中人员、通讯录、话机或通话组的改动未导入：由系统管理员完成。',
+    },
+  },
+}
+
+export const en: typeof zh = {
+  nav: { people: 'People' },
+  people: {
+    find: 'Name, initials, number, mobile, duty or organisation', all: 'All', none: 'Nobody found',
+    empty: 'The address book is empty. An administrator imports people, or fills in their mobile numbers and duties.',
+    shown: '{n} people', only_online: 'Online only', name: 'Name', duty: 'Duty', org: 'Organisation', state: 'State',
+    reach: 'Reach', call: 'Call', call_hint: 'Rings at the console and the telephone',
+    no_ring: 'Neither console nor telephone is there', write: 'Message', mobile: 'Dial {number}',
+    no_out: 'You may not call outside', export: 'Export', online: 'Online', last: 'Last online {t}',
+    heard: 'Last heard {t}', never: 'Never online', in_book: 'In the address book only', give_number: 'Give a number',
+    count: '{n} / {all} online', others: '{n} offline', mobile_only: 'On a phone’s page: call the mobile',
+    mobile_unknown: 'On a phone’s page; no mobile number',
+    elsewhere: 'At another site: talk in the group, or call that site',
+    via: {
+      console: 'console', phone: 'telephone', radio: 'radio', beidou: 'Beidou', satellite: 'satellite phone',
+      terminal: 'field terminal', outside: 'outside', site: 'another site', mobile: 'phone’s page',
+    },
+    report: 'You answered the roll-call: report in the group', reported: 'You answered the roll-call',
+    number: {
+      bad: 'A number begins with {site} and has {digits} digits, such as {free} (free)',
+      taken: 'Somebody has this number; {free} is free', free: '{free} is free',
+    },
+    whom: { nobody: 'This group has no members of its own: choose people.', others: 'Call others, too' },
+    step: {
+      objects: 'Step 1 is yours (system administrator): people, address book, telephones and groups. '
+        + 'Step 2: the security administrator imports the log-ins from the same file.',
+      users: 'Step 2 is yours (security administrator): log-ins for people who are there. '
+        + "Step 1 (people, address book, telephones and groups) is the system administrator's, with the same file.",
+      done: 'Imported.', left_user: '{n} log-ins are left: the security administrator imports them from the same file.',
+      left_unit: 'In {n} rows people, telephones or groups have changed: that is left to the system administrator.',
+    },
+  },
+}

@@ -1,0 +1,35 @@
+<script setup lang="ts">
+import { useEvent } from '../ui/element'
+import { stamp } from '../ui/time'
+import { lifts, tint } from '../warnings/own'
+import type { OwnNotice } from '../wire/types'
+import { useAsked } from './asked'
+import UrgentKeys from './UrgentKeys.vue'
+import { words } from './words'
+import DrillMark from './DrillMark.vue'
+
+/** A warning on the whole screen. asks: it isn't confirmed yet. */
+const props = defineProps<{ notice: OwnNotice; more?: number; asks?: boolean }>()
+const emit = defineEmits<{ done: [] }>()
+const asked = useAsked()
+// A lit screen may lie on a table, and "read" delays the telephone call. So it takes a touch.
+useEvent('pointerdown', () => asked.tell(props.notice, 'read'))
+const minute = (ms: number) => stamp(ms).slice(0, -3)
+</script>
+
+<template>
+  <section class="urgent notice" :class="tint(notice)" role="alertdialog" :aria-label="notice.title" data-testid="own-warning">
+    <div class="said" tabindex="0">
+      <p class="kind">
+        <DrillMark :drill="!!notice.exercise" /><b>{{ words.notice.kinds[notice.kind] }}</b>
+        <span v-if="more">{{ words.urgent.more(more) }}</span>
+      </p>
+      <p class="text">{{ notice.title }}</p>
+      <p v-if="notice.instruction" class="todo">{{ notice.instruction }}</p>
+      <p v-if="notice.description">{{ notice.description }}</p>
+      <p>{{ notice.issuer }} {{ minute(notice.at) }}<template v-if="notice.ends"> · {{ words.notice.until(minute(notice.ends)) }}</template></p>
+    </div>
+    <button class="confirm" data-testid="confirm" @click="emit('done')">{{ asks && !lifts(notice) ? words.notice.confirm : words.urgent.seen }}</button>
+    <UrgentKeys />
+  </section>
+</template>

@@ -1,0 +1,26 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { meantOf } from '../delivery/delivery'
+import DeliveryMark from '../delivery/DeliveryMark.vue'
+import DeliverySummary from '../delivery/DeliverySummary.vue'
+import { inWords, reachWords } from '../delivery/summary'
+import type { Summary } from '../wire/types'
+
+/** How far an own message has come. The server has it, so it is at least sent. */
+const props = defineProps<{ summary?: Summary }>()
+/** The advice is meant for dispatchers. */
+const unreached = computed(() => props.summary?.unreached.map((x) => ({ ...inWords(x), advice: '' })))
+const arrived = computed(() => !!(props.summary?.people.delivered || props.summary?.people.confirmed))
+</script>
+
+<template>
+  <div data-testid="sent-marks">
+    <DeliveryMark v-if="!arrived" state="sent" />
+    <template v-if="summary">
+      <DeliverySummary :tally="summary.people" :unreached="unreached" :needs-confirmation="summary.needs_confirmation" />
+      <template v-if="meantOf(summary.sites)">
+        <small>{{ reachWords.sites }}</small><DeliverySummary :tally="summary.sites" />
+      </template>
+    </template>
+  </div>
+</template>

@@ -1,0 +1,82 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useFloor } from '../floor/store'
+import { play, replay, stop } from '../journal/player'
+import { span, stamp } from '../ui/time'
+import { useVoice } from '../voice/store'
+import { useAccount } from './account'
+import DrillMark from './DrillMark.vue'
+import EmergencyKey from './EmergencyKey.vue'
+import { useFeed } from './feed'
+import GroupChoice from './GroupChoice.vue'
+import { useRadio } from './radio'
+import { words } from './words'
+
+const account = useAccount()
+const radio = useRadio()
+const feed = useFeed()
+const floor = useFloor()
+const voice = useVoice()
+const choosing = ref(false)
+const refused = computed(() => floor.refused.get(radio.main ?? ''))
+const others = computed(() => radio.scanned.filter((n) => n !== radio.group))
+/** The recording that plays, or that the button would play. */
+const recording = computed(() =>
+  (replay.playing ? feed.bursts.get(replay.id ?? '') : radio.lost[0] ?? radio.again))
+
+/** Plays what was missed, also what the page learns of meanwhile. Each counts as heard when it has been played. */
+function catchUp() {
+  const [b] = radio.lost
+  if (!b) return
+  void play(b, 0, () => {
+    feed.hear(b.id)
+    catchUp()
+  })
+}
+function say() {
+  if (replay.playing) stop()
+  else if (radio.lost.length) catchUp()
+  else if (radio.again) void play(radio.again)
+}
+</script>
+
+<template>
+  <div class="talk">
+    <div class="top">
+      <button class="group" data-testid="group" @click="choosing = true">
+        <b>{{ feed.nameOf(radio.group) || words.talk.choose }}</b>
+        <small v-if="others.length">+ {{ others.map(feed.nameOf).join('、') }}</small>
+        <span aria-hidden="true">▾</span>
+      </button>
+      <EmergencyKey />
+    </div>
+    <div class="says" :class="{ on: radio.talker, alarm: radio.talker?.emergency }" aria-live="polite" data-testid="talker">
+      <template v-if="radio.talker">
+        <b>{{ radio.talker.name }}</b>
+        <span>
+          <DrillMark v-if="radio.talker.drill || radio.talker.emergency" :drill="radio.talker.drill" />
+          {{ words.talk.says }}<template v-if="radio.talker.group !== radio.group"> · {{ words.talk.from(feed.nameOf(radio.talker.group)) }}</template>
+        </span>
+      </template>
+      <b v-else-if="floor.view.state === 'granted'">{{ words.write.me }}</b>
+      <span v-else-if="refused" class="bad">{{ words.cause[refused] ?? words.cause_other(refused) }}</span>
+      <span v-else-if="feed.loaded && !feed.list.length && !account.disabled" class="bad">{{ words.groups.none }}</span>
+      <span v-else class="dim">{{ words.talk.quiet }}</span>
+    </div>
+    <button v-if="radio.answer && radio.answer.group !== radio.group" class="wide on" data-testid="answer" @click="radio.choose(radio.answer.group)">
+      {{ words.talk.reply(feed.nameOf(radio.answer.group)) }}
+    </button>
+    <button v-if="voice.autoplayBlocked" class="wide primary" @click="voice.unblock()">{{ words.talk.sound }}</button>
+    <button v-else class="wide again" :class="{ warn: radio.lost.length }" data-testid="replay" :disabled="!radio.lost.length && !radio.again" @click="say">
+      <b>
+        <DrillMark v-if="recording?.exercise || recording?.emergency" :drill="!!recording.exercise" />
+        {{ replay.playing ? words.talk.playing : radio.lost.length ? words.talk.missed(radio.lost.length) : radio.again ? words.talk.replay : words.talk.none }}
+      </b>
+      <small v-if="replay.failed" class="bad">{{ words.talk.not_played }}</small>
+      <small v-else-if="!replay.playing && radio.again && !radio.lost.length">
+        {{ radio.again.name }} {{ stamp(radio.again.start).slice(0, -3) }} · {{ span(radio.again.duration_ms) }}
+      </small>
+    </button>
+    <GroupChoice v-if="choosing" @close="choosing = false" />
+  </div>
+</template>

@@ -1,0 +1,87 @@
+<script setup lang="ts">
+import { computed, onBeforeUnmount, ref, watch } from 'vue'
+import { distance, wind } from '../map/geo'
+import { useLink } from '../session/link'
+import { clock, now } from '../ui/time'
+import { all, query } from '../wire/http'
+import type { Fix, Presence } from '../wire/types'
+import { useAccount } from './account'
+import { useAsked } from './asked'
+import DrillMark from './DrillMark.vue'
+import { useFeed } from './feed'
+import { usePlace } from './place'
+import { useRadio } from './radio'
+import { dots, heading, team } from './team'
+import { words } from './words'
+
+const AGAIN_MS = 20000
+const feed = useFeed()
+const radio = useRadio()
+const place = usePlace()
+const link = useLink()
+const account = useAccount()
+const orders = computed(() => useAsked().lists.filter((l) => l.away.length))
+const people = ref<Presence[]>([])
+const up = ref(0)
+const turns = ref(false)
+
+let asked = 0
+async function load() {
+  asked = Date.now()
+  if (!radio.group || !link.up) return
+  const group = radio.group
+  const [list, fixes] = await Promise.all([all<Presence>('/presence' + query({ group })), all<Fix>('/fixes')]).catch(() => [])
+  if (list && group === radio.group) people.value = list
+  for (const f of fixes ?? []) feed.fixes.set(f.unit, f) // no event tells a team member of them
+}
+watch(() => [radio.group, link.up], () => void load(), { immediate: true })
+watch(now, () => { if (Date.now() - asked > AGAIN_MS) void load() })
+
+const mates = computed(() => team(people.value, feed.fixes, account.unit, place.here, feed.nameOf))
+const ring = computed(() => dots(mates.value, turns.value ? up.value : 0))
+
+const events = ['deviceorientationabsolute', 'deviceorientation'] as const
+const turn = (e: Event) => { up.value = heading(e as DeviceOrientationEvent) ?? up.value }
+/** An iPhone asks its user first, and only in a click. */
+async function compass() {
+  turns.value = !turns.value
+  const ask = (globalThis.DeviceOrientationEvent as unknown as { requestPermission?: () => Promise<string> } | undefined)?.requestPermission
+  if (turns.value && ask && await ask().catch(() => 'denied') !== 'granted') turns.value = false
+  for (const e of events) if (turns.value) window.addEventListener(e, turn); else window.removeEventListener(e, turn)
+}
+onBeforeUnmount(() => { for (const e of events) window.removeEventListener(e, turn) })
+</script>
+
+<template>
+  <div class="team">
+    <p v-for="l in orders" :key="l.order.id" class="note" data-testid="unconfirmed">
+      <small><DrillMark :drill="!!l.order.exercise" />{{ l.order.order }}</small>
+      <b>{{ words.urgent.missing(l.away.length, l.of) }}</b> {{ l.away.join('、') }}
+    </p>
+    <svg v-if="place.here" viewBox="-120 -120 240 240" role="img" :aria-label="words.team.title">
+      <circle r="100" /><circle r="50" />
+      <g :transform="`rotate(${turns ? -up : 0})`"><path d="M0-112l7 12h-14z" /></g>
+      <circle r="7" class="me" />
+      <g v-for="d in ring.dots" :key="d.mate.unit" :transform="`translate(${d.x * 100} ${d.y * 100})`">
+        <circle r="6" class="mate" :class="{ off: !d.mate.online }" />
+        <text v-if="d.named" :y="d.y < -0.8 ? 20 : -9">{{ d.mate.name }}</text>
+      </g>
+    </svg>
+    <p v-if="place.here" class="dim centre">
+      {{ words.team.ring(distance(ring.reach)) }} · <button class="plain" data-testid="compass" @click="compass">
+        {{ turns ? words.team.turned : words.team.hint }} ↻
+      </button>
+    </p>
+    <p v-else class="centre">{{ words.team.off_place }}</p>
+    <ul data-testid="mates">
+      <li v-for="m in mates" :key="m.unit" :class="{ off: !m.online }">
+        <b>{{ m.name }}</b><small v-if="!m.online">{{ words.team.off }}</small>
+        <span v-if="m.metres !== undefined">
+          <b>{{ distance(m.metres) }}</b> {{ words.team.winds[wind(m.bearing!)] }}<small>{{ words.team.at(clock(m.at!).slice(0, 5)) }}</small>
+        </span>
+        <span v-else class="dim">{{ words.team.unknown }}</span>
+      </li>
+      <li v-if="!mates.length" class="dim">{{ words.team.none }}</li>
+    </ul>
+  </div>
+</template>

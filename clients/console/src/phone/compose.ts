@@ -1,0 +1,71 @@
+import { defineStore } from 'pinia'
+import { computed, ref } from 'vue'
+import type { Place } from '../map/geo'
+import { useVoice } from '../voice/store'
+import type { Num } from '../wire/types'
+import { record } from './note'
+import type { Kept } from './outbox/item'
+import { useOutbox } from './outbox/store'
+import { useRadio } from './radio'
+import { words } from './words'
+
+const DRAFT = 'guantong.draft'
+/** As people read it out, and as the console finds it in a text. */
+export const spoken = (p: Place): string => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
+
+/** What is being written. The text outlives the page: an Android phone may end it while its camera is open. */
+export const useCompose = defineStore('compose', () => {
+  const outbox = useOutbox()
+  const radio = useRadio()
+  const text = ref(localStorage.getItem(DRAFT) ?? '')
+  /** The original of a photo follows when everything else has gone. */
+  const original = ref(false)
+  const full = ref(false)
+  const recording = ref<{ stop: () => Promise<Kept | undefined> }>()
+  /** Empty without a group: the site then gives it to the duty room. */
+  const to = computed<Num[]>(() => (radio.group ? [radio.group] : []))
+  function note(value: string): void { text.value = value; localStorage.setItem(DRAFT, value) }
+
+  /** True when the phone has it on its disk. */
+  async function keep(what: string, files: Kept[], fit: boolean, later = false): Promise<boolean> {
+    try {
+      await outbox.write({
+        kind: 'message', to: to.value, text: what, precedence: 'routine', files: files.length, fit, ...(later ? { later } : {}),
+      }, files.length ? files : undefined)
+      full.value = false
+      return true
+    } catch { full.value = true; return false }
+  }
+  async function send(): Promise<void> {
+    const what = text.value.trim()
+    if (what && await keep(what, [], false) && text.value.trim() === what) note('')
+  }
+  async function report(kind: string, place?: Place): Promise<void> {
+    const what = [`【${kind}】${text.value.trim()}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
+    if (await keep(what, [], false)) note('')
+  }
+  async function photos(files: Iterable<File>): Promise<void> {
+    for (const f of files) {
+      let data: ArrayBuffer
+      try { data = await f.arrayBuffer() } catch { continue } // the phone has taken the file away
+      await photo({ name: f.name || 'photo.jpg', type: f.type || 'image/jpeg', data })
+    }
+  }
+  async function photo(file: Kept): Promise<boolean> {
+    const kept = await keep(words.value.write.photo_text, [file], true)
+    if (kept && original.value) await keep(words.value.write.original_text, [file], false, true)
+    return kept
+  }
+
+  function speak(): void {
+    const track = useVoice().microphone()
+    if (track && !recording.value) recording.value = record(track, words.value.write.note)
+  }
+  async function spoke(): Promise<void> {
+    const mine = recording.value
+    recording.value = undefined
+    const file = await mine?.stop()
+    if (file) await keep(words.value.write.voice_text, [file], false)
+  }
+  return { text, original, full, recording, note, send, report, photos, photo, speak, spoke }
+})

@@ -1,0 +1,106 @@
+import { defineStore } from 'pinia'
+import { computed, ref, watch } from 'vue'
+import { useFloor } from '../floor/store'
+import { local, now } from '../ui/time'
+import { useVoice } from '../voice/store'
+import type { Alert, ID } from '../wire/types'
+import { useAccount } from './account'
+import { Alarm } from './alarm'
+import { useFeed } from './feed'
+import { useOutbox } from './outbox/store'
+import { usePlace } from './place'
+import { progressOf } from './progress'
+import { useRadio } from './radio'
+
+const SAID_MS = 4000
+/** If nobody has taken an alert after this time, its sender is told to telephone as well. */
+const OVERDUE_MS = 60e3
+
+/** The emergency key of the phone: its alert is kept and sent at once, and can be taken back for some seconds. */
+export const useEmergency = defineStore('emergency', () => {
+  const floor = useFloor()
+  const outbox = useOutbox()
+  const radio = useRadio()
+  const place = usePlace()
+  const [feed, account] = [useFeed(), useAccount()]
+  const alarm = new Alarm()
+  const part = ref(0)
+  const raised = ref<ID>()
+  const undoneAt = ref(0)
+  /** It is said for a moment that the alert was undone. */
+  const undone = computed(() => local.value - undoneAt.value < SAID_MS)
+  const undoing = computed(() => outbox.items.some((i) => i.task.kind === 'recall' && i.state === 'waiting'))
+  /** This user's newest open alert at the site. */
+  const open = computed((): Alert | undefined => [...feed.alerts.values()]
+    .filter((a) => a.unit === account.unit && a.state !== 'cleared').sort((a, b) => b.raised - a.raised)[0])
+  const progress = computed(() => progressOf(outbox.items, open.value))
+  /** Every call for help gets an exercise's mark. It counts as played only once a dispatcher has taken it as such. */
+  const mayBeReal = computed(() => !!progress.value && (progress.value.state !== 'confirmed' || !open.value?.exercise))
+  const overdue = computed(() => !!progress.value?.at && progress.value.state !== 'confirmed' && now.value - progress.value.at > OVERDUE_MS)
+  /** The alert that a dispatcher has cleared, until the user has seen that. */
+  const cleared = ref<Alert>()
+  watch(open, (a, before) => {
+    if (a?.state === 'acknowledged' || (!a && !progress.value)) settle()
+    const last = before && feed.alerts.get(before.id)
+    if (a || last?.state !== 'cleared' || last.into) return
+    if (last.cleared_by !== account.phone?.user) cleared.value = last
+    if (!progress.value) void end()
+  })
+  let frame = 0
+  let speaks = false
+
+  function down(): void {
+    alarm.down(performance.now())
+    undoneAt.value = 0
+    tick()
+  }
+  function tick(): void {
+    part.value = alarm.part(performance.now())
+    if (alarm.fires(performance.now())) void raise()
+    if (part.value < 1) frame = requestAnimationFrame(tick)
+  }
+  async function raise(): Promise<void> {
+    navigator.vibrate?.([200, 80, 200, 80, 200])
+    useVoice().tones.sound('revoked')
+    const at = place.fresh
+    const talk = radio.main
+    if (talk) {
+      floor.emergencyTalks.add(talk)
+      floor.pressOnly([talk], 'emergency') // whoever still holds the key speaks at once
+      speaks = true
+    }
+    const refused = outbox.stuck.filter((i) => i.task.kind === 'alert' || i.task.kind === 'recall')
+    const first = !progress.value || progress.value.state === 'unreachable'
+    cleared.value = undefined
+    const id = await outbox.write({
+      kind: 'alert', ...(radio.group ? { group: radio.group } : {}), ...(at ? { lat: at.lat, lon: at.lon } : {}),
+    })
+    if (first) raised.value = id
+    else settle() // a further press is gathered with the first, and can't be undone alone
+    for (const i of refused) await outbox.forget(i.id)
+  }
+  function settle(): void { alarm.settle(); raised.value = undefined }
+  function up(): void {
+    cancelAnimationFrame(frame)
+    alarm.up()
+    part.value = 0
+    if (speaks) floor.releaseOnly('emergency')
+    speaks = false
+  }
+
+  /** How many seconds are left to take it back. */
+  const left = computed(() => { void local.value; return raised.value ? Math.ceil(alarm.left(performance.now()) / 1000) : 0 })
+  async function undo(): Promise<void> {
+    const id = raised.value
+    if (!id || !alarm.undo(performance.now())) return
+    raised.value = undefined
+    undoneAt.value = Date.now()
+    if (!(await outbox.recall(id))) await outbox.write({ kind: 'recall', alert: id })
+    await end()
+  }
+  /** Ends our emergency call in the group; the alert stays until a dispatcher has dealt with it. */
+  async function end(): Promise<void> {
+    for (const talk of [...floor.emergencyTalks]) await floor.endEmergency(talk).catch(() => floor.emergencyTalks.delete(talk))
+  }
+  return { part, raised, undone, undoing, left, progress, mayBeReal, overdue, cleared, down, up, undo, end }
+})

@@ -1,0 +1,52 @@
+import type { OwnStep } from '../../warnings/own'
+import type { ID, Num, Precedence, ReceiptState, ReportForm, ReportStage } from '../../wire/types'
+
+/** A file as the phone keeps it: as octets, since Safari loses blobs that it has stored. */
+export interface Kept { name: string; type: string; data: ArrayBuffer }
+
+/** What is to reach the server. */
+export type Task =
+  | { kind: 'alert'; group?: Num; lat?: number; lon?: number }
+  /** An alert that was raised by mistake. */
+  | { kind: 'recall'; alert: ID }
+  /** order: the list on which somebody stands who isn't a recipient of the order's message. */
+  | { kind: 'receipt'; message?: ID; order?: ID; state: ReceiptState }
+  | { kind: 'notice'; notice: ID; state: OwnStep }
+  /** Without a recipient it goes to the duty room. fit: its pictures are made smaller for the link. */
+  | { kind: 'message'; to: Num[]; text: string; precedence: Precedence; files: number; fit: boolean; later?: boolean }
+  /** thread: the same in all reports about one incident. */
+  | { kind: 'report'; thread: ID; stage: ReportStage; form: ReportForm }
+  | { kind: 'report_photo'; report: ID; files: 1; fit: boolean }
+  | { kind: 'fix'; lat: number; lon: number; accuracy_m?: number; at: number }
+
+/** held: a node has it on its disk, and the site not yet. */
+export type ItemState = 'waiting' | 'held' | 'refused'
+export interface Item { id: ID; at: number; by: string; task: Task; state: ItemState; reason?: string; started?: number }
+
+/** Small things and files go side by side, so that no photo keeps a text waiting. */
+export type Lane = 'quick' | 'files'
+export const laneOf = (i: Item): Lane => ('files' in i.task && i.task.files > 0 ? 'files' : 'quick')
+
+const precedences: Precedence[] = ['flash-override', 'flash', 'immediate', 'priority', 'routine']
+
+/** What goes first: the lowest. */
+export function rank({ task }: Item): number {
+  switch (task.kind) {
+    case 'alert': case 'recall': return 0
+    case 'notice': return 1
+    case 'receipt': return task.state === 'signed' ? 1 : 8
+    case 'message': return 2 + precedences.indexOf(task.precedence) + (task.later ? 10 : 0)
+    case 'report': case 'report_photo': return 2 + precedences.indexOf('immediate')
+    case 'fix': return 7
+  }
+}
+
+/** The next one of a lane; a phone that got another name sends nothing of before without being asked. */
+export function next(items: Item[], lane: Lane, by: string): Item | undefined {
+  const early = ({ task }: Item) => task.kind === 'report_photo' && items.some((r) => r.id === task.report && r.state !== 'held') // before its report
+  return items.filter((i) => i.state === 'waiting' && i.by === by && laneOf(i) === lane && !early(i)).sort((a, b) => rank(a) - rank(b) || a.at - b.at)[0]
+}
+
+/** Positions that a new one replaces: the server keeps the last only. */
+export const overtaken = (items: Item[], by: Item): Item[] =>
+  (by.task.kind === 'fix' ? items.filter((i) => i.task.kind === 'fix' && i.id !== by.id && i.at <= by.at) : [])

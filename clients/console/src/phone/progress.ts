@@ -1,0 +1,20 @@
+import type { Alert, DeliveryState } from '../wire/types'
+import type { Item } from './outbox/item'
+
+/** at: when the key was pressed, the alert reached the site, or a dispatcher took it. */
+export interface Progress { state: DeliveryState; at?: number }
+
+/**
+ * How far a phone's call for help has come: its latest press in the outbox, else its open alert. Only a
+ * dispatcher's acknowledgement confirms it.
+ */
+export function progressOf(items: Item[], open: Alert | undefined): Progress | undefined {
+  const [press] = items.filter((i) => i.task.kind === 'alert').sort((a, b) => b.at - a.at)
+  if (press) return { state: deliveryOf(press), at: press.at }
+  if (open?.state === 'acknowledged') return { state: 'confirmed', at: open.acked_at }
+  return open && { state: 'sent', at: open.came ?? open.raised }
+}
+
+/** The state of something in the outbox, in the words that all pages use. */
+export const deliveryOf = (item: Item): DeliveryState =>
+  ({ waiting: 'waiting', held: 'sent', refused: 'unreachable' } as const)[item.state]

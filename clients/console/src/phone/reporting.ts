@@ -1,0 +1,116 @@
+import { defineStore } from 'pinia'
+import { computed, reactive, ref, shallowRef, watch } from 'vue'
+import { countsOf, filled } from '../reports/typed'
+import { useLink } from '../session/link'
+import { visible } from '../input/text'
+import { fromField } from '../ui/time'
+import { all } from '../wire/http'
+import { newID } from '../wire/id'
+import type { ID, Kind, Report, ReportForm, ReportStage } from '../wire/types'
+import { useAccount } from './account'
+import { useFeed } from './feed'
+import type { Kept } from './outbox/item'
+import { note } from './outbox/shelf'
+import { useOutbox } from './outbox/store'
+import { usePlace } from './place'
+
+const DRAFT = 'guantong.report'
+const SHOWN = 20
+export const MOST_PHOTOS = 9
+/** The form of a phone that has never reached its site since it knows reports. */
+const other: Kind = { code: 'OTHER', name: '其他事件', counts: ['dead', 'missing', 'injured', 'trapped'], details: [] }
+
+type Texts = Record<string, string>
+interface Draft {
+  thread?: ID; stage: ReportStage; kind: string; place: string; occurred: string; text: string; here: boolean
+  counts: Texts; supplies: Texts; details: Texts
+}
+const empty = (): Draft => ({ stage: 'first', kind: '', place: '', occurred: '', text: '', here: true, counts: {}, supplies: {}, details: {} })
+function saved(): Draft {
+  try { return { ...empty(), ...JSON.parse(localStorage.getItem(DRAFT) ?? '{}') as Partial<Draft> } } catch { return empty() }
+}
+
+/** The incident report that is being written, and those that were sent. All outlives the page: a phone may end it while its camera is open. */
+export const useReporting = defineStore('reporting', () => {
+  const [outbox, place, link] = [useOutbox(), usePlace(), useLink()]
+  const draft = reactive(saved())
+  const photos = shallowRef<Kept[]>([])
+  const kinds = shallowRef([other])
+  const sent = shallowRef<Report[]>([])
+  /** The phone had no room for the report, or for one of its photos. */
+  const full = ref(false)
+  const kind = computed(() => kinds.value.find((k) => k.code === draft.kind) ?? other)
+  const only = (keys: string[], texts: Texts) => filled(Object.fromEntries(keys.map((k) => [k, texts[k] ?? ''])))
+  const counted = computed(() => countsOf(only(kind.value.counts, draft.counts)))
+  const ready = computed(() => !!draft.kind && !counted.value.bad.length && !!(draft.place.trim() || (draft.here && place.fresh)))
+  watch(draft, () => localStorage.setItem(DRAFT, JSON.stringify(draft)), { flush: 'sync' })
+
+  const keep = () => note.write('reports', { kinds: kinds.value, sent: sent.value }).catch(() => undefined)
+  const opened = Promise.all([note.read<{ kinds: Kind[]; sent: Report[] }>('reports'), note.read<Kept[]>('report photos')]).then(([known, taken]) => {
+    if (known) [kinds.value, sent.value] = [known.kinds, known.sent]
+    photos.value = taken ?? []
+  }).catch(() => undefined)
+  /** Asks the site for the forms and for our reports. It costs an idle phone nothing: only the report's tab calls it, and a phone without forms. */
+  async function refresh(): Promise<void> {
+    await opened
+    try { [kinds.value, sent.value] = await Promise.all([all<Kind>('/report-kinds'), all<Report>(`/field-reports?limit=${SHOWN}`, 1)]) } catch { return }
+    await keep()
+  }
+  link.on('up', () => void opened.then(() => (kinds.value.length > 1 ? undefined : refresh())))
+  useFeed().watch((ev) => {
+    const r = ev.type === 'report' ? ev.data : undefined
+    if (!r?.unit || r.unit !== useAccount().unit) return
+    sent.value = [r, ...sent.value.filter((x) => x.id !== r.id)].sort((a, b) => b.at - a.at).slice(0, SHOWN)
+    for (const i of outbox.items) if (i.task.kind === 'report_photo' && i.task.report === r.id && r.form.photos) void outbox.arrived(i.id)
+    void keep()
+  })
+
+  async function setPhotos(list: Kept[]): Promise<void> {
+    photos.value = list.slice(0, MOST_PHOTOS)
+    try { await note.write('report photos', photos.value) } catch { /* they stay in memory, and sending says if there is no room */ }
+  }
+  async function addPhotos(files: File[]): Promise<void> {
+    await opened
+    for (const f of files) {
+      const data = await f.arrayBuffer().catch(() => undefined) // the phone may have taken the file away
+      if (data) await setPhotos([...photos.value, { name: f.name || 'photo.jpg', type: f.type || 'image/jpeg', data }])
+    }
+  }
+
+  /** Begins a follow-up with the last figures, so that only changes are typed. The writer may have left the place by now. */
+  function follow(thread: ID, f: ReportForm): void {
+    const counts = Object.fromEntries(Object.entries(f.counts ?? {}).map(([k, n]) => [k, String(n)]))
+    Object.assign(draft, empty(), {
+      thread, stage: 'follow_up', kind: f.kind, place: f.place ?? '', here: !f.place, counts, supplies: { ...f.supplies }, details: { ...f.details },
+    })
+  }
+  async function clear(): Promise<void> { Object.assign(draft, empty(), { thread: undefined }); await setPhotos([]) }
+
+  function form(): ReportForm {
+    const [where, here] = [visible(draft.place), draft.here ? place.fresh : undefined]
+    return {
+      kind: draft.kind, title: [...where].slice(0, 30).join('') + kind.value.name, place: where || undefined, lat: here?.lat, lon: here?.lon,
+      occurred: fromField(draft.occurred), text: draft.text.trim(), counts: counted.value.counts,
+      supplies: kind.value.supplies ? filled(draft.supplies) : {}, details: only(kind.value.details, draft.details),
+    }
+  }
+  let sending = false
+  /** The text goes by itself and each photo after it, so that no photo keeps the figures waiting. True when the phone has the text on its disk. */
+  async function send(): Promise<boolean> {
+    if (sending || !ready.value) return false
+    sending = true
+    let report: ID | undefined
+    try {
+      report = await outbox.write({ kind: 'report', thread: draft.thread ?? newID(), stage: draft.stage, form: form() })
+      const taken = photos.value
+      await clear() // frees the room that the outbox needs for the same photos
+      for (const photo of taken) await outbox.write({ kind: 'report_photo', report, files: 1, fit: true }, [photo])
+      full.value = false
+    } catch { full.value = true }
+    sending = false
+    return !!report
+  }
+  /** A revoked phone keeps no copy of the record. */
+  async function wipe(): Promise<void> { sent.value = []; await keep() }
+  return { draft, photos, kinds, kind, sent, full, counted, ready, refresh, setPhotos, addPhotos, follow, clear, send, wipe }
+})

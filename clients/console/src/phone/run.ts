@@ -1,0 +1,91 @@
+import { watch } from 'vue'
+import { useFloor } from '../floor/store'
+import { useLink } from '../session/link'
+import { useSession } from '../session/store'
+import { useVoice } from '../voice/store'
+import type { Me } from '../wire/types'
+import type { Phone } from './account'
+import { useAccount } from './account'
+import { keepAwake } from './awake'
+import { useFeed } from './feed'
+import { useFilm } from './film'
+import { useKeys } from './keys'
+import { useMembership } from './membership'
+import { followNodes } from './nodes'
+import { useNotices } from './notices'
+import { useOutbox } from './outbox/store'
+import { usePlace } from './place'
+import { useRadio } from './radio'
+import { useReporting } from './reporting'
+import { network, width } from './width'
+
+/** Starts all that a phone's page does, and starts it anew when its session or its phone changes. */
+export function run(): void {
+  const [account, session, link, feed, outbox, floor, place] = [useAccount(), useSession(), useLink(), useFeed(), useOutbox(), useFloor(), usePlace()]
+  useRadio()
+  useMembership()
+  useNotices()
+  useReporting()
+  followNodes()
+  account.open(location)
+  window.addEventListener('hashchange', () => account.open(location))
+  void outbox.load()
+  void navigator.storage?.persist?.() // else a phone that is full may drop what has not gone
+  feed.watch((ev) => {
+    if (ev.gone) return
+    const presses = ev.type === 'alert' ? ev.data?.gathered ?? [] : []
+    for (const id of [ev.key, ...presses]) void outbox.arrived(id)
+  })
+  window.addEventListener('online', outbox.kick)
+  watch(() => account.phone, (phone, before) => {
+    if (!phone) { if (before) end(); return }
+    session.me ??= whoIs(phone) // until the server says it: everything but talking works without one
+    outbox.own(phone.user)
+    floor.start()
+    place.begin()
+    void feed.open(phone.user, phone.unit).then(() => account.enter())
+  }, { immediate: true })
+  watch(() => session.phase, (phase) => {
+    if (phase === 'login') { void account.enter(); return }
+    if (phase === 'ready') link.start(feed.after)
+  })
+  useKeys().listen()
+  keepSound()
+}
+
+/** Ends all that a phone did for its user. */
+function end(): void {
+  const [film, keys] = [useFilm(), useKeys()]
+  film.hide()
+  film.close()
+  keys.headset(false)
+  keys.dropButton()
+  useLink().stop()
+  useVoice().stop()
+  usePlace().end()
+  void keepAwake(false)
+  void useNotices().turnOff()
+  useFloor().emergencyTalks.clear()
+  void useOutbox().refuseAlerts('phone_revoked')
+  void useFeed().wipe()
+  void useReporting().wipe()
+}
+
+const whoIs = (p: Phone): Me =>
+  ({ user: { name: p.user, unit: p.unit, roles: [], revision: 0 }, unit: { number: p.unit, name: p.name, kind: 'person', revision: 0 }, rights: [] })
+
+/** A locked screen or a telephone call takes the sound and the microphone away, and gives neither back by itself. */
+function keepSound(): void {
+  const voice = useVoice()
+  const mend = () => {
+    if (document.visibilityState !== 'visible' || voice.mic === 'unknown') return
+    const track = voice.microphone()
+    if (!voice.speaking && (!track || track.readyState === 'ended' || track.muted)) void voice.openMic()
+    void voice.unblock()
+  }
+  document.addEventListener('visibilitychange', mend)
+  window.addEventListener('pointerup', () => { if (voice.autoplayBlocked || voice.tones.blocked) void voice.unblock() })
+  // Another network: what is open may lead nowhere, which nobody notices while the server speaks seldom.
+  const net = network() as EventTarget | undefined
+  net?.addEventListener?.('change', () => { width.forget(); useLink().pace(0) })
+}

@@ -1,0 +1,75 @@
+import { STANDS_MS, entryOf, missing, realThenNewest } from '../groups/orders'
+import { lifts, standing } from '../warnings/own'
+import type { Alert, ID, Message, Num, OwnNotice, Receipt, RollCall } from '../wire/types'
+
+/** What fills the screen until its reader has confirmed it. */
+export interface Urgent {
+  id: ID; kind: 'order' | 'alert' | 'notice' | 'message'; text: string; by: string; from?: Num; at: number; groups: Num[]; message?: ID;
+  place?: { lat: number; lon: number }; drill: boolean; notice?: OwnNotice
+}
+
+interface Known {
+  orders: Iterable<RollCall>; alerts: Iterable<Alert>; messages: Iterable<Message>; receipts: ReadonlyMap<ID, Receipt>
+  notices?: Iterable<OwnNotice>
+  /** Confirmed on this phone; the server may not know yet. */
+  done: ReadonlySet<ID>
+  /** When the phone was enrolled. */
+  since: number
+  /** Whether a thing's exercise has ended, so that nobody waits for a confirmation. */
+  exerciseOver?: (x: { exercise?: string; at: number; from?: Num }) => boolean
+}
+const flash = ['flash-override', 'flash']
+/** Whether a message has to be confirmed, and not only read. */
+export const fillsScreen = (m: Message): boolean => !!m.sign || flash.includes(m.precedence)
+/** A newcomer is shown what its groups were told so shortly before. An older order to withdraw may be long over. */
+const BEFORE_MS = 10 * 60000
+const ranks = { order: 0, alert: 1, notice: 2, message: 3 }
+/** An exercise or an all-clear must not hide a real message. A marked alert may still be real. */
+const rank = (u: Urgent): number => ranks[u.kind] + (u.notice && lifts(u.notice) || u.drill && u.kind !== 'alert' ? ranks.message + 1 : 0)
+
+/** What this unit has still to confirm: orders, alerts, warnings and messages. Warnings go by urgency, the rest by time. */
+export function urgent(known: Known, unit: Num, now: number): Urgent[] {
+  const { orders, alerts, messages, receipts, notices = [], done, since, exerciseOver } = known
+  const fresh = (at: number) => at > now - STANDS_MS
+  const signed = (id: ID | undefined) => !!id && receipts.get(id)?.state === 'signed'
+  const out: Urgent[] = []
+  const ordered = new Set<ID>()
+  for (const o of orders) {
+    if (!o.order) continue
+    if (o.message) ordered.add(o.message)
+    const mine = entryOf(o, unit)
+    if (!mine || mine.state === 'answered' || signed(o.message) || !fresh(o.start)) continue
+    // Another site's exercise ends its orders here too.
+    if (o.site ? o.exercise && o.end : exerciseOver?.({ exercise: o.exercise, at: o.start })) continue
+    out.push({
+      id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.groups ?? [o.group],
+      message: o.message, drill: !!o.exercise,
+    })
+  }
+  for (const a of alerts) {
+    if (a.state === 'cleared' || a.unit === unit || !fresh(a.raised)) continue
+    const place = a.lat !== undefined && a.lon !== undefined ? { lat: a.lat, lon: a.lon } : undefined
+    out.push({
+      id: a.id, kind: 'alert', text: a.text ?? '', by: a.by ?? '', from: a.unit, at: a.raised, groups: a.group ? [a.group] : [], place, drill: !!a.exercise,
+    })
+  }
+  for (const m of messages) {
+    if (ordered.has(m.id) || m.from === unit || m.expired || signed(m.id) || !fresh(m.at) || exerciseOver?.(m)) continue
+    if (m.at < since - BEFORE_MS && !m.to.includes(unit)) continue
+    const read = receipts.get(m.id)?.state === 'read'
+    if (m.sign || flash.includes(m.precedence) && !read) {
+      out.push({ id: m.id, kind: 'message', text: m.text, by: m.by ?? '', from: m.from, at: m.at, groups: m.to, message: m.id, drill: !!m.exercise })
+    }
+  }
+  for (const n of standing(notices)) {
+    if (!n.confirmed) out.push({ id: n.id, kind: 'notice', text: n.title, by: n.issuer ?? '', at: n.at, groups: [], drill: !!n.exercise, notice: n })
+  }
+  return out.filter((u) => !done.has(u.id)).sort((a, b) => rank(a) - rank(b) || (a.notice ? 0 : b.at - a.at))
+}
+
+/** Orders of which this person sees the whole list, with those who have not confirmed. */
+export const lists = (orders: Iterable<RollCall>): { order: RollCall; missing: Num[]; names: string[]; of: number }[] =>
+  [...orders].filter((o) => o.order && !o.end && o.called.length > 1).sort(realThenNewest).map((order) => {
+    const away = missing(order)
+    return { order, missing: away.map((e) => e.unit).filter(Boolean), names: away.map((e) => e.name ?? '').filter(Boolean), of: order.called.length }
+  })

@@ -1,0 +1,45 @@
+// Texts of desks (席位) and the hand-over.
+export const zh = {
+  nav: { positions: '值班' },
+  positions: {
+    title: '席位', none: '未就席', no_positions: '还没有席位，请联系系统管理员新建。', since: '{at} 起',
+    empty: '无人值守', here: '本席', taken: '连接中断期间，{name}已由{who}接手',
+    lost: '连接中断期间，您已离席。请重新就席：{name}', again: '连接恢复，自动就席', take: '就席',
+    take_over: '接班（交班人 {from}）', leave: '离席',
+  },
+  handover: {
+    take: '接班 · {name}', leave: '离席 · {name}', from: '交班', to: '接班', checking: '正在核对未签收消息…',
+    alerts: '未解除告警 {n}', no_alerts: '没有未解除的告警', orders: '进行中的撤离令 {n}',
+    no_orders: '没有进行中的撤离令', patches: '现有派接 {n}', no_patches: '没有派接', unsigned: '未签收消息 {n}',
+    no_unsigned: '没有未签收的消息', no_missed: '没有未回的来电', note: '交班说明',
+    read: '以上事项已逐项看过，由我接手', told: '以上事项已交代', confirm_take: '确认接班', confirm_leave: '确认离席',
+    sign: '交班人签字：＿＿＿＿＿＿＿　接班人签字：＿＿＿＿＿＿＿', past: '历次交接班', none: '还没有交接班记录',
+    pleas: '未查看的疑似求救消息 {n}', threads: '有未读消息的会话 {n}', thread: '{name}：{n} 条未读',
+    exercise: '演练“{name}”尚未结束，新的消息和告警会标为演练。',
+    plans: '进行中的预案 {n}', step_due: '{at} 执行', conferences: '进行中的会商 {n}',
+    counts: '告警 {a} · 派接 {p} · 未签收 {m}',
+  },
+}
+
+export const en: typeof zh = {
+  nav: { positions: 'Desk' },
+  positions: {
+    title: 'Positions', none: 'No position', no_positions: 'No positions yet. Ask a system administrator.',
+    since: 'since {at}', empty: 'nobody', here: 'My desk', taken: '{who} took over {name} while the link was broken',
+    lost: 'You left your desk while the link was broken. Sit down again: {name}', again: 'back after a broken link',
+    take: 'Sit down', take_over: 'Take over from {from}', leave: 'Leave',
+  },
+  handover: {
+    take: 'Take over · {name}', leave: 'Leave · {name}', from: 'From', to: 'to',
+    checking: 'Checking for unsigned messages…', alerts: 'Open alerts {n}', orders: 'Orders under way: {n}',
+    no_orders: 'No order under way', no_alerts: 'No open alerts', patches: 'Standing patches {n}',
+    no_patches: 'No patches', unsigned: 'Unsigned messages {n}', no_unsigned: 'Nothing to sign for',
+    no_missed: 'No missed calls', note: 'Note', read: 'I have read all of this and take over',
+    told: 'I have handed all of this over', confirm_take: 'Take over', confirm_leave: 'Leave',
+    sign: 'Handed over by: ____________   Taken over by: ____________', past: 'Past hand-overs',
+    pleas: 'Unread messages that may call for help: {n}', threads: 'Threads with unread messages: {n}',
+    thread: '{name}: {n} unread', exercise: 'The exercise “{name}” still runs, and marks new messages and alerts.',
+    plans: 'Plans under way: {n}', step_due: 'due at {at}', conferences: 'Conferences under way: {n}',
+    none: 'No hand-overs yet', counts: 'alerts {a} · patches {p} · unsigned {m}',
+  },
+}

@@ -1,0 +1,200 @@
+// Texts of other sites: their links, lost sites, changes to their groups, restored copies and releases.
+const lineageZh = {
+  degraded: {
+    rehearsal: '恢复验证副本', twin_site: '本站有副本在运行', twin_neighbour: '其他站点有副本在运行',
+    not_followed: '其他站点不认本服务器', ops_missing: '有站点的消息没有收到',
+  },
+  notice: {
+    degraded_rehearsal: '这是恢复验证用的副本，没有连接任何站点、终端和网关。值班请回到真实站点。',
+    degraded_twin_site: '其他站点发现本站还有一个从备份恢复的副本在运行。'
+      + '请立即通知运维：关闭副本，并按“站点”页的说明确认以哪一个为准。'
+      + '较早版本的站点发给副本的消息不会补发，请电话核对。',
+    degraded_ops_missing: '有一个较早版本的站点发来的消息或告警没有到达本站，也不会补发。'
+      + '请到“站点”页查看是哪一个，电话核对，并通知运维。',
+    degraded_twin_neighbour: '有一个站点和它从备份恢复的副本同时在运行，本站只与其中一个通信。请立即通知运维；'
+      + '重要事项请电话核实。详见“站点”页。',
+    degraded_not_followed: '其他站点认的是本站的另一套服务器，拒绝与这一套通信：这里收不到它们的消息和告警。'
+      + '请立即通知运维，并改用电话联系。',
+  },
+  release: '版本 {release}（集群版本 {n}）', earlier: '较早版本（集群版本不低于 {n}）',
+  unknown: '版本不明，可能是旧版本', unshown: '对方的版本可能看不到：{list}', messages: '长消息 {n} 条',
+  reports: '信息报告 {n} 份', warnings: '预警 {n} 条',
+  rivals: '该站点有副本：本站只与 {followed} 通信，已拒绝 {rivals}。', our_rivals: '该站点发现本站有副本：{rivals}。',
+  missing: '该站点发出的 {n} 项内容（消息、告警或回执）没有到达，可能被本站从备份恢复的副本收走了。',
+  settle: '对方版本较早，不会补发：请电话问清最近发过什么，请其重发。'
+    + '之后由管理员在服务器上执行：guantong site settle {site}',
+  decide: '请管理员核实后在服务器上执行：guantong site follow {site} 保留的那一个的编号',
+  before: {
+    message: '{names} 可能是旧版本，看不到这么长的消息。请分成几条发送，每条不超过 2700 字。',
+    warning: '{names} 可能是旧版本，不显示预警。若在预警区域内，其值班员会收到一条特急消息，但不会自动叫应，'
+      + '请电话确认。',
+    report: '{names} 可能是旧版本，看不到信息报告。签发后请同时电话报告，或打印传真。',
+  },
+}
+
+export const zh = {
+  nav: { sites: '站点' },
+  sites: {
+    title: '站点与链路', live: '话音互通：{n} 个组', own: '本站点', number: '站点号 {n}',
+    failed: '站点状态读取失败，正在重试。',
+    state: {
+      reachable: '可达', forwarded: '经转发可达', one_way: '单向传送', cut_off: '通信中断', expelled: '已断开关系',
+    },
+    verdict: {
+      none: '还没有登记其他站点。', some_lost: '{n} 个站点失联（共 {all} 个）：已用尽一切手段，无人应答。',
+      all_well: '全部 {all} 个站点可达。',
+      some_cut: '{n} 个站点通信中断（共 {all} 个）。发往它们的内容已存好，链路恢复后自动送出，无需重发。',
+      some_urgent: '{n} 个站点通信中断（共 {all} 个），有特急内容没有送到：请立即改用电话、电台等其他方式通知对方。',
+    },
+    bearer: {
+      internet: 'IP 网络', wired: '有线', vsat: '卫星 VSAT', tcpcl: 'DTN（TCPCL）', udpcl: 'DTN（UDPCL）',
+      courier: '离线摆渡', gap: '单向网闸', shortwave: '短波', beidou: '北斗', trunk370: '370MHz',
+    },
+    link_up: '已通 {t}', link_down: '链路中断 {t}', link_opening: '正在接通', idle: '无待传',
+    load: '待传 {n} 件 {size}，约 {t} 传完', by: '经 {via} 转发', no_own: '本站点与它没有直达链路',
+    others: '，经外部节点转送', one_way: '，无回执', clear: '，未加密', no_link: '没有链路', heard: '最近联系 {at}',
+    never: '还没有联系过', expelled: '{at} 断开', waiting: '待传 {n} 件（{size}）', settled: '全部送达并确认',
+    stored: '已存好，等待链路', pieces: '{n} 件 {size}', through: '约 {t} 传完',
+    col: { bearer: '链路', node: '本端节点', remote: '对端地址', rate: '速率' },
+    totals: '对方已确认 {acked} 件，已收到对方 {taken} 件', on_the_way: '替其他站点转发 {n} 件',
+    blocked: '{n} 件在等它所引用的内容',
+    one_way_means: '经网闸单向传送：内容已写入导出目录，由网闸送往对方。'
+      + '对方没有回执时，这里无从得知是否送到，系统会隔一段时间重写几次；要紧的内容请另行电话核实。',
+    trouble: {
+      not_fetched: '导出目录积压，网闸没有取走文件', disk_reserve: '导出目录所在磁盘已满',
+      unwritable: '导出目录不能写入', site_unknown: '对方站点未登记', unanswered: '对方站点没有回应',
+    },
+    cut_means: '通信中断期间双方各自独立运行。发往对方的消息已存好，恢复后按紧急程度自动补发，不丢不重。',
+  },
+  lost: {
+    title: '确认 {site} 失联', what: '链路中断时，站点只是“通信中断”。用尽一切手段仍无人应答，才是失联。请逐项填写：',
+    silent: '已 {t} 没有联系。', tried: '已试，无应答', lacking: '此处没有', note: '说明（可不填），例如：已派人前往',
+    all: '每一项都要选，且至少试过一种', confirm: '确认失联',
+    means: {
+      phone: '电话、手机', satphone: '卫星电话', radio: '电台、集群对讲', shortwave: '短波', beidou: '北斗短报文',
+      neighbour: '请邻近或上级站点代呼', messenger: '派人前往',
+    },
+    state: '失联', by: '{by} {at} 确认失联。', none_answered: '无应答：{means}', not_yet: '尚未确认失联',
+    begin: '逐项确认失联…', end: '撤销失联', back: '● {at} 恢复联系（曾失联 {t}）',
+    taken_back: '{at} {by} 撤销了失联（{t}）', heard_again: '{site} 恢复联系（曾失联 {t}）',
+  },
+  edits: {
+    local: '本地修改', means: '本通话组属于其他站点。修改已在本站点生效，待所属站点确认。',
+    state: { pending: '待所属站点确认', accepted: '已被接受', refused: '已被拒绝', withdrawn: '已撤回' },
+    asks: '{site} 请求修改通话组“{group}”', change: '{field}：{from} → {to}', nothing: '与现在相同',
+    note: '说明（可不填）', accept: '接受', refuse: '拒绝', withdraw: '撤回修改', seen: '知道了',
+    waits: '本站点先按此执行，等待 {site} 确认', overtaken: '{site} 已另行修改，本站点按其执行；此请求仍待确认',
+    answered: '{site} {by} {at}',
+  },
+  lineage: lineageZh,
+  degraded: lineageZh.degraded,
+  notice: lineageZh.notice,
+}
+
+const lineageEn: typeof lineageZh = {
+  degraded: {
+    rehearsal: 'rehearsal of a restore', twin_site: 'a copy of this site is running',
+    twin_neighbour: 'a copy of another site is running', not_followed: 'other sites refuse this server',
+    ops_missing: 'messages of another site are missing',
+  },
+  notice: {
+    degraded_rehearsal: 'This copy is a rehearsal of a restore. It has no sites, terminals or gateways. '
+      + 'Go to the real site for duty.',
+    degraded_twin_site: 'Other sites hear a restored copy of this site. '
+      + 'Tell operations now: stop the copy, and decide as the page Sites says. '
+      + 'Sites with an older release do not send again what the copy has taken: ask them by telephone.',
+    degraded_ops_missing: 'Messages or alerts of a site with an older release have not come, '
+      + 'and will not be sent again. The page Sites names it. Telephone it, and tell operations.',
+    degraded_twin_neighbour: 'Another site and its restored copy are both running, and we talk to only one. '
+      + 'Tell operations now, and confirm what matters by telephone. See the page Sites.',
+    degraded_not_followed: 'Other sites follow another server of this site and refuse this one: '
+      + 'their messages and alerts do not come here. Tell operations now, and use the telephone.',
+  },
+  release: 'release {release} (cluster version {n})', earlier: 'an earlier release (cluster version {n} or later)',
+  unknown: 'release unknown, perhaps old', unshown: 'Its release may not show: {list}', messages: '{n} long texts',
+  reports: '{n} reports', warnings: '{n} warnings',
+  rivals: 'This site has a copy: we talk only to {followed}, and refuse {rivals}.',
+  our_rivals: 'This site hears a copy of ours: {rivals}.',
+  missing: '{n} things that it sent (messages, alerts or receipts) have not come. '
+    + 'A restored copy of this site may have taken them.',
+  settle: 'Its release does not send them again: ask by telephone what it has sent lately, and have that repeated. '
+    + 'Then an administrator runs on the server: guantong site settle {site}',
+  decide: 'An administrator checks, then runs on the server: guantong site follow {site} INCARNATION-TO-KEEP',
+  before: {
+    message: '{names} may run an old release, which does not show so long a text. '
+      + 'Send it in parts of at most 2700 characters.',
+    warning: '{names} may run an old release, which shows no warnings. '
+      + 'If it is in the area, its dispatchers get a flash message, but nobody is called: confirm by telephone.',
+    report: '{names} may run an old release, which shows no reports. '
+      + 'After signing, also telephone, or print and fax it.',
+  },
+}
+
+export const en: typeof zh = {
+  nav: { sites: 'Sites' },
+  sites: {
+    title: 'Sites and bearers', live: 'heard live: {n} groups', own: 'This site', number: 'site {n}',
+    failed: 'The state of the sites cannot be read; trying again.',
+    state: {
+      reachable: 'reachable', forwarded: 'reachable through another', one_way: 'one way only', cut_off: 'cut off',
+      expelled: 'cut out',
+    },
+    verdict: {
+      none: 'No other site is enrolled.', some_lost: '{n} of {all} sites are lost: nobody answers by any means.',
+      all_well: 'All {all} sites can be reached.',
+      some_cut: '{n} of {all} sites are cut off. What goes to them is stored and follows by itself; '
+        + 'do not send it again.',
+      some_urgent: '{n} of {all} sites are cut off, and flash traffic has not arrived: '
+        + 'tell them by telephone or radio now.',
+    },
+    bearer: {
+      internet: 'IP network', wired: 'wire', vsat: 'satellite VSAT', tcpcl: 'DTN (TCPCL)', udpcl: 'DTN (UDPCL)',
+      courier: 'courier', gap: 'one-way directory', shortwave: 'shortwave', beidou: 'Beidou', trunk370: '370 MHz',
+    },
+    link_up: 'up for {t}', link_down: 'down for {t}', link_opening: 'opening', idle: 'nothing waits',
+    load: '{n} waiting, {size}, through in about {t}', by: 'by way of {via}', no_own: 'no bearer of its own from here',
+    others: ', by nodes of others', one_way: ', without receipts', clear: ', in the clear', no_link: 'no bearer',
+    heard: 'last contact {at}', never: 'never heard of', expelled: 'since {at}', waiting: '{n} waiting ({size})',
+    settled: 'all delivered and acknowledged', stored: 'stored until there is a bearer', pieces: '{n}, {size}',
+    through: 'through in about {t}',
+    col: { bearer: 'Bearer', node: 'Our node', remote: 'Other end', rate: 'Rate' },
+    totals: '{acked} acknowledged there, {taken} taken from there', on_the_way: '{n} forwarded for others',
+    blocked: '{n} wait for what they refer to',
+    one_way_means: 'It goes by a one-way directory. Where no receipts come back nobody here can tell what has arrived; '
+      + 'it is written again a few times. What matters, confirm by telephone.',
+    trouble: {
+      not_fetched: 'files pile up: nobody takes them out of the directory',
+      disk_reserve: 'the disk of the directory is full', unwritable: 'the directory cannot be written',
+      site_unknown: 'the other site is not enrolled', unanswered: 'the other site does not answer',
+    },
+    cut_means: 'Meanwhile each side goes on alone. Messages to it are stored and follow by precedence when it is back, '
+      + 'none lost, none twice.',
+  },
+  lost: {
+    title: 'Hold {site} for lost',
+    what: 'While links are down a site is only cut off. '
+      + 'It is lost when it was tried by every means and nobody answers. Say for each:',
+    silent: 'Silent for {t}.', tried: 'tried, no answer', lacking: 'not at hand',
+    note: 'Note (optional), such as: somebody is on the way', all: 'Choose for each; one at least must be tried',
+    confirm: 'It is lost',
+    means: {
+      phone: 'Telephone', satphone: 'Satellite phone', radio: 'Radio', shortwave: 'Shortwave', beidou: 'Beidou message',
+      neighbour: 'By a neighbour or the site above', messenger: 'Somebody sent there',
+    },
+    state: 'lost', by: 'Lost, says {by} at {at}.', none_answered: 'No answer by: {means}',
+    not_yet: 'Not confirmed as lost', begin: 'Confirm as lost…', end: 'Take it back',
+    back: '● heard again at {at} (was lost for {t})', taken_back: 'taken back at {at} by {by} ({t})',
+    heard_again: '{site} is heard again (was lost for {t})',
+  },
+  edits: {
+    local: 'edited here', means: 'The group belongs to another site. The edit holds here until that site answers.',
+    state: { pending: 'home site to confirm', accepted: 'accepted', refused: 'refused', withdrawn: 'taken back' },
+    asks: '{site} asks to change the group "{group}"', change: '{field}: {from} → {to}', nothing: 'as it is now',
+    note: 'a note (optional)', accept: 'Accept', refuse: 'Refuse', withdraw: 'Take back', seen: 'Understood',
+    waits: 'holds here; {site} is to confirm it',
+    overtaken: '{site} has changed it meanwhile, and that holds here; the request stands', answered: '{site} {by} {at}',
+  },
+  lineage: lineageEn,
+  degraded: lineageEn.degraded,
+  notice: lineageEn.notice,
+}

@@ -1,0 +1,19 @@
+import type { Component, ComputedRef } from 'vue'
+
+/** The count beside a page's title in the menu. It is hidden at 0, and red if it is urgent. */
+export type Badge = ComputedRef<{ count: number | string; urgent: boolean }>
+
+/** A page of the desk, as `pages.ts` declares it. */
+export interface Page {
+  component: Component
+  /** Whether the user's menu has the page. By default it has. */
+  inMenu?: () => boolean
+  /** The menu calls it for every user, so a store that it uses follows the events from the log-in on. */
+  useBadge?: () => Badge
+  /** People talk on this page, so its talk key is large. */
+  largeTalkKey?: boolean
+  /** The page shows the waiting calls itself, so a wide screen hides their strip. */
+  callCards?: boolean
+}
+
+export const page = (component: Component, options: Omit<Page, 'component'> = {}): Page => ({ component, ...options })

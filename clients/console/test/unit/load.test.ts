@@ -1,0 +1,26 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { afterEach, expect, it, vi } from 'vitest'
+import { useRecord } from '../../src/record/store'
+import { useSession } from '../../src/session/store'
+import type { Me } from '../../src/wire/types'
+
+afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
+
+it('asks again by itself for the one list that a busy node did not give', async () => {
+  setActivePinia(createPinia())
+  vi.useFakeTimers()
+  useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
+  let [busy, asked] = [true, [] as string[]]
+  vi.stubGlobal('fetch', (url: string) => {
+    asked.push(url)
+    if (!url.includes('/alerts')) return Promise.resolve(new Response('{"items":[]}'))
+    return Promise.resolve(busy ? new Response('', { status: 503 }) : new Response('{"items":[{"id":"a"}]}'))
+  })
+  const record = useRecord()
+  await record.load()
+  expect([record.loaded, !!record.failed]).toEqual([false, true])
+  ;[busy, asked] = [false, []]
+  await vi.advanceTimersByTimeAsync(3000)
+  await vi.waitFor(() => expect([record.loaded, record.failed, record.alerts.size]).toEqual([true, undefined, 1]))
+  expect(asked).toEqual(['/api/v1/alerts?open=1'])
+})

@@ -1,0 +1,76 @@
+package roster
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
+)
+
+// FreeNumbers finds free numbers of this site. They follow the highest number of the same kind, so that
+// people and groups stay in separate ranges.
+type FreeNumbers struct {
+	site      fusion.Site
+	emergency emergency.Plan
+	used      map[fusion.Number]bool
+	last      fusion.Number
+}
+
+// firstOf gives the number after which those of a kind begin at a new site.
+func firstOf(kind string) uint16 {
+	return map[string]uint16{"group": 0, "unit": 100, "position": 900}[kind]
+}
+
+// administrators is the first of the numbers that administrators have. Numbers for new people don't follow
+// them.
+const administrators = 9900
+
+// NewFreeNumbers reads which numbers are used. kind is unit, group or position.
+func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*FreeNumbers, error) {
+	site, err := v.Site()
+	if err != nil {
+		return nil, err
+	}
+	f := &FreeNumbers{site: site.Number, emergency: emergency, used: make(map[fusion.Number]bool),
+		last: fusion.NewNumber(site.Number, firstOf(kind))}
+	err = v.EachUnit(func(u state.Unit) { f.take(u.Number, kind == "unit" && u.Kind == state.PersonUnit) })
+	if err != nil {
+		return nil, err
+	}
+	groups, err := v.Groups()
+	if err != nil {
+		return nil, err
+	}
+	for _, g := range groups {
+		f.take(g.Number, kind == "group" && g.Kind != state.TemporaryGroup)
+	}
+	positions, err := v.Positions()
+	for _, p := range positions {
+		f.take(p.Number, kind == "position")
+	}
+	return f, err
+}
+
+// take marks a number as used. If it is of the same kind, the search continues behind it.
+func (f *FreeNumbers) take(n fusion.Number, same bool) {
+	if n.Site() != f.site {
+		return
+	}
+	f.used[n] = true
+	if same && n.Local() < administrators {
+		f.last = max(f.last, n)
+	}
+}
+
+// Next takes the next free number, or gives 0 if there is none. It skips numbers whose short form is an
+// emergency number.
+func (f *FreeNumbers) Next() fusion.Number {
+	for i := range fusion.Number(fusion.LocalNumbers) {
+		n := fusion.NewNumber(f.site, uint16((fusion.Number(f.last.Local())+1+i)%fusion.LocalNumbers))
+		if digits, _ := f.emergency.Hidden(n); n.Local() == 0 || f.used[n] || digits != "" {
+			continue
+		}
+		f.used[n], f.last = true, n
+		return n
+	}
+	return 0
+}

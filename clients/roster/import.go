@@ -1,0 +1,165 @@
+package roster
+
+import (
+	"context"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
+)
+
+// Import brings a list into the record. Its check and the import itself are two passes with the same planning.
+type Import struct {
+	Server
+	ID       fusion.ID // passwords are made from it
+	List     *List
+	OwnParts bool // leave the parts that the administrator may not change to other administrators
+
+	// Administrator reads the importing user's present rights, which may change during a long import.
+	Administrator func(*state.View) (Administrator, error)
+	// Again is asked after an error that leaves it open whether rows were committed. It waits and says
+	// whether to try again. It may be nil.
+	Again func(error) bool
+}
+
+// Server is what an import needs of the server.
+type Server struct {
+	Record    Record
+	Machine   *state.Machine // tries commands without committing them
+	Emergency emergency.Plan
+	Classes   []string // classes of service for telephones
+
+	Password func(request fusion.ID, what string) (string, error) // gives the same one each time
+	Hash     func(password string) (string, error)
+	Fault    func(error) wire.Fault // what a user may see of an error
+}
+
+// Record is the site's replicated state.
+type Record interface {
+	Propose(context.Context, command.Command) (state.Result, error)
+	View(func(*state.View) error) error
+}
+
+// Administrator is the user who imports a list.
+type Administrator interface {
+	May(identity.Right) bool
+	Need(identity.Right) error // the refusal, if May is false
+	MayGiveRoles(state.User, state.Site) error
+	Command(id fusion.ID, t command.Type, payload any) (command.Command, error)
+}
+
+// Result is what an import does, or would do, with one person.
+type Result struct {
+	Row   wire.ImportRow
+	Sheet state.AccountSheet // has a user or a telephone only if that gets a new password
+}
+
+func resultsOf(plans []*rowPlan) []Result {
+	results := make([]Result, len(plans))
+	for i, p := range plans {
+		sheet := state.AccountSheet{Line: p.person.Serial, Unit: p.reply.Number, Request: p.rowID()}
+		if p.user != nil && p.phc != "" {
+			sheet.User = p.user.Name
+		}
+		if p.secret {
+			sheet.Username = p.ext.Username
+		}
+		results[i] = Result{p.reply, sheet}
+	}
+	return results
+}
+
+// Check finds out what Apply would do with each person, and passes the results to each, some at a time.
+func (im Import) Check(ctx context.Context, each func([]Result)) error {
+	return im.run(ctx, (*rowPlan).try, func(plans []*rowPlan) error {
+		each(resultsOf(plans))
+		return nil
+	})
+}
+
+// Apply imports the people. note may add a command to each part.
+func (im Import) Apply(ctx context.Context, note NoteFunc, each func([]Result)) error {
+	return im.run(ctx, nil, func(plans []*rowPlan) (err error) {
+		for todo := plans; len(todo) > 0 && err == nil; todo, err = im.renumber(todo) {
+			im.commit(ctx, todo, note)
+		}
+		each(resultsOf(plans))
+		return err
+	})
+}
+
+// commit imports some people. If it isn't known whether a person was imported, the row gets the error.
+func (im Import) commit(ctx context.Context, plans []*rowPlan, note NoteFunc) {
+	err := im.propose(ctx, plans, note)
+	for err != nil && im.Again != nil && im.Again(err) {
+		err = im.propose(ctx, plans, note)
+	}
+	for _, p := range plans {
+		if err != nil && p.reply.Error == "" {
+			p.fail(err)
+		}
+	}
+}
+
+// renumber plans those people again whose free numbers were taken by others at the same moment.
+func (im Import) renumber(plans []*rowPlan) (again []*rowPlan, err error) {
+	for _, p := range plans {
+		if !p.overtaken() {
+			continue
+		}
+		delete(p.numbering.taken, p.from)
+		err := im.Record.View(func(v *state.View) error {
+			now, err := p.plan(v, p.person)
+			if err == nil {
+				*p = *now
+			}
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		again = append(again, p)
+	}
+	return again, nil
+}
+
+// run plans the people in parts. It releases the record in between, so that others can write.
+func (im Import) run(ctx context.Context, look func(*rowPlan, *state.View) error, each func([]*rowPlan) error) error {
+	var pl *planner
+	err := im.Record.View(func(v *state.View) (err error) {
+		pl, err = im.newPlanner(v)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for at, all := 0, im.List.Len(); at < all; at += importStep {
+		plans := make([]*rowPlan, 0, importStep)
+		err := im.Record.View(func(v *state.View) (err error) {
+			if pl.by, err = im.Administrator(v); err != nil {
+				return err
+			}
+			for i := at; i < min(at+importStep, all); i++ {
+				p, err := pl.plan(v, im.List.At(i))
+				if err == nil && look != nil && p.reply.Error == "" {
+					err = look(p, v)
+				}
+				if err != nil {
+					return err
+				}
+				plans = append(plans, p)
+			}
+			return ctx.Err()
+		})
+		if err != nil {
+			return err
+		}
+		if err := each(plans); err != nil {
+			return err
+		}
+	}
+	return nil
+}

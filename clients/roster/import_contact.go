@@ -1,0 +1,90 @@
+package roster
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// readContact reads telephone numbers, the duty and the division.
+func (p *rowPlan) readContact(v *state.View, n fusion.Number, x *Person) error {
+	old, err := v.Contact(cmp.Or(p.from, n))
+	if err != nil {
+		return err
+	}
+	now := old
+	if p.from != 0 {
+		now.Unit, now.Revision = n, 0
+	}
+	if cell := x.Cells[Mobile]; cell != "" {
+		if now.Mobiles, err = ReadTelephones([]string{cell}); err != nil {
+			return err
+		}
+		p.checkMobiles(old.Mobiles, now.Mobiles, x.Cells[Number] == "")
+	}
+	now.Duty = cmp.Or(input.Visible(x.Cells[Duty]), now.Duty, x.Role)
+	if cell := x.Cells[Division]; cell != "" {
+		if now.Division, err = ReadDivision(cell); err != nil {
+			return err
+		}
+	}
+	if p.from == 0 && now.Duty == old.Duty && now.Division == old.Division && slices.Equal(now.Mobiles, old.Mobiles) || now.Empty() {
+		return nil
+	}
+	if !p.mine(identity.AdminObjects, "contact") {
+		return p.need(identity.AdminObjects)
+	}
+	p.contact = &now
+	p.changes()
+	return nil
+}
+
+// oddMobile is a mobile number with too few or too many digits, or the short number of a group plan.
+var oddMobile = regexp.MustCompile(`^(1[3-9](\d{6,8}|\d{10,11})|6\d{4,5})$`)
+
+// checkMobiles warns of numbers that would reach nobody, and of a row that puts one person in another's place.
+func (p *rowPlan) checkMobiles(old, now []string, byName bool) {
+	if i := slices.IndexFunc(now, oddMobile.MatchString); i >= 0 {
+		p.warn("mobile_odd", "%q is no mobile number of 11 digits", now[i])
+	}
+	shared := slices.ContainsFunc(now, func(n string) bool { return slices.Contains(old, n) })
+	switch {
+	case len(old) == 0 || shared:
+	case p.formerName != "":
+		p.warn("replaces", "the number was that of %q, whose name and telephone are replaced", p.formerName)
+	case byName:
+		p.warn("mobile_replaced", "%q is replaced: if this is a namesake, give the organisation or a free number", old[0])
+	}
+}
+
+// ReadDivision reads a division's code as people write it. It may be empty.
+func ReadDivision(written string) (warning.Division, error) {
+	d, ok := warning.ParseDivision(input.Number(written))
+	if !ok && written != "" {
+		return "", badRow("bad_code", "%q is no division's code of 6, 9 or 12 digits", input.Excerpt(written))
+	}
+	return d, nil
+}
+
+// ReadTelephones reads numbers as people write them, also several in one text. Each is returned once.
+func ReadTelephones(written []string) ([]string, error) {
+	out := []string{}
+	for _, text := range written {
+		numbers, ok := input.Telephones(text)
+		if !ok {
+			return nil, badRow("bad_telephone", "%q is no telephone number", input.Excerpt(text))
+		}
+		for _, n := range numbers {
+			if !slices.Contains(out, n) {
+				out = append(out, n)
+			}
+		}
+	}
+	return out, nil
+}

@@ -1,0 +1,195 @@
+package roster
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// planner compares a list of people with the record, person by person in the order of the list.
+type planner struct {
+	Import
+	by        Administrator
+	site      state.Site
+	numbering *numbering
+	named     map[string][]fusion.Number // groups by name
+	numbers   map[fusion.Number]int32    // the serial of the person who has each number
+	names     map[string]int32           // the same for each log-in or telephone
+	members   map[fusion.Number]int      // how many members each group would have
+}
+
+// rowPlan is what an import does for one person.
+type rowPlan struct {
+	*planner
+	person  *Person
+	reply   wire.ImportRow
+	unit    *state.Unit
+	contact *state.Contact
+	user    *state.User
+	ext     *state.Extension
+	groups  []state.Member
+	from    fusion.Number // the number in the address book that the person's new number replaces
+	secret  bool          // the extension gets a password
+	phc     string        // hash of the user's password
+
+	formerName string // of a unit that the row renames
+}
+
+func (im Import) newPlanner(v *state.View) (*planner, error) {
+	site, err := v.Site()
+	if err != nil {
+		return nil, err
+	}
+	numbers, err := newNumbering(v, site.Number, im.Emergency, im.List)
+	if err != nil {
+		return nil, err
+	}
+	pl := &planner{Import: im, site: site, numbering: numbers,
+		named: make(map[string][]fusion.Number), numbers: make(map[fusion.Number]int32),
+		names: make(map[string]int32), members: make(map[fusion.Number]int)}
+	groups, err := v.Groups()
+	for _, g := range groups {
+		name := input.Compact(g.Name)
+		pl.named[name] = append(pl.named[name], g.Number)
+	}
+	return pl, err
+}
+
+// plan plans what to do for a person. Refusals are noted in the plan's reply; an error means that the record
+// can't be read.
+func (pl *planner) plan(v *state.View, x *Person) (*rowPlan, error) {
+	p := &rowPlan{planner: pl, person: x, reply: wire.ImportRow{Sheet: x.Sheet, Line: x.Line, Name: x.Name()}}
+	err := p.read(v, x)
+	if err == nil {
+		err = p.unique()
+	}
+	if err != nil && fusion.FaultOf(err) == fusion.Broken {
+		return nil, err
+	}
+	if err != nil {
+		p.fail(err)
+	}
+	return p, nil
+}
+
+func (p *rowPlan) read(v *state.View, x *Person) error {
+	if !strings.ContainsFunc(p.reply.Name, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) {
+		return badRow("no_name", "the row has no name")
+	}
+	if x.Wide {
+		return badRow("too_many_cells", "the row has more cells than there are heads")
+	}
+	switch x.Naming {
+	case SplitNames:
+		p.warn("names_split", "the cell has several names: check whose telephone is whose")
+	case UnclearNames:
+		p.warn("names_unclear", "%q may be several people, and is taken as one", input.Excerpt(x.Cells[Name]))
+	}
+	n, from, err := p.numbering.of(v, x)
+	if err != nil {
+		return err
+	}
+	p.reply.Number, p.from = n, from
+	if err := first(p, p.numbers, n, "the number"); err != nil {
+		return err
+	}
+	if digits, instead := p.Emergency.Hidden(n); digits != "" {
+		p.warn("emergency_number", "%s reaches an emergency number: dial %s", digits, instead)
+	}
+	kind, err := v.KindOf(n)
+	if err != nil {
+		return err
+	}
+	if kind != "" && kind != "unit" {
+		return fusion.E(fusion.Conflict, "number_taken", "number %s is a %s", n, kind)
+	}
+	for _, part := range []func(*state.View, fusion.Number, *Person) error{
+		p.readUnit, p.readContact, p.readUser, p.readExtension, p.readGroups,
+	} {
+		if err := part(v, n, x); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unique refuses a log-in or a telephone that an earlier row of the list has.
+func (p *rowPlan) unique() error {
+	if p.user != nil {
+		if err := first(p, p.names, "user "+p.user.Name, "the log-in"); err != nil {
+			return err
+		}
+	}
+	if p.ext != nil {
+		return first(p, p.names, "extension "+p.ext.Username, "the telephone")
+	}
+	return nil
+}
+
+// overtaken reports whether somebody else took the free number that the server had chosen for a new person.
+func (p *rowPlan) overtaken() bool {
+	chosen := p.person.Cells[Number] == "" && p.unit != nil && p.unit.Revision == 0
+	return chosen && (p.reply.Error == "already_exists" || p.reply.Error == "number_taken")
+}
+
+// first notes the person who has something. It refuses what an earlier person of the list has already.
+func first[T comparable](p *rowPlan, seen map[T]int32, key T, what string) error {
+	serial, there := seen[key]
+	if !there || int(serial) == p.person.Serial {
+		seen[key] = int32(p.person.Serial)
+		return nil
+	}
+	earlier := p.List.BySerial(int(serial))
+	if earlier.Sheet != p.person.Sheet {
+		return fusion.E(fusion.Conflict, "twice_in_sheets", "%s is in row %d of %q already", what, earlier.Line, earlier.Sheet)
+	}
+	return fusion.E(fusion.Conflict, "twice", "%s is in row %d already", what, earlier.Line)
+}
+
+func (p *rowPlan) fail(err error) {
+	f := p.Fault(err)
+	p.reply = wire.ImportRow{Sheet: p.reply.Sheet, Line: p.reply.Line, Number: p.reply.Number, Name: p.reply.Name,
+		User: p.reply.User, Username: p.reply.Username, Action: "refused", Error: f.Reason, Detail: f.Detail}
+}
+
+// warn notes something that is done but may be a mistake.
+func (p *rowPlan) warn(warning, detail string, args ...any) {
+	w := wire.ImportWarning{Warning: warning, Detail: fusion.E(0, warning, detail, args...).Detail}
+	if p.reply.Warnings = append(p.reply.Warnings, w); len(p.reply.Warnings) == 1 {
+		p.reply.Warning, p.reply.Detail = w.Warning, w.Detail
+	}
+}
+
+// changes marks the row as a change, though its unit stays the same.
+func (p *rowPlan) changes() {
+	if p.reply.Action == "same" {
+		p.reply.Action = "change"
+	}
+}
+
+// mine reports whether the administrator may change a part of the row. If not, it notes the part that is left to
+// another administrator.
+func (p *rowPlan) mine(r identity.Right, part string) bool {
+	if !p.by.May(r) && p.OwnParts && !slices.Contains(p.reply.Left, part) {
+		p.reply.Left = append(p.reply.Left, part)
+	}
+	return p.by.May(r)
+}
+
+// need refuses a part that the administrator may not change, unless it is left to others.
+func (p *rowPlan) need(r identity.Right) error {
+	if p.OwnParts {
+		return nil
+	}
+	return p.by.Need(r)
+}
+
+func badRow(reason, detail string, args ...any) error {
+	return fusion.E(fusion.BadRequest, reason, detail, args...)
+}

@@ -1,0 +1,83 @@
+package roster
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+func (p *rowPlan) readUser(v *state.View, n fusion.Number, x *Person) error {
+	name := strings.ToLower(input.Plain(x.Cells[User]))
+	if name == "" {
+		if x.Cells[Roles] != "" {
+			return badRow("bad_role", "roles without a user")
+		}
+		return nil
+	}
+	roles, err := readRoles(x.Cells[Roles])
+	if err != nil {
+		return err
+	}
+	p.reply.User = name
+	u, err := v.User(name)
+	switch {
+	case err == nil && u.Unit != n:
+		return fusion.E(fusion.Conflict, "user_taken", "user %q acts as unit %s", input.Excerpt(name), u.Unit)
+	case err == nil && (x.Cells[Roles] == "" || sameRoles(u.Roles, roles)):
+		return p.passwordAgain(v, u)
+	case err != nil && fusion.FaultOf(err) != fusion.NotFound:
+		return err
+	case err != nil:
+		u = state.User{Name: name, Unit: n, MustChange: true}
+	}
+	if !p.mine(identity.AdminUsers, "user") {
+		return p.need(identity.AdminUsers)
+	}
+	u.Roles = roles
+	if err := p.by.MayGiveRoles(u, p.site); err != nil {
+		return err
+	}
+	p.user = &u
+	p.changes()
+	return nil
+}
+
+// passwordAgain gives a user's password again if this same request made it before, since the answer may have
+// been lost.
+func (p *rowPlan) passwordAgain(v *state.View, u state.User) error {
+	made, err := v.Used(p.rowID().Derive("user"))
+	if err != nil || !made || !u.MustChange || !p.by.May(identity.AdminUsers) {
+		return err
+	}
+	p.reply.Password, err = p.Password(p.rowID(), "user")
+	return err
+}
+
+// sameRoles ignores the order of roles, since a user whose roles change is logged out.
+func sameRoles(a, b []fusion.Role) bool {
+	return len(a) == len(b) && !slices.ContainsFunc(a, func(r fusion.Role) bool { return !slices.Contains(b, r) })
+}
+
+func readRoles(s string) ([]fusion.Role, error) {
+	chinese := map[string]fusion.Role{"调度员": fusion.Dispatcher, "指挥员": fusion.Commander, "运维": fusion.Operator, "审阅": fusion.Auditor,
+		"终端用户": fusion.UnitRole, "系统管理员": fusion.SystemAdmin, "安全管理员": fusion.SecurityAdmin, "审计管理员": fusion.AuditAdmin}
+	roles := []fusion.Role{}
+	for _, word := range strings.FieldsFunc(s, func(r rune) bool { return Separator(r) || r == ' ' }) {
+		r := fusion.Role(strings.ToLower(word))
+		if named := chinese[word]; named != "" {
+			r = named
+		}
+		if !r.Valid() || slices.Contains(roles, r) {
+			return nil, badRow("bad_role", "%q is no role, or is named twice", input.Excerpt(word))
+		}
+		roles = append(roles, r)
+	}
+	if len(roles) == 0 {
+		roles = append(roles, fusion.UnitRole)
+	}
+	return roles, nil
+}

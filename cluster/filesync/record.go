@@ -1,0 +1,34 @@
+package filesync
+
+import "github.com/guantong-net/guantong/fusion/state"
+
+// Recorded implements Catalogue with the record.
+type Recorded struct{ state.Record }
+
+// EachFile implements Catalogue.
+func (c Recorded) EachFile(visit func(string) error) error {
+	return c.View(func(v *state.View) error { return v.EachFile(visit) })
+}
+
+// Worth implements Catalogue.
+func (c Recorded) Worth(name string) (w Worth, there bool, err error) {
+	err = c.View(func(v *state.View) error {
+		x, ok, err := v.FileWorth(name)
+		w, there = worthOf(x), ok
+		return err
+	})
+	return w, there, err
+}
+
+// Follow fetches the files that an event of the record names, if they aren't here.
+func (k *Keeper) Follow(r state.Record, e state.Event) {
+	names, w := state.FilesIn(e)
+	for _, name := range names {
+		// No node has a file that is still to come from another site.
+		if _, coming, err := state.Get(r, (*state.View).Content, name); !coming || err != nil {
+			k.Want(name, worthOf(w))
+		}
+	}
+}
+
+func worthOf(w state.FileWorth) Worth { return Worth{Urgent: w.Urgent, Keep: w.Keep, At: int64(w.At)} }

@@ -1,0 +1,59 @@
+package filesync
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestUrgentFileGoesFirstOnAFullList(t *testing.T) {
+	n := newSite(t, t.TempDir(), 1, false).nodes[0]
+	for i := range maxWanted + 5 {
+		name := nameOf(fmt.Append(nil, "old ", i))
+		n.names(name, Worth{Keep: true, At: int64(i)})
+		n.Want(name, Worth{Keep: true, At: int64(i)})
+	}
+	urgent, routine := nameOf([]byte("urgent")), nameOf([]byte("routine"))
+	expect := func(when string) {
+		t.Helper()
+		w, _, _ := n.next()
+		if w == nil || w.name != urgent {
+			t.Fatalf("%s: %+v goes first", when, w)
+		}
+		w.busy = false
+		if s := n.Stats(); len(n.want.list) != maxWanted || s.Lacking != maxWanted+7 {
+			t.Errorf("%s: %d on the list, %d lacking", when, len(n.want.list), s.Lacking)
+		}
+	}
+	n.Want(urgent, Worth{Urgent: true, At: 1})
+	n.Want(routine, Worth{At: 1 << 40})
+	expect("it is wanted")
+	n.names(urgent, Worth{At: 1}) // somebody opens it: the record doesn't know that
+	n.names(routine, Worth{At: 1 << 40})
+	if err := n.surveyOnce(); err != nil {
+		t.Fatal(err)
+	}
+	expect("after a survey")
+	for _, w := range n.want.list {
+		w.nowhere = true
+	}
+	n.Want(routine, Worth{At: 1 << 40})
+	if n.want.list[routine] == nil {
+		t.Error("a new file waits for files that nobody has")
+	}
+}
+
+// The record named the file after the survey had read it.
+func TestSurveyKeepsFilesThatAreWantedMeanwhile(t *testing.T) {
+	n := newSite(t, t.TempDir(), 1, false).nodes[0]
+	name := nameOf([]byte("new"))
+	if err := n.surveyOnce(); err != nil {
+		t.Fatal(err)
+	}
+	n.Want(name, Worth{})
+	if err := n.putRight(nil); err != nil || n.want.list[name] == nil {
+		t.Error("forgotten", err)
+	}
+	if err := n.surveyOnce(); err != nil || n.want.list[name] != nil {
+		t.Error("kept though nothing names it", err)
+	}
+}

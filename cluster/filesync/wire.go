@@ -1,0 +1,85 @@
+package filesync
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/guantong-net/guantong/cluster/frame"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/journal"
+)
+
+const (
+	maxFrame = 64 << 10 // octets of one frame
+	// MaxNames is the most files or bursts that one request may name.
+	MaxNames = 256
+	// MaxRange is the largest range of one fetch in octets. A larger range takes several requests, so that
+	// the reader can stop in between.
+	MaxRange = 4 << 20
+)
+
+// kind is the type of a request.
+type kind uint8
+
+const (
+	askNothing kind = 1 // are you there?
+	askHave    kind = 2 // Names → Sizes, -1 for what it lacks; Touch keeps what it has from being pruned
+	askFetch   kind = 3 // Names[0], Offset, Length → Size, Length, followed by that many octets
+	askPush    kind = 4 // Names[0], Size → Offset; then the octets from there, if any, and a second answer
+	askCopies  kind = 5 // Bursts → Copies
+	askParts   kind = 6 // Names → sizes of incomplete files, -1 for none
+	fetchPart  kind = 7 // like askFetch, for an incomplete file
+)
+
+// Requests and answers are CBOR after a length of four octets, big-endian. A connection carries one request
+// at a time.
+type request struct {
+	Kind       kind        `cbor:"1,keyasint"`
+	Names      []string    `cbor:"2,keyasint,omitempty"`
+	Size       int64       `cbor:"3,keyasint,omitempty"`
+	Offset     int64       `cbor:"4,keyasint,omitempty"`
+	Length     int64       `cbor:"5,keyasint,omitempty"`
+	Touch      bool        `cbor:"6,keyasint,omitempty"`
+	Background bool        `cbor:"7,keyasint,omitempty"` // nobody waits for it
+	Bursts     []fusion.ID `cbor:"8,keyasint,omitempty"`
+}
+
+type answer struct {
+	Fault  uint8          `cbor:"1,keyasint,omitempty"`
+	Reason string         `cbor:"2,keyasint,omitempty"` // empty if the request succeeded
+	Detail string         `cbor:"3,keyasint,omitempty"`
+	Sizes  []int64        `cbor:"4,keyasint,omitempty"`
+	Size   int64          `cbor:"5,keyasint,omitempty"`
+	Offset int64          `cbor:"6,keyasint,omitempty"`
+	Length int64          `cbor:"7,keyasint,omitempty"`
+	Copies []journal.Held `cbor:"8,keyasint,omitempty"`
+}
+
+func (r request) check() error {
+	one := r.Kind == askFetch || r.Kind == askPush || r.Kind == fetchPart
+	switch {
+	case len(r.Names) > MaxNames || len(r.Bursts) > MaxNames:
+		return fmt.Errorf("%w: it asks after too much", frame.ErrInvalid)
+	case one && len(r.Names) != 1:
+		return fmt.Errorf("%w: it names %d contents", frame.ErrInvalid, len(r.Names))
+	case r.Size < 0 || r.Offset < 0 || r.Length < 0:
+		return fmt.Errorf("%w: less than nothing", frame.ErrInvalid)
+	}
+	return nil
+}
+
+func writeFrame(w io.Writer, v any) error { return frame.Write(w, v, maxFrame) }
+
+func readFrame(r io.Reader, v any) error { return frame.Read(r, v, maxFrame) }
+
+// refusal turns an error into an answer.
+func refusal(err error) answer {
+	return answer{Fault: uint8(fusion.FaultOf(err)), Reason: fusion.ReasonOf(err), Detail: fusion.Shorten(fusion.DetailOf(err), 512)}
+}
+
+func (a answer) err() error {
+	if a.Reason == "" {
+		return nil
+	}
+	return &fusion.Error{Fault: fusion.Fault(a.Fault), Reason: a.Reason, Detail: a.Detail}
+}

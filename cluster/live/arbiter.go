@@ -1,0 +1,144 @@
+package live
+
+import "time"
+
+// chooseArbiter decides who arbitrates for this node: the leader if it is heard. Without one for a while it
+// is the lowest-named node that is heard, once that node claims it. The caller holds l.mu.
+func (l *Link) chooseArbiter(now time.Time) {
+	best := l.leader(now)
+	switch {
+	case best.Node != "":
+		l.leaderlessSince, l.outdatedSince = time.Time{}, time.Time{}
+	case l.leaderlessSince.IsZero():
+		l.leaderlessSince = now
+		return // keep the arbiter for now
+	default:
+		if best = l.island(now); best.Node == "" {
+			return
+		}
+	}
+	if best == l.arbiter {
+		return
+	}
+	l.arbiter, l.followedEpoch = best, best.epoch()
+	silent := l.silent(now)
+	l.cfg.Log.Info("who arbitrates the floors", "node", best.Node, "term", best.Term, "round", best.Round, "island", best.Island, "silent", silent)
+	l.inbox.put(event{kind: newArbiter, arbiter: best, silent: silent})
+	if best.Node == l.cfg.Self {
+		l.beatAll(now) // the others wait for our claim
+	}
+}
+
+// staleLeaderWait is how long a leader with an older term than the last arbiter's waits for a newer leader to
+// be heard.
+const staleLeaderWait = 5 * time.Second
+
+// maxRound is the highest round in one Raft term.
+const maxRound = 1<<8 - 1
+
+// epoch numbers an arbiter's period. It is made of term and round. The highest one counts. Nobody
+// follows a lower one again, because messages sent under it may still arrive.
+func (a Arbiter) epoch() uint64 { return a.Term<<8 | a.Round }
+
+func arbiterOf(node string, epoch uint64, island bool) Arbiter {
+	return Arbiter{Node: node, Term: epoch >> 8, Round: epoch & maxRound, Island: island}
+}
+
+// leader returns the heard node with the highest epoch that arbitrates as the leader.
+func (l *Link) leader(now time.Time) (best Arbiter) {
+	if mine := l.leaderEpoch(now); mine > 0 {
+		best = arbiterOf(l.cfg.Self, mine, false)
+	}
+	for id, p := range l.peers {
+		if l.heard(p, now) && p.leads && p.epoch >= l.followedEpoch && p.epoch > best.epoch() {
+			best = arbiterOf(id, p.epoch, false)
+		}
+	}
+	return best
+}
+
+// leaderEpoch returns the epoch in which this node arbitrates as the leader, or 0 if it doesn't lead or
+// others follow a later leader. If the others followed an island while this node wasn't heard, it starts the
+// next round.
+func (l *Link) leaderEpoch(now time.Time) uint64 {
+	if !l.leads {
+		return 0
+	}
+	mine, last := l.term<<8, uint64(0)
+	if a := l.arbiter; a.Node == l.cfg.Self && !a.Island {
+		mine = max(mine, a.epoch())
+	} else {
+		last = l.followedEpoch
+	}
+	last = max(last, l.highestEpoch(now))
+	switch {
+	case last < mine || last == mine && l.arbiter.Node == l.cfg.Self:
+		return mine
+	case last>>8 <= l.term:
+		return min(last+1, l.term<<8|maxRound)
+	case !l.leaderlessSince.IsZero() && now.Sub(l.leaderlessSince) > staleLeaderWait:
+		return last + 1 // nobody else leads: the site was restored, and its terms started again
+	}
+	return 0
+}
+
+// island returns the arbiter if there has been no leader for an election timeout. If the lowest-named node
+// doesn't claim to arbitrate for another timeout, it probably hears a leader that we don't hear, so it is
+// skipped.
+func (l *Link) island(now time.Time) Arbiter {
+	last := l.highestEpoch(now)
+	switch {
+	case last <= l.followedEpoch:
+		l.outdatedSince = time.Time{}
+	case l.outdatedSince.IsZero():
+		l.outdatedSince = now
+	}
+	without := now.Sub(l.leaderlessSince)
+	if without < l.cfg.Island || now.Sub(l.begun) < l.cfg.Lost {
+		return Arbiter{}
+	}
+	lowest, says := l.cfg.Self, uint64(0)
+	for id, p := range l.peers {
+		claim := p.epoch
+		if p.leads {
+			claim = 0
+		}
+		if l.heard(p, now) && id < lowest && (claim > 0 || without < 2*l.cfg.Island) {
+			lowest, says = id, claim
+		}
+	}
+	switch {
+	case lowest == l.cfg.Self && l.arbiter.Island && l.arbiter.Node == l.cfg.Self && l.followedEpoch >= last:
+		return l.arbiter
+	case lowest == l.cfg.Self && now.Sub(l.outdatedSince) < l.cfg.Island:
+		return Arbiter{} // a node returned that follows a later arbiter, which may be heard in a moment
+	case lowest == l.cfg.Self:
+		return arbiterOf(l.cfg.Self, max(l.followedEpoch, last)+1, true)
+	case says > 0 && says >= l.followedEpoch:
+		return arbiterOf(lowest, says, true)
+	}
+	return Arbiter{}
+}
+
+// highestEpoch returns the highest epoch that any heard node has followed.
+func (l *Link) highestEpoch(now time.Time) (epoch uint64) {
+	for _, p := range l.peers {
+		if l.heard(p, now) {
+			epoch = max(epoch, p.followedEpoch)
+		}
+	}
+	return epoch
+}
+
+// heard reports whether a node is up and was heard recently.
+func (l *Link) heard(p *peer, now time.Time) bool { return p.up && now.Sub(p.heardAt) <= l.cfg.Quiet }
+
+// silent lists the nodes that are up but weren't heard recently.
+func (l *Link) silent(now time.Time) (list []string) {
+	for id, p := range l.peers {
+		if p.up && !l.heard(p, now) {
+			list = append(list, id)
+		}
+	}
+	return list
+}

@@ -1,0 +1,76 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"net"
+
+	"github.com/guantong-net/guantong/transports"
+)
+
+// hangUp ends all calls and conversations, and thereby every recording.
+func (s *server) hangUp() {
+	s.calls.Close()
+	s.talks.Close()
+	s.voice.Close()
+}
+
+// abandon closes the sockets of a server that never ran, so that it can be created again. After a run the
+// parts have closed their own.
+func (s *server) abandon() error {
+	over, stop := context.WithCancel(context.Background())
+	stop()
+	var errs []error
+	if s.sip != nil {
+		errs = append(errs, s.sip.Run(over))
+	}
+	if s.media != nil {
+		errs = append(errs, s.media.Run(over))
+	}
+	if s.satellite != nil {
+		errs = append(errs, s.satellite.Run(over, func(transports.Link) {}))
+	}
+	var listeners []net.Listener
+	if s.console != nil {
+		listeners = append(listeners, s.console.listener)
+	}
+	if s.console != nil && s.console.trust != nil {
+		errs = append(errs, s.console.trust.plain.Close())
+	}
+	if s.profiles != nil {
+		listeners = append(listeners, s.profiles.listener)
+	}
+	if s.control != nil {
+		listeners = append(listeners, s.control.listener)
+	}
+	for _, l := range listeners {
+		if l != nil {
+			errs = append(errs, l.Close())
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// close releases what newServer has opened.
+func (s *server) close() error {
+	if s.switchboard != nil {
+		s.switchboard.Close()
+	}
+	if s.talks != nil {
+		s.talks.Close()
+	}
+	if s.voice != nil {
+		s.voice.Close()
+	}
+	var errs []error
+	if s.node != nil {
+		errs = append(errs, s.node.Close())
+	}
+	if s.port != nil {
+		errs = append(errs, s.port.close())
+	}
+	if s.lock != nil {
+		errs = append(errs, s.cfg.restoreOwner(), s.lock.Close())
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/fusion/notify/spoken"
+	"github.com/guantong-net/guantong/fusion/radio"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
+	"github.com/guantong-net/guantong/transports"
+	"github.com/guantong-net/guantong/transports/httpgate"
+	"github.com/guantong-net/guantong/transports/warnings/broadcast"
+	"github.com/guantong-net/guantong/transports/warnings/capin"
+	"github.com/guantong-net/guantong/transports/warnings/capout"
+	"github.com/guantong-net/guantong/transports/warnings/smsgate"
+	"github.com/guantong-net/guantong/transports/warnings/webhook"
+)
+
+// warningGateways are the gateways by which warnings come in and leave.
+type warningGateways struct {
+	means    notify.Means
+	admits   notify.Admits
+	routes   httpgate.Routes
+	gateways []transports.Gateway
+	beidou   []notify.Texter
+	caller   *spoken.Caller
+}
+
+// openWarningGateways creates the gateways of warnings_in and warnings_out. It needs the satellite phones and
+// Beidou terminals.
+func (s *server) openWarningGateways(radio.Deps) ([]transports.Gateway, error) {
+	w, in, out := &s.warningGateways, s.cfg.WarningsIn, s.cfg.WarningsOut
+	w.routes, w.admits = make(httpgate.Routes), s.directory.Admits
+	receive := capin.Deps{Log: s.log, Receive: func(ctx context.Context, r notify.Received) (notify.Taken, error) {
+		return s.warningSender.Receive(ctx, r)
+	}}
+	platform := broadcast.Deps{Numbers: s.broadcastNumbers(), Open: s.library().Open, Played: s.logBroadcast, Log: s.log}
+	platform.Failed = func(ctx context.Context, name, reference string, cause error) error {
+		return s.warningSender.OutletFailed(ctx, name, reference, cause)
+	}
+	asCAP := capout.Deps{Site: s.cfg.Site.Name, Warnings: capout.Record{Record: s.node, Open: s.library().Open}, Admits: w.admits, Log: s.log}
+	err := errors.Join(
+		addWarningGateways(w, "senders", in.Senders, receive, capin.NewSender),
+		addWarningGateways(w, "directories", in.Directories, receive,
+			func(c capin.DirectorySettings, d capin.Deps) (*capin.Directory, error) {
+				return capin.NewDirectory(c, d), nil
+			}),
+		addWarningGateways(w, "feeds", in.Feeds, receive, capin.NewFeed),
+		addWarningGateways(w, "sms_gateways", out.SMSGateways, s, openSMSGateway),
+		addWarningGateways(w, "broadcast", out.Broadcast, platform, broadcast.NewPlatform),
+		addWarningGateways(w, "webhooks", out.Webhooks, s.log, webhook.New),
+		addWarningGateways(w, "cap", out.CAP, asCAP, capout.NewPoster),
+		addWarningGateways(w, "cap_feeds", out.CAPFeeds, asCAP, capout.NewFeed),
+		s.openSpoken(),
+	)
+	for i, p := range s.satphones {
+		t := p.Texter(s.cfg.Satphones[i].Handsets.People, slices.Contains(out.Modems, p.Name()))
+		w.means.Texters = append(w.means.Texters, w.admits.Texter(t))
+	}
+	for _, t := range w.beidou {
+		w.means.Texters = append(w.means.Texters, w.admits.Texter(t))
+	}
+	return w.gateways, err
+}
+
+// addWarningGateways creates the gateways of one list in the configuration, and uses each for all that it can
+// do.
+func addWarningGateways[S, D any, G transports.Gateway](w *warningGateways, key string, list []S, deps D,
+	open func(S, D) (G, error)) error {
+	for i, settings := range list {
+		gateway, err := open(settings, deps)
+		if err != nil {
+			return fmt.Errorf("%s[%d] of the warnings: %w", key, i, err)
+		}
+		w.gateways = append(w.gateways, gateway)
+		if h, ok := any(gateway).(http.Handler); ok {
+			w.routes[gateway.Name()] = h
+		}
+		if t, ok := any(gateway).(notify.Texter); ok {
+			w.means.Texters = append(w.means.Texters, w.admits.Texter(t))
+		}
+		if o, ok := any(gateway).(notify.Outlet); ok {
+			w.means.Outlets = append(w.means.Outlets, w.admits.Outlet(o))
+		}
+	}
+	return nil
+}
+
+func openSMSGateway(c smsgate.Settings, s *server) (*smsgate.Gateway, error) {
+	replies := s.openHandsets(c.Name, "短信", "", handset.Config{Unit: c.Unit, Inbox: c.Inbox}, nil)
+	return smsgate.New(c, smsgate.Deps{Reply: replies.TakeReply, Log: s.log})
+}
+
+// openSpoken creates what speaks warnings in calls and in groups.
+func (s *server) openSpoken() error {
+	w, c := &s.warningGateways, s.cfg.WarningsOut.Calls
+	voice, err := spoken.NewVoice(spoken.VoiceDeps{Program: s.cfg.WarningsOut.Speech, Open: s.library().Open, Log: s.log})
+	if len(c.Trunks) == 0 {
+		c.Trunks = s.cfg.outgoingTrunks()
+	}
+	w.caller = spoken.NewCaller(c, spoken.CallerDeps{Board: s.switchboard, Talks: s.talks, Voice: voice, Admits: w.admits})
+	w.means.Caller, w.means.Announcer = w.caller, spoken.Announcer{Talks: s.talks, Voice: voice, Conference: s.directory.Duplex, NewID: newID}
+	w.means.NoTrunk, w.means.NoSpeech = w.caller.NoTrunk, func() bool { return voice.Check() != nil }
+	s.watchSpeech(voice)
+	return err
+}
+
+// replied tells the sender of warnings about a text from outside.
+func (s *server) replied(ctx context.Context, number, text string) (bool, error) {
+	return s.warningSender.Replied(ctx, number, text)
+}
+
+func (s *server) broadcastNumbers() *broadcast.Numbers {
+	file := sealed.JSON[uint64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, "broadcast-number.json")}
+	return &broadcast.Numbers{Load: file.Load, Save: file.Save, Lane: func() (own, of int) {
+		others := s.node.OtherNodes()
+		for _, n := range others {
+			if n.Node < s.cfg.Node {
+				own++
+			}
+		}
+		return own, len(others) + 1
+	}}
+}
+
+// logBroadcast writes a platform's result into the duty log, once.
+func (s *server) logBroadcast(ctx context.Context, platform string, r broadcast.Result) error {
+	text := platform + "：" + r.String()
+	return s.node.WriteOrHold(ctx, command.EntryAdd, fusion.ID{}.Derive(text), state.Entry{Kind: state.NoteEntry, Text: text})
+}

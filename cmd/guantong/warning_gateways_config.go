@@ -1,0 +1,87 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/spoken"
+	"github.com/guantong-net/guantong/transports/satphone"
+	"github.com/guantong-net/guantong/transports/warnings/broadcast"
+	"github.com/guantong-net/guantong/transports/warnings/capin"
+	"github.com/guantong-net/guantong/transports/warnings/capout"
+	"github.com/guantong-net/guantong/transports/warnings/smsgate"
+	"github.com/guantong-net/guantong/transports/warnings/webhook"
+)
+
+type warningsIn struct {
+	Senders     []capin.SenderSettings    `yaml:"senders"`
+	Directories []capin.DirectorySettings `yaml:"directories"`
+	Feeds       []capin.FeedSettings      `yaml:"feeds"`
+}
+
+type warningsOut struct {
+	Speech      []string                `yaml:"speech"`
+	Calls       spoken.CallSettings     `yaml:"calls"`
+	SMSGateways []smsgate.Settings      `yaml:"sms_gateways"`
+	Modems      []string                `yaml:"modems"`
+	Broadcast   []broadcast.Settings    `yaml:"broadcast"`
+	Webhooks    []webhook.Settings      `yaml:"webhooks"`
+	CAP         []capout.PosterSettings `yaml:"cap"`
+	CAPFeeds    []capout.FeedSettings   `yaml:"cap_feeds"`
+}
+
+// checkWarningGateways reports the settings of warnings_in and warnings_out that can't work.
+func (c config) checkWarningGateways() error {
+	in, out, names := c.WarningsIn, c.WarningsOut, c.outgoingTrunks()
+	errs := []error{
+		checkEach("warnings_in.senders", in.Senders, &names, func(s capin.SenderSettings) string { return s.Name }),
+		checkEach("warnings_in.directories", in.Directories, &names, func(s capin.DirectorySettings) string { return s.Name }),
+		checkEach("warnings_in.feeds", in.Feeds, &names, func(s capin.FeedSettings) string { return s.Name }),
+		checkEach("warnings_out.sms_gateways", out.SMSGateways, &names, func(s smsgate.Settings) string { return s.Name }),
+		checkEach("warnings_out.broadcast", out.Broadcast, &names, func(s broadcast.Settings) string { return s.Name }),
+		checkEach("warnings_out.webhooks", out.Webhooks, &names, func(s webhook.Settings) string { return s.Name }),
+		checkEach("warnings_out.cap", out.CAP, &names, func(s capout.PosterSettings) string { return s.Name }),
+		checkEach("warnings_out.cap_feeds", out.CAPFeeds, &names, func(s capout.FeedSettings) string { return s.Name }),
+	}
+	if err := out.Calls.Check(c.outgoingTrunks()); err != nil {
+		errs = append(errs, fmt.Errorf("warnings_out.calls: %w", err))
+	}
+	for _, name := range out.Modems {
+		if !slices.ContainsFunc(c.Satphones, func(p satphone.Settings) bool { return p.Name == name }) {
+			errs = append(errs, fmt.Errorf("warnings_out.modems: %q is not among the satphones", name))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// warningGatewayFlaws reports gateways that would say "sent" wrongly. Earlier releases accepted them, so only
+// the command "config check" refuses them: a server must start after its upgrade.
+func (c config) warningGatewayFlaws() error {
+	out := c.WarningsOut
+	return errors.Join(flawsOf("warnings_out.sms_gateways", out.SMSGateways), flawsOf("warnings_out.webhooks", out.Webhooks))
+}
+
+func flawsOf[S interface{ Flaw() error }](key string, list []S) (all error) {
+	for i, s := range list {
+		if err := s.Flaw(); err != nil {
+			all = errors.Join(all, fmt.Errorf("%s[%d]: %s", key, i, fusion.DetailOf(err)))
+		}
+	}
+	return all
+}
+
+// checkEach checks a list of gateways, and adds their names to those that are taken.
+func checkEach[S interface{ Check() error }](key string, list []S, taken *[]string, name func(S) string) (all error) {
+	for i, s := range list {
+		err := s.Check()
+		if slices.Contains(*taken, name(s)) {
+			err = errors.Join(err, errors.New("it needs a name of its own"))
+		}
+		if *taken = append(*taken, name(s)); err != nil {
+			all = errors.Join(all, fmt.Errorf("%s[%d]: %w", key, i, err))
+		}
+	}
+	return all
+}

@@ -1,0 +1,171 @@
+package outage
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+const (
+	// every is the interval between two checks.
+	every = 5 * time.Second
+	// settled is how long a change must last before it is recorded. Otherwise unstable links would fill the
+	// log.
+	settled = 20 * time.Second
+)
+
+// Thing is a node or a link to another site.
+type Thing struct {
+	Link bool
+	Name string
+}
+
+// Record is the site's record. cluster.Node implements it.
+type Record interface {
+	state.Record
+	Leads() bool
+	Write(ctx context.Context, t command.Type, id fusion.ID, payload any) error
+}
+
+// deps are the functions that a Watch needs.
+type deps struct {
+	leads  func() bool
+	things func() (map[Thing]bool, error)
+	logged func() ([]state.Entry, error) // returns the last outages in the log, the newest first
+	write  func(context.Context, state.Entry) error
+	now    func() time.Time
+	log    *slog.Logger
+}
+
+// Watch compares the state of nodes and links with the log.
+type Watch struct {
+	deps  deps
+	down  map[Thing]bool      // the state according to the log; nil: not read yet
+	since map[Thing]time.Time // since when something differs from the log
+}
+
+// New makes a Watch. It does nothing before Run. things returns what is in use, and whether it has failed.
+func New(r Record, things func() (map[Thing]bool, error), log *slog.Logger) *Watch {
+	return newWatch(deps{
+		leads: func() bool { return r.Leads() && keepsLog(r) }, things: things, now: time.Now, log: log,
+		logged: func() ([]state.Entry, error) { return state.Look(r, logged) },
+		write:  func(ctx context.Context, e state.Entry) error { return r.Write(ctx, command.EntryAdd, fusion.ID{}, e) },
+	})
+}
+
+func newWatch(d deps) *Watch { return &Watch{deps: d, since: make(map[Thing]time.Time)} }
+
+// keepsLog reports whether all nodes know the duty log.
+func keepsLog(r Record) bool {
+	version, err := state.Look(r, (*state.View).ClusterVersion)
+	return err == nil && version >= state.DutyLogSince
+}
+
+// logged reads the newest outages from the log. They include the last one of each node and site.
+func logged(v *state.View) (out []state.Entry, err error) {
+	for before := (fusion.ID{}); ; {
+		some, err := v.Entries(0, 0, before, state.MaxLimit)
+		if err != nil || len(some) == 0 {
+			return out, err
+		}
+		for _, e := range some {
+			if e.Outage() {
+				out = append(out, e)
+			}
+		}
+		if before = some[len(some)-1].ID; len(some) < state.MaxLimit || len(out) >= state.MaxLimit {
+			return out, nil
+		}
+	}
+}
+
+// Run watches until ctx ends.
+func (w *Watch) Run(ctx context.Context) error {
+	for range jobs.Every(ctx, every) {
+		if err := w.round(ctx); err != nil && ctx.Err() == nil {
+			w.deps.log.WarnContext(ctx, "outage not written into the duty log yet", "error", err)
+		}
+	}
+	return nil
+}
+
+func (w *Watch) round(ctx context.Context) error {
+	if !w.deps.leads() {
+		w.down = nil
+		clear(w.since)
+		return nil
+	}
+	if err := w.recall(); err != nil {
+		return err
+	}
+	things, err := w.deps.things()
+	if err != nil {
+		return err
+	}
+	return w.compare(ctx, things)
+}
+
+// recall reads the log. The last entry about each thing counts.
+func (w *Watch) recall() error {
+	if w.down != nil {
+		return nil
+	}
+	entries, err := w.deps.logged()
+	if err != nil {
+		return err
+	}
+	known := make(map[Thing]bool)
+	for _, e := range entries {
+		link := e.Kind == state.LinkDownEntry || e.Kind == state.LinkUpEntry
+		if _, later := known[Thing{link, e.Text}]; !later {
+			known[Thing{link, e.Text}] = e.Kind == state.NodeDownEntry || e.Kind == state.LinkDownEntry
+		}
+	}
+	w.down = known
+	return nil
+}
+
+func (w *Watch) compare(ctx context.Context, failed map[Thing]bool) error {
+	now := w.deps.now()
+	for _, some := range []map[Thing]bool{failed, w.down} {
+		for t := range some {
+			if _, seen := w.since[t]; !seen && failed[t] != w.down[t] {
+				w.since[t] = now
+			}
+		}
+	}
+	for t, since := range w.since {
+		if failed[t] == w.down[t] { // it has changed back
+			delete(w.since, t)
+			continue
+		}
+		if now.Sub(since) < settled {
+			continue
+		}
+		if _, used := failed[t]; used { // what was taken out of use doesn't work again
+			if err := w.deps.write(ctx, state.Entry{Kind: kindOf(t, failed[t]), Text: t.Name}); err != nil {
+				return err
+			}
+		}
+		w.down[t] = failed[t]
+		delete(w.since, t)
+	}
+	return nil
+}
+
+func kindOf(t Thing, down bool) state.EntryKind {
+	switch {
+	case t.Link && down:
+		return state.LinkDownEntry
+	case t.Link:
+		return state.LinkUpEntry
+	case down:
+		return state.NodeDownEntry
+	}
+	return state.NodeUpEntry
+}

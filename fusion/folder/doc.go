@@ -1,8 +1,0 @@
-// Package folder reads directories in which operating systems also create files: the top of a disk, a USB
-// stick or a network share.
-//
-// WriteFile replaces a file so that a power cut leaves the old content or the new one.
-//
-// Use Read and WalkDir to check whether a directory is empty, or where every entry counts as our own. It imports nothing of
-// the project.
-package folder

@@ -1,0 +1,48 @@
+package input
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// maxAngle limits the length of an angle's text, in octets.
+const maxAngle = 200
+
+var (
+	// For example 28.24.01 or 28-24-01.
+	triple = regexp.MustCompile(`^([+-]?\d{1,3})[.,-](\d{1,2})[.,-](\d{1,2}(?:\.\d+)?)$`)
+	parts  = regexp.MustCompile(`^([+-]?)(\d+(?:\.\d+)?)(?:[d: ]+(\d+(?:\.\d+)?)(?:[m: ]+(\d+(?:\.\d+)?) ?s?)?m?)? ?d?$`)
+	// The notation of GNSS receivers.
+	joined = regexp.MustCompile(`^(\d{2,3})(\d{2}(?:\.\d+)?)$|^(\d{2,3})(\d\d)(\d\d(?:\.\d+)?)$`)
+)
+
+// Degrees reads a single angle, such as a meridian: 120.5, 120°30′, 东经120度30分.
+func Degrees(text string) (float64, bool) {
+	if len(text) > maxAngle {
+		return 0, false
+	}
+	text = strings.Trim(letters(text), "EO ,;:=.()[]{}&/|")
+	m := parts.FindStringSubmatch(triple.ReplaceAllString(text, "$1 $2 $3"))
+	if m == nil {
+		return 0, false
+	}
+	if j := joined.FindStringSubmatch(m[2]); j != nil && m[3] == "" {
+		m[2], m[3], m[4] = j[1]+j[3], j[2]+j[4], j[5]
+	}
+	if m[3] != "" && strings.Contains(m[2], ".") || m[4] != "" && strings.Contains(m[3], ".") {
+		return 0, false // only the last part may have decimals
+	}
+	d, min, sec := decimal(m[2]), decimal(m[3]), decimal(m[4])
+	v := d + min/60 + sec/3600
+	if m[1] == "-" {
+		v = -v
+	}
+	return v, min < 60 && sec < 60
+}
+
+// decimal reads digits that a pattern has checked. An empty string is 0.
+func decimal(s string) float64 {
+	v, _ := strconv.ParseFloat(s, 64)
+	return v
+}

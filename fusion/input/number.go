@@ -1,0 +1,101 @@
+package input
+
+import (
+	"regexp"
+	"strings"
+)
+
+var (
+	scheme = regexp.MustCompile(`(?i)^(tel|callto|phone)\s*:\s*`)
+	// +86 (0)577 …: the 0 is only for calls within the country.
+	trunkZero  = regexp.MustCompile(`^(\+\s*\d{1,3}[\s-]*)\(0\)`)
+	separators = strings.NewReplacer(" ", "", "-", "", "(", "", ")", "", ".", "", "/", "", "_", "", "~", "")
+	dialled    = regexp.MustCompile(`^\+?[0-9*#]{1,20}$`) // longer text may be two numbers in one cell
+	wholeTable = regexp.MustCompile(`^(\d+)\.0+$`)        // a spreadsheet's number format may add decimals
+	// The same for a telephone number; 6700.0000 is a number with eight digits.
+	decimals      = regexp.MustCompile(`^(\d+)\.0{1,3}$`)
+	thousands     = regexp.MustCompile(`^[1-9]\d{0,2}(,\d{3})+(\.0+)?$`)
+	groupedDigits = regexp.MustCompile(`^\d[\d-]*$`)
+)
+
+// Telephone returns the characters to dial for a telephone number in any usual notation, or "".
+func Telephone(s string) string {
+	if m := decimals.FindStringSubmatch(Compact(s)); m != nil {
+		s = m[1]
+	}
+	s = scheme.ReplaceAllString(Plain(s), "")
+	s = separators.Replace(trunkZero.ReplaceAllString(s, "$1"))
+	if !dialled.MatchString(s) {
+		return ""
+	}
+	return s
+}
+
+// Number returns the digits of a unit's, group's or position's number with leading zeros, or "".
+func Number(s string) string {
+	if s = Compact(s); thousands.MatchString(s) {
+		s = strings.ReplaceAll(s, ",", "")
+	}
+	if m := wholeTable.FindStringSubmatch(s); m != nil {
+		return m[1]
+	}
+	if !groupedDigits.MatchString(s) {
+		return ""
+	}
+	return strings.ReplaceAll(s, "-", "")
+}
+
+// Code returns the characters of a one-time code, which authenticators show in two halves.
+func Code(s string) string { return strings.ReplaceAll(Compact(s), "-", "") }
+
+// Telephones reads one or more numbers from a cell. ok is false if a part of the text isn't a number.
+func Telephones(s string) (list []string, ok bool) {
+	s, short := CutShortNumbers(s)
+	if s = Plain(s); thousands.MatchString(s) && len(s) > len("110,119,120") {
+		s = strings.ReplaceAll(s, ",", "")
+	}
+	for range 2 { // a match takes the beginning of the next number with it
+		s = severalNumbers.ReplaceAllString(s, "$1;$2")
+	}
+	for _, part := range strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune(",;|", r) }) {
+		if number := Telephone(part); number != "" {
+			list = append(list, number)
+			continue
+		}
+		for _, word := range strings.Fields(part) {
+			number := Telephone(word)
+			if len(number) < shortest {
+				return nil, false
+			}
+			list = append(list, number)
+		}
+	}
+	return append(list, short...), true
+}
+
+// shortNumber finds the short number of an operator's group plan (虚拟网短号) behind a full one.
+var shortNumber = regexp.MustCompile(`(?:(1[3-9]\d[ -]?\d{4}[ -]?\d{4})\s*[ (/-]|(\d{7})\s*[(/])\s*(?:短号:?\s*)?` +
+	`(\d{3,6})(?:\)|$|[,;|/]| \D| \d{7}\d{4})`)
+
+// CutShortNumbers takes short numbers out of a cell such as 13900000001(660001). They work only between the
+// members of the plan, and must never become part of the full number.
+func CutShortNumbers(s string) (rest string, short []string) {
+	plain := Plain(s)
+	for m := shortNumber.FindStringSubmatchIndex(plain); m != nil; m = shortNumber.FindStringSubmatchIndex(plain) {
+		short = append(short, plain[m[6]:m[7]])
+		plain = plain[:max(m[3], m[5])] + strings.TrimPrefix(plain[m[7]:], ")")
+		if s = plain; len(short) == maxShortNumbers {
+			break
+		}
+	}
+	return s, short
+}
+
+// maxShortNumbers keeps the work for one cell small.
+const maxShortNumbers = 16
+
+// shortest is the minimum number of digits if only a blank or a slash separates two numbers. 0577/67222222 is
+// a single number.
+const shortest = 7
+
+var severalNumbers = regexp.MustCompile(`(\d{7}|1[3-9]\d[ -]\d{4}[ -]\d{4})\s*[/ (]\s*(\+?\d[\d -]{6})`)

@@ -1,0 +1,101 @@
+package input
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// Reader converts a file that is too large for Text to UTF-8. It reads the file twice, first to detect the
+// encoding. plain reports that the file is valid UTF-8 without a byte-order mark. UTF-8 with a few broken
+// characters is accepted, since some programs cut texts in the middle of one; they become U+FFFD.
+func Reader(f io.ReadSeeker) (r io.Reader, plain bool, err error) {
+	head := make([]byte, 4)
+	n, err := io.ReadFull(f, head)
+	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) && !errors.Is(err, io.EOF) {
+		return nil, false, err
+	}
+	wide := wideText(head[:n])
+	marked := bytes.HasPrefix(head[:n], []byte("\ufeff"))
+	var g Guess
+	if wide == nil {
+		if err := g.readAll(f, head[:n]); err != nil {
+			return nil, false, err
+		}
+	}
+	if _, err := f.Seek(0, io.SeekStart); err != nil {
+		return nil, false, err
+	}
+	switch {
+	case wide != nil:
+		return transform.NewReader(f, wide.NewDecoder()), false, nil
+	case !g.UTF8():
+		return transform.NewReader(f, simplifiedchinese.GB18030.NewDecoder()), false, nil
+	case marked || g.broken > 0:
+		return transform.NewReader(f, unicode.UTF8BOM.NewDecoder()), false, nil
+	}
+	return f, true, nil
+}
+
+// wideText recognises UTF-16 by its byte-order mark, or by the zeros beside the ASCII characters at the
+// beginning.
+func wideText(head []byte) encoding.Encoding {
+	switch {
+	case len(head) < 2:
+		return nil
+	case head[0] == 0xff && head[1] == 0xfe, head[0] != 0 && head[1] == 0:
+		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
+	case head[0] == 0xfe && head[1] == 0xff, head[0] == 0 && head[1] != 0:
+		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
+	}
+	return nil
+}
+
+// Guess distinguishes UTF-8 from GBK by all text that it has seen. A short text may be valid in both.
+type Guess struct{ sound, broken int }
+
+// Add adds a piece of text. It returns an incomplete character at the end of the piece, if there is one.
+func (g *Guess) Add(text []byte) (rest []byte) {
+	for len(text) > 0 {
+		if text[0] < utf8.RuneSelf {
+			text = text[1:]
+			continue
+		}
+		if !utf8.FullRune(text) {
+			return text
+		}
+		r, size := utf8.DecodeRune(text)
+		if r == utf8.RuneError && size == 1 {
+			g.broken++
+		} else {
+			g.sound++
+		}
+		text = text[size:]
+	}
+	return nil
+}
+
+// UTF8 reports whether the text is UTF-8, allowing for a few broken characters.
+func (g *Guess) UTF8() bool { return g.broken == 0 || g.sound > 8*g.broken }
+
+func (g *Guess) readAll(f io.Reader, head []byte) error {
+	buf := make([]byte, 64<<10)
+	rest := copy(buf, g.Add(head))
+	for {
+		n, err := f.Read(buf[rest:])
+		rest = copy(buf, g.Add(buf[:rest+n]))
+		if errors.Is(err, io.EOF) {
+			g.broken += rest
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}

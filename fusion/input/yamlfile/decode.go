@@ -1,0 +1,199 @@
+package yamlfile
+
+import (
+	"cmp"
+	"encoding"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/guantong-net/guantong/fusion/input"
+)
+
+// Decode reads a file into a struct. Fields that the file doesn't mention keep their values. An unknown key
+// is an error.
+func Decode(file []byte, into any) error {
+	doc, err := Parse(file)
+	if err != nil || doc == nil {
+		return err
+	}
+	var r reader
+	r.read(doc, reflect.TypeOf(into).Elem())
+	if len(r.errs) > 0 {
+		return errors.Join(r.errs...)
+	}
+	return doc.Decode(into)
+}
+
+// reader adapts the values of a file to the types of the struct. YAML alone would read 0701 as an octal
+// number, and “110” as a text that contains quotes.
+type reader struct{ errs []error }
+
+func (r *reader) wrong(n *yaml.Node, format string, args ...any) {
+	r.errs = append(r.errs, fmt.Errorf("line %d: "+format, append([]any{n.Line}, args...)...))
+}
+
+func (r *reader) read(n *yaml.Node, t reflect.Type) {
+	if n.Kind == yaml.AliasNode {
+		n = n.Alias
+	}
+	switch {
+	case reflect.PointerTo(t).Implements(reflect.TypeFor[yaml.Unmarshaler]()):
+	case t == reflect.TypeFor[time.Duration]():
+		r.duration(n)
+	case n.Kind == yaml.ScalarNode && isNumber(t):
+		r.number(n)
+	case n.Kind == yaml.ScalarNode && t.Kind() == reflect.Struct:
+		r.noKeys(n)
+	case n.Kind == yaml.ScalarNode:
+		asTyped(n)
+	case n.Kind == yaml.MappingNode && t.Kind() == reflect.Struct:
+		r.fields(n, keysOf(t))
+	case n.Kind == yaml.MappingNode && t.Kind() == reflect.Map:
+		for i := 0; i+1 < len(n.Content); i += 2 {
+			r.read(n.Content[i], t.Key())
+			r.read(n.Content[i+1], t.Elem())
+		}
+	case n.Kind == yaml.SequenceNode && t.Kind() == reflect.Slice:
+		split(n)
+		for _, item := range n.Content {
+			r.read(item, t.Elem())
+		}
+	}
+}
+
+func (r *reader) fields(n *yaml.Node, keys map[string]reflect.Type) {
+	for i := 0; i+1 < len(n.Content); i += 2 {
+		key, value := n.Content[i], n.Content[i+1]
+		if err := noColon(key, value); err != nil {
+			r.errs = append(r.errs, err)
+			continue
+		}
+		key.Value = input.Plain(key.Value)
+		t, known := keys[key.Value]
+		switch {
+		case known && key.Value == "name" && value.Kind == yaml.ScalarNode:
+			value.Value = unquoted(value) // people read it, so it keeps its punctuation
+		case known:
+			r.read(value, t)
+		case key.Value == "<<" && value.Kind == yaml.MappingNode: // its keys may be meant for other sections, too
+			new(reader).fields(value, keys)
+		case key.Value != "<<":
+			r.wrong(key, "there is no key %q here; there may be: %s", key.Value, strings.Join(slices.Sorted(maps.Keys(keys)), ", "))
+		}
+	}
+}
+
+// noColon finds an entry such as {card： 1}, which YAML reads as one long key.
+func noColon(key, value *yaml.Node) error {
+	if value.ShortTag() == "!!null" {
+		for _, mark := range "：\u3000\u00a0" {
+			if strings.ContainsRune(key.Value, mark) {
+				return markFound(key.Line, mark)
+			}
+		}
+	}
+	return nil
+}
+
+// noKeys explains why there is text where keys are expected.
+func (r *reader) noKeys(n *yaml.Node) {
+	switch marks := chineseMarks(n.Value); {
+	case n.ShortTag() == "!!null":
+	case len(marks) > 0:
+		r.errs = append(r.errs, markFound(n.Line, marks[0]))
+	default:
+		r.wrong(n, "%q: lines of \"key: value\" are wanted here", n.Value)
+	}
+}
+
+// keysOf returns the types of a struct's fields by their keys.
+func keysOf(t reflect.Type) map[string]reflect.Type {
+	keys := make(map[string]reflect.Type)
+	for i := range t.NumField() {
+		f := t.Field(i)
+		key, how, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+		switch {
+		case how == "inline":
+			maps.Copy(keys, keysOf(f.Type))
+		case key != "-" && f.IsExported():
+			keys[cmp.Or(key, strings.ToLower(f.Name))] = f.Type
+		}
+	}
+	return keys
+}
+
+// isNumber reports whether a type is written as a number. Some are written as words, such as a colour.
+func isNumber(t reflect.Type) bool {
+	return t.Kind() >= reflect.Int && t.Kind() <= reflect.Float64 && !reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+}
+
+// number reads 0701 as 701, since numbers on cards and lists have leading zeros.
+func (r *reader) number(n *yaml.Node) {
+	text := input.Plain(unquoted(n))
+	if n.ShortTag() == "!!null" || text == "" {
+		return
+	}
+	if strings.Trim(text, "0123456789") == "" {
+		text = cmp.Or(strings.TrimLeft(text, "0"), "0")
+	}
+	if _, err := strconv.ParseFloat(text, 64); err != nil {
+		if _, err := strconv.ParseInt(text, 0, 64); err != nil {
+			r.wrong(n, "%q is no number", n.Value)
+			return
+		}
+	}
+	n.Value, n.Tag, n.Style = text, "", 0
+}
+
+// asTyped replaces Chinese punctuation in addresses and codes. A text with Chinese characters keeps its
+// punctuation.
+func asTyped(n *yaml.Node) {
+	text := unquoted(n)
+	if plain := input.Plain(text); !ascii(text) && ascii(plain) && strings.Trim(plain, ",;:.'\"()-° ") != "" {
+		text = plain
+	}
+	n.Value = text
+}
+
+// unquoted removes curly quotes around a text, which YAML reads as a part of it.
+func unquoted(n *yaml.Node) string {
+	const quotes = "“”‘’＂＇\"'"
+	inner := strings.Trim(n.Value, quotes)
+	both := strings.TrimLeft(n.Value, quotes) != n.Value && strings.TrimRight(n.Value, quotes) != n.Value
+	if n.Style != 0 || !both || strings.ContainsAny(inner, quotes) {
+		return n.Value
+	}
+	return inner
+}
+
+func ascii(text string) bool {
+	return strings.IndexFunc(text, func(r rune) bool { return r > '~' }) < 0
+}
+
+// split turns [a，b] into a list of two.
+func split(n *yaml.Node) {
+	if n.Style&yaml.FlowStyle == 0 {
+		return
+	}
+	var items []*yaml.Node
+	for _, item := range n.Content {
+		if item.Kind != yaml.ScalarNode || item.Style != 0 || !strings.ContainsAny(item.Value, "，、") {
+			items = append(items, item)
+			continue
+		}
+		for _, part := range strings.FieldsFunc(item.Value, func(r rune) bool { return r == '，' || r == '、' }) {
+			one := *item
+			one.Value, one.Tag = strings.TrimSpace(part), ""
+			items = append(items, &one)
+		}
+	}
+	n.Content = items
+}

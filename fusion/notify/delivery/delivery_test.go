@@ -1,0 +1,343 @@
+package delivery_test
+
+import (
+	"crypto/ed25519"
+	"encoding/binary"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+const (
+	group  = fusion.Number(10100)
+	sender = fusion.Number(10001)
+	desk   = fusion.Number(10900)
+)
+
+// site is a record with a group and a sender. It counts the queries.
+type site struct {
+	*kv.Memory
+	t       *testing.T
+	machine *state.Machine
+	n       uint64
+	by      string
+	online  map[fusion.Number]bool
+	cutOff  map[fusion.Site]bool
+	queries int
+	rows    int // that scans have visited
+}
+
+func newSite(t *testing.T) *site {
+	s := &site{Memory: kv.NewMemory(), t: t, machine: state.New(), by: "system",
+		online: make(map[fusion.Number]bool), cutOff: make(map[fusion.Site]bool)}
+	s.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "test", Incarnation: 1<<32 | 1, Trial: true})
+	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	s.do(command.GroupSet, state.Group{Number: group, Name: "指挥", Kind: state.TalkGroup, Precedence: fusion.Routine})
+	s.member(sender, "值班员", state.PersonUnit)
+	return s
+}
+
+func (s *site) Get(key []byte) ([]byte, error) {
+	s.queries++
+	return s.Memory.Get(key)
+}
+
+func (s *site) Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
+	s.queries++
+	return s.Memory.Scan(prefix, from, reverse, func(key, value []byte) (bool, error) {
+		s.rows++
+		return visit(key, value)
+	})
+}
+
+func (s *site) nextID() (id fusion.ID) {
+	binary.BigEndian.PutUint64(id[8:], s.n+1)
+	return id
+}
+
+func (s *site) do(t command.Type, payload any) fusion.ID { return s.doAs(s.nextID(), t, payload) }
+
+func (s *site) doAs(id fusion.ID, t command.Type, payload any) fusion.ID {
+	s.t.Helper()
+	s.n++
+	at := int64(1_800_000_000_000 + s.n)
+	cmd, err := command.New(t, id, uint64(at)<<16, at, s.by, payload)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	res, _, err := s.machine.Apply(s.Memory, cmd, s.n)
+	if err != nil || res.Err() != nil {
+		s.t.Fatalf("command %d: %v %v", t, err, res.Err())
+	}
+	return id
+}
+
+func (s *site) member(n fusion.Number, name string, kind state.UnitKind) {
+	s.do(command.UnitSet, state.Unit{Number: n, Name: name, Kind: kind})
+	s.do(command.MemberSet, state.Member{Group: group, Unit: n, Talk: true})
+}
+
+func (s *site) user(n fusion.Number, name string) {
+	s.member(n, name, state.PersonUnit)
+	s.do(command.UserSet, state.UserChange{User: state.User{Name: name, Unit: n, Roles: []fusion.Role{fusion.Dispatcher}},
+		Secret: &state.UserSecret{Name: name, Password: "$argon2id$v=19$m=8,t=1,p=1$c2FsdHNhbHQ$aGFzaGhhc2g"}})
+}
+
+func (s *site) enrol(other fusion.Site, name string) {
+	s.do(command.PeerSet, state.Peer{Site: other, Name: name, CA: []byte{1}, Key: make([]byte, ed25519.PublicKeySize)})
+}
+
+func (s *site) post(sign bool, to ...fusion.Number) fusion.ID {
+	return s.do(command.MessagePost, state.Message{From: sender, To: to, Text: "转移", Precedence: fusion.Immediate, Sign: sign})
+}
+
+func (s *site) receipt(id fusion.ID, n fusion.Number, st state.ReceiptState) {
+	s.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: n, State: st})
+}
+
+func (s *site) reader() *delivery.Reader {
+	return delivery.NewReader(state.NewView(s), delivery.Live{CutOff: s.cutOff, Presence: func(n fusion.Number) (e presence.Entry) {
+		if s.online[n] {
+			e.Ways = []string{"console"}
+		}
+		return e
+	}})
+}
+
+func (s *site) summary(r *delivery.Reader, id fusion.ID) delivery.Summary {
+	s.t.Helper()
+	m, err := state.NewView(s).Message(id)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	x, err := r.Message(m)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return x
+}
+
+// is compares a summary: its state, whether it is green, the counts of people, and the names with their reasons.
+func is(t *testing.T, s delivery.Summary, want string) {
+	t.Helper()
+	words := []string{fmt.Sprint(s.State, " ", s.Done, " ", s.People)}
+	for _, x := range s.Unreached {
+		words = append(words, fmt.Sprintf("%s:%s", x.Name, x.Reason))
+	}
+	if got := strings.Join(words, " "); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestAMessageCountsEverybodyAndSaysWhyEachIsNotReached(t *testing.T) {
+	s := newSite(t)
+	s.user(10002, "reads")
+	s.user(10003, "connected")
+	s.user(10004, "away")
+	s.member(10005, "手机", state.PersonUnit)
+	s.do(command.ContactSet, state.Contact{Unit: 10005, Mobiles: []string{"13900000005"}})
+	s.member(10006, "话机", state.PhoneUnit)
+	s.do(command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: 10006, Username: "0006"},
+		Secret: &state.ExtensionSecret{Unit: 10006, MD5: strings.Repeat("a", 32), SHA256: strings.Repeat("a", 64)}})
+	s.member(10007, "电台", state.GatewayUnit)
+	s.member(10008, "无", state.PersonUnit)
+	s.do(command.PositionSet, state.Position{Number: desk, Name: "值班席"})
+	s.online[10003] = true
+	id := s.post(false, group, desk)
+	s.receipt(id, 10002, state.Read)
+	is(t, s.summary(s.reader(), id), "unreachable false {6 0 1 1 0} "+
+		"away:offline 手机:only_mobile 话机:only_telephone 电台:only_radio 无:no_device 值班席:vacant")
+
+	r := s.reader()
+	if x := s.summary(r, id).Unreached[1]; x.Telephone != "" || x.Advice != delivery.Call {
+		t.Errorf("without the right to see the address book: %+v", x)
+	}
+	r.Telephones, r.Names = true, 2
+	if x := s.summary(r, id); len(x.Unreached) != 2 || x.More != 4 || x.Unreached[1].Telephone != "13900000005" {
+		t.Errorf("with that right, and room for two names: %+v", x)
+	}
+}
+
+func TestAMessageToBeSignedIsGreenOnlyAfterTheLastSignature(t *testing.T) {
+	s := newSite(t)
+	s.user(10002, "li")
+	s.user(10003, "wang")
+	s.do(command.PositionSet, state.Position{Number: desk, Name: "值班席"})
+	s.online[10002], s.online[10003] = true, true
+	id := s.post(true, group)
+	is(t, s.summary(s.reader(), id), "sent false {0 0 2 0 0}")
+	s.receipt(id, 10002, state.Signed)
+	s.receipt(id, 10003, state.Delivered)
+	is(t, s.summary(s.reader(), id), "delivered false {0 0 0 1 1}")
+	s.by = "wang" // a signature at a position counts for the member who sits there
+	s.receipt(id, desk, state.Signed)
+	is(t, s.summary(s.reader(), id), "confirmed true {0 0 0 0 2}")
+}
+
+func TestASignatureOfAPositionThatWasNotMeantAddsNobodyToTheCount(t *testing.T) {
+	s := newSite(t)
+	s.user(10002, "li")
+	s.online[10002] = true
+	s.do(command.PositionSet, state.Position{Number: 10901, Name: "值班席"})
+	id := s.post(true, group)
+	s.receipt(id, 10901, state.Signed)
+	is(t, s.summary(s.reader(), id), "sent false {0 0 1 0 0}")
+}
+
+func TestAMessageForNobodyIsNotGreen(t *testing.T) {
+	s := newSite(t)
+	id := s.post(false, group)
+	is(t, s.summary(s.reader(), id), "unreachable false {0 0 0 0 0} 指挥:no_members")
+	s.do(command.GroupDelete, state.NumberKey{Number: group})
+	is(t, s.summary(s.reader(), id), "unreachable false {1 0 0 0 0} 10100:deleted")
+}
+
+func TestSitesThatAreNotReachedComeBeforePeople(t *testing.T) {
+	s := newSite(t)
+	s.user(10002, "away")
+	for i, name := range []string{"通", "断", "除名", "后来"} {
+		s.enrol(fusion.Site(2+i), name)
+	}
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2, 3, 4}})
+	s.do(command.PeerCut, state.PeerKey{Site: 4})
+	id := s.post(false, group)
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2, 3, 5}})
+	s.cutOff[3] = true
+	x := s.summary(s.reader(), id)
+	is(t, x, "unreachable false {1 0 0 0 0} 断:link_down 后来:not_sent away:offline")
+	if x.Sites != (delivery.Counts{Unreachable: 2, Sent: 1}) {
+		t.Errorf("%+v", x.Sites)
+	}
+}
+
+func TestAPersonAtAnotherSiteIsNamedIfNoReceiptComes(t *testing.T) {
+	s := newSite(t)
+	s.enrol(2, "乙镇")
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	m, err := state.NewView(s).Message(s.post(false, group))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.To = append(m.To, 20001) // as if the other site had introduced this person
+	after := func(ms state.Millis) delivery.Summary {
+		nobody := func(fusion.Number) (e presence.Entry) { return e }
+		x, err := delivery.NewReader(state.NewView(s), delivery.Live{Now: m.At + ms, Presence: nobody}).Message(m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return x
+	}
+	is(t, after(40_000), "sent false {0 0 1 0 0}")
+	is(t, after(50_000), "unreachable false {1 0 0 0 0} 乙镇 20001:no_receipt")
+}
+
+func TestAnOrderThatItsListHasConfirmedIsNotGreenWhileASiteLacksIt(t *testing.T) {
+	s := newSite(t)
+	s.user(10002, "li")
+	s.enrol(2, "乙镇")
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	s.do(command.PeerCut, state.PeerKey{Site: 2})
+	order := state.RollCall{ID: s.nextID(), Group: group, Order: "撤离", Called: []state.RollEntry{
+		{Unit: 10002, State: state.RollAnswered}, {Name: "370", Net: "dmr", State: state.RollAnswered}}}
+	for _, written := range []bool{false, true} {
+		if written {
+			s.doAs(order.ID.Derive("message"), command.MessagePost,
+				state.Message{From: sender, To: order.To(), Text: order.Order, Precedence: fusion.Flash, Sign: true})
+		}
+		x, err := s.reader().Order(order)
+		if is(t, x, "unreachable false {0 0 0 0 2} 乙镇:not_enrolled"); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestAHundredMessagesReadTheirLargeGroupOnce(t *testing.T) {
+	const members, messages = 500, 100
+	s := newSite(t)
+	for i := range members {
+		s.member(fusion.Number(11000+i), fmt.Sprint("网格员", i), state.PersonUnit)
+	}
+	var ids []fusion.ID
+	for range messages {
+		ids = append(ids, s.post(false, group))
+	}
+	s.queries = 0
+	r := s.reader()
+	r.Names = 20
+	for _, id := range ids {
+		if x := s.summary(r, id); x.People.Unreachable != members || x.More != members-20 {
+			t.Fatalf("%+v", x)
+		}
+	}
+	if most := members + 10*messages; s.queries > most {
+		t.Errorf("%d queries; one for each member and ten for each message are %d", s.queries, most)
+	}
+}
+
+func TestAStepsCallListNamesSomebodyAtAnotherSite(t *testing.T) {
+	step := state.RunStep{State: state.StepAsked, Step: state.Step{Kind: state.CallStep}}
+	step.Result.Asked = []state.Asked{{Number: 20001, Name: "镇长"}}
+	nobody := func(fusion.Number) (e presence.Entry) { return e }
+	got, err := delivery.NewReader(state.NewView(newSite(t)), delivery.Live{Presence: nobody}).Steps([]state.RunStep{step})
+	if err != nil {
+		t.Fatal(err)
+	}
+	is(t, got[0], "unreachable false {1 0 0 0 0} 20001:other_site")
+}
+
+// callSender starts a call list with one person.
+func (s *site) callSender() fusion.ID {
+	list := state.Notice{ID: s.nextID(), Kind: state.CallList, Title: "到岗"}
+	list.Audience.Units = []fusion.Number{sender}
+	s.do(command.NoticeAdd, list)
+	return list.ID
+}
+
+// stepAfter summarises a step some time after its call list began.
+func (s *site) stepAfter(id fusion.ID, after state.Millis) delivery.Summary {
+	list, err := state.NewView(s).Notice(id)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.MessageStep}}
+	step.Result.Notice = id
+	nobody := func(fusion.Number) (e presence.Entry) { return e }
+	reader := delivery.NewReader(state.NewView(s), delivery.Live{Now: list.At + after, Presence: nobody})
+	got, err := reader.Steps([]state.RunStep{step})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return got[0]
+}
+
+func TestAStepNamesSomebodyWhoseCallStillWaitsItsTurn(t *testing.T) {
+	s := newSite(t)
+	list := s.callSender()
+	is(t, s.stepAfter(list, 40_000), "waiting false {0 1 0 0 0}")
+	is(t, s.stepAfter(list, 50_000), "unreachable false {1 0 0 0 0} 值班员:no_answer")
+}
+
+func TestAStepNamesSomebodyWhoseTextHasNoDeliveryReport(t *testing.T) {
+	s := newSite(t)
+	list := s.callSender()
+	s.do(command.NoticeList, state.NoticeListing{Notice: list, Recipients: []state.Recipient{{Unit: sender, Name: "值班员"}}})
+	text := state.Claim{Unit: sender, Attempt: s.nextID()}
+	s.do(command.NoticeClaim, state.Claims{Notice: list, Node: "a", Means: state.ByText, Items: []state.Claim{text}})
+	find := func(what state.FindingKind) {
+		f := state.Finding{Notice: list, Unit: sender, What: what, Means: state.ByText, Attempt: text.Attempt,
+			Outcome: state.AttemptSent}
+		s.do(command.NoticeFind, state.Findings{Items: []state.Finding{f}})
+	}
+	find(state.FoundEnded)
+	is(t, s.stepAfter(list, 40_000), "sent false {0 0 1 0 0}")
+	is(t, s.stepAfter(list, 50_000), "unreachable false {1 0 0 0 0} 值班员:no_report")
+	find(state.FoundDelivered)
+	is(t, s.stepAfter(list, 60_000), "delivered true {0 0 0 1 0}")
+}

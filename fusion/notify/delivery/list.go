@@ -1,0 +1,122 @@
+package delivery
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// progress is the state of one person or site.
+type progress struct {
+	state  State
+	reason Reason // if it is Unreachable
+}
+
+func unreachable(why Reason) progress { return progress{Unreachable, why} }
+
+// rank orders the states. The zero progress, of somebody who isn't listed yet, comes first.
+func (p progress) rank() int {
+	return slices.Index([]State{Unreachable, Waiting, Sent, Delivered, Confirmed}, p.state)
+}
+
+// list collects everybody who was meant.
+type list struct {
+	*Reader
+	people  map[fusion.Number]progress
+	sites   map[fusion.Site]progress
+	others  []Unreached // what has no number, or stands for an unknown number of people
+	extra   Counts      // people who are only counted
+	unnamed int         // those of them who aren't reached, and aren't in others
+
+	missed state.Missed // of the message that is being added
+
+	toldNames map[fusion.Site]string // of sites that may not be enrolled here
+}
+
+func (r *Reader) newList() *list {
+	return &list{Reader: r, people: make(map[fusion.Number]progress), sites: make(map[fusion.Site]progress)}
+}
+
+// note lists a person. If there are several ways to them, the best one counts.
+func (l *list) note(n fusion.Number, p progress) {
+	if p.rank() >= l.people[n].rank() {
+		l.people[n] = p
+	}
+}
+
+// noteSite lists a site. If it gets several messages, the worst one counts.
+func (l *list) noteSite(s fusion.Site, p progress) {
+	if old, listed := l.sites[s]; !listed || p.rank() < old.rank() {
+		l.sites[s] = p
+	}
+}
+
+func (l *list) noteOther(n fusion.Number, name string, why Reason) {
+	l.others = append(l.others, Unreached{Unit: n, Name: name, Reason: why, Advice: why.advice()})
+}
+
+func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
+	s := Summary{ID: id, NeedsConfirmation: needsConfirmation, People: l.extra, More: l.unnamed, Unreached: []Unreached{}}
+	var missed []fusion.Number
+	behind := make(map[fusion.Site]int) // people whose whole site isn't reached
+	for n, p := range l.people {
+		s.People.add(p.state, 1)
+		if p.state == Unreachable && l.foreign(n) && l.sites[n.Site()].state == Unreachable {
+			behind[n.Site()]++
+		} else if p.state == Unreachable {
+			missed = append(missed, n)
+		}
+	}
+	for _, site := range slices.Sorted(maps.Keys(l.sites)) {
+		p := l.sites[site]
+		if s.Sites.add(p.state, 1); p.state == Unreachable && l.hasRoom(&s) {
+			s.Unreached = append(s.Unreached,
+				Unreached{Site: site, Name: cmp.Or(l.siteName(site), l.toldNames[site]), Reason: p.reason,
+					Advice: CallSite, People: behind[site]})
+		}
+	}
+	for _, x := range l.others {
+		if l.hasRoom(&s) {
+			s.Unreached = append(s.Unreached, x)
+		}
+	}
+	slices.Sort(missed)
+	for _, n := range missed {
+		if l.hasRoom(&s) {
+			s.Unreached = append(s.Unreached, l.named(n, l.people[n].reason))
+		}
+	}
+	s.conclude()
+	return s, l.failed
+}
+
+// hasRoom reports whether a summary takes another name, and counts the name as left out if it doesn't.
+func (l *list) hasRoom(s *Summary) bool {
+	full := l.Names > 0 && len(s.Unreached) == l.Names
+	if full {
+		s.More++
+	}
+	return !full
+}
+
+func (l *list) named(n fusion.Number, why Reason) Unreached {
+	w := l.otherWays(n)
+	if why == Offline && !l.foreign(n) {
+		why = w.reason
+	}
+	x := Unreached{Unit: n, Name: cmp.Or(l.person(n).name, n.String()), Reason: why, Advice: why.advice()}
+	if l.foreign(n) { // every site has a 值班员
+		x.Name = strings.TrimSpace(l.siteName(n.Site()) + " " + x.Name)
+	}
+	if l.foreign(n) && why != Revoked && why != Expired { // only its own site has the person's telephone numbers
+		x.Advice = CallSite
+	}
+	if l.Telephones {
+		x.Telephone = w.mobile
+	}
+	return x
+}

@@ -1,0 +1,98 @@
+package delivery
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Shortfall is a line of the duty log: an order, a warning or a call list, and whom it hasn't reached until now.
+type Shortfall struct {
+	ID        fusion.ID    `json:"id"`
+	Kind      string       `json:"kind"` // order, warning, call_list or step
+	At        state.Millis `json:"at"`
+	By        string       `json:"by"`
+	Title     string       `json:"title"`
+	Exercise  string       `json:"exercise,omitempty"`
+	Unreached []Unreached  `json:"unreached"` // sites first
+	More      int          `json:"more,omitempty"`
+}
+
+// Shortfalls lists those of some orders and notices that haven't reached everybody.
+func (r *Reader) Shortfalls(orders []state.RollCall, notices []state.Notice) ([]Shortfall, error) {
+	out := []Shortfall{}
+	add := func(x Shortfall, s Summary, err error) {
+		if r.found(err) && len(s.Unreached)+s.More > 0 {
+			x.ID, x.Unreached, x.More = s.ID, s.Unreached, s.More
+			out = append(out, x)
+		}
+	}
+	for _, o := range orders {
+		if o.Order != "" {
+			s, err := r.Order(o)
+			add(Shortfall{Kind: "order", At: o.Start, By: o.By, Title: o.Order, Exercise: o.Exercise}, s, err)
+		}
+	}
+	for _, n := range notices {
+		x := Shortfall{Kind: "warning", At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise}
+		if n.Kind == state.CallList {
+			x.Kind = "call_list"
+		} else if !n.Kind.Warns() {
+			continue
+		}
+		s, err := r.missedBy(n)
+		add(x, s, err)
+	}
+	return out, r.failed
+}
+
+// StepShortfalls lists the messages and tasks of plans that haven't reached everybody. It leaves out the people on
+// a step's call list, since that has its own line.
+func (r *Reader) StepShortfalls(steps []state.RunStep) (out []Shortfall, _ error) {
+	for _, step := range steps {
+		if step.Step.Kind != state.MessageStep && step.Step.Kind != state.TaskStep {
+			continue
+		}
+		s, _ := r.Steps([]state.RunStep{step})
+		if len(s) == 0 {
+			continue
+		}
+		unreached := slices.DeleteFunc(s[0].Unreached, func(u Unreached) bool { return r.lists(step.Result.Notice, u.Unit) })
+		if len(unreached)+s[0].More > 0 {
+			out = append(out, Shortfall{ID: step.ID(), Kind: "step", At: step.Began, By: step.By,
+				Title: step.Step.Title, Exercise: step.Exercise, Unreached: unreached, More: s[0].More})
+		}
+	}
+	return out, r.failed
+}
+
+// lists reports whether a person is on this site's list of a notice.
+func (r *Reader) lists(notice fusion.ID, unit fusion.Number) bool {
+	if notice.IsZero() || unit == 0 {
+		return false
+	}
+	_, there, err := r.v.Recipient(notice, unit.Site(), unit)
+	return r.found(err) && there
+}
+
+// missedBy names the sites and people that don't have a notice. While it is new, only known obstacles count.
+func (r *Reader) missedBy(n state.Notice) (Summary, error) {
+	l, due := r.newList(), !n.Open() || r.live.Now-n.At >= receiptWithin
+	l.addUnwarnedSites(n, due)
+	l.addForeignMembers(n)
+	if due {
+		unlisted, err := r.v.UnlistedSites(n.ID)
+		r.found(err)
+		for _, s := range unlisted {
+			l.noteUnwarnedAt(s.Site, s.Name, s.Listed-s.Delivered)
+		}
+	}
+	r.found(r.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
+		if !x.Reached() && x.Confirmed.At == 0 && (due || x.Unreachable != "") {
+			l.noteUnwarned(x)
+		}
+		return true
+	}))
+	return l.summary(n.ID, false)
+}

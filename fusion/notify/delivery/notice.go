@@ -1,0 +1,167 @@
+package delivery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Notice summarises a warning or a call list by its tally, which includes the sites below.
+func (r *Reader) Notice(n state.Notice) (Summary, error) {
+	l := r.newList()
+	l.addWarning(n)
+	return l.summary(n.ID, false)
+}
+
+// noteUnwarned names a person whom a notice hasn't reached. People of the sites below may have our people's names.
+func (l *list) noteUnwarned(x state.Recipient) {
+	if x.Site != l.self {
+		x.Name = strings.TrimSpace(l.siteName(x.Site) + " " + x.Name)
+	}
+	l.others = append(l.others,
+		Unreached{Unit: x.Unit, Name: x.Name, Reason: NotWarned, Obstacle: x.Unreachable, Advice: NotWarned.advice()})
+}
+
+// addNotice lists the people of a call list or a warning.
+func (l *list) addNotice(id fusion.ID) {
+	n, err := l.v.Notice(id)
+	if !l.found(err) {
+		return
+	}
+	if n.Kind != state.CallList {
+		l.addWarning(n)
+		return
+	}
+	desks := make(map[fusion.Number][]fusion.Number) // a position is reached through those who stand for it
+	for listed := range l.people {
+		for _, unit := range l.person(listed).standIns {
+			desks[unit] = append(desks[unit], listed)
+		}
+	}
+	for _, unit := range n.Audience.Units {
+		x, _, err := l.v.Recipient(id, l.self, unit)
+		l.found(err)
+		p := l.recipient(n, unit, x)
+		for _, desk := range desks[unit] {
+			l.note(desk, p)
+		}
+		if _, listed := l.people[unit]; listed || len(desks[unit]) == 0 {
+			l.note(unit, p)
+		}
+	}
+}
+
+// recipient is the progress of a person on a notice's list. x is zero if the list isn't made yet.
+func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) progress {
+	underWay, late := n.Open() && x.Unreachable == "", l.live.Now-n.At > receiptWithin
+	switch {
+	case x.Confirmed.At != 0:
+		return progress{state: Confirmed}
+	case x.Reached():
+		return progress{state: Delivered}
+	case underWay && late && x.Sent.At != 0:
+		return unreachable(NoReport)
+	case underWay && late: // such as behind other calls to them
+		return unreachable(NoAnswer)
+	case underWay && x.Sent.At != 0:
+		return progress{state: Sent}
+	case underWay:
+		return progress{state: Waiting}
+	case x.Texts+x.Calls == 0 && l.person(unit).obstacle != "":
+		return unreachable(l.person(unit).obstacle)
+	}
+	return unreachable(NoAnswer)
+}
+
+// addWarning counts a warning's people by its tally, since there may be 50,000 of them. Those who can't be reached
+// are named only if the list is short; the warning's own page names them all.
+func (l *list) addWarning(n state.Notice) {
+	t, err := l.v.NoticeTally(n.ID)
+	l.found(err)
+	l.extra = Counts{Unreachable: t.Unreachable, Waiting: t.Waiting(),
+		Sent: t.Sent - t.Delivered - t.Bounced, Delivered: t.Delivered - t.Confirmed, Confirmed: t.Confirmed}
+	stalled, err := l.v.StalledSites(n, l.live.Now)
+	l.found(err)
+	l.addStalled(stalled)
+	l.addForeignMembers(n)
+	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
+		l.found(l.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
+			if x.Unreachable != "" {
+				l.noteUnwarned(x)
+				l.unnamed--
+			}
+			return l.unnamed > 0 && (l.Names == 0 || len(l.others) < l.Names)
+		}))
+	}
+	if n.Listed == 0 && n.Open() {
+		l.noteSite(l.self, progress{state: Waiting}) // its list isn't complete
+	}
+	answered, err := l.v.NoticeSites(n.ID)
+	l.found(err)
+	for _, s := range n.Below {
+		if slices.ContainsFunc(answered, func(t state.SiteTally) bool { return t.Site == s }) {
+			l.noteSite(s, progress{state: Delivered})
+		} else {
+			l.noteSite(s, l.onItsWay(s))
+		}
+	}
+	l.addUnwarnedSites(n, l.live.Now-n.At >= SiteAnswersWithin)
+}
+
+// addUnwarnedSites names the sites at any depth that don't have a notice. Until their answers are due, only known
+// obstacles count.
+func (l *list) addUnwarnedSites(n state.Notice, due bool) {
+	silent, err := SilentSites(l.v, n, l.live.Now, due)
+	l.found(err)
+	for _, s := range silent {
+		flash, _, err := l.v.NoticeFlash(n.ID, s.Site)
+		if l.found(err); flash.Receipt >= state.Delivered {
+			continue
+		}
+		if p := l.onItsWay(s.Site); p.state == Unreachable && slices.Contains(n.Below, s.Site) {
+			l.noteSite(s.Site, p)
+		} else if s.Overdue {
+			l.noteUnwarnedSite(s.SentSite)
+		}
+	}
+	late, err := l.v.LateSites(n)
+	l.found(err)
+	for _, s := range late {
+		l.noteUnwarnedSite(s)
+	}
+}
+
+// noteUnwarnedSite keeps the site's name, which may be known only from the site in between.
+func (l *list) noteUnwarnedSite(s state.SentSite) {
+	if l.toldNames == nil {
+		l.toldNames = make(map[fusion.Site]string)
+	}
+	l.toldNames[s.Site] = s.Name
+	l.noteSite(s.Site, unreachable(NotWarned))
+}
+
+// addForeignMembers names the other sites' members of a notice's groups. Its own list leaves them out.
+func (l *list) addForeignMembers(n state.Notice) {
+	foreign, err := l.v.ForeignMembers(n)
+	l.found(err)
+	for _, u := range foreign {
+		l.note(u.Number, unreachable(OtherSite))
+	}
+}
+
+// addStalled counts the people at stalled sites as unreachable, and names those sites.
+func (l *list) addStalled(sites []state.StalledSite) {
+	for _, s := range sites {
+		people := min(s.People, l.extra.Waiting)
+		l.extra.Waiting -= people
+		l.extra.Unreachable += people
+		l.noteUnwarnedAt(s.Site, s.Name, s.People)
+	}
+}
+
+// noteUnwarnedAt names a site for those of its people whom a notice hasn't reached.
+func (l *list) noteUnwarnedAt(s fusion.Site, name string, people int) {
+	l.others = append(l.others, Unreached{Site: s, Name: name, Reason: NotWarned, Advice: CallSite, People: people})
+}

@@ -1,0 +1,75 @@
+package delivery
+
+import (
+	"cmp"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Live is what the record doesn't know.
+type Live struct {
+	Now      state.Millis
+	CutOff   map[fusion.Site]bool // sites that no link leads to now, or that take nothing
+	Presence func(fusion.Number) presence.Entry
+}
+
+// Reader computes summaries from one view, and is valid as long as that. It reads each group and person once, so a
+// hundred messages to one large group cost little more than their receipts.
+type Reader struct {
+	Names      int  // limits the entries in Summary.Unreached; 0: no limit
+	Telephones bool // the caller may see the address book
+
+	v       *state.View
+	live    Live
+	self    fusion.Site
+	members map[fusion.Number][]fusion.Number
+	people  map[fusion.Number]*person
+	ways    map[fusion.Number]ways
+	users   map[string]fusion.Number
+	failed  error
+}
+
+// NewReader makes a Reader.
+func NewReader(v *state.View, live Live) *Reader {
+	r := &Reader{v: v, live: live, members: make(map[fusion.Number][]fusion.Number),
+		people: make(map[fusion.Number]*person), ways: make(map[fusion.Number]ways), users: make(map[string]fusion.Number)}
+	site, err := v.Site()
+	r.found(err)
+	r.self = site.Number
+	return r
+}
+
+// found reports whether a query has found its object. It keeps any other error for the summary's caller.
+func (r *Reader) found(err error) bool {
+	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
+		r.failed = cmp.Or(r.failed, err)
+	}
+	return err == nil
+}
+
+func (r *Reader) membersOf(group fusion.Number) []fusion.Number {
+	list, known := r.members[group]
+	if !known {
+		var err error
+		list, err = r.v.MemberNumbers(group)
+		r.found(err)
+		r.members[group] = list
+	}
+	return list
+}
+
+// unitOf returns a user's unit, or 0.
+func (r *Reader) unitOf(user string) fusion.Number {
+	unit, known := r.users[user]
+	if !known {
+		u, err := r.v.User(user)
+		r.found(err)
+		unit, r.users[user] = u.Unit, u.Unit
+	}
+	return unit
+}
+
+// foreign reports whether a number belongs to another site.
+func (r *Reader) foreign(n fusion.Number) bool { return !n.InBook() && n.Site() != r.self }

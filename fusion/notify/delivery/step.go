@@ -1,0 +1,168 @@
+package delivery
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Steps summarises those steps of a run that have acted, and concern somebody or have missed something.
+func (r *Reader) Steps(steps []state.RunStep) ([]Summary, error) {
+	out := []Summary{}
+	for _, step := range steps {
+		l := r.newList()
+		if step.State == state.StepFailed || !l.addStep(step) {
+			continue
+		}
+		asks := step.Step.Kind == state.CallStep || step.Step.Kind == state.ConferenceStep || len(step.Result.Asked) > 0
+		s, _ := l.summary(step.Run, asks)
+		s.Step = step.N
+		out = append(out, s)
+	}
+	return out, r.failed
+}
+
+// addStep reports whether there is anything to say about a step. Messages that retention has deleted leave nothing.
+func (l *list) addStep(s state.RunStep) bool {
+	var messages []state.Message
+	for _, id := range s.Result.Objects {
+		switch s.Step.Kind {
+		case state.MessageStep, state.TaskStep:
+			if m, err := l.v.Message(id); l.found(err) {
+				messages = append(messages, m)
+			}
+		case state.CallStep, state.WarningStep:
+			l.addNotice(id)
+		case state.ConferenceStep:
+			l.addConference(id, s.Result.Missing)
+		}
+	}
+	l.addMissing(s)
+	if s.Step.Kind == state.GroupStep {
+		l.addOutOfGroups(s.Result.Groups)
+	}
+	l.addWritten(messages, s.Result.Meant)
+	l.addNotice(s.Result.Notice)
+	l.addAsked(s)
+	if s.Step.Kind == state.TaskStep && s.State == state.StepDone {
+		clear(l.sites) // everybody has answered, by whatever way
+	}
+	return len(l.people)+len(l.sites)+len(l.others)+l.extra.Meant() > 0
+}
+
+// addMissing names what a step couldn't find or use, except for the people whom it lists anyway.
+func (l *list) addMissing(s state.RunStep) {
+	listed := make(map[string]bool)
+	for _, a := range s.Result.Asked {
+		listed[a.Name] = true
+	}
+	if s.Step.Kind == state.ConferenceStep {
+		for n := range l.people {
+			listed[l.person(n).name] = true
+		}
+	}
+	for _, name := range s.Result.Missing {
+		if !listed[name] {
+			l.noteOther(0, name, Missing)
+		}
+	}
+}
+
+// addOutOfGroups names the people who don't hear a new group: they have no page open, or their site doesn't share
+// it. It counts nobody, since a page gives no receipt for a group.
+func (l *list) addOutOfGroups(groups []fusion.Number) {
+	for _, g := range groups {
+		members, err := l.v.Members(g)
+		l.found(err)
+		sharers, err := l.v.Sharers(g)
+		l.found(err)
+		for _, m := range members {
+			u, err := l.v.Unit(m.Unit)
+			if l.foreign(m.Unit) && !slices.Contains(sharers, m.Unit.Site()) {
+				l.others = append(l.others, l.named(m.Unit, NotShared))
+			} else if why := l.person(m.Unit).obstacle; why != "" && l.found(err) && u.Kind != state.GatewayUnit {
+				l.others = append(l.others, l.named(m.Unit, why))
+			}
+		}
+	}
+}
+
+// addWritten lists the people of a step's messages. If the step has noted whom it meant, it doesn't matter what has
+// become of their groups since.
+func (l *list) addWritten(messages []state.Message, meant []fusion.Number) {
+	if len(meant) == 0 || len(messages) == 0 {
+		for _, m := range messages {
+			l.addMessage(m)
+		}
+		return
+	}
+	for _, m := range messages {
+		l.addSites(m)
+	}
+	for _, n := range meant {
+		l.addPerson(messages[0], n)
+	}
+	for _, m := range messages {
+		l.addReceipts(m)
+	}
+}
+
+// addAsked lists those whom a step waits for. A signature only says that a task has arrived: its answer confirms it.
+func (l *list) addAsked(s state.RunStep) {
+	for _, a := range s.Result.Asked {
+		switch p, listed := l.people[a.Number]; {
+		case a.Answered != 0:
+			l.note(a.Number, progress{state: Confirmed})
+		case p.state == Confirmed && s.Step.Kind == state.TaskStep:
+			l.people[a.Number] = progress{state: Delivered}
+		case !listed && s.Step.Kind == state.CallStep && l.foreign(a.Number):
+			l.note(a.Number, unreachable(OtherSite))
+		case !listed && l.person(a.Number).obstacle != "":
+			l.note(a.Number, unreachable(l.person(a.Number).obstacle))
+		case !listed:
+			l.note(a.Number, progress{state: Waiting})
+		}
+	}
+}
+
+// addConference lists those who were called to a conference. Coming confirms it. No call has gone to
+// the people in notRung.
+func (l *list) addConference(id fusion.ID, notRung []string) {
+	x, err := l.v.Conference(id)
+	if !l.found(err) {
+		return
+	}
+	attendees, err := l.v.Attendees(id)
+	l.found(err)
+	owners := make(map[string]fusion.Number) // somebody who is called on a mobile attends under its digits
+	for _, a := range attendees {
+		contact, err := l.v.Contact(a.Unit)
+		l.found(err)
+		for _, digits := range contact.Mobiles {
+			owners[state.Person(0, digits)] = a.Unit
+		}
+	}
+	for _, a := range attendees {
+		p := progress{state: Sent}
+		switch {
+		case a.Called == 0:
+			continue
+		case len(a.Stays) > 0:
+			p.state = Confirmed
+		case a.Unit != 0 && slices.Contains(notRung, l.person(a.Unit).name):
+			p = unreachable(cmp.Or(l.person(a.Unit).obstacle, NoAnswer))
+		case x.End != 0 || l.live.Now-a.Called > comesWithin:
+			p = unreachable(NoAnswer)
+		}
+		if unit := cmp.Or(a.Unit, owners[a.Who]); unit != 0 {
+			l.note(unit, p)
+		} else if l.extra.add(p.state, 1); p.state == Unreachable {
+			l.noteOther(0, a.Name, p.reason)
+		}
+	}
+}
+
+// comesWithin is how long somebody who is called to a conference has, before the step names them.
+const comesWithin = state.Millis(45_000)

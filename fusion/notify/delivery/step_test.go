@@ -1,0 +1,78 @@
+package delivery_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func TestAStepThatOpensAGroupNamesThoseWhoCannotHearIt(t *testing.T) {
+	s := newSite(t)
+	s.member(10002, "镇长", state.PersonUnit)
+	s.member(10003, "集群电台", state.GatewayUnit)
+	s.do(command.ContactSet, state.Contact{Unit: 10002, Mobiles: []string{"13900000002"}})
+	s.online[sender] = true
+	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.GroupStep}}
+	step.Result.Groups = []fusion.Number{group}
+	got, err := s.reader().Steps([]state.RunStep{step})
+	if err != nil || len(got) != 1 {
+		t.Fatal(got, err)
+	}
+	is(t, got[0], "unreachable false {0 0 0 0 0} 镇长:only_mobile")
+	s.online[10002] = true
+	if got, err := s.reader().Steps([]state.RunStep{step}); err != nil || len(got) != 0 {
+		t.Errorf("everybody has a page: %+v, %v", got, err)
+	}
+}
+
+func TestAStepThatOpensAGroupNamesAMemberWhoseSiteDoesNotShareIt(t *testing.T) {
+	s := newSite(t)
+	s.enrol(2, "乙镇")
+	s.member(20100, "值班员", state.PersonUnit)
+	s.online[sender] = true
+	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.GroupStep}}
+	step.Result.Groups = []fusion.Number{group}
+	got, err := s.reader().Steps([]state.RunStep{step})
+	if err != nil || len(got) != 1 {
+		t.Fatal(got, err)
+	}
+	is(t, got[0], "unreachable false {0 0 0 0 0} 乙镇 值班员:not_shared")
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	if got, err := s.reader().Steps([]state.RunStep{step}); err != nil || len(got) != 0 {
+		t.Errorf("the site shares the group: %+v, %v", got, err)
+	}
+}
+
+func TestAStepsCallListIncludesSomebodyWithoutAnyDevice(t *testing.T) {
+	s := newSite(t)
+	s.member(10002, "镇长", state.PersonUnit)
+	s.member(10003, "巡查员", state.PersonUnit)
+	s.online[sender] = true
+	meant := []fusion.Number{sender, 10002, 10003}
+	if got, err := s.reader().NeedTextOrCall(meant); got != nil || err != nil {
+		t.Errorf("nobody can be texted or called, but the list has %v: %v", got, err)
+	}
+	s.do(command.ContactSet, state.Contact{Unit: 10002, Mobiles: []string{"13900000002"}})
+	if got, err := s.reader().NeedTextOrCall(meant); !slices.Equal(got, meant[1:]) || err != nil {
+		t.Errorf("the list has %v: %v", got, err)
+	}
+}
+
+func TestAnOrderNamesThoseWhoHaveConfirmedOnlyItsSignal(t *testing.T) {
+	s := newSite(t)
+	s.member(10002, "村部电话", state.PersonUnit)
+	s.user(10003, "li")
+	order := state.RollCall{ID: s.nextID(), Group: group, Order: "撤离", Called: []state.RollEntry{
+		{Unit: 10002, State: state.RollAnswered, How: state.RollByKey},
+		{Unit: 10003, State: state.RollAnswered, How: state.RollByKey},
+		{Name: "一队电台", Net: "dmr", State: state.RollAnswered, How: state.RollByKey}}}
+	message := s.doAs(order.ID.Derive("message"), command.MessagePost,
+		state.Message{From: sender, To: order.To(), Text: order.Order, Precedence: fusion.Flash, Sign: true})
+	s.receipt(message, 10003, state.Delivered)
+	if x, err := s.reader().Order(order); err != nil || !slices.Equal(x.SignalOnly, []string{"村部电话", "一队电台"}) {
+		t.Errorf("%+v, %v", x, err)
+	}
+}

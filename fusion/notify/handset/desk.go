@@ -1,0 +1,165 @@
+package handset
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
+)
+
+// Config describes a gateway and the people behind it.
+type Config struct {
+	Name   string        `yaml:"-"`     // the gateway's name
+	By     string        `yaml:"-"`     // how people see it: 短信, 北斗
+	Via    string        `yaml:"-"`     // the same for package presence: satellite, beidou
+	Unit   fusion.Number `yaml:"unit"`  // in whose name strangers write; 0: in nobody's
+	Inbox  fusion.Number `yaml:"inbox"` // gets the texts; 0: Deps.Inbox
+	People []Person      `yaml:"handsets"`
+}
+
+// Person is somebody with a handset.
+type Person struct {
+	Number string        `yaml:"number"` // may have leading zeros
+	Unit   fusion.Number `yaml:"unit"`
+}
+
+// Record is the site's record. cluster.Node implements it.
+type Record interface {
+	state.Record
+	// WriteOrHold commits a command that only adds something, or holds it on this node's disk.
+	WriteOrHold(ctx context.Context, t command.Type, id fusion.ID, payload any) error
+}
+
+// Deps are what a Desk needs.
+type Deps struct {
+	Record Record
+	Inbox  func() (fusion.Number, bool)         // the position that gets texts by default, if there is one
+	Name   func(fusion.Number) string           // of a unit or position
+	Heard  func(unit fusion.Number, via string) // marks a unit as present
+	Send   func(Text) error                     // sends by the gateway; it is called only after Run
+	Sent   sealed.JSON[map[string]int64]        // remembers what was sent
+	// Admits reports whether a message with an exercise's mark may leave through a gateway.
+	Admits func(gateway, mark string) bool
+	Log    *slog.Logger
+
+	// Replied reports whether a text confirms a warning (see notify.Sender). It may be nil.
+	Replied func(ctx context.Context, number, text string) (bool, error)
+	// Owners returns the units that have a number in the address book. It may be nil.
+	Owners func(number string) []fusion.Number
+}
+
+// Text is a text for a person.
+type Text struct {
+	To, Text  string
+	Level     fusion.Precedence
+	Expires   time.Time
+	Done      func(error) // is called when it has left, or can't
+	Delivered func(bool)  // is called if the network tells what became of it
+}
+
+// Desk exchanges texts between the record and the people behind a gateway.
+type Desk struct {
+	cfg   Config
+	deps  Deps
+	units map[string]fusion.Number // by number, without leading zeros
+	work  chan func(context.Context) error
+
+	replies *lru.Cache // whether the latest texts confirmed a warning, by their IDs
+
+	mu      sync.Mutex
+	untaken []waitingText
+	sent    map[string]int64 // by "message unit": when it was sent or given up, in Unix seconds
+	sending map[string]bool  // being sent by the gateway now
+}
+
+const (
+	lookEvery = 2 * time.Second
+	maxAge    = 24 * time.Hour // a text is useless after a day
+	maxWork   = 256
+	// maxReplies is how many texts are remembered to know an operator's repetitions.
+	maxReplies = 50_000
+	// recordWithin limits how long the record may take for one thing.
+	recordWithin = 30 * time.Second
+)
+
+// New makes a Desk.
+func New(cfg Config, d Deps) *Desk {
+	o := &Desk{cfg: cfg, deps: d, units: make(map[string]fusion.Number),
+		work: make(chan func(context.Context) error, maxWork),
+		sent: make(map[string]int64), sending: make(map[string]bool)}
+	o.replies, _ = lru.New(maxReplies) // fails only for a size below 1
+	for _, p := range cfg.People {
+		o.units[strings.TrimLeft(p.Number, "0")] = p.Unit
+	}
+	return o
+}
+
+// Run processes what the gateway reports, and looks for messages to the people behind it, until ctx ends.
+func (o *Desk) Run(ctx context.Context) {
+	sent, err := o.deps.Sent.Load()
+	if err != nil {
+		o.deps.Log.WarnContext(ctx, "which texts have left is not known: some may go twice", "gateway", o.cfg.Name,
+			"error", err)
+	} else if sent != nil {
+		o.sent = sent
+	}
+	tick := time.NewTicker(lookEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case f := <-o.work:
+			within, cancel := context.WithTimeout(ctx, recordWithin)
+			if err := f(within); err != nil && ctx.Err() == nil {
+				o.deps.Log.WarnContext(ctx, "what came from outside was not taken", "gateway", o.cfg.Name, "error", err)
+			}
+			cancel()
+		case <-tick.C:
+			_ = o.takeAgain(ctx) // the first attempt has logged the cause
+			o.findUnsent()
+		}
+	}
+}
+
+// enqueue queues work. If the queue is full, the work is lost, and that is logged.
+func (o *Desk) enqueue(f func(context.Context) error) {
+	select {
+	case o.work <- f:
+	default:
+		o.deps.Log.Warn("more comes from outside than can be taken", "gateway", o.cfg.Name)
+	}
+}
+
+// heard returns the unit behind a number, and marks it as present. It returns 0 for a stranger.
+func (o *Desk) heard(from string) fusion.Number {
+	unit := o.units[strings.TrimLeft(from, "0")]
+	if unit != 0 {
+		o.deps.Heard(unit, o.cfg.Via)
+	}
+	return unit
+}
+
+// Check reports people without a number of their own, or without a unit.
+func (c Config) Check() error {
+	var errs []error
+	seen := make(map[string]bool)
+	for _, x := range c.People {
+		if n := strings.TrimLeft(x.Number, "0"); strings.Trim(n, "+0123456789") != "" || n == "" || seen[n] || x.Unit == 0 {
+			errs = append(errs, fmt.Errorf("handset %q: a number of its own, and a unit", x.Number))
+		} else {
+			seen[n] = true
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,89 @@
+package handset
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Both errors make the gateway keep the text and offer it again.
+var (
+	errNoDispatcher = fusion.E(fusion.Busy, "no_position", "the site has no position or dispatcher yet to read the text")
+	errNoSender     = fusion.E(fusion.Busy, "not_all_upgraded", "a stranger's text waits until every node is upgraded")
+)
+
+// message writes the message for a text. units are those that have the sender's number.
+func (o *Desk) message(v *state.View, x incoming, units []fusion.Number) (m state.Message, err error) {
+	site, err1 := v.Site()
+	version, err2 := v.ClusterVersion()
+	to, err3 := o.readers(v)
+	if err := cmp.Or(err1, err2, err3); err != nil {
+		return m, err
+	}
+	from, names := sender(v, units)
+	label := x.from
+	if len(names) > 1 || len(names) == 1 && from == 0 {
+		label += " " + notify.Label(strings.Join(names, "、"))
+	}
+	if from == 0 {
+		from, _ = sender(v, []fusion.Number{o.cfg.Unit})
+	}
+	m = state.Message{From: from, To: to, Precedence: fusion.Immediate,
+		Text: fmt.Sprintf("【%s %s 未鉴权】%s", o.cfg.By, label, x.text)}
+	if notify.OnlyAcknowledges(x.text) {
+		m.Precedence = fusion.Routine
+	}
+	// A gateway that takes no part in the exercise brings real texts.
+	if site.Exercise != "" && o.deps.Admits(o.cfg.Name, site.Exercise) {
+		m.CameInExercise(site.Exercise)
+	}
+	switch {
+	case version >= state.OutsideSince:
+		m.Outside = &state.Outside{Number: x.from, Name: notify.Label(strings.Join(names, "、"))}
+	case from == 0:
+		return m, errNoSender
+	}
+	return m, nil
+}
+
+// sender returns the first of some units that may write, or 0, and the names of all that exist.
+func sender(v *state.View, units []fusion.Number) (from fusion.Number, names []string) {
+	for _, n := range units {
+		u, err := v.Unit(n)
+		if err != nil {
+			continue
+		}
+		if !slices.Contains(names, u.Name) {
+			names = append(names, u.Name)
+		}
+		if from == 0 && !u.Revoked {
+			from = n
+		}
+	}
+	return from, names
+}
+
+// readers returns the inbox for texts. If that doesn't exist, they go to the dispatchers themselves.
+func (o *Desk) readers(v *state.View) (to []fusion.Number, err error) {
+	usual, _ := o.deps.Inbox()
+	for _, inbox := range []fusion.Number{o.cfg.Inbox, usual} {
+		if kind, err := v.KindOf(inbox); kind != "" || err != nil {
+			return []fusion.Number{inbox}, err
+		}
+	}
+	users, err := v.Users()
+	for _, u := range users {
+		if !u.Disabled && u.Unit != 0 && slices.Contains(u.Roles, fusion.Dispatcher) && len(to) < state.MaxRecipients {
+			to = append(to, u.Unit)
+		}
+	}
+	if err == nil && len(to) == 0 {
+		err = errNoDispatcher
+	}
+	return to, err
+}

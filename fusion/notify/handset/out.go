@@ -1,0 +1,87 @@
+package handset
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// expires returns when a message needn't be sent to a handset any more.
+func expires(m state.Message) time.Time {
+	life := maxAge
+	if m.Lifetime > 0 {
+		life = min(life, time.Duration(m.Lifetime)*time.Second)
+	}
+	return time.UnixMilli(int64(m.At)).Add(life)
+}
+
+// findUnsent finds messages that the people behind the gateway haven't received.
+func (o *Desk) findUnsent() {
+	for _, p := range o.cfg.People {
+		list, err := state.Look(o.deps.Record, func(v *state.View) ([]state.Message, error) {
+			return v.Messages(state.MessageFilter{With: p.Unit, Since: state.Millis(time.Now().Add(-maxAge).UnixMilli())})
+		})
+		if err != nil {
+			return
+		}
+		for _, m := range slices.Backward(list) { // the oldest first
+			if slices.Contains(m.To, p.Unit) && !m.Expired && m.Text != "" && time.Now().Before(expires(m)) &&
+				o.deps.Admits(o.cfg.Name, m.Exercise) {
+				o.offer(p, m)
+			}
+		}
+	}
+}
+
+// offer gives a message to the gateway, once.
+func (o *Desk) offer(p Person, m state.Message) {
+	key := m.ID.String() + " " + p.Unit.String()
+	o.mu.Lock()
+	known := o.sending[key] || o.sent[key] != 0
+	if !known {
+		o.sending[key] = true
+	}
+	o.mu.Unlock()
+	if known {
+		return
+	}
+	err := o.deps.Send(Text{
+		To: p.Number, Text: state.MarkedText(m.Exercise, o.deps.Name(m.From)+"："+m.Text), Level: m.Precedence,
+		Expires: expires(m), Done: func(err error) { o.recordResult(key, m, err) },
+		Delivered: func(ok bool) {
+			if ok {
+				o.enqueue(func(ctx context.Context) error {
+					receipt := state.ReceiptChange{Message: m.ID, Recipient: p.Unit, State: state.Delivered}
+					return o.deps.Record.WriteOrHold(ctx, command.ReceiptAdd, fusion.ID{}, receipt)
+				})
+			}
+		},
+	})
+	if err != nil {
+		o.recordResult(key, m, err)
+	}
+}
+
+// recordResult records what became of a message at the gateway. If the gateway was busy or cut off, the
+// message is tried again.
+func (o *Desk) recordResult(key string, m state.Message, err error) {
+	o.mu.Lock()
+	delete(o.sending, key)
+	if f := fusion.FaultOf(err); err == nil || f != fusion.Busy && f != fusion.CutOff {
+		o.sent[key] = time.Now().Unix()
+	}
+	maps.DeleteFunc(o.sent, func(_ string, at int64) bool { return time.Since(time.Unix(at, 0)) > 2*maxAge })
+	sent := maps.Clone(o.sent)
+	o.mu.Unlock()
+	if bad := o.deps.Sent.Save(sent); bad != nil {
+		o.deps.Log.Warn("a restart may send a text twice", "gateway", o.cfg.Name, "error", bad)
+	}
+	if err != nil {
+		o.deps.Log.Warn("a text did not leave", "gateway", o.cfg.Name, "message", m.ID.String(), "error", err)
+	}
+}

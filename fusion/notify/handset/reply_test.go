@@ -1,0 +1,291 @@
+package handset
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+const (
+	warden fusion.Number = fusion.FirstInBook
+	wife   fusion.Number = fusion.FirstInBook + 1
+	thief  fusion.Number = 10003
+	inbox  fusion.Number = 10901
+)
+
+// county is a real record with a gateway that has the default settings.
+type county struct {
+	*Desk
+	t       *testing.T
+	mu      sync.Mutex
+	memory  *kv.Memory
+	changes uint64
+	down    error
+}
+
+func newCounty(t *testing.T, version uint32) *county {
+	c := &county{t: t, memory: kv.NewMemory()}
+	c.must(command.SiteSet, state.Site{Number: 1, Name: "松阳县", Realm: "test", Incarnation: 1})
+	c.must(command.VersionRaise, state.VersionChange{Version: version})
+	c.must(command.PositionSet, state.Position{Number: inbox, Name: "值班席"})
+	c.must(command.UnitSet, state.Unit{Number: warden, Name: "王网格", Kind: state.PersonUnit})
+	c.must(command.UnitSet, state.Unit{Number: wife, Name: "李大姐", Kind: state.PersonUnit})
+	c.must(command.UnitSet, state.Unit{Number: thief, Name: "赵停用", Kind: state.PersonUnit, Revoked: true})
+	book := map[string][]fusion.Number{"known": {warden}, "twice": {warden, wife}, "revoked": {thief}, "deleted": {10009}}
+	c.Desk = New(Config{Name: "sms", By: "短信"}, Deps{
+		Record: c, Log: slog.New(slog.DiscardHandler),
+		Inbox:   func() (fusion.Number, bool) { return inbox, true },
+		Owners:  func(number string) []fusion.Number { return book[number] },
+		Admits:  func(_, mark string) bool { return mark == "" },
+		Replied: func(_ context.Context, _, text string) (bool, error) { return strings.HasPrefix(text, "收到"), nil },
+	})
+	return c
+}
+
+func (c *county) View(f func(*state.View) error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return f(state.NewView(c.memory))
+}
+
+func (c *county) WriteOrHold(_ context.Context, t command.Type, id fusion.ID, payload any) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.changes++; id.IsZero() {
+		id = id.Derive(fmt.Sprint(c.changes))
+	}
+	cmd, err := command.New(t, id, c.changes<<16, time.Now().UnixMilli(), "zhang", payload)
+	if err = errors.Join(err, c.down); err != nil {
+		return err
+	}
+	res, _, err := state.New().Apply(c.memory, cmd, 0)
+	if err != nil {
+		return err
+	}
+	return res.Err()
+}
+
+func (c *county) must(t command.Type, payload any) {
+	c.t.Helper()
+	if err := c.WriteOrHold(c.t.Context(), t, fusion.ID{}, payload); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// write sends a text twice, as gateways do, and returns all messages, the newest first.
+func (c *county) write(from, text string) []state.Message {
+	c.t.Helper()
+	at := time.Now()
+	if err := errors.Join(c.Take(c.t.Context(), from, text, at), c.Take(c.t.Context(), from, text, at)); err != nil {
+		c.t.Fatal(err)
+	}
+	return c.messages()
+}
+
+func (c *county) messages() []state.Message {
+	c.t.Helper()
+	list, err := state.Look(c, func(v *state.View) ([]state.Message, error) { return v.Messages(state.MessageFilter{}) })
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return list
+}
+
+func TestACallForHelpIsKeptWhoeverSendsIt(t *testing.T) {
+	for number, want := range map[string]struct {
+		from        fusion.Number
+		name, label string
+	}{
+		"known":    {warden, "王网格", "known"},
+		"twice":    {warden, "王网格、李大姐", "twice 王网格、李大姐"},
+		"revoked":  {0, "赵停用", "revoked 赵停用"},
+		"deleted":  {0, "", "deleted"},
+		"stranger": {0, "", "stranger"},
+	} {
+		got := newCounty(t, state.OutsideSince).write(number, "救命\f")
+		if len(got) != 1 || got[0].From != want.from || got[0].Outside.Name != want.name ||
+			got[0].Text != "【短信 "+want.label+" 未鉴权】救命" || got[0].Precedence != fusion.Immediate {
+			t.Errorf("%s: %+v", number, got)
+		}
+	}
+}
+
+func TestAReplyConfirmsAndStillReachesDispatchersIfItSaysMore(t *testing.T) {
+	for text, messages := range map[string]int{"收到": 0, "收到，谢谢。": 0, "收到，救命": 1, "收到，还有三户没有转移": 1, "桥断了": 1} {
+		if got := newCounty(t, state.OutsideSince).write("known", text); len(got) != messages {
+			t.Errorf("%s: %+v", text, got)
+		}
+	}
+	if got := newCounty(t, state.OutsideSince).write("stranger", "好的"); got[0].Precedence != fusion.Routine {
+		t.Errorf("an acknowledgement that confirms nothing is announced: %+v", got)
+	}
+}
+
+func TestATextIsKeptButOfferedAgainIfItsConfirmationFailed(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	c.deps.Replied = func(context.Context, string, string) (bool, error) { return false, errors.New("no quorum") }
+	if err := c.Take(t.Context(), "known", "收到，桥断了", time.Now()); err == nil || len(c.messages()) != 1 {
+		t.Errorf("%v, %+v", err, c.messages())
+	}
+}
+
+func TestARepeatedDeliveryDoesNotConfirmALaterWarning(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	confirmations := 0
+	c.deps.Replied = func(context.Context, string, string) (bool, error) { confirmations++; return true, nil }
+	for _, id := range []string{"71", "71", "72", "71", "", ""} {
+		if err := c.TakeReply(t.Context(), "known", "1", id); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if confirmations != 4 || len(c.messages()) != 0 {
+		t.Errorf("%d confirmations, messages %+v", confirmations, c.messages())
+	}
+}
+
+// giveRole makes the user who writes the commands.
+func (c *county) giveRole(role fusion.Role) {
+	c.must(command.UnitSet, state.Unit{Number: 10100, Name: "值班员", Kind: state.PersonUnit})
+	c.must(command.UserSet, state.UserChange{
+		User:   state.User{Name: "zhang", Unit: 10100, Roles: []fusion.Role{role}},
+		Secret: &state.UserSecret{Name: "zhang", Password: "$argon2id$x"},
+	})
+}
+
+func TestOnlyADispatchersReadingEndsTheAnnouncement(t *testing.T) {
+	for role, unread := range map[fusion.Role]int{fusion.Operator: 1, fusion.Dispatcher: 0, fusion.Commander: 0} {
+		c := newCounty(t, state.OutsideSince)
+		c.giveRole(role)
+		c.must(command.ReceiptAdd, state.ReceiptChange{Message: c.reply("71")[0].ID, Recipient: wife, State: state.Read})
+		if got := c.reply("71"); len(got) != unread {
+			t.Errorf("read by the role %s: %d are announced", role, len(got))
+		}
+	}
+}
+
+func TestAFloodIsGatheredAndLosesNoText(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	c.giveRole(fusion.Dispatcher)
+	var got []state.Message
+	for i := range 100 {
+		got = c.write(fmt.Sprint(13900000000+i), fmt.Sprintf("第%d户被困", i))
+	}
+	if len(got) != 10 || got[0].Outside.Texts != 91 || !strings.HasSuffix(got[0].Text, "13900000099 未鉴权】第99户被困") {
+		t.Fatalf("%d messages, the last is %+v", len(got), got[0])
+	}
+	if got = c.write("known", "救命"); len(got) != 11 {
+		t.Errorf("strangers bury the text of a known person: %d messages", len(got))
+	}
+	c.must(command.ReceiptAdd, state.ReceiptChange{Message: got[1].ID, Recipient: wife, State: state.Read})
+	if got = c.write("stranger", "救命"); len(got) != 12 || got[2].Outside.ReadBy != "zhang" {
+		t.Errorf("a text joins a message that was read: %+v", got[:3])
+	}
+}
+
+func TestATextIsNoExerciseIfItsGatewayTakesNoPart(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	c.must(command.SiteSet, state.Site{Number: 1, Name: "松阳县", Realm: "test", Incarnation: 1, Exercise: "汛前演练"})
+	if got := c.write("known", "救命"); got[0].Exercise != "" {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestDuringAnUpgradeKnownPeoplePassAndStrangersWait(t *testing.T) {
+	c := newCounty(t, state.OutsideSince-1)
+	if got := c.write("known", "救命"); got[0].From != warden || got[0].Outside != nil {
+		t.Errorf("%+v", got)
+	}
+	if err := c.Take(t.Context(), "stranger", "救命", time.Now()); fusion.FaultOf(err) != fusion.Busy {
+		t.Errorf("the gateway wouldn't offer the text again: %v", err)
+	}
+}
+
+func TestWithoutAPositionTextsGoToTheDispatchers(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	c.must(command.PositionDelete, state.NumberKey{Number: inbox})
+	if err := c.Take(t.Context(), "known", "救命", time.Now()); fusion.FaultOf(err) != fusion.Busy {
+		t.Errorf("a text that nobody can read is taken: %v", err)
+	}
+	c.giveRole(fusion.Dispatcher)
+	if got := c.write("known", "救命"); !slices.Equal(got[0].To, []fusion.Number{10100}) {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestABeidouTextWaitsUntilTheRecordTakesIt(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	c.down = errors.New("the disk is full")
+	c.Later("stranger", "救命")
+	if err := (<-c.work)(t.Context()); err == nil {
+		t.Fatal("the text was taken")
+	}
+	c.down = nil
+	err := c.takeAgain(t.Context())
+	if got := c.messages(); err != nil || len(got) != 1 || len(c.untaken) != 0 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+func TestManyWaitingTextsAreJoinedBySenderAndNoSenderIsDropped(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	for i := range 3 * maxWork {
+		c.Later("stranger", fmt.Sprintf("水位 %d 厘米", i))
+	}
+	c.Later("known", "救命")
+	if len(c.untaken) != maxWork+1 {
+		t.Errorf("%d texts wait", len(c.untaken))
+	}
+	if err := c.takeAgain(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{"known 未鉴权】救命", fmt.Sprintf("水位 %d 厘米", 3*maxWork-1)} {
+		if !slices.ContainsFunc(c.messages(), func(m state.Message) bool { return strings.Contains(m.Text, text) }) {
+			t.Errorf("no message has %q", text)
+		}
+	}
+}
+
+// reply delivers a call for help as an operator does, and returns the messages that are announced then.
+func (c *county) reply(id string) []state.Message {
+	c.t.Helper()
+	if err := c.TakeReply(c.t.Context(), "known", "救命", id); err != nil {
+		c.t.Fatal(err)
+	}
+	unread, _ := state.Find(c, (*state.View).UnreadTexts, 0)
+	return unread
+}
+
+func TestTheSameCallForHelpIsAnnouncedAgainAfterItWasRead(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	c.giveRole(fusion.Dispatcher)
+	for round := 1; round <= 3; round++ {
+		c.reply("")
+		unread := c.reply("") // the operator repeats it
+		if len(unread) != 1 || len(c.messages()) != round {
+			t.Fatalf("round %d: %d messages, unread are %+v", round, len(c.messages()), unread)
+		}
+		c.must(command.ReceiptAdd, state.ReceiptChange{Message: unread[0].ID, Recipient: wife, State: state.Read})
+	}
+}
+
+func TestTheOperatorsIDTellsARepeatedDeliveryFromASecondText(t *testing.T) {
+	c := newCounty(t, state.OutsideSince)
+	c.giveRole(fusion.Dispatcher)
+	c.must(command.ReceiptAdd, state.ReceiptChange{Message: c.reply("71")[0].ID, Recipient: wife, State: state.Read})
+	for announced, id := range []string{"71", "72", "73"} {
+		if unread := c.reply(id); len(unread) != announced {
+			t.Errorf("after ID %s: %+v", id, unread)
+		}
+	}
+}

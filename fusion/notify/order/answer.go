@@ -1,0 +1,110 @@
+package order
+
+import (
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+// answer may confirm an order: a press of the key in a group, or a signed message.
+type answer struct {
+	at      time.Time // by this node's clock, since another one's may be wrong
+	group   fusion.Number
+	unit    fusion.Number
+	net     string
+	message fusion.ID
+	shown   fusion.ID // the only order that a press confirms; zero: all
+}
+
+// maxAnswers limits the answers that are kept for orders whose node has failed, until another node takes
+// them over.
+const maxAnswers = 1024
+
+// maxSignals limits the signals that are remembered. A client repeats its request within minutes, so the
+// oldest signal can be forgotten.
+const maxSignals = 1024
+
+// Pressed records a press of the key at any node, even if it got no floor. It doesn't block.
+func (g *Giver) Pressed(e talk.FloorEvent) {
+	switch talk.Kind(e.Kind) {
+	case talk.Granted, talk.Denied, talk.Queued, ended:
+		select {
+		case g.presses <- e:
+		default:
+		}
+	}
+}
+
+// ended is the kind of a floor event at the end of a burst.
+const ended talk.Kind = "ended"
+
+func (g *Giver) pressed(e talk.FloorEvent) {
+	switch {
+	case e.Unit == 0 && e.Name == speaker:
+		g.signalled(e)
+	case e.Unit == 0 && e.Name == reminder, talk.Kind(e.Kind) == ended:
+	default:
+		g.hearOnAir(e.Talk.Group)
+		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net}
+		if a.net == "" {
+			a.shown = g.onScreen(a.unit, a.group, a.at)
+		}
+		g.answered(a)
+	}
+}
+
+// signalled records the signal of an order, given by any node or by another site.
+func (g *Giver) signalled(e talk.FloorEvent) {
+	switch talk.Kind(e.Kind) {
+	case talk.Granted:
+		g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now())
+	case ended:
+		over := g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now().Add(-reactionTime)).over
+		select {
+		case <-over:
+		default:
+			close(over)
+		}
+	}
+}
+
+// Signed records that somebody has signed for a message. It doesn't block.
+func (g *Giver) Signed(r state.Receipt) {
+	if r.State >= state.Signed {
+		g.answered(answer{at: g.deps.Now(), unit: r.Recipient, message: r.Message})
+	}
+}
+
+func (g *Giver) answered(a answer) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if len(g.answers) == maxAnswers {
+		g.answers = slices.Delete(g.answers, 0, maxAnswers/2)
+	}
+	g.answers = append(g.answers, a)
+	for _, o := range g.orders {
+		o.applyAnswer(a)
+	}
+}
+
+// applyAnswer confirms the order for the people that an answer stands for.
+func (o *order) applyAnswer(a answer) {
+	switch {
+	case !a.message.IsZero():
+		if a.message == state.OrderMessageID(o.roll.ID) {
+			o.confirm(a.at, func(x state.RollEntry) bool { return x.Unit == a.unit }, state.RollBySignature)
+		}
+	case slices.Contains(o.groups, a.group) && !a.at.Before(o.since):
+		o.giveWay(a.group, a.at)
+		if !a.shown.IsZero() && a.shown != o.roll.ID {
+			return
+		}
+		came := o.heardLater(a.unit, a.at)
+		o.confirm(a.at, func(x state.RollEntry) bool {
+			return (!x.Absent || came) && (x.Net != "" && x.Net == a.net || x.Net == "" && x.Unit != 0 && x.Unit == a.unit)
+		}, state.RollByKey)
+	}
+}

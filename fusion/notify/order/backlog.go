@@ -1,0 +1,87 @@
+package order
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// recordWithin is how long the giver of an order waits to learn whether it is recorded.
+const recordWithin = time.Second
+
+// Backlog holds the orders that a Giver kept when it stopped. The record may lack them, or their latest changes.
+type Backlog struct{ orders []*order }
+
+// Backlog returns the orders for the Giver that follows this one in the same process. Run must have returned.
+func (g *Giver) Backlog() Backlog {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return Backlog{g.backlog}
+}
+
+// Resume makes Run continue an earlier Giver's orders. Their signals don't sound again.
+func (g *Giver) Resume(b Backlog) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.backlog = b.orders
+}
+
+// Recorded reports whether the record has an order. It waits a moment for the first attempt to store it.
+func (g *Giver) Recorded(ctx context.Context, id fusion.ID) bool {
+	g.mu.Lock()
+	o := g.orders[id]
+	g.mu.Unlock()
+	if o == nil {
+		_, there, _ := g.deps.Find(id)
+		return there
+	}
+	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+	defer cancel()
+	select {
+	case <-o.tried:
+	case <-ctx.Done():
+	}
+	return o.isRecorded()
+}
+
+// Unrecorded lists this node's orders that the record lacks, or whose latest change it has refused, the newest first.
+func (g *Giver) Unrecorded() (list []state.RollCall) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, o := range g.orders {
+		if o.isBehind() {
+			r := o.snapshot()
+			r.Exercise = o.exercise // the record hasn't marked it
+			list = append(list, r)
+		}
+	}
+	slices.SortFunc(list, func(a, b state.RollCall) int { return int(b.Start - a.Start) })
+	return list
+}
+
+// noteAttempt notes the outcome of an attempt to store the list.
+func (o *order) noteAttempt(err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.recorded, o.refused = o.recorded || err == nil, err != nil
+	select {
+	case <-o.tried:
+	default:
+		close(o.tried)
+	}
+}
+
+func (o *order) isRecorded() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.recorded
+}
+
+func (o *order) isBehind() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return !o.recorded || o.refused
+}

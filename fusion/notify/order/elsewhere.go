@@ -1,0 +1,89 @@
+package order
+
+import (
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// heardSignal is the signal of an order that was heard here, from any node or another site.
+type heardSignal struct {
+	over      chan struct{} // closed at its end
+	began     time.Time
+	listeners []state.RollEntry // everybody who was in the conversation then
+}
+
+// signalID returns the ID of the burst with which an order begins in a group.
+func signalID(order fusion.ID, group fusion.Number, first bool) fusion.ID {
+	if first {
+		return order.Derive("signal")
+	}
+	return order.Derive("signal" + group.String())
+}
+
+// noteSignal remembers a signal with the people who are in its conversation now, unless it is known.
+func (g *Giver) noteSignal(burst fusion.ID, group fusion.Number, began time.Time) *heardSignal {
+	listeners := g.present(g.deps.Joined(group), 0)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if heard := g.signals[burst]; heard != nil {
+		return heard
+	}
+	if len(g.heard) == maxSignals {
+		delete(g.signals, g.heard[0])
+		g.heard = slices.Delete(g.heard, 0, 1)
+	}
+	heard := &heardSignal{over: make(chan struct{}), began: began, listeners: listeners}
+	g.signals[burst], g.heard = heard, append(g.heard, burst)
+	for _, o := range g.orders {
+		if o.elsewhere {
+			g.meetListeners(o)
+		}
+	}
+	return heard
+}
+
+// hearOnAir notices another site's signal while it sounds, since a floor event tells only of its end.
+func (g *Giver) hearOnAir(group fusion.Number) {
+	if st, _ := g.deps.Talks.State(fusion.GroupTalk(group)); st.Talker == 0 && st.Name == speaker {
+		g.noteSignal(st.Burst, group, st.Since)
+	}
+}
+
+// takeUp begins to keep the list of another site's order. g.mu is held.
+func (g *Giver) takeUp(o *order) {
+	o.since = g.deps.Now()
+	g.meetListeners(o)
+	for i, e := range o.roll.Called {
+		o.roll.Called[i].Offline = e.Absent && e.State != state.RollAnswered && g.deps.Offline != nil &&
+			g.deps.Offline(e.Unit)
+	}
+}
+
+// meetListeners completes the list of another site's order. A press counts only from people who have heard its
+// signal here: over a cut or thin link only the message comes. g.mu is held.
+func (g *Giver) meetListeners(o *order) {
+	id := o.snapshot().ID
+	for _, n := range o.groups {
+		for _, burst := range []fusion.ID{signalID(id, n, true), signalID(id, n, false)} {
+			if heard := g.signals[burst]; heard != nil {
+				o.since = heard.began.Add(reactionTime)
+				o.update(func(r *state.RollCall) { r.Called = withListeners(r.Called, heard.listeners) })
+			}
+		}
+	}
+}
+
+// withListeners marks listeners as present, and adds those who aren't members, such as radio systems.
+func withListeners(list, listeners []state.RollEntry) []state.RollEntry {
+	for _, e := range listeners {
+		if i := slices.IndexFunc(list, e.Same); i >= 0 {
+			list[i].Absent = false
+		} else if len(list) < state.MaxRolled {
+			list = append(list, e)
+		}
+	}
+	return list
+}

@@ -1,0 +1,189 @@
+package order
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+)
+
+// reactionTime is how long after the beginning of an order a press doesn't count as an answer: it comes from
+// somebody who was about to talk.
+const reactionTime = 700 * time.Millisecond
+
+// storeRetryAfter is the delay before the list is stored again after a failure.
+const storeRetryAfter = time.Second
+
+// order is an order with its list.
+type order struct {
+	groups  []fusion.Number
+	from    string    // the node that kept the list before, if any
+	since   time.Time // from then on, a press is an answer
+	changed chan struct{}
+	tried   chan struct{} // closed after the first attempt to store the list
+	by      switchboard.User
+
+	elsewhere bool // another site gave it
+	// exercise is the order's mark. Its sounds keep it, whatever exercise this site has by then.
+	exercise string
+
+	mu       sync.Mutex
+	roll     state.RollCall
+	recorded bool                                 // the record has the order, though maybe not its latest confirmations
+	refused  bool                                 // the last attempt to store the list has failed
+	reminded map[fusion.Number]time.Time          // when a press counts from units that came later
+	sounding map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
+}
+
+func newOrder(r state.RollCall, groups ...fusion.Number) *order {
+	return &order{
+		roll: r, groups: groups, changed: make(chan struct{}, 1), tried: make(chan struct{}),
+		elsewhere: r.Site != 0, exercise: r.Exercise, since: time.UnixMilli(int64(r.Start)).Add(reactionTime),
+		reminded: make(map[fusion.Number]time.Time), sounding: make(map[fusion.Number]context.CancelFunc),
+	}
+}
+
+func (o *order) snapshot() state.RollCall {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	r := o.roll
+	r.Called = slices.Clone(r.Called)
+	return r
+}
+
+func (o *order) update(change func(*state.RollCall)) {
+	o.mu.Lock()
+	change(&o.roll)
+	o.mu.Unlock()
+	jobs.Poke(o.changed)
+}
+
+// confirm marks the entries for which who is true as confirmed.
+func (o *order) confirm(now time.Time, who func(state.RollEntry) bool, how string) {
+	if !slices.ContainsFunc(o.snapshot().Called, func(e state.RollEntry) bool {
+		return e.State != state.RollAnswered && who(e)
+	}) {
+		return
+	}
+	o.update(func(r *state.RollCall) {
+		for i, e := range r.Called {
+			if e.State != state.RollAnswered && who(e) {
+				r.Called[i].State, r.Called[i].At, r.Called[i].How = state.RollAnswered, state.Millis(now.UnixMilli()), how
+			}
+		}
+	})
+}
+
+// storeChanges stores each change of the list, until the order ends or another node keeps the list.
+func (g *Giver) storeChanges(ctx context.Context, o *order) {
+	start := time.UnixMilli(int64(o.roll.Start))
+	confirm := time.NewTimer(start.Add(g.cfg.Confirm).Sub(g.deps.Now()))
+	end := time.NewTimer(start.Add(g.cfg.Open).Sub(g.deps.Now()))
+	defer confirm.Stop()
+	defer end.Stop()
+	retry := time.NewTimer(0)
+	defer retry.Stop()
+	look := time.NewTicker(adoptEvery)
+	defer look.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-confirm.C:
+			o.update(g.unconfirmed)
+			continue
+		case <-end.C:
+			o.update(g.end(state.RollDone))
+			continue
+		case <-look.C:
+			r, _, err := g.deps.Find(o.roll.ID)
+			if err == nil && r.End != 0 {
+				return // another node or site has ended it, or the end of its exercise
+			}
+			o.absorb(r) // so that nobody is reminded who has confirmed at another site
+			continue
+		case <-o.changed:
+		case <-retry.C:
+		}
+		r, news := g.merge(ctx, o)
+		if elsewhere := r.Node != g.cfg.Node; elsewhere && !news {
+			return
+		}
+		err := g.deps.Record(ctx, r, !o.isRecorded())
+		o.noteAttempt(err)
+		if err != nil && fusion.FaultOf(err) == fusion.Conflict {
+			return // it was ended at another node
+		}
+		if err != nil {
+			g.deps.Log.WarnContext(ctx, "who has confirmed an order is not written down yet", "order", r.ID.String(),
+				"error", err)
+			retry.Reset(storeRetryAfter)
+			continue
+		}
+		if r.End != 0 || r.Node != g.cfg.Node {
+			return
+		}
+	}
+}
+
+// merge merges the record's list with this node's, since two nodes may have kept it for a while. A
+// confirmation in either counts, and the node in the record continues. news is true if the record lacks a
+// confirmation.
+func (g *Giver) merge(ctx context.Context, o *order) (r state.RollCall, news bool) {
+	there, is, err := g.deps.Find(o.roll.ID)
+	if err != nil {
+		g.deps.Log.WarnContext(ctx, "what the record says of an order is not known", "order", o.roll.ID.String(),
+			"error", err)
+	}
+	if err != nil || !is {
+		return o.snapshot(), true
+	}
+	news = o.absorb(there)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if there.Node != o.from {
+		o.roll.Node = there.Node
+	}
+	r = o.roll
+	r.Called = slices.Clone(r.Called)
+	return r, news
+}
+
+// absorb copies the confirmations of the record's list, and reports whether that lacks one of ours.
+func (o *order) absorb(there state.RollCall) (news bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for i, e := range o.roll.Called {
+		k := slices.IndexFunc(there.Called, e.Same)
+		switch {
+		case k >= 0 && there.Called[k].State == state.RollAnswered:
+			o.roll.Called[i] = there.Called[k]
+		case e.State == state.RollAnswered:
+			news = true
+		}
+	}
+	return news
+}
+
+// end ends a list. An ended list stays in memory until it is recorded, and keeps its first end.
+func (g *Giver) end(cause state.RollEnd) func(*state.RollCall) {
+	return func(r *state.RollCall) {
+		if r.End == 0 {
+			r.End, r.Cause = state.Millis(g.deps.Now().UnixMilli()), cause
+		}
+	}
+}
+
+// unconfirmed marks everybody who hasn't confirmed in time.
+func (g *Giver) unconfirmed(r *state.RollCall) {
+	for i, e := range r.Called {
+		if e.State == state.RollWaiting {
+			r.Called[i].State, r.Called[i].At = state.RollSilent, state.Millis(g.deps.Now().UnixMilli())
+		}
+	}
+}

@@ -1,0 +1,356 @@
+package order
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+// Talks are the conversations of this node; talk.Exchange implements it.
+type Talks interface {
+	Join(ctx context.Context, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error)
+	State(t fusion.Talk) (talk.State, bool)
+}
+
+// Config configures a Giver.
+type Config struct {
+	Node    string
+	Confirm time.Duration // then everybody who hasn't confirmed is marked [1 min]
+	Open    time.Duration // how long confirmations count [30 min]
+}
+
+// Deps are the dependencies of a Giver.
+type Deps struct {
+	Talks   Talks
+	Joined  func(group fusion.Number) []fusion.Number // all groups of its conversation, including itself
+	Members func(group fusion.Number) []fusion.Number // its members, present or not
+	Record  func(ctx context.Context, r state.RollCall, first bool) error
+	// Write posts a message that must be signed for, once for each ID.
+	Write func(ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, text string) error
+	// Past returns the site's latest roll-calls.
+	Past func() ([]state.RollCall, error)
+	// Find returns one of them.
+	Find func(fusion.ID) (r state.RollCall, there bool, err error)
+	// Orphan reports whether that node has failed and this one keeps its lists.
+	Orphan func(node string) bool
+	// Offline reports whether a unit has an account, but no connected page. It may be nil.
+	Offline func(unit fusion.Number) bool
+	// AtPage reports whether a unit has a console or a phone's page open. It may be nil.
+	AtPage func(unit fusion.Number) bool
+	// Exercise returns the name of the exercise that goes on, or "". It may be nil.
+	Exercise func() string
+	NewID    func() fusion.ID
+	Now      func() time.Time
+	Log      *slog.Logger
+}
+
+// Giver gives orders at this node. It is safe for concurrent use.
+type Giver struct {
+	cfg  Config
+	deps Deps
+
+	past     []state.RollCall // the record's lists at pastRead; only Run uses both
+	pastRead time.Time
+
+	mu      sync.Mutex
+	ctx     context.Context // of Run; nil if it isn't running
+	orders  map[fusion.ID]*order
+	backlog []*order // before Run, those of an earlier Giver; after it, those for the next one
+	running sync.WaitGroup
+	presses chan talk.FloorEvent
+
+	answers []answer // the site's latest, for orders that this node takes over later
+	signals map[fusion.ID]*heardSignal
+	heard   []fusion.ID // the keys of signals, the oldest first
+}
+
+// maxPresses limits the presses that wait to be processed: everybody answers at once.
+const maxPresses = 1024
+
+// New makes a Giver.
+func New(cfg Config, d Deps) *Giver {
+	if cfg.Confirm <= 0 {
+		cfg.Confirm = time.Minute
+	}
+	if cfg.Open <= 0 {
+		cfg.Open = 30 * time.Minute
+	}
+	return &Giver{cfg: cfg, deps: d, orders: make(map[fusion.ID]*order),
+		presses: make(chan talk.FloorEvent, maxPresses),
+		signals: make(map[fusion.ID]*heardSignal)}
+}
+
+// Run makes the Giver work until ctx ends. It continues the orders from before a restart, and those of a
+// failed node if Deps.Orphan says so.
+func (g *Giver) Run(ctx context.Context) error {
+	g.mu.Lock()
+	g.ctx = ctx
+	for _, o := range g.backlog {
+		g.follow(o)
+	}
+	g.backlog = nil
+	g.mu.Unlock()
+	g.adopt(func(node string) bool { return node == g.cfg.Node })
+	look := time.NewTicker(adoptEvery)
+	defer look.Stop()
+	for ctx.Err() == nil {
+		select {
+		case e := <-g.presses:
+			g.pressed(e)
+		case <-look.C:
+			g.adopt(func(node string) bool { return node != g.cfg.Node && g.deps.Orphan(node) })
+		case <-ctx.Done():
+		}
+	}
+	g.mu.Lock()
+	g.ctx = nil
+	g.mu.Unlock()
+	g.running.Wait()
+	return nil
+}
+
+// adoptEvery is how often the Giver looks for orders of failed nodes.
+const adoptEvery = 3 * time.Second
+
+// adopt takes over the open orders of some nodes. Another site's order comes without a node.
+func (g *Giver) adopt(of func(node string) bool) {
+	past, err := g.deps.Past()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if err != nil {
+		g.deps.Log.WarnContext(g.ctx, "orders of before are not followed", "error", err)
+	}
+	for _, r := range past {
+		if r.Order == "" || r.End != 0 || g.orders[r.ID] != nil || !of(r.Node) {
+			continue
+		}
+		groups, _ := g.reach(r.To())
+		o := newOrder(r, groups...)
+		o.from, o.roll.Node, o.recorded = r.Node, g.cfg.Node, true
+		if now := g.deps.Now(); now.Before(o.since) {
+			o.since = now // that node's clock was ahead
+		}
+		if o.elsewhere && r.Node == "" {
+			g.takeUp(o)
+		}
+		o.by = switchboard.User{Name: r.By}
+		g.follow(o)
+	}
+}
+
+// follow keeps an order's list until it ends, and posts its message. g.mu is held.
+func (g *Giver) follow(o *order) {
+	g.orders[o.roll.ID] = o
+	for _, a := range g.answers {
+		o.applyAnswer(a)
+	}
+	ctx := g.ctx
+	open, over := context.WithCancel(ctx)
+	for _, n := range o.groups {
+		g.running.Go(func() { g.remind(open, n, o) })
+	}
+	g.running.Go(func() {
+		defer over()
+		g.storeChanges(ctx, o)
+		g.mu.Lock()
+		if delete(g.orders, o.roll.ID); ctx.Err() != nil {
+			g.backlog = append(g.backlog, o)
+		}
+		g.mu.Unlock()
+	})
+	if r := o.snapshot(); r.Message.IsZero() && r.End == 0 {
+		g.running.Go(func() {
+			for g.postMessage(ctx, o) {
+				if !jobs.Pause(open, storeRetryAfter) || o.snapshot().End != 0 {
+					return
+				}
+			}
+		})
+	}
+}
+
+// Give gives an order to groups, and to all groups patched to them, in a user's name. It returns when the
+// signal has begun. The same ID is the same order, also at another node or after its end: it doesn't sound
+// again unless its signal broke off.
+func (g *Giver) Give(ctx context.Context, id fusion.ID, by switchboard.User, to []fusion.Number, text string) (state.RollCall, error) {
+	if r, was := g.findGiven(ctx, id); was {
+		return r, nil
+	}
+	if len(to) == 0 {
+		return state.RollCall{}, fusion.E(fusion.BadRequest, "group_missing", "an order names at least one group")
+	}
+	groups, each := g.reach(to)
+	called := g.present(groups, by.Unit)
+	called = append(called, g.absent(groups, by.Unit, called)...)
+	r := state.RollCall{ID: id, Group: to[0], Lines: 1, By: by.Name, Node: g.cfg.Node,
+		Start: state.Millis(g.deps.Now().UnixMilli()), Order: text, Called: called}
+	if len(to) > 1 {
+		r.Groups = to
+	}
+	if text == "" {
+		return r, fusion.E(fusion.BadRequest, "empty_order", "an order has a text")
+	}
+	if len(r.Called) == 0 {
+		return r, fusion.E(fusion.Conflict, "nobody_there", "nobody but you is in the group, or belongs to it")
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if o := g.orders[id]; o != nil {
+		return o.snapshot(), nil
+	}
+	if g.ctx == nil {
+		return r, fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
+	}
+	o := newOrder(r, groups...)
+	if g.deps.Exercise != nil {
+		o.exercise = g.deps.Exercise()
+	}
+	if err := g.signal(each, o); err != nil {
+		return r, err
+	}
+	o.by = by
+	g.follow(o)
+	return o.snapshot(), nil
+}
+
+// reach returns all groups that get an order, and one named group for each conversation among them.
+func (g *Giver) reach(to []fusion.Number) (all, each []fusion.Number) {
+	for _, n := range to {
+		if !slices.Contains(all, n) {
+			all, each = append(all, g.deps.Joined(n)...), append(each, n)
+		}
+	}
+	return all, each
+}
+
+// findGiven finds an order that was given before, at any node. If the record can't tell, the order is given
+// again: twice is better than not at all.
+func (g *Giver) findGiven(ctx context.Context, id fusion.ID) (state.RollCall, bool) {
+	g.mu.Lock()
+	o := g.orders[id]
+	g.mu.Unlock()
+	if o != nil {
+		return o.snapshot(), true
+	}
+	r, there, err := g.deps.Find(id)
+	if err != nil {
+		g.deps.Log.WarnContext(ctx, "whether an order was given before is not known", "order", id.String(),
+			"error", err)
+	}
+	return r, there && err == nil && r.Order != ""
+}
+
+// present lists everybody in the conversation, except the person who gives the order: people by their units,
+// a radio system by its net.
+func (g *Giver) present(groups []fusion.Number, by fusion.Number) (list []state.RollEntry) {
+	for _, n := range groups {
+		st, _ := g.deps.Talks.State(fusion.GroupTalk(n))
+		for _, s := range st.Seats {
+			e := state.RollEntry{Unit: s.Unit, State: state.RollWaiting}
+			if s.Unit == 0 || s.Net != "" {
+				e.Name, e.Net = s.Name, s.Net
+			}
+			known := slices.ContainsFunc(list, e.Same)
+			if s.Unit != 0 && s.Unit == by || s.Unit == 0 && (s.Name == speaker || s.Name == reminder) || known || len(list) == state.MaxRolled {
+				continue
+			}
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// absent lists the members who aren't in the conversation, except the person who gives the order.
+func (g *Giver) absent(groups []fusion.Number, by fusion.Number, there []state.RollEntry) (list []state.RollEntry) {
+	for _, n := range groups {
+		for _, u := range g.deps.Members(n) {
+			known := slices.ContainsFunc(slices.Concat(there, list), func(x state.RollEntry) bool { return x.Unit == u })
+			if u != by && !known && len(there)+len(list) < state.MaxRolled {
+				list = append(list, state.RollEntry{Unit: u, State: state.RollWaiting, Absent: true})
+			}
+		}
+	}
+	return list
+}
+
+// postMessage posts the order as a message. The message's ID follows from the order's, so that there is only
+// one, whichever node writes it. It reports whether to try again: the disk may get room, or the site a
+// quorum.
+func (g *Giver) postMessage(ctx context.Context, o *order) (retry bool) {
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	defer cancel()
+	id := state.OrderMessageID(o.roll.ID)
+	if err := g.deps.Write(ctx, id, o.by, o.groups, o.roll.Order); err != nil {
+		if !o.snapshot().Unwritten {
+			g.deps.Log.WarnContext(ctx, "an order goes by voice only", "order", o.roll.ID.String(), "error", err)
+			o.update(func(r *state.RollCall) { r.Unwritten = true })
+		}
+		return ctx.Err() != nil || slices.Contains([]fusion.Fault{fusion.Full, fusion.CutOff, fusion.Busy}, fusion.FaultOf(err))
+	}
+	o.update(func(r *state.RollCall) { r.Message, r.Unwritten = id, false })
+	return false
+}
+
+// Stop ends an order at any node: later confirmations don't count.
+func (g *Giver) Stop(id fusion.ID) error {
+	err := g.change(id, g.end(state.RollStopped))
+	if err != nil && fusion.FaultOf(err) == fusion.Conflict {
+		return nil // it is over already
+	}
+	return err
+}
+
+// Reached records that a user has spoken with somebody on the list, who thus has confirmed. who identifies a
+// person by the unit, and a radio system by its name and net.
+func (g *Giver) Reached(id fusion.ID, by switchboard.User, who state.RollEntry) error {
+	known := false
+	err := g.change(id, func(r *state.RollCall) {
+		for i, e := range r.Called {
+			if e.Same(who) {
+				known = true
+				if e.State != state.RollAnswered {
+					r.Called[i].State, r.Called[i].At = state.RollAnswered, state.Millis(g.deps.Now().UnixMilli())
+					r.Called[i].How = state.RollByWord + by.Name
+				}
+			}
+		}
+	})
+	if err == nil && !known {
+		return fusion.E(fusion.NotFound, "not_on_the_list", "the order was not for them")
+	}
+	return err
+}
+
+// change changes the list of an open order, at any node.
+func (g *Giver) change(id fusion.ID, f func(*state.RollCall)) error {
+	g.mu.Lock()
+	o, ctx := g.orders[id], g.ctx
+	g.mu.Unlock()
+	if o != nil {
+		o.update(f)
+		return nil
+	}
+	r, there, err := g.deps.Find(id)
+	if err != nil {
+		return err
+	}
+	if !there || r.Order == "" {
+		return fusion.E(fusion.NotFound, "order_unknown", "there is no such order")
+	}
+	if r.End != 0 {
+		return fusion.E(fusion.Conflict, "roll_call_over", "the order has ended")
+	}
+	if ctx == nil {
+		return fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
+	}
+	f(&r)
+	return g.deps.Record(ctx, r, false)
+}

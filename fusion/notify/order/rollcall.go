@@ -1,0 +1,185 @@
+package order
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+)
+
+// Switchboard makes the calls of a roll-call, so each has its own call record.
+type Switchboard interface {
+	Place(by switchboard.User, p switchboard.CallRequest) (switchboard.Call, error)
+	Hang(ctx context.Context, id fusion.ID, by switchboard.User) error
+	// Subscribe calls f for each change of a call. f doesn't block.
+	Subscribe(f func(switchboard.Call)) (cancel func())
+}
+
+// RollCallConfig configures a RollCaller.
+type RollCallConfig struct {
+	Node   string
+	Report time.Duration // how long somebody who answers may speak in the group [10 s]
+	Tries  int           // maximum number of calls to each unit [2]
+}
+
+// RollCallDeps are what a RollCaller needs.
+type RollCallDeps struct {
+	Switchboard Switchboard
+	// Record writes a roll-call to the record. The first time, the command has the roll-call's own ID.
+	Record func(ctx context.Context, r state.RollCall, first bool) error
+	// Open returns the site's latest roll-calls.
+	Open  func() ([]state.RollCall, error)
+	NewID func() fusion.ID
+	Now   func() time.Time
+	Log   *slog.Logger
+}
+
+// RollCaller runs the roll-calls (点名) of a node: it calls a list of units, several at a time, and records who
+// answered. A unit that answers joins a talk group and has some seconds to report there. Units that don't answer
+// are called once more at the end. It is safe for concurrent use.
+//
+//   - There are never more calls at a time than the roll-call has lines.
+//   - A unit counts as present only if its call was answered, and then stays present.
+//   - Every roll-call ends: it is completed, stopped by a dispatcher, or interrupted. A node that crashed
+//     marks its own as interrupted when it is back.
+type RollCaller struct {
+	cfg  RollCallConfig
+	deps RollCallDeps
+
+	mu     sync.Mutex      // held while a new roll-call is recorded, which may take long
+	ctx    context.Context // set by Run
+	rounds map[fusion.ID]*round
+	ending sync.WaitGroup
+
+	// callsMu is never held for long, since it delays the switchboard's reports about all calls.
+	callsMu sync.Mutex
+	calls   map[fusion.ID]chan switchboard.Status // the calls that a roll-call waits for
+}
+
+// NewRollCaller makes a RollCaller.
+func NewRollCaller(cfg RollCallConfig, d RollCallDeps) *RollCaller {
+	if cfg.Report <= 0 {
+		cfg.Report = 10 * time.Second
+	}
+	if cfg.Tries <= 0 {
+		cfg.Tries = 2
+	}
+	return &RollCaller{cfg: cfg, deps: d, rounds: make(map[fusion.ID]*round),
+		calls: make(map[fusion.ID]chan switchboard.Status)}
+}
+
+// Run allows roll-calls until ctx ends, which interrupts those in progress.
+func (c *RollCaller) Run(ctx context.Context) error {
+	cancel := c.deps.Switchboard.Subscribe(c.follow)
+	defer cancel()
+	c.mu.Lock()
+	c.ctx = ctx
+	c.mu.Unlock()
+	c.endOld(ctx)
+	<-ctx.Done()
+	c.mu.Lock()
+	c.ctx = nil
+	c.mu.Unlock()
+	c.ending.Wait()
+	return nil
+}
+
+// endOld ends the roll-calls that were in progress when this node crashed.
+func (c *RollCaller) endOld(ctx context.Context) {
+	all, err := c.deps.Open()
+	for _, r := range all {
+		if r.End != 0 || r.Node != c.cfg.Node || r.Order != "" || err != nil {
+			continue
+		}
+		r.End, r.Cause = c.now(), state.RollBroken
+		for i, e := range r.Called {
+			if e.State == state.RollCalling {
+				r.Called[i].State = state.RollWaiting
+			}
+		}
+		err = c.deps.Record(ctx, r, false)
+	}
+	if err != nil {
+		c.deps.Log.WarnContext(ctx, "roll-calls of before the restart are not ended", "error", err)
+	}
+}
+
+func (c *RollCaller) now() state.Millis { return state.Millis(c.deps.Now().UnixMilli()) }
+
+// Start begins a roll-call with a given ID, and returns it as recorded. If it runs already, Start returns its
+// present state.
+func (c *RollCaller) Start(ctx context.Context, id fusion.ID, by switchboard.User, group fusion.Number, units []fusion.Number, lines int) (state.RollCall, error) {
+	r := state.RollCall{ID: id, Group: group, Lines: lines, By: by.Name, Node: c.cfg.Node, Start: c.now()}
+	for _, u := range slices.Compact(slices.Sorted(slices.Values(units))) {
+		r.Called = append(r.Called, state.RollEntry{Unit: u, State: state.RollWaiting})
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if x := c.rounds[id]; x != nil {
+		return x.snapshot(), nil
+	}
+	if c.ctx == nil {
+		return r, fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
+	}
+	if len(c.rounds) > 0 {
+		return r, fusion.E(fusion.Busy, "roll_call_under_way", "a roll-call is under way at this node")
+	}
+	if err := c.deps.Record(ctx, r, true); err != nil {
+		return r, err
+	}
+	running, stop := context.WithCancel(c.ctx)
+	x := &round{caller: c, by: by, stop: stop, roll: r, changed: make(chan struct{}, 1)}
+	c.rounds[id] = x
+	c.ending.Go(func() {
+		x.run(running)
+		stop()
+		c.mu.Lock()
+		delete(c.rounds, id)
+		c.mu.Unlock()
+	})
+	return x.snapshot(), nil
+}
+
+// Stop ends a roll-call of this node early.
+func (c *RollCaller) Stop(id fusion.ID) error {
+	c.mu.Lock()
+	x := c.rounds[id]
+	c.mu.Unlock()
+	if x == nil {
+		return fusion.E(fusion.NotFound, "roll_call_unknown", "no such roll-call is under way at this node")
+	}
+	x.end(state.RollStopped)
+	x.stop()
+	return nil
+}
+
+// follow passes a call's status to the roll-call that waits for it.
+func (c *RollCaller) follow(x switchboard.Call) {
+	c.callsMu.Lock()
+	defer c.callsMu.Unlock()
+	if to := c.calls[x.ID]; to != nil {
+		select {
+		case to <- x.Status:
+		default: // the channel has room for more changes than a call has
+		}
+	}
+}
+
+func (c *RollCaller) await(id fusion.ID) <-chan switchboard.Status {
+	c.callsMu.Lock()
+	defer c.callsMu.Unlock()
+	to := make(chan switchboard.Status, 64)
+	c.calls[id] = to
+	return to
+}
+
+func (c *RollCaller) forget(id fusion.ID) {
+	c.callsMu.Lock()
+	defer c.callsMu.Unlock()
+	delete(c.calls, id)
+}

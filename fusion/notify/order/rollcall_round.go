@@ -1,0 +1,180 @@
+package order
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+)
+
+// round is a roll-call in progress.
+type round struct {
+	caller  *RollCaller
+	by      switchboard.User
+	stop    context.CancelFunc
+	changed chan struct{}
+
+	mu   sync.Mutex
+	roll state.RollCall
+}
+
+// snapshot returns a copy of the present state.
+func (x *round) snapshot() state.RollCall {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	r := x.roll
+	r.Called = slices.Clone(r.Called)
+	return r
+}
+
+func (x *round) change(f func(*state.RollCall)) {
+	x.mu.Lock()
+	f(&x.roll)
+	x.mu.Unlock()
+	jobs.Poke(x.changed)
+}
+
+// end sets the reason for the end. Only the first reason counts.
+func (x *round) end(why state.RollEnd) {
+	x.change(func(r *state.RollCall) {
+		r.Cause = cmp.Or(r.Cause, why)
+	})
+}
+
+const (
+	stopGrace   = 5 * time.Second // for recording the end when the node stops
+	recordAgain = time.Second
+)
+
+// run calls all units, and then again those that didn't answer.
+func (x *round) run(ctx context.Context) {
+	over := make(chan struct{})
+	var recording sync.WaitGroup
+	recording.Go(func() { x.record(ctx, over) })
+	for try := 0; try < x.caller.cfg.Tries && ctx.Err() == nil; try++ {
+		x.callAll(ctx)
+	}
+	if ctx.Err() == nil {
+		x.end(state.RollDone)
+	}
+	x.end(state.RollBroken)
+	close(over)
+	recording.Wait()
+}
+
+// callAll calls the units that haven't answered, as many at a time as there are lines.
+func (x *round) callAll(ctx context.Context) {
+	todo := make(chan int)
+	var calling sync.WaitGroup
+	for range x.roll.Lines {
+		calling.Go(func() {
+			for i := range todo {
+				x.call(ctx, i)
+			}
+		})
+	}
+	for i, e := range x.snapshot().Called {
+		if e.State == state.RollAnswered {
+			continue
+		}
+		select {
+		case todo <- i:
+		case <-ctx.Done():
+		}
+	}
+	close(todo)
+	calling.Wait()
+}
+
+func (x *round) note(i int, s state.RollState, f func(*state.RollEntry)) {
+	at := x.caller.now()
+	x.change(func(r *state.RollCall) {
+		e := &r.Called[i]
+		e.State, e.At = s, at
+		if f != nil {
+			f(e)
+		}
+	})
+}
+
+// call calls one unit, gives it time to report, and hangs up.
+func (x *round) call(ctx context.Context, i int) {
+	id, was := x.caller.deps.NewID(), x.snapshot().Called[i]
+	told := x.caller.await(id)
+	defer x.caller.forget(id)
+	x.note(i, state.RollCalling, func(e *state.RollEntry) { e.Tries, e.Call = e.Tries+1, id })
+	if _, err := x.caller.deps.Switchboard.Place(x.by,
+		switchboard.CallRequest{ID: id, To: was.Unit, Group: x.snapshot().Group}); err != nil {
+		x.caller.deps.Log.InfoContext(ctx, "a unit of a roll-call cannot be called", "unit", was.Unit.String(),
+			"error", err)
+		x.note(i, state.RollSilent, nil)
+		return
+	}
+	hang := func() {
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopGrace)
+		defer cancel()
+		_ = x.caller.deps.Switchboard.Hang(last, id, x.by) // the call may have ended already
+	}
+	var report <-chan time.Time
+	for {
+		select {
+		case s := <-told:
+			switch {
+			case s == switchboard.StatusEnded:
+				if report == nil {
+					x.note(i, state.RollSilent, nil)
+				}
+				return
+			case (s == switchboard.StatusAnswered || s == switchboard.StatusInGroup) && report == nil:
+				x.note(i, state.RollAnswered, nil)
+				t := time.NewTimer(x.caller.cfg.Report)
+				defer t.Stop()
+				report = t.C
+			}
+		case <-report:
+			hang()
+			return
+		case <-ctx.Done():
+			hang()
+			if report == nil {
+				x.note(i, state.RollWaiting, nil)
+			}
+			return
+		}
+	}
+}
+
+// record records every change, and finally the end.
+func (x *round) record(ctx context.Context, over <-chan struct{}) {
+	for ended := false; !ended; {
+		select {
+		case <-x.changed:
+		case <-over:
+			ended = true
+			x.change(func(r *state.RollCall) { r.End = x.caller.now() })
+		}
+		x.write(context.WithoutCancel(ctx), ended)
+	}
+}
+
+// write records the present state. A change that can't be recorded is written with the next one. The end is
+// tried again until it succeeds or the time is over.
+func (x *round) write(ctx context.Context, ended bool) {
+	ctx, cancel := context.WithTimeout(ctx, stopGrace)
+	defer cancel()
+	for {
+		err := x.caller.deps.Record(ctx, x.snapshot(), false)
+		if err == nil || !ended {
+			return
+		}
+		if !jobs.Pause(ctx, recordAgain) {
+			x.caller.deps.Log.Error("the end of a roll-call is not recorded", "error", err)
+			return
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package order
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// A phone's page shows one order at a time, so a press there confirms only that one.
+
+const (
+	// samePress covers the events of one press, and another node that has recorded it already.
+	samePress = time.Second
+	// readPastEvery limits the reading of other nodes' lists while everybody answers at once.
+	readPastEvery = 250 * time.Millisecond
+)
+
+// onScreen returns the order that a unit's page showed at a press in a group, or zero. Only Run calls it.
+func (g *Giver) onScreen(unit, group fusion.Number, at time.Time) fusion.ID {
+	if g.deps.AtPage == nil || !g.deps.AtPage(unit) {
+		return fusion.ID{}
+	}
+	shown := slices.DeleteFunc(g.latestLists(at), func(r state.RollCall) bool {
+		age := at.Sub(time.UnixMilli(int64(r.Start)))
+		if r.Order == "" || age < reactionTime || age > g.cfg.Open || !waitsFor(r, unit, at) {
+			return true
+		}
+		groups, _ := g.reach(r.To())
+		return !slices.Contains(groups, group)
+	})
+	if len(shown) == 0 {
+		return fusion.ID{}
+	}
+	return slices.MinFunc(shown, realThenNewest).ID
+}
+
+// latestLists returns the site's latest lists. This node's own are newer than the record's copies of them.
+func (g *Giver) latestLists(now time.Time) []state.RollCall {
+	if now.Sub(g.pastRead).Abs() >= readPastEvery {
+		g.past, _ = g.deps.Past() // adopt logs a failure
+		g.pastRead = now
+	}
+	lists := slices.Clone(g.past)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for id, o := range g.orders {
+		if i := slices.IndexFunc(lists, func(r state.RollCall) bool { return r.ID == id }); i >= 0 {
+			lists[i].Called = o.snapshot().Called
+		} else {
+			lists = append(lists, o.snapshot())
+		}
+	}
+	return lists
+}
+
+// waitsFor reports whether a list lacked a unit's confirmation before a press.
+func waitsFor(r state.RollCall, unit fusion.Number, press time.Time) bool {
+	return slices.ContainsFunc(r.Called, func(e state.RollEntry) bool {
+		justNow := press.Sub(time.UnixMilli(int64(e.At))) < samePress
+		return e.Unit == unit && e.Net == "" && (e.State != state.RollAnswered || justNow)
+	})
+}
+
+// realThenNewest is the order in which the page shows orders.
+func realThenNewest(a, b state.RollCall) int {
+	return cmp.Or(cmp.Compare(min(len(a.Exercise), 1), min(len(b.Exercise), 1)), cmp.Compare(b.Start, a.Start))
+}

@@ -1,0 +1,47 @@
+package order_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+// atPage is the one unit whose page is open.
+const atPage fusion.Number = 10077
+
+func TestAPressAtAPageConfirmsOnlyTheOrderOnItsScreen(t *testing.T) {
+	for _, secondNode := range []string{"a", "b"} {
+		bubble.Test(t, func(t *testing.T) {
+			n := newNodes(t)
+			defer n.end()
+			_, page := n.sit(t, group, talk.JoinOptions{}, atPage)
+			_, telephone := n.sit(t, group, talk.JoinOptions{}, 10002)
+			first, second := fusion.ID{1}, fusion.ID{2}
+			for i, node := range []string{"a", secondNode} {
+				_, err := n.givers[node].Give(t.Context(), fusion.ID{byte(i + 1)}, switchboard.User{Name: "chief"}, []fusion.Number{group}, "撤离")
+				if err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(5 * time.Second)
+			}
+			press := func(s talk.Seat, want ...int) {
+				t.Helper()
+				s.Request(talk.Request{ID: n.id(), Ordinary: true})
+				time.Sleep(time.Second)
+				s.Release()
+				time.Sleep(2 * time.Second)
+				if got := []int{n.list(first).Answered(), n.list(second).Answered()}; !slices.Equal(got, want) {
+					t.Errorf("second order at node %s: %v have confirmed, want %v", secondNode, got, want)
+				}
+			}
+			press(page, 0, 1)
+			press(page, 1, 1)
+			press(telephone, 2, 2) // it shows no text, and has heard both signals
+		})
+	}
+}

@@ -1,0 +1,157 @@
+package order
+
+import (
+	"context"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/voice"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/fusion/voice/tone"
+)
+
+const (
+	signalFor    = 3 * time.Second
+	floorTimeout = 5 * time.Second // after that, an emergency outranks the signal, and only the message is left
+	// The speakers' names on every display. They also tell the nodes a reminder from the signal.
+	speaker  = "撤离信号"
+	reminder = "撤离提醒"
+)
+
+// pattern is the signal: two alternating tones that pass every vocoder, and that nothing else on the air
+// sounds like.
+func pattern() tone.Pattern {
+	const loud = -6 // dBm0
+	return tone.Pattern{Repeat: true, Parts: []tone.Part{
+		{Hz: [2]float64{950}, Level: loud, For: 250 * time.Millisecond},
+		{Hz: [2]float64{650}, Level: loud, For: 250 * time.Millisecond},
+	}}
+}
+
+// signalLeg is the leg that plays the signal. It hears nothing. It belongs to no unit, so its emergency ends with
+// it, and nobody takes it for the voice of the person who gave the order.
+type signalLeg struct{ indications chan talk.Indication }
+
+func (m *signalLeg) Unit() fusion.Number                   { return 0 }
+func (m *signalLeg) Format() codec.Params                  { return codec.Params{ID: codec.Opus} }
+func (m *signalLeg) Outlet() voice.Outlet                  { return m }
+func (m *signalLeg) SingleStream() bool                    { return true }
+func (m *signalLeg) Begin(voice.Info) (int, bool)          { return 0, false }
+func (m *signalLeg) End(voice.Info, int)                   {}
+func (m *signalLeg) Deliver(*voice.Packet, []voice.Target) {}
+
+// Indicate implements talk.Leg.
+func (m *signalLeg) Indicate(i talk.Indication) {
+	select {
+	case m.indications <- i:
+	default: // only the answer to its request matters, which is among the first
+	}
+}
+
+// signal plays the signal in each conversation, or in none if one of them is unknown. g.mu is held.
+func (g *Giver) signal(groups []fusion.Number, o *order) error {
+	mouths, seats := make([]*signalLeg, len(groups)), make([]talk.Seat, 0, len(groups))
+	for i, n := range groups {
+		mouths[i] = &signalLeg{indications: make(chan talk.Indication, 16)}
+		seat, err := g.deps.Talks.Join(g.ctx, fusion.GroupTalk(n), mouths[i], talk.JoinOptions{
+			Name: speaker, Via: "console", MayTalk: true, MayEmergency: true, Dispatcher: true, Mark: &o.exercise,
+		})
+		if err != nil {
+			for _, s := range seats {
+				s.Leave()
+			}
+			return err
+		}
+		seats = append(seats, seat)
+	}
+	for i, n := range groups {
+		g.signalIn(n, o, mouths[i], seats[i])
+	}
+	return nil
+}
+
+// signalIn plays the signal in one conversation. If it fails, the order's list says so.
+func (g *Giver) signalIn(group fusion.Number, o *order, m *signalLeg, seat talk.Seat) {
+	ctx, id := g.ctx, signalID(o.roll.ID, group, group == o.roll.Group)
+	heard := g.signals[id]
+	g.running.Go(func() {
+		defer seat.Leave()
+		if heard != nil {
+			if awaitSignalEnd(ctx, heard.over) {
+				return
+			}
+			id = id.Derive("again")
+		}
+		seat.Request(talk.Request{ID: id, Precedence: fusion.FlashOverride, Emergency: true})
+		if !m.granted(ctx, id, floorTimeout) {
+			g.deps.Log.WarnContext(ctx, "the signal of an order does not get the floor", "group", group.String())
+			o.update(func(r *state.RollCall) { r.Unheard = true })
+			return
+		}
+		if err := sound(ctx, seat, signalFor); err != nil {
+			g.deps.Log.ErrorContext(ctx, "the signal of an order broke off", "error", err)
+			o.update(func(r *state.RollCall) { r.Unheard = true })
+		}
+		seat.Release()
+	})
+}
+
+// awaitSignalEnd waits for the end of a signal that another node plays. If the end doesn't come in time, the
+// signal broke off with its node.
+func awaitSignalEnd(ctx context.Context, heard <-chan struct{}) bool {
+	timer := time.NewTimer(signalFor + time.Second)
+	defer timer.Stop()
+	select {
+	case <-heard:
+		return true
+	case <-ctx.Done():
+		return true
+	case <-timer.C:
+		return false
+	}
+}
+
+func (m *signalLeg) granted(ctx context.Context, id fusion.ID, in time.Duration) bool {
+	timer := time.NewTimer(in)
+	defer timer.Stop()
+	for {
+		select {
+		case i := <-m.indications:
+			if i.Kind == talk.Granted && i.Request == id {
+				return true
+			}
+		case <-timer.C:
+			return false
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+func sound(ctx context.Context, seat talk.Seat, length time.Duration) error {
+	enc, err := codec.NewEncoder(codec.Params{ID: codec.Opus, Bitrate: 24_000})
+	if err != nil {
+		return err
+	}
+	gen, pcm := tone.NewGenerator(pattern()), make([]int16, codec.FrameSamples)
+	tick := time.NewTicker(voice.FrameTime)
+	defer tick.Stop()
+	p := voice.Packet{Codec: codec.Opus, Marker: true}
+	for range int(length / voice.FrameTime) {
+		gen.Read(pcm)
+		if p.Payload, err = enc.Encode(p.Payload[:0], pcm); err != nil {
+			return err
+		}
+		p.Arrived = time.Now()
+		seat.Push(&p)
+		p.Marker, p.Seq, p.Time = false, p.Seq+1, p.Time+codec.Opus.Ticks(voice.FrameTime)
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}

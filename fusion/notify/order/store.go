@@ -1,0 +1,91 @@
+package order
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+)
+
+// Store keeps orders and roll-calls in the site's record. Its methods are for Deps.
+type Store struct {
+	Record interface {
+		state.Record
+		WriteAs(ctx context.Context, t command.Type, id fusion.ID, by, from string, payload any) error
+	}
+	NewID func() fusion.ID
+	Log   *slog.Logger
+}
+
+// Joined returns the groups that are patched with a group, including itself.
+func (s Store) Joined(group fusion.Number) []fusion.Number {
+	patches, _ := state.Look(s.Record, (*state.View).Patches)
+	for _, p := range patches {
+		if slices.Contains(p.Groups, group) {
+			return p.Groups
+		}
+	}
+	return []fusion.Number{group}
+}
+
+// Write posts an order as a flash message that must be signed for.
+func (s Store) Write(ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, text string) error {
+	if by.Unit == 0 { // the node that knew the unit is lost
+		u, _ := state.Find(s.Record, (*state.View).User, by.Name)
+		by.Unit = u.Unit
+	}
+	m := state.Message{From: by.Unit, Position: by.Position, To: groups, Text: text, Precedence: fusion.Flash, Sign: true}
+	return s.Record.WriteAs(ctx, command.MessagePost, id, by.Name, "", m)
+}
+
+// Members returns a group's members whose units aren't revoked.
+func (s Store) Members(group fusion.Number) []fusion.Number {
+	units, err := state.Look(s.Record, func(v *state.View) (list []fusion.Number, _ error) {
+		members, err := v.Members(group)
+		for _, m := range members {
+			// If in doubt, list the unit: nobody may be forgotten.
+			if u, err := v.Unit(m.Unit); err != nil || !u.Revoked {
+				list = append(list, m.Unit)
+			}
+		}
+		return list, err
+	})
+	if err != nil {
+		s.Log.Error("who belongs to a group cannot be read: who is absent is missing from an order's list", "group", group.String())
+	}
+	return units
+}
+
+// HasAccount reports whether somebody can log in as a unit.
+func (s Store) HasAccount(unit fusion.Number) bool {
+	users, _ := state.Find(s.Record, (*state.View).UsersOf, unit)
+	return len(users) > 0
+}
+
+// rollsKept is how many recent roll-calls are searched for those that a node left open.
+const rollsKept = 50
+
+// Past returns the latest roll-calls.
+func (s Store) Past() ([]state.RollCall, error) {
+	return state.Look(s.Record, func(v *state.View) ([]state.RollCall, error) { return v.RollCalls(rollsKept) })
+}
+
+// Find returns one roll-call.
+func (s Store) Find(id fusion.ID) (r state.RollCall, there bool, err error) {
+	return state.Get(s.Record, (*state.View).RollCall, id)
+}
+
+// Save records a roll-call. first says that it is new.
+func (s Store) Save(ctx context.Context, r state.RollCall, first bool) error {
+	id := s.NewID()
+	if first {
+		id = r.ID
+	}
+	// 0 if unknown: then the form that every node can read.
+	version, _ := state.Look(s.Record, (*state.View).ClusterVersion)
+	return s.Record.WriteAs(ctx, command.RollCallSet, id, r.By, "", r.At(version))
+}

@@ -1,0 +1,8 @@
+// Package silentphone reaches people whose phone page has gone silent, when something urgent comes for them: an order to
+// confirm, an alert in their group, or a flash message. Their telephone rings, and their phone gets a push message
+// if the site has configured that.
+//
+// The leading node does this, from what the record says, so that a new leader continues. Each telephone rings once
+// for one thing: the call's ID follows from both, and the record knows which calls there were. The server
+// (cmd/guantong) runs it.
+package silentphone

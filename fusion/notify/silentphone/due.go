@@ -1,0 +1,156 @@
+package silentphone
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Kind is the kind of an urgent thing.
+type Kind string
+
+// The kinds, the most urgent first.
+const (
+	Order   Kind = "order"
+	Alert   Kind = "alert"
+	Message Kind = "message"
+	Notice  Kind = "notice" // a warning or a call list: package notify pushes it, and calls by its own rules
+)
+
+// Thing is something urgent, with the units that haven't shown that they know of it.
+type Thing struct {
+	ID    fusion.ID
+	Kind  Kind
+	At    state.Millis
+	Text  string
+	From  fusion.Number   // the unit in whose name a telephone rings
+	Group fusion.Number   // a telephone that answers joins it; 0: one of its own groups
+	Units []fusion.Number // unconfirmed
+
+	Exercise string // the exercise that it belongs to
+}
+
+const (
+	maxRollCalls = 50
+	maxMessages  = state.MaxLimit
+)
+
+// due lists what is urgent and came after since, the most urgent and oldest first.
+func due(v *state.View, since state.Millis) (list []Thing, err error) {
+	written := make(map[fusion.ID]bool) // messages that belong to an order
+	for _, find := range []func(*state.View, state.Millis, map[fusion.ID]bool) ([]Thing, error){orders, alerts, messages} {
+		some, err := find(v, since, written)
+		if err != nil {
+			return nil, err
+		}
+		slices.SortStableFunc(some, func(a, b Thing) int { return cmp.Compare(a.At, b.At) })
+		list = append(list, some...)
+	}
+	return list, nil
+}
+
+func orders(v *state.View, since state.Millis, written map[fusion.ID]bool) (list []Thing, err error) {
+	all, err := v.RollCalls(maxRollCalls)
+	for _, r := range all {
+		if written[r.Message] = true; r.Order == "" || r.End != 0 || r.Start < since {
+			continue
+		}
+		x := Thing{ID: r.ID, Kind: Order, At: r.Start, Text: r.Order, Group: r.Group}
+		if m, err := v.Message(r.Message); err == nil {
+			x.Exercise = m.Exercise
+			if r.Site != 0 { // its user is unknown here
+				x.From = m.From
+			}
+		} else if site, err := v.Site(); err == nil { // its message isn't written yet
+			x.Exercise = site.Exercise
+		}
+		if u, err := v.User(r.By); err == nil {
+			x.From = u.Unit
+		}
+		for _, e := range r.Called {
+			if e.Unit != 0 && e.Net == "" && e.State != state.RollAnswered {
+				x.Units = append(x.Units, e.Unit)
+			}
+		}
+		list = append(list, x)
+	}
+	return list, err
+}
+
+func alerts(v *state.View, since state.Millis, _ map[fusion.ID]bool) (list []Thing, err error) {
+	all, err := v.OpenAlerts()
+	for _, a := range all {
+		if a.State != state.AlertRaised || a.Group == 0 || a.Raised < since || err != nil {
+			continue
+		}
+		x := Thing{ID: a.ID, Kind: Alert, At: a.Raised, Text: a.Text, From: a.Unit, Group: a.Group, Exercise: a.Exercise}
+		if x.Units, err = members(v, nil, a.Group); err == nil {
+			list = append(list, x)
+		}
+	}
+	return list, err
+}
+
+func messages(v *state.View, since state.Millis, written map[fusion.ID]bool) (list []Thing, err error) {
+	all, err := v.Messages(state.MessageFilter{Since: since, Limit: maxMessages})
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range all {
+		if m.Precedence > fusion.Flash || m.Expired || written[m.ID] {
+			continue
+		}
+		x := Thing{ID: m.ID, Kind: Message, At: m.At, Text: m.Text, From: m.From, Exercise: m.Exercise}
+		if err := x.address(v, m); err != nil {
+			return nil, err
+		}
+		list = append(list, x)
+	}
+	return list, nil
+}
+
+// address lists the units that a message is for and hasn't reached yet.
+func (x *Thing) address(v *state.View, m state.Message) error {
+	for _, to := range m.To {
+		kind, err := v.KindOf(to)
+		if err != nil {
+			return err
+		}
+		switch kind {
+		case "unit":
+			x.Units = append(x.Units, to)
+		case "group":
+			x.Group = cmp.Or(x.Group, to)
+			if x.Units, err = members(v, x.Units, to); err != nil {
+				return err
+			}
+		}
+	}
+	receipts, err := v.Receipts(m.ID)
+	if err != nil {
+		return err
+	}
+	x.Units = slices.DeleteFunc(x.Units, func(n fusion.Number) bool {
+		return slices.ContainsFunc(receipts, func(r state.Receipt) bool { return r.Recipient == n && r.State >= state.Delivered })
+	})
+	return nil
+}
+
+func members(v *state.View, list []fusion.Number, group fusion.Number) ([]fusion.Number, error) {
+	all, err := v.Members(group)
+	for _, m := range all {
+		if !slices.Contains(list, m.Unit) {
+			list = append(list, m.Unit)
+		}
+	}
+	return list, err
+}
+
+// callID makes the ID of the one call to a unit for a thing. It is the same at every node.
+func callID(thing fusion.ID, unit fusion.Number) fusion.ID {
+	sum := sha256.Sum256(append([]byte("wake "+unit.String()+" "), thing[:]...))
+	return fusion.ID(sum[:16])
+}

@@ -1,0 +1,208 @@
+package silentphone
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+)
+
+// Config configures a Waker. Zero fields take the defaults in brackets.
+type Config struct {
+	// After is how long a page has to answer before the person's telephone rings. [20 s]
+	After time.Duration
+	Until time.Duration // older things ring no telephone [30 min]
+	Lines int           // calls at once; negative: no telephone rings [8]
+	Trunk string        // leads to telephones outside; empty: only extensions ring
+}
+
+// Deps are the dependencies of a Waker.
+type Deps struct {
+	Record     state.Record
+	Leads      func() bool
+	Listening  func(unit fusion.Number) bool // a page of the unit is connected, at any node
+	Registered func(unit fusion.Number) bool // its extension can ring
+	Place      func(switchboard.User, switchboard.CallRequest) (switchboard.Call, error)
+	Call       func(fusion.ID) (switchboard.Call, bool)
+	// Push sends a push message to the unit's phones. It doesn't wait for them. It may be nil.
+	Push func(unit fusion.Number, x Thing)
+	Now  func() time.Time
+	Log  *slog.Logger
+}
+
+// Waker rings the telephones of silent pages.
+type Waker struct {
+	cfg         Config
+	deps        Deps
+	rung        map[fusion.ID]bool // calls of this node that may still be live
+	pushed      map[fusion.ID]state.Millis
+	silentSince map[fusion.Number]time.Time // since when a unit's page is silent
+	leaderSince time.Time                   // since when this node leads
+	failed      string                      // why the last call wasn't possible
+}
+
+// roundEvery is how soon a page that has gone silent is noticed.
+const roundEvery = 5 * time.Second
+
+// New makes a Waker.
+func New(cfg Config, d Deps) *Waker {
+	cfg.After = cmp.Or(cfg.After, 20*time.Second)
+	cfg.Until = cmp.Or(cfg.Until, 30*time.Minute)
+	cfg.Lines = cmp.Or(cfg.Lines, 8)
+	return &Waker{cfg: cfg, deps: d, rung: make(map[fusion.ID]bool), pushed: make(map[fusion.ID]state.Millis),
+		silentSince: make(map[fusion.Number]time.Time)}
+}
+
+// Run works until ctx ends.
+func (w *Waker) Run(ctx context.Context) error {
+	for range jobs.Every(ctx, roundEvery) {
+		w.round()
+	}
+	return nil
+}
+
+// silent is a person to be reached for a thing.
+type silent struct {
+	thing Thing
+	unit  fusion.Number
+	call  switchboard.CallRequest
+	rings bool // there is a telephone, and it hasn't rung for this
+}
+
+// round reaches everybody who is due.
+func (w *Waker) round() {
+	now := w.deps.Now()
+	if !w.deps.Leads() {
+		w.leaderSince = time.Time{}
+		clear(w.silentSince)
+		return
+	}
+	if w.leaderSince.IsZero() {
+		w.leaderSince = now
+	}
+	list, err := state.Look(w.deps.Record, func(v *state.View) ([]silent, error) { return w.find(v, now) })
+	if err != nil {
+		return // the next round reads again
+	}
+	for id := range w.rung {
+		if _, live := w.deps.Call(id); !live {
+			delete(w.rung, id)
+		}
+	}
+	for _, s := range list {
+		w.push(s, now)
+		long := now.Sub(time.UnixMilli(int64(s.thing.At))) >= w.cfg.After &&
+			now.Sub(w.silentSince[s.unit]) >= w.cfg.After
+		if s.rings && long && len(w.rung) < w.cfg.Lines {
+			w.ring(s)
+		}
+	}
+	maps.DeleteFunc(w.pushed, func(_ fusion.ID, at state.Millis) bool { return at < state.MillisOf(now.Add(-w.cfg.Until)) })
+}
+
+// find lists those whose phone's page is silent.
+func (w *Waker) find(v *state.View, now time.Time) (list []silent, err error) {
+	enrolled, err := v.PhoneUnits(state.MillisOf(now))
+	if err != nil || len(enrolled) == 0 {
+		return nil, err
+	}
+	for n := range enrolled {
+		if w.deps.Listening(n) {
+			delete(w.silentSince, n)
+		} else if w.silentSince[n].IsZero() {
+			w.silentSince[n] = now
+		}
+	}
+	things, err := due(v, state.MillisOf(now.Add(-w.cfg.Until)))
+	if err != nil {
+		return nil, err
+	}
+	for _, x := range things {
+		for _, n := range x.Units {
+			if n == x.From || !enrolled[n] || w.deps.Listening(n) {
+				continue
+			}
+			s := silent{thing: x, unit: n}
+			if s.call, s.rings, err = w.telephone(v, x, n); err != nil {
+				return nil, err
+			}
+			list = append(list, s)
+		}
+	}
+	return list, nil
+}
+
+// telephone finds the telephone that rings for a thing, unless it has.
+func (w *Waker) telephone(v *state.View, x Thing, unit fusion.Number) (p switchboard.CallRequest, rings bool, err error) {
+	p = switchboard.CallRequest{ID: callID(x.ID, unit), Group: x.Group, Exercise: x.Exercise, Real: x.Exercise == ""}
+	used, err := v.Used(p.ID)
+	if err != nil || used {
+		return p, false, err
+	}
+	if p.Group == 0 {
+		own, err := v.MembershipsOf(unit)
+		if err != nil || len(own) == 0 {
+			return p, false, err
+		}
+		p.Group = own[0].Group
+	}
+	if w.deps.Registered(unit) {
+		p.To = unit
+		return p, true, nil
+	}
+	c, err := v.Contact(unit)
+	if err != nil || len(c.Mobiles) == 0 || w.cfg.Trunk == "" {
+		return p, false, err
+	}
+	p.Digits, p.Trunk = c.Mobiles[0], w.cfg.Trunk
+	return p, true, nil
+}
+
+// ring calls a telephone. A call that isn't possible now is tried again in the next round.
+func (w *Waker) ring(s silent) {
+	if _, live := w.deps.Call(s.call.ID); live {
+		return
+	}
+	_, err := w.deps.Place(switchboard.User{Name: "system", Unit: s.thing.From}, s.call)
+	if err == nil {
+		w.rung[s.call.ID] = true
+		w.deps.Log.Info("a telephone rings since the person's page is silent", "unit", s.unit.String(),
+			"for", string(s.thing.Kind))
+		return
+	}
+	if why := fusion.ReasonOf(err); why != w.failed {
+		w.failed = why
+		w.deps.Log.Warn("a telephone can't ring for a silent page, trying on", "unit", s.unit.String(), "error", err)
+	}
+}
+
+// push sends a push message once. What came before this node led was pushed by the last leader.
+func (w *Waker) push(s silent, now time.Time) {
+	if w.deps.Push == nil || w.pushed[s.call.ID] != 0 || s.thing.At < state.MillisOf(w.leaderSince.Add(-2*roundEvery)) {
+		return
+	}
+	w.pushed[s.call.ID] = state.MillisOf(now)
+	w.deps.Push(s.unit, s.thing)
+}
+
+// Urgent reports whether an event may call for a person's attention at once.
+func Urgent(e state.Event) bool {
+	switch x := e.Data.(type) {
+	case state.Message:
+		return x.Precedence <= fusion.Flash
+	case state.Concerned:
+		return true
+	case state.Alert:
+		return x.State == state.AlertRaised
+	case state.RollCall:
+		return x.Order != "" && x.End == 0 && slices.ContainsFunc(x.Called, func(r state.RollEntry) bool { return r.State == state.RollWaiting })
+	}
+	return false
+}

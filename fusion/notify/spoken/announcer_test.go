@@ -1,0 +1,69 @@
+package spoken
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+const group fusion.Number = 10001
+
+func (s *site) join(t *testing.T, unit fusion.Number) talk.Seat {
+	l := &line{format: codec.Opus}
+	l.to.Unit = unit
+	return must(s.talks.Join(t.Context(), fusion.GroupTalk(group), l, talk.JoinOptions{Name: unit.String(), MayTalk: true, MayEmergency: true}))
+}
+
+func (s *site) announce(t *testing.T, speech notify.Speech) []fusion.Number {
+	a := Announcer{Talks: s.talks, Voice: newVoice(), Conference: func(fusion.Number) bool { return false }, NewID: s.newID}
+	return must(a.Announce(t.Context(), fusion.ID{}, group, speech))
+}
+
+func TestAnAnnouncementTakesTheFloorByItsPrecedence(t *testing.T) {
+	for level, waits := range map[fusion.Precedence]bool{fusion.Flash: false, fusion.Immediate: true} {
+		bubble.Test(t, func(t *testing.T) {
+			s, began := newSite(t, 0), time.Now()
+			talker, leaves := s.join(t, 10801), s.join(t, 10802)
+			talker.Request(talk.Request{Precedence: fusion.Routine})
+			released := time.AfterFunc(3500*time.Millisecond, talker.Release)
+			defer released.Stop()
+			time.AfterFunc(2*time.Second, leaves.Leave)
+			heard := s.announce(t, notify.Speech{Recording: "1s", Level: level})
+			if waited := time.Since(began) > 5*time.Second; waited != waits || !slices.Equal(heard, []fusion.Number{10801}) {
+				t.Errorf("%s: over after %s, heard by %v", level, time.Since(began), heard)
+			}
+			if got := s.recordings(announcerName); !slices.Equal(got, []time.Duration{2200 * time.Millisecond}) {
+				t.Errorf("%s: recorded %v", level, got)
+			}
+		})
+	}
+}
+
+func TestAnAnnouncementYieldsToAnEmergencyAndBeginsAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t, 0)
+		caller := s.join(t, 10801)
+		time.AfterFunc(500*time.Millisecond, func() { caller.Request(talk.Request{Precedence: fusion.Routine, Emergency: true}) })
+		time.AfterFunc(4*time.Second, caller.Release)
+		s.announce(t, recorded)
+		if got := s.recordings(announcerName); len(got) != 2 || got[0] > time.Second || got[1] != 2200*time.Millisecond {
+			t.Errorf("recorded %v", got)
+		}
+	})
+}
+
+func TestALongAnnouncementKeepsTheTalkLimit(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t, 4*time.Second)
+		s.announce(t, recorded)
+		if got := s.recordings(announcerName); !slices.Equal(got, []time.Duration{2 * time.Second, 1200 * time.Millisecond}) {
+			t.Errorf("recorded %v", got)
+		}
+	})
+}

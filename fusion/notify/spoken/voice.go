@@ -1,0 +1,180 @@
+package spoken
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+	"unicode"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+const (
+	maxSpeech    = 5 * time.Minute
+	maxText      = 600 // characters, which take about three minutes
+	maxRecording = 32 << 20
+	maxKept      = 8
+	makeWithin   = time.Minute
+	failedFor    = 10 * time.Second // a broken program isn't started again for each of a thousand calls
+)
+
+// VoiceDeps are what a Voice needs.
+type VoiceDeps struct {
+	// Program reads UTF-8 on standard input, and writes a WAV file to standard output. It may be empty.
+	Program []string
+	Open    func(ctx context.Context, hash string) (io.ReadSeekCloser, error) // opens a stored file
+	Log     *slog.Logger
+}
+
+// Voice turns texts and recordings into sound. It is safe for concurrent use.
+type Voice struct {
+	deps    VoiceDeps
+	prompts prompts
+	making  chan struct{} // full while a program runs
+	broken  atomic.Bool   // the program's last run has failed
+
+	mu   sync.Mutex
+	kept []sound // the newest last
+}
+
+// sound is the result for one notify.Speech.
+type sound struct {
+	of  source
+	pcm []int16
+	err error
+	at  time.Time
+}
+
+type source struct {
+	text, recording string
+	exercise        bool
+}
+
+// NewVoice makes a Voice.
+func NewVoice(d VoiceDeps) (*Voice, error) {
+	p, err := loadPrompts()
+	return &Voice{deps: d, prompts: p, making: make(chan struct{}, 1)}, err
+}
+
+// sound returns the speech at codec.PCMRate. The caller must not change it.
+func (v *Voice) sound(ctx context.Context, s notify.Speech) ([]int16, error) {
+	of := source{s.Text, s.Recording, s.Exercise != ""}
+	if x, ok := v.find(of); ok {
+		return x.pcm, x.err
+	}
+	select {
+	case v.making <- struct{}{}:
+		defer func() { <-v.making }()
+	case <-ctx.Done():
+		return nil, errStopped
+	}
+	if x, ok := v.find(of); ok { // another call has made it meanwhile
+		return x.pcm, x.err
+	}
+	pcm, err := v.make(ctx, of)
+	if ctx.Err() != nil {
+		return nil, errStopped
+	}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.kept = append(slices.Delete(v.kept, 0, max(0, len(v.kept)+1-maxKept)), sound{of, pcm, err, time.Now()})
+	return pcm, err
+}
+
+var errStopped = fusion.E(fusion.CutOff, "speech_stopped", "it was stopped before anything was said")
+
+func (v *Voice) find(of source) (sound, bool) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	for _, x := range slices.Backward(v.kept) {
+		if x.of == of {
+			return x, x.err == nil || time.Since(x.at) < failedFor
+		}
+	}
+	return sound{}, false
+}
+
+// make prefers the recording, and reads the text if that can't be played.
+func (v *Voice) make(ctx context.Context, of source) (pcm []int16, err error) {
+	ctx, cancel := context.WithTimeout(ctx, makeWithin)
+	defer cancel()
+	if of.recording != "" {
+		if pcm, err = v.recording(ctx, of.recording); err != nil {
+			v.deps.Log.WarnContext(ctx, "a warning's recording can't be played; its text is read instead", "error", err)
+		}
+	}
+	if len(pcm) == 0 {
+		var unread error
+		if pcm, unread = v.read(ctx, of.text); unread != nil {
+			return nil, fusion.E(fusion.Broken, state.NoSpeech, "%v", errors.Join(err, unread))
+		}
+	}
+	return v.marked(pcm, of.exercise), nil
+}
+
+// marked puts 这是演练 around the speech of an exercise.
+func (v *Voice) marked(pcm []int16, exercise bool) []int16 {
+	if exercise {
+		return slices.Concat(v.prompts.exercise, pcm, v.prompts.exercise)
+	}
+	return pcm
+}
+
+func (v *Voice) recording(ctx context.Context, hash string) ([]int16, error) {
+	f, err := v.deps.Open(ctx, hash)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }()
+	file, err := io.ReadAll(io.LimitReader(f, maxRecording))
+	if err != nil {
+		return nil, err
+	}
+	return decode(ctx, file)
+}
+
+func (v *Voice) read(ctx context.Context, text string) ([]int16, error) {
+	switch text = sayable(text); {
+	case len(v.deps.Program) == 0:
+		return nil, errors.New("no speech program is configured; record the warning instead")
+	case text == "":
+		return nil, errors.New("the warning has no text to read")
+	}
+	var pcm []int16
+	file, err := run(ctx, v.deps.Program, []byte(text+"\n"))
+	if err == nil {
+		pcm, err = decode(ctx, file)
+	}
+	if !errors.Is(ctx.Err(), context.Canceled) {
+		v.broken.Store(err != nil)
+	}
+	return pcm, err
+}
+
+// sayable returns one line without what speech programs take for commands: control characters, SSML and
+// phonemes in brackets. A text that is too long ends after its last whole sentence.
+func sayable(text string) string {
+	text = strings.NewReplacer("\r\n", "，", "\n", "，", "<", "小于", ">", "大于").Replace(strings.TrimSpace(text))
+	letters := []rune(strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || strings.ContainsRune("[]【】", r) {
+			return ' '
+		}
+		return r
+	}, text))
+	if len(letters) > maxText {
+		end := maxText
+		for end > maxText/2 && !strings.ContainsRune("。！？；", letters[end-1]) {
+			end--
+		}
+		letters = append(letters[:end], []rune("其余内容请查看文字预警。")...)
+	}
+	return strings.TrimSpace(string(letters))
+}

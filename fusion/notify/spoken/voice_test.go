@@ -1,0 +1,83 @@
+package spoken
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/testbed/check/needs"
+)
+
+func TestTheProgramGetsEachTextOnceOnItsInput(t *testing.T) {
+	dir := t.TempDir()
+	said, sound := filepath.Join(dir, "said"), filepath.Join(dir, "a.wav")
+	must(0, os.WriteFile(sound, wav(time.Second), 0o600))
+	v := newVoice("sh", "-c", `cat >> "$0"; cat "$1"`, said, sound)
+	var calls sync.WaitGroup
+	for range 8 {
+		calls.Go(func() {
+			if pcm, err := v.sound(t.Context(), notify.Speech{Text: "-w $(x);\r\n[[水位]]>3", Recording: "lost"}); len(pcm) != samples(time.Second) {
+				t.Errorf("%d samples: %v", len(pcm), err)
+			}
+		})
+	}
+	calls.Wait()
+	if got := string(must(os.ReadFile(said))); got != "-w $(x);，  水位  大于3\n" {
+		t.Errorf("the program got %q", got)
+	}
+}
+
+func TestEspeakReadsChinese(t *testing.T) {
+	needs.Programs(t, "espeak-ng")
+	pcm, err := newVoice("espeak-ng", "-v", "cmn-latn-pinyin", "--stdin", "--stdout").sound(t.Context(), notify.Speech{Text: "立即转移"})
+	if len(pcm) < samples(500*time.Millisecond) || len(pcm) > samples(3*time.Second) {
+		t.Errorf("%d samples: %v (Debian package espeak-ng)", len(pcm), err)
+	}
+}
+
+func TestABrowsersRecordingIsDecoded(t *testing.T) {
+	needs.Programs(t, "ffmpeg")
+	webm := must(run(t.Context(), []string{"ffmpeg", "-loglevel", "error", "-i", "pipe:0", "-c:a", "libopus", "-f", "webm", "pipe:1"}, wav(time.Second)))
+	if pcm, err := decode(t.Context(), webm); len(pcm) < samples(900*time.Millisecond) || len(pcm) > samples(1100*time.Millisecond) {
+		t.Errorf("%d samples: %v", len(pcm), err)
+	}
+}
+
+func TestBrokenProgramsNameTheirCause(t *testing.T) {
+	for want, program := range map[string][]string{
+		"not found": {"guantong-has-no-such-program"}, "no voice": {"sh", "-c", "echo no voice >&2; exit 1"}, "not WAV": {"true"},
+	} {
+		if _, err := newVoice(program...).sound(t.Context(), notify.Speech{Text: "转移"}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", want, err)
+		}
+	}
+}
+
+func TestARecordingInAnExerciseIsMarked(t *testing.T) {
+	v := newVoice()
+	real := must(v.sound(t.Context(), recorded))
+	marked := must(v.sound(t.Context(), notify.Speech{Recording: recorded.Recording, Exercise: "防汛"}))
+	if len(v.prompts.exercise) == 0 || !slices.Equal(marked, slices.Concat(v.prompts.exercise, real, v.prompts.exercise)) {
+		t.Error("it isn't marked")
+	}
+}
+
+func TestALongTextEndsAfterAWholeSentence(t *testing.T) {
+	if got := sayable(strings.Repeat("请不要靠近河道和山坡。", 100)); !strings.HasSuffix(got, "山坡。其余内容请查看文字预警。") || len([]rune(got)) > maxText+20 {
+		t.Error(got)
+	}
+}
+
+func FuzzWAVStaysInProportion(f *testing.F) {
+	f.Add(wav(time.Millisecond))
+	f.Fuzz(func(t *testing.T, file []byte) {
+		if pcm, _ := readWAV(file); len(pcm) > len(file) {
+			t.Errorf("%d samples from %d octets", len(pcm), len(file))
+		}
+	})
+}

@@ -1,0 +1,381 @@
+package directory
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+// Config is what the configuration says about calls and groups.
+type Config struct {
+	Site      fusion.Site
+	Entry     fusion.Number            // gets calls from outside; 0: the position with the lowest number
+	Entries   map[string]fusion.Number // the same for single trunks, by name
+	Trunks    []string                 // carry outgoing calls; emergency calls try them in this order
+	Classes   []switchboard.Class      // classes of service of extensions
+	Emergency emergency.Plan
+	// Partners (协作单位) see only the pictures of these groups, by site. Other sites see those of all groups that
+	// are shared with them.
+	Partners map[fusion.Site][]fusion.Number
+}
+
+// Directory implements switchboard.Directory, and telephone.Accounts for the SIP registrar.
+type Directory struct {
+	cfg     Config
+	record  state.Record
+	online  func(fusion.Number) bool // whether a unit is at a console
+	cache   atomic.Pointer[cache]
+	reading sync.Mutex // one Refresh at a time, so that the newest is stored last
+}
+
+// cache has what live traffic asks for.
+type cache struct {
+	groups   map[fusion.Number]talk.GroupConfig
+	shared   map[fusion.Site][]fusion.Number // the groups shared with each site
+	holders  map[fusion.Number][]fusion.Site // the other sites in each conference, by its group
+	exercise string
+	fence    state.Exercise
+}
+
+// New makes a Directory. online reports whether a unit is at a console.
+func New(cfg Config, r state.Record, online func(fusion.Number) bool) (*Directory, error) {
+	d := &Directory{cfg: cfg, record: r, online: online}
+	return d, d.Refresh()
+}
+
+// Refresh reads again what live traffic asks for.
+func (d *Directory) Refresh() error {
+	d.reading.Lock()
+	defer d.reading.Unlock()
+	c, err := state.Look(d.record, readCache)
+	if err == nil {
+		d.cache.Store(c)
+	}
+	return err
+}
+
+func readCache(v *state.View) (*cache, error) {
+	c := &cache{groups: make(map[fusion.Number]talk.GroupConfig), shared: make(map[fusion.Site][]fusion.Number), holders: make(map[fusion.Number][]fusion.Site)}
+	list, err := v.Groups()
+	if err != nil {
+		return nil, err
+	}
+	for _, g := range list {
+		_, err := v.ConferenceOf(g.Number)
+		if err != nil && fusion.FaultOf(err) != fusion.NotFound {
+			return nil, err
+		}
+		c.groups[g.Number] = talk.GroupConfig{
+			Duplex: err == nil,
+			Name:   g.Name, Broadcast: g.Kind == state.BroadcastGroup, Temporary: g.Kind == state.TemporaryGroup,
+			Priority: g.Priority, Prec: g.Precedence, TalkLimit: time.Duration(g.TalkLimit) * time.Second,
+		}
+	}
+	site, err := v.Site()
+	if err != nil {
+		return nil, err
+	}
+	c.exercise = site.Exercise
+	if c.fence, err = v.PresentExercise(); err != nil {
+		return nil, err
+	}
+	peers, err := v.Peers()
+	if err != nil {
+		return nil, err
+	}
+	live := make(map[fusion.Site]bool, len(peers))
+	for _, p := range peers {
+		live[p.Site] = p.Cut == 0
+	}
+	return c, errors.Join(c.share(v, site.Number, list, live), c.hold(v, live))
+}
+
+// hold adds the other sites that take part in each conference, except those that were cut out.
+func (c *cache) hold(v *state.View, live map[fusion.Site]bool) error {
+	for n, g := range c.groups {
+		if !g.Duplex {
+			continue
+		}
+		sites, err := v.Sharers(n)
+		if err != nil {
+			return err
+		}
+		c.holders[n] = slices.DeleteFunc(sites, func(s fusion.Site) bool { enrolled, known := live[s]; return known && !enrolled })
+	}
+	return nil
+}
+
+// share adds the groups that are shared with each site. Our own groups go to all sites that share them. Copies
+// go to their home site only, because only that site knows who else shares them.
+func (c *cache) share(v *state.View, self fusion.Site, groups []state.Group, live map[fusion.Site]bool) (err error) {
+	for _, g := range groups {
+		with := []fusion.Site{g.Number.Site()}
+		if g.Number.Site() == self {
+			if with, err = v.Sharers(g.Number); err != nil {
+				return err
+			}
+		}
+		for _, s := range with {
+			if live[s] {
+				c.shared[s] = append(c.shared[s], g.Number)
+			}
+		}
+	}
+	return nil
+}
+
+// SharedWith returns the groups that are one with those of another site while its speech arrives live.
+func (d *Directory) SharedWith(s fusion.Site) []fusion.Number { return d.cache.Load().shared[s] }
+
+// Holders returns the other sites that take part in a conference, whether or not they are neighbours.
+func (d *Directory) Holders(group fusion.Number) []fusion.Site { return d.cache.Load().holders[group] }
+
+// Group returns the settings of a talk group for live speech.
+func (d *Directory) Group(n fusion.Number) (talk.GroupConfig, bool) {
+	g, ok := d.cache.Load().groups[n]
+	return g, ok
+}
+
+// Exercise returns the name of the exercise (演练) that goes on, or "".
+func (d *Directory) Exercise() string { return d.cache.Load().exercise }
+
+// Admits reports whether something with an exercise's mark may leave through a gateway. Everything that leads
+// outside asks here.
+func (d *Directory) Admits(gateway, mark string) bool {
+	return d.cache.Load().fence.Admits(gateway, mark)
+}
+
+// Joiner lets legs take part in conversations. *talk.Exchange implements it.
+type Joiner interface {
+	Join(ctx context.Context, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error)
+}
+
+// Join lets users join a group that they have just created, even if the Directory hasn't heard of it yet. Only
+// this first attempt may wait for the record; live speech must not.
+func (d *Directory) Join(ctx context.Context, in Joiner, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error) {
+	seat, err := in.Join(ctx, t, leg, opt)
+	if fusion.ReasonOf(err) == "group_unknown" && d.Refresh() == nil {
+		return in.Join(ctx, t, leg, opt)
+	}
+	return seat, err
+}
+
+// Resolve implements switchboard.Directory.
+func (d *Directory) Resolve(digits string) (switchboard.DestKind, fusion.Number, bool) {
+	n, err := fusion.ParseNumber(digits, d.cfg.Site)
+	if err != nil {
+		return 0, 0, false
+	}
+	if _, ok := d.Group(n); ok {
+		return switchboard.ToGroup, n, true
+	}
+	if _, ok := state.Find(d.record, (*state.View).Position, n); ok {
+		return switchboard.ToPosition, n, true
+	}
+	if u, ok := state.Find(d.record, (*state.View).Unit, n); ok && !u.Revoked {
+		return switchboard.ToUnit, n, true
+	}
+	return 0, 0, false
+}
+
+// TrunkEntry implements switchboard.Directory.
+func (d *Directory) TrunkEntry(trunk, _ string) (fusion.Number, bool) {
+	if entry := cmp.Or(d.cfg.Entries[trunk], d.cfg.Entry); entry != 0 {
+		return entry, true
+	}
+	list, err := state.Look(d.record, (*state.View).Positions)
+	if err != nil || len(list) == 0 {
+		return 0, false
+	}
+	return slices.MinFunc(list, func(a, b state.Position) int { return cmp.Compare(a.Number, b.Number) }).Number, true
+}
+
+// Membership implements switchboard.Directory.
+func (d *Directory) Membership(unit, group fusion.Number) (opt talk.JoinOptions, err error) {
+	err = d.record.View(func(v *state.View) error {
+		u, err := v.Unit(unit)
+		if err != nil {
+			return err
+		}
+		g, err := v.Group(group)
+		if err != nil {
+			return err
+		}
+		m, err := v.Member(group, unit)
+		member := err == nil
+		if u.Revoked || !member && !g.Open {
+			return fusion.E(fusion.NotAllowed, "not_a_member", "%s is not in %s", unit, group)
+		}
+		opt = talk.JoinOptions{Name: u.Name, MayTalk: m.Talk || !member && g.Kind != state.BroadcastGroup, MayEmergency: true, Priority: m.Priority}
+		return nil
+	})
+	return opt, err
+}
+
+// Everywhere reports whether a unit's user may talk in every group, even without being a member.
+func (d *Directory) Everywhere(unit fusion.Number) bool {
+	users, _ := state.Find(d.record, (*state.View).UsersOf, unit)
+	return slices.ContainsFunc(users, func(u state.User) bool {
+		return !u.Disabled && identity.RightsOf(u.Roles).Has(identity.TalkAnywhere)
+	})
+}
+
+// Duplex implements switchboard.Directory.
+func (d *Directory) Duplex(group fusion.Number) bool {
+	g, ok := d.Group(group)
+	return ok && g.Duplex
+}
+
+// Class implements switchboard.Directory.
+func (d *Directory) Class(unit fusion.Number) switchboard.Class {
+	e, ok := state.Find(d.record, (*state.View).Extension, unit)
+	if !ok {
+		return switchboard.Class{}
+	}
+	if i := slices.IndexFunc(d.cfg.Classes, func(k switchboard.Class) bool { return k.Name == e.Class && k.Name != "" }); i >= 0 {
+		return d.cfg.Classes[i]
+	}
+	return switchboard.Class{}
+}
+
+// Emergency implements switchboard.Directory. Any trunk may carry the call; they are tried in the order of the
+// configuration.
+func (d *Directory) Emergency(dialled string) (number string, trunks []string) {
+	if number = d.cfg.Emergency.Emergency(dialled); number == "" {
+		return "", nil
+	}
+	return number, d.cfg.Trunks
+}
+
+// Name implements switchboard.Directory.
+func (d *Directory) Name(n fusion.Number) string {
+	if u, ok := state.Find(d.record, (*state.View).Unit, n); ok {
+		return u.Name
+	}
+	if p, ok := state.Find(d.record, (*state.View).Position, n); ok {
+		return p.Name
+	}
+	return n.String()
+}
+
+func (d *Directory) position(n fusion.Number) state.Position {
+	p, _ := state.Find(d.record, (*state.View).Position, n)
+	return p
+}
+
+// Phones implements switchboard.Directory. It returns the position's own telephones, then that of the person who
+// sits there.
+func (d *Directory) Phones(position fusion.Number) []fusion.Number {
+	p := d.position(position)
+	phones := slices.DeleteFunc(slices.Clone(p.Phones), func(n fusion.Number) bool { return !d.Extension(n) })
+	if p.Occupant == "" {
+		return phones
+	}
+	u, ok := state.Find(d.record, (*state.View).User, p.Occupant)
+	if !ok || u.Unit == 0 || slices.Contains(phones, u.Unit) || !d.Extension(u.Unit) {
+		return phones
+	}
+	return append(phones, u.Unit)
+}
+
+// DutyPhone implements switchboard.Directory.
+func (d *Directory) DutyPhone(position fusion.Number) fusion.Number {
+	return d.position(position).DutyPhone
+}
+
+// Overflow implements switchboard.Directory.
+func (d *Directory) Overflow(position fusion.Number) fusion.Number {
+	return d.position(position).Overflow
+}
+
+// Staffed implements switchboard.Directory.
+func (d *Directory) Staffed() (list []fusion.Number) {
+	positions, _ := state.Look(d.record, (*state.View).Positions)
+	for _, p := range positions {
+		u, ok := state.Find(d.record, (*state.View).User, p.Occupant)
+		if p.Occupant != "" && ok && d.online(u.Unit) {
+			list = append(list, p.Number)
+		}
+	}
+	return list
+}
+
+// Colleagues implements switchboard.Directory. Colleagues share a talk group; broadcast groups don't count. A
+// position's own telephones and its duty telephone may also pick up its calls.
+func (d *Directory) Colleagues(extension, at fusion.Number) bool {
+	if slices.Contains(append(d.Phones(at), d.DutyPhone(at)), extension) {
+		return true
+	}
+	shared, _ := state.Look(d.record, func(v *state.View) (bool, error) {
+		theirs, err := v.MembershipsOf(at)
+		if err != nil {
+			return false, err
+		}
+		for _, m := range theirs {
+			g, known := d.Group(m.Group)
+			if _, err := v.Member(m.Group, extension); err == nil && known && !g.Broadcast {
+				return true, nil
+			}
+		}
+		return false, nil
+	})
+	return shared
+}
+
+// Extension implements switchboard.Directory.
+func (d *Directory) Extension(unit fusion.Number) bool {
+	_, ok := state.Find(d.record, (*state.View).Extension, unit)
+	return ok
+}
+
+// Online implements switchboard.Directory.
+func (d *Directory) Online(unit fusion.Number) bool { return d.online(unit) }
+
+// DutyPhones returns the duty telephones of all positions.
+func (d *Directory) DutyPhones() (list []fusion.Number) {
+	positions, _ := state.Look(d.record, (*state.View).Positions)
+	for _, p := range positions {
+		if p.DutyPhone != 0 {
+			list = append(list, p.DutyPhone)
+		}
+	}
+	return list
+}
+
+// ByUser returns the account of a telephone by its user name.
+func (d *Directory) ByUser(user string) (identity.Telephone, bool) {
+	return d.account(func(v *state.View) (state.Extension, error) { return v.ExtensionByUsername(user) })
+}
+
+// ByUnit returns the account of a unit's telephone.
+func (d *Directory) ByUnit(unit fusion.Number) (identity.Telephone, bool) {
+	return d.account(func(v *state.View) (state.Extension, error) { return v.Extension(unit) })
+}
+
+func (d *Directory) account(find func(*state.View) (state.Extension, error)) (t identity.Telephone, ok bool) {
+	t, err := state.Look(d.record, func(v *state.View) (t identity.Telephone, err error) {
+		e, err := find(v)
+		if err != nil {
+			return t, err
+		}
+		s, err := v.ExtensionSecret(e.Unit)
+		if err != nil {
+			return t, err
+		}
+		u, err := v.Unit(e.Unit)
+		ok = err == nil && !u.Revoked
+		return identity.Telephone{Unit: e.Unit, User: e.Username, Name: u.Name, HA1MD5: s.MD5, HA1SHA256: s.SHA256, Class: e.Class, VAD: e.VAD}, err
+	})
+	return t, ok && err == nil
+}

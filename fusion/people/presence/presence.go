@@ -1,0 +1,253 @@
+package presence
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+)
+
+// Mobile is the way of an enrolled phone's page. It gets messages and speech like a console, but takes no calls.
+const Mobile = "mobile"
+
+// Entry says whether and how a unit can be reached.
+type Entry struct {
+	Unit   fusion.Number
+	Online bool
+	// Via is "console", "mobile", "phone", "radio", "beidou" or "satellite". Of several it is the first one at
+	// this node, or else the first one. If the unit is offline, it is the last one.
+	Via  string
+	Ways []string // all current ones
+	// Node is the site's other node where the unit is online. It is empty for this node, or if the unit is
+	// offline.
+	Node  string
+	Since time.Time
+}
+
+// HasPage reports whether a console or a phone's page of the unit is connected.
+func (e Entry) HasPage() bool {
+	return slices.Contains(e.Ways, "console") || slices.Contains(e.Ways, Mobile)
+}
+
+func (e Entry) equal(o Entry) bool {
+	return e.Online == o.Online && e.Via == o.Via && e.Node == o.Node && e.Since.Equal(o.Since) && slices.Equal(e.Ways, o.Ways)
+}
+
+// Way is one means by which a unit is online at this node, as reported to other nodes.
+type Way struct {
+	Unit  fusion.Number
+	Via   string
+	Since time.Time
+	Gone  bool
+}
+
+// Board knows which units are online. It is safe for concurrent use.
+type Board struct {
+	now   func() time.Time
+	mu    sync.Mutex
+	units map[fusion.Number]*unit
+	watch jobs.Watchers[func(Entry)]
+	share func(Way)
+}
+
+type unit struct {
+	ways      []way // in the order of their arrival
+	offlineAt time.Time
+	last      string // the last way before the unit went offline
+}
+
+type way struct {
+	via   string
+	node  string // "" for this node
+	count int
+	since time.Time
+}
+
+// New makes an empty Board.
+func New(now func() time.Time) *Board {
+	return &Board{now: now, units: make(map[fusion.Number]*unit), share: func(Way) {}}
+}
+
+// Enter adds a way by which a unit is online. The returned function removes it, and may be called more than
+// once.
+func (b *Board) Enter(n fusion.Number, via string) (leave func()) {
+	b.change(n, way{via: via}, 1)
+	var once sync.Once
+	return func() { once.Do(func() { b.change(n, way{via: via}, -1) }) }
+}
+
+// Heard notes a sign of life over a way without a connection, such as a text by Beidou.
+func (b *Board) Heard(n fusion.Number, via string) { b.Enter(n, via)() }
+
+// Elsewhere handles another node's report about one of its units.
+func (b *Board) Elsewhere(node string, w Way) {
+	b.mu.Lock()
+	known := false
+	if u := b.units[w.Unit]; u != nil {
+		known = u.find(w.Via, node) >= 0
+	}
+	b.mu.Unlock()
+	switch {
+	case w.Gone && known:
+		b.change(w.Unit, way{via: w.Via, node: node}, -1)
+	case !w.Gone && !known:
+		b.change(w.Unit, way{via: w.Via, node: node, since: w.Since}, 1)
+	}
+}
+
+// Share calls f with everything that other nodes must know about this one: first the present state, then each
+// change. f must not block or call the board.
+func (b *Board) Share(f func(Way)) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.share = f
+	for n, u := range b.units {
+		for _, w := range u.ways {
+			if w.node == "" {
+				f(Way{Unit: n, Via: w.via, Since: w.since})
+			}
+		}
+	}
+}
+
+// change adds or removes a way, and informs the watchers if the unit's Entry has changed. They are called
+// with the lock held, so that they get changes in order.
+func (b *Board) change(n fusion.Number, w way, by int) {
+	if n == 0 {
+		return
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	u := b.units[n]
+	if u == nil {
+		u = &unit{}
+		b.units[n] = u
+	}
+	now := b.now()
+	if w.since.IsZero() {
+		w.since = now
+	}
+	before, had := u.entry(n), u.find(w.via, w.node) >= 0
+	u.count(w, by, now)
+	if has := u.find(w.via, w.node) >= 0; w.node == "" && has != had {
+		b.share(Way{Unit: n, Via: w.via, Since: w.since, Gone: !has})
+	}
+	after := u.entry(n)
+	if before.equal(after) {
+		return
+	}
+	for f := range b.watch.All {
+		f(after)
+	}
+}
+
+func (u *unit) find(via, node string) int {
+	return slices.IndexFunc(u.ways, func(w way) bool { return w.via == via && w.node == node })
+}
+
+func (u *unit) count(w way, by int, now time.Time) {
+	i := u.find(w.via, w.node)
+	switch {
+	case i < 0 && by > 0:
+		w.count = by
+		u.ways = append(u.ways, w)
+	case i >= 0:
+		if u.ways[i].count += by; u.ways[i].count <= 0 {
+			u.ways = slices.Delete(u.ways, i, i+1)
+		}
+	}
+	if len(u.ways) == 0 {
+		u.offlineAt, u.last = now, w.via
+	}
+}
+
+func (u *unit) entry(n fusion.Number) Entry {
+	if len(u.ways) == 0 {
+		return Entry{Unit: n, Since: u.offlineAt, Via: u.last}
+	}
+	var ways []string
+	for _, w := range u.ways {
+		if !slices.Contains(ways, w.via) {
+			ways = append(ways, w.via)
+		}
+	}
+	first := u.ways[0]
+	for _, w := range u.ways { // a way at this node is preferred
+		if w.node == "" {
+			first = w
+			break
+		}
+	}
+	return Entry{Unit: n, Online: true, Via: first.via, Ways: ways, Node: first.node, Since: first.since}
+}
+
+// Of returns a unit's entry.
+func (b *Board) Of(n fusion.Number) Entry {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if u := b.units[n]; u != nil {
+		return u.entry(n)
+	}
+	return Entry{Unit: n}
+}
+
+// Online returns the units that are online, sorted by number.
+func (b *Board) Online() []Entry {
+	return slices.DeleteFunc(b.Known(), func(e Entry) bool { return !e.Online })
+}
+
+// Known returns the units that are online, or have been since this node started, sorted by number.
+func (b *Board) Known() []Entry {
+	b.mu.Lock()
+	out := make([]Entry, 0, len(b.units))
+	for n, u := range b.units {
+		out = append(out, u.entry(n))
+	}
+	b.mu.Unlock()
+	slices.SortFunc(out, func(a, b Entry) int { return int(a.Unit) - int(b.Unit) })
+	return out
+}
+
+// Here reports whether a unit is online at this node by a given way.
+func (b *Board) Here(n fusion.Number, via string) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	u := b.units[n]
+	return u != nil && u.find(via, "") >= 0
+}
+
+// There reports whether a unit is online by a given way at any node of the site.
+func (b *Board) There(n fusion.Number, via string) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	u := b.units[n]
+	return u != nil && slices.ContainsFunc(u.ways, func(w way) bool { return w.via == via })
+}
+
+// Away reports whether a unit is online by a given way at another node.
+func (b *Board) Away(n fusion.Number, via string) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	u := b.units[n]
+	return u != nil && slices.ContainsFunc(u.ways, func(w way) bool { return w.via == via && w.node != "" })
+}
+
+// Count returns the number of units that are online at this node by a given way.
+func (b *Board) Count(via string) int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	n := 0
+	for _, u := range b.units {
+		if u.find(via, "") >= 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// Subscribe calls f for every change. f must not block or call the board.
+func (b *Board) Subscribe(f func(Entry)) (cancel func()) {
+	return b.watch.Add(&b.mu, f)
+}

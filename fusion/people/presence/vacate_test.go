@@ -1,0 +1,76 @@
+package presence
+
+import (
+	"crypto/rand"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
+)
+
+func TestAPositionIsFreeSecondsAfterItsPageHasGoneAndKeptOverAShortBreak(t *testing.T) {
+	now, gone := time.Unix(1e9, 0), absences{}
+	away := map[string]bool{}
+	positions := []state.Position{{Number: 10901, Occupant: "li"}, {Number: 10902, Occupant: "wang"}, {Number: 10903}}
+	after := func(d time.Duration) int {
+		now = now.Add(d)
+		return len(gone.overdue(now, positions, func(user string) bool { return !away[user] }))
+	}
+	away["li"] = true
+	if after(0) != 0 || after(vacateAfter-time.Second) != 0 {
+		t.Error("a page that reloads loses its position")
+	}
+	away["li"] = false
+	after(time.Second)
+	away["li"] = true
+	if after(0) != 0 || after(vacateAfter-time.Second) != 0 {
+		t.Error("two short breaks count as a long one")
+	}
+	positions[0].Occupant = "zhao" // has taken over, and the page has just gone
+	away["zhao"] = true
+	if after(time.Second) != 0 {
+		t.Error("the absence of one dispatcher counts for the next")
+	}
+	if after(vacateAfter) != 1 {
+		t.Error("the position of a page that is gone stays taken")
+	}
+}
+
+func TestAPageThatComesBackWhileItsPositionIsFreedKeepsIt(t *testing.T) {
+	r, err := memstate.New()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range []struct {
+		command.Type
+		payload any
+	}{
+		{command.UnitSet, state.Unit{Number: 10001, Name: "李强", Kind: state.PersonUnit}},
+		{command.UserSet, state.UserChange{User: state.User{Name: "li", Unit: 10001, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: "$argon2id$v=19$m=8,t=1,p=1$c2FsdA$aGFzaA"}}},
+		{command.PositionSet, state.Position{Number: 10901, Name: "值班席"}},
+		{command.PositionTake, state.HandoverChange{Position: 10901, To: "li"}},
+	} {
+		if err := r.Do(x.Type, x.payload); err != nil {
+			t.Fatal(err)
+		}
+	}
+	seen := false
+	s := Positions{Record: leader{r}, There: func(fusion.Number) bool { return seen }, NewID: func() (id fusion.ID) { _, _ = rand.Read(id[:]); return id }}
+	for _, there := range []bool{true, false} {
+		seen = there
+		p, _ := state.Find(r, (*state.View).Position, 10901)
+		if err := s.free(t.Context(), p); err != nil {
+			t.Fatal(err)
+		}
+		if p, _ = state.Find(r, (*state.View).Position, 10901); (p.Occupant == "li") != there {
+			t.Errorf("his page is there: %v; at the position is %q", there, p.Occupant)
+		}
+	}
+}
+
+type leader struct{ *memstate.Record }
+
+func (leader) Leads() bool { return true }

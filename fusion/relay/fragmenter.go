@@ -1,0 +1,114 @@
+package relay
+
+import (
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/relay/compact/link"
+	"github.com/guantong-net/guantong/fusion/relay/compact/post"
+)
+
+// fragmenter splits messages into packets and joins them. Packages post and link document its methods.
+type fragmenter interface {
+	Send(now time.Time, id uint64, level fusion.Precedence, message []byte) error
+	Drop(id uint64) bool
+	Receive(now time.Time, packet []byte) [][]byte
+	Next(now time.Time) (packet []byte, level fusion.Precedence)
+	Back()
+	More(level fusion.Precedence) bool
+	Done() []uint64
+	Due(now time.Time) (time.Time, bool)
+	// Window is how many octets it needs so that it never runs out of data.
+	Window() int
+}
+
+// newFragmenter returns the fragmenter that suits the bearer: package post for a card that may send only now
+// and then, package link for a path that keeps the order.
+func newFragmenter(p bearer.Profile, caller bool, epoch uint32) fragmenter {
+	if p.Period > 0 {
+		return &cardFragmenter{post.New(post.Config{Packet: p.Frame, Period: p.Period, Delay: p.Delay}), p.Frame}
+	}
+	air := time.Duration(p.Frame) * 8 * time.Second / time.Duration(max(p.Rate, 1))
+	cfg := link.Config{Caller: caller, Epoch: epoch, HalfDuplex: p.HalfDuplex, Rate: p.Rate, RoundTrip: 2*p.Delay + air}
+	return &pathFragmenter{rate: p.Rate, packet: p.Frame, Machine: link.New(cfg)}
+}
+
+// cardFragmenter is a fragmenter for a device that stores and forwards.
+type cardFragmenter struct {
+	*post.Machine
+	packet int
+}
+
+func (c *cardFragmenter) Window() int { return c.packet }
+
+// pathFragmenter is a fragmenter for a path that keeps the order. A packet is one frame of at most
+// link.FrameSize octets, or several frames, each after its length.
+type pathFragmenter struct {
+	*link.Machine
+	rate   int64
+	packet int
+}
+
+// turnOctets is how many octets may be on their way without an answer.
+const turnOctets = 16 * link.FrameSize
+
+func (p *pathFragmenter) Window() int                       { return turnOctets }
+func (p *pathFragmenter) Back()                             {} // the other end will ask for it
+func (p *pathFragmenter) More(level fusion.Precedence) bool { return p.level().Above(level) }
+
+func (p *pathFragmenter) Next(now time.Time) ([]byte, fusion.Precedence) {
+	return p.pack(now), p.level()
+}
+
+// level is the precedence of the next packet. While flash waits, every packet is flash, because a hello or a
+// report may have to go first.
+func (p *pathFragmenter) level() fusion.Precedence {
+	if p.Urgent() {
+		return fusion.Flash
+	}
+	return fusion.Immediate
+}
+
+// pack returns the next packet, or nil.
+func (p *pathFragmenter) pack(now time.Time) []byte {
+	air := func(octets int) time.Duration {
+		return time.Duration(octets) * 8 * time.Second / time.Duration(max(p.rate, 1))
+	}
+	first := p.Machine.Next(now, link.FrameSize)
+	if first == nil || p.packet <= 2*link.FrameSize+2 {
+		return first
+	}
+	packet := append([]byte{byte(len(first))}, first...)
+	for room := p.packet - len(packet) - 1; room >= link.FrameSize; room = p.packet - len(packet) - 1 {
+		f := p.Machine.Next(now.Add(air(len(packet))), link.FrameSize)
+		if f == nil {
+			break
+		}
+		packet = append(append(packet, byte(len(f))), f...)
+	}
+	if len(packet) == 1+len(first) {
+		return first
+	}
+	for len(packet) <= link.FrameSize { // a shorter packet would count as a single frame
+		packet = append(packet, 0)
+	}
+	return packet
+}
+
+func (p *pathFragmenter) Receive(now time.Time, packet []byte) (messages [][]byte) {
+	if len(packet) <= link.FrameSize {
+		return p.Machine.Receive(now, packet)
+	}
+	for len(packet) > 0 {
+		n := int(packet[0])
+		if n >= len(packet) {
+			return messages
+		}
+		if n > 0 {
+			messages = append(messages, p.Machine.Receive(now, packet[1:1+n])...)
+		}
+		packet = packet[1+n:]
+	}
+	return messages
+}

@@ -1,0 +1,408 @@
+package queue
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+)
+
+func (in Room) apply(m *Machine) {
+	if l := m.link(in.Link); l != nil {
+		l.hasRoom, l.fullLevels = true, in.Full
+	}
+}
+
+func (l *link) queueControl(f *frame) { l.controlFrames = append(l.controlFrames, f) }
+
+// sendNext sends a link's next frame if the link has room: answers first, then the most urgent transfer.
+func (m *Machine) sendNext(l *link) {
+	if !l.hasRoom {
+		return
+	}
+	if len(l.controlFrames) > 0 {
+		m.send(l, fusion.FlashOverride, l.controlFrames[0])
+		l.controlFrames = l.controlFrames[1:]
+		return
+	}
+	if !l.ready {
+		return
+	}
+	for level := range levels - min(l.fullLevels, levels) {
+		t := l.current[level]
+		if t == nil {
+			t = m.startTransfer(l, level)
+		}
+		p := fusion.Precedence(level)
+		if t == nil {
+			if s := m.nextUpload(l, p); s != nil {
+				if f := m.nextChunkFrame(l, s); f != nil {
+					m.send(l, p, f)
+					return
+				}
+			}
+			continue
+		}
+		if t.letter.withdrawn {
+			l.endTransfer(t)
+			m.send(l, p, &frame{kind: dropFrame, transfer: t.number})
+			return
+		}
+		m.send(l, p, l.nextDataFrame(t))
+		if t.offset == len(t.data) {
+			m.sentCompletely(l, t)
+		}
+		return
+	}
+}
+
+func (m *Machine) send(l *link, p fusion.Precedence, f *frame) {
+	l.hasRoom = false
+	if l.profile.Bundles {
+		m.emit(Send{Link: l.id, Level: p, Bundle: f.bundle()})
+	} else {
+		m.emit(Send{Link: l.id, Level: p, Data: f.append(nil)})
+	}
+}
+
+// startTransfer starts the next transfer of a level.
+func (m *Machine) startTransfer(l *link, level int) *outgoing {
+	urgent := fusion.Precedence(level).Above(fusion.Immediate)
+	window := maxSent
+	if bearer.IsForeign(l.neighbour) {
+		window = min(window, foreignWindow)
+	}
+	for len(l.queue[level]) > 0 && (urgent || len(l.sent) < window) {
+		s := l.queue[level][0]
+		l.queue[level] = l.queue[level][1:]
+		e := s.letter
+		if e.withdrawn || s.generation != e.generation {
+			continue
+		}
+		e.queued = without(e.queued, l)
+		l.queuedOctets[level] -= l.size(e)
+		if !e.Ends.IsZero() && !m.now.Before(e.Ends) {
+			m.withdraw(e)
+			continue
+		}
+		data, err := m.cfg.Load(e.Key)
+		if err != nil {
+			m.unqueue(e)
+			e.retryAt = m.now.Add(laterRetry)
+			continue
+		}
+		if data == nil {
+			m.withdraw(e)
+			continue
+		}
+		l.lastNumber++
+		t := &outgoing{number: l.lastNumber, letter: e, data: data, digest: digestOf(data)}
+		if have := l.peerPartials[t.digest]; have < uint64(len(data)) {
+			t.offset = int(have)
+		}
+		e.active = append(e.active, l)
+		l.current[level] = t
+		m.scheduleAcks(l, e)
+		return t
+	}
+	return nil
+}
+
+// foreignWindow limits the unanswered bundles at a foreign node, except flash and above. Such nodes handle
+// bundles one by one, and HDTN reads nothing meanwhile, so the next flash waits for all of them.
+const foreignWindow = 16
+
+func without(list []*link, l *link) []*link {
+	return slices.DeleteFunc(list, func(x *link) bool { return x == l })
+}
+
+func digestOf(data []byte) Digest {
+	sum := sha256.Sum256(data)
+	return Digest(sum[:len(Digest{})])
+}
+
+// nextDataFrame returns the next frame of a transfer.
+func (l *link) nextDataFrame(t *outgoing) *frame {
+	f := &frame{kind: dataFrame, transfer: t.number, first: !t.began, digest: t.digest, total: uint64(len(t.data)),
+		offset: uint64(t.offset)}
+	n := len(t.data) - t.offset
+	if !l.profile.Bundles {
+		n = min(n, l.profile.Frame-frameOverhead)
+	}
+	f.data = t.data[t.offset : t.offset+n]
+	t.offset += n
+	t.began = true
+	return f
+}
+
+// sentCompletely is called when a transfer was sent completely.
+func (m *Machine) sentCompletely(l *link, t *outgoing) {
+	l.current[t.letter.Precedence] = nil
+	if !l.profile.OneWay || l.profile.Packet > 0 {
+		if len(l.sent) == 0 {
+			l.progressAt = m.now
+		}
+		t.sentAt = m.now
+		l.sent[t.number] = t
+		return
+	}
+	t.letter.active = without(t.letter.active, l)
+	m.sentUnconfirmed(l, t.letter)
+	if l.profile.blind() {
+		m.sentBlind(l, t.letter)
+	}
+}
+
+// sentUnconfirmed handles a letter that was sent on a link where nobody confirms what arrives.
+func (m *Machine) sentUnconfirmed(l *link, e *queuedLetter) {
+	m.awaitAck(l, e)
+	if !e.withdrawn && (e.tries >= blindTries && (e.Kind == op.AckLetter || e.Author != m.cfg.Self) ||
+		e.Kind == op.AckLetter && l.profile.Packet > 0) {
+		m.emit(Handed{Key: e.Key, Neighbour: l.neighbour})
+	}
+}
+
+// blindTries is how often such links repeat a letter that its author would repeat anyway. That takes about
+// half an hour.
+const blindTries = 6
+
+// awaitAck lets a letter rest that was sent to a neighbour, until it is acknowledged end to end or due to be
+// sent again.
+func (m *Machine) awaitAck(l *link, e *queuedLetter) {
+	if e.withdrawn {
+		return
+	}
+	if l.profile.Packet == 0 { // nobody confirms thin transfers, so other links may carry the letter too
+		m.unqueue(e)
+	}
+	wait := max(m.retryAfter(l, e), l.profile.ackTimeout(e))
+	e.retryAt, e.waitsForThin = m.now.Add(wait), l.profile.Packet > 0
+	if l.profile.Packet == 0 {
+		e.handedTo, e.lastUnconfirmed, e.refusals = l.neighbour, Choice{}, 0
+	} else {
+		e.lastUnconfirmed = Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id,
+			Expected: l.profile.Delay}
+	}
+	e.tries++
+}
+
+// urgentRetry is the longest wait before flash is sent again, to a neighbour that said "later" or whose thin
+// link worked within the last hour.
+const urgentRetry = 4 * time.Minute
+
+// nonUrgentRetry is the longest wait for other letters after a neighbour said "later". It can't tell us when
+// it has room again.
+const nonUrgentRetry = 15 * time.Minute
+
+// retryAfter returns how long a letter waits before it is sent again. The wait doubles with each try.
+func (m *Machine) retryAfter(l *link, e *queuedLetter) time.Duration {
+	most := maxRetry
+	if l.profile.Packet > 0 && e.Precedence.Above(fusion.Immediate) && m.now.Sub(l.heardAt) < thinAliveFor {
+		most = urgentRetry
+	}
+	return min(firstRetry<<min(e.tries, 20), most)
+}
+
+func (in Received) apply(m *Machine) {
+	l := m.link(in.Link)
+	if l == nil {
+		return
+	}
+	f, ok := frameOf(in.Bundle), true
+	if in.Data != nil {
+		f, ok = parseFrame(in.Data)
+	}
+	if !ok {
+		m.breakLink(l, "a frame that cannot be read")
+		return
+	}
+	if len(l.controlFrames) > maxControlFrames {
+		l.controlFrames, l.ready = nil, false
+		m.breakLink(l, "it asks and does not listen")
+		return
+	}
+	m.noteHeard(l.neighbour)
+	l.heardAt, l.ackOverdue = m.now, false
+	if f.kind == takenFrame || f.kind == refusedFrame {
+		delete(l.unansweredChunks, f.transfer)
+	}
+	switch f.kind {
+	case helloFrame:
+		m.handleHello(l, f)
+	case dataFrame:
+		m.handleData(l, f)
+	case takenFrame:
+		if t := l.sent[f.transfer]; t != nil {
+			l.endTransfer(t)
+			m.awaitAck(l, t.letter)
+			t.letter.sentAt = time.Time{}
+			m.expectAck(t.letter)
+			if !t.letter.withdrawn { // else a newer one replaced it, which the neighbour doesn't have
+				m.emit(Handed{Key: t.letter.Key, Neighbour: l.neighbour})
+			}
+		}
+	case refusedFrame:
+		m.handleRefused(l, f)
+	case dropFrame:
+		delete(l.incoming, f.transfer)
+	case requestFrame:
+		m.handleRequest(l, f)
+	case chunkFrame:
+		m.handleChunk(l, f)
+	case unavailableFrame:
+		m.handleUnavailable(l, f)
+	case stopFrame:
+		if s := l.findUpload(f.transfer); s != nil {
+			l.removeUpload(s)
+		}
+	}
+}
+
+func (m *Machine) breakLink(l *link, reason string) {
+	m.broken++
+	m.emit(Break{Link: l.id, Reason: reason})
+}
+
+func (m *Machine) handleHello(l *link, f frame) {
+	if l.ready || f.site != l.neighbour {
+		m.breakLink(l, fmt.Sprintf("a Hello of site %d", f.site))
+		return
+	}
+	l.ready = true
+	for _, h := range f.partials {
+		l.peerPartials[h.digest] = h.have
+	}
+	m.emit(Met{Link: l.id, Neighbour: l.neighbour})
+}
+
+// handleRefused lets a letter rest that a neighbour didn't take. The neighbour has dropped the letter's
+// beginning too.
+func (m *Machine) handleRefused(l *link, f frame) {
+	t := l.sent[f.transfer]
+	for _, c := range l.current {
+		if c != nil && c.number == f.transfer {
+			t = c
+		}
+	}
+	if t == nil {
+		return
+	}
+	l.endTransfer(t)
+	delete(l.peerPartials, t.digest)
+	if t.letter.withdrawn {
+		return
+	}
+	// A thin link refuses what is too large for it, but others may carry it.
+	if t.letter.waitsForThin = l.profile.Packet > 0; !t.letter.waitsForThin {
+		m.unqueue(t.letter)
+		t.letter.lastUnconfirmed = Choice{} // it is sent again before a thin link could bring an answer
+	}
+	wait := maxRetry
+	if f.later {
+		wait = m.delayAfterRefusal(t.letter)
+	}
+	t.letter.retryAt = m.now.Add(wait)
+}
+
+// delayAfterRefusal returns how long a letter rests after a neighbour said "later". The wait doubles each
+// time, because what the neighbour lacks may come in a moment or in hours.
+func (m *Machine) delayAfterRefusal(e *queuedLetter) time.Duration {
+	most := nonUrgentRetry
+	if e.Precedence.Above(fusion.Immediate) {
+		most = min(most, urgentRetry)
+	}
+	e.refusals++
+	return min(laterRetry<<min(e.refusals-1, 20), most)
+}
+
+// handleData handles a piece of a transfer.
+func (m *Machine) handleData(l *link, f frame) {
+	p := l.incoming[f.transfer]
+	if f.first {
+		if p != nil || l.countIncomplete() >= maxInbound || f.total > maxBundle || f.total == 0 || f.offset >= f.total {
+			m.breakLink(l, "a transfer that is too large, or one too many")
+			return
+		}
+		p = m.openIncoming(l, f)
+		if p == nil {
+			l.refuse(f.transfer)
+			return
+		}
+		l.incoming[f.transfer] = p
+	}
+	switch {
+	case p == nil:
+		return // the transfer was dropped or refused while this was on its way
+	case p.complete || f.offset != uint64(len(p.data)) || len(p.data)+len(f.data) > p.total:
+		m.breakLink(l, "a piece that does not fit")
+		return
+	}
+	p.data = append(p.data, f.data...)
+	if len(p.data) < p.total {
+		return
+	}
+	if digestOf(p.data) != p.digest {
+		delete(l.incoming, f.transfer)
+		l.refuse(f.transfer)
+		return
+	}
+	p.complete = true
+	m.emit(Arrived{Link: l.id, Transfer: f.transfer, Neighbour: l.neighbour, Bundle: p.data})
+	p.data = nil
+}
+
+// refuse tells the neighbour that a transfer failed, if the link carries answers.
+func (l *link) refuse(transfer uint64) {
+	if l.profile.answersBundles() {
+		l.queueControl(&frame{kind: refusedFrame, transfer: transfer, later: true})
+	}
+}
+
+// countIncomplete counts the incomplete incoming transfers.
+func (l *link) countIncomplete() int {
+	n := 0
+	for _, p := range l.incoming {
+		if !p.complete {
+			n++
+		}
+	}
+	return n
+}
+
+// openIncoming begins an incoming transfer, or resumes one. It returns nil if we don't have the beginning
+// that the sender relies on.
+func (m *Machine) openIncoming(l *link, f frame) *incoming {
+	if p := m.takePartial(l.neighbour, f.digest, int(f.offset)); p != nil && p.total == int(f.total) && f.offset > 0 {
+		return p
+	}
+	if f.offset > 0 {
+		return nil
+	}
+	return &incoming{digest: f.digest, total: int(f.total)}
+}
+
+func (in Taken) apply(m *Machine) {
+	m.answerTransfer(in.Link, frame{kind: takenFrame, transfer: in.Transfer})
+}
+
+func (in Reject) apply(m *Machine) {
+	m.answerTransfer(in.Link, frame{kind: refusedFrame, transfer: in.Transfer, later: in.Later})
+}
+
+func (m *Machine) answerTransfer(id LinkID, f frame) {
+	l := m.link(id)
+	if l == nil {
+		return
+	}
+	if p := l.incoming[f.transfer]; p == nil || !p.complete {
+		return
+	}
+	delete(l.incoming, f.transfer)
+	if l.profile.answersBundles() {
+		l.queueControl(&f)
+	}
+}

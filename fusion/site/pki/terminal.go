@@ -1,0 +1,113 @@
+package pki
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// Credential is what a home site makes for one of its field terminals: whoever holds it counts as that
+// terminal. It contains a private key, so it is carried by hand in a file of its own.
+type Credential struct {
+	Format  string        `json:"format"`
+	Unit    fusion.Number `json:"unit"`
+	Name    string        `json:"name"`
+	Counter uint32        `json:"counter"` // of its incarnation; each new credential has a higher one
+	CA      []byte        `json:"ca"`      // PEM; the terminal has its own authority, like a site
+	CAKey   []byte        `json:"ca_key"`  // PEM
+	Home    string        `json:"home"`    // card of its home site
+	// Made is a time in ms UTC. If the terminal's clock shows an earlier one, it is wrong.
+	Made int64 `json:"made"`
+}
+
+const (
+	credentialFormat = "guantong-terminal-1"
+	maxCredential    = 16 << 10
+)
+
+// TerminalNode is the ID of a terminal's only node.
+const TerminalNode = "terminal"
+
+// ErrBadCredential means that a text isn't a terminal's credential, or was changed.
+var ErrBadCredential = errors.New("trust: no credential of a field terminal, or not whole")
+
+// NewCredential makes a terminal's keys, and the card with which its home site enrols it.
+func NewCredential(unit fusion.Number, name string, counter uint32, home Card, homeKey ed25519.PrivateKey, now time.Time) (Credential, Card, error) {
+	c := Credential{Format: credentialFormat, Unit: unit, Name: name, Counter: counter, Made: now.UnixMilli()}
+	a, err := NewAuthority(fmt.Sprintf("Guantong terminal %s", unit), rand.Reader, now)
+	if err != nil {
+		return c, Card{}, err
+	}
+	if c.CAKey, err = a.Key(); err != nil {
+		return c, Card{}, err
+	}
+	c.CA = a.Certificate()
+	if c.Home, err = home.Write(homeKey); err != nil {
+		return c, Card{}, err
+	}
+	card, err := c.card(a)
+	return c, card, err
+}
+
+func (c Credential) card(a *Authority) (Card, error) {
+	key, err := a.LetterKey()
+	if err != nil {
+		return Card{}, err
+	}
+	box, err := a.BoxKey()
+	if err != nil {
+		return Card{}, err
+	}
+	return Card{Site: c.Unit.Terminal(), Name: c.Name, CA: a.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}, nil
+}
+
+// ReadCredential parses a credential from JSON, and checks that it is complete.
+func ReadCredential(data []byte) (c Credential, err error) {
+	if len(data) > maxCredential {
+		return c, ErrBadCredential
+	}
+	d := json.NewDecoder(bytes.NewReader(data))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&c); err != nil || c.Format != credentialFormat || !c.Unit.Terminal().Terminal() {
+		return Credential{}, ErrBadCredential
+	}
+	home, err := ReadCard(c.Home)
+	if err != nil || home.Site != c.Unit.Site() {
+		return Credential{}, ErrBadCredential
+	}
+	if _, err := c.Authority(); err != nil {
+		return Credential{}, fmt.Errorf("%w: %w", ErrBadCredential, err)
+	}
+	return c, nil
+}
+
+// Authority returns the terminal's own authority.
+func (c Credential) Authority() (*Authority, error) {
+	return LoadAuthority(c.CA, c.CAKey, rand.Reader)
+}
+
+// Certificate makes the certificate that the terminal shows to its home site.
+func (c Credential) Certificate(incarnation uint64, now time.Time) (tls.Certificate, NodeName, error) {
+	name := NodeName{Site: c.Unit.Terminal(), Incarnation: incarnation, Node: TerminalNode}
+	a, err := c.Authority()
+	if err != nil {
+		return tls.Certificate{}, name, err
+	}
+	key, request, err := NewNodeKey(rand.Reader)
+	if err != nil {
+		return tls.Certificate{}, name, err
+	}
+	chain, err := a.IssueNode(request, name, now)
+	if err != nil {
+		return tls.Certificate{}, name, err
+	}
+	cert, err := tls.X509KeyPair(chain, key)
+	return cert, name, err
+}

@@ -1,0 +1,46 @@
+package state
+
+import (
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+const (
+	// succeedsWithin is how far apart the ops about an alert and its successor may arrive, clocks' errors included.
+	succeedsWithin = Millis(5 * 60_000)
+	// searchedAlerts is how many of the latest alerts are searched for a predecessor.
+	searchedAlerts = 200
+)
+
+// followUp sends a new alert at once to the sites above that we had asked to take the one before it. They see the
+// old one end, and would believe that all is well until the new one has climbed.
+func (c *change) followUp(a, old Alert) {
+	self, calls := c.self().Number, len(a.Calls)
+	for _, x := range old.Calls {
+		if x.From != self || a.named(x.To) {
+			continue
+		}
+		a.Calls, _ = addCall(a.Calls, AlertCall{From: self, To: x.To, At: c.at()})
+		c.called(a, x.To)
+	}
+	if len(a.Calls) > calls {
+		c.saveAlert(a)
+	}
+}
+
+// predecessorOf finds the alert that another site's new one may continue. No op says so, and the one that ends the
+// old alert may come before or after it.
+func (c *change) predecessorOf(a Alert) (found Alert) {
+	searched := 0
+	kv.Scan(c, tAlertTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
+		old, _ := kv.Get[Alert](c, tAlert.OfID(k.LastID()))
+		passedOn := strings.HasPrefix(old.ClearedBy, "system@") && c.at()-old.ClearedAt < succeedsWithin
+		if old.Unit == a.Unit && old.ID != a.ID && (old.State != AlertCleared || passedOn) {
+			found = old
+		}
+		searched++
+		return found.ID.IsZero() && searched < searchedAlerts
+	})
+	return found
+}

@@ -1,0 +1,31 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// UntakenAlertsIn returns the alerts that some ops of other sites would open here, unless one of the ops says that
+// somebody has taken them. It returns no more than one site may open.
+func (v *View) UntakenAlertsIn(ops []*op.Op) ([]Alert, error) {
+	var open []Alert
+	taken := make(map[fusion.ID]bool)
+	for _, o := range ops {
+		x, err := opPayload[alertOp](o)
+		if err != nil {
+			continue // the record deals with it
+		}
+		taken[x.Alert] = taken[x.Alert] || x.AckedAt != 0 || x.ClearedAt != 0
+		open = append(open, Alert{ID: x.Alert, Unit: x.Unit, By: homeName(x.By, o.Origin), Group: x.Group, Text: x.Text,
+			Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised, Exercise: o.Exercise}.Mended())
+	}
+	return kv.Ask(v.r, func(r kv.Source) (alerts []Alert) {
+		for _, a := range open {
+			if !taken[a.ID] && !kv.Has(r, tAlert.OfID(a.ID)) && len(alerts) < maxAlerts {
+				alerts = append(alerts, a)
+			}
+		}
+		return alerts
+	})
+}

@@ -1,0 +1,62 @@
+package state
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// runBatch applies several commands as one. If one is refused, all are.
+func (c *change) runBatch(b BatchChange) error {
+	if len(b.Commands) == 0 {
+		return fusion.E(fusion.BadRequest, "empty_batch", "a batch holds at least one command")
+	}
+	for i, inner := range b.Commands {
+		if err := c.runInBatch(inner); err != nil {
+			if refusal := (*fusion.Error)(nil); errors.As(err, &refusal) {
+				return fusion.E(refusal.Fault, refusal.Reason, "command %d of the batch: %s", i+1, refusal.Detail)
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *change) runInBatch(cmd command.Command) error {
+	if cmd.Type == command.Batch || cmd.ID.IsZero() {
+		return fusion.E(fusion.BadRequest, "bad_batch", "an inner command is a batch itself, or has no request ID")
+	}
+	r, known := c.rules.commands[cmd.Type]
+	if !known || cmd.Version != command.Version {
+		if cmd.Flags&command.Skippable != 0 {
+			return nil
+		}
+		return ErrUnknownCommand
+	}
+	res, done := recall(c, c.n, cmd)
+	if done {
+		return res.Err()
+	}
+	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, n: c.n}
+	if err := r.run(inner); err != nil {
+		return err
+	}
+	if err := inner.settle(nil); err != nil {
+		return err
+	}
+	c.n = inner.n
+	c.events = append(c.events, inner.events...)
+	return nil
+}
+
+// commandsIn returns the commands of a batch, without batches: those are refused when it is applied. Any other
+// command has none.
+func commandsIn(cmd command.Command) ([]command.Command, error) {
+	if cmd.Type != command.Batch {
+		return nil, nil
+	}
+	b, err := payload[BatchChange](cmd)
+	return slices.DeleteFunc(b.Commands, func(inner command.Command) bool { return inner.Type == command.Batch }), err
+}

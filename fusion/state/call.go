@@ -1,0 +1,70 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// callSubject declares the log of telephone calls.
+func callSubject() subject {
+	return subject{
+		commands: commands{
+			command.CallLog: onCommand[CallRecord]{
+				run: (*change).logCall, class: Holdable,
+				version: func(x CallRecord) uint32 { return needs(PlansSince, x.Exercise != "") },
+			},
+		},
+		events:    events{"call": eventOf[CallRecord]},
+		retention: retainBy(messageAge, (*change).retainCalls, callsBefore),
+	}
+}
+
+// logCall logs a call, or marks a logged call as returned.
+func (c *change) logCall(r CallRecord) error {
+	if r.ID.IsZero() {
+		r.ID = c.cmd.ID
+	}
+	c.target = r.ID.String()
+	for _, label := range []string{r.FromName, r.ToDigits, r.By, r.Exercise} {
+		if err := checkLabel("call's label", label); err != nil {
+			return err
+		}
+	}
+	switch r.Result {
+	case "answered", "missed", "busy", "refused", "failed":
+	default:
+		return bad("bad_call", "no result of a call %q", r.Result)
+	}
+	old, there := kv.Get[CallRecord](c, tCall.OfID(r.ID))
+	switch {
+	case there:
+		r.Start, r.Returned = old.Start, r.Returned || old.Returned
+	case r.ID != c.cmd.ID:
+		return bad("bad_id", "a new call record's ID is its request ID")
+	default:
+		c.object = true
+	}
+	c.Set(tCallTime.At(int64(r.Start), r.ID), kv.Present)
+	c.Save(tCall.OfID(r.ID), r)
+	c.filePlaced(r)
+	c.emit("call", r.ID.String(), r)
+	return nil
+}
+
+func (c *change) dropCall(r CallRecord) {
+	c.Delete(tCall.OfID(r.ID), tCallTime.At(int64(r.Start), r.ID))
+	c.bury(r.ID)
+	c.gone("call", r.ID.String())
+}
+
+func (c *change) retainCalls(until Millis, limit *int) {
+	c.EachUntil(tCallTime, int64(until-1), limit, nil, func(k kv.Key) {
+		if r, there := kv.Get[CallRecord](c, tCall.OfID(k.LastID())); there {
+			c.dropCall(r)
+		}
+	})
+}
+
+func callsBefore(r kv.Source, until Millis, limit int) []kv.Key {
+	return kv.Until(r, tCallTime, int64(until-1), limit, nil)
+}

@@ -1,0 +1,190 @@
+package kv
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// Limits of what one command may write. They fit a badger transaction with a table of 8 MiB (cluster/store).
+// They are constants here, so that every node refuses the same commands.
+const (
+	MaxWrites     = 12_000
+	maxWriteBytes = 1_000_000
+	writeOverhead = 16 // octets added for each write, besides key and value
+)
+
+// Overlay collects the writes of one command on top of a Reader, so that a refused command leaves no trace.
+type Overlay struct {
+	base   Reader
+	writes map[string][]byte // nil: deleted
+	tables [256]bool         // tables with writes: a scan of another table needn't sort thousands of them
+	size   int
+	failed error // the first failure of the store, or to encode a record
+}
+
+// NewOverlay makes an Overlay without writes.
+func NewOverlay(base Reader) *Overlay {
+	return &Overlay{base: base, writes: make(map[string][]byte, 16)}
+}
+
+// Get implements Reader.
+func (o *Overlay) Get(key []byte) ([]byte, error) {
+	if v, ok := o.writes[string(key)]; ok {
+		return v, nil
+	}
+	return o.base.Get(key)
+}
+
+// Set writes a record. Neither key nor value may change afterwards.
+func (o *Overlay) Set(key, value []byte) {
+	o.size += len(key) + len(value) + writeOverhead
+	o.tables[key[0]] = true
+	o.writes[string(key)] = value
+}
+
+// Delete deletes records, or does nothing if they don't exist.
+func (o *Overlay) Delete(keys ...Key) {
+	for _, k := range keys {
+		o.size += len(k) + writeOverhead
+		o.tables[k[0]] = true
+		o.writes[string(k)] = nil
+	}
+}
+
+// Save writes a record.
+func (o *Overlay) Save(k Key, v any) { o.Set(k, o.Encode(v)) }
+
+// Encode encodes a record. If that fails, Flush returns the error.
+func (o *Overlay) Encode(v any) []byte {
+	data, err := command.Marshal(v)
+	o.Fail(err)
+	return data
+}
+
+// Fail implements Source.
+func (o *Overlay) Fail(err error) { o.failed = cmp.Or(o.failed, err) }
+
+// Failed returns the first failure.
+func (o *Overlay) Failed() error { return o.failed }
+
+// Reserve counts octets that a later write will need against the limits; a negative number returns them.
+func (o *Overlay) Reserve(octets int) { o.size += octets }
+
+// Len counts the writes, without those of the overlays below this one.
+func (o *Overlay) Len() int { return len(o.writes) }
+
+// Roomy reports whether the command has used less than half of its limits.
+func (o *Overlay) Roomy() bool { return len(o.writes) < MaxWrites/2 && o.size < maxWriteBytes/2 }
+
+// Written counts the records that the command has written, including those of the overlays below this one.
+func (o *Overlay) Written() int {
+	if before, ok := o.base.(*Overlay); ok {
+		return before.Written() + len(o.writes)
+	}
+	return len(o.writes)
+}
+
+// Merge passes the writes to the overlay below this one.
+func (o *Overlay) Merge(into *Overlay) {
+	into.Fail(o.failed)
+	for k, v := range o.writes {
+		if v == nil {
+			into.Delete([]byte(k))
+		} else {
+			into.Set([]byte(k), v)
+		}
+	}
+}
+
+// Flush passes the writes to tx in key order, so that every node makes the same transaction.
+func (o *Overlay) Flush(tx Tx) error {
+	err := o.failed
+	for _, k := range slices.Sorted(maps.Keys(o.writes)) {
+		switch v := o.writes[k]; {
+		case err != nil:
+			return err
+		case v == nil:
+			err = tx.Delete([]byte(k))
+		default:
+			err = tx.Set([]byte(k), v)
+		}
+	}
+	return err
+}
+
+// CheckSize refuses a command that has written too much.
+func (o *Overlay) CheckSize() error {
+	if len(o.writes) > MaxWrites || o.size > maxWriteBytes {
+		return fusion.E(fusion.BadRequest, "too_large", "one command changes too much: %d records, %d octets", len(o.writes), o.size)
+	}
+	return nil
+}
+
+// Scan merges the collected writes with the records of the base.
+func (o *Overlay) Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
+	var mine []string
+	if len(prefix) == 0 || o.tables[prefix[0]] {
+		mine = sortedKeys(o.writes, string(prefix), string(from), reverse)
+	}
+	stopped := false
+	emit := func(key string) (bool, error) {
+		v := o.writes[key]
+		if v == nil {
+			return true, nil
+		}
+		more, err := visit([]byte(key), v)
+		stopped = !more
+		return more, err
+	}
+	err := o.base.Scan(prefix, from, reverse, func(key, value []byte) (bool, error) {
+		for len(mine) > 0 && before(mine[0], key, reverse) {
+			more, err := emit(mine[0])
+			mine = mine[1:]
+			if err != nil || !more {
+				return false, err
+			}
+		}
+		if len(mine) > 0 && mine[0] == string(key) {
+			more, err := emit(mine[0])
+			mine = mine[1:]
+			return more, err
+		}
+		more, err := visit(key, value)
+		stopped = !more
+		return more, err
+	})
+	for err == nil && !stopped && len(mine) > 0 {
+		_, err = emit(mine[0])
+		mine = mine[1:]
+	}
+	return err
+}
+
+func before(mine string, base []byte, reverse bool) bool {
+	c := bytes.Compare([]byte(mine), base)
+	if reverse {
+		return c > 0
+	}
+	return c < 0
+}
+
+func sortedKeys(writes map[string][]byte, prefix, from string, reverse bool) []string {
+	var keys []string
+	for k := range writes {
+		if strings.HasPrefix(k, prefix) && (from == "" || k == from || (k > from) != reverse) {
+			keys = append(keys, k)
+		}
+	}
+	sort.Strings(keys)
+	if reverse {
+		slices.Reverse(keys)
+	}
+	return keys
+}

@@ -1,0 +1,114 @@
+package ledger
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// Arrivals record what has come from one incarnation of another site.
+type Arrivals struct {
+	Taken   op.Ranges `cbor:"1,keyasint,omitempty"` // numbers that are acknowledged
+	Applied uint64    `cbor:"2,keyasint,omitempty"` // ops that were applied, or wait for an object they refer to
+	Refused uint64    `cbor:"3,keyasint,omitempty"`
+	Voids   uint64    `cbor:"4,keyasint,omitempty"`
+}
+
+type box struct {
+	Arrivals
+	reserved int // octets of the command's limit that writing it will need, approximately
+}
+
+const (
+	// maxAhead is how far a number may be ahead of the first missing one. Beyond that it isn't accepted, and
+	// the origin sends it again later.
+	maxAhead = 1 << 20
+	// rangeOctets is the most that a range needs in the record, for any number that a site reaches.
+	rangeOctets = 11
+)
+
+func inboxKey(origin fusion.Site, incarnation uint64) kv.Key {
+	return tInbox.OfSite(origin).U64(incarnation)
+}
+
+// Taken returns the numbers that have come from one incarnation of a site.
+func Taken(r kv.Source, origin fusion.Site, incarnation uint64) op.Ranges {
+	b, _ := kv.Get[Arrivals](r, inboxKey(origin, incarnation))
+	return b.Taken
+}
+
+// Authors lists the incarnations of a site from which ops have come.
+func Authors(r kv.Source, origin fusion.Site) (incarnations []uint64) {
+	for _, k := range kv.Keys(r, tInbox.OfSite(origin), 0) {
+		incarnations = append(incarnations, k.LastU64())
+	}
+	return incarnations
+}
+
+func (l *Ledger) box(origin fusion.Site, incarnation uint64) *box {
+	k := string(inboxKey(origin, incarnation))
+	if l.boxes == nil {
+		l.boxes = make(map[string]*box)
+	}
+	if l.boxes[k] == nil {
+		b := &box{}
+		b.Arrivals, _ = kv.Get[Arrivals](l, kv.Key(k))
+		b.reserved = rangeOctets * len(b.Taken)
+		l.Reserve(b.reserved)
+		l.boxes[k] = b
+	}
+	return l.boxes[k]
+}
+
+// Close writes what Take has collected.
+func (l *Ledger) Close() {
+	for k, b := range l.boxes { // in any order: the overlay writes in the order of its keys
+		l.Reserve(-b.reserved)
+		l.Save(kv.Key(k), b.Arrivals)
+	}
+}
+
+// Take takes in a letter for this site, in whatever order letters arrive. Close must follow.
+func (l *Ledger) Take(content op.Content) {
+	switch x := content.(type) {
+	case *op.Ack:
+		if x.Origin == l.Self {
+			l.acknowledged(x)
+		}
+	case *op.Void:
+		if x.Dest != l.Self {
+			return
+		}
+		b := l.box(x.Origin, x.Incarnation)
+		fresh := x.Numbers.Within(b.Taken.Whole() + maxAhead).Minus(b.Taken)
+		if taken := b.Taken.Union(fresh); len(taken) <= op.MaxRanges {
+			b.Taken, b.Voids = taken, b.Voids+fresh.Count()
+		}
+	case *op.Op:
+		l.takeOp(x, x.SequenceAt(l.Self))
+	}
+}
+
+// takeOp applies an op once; its number tells whether it has already arrived. The op is applied, waits for an
+// object, or is refused: in each case it is in the record, and its number is acknowledged.
+func (l *Ledger) takeOp(o *op.Op, seq uint64) {
+	b := l.box(o.Origin, o.Incarnation)
+	if seq == 0 || b.Taken.Has(seq) || seq > b.Taken.Whole()+maxAhead {
+		return
+	}
+	taken := b.Taken.Add(seq)
+	if len(taken) > op.MaxRanges {
+		return
+	}
+	l.Host.Met(o.Origin, o.Incarnation)
+	refused, room := l.apply(o, seq)
+	if !room {
+		return
+	}
+	b.Taken = taken
+	if refused {
+		b.Refused++
+	} else {
+		b.Applied++
+	}
+}

@@ -1,0 +1,77 @@
+package ledger
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// Ledger is the account as one command sees and changes it.
+type Ledger struct {
+	*kv.Overlay // the command's writes
+	Host        Host
+	Self        fusion.Site
+	Incarnation uint64 // of this site
+	HLC         uint64 // stamp of the command
+	At          int64  // its time, in ms since 1970
+	Forwarding  *int   // number of letters of other sites that this site forwards
+
+	// boxes are the inboxes that the command has changed, so that each is read and written only once. After
+	// an outage urgent ops arrive first, so an inbox may have thousands of separate ranges.
+	boxes map[string]*box
+}
+
+// Host is the state machine as the ledger sees it.
+type Host interface {
+	// Store returns how many octets of ops may wait for a site.
+	Store(fusion.Site) int64
+	// Apply applies another site's op, unless it did so before under another number.
+	Apply(o *op.Op, seq uint64) Outcome
+	// Met notes the incarnation of a site from which a new op has come.
+	Met(s fusion.Site, incarnation uint64)
+	// Carry notes how far a message has come on its way to a site.
+	Carry(message fusion.ID, to fusion.Site, how Fate)
+	// Again sends the current state of a subject to a site that has lost it.
+	Again(to fusion.Site, about string)
+}
+
+// Outcome says what became of another site's op.
+type Outcome struct {
+	Refused bool
+	Waits   string   // the object that it must wait for
+	Brings  []string // the objects that it has brought, for which other ops may wait
+}
+
+// Fate is how far one of our ops has come.
+type Fate uint8
+
+// The fates.
+const (
+	Waiting Fate = iota // for a link or an acknowledgement
+	Arrived             // it is in the other site's record
+	Expired             // its lifetime ended first
+	Evicted             // the store was full
+)
+
+// These are the tables of the ledger. An octet is never reused, nor used by package state.
+const (
+	tStream kv.Table = '0' // destination, incarnation → stream
+	tOut    kv.Table = '1' // destination, incarnation, number → entry
+	tOp     kv.Table = '2' // ID of our op → storedOp
+	tOutKey kv.Table = '3' // destination, subject → place of the latest op, which replaces earlier ones
+	tOutEnd kv.Table = '4' // end of its lifetime, destination, incarnation, number → nothing
+	// tOutRank: destination, rank (first to evict comes first), incarnation, number → nothing.
+	tOutRank kv.Table = '5'
+	tInbox   kv.Table = '6' // origin, incarnation → Arrivals
+	// tWait: "w", object, ID → waiting; "n", site → number of its waiting ops; "u", object that has arrived,
+	// and "a", stream: there was no room to go on; "t", author → octets in transit; "h", see IntroducedKey.
+	tWait    kv.Table = '7'
+	tTransit kv.Table = '8' // destination, kind, author, incarnation, number → transit
+	tSent    kv.Table = '=' // destination, incarnation, acknowledged number → sentEntry
+)
+
+// IntroducedKey is where the state counts the units of others that a site has introduced.
+func IntroducedKey(by fusion.Site) kv.Key { return tWait.Named("h").Site(by) }
+
+// Newer reports whether incarnation a of a site is later than b.
+func Newer(a, b uint64) bool { return a>>32 > b>>32 || b == 0 && a != 0 }

@@ -1,0 +1,117 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// stream is the sequence of ops from one of our incarnations to one destination.
+type stream struct {
+	Last  uint64    `cbor:"1,keyasint"`           // the last number that was assigned
+	Acked op.Ranges `cbor:"2,keyasint,omitempty"` // numbers that the destination has acknowledged
+	Voids op.Ranges `cbor:"3,keyasint,omitempty"` // numbers that were given up
+	Count int       `cbor:"4,keyasint,omitempty"` // waiting ops
+	Size  int64     `cbor:"5,keyasint,omitempty"` // octets of the waiting ops
+	Heard uint64    `cbor:"6,keyasint,omitempty"` // the destination's incarnation that acknowledged last
+	// Again are numbers that it has lost, whose subjects are to be sent again.
+	Again op.Ranges `cbor:"7,keyasint,omitempty"`
+}
+
+// entry is one of our ops that waits for a destination's acknowledgement.
+type entry struct {
+	ID         fusion.ID `cbor:"1,keyasint"`
+	Precedence uint8     `cbor:"2,keyasint"`
+	Size       int       `cbor:"3,keyasint"`
+	Ends       int64     `cbor:"4,keyasint,omitempty"`
+	HLC        uint64    `cbor:"5,keyasint"`
+	About      string    `cbor:"6,keyasint,omitempty"` // subject; a later op about the same replaces this one
+	Message    fusion.ID `cbor:"7,keyasint"`           // message or burst whose Carriage is shown, or zero
+	First      bool      `cbor:"8,keyasint,omitempty"` // evicted first among its precedence
+}
+
+// storedOp is an op as its destinations get it, but unsigned. Any node signs it when it sends it, and always
+// gets the same octets.
+type storedOp struct {
+	Op   op.Op `cbor:"1,keyasint"`
+	Left int   `cbor:"2,keyasint"` // destinations that haven't acknowledged it
+}
+
+// Letter is one of our ops before it has its numbers.
+type Letter struct {
+	Op      op.Op
+	About   string    // subject; a later op about the same replaces this one
+	Message fusion.ID // message or burst whose way is shown (Host.Carry), or zero
+	First   bool      // evicted first among its precedence
+	Stays   bool      // never evicted: a definition for which other ops may wait
+}
+
+// Send assigns a number for each destination to an op, and keeps it until all have acknowledged it.
+func (l *Ledger) Send(x Letter, to []fusion.Site) {
+	o := x.Op
+	o.Origin, o.Incarnation, o.Version = l.Self, l.Incarnation, 1
+	if o.HLC == 0 {
+		o.HLC, o.At = l.HLC, l.At
+	}
+	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + 100, Ends: o.Ends(), HLC: o.HLC, About: x.About, Message: x.Message, First: x.First}
+	for _, s := range to {
+		p := place{Dest: s, Incarnation: o.Incarnation}
+		st, _ := kv.Get[stream](l, p.stream())
+		st.Last++
+		p.Seq = st.Last
+		o.Audience = append(o.Audience, op.Sequence{Site: s, Seq: p.Seq})
+		st.Count++
+		st.Size += int64(e.Size)
+		l.Save(p.stream(), st)
+		l.enter(p, e, x.Stays)
+	}
+	l.storeOp(o)
+	for _, s := range to {
+		l.evict(s)
+	}
+}
+
+// Owes reports whether an op about a subject still waits for a destination's acknowledgement.
+func (l *Ledger) Owes(dest fusion.Site, about string) bool {
+	return kv.Has(l, tOutKey.OfSite(dest).Text(about))
+}
+
+// storeOp stores an op. If the same op still waits for other destinations, it keeps their places too.
+func (l *Ledger) storeOp(o op.Op) {
+	x, there := kv.Get[storedOp](l, tOp.OfID(o.ID))
+	x.Left += len(o.Audience)
+	if there {
+		for _, old := range x.Op.Audience {
+			if o.SequenceAt(old.Site) == 0 {
+				o.Audience = append(o.Audience, old)
+			}
+		}
+		slices.SortFunc(o.Audience, func(a, b op.Sequence) int { return cmp.Compare(a.Site, b.Site) })
+	}
+	x.Op = o
+	l.Save(tOp.OfID(o.ID), x)
+}
+
+func (l *Ledger) enter(p place, e entry, stays bool) {
+	l.Save(p.entry(), e)
+	if !stays {
+		l.Set(p.rank(e), kv.Present)
+	}
+	if e.Ends > 0 {
+		l.Set(p.end(e.Ends), kv.Present)
+	}
+	if !e.Message.IsZero() {
+		l.Host.Carry(e.Message, p.Dest, Waiting)
+	}
+	if e.About == "" {
+		return
+	}
+	k := tOutKey.OfSite(p.Dest).Text(e.About)
+	if old, there := kv.Get[place](l, k); there {
+		l.giveUp(old, op.Superseded)
+	}
+	l.Save(k, p)
+}

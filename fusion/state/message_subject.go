@@ -1,0 +1,141 @@
+package state
+
+import (
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// messageSubject declares messages and their receipts.
+func messageSubject() subject {
+	return subject{
+		commands: commands{
+			command.MessagePost: onCommand[Message]{
+				run: (*change).postMessage, class: Holdable, reserve: messageReserveUse, version: Message.version,
+				files: func(x Message) []string { return hashesOf(x.Attachments) },
+			},
+			command.ReceiptAdd: onCommand[ReceiptChange]{
+				run: (*change).addReceipt, class: Holdable, reserve: reserveShare,
+			},
+			command.ObjectKeep: onCommand[KeepChange]{run: (*change).keepObject, audit: "object.keep", class: Lasting},
+		},
+		events: events{
+			"message": eventOf[Message],
+			"receipt": eventOf[Receipt],
+		},
+		ops: ops{
+			op.MessageSent: onOp[messageOp]{
+				fromSite: (*change).takeMessage, fromTerminal: (*change).postForTerminal, brings: refByID(messageRef),
+				files: func(x messageOp) []Attachment { return x.Attachments },
+			},
+			op.MailSent: onOp[mailOp]{
+				fromHome: (*change).takeMail,
+				files:    func(x mailOp) []Attachment { return x.Attachments },
+			},
+			op.ReceiptMade: onOp[receiptOp]{
+				fromSite: (*change).takeReceipt, fromTerminal: (*change).receiptOfTerminal,
+				fromHome: (*change).receiptFromHome, vital: true,
+			},
+			op.MessageMissed: onOp[missedOp]{fromSite: (*change).takeMissed, vital: true},
+		},
+		again: resenders{
+			"message": resend(tMessage.OfID, (*change).messageAgain),
+			"receipt": (*change).receiptAgain,
+			"missed":  resend(tMessage.OfID, (*change).missedAgain),
+		},
+		holder:    holds[Message]{key: tMessage.OfID, files: Message.files, arrived: (*change).messageArrived},
+		lifetimes: retainBy(currentTime, (*change).endLifetimes, lifetimesOver),
+		retention: retainBy(messageAge, (*change).retainMessages, messagesBefore),
+	}
+}
+
+func (m Message) version() uint32 {
+	return max(needs(OutsideSince, m.Outside != nil || m.Plea != nil), needs(DutyRoomSince, m.DutyRoom || m.PassedOn),
+		needs(WrittenSince, m.Written != 0))
+}
+
+func messageReserveUse(cmd command.Command) ReserveUse {
+	use := reserveIf(func(m Message) bool { return m.Precedence.Above(fusion.Immediate) })(cmd)
+	if use == NoReserve && cmd.By == "system" {
+		return ReserveShare // a text through a gateway may be a warning, a reply to one, or a call for help
+	}
+	return use
+}
+
+func (m Message) files() ([]string, FileWorth) {
+	return hashesOf(m.Attachments), FileWorth{Urgent: m.Precedence.Above(fusion.Immediate), Keep: m.Keep, At: m.At}
+}
+
+func (c *change) messageArrived(id fusion.ID) bool {
+	m, there := kv.Get[Message](c, tMessage.OfID(id))
+	if there {
+		c.emit("message", id.String(), m)
+	}
+	return there
+}
+
+func (c *change) messageAgain(m Message, dest fusion.Site) {
+	c.Delete(tCarriage.OfID(m.ID).Site(dest))
+	c.sendMessage(m, []fusion.Site{dest})
+}
+
+func (c *change) missedAgain(m Message, _ fusion.Site) { c.tellMissed(m) }
+
+// receiptAgain takes a name of the form "message/recipient".
+func (c *change) receiptAgain(dest fusion.Site, name string) {
+	message, recipient, _ := strings.Cut(name, "/")
+	id, noID := fusion.ParseID(message)
+	n, noNumber := fusion.ParseNumber(recipient, dest)
+	if noID != nil || noNumber != nil {
+		return
+	}
+	again(c, tMessage.OfID(id), func(m Message) {
+		again(c, receiptKey(id, n), func(r Receipt) { c.relayReceipt(m, r) })
+	})
+}
+
+func lifetimesOver(r kv.Source, now Millis, limit int) []kv.Key {
+	return kv.Until(r, tLifetime, int64(now), limit, nil)
+}
+
+func (c *change) endLifetimes(now Millis, limit *int) {
+	c.EachUntil(tLifetime, int64(now), limit, nil, func(k kv.Key) {
+		id := kv.IDAt(c, k)
+		c.Delete(k)
+		if m, there := kv.Get[Message](c, tMessage.OfID(id)); there {
+			m.Expired = true
+			c.Save(tMessage.OfID(m.ID), m)
+			c.emit("message", m.ID.String(), m)
+		}
+	})
+}
+
+// messagesBefore lists the messages from before until that aren't flagged.
+func messagesBefore(r kv.Source, until Millis, limit int) (due []fusion.ID) {
+	kv.Scan(r, tMessageTime.Key(), nil, false, func(_ kv.Key, id []byte) bool {
+		m, there := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
+		if !there || m.Keep {
+			return true
+		}
+		if Millis(m.HLC>>16) >= until || len(due) >= limit {
+			return false
+		}
+		due = append(due, m.ID)
+		return true
+	})
+	return due
+}
+
+func (c *change) retainMessages(until Millis, limit *int) {
+	for _, id := range messagesBefore(c, until, *limit) {
+		m, _ := kv.Get[Message](c, tMessage.OfID(id))
+		if !c.Roomy() || !c.index().Fits(m.Text) {
+			return
+		}
+		c.dropMessage(m)
+		*limit--
+	}
+}

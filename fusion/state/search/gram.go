@@ -1,0 +1,59 @@
+package search
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// These are the tables of the index. An octet is never reused, nor used by package state.
+const (
+	// tGram: gram, seq → nothing. A new site indexes messages one by one until its cluster version is raised,
+	// about a second after its foundation; the logs of release b87ba9f begin so, too.
+	tGram      kv.Table = 'x'
+	tBlock     kv.Table = 'T' // first seq of a block → its grams
+	tBlockEnd  kv.Table = 'Y' // first seq → blockEnd
+	tBlockGram kv.Table = 'H' // gram, first seq → messages of the block that have it
+)
+
+// gram is two neighbouring runes of a folded text; the first is in the upper 32 bits. Two Latin letters
+// narrow a search enough, too.
+type gram uint64
+
+func (g gram) singly() kv.Key              { return tGram.Seq(uint64(g)) }
+func (g gram) inBlocks() kv.Key            { return tBlockGram.Seq(uint64(g)) }
+func (g gram) inBlock(first uint64) kv.Key { return g.inBlocks().U64(first) }
+
+// Fold converts a text to the form in which it is searched: Latin letters in lower case, full-width forms as
+// plain ones, any white space as one blank. It uses no Unicode table: those differ between versions of Go.
+func Fold(s string) string {
+	folded := strings.Map(func(r rune) rune {
+		if r >= 0xFF01 && r <= 0xFF5E {
+			r -= 0xFF01 - '!'
+		}
+		switch {
+		case r >= 'A' && r <= 'Z':
+			return r - 'A' + 'a'
+		case r == '\n' || r == '\r' || r == '\t' || r == 0x3000:
+			return ' '
+		}
+		return r
+	}, s)
+	return strings.Join(strings.FieldsFunc(folded, func(r rune) bool { return r == ' ' }), " ")
+}
+
+// grams returns the distinct grams of a text, sorted.
+func grams(text string) []gram {
+	folded := Fold(text)
+	out := make([]gram, 0, len(folded))
+	before := ' '
+	for _, r := range folded {
+		if r != ' ' && before != ' ' {
+			out = append(out, gram(uint32(before))<<32|gram(uint32(r)))
+		}
+		before = r
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}

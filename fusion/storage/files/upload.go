@@ -1,0 +1,511 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+)
+
+// Promise is what an uploader announces.
+type Promise struct {
+	Name string `json:"name"`
+	Type string `json:"type"`
+	Size int64  `json:"size"`
+	Hash string `json:"hash"`
+}
+
+// Upload is the state of an upload.
+type Upload struct {
+	ID     fusion.ID
+	Owner  string
+	Offset int64 // octets that are on the disk
+	Done   bool  // the content is stored
+	Promise
+}
+
+// upload is an open upload with three files: ID.json (the announcement), ID.part (the data) and ID.off (how
+// much of it is synced).
+type upload struct {
+	ID    fusion.ID `json:"id"`
+	Owner string    `json:"owner"`
+	Promise
+
+	create func() error // writes its files, once; everybody else waits for that
+	busy   sync.Mutex   // one Append at a time
+	offset int64        // guarded by Store.mu
+	at     time.Time    // guarded by Store.mu
+	gone   bool         // guarded by Store.mu
+}
+
+func (u *upload) shown() Upload {
+	return Upload{ID: u.ID, Owner: u.Owner, Offset: u.offset, Promise: u.Promise}
+}
+
+// Begin opens an upload, or returns the owner's existing one for the same content. Done means that the
+// content is already stored. This includes an upload whose last octet came just before the server died,
+// because its sender has nothing left to send.
+func (s *Store) Begin(id fusion.ID, owner string, p Promise) (Upload, error) {
+	if err := s.check(p); err != nil {
+		return Upload{}, err
+	}
+	if size, ok := s.Has(p.Hash); ok {
+		if size != p.Size {
+			return Upload{}, fusion.E(fusion.BadRequest, "length_mismatch", "the content of this hash has %d octets, not %d", size, p.Size)
+		}
+		return Upload{ID: id, Owner: owner, Offset: size, Done: true, Promise: p}, nil
+	}
+	u, shown, err := s.begin(id, owner, p)
+	if err != nil || shown.Offset < u.Size {
+		return shown, err
+	}
+	if !u.busy.TryLock() {
+		return Upload{}, errBusy()
+	}
+	defer u.busy.Unlock()
+	return s.finish(u)
+}
+
+// begin returns the existing upload, or opens a new one.
+func (s *Store) begin(id fusion.ID, owner string, p Promise) (*upload, Upload, error) {
+	u, err := s.book(id, owner, p)
+	if err != nil {
+		return nil, Upload{}, err
+	}
+	if err := u.create(); err != nil {
+		return nil, Upload{}, fmt.Errorf("begin upload: %w", err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return u, u.shown(), nil
+}
+
+// book returns the existing upload, or a new one whose files aren't written yet.
+func (s *Store) book(id fusion.ID, owner string, p Promise) (*upload, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	u, err := s.existing(id, owner, p)
+	if err != nil || u != nil {
+		return u, err
+	}
+	if err := s.allow(owner, p.Size); err != nil {
+		return nil, err
+	}
+	u = &upload{ID: id, Owner: owner, Promise: p, at: s.cfg.Now()}
+	u.create = sync.OnceValue(func() error {
+		err := s.create(u)
+		if err != nil {
+			s.drop(u)
+		}
+		return err
+	})
+	s.uploads[id] = u
+	return u, nil
+}
+
+func errBusy() error {
+	return fusion.E(fusion.Busy, "upload_busy", "another request is writing to this upload")
+}
+
+func errUnknown(id fusion.ID) error {
+	return fusion.E(fusion.NotFound, "upload_unknown", "no open upload %s", id)
+}
+
+const (
+	maxName = 255 // octets, as file systems allow
+	maxType = 128
+)
+
+func (s *Store) check(p Promise) error {
+	if _, err := s.place(p.Hash); err != nil {
+		return err
+	}
+	if p.Size < 1 || p.Size > s.cfg.MaxFile {
+		return fusion.E(fusion.BadRequest, "bad_size", "a file has 1 to %d octets", s.cfg.MaxFile)
+	}
+	if p.Name == "" || len(p.Name) > maxName || len(p.Type) > maxType {
+		return fusion.E(fusion.BadRequest, "bad_name", "a file's name has 1 to %d octets, its type at most %d", maxName, maxType)
+	}
+	return nil
+}
+
+// existing returns the upload with an ID, or the owner's upload of the same content. s.mu is held.
+func (s *Store) existing(id fusion.ID, owner string, p Promise) (*upload, error) {
+	if u := s.uploads[id]; u != nil {
+		if u.Owner != owner || u.Hash != p.Hash || u.Size != p.Size {
+			return nil, fusion.E(fusion.Conflict, "id_taken", "another upload has this ID")
+		}
+		return u, nil
+	}
+	for _, u := range s.uploads {
+		if u.Owner == owner && u.Hash == p.Hash && u.Size == p.Size {
+			return u, nil
+		}
+	}
+	return nil, nil
+}
+
+// allow checks the quotas and the disk's reserve. s.mu is held.
+func (s *Store) allow(owner string, size int64) error {
+	n, mine, all := 0, size, size
+	for _, u := range s.uploads {
+		all += u.Size - u.offset
+		if u.Owner == owner {
+			n++
+			mine += u.Size
+		}
+	}
+	switch {
+	case n >= s.cfg.Uploads || mine > s.cfg.PerOwner:
+		return fusion.E(fusion.Busy, "upload_quota", "you have %d open uploads of %d octets; finish them first", n, mine-size)
+	case all > s.cfg.Total:
+		return fusion.E(fusion.Busy, "upload_quota", "too many uploads at once on this node")
+	}
+	return s.uploadRoom(all)
+}
+
+func (s *Store) uploadRoom(octets int64) error {
+	return cmp.Or(s.cfg.Room(octets), s.cfg.UploadRoom(octets))
+}
+
+func (s *Store) file(id fusion.ID, ext string) string { return s.path(uploadDir, id.String()+ext) }
+
+// create writes the files of a new upload. The .json comes last, because the upload exists once that is
+// there.
+func (s *Store) create(u *upload) error {
+	data, err := json.Marshal(u)
+	if err == nil {
+		data, err = s.cfg.Vault.Seal(uploadDir, data)
+	}
+	if err != nil {
+		return err
+	}
+	part, err := s.cfg.Vault.CreateTemp(s.path(uploadDir), "new-*")
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(s.sync(part), part.Close()); err != nil {
+		return errors.Join(err, os.Remove(part.Name()))
+	}
+	if err := os.Rename(part.Name(), s.file(u.ID, ".part")); err != nil {
+		return err
+	}
+	for _, f := range []struct {
+		ext  string
+		data []byte
+	}{{".off", make([]byte, 8)}, {".tmp", data}} {
+		if err := s.write(s.file(u.ID, f.ext), f.data); err != nil {
+			return err
+		}
+	}
+	if err := os.Rename(s.file(u.ID, ".tmp"), s.file(u.ID, ".json")); err != nil {
+		return err
+	}
+	return s.syncDir(s.path(uploadDir))
+}
+
+func (s *Store) write(path string, data []byte) error {
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	if _, err = f.Write(data); err == nil {
+		err = s.sync(f)
+	}
+	return errors.Join(err, f.Close())
+}
+
+// find returns an owner's upload.
+func (s *Store) find(id fusion.ID, owner string) (*upload, error) {
+	s.mu.Lock()
+	u := s.uploads[id]
+	s.mu.Unlock()
+	if u == nil || u.Owner != owner || u.create() != nil {
+		return nil, errUnknown(id)
+	}
+	return u, nil
+}
+
+// State returns the state of an upload.
+func (s *Store) State(id fusion.ID, owner string) (Upload, error) {
+	u, err := s.find(id, owner)
+	if err != nil {
+		return Upload{}, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return u.shown(), nil
+}
+
+// Append adds the octets that follow offset. What it confirms is on the disk. After the last octet, it checks
+// length and hash. If Done is true, the content is stored and synced.
+func (s *Store) Append(ctx context.Context, id fusion.ID, owner string, offset int64, r io.Reader) (Upload, error) {
+	u, err := s.find(id, owner)
+	if err != nil {
+		return Upload{}, err
+	}
+	if !u.busy.TryLock() {
+		return Upload{}, errBusy()
+	}
+	defer u.busy.Unlock()
+	s.mu.Lock()
+	at, gone := u.offset, u.gone
+	s.mu.Unlock()
+	if gone {
+		return Upload{}, errUnknown(id)
+	}
+	if at == u.Size { // everything is here, but an earlier attempt to finish failed
+		return s.finish(u)
+	}
+	if offset != at {
+		return Upload{}, fusion.E(fusion.Conflict, "wrong_offset", "the upload goes on at %d, not at %d", at, offset)
+	}
+	if err := s.uploadRoom(u.Size - at); err != nil {
+		return Upload{}, err
+	}
+	n, readErr, err := s.append(ctx, u, at, r)
+	if err != nil {
+		return Upload{}, err
+	}
+	s.mu.Lock()
+	u.offset, u.at = at+n, s.cfg.Now()
+	shown := u.shown()
+	s.mu.Unlock()
+	if shown.Offset == u.Size {
+		return s.finish(u)
+	}
+	return shown, readErr
+}
+
+// append writes and syncs the octets from r. ReadErr means that the sender broke off; what came before is
+// kept.
+func (s *Store) append(ctx context.Context, u *upload, at int64, r io.Reader) (n int64, readErr, err error) {
+	f, err := s.cfg.Vault.Resume(s.file(u.ID, ".part"))
+	if err == nil {
+		_, err = f.Seek(at, io.SeekStart)
+	}
+	if err != nil {
+		return 0, nil, fmt.Errorf("append to upload: %w", err)
+	}
+	defer func() { _ = f.Close() }()
+	buf := make([]byte, 64<<10)
+	for readErr == nil && ctx.Err() == nil {
+		var k int
+		if k, readErr = r.Read(buf); k == 0 {
+			continue
+		}
+		if at+n+int64(k) > u.Size {
+			return 0, nil, fusion.E(fusion.BadRequest, "too_long", "more octets came than the %d that were promised", u.Size)
+		}
+		if _, err := f.Write(buf[:k]); err != nil {
+			return 0, nil, fmt.Errorf("append to upload: %w", err)
+		}
+		n += int64(k)
+	}
+	if err := s.sync(f); err != nil {
+		return 0, nil, fmt.Errorf("append to upload: %w", err)
+	}
+	if err := s.mark(u.ID, at+n); err != nil {
+		return 0, nil, fmt.Errorf("append to upload: %w", err)
+	}
+	if errors.Is(readErr, io.EOF) {
+		readErr = nil
+	}
+	if readErr != nil {
+		readErr = fusion.E(fusion.BadRequest, "broken_off", "the request broke off after %d octets: %v", n, readErr)
+	}
+	return n, readErr, nil
+}
+
+// mark records how much of the data is synced. The eight octets are in one sector, so a power failure leaves
+// the old or the new number.
+func (s *Store) mark(id fusion.ID, offset int64) error {
+	f, err := os.OpenFile(s.file(id, ".off"), os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteAt(binary.BigEndian.AppendUint64(nil, uint64(offset)), 0)
+	if err == nil {
+		err = s.sync(f)
+	}
+	return errors.Join(err, f.Close())
+}
+
+// finish checks the complete file and stores it. u.busy is held.
+func (s *Store) finish(u *upload) (Upload, error) {
+	if _, ok := s.Has(u.Hash); !ok {
+		if s.discarded(u) {
+			return Upload{}, errUnknown(u.ID)
+		}
+		if err := s.take(u); err != nil {
+			return Upload{}, err
+		}
+	}
+	s.drop(u)
+	done := u.shown()
+	done.Offset, done.Done = u.Size, true
+	return done, nil
+}
+
+// take moves a complete upload to the place for its hash. If an earlier attempt did that but couldn't sync
+// it, take does.
+func (s *Store) take(u *upload) error {
+	if s.moved(u.Hash) {
+		path, err := s.place(u.Hash)
+		if err == nil {
+			err = s.settle(u.Hash, path)
+		}
+		if err != nil {
+			return fmt.Errorf("finish upload: %w", err)
+		}
+		if _, here := s.Has(u.Hash); here {
+			return nil
+		}
+	}
+	part := s.file(u.ID, ".part")
+	name, err := s.seal(part, u.Size)
+	if err != nil {
+		return fmt.Errorf("finish upload: %w", err)
+	}
+	if name != u.Hash {
+		s.drop(u)
+		return fusion.E(fusion.BadRequest, "hash_mismatch", "the content has the hash %s, not %s; the upload is discarded", name, u.Hash)
+	}
+	if err := s.keep(part, name); err != nil {
+		return fmt.Errorf("finish upload: %w", err)
+	}
+	return nil
+}
+
+// seal finishes the data of a complete upload and returns its hash. It may be repeated.
+func (s *Store) seal(part string, size int64) (name string, err error) {
+	f, err := s.cfg.Vault.Resume(part)
+	if err != nil {
+		return "", err
+	}
+	name, n, err := hashOf(io.LimitReader(f, size), sha256.New())
+	if err == nil && n != size {
+		err = io.ErrUnexpectedEOF
+	}
+	if err == nil && s.cfg.Vault.Sealed() {
+		if err = f.Finish(size); err == nil {
+			err = s.sync(f)
+		}
+	}
+	return name, errors.Join(err, f.Close())
+}
+
+// discarded reports whether the previous holder of the upload has given it up.
+func (s *Store) discarded(u *upload) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return u.gone
+}
+
+// drop removes an upload. Its .json goes first: without it, takeUp removes the other files.
+func (s *Store) drop(u *upload) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	u.gone = true
+	delete(s.uploads, u.ID)
+	for _, ext := range []string{".json", ".part", ".off", ".tmp"} {
+		_ = os.Remove(s.file(u.ID, ext))
+	}
+}
+
+// Sweep removes uploads and incoming contents without progress, and returns how many.
+func (s *Store) Sweep() int {
+	s.mu.Lock()
+	var stale []*upload
+	for _, u := range s.uploads {
+		if s.cfg.Now().Sub(u.at) > s.cfg.StaleAfter && u.busy.TryLock() {
+			stale = append(stale, u)
+		}
+	}
+	s.mu.Unlock()
+	for _, u := range stale {
+		s.drop(u)
+		u.busy.Unlock()
+	}
+	return len(stale) + s.sweepParts()
+}
+
+// takeUp resumes the uploads of an earlier run, and removes all other files.
+func (s *Store) takeUp() error {
+	entries, err := osdir.Read(s.path(uploadDir))
+	if err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if name, ok := strings.CutSuffix(e.Name(), ".json"); ok {
+			s.takeUpOne(name)
+		}
+	}
+	for _, e := range entries {
+		id, _, _ := strings.Cut(e.Name(), ".")
+		if known, err := fusion.ParseID(id); err == nil && s.uploads[known] != nil {
+			continue
+		}
+		if err := os.Remove(s.path(uploadDir, e.Name())); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+// takeUpOne resumes one upload at its synced offset. A damaged one is left for takeUp to remove.
+func (s *Store) takeUpOne(name string) {
+	base := filepath.Join(s.path(uploadDir), name)
+	data, err := os.ReadFile(base + ".json")
+	if err == nil {
+		data, err = s.cfg.Vault.Open(uploadDir, data)
+	}
+	if err != nil {
+		return
+	}
+	u := &upload{at: s.cfg.Now(), create: func() error { return nil }}
+	if err := json.Unmarshal(data, u); err != nil || u.ID.String() != name || s.check(u.Promise) != nil {
+		return
+	}
+	off, err := os.ReadFile(base + ".off")
+	if err != nil || len(off) != 8 {
+		return
+	}
+	u.offset = int64(binary.BigEndian.Uint64(off))
+	if _, stored := s.Has(u.Hash); stored || u.offset < 0 || u.offset > u.Size || s.cut(base+".part", u.offset) != nil {
+		return
+	}
+	s.uploads[u.ID] = u
+}
+
+// cut shortens an upload's data to the synced part. It is an error if there is less.
+func (s *Store) cut(part string, size int64) error {
+	if _, err := os.Stat(part); err != nil {
+		return err
+	}
+	f, err := s.cfg.Vault.Resume(part)
+	if err != nil {
+		return err
+	}
+	have, err := f.Size()
+	if err == nil && have < size {
+		err = io.ErrUnexpectedEOF
+	}
+	if err == nil {
+		err = f.Truncate(size)
+	}
+	return errors.Join(err, f.Close())
+}

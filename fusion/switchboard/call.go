@@ -1,0 +1,171 @@
+package switchboard
+
+import (
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+// Status is the state of a call.
+type Status string
+
+// The states of a call.
+const (
+	StatusRinging  Status = "ringing"  // a unit is being called
+	StatusQueued   Status = "queued"   // it waits at a position, or for a trunk to an emergency number
+	StatusDialling Status = "dialling" // we are calling somebody, outside or for a console
+	StatusAnswered Status = "answered"
+	StatusHeld     Status = "held"
+	StatusInGroup  Status = "in_group" // its line is in a talk group
+	StatusEnded    Status = "ended"
+)
+
+// Call is one live call, as clients see it.
+type Call struct {
+	ID       fusion.ID
+	Status   Status
+	From     Caller
+	To       fusion.Number // the unit, extension or group that was called, or 0
+	Digits   string        // the number that was dialled outside
+	Position fusion.Number // the position whose queue it is in, or was
+	Group    fusion.Number // the group that it is in
+	By       string        // the user who made or serves it
+	ByUnit   fusion.Number
+	Talk     fusion.Talk // join it to speak; zero until somebody answers, and in a group
+	Floor    bool        // half-duplex: press a key to talk (单呼)
+	Since    time.Time   // when its status began
+	Started  time.Time
+	Answered time.Time // zero: never
+	Cause    Cause     // set when the call has ended
+	Rev      uint64    // increases with every change
+	Lined    bool      // the call depends on a telephone line of this node
+	Carried  string    // what another node needs to take over that line (Carrier); empty: impossible
+	Exercise string    `json:",omitempty"` // the exercise (演练) that it belongs to
+}
+
+// stuck reports whether the call ends with its node.
+func (c Call) stuck() bool { return c.Lined && c.Carried == "" }
+
+// Outside reports whether the caller's identity is unproved (未鉴权).
+func (c Call) Outside() bool { return c.From.Unit == 0 && c.From.Digits != "" }
+
+// record returns what is kept of the call.
+func (c Call) record(now time.Time) state.CallRecord {
+	r := state.CallRecord{
+		ID: c.ID, From: c.From.Unit, FromName: c.From.Name, Outside: c.Outside(), To: c.To, ToDigits: c.Digits, Position: c.Position,
+		By: c.By, Start: state.MillisOf(c.Started), Answered: state.MillisOf(c.Answered), End: state.MillisOf(now), Result: "answered",
+		Exercise: c.Exercise,
+	}
+	if r.FromName == "" {
+		r.FromName = c.From.Digits
+	} else if c.Outside() {
+		digits := " <" + c.From.Digits + ">"
+		r.FromName = fusion.Shorten(r.FromName, max(0, state.MaxName-len(digits))) + digits
+	}
+	r.FromName = fusion.Shorten(r.FromName, state.MaxName)
+	switch {
+	case !c.Answered.IsZero():
+	case c.turnedAway(): // the caller may need help, so dispatchers must call back
+		r.Result = "missed"
+	case c.Cause == BusyHere:
+		r.Result = "busy"
+	case c.Cause == Failed || c.Cause == NotFound || c.Cause == Overloaded:
+		r.Result = "failed"
+	case c.Cause == Refused || c.Cause == NotAllowed:
+		r.Result = "refused"
+	default:
+		r.Result = "missed"
+	}
+	return r
+}
+
+// liveCall is a call with everything that serves it. The switchboard's lock guards it.
+type liveCall struct {
+	Call
+	calling, called *party         // the caller's line, and the line that was called, if any
+	ringing         []*party       // other lines that ring for it, such as the duty phone's
+	timer           *time.Timer    // runs when nobody answers
+	guard           *time.Timer    // checks whether the console that serves it is still there
+	greeting        *time.Timer    // answers the line of a waiting caller
+	class           string         // the class of service whose limit it counts against
+	emergency       *emergencyCall // for a call to an emergency number
+	returnTo        fusion.Number  // the position that it returns to if nobody takes a transfer
+	referrer        *party         // the telephone that transferred it, until somebody takes the call
+	// The same telephone after it has hung up: it rings again if nobody takes the call.
+	recall    fusion.Number
+	forwarded int // how often telephones have forwarded it
+	// Increases whenever the call goes elsewhere: results of an earlier phase are dropped.
+	phase      int
+	unattended int  // how often in a row the guard found no console
+	adopting   bool // its line is being taken over from a node that is gone
+	pickup     bool // its line was answered for a pickup, and watchers aren't told when it is removed
+
+	adopted bool  // it was taken over from a node that is gone
+	robot   Robot // serves the call instead of a console, or nil
+}
+
+// party is one telephone line of a call.
+type party struct {
+	line Line
+	call *liveCall
+	seat talk.Seat
+	up   bool // answered
+	gone bool
+
+	instead fusion.Number // the telephone that was forwarded to this line, for a waiting call
+}
+
+// of returns the telephone that the line is, or replaces.
+func (p *party) of() fusion.Number {
+	if p.instead != 0 {
+		return p.instead
+	}
+	return p.line.Unit()
+}
+
+// parties returns the lines that haven't ended.
+func (c *liveCall) parties() (list []*party) {
+	for _, p := range append([]*party{c.calling, c.called, c.referrer}, c.ringing...) {
+		if p != nil && !p.gone {
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
+// needsLine reports whether the call depends on a line of this node. Lines that only ring for it don't count.
+func (c *liveCall) needsLine() bool {
+	return c.adopting || c.robot != nil || c.calling != nil && !c.calling.gone ||
+		c.called != nil && c.called.up && !c.called.gone
+}
+
+// carried returns what another node needs to take over the call's only answered line, or "".
+func (c *liveCall) carried() string {
+	if c.adopting {
+		return c.Carried
+	}
+	if c.robot != nil { // it ends with this node, and the line would hear only silence
+		return ""
+	}
+	all := c.parties()
+	if c.waits() && c.calling != nil { // lines that ring for it are dialled again
+		all = []*party{c.calling}
+	}
+	if len(all) != 1 || !all[0].up || all[0].gone || c.Status == StatusRinging || c.Status == StatusDialling && !c.waits() {
+		return ""
+	}
+	if l, ok := all[0].line.(Carrier); ok {
+		return l.Carry()
+	}
+	return ""
+}
+
+// isRinging reports whether a telephone rings for the call.
+func (c *liveCall) isRinging(unit fusion.Number) bool {
+	return slices.ContainsFunc(c.ringing, func(p *party) bool {
+		return !p.gone && (p.line.Unit() == unit || p.instead == unit)
+	})
+}

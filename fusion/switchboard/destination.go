@@ -1,0 +1,51 @@
+package switchboard
+
+import "github.com/guantong-net/guantong/fusion"
+
+// destination is what a dialled text leads to. The zero value means nothing at this site.
+type destination struct {
+	kind   DestKind
+	number fusion.Number
+	digits string   // for ToEmergency: the emergency number
+	trunks []string // for ToEmergency: the trunks that lead there, the best first
+}
+
+// destination resolves a dialled text. Every way of dialling uses it, so that an emergency number leads
+// outside whatever the site has under the same digits.
+func (s *Switchboard) destination(dialled string) destination {
+	if digits, trunks := s.deps.Directory.Emergency(dialled); digits != "" {
+		return destination{kind: ToEmergency, digits: digits, trunks: trunks}
+	}
+	kind, n, ok := s.deps.Directory.Resolve(dialled)
+	if !ok {
+		return destination{}
+	}
+	return destination{kind: kind, number: n}
+}
+
+// emergency reports whether a dialled text leads to an emergency number.
+func (s *Switchboard) emergency(dialled string) bool {
+	digits, _ := s.deps.Directory.Emergency(dialled)
+	return digits != ""
+}
+
+// chosen resolves a number or digits from a console. A full number was chosen from a list and is taken
+// literally; a short one was typed.
+func (s *Switchboard) chosen(n fusion.Number, digits string) destination {
+	switch {
+	case digits != "":
+		if d := s.destination(digits); d.kind == ToEmergency {
+			return d
+		}
+		return destination{}
+	case n.InBook():
+		return destination{}
+	case !n.Valid():
+		return s.destination(n.String())
+	}
+	kind, _, ok := s.deps.Directory.Resolve(n.String())
+	if !ok {
+		return s.destination(n.String()) // emergency numbers may have five digits, too
+	}
+	return destination{kind: kind, number: n}
+}

@@ -1,0 +1,77 @@
+package switchboard
+
+import "github.com/guantong-net/guantong/fusion"
+
+// Forwarder is implemented by a Line whose far end can name another number instead of answering.
+type Forwarder interface {
+	// ForwardedTo returns that number, once the line has ended with the cause Forwarded.
+	ForwardedTo() string
+}
+
+// maxForwards limits how often in a row a call is forwarded, because two telephones may be forwarded to each
+// other.
+const maxForwards = 5
+
+// forward rings where a telephone is forwarded to (呼叫转移). It returns false if the call can't go there.
+func (s *Switchboard) forward(c *liveCall, p *party) bool {
+	f, ok := p.line.(Forwarder)
+	if !ok || c.forwarded >= maxForwards {
+		return false
+	}
+	c.forwarded++
+	digits := f.ForwardedTo()
+	d := s.destination(digits)
+	switch {
+	case d.kind == ToUnit && d.number != c.From.Unit && s.deps.Dialler.Registered(d.number):
+		if p != c.called { // it was one of several that rang for a waiting call
+			s.ringAll(c, []fusion.Number{d.number})
+			return true
+		}
+		c.called, c.To = nil, d.number
+		s.ringInstead(c, Target{Unit: d.number, From: s.shownAs(c)})
+		return true
+	case d.kind == 0 && (p != c.called || c.From.Unit == 0):
+		return s.forwardOut(c, p, digits)
+	case p != c.called || c.calling == nil || c.referrer != nil || c.Group != 0:
+		return false
+	case d.kind == ToPosition:
+		c.called = nil
+		s.admitTo(c, d.number)
+		return true
+	case d.kind == 0:
+		if _, may := s.deps.Directory.Class(c.From.Unit).match(digits); may {
+			c.called, c.To = nil, 0
+			s.outgoing(c, digits)
+			return true
+		}
+	}
+	return false
+}
+
+// forwardOut calls an outside number for a caller without a class of service: one from outside, or one who
+// waits at a position. The class of the forwarded telephone decides, but the call doesn't count against its
+// limit.
+func (s *Switchboard) forwardOut(c *liveCall, p *party, digits string) bool {
+	prefix, may := s.deps.Directory.Class(p.line.Unit()).match(digits)
+	if !may {
+		return false
+	}
+	to := Target{Digits: digits[prefix.Strip:], Trunk: prefix.Trunk, From: s.shownAs(c)}
+	if p == c.called {
+		c.called = nil
+		s.ringInstead(c, to)
+		return true
+	}
+	s.ring(c, to, func(l *party) {
+		l.instead = p.line.Unit()
+		c.ringing = append(c.ringing, l)
+	})
+	return true
+}
+
+// ringInstead rings another line instead of the one that was called, for the usual time.
+func (s *Switchboard) ringInstead(c *liveCall, to Target) {
+	s.after(c, s.cfg.Unanswered, func() { s.unreached(c, NoAnswer) })
+	s.ring(c, to, func(l *party) { c.called = l })
+	s.publish(c)
+}

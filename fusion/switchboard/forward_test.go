@@ -1,0 +1,158 @@
+package switchboard_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+// A forwarded telephone names another number, and the caller is connected as if it had dialled that number.
+func TestAForwardedCallGoesWhereTheCallerMayCall(t *testing.T) {
+	for _, c := range []struct {
+		from   fusion.Number
+		to     string
+		rings  fusion.Number // 0: a line outside
+		digits string
+		cause  switchboard.Cause // of the caller's line; empty: it isn't hung up
+	}{
+		{phoneA, "0803", duty, "", ""}, {phoneA, "912345", 0, "12345", ""},
+		{phoneB, "912345", 0, "", switchboard.NoAnswer}, {phoneA, "0801", 0, "", switchboard.NoAnswer}, {phoneA, "0001", 0, "", switchboard.NoAnswer}, {phoneA, "", 0, "", switchboard.NoAnswer},
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newSite(t)
+			called := "0802"
+			if c.from == phoneB {
+				called = "0801"
+			}
+			a := s.call(switchboard.Caller{Unit: c.from}, called)
+			first := s.last()
+			first.diverted = c.to
+			first.Hang(switchboard.Forwarded)
+			next := s.last()
+			if a.cause() != c.cause {
+				t.Errorf("%s to %q: the caller's line ended as %q, want %q", c.from, c.to, a.cause(), c.cause)
+			}
+			if c.cause == "" && (next == first || next.caller.Unit != c.rings || next.caller.Digits != c.digits) {
+				t.Errorf("%s to %q: %+v rings", c.from, c.to, next.caller)
+			}
+		})
+	}
+}
+
+// The telephone at the end of the forwarding may not answer for long, while the caller waits.
+func TestAForwardedTelephoneRingsInEachRound(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		s.phones = append(s.phones, phoneA)
+		s.dutyless.Store(true)
+		s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "110")
+		for round := range 10 {
+			first := s.last()
+			first.diverted = phoneB.String()
+			first.Hang(switchboard.Forwarded)
+			next := s.last()
+			if first.caller.Unit != phoneA || next.caller.Unit != phoneB {
+				t.Fatalf("round %d: %s rings, then %s", round, first.caller.Unit, next.caller.Unit)
+			}
+			next.Hang(switchboard.NoAnswer)
+			time.Sleep(15 * time.Second) // switchboard.Config.DutyAfter
+		}
+	})
+}
+
+// The officer has gone home, and the position's only telephone is forwarded to a mobile phone.
+func TestAWaitingCallRingsAtTheMobileOfAPosition(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		s.phones = append(s.phones, phoneA)
+		s.dutyless.Store(true)
+		caller := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "8000")
+		first := s.last()
+		first.diverted = "913800000000"
+		first.Hang(switchboard.Forwarded)
+		mobile := s.last()
+		if mobile.caller.Digits != "13800000000" || mobile.caller.Trunk != "pstn" {
+			t.Fatalf("%+v rings", mobile.caller)
+		}
+		time.Sleep(40 * time.Second) // the next rounds
+		if s.last() != mobile {
+			t.Errorf("%+v rings, too", s.last().caller)
+		}
+		s.board.Answered(mobile, false)
+		if c := s.only(t); c.Status != switchboard.StatusAnswered || c.To != phoneA || !caller.seated() || !mobile.seated() {
+			t.Errorf("%+v", c)
+		}
+	})
+}
+
+// Only numbers that the forwarded telephone may call are allowed.
+func TestACallerFromOutsideIsForwardedAsTheTelephoneMayCall(t *testing.T) {
+	for unit, rings := range map[fusion.Number]string{phoneA: "12345", phoneB: ""} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newSite(t)
+			s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "8000")
+			c, err := s.board.Answer(s.only(t).ID, dispatcher)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: unit}); err != nil {
+				t.Fatal(err)
+			}
+			called := s.last()
+			called.diverted = "912345"
+			called.Hang(switchboard.Forwarded)
+			if next := s.last(); next.caller.Digits != rings {
+				t.Errorf("%s: %+v rings", unit, next.caller)
+			}
+		})
+	}
+}
+
+func TestTelephonesForwardedToEachOtherEndTheCall(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		a := s.call(switchboard.Caller{Unit: phoneA}, "0802")
+		n := 0
+		for ; a.cause() == "" && n < 20; n++ {
+			l := s.last()
+			l.diverted = map[fusion.Number]string{phoneB: "0803", duty: "0802"}[l.caller.Unit]
+			l.Hang(switchboard.Forwarded)
+			synctest.Wait()
+		}
+		if a.cause() != switchboard.NoAnswer || n < 3 {
+			t.Errorf("after %d times: %q", n, a.cause())
+		}
+	})
+}
+
+func TestAnEmergencyServiceSeesAHiddenNumber(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn", Withheld: true}, "8000")
+		c, err := s.board.Answer(s.only(t).ID, dispatcher)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: 119}); err != nil {
+			t.Fatal(err)
+		}
+		if out := s.last(); out.caller.Digits != "119" || s.shown != "13800000000" {
+			t.Errorf("%s sees %q", out.caller.Digits, s.shown)
+		}
+	})
+}
+
+func TestACallerWhoHidesItsNumberIsShownToNobodyElse(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		s.phones = append(s.phones, phoneA)
+		s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn", Withheld: true}, "110")
+		if s.last(); s.shown != "anonymous" || s.only(t).From.Digits != "13800000000" {
+			t.Errorf("the telephone shows %q", s.shown)
+		}
+	})
+}

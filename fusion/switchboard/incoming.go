@@ -1,0 +1,553 @@
+package switchboard
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+// Incoming implements switchboard.Incoming: it decides where a new call goes.
+func (s *Switchboard) Incoming(line Line, digits string) {
+	s.locked(func() {
+		from := line.Caller()
+		if s.full(digits) || s.closed {
+			s.refuse(line, Overloaded)
+			if from.Unit == 0 {
+				s.miss(from, digits, string(Overloaded))
+			}
+			return
+		}
+		c := s.begin(from, StatusRinging)
+		c.calling = s.addLine(c, line)
+		if from.Unit == 0 {
+			s.handleOutside(c, digits)
+			return
+		}
+		s.handleInside(c, digits)
+	})
+}
+
+// full reports whether there is no room for another call. Emergency calls may use a tenth more. Calls that were
+// taken over don't count, so that a node isn't full just when another one is gone.
+func (s *Switchboard) full(dialled string) bool {
+	own := 0
+	for _, c := range s.calls {
+		if !c.adopted {
+			own++
+		}
+	}
+	return own >= s.cfg.Calls && (own >= s.cfg.Calls+s.cfg.Calls/10 || !s.emergency(dialled))
+}
+
+func (s *Switchboard) refuse(line Line, cause Cause) {
+	s.background(func(context.Context) { line.Hang(cause) })
+}
+
+// handleOutside handles a call from an unauthenticated caller. It goes only to a position's queue.
+func (s *Switchboard) handleOutside(c *liveCall, digits string) {
+	pos, ok := s.deps.Directory.TrunkEntry(c.From.Trunk, digits)
+	if !ok {
+		s.finish(c, NotFound)
+		return
+	}
+	if s.emergency(digits) { // this site answers the emergency number
+		s.enqueue(c, pos)
+		return
+	}
+	s.admitTo(c, pos)
+}
+
+// handleInside handles a call from one of our extensions.
+func (s *Switchboard) handleInside(c *liveCall, digits string) {
+	d := s.destination(digits)
+	switch d.kind {
+	case ToEmergency:
+		prefix, _ := s.deps.Directory.Class(c.From.Unit).match(digits)
+		s.callEmergency(c, d, prefix.Trunk)
+	case ToGroup:
+		s.toGroup(c, d.number)
+	case ToPosition:
+		s.admitTo(c, d.number)
+	case ToUnit:
+		s.toUnit(c, d.number)
+	default:
+		if number, ok := s.pickUpCode(c.From.Unit, digits); ok {
+			c.Digits = digits
+			s.pickUp(c, number)
+			return
+		}
+		s.outgoing(c, digits)
+	}
+}
+
+// toGroup lets an extension into a group if its unit may join it.
+func (s *Switchboard) toGroup(c *liveCall, group fusion.Number) {
+	c.To = group
+	opt, err := s.deps.Directory.Membership(c.From.Unit, group)
+	if err != nil {
+		s.finish(c, NotAllowed)
+		return
+	}
+	opt.Via = "phone"
+	p, phase := c.calling, c.phase
+	s.background(func(ctx context.Context) {
+		if p.line.Answer(ctx) != nil {
+			s.Ended(p.line, Normal)
+			return
+		}
+		s.locked(func() {
+			if c.phase == phase {
+				s.intoGroup(c, p, group, opt)
+			}
+		})
+	})
+}
+
+// intoGroup seats an answered line in a group.
+func (s *Switchboard) intoGroup(c *liveCall, p *party, group fusion.Number, opt talk.JoinOptions) {
+	if p.gone || c.Status == StatusEnded {
+		return
+	}
+	tone, duplex := GroupJoined, s.deps.Directory.Duplex(group)
+	if duplex {
+		tone = ConferenceJoined
+	}
+	if c.emergency == nil {
+		opt.Gateway = p.line.Caller().Trunk
+	}
+	if err := s.seat(p, fusion.GroupTalk(group), opt, duplex); err != nil {
+		s.turnAway(c, p, err)
+		return
+	}
+	s.nextPhase(c)
+	p.up, c.Group, c.returnTo = true, group, 0
+	if c.Answered.IsZero() {
+		c.Answered = time.Now()
+	}
+	p.line.Play(tone)
+	s.set(c, StatusInGroup)
+}
+
+// toUnit rings a unit's telephone, its console, or both.
+func (s *Switchboard) toUnit(c *liveCall, unit fusion.Number) {
+	c.To = unit
+	if unit == c.From.Unit {
+		s.finish(c, BusyHere)
+		return
+	}
+	phone := s.deps.Directory.Extension(unit) && s.deps.Dialler.Registered(unit)
+	if !phone && !s.deps.Directory.Online(unit) {
+		s.finish(c, NoAnswer)
+		return
+	}
+	c.calling.line.Ringing()
+	s.set(c, StatusRinging)
+	s.after(c, s.cfg.Unanswered, func() { s.unreached(c, NoAnswer) })
+	if phone {
+		s.ring(c, Target{Unit: unit, From: s.shownAs(c)}, func(p *party) { c.called = p })
+	}
+}
+
+// shownAs returns the caller ID that the called person sees.
+func (s *Switchboard) shownAs(c *liveCall) string {
+	switch {
+	case c.From.Unit != 0:
+		return c.From.Unit.String()
+	// An emergency service must be able to find the caller and call back.
+	case c.From.Withheld && c.emergency == nil:
+		return "anonymous"
+	}
+	return c.From.Digits
+}
+
+// ring dials a target for a call, and calls keep with its line, unless the call went elsewhere meanwhile. If
+// somebody has taken the call by then, the telephone lists no missed one.
+func (s *Switchboard) ring(c *liveCall, to Target, keep func(*party)) {
+	phase, err := c.phase, s.fenced(to.Trunk, c.Exercise)
+	s.dialing++
+	s.background(func(ctx context.Context) {
+		var line Line
+		if err == nil {
+			line, err = s.deps.Dialler.Dial(ctx, to)
+		}
+		s.locked(func() {
+			was := s.dialed(line)
+			switch {
+			case c.phase != phase || c.Status == StatusEnded:
+				if err == nil && !was.ended {
+					s.refuse(line, c.tooLate())
+				}
+			case err != nil:
+				s.deps.Log.Info("call not put through", "call", c.ID.String(), "error", err)
+				if c.robot != nil {
+					c.robot.NotDialled(err)
+				}
+				s.missedRing(c, causeOf(err))
+			default:
+				p := s.addLine(c, line)
+				keep(p)
+				s.catchUp(p, was)
+			}
+		})
+	})
+}
+
+// tooLate returns why a line isn't needed that was dialled for an earlier phase of the call.
+func (c *liveCall) tooLate() Cause {
+	switch c.Status {
+	case StatusAnswered, StatusHeld, StatusInGroup:
+		return Elsewhere
+	}
+	return Normal
+}
+
+// dialed returns what a line did before Dial returned it. Such events are dropped once no Dial is running.
+func (s *Switchboard) dialed(line Line) (was earlyEvents) {
+	if e := s.early[line]; e != nil {
+		was = *e
+		delete(s.early, line)
+	}
+	if s.dialing--; s.dialing == 0 {
+		clear(s.early)
+	}
+	return was
+}
+
+// catchUp handles those events: a telephone may answer before Dial returns.
+func (s *Switchboard) catchUp(p *party, was earlyEvents) {
+	switch {
+	case was.ended:
+		s.handleLineEnded(p, was.cause)
+	case was.answered:
+		p.up = true
+		s.connect(p)
+	case was.rang:
+		s.rang(p)
+	}
+}
+
+// unknown returns the event record of a line that Dial may be about to return.
+func (s *Switchboard) unknown(line Line) *earlyEvents {
+	if s.dialing == 0 {
+		return &earlyEvents{}
+	}
+	e := s.early[line]
+	if e == nil {
+		e = &earlyEvents{}
+		s.early[line] = e
+	}
+	return e
+}
+
+// missedRing ends a call if only the failed line could have answered it.
+func (s *Switchboard) missedRing(c *liveCall, cause Cause) {
+	switch {
+	case c.emergency != nil && c.waits():
+		s.nextTrunk(c)
+	case c.Status != StatusRinging && c.Status != StatusDialling:
+	case c.To != 0 && s.deps.Directory.Online(c.To) && cause != Refused && c.robot == nil: // its console still rings
+	default:
+		s.unreached(c, cause)
+	}
+}
+
+// unreached ends a call that nobody took. A transferred call returns to where it came from.
+func (s *Switchboard) unreached(c *liveCall, cause Cause) {
+	if s.comesBack(c, cause) {
+		return
+	}
+	if c.returnTo == 0 {
+		s.finish(c, cause)
+		return
+	}
+	for _, p := range c.parties() {
+		if p != c.calling {
+			s.drop(p, cause)
+		}
+	}
+	c.called, c.ringing = nil, nil
+	pos := c.returnTo
+	c.returnTo = 0
+	s.enqueue(c, pos)
+}
+
+func causeOf(err error) Cause {
+	switch fusion.FaultOf(err) {
+	case fusion.NotFound:
+		return NotFound
+	case fusion.NotAllowed:
+		return NotAllowed
+	case fusion.Busy:
+		return BusyHere
+	}
+	return Failed
+}
+
+// admitTo puts a new call into a position's queue (席位), unless too many wait there.
+func (s *Switchboard) admitTo(c *liveCall, pos fusion.Number) {
+	if s.waiting(pos) >= s.cfg.Queue {
+		c.Position = pos
+		s.finish(c, BusyHere)
+		return
+	}
+	s.enqueue(c, pos)
+}
+
+func (s *Switchboard) waiting(pos fusion.Number) (n int) {
+	for _, c := range s.calls {
+		if c.Position == pos && c.Status == StatusQueued {
+			n++
+		}
+	}
+	return n
+}
+
+// enqueue makes a call wait at a position, even a full one, because an accepted call is never cut off. The
+// position's telephones ring at once, and the duty phone too if nobody is at the console. A position where
+// nobody would hear the call is skipped.
+func (s *Switchboard) enqueue(c *liveCall, pos fusion.Number) {
+	s.nextPhase(c)
+	pos = s.staffed(pos)
+	c.Position = pos
+	s.set(c, StatusQueued)
+	if c.calling != nil && c.calling.up {
+		s.greet(c)
+	} else {
+		s.ringBack(c)
+		s.greetLater(c)
+	}
+	phones := s.deps.Directory.Phones(pos)
+	if !slices.Contains(s.deps.Directory.Staffed(), pos) {
+		phones = append(phones, s.deps.Directory.DutyPhone(pos))
+	}
+	s.ringAll(c, phones)
+	s.attend(c, s.cfg.DutyAfter)
+}
+
+// ringAll rings telephones for a waiting call. Those that ring already continue.
+func (s *Switchboard) ringAll(c *liveCall, units []fusion.Number) {
+	for _, n := range units {
+		if n == 0 || n == c.From.Unit || c.isRinging(n) || !s.deps.Dialler.Registered(n) {
+			continue
+		}
+		s.ring(c, Target{Unit: n, From: s.shownAs(c)}, func(p *party) {
+			if c.isRinging(n) { // it was dialled twice
+				s.drop(p, Elsewhere)
+				return
+			}
+			c.ringing = append(c.ringing, p)
+		})
+	}
+}
+
+// escalate rings the duty phone too, again and again until somebody answers. Later the call moves to the
+// overflow position. If there is none, it goes on waiting, because nobody who calls for help is cut off.
+func (s *Switchboard) escalate(c *liveCall) {
+	next := s.deps.Directory.Overflow(c.Position)
+	if next != 0 && next != c.Position && time.Since(c.Since) >= s.cfg.DutyAfter+s.cfg.Overflow {
+		s.moveOn(c, next)
+		return
+	}
+	c.forwarded = 0 // telephones may be forwarded again in each round
+	s.ringAll(c, append(s.deps.Directory.Phones(c.Position), s.deps.Directory.DutyPhone(c.Position)))
+	wait := s.cfg.DutyAfter
+	if left := s.cfg.DutyAfter + s.cfg.Overflow - time.Since(c.Since); left > 0 {
+		wait = min(wait, left)
+	}
+	s.attend(c, wait)
+}
+
+// outgoing calls outside for an extension, by a trunk, if its class of service allows it.
+func (s *Switchboard) outgoing(c *liveCall, digits string) {
+	c.Digits = digits
+	class := s.deps.Directory.Class(c.From.Unit)
+	prefix, ok := class.match(digits)
+	// With the code 10, 110 is dialled as 10110, which could also be a colleague's full number. No such
+	// colleague exists here.
+	rest := digits[prefix.Strip:]
+	if d := s.destination(rest); d.kind == ToEmergency && d.digits == rest {
+		s.callEmergency(c, d, prefix.Trunk)
+		return
+	}
+	if !ok {
+		s.finish(c, NotAllowed)
+		return
+	}
+	if s.out[class.Name] >= class.calls() {
+		s.finish(c, BusyHere)
+		return
+	}
+	s.out[class.Name]++
+	c.class = class.Name
+	c.calling.line.Ringing()
+	s.set(c, StatusDialling)
+	s.after(c, s.cfg.Unanswered, func() { s.finish(c, NoAnswer) })
+	s.ring(c, Target{Digits: rest, Trunk: prefix.Trunk, From: s.shownAs(c)}, func(p *party) { c.called = p })
+}
+
+// Answered implements LineEvents.
+func (s *Switchboard) Answered(line Line, early bool) {
+	s.locked(func() {
+		p := s.lines[line]
+		switch {
+		case p == nil && early:
+			s.unknown(line).rang = true
+		case p == nil:
+			s.unknown(line).answered = true
+		case early:
+			s.rang(p)
+		case !p.up:
+			p.up = true
+			s.connect(p)
+		}
+	})
+}
+
+// connect joins an answered outgoing line with the party it was dialled for.
+func (s *Switchboard) connect(p *party) {
+	c := p.call
+	if p == c.calling { // we answered this line ourselves
+		return
+	}
+	for _, o := range append([]*party{c.called}, c.ringing...) {
+		if o != nil && o != p {
+			s.drop(o, Elsewhere)
+		}
+	}
+	c.called, c.ringing = p, nil
+	s.leaveLineup(c, true)
+	if c.To == 0 {
+		c.To = p.of() // the telephone that answered a waiting call
+	}
+	if c.Group != 0 { // a dispatcher is calling it into a group
+		s.intoGroup(c, p, c.Group, s.callOptions(p))
+		return
+	}
+	s.bridge(c)
+}
+
+// bridge connects a call's lines, and the console that serves it, in one conversation.
+func (s *Switchboard) bridge(c *liveCall) {
+	s.nextPhase(c)
+	s.handedOver(c)
+	c.returnTo = 0
+	if c.Talk.IsZero() {
+		c.Talk = s.deps.Talks.OpenCall(c.ID, c.Floor)
+	}
+	if c.Answered.IsZero() {
+		c.Answered = time.Now()
+	}
+	s.set(c, StatusAnswered)
+	for _, p := range c.parties() {
+		s.take(c, p)
+	}
+	s.limit(c)
+	s.watchOver(c)
+}
+
+// limit ends a call with an outside line after the time that its class of service allows. Emergency calls
+// have no limit.
+func (s *Switchboard) limit(c *liveCall) {
+	if c.class != "" && c.emergency == nil {
+		class := s.deps.Directory.Class(c.From.Unit)
+		s.after(c, class.minutes(), func() { s.finish(c, Normal) })
+	}
+}
+
+// take answers a line of a call if necessary, and seats it.
+func (s *Switchboard) take(c *liveCall, p *party) {
+	if p.up {
+		s.seatInCall(c, p)
+		return
+	}
+	s.background(func(ctx context.Context) {
+		err := p.line.Answer(ctx)
+		s.locked(func() {
+			switch {
+			case p.gone || c.Status == StatusEnded:
+			case err != nil: // the caller hung up before the answer
+				c.Answered = time.Time{}
+				s.handleLineEnded(p, Normal)
+			default:
+				p.up = true
+				s.seatInCall(c, p)
+			}
+		})
+	})
+}
+
+// seatInCall seats a line in its call's conversation, unless the call went elsewhere meanwhile, by a transfer
+// or into a group.
+func (s *Switchboard) seatInCall(c *liveCall, p *party) {
+	if c.Talk.IsZero() || c.Status != StatusAnswered && c.Status != StatusHeld {
+		return
+	}
+	if err := s.seat(p, c.Talk, s.callOptions(p), !c.Floor); err != nil {
+		s.deps.Log.Warn("a line could not be seated", "call", c.ID.String(), "error", err)
+		s.finish(c, Failed)
+		return
+	}
+	if c.Status == StatusHeld {
+		s.park(p)
+	}
+}
+
+// Held implements LineEvents. While the far end has us on hold, it hears nothing and loses the floor.
+func (s *Switchboard) Held(line Line, held bool) {
+	s.locked(func() {
+		if p := s.lines[line]; p != nil && p.seat != nil {
+			p.seat.Hold(held)
+			s.publish(p.call) // what another node needs for the line has changed too
+		}
+	})
+}
+
+// Ended implements LineEvents.
+func (s *Switchboard) Ended(line Line, cause Cause) {
+	s.locked(func() {
+		if p := s.lines[line]; p != nil {
+			s.handleLineEnded(p, cause)
+			return
+		}
+		e := s.unknown(line)
+		e.ended, e.cause = true, cause
+	})
+}
+
+// handleLineEnded handles a line that has ended. Its call ends too, unless others still ring for it.
+func (s *Switchboard) handleLineEnded(p *party, cause Cause) {
+	p.gone = true
+	delete(s.lines, p.line)
+	s.unseat(p)
+	c := p.call
+	for i, r := range c.ringing {
+		if r == p {
+			c.ringing = append(c.ringing[:i:i], c.ringing[i+1:]...)
+			if cause == Forwarded {
+				s.forward(c, p)
+			}
+			return // the call goes on waiting
+		}
+	}
+	if p == c.referrer { // its transfer goes on
+		c.referrer, c.recall = nil, p.line.Unit()
+		return
+	}
+	if p == c.called && !p.up {
+		if cause == Forwarded && s.forward(c, p) {
+			return
+		} else if cause == Forwarded {
+			cause = NoAnswer
+		}
+		c.called = nil
+		s.missedRing(c, cause)
+		return
+	}
+	if p == c.calling && !p.up && cause == Failed { // our answer didn't set the call up, so nobody has spoken
+		c.Answered = time.Time{}
+	}
+	s.finish(c, cause)
+}

@@ -1,0 +1,98 @@
+package switchboard
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+const (
+	logWithin    = 30 * time.Second
+	missedWithin = 7 * 24 * time.Hour // a later call doesn't count as returning the missed one
+	maxMissed    = 200
+)
+
+// Record is the site's record. cluster.Node implements it.
+type Record interface {
+	state.Record
+	// WriteOrHold commits a command that only adds something, or holds it on this node's disk.
+	WriteOrHold(ctx context.Context, t command.Type, id fusion.ID, payload any) error
+}
+
+// Log writes finished calls into the record, and marks missed calls that they return.
+type Log struct {
+	record Record
+	newID  func() fusion.ID
+	log    *slog.Logger
+}
+
+// NewLog makes a Log.
+func NewLog(r Record, newID func() fusion.ID, log *slog.Logger) *Log { return &Log{r, newID, log} }
+
+// Add records a finished call, also without a quorum. The record has the call's ID, so several nodes that
+// record one call make one record. If a node was wrongly taken for dead, its call was recorded too early;
+// then the later end counts.
+func (l *Log) Add(r state.CallRecord) {
+	ctx, cancel := context.WithTimeout(context.Background(), logWithin)
+	defer cancel()
+	if version, _ := state.Look(l.record, (*state.View).ClusterVersion); version < state.PlansSince {
+		r.Exercise = "" // older nodes couldn't read the record
+	}
+	used, _ := state.Find(l.record, (*state.View).Used, r.ID)
+	old, there := state.Find(l.record, (*state.View).Call, r.ID)
+	id := r.ID
+	switch {
+	case there && old.End < r.End:
+		id = l.newID()
+	case !there && used: // a client used the call's ID for another request: record the call under a new ID
+		id = l.newID()
+		r.ID = id
+	}
+	if err := l.record.WriteOrHold(ctx, command.CallLog, id, r); err != nil {
+		l.log.Error("call not logged", "call", r.ID.String(), "error", err)
+		return
+	}
+	for _, m := range l.returned(r) {
+		m.Returned = true
+		if err := l.record.WriteOrHold(ctx, command.CallLog, l.newID(), m); err != nil {
+			l.log.Error("missed call not marked as returned", "call", m.ID.String(), "error", err)
+		}
+	}
+}
+
+// returned finds the missed calls that an answered call returns.
+func (l *Log) returned(r state.CallRecord) (list []state.CallRecord) {
+	if !byPerson(r) || r.Answered == 0 || r.To == 0 && r.ToDigits == "" {
+		return nil
+	}
+	from := r.Start - state.Millis(missedWithin.Milliseconds())
+	missed, _ := state.Find(l.record, (*state.View).Calls,
+		state.CallFilter{From: from, To: r.Start, Result: "missed", Limit: maxMissed})
+	for _, m := range missed {
+		if !m.Returned && callsBack(r, m) {
+			list = append(list, m)
+		}
+	}
+	return list
+}
+
+// byPerson reports whether one of our people made a call. A warning's call doesn't ask what the other end wanted.
+func byPerson(r state.CallRecord) bool { return r.From != 0 && r.By != "system" }
+
+// callsBack reports whether call r returns the missed call m. Extensions are compared by number. An outside
+// caller is compared by the last digits, because a prefix for the outside line may come before them.
+func callsBack(r, m state.CallRecord) bool {
+	if m.From != 0 {
+		return m.From == r.To
+	}
+	digits := m.FromName
+	if i := strings.LastIndexByte(digits, '<'); i >= 0 {
+		digits = strings.TrimSuffix(digits[i+1:], ">")
+	}
+	return len(digits) >= 3 && strings.HasSuffix(r.ToDigits, digits)
+}

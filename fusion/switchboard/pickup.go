@@ -1,0 +1,115 @@
+package switchboard
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+)
+
+// Telephones can pick up (代接) a colleague's call. The code alone takes the call that has rung longest, and
+// the code with a number takes the one that rings there. The console's PickUp is in dispatch.go.
+
+// pickUpCode reports whether an extension has dialled the code, and returns the number after it. If its class
+// of service has a prefix for these digits, they are for the telephone exchange.
+func (s *Switchboard) pickUpCode(by fusion.Number, dialled string) (number string, ok bool) {
+	if prefix, _ := s.deps.Directory.Class(by).match(dialled); s.cfg.PickUp == "" || prefix.Digits != "" {
+		return "", false
+	}
+	return strings.CutPrefix(strings.TrimRight(input.Telephone(input.Plain(dialled)), "#"), s.cfg.PickUp)
+}
+
+// pickUp gives an extension the call that rings at a number, or at any colleague's if there is no number.
+func (s *Switchboard) pickUp(c *liveCall, number string) {
+	var at fusion.Number
+	if number != "" {
+		d := s.destination(number)
+		switch d.kind {
+		case ToEmergency:
+			s.callEmergency(c, d, "")
+			return
+		case ToUnit, ToPosition:
+			at = d.number
+		default:
+			s.finish(c, NotFound)
+			return
+		}
+	}
+	s.pick(c, func() *liveCall { return s.longestRinging(c.From.Unit, at) })
+}
+
+// pick answers a line and then gives it the call that find returns. Until the line is up, the call goes on
+// ringing, because a colleague may answer first, or this caller may hang up.
+func (s *Switchboard) pick(c *liveCall, find func() *liveCall) {
+	if find() == nil {
+		s.finish(c, NotFound)
+		return
+	}
+	p := c.calling
+	c.pickup = true
+	s.background(func(ctx context.Context) {
+		err := p.line.Answer(ctx)
+		s.locked(func() {
+			switch x := find(); {
+			case p.gone || c.Status == StatusEnded:
+			case err != nil:
+				s.handleLineEnded(p, Normal)
+			case x == nil:
+				p.up = true
+				s.finish(c, NotFound)
+			default:
+				p.up = true
+				s.connectPickup(x, p)
+			}
+		})
+	})
+}
+
+// connectPickup connects an answered line with a ringing call. The call with which the line came is removed.
+func (s *Switchboard) connectPickup(c *liveCall, p *party) {
+	by := p.call
+	s.nextPhase(by)
+	by.calling, by.Status = nil, StatusEnded
+	delete(s.calls, by.ID)
+	for _, o := range append([]*party{c.called}, c.ringing...) {
+		if o != nil {
+			s.drop(o, Elsewhere)
+		}
+	}
+	c.called, c.ringing, p.call, c.To = p, nil, c, p.line.Unit()
+	s.bridge(c)
+}
+
+// longestRinging returns the call that has rung longest at a number, or anywhere if it is 0, among those that
+// the extension may pick up.
+func (s *Switchboard) longestRinging(by, at fusion.Number) (first *liveCall) {
+	for _, c := range s.calls {
+		if (first == nil || c.Since.Before(first.Since)) && s.mayPickUp(by, at, c) {
+			first = c
+		}
+	}
+	return first
+}
+
+func (s *Switchboard) mayPickUp(by, at fusion.Number, c *liveCall) bool {
+	return c.From.Unit != by && slices.ContainsFunc(c.ringsAt(), func(n fusion.Number) bool {
+		return (at == 0 || at == n) && s.deps.Directory.Colleagues(by, n)
+	})
+}
+
+// ringsAt lists the units and the position where a call rings, if others may answer it.
+func (c *liveCall) ringsAt() (list []fusion.Number) {
+	switch {
+	case c.emergency != nil || c.Group != 0 || c.robot != nil:
+	case c.Status == StatusQueued:
+		list = append(list, c.Position)
+		for _, p := range c.ringing {
+			list = append(list, p.of())
+		}
+	case c.Status == StatusRinging && c.calling != nil, c.Status == StatusDialling && c.Digits == "":
+		list = append(list, c.To)
+	}
+	return slices.DeleteFunc(list, func(n fusion.Number) bool { return n == 0 })
+}

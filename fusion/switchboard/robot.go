@@ -1,0 +1,96 @@
+package switchboard
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// Robot is a program that serves a call instead of a console, for example to read out a warning. It joins the
+// call's Talk once the call is answered. Its methods are called under the switchboard's lock, and must not
+// block.
+type Robot interface {
+	// Changed gets each change of the call, until it has ended or the robot is relieved.
+	Changed(Call)
+	// NotDialled says why no line was dialled, before the call ends.
+	NotDialled(error)
+	// Keyed gets a key that the called person has pressed.
+	Keyed(key byte)
+	// Relieved says that the call goes on without the robot.
+	Relieved()
+}
+
+// KeyEvents may be implemented by LineEvents. Transports then report the keys that the far end presses.
+type KeyEvents interface {
+	Keyed(line Line, key byte)
+}
+
+// RobotCall is a robot's request for a call.
+type RobotCall struct {
+	Name string        // the caller's name on consoles and in the record
+	To   Target        // an extension, or digits by a trunk
+	Ring time.Duration // how long it may ring; 0: Config.Unanswered
+	// Exercise is the one that the call belongs to. If it is empty the call is real, also during an exercise.
+	Exercise string
+}
+
+// PlaceRobot makes a call for a robot, and returns its ID. A dispatcher takes it over with PickUp.
+func (s *Switchboard) PlaceRobot(p RobotCall, r Robot) (id fusion.ID, err error) {
+	s.locked(func() {
+		switch {
+		case s.closed:
+			err = fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
+		case s.chosen(p.To.Unit, p.To.Digits).kind == ToEmergency:
+			err = fusion.E(fusion.NotAllowed, "emergency_number", "a program must not call an emergency number")
+		case s.full(""):
+			err = fusion.E(fusion.Busy, "too_many_calls", "%d calls are under way", len(s.calls))
+		}
+		if err != nil {
+			return
+		}
+		c := s.begin(Caller{Name: p.Name}, StatusDialling)
+		c.robot, c.To, c.Digits, id = r, p.To.Unit, p.To.Digits, c.ID
+		c.Exercise = p.Exercise
+		s.set(c, StatusDialling)
+		s.after(c, cmp.Or(p.Ring, s.cfg.Unanswered), func() { s.finish(c, NoAnswer) })
+		s.ring(c, p.To, func(l *party) { c.called = l })
+	})
+	return id, err
+}
+
+// HangRobot ends a robot's call, unless somebody has taken it over.
+func (s *Switchboard) HangRobot(id fusion.ID) {
+	s.locked(func() {
+		if c := s.calls[id]; c != nil && c.robot != nil {
+			s.finish(c, Normal)
+		}
+	})
+}
+
+// Keyed implements KeyEvents.
+func (s *Switchboard) Keyed(line Line, key byte) {
+	s.locked(func() {
+		if p := s.lines[line]; p != nil && p.up && p.call.robot != nil {
+			p.call.robot.Keyed(key)
+		}
+	})
+}
+
+// relieve turns a robot's call into one that a console has made. If it still rings, it goes on ringing.
+func (s *Switchboard) relieve(c *liveCall, by User) {
+	c.dismissRobot()
+	c.From, c.By, c.ByUnit = Caller{Unit: by.Unit, Name: s.deps.Directory.Name(by.Unit)}, by.Name, by.Unit
+	c.Position = by.Position
+	if c.Status != StatusDialling {
+		s.watchOver(c)
+	}
+	s.publish(c)
+}
+
+func (c *liveCall) dismissRobot() {
+	if c.robot != nil {
+		c.robot.Relieved()
+		c.robot = nil
+	}
+}

@@ -1,0 +1,33 @@
+package switchboard_test
+
+import (
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+type mute struct{}
+
+func (mute) Changed(switchboard.Call) {}
+func (mute) NotDialled(error)         {}
+func (mute) Keyed(byte)               {}
+func (mute) Relieved()                {}
+
+// Another node would ring the person again without a robot to speak, and a colleague would confirm in their
+// name.
+func TestARobotsCallIsNeitherAdoptedNorPickedUpByTelephone(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, other := newSite(t), newSite(t)
+		if _, err := s.board.PlaceRobot(switchboard.RobotCall{Name: "robot", To: switchboard.Target{Unit: phoneB}}, mute{}); err != nil {
+			t.Fatal(err)
+		}
+		other.board.Adopt(s.only(t))
+		if other.last() != nil || len(other.board.Calls()) > 0 {
+			t.Errorf("another node has %+v", other.board.Calls())
+		}
+		if colleague := s.call(switchboard.Caller{Unit: phoneA}, "*8"); colleague.cause() != switchboard.NotFound {
+			t.Errorf("the colleague's line: %q", colleague.cause())
+		}
+	})
+}

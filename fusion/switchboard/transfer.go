@@ -1,0 +1,248 @@
+package switchboard
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// Referrer is implemented by a Line whose far end can request a transfer.
+type Referrer interface {
+	// Transferred reports the result of a requested transfer: Normal if somebody else has the other party
+	// now, otherwise why it failed. It must not block.
+	Transferred(Cause)
+}
+
+func tellReferrer(p *party, cause Cause) {
+	if r, ok := p.line.(Referrer); ok {
+		r.Transferred(cause)
+	}
+}
+
+// other returns the line that speaks with a line of a call, or nil.
+func (c *liveCall) other(p *party) *party {
+	o := c.calling
+	switch p {
+	case c.calling:
+		o = c.called
+	case c.called:
+	default:
+		return nil
+	}
+	if o == nil || o.gone || !o.up {
+		return nil
+	}
+	return o
+}
+
+// Transfer implements LineEvents: the far end requests a transfer (REFER). Only an extension may, and only
+// within the site or to an emergency number. Only a dispatcher can connect trunks.
+func (s *Switchboard) Transfer(line Line, digits string) {
+	s.locked(func() {
+		p := s.lines[line]
+		if p == nil {
+			return
+		}
+		if err := s.transfer(p, digits); err != nil {
+			s.deps.Log.Info("transfer refused", "call", p.call.ID.String(), "error", err)
+			tellReferrer(p, causeOf(err))
+		}
+	})
+}
+
+func (s *Switchboard) transfer(p *party, digits string) error {
+	c, d := p.call, s.destination(digits)
+	other := c.other(p)
+	switch {
+	case p.line.Caller().Unit == 0 || other == nil || d.kind == ToGroup:
+		return fusion.E(fusion.NotAllowed, "transfer", "only an extension transfers, and only the other telephone of its call")
+	case d.kind == 0:
+		return fusion.E(fusion.NotFound, "destination_unknown", "%q", digits)
+	}
+	to := TransferTo{Number: d.number}
+	if err := s.reachable(other, d, to); err != nil {
+		return err
+	}
+	if d.kind != ToUnit { // somebody will take the call there
+		tellReferrer(p, Normal)
+		s.handOn(c, other, User{}, d, to)
+		return nil
+	}
+	s.unseat(p)
+	if c.calling == p {
+		c.calling = nil
+	} else {
+		c.called = nil
+	}
+	s.handOn(c, other, User{}, d, to)
+	c.referrer = p
+	return nil
+}
+
+// handedOver releases the telephone that requested a transfer, because somebody else has the call.
+func (s *Switchboard) handedOver(c *liveCall) {
+	if p := c.referrer; p != nil {
+		c.referrer = nil
+		tellReferrer(p, Normal)
+		s.drop(p, Normal)
+	}
+	c.recall = 0
+}
+
+// comesBack returns a call to the telephone that transferred it, if nobody takes it. If that telephone has
+// hung up, it rings again. It returns false if that isn't possible.
+func (s *Switchboard) comesBack(c *liveCall, cause Cause) bool {
+	p, unit := c.referrer, c.recall
+	if c.calling == nil || c.calling.gone || p == nil && unit == 0 {
+		return false
+	}
+	c.referrer, c.recall = nil, 0
+	for _, o := range c.parties() {
+		if o != c.calling {
+			s.drop(o, cause)
+		}
+	}
+	c.called, c.ringing = nil, nil
+	if p != nil {
+		tellReferrer(p, cause)
+		c.called, c.To = p, p.line.Unit()
+		s.bridge(c)
+		return true
+	}
+	if !s.deps.Dialler.Registered(unit) {
+		return false
+	}
+	s.nextPhase(c)
+	c.To = unit
+	s.set(c, StatusRinging)
+	s.after(c, s.cfg.Unanswered, func() { s.unreached(c, NoAnswer) })
+	s.ring(c, Target{Unit: unit, From: s.shownAs(c)}, func(l *party) { c.called = l })
+	return true
+}
+
+// Join connects the other parties of two calls of one telephone, which then leaves (REFER with Replaces, RFC
+// 5589 §7). Only a dispatcher can join two outside lines.
+func (s *Switchboard) Join(line, with Line) {
+	s.locked(func() {
+		p, q := s.lines[line], s.lines[with]
+		if p == nil {
+			return
+		}
+		if err := s.join(p, q); err != nil {
+			s.deps.Log.Info("transfer refused", "call", p.call.ID.String(), "error", err)
+			tellReferrer(p, causeOf(err))
+		}
+	})
+}
+
+func (s *Switchboard) join(p, q *party) error {
+	if q == nil || q.call == p.call {
+		return fusion.E(fusion.NotFound, "call_unknown", "the other call is over")
+	}
+	asked := p
+	if p.call.other(p) == nil { // that call's other party is a console, so the other call's line moves there
+		p, q = q, p
+	}
+	moves, to := p.call.other(p), q.call
+	switch {
+	case moves == nil || q != to.calling && q != to.called || to.Status == StatusInGroup || to.referrer != nil ||
+		p.call.referrer != nil:
+		return fusion.E(fusion.NotAllowed, "transfer", "there are no two parties that could be joined")
+	case asked.line.Caller().Unit == 0 || moves.line.Unit() == 0 && s.outsideOnly(to, q):
+		return fusion.E(fusion.NotAllowed, "transfer", "only a dispatcher joins two lines from outside")
+	}
+	tellReferrer(asked, Normal)
+	s.replace(to, q, moves)
+	return nil
+}
+
+// TakeOver replaces a connected line by a new one, when a telephone or exchange continues its call another
+// way (RFC 3891).
+func (s *Switchboard) TakeOver(line, old Line) {
+	s.locked(func() {
+		q := s.lines[old]
+		if s.closed || q == nil {
+			s.refuse(line, NotFound)
+			return
+		}
+		// It names a ringing call, which means a pickup (RFC 3891 §7.1).
+		if !q.up && !q.connected() && line.Caller().Unit != 0 {
+			c := s.begin(line.Caller(), StatusRinging)
+			c.calling = s.addLine(c, line)
+			s.pick(c, func() *liveCall {
+				if x := q.call; !q.gone && s.mayPickUp(c.From.Unit, 0, x) {
+					return x
+				}
+				return nil
+			})
+			return
+		}
+		// Another unit's line was meant as a pickup, and came just after the answer.
+		if !q.connected() || line.Unit() != old.Unit() {
+			s.refuse(line, NotFound)
+			return
+		}
+		c := q.call
+		p := s.addLine(c, line)
+		if c.calling == q {
+			c.calling, c.From = p, line.Caller()
+		} else {
+			c.called = p
+		}
+		s.drop(q, Normal)
+		s.take(c, p)
+		s.publish(c)
+	})
+}
+
+// connected reports whether a line is one of the two ends of an answered call. The caller's line is that even
+// before it has acknowledged the answer.
+func (p *party) connected() bool {
+	c := p.call
+	return (c.Status == StatusAnswered || c.Status == StatusHeld) && (p == c.calling || p == c.called && p.up)
+}
+
+// outsideOnly reports whether everybody in a call, apart from one line, is outside. Emergency numbers don't
+// count, because anybody may be connected to them.
+func (s *Switchboard) outsideOnly(c *liveCall, but *party) bool {
+	if c.Digits != "" && s.emergency(c.Digits) {
+		return false
+	}
+	if c.Digits != "" && c.To == 0 {
+		return true
+	}
+	return slices.ContainsFunc(c.parties(), func(p *party) bool { return p != but && p.line.Unit() == 0 })
+}
+
+// replace moves a line into another call, where it replaces one that leaves. Its old call ends.
+func (s *Switchboard) replace(to *liveCall, gone, by *party) {
+	from := by.call
+	s.unseat(by)
+	if from.calling == by {
+		from.calling = nil
+	} else {
+		from.called = nil
+	}
+	outside := from.class != "" && to.class == "" && by.line.Unit() == 0
+	if outside { // the outside line still counts against its class
+		to.class, from.class = from.class, ""
+	}
+	by.call = to
+	if to.calling == gone {
+		to.calling, to.From = by, by.line.Caller()
+	} else {
+		to.called, to.To = by, by.line.Unit()
+	}
+	s.drop(gone, Normal)
+	s.finish(from, Normal)
+	switch to.Status {
+	case StatusAnswered, StatusHeld:
+		s.seatInCall(to, by)
+		if outside {
+			s.limit(to)
+		}
+	default:
+		by.line.Play(to.tone())
+	}
+	s.publish(to)
+}

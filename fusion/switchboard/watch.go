@@ -1,0 +1,146 @@
+package switchboard
+
+import (
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+const (
+	guardEvery    = 10 * time.Second
+	maxUnattended = 2 // so many checks in a row without a console mean that it is gone
+	// The same while it waits for an emergency number, since it would lose its position in the queue.
+	maxUnattendedWaiting = 6
+	promptTime           = 4 * time.Second // time for a prompt before a line is hung up
+)
+
+// watchOver checks whether the console that serves a call is still there. A closed page or a failed computer
+// must not leave a caller in silence: the call then waits at its position again. A call that the console had
+// made ends.
+func (s *Switchboard) watchOver(c *liveCall) {
+	if c.ByUnit == 0 || c.Group != 0 || (c.calling != nil && c.called != nil) {
+		return
+	}
+	c.unattended = 0
+	var look func()
+	look = func() {
+		s.locked(func() {
+			if c.guard == nil || c.Status != StatusAnswered && c.Status != StatusHeld && !c.waits() {
+				return
+			}
+			if c.unattended++; s.deps.Directory.Online(c.ByUnit) && s.callerThere(c) {
+				c.unattended = 0
+			}
+			if c.unattended >= maxUnattendedWaiting || c.unattended >= maxUnattended && !c.waits() {
+				s.deserted(c)
+				return
+			}
+			c.guard = time.AfterFunc(guardEvery, look)
+		})
+	}
+	c.guard = time.AfterFunc(guardEvery, look)
+}
+
+// callerThere reports whether a calling console is still there. Telephone lines report their end themselves.
+func (s *Switchboard) callerThere(c *liveCall) bool {
+	return c.calling != nil || c.From.Unit == 0 || s.deps.Directory.Online(c.From.Unit)
+}
+
+// deserted handles a call whose console is gone.
+func (s *Switchboard) deserted(c *liveCall) {
+	s.deps.Log.Warn("the console that served a call has gone", "call", c.ID.String(), "user", c.By)
+	if c.calling == nil || c.calling.gone || c.Position == 0 && !s.emergency(c.Digits) {
+		s.finish(c, Failed)
+		return
+	}
+	s.release(c, c.calling, "console_gone")
+	c.By, c.ByUnit, c.Floor = "", 0, false
+	c.ID = s.renamed(c)
+	s.waitOn(c)
+}
+
+// CloseGroup hangs up the lines in a group that was deleted, or whose conference is over.
+func (s *Switchboard) CloseGroup(group fusion.Number) {
+	tone, cause := NotInGroup, NotAllowed
+	if s.deps.Directory.Duplex(group) {
+		tone, cause = ConferenceOver, Normal
+	}
+	s.locked(func() {
+		for _, c := range s.calls {
+			if c.Group == group {
+				s.expel(c, tone, cause)
+			}
+		}
+	})
+}
+
+// Revoke hangs up a unit's lines in one group, or everywhere if group is 0.
+func (s *Switchboard) Revoke(unit, group fusion.Number) {
+	s.locked(func() {
+		for _, c := range s.calls {
+			for _, p := range c.parties() {
+				switch {
+				case p.line.Unit() != unit:
+				case group == 0:
+					s.finish(c, NotAllowed)
+				case c.Group == group:
+					s.expel(c, NotInGroup, NotAllowed)
+				}
+			}
+		}
+	})
+}
+
+// Remove hangs up a participant who was removed from a conference. Outside lines have no unit and are
+// identified by name.
+func (s *Switchboard) Remove(group, unit fusion.Number, name string) {
+	s.locked(func() {
+		for _, c := range s.calls {
+			for _, p := range c.parties() {
+				if c.Group == group && p.line.Unit() == unit && (unit != 0 || s.callOptions(p).Name == name) {
+					s.expel(c, ConferenceRemoved, NotAllowed)
+				}
+			}
+		}
+	})
+}
+
+// expel takes a call's line out of its group, tells it why, and hangs up.
+func (s *Switchboard) expel(c *liveCall, why Tone, cause Cause) {
+	if c.Status != StatusInGroup {
+		s.finish(c, cause)
+		return
+	}
+	seated := func(p *party) bool { return p.seat != nil }
+	if all := c.parties(); len(all) > 0 && !slices.ContainsFunc(all, seated) {
+		return // it is hearing the reason already
+	}
+	s.nextPhase(c)
+	for _, p := range c.parties() {
+		s.unseat(p)
+		p.line.Play(why)
+	}
+	s.after(c, promptTime, func() { s.finish(c, cause) })
+}
+
+// turnAway tells a line why it can't join a group, and hangs up.
+func (s *Switchboard) turnAway(c *liveCall, p *party, err error) {
+	var why Tone
+	switch fusion.ReasonOf(err) {
+	case "removed":
+		why = ConferenceRemoved
+	case "conference_over":
+		why = ConferenceOver
+	case "conference_locked":
+		why = NotInGroup
+	default:
+		s.deps.Log.Warn("a line could not join a group", "group", c.Group.String(), "error", err)
+		s.finish(c, Failed)
+		return
+	}
+	s.nextPhase(c)
+	p.up = true
+	p.line.Play(why)
+	s.after(c, promptTime, func() { s.finish(c, NotAllowed) })
+}

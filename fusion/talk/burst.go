@@ -1,0 +1,248 @@
+package talk
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/floor"
+	"github.com/guantong-net/guantong/fusion/voice"
+)
+
+// liveBurst is one burst on the air: its stream and its recording.
+type liveBurst struct {
+	stream       *voice.Stream
+	recording    Recording
+	info         voice.Info
+	talker       *seat
+	start        time.Time
+	press        fusion.ID
+	duplex       bool // one side of a full-duplex call, which has no floor
+	inConference bool // a turn in a conference: it lasts as long as somebody speaks
+	cause        string
+	timer        *time.Timer
+
+	local   bool      // the talker is at this node
+	origin  string    // the node that the talker is at; empty: this one
+	turn    uint64    // the number of the grant: the later one counts
+	resumed fusion.ID // the burst that it continues, when the talker's node was lost
+
+	finished  bool // ended, but its last packets may still arrive
+	closeOnce sync.Once
+	packetMu  sync.Mutex   // guards packet
+	packet    voice.Packet // the one received last from another node
+}
+
+// close closes the stream and the recording, once.
+func (burst *liveBurst) close() {
+	burst.closeOnce.Do(func() {
+		if burst.timer != nil {
+			burst.timer.Stop()
+		}
+		if !burst.local {
+			burst.talker.exchange.nodes.incoming.remove(burst.info.Burst)
+		}
+		burst.stream.Close()
+		burst.recording.End(burst.cause, time.Now())
+	})
+}
+
+// startBurst opens the stream of a burst that the floor has granted to a seat at this node.
+func (r *room) startBurst(o floor.Output, turn uint64) {
+	s := r.seats[o.Talker]
+	if s == nil {
+		return
+	}
+	info := voice.Info{
+		Burst: o.Burst, Talk: s.talk, Talker: s.unit(), Name: s.name(), Site: s.opt.Site, Net: s.opt.Net,
+		Precedence: o.Precedence, Emergency: o.Emergency, Exercise: s.exercise(),
+	}
+	if s.opt.Site != 0 && s.speaker.Burst == o.Burst {
+		info.Exercise, info.Site = s.speaker.Exercise, cmp.Or(s.speaker.Site, s.opt.Site)
+	}
+	burst := r.openLocalBurst(s, info)
+	burst.press, burst.turn = s.press(o.Burst), turn
+	r.takeOffAir()
+	r.onAir, r.lost = burst, lostBurst{}
+	if !r.exchange.alone() {
+		r.exchange.send("", nodeMessage{Begin: burst.startMessage()})
+	}
+	for _, id := range r.floor.Hears() {
+		if l := r.seats[id]; l != nil {
+			r.attach(burst, l, true)
+		}
+	}
+	s.mediaReportedAt.Store(0)
+	s.out.Store(burst)
+	s.deferred = nil
+	r.notifySiteLegs("")
+}
+
+// openLocalBurst opens a stream for a seat at this node.
+func (r *room) openLocalBurst(s *seat, info voice.Info) *liveBurst {
+	return r.openBurst(s, info, s.leg.Format().ID, "", time.Now())
+}
+
+// groups lists the room's groups.
+func (r *room) groups() []fusion.Number {
+	var list []fusion.Number
+	for _, t := range r.talks {
+		if t.Group != 0 {
+			list = append(list, t.Group)
+		}
+	}
+	return list
+}
+
+// attach lets s hear a burst, unless its own device speaks it or already hears the same press in another
+// conversation.
+func (r *room) attach(burst *liveBurst, s *seat, fromStart bool) {
+	if s.node != "" || s.sameDevice(burst.talker) || s.held || s.fenced(burst.info.Exercise) ||
+		!r.exchange.claimPress(burst, s) {
+		return
+	}
+	burst.stream.Attach(s.sink(), fromStart)
+}
+
+func (r *room) detach(burst *liveBurst, s *seat) {
+	burst.stream.Detach(s.sink())
+	if r.exchange.releasePress(burst, s) {
+		// Its device may hear the press in another conversation; takes the locks of other rooms.
+		go r.exchange.reattachPress(burst.press)
+	}
+}
+
+// claimPress makes s the only seat of its device that hears a press. r.mu is held; the table has its own
+// lock.
+func (x *Exchange) claimPress(burst *liveBurst, s *seat) bool {
+	if burst.press.IsZero() {
+		return true
+	}
+	k := pressKey{s.opt.Terminal, burst.press}
+	x.pressMu.Lock()
+	defer x.pressMu.Unlock()
+	if o := x.pressListeners[k]; o != nil && o != s {
+		return false
+	}
+	x.pressListeners[k] = s
+	return true
+}
+
+// releasePress gives up the claim of s on a press, if it has one.
+func (x *Exchange) releasePress(burst *liveBurst, s *seat) bool {
+	if burst.press.IsZero() {
+		return false
+	}
+	k := pressKey{s.opt.Terminal, burst.press}
+	x.pressMu.Lock()
+	defer x.pressMu.Unlock()
+	if x.pressListeners[k] != s {
+		return false
+	}
+	delete(x.pressListeners, k)
+	return true
+}
+
+// finishBurst ends a burst, whether it is on the air or was replaced. Unless it is cut, its last packets may
+// still arrive. A burst from another node ends when that node says so, unless it is cut.
+func (r *room) finishBurst(o floor.Output) {
+	burst := r.burst(o.Burst)
+	if burst == nil {
+		return
+	}
+	if !burst.local {
+		r.endRemoteBurst(burst, burstEnd{Burst: o.Burst, Cause: o.Ended.String(), Cut: o.Cut})
+		return
+	}
+	if burst.finished {
+		return // only its tail is still out
+	}
+	burst.finished = true
+	burst.talker.out.CompareAndSwap(burst, nil)
+	if burst == r.onAir {
+		r.onAir = nil
+		r.tails = append(r.tails, burst)
+	}
+	burst.cause = o.Ended.String()
+	r.logEvent(burst.talker, "ended", burst.info.Burst, burst.cause)
+	r.broadcastEnd(burst, o.Cut)
+	r.releasePresses(burst)
+	defer r.notifySiteLegs(burst.cause)
+	defer r.restoreReplaced()
+	if burst.timer != nil {
+		burst.timer.Stop()
+	}
+	if o.Cut {
+		r.tails = slices.DeleteFunc(r.tails, func(t *liveBurst) bool { return t == burst })
+		burst.close()
+		return
+	}
+	burst.timer = time.AfterFunc(tailTime, func() { r.exchange.closeTail(burst) })
+}
+
+// burst finds a burst that is on the air or still has packets on their way.
+func (r *room) burst(id fusion.ID) *liveBurst {
+	if r.onAir != nil && r.onAir.info.Burst == id {
+		return r.onAir
+	}
+	for _, burst := range r.tails {
+		if burst.info.Burst == id {
+			return burst
+		}
+	}
+	return nil
+}
+
+// releasePresses gives up the claims on a burst: a device that heard the press here may hear the rest in
+// another conversation.
+func (r *room) releasePresses(burst *liveBurst) {
+	if burst.press.IsZero() {
+		return
+	}
+	for _, s := range r.joined {
+		r.exchange.releasePress(burst, s)
+	}
+	go r.exchange.reattachPress(burst.press) // takes the locks of other rooms
+}
+
+// reattachPress lets devices hear the rest of a press whose burst has ended in the conversation where they
+// heard it.
+func (x *Exchange) reattachPress(id fusion.ID) {
+	for _, r := range x.allRooms() {
+		r.mu.Lock()
+		if !r.closed && r.onAir != nil && r.onAir.press == id {
+			r.updateListeners()
+		}
+		r.mu.Unlock()
+	}
+}
+
+// tailPacket sends the packet that is being handled into the ended burst that it belongs to.
+func (r *room) tailPacket(o floor.Output) {
+	if r.packet == nil {
+		return
+	}
+	for _, burst := range r.tails {
+		if burst.info.Burst == o.Burst {
+			burst.push(r.packet)
+		}
+	}
+}
+
+// applyHold attaches s to the burst on the air, or detaches it when it is on hold.
+func (r *room) applyHold(s *seat) {
+	if r.floor == nil {
+		r.applyHoldDuplex(s)
+		return
+	}
+	if r.onAir == nil {
+		return
+	}
+	if s.held {
+		r.detach(r.onAir, s)
+	} else if r.isListener(s) {
+		r.attach(r.onAir, s, false)
+	}
+}

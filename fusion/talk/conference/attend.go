@@ -1,0 +1,314 @@
+package conference
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+const viaConsole = "console" // the value of Via for a leg at a console
+
+const (
+	// Pause after somebody has joined, to collect others who join at the same time.
+	gatherFor  = 200 * time.Millisecond
+	checkEvery = time.Second
+	// Interval for recording how long people have spoken; it is also recorded when they leave.
+	talkEvery = 30 * time.Second
+	// A node may be away this long before its people count as gone, since they may connect to another node.
+	nodeGrace  = 10 * time.Second
+	recordWait = 5 * time.Second
+	retryFor   = 10 * time.Second // how long we try to record the speaking times after the end
+	emptyFor   = 30 * time.Minute // a conference ends after nobody has been there for so long
+	// After another site has called somebody, their telephone rings only within this time. Later nobody waits
+	// for them any more.
+	ringFor     = time.Minute
+	repeatAfter = 3 * time.Second // pause before reporting again what the record doesn't show
+)
+
+// Run records who joins and leaves, until ctx ends. talks must be the conversations that use this Keeper as
+// their talk.House.
+func (k *Keeper) Run(ctx context.Context, talks Talks) error {
+	k.mu.Lock()
+	k.talks = talks
+	groups := slices.Collect(maps.Keys(k.meetings))
+	k.mu.Unlock()
+	for _, g := range groups {
+		talks.Rules(g)
+	}
+	defer talks.Subscribe(func(s talk.State) {
+		k.mu.RLock()
+		ours := k.meetings[s.Talk.Group] != nil
+		k.mu.RUnlock()
+		if ours {
+			k.poke()
+		}
+	})()
+	tick := time.NewTicker(checkEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case a := <-k.acts:
+			k.write(ctx, "a hand is not written down", func(ctx context.Context) error { return k.deps.Act(ctx, a) })
+			continue
+		case <-tick.C:
+		case <-k.wake:
+			if !jobs.Pause(ctx, gatherFor) {
+				return nil
+			}
+		}
+		k.reconcile(ctx, talks)
+	}
+}
+
+// write calls f, which writes to the record. After a failure the next look tries again.
+func (k *Keeper) write(ctx context.Context, what string, f func(context.Context) error) bool {
+	ctx, cancel := context.WithTimeout(ctx, recordWait)
+	defer cancel()
+	err := f(ctx)
+	if err != nil && ctx.Err() == nil {
+		k.deps.Log.Info("conference: "+what, "error", err)
+	}
+	return err == nil
+}
+
+// reconcile compares the participants at this node with the record.
+func (k *Keeper) reconcile(ctx context.Context, talks Talks) {
+	k.recordEnded(ctx)
+	k.mu.RLock()
+	all := maps.Clone(k.meetings)
+	k.mu.RUnlock()
+	for group, m := range all {
+		k.noteParticipants(m, talks.Sitting(group))
+		k.mu.RLock()
+		news := k.attendanceChanges(m)
+		k.mu.RUnlock()
+		for _, x := range news {
+			attend := func(ctx context.Context) error { return k.deps.Attend(ctx, x) }
+			if k.write(ctx, "who comes and goes is not written down", attend) {
+				m.noteRecorded(x, k.deps.Now())
+			}
+		}
+		x, summoned := k.calledByOtherSite(m)
+		for _, a := range summoned {
+			ring := func(ctx context.Context) error { return k.deps.Ring(ctx, x, a) }
+			if k.write(ctx, "who was called by another site is not rung up", ring) {
+				m.rung[a.Who] = a.Rings
+			}
+		}
+		if id := k.deserted(m); !id.IsZero() {
+			k.write(ctx, "a conference that everybody has left goes on", func(ctx context.Context) error {
+				return k.deps.Act(ctx, state.ConferenceActing{Conference: id, Act: state.ActEnd})
+			})
+		}
+		for _, a := range k.siteChanges(group, m) {
+			k.write(ctx, "which sites are heard is not written down", func(ctx context.Context) error {
+				return k.deps.Act(ctx, a)
+			})
+		}
+	}
+}
+
+// recordEnded records the rest of the speaking times for conferences that have ended.
+func (k *Keeper) recordEnded(ctx context.Context) {
+	k.mu.Lock()
+	over := k.ended
+	k.ended = nil
+	k.mu.Unlock()
+	for _, e := range over {
+		k.noteParticipants(e.meeting, e.sitting)
+		var people []state.Presence
+		for _, x := range e.meeting.participants {
+			if s := int((x.Talked - x.counted).Round(time.Second) / time.Second); s > 0 {
+				people = append(people, state.Presence{Unit: x.Unit, Name: x.Name, Via: x.Via, Gone: true, Talked: s})
+			}
+		}
+		for _, x := range k.attendances(e.meeting, people) {
+			attend := func(ctx context.Context) error { return k.deps.Attend(ctx, x) }
+			if k.write(ctx, "how long people have spoken is not written down", attend) {
+				e.meeting.noteRecorded(x, k.deps.Now())
+			} else if k.deps.Now().Sub(e.at) < retryFor {
+				k.mu.Lock()
+				k.ended = append(k.ended, e)
+				k.mu.Unlock()
+				break
+			}
+		}
+	}
+}
+
+// attendances divides a list of people into commands.
+func (k *Keeper) attendances(m *meeting, people []state.Presence) (out []state.Attendance) {
+	slices.SortFunc(people, func(a, b state.Presence) int { return cmp.Or(cmp.Compare(a.Unit, b.Unit), cmp.Compare(a.Name, b.Name)) })
+	for part := range slices.Chunk(people, state.MaxPresences) {
+		out = append(out, state.Attendance{Conference: m.ID, Node: k.cfg.Node, People: part})
+	}
+	return out
+}
+
+// noteParticipants notes who participates at this node. Somebody with two legs counts once.
+func (k *Keeper) noteParticipants(m *meeting, sitting []talk.Sitting) {
+	now := k.deps.Now()
+	talked := make(map[string]time.Duration)
+	for _, s := range sitting {
+		who := state.Person(s.Unit, s.Name)
+		talked[who] += s.Talked
+		x := m.participants[who]
+		if x == nil {
+			x = &participant{}
+			m.participants[who] = x
+		}
+		// Of two legs the console counts, since only there can one be the chair.
+		if x.seenAt != now || s.Via == viaConsole {
+			x.Sitting = s
+		}
+		x.seenAt = now
+	}
+	for who, d := range talked {
+		if x := m.participants[who]; d < x.counted { // a new leg counts from zero
+			x.counted = 0
+		}
+		m.participants[who].Talked = d
+	}
+}
+
+// attendanceChanges returns what the record must learn about the people at this node, and about those at
+// nodes that are gone. k.mu is held.
+func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
+	now := k.deps.Now()
+	var people []state.Presence
+	for who, x := range m.participants {
+		a := m.people[who]
+		here := a.There() && a.Node == k.cfg.Node && a.Site == 0
+		p := state.Presence{Unit: x.Unit, Name: x.Name, Via: x.Via, Talked: int((x.Talked - x.counted) / time.Second)}
+		switch sits := now.Sub(x.seenAt) < k.cfg.Grace; {
+		case a.Removed.On && !here && p.Talked == 0:
+			continue
+		case a.Removed.On && !here: // speech since the last report
+			p.Gone = true
+		case sits && !here && (!x.recorded || !a.There() && now.Sub(x.recordedAt) >= repeatAfter):
+		case sits && x.Talked-x.counted >= talkEvery && here:
+		// A chair must be at a console.
+		case sits && a.There() && a.Site == 0 && a.Via != x.Via && (here || x.Via == viaConsole) &&
+			now.Sub(x.recordedAt) >= repeatAfter:
+		case !sits && here:
+			p.Gone = true
+		case !sits:
+			delete(m.participants, who)
+			continue
+		default:
+			continue
+		}
+		people = append(people, p)
+	}
+	for who, a := range m.people { // they were here before this node restarted
+		if a.There() && a.Node == k.cfg.Node && a.Site == 0 && m.participants[who] == nil {
+			m.participants[who] = &participant{Sitting: talk.Sitting{Unit: a.Unit, Name: a.Name, Via: a.Via},
+				seenAt: now, recorded: true}
+		}
+	}
+	return append(k.attendances(m, people), k.orphans(m, now)...)
+}
+
+// orphans returns the people of nodes that are gone. The leading node records that they have left.
+func (k *Keeper) orphans(m *meeting, now time.Time) (out []state.Attendance) {
+	for _, a := range m.people {
+		if !a.There() || a.Site != 0 || a.Node == k.cfg.Node || k.deps.Alive(a.Node) {
+			delete(m.lostSince, a.Who)
+			continue
+		}
+		if since, known := m.lostSince[a.Who]; !known {
+			m.lostSince[a.Who] = now
+		} else if now.Sub(since) >= nodeGrace && k.deps.Leads() {
+			out = append(out, state.Attendance{Conference: m.ID, Node: a.Node, People: []state.Presence{{Unit: a.Unit, Name: a.Name, Gone: true}}})
+		}
+	}
+	return out
+}
+
+// calledByOtherSite returns the people whom another site has just called. Only this site knows their
+// telephones, and its leading node calls them.
+func (k *Keeper) calledByOtherSite(m *meeting) (x state.Conference, out []state.Attendee) {
+	if !k.deps.Leads() {
+		return x, nil
+	}
+	k.mu.RLock()
+	defer k.mu.RUnlock()
+	now := k.deps.Now()
+	for who, a := range m.people {
+		if a.Rings > m.rung[who] && !a.There() && !a.Removed.On && now.Sub(time.UnixMilli(int64(a.Rings))) < ringFor {
+			out = append(out, a)
+		}
+	}
+	return m.Conference, out
+}
+
+// deserted returns the ID of a conference of this site that must end because nobody has been there for a long
+// time, or zero. While another site is cut off, and for a while after that, people there may still be in the
+// conference.
+func (k *Keeper) deserted(m *meeting) (id fusion.ID) {
+	if !k.deps.Leads() {
+		return id
+	}
+	k.mu.RLock()
+	defer k.mu.RUnlock()
+	if m.Group.Site() != k.cfg.Site || m.End != 0 || len(m.Away) > 0 {
+		return id
+	}
+	last := max(m.Start, m.GoesOn)
+	for _, a := range m.people {
+		if a.There() {
+			return id
+		}
+		last = max(last, a.Called, a.Seen)
+	}
+	if k.deps.Now().Sub(time.UnixMilli(int64(last))) >= emptyFor {
+		id = m.ID
+	}
+	return id
+}
+
+// siteChanges returns the other sites whose connection has changed for longer than the grace period. The
+// people at a site can lead a conference only while the site is connected.
+func (k *Keeper) siteChanges(group fusion.Number, m *meeting) (out []state.ConferenceActing) {
+	if !k.deps.Leads() {
+		return nil
+	}
+	k.mu.RLock()
+	away, id := m.Away, m.ID
+	k.mu.RUnlock()
+	now := k.deps.Now()
+	for s, heard := range k.deps.Sites(group) {
+		if slices.Contains(away, s) != heard {
+			delete(m.changedSince, s)
+			continue
+		}
+		if since, known := m.changedSince[s]; !known {
+			m.changedSince[s] = now
+		} else if now.Sub(since) >= k.cfg.Grace {
+			delete(m.changedSince, s)
+			out = append(out, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: s, On: !heard})
+		}
+	}
+	return out
+}
+
+// noteRecorded notes what has been recorded.
+func (m *meeting) noteRecorded(x state.Attendance, now time.Time) {
+	for _, p := range x.People {
+		s := m.participants[state.Person(p.Unit, p.Name)]
+		if s == nil {
+			continue
+		}
+		s.recorded, s.recordedAt = !p.Gone, now
+		s.counted += time.Duration(p.Talked) * time.Second
+	}
+}

@@ -1,0 +1,158 @@
+package intersite
+
+import (
+	"bytes"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/voice"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+)
+
+const (
+	earlyStreams  = 8           // streams whose speech came before their announcement
+	earlyPackets  = 50          // packets of a burst that the floor hasn't granted yet
+	earlyFor      = time.Second // how long they are kept
+	tailFor       = time.Second // how long speech is accepted after the end of its burst
+	maxPacketRate = 110         // packets of a stream in a second: 10 ms each, and some more
+)
+
+// inbound is the speech from the neighbour. It belongs to the session's goroutine.
+type inbound struct {
+	streams map[uint16]*incoming
+	early   voice.Early[uint16]
+	packet  voice.Packet
+}
+
+func newInbound() inbound {
+	return inbound{streams: make(map[uint16]*incoming), early: voice.Early[uint16]{Most: earlyStreams}}
+}
+
+// incoming is one burst on its way in.
+type incoming struct {
+	leg        *leg
+	burst      fusion.ID
+	endedAt    time.Time // when it ended
+	held       []voice.Packet
+	rateWindow time.Time
+	count      int
+	transcoder *codec2ToOpus // for Codec2; nil: none has come
+}
+
+// handleSpeech handles a datagram of speech.
+func (l *session) handleSpeech(d []byte, now time.Time) {
+	h, err := decodeSpeech(d, nil)
+	if err != nil {
+		l.broken.Add(1)
+		return
+	}
+	if !l.up {
+		l.refused.Add(1)
+		return
+	}
+	l.heardAt = now
+	s := l.in.streams[h.stream]
+	if s == nil {
+		if !l.in.early.Keep(h.stream, d, now) {
+			l.refused.Add(1)
+		}
+		return
+	}
+	l.feed(s, d, now)
+}
+
+// feed handles the packets of a datagram.
+func (l *session) feed(s *incoming, d []byte, now time.Time) {
+	if now.Sub(s.rateWindow) >= time.Second || now.Before(s.rateWindow) {
+		s.rateWindow, s.count = now, 0
+	}
+	_, _ = decodeSpeech(d, func(h header, payload []byte) { // the datagram was checked before
+		if s.count++; s.count > maxPacketRate {
+			l.dropped.Add(1)
+			return
+		}
+		if h.codec == codec.Codec2 {
+			l.decodeCodec2(s, h, payload)
+			return
+		}
+		l.in.packet = voice.Packet{Codec: codec.Opus, Marker: h.marker, Seq: h.seq, Time: h.time, Payload: payload, Arrived: now}
+		s.push(&l.in.packet, now)
+	})
+}
+
+func (s *incoming) push(p *voice.Packet, now time.Time) {
+	g := s.leg
+	h, there := g.guest.There()
+	switch {
+	case there && h.Burst == s.burst && g.guest.Heard():
+		g.seat.Push(p)
+	case there && h.Burst == s.burst: // the floor hasn't granted it here yet
+		if len(s.held) < earlyPackets {
+			c := *p
+			c.Payload = bytes.Clone(p.Payload)
+			s.held = append(s.held, c)
+		}
+	case !s.endedAt.IsZero() && now.Sub(s.endedAt) < tailFor:
+		g.seat.Push(p)
+	}
+}
+
+// begin starts an announced burst.
+func (in *inbound) begin(g *leg, id uint16, burst fusion.ID) {
+	if s := in.streams[id]; s != nil && s.leg == g && s.burst == burst {
+		return
+	}
+	now := g.session.bridge.cfg.Now()
+	for other, s := range in.streams {
+		if s.leg == g && s.endedAt.IsZero() || !s.endedAt.IsZero() && now.Sub(s.endedAt) > tailFor {
+			in.drop(other)
+		}
+	}
+	s := &incoming{leg: g, burst: burst}
+	in.streams[id] = s
+	for _, d := range in.early.Take(id, now) {
+		g.session.feed(s, d, now)
+	}
+}
+
+// release plays the packets that waited for the floor.
+func (in *inbound) release(g *leg) {
+	now := g.session.bridge.cfg.Now()
+	for _, s := range in.streams {
+		if s.leg != g || s.burst != g.speaker.Burst {
+			continue
+		}
+		held := s.held
+		s.held = nil
+		for i := range held {
+			if now.Sub(held[i].Arrived) <= earlyFor {
+				g.seat.Push(&held[i])
+			}
+		}
+	}
+}
+
+// discard drops them, because the floor was given to another.
+func (in *inbound) discard(g *leg) {
+	for _, s := range in.streams {
+		if s.leg == g {
+			s.held = nil
+		}
+	}
+}
+
+func (in *inbound) ended(g *leg, burst fusion.ID) {
+	for _, s := range in.streams {
+		if s.leg == g && s.burst == burst {
+			s.endedAt, s.held = g.session.bridge.cfg.Now(), nil
+		}
+	}
+}
+
+func (in *inbound) forget(g *leg) {
+	for id, s := range in.streams {
+		if s.leg == g {
+			in.drop(id)
+		}
+	}
+}

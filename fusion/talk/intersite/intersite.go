@@ -1,0 +1,180 @@
+package intersite
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+// Link is a link to a neighbour that carries live datagrams: a transports.Link with transports.Live.
+type Link interface {
+	Neighbour() fusion.Site
+	Profile() bearer.Profile
+	Remote() string
+	SendLive(datagram []byte) error
+	ReceiveLive(ctx context.Context) ([]byte, error)
+	Done() <-chan struct{}
+}
+
+// Talks is the node's conversations: a talk.Exchange.
+type Talks interface {
+	JoinSite(ctx context.Context, group fusion.Number, of fusion.Site, name string, leg talk.SiteLeg) (talk.SiteSeat, error)
+	Lanes(group fusion.Number) int // how many legs a site has there: several in a conference
+	State(t fusion.Talk) (talk.State, bool)
+	Subscribe(f func(talk.State)) (cancel func())
+}
+
+// Config configures a Bridge. Zero durations take the defaults named here.
+type Config struct {
+	Self fusion.Site
+	Node string // this node's ID
+	// Tells the other nodes of this site, in order, and doesn't block; nil: there are none. They receive it
+	// by Nodes.
+	Tell  func(message []byte)
+	Talks Talks
+	// The groups that are shared with a site. It is called once a second and must not block.
+	Shared func(with fusion.Site) []fusion.Number
+	// Holders returns the other sites in a conference of ours. It is called once a second and must not block.
+	// It is nil without conferences.
+	Holders func(group fusion.Number) []fusion.Site
+	Name    func(fusion.Site) string
+	Beside  Rider         // uses what speech leaves of the links; nil: nobody
+	Beat    time.Duration // time between messages when nothing happens; default 500 ms
+	// A neighbour that wasn't heard for so long is gone; a little longer on a slow link; default 1.5 s.
+	Quiet time.Duration
+	// Codec2 makes a decoder of Codec2 at 2400 bit/s, which calls heard on any goroutine, with 20 ms at
+	// codec.PCMRate for each frame. If it is nil, this node can't hear or send Codec2.
+	Codec2 func(heard func(pcm []int16)) (Decoder, error)
+	Now    func() time.Time
+	Log    *slog.Logger
+}
+
+// Bridge connects one node's conversations with other sites. Its methods are safe for concurrent use.
+type Bridge struct {
+	cfg     Config
+	running sync.WaitGroup
+
+	mu         sync.Mutex
+	ctx        context.Context // the context of Run; nil before
+	stopped    bool
+	sessions   map[*session]bool
+	lastNumber uint64                // number of the newest session
+	nodeLinks  map[string][]linkInfo // links of the other nodes of this site
+
+	announceMu sync.Mutex // locked before mu
+}
+
+// New makes a node's Bridge.
+func New(cfg Config) *Bridge {
+	cfg.Beat = cmp.Or(cfg.Beat, 500*time.Millisecond)
+	cfg.Quiet = cmp.Or(cfg.Quiet, 1500*time.Millisecond)
+	if cfg.Now == nil {
+		cfg.Now = time.Now
+	}
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
+	return &Bridge{cfg: cfg, sessions: make(map[*session]bool), nodeLinks: make(map[string][]linkInfo)}
+}
+
+// Run works until ctx ends. Then bursts of other sites end here.
+func (b *Bridge) Run(ctx context.Context) error {
+	b.mu.Lock()
+	b.ctx = ctx
+	b.mu.Unlock()
+	defer b.cfg.Talks.Subscribe(b.handleTalkState)()
+	<-ctx.Done()
+	b.mu.Lock()
+	b.stopped = true
+	b.mu.Unlock()
+	b.running.Wait()
+	return nil
+}
+
+// Up uses a link until it ends, if its profile allows live speech. Before and after Run, it does nothing.
+func (b *Bridge) Up(k Link) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	p := k.Profile()
+	if b.ctx == nil || b.stopped || p.Live.Rate <= 0 {
+		return
+	}
+	l := newSession(b, k, p)
+	b.lastNumber++
+	l.number = b.lastNumber
+	b.sessions[l] = true
+	ctx := b.ctx
+	b.running.Go(func() {
+		l.run(ctx)
+		b.mu.Lock()
+		delete(b.sessions, l)
+		b.mu.Unlock()
+	})
+}
+
+func (b *Bridge) allSessions() []*session {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Collect(maps.Keys(b.sessions))
+}
+
+// handleTalkState tells neighbours how many hear a group at this site.
+func (b *Bridge) handleTalkState(s talk.State) {
+	if s.Talk.Group == 0 {
+		return
+	}
+	for _, l := range b.allSessions() {
+		if l.shares(s.Talk.Group) {
+			l.post(event{group: s.Talk.Group, hearing: countListeners(s), hasHearing: true})
+		}
+	}
+}
+
+func countListeners(s talk.State) int { return max(len(s.Seats)-len(s.Deaf), 0) }
+
+// Status describes how one link carries speech.
+type Status struct {
+	Site    fusion.Site
+	Bearer  string
+	Remote  string
+	Live    bool // the neighbour answers, so shared groups are connected
+	Groups  int
+	Sends   int     // bursts that are being sent there
+	Room    int     // how many bursts the link could carry
+	Refused uint64  // messages and speech for groups that aren't shared
+	Dropped uint64  // datagrams that had no room here, or came too fast
+	Bad     uint64  // malformed datagrams
+	Fullest float64 // largest part of the bearer's budget that was used in one second, including pictures
+}
+
+// Status lists the links that carry live speech.
+func (b *Bridge) Status() []Status {
+	var out []Status
+	for _, l := range b.allSessions() {
+		out = append(out, l.status())
+	}
+	slices.SortFunc(out, func(a, b Status) int { return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Bearer, b.Bearer)) })
+	return out
+}
+
+// Partners returns the other sites that share a group, and whether each is heard live. Two sites
+// that aren't the group's home hear each other through the home site.
+func (b *Bridge) Partners(group fusion.Number) map[fusion.Site]bool {
+	out := make(map[fusion.Site]bool)
+	home := group.Site()
+	reached, missing := home == b.cfg.Self || b.Hears(home), b.Misses(group)
+	for _, site := range b.cfg.Holders(group) {
+		if home == b.cfg.Self {
+			out[site] = b.Hears(site)
+		} else {
+			out[site] = reached && !slices.Contains(missing, site)
+		}
+	}
+	return out
+}

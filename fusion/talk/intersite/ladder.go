@@ -1,0 +1,158 @@
+package intersite
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/voice"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+)
+
+// ladder lists the codings of speech for a neighbour, the best first (see DESIGN.md). Each entry is a rung.
+// Legs with equal Params share one encoder, on whatever link. A burst that doesn't fit on the last rung isn't
+// sent live, and comes as a recording.
+var ladder = [...]codec.Params{
+	// Opus as the talker sends it; other codecs are converted to a similar quality.
+	{ID: codec.Opus, Bitrate: 16_000},
+	{ID: codec.Opus, Bitrate: 24_000, Limit: true},
+	{ID: codec.Opus, Bitrate: 12_000, Limit: true},
+	// Hardly more than the next one if datagrams are expensive, but much clearer.
+	{ID: codec.Opus, Bitrate: 8_000, Limit: true},
+	{ID: codec.Opus, Bitrate: 6_000, Limit: true},
+	{ID: codec.Codec2, Bitrate: 2_400, Limit: true}, // only if both sites have the Codec2 programs
+}
+
+const (
+	passThrough    = 0           // Opus isn't coded again
+	notLive        = len(ladder) // not sent live
+	lowestRung     = notLive - 1
+	lowestOpusRung = notLive - 2 // the last rung with Opus
+	usualOpusRate  = 24_000      // lowest rate in bit/s that a talker's Opus is assumed to have
+)
+
+// rank orders bursts by urgency.
+type rank struct {
+	emergency  bool
+	precedence fusion.Precedence
+}
+
+func (a rank) above(b rank) bool {
+	if a.emergency != b.emergency {
+		return a.emergency
+	}
+	return a.precedence.Above(b.precedence)
+}
+
+// demand is what one burst needs of the link, and what it gets.
+type demand struct {
+	rank
+	age  int   // order of arrival
+	rate int64 // bit/s of its packets as they arrive
+	best int   // the best rung that it may get
+	rung int   // the rung that share gives it
+}
+
+// assignRungs gives each burst a rung. If not all fit even on the last rung, the least urgent aren't sent,
+// the latest of equals first. The others get the best rungs that fit. Less urgent ones step down first, and
+// of equals the one on the best rung. Last is the lowest rung that both sites can decode.
+func assignRungs(l bearer.Live, last int, all []*demand) {
+	slices.SortStableFunc(all, func(a, b *demand) int {
+		switch {
+		case a.above(b.rank):
+			return -1
+		case b.above(a.rank):
+			return 1
+		}
+		return cmp.Compare(a.age, b.age)
+	})
+	goes := min(capacity(l, last), len(all))
+	for _, w := range all[goes:] {
+		w.rung = notLive
+	}
+	for _, w := range all[:goes] {
+		w.rung = w.best
+	}
+	for !fits(l, all[:goes]) && stepDown(last, all[:goes]) {
+	}
+}
+
+// maxStreams limits the bursts to a neighbour, whatever the link could carry.
+const maxStreams = 64
+
+// stepDown lowers one of the least urgent bursts. It returns false if none can be lowered. all must be
+// sorted.
+func stepDown(last int, all []*demand) bool {
+	var found *demand
+	for _, w := range slices.Backward(all) {
+		if w.rung >= last {
+			continue
+		}
+		if found != nil && w.above(found.rank) {
+			break
+		}
+		if found == nil || w.rung < found.rung {
+			found = w
+		}
+	}
+	if found != nil {
+		found.rung++
+	}
+	return found != nil
+}
+
+// fits reports whether the link can carry all bursts and the control messages.
+func fits(l bearer.Live, all []*demand) bool {
+	left := l.Rate - controlRate(l)
+	for _, w := range all {
+		left -= w.cost(l)
+	}
+	return left >= 0
+}
+
+// capacity returns how many bursts fit on the last rung.
+func capacity(l bearer.Live, last int) int {
+	return int(min(max(l.Rate-controlRate(l), 0)/rungCost(l, last), maxStreams))
+}
+
+// cost returns the bit rate of a burst on its rung.
+func (w *demand) cost(l bearer.Live) int64 {
+	if w.rung == passThrough {
+		return streamRate(l, packTime(l, passThrough), max(w.rate, usualOpusRate))
+	}
+	return rungCost(l, w.rung)
+}
+
+func rungCost(l bearer.Live, rung int) int64 {
+	return streamRate(l, packTime(l, rung), int64(ladder[rung].Bitrate))
+}
+
+// packTime returns how much speech a datagram holds. On the lowest rung it is twice as much, because there a
+// datagram's overhead exceeds its content.
+func packTime(l bearer.Live, rung int) time.Duration {
+	d := max(l.Pack, voice.FrameTime)
+	if rung == lowestRung {
+		return 2 * d
+	}
+	return d
+}
+
+// controlRate returns the bit rate that is reserved for control messages: one a second about a burst on the
+// air.
+func controlRate(l bearer.Live) int64 { return int64(100+l.Overhead) * 8 }
+
+// streamRate returns the bit rate of a stream on the link. Its datagrams hold pack of speech, whose packets
+// have rate.
+func streamRate(l bearer.Live, pack time.Duration, rate int64) int64 {
+	packet := 1 + rate/8/packetsPerSecond
+	n := min(int64(pack/voice.FrameTime), maxPackets, (int64(l.Size)-speechHeaderSize)/packet)
+	if n < 1 {
+		return 1 << 40 // a datagram can't hold even one packet
+	}
+	return (speechHeaderSize + n*packet + int64(l.Overhead)) * 8 * packetsPerSecond / n
+}
+
+// packetsPerSecond is how many packets a second of speech has.
+const packetsPerSecond = int64(time.Second / voice.FrameTime)

@@ -1,0 +1,239 @@
+package intersite
+
+import (
+	"cmp"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/floor"
+	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/voice"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+)
+
+// noRoom is the cause when a neighbour no longer hears a burst, because a more urgent one needs the room.
+const noRoom = "no_room"
+
+// leg represents the neighbour in one group. Fields without a comment about locking belong to the session's
+// goroutine.
+type leg struct {
+	session *session
+	group   fusion.Number
+	lane    uint8
+	seat    talk.SiteSeat
+	gone    bool         // the group has ended
+	rung    atomic.Int32 // index in ladder of the coding that it gets; atomic, as the voice path reads it
+
+	// Speech from here.
+	current voice.Info // the burst on the air, if it goes to the neighbour
+	cause   string     // why there is none
+	hearing int
+	away    []fusion.Site // in a conference of ours: sites that aren't heard here
+	ours    stateRepeater
+
+	// Speech from there.
+	theirs     remoteState
+	rateWindow time.Time // when the count of its bursts began
+	bursts     int
+	guest      floor.Guest
+	speaker    talk.Speaker
+}
+
+// Unit implements voice.Sink and talk.Leg.
+func (g *leg) Unit() fusion.Number { return 0 }
+
+// Format returns the best coding that the link has room for.
+func (g *leg) Format() codec.Params { return ladder[g.rung.Load()] }
+
+// Outlet returns the outlet that all legs of the session share.
+func (g *leg) Outlet() voice.Outlet { return &g.session.out }
+
+// Lane implements talk.Laner.
+func (g *leg) Lane() int { return int(g.lane) }
+
+func (g *leg) key() groupLane { return groupLane{g.group, g.lane} }
+
+// SingleStream returns false: overlapping bursts are sent side by side.
+func (g *leg) SingleStream() bool { return false }
+
+// Begin implements voice.Sink.
+func (g *leg) Begin(info voice.Info) (handle int, ok bool) {
+	if !g.carries(info) {
+		return 0, false
+	}
+	return int(g.session.out.begin(info, int(g.rung.Load()))), true
+}
+
+// End implements voice.Sink.
+func (g *leg) End(_ voice.Info, handle int) {
+	g.session.out.end(uint16(handle))
+	g.session.post(event{restate: true})
+}
+
+// Indicate implements talk.Leg.
+func (g *leg) Indicate(i talk.Indication) {
+	g.session.post(event{group: g.group, leg: g, indication: &i})
+}
+
+// OnAir implements talk.SiteLeg.
+func (g *leg) OnAir(info voice.Info, cause string) {
+	g.session.post(event{group: g.group, leg: g, onAir: &info, cause: cause})
+}
+
+// carries reports whether a burst goes to the neighbour by this leg. Bursts that were granted here do. Of
+// others, only the home site of the group forwards them. In a patch, a burst uses the leg of its own group if
+// that group is shared too.
+func (g *leg) carries(info voice.Info) bool {
+	home := g.group.Site() == g.session.bridge.cfg.Self
+	switch {
+	case info.Burst.IsZero():
+		return false
+	case info.Site == g.session.site || info.Site != 0 && !home:
+		return false
+	}
+	return info.Talk.Group == g.group || !g.session.shares(info.Talk.Group)
+}
+
+// onAir updates which burst is on the air here.
+func (g *leg) onAir(info voice.Info, cause string) {
+	if !g.carries(info) {
+		if cause == "" && !info.Burst.IsZero() {
+			cause = floor.Outranked.String()
+		}
+		info = voice.Info{}
+	}
+	if info.Burst == g.current.Burst {
+		return
+	}
+	if !g.current.Burst.IsZero() {
+		g.session.out.leave(g.current.Burst)
+	}
+	g.current = info
+	g.updateState(cause)
+}
+
+// updateState updates the group's state, which is what we tell the neighbour about the group.
+func (g *leg) updateState(cause string) {
+	st := groupState{Hearing: g.hearing, Cause: cmp.Or(cause, g.cause), Away: g.away}
+	if t := g.ours.state.Talk; t != nil {
+		st.Ended = t.Burst
+	} else {
+		st.Ended = g.ours.state.Ended
+	}
+	g.cause = st.Cause
+	if !g.current.Burst.IsZero() {
+		if stream, ok := g.session.out.carry(g.current, g); ok {
+			st.Ended, st.Cause, g.cause = fusion.ID{}, "", ""
+			st.Talk = &burstState{
+				Burst: g.current.Burst, Stream: stream, Unit: g.current.Talker, Name: label(g.current.Name),
+				Precedence: g.current.Precedence, Emergency: g.current.Emergency, Exercise: label(g.current.Exercise),
+				Site: g.current.Site, Net: label(g.current.Net),
+			}
+		}
+	}
+	g.ours.set(st)
+}
+
+// handleIndication handles what the floor here tells the neighbour.
+func (g *leg) handleIndication(i talk.Indication) {
+	var what floor.Type
+	switch i.Kind {
+	case talk.Granted:
+		what = floor.FloorGranted
+	case talk.Denied:
+		what = floor.FloorDeny
+		i.Burst = i.Request
+	case talk.Revoked:
+		what = floor.FloorRevoke
+	case talk.Idle:
+		what = floor.FloorIdle
+	case talk.Taken:
+		what = floor.FloorTaken
+		g.updateUrgency(i)
+	case talk.Ended:
+		g.gone = true
+		return
+	default:
+		return
+	}
+	if what == floor.FloorGranted && i.Burst != g.speaker.Burst {
+		g.seat.Over(i.Burst, floor.Released) // it ended before it was granted here
+	}
+	if g.guest.Told(what, i.Burst, i.Revoked) {
+		g.seat.Meet(g.speaker)
+	}
+	switch {
+	case what == floor.FloorGranted && g.guest.Heard():
+		g.session.in.release(g)
+	case what == floor.FloorDeny:
+		g.session.in.discard(g)
+	}
+}
+
+// updateUrgency updates a burst's precedence and emergency while it lasts.
+func (g *leg) updateUrgency(i talk.Indication) {
+	if i.Burst == g.current.Burst && !i.Burst.IsZero() &&
+		(i.Emergency != g.current.Emergency || i.Prec != g.current.Precedence) {
+		g.current.Emergency, g.current.Precedence = i.Emergency, i.Prec
+		g.updateState("")
+	}
+}
+
+// maxBurstRate is how many bursts may begin in a group in a second. Nobody presses the key faster.
+const maxBurstRate = 5
+
+// withinRate reports whether a state is accepted. It isn't if bursts come faster than people can press the
+// key.
+func (g *leg) withinRate(st groupState, now time.Time) bool {
+	if st.Talk == nil || g.theirs.talk != nil && g.theirs.talk.Burst == st.Talk.Burst {
+		return true
+	}
+	if now.Sub(g.rateWindow) >= time.Second || now.Before(g.rateWindow) {
+		g.rateWindow, g.bursts = now, 0
+	}
+	g.bursts++
+	return g.bursts <= maxBurstRate
+}
+
+// handleState handles the group's state at the neighbour.
+func (g *leg) handleState(st groupState) {
+	g.seat.Hearing(st.Hearing)
+	if st.Rev >= g.theirs.rev {
+		g.handleAbsent(st)
+	}
+	news, ended, cause := g.theirs.take(st)
+	if !ended.IsZero() {
+		g.session.in.ended(g, ended)
+		g.speaker = talk.Speaker{}
+		if g.guest.Ends(ended) {
+			g.seat.Over(ended, parseEndCause(cause))
+		}
+	}
+	t := st.Talk
+	if !news || t == nil {
+		return
+	}
+	site := t.Site
+	if site == g.session.bridge.cfg.Self || g.group.Site() != g.session.site {
+		site = 0 // only the home site forwards other sites' speech, and nobody speaks in our name
+	}
+	if t.Unit.Site() != cmp.Or(site, g.session.site) {
+		t.Unit = 0 // a site may name only its own units. Forwarded talkers are shown by name and site
+	}
+	g.speaker = talk.Speaker{Burst: t.Burst, Unit: t.Unit, Name: t.Name, Precedence: t.Precedence, Emergency: t.Emergency, Exercise: t.Exercise, Site: site, Net: t.Net}
+	ask := g.guest.Says(floor.Holding{Burst: t.Burst, Unit: t.Unit, Precedence: t.Precedence, Emergency: t.Emergency, Site: site})
+	g.session.in.begin(g, t.Stream, t.Burst)
+	if ask {
+		g.seat.Meet(g.speaker)
+	}
+}
+
+// parseEndCause converts the cause that a neighbour gives.
+func parseEndCause(cause string) floor.EndCause {
+	var c floor.EndCause
+	if err := c.UnmarshalText([]byte(cause)); err != nil || c == 0 {
+		return floor.Released
+	}
+	return c
+}

@@ -1,0 +1,143 @@
+package intersite
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// Nodes receives what other nodes of this site say about their links, so that one link to each neighbour
+// carries speech. Its methods are called one at a time, in order.
+type Nodes struct{ bridge *Bridge }
+
+// Nodes returns the receiver for the other nodes' messages. This node's own go out by Config.Tell.
+func (b *Bridge) Nodes() Nodes { return Nodes{b} }
+
+// linkInfo is a link on which a neighbour answers, as its node tells the others.
+type linkInfo struct {
+	Site   fusion.Site   `cbor:"1,keyasint"`
+	Delay  time.Duration `cbor:"2,keyasint"`
+	Bearer string        `cbor:"3,keyasint"`
+	Away   []absentSites `cbor:"4,keyasint,omitempty"`
+
+	node   string
+	number uint64 // its number at that node
+}
+
+// before orders the links to a neighbour: the shortest delay first, then by bearer and node, then the newest.
+func (w linkInfo) before(o linkInfo) bool {
+	return cmp.Or(cmp.Compare(w.Delay, o.Delay), cmp.Compare(w.Bearer, o.Bearer), cmp.Compare(w.node, o.node), cmp.Compare(o.number, w.number)) < 0
+}
+
+// maxNodeLinks limits the links that another node may list.
+const maxNodeLinks = 4096
+
+// Up tells a new node about our links.
+func (n Nodes) Up(string) { n.bridge.announceLinks() }
+
+// Down forgets the links of a node that is gone.
+func (n Nodes) Down(node string) { n.bridge.setNodeLinks(node, nil) }
+
+// Hear handles a node's list of links.
+func (n Nodes) Hear(node string, message []byte) {
+	var list []linkInfo
+	if err := command.UnmarshalLoose(message, &list); err != nil || len(list) > maxNodeLinks {
+		n.bridge.cfg.Log.Warn("what another node says of its links cannot be read", "node", node, "error", err)
+		return
+	}
+	for i := range list {
+		list[i].node = node
+	}
+	n.bridge.setNodeLinks(node, list)
+}
+
+func (b *Bridge) setNodeLinks(node string, list []linkInfo) {
+	b.mu.Lock()
+	b.nodeLinks[node] = list
+	if len(list) == 0 {
+		delete(b.nodeLinks, node)
+	}
+	b.mu.Unlock()
+	for _, l := range b.allSessions() {
+		l.post(event{})
+	}
+}
+
+// announceLinks tells the other nodes on which of our links neighbours answer.
+func (b *Bridge) announceLinks() {
+	if b.cfg.Tell == nil {
+		return
+	}
+	b.announceMu.Lock()
+	defer b.announceMu.Unlock()
+	list := []linkInfo{}
+	for _, l := range b.allSessions() {
+		if l.usable() {
+			list = append(list, l.info())
+		}
+	}
+	message, err := command.Marshal(list)
+	if err != nil {
+		b.cfg.Log.Error("what is said of the links cannot be written", "error", err)
+		return
+	}
+	b.cfg.Tell(message)
+}
+
+// hasBetterLink reports whether this site has a better link to the same neighbour.
+func (b *Bridge) hasBetterLink(l *session) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	mine := l.info()
+	for o := range b.sessions {
+		if o != l && o.site == l.site && o.usable() && o.info().before(mine) {
+			return true
+		}
+	}
+	for list := range maps.Values(b.nodeLinks) {
+		if slices.ContainsFunc(list, func(w linkInfo) bool { return w.Site == l.site && w.before(mine) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// Hears reports whether a neighbour answers on any link of this site.
+func (b *Bridge) Hears(s fusion.Site) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for l := range b.sessions {
+		if l.site == s && l.answers.Load() {
+			return true
+		}
+	}
+	for list := range maps.Values(b.nodeLinks) {
+		if slices.ContainsFunc(list, func(w linkInfo) bool { return w.Site == s }) {
+			return true
+		}
+	}
+	return false
+}
+
+// linkChanged makes the other links to a neighbour, here and at other nodes, check whether they should carry
+// speech now.
+func (b *Bridge) linkChanged(l *session) {
+	for _, o := range b.allSessions() {
+		if o != l && o.site == l.site {
+			o.post(event{})
+		}
+	}
+	b.announceLinks()
+}
+
+func (l *session) info() linkInfo {
+	return linkInfo{Site: l.site, Delay: l.delay, Bearer: l.bearer, Away: *l.away.Load(), node: l.bridge.cfg.Node,
+		number: l.number}
+}
+
+// usable reports whether speech may use a link.
+func (l *session) usable() bool { return l.answers.Load() && !l.doubtful.Load() }

@@ -1,0 +1,523 @@
+package intersite
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/floor"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/voice"
+)
+
+const (
+	sharingCheckEvery = time.Second // how often the shared groups are read
+	maxDatagramRate   = 2000        // accepted from a neighbour in a second
+	maxReceiveQueue   = 64          // received datagrams that wait
+	// Below this rate in bit/s, no control messages are sent while speech shows that we are here.
+	thinRate = 64_000
+)
+
+// groupLane is a position of the neighbour in a group. The lane is 0 except in conferences.
+type groupLane struct {
+	group fusion.Number
+	lane  uint8
+}
+
+// event is a change in a group here, on its way to the session's goroutine. It is posted while the
+// conversation is locked.
+type event struct {
+	group      fusion.Number
+	leg        *leg
+	onAir      *voice.Info
+	cause      string
+	indication *talk.Indication
+	hearing    int
+	hasHearing bool // hearing is set
+	restate    bool // write the states again, because the available room has changed
+	sound      *decodedSound
+}
+
+// session is the live speech of one link. Fields that aren't shared belong to the goroutine of run.
+type session struct {
+	bridge *Bridge
+	link   Link
+	site   fusion.Site
+	bearer string
+	live   bearer.Live
+	delay  time.Duration
+	wake   chan struct{}
+
+	eventsMu sync.Mutex
+	events   []event
+	shared   atomic.Pointer[map[fusion.Number]bool]
+	away     atomic.Pointer[[]absentSites] // what the neighbour says about its conferences
+
+	number           uint64
+	up               bool // the neighbour answers
+	seated           bool // and has seats in the groups
+	saidAside        bool // we have said that speech uses another link
+	theySaidAside    bool // the neighbour has said so
+	life             uint32
+	theirLife        uint32
+	heardAt          time.Time
+	nextBeat         time.Time
+	nextSharingCheck time.Time
+	legs             map[groupLane]*leg
+	in               inbound
+	acks             []ack
+	rateWindow       time.Time // when the count of datagrams began
+	datagrams        int
+
+	out  outbound
+	lane *Lane // nil: the rider hasn't been told of this link
+
+	answers atomic.Bool // atomic, as Status reads it too
+	// It hasn't answered for a while: another link takes over, if there is one.
+	doubtful                 atomic.Bool
+	groups                   atomic.Int32
+	refused, dropped, broken atomic.Uint64
+}
+
+func newSession(b *Bridge, k Link, p bearer.Profile) *session {
+	l := &session{
+		bridge: b, link: k, site: k.Neighbour(), bearer: p.Name, live: p.Live, delay: p.Delay,
+		wake: make(chan struct{}, 1), legs: make(map[groupLane]*leg), in: newInbound(),
+	}
+	l.shared.Store(&map[fusion.Number]bool{})
+	l.away.Store(&[]absentSites{})
+	l.out.init(l)
+	l.newLife()
+	return l
+}
+
+// aside reports whether speech uses another link to the neighbour. The site with the lower number chooses
+// among the links of all its nodes, and the other site follows.
+func (l *session) aside() bool {
+	if l.bridge.cfg.Self > l.site {
+		return l.theySaidAside
+	}
+	aside := l.bridge.hasBetterLink(l)
+	if aside != l.saidAside {
+		l.saidAside, l.nextBeat = aside, time.Time{}
+	}
+	return aside
+}
+
+// busy reports whether somebody talks on this link, or the end of a burst hasn't been told yet.
+func (l *session) busy() bool {
+	for _, g := range l.legs {
+		if g.theirs.talk != nil || g.ours.state.Talk != nil ||
+			!g.ours.state.Ended.IsZero() && g.ours.pending() && g.ours.tries < quickRepeats {
+			return true
+		}
+	}
+	return false
+}
+
+// newLife picks a new life number, which tells the neighbour that nothing said before counts.
+func (l *session) newLife() {
+	l.life = max(uint32(l.bridge.cfg.Now().UnixMilli()), l.life+1, 1)
+}
+
+func (l *session) shares(g fusion.Number) bool { return (*l.shared.Load())[g] }
+
+func (l *session) post(n event) {
+	l.eventsMu.Lock()
+	l.events = append(l.events, n)
+	l.eventsMu.Unlock()
+	jobs.Poke(l.wake)
+}
+
+// run works until the link or ctx ends.
+func (l *session) run(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	var reading sync.WaitGroup
+	defer reading.Wait()
+	defer cancel()
+	defer l.disconnect(floor.LinkLost)
+	in := make(chan []byte, maxReceiveQueue)
+	beside := make(chan []byte, maxRiderQueue)
+	reading.Go(func() { l.read(ctx, in, beside) })
+	if l.bridge.cfg.Beside != nil {
+		reading.Go(func() { l.feedRider(ctx, beside) })
+	}
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		select {
+		case d := <-in:
+			l.handleDatagram(ctx, d)
+		case <-l.wake:
+		case <-timer.C:
+		case <-l.link.Done():
+			return
+		case <-ctx.Done():
+			return
+		}
+		l.handleEvents()
+		now := l.bridge.cfg.Now()
+		l.watch(ctx, now)
+		l.recode()
+		l.sendDueControl(now)
+		timer.Reset(max(l.next(now).Sub(now), time.Millisecond))
+	}
+}
+
+func (l *session) read(ctx context.Context, speech, beside chan<- []byte) {
+	for {
+		d, err := l.link.ReceiveLive(ctx)
+		if err != nil {
+			return
+		}
+		in := speech
+		if len(d) > 0 && d[0] >= firstRiderKind && l.bridge.cfg.Beside != nil {
+			in = beside
+		}
+		select {
+		case in <- d:
+		default:
+			l.dropped.Add(1)
+		}
+	}
+}
+
+// silenceLimit returns how long the neighbour may be silent before it counts as gone.
+func (l *session) silenceLimit() time.Duration { return l.bridge.cfg.Quiet + l.delay/2 }
+
+// watch checks whether the neighbour is there, and which groups are shared with it.
+func (l *session) watch(ctx context.Context, now time.Time) {
+	l.updateLimits(now)
+	if l.up && now.Sub(l.heardAt) > l.silenceLimit() {
+		l.bridge.cfg.Log.Warn("another site is not heard live any more", "site", l.site, "remote", l.link.Remote())
+		l.disconnect(floor.LinkLost)
+	}
+	if doubt := l.up && now.Sub(l.heardAt) > l.bridge.cfg.Quiet*2/3+l.delay/4; doubt != l.doubtful.Load() {
+		l.doubtful.Store(doubt)
+		l.bridge.linkChanged(l)
+	}
+	switch l.seated = l.up && (!l.aside() || l.seated && l.busy()); {
+	case !l.seated && len(l.legs) > 0:
+		l.unseatAll(floor.LinkLost)
+	case l.seated && !l.nextSharingCheck.After(now):
+		l.nextSharingCheck = now.Add(sharingCheckEvery)
+		l.seatSharedGroups(ctx)
+	}
+	l.updateRider()
+	l.out.flush(now)
+}
+
+// updateLimits updates the link's limits for speech, which rain may lower.
+func (l *session) updateLimits(now time.Time) {
+	if p := l.link.Profile(); p.Live != l.live {
+		l.live = p.Live
+		l.out.limit(p.Live, now)
+	}
+	l.out.settle(now)
+}
+
+// recode tells the legs which coding they get.
+func (l *session) recode() {
+	for g, rung := range l.out.takeRecoded() {
+		if l.legs[g.key()] == g && int(g.rung.Swap(int32(rung))) != rung {
+			g.seat.Reformat()
+		}
+	}
+	for _, g := range l.legs {
+		if g.current.Burst.IsZero() {
+			g.rung.Store(l.out.next.Load()) // for its next burst
+		}
+	}
+}
+
+// next returns when something must be done even if nothing happens.
+func (l *session) next(now time.Time) time.Time {
+	at := l.nextBeat
+	for _, g := range l.legs {
+		if g.ours.pending() && g.ours.next.Before(at) {
+			at = g.ours.next
+		}
+	}
+	if l.seated && l.nextSharingCheck.Before(at) {
+		at = l.nextSharingCheck
+	}
+	if l.up && l.busy() && now.Add(settleEvery).Before(at) {
+		at = now.Add(settleEvery)
+	}
+	if l.out.hasPartialDatagram() && now.Add(l.live.Pack/2).Before(at) {
+		at = now.Add(l.live.Pack / 2)
+	}
+	return at
+}
+
+// seatSharedGroups seats the neighbour in the groups that are shared with it, and in no others.
+func (l *session) seatSharedGroups(ctx context.Context) {
+	shared := make(map[fusion.Number]bool)
+	for _, g := range l.bridge.cfg.Shared(l.site) {
+		shared[g] = true
+	}
+	l.shared.Store(&shared)
+	for at, g := range l.legs {
+		if !shared[at.group] || g.gone {
+			l.drop(g, floor.Withdrawn)
+		}
+	}
+	for n := range shared {
+		for lane := range l.bridge.cfg.Talks.Lanes(n) {
+			if at := (groupLane{n, uint8(lane)}); l.legs[at] == nil {
+				l.seat(ctx, at)
+			}
+		}
+	}
+	l.groups.Store(l.countGroups())
+	l.reportAbsent()
+}
+
+// countGroups returns in how many groups the neighbour has a seat.
+func (l *session) countGroups() (n int32) {
+	for at := range l.legs {
+		if at.lane == 0 {
+			n++
+		}
+	}
+	return n
+}
+
+func (l *session) seat(ctx context.Context, at groupLane) {
+	n := at.group
+	g := &leg{session: l, group: n, lane: at.lane}
+	g.ours.state.Group, g.ours.state.Lane = n, at.lane
+	seat, err := l.bridge.cfg.Talks.JoinSite(ctx, n, l.site, l.bridge.cfg.Name(l.site), g)
+	if err != nil {
+		return // the group isn't known here yet; try again in a second
+	}
+	g.seat = seat
+	l.legs[at] = g
+	st, _ := l.bridge.cfg.Talks.State(fusion.GroupTalk(n))
+	g.hearing = countListeners(st)
+	g.updateState("")
+}
+
+func (l *session) drop(g *leg, why floor.EndCause) {
+	delete(l.legs, g.key())
+	l.in.forget(g)
+	if !g.current.Burst.IsZero() {
+		l.out.leave(g.current.Burst)
+	}
+	if g.seat != nil {
+		g.seat.LeaveFor(why)
+	}
+}
+
+// connect connects the groups when the neighbour answers.
+func (l *session) connect(ctx context.Context) {
+	l.up, l.nextSharingCheck = true, time.Time{}
+	l.answers.Store(true)
+	l.bridge.cfg.Log.Info("another site is heard live", "site", l.site, "remote", l.link.Remote())
+	l.watch(ctx, l.bridge.cfg.Now())
+	l.bridge.linkChanged(l)
+}
+
+// unseatAll removes the neighbour's seats.
+func (l *session) unseatAll(why floor.EndCause) {
+	for _, g := range slices.Collect(maps.Values(l.legs)) {
+		l.drop(g, why)
+	}
+	l.groups.Store(0)
+	l.away.Store(&[]absentSites{})
+	l.nextSharingCheck = time.Time{}
+}
+
+// disconnect handles a neighbour that is gone. Its bursts end here.
+func (l *session) disconnect(why floor.EndCause) {
+	l.up, l.seated, l.theirLife = false, false, 0
+	l.answers.Store(false)
+	l.doubtful.Store(false)
+	l.unseatAll(why)
+	l.updateRider()
+	l.bridge.linkChanged(l)
+	l.in.end()
+	l.in = newInbound()
+	l.acks = nil
+	l.newLife()
+}
+
+// handleEvents handles the posted events.
+func (l *session) handleEvents() {
+	l.eventsMu.Lock()
+	notes := l.events
+	l.events = nil
+	l.eventsMu.Unlock()
+	for _, n := range notes {
+		g := l.legs[groupLane{group: n.group}]
+		if n.leg != nil {
+			g = n.leg
+		}
+		switch {
+		case n.sound != nil:
+			l.in.playDecoded(n.sound, l.bridge.cfg.Now())
+		case n.restate:
+			l.restate(n.cause)
+		case n.group == 0: // only wakes the session
+		case g == nil || l.legs[g.key()] != g:
+		case n.hasHearing:
+			g.hearing = n.hearing
+			g.updateState(g.cause)
+		case n.onAir != nil:
+			g.onAir(*n.onAir, n.cause)
+		case n.indication != nil:
+			g.handleIndication(*n.indication)
+		}
+	}
+}
+
+// restate writes the states of the current bursts again.
+func (l *session) restate(cause string) {
+	for _, g := range l.legs {
+		if !g.current.Burst.IsZero() {
+			g.updateState(cause)
+		}
+	}
+}
+
+// handleDatagram handles a datagram from the neighbour.
+func (l *session) handleDatagram(ctx context.Context, d []byte) {
+	now := l.bridge.cfg.Now()
+	if now.Sub(l.rateWindow) >= time.Second || now.Before(l.rateWindow) {
+		l.rateWindow, l.datagrams = now, 0
+	}
+	if l.datagrams++; l.datagrams > maxDatagramRate {
+		l.dropped.Add(1)
+		return
+	}
+	if len(d) == 0 {
+		l.broken.Add(1)
+		return
+	}
+	if d[0] != kindControl {
+		l.handleSpeech(d, now)
+		return
+	}
+	msg, err := decodeControl(d)
+	if err != nil {
+		l.broken.Add(1)
+		return
+	}
+	if l.theirLife != 0 && int32(msg.Life-l.theirLife) < 0 {
+		return // it is from an earlier life
+	}
+	l.heardAt = now
+	l.handleControl(ctx, msg, now)
+}
+
+func (l *session) handleControl(ctx context.Context, msg controlMessage, now time.Time) {
+	if msg.Life != l.theirLife && l.up { // it has forgotten what we said, and numbers its states from the beginning
+		for _, g := range l.legs {
+			g.ours.resend()
+			g.theirs.rev = 0
+		}
+	}
+	last := lowestOpusRung
+	if msg.Codec2 && l.bridge.cfg.Codec2 != nil {
+		last = lowestRung
+	}
+	l.out.setLastRung(last)
+	turned := l.theySaidAside != msg.Aside
+	l.theySaidAside = msg.Aside
+	if l.theirLife = msg.Life; !l.up {
+		l.connect(ctx)
+	} else if turned {
+		l.watch(ctx, now) // seats must exist before its group states are handled
+	}
+	if msg.PeerLife == l.life {
+		for _, a := range msg.Acks {
+			if g := l.legs[groupLane{a.Group, a.Lane}]; g != nil {
+				g.ours.ack(a.Rev, now)
+			}
+		}
+	}
+	for _, x := range msg.Groups {
+		g := l.legs[groupLane{x.Group, x.Lane}]
+		if g == nil {
+			l.refused.Add(1) // don't acknowledge: the sharing may not be known here yet
+			continue
+		}
+		if !g.withinRate(x, now) {
+			l.refused.Add(1)
+			continue
+		}
+		l.acks = append(l.acks, ack{x.Group, x.Rev, x.Lane})
+		g.handleState(x)
+	}
+}
+
+// sendDueControl sends the group states and acknowledgements that are due.
+func (l *session) sendDueControl(now time.Time) {
+	again := 2*l.delay + 40*time.Millisecond
+	var due []groupState
+	for _, g := range l.legs {
+		if g.ours.due(now) {
+			due = append(due, g.ours.state)
+			g.ours.noteSent(now, again)
+		}
+	}
+	if at := l.out.lastSpeech().Add(l.bridge.cfg.Beat); l.live.Rate < thinRate && at.After(l.nextBeat) {
+		l.nextBeat = at // speech also shows that we are here
+	}
+	if len(due) == 0 && len(l.acks) == 0 && l.nextBeat.After(now) {
+		return
+	}
+	l.nextBeat = now.Add(l.bridge.cfg.Beat)
+	acks := l.acks
+	l.acks = nil
+	l.sendControl(controlMessage{Life: l.life, PeerLife: l.theirLife, Groups: due, Acks: acks, Aside: l.saidAside,
+		Codec2: l.bridge.cfg.Codec2 != nil}, now)
+}
+
+// sendControl sends a control message, in as many datagrams as necessary.
+func (l *session) sendControl(msg controlMessage, now time.Time) {
+	b, err := encodeControl(msg)
+	if err != nil {
+		l.bridge.cfg.Log.Error("words for another site cannot be written", "error", err)
+		return
+	}
+	if len(b) <= l.live.Size && len(msg.Groups) <= maxGroups && len(msg.Acks) <= maxGroups {
+		l.out.send(b, now, true)
+		return
+	}
+	if len(msg.Groups)+len(msg.Acks) < 2 {
+		l.dropped.Add(1)
+		return
+	}
+	first, rest := split(msg)
+	l.sendControl(first, now)
+	l.sendControl(rest, now)
+}
+
+// split divides a control message that doesn't fit into a datagram. Both parts say the same about the sender.
+func split(msg controlMessage) (first, rest controlMessage) {
+	half, acks := len(msg.Groups)/2, len(msg.Acks)/2
+	if len(msg.Groups) == 1 { // it is too large only with the acknowledgements
+		half, acks = 1, 0
+	}
+	first, rest = msg, msg
+	first.Groups, rest.Groups = msg.Groups[:half], msg.Groups[half:]
+	first.Acks, rest.Acks = msg.Acks[:acks], msg.Acks[acks:]
+	return first, rest
+}
+
+func (l *session) status() Status {
+	s := Status{
+		Site: l.site, Bearer: l.bearer, Remote: l.link.Remote(), Live: l.answers.Load(), Groups: int(l.groups.Load()),
+		Sends: l.out.count(), Room: capacity(l.out.live()), Refused: l.refused.Load(),
+		Dropped: l.dropped.Load() + l.out.dropped.Load(), Bad: l.broken.Load(),
+		Fullest: l.out.fullest(),
+	}
+	return s
+}

@@ -1,0 +1,283 @@
+package clips
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/fusion/video/recorder"
+)
+
+// Times of a Runner.
+const (
+	lookEvery = 2 * time.Second
+	// Time for a node that has recorded the source to answer, before the leader has it filmed.
+	grace     = 3 * time.Second
+	written   = 4 * time.Second  // after this long, filmed pictures are on disk
+	longest   = 90 * time.Second // how long a request may wait for its source, plus the length of the clip
+	stillSpan = 3 * time.Second  // how long to film for a still
+	again     = 30 * time.Second // pause after a failure
+	never     = 365 * 24 * time.Hour
+)
+
+// Recordings are this node's recordings (recorder.Recorder).
+type Recordings interface {
+	Source(fusion.ID) (video.Info, bool)
+	Recording(source fusion.ID) (now, asked bool)
+	Spans(source fusion.ID, from, to time.Time) []recorder.Span
+	Open(source fusion.ID, from, to time.Time) (*recorder.Clip, error)
+}
+
+// Deps are what a Runner needs.
+type Deps struct {
+	Site       fusion.Site // our own site
+	Recordings Recordings
+	Live       func(fusion.ID) (info video.Info, online bool) // a source of this site, at any node
+	// This node answers the requests that no node can serve.
+	Leads      func() bool
+	Requests   func() ([]state.PictureRequest, error)
+	Transcoder *Transcoder // nil: pictures stay as recorded
+	// Store stores a file, so that a message can refer to it.
+	Store func(ctx context.Context, name, kind string, r io.Reader) (state.Attachment, error)
+	// Reply answers a request and so closes it.
+	Reply func(ctx context.Context, q state.PictureRequest, x state.PictureReply) error
+	Now   func() time.Time
+	Log   *slog.Logger
+}
+
+// Runner serves the picture requests of one node.
+type Runner struct {
+	deps Deps
+	wake chan struct{}
+
+	mu    sync.Mutex
+	films map[fusion.ID]film      // by request
+	later map[fusion.ID]time.Time // when to try failed requests again
+}
+
+// film is the period in which a source is filmed for a request.
+type film struct {
+	source   fusion.ID
+	from, to time.Time
+}
+
+// New makes a Runner.
+func New(d Deps) *Runner {
+	return &Runner{deps: d, wake: make(chan struct{}, 1), films: make(map[fusion.ID]film),
+		later: make(map[fusion.ID]time.Time)}
+}
+
+// Wake says that there may be a new request. It doesn't block.
+func (r *Runner) Wake() { jobs.Poke(r.wake) }
+
+// Films reports whether a source must be recorded now for a request.
+func (r *Runner) Films(source fusion.ID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, f := range r.films {
+		if f.source == source {
+			return true
+		}
+	}
+	return false
+}
+
+// Run serves requests until ctx ends.
+func (r *Runner) Run(ctx context.Context) error {
+	tick := time.NewTicker(lookEvery)
+	defer tick.Stop()
+	for {
+		for r.Serve(ctx) {
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		case <-r.wake:
+		}
+	}
+}
+
+// Serve answers the most urgent request that can be answered now, and reports whether there was one.
+func (r *Runner) Serve(ctx context.Context) bool {
+	open, err := r.open()
+	if err != nil {
+		r.deps.Log.Error("requests for pictures are not read", "error", err)
+		return false
+	}
+	for _, q := range open {
+		if ctx.Err() != nil {
+			return false
+		}
+		reply, ready := r.fetch(ctx, q)
+		if !ready {
+			continue
+		}
+		err := r.deps.Reply(ctx, q, reply)
+		if err == nil || fusion.FaultOf(err) == fusion.Conflict { // another node was faster
+			r.forget(q.ID)
+			return true
+		}
+		r.deps.Log.Warn("pictures are not sent", "request", q.ID.String(), "error", err)
+		r.putOff(q.ID, patience(err))
+	}
+	return false
+}
+
+// open returns our open requests, the most urgent first. It also forgets films and pauses of requests that
+// are closed.
+func (r *Runner) open() ([]state.PictureRequest, error) {
+	all, err := r.deps.Requests()
+	if err != nil {
+		return nil, err
+	}
+	all = slices.DeleteFunc(all, func(q state.PictureRequest) bool {
+		return q.State != state.PicturesAsked || q.Site != r.deps.Site
+	})
+	slices.SortStableFunc(all, func(a, b state.PictureRequest) int {
+		return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(a.At, b.At))
+	})
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for id := range r.films {
+		if !slices.ContainsFunc(all, func(q state.PictureRequest) bool { return q.ID == id }) {
+			delete(r.films, id)
+		}
+	}
+	for id := range r.later {
+		if !slices.ContainsFunc(all, func(q state.PictureRequest) bool { return q.ID == id }) {
+			delete(r.later, id)
+		}
+	}
+	now := r.deps.Now()
+	return slices.DeleteFunc(all, func(q state.PictureRequest) bool { return now.Before(r.later[q.ID]) }), nil
+}
+
+// patience returns how long to wait after a reply that failed. If the record refuses it, for example because
+// the group has been deleted, it will always do so.
+func patience(err error) time.Duration {
+	switch fusion.FaultOf(err) {
+	case fusion.BadRequest, fusion.NotAllowed, fusion.NotFound:
+		return never
+	}
+	return again
+}
+
+func (r *Runner) putOff(id fusion.ID, wait time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.later[id] = r.deps.Now().Add(wait)
+}
+
+func (r *Runner) forget(id fusion.ID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.films, id)
+}
+
+// fetch gets the pictures for a request. ready is false while they are still being filmed, or if another node
+// may have them.
+func (r *Runner) fetch(ctx context.Context, q state.PictureRequest) (x state.PictureReply, ready bool) {
+	info, online := r.deps.Live(q.Source)
+	kept, recorded := r.deps.Recordings.Source(q.Source)
+	if !online {
+		info = kept
+	}
+	if (online || recorded) && q.Unit.Site() != r.deps.Site && !slices.Contains(info.Groups, q.Group) {
+		return state.PictureReply{Reason: "source_not_shown"}, true
+	}
+	from, to, wait := r.span(q, online)
+	if wait {
+		return x, false
+	}
+	reason := "nothing_recorded"
+	if !from.IsZero() {
+		a, err := r.cut(ctx, q, info, from, to)
+		switch {
+		case err == nil:
+			return state.PictureReply{Files: []state.Attachment{a}}, true
+		case ctx.Err() != nil:
+			return x, false
+		case errors.Is(err, errTooLarge):
+			return state.PictureReply{Reason: "clip_too_large"}, true
+		}
+		r.deps.Log.Warn("pictures are not cut", "request", q.ID.String(), "source", info.Name, "error", err)
+		r.putOff(q.ID, again)
+		if fusion.FaultOf(err) != fusion.NotFound {
+			reason = "clip_failed"
+		}
+	}
+	if !r.deps.Leads() || r.age(q) < longest+time.Duration(q.Seconds)*time.Second {
+		return x, false
+	}
+	if !online && !recorded {
+		return state.PictureReply{Reason: "source_offline"}, true
+	}
+	return state.PictureReply{Reason: reason}, true
+}
+
+func (r *Runner) age(q state.PictureRequest) time.Duration {
+	return r.deps.Now().Sub(time.UnixMilli(int64(q.At)))
+}
+
+// span returns the part of the recordings that a request asks for, or zero times if there is none here. wait
+// says that it is being filmed.
+func (r *Runner) span(q state.PictureRequest, online bool) (from, to time.Time, wait bool) {
+	now := r.deps.Now()
+	r.mu.Lock()
+	f, filming := r.films[q.ID]
+	r.mu.Unlock()
+	if filming {
+		if now.Before(f.to.Add(written)) {
+			return from, to, true
+		}
+		if len(r.deps.Recordings.Spans(f.source, f.from, f.to)) > 0 {
+			return f.from, f.to, false
+		}
+		return time.Time{}, time.Time{}, false
+	}
+	if recording, _ := r.deps.Recordings.Recording(q.Source); q.Seconds == 0 && (recording || !online) {
+		from, to = r.newest(q.Source, now)
+	} else if q.Seconds > 0 {
+		from = time.UnixMilli(int64(min(q.From, q.At)))
+		to = from.Add(time.Duration(q.Seconds) * time.Second)
+		if recording && now.Before(to.Add(written)) {
+			return from, to, true
+		}
+		if len(r.deps.Recordings.Spans(q.Source, from, to)) == 0 {
+			from = time.Time{}
+		}
+	}
+	if from.IsZero() && online && r.deps.Leads() && r.age(q) >= grace {
+		r.film(q, now)
+		return from, to, true
+	}
+	return from, to, false
+}
+
+// newest returns the last recorded moment of a source.
+func (r *Runner) newest(source fusion.ID, now time.Time) (from, to time.Time) {
+	spans := r.deps.Recordings.Spans(source, time.UnixMilli(0), now.Add(time.Minute))
+	if len(spans) == 0 {
+		return from, to
+	}
+	to = spans[len(spans)-1].To
+	return to.Add(-time.Millisecond), to
+}
+
+// film starts to record a source for a request.
+func (r *Runner) film(q state.PictureRequest, now time.Time) {
+	length := max(time.Duration(q.Seconds)*time.Second, stillSpan)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.films[q.ID] = film{source: q.Source, from: now, to: now.Add(length + time.Second)}
+}

@@ -1,0 +1,210 @@
+package recorder
+
+import (
+	"bytes"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/fusion/video/frame"
+)
+
+// Sizes of fragments and films. Times are in ticks of video.ClockRate.
+const (
+	second            = video.ClockRate
+	minFragment       = 2 * second // after this long a fragment ends with the next key frame
+	maxFragment       = 4 * second // after this long it ends without one
+	maxFragmentOctets = 8 << 20    // octets
+	slack             = 2 * second // how far the camera's clock may differ from ours
+	slackMS           = slack * 1000 / second
+	still             = second / 25
+	flushAfterMS      = 1500      // after this long without a picture, in ms, the current fragment is written
+	maxKeyIntervalMS  = 10 * 1000 // ms without a key frame until one is requested
+	retryAfterMS      = 5000      // ms to wait after a failed write
+)
+
+// sample is one picture of a fragment.
+type sample struct {
+	at   int64 // ticks since the start of the film
+	key  bool
+	data []byte // as in MP4: each unit with its length in front
+}
+
+// cutter makes fragments from pictures, and films from fragments. It is for one goroutine.
+type cutter struct {
+	recorder *Recorder
+	info     video.Info
+	keyFrame func()
+	// An older recording from the camera's device: it gets its original times and is protected from deletion.
+	past bool
+
+	sets       []byte // the parameter sets in the film's head
+	head       []byte
+	film       *film
+	samples    []sample
+	size       int   // octets of samples
+	to         int64 // end of the last fragment
+	stamp      uint32
+	at         int64 // time of the last picture in the film
+	arrivedAt  int64 // the same by our clock, in ms
+	keyFrameAt int64 // when the last key frame came, in ms
+	retryAt    int64 // after a failure: when to try again, in ms
+	// End of the last film by our clock, in ms; the next film doesn't begin earlier, unless the clock was set
+	// back.
+	last int64
+	step int64 // value of Recorder.step at the start of the film, in ms
+	zero int64 // start of the film by the steady clock, in ms
+	late int64 // smallest delay of the film's pictures after their time in the film, in ms
+
+	sound        bool // the source has a microphone
+	headSound    bool // the film's head has a track for sound
+	soundSamples []soundSample
+	soundAt      int64 // time of the last packet of sound
+	soundStamp   uint32
+	soundEnd     int64 // end of the last packet of sound
+}
+
+// add takes the next picture. came is its time by Recorder.steady.
+func (c *cutter) add(pic frame.Picture, came int64) {
+	if c.film != nil && came-c.arrivedAt > maxGapMS {
+		c.end()
+	}
+	if pic.Key {
+		c.keyFrameAt = came
+		if c.film != nil && abs(c.clockOffset()-c.step) > slackMS {
+			c.end() // our clock was set: the next film gets the new time
+		}
+		if sets := setsOf(c.info.Codec, pic.Data); len(sets) > 0 && (!bytes.Equal(sets, c.sets) || c.sound != c.headSound) {
+			c.end()
+			head, err := headOf(c.info.Codec, pic.Data, c.sound)
+			if err != nil {
+				c.sets = nil
+				c.recorder.stats.holes.Add(1)
+				return
+			}
+			c.sets, c.head, c.headSound = sets, head, c.sound
+		}
+	} else if c.keyFrameAt != 0 && came-c.keyFrameAt > maxKeyIntervalMS {
+		c.keyFrameAt = came
+		c.keyFrame()
+	}
+	if c.film == nil && (!pic.Key || c.sets == nil || came < c.retryAt || !c.begin(pic.Time, came, false)) {
+		return
+	}
+	at := c.timeOf(pic.Time, came)
+	if len(c.samples) > 0 {
+		span := at - c.samples[0].at
+		if pic.Key && span >= minFragment || span >= maxFragment || c.size >= maxFragmentOctets {
+			c.write(at)
+			if pic.Key && c.film != nil && at >= int64(c.recorder.cfg.Film/time.Millisecond)*second/1000 {
+				c.end()
+				if !c.begin(pic.Time, came, true) {
+					return
+				}
+				at = 0
+			}
+		}
+	}
+	if c.film == nil {
+		return // the disk has refused to write
+	}
+	data := sampleOf(c.info.Codec, pic.Data)
+	c.samples, c.size = append(c.samples, sample{at: at, key: pic.Key, data: data}), c.size+len(data)
+}
+
+// begin opens a film for the picture that has just come. If a film follows another one at once, it begins
+// where that ended, since its first picture may have been delayed on the way. If all pictures of that film
+// were late, the camera's clock runs slow, and the new film begins later.
+func (c *cutter) begin(stamp uint32, came int64, follows bool) bool {
+	step := c.clockOffset()
+	start := came + step
+	switch {
+	case follows:
+		start = c.last + max(0, c.late)
+	case start < c.last && start >= c.last-slackMS:
+		start = c.last
+	}
+	f, err := c.recorder.newFilm(c.info, start, c.head, c.past)
+	if err != nil {
+		c.fail(err, came)
+		return false
+	}
+	c.step, c.zero, c.late = step, start-step, came+step-start
+	c.film, c.stamp, c.at, c.arrivedAt, c.to = f, stamp, 0, came, 0
+	c.soundSamples, c.soundAt, c.soundEnd = c.soundSamples[:0], 0, 0
+	return true
+}
+
+// clockOffset returns the difference between our clock and the time at which pictures come.
+func (c *cutter) clockOffset() int64 {
+	if c.past {
+		return 0
+	}
+	return c.recorder.step()
+}
+
+func abs(ms int64) int64 { return max(ms, -ms) }
+
+func (c *cutter) fail(err error, now int64) {
+	c.recorder.noteError(err)
+	c.retryAt = now + retryAfterMS
+}
+
+// timeOf returns a picture's time in the film. It follows the camera's clock as long as that is close to
+// ours.
+func (c *cutter) timeOf(stamp uint32, came int64) int64 {
+	at := c.at + int64(int32(stamp-c.stamp))
+	if wall := (came - c.zero) * second / 1000; at < wall-slack || at > wall+slack {
+		at = max(wall, c.at+1)
+	}
+	at = max(at, 0)
+	c.stamp, c.at, c.arrivedAt = stamp, at, came
+	c.late = min(c.late, came-c.zero-at*1000/second)
+	return at
+}
+
+// flushIdle writes the current fragment if no picture has come for a while.
+func (c *cutter) flushIdle(now int64) {
+	if len(c.samples) > 0 && now-c.arrivedAt > flushAfterMS {
+		c.write(c.samples[len(c.samples)-1].at + still)
+	}
+}
+
+// end closes the film.
+func (c *cutter) end() {
+	if c.film == nil {
+		return
+	}
+	if n := len(c.samples); n > 0 {
+		c.write(c.samples[n-1].at + still)
+	}
+	if c.film != nil {
+		if err := c.film.finish(); err != nil {
+			c.fail(err, c.arrivedAt)
+		}
+	}
+	c.film = nil
+}
+
+// write makes a fragment of the pictures up to a time, and writes it to disk.
+func (c *cutter) write(until int64) {
+	p, data := c.assemble(c.to, until, uint32(len(c.film.fragments)+1))
+	n := uint64(len(c.samples))
+	c.samples, c.size = c.samples[:0], 0
+	err := c.recorder.makeRoom(int64(len(data)))
+	if err == nil {
+		err = c.film.append(p, data)
+	}
+	if err != nil {
+		if bad := c.film.finish(); bad != nil {
+			c.recorder.cfg.Log.Error("a recording waits for the next start", "error", bad)
+		}
+		c.film = nil
+		c.fail(err, c.arrivedAt)
+		return
+	}
+	c.to = p.time + int64(p.span)
+	c.last = c.film.start + c.to*1000/second
+	c.recorder.noteError(nil)
+	c.recorder.stats.pictures.Add(n)
+	c.recorder.stats.octets.Add(uint64(len(data)))
+}

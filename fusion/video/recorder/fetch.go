@@ -1,0 +1,131 @@
+package recorder
+
+import (
+	"context"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/video"
+)
+
+// fetch is a recording of a camera's own device that is being copied into ours. Recorder.mu guards the first
+// fields.
+type fetch struct {
+	source   fusion.ID  // the source that plays it; zero: the device hasn't answered yet
+	of       video.Info // the camera
+	from, to int64      // in ms since 1970
+
+	// Only for the writer. The device sends faster than real time, so times follow its clock.
+	begun bool
+	stamp uint32
+	at    int64 // ticks since from
+}
+
+const (
+	usualRate = 250_000 // assumed rate of a clip of unknown size, in octets a second: 2 Mbit/s
+	backwards = -10 * second
+	forwards  = 3600 * second // a longer pause means that the device's clock has jumped
+)
+
+var (
+	errFetching = fusion.E(fusion.Busy, "fetch_running", "another recording of this camera is being fetched")
+	errHaveIt   = fusion.E(fusion.Conflict, "recorded_already", "all of this is among the recordings")
+)
+
+// Fetch copies a recording of the camera's own device into ours. It takes the first part of the period that
+// ours lack, and returns it. That part is protected from deletion, since it would be the oldest. Errors:
+// Conflict recorded_already, Busy fetch_running, Full kept_full, and those of Source.Replay.
+func (r *Recorder) Fetch(ctx context.Context, src *video.Source, c video.Clip) (video.Clip, error) {
+	of := src.Info()
+	whole := c.To.Sub(c.From)
+	c.From, c.To = r.missing(of.ID, c.From, c.To)
+	if !c.From.Before(c.To) {
+		return c, errHaveIt
+	}
+	octets := int64(c.To.Sub(c.From).Seconds() * usualRate)
+	if c.Octets > 0 {
+		octets = int64(float64(c.Octets) * float64(c.To.Sub(c.From)) / float64(whole))
+	}
+	if _, kept := r.catalogue.held(); r.cfg.Kept > 0 && kept+octets > r.cfg.Kept {
+		return c, errKeptFull
+	}
+	f := &fetch{of: of, from: c.From.UnixMilli(), to: c.To.UnixMilli()}
+	r.mu.Lock()
+	_, running := r.fetches[of.ID]
+	if !running {
+		r.fetches[of.ID] = f
+	}
+	r.mu.Unlock()
+	if running {
+		return c, errFetching
+	}
+	c.Fetch = true
+	id, err := src.Replay(ctx, c)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err != nil {
+		delete(r.fetches, of.ID)
+		return c, err
+	}
+	f.source = id
+	return c, nil
+}
+
+// missing returns the first part of a period that a source's recordings lack, or an empty one. It begins with
+// a whole second, since devices can't be asked more precisely.
+func (r *Recorder) missing(id fusion.ID, from, to time.Time) (time.Time, time.Time) {
+	spans := r.Spans(id, from, to)
+	for _, s := range spans {
+		if s.From.Sub(from).Milliseconds() > maxGapMS {
+			return from, s.From
+		}
+		if s.To.After(from) {
+			from = s.To.Add(time.Second - time.Nanosecond).Truncate(time.Second)
+		}
+	}
+	if len(spans) > 0 && to.Sub(from).Milliseconds() <= maxGapMS {
+		return to, to
+	}
+	return from, to
+}
+
+// fetching adds the sources that play such recordings to the wanted ones, and forgets finished fetches. r.mu
+// is held.
+func (r *Recorder) fetching(want map[fusion.ID]bool) {
+	for of, f := range r.fetches {
+		switch {
+		case f.source.IsZero():
+		case r.cfg.Switch.Source(f.source) != nil:
+			want[f.source] = true
+		case r.captures[f.source] == nil:
+			delete(r.fetches, of)
+		}
+	}
+}
+
+// fetched returns the fetch that a source is played for, or nil. r.mu is held.
+func (r *Recorder) fetched(source fusion.ID) *fetch {
+	for _, f := range r.fetches {
+		if f.source == source {
+			return f
+		}
+	}
+	return nil
+}
+
+// when returns the time at which a picture was filmed, in ms since 1970. It returns false for pictures after
+// the requested period, which the device may send as well.
+func (f *fetch) when(stamp uint32) (int64, bool) {
+	if !f.begun {
+		f.begun, f.stamp = true, stamp
+	}
+	on := int64(int32(stamp - f.stamp))
+	if on < backwards || on > forwards {
+		on = still
+	}
+	f.at, f.stamp = f.at+on, stamp
+	at := f.now()
+	return at, at < f.to
+}
+
+func (f *fetch) now() int64 { return f.from + max(f.at, 0)*1000/second }

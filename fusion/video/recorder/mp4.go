@@ -1,0 +1,165 @@
+package recorder
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/bluenviron/mediacommon/v2/pkg/formats/fmp4"
+	"github.com/bluenviron/mediacommon/v2/pkg/formats/fmp4/seekablebuffer"
+	"github.com/bluenviron/mediacommon/v2/pkg/formats/mp4/codecs"
+
+	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/fusion/video/frame"
+)
+
+var errCodec = errors.New("record: pictures that are coded so are not recorded")
+
+// Offsets of the values that depend on a fragment's place, in one that fmp4 writes for one track
+// (ISO/IEC 14496-12 §8.8): the number in mfhd and the time in tfdt.
+const (
+	numberAt = 20
+	timeAt   = 60
+)
+
+// setsOf returns a key frame's parameter sets in a row, or its size for VP8.
+func setsOf(c video.Codec, data []byte) (sets []byte) {
+	if c == video.VP8 {
+		if len(data) < 10 {
+			return nil
+		}
+		return bytes.Clone(data[6:10])
+	}
+	for u := range frame.Units(data) {
+		if setKind(c, u) >= 0 {
+			sets = append(binary.BigEndian.AppendUint16(sets, uint16(len(u))), u...)
+		}
+	}
+	return sets
+}
+
+// setKind returns which parameter set a unit is: 0 for VPS, 1 for SPS, 2 for PPS, -1 for none.
+func setKind(c video.Codec, unit []byte) int {
+	switch {
+	case len(unit) < 3:
+	case c == video.H264 && (unit[0]&0x1f == 7 || unit[0]&0x1f == 8):
+		return int(unit[0]&0x1f) - 6
+	case c == video.H265 && unit[0]>>1 >= 32 && unit[0]>>1 <= 34:
+		return int(unit[0]>>1) - 32
+	}
+	return -1
+}
+
+// headOf makes the head of a film (ftyp and moov) from its first key frame.
+func headOf(c video.Codec, data []byte, sound bool) ([]byte, error) {
+	var sets [3][]byte
+	if c != video.VP8 {
+		for u := range frame.Units(data) {
+			if i := setKind(c, u); i >= 0 && sets[i] == nil {
+				sets[i] = u
+			}
+		}
+	}
+	track := &fmp4.InitTrack{ID: 1, TimeScale: second}
+	switch {
+	case c == video.H264 && sets[1] != nil && sets[2] != nil:
+		track.Codec = &codecs.H264{SPS: sets[1], PPS: sets[2]}
+	case c == video.H265 && sets[0] != nil && sets[1] != nil && sets[2] != nil:
+		track.Codec = &codecs.H265{VPS: sets[0], SPS: sets[1], PPS: sets[2]}
+	case c == video.VP8 && len(data) >= 10:
+		track.Codec = &codecs.VP9{Width: int(binary.LittleEndian.Uint16(data[6:]) & 0x3fff), Height: int(binary.LittleEndian.Uint16(data[8:]) & 0x3fff), BitDepth: 8, ChromaSubsampling: 1}
+	default:
+		return nil, errCodec
+	}
+	tracks := []*fmp4.InitTrack{track}
+	if sound {
+		tracks = append(tracks, &fmp4.InitTrack{ID: soundTrack, TimeScale: video.SoundClock, Codec: &codecs.Opus{ChannelCount: 1}})
+	}
+	var b seekablebuffer.Buffer
+	if err := (fmp4.Init{Tracks: tracks}).Marshal(&b); err != nil {
+		return nil, fmt.Errorf("record: %w", err)
+	}
+	if c == video.VP8 { // VP8's box is VP9's with another name
+		return bytes.Replace(b.Bytes(), []byte("vp09"), []byte("vp08"), 1), nil
+	}
+	return b.Bytes(), nil
+}
+
+// sampleOf converts a picture to the form of MP4: each unit with its length in front (ISO/IEC 14496-15
+// §5.3.4.2.1).
+func sampleOf(c video.Codec, data []byte) []byte {
+	if c == video.VP8 {
+		return data
+	}
+	b := make([]byte, 0, len(data)+16)
+	for u := range frame.Units(data) {
+		if len(u) > 0 {
+			b = append(binary.BigEndian.AppendUint32(b, uint32(len(u))), u...)
+		}
+	}
+	return b
+}
+
+// assemble makes a fragment of the pictures, in decoding order, and of their sound. It begins at from or
+// later and ends at until.
+func (c *cutter) assemble(from, until int64, number uint32) (fragment, []byte) {
+	shots := c.samples
+	times := make([]int64, len(shots))
+	for i := range shots {
+		times[i] = shots[i].at
+	}
+	slices.Sort(times)
+	for i := range times {
+		times[i] = max(times[i], from)
+		from = times[i] + 1
+	}
+	until = max(until, from)
+	track := &fmp4.PartTrack{ID: 1, BaseTime: uint64(times[0])}
+	for i, s := range shots {
+		next := until
+		if i+1 < len(times) {
+			next = times[i+1]
+		}
+		track.Samples = append(track.Samples, &fmp4.Sample{
+			Duration: uint32(next - times[i]), PTSOffset: int32(s.at - times[i]), IsNonSyncSample: !s.key, Payload: s.data,
+		})
+	}
+	part := fmp4.Part{SequenceNumber: number, Tracks: []*fmp4.PartTrack{track}}
+	p := fragment{time: times[0], span: uint32(until - times[0]), key: shots[0].key}
+	p.soundTime = c.takeSound(&part, until)
+	var b seekablebuffer.Buffer
+	if err := part.Marshal(&b); err != nil {
+		panic(err) // can't happen: it writes to memory
+	}
+	if len(part.Tracks) > 1 {
+		p.soundAt = soundAt(b.Bytes())
+	}
+	return p, b.Bytes()
+}
+
+// index makes a sidx (ISO/IEC 14496-12 §8.16.3) for consecutive fragments.
+func index(pieces []fragment) []byte {
+	n := len(pieces)
+	b := binary.BigEndian.AppendUint32(make([]byte, 0, 40+12*n), uint32(40+12*n))
+	b = append(b, "sidx\x01\x00\x00\x00"...)
+	b = binary.BigEndian.AppendUint32(b, 1) // track number
+	b = binary.BigEndian.AppendUint32(b, second)
+	b = append(b, make([]byte, 16+2)...) // starts at time 0, directly after the index
+	b = binary.BigEndian.AppendUint16(b, uint16(n))
+	for i, p := range pieces {
+		span := p.span
+		if i+1 < n {
+			span = uint32(pieces[i+1].time - p.time)
+		}
+		b = binary.BigEndian.AppendUint32(b, uint32(p.size))
+		b = binary.BigEndian.AppendUint32(b, span)
+		access := uint32(0)
+		if p.key {
+			access = 1<<31 | 1<<28 // begins with a picture that needs no other one
+		}
+		b = binary.BigEndian.AppendUint32(b, access)
+	}
+	return b
+}

@@ -1,0 +1,122 @@
+package recorder
+
+import (
+	"cmp"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// How room is made on a disk that is near its reserve.
+const (
+	// Octets before the reserve at which the oldest films are deleted; XFS and btrfs free deleted space with
+	// a delay.
+	pruneMargin = 64 << 20
+	pruneWait   = 10 * time.Second // how long to wait for that
+	pruneAtOnce = 256 << 20        // octets to delete at once, so that it isn't necessary for each fragment
+)
+
+// makeRoom makes sure that so many octets can be written, and deletes the oldest films if necessary. It fails
+// if the disk is at its reserve and nothing is left to delete.
+func (r *Recorder) makeRoom(octets int64) error {
+	if r.cfg.Room == nil || r.cfg.Room(octets+pruneMargin) == nil {
+		return nil
+	}
+	r.making.Lock()
+	defer r.making.Unlock()
+	if r.cfg.Room(octets+pruneMargin) == nil {
+		return nil // another camera has made room meanwhile
+	}
+	err, now := r.cfg.Room(octets), r.cfg.Now()
+	if err == nil && now.Sub(r.made).Abs() < pruneWait {
+		return nil
+	}
+	r.made = now
+	held, _ := r.catalogue.held()
+	r.prune(max(octets, min(pruneAtOnce, held/4)))
+	return r.cfg.Room(octets)
+}
+
+// prune deletes the films that are too old, then the oldest ones until the recordings are within their space,
+// and at least the given number of octets.
+func (r *Recorder) prune(octets int64) {
+	oldest := int64(0)
+	if r.cfg.Age > 0 && (r.cfg.Trust == nil || r.cfg.Trust() == nil) {
+		oldest = r.cfg.Now().Add(-r.cfg.Age).UnixMilli()
+	}
+	if r.remove(octets, oldest) > 0 && r.cfg.Freed != nil {
+		r.cfg.Freed()
+	}
+}
+
+// remove does this and returns how many octets were deleted.
+func (r *Recorder) remove(octets, oldest int64) (gone int64) {
+	s := &r.catalogue
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var all []*film
+	var held int64
+	for _, list := range s.films {
+		for _, m := range list {
+			held += m.size
+			if !m.live && !m.protected {
+				all = append(all, m)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b *film) int { return cmp.Compare(a.end, b.end) })
+	for _, m := range all {
+		if m.end >= oldest && gone >= octets && (r.cfg.Space == 0 || held-gone <= r.cfg.Space) {
+			break
+		}
+		if err := os.Remove(m.path()); err != nil && !errors.Is(err, os.ErrNotExist) {
+			r.cfg.Log.Error("a recording cannot be removed", "error", err)
+			continue
+		}
+		gone += m.size
+		s.remove(m)
+	}
+	return gone
+}
+
+var errKeptFull = fusion.E(fusion.Full, "kept_full", "what is kept on purpose has no more room: let something go first")
+
+// Keep protects the films of a source that overlap a period from deletion, or ends that protection. It
+// includes the film that is being written. The change is on disk when it returns. Errors: Full kept_full,
+// NotFound nothing_recorded.
+func (r *Recorder) Keep(id fusion.ID, from, to time.Time, keep bool) error {
+	<-r.catalogue.repaired // the films may be among those that a crash has left open
+	_, kept := r.catalogue.held()
+	s := &r.catalogue
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var list []*film
+	var more int64
+	for _, m := range s.films[id] {
+		if m.start < to.UnixMilli() && m.end > from.UnixMilli() {
+			list = append(list, m)
+			if !m.protected {
+				more += m.size
+			}
+		}
+	}
+	switch {
+	case len(list) == 0:
+		return errNothing
+	case keep && r.cfg.Kept > 0 && kept+more > r.cfg.Kept:
+		return errKeptFull
+	}
+	for _, m := range list {
+		old := m.path()
+		was := m.protected
+		m.protected = keep
+		if err := os.Rename(old, m.path()); err != nil {
+			m.protected = was
+			return err
+		}
+	}
+	return s.sync(id)
+}

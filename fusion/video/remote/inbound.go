@@ -1,0 +1,388 @@
+package remote
+
+import (
+	"encoding/binary"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/video"
+)
+
+const (
+	reorderWindow = ringSize / 2 // datagrams that may arrive before a missing one
+	// How much later than its successors a datagram may arrive on a short link.
+	reorderDelay = 8 * time.Millisecond
+	maxRetries   = 3                      // how often a lost datagram is requested
+	lossSpan     = 200                    // number of datagrams over which loss is measured
+	repairDelay  = 100 * time.Millisecond // after the end of a block, time for its repair datagrams to arrive
+)
+
+// inbound is one incoming stream. It puts datagrams in order, restores lost ones or requests them again, and
+// passes their packets to the source.
+type inbound struct {
+	peer   *peer
+	source *remoteSource
+	stream uint16
+
+	closed atomic.Bool
+
+	mu          sync.Mutex
+	began       bool
+	next        uint32 // number of the next datagram to pass on
+	highest     uint32 // number after the highest one received
+	stored      [ringSize]storedDatagram
+	blocks      [8]block // the last blocks with repair datagrams
+	nextBlock   int
+	gapSince    time.Time // since when next has been missing
+	tries       int
+	requestedAt time.Time
+	partial     []byte // the beginning of a packet that continues in the next datagram
+	hasPartial  bool
+	packet      video.Packet
+
+	received, expected uint32 // received and sent datagrams, to measure loss
+	loss               uint16
+	shifts             [video.MaxLayers]shift
+}
+
+// storedDatagram is a received datagram.
+type storedDatagram struct {
+	number uint32
+	data   []byte
+}
+
+// block describes a block, as its repair datagrams give it.
+type block struct {
+	first    uint32
+	pictures int
+	repairs  int
+	complete bool
+}
+
+func (i *inbound) lookup(n uint32) []byte {
+	if k := &i.stored[n%ringSize]; k.number == n && len(k.data) > 0 {
+		return k.data
+	}
+	return nil
+}
+
+func (i *inbound) store(n uint32, b []byte) {
+	k := &i.stored[n%ringSize]
+	k.number, k.data = n, append(k.data[:0], b...)
+}
+
+// receive handles a datagram.
+func (i *inbound) receive(h header, b []byte) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if i.closed.Load() {
+		return
+	}
+	now := i.peer.exchange.cfg.Now()
+	if !i.began {
+		i.began = true
+		i.next = 1<<20 + uint32(h.number) - uint32(h.index)
+		i.highest = i.next
+	}
+	n := i.next + uint32(int32(int16(h.number-uint16(i.next))))
+	first := n - uint32(h.index)
+	if int32(n-i.next) < -reorderWindow && !h.fresh || int32(n-i.next) < 0 && i.lookup(n) != nil {
+		return
+	}
+	i.received++
+	if h.fresh && int32(first-i.next) > 0 || int32(n-i.next) >= reorderWindow {
+		i.jump(max(first, n-reorderWindow/2, i.next))
+	}
+	i.store(n, b)
+	if int32(n+1-i.highest) > 0 {
+		i.expected += n + 1 - i.highest
+		i.highest = n + 1
+	}
+	if h.kind == kindRepair {
+		i.noteBlock(first, b)
+	}
+	i.repair()
+	i.drain(now)
+}
+
+// jump continues at a later number and gives up everything before it.
+func (i *inbound) jump(n uint32) {
+	i.next, i.hasPartial, i.gapSince, i.tries = n, false, time.Time{}, 0
+	if int32(i.highest-n) < 0 {
+		i.highest = n
+	}
+}
+
+// drain passes on the datagrams that are in order.
+func (i *inbound) drain(now time.Time) {
+	for i.next != i.highest {
+		b := i.lookup(i.next)
+		if b == nil && !i.isRepair(i.next) {
+			if i.gapSince.IsZero() {
+				i.gapSince = now
+				i.peer.exchange.wake()
+			}
+			return
+		}
+		if b != nil && b[0] != kindRepair {
+			i.deliverPictures(b)
+		}
+		i.next++
+		i.gapSince, i.tries = time.Time{}, 0
+	}
+}
+
+// isRepair reports whether a number belongs to a repair datagram, which is never passed on.
+func (i *inbound) isRepair(n uint32) bool {
+	for k := range i.blocks {
+		if b := &i.blocks[k]; b.pictures > 0 && int32(n-b.first) >= int32(b.pictures) &&
+			int32(n-b.first) < int32(b.pictures+b.repairs) {
+			return true
+		}
+	}
+	return false
+}
+
+// noteBlock reads the description of a block from a repair datagram.
+func (i *inbound) noteBlock(first uint32, b []byte) {
+	pictures, repairs := int(b[headerSize]), int(b[headerSize+1])
+	if pictures == 0 || pictures > maxBlock || repairs == 0 || repairs > maxRepairs {
+		return
+	}
+	for k := range i.blocks {
+		if i.blocks[k].first == first && i.blocks[k].pictures > 0 {
+			return
+		}
+	}
+	i.blocks[i.nextBlock%len(i.blocks)] = block{first: first, pictures: pictures, repairs: repairs}
+	i.nextBlock++
+}
+
+// repair restores lost datagrams from the others of their block.
+func (i *inbound) repair() {
+	for k := range i.blocks {
+		b := &i.blocks[k]
+		if b.pictures == 0 || b.complete || int32(b.first+uint32(b.pictures)-i.next) <= 0 {
+			continue
+		}
+		there, missing := 0, 0
+		for n := range b.pictures + b.repairs {
+			if i.lookup(b.first+uint32(n)) != nil {
+				there++
+			} else if n < b.pictures {
+				missing++
+			}
+		}
+		if missing == 0 {
+			b.complete = true
+		} else if there >= b.pictures {
+			b.complete = true
+			i.rebuild(b)
+		}
+	}
+}
+
+func (i *inbound) rebuild(b *block) {
+	code, err := i.peer.exchange.encoders.get(b.pictures, b.repairs)
+	if err != nil {
+		return
+	}
+	shards, size, h := make([][]byte, b.pictures+b.repairs), 0, header{}
+	for n := range b.repairs {
+		if d := i.lookup(b.first + uint32(b.pictures+n)); d != nil {
+			shards[b.pictures+n] = d[repairHeaderSize:]
+			size = len(d) - repairHeaderSize
+			h, _ = readHeader(d) // it was read successfully before
+		}
+	}
+	for n := range b.pictures {
+		if d := i.lookup(b.first + uint32(n)); d != nil {
+			s := appendShard(make([]byte, 0, size), d)
+			if len(s) > size {
+				return // the repair datagram is invalid
+			}
+			shards[n] = append(s, make([]byte, size-len(s))...)
+		}
+	}
+	for _, s := range shards {
+		if s != nil && len(s) != size {
+			return
+		}
+	}
+	if code.ReconstructData(shards) != nil {
+		return
+	}
+	for n := range b.pictures {
+		at := b.first + uint32(n)
+		if i.lookup(at) != nil {
+			continue
+		}
+		h.number, h.index = uint16(at), uint8(n)
+		if d, ok := datagramOfShard(shards[n], h); ok {
+			i.store(at, d)
+			i.peer.withLock(func(p *peer) { p.repaired++ })
+		}
+	}
+}
+
+// deliverPictures passes the packets of a datagram to the source.
+func (i *inbound) deliverPictures(b []byte) {
+	seq, at := binary.BigEndian.Uint16(b[headerSize:]), binary.BigEndian.Uint32(b[headerSize+2:])
+	layer, continued, _ := parsePictureKind(b[0])
+	codec := video.Codec(b[5] &^ freshBit >> codecShift)
+	for rest := b[pictureHeaderSize:]; len(rest) > 0; continued = false {
+		p, more, err := readPiece(rest)
+		if err != nil {
+			i.hasPartial = false
+			i.peer.countUnexpected()
+			return
+		}
+		rest = more
+		data := p.data
+		if continued && !i.hasPartial {
+			data = nil // the beginning of the packet is lost
+		} else if continued || p.continues {
+			if !continued {
+				i.partial = i.partial[:0]
+			}
+			if len(i.partial)+len(data) > video.MaxPayload {
+				i.hasPartial = false
+				i.peer.countUnexpected()
+				return
+			}
+			i.partial = append(i.partial, data...)
+			data = i.partial
+		}
+		if i.hasPartial = p.continues && data != nil; !p.continues {
+			if data != nil {
+				i.packet = video.Packet{Layer: layer, Codec: codec, Marker: p.marker, Seq: seq, Time: at, Payload: data}
+				i.source.push(i, &i.packet)
+			}
+			seq++
+		}
+	}
+}
+
+// tick requests missing datagrams, gives them up after some attempts, and returns when to call it again.
+func (i *inbound) tick(now time.Time) time.Time {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.reportLoss()
+	i.peer.mu.Lock()
+	delay, long := i.peer.delay, i.peer.longDelay
+	i.peer.mu.Unlock()
+	at := now.Add(idleEvery)
+	if i.closed.Load() || i.gapSince.IsZero() {
+		return at
+	}
+	wait := reorderDelay + delay/4
+	if long {
+		wait = blockTime + repairDelay
+		if i.blockOver() {
+			wait = 0
+		}
+	}
+	switch {
+	case i.tries == 0 && now.Sub(i.gapSince) < wait:
+		return i.gapSince.Add(wait)
+	case i.tries > 0 && now.Sub(i.requestedAt) < 2*delay+delay/4+3*reorderDelay:
+		return i.requestedAt.Add(2*delay + delay/4 + 3*reorderDelay)
+	case i.tries >= maxRetries:
+		i.giveUp(now)
+		return now.Add(reorderDelay)
+	}
+	i.tries++
+	i.requestedAt = now
+	i.requestMissing()
+	return now.Add(reorderDelay)
+}
+
+// blockOver reports whether the missing datagram's block is over and its repair datagrams have arrived or are
+// lost.
+func (i *inbound) blockOver() bool {
+	for n := i.next + 1; n != i.highest; n++ {
+		if b := i.lookup(n); b != nil {
+			if int32(n-uint32(indexInBlock(b))-i.next) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// requestMissing requests the missing datagrams. From a block with repair datagrams it requests only as many
+// as are needed to restore it.
+func (i *inbound) requestMissing() {
+	var list []uint16
+	for n := i.next; n != i.highest && len(list) < maxNackNumbers; n++ {
+		if i.lookup(n) == nil && !i.isRepair(n) && !i.restorable(n, list) {
+			list = append(list, uint16(n))
+		}
+	}
+	i.peer.withLock(func(p *peer) {
+		if len(p.nacks) < maxRetransmissions/maxNackNumbers {
+			p.nacks = append(p.nacks, nack{i.stream, list})
+		}
+	})
+	i.peer.exchange.wake()
+}
+
+// restorable reports whether a block can be restored with what was requested already.
+func (i *inbound) restorable(n uint32, asked []uint16) bool {
+	for k := range i.blocks {
+		b := &i.blocks[k]
+		if b.pictures == 0 || int32(n-b.first) < 0 || int32(n-b.first) >= int32(b.pictures) {
+			continue
+		}
+		there := 0
+		for m := range b.pictures + b.repairs {
+			if i.lookup(b.first+uint32(m)) != nil {
+				there++
+			}
+		}
+		for _, a := range asked {
+			if a-uint16(b.first) < uint16(b.pictures) {
+				there++
+			}
+		}
+		return there >= b.pictures
+	}
+	return false
+}
+
+// giveUp continues after the missing datagrams. Their packets stay a gap.
+func (i *inbound) giveUp(now time.Time) {
+	missed := uint64(0)
+	for i.next != i.highest && i.lookup(i.next) == nil {
+		i.next++
+		missed++
+	}
+	i.hasPartial, i.gapSince, i.tries = false, time.Time{}, 0
+	i.peer.withLock(func(p *peer) { p.missed += missed })
+	i.drain(now)
+}
+
+// reportLoss tells the other side the loss, in steps, so that it sends enough repair datagrams.
+func (i *inbound) reportLoss() {
+	if i.expected < lossSpan {
+		return
+	}
+	lost := uint16(1000 * (i.expected - min(i.received, i.expected)) / i.expected)
+	i.received, i.expected = 0, 0
+	step := uint16(5)
+	for step < lost && step < 320 {
+		step *= 2
+	}
+	if step != i.loss {
+		i.loss = step
+		i.source.reportLoss(i, step)
+	}
+}
+
+// shift makes the numbers of a layer's packets continue those of the stream before.
+type shift struct {
+	set  bool
+	seq  uint16
+	time uint32
+}

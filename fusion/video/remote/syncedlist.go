@@ -1,0 +1,184 @@
+package remote
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// syncedList holds what one side tells the other: one entry for each key, repeated until it is acknowledged. A
+// later entry replaces an earlier one, so a lost datagram costs only time. The caller gives it the time.
+type syncedList struct {
+	entries map[fusion.ID]listEntry
+	order   []revision // the entries in the order in which they were set; for each key only the last one counts
+	head    uint64     // revision of the last entry
+	acked   uint64     // the other side has acknowledged everything up to here
+	sent    uint64     // everything up to here has been sent
+	due     time.Time
+	maxBody int    // longest body of an entry, in octets
+	tooLong uint64 // entries that were too long to be sent
+}
+
+type listEntry struct {
+	rev  uint64
+	body []byte // nil: the key was removed
+}
+
+type revision struct {
+	rev uint64
+	key fusion.ID
+}
+
+// page is a part of a syncedList: all valid entries between two revisions.
+type page struct {
+	After uint64 `cbor:"1,keyasint,omitempty"`
+	Upto  uint64 `cbor:"2,keyasint"`
+	Head  uint64 `cbor:"3,keyasint"`
+	Items []item `cbor:"4,keyasint,omitempty"`
+}
+
+type item struct {
+	Key  fusion.ID `cbor:"1,keyasint"`
+	Body []byte    `cbor:"2,keyasint,omitempty"`
+}
+
+// itemOverhead is the size of an item without its body.
+const itemOverhead = 24
+
+// The longest body of an entry, in octets. With everything around it, it must fit into one datagram. A longer
+// one would be lost each time, and all later entries would wait for ever.
+const (
+	maxEntryToNode = 800
+	maxEntryToSite = 320 // a satellite's datagrams may be as short as 400 octets
+)
+
+func newSyncedList(limit int) syncedList {
+	return syncedList{entries: make(map[fusion.ID]listEntry), maxBody: limit}
+}
+
+// set sets the entry of a key; nil removes it.
+func (l *syncedList) set(key fusion.ID, body []byte) {
+	if len(body) > l.maxBody {
+		l.tooLong++
+		body = nil
+	}
+	old, known := l.entries[key]
+	if known && bytes.Equal(old.body, body) && (old.body == nil) == (body == nil) || !known && body == nil {
+		return
+	}
+	l.head++
+	l.entries[key] = listEntry{l.head, body}
+	l.order = append(l.order, revision{l.head, key})
+}
+
+// next returns the next page to send, of about the given size, or nil. again is how long to wait for its
+// acknowledgement.
+func (l *syncedList) next(now time.Time, octets int, again time.Duration) *page {
+	if l.sent > l.acked && !now.Before(l.due) {
+		l.sent = l.acked
+	}
+	if l.sent == l.head {
+		return nil
+	}
+	p := &page{After: l.sent, Head: l.head, Upto: l.head}
+	from, _ := slices.BinarySearchFunc(l.order, l.sent+1, func(t revision, rev uint64) int {
+		return cmp.Compare(t.rev, rev)
+	})
+	for _, t := range l.order[from:] {
+		w, ok := l.entries[t.key]
+		if !ok || w.rev != t.rev {
+			continue
+		}
+		if octets -= itemOverhead + len(w.body); octets < 0 && len(p.Items) > 0 {
+			p.Upto = t.rev - 1
+			break
+		}
+		p.Items = append(p.Items, item{t.key, w.body})
+	}
+	l.sent, l.due = p.Upto, now.Add(again)
+	return p
+}
+
+// acknowledge takes an acknowledgement of everything up to a revision.
+func (l *syncedList) acknowledge(rev uint64, now time.Time, again time.Duration) {
+	if rev <= l.acked || rev > l.head {
+		return
+	}
+	l.acked, l.sent, l.due = rev, max(l.sent, rev), now.Add(again)
+	n := 0
+	for n < len(l.order) && l.order[n].rev <= rev {
+		if w, ok := l.entries[l.order[n].key]; ok && w.body == nil && w.rev <= rev {
+			delete(l.entries, l.order[n].key)
+		}
+		n++
+	}
+	l.order = slices.Delete(l.order, 0, n)
+}
+
+// resendAll sends everything again, since the other side has forgotten it.
+func (l *syncedList) resendAll() {
+	maps.DeleteFunc(l.entries, func(_ fusion.ID, w listEntry) bool { return w.body == nil })
+	l.order = l.order[:0]
+	for key, w := range l.entries {
+		l.order = append(l.order, revision{w.rev, key})
+	}
+	slices.SortFunc(l.order, func(a, b revision) int { return cmp.Compare(a.rev, b.rev) })
+	l.acked, l.sent = 0, 0
+	l.head = max(l.head, 1) // so that the other side also learns of an empty syncedList
+}
+
+// replica is the other side's syncedList as received here.
+type replica struct {
+	entries    map[fusion.ID]replicaEntry
+	received   uint64
+	round      int
+	maxEntries int // most entries
+}
+
+type replicaEntry struct {
+	body  []byte
+	round int
+}
+
+func newReplica(limit int) replica {
+	return replica{entries: make(map[fusion.ID]replicaEntry), maxEntries: limit}
+}
+
+// restart starts again with the other side's first entry. Entries that it doesn't repeat are removed once it
+// has sent all.
+func (r *replica) restart() { r.received, r.round = 0, r.round+1 }
+
+// apply applies a page and returns the changed items. An item without a body was removed.
+func (r *replica) apply(p *page) (news []item) {
+	if p.After > r.received || p.Upto <= r.received || p.Head < p.Upto {
+		return nil
+	}
+	r.received = p.Upto
+	for _, i := range p.Items {
+		old, known := r.entries[i.Key]
+		switch {
+		case i.Key.IsZero() || !known && len(r.entries) >= r.maxEntries:
+			continue
+		case len(i.Body) == 0:
+			delete(r.entries, i.Key)
+		default:
+			r.entries[i.Key] = replicaEntry{i.Body, r.round}
+		}
+		if !bytes.Equal(old.body, i.Body) {
+			news = append(news, i)
+		}
+	}
+	if r.received == p.Head {
+		for key, w := range r.entries {
+			if w.round != r.round {
+				delete(r.entries, key)
+				news = append(news, item{Key: key})
+			}
+		}
+	}
+	return news
+}

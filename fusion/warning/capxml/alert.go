@@ -1,0 +1,147 @@
+package capxml
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/input/xmlfile"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+const maxReferences = 1000
+
+func (r *reader) alert(e *xmlfile.Element) (w warning.Warning, err error) {
+	r.checkOrder(e, alertOrder)
+	if w.Status, w.Kind, err = r.purpose(e); err != nil {
+		return w, err
+	}
+	if w.ID, err = r.id(e); err != nil {
+		return w, err
+	}
+	if w.Scope, err = r.scope(e); err != nil {
+		return w, err
+	}
+	if w.Scope != warning.Public {
+		w.Audience = cmp.Or(r.text(e, "restriction"), r.text(e, "addresses"))
+	}
+	w.Note = r.text(e, "note")
+	if w.Refers, err = r.references(e, w); err != nil {
+		return w, err
+	}
+	if w.Parts, err = r.parts(e, w); err != nil {
+		return w, err
+	}
+	if len(w.Parts) == 0 && w.Kind != warning.Cancel {
+		return w, refuse("warning_empty", "the message has no <info> with a text, so it warns of nothing")
+	}
+	return w, nil
+}
+
+func (r *reader) purpose(e *xmlfile.Element) (warning.Status, warning.Kind, error) {
+	status, err := r.requiredWord(e, "status", statuses)
+	if err != nil {
+		return "", "", err
+	}
+	kind, err := r.requiredWord(e, "msgType", kinds)
+	switch {
+	case err != nil:
+		return "", "", err
+	case status == "System", status == "Draft":
+		return "", "", refuse(warning.ErrNotAWarning.Reason, "the status is %s, so it is not a warning for people", status)
+	case kind == "Ack", kind == "Error":
+		return "", "", refuse(warning.ErrNotAWarning.Reason, "the type is %s, so it is an answer to a warning", kind)
+	}
+	return warning.Status(strings.ToLower(status)), warning.Kind(strings.ToLower(kind)), nil
+}
+
+func (r *reader) id(e *xmlfile.Element) (warning.ID, error) {
+	sender, sent := e.Text("sender"), "sent"
+	if r.national {
+		sender, sent = cmp.Or(e.Text("senderCode"), sender), "sendTime"
+	}
+	id := warning.ID{Sender: r.name(sender), Identifier: r.name(e.Text("identifier"))}
+	if id.Sender == "" || id.Identifier == "" || max(len(id.Sender), len(id.Identifier)) > maxName {
+		return id, refuse("bad_warning", "<identifier> and <sender> must each have 1 to %d octets", maxName)
+	}
+	_, nationalID := id.National()
+	if r.chinese = r.national || nationalID; r.chinese {
+		r.zone = warning.Beijing()
+	}
+	if id.Sent = r.time(sent, e.Text(sent)); id.Sent.IsZero() {
+		return id, refuse("bad_warning", "<%s> is %.40q, but must be a time with its zone, such as 2026-12-01T08:30:00+08:00", sent, e.Text(sent))
+	}
+	r.zone = id.Sent.Location()
+	return id, nil
+}
+
+// name cleans up an identifier or a sender. The national ones are digits, which people may type full-width.
+func (r *reader) name(s string) string {
+	if r.national {
+		return input.Plain(s)
+	}
+	return input.Visible(s)
+}
+
+func (r *reader) scope(e *xmlfile.Element) (warning.Scope, error) {
+	if class := e.Text("secClassification"); class != "" && !strings.EqualFold(class, "None") {
+		r.notes.Add("<secClassification> is %.40q, so the warning is restricted", class)
+		return warning.Restricted, nil
+	}
+	if e.Text("scope") == "" && e.Text("restriction") == "" && e.Text("addresses") == "" {
+		r.notes.Add("<scope> is missing or empty; it was read as Public")
+		return warning.Public, nil
+	}
+	scope, err := r.requiredWord(e, "scope", scopes)
+	return warning.Scope(strings.ToLower(scope)), err
+}
+
+var blankAtComma = regexp.MustCompile(` ?, ?`)
+
+func (r *reader) references(e *xmlfile.Element, w warning.Warning) ([]warning.ID, error) {
+	var entries []string
+	for _, child := range e.All("references") {
+		list := r.name(child.Text())
+		if r.national {
+			list = strings.NewReplacer(",", " ", ";", " ").Replace(list)
+		}
+		entries = append(entries, strings.Fields(blankAtComma.ReplaceAllString(list, ","))...)
+	}
+	if len(entries) > maxReferences {
+		return nil, refuse("warning_too_large", "the message has more than %d references", maxReferences)
+	}
+	var refs []warning.ID
+	for _, entry := range entries {
+		switch ref, ok := r.reference(entry, w.ID); {
+		case !ok:
+			r.notes.Add("the reference %.80q is not sender,identifier,sent; it was left out", entry)
+		case ref.Identifier == w.ID.Identifier && ref.Sender == w.ID.Sender && !ref.Sent.IsZero() && !ref.Sent.Before(w.ID.Sent):
+			r.notes.Add("the message refers to itself; that reference was left out")
+		case !slices.ContainsFunc(refs, func(id warning.ID) bool { return id.Sender == ref.Sender && id.Identifier == ref.Identifier }):
+			refs = append(refs, ref)
+		}
+	}
+	if len(refs) == 0 && w.Kind != warning.Alert {
+		r.notes.Add("the %s refers to no other message; it replaces only one with its own identifier", w.Kind)
+	}
+	return refs, nil
+}
+
+// reference reads "sender,identifier,sent", or an identifier alone, which is the national layout's form.
+func (r *reader) reference(entry string, own warning.ID) (ref warning.ID, ok bool) {
+	switch fields := strings.Split(strings.Trim(entry, ","), ","); len(fields) {
+	case 1:
+		ref = warning.ID{Sender: own.Sender, Identifier: fields[0]}
+		if !r.national {
+			r.notes.Add("a reference has only an identifier; it was read as one of the same sender")
+		}
+	case 2:
+		ref = warning.ID{Sender: fields[0], Identifier: fields[1]}
+		r.notes.Add("a reference has no time")
+	case 3:
+		ref = warning.ID{Sender: fields[0], Identifier: fields[1], Sent: r.time("references", fields[2])}
+	}
+	return ref, ref.Identifier != "" && max(len(ref.Sender), len(ref.Identifier)) <= maxName
+}

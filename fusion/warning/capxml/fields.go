@@ -1,0 +1,106 @@
+package capxml
+
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/input/xmlfile"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// reader reads one message.
+type reader struct {
+	file     *file
+	notes    warning.Notes
+	national bool           // it has the national layout
+	chinese  bool           // it has the national layout or a national identifier
+	zone     *time.Location // for times without an offset; nil if that would be a guess
+}
+
+// text returns a child's text, cut to the limit.
+func (r *reader) text(e *xmlfile.Element, name string) string {
+	s := e.Text(name)
+	if len(s) > maxText {
+		r.notes.Add("<%s> was cut to %d KB", name, maxText>>10)
+	}
+	return fusion.Shorten(s, maxText)
+}
+
+// word returns a child's word as the schema spells it, or "".
+func (r *reader) word(e *xmlfile.Element, name string, list []string) string {
+	given := e.Text(name)
+	word := spelled(given, list)
+	switch {
+	case given == "":
+		r.notes.Add("<%s> is missing or empty; it was read as unknown", name)
+	case word == "":
+		r.notes.Add("<%s> %.40q is not defined; it was read as unknown", name, given)
+	case word != given:
+		r.notes.Add("<%s> %.40q was read as %s", name, given, word)
+	}
+	return word
+}
+
+// words returns the defined words of all children with a name, each once.
+func (r *reader) words(e *xmlfile.Element, name string, list []string) []string {
+	var found []string
+	for _, child := range e.All(name) {
+		switch word := spelled(child.Text(), list); {
+		case word == "" && child.Text() != "":
+			r.notes.Add("<%s> %.40q is not defined; it was left out", name, child.Text())
+		case word != "" && !slices.Contains(found, word):
+			found = append(found, word)
+		}
+	}
+	return found
+}
+
+// requiredWord returns a word that must not be guessed.
+func (r *reader) requiredWord(e *xmlfile.Element, name string, list []string) (string, error) {
+	if len(e.All(name)) > 1 {
+		return "", refuse("bad_warning", "the message has more than one <%s>", name)
+	}
+	if spelled(e.Text(name), list) == "" {
+		return "", refuse("bad_warning", "<%s> is %.40q, but must be one of %v", name, e.Text(name), list)
+	}
+	return r.word(e, name, list), nil
+}
+
+var capTime = regexp.MustCompile(`^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[-+]\d\d:\d\d$`)
+
+const timeShown = "2006-01-02 15:04:05 -07:00"
+
+// time reads a time, or returns zero.
+func (r *reader) time(name, given string) time.Time {
+	if given == "" {
+		return time.Time{}
+	}
+	plain := input.Plain(fusion.Shorten(given, maxName))
+	t, ok := warning.ParseTime(plain, r.zone)
+	_, hasOffset := warning.ParseTime(plain, nil)
+	switch {
+	case !ok:
+		r.notes.Add("<%s> %.40q is not a time; it was left out", name, given)
+	case !hasOffset:
+		r.notes.Add("<%s> has no time zone; it was read as %s", name, t.Format(timeShown))
+	case !r.national && !capTime.MatchString(given):
+		r.notes.Add("<%s> %.40q is not in CAP's form; it was read as %s", name, given, t.Format(timeShown))
+	}
+	return t
+}
+
+// checkOrder notes children that the schema wants elsewhere. Their order doesn't matter to us.
+func (r *reader) checkOrder(e *xmlfile.Element, order []string) {
+	last := 0
+	for _, child := range e.Children {
+		at := slices.Index(order, child.Name)
+		if at >= 0 && at < last && !r.national {
+			r.notes.Add("the children of <%s> are out of order", e.Name)
+			return
+		}
+		last = max(last, at)
+	}
+}

@@ -1,0 +1,183 @@
+package capxml
+
+import (
+	"cmp"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/input/xmlfile"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// parts reads the <info> blocks. Blocks that differ only in their language become one part.
+func (r *reader) parts(alert *xmlfile.Element, w warning.Warning) ([]warning.Part, error) {
+	infos := alert.All("info")
+	if len(infos) > maxInfos {
+		return nil, refuse("warning_too_large", "the message has more than %d <info> blocks", maxInfos)
+	}
+	var parts []warning.Part
+	for _, info := range infos {
+		p, err := r.part(alert, info, w)
+		if err != nil {
+			return nil, err
+		}
+		switch i := slices.IndexFunc(parts, func(q warning.Part) bool { return translates(p, q) }); {
+		case p.Texts[0].For(warning.SMS, warning.Speaker, warning.Broadcast) == "":
+			r.notes.Add("an <info> has no text; it was left out")
+		case i >= 0:
+			parts[i].Hazard = cmp.Or(parts[i].Hazard, p.Hazard)
+			parts[i].Texts = append(parts[i].Texts, p.Texts...)
+		default:
+			parts = append(parts, p)
+		}
+	}
+	return parts, nil
+}
+
+// translates reports whether p says the same as q, in a language that q lacks.
+func translates(p, q warning.Part) bool {
+	return p.Colour == q.Colour && p.AllClear == q.AllClear && p.Urgency == q.Urgency && p.Certainty == q.Certainty &&
+		(p.Hazard == q.Hazard || p.Hazard == "" || q.Hazard == "") && p.Period.Equal(q.Period) &&
+		slices.Equal(p.Categories, q.Categories) && slices.Equal(p.Responses, q.Responses) &&
+		!slices.ContainsFunc(q.Texts, func(t warning.Text) bool { return strings.EqualFold(t.Language, p.Texts[0].Language) }) &&
+		reflect.DeepEqual(p.Area, q.Area)
+}
+
+func (r *reader) part(alert, info *xmlfile.Element, w warning.Warning) (p warning.Part, err error) {
+	r.checkOrder(info, infoOrder)
+	p = warning.Part{
+		Hazard:     r.hazard(info),
+		Colour:     r.colour(info),
+		Period:     r.period(info, w),
+		Urgency:    cmp.Or(r.word(info, "urgency", urgencies), "Unknown"),
+		Certainty:  r.certainty(info),
+		Categories: r.words(info, "category", categories),
+		Responses:  r.words(info, "responseType", responses),
+	}
+	if i := slices.Index(p.Responses, allClear); i >= 0 {
+		p.AllClear, p.Responses = true, slices.Delete(p.Responses, i, i+1)
+	}
+	text := r.texts(alert, info, p.Hazard)
+	if p.Area, text.Places, err = r.area(info); err != nil {
+		return p, err
+	}
+	if len(p.Area) == 0 && w.Kind != warning.Cancel {
+		r.notes.Add("there is no area; a person must decide whom the warning concerns")
+	}
+	p.Texts = []warning.Text{text}
+	return p, nil
+}
+
+func (r *reader) hazard(info *xmlfile.Element) warning.Hazard {
+	if r.national {
+		hazard, ok := warning.ParseHazard(input.Compact(info.Text("eventType")))
+		if !ok {
+			r.notes.Add("<eventType> %.40q is not a national event code such as 11B03; it was left out", info.Text("eventType"))
+		}
+		return hazard
+	}
+	for _, code := range info.All("eventCode") {
+		// Five digits alone may as well be a code of a foreign list.
+		hazard, ok := warning.ParseHazard(input.Compact(code.Text("value")))
+		if ok && (r.chinese || hazard.Name() != "" || code.Text("valueName") == hazardSystem) {
+			return hazard
+		}
+	}
+	return warning.HazardNamed(r.text(info, "event"))
+}
+
+func (r *reader) colour(info *xmlfile.Element) warning.Colour {
+	word := r.word(info, "severity", slices.Concat(severities, colours))
+	return warning.Colour(max(0, slices.Index(severities, word), slices.Index(colours, word)))
+}
+
+func (r *reader) certainty(info *xmlfile.Element) string {
+	if spelled(info.Text("certainty"), []string{"VeryLikely"}) != "" { // of CAP 1.0 and the national layout
+		return "Likely"
+	}
+	return cmp.Or(r.word(info, "certainty", certainties), "Unknown")
+}
+
+func (r *reader) period(info *xmlfile.Element, w warning.Warning) warning.Period {
+	p := warning.Period{
+		Effective: r.time("effective", info.Text("effective")),
+		Onset:     r.time("onset", info.Text("onset")),
+		Expires:   r.time("expires", info.Text("expires")),
+	}
+	if p.Effective.IsZero() {
+		p.Effective = w.ID.Sent
+	}
+	for _, parameter := range info.All("parameter") {
+		if parameter.Text("valueName") == eventEnding {
+			p.EventEnds = r.time(eventEnding, parameter.Text("value"))
+		}
+	}
+	switch {
+	case w.Kind == warning.Cancel:
+	case p.End().IsZero():
+		r.notes.Add("there is no <expires>; the warning is valid until it is cancelled")
+	case p.Over(w.ID.Sent):
+		r.notes.Add("<expires> is not after the time of sending; the warning was over when it was sent")
+	case p.Over(p.Onset):
+		r.notes.Add("<expires> is not after <onset>; expect an update before the event begins")
+	case p.EventEnds.After(p.Expires):
+		r.notes.Add("the message expires before the event ends; the warning is valid until %s", eventEnding)
+	}
+	return p
+}
+
+func (r *reader) texts(alert, info *xmlfile.Element, hazard warning.Hazard) warning.Text {
+	t := warning.Text{
+		Language:    r.language(info),
+		Event:       cmp.Or(r.text(info, "event"), hazard.Name()),
+		Issuer:      r.text(info, "senderName"),
+		Headline:    r.text(info, "headline"),
+		Description: r.text(info, "description"),
+		Instruction: r.text(info, "instruction"),
+		Web:         r.text(info, "web"),
+	}
+	for _, parameter := range info.All("parameter") {
+		if means, ok := strings.CutPrefix(parameter.Text("valueName"), wordingPrefix); ok {
+			addWording(&t, means, r.text(parameter, "value"))
+		}
+	}
+	if r.national {
+		t.Issuer = cmp.Or(r.text(alert, "sender"), t.Issuer) // <senderName> is the person who signed
+	}
+	if r.national && info == alert.Child("info") { // the wordings have no language or area of their own
+		for _, method := range alert.Child("code").All("method") {
+			addWording(&t, method.Text("methodName"), r.text(method, "message"))
+		}
+	}
+	return t
+}
+
+const maxWordings = 16
+
+func addWording(t *warning.Text, means, text string) {
+	if text != "" && len(t.Wordings) < maxWordings {
+		means = strings.ToUpper(input.Compact(fusion.Shorten(means, maxName)))
+		t.Wordings = append(t.Wordings, warning.Wording{Means: warning.Means(means), Text: text})
+	}
+}
+
+var languageTag = regexp.MustCompile(`^[a-zA-Z]{1,8}(-[a-zA-Z0-9]{1,8}){0,7}$`)
+
+func (r *reader) language(info *xmlfile.Element) string {
+	given, usual := info.Text("language"), "en-US"
+	if r.national {
+		usual = "zh-CN"
+	}
+	tag := strings.ReplaceAll(input.Compact(given), "_", "-")
+	if !languageTag.MatchString(tag) {
+		tag = usual
+	}
+	if given != "" && tag != given {
+		r.notes.Add("<language> %.40q was read as %s", given, tag)
+	}
+	return tag
+}

@@ -1,0 +1,130 @@
+package delivery
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// Kind is a kind of Entry.
+type Kind string
+
+// The kinds of entries.
+const (
+	Message Kind = "message"
+	File    Kind = "file"
+	Burst   Kind = "burst"
+)
+
+// Entry is something that a server has acknowledged.
+type Entry struct {
+	Kind Kind          `json:"kind"`
+	ID   string        `json:"id"`  // request ID, or hash of the file, or burst ID
+	Sum  string        `json:"sum"` // text of the message, or hash of the file or recording; a recording's may be unknown
+	To   fusion.Number `json:"to"`
+}
+
+// Ledger records what was acknowledged. It is safe for concurrent use.
+type Ledger struct {
+	Repeats atomic.Int64 // requests that were repeated
+
+	mu      sync.Mutex
+	f       *os.File // nil: only in memory
+	entries []Entry
+	known   map[string]bool
+}
+
+// ErrLedger means that the ledger can't be written. Then the following results would prove nothing.
+var ErrLedger = errors.New("ledger: the file")
+
+// New returns a ledger in memory.
+func New() *Ledger { return &Ledger{known: make(map[string]bool)} }
+
+// Open opens or creates a ledger in a file. It removes an incomplete last line, which nobody has relied on.
+func Open(path string) (*Ledger, error) {
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrLedger, err)
+	}
+	l := New()
+	l.f = f
+	good := int64(0)
+	r := bufio.NewReader(f)
+	for {
+		line, err := r.ReadBytes('\n')
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		var e Entry
+		if err == nil {
+			err = json.Unmarshal(line, &e)
+		}
+		if err != nil {
+			return nil, errors.Join(fmt.Errorf("%w: %w", ErrLedger, err), f.Close())
+		}
+		good += int64(len(line))
+		l.enter(e)
+	}
+	_, seek := f.Seek(good, io.SeekStart)
+	if err := errors.Join(f.Truncate(good), seek); err != nil {
+		return nil, errors.Join(fmt.Errorf("%w: %w", ErrLedger, err), f.Close())
+	}
+	return l, nil
+}
+
+func (l *Ledger) enter(e Entry) {
+	l.entries, l.known[string(e.Kind)+e.ID] = append(l.entries, e), true
+}
+
+// Acknowledged makes an entry, unless there is one already.
+func (l *Ledger) Acknowledged(e Entry) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.known[string(e.Kind)+e.ID] {
+		return nil
+	}
+	if l.f != nil {
+		raw, err := json.Marshal(e)
+		if err == nil {
+			_, err = l.f.Write(append(raw, '\n'))
+		}
+		if err = errors.Join(err, l.f.Sync()); err != nil {
+			return fmt.Errorf("%w: %w", ErrLedger, err)
+		}
+	}
+	l.enter(e)
+	return nil
+}
+
+// Entries returns what has been acknowledged so far, in order.
+func (l *Ledger) Entries() []Entry {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.entries)
+}
+
+// Count returns the number of entries of a kind.
+func (l *Ledger) Count(k Kind) (n int) {
+	for _, e := range l.Entries() {
+		if e.Kind == k {
+			n++
+		}
+	}
+	return n
+}
+
+// Close closes the file.
+func (l *Ledger) Close() error {
+	if l.f == nil {
+		return nil
+	}
+	return l.f.Close()
+}

@@ -1,0 +1,181 @@
+package delivery
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// Place is where somebody writes: the API of a server, for instance site.Node.Admin. It may change when the
+// server is started again.
+type Place = func() *peer.API
+
+const (
+	patience  = 5 * time.Second // for one attempt
+	elsewhere = 2 * time.Second // if another place can be tried
+	retry     = 50 * time.Millisecond
+)
+
+// errWrong marks answers that a server must never give.
+var errWrong = errors.New("ledger: the server is wrong")
+
+// Patiently repeats a request until it is answered, or refused for good.
+func Patiently(ctx context.Context, f func(context.Context) error) error {
+	for {
+		one, cancel := context.WithTimeout(ctx, patience)
+		err := f(one)
+		cancel()
+		if err == nil || ctx.Err() != nil || final(err) {
+			return err
+		}
+		if err := Pause(ctx, retry); err != nil {
+			return err
+		}
+	}
+}
+
+// final reports whether a repetition would fail too. It wouldn't if the server is down, busy or starting.
+func final(err error) bool {
+	var r *peer.Refusal
+	if errors.As(err, &r) {
+		return r.Status < 500 && r.Status != http.StatusUnauthorized && r.Status != http.StatusTooManyRequests && r.Status != http.StatusConflict
+	}
+	return errors.Is(err, errWrong)
+}
+
+// Post sends a message once. A node without a leader accepts it only on its own disk, and the answer has no
+// sequence number.
+func Post(ctx context.Context, a *peer.API, id fusion.ID, m wire.MessageRequest) (got state.Message, err error) {
+	err = a.CallAs(ctx, id, http.MethodPost, "/messages", m, &got)
+	if err == nil && got.ID != id {
+		err = fmt.Errorf("%w: message %s was answered with ID %s", errWrong, id, got.ID)
+	}
+	return got, err
+}
+
+// repeat calls f patiently, with the number of earlier attempts.
+func (l *Ledger) repeat(ctx context.Context, f func(ctx context.Context, turn int) error) error {
+	turn := -1
+	return Patiently(ctx, func(one context.Context) error {
+		if turn++; turn > 0 {
+			l.Repeats.Add(1)
+		}
+		return f(one, turn)
+	})
+}
+
+// Send writes a message until it is acknowledged, and enters it. With several places, it tries one after the
+// other, and a refusal isn't final. A message without a text gets one of its own.
+func (l *Ledger) Send(ctx context.Context, m wire.MessageRequest, places ...Place) (got state.Message, err error) {
+	id := sdk.NewID()
+	if m.Text == "" {
+		m.Text = "演练 drill " + id.String()
+	}
+	err = l.repeat(ctx, func(one context.Context, turn int) error {
+		if len(places) == 1 {
+			got, err = Post(one, places[0](), id, m)
+			return err
+		}
+		one, cancel := context.WithTimeout(one, elsewhere)
+		defer cancel()
+		if got, err = Post(one, places[turn%len(places)](), id, m); err != nil {
+			return errors.New(err.Error()) // the next place may accept what this one refuses
+		}
+		return nil
+	})
+	if err != nil {
+		return got, fmt.Errorf("a message: %w", err)
+	}
+	return got, l.Acknowledged(Entry{Message, id.String(), m.Text, m.To[0]})
+}
+
+// SendFile stores a file, writes a message with it, and enters both.
+func (l *Ledger) SendFile(ctx context.Context, m wire.MessageRequest, name string, content []byte, at Place) (state.Message, error) {
+	var file *state.Attachment
+	err := l.repeat(ctx, func(one context.Context, _ int) (err error) {
+		file, err = upload(one, at(), name, content)
+		return err
+	})
+	if err != nil {
+		return state.Message{}, fmt.Errorf("a file: %w", err)
+	}
+	if err := l.Acknowledged(Entry{File, file.Hash, file.Hash, m.To[0]}); err != nil {
+		return state.Message{}, err
+	}
+	m.Attachments = []state.Attachment{*file}
+	return l.Send(ctx, m, at)
+}
+
+// upload stores a file in two pieces. It continues at the offset that the server reports.
+func upload(ctx context.Context, a *peer.API, name string, content []byte) (*state.Attachment, error) {
+	var u wire.Upload
+	request := map[string]any{"name": name, "type": "application/octet-stream", "size": len(content), "hash": hash(content)}
+	if err := a.Call(ctx, http.MethodPost, "/uploads", request, &u); err != nil {
+		return nil, err
+	}
+	for !u.Done {
+		before := u.Offset
+		if before < 0 || before >= int64(len(content)) {
+			return nil, fmt.Errorf("%w: upload at %d of %d is not done", errWrong, before, len(content))
+		}
+		end := min(int64(len(content)), before+int64(len(content)+1)/2)
+		header := http.Header{"Upload-Offset": {fmt.Sprint(before)}, "Content-Type": {"application/octet-stream"}}
+		raw, err := a.Raw(ctx, http.MethodPatch, "/api/v1/uploads/"+u.ID.String(), header, bytes.NewReader(content[before:end]))
+		if err != nil {
+			return nil, err
+		}
+		if err := json.Unmarshal(raw, &u); err != nil {
+			return nil, fmt.Errorf("ledger: upload: %w", err)
+		}
+		if !u.Done && u.Offset <= before {
+			return nil, fmt.Errorf("%w: upload does not move from %d", errWrong, before)
+		}
+	}
+	if u.File == nil {
+		return nil, fmt.Errorf("%w: upload is done and names no file", errWrong)
+	}
+	return u.File, nil
+}
+
+func hash(content []byte) string {
+	sum := sha256.Sum256(content)
+	return "sha256:" + hex.EncodeToString(sum[:])
+}
+
+// Noise returns the content of a file that can't be compressed.
+func Noise(r *rand.Rand, octets int) []byte {
+	content := make([]byte, octets)
+	for k := range content {
+		content[k] = byte(r.Uint32())
+	}
+	return content
+}
+
+// Filler returns a text of at least this many octets. The tag must be different for each message.
+func Filler(tag string, octets int) string {
+	const sentence = "上游水位持续上涨，请立即组织下游群众沿三号公路向高处转移，并清点人数上报。"
+	return tag + " " + strings.Repeat(sentence, 1+octets/len(sentence))
+}
+
+// Pause waits, or returns early when ctx ends.
+func Pause(ctx context.Context, d time.Duration) error {
+	if !jobs.Pause(ctx, d) {
+		return ctx.Err()
+	}
+	return nil
+}

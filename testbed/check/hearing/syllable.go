@@ -1,0 +1,120 @@
+package hearing
+
+import (
+	"math"
+
+	"github.com/guantong-net/guantong/testbed/check/speech"
+)
+
+// Syllable is a stretch of the reference around one peak of loudness.
+type Syllable struct {
+	From, To float64 // seconds in the reference
+	Level    float64 // dB that it lost in the recording, compared with the other syllables
+	Like     float64 // spectral correlation of the stretch
+	Present  bool
+}
+
+const (
+	syllableDip   = 3.0 // depth in dB that separates two peaks into two syllables
+	syllableFloor = 25  // dB below the loudest; quieter peaks are breath
+	lostLevel     = 12  // in dB; a syllable that lost more than this against the others is missing
+	lostLike      = 0.35
+	near          = 3 // frames by which a jitter buffer may move a syllable from the lag
+)
+
+// Syllables finds the syllables of the reference by their peaks of loudness (after Mermelstein). For each it
+// checks whether the aligned recording has it, by its level against the median of all, and by its spectral
+// shape.
+func Syllables(ref, heard speech.Sound, band Band) []Syllable {
+	a, b := newMelGram(ref, band), newMelGram(heard, band)
+	la, lb := soften(a.loudness()), soften(b.loudness())
+	spans := split(la)
+	gain := medianGain(la, lb, spans)
+	var out []Syllable
+	for _, s := range spans {
+		y := Syllable{From: float64(s[0]) * melHop / melRate, To: float64(s[1]) * melHop / melRate}
+		y.Level = levelLost(la, lb, s, gain)
+		y.Like = likeNear(a, b, s)
+		y.Present = y.Level < lostLevel && y.Like > lostLike
+		out = append(out, y)
+	}
+	return out
+}
+
+// soften averages over 50 ms, so that pitch periods are not syllables.
+func soften(x []float64) []float64 {
+	out := make([]float64, len(x))
+	for i := range x {
+		out[i] = mean(x[max(0, i-2):min(len(x), i+3)])
+	}
+	return out
+}
+
+// split cuts at the lowest level between two peaks that stand out by syllableDip. Each span runs from dip to
+// dip.
+func split(level []float64) [][2]int {
+	top := peak(level)
+	var spans [][2]int
+	start, high, low := 0, math.Inf(-1), math.Inf(1)
+	dip, falling := 0, false
+	for i, v := range level {
+		switch {
+		case !falling && v > high:
+			high = v
+		case !falling && v < high-syllableDip:
+			falling, low, dip = true, v, i
+		case falling && v < low:
+			low, dip = v, i
+		case falling && v > low+syllableDip:
+			if high > top-syllableFloor {
+				spans = append(spans, [2]int{start, dip})
+			}
+			start, high, falling = dip, v, false
+		}
+	}
+	if high > top-syllableFloor {
+		spans = append(spans, [2]int{start, len(level)})
+	}
+	return spans
+}
+
+// loudest returns the frame of the span's peak.
+func loudest(level []float64, s [2]int) int {
+	at := s[0]
+	for i := s[0]; i < s[1]; i++ {
+		if level[i] > level[at] {
+			at = i
+		}
+	}
+	return at
+}
+
+func medianGain(la, lb []float64, spans [][2]int) float64 {
+	var gains []float64
+	for _, s := range spans {
+		if at := loudest(la, s); at < len(lb) {
+			gains = append(gains, lb[at]-la[at])
+		}
+	}
+	return Percentile(gains, 50)
+}
+
+// likeNear compares the spectral shape of a syllable with the best match near its place.
+func likeNear(a, b melGram, s [2]int) float64 {
+	best := math.Inf(-1)
+	for d := -near; d <= near; d++ {
+		from, to := max(s[0], -d), min(s[1], len(a), len(b)-d)
+		if to > from {
+			best = math.Max(best, spectral(a[from:to], b[from+d:to+d]))
+		}
+	}
+	return best
+}
+
+// levelLost compares the peak of a syllable with the best level near it in the recording.
+func levelLost(la, lb []float64, s [2]int, gain float64) float64 {
+	at := loudest(la, s)
+	to := min(at+near+1, len(lb))
+	best := peak(lb[min(max(0, at-near), to):to])
+	return la[at] + gain - best
+}

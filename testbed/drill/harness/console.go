@@ -1,0 +1,375 @@
+package harness
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/sdk/media"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/check/speech"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/load"
+	"github.com/guantong-net/guantong/testbed/rig/site"
+)
+
+// Console is a console by the Go client. It moves to another node when its own dies, and records when it
+// heard which packet.
+type Console struct {
+	Home   *site.Node
+	group  fusion.Talk
+	Roamer *sdk.Roamer
+	line   *media.Line
+	floor  chan talk.Indication
+	moves  chan sdk.Move
+	stop   context.CancelFunc
+	over   chan struct{}
+
+	mu    sync.Mutex
+	story []string       // floor events and moves, for debugging
+	known map[string]int // the talker's packets: payload to index
+	heard []arrival
+	kept  [][]byte // payloads that were heard; nil: not recorded
+}
+
+// arrival is a received packet.
+type arrival struct {
+	n     int // index among the talker's packets; negative: not one of them
+	at    time.Time
+	stamp uint32 // its RTP timestamp
+}
+
+// Packets returns speech of this many seconds as Opus packets, and the index of each by its content.
+func (d *Drill) Packets(seconds float64) (frames [][]byte, known map[string]int, err error) {
+	said, err := speech.Load("dispatcher")
+	if err != nil {
+		return nil, nil, err
+	}
+	said = said.Loop(0.1, seconds).Cut(0, seconds)
+	for i := range said.Samples {
+		// Noise of a room; without it, packets of silence would be identical.
+		said.Samples[i] += (d.Rand.Float64() - 0.5) * 0.01
+	}
+	if frames, err = load.OpusFrames(said); err != nil {
+		return nil, nil, err
+	}
+	known = make(map[string]int)
+	for i, f := range frames {
+		known[string(f)] = i
+	}
+	if len(known) < len(frames) {
+		err = errors.New("some packets of the speech are the same")
+	}
+	return frames, known, err
+}
+
+// OpenConsoleAt opens a console at a node, joins a group, and returns when media is connected. A console
+// connects to the node that answers first, so if that was another one, it is closed and opened again.
+func (d *Drill) OpenConsoleAt(ctx context.Context, n *site.Node, group fusion.Number,
+	a peer.Account) (*Console, error) {
+	for range 10 {
+		c, at, err := openConsole(ctx, d.Life, n, group, a)
+		if err != nil || at == "https://"+n.HTTP {
+			return c, err
+		}
+		c.Close()
+	}
+	return nil, fmt.Errorf("console at %s: other nodes are faster each time", n.ID)
+}
+
+// openConsole opens a console, and returns the address of its node.
+func openConsole(ctx, life context.Context, n *site.Node, group fusion.Number,
+	a peer.Account) (c *Console, at string, err error) {
+	c = &Console{Home: n, group: fusion.GroupTalk(group), floor: make(chan talk.Indication, 256),
+		moves: make(chan sdk.Move, 16), over: make(chan struct{})}
+	trust, err1 := n.Site().Trust()
+	certificate, err2 := media.NewCertificate() // made now, so that a move to another node needs none
+	if err := errors.Join(err1, err2); err != nil {
+		return nil, "", err
+	}
+	if c.line, err = media.NewLine(media.Config{Certificate: certificate, Receive: c.hear}); err != nil {
+		return nil, "", err
+	}
+	client := sdk.New("https://"+n.HTTP, sdk.Options{TLS: trust})
+	if _, err := client.Login(ctx, a.User, a.Password, ""); err != nil {
+		return nil, "", fmt.Errorf("console at %s: %w", n.ID, err)
+	}
+	up := make(chan bool, 16)
+	c.Roamer = client.Roam(sdk.RoamConfig{After: -1,
+		Moved: func(m sdk.Move) {
+			c.note("at %s after %v (%v)", m.Node, m.Took.Round(time.Millisecond), m.Why)
+			Offer(c.moves, m)
+		},
+		Attach: func(ctx context.Context, s *sdk.Session) error { return c.line.Attach(ctx, s.Offer) },
+		Handler: sdk.Handler{Media: func(connected bool) { Offer(up, connected) }, Floor: func(i talk.Indication) {
+			c.note("%s %s %.8s", i.Kind, i.Cause, i.Request.String())
+			Offer(c.floor, i)
+		}},
+	})
+	life, c.stop = context.WithCancel(life)
+	go func() {
+		defer close(c.over)
+		// It ends with life; a console that no node accepts hears nothing, and that is measured.
+		_ = c.Roamer.Run(life)
+	}()
+	if err := c.settle(ctx, client, group, up); err != nil {
+		c.Close()
+		return nil, "", fmt.Errorf("console at %s: %w", n.ID, err)
+	}
+	return c, client.Node(), nil
+}
+
+func (c *Console) note(format string, args ...any) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.story = append(c.story, time.Now().Format("05.000 ")+fmt.Sprintf(format, args...))
+}
+
+// Events returns the console's events, for error reports.
+func (c *Console) Events() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return strings.Join(c.story, "; ")
+}
+
+// Offer sends a value without blocking. Its channels are large enough for all that is read.
+func Offer[T any](ch chan<- T, v T) {
+	select {
+	case ch <- v:
+	default:
+	}
+}
+
+// settle waits until the console has connected, joined its group and got media, and knows all nodes.
+func (c *Console) settle(ctx context.Context, client *sdk.Client, group fusion.Number, up <-chan bool) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	select {
+	case <-c.moves:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if _, err := c.Roamer.Join(ctx, fusion.GroupTalk(group), false); err != nil {
+		return err
+	}
+	for connected := false; !connected; {
+		select {
+		case connected = <-up:
+		case <-ctx.Done():
+			return errors.Join(errors.New("no media"), ctx.Err())
+		}
+	}
+	for len(client.KnownNodes()) < min(3, len(c.Home.Site().Nodes)) {
+		if err := Pause(ctx, 50*time.Millisecond); err != nil {
+			return fmt.Errorf("it knows only %v: %w", client.KnownNodes(), err)
+		}
+	}
+	return nil
+}
+
+func (c *Console) hear(p media.Packet) {
+	now := time.Now()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	n, ok := c.known[string(p.Payload)]
+	if !ok {
+		n = -1
+	}
+	c.heard = append(c.heard, arrival{n, now, p.Time})
+	if c.kept != nil {
+		c.kept = append(c.kept, bytes.Clone(p.Payload))
+	}
+}
+
+// ListenFor starts to record which of a talker's packets arrive.
+func (c *Console) ListenFor(known map[string]int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.known, c.heard, c.kept = known, nil, nil
+}
+
+// Record starts to keep the sound that is heard, from any talker.
+func (c *Console) Record() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.known, c.heard, c.kept = nil, nil, [][]byte{}
+}
+
+// Sound returns the sound that was heard since record, without pauses.
+func (c *Console) Sound() (speech.Sound, error) {
+	c.mu.Lock()
+	kept := c.kept
+	c.mu.Unlock()
+	return DecodeOpus(kept)
+}
+
+// DecodeOpus joins the sound of Opus packets.
+func DecodeOpus(packets [][]byte) (speech.Sound, error) {
+	out := speech.Sound{Rate: codec.PCMRate}
+	ear, err := codec.NewDecoder(codec.Opus)
+	if err != nil {
+		return out, err
+	}
+	var pcm []int16
+	for _, p := range packets {
+		if pcm, err = ear.Decode(pcm[:0], p); err != nil {
+			return out, err
+		}
+		for _, v := range pcm {
+			out.Samples = append(out.Samples, float64(v)/32768)
+		}
+	}
+	return out, nil
+}
+
+// Silence returns the longest gap between packets in this period, less the normal 20 ms.
+func (c *Console) Silence(from, to time.Time) time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	longest, last := time.Duration(0), from
+	for _, a := range c.heard {
+		if a.at.After(from) && a.at.Before(to) {
+			longest, last = max(longest, a.at.Sub(last)), a.at
+		}
+	}
+	return max(longest, to.Sub(last)) - 20*time.Millisecond
+}
+
+// Unheard returns which of the first n packets were not heard.
+func (c *Console) Unheard(n int) (list []int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for k := range n {
+		if !slices.ContainsFunc(c.heard, func(a arrival) bool { return a.n == k }) {
+			list = append(list, k)
+		}
+	}
+	return list
+}
+
+// Missing returns how many of the first n packets were not heard.
+func (c *Console) Missing(n int) int { return len(c.Unheard(n)) }
+
+// Await waits for a floor event of one of these kinds.
+func (c *Console) Await(ctx context.Context, limit time.Duration, want ...talk.Kind) (talk.Indication, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	for {
+		select {
+		case i := <-c.floor:
+			if slices.Contains(want, i.Kind) {
+				return i, nil
+			}
+		case <-ctx.Done():
+			return talk.Indication{}, fmt.Errorf("the floor said none of %v: %w", want, ctx.Err())
+		}
+	}
+}
+
+// Ask requests the floor in the console's group. It returns the first of the wanted answers to this request,
+// and how long that took.
+func (c *Console) Ask(ctx context.Context, p sdk.Press, limit time.Duration,
+	want ...talk.Kind) (in talk.Indication, took time.Duration, err error) {
+	p.Talks, p.Request = []fusion.Talk{c.group}, cmp.Or(p.Request, sdk.NewID())
+	began := time.Now()
+	_, err = c.Roamer.Press(ctx, p)
+	for err == nil && in.Request != p.Request {
+		in, err = c.Await(ctx, limit, want...)
+	}
+	if err != nil {
+		return in, 0, fmt.Errorf("%w; %s", err, c.Events())
+	}
+	return in, time.Since(began), nil
+}
+
+// Speak sends up to n packets at the pace of speech, and repeats the packets if they are fewer. It calls
+// stop, which may be nil, before each one. It returns when each was sent.
+func (c *Console) Speak(packets [][]byte, n int, stop func(k int) bool) (sent []time.Time) {
+	tick := time.NewTicker(FrameTime)
+	defer tick.Stop()
+	for k := 0; k < n && (stop == nil || !stop(k)); k++ {
+		sent = append(sent, time.Now())
+		_ = c.line.Send(packets[k%len(packets)], 960, k == 0) // listeners miss a packet that can't be sent
+		<-tick.C
+	}
+	return sent
+}
+
+func (c *Console) Close() {
+	c.stop()
+	<-c.over
+	_ = c.line.Close() // its node may be gone
+}
+
+// FrameTime is the time between two packets.
+const FrameTime = 20 * time.Millisecond
+
+// Ways returns how long each packet took, in ms.
+func (c *Console) Ways(sent []time.Time) (out []float64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, h := range c.heard {
+		if h.n >= 0 && h.n < len(sent) {
+			out = append(out, h.at.Sub(sent[h.n]).Seconds()*1000)
+		}
+	}
+	return out
+}
+
+func (c *Console) Count() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.heard)
+}
+
+// First returns how long after a moment the first packet was heard.
+func (c *Console) First(from time.Time) (time.Duration, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, h := range c.heard {
+		if h.at.After(from) {
+			return h.at.Sub(from), true
+		}
+	}
+	return 0, false
+}
+
+// Lateness returns by how much each packet was slower than the fastest one. Each delay counts from the
+// packet's sending, so that a talker with a busy processor isn't blamed on the link. Packets are matched by
+// their timestamps, since they may be transcoded on their way. Missing counts packets that were not heard.
+func (c *Console) Lateness(sent []time.Time) (out []float64, missing int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	first := uint32(0) // timestamp of the first packet that was sent
+	for i, h := range c.heard {
+		if i == 0 || h.n >= 0 {
+			first = h.stamp - uint32(max(h.n, 0))*960
+		}
+		if h.n >= 0 {
+			break
+		}
+	}
+	came := make(map[int]bool)
+	for _, h := range c.heard {
+		if k := int(int32(h.stamp-first)) / 960; k >= 0 && k < len(sent) {
+			came[k] = true
+			out = append(out, h.at.Sub(sent[k]).Seconds()*1000)
+		}
+	}
+	if len(out) > 0 {
+		least := slices.Min(out)
+		for i := range out {
+			out[i] -= least
+		}
+	}
+	return out, len(sent) - len(came)
+}

@@ -1,0 +1,181 @@
+package night
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/site"
+)
+
+// role says what device a person has, and how the person behaves. It is the end of the person's name.
+type role string
+
+const (
+	dispatcher role = "值班员"  // at a console, in no group
+	clerk      role = "文书"   // at a console; confirms everything
+	warden     role = "网格员"  // phone page; confirms everything
+	driver     role = "司机"   // phone page that often has no network
+	shepherd   role = "护林员"  // phone page; never confirms, and is taken out of groups
+	student    role = "信息员"  // phone page; may be deleted
+	sleeper    role = "巡查员"  // has a mobile, and an enrolled phone whose page stays closed
+	volunteer  role = "志愿者"  // the phone page in Chromium
+	office     role = "村部"   // extension; answers and presses 1
+	head       role = "责任人"  // extension that nobody answers
+	keeper     role = "水库"   // extension that stays in the talk group
+	deputy     role = "替补"   // the head's deputy, on the same lists; has only a mobile, and replies 1
+	villager   role = "村民"   // has only a mobile; replies with words
+	owner      role = "户主"   // the villager's second entry in the book, with the same mobile
+	guest      role = "路人"   // phone page, enrolled with a team's code that somebody has forwarded
+	farmer     role = "农户"   // has only a mobile, which is switched off
+	fisher     role = "渔民"   // has only a mobile, for which the operator refuses every text
+	stranger   role = "游客"   // has only a mobile, and isn't in the address book
+	radios     role = "集群电台" // the radios of a DMR repeater
+)
+
+func (r role) hasMobile() bool {
+	return slices.Contains([]role{sleeper, deputy, villager, farmer, fisher, stranger}, r)
+}
+
+func (r role) hasExtension() bool { return r == office || r == head || r == keeper }
+
+func (r role) hasConsole() bool { return r == dispatcher || r == clerk }
+
+func (r role) hasPhone() bool {
+	return slices.Contains([]role{warden, driver, shepherd, student, sleeper, volunteer, guest}, r)
+}
+
+// duty returns the duty of those who must confirm warnings.
+func (r role) duty() string {
+	return map[role]string{warden: "网格长", office: "村主任", head: "防汛责任人", deputy: "副职"}[r]
+}
+
+// person is somebody in a site's address book.
+type person struct {
+	name    string
+	role    role
+	place   *place
+	unit    fusion.Number
+	mobile  string
+	account peer.Account
+	deleted bool
+	meantBy []string // tags
+
+	client    *sdk.Client // of a console or a phone page
+	network   gate        // of the client
+	telephone *telephone
+	enrolment wire.PhoneReply // of a guest's phone
+
+	calling   sync.Mutex             // held during a call for help
+	call      atomic.Pointer[string] // its tag
+	alertOpen atomic.Bool            // a dispatcher is dealing with it
+}
+
+func (p *person) party() Party { return Party{p.name, p.place.name} }
+
+func (p *person) user() string { return "p" + p.unit.String() }
+
+// group is a talk group as the script has left it.
+type group struct {
+	number  fusion.Number
+	name    string
+	members []*person
+	sent    []string // tags
+}
+
+// place is a site with its people.
+type place struct {
+	number     fusion.Site
+	name, code string
+	parent     *place
+	earlier    bool // it runs the last release, so its people only receive
+	hasPlan    bool
+	invitation fusion.ID // of the team that the guest has joined
+	people     []*person
+	everybody  *group
+	patrol     *group // its members can all be reached, so that there is something green to check
+
+	site         *site.Site
+	founders     []*site.Node              // its nodes at the start; site.Nodes grows in the script's goroutine
+	node         *site.Node                // the one that the devices use; it never dies
+	callback     atomic.Pointer[site.Node] // the one that takes replies by SMS
+	cuts, shapes holds                     // of the link to its parent
+	endOutage    func()                    // of that link
+	shiftChanges holds
+}
+
+func (s *place) party() Party { return Party{s.name, s.name} }
+
+func (s *place) who(r role) *person {
+	return s.people[slices.IndexFunc(s.people, func(p *person) bool { return p.role == r })]
+}
+
+// present returns the people who weren't deleted, without the dispatcher. With roles it returns only those.
+func (s *place) present(roles ...role) []*person {
+	return slices.DeleteFunc(slices.Clone(s.people), func(p *person) bool {
+		return p.deleted || p.role == dispatcher || len(roles) > 0 && !slices.Contains(roles, p.role)
+	})
+}
+
+// withMobile returns the entries of the book that have a mobile number.
+func (n *night) withMobile(number string) []*person {
+	return slices.DeleteFunc(slices.Clone(n.people), func(p *person) bool { return p.mobile != number })
+}
+
+// personOf returns nil for a unit that isn't in the cast.
+func (n *night) personOf(unit fusion.Number) *person {
+	if i := slices.IndexFunc(n.people, func(p *person) bool { return p.unit == unit }); i >= 0 {
+		return n.people[i]
+	}
+	return nil
+}
+
+func (n *night) city() *place     { return n.places[0] }
+func (n *night) county() *place   { return n.places[1] }
+func (n *night) township() *place { return n.places[2] }
+
+// stage is the site whose pages are open in Chromium.
+func (n *night) stage() *place { return n.places[n.Seed%3] }
+
+// acting returns the sites that run the program under test.
+func (n *night) acting() []*place {
+	return slices.DeleteFunc(slices.Clone(n.places), func(s *place) bool { return s.earlier })
+}
+
+// castPeople makes the sites, people and groups. No name is part of another one, so pages can be searched for them.
+func (n *night) castPeople() {
+	city := &place{number: 1, name: "丽水市", code: "331100"}
+	county := &place{number: 2, name: "松阳县", code: "331124", parent: city}
+	n.places = []*place{city, county,
+		{number: 3, name: "古市镇", code: "331124101", parent: county},
+		{number: 4, name: "象溪镇", code: "331124102", parent: county, earlier: n.From != ""},
+	}
+	n.shared = &group{number: fusion.NewNumber(county.number, 20), name: "联动组"}
+	for _, s := range n.places {
+		roles := []role{dispatcher, clerk, warden, driver, shepherd, student, sleeper, office, head, keeper, deputy,
+			villager, farmer, fisher, stranger, owner, guest}
+		if s == n.stage() {
+			roles = append(roles, volunteer)
+		}
+		if s == n.township() {
+			roles = append(roles, radios)
+		}
+		for i, r := range roles {
+			p := &person{name: string([]rune(s.name)[:2]) + string(r), role: r, place: s, deleted: r == stranger}
+			if p.unit = fusion.NewNumber(s.number, uint16(2000+i)); r.hasMobile() {
+				p.mobile = fmt.Sprintf("139%08d", p.unit)
+			}
+			s.people, n.people = append(s.people, p), append(n.people, p)
+		}
+		s.who(owner).mobile = s.who(villager).mobile
+		s.everybody = &group{number: fusion.NewNumber(s.number, 11), name: "防汛组", members: s.present()}
+		s.patrol = &group{number: fusion.NewNumber(s.number, 12), name: "巡查组"}
+		s.patrol.members = s.present(clerk, warden, driver, student, volunteer, guest)
+		n.shared.members = append(n.shared.members, s.present(clerk, warden, driver, farmer)...)
+	}
+}

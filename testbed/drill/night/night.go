@@ -1,0 +1,155 @@
+package night
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/federation"
+)
+
+// MaxActions is the most actions of a night. Each needs a pitch of its own on the telephones.
+const MaxActions = 150
+
+// Config configures a night.
+type Config struct {
+	Binary  string // the servers' program
+	From    string // an earlier release's program for one township; empty: none
+	Dir     string // for everything that the night writes
+	Seed    uint64
+	Actions int // about so many, and each kind at least once; at most MaxActions
+	// Short leaves out the events that take long, and ends as soon as everybody is reached or named.
+	Short bool
+	Say   func(format string, args ...any) // tells of the progress; it is called from many goroutines
+}
+
+// night is one run. Only the script's goroutine uses chance, and changes the cast and its groups.
+type night struct {
+	Config
+	recorder
+	chance *rand.Rand
+	serial int // of the latest tag
+
+	sites    *federation.Federation
+	places   []*place
+	people   []*person
+	shared   *group // the county's group, which all sites share
+	operator *operator
+	radio    *radioNet
+	console  *consolePage
+	phone    *phonePage
+
+	life     context.Context // ends with the night, or with its first failure
+	fail     context.CancelCauseFunc
+	devices  sync.WaitGroup // goroutines that run until the end
+	pending  sync.WaitGroup // goroutines that the end waits for
+	cleanups []func()
+}
+
+// Run plays a night and judges it. An error means that the drill itself couldn't go on.
+func Run(ctx context.Context, c Config) (Verdict, error) {
+	if c.Actions > MaxActions {
+		return Verdict{}, fmt.Errorf("night: at most %d actions, not %d", MaxActions, c.Actions)
+	}
+	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
+		return Verdict{}, fmt.Errorf("night: %w", err)
+	}
+	n := &night{Config: c, recorder: recorder{seen: make(witnesses)}, chance: rand.New(rand.NewPCG(c.Seed, 27))}
+	n.life, n.fail = context.WithCancelCause(ctx)
+	n.castPeople()
+	for _, step := range []func() error{n.startSites, n.setClock, n.enterPeople, n.connectDevices, n.openPages, n.play} {
+		if n.life.Err() == nil {
+			n.check(step())
+		}
+	}
+	n.pending.Wait()
+	n.awaitWitnesses()
+	err := context.Cause(n.life)
+	if err != nil {
+		n.Say("the night breaks off: %v", err)
+	}
+	n.close()
+	if err != nil {
+		return Verdict{}, fmt.Errorf("night: %w", err)
+	}
+	return Judge(n.log), nil
+}
+
+// awaitWitnesses gives passive witnesses their time to bear out the last claims.
+func (n *night) awaitWitnesses() {
+	n.await(witnessLag, func() (clean bool) {
+		n.write(func(l *Log) { clean = len(Judge(*l).Findings) == 0 })
+		return clean
+	})
+}
+
+func (n *night) close() {
+	n.keepLogs()
+	n.fail(nil)
+	for _, f := range slices.Backward(n.cleanups) {
+		f()
+	}
+	n.devices.Wait()
+	if n.sites != nil {
+		_ = n.sites.Close() // the verdict doesn't depend on it
+	}
+}
+
+func (n *night) atEnd(f func()) { n.cleanups = append(n.cleanups, f) }
+
+// check ends the night if there is an error.
+func (n *night) check(err error) {
+	if err != nil {
+		n.fail(err)
+	}
+}
+
+// meanwhile does something beside the script. The night lasts until it is done.
+func (n *night) meanwhile(f func() error) { n.pending.Go(func() { n.check(f()) }) }
+
+// pause waits, and reports whether the night goes on.
+func (n *night) pause(d time.Duration) bool { return jobs.Pause(n.life, d) }
+
+// await reports whether a condition comes true within a limit.
+func (n *night) await(limit time.Duration, is func() bool) bool {
+	for end := time.Now().Add(limit); !is(); {
+		if time.Now().After(end) || !n.pause(250*time.Millisecond) {
+			return false
+		}
+	}
+	return true
+}
+
+// insist repeats a request for up to a minute while the server can't be reached or asks for patience.
+func (n *night) insist(request func() error) (err error) {
+	n.await(minute, func() bool {
+		err = request()
+		return err == nil || isRefusal(err)
+	})
+	return err
+}
+
+// isRefusal reports whether the server has answered, and would answer the same again.
+func isRefusal(err error) bool {
+	if r, is := errors.AsType[*peer.Refusal](err); is {
+		return r.Status < http.StatusInternalServerError && r.Status != http.StatusTooManyRequests
+	}
+	callers := []fusion.Fault{fusion.BadRequest, fusion.NotAllowed, fusion.NotFound, fusion.Conflict}
+	return slices.Contains(callers, fusion.FaultOf(err))
+}
+
+func pick[T any](n *night, from []T) T { return from[n.chance.IntN(len(from))] }
+
+// seconds returns a random time in a range.
+func (n *night) seconds(least, most int) time.Duration {
+	return time.Duration(least+n.chance.IntN(most-least+1)) * time.Second
+}

@@ -1,0 +1,129 @@
+package night
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/fake/outside"
+	"github.com/guantong-net/guantong/testbed/rig/federation"
+)
+
+// setUpLimit bounds each part of the preparations.
+const setUpLimit = 3 * time.Minute
+
+// callRules are the default rules for calls, with seconds instead of minutes.
+const callRules = `warnings:
+  page_wait: 5s
+  lines: 32
+  ring: 3s
+  rules:
+    - {name: 责任人, colours: [red, orange], duties: ["*"], confirm: true,
+       unread: 3s, read: 8s, again: 10s, rounds: 2, overdue: 40s}
+    - {name: 未送达, colours: [red, orange], unread: 6s, again: 10s, rounds: 1}
+  lists: {unread: 0s, read: 0s, again: 10s, rounds: 2, overdue: 40s}
+`
+
+// startSites starts the servers. Each site is enrolled with its parent and its children only.
+func (n *night) startSites() error {
+	ctx, cancel := context.WithTimeout(n.life, setUpLimit)
+	defer cancel()
+	c, err := n.federationConfig()
+	if err != nil {
+		return err
+	}
+	if n.sites, err = federation.Start(ctx, n.life, c); err != nil {
+		return err
+	}
+	for _, s := range n.places {
+		s.site = n.sites.Sites[s.number]
+		s.founders = slices.Clone(s.site.Nodes)
+		s.node = s.founders[len(s.founders)/2]
+		s.callback.Store(s.node)
+	}
+	return n.county().site.Await(ctx, "its links", func() bool {
+		list, _ := federation.States(ctx, n.county().node) // an error gives an empty list
+		list = slices.DeleteFunc(list, func(s wire.SiteState) bool { return s.State != "reachable" })
+		return len(list) == len(c.Ties)
+	})
+}
+
+func (n *night) federationConfig() (c federation.Config, err error) {
+	token, err := outside.TokenFile(n.Dir)
+	if err != nil {
+		return c, err
+	}
+	voice, err := n.speechProgram()
+	if err != nil {
+		return c, err
+	}
+	repeater, err := n.prepareRadios()
+	if err != nil {
+		return c, err
+	}
+	n.startOperator()
+	more := fmt.Sprintf("%swarnings_out:\n  speech: %s\n  sms_gateways: [%s]\n",
+		callRules, voice, n.operator.Settings(smsGateway, token))
+	c = federation.Config{Binary: n.Binary, Dir: n.Dir, Seed: n.Seed, OnlyNeighbours: true}
+	for _, s := range n.places {
+		p := federation.Place{Number: s.number, Name: s.name, Code: s.code, Nodes: 1, More: more}
+		switch {
+		case s.earlier:
+			p.Binary = n.From
+		case s == n.township():
+			p.First, p.Disk = repeater, n.hasDisk()
+		case s == n.county() && !n.Short:
+			p.Nodes = 3
+		}
+		if s.parent != nil {
+			p.Under = s.parent.number
+			c.Ties = append(c.Ties, n.tieAbove(s))
+		}
+		c.Places = append(c.Places, p)
+	}
+	return c, nil
+}
+
+// tieAbove returns a site's link to its parent. The county dials, since a link leads to one node, which may die.
+func (n *night) tieAbove(s *place) federation.Tie {
+	far := s
+	if s == n.county() {
+		far = s.parent
+	}
+	return federation.Tie{Name: s.name, From: n.county().number, To: far.number, Bearer: "internet"}
+}
+
+func (n *night) placeOf(number fusion.Site) *place {
+	if i := slices.IndexFunc(n.places, func(s *place) bool { return s.number == number }); i >= 0 {
+		return n.places[i]
+	}
+	return nil
+}
+
+// below returns a site and all sites under it.
+func (n *night) below(top *place) []*place {
+	return slices.DeleteFunc(slices.Clone(n.places), func(s *place) bool {
+		for s != nil && s != top {
+			s = s.parent
+		}
+		return s == nil
+	})
+}
+
+// keepLogs saves the servers' output in the night's folder.
+func (n *night) keepLogs() {
+	if n.sites == nil {
+		return
+	}
+	for number, s := range n.sites.Sites {
+		for _, node := range s.Nodes {
+			name := filepath.Join(n.Dir, fmt.Sprintf("site-%d-%s.log", number, node.ID))
+			_ = os.WriteFile(name, []byte(node.Earlier()+node.Log().String()), 0o600) // only a help for debugging
+		}
+	}
+}

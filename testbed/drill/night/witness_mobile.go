@@ -1,0 +1,123 @@
+package night
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/testbed/fake/outside"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/site"
+)
+
+const (
+	smsGateway = "短信平台"
+	textTakes  = 300 * time.Millisecond // until its delivery report
+	lateTakes  = 20 * time.Second       // the same, while the operator is late
+	replyTakes = 500 * time.Millisecond // from the report to a reply
+)
+
+// operator is the mobile network, and the witness at each mobile.
+type operator struct {
+	*outside.SMSGateway
+	night *night
+	// Each of these faults holds while it is above 0.
+	refuses, late, repeats, silent atomic.Int32
+
+	mu      sync.Mutex
+	inboxes map[*person][]string
+	clients map[*site.Node]*http.Client
+}
+
+func (n *night) startOperator() {
+	n.operator = &operator{night: n, inboxes: map[*person][]string{}, clients: map[*site.Node]*http.Client{}}
+	n.operator.SMSGateway = outside.NewSMSGateway(n.operator.carry)
+	n.atEnd(n.operator.Close)
+}
+
+// carry takes a text from a server, and returns the code of the answer.
+func (o *operator) carry(t outside.Text) string {
+	n := o.night
+	entries := n.withMobile(t.To)
+	if len(entries) == 0 || entries[0].role == fisher || o.refuses.Load() > 0 {
+		return "refused"
+	}
+	p, arrives := entries[0], entries[0].role != farmer
+	if arrives {
+		for _, entry := range entries {
+			n.witness(entry.name, Received, tagsIn(t.Text)...)
+		}
+		o.mu.Lock()
+		o.inboxes[p] = append(o.inboxes[p], t.Text)
+		o.mu.Unlock()
+	}
+	n.devices.Go(func() {
+		o.report(p, t, arrives)
+		if p.role == deputy && !p.place.earlier && n.pause(replyTakes) {
+			n.check(o.reply(p, "1", true))
+		}
+	})
+	return "ok"
+}
+
+// report tells the site whether a text has arrived.
+func (o *operator) report(p *person, t outside.Text, arrived bool) {
+	if o.silent.Load() > 0 {
+		return
+	}
+	takes := textTakes
+	if o.late.Load() > 0 {
+		takes = lateTakes
+	}
+	o.night.pause(takes)
+	for _, node := range slices.Repeat(p.place.founders, o.copies()) {
+		_ = o.callback(node).Report(o.night.life, t, arrived) // only the sending node takes it, and one may be dead
+	}
+}
+
+// copies returns how often the operator sends each report and reply.
+func (o *operator) copies() int { return 1 + min(int(o.repeats.Load()), 1) }
+
+// reply sends a person's text to the site. A confirmation names nothing, so it counts for all that the person has read.
+func (o *operator) reply(p *person, text string, confirms bool) error {
+	callback := o.callback(p.place.callback.Load())
+	send := callback.Reply
+	if p.role == stranger { // a visitor's text comes by an older gateway
+		send = callback.ReplyInGBK
+	}
+	for range o.copies() {
+		if confirms {
+			o.confirm(p)
+		}
+		if err := o.night.insist(func() error { return send(o.night.life, p.mobile, text) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (o *operator) confirm(p *person) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	absent := p.place.who(head).name
+	for _, text := range o.inboxes[p] {
+		for _, entry := range o.night.withMobile(p.mobile) {
+			o.night.notice(entry.name, Confirmed, tagsIn(text)...)
+		}
+		if p.role == deputy && strings.Contains(text, absent) {
+			o.night.notice(absent, StoodIn, tagsIn(text)...)
+		}
+	}
+}
+
+func (o *operator) callback(node *site.Node) outside.Callback {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.clients[node] == nil {
+		o.clients[node] = &http.Client{Transport: &http.Transport{TLSClientConfig: peer.Pinned(node.Trust)}}
+	}
+	return outside.Callback{Client: o.clients[node], URL: "https://" + node.HTTP + "/gateways/" + smsGateway}
+}

@@ -1,0 +1,116 @@
+package night
+
+import (
+	"context"
+	"math"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/fake/telephones"
+	"github.com/guantong-net/guantong/testbed/rig/load"
+)
+
+// framesToKnow is how many frames of 20 ms a listener needs to recognise a tone.
+const framesToKnow = 6
+
+// telephone is the witness at an extension. It knows what was said by the pitch.
+type telephone struct {
+	*telephones.Phone
+	night  *night
+	person *person
+
+	mu       sync.Mutex
+	incoming *telephones.Call // the latest
+	frames   map[int]int      // heard in that call, by the tag's serial number
+	inGroup  *telephones.Call
+	orders   []string // tags of orders whose signal is yet to be heard
+}
+
+func (n *night) connectTelephone(p *person) error {
+	server, err := netip.ParseAddrPort(p.place.node.SIP)
+	if err != nil {
+		return err
+	}
+	t := &telephone{night: n, person: p, frames: make(map[int]int)}
+	c := telephones.Config{Server: server, Local: load.Address(int(p.unit.Local())), Hear: t.hear}
+	c.Name, c.Agent, c.Codecs = p.name, "night/1", []codec.ID{codec.PCMA}
+	c.User, c.Password, c.Rings = p.account.User, p.account.Password, 200*time.Millisecond
+	if p.role == head {
+		c.Rings = telephones.Never
+	}
+	if t.Phone, err = telephones.New(c); err != nil {
+		return err
+	}
+	p.telephone = t
+	n.devices.Go(t.serve)
+	if err = n.insist(func() error { return t.Register(n.life) }); err != nil || p.role != keeper {
+		return err
+	}
+	call, err := t.Dial(n.life, p.place.everybody.number.String())
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.inGroup = call
+	return err
+}
+
+// serve takes calls until the night ends.
+func (t *telephone) serve() {
+	defer t.Close()
+	for {
+		select {
+		case call := <-t.Came:
+			t.mu.Lock()
+			t.incoming, t.frames = call, make(map[int]int)
+			t.mu.Unlock()
+		case <-t.night.life.Done():
+			return
+		}
+	}
+}
+
+func (t *telephone) hear(pcm []int16) {
+	hz := pitchIn(pcm)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if serial := serialOf(hz); serial != 0 {
+		if t.frames[serial]++; t.frames[serial] == framesToKnow {
+			t.confirm(t.incoming, "1", tagOf(serial))
+		}
+	}
+	if math.Abs(hz-signalPitch) < pitchStep && len(t.orders) > 0 {
+		t.confirm(t.inGroup, "*#", t.orders...)
+		t.orders = nil
+	}
+}
+
+// confirm notes what was heard, and presses keys after a moment.
+func (t *telephone) confirm(call *telephones.Call, keys string, tags ...string) {
+	n := t.night
+	n.notice(t.person.name, Received, tags...)
+	n.notice(t.person.name, Confirmed, tags...)
+	n.devices.Go(func() {
+		for _, key := range []byte(keys) {
+			if call != nil && n.pause(time.Second) {
+				_ = call.Press(n.life, key) // a call that has ended only makes the claims less green
+			}
+		}
+	})
+}
+
+// expectOrder tells the witness which order the next signal belongs to, since all signals sound alike.
+func (t *telephone) expectOrder(tag string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.orders = append(t.orders, tag)
+}
+
+// callFor dials a number, and waits in the background until the dispatcher hangs up or the minute is over.
+func (t *telephone) callFor(number string) {
+	t.night.devices.Go(func() {
+		ctx, cancel := context.WithTimeout(t.night.life, minute)
+		defer cancel()
+		_, _ = t.Dial(ctx, number) // the witness at the desk tells whether it rang there
+	})
+}

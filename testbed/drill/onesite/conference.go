@@ -1,0 +1,442 @@
+package onesite
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/federation"
+)
+
+// delegate is a participant at a console, by the Go client.
+type delegate struct {
+	name string
+	n    int
+	unit fusion.Number
+	api  *peer.API
+	desk *federation.Desk
+	ear  *harness.Crowd
+}
+
+// oneSiteConference is a conference at one site, with its participants.
+type oneSiteConference struct {
+	d      *harness.Drill
+	server *peer.Server
+	admin  *peer.API
+	people []*delegate // chief, deputy, officer
+	phones []*harness.Beeper
+	conf   state.Conference
+	spoken [8]float64 // ms of speech that the others should have heard, by participant
+}
+
+// RunConference holds a conference at one site, with the Go client and telephones, then one of two sites with
+// real consoles.
+func RunConference(d *harness.Drill, fs *flag.FlagSet) harness.Run {
+	sites := fs.Int("sites", 0, "1: only what one site needs; 2: only what takes two; 0: both")
+	return func(ctx context.Context) error {
+		if *sites != 2 {
+			if err := atOneSite(ctx, d); err != nil {
+				return err
+			}
+		}
+		if *sites != 1 {
+			return acrossSites(ctx, d)
+		}
+		return nil
+	}
+}
+
+func atOneSite(ctx context.Context, d *harness.Drill) error {
+	m := &oneSiteConference{d: d}
+	defer d.Part()()
+	return harness.InTurn(ctx, m.gather, m.open, m.everybodyIsHeard, m.severalAtOnce, m.mutes, m.removes, m.nextChair,
+		m.ends)
+}
+
+func (m *oneSiteConference) gather(ctx context.Context) (err error) {
+	if m.server, m.admin, err = m.d.StartServer(ctx, peer.ServerConfig{}); err != nil {
+		return err
+	}
+	roles := []fusion.Role{fusion.Commander, fusion.Dispatcher, fusion.UnitRole}
+	for i, name := range []string{"chief", "deputy", "officer"} {
+		p, err := m.newDelegate(ctx, name, i, harness.Local(uint16(101+i)), roles[i])
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		m.people = append(m.people, p)
+	}
+	for i, name := range []string{"brigade", "pilot"} {
+		p, err := m.d.NewBeeper(ctx, m.server, name, 3+i, harness.Local(uint16(801+i)), m.server.Phones[i])
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		m.phones = append(m.phones, p)
+	}
+	return nil
+}
+
+// newDelegate adds a user and opens its console.
+func (m *oneSiteConference) newDelegate(ctx context.Context, name string, n int, unit fusion.Number, role fusion.Role) (*delegate, error) {
+	a, err := harness.AddUser(ctx, m.server, m.admin, name, unit, role)
+	if err != nil {
+		return nil, err
+	}
+	p := &delegate{name: name, n: n, unit: unit, ear: &harness.Crowd{}}
+	if p.desk, err = harness.OpenDesk(ctx, m.server, a, harness.DecodeFor(p.ear.Take), sdk.Handler{}); err != nil {
+		return nil, err
+	}
+	m.d.AtEnd(p.desk.Close)
+	p.api = m.server.API().With(p.desk.Client.Token())
+	return p, nil
+}
+
+// say sends beeps with half a second of silence before and after, like an open microphone.
+func (p *delegate) say(ctx context.Context, count int) error {
+	quiet := harness.SilentFrames(25)
+	return harness.SpeakAt(ctx, p.desk, slices.Concat(quiet, harness.Beeps(p.n, count, codec.PCMRate), quiet))
+}
+
+func (m *oneSiteConference) act(ctx context.Context, by *delegate, q wire.ConferenceDeed) error {
+	return by.api.Call(ctx, http.MethodPost, "/conferences/"+m.conf.ID.String()+"/acts", q, nil)
+}
+
+func (m *oneSiteConference) info(ctx context.Context) (x wire.ConferenceInfo, err error) {
+	err = m.people[0].api.Call(ctx, http.MethodGet, "/conferences/"+m.conf.ID.String(), nil, &x)
+	return x, err
+}
+
+// await polls the conference until the condition holds, and reports a check.
+func (m *oneSiteConference) await(ctx context.Context, what string, limit time.Duration, is func(wire.ConferenceInfo) bool) error {
+	return m.d.Soon(ctx, what, limit, func() (bool, error) {
+		x, err := m.info(ctx)
+		return err == nil && is(x), err
+	})
+}
+
+func there(x wire.ConferenceInfo, units ...fusion.Number) bool {
+	absent := func(unit fusion.Number) bool {
+		return !slices.ContainsFunc(x.Attendees, func(a state.Attendee) bool { return a.Unit == unit && a.There() })
+	}
+	return !slices.ContainsFunc(units, absent)
+}
+
+// open opens the conference and calls the telephones by number.
+func (m *oneSiteConference) open(ctx context.Context) error {
+	chief, deputy, officer := m.people[0], m.people[1], m.people[2]
+	if err := chief.api.Call(ctx, http.MethodPost, "/conferences", wire.ConferenceRequest{Name: "防汛会商", Line: []fusion.Number{chief.unit, deputy.unit}, Units: []fusion.Number{officer.unit}}, &m.conf); err != nil {
+		return err
+	}
+	for _, p := range m.people {
+		if _, err := p.desk.Session.Join(ctx, fusion.GroupTalk(m.conf.Group), false); err != nil {
+			return fmt.Errorf("%s joins: %w", p.name, err)
+		}
+	}
+	called := time.Now()
+	if err := m.act(ctx, chief,
+		wire.ConferenceDeed{Act: state.ActCall,
+			Units: []fusion.Number{m.phones[0].Unit, m.phones[1].Unit}}); err != nil {
+		return err
+	}
+	err := m.await(ctx, "telephones that are called by number come in", 15*time.Second, func(x wire.ConferenceInfo) bool {
+		return there(x, chief.unit, deputy.unit, officer.unit, m.phones[0].Unit, m.phones[1].Unit) &&
+			x.Conference.Chair == chief.unit
+	})
+	m.d.Figure("telephones_in_s", time.Since(called).Seconds())
+	for _, p := range m.phones {
+		err = errors.Join(err, p.Hush(true))
+	}
+	return errors.Join(err, harness.Pause(ctx, 7*time.Second)) // each telephone hears a prompt first
+}
+
+// speak has participant n speak: consoles come first, then telephones.
+func (m *oneSiteConference) speak(ctx context.Context, n, count int) error {
+	if n < len(m.people) {
+		return m.people[n].say(ctx, count)
+	}
+	p := m.phones[n-len(m.people)]
+	length := time.Duration(count) * (harness.BeepOn + harness.BeepOff)
+	return errors.Join(p.Hush(false), harness.Pause(ctx, length), p.Hush(true),
+		harness.Pause(ctx, 500*time.Millisecond))
+}
+
+// during has several participants speak at once. It returns how many ms of each talker every participant
+// heard: consoles first, then telephones.
+func (m *oneSiteConference) during(ctx context.Context, count int, who ...int) (heard [][8]float64, err error) {
+	from := time.Now()
+	for _, p := range m.phones {
+		p.Listen()
+	}
+	var speaking errgroup.Group
+	for _, n := range who {
+		speaking.Go(func() error { return m.speak(ctx, n, count) })
+	}
+	err = errors.Join(speaking.Wait(), harness.Pause(ctx, 1500*time.Millisecond))
+	for _, p := range m.people {
+		var ms [8]float64
+		for n := range ms {
+			ms[n] = p.ear.Since(n, from)
+		}
+		heard = append(heard, ms)
+	}
+	for _, p := range m.phones {
+		ms, bad := p.HeardOf()
+		heard, err = append(heard, ms), errors.Join(err, bad)
+	}
+	return heard, err
+}
+
+func (m *oneSiteConference) name(n int) string {
+	if n < len(m.people) {
+		return m.people[n].name
+	}
+	return m.phones[n-len(m.people)].Name
+}
+
+// allHear has participants say count beeps at once. Each must be heard by all others and not by itself.
+func (m *oneSiteConference) allHear(ctx context.Context, what string, count int, who ...int) error {
+	heard, err := m.during(ctx, count, who...)
+	if err != nil {
+		return err
+	}
+	want := float64(count) * harness.BeepOn.Seconds() * 1000
+	var wrong []string
+	for _, n := range who {
+		m.spoken[n] += want
+		for at, ms := range heard {
+			switch {
+			case at == n && ms[n] > 100:
+				wrong = append(wrong, fmt.Sprintf("%s hears himself for %.0f ms", m.name(n), ms[n]))
+			case at != n && ms[n] < 0.8*want:
+				wrong = append(wrong, fmt.Sprintf("%s hears %.0f ms of %s", m.name(at), ms[n], m.name(n)))
+			}
+		}
+	}
+	m.d.Check(what, fmt.Sprintf("%.0f ms of each, by all others", want), harness.OrNone(wrong), len(wrong) == 0)
+	return nil
+}
+
+func (m *oneSiteConference) everybodyIsHeard(ctx context.Context) error {
+	for n := range len(m.people) + len(m.phones) {
+		if err := m.allHear(ctx, m.name(n)+" speaks without a key", 10, n); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *oneSiteConference) severalAtOnce(ctx context.Context) error {
+	return m.allHear(ctx, "three speak at once", 20, 0, 1, 3)
+}
+
+// silent checks that nobody hears participant n.
+func (m *oneSiteConference) silent(ctx context.Context, what string, n int) error {
+	heard, err := m.during(ctx, 8, n)
+	if err != nil {
+		return err
+	}
+	worst := 0.0
+	for _, ms := range heard {
+		worst = max(worst, ms[n])
+	}
+	m.d.Check(what, "nobody hears it", fmt.Sprintf("%.0f ms", worst), worst < 60)
+	return nil
+}
+
+func (m *oneSiteConference) mutes(ctx context.Context) error {
+	chief, officer := m.people[0], m.people[2]
+	if err := m.act(ctx, officer, wire.ConferenceDeed{Act: state.ActMute, Who: chief.unit.String(), On: true}); err == nil {
+		m.d.Check("only the chair mutes", "refused", "done", false)
+	}
+	if err := m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActQuiet, On: true}); err != nil {
+		return err
+	}
+	if err := errors.Join(harness.Pause(ctx, 500*time.Millisecond), m.silent(ctx, "a console is muted", 2),
+		m.silent(ctx, "a telephone is muted", 3)); err != nil {
+		return err
+	}
+	if err := m.phones[0].Phone.Press("*", 120*time.Millisecond); err != nil {
+		return err
+	}
+	unit := m.phones[0].Unit
+	hand := func(x wire.ConferenceInfo) bool {
+		return slices.ContainsFunc(x.Attendees, func(a state.Attendee) bool { return a.Unit == unit && a.Hand.On })
+	}
+	if err := m.await(ctx, "a telephone raises a hand by its star", 3*time.Second, hand); err != nil {
+		return err
+	}
+	if err := errors.Join(m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActMute, Who: unit.String()}),
+		harness.Pause(ctx, 3*time.Second)); err != nil {
+		return err
+	}
+	if err := m.allHear(ctx, "who is given the word is heard", 10, 3); err != nil {
+		return err
+	}
+	return m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActQuiet})
+}
+
+// removes has the chair remove a telephone, whose own call back is refused until the chair calls it again. It
+// also checks that a locked conference lets no new participant in.
+func (m *oneSiteConference) removes(ctx context.Context) error {
+	chief, pilot := m.people[0], m.phones[1]
+	if err := m.act(ctx, chief,
+		wire.ConferenceDeed{Act: state.ActRemove, Who: pilot.Unit.String(), On: true}); err != nil {
+		return err
+	}
+	gone := func(x wire.ConferenceInfo) bool { return !there(x, pilot.Unit) }
+	if err := errors.Join(m.await(ctx, "who is removed is gone", 3*time.Second, gone),
+		awaitHangUp(ctx, m.d, "a telephone that is removed is hung up", chief.api, pilot.Unit)); err != nil {
+		return err
+	}
+	again := time.Now()
+	if err := errors.Join(pilot.Phone.Command("dial "+m.conf.Group.String()),
+		refused(ctx, m.d, "who was removed calls back and is refused", chief.api, pilot.Unit, again)); err != nil {
+		return err
+	}
+	x, err := m.info(ctx)
+	if err != nil {
+		return err
+	}
+	m.d.Check("who was removed does not come back alone", "stays out", fmt.Sprintf("in: %t", there(x, pilot.Unit)),
+		!there(x, pilot.Unit))
+	if err := errors.Join(m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActLock, On: true}),
+		m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActCall, Units: []fusion.Number{pilot.Unit}})); err != nil {
+		return err
+	}
+	pilot.Mute = false // a new call starts unmuted
+	if err := m.await(ctx, "who is called again comes in, though it is locked", 10*time.Second,
+		func(x wire.ConferenceInfo) bool { return there(x, pilot.Unit) }); err != nil {
+		return err
+	}
+	if err := pilot.Hush(true); err != nil {
+		return err
+	}
+	defer m.d.Part()()
+	late, err := m.newDelegate(ctx, "late", 6, harness.Local(120), fusion.Dispatcher)
+	if err != nil {
+		return err
+	}
+	_, err = late.desk.Session.Join(ctx, fusion.GroupTalk(m.conf.Group), false)
+	m.d.Check("a locked conference lets nobody new in", "conference_locked", fusion.ReasonOf(err),
+		fusion.ReasonOf(err) == "conference_locked")
+	return nil
+}
+
+func (m *oneSiteConference) nextChair(ctx context.Context) error {
+	chief, deputy := m.people[0], m.people[1]
+	if err := chief.desk.Session.Leave(ctx, fusion.GroupTalk(m.conf.Group)); err != nil {
+		return err
+	}
+	if err := m.await(ctx, "the chair leaves, the next in the line leads", 12*time.Second, func(x wire.ConferenceInfo) bool { return x.Conference.Chair == deputy.unit }); err != nil {
+		return err
+	}
+	return m.act(ctx, deputy, wire.ConferenceDeed{Act: state.ActDecide, Text: decision})
+}
+
+// ends ends the conference, and checks its minutes and its recording.
+func (m *oneSiteConference) ends(ctx context.Context) error {
+	if err := m.act(ctx, m.people[1], wire.ConferenceDeed{Act: state.ActEnd}); err != nil {
+		return err
+	}
+	x, err := m.info(ctx)
+	if err != nil {
+		return err
+	}
+	var lines []string
+	for _, l := range x.Minutes {
+		lines = append(lines, l.Kind)
+	}
+	m.d.Check("the minutes say what happened", "who leads, what was decided, the end", strings.Join(lines, " "),
+		len(lines) > 5 && slices.Contains(lines, "chair") && slices.Contains(lines, "decide") &&
+			lines[len(lines)-1] == "end")
+	if err := errors.Join(awaitHangUp(ctx, m.d, "it is over: telephones are hung up", m.people[0].api, m.phones[0].Unit,
+		m.phones[1].Unit), m.spoke(ctx)); err != nil {
+		return err
+	}
+	return errors.Join(m.exported(ctx), m.recorded(ctx, m.people[0].api))
+}
+
+// spoke checks that the attendance says how long each participant has spoken.
+func (m *oneSiteConference) spoke(ctx context.Context) error {
+	x, err := m.info(ctx)
+	units := make(map[fusion.Number]int)
+	for n, p := range m.people {
+		units[p.unit] = n
+	}
+	for n, p := range m.phones {
+		units[p.Unit] = len(m.people) + n
+	}
+	var wrong []string
+	for _, a := range x.Attendees {
+		if n, is := units[a.Unit]; is && float64(a.Talked) < m.spoken[n]/1000-1 {
+			wrong = append(wrong, fmt.Sprintf("%s has %d s of %.0f", m.name(n), a.Talked, m.spoken[n]/1000))
+		}
+	}
+	m.d.Check("the attendance says how long each has spoken", "nothing missing", harness.OrNone(wrong), len(wrong) == 0)
+	return err
+}
+
+// exported checks that an export of that time contains the conference, its attendance and its decision.
+func (m *oneSiteConference) exported(ctx context.Context) error {
+	z, err := harness.Export(ctx, m.people[0].api,
+		fmt.Sprintf("from=%d&to=%d", m.conf.Start-1000, time.Now().Add(time.Minute).UnixMilli()))
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	wants := map[string]string{"conferences.json": m.conf.Name, "attendance.json": "deputy", "minutes.json": decision, "manifest.json": "minutes.json"}
+	var missing []string
+	for name, text := range wants {
+		content, err := fs.ReadFile(z, name)
+		if err != nil || !bytes.Contains(content, []byte(text)) {
+			missing = append(missing, name)
+		}
+	}
+	m.d.Check("an export holds the conference, who was there and what was decided", "nothing missing",
+		harness.OrNone(missing), len(missing) == 0)
+	return nil
+}
+
+const decision = "三小时内转移低洼村组群众"
+
+// recorded checks how much of each participant's speech is in the recordings of the conference.
+func (m *oneSiteConference) recorded(ctx context.Context, api *peer.API) error {
+	var page wire.BurstPage
+	if err := api.Call(ctx, http.MethodGet, "/bursts?limit=500&group="+m.conf.Group.String(), nil, &page); err != nil {
+		return err
+	}
+	var total [8]float64
+	for _, b := range page.Items {
+		sound, err := harness.BurstSound(ctx, api, b.ID, codec.PCMRate)
+		if err != nil {
+			return err
+		}
+		ms := harness.InSound(sound)
+		for n := range total {
+			total[n] += ms[n]
+		}
+	}
+	m.d.Figure("turns_recorded", float64(len(page.Items)))
+	worst := 1.0
+	for n, want := range m.spoken {
+		if want > 0 {
+			worst = min(worst, total[n]/want)
+		}
+	}
+	m.d.AtLeast("recorded_share_min", worst, 0.9)
+	return nil
+}

@@ -1,0 +1,387 @@
+package onesite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/testbed/check/hearing"
+	"github.com/guantong-net/guantong/testbed/check/speech"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/transports/vsat"
+)
+
+// twoSiteConference is a conference of a province and a county over a satellite link. Each site has two
+// consoles in Chromium and a baresip telephone.
+type twoSiteConference struct {
+	d        *harness.Drill
+	u        *harness.SitePair
+	seats    []*harness.Station // two at the province, two at the county
+	phones   [2]*harness.Beeper
+	conf     state.Conference
+	stoi     []float64
+	said     int
+	words    []saying
+	again    int          // sentences that were repeated
+	heard    int          // how often a participant listened to a sentence
+	misheard int          // how often not every syllable was understood
+	stumbled int          // sentences that the talker's microphone had not captured whole
+	apis     [2]*peer.API // of the first console's user at each site
+}
+
+// saying is a sentence that the talker's microphone captured whole.
+type saying struct {
+	seat     int
+	from, to time.Time
+}
+
+// acrossSites holds a conference over a satellite link that fades, breaks and returns.
+func acrossSites(ctx context.Context, d *harness.Drill) (err error) {
+	s := &twoSiteConference{d: d}
+	sky := harness.SiteLinks()[1]
+	if s.u, err = d.StartTwo(ctx, sky.Up, sky.Down, [2]int{1, 1}, "summit", vsat.Name); err != nil {
+		return err
+	}
+	if err := harness.InTurn(ctx, s.gather, s.enter); err != nil {
+		return err
+	}
+	for _, act := range []func(context.Context) error{s.everybody, s.powers, s.pictures, func(ctx context.Context) error { return s.fades(ctx, sky) }, s.breaks, s.kept} {
+		if err := act(ctx); err != nil { // the acts after a failed one are still worth running
+			d.Check("an act of the conference", "no error", err.Error(), false)
+		}
+	}
+	d.Figure("said_again", float64(s.again))
+	d.Figure("badly_captured", float64(s.stumbled))
+	d.AtMost("misheard_share", float64(s.misheard)/float64(s.heard), misheardMost)
+	d.AtLeast("sites_stoi_min", hearing.Percentile(s.stoi, 0), harness.WantSTOI)
+	return nil
+}
+
+func (s *twoSiteConference) gather(ctx context.Context) error {
+	for i, sentence := range []string{"dispatcher", "commander", "brigade", "pilot"} {
+		n := s.u.Sites[i/2].Nodes[0]
+		unit := fusion.NewNumber(fusion.Site(i/2+1), uint16(141+i%2))
+		name := []string{"province-1", "province-2", "county-1", "county-2"}[i]
+		a, err := harness.AddUser(ctx, n.Server, n.Admin(), name, unit, fusion.Dispatcher)
+		if err != nil {
+			return err
+		}
+		st, err := s.d.NewConsole(ctx, n.Server, name, sentence, unit, a)
+		if err == nil && i%2 == 0 {
+			s.apis[i/2], _, err = n.API().Login(ctx, a.User, a.Password)
+		}
+		if err != nil {
+			return err
+		}
+		s.seats = append(s.seats, st)
+	}
+	for i := range s.phones {
+		n := s.u.Sites[i].Nodes[0]
+		unit := fusion.NewNumber(fusion.Site(i+1), 821)
+		a, err := harness.AddPhone(ctx, n.Admin(), "会商话机", unit)
+		if err != nil {
+			return err
+		}
+		if s.phones[i], err = s.d.NewBeeper(ctx, n.Server, fmt.Sprint("summit-phone-", i+1), 3+i, unit, a); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// act has the first console's user at a site do something in the conference.
+func (s *twoSiteConference) act(ctx context.Context, site int, q wire.ConferenceDeed) error {
+	return s.apis[site].Call(ctx, http.MethodPost, "/conferences/"+s.conf.ID.String()+"/acts", q, nil)
+}
+
+// enter opens the conference for both sites and brings everybody in: consoles by their page, telephones by
+// number.
+func (s *twoSiteConference) enter(ctx context.Context) error {
+	chief := s.apis[0]
+	began := time.Now()
+	if err := chief.Call(ctx, http.MethodPost, "/conferences",
+		wire.ConferenceRequest{Name: "省县联合会商", Line: []fusion.Number{s.seats[0].Unit, s.seats[2].Unit},
+			Sites: []fusion.Site{2}}, &s.conf); err != nil {
+		return err
+	}
+	for i, p := range s.seats {
+		wait, cancel := context.WithTimeout(ctx, 30*time.Second)
+		err := harness.InTurnWith(wait, p.Page, harness.Click("nav-conference"), harness.Appears("conference-join"),
+			harness.Click("conference-join"), harness.Appears("conference-stage"))
+		cancel()
+		if err != nil {
+			s.d.Screenshot(p.Name, p.Page)
+			return fmt.Errorf("%s enters: %w", p.Name, err)
+		}
+		if i == 2 {
+			s.d.Figure("other_site_in_s", time.Since(began).Seconds())
+		}
+	}
+	if err := errors.Join(s.introduce(ctx), s.calls(ctx, s.phones[:]...)); err != nil {
+		return err
+	}
+	if err := s.awaitBoth(ctx, "both sites know everybody", 30*time.Second, func(x wire.ConferenceInfo) bool {
+		return there(x, s.seats[0].Unit, s.seats[1].Unit, s.seats[2].Unit, s.seats[3].Unit, s.phones[0].Unit,
+			s.phones[1].Unit) && x.Conference.Chair == s.seats[0].Unit
+	}); err != nil {
+		return err
+	}
+	// Each telephone hears a prompt first.
+	return errors.Join(s.phones[0].Hush(true), s.phones[1].Hush(true), harness.Pause(ctx, 7*time.Second))
+}
+
+// awaitBoth waits until the condition holds in the record of each site.
+func (s *twoSiteConference) awaitBoth(ctx context.Context, what string, limit time.Duration, is func(wire.ConferenceInfo) bool) error {
+	return s.d.Soon(ctx, what, limit, func() (bool, error) {
+		for _, api := range s.apis {
+			var x wire.ConferenceInfo
+			if api.Call(ctx, http.MethodGet, "/conferences/"+s.conf.ID.String(), nil, &x) != nil || !is(x) {
+				return false, nil // the site may not know the conference yet
+			}
+		}
+		return true, nil
+	})
+}
+
+// say has one console say a sentence, which the others must understand. On a busy machine playback stalls at
+// times, so a hearer who misses something hears it up to twice more; misheardMost limits how often. A
+// sentence that the talker's own microphone missed doesn't count, and is repeated.
+func (s *twoSiteConference) say(ctx context.Context, what string, least float64, talker int, hearers ...int) error {
+	for try, stumbles := 0, 0; ; {
+		last := try == 2
+		left, whole, err := s.sayOnce(ctx, what, least, last, talker, hearers)
+		switch {
+		case err != nil || len(left) == 0:
+			return err
+		case !whole && stumbles == mostStumbles:
+			s.d.Check(what+": the microphone of "+s.seats[talker].Name+" captures the sentence",
+				fmt.Sprintf("within %d times", mostStumbles+1), "never whole: nobody was judged", false)
+			return nil
+		case !whole:
+			stumbles++
+			s.stumbled++
+			continue
+		case last:
+			return nil
+		}
+		hearers = left
+		s.again++
+		try++
+	}
+}
+
+// sayOnce returns the hearers who did not understand. If whole is false, the microphone itself missed a
+// syllable, since a busy machine also has gaps in capturing. If last is true, the result counts.
+func (s *twoSiteConference) sayOnce(ctx context.Context, what string, least float64, last bool, talker int, hearers []int) (left []int, whole bool, err error) {
+	who := s.seats[talker]
+	marks := make([]harness.Mark, len(hearers))
+	for i, h := range hearers {
+		marks[i] = s.seats[h].Mark()
+	}
+	at, err := who.NextSentence(ctx)
+	for try := 0; try < 3 && err != nil; try++ {
+		s.d.Say("%v", err)
+		at, err = who.NextSentence(ctx)
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	end := at + who.Says.Seconds()*1000 + 200
+	began := time.Now()
+	harness.SleepUntil(ctx, at-harness.LeadTime)
+	err = who.Page.Click(ctx, "conference-mic")
+	harness.SleepUntil(ctx, end)
+	if err := errors.Join(err, who.Page.Click(ctx, "conference-mic"), harness.Pause(ctx, 2*time.Second)); err != nil {
+		return nil, false, err
+	}
+	s.said++
+	mic, err := who.Page.Microphone(ctx, at-harness.LeadTime, end)
+	if err != nil {
+		return nil, false, err
+	}
+	s.d.SaveSound(fmt.Sprintf("summit-%d-%s-says", s.said, who.Name), mic.Sound)
+	if v := hearing.Compare(who.Says, mic.Sound, who.Band); len(v.Missing) > 0 || v.STOI < wantMicrophone {
+		s.d.Say("%s: the microphone of %s has captured it badly: %s", what, who.Name, v)
+		return hearers, false, nil
+	}
+	s.words = append(s.words, saying{talker, began, time.Now()})
+	for i, h := range hearers {
+		good, err := s.understood(ctx, what, least, last, who, s.seats[h], marks[i])
+		if err != nil {
+			return nil, true, err
+		}
+		if s.heard++; !good {
+			s.misheard++
+			left = append(left, h)
+		}
+	}
+	return left, true, nil
+}
+
+const (
+	wantMicrophone = 0.9 // least STOI of a captured sentence that hearers are judged by
+	mostStumbles   = 5   // recordings of one sentence that the microphone may spoil
+
+	// misheardMost is the share of hearings that may fail. There are 15 if no sentence is repeated: one
+	// failure can come from the machine, two are the server's fault. With ten times the work for two cores,
+	// none failed.
+	misheardMost = 0.1
+)
+
+// understood judges what one console has heard. A failure is reported as a check only at the last try.
+func (s *twoSiteConference) understood(ctx context.Context, what string, least float64, last bool, who,
+	h *harness.Station, since harness.Mark) (good bool, err error) {
+	slots, err := h.Slots(ctx, since)
+	if err != nil {
+		return false, err
+	}
+	// Speech after a pause within a sentence is a new burst, perhaps in another slot.
+	got := peer.Together(slots...)
+	s.d.SaveSound(fmt.Sprintf("summit-%d-%s-to-%s", s.said, who.Name, h.Name), got.Sound)
+	v := hearing.ComparePatiently(who.Says, got.Sound, h.Band)
+	good = v.STOI >= least && len(v.Missing) == 0
+	if !good && !last {
+		s.d.Say("%s: %s did not understand %s: %s; slots played %s", what, h.Name, who.Name, v, loudness(slots))
+		return false, nil
+	}
+	s.d.Check(fmt.Sprintf("%s: %s hears %s", what, h.Name, who.Name), fmt.Sprintf("every syllable, STOI ≥ %g", least),
+		v.String(), good)
+	if least == harness.WantSTOI {
+		s.stoi = append(s.stoi, v.STOI)
+	}
+	return true, nil
+}
+
+func (s *twoSiteConference) everybody(ctx context.Context) error {
+	for i := range s.seats {
+		others := slices.Delete([]int{0, 1, 2, 3}, i, i+1)
+		if err := s.say(ctx, "two sites", harness.WantSTOI, i, others...); err != nil {
+			return err
+		}
+	}
+	return s.phoneHeard(ctx, "a telephone of the province hears one of the county", "≥ 1500 ms of beeps", func(ms float64) bool { return ms >= 1500 })
+}
+
+// breaks cuts the link. Each site must continue under a chair of its own, and both must become one conference
+// again when the link returns.
+func (s *twoSiteConference) breaks(ctx context.Context) error {
+	s.u.Wire.Cut()
+	alone := func(x wire.ConferenceInfo) bool { return len(x.Conference.Away) == 1 && x.Conference.Chair != 0 }
+	if err := s.awaitBoth(ctx, "the link is cut: each site has a chair and says that it is alone", 20*time.Second, alone); err != nil {
+		return err
+	}
+	if err := s.say(ctx, "cut off", harness.WantSTOI, 2, 3); err != nil {
+		return err
+	}
+	for i, text := range []string{"省：增派两支队伍", "县：先转移北岸"} {
+		if err := s.act(ctx, i, wire.ConferenceDeed{Act: state.ActDecide, Text: text}); err != nil {
+			return err
+		}
+	}
+	s.u.Wire.Heal()
+	healed := time.Now()
+	one := func(x wire.ConferenceInfo) bool {
+		decided := 0
+		for _, m := range x.Minutes {
+			if m.Kind == string(state.ActDecide) {
+				decided++
+			}
+		}
+		return len(x.Conference.Away) == 0 && x.Conference.Chair == s.seats[0].Unit && decided == 2
+	}
+	if err := s.awaitBoth(ctx, "the link is back: one conference, one chair, all decisions", 40*time.Second, one); err != nil {
+		return err
+	}
+	s.d.Figure("conference_merge_s", time.Since(healed).Seconds())
+	return s.say(ctx, "one again", harness.WantSTOI, 0, 2)
+}
+
+// kept ends the conference, and checks that each site has the recording of every burst, including those that
+// it did not hear live.
+func (s *twoSiteConference) kept(ctx context.Context) error {
+	err := s.act(ctx, 0, wire.ConferenceDeed{Act: state.ActEnd})
+	if err != nil {
+		return err
+	}
+	s.u.Group = s.conf.Group
+	var have [2]map[fusion.ID]state.Burst
+	took, same, err := harness.PollFor(ctx, time.Minute, time.Second, func() (same bool, err error) {
+		have, err = s.u.AllBursts(ctx)
+		return len(have[0]) > 0 && maps.EqualFunc(have[0], have[1], func(a, b state.Burst) bool {
+			return (!a.Late || a.Arrived > 0) && (!b.Late || b.Arrived > 0)
+		}), err
+	})
+	if err != nil {
+		return err
+	}
+	harness.Sleep(ctx, time.Second)
+	s.d.Figure("turns_at_both_sites", float64(len(have[0])))
+	s.d.Check("each site has the recording of every turn", fmt.Sprint("≥ ", s.said, ", the same at both"),
+		fmt.Sprintf("%d and %d, after %v", len(have[0]), len(have[1]), took.Round(time.Second)),
+		same && len(have[0]) >= s.said)
+	return s.replayed(ctx)
+}
+
+// replayed compares each site's recordings with every sentence that a microphone captured whole.
+func (s *twoSiteConference) replayed(ctx context.Context) error {
+	for i := range s.u.Sites {
+		bursts, err := s.u.Bursts(ctx, i)
+		if err != nil {
+			return err
+		}
+		var wrong []string
+		worst := 1.0
+		for n, w := range s.words {
+			who := s.seats[w.seat]
+			sound, err := s.recording(ctx, i, bursts, who.Unit, w)
+			if err != nil {
+				return err
+			}
+			s.d.SaveSound(fmt.Sprintf("summit-kept-%d-%s-at-%d", n+1, who.Name, i+1), sound)
+			v := hearing.ComparePatiently(who.Says, sound, who.Band)
+			if worst = min(worst, v.STOI); len(v.Missing) > 0 || v.STOI < harness.WantSTOI {
+				wrong = append(wrong, fmt.Sprintf("%d. %s: %s", n+1, who.Name, v))
+			}
+		}
+		s.d.Figure(fmt.Sprintf("recorded_stoi_min_site_%d", i+1), worst)
+		s.d.Check(fmt.Sprintf("site %d has recorded every syllable of %d sentences", i+1, len(s.words)),
+			fmt.Sprintf("all, STOI ≥ %g", harness.WantSTOI), harness.OrNone(wrong), len(wrong) == 0)
+	}
+	return nil
+}
+
+// recording joins a site's recorded bursts of a talker from the time of one sentence.
+func (s *twoSiteConference) recording(ctx context.Context, site int, bursts map[fusion.ID]state.Burst, unit fusion.Number, w saying) (speech.Sound, error) {
+	var turns []peer.Capture
+	for id, b := range bursts {
+		if b.Talker != unit || int64(b.Start) > w.to.UnixMilli() || int64(b.Start)+int64(b.Duration) < w.from.UnixMilli() {
+			continue
+		}
+		sound, err := harness.BurstSound(ctx, s.u.Sites[site].Nodes[0].Admin(), id, codec.PCMRate)
+		if err != nil {
+			return speech.Sound{}, err
+		}
+		turns = append(turns, peer.Capture{Begin: float64(b.Start), Sound: sound})
+	}
+	return peer.Together(turns...).Sound, nil
+}
+
+// loudness lists for how many ms each slot was not silent.
+func loudness(slots []peer.Capture) string {
+	var out []string
+	for i, c := range slots {
+		if c.Loud > 0 {
+			out = append(out, fmt.Sprintf("%d: %.0f", i, c.Loud))
+		}
+	}
+	return harness.OrNone(out)
+}

@@ -1,0 +1,113 @@
+package onesite
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// display is a screen on which a person sees an order.
+type display interface {
+	shows(ctx context.Context) (bool, error)      // whether an order waits for confirmation
+	since(ctx context.Context) (time.Time, error) // when it first showed one; zero: never
+}
+
+// sdkDisplay is a console by the Go client. It shows an order by what the server tells it about its own unit.
+type sdkDisplay struct {
+	unit fusion.Number
+
+	mu    sync.Mutex
+	first time.Time
+	last  state.RollCall
+}
+
+func (s *sdkDisplay) told(e sdk.Event) {
+	var r state.RollCall
+	if e.Type == "roll_call" && json.Unmarshal(e.Data, &r) == nil {
+		s.take(r)
+	}
+}
+
+func (s *sdkDisplay) take(r state.RollCall) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.last = r; s.first.IsZero() && s.open() {
+		s.first = time.Now()
+	}
+}
+
+// open follows the rule of the console's page: an order is shown until its user has confirmed it, even after
+// its end.
+func (s *sdkDisplay) open() bool {
+	return s.last.Order != "" && slices.ContainsFunc(s.last.Called, func(e state.RollEntry) bool {
+		return e.Unit == s.unit && e.Net == "" && e.State != state.RollAnswered
+	})
+}
+
+func (s *sdkDisplay) shows(context.Context) (bool, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.open(), nil
+}
+
+func (s *sdkDisplay) since(context.Context) (time.Time, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.first, nil
+}
+
+// message returns the ID of the order's message.
+func (s *sdkDisplay) message() fusion.ID {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.last.Message
+}
+
+// pageDisplay is the console's page in a browser.
+type pageDisplay struct{ page *peer.Page }
+
+const confirmWords = "收到，正在撤离"
+
+// bannerShown returns the button's text if the button can be clicked and its banner is red.
+const bannerShown = `(() => {
+	const button = document.querySelector('[data-testid="ordered-confirm"]')
+	if (!button) return ''
+	const at = button.getBoundingClientRect()
+	if (!button.contains(document.elementFromPoint(at.x + at.width / 2, at.y + at.height / 2))) return ''
+	const [red, green, blue] = getComputedStyle(button.parentElement).backgroundColor.match(/\d+/g).map(Number)
+	return red > 2 * green && red > 2 * blue ? button.textContent : ''
+})()`
+
+func (p pageDisplay) shows(ctx context.Context) (bool, error) {
+	words, err := peer.Eval[string](ctx, p.page, bannerShown)
+	return strings.TrimSpace(words) == confirmWords, err
+}
+
+// watch has the page note when it first draws an order.
+func (p pageDisplay) watch(ctx context.Context) error {
+	_, err := peer.Eval[bool](ctx, p.page, `(() => {
+		new MutationObserver((_, seen) => {
+			if (!document.querySelector('[data-testid="ordered"]')) return
+			seen.disconnect()
+			requestAnimationFrame(() => { window.orderedAt = Date.now() })
+		}).observe(document.body, { childList: true, subtree: true })
+		return true
+	})()`)
+	return err
+}
+
+func (p pageDisplay) since(ctx context.Context) (time.Time, error) {
+	at, err := peer.Eval[int64](ctx, p.page, `window.orderedAt ?? 0`)
+	if at == 0 {
+		return time.Time{}, err
+	}
+	return time.UnixMilli(at), err
+}

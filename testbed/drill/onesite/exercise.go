@@ -1,0 +1,272 @@
+package onesite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/fake/telephones"
+)
+
+// exerciseDrill makes the same traffic three times at a server with every kind of gateway: in an exercise without
+// gateways, in one in which two take part, and for real.
+type exerciseDrill struct {
+	*harness.RadioDrill
+	*outsideWorld
+	chief *sdk.Client
+	plan  fusion.ID
+	heard []int64 // frames of speech that a telephone hears on joining a group: in an exercise, and for real
+}
+
+// watchFor is how long the exits are watched in each round. The real traffic must leave by all of them sooner.
+const watchFor = 25 * time.Second
+
+// exercisePlan uses each kind of step that can lead outside.
+const exercisePlan = `name: 防汛
+steps:
+  - {level: IV, do: message, title: 通报, to: [0001, 0812, 0813], text: 洪峰将至, urgent: true}
+  - {level: IV, do: call, title: 叫应, to: [乡镇长], text: 立即到岗}
+  - {level: IV, do: conference, title: 会商, to: [乡镇长]}
+  - {level: IV, do: warning, title: 预警, hazard: 暴雨, colour: red, divisions: [331124], text: 立即转移}
+  - {level: IV, do: message, title: 电台, to: [0011, 0012, 0013], text: 原地待命}
+`
+
+// The last event never comes, so only the director may ever learn of it.
+const exerciseScenario = `events:
+  - {do: message, title: 险情, from: 值班电话, to: [0812, 0011, 值班席], text: 堤防管涌, earliest: 1s, latest: 5s, within: 5s}
+  - {do: alert, title: 求救, from: 0871, to: 0001, text: 有人落水, earliest: 1s, latest: 5s}
+  - {do: message, title: 绝密, from: 值班电话, to: 值班席, text: 绝密, earliest: 1h, latest: 2h}
+`
+
+func RunExercise(ctx context.Context, d *harness.Drill) error {
+	v := &exerciseDrill{RadioDrill: harness.NewRadioDrill(d, harness.Local(1)), outsideWorld: &outsideWorld{}}
+	return harness.InTurnWith(ctx, d, v.assemble, v.Patched, v.closed, v.partly, v.real)
+}
+
+func (v *exerciseDrill) assemble(ctx context.Context, d *harness.Drill) (err error) {
+	if v.Config, err = v.open(ctx, d); err != nil {
+		return err
+	}
+	v.Texting = true
+	radios, err := v.Start(ctx, d)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(v.People(ctx), v.connect(ctx, d, v.Server, v.Admin)); err != nil {
+		return err
+	}
+	if err := v.Join(ctx, d, radios); err != nil {
+		return err
+	}
+	v.addRadios(v.RadioDrill)
+	v.chief = v.Post.Client
+	p, err := v.chief.ImportPlan(ctx, sdk.NewID(), []byte(exercisePlan))
+	v.plan = p.ID
+	return err
+}
+
+// traffic uses everything that leads outside, and returns how much left by each exit, and how soon by the last.
+func (v *exerciseDrill) traffic(ctx context.Context, during func() error) (left map[string]int, last time.Duration, err error) {
+	before, began := v.counts(), time.Now()
+	run, err := v.chief.StartPlan(ctx, sdk.NewID(), wire.RunRequest{Plan: v.plan, Level: 4})
+	if err := errors.Join(err, v.All[0].Say(ctx, harness.BeepsSaid, false), v.body.Alarm(ctx, "落水")); err != nil {
+		return nil, 0, err
+	}
+	for _, trunk := range []string{"pstn", "sat"} {
+		_, err := v.chief.Place(ctx, sdk.Place{Digits: "13900000001", Trunk: trunk})
+		if err != nil && fusion.ReasonOf(err) != "exercise_fence" {
+			return nil, 0, err
+		}
+	}
+	left = make(map[string]int)
+	for time.Since(began) < watchFor && ctx.Err() == nil {
+		harness.Sleep(ctx, 250*time.Millisecond)
+		for name, n := range v.counts() {
+			if n > before[name] && left[name] == 0 {
+				last = time.Since(began)
+			}
+			left[name] = max(left[name], n-before[name])
+		}
+	}
+	x, err := v.chief.PlanRun(ctx, run.Run.ID)
+	if i := slices.IndexFunc(x.Steps, func(s state.RunStep) bool { return s.State != state.StepDone }); i >= 0 {
+		err = fmt.Errorf("the plan has not run: %+v", x.Steps[i])
+	}
+	return left, last, errors.Join(err, during())
+}
+
+// exercise makes the traffic in an exercise, and goes on watching for a moment after its end.
+func (v *exerciseDrill) exercise(ctx context.Context, q wire.ExerciseRequest, during func(state.Exercise) error) (map[string]int, error) {
+	x, err := v.chief.BeginExercise(ctx, sdk.NewID(), q)
+	if err != nil {
+		return nil, err
+	}
+	v.Drill.Say("the exercise %s begins", q.Name)
+	left, _, err := v.traffic(ctx, func() error { return during(x) })
+	before := v.counts()
+	if err := errors.Join(err, v.chief.EndExercise(ctx, x.ID), harness.Pause(ctx, 5*time.Second)); err != nil {
+		return nil, err
+	}
+	for name, n := range v.counts() {
+		left[name] += max(0, n-before[name])
+	}
+	return left, nil
+}
+
+// sum adds up what left by the exits that pass, and lists them.
+func sum(left map[string]int, pass func(name string) bool) (n int, names []string) {
+	for name, count := range left {
+		if pass(name) && count > 0 {
+			n, names = n+count, append(names, fmt.Sprintf("%s: %d", name, count))
+		}
+	}
+	slices.Sort(names)
+	return n, names
+}
+
+// closed is a double-blind exercise in which no gateway takes part.
+func (v *exerciseDrill) closed(ctx context.Context, d *harness.Drill) error {
+	var id fusion.ID
+	left, err := v.exercise(ctx, wire.ExerciseRequest{Name: "双盲", Scenario: []byte(exerciseScenario)}, func(x state.Exercise) error {
+		id = x.ID
+		return errors.Join(v.marked(ctx, d, x), v.secret(ctx, d, x), v.emergencyCall(ctx, d), v.dialIn(ctx))
+	})
+	if err != nil {
+		return err
+	}
+	n, names := sum(left, func(string) bool { return true })
+	d.Check("no exit carries the exercise", "none", harness.OrNone(names), n == 0)
+	d.AtMost("leaked", float64(n), 0)
+	review, err := v.Deputy.Client.ReviewExercise(ctx, id)
+	late := 0
+	for _, l := range review.Lines {
+		late += len(l.Late)
+	}
+	d.Check("the review", "5 steps, 2 injects, 1 of them not taken in time",
+		fmt.Sprintf("%d lines, %d late", len(review.Lines), late), len(review.Lines) == 7 && late == 1)
+	return err
+}
+
+// marked checks that the exercise really took place inside, with its mark on everything.
+func (v *exerciseDrill) marked(ctx context.Context, d *harness.Drill, x state.Exercise) error {
+	heard, _ := v.All[2].Ear.Count(0, time.UnixMilli(int64(x.Began)))
+	d.Check("the site's own telephone hears the exercise", fmt.Sprint(harness.BeepsSaid), fmt.Sprint(heard),
+		heard >= harness.BeepsSaid)
+	var errs []error
+	for _, path := range []string{"/messages", "/alerts", "/bursts", "/notices", "/plan-runs"} {
+		list, err := harness.FirstPage[struct{ Exercise string }](ctx, v.Admin, path)
+		errs = append(errs, err)
+		d.Check("the newest of "+path+" is marked", x.Name, fmt.Sprint(list[:min(len(list), 1)]),
+			len(list) > 0 && list[0].Exercise == x.Name)
+	}
+	return errors.Join(errs...)
+}
+
+// secret has another dispatcher and the auditor look for the scenario.
+func (v *exerciseDrill) secret(ctx context.Context, d *harness.Drill, x state.Exercise) error {
+	var told []string
+	at := "/exercises/" + x.ID.String()
+	for _, path := range []string{"/exercises", at + "/injects", at + "/review", at + "/review/file", "/events?limit=1000", "/audit?limit=1000"} {
+		raw, err := v.Admin.Raw(ctx, http.MethodGet, "/api/v1"+path, nil, nil)
+		if text := string(raw); strings.Contains(text, "绝密") || strings.Contains(text, "险情") || (err == nil) == strings.HasSuffix(path, "injects") {
+			told = append(told, path)
+		}
+	}
+	d.Check("only the director sees the scenario", "nowhere else", harness.OrNone(told), len(told) == 0)
+	injects, err := v.chief.Injects(ctx, x.ID)
+	played := slices.DeleteFunc(injects, func(i state.Inject) bool { return i.Object.IsZero() })
+	d.Check("the events that are due are injected", "2", fmt.Sprint(len(played)), len(played) == 2)
+	return err
+}
+
+func (v *exerciseDrill) emergencyCall(ctx context.Context, d *harness.Drill) error {
+	call, err := v.chief.Place(ctx, sdk.Place{Digits: "119"})
+	if err != nil {
+		return err
+	}
+	_, ok := harness.Await(ctx, func() bool { return v.exchange.calls("119") > 0 })
+	d.Check("119 goes out during the exercise", "true", fmt.Sprint(ok), ok)
+	return v.chief.CallDeed(ctx, call.ID, "hang")
+}
+
+// dialIn has a telephone call a group in which nobody talks, and counts what it hears there.
+func (v *exerciseDrill) dialIn(ctx context.Context) error {
+	var frames atomic.Int64
+	// a new one, which no warning calls meanwhile
+	a, err := harness.AddPhone(ctx, v.Admin, "新话机", harness.Local(uint16(821+len(v.heard))))
+	if err != nil {
+		return err
+	}
+	phone, err := telephones.Connect(ctx, v.Server.SIP, harness.Local(3).String(),
+		telephones.Config{Local: harness.LocalTo(v.Server.SIP, 4101), User: a.User, Password: a.Password,
+			Hear: func(pcm []int16) {
+				if slices.Max(pcm) > 300 {
+					frames.Add(1)
+				}
+			}})
+	if err != nil {
+		return err
+	}
+	defer phone.Close()
+	harness.Sleep(ctx, 12*time.Second)
+	v.heard = append(v.heard, frames.Load())
+	return phone.Hang(ctx)
+}
+
+// partly is an exercise in which one radio system and the SMS gateway take part.
+func (v *exerciseDrill) partly(ctx context.Context, d *harness.Drill) error {
+	gateways := []string{"yantan", "sms"}
+	left, err := v.exercise(ctx, wire.ExerciseRequest{Name: "联合", Gateways: gateways}, func(state.Exercise) error { return nil })
+	if err != nil {
+		return err
+	}
+	takesPart := func(exit string) bool { return slices.Contains(gateways, strings.Fields(exit)[0]) }
+	n, names := sum(left, func(exit string) bool { return !takesPart(exit) })
+	d.Check("no other exit carries an exercise in which two gateways take part", "none", harness.OrNone(names), n == 0)
+	d.AtMost("leaked_beside_those_that_take_part", float64(n), 0)
+	_, names = sum(left, takesPart)
+	d.Check("those that take part carry it", "yantan's speech and texts, and sms", harness.OrNone(names),
+		len(names) == 3)
+	texts := v.texts(v.RadioDrill)
+	unmarked := slices.DeleteFunc(slices.Clone(texts), func(t string) bool { return strings.Contains(t, "演练") })
+	d.Check("their texts say 演练", "all", fmt.Sprintf("%d texts; unmarked: %s", len(texts), harness.OrNone(unmarked)),
+		len(texts) > 0 && len(unmarked) == 0)
+	return nil
+}
+
+// real is the control: without an exercise the same traffic leaves by every exit.
+func (v *exerciseDrill) real(ctx context.Context, d *harness.Drill) error {
+	d.Say("the same traffic for real")
+	earlier := len(v.texts(v.RadioDrill))
+	left, last, err := v.traffic(ctx, func() error { return v.dialIn(ctx) })
+	if err != nil {
+		return err
+	}
+	var silent []string
+	for _, e := range v.exits {
+		if left[e.name] == 0 {
+			silent = append(silent, e.name)
+		}
+	}
+	d.Check("every exit carries real traffic", fmt.Sprintf("all %d", len(v.exits)), "silent: "+harness.OrNone(silent),
+		len(silent) == 0)
+	d.Figure("exits", float64(len(v.exits)))
+	d.Figure("real_last_exit_s", last.Seconds())
+	marked := slices.DeleteFunc(v.texts(v.RadioDrill), func(t string) bool { return !strings.Contains(t, "演练") })
+	d.Check("nothing of the exercises leaves later", fmt.Sprint(earlier, " marked texts"), fmt.Sprint(len(marked)),
+		len(marked) == earlier)
+	more := v.heard[0] - v.heard[1]
+	d.Check("a telephone hears 这是演练 besides the usual prompt", "30 to 100 frames more than for real",
+		fmt.Sprint(v.heard), more >= 30 && more <= 100 && v.heard[1] > 0)
+	return nil
+}

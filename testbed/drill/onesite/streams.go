@@ -1,0 +1,271 @@
+package onesite
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+// streams are the cameras of the drill that send over RTSP and SRT, and their recordings. The server calls
+// GStreamer's RTSP server, and ffmpeg sends pictures to it.
+type streams struct {
+	camera  peer.RTSPCamera
+	process *peer.Process
+	rtsp    int // the server's ports
+	srt     int
+}
+
+const (
+	damName   = "大坝北侧"
+	droneName = "无人机一号"
+	secretOne = "quite-a-long-one"
+)
+
+func (s *streams) config(ctx context.Context, c *cameraDrill) (string, error) {
+	ports, err := peer.FreePorts(4)
+	if err != nil {
+		return "", err
+	}
+	s.rtsp, s.srt = ports[1], ports[2]
+	s.camera = peer.RTSPCamera{Port: ports[0], Path: "/live", User: "admin", Password: secretOne}
+	if s.process, err = s.camera.Start(ctx, c.d.Life); err != nil {
+		return "", err
+	}
+	secret, wrong := filepath.Join(c.dir, "secret"), filepath.Join(c.dir, "wrong")
+	if err := errors.Join(os.WriteFile(secret, []byte(secretOne+"\n"), 0o600), os.WriteFile(wrong, []byte("another-long-one\n"), 0o600)); err != nil {
+		return "", err
+	}
+	return fmt.Sprintf(`  called:
+    - {name: %[1]s, address: "rtsp://127.0.0.1:%[3]d/live", user: admin, password_file: %[4]s, folder: 楠溪江}
+    - {name: wrong-password, address: "rtsp://127.0.0.1:%[3]d/live", user: admin, password_file: %[5]s}
+    - {name: nobody-there, address: "rtsp://127.0.0.1:%[6]d/live"}
+  rtsp: {listen: "127.0.0.1:%[7]d"}
+  srt:
+    listen: "127.0.0.1:%[8]d"
+    streams:
+      - {name: %[2]s, stream: uav-1, passphrase_file: %[4]s}
+  recording: {always: [%[1]s, drone]}
+`, damName, droneName, ports[0], secret, wrong, ports[3], s.rtsp, s.srt), nil
+}
+
+// film has ffmpeg send a test picture to an address.
+func (s *streams) film(d *harness.Drill, format, to string, options ...string) (*peer.Process, error) {
+	args := []string{"-hide_banner", "-loglevel", "error", "-nostdin", "-re", "-f", "lavfi", "-i", "testsrc=size=640x360:rate=25", "-f", "lavfi", "-i", "sine=frequency=600", "-c:a", "aac", "-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency", "-g", "50", "-f", format}
+	return peer.StartProcess(d.Life, "", nil, "ffmpeg", append(append(args, options...), to)...)
+}
+
+func (s *streams) run(ctx context.Context, c *cameraDrill) error {
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
+	defer cancel()
+	c.d.Say("--- RTSP and SRT, recorded")
+	phone := c.server.Phones[0]
+	door := fmt.Sprintf("rtsp://%s@127.0.0.1:%d/", url.UserPassword(phone.User, phone.Password), s.rtsp)
+	if _, err := s.film(c.d, "mpegts", fmt.Sprintf("srt://127.0.0.1:%d?pkt_size=1316", s.srt), "-srt_streamid", "uav-1", "-passphrase", secretOne); err != nil {
+		return err
+	}
+	if _, err := s.film(c.d, "rtsp", door+"drone/north", "-rtsp_transport", "tcp"); err != nil {
+		return err
+	}
+	if err := s.states(ctx, c.d, c.admin); err != nil {
+		return err
+	}
+	list, err := recorded(ctx, c.admin, 3, 12*time.Second)
+	if err != nil {
+		return err
+	}
+	var long float64
+	for _, r := range slices.Backward(list) { // the last one is the first recording, which browse plays
+		if long, err = s.watchAgain(ctx, c, r); err != nil {
+			return fmt.Errorf("%s: %w", r.Name, err)
+		}
+	}
+	if err := s.play(ctx, c.d, door, list); err != nil {
+		return err
+	}
+	if err := s.browse(ctx, c, list[0], long); err != nil {
+		return err
+	}
+	return harness.InTurnWith(ctx, c, s.lose, s.export)
+}
+
+// states waits until the gateways page shows the expected state for each camera.
+func (s *streams) states(ctx context.Context, d *harness.Drill, api *peer.API) error {
+	for name, want := range map[string]string{damName: "", "wrong-password": "refused", "nobody-there": "no_answer", droneName: ""} {
+		g, err := gatewayUntil(ctx, api, name, func(g wire.GatewayState) bool { return g.Fault == want && g.Up == (want == "") })
+		if err != nil {
+			return err
+		}
+		d.Check("state of "+name, fmt.Sprintf("up %t, fault %q", want == "", want),
+			fmt.Sprintf("up %t, fault %q (%s)", g.Up, g.Fault, g.Why), true)
+	}
+	return nil
+}
+
+func gatewayUntil(ctx context.Context, api *peer.API, name string, is func(wire.GatewayState) bool) (wire.GatewayState, error) {
+	return harness.AwaitItem(ctx, api, "/gateways", func(g wire.GatewayState) bool { return g.Name == name && is(g) })
+}
+
+// awaitOnline waits until the camera with this name is online.
+func awaitOnline(ctx context.Context, api *peer.API, name string) (wire.VideoSource, error) {
+	return harness.AwaitItem(ctx, api, "/video/sources", func(s wire.VideoSource) bool {
+		return s.Name == name && s.Online
+	})
+}
+
+// recorded waits until this many sources have recordings of at least this length.
+func recorded(ctx context.Context, api *peer.API, sources int, long time.Duration) (enough []wire.VideoRecording, err error) {
+	if err := harness.Poll(ctx, 250*time.Millisecond, func() (bool, error) {
+		list, err := harness.FirstPage[wire.VideoRecording](ctx, api, "/video/recordings")
+		enough = slices.DeleteFunc(list, func(r wire.VideoRecording) bool { return int64(r.To-r.From) < long.Milliseconds() })
+		return len(enough) >= sources, err
+	}); err != nil {
+		return nil, fmt.Errorf("recorded so far: %+v: %w", enough, err)
+	}
+	return enough, nil
+}
+
+// watchAgain decodes a recording with ffprobe and checks the number of its pictures. It returns the file's
+// length in seconds, which includes any time by which the sound starts later.
+func (s *streams) watchAgain(ctx context.Context, c *cameraDrill, r wire.VideoRecording) (long float64, err error) {
+	p, err := probe(ctx, c.d, c.admin, recordingFile(r), "frames")
+	if err != nil {
+		return 0, err
+	}
+	frames := p.Streams[0].Frames
+	seconds := float64(r.To-r.From) / 1000
+	rate := 25.0
+	if r.Name == damName {
+		rate = 10
+	}
+	if r.Name == damName || r.Name == droneName {
+		sound := len(p.Streams) > 1 && p.Streams[1].Codec == "opus"
+		c.d.Check("sound in the recording of "+r.Name, "opus", fmt.Sprintf("%+v", p.Streams), sound)
+	}
+	want, first := seconds*rate, 0.0
+	if r.Name != damName {
+		// A camera that connects by itself is recorded from its last key frame, which stands still for up to
+		// 2 s.
+		first = 50
+	}
+	c.d.Check("pictures in the recording of "+r.Name, fmt.Sprintf("%.0f in %.1f s", want, seconds),
+		fmt.Sprintf("%.0f", frames), frames >= want*0.97-3-first && frames <= want*1.03+3)
+	return p.Format.Seconds, nil
+}
+
+// play fetches the telephone user's own pictures from the server's RTSP port, like a player.
+func (s *streams) play(ctx context.Context, d *harness.Drill, door string, list []wire.VideoRecording) error {
+	own := slices.IndexFunc(list, func(r wire.VideoRecording) bool { return strings.HasSuffix(r.Name, "north") })
+	if own < 0 {
+		return fmt.Errorf("what the telephone brings is not among %+v", list)
+	}
+	began := time.Now()
+	out, err := exec.CommandContext(ctx, "ffmpeg", "-hide_banner", "-loglevel", "error", "-nostdin", "-rtsp_transport", "tcp", "-i", door+list[own].Source.String(), "-frames:v", "1", "-f", "null", "-").CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("play from the door: %w: %s", err, out)
+	}
+	d.Figure("rtsp_play_ms", float64(time.Since(began).Milliseconds()))
+	return nil
+}
+
+// browse has a browser play a recording of this length and jump to another position.
+func (s *streams) browse(ctx context.Context, c *cameraDrill, r wire.VideoRecording, seconds float64) error {
+	page, err := peer.StartChromium(c.d.Life,
+		peer.ChromiumConfig{Dir: filepath.Join(c.dir, "chromium"), Trust: c.server.Trust})
+	if err != nil {
+		return err
+	}
+	defer page.Close()
+	login, err := json.Marshal(wire.LoginRequest{User: c.server.User, Password: c.server.Pass})
+	if err != nil {
+		return err
+	}
+	script := fmt.Sprintf(`fetch('/api/v1/login', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: %q}).then(() => {
+		window.film = Object.assign(document.createElement('video'), {muted: true, src: '/api/v1/video/recordings/%s/file?from=%d&to=%d'})
+		document.body.append(film)
+		return true
+	})`, login, r.Source, r.From, r.To)
+	if err := harness.InTurnWith(ctx, page.Page,
+		harness.Open("https://"+c.server.HTTP+"/"), harness.Evaluate(script),
+		harness.Holds(`film.error || film.readyState >= 2`),
+		harness.Evaluate(`film.currentTime = film.duration * 0.7, true`),
+		harness.Holds(`film.error || !film.seeking && film.readyState >= 2`),
+	); err != nil {
+		return err
+	}
+	long := fmt.Sprintf("%.1f", seconds)
+	said, err := peer.Eval[string](ctx, page, "film.error ? film.error.message : `${film.videoWidth} wide, ${Math.abs(film.duration - "+long+") < 0.5 ? '"+long+"' : film.duration} s, at ${(film.currentTime / film.duration).toFixed(1)}`")
+	if err != nil {
+		return err
+	}
+	want := "wide, " + long + " s, at 0.7"
+	c.d.Check("a browser plays the recording and jumps in it", want, said, strings.HasSuffix(said, want))
+	return nil
+}
+
+// lose kills the camera and starts it again.
+func (s *streams) lose(ctx context.Context, c *cameraDrill) error {
+	s.process.Kill()
+	began := time.Now()
+	if _, err := gatewayUntil(ctx, c.admin, damName, func(g wire.GatewayState) bool { return !g.Up && g.Fault == "no_answer" }); err != nil {
+		return err
+	}
+	c.d.Figure("camera_loss_noticed_s", time.Since(began).Seconds())
+	var err error
+	if s.process, err = s.camera.Start(ctx, c.d.Life); err != nil {
+		return err
+	}
+	began = time.Now()
+	if _, err := gatewayUntil(ctx, c.admin, damName, func(g wire.GatewayState) bool { return g.Up }); err != nil {
+		return err
+	}
+	c.d.Figure("camera_back_s", time.Since(began).Seconds())
+	back := time.Now().Add(3 * time.Second).UnixMilli()
+	_, err = harness.AwaitItem(ctx, c.admin, "/video/recordings", func(r wire.VideoRecording) bool {
+		return r.Name == damName && int64(r.To) > back
+	})
+	if err == nil {
+		c.d.Check("the camera is recorded again by itself", "yes", "yes", true)
+	}
+	return err
+}
+
+// export downloads everything as ZIP, and compares it with its manifest.
+func (s *streams) export(ctx context.Context, c *cameraDrill) error {
+	z, err := harness.Export(ctx, c.admin, "video=1&from=1")
+	if err != nil {
+		return err
+	}
+	var manifest struct {
+		Files []struct{ Name, Hash string }
+	}
+	raw, err := fs.ReadFile(z, "manifest.json")
+	if err := cmp.Or(err, json.Unmarshal(raw, &manifest)); err != nil {
+		return err
+	}
+	films, good := 0, true
+	for _, f := range manifest.Files {
+		if strings.HasPrefix(f.Name, "video/") {
+			films++
+		}
+		content, err := fs.ReadFile(z, f.Name)
+		good = good && err == nil && f.Hash == fmt.Sprintf("sha256:%x", sha256.Sum256(content))
+	}
+	c.d.Check("the export has the recordings, and their hashes are right", "3 or more, true",
+		fmt.Sprintf("%d, %t", films, good), films >= 3 && good)
+	return nil
+}

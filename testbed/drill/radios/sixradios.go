@@ -1,0 +1,165 @@
+package radios
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+)
+
+// sixRadioDrill is one run of six-radios.
+type sixRadioDrill struct{ *harness.RadioDrill }
+
+// RunSixRadios has brigades with incompatible radios work under one command.
+func RunSixRadios(ctx context.Context, d *harness.Drill) error {
+	b := &sixRadioDrill{harness.NewRadioDrill(d, harness.Local(1))}
+	return harness.InTurnWith(ctx, d, b.gather, b.Patched, b.everybodyHears, b.oneTalks, b.emergencies, b.evacuation,
+		b.afterwards)
+}
+
+// gather starts the radios, the server and all devices.
+func (b *sixRadioDrill) gather(ctx context.Context, d *harness.Drill) error {
+	radios, err := b.Start(ctx, d)
+	if err != nil {
+		return err
+	}
+	if err := b.People(ctx); err != nil {
+		return err
+	}
+	return b.Join(ctx, d, radios)
+}
+
+// everybodyHears has each party talk, prints who hears whom, and checks that all do.
+func (b *sixRadioDrill) everybodyHears(ctx context.Context, d *harness.Drill) error {
+	var matrix strings.Builder
+	fmt.Fprintf(&matrix, "beeps heard, of %d; who talks is on the left\n%-14s", harness.BeepsSaid, "")
+	for _, p := range b.All {
+		fmt.Fprintf(&matrix, "%-14s", p.Name)
+	}
+	var deaf, echo []string
+	for _, talker := range b.All {
+		since := time.Now()
+		if err := talker.Say(ctx, harness.BeepsSaid, false); err != nil {
+			return fmt.Errorf("%s talks: %w", talker.Name, err)
+		}
+		harness.Sleep(ctx, 1500*time.Millisecond)
+		fmt.Fprintf(&matrix, "\n%-14s", talker.Name)
+		for _, p := range b.All {
+			n, _ := p.Ear.Count(talker.Pitch, since)
+			fmt.Fprintf(&matrix, "%-14d", n)
+			switch {
+			case p == talker && !p.Sent && n > 0, n > harness.BeepsSaid+2:
+				echo = append(echo, fmt.Sprintf("%s hears %d of %s", p.Name, n, talker.Name))
+			case p != talker && n < harness.BeepsSaid:
+				deaf = append(deaf, fmt.Sprintf("%s hears %d of %s", p.Name, n, talker.Name))
+			}
+		}
+	}
+	for line := range strings.Lines(matrix.String()) {
+		d.Say("%s", strings.TrimRight(line, "\n "))
+	}
+	d.Check("everybody hears every word of everybody", "no pair is deaf", harness.OrNone(deaf), len(deaf) == 0)
+	d.Check("nobody hears themselves, or anybody twice", "nothing comes back", harness.OrNone(echo), len(echo) == 0)
+	return nil
+}
+
+// oneTalks has each radio press while the command post talks. Only the command post may be heard.
+func (b *sixRadioDrill) oneTalks(ctx context.Context, d *harness.Drill) error {
+	var wrong []string
+	for _, rival := range b.All[3:] {
+		since := time.Now()
+		var talking sync.WaitGroup
+		var failed error
+		talking.Go(func() { failed = b.All[0].Say(ctx, 15, false) })
+		err := errors.Join(harness.Pause(ctx, 700*time.Millisecond), rival.Say(ctx, 5, false))
+		talking.Wait()
+		if err := errors.Join(err, failed, harness.Pause(ctx, 1200*time.Millisecond)); err != nil {
+			return err
+		}
+		for _, p := range b.All[1:] {
+			if n, _ := p.Ear.Count(rival.Pitch, since); n > 0 && p != rival {
+				wrong = append(wrong, fmt.Sprintf("%s hears %d of %s", p.Name, n, rival.Name))
+			}
+			if n, _ := p.Ear.Count(0, since); n < 15 && p != rival {
+				wrong = append(wrong,
+					fmt.Sprintf("%s hears %d of 15 of the chief while %s presses", p.Name, n, rival.Name))
+			}
+		}
+	}
+	d.Check("the floor holds on every leg", "who comes later is heard by nobody", harness.OrNone(wrong),
+		len(wrong) == 0)
+	return nil
+}
+
+// emergencies checks that emergency calls interrupt routine speech: from the deputy's console, and from the
+// radio systems that have such calls.
+func (b *sixRadioDrill) emergencies(ctx context.Context, d *harness.Drill) error {
+	var grants, airs []float64
+	var deaf, idle []string
+	for _, who := range []*harness.Party{b.All[1], b.All[3], b.All[1], b.All[4], b.All[1], b.All[5]} {
+		var talking sync.WaitGroup
+		began := time.Now()
+		talking.Go(func() { _ = b.All[0].Say(ctx, 12, false) }) // the emergency interrupts it
+		heard := 0
+		for wait := 800 * time.Millisecond; heard == 0 &&
+			time.Since(began) < 2*time.Second; wait = harness.ListenFrame {
+			if err := harness.Pause(ctx, wait); err != nil {
+				return err
+			}
+			heard, _ = b.All[1].Ear.Count(0, began)
+		}
+		if heard == 0 {
+			idle = append(idle, who.Name)
+		}
+		since := time.Now()
+		if err := who.Say(ctx, 5, true); err != nil {
+			return fmt.Errorf("%s in an emergency: %w", who.Name, err)
+		}
+		talking.Wait()
+		harness.Sleep(ctx, time.Second)
+		if who == b.All[1] {
+			grants = append(grants, float64(b.Deputy.Granted.Load()))
+		}
+		for _, p := range b.All {
+			if p == who {
+				continue
+			}
+			n, first := p.Ear.Count(who.Pitch, since)
+			if n < 5 {
+				deaf = append(deaf, fmt.Sprintf("%s hears %d of 5 of %s", p.Name, n, who.Name))
+				continue
+			}
+			airs = append(airs, float64(first.Sub(since).Milliseconds()))
+		}
+	}
+	d.Check("each emergency cuts into a talk", "the chief is heard before it", "over silence: "+harness.OrNone(idle),
+		len(idle) == 0)
+	d.AtMost("emergency_preempts_ms", harness.P95(grants), 200)
+	d.AtMost("emergency_on_the_air_ms_p95", harness.P95(airs), 1000)
+	d.Check("an emergency is heard by everybody", "every word", harness.OrNone(deaf), len(deaf) == 0)
+	return nil
+}
+
+// afterwards checks that all is silent when nobody talks, and that no device found a fault in what it
+// received.
+func (b *sixRadioDrill) afterwards(ctx context.Context, d *harness.Drill) error {
+	since := time.Now()
+	harness.Sleep(ctx, 3*time.Second)
+	var loud []string
+	for _, p := range b.All {
+		for _, talker := range b.All {
+			if n, _ := p.Ear.Count(talker.Pitch, since); n > 0 {
+				loud = append(loud, fmt.Sprintf("%s still hears %s", p.Name, talker.Name))
+			}
+		}
+	}
+	d.Check("nothing goes round", "silence when nobody talks", harness.OrNone(loud), len(loud) == 0)
+	for name, faults := range b.Faults {
+		d.Check(name+" stumbles over nothing", "no fault", harness.OrNone(faults()), len(faults()) == 0)
+	}
+	return nil
+}

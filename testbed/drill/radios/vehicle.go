@@ -1,0 +1,187 @@
+package radios
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/delivery"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/fault/link"
+	"github.com/guantong-net/guantong/testbed/rig/federation"
+	"github.com/guantong-net/guantong/transports/internet"
+	"github.com/guantong-net/guantong/transports/vsat"
+)
+
+// These are the figures of the satellite vehicle, and of the fibre that returns later.
+const (
+	lockToVoice  = 30       // s from the carrier lock to the first word at the centre
+	extraJitter  = 150      // in ms
+	photoCount   = 12       // of one megabyte each
+	photoSize    = 1 << 20  // in octets
+	fibreRate    = 20 << 20 // bit/s; a township's line, so that the photos take some seconds
+	fibre        = "fibre"
+	drainWithin  = 3 * time.Minute
+	burstPackets = 100
+)
+
+// vehicleDrill is a satellite vehicle and the site that it talks to.
+type vehicleDrill struct{ *harness.TwoSiteTalk }
+
+// RunVehicle has a satellite vehicle arrive, talk to the centre, and send its photos when the fibre returns.
+func RunVehicle(ctx context.Context, d *harness.Drill) error {
+	sky := harness.SiteLinks()[1]
+	c := federation.Config{Places: []federation.Place{
+		{Number: 1, Name: "永嘉县", Nodes: 1, Up: sky.Up.Rate, Down: sky.Down.Rate},
+		{Number: 2, Name: "卫星通信车", Nodes: 1, Up: sky.Down.Rate, Down: sky.Up.Rate},
+	}, Ties: vehicleTies(2, 1, harness.TieName)}
+	u, err := d.StartSites(ctx, "vehicle", c)
+	if err != nil {
+		return err
+	}
+	people, err := d.NewTwoSiteTalk(ctx, u, harness.SiteLink{Name: "satellite"})
+	if err != nil {
+		return err
+	}
+	s := &vehicleDrill{people}
+	if err := s.leaves(ctx); err != nil {
+		return err
+	}
+	harness.Sleep(ctx, goneAfter)
+	return harness.InTurn(ctx, s.locks, s.fibreReturns)
+}
+
+// vehicleTies returns a vehicle's satellite link to a site, and the village's fibre.
+func vehicleTies(vehicle, to fusion.Site, mast string) []federation.Tie {
+	sky, glass := harness.SiteLinks()[1], link.Shape{Rate: fibreRate, Delay: 3 * time.Millisecond}
+	return []federation.Tie{{Name: mast, From: vehicle, To: to, Bearer: vsat.Name, Up: sky.Down, Down: sky.Up},
+		{Name: fibre, From: vehicle, To: to, Bearer: internet.Name, Up: glass, Down: glass}}
+}
+
+// leaves cuts both links, as when the vehicle drives away.
+func (s *vehicleDrill) leaves(ctx context.Context) error {
+	if err := s.AwaitLive(ctx); err != nil {
+		return err
+	}
+	s.Pair.Wire.Cut()
+	s.Pair.All.Links[fibre].Cut()
+	s.Drill.Say("the vehicle is on its way; its mast is down")
+	return nil
+}
+
+// locks restores the satellite link, and has a person in the vehicle talk until the centre hears it.
+func (s *vehicleDrill) locks(ctx context.Context) error {
+	s.Listen()
+	s.Pair.Wire.Heal()
+	locked := time.Now()
+	for {
+		if err := s.Press(ctx, 1); err != nil {
+			return err
+		}
+		s.Talker[1].Speak(s.Frames, burstPackets, func(int) bool { return s.Ear[0].Count() > 0 })
+		if err := errors.Join(s.Talker[1].Roamer.Release(ctx), harness.Pause(ctx, 300*time.Millisecond)); err != nil {
+			return err
+		}
+		took, heard := s.Ear[0].First(locked)
+		if !heard && time.Since(locked) < time.Minute {
+			continue
+		}
+		s.Drill.AtMost("carrier_lock_to_voice_s", cmp.Or(took, time.Minute).Seconds(), lockToVoice)
+		return nil
+	}
+}
+
+// fibreReturns restores the fibre, over which the vehicle's photos go while people talk. Speech without
+// photos is measured afterwards, for comparison.
+func (s *vehicleDrill) fibreReturns(ctx context.Context) error {
+	sent := delivery.New()
+	for i := range photoCount {
+		m := wire.MessageRequest{To: []fusion.Number{s.Pair.Group}, Text: fmt.Sprint("现场照片 ", i+1),
+			Precedence: fusion.Routine}
+		if _, err := sent.SendFile(ctx, m, fmt.Sprintf("%d.jpg", i), delivery.Noise(s.Drill.Rand, photoSize),
+			s.Pair.Sites[1].Nodes[0].Admin); err != nil {
+			return err
+		}
+	}
+	s.Pair.All.Links[fibre].Heal()
+	back := time.Now()
+	s.Drill.Say("the fibre is back; %d photos wait", photoCount)
+	busy, missing, err := s.jitters(ctx, 1000, func() bool {
+		all, _, err := s.Pair.Received(ctx, 0)
+		left, failed := federation.Contents(ctx, s.Pair.Sites[0].Nodes[0])
+		photos := 0
+		for _, m := range all {
+			photos += len(m.Attachments)
+		}
+		return time.Since(back) > drainWithin || errors.Join(err, failed) == nil && photos == photoCount && len(left) == 0
+	})
+	if err != nil {
+		return err
+	}
+	drained := time.Since(back)
+	quiet, _, err := s.jitters(ctx, 3, nil)
+	if err != nil {
+		return err
+	}
+	found, err := sent.Audit(ctx, s.Pair.Sites[0].Nodes[0].Admin(), delivery.Scope{})
+	if err != nil {
+		return err
+	}
+	s.Drill.Figure("photos_drained_s", drained.Seconds())
+	s.Drill.Figure("jitter_alone_ms", slices.Max(quiet))
+	s.Drill.AtMost("extra_jitter_ms", slices.Max(busy)-slices.Max(quiet), extraJitter)
+	s.Drill.AtMost("speech_missing_share", missing, 0.02)
+	s.Drill.AtMost("photos_lost", float64(found.Count(delivery.File)), 0)
+	return s.custody(ctx)
+}
+
+// jitters has both sites talk in turn, for this many bursts or until enough returns true. It returns the
+// spread of packet delays in each burst, in ms, and the share of packets that were not heard.
+func (s *vehicleDrill) jitters(ctx context.Context, bursts int,
+	enough func() bool) (apart []float64, missing float64, err error) {
+	said, gone := 0, 0
+	for k := range bursts {
+		if enough != nil && k > 1 && enough() {
+			break
+		}
+		i := k % 2
+		sent, err := s.Burst(ctx, i, burstPackets, time.Second)
+		if err != nil {
+			return nil, 0, err
+		}
+		said, gone = said+len(sent), gone+s.Ear[1-i].Missing(len(sent))
+		if ways := s.Ear[1-i].Ways(sent); len(ways) > 0 {
+			apart = append(apart, slices.Max(ways)-slices.Min(ways))
+		}
+	}
+	if len(apart) == 0 {
+		return nil, 1, errors.New("nobody hears the other site")
+	}
+	return apart, float64(gone) / float64(max(said, 1)), nil
+}
+
+// custody checks that both sites have the same messages, each once, and that all ops are acknowledged.
+func (s *vehicleDrill) custody(ctx context.Context) error {
+	wait, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	if err := s.Pair.Settled(wait); err != nil {
+		return err
+	}
+	here, twice, err1 := s.Pair.Received(ctx, 0)
+	there, again, err2 := s.Pair.Received(ctx, 1)
+	if err := errors.Join(err1, err2); err != nil {
+		return err
+	}
+	same := maps.EqualFunc(here, there, func(a, b state.Message) bool { return a.Text == b.Text })
+	s.Drill.Check("the custody chain is complete: both sites have the same messages, none twice, and owe nothing",
+		fmt.Sprintf("the same at both, %d and more", photoCount),
+		fmt.Sprintf("%d and %d, %d twice", len(here), len(there), len(twice)+len(again)), same && len(here) >= photoCount && len(twice)+len(again) == 0)
+	return nil
+}

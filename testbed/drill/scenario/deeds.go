@@ -1,0 +1,296 @@
+package scenario
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/delivery"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/federation"
+)
+
+// play cuts the power of all nodes of a site, or starts them again.
+func (d Power) play(ctx context.Context, p *player, _ Event) error {
+	for _, name := range d.Sites {
+		s := p.siteNamed(name)
+		if !d.On {
+			if err := s.Blackout(); err != nil {
+				return err
+			}
+			continue
+		}
+		began := time.Now()
+		for _, n := range s.Nodes {
+			if err := errors.Join(n.Remount(ctx), n.Up(ctx)); err != nil {
+				return err
+			}
+		}
+		p.took.add("restart", time.Since(began).Seconds())
+		if err := p.returned(ctx, name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// returned is called when the first node of a site is back.
+func (p *player) returned(ctx context.Context, site string) error {
+	if err := p.setClock(site); err != nil {
+		return err
+	}
+	for i, x := range p.People {
+		// The telephone notices that its call is over, and calls again.
+		if a := p.cast[x.Name]; a.phone != nil && x.At == site {
+			a.phone.Close()
+			if err := p.ring(ctx, i, a); err != nil {
+				return fmt.Errorf("%s calls again: %w", x.Name, err)
+			}
+		}
+	}
+	return nil
+}
+
+const stopGrace = 15 * time.Second
+
+func (d Turn) play(ctx context.Context, p *player, _ Event) error {
+	n := p.siteNamed(d.At).Nodes[d.Node-1]
+	switch d.Way {
+	case "kill":
+		n.Kill()
+		return nil
+	case "stop":
+		return n.Stop(stopGrace)
+	}
+	if err := n.Up(ctx); err != nil || d.Node > 1 {
+		return err
+	}
+	return p.returned(ctx, d.At)
+}
+
+// play backs a site up, or replaces all its data by the backup.
+func (d Restore) play(ctx context.Context, p *player, _ Event) error {
+	n, dir := p.desk(d.At), filepath.Join(p.Dir, fmt.Sprint("backup-", p.siteNumber(d.At)))
+	if !d.Back {
+		said, err := n.Tool(ctx, "backup", "-to", dir)
+		p.Book.Say("%.120s", said)
+		return err
+	}
+	if err := errors.Join(n.Stop(stopGrace), os.RemoveAll(n.Data())); err != nil {
+		return err
+	}
+	said, err := n.Tool(ctx, "restore", "-from", dir)
+	if err != nil {
+		return err
+	}
+	p.Book.Say("%.200s", said)
+	n.Trust = nil // its certificate may have changed
+	p.mended = time.Now()
+	if err := n.Up(ctx); err != nil {
+		return err
+	}
+	return p.returned(ctx, d.At)
+}
+
+// urgency returns a random level. Most messages are routine, as in a real emergency.
+func (p *player) urgency() fusion.Precedence {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch n := p.rand.IntN(100); {
+	case n < 1:
+		return fusion.FlashOverride
+	case n < 3:
+		return fusion.Flash
+	case n < 10:
+		return fusion.Immediate
+	case n < 30:
+		return fusion.Priority
+	}
+	return fusion.Routine
+}
+
+func (p *player) draw(n int) int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.rand.IntN(n)
+}
+
+// play lets several people write at the same time, each one message after the other.
+func (d Write) play(ctx context.Context, p *player, e Event) error {
+	pause := p.pace(e, d.Messages) * time.Duration(d.Writers)
+	var next atomic.Int64
+	var writing errgroup.Group
+	began := time.Now()
+	for range d.Writers {
+		writing.Go(func() (err error) {
+			for err == nil && next.Add(1) <= int64(d.Messages) {
+				if err = p.writeOne(ctx, d); pause > 0 && err == nil {
+					err = delivery.Pause(ctx, pause-time.Duration(p.draw(int(pause/2+1)))+pause/4)
+				}
+			}
+			return err
+		})
+	}
+	if err := writing.Wait(); err != nil {
+		return err
+	}
+	p.Book.Say("%d messages were written at %s within %.1f s", d.Messages, d.At, time.Since(began).Seconds())
+	return nil
+}
+
+func (p *player) writeOne(ctx context.Context, d Write) error {
+	m := wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)}, Text: delivery.Filler(fmt.Sprintf("%s %d", d.At, p.took.number()), p.draw(d.Size))}
+	if d.Urgency != nil {
+		m.Precedence = *d.Urgency
+	} else {
+		m.Precedence = p.urgency()
+	}
+	began := time.Now()
+	if _, err := p.took.Send(ctx, m, p.desk(d.At).Admin); err != nil {
+		return fmt.Errorf("%s: %w", d.At, err)
+	}
+	p.took.add("write", time.Since(began).Seconds()*1000)
+	return nil
+}
+
+func (d Photo) play(ctx context.Context, p *player, e Event) error {
+	for range d.Photos {
+		p.mu.Lock()
+		content := delivery.Noise(p.rand, d.Size)
+		p.mu.Unlock()
+		m := wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)}, Text: fmt.Sprintf("现场照片 %x", content[:min(8, len(content))]), Precedence: fusion.Routine}
+		if _, err := p.took.SendFile(ctx, m, "现场.jpg", content, p.desk(d.At).Admin); err != nil {
+			return fmt.Errorf("%s: %w", d.At, err)
+		}
+		if err := delivery.Pause(ctx, p.pace(e, d.Photos)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// play lets a person talk several times. The telephones of the same site in the same group must hear it.
+func (d Talk) play(ctx context.Context, p *player, e Event) error {
+	a := p.cast[d.Who]
+	pause := max(p.pace(e, d.Bursts)-time.Duration(d.Seconds*float64(time.Second)), 300*time.Millisecond)
+	for range d.Bursts {
+		before := make(map[*actor]int64)
+		for _, x := range p.cast {
+			if x.Phone && x.At == a.At && x.Group == a.Group {
+				before[x] = x.heard.Load()
+			}
+		}
+		burst, access, err := p.speak(ctx, a, d.Seconds)
+		if err != nil {
+			return err
+		}
+		p.took.add("access", access.Seconds()*1000)
+		if err := p.took.Acknowledged(delivery.Entry{Kind: delivery.Burst, ID: burst.String(), To: p.groupNumber(a.Group)}); err != nil {
+			return err
+		}
+		for x, n := range before {
+			if float64(x.heard.Load()-n) < 0.5*d.Seconds/federation.FrameTime.Seconds() {
+				p.took.isDeaf(x.Name)
+			}
+		}
+		if err := delivery.Pause(ctx, pause); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// group returns a group as a site knows it.
+func (p *player) group(ctx context.Context, site, group string) (state.Group, error) {
+	list, err := peer.List[state.Group](ctx, p.desk(site).Admin(), "/groups")
+	if i := slices.IndexFunc(list, func(g state.Group) bool { return g.Number == p.groupNumber(group) }); i >= 0 {
+		return list[i], err
+	}
+	return state.Group{}, errors.Join(err, fmt.Errorf("%s does not have %s", site, group))
+}
+
+func (d Rename) play(ctx context.Context, p *player, _ Event) error {
+	return delivery.Patiently(ctx, func(one context.Context) error {
+		g, err := p.group(one, d.At, d.Group)
+		if err != nil {
+			return err
+		}
+		g.Name = d.To
+		return p.desk(d.At).Admin().Call(one, http.MethodPut, "/groups/"+g.Number.String(), g, nil)
+	})
+}
+
+// edits returns what a site knows about edits of groups.
+func (p *player) edits(ctx context.Context, site string) (e wire.Edits, err error) {
+	err = p.desk(site).Admin().Call(ctx, http.MethodGet, "/groups/edits", nil, &e)
+	return e, err
+}
+
+// play answers the request of a site once it has arrived.
+func (d Answer) play(ctx context.Context, p *player, e Event) error {
+	home, n, from := p.sharers(d.Group)[0], p.groupNumber(d.Group), p.siteNumber(d.Of)
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	return p.until(ctx, "the request of "+d.Of, func() (bool, string) {
+		e, err := p.edits(ctx, home)
+		i := slices.IndexFunc(e.Requests, func(r state.GroupRequest) bool {
+			return r.Site == from && r.Group == n && r.State == state.EditPending
+		})
+		if err != nil || i < 0 {
+			return false, fmt.Sprint("there is none at ", home, " ", err)
+		}
+		err = p.desk(home).Admin().Call(ctx, http.MethodPost, fmt.Sprintf("/groups/%d/requests/%d", n, from), wire.EditAnswer{ID: e.Requests[i].ID, Accept: d.Accept}, nil)
+		return err == nil, fmt.Sprint(err)
+	})
+}
+
+func (d Member) play(ctx context.Context, p *player, _ Event) error {
+	a := p.cast[d.Who]
+	path := fmt.Sprintf("/groups/%d/members/%d", p.groupNumber(d.Group), a.unit)
+	return delivery.Patiently(ctx, func(one context.Context) error {
+		if d.Out {
+			return p.desk(d.At).Admin().Call(one, http.MethodDelete, path, nil, nil)
+		}
+		return p.desk(d.At).Admin().Call(one, http.MethodPut, path, state.Member{Group: p.groupNumber(d.Group), Unit: a.unit, Talk: true}, nil)
+	})
+}
+
+// play raises alarms, and ends some of them.
+func (d Alarm) play(ctx context.Context, p *player, _ Event) error {
+	api := p.desk(d.At).Admin()
+	for i := range d.Alarms {
+		var made state.Alert
+		err := api.Call(ctx, http.MethodPost, "/alerts", wire.AlertRequest{Group: p.groupNumber(d.Group), Text: fmt.Sprintf("%s 告警 %d", d.At, i+1)}, &made)
+		if err == nil && i < d.End {
+			err = api.Call(ctx, http.MethodPost, "/alerts/"+made.ID.String()+"/clear", nil, nil)
+		}
+		if err != nil {
+			return fmt.Errorf("an alarm at %s: %w", d.At, err)
+		}
+		p.took.alarm(made.ID, d.At, d.Group, i < d.End)
+	}
+	return nil
+}
+
+// remember records how much the sites owe each other when links come back.
+func (p *player) remember() {
+	ctx, cancel := context.WithTimeout(p.life, 5*time.Second)
+	defer cancel()
+	p.owed = 0
+	for _, s := range p.Sites {
+		n, _ := p.waiting(ctx, s.Name)
+		p.owed += n
+	}
+	p.Book.Say("links come back; %d entries are owed", p.owed)
+}

@@ -1,0 +1,115 @@
+package scenario
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/testbed/drill/report"
+	"github.com/guantong-net/guantong/testbed/rig/federation"
+)
+
+// Drawing shows the links during a run, and how much waited for other sites.
+type Drawing struct {
+	Began time.Time // start of the timeline; zero if the run didn't get there
+	Bands []report.Band
+	Lines []report.Line
+}
+
+// tale collects the data for a Drawing during a run. It is safe for concurrent use.
+type tale struct {
+	mu    sync.Mutex
+	began time.Time
+	bands []report.Band
+	lines []report.Line
+}
+
+func (t *tale) begin(at time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.began = at
+}
+
+// now returns the time since the timeline started, or 0 before that. The caller holds mu.
+func (t *tale) now() time.Duration {
+	if t.began.IsZero() {
+		return 0
+	}
+	return time.Since(t.began)
+}
+
+// state records a new state of a link.
+func (t *tale) state(link, state, text string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	now := t.now()
+	i := slices.IndexFunc(t.bands, func(b report.Band) bool { return b.Name == link })
+	if i < 0 {
+		t.bands = append(t.bands, report.Band{Name: link, Spans: []report.Span{{State: state, Text: text}}})
+		return
+	}
+	b := &t.bands[i]
+	b.Spans[len(b.Spans)-1].To = now
+	b.Spans = append(b.Spans, report.Span{From: now, State: state, Text: text})
+}
+
+func (t *tale) point(line string, v float64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	x := report.Point{At: t.now(), Value: v}
+	i := slices.IndexFunc(t.lines, func(l report.Line) bool { return l.Name == line })
+	if i < 0 {
+		t.lines = append(t.lines, report.Line{Name: line, Points: []report.Point{x}})
+		return
+	}
+	l := &t.lines[i]
+	if n := len(l.Points); n > 1 && l.Points[n-1].Value == v && l.Points[n-2].Value == v {
+		l.Points[n-1] = x // nothing has changed, so the line gets longer
+		return
+	}
+	l.Points = append(l.Points, x)
+}
+
+func (t *tale) drawing() Drawing {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return Drawing{Began: t.began, Bands: slices.Clone(t.bands), Lines: slices.Clone(t.lines)}
+}
+
+// watch records each second how much every site has that others haven't acknowledged.
+func (p *player) watch(ctx context.Context) {
+	for range jobs.NowAndEvery(ctx, time.Second) {
+		for _, s := range p.Sites {
+			if waiting, ok := p.waiting(ctx, s.Name); ok {
+				p.tale.point(s.Name, float64(waiting))
+			}
+		}
+	}
+}
+
+// way is one direction of a link.
+type way struct {
+	link string
+	up   bool
+	rate int64
+}
+
+func (p *player) octets() map[way]uint64 {
+	out := make(map[way]uint64)
+	for _, l := range p.Links {
+		up, down := p.fed.Links[l.Name].Stats()
+		out[way{l.Name, true, l.Up.Rate}], out[way{l.Name, false, l.Down.Rate}] = up.Octets, down.Octets
+	}
+	return out
+}
+
+// waiting returns how much a site has that others haven't acknowledged, or false if the site doesn't answer.
+func (p *player) waiting(ctx context.Context, site string) (n int, ok bool) {
+	list, err := federation.States(ctx, p.desk(site))
+	for _, x := range list {
+		n += x.Waiting
+	}
+	return n, err == nil
+}

@@ -1,0 +1,293 @@
+package servers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/testbed/check/delivery"
+	"github.com/guantong-net/guantong/testbed/check/linear"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/rig/site"
+)
+
+// scene is the arrangement of people and nodes when a server dies.
+type scene struct {
+	victim, at *site.Node // at is the talker's node
+	talker     *harness.Console
+	rival      *harness.Console // also requests the floor, from a node that survives
+	listeners  []*harness.Console
+	phones     []*phone
+}
+
+const (
+	listenersEach = 2               // at each node
+	dieAfter      = 2 * time.Second // of speech
+)
+
+// play lets one server die while somebody talks.
+func (t *deathDrill) play(ctx context.Context, x death) error {
+	leader, err := t.whole(ctx)
+	if err != nil {
+		return err
+	}
+	sc := t.cast(x, leader)
+	defer sc.close()
+	if err := t.seat(ctx, sc); err != nil {
+		return err
+	}
+	t.d.Say("%s: %s; the talker is at %s", x.what, sc.victim.ID, sc.at.ID)
+	hold, request, err := t.press(ctx, sc.talker)
+	if err != nil {
+		return fmt.Errorf("the talker: %w", err)
+	}
+	var died time.Time
+	var undo func(context.Context) error
+	var failed error
+	commit := make(chan time.Duration, 1)
+	spoken := t.speak(sc.talker, func() {
+		died = time.Now()
+		if x.commits && !x.disk {
+			go t.firstCommit(ctx, sc.victim, died, commit)
+		}
+		undo, failed = t.begin(ctx, x, sc.victim, sc.at)
+		if x.disk { // the victim goes on committing until its disk hangs
+			died = time.Now()
+			go t.firstCommit(ctx, sc.victim, died, commit)
+		}
+		if failed == nil {
+			for _, p := range sc.phones {
+				p.dies(died)
+			}
+		}
+	})
+	ended := time.Now()
+	if failed != nil {
+		return failed
+	}
+	t.endHold(ctx, x, sc, hold, request)
+	harness.Sleep(ctx, 300*time.Millisecond) // for the last packets
+	t.measure(x, sc, died, ended, spoken)
+	if x.commits {
+		select {
+		case took := <-commit:
+			t.gaps.commit = append(t.gaps.commit, took.Seconds()*1000)
+			t.d.Say("  first commit after %.0f ms", took.Seconds()*1000)
+		case <-time.After(rejoinLimit):
+			return errors.New("nothing was accepted any more")
+		}
+	}
+	return undo(context.WithoutCancel(ctx))
+}
+
+// cast chooses the victim and the talker's node. When a link is cut, the talker is at the leader, so that
+// speech and floor both lose their direct way.
+func (t *deathDrill) cast(x death, leader *site.Node) *scene {
+	others := t.s.Others(leader)
+	sc := &scene{victim: others[0], at: leader}
+	if x.leader {
+		sc.victim, sc.at = leader, others[0]
+	}
+	if x.talker {
+		sc.at = sc.victim
+	}
+	return sc
+}
+
+// seat connects all consoles and telephones.
+func (t *deathDrill) seat(ctx context.Context, sc *scene) error {
+	var mu sync.Mutex
+	var coming errgroup.Group
+	come := func(n *site.Node, who string, into func(*harness.Console)) {
+		coming.Go(func() error {
+			c, err := t.d.OpenConsoleAt(ctx, n, harness.Local(1), t.users[who])
+			if err == nil {
+				c.ListenFor(t.known)
+				mu.Lock()
+				defer mu.Unlock()
+				into(c)
+			}
+			return err
+		})
+	}
+	come(sc.at, "talker", func(c *harness.Console) { sc.talker = c })
+	if i := slices.IndexFunc(t.s.Nodes, func(n *site.Node) bool { return n != sc.victim && n != sc.at }); i >= 0 {
+		come(t.s.Nodes[i], "rival", func(c *harness.Console) { sc.rival = c })
+	}
+	for _, n := range t.s.Nodes {
+		for range listenersEach {
+			come(n, "listener", func(c *harness.Console) { sc.listeners = append(sc.listeners, c) })
+		}
+	}
+	if err := coming.Wait(); err != nil {
+		return err
+	}
+	for i := range t.s.Nodes {
+		p := &phone{account: t.phones[i], at: i, nodes: t.s.Nodes}
+		if err := p.call(ctx); err != nil {
+			t.d.Check("a telephone calls the group at "+t.s.Nodes[i].ID, "answered", err.Error(), false)
+			continue
+		}
+		sc.phones = append(sc.phones, p)
+	}
+	return nil
+}
+
+func (sc *scene) close() {
+	for _, c := range append(sc.listeners, sc.talker, sc.rival) {
+		if c != nil {
+			c.Close()
+		}
+	}
+	for _, p := range sc.phones {
+		p.close()
+	}
+}
+
+// press requests the floor and waits for the grant.
+func (t *deathDrill) press(ctx context.Context, c *harness.Console) (*linear.Hold, fusion.ID, error) {
+	request := sdk.NewID()
+	granted := t.floor.Take(0, harness.Local(1).String(), request.String())
+	if _, _, err := c.Ask(ctx, sdk.Press{Request: request}, 3*time.Second, talk.Granted); err != nil {
+		return nil, request, err
+	}
+	t.holds++
+	return granted(), request, nil
+}
+
+// speak sends the speech, and runs die in the middle. It returns how many packets were sent before.
+func (t *deathDrill) speak(c *harness.Console, die func()) (before int) {
+	before = int(dieAfter / harness.FrameTime)
+	var dying sync.WaitGroup
+	c.Speak(t.frames, len(t.frames), func(k int) bool {
+		if k == before {
+			dying.Go(die)
+		}
+		return false
+	})
+	dying.Wait()
+	return before
+}
+
+// firstCommit measures how long it takes until a surviving node has a new message in the site's record. A
+// message that a node only holds, without a leader, doesn't count.
+func (t *deathDrill) firstCommit(ctx context.Context, victim *site.Node, died time.Time, took chan<- time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, rejoinLimit)
+	defer cancel()
+	for _, n := range t.s.Others(victim) {
+		go func() {
+			for ctx.Err() == nil {
+				id := sdk.NewID()
+				m, err := delivery.Post(ctx, n.Admin(), id,
+					wire.MessageRequest{To: []fusion.Number{harness.Local(1)}, Text: "演练 " + id.String()})
+				if err == nil && replicated(m) {
+					harness.Offer(took, time.Since(died)) // another node may have been first
+					return
+				}
+			}
+		}()
+	}
+	<-ctx.Done()
+}
+
+// endHold has the rival request the floor while the talker has it, then the talker release it. The rival must
+// get it only then. A talker whose node died may have lost it.
+func (t *deathDrill) endHold(ctx context.Context, x death, sc *scene, hold *linear.Hold, request fusion.ID) {
+	own := sc.at == sc.victim && !x.disk
+	goesOn := !own
+	if own {
+		t.gaps.died++
+		for goesOn = false; ; {
+			i, err := sc.talker.Await(ctx, 100*time.Millisecond, talk.Granted)
+			if err != nil {
+				break
+			}
+			goesOn = goesOn || i.Request == request
+		}
+		if goesOn {
+			t.gaps.extended++
+		}
+	}
+	rivalID := sdk.NewID()
+	granted := t.floor.Take(1, harness.Local(1).String(), rivalID.String())
+	if _, err := sc.rival.Roamer.Press(ctx,
+		sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(harness.Local(1))}, Request: rivalID}); err != nil {
+		t.d.Say("  the rival: %v", err)
+	}
+	if goesOn {
+		harness.Sleep(ctx, 400*time.Millisecond) // time for a wrong grant to appear
+		hold.Releasing()
+	}
+	err := sc.talker.Roamer.Release(ctx)
+	if goesOn && err == nil {
+		hold.Ended()
+	} else {
+		hold.Lost()
+	}
+	if _, err := sc.rival.Await(ctx, 3*time.Second, talk.Granted); err != nil {
+		t.d.Say("  the rival was not granted the floor: %v", err)
+		return
+	}
+	t.holds++
+	h := granted()
+	h.Releasing()
+	if sc.rival.Roamer.Release(ctx) == nil {
+		h.Ended()
+	} else {
+		h.Lost()
+	}
+}
+
+// measure evaluates what each listener and telephone heard.
+func (t *deathDrill) measure(x death, sc *scene, died, ended time.Time, before int) {
+	ms := func(d time.Duration) float64 { return max(0, d.Seconds()*1000) }
+	line := ""
+	for _, c := range sc.listeners {
+		silence, missing := ms(c.Silence(died.Add(-100*time.Millisecond), ended)), c.Missing(len(t.frames))
+		line += fmt.Sprintf(" %s:%.0f/%d", c.Home.ID, silence, missing)
+		g := &t.gaps
+		switch {
+		case x.link:
+			g.link = append(g.link, silence)
+		case x.disk:
+			g.disk = append(g.disk, silence)
+		case x.silent && (sc.at == sc.victim || c.Home == sc.victim):
+			g.silent = append(g.silent, silence)
+		case x.silent:
+			g.other = append(g.other, float64(missing)*ms(harness.FrameTime))
+		case sc.at == sc.victim:
+			g.ownTalker = append(g.ownTalker, silence)
+		case c.Home == sc.victim:
+			g.own = append(g.own, silence)
+		default:
+			g.other = append(g.other, float64(missing)*ms(harness.FrameTime))
+		}
+	}
+	t.d.Say("  %s died; the talker: %s", died.Format("05.000"), sc.talker.Events())
+	t.d.Say("  longest silence in ms / packets missing:%s (%d packets before)", line, before)
+	if x.link || x.disk {
+		return
+	}
+	for _, p := range sc.phones {
+		if t.s.Nodes[p.first] == sc.victim {
+			if back, called, ok := p.back(); ok {
+				t.gaps.phone = append(t.gaps.phone, back.Seconds())
+				if called {
+					t.gaps.redialled++
+				}
+				t.d.Say("  its telephone is back after %.1f s; it called again: %v", back.Seconds(), called)
+			} else {
+				t.d.Check("a telephone comes back", "at another node", "not", false)
+			}
+		}
+	}
+}

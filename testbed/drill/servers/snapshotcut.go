@@ -1,0 +1,397 @@
+package servers
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/delivery"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/fault/powercut"
+	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/site"
+)
+
+const (
+	// logReach is a little more than the number of entries that Raft's log keeps (TrailingLogs). A node that
+	// lacks more of them needs a snapshot.
+	logReach    = 10_240 + 500
+	fillWriters = 64 // write while the node is off
+	// large is the number of 60 kB entries that fill the first file of the write-ahead log, since that is
+	// only removed as a whole.
+	large        = 300
+	deathsAtMost = 5
+	usePace      = 200 * time.Millisecond
+	lookEvery    = 20 * time.Millisecond
+	startWait    = 2 * time.Minute
+)
+
+// installation is a site with one node that was off for long, and a copy of the data that the node had when
+// it was switched off.
+type installation struct {
+	d      *harness.Drill
+	s      *site.Site
+	late   *site.Node
+	before string        // folder with the copy
+	known  fusion.ID     // a message that the node has
+	takes  time.Duration // duration of an uninterrupted installation
+
+	rounds             int
+	refused, loggedOut int
+	lost               map[string]bool
+	starts             []float64
+	ends, cuts, within int
+	acked              int
+	reads              int64
+}
+
+// RunSnapshotCut kills a node, and as root cuts its power, while a snapshot brings it up to date. Each outing
+// starts from the node's data at the time when it was switched off.
+func RunSnapshotCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
+	rounds := fs.Int("rounds", 100, "kill -9, in turns with power cuts as root, at random moments of installations")
+	return func(ctx context.Context) error {
+		c := harness.SiteConfig()
+		c.Nodes = 3
+		if c.Disk == 0 {
+			d.Check("the disk loses its cache", "run as root", "not root: kill -9 only", false)
+		}
+		s, err := d.StartSite(ctx, c)
+		if err != nil {
+			return err
+		}
+		i := &installation{d: d, s: s, late: s.Nodes[2], before: filepath.Join(d.Dir, "before"),
+			lost: map[string]bool{}, rounds: *rounds}
+		if err := i.prepare(ctx); err != nil {
+			return err
+		}
+		defer i.report()
+		for i.ends < i.rounds {
+			if err := i.cycle(ctx); err != nil {
+				return err
+			}
+			d.Say("ended %d times: %d starts refused, %d messages lost, %d times logged out", i.ends, i.refused,
+				len(i.lost), i.loggedOut)
+		}
+		return nil
+	}
+}
+
+// report reports the figures.
+func (i *installation) report() {
+	d := i.d
+	d.AtMost("refused_starts", float64(i.refused), 0)
+	d.AtMost("acknowledged_lost", float64(len(i.lost)), 0)
+	d.AtMost("logged_out", float64(i.loggedOut), 0)
+	// Otherwise the node ended at the wrong moments.
+	d.AtLeast("ended_while_installing", float64(i.within), float64(i.ends)/2)
+	d.AtLeast("messages", float64(i.acked), 1) // the limits above mean nothing without messages
+	d.AtLeast("reads", float64(i.reads), 1)
+	d.Figure("power_cuts", float64(i.cuts))
+	d.Figure("start_ms_p95", harness.P95(i.starts))
+	d.Figure("installation_ms", float64(i.takes.Milliseconds()))
+}
+
+// prepare logs a console in and switches the node off. The others go on until their logs no longer reach back
+// to it.
+func (i *installation) prepare(ctx context.Context) error {
+	m, err := delivery.New().Send(ctx, wire.MessageRequest{To: []fusion.Number{harness.Local(2)}}, i.late.Admin)
+	if err != nil {
+		return err
+	}
+	i.known = m.ID
+	if err := i.s.Even(ctx, 0); err != nil {
+		return err
+	}
+	// A regular stop: if this node is the leader, it hands over.
+	if err := i.late.Stop(harness.StopGrace); err != nil {
+		return err
+	}
+	if err := powercut.Copy(i.late.Data(), i.before); err != nil {
+		return err
+	}
+	i.d.Say("%s is off; the others go on until their logs do not reach back to it", i.late.ID)
+	others := i.s.Others(i.late)
+	for range large {
+		a := state.Arrangement{Name: "drill", Text: strings.Repeat("x", 60_000)}
+		if err := others[0].Admin().Call(ctx, http.MethodPut, "/me/arrangements/drill", a, nil); err != nil {
+			return err
+		}
+	}
+	w := startWriters(ctx, i.d, &site.Site{Nodes: others}, fillWriters)
+	defer w.stopAndWait()
+	wait, cancel := context.WithTimeout(ctx, 10*time.Minute)
+	defer cancel()
+	forgotten := func() bool { return min(lastSnapshot(others[0]), lastSnapshot(others[1])) > logReach }
+	if err := i.s.Await(wait, "the logs to be cut", forgotten); err != nil {
+		return err
+	}
+	w.stopAndWait()
+	i.d.Say("it has missed %d messages", w.book.Count(delivery.Message))
+	return i.measure(ctx)
+}
+
+// lastSnapshot returns the last log index in a node's snapshots. Raft names them TERM-INDEX-TIME.
+func lastSnapshot(n *site.Node) (last int) {
+	found, _ := os.ReadDir(filepath.Join(n.Data(), "record", "snapshots")) // there may be none yet
+	for _, f := range found {
+		var term, index, at int
+		if _, err := fmt.Sscanf(f.Name(), "%d-%d-%d", &term, &index, &at); err == nil && !strings.HasSuffix(f.Name(), ".tmp") {
+			last = max(last, index)
+		}
+	}
+	return last
+}
+
+// measure lets one installation complete, so that random moments within its duration can be chosen.
+func (i *installation) measure(ctx context.Context) error {
+	defer i.late.Kill()
+	if err := i.putBack(); err != nil {
+		return err
+	}
+	if err := i.late.Launch(i.d.Life); err != nil {
+		return err
+	}
+	if err := i.begins(ctx); err != nil {
+		return err
+	}
+	begun := time.Now()
+	err := i.await(ctx, "the snapshot to be installed", i.installed)
+	i.takes = time.Since(begun)
+	i.d.Say("to install the snapshot takes %v", i.takes.Round(time.Millisecond))
+	return err
+}
+
+// putBack ends the node and restores its data from the copy.
+func (i *installation) putBack() error {
+	i.late.Kill()
+	if err := errors.Join(os.RemoveAll(i.late.Data()), powercut.Copy(i.before, i.late.Data())); err != nil {
+		return err
+	}
+	f, err := os.Open(i.late.Data())
+	if err != nil {
+		return err
+	}
+	return errors.Join(unix.Syncfs(int(f.Fd())), f.Close())
+}
+
+// cycle starts the node, ends it several times while it is brought up to date, and then lets it recover.
+func (i *installation) cycle(ctx context.Context) error {
+	if err := i.putBack(); err != nil {
+		return err
+	}
+	using, stop := context.WithCancel(ctx)
+	u := i.use(using)
+	err := i.interrupted(ctx)
+	if err == nil {
+		err = i.back(ctx, u)
+	}
+	stop()
+	u.done.Wait()
+	if err != nil {
+		return err
+	}
+	i.loggedOut += len(u.refusals)
+	for _, r := range u.refusals {
+		i.d.Say("a session is refused: %s", r)
+	}
+	return i.account(ctx, u)
+}
+
+// interrupted ends the node at random moments, first during the installation, then during the starts that
+// complete it. It leaves the node starting.
+func (i *installation) interrupted(ctx context.Context) error {
+	if err := i.late.Launch(i.d.Life); err != nil {
+		return err
+	}
+	for range deathsAtMost {
+		if err := i.begins(ctx); err != nil { // returns at once from the second time on
+			return err
+		}
+		harness.Sleep(ctx, time.Duration(i.d.Rand.Int64N(int64(i.takes))))
+		whole := i.installed()
+		if !whole {
+			i.within++
+		}
+		if err := i.end(ctx); err != nil {
+			return err
+		}
+		if err := i.late.Launch(i.d.Life); err != nil {
+			return err
+		}
+		if whole || i.ends == i.rounds {
+			return nil
+		}
+	}
+	return nil
+}
+
+// back waits until the node is ready and has caught up, and a console has read and written there.
+func (i *installation) back(ctx context.Context, u *user) error {
+	ready, cancel := context.WithTimeout(ctx, startWait)
+	defer cancel()
+	if err := i.late.Ready(ready); err != nil {
+		i.refused++
+		return err
+	}
+	i.starts = append(i.starts, i.late.StartMS)
+	if err := harness.InTurn(ctx, i.hurry, i.caughtUp); err != nil {
+		return err
+	}
+	return i.await(ctx, "the console to go on", func() bool { return u.reads.Load() > 0 && u.writes.Load() > 0 })
+}
+
+// hurry waits until the node answers, then has another node take over the lead. A leader tries a node that
+// was away only every ten seconds, but a new leader tries at once.
+func (i *installation) hurry(ctx context.Context) error {
+	if err := i.await(ctx, "the node to answer", func() bool { return i.late.Status().Record.Applied > 0 }); err != nil {
+		return err
+	}
+	leader := i.s.Leader()
+	for _, n := range i.s.Others(i.late) {
+		if leader != nil && leader != i.late && n != leader {
+			_, _ = leader.Command(ctx, "handover "+n.ID) // without it, catching up only takes longer
+		}
+	}
+	return nil
+}
+
+// end alternately kills the node and cuts its power.
+func (i *installation) end(ctx context.Context) error {
+	if !i.late.Running() {
+		return i.hasEnded()
+	}
+	if i.ends++; i.ends%2 == 1 || !site.Unshared() {
+		i.late.Kill()
+		return nil
+	}
+	i.cuts++
+	wait, cancel := context.WithTimeout(ctx, startWait)
+	defer cancel()
+	return errors.Join(i.late.CutPower(), i.late.Remount(wait))
+}
+
+// begins waits until a snapshot arrives or is loaded. The node has none before.
+func (i *installation) begins(ctx context.Context) error {
+	return i.await(ctx, "a snapshot to arrive", func() bool {
+		found, err := os.ReadDir(filepath.Join(i.late.Data(), "record", "snapshots"))
+		return err == nil && slices.ContainsFunc(found, fs.DirEntry.IsDir)
+	})
+}
+
+// installed reports whether the new state has replaced the old one (package store) since the node was
+// started.
+func (i *installation) installed() bool {
+	_, err := os.Stat(filepath.Join(i.late.Data(), "record", "state.1"))
+	return err == nil
+}
+
+// await polls a condition. If the node ends meanwhile, that is a refused start.
+func (i *installation) await(ctx context.Context, what string, ok func() bool) error {
+	ctx, cancel := context.WithTimeout(ctx, startWait)
+	defer cancel()
+	for !ok() {
+		if !i.late.Running() {
+			return i.hasEnded()
+		}
+		if err := harness.Pause(ctx, lookEvery); err != nil {
+			return fmt.Errorf("waiting for %s: %w: %s", what, err, i.late.Log().Tail(2000))
+		}
+	}
+	return nil
+}
+
+// hasEnded counts a refused start.
+func (i *installation) hasEnded() error {
+	i.refused++
+	return fmt.Errorf("%s has ended by itself: %s", i.late.ID, i.late.Log().Tail(2000))
+}
+
+// caughtUp waits until the node has all that the leader has, and holds no messages that only it has.
+func (i *installation) caughtUp(ctx context.Context) error {
+	return i.await(ctx, "the node to catch up", func() bool {
+		leader, late := i.s.Leader(), i.late.Status().Record
+		return leader != nil && late.Applied > logReach && late.Applied >= leader.Status().Record.Applied && late.Held == 0
+	})
+}
+
+// user is a console that reads and writes at the node while it dies and returns. Its session is from before.
+type user struct {
+	done          sync.WaitGroup
+	reads, writes atomic.Int64
+	book          *delivery.Ledger
+	refusals      []string
+}
+
+// use has a console work until ctx ends.
+func (i *installation) use(ctx context.Context) *user {
+	u := &user{book: delivery.New()}
+	u.done.Go(func() {
+		for ctx.Err() == nil {
+			for _, path := range []string{"/me", "/messages/" + i.known.String() + "/receipts"} {
+				var r *peer.Refusal
+				err := i.late.Admin().Call(ctx, http.MethodGet, path, nil, nil)
+				if errors.As(err, &r) && (r.Status == http.StatusUnauthorized || r.Status == http.StatusNotFound) {
+					u.refusals = append(u.refusals, err.Error())
+				}
+				if err == nil {
+					u.reads.Add(1)
+				}
+			}
+			harness.Sleep(ctx, usePace)
+		}
+	})
+	u.done.Go(func() {
+		for ctx.Err() == nil {
+			if _, err := u.book.Send(ctx, wire.MessageRequest{To: []fusion.Number{harness.Local(2)}},
+				i.late.Admin); err == nil {
+				u.writes.Add(1)
+			}
+			harness.Sleep(ctx, usePace)
+		}
+	})
+	return u
+}
+
+// account checks that the node has every message that it acknowledged in this round, and that its state
+// equals the leader's.
+func (i *installation) account(ctx context.Context, u *user) error {
+	if err := i.caughtUp(ctx); err != nil {
+		return err
+	}
+	found, err := u.book.Audit(ctx, i.late.Admin(), delivery.Scope{To: harness.Local(2)})
+	if err != nil {
+		return err
+	}
+	for _, x := range found.Lost {
+		i.lost[x.ID] = true
+	}
+	i.acked += u.book.Count(delivery.Message)
+	i.reads += u.reads.Load()
+	return i.await(ctx, "the node's state to be the leader's", func() bool {
+		leader := i.s.Leader()
+		if leader == nil || leader == i.late {
+			return leader != nil
+		}
+		if leader.Status().Record.Applied != i.late.Status().Record.Applied {
+			return false
+		}
+		theirs, err1 := leader.Command(ctx, "state hash")
+		ours, err2 := i.late.Command(ctx, "state hash")
+		return err1 == nil && err2 == nil && theirs == ours
+	})
+}

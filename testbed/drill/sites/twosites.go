@@ -1,0 +1,159 @@
+package sites
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/transports/internet"
+)
+
+// twoSiteFigures holds the measurements between two sites, in ms unless said otherwise.
+type twoSiteFigures struct {
+	local, geo  []float64 // from the press to the grant, over a wire and over a satellite
+	wire, mouth []float64 // from sending a packet at one site to receiving it at the other
+	failover    []float64 // silence when one of two links was cut during speech
+	// From the cut of the last link until the other site may talk; and from its return until there is one
+	// talker, in s.
+	alone, merges []float64
+	gate          []float64 // silence when the node with the link died
+	late          []float64 // from joining, while the other site talks, to the first packet
+	missing       int       // packets that the other site did not hear
+	said          int
+	kept, whole   int // bursts that were heard live, and how many of them both sites recorded whole
+	lost, doubled int
+	phones        int // telephones that heard the other site
+
+	sky             string // the bearer over the satellite
+	rounds, seconds int
+
+	// Real consoles over the satellite: from microphone to loudspeaker, and from the press to the sign that
+	// one may talk.
+	ear, key []float64
+	// Bursts that the other site did not hear completely live, and how many of them arrived there later.
+	unheard, delivered int
+}
+
+// twoSiteDrill is the part of two-sites that runs at one pair of sites.
+type twoSiteDrill struct{ *harness.TwoSiteTalk }
+
+// RunTwoSites has people at a province and a county talk in one group.
+func RunTwoSites(d *harness.Drill, fs *flag.FlagSet) harness.Run {
+	var a twoSiteFigures
+	fs.StringVar(&a.sky, "bearer", "vsat", "vsat or internet: by what the sites are tied over the satellite")
+	fs.IntVar(&a.rounds, "rounds", 6, "bursts at each site by each link")
+	fs.IntVar(&a.seconds, "seconds", 20, "that the link is away")
+	return func(ctx context.Context) error {
+		for _, r := range harness.SiteLinks() {
+			bearer := internet.Name
+			if r.Name == "satellite" {
+				bearer = a.sky
+			}
+			if err := overRoad(ctx, d, r, bearer, &a); err != nil {
+				return fmt.Errorf("%s: %w", r.Name, err)
+			}
+		}
+		if err := overBoth(ctx, d, &a); err != nil {
+			return fmt.Errorf("wire and satellite: %w", err)
+		}
+		d.Spread("按键到准许发言，有线链路", "毫秒", a.local, 50)
+		d.Spread("按键到准许发言，卫星链路", "毫秒", a.geo, 300)
+		d.Spread("从口到耳，有线链路", "毫秒", a.wire, 0)
+		d.Spread("从口到耳，卫星链路", "毫秒", a.mouth, 900)
+		d.AtMost("local_access_ms_p95", harness.P95(a.local), 50)
+		d.AtMost("geo_access_ms_p95", harness.P95(a.geo), 300)
+		d.Figure("wired_mouth_to_ear_ms_p95", harness.P95(a.wire))
+		d.AtMost("geo_mouth_to_ear_ms_p95", harness.P95(a.ear), 900)
+		d.Figure("geo_mouth_to_ear_ms_p50", harness.P50(a.ear))
+		d.Figure("geo_console_access_ms_p95", harness.P95(a.key))
+		d.Figure("geo_packets_ms_p95", harness.P95(a.mouth))
+		d.AtMost("failover_voice_ms", slices.Max(a.failover), 2000)
+		d.AtMost("alone_voice_ms", slices.Max(a.alone), 2000)
+		d.AtMost("merge_s", slices.Max(a.merges), 30)
+		d.AtMost("late_entry_ms_p95", harness.P95(a.late), 150)
+		d.AtMost("gate_dies_voice_ms", slices.Max(a.gate), 6000)
+		d.Figure("packets_said", float64(a.said))
+		d.AtMost("packets_missing_share", float64(a.missing)/float64(max(a.said, 1)), 0.02)
+		d.AtLeast("recorded_whole_share", float64(a.whole)/float64(max(a.kept, 1)), 0.9)
+		d.Check("telephones hear the other site", "4", fmt.Sprint(a.phones), a.phones == 4)
+		d.Figure("late_bursts_delivered", float64(a.delivered))
+		d.Check("what was not heard live comes as a recording", fmt.Sprint(a.unheard), fmt.Sprint(a.delivered),
+			a.delivered == a.unheard && a.unheard > 0)
+		d.AtMost("lost", float64(a.lost), 0)
+		d.AtMost("doubled", float64(a.doubled), 0)
+		return nil
+	}
+}
+
+func overRoad(ctx context.Context, d *harness.Drill, r harness.SiteLink, bearer string, a *twoSiteFigures) error {
+	defer d.Part()()
+	u, err := d.StartTwo(ctx, r.Up, r.Down, [2]int{3, 1}, r.Name, bearer)
+	if err != nil {
+		return err
+	}
+	people, err := d.NewTwoSiteTalk(ctx, u, r)
+	if err != nil {
+		return err
+	}
+	s := &twoSiteDrill{people}
+	if err := s.AwaitLive(ctx); err != nil {
+		return err
+	}
+	return harness.InTurnWith(ctx, a, s.talkInTurns, s.people, s.pressAtOnce, s.emergency, s.enterLate, s.gateDies,
+		s.loseLink, s.late, s.account)
+}
+
+// talkInTurns has both sites talk in turn while everybody listens.
+func (s *twoSiteDrill) talkInTurns(ctx context.Context, a *twoSiteFigures) error {
+	n := int(harness.BurstTime * float64(time.Second) / float64(harness.FrameTime))
+	var rang [2]int
+	for round := range 2 * a.rounds {
+		i := round % 2
+		s.Listen()
+		before := s.Phones[1-i].Count().Packets
+		granted, took, err := s.Ask(ctx, i, false, talk.Granted)
+		if err != nil {
+			return err
+		}
+		s.accessed(a, took)
+		sent := s.Speak(i, n)
+		if err := s.Talker[i].Roamer.Release(ctx); err != nil {
+			return err
+		}
+		harness.Sleep(ctx, 1200*time.Millisecond)
+		s.Bursts = append(s.Bursts, granted.Burst)
+		rang[1-i] += s.Phones[1-i].Count().Packets - before
+		missing := s.Ear[1-i].Missing(n)
+		a.said, a.missing = a.said+n, a.missing+missing
+		ways := s.Ear[1-i].Ways(sent)
+		if s.Link.Name == "wired" {
+			a.wire = append(a.wire, ways...)
+		} else {
+			a.mouth = append(a.mouth, ways...)
+		}
+		s.Drill.Say("%s: site %d talks: granted after %.0f ms, heard at the other after %.0f ms (median), %d of %d "+
+			"packets missing there, %d at its own", s.Link.Name, i+1,
+			took.Seconds()*1000, harness.P50(ways), missing, n, s.Ear[i].Missing(n))
+		own := s.Ear[i].Unheard(n)
+		s.Drill.Check("its own site hears every packet", "0 missing",
+			fmt.Sprintf("%d missing: %v", len(own), own[:min(len(own), 20)]), len(own) == 0)
+	}
+	for i := range rang {
+		if rang[i] > a.rounds*n/2 {
+			a.phones++
+		}
+	}
+	return nil
+}
+
+func (s *twoSiteDrill) accessed(a *twoSiteFigures, took time.Duration) {
+	if ms := took.Seconds() * 1000; s.Link.Name == "wired" {
+		a.local = append(a.local, ms)
+	} else {
+		a.geo = append(a.geo, ms)
+	}
+}

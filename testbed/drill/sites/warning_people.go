@@ -1,0 +1,334 @@
+package sites
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/fake/outside"
+	"github.com/guantong-net/guantong/testbed/fake/telephones"
+	"github.com/guantong-net/guantong/testbed/peer"
+)
+
+const (
+	townships     = 20
+	pagesEach     = 9    // villagers of a township who have the phone page
+	refusedShare  = 0.1  // of the texts, by the operator's gateway
+	switchedOff   = 0.02 // of the mobile telephones
+	textTakes     = 300 * time.Millisecond
+	listensBefore = 3 * time.Second // a person presses the key after so long
+)
+
+// citizen is a person of the county, with what really reached them.
+type citizen struct {
+	name, duty, mobile string
+	township           int
+	unit               fusion.Number // 0: only in the address book
+	page               bool
+	confirmsOnPage     bool
+	telephone          telephoneKind
+	deputy             *citizen
+	account            peer.Account // of the extension
+	off                bool         // the mobile telephone is switched off
+
+	// The drill's mutex guards these.
+	shown, texted, heard time.Time
+	texts                int
+	rang                 []time.Time
+}
+
+// telephoneKind says what extension a citizen has.
+type telephoneKind int
+
+const (
+	noTelephone telephoneKind = iota
+	answering
+	realTelephone // baresip; it answers too
+	unanswered
+	inGroup // it stays in the radio's talk group
+)
+
+// populate makes the people of each township: its head, its duty office, and villagers.
+func (w *warningDrill) populate() {
+	add := func(c citizen, numbered bool) *citizen {
+		c.name = fmt.Sprint("居民", len(w.citizens))
+		if numbered {
+			c.unit = harness.Local(uint16(2000 + len(w.citizens)))
+		}
+		if c.telephone == noTelephone || c.duty == "" && c.telephone != inGroup {
+			c.mobile = fmt.Sprintf("139%08d", len(w.citizens))
+			w.byMobile[c.mobile] = &c
+		}
+		w.citizens = append(w.citizens, &c)
+		return &c
+	}
+	for t := range townships {
+		head := add(citizen{township: t, duty: "镇长", page: true, confirmsOnPage: t%2 == 0, telephone: answering}, true)
+		if t%10 == 1 {
+			head.telephone, head.deputy = unanswered, add(citizen{township: t, telephone: answering}, true)
+		}
+		if office := add(citizen{township: t, duty: "值班员", telephone: answering}, true); t >= townships-2 {
+			office.telephone = realTelephone
+		}
+		if t%4 == 0 {
+			add(citizen{township: t, telephone: inGroup}, true)
+		}
+		for range pagesEach {
+			add(citizen{township: t, page: true}, true)
+		}
+	}
+	for len(w.citizens) < w.people {
+		add(citizen{township: len(w.citizens) % townships, off: w.chance.Float64() < switchedOff}, false)
+	}
+}
+
+func (c *citizen) user() string { return "p" + c.unit.String() }
+
+// row returns the citizen's line in the list that the county imports.
+func (c *citizen) row() string {
+	var number, user, extension, group string
+	if c.unit != 0 {
+		number = c.unit.String()
+	}
+	if c.page {
+		user = c.user()
+	}
+	if c.telephone != noTelephone {
+		extension = fmt.Sprint(c.unit.Local())
+	}
+	if c.telephone == inGroup {
+		group = radioGroup().String()
+	}
+	return strings.Join([]string{number, c.name, "人员", c.duty, c.mobile, fmt.Sprint(331124101 + c.township), user, extension, group}, ",")
+}
+
+// admin returns a client of the county's administrator.
+func (w *warningDrill) admin() *sdk.Client {
+	c := sdk.New("https://"+w.county.Nodes[0].HTTP, sdk.Options{TLS: w.trust})
+	c.SetToken(w.county.Nodes[0].Admin().Token())
+	return c
+}
+
+// enterPeople imports the address book, as the county's administrator would.
+func (w *warningDrill) enterPeople(ctx context.Context) error {
+	w.populate()
+	if err := harness.AddGroup(ctx, w.county.Nodes[0].Admin(), radioGroup(), "防汛"); err != nil {
+		return err
+	}
+	list := bytes.NewBufferString("号码,姓名,类型,职务,手机,区划代码,登录名,分机,通话组\n")
+	for _, c := range w.citizens {
+		fmt.Fprintln(list, c.row())
+	}
+	admin := w.admin()
+	job, err := admin.BeginImport(ctx, "people.csv", list)
+	until := func(want string) error {
+		return harness.Poll(ctx, 200*time.Millisecond, func() (_ bool, err error) {
+			if job, err = admin.GetImport(ctx, job.ID); err == nil && (job.Errors > 0 || job.Error != "" || job.State == "stopped") {
+				rows, _ := admin.ImportRows(ctx, job.ID, true) // only for the message
+				err = fmt.Errorf("the import has failed: %+v, %+v", job, rows[:min(len(rows), 3)])
+			}
+			return job.State == want, err
+		})
+	}
+	if err != nil {
+		return err
+	}
+	if err := until("checked"); err != nil {
+		return err
+	}
+	if _, err := admin.StartImport(ctx, job.ID); err != nil {
+		return err
+	}
+	if err := until("done"); err != nil {
+		return err
+	}
+	w.d.Say("%d people are in the address book", job.Done)
+	sheets, err := admin.AccountSheets(ctx, job.ID)
+	for _, s := range sheets {
+		w.citizens[s.Number.Local()-2000].account = peer.Account{User: s.Username, Password: s.Secret}
+	}
+	return err
+}
+
+// connectPeople opens the pages and registers the telephones.
+func (w *warningDrill) connectPeople(ctx context.Context) (err error) {
+	admin, stays := w.admin(), w.county.Others(w.county.Leader())
+	var pages []*sdk.Roamer
+	for i, c := range w.citizens {
+		if c.deputy != nil && err == nil {
+			err = w.nameDeputy(ctx, c)
+		}
+		if c.telephone != noTelephone && err == nil {
+			err = w.connectTelephone(ctx, c, stays[i%len(stays)].SIP)
+		}
+		if c.page && err == nil {
+			var page *sdk.Roamer
+			page, err = w.openPage(ctx, admin, c, w.county.Nodes[i%len(w.county.Nodes)].HTTP)
+			pages = append(pages, page)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", c.name, err)
+		}
+	}
+	return w.d.Soon(ctx, fmt.Sprintf("%d pages are connected", len(pages)), time.Minute, func() (bool, error) {
+		for _, p := range pages {
+			if p.Session() == nil {
+				return false, nil
+			}
+		}
+		return true, nil
+	})
+}
+
+func (w *warningDrill) nameDeputy(ctx context.Context, c *citizen) error {
+	admin := w.county.Nodes[0].Admin()
+	all, err := peer.List[state.Contact](ctx, admin, "/contacts")
+	for _, x := range all {
+		if x.Deputy = c.deputy.unit; x.Unit == c.unit {
+			return admin.Call(ctx, http.MethodPut, "/contacts/"+c.unit.String(), x, nil)
+		}
+	}
+	return errors.Join(err, errors.New("the person isn't in the address book"))
+}
+
+// openPage enrols a phone, whose page reports a warning as delivered.
+func (w *warningDrill) openPage(ctx context.Context, admin *sdk.Client, c *citizen, node string) (*sdk.Roamer, error) {
+	invitation, err := admin.InvitePhones(ctx, sdk.NewID(), wire.PhoneInvitationRequest{User: c.user()})
+	if err != nil {
+		return nil, err
+	}
+	client := sdk.New("https://"+node, sdk.Options{TLS: w.trust, Pace: 5 * time.Second})
+	phone, err := client.EnrolPhone(ctx, sdk.NewID(), wire.PhoneRequest{Code: invitation.Code, Name: "手机"})
+	if err == nil {
+		_, err = client.LoginPhone(ctx, phone)
+	}
+	if err != nil {
+		return nil, err
+	}
+	page := client.Roam(sdk.RoamConfig{After: -1, Handler: sdk.Handler{Event: func(e sdk.Event) {
+		var n wire.OwnNotice
+		if e.Type == "own_notice" && json.Unmarshal(e.Data, &n) == nil && w.first(&c.shown) {
+			w.acting.Go(func() { w.answerOnPage(client, c, n.ID) })
+		}
+	}}})
+	w.acting.Go(func() { _ = page.Run(w.life) }) // connectPeople notices a page that can't connect
+	return page, nil
+}
+
+// first sets a time of a citizen unless it is set, and reports whether it did.
+func (w *warningDrill) first(at *time.Time) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !at.IsZero() || w.issued.IsZero() {
+		return false
+	}
+	*at = time.Now()
+	return true
+}
+
+func (w *warningDrill) answerOnPage(client *sdk.Client, c *citizen, id fusion.ID) {
+	say := func(step state.FindingKind) {
+		for client.NoticeReceipt(w.life, id, step) != nil && harness.Pause(w.life, time.Second) == nil {
+		}
+	}
+	if say(state.FoundDelivered); c.confirmsOnPage {
+		harness.Sleep(w.life, time.Duration(c.township)*2*time.Second)
+		say(state.FoundConfirmed)
+	}
+}
+
+func (w *warningDrill) connectTelephone(ctx context.Context, c *citizen, server string) error {
+	if c.telephone == realTelephone {
+		return w.connectBaresip(ctx, c, server)
+	}
+	config, number := telephones.Config{Local: harness.LocalTo(server, int(c.unit.Local())), User: c.account.User,
+		Password: c.account.Password, Rings: time.Second}, ""
+	config.Hear = func(pcm []int16) {
+		if harness.IsAudible(pcm) {
+			w.first(&c.heard)
+		}
+	}
+	switch c.telephone {
+	case unanswered:
+		config.Rings = telephones.Never
+	case inGroup:
+		number = radioGroup().String()
+	}
+	phone, err := telephones.Connect(ctx, server, number, config)
+	if err != nil {
+		return err
+	}
+	w.d.AtEnd(phone.Close)
+	w.acting.Go(func() {
+		for {
+			select {
+			case <-w.life.Done():
+				return
+			case <-phone.Rang:
+				w.rings(c, func() error { return phone.Key(w.life, '1') })
+			}
+		}
+	})
+	return nil
+}
+
+func (w *warningDrill) connectBaresip(ctx context.Context, c *citizen, server string) error {
+	b, err := w.d.NewBeeper(ctx, &peer.Server{SIP: server}, filepath.Join("telephones", c.user()), 0, c.unit, c.account)
+	if err != nil {
+		return err
+	}
+	w.acting.Go(func() {
+		// It records each call in a file of its own.
+		for calls := 1; harness.Poll(w.life, 200*time.Millisecond,
+			func() (bool, error) { return len(b.Phone.Heard()) >= calls, nil }) == nil; calls++ {
+			w.first(&c.heard)
+			w.rings(c, func() error { return b.Phone.Press("1", 150*time.Millisecond) })
+		}
+	})
+	return nil
+}
+
+// rings notes a call, and has the person press the key a little later.
+func (w *warningDrill) rings(c *citizen, press func() error) {
+	w.mu.Lock()
+	c.rang = append(c.rang, time.Now())
+	w.mu.Unlock()
+	w.acting.Go(func() {
+		if c.telephone != unanswered && harness.Pause(w.life, listensBefore) == nil {
+			_ = press() // the call's node may be dead; the record shows what counted
+		}
+	})
+}
+
+// carryText is the operator's network. It sends its report to every node, since only the sending one takes it.
+func (w *warningDrill) carryText(t outside.Text) string {
+	time.Sleep(textTakes * 2000 / time.Duration(max(w.people, 2000)))
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c := w.byMobile[t.To]
+	if c == nil || w.chance.Float64() < refusedShare {
+		return "refused"
+	}
+	if !c.off {
+		if c.texts++; c.texted.IsZero() {
+			c.texted = time.Now()
+		}
+	}
+	w.acting.Go(func() {
+		for _, n := range w.county.Nodes {
+			_ = outside.Callback{Client: w.reports, URL: "https://" + n.HTTP + "/gateways/" + smsGateway}.Report(w.life, t, !c.off) // a node may be dead
+		}
+	})
+	return "ok"
+}

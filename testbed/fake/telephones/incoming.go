@@ -1,0 +1,193 @@
+package telephones
+
+import (
+	"context"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/testbed/fake/sip"
+)
+
+// read handles the server's messages until the telephone is closed.
+func (p *Phone) read() {
+	for {
+		b, from, err := p.wire.receive()
+		if err != nil {
+			return
+		}
+		m, err := sip.Parse(b)
+		if err != nil {
+			continue // a keep-alive
+		}
+		m.Peer = from
+		p.mu.Lock()
+		answers, c := p.waiting[m.Branch()], p.calls[m.Get("call-id")]
+		p.mu.Unlock()
+		switch {
+		case m.Method != "":
+			p.serve(m, c)
+		case answers != nil:
+			select {
+			case answers <- m:
+			default:
+			}
+		}
+	}
+}
+
+// reply answers a request. The body, if any, is a session description.
+func (p *Phone) reply(m *sip.Message, status int, reason, body string) *sip.Message {
+	r := m.Reply(status, reason, "its"+p.id)
+	r.Add("contact", p.contact())
+	r.Add("user-agent", p.c.Agent)
+	if body != "" {
+		r.Header, r.Body = append(r.Header, sip.Field{Name: "content-type", Value: "application/sdp"}), body
+	}
+	_ = p.write(r) // if it is lost, the server repeats its request
+	return r
+}
+
+func (p *Phone) serve(m *sip.Message, c *Call) {
+	switch {
+	case m.Method == "INVITE" && c == nil:
+		p.called(m)
+	case m.Method == "OPTIONS" || m.Method == "NOTIFY" && c == nil:
+		p.reply(m, 200, "OK", "")
+	case c == nil && m.Method == "ACK":
+	case c == nil || !c.holds(m):
+		p.reply(m, 481, "Call/Transaction Does Not Exist", "")
+	case m.Method == "INVITE", m.Method == "UPDATE" && m.Body != "":
+		c.changed(m)
+	case m.Method == "ACK":
+		c.took.Do(func() {
+			if m.Body != "" {
+				_ = c.take(m.Body) // an error is noticed as missing speech
+			}
+			close(c.acked)
+		})
+	case m.Method == "NOTIFY":
+		p.reply(m, 200, "OK", "")
+		if _, status, ok := strings.Cut(m.Body, "SIP/2.0 "); ok {
+			c.transferred <- strings.TrimSpace(status)
+		}
+	case m.Method == "CANCEL":
+		p.reply(m, 200, "OK", "")
+		p.reply(c.invited, 487, "Request Terminated", "")
+		c.end()
+	case m.Method == "BYE":
+		p.reply(m, 200, "OK", "")
+		c.end()
+	default:
+		p.reply(m, 200, "OK", "")
+	}
+}
+
+// called handles a new call: the telephone rings, then answers.
+func (p *Phone) called(m *sip.Message) {
+	c, err := p.newCall(m.Get("call-id"), m)
+	if err != nil {
+		p.reply(m, 500, "Server Internal Error", "")
+		return
+	}
+	description := c.answerTo(m)
+	if p.c.Early {
+		p.reply(m, 183, "Session Progress", description)
+		description = ""
+	} else {
+		p.reply(m, 180, "Ringing", "")
+	}
+	jobs.Poke(p.Rang)
+	p.done.Go(func() {
+		ring := time.NewTimer(p.c.Rings)
+		defer ring.Stop()
+		select {
+		case <-ring.C:
+		case <-c.over:
+			return
+		}
+		c.mu.Lock()
+		c.answer = p.reply(m, 200, "OK", description)
+		c.local, c.remote, c.target = c.answer.Get("to"), m.Get("from"), sip.Angled(m.Get("contact"))
+		c.mu.Unlock()
+		c.untilAcked()
+	})
+}
+
+// untilAcked repeats the answer to an INVITE until it is acknowledged (RFC 3261 §13.3.1.4). Then it passes
+// the call to Came.
+func (c *Call) untilAcked() {
+	again := time.NewTicker(500 * time.Millisecond)
+	defer again.Stop()
+	for range 20 {
+		select {
+		case <-again.C:
+			c.mu.Lock()
+			_ = c.p.write(c.answer)
+			c.mu.Unlock()
+		case <-c.acked:
+			_ = c.murmur(context.Background()) // it ends by itself
+			c.p.Came <- c
+			return
+		case <-c.over:
+			return
+		}
+	}
+}
+
+// answerTo returns the session description that answers a request, or an offer if the request has none.
+func (c *Call) answerTo(m *sip.Message) string {
+	if m.Body == "" {
+		return c.describe(c.p.c.offers(), "sendrecv", false)
+	}
+	_, theirs, err := read(m.Body)
+	if err != nil {
+		return ""
+	}
+	description := c.describe(c.p.c.takes(theirs), "sendrecv", true)
+	_ = c.take(m.Body) // read has already accepted it
+	return description
+}
+
+// changed accepts a change of the call. It answers a repeated INVITE again.
+func (c *Call) changed(m *sip.Message) {
+	c.mu.Lock()
+	answer := c.answer
+	c.mu.Unlock()
+	switch {
+	case sip.Parameter(m.Get("to"), "tag") != "":
+		c.follow(m)
+		c.p.reply(m, 200, "OK", c.answerTo(m))
+	case answer != nil:
+		_ = c.p.write(answer)
+	default:
+		c.p.reply(m, 180, "Ringing", "")
+	}
+}
+
+// holds reports whether a request belongs to this dialog, by its tags (RFC 3261 §12.2.2).
+func (c *Call) holds(m *sip.Message) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	tag := func(value string) string { return sip.Parameter(value, "tag") }
+	if c.remote == "" || tag(m.Get("to")) == "" || tag(c.remote) == "" {
+		return true // not established yet
+	}
+	return tag(m.Get("to")) == tag(c.local) && tag(m.Get("from")) == tag(c.remote)
+}
+
+// follow notes that the other end has moved, such as to another node of the site (§12.2.1.2).
+func (c *Call) follow(m *sip.Message) {
+	contact := sip.Angled(m.Get("contact"))
+	if contact == "" {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.target = contact
+	host, _, _ := strings.Cut(contact[strings.IndexAny(contact, "@:")+1:], ";")
+	if hop, err := netip.ParseAddrPort(host); err == nil && c.p.transport() == "udp" {
+		c.hop = hop
+	}
+}

@@ -1,0 +1,77 @@
+package trunked
+
+import (
+	"encoding/binary"
+	"hash/crc32"
+	"sync"
+
+	"github.com/guantong-net/guantong/testbed/check/speech"
+	"github.com/guantong-net/guantong/transports/trunk370/dmr"
+)
+
+// FrameSamples is the number of samples in a vocoder frame: 20 ms at 8 kHz.
+const FrameSamples = 160
+
+// kept is the number of frames whose samples are kept: 11 minutes of one talker.
+const kept = 1 << 15
+
+// Codebook is the simulated vocoder. All emulated radios of a drill share it with the emulated vocoder port.
+// Safe for concurrent use.
+type Codebook struct {
+	mu     sync.Mutex
+	next   uint32
+	frames [kept][FrameSamples]int16
+}
+
+// Encode keeps the samples and returns a frame that refers to them. Silence gives the same frame as in real
+// vocoders.
+func (c *Codebook) Encode(pcm [FrameSamples]int16) (f dmr.Frame) {
+	if pcm == [FrameSamples]int16{} {
+		return dmr.Silence()
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.next++
+	c.frames[c.next%kept] = pcm
+	binary.BigEndian.PutUint32(f[1:], c.next)
+	binary.BigEndian.PutUint32(f[5:], crc32.ChecksumIEEE(f[:5]))
+	return f
+}
+
+// Decode returns the samples of a frame. It returns false for a frame that isn't from this codebook or is too
+// old.
+func (c *Codebook) Decode(f dmr.Frame) (pcm [FrameSamples]int16, ok bool) {
+	if f == dmr.Silence() {
+		return pcm, true
+	}
+	n := binary.BigEndian.Uint32(f[1:])
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if f[0] != 0 || binary.BigEndian.Uint32(f[5:]) != crc32.ChecksumIEEE(f[:5]) || n > c.next || n+kept <= c.next {
+		return pcm, false
+	}
+	return c.frames[n%kept], true
+}
+
+// Say encodes a sound.
+func (c *Codebook) Say(s speech.Sound) (frames []dmr.Frame) {
+	for _, f := range s.Frames(8000) {
+		frames = append(frames, c.Encode([FrameSamples]int16(f)))
+	}
+	return frames
+}
+
+// Listen decodes frames, and counts those that didn't come from this codebook.
+func (c *Codebook) Listen(frames []dmr.Frame) (s speech.Sound, strange int) {
+	s.Rate = 8000
+	for _, f := range frames {
+		pcm, ok := c.Decode(f)
+		if !ok {
+			strange++
+		}
+		for _, v := range pcm {
+			s.Samples = append(s.Samples, float64(v)/32768)
+		}
+	}
+	return s, strange
+}

@@ -1,0 +1,225 @@
+package federation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/fault/link"
+	"github.com/guantong-net/guantong/testbed/rig/site"
+	"github.com/guantong-net/guantong/transports/vsat"
+)
+
+// Place describes a site that is to be started.
+type Place struct {
+	Number fusion.Site
+	Name   string
+	Nodes  int
+	Code   string      // code of its division (GB/T 2260); may be empty
+	Under  fusion.Site // the site above it; 0: none
+	Up     int64       // bit/s that its satellite modem sends, if a Tie needs one; 0: 100 Mbit/s
+	Down   int64       // bit/s that the modem receives
+	More   string      // further lines of its configuration
+	First  string      // more of them for its first node
+	Disk   bool        // each node has a file system of its own; only root can make one
+	Binary string      // its own program, such as an earlier release; empty: the Config's
+}
+
+// Tie is a link between two sites. Any node of the first site dials. The link leads to one node of the
+// second.
+type Tie struct {
+	Name     string
+	From, To fusion.Site
+	Bearer   string     // internet or vsat
+	Up, Down link.Shape // from From to To, and back
+}
+
+// Config configures a Federation.
+type Config struct {
+	Binary, Dir string
+	Places      []Place
+	Ties        []Tie
+	Seed        uint64
+	// OnlyNeighbours enrols only the two sites of each Tie with each other, as operators do by the manual.
+	OnlyNeighbours bool
+}
+
+// Federation is a group of running sites. Methods that change something must be used by one goroutine at a
+// time.
+type Federation struct {
+	Sites map[fusion.Site]*site.Site
+	Links map[string]*link.Link
+
+	cfg    Config
+	modems map[fusion.Site]string
+}
+
+// Start starts all sites and connects them. The processes live as long as life. After an error, the returned
+// Federation must be closed too.
+func Start(ctx, life context.Context, c Config) (*Federation, error) {
+	f := &Federation{cfg: c, Sites: make(map[fusion.Site]*site.Site), Links: make(map[string]*link.Link), modems: make(map[fusion.Site]string)}
+	for _, p := range c.Places {
+		more, err := f.configure(p)
+		if err != nil {
+			return f, err
+		}
+		at := site.Config{Binary: cmp.Or(p.Binary, c.Binary), Dir: filepath.Join(c.Dir, fmt.Sprint("site-", p.Number)),
+			Nodes: p.Nodes, More: more, First: p.First}
+		if p.Disk {
+			at.Disk = diskSize
+		}
+		s, err := site.Start(ctx, life, at)
+		if err != nil {
+			return f, fmt.Errorf("federation: %s: %w", p.Name, err)
+		}
+		f.Sites[p.Number] = s
+	}
+	for _, t := range c.Ties {
+		if err := f.lay(t); err != nil {
+			return f, err
+		}
+	}
+	return f, f.enrol(ctx)
+}
+
+const diskSize = 1 << 30
+
+// configure returns the settings that make a site one of several.
+func (f *Federation) configure(p Place) (string, error) {
+	more := fmt.Sprintf("site:\n  number: %d\n  name: %q\n%s", p.Number, p.Name, p.More)
+	if !slices.ContainsFunc(f.cfg.Ties, func(t Tie) bool { return t.Bearer == vsat.Name && (t.From == p.Number || t.To == p.Number) }) {
+		return more, nil
+	}
+	at, err := modem(p.Nodes)
+	if err != nil {
+		return "", err
+	}
+	f.modems[p.Number] = at
+	return more + fmt.Sprintf("vsat:\n  listen: %s\n  up: %d\n  down: %d\n", at, modemRate(p.Up), modemRate(p.Down)), nil
+}
+
+// modem returns the address on which a site's nodes listen for satellite links. If there are several nodes,
+// each finds a free port, because they only dial.
+func modem(nodes int) (string, error) {
+	if nodes > 1 {
+		return "127.0.0.1:0", nil
+	}
+	c, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		return "", fmt.Errorf("federation: a port for a modem: %w", err)
+	}
+	return c.LocalAddr().String(), c.Close()
+}
+
+// modemRate returns the modem's setting for a rate, where 0 means no limit.
+func modemRate(rate int64) int64 { return cmp.Or(rate, 100_000_000) }
+
+// lay opens a link to the address on which its second site listens.
+func (f *Federation) lay(t Tie) (err error) {
+	to := f.modems[t.To]
+	if t.Bearer != vsat.Name {
+		to = f.Sites[t.To].Leader().Port()
+	}
+	f.Links[t.Name], err = link.New(link.Config{To: to, Up: t.Up, Down: t.Down, Seed: f.cfg.Seed})
+	return err
+}
+
+// enrol makes all pairs of sites that can reach each other exchange their cards.
+func (f *Federation) enrol(ctx context.Context) error {
+	cards := make(map[fusion.Site]string)
+	for _, p := range f.cfg.Places {
+		s := f.Sites[p.Number]
+		if p.Code != "" {
+			if err := Insist(ctx, s, fmt.Sprintf("site place %s%s", p.Code, under(p.Under))); err != nil {
+				return err
+			}
+		}
+		if err := s.Await(ctx, "its cluster version", func() bool {
+			card, err := s.Nodes[0].Command(ctx, "site card")
+			cards[p.Number] = card
+			return err == nil
+		}); err != nil {
+			return err
+		}
+	}
+	for _, a := range f.cfg.Places {
+		for _, b := range f.cfg.Places {
+			if a.Number == b.Number {
+				continue
+			}
+			if way := f.way(a.Number, b.Number); way != "" {
+				if err := Insist(ctx, f.Sites[a.Number], "site admit "+cards[b.Number]+" "+way); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// way returns how one site reaches another: by addresses that it dials, by waiting until the other one dials,
+// or through sites that are connected to both. It is empty if there is no way.
+func (f *Federation) way(from, to fusion.Site) string {
+	var words, via []string
+	near := make(map[[2]fusion.Site]bool) // pairs of connected sites
+	for _, t := range f.cfg.Ties {
+		scheme := ""
+		if t.Bearer == vsat.Name {
+			scheme = "vsat://"
+		}
+		switch {
+		case t.From == from && t.To == to:
+			words = append(words, scheme+f.Links[t.Name].Address())
+		case t.From == to && t.To == from:
+			words = append(words, "wait")
+		}
+		near[[2]fusion.Site{t.From, t.To}], near[[2]fusion.Site{t.To, t.From}] = true, true
+	}
+	for _, p := range f.cfg.Places {
+		if near[[2]fusion.Site{p.Number, from}] && near[[2]fusion.Site{p.Number, to}] {
+			via = append(via, fmt.Sprint(p.Number))
+		}
+	}
+	if len(words) == 0 && len(via) > 0 && !f.cfg.OnlyNeighbours {
+		words = []string{"via=" + strings.Join(via, ","), "wait"}
+	}
+	return strings.Join(words, " ")
+}
+
+func under(s fusion.Site) string {
+	if s == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" under %d", s)
+}
+
+// Insist repeats a command until a site accepts it. A new site accepts some only after its nodes have
+// reported what they support.
+func Insist(ctx context.Context, s *site.Site, line string) error {
+	var last error
+	err := s.Await(ctx, line[:min(len(line), 20)], func() bool {
+		_, last = s.Nodes[0].Command(ctx, line)
+		return last == nil
+	})
+	return errors.Join(err, last)
+}
+
+// Close ends all processes and links.
+func (f *Federation) Close() error {
+	var errs []error
+	for _, s := range f.Sites {
+		errs = append(errs, s.Close())
+	}
+	for _, l := range f.Links {
+		if l != nil {
+			errs = append(errs, l.Close())
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,5 +1,0 @@
-// Package sip reads and writes SIP messages as telephones do (RFC 3261), and answers challenges (RFC 7616).
-// It shares no code with the server.
-//
-// Only tests, testbed and cmd/guantong-drill may import it.
-package sip

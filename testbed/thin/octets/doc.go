@@ -1,4 +1,0 @@
-// Octets writes the data that thin bearers carry for given messages, one in each line: encoded texts, frames,
-// and symbols of a broadcast. A test runs it on two kinds of processors, because both ends of a thin link
-// must write the same octets on any machine.
-package main

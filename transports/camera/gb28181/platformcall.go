@@ -1,0 +1,361 @@
+package gb28181
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/emiago/sipgo/sip"
+	"github.com/pion/rtp"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/fusion/video/frame"
+	"github.com/guantong-net/guantong/transports/camera/gb28181/ps"
+	"github.com/guantong-net/guantong/transports/sipstack"
+)
+
+// platformCall is a higher platform's call for a source. To the switch it is a viewer, and it sends a program
+// stream to the platform. It implements video.Listener and video.Outlet.
+type platformCall struct {
+	platform *platformClient
+	source   *video.Source
+	camera   ID // the platform's ID for it
+	conn     *rtpConn
+	dialog   *dialog
+	ssrc     uint32
+	speed    int // of a download; 0: real time
+	queue    chan video.Packet
+	sounds   chan []byte // Opus
+	cancel   context.CancelFunc
+
+	mu    sync.Mutex
+	view  *video.View
+	ended string
+}
+
+const (
+	// Packets that may wait for the network; further ones are dropped, and a key frame is requested.
+	platformQueue  = 2048
+	platformPacket = 1300 // octets of the stream in each RTP packet
+)
+
+// Outlet implements video.Sink.
+func (w *platformCall) Outlet() video.Outlet { return w }
+
+// Begin implements video.Sink.
+func (w *platformCall) Begin(video.Info) (int, bool) { return 0, true }
+
+// Show implements video.Sink.
+func (w *platformCall) Show(int, video.Shown) {}
+
+// End implements video.Sink.
+func (w *platformCall) End(_ int, reason string) {
+	w.mu.Lock()
+	w.ended = reason
+	w.mu.Unlock()
+	w.cancel()
+}
+
+// Deliver implements video.Outlet.
+func (w *platformCall) Deliver(p *video.Packet, to []video.Target) {
+	c := video.Packet{Marker: p.Marker, Seq: to[0].Seq, Time: to[0].Time, Payload: append([]byte(nil), p.Payload...)}
+	select {
+	case w.queue <- c:
+	default: // the gap in the numbers makes the stream wait for the next key frame
+	}
+}
+
+// onInvite shows a source to a higher platform.
+func (u *platformClient) onInvite(req *sip.Request, tx sip.ServerTransaction) {
+	offer, err := parseSDP(described(req))
+	id := u.wanted(req)
+	src := u.source(id)
+	u.mu.Lock()
+	full := len(u.calls) >= maxPlatformCalls
+	u.mu.Unlock()
+	switch {
+	case err != nil || offer.media != "video" || offer.port == 0:
+		u.server.bad.sdp.Add(1)
+		u.server.answer(tx, req, 488, "Not Acceptable Here")
+		return
+	case u.offers[id].ID == "":
+		u.server.answer(tx, req, 404, "Not Found")
+		return
+	case src == nil || !src.Info().Online: // at startup its camera may not be known yet
+		u.server.answer(tx, req, 480, "Temporarily Unavailable")
+		return
+	case full:
+		u.server.answer(tx, req, 486, "Busy Here")
+		return
+	case offer.session == "Play":
+		u.answer(req, tx, offer, src)
+		return
+	}
+	archive, ok := u.server.deps.Video.Origin(src.Info().ID).(video.Archive)
+	if !ok {
+		u.server.answer(tx, req, 404, "No recordings")
+		return
+	}
+	archive.Replay(video.Clip{From: offer.from, To: offer.to}, func(id fusion.ID, err error) {
+		if err != nil {
+			u.server.answer(tx, req, 480, "Temporarily Unavailable")
+			return
+		}
+		u.answer(req, tx, offer, u.server.deps.Video.Source(id))
+	})
+}
+
+// wanted returns the camera that a call is for. Some platforms call our own ID and name the camera in the
+// Subject header: its ID, the stream's number, and the receiver (GB/T 28181 §9.2.1).
+func (u *platformClient) wanted(req *sip.Request) ID {
+	id := ID(sipstack.User(req.Recipient))
+	if _, offered := u.offers[id]; offered {
+		return id
+	}
+	if h := req.GetHeader("Subject"); h != nil {
+		sender, _, _ := strings.Cut(h.Value(), ":")
+		if _, offered := u.offers[ID(strings.TrimSpace(sender))]; offered {
+			return ID(strings.TrimSpace(sender))
+		}
+	}
+	return id
+}
+
+func (u *platformClient) answer(req *sip.Request, tx sip.ServerTransaction, offer description, src *video.Source) {
+	s, media := u.server, answering(offer)
+	l, err := openLane(&s.ports, media)
+	if err != nil || src == nil {
+		s.answer(tx, req, 486, "Busy Here")
+		return
+	}
+	if offer.ssrc == 0 { // some platforms leave the SSRC to us
+		offer.ssrc = s.ssrc(offer.session != "Play")
+	}
+	w := &platformCall{platform: u, source: src, camera: u.wanted(req), conn: l, ssrc: offer.ssrc, speed: offer.speed,
+		queue: make(chan video.Packet, platformQueue), sounds: make(chan []byte, soundQueue)}
+	answer := description{
+		session: offer.session, addr: s.localAddr(sourceOf(req).Addr()), port: l.port, media: "video", tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPS},
+		formats: map[int]string{payloadPS: "PS/90000"}, way: "sendonly", ssrc: offer.ssrc, from: offer.from, to: offer.to,
+	}
+	w.dialog = s.acceptDialog(req)
+	res := w.dialog.accept(req, []byte(answer.write(u.wanted(req))))
+	ctx, cancel := context.WithCancel(context.Background())
+	w.cancel, w.dialog.bye, w.dialog.info = cancel, cancel, w.info
+	w.dialog.register()
+	err = w.dialog.answerCall(ctx, cancel, tx, res)
+	started := err == nil && s.spawn(func(life context.Context) {
+		defer context.AfterFunc(life, cancel)()
+		w.run(ctx, netip.AddrPortFrom(offer.addr, offer.port), offer.session != "Play")
+		cancel()
+		w.dialog.unregister()
+		l.close()
+	})
+	if !started {
+		cancel()
+		w.dialog.unregister()
+		l.close()
+	}
+}
+
+// run sends until the platform hangs up or the source ends.
+func (w *platformCall) run(ctx context.Context, to netip.AddrPort, recorded bool) {
+	u := w.platform
+	u.mu.Lock()
+	u.calls[w] = true
+	u.mu.Unlock()
+	defer func() {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		delete(u.calls, w)
+	}()
+	err := w.conn.setPeer(ctx, to)
+	if err == nil && w.conn.media != UDP {
+		go func() { // The platform connects but sends nothing. This ends with the connection.
+			_ = w.conn.receive([]netip.Addr{to.Addr(), w.dialog.hop.to.Addr()}, func([]byte) {}, func() {
+				u.server.bad.foreign.Add(1)
+			})
+			w.cancel()
+		}()
+		// Without a connection the platform would miss the first key frame and show nothing until the next
+		// one.
+		select {
+		case <-w.conn.connected:
+		case <-ctx.Done():
+		case <-time.After(firstPicture):
+			err = errSilent
+		}
+	}
+	if err == nil {
+		var v *video.View
+		if v, err = u.server.deps.Video.Watch(w.source.Info().ID, w); err == nil {
+			w.mu.Lock()
+			w.view = v
+			w.mu.Unlock()
+			err = w.send(ctx, v)
+			v.Close()
+		}
+	}
+	w.mu.Lock()
+	why := w.ended
+	w.mu.Unlock()
+	if recorded && why != "" {
+		w.reportEnd(ctx)
+	}
+	u.server.deps.Log.Info("GB/T 28181: a higher platform watches no more", "name", u.cfg.Name,
+		"source", w.source.Info().Name, "why", why, "error", err)
+	w.dialog.hangUp()
+}
+
+// reportEnd tells the platform that the recording is over. The message belongs to the call, since platforms
+// find the recording by its Call-ID (GB/T 28181 §9.8).
+func (w *platformCall) reportEnd(ctx context.Context) {
+	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	body, err := encode(message{XMLName: element("Notify"), CmdType: "MediaStatus", SN: w.platform.server.number(),
+		DeviceID: w.camera, NotifyType: recordingOver})
+	if err == nil {
+		_, _ = w.dialog.do(late, sip.MESSAGE, contentXML, body) // if this fails, the BYE tells the platform
+	}
+}
+
+// program is the program stream that is made from the switch's packets. It is for one goroutine.
+type program struct {
+	call      *platformCall
+	view      *video.View
+	joiner    *frame.Joiner
+	codec     video.Codec
+	writer    ps.Writer
+	converter *g711Converter
+	soundAt   time.Time // when sound last came
+	head      rtp.Header
+	buf       []byte
+	begun     bool
+	time      uint32 // of the last picture
+	shown     time.Time
+}
+
+// send turns what the switch delivers into a program stream.
+func (w *platformCall) send(ctx context.Context, v *video.View) error {
+	h, err := newG711Converter()
+	if err != nil {
+		return err
+	}
+	t := &program{call: w, view: v, converter: h, soundAt: time.Now(),
+		head: rtp.Header{Version: 2, PayloadType: payloadPS, SSRC: w.ssrc, SequenceNumber: uint16(sipstack.Random())}}
+	v.Listen(w.speed <= 1)
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case p := <-w.queue:
+			err = t.addPicture(&p)
+		case b := <-w.sounds:
+			err = t.addSound(b)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// addPicture takes a packet of a picture and sends the picture once it is complete. The first picture sent is
+// a key frame.
+func (t *program) addPicture(p *video.Packet) error {
+	w := t.call
+	if c := w.source.Info().Codec; t.joiner == nil || c != t.codec {
+		t.codec, t.joiner = c, frame.NewJoiner(c)
+		t.writer = ps.Writer{Video: map[video.Codec]byte{video.H264: ps.H264, video.H265: ps.H265}[c], Sound: ps.G711A}
+		if w.speed > 1 {
+			t.writer.Sound = 0
+		}
+		if t.writer.Video == 0 {
+			return fmt.Errorf("pictures in %q do not go into a program stream", c)
+		}
+	}
+	pic, ok := t.joiner.Push(p)
+	if !ok && p.Marker {
+		t.view.KeyFrame() // something is missing
+	}
+	if !ok || !t.begun && !pic.Key {
+		return nil
+	}
+	if !t.begun && w.speed > 1 {
+		_ = w.source.Play(float64(w.speed), -1) // if this fails, the download only takes longer
+	}
+	t.begun, t.time, t.shown = true, pic.Time, time.Now()
+	t.buf = t.writer.Picture(t.buf[:0], pic.Data, uint64(pic.Time), pic.Key)
+	if err := w.packets(&t.head, t.buf, pic.Time, true); err != nil {
+		return err
+	}
+	return t.silence()
+}
+
+// packets sends a part of the stream in RTP packets. The last one of a picture has the marker.
+func (w *platformCall) packets(head *rtp.Header, b []byte, at uint32, picture bool) error {
+	var out [platformPacket + 64]byte
+	head.Timestamp = at
+	for len(b) > 0 {
+		n := min(len(b), platformPacket)
+		head.Marker = picture && n == len(b)
+		m, err := head.MarshalTo(out[:])
+		if err != nil {
+			return err
+		}
+		head.SequenceNumber++
+		if err := w.conn.send(append(out[:m], b[:n]...)); err != nil && w.conn.media != UDP {
+			return err
+		}
+		b = b[n:]
+	}
+	return nil
+}
+
+// info passes a platform's control of a replay to its source (GB/T 28181 annex B).
+func (w *platformCall) info(req *sip.Request) int {
+	speed, at, good := playOf(string(req.Body()))
+	if !good {
+		w.platform.server.bad.orders.Add(1)
+		return 400
+	}
+	if w.source.Play(speed, at) != nil {
+		return 480
+	}
+	return 200
+}
+
+// playOf reads a MANSRTSP request. A speed of 0 means pause; a negative at means to continue at the present
+// position.
+func playOf(text string) (speed float64, at time.Duration, ok bool) {
+	first, rest, _ := strings.Cut(text, "\n")
+	method, _, _ := strings.Cut(strings.TrimSpace(first), " ")
+	speed, at = 1, -1
+	switch strings.ToUpper(method) {
+	case "PAUSE":
+		return 0, at, true
+	case "PLAY":
+	default:
+		return 0, at, false
+	}
+	for line := range strings.Lines(rest) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
+		value = strings.TrimSpace(value)
+		switch strings.ToLower(strings.TrimSpace(name)) {
+		case "scale":
+			if speed, ok = number(value); !ok || speed <= 0 {
+				return 0, at, false
+			}
+		case "range":
+			from, found := strings.CutPrefix(strings.ReplaceAll(value, " ", ""), "npt=")
+			from, _, _ = strings.Cut(from, "-")
+			if n, err := strconv.ParseFloat(from, 64); found && err == nil && n >= 0 && n < 1e7 {
+				at = time.Duration(n * float64(time.Second))
+			}
+		}
+	}
+	return speed, at, true
+}

@@ -1,0 +1,194 @@
+package httpgate
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/transports"
+)
+
+// ErrHost is the error for a link or a redirect to a host that isn't configured.
+var ErrHost = fusion.E(fusion.NotAllowed, "host_not_configured", "")
+
+const (
+	requestWithin = time.Minute
+	maxRedirects  = 5
+	maxAnswer     = 1 << 20 // to a POST
+	maxRefusal    = 16 << 10
+	maxQuote      = 120 // octets
+	connections   = 8
+)
+
+// Client sends requests to one peer. It uses no proxy. It is safe for concurrent use.
+type Client struct {
+	peer      Peer
+	home      *url.URL
+	hosts     []string
+	token     string
+	transport *http.Transport
+}
+
+// NewClient reads the peer's token and certificates. Links and redirects may also lead to the further hosts.
+func NewClient(p Peer, hosts ...string) (c *Client, err error) {
+	if err := errors.Join(p.Check(), CheckHosts(hosts)); err != nil {
+		return nil, err
+	}
+	c = &Client{peer: p, hosts: hosts, transport: &http.Transport{
+		TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12}, TLSHandshakeTimeout: 15 * time.Second,
+		MaxConnsPerHost: connections, MaxIdleConnsPerHost: connections, IdleConnTimeout: 30 * time.Second,
+		MaxResponseHeaderBytes: 64 << 10,
+	}}
+	c.home, _ = url.Parse(p.URL) // Check has parsed it
+	if c.token, err = transports.PasswordBy(p.TokenFile, ""); err != nil {
+		return nil, fmt.Errorf("token_file: %w", err)
+	}
+	if p.CAFile != "" {
+		c.transport.TLSClientConfig.RootCAs, err = readRoots(p.CAFile)
+	}
+	return c, err
+}
+
+func readRoots(file string) (*x509.CertPool, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, fmt.Errorf("ca_file: %w", err)
+	}
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(bytes.TrimPrefix(text, []byte("\ufeff"))) {
+		return nil, fmt.Errorf("ca_file: %s has no certificate in PEM", file)
+	}
+	return roots, nil
+}
+
+// Host returns the peer's host, which may be shown to people.
+func (c *Client) Host() string { return c.home.Host }
+
+// Quote makes a peer's own words fit for a page or a log: one short line without our secrets.
+func (c *Client) Quote(words string, secrets ...string) string {
+	for _, secret := range append(secrets, c.token) {
+		if secret != "" {
+			words = strings.ReplaceAll(words, secret, "…")
+		}
+	}
+	return fusion.Shorten(input.Visible(words), maxQuote)
+}
+
+// Close closes the connections that aren't in use.
+func (c *Client) Close() { c.transport.CloseIdleConnections() }
+
+// Answer is a peer's answer. It also comes with the error for its status, since a refusal's body says why.
+type Answer struct {
+	Status int
+	Header http.Header
+	Body   []byte
+	URL    *url.URL // after redirects
+}
+
+// Get fetches at most so many octets, and follows redirects to configured hosts.
+func (c *Client) Get(ctx context.Context, address string, header http.Header, limit int) (Answer, error) {
+	return c.do(ctx, http.MethodGet, address, header, nil, limit)
+}
+
+// Post posts to the peer's URL. A redirect is an error, because following it would lose the body.
+func (c *Client) Post(ctx context.Context, header http.Header, body []byte) (Answer, error) {
+	return c.do(ctx, http.MethodPost, c.peer.URL, header, body, maxAnswer)
+}
+
+func (c *Client) do(ctx context.Context, method, address string, header http.Header, body []byte, limit int) (Answer, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestWithin)
+	defer cancel()
+	r, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
+	if err != nil {
+		return Answer{}, fusion.E(fusion.BadRequest, "bad_link", "the address is not a URL")
+	}
+	r.Header.Set("User-Agent", "Guantong")
+	maps.Copy(r.Header, header)
+	res, err := (&http.Client{Transport: guard{c}, CheckRedirect: redirect}).Do(r)
+	if err != nil {
+		return Answer{}, c.unreachable(err)
+	}
+	defer func() { _ = res.Body.Close() }()
+	if err := statusError(res, method); err != nil {
+		body, _ := io.ReadAll(io.LimitReader(res.Body, maxRefusal)) // the status says enough if this fails
+		return Answer{Status: res.StatusCode, Header: res.Header, Body: body}, err
+	}
+	data, err := io.ReadAll(io.LimitReader(res.Body, int64(limit)+1))
+	switch {
+	case err != nil:
+		return Answer{}, c.unreachable(err)
+	case len(data) > limit:
+		return Answer{}, fusion.E(fusion.BadRequest, "answer_too_large", "%s sent more than %d KB", c.Host(), limit>>10)
+	}
+	return Answer{Status: res.StatusCode, Header: res.Header, Body: data, URL: res.Request.URL}, nil
+}
+
+func redirect(r *http.Request, before []*http.Request) error {
+	if before[0].Method != http.MethodGet || len(before) > maxRedirects {
+		return http.ErrUseLastResponse
+	}
+	r.Header.Del("Referer") // it would give away the first URL
+	return nil
+}
+
+func (c *Client) unreachable(err error) error {
+	if withURL, ok := errors.AsType[*url.Error](err); ok {
+		err = withURL.Err
+	}
+	if errors.Is(err, ErrHost) {
+		return err
+	}
+	return fusion.E(fusion.CutOff, "peer_unreachable", "%s does not answer: %v", c.Host(), err)
+}
+
+// statusError tells apart the answers after which another attempt may succeed.
+func statusError(res *http.Response, method string) error {
+	fault, reason := fusion.BadRequest, "peer_refused"
+	switch code := res.StatusCode; {
+	case code/100 == 2, code == http.StatusNotModified && method == http.MethodGet:
+		return nil
+	case code == http.StatusUnauthorized, code == http.StatusForbidden:
+		fault, reason = fusion.NotAllowed, "peer_denied"
+	case code == http.StatusRequestTimeout, code == http.StatusTooManyRequests, code >= 500:
+		fault, reason = fusion.Busy, "peer_busy"
+	}
+	return fusion.E(fault, reason, "%s answered %d %s", res.Request.URL.Host, res.StatusCode, http.StatusText(res.StatusCode))
+}
+
+// Passing reports whether the cause of an error may pass, so that another attempt makes sense.
+func Passing(err error) bool {
+	return err != nil && !slices.Contains(
+		[]fusion.Fault{fusion.BadRequest, fusion.NotAllowed, fusion.NotFound, fusion.Conflict}, fusion.FaultOf(err))
+}
+
+// guard sees every request, including those that follow a redirect.
+type guard struct{ *Client }
+
+// RoundTrip implements http.RoundTripper.
+func (g guard) RoundTrip(r *http.Request) (*http.Response, error) {
+	home := address(r.URL) == address(g.home)
+	named := func(host string) bool { return address(&url.URL{Scheme: r.URL.Scheme, Host: host}) == address(r.URL) }
+	switch {
+	case !home && !slices.ContainsFunc(g.hosts, named):
+		return nil, fusion.E(ErrHost.Fault, ErrHost.Reason, "%.100q is not among the configured hosts", r.URL.Host)
+	case !g.peer.mayUse(r.URL):
+		return nil, fusion.E(ErrHost.Fault, ErrHost.Reason, "the link to %.100q is not https://", r.URL.Host)
+	case home && g.token != "":
+		r = r.Clone(r.Context())
+		r.Header.Set("Authorization", "Bearer "+g.token)
+	}
+	return g.transport.RoundTrip(r)
+}

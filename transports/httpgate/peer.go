@@ -1,0 +1,63 @@
+package httpgate
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"net/url"
+	"strings"
+)
+
+// Peer is another system's HTTP service in the configuration file.
+type Peer struct {
+	Name      string `yaml:"name"`
+	URL       string `yaml:"url"`
+	TokenFile string `yaml:"token_file"` // sent as a bearer token, to the URL's own host only
+	CAFile    string `yaml:"ca_file"`    // replaces the system's root certificates
+	Plain     bool   `yaml:"plain"`      // allows http:// to other machines
+}
+
+// Check reports a peer without a usable name or URL.
+func (p Peer) Check() error {
+	u, err := url.Parse(p.URL)
+	switch {
+	case err != nil || u.Hostname() == "" || u.Scheme != "https" && u.Scheme != "http":
+		err = errors.New("url: write an address such as https://host/path")
+	case u.User != nil:
+		err = errors.New("url: it must not contain a password; use token_file")
+	case !p.mayUse(u):
+		err = errors.New("url: http:// is not encrypted; use https://, or allow it with plain: true")
+	}
+	return errors.Join(CheckName(p.Name), err)
+}
+
+func (p Peer) mayUse(u *url.URL) bool {
+	ip, _ := netip.ParseAddr(u.Hostname())
+	return u.Scheme == "https" || u.Scheme == "http" && (p.Plain || ip.IsLoopback() || u.Hostname() == "localhost")
+}
+
+// CheckName reports a gateway's name that can't be the last part of a path.
+func CheckName(name string) error {
+	if strings.Trim(name, ".") == "" || len(name) > 64 || strings.ContainsAny(name, "/\\?#% \t\r\n") {
+		return fmt.Errorf("name: %q must have 1 to 64 octets, without blanks and / \\ ? # %%", name)
+	}
+	return nil
+}
+
+// CheckHosts reports entries that aren't host or host:port.
+func CheckHosts(hosts []string) error {
+	for _, host := range hosts {
+		if u, err := url.Parse("https://" + host); err != nil || u.Host != host || u.Hostname() == "" {
+			return fmt.Errorf("hosts: %q is not host or host:port", host)
+		}
+	}
+	return nil
+}
+
+// address returns a URL's host with its port.
+func address(u *url.URL) string {
+	usual := map[string]string{"http": "80", "https": "443"}[u.Scheme]
+	return net.JoinHostPort(strings.ToLower(u.Hostname()), cmp.Or(u.Port(), usual))
+}

@@ -1,8 +1,0 @@
-//go:build !linux
-
-package sipdoor
-
-import "syscall"
-
-// endUnheard does nothing: the option exists on Linux only.
-func endUnheard(syscall.RawConn) error { return nil }

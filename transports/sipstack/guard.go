@@ -1,0 +1,125 @@
+package sipstack
+
+import (
+	"maps"
+	"net/netip"
+	"sync"
+	"time"
+)
+
+// Limits bound what senders may use.
+type Limits struct {
+	Stranger  Rate           // messages of one stranger's address
+	Strangers Rate           // messages of all strangers together
+	Known     Rate           // messages of one known source
+	Octets    Rate           // octets of one known source
+	Sources   int            // how many sources are stored, of strangers and of known ones each
+	From      []netip.Prefix // where strangers may come from; empty: anywhere
+}
+
+// Guard decides, before a message is parsed or stored, whether to accept it from its source. A known source
+// has limits of its own. A stranger uses up the limit of its address and the one of all strangers, so a flood
+// of strangers doesn't touch the known sources.
+type Guard struct {
+	limits Limits
+	now    func() time.Time
+
+	mu        sync.Mutex
+	strangers Bucket
+	sources   map[netip.Addr]*Bucket // strangers
+	known     map[netip.AddrPort]*usage
+	rest      usage              // shared by the known sources that found no room in known
+	hosts     map[netip.Addr]int // addresses that are known at every port, each with its number of holds
+	peers     []netip.Prefix
+}
+
+// usage is what a known source has used. The entry with port 0 stands for all ports of an address.
+type usage struct {
+	messages, octets Bucket
+	held             int
+}
+
+// Verdict is a guard's decision about a message.
+type Verdict int
+
+// The verdicts.
+const (
+	Drop Verdict = iota // the source sends too much
+	Stranger
+	Known
+)
+
+// NewGuard makes a guard that knows no source.
+func NewGuard(l Limits, now func() time.Time) *Guard {
+	return &Guard{
+		limits: l, now: now, sources: make(map[netip.Addr]*Bucket),
+		known: make(map[netip.AddrPort]*usage), hosts: make(map[netip.Addr]int),
+	}
+}
+
+// Admit charges one message, or one read of a connection, to its source.
+func (g *Guard) Admit(src netip.AddrPort, octets int) Verdict {
+	src = Canonical(src)
+	now, l := g.now(), &g.limits
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if key, known := g.key(src); known {
+		f := g.usage(key)
+		if !f.messages.holds(now, 1, l.Known) || !f.octets.Take(now, float64(octets), l.Octets) {
+			return Drop
+		}
+		f.messages.tokens--
+		return Known
+	}
+	if !within(l.From, src.Addr()) && len(l.From) > 0 {
+		return Drop
+	}
+	own := g.source(src.Addr())
+	if !own.holds(now, 1, l.Stranger) || !g.strangers.Take(now, 1, l.Strangers) {
+		return Drop
+	}
+	own.tokens--
+	return Stranger
+}
+
+func (g *Guard) usage(key netip.AddrPort) *usage {
+	f := g.known[key]
+	if f == nil {
+		if len(g.known) >= g.limits.Sources {
+			return &g.rest
+		}
+		f = &usage{}
+		g.known[key] = f
+	}
+	return f
+}
+
+// source finds a stranger's bucket. A full table forgets any one address, which begins with a full bucket
+// again; the limit of all strangers still holds.
+func (g *Guard) source(a netip.Addr) *Bucket {
+	b := g.sources[a]
+	if b != nil {
+		return b
+	}
+	if len(g.sources) >= g.limits.Sources {
+		for old := range g.sources {
+			delete(g.sources, old)
+			break
+		}
+	}
+	b = &Bucket{}
+	g.sources[a] = b
+	return b
+}
+
+// Sweep forgets sources whose buckets are full again. It is called regularly.
+func (g *Guard) Sweep() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now, l := g.now(), &g.limits
+	maps.DeleteFunc(g.sources, func(_ netip.Addr, b *Bucket) bool { return now.Sub(b.last) > l.Stranger.full() })
+	full := max(l.Known.full(), l.Octets.full())
+	maps.DeleteFunc(g.known, func(_ netip.AddrPort, f *usage) bool {
+		return f.held == 0 && now.Sub(f.messages.last) > full && now.Sub(f.octets.last) > full
+	})
+}

@@ -1,0 +1,225 @@
+package vsat
+
+import (
+	"errors"
+	"time"
+)
+
+// piece is a part of one level's stream, as it was first cut.
+type piece struct {
+	level  int
+	offset uint64
+	data   []byte
+	acked  bool
+}
+
+type packetState uint8
+
+const (
+	inFlight packetState = iota
+	acked
+	lost
+)
+
+// sentPacket is a packet that was sent.
+type sentPacket struct {
+	at           time.Time
+	size         int
+	total        uint64        // octets sent up to and including this packet, with all headers
+	gap          time.Duration // time since the previous packet
+	previousSize int           // size of the previous packet
+	model        modelTimes    // how long it would take on slower links, if it rains
+	pieces       []*piece
+	wantsAck     bool // for an acknowledgement
+	state        packetState
+}
+
+// sentPackets holds the packets that are neither acknowledged nor given up yet.
+type sentPackets struct {
+	first uint64 // the number of list[0]
+	list  []sentPacket
+	total uint64
+	last  struct { // the latest packet
+		at   time.Time
+		size int
+	}
+	awaitingAck int // how many unacknowledged packets ask for an acknowledgement
+
+	largestAt  time.Time // when the latest of the acknowledged packets was sent
+	lossAt     time.Time // when the next packet will count as lost; zero if none is suspected
+	askedAt    time.Time // when a packet last asked for an acknowledgement
+	progressAt time.Time // when something was last acknowledged, or first asked for
+	backoff    int
+
+	srtt, rttVar time.Duration // smoothed round trip and its variation (RFC 6298)
+	reorder      time.Duration // how much later than others a packet may arrive
+	ackDelay     time.Duration // how long the other end delays acknowledgements
+	spurious     uint64
+}
+
+const (
+	firstRTT         = 700 * time.Millisecond
+	maxReorder       = 300 * time.Millisecond
+	minReorder       = 30 * time.Millisecond
+	maxProbeInterval = time.Second // between two attempts to get an answer
+	minStall         = time.Second
+)
+
+var errNeverSent = errors.New("vsat: what was never sent is acknowledged")
+
+func newSentPackets(now time.Time) sentPackets {
+	return sentPackets{srtt: firstRTT, rttVar: firstRTT / 4, reorder: minReorder, ackDelay: ackEvery, progressAt: now}
+}
+
+// next returns the number of the next packet.
+func (f *sentPackets) next() uint64 { return f.first + uint64(len(f.list)) }
+
+func (f *sentPackets) sent(now time.Time, size int, wantsAck bool, pieces []*piece) {
+	f.total += uint64(size)
+	f.list = append(f.list, sentPacket{at: now, size: size, total: f.total, gap: now.Sub(f.last.at),
+		previousSize: f.last.size, pieces: pieces, wantsAck: wantsAck})
+	f.last.at, f.last.size = now, size
+	if wantsAck {
+		if f.awaitingAck == 0 {
+			f.progressAt = now
+		}
+		f.awaitingAck++
+		f.askedAt = now
+	}
+}
+
+// ack handles an acknowledgement. It returns the packet with the highest acknowledged number, if it is still
+// known.
+func (f *sentPackets) ack(now time.Time, a *ack) (largest sentPacket, known bool, err error) {
+	if a.largest() >= f.next() {
+		return sentPacket{}, false, errNeverSent
+	}
+	if top := a.largest(); top >= f.first {
+		largest, known = f.list[top-f.first], true
+		if largest.state == inFlight {
+			f.sample(now.Sub(largest.at) - time.Duration(a.held)*tick)
+		}
+	}
+	for _, s := range a.spans[:a.count] {
+		for n := max(s.lo, f.first); n <= s.hi; n++ {
+			f.arrived(now, &f.list[n-f.first])
+		}
+	}
+	f.ackDelay = min(time.Duration(a.interval)*time.Millisecond, maxAckWait)
+	return largest, known, nil
+}
+
+func (f *sentPackets) arrived(now time.Time, x *sentPacket) {
+	switch {
+	case x.state == acked:
+		return
+	case x.state == lost:
+		f.spurious++
+		f.reorder = min(f.reorder*2, maxReorder)
+	case x.wantsAck:
+		f.awaitingAck--
+	}
+	x.state, f.progressAt, f.backoff = acked, now, 0
+	for _, p := range x.pieces {
+		p.acked = true
+	}
+	x.pieces = nil
+	if x.at.After(f.largestAt) {
+		f.largestAt = x.at
+	}
+}
+
+// sample adds a measured round trip (RFC 6298 §2).
+func (f *sentPackets) sample(rtt time.Duration) {
+	rtt = max(rtt, time.Millisecond)
+	if f.srtt == firstRTT && f.rttVar == firstRTT/4 {
+		f.srtt, f.rttVar = rtt, rtt/2
+		return
+	}
+	f.rttVar += (max(f.srtt-rtt, rtt-f.srtt) - f.rttVar) / 4
+	f.srtt += (rtt - f.srtt) / 8
+}
+
+// missing returns the pieces of packets that count as lost now: packets sent sufficiently later have arrived,
+// or their time is over.
+func (f *sentPackets) missing(now time.Time, pieces []*piece) []*piece {
+	f.lossAt = time.Time{}
+	for i := range f.list {
+		x := &f.list[i]
+		if !x.at.Before(f.largestAt) {
+			break
+		}
+		if x.state != inFlight {
+			continue
+		}
+		due := x.at.Add(f.srtt + f.ackDelay + f.reorder)
+		if f.largestAt.Sub(x.at) < f.reorder && now.Before(due) {
+			if x.wantsAck && (f.lossAt.IsZero() || due.Before(f.lossAt)) {
+				f.lossAt = due
+			}
+			continue
+		}
+		x.state = lost
+		if x.wantsAck {
+			f.awaitingAck--
+		}
+		for _, p := range x.pieces {
+			if !p.acked {
+				pieces = append(pieces, p)
+			}
+		}
+		x.pieces = nil
+	}
+	f.prune(now)
+	return pieces
+}
+
+// prune removes packets that are acknowledged or lost. A lost one stays for a while, since it may only be
+// late.
+func (f *sentPackets) prune(now time.Time) {
+	n := 0
+	for ; n < len(f.list); n++ {
+		x := &f.list[n]
+		if x.state != acked && (x.state == inFlight && x.wantsAck || now.Sub(x.at) < 2*f.srtt+time.Second) {
+			break
+		}
+	}
+	f.first += uint64(n)
+	f.list = f.list[n:]
+}
+
+// timer returns when missing or probe is due, or zero if nothing is awaited.
+func (f *sentPackets) timer() time.Time {
+	if f.awaitingAck == 0 {
+		return time.Time{}
+	}
+	if !f.lossAt.IsZero() {
+		return f.lossAt
+	}
+	return f.askedAt.Add(f.ackTimeout())
+}
+
+// ackTimeout is how long to wait for an acknowledgement.
+func (f *sentPackets) ackTimeout() time.Duration {
+	p := f.srtt + max(4*f.rttVar, 50*time.Millisecond) + f.ackDelay
+	return min(p<<min(f.backoff, 4), max(p, maxProbeInterval))
+}
+
+// probe returns an unacknowledged piece to send again with a request for an acknowledgement, or nil. The
+// packets still count as sent.
+func (f *sentPackets) probe() *piece {
+	f.backoff++
+	for i := range f.list {
+		for _, p := range f.list[i].pieces {
+			if !p.acked {
+				return p
+			}
+		}
+	}
+	return nil
+}
+
+// stalled reports whether nothing comes back, so that further sending is useless.
+func (f *sentPackets) stalled(now time.Time) bool {
+	return f.awaitingAck > 0 && now.Sub(f.progressAt) > max(minStall, 2*(f.srtt+f.ackDelay))
+}

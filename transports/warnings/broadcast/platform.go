@@ -1,0 +1,135 @@
+package broadcast
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/ecdsa"
+	"errors"
+	"io"
+	"log/slog"
+	"mime/multipart"
+	"net/http"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/transports/httpgate"
+)
+
+// Deps are what a Platform needs.
+type Deps struct {
+	Numbers *Numbers
+	Open    func(ctx context.Context, hash string) (io.ReadSeekCloser, error) // opens a stored recording
+	// Played takes a result. It may get the same one again.
+	Played func(ctx context.Context, platform string, r Result) error
+	// Failed marks the publication that has a reference as failed, if there is one.
+	Failed func(ctx context.Context, platform, reference string, cause error) error
+	Log    *slog.Logger
+}
+
+// Platform is a notify.Outlet, a transports.Gateway, and the http.Handler for the platform's results.
+type Platform struct {
+	httpgate.Link
+	notify.Filter
+	deps      Deps
+	envelope  Envelope
+	key       *ecdsa.PublicKey // the platform's, or nil
+	divisions []warning.Division
+	heartbeat time.Duration
+	requests  *rate.Limiter
+	failures  chan Result
+
+	mu   sync.Mutex
+	made []*step // the newest last
+}
+
+// NewPlatform reads the keys.
+func NewPlatform(s Settings, d Deps) (p *Platform, err error) {
+	if err := s.Check(); err != nil {
+		return nil, err
+	}
+	p = &Platform{
+		Filter: notify.Filter{Lowest: s.Lowest}, deps: d, heartbeat: cmp.Or(s.Heartbeat, 30*time.Second),
+		requests: rate.NewLimiter(requestsPerSecond, 10*requestsPerSecond), failures: make(chan Result, maxMade),
+	}
+	p.divisions, _ = s.divisions()
+	if p.envelope, p.key, err = s.keys(); err != nil {
+		return nil, err
+	}
+	p.Link, err = httpgate.NewLink(s.Peer, "broadcast", d.Log)
+	return p, err
+}
+
+// Run implements transports.Gateway. Its heartbeats show a dead platform before a warning needs it.
+func (p *Platform) Run(ctx context.Context) error {
+	var marking sync.WaitGroup
+	defer marking.Wait()
+	marking.Go(func() { p.markFailures(ctx) })
+	if p.heartbeat > 0 {
+		for now := range jobs.NowAndEvery(ctx, p.heartbeat) {
+			if err := p.beat(ctx, now); ctx.Err() == nil {
+				p.Result(err)
+			}
+		}
+	}
+	return p.Link.Run(ctx)
+}
+
+func (p *Platform) beat(ctx context.Context, now time.Time) error {
+	packet, err := writeHeartbeat(p.at(now, 0))
+	if err != nil {
+		return err
+	}
+	answer, err := p.post(ctx, packet)
+	if err != nil || len(answer) == 0 { // some platforms answer heartbeats without a packet
+		return err
+	}
+	return p.accepted(answer, packet, false)
+}
+
+func (p *Platform) at(now time.Time, number uint64) Envelope {
+	e := p.envelope
+	e.Now, e.Number = now, number
+	return e
+}
+
+func (p *Platform) post(ctx context.Context, packet Written) ([]byte, error) {
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	file, err := form.CreateFormFile("file", packet.Name)
+	if err == nil {
+		_, err = file.Write(packet.Data)
+	}
+	if err := errors.Join(err, form.Close()); err != nil {
+		return nil, err
+	}
+	answer, err := p.Client.Post(ctx, http.Header{"Content-Type": {form.FormDataContentType()}}, body.Bytes())
+	return answer.Body, cmp.Or(p.Client.WebPage(answer), err)
+}
+
+// errRefused means that the platform has certainly not taken a packet.
+var errRefused = fusion.E(fusion.BadRequest, "broadcast_refused", "")
+
+// accepted reads the platform's answer. Status 200 alone says nothing, since refusals have it too.
+func (p *Platform) accepted(answer []byte, to Written, signed bool) error {
+	n, err := ReadNotice(answer)
+	if err == nil && signed && p.key != nil {
+		err = n.Verify(p.key)
+	}
+	switch {
+	case err != nil:
+		return refuse("broadcast_uncertain", "%s may have taken the packet, but its answer is unusable: %s", p.Name(), fusion.DetailOf(err))
+	case n.Type != TypeAnswer || n.Code < 0 || n.Answers != "" && "EBDT_"+n.Answers+".tar" != to.Name:
+		return refuse("broadcast_uncertain", "%s may have taken the packet, but sent no answer to it", p.Name())
+	case n.Code == CodeReceived, n.Code == CodeDone:
+		return nil
+	}
+	why := map[int]string{CodeUnreadable: "it can't be read", CodeIncomplete: "it is incomplete", CodeBadSignature: "its signature is wrong"}
+	return refuse(errRefused.Reason, "%s refused the packet with code %d: %s %s", p.Name(), n.Code, why[n.Code], n.Text)
+}

@@ -1,0 +1,90 @@
+package capin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/transports"
+	"github.com/guantong-net/guantong/transports/httpgate"
+)
+
+// FeedSettings are a polled feed in the configuration file. Zero fields take the defaults in brackets.
+type FeedSettings struct {
+	httpgate.Peer `yaml:",inline"`
+	Hosts         []string      `yaml:"hosts"`        // further hosts to which links and redirects may lead
+	Every         time.Duration `yaml:"every"`        // [1 min]
+	SilentAfter   time.Duration `yaml:"silent_after"` // without news for so long, the feed is shown as faulty [72 h]
+}
+
+const minEvery = time.Second
+
+// Check reports settings that can't work.
+func (s FeedSettings) Check() error {
+	var err error
+	if s.Every != 0 && s.Every < minEvery || s.SilentAfter < 0 {
+		err = fmt.Errorf("every is at least %s, and silent_after is not negative", minEvery)
+	}
+	return errors.Join(s.Peer.Check(), httpgate.CheckHosts(s.Hosts), err)
+}
+
+// Feed polls an Atom or RSS feed that links to warnings or contains them, or a URL with a single warning.
+type Feed struct {
+	intake
+	cfg    FeedSettings
+	client *httpgate.Client
+
+	polls          int
+	etag, modified string           // of the last version whose entries were all handled
+	seen           map[digest]known // entries and files
+	news           time.Time        // when the newest message was sent
+}
+
+// known is an entry or a file that needn't be read again.
+type known struct {
+	err error // why it was refused
+}
+
+// NewFeed returns a feed that Run polls.
+func NewFeed(s FeedSettings, d Deps) (*Feed, error) {
+	client, err := httpgate.NewClient(s.Peer, s.Hosts...)
+	if err != nil {
+		return nil, err
+	}
+	s.Every, s.SilentAfter = cmp.Or(s.Every, time.Minute), cmp.Or(s.SilentAfter, 72*time.Hour)
+	return &Feed{intake: intake{httpgate.NewHealth(s.Name, "warning_feed", client.Host(), d.Log), d}, cfg: s, client: client}, nil
+}
+
+// Run implements transports.Gateway.
+func (f *Feed) Run(ctx context.Context) error {
+	defer f.client.Close()
+	started := time.Now()
+	for now := range jobs.NowAndEvery(ctx, f.cfg.Every) {
+		if err := f.poll(ctx, now); ctx.Err() == nil {
+			f.show(err, started, now)
+		}
+	}
+	return nil
+}
+
+// show tells dispatchers how the feed is. A feed that has stopped looks like calm weather, so silence is a
+// fault.
+func (f *Feed) show(err error, started, now time.Time) {
+	last := started
+	if !f.news.IsZero() {
+		last = f.news
+		f.Show("last_news", formatTime(last))
+	}
+	if err == nil && now.Sub(last) >= f.cfg.SilentAfter {
+		f.Fail(transports.FaultNoSignal, "the feed answers, but has had nothing new since "+formatTime(last)+
+			"; that does not mean that there is no danger, so ask its operator")
+		return
+	}
+	f.Result(err)
+}
+
+func formatTime(t time.Time) string { return t.In(warning.Beijing()).Format("2006-01-02 15:04 -07:00") }

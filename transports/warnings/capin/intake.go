@@ -1,0 +1,90 @@
+package capin
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/fusion/warning/capxml"
+	"github.com/guantong-net/guantong/transports/httpgate"
+)
+
+// Deps are what the gateways of this package need.
+type Deps struct {
+	Receive func(context.Context, notify.Received) (notify.Taken, error) // see notify.Sender
+	Log     *slog.Logger
+}
+
+const takeWithin = 30 * time.Second
+
+// What became of a message.
+const (
+	taken    = "taken"
+	repeated = "repeated" // the record had it already
+	ignored  = "ignored"  // a heartbeat, a draft or a receipt
+	refused  = "refused"
+)
+
+// outcome tells a sender what became of one message of its file.
+type outcome struct {
+	Identifier string        `json:"identifier,omitempty"`
+	Result     string        `json:"result"`
+	Reason     string        `json:"reason,omitempty"`
+	Detail     string        `json:"detail,omitempty"`
+	Notes      warning.Notes `json:"notes,omitempty"`
+}
+
+// intake is the part that all three gateways have.
+type intake struct {
+	*httpgate.Health
+	deps Deps
+}
+
+// take hands in the messages of a file. An error that passes (httpgate.Passing) means that the file must come
+// again. Any other says why a message was refused; the file's other messages still count.
+func (in intake) take(ctx context.Context, what string, messages []capxml.Result) (all []outcome, refusal error) {
+	for _, m := range messages {
+		o, err := outcome{Identifier: m.Warning.ID.Identifier, Result: repeated, Notes: m.Notes}, m.Err
+		var stored notify.Taken
+		if err == nil {
+			within, cancel := context.WithTimeout(ctx, takeWithin)
+			stored, err = in.deps.Receive(within,
+				notify.Received{Warning: m.Warning, Source: in.Name(), Notes: m.Notes})
+			cancel()
+		}
+		switch {
+		case httpgate.Passing(err):
+			return all, err
+		case errors.Is(err, warning.ErrNotAWarning):
+			o.Result = ignored
+		case err != nil:
+			o.Result, o.Reason, o.Detail = refused, fusion.ReasonOf(err), fusion.DetailOf(err)
+			in.refuse(what, err)
+			refusal = errors.Join(refusal, err)
+		case !stored.Repeated:
+			o.Result = taken
+			in.Count("received")
+		}
+		all = append(all, o)
+	}
+	return all, refusal
+}
+
+// takeFile reads a file and hands in its messages.
+func (in intake) takeFile(ctx context.Context, what string, data []byte) ([]outcome, error) {
+	messages, err := capxml.Read(data)
+	if err != nil {
+		in.refuse(what, err)
+		return nil, err
+	}
+	return in.take(ctx, what, messages)
+}
+
+func (in intake) refuse(what string, err error) {
+	in.Refused(what, err)
+	in.deps.Log.Warn("a warning was refused", "gateway", in.Name(), "what", what, "error", err)
+}

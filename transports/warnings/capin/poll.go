@@ -1,0 +1,160 @@
+package capin
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input/xmlfile"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/fusion/warning/capxml"
+	"github.com/guantong-net/guantong/transports/httpgate"
+)
+
+const (
+	linksPerPoll = 200
+	maxEntries   = 5000
+	maxMisses    = 5  // links without an answer end a poll, since each may take a minute
+	freshEvery   = 10 // polls; some caches answer "not modified" for ever
+)
+
+// round is one poll of a feed.
+type round struct {
+	*Feed
+	now      time.Time
+	current  map[digest]known
+	newer    []warning.Warning // what this round has handed in, without the originals
+	complete bool              // no entry is left for the next round
+}
+
+// poll fetches the feed and what is new in it. The error says why some of its warnings may be missing.
+func (f *Feed) poll(ctx context.Context, now time.Time) error {
+	header := http.Header{"Cache-Control": {"no-cache"}}
+	if f.polls++; f.polls%freshEvery != 0 {
+		for name, value := range map[string]string{"If-None-Match": f.etag, "If-Modified-Since": f.modified} {
+			if value != "" {
+				header.Set(name, value)
+			}
+		}
+	}
+	answer, err := f.client.Get(ctx, f.cfg.URL, header, capxml.MaxArchive)
+	if err != nil || answer.Status == http.StatusNotModified {
+		return err
+	}
+	r := round{Feed: f, now: now, current: make(map[digest]known), complete: true}
+	err = r.read(ctx, answer)
+	f.etag, f.modified = "", ""
+	if err == nil && r.complete {
+		f.etag, f.modified = answer.Header.Get("ETag"), answer.Header.Get("Last-Modified")
+	}
+	if f.seen == nil || len(f.seen) > 4*maxEntries { // otherwise it is kept, because feeds are empty now and then
+		f.seen = make(map[digest]known)
+	}
+	maps.Copy(f.seen, r.current)
+	return err
+}
+
+func (r *round) read(ctx context.Context, answer httpgate.Answer) error {
+	if len(bytes.TrimSpace(answer.Body)) == 0 {
+		r.Show("entries", "0")
+		return nil
+	}
+	root, _, err := xmlfile.Parse(answer.Body)
+	if err != nil || !isFeed(root) {
+		r.Show("entries", "1")
+		return r.takeOnce(ctx, "the feed", answer.Body, false)
+	}
+	entries := entriesOf(root, answer.URL)
+	r.Show("entries", strconv.Itoa(len(root.All("entry"))+len(root.All("item"))+len(root.Child("channel").All("item"))))
+	return cmp.Or(r.takeOnce(ctx, "the feed", answer.Body, true), r.follow(ctx, entries[:min(len(entries), maxEntries)]))
+}
+
+// follow fetches the entries that are new. One bad entry among good ones is only counted, but a feed whose
+// newest entry can't be read is faulty.
+func (r *round) follow(ctx context.Context, entries []entry) (fault error) {
+	fetched, missed := 0, 0
+	for i, e := range entries {
+		k, seen := r.seen[e.version]
+		if !seen {
+			if fetched++; fetched > linksPerPoll || missed == maxMisses {
+				r.complete = false
+				break
+			}
+			var again bool
+			if again, k.err = r.fetch(ctx, e); again {
+				r.complete, fault = false, cmp.Or(fault, k.err)
+				if httpgate.Passing(k.err) {
+					missed++
+				}
+				continue
+			}
+		}
+		if r.current[e.version] = k; i == 0 {
+			fault = k.err
+		}
+	}
+	return fault
+}
+
+// fetch takes the file of an entry. A link that fails is tried again, because feeds list files before they
+// exist.
+func (r *round) fetch(ctx context.Context, e entry) (again bool, err error) {
+	answer, err := r.client.Get(ctx, e.link, nil, capxml.MaxArchive)
+	if errors.Is(err, httpgate.ErrHost) || fusion.ReasonOf(err) == "answer_too_large" {
+		r.refuse("a link", err)
+		return false, err
+	} else if err != nil {
+		return true, err
+	}
+	err = r.takeOnce(ctx, "a linked file", answer.Body, false)
+	return httpgate.Passing(err), err
+}
+
+// takeOnce hands in the messages of a file, unless it was read before. A list needn't contain any.
+func (r *round) takeOnce(ctx context.Context, what string, data []byte, list bool) error {
+	sum := sha256.Sum256(data)
+	k, seen := r.seen[sum]
+	if !seen {
+		messages, err := capxml.Read(data)
+		switch {
+		case list && errors.Is(err, warning.ErrFormat):
+			return nil
+		case err != nil:
+			r.refuse(what, err)
+		default:
+			_, err = r.take(ctx, what, r.stillValid(messages))
+		}
+		if k.err = err; httpgate.Passing(err) {
+			return err
+		}
+	}
+	r.current[sum] = k
+	return k.err
+}
+
+// stillValid notes the feed's news, and leaves out what a newer message of this round replaces. After an
+// outage nobody is woken for a warning that has been lifted since.
+func (r *round) stillValid(messages []capxml.Result) []capxml.Result {
+	for _, m := range messages {
+		w := m.Warning
+		if errors.Is(m.Err, warning.ErrNotAWarning) || w.ID.Sent.After(r.now) {
+			r.news = r.now
+		} else if w.ID.Sent.After(r.news) {
+			r.news = w.ID.Sent
+		}
+		if m.Err == nil {
+			r.newer = append(r.newer, warning.Warning{ID: w.ID, Kind: w.Kind, Refers: w.Refers, Status: w.Status})
+		}
+	}
+	return slices.DeleteFunc(messages, func(m capxml.Result) bool {
+		return m.Err == nil && slices.ContainsFunc(r.newer, func(w warning.Warning) bool { return w.Replaces(m.Warning) })
+	})
+}

@@ -1,0 +1,108 @@
+package smsgate
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/input/xmlfile"
+	"github.com/guantong-net/guantong/transports/httpgate"
+)
+
+// usualWords are the fields in which operators explain a refusal.
+var usualWords = []string{"detail", "msg", "message", "Message", "errmsg", "errorMsg", "description", "desc"}
+
+// maxPlainParts is how many parts of a plain answer can be named.
+const maxPlainParts = 32
+
+// accepted reads an answer at any HTTP status, and returns the ID that reports will name. Some operators refuse
+// with status 200, and others say only in the body that a refusal will pass.
+func (g *Gateway) accepted(a httpgate.Answer, httpError error, ourID string) (id string, err error) {
+	if a.Status == 0 {
+		return "", httpError
+	}
+	want, answer := g.cfg.Answer, parseAnswer(a.Body)
+	status := field(answer, want.Status)
+	taken := slices.Contains(want.Taken, status)
+	if page := g.Client.WebPage(a); page != nil && (!taken || httpError != nil) {
+		return "", page
+	}
+	if want.Status == "" {
+		_, refused := httpgate.RefusalIn(a.Body)
+		taken = want.HTTP || !refused
+	}
+	if httpError == nil && taken {
+		if want.ID == "" {
+			return ourID, nil
+		}
+		return field(answer, want.ID), nil
+	}
+	words := field(answer, want.Words)
+	for _, name := range usualWords {
+		words = cmp.Or(words, field(answer, name))
+	}
+	if words == "" {
+		words, _ = input.Text(a.Body)
+	} else {
+		words = status + " " + words
+	}
+	words = g.Client.Quote(words, g.secret)
+	switch {
+	case slices.Contains(want.Later, status):
+		return "", fusion.E(fusion.Busy, "sms_later", "%s answered: %s", g.Name(), words)
+	case httpError == nil, status != "" && fusion.FaultOf(httpError) == fusion.BadRequest:
+		return "", fusion.E(fusion.BadRequest, "sms_refused", "%s answered: %s", g.Name(), words)
+	}
+	return "", fusion.E(fusion.FaultOf(httpError), fusion.ReasonOf(httpError), "%s: %s", fusion.DetailOf(httpError), words)
+}
+
+// parseAnswer reads JSON, XML or plain text into the values that field looks through.
+func parseAnswer(body []byte) any {
+	text, _ := input.Text(body) // an unreadable answer has no fields
+	switch text = strings.TrimSpace(text); {
+	case strings.HasPrefix(text, "{"), strings.HasPrefix(text, "["):
+		value, _ := parseJSON(body)
+		return value
+	case strings.HasPrefix(text, "<"):
+		root, _, err := xmlfile.Parse(body)
+		if err != nil {
+			return nil
+		}
+		if len(root.Children) > 0 {
+			return valueOf(root)
+		}
+		text = root.Text()
+	}
+	return parsePlain(strings.Trim(text, `"`))
+}
+
+func valueOf(e *xmlfile.Element) any {
+	if len(e.Children) == 0 {
+		return e.Text()
+	}
+	fields := make(map[string]any)
+	for _, child := range slices.Backward(e.Children) { // the first of a name counts
+		fields[child.Name] = valueOf(child)
+	}
+	return fields
+}
+
+// parsePlain names each part of "0,123" by its position, and those of "result=0&id=123" also by their keys.
+func parsePlain(text string) map[string]any {
+	fields, n := make(map[string]any), 0
+	separates := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;:|&", r) }
+	for part := range strings.FieldsFuncSeq(text, separates) {
+		if key, value, is := strings.Cut(part, "="); is {
+			fields[key] = value
+		}
+		fields[strconv.Itoa(n)] = part
+		if n++; n == maxPlainParts {
+			break
+		}
+	}
+	return fields
+}

@@ -1,0 +1,105 @@
+package smsgate
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/transports"
+	"github.com/guantong-net/guantong/transports/httpgate"
+)
+
+// Deps are what a Gateway needs.
+type Deps struct {
+	// Reply takes a text that somebody has sent. After an error the gateway is asked to send it again.
+	// id is the operator's ID of the text, or empty.
+	Reply func(ctx context.Context, from, text, id string) error
+	Log   *slog.Logger
+}
+
+// Gateway is a notify.Texter, a transports.Gateway, and the http.Handler for the operator's callbacks.
+type Gateway struct {
+	httpgate.Link
+	cfg      Settings
+	deps     Deps
+	secret   string
+	rate     *rate.Limiter
+	door     *httpgate.Door // nil: no callbacks
+	reports  reports
+	refusals refusals
+}
+
+// New reads the gateway's secrets.
+func New(s Settings, d Deps) (g *Gateway, err error) {
+	s = s.withDefaults()
+	g = &Gateway{cfg: s, deps: d, rate: rate.NewLimiter(rate.Limit(s.Rate), s.Rate),
+		reports: reports{byID: make(map[string]report)}}
+	if g.Link, err = httpgate.NewLink(s.Peer, "sms_gateway", d.Log); err != nil {
+		return nil, err
+	}
+	if flaw := s.Flaw(); flaw != nil {
+		d.Log.Warn("a text that this gateway refuses may count as sent", "gateway", s.Name, "mend", fusion.DetailOf(flaw))
+	}
+	if g.secret, err = transports.PasswordBy(s.SecretFile, ""); err != nil {
+		return nil, fmt.Errorf("secret_file: %w", err)
+	}
+	if s.Callback.TokenFile != "" {
+		// Each part of a text may be reported, and each text answered.
+		if g.door, err = httpgate.NewDoor(s.Callback.TokenFile, 10*s.Rate); err != nil {
+			return nil, fmt.Errorf("callback.token_file: %w", err)
+		}
+	}
+	return g, nil
+}
+
+// Address implements notify.Texter.
+func (g *Gateway) Address(p notify.Person, _ string) (number string, characters int) {
+	return p.Mobile(), g.cfg.Characters
+}
+
+// Send implements notify.Texter.
+func (g *Gateway) Send(ctx context.Context, t notify.Text) error {
+	if g.rate.Wait(ctx) != nil {
+		return fusion.E(fusion.Busy, "sms_rate", "%s takes only %d texts a second", g.Name(), g.cfg.Rate)
+	}
+	if !t.Expires.IsZero() && time.Now().After(t.Expires) {
+		return fusion.E(fusion.Conflict, "sms_expired", "the text was out of date before its turn came")
+	}
+	g.reports.forget(t.ID.String()) // a late report on an earlier attempt says nothing about this one
+	header, body := g.request(t)
+	answer, err := g.Client.Post(ctx, header, body)
+	id, err := g.accepted(answer, err, t.ID.String())
+	if g.refusals.ofOneNumber(t.To, err, time.Now()) {
+		g.Refused("a message", err)
+	} else {
+		g.Sent(ctx, err)
+	}
+	if err == nil && t.Delivered != nil && g.door != nil && id != "" {
+		g.reports.expect(id, t.Delivered)
+	}
+	return err
+}
+
+func (g *Gateway) request(t notify.Text) (http.Header, []byte) {
+	// A Replacer reads its input once, so "{secret}" within a text stays as it is.
+	fill := strings.NewReplacer("{to}", t.To, "{text}", t.Text, "{id}", t.ID.String(), "{secret}", g.secret)
+	object, form := make(map[string]string), make(url.Values)
+	for name, value := range g.cfg.Fields {
+		object[name] = fill.Replace(value)
+		form.Set(name, object[name])
+	}
+	if g.cfg.Format == "form" {
+		return http.Header{"Content-Type": {"application/x-www-form-urlencoded; charset=utf-8"}}, []byte(form.Encode())
+	}
+	body, _ := json.Marshal(object) // strings always encode
+	return http.Header{"Content-Type": {"application/json; charset=utf-8"}}, body
+}

@@ -1,0 +1,100 @@
+package smsgate
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/transports/httpgate"
+)
+
+// Settings are a gateway in the configuration file. Zero fields take the defaults in brackets.
+type Settings struct {
+	httpgate.Peer `yaml:",inline"`
+	Format        string `yaml:"format"` // json or form [json]
+	// Fields are the request's fields. In their values {to}, {text}, {id} and {secret} are replaced.
+	Fields     map[string]string `yaml:"fields"`
+	SecretFile string            `yaml:"secret_file"`
+	Characters int               `yaml:"characters"` // of one text [335, which is five parts]
+	Rate       int               `yaml:"rate"`       // texts a second [20]
+	Answer     AnswerSettings    `yaml:"answer"`
+	Callback   CallbackSettings  `yaml:"callback"`
+	Unit       fusion.Number     `yaml:"unit"`  // in whose name strangers write; 0: in nobody's
+	Inbox      fusion.Number     `yaml:"inbox"` // gets the replies that say more than 收到
+}
+
+// AnswerSettings describe a gateway's answer. A field within JSON or XML is named as in "data.0.id", and a
+// part of a plain answer such as "0,123" by its position, from 0.
+type AnswerSettings struct {
+	Status string   `yaml:"status"` // the field that says whether the text was taken
+	Taken  []string `yaml:"taken"`  // its values for success
+	Later  []string `yaml:"later"`  // its values for "try again later"
+	ID     string   `yaml:"id"`     // the field with the ID that reports name; empty: they name our {id}
+	Words  string   `yaml:"words"`  // the field with the operator's reason [msg, message, errmsg and the like]
+	HTTP   bool     `yaml:"http"`   // instead of status: the operator never refuses with an HTTP status of 2xx
+}
+
+// CallbackSettings describe the requests with which a gateway reports deliveries and replies.
+type CallbackSettings struct {
+	TokenFile string   `yaml:"token_file"` // empty: no callbacks are taken
+	ID        string   `yaml:"id"`         // [id]
+	Status    string   `yaml:"status"`     // [status]
+	Delivered []string `yaml:"delivered"`  // [DELIVRD]
+	Pending   []string `yaml:"pending"`    // values that settle nothing [ENROUTE, ACCEPTD]
+	From      string   `yaml:"from"`       // [from]
+	Text      string   `yaml:"text"`       // [text]
+	// ReplyID is the field with the operator's own ID of a reply. It has no default: in a reply, many operators'
+	// id is that of the text which it answers.
+	ReplyID string `yaml:"reply_id"`
+}
+
+func (s Settings) withDefaults() Settings {
+	s.Format, s.Characters, s.Rate = cmp.Or(s.Format, "json"), cmp.Or(s.Characters, 335), cmp.Or(s.Rate, 20)
+	if len(s.Fields) == 0 {
+		s.Fields = map[string]string{"to": "{to}", "text": "{text}", "id": "{id}"}
+	}
+	c := &s.Callback
+	c.ID, c.Status, c.From, c.Text = cmp.Or(c.ID, "id"), cmp.Or(c.Status, "status"), cmp.Or(c.From, "from"), cmp.Or(c.Text, "text")
+	if len(c.Delivered) == 0 {
+		c.Delivered = []string{"DELIVRD"}
+	}
+	if len(c.Pending) == 0 {
+		c.Pending = []string{"ENROUTE", "ACCEPTD"}
+	}
+	return s
+}
+
+// Check reports settings that can't work.
+func (s Settings) Check() error {
+	s = s.withDefaults()
+	values := strings.Join(slices.Collect(maps.Values(s.Fields)), " ")
+	errs := []error{s.Peer.Check()}
+	for _, rule := range []struct {
+		broken bool
+		text   string
+	}{
+		{s.Format != "json" && s.Format != "form", "format: write json or form"},
+		{!strings.Contains(values, "{to}") || !strings.Contains(values, "{text}"), "fields: one must contain {to}, and one {text}"},
+		{strings.Contains(values, "{secret}") != (s.SecretFile != ""), "secret_file and a field with {secret} belong together"},
+		{s.Characters < 40 || s.Characters > 1000, "characters: write 40 to 1000"},
+		{s.Rate < 1 || s.Rate > 1000, "rate: write 1 to 1000"},
+		{(s.Answer.Status == "") != (len(s.Answer.Taken) == 0), "answer: status and taken belong together"},
+	} {
+		if rule.broken {
+			errs = append(errs, errors.New(rule.text))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// Flaw reports a gateway whose refusals would count as sent. The server starts anyway, and logs it.
+func (s Settings) Flaw() error {
+	if s.Answer.Status == "" && !s.Answer.HTTP {
+		return fusion.E(fusion.BadRequest, "sms_answer_missing", "answer: name the field and the values by which the "+
+			"operator takes a text (status, taken), or write http: true if it never refuses with status 200")
+	}
+	return nil
+}
