@@ -68,9 +68,10 @@ func (c *change) raiseAlert(a Alert) error {
 	if a.Raised <= 0 {
 		a.Raised = c.at()
 	}
-	if !c.pressedBeforeExercise(a) && (!c.gathers() || a.Device != EmergencyCall) {
+	if !c.beforeExercise(c.pressedAt(a)) && (!c.gathers() || a.Device != EmergencyCall) {
 		a.Exercise = cmp.Or(a.Exercise, site.Exercise)
 	}
+	a.Text = c.withLateNote(a.Text, a.Exercise, c.pressedAt(a))
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise}
 	if c.gathers() {
@@ -87,15 +88,6 @@ func (c *change) raiseAlert(a Alert) error {
 
 // EmergencyCall is the Device of an alert for an emergency call that nobody answered. It is real during an exercise too.
 const EmergencyCall = "emergency call"
-
-// pressedBeforeExercise reports whether an alert waited for a network while an exercise began. It is real.
-func (c *change) pressedBeforeExercise(a Alert) bool {
-	if !c.gathers() || a.Came == 0 {
-		return false
-	}
-	x, _ := exerciseNow(c)
-	return a.Raised < x.Began
-}
 
 func (c *change) openAlert(a Alert) {
 	c.Set(tAlertTime.At(int64(a.Raised), a.ID), kv.Present)

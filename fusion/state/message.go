@@ -3,8 +3,10 @@ package state
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -164,8 +166,11 @@ func (c *change) checkFiles(m Message) error {
 func (c *change) stampMessage(m *Message) {
 	site, _ := kv.Get[Site](c, tSite.Key())
 	// The gateway says whether a text from outside belongs to the exercise.
-	if m.Outside == nil && !c.writtenBeforeExercise(*m) && !c.concernsRealDanger(*m) {
+	if m.Outside == nil && !c.beforeExercise(c.writtenAt(*m)) && !c.concernsRealDanger(*m) {
 		m.Exercise = cmp.Or(m.Exercise, site.Exercise)
+	}
+	if _, coded := report.Parse(strings.TrimSpace(m.Text)); !coded { // takeCoded puts the note into the report
+		m.Text = c.withLateNote(m.Text, m.Exercise, c.writtenAt(*m))
 	}
 	c.n.Message++
 	m.Seq, m.By, m.Expired, m.Keep = c.n.Message, c.cmd.By, false, false

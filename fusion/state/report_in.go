@@ -120,6 +120,7 @@ func (c *change) giveReport(x FieldReport) error {
 	if len(earlier) > 0 { // an incident stays real, or an exercise, when the site's exercise begins or ends
 		r.Exercise = earlier[0].Exercise
 	}
+	r.Form.Text = c.withLateNote(r.Form.Text, r.Exercise, x.Written)
 	if r.Stage == FollowUpReport {
 		r.Number = 1
 		for _, e := range earlier {
@@ -167,6 +168,7 @@ func (c *change) takeCoded(m Message) error {
 	r := Report{ID: m.ID.Derive("report"), Thread: fusion.ID{}.Derive(fmt.Sprint(coded.Place, " ", coded.Event, " ", m.Exercise)),
 		Stage: reportStages()[coded.Stage], Number: coded.Number, Form: formOf(coded), Unit: m.From, Message: m.ID, Office: unit.Name,
 		By: m.By, Exercise: m.Exercise}
+	r.Form.Text = c.withLateNote(r.Form.Text, r.Exercise, c.writtenAt(m))
 	var incident fusion.ID
 	for i, e := range c.thread(r) {
 		if i == 0 {

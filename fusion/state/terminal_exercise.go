@@ -82,20 +82,3 @@ func (c *change) homeMark(o *op.Op) string {
 	}
 	return o.Exercise
 }
-
-// WrittenSince is the cluster version since which a message or a report may say when it was written.
-const WrittenSince = 10
-
-// writtenBeforeExercise reports whether a message waited for a link while an exercise began. It is real.
-func (c *change) writtenBeforeExercise(m Message) bool {
-	return c.beforeExercise(m.Written) || c.gathers() && c.liveTerminal(m.From) && c.beforeExercise(m.At)
-}
-
-// beforeExercise reports whether a time is known, and lies before the beginning of the present exercise.
-func (c *change) beforeExercise(at Millis) bool {
-	if at == 0 {
-		return false
-	}
-	x, _ := exerciseNow(c)
-	return at < x.Began
-}
