@@ -15,6 +15,10 @@ const (
 	helperOctets = 8 << 20 // of its output
 )
 
+// niceness leaves ffmpeg a third of the processor time that one thread of the server gets. With much less, a
+// short clip takes minutes on a busy machine.
+const niceness = "5"
+
 // Transcoder encodes pictures in a small size with ffmpeg. It runs one process at a time with low priority, so
 // that speech gets the processor first. Data goes through pipes, since nothing readable may be on disk.
 type Transcoder struct{ program []string }
@@ -26,7 +30,7 @@ func FindTranscoder() *Transcoder {
 		return nil
 	}
 	if nice, err := exec.LookPath("nice"); err == nil {
-		return &Transcoder{program: []string{nice, "-n", "15", path}}
+		return &Transcoder{program: []string{nice, "-n", niceness, path}}
 	}
 	return &Transcoder{program: []string{path}}
 }
