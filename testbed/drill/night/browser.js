@@ -37,7 +37,8 @@
     const tags = typeof text === 'string' && text.match(TAG)
     if (tags) sessionStorage.setItem(`night.${fact}`, JSON.stringify([...new Set([...notes(fact), ...tags])]))
   }
-  if (location.pathname === '/m') {
+  // After a loss of the network the page makes its requests from a hidden frame, so the witness sits there too.
+  if (top.location.pathname === '/m') {
     window.WebSocket = class extends WebSocket {
       constructor(...args) {
         super(...args)
@@ -49,13 +50,6 @@
       const answer = await plainFetch(...args)
       answer.clone().text().then((text) => note('received', text), () => undefined)
       return answer
-    }
-    // What comes in the last moment before a reload is kept by the page, but its note may be lost.
-    const plainGet = IDBObjectStore.prototype.get
-    IDBObjectStore.prototype.get = function (key) {
-      const request = plainGet.call(this, key)
-      if (key === 'feed') request.addEventListener('success', () => note('received', JSON.stringify(request.result)))
-      return request
     }
   }
 
