@@ -16,9 +16,10 @@ type Plea struct {
 // Every node must mark the same messages, so other words need a new cluster version.
 var (
 	helpWords = regexp.MustCompile(`(?i)救[命救我人]|求[救助援]|请求[支增救]援|快来人|被[困埋淹]|[困埋]在|出不[来去]了?|落水|` +
-		`冲走|受伤|昏迷|失踪|塌了|决口|溃[堤坝]|着火|\bsos\b|\bhelp\b`)
+		`冲走|[压卡]住了|受伤|骨折|[腿脚手臂膊]断了|流血|[昏晕]倒|昏迷|叫不醒|没有?呼吸|失[踪联]|塌了|决口|溃[堤坝]|着火|` +
+		`救\s+命|\bs[. ]?o[. ]?s\b|\bhelp\b`)
 	allClear = regexp.MustCompile(
-		`(没有|未发现|未|无)(人员?|群众)?(被困|被埋|被淹|落水|受伤|失踪|决口|溃[堤坝])|被困(人员|群众)已(全部)?(救出|解救|转移)`)
+		`(没有|未发现|未|无)(人员?|群众)?(被困|被埋|被淹|落水|受伤|失[踪联]|决口|溃[堤坝])|被困(人员|群众)已(全部)?(救出|解救|转移)`)
 )
 
 // pleaOf marks a message by its words, or because the duty room got it for lack of a group.
