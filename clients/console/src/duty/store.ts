@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, watch } from 'vue'
+import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { i18n } from '../i18n'
@@ -72,7 +73,9 @@ export const useDuty = defineStore('duty', () => {
     for (const x of await all<Incident>('/incidents?open=1', Infinity)) if (!incidents.has(x.id)) incidents.set(x.id, x)
     for (const i of await all<IncidentItem>('/incidents/items?limit=1000', Infinity)) mark(`${i.incident}/${i.kind}/${i.key}`, false)
   }
-  watch(() => record.loaded && reads.value, (ready) => {
+  const mayLoad = () => record.loaded && reads.value
+  const startLoading = keepLoading(load, mayLoad)
+  watch(mayLoad, (ready) => {
     if (!ready) {
       incidents.clear()
       filed.clear()
@@ -81,7 +84,7 @@ export const useDuty = defineStore('duty', () => {
       writing.value = false
       return
     }
-    void load().catch(() => undefined)
+    startLoading()
   }, { immediate: true })
 
   async function start(q: { title: string; place?: string; level?: number }, thing?: IncidentThing): Promise<void> {

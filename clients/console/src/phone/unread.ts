@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, watch } from 'vue'
+import { useSession } from '../session/store'
 import { useVoice } from '../voice/store'
 import { useAccount } from './account'
 import { useFeed } from './feed'
@@ -29,6 +30,8 @@ export const useUnread = defineStore('unread', () => {
   function read(): void {
     for (const m of list.value) {
       feed.hear(m.id)
+      // A dispatcher's receipt would end the call at every desk, though it may be out of view here.
+      if (m.plea && useSession().has('talk_anywhere')) continue
       void outbox.write({ kind: 'receipt', message: m.id, state: 'read' }).catch(() => undefined)
     }
   }

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, ref, shallowReactive, watch } from 'vue'
+import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { now } from '../ui/time'
@@ -66,14 +67,10 @@ export const usePlans = defineStore('plans', () => {
     fill(runs, (await get<List<PlanRun>>(`/plan-runs?limit=${PAST}`)).items ?? [], id)
     fill(exercises, (await get<List<Exercise>>(`/exercises?limit=${PAST}`)).items ?? [], id)
   }
-  let retry: ReturnType<typeof setTimeout> | undefined
-  function keepLoading(): void {
-    clearTimeout(retry)
-    if (record.loaded) load().catch((err: { transient?: boolean }) => { if (err.transient) retry = setTimeout(keepLoading, 3000) })
-  }
+  const startLoading = keepLoading(load, () => record.loaded)
   watch(() => [record.loaded, reads.value], () => {
     for (const table of Object.values(tables)) table.clear()
-    keepLoading()
+    startLoading()
   }, { immediate: true })
 
   const reach = setInterval(() => { for (const r of running.value) deliveries.load(r.id, stepsOf(r.id)).catch(() => undefined) }, REACH_MS)

@@ -14,7 +14,7 @@ import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { saveTable } from '../ui/table'
-import { day, fromField, now, stamp, toField } from '../ui/time'
+import { clock, day, fromField, now, stamp, toField } from '../ui/time'
 import type { Handover, Incident, List, Position } from '../wire/types'
 import { get, query } from '../wire/http'
 
@@ -31,6 +31,9 @@ const to = ref('')
 const kind = ref('')
 const words = ref('')
 const lines = ref<Line[]>([])
+/** When the lines were read, and whether a later reading has failed. */
+const readAt = ref(0)
+const stale = ref(false)
 const handovers = ref<Handover[]>([])
 const incidents = ref<Incident[]>([])
 
@@ -38,7 +41,7 @@ const span = () => query({ from: fromField(from.value), to: fromField(to.value) 
 async function readLines() {
   const asked = span()
   const happenings = await get<Happenings>(`/positions/${props.position.number}/log${asked}`)
-  if (asked === span()) lines.value = linesOf(happenings)
+  if (asked === span()) [lines.value, readAt.value, stale.value] = [linesOf(happenings), now.value, false]
 }
 async function load() {
   await attempt(async () => {
@@ -50,8 +53,8 @@ async function load() {
 }
 watch([from, to], load, { immediate: true })
 watch(() => [props.position.since, duty.changes], load)
-// Lines come from many kinds of events, and some only from the passing of time. The banner tells of a lost link.
-const again = setInterval(() => { if (!to.value) readLines().catch(() => undefined) }, READ_AGAIN_MS)
+// Lines come from many kinds of events, and some only from the passing of time.
+const again = setInterval(() => { if (!to.value) readLines().catch(() => { stale.value = true }) }, READ_AGAIN_MS)
 onUnmounted(() => clearInterval(again))
 function last(minutes: number) { from.value = toField(now.value - minutes * 60e3); to.value = '' }
 
@@ -80,6 +83,7 @@ const save = () => saveTable(`${t('duty.log')} ${props.position.name} ${day(from
       <button data-testid="log-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </div>
     <EntryLine v-if="duty.writes" @written="load" />
+    <p v-if="stale && readAt" class="warn" role="status">{{ $t('duty.log_stale', { at: clock(readAt) }) }}</p>
     <LineTable :lines="shown" @changed="load" />
     <div class="row">
       <h3 class="grow">{{ $t('duty.past') }}</h3>

@@ -12,11 +12,10 @@ import { waitsForReader } from '../messages/message'
 import { useSession } from '../session/store'
 import { useLink } from '../session/link'
 import { inBook } from './find'
-import { failures, mayPass, type Failure, type Job } from './jobs'
+import { LOAD_AGAIN_MS, failures, mayPass, type Failure, type Job } from './jobs'
 import { Resume } from './resume'
 
 const KEEP_BURSTS = 600
-const LOAD_AGAIN_MS = 3000
 const KEEP_MESSAGES = 2000
 /** More than messages and bursts, because the journal also shows older bursts with theirs. */
 const KEEP_CARRIAGES = 5000

@@ -3,6 +3,7 @@ import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useDuty } from '../duty/store'
 import { i18n } from '../i18n'
 import { marked } from '../plans/marked'
+import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
@@ -83,8 +84,10 @@ export const useReports = defineStore('reports', () => {
     ;[kinds.value, rules.value] = await Promise.all([all<Kind>('/report-kinds'), get<ReportRules>('/report-rules')])
     await reload()
   }
-  watch(() => record.loaded && duty.reads, (ready) => {
-    if (ready) void load().catch(() => undefined)
+  const mayLoad = () => record.loaded && duty.reads
+  const startLoading = keepLoading(load, mayLoad)
+  watch(mayLoad, (ready) => {
+    if (ready) startLoading()
     else chains.clear()
     if (!duty.reads) chosen.value = undefined
   }, { immediate: true })

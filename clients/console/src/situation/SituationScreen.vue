@@ -11,7 +11,7 @@ const FROZEN_MS = 8000
 /** Titles longer than this get a smaller font. */
 const LONG = 10
 /** The kinds that carry an exercise's mark. Without one they are real. */
-const MARKED = ['alert', 'incident', 'order', 'warning', 'call']
+const MARKED = ['alert', 'text', 'incident', 'order', 'warning', 'call']
 
 const feed = follow(secretOf(location, localStorage))
 onUnmounted(feed.stop)

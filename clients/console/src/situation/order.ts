@@ -26,6 +26,16 @@ export function rank(x: SituationItem): number {
   return (by[`${x.kind} ${x.state}`] ?? by[x.kind] ?? 9) + (x.exercise ? 10 : 0)
 }
 
+/** So many unread texts stand before open orders, calls and warnings. A flood of texts must not push those off. */
+const FIRST_TEXTS = 2
+const LATER_TEXT_RANK = 4.7
+
+function byRank(list: SituationItem[]): SituationItem[] {
+  const later = list.filter((x) => x.kind === 'text' && !x.exercise).slice(FIRST_TEXTS)
+  const place = (x: SituationItem) => (later.includes(x) ? LATER_TEXT_RANK : rank(x))
+  return list.sort((a, b) => place(a) - place(b))
+}
+
 /** If the list doesn't fit, the last row shows the number of the remaining items. */
 export function fit(list: SituationItem[], rows: number, counts: [Kind, number][]): Fitted {
   const all = counts.reduce((n, [, count]) => n + count, 0)
@@ -37,7 +47,7 @@ export function fit(list: SituationItem[], rows: number, counts: [Kind, number][
 /** Sorts the items into their parts. Within a rank the server's order stays. */
 export function arrange(s: Situation): Board {
   const part = (name: keyof typeof parts) => {
-    const list = s.items.filter((x) => parts[name].includes(x.kind)).sort((a, b) => rank(a) - rank(b))
+    const list = byRank(s.items.filter((x) => parts[name].includes(x.kind)))
     return fit(list, ROWS[name], parts[name].map((k) => [k, s.counts[k] ?? 0]))
   }
   return { urgent: part('urgent'), away: part('away'), decisions: part('decisions'), talking: part('talking'), verdict: verdict(s) }

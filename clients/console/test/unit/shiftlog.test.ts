@@ -7,7 +7,7 @@ import { show } from './page'
 
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
-it('keeps an open duty log up to date', async () => {
+it('keeps an open duty log up to date, or says that it is old', async () => {
   setActivePinia(createPinia())
   vi.useFakeTimers()
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
@@ -19,5 +19,12 @@ it('keeps an open duty log up to date', async () => {
   plea.read_by = 'wang'
   await vi.advanceTimersByTimeAsync(15_000)
   await vi.waitFor(() => expect(document.body.textContent).toContain('救命 · wang 已看到'))
+  const answers = fetch
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response('', { status: 400 })))
+  await vi.advanceTimersByTimeAsync(15_000)
+  await vi.waitFor(() => expect(document.body.textContent).toContain('日志未能更新'))
+  vi.stubGlobal('fetch', answers)
+  await vi.advanceTimersByTimeAsync(15_000)
+  await vi.waitFor(() => expect(document.body.textContent).not.toContain('日志未能更新'))
   hide()
 })

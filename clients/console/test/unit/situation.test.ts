@@ -48,6 +48,13 @@ it("shows unhandled items first, and counts those that don't fit", () => {
   expect(few.urgent.more).toBe(0)
 })
 
+it('keeps an open order and a warning on the screen in a flood of texts', () => {
+  const texts = Array.from({ length: 9 }, (_, i): SituationItem => ({ kind: 'text', id: `t${i}` }))
+  const board = arrange(situation([...texts, { kind: 'order', id: 'order', state: 'waiting' }, { kind: 'warning', id: 'red' }]))
+  expect(board.urgent.shown.map((x) => x.id)).toEqual(['t0', 't1', 'order', 'red', 't2'])
+  expect(board.urgent.rest).toEqual([['text', 6]])
+})
+
 it('is calm while somebody talks, but not if a site is cut off', () => {
   const says = (...items: SituationItem[]) => arrange(situation(items)).verdict.id
   expect(says({ kind: 'talk', id: 'b' }, { kind: 'person', id: '10001' })).toBe('well')

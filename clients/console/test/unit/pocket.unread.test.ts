@@ -1,0 +1,26 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { afterEach, expect, it, vi } from 'vitest'
+import { useFeed } from '../../src/phone/feed'
+import { note } from '../../src/phone/outbox/shelf'
+import { useOutbox } from '../../src/phone/outbox/store'
+import { useUnread } from '../../src/phone/unread'
+import { useSession } from '../../src/session/store'
+import type { Me, Message } from '../../src/wire/types'
+
+afterEach(() => { vi.restoreAllMocks() })
+
+it.each([
+  { who: 'a dispatcher', rights: ['talk_anywhere'], read: ['plain'] },
+  { who: 'anybody else', rights: [], read: ['plea', 'plain'] },
+])('reports $read as read when $who opens the messages', ({ rights, read }) => {
+  setActivePinia(createPinia())
+  vi.spyOn(note, 'write').mockResolvedValue()
+  useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights } as unknown as Me
+  const write = vi.spyOn(useOutbox(), 'write').mockResolvedValue(undefined as never)
+  const message = { from: 10002, to: [10001], precedence: 'routine', at: 1, hlc: 1 }
+  useFeed().messages.set('plea', { ...message, id: 'plea', seq: 1, text: '救命', plea: {} } as Message)
+  useFeed().messages.set('plain', { ...message, id: 'plain', seq: 2, text: '已到位' } as Message)
+  useUnread().read()
+  expect(write.mock.calls.map(([task]) => task)).toEqual(read.map((id) => ({ kind: 'receipt', message: id, state: 'read' })))
+  expect(useUnread().list).toEqual([])
+})
