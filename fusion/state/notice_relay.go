@@ -36,21 +36,62 @@ func (c *change) sendDown(n *Notice, earlier []Notice) {
 	if !n.Open() {
 		return
 	}
-	self := c.self().Number
 	for _, old := range earlier {
 		n.Below = append(n.Below, old.Below...)
 	}
 	if !n.Audience.NamedOnly && (n.Kind.Warns() || n.Orphan) {
-		for _, p := range kv.List[Peer](c, tPeer.Key()) {
-			if !p.Site.Terminal() && slices.Contains(lineAbove(c, p.Site), self) && n.Warning.Touches(DivisionOf(p.Code)) {
-				n.Below = append(n.Below, p.Site)
-			}
-		}
+		n.Below = append(n.Below, n.concerned(c.peersBelow())...)
 	}
 	live := c.livePeers(n.Below)
 	n.Below = append(c.justCutOut(n.Below, live), live...)
 	c.sendNotice(*n, live)
 	c.flashDown(*n, live)
+}
+
+// peersBelow lists the sites at any depth below this one, also those that were cut out.
+func (c *change) peersBelow() []Peer {
+	self := c.self().Number
+	return slices.DeleteFunc(kv.List[Peer](c, tPeer.Key()), func(p Peer) bool {
+		return p.Site.Terminal() || !slices.Contains(lineAbove(c, p.Site), self)
+	})
+}
+
+// concerned returns those of the sites whose divisions a warning may concern.
+func (n Notice) concerned(peers []Peer) (sites []fusion.Site) {
+	for _, p := range peers {
+		if n.Warning.Touches(DivisionOf(p.Code)) {
+			sites = append(sites, p.Site)
+		}
+	}
+	return sites
+}
+
+// warnNewcomers sends the warnings in force to the sites that have come below this one, or into their area, since
+// they were sent. enrolled is a site that has just been enrolled, or 0: it may be listed, but lack what came while
+// it was cut out.
+func (c *change) warnNewcomers(enrolled fusion.Site) {
+	open := kv.Keys(c, tNotice.Named("o"), 0)
+	if len(open) == 0 || !c.knowsObstacles() {
+		return
+	}
+	below := c.peersBelow()
+	for _, k := range open {
+		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
+		if !n.Kind.Warns() || n.Watched != 0 || n.Audience.NamedOnly {
+			continue
+		}
+		lacking := slices.DeleteFunc(n.concerned(below), func(s fusion.Site) bool { return s != enrolled && slices.Contains(n.Below, s) })
+		if lacking = c.livePeers(lacking); len(lacking) == 0 || !c.Roomy() {
+			continue
+		}
+		n.Below = slices.Compact(slices.Sorted(slices.Values(append(n.Below, lacking...))))
+		c.sendNotice(n, lacking)
+		c.flashDown(n, lacking)
+		c.saveNotice(n)
+		l := c.openList(n)
+		l.progress.Changes++ // so that the sites above learn of them
+		l.close()
+	}
 }
 
 // missedAfterCut is how long a site that was cut out still counts as meant: its people are there all the same.

@@ -124,6 +124,7 @@ func (c *change) setPeer(p Peer) error {
 	}
 	c.savePeer(p)
 	if old.live() && !p.Site.Terminal() {
+		c.warnNewcomers(0)
 		return nil
 	}
 	if p.Site.Terminal() {
@@ -134,6 +135,7 @@ func (c *change) setPeer(p Peer) error {
 	c.tellRelease([]fusion.Site{p.Site})
 	c.introduceToPeer(p.Site)
 	c.tellEnrolments()
+	c.warnNewcomers(p.Site)
 	return nil
 }
 

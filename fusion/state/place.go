@@ -121,6 +121,7 @@ func (c *change) describeSite(x siteOp, o *op.Op, seq uint64) error {
 	}
 	p.Name, p.Code, p.Parent, p.Described = x.Name, x.Code, x.Parent, Described{o.Incarnation, seq}
 	c.savePeer(p)
+	c.warnNewcomers(0)
 	return nil
 }
 
