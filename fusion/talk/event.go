@@ -18,6 +18,8 @@ type FloorEvent struct {
 	Burst fusion.ID     `json:"burst,omitzero"`
 	Cause string        `json:"cause,omitempty"`
 	By    string        `json:"by,omitempty"` // the dispatcher who did it, if one did
+	// Emergency says that the burst was requested as an emergency call.
+	Emergency bool `json:"emergency,omitempty"`
 }
 
 // logEvent writes an event about a seat to the journal.
@@ -25,6 +27,7 @@ func (r *room) logEvent(s *seat, kind string, burstID fusion.ID, cause string) {
 	e := FloorEvent{At: time.Now(), Talk: r.talks[0], Kind: kind, Burst: burstID, Cause: cause}
 	if s != nil {
 		e.Talk, e.Unit, e.Name, e.Net = s.talk, s.unit(), s.name(), s.opt.Net
+		e.Emergency = s.isEmergency(burstID)
 	}
 	r.exchange.note(e)
 }

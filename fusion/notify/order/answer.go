@@ -17,6 +17,8 @@ type answer struct {
 	net     string
 	message fusion.ID
 	shown   fusion.ID // the only order that a press confirms; zero: all
+	// emergency is set for a call for help. Its caller may be unable to carry the order out, so it confirms nothing.
+	emergency bool
 }
 
 // maxAnswers limits the answers that are kept for orders whose node has failed, until another node takes
@@ -48,7 +50,7 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 	case e.Unit == 0 && e.Name == reminder, talk.Kind(e.Kind) == ended:
 	default:
 		g.hearOnAir(e.Talk.Group)
-		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net}
+		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net, emergency: e.Emergency}
 		if a.net == "" {
 			a.shown = g.onScreen(a.unit, a.group, a.at)
 		}
@@ -99,7 +101,7 @@ func (o *order) applyAnswer(a answer) {
 		}
 	case slices.Contains(o.groups, a.group) && !a.at.Before(o.since):
 		o.giveWay(a.group, a.at)
-		if !a.shown.IsZero() && a.shown != o.roll.ID {
+		if a.emergency || !a.shown.IsZero() && a.shown != o.roll.ID {
 			return
 		}
 		came := o.heardLater(a.unit, a.at)

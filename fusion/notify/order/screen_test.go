@@ -45,3 +45,30 @@ func TestAPressAtAPageConfirmsOnlyTheOrderOnItsScreen(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEmergencyCallConfirmsNoOrder(t *testing.T) {
+	for _, node := range []string{"a", "b"} {
+		bubble.Test(t, func(t *testing.T) {
+			n := newNodes(t)
+			defer n.end()
+			_, page := n.sit(t, group, talk.JoinOptions{MayEmergency: true}, atPage)
+			_, radio := n.sit(t, group, talk.JoinOptions{MayEmergency: true, Net: "dmr"}, 10002)
+			id := fusion.ID{1}
+			if _, err := n.givers[node].Give(t.Context(), id, switchboard.User{Name: "chief"}, []fusion.Number{group}, "撤离"); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(10 * time.Second)
+			for want, emergency := range []bool{true, false} {
+				for _, s := range []talk.Seat{page, radio} {
+					s.Request(talk.Request{ID: n.id(), Ordinary: true, Emergency: emergency})
+					time.Sleep(time.Second)
+					s.Release()
+					time.Sleep(2 * time.Second)
+				}
+				if got := n.list(id).Answered(); got != 2*want {
+					t.Errorf("order at node %s, emergency %t: %d have confirmed", node, emergency, got)
+				}
+			}
+		})
+	}
+}
