@@ -64,6 +64,7 @@ export const zh = {
     confirm: '收到，执行', seen: '知道了', sign: '收到', more: (n: number) => `还有 ${n} 条待确认`,
     missing: (n: number, of: number) => `${of} 人中 ${n} 人未确认`, who: '未确认：', alarm: (who: string) => `${who} 发出紧急告警`,
     no_place: '位置不明', exercise_over: '演练已结束', other_site: '其他站点',
+    later: (at: string, text: string) => `注意：此后还有新命令（${at}）：${text}`,
   },
   write: {
     text: '写消息', album: '相册', voice: '按住录音', recording: '松开发送', original: '随后发送原图', nothing: '还没有消息', report: '快速报告',
@@ -190,6 +191,7 @@ export const en: typeof zh = {
     missing: (n, of) => `${n} of ${of} have not confirmed`, who: 'Not confirmed: ',
     alarm: (who) => `${who} calls for help`, no_place: 'Place not known',
     exercise_over: 'The exercise has ended', other_site: 'Another site’s',
+    later: (at, text) => `Note: there is a later order (${at}): ${text}`,
   },
   write: {
     text: 'Write a message', album: 'Album', voice: 'Hold to record', recording: 'Let go to send', original: 'Send the original later',

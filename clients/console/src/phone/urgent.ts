@@ -67,6 +67,11 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
   return out.filter((u) => !done.has(u.id)).sort((a, b) => rank(a) - rank(b) || (a.notice ? 0 : b.at - a.at))
 }
 
+/** The newest order that this unit got after the one that is shown. It may say the opposite, and was confirmed first. */
+export const laterOrder = (shown: Urgent, orders: Iterable<RollCall>, unit: Num): RollCall | undefined =>
+  [...orders].filter((o) => shown.kind === 'order' && o.order && o.start > shown.at && !!o.exercise === shown.drill && entryOf(o, unit))
+    .sort(realThenNewest)[0]
+
 /** Orders of which this person sees the whole list, with those who have not confirmed. */
 export const lists = (orders: Iterable<RollCall>): { order: RollCall; missing: Num[]; names: string[]; of: number }[] =>
   [...orders].filter((o) => o.order && !o.end && o.called.length > 1).sort(realThenNewest).map((order) => {

@@ -57,6 +57,19 @@ it('signs for no order that the server has confirmed by the press', async () => 
   expect(useOutbox().write).not.toHaveBeenCalled()
 })
 
+it('names the giver, and says that a later order was given', async () => {
+  const feed = useFeed()
+  feed.units.set(10001, { number: 10001, name: '王值班' } as Unit)
+  feed.messages.set('m', { id: 'm', from: 10001, to: [10001] } as Message)
+  const hide = show(UrgentScreen)
+  expect([at('urgent').textContent?.includes('王值班'), at('later-order')]).toEqual([true, null])
+  feed.orders.set('played', { ...order('answered'), id: 'played', order: '演练撤离', start: Date.now() + 2, exercise: '防汛' })
+  feed.orders.set('new', { ...order('answered'), id: 'new', order: '改去后山', start: Date.now() + 1 })
+  await nextTick()
+  expect(at('later-order').textContent).toContain('改去后山')
+  hide()
+})
+
 it('asks the phone’s next user anew, and tells the site that they have the warning', async () => {
   const [asked, account] = [useAsked(), useAccount()]
   const warning = { id: 'w' } as OwnNotice
