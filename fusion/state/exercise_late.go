@@ -6,7 +6,7 @@ import "github.com/guantong-net/guantong/fusion/state/kv"
 const WrittenSince = 10
 
 // lateNote ends a text that was written during an exercise and arrived after its end.
-const lateNote = "（演练期间发出，演练结束后才收到，请核实）"
+const lateNote = "（请核实：演练期间发出，演练结束后才收到）"
 
 // writtenAt returns when a message was written, or 0 if it didn't wait for a link.
 func (c *change) writtenAt(m Message) Millis {

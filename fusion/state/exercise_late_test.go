@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-const lateNote = "（演练期间发出，演练结束后才收到，请核实）"
+const lateNote = "（请核实：演练期间发出，演练结束后才收到）"
 
 // lateTexts sends one of each kind that can wait for a network, and returns their texts. None may be marked.
 func lateTexts(s *site, written state.Millis) map[string]string {
