@@ -31,7 +31,22 @@ func ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotic
 	if p.AllClear {
 		x.Kind = state.WarningCancelled
 	}
+	if err == nil && x.Cause == "" {
+		x.Cause, err = overtaken(v, n, unit)
+	}
 	return x, err == nil, err
+}
+
+// overtaken ends a cancellation or an expiry for somebody who is under a newer warning.
+func overtaken(v *state.View, n state.Notice, unit fusion.Number) (state.NoticeEnd, error) {
+	newer, err := v.NewerWarnings(n)
+	for i := 0; i < len(newer) && err == nil; i++ {
+		var r state.Recipient
+		if r, _, err = v.Recipient(newer[i], unit.Site(), unit); r.Warned() {
+			return state.NoticeReplaced, nil
+		}
+	}
+	return "", err
 }
 
 // ownNoticeEvent gives the event that tells the caller of a notice for itself, if e is one.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -64,6 +65,23 @@ func TestAPageSeesItsOwnWarningAndNobodyElses(t *testing.T) {
 	})
 	if !errors.Is(err, ended) {
 		t.Error(err)
+	}
+}
+
+func TestAnAllClearLeavesThePageOfSomebodyUnderANewerWarning(t *testing.T) {
+	h, dora, n := warned(t)
+	list := func(notice fusion.ID, people ...state.Recipient) {
+		h.Do(command.NoticeList, state.NoticeListing{Notice: notice, Complete: true, Recipients: people})
+	}
+	allClear := must[wire.NoticeInfo](t)(dora.CancelWarning(t.Context(), sdk.NewID(), n.ID, "可以回家"))
+	list(allClear.ID, state.Recipient{Unit: 12001, Name: "alice"}, state.Recipient{Unit: 12002, Name: "bob"})
+	again := must[wire.NoticeInfo](t)(dora.Warn(t.Context(), sdk.NewID(), notify.WarningDraft{Hazard: "暴雨", Colour: warning.Red}))
+	list(again.ID, state.Recipient{Unit: 12001, Name: "alice", Why: state.InArea})
+	for user, want := range map[string]state.NoticeEnd{"alice": state.NoticeReplaced, "bob": ""} {
+		own := must[[]wire.OwnNotice](t)(login(t, h, user).OwnNotices(t.Context()))
+		if !slices.ContainsFunc(own, func(x wire.OwnNotice) bool { return x.ID == allClear.ID && x.Cause == want }) {
+			t.Errorf("%s has %+v", user, own)
+		}
 	}
 }
 

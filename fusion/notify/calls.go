@@ -138,7 +138,7 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 	}
 	for _, l := range s.notices {
 		for _, p := range l.people {
-			if l.over || !p.OnCallList() || now.Before(p.noCall) {
+			if l.over || !p.OnCallList() || now.Before(p.noCall) || l.overtakenFor(p) {
 				continue
 			}
 			// Nobody is due earlier than this, and knowing it needs no address book.

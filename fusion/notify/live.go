@@ -23,6 +23,7 @@ type live struct {
 	people []*person // those who must confirm come first
 	// owing says since when people have had to confirm the messages that this one replaces.
 	owing map[fusion.Number]time.Time
+	newer []*live // for a cancellation or an expiry: the warnings that have overtaken it
 
 	outlets   map[string]seenAttempt // by medium and name
 	published bool                   // this node has nothing more to announce or publish
@@ -129,11 +130,35 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 			}
 		}
 	}
+	if err == nil && (stale || len(notices) != len(s.notices)) {
+		err = readNewer(v, notices)
+	}
 	if err == nil {
 		slices.SortFunc(notices, func(a, b *live) int { return cmp.Or(moreUrgent(a.Notice, b.Notice), a.came.Compare(b.came)) })
 		s.site, s.notices = site.Number, notices
 	}
 	return err
+}
+
+func readNewer(v *state.View, notices []*live) error {
+	for _, l := range notices {
+		ids, err := v.NewerWarnings(l.Notice)
+		if err != nil {
+			return err
+		}
+		l.newer = slices.DeleteFunc(slices.Clone(notices), func(other *live) bool { return !slices.Contains(ids, other.ID) })
+	}
+	return nil
+}
+
+// overtakenFor reports whether a person is under a newer warning, and so mustn't be told that the danger is over.
+func (l *live) overtakenFor(p *person) bool {
+	return slices.ContainsFunc(l.newer, func(w *live) bool { return w.byUnit[p.Unit] != nil && w.byUnit[p.Unit].Warned() })
+}
+
+// overtakenHere reports whether a newer warning concerns anybody at this site.
+func (l *live) overtakenHere() bool {
+	return slices.ContainsFunc(l.newer, func(w *live) bool { return !w.Elsewhere })
 }
 
 // owing returns since when people have had to confirm some notices. An update must not restart their deadlines.

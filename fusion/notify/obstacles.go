@@ -64,6 +64,8 @@ func (s *Sender) tooEarly(p *person) bool {
 func (s *Sender) obstacle(l *live, p *person) state.Obstacle {
 	telephones := len(s.telephones(l.Exercise, p))
 	switch text, call := p.text.Outcome, p.call.Outcome; {
+	case text != state.AttemptSent && l.overtakenFor(p):
+		return state.WarnedAgain
 	case p.waitsForTerminal() && !p.Calling && len(s.gatewaysTo(l.Notice, p)) == 1:
 		return state.TerminalSilent
 	case text == state.AttemptSent:

@@ -136,6 +136,9 @@ func (s *Sender) planOutlets(v *state.View, l *live, now time.Time) (steps []pla
 		if !s.wants(t, l.Notice, h) || o.Outcome == state.AttemptSent || o.Outcome == state.AttemptFailed && (t.outlet != nil || o.Tries >= maxAnnounced) {
 			continue
 		}
+		if t.outlet == nil && !o.UnderWay() && l.overtakenHere() {
+			continue // a group would hear the all-clear last; an outlet is told which message it ends
+		}
 		l.published = false
 		means, via := t.means()
 		last := l.outlets[string(means)+via]

@@ -117,7 +117,7 @@ func (s *Sender) planTexts(v *state.View, l *live, now time.Time, room map[strin
 		if len(room) == 0 || len(texts) == state.MaxFindings || looks == looksAtOnce {
 			break
 		}
-		if due, wanted := s.textDue(p); !wanted || now.Before(due) {
+		if due, wanted := s.textDue(p); !wanted || now.Before(due) || l.overtakenFor(p) {
 			continue
 		}
 		if p.gateways != nil && time.Since(p.looked) < lookAgain && !slices.ContainsFunc(p.gateways, func(name string) bool { return room[name] > 0 }) {

@@ -24,6 +24,7 @@ const (
 	Unspoken     Obstacle = NoSpeech        // a call was answered, but played only the built-in sentence
 	CutShort     Obstacle = "cut_short"     // a call was answered, but ended before its text did
 	GatewaysShut Obstacle = "gateways_shut" // the exercise has ended, so its cancellation can't leave
+	WarnedAgain  Obstacle = "warned_again"  // a newer warning is in force, so the end of the older one isn't told
 
 	TerminalSilent Obstacle = "terminal_silent" // the message waits for a field terminal that hasn't answered
 )

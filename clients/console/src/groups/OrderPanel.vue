@@ -42,6 +42,9 @@ function begin(groups = floor.selected.map(Number).filter((n) => record.groups.h
   choosing.value = true
 }
 watch(() => props.to, (groups) => { if (groups?.length) begin(groups) })
+/** The form stands below all lists. Left there, the view would show an old order's answers as the new one's. */
+const panel = ref<HTMLElement>()
+watch(choosing, (on) => { if (!on && panel.value) panel.value.scrollTop = 0 }, { flush: 'post' })
 /** A retry after a failure is the same order, so it doesn't sound twice. */
 async function give() {
   const words = text.value.trim()
@@ -55,7 +58,7 @@ async function give() {
 </script>
 
 <template>
-  <section v-if="session.has('talk_anywhere') || open.length" class="col order" data-testid="order">
+  <section v-if="session.has('talk_anywhere') || open.length" ref="panel" class="col order" data-testid="order">
     <OrderList v-for="r in open" :key="r.id" :order="r" :unrecorded="isUnrecorded(r.id)" />
     <form v-if="choosing" class="panel col" @submit.prevent="give">
       <h2><Icon name="siren" /> {{ $t('order.begin') }}</h2>

@@ -7,7 +7,7 @@ import { now } from '../ui/time'
 import { ringWhile } from '../voice/ringer'
 import { WireError, all, post } from '../wire/http'
 import type { ID, OwnNotice } from '../wire/types'
-import { lifts, refresh, standing } from './own'
+import { lifts, mayOvertake, refresh, standing } from './own'
 import { useWarnings } from './store'
 import type { OwnStep } from './own'
 
@@ -48,7 +48,12 @@ export const useMine = defineStore('mine', () => {
   }
   watch(current, (list) => { for (const n of list) tell(n, wrote(n) ? 'confirmed' : 'delivered') })
 
-  record.watch((ev) => { if (ev.type === 'own_notice' && ev.data) notices.set(ev.key, ev.data) })
+  record.watch((ev) => {
+    if (ev.type !== 'own_notice' || !ev.data) return
+    const overtakes = mayOvertake(notices, ev.data)
+    notices.set(ev.key, ev.data)
+    if (overtakes) void load()
+  })
   async function load(): Promise<void> {
     if (!record.loaded || !link.up) return
     try { await refresh(notices, () => all<OwnNotice>('/me/notices')) } catch (err) {

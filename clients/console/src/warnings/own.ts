@@ -22,6 +22,10 @@ export function standing(notices: Iterable<OwnNotice>): OwnNotice[] {
   return all.filter((n) => !n.cause && !replaced.has(n.id)).sort(byUrgency)
 }
 
+/** Whether a notice that has just come may have overtaken an all-clear. Only the server's list tells. */
+export const mayOvertake = (known: Map<ID, OwnNotice>, n: OwnNotice): boolean =>
+  !known.has(n.id) && !lifts(n) && standing(known.values()).some(lifts)
+
 /** Brings the known notices up to the server's list. Events that come meanwhile are newer than the list. */
 export async function refresh(known: Map<ID, OwnNotice>, read: () => Promise<OwnNotice[]>): Promise<void> {
   const before = new Map(known)

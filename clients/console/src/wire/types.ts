@@ -1497,6 +1497,7 @@ export type Obstacle =
     | 'no_speech'
     | 'cut_short'
     | 'gateways_shut'
+    | 'warned_again'
     | 'terminal_silent'
 
 /** state.Outside */

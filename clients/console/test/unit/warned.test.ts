@@ -1,6 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { useRecord } from '../../src/record/store'
+import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { blank } from '../../src/warnings/form'
 import NoticeDelivery from '../../src/warnings/NoticeDelivery.vue'
@@ -50,6 +51,21 @@ it('covers the console until it is confirmed, and brings the confirmation throug
   ;[reachable, posted] = [true, []]
   await pass(20000)
   expect(posted.map((p) => [p.path, p.body.state])).toEqual([['/notices/n/receipts', 'confirmed']])
+})
+
+it('shows no old all-clear behind a newer warning', async () => {
+  hide = show(OwnWarning)
+  const allClear: OwnNotice = { id: 'c', kind: 'cancel', colour: 'red', title: '预警解除', at: 1 }
+  const again: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 2 }
+  let items = [allClear]
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response(JSON.stringify({ items }))))
+  ;[useRecord().loaded, useLink().up] = [true, true]
+  await vi.waitFor(() => expect(at('own-warning').textContent).toContain('预警解除'))
+  items = [again, { ...allClear, cause: 'replaced' }]
+  for (const f of watchers) f({ seq: 1, at: 2, type: 'own_notice', key: 'n', data: again })
+  await vi.waitFor(() => expect(at('own-warning').textContent).toContain('暴雨'))
+  at('own-confirm').click()
+  await vi.waitFor(() => expect(at('own-warning')).toBeNull())
 })
 
 it('issues only what was counted, and under the same ID after a lost answer', async () => {

@@ -1,0 +1,75 @@
+package notify_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+func lifted(deeds []deed) bool {
+	return slices.ContainsFunc(deeds, func(d deed) bool { return strings.Contains(d.words, "解除") })
+}
+
+func TestALateAllClearIsNotTextedToSomebodyUnderANewerWarning(t *testing.T) {
+	const warnedAgain, outside fusion.Number = 10001, 10002
+	for hazard, overtakes := range map[warning.Hazard]bool{"11B03": true, "11B17": false} {
+		bubble.Test(t, func(t *testing.T) {
+			s := county(t)
+			s.person(state.Contact{Unit: warnedAgain, Division: "331124101000"})
+			s.person(state.Contact{Unit: outside, Division: "331124102000"})
+			s.text = func(string, notify.Text) error {
+				if age := time.Since(s.began); age > time.Minute && age < 4*time.Minute {
+					return errors.New("余额不足")
+				}
+				return nil
+			}
+			s.start("a", "sms")
+			first := s.warn(warning.Blue)
+			s.until(2 * time.Minute)
+			allClear := s.write(func(w notify.Writer) (state.Notice, error) { return w.Cancel(first, "可以回家") })
+			s.until(3 * time.Minute)
+			s.write(func(w notify.Writer) (state.Notice, error) {
+				return w.Issue(notify.WarningDraft{Hazard: hazard, Colour: warning.Blue, Divisions: []string{"331124101000"}})
+			})
+			s.until(time.Hour)
+			r := s.recipient(allClear, warnedAgain)
+			if (r.Sent.At == 0) != overtakes || (r.Unreachable == state.WarnedAgain) != overtakes {
+				t.Errorf("after a warning of %s: %+v", hazard, r)
+			}
+			if r := s.recipient(allClear, outside); r.Sent.At == 0 {
+				t.Errorf("outside the new area: %+v", r)
+			}
+		})
+	}
+}
+
+func TestAnAllClearThatComesWithANewerWarningIsNeitherTextedNorSpoken(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := county(t)
+		s.cfg.Announce = []fusion.Number{11001}
+		s.person(state.Contact{Unit: 10001})
+		s.start("a", "sms")
+		first := s.warn(warning.Red)
+		s.until(2 * time.Minute)
+		var allClear state.Notice
+		s.ok(s.View(func(v *state.View) (err error) {
+			allClear, err = notify.Writer{View: v, ID: s.newID(), Now: s.now()}.Cancel(first, "可以回家")
+			return err
+		}))
+		s.until(3 * time.Minute)
+		s.warn(warning.Red) // a link that returns may bring the newer one first
+		s.write(func(notify.Writer) (state.Notice, error) { return allClear, nil })
+		s.until(time.Hour)
+		if texts, spoken := s.done("sms", ""), s.done("radio", ""); len(texts) != 2 || len(spoken) != 2 || lifted(texts) || lifted(spoken) {
+			t.Errorf("texts %+v\nspoken %+v", texts, spoken)
+		}
+	})
+}

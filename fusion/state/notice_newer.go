@@ -1,0 +1,59 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// NewerWarnings lists the warnings in force that came after a cancellation or an expiry, for the hazard that it ends.
+// Somebody whom one of them warns must not be told any more that the danger is over. For other notices it is empty.
+func (v *View) NewerWarnings(ending Notice) ([]fusion.ID, error) {
+	if ending.Kind != WarningCancelled && ending.Kind != WarningExpired {
+		return nil, nil
+	}
+	return kv.Ask(v.r, func(r kv.Source) (newer []fusion.ID) {
+		ended := ending.hazards()
+		for _, id := range ending.Replaces {
+			old, _ := kv.Get[Notice](r, noticeKey(id))
+			ended = append(ended, old.hazards()...)
+		}
+		for _, k := range kv.Keys(r, tNotice.Named("o"), 0) {
+			n, _ := kv.Get[Notice](r, noticeKey(k.LastID()))
+			asReal := n.Exercise == "" || n.Exercise == ending.Exercise
+			if n.Kind.Warns() && n.Watched == 0 && asReal && n.cameAfter(ending) && mayBeSame(ended, n.hazards()) {
+				newer = append(newer, n.ID)
+			}
+		}
+		return newer
+	})
+}
+
+// cameAfter goes by the sender's clock if both have one sender, since a link may bring them in any order.
+// The clocks of two senders may differ.
+func (n Notice) cameAfter(other Notice) bool {
+	if other.Warning != nil && other.Warning.ID.Sender == n.Warning.ID.Sender && !other.Warning.ID.Sent.Equal(n.Warning.ID.Sent) {
+		return n.Warning.ID.Sent.After(other.Warning.ID.Sent)
+	}
+	return n.At >= other.At
+}
+
+func (n Notice) hazards() (list []warning.Hazard) {
+	if n.Warning != nil {
+		for _, p := range n.Warning.Parts {
+			list = append(list, p.Hazard)
+		}
+	}
+	return list
+}
+
+// mayBeSame is true unless all hazards are known and differ: a missing all-clear does less harm than a wrong one.
+func mayBeSame(ended, warned []warning.Hazard) bool {
+	return len(ended) == 0 || slices.Contains(ended, "") ||
+		slices.ContainsFunc(warned, func(h warning.Hazard) bool { return h == "" || slices.Contains(ended, h) })
+}
+
+// Warned reports whether a recipient is meant by a warning, and doesn't only get it because of an earlier one.
+func (r Recipient) Warned() bool { return r.Why != "" && r.Why != GotEarlier }
