@@ -232,6 +232,24 @@ func TestTheScreenShowsATypedCallForHelpUntilADispatcherHasReadIt(t *testing.T) 
 	}
 }
 
+func TestTheScreenListsATextThatCallsForHelpBeforeOlderOnes(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	for i, text := range []string{"几点来电", "救命"} {
+		h.Do(command.MessagePost, state.Message{To: []fusion.Number{18001}, Text: text, Precedence: fusion.Immediate,
+			Outside: &state.Outside{Number: fmt.Sprint("1399999000", i), Name: fmt.Sprint("村民", i)}})
+	}
+	var writers []string
+	for _, x := range situationOf(t, h, linkOf(t, h, `{"name":"大厅"}`).Secret).Items {
+		if x.Kind == "text" {
+			writers = append(writers, x.Who)
+		}
+	}
+	if got := fmt.Sprint(writers); got != "[村民1 村民0]" {
+		t.Error(got)
+	}
+}
+
 func TestTheScreenShowsAThreadThatHasWaitedThreeMinutes(t *testing.T) {
 	var ahead atomic.Int64
 	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }})

@@ -18,10 +18,10 @@ const (
 )
 
 // texts lists the texts from outside and the pleas that no dispatcher has read. Their words and numbers stay off the
-// screen, which visitors see.
+// screen, which visitors see. Likely calls for help come first, since few rows fit.
 func (g *gathering) texts() error {
 	unread, err := g.v.UnreadTexts(mostTexts)
-	var items []wire.SituationItem
+	var pleas, others []wire.SituationItem
 	for _, m := range unread {
 		x := wire.SituationItem{ID: m.ID.String(), Since: m.At, Count: 1}
 		if m.Outside != nil {
@@ -29,9 +29,13 @@ func (g *gathering) texts() error {
 		} else {
 			x.State, x.Who, x.Exercise = "plea", g.nameWithSite(m.From), m.Exercise
 		}
-		items = append(items, x)
+		if m.Plea != nil || m.HasHelpWords() {
+			pleas = append(pleas, x)
+		} else {
+			others = append(others, x)
+		}
 	}
-	g.add("text", items)
+	g.add("text", append(pleas, others...))
 	return err
 }
 

@@ -24,10 +24,15 @@ var (
 
 // pleaOf marks a message by its words, or because the duty room got it for lack of a group.
 func pleaOf(m Message) *Plea {
-	if m.Outside == nil && (m.DutyRoom && m.Sign || helpWords.MatchString(allClear.ReplaceAllString(m.Text, ""))) {
+	if m.Outside == nil && (m.DutyRoom && m.Sign || m.HasHelpWords()) {
 		return &Plea{}
 	}
 	return nil
+}
+
+// HasHelpWords reports whether a message's text reads like a call for help.
+func (m Message) HasHelpWords() bool {
+	return helpWords.MatchString(allClear.ReplaceAllString(m.Text, ""))
 }
 
 // awaitReader notes that a new message waits for a dispatcher. Call it before the message is indexed.
