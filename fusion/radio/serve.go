@@ -41,12 +41,8 @@ func (c *Channel) handle(e *event) {
 	case onIndication:
 		c.handleIndication(e)
 	case onKeyed:
-		c.setTxWorks(true)
 		c.act(c.machine.Keyed(e.at))
 	case onKeyFailed:
-		if e.failure == transmitterBroken {
-			c.setTxWorks(false)
-		}
 		c.act(c.machine.KeyFailed(e.at, e.failure))
 	case onKeyLater:
 		c.act(c.machine.KeyLater(e.at, e.until))
@@ -65,6 +61,10 @@ func (c *Channel) handle(e *event) {
 	}
 	c.reportToNets()
 	c.updateState(e)
+	// Last, so that whoever learns that the radio doesn't hear finds the failure in the State.
+	if e.kind == onKeyed || e.kind == onKeyFailed && e.failure == transmitterBroken {
+		c.setTxWorks(e.kind == onKeyed)
+	}
 }
 
 // reportToNets tells Nets who talks on a net and which speech waits, since data may share the frequency.
