@@ -126,10 +126,10 @@ func (k *Keeper) watchPeers(ctx context.Context) {
 
 func (k *Keeper) noteAnswer(node string) {
 	k.mu.Lock()
+	defer k.mu.Unlock()
 	_, before := k.seen[node]
 	alive := before && k.cfg.Now().Sub(k.seen[node]) < aliveFor
 	k.seen[node] = k.cfg.Now()
-	k.mu.Unlock()
 	if !alive { // it may have files that no other node had
 		k.retryNow()
 	}

@@ -23,6 +23,7 @@ const (
 type wants struct {
 	list    map[string]*wanted
 	surveys int // number of surveys that have begun
+	returns int // how often a node has begun to answer
 	more    int // missing files that don't fit the list
 	fetched int
 	failed  int
@@ -111,10 +112,9 @@ func (k *Keeper) add(name string, worth Worth) {
 
 func (k *Keeper) wakeUp() { jobs.Poke(k.wake) }
 
-// retryNow makes all postponed files due at once.
+// retryNow makes all postponed files due at once, because a node has returned. k.mu is held.
 func (k *Keeper) retryNow() {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	k.want.returns++
 	for _, w := range k.want.list {
 		w.retryAt, w.wait = time.Time{}, 0
 	}
@@ -294,9 +294,12 @@ func (k *Keeper) work(ctx context.Context) {
 func (k *Keeper) fetchOne(ctx context.Context, w *wanted, others []string) {
 	err := error(fusion.E(fusion.Conflict, "file_here", ""))
 	nowhere := false
+	k.mu.Lock()
+	returns := k.want.returns // a node that returns after this may not be asked, so nothing is postponed then
+	k.mu.Unlock()
 	if _, here := k.store.Has(w.name); !here {
 		found := k.locate(ctx, append([]string{w.name}, others...))
-		k.putOff(others, found)
+		k.putOff(others, found, returns)
 		err = fusion.E(fusion.NotFound, "file_nowhere", "no node that answers has %s", w.name)
 		nowhere = len(found[w.name]) == 0
 		for _, from := range found[w.name] {
@@ -311,12 +314,15 @@ func (k *Keeper) fetchOne(ctx context.Context, w *wanted, others []string) {
 		w.busy = false
 		return
 	}
-	k.settle(ctx, w, nowhere, err)
+	k.settle(ctx, w, returns, nowhere, err)
 }
 
-func (k *Keeper) putOff(others []string, found map[string][]Peer) {
+func (k *Keeper) putOff(others []string, found map[string][]Peer, returns int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	if returns != k.want.returns {
+		return
+	}
 	for _, name := range others {
 		if w := k.want.list[name]; w != nil && !w.busy && len(found[name]) == 0 {
 			w.postpone(k.cfg.Now(), true)
@@ -332,7 +338,7 @@ func (w *wanted) postpone(now time.Time, nowhere bool) {
 }
 
 // settle records the result of an attempt.
-func (k *Keeper) settle(ctx context.Context, w *wanted, nowhere bool, err error) {
+func (k *Keeper) settle(ctx context.Context, w *wanted, returns int, nowhere bool, err error) {
 	_, named, unread := k.cfg.Record.Worth(w.name)
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -346,6 +352,7 @@ func (k *Keeper) settle(ctx context.Context, w *wanted, nowhere bool, err error)
 		}
 	case unread == nil && !named: // retention has deleted it meanwhile
 		delete(k.want.list, w.name)
+	case nowhere && returns != k.want.returns: // it stays due
 	default:
 		w.postpone(k.cfg.Now(), nowhere)
 		if reason != "file_busy" && !nowhere {
