@@ -14,6 +14,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -117,6 +118,9 @@ func newSite(t *testing.T, dir string, count int, run bool) *site {
 		if run {
 			all.Go(func() { _ = n.Run(ctx) })
 		}
+	}
+	if run {
+		synctest.Wait() // else a node's first survey may see the test's files, and fetch some of them
 	}
 	return s
 }
