@@ -48,7 +48,8 @@ func pageOut(dir string) error {
 		if err1 != nil || err2 != nil || to <= from {
 			continue
 		}
-		if _, _, errno := unix.Syscall(unix.SYS_MADVISE, uintptr(from), uintptr(to-from), unix.MADV_PAGEOUT); errno != 0 {
+		_, _, errno := unix.Syscall(unix.SYS_MADVISE, uintptr(from), uintptr(to-from), unix.MADV_PAGEOUT)
+		if errno != 0 && errno != unix.ENOMEM { // ENOMEM: a compaction has unmapped the table meanwhile
 			return errno // a kernel before 5.4
 		}
 	}

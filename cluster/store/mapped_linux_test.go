@@ -7,11 +7,11 @@ import (
 
 // The test writes tables, reads them, pages them out, and reads everything again.
 func TestPagedOutTablesAreStillReadable(t *testing.T) {
-	s, err := Open(Options{Dir: t.TempDir()})
+	options := Options{Dir: t.TempDir()}
+	s, err := Open(options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close()
 	value := make([]byte, 2000)
 	for i := range uint64(200) {
 		err := s.Update(func(tx *Tx) error {
@@ -25,6 +25,17 @@ func TestPagedOutTablesAreStillReadable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+	}
+	// A flush or a compaction in the background would map new tables while the old ones are paged out.
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if s, err = Open(options); err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if err := s.now.badger.Flatten(1); err != nil {
+		t.Fatal(err)
 	}
 	read := func() (n int) {
 		err := s.View(func(tx *Tx) error {
