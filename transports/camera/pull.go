@@ -257,13 +257,13 @@ func (p *Pull) begin(f Found, streams bool) error {
 	p.mu.Lock()
 	p.found, p.streams, p.key = f, streams, p.cfg.Now()
 	p.mu.Unlock()
-	p.settle(nil, false)
 	info := p.source.Info()
 	told, powers := info.Codec, info.Powers
 	info.Codec, info.Powers = f.Codec, WithSound(info.Powers, f.Sound, p.cfg.Ears)
 	if info.Codec != told || info.Powers != powers {
 		p.source.Change(info)
 	}
+	p.settle(nil, false) // after the codec, since whoever sees the camera online may watch at once
 	if told == f.Codec {
 		return nil
 	}
