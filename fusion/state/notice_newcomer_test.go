@@ -1,7 +1,9 @@
 package state_test
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -74,6 +76,77 @@ func TestASiteThatComesLaterGetsNoWarningThatIsOverOrForAnotherArea(t *testing.T
 	for s, want := range map[*site][]fusion.ID{near: {inForce}, far: nil} {
 		if got := must[[]fusion.ID](t)(s.view().OpenNotices()); !slices.Equal(got, want) {
 			t.Errorf("site %d has %v, want %v", s.number(), got, want)
+		}
+	}
+}
+
+// cutOut is a city whose county has the warning "a", and was then cut out.
+func cutOut(t *testing.T) (city, county *site, warned fusion.ID) {
+	city, county = federated(t, 1, 2), federated(t, 2, 1)
+	county.do(command.SitePlaceSet, state.SitePlace{Code: "331124", Parent: 1})
+	spreadEvidence(city, county)
+	warned = city.warn(rainstorm(warning.Alert, "a", 0))
+	spreadEvidence(city, county)
+	city.do(command.PeerCut, state.PeerKey{Site: 2})
+	return city, county, warned
+}
+
+func (s *site) enrolAgain(other *site) {
+	s.do(command.PeerSet, must[state.Peer](s.t)(s.view().Peer(other.number())))
+	spreadEvidence(s, other)
+}
+
+func TestASiteThatIsEnrolledAgainGetsTheCancellationThatItMissed(t *testing.T) {
+	city, county, warned := cutOut(t)
+	city.warn(rainstorm(warning.Update, "b", 1, "a"))
+	lifted := city.warn(rainstorm(warning.Cancel, "c", 2, "b"))
+	city.warn(rainstorm(warning.Alert, "d", 3))
+	city.warn(rainstorm(warning.Cancel, "e", 4, "d"))
+	city.enrolAgain(county)
+	if open := must[[]fusion.ID](t)(county.view().OpenNotices()); !slices.Equal(open, []fusion.ID{lifted}) {
+		t.Errorf("open are %v, want only %v; the warning is %+v", open, lifted, county.notice(warned))
+	}
+	if silent := must[[]state.SentSite](t)(city.view().SilentSites(city.notice(lifted))); len(silent) != 0 {
+		t.Errorf("the city waits for %+v", silent)
+	}
+}
+
+func TestASiteThatIsEnrolledAgainGetsNoCancellationOfAWarningThatHasExpired(t *testing.T) {
+	city, county, warned := cutOut(t)
+	city.warn(rainstorm(warning.Cancel, "b", 1, "a"))
+	city.at += 2 * 3600_000
+	city.enrolAgain(county)
+	if all := must[[]state.Notice](t)(county.view().Notices(0, 0, fusion.ID{}, 0)); len(all) != 1 || all[0].ID != warned {
+		t.Errorf("the county has %+v", all)
+	}
+}
+
+func TestANewSiteIsNamedForEachWarningThatItsEnrolmentHasNoRoomFor(t *testing.T) {
+	city, county := federated(t, 1), federated(t, 2, 1)
+	var ids []fusion.ID
+	for i := range 100 {
+		n := rainstorm(warning.Alert, fmt.Sprint("a", i), 0)
+		n.Warning.Parts[0].Texts[0].Description = strings.Repeat("雨", 1500)
+		if i%10 != 0 {
+			n.Warning.Parts[0].Colour = warning.Blue
+		}
+		ids = append(ids, city.warn(n))
+	}
+	p := peer(2)
+	p.Code, p.Parent = "331124", 1
+	county.do(command.SitePlaceSet, state.SitePlace{Code: p.Code, Parent: 1})
+	city.do(command.PeerSet, p)
+	county.take(1, city.owed(2)...)
+	got := must[[]fusion.ID](t)(county.view().OpenNotices())
+	if len(got) == len(ids) {
+		t.Fatal("there was room for all")
+	}
+	for i, id := range ids {
+		if silent := must[[]state.SentSite](t)(city.view().SilentSites(city.notice(id))); len(silent) != 1 {
+			t.Errorf("warning %d waits for %+v", i, silent)
+		}
+		if i%10 == 0 && !slices.Contains(got, id) {
+			t.Errorf("the red warning %d wasn't sent", i)
 		}
 	}
 }

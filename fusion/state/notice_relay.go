@@ -66,34 +66,6 @@ func (n Notice) concerned(peers []Peer) (sites []fusion.Site) {
 	return sites
 }
 
-// warnNewcomers sends the warnings in force to the sites that have come below this one, or into their area, since
-// they were sent. enrolled is a site that has just been enrolled, or 0: it may be listed, but lack what came while
-// it was cut out.
-func (c *change) warnNewcomers(enrolled fusion.Site) {
-	open := kv.Keys(c, tNotice.Named("o"), 0)
-	if len(open) == 0 || !c.knowsObstacles() {
-		return
-	}
-	below := c.peersBelow()
-	for _, k := range open {
-		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
-		if !n.Kind.Warns() || n.Watched != 0 || n.Audience.NamedOnly {
-			continue
-		}
-		lacking := slices.DeleteFunc(n.concerned(below), func(s fusion.Site) bool { return s != enrolled && slices.Contains(n.Below, s) })
-		if lacking = c.livePeers(lacking); len(lacking) == 0 || !c.Roomy() {
-			continue
-		}
-		n.Below = slices.Compact(slices.Sorted(slices.Values(append(n.Below, lacking...))))
-		c.sendNotice(n, lacking)
-		c.flashDown(n, lacking)
-		c.saveNotice(n)
-		l := c.openList(n)
-		l.progress.Changes++ // so that the sites above learn of them
-		l.close()
-	}
-}
-
 // missedAfterCut is how long a site that was cut out still counts as meant: its people are there all the same.
 const missedAfterCut = Millis(30 * 24 * 3600e3)
 

@@ -135,6 +135,7 @@ func (c *change) setPeer(p Peer) error {
 	c.tellRelease([]fusion.Site{p.Site})
 	c.introduceToPeer(p.Site)
 	c.tellEnrolments()
+	c.sendMissedChanges(p.Site, old.Cut)
 	c.warnNewcomers(p.Site)
 	return nil
 }
