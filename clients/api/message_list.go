@@ -74,14 +74,28 @@ func (q *query) messages(v *state.View, st *visibility, with fusion.Number, limi
 		return q.search(v, st, state.Query{Text: text, Limit: limit, Before: uint64(q.integer("cursor"))}, with)
 	}
 	if q.flag("unread_texts") {
-		list, err := v.UnreadTexts(limit)
-		return pageOf(slices.DeleteFunc(list, func(m state.Message) bool { return !st.message(m) })), err
+		return q.unreadTexts(v, st, limit)
 	}
 	f := state.MessageFilter{With: with, Limit: limit}
 	if err := q.before(v, &f); err != nil {
 		return page[state.Message]{}, err
 	}
 	return messages(v, st, f)
+}
+
+func (q *query) unreadTexts(v *state.View, st *visibility, limit int) (page[state.Message], error) {
+	after := uint64(q.integer("cursor"))
+	if q.err != nil {
+		return page[state.Message]{}, q.err
+	}
+	list, err := v.UnreadTexts(after, limit)
+	next := ""
+	if len(list) > 0 && len(list) == limit {
+		next = strconv.FormatUint(list[len(list)-1].Seq, 10)
+	}
+	out := pageOf(slices.DeleteFunc(list, func(m state.Message) bool { return !st.message(m) }))
+	out.Next = next
+	return out, err
 }
 
 // maxReceipts limits the receipts in a list of messages. Clients ask for more message by message.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -56,6 +57,31 @@ func TestALongTextAndItsFilesArriveWhole(t *testing.T) {
 	res := must[*http.Response](t)(h.Client.Do(req))
 	if err := res.Body.Close(); err != nil || res.StatusCode != http.StatusOK {
 		t.Errorf("%s, %v", res.Status, err)
+	}
+}
+
+func TestUnreadCallsForHelpComeInPages(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	alice, dora := login(t, h, "alice"), login(t, h, "dora")
+	want := []string{"救命 1", "救命 2", "救命 3", "救命 4", "救命 5"}
+	for _, text := range want {
+		_ = must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: text}))
+	}
+	var got []string
+	for cursor, pages := "0", 0; cursor != "" && pages < len(want); pages++ {
+		var page wire.MessagePage
+		_, text := asks(t, h, "GET", "/messages?unread_texts=1&limit=2&cursor="+cursor, dora.Token(), "")
+		if err := json.Unmarshal([]byte(text), &page); err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range page.Items {
+			got = append(got, m.Text)
+		}
+		cursor = page.Next
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
 	}
 }
 

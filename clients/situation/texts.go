@@ -9,7 +9,7 @@ import (
 )
 
 // mostTexts is how many unread texts are counted.
-const mostTexts = 200
+const mostTexts = state.MaxLimit
 
 // A thread is shown when a message has waited unopenedAfter, and for a shift after its last one.
 const (
@@ -20,7 +20,7 @@ const (
 // texts lists the texts from outside and the pleas that no dispatcher has read. Their words and numbers stay off the
 // screen, which visitors see. Likely calls for help come first, since few rows fit.
 func (g *gathering) texts() error {
-	unread, err := g.v.UnreadTexts(mostTexts)
+	unread, err := g.v.UnreadTexts(0, mostTexts)
 	var pleas, others []wire.SituationItem
 	for _, m := range unread {
 		x := wire.SituationItem{ID: m.ID.String(), Since: m.At, Count: 1}

@@ -120,9 +120,10 @@ func (m Message) ReadAtDesk() bool {
 }
 
 // UnreadTexts lists the pleas and the texts from outside that no dispatcher has read, the oldest first.
-func (v *View) UnreadTexts(limit int) ([]Message, error) {
+// It begins after the message with that Seq.
+func (v *View) UnreadTexts(after uint64, limit int) ([]Message, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
-		kv.Scan(r, tUnreadText.Key(), nil, false, func(_ kv.Key, id []byte) bool {
+		kv.Scan(r, tUnreadText.Key(), tUnreadText.Seq(after+1), false, func(_ kv.Key, id []byte) bool {
 			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
 			out = append(out, m)
 			return len(out) < clampLimit(limit)

@@ -73,11 +73,11 @@ func TestAPleaWaitsForADispatcherWhateverFollows(t *testing.T) {
 	}
 	s.at += 24 * 3600_000
 	s.readsAs("li", 10002, plea)
-	if unread := must[[]state.Message](t)(s.view().UnreadTexts(0)); len(unread) != 1 || unread[0].ID != plea {
+	if unread := must[[]state.Message](t)(s.view().UnreadTexts(0, 0)); len(unread) != 1 || unread[0].ID != plea {
 		t.Fatalf("%+v", unread)
 	}
 	s.readsAs("zhang", 10001, plea) // at no position, and no member of the group
-	unread := must[[]state.Message](t)(s.view().UnreadTexts(0))
+	unread := must[[]state.Message](t)(s.view().UnreadTexts(0, 0))
 	if m := must[state.Message](t)(s.view().Message(plea)); len(unread) != 0 || m.Plea.ReadBy != "zhang" {
 		t.Errorf("%+v; read by %+v", unread, m.Plea)
 	}

@@ -262,7 +262,7 @@ func (c *county) reply(id string) []state.Message {
 	if err := c.TakeReply(c.t.Context(), "known", "救命", id); err != nil {
 		c.t.Fatal(err)
 	}
-	unread, _ := state.Find(c, (*state.View).UnreadTexts, 0)
+	unread, _ := state.Look(c, func(v *state.View) ([]state.Message, error) { return v.UnreadTexts(0, 0) })
 	return unread
 }
 
