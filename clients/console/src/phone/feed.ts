@@ -3,7 +3,7 @@ import { computed, ref, shallowReactive, watchEffect } from 'vue'
 import { STANDS_MS } from '../groups/orders'
 import { Resume } from '../record/resume'
 import { useLink } from '../session/link'
-import { mayOvertake, refresh } from '../warnings/own'
+import { dropAllClears, refresh } from '../warnings/own'
 import { WireError, all, get, query } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type {
@@ -79,7 +79,7 @@ export const useFeed = defineStore('feed', () => {
     if (ev.type === 'report' || ev.type === 'member') for (const w of watchers) w(ev) // these aren't kept here
     if (!table) return
     const key = numbered.includes(ev.type) ? Number(ev.key) : ev.key
-    const overtakes = ev.type === 'own_notice' && !!ev.data && mayOvertake(notices, ev.data)
+    const overtakes = ev.type === 'own_notice' && !!ev.data && dropAllClears(notices, ev.data)
     if (ev.type === 'receipt') take(ev.data)
     else if (ev.gone) table.delete(key)
     else if (ev.data) table.set(key, ev.data)

@@ -7,7 +7,7 @@ import { now } from '../ui/time'
 import { ringWhile } from '../voice/ringer'
 import { WireError, all, post } from '../wire/http'
 import type { ID, OwnNotice } from '../wire/types'
-import { lifts, mayOvertake, refresh, standing } from './own'
+import { dropAllClears, lifts, refresh, standing } from './own'
 import { useWarnings } from './store'
 import type { OwnStep } from './own'
 
@@ -50,7 +50,7 @@ export const useMine = defineStore('mine', () => {
 
   record.watch((ev) => {
     if (ev.type !== 'own_notice' || !ev.data) return
-    const overtakes = mayOvertake(notices, ev.data)
+    const overtakes = dropAllClears(notices, ev.data)
     notices.set(ev.key, ev.data)
     if (overtakes) void load()
   })

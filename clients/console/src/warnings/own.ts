@@ -22,9 +22,16 @@ export function standing(notices: Iterable<OwnNotice>): OwnNotice[] {
   return all.filter((n) => !n.cause && !replaced.has(n.id)).sort(byUrgency)
 }
 
-/** Whether a notice that has just come may have overtaken an all-clear. Only the server's list tells. */
-export const mayOvertake = (known: Map<ID, OwnNotice>, n: OwnNotice): boolean =>
-  !known.has(n.id) && !lifts(n) && standing(known.values()).some(lifts)
+/**
+ * Drops the all-clears that a notice which has just come may have overtaken, and says whether there were any.
+ * Only the server's list tells which still hold, and the link may fail before it comes.
+ */
+export function dropAllClears(known: Map<ID, OwnNotice>, n: OwnNotice): boolean {
+  if (known.has(n.id) || lifts(n)) return false
+  const doubtful = standing(known.values()).filter(lifts)
+  for (const old of doubtful) known.delete(old.id)
+  return doubtful.length > 0
+}
 
 /** Brings the known notices up to the server's list. Events that come meanwhile are newer than the list. */
 export async function refresh(known: Map<ID, OwnNotice>, read: () => Promise<OwnNotice[]>): Promise<void> {

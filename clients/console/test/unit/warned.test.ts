@@ -68,6 +68,19 @@ it('shows no old all-clear behind a newer warning', async () => {
   await vi.waitFor(() => expect(at('own-warning')).toBeNull())
 })
 
+it('shows no old all-clear if the link fails just after a newer warning', async () => {
+  hide = show(OwnWarning)
+  const allClear: OwnNotice = { id: 'c', kind: 'cancel', colour: 'red', title: '预警解除', at: 1 }
+  const again: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 2 }
+  reachable = false
+  for (const data of [allClear, again]) for (const f of watchers) f({ seq: 1, at: 2, type: 'own_notice', key: data.id, data })
+  await pass()
+  expect(at('own-warning').textContent).toContain('暴雨')
+  at('own-confirm').click()
+  await pass(6000)
+  expect(at('own-warning')).toBeNull()
+})
+
 it('issues only what was counted, and under the same ID after a lost answer', async () => {
   const warnings = useWarnings()
   warnings.form = { ...blank(), hazard: '11B03', colour: 'blue' }
