@@ -62,6 +62,10 @@ func (c *change) nameUnwarned(n Notice, sites []fusion.Site) {
 	l.close()
 }
 
+// missedChangesRoom leaves most of a command's octets to the warnings in force. Those must go last, or an older
+// release would tell its people an old all-clear after a new warning.
+const missedChangesRoom = 48 << 10
+
 // sendMissedChanges sends a site that is enrolled again what has become of the warnings that it got before its cut.
 // An update that was replaced meanwhile goes too, since the next message may refer to that one alone.
 func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
@@ -83,8 +87,11 @@ func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
 		}
 		return true
 	})
+	room := missedChangesRoom
 	for _, n := range missed {
-		if c.Roomy() { // otherwise the site stays named as not reached
+		encoded, _ := n.Warning.MarshalBinary() // it was stored in this form
+		if len(encoded) <= room && c.Roomy() {  // otherwise the site stays named as not reached
+			room -= len(encoded)
 			c.sendNotice(n, []fusion.Site{s})
 			c.flashAgain(n, s)
 		}

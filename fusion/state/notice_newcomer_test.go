@@ -150,3 +150,29 @@ func TestANewSiteIsNamedForEachWarningThatItsEnrolmentHasNoRoomFor(t *testing.T)
 		}
 	}
 }
+
+func TestASiteThatIsEnrolledAgainGetsTheWarningInForceHoweverMuchItMissed(t *testing.T) {
+	city, county, _ := cutOut(t)
+	last := "a"
+	for i := range 59 {
+		n := rainstorm(warning.Update, fmt.Sprint("b", i), i+1, last)
+		n.Warning.Parts[0].Texts[0].Description = strings.Repeat("雨", 2500)
+		city.warn(n)
+		last = n.Warning.ID.Identifier
+	}
+	inForce := city.warn(rainstorm(warning.Alert, "c", 59))
+	city.enrolAgain(county)
+	if open := must[[]fusion.ID](t)(county.view().OpenNotices()); !slices.Contains(open, inForce) {
+		t.Errorf("open are %v, without %v", open, inForce)
+	}
+}
+
+func TestASiteThatIsEnrolledAgainKeepsOnlyTheLastUpdateOpen(t *testing.T) {
+	city, county, _ := cutOut(t)
+	city.warn(rainstorm(warning.Update, "b", 1, "a"))
+	last := city.warn(rainstorm(warning.Update, "c", 2, "b"))
+	city.enrolAgain(county)
+	if open := must[[]fusion.ID](t)(county.view().OpenNotices()); !slices.Equal(open, []fusion.ID{last}) {
+		t.Errorf("open are %v, want only %v", open, last)
+	}
+}
