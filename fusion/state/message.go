@@ -172,6 +172,10 @@ func (c *change) stampMessage(m *Message) {
 	if _, coded := report.Parse(strings.TrimSpace(m.Text)); !coded { // takeCoded puts the note into the report
 		m.Text = c.withLateNote(m.Text, m.Exercise, c.writtenAt(*m))
 	}
+	c.numberMessage(m)
+}
+
+func (c *change) numberMessage(m *Message) {
 	c.n.Message++
 	m.Seq, m.By, m.Expired, m.Keep = c.n.Message, c.cmd.By, false, false
 	m.HLC = cmp.Or(m.HLC, c.cmd.HLC)

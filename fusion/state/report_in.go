@@ -131,7 +131,11 @@ func (c *change) giveReport(x FieldReport) error {
 		return err
 	}
 	c.object = true
-	return c.fileReport(r, kv.IDAt(c, r.threadKey()))
+	if err := c.fileReport(r, kv.IDAt(c, r.threadKey())); err != nil {
+		return err
+	}
+	c.announcePlea(r, x.Written)
+	return nil
 }
 
 func (c *change) addReportPhotos(x ReportPhotos) error {
@@ -250,14 +254,15 @@ func (c *change) endWaiting(r Report) {
 	ch.Waiting--
 	c.saveChain(ch)
 	c.sendReportReceipt(r)
-	if r.Message.IsZero() {
+	message := cmp.Or(r.Message, r.pleaID())
+	if r.Message.IsZero() && !kv.Has(c, tMessage.OfID(message)) {
 		return
 	}
-	c.signAsDutyRoom(r.Message)
+	c.signAsDutyRoom(message)
 	// A terminal or a radio knows only its message, so that is signed for, if it went to this dispatcher.
 	user, _ := kv.Get[User](c, tUser.Named(c.cmd.By))
 	for _, n := range []fusion.Number{c.deskOf(c.cmd.By).Number, user.Unit} {
-		if n != 0 && c.addReceipt(ReceiptChange{Message: r.Message, Recipient: n, State: Signed}) == nil {
+		if n != 0 && c.addReceipt(ReceiptChange{Message: message, Recipient: n, State: Signed}) == nil {
 			return
 		}
 	}
