@@ -110,6 +110,8 @@ func TestEverybodyIsImportedOrNamedAsLeftOut(t *testing.T) {
 		{"sheets that aren't read", book("名单", "姓名\n测试甲", "续", "测试乙,…2", ".去年", "姓名\n测试丙"),
 			"测试甲", "sheet_without_heads 续 1 测试乙 …2 ×1, sheet_hidden 去年 1 姓名 ×1"},
 		{"a second table with other columns", "姓名,手机,\n测试甲,…1,\n职务,姓名,手机\n镇长,测试乙,…2\n", "测试甲 …1, 测试乙 镇长 …2", ""},
+		{"titles of further tables", "姓名,手机\n测试甲,…1\n危险区住户名单（2026年）,\n户主,电话\n测试乙,…2\n表3 水库,\n姓名,手机\n测试表,\n",
+			"测试甲 …1, 测试乙 户主 …2, 测试表", "note 3 危险区住户名单（2026年） ×2"},
 		{"short numbers", "姓名,手机\n测试甲,…1(660001)\n测试乙,…2/660002\n", "测试甲 …1, 测试乙 …2", "short_number B2 660001 ×2"},
 		{"two names in a cell", book("表", "姓名,职务,手机\n测试甲↵测试乙,镇长↵副镇长,…1↵…2\n测试丙、测试丁,委员,"),
 			"测试甲 镇长 …1 split, 测试乙 副镇长 …2 split, 测试丙 委员 split, 测试丁 委员 split", ""},
@@ -139,5 +141,17 @@ func TestEverybodyIsImportedOrNamedAsLeftOut(t *testing.T) {
 				t.Errorf("people: %s\n  want: %s\nomitted: %s\n   want: %s", people, test.people, omitted, test.omitted)
 			}
 		})
+	}
+}
+
+func TestThePreviewShowsADutyFromAHeadingAndAHouseholderHasNone(t *testing.T) {
+	list, err := Read([]byte("户主,电话,包保责任人,电话\n测试甲,13900000001,测试乙,13900000002\n"), 100, func(int) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"", "包保责任人"} {
+		if got := list.At(i).Named()["duty"]; got != want {
+			t.Errorf("%s has the duty %q, want %q", list.At(i).Name(), got, want)
+		}
 	}
 }

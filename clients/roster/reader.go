@@ -68,6 +68,10 @@ func (r *tableReader) take(row spreadsheet.Row) error {
 	if title := r.title(cells); title != "" {
 		r.endSection()
 		r.section, r.sectionUsed = spreadsheet.Row{Number: row.Number, Cells: []string{title}}, false
+	} else if title := cmp.Or(cells...); distinct(cells) == 1 && tableTitle.MatchString(title) {
+		r.endSection()
+		r.section = spreadsheet.Row{}
+		r.omit("note", row.Number, noCell, title) // only its words tell it from a name
 	} else if r.sums(cells) || isNote(cells) {
 		r.omitTelephones(row, "note")
 	} else {
@@ -161,6 +165,7 @@ func (r *tableReader) repeatsHeads(cells []string) bool {
 var (
 	chinese       = regexp.MustCompile(`\p{Han}`)
 	numberedTitle = regexp.MustCompile(`^([一二三四五六七八九十]+、|[(（][一二三四五六七八九十]+[)）])`)
+	tableTitle    = regexp.MustCompile(`^(附[件表]|表)\s*[\d一二三四五六七八九十]|^.{2,}(名单|名册|通讯录|台账|责任人|人员|..表)([(（].*[)）])?$`)
 	noteLabel     = regexp.MustCompile(`^(注|备注|说明|填表人?|制表人?|填报人|审核人?|联系电话|值班电话)\s*[:：]`)
 )
 
