@@ -125,6 +125,9 @@ func (s *Server) getNotice(r *http.Request, id fusion.ID) (wire.NoticeInfo, erro
 		if err == nil {
 			x.Stalled, err = v.StalledSites(x.Notice, msOf(s.d.Now()))
 		}
+		if err == nil {
+			x.Newer, err = v.NewerWarnings(x.Notice)
+		}
 		if err == nil && s.answersAreDue(x.Notice) {
 			x.Unlisted, err = v.UnlistedSites(id)
 		}

@@ -77,6 +77,9 @@ func TestAnAllClearLeavesThePageOfSomebodyUnderANewerWarning(t *testing.T) {
 	list(allClear.ID, state.Recipient{Unit: 12001, Name: "alice"}, state.Recipient{Unit: 12002, Name: "bob"})
 	again := must[wire.NoticeInfo](t)(dora.Warn(t.Context(), sdk.NewID(), notify.WarningDraft{Hazard: "暴雨", Colour: warning.Red}))
 	list(again.ID, state.Recipient{Unit: 12001, Name: "alice", Why: state.InArea})
+	if x := must[wire.NoticeInfo](t)(dora.Notice(t.Context(), allClear.ID)); len(x.Newer) != 1 || x.Newer[0] != again.ID {
+		t.Errorf("the dispatcher is pointed to %v, want %v", x.Newer, again.ID)
+	}
 	for user, want := range map[string]state.NoticeEnd{"alice": state.NoticeReplaced, "bob": ""} {
 		own := must[[]wire.OwnNotice](t)(login(t, h, user).OwnNotices(t.Context()))
 		if !slices.ContainsFunc(own, func(x wire.OwnNotice) bool { return x.ID == allClear.ID && x.Cause == want }) {

@@ -20,6 +20,8 @@ type NoticeInfo struct {
 	Stalled []state.StalledSite `json:"stalled,omitempty"`
 	// Foreign are members at other sites of the groups that it names. It doesn't reach them.
 	Foreign []state.Unit `json:"foreign,omitempty"`
+	// Newer are the warnings in force that came after this cancellation or expiry. Lists leave it out.
+	Newer []fusion.ID `json:"newer,omitempty"`
 }
 
 // SilentSite is a site at any depth below that was sent a notice, and hasn't said that it got it in time.

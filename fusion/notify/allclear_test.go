@@ -39,6 +39,10 @@ func TestALateAllClearIsNotTextedToSomebodyUnderANewerWarning(t *testing.T) {
 			s.write(func(w notify.Writer) (state.Notice, error) {
 				return w.Issue(notify.WarningDraft{Hazard: hazard, Colour: warning.Blue, Divisions: []string{"331124101000"}})
 			})
+			s.until(3*time.Minute + 3*time.Second)
+			if tally := s.tally(allClear); (tally.Withheld == 1) != overtakes || tally.Unreachable != 2 {
+				t.Errorf("just after a warning of %s: %+v", hazard, tally)
+			}
 			s.until(time.Hour)
 			r := s.recipient(allClear, warnedAgain)
 			if (r.Sent.At == 0) != overtakes || (r.Unreachable == state.WarnedAgain) != overtakes {

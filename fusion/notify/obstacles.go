@@ -24,7 +24,7 @@ func (s *Sender) noteObstacles(ctx context.Context, l *live) error {
 	err := s.deps.Record.View(func(v *state.View) error {
 		looks := 0
 		for _, p := range l.people {
-			if p.Reached() || time.Since(p.judged) < lookAgain || s.tooEarly(p) {
+			if p.Reached() || !s.dueForJudging(l, p) {
 				continue
 			}
 			if err := p.look(v); err != nil {
@@ -47,6 +47,20 @@ func (s *Sender) noteObstacles(ctx context.Context, l *live) error {
 	return s.note(ctx, found)
 }
 
+// dueForJudging reports whether to look for a person's obstacle now. A withheld all-clear is noted at once, since
+// any other obstacle advises the dispatcher to pass it on.
+func (s *Sender) dueForJudging(l *live, p *person) bool {
+	if l.withheldFrom(p) && p.Unreachable != state.WarnedAgain {
+		return true
+	}
+	return time.Since(p.judged) >= lookAgain && !s.tooEarly(p)
+}
+
+// withheldFrom reports whether a newer warning has come before a person's all-clear could leave.
+func (l *live) withheldFrom(p *person) bool {
+	return p.text.Outcome != state.AttemptSent && !p.text.UnderWay() && l.overtakenFor(p)
+}
+
 // tooEarly reports whether a person's first tries are still to come, or an attempt is about to tell more.
 func (s *Sender) tooEarly(p *person) bool {
 	wait := firstTries
@@ -64,7 +78,7 @@ func (s *Sender) tooEarly(p *person) bool {
 func (s *Sender) obstacle(l *live, p *person) state.Obstacle {
 	telephones := len(s.telephones(l.Exercise, p))
 	switch text, call := p.text.Outcome, p.call.Outcome; {
-	case text != state.AttemptSent && l.overtakenFor(p):
+	case l.withheldFrom(p):
 		return state.WarnedAgain
 	case p.waitsForTerminal() && !p.Calling && len(s.gatewaysTo(l.Notice, p)) == 1:
 		return state.TerminalSilent

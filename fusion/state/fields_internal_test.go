@@ -23,7 +23,8 @@ const releasedFields = "testdata/released-fields.txt"
 var opFieldsSince = map[string]uint32{
 	"op 76": 10, "op 77": 10, "op 78": 10, "op 84": 10, "op 85": 10, "op 86": 10, "op 87": 10, "op 88": 10,
 	// The obstacles and stand-ins of a notice's evidence.
-	"op 61 2 10": 10, "op 61 2 11": 10, "op 61 2 5 10": 10, "op 61 2 5 11": 10,
+	"op 61 2 10": 10, "op 61 2 11": 10, "op 61 2 12": 10,
+	"op 61 2 5 10": 10, "op 61 2 5 11": 10, "op 61 2 5 12": 10,
 	"op 61 3 22 9": 10, "op 61 3 22 10": 10, "op 61 3 25": 10, "op 61 3 26": 10, "op 61 3 27": 10,
 }
 

@@ -167,12 +167,13 @@ type Tally struct {
 	Calling     int `json:"calling" cbor:"8,keyasint,omitempty"`
 	Overdue     int `json:"overdue" cbor:"9,keyasint,omitempty"`
 	Unreachable int `json:"unreachable,omitempty" cbor:"10,keyasint,omitempty"`
-	Bounced     int `json:"bounced,omitempty" cbor:"11,keyasint,omitempty"` // are both sent and unreachable
+	Bounced     int `json:"bounced,omitempty" cbor:"11,keyasint,omitempty"`  // are both sent and unreachable
+	Withheld    int `json:"withheld,omitempty" cbor:"12,keyasint,omitempty"` // are unreachable because WarnedAgain
 }
 
 func (t *Tally) counts() []*int {
 	return []*int{&t.Listed, &t.Sent, &t.Delivered, &t.Read, &t.Confirmed, &t.MustConfirm, &t.ToCall, &t.Calling, &t.Overdue,
-		&t.Unreachable, &t.Bounced}
+		&t.Unreachable, &t.Bounced, &t.Withheld}
 }
 
 // Add adds another tally so many times; -1 subtracts it.
@@ -187,7 +188,8 @@ func (t *Tally) Add(other Tally, times int) {
 func (r Recipient) Tally() (t Tally) {
 	counts := t.counts()
 	for i, is := range []bool{r.Unit != 0, r.Sent.At != 0, r.Reached(), r.Read.At != 0, r.Confirmed.At != 0, r.MustConfirm,
-		r.OnCallList(), r.Calling || r.Taken.By != "", r.Late(), r.Unreachable != "", r.Unreachable != "" && r.Sent.At != 0} {
+		r.OnCallList(), r.Calling || r.Taken.By != "", r.Late(), r.Unreachable != "", r.Unreachable != "" && r.Sent.At != 0,
+		r.Unreachable == WarnedAgain} {
 		if is {
 			*counts[i] = 1
 		}

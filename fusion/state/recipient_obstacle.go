@@ -51,10 +51,12 @@ func (r Recipient) sentObstacle() Obstacle {
 
 // obstacles returns only the counts of unreachable people. Tallies between sites lack them, so the sites above
 // count the recipients that they are sent.
-func (t Tally) obstacles() Tally { return Tally{Unreachable: t.Unreachable, Bounced: t.Bounced} }
+func (t Tally) obstacles() Tally {
+	return Tally{Unreachable: t.Unreachable, Bounced: t.Bounced, Withheld: t.Withheld}
+}
 
 func (t Tally) withoutObstacles() Tally {
-	t.Unreachable, t.Bounced = 0, 0
+	t.Unreachable, t.Bounced, t.Withheld = 0, 0, 0
 	return t
 }
 

@@ -5,19 +5,24 @@ import type { Notice, NoticeInfo, Recipient } from '../wire/types'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useGateways } from '../gateways/store'
 import { useSession } from '../session/store'
-import { deliveryOf, stateOfOutlet, stateOfSite } from './delivery'
+import { attempt } from '../ui/fault'
+import { now } from '../ui/time'
+import { deliveryOf, stateOfOutlet, stateOfSite, withheld } from './delivery'
+import { lifts } from './own'
 import { useRecipients } from './paging'
 import { useReading } from './reading'
 import { keyOf, settled, type Filter } from './recipients'
 import { useWarnings } from './store'
 import { foreignMember, stalledSite, unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
+import UnreportedLine from './UnreportedLine.vue'
+import { word } from './words'
 
 /** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
 const props = defineProps<{ notice: Notice }>()
 const emit = defineEmits<{ open: [person: Recipient] }>()
 const [warnings, session, gateways] = [useWarnings(), useSession(), useGateways()]
 const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.notice.id}`)
-const unreachable: Filter = { state: 'unreachable' }
+const unreachable: Filter = { state: 'unreachable', only: (r) => !withheld(r) }
 const { page } = useRecipients(props.notice.id, () => unreachable, 50)
 
 /** Events can lag behind the answer. The sites must not show green alone while their people are left out. */
@@ -50,6 +55,14 @@ const unreachedPeople = computed(() => [
   ...people.value.map(unreachedPerson),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
+const newer = computed(() => info.value?.newer?.[0])
+/** The usual advice is to pass a notice on, which may be fatal for an all-clear that a newer warning has overtaken. */
+const advised = (lines: UnreachedLine[]) =>
+  (newer.value ? lines.map((x) => ({ ...x, advice: word('advice', 'overtaken') })) : lines)
+/** A mobile that is off or has no network gives no delivery report, and no refusal either. */
+const REPORT_WITHIN_MS = 45_000
+const reportsDue = computed(() =>
+  !props.notice.cause && !lifts(props.notice) && now.value - props.notice.at > REPORT_WITHIN_MS)
 const unchecked = computed(() => [...new Set(gateways.list.filter((g) => g.fault === 'unchecked').map((g) => g.name))])
 const ours = (who: UnreachedLine) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
 </script>
@@ -57,29 +70,35 @@ const ours = (who: UnreachedLine) => people.value.find((r) => keyOf(r) === who.k
 <template>
   <div class="parts" data-testid="notice-delivery">
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
+    <p v-if="newer" class="bad" data-testid="notice-overtaken">
+      <b>{{ $t('warnings.overtaken') }}</b>
+      <button class="small" @click="attempt(() => warnings.show(newer!))">{{ $t('warnings.show_newer') }}</button>
+    </p>
     <p v-if="unlisted" class="warn" :data-delivery-worst="info?.cause ? 'unreachable' : 'waiting'">
       {{ $t(info?.cause ? 'warnings.never_listed' : 'warnings.listing') }}
     </p>
     <section v-if="sites.length" data-testid="delivery-sites">
       <h3>{{ $t('warnings.part.sites') }}</h3>
-      <DeliverySummary :tally="tallyOf(sites)" :unreached="unreachedSites" />
+      <DeliverySummary :tally="tallyOf(sites)" :unreached="advised(unreachedSites)" />
     </section>
     <section v-if="outlets.length" data-testid="delivery-outlets">
       <h3>{{ $t('warnings.part.outlets') }}</h3>
-      <DeliverySummary :tally="tallyOf(outlets.map(stateOfOutlet))" :unreached="unreachedOutlets" />
+      <DeliverySummary :tally="tallyOf(outlets.map(stateOfOutlet))" :unreached="advised(unreachedOutlets)" />
     </section>
     <section v-if="tally.listed || foreign.length" data-testid="delivery-people">
       <h3>{{ $t('warnings.tab.people') }}</h3>
-      <DeliverySummary :tally="everybody" :unreached="unreachedPeople" :needs-confirmation="tally.to_call > 0">
+      <DeliverySummary :tally="everybody" :unreached="advised(unreachedPeople)" :needs-confirmation="tally.to_call > 0">
         <template #action="{ who }">
           <button v-if="warnings.writes && ours(who)" class="small" @click="emit('open', ours(who)!)">
             {{ $t('warnings.contact') }}
           </button>
         </template>
       </DeliverySummary>
+      <UnreportedLine v-if="reportsDue && everybody.sent" :notice="notice.id" :count="everybody.sent" />
       <b v-if="unchecked.length && everybody.sent" class="warn" data-testid="texts-unchecked">
         {{ $t('warnings.unchecked', { names: unchecked.join('、') }) }}
       </b>
+      <b v-if="tally.withheld" class="dim">{{ $t('warnings.withheld', { n: tally.withheld }) }}</b>
       <b v-if="silent.length" class="warn">{{ $t('warnings.without_silent', { n: silent.length }) }}</b>
     </section>
   </div>
@@ -92,6 +111,7 @@ section {
 }
 section > b { grid-column: 2; font-size: .9rem; }
 .parts.panel { max-height: 24vh; padding: .4rem .8rem; }
+p { flex-basis: 100%; }
 h3, p { margin: 0; font-size: 1rem; }
 button.small { min-height: 1.5rem; padding: 0 .5rem; }
 </style>

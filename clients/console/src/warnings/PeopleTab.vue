@@ -4,7 +4,7 @@ import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { plain } from '../input/text'
 import { stamp } from '../ui/time'
 import type { Notice, Recipient } from '../wire/types'
-import { stateOf } from './delivery'
+import { stateOf, withheld } from './delivery'
 import PageTurner from './PageTurner.vue'
 import { useRecipients } from './paging'
 import PersonDialog from './PersonDialog.vue'
@@ -51,8 +51,9 @@ const typed = (e: Event) => (e.target as HTMLInputElement).value
           <td><button class="plain name" @click="person = r">{{ r.name }}</button> <small class="dim">{{ r.duty }}</small></td>
           <td>{{ r.division && warnings.nameOf(r.division) }}</td>
           <td>
+            <span v-if="withheld(r)" class="dim">{{ word('unreached', 'warned_again') }}</span>
             <DeliveryMark
-              :state="stateOf(r, warnings.stalledOf(notice.id))" :needs-confirmation="r.must_confirm"
+              v-else :state="stateOf(r, warnings.stalledOf(notice.id))" :needs-confirmation="r.must_confirm"
               :reason="r.unreachable && word('unreached', r.unreachable)"
             />
           </td>

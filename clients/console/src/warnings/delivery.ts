@@ -10,13 +10,20 @@ export function stateOf(r: Recipient, stalled: StalledSite[] = []): DeliveryStat
   return stalled.some((s) => s.site === r.site) ? 'unreachable' : 'waiting'
 }
 
-/** Counts each person once. A site's tally may arrive before its people do, so no count exceeds what is left. */
+/** Whether an all-clear is no longer meant for a person, who is under a newer warning. */
+export const withheld = (r: Recipient): boolean => r.unreachable === 'warned_again'
+
+/**
+ * Counts each person who is meant once. A site's tally may arrive before its people do, so no count exceeds what
+ * is left.
+ */
 export function deliveryOf(t: Tally, stalled: StalledSite[] = []): Counts {
   const bounced = Math.min(t.bounced ?? 0, t.sent - t.delivered)
   const stuck = stalled.reduce((n, s) => n + s.people, 0)
   const unsent = Math.min((t.unreachable ?? 0) - (t.bounced ?? 0) + stuck, t.listed - t.sent)
   return {
-    confirmed: t.confirmed, delivered: t.delivered - t.confirmed, unreachable: bounced + unsent,
+    confirmed: t.confirmed, delivered: t.delivered - t.confirmed,
+    unreachable: Math.max(bounced + unsent - (t.withheld ?? 0), 0),
     sent: t.sent - t.delivered - bounced, waiting: t.listed - t.sent - unsent,
   }
 }

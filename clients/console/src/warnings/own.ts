@@ -27,8 +27,8 @@ export function standing(notices: Iterable<OwnNotice>): OwnNotice[] {
  * Only the server's list tells which still hold, and the link may fail before it comes.
  */
 export function dropAllClears(known: Map<ID, OwnNotice>, n: OwnNotice): boolean {
-  if (known.has(n.id) || lifts(n)) return false
-  const doubtful = standing(known.values()).filter(lifts)
+  if (known.has(n.id) || lifts(n) || n.kind === 'call_list') return false
+  const doubtful = standing(known.values()).filter((old) => lifts(old) && (!n.exercise || n.exercise === old.exercise))
   for (const old of doubtful) known.delete(old.id)
   return doubtful.length > 0
 }

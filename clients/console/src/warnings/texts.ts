@@ -24,6 +24,9 @@ const warningsZh = {
   unlisted: '{n} 人未送达，名单还没有传来', foreign: '属于其他站点，本站不会通知',
   sites_silent: '{names} 还没有收到预警，请用电话或电台通知', without_silent: '另有 {n} 个站点未送达，那里的人员未计入',
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
+  unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
+  overtaken: '此后已有新的同类预警。在新预警范围内，不要再转告解除。', show_newer: '查看新预警',
+  withheld: '另有 {n} 人在新预警范围内，不再告知解除',
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话',
     not_called: '只能电话通知，但按规则不自动呼叫', text_failed: '短信发送失败', gateway_down: '短信通道不通',
@@ -38,7 +41,7 @@ const warningsZh = {
   advice: {
     no_address: '请派人上门，并补登号码', offline: '请用电台呼叫或派人上门', no_gateway: '请用自己的手机联系',
     not_called: '请人工打电话', text_failed: '请打电话（可能是短信网关故障，也可能是号码有误）',
-    warned_again: '不要告知解除，以新预警为准',
+    warned_again: '不要告知解除，以新预警为准', overtaken: '先看新预警：不在其范围内的，才可告知解除',
     gateways_shut: '请打电话告知演练已结束', no_speech: '请打电话口头告知', cut_short: '请打电话口头告知',
     gateway_down: '请打电话，或用自己的手机发短信', call_failed: '请用自己的手机联系',
     no_answer: '请找其身边的人或派人上门', terminal_silent: '请用电台呼叫或派人上门；链路恢复后会自动送达',
@@ -241,6 +244,9 @@ const warningsEn: typeof warningsZh = {
   part: { sites: 'Sites', outlets: 'Outlets' },
   unlisted: '{n} not reached, and the names have not come', foreign: 'at another site, and not told from here',
   sites_silent: '{names} has not got the warning. Use the telephone or the radio',
+  unreported: 'No delivery report for {n}, whose mobiles may be off: {names}. Call them or send somebody',
+  overtaken: 'A newer warning of this kind is in force. Give no all-clear in its area.', show_newer: 'Show it',
+  withheld: '{n} more are under the newer warning, and get no all-clear',
   without_silent: 'The people of {n} unreached sites are not counted',
   unchecked: 'The answers of the SMS gateway {names} are not checked. '
     + 'A sent text may have been refused: call to be sure',
@@ -263,6 +269,7 @@ const warningsEn: typeof warningsZh = {
     no_gateway: 'Use your own mobile', not_called: 'Call them yourself',
     text_failed: 'Call them: the gateway or the number may be at fault',
     warned_again: 'Do not give the all-clear: the newer warning counts',
+    overtaken: 'See the newer warning first: give the all-clear only outside its area',
     gateways_shut: 'Call them, and say that the exercise is over', no_speech: 'Call them, and read it out',
     cut_short: 'Call them, and read it out', gateway_down: 'Call them, or text from your own mobile',
     call_failed: 'Use your own mobile', no_answer: 'Call somebody nearby, or send somebody',

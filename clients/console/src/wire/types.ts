@@ -1442,6 +1442,7 @@ export interface NoticeInfo {
   unlisted?: SiteTally[]
   stalled?: StalledSite[]
   foreign?: Unit[]
+  newer?: ID[]
 }
 
 /** state.NoticeKind */
@@ -1688,6 +1689,7 @@ export interface PlaceTally {
   overdue: number
   unreachable?: number
   bounced?: number
+  withheld?: number
 }
 
 /** wire.Placing */
@@ -2400,6 +2402,7 @@ export interface SiteTally {
   overdue: number
   unreachable?: number
   bounced?: number
+  withheld?: number
 }
 
 /** wire.SiteTrust */
@@ -2672,6 +2675,7 @@ export interface Tally {
   overdue: number
   unreachable?: number
   bounced?: number
+  withheld?: number
 }
 
 /** wire.TaskAnswer */

@@ -5,12 +5,15 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { blank } from '../../src/warnings/form'
 import NoticeDelivery from '../../src/warnings/NoticeDelivery.vue'
+import { dropAllClears } from '../../src/warnings/own'
 import OwnWarning from '../../src/warnings/OwnWarning.vue'
 import PeopleTab from '../../src/warnings/PeopleTab.vue'
+import { matches, type State } from '../../src/warnings/recipients'
 import { useWarnings } from '../../src/warnings/store'
 import WarningForm from '../../src/warnings/WarningForm.vue'
 import { question } from '../../src/ui/ask'
-import type { Event, Me, NoticeInfo, OwnNotice, WarningDraft } from '../../src/wire/types'
+import { setServerTime } from '../../src/ui/time'
+import type { Event, Me, NoticeInfo, OwnNotice, Recipient, WarningDraft } from '../../src/wire/types'
 import { at, show } from './page'
 
 let posted: { path: string; body: WarningDraft & { state: string }; key: string }[]
@@ -73,7 +76,9 @@ it('shows no old all-clear if the link fails just after a newer warning', async 
   const allClear: OwnNotice = { id: 'c', kind: 'cancel', colour: 'red', title: '预警解除', at: 1 }
   const again: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 2 }
   reachable = false
-  for (const data of [allClear, again]) for (const f of watchers) f({ seq: 1, at: 2, type: 'own_notice', key: data.id, data })
+  for (const data of [allClear, again]) {
+    for (const f of watchers) f({ seq: 1, at: 2, type: 'own_notice', key: data.id, data })
+  }
   await pass()
   expect(at('own-warning').textContent).toContain('暴雨')
   at('own-confirm').click()
@@ -123,4 +128,50 @@ it('counts the people of a stalled site as unreachable in the chips, the list an
   hide = show(PeopleTab, { notice, modelValue: { state: '' } })
   await pass(1000)
   expect(at('person-20100').textContent).toContain('无法送达')
+})
+
+/** Shows how far a notice got, with a server that has these recipients. */
+async function showDelivery(notice: NoticeInfo, people: Recipient[]): Promise<void> {
+  vi.stubGlobal('fetch', (url: string) => {
+    const state = /state=(\w+)/.exec(url)?.[1] as State | undefined
+    const answer = url.endsWith('/notices/n') ? notice : { items: people.filter((r) => state && matches({ state }, r)) }
+    return Promise.resolve({ ok: true, text: () => Promise.resolve(JSON.stringify(answer)) })
+  })
+  useWarnings().take(notice)
+  hide = show(NoticeDelivery, { notice })
+  await pass(1000)
+}
+
+it("doesn't advise passing on an all-clear that a newer warning has overtaken", async () => {
+  const tally = { listed: 3, sent: 1, delivered: 1, confirmed: 0, unreachable: 2, withheld: 1, to_call: 0 }
+  const silent = [{ site: 2, name: '古市镇', reason: 'link_down' }]
+  await showDelivery({ id: 'n', kind: 'cancel', at: 1, listed: 1, tally, silent, newer: ['w'] } as NoticeInfo, [
+    { site: 1, unit: 10001, name: '测试甲', unreachable: 'warned_again' },
+    { site: 1, unit: 10002, name: '测试乙', unreachable: 'text_failed' },
+  ] as Recipient[])
+  expect(at('notice-overtaken').textContent).toContain('不要再转告解除')
+  expect(at('delivery-sites').textContent).toMatch(/古市镇.*先看新预警/s)
+  expect(at('delivery-people').textContent).toMatch(/测试乙.*先看新预警.*无法送达\s*1.*另有 1 人在新预警范围内/s)
+  expect(at('notice-delivery').textContent).not.toMatch(/测试甲|请.*电话/)
+  expect(useWarnings().unreached).toBe(1)
+})
+
+it('keeps a real all-clear when an exercise or a call list comes', () => {
+  const known = new Map<string, OwnNotice>([['c', { id: 'c', kind: 'cancel', colour: 'red', title: '预警解除', at: 1 }]])
+  const next: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 2 }
+  const news: OwnNotice[] = [{ ...next, exercise: '防汛' }, { ...next, kind: 'call_list' }, next]
+  expect(news.map((n) => dropAllClears(known, n))).toEqual([false, false, true])
+})
+
+it('names the people whose text has no delivery report after 45 seconds', async () => {
+  const tally = { listed: 2, sent: 2, delivered: 1, confirmed: 0, to_call: 0 }
+  const [sent, issued] = [{ at: 1, means: 'text' }, Date.now()]
+  setServerTime(issued)
+  await showDelivery({ id: 'n', kind: 'alert', at: issued, listed: 1, tally } as NoticeInfo, [
+    { site: 1, unit: 10001, name: '测试甲', sent }, { site: 1, unit: 10002, name: '测试乙', sent, delivered: sent },
+  ] as Recipient[])
+  expect(at('unreported')).toBeNull()
+  setServerTime(issued + 46_000)
+  await pass(1000)
+  expect(at('unreported').textContent).toMatch(/^1 人还没有送达回执.*：测试甲。/)
 })
