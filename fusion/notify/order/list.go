@@ -90,6 +90,8 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 	defer retry.Stop()
 	look := time.NewTicker(adoptEvery)
 	defer look.Stop()
+	members := make(map[fusion.Number]bool)
+	g.newMembers(o, members)
 	for {
 		select {
 		case <-ctx.Done():
@@ -106,6 +108,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 				return // another node or site has ended it, or the end of its exercise
 			}
 			o.absorb(r) // so that nobody is reminded who has confirmed at another site
+			g.listNewcomers(o, g.newMembers(o, members))
 			continue
 		case <-o.changed:
 		case <-retry.C:

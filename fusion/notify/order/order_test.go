@@ -59,6 +59,7 @@ type site struct {
 	ids      byte
 	lists    map[fusion.ID]state.RollCall
 	exercise string
+	joined   []fusion.Number // further members of the group
 }
 
 func (s *site) id() fusion.ID {
@@ -87,7 +88,10 @@ func (s *site) run(t *testing.T) (stop func()) {
 		Talks: s.x, NewID: s.id, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: s.record,
 		Joined: func(fusion.Number) []fusion.Number { return []fusion.Number{group, patched} },
 		Members: func(n fusion.Number) []fusion.Number {
-			return map[fusion.Number][]fusion.Number{group: {10001, 10002, 10004}, patched: {10004, 10005}}[n]
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			members := append([]fusion.Number{10001, 10002, 10004}, s.joined...)
+			return map[fusion.Number][]fusion.Number{group: members, patched: {10004, 10005}}[n]
 		},
 		Orphan:   func(node string) bool { return node == "" },
 		Exercise: s.presentExercise,

@@ -1,0 +1,32 @@
+package order_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+func TestAMemberWhoJoinsDuringAnOrderIsListed(t *testing.T) {
+	const silent, signer fusion.Number = 10007, 10008
+	bubble.Test(t, func(t *testing.T) {
+		s, id, chief := newSite(t), fusion.ID{7}, switchboard.User{Name: "chief", Unit: 10001}
+		given, err := s.giver.Give(t.Context(), id, chief, []fusion.Number{group}, "撤离")
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(100 * time.Second)
+		s.mu.Lock()
+		s.joined = []fusion.Number{silent, signer}
+		s.mu.Unlock()
+		s.giver.Signed(state.Receipt{Message: state.OrderMessageID(id), Recipient: signer, State: state.Signed})
+		time.Sleep(10 * time.Second)
+		added := s.list(id).Called[len(given.Called):]
+		if len(added) != 2 || added[0].State != state.RollSilent || added[1].State != state.RollAnswered {
+			t.Errorf("the newcomers are listed as %+v", added)
+		}
+	})
+}
