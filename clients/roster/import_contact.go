@@ -28,7 +28,7 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, x *Person) error {
 		}
 		p.checkMobiles(old.Mobiles, now.Mobiles, x.Cells[Number] == "")
 	}
-	now.Duty = cmp.Or(input.Visible(x.Cells[Duty]), now.Duty, x.headedDuty())
+	now.Duty = p.readDuty(old.Duty, x)
 	if cell := x.Cells[Division]; cell != "" {
 		if now.Division, err = ReadDivision(cell); err != nil {
 			return err

@@ -40,14 +40,19 @@ type packedRow struct {
 	naming             Naming
 }
 
-// cellEnd separates the cells of a packedRow. It is a control character, which add removes from the cells
+// cellEnd separates the cells of a packedRow. It is a control character, which packed removes from the cells
 // themselves.
 const cellEnd = "\x1f"
 
-// add adds a person, unless the list has that person already.
+// add adds a person, or only their duties if the list has that person already.
 func (l *List) add(x *Person) (added bool) {
 	x.joinTelephones()
-	if l.repeats(x) {
+	if i, listed := l.earlierRow(x); listed {
+		first := l.At(i)
+		first.addDuties(x)
+		l.size -= len(l.rows[i].text)
+		l.rows[i].text = first.packed()
+		l.size += len(l.rows[i].text)
 		return false
 	}
 	if p := (part{x.Sheet, x.Section, x.two}); len(l.parts) == 0 || l.parts[len(l.parts)-1] != p {
@@ -60,13 +65,17 @@ func (l *List) add(x *Person) (added bool) {
 	if len(l.rows) > 0 {
 		row.serial = max(row.serial, l.rows[len(l.rows)-1].serial+1)
 	}
-	for i := range x.Cells {
-		x.Cells[i] = strings.ReplaceAll(x.Cells[i], cellEnd, "")
-	}
-	row.text = x.Role + cellEnd + strings.Join(x.Cells[1:], cellEnd)
+	row.text = x.packed()
 	l.rows = append(l.rows, row)
 	l.size += len(row.text)
 	return true
+}
+
+func (x *Person) packed() string {
+	for i := range x.Cells {
+		x.Cells[i] = strings.ReplaceAll(x.Cells[i], cellEnd, "")
+	}
+	return x.Role + cellEnd + strings.Join(x.Cells[1:], cellEnd)
 }
 
 // identity is the same for two entries of one person, such as a town head who answers for three reservoirs.
@@ -82,18 +91,19 @@ func (x *Person) identity() string {
 	return strings.Join(same, cellEnd)
 }
 
-func (l *List) repeats(x *Person) bool {
+// earlierRow finds the row that has the same person, or else notes that the next row will.
+func (l *List) earlierRow(x *Person) (row int, found bool) {
 	identity := x.identity()
 	if identity == "" {
-		return false
+		return 0, false
 	}
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(identity)) // it does not fail
 	if i, there := l.listed[h.Sum64()]; there {
-		return l.At(int(i)).identity() == identity
+		return int(i), l.At(int(i)).identity() == identity
 	}
 	l.listed[h.Sum64()] = int32(len(l.rows))
-	return false
+	return 0, false
 }
 
 // check refuses a list with too many people or too much text.

@@ -77,26 +77,17 @@ func (x *Person) Reached() bool {
 	return x.Cells[User]+x.Cells[Extension]+x.Cells[Groups] != "" || x.UnitKind() != state.PersonUnit
 }
 
-// headedDuty returns the duty that the heading of a person's column names. A householder has none: people with a
-// duty must confirm warnings, and get those that aren't public.
-func (x *Person) headedDuty() string {
-	if strings.HasSuffix(x.Role, "户主") {
-		return ""
-	}
-	return x.Role
-}
-
 // Named gives the filled cells by the API's names of their columns, and the duty that a heading names.
 func (x *Person) Named() map[string]string {
 	out := make(map[string]string)
-	if duty := x.headedDuty(); duty != "" {
-		out["duty"] = duty
-	}
 	for c, name := range [columns]string{Number: "number", Name: "name", Kind: "kind", Org: "org", Department: "department", Duty: "duty",
 		Mobile: "mobile", User: "user", Roles: "roles", Extension: "extension", Class: "class", Groups: "groups", Division: "division"} {
 		if name != "" && x.Cells[c] != "" {
 			out[name] = x.Cells[c]
 		}
+	}
+	if duty := joinDuties(x.Cells[Duty], x.headedDuty()); duty != "" {
+		out["duty"] = duty
 	}
 	return out
 }

@@ -3,6 +3,7 @@ package plan
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
@@ -50,8 +51,11 @@ func NamesOf(v *state.View, roles []state.PlanRole) (*Names, error) {
 		}
 	})
 	for _, c := range contacts {
-		if c.Duty != "" && !revoked[c.Unit] {
-			add(n.duties, c.Duty, c.Unit)
+		if revoked[c.Unit] {
+			continue
+		}
+		for _, duty := range append(input.Duties(c.Duty), c.Duty) {
+			add(n.duties, duty, c.Unit)
 		}
 	}
 	return n, errors.Join(err1, err2, err3, err4, err5)
@@ -121,7 +125,20 @@ func (n *Names) one(name string, opening bool) []fusion.Number {
 	if list := n.named[key(name)]; len(list) > 0 {
 		return list
 	}
-	return n.duties[key(name)]
+	return n.withDuty(key(name))
+}
+
+// withDuty finds the people with a duty, also behind their place or office: 古市镇镇长 for 镇长. Deputies and
+// former holders aren't meant.
+func (n *Names) withDuty(wanted string) (units []fusion.Number) {
+	for duty, holders := range n.duties {
+		office, fits := strings.CutSuffix(duty, wanted)
+		if fits && wanted != "" && !strings.HasSuffix(office, "副") && !strings.HasSuffix(office, "原") {
+			units = append(units, holders...)
+		}
+	}
+	slices.Sort(units)
+	return slices.Compact(units)
 }
 
 // Kind returns "group", "position", "unit", or "" for a free number.

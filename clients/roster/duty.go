@@ -1,0 +1,51 @@
+package roster
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// headedDuty returns the duty that the heading of a person's column names. A householder has none: people with a
+// duty must confirm warnings, and get those that aren't public.
+func (x *Person) headedDuty() string {
+	if strings.HasSuffix(x.Role, "户主") {
+		return ""
+	}
+	return x.Role
+}
+
+// joinDuties adds duties to a person's others, since a plan may name any of them.
+func joinDuties(duties, more string) string {
+	switch {
+	case input.HasDuties(duties, more):
+		return duties
+	case input.HasDuties(more, duties):
+		return more
+	}
+	return duties + "、" + more
+}
+
+// addDuties takes the duties of another row of the same person.
+func (x *Person) addDuties(again *Person) {
+	if len(x.Cells[Duty])+len(x.Role) > state.MaxName {
+		return // readDuty warns of that
+	}
+	x.Cells[Duty] = joinDuties(x.Cells[Duty], again.Cells[Duty])
+	x.Role = joinDuties(x.headedDuty(), again.headedDuty())
+}
+
+// readDuty returns a person's duties after the import. The column 职务 replaces the old ones, and a heading adds one.
+func (p *rowPlan) readDuty(old string, x *Person) string {
+	duty := joinDuties(cmp.Or(input.Visible(x.Cells[Duty]), old), x.headedDuty())
+	if !input.HasDuties(duty, old) {
+		p.warn("duty_replaced", "the duty %q is replaced: if it still holds, write both", old)
+	}
+	if end := strings.LastIndex(duty[:min(len(duty), state.MaxName)], "、"); len(duty) > state.MaxName && end > 0 {
+		p.warn("duties_cut", "there is no room for the duties from %q on", input.Excerpt(duty[end+len("、"):]))
+		return duty[:end]
+	}
+	return duty
+}

@@ -1,0 +1,32 @@
+package plan_test
+
+import (
+	"cmp"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
+)
+
+func TestADutyIsFoundAsOfficesWriteIt(t *testing.T) {
+	for duty, meant := range map[string]bool{
+		"镇长": true, "镇 长": true, "党委副书记、镇长": true, "党委副书记 镇长": true, "副书记兼镇长": true, "镇长（代）": true,
+		"代镇长": true, "古市镇镇长": true, "镇长/水库行政责任人": true, "党委副书记镇长": true,
+		"副镇长": false, "党委委员、常务副镇长": false, "镇长助理": false, "原镇长": false,
+	} {
+		r, err := memstate.New()
+		err = cmp.Or(err, r.Do(command.UnitSet, state.Unit{Number: 10001, Name: "测试甲", Kind: state.PersonUnit}),
+			r.Do(command.ContactSet, state.Contact{Unit: 10001, Duty: duty}))
+		found, unread := state.Look(r, func(v *state.View) ([]fusion.Number, error) {
+			names, err := plan.NamesOf(v, nil)
+			found, _ := names.Find(state.Step{To: []string{"镇长"}})
+			return found, err
+		})
+		if err = cmp.Or(err, unread); err != nil || (len(found) == 1) != meant {
+			t.Errorf("%s: found %v, %v", duty, found, err)
+		}
+	}
+}
