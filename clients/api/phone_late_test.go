@@ -27,6 +27,9 @@ func TestOnlyAPhonesStrayMessageGoesToTheDutyRoom(t *testing.T) {
 	if m.DutyRoom || m.PassedOn || m.Sign || !slices.Equal(m.To, []fusion.Number{group}) {
 		t.Errorf("to its group: %+v", m)
 	}
+	if m = must[state.Message](t)(postText(t, phone, 0, 12001)); m.Plea == nil || !slices.Contains(m.To, position) {
+		t.Errorf("a call for help to another member: %+v", m)
+	}
 	h.Do(command.MemberDelete, state.Member{Group: group, Unit: p.Unit})
 	for text, to := range map[string][]fusion.Number{
 		"【发往 11001 未能送达，转值班室】救命": {group},

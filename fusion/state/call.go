@@ -10,7 +10,7 @@ func callSubject() subject {
 	return subject{
 		commands: commands{
 			command.CallLog: onCommand[CallRecord]{
-				run: (*change).logCall, class: Holdable,
+				run: (*change).logCall, class: Holdable, reserve: reserveShare, // a missed call may be a call for help
 				version: func(x CallRecord) uint32 { return needs(PlansSince, x.Exercise != "") },
 			},
 		},

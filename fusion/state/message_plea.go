@@ -35,6 +35,11 @@ func (m Message) HasHelpWords() bool {
 	return helpWords.MatchString(allClear.ReplaceAllString(m.Text, ""))
 }
 
+// callsForHelp reports whether a message that isn't accepted yet has such words, or is meant for the duty room.
+func (m Message) callsForHelp() bool {
+	return m.HasHelpWords() || slices.Contains(m.To, DutyRoom(m.From))
+}
+
 // awaitReader notes that a new message waits for a dispatcher. Call it before the message is indexed.
 func (c *change) awaitReader(m *Message) {
 	m.Plea = nil

@@ -14,7 +14,9 @@ func positionSubject() subject {
 		commands: commands{
 			command.PositionSet:    onCommand[Position]{run: (*change).setPosition, audit: "position.set"},
 			command.PositionDelete: onCommand[NumberKey]{run: (*change).deletePosition, audit: "position.delete"},
-			command.PositionTake:   onCommand[HandoverChange]{run: (*change).takePosition, audit: "position.take"},
+			command.PositionTake: onCommand[HandoverChange]{
+				run: (*change).takePosition, audit: "position.take", reserve: reserveShare,
+			},
 			command.PositionGroups: onCommand[PositionGroups]{
 				run: (*change).setPositionGroups, since: 5, audit: "position.groups",
 			},

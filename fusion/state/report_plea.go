@@ -10,21 +10,25 @@ import (
 // pleaID is the ID of the message that announces a report's call for help.
 func (r Report) pleaID() fusion.ID { return r.ID.Derive("plea") }
 
+func (f ReportForm) asText() string {
+	return fusion.Shorten("【报灾】"+f.Title+"："+strings.TrimSpace(f.Text+"\n"+f.Requests), MaxText)
+}
+
+func (f ReportForm) callsForHelp() bool { return Message{Text: f.asText()}.HasHelpWords() }
+
 // announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help. A report
 // alone waits behind its title, and somebody in danger may well write 救命 into the form.
 func (c *change) announcePlea(r Report, written Millis) {
-	words := strings.TrimSpace(r.Form.Text + "\n" + r.Form.Requests)
-	text := fusion.Shorten("【报灾】"+r.Form.Title+"："+words, MaxText)
-	m := Message{ID: r.pleaID(), From: r.Unit, Text: text, Precedence: fusion.Immediate, Sign: true, DutyRoom: true,
-		Exercise: r.Exercise, Written: written, Plea: &Plea{}}
-	if clusterVersion(c) < DutyRoomSince || !m.HasHelpWords() {
+	if clusterVersion(c) < DutyRoomSince || !r.Form.callsForHelp() {
 		return
 	}
+	m := Message{ID: r.pleaID(), From: r.Unit, Text: r.Form.asText(), Precedence: fusion.Immediate, Sign: true,
+		DutyRoom: true, Exercise: r.Exercise, Written: written, Plea: &Plea{}}
 	readers := c.dutyReaders(r.Unit)
 	m.To = slices.Compact(slices.Sorted(slices.Values(readers[:min(len(readers), MaxRecipients)])))
 	kinds, err := c.checkSender(m)
 	if err != nil || len(m.To) == 0 {
-		return // the report waits for whoever logs in
+		return // the report waits until the site has a dispatcher
 	}
 	c.numberMessage(&m)
 	c.indexMessage(m)

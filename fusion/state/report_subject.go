@@ -19,6 +19,7 @@ func reportSubject() subject {
 			command.ReportSign:    onCommand[ReportSigning]{run: (*change).signReport, since: 9, audit: "report.sign"},
 			command.ReportGive: onCommand[FieldReport]{
 				run: (*change).giveReport, since: 9, class: Holdable,
+				reserve: shareIf(func(x FieldReport) bool { return x.Form.callsForHelp() }),
 				version: func(x FieldReport) uint32 { return needs(WrittenSince, x.Written != 0) },
 				files:   func(x FieldReport) []string { return hashesOf(x.Form.Photos) },
 			},
@@ -27,7 +28,7 @@ func reportSubject() subject {
 				files: func(x ReportPhotos) []string { return hashesOf(x.Photos) },
 			},
 			command.ReportReceive: onCommand[ReportReceiving]{
-				run: (*change).receiveReport, since: 9, audit: "report.receive",
+				run: (*change).receiveReport, since: 9, audit: "report.receive", reserve: reserveShare,
 			},
 			command.ReportPhone: onCommand[ReportNote]{run: (*change).phoneReport, since: 9, audit: "report.phone"},
 			command.ReportWaive: onCommand[ReportNote]{run: (*change).waiveReport, since: 9, audit: "report.waive"},

@@ -12,7 +12,10 @@ import (
 func siteSubject() subject {
 	return subject{
 		commands: commands{
-			command.SiteSet: onCommand[Site]{run: (*change).setSite, audit: "site.set", class: Housekeeping},
+			command.SiteSet: onCommand[Site]{
+				run: (*change).setSite, audit: "site.set", class: Housekeeping,
+				reserve: reserveIf(func(s Site) bool { return s.Exercise == "" }), // it may end an exercise
+			},
 			command.SiteRecover: onCommand[Recovery]{
 				run: (*change).recoverSite, audit: "site.recover", class: Housekeeping,
 			},

@@ -42,6 +42,9 @@ func (c *change) postForPhone(m Message) error {
 	if err := c.checkMessage(&m); err != nil {
 		return err
 	}
+	if m.HasHelpWords() && len(c.deskRecipients(m)) == 0 {
+		m.To = append(m.To, DutyRoom(m.From)) // no desk would see an answer to another member
+	}
 	m, _, err := c.readdress(m)
 	if err != nil {
 		return err

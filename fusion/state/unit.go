@@ -21,7 +21,10 @@ func unitSubject() subject {
 			command.UnitDelete: onCommand[NumberKey]{
 				run: (*change).deleteUnit, audit: "unit.delete", reserve: wholeReserve,
 			},
-			command.ExtensionSet: onCommand[ExtensionChange]{run: (*change).setExtension, audit: "extension.set"},
+			command.ExtensionSet: onCommand[ExtensionChange]{
+				run: (*change).setExtension, audit: "extension.set",
+				reserve: reserveShare, // a new password shuts a telephone out
+			},
 			command.ExtensionDelete: onCommand[NumberKey]{
 				run: (*change).deleteExtension, audit: "extension.delete", reserve: wholeReserve,
 			},

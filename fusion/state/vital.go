@@ -16,8 +16,8 @@ const (
 	WholeReserve
 )
 
-// ReserveUseOf decides about a command. The reserve is for alerts, warnings, flash messages, orders and
-// revocations, for the plans that issue them, and for commands that make room.
+// ReserveUseOf decides about a command. The reserve is for calls for help, warnings, flash messages, orders
+// and revocations, for the plans that issue them, and for commands that make room.
 func ReserveUseOf(cmd command.Command) ReserveUse {
 	switch cmd.Type { // these two hold others, which decide
 	case command.Batch:
@@ -42,6 +42,11 @@ func reserveIf[T any](vital func(T) bool) func(command.Command) ReserveUse {
 		}
 		return NoReserve
 	}
+}
+
+// shareIf allows a share of the reserve to the payloads that are vital.
+func shareIf[T any](vital func(T) bool) func(command.Command) ReserveUse {
+	return func(cmd command.Command) ReserveUse { return min(reserveIf(vital)(cmd), ReserveShare) }
 }
 
 // batchReserveUse allows a batch what it allows the least of its commands.
@@ -76,5 +81,16 @@ func VitalLetter(c op.Content) bool {
 	if !is {
 		return true // acknowledgements and voids make room
 	}
-	return declared.ops[o.Type].vital || o.Level().Above(fusion.Immediate)
+	return declared.ops[o.Type].vital || o.Level().Above(fusion.Immediate) || isShortPlea(o)
+}
+
+// shortPlea is the longest text, in octets, that another site's phone can write into our reserve.
+const shortPlea = 1500
+
+func isShortPlea(o *op.Op) bool {
+	if o.Type != op.MessageSent {
+		return false
+	}
+	x, err := opPayload[messageOp](o)
+	return err == nil && len(x.Text) <= shortPlea && Message{From: x.From, To: x.To, Text: x.Text}.callsForHelp()
 }

@@ -1,8 +1,11 @@
 package state_test
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -13,6 +16,40 @@ func TestAPasswordsResetMayUseTheReserveButANewUserMayNot(t *testing.T) {
 		change := state.UserChange{User: state.User{Name: "zhang", Revision: revision}, Secret: &state.UserSecret{}}
 		if got := state.ReserveUseOf(s.command(command.UserSet, change)); got != want {
 			t.Errorf("revision %d: use %d, want %d", revision, got, want)
+		}
+	}
+}
+
+func TestTypedCallsForHelpAndTheEndOfAnExerciseMayUseTheReserve(t *testing.T) {
+	s := furnished(t)
+	text := func(text string, to fusion.Number) command.Command {
+		m := state.Message{From: 10001, To: []fusion.Number{to}, Text: text, Precedence: fusion.Routine}
+		return s.command(command.MessagePost, m)
+	}
+	report := func(text string) command.Command {
+		return s.command(command.ReportGive, state.FieldReport{Form: state.ReportForm{Text: text}})
+	}
+	for want, commands := range map[state.ReserveUse][]command.Command{
+		state.NoReserve: {text("已到位", 11001), report("水位平稳"), s.command(command.SiteSet, state.Site{Exercise: "防汛"})},
+		state.ReserveShare: {text("救命", 11001), text("水进屋了", state.DutyRoom(10001)), report("三人被困"),
+			s.command(command.CallLog, state.CallRecord{}), s.command(command.PositionTake, state.HandoverChange{}),
+			s.command(command.ExtensionSet, state.ExtensionChange{})},
+		state.WholeReserve: {s.command(command.SiteSet, state.Site{})},
+	} {
+		for i, cmd := range commands {
+			if got := state.ReserveUseOf(cmd); got != want {
+				t.Errorf("command %d of those with use %d has use %d", i, want, got)
+			}
+		}
+	}
+}
+
+func TestAShortCallForHelpFromAnotherSiteMayUseTheReserve(t *testing.T) {
+	for text, want := range map[string]bool{"救命": true, "已到位": false, strings.Repeat("救命", 300): false} {
+		payload := must[[]byte](t)(command.Marshal(map[int]any{1: 20001, 3: []int{11001}, 4: text}))
+		o := &op.Op{Type: op.MessageSent, Precedence: uint8(fusion.Routine), Payload: payload}
+		if state.VitalLetter(o) != want {
+			t.Errorf("%.9s is vital: %v", text, !want)
 		}
 	}
 }
