@@ -5,7 +5,7 @@ import { useSession } from '../session/store'
 import { clock } from '../ui/time'
 import { useAccount } from './account'
 import HelpNumbers from './HelpNumbers.vue'
-import type { Item } from './outbox/item'
+import { lacksRoom, type Item } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { deliveryOf } from './progress'
 import { words } from './words'
@@ -22,6 +22,7 @@ const reason = computed(() => {
   const part = outbox.parts[props.item.id]
   if (props.item.state === 'refused') return words.value.refusal[props.item.reason ?? ''] ?? w.refused(props.item.reason ?? '')
   if (foreign.value) return w.other
+  if (lacksRoom(props.item)) return w.no_room
   if (account.disabled) return words.value.refusal.user_disabled
   return props.item.state === 'held' ? w.held : part !== undefined ? w.sending(Math.floor(part * 100)) : ''
 })
@@ -37,8 +38,8 @@ const stuck = computed(() => outbox.stays(props.item))
         v-if="task.kind === 'message' && task.files"
       > · {{ words.box.files(task.files) }}</small>
     </p>
-    <template v-if="stuck">
-      <p class="bad" data-testid="stays">{{ words.box.stays }}</p>
+    <template v-if="stuck || lacksRoom(item)">
+      <p class="bad" data-testid="stays">{{ stuck ? words.box.stays : words.box.tried_again }}</p>
       <HelpNumbers />
     </template>
     <div v-if="stuck" class="row">

@@ -3,7 +3,7 @@ import { computed, nextTick, ref, watch } from 'vue'
 import { readable } from '../messages/readable'
 import { clock, local } from '../ui/time'
 import { useVoice } from '../voice/store'
-import type { Message } from '../wire/types'
+import type { Message, Num } from '../wire/types'
 import { useAccount } from './account'
 import BoxItem from './BoxItem.vue'
 import { useCompose } from './compose'
@@ -29,12 +29,15 @@ const end = ref<HTMLElement>()
 const unread = useUnread()
 const messages = computed(() => unread.messages)
 const sent = followSent(() => messages.value.filter((m) => m.from === account.unit).map((m) => m.id))
+/** The phone knows a position only by the person who wrote from it. */
+const nameOf = (n: Num) => feed.nameOf(messages.value.find((m) => m.position === n)?.from ?? n)
 /** The groups of a message, unless it went to the chosen one. */
 function elsewhere(m: Message): string {
   if (m.to.includes(radio.group)) return ''
-  return ` · ${words.value.urgent.to(m.duty_room ? words.value.write.duty_room : m.to.map(feed.nameOf).join('、'))}`
+  return ` · ${words.value.urgent.to(m.duty_room ? words.value.write.duty_room : m.to.map(nameOf).join('、'))}`
 }
 const recipient = computed(() => feed.nameOf(radio.group) || words.value.write.duty_room)
+const asker = computed(() => compose.answered && feed.senderOf(compose.answered.from))
 watch([() => unread.list.length, local], () => { if (document.visibilityState === 'visible') unread.read() }, { immediate: true })
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'message'))
 watch(() => `${messages.value.at(-1)?.id} ${waiting.value.length}`, () => void nextTick(() => end.value?.scrollIntoView({ block: 'end' })), { immediate: true })
@@ -64,6 +67,7 @@ function speak(e: PointerEvent) {
         <p v-if="feed.exerciseOver(m)" class="dim" data-testid="exercise-over">{{ words.urgent.exercise_over }}</p>
         <FileLink v-for="a in m.attachments ?? []" :key="a.hash" :file="a" />
         <p v-if="m.passed_on && m.from === account.unit" class="warn" data-testid="passed-on">{{ words.write.passed_on }}</p>
+        <p v-if="m.plea?.read_by && m.from === account.unit" class="good"><b>✓ {{ words.write.seen }}</b></p>
         <SentMarks v-if="m.from === account.unit" :summary="sent.get(m.id)" />
       </article>
       <BoxItem v-for="i in waiting" :key="i.id" :item="i" />
@@ -71,9 +75,14 @@ function speak(e: PointerEvent) {
     </div>
     <p v-if="compose.full" class="bad" role="alert">{{ words.write.full }}</p>
     <div v-if="reports" class="reports"><button v-for="k in words.write.kinds" :key="k" @click="report(k)">{{ k }}</button></div>
+    <p v-if="asker" class="row" data-testid="answering">
+      <b class="warn">{{ words.write.answering(asker) }}</b>
+      <button @click="compose.decline()">{{ words.write.instead(recipient) }}</button>
+    </p>
     <form class="compose" @submit.prevent="compose.send()">
       <textarea
-        rows="1" data-testid="text" :value="compose.text" :placeholder="words.urgent.to(recipient)" :aria-label="words.write.text"
+        rows="1" data-testid="text" :value="compose.text" :placeholder="words.urgent.to(asker || recipient)"
+        :aria-label="words.write.text"
         @input="compose.note(($event.target as HTMLTextAreaElement).value)"
       ></textarea>
       <button class="primary" data-testid="send" :disabled="!compose.text.trim()">{{ words.send }}</button>

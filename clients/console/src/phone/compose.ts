@@ -3,6 +3,7 @@ import { computed, ref } from 'vue'
 import type { Place } from '../map/geo'
 import { useVoice } from '../voice/store'
 import type { Num } from '../wire/types'
+import { useAnswer } from './answer'
 import { record } from './note'
 import type { Kept } from './outbox/item'
 import { useOutbox } from './outbox/store'
@@ -24,13 +25,16 @@ export const useCompose = defineStore('compose', () => {
   const recording = ref<{ stop: () => Promise<Kept | undefined> }>()
   /** Empty without a group: the site then gives it to the duty room. */
   const to = computed<Num[]>(() => (radio.group ? [radio.group] : []))
+  const { answered, decline } = useAnswer(() => !!text.value || !!recording.value)
+  /** An answer goes to the asker's position, so that it is read after a change of shift too. */
+  const wordsTo = () => (answered.value ? [answered.value.position || answered.value.from] : to.value)
   function note(value: string): void { text.value = value; localStorage.setItem(DRAFT, value) }
 
   /** True when the phone has it on its disk. */
-  async function keep(what: string, files: Kept[], fit: boolean, later = false): Promise<boolean> {
+  async function keep(to: Num[], what: string, files: Kept[], fit: boolean, later = false): Promise<boolean> {
     try {
       await outbox.write({
-        kind: 'message', to: to.value, text: what, precedence: 'routine', files: files.length, fit, ...(later ? { later } : {}),
+        kind: 'message', to, text: what, precedence: 'routine', files: files.length, fit, ...(later ? { later } : {}),
       }, files.length ? files : undefined)
       full.value = false
       return true
@@ -38,11 +42,11 @@ export const useCompose = defineStore('compose', () => {
   }
   async function send(): Promise<void> {
     const what = text.value.trim()
-    if (what && await keep(what, [], false) && text.value.trim() === what) note('')
+    if (what && await keep(wordsTo(), what, [], false) && text.value.trim() === what) note('')
   }
   async function report(kind: string, place?: Place): Promise<void> {
     const what = [`【${kind}】${text.value.trim()}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
-    if (await keep(what, [], false)) note('')
+    if (await keep(wordsTo(), what, [], false)) note('')
   }
   async function photos(files: Iterable<File>): Promise<void> {
     for (const f of files) {
@@ -52,8 +56,8 @@ export const useCompose = defineStore('compose', () => {
     }
   }
   async function photo(file: Kept): Promise<boolean> {
-    const kept = await keep(words.value.write.photo_text, [file], true)
-    if (kept && original.value) await keep(words.value.write.original_text, [file], false, true)
+    const kept = await keep(to.value, words.value.write.photo_text, [file], true)
+    if (kept && original.value) await keep(to.value, words.value.write.original_text, [file], false, true)
     return kept
   }
 
@@ -62,10 +66,10 @@ export const useCompose = defineStore('compose', () => {
     if (track && !recording.value) recording.value = record(track, words.value.write.note)
   }
   async function spoke(): Promise<void> {
-    const mine = recording.value
+    const [mine, recipients] = [recording.value, wordsTo()]
     recording.value = undefined
     const file = await mine?.stop()
-    if (file) await keep(words.value.write.voice_text, [file], false)
+    if (file) await keep(recipients, words.value.write.voice_text, [file], false)
   }
-  return { text, original, full, recording, note, send, report, photos, photo, speak, spoke }
+  return { text, original, full, recording, answered, decline, note, send, report, photos, photo, speak, spoke }
 })

@@ -1,5 +1,5 @@
 import type { Alert, DeliveryState } from '../wire/types'
-import type { Item } from './outbox/item'
+import { lacksRoom, type Item } from './outbox/item'
 
 /** at: when the key was pressed, the alert reached the site, or a dispatcher took it. */
 export interface Progress { state: DeliveryState; at?: number }
@@ -17,4 +17,4 @@ export function progressOf(items: Item[], open: Alert | undefined): Progress | u
 
 /** The state of something in the outbox, in the words that all pages use. */
 export const deliveryOf = (item: Item): DeliveryState =>
-  ({ waiting: 'waiting', held: 'sent', refused: 'unreachable' } as const)[item.state]
+  ({ waiting: 'waiting', held: 'sent', refused: 'unreachable' } as const)[lacksRoom(item) ? 'refused' : item.state]

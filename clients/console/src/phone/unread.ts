@@ -10,11 +10,11 @@ import { fillsScreen } from './urgent'
 
 const SHOWN = 60
 
-/** The messages to this person, to the groups that the phone hears, and from it to the duty room, and which are new. */
+/** The messages to this person, to the groups that the phone hears, and from it to no group, and which are new. */
 export const useUnread = defineStore('unread', () => {
   const [feed, radio, account, outbox] = [useFeed(), useRadio(), useAccount(), useOutbox()]
   const messages = computed(() => [...feed.messages.values()]
-    .filter((m) => (m.duty_room && m.from === account.unit)
+    .filter((m) => (m.from === account.unit && (m.duty_room || !m.to.some((n) => feed.groups.has(n))))
       || m.to.some((n) => n === account.unit || radio.scanned.includes(n)))
     .sort((a, b) => a.hlc - b.hlc || a.seq - b.seq)
     .slice(-SHOWN))

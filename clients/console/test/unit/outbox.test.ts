@@ -4,6 +4,7 @@ import type { Item, Kept, Task } from '../../src/phone/outbox/item'
 import { next, rank } from '../../src/phone/outbox/item'
 import type { Shelf } from '../../src/phone/outbox/shelf'
 import { useOutbox } from '../../src/phone/outbox/store'
+import { deliveryOf } from '../../src/phone/progress'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { WireError } from '../../src/wire/http'
@@ -61,6 +62,19 @@ describe('the outbox', () => {
   }
   class LostAnswer extends Error {}
   beforeEach(() => { disk = new Disk(); server = new Map(); fail = undefined })
+
+  it('says that the disk has refused a text, and lets a call for help pass it', async () => {
+    const outbox = page()
+    const plain = await outbox.write(text('已到位'))
+    const plea = await outbox.write(text('救命'))
+    fail = (i) => i.id === plain && new WireError('full', 'disk_reserve')
+    useLink().up = true
+    await outbox.load()
+    await vi.waitFor(() => expect(outbox.items.map(deliveryOf)).toEqual(['unreachable']))
+    expect([...server.keys()]).toEqual([plea])
+    fail = undefined
+    await vi.waitFor(() => expect(outbox.items).toEqual([]), 30_000)
+  })
 
   it('keeps what is written without a link, also for the next page, and sends each once', async () => {
     const closed = page()

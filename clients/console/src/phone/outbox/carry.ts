@@ -68,7 +68,10 @@ function show(a: Alert | undefined): 'gone' | 'held' {
 async function receipt(task: Extract<Task, { kind: 'receipt' }>, unit: number, id: string): Promise<unknown> {
   try {
     if (task.message) return await post(`/messages/${task.message}/receipts`, { recipient: unit, state: task.state }, id)
-  } catch (err) { if (!task.order || !(err instanceof WireError) || err.reason !== 'no_recipient') throw err }
+  } catch (err) {
+    const outside = err instanceof WireError && ['no_recipient', 'message_unknown'].includes(err.reason)
+    if (!task.order || !outside) throw err
+  }
   return post(`/orders/${task.order}/reached`, { unit })
 }
 

@@ -23,6 +23,10 @@ export type Task =
 export type ItemState = 'waiting' | 'held' | 'refused'
 export interface Item { id: ID; at: number; by: string; task: Task; state: ItemState; reason?: string; started?: number }
 
+/** The reason of an item that the server's disk had no room for. It keeps waiting, and is tried again. */
+export const NO_ROOM = 'no_room'
+export const lacksRoom = (i: Item): boolean => i.state === 'waiting' && i.reason === NO_ROOM
+
 /** Small things and files go side by side, so that no photo keeps a text waiting. */
 export type Lane = 'quick' | 'files'
 export const laneOf = (i: Item): Lane => ('files' in i.task && i.task.files > 0 ? 'files' : 'quick')
@@ -42,9 +46,11 @@ export function rank({ task }: Item): number {
 }
 
 /** The next one of a lane; a phone that got another name sends nothing of before without being asked. */
-export function next(items: Item[], lane: Lane, by: string): Item | undefined {
+export function next(items: Item[], lane: Lane, by: string, skipped?: Set<ID>): Item | undefined {
   const early = ({ task }: Item) => task.kind === 'report_photo' && items.some((r) => r.id === task.report && r.state !== 'held') // before its report
-  return items.filter((i) => i.state === 'waiting' && i.by === by && laneOf(i) === lane && !early(i)).sort((a, b) => rank(a) - rank(b) || a.at - b.at)[0]
+  return items
+    .filter((i) => i.state === 'waiting' && i.by === by && laneOf(i) === lane && !early(i) && !skipped?.has(i.id))
+    .sort((a, b) => rank(a) - rank(b) || a.at - b.at)[0]
 }
 
 /** Positions that a new one replaces: the server keeps the last only. */

@@ -4,11 +4,12 @@ import { refusedForGood } from '../../alerts/send'
 import { useLink } from '../../session/link'
 import { useSession } from '../../session/store'
 import { grown } from '../../wire/again'
+import { WireError } from '../../wire/http'
 import { newID } from '../../wire/id'
 import type { ID } from '../../wire/types'
 import { carry } from './carry'
 import type { Item, Kept, Lane, Task } from './item'
-import { laneOf, next, overtaken } from './item'
+import { NO_ROOM, lacksRoom, laneOf, next, overtaken } from './item'
 import type { Shelf } from './shelf'
 import { memory, shelf, spilling } from './shelf'
 
@@ -40,11 +41,12 @@ export const useOutbox = defineStore('outbox', () => {
   const busy = new Set<Lane>()
   const carried = new Set<ID>()
   const failures: Record<Lane, number> = { quick: 0, files: 0 }
+  const retries: Partial<Record<Lane, ReturnType<typeof setTimeout>>> = {}
 
   /** What a person has written, without positions and receipts that go by themselves. */
   const written = computed(() => items.value.filter((i) => !byItself(i)))
   const waiting = computed(() => written.value.filter((i) => i.state === 'waiting'))
-  const stuck = computed(() => written.value.filter((i) => i.state === 'refused'))
+  const stuck = computed(() => written.value.filter((i) => i.state === 'refused' || lacksRoom(i)))
   /** Whether an item won't go by itself: it was refused, or written under another name. */
   const stays = (i: Item): boolean => i.state === 'refused' || (!!session.name && i.by !== session.name)
 
@@ -100,28 +102,30 @@ export const useOutbox = defineStore('outbox', () => {
   }
 
   /** The next item that can go now. An alert needs only a session: a link may be too thin for the WebSocket. */
-  function due(lane: Lane): Item | undefined {
-    const item = next(items.value, lane, session.name)
+  function due(lane: Lane, skipped?: Set<ID>): Item | undefined {
+    const item = next(items.value, lane, session.name, skipped)
     return link.up || (item?.task.kind === 'alert' && session.phase === 'ready' && navigator.onLine) ? item : undefined
   }
   const kick = (): void => { for (const lane of lanes) void run(lane) }
   async function run(lane: Lane): Promise<void> {
     if (busy.has(lane) || (!link.up && !due(lane))) return
     busy.add(lane)
+    clearTimeout(retries[lane])
     let how: Step = 'went'
+    const skipped = new Set<ID>()
     try {
       await alone(lane, async () => {
         items.value = await store.all() // another page may have sent some
-        while (how === 'went') how = await step(lane)
+        while (how === 'went') how = await step(lane, skipped)
       })
     } catch { how = 'failed' } finally { busy.delete(lane) }
     if (!due(lane)) return
-    if (how === 'failed') setTimeout(() => void run(lane), grown(AGAIN_MS, failures[lane]++))
-    else void run(lane) // it was written just now
+    if (how !== 'failed' && due(lane, skipped)) void run(lane) // it was written just now
+    else retries[lane] = setTimeout(() => void run(lane), grown(AGAIN_MS, failures[lane]++))
   }
-  /** Carries one. */
-  async function step(lane: Lane): Promise<Step> {
-    const item = due(lane)
+  /** Carries one item. If the server has no room for it, it is skipped: there is room for a call for help behind it. */
+  async function step(lane: Lane, skipped: Set<ID>): Promise<Step> {
+    const item = due(lane, skipped)
     if (!item) return 'none'
     carried.add(item.id)
     try {
@@ -135,6 +139,12 @@ export const useOutbox = defineStore('outbox', () => {
       if (left.task.kind === 'report') void run('files') // its photos have waited for it
       return 'went'
     } catch (err) {
+      if (err instanceof WireError && err.fault === 'full') {
+        skipped.add(item.id)
+        const left = items.value.find((i) => i.id === item.id)
+        if (left && left.task.kind !== 'alert') await mark(left, { reason: NO_ROOM }) // an alert sounds without a disk
+        return 'went'
+      }
       if (!refusedForGood(err)) return 'failed'
       if (byItself(item)) await forget(item.id)
       else await mark(item, { state: 'refused', reason: err.reason })

@@ -1,0 +1,27 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { expect, it, vi } from 'vitest'
+import { nextTick } from 'vue'
+import { useCompose } from '../../src/phone/compose'
+import { useFeed } from '../../src/phone/feed'
+import { useOutbox } from '../../src/phone/outbox/store'
+import { useSession } from '../../src/session/store'
+import type { Me, Message } from '../../src/wire/types'
+
+it("answers a personal message at its sender's position, but readdresses no text that was begun", async () => {
+  setActivePinia(createPinia())
+  useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
+  const write = vi.spyOn(useOutbox(), 'write').mockResolvedValue('id')
+  const compose = useCompose()
+  async function send(text: string): Promise<void> {
+    await nextTick()
+    compose.note(text)
+    await compose.send()
+  }
+  compose.note('大家')
+  useFeed().messages.set('q', { id: 'q', from: 10002, position: 10901, to: [10001], at: Date.now(), hlc: 1 } as Message)
+  await send('大家小心')
+  await send('我在二楼')
+  compose.decline()
+  await send('路通了')
+  expect(write.mock.calls.map(([task]) => task)).toMatchObject([{ to: [] }, { to: [10901] }, { to: [] }])
+})
