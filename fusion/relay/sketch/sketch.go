@@ -17,7 +17,7 @@ type Config struct {
 	Self fusion.Site
 	View func(func(*state.View) error) error
 	// Spare returns how many octets an idle thin bearer can carry to a site within a given time. It returns 0
-	// if the bearer is busy, or if a better way leads there.
+	// if the bearer is busy, or if a better route leads there.
 	Spare func(to fusion.Site, p fusion.Precedence, within time.Duration) int64
 	// Code encodes a burst, or as much of its beginning as fits into octets. heard is the encoded duration.
 	Code func(ctx context.Context, b state.Burst, octets int64) (data []byte, heard time.Duration, err error)
@@ -34,13 +34,12 @@ type Config struct {
 }
 
 const (
-	looked    = 200 // only the latest bursts are checked
-	leastRoom = 600 // octets, enough for three seconds
-	afterFail = 10 * time.Minute
+	maxBursts  = 200 // only the latest bursts are checked
+	minOctets  = 600 // octets, enough for three seconds
+	retryAfter = 10 * time.Minute
 )
 
-// due is a burst that a site hasn't heard.
-type due struct {
+type unheardBurst struct {
 	state.Burst
 	to fusion.Site
 }
@@ -59,7 +58,7 @@ func Run(ctx context.Context, cfg Config) error {
 		case <-tick.C:
 		}
 		now := cfg.Now()
-		maps.DeleteFunc(failed, func(_ fusion.ID, at time.Time) bool { return now.Sub(at) > afterFail })
+		maps.DeleteFunc(failed, func(_ fusion.ID, at time.Time) bool { return now.Sub(at) > retryAfter })
 		list, err := cfg.unheard(now)
 		if err != nil {
 			cfg.Log.WarnContext(ctx, "what other sites have not heard cannot be read", "error", err)
@@ -69,7 +68,7 @@ func Run(ctx context.Context, cfg Config) error {
 			if !failed[d.ID].IsZero() {
 				continue
 			}
-			sent, err := cfg.sketch(ctx, d)
+			sent, err := cfg.sendSketch(ctx, d)
 			if err != nil && ctx.Err() == nil {
 				failed[d.ID] = now
 				cfg.Log.WarnContext(ctx, "a burst does not go by a thin bearer", "burst", d.ID.String(), "site", d.to, "error", err)
@@ -81,9 +80,9 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 }
 
-func (cfg *Config) sketch(ctx context.Context, d due) (sent bool, err error) {
+func (cfg *Config) sendSketch(ctx context.Context, d unheardBurst) (sent bool, err error) {
 	room := cfg.Spare(d.to, d.Precedence, cfg.Air)
-	if room < leastRoom {
+	if room < minOctets {
 		return false, nil
 	}
 	data, heard, err := cfg.Code(ctx, d.Burst, room)
@@ -95,15 +94,15 @@ func (cfg *Config) sketch(ctx context.Context, d due) (sent bool, err error) {
 
 // unheard returns the bursts of this site that other sites didn't hear live and that weren't sketched yet.
 // The most urgent come first, then the oldest.
-func (cfg *Config) unheard(now time.Time) (list []due, err error) {
+func (cfg *Config) unheard(now time.Time) (list []unheardBurst, err error) {
 	err = cfg.View(func(v *state.View) error {
-		bursts, err := v.Bursts(state.BurstFilter{From: state.Millis(now.Add(-cfg.Age).UnixMilli()), Limit: looked})
+		bursts, err := v.Bursts(state.BurstFilter{From: state.Millis(now.Add(-cfg.Age).UnixMilli()), Limit: maxBursts})
 		if err != nil {
 			return err
 		}
 		for _, b := range bursts {
-			over := time.UnixMilli(int64(b.Start) + b.Duration)
-			if b.Late || b.Talker.Site() != cfg.Self || now.Sub(over) < cfg.Grace {
+			end := time.UnixMilli(int64(b.Start) + b.Duration)
+			if b.Late || b.Talker.Site() != cfg.Self || now.Sub(end) < cfg.Grace {
 				continue
 			}
 			carried, err := v.Carriages(b.ID)
@@ -112,13 +111,13 @@ func (cfg *Config) unheard(now time.Time) (list []due, err error) {
 			}
 			for _, c := range carried {
 				if !c.Sketched && (c.State == state.Waiting || c.State == state.Arrived) {
-					list = append(list, due{b, c.Site})
+					list = append(list, unheardBurst{b, c.Site})
 				}
 			}
 		}
 		return nil
 	})
-	slices.SortStableFunc(list, func(a, b due) int {
+	slices.SortStableFunc(list, func(a, b unheardBurst) int {
 		return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(a.Start, b.Start))
 	})
 	return list, err

@@ -30,7 +30,7 @@ func (s *Follower) followConference(e state.Event) {
 }
 
 // LoadConferences loads the conferences that are still open when this node starts.
-func LoadConferences(r state.Record, house *conference.Keeper) error {
+func LoadConferences(r state.Record, keeper *conference.Keeper) error {
 	return r.View(func(v *state.View) error {
 		all, err := v.Conferences(state.MaxLimit)
 		if err != nil {
@@ -40,13 +40,13 @@ func LoadConferences(r state.Record, house *conference.Keeper) error {
 			if x.End != 0 {
 				continue
 			}
-			house.Follow(x)
+			keeper.Follow(x)
 			people, err := v.Attendees(x.ID)
 			if err != nil {
 				return err
 			}
 			for _, a := range people {
-				house.Follow(a)
+				keeper.Follow(a)
 			}
 		}
 		return nil

@@ -22,8 +22,8 @@ import (
 // caller is a telephone in a conference.
 type caller struct {
 	switchboard.Line
-	unit fusion.Number
-	hung atomic.Bool
+	unit   fusion.Number
+	hungUp atomic.Bool
 }
 
 func (h *caller) Unit() fusion.Number { return h.unit }
@@ -34,39 +34,39 @@ func (h *caller) Answer(context.Context) error { return nil }
 func (h *caller) Ringing()                     {}
 func (h *caller) Play(switchboard.Tone)        {}
 func (h *caller) Sit(talk.Seat, bool)          {}
-func (h *caller) Hang(switchboard.Cause)       { h.hung.Store(true) }
+func (h *caller) Hang(switchboard.Cause)       { h.hungUp.Store(true) }
 
-// booths dials telephones, and lets them join conversations.
-type booths struct{ switchboard.Talks }
+// fakeExchange dials telephones, and lets them join conversations.
+type fakeExchange struct{ switchboard.Talks }
 
-func (booths) Join(context.Context, fusion.Talk, talk.Leg, talk.JoinOptions) (talk.Seat, error) {
-	return chair{}, nil
+func (fakeExchange) Join(context.Context, fusion.Talk, talk.Leg, talk.JoinOptions) (talk.Seat, error) {
+	return fakeSeat{}, nil
 }
-func (booths) Registered(fusion.Number) bool { return true }
-func (booths) Dial(_ context.Context, to switchboard.Target) (switchboard.Line, error) {
+func (fakeExchange) Registered(fusion.Number) bool { return true }
+func (fakeExchange) Dial(_ context.Context, to switchboard.Target) (switchboard.Line, error) {
 	return &caller{unit: to.Unit}, nil
 }
 
-type chair struct{ talk.Seat }
+type fakeSeat struct{ talk.Seat }
 
-func (chair) Leave() {}
+func (fakeSeat) Leave() {}
 
-// halls is a directory that knows only a conference.
-type halls struct{ switchboard.Directory }
+// fakeDirectory is a directory that knows only a conference.
+type fakeDirectory struct{ switchboard.Directory }
 
-func (halls) Duplex(fusion.Number) bool { return true }
-func (halls) Resolve(string) (switchboard.DestKind, fusion.Number, bool) {
+func (fakeDirectory) Duplex(fusion.Number) bool { return true }
+func (fakeDirectory) Resolve(string) (switchboard.DestKind, fusion.Number, bool) {
 	return switchboard.ToGroup, 19001, true
 }
-func (halls) Emergency(string) (string, []string)                         { return "", nil }
-func (halls) Colleagues(_, _ fusion.Number) bool                          { return false }
-func (halls) Name(fusion.Number) string                                   { return "" }
-func (halls) Membership(_, _ fusion.Number) (o talk.JoinOptions, _ error) { return o, nil }
+func (fakeDirectory) Emergency(string) (string, []string)                         { return "", nil }
+func (fakeDirectory) Colleagues(_, _ fusion.Number) bool                          { return false }
+func (fakeDirectory) Name(fusion.Number) string                                   { return "" }
+func (fakeDirectory) Membership(_, _ fusion.Number) (o talk.JoinOptions, _ error) { return o, nil }
 
 // Nobody else hangs up telephones that were removed, or whose conference has ended.
 func TestTelephonesGoWhenTheRecordSaysSo(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		const hall = fusion.Number(19001)
+		const group = fusion.Number(19001)
 		log := slog.New(slog.DiscardHandler)
 		r, err := memstate.New()
 		if err != nil {
@@ -78,7 +78,7 @@ func TestTelephonesGoWhenTheRecordSaysSo(t *testing.T) {
 		}
 		s := &Follower{
 			Site: 1, Record: r, Directory: d, Talks: talk.New(talk.Deps{Groups: d.Group, Log: log}), House: conference.New(conference.Config{}, conference.Deps{Now: time.Now}),
-			Board: switchboard.New(switchboard.Config{}, switchboard.Deps{Talks: booths{}, Dialler: booths{}, Directory: halls{}, Log: log, NewID: newID, Record: func(state.CallRecord) {}}),
+			Board: switchboard.New(switchboard.Config{}, switchboard.Deps{Talks: fakeExchange{}, Dialler: fakeExchange{}, Directory: fakeDirectory{}, Log: log, NewID: newID, Record: func(state.CallRecord) {}}),
 			Shown: func() {}, Log: log,
 		}
 		defer s.Board.Close()
@@ -86,18 +86,18 @@ func TestTelephonesGoWhenTheRecordSaysSo(t *testing.T) {
 		s.Board.Incoming(a, "9001")
 		s.Board.Incoming(b, "9001")
 		synctest.Wait()
-		x := state.Conference{ID: fusion.ID{1}, Group: hall}
-		s.one(state.Event{Type: "conference", Data: x})
-		s.one(state.Event{Type: "attendee", Data: state.Attendee{Conference: x.ID, Group: hall, Who: "10801", Unit: 10801, Removed: state.Mark{On: true}}})
+		x := state.Conference{ID: fusion.ID{1}, Group: group}
+		s.applyEvent(state.Event{Type: "conference", Data: x})
+		s.applyEvent(state.Event{Type: "attendee", Data: state.Attendee{Conference: x.ID, Group: group, Who: "10801", Unit: 10801, Removed: state.Mark{On: true}}})
 		time.Sleep(5 * time.Second)
-		if synctest.Wait(); !a.hung.Load() || b.hung.Load() {
-			t.Errorf("after one was removed: %t, %t", a.hung.Load(), b.hung.Load())
+		if synctest.Wait(); !a.hungUp.Load() || b.hungUp.Load() {
+			t.Errorf("only the removed telephone should be hung up: removed %t, other %t", a.hungUp.Load(), b.hungUp.Load())
 		}
 		x.End = 1
-		s.one(state.Event{Type: "conference", Data: x})
+		s.applyEvent(state.Event{Type: "conference", Data: x})
 		time.Sleep(5 * time.Second)
-		if synctest.Wait(); !b.hung.Load() {
-			t.Error("it rings off by itself only")
+		if synctest.Wait(); !b.hungUp.Load() {
+			t.Error("the telephone wasn't hung up when the conference ended")
 		}
 	})
 }

@@ -23,7 +23,7 @@ type Record interface {
 	Follow(ctx context.Context, begin func() error, f func(state.Event)) error
 }
 
-// Follower knows the parts of the server that changes concern.
+// Follower passes the record's changes on to the parts of the server that handle live traffic.
 type Follower struct {
 	Site      fusion.Site
 	Record    Record
@@ -32,8 +32,8 @@ type Follower struct {
 	Talks     *talk.Exchange
 	House     *conference.Keeper
 	Orders    *order.Giver
-	Requested func() // somebody has requested pictures
-	Shown     func() // a conference may show other cameras to other sites
+	Requested func() // called when somebody has requested pictures
+	Shown     func() // called when the cameras that a conference shows to other sites may have changed
 	Log       *slog.Logger
 
 	// Recheck shuts out a unit's telephones if their account is gone or has a new password. Unit 0 stands for all.
@@ -42,17 +42,19 @@ type Follower struct {
 }
 
 // Run follows the record until ctx ends. It returns an error after it has missed events.
-func (s *Follower) Run(ctx context.Context) error { return s.Record.Follow(ctx, s.standing, s.one) }
+func (s *Follower) Run(ctx context.Context) error {
+	return s.Record.Follow(ctx, s.loadCurrent, s.applyEvent)
+}
 
-// standing sets up the patches and conferences that exist when the server starts.
-func (s *Follower) standing() error {
+// loadCurrent sets up the patches and conferences that exist when the server starts.
+func (s *Follower) loadCurrent() error {
 	if err := s.Directory.Refresh(); err != nil {
 		return err
 	}
 	if err := LoadConferences(s.Record, s.House); err != nil {
 		return err
 	}
-	s.recheck(0) // events may have been missed
+	s.recheck(0) // all units, since events may have been missed
 	patches, _ := state.Look(s.Record, (*state.View).Patches)
 	for _, p := range patches {
 		if err := s.Talks.Patch(p.ID, p.Groups); err != nil {
@@ -62,8 +64,8 @@ func (s *Follower) standing() error {
 	return nil
 }
 
-// one applies one event.
-func (s *Follower) one(e state.Event) {
+// applyEvent applies one event.
+func (s *Follower) applyEvent(e state.Event) {
 	switch e.Type {
 	case "group", "site", "peer":
 		if err := s.Directory.Refresh(); err != nil {

@@ -18,15 +18,15 @@ type Handler interface {
 type Open func(name string, h Handler) Topic
 
 // Alone opens topics for a node without other nodes.
-func Alone(string, Handler) Topic { return nobody{} }
+func Alone(string, Handler) Topic { return discardTopic{} }
 
-type nobody struct{}
+type discardTopic struct{}
 
-func (nobody) Send(string, []byte) {}
-func (nobody) Broadcast([]byte)    {}
+func (discardTopic) Send(string, []byte) {}
+func (discardTopic) Broadcast([]byte)    {}
 
 // Limits of a message.
 const (
-	maxMessage = 256 << 10 // maximum octets of a received message
-	batch      = 32 << 10  // approximate octets of entries in a message that we send
+	maxMessage  = 256 << 10 // maximum octets of a received message
+	batchOctets = 32 << 10  // approximate octets of entries in a message that we send
 )

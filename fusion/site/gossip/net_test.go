@@ -28,33 +28,33 @@ func (n *network) at(node string) gossip.Open {
 			n.nodes[node] = make(map[string]gossip.Handler)
 		}
 		n.nodes[node][name] = h
-		return &port{n, node, name}
+		return &testTopic{n, node, name}
 	}
 }
 
-type port struct {
-	n          *network
+type testTopic struct {
+	net        *network
 	node, name string
 }
 
-func (p *port) Send(to string, data []byte) {
-	p.n.mu.Lock()
-	defer p.n.mu.Unlock()
-	if p.n.joined[pair(p.node, to)] {
-		h := p.n.nodes[to][p.name]
-		p.n.queue = append(p.n.queue, func() { h.Hear(p.node, data) })
+func (p *testTopic) Send(to string, data []byte) {
+	p.net.mu.Lock()
+	defer p.net.mu.Unlock()
+	if p.net.joined[pair(p.node, to)] {
+		h := p.net.nodes[to][p.name]
+		p.net.queue = append(p.net.queue, func() { h.Hear(p.node, data) })
 	}
 }
 
-func (p *port) Broadcast(data []byte) {
-	p.n.mu.Lock()
+func (p *testTopic) Broadcast(data []byte) {
+	p.net.mu.Lock()
 	var to []string
-	for node := range p.n.nodes {
+	for node := range p.net.nodes {
 		if node != p.node {
 			to = append(to, node)
 		}
 	}
-	p.n.mu.Unlock()
+	p.net.mu.Unlock()
 	for _, node := range to {
 		p.Send(node, data)
 	}

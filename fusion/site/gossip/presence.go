@@ -20,7 +20,7 @@ func SharePresence(b *presence.Board, open Open, log *slog.Logger) *Table[time.T
 		number, via, _ := strings.Cut(c.Key, "/")
 		unit, err := fusion.ParseNumber(number, 0)
 		if err != nil || unit == 0 || via == "" {
-			t.strange.Add(1)
+			t.skipped.Add(1)
 			return
 		}
 		b.Elsewhere(c.Node, presence.Way{Unit: unit, Via: via, Since: c.Value, Gone: c.Gone})

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-func people(n *network, node string) *presence.Board {
+func newPresence(n *network, node string) *presence.Board {
 	b := presence.New(time.Now)
 	gossip.SharePresence(b, n.at(node), slog.New(slog.DiscardHandler))
 	return b
@@ -21,9 +21,9 @@ func people(n *network, node string) *presence.Board {
 func TestWhoIsThereIsKnownWithTheNode(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNetwork()
-		a, b := people(n, "a"), people(n, "b")
-		var told []presence.Entry
-		b.Subscribe(func(e presence.Entry) { told = append(told, e) })
+		a, b := newPresence(n, "a"), newPresence(n, "b")
+		var changes []presence.Entry
+		b.Subscribe(func(e presence.Entry) { changes = append(changes, e) })
 		since := time.Now()
 		leave := a.Enter(12001, "console")
 		time.Sleep(time.Minute)
@@ -31,19 +31,19 @@ func TestWhoIsThereIsKnownWithTheNode(t *testing.T) {
 		if e := b.Of(12001); !e.Online || e.Node != "a" || !e.Since.Equal(since) || b.Here(12001, "console") || b.Count("console") != 0 {
 			t.Errorf("%+v", e)
 		}
-		phone := b.Enter(12001, "phone")
+		leavePhone := b.Enter(12001, "phone")
 		if e := b.Of(12001); e.Node != "" || e.Via != "phone" {
-			t.Errorf("the way that this node has comes first: %+v", e)
+			t.Errorf("the unit's connection to this node should be preferred: %+v", e)
 		}
-		phone()
+		leavePhone()
 		leave()
-		leave()
+		leave() // a second call is harmless
 		n.settle()
 		if e := b.Of(12001); e.Online {
 			t.Errorf("%+v", e)
 		}
-		if last := told[len(told)-1]; last.Online {
-			t.Errorf("told %+v", told)
+		if last := changes[len(changes)-1]; last.Online {
+			t.Errorf("the subscriber wasn't told that the unit went offline: %+v", changes)
 		}
 	})
 }
@@ -52,7 +52,7 @@ func TestWhoIsThereIsKnownWithTheNode(t *testing.T) {
 func TestAClientThatMovesIsThereAllTheTime(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNetwork()
-		a, b, c := people(n, "a"), people(n, "b"), people(n, "c")
+		a, b, c := newPresence(n, "a"), newPresence(n, "b"), newPresence(n, "c")
 		n.join("a", "b", true)
 		n.join("a", "c", true)
 		n.join("b", "c", true)

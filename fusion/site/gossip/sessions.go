@@ -17,20 +17,22 @@ type Sessions struct {
 	set     *identity.Sessions
 	topic   Topic
 	log     *slog.Logger
-	strange atomic.Uint64
+	invalid atomic.Uint64
 }
 
 // ShareSessions shares a set of sessions from now on.
 func ShareSessions(set *identity.Sessions, open Open, log *slog.Logger) *Sessions {
 	s := &Sessions{set: set, log: log}
 	s.topic = open(SessionTopic, s)
-	set.Share(func(list []identity.Saved) { s.say("", list) })
+	set.Share(func(list []identity.Saved) { s.send("", list) })
 	return s
 }
 
-func (s *Sessions) say(node string, list []identity.Saved) {
+// send sends sessions to one node, or to all if node is empty.
+func (s *Sessions) send(node string, list []identity.Saved) {
+	const sessionOctets = 512 // the room allowed for one session in a message
 	for len(list) > 0 {
-		part := list[:min(len(list), batch/512)]
+		part := list[:min(len(list), batchOctets/sessionOctets)]
 		list = list[len(part):]
 		data, err := json.Marshal(part)
 		if err != nil {
@@ -46,7 +48,7 @@ func (s *Sessions) say(node string, list []identity.Saved) {
 }
 
 // Up implements Handler.
-func (s *Sessions) Up(node string) { s.say(node, s.set.Save()) }
+func (s *Sessions) Up(node string) { s.send(node, s.set.Save()) }
 
 // Down implements Handler. It does nothing, since a session outlives the node where it began.
 func (s *Sessions) Down(string) {}
@@ -55,11 +57,11 @@ func (s *Sessions) Down(string) {}
 func (s *Sessions) Hear(_ string, data []byte) {
 	var list []identity.Saved
 	if len(data) > maxMessage || json.Unmarshal(data, &list) != nil {
-		s.strange.Add(1)
+		s.invalid.Add(1)
 		return
 	}
 	s.set.Merge(list)
 }
 
 // Strange returns the number of invalid messages.
-func (s *Sessions) Strange() uint64 { return s.strange.Load() }
+func (s *Sessions) Strange() uint64 { return s.invalid.Load() }

@@ -10,13 +10,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/site/gossip"
 )
 
-func sessions(n *network, node string) *identity.Sessions {
+func newSessions(n *network, node string) *identity.Sessions {
 	x := identity.NewSessions(identity.SessionConfig{Now: time.Now, Rand: rand.Reader})
 	gossip.ShareSessions(x, n.at(node), slog.New(slog.DiscardHandler))
 	return x
 }
 
-func begin(t *testing.T, x *identity.Sessions) (string, *identity.Session) {
+func logIn(t *testing.T, x *identity.Sessions) (string, *identity.Session) {
 	t.Helper()
 	tok, s, err := x.Open("wang", 1)
 	if err != nil {
@@ -25,19 +25,19 @@ func begin(t *testing.T, x *identity.Sessions) (string, *identity.Session) {
 	return tok, s
 }
 
-func good(x *identity.Sessions, tok string) bool {
+func valid(x *identity.Sessions, tok string) bool {
 	_, ok := x.Find(tok)
 	return ok
 }
 
 func TestALogInIsGoodAtEveryNode(t *testing.T) {
 	n := newNetwork()
-	a, b := sessions(n, "a"), sessions(n, "b")
-	early, _ := begin(t, a)
+	a, b := newSessions(n, "a"), newSessions(n, "b")
+	early, _ := logIn(t, a)
 	n.join("a", "b", true)
-	late, _ := begin(t, b)
+	late, _ := logIn(t, b)
 	n.settle()
-	if !good(b, early) || !good(a, late) {
+	if !valid(b, early) || !valid(a, late) {
 		t.Error("a log-in is not known at the other node")
 	}
 }
@@ -46,43 +46,43 @@ func TestALogInIsGoodAtEveryNode(t *testing.T) {
 // changes.
 func TestSidesOfACutAgreeAgain(t *testing.T) {
 	n := newNetwork()
-	a, b, c := sessions(n, "a"), sessions(n, "b"), sessions(n, "c")
+	a, b, c := newSessions(n, "a"), newSessions(n, "b"), newSessions(n, "c")
 	n.join("a", "b", true)
 	n.join("b", "c", true) // a and c are connected only through b
-	out, s := begin(t, a)
+	ended, s := logIn(t, a)
 	n.settle()
 	n.join("b", "c", false)
 	a.End(s, "logged_out")
-	here, _ := begin(t, a)
-	there, _ := begin(t, c)
+	atA, _ := logIn(t, a)
+	atC, _ := logIn(t, c)
 	n.settle()
-	if !good(c, out) {
-		t.Error("an island knows better than it can")
+	if !valid(c, ended) {
+		t.Error("node c knows of the log-out although it is cut off")
 	}
 	n.join("b", "c", true)
 	for name, x := range map[string]*identity.Sessions{"a": a, "b": b, "c": c} {
-		if good(x, out) || !good(x, here) || !good(x, there) {
-			t.Errorf("%s: ended %t, new ones %t %t", name, good(x, out), good(x, here), good(x, there))
+		if valid(x, ended) || !valid(x, atA) || !valid(x, atC) {
+			t.Errorf("%s: ended %t, new ones %t %t", name, valid(x, ended), valid(x, atA), valid(x, atC))
 		}
 	}
 }
 
 func TestANodeThatComesBackWithOldSessionsRevivesNone(t *testing.T) {
 	n := newNetwork()
-	a, b := sessions(n, "a"), sessions(n, "b")
+	a, b := newSessions(n, "a"), newSessions(n, "b")
 	n.join("a", "b", true)
-	tok, s := begin(t, a)
+	tok, s := logIn(t, a)
 	n.settle()
 	old := b.Save()
 	n.leave("b")
 	a.End(s, "revoked")
-	b = sessions(n, "b")
+	b = newSessions(n, "b")
 	b.Merge(old)
-	if !good(b, tok) {
-		t.Fatal("the old data is not what the test means")
+	if !valid(b, tok) {
+		t.Fatal("setup: the old data lacks the session")
 	}
 	n.join("a", "b", true)
-	if good(a, tok) || good(b, tok) {
+	if valid(a, tok) || valid(b, tok) {
 		t.Error("a session that was revoked is back")
 	}
 }

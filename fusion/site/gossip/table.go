@@ -29,24 +29,24 @@ type TableConfig struct {
 type Table[V any] struct {
 	cfg     TableConfig
 	topic   Topic
-	strange atomic.Uint64 // messages and entries that were skipped
+	skipped atomic.Uint64 // messages and entries that were skipped
 
-	// telling is held while watchers are called, so that they get changes in order. It is locked before mu.
-	telling sync.Mutex
-	watch   []func(Change[V])
+	// notifyMu is held while watchers are called, so that they get changes in order. It is locked before mu.
+	notifyMu sync.Mutex
+	watchers []func(Change[V])
 
-	mu     sync.Mutex
-	own    map[string]V
-	others map[string]*said[V]
-	news   []Change[V] // changes that watchers don't know yet
+	mu      sync.Mutex
+	own     map[string]V
+	others  map[string]*remoteNode[V]
+	pending []Change[V] // changes that watchers don't know yet
 }
 
-// said holds the entries of another node.
-type said[V any] struct {
-	up      bool
-	entries map[string]entry[V]
-	round   uint64 // grows each time the node sends its complete state
-	gone    *time.Timer
+// remoteNode holds the entries of another node.
+type remoteNode[V any] struct {
+	up         bool
+	entries    map[string]entry[V]
+	round      uint64 // grows each time the node sends its complete state
+	graceTimer *time.Timer
 }
 
 type entry[V any] struct {
@@ -77,31 +77,31 @@ func NewTable[V any](cfg TableConfig) *Table[V] {
 		cfg.Limit = 20000
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	t := &Table[V]{cfg: cfg, own: make(map[string]V), others: make(map[string]*said[V])}
+	t := &Table[V]{cfg: cfg, own: make(map[string]V), others: make(map[string]*remoteNode[V])}
 	t.topic = cfg.Open(cfg.Name, t)
 	return t
 }
 
 // Subscribe calls f for every change by another node, in order. f must not block.
 func (t *Table[V]) Subscribe(f func(Change[V])) {
-	t.telling.Lock()
-	defer t.telling.Unlock()
-	t.watch = append(t.watch, f)
+	t.notifyMu.Lock()
+	defer t.notifyMu.Unlock()
+	t.watchers = append(t.watchers, f)
 }
 
-// alter changes the entries of other nodes, and then informs the watchers. It holds only the lock that keeps
-// the order then, because a watcher may call Set under a lock of its own.
-func (t *Table[V]) alter(f func()) {
-	t.telling.Lock()
-	defer t.telling.Unlock()
+// updateAndNotify runs f, which changes the entries of other nodes, and then calls the watchers. It releases
+// mu first, because a watcher may call Set under a lock of its own.
+func (t *Table[V]) updateAndNotify(f func()) {
+	t.notifyMu.Lock()
+	defer t.notifyMu.Unlock()
 	t.mu.Lock()
 	f()
-	news := t.news
-	t.news = nil
+	pending := t.pending
+	t.pending = nil
 	t.mu.Unlock()
-	for _, c := range news {
-		for _, tell := range t.watch {
-			tell(c)
+	for _, c := range pending {
+		for _, notify := range t.watchers {
+			notify(c)
 		}
 	}
 }
@@ -111,7 +111,7 @@ func (t *Table[V]) Set(key string, v V) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.own[key] = v
-	t.say("", message[V]{Set: map[string]V{key: v}})
+	t.send("", message[V]{Set: map[string]V{key: v}})
 }
 
 // Drop removes an entry of this node.
@@ -120,7 +120,7 @@ func (t *Table[V]) Drop(key string) {
 	defer t.mu.Unlock()
 	if _, ok := t.own[key]; ok {
 		delete(t.own, key)
-		t.say("", message[V]{Drop: []string{key}})
+		t.send("", message[V]{Drop: []string{key}})
 	}
 }
 
@@ -168,10 +168,10 @@ func (t *Table[V]) IsUp(node string) bool {
 }
 
 // Strange returns the number of invalid messages and entries, and of those beyond the limits.
-func (t *Table[V]) Strange() uint64 { return t.strange.Load() }
+func (t *Table[V]) Strange() uint64 { return t.skipped.Load() }
 
-// say sends a message to one node, or to all if node is empty. t.mu is held to keep the order.
-func (t *Table[V]) say(node string, m message[V]) {
+// send sends a message to one node, or to all if node is empty. t.mu is held to keep the order.
+func (t *Table[V]) send(node string, m message[V]) {
 	data, err := json.Marshal(m)
 	if err != nil {
 		t.cfg.Log.Error("not told to other nodes", "topic", t.cfg.Name, "error", err)
@@ -194,22 +194,22 @@ func (t *Table[V]) Up(node string) {
 	for key, v := range t.own {
 		m.Set[key] = v
 		if data, err := json.Marshal(v); err == nil {
-			size += len(data) + len(key) + 8
+			size += len(data) + len(key) + 8 // with an allowance for JSON's punctuation
 		}
-		if size >= batch {
-			t.say(node, m)
+		if size >= batchOctets {
+			t.send(node, m)
 			m, size = message[V]{Set: make(map[string]V)}, 0
 		}
 	}
 	m.Last = true
-	t.say(node, m)
+	t.send(node, m)
 }
 
 // other returns the entries of a node, and creates them if needed. t.mu is held.
-func (t *Table[V]) other(node string) *said[V] {
+func (t *Table[V]) other(node string) *remoteNode[V] {
 	s := t.others[node]
 	if s == nil {
-		s = &said[V]{entries: make(map[string]entry[V])}
+		s = &remoteNode[V]{entries: make(map[string]entry[V])}
 		t.others[node] = s
 	}
 	return s
@@ -222,19 +222,19 @@ func (t *Table[V]) Down(node string) {
 	defer t.mu.Unlock()
 	s := t.other(node)
 	s.up = false
-	if s.gone != nil {
-		s.gone.Stop()
+	if s.graceTimer != nil {
+		s.graceTimer.Stop()
 	}
-	s.gone = time.AfterFunc(t.cfg.Grace, func() { t.bury(node, s) })
+	s.graceTimer = time.AfterFunc(t.cfg.Grace, func() { t.expire(node, s) })
 }
 
-// bury removes the entries that a node hasn't sent again within the grace period.
-func (t *Table[V]) bury(node string, s *said[V]) {
-	t.alter(func() {
-		if s.gone == nil || t.others[node] != s {
+// expire removes the entries that a node hasn't sent again within the grace period.
+func (t *Table[V]) expire(node string, s *remoteNode[V]) {
+	t.updateAndNotify(func() {
+		if s.graceTimer == nil || t.others[node] != s {
 			return
 		}
-		s.gone = nil
+		s.graceTimer = nil
 		t.prune(s, node, s.round+1)
 		if !s.up {
 			delete(t.others, node)
@@ -243,7 +243,7 @@ func (t *Table[V]) bury(node string, s *said[V]) {
 }
 
 // prune removes the entries that are older than a given round.
-func (t *Table[V]) prune(s *said[V], node string, round uint64) {
+func (t *Table[V]) prune(s *remoteNode[V], node string, round uint64) {
 	for key, e := range s.entries {
 		if e.round < round {
 			t.drop(s, node, key)
@@ -251,40 +251,40 @@ func (t *Table[V]) prune(s *said[V], node string, round uint64) {
 	}
 }
 
-func (t *Table[V]) drop(s *said[V], node, key string) {
+func (t *Table[V]) drop(s *remoteNode[V], node, key string) {
 	e, ok := s.entries[key]
 	if !ok {
 		return
 	}
 	delete(s.entries, key)
-	t.news = append(t.news, Change[V]{Node: node, Key: key, Value: e.value, Gone: true})
+	t.pending = append(t.pending, Change[V]{Node: node, Key: key, Value: e.value, Gone: true})
 }
 
 // Hear implements Handler.
 func (t *Table[V]) Hear(node string, data []byte) {
 	var m message[V]
 	if len(data) > maxMessage || json.Unmarshal(data, &m) != nil {
-		t.strange.Add(1)
+		t.skipped.Add(1)
 		return
 	}
-	t.alter(func() { t.hear(t.other(node), node, m) })
+	t.updateAndNotify(func() { t.applyMessage(t.other(node), node, m) })
 }
 
-func (t *Table[V]) hear(s *said[V], node string, m message[V]) {
+func (t *Table[V]) applyMessage(s *remoteNode[V], node string, m message[V]) {
 	if m.First {
 		s.round++
-		if s.gone != nil { // the node is back and sends its state itself
-			s.gone.Stop()
-			s.gone = nil
+		if s.graceTimer != nil { // the node is back and sends its state itself
+			s.graceTimer.Stop()
+			s.graceTimer = nil
 		}
 	}
 	for key, v := range m.Set {
 		if _, known := s.entries[key]; len(key) > maxKey || !known && len(s.entries) >= t.cfg.Limit {
-			t.strange.Add(1)
+			t.skipped.Add(1)
 			continue
 		}
 		s.entries[key] = entry[V]{v, s.round}
-		t.news = append(t.news, Change[V]{Node: node, Key: key, Value: v})
+		t.pending = append(t.pending, Change[V]{Node: node, Key: key, Value: v})
 	}
 	for _, key := range m.Drop {
 		t.drop(s, node, key)

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-func table(n *network, node string) *gossip.Table[string] {
+func newTable(n *network, node string) *gossip.Table[string] {
 	return gossip.NewTable[string](gossip.TableConfig{Open: n.at(node), Name: "t", Limit: 500})
 }
 
@@ -31,7 +31,7 @@ func mirror(t *gossip.Table[string]) map[string]string {
 
 func TestWhatANodeSaysIsKnownAtOnceAndToWhoComesLater(t *testing.T) {
 	n := newNetwork()
-	a, b := table(n, "a"), table(n, "b")
+	a, b := newTable(n, "a"), newTable(n, "b")
 	seen := mirror(b)
 	a.Set("x", "1")
 	n.join("a", "b", true)
@@ -51,7 +51,7 @@ func TestWhatANodeSaysIsKnownAtOnceAndToWhoComesLater(t *testing.T) {
 func TestACutThatIsShortHidesNothing(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNetwork()
-		a, b := table(n, "a"), table(n, "b")
+		a, b := newTable(n, "a"), newTable(n, "b")
 		n.join("a", "b", true)
 		seen := mirror(b)
 		a.Set("stays", "1")
@@ -62,7 +62,7 @@ func TestACutThatIsShortHidesNothing(t *testing.T) {
 		a.Set("comes", "1")
 		time.Sleep(2 * time.Second)
 		if len(seen) != 2 || b.IsUp("a") {
-			t.Error("within the grace:", seen)
+			t.Error("within the grace period:", seen)
 		}
 		n.join("a", "b", true)
 		if fmt.Sprint(seen) != "map[a/comes:1 a/stays:1]" {
@@ -70,7 +70,7 @@ func TestACutThatIsShortHidesNothing(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if len(seen) != 2 {
-			t.Error("the grace of the cut ran on:", seen)
+			t.Error("the grace timer wasn't stopped when the node came back:", seen)
 		}
 	})
 }
@@ -78,7 +78,7 @@ func TestACutThatIsShortHidesNothing(t *testing.T) {
 func TestANodeThatDiedIsForgottenAfterTheGrace(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNetwork()
-		a, b := table(n, "a"), table(n, "b")
+		a, b := newTable(n, "a"), newTable(n, "b")
 		n.join("a", "b", true)
 		seen := mirror(b)
 		a.Set("x", "1")
@@ -89,7 +89,7 @@ func TestANodeThatDiedIsForgottenAfterTheGrace(t *testing.T) {
 		if len(seen) != 0 {
 			t.Error(seen)
 		}
-		a = table(n, "a") // it restarts without its old entries
+		a = newTable(n, "a") // it restarts without its old entries
 		a.Set("y", "2")
 		n.join("a", "b", true)
 		if fmt.Sprint(seen) != "map[a/y:2]" {
@@ -102,13 +102,13 @@ func TestANodeThatDiedIsForgottenAfterTheGrace(t *testing.T) {
 func TestARestartWithinTheGraceReplacesAll(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNetwork()
-		a, b := table(n, "a"), table(n, "b")
+		a, b := newTable(n, "a"), newTable(n, "b")
 		n.join("a", "b", true)
 		seen := mirror(b)
 		a.Set("x", "1")
 		n.settle()
 		n.leave("a")
-		table(n, "a")
+		newTable(n, "a")
 		n.join("a", "b", true)
 		if len(seen) != 0 {
 			t.Error(seen)
@@ -126,7 +126,7 @@ func TestARestartWithinTheGraceReplacesAll(t *testing.T) {
 
 func TestALargeTableComesWholeAndAFloodIsBounded(t *testing.T) {
 	n := newNetwork()
-	a, b := table(n, "a"), table(n, "b")
+	a, b := newTable(n, "a"), newTable(n, "b")
 	for i := range 2000 {
 		a.Set(fmt.Sprint(i), strings.Repeat("x", 200))
 	}

@@ -24,8 +24,8 @@ var (
 )
 
 const (
-	sweepEvery = time.Second
-	writeLimit = 3 * time.Second
+	sweepEvery   = time.Second
+	writeTimeout = 3 * time.Second
 	// A link ends after 15 s of silence, so one that another node has kept for this long is alive.
 	elsewhereLimit = time.Minute
 	// A refused site calls again within seconds, so it has gone when it was silent for this long.
@@ -37,7 +37,7 @@ type Config struct {
 	Record interface {
 		View(func(*state.View) error) error
 	}
-	// Hear commits a hearing to the record.
+	// Hear records that an incarnation of another site is alive.
 	Hear func(context.Context, state.IncarnationHearing) error
 	// Elsewhere reports whether another node of this site has a link to a site. It is nil without other nodes.
 	Elsewhere func(fusion.Site) bool
@@ -51,7 +51,7 @@ type Guard struct {
 
 	mu          sync.Mutex
 	connections []*connection
-	callers     map[caller]*waiting
+	callers     map[caller]*waitingCaller
 	refusedBy   map[fusion.Site]time.Time // the sites that follow another incarnation of ours, and when they said so
 }
 
@@ -68,15 +68,15 @@ type caller struct {
 	incarnation uint64
 }
 
-// waiting is a caller that was refused while the followed incarnation may be alive.
-type waiting struct {
+// waitingCaller is a caller that was refused while the followed incarnation may be alive.
+type waitingCaller struct {
 	first, last time.Time
-	received    map[*connection]uint64 // the packets of the followed one's links when the caller first met them
+	received    map[*connection]uint64 // packet counts of the followed incarnation's links when first compared
 }
 
 // NewGuard returns a Guard. Run must run beside it.
 func NewGuard(cfg Config) *Guard {
-	return &Guard{cfg: cfg, callers: make(map[caller]*waiting), refusedBy: make(map[fusion.Site]time.Time)}
+	return &Guard{cfg: cfg, callers: make(map[caller]*waitingCaller), refusedBy: make(map[fusion.Site]time.Time)}
 }
 
 // Admit implements bearer.Admit.
@@ -108,7 +108,7 @@ func (g *Guard) judge(c bearer.Connection) error {
 	case verdict == state.Contest && !alive:
 		return errUndecided
 	}
-	g.hear(c, linked)
+	g.recordAlive(c, linked)
 	if verdict == state.Contest {
 		return errNotFollowed
 	}
@@ -124,13 +124,13 @@ func (g *Guard) othersHeard(c bearer.Connection) (linked, alive bool) {
 	defer g.mu.Unlock()
 	w := g.callers[caller{c.Site, c.Incarnation}]
 	if w == nil {
-		w = &waiting{first: now, received: make(map[*connection]uint64)}
+		w = &waitingCaller{first: now, received: make(map[*connection]uint64)}
 		g.callers[caller{c.Site, c.Incarnation}] = w
 	}
 	w.last = now
 	for _, x := range g.connections {
 		// Two servers can't have one address, so the earlier one there has gone.
-		if !x.rivals(c) || x.Address == c.Address {
+		if !x.isRivalOf(c) || x.Address == c.Address {
 			continue
 		}
 		if _, met := w.received[x]; !met {
@@ -141,8 +141,8 @@ func (g *Guard) othersHeard(c bearer.Connection) (linked, alive bool) {
 	return linked || elsewhere, alive || elsewhere && now.Sub(w.first) >= elsewhereLimit
 }
 
-// rivals reports whether this is a link of another incarnation of the same site.
-func (x *connection) rivals(c bearer.Connection) bool {
+// isRivalOf reports whether this is a link of another incarnation of the same site.
+func (x *connection) isRivalOf(c bearer.Connection) bool {
 	return x.Site == c.Site && x.Incarnation != c.Incarnation && !x.admitted.IsZero() && !x.ended()
 }
 
@@ -157,7 +157,7 @@ func (x *connection) ended() bool {
 
 func (g *Guard) closeOthers(c bearer.Connection) {
 	for _, x := range g.all() {
-		if x.rivals(c) {
+		if x.isRivalOf(c) {
 			x.Close(errNotFollowed.Error())
 		}
 	}
@@ -169,12 +169,12 @@ func (g *Guard) all() []*connection {
 	return slices.Clone(g.connections)
 }
 
-// hear tells the record of a living incarnation. After a failure the next call or sweep does so again.
-func (g *Guard) hear(c bearer.Connection, alsoFollowed bool) {
-	if !g.recordChooses() {
+// recordAlive tells the record of a living incarnation. After a failure the next call or sweep does so again.
+func (g *Guard) recordAlive(c bearer.Connection, alsoFollowed bool) {
+	if !g.recordTracksLineage() {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), writeLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
 	defer cancel()
 	h := state.IncarnationHearing{Site: c.Site, Incarnation: c.Incarnation, AlsoFollowed: alsoFollowed, Address: c.Address}
 	if err := g.cfg.Hear(ctx, h); err != nil {
@@ -182,7 +182,7 @@ func (g *Guard) hear(c bearer.Connection, alsoFollowed bool) {
 	}
 }
 
-func (g *Guard) recordChooses() bool {
+func (g *Guard) recordTracksLineage() bool {
 	version, _ := state.Look(g.cfg.Record, (*state.View).ClusterVersion)
 	return version >= state.LineageSince
 }
@@ -198,7 +198,7 @@ func (g *Guard) Run(ctx context.Context) {
 func (g *Guard) Sweep() {
 	g.forgetEnded()
 	g.forgetRefusals()
-	if !g.recordChooses() {
+	if !g.recordTracksLineage() {
 		return
 	}
 	for _, x := range g.all() {
@@ -212,19 +212,20 @@ func (g *Guard) Sweep() {
 			x.suspect, x.received = true, x.Received()
 		case x.Received() > x.received:
 			x.suspect = false
-			g.hear(x.Connection, standing == state.Replaced)
+			g.recordAlive(x.Connection, standing == state.Replaced)
 		}
 	}
 }
 
-// forgetEnded drops what has ended, and notes which sites have refused us.
+// forgetEnded drops ended connections and silent callers, and notes which sites have refused us.
 func (g *Guard) forgetEnded() {
 	now := g.cfg.Now()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.connections = slices.DeleteFunc(g.connections, func(x *connection) bool {
 		if !x.ended() {
-			if !x.admitted.IsZero() && now.Sub(x.admitted) > 2*writeLimit && x.admitted.After(g.refusedBy[x.Site]) {
+			// A newer link has lasted longer than the other end needs to refuse it, so the refusal is over.
+			if !x.admitted.IsZero() && now.Sub(x.admitted) > 2*writeTimeout && x.admitted.After(g.refusedBy[x.Site]) {
 				delete(g.refusedBy, x.Site)
 			}
 			return false

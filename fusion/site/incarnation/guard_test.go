@@ -15,13 +15,14 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/outpost"
 )
 
+// Two incarnations of site 2. The upper 32 bits count how often it was set up.
 const (
 	living   = 1<<32 | 1
 	restored = 2<<32 | 2
 )
 
-// town is a site with a Guard, whose neighbour is site 2.
-type town struct {
+// fixture is a site with a Guard, whose neighbour is site 2.
+type fixture struct {
 	*incarnation.Guard
 	t         *testing.T
 	site      *outpost.Site
@@ -29,14 +30,14 @@ type town struct {
 	elsewhere bool
 }
 
-func newTown(t *testing.T) *town {
+func newFixture(t *testing.T) *fixture {
 	log := slog.New(slog.DiscardHandler)
 	own, err1 := outpost.New(1, nil, log)
 	county, err2 := outpost.New(2, nil, log)
 	if err := errors.Join(err1, err2, outpost.Enrol(own, county)); err != nil {
 		t.Fatal(err)
 	}
-	x := &town{t: t, site: own, now: time.Now()}
+	x := &fixture{t: t, site: own, now: time.Now()}
 	x.Guard = incarnation.NewGuard(incarnation.Config{
 		Record: own.Record, Log: log, Now: func() time.Time { return x.now }, Elsewhere: func(fusion.Site) bool { return x.elsewhere },
 		Hear: func(_ context.Context, h state.IncarnationHearing) error { return own.Do(command.PeerHeard, h) },
@@ -44,22 +45,23 @@ func newTown(t *testing.T) *town {
 	return x
 }
 
-type line struct {
+type fakeLink struct {
 	packets uint64
 	reason  string
 	done    chan struct{}
 }
 
-func (l *line) close(reason string) {
+func (l *fakeLink) close(reason string) {
 	if l.reason == "" {
 		l.reason = reason
 		close(l.done)
 	}
 }
 
-func (x *town) called(incarnation uint64, address string, want error) *line {
+// connect lets an incarnation of site 2 connect, and checks that the Guard answers with want.
+func (x *fixture) connect(incarnation uint64, address string, want error) *fakeLink {
 	x.t.Helper()
-	l := &line{done: make(chan struct{})}
+	l := &fakeLink{done: make(chan struct{})}
 	err := x.Admit(bearer.Connection{Site: 2, Incarnation: incarnation, Address: address, Done: l.done, Close: l.close,
 		Received: func() uint64 { return l.packets }, Reason: func() string { return l.reason }})
 	if !errors.Is(err, want) {
@@ -71,7 +73,7 @@ func (x *town) called(incarnation uint64, address string, want error) *line {
 	return l
 }
 
-func (x *town) follows(incarnation uint64, rivals int) {
+func (x *fixture) wantFollowed(incarnation uint64, rivals int) {
 	x.t.Helper()
 	l, _ := state.Find(x.site.Record, (*state.View).Lineage, 2)
 	if l.Followed != incarnation || len(l.Rivals()) != rivals {
@@ -80,86 +82,86 @@ func (x *town) follows(incarnation uint64, rivals int) {
 }
 
 func TestTheLinkOfADeadServerOnlyDelaysItsSuccessor(t *testing.T) {
-	x := newTown(t)
-	dead := x.called(living, "a:1", nil)
-	x.called(restored, "b:1", incarnation.ErrUndecided)
-	x.called(restored, "b:1", incarnation.ErrUndecided)
+	x := newFixture(t)
+	dead := x.connect(living, "a:1", nil)
+	x.connect(restored, "b:1", incarnation.ErrUndecided)
+	x.connect(restored, "b:1", incarnation.ErrUndecided)
 	dead.close("timeout")
-	x.called(restored, "b:1", nil)
-	x.follows(restored, 0)
+	x.connect(restored, "b:1", nil)
+	x.wantFollowed(restored, 0)
 }
 
 func TestASuccessorAtTheSameAddressIsAdmittedAtOnce(t *testing.T) {
-	x := newTown(t)
-	dead := x.called(living, "a:1", nil)
-	x.called(restored, "a:1", nil)
-	if x.follows(restored, 0); dead.reason == "" {
-		t.Error("the dead link stays")
+	x := newFixture(t)
+	dead := x.connect(living, "a:1", nil)
+	x.connect(restored, "a:1", nil)
+	if x.wantFollowed(restored, 0); dead.reason == "" {
+		t.Error("the dead server's link wasn't closed")
 	}
 }
 
 func TestARivalStaysOutWhileTheLivingSiteIsCutOff(t *testing.T) {
-	x := newTown(t)
-	link := x.called(living, "a:1", nil)
-	x.called(restored, "b:1", incarnation.ErrUndecided)
+	x := newFixture(t)
+	link := x.connect(living, "a:1", nil)
+	x.connect(restored, "b:1", incarnation.ErrUndecided)
 	link.packets++
-	x.called(restored, "b:1", incarnation.ErrNotFollowed)
+	x.connect(restored, "b:1", incarnation.ErrNotFollowed)
 	link.close("timeout")
-	x.called(restored, "b:1", incarnation.ErrNotFollowed)
-	x.follows(living, 1)
+	x.connect(restored, "b:1", incarnation.ErrNotFollowed)
+	x.wantFollowed(living, 1)
 	if x.Sweep(); len(x.RefusedBy()) != 0 {
 		t.Error("our own refusal counts as the other end's")
 	}
 }
 
 func TestALinkAtAnotherNodeKeepsACopyOut(t *testing.T) {
-	x := newTown(t)
-	x.called(living, "a:1", nil).close("moved")
+	x := newFixture(t)
+	x.connect(living, "a:1", nil).close("moved")
 	x.elsewhere = true
-	x.called(restored, "b:1", incarnation.ErrUndecided)
+	x.connect(restored, "b:1", incarnation.ErrUndecided)
 	x.now = x.now.Add(incarnation.ElsewhereLimit)
-	x.called(restored, "b:1", incarnation.ErrNotFollowed)
-	x.follows(living, 1)
+	x.connect(restored, "b:1", incarnation.ErrNotFollowed)
+	x.wantFollowed(living, 1)
 }
 
 func TestALivingLinkUndoesAChangeThatLettersMade(t *testing.T) {
-	x := newTown(t)
-	link := x.called(living, "a:1", nil)
+	x := newFixture(t)
+	link := x.connect(living, "a:1", nil)
 	if err := x.site.Do(command.PeerHeard, state.IncarnationHearing{Site: 2, Incarnation: restored}); err != nil {
 		t.Fatal(err)
 	}
 	x.Sweep()
 	x.Sweep()
-	x.follows(restored, 0)
+	x.wantFollowed(restored, 0)
 	link.packets++
 	x.Sweep()
-	x.follows(living, 1)
+	x.wantFollowed(living, 1)
 }
 
 func TestARefusalIsRememberedUntilALinkLasts(t *testing.T) {
-	x := newTown(t)
-	x.called(living, "a:1", nil).close(bearer.OtherEnd + incarnation.ErrNotFollowed.Error())
+	x := newFixture(t)
+	x.connect(living, "a:1", nil).close(bearer.OtherEnd + incarnation.ErrNotFollowed.Error())
 	x.Sweep()
 	x.now = x.now.Add(time.Hour)
-	x.called(living, "a:1", nil)
+	x.connect(living, "a:1", nil)
 	if x.Sweep(); len(x.RefusedBy()) != 1 {
 		t.Error("the refusal is forgotten before the other end could repeat it")
 	}
 	x.now = x.now.Add(time.Minute)
 	if x.Sweep(); len(x.RefusedBy()) != 0 {
-		t.Error("the refusal stays")
+		t.Error("the refusal is still listed although a link has lasted")
 	}
 }
 
 func TestALinkThatCameRightAfterARefusalEndsTheAlarm(t *testing.T) {
-	x := newTown(t)
-	x.called(living, "a:1", nil).close(bearer.OtherEnd + incarnation.ErrNotFollowed.Error())
-	for _, step := range []func(){func() { x.called(living, "a:1", nil) }, x.Sweep} {
+	x := newFixture(t)
+	x.connect(living, "a:1", nil).close(bearer.OtherEnd + incarnation.ErrNotFollowed.Error())
+	for _, step := range []func(){func() { x.connect(living, "a:1", nil) }, x.Sweep} {
 		x.now = x.now.Add(100 * time.Millisecond)
 		step()
 	}
 	x.now = x.now.Add(time.Minute)
 	if x.Sweep(); len(x.RefusedBy()) != 0 {
-		t.Error("the refusal stays")
+		t.Error("the refusal is still listed although a link has lasted")
 	}
 }

@@ -12,8 +12,8 @@ import (
 // repeats an unacknowledged one after a minute.
 const lostAfter = 90 * time.Second
 
-// Losses tells ops that an older site gave to a restored copy of ours from ops that are only late. The zero value
-// is ready for use, and safe for concurrent use.
+// Losses decides whether missing ops are only late, or lost because a site with an older release gave them to
+// a restored copy of ours. The zero value is ready for use, and safe for concurrent use.
 type Losses struct {
 	mu   sync.Mutex
 	gaps map[fusion.Site]watchedGap
@@ -27,7 +27,7 @@ type watchedGap struct {
 
 // Observe notes a site's present gap. canCome says that nothing holds its ops back: a wide link is up, and the disk
 // has room.
-func (l *Losses) Observe(s fusion.Site, gap state.Gap, canCome bool, now time.Time) {
+func (l *Losses) Observe(s fusion.Site, gap state.Gap, canArrive bool, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if gap.Count == 0 {
@@ -38,7 +38,7 @@ func (l *Losses) Observe(s fusion.Site, gap state.Gap, canCome bool, now time.Ti
 	if w.First != gap.First {
 		w = watchedGap{since: now}
 	}
-	if w.Gap = gap; !canCome {
+	if w.Gap = gap; !canArrive {
 		w.since = now
 	}
 	w.lost = w.lost || now.Sub(w.since) >= lostAfter

@@ -11,11 +11,11 @@ import (
 func TestOpsCountAsLostOnlyIfTheyStayAwayWhileTheyCouldCome(t *testing.T) {
 	var losses incarnation.Losses
 	for _, step := range []struct {
-		what    string
-		second  int64
-		gap     state.Gap
-		canCome bool
-		want    uint64
+		what      string
+		second    int64
+		gap       state.Gap
+		canArrive bool
+		want      uint64
 	}{
 		{"a gap opens", 0, state.Gap{First: 5, Count: 3}, true, 0},
 		{"the link is down", 600, state.Gap{First: 5, Count: 3}, false, 0},
@@ -26,7 +26,7 @@ func TestOpsCountAsLostOnlyIfTheyStayAwayWhileTheyCouldCome(t *testing.T) {
 		{"the link is down again", 800, state.Gap{First: 6, Count: 2}, false, 2},
 		{"it is settled", 900, state.Gap{}, true, 0},
 	} {
-		losses.Observe(2, step.gap, step.canCome, time.Unix(step.second, 0))
+		losses.Observe(2, step.gap, step.canArrive, time.Unix(step.second, 0))
 		if got := losses.Lost()[2]; got != step.want {
 			t.Errorf("%s: %d are lost, want %d", step.what, got, step.want)
 		}

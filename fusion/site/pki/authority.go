@@ -112,7 +112,7 @@ func (a *Authority) Issue(names []string, now time.Time) (chain, key []byte, err
 		return nil, nil, err
 	}
 	t := &x509.Certificate{
-		SerialNumber: serial, Subject: pkix.Name{CommonName: first(names), Organization: []string{"Guantong"}},
+		SerialNumber: serial, Subject: pkix.Name{CommonName: commonName(names), Organization: []string{"Guantong"}},
 		NotBefore: now.Add(-backdate), NotAfter: now.Add(leafLife), KeyUsage: x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
@@ -148,7 +148,7 @@ func (a *Authority) Fits(c tls.Certificate, names []string, now time.Time) bool 
 	return !slices.ContainsFunc(names, func(n string) bool { return leaf.VerifyHostname(n) != nil })
 }
 
-func first(names []string) string {
+func commonName(names []string) string {
 	if len(names) == 0 {
 		return "guantong"
 	}
@@ -160,7 +160,7 @@ func newSerial(random io.Reader) (*big.Int, error) {
 	if _, err := io.ReadFull(random, b[:]); err != nil {
 		return nil, fmt.Errorf("make serial number: %w", err)
 	}
-	b[0] &= 0x7f
+	b[0] &= 0x7f // keeps the sign bit of the DER integer clear
 	return new(big.Int).SetBytes(b[:]), nil
 }
 

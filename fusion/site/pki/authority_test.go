@@ -63,9 +63,9 @@ func TestAnAuthorityIsReadBack(t *testing.T) {
 	}
 	other, _ := NewAuthority("site 2", rand.Reader, time.Now())
 	if _, err := LoadAuthority(other.Certificate(), key, rand.Reader); err == nil {
-		t.Error("a key of another authority was taken")
+		t.Error("a key of another authority was accepted")
 	}
 	if _, err := LoadAuthority([]byte("x"), key, rand.Reader); err == nil {
-		t.Error("garbage was taken")
+		t.Error("garbage was accepted as a certificate")
 	}
 }

@@ -29,7 +29,7 @@ const maxNames = 64
 
 // IssueBundleNode answers a request with a certificate that identifies one of the site's nodes to other
 // bundle software. It names only the site's node ID (ipn:N.0), as RFC 9174 §4.4.1 requires and also as a URI,
-// as its drafts did. Any other name would count against its holder if it didn't match (§4.4.3).
+// as its drafts did. A peer would reject the certificate for any other name that didn't match (§4.4.3).
 func (a *Authority) IssueBundleNode(request []byte, name NodeName, now time.Time) ([]byte, error) {
 	names, err := bundleNames(name)
 	if err != nil {
@@ -44,8 +44,11 @@ func (a *Authority) IssueBundleNode(request []byte, name NodeName, now time.Time
 // NodeID returns the node ID of a site in the Bundle Protocol.
 func NodeID(s fusion.Site) string { return fmt.Sprintf("ipn:%d.0", s) }
 
-// uriName is the tag of uniformResourceIdentifier in a GeneralName.
-const uriName = 6
+// Tags of the choices of a GeneralName.
+const (
+	tagOtherName = 0
+	tagURI       = 6
+)
 
 // otherName is one of the choices of a GeneralName.
 type otherName struct {
@@ -55,7 +58,7 @@ type otherName struct {
 
 // bundleNames returns the extension with the node ID in both forms.
 func bundleNames(name NodeName) (pkix.Extension, error) {
-	uri := asn1.RawValue{Class: asn1.ClassContextSpecific, Tag: uriName, Bytes: []byte(NodeID(name.Site))}
+	uri := asn1.RawValue{Class: asn1.ClassContextSpecific, Tag: tagURI, Bytes: []byte(NodeID(name.Site))}
 	id, err := asn1.MarshalWithParams(NodeID(name.Site), "ia5")
 	if err != nil {
 		return pkix.Extension{}, err
@@ -81,10 +84,10 @@ func NodeIDsOf(c *x509.Certificate) ([]string, error) {
 			return nil, ErrBadNames
 		}
 		for _, n := range names {
-			if text := string(n.Bytes); n.Class == asn1.ClassContextSpecific && n.Tag == uriName && (strings.HasPrefix(text, "ipn:") || strings.HasPrefix(text, "dtn:")) {
+			if text := string(n.Bytes); n.Class == asn1.ClassContextSpecific && n.Tag == tagURI && (strings.HasPrefix(text, "ipn:") || strings.HasPrefix(text, "dtn:")) {
 				ids = append(ids, text)
 			}
-			if n.Class != asn1.ClassContextSpecific || n.Tag != 0 {
+			if n.Class != asn1.ClassContextSpecific || n.Tag != tagOtherName {
 				continue
 			}
 			var x otherName

@@ -31,7 +31,7 @@ func TestANodesCertificateSaysWhoItIs(t *testing.T) {
 	other := name
 	other.Node = "node-2"
 	if !a.FitsNode(c, name, now) || a.FitsNode(c, other, now) {
-		t.Error("the certificate is not the node's, or another's too")
+		t.Error("the certificate should fit its own node and no other")
 	}
 	renewed, err := RequestFor(key, rand.Reader)
 	if err != nil {
@@ -52,11 +52,11 @@ func TestANodesCertificateSaysWhoItIs(t *testing.T) {
 	}
 	for _, id := range []string{"", "a b", "../x", "节点", "a/b"} {
 		if _, err := a.IssueNode(request, NodeName{Site: 1, Node: id}, now); err == nil {
-			t.Errorf("node ID %q was taken", id)
+			t.Errorf("node ID %q was accepted", id)
 		}
 	}
 	if _, err := a.IssueNode([]byte("x"), name, now); err == nil {
-		t.Error("garbage was taken for a request")
+		t.Error("garbage was accepted as a request")
 	}
 }
 

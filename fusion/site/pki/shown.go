@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// lookAgain is how often a certificate in use is checked. For example, a server that starts before its
+// checkInterval is how often a certificate in use is checked. For example, a server that starts before its
 // network has a certificate without its later addresses.
-const lookAgain = time.Minute
+const checkInterval = time.Minute
 
 // Shown returns the certificate to show now, since a process may run longer than a certificate is valid. A
 // nil Shown shows none.
@@ -28,9 +28,9 @@ func (s Shown) Server(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 
 // Client implements tls.Config.GetClientCertificate. As with tls.Config.Certificates, a server that accepts
 // only other authorities gets no certificate.
-func (s Shown) Client(asked *tls.CertificateRequestInfo) (*tls.Certificate, error) {
+func (s Shown) Client(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
 	if s != nil {
-		if c := s(); asked.SupportsCertificate(c) == nil {
+		if c := s(); request.SupportsCertificate(c) == nil {
 			return c, nil
 		}
 	}
@@ -41,43 +41,43 @@ func (s Shown) Client(asked *tls.CertificateRequestInfo) (*tls.Certificate, erro
 // the first handshake of each minute, and after the clock was set back. If it fails, the last certificate is
 // still shown, and failed is called.
 func Renewed(get func() (tls.Certificate, error), now func() time.Time, failed func(error)) (Shown, error) {
-	r := &renewed{get: get, now: now, failed: failed}
+	r := &renewer{get: get, now: now, failed: failed}
 	c, err := get()
 	if err != nil {
 		return nil, err
 	}
 	r.cert.Store(&c)
-	r.looked = wall(now)
-	return r.shown, nil
+	r.lastCheck = wall(now)
+	return r.current, nil
 }
 
-type renewed struct {
+type renewer struct {
 	get    func() (tls.Certificate, error)
 	now    func() time.Time
 	failed func(error)
 	cert   atomic.Pointer[tls.Certificate]
 
-	looking sync.Mutex
-	looked  time.Time
+	checkMu   sync.Mutex
+	lastCheck time.Time
 }
 
 // wall returns the time without its monotonic part, which doesn't show that the clock was set.
 func wall(now func() time.Time) time.Time { return now().Round(0) }
 
-func (r *renewed) shown() *tls.Certificate {
-	if r.looking.TryLock() { // so that a slow disk delays only one handshake
-		defer r.looking.Unlock()
-		r.look()
+func (r *renewer) current() *tls.Certificate {
+	if r.checkMu.TryLock() { // so that a slow disk delays only one handshake
+		defer r.checkMu.Unlock()
+		r.checkIfDue()
 	}
 	return r.cert.Load()
 }
 
-func (r *renewed) look() {
+func (r *renewer) checkIfDue() {
 	now := wall(r.now)
-	if since := now.Sub(r.looked); since >= 0 && since < lookAgain {
+	if since := now.Sub(r.lastCheck); since >= 0 && since < checkInterval {
 		return
 	}
-	r.looked = now
+	r.lastCheck = now
 	c, err := r.get()
 	if err != nil {
 		r.failed(err)

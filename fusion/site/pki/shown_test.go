@@ -37,8 +37,8 @@ func TestACertificateIsRenewedWhileItIsInUse(t *testing.T) {
 		made   int
 	}{
 		{"a month before it has to be", leafLife - 2*renewBefore, false, 1},
-		{"when it is about to end, and that fails", renewBefore + lookAgain, true, 1},
-		{"at the next look", lookAgain, false, 2},
+		{"when it is about to end, and that fails", renewBefore + checkInterval, true, 1},
+		{"at the next look", checkInterval, false, 2},
 		{"soon after", time.Hour, false, 2},
 		{"after the clock was set back by years", -3 * 365 * 24 * time.Hour, false, 3},
 	} {
@@ -49,6 +49,6 @@ func TestACertificateIsRenewedWhileItIsInUse(t *testing.T) {
 		}
 	}
 	if failures != 1 {
-		t.Errorf("%d failures were told", failures)
+		t.Errorf("%d failures were reported, want 1", failures)
 	}
 }

@@ -83,9 +83,10 @@ const (
 	cardPrefix = "guantong-site-1."
 	cardDomain = "guantong card of a site/1"
 	maxCard    = 8 << 10
+	boxKeySize = 32 // octets of an X25519 public key
 )
 
-// Write signs the card and returns it as one word.
+// Write signs the card and returns it as a text without spaces.
 func (c Card) Write(key ed25519.PrivateKey) (string, error) {
 	body, err := json.Marshal(c)
 	if err != nil {
@@ -104,15 +105,16 @@ func ReadCard(text string) (c Card, err error) {
 	}
 	text = input.Compact(text) // mail and chat programs insert line breaks
 	rest, ok := strings.CutPrefix(text, cardPrefix)
-	first, second, two := strings.Cut(rest, ".")
-	if !ok || !two || len(text) > maxCard {
+	bodyText, signatureText, hasDot := strings.Cut(rest, ".")
+	if !ok || !hasDot || len(text) > maxCard {
 		return c, ErrBadCard
 	}
-	body, err1 := base64.RawURLEncoding.DecodeString(first)
-	signature, err2 := base64.RawURLEncoding.DecodeString(second)
+	body, err1 := base64.RawURLEncoding.DecodeString(bodyText)
+	signature, err2 := base64.RawURLEncoding.DecodeString(signatureText)
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
-	if err := errors.Join(err1, err2); err != nil || d.Decode(&c) != nil || len(c.Key) != ed25519.PublicKeySize || len(c.Box) != 32 {
+	if err := errors.Join(err1, err2); err != nil || d.Decode(&c) != nil ||
+		len(c.Key) != ed25519.PublicKeySize || len(c.Box) != boxKeySize {
 		return Card{}, ErrBadCard
 	}
 	ca, err := x509.ParseCertificate(c.CA)

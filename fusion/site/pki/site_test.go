@@ -50,10 +50,12 @@ func TestACardIsReadWholeOrNotAtAll(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// A byte order mark and white space, as mail and chat programs insert them, are ignored.
 	got, err := ReadCard("\ufeff" + text[:76] + "\r\n" + text[76:200] + "\u00a0\n " + text[200:] + "\n")
 	if err != nil || got.Name != card.Name || !bytes.Equal(got.CA, card.CA) || got.Fingerprint() != card.Fingerprint() {
 		t.Fatal(got, err)
 	}
+	// No change of one character yields a card with another site or key.
 	for i := range text {
 		bad := []byte(text)
 		if bad[i]++; bad[i] == 0x7f {
@@ -103,6 +105,6 @@ func TestANodeOfAnotherSiteIsKnownByTheAuthorityItWasEnrolledWith(t *testing.T) 
 		}
 	}
 	if _, err := VerifySite(tls.ConnectionState{}, known, now); err == nil {
-		t.Error("no certificate")
+		t.Error("a connection without a certificate was accepted")
 	}
 }

@@ -26,11 +26,11 @@ func credential(t *testing.T) (pki.Credential, pki.Card) {
 		t.Fatal(err)
 	}
 	card := pki.Card{Site: 1, Name: "县", CA: home.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes(), Addresses: []string{"10.0.0.1:7400"}}
-	c, its, err := pki.NewCredential(10801, "山口", 1, card, key, time.Now())
+	c, terminalCard, err := pki.NewCredential(10801, "山口", 1, card, key, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return c, its
+	return c, terminalCard
 }
 
 func TestATerminalIsKnownByItsCredential(t *testing.T) {
