@@ -14,28 +14,29 @@ import (
 // even while that site is cut off.
 func TestNobodyTakesTheSourceOfAnotherSite(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		here, liar, home := newPlace(t, remote.Neighbour{Site: 4}), newPlace(t, remote.Neighbour{Site: 2}), newPlace(t, remote.Neighbour{Site: 3})
-		home.camera(dam, video.Info{Groups: []fusion.Number{shared}}, 100_000)
-		fake := liar.camera(dam, video.Info{Groups: []fusion.Number{shared}}, 100_000)
-		there, back := join(home, here, wire, time.Millisecond, 0)
+		here, liar, home := newNode(t, remote.Neighbour{Site: 4}), newNode(t, remote.Neighbour{Site: 2}), newNode(t, remote.Neighbour{Site: 3})
+		home.addCamera(damCamera, video.Info{Groups: []fusion.Number{sharedGroup}}, 100_000)
+		fake := liar.addCamera(damCamera, video.Info{Groups: []fusion.Number{sharedGroup}}, 100_000)
+		forward, back := connect(home, here, lan, time.Millisecond, 0)
 		time.Sleep(3 * time.Second)
-		join(liar, here, wire, time.Millisecond, 0)
-		e, _ := here.watch(dam)
+		connect(liar, here, lan, time.Millisecond, 0)
+		viewer, _ := here.watch(damCamera)
 		time.Sleep(3 * time.Second)
-		there.part(home, here, back)
+		forward.disconnect(home, here, back)
 		time.Sleep(10 * time.Second)
-		if now := e.now(); now.Step != video.Nothing || here.sw.Source(dam).Info().Site != 3 {
-			t.Errorf("%+v of %+v", now, here.sw.Source(dam).Info())
+		if shown := viewer.lastShown(); shown.Step != video.Nothing || here.sw.Source(damCamera).Info().Site != 3 {
+			t.Errorf("the viewer is shown %+v of %+v, want no pictures, and site 3 as the owner",
+				shown, here.sw.Source(damCamera).Info())
 		}
-		fake.set(func() {
-			if fake.keys > 0 {
-				t.Error("the other site films for it")
+		fake.withLock(func() {
+			if fake.keyRequests > 0 {
+				t.Error("the lying site's camera was asked for pictures")
 			}
 		})
-		join(home, here, wire, time.Millisecond, 0)
+		connect(home, here, lan, time.Millisecond, 0)
 		time.Sleep(5 * time.Second)
-		if now := e.now(); now.Step != video.Moving {
-			t.Errorf("its site is back: %+v", now)
+		if shown := viewer.lastShown(); shown.Step != video.Moving {
+			t.Errorf("after the owning site is back: %+v, want moving pictures", shown)
 		}
 	})
 }
@@ -43,15 +44,15 @@ func TestNobodyTakesTheSourceOfAnotherSite(t *testing.T) {
 // TestOnlyTheHomeOfAGroupPassesOn checks who may offer a third site's sources for a group.
 func TestOnlyTheHomeOfAGroupPassesOn(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		here, home, liar := newPlace(t, remote.Neighbour{Site: 4}), newPlace(t, remote.Neighbour{Site: 1}), newPlace(t, remote.Neighbour{Site: 1})
-		liar.me = remote.Neighbour{Site: 2} // it pretends to be the home site
-		home.camera(dam, video.Info{Site: 3, Groups: []fusion.Number{shared}}, 100_000)
-		liar.camera(fusion.ID{2}, video.Info{Site: 3, Groups: []fusion.Number{shared}}, 100_000)
-		join(liar, here, wire, time.Millisecond, 0)
-		join(home, here, wire, time.Millisecond, 0)
+		here, home, liar := newNode(t, remote.Neighbour{Site: 4}), newNode(t, remote.Neighbour{Site: 1}), newNode(t, remote.Neighbour{Site: 1})
+		liar.identity = remote.Neighbour{Site: 2} // it pretends to be the home site
+		home.addCamera(damCamera, video.Info{Site: 3, Groups: []fusion.Number{sharedGroup}}, 100_000)
+		liar.addCamera(fusion.ID{2}, video.Info{Site: 3, Groups: []fusion.Number{sharedGroup}}, 100_000)
+		connect(liar, here, lan, time.Millisecond, 0)
+		connect(home, here, lan, time.Millisecond, 0)
 		time.Sleep(3 * time.Second)
-		if list := here.sw.List(); len(list) != 1 || list[0].ID != dam || list[0].Site != 3 {
-			t.Errorf("%+v", list)
+		if list := here.sw.List(); len(list) != 1 || list[0].ID != damCamera || list[0].Site != 3 {
+			t.Errorf("sources are %+v, want only the one that the home site passed on", list)
 		}
 	})
 }

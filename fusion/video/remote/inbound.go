@@ -16,6 +16,9 @@ const (
 	maxRetries   = 3                      // how often a lost datagram is requested
 	lossSpan     = 200                    // number of datagrams over which loss is measured
 	repairDelay  = 100 * time.Millisecond // after the end of a block, time for its repair datagrams to arrive
+
+	// Datagram numbers have 16 bits on the wire and 32 here. They start at numberBase, far from wrapping around.
+	numberBase = 1 << 20
 )
 
 // inbound is one incoming stream. It puts datagrams in order, restores lost ones or requests them again, and
@@ -28,22 +31,22 @@ type inbound struct {
 	closed atomic.Bool
 
 	mu          sync.Mutex
-	began       bool
+	started     bool
 	next        uint32 // number of the next datagram to pass on
 	highest     uint32 // number after the highest one received
 	stored      [ringSize]storedDatagram
 	blocks      [8]block // the last blocks with repair datagrams
 	nextBlock   int
-	gapSince    time.Time // since when next has been missing
-	tries       int
+	gapSince    time.Time // since when datagram next has been missing
+	tries       int       // how often it has been requested
 	requestedAt time.Time
 	partial     []byte // the beginning of a packet that continues in the next datagram
 	hasPartial  bool
 	packet      video.Packet
 
 	received, expected uint32 // received and sent datagrams, to measure loss
-	loss               uint16
-	shifts             [video.MaxLayers]shift
+	loss               uint16 // as last reported, per thousand datagrams
+	offsets            [video.MaxLayers]rtpOffset
 }
 
 // storedDatagram is a received datagram.
@@ -54,22 +57,22 @@ type storedDatagram struct {
 
 // block describes a block, as its repair datagrams give it.
 type block struct {
-	first    uint32
-	pictures int
-	repairs  int
-	complete bool
+	first    uint32 // number of its first datagram
+	pictures int    // count of picture datagrams; 0 if this entry is unused
+	repairs  int    // count of the repair datagrams that follow them
+	complete bool   // nothing is missing, or restoring it was already tried
 }
 
 func (i *inbound) lookup(n uint32) []byte {
-	if k := &i.stored[n%ringSize]; k.number == n && len(k.data) > 0 {
-		return k.data
+	if slot := &i.stored[n%ringSize]; slot.number == n && len(slot.data) > 0 {
+		return slot.data
 	}
 	return nil
 }
 
 func (i *inbound) store(n uint32, b []byte) {
-	k := &i.stored[n%ringSize]
-	k.number, k.data = n, append(k.data[:0], b...)
+	slot := &i.stored[n%ringSize]
+	slot.number, slot.data = n, append(slot.data[:0], b...)
 }
 
 // receive handles a datagram.
@@ -80,17 +83,18 @@ func (i *inbound) receive(h header, b []byte) {
 		return
 	}
 	now := i.peer.exchange.cfg.Now()
-	if !i.began {
-		i.began = true
-		i.next = 1<<20 + uint32(h.number) - uint32(h.index)
+	if !i.started {
+		i.started = true
+		i.next = numberBase + uint32(h.number) - uint32(h.index)
 		i.highest = i.next
 	}
-	n := i.next + uint32(int32(int16(h.number-uint16(i.next))))
-	first := n - uint32(h.index)
+	n := i.next + uint32(int32(int16(h.number-uint16(i.next)))) // extended to the 32-bit number nearest to next
+	first := n - uint32(h.index)                                // where its block starts
 	if int32(n-i.next) < -reorderWindow && !h.fresh || int32(n-i.next) < 0 && i.lookup(n) != nil {
-		return
+		return // too old, or a duplicate of a datagram that was passed on
 	}
 	i.received++
+	// Skip ahead if the sender has dropped everything before this block, or if the gap exceeds the window.
 	if h.fresh && int32(first-i.next) > 0 || int32(n-i.next) >= reorderWindow {
 		i.jump(max(first, n-reorderWindow/2, i.next))
 	}
@@ -164,19 +168,19 @@ func (i *inbound) repair() {
 	for k := range i.blocks {
 		b := &i.blocks[k]
 		if b.pictures == 0 || b.complete || int32(b.first+uint32(b.pictures)-i.next) <= 0 {
-			continue
+			continue // unused, done, or already passed on
 		}
-		there, missing := 0, 0
+		available, missing := 0, 0
 		for n := range b.pictures + b.repairs {
 			if i.lookup(b.first+uint32(n)) != nil {
-				there++
+				available++
 			} else if n < b.pictures {
 				missing++
 			}
 		}
 		if missing == 0 {
 			b.complete = true
-		} else if there >= b.pictures {
+		} else if available >= b.pictures {
 			b.complete = true
 			i.rebuild(b)
 		}
@@ -184,7 +188,7 @@ func (i *inbound) repair() {
 }
 
 func (i *inbound) rebuild(b *block) {
-	code, err := i.peer.exchange.encoders.get(b.pictures, b.repairs)
+	encoder, err := i.peer.exchange.encoders.get(b.pictures, b.repairs)
 	if err != nil {
 		return
 	}
@@ -210,17 +214,17 @@ func (i *inbound) rebuild(b *block) {
 			return
 		}
 	}
-	if code.ReconstructData(shards) != nil {
+	if encoder.ReconstructData(shards) != nil {
 		return
 	}
 	for n := range b.pictures {
-		at := b.first + uint32(n)
-		if i.lookup(at) != nil {
+		number := b.first + uint32(n)
+		if i.lookup(number) != nil {
 			continue
 		}
-		h.number, h.index = uint16(at), uint8(n)
+		h.number, h.index = uint16(number), uint8(n)
 		if d, ok := datagramOfShard(shards[n], h); ok {
-			i.store(at, d)
+			i.store(number, d)
 			i.peer.withLock(func(p *peer) { p.repaired++ })
 		}
 	}
@@ -228,9 +232,9 @@ func (i *inbound) rebuild(b *block) {
 
 // deliverPictures passes the packets of a datagram to the source.
 func (i *inbound) deliverPictures(b []byte) {
-	seq, at := binary.BigEndian.Uint16(b[headerSize:]), binary.BigEndian.Uint32(b[headerSize+2:])
+	seq, timestamp := binary.BigEndian.Uint16(b[headerSize:]), binary.BigEndian.Uint32(b[headerSize+2:])
 	layer, continued, _ := parsePictureKind(b[0])
-	codec := video.Codec(b[5] &^ freshBit >> codecShift)
+	codec := video.Codec(b[flagsOffset] &^ freshBit >> codecShift)
 	for rest := b[pictureHeaderSize:]; len(rest) > 0; continued = false {
 		p, more, err := readPiece(rest)
 		if err != nil {
@@ -256,7 +260,7 @@ func (i *inbound) deliverPictures(b []byte) {
 		}
 		if i.hasPartial = p.continues && data != nil; !p.continues {
 			if data != nil {
-				i.packet = video.Packet{Layer: layer, Codec: codec, Marker: p.marker, Seq: seq, Time: at, Payload: data}
+				i.packet = video.Packet{Layer: layer, Codec: codec, Marker: p.marker, Seq: seq, Time: timestamp, Payload: data}
 				i.source.push(i, &i.packet)
 			}
 			seq++
@@ -270,22 +274,23 @@ func (i *inbound) tick(now time.Time) time.Time {
 	defer i.mu.Unlock()
 	i.reportLoss()
 	i.peer.mu.Lock()
-	delay, long := i.peer.delay, i.peer.longDelay
+	delay, isLong := i.peer.delay, i.peer.longDelay
 	i.peer.mu.Unlock()
-	at := now.Add(idleEvery)
+	nextTick := now.Add(idleEvery)
 	if i.closed.Load() || i.gapSince.IsZero() {
-		return at
+		return nextTick
 	}
 	wait := reorderDelay + delay/4
-	if long {
+	if isLong {
 		wait = blockTime + repairDelay
-		if i.blockOver() {
+		if i.blockEnded() {
 			wait = 0
 		}
 	}
 	switch {
 	case i.tries == 0 && now.Sub(i.gapSince) < wait:
 		return i.gapSince.Add(wait)
+	// The last request gets a round trip, plus a margin, to be answered.
 	case i.tries > 0 && now.Sub(i.requestedAt) < 2*delay+delay/4+3*reorderDelay:
 		return i.requestedAt.Add(2*delay + delay/4 + 3*reorderDelay)
 	case i.tries >= maxRetries:
@@ -298,9 +303,9 @@ func (i *inbound) tick(now time.Time) time.Time {
 	return now.Add(reorderDelay)
 }
 
-// blockOver reports whether the missing datagram's block is over and its repair datagrams have arrived or are
-// lost.
-func (i *inbound) blockOver() bool {
+// blockEnded reports whether a datagram of a later block than the missing one's has arrived. Then no more
+// repair datagrams are expected for the gap.
+func (i *inbound) blockEnded() bool {
 	for n := i.next + 1; n != i.highest; n++ {
 		if b := i.lookup(n); b != nil {
 			if int32(n-uint32(indexInBlock(b))-i.next) > 0 {
@@ -328,25 +333,25 @@ func (i *inbound) requestMissing() {
 	i.peer.exchange.wake()
 }
 
-// restorable reports whether a block can be restored with what was requested already.
-func (i *inbound) restorable(n uint32, asked []uint16) bool {
+// restorable reports whether datagram n can be restored from its block once the requested ones arrive.
+func (i *inbound) restorable(n uint32, requested []uint16) bool {
 	for k := range i.blocks {
 		b := &i.blocks[k]
 		if b.pictures == 0 || int32(n-b.first) < 0 || int32(n-b.first) >= int32(b.pictures) {
 			continue
 		}
-		there := 0
+		available := 0
 		for m := range b.pictures + b.repairs {
 			if i.lookup(b.first+uint32(m)) != nil {
-				there++
+				available++
 			}
 		}
-		for _, a := range asked {
+		for _, a := range requested {
 			if a-uint16(b.first) < uint16(b.pictures) {
-				there++
+				available++
 			}
 		}
-		return there >= b.pictures
+		return available >= b.pictures
 	}
 	return false
 }
@@ -363,15 +368,17 @@ func (i *inbound) giveUp(now time.Time) {
 	i.drain(now)
 }
 
-// reportLoss tells the other side the loss, in steps, so that it sends enough repair datagrams.
+// reportLoss tells the sender the loss rate, so that it sends enough repair datagrams. The rate is rounded up
+// to a step, each twice the one before.
 func (i *inbound) reportLoss() {
 	if i.expected < lossSpan {
 		return
 	}
 	lost := uint16(1000 * (i.expected - min(i.received, i.expected)) / i.expected)
 	i.received, i.expected = 0, 0
-	step := uint16(5)
-	for step < lost && step < 320 {
+	const highestStep = 320 // per thousand
+	step := uint16(minLoss)
+	for step < lost && step < highestStep {
 		step *= 2
 	}
 	if step != i.loss {
@@ -380,8 +387,9 @@ func (i *inbound) reportLoss() {
 	}
 }
 
-// shift makes the numbers of a layer's packets continue those of the stream before.
-type shift struct {
+// rtpOffset is added to a layer's sequence numbers and timestamps, so that they continue those of the
+// previous stream.
+type rtpOffset struct {
 	set  bool
 	seq  uint16
 	time uint32

@@ -17,19 +17,18 @@ const (
 	listCheckEvery    = 100 * time.Millisecond // how often to check whether an update is needed
 	sharingCheckEvery = time.Second            // how often to check which groups are shared with whom
 	listEvery         = 10 * time.Second       // longest time between two updates
-	listPauseFactor   = 10
+	listPauseFactor   = 10                     // the pause after an update is at least this many times its duration
 )
 
-// listing says when the lists were last made, and for which groups. It is only for the goroutine that makes
-// them.
+// listing says when the lists were last made, and for which groups. Only runListUpdates' goroutine uses it.
 type listing struct {
 	madeAt, checkedAt time.Time
 	took              time.Duration
 	shared            map[fusion.Site][]fusion.Number
 }
 
-// keepLists updates the lists until ctx ends. It is separate from Run, since pictures must not wait for it.
-func (x *Exchange) keepLists(ctx context.Context) {
+// runListUpdates updates the lists until ctx ends. It has its own goroutine, so pictures don't wait for it.
+func (x *Exchange) runListUpdates(ctx context.Context) {
 	for range jobs.Every(ctx, listCheckEvery) {
 		x.updateLists()
 	}
@@ -37,46 +36,48 @@ func (x *Exchange) keepLists(ctx context.Context) {
 
 // updateLists updates the lists if needed.
 func (x *Exchange) updateLists() {
-	o, now := &x.listing, x.cfg.Now()
-	if now.Sub(o.checkedAt) >= sharingCheckEvery || now.Before(o.checkedAt) {
-		o.checkedAt = now
+	last, now := &x.listing, x.cfg.Now()
+	if now.Sub(last.checkedAt) >= sharingCheckEvery || now.Before(last.checkedAt) {
+		last.checkedAt = now
 		shared := make(map[fusion.Site][]fusion.Number)
 		for _, p := range x.allPeers() {
 			if p.neighbour.Site != 0 {
 				shared[p.neighbour.Site] = x.cfg.Shared(p.neighbour.Site)
 			}
 		}
-		if !maps.EqualFunc(shared, o.shared, slices.Equal) {
-			o.shared = shared
+		if !maps.EqualFunc(shared, last.shared, slices.Equal) {
+			last.shared = shared
 			x.Changed()
 		}
 	}
-	age := now.Sub(o.madeAt)
-	if age >= 0 && age < listEvery && (!x.stale.Load() || age < listPauseFactor*o.took) {
+	age := now.Sub(last.madeAt)
+	// Recent lists are rebuilt only if they are stale and the pause is over. A negative age means that the
+	// clock was set back.
+	if age >= 0 && age < listEvery && (!x.stale.Load() || age < listPauseFactor*last.took) {
 		return
 	}
 	x.stale.Store(false)
 	x.makeLists(now)
-	o.madeAt, o.took = now, x.cfg.Now().Sub(now)
+	last.madeAt, last.took = now, x.cfg.Now().Sub(now)
 }
 
 // makeLists tells each neighbour which sources it may watch. Unchanged entries aren't sent again.
 func (x *Exchange) makeLists(now time.Time) {
 	x.mu.Lock()
 	from := make(map[fusion.ID]Neighbour, len(x.sources))
-	var doubtful []*remoteSource
-	for id, b := range x.sources {
-		if b.lastSender != nil {
-			from[id] = b.lastSender.neighbour
+	var unreachable []*remoteSource
+	for id, src := range x.sources {
+		if src.lastSender != nil {
+			from[id] = src.lastSender.neighbour
 		}
-		if b.sender == nil && now.Sub(b.lostAt) >= offlineAfter {
-			doubtful = append(doubtful, b)
+		if src.sender == nil && now.Sub(src.lostAt) >= offlineAfter {
+			unreachable = append(unreachable, src)
 		}
 	}
 	peers := slices.Collect(maps.Values(x.peers))
 	x.mu.Unlock()
-	for _, b := range doubtful {
-		x.updateSource(b)
+	for _, src := range unreachable {
+		x.updateSource(src)
 	}
 	if len(peers) == 0 {
 		return
@@ -88,35 +89,35 @@ func (x *Exchange) makeLists(now time.Time) {
 			shared = x.cfg.Shared(p.neighbour.Site)
 		}
 		entries := make(map[fusion.ID][]byte)
-		for _, i := range infos {
-			if who, borrowed := from[i.ID], x.isRemote(i.ID); x.mayOffer(p.neighbour, &i, shared, who, borrowed) {
-				entries[i.ID] = encodeSource(i, p.ourSources.maxBody)
+		for _, info := range infos {
+			if sender, isRemote := from[info.ID], x.isRemote(info.ID); x.mayOffer(p.neighbour, &info, shared, sender, isRemote) {
+				entries[info.ID] = encodeSource(info, p.ourSources.maxBody)
 			}
 		}
 		p.setOffers(entries)
-		p.withdraw()
+		p.endRevokedStreams()
 	}
 }
 
 // isRemote reports whether a source in the switch comes from a neighbour.
 func (x *Exchange) isRemote(id fusion.ID) bool {
-	_, is := x.cfg.Switch.Origin(id).(*remoteSource)
-	return is
+	_, ok := x.cfg.Switch.Origin(id).(*remoteSource)
+	return ok
 }
 
-// mayOffer reports whether a neighbour may know a source. Nodes of our site learn all sources except those of
-// other nodes. Another site learns those in groups that it shares. A third site's source is passed on only by
-// the home site of its group, as with speech, so that nothing goes in circles.
-func (x *Exchange) mayOffer(to Neighbour, i *video.Info, shared []fusion.Number, from Neighbour, borrowed bool) bool {
-	// Other powers, such as a device's recordings, are used only at its own node.
-	if i.Powers &= video.Steers | video.Records | video.Sounds | video.Plays; to.Site == 0 {
-		return !borrowed || from.Site != 0
+// mayOffer reports whether a neighbour may know a source, and strips from info what it may not know or use.
+// Nodes of our site learn all sources except those of other nodes. Another site learns those in groups that
+// it shares. As with speech, only a group's home site passes on a third site's source, which prevents loops.
+func (x *Exchange) mayOffer(to Neighbour, info *video.Info, shared []fusion.Number, from Neighbour, isRemote bool) bool {
+	// Any other capability can be used only at the source's own node.
+	if info.Powers &= video.Steers | video.Records | video.Sounds | video.Plays; to.Site == 0 {
+		return !isRemote || from.Site != 0
 	}
-	i.Powers &= video.Sounds
-	i.SteeredBy = ""
-	i.Groups = intersect(slices.Concat(i.Groups, x.cfg.Shown(i.ID)), shared)
-	if i.Site != 0 {
-		i.Groups = slices.DeleteFunc(i.Groups, func(g fusion.Number) bool { return g.Site() != x.cfg.Self })
+	info.Powers &= video.Sounds
+	info.SteeredBy = ""
+	info.Groups = intersect(slices.Concat(info.Groups, x.cfg.Shown(info.ID)), shared)
+	if info.Site != 0 {
+		info.Groups = slices.DeleteFunc(info.Groups, func(g fusion.Number) bool { return g.Site() != x.cfg.Self })
 	}
-	return len(i.Groups) > 0 && i.Site != to.Site && from.Site != to.Site
+	return len(info.Groups) > 0 && info.Site != to.Site && from.Site != to.Site
 }

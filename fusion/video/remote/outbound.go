@@ -11,18 +11,18 @@ import (
 const (
 	ringSize     = 1024                   // datagrams of a stream that are kept, to be sent or repeated
 	blockTime    = 200 * time.Millisecond // longest time to fill a block
-	staleTime    = 20 * time.Millisecond  // how long a datagram waits for more data of its picture
-	maxBacklog   = 400 * time.Millisecond // if a longer backlog than this waits, a key frame replaces it
+	maxOpenTime  = 20 * time.Millisecond  // how long a datagram waits for more data of its picture
+	maxBacklog   = 400 * time.Millisecond // a key frame replaces a backlog that is longer than this
 	minPieceRoom = 48                     // octets that must be free in a datagram to add another piece
 )
 
 // outbound is one outgoing stream. To our switch it is a viewer. peer.mu guards its fields, except views.
 type outbound struct {
-	peer   *peer
-	id     fusion.ID
-	stream uint16
-	// Guarded by peer.controlMu; one view, or one for each layer; if the first is nil, the stream was
-	// refused.
+	peer     *peer
+	sourceID fusion.ID
+	stream   uint16
+	// A single view, or one for each layer. views[0] is nil if the stream was refused. Guarded by
+	// peer.controlMu.
 	views     [video.MaxLayers]*video.View
 	perLayer  bool // one view for each layer; never changes
 	request   streamRequest
@@ -31,27 +31,27 @@ type outbound struct {
 	satisfied bool // its viewers get all that they want
 
 	buffers  [ringSize]datagramBuffer
-	finished uint32 // finished datagrams
-	sent     uint32 // sent datagrams
+	finished uint32 // number after the last finished datagram
+	sent     uint32 // number of the next datagram to send
 	backlog  int    // octets of the finished datagrams that haven't been sent
 
-	open       bool // the datagram after the finished ones has begun
-	opened     time.Time
-	layer      uint8  // the layer of its packets
-	seq        uint16 // expected number of the next packet
-	time       uint32
-	size       int
-	block      uint32 // number of the block's first datagram
-	blockBegun time.Time
-	fresh      bool
-	withRepair bool // blocks get repair datagrams
-	codec      video.Codec
-	key        bool   // the current picture is a key frame
-	keyEnd     uint32 // number after the last key frame
+	open         bool // buffer(finished) is being filled
+	openedAt     time.Time
+	layer        uint8  // the layer of its packets
+	seq          uint16 // expected number of the next packet
+	time         uint32 // RTP timestamp of the current picture
+	datagramSize int    // limit for the picture datagrams of this block, in octets
+	blockStart   uint32 // number of the block's first datagram
+	blockBegun   time.Time
+	fresh        bool // this block's headers get freshBit
+	withRepair   bool // blocks get repair datagrams
+	codec        video.Codec
+	inKeyFrame   bool   // the current picture is a key frame
+	keyEnd       uint32 // number of the first datagram after the last key frame
 
-	standing, lowest time.Duration // smallest backlog in the last measuring span, and in the current one
-	spanBegun        time.Time
-	rate             rateMeter // measures what is sent
+	standingBacklog, minBacklog time.Duration // smallest backlog in the previous standingSpan, and in this one
+	spanBegun                   time.Time
+	rate                        rateMeter // measures what is sent
 }
 
 // datagramBuffer is the buffer of one datagram.
@@ -91,47 +91,48 @@ func (o *outbound) Deliver(p *video.Packet, to []video.Target) {
 }
 
 // add puts a packet into datagrams.
-func (o *outbound) add(p *video.Packet, seq uint16, at uint32, now time.Time) {
+func (o *outbound) add(p *video.Packet, seq uint16, timestamp uint32, now time.Time) {
 	layer := uint8(0)
 	if o.perLayer {
 		layer = p.Layer
 	}
-	if o.open && (seq != o.seq || at != o.time || layer != o.layer) {
+	if o.open && (seq != o.seq || timestamp != o.time || layer != o.layer) {
 		o.closeDatagram(now)
 	}
 	if p.Codec != o.codec {
-		if o.finished != o.block {
+		if o.finished != o.blockStart {
 			o.addRepairs()
 		}
 		o.codec = p.Codec
 	}
-	if at != o.time || layer != o.layer {
+	if timestamp != o.time || layer != o.layer {
 		o.beginPicture(p)
 	}
 	o.layer = layer
 	continued := false
 	for rest := p.Payload; len(rest) > 0; {
 		if !o.open {
-			o.beginDatagram(seq, at, continued, now)
+			o.beginDatagram(seq, timestamp, continued, now)
 		}
-		s := o.buffer(o.finished)
-		room := o.size - len(s.data) - pieceHeaderSize
-		if room < len(rest) && room < minPieceRoom && len(s.data) > pictureHeaderSize {
+		buf := o.buffer(o.finished)
+		room := o.datagramSize - len(buf.data) - pieceHeaderSize
+		// Start a new datagram rather than split off a tiny piece, unless this one is still empty.
+		if room < len(rest) && room < minPieceRoom && len(buf.data) > pictureHeaderSize {
 			o.closeDatagram(now)
 			continue
 		}
 		n := min(max(room, minPieceRoom), len(rest))
 		continued = n < len(rest)
-		s.data = appendPiece(s.data, piece{data: rest[:n], marker: p.Marker, continues: continued})
+		buf.data = appendPiece(buf.data, piece{data: rest[:n], marker: p.Marker, continues: continued})
 		if rest = rest[n:]; continued {
 			o.closeDatagram(now)
 		}
 	}
-	o.seq, o.time = seq+1, at
+	o.seq, o.time = seq+1, timestamp
 	if p.Marker {
 		o.closeDatagram(now)
-		if o.key {
-			o.key, o.keyEnd = false, o.finished
+		if o.inKeyFrame {
+			o.inKeyFrame, o.keyEnd = false, o.finished
 		}
 	}
 }
@@ -139,32 +140,31 @@ func (o *outbound) add(p *video.Packet, seq uint16, at uint32, now time.Time) {
 // beginPicture begins another picture. A key frame replaces the backlog, unless that contains a key frame
 // too: otherwise none would ever get through.
 func (o *outbound) beginPicture(p *video.Packet) {
-	o.key = p.Codec.Begins(p.Payload)
-	if o.key && o.backlogTime() > maxBacklog && int32(o.sent-o.keyEnd) >= 0 {
+	o.inKeyFrame = p.Codec.Begins(p.Payload)
+	if o.inKeyFrame && o.backlogTime() > maxBacklog && int32(o.sent-o.keyEnd) >= 0 {
 		o.dropBacklog()
 	}
 }
 
-// beginDatagram begins a datagram.
-func (o *outbound) beginDatagram(seq uint16, at uint32, continued bool, now time.Time) {
+func (o *outbound) beginDatagram(seq uint16, timestamp uint32, continued bool, now time.Time) {
 	if o.finished-o.sent >= ringSize/2 {
 		o.dropBacklog() // otherwise it would overwrite waiting datagrams
 	}
-	if o.finished == o.block {
-		o.blockBegun, o.size, o.withRepair = now, o.peer.room.Size, o.peer.longDelay
+	if o.finished == o.blockStart {
+		o.blockBegun, o.datagramSize, o.withRepair = now, o.peer.room.Size, o.peer.longDelay
 		if o.withRepair {
-			o.size -= repairHeaderSize - headerSize + shardHeaderSize // repair datagrams are longer
+			o.datagramSize -= repairHeaderSize - headerSize + shardHeaderSize // repair datagrams are longer
 		}
 	}
 	h := o.header(o.finished)
 	h.kind = pictureKind(o.layer, continued)
-	s := o.buffer(o.finished)
-	s.data = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint16(h.append(s.data[:0]), seq), at)
-	o.open, o.opened = true, now
+	buf := o.buffer(o.finished)
+	buf.data = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint16(h.append(buf.data[:0]), seq), timestamp)
+	o.open, o.openedAt = true, now
 }
 
 func (o *outbound) header(n uint32) header {
-	return header{kind: kindPicture, stream: o.stream, number: uint16(n), index: uint8(n - o.block), codec: o.codec,
+	return header{kind: kindPicture, stream: o.stream, number: uint16(n), index: uint8(n - o.blockStart), codec: o.codec,
 		fresh: o.fresh}
 }
 
@@ -173,8 +173,8 @@ func (o *outbound) closeDatagram(now time.Time) {
 	o.open = false
 	o.enqueue()
 	if !o.withRepair {
-		o.block, o.fresh = o.finished, false
-	} else if o.finished-o.block == maxBlock || now.Sub(o.blockBegun) >= blockTime {
+		o.blockStart, o.fresh = o.finished, false
+	} else if o.finished-o.blockStart == maxBlock || now.Sub(o.blockBegun) >= blockTime {
 		o.addRepairs()
 	}
 }
@@ -186,35 +186,35 @@ func (o *outbound) enqueue() {
 
 // addRepairs ends a block with its repair datagrams.
 func (o *outbound) addRepairs() {
-	pictures := int(o.finished - o.block)
+	pictures := int(o.finished - o.blockStart)
 	repairs := repairCount(pictures, o.request.Loss)
-	if code, err := o.peer.exchange.encoders.get(pictures, repairs); repairs > 0 && err == nil {
+	if encoder, err := o.peer.exchange.encoders.get(pictures, repairs); repairs > 0 && err == nil {
 		shards, longest := make([][]byte, pictures+repairs), 0
 		for i := range pictures {
-			shards[i] = appendShard(make([]byte, 0, o.size+shardHeaderSize), o.buffer(o.block+uint32(i)).data)
+			shards[i] = appendShard(make([]byte, 0, o.datagramSize+shardHeaderSize), o.buffer(o.blockStart+uint32(i)).data)
 			longest = max(longest, len(shards[i]))
 		}
 		for i := range shards {
 			shards[i] = append(shards[i], make([]byte, longest-len(shards[i]))...)
 		}
-		if code.Encode(shards) == nil {
+		if encoder.Encode(shards) == nil {
 			for _, b := range shards[pictures:] {
 				h := o.header(o.finished)
 				h.kind = kindRepair
-				s := o.buffer(o.finished)
-				s.data = append(append(h.append(s.data[:0]), byte(pictures), byte(repairs)), b...)
+				buf := o.buffer(o.finished)
+				buf.data = append(append(h.append(buf.data[:0]), byte(pictures), byte(repairs)), b...)
 				o.enqueue()
 			}
 		}
 	}
-	o.block, o.fresh = o.finished, false
+	o.blockStart, o.fresh = o.finished, false
 }
 
-// dropBacklog drops the backlog. The next datagram tells the other side that nothing of it will come.
+// dropBacklog drops the unsent datagrams. freshBit in the next one tells the receiver not to wait for them.
 func (o *outbound) dropBacklog() {
 	o.peer.skipped += uint64(o.finished - o.sent)
 	o.open = false
-	o.sent, o.backlog, o.block, o.fresh = o.finished, 0, o.finished, true
+	o.sent, o.backlog, o.blockStart, o.fresh = o.finished, 0, o.finished, true
 }
 
 // backlogTime returns how long the backlog will take. Streams are sent in turn, so up to the same amount of
@@ -224,29 +224,32 @@ func (o *outbound) backlogTime() time.Duration {
 		return 0
 	}
 	octets := 0
-	for _, x := range o.peer.outbound {
-		octets += min(x.backlog, o.backlog)
+	for _, other := range o.peer.outbound {
+		octets += min(other.backlog, o.backlog)
 	}
 	return time.Duration(float64(octets*8) / float64(max(o.peer.room.Rate, 1)) * float64(time.Second))
 }
 
 // tick finishes a datagram or block that has waited long enough, and measures the backlog.
 func (o *outbound) tick(now time.Time) {
-	if o.open && now.Sub(o.opened) >= staleTime {
+	if o.open && now.Sub(o.openedAt) >= maxOpenTime {
 		o.closeDatagram(now)
 	}
-	if !o.open && o.withRepair && o.finished > o.block && now.Sub(o.blockBegun) >= blockTime {
+	if !o.open && o.withRepair && o.finished > o.blockStart && now.Sub(o.blockBegun) >= blockTime {
 		o.addRepairs()
 	}
-	o.lowest = min(o.lowest, o.backlogTime())
+	o.minBacklog = min(o.minBacklog, o.backlogTime())
 	if now.Sub(o.spanBegun) >= standingSpan {
-		o.standing, o.lowest, o.spanBegun = o.lowest, time.Hour, now
+		o.standingBacklog, o.minBacklog, o.spanBegun = o.minBacklog, unmeasuredBacklog, now
 	}
 }
 
 // standingSpan is long enough for a key frame to get through. A backlog that never vanishes within it is
 // permanent.
 const standingSpan = 1500 * time.Millisecond
+
+// unmeasuredBacklog is minBacklog's value at the start of a span, so that the first measurement replaces it.
+const unmeasuredBacklog = time.Hour
 
 // rateMeter measures the rate of a stream.
 type rateMeter struct {
@@ -257,7 +260,8 @@ type rateMeter struct {
 
 func (r *rateMeter) add(octets int) { r.octets += octets }
 
-func (r *rateMeter) roll(now time.Time) int64 {
+// update averages the latest measurement into the rate, at most once a second, and returns the rate in bit/s.
+func (r *rateMeter) update(now time.Time) int64 {
 	if d := now.Sub(r.since); d >= time.Second || d < 0 {
 		if d < 10*time.Second && d > 0 {
 			r.bps = (r.bps + int64(float64(r.octets*8)/d.Seconds())) / 2

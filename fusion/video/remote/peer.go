@@ -14,13 +14,14 @@ import (
 
 const (
 	// A link with at least this delay gets repair datagrams, since requesting lost ones takes too long.
-	longDelay          = 40 * time.Millisecond
+	longDelayThreshold = 40 * time.Millisecond
 	maxStreams         = 256                  // of one neighbour, in each direction
 	keepaliveEvery     = 10 * time.Second     // something is sent at least this often
-	greetingEvery      = time.Second          // the same until the neighbour has answered
+	greetingEvery      = time.Second          // replaces keepaliveEvery until the neighbour has answered
 	maxRetransmissions = 1024                 // datagrams that may wait to be repeated
 	retryEvery         = 4 * time.Millisecond // between two attempts while something waits for room
 	probeEvery         = 250 * time.Millisecond
+	controlOverhead    = 64 // octets reserved in a control message for all but its list entries or nacks
 )
 
 // peer is one neighbour.
@@ -31,14 +32,14 @@ type peer struct {
 	controlMu sync.Mutex // held while the neighbour's messages are processed, so that they take effect in order
 
 	mu            sync.Mutex
-	link          Way // nil: there is no link
-	room          bearer.Live
-	delay         time.Duration
+	link          Way           // nil: there is no link
+	room          bearer.Live   // the rate and datagram size that pictures may use now
+	delay         time.Duration // one way
 	longDelay     bool
 	theirLife     uint32 // the neighbour's Config.Life; 0: nothing received yet
 	confirmedLife uint32 // our Config.Life, once the neighbour has confirmed it
 	controlSentAt time.Time
-	owesAck       bool // we owe an answer
+	owesAck       bool
 	nextListAt    time.Time
 	ourSources    syncedList
 	ourStreams    syncedList
@@ -59,7 +60,7 @@ type peer struct {
 	probe       []byte
 	probedAt    time.Time
 
-	sent, repeated, skipped, missed, repaired, unexpected uint64
+	sent, repeated, skipped, missed, repaired, unexpected uint64 // counts of datagrams
 }
 
 // retransmission is a datagram that was requested again.
@@ -68,12 +69,12 @@ type retransmission struct {
 	number uint32
 }
 
-func newPeer(x *Exchange, who Neighbour) *peer {
+func newPeer(x *Exchange, neighbour Neighbour) *peer {
 	limit := maxEntryToNode
-	if who.Site != 0 {
+	if neighbour.Site != 0 {
 		limit = maxEntryToSite
 	}
-	return &peer{exchange: x, neighbour: who, ourSources: newSyncedList(limit), ourStreams: newSyncedList(limit),
+	return &peer{exchange: x, neighbour: neighbour, ourSources: newSyncedList(limit), ourStreams: newSyncedList(limit),
 		theirSources: newReplica(video.MaxSources), theirStreams: newReplica(2 * maxStreams),
 		lastNumbers: make(map[uint16]uint32)}
 }
@@ -84,32 +85,32 @@ func (n Neighbour) compare(o Neighbour) int {
 
 // up sets the link. Streams that the neighbour wanted before continue, since it may not have noticed the
 // interruption.
-func (p *peer) up(w Way) {
+func (p *peer) up(link Way) {
 	p.controlMu.Lock()
 	defer p.controlMu.Unlock()
 	p.mu.Lock()
-	p.link, p.controlSentAt, p.confirmedLife = w, time.Time{}, 0
+	p.link, p.controlSentAt, p.confirmedLife = link, time.Time{}, 0
 	p.refreshLink()
 	wanted := make([]item, 0, len(p.theirStreams.entries))
-	for key, f := range p.theirStreams.entries {
-		if !slices.ContainsFunc(p.outbound, func(o *outbound) bool { return o.id == key }) {
-			wanted = append(wanted, item{key, f.body})
+	for key, entry := range p.theirStreams.entries {
+		if !slices.ContainsFunc(p.outbound, func(o *outbound) bool { return o.sourceID == key }) {
+			wanted = append(wanted, item{key, entry.body})
 		}
 	}
 	p.mu.Unlock()
 	for _, i := range wanted {
-		var f streamState
-		if command.UnmarshalLoose(i.Body, &f) == nil && f.Request != nil {
-			p.handleRequest(i.Key, f.Request.bounded())
+		var state streamState
+		if command.UnmarshalLoose(i.Body, &state) == nil && state.Request != nil {
+			p.handleRequest(i.Key, state.Request.bounded())
 		}
 	}
 }
 
-// down reports whether the neighbour can no longer be reached. Then all streams to it end, so that their
-// sources can stop.
-func (p *peer) down(w Way) bool {
+// down removes the link and ends all streams to the neighbour, so that their sources can stop. If another
+// link has already replaced this one, it does nothing and returns false.
+func (p *peer) down(link Way) bool {
 	p.mu.Lock()
-	if p.link != w {
+	if p.link != link {
 		p.mu.Unlock()
 		return false
 	}
@@ -124,7 +125,7 @@ func (p *peer) down(w Way) bool {
 func (p *peer) refreshLink() {
 	if p.link != nil {
 		p.room, p.delay = p.link.Room(), p.link.Delay()
-		p.longDelay = p.delay >= longDelay
+		p.longDelay = p.delay >= longDelayThreshold
 	}
 }
 
@@ -136,62 +137,63 @@ func (p *peer) sendReport(o *outbound, s *streamReport) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if slices.Contains(p.outbound, o) {
-		p.ourStreams.set(o.id, encodeEntry(streamState{Report: s}))
+		p.ourStreams.set(o.sourceID, encodeEntry(streamState{Report: s}))
 		p.exchange.wake()
 	}
 }
 
-// sendRequest tells the neighbour which pictures we want.
-func (p *peer) sendRequest(id fusion.ID, w *streamRequest) {
+// sendRequest tells the neighbour which pictures we want. A nil request cancels the stream.
+func (p *peer) sendRequest(id fusion.ID, request *streamRequest) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if w == nil {
+	if request == nil {
 		p.ourStreams.set(id, nil)
 	} else {
-		p.ourStreams.set(id, encodeEntry(streamState{Request: w}))
+		p.ourStreams.set(id, encodeEntry(streamState{Request: request}))
 	}
 	p.exchange.wake()
 }
 
 // tick does what is due and returns when to call it again.
 func (p *peer) tick(now time.Time) time.Time {
-	at := now.Add(idleEvery)
+	nextTick := now.Add(idleEvery)
 	p.mu.Lock()
-	ins := slices.Clone(p.inbound)
+	streams := slices.Clone(p.inbound)
 	p.mu.Unlock()
-	for _, i := range ins {
-		if next := i.tick(now); next.Before(at) {
-			at = next
+	for _, i := range streams {
+		if next := i.tick(now); next.Before(nextTick) {
+			nextTick = next
 		}
 	}
 	p.mu.Lock()
 	p.refreshLink()
 	if p.link == nil {
 		p.mu.Unlock()
-		return at
+		return nextTick
 	}
 	for _, o := range p.outbound {
 		o.tick(now)
 	}
-	if next := p.sendControl(now); next.Before(at) {
-		at = next
+	if next := p.sendControl(now); next.Before(nextTick) {
+		nextTick = next
 	}
-	gone := p.flush()
-	if gone {
+	drained := p.flush()
+	if drained {
 		p.sendProbe(now)
 	}
-	if !gone || len(p.outbound) > 0 && p.longDelay {
-		at = now.Add(retryEvery)
+	// Come back soon if datagrams wait for room, or if a block may become due for its repair datagrams.
+	if !drained || len(p.outbound) > 0 && p.longDelay {
+		nextTick = now.Add(retryEvery)
 	}
-	share := now.Sub(p.allocatedAt) >= allocateEvery && len(p.outbound) > 0
-	if share {
+	allocationDue := now.Sub(p.allocatedAt) >= allocateEvery && len(p.outbound) > 0
+	if allocationDue {
 		p.allocatedAt = now
 	}
 	p.mu.Unlock()
-	if share {
+	if allocationDue {
 		p.allocate(now)
 	}
-	return at
+	return nextTick
 }
 
 // sendProbe sends a datagram without content if a viewer gets less than it wants and nothing waits. Some
@@ -207,7 +209,7 @@ func (p *peer) sendProbe(now time.Time) {
 	if n := p.room.Size; n > len(p.probe) {
 		p.probe = append(p.probe, make([]byte, n-len(p.probe))...)
 	}
-	p.link.Send(p.probe[:max(p.room.Size, 1)], false) // if there is no room, nothing is lost
+	p.link.Send(p.probe[:max(p.room.Size, 1)], false) // a refused probe needs no retry
 }
 
 // sendControl sends the control messages that are due, and returns when to check again.
@@ -215,11 +217,11 @@ func (p *peer) sendControl(now time.Time) time.Time {
 	for {
 		msg := controlMessage{Life: p.exchange.cfg.Life, PeerLife: p.theirLife, SourcesAck: p.theirSources.received,
 			StreamsAck: p.theirStreams.received}
-		size := p.room.Size - 64
+		size := p.room.Size - controlOverhead
 		if p.confirmedLife != 0 {
 			msg.Streams = p.ourStreams.next(now, size, p.roundTrip())
 		}
-		if msg.Streams == nil { // one thing at a time, so that it fits
+		if msg.Streams == nil { // streams, nacks or sources, never two of them, so that the message fits
 			msg.Nacks = p.fittingNacks(size)
 		}
 		if p.confirmedLife != 0 && msg.Streams == nil && len(msg.Nacks) == 0 && !p.nextListAt.After(now) {
@@ -227,13 +229,14 @@ func (p *peer) sendControl(now time.Time) time.Time {
 				p.nextListAt = now.Add(p.listPause(size))
 			}
 		}
-		quiet := keepaliveEvery
+		maxSilence := keepaliveEvery
 		if p.confirmedLife == 0 {
-			quiet = max(greetingEvery, p.roundTrip())
+			maxSilence = max(greetingEvery, p.roundTrip())
 		}
+		// Stop if there is nothing to send or acknowledge, and no keepalive is due.
 		if msg.Streams == nil && msg.Sources == nil && len(msg.Nacks) == 0 && !p.owesAck &&
-			now.Sub(p.controlSentAt) < quiet {
-			return p.due(now, p.controlSentAt.Add(quiet))
+			now.Sub(p.controlSentAt) < maxSilence {
+			return p.nextResend(now, p.controlSentAt.Add(maxSilence))
 		}
 		b, err := msg.encode()
 		if err != nil {
@@ -241,6 +244,7 @@ func (p *peer) sendControl(now time.Time) time.Time {
 			return now.Add(idleEvery)
 		}
 		if !p.link.Send(b, msg.Sources == nil) {
+			// The link has no room: mark the page as unsent again.
 			if msg.Streams != nil {
 				p.ourStreams.sent = msg.Streams.After
 			}
@@ -254,11 +258,11 @@ func (p *peer) sendControl(now time.Time) time.Time {
 	}
 }
 
-// fittingNacks returns the requests for lost datagrams that fit into so many octets, but at least one.
+// fittingNacks returns the leading nacks that fit into the given size, but at least one.
 func (p *peer) fittingNacks(octets int) []nack {
 	n := 0
 	for ; n < len(p.nacks); n++ {
-		if octets -= nackOverhead + 3*len(p.nacks[n].Numbers); octets < 0 && n > 0 {
+		if octets -= nackOverhead + nackNumberSize*len(p.nacks[n].Numbers); octets < 0 && n > 0 {
 			break
 		}
 	}
@@ -271,20 +275,21 @@ func (p *peer) listPause(octets int) time.Duration {
 		keepaliveEvery)
 }
 
-// due returns when something must be sent again.
-func (p *peer) due(now, at time.Time) time.Time {
+// nextResend returns when a page of either list must be sent next, but no later than deadline. A time that
+// has passed becomes a retry shortly after now.
+func (p *peer) nextResend(now, deadline time.Time) time.Time {
 	for _, l := range []*syncedList{&p.ourStreams, &p.ourSources} {
-		if l.acked != l.head && p.confirmedLife != 0 && l.due.Before(at) {
-			at = l.due
+		if l.acked != l.head && p.confirmedLife != 0 && l.resendAt.Before(deadline) {
+			deadline = l.resendAt
 		}
 	}
-	if p.ourSources.sent != p.ourSources.head && p.nextListAt.Before(at) {
-		at = p.nextListAt
+	if p.ourSources.sent != p.ourSources.head && p.nextListAt.Before(deadline) {
+		deadline = p.nextListAt
 	}
-	if !at.After(now) {
-		at = now.Add(retryEvery)
+	if !deadline.After(now) {
+		deadline = now.Add(retryEvery)
 	}
-	return at
+	return deadline
 }
 
 // flush sends what there is room for: sound, then repeated datagrams, then each stream in turn. It returns
@@ -298,8 +303,9 @@ func (p *peer) flush() bool {
 	}
 	for len(p.retransmissions) > 0 {
 		r := p.retransmissions[0]
+		// Skip it if its stream has ended, its buffer may have been reused, or it no longer fits the link.
 		if b := r.stream.buffer(r.number).data; !r.stream.ended && r.stream.finished-r.number <= ringSize/2 &&
-			!p.outgrown(b) {
+			!p.oversized(b) {
 			if !p.link.Send(b, false) {
 				return false
 			}
@@ -307,11 +313,11 @@ func (p *peer) flush() bool {
 		}
 		p.retransmissions = p.retransmissions[1:]
 	}
-	for quiet := 0; quiet < len(p.outbound); {
+	for idleStreams := 0; idleStreams < len(p.outbound); {
 		o := p.outbound[0]
 		if o.sent != o.finished {
 			b := o.buffer(o.sent).data
-			if p.outgrown(b) {
+			if p.oversized(b) {
 				o.dropBacklog()
 				continue
 			}
@@ -322,9 +328,9 @@ func (p *peer) flush() bool {
 			o.backlog -= len(b) + p.room.Overhead
 			o.rate.add(len(b) + p.room.Overhead)
 			p.sent++
-			quiet = 0
+			idleStreams = 0
 		} else {
-			quiet++
+			idleStreams++
 		}
 		if len(p.outbound) > 1 {
 			copy(p.outbound, p.outbound[1:])
@@ -334,9 +340,9 @@ func (p *peer) flush() bool {
 	return true
 }
 
-// outgrown reports whether a datagram was made for a much faster link. The present link might never have room
-// for it, and everything else would wait behind it.
-func (p *peer) outgrown(b []byte) bool {
+// oversized reports whether a datagram was made for a much faster link: it is too long now, and would take
+// over a quarter of a second. The link might never have room for it, and all else would wait behind it.
+func (p *peer) oversized(b []byte) bool {
 	return len(b) > p.room.Size && int64(len(b)+p.room.Overhead)*8*4 > p.room.Rate
 }
 
@@ -362,18 +368,18 @@ func (p *peer) receive(d []byte) {
 		return
 	}
 	h, err := readHeader(d)
-	if _, _, is := parsePictureKind(d[0]); err != nil || !is && d[0] != kindRepair {
+	if _, _, isPicture := parsePictureKind(d[0]); err != nil || !isPicture && d[0] != kindRepair {
 		p.countUnexpected()
 		return
 	}
 	p.mu.Lock()
-	at := slices.IndexFunc(p.inbound, func(i *inbound) bool { return i.stream == h.stream })
-	if at < 0 {
+	index := slices.IndexFunc(p.inbound, func(i *inbound) bool { return i.stream == h.stream })
+	if index < 0 {
 		p.unexpected++
 		p.mu.Unlock()
 		return
 	}
-	i := p.inbound[at]
+	i := p.inbound[index]
 	p.mu.Unlock()
 	i.receive(h, d)
 }
@@ -387,23 +393,23 @@ func (p *peer) countUnexpected() {
 func (p *peer) handleControl(msg controlMessage) {
 	p.controlMu.Lock()
 	defer p.controlMu.Unlock()
-	list, flows, restarted := p.applyControl(msg)
+	sources, streams, restarted := p.applyControl(msg)
 	if restarted {
 		p.endStreamsLocked()
-		p.exchange.restarted(p)
+		p.exchange.handleRestart(p)
 	}
-	for _, i := range flows {
+	for _, i := range streams {
 		p.handleStreamState(i)
 	}
-	if len(list) > 0 {
-		p.exchange.handleOffers(p, list)
+	if len(sources) > 0 {
+		p.exchange.handleOffers(p, sources)
 	}
 	p.exchange.wake()
 }
 
 // applyControl applies a control message and returns the changed entries. restarted says that the neighbour
 // has forgotten everything.
-func (p *peer) applyControl(msg controlMessage) (list, flows []item, restarted bool) {
+func (p *peer) applyControl(msg controlMessage) (sources, streams []item, restarted bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := p.exchange.cfg.Now()
@@ -430,23 +436,24 @@ func (p *peer) applyControl(msg controlMessage) (list, flows []item, restarted b
 		p.owesAck = true
 	}
 	if msg.Sources != nil {
-		list, p.owesAck = p.theirSources.apply(msg.Sources), true
+		sources, p.owesAck = p.theirSources.apply(msg.Sources), true
 	}
 	if msg.Streams != nil {
-		flows, p.owesAck = p.theirStreams.apply(msg.Streams), true
+		streams, p.owesAck = p.theirStreams.apply(msg.Streams), true
 	}
-	return list, flows, restarted
+	return sources, streams, restarted
 }
 
 // handleNack queues the requested datagrams that are still kept.
-func (p *peer) handleNack(a nack) {
-	at := slices.IndexFunc(p.outbound, func(o *outbound) bool { return o.stream == a.Stream })
-	if at < 0 || len(a.Numbers) > maxNackNumbers {
+func (p *peer) handleNack(request nack) {
+	index := slices.IndexFunc(p.outbound, func(o *outbound) bool { return o.stream == request.Stream })
+	if index < 0 || len(request.Numbers) > maxNackNumbers {
 		return
 	}
-	o := p.outbound[at]
-	for _, number := range a.Numbers {
+	o := p.outbound[index]
+	for _, number := range request.Numbers {
 		behind := uint16(o.sent) - number
+		// The datagram must have been sent, and so recently that it is still in the ring.
 		if n := o.sent - uint32(behind); behind > 0 && behind <= ringSize/2 &&
 			len(p.retransmissions) < maxRetransmissions && uint32(behind) <= o.sent {
 			p.retransmissions = append(p.retransmissions, retransmission{o, n})
@@ -456,53 +463,55 @@ func (p *peer) handleNack(a nack) {
 
 // handleStreamState handles a neighbour's entry about one source. p.controlMu is held.
 func (p *peer) handleStreamState(i item) {
-	var f streamState
-	if len(i.Body) > 0 && command.UnmarshalLoose(i.Body, &f) != nil {
+	var state streamState
+	if len(i.Body) > 0 && command.UnmarshalLoose(i.Body, &state) != nil {
 		p.countUnexpected()
 		return
 	}
-	if f.Report != nil {
-		p.exchange.handleReport(p, i.Key, *f.Report)
+	if state.Report != nil {
+		p.exchange.handleReport(p, i.Key, *state.Report)
 		return
 	}
-	p.handleRequest(i.Key, f.Request.bounded())
+	p.handleRequest(i.Key, state.Request.bounded())
 }
 
-// handleRequest starts, changes or ends the stream of a source to the neighbour. p.controlMu is held.
-func (p *peer) handleRequest(id fusion.ID, w *streamRequest) {
+// handleRequest starts or changes the stream of a source to the neighbour. A nil request ends it.
+// p.controlMu is held.
+func (p *peer) handleRequest(id fusion.ID, request *streamRequest) {
 	p.mu.Lock()
-	at := slices.IndexFunc(p.outbound, func(o *outbound) bool { return o.id == id })
+	index := slices.IndexFunc(p.outbound, func(o *outbound) bool { return o.sourceID == id })
 	var o *outbound
-	if at >= 0 {
-		o = p.outbound[at]
+	if index >= 0 {
+		o = p.outbound[index]
 	}
-	if o != nil && (w == nil || w.Stream != o.stream) {
+	if o != nil && (request == nil || request.Stream != o.stream) {
 		o.ended = true
-		p.outbound = slices.Delete(p.outbound, at, at+1)
+		p.outbound = slices.Delete(p.outbound, index, index+1)
 		p.ourStreams.set(id, nil)
 		p.mu.Unlock()
 		o.closeViews()
 		p.mu.Lock()
 		o = nil
 	}
-	if w == nil || o == nil && len(p.outbound) >= maxStreams {
+	if request == nil || o == nil && len(p.outbound) >= maxStreams {
 		p.mu.Unlock()
 		return
 	}
 	if o != nil {
 		was := o.request
-		o.request = *w
+		o.request = *request
 		p.mu.Unlock()
-		o.changed(&was, w)
-		if w.Steering.Count != was.Steering.Count {
-			p.steer(id, w.Steering)
+		o.applyRequest(&was, request)
+		if request.Steering.Count != was.Steering.Count {
+			p.steer(id, request.Steering)
 		}
 		return
 	}
-	o = &outbound{peer: p, id: id, stream: w.Stream, request: *w, perLayer: w.PerLayer && p.neighbour.Site == 0,
-		spanBegun: p.exchange.cfg.Now(), lowest: time.Hour}
-	o.finished = p.lastNumbers[w.Stream] + 1
-	o.sent, o.block, o.keyEnd, o.fresh = o.finished, o.finished, o.finished, true
+	o = &outbound{peer: p, sourceID: id, stream: request.Stream, request: *request,
+		perLayer: request.PerLayer && p.neighbour.Site == 0, spanBegun: p.exchange.cfg.Now(),
+		minBacklog: unmeasuredBacklog}
+	o.finished = p.lastNumbers[request.Stream] + 1
+	o.sent, o.blockStart, o.keyEnd, o.fresh = o.finished, o.finished, o.finished, true
 	offered := p.ourSources.entries[id].body != nil
 	p.outbound = append(p.outbound, o)
 	o.limit = p.fairShare(len(p.outbound), o)
@@ -512,7 +521,7 @@ func (p *peer) handleRequest(id fusion.ID, w *streamRequest) {
 		p.sendReport(o, &streamReport{Stream: o.stream, Step: uint8(video.Nothing), Ended: "source_unknown"})
 		return
 	}
-	if err := o.watch(limit, w); err != nil {
+	if err := o.watch(limit, request); err != nil {
 		o.refuse(err)
 	}
 }
@@ -532,15 +541,15 @@ func (p *peer) endStreams() {
 // endStreamsLocked is endStreams with p.controlMu held.
 func (p *peer) endStreamsLocked() {
 	p.mu.Lock()
-	outs := p.outbound
+	streams := p.outbound
 	p.outbound, p.retransmissions = nil, nil
 	clear(p.lastNumbers)
-	for _, o := range outs {
+	for _, o := range streams {
 		o.ended = true
 		p.lastNumbers[o.stream] = o.finished
 	}
 	p.mu.Unlock()
-	for _, o := range outs {
+	for _, o := range streams {
 		o.closeViews()
 	}
 }
@@ -552,7 +561,7 @@ func (p *peer) reachable() bool {
 	return p.link != nil
 }
 
-// withLock changes a counter, or something else, with p.mu held.
+// withLock calls f with p.mu held.
 func (p *peer) withLock(f func(*peer)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -560,25 +569,25 @@ func (p *peer) withLock(f func(*peer)) {
 }
 
 // open starts an incoming stream.
-func (p *peer) open(b *remoteSource) *inbound {
+func (p *peer) open(src *remoteSource) *inbound {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lastStream++
 	for slices.ContainsFunc(p.inbound, func(i *inbound) bool { return i.stream == p.lastStream }) {
 		p.lastStream++
 	}
-	i := &inbound{peer: p, source: b, stream: p.lastStream}
+	i := &inbound{peer: p, source: src, stream: p.lastStream}
 	p.inbound = append(p.inbound, i)
 	return i
 }
 
-// close ends an incoming stream. nothing says that no other one replaces it.
-func (p *peer) close(i *inbound, nothing bool) {
+// close ends an incoming stream. cancelRequest is false if a new request to this neighbour replaces it.
+func (p *peer) close(i *inbound, cancelRequest bool) {
 	i.closed.Store(true)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.inbound = slices.DeleteFunc(p.inbound, func(o *inbound) bool { return o == i })
-	if nothing {
+	if cancelRequest {
 		p.ourStreams.set(i.source.id, nil)
 		p.exchange.wake()
 	}
@@ -588,8 +597,8 @@ func (p *peer) close(i *inbound, nothing bool) {
 func (p *peer) setOffers(entries map[fusion.ID][]byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for id, w := range p.ourSources.entries {
-		if w.body != nil && entries[id] == nil {
+	for id, entry := range p.ourSources.entries {
+		if entry.body != nil && entries[id] == nil {
 			p.ourSources.set(id, nil)
 		}
 	}
@@ -599,20 +608,20 @@ func (p *peer) setOffers(entries map[fusion.ID][]byte) {
 	p.exchange.wake()
 }
 
-// withdraw ends the streams of sources that the neighbour may no longer watch. An honest neighbour would end
-// them itself when it hears of the change.
-func (p *peer) withdraw() {
+// endRevokedStreams ends the streams of sources that the neighbour may no longer watch. An honest neighbour
+// would end them itself when it hears of the change.
+func (p *peer) endRevokedStreams() {
 	p.controlMu.Lock()
 	defer p.controlMu.Unlock()
-	var over []fusion.ID
+	var revoked []fusion.ID
 	p.mu.Lock()
 	for _, o := range p.outbound {
-		if o.views[0] != nil && p.ourSources.entries[o.id].body == nil {
-			over = append(over, o.id)
+		if o.views[0] != nil && p.ourSources.entries[o.sourceID].body == nil {
+			revoked = append(revoked, o.sourceID)
 		}
 	}
 	p.mu.Unlock()
-	for _, id := range over {
+	for _, id := range revoked {
 		p.handleRequest(id, nil)
 	}
 }

@@ -26,9 +26,9 @@ type Neighbour struct {
 // call nothing of this package.
 type Way interface {
 	// Send sends a datagram and doesn't keep it. It returns false if there is no room now, and the datagram
-	// is then offered again. With words set, it is a short control message that must be sent even if pictures
-	// have no room.
-	Send(datagram []byte, words bool) bool
+	// is then offered again. If control is true, it is a short control message that must be sent even if
+	// pictures have no room.
+	Send(datagram []byte, control bool) bool
 	// Room returns what pictures may use of the link now, without the share of speech.
 	Room() bearer.Live
 	// Delay returns the delay of the link in one direction.
@@ -43,16 +43,16 @@ type Config struct {
 	Shared func(with fusion.Site) []fusion.Number
 	// Further groups that a source is being shown to (会商); must not block; nil: none.
 	Shown func(source fusion.ID) []fusion.Number
-	Life  uint32 // different in each run of this process
+	Life  uint32 // identifies this run of the process, so that neighbours notice a restart
 	Now   func() time.Time
 	Log   *slog.Logger
 }
 
 // Exchange connects our switch with those of the neighbours. Its methods may be called from any goroutine.
-// Locks are taken in this order: peer.controlMu or in.mu, a video.Source's lock, Exchange.mu, peer.mu.
+// Locks are taken in this order: peer.controlMu or inbound.mu, a video.Source's lock, Exchange.mu, peer.mu.
 type Exchange struct {
 	cfg      Config
-	kick     chan struct{}
+	wakeup   chan struct{}
 	stale    atomic.Bool // the lists of sources for the neighbours must be updated
 	encoders encoderCache
 
@@ -62,7 +62,7 @@ type Exchange struct {
 	listing listing // only for the goroutine that makes the lists
 }
 
-// New makes an Exchange. It needs Run.
+// New makes an Exchange. The caller must start Run.
 func New(cfg Config) *Exchange {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -77,7 +77,7 @@ func New(cfg Config) *Exchange {
 	if cfg.Life == 0 {
 		cfg.Life = max(uint32(cfg.Now().UnixMilli()), 1)
 	}
-	return &Exchange{cfg: cfg, kick: make(chan struct{}, 1), peers: make(map[Neighbour]*peer),
+	return &Exchange{cfg: cfg, wakeup: make(chan struct{}, 1), peers: make(map[Neighbour]*peer),
 		sources: make(map[fusion.ID]*remoteSource)}
 }
 
@@ -87,19 +87,19 @@ const idleEvery = 250 * time.Millisecond
 // Run sends what is due until ctx ends.
 func (x *Exchange) Run(ctx context.Context) error {
 	defer x.cfg.Switch.Subscribe(x.Changed)()
-	var beside sync.WaitGroup
-	beside.Go(func() { x.keepLists(ctx) })
+	var listUpdater sync.WaitGroup
+	listUpdater.Go(func() { x.runListUpdates(ctx) })
 	t := time.NewTimer(idleEvery)
 	defer t.Stop()
 	for {
 		t.Reset(max(x.tick().Sub(x.cfg.Now()), time.Millisecond))
 		select {
 		case <-ctx.Done():
-			beside.Wait()
+			listUpdater.Wait()
 			x.shutDown()
 			return nil
 		case <-t.C:
-		case <-x.kick:
+		case <-x.wakeup:
 		}
 	}
 }
@@ -110,8 +110,8 @@ func (x *Exchange) shutDown() {
 	list := slices.Collect(maps.Values(x.sources))
 	clear(x.sources)
 	x.mu.Unlock()
-	for _, b := range list {
-		b.remove()
+	for _, src := range list {
+		src.remove()
 	}
 	for _, p := range x.allPeers() {
 		p.endStreams()
@@ -144,19 +144,19 @@ func (x *Exchange) Changed() { x.stale.Store(true) }
 // of this node, or an unknown one.
 func (x *Exchange) From(id fusion.ID) Neighbour {
 	x.mu.Lock()
-	b := x.sources[id]
-	var who Neighbour
-	if b != nil && b.lastSender != nil {
-		who = b.lastSender.neighbour
+	src := x.sources[id]
+	var sender Neighbour
+	if src != nil && src.lastSender != nil {
+		sender = src.lastSender.neighbour
 	}
 	x.mu.Unlock()
 	if !x.isRemote(id) {
 		return Neighbour{}
 	}
-	return who
+	return sender
 }
 
-func (x *Exchange) wake() { jobs.Poke(x.kick) }
+func (x *Exchange) wake() { jobs.Poke(x.wakeup) }
 
 // Up sets the link to a neighbour.
 func (x *Exchange) Up(n Neighbour, w Way) {
@@ -198,18 +198,18 @@ func (x *Exchange) Hear(n Neighbour, datagram []byte) {
 type Status struct {
 	Neighbour
 	Up       bool
-	Offered  int    // our sources that it knows
-	Known    int    // its sources that we know
-	Goes     int    // streams to it
-	Comes    int    // streams from it
-	Sent     uint64 // picture datagrams sent, including repeated ones
-	Mended   uint64 // lost datagrams that were restored from others
-	Again    uint64 // datagrams sent again
-	Missed   uint64 // datagrams that never arrived
-	Strange  uint64 // datagrams that were unreadable or not requested
-	Unsaid   uint64 // entries that are too long for a datagram
-	Backlog  time.Duration
-	RoomRate int64 // in bit/s
+	Offered  int           // our sources that it knows
+	Known    int           // its sources that we know
+	Goes     int           // streams to it
+	Comes    int           // streams from it
+	Sent     uint64        // picture and repair datagrams sent, without retransmissions
+	Mended   uint64        // lost datagrams that were restored from others
+	Again    uint64        // datagrams sent again
+	Missed   uint64        // datagrams that never arrived
+	Strange  uint64        // datagrams that were unreadable or not requested
+	Unsaid   uint64        // list entries that weren't sent because they are too long for a datagram
+	Backlog  time.Duration // the longest among the streams to it
+	RoomRate int64         // bit/s available for pictures
 }
 
 // Status lists all neighbours.
@@ -218,6 +218,6 @@ func (x *Exchange) Status() []Status {
 	for _, p := range x.allPeers() {
 		out = append(out, p.status())
 	}
-	slices.SortFunc(out, func(a, b Status) int { return a.Neighbour.compare(b.Neighbour) })
+	slices.SortFunc(out, func(a, src Status) int { return a.Neighbour.compare(src.Neighbour) })
 	return out
 }

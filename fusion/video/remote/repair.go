@@ -15,28 +15,31 @@ const (
 	maxBlock        = 16
 	maxRepairs      = 8
 	acceptedFailure = 0.005 // accepted probability that a block can't be restored
-	maxLoss         = 900   // highest loss that is believed, of a thousand datagrams
+	minLoss         = 5     // lowest loss rate that is assumed, per thousand datagrams
+	maxLoss         = 900   // highest loss rate that a neighbour may report, per thousand datagrams
 )
 
-// repairCount returns how many repair datagrams a block of k needs if loss of a thousand datagrams are lost.
-func repairCount(k int, loss uint16) int {
-	p := float64(max(loss, 5)) / 1000
+// repairCount returns how many repair datagrams a block needs, given its count of picture datagrams and the
+// loss rate per thousand.
+func repairCount(pictures int, loss uint16) int {
+	p := float64(max(loss, minLoss)) / 1000
 	for m := range maxRepairs {
-		if failureProbability(k+m, m, p) < acceptedFailure {
+		if failureProbability(pictures+m, m, p) < acceptedFailure {
 			return m
 		}
 	}
 	return maxRepairs
 }
 
-// failureProbability returns the probability that more than m of n datagrams are lost.
+// failureProbability returns the probability that more than m of n datagrams are lost, if each is lost with
+// probability p (the tail of the binomial distribution).
 func failureProbability(n, m int, p float64) float64 {
-	whole, one := 0.0, math.Pow(1-p, float64(n))
+	cumulative, term := 0.0, math.Pow(1-p, float64(n))
 	for i := range m + 1 {
-		whole += one
-		one *= float64(n-i) / float64(i+1) * p / (1 - p)
+		cumulative += term
+		term *= float64(n-i) / float64(i+1) * p / (1 - p)
 	}
-	return 1 - whole
+	return 1 - cumulative
 }
 
 // encoderCache keeps the encoders by their sizes, since making one costs more than using it.
@@ -64,24 +67,24 @@ func (c *encoderCache) get(pictures, repairs int) (reedsolomon.Encoder, error) {
 	return e, nil
 }
 
-// shardHeaderSize is the length of what precedes a datagram in its code: its length and kind.
+// shardHeaderSize covers the datagram's length (2 octets) and kind (1), with which a shard begins.
 const shardHeaderSize = 3
 
-// appendShard writes the part of a datagram that the code covers: everything that its number and its block
-// don't tell.
+// appendShard appends a datagram as a Reed-Solomon shard. Of the header it keeps only the kind, since the
+// receiver can derive the rest from the block.
 func appendShard(b, datagram []byte) []byte {
 	b = append(binary.BigEndian.AppendUint16(b, uint16(len(datagram)-headerSize)), datagram[0])
 	return append(b, datagram[headerSize:]...)
 }
 
-// datagramOfShard restores the datagram.
+// datagramOfShard is the inverse of appendShard. h supplies the rest of the header.
 func datagramOfShard(b []byte, h header) ([]byte, bool) {
 	if len(b) < shardHeaderSize {
 		return nil, false
 	}
 	n := int(binary.BigEndian.Uint16(b))
 	h.kind = b[2]
-	if _, _, is := parsePictureKind(h.kind); n+shardHeaderSize > len(b) || !is || n+headerSize <= pictureHeaderSize {
+	if _, _, isPicture := parsePictureKind(h.kind); n+shardHeaderSize > len(b) || !isPicture || n+headerSize <= pictureHeaderSize {
 		return nil, false
 	}
 	return append(h.append(make([]byte, 0, headerSize+n)), b[shardHeaderSize:shardHeaderSize+n]...), true

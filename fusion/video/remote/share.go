@@ -9,8 +9,9 @@ import (
 
 const (
 	allocateEvery      = 250 * time.Millisecond // how often the limits of the streams are updated
-	maxStandingBacklog = 300 * time.Millisecond // a permanent backlog longer than this is too much
-	steadyPct          = 6                      // a limit stays if the new one differs by less than this, in percent
+	maxStandingBacklog = 300 * time.Millisecond // a stream with a longer permanent backlog gets a lower limit
+	hysteresisPct      = 6                      // a limit stays if the new one differs by less than this, in percent
+	headroom           = 1.2                    // a satisfied stream is assumed to need this multiple of its measured rate
 )
 
 // allocate sets the limit of each stream's view. All streams get the same share, and what one doesn't need
@@ -25,16 +26,17 @@ func (p *peer) allocate(now time.Time) {
 	var changes []change
 	p.mu.Lock()
 	for _, o := range p.outbound {
-		o.rate.roll(now)
+		o.rate.update(now)
 	}
 	for _, o := range p.outbound {
 		bps := p.fairShare(len(p.outbound), o)
-		if o.standing > maxStandingBacklog {
+		if o.standingBacklog > maxStandingBacklog {
 			bps -= bps / 4 // until the backlog has gone
 		}
 		if o.perLayer {
 			o.limit = bps // the receiver sets the limits of the layers
-		} else if o.views[0] != nil && (bps == 0 || bps*100 < o.limit*(100-steadyPct) || bps*100 > o.limit*(100+steadyPct)) {
+		} else if o.views[0] != nil &&
+			(bps == 0 || bps*100 < o.limit*(100-hysteresisPct) || bps*100 > o.limit*(100+hysteresisPct)) {
 			o.limit = bps
 			changes = append(changes, change{o.views[0], bps})
 		}
@@ -45,32 +47,32 @@ func (p *peer) allocate(now time.Time) {
 	}
 }
 
-// fairShare returns the share of one of n streams in bit/s of its packets. p.mu is held.
+// fairShare returns the payload rate in bit/s that o may use as one of n streams. Satisfied streams that need
+// less than an equal share leave the rest to the others. p.mu is held.
 func (p *peer) fairShare(n int, o *outbound) uint64 {
 	if p.room.Rate <= 0 || p.room.Size <= pictureHeaderSize {
 		return 0
 	}
-	left, others := float64(p.room.Rate), n
-	takes := make([]float64, 0, n)
-	for _, x := range p.outbound {
-		if x != o && x.isSatisfied() {
-			takes = append(takes, float64(x.rate.bps)*1.2)
+	left, sharing := float64(p.room.Rate), n
+	needs := make([]float64, 0, n)
+	for _, other := range p.outbound {
+		if other != o && other.isSatisfied() {
+			needs = append(needs, float64(other.rate.bps)*headroom)
 		}
 	}
-	slices.Sort(takes)
-	for _, t := range takes {
-		if t > left/float64(others) {
+	slices.Sort(needs)
+	for _, need := range needs {
+		if need > left/float64(sharing) {
 			break
 		}
-		left, others = left-t, others-1
+		left, sharing = left-need, sharing-1
 	}
-	// The share of payload in a full datagram.
-	part := float64(p.room.Size-pictureHeaderSize) / float64(p.room.Size+p.room.Overhead)
+	payloadFraction := float64(p.room.Size-pictureHeaderSize) / float64(p.room.Size+p.room.Overhead)
 	if p.longDelay {
-		k := maxBlock / 2
-		part *= float64(k) / float64(k+repairCount(k, o.request.Loss))
+		averageBlock := maxBlock / 2
+		payloadFraction *= float64(averageBlock) / float64(averageBlock+repairCount(averageBlock, o.request.Loss))
 	}
-	bps := uint64(left / float64(others) * part)
+	bps := uint64(left / float64(sharing) * payloadFraction)
 	if o.request.Rate > 0 && !o.perLayer {
 		bps = min(bps, o.request.Rate)
 	}

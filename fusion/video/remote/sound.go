@@ -10,6 +10,9 @@ import (
 // no repair datagrams and isn't repeated, since it would come too late. Opus conceals lost packets.
 const soundHeaderSize = 1 + 2 + 2 + 4
 
+// soundTimeOffset is where the timestamp is. Stream and number are where they are in a picture datagram.
+const soundTimeOffset = 5
+
 // minRateForSound is the smallest limit of a stream, in bit/s, with which its sound is sent too. Below it,
 // pictures need everything.
 const minRateForSound = 64_000
@@ -18,8 +21,8 @@ const minRateForSound = 64_000
 const soundQueueSize = 8
 
 // Listen implements video.Microphone.
-func (b *remoteSource) Listen(continued bool) {
-	b.change(func() { b.request.Sound = continued }, false)
+func (r *remoteSource) Listen(on bool) {
+	r.change(func() { r.request.Sound = on }, keepStream)
 }
 
 // Hear implements video.Listener. Packets that wait too long for room are dropped.
@@ -33,14 +36,14 @@ func (o *outbound) Hear(_ int, s *video.Sound) {
 	if p.soundQueued-p.soundDone == soundQueueSize {
 		p.soundDone++ // drops the oldest one, which would be late
 	}
-	at := &p.sound[p.soundQueued%soundQueueSize]
-	b := append((*at)[:0], kindSound)
+	slot := &p.sound[p.soundQueued%soundQueueSize]
+	b := append((*slot)[:0], kindSound)
 	b = binary.BigEndian.AppendUint16(b, o.stream)
 	b = binary.BigEndian.AppendUint16(b, s.Seq)
 	b = binary.BigEndian.AppendUint32(b, s.Time)
-	*at = append(b, s.Payload...)
+	*slot = append(b, s.Payload...)
 	p.soundQueued++
-	o.rate.add(len(*at) + p.room.Overhead)
+	o.rate.add(len(*slot) + p.room.Overhead)
 	p.flush()
 }
 
@@ -60,20 +63,20 @@ func (p *peer) handleSound(d []byte) {
 		p.countUnexpected()
 		return
 	}
-	stream := binary.BigEndian.Uint16(d[1:])
+	stream := binary.BigEndian.Uint16(d[streamOffset:])
 	p.mu.Lock()
-	var to *remoteSource
+	var src *remoteSource
 	for _, i := range p.inbound {
 		if i.stream == stream {
-			to = i.source
+			src = i.source
 		}
 	}
 	p.mu.Unlock()
-	if to == nil {
+	if src == nil {
 		return
 	}
-	if s := to.pushTarget.Load(); s != nil {
-		s.Hear(&video.Sound{Seq: binary.BigEndian.Uint16(d[3:]), Time: binary.BigEndian.Uint32(d[5:]),
-			Payload: d[soundHeaderSize:]})
+	if s := src.pushTarget.Load(); s != nil {
+		s.Hear(&video.Sound{Seq: binary.BigEndian.Uint16(d[numberOffset:]),
+			Time: binary.BigEndian.Uint32(d[soundTimeOffset:]), Payload: d[soundHeaderSize:]})
 	}
 }

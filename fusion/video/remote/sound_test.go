@@ -10,20 +10,20 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// ear is an eye that also hears.
-type ear struct {
-	eye
+// fakeListener is a viewer that also counts packets of sound.
+type fakeListener struct {
+	fakeViewer
 	heard int
 	last  byte
 }
 
-func (e *ear) Hear(_ int, s *video.Sound) {
+func (e *fakeListener) Hear(_ int, s *video.Sound) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.heard, e.last = e.heard+1, s.Payload[0]
 }
 
-func (e *ear) count() int {
+func (e *fakeListener) count() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.heard
@@ -34,10 +34,10 @@ func (e *ear) count() int {
 func TestAMicrophoneIsHeardElsewhereWhenSomebodyListens(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		id := fusion.ID{7}
-		a, b, other := newPlace(t, remote.Neighbour{Node: "a"}), newPlace(t, remote.Neighbour{Node: "b"}), newPlace(t, remote.Neighbour{Site: 2})
-		cam := a.camera(id, video.Info{Groups: []fusion.Number{shared}, Powers: video.Sounds}, 100_000)
-		join(a, b, wire, time.Millisecond, 0)
-		there, _ := join(a, other, satellite, 270*time.Millisecond, 0)
+		a, b, other := newNode(t, remote.Neighbour{Node: "a"}), newNode(t, remote.Neighbour{Node: "b"}), newNode(t, remote.Neighbour{Site: 2})
+		cam := a.addCamera(id, video.Info{Groups: []fusion.Number{sharedGroup}, Powers: video.Sounds}, 100_000)
+		connect(a, b, lan, time.Millisecond, 0)
+		forward, _ := connect(a, other, satellite, 270*time.Millisecond, 0)
 		time.Sleep(3 * time.Second)
 		speak := func() {
 			for n := range 50 {
@@ -46,7 +46,7 @@ func TestAMicrophoneIsHeardElsewhereWhenSomebodyListens(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
-		near, far := &ear{}, &ear{}
+		near, far := &fakeListener{}, &fakeListener{}
 		nearView, err := b.sw.Watch(id, near)
 		if err != nil {
 			t.Fatal(err)
@@ -65,11 +65,12 @@ func TestAMicrophoneIsHeardElsewhereWhenSomebodyListens(t *testing.T) {
 		if speak(); near.count() != 50 || far.count() < 45 || near.last != 49 {
 			t.Errorf("%d and %d of 50 packets", near.count(), far.count())
 		}
-		there.gives(30_000)
+		// The satellite link becomes too slow for sound.
+		forward.setRate(30_000)
 		time.Sleep(3 * time.Second)
 		before := far.count()
 		if speak(); far.count() != before || near.count() != 100 {
-			t.Errorf("%d packets by a road that has no room for them; %d of 100 at the node", far.count()-before, near.count())
+			t.Errorf("the slow link carried %d packets, want 0; the node got %d of 100", far.count()-before, near.count())
 		}
 		nearView.Close()
 		farView.Listen(false)

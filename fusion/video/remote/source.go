@@ -18,21 +18,21 @@ import (
 // is shown as offline.
 const offlineAfter = 5 * time.Minute
 
-// remoteSource is a source of neighbours in our own switch, and its Origin. Its methods are called with no
-// lock held but in.mu. Exchange.mu guards the fields, except where noted.
+// remoteSource stands in our switch for a source that neighbours offer, as its video.Origin. Its methods are
+// called with no lock held but inbound.mu. Exchange.mu guards the fields, except where noted.
 type remoteSource struct {
 	exchange *Exchange
 	id       fusion.ID
 	offers   map[*peer]video.Info
 	site     fusion.Site // the site it belongs to; 0: ours; offers that name another site are ignored
-	// The neighbour that sends the pictures if they are wanted; nil: none that has the source can be reached.
+	// The neighbour that sends the pictures if they are wanted. It is nil if no offering neighbour is reachable.
 	sender     *peer
-	lastSender *peer // the last such neighbour
-	lostAt     time.Time
+	lastSender *peer     // the last non-nil sender
+	lostAt     time.Time // when sender became nil
 	wanted     bool
 	request    streamRequest
-	layers     layerWants  // what is wanted of each layer, if the neighbour can send them separately
-	step       video.Shown // the step at which the neighbour sends
+	layers     layerRequests // what is wanted of each layer, if the neighbour can send them separately
+	upstream   video.Shown   // the quality at which the neighbour says it sends
 	in         atomic.Pointer[inbound]
 
 	updateMu   sync.Mutex    // held while updating the switch; taken before a source's locks
@@ -40,149 +40,153 @@ type remoteSource struct {
 	pushTarget atomic.Pointer[video.Source]
 	codec      atomic.Uint32 // codec of the last packets, which the neighbour's list may not contain yet
 
-	pushMu    sync.Mutex // guards the rest
-	positions [video.MaxLayers]layerPosition
+	pushMu   sync.Mutex // guards the rest
+	progress [video.MaxLayers]layerProgress
 }
 
-// layerPosition is the position that a layer's packets have reached.
-type layerPosition struct {
+// layerProgress is how far a layer's sequence numbers and timestamps have come.
+type layerProgress struct {
 	seq  uint16 // of the next packet
 	time uint32 // of the last packet
 	at   time.Time
 }
 
 // Start implements video.Origin.
-func (b *remoteSource) Start() {
-	b.change(func() {
-		b.wanted, b.request, b.layers = true, streamRequest{MaxLayer: video.MaxLayers - 1}, layerWants{}
-	}, true)
+func (r *remoteSource) Start() {
+	r.change(func() {
+		r.wanted, r.request, r.layers = true, streamRequest{MaxLayer: video.MaxLayers - 1}, layerRequests{}
+	}, newStream)
 }
 
 // Stop implements video.Origin.
-func (b *remoteSource) Stop() { b.change(func() { b.wanted = false }, true) }
+func (r *remoteSource) Stop() { r.change(func() { r.wanted = false }, newStream) }
 
 // KeyFrame implements video.Origin.
-func (b *remoteSource) KeyFrame(layer uint8) {
-	b.change(func() {
-		b.request.Keys++
-		b.layers[layer].Keys++
-	}, false)
+func (r *remoteSource) KeyFrame(layer uint8) {
+	r.change(func() {
+		r.request.Keys++
+		r.layers[layer].Keys++
+	}, keepStream)
 }
 
 // Still implements video.Borrowed.
-func (b *remoteSource) Still() { b.change(func() { b.request.Stills++ }, false) }
+func (r *remoteSource) Still() { r.change(func() { r.request.Stills++ }, keepStream) }
 
 // Most implements video.Borrowed.
-func (b *remoteSource) Most(layer uint8) { b.change(func() { b.request.MaxLayer = layer }, false) }
+func (r *remoteSource) Most(layer uint8) { r.change(func() { r.request.MaxLayer = layer }, keepStream) }
 
 // Rate implements video.Origin. Small changes aren't reported. If the neighbour sends a single layer, that is
 // layer 0 here, whichever it is there. Its rate is never set to 0, since that would ask for all that the link
 // can carry.
-func (b *remoteSource) Rate(layer uint8, bps uint64) {
-	b.change(func() {
-		if p := &b.layers[layer]; differs(p.Rate, bps) {
+func (r *remoteSource) Rate(layer uint8, bps uint64) {
+	r.change(func() {
+		if p := &r.layers[layer]; rateChanged(p.Rate, bps) {
 			p.Rate = bps
 		}
-		if layer == 0 && bps != 0 && differs(b.request.Rate, bps) {
-			b.request.Rate = bps
+		if layer == 0 && bps != 0 && rateChanged(r.request.Rate, bps) {
+			r.request.Rate = bps
 		}
-	}, false)
+	}, keepStream)
 }
 
 // reportLoss sets how many of a thousand datagrams are lost.
-func (b *remoteSource) reportLoss(i *inbound, loss uint16) {
-	b.change(func() {
-		if b.in.Load() == i {
-			b.request.Loss = loss
+func (r *remoteSource) reportLoss(i *inbound, loss uint16) {
+	r.change(func() {
+		if r.in.Load() == i {
+			r.request.Loss = loss
 		}
-	}, false)
+	}, keepStream)
 }
 
-// change updates what is wanted and tells the neighbour. With anew it ends the stream, and starts another one
-// if pictures are still wanted.
-func (b *remoteSource) change(f func(), anew bool) {
-	b.exchange.mu.Lock()
-	defer b.exchange.mu.Unlock()
-	was := b.request
+// Values for change's restart parameter.
+const (
+	keepStream = false
+	newStream  = true // end the stream, and start another if pictures are still wanted
+)
+
+// change calls f to modify the request, with Exchange.mu held, and tells the neighbour.
+func (r *remoteSource) change(f func(), restart bool) {
+	r.exchange.mu.Lock()
+	defer r.exchange.mu.Unlock()
+	was := r.request
 	f()
-	b.requestLayers()
+	r.requestLayers()
 	switch {
-	case anew:
-		b.restartStream()
-	case b.wanted && b.sender != nil && b.request != was:
-		w := b.request
-		b.sender.sendRequest(b.id, &w)
+	case restart:
+		r.restartStream()
+	case r.wanted && r.sender != nil && r.request != was:
+		request := r.request
+		r.sender.sendRequest(r.id, &request)
 	}
 }
 
 // requestLayers asks another node for each wanted layer separately. Another site sends only one layer.
 // Exchange.mu is held.
-func (b *remoteSource) requestLayers() {
-	b.request.PerLayer, b.request.Layers = false, layerWants{}
-	if b.sender != nil && b.sender.neighbour.Site == 0 {
-		b.request.PerLayer, b.request.Layers = true, b.layers
+func (r *remoteSource) requestLayers() {
+	r.request.PerLayer, r.request.Layers = false, layerRequests{}
+	if r.sender != nil && r.sender.neighbour.Site == 0 {
+		r.request.PerLayer, r.request.Layers = true, r.layers
 	}
 }
 
 // restartStream ends the present stream and starts a new one from the sender, if pictures are wanted.
 // Exchange.mu is held.
-func (b *remoteSource) restartStream() {
-	if old := b.in.Swap(nil); old != nil {
-		old.peer.close(old, b.sender != old.peer || !b.wanted)
+func (r *remoteSource) restartStream() {
+	if old := r.in.Swap(nil); old != nil {
+		old.peer.close(old, r.sender != old.peer || !r.wanted)
 	}
-	if b.sender == nil || !b.wanted {
+	if r.sender == nil || !r.wanted {
 		return
 	}
-	i := b.sender.open(b)
-	b.in.Store(i)
-	b.request.Stream = i.stream
-	b.requestLayers()
-	w := b.request
-	b.sender.sendRequest(b.id, &w)
+	i := r.sender.open(r)
+	r.in.Store(i)
+	r.request.Stream = i.stream
+	r.requestLayers()
+	request := r.request
+	r.sender.sendRequest(r.id, &request)
 }
 
 // push passes a packet to the source. Its numbers continue those of earlier streams.
-func (b *remoteSource) push(i *inbound, p *video.Packet) {
-	b.pushMu.Lock()
-	defer b.pushMu.Unlock()
-	s := b.pushTarget.Load()
-	if b.in.Load() != i || s == nil {
+func (r *remoteSource) push(i *inbound, p *video.Packet) {
+	r.pushMu.Lock()
+	defer r.pushMu.Unlock()
+	s := r.pushTarget.Load()
+	if r.in.Load() != i || s == nil {
 		return
 	}
-	now := b.exchange.cfg.Now()
-	e, by := &b.positions[p.Layer], &i.shifts[p.Layer]
-	if !by.set {
-		*by = shift{set: true, seq: e.seq - p.Seq, time: e.time - p.Time}
-		if !e.at.IsZero() {
-			by.time += uint32(max(now.Sub(e.at), time.Millisecond) * video.ClockRate / time.Second)
+	now := r.exchange.cfg.Now()
+	last, offset := &r.progress[p.Layer], &i.offsets[p.Layer]
+	if !offset.set {
+		*offset = rtpOffset{set: true, seq: last.seq - p.Seq, time: last.time - p.Time}
+		if !last.at.IsZero() {
+			offset.time += uint32(max(now.Sub(last.at), time.Millisecond) * video.ClockRate / time.Second)
 		}
 	}
-	if uint32(p.Codec) != b.codec.Load() && p.Codec != 0 {
-		b.codec.Store(uint32(p.Codec))
+	if uint32(p.Codec) != r.codec.Load() && p.Codec != 0 {
+		r.codec.Store(uint32(p.Codec))
 		if info := s.Info(); info.Codec != p.Codec {
 			info.Codec = p.Codec
 			s.Change(info)
 		}
 	}
-	p.Seq += by.seq
-	p.Time += by.time
-	if int16(p.Seq-e.seq) >= 0 {
-		*e = layerPosition{p.Seq + 1, p.Time, now}
+	p.Seq += offset.seq
+	p.Time += offset.time
+	if int16(p.Seq-last.seq) >= 0 {
+		*last = layerProgress{p.Seq + 1, p.Time, now}
 	}
 	s.Push(p)
 }
 
-// bestSender returns the neighbour that should send the pictures. It must be reachable. The source's own site
-// comes before a node that also reaches that site, and the present sender before its equals. Exchange.mu is
-// held.
-func (b *remoteSource) bestSender() (best *peer) {
-	for p, info := range b.offers {
-		if info.Site != b.site || !p.reachable() {
+// bestSender returns the reachable neighbour that should send the pictures: the one with the lowest rank. In
+// a tie the present sender stays; otherwise Neighbour.compare decides. Exchange.mu is held.
+func (r *remoteSource) bestSender() (best *peer) {
+	for p, info := range r.offers {
+		if info.Site != r.site || !p.reachable() {
 			continue
 		}
 		switch {
-		case best == nil, b.rank(p) < b.rank(best),
-			b.rank(p) == b.rank(best) && best != b.sender && (p == b.sender || p.neighbour.compare(best.neighbour) < 0):
+		case best == nil, r.rank(p) < r.rank(best),
+			r.rank(p) == r.rank(best) && best != r.sender && (p == r.sender || p.neighbour.compare(best.neighbour) < 0):
 			best = p
 		}
 	}
@@ -191,26 +195,34 @@ func (b *remoteSource) bestSender() (best *peer) {
 
 // chooseSite decides which site a source belongs to if several have one with its ID: ours, or else the site
 // that was there first, as long as anybody offers it. Exchange.mu is held.
-func (b *remoteSource) chooseSite() {
-	sites := make([]fusion.Site, 0, len(b.offers))
-	for _, info := range b.offers {
+func (r *remoteSource) chooseSite() {
+	sites := make([]fusion.Site, 0, len(r.offers))
+	for _, info := range r.offers {
 		sites = append(sites, info.Site)
 	}
-	if len(sites) > 0 && (!slices.Contains(sites, b.site) || slices.Contains(sites, 0)) {
-		b.site = slices.Min(sites)
+	if len(sites) > 0 && (!slices.Contains(sites, r.site) || slices.Contains(sites, 0)) {
+		r.site = slices.Min(sites)
 	}
 }
 
-func (b *remoteSource) rank(p *peer) int {
-	switch info := b.offers[p]; {
+// Ranks of the neighbours that offer a source, best first.
+const (
+	rankOwningSite = iota
+	rankForwardingSite
+	rankNode // another node of our site
+	rankOffline
+)
+
+func (r *remoteSource) rank(p *peer) int {
+	switch info := r.offers[p]; {
 	case !info.Online:
-		return 3
+		return rankOffline
 	case p.neighbour.Site != 0 && p.neighbour.Site == info.Site:
-		return 0
+		return rankOwningSite
 	case p.neighbour.Site != 0:
-		return 1
+		return rankForwardingSite
 	}
-	return 2
+	return rankNode
 }
 
 // handleOffers takes changes of a neighbour's list of sources. p.controlMu is held.
@@ -218,22 +230,22 @@ func (x *Exchange) handleOffers(p *peer, list []item) {
 	for _, i := range list {
 		info, ok := x.acceptOffer(p, i)
 		x.mu.Lock()
-		b := x.sources[i.Key]
+		r := x.sources[i.Key]
 		switch {
-		case b == nil && !ok:
+		case r == nil && !ok:
 			x.mu.Unlock()
 			continue
-		case b == nil:
-			b = &remoteSource{exchange: x, id: i.Key, site: info.Site, offers: make(map[*peer]video.Info)}
-			x.sources[i.Key] = b
+		case r == nil:
+			r = &remoteSource{exchange: x, id: i.Key, site: info.Site, offers: make(map[*peer]video.Info)}
+			x.sources[i.Key] = r
 		}
 		if ok {
-			b.offers[p] = info
+			r.offers[p] = info
 		} else {
-			delete(b.offers, p)
+			delete(r.offers, p)
 		}
 		x.mu.Unlock()
-		x.updateSource(b)
+		x.updateSource(r)
 	}
 	x.Changed()
 }
@@ -267,126 +279,127 @@ func (x *Exchange) updateAllSources() {
 	x.mu.Lock()
 	list := slices.Collect(maps.Values(x.sources))
 	x.mu.Unlock()
-	for _, b := range list {
-		x.updateSource(b)
+	for _, r := range list {
+		x.updateSource(r)
 	}
 }
 
 // updateSource chooses the neighbour that sends a source, and updates the switch.
-func (x *Exchange) updateSource(b *remoteSource) {
-	b.updateMu.Lock()
-	defer b.updateMu.Unlock()
+func (x *Exchange) updateSource(r *remoteSource) {
+	r.updateMu.Lock()
+	defer r.updateMu.Unlock()
 	x.mu.Lock()
-	b.chooseSite()
-	best := b.bestSender()
-	if best == nil && b.sender != nil {
-		b.lostAt = x.cfg.Now()
+	r.chooseSite()
+	best := r.bestSender()
+	if best == nil && r.sender != nil {
+		r.lostAt = x.cfg.Now()
 	}
 	if best != nil {
-		if best != b.lastSender {
-			b.step = video.Shown{}
+		if best != r.lastSender {
+			r.upstream = video.Shown{}
 		}
-		b.lastSender = best
+		r.lastSender = best
 	}
-	if best != b.sender {
-		b.sender = best
-		b.restartStream()
+	if best != r.sender {
+		r.sender = best
+		r.restartStream()
 	}
-	info, known := b.offers[b.lastSender]
-	for _, other := range b.offers {
-		if other.Site == b.site && (!known || info.Site != b.site) {
+	// Use the last sender's description, or else any offer that names the source's site.
+	info, known := r.offers[r.lastSender]
+	for _, other := range r.offers {
+		if other.Site == r.site && (!known || info.Site != r.site) {
 			info, known = other, true
 		}
 	}
-	above := b.step
+	upstream := r.upstream
 	if best == nil {
-		above = video.Shown{Step: video.Nothing, Why: video.LinkLost}
-		info.Online = info.Online && x.cfg.Now().Sub(b.lostAt) < offlineAfter
+		upstream = video.Shown{Step: video.Nothing, Why: video.LinkLost}
+		info.Online = info.Online && x.cfg.Now().Sub(r.lostAt) < offlineAfter
 	}
 	if !known {
-		delete(x.sources, b.id)
+		delete(x.sources, r.id)
 	}
 	x.mu.Unlock()
 	if !known {
-		b.removeLocked()
+		r.removeLocked()
 		return
 	}
-	b.updateSwitch(info, above)
+	r.updateSwitch(info, upstream)
 }
 
 // updateSwitch updates the source in the switch. b.updateMu is held.
-func (b *remoteSource) updateSwitch(info video.Info, above video.Shown) {
-	info.Codec = cmp.Or(video.Codec(b.codec.Load()), info.Codec)
-	sw := b.exchange.cfg.Switch
-	if b.source != nil && sw.Source(b.id) != b.source {
-		b.source = nil // a source of this node has replaced it
+func (r *remoteSource) updateSwitch(info video.Info, upstream video.Shown) {
+	info.Codec = cmp.Or(video.Codec(r.codec.Load()), info.Codec)
+	sw := r.exchange.cfg.Switch
+	if r.source != nil && sw.Source(r.id) != r.source {
+		r.source = nil // a source of this node has replaced it
 	}
-	if b.source == nil {
-		s, err := sw.Add(info, b)
+	if r.source == nil {
+		s, err := sw.Add(info, r)
 		if err != nil {
 			return
 		}
-		b.source = s
-		b.pushTarget.Store(s)
-	} else if !sameInfo(b.source.Info(), info) {
-		b.source.Change(info)
+		r.source = s
+		r.pushTarget.Store(s)
+	} else if !sameInfo(r.source.Info(), info) {
+		r.source.Change(info)
 	}
-	b.source.Above(above)
+	r.source.Above(upstream)
 }
 
 func sameInfo(a, b video.Info) bool {
-	groups := slices.Equal(a.Groups, b.Groups)
+	sameGroups := slices.Equal(a.Groups, b.Groups)
 	a.Groups, b.Groups = nil, nil
-	return groups && reflect.DeepEqual(a, b)
+	return sameGroups && reflect.DeepEqual(a, b)
 }
 
 // removeLocked removes the source from the switch. b.updateMu is held.
-func (b *remoteSource) removeLocked() {
-	if b.source != nil {
-		b.source.Remove()
-		b.source = nil
+func (r *remoteSource) removeLocked() {
+	if r.source != nil {
+		r.source.Remove()
+		r.source = nil
 	}
 }
 
-func (b *remoteSource) remove() {
-	b.updateMu.Lock()
-	defer b.updateMu.Unlock()
-	b.removeLocked()
+func (r *remoteSource) remove() {
+	r.updateMu.Lock()
+	defer r.updateMu.Unlock()
+	r.removeLocked()
 }
 
 // handleReport takes a neighbour's report about how it sends a source. p.controlMu is held.
-func (x *Exchange) handleReport(p *peer, id fusion.ID, s streamReport) {
+func (x *Exchange) handleReport(p *peer, id fusion.ID, report streamReport) {
 	x.mu.Lock()
-	b := x.sources[id]
-	if b == nil || b.sender != p || !b.wanted || s.Stream != b.request.Stream {
+	r := x.sources[id]
+	if r == nil || r.sender != p || !r.wanted || report.Stream != r.request.Stream {
 		x.mu.Unlock()
 		return
 	}
-	b.step = s.step()
-	if s.Ended != "" {
-		b.step, b.wanted = video.Shown{}, false
-		b.restartStream()
+	r.upstream = report.shown()
+	if report.Ended != "" {
+		r.upstream, r.wanted = video.Shown{}, false
+		r.restartStream()
 	}
-	above := b.step
+	upstream := r.upstream
 	x.mu.Unlock()
-	b.updateMu.Lock()
-	defer b.updateMu.Unlock()
+	r.updateMu.Lock()
+	defer r.updateMu.Unlock()
 	switch {
-	case b.source == nil:
-	case s.Ended != "":
-		b.source.Fail(s.reason())
+	case r.source == nil:
+	case report.Ended != "":
+		r.source.Fail(report.reason())
 	default:
-		b.source.Above(above)
+		r.source.Above(upstream)
 	}
 }
 
-// restarted starts all streams from a neighbour again, since it has forgotten them.
-func (x *Exchange) restarted(p *peer) {
+// handleRestart starts all streams from a neighbour again, since it has forgotten them.
+func (x *Exchange) handleRestart(p *peer) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, b := range x.sources {
-		if b.sender == p && b.wanted {
-			b.restartStream()
+	for _, r := range x.sources {
+		if r.sender == p && r.wanted {
+			r.restartStream()
 		}
 	}
 }

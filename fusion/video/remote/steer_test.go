@@ -11,9 +11,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-func (c *camera) Steer(s video.Steer, then func(error)) {
-	c.set(func() { c.told = append(c.told, s) })
-	then(nil)
+func (c *camera) Steer(s video.Steer, done func(error)) {
+	c.withLock(func() { c.commands = append(c.commands, s) })
+	done(nil)
 }
 func (c *camera) Presets() []video.Preset { return nil }
 
@@ -22,13 +22,13 @@ func (c *camera) Presets() []video.Preset { return nil }
 func TestACameraIsSteeredFromAnotherNodeAndNotFromAnotherSite(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		id := fusion.ID{7}
-		a, b, other := newPlace(t, remote.Neighbour{Node: "a"}), newPlace(t, remote.Neighbour{Node: "b"}), newPlace(t, remote.Neighbour{Site: 2})
-		cam := a.camera(id, video.Info{Groups: []fusion.Number{shared}, Powers: video.Steers | video.Records}, 100_000)
-		join(a, b, wire, time.Millisecond, 0.3)
-		join(a, other, wire, time.Millisecond, 0)
+		a, b, other := newNode(t, remote.Neighbour{Node: "a"}), newNode(t, remote.Neighbour{Node: "b"}), newNode(t, remote.Neighbour{Site: 2})
+		cam := a.addCamera(id, video.Info{Groups: []fusion.Number{sharedGroup}, Powers: video.Steers | video.Records}, 100_000)
+		connect(a, b, lan, time.Millisecond, 0.3)
+		connect(a, other, lan, time.Millisecond, 0)
 		time.Sleep(3 * time.Second)
-		for _, p := range []*place{b, other} {
-			if _, err := p.sw.Watch(id, &eye{}); err != nil {
+		for _, p := range []*testNode{b, other} {
+			if _, err := p.sw.Watch(id, &fakeViewer{}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -42,15 +42,16 @@ func TestACameraIsSteeredFromAnotherNodeAndNotFromAnotherSite(t *testing.T) {
 		}
 		_, err := a.sw.Source(id).Steer(video.Steer{By: "li", Pan: 1})
 		if fusion.ReasonOf(err) != "steered_by_another" {
-			t.Errorf("another one at the camera's node: %v", err)
+			t.Errorf("a second user at the camera's node gets %v, want steered_by_another", err)
 		}
 		if _, err = other.sw.Source(id).Steer(video.Steer{By: "chen", Pan: 1}); fusion.ReasonOf(err) != "camera_cannot" {
-			t.Errorf("another site: %v", err)
+			t.Errorf("a user at another site gets %v, want camera_cannot", err)
 		}
 		time.Sleep(video.LetGo)
-		cam.set(func() {
-			if len(cam.told) < 2 || cam.told[0] != (video.Steer{By: "wang", Pan: 0.5}) || !slices.Contains(cam.told[1:], video.Steer{By: "wang"}) {
-				t.Errorf("the camera was told %+v", cam.told)
+		cam.withLock(func() {
+			// The camera gets the pan command, and later a stop: a command without speeds.
+			if len(cam.commands) < 2 || cam.commands[0] != (video.Steer{By: "wang", Pan: 0.5}) || !slices.Contains(cam.commands[1:], video.Steer{By: "wang"}) {
+				t.Errorf("the camera was told %+v", cam.commands)
 			}
 		})
 	})

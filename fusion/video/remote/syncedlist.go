@@ -13,14 +13,14 @@ import (
 // syncedList holds what one side tells the other: one entry for each key, repeated until it is acknowledged. A
 // later entry replaces an earlier one, so a lost datagram costs only time. The caller gives it the time.
 type syncedList struct {
-	entries map[fusion.ID]listEntry
-	order   []revision // the entries in the order in which they were set; for each key only the last one counts
-	head    uint64     // revision of the last entry
-	acked   uint64     // the other side has acknowledged everything up to here
-	sent    uint64     // everything up to here has been sent
-	due     time.Time
-	maxBody int    // longest body of an entry, in octets
-	tooLong uint64 // entries that were too long to be sent
+	entries  map[fusion.ID]listEntry
+	order    []revision // the entries in the order in which they were set; for each key only the last one counts
+	head     uint64     // revision of the last entry
+	acked    uint64     // the other side has acknowledged everything up to here
+	sent     uint64     // everything up to here has been sent
+	resendAt time.Time
+	maxBody  int    // longest body of an entry, in octets
+	tooLong  uint64 // entries that were too long to be sent
 }
 
 type listEntry struct {
@@ -68,50 +68,49 @@ func (l *syncedList) set(key fusion.ID, body []byte) {
 	}
 	old, known := l.entries[key]
 	if known && bytes.Equal(old.body, body) && (old.body == nil) == (body == nil) || !known && body == nil {
-		return
+		return // no change
 	}
 	l.head++
 	l.entries[key] = listEntry{l.head, body}
 	l.order = append(l.order, revision{l.head, key})
 }
 
-// next returns the next page to send, of about the given size, or nil. again is how long to wait for its
-// acknowledgement.
-func (l *syncedList) next(now time.Time, octets int, again time.Duration) *page {
-	if l.sent > l.acked && !now.Before(l.due) {
+// next returns the next page to send, of about the given size, or nil.
+func (l *syncedList) next(now time.Time, octets int, ackTimeout time.Duration) *page {
+	if l.sent > l.acked && !now.Before(l.resendAt) {
 		l.sent = l.acked
 	}
 	if l.sent == l.head {
 		return nil
 	}
 	p := &page{After: l.sent, Head: l.head, Upto: l.head}
-	from, _ := slices.BinarySearchFunc(l.order, l.sent+1, func(t revision, rev uint64) int {
-		return cmp.Compare(t.rev, rev)
+	from, _ := slices.BinarySearchFunc(l.order, l.sent+1, func(change revision, rev uint64) int {
+		return cmp.Compare(change.rev, rev)
 	})
-	for _, t := range l.order[from:] {
-		w, ok := l.entries[t.key]
-		if !ok || w.rev != t.rev {
+	for _, change := range l.order[from:] {
+		entry, ok := l.entries[change.key]
+		if !ok || entry.rev != change.rev {
 			continue
 		}
-		if octets -= itemOverhead + len(w.body); octets < 0 && len(p.Items) > 0 {
-			p.Upto = t.rev - 1
+		if octets -= itemOverhead + len(entry.body); octets < 0 && len(p.Items) > 0 {
+			p.Upto = change.rev - 1
 			break
 		}
-		p.Items = append(p.Items, item{t.key, w.body})
+		p.Items = append(p.Items, item{change.key, entry.body})
 	}
-	l.sent, l.due = p.Upto, now.Add(again)
+	l.sent, l.resendAt = p.Upto, now.Add(ackTimeout)
 	return p
 }
 
 // acknowledge takes an acknowledgement of everything up to a revision.
-func (l *syncedList) acknowledge(rev uint64, now time.Time, again time.Duration) {
+func (l *syncedList) acknowledge(rev uint64, now time.Time, ackTimeout time.Duration) {
 	if rev <= l.acked || rev > l.head {
 		return
 	}
-	l.acked, l.sent, l.due = rev, max(l.sent, rev), now.Add(again)
+	l.acked, l.sent, l.resendAt = rev, max(l.sent, rev), now.Add(ackTimeout)
 	n := 0
 	for n < len(l.order) && l.order[n].rev <= rev {
-		if w, ok := l.entries[l.order[n].key]; ok && w.body == nil && w.rev <= rev {
+		if entry, ok := l.entries[l.order[n].key]; ok && entry.body == nil && entry.rev <= rev {
 			delete(l.entries, l.order[n].key)
 		}
 		n++
@@ -121,10 +120,10 @@ func (l *syncedList) acknowledge(rev uint64, now time.Time, again time.Duration)
 
 // resendAll sends everything again, since the other side has forgotten it.
 func (l *syncedList) resendAll() {
-	maps.DeleteFunc(l.entries, func(_ fusion.ID, w listEntry) bool { return w.body == nil })
+	maps.DeleteFunc(l.entries, func(_ fusion.ID, entry listEntry) bool { return entry.body == nil })
 	l.order = l.order[:0]
-	for key, w := range l.entries {
-		l.order = append(l.order, revision{w.rev, key})
+	for key, entry := range l.entries {
+		l.order = append(l.order, revision{entry.rev, key})
 	}
 	slices.SortFunc(l.order, func(a, b revision) int { return cmp.Compare(a.rev, b.rev) })
 	l.acked, l.sent = 0, 0
@@ -134,14 +133,14 @@ func (l *syncedList) resendAll() {
 // replica is the other side's syncedList as received here.
 type replica struct {
 	entries    map[fusion.ID]replicaEntry
-	received   uint64
-	round      int
-	maxEntries int // most entries
+	received   uint64 // everything up to this revision has been applied
+	generation int    // incremented by restart
+	maxEntries int
 }
 
 type replicaEntry struct {
-	body  []byte
-	round int
+	body       []byte
+	generation int
 }
 
 func newReplica(limit int) replica {
@@ -150,12 +149,12 @@ func newReplica(limit int) replica {
 
 // restart starts again with the other side's first entry. Entries that it doesn't repeat are removed once it
 // has sent all.
-func (r *replica) restart() { r.received, r.round = 0, r.round+1 }
+func (r *replica) restart() { r.received, r.generation = 0, r.generation+1 }
 
 // apply applies a page and returns the changed items. An item without a body was removed.
-func (r *replica) apply(p *page) (news []item) {
+func (r *replica) apply(p *page) (changed []item) {
 	if p.After > r.received || p.Upto <= r.received || p.Head < p.Upto {
-		return nil
+		return nil // an earlier page is missing, or this one is a duplicate or malformed
 	}
 	r.received = p.Upto
 	for _, i := range p.Items {
@@ -166,19 +165,19 @@ func (r *replica) apply(p *page) (news []item) {
 		case len(i.Body) == 0:
 			delete(r.entries, i.Key)
 		default:
-			r.entries[i.Key] = replicaEntry{i.Body, r.round}
+			r.entries[i.Key] = replicaEntry{i.Body, r.generation}
 		}
 		if !bytes.Equal(old.body, i.Body) {
-			news = append(news, i)
+			changed = append(changed, i)
 		}
 	}
 	if r.received == p.Head {
-		for key, w := range r.entries {
-			if w.round != r.round {
+		for key, entry := range r.entries {
+			if entry.generation != r.generation {
 				delete(r.entries, key)
-				news = append(news, item{Key: key})
+				changed = append(changed, item{Key: key})
 			}
 		}
 	}
-	return news
+	return changed
 }

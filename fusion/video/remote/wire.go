@@ -20,14 +20,14 @@ const (
 	kindPicture   = 0x41 // packets of pictures
 	kindContinued = 0x42 // the same; its first packet continues one from the datagram before
 	kindRepair    = 0x43 // a repair datagram
-	kindProbe     = 0x44 // no content: makes the bearer notice whether it has more room than it knows
+	kindProbe     = 0x44 // padding, which lets the bearer measure whether it has become faster
 	kindSound     = 0x45 // a packet of a source's sound
 
-	kindLarger = 0x46 // as kindPicture and kindContinued, for the second layer; then for the third
+	kindUpperLayers = 0x46 // and up: a pair like kindPicture and kindContinued for each further layer
 )
 
-// Kind is the first octet of this package's datagrams without its last four bits. Others who share a link
-// with it recognise them by that.
+// Kind is the high four bits of the first octet of all this package's datagrams. Other protocols on the same
+// link recognise them by it.
 const Kind = 0x40
 
 // controlMessage is everything that two neighbours exchange besides pictures and sound.
@@ -83,33 +83,34 @@ type streamRequest struct {
 	Stills   uint32   `cbor:"8,keyasint,omitempty"` // number of requests for a current picture so far
 	// Asks for the layers in Layers, if the other side supports it, instead of the one that MaxLayer, Rate
 	// and Keys describe.
-	PerLayer bool       `cbor:"9,keyasint,omitempty"`
-	Layers   layerWants `cbor:"10,keyasint,omitzero"`
+	PerLayer bool          `cbor:"9,keyasint,omitempty"`
+	Layers   layerRequests `cbor:"10,keyasint,omitzero"`
 }
 
-// streamReport is the step of the ladder at which pictures are sent.
+// streamReport tells the receiver at which quality pictures are sent. It is video.Shown in a message.
 type streamReport struct {
 	Stream uint16 `cbor:"1,keyasint"`
 	Step   uint8  `cbor:"2,keyasint,omitempty"`
 	Layer  uint8  `cbor:"3,keyasint,omitempty"`
 	Every  uint32 `cbor:"4,keyasint,omitempty"` // ms between stills
 	Why    uint8  `cbor:"5,keyasint,omitempty"`
-	Ended  string `cbor:"6,keyasint,omitempty"` // why nothing will come any more; empty: it goes on
+	Ended  string `cbor:"6,keyasint,omitempty"` // why the stream has ended; empty while it runs
 	Slower bool   `cbor:"7,keyasint,omitempty"` // some of the moving pictures are left out
 }
 
 const (
 	maxNackNumbers = 64  // datagram numbers in one request
 	nackOverhead   = 8   // octets of a request without its numbers
+	nackNumberSize = 3   // octets of one number in CBOR, at most
 	maxText        = 120 // octets of a text
 	minText        = 30  // texts aren't made shorter than this; a camera's number has 20 octets
 	maxGroups      = 64
 
-	maxNumbers = 4 // numbers of one source
+	maxNumbers = 4 // entries of a source's video.Info.Numbers
 )
 
-func (w *controlMessage) encode() ([]byte, error) {
-	b, err := command.Marshal(w)
+func (m *controlMessage) encode() ([]byte, error) {
+	b, err := command.Marshal(m)
 	return append([]byte{kindControl}, b...), err
 }
 
@@ -131,25 +132,27 @@ func encodeEntry(v any) []byte {
 	return b
 }
 
-// encodeSource describes a source in at most so many octets. Since a device can choose any names, it shortens
+// encodeSource describes a source in at most limit octets. Since a device can choose any names, it shortens
 // the texts first, and then leaves out groups.
 func encodeSource(i video.Info, limit int) []byte {
-	for text, groups := maxText, maxGroups; ; {
+	for textLimit, groupLimit := maxText, maxGroups; ; {
 		s := sourceInfo{
-			Name: fusion.Shorten(i.Name, text), Kind: fusion.Shorten(string(i.Kind), text), Codec: uint8(i.Codec), Unit: i.Unit, Groups: i.Groups[:min(len(i.Groups), groups)], Site: i.Site, Place: fusion.Shorten(i.Place, text),
-			Folder: fusion.Shorten(i.Folder, text), Online: i.Online, Powers: uint8(i.Powers), By: fusion.Shorten(i.SteeredBy, text),
+			Name: fusion.Shorten(i.Name, textLimit), Kind: fusion.Shorten(string(i.Kind), textLimit),
+			Codec: uint8(i.Codec), Unit: i.Unit, Groups: i.Groups[:min(len(i.Groups), groupLimit)], Site: i.Site,
+			Place: fusion.Shorten(i.Place, textLimit), Folder: fusion.Shorten(i.Folder, textLimit),
+			Online: i.Online, Powers: uint8(i.Powers), By: fusion.Shorten(i.SteeredBy, textLimit),
 		}
 		for _, n := range i.Numbers[:min(len(i.Numbers), maxNumbers)] {
-			s.Number = append(s.Number, fusion.Shorten(n, text))
+			s.Number = append(s.Number, fusion.Shorten(n, textLimit))
 		}
 		b := encodeEntry(s)
 		switch {
-		case len(b) <= limit || groups == 0:
+		case len(b) <= limit || groupLimit == 0:
 			return b
-		case text > minText:
-			text /= 2
+		case textLimit > minText:
+			textLimit /= 2
 		default:
-			groups /= 2
+			groupLimit /= 2
 		}
 	}
 }
@@ -165,8 +168,9 @@ func (s sourceInfo) info(id fusion.ID) video.Info {
 		numbers[i] = label(numbers[i])
 	}
 	return video.Info{
-		ID: id, Name: label(s.Name), Kind: video.Kind(label(s.Kind)), Codec: video.Codec(s.Codec), Unit: s.Unit, Groups: s.Groups[:min(len(s.Groups), maxGroups)], Site: s.Site,
-		Place: label(s.Place), Folder: label(s.Folder), Online: s.Online, Powers: video.Power(s.Powers), SteeredBy: label(s.By), Numbers: numbers,
+		ID: id, Name: label(s.Name), Kind: video.Kind(label(s.Kind)), Codec: video.Codec(s.Codec), Unit: s.Unit,
+		Groups: s.Groups[:min(len(s.Groups), maxGroups)], Site: s.Site, Place: label(s.Place), Folder: label(s.Folder),
+		Online: s.Online, Powers: video.Power(s.Powers), SteeredBy: label(s.By), Numbers: numbers,
 	}
 }
 
@@ -176,11 +180,11 @@ func reportOf(stream uint16, s video.Shown) *streamReport {
 }
 
 // bounded limits a neighbour's request to valid values.
-func (w *streamRequest) bounded() *streamRequest {
-	if w == nil {
+func (r *streamRequest) bounded() *streamRequest {
+	if r == nil {
 		return nil
 	}
-	b := *w
+	b := *r
 	b.MaxLayer, b.Rate, b.Loss = min(b.MaxLayer, video.MaxLayers-1), min(b.Rate, video.Unlimited), min(b.Loss, maxLoss)
 	for i := range b.Layers {
 		b.Layers[i].Rate = min(b.Layers[i].Rate, video.Unlimited)
@@ -188,7 +192,7 @@ func (w *streamRequest) bounded() *streamRequest {
 	return &b
 }
 
-// reason returns why nothing will come any more. Only our own side may say that a view was closed, so that
+// reason returns why the stream has ended. Only our own side may say that a view was closed, so that reason
 // isn't passed on.
 func (s *streamReport) reason() string {
 	if why := label(s.Ended); why != "" && why != "closed" {
@@ -197,21 +201,27 @@ func (s *streamReport) reason() string {
 	return "source_ended"
 }
 
-func (s *streamReport) step() video.Shown {
+func (s *streamReport) shown() video.Shown {
 	return video.Shown{
-		Step: min(video.Step(s.Step), video.Nothing), Layer: min(s.Layer, video.MaxLayers-1), Slower: s.Slower, Every: min(time.Duration(s.Every)*time.Millisecond, time.Hour), Why: min(video.Why(s.Why), video.LinkLost),
+		Step: min(video.Step(s.Step), video.Nothing), Layer: min(s.Layer, video.MaxLayers-1), Slower: s.Slower,
+		Every: min(time.Duration(s.Every)*time.Millisecond, time.Hour), Why: min(video.Why(s.Why), video.LinkLost),
 	}
 }
 
-// The header of a picture datagram: kind, stream, number, and its index in its block together with the codec.
-// With pictures, the number and timestamp of the first packet follow, then pieces. In a repair datagram, the
-// numbers of picture and repair datagrams in the block follow, then the code.
+// Picture and repair datagrams share a header: kind, stream, number and flags. A picture datagram continues
+// with its first packet's sequence number and timestamp, then pieces. A repair datagram continues with the
+// block's counts of picture and repair datagrams, then a Reed-Solomon shard.
 const (
 	headerSize        = 1 + 2 + 2 + 1
 	pictureHeaderSize = headerSize + 2 + 4
 	repairHeaderSize  = headerSize + 2
-	freshBit          = 0x80 // in the octet of the index: nothing from before this block will come any more
-	codecShift        = 5    // bits for the index, below those for the codec
+
+	streamOffset = 1
+	numberOffset = 3
+	flagsOffset  = 5 // from the top: freshBit, the codec (2 bits), the datagram's index in its block (5 bits)
+
+	freshBit   = 0x80 // the receiver must not wait for datagrams from before this block
+	codecShift = 5
 )
 
 type header struct {
@@ -224,27 +234,29 @@ type header struct {
 }
 
 func (h header) append(b []byte) []byte {
-	place := h.index | byte(h.codec)<<codecShift
+	flags := h.index | byte(h.codec)<<codecShift
 	if h.fresh {
-		place |= freshBit
+		flags |= freshBit
 	}
-	return append(binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(append(b, h.kind), h.stream), h.number), place)
+	return append(binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(append(b, h.kind), h.stream), h.number), flags)
 }
 
-// readHeader reads the header of a picture datagram.
+// readHeader reads the header of a picture or repair datagram.
 func readHeader(b []byte) (h header, err error) {
 	if len(b) <= repairHeaderSize || b[0] != kindRepair && len(b) <= pictureHeaderSize {
 		return h, errDatagram
 	}
-	return header{kind: b[0], stream: binary.BigEndian.Uint16(b[1:]), number: binary.BigEndian.Uint16(b[3:]),
-		index: indexInBlock(b), codec: video.Codec(b[5] &^ freshBit >> codecShift), fresh: b[5]&freshBit != 0}, nil
+	return header{
+		kind: b[0], stream: binary.BigEndian.Uint16(b[streamOffset:]),
+		number: binary.BigEndian.Uint16(b[numberOffset:]), index: indexInBlock(b),
+		codec: video.Codec(b[flagsOffset] &^ freshBit >> codecShift), fresh: b[flagsOffset]&freshBit != 0,
+	}, nil
 }
 
 // indexInBlock returns the datagram's index in its block.
-func indexInBlock(b []byte) uint8 { return b[5] & (1<<codecShift - 1) }
+func indexInBlock(b []byte) uint8 { return b[flagsOffset] & (1<<codecShift - 1) }
 
-// piece is a packet of pictures, or a part of one. It begins with its length times four, plus 2 if it is the
-// last packet of a picture, plus 1 if the packet continues in the next datagram.
+// piece is a packet of pictures, or a part of one. Its header is a varint: the length above two flag bits.
 type piece struct {
 	data      []byte
 	marker    bool
@@ -253,24 +265,30 @@ type piece struct {
 
 const pieceHeaderSize = 2 // longest header of a piece in octets, since no piece is longer than a packet
 
+const (
+	continuesBit = 1 // the packet continues in the next datagram
+	markerBit    = 2 // the last packet of a picture
+	lengthShift  = 2
+)
+
 func appendPiece(b []byte, p piece) []byte {
-	n := uint64(len(p.data)) << 2
+	n := uint64(len(p.data)) << lengthShift
 	if p.marker {
-		n |= 2
+		n |= markerBit
 	}
 	if p.continues {
-		n |= 1
+		n |= continuesBit
 	}
 	return append(binary.AppendUvarint(b, n), p.data...)
 }
 
 func readPiece(b []byte) (p piece, rest []byte, err error) {
 	n, k := binary.Uvarint(b)
-	if k <= 0 || n>>2 > uint64(len(b)-k) || n>>2 > video.MaxPayload || n>>2 == 0 {
+	if k <= 0 || n>>lengthShift > uint64(len(b)-k) || n>>lengthShift > video.MaxPayload || n>>lengthShift == 0 {
 		return p, nil, errDatagram
 	}
-	end := k + int(n>>2)
-	return piece{data: b[k:end], marker: n&2 != 0, continues: n&1 != 0}, b[end:], nil
+	end := k + int(n>>lengthShift)
+	return piece{data: b[k:end], marker: n&markerBit != 0, continues: n&continuesBit != 0}, b[end:], nil
 }
 
 // label makes a name from another site fit to be shown.

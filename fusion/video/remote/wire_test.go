@@ -20,26 +20,26 @@ func TestALedgerIsHeardWhatever(t *testing.T) {
 	rng := rand.New(rand.NewPCG(4, 5))
 	l, r := newSyncedList(maxEntryToNode), newReplica(1000)
 	now := time.Unix(0, 0)
-	said := make(map[fusion.ID]string)
-	heard := make(map[fusion.ID]string)
+	sent := make(map[fusion.ID]string)
+	received := make(map[fusion.ID]string)
 	for step := range 4000 {
 		if step < 3000 {
 			key := fusion.ID{1, byte(rng.IntN(60))}
 			if body := make([]byte, rng.IntN(60)); len(body) == 0 {
 				l.set(key, nil)
-				delete(said, key)
+				delete(sent, key)
 			} else {
 				body[0] = byte(step)
 				l.set(key, body)
-				said[key] = string(body)
+				sent[key] = string(body)
 			}
 		}
 		switch step {
 		case 1000: // the other side forgets everything
 			l.resendAll()
 			r = newReplica(1000)
-			clear(heard)
-		case 2000: // this side does, and entries that it doesn't repeat are removed
+			clear(received)
+		case 2000: // this side restarts, and entries that it doesn't repeat are removed
 			l.head += 7
 			l.resendAll()
 			r.restart()
@@ -50,9 +50,9 @@ func TestALedgerIsHeardWhatever(t *testing.T) {
 			}
 			for _, i := range r.apply(p) {
 				if len(i.Body) == 0 {
-					delete(heard, i.Key)
+					delete(received, i.Key)
 				} else {
-					heard[i.Key] = string(i.Body)
+					received[i.Key] = string(i.Body)
 				}
 			}
 		}
@@ -61,27 +61,28 @@ func TestALedgerIsHeardWhatever(t *testing.T) {
 		}
 		now = now.Add(30 * time.Millisecond)
 	}
-	if len(said) != len(heard) || len(l.order) != 0 || len(l.entries) != len(said) {
-		t.Fatalf("%d words, %d heard, %d kept, %d to say", len(said), len(heard), len(l.entries), len(l.order))
+	if len(sent) != len(received) || len(l.order) != 0 || len(l.entries) != len(sent) {
+		t.Fatalf("%d entries set, %d received, %d kept, %d unacknowledged",
+			len(sent), len(received), len(l.entries), len(l.order))
 	}
-	for key, body := range said {
-		if heard[key] != body {
-			t.Errorf("%s is %q and heard as %q", key, body, heard[key])
+	for key, body := range sent {
+		if received[key] != body {
+			t.Errorf("%s was set to %q but received as %q", key, body, received[key])
 		}
 	}
 }
 
-// narrow is a link that silently drops datagrams that are too long.
-type narrow struct {
-	nowhere
-	most int
-	to   func([]byte)
+// sizeLimitedLink is a link that silently drops datagrams that are too long.
+type sizeLimitedLink struct {
+	discardLink
+	maxSize int
+	deliver func([]byte)
 }
 
-func (w narrow) Room() bearer.Live { return bearer.Live{Rate: 1 << 30, Size: w.most} }
-func (w narrow) Send(d []byte, _ bool) bool {
-	if len(d) <= w.most {
-		w.to(bytes.Clone(d))
+func (w sizeLimitedLink) Room() bearer.Live { return bearer.Live{Rate: 1 << 30, Size: w.maxSize} }
+func (w sizeLimitedLink) Send(d []byte, _ bool) bool {
+	if len(d) <= w.maxSize {
+		w.deliver(bytes.Clone(d))
 	}
 	return true
 }
@@ -94,8 +95,8 @@ func TestALongDescriptionStopsNobody(t *testing.T) {
 		groups[i] = 10100 + fusion.Number(i)
 	}
 	for _, to := range []struct {
-		who  Neighbour
-		most int
+		who     Neighbour
+		maxSize int
 	}{{Neighbour{Node: "b"}, 1000}, {Neighbour{Site: 2}, 404}} {
 		now := time.Unix(1, 0)
 		clock := func() time.Time { return now }
@@ -106,13 +107,13 @@ func TestALongDescriptionStopsNobody(t *testing.T) {
 				long := "x" + strings.Repeat("水库", 2000)
 				info.Name, info.Folder, info.Place, info.Numbers, info.Groups = long, long, long, []string{long, long, long, long, long}, groups
 			}
-			if _, err := sw.Add(info, quiet{}); err != nil {
+			if _, err := sw.Add(info, nopOrigin{}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		x := New(Config{Life: 1, Self: 1, Switch: sw, Now: clock, Shared: func(fusion.Site) []fusion.Number { return groups }})
 		known := newReplica(100)
-		x.Up(to.who, narrow{most: to.most, to: func(d []byte) {
+		x.Up(to.who, sizeLimitedLink{maxSize: to.maxSize, deliver: func(d []byte) {
 			msg, err := decodeControl(d)
 			if err != nil {
 				t.Fatal(err)
@@ -143,7 +144,7 @@ func TestALongDescriptionStopsNobody(t *testing.T) {
 func TestRequestsFitTheirDatagrams(t *testing.T) {
 	x := New(Config{Life: 1, Switch: video.New(video.Deps{}), Now: func() time.Time { return time.Unix(1, 0) }})
 	asked := 0
-	x.Up(Neighbour{Site: 2}, narrow{most: 404, to: func(d []byte) {
+	x.Up(Neighbour{Site: 2}, sizeLimitedLink{maxSize: 404, deliver: func(d []byte) {
 		msg, _ := decodeControl(d)
 		asked += len(msg.Nacks)
 	}})
@@ -156,44 +157,45 @@ func TestRequestsFitTheirDatagrams(t *testing.T) {
 		p.nacks = append(p.nacks, a)
 	}
 	if x.tick(); asked != 16 {
-		t.Errorf("%d requests of 16 went", asked)
+		t.Errorf("%d of 16 nacks were sent", asked)
 	}
 }
 
 // TestListsAreMadeWhenThereIsNeed checks that lists are updated when a source, its audience or the shared
 // groups change, and otherwise only rarely.
 func TestListsAreMadeWhenThereIsNeed(t *testing.T) {
-	now, made := time.Unix(1, 0), 0
+	now, rebuilds := time.Unix(1, 0), 0
 	shared := []fusion.Number{10100}
 	sw := video.New(video.Deps{Now: func() time.Time { return now }})
 	x := New(Config{
 		Life: 1, Self: 1, Switch: sw, Now: func() time.Time { return now }, Shared: func(fusion.Site) []fusion.Number { return shared },
-		Shown: func(fusion.ID) []fusion.Number { made++; return nil },
+		Shown: func(fusion.ID) []fusion.Number { rebuilds++; return nil },
 	})
 	defer sw.Subscribe(x.Changed)()
-	s, _ := sw.Add(video.Info{ID: fusion.ID{1}, Groups: []fusion.Number{10100, 10200}, Online: true}, quiet{})
-	x.Up(Neighbour{Site: 2}, nowhere{})
+	s, _ := sw.Add(video.Info{ID: fusion.ID{1}, Groups: []fusion.Number{10100, 10200}, Online: true}, nopOrigin{})
+	x.Up(Neighbour{Site: 2}, discardLink{})
 	run := func(d time.Duration) int {
-		made = 0
+		rebuilds = 0
 		for end := now.Add(d); now.Before(end); now = now.Add(listCheckEvery) {
 			x.updateLists()
 		}
-		return made
+		return rebuilds
 	}
 	run(time.Second)
 	if n := run(time.Minute); n < 5 || n > 7 {
-		t.Errorf("made %d times in a minute in which nothing happened", n)
+		t.Errorf("the lists were rebuilt %d times in an idle minute, want about 6", n)
 	}
 	s.Change(video.Info{Groups: shared})
 	if n := run(time.Second); n != 1 {
-		t.Errorf("made %d times after a change", n)
+		t.Errorf("the lists were rebuilt %d times after a source changed, want once", n)
 	}
 	shared = []fusion.Number{10100, 10200}
 	if n := run(2 * time.Second); n != 1 {
-		t.Errorf("made %d times after more was shared", n)
+		t.Errorf("the lists were rebuilt %d times after another group was shared, want once", n)
 	}
 }
 
+// An entry that is too long for any datagram is counted and skipped, and doesn't hold up the next one.
 func TestAWordThatFitsNowhereIsSkipped(t *testing.T) {
 	l, r := newSyncedList(maxEntryToSite), newReplica(10)
 	l.set(fusion.ID{1}, make([]byte, maxEntryToSite+1))
@@ -205,12 +207,12 @@ func TestAWordThatFitsNowhereIsSkipped(t *testing.T) {
 
 func TestMendsGrowWithTheLoss(t *testing.T) {
 	for _, c := range []struct {
-		film int
-		loss uint16
-		want int
+		pictures int
+		loss     uint16
+		want     int
 	}{{16, 0, 1}, {16, 10, 2}, {7, 10, 1}, {1, 10, 1}, {16, 100, 6}, {16, 900, maxRepairs}} {
-		if got := repairCount(c.film, c.loss); got != c.want {
-			t.Errorf("%d datagrams at %d ‰: %d mends, want %d", c.film, c.loss, got, c.want)
+		if got := repairCount(c.pictures, c.loss); got != c.want {
+			t.Errorf("%d datagrams at %d ‰ loss: %d repair datagrams, want %d", c.pictures, c.loss, got, c.want)
 		}
 	}
 }
@@ -225,24 +227,24 @@ func FuzzHear(f *testing.F) {
 	b, _ := msg.encode()
 	f.Add(b, []byte{})
 	msg.Streams.Items[0].Body = encodeEntry(streamState{Request: &streamRequest{Stream: 5, PerLayer: true,
-		Layers: layerWants{{Rate: 1}, {}, {Rate: 1 << 40, Keys: 2}}}})
-	each, _ := msg.encode()
-	f.Add(b, each)
-	film := appendPiece(append(header{kind: kindPicture, stream: 1, index: 0}.append(nil), 0, 1, 0, 0, 0, 2),
+		Layers: layerRequests{{Rate: 1}, {}, {Rate: 1 << 40, Keys: 2}}}})
+	perLayer, _ := msg.encode()
+	f.Add(b, perLayer)
+	picture := appendPiece(append(header{kind: kindPicture, stream: 1, index: 0}.append(nil), 0, 1, 0, 0, 0, 2),
 		piece{data: []byte{0x65, 1, 2}, continues: true})
-	f.Add(film, appendPiece(append(header{kind: kindContinued, stream: 1, number: 1, index: 1}.append(nil), 0, 1, 0, 0,
+	f.Add(picture, appendPiece(append(header{kind: kindContinued, stream: 1, number: 1, index: 1}.append(nil), 0, 1, 0, 0,
 		0, 2), piece{data: []byte{3}, marker: true}))
 	f.Add(append(header{kind: kindRepair, stream: 1, number: 2, index: 2}.append(nil), 2, 1, 0, 9, kindPicture, 1, 2, 3,
-		4, 5, 6, 7, 8, 9), film)
+		4, 5, 6, 7, 8, 9), picture)
 	f.Fuzz(func(t *testing.T, one, two []byte) {
 		now := time.Unix(1, 0)
 		sw := video.New(video.Deps{Now: func() time.Time { return now }})
 		x := New(Config{Life: 1, Switch: sw, Now: func() time.Time { return now }})
 		n := Neighbour{Node: "b"}
-		x.Up(n, nowhere{})
+		x.Up(n, discardLink{})
 		p := x.peer(n)
 		p.receive(encodeEntry(nil))
-		s, _ := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, quiet{})
+		s, _ := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, nopOrigin{})
 		_, _ = sw.Watch(s.Info().ID, &outbound{peer: p})
 		b := &remoteSource{exchange: x, id: fusion.ID{2},
 			offers: map[*peer]video.Info{p: {ID: fusion.ID{2}, Online: true}}}
@@ -263,24 +265,25 @@ func FuzzHear(f *testing.F) {
 // If a newer or malicious neighbour names an unknown codec, the source is shown but can't be watched.
 func TestASourceWithAnUnknownCodecCannotBeWatched(t *testing.T) {
 	if i := (sourceInfo{Name: "x", Codec: 200, Online: true}).info(fusion.ID{1}); i.Codec != 0 || i.Online {
-		t.Errorf("%+v", i)
+		t.Errorf("unknown codec: got %+v, want an offline source without a codec", i)
 	}
 	if i := (sourceInfo{Name: "x", Codec: uint8(video.VP8), Online: true}).info(fusion.ID{1}); i.Codec != video.VP8 ||
 		!i.Online {
-		t.Errorf("%+v", i)
+		t.Errorf("known codec: got %+v, want an online VP8 source", i)
 	}
 }
 
 func TestWhatANeighbourWantsIsBounded(t *testing.T) {
 	w := (&streamRequest{Stream: 4, MaxLayer: 200, Rate: 1 << 63, Loss: 65_000, Keys: 7,
-		Layers: layerWants{1: {Rate: 1 << 63}}}).bounded()
+		Layers: layerRequests{1: {Rate: 1 << 63}}}).bounded()
 	if *w != (streamRequest{Stream: 4, MaxLayer: video.MaxLayers - 1, Rate: video.Unlimited, Loss: maxLoss, Keys: 7,
-		Layers: layerWants{1: {Rate: video.Unlimited}}}) || (*streamRequest)(nil).bounded() != nil {
-		t.Errorf("%+v", w)
+		Layers: layerRequests{1: {Rate: video.Unlimited}}}) || (*streamRequest)(nil).bounded() != nil {
+		t.Errorf("the bounded request is %+v", w)
 	}
+	// The neighbour's reason for ending a stream is sanitised too.
 	for ended, reason := range map[string]string{"offline": "offline", "closed": "source_ended", "\n": "source_ended"} {
 		if got := (&streamReport{Ended: ended}).reason(); got != reason {
-			t.Errorf("%q is told as %q", ended, got)
+			t.Errorf("reason %q is passed on as %q", ended, got)
 		}
 	}
 }
@@ -309,7 +312,7 @@ func FuzzFlow(f *testing.F) {
 			t.Errorf("%+v", w)
 		}
 		if w.Report != nil {
-			if s := w.Report.step(); s.Step > video.Nothing || s.Layer >= video.MaxLayers || s.Why > video.LinkLost ||
+			if s := w.Report.shown(); s.Step > video.Nothing || s.Layer >= video.MaxLayers || s.Why > video.LinkLost ||
 				s.Every > time.Hour || w.Report.reason() == "closed" {
 				t.Errorf("%+v", s)
 			}
@@ -324,7 +327,7 @@ func TestTheRateOfANeighbourStays(t *testing.T) {
 	sw := video.New(video.Deps{Now: func() time.Time { return now }})
 	x := New(Config{Life: 1, Switch: sw, Now: func() time.Time { return now }})
 	n := Neighbour{Node: "b"}
-	x.Up(n, nowhere{})
+	x.Up(n, discardLink{})
 	p := x.peer(n)
 	b := &remoteSource{exchange: x, id: fusion.ID{2},
 		offers: map[*peer]video.Info{p: {ID: fusion.ID{2}, Codec: video.H264, Online: true}}}
@@ -341,7 +344,7 @@ func TestTheRateOfANeighbourStays(t *testing.T) {
 		sw.Tick()
 	}
 	if v.Shown().Step != video.Moving || b.request.Rate != 400_000 {
-		t.Errorf("%+v, %+v", v.Shown(), b.request)
+		t.Errorf("shown %+v, requested %+v; want moving pictures at 400 kbit/s", v.Shown(), b.request)
 	}
 }
 
@@ -351,20 +354,20 @@ func TestABacklogCountsWhatGoesMeanwhile(t *testing.T) {
 	p.outbound = []*outbound{{peer: p, backlog: 5000}, {peer: p, backlog: 50_000}, {peer: p}}
 	for i, want := range []time.Duration{time.Second, 5500 * time.Millisecond, 0} {
 		if got := p.outbound[i].backlogTime(); got != want {
-			t.Errorf("stream %d is through in %v, want %v", i, got, want)
+			t.Errorf("the backlog of stream %d takes %v, want %v", i, got, want)
 		}
 	}
 }
 
-type quiet struct{}
+type nopOrigin struct{}
 
-func (quiet) Start()             {}
-func (quiet) Stop()              {}
-func (quiet) KeyFrame(uint8)     {}
-func (quiet) Rate(uint8, uint64) {}
+func (nopOrigin) Start()             {}
+func (nopOrigin) Stop()              {}
+func (nopOrigin) KeyFrame(uint8)     {}
+func (nopOrigin) Rate(uint8, uint64) {}
 
-type nowhere struct{}
+type discardLink struct{}
 
-func (nowhere) Send([]byte, bool) bool { return true }
-func (nowhere) Room() bearer.Live      { return bearer.Live{Rate: 1 << 30, Size: 1000} }
-func (nowhere) Delay() time.Duration   { return 100 * time.Millisecond }
+func (discardLink) Send([]byte, bool) bool { return true }
+func (discardLink) Room() bearer.Live      { return bearer.Live{Rate: 1 << 30, Size: 1000} }
+func (discardLink) Delay() time.Duration   { return 100 * time.Millisecond }
