@@ -37,7 +37,7 @@ func command(ctx context.Context, args []string, in io.Reader, out, errOut io.Wr
 			}
 		}
 		return true, nil
-	case "legs":
+	case "legs": // this and the next two are child processes that benchmarks start
 		return true, onesite.LegsCommand(ctx, in, out)
 	case "screens":
 		return true, onesite.ScreensCommand(ctx, in, out)

@@ -30,7 +30,7 @@ func TestListNamesEveryScenario(t *testing.T) {
 	}
 	for _, bad := range [][]string{nil, {"run"}, {"run", "nothing"}, {"bench", "one-site"}} {
 		if ok, err := command(t.Context(), bad, nil, io.Discard, io.Discard); ok || err == nil {
-			t.Errorf("%q was taken", bad)
+			t.Errorf("the invalid arguments %q were accepted", bad)
 		}
 	}
 }

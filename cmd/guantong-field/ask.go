@@ -23,24 +23,24 @@ const addressFile = "api-address"
 
 const maxAnswer = 1 << 30
 
-// ask sends an object to the running terminal, and returns its answer.
-func ask(ctx context.Context, c config, method, path string, body any) ([]byte, error) {
+// callAPI sends body as JSON to the running terminal's API, and returns the answer.
+func callAPI(ctx context.Context, c config, method, path string, body any) ([]byte, error) {
 	data, err := json.Marshal(body)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	return askRaw(ctx, c, method, path, bytes.NewReader(data))
+	return callAPIRaw(ctx, c, method, path, bytes.NewReader(data))
 }
 
-// askRaw does the same with any body, and without a time limit.
-func askRaw(ctx context.Context, c config, method, path string, body io.Reader) ([]byte, error) {
+// callAPIRaw does the same with any body, and without a time limit.
+func callAPIRaw(ctx context.Context, c config, method, path string, body io.Reader) ([]byte, error) {
 	address, err := os.ReadFile(filepath.Join(c.Data, addressFile))
 	if err != nil {
 		return nil, fmt.Errorf("no terminal runs on %s: %w", c.Data, err)
 	}
-	word, err := os.ReadFile(filepath.Join(c.Data, tokenFile))
+	token, err := os.ReadFile(filepath.Join(c.Data, tokenFile))
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func askRaw(ctx context.Context, c config, method, path string, body io.Reader) 
 	if err != nil {
 		return nil, err
 	}
-	r.Header.Set("Authorization", "Bearer "+string(word))
+	r.Header.Set("Authorization", "Bearer "+string(token))
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return nil, fmt.Errorf("no terminal runs on %s: %w", c.Data, err)
@@ -64,11 +64,11 @@ func askRaw(ctx context.Context, c config, method, path string, body io.Reader) 
 }
 
 func statusCommand(ctx context.Context, args []string, out io.Writer) error {
-	c, _, err := options("status", args)
+	c, _, err := parseCommand("status", args)
 	if err != nil {
 		return err
 	}
-	data, err := ask(ctx, c, http.MethodGet, "/v1/status", nil)
+	data, err := callAPI(ctx, c, http.MethodGet, "/v1/status", nil)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func statusCommand(ctx context.Context, args []string, out io.Writer) error {
 
 // sendCommand writes a message through the running terminal: guantong-field send 10001,10801 TEXT [flash].
 func sendCommand(ctx context.Context, args []string, out io.Writer) error {
-	c, rest, err := options("send", args)
+	c, rest, err := parseCommand("send", args)
 	if err != nil {
 		return err
 	}
@@ -94,13 +94,13 @@ func sendCommand(ctx context.Context, args []string, out io.Writer) error {
 		Text       string          `json:"text"`
 		Precedence string          `json:"precedence,omitempty"`
 	}{Text: rest[1]}
-	if m.To, err = fullNumbers(rest[0]); err != nil {
+	if m.To, err = parseFullNumbers(rest[0]); err != nil {
 		return err
 	}
 	if len(rest) == 3 {
 		m.Precedence = rest[2]
 	}
-	data, err := ask(ctx, c, http.MethodPost, "/v1/messages", m)
+	data, err := callAPI(ctx, c, http.MethodPost, "/v1/messages", m)
 	if err != nil {
 		return err
 	}
@@ -108,9 +108,10 @@ func sendCommand(ctx context.Context, args []string, out io.Writer) error {
 	return err
 }
 
-func fullNumbers(list string) (out []fusion.Number, err error) {
+func parseFullNumbers(list string) (out []fusion.Number, err error) {
 	for word := range strings.SplitSeq(list, ",") {
-		n, err := strconv.ParseUint(word, 10, 24)
+		const numberBits = 24
+		n, err := strconv.ParseUint(word, 10, numberBits)
 		if err != nil {
 			return nil, fmt.Errorf("%q is no full number", word)
 		}

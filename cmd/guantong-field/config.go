@@ -19,10 +19,10 @@ import (
 	"github.com/guantong-net/guantong/transports/shortwave"
 )
 
-// manual is the commented configuration. The terminal takes its defaults from it.
+// defaultConfig is the commented configuration. The terminal takes its defaults from it.
 //
 //go:embed field.yaml
-var manual []byte
+var defaultConfig []byte
 
 type config struct {
 	Data       string          `yaml:"data"`
@@ -88,8 +88,8 @@ type soundConfig struct {
 	Longest time.Duration `yaml:"longest"`
 }
 
-// options reads the configuration of a command: first the defaults, then the file, then the flags.
-func options(name string, args []string) (c config, rest []string, err error) {
+// parseCommand reads the configuration of a command: first the defaults, then the file, then the flags.
+func parseCommand(name string, args []string) (c config, rest []string, err error) {
 	fs := flag.NewFlagSet("guantong-field "+name, flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	path := fs.String("config", "", "configuration file")
@@ -111,7 +111,7 @@ func options(name string, args []string) (c config, rest []string, err error) {
 }
 
 func loadConfig(path string) (c config, err error) {
-	if err := yamlfile.Decode(manual, &c); err != nil {
+	if err := yamlfile.Decode(defaultConfig, &c); err != nil {
 		return c, fmt.Errorf("built-in configuration: %w", err)
 	}
 	if path == "" {
@@ -154,15 +154,15 @@ func (c config) check() error {
 	if err := level.UnmarshalText([]byte(c.Log)); err != nil {
 		bad("log: %q: debug, info, warn or error", c.Log)
 	}
-	return errors.Join(append(errs, c.checkMore()...)...)
+	return errors.Join(append(errs, c.checkOptionalParts()...)...)
 }
 
-func (c config) checkMore() (errs []error) {
+func (c config) checkOptionalParts() (errs []error) {
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if _, _, err := net.SplitHostPort(c.Position.GPSD); c.Position.GPSD != "" && (err != nil || len(c.Position.Command) > 0) {
 		bad("position: gpsd is host:port, and stands alone")
 	}
-	if c.Position.Every < time.Second || c.Position.Every > 24*time.Hour || !(c.Position.Moved >= 0) {
+	if c.Position.Every < time.Second || c.Position.Every > 24*time.Hour || !(c.Position.Moved >= 0) { // also refuses NaN
 		bad("position: every is 1s to 24h, moved not negative")
 	}
 	if b := c.Beidou; b.Port != "" {
@@ -174,7 +174,8 @@ func (c config) checkMore() (errs []error) {
 		}
 	}
 	if c.Shortwave.Port != "" {
-		if _, err := c.Shortwave.radio(1); err != nil {
+		const anyHomeSite = 1 // the real one is in the credential, which isn't read yet
+		if _, err := c.Shortwave.radio(anyHomeSite); err != nil {
 			bad("shortwave: %w", err)
 		}
 	}

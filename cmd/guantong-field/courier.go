@@ -18,17 +18,16 @@ import (
 	"github.com/guantong-net/guantong/transports/courier"
 )
 
-// byHand implements field.Courier: it writes files for the home site, and reads files that the home site
-// wrote.
-type byHand struct {
+// fileCourier implements field.Courier: it writes files for the home site, and reads files from there.
+type fileCourier struct {
 	terminal   *field.Terminal
 	credential pki.Credential
 }
 
-func (b byHand) party() (courier.Party, error) {
-	a, err := b.credential.Authority()
-	home := b.terminal.Home()
-	return courier.Party{Self: b.terminal.Unit().Terminal(), Authority: a, Key: func(from fusion.Site) (ed25519.PublicKey, error) {
+func (c fileCourier) party() (courier.Party, error) {
+	a, err := c.credential.Authority()
+	home := c.terminal.Home()
+	return courier.Party{Self: c.terminal.Unit().Terminal(), Authority: a, Key: func(from fusion.Site) (ed25519.PublicKey, error) {
 		if from != home.Site {
 			return nil, fmt.Errorf("it is of site %d, and not of this terminal's home", from)
 		}
@@ -37,18 +36,18 @@ func (b byHand) party() (courier.Party, error) {
 }
 
 // Export implements field.Courier.
-func (b byHand) Export(ctx context.Context, w io.Writer) (n int, err error) {
-	p, err := b.party()
+func (c fileCourier) Export(ctx context.Context, w io.Writer) (n int, err error) {
+	p, err := c.party()
 	if err != nil {
 		return 0, err
 	}
 	out, err := p.Begin(w)
 	if err == nil {
-		home := b.terminal.Home()
+		home := c.terminal.Home()
 		err = out.For(home.Site, home.Box)
 	}
 	if err == nil {
-		err = b.terminal.Export(ctx, func(bundle []byte) error { n++; return out.Add(bundle) })
+		err = c.terminal.Export(ctx, func(bundle []byte) error { n++; return out.Add(bundle) })
 	}
 	if err == nil {
 		err = out.Close()
@@ -57,21 +56,21 @@ func (b byHand) Export(ctx context.Context, w io.Writer) (n int, err error) {
 }
 
 // Import implements field.Courier.
-func (b byHand) Import(ctx context.Context, r io.Reader) (relay.Imported, error) {
-	p, err := b.party()
+func (c fileCourier) Import(ctx context.Context, r io.Reader) (relay.Imported, error) {
+	p, err := c.party()
 	if err != nil {
 		return relay.Imported{}, err
 	}
-	var refused error // by the record; other errors are those of the file
+	var recordErr error // any other error means that the file is bad
 	p.Import = func(ctx context.Context, _ fusion.Site, bundles [][]byte) (got relay.Imported, err error) {
-		got, refused = b.terminal.Import(ctx, bundles)
-		return got, refused
+		got, recordErr = c.terminal.Import(ctx, bundles)
+		return got, recordErr
 	}
-	sum, _, err := p.Read(ctx, r)
-	if err != nil && refused == nil {
+	total, _, err := p.Read(ctx, r)
+	if err != nil && recordErr == nil {
 		err = fusion.E(fusion.BadRequest, "bad_courier", "%v", err)
 	}
-	return sum, err
+	return total, err
 }
 
 // courierCommand asks the running terminal to write a file for its home site, or to read one that came from
@@ -80,13 +79,13 @@ func courierCommand(ctx context.Context, args []string, out io.Writer) error {
 	if len(args) == 0 {
 		return fmt.Errorf("courier: %w", errUsage)
 	}
-	c, rest, err := options("courier", args[1:])
+	c, rest, err := parseCommand("courier", args[1:])
 	if err != nil {
 		return err
 	}
 	switch {
 	case len(rest) == 1 && args[0] == "export":
-		data, err := askRaw(ctx, c, http.MethodGet, "/v1/courier", nil)
+		data, err := callAPIRaw(ctx, c, http.MethodGet, "/v1/courier", nil)
 		if err != nil {
 			return err
 		}
@@ -100,11 +99,11 @@ func courierCommand(ctx context.Context, args []string, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		said, err := askRaw(ctx, c, http.MethodPost, "/v1/courier", bytes.NewReader(data))
+		reply, err := callAPIRaw(ctx, c, http.MethodPost, "/v1/courier", bytes.NewReader(data))
 		if err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(out, "%s\n", said)
+		_, err = fmt.Fprintf(out, "%s\n", reply)
 		return err
 	}
 	return fmt.Errorf("courier export|import FILE: %w", errUsage)

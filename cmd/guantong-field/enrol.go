@@ -32,10 +32,10 @@ type identity struct {
 
 var errNotEnrolled = errors.New("this terminal is not enrolled: guantong field enrol UNIT FILE at its home site, then guantong-field enrol FILE here")
 
-// enrolCommand stores a credential, once. It draws the random part of the incarnation here. So if a
-// credential is used on two machines, each is an origin of its own, and nothing is lost.
+// enrolCommand stores a credential, once. The random part of the incarnation is chosen here, so that two
+// machines with the same credential count as different senders, and neither's ops are lost.
 func enrolCommand(args []string, out io.Writer) error {
-	c, rest, err := options("enrol", args)
+	c, rest, err := parseCommand("enrol", args)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,9 @@ func enrolCommand(args []string, out io.Writer) error {
 	}
 	var random [4]byte
 	_, _ = rand.Read(random[:]) // never fails
-	id := identity{Credential: credential, Incarnation: state.NextIncarnation(uint64(credential.Counter-1)<<32, binary.BigEndian.Uint32(random[:]))}
+	// The incarnation has the credential's counter in its upper 32 bits; NextIncarnation adds 1 to them.
+	id := identity{Credential: credential,
+		Incarnation: state.NextIncarnation(uint64(credential.Counter-1)<<32, binary.BigEndian.Uint32(random[:]))}
 	if data, err = json.Marshal(id); err != nil {
 		return err
 	}
@@ -102,6 +104,7 @@ func readIdentity(dir string, v sealed.Vault) (id identity, err error) {
 	if err := json.Unmarshal(data, &id); err != nil {
 		return id, fmt.Errorf("read %s: %w", identityFile, err)
 	}
+	// Encode the credential again, so that ReadCredential validates it.
 	data, err = json.Marshal(id.Credential)
 	if err == nil {
 		id.Credential, err = pki.ReadCredential(data)
@@ -109,8 +112,8 @@ func readIdentity(dir string, v sealed.Vault) (id identity, err error) {
 	return id, err
 }
 
-// token returns the token that callers of the API must show. It is created at the first start.
-func token(dir string) (string, error) {
+// apiToken returns the token that callers of the API must show. It is created at the first start.
+func apiToken(dir string) (string, error) {
 	name := filepath.Join(dir, tokenFile)
 	data, err := os.ReadFile(name)
 	if err == nil && len(data) >= 32 {

@@ -36,8 +36,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// enrolled creates the directory of a terminal whose home site doesn't exist.
-func enrolled(t *testing.T) config {
+// enrolTerminal creates the directory of a terminal whose home site doesn't exist.
+func enrolTerminal(t *testing.T) config {
 	t.Helper()
 	home, err := pki.NewAuthority("site 1", crand.Reader, time.Now())
 	if err != nil {
@@ -69,7 +69,7 @@ func enrolled(t *testing.T) config {
 		t.Fatal(err, out.String())
 	}
 	if err := run(t.Context(), []string{"enrol", "-config", conf, file}, &out, &out); err == nil {
-		t.Fatal("a second credential was taken over the first")
+		t.Fatal("a second enrolment overwrote the first")
 	}
 	for _, name := range []string{identityFile} {
 		info, err := os.Stat(filepath.Join(dir, "data", name))
@@ -77,15 +77,15 @@ func enrolled(t *testing.T) config {
 			t.Fatalf("%s: %v, %v", name, info.Mode(), err)
 		}
 	}
-	read, err := loadConfig(conf)
+	cfg, err := loadConfig(conf)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return read
+	return cfg
 }
 
-// started starts a terminal, and returns when it is up.
-func started(t *testing.T, c config) *exec.Cmd {
+// startTerminal starts a terminal, and returns when it is up.
+func startTerminal(t *testing.T, c config) *exec.Cmd {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "run", "-config", filepath.Join(filepath.Dir(c.Data), "field.yaml"))
 	cmd.Env = append(os.Environ(), asTerminal+"=1")
@@ -104,7 +104,7 @@ func started(t *testing.T, c config) *exec.Cmd {
 	return cmd
 }
 
-func killed(t *testing.T, cmd *exec.Cmd) {
+func kill(t *testing.T, cmd *exec.Cmd) {
 	t.Helper()
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
@@ -112,7 +112,7 @@ func killed(t *testing.T, cmd *exec.Cmd) {
 	_ = cmd.Wait() // it was killed
 }
 
-type shown struct {
+type apiMessage struct {
 	ID   fusion.ID `json:"id"`
 	Text string    `json:"text"`
 }
@@ -121,24 +121,24 @@ func TestKilledAtAnyMomentItLosesNothingThatItAcceptedAndDoublesNothing(t *testi
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 1))
-	c := enrolled(t)
+	c := enrolTerminal(t)
 	accepted := make(map[fusion.ID]string)
 	n := 0
 	for range 12 {
-		cmd := started(t, c)
+		cmd := startTerminal(t, c)
 		var mu sync.Mutex
 		var writing sync.WaitGroup
-		stop := time.Duration(1+random.IntN(150)) * time.Millisecond
-		timer := time.AfterFunc(stop, func() { _ = cmd.Process.Kill() })
+		killAfter := time.Duration(1+random.IntN(150)) * time.Millisecond
+		timer := time.AfterFunc(killAfter, func() { _ = cmd.Process.Kill() })
 		for range 3 {
 			n++
-			mine := n
+			writer := n
 			writing.Go(func() {
 				for i := 0; ; i++ {
-					text := fmt.Sprintf("%d-%d %s", mine, i, strings.Repeat("水位上涨", i%60))
-					m := map[string]any{"id": fusion.ID{byte(mine >> 8), byte(mine), byte(i >> 8), byte(i), 1}, "to": []int{10001}, "text": text}
-					var got shown
-					data, err := ask(t.Context(), c, http.MethodPost, "/v1/messages", m)
+					text := fmt.Sprintf("%d-%d %s", writer, i, strings.Repeat("水位上涨", i%60))
+					m := map[string]any{"id": fusion.ID{byte(writer >> 8), byte(writer), byte(i >> 8), byte(i), 1}, "to": []int{10001}, "text": text}
+					var got apiMessage
+					data, err := callAPI(t.Context(), c, http.MethodPost, "/v1/messages", m)
 					if err != nil || json.Unmarshal(data, &got) != nil {
 						return // it was killed
 					}
@@ -150,35 +150,35 @@ func TestKilledAtAnyMomentItLosesNothingThatItAcceptedAndDoublesNothing(t *testi
 		}
 		writing.Wait()
 		timer.Stop()
-		killed(t, cmd)
+		kill(t, cmd)
 	}
-	cmd := started(t, c)
-	defer killed(t, cmd)
-	there := everything(t, c)
+	cmd := startTerminal(t, c)
+	defer kill(t, cmd)
+	stored := allMessages(t, c)
 	for id, text := range accepted {
-		if there[id] != text {
+		if stored[id] != text {
 			t.Errorf("message %s was accepted and is lost", id)
 		}
 	}
-	t.Logf("%d messages were accepted; %d are there", len(accepted), len(there))
+	t.Logf("%d messages were accepted; %d are there", len(accepted), len(stored))
 	if len(accepted) == 0 {
 		t.Error("nothing was accepted at all")
 	}
 }
 
-func everything(t *testing.T, c config) map[fusion.ID]string {
+func allMessages(t *testing.T, c config) map[fusion.ID]string {
 	t.Helper()
 	out := make(map[fusion.ID]string)
 	texts := make(map[string]bool)
-	more := ""
+	cursor := ""
 	for {
-		data, err := ask(t.Context(), c, http.MethodGet, "/v1/messages?limit=500"+more, nil)
+		data, err := callAPI(t.Context(), c, http.MethodGet, "/v1/messages?limit=500"+cursor, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var page struct {
 			Items []struct {
-				shown
+				apiMessage
 				HLC uint64 `json:"hlc"`
 				Seq uint64 `json:"seq"`
 			} `json:"items"`
@@ -191,7 +191,7 @@ func everything(t *testing.T, c config) map[fusion.ID]string {
 				t.Errorf("message %s is there twice", m.ID)
 			}
 			out[m.ID], texts[m.Text] = m.Text, true
-			more = fmt.Sprintf("&before_hlc=%d&before_seq=%d", m.HLC, m.Seq)
+			cursor = fmt.Sprintf("&before_hlc=%d&before_seq=%d", m.HLC, m.Seq)
 		}
 		if len(page.Items) < 500 {
 			return out
@@ -209,8 +209,8 @@ func TestTheManualIsTheConfiguration(t *testing.T) {
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := options("run", []string{"-config", name}); err == nil {
-			t.Errorf("%q was taken", text)
+		if _, _, err := parseCommand("run", []string{"-config", name}); err == nil {
+			t.Errorf("the invalid configuration %q was accepted", text)
 		}
 	}
 }

@@ -70,12 +70,12 @@ func run(ctx context.Context, args []string, out, errOut io.Writer) error {
 	case "scale":
 		return scaleCommand(args, os.Stdin, out)
 	case "config":
-		_, err := out.Write(manual)
+		_, err := out.Write(defaultConfig)
 		return err
 	case "version":
 		_, err := fmt.Fprintln(out, "guantong-field", version)
 		return err
-	case "let-go":
+	case "let-go": // internal: the helper process that releases a radio's PTT if the terminal dies
 		return ptt.Main(args)
 	case "help", "-h", "--help":
 		_, err := fmt.Fprint(out, usage)

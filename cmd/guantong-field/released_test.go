@@ -18,7 +18,7 @@ func TestConfigurationsOfEveryReleaseAreRead(t *testing.T) {
 func TestCommandsOfEveryReleaseWork(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "field.yaml")
-	if err := os.WriteFile(file, manual, 0o600); err != nil {
+	if err := os.WriteFile(file, defaultConfig, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	released.Commands(t, "commands.txt", map[string]string{"CONFIG": file, "DIR": dir}, func(args []string) error {

@@ -14,7 +14,7 @@ import (
 // reportCommand writes an incident report through the running terminal. The report goes first, so a photo
 // that can't be read doesn't hold it back.
 func reportCommand(ctx context.Context, args []string, out io.Writer) error {
-	c, rest, err := options("report", args)
+	c, rest, err := parseCommand("report", args)
 	if err != nil {
 		return err
 	}
@@ -22,10 +22,10 @@ func reportCommand(ctx context.Context, args []string, out io.Writer) error {
 		return fmt.Errorf("report NUMBER[,NUMBER...] LINE [PHOTO...]: %w", errUsage)
 	}
 	r := field.ReadReport(rest[1])
-	if r.To, err = fullNumbers(rest[0]); err != nil {
+	if r.To, err = parseFullNumbers(rest[0]); err != nil {
 		return err
 	}
-	data, err := ask(ctx, c, http.MethodPost, "/v1/reports", r)
+	data, err := callAPI(ctx, c, http.MethodPost, "/v1/reports", r)
 	if err != nil {
 		return err
 	}
@@ -50,6 +50,6 @@ func sendPhoto(ctx context.Context, c config, report field.Entry, name string) e
 		return err
 	}
 	defer func() { _ = f.Close() }() // it was only read
-	_, err = askRaw(ctx, c, http.MethodPost, "/v1/photos?report="+report.ID.String(), f)
+	_, err = callAPIRaw(ctx, c, http.MethodPost, "/v1/photos?report="+report.ID.String(), f)
 	return err
 }

@@ -15,8 +15,8 @@ import (
 )
 
 func TestTheReportCommandSendsTheReportAndThenItsPhotos(t *testing.T) {
-	c := enrolled(t)
-	defer killed(t, started(t, c))
+	c := enrolTerminal(t)
+	defer kill(t, startTerminal(t, c))
 	dir := filepath.Dir(c.Data)
 	var picture bytes.Buffer
 	if err := png.Encode(&picture, image.NewGray(image.Rect(0, 0, 8, 8))); err != nil {
@@ -31,7 +31,7 @@ func TestTheReportCommandSendsTheReportAndThenItsPhotos(t *testing.T) {
 	if err := run(t.Context(), args, &out, &out); err == nil || !strings.Contains(err.Error(), "the report is sent, but not its photo") {
 		t.Fatalf("a missing photo: %v", err)
 	}
-	data, err := ask(t.Context(), c, http.MethodGet, "/v1/messages", nil)
+	data, err := callAPI(t.Context(), c, http.MethodGet, "/v1/messages", nil)
 	if err != nil {
 		t.Fatal(err)
 	}

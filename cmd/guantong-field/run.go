@@ -42,26 +42,26 @@ type device struct {
 	outlet   *internet.Outlet
 	terminal *field.Terminal
 	locator  *field.Locator
-	with     field.Extras
+	extras   field.Extras
 	bearers  []transports.Bearer
 	thin     []transports.ThinBearer
 	beidou   *beidou.Terminal // also in thin; nil: none
 	radio    *shortwave.Radio // also in thin; nil: none
 	listener net.Listener
 	api      http.Server
-	asked    jobs.Group // requests to the API that are being answered
+	requests jobs.Group // requests to the API that are being answered
 }
 
 // runCommand runs a terminal without a screen.
 func runCommand(ctx context.Context, args []string, out, errOut io.Writer) error {
-	c, rest, err := options("run", args)
+	c, rest, err := parseCommand("run", args)
 	if err != nil {
 		return err
 	}
 	if len(rest) > 0 {
 		return fmt.Errorf("run %q: %w", rest, errUsage)
 	}
-	d, err := open(ctx, c, c.logger(errOut))
+	d, err := openDevice(ctx, c, c.logger(errOut))
 	if err != nil {
 		return err
 	}
@@ -73,8 +73,8 @@ func runCommand(ctx context.Context, args []string, out, errOut io.Writer) error
 	return errors.Join(d.run(ctx), d.close())
 }
 
-// open opens the terminal in a directory, which continues where it stopped.
-func open(ctx context.Context, c config, log *slog.Logger) (d *device, err error) {
+// openDevice opens the terminal in a directory, which continues where it stopped.
+func openDevice(ctx context.Context, c config, log *slog.Logger) (d *device, err error) {
 	if _, err := os.Stat(filepath.Join(c.Data, identityFile)); errors.Is(err, os.ErrNotExist) {
 		return nil, errNotEnrolled
 	}
@@ -97,11 +97,11 @@ func open(ctx context.Context, c config, log *slog.Logger) (d *device, err error
 	if err != nil {
 		return d, err
 	}
-	contents, err := files.Open(files.Config{Dir: filepath.Join(c.Data, "files"), Vault: vault, Now: time.Now, Rand: rand.Reader, Room: func(octets int64) error { return guard.Check(int(octets)) }})
+	fileStore, err := files.Open(files.Config{Dir: filepath.Join(c.Data, "files"), Vault: vault, Now: time.Now, Rand: rand.Reader, Room: func(octets int64) error { return guard.Check(int(octets)) }})
 	if err != nil {
 		return d, err
 	}
-	d.terminal, err = field.New(ctx, field.Config{Credential: id.Credential, Incarnation: id.Incarnation, Store: disk{d.store}, Files: contents, Largest: c.Largest, Log: log,
+	d.terminal, err = field.New(ctx, field.Config{Credential: id.Credential, Incarnation: id.Incarnation, Store: disk{d.store}, Files: fileStore, Largest: c.Largest, Log: log,
 		Room: func() error { return guard.Check(0) }, Keep: time.Duration(c.KeepDays) * 24 * time.Hour, DutyNumber: c.DutyNumber})
 	if err != nil {
 		return d, err
@@ -115,10 +115,10 @@ func open(ctx context.Context, c config, log *slog.Logger) (d *device, err error
 	return d, d.openAPI()
 }
 
-// openExtras opens the configured parts that the record doesn't need: position, photos, speech and camera.
+// openExtras opens the optional parts: courier files, location, photos, speech and camera.
 func (d *device) openExtras(id identity) (err error) {
 	c := d.cfg
-	d.with.Courier = byHand{d.terminal, id.Credential}
+	d.extras.Courier = fileCourier{d.terminal, id.Credential}
 	if c.Position.GPSD != "" || len(c.Position.Command) > 0 {
 		d.locator = field.NewLocator(field.LocatorConfig{GPSD: c.Position.GPSD, Command: c.Position.Command, Every: c.Position.Every, Moved: c.Position.Moved, Now: time.Now, Log: d.log},
 			func(ctx context.Context, f state.Fix) error { return d.terminal.SetFix(ctx, "gps", f) })
@@ -127,8 +127,8 @@ func (d *device) openExtras(id identity) (err error) {
 	if err != nil {
 		return err
 	}
-	if d.with.Scale = c.Scale; len(d.with.Scale) == 0 {
-		d.with.Scale = []string{self, "scale", "{octets}"}
+	if d.extras.Scale = c.Scale; len(d.extras.Scale) == 0 {
+		d.extras.Scale = []string{self, "scale", "{octets}"}
 	}
 	if len(c.Online.Nodes) == 0 {
 		return nil
@@ -150,7 +150,7 @@ func (d *device) openExtras(id identity) (err error) {
 	}
 	roots := x509.NewCertPool()
 	roots.AddCert(ca)
-	d.with.Talk = field.NewTalk(field.TalkConfig{Nodes: c.Online.Nodes, User: c.Online.User, Password: strings.TrimSpace(string(password)), TLS: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS13},
+	d.extras.Talk = field.NewTalk(field.TalkConfig{Nodes: c.Online.Nodes, User: c.Online.User, Password: strings.TrimSpace(string(password)), TLS: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS13},
 		Record: c.Sound.Record, Play: c.Sound.Play, Bitrate: c.Sound.Bitrate, Longest: c.Sound.Longest, Groups: d.terminal.Groups, Log: d.log,
 		Camera: field.CameraConfig{Command: c.Camera.Command, Most: c.Camera.Most},
 		Keep: func(ctx context.Context, x field.Draft, f field.Enclosed) (field.Entry, error) {
@@ -224,7 +224,7 @@ func (d *device) openAPI() error {
 	if d.cfg.Listen == "" {
 		return nil
 	}
-	word, err := token(d.cfg.Data)
+	token, err := apiToken(d.cfg.Data)
 	if err != nil {
 		return err
 	}
@@ -234,7 +234,7 @@ func (d *device) openAPI() error {
 	if err := osdir.WriteFile(filepath.Join(d.cfg.Data, addressFile), []byte(d.listener.Addr().String())); err != nil {
 		return err
 	}
-	d.api = http.Server{Handler: d.asked.Handler(field.NewAPI(d.terminal, word, d.with, d.log)), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 20 * time.Second,
+	d.api = http.Server{Handler: d.requests.Handler(field.NewAPI(d.terminal, token, d.extras, d.log)), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 20 * time.Second,
 		WriteTimeout: time.Minute, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(d.log.Handler(), slog.LevelDebug)}
 	return nil
 }
@@ -251,7 +251,7 @@ func (d *device) run(ctx context.Context) error {
 		})
 		defer func() {
 			_ = d.api.Close()
-			_ = d.asked.Wait(context.WithoutCancel(ctx))
+			_ = d.requests.Wait(context.WithoutCancel(ctx))
 		}()
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -265,8 +265,8 @@ func (d *device) run(ctx context.Context) error {
 	if d.radio != nil {
 		running.Go(func() { _ = d.radio.Run(ctx) }) // as above
 	}
-	if d.with.Talk != nil {
-		running.Go(func() { d.with.Talk.Run(ctx) })
+	if d.extras.Talk != nil {
+		running.Go(func() { d.extras.Talk.Run(ctx) })
 	}
 	return d.terminal.Run(ctx, d.bearers, d.thin)
 }

@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	logFile = "log"
-	maxLog  = 4 << 20 // octets; a larger log is emptied at the start
-	redraw  = time.Second
-	atLeast = 100 * time.Millisecond // between two redraws
+	logFile           = "log"
+	maxLog            = 4 << 20 // octets; a larger log is emptied at the start
+	maxRedrawInterval = time.Second
+	minRedrawInterval = 100 * time.Millisecond
 )
 
 // screenCommand runs a terminal with its screen.
 func screenCommand(ctx context.Context, args []string, in io.Reader, out io.Writer) error {
-	c, rest, err := options("screen", args)
+	c, rest, err := parseCommand("screen", args)
 	if err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func screenCommand(ctx context.Context, args []string, in io.Reader, out io.Writ
 	if err != nil {
 		return err
 	}
-	d, err := open(ctx, c, c.logger(log))
+	d, err := openDevice(ctx, c, c.logger(log))
 	if err != nil {
 		return errors.Join(err, log.Close())
 	}
@@ -49,11 +49,11 @@ func screenCommand(ctx context.Context, args []string, in io.Reader, out io.Writ
 
 // openLog empties the log if it has grown large, because the disk is for messages.
 func openLog(name string) (*os.File, error) {
-	how := os.O_WRONLY | os.O_CREATE | os.O_APPEND
+	flags := os.O_WRONLY | os.O_CREATE | os.O_APPEND
 	if info, err := os.Stat(name); err == nil && info.Size() > maxLog {
-		how |= os.O_TRUNC
+		flags |= os.O_TRUNC
 	}
-	return os.OpenFile(name, how, 0o600)
+	return os.OpenFile(name, flags, 0o600)
 }
 
 // show runs the terminal until its user leaves the screen.
@@ -63,14 +63,14 @@ func (d *device) show(ctx context.Context, in io.Reader, out io.Writer) error {
 	defer running.Wait()
 	defer cancel()
 	var speech screen.Speech
-	if d.with.Talk != nil {
-		speech = d.with.Talk
+	if d.extras.Talk != nil {
+		speech = d.extras.Talk
 	}
 	model := screen.New(ctx, d.terminal, speech, d.cfg.Language, time.Now, fusion.Beijing())
 	p := tea.NewProgram(model, tea.WithContext(ctx), tea.WithInput(in), tea.WithOutput(out), tea.WithoutSignalHandler())
-	var failed error
+	var runErr error
 	running.Go(func() {
-		failed = d.run(ctx)
+		runErr = d.run(ctx)
 		p.Quit()
 	})
 	running.Go(func() { d.watch(ctx, p) })
@@ -80,7 +80,7 @@ func (d *device) show(ctx context.Context, in io.Reader, out io.Writer) error {
 	}
 	cancel()
 	running.Wait()
-	return errors.Join(err, failed)
+	return errors.Join(err, runErr)
 }
 
 // watch redraws the screen after each change of the record, and every second, because talkers and links are
@@ -88,7 +88,7 @@ func (d *device) show(ctx context.Context, in io.Reader, out io.Writer) error {
 func (d *device) watch(ctx context.Context, p *tea.Program) {
 	for ctx.Err() == nil {
 		s, err := d.terminal.Status()
-		wait, cancel := context.WithTimeout(ctx, redraw)
+		wait, cancel := context.WithTimeout(ctx, maxRedrawInterval)
 		if err == nil {
 			err = d.terminal.Record().Wait(wait, s.Event)
 		}
@@ -97,6 +97,6 @@ func (d *device) watch(ctx context.Context, p *tea.Program) {
 		}
 		cancel()
 		p.Send(screen.Changed{})
-		jobs.Pause(ctx, atLeast)
+		jobs.Pause(ctx, minRedrawInterval)
 	}
 }

@@ -21,23 +21,23 @@ func TestAServerThatCouldNotBeBuiltLeavesNothingBehind(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Data = filepath.Join(t.TempDir(), "data")
-	c.Console.Listen, c.Trust.Listen = taken.Addr().String(), free(t, "tcp")
-	c.Media.Listen, c.Telephone.UDP, c.Telephone.TCP, c.Telephone.TLS = free(t, "udp"), free(t, "udp"), free(t, "tcp"), free(t, "tcp")
+	c.Console.Listen, c.Trust.Listen = taken.Addr().String(), freeAddress(t, "tcp")
+	c.Media.Listen, c.Telephone.UDP, c.Telephone.TCP, c.Telephone.TLS = freeAddress(t, "udp"), freeAddress(t, "udp"), freeAddress(t, "tcp"), freeAddress(t, "tcp")
 	log := slog.New(slog.DiscardHandler)
-	var shown bytes.Buffer
+	var output bytes.Buffer
 	for range 2 {
-		if s, err := newServer(t.Context(), c, siteSource{}, log, &shown); err == nil {
-			t.Fatal("built on a port that is taken", s.close())
+		if s, err := newServer(t.Context(), c, siteSource{}, log, &output); err == nil {
+			t.Fatal("newServer succeeded on a port that is in use", s.close())
 		}
 	}
 	// The first try created the site, so its password must have been shown, and only once.
-	if n := strings.Count(shown.String(), "admin"); n != 1 {
+	if n := strings.Count(output.String(), "admin"); n != 1 {
 		t.Errorf("the administrator's password was shown %d times", n)
 	}
 	if err := taken.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s, err := newServer(t.Context(), c, siteSource{}, log, &shown)
+	s, err := newServer(t.Context(), c, siteSource{}, log, &output)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,8 +49,8 @@ func TestAServerThatCouldNotBeBuiltLeavesNothingBehind(t *testing.T) {
 	}
 }
 
-// free returns an address on loopback on which nobody listens.
-func free(t *testing.T, network string) string {
+// freeAddress returns an address on loopback on which nobody listens.
+func freeAddress(t *testing.T, network string) string {
 	t.Helper()
 	if network == "udp" {
 		c, err := net.ListenPacket("udp", "127.0.0.1:0")

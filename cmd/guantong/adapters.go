@@ -18,7 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
-// errNoMedia answers browsers if media.listen is empty.
+// errNoMedia is returned to browsers if media.listen is empty.
 var errNoMedia = fusion.E(fusion.CutOff, "no_media_service", "this node has no speech and pictures for browsers: media.listen is empty in its configuration")
 
 // openSpeech is the API's participant.Media.
@@ -38,12 +38,12 @@ type siteCalls struct {
 // Place implements api.Desk. Outside calls without a named trunk use the first one.
 func (d siteCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
 	trunk := p.Trunk
-	if ways := d.server.cfg.outgoingTrunks(); p.Digits != "" && trunk == "" && len(ways) > 0 {
-		trunk = ways[0]
+	if trunks := d.server.cfg.outgoingTrunks(); p.Digits != "" && trunk == "" && len(trunks) > 0 {
+		trunk = trunks[0]
 	}
 	used, _ := state.Find(d.server.node, (*state.View).Used, id)
 	call := switchboard.CallRequest{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: trunk, Group: p.Group, Floor: p.Floor}
-	if n, there := state.Find(d.server.node, (*state.View).Notice, p.Notice); there {
+	if n, found := state.Find(d.server.node, (*state.View).Notice, p.Notice); found {
 		call.Exercise, call.Real = n.Exercise, n.Exercise == ""
 	}
 	c, err := d.Site.Place(by, call)
@@ -114,13 +114,14 @@ func (h heldMessages) message(c command.Command) (state.Message, bool) {
 	return m, err == nil
 }
 
-// beforeExercise reports whether a held message was written before the exercise began, and so will stay real.
+// beforeExercise reports whether a held message was written before the current exercise began. Such a message
+// isn't marked as part of the exercise.
 func (h heldMessages) beforeExercise(written state.Millis) bool {
 	if written == 0 {
 		return false
 	}
-	x, err := state.Look(h.server.node, (*state.View).PresentExercise)
-	return err == nil && written < x.Began
+	exercise, err := state.Look(h.server.node, (*state.View).PresentExercise)
+	return err == nil && written < exercise.Began
 }
 
 // requestForwarder implements api.Others.

@@ -49,6 +49,7 @@ func (s *server) verifyAudit(ctx context.Context, since audit.Head) (head audit.
 		return head, err
 	}
 	if err := s.openRecord(ctx); errors.Is(err, cluster.ErrNoTransport) {
+		// The site has several nodes, and this command has no port to reach the others: only read the record.
 		s.node, err = cluster.Open(ctx, cluster.Config{Dir: filepath.Join(s.cfg.Data, "record"), ReadOnly: true, Key: s.recordKey(), Logger: s.log})
 		if err != nil {
 			return head, err

@@ -20,23 +20,24 @@ func TestAnAuditChainIsHeldAgainstTheHeadThatWasKept(t *testing.T) {
 		err := auditCommand(t.Context(), append([]string{"verify", "-data", data}, since...), &out)
 		return strings.TrimSpace(out.String()), err
 	}
-	said, err := verify()
+	output, err := verify()
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, head, _ := strings.Cut(said, "head ")
+	_, head, _ := strings.Cut(output, "head ")
 	if _, err := verify("-since", head); err != nil {
 		t.Errorf("%s: %v", head, err)
 	}
+	// A saved head beyond the chain's end reveals truncation. One with another hash reveals a rewritten chain.
 	number, hash, _ := strings.Cut(head, ":")
-	for what, kept := range map[string]string{"taken from its end": number + "0:" + hash, "written anew": number + ":" + strings.Repeat("0", len(hash))} {
-		if _, err := verify("-since", kept); !errors.Is(err, audit.ErrBroken) {
-			t.Errorf("%s: %v", what, err)
+	for name, savedHead := range map[string]string{"taken from its end": number + "0:" + hash, "written anew": number + ":" + strings.Repeat("0", len(hash))} {
+		if _, err := verify("-since", savedHead); !errors.Is(err, audit.ErrBroken) {
+			t.Errorf("%s: got %v, want ErrBroken", name, err)
 		}
 	}
 	for _, bad := range []string{"", hash, number, "0:" + hash, number + ":x"} {
 		if _, err := verify("-since", bad); !errors.Is(err, errUsage) {
-			t.Errorf("%q: %v", bad, err)
+			t.Errorf("malformed head %q: got %v, want errUsage", bad, err)
 		}
 	}
 }

@@ -41,11 +41,11 @@ func backupCommand(ctx context.Context, args []string, out, errOut io.Writer) (e
 		return fmt.Errorf("backup: -to DIR: %w", errUsage)
 	}
 	if to == standardStream {
-		path, end, err2 := c.pipeTo(out, "pipe")
-		if err2 != nil {
-			return err2
+		path, closePipe, pipeErr := c.pipeTo(out, "pipe")
+		if pipeErr != nil {
+			return pipeErr
 		}
-		defer func() { err = errors.Join(err, end()) }()
+		defer func() { err = errors.Join(err, closePipe()) }()
 		to, out = path, errOut
 	}
 	if to, err = filepath.Abs(to); err != nil {
@@ -77,15 +77,15 @@ type backupReply struct {
 
 func awaitBackup(conn io.Reader, out io.Writer) error {
 	for dec := json.NewDecoder(conn); ; {
-		var news backupReply
-		if err := dec.Decode(&news); err != nil {
+		var reply backupReply
+		if err := dec.Decode(&reply); err != nil {
 			return fmt.Errorf("the backup was interrupted, the same command goes on with it: %w", err)
 		}
 		switch {
-		case news.Error != "":
-			return errors.New(news.Error)
-		case news.Done != nil:
-			return printBackupResult(out, "backed up", *news.Done)
+		case reply.Error != "":
+			return errors.New(reply.Error)
+		case reply.Done != nil:
+			return printBackupResult(out, "backed up", *reply.Done)
 		}
 	}
 }
@@ -105,7 +105,7 @@ func printBackupResult(out io.Writer, what string, r backup.Result) error {
 // progressEvery is the shortest interval between progress reports.
 const progressEvery = time.Second
 
-// backup writes a backup for an operator's program. It stops when that program ends.
+// backup writes a backup for the "guantong backup" process on conn. It stops when that process exits.
 func (c *control) backup(ctx context.Context, conn net.Conn, words []string) error {
 	if err := conn.SetDeadline(time.Time{}); err != nil {
 		return err
@@ -113,24 +113,25 @@ func (c *control) backup(ctx context.Context, conn net.Conn, words []string) err
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		_, _ = io.Copy(io.Discard, conn) // returns when the operator's program has ended
+		_, _ = io.Copy(io.Discard, conn) // returns when the client has disconnected
 		cancel()
 	}()
-	said := json.NewEncoder(conn)
+	replies := json.NewEncoder(conn)
 	var last time.Time
 	res, err := c.server.writeBackup(ctx, words, func(p backup.Progress) {
 		if now := time.Now(); now.Sub(last) >= progressEvery {
 			last = now
-			_ = said.Encode(backupReply{Progress: &p}) // the goroutine above notices if the program has ended
+			_ = replies.Encode(backupReply{Progress: &p}) // the goroutine above notices a disconnect
 		}
 	})
 	if err != nil {
-		return said.Encode(backupReply{Error: err.Error()})
+		return replies.Encode(backupReply{Error: err.Error()})
 	}
-	return said.Encode(backupReply{Done: &res})
+	return replies.Encode(backupReply{Done: &res})
 }
 
-func (s *server) writeBackup(ctx context.Context, words []string, note func(backup.Progress)) (res backup.Result, err error) {
+// writeBackup writes and audits a backup. words is the request: "backup ESCAPED_DIR [HEX_KEY]".
+func (s *server) writeBackup(ctx context.Context, words []string, onProgress func(backup.Progress)) (res backup.Result, err error) {
 	if len(words) < 2 || len(words) > 3 {
 		return res, errUsage
 	}
@@ -152,7 +153,7 @@ func (s *server) writeBackup(ctx context.Context, words []string, note func(back
 		return res, err
 	}
 	opt := backup.Options{Dir: dir, Key: key, Random: rand.Reader,
-		Room: freeSpaceCheck(filepath.Dir(dir), uint64(s.cfg.Disk.Reserve)), Note: note}
+		Room: freeSpaceCheck(filepath.Dir(dir), uint64(s.cfg.Disk.Reserve)), Note: onProgress}
 	if isStream(dir) {
 		res, err = s.streamBackup(ctx, dir, opt, source)
 	} else {

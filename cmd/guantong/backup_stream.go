@@ -40,7 +40,7 @@ func (c config) pipeTo(out io.Writer, name string) (path string, end func() erro
 	}
 	path = filepath.Join(dir, name)
 	err = syscall.Mkfifo(path, 0o600)
-	if uid, gid, other := c.owner(); err == nil && other {
+	if uid, gid, ownedByOther := c.owner(); err == nil && ownedByOther {
 		err = errors.Join(os.Chown(path, uid, gid), os.Chown(dir, uid, gid))
 	}
 	if err != nil {
@@ -72,7 +72,7 @@ func openStream(ctx context.Context, path string) (*os.File, error) {
 	defer tick.Stop()
 	for {
 		f, err := os.OpenFile(path, os.O_WRONLY|syscall.O_NONBLOCK, 0)
-		if !errors.Is(err, syscall.ENXIO) { // nobody reads it yet
+		if !errors.Is(err, syscall.ENXIO) { // ENXIO means that the pipe has no reader yet
 			return f, err
 		}
 		select {
@@ -95,32 +95,32 @@ func (s *server) streamBackup(ctx context.Context, path string, opt backup.Optio
 	return res, errors.Join(err, f.Close(), os.RemoveAll(opt.Dir))
 }
 
-// unpackBackup returns the directory of a backup. A backup that comes as a stream is unpacked first; done
+// unpackBackup returns the directory of a backup. A backup that comes as a stream is unpacked first; cleanup
 // removes that copy.
-func (c config) unpackBackup(from string) (dir string, done func() error, err error) {
-	nothing := func() error { return nil }
+func (c config) unpackBackup(from string) (dir string, cleanup func() error, err error) {
+	noCleanup := func() error { return nil }
 	var in io.ReadCloser = os.Stdin
 	if from != standardStream {
 		if info, err := os.Stat(from); err != nil || info.IsDir() {
 			dir, err := filepath.Abs(from)
-			return dir, nothing, err
+			return dir, noCleanup, err
 		}
 		if in, err = os.Open(from); err != nil {
-			return "", nothing, err
+			return "", noCleanup, err
 		}
 	}
 	if dir, err = filepath.Abs(c.Data); err != nil {
-		return "", nothing, errors.Join(err, in.Close())
+		return "", noCleanup, errors.Join(err, in.Close())
 	}
 	dir += incomingSuffix
-	done = func() error { return os.RemoveAll(dir) }
-	err = done()
+	cleanup = func() error { return os.RemoveAll(dir) }
+	err = cleanup() // an earlier attempt may have left a copy
 	if err == nil {
 		err = backup.Unpack(in,
 			backup.Options{Dir: dir, Room: freeSpaceCheck(filepath.Dir(dir), uint64(c.Disk.Reserve))})
 	}
 	if err = errors.Join(err, in.Close()); err != nil {
-		return "", nothing, errors.Join(err, done())
+		return "", noCleanup, errors.Join(err, cleanup())
 	}
-	return dir, done, nil
+	return dir, cleanup, nil
 }

@@ -13,18 +13,18 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// refuses runs a command that must fail, and returns its error.
-func (r *realSite) refuses(n *siteNode, words ...string) string {
+// mustFail runs a command that must fail, and returns its error.
+func (r *realSite) mustFail(n *siteNode, words ...string) string {
 	r.t.Helper()
 	err := run(r.t.Context(), slices.Insert(words, 1, "-config", n.config), &bytes.Buffer{}, &bytes.Buffer{})
 	if err == nil {
-		r.t.Fatalf("%v was done", words)
+		r.t.Fatalf("%v succeeded, want an error", words)
 	}
 	return err.Error()
 }
 
-// posted sends messages and returns their IDs.
-func (r *realSite) posted(n *siteNode, count int) (ids []fusion.ID) {
+// postMessages sends messages and returns their IDs.
+func (r *realSite) postMessages(n *siteNode, count int) (ids []fusion.ID) {
 	r.t.Helper()
 	for range count {
 		var id fusion.ID
@@ -40,27 +40,27 @@ func (r *realSite) posted(n *siteNode, count int) (ids []fusion.ID) {
 func TestABackupOfARunningSiteIsRestoredAsANewIncarnation(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
-	first := r.found()
-	kept := r.posted(first, 5)
+	first := r.startFirstNode()
+	backedUp := r.postMessages(first, 5)
 	to, key := filepath.Join(t.TempDir(), "a backup"), filepath.Join(t.TempDir(), "key")
 	if err := os.WriteFile(key, []byte(strings.Repeat("0f", 32)+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	// As on a new stick.
+	// A new USB stick has this directory; it must not be in the way.
 	if err := os.MkdirAll(filepath.Join(to, "System Volume Information"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if said := r.command(first, "backup", "-to", to, "-key", key); !strings.Contains(said, "backed up: site 1") {
-		t.Fatal(said)
+	if out := r.command(first, "backup", "-to", to, "-key", key); !strings.Contains(out, "backed up: site 1") {
+		t.Fatal(out)
 	}
-	kept = append(kept, r.posted(first, 5)...)
+	backedUp = append(backedUp, r.postMessages(first, 5)...)
 	r.command(first, "backup", "-to", to, "-key", key) // brought up to date
-	r.posted(first, 1)                                 // not in the backup
-	if said := r.refuses(first, "backup", "-to", filepath.Join(first.Data(), "b")); !strings.Contains(said, "within the data directory") {
-		t.Error(said)
+	r.postMessages(first, 1)                           // not in the backup
+	if out := r.mustFail(first, "backup", "-to", filepath.Join(first.Data(), "b")); !strings.Contains(out, "within the data directory") {
+		t.Error(out)
 	}
-	if said := r.refuses(first, "restore", "-from", to, "-key", key); !strings.Contains(said, "empty data directory") && !strings.Contains(said, "in use") {
-		t.Errorf("into a directory that is served: %s", said)
+	if out := r.mustFail(first, "restore", "-from", to, "-key", key); !strings.Contains(out, "empty data directory") && !strings.Contains(out, "in use") {
+		t.Errorf("restore into a running server's directory: wrong error %s", out)
 	}
 	stream := filepath.Join(t.TempDir(), "site.backup")
 	if err := os.WriteFile(stream, []byte(r.command(first, "backup", "-to", "-", "-key", key)), 0o600); err != nil {
@@ -68,67 +68,72 @@ func TestABackupOfARunningSiteIsRestoredAsANewIncarnation(t *testing.T) {
 	}
 	before := r.incarnationAt(first)
 	first.Kill()
-	if said := r.refuses(first, "restore", "-from", to, "-key", key); !strings.Contains(said, "empty data directory") {
-		t.Errorf("into a directory that holds a site: %s", said)
+	if out := r.mustFail(first, "restore", "-from", to, "-key", key); !strings.Contains(out, "empty data directory") {
+		t.Errorf("restore into a directory that holds a site: wrong error %s", out)
 	}
 
-	own := filepath.Join(t.TempDir(), "own key")
-	if err := os.WriteFile(own, []byte(strings.Repeat("a5", 32)), 0o600); err != nil {
+	sealKey := filepath.Join(t.TempDir(), "own key")
+	if err := os.WriteFile(sealKey, []byte(strings.Repeat("a5", 32)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	// From a directory that isn't sealed into a sealed one.
-	again := r.prepare("node-9", "seal:\n  key_file: "+own+"\n")
-	if said := r.refuses(again, "restore", "-from", to); !strings.Contains(said, "sealed") {
-		t.Errorf("without the key: %s", said)
+	// The original's data directory isn't sealed; the restored one is.
+	restored := r.prepare("node-9", "seal:\n  key_file: "+sealKey+"\n")
+	if out := r.mustFail(restored, "restore", "-from", to); !strings.Contains(out, "sealed") {
+		t.Errorf("restore without the key: wrong error %s", out)
 	}
-	if said := r.command(again, "restore", "-check", "-from", to, "-key", key); !strings.Contains(said, "whole: site 1") {
-		t.Error(said)
+	if out := r.command(restored, "restore", "-check", "-from", to, "-key", key); !strings.Contains(out, "whole: site 1") {
+		t.Error(out)
 	}
-	if said := r.command(again, "restore", "-check", "-from", stream, "-key", key); !strings.Contains(said, "whole: site 1") {
-		t.Error(said)
+	if out := r.command(restored, "restore", "-check", "-from", stream, "-key", key); !strings.Contains(out, "whole: site 1") {
+		t.Error(out)
 	}
-	if _, err := os.Stat(again.Data()); err == nil {
-		t.Error("a check makes a data directory")
+	if _, err := os.Stat(restored.Data()); err == nil {
+		t.Error("restore -check created a data directory")
 	}
-	if err := os.MkdirAll(filepath.Join(again.Data(), "lost+found"), 0o700); err != nil { // as on a new disk
+	if err := os.MkdirAll(filepath.Join(restored.Data(), "lost+found"), 0o700); err != nil { // as on a new disk
 		t.Fatal(err)
 	}
-	harm(t, to, func(object string) {
-		if said := r.refuses(again, "restore", "-from", to, "-key", key); !strings.Contains(said, "damaged") {
-			t.Errorf("%s: %s", object, said)
+	damageEach(t, to, func(object string) {
+		if out := r.mustFail(restored, "restore", "-from", to, "-key", key); !strings.Contains(out, "damaged") {
+			t.Errorf("%s: %s", object, out)
 		}
 	})
-	if said := r.refuses(again, "init"); !strings.Contains(said, "half way through") {
-		t.Errorf("a directory that is half restored is used: %s", said)
+	if out := r.mustFail(restored, "init"); !strings.Contains(out, "half way through") {
+		t.Errorf("init in a half-restored directory: wrong error %s", out)
 	}
-	if said := r.command(again, "restore", "-from", to, "-key", key); !strings.Contains(said, "restored: site 1") {
-		t.Error(said)
+	if out := r.command(restored, "restore", "-from", to, "-key", key); !strings.Contains(out, "restored: site 1") {
+		t.Error(out)
 	}
-	again.User, again.Pass = first.User, first.Pass
-	r.nodes = []*siteNode{again}
-	r.again(again)
-	have := r.messages(again)
-	for _, id := range kept {
-		if have[id.String()] != 1 {
-			t.Errorf("message %s is there %d times", id, have[id.String()])
+	restored.User, restored.Pass = first.User, first.Pass
+	r.nodes = []*siteNode{restored}
+	r.restart(restored)
+	counts := r.messageCounts(restored)
+	for _, id := range backedUp {
+		if counts[id.String()] != 1 {
+			t.Errorf("message %s is there %d times", id, counts[id.String()])
 		}
 	}
-	if len(have) != len(kept) {
-		t.Errorf("%d messages, want %d", len(have), len(kept))
+	if len(counts) != len(backedUp) {
+		t.Errorf("%d messages, want %d", len(counts), len(backedUp))
 	}
-	if after := r.incarnationAt(again); after>>32 != before>>32+1 || before>>32 != 1 {
+	// The upper 32 bits count incarnations: the original is the first, the restored site the second.
+	if after := r.incarnationAt(restored); after>>32 != before>>32+1 || before>>32 != 1 {
 		t.Errorf("incarnation %x after %x", after, before)
 	}
-	r.posted(again, 1)
+	r.postMessages(restored, 1)
 	// Other nodes can join the restored site.
 	r.join("node-10")
-	r.until(20e9, "both to have the same state", func() bool { return r.command(again, "state", "hash") == r.command(r.nodes[1], "state", "hash") })
-	r.until(20e9, "the newcomer to have everything", func() bool { return r.apart() == 0 && len(r.messages(r.nodes[1])) == len(kept)+1 })
-	r.holdsSealed(again, own)
+	r.until(20e9, "both to have the same state", func() bool {
+		return r.command(restored, "state", "hash") == r.command(r.nodes[1], "state", "hash")
+	})
+	r.until(20e9, "the newcomer to have everything", func() bool {
+		return r.appliedSpread() == 0 && len(r.messageCounts(r.nodes[1])) == len(backedUp)+1
+	})
+	r.checkSealed(restored, sealKey)
 }
 
-// holdsSealed checks that a data directory reveals nothing, and that only its own key opens it.
-func (r *realSite) holdsSealed(n *siteNode, key string) {
+// checkSealed checks that a data directory reveals nothing, and that only its own key opens it.
+func (r *realSite) checkSealed(n *siteNode, key string) {
 	r.t.Helper()
 	n.Kill()
 	err := filepath.WalkDir(n.Data(), func(path string, d fs.DirEntry, err error) error {
@@ -138,7 +143,7 @@ func (r *realSite) holdsSealed(n *siteNode, key string) {
 		b, err := os.ReadFile(path)
 		for _, word := range []string{"PRIVATE KEY", "指挥一组", "值班员", "admin"} {
 			if bytes.Contains(b, []byte(word)) {
-				r.t.Errorf("%s tells %q", path, word)
+				r.t.Errorf("%s contains %q in clear text", path, word)
 			}
 		}
 		return err
@@ -154,13 +159,14 @@ func (r *realSite) holdsSealed(n *siteNode, key string) {
 		if err := os.WriteFile(key, []byte(wrong), 0o600); err != nil {
 			r.t.Fatal(err)
 		}
-		if said := r.refuses(n, "serve"); !strings.Contains(said, "another key") && !strings.Contains(said, "holds no key") {
-			r.t.Error(said)
+		if out := r.mustFail(n, "serve"); !strings.Contains(out, "another key") && !strings.Contains(out, "holds no key") {
+			r.t.Error(out)
 		}
 	}
 	if err := os.WriteFile(key, right, 0o600); err != nil {
 		r.t.Fatal(err)
 	}
+	// After a rekey, the node starts with the new key.
 	other := filepath.Join(r.t.TempDir(), "other key")
 	if err := os.WriteFile(other, []byte(strings.Repeat("5a", 32)), 0o600); err != nil {
 		r.t.Fatal(err)
@@ -170,7 +176,7 @@ func (r *realSite) holdsSealed(n *siteNode, key string) {
 		r.t.Fatal(err)
 	}
 	r.start(n)
-	r.again(n)
+	r.restart(n)
 }
 
 // incarnationAt returns the incarnation of a node.
@@ -183,8 +189,8 @@ func (r *realSite) incarnationAt(n *siteNode) uint64 {
 	return i
 }
 
-// harm damages the objects of a backup, one after the other, and repairs each after calling f.
-func harm(t *testing.T, dir string, f func(object string)) {
+// damageEach damages the objects of a backup, one after the other, and repairs each after calling f.
+func damageEach(t *testing.T, dir string, f func(object string)) {
 	t.Helper()
 	objects, err := filepath.Glob(filepath.Join(dir, "objects", "*", "*"))
 	if err != nil || len(objects) < 3 {

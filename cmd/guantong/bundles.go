@@ -22,25 +22,25 @@ type bundleBearers struct {
 
 // openBundles creates the bearers that the configured peers need.
 func (s *server) openBundles(ctx context.Context, peers func() []transports.Peer) error {
-	byTCP, byUDP, err := s.cfg.Bundles.Split()
+	tcpPeers, udpPeers, err := s.cfg.Bundles.Split()
 	if err != nil {
 		return err
 	}
-	if len(byTCP) > 0 {
-		named, err := s.autoRenew("bundle node", s.bundleCertificate)
+	if len(tcpPeers) > 0 {
+		nodeIDCert, err := s.autoRenew("bundle node", s.bundleCertificate)
 		if err != nil {
 			return err
 		}
-		s.bundles.tcpcl = tcpcl.New(tcpcl.Config{Self: s.cfg.Site.Number, Certificate: s.port.cert, Named: named,
-			Listen: s.cfg.Bundles.TCPCL, Peers: byTCP, Authority: caLookup(peers),
+		s.bundles.tcpcl = tcpcl.New(tcpcl.Config{Self: s.cfg.Site.Number, Certificate: s.port.cert, Named: nodeIDCert,
+			Listen: s.cfg.Bundles.TCPCL, Peers: tcpPeers, Authority: caLookup(peers),
 			Dials: s.node.Leads, Keepalive: s.cfg.Bundles.Keepalive, Log: s.log})
 		s.bundles.all = append(s.bundles.all, s.bundles.tcpcl)
 		if err := s.bundles.tcpcl.Open(ctx); err != nil {
 			return err
 		}
 	}
-	if len(byUDP) > 0 {
-		s.bundles.udpcl = udpcl.New(udpcl.Config{Listen: s.cfg.Bundles.UDPCL, Peers: byUDP, Dials: s.node.Leads, Log: s.log})
+	if len(udpPeers) > 0 {
+		s.bundles.udpcl = udpcl.New(udpcl.Config{Listen: s.cfg.Bundles.UDPCL, Peers: udpPeers, Dials: s.node.Leads, Log: s.log})
 		s.bundles.all = append(s.bundles.all, s.bundles.udpcl)
 		return s.bundles.udpcl.Open(ctx)
 	}

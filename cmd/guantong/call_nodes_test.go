@@ -22,25 +22,25 @@ import (
 
 // party is a user at a console who calls or is called.
 type party struct {
-	*guest
+	*roamingConsole
 	name, pass string
 	unit       fusion.Number
 
 	leave  func() // ends the previous session
 	callMu sync.Mutex
-	calls  map[fusion.ID]wire.CallInfo // the last state it was told
+	calls  map[fusion.ID]wire.CallInfo // the latest update of each call
 }
 
 // insecure accepts any certificate. The nodes of a test share a host, and each is known by its own port only.
 func insecure() *tls.Config { return &tls.Config{InsecureSkipVerify: true} }
 
-// enrol creates a user who has already changed the first password.
-func (r *realSite) enrol(name string, unit fusion.Number) *party {
+// newParty creates a user who has already changed the first password.
+func (r *realSite) newParty(name string, unit fusion.Number) *party {
 	r.t.Helper()
 	p := &party{name: name, pass: "kai-hu-zhan-tai-77-" + unit.String(), unit: unit, calls: make(map[fusion.ID]wire.CallInfo)}
-	first := "ye-yu-chuan-deng-" + unit.String()
+	firstPassword := "ye-yu-chuan-deng-" + unit.String()
 	admin := r.nodes[0].session.Load()
-	user := map[string]any{"user": map[string]any{"name": name, "unit": unit, "roles": []string{"unit"}, "revision": 0}, "password": first}
+	user := map[string]any{"user": map[string]any{"name": name, "unit": unit, "roles": []string{"unit"}, "revision": 0}, "password": firstPassword}
 	for path, body := range map[string]any{"/units/" + unit.String(): state.Unit{Number: unit, Name: name, Kind: state.PersonUnit}} {
 		if err := admin.Call(r.t.Context(), http.MethodPut, path, body, nil); err != nil {
 			r.t.Fatal(err)
@@ -49,29 +49,29 @@ func (r *realSite) enrol(name string, unit fusion.Number) *party {
 	if err := admin.Call(r.t.Context(), http.MethodPut, "/users/"+name, user, nil); err != nil {
 		r.t.Fatal(err)
 	}
-	var own *peer.API
+	var session *peer.API
 	r.until(20*time.Second, name+" to be known", func() (ok bool) {
-		api, _, err := r.nodes[0].API().Login(r.t.Context(), name, first)
-		own = api
+		api, _, err := r.nodes[0].API().Login(r.t.Context(), name, firstPassword)
+		session = api
 		return err == nil
 	})
-	if err := own.Call(r.t.Context(), http.MethodPost, "/me/password", map[string]string{"old": first, "new": p.pass}, nil); err != nil {
+	if err := session.Call(r.t.Context(), http.MethodPost, "/me/password", map[string]string{"old": firstPassword, "new": p.pass}, nil); err != nil {
 		r.t.Fatal(err)
 	}
 	return p
 }
 
-// at connects a party to a node, with speech, and disconnects it from the node before. That one could report
-// a call that this node hasn't heard of yet.
-func (p *party) at(r *realSite, n *siteNode) {
+// connectTo connects a party to a node, with speech. It disconnects from the previous node, which could
+// otherwise report a call that the new node hasn't heard of yet.
+func (p *party) connectTo(r *realSite, n *siteNode) {
 	r.t.Helper()
 	if p.leave != nil {
 		p.leave()
 	}
-	g := &guest{ear: newEar(r.t), moves: make(chan sdk.Move, 16)}
-	p.guest = g
+	g := &roamingConsole{testConsole: newTestConsole(r.t), moves: make(chan sdk.Move, 16)}
+	p.roamingConsole = g
 	var err error
-	if g.line, err = media.NewLine(media.Config{Receive: g.hears}); err != nil {
+	if g.line, err = media.NewLine(media.Config{Receive: g.onPacket}); err != nil {
 		r.t.Fatal(err)
 	}
 	g.client = sdk.New("https://"+n.HTTP, sdk.Options{TLS: insecure()})
@@ -80,15 +80,15 @@ func (p *party) at(r *realSite, n *siteNode) {
 		return err == nil
 	})
 	connected := make(chan bool, 16)
-	g.roamer = g.client.Roam(sdk.RoamConfig{After: -1, Moved: keepNewest(g.moves),
+	g.roamer = g.client.Roam(sdk.RoamConfig{After: onlyNewEvents, Moved: sendOrDrop(g.moves),
 		Attach:  func(ctx context.Context, s *sdk.Session) error { return g.line.Attach(ctx, s.Offer) },
-		Handler: sdk.Handler{Media: keepNewest(connected), Floor: keepNewest(g.floor), Call: p.told}})
+		Handler: sdk.Handler{Media: sendOrDrop(connected), Floor: sendOrDrop(g.floor), Call: p.onCall}})
 	ctx, cancel := context.WithCancel(context.Background())
-	over := make(chan error, 1)
-	go func() { over <- g.roamer.Run(ctx) }()
+	done := make(chan error, 1)
+	go func() { done <- g.roamer.Run(ctx) }()
 	p.leave = sync.OnceFunc(func() {
 		cancel()
-		if err := errors.Join(<-over, g.line.Close()); err != nil && !errors.Is(err, context.Canceled) {
+		if err := errors.Join(<-done, g.line.Close()); err != nil && !errors.Is(err, context.Canceled) {
 			r.t.Log(err)
 		}
 	})
@@ -97,21 +97,21 @@ func (p *party) at(r *realSite, n *siteNode) {
 	<-connected
 }
 
-func (p *party) told(c wire.CallInfo) {
+func (p *party) onCall(c wire.CallInfo) {
 	p.callMu.Lock()
 	defer p.callMu.Unlock()
 	p.calls[c.ID] = c
 }
 
-// is reports whether the last state that a party was told for a call is the given one.
-func (p *party) is(id fusion.ID, state string) bool {
+// seesState reports whether the party's latest update of a call has the given state.
+func (p *party) seesState(id fusion.ID, state string) bool {
 	p.callMu.Lock()
 	defer p.callMu.Unlock()
 	return p.calls[id].State == state
 }
 
-// placed lets one party call another, and waits until it rings there.
-func (r *realSite) placed(from, to *party, floor bool) fusion.ID {
+// placeCall lets one party call another, and waits until it rings there.
+func (r *realSite) placeCall(from, to *party, floor bool) fusion.ID {
 	r.t.Helper()
 	var c wire.CallInfo
 	var err error
@@ -123,16 +123,16 @@ func (r *realSite) placed(from, to *party, floor bool) fusion.ID {
 		r.t.Fatal(err)
 	}
 	r.until(20*time.Second, "the call to ring", func() bool {
-		return to.is(c.ID, "dialling") && from.is(c.ID, "dialling")
+		return to.seesState(c.ID, "dialling") && from.seesState(c.ID, "dialling")
 	})
 	return c.ID
 }
 
-// recorded checks that every running node has the call in its log once, with the given result.
-func (r *realSite) recorded(id fusion.ID, result string, but *siteNode) {
+// checkLogged checks that every running node has the call in its log once, with the given result.
+func (r *realSite) checkLogged(id fusion.ID, result string, except *siteNode) {
 	r.t.Helper()
 	for _, n := range r.nodes {
-		if n == but {
+		if n == except {
 			continue
 		}
 		r.until(20*time.Second, n.id+" to log the call as "+result, func() bool {
@@ -148,46 +148,46 @@ func (r *realSite) recorded(id fusion.ID, result string, but *siteNode) {
 // serves the call or leads.
 func TestACallIsTheSitesAndOutlivesTheNodeOfEitherSide(t *testing.T) {
 	t.Parallel()
-	r := three(t)
-	alice, bob := r.enrol("alice", 10051), r.enrol("bob", 10052)
-	caller, called := r.roles(false)
-	alice.at(r, caller)
-	bob.at(r, called)
+	r := newThreeNodeSite(t)
+	alice, bob := r.newParty("alice", 10051), r.newParty("bob", 10052)
+	caller, called := r.pickTwoNodes(false)
+	alice.connectTo(r, caller)
+	bob.connectTo(r, called)
 	r.until(20*time.Second, "the nodes to be told", func() bool {
 		return len(alice.client.KnownNodes()) == 3 && len(bob.client.KnownNodes()) == 3
 	})
-	for who, p := range map[string]*party{"refused": bob, "taken back": alice} {
-		id := r.placed(alice, bob, true)
+	for outcome, p := range map[string]*party{"refused": bob, "taken back": alice} {
+		id := r.placeCall(alice, bob, true)
 		if err := p.client.CallDeed(t.Context(), id, "hang"); err != nil {
-			t.Fatalf("%s: %v", who, err)
+			t.Fatalf("%s: %v", outcome, err)
 		}
-		r.until(20*time.Second, "the call to be "+who, func() bool {
-			return alice.is(id, "ended") && bob.is(id, "ended")
+		r.until(20*time.Second, "the call to be "+outcome, func() bool {
+			return alice.seesState(id, "ended") && bob.seesState(id, "ended")
 		})
-		r.recorded(id, "missed", nil)
+		r.checkLogged(id, "missed", nil)
 	}
 	t.Run("the caller's node is killed, under a floor", func(t *testing.T) {
-		r.callThrough(t, alice, bob, true, alice, caller)
+		r.callAcrossNodeFailure(t, alice, bob, true, alice, caller)
 	})
-	r.again(caller)
-	r.until(20*time.Second, "three nodes", func() bool { return r.apart() == 0 })
-	alice.at(r, caller)
-	bob.at(r, r.leader())
+	r.restart(caller)
+	r.until(20*time.Second, "three nodes", func() bool { return r.appliedSpread() == 0 })
+	alice.connectTo(r, caller)
+	bob.connectTo(r, r.leader())
 	t.Run("the leader, where the called one is, is killed, full duplex", func(t *testing.T) {
-		r.callThrough(t, alice, bob, false, bob, r.leader())
+		r.callAcrossNodeFailure(t, alice, bob, false, bob, r.leader())
 	})
 }
 
-// callThrough lets one party call another. The node of one of them dies while that party talks. Then the
-// other one answers.
-func (r *realSite) callThrough(t *testing.T, from, to *party, floor bool, moves *party, dies *siteNode) {
+// callAcrossNodeFailure sets up a call, and kills victim, the node of mover, while mover talks. Both parties
+// must hear each other afterwards. Speech packets are numbered from 1 to 250.
+func (r *realSite) callAcrossNodeFailure(t *testing.T, from, to *party, floor bool, mover *party, victim *siteNode) {
 	t.Helper()
-	id := r.placed(from, to, floor)
+	id := r.placeCall(from, to, floor)
 	if err := to.client.CallDeed(t.Context(), id, "answer"); err != nil {
 		t.Fatal(err)
 	}
 	r.until(20*time.Second, "the call to be taken", func() bool {
-		return from.is(id, "answered") && to.is(id, "answered")
+		return from.seesState(id, "answered") && to.seesState(id, "answered")
 	})
 	call := fusion.CallTalk(id)
 	for _, p := range []*party{from, to} {
@@ -195,7 +195,7 @@ func (r *realSite) callThrough(t *testing.T, from, to *party, floor bool, moves 
 			t.Fatal(err)
 		}
 	}
-	speaks := func(p *party, say func()) {
+	withFloor := func(p *party, say func()) {
 		if floor {
 			if _, err := p.roamer.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{call}}); err != nil {
 				t.Fatal(err)
@@ -210,35 +210,35 @@ func (r *realSite) callThrough(t *testing.T, from, to *party, floor bool, moves 
 		}
 	}
 	other := to
-	if moves == to {
+	if mover == to {
 		other = from
 	}
-	speaks(moves, func() {
-		moves.say(1, 100, nil)
-		if err := dies.Signal(syscall.SIGKILL); err != nil {
+	withFloor(mover, func() {
+		mover.say(1, 100, nil)
+		if err := victim.Signal(syscall.SIGKILL); err != nil {
 			t.Error(err)
 		}
-		if !moves.sayUntil(150, func() bool { return other.has(150) }) {
-			t.Errorf("%s is not heard any more", moves.name)
+		if !mover.sayUntil(150, func() bool { return other.hasHeard(150) }) {
+			t.Errorf("%s is not heard any more", mover.name)
 		}
-		moves.say(161, 200, nil)
+		mover.say(161, 200, nil)
 	})
-	m := <-moves.moves
-	t.Logf("%s at %s, %.0f ms after it noticed; longest gap for the other side %v", moves.name, m.Node, float64(m.Took.Microseconds())/1000, other.gap())
+	m := <-mover.moves
+	t.Logf("%s at %s, %.0f ms after it noticed; longest gap for the other side %v", mover.name, m.Node, float64(m.Took.Microseconds())/1000, other.longestGap())
 	if lost := other.lost(1, 90) + other.lost(161, 200); lost > 20 {
 		t.Errorf("%s did not hear %d of the packets before and after", other.name, lost)
 	}
-	if other.gap() > 4*time.Second {
-		t.Error("too long")
+	if other.longestGap() > 4*time.Second {
+		t.Error("the gap in the speech lasted more than 4 s")
 	}
-	speaks(other, func() { other.say(201, 250, nil) })
-	if lost := moves.lost(211, 250); lost > 10 {
-		t.Errorf("%s did not hear %d of 40 packets", moves.name, lost)
+	withFloor(other, func() { other.say(201, 250, nil) })
+	if lost := mover.lost(211, 250); lost > 10 {
+		t.Errorf("%s did not hear %d of 40 packets", mover.name, lost)
 	}
 	r.until(20*time.Second, "the call to be hung up", func() bool {
-		err := moves.client.CallDeed(t.Context(), id, "hang")
+		err := mover.client.CallDeed(t.Context(), id, "hang")
 		return err == nil || fusion.FaultOf(err) == fusion.NotFound
 	})
-	r.until(20*time.Second, "both to be told", func() bool { return from.is(id, "ended") && to.is(id, "ended") })
-	r.recorded(id, "answered", dies)
+	r.until(20*time.Second, "both to be told", func() bool { return from.seesState(id, "ended") && to.seesState(id, "ended") })
+	r.checkLogged(id, "answered", victim)
 }

@@ -38,11 +38,11 @@ func (s *server) openCameras(d radio.Deps) (list []transports.Gateway, err error
 		s.openSRTServer,
 		func() ([]transports.Gateway, error) { return s.openGB28181(d) },
 	} {
-		some, err := open()
+		gateways, err := open()
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, some...)
+		list = append(list, gateways...)
 	}
 	return list, nil
 }
@@ -69,18 +69,18 @@ func (s *server) openSRTServer() (list []transports.Gateway, err error) {
 	if c.Listen == "" {
 		return nil, nil
 	}
-	door, err := c.Config(s.cfg.Site.Number)
+	cfg, err := c.Config(s.cfg.Site.Number)
 	if err != nil {
 		return nil, err
 	}
-	door.Ears, door.Log = s.aacDecoder, s.log
-	d, err := srt.NewDoor(door, s.video)
+	cfg.Ears, cfg.Log = s.aacDecoder, s.log
+	listener, err := srt.NewDoor(cfg, s.video)
 	if err != nil {
 		return nil, err
 	}
-	list = append(list, d)
-	for _, one := range d.Streams() {
-		list = append(list, one)
+	list = append(list, listener)
+	for _, stream := range listener.Streams() {
+		list = append(list, stream)
 	}
 	return list, nil
 }

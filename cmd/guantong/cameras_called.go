@@ -13,7 +13,7 @@ import (
 	"github.com/guantong-net/guantong/transports/camera/srt"
 )
 
-// pulledCamera is a camera that we call when somebody watches it.
+// pulledCamera is a camera to which the server connects, by RTSP or SRT, when somebody watches it.
 type pulledCamera struct {
 	camera.Settings `yaml:",inline"`
 	Address         string `yaml:"address"`
@@ -26,8 +26,8 @@ type pulledCamera struct {
 }
 
 func (c camerasConfig) checkPulled() (errs []error) {
-	for i, one := range c.Called {
-		if err := errors.Join(one.Settings.Check(), one.check()); err != nil {
+	for i, cam := range c.Called {
+		if err := errors.Join(cam.Settings.Check(), cam.check()); err != nil {
 			errs = append(errs, fmt.Errorf("cameras.called[%d]: %w", i, err))
 		}
 	}
@@ -54,41 +54,40 @@ func (c pulledCamera) rtsp(password string) rtsp.Config {
 	}
 }
 
-// openPulledCameras creates the gateways to cameras that we call.
+// openPulledCameras creates a gateway for each camera in cameras.called.
 func (s *server) openPulledCameras() (list []transports.Gateway, err error) {
-	for _, one := range s.cfg.Cameras.Called {
-		gw, err := s.openCamera(one)
+	for _, cam := range s.cfg.Cameras.Called {
+		gw, err := s.openCamera(cam)
 		if err != nil {
-			return nil, fmt.Errorf("camera %q: %w", one.Name, err)
+			return nil, fmt.Errorf("camera %q: %w", cam.Name, err)
 		}
 		list = append(list, gw)
 	}
 	return list, nil
 }
 
-func (s *server) openCamera(one pulledCamera) (*camera.Pull, error) {
-	password, err := transports.PasswordBy(one.PasswordFile, one.PasswordFrom)
+func (s *server) openCamera(cam pulledCamera) (*camera.Pull, error) {
+	password, err := transports.PasswordBy(cam.PasswordFile, cam.PasswordFrom)
 	if err != nil {
 		return nil, err
 	}
-	info := one.Info(s.cfg.Site.Number, video.Fixed)
-	if strings.HasPrefix(one.Address, srtScheme) {
-		c, err := one.srt(password)
+	info := cam.Info(s.cfg.Site.Number, video.Fixed)
+	if strings.HasPrefix(cam.Address, srtScheme) {
+		c, err := cam.srt(password)
 		if err != nil {
 			return nil, err
 		}
 		c.Info, c.Log, c.Ears = info, s.log, s.aacDecoder
 		return srt.New(c, s.video)
 	}
-	c := one.rtsp(password)
+	c := cam.rtsp(password)
 	c.Info, c.Log, c.Ears = info, s.log, s.aacDecoder
 	return rtsp.New(c, s.video)
 }
 
 const srtScheme = "srt://"
 
-// srt returns the configuration of a camera that we call by SRT. Its user is the stream ID, its password the
-// passphrase.
+// srt returns the configuration of an SRT camera. Its user is the stream ID, its password the passphrase.
 func (c pulledCamera) srt(passphrase string) (srt.Config, error) {
 	u, err := url.Parse(c.Address)
 	if err != nil || u.RawQuery != "" || strings.Trim(u.Path, "/") != "" {

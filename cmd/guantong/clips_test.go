@@ -18,33 +18,34 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// fetchesPictures requests a clip of a camera at the other site. The function that it returns waits until the
+// requestClip requests a clip of a camera at the other site. The function that it returns waits until the
 // relay has brought the clip.
-func fetchesPictures(t *testing.T, a *realSite, here, there *siteNode) (arrives func()) {
+func requestClip(t *testing.T, a *realSite, requester, cameraNode *siteNode) (awaitClip func()) {
 	t.Helper()
-	a.command(here, "site", "share", "10001", "7")
-	source := films(t, there, 10001)
-	var asked state.PictureRequest
+	a.command(requester, "site", "share", "10001", "7")
+	source := startCamera(t, cameraNode, 10001)
+	var request state.PictureRequest
 	a.until(20*time.Second, "the other site to be asked", func() bool {
-		return here.session.Load().Call(t.Context(), http.MethodPost, "/video/sources/"+source.String()+"/fetch", wire.PictureAsk{Group: 10001, Seconds: 2, Text: "调取画面", Precedence: fusion.Priority, Site: 7}, &asked) == nil
+		return requester.session.Load().Call(t.Context(), http.MethodPost, "/video/sources/"+source.String()+"/fetch",
+			wire.PictureAsk{Group: 10001, Seconds: 2, Text: "调取画面", Precedence: fusion.Priority, Site: 7}, &request) == nil
 	})
-	since := time.Now()
+	requestedAt := time.Now()
 	return func() {
 		t.Helper()
-		waits := time.Now()
+		waitStart := time.Now()
 		defer func() {
-			t.Logf("a clip came %.0f s after it was asked for; the test waited %.0f s", time.Since(since).Seconds(), time.Since(waits).Seconds())
+			t.Logf("a clip came %.0f s after it was asked for; the test waited %.0f s", time.Since(requestedAt).Seconds(), time.Since(waitStart).Seconds())
 		}()
 		a.until(60*time.Second, "the clip", func() bool {
 			var list struct {
 				Items []state.Message `json:"items"`
 			}
-			if err := here.session.Load().Call(t.Context(), http.MethodGet, "/messages?to=10001", nil, &list); err != nil {
+			if err := requester.session.Load().Call(t.Context(), http.MethodGet, "/messages?to=10001", nil, &list); err != nil {
 				return false
 			}
 			for _, m := range list.Items {
-				if m.ID == asked.ID && len(m.Attachments) == 1 && m.From == asked.Unit && m.Precedence == fusion.Priority {
-					return m.Attachments[0].Type == "video/mp4" && here.onDisk(m.Attachments[0].Hash)
+				if m.ID == request.ID && len(m.Attachments) == 1 && m.From == request.Unit && m.Precedence == fusion.Priority {
+					return m.Attachments[0].Type == "video/mp4" && requester.onDisk(m.Attachments[0].Hash)
 				}
 			}
 			return false
@@ -52,19 +53,20 @@ func fetchesPictures(t *testing.T, a *realSite, here, there *siteNode) (arrives 
 	}
 }
 
-// films runs a camera at a node until the test ends.
-func films(t *testing.T, n *siteNode, group fusion.Number) fusion.ID {
+// startCamera runs a camera at a node until the test ends.
+func startCamera(t *testing.T, n *siteNode, group fusion.Number) fusion.ID {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-loglevel", "error", "-nostdin", "-f", "lavfi", "-i", "testsrc=size=320x240:rate=10:duration=2", "-c:v", "libx264", "-preset", "ultrafast", "-x264-params", "aud=1", "-f", "h264", "-").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	list := bytes.Split(out, []byte{0, 0, 0, 1, 9})[1:]
+	const nalDelimiter = 9 // H.264 access unit delimiter; it follows a start code, and begins each picture
+	pictures := bytes.Split(out, []byte{0, 0, 0, 1, nalDelimiter})[1:]
 	client := sdk.New("https://"+n.HTTP, sdk.Options{TLS: insecure(), Dial: peer.DialPatiently})
 	if _, err := client.Login(t.Context(), n.User, n.Pass, ""); err != nil {
 		t.Fatal(err)
 	}
-	session, err := client.Open(t.Context(), -1, sdk.Handler{})
+	session, err := client.Open(t.Context(), onlyNewEvents, sdk.Handler{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,10 +83,10 @@ func films(t *testing.T, n *siteNode, group fusion.Number) fusion.ID {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	over := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		defer close(over)
-		tick, pack := time.NewTicker(100*time.Millisecond), frame.NewPacker(video.H264)
+		defer close(done)
+		tick, packer := time.NewTicker(100*time.Millisecond), frame.NewPacker(video.H264)
 		defer tick.Stop()
 		for i := 0; ; i++ {
 			select {
@@ -92,13 +94,15 @@ func films(t *testing.T, n *siteNode, group fusion.Number) fusion.ID {
 				return
 			case <-tick.C:
 			}
-			_, units, _ := bytes.Cut(list[i%len(list)], []byte{0, 0, 1})
-			pack.Pack(0, frame.Picture{Time: uint32(i * 9000), Data: append([]byte{0, 0, 0, 1}, units...)}, func(p *video.Packet) { _ = camera.Send(p) })
+			_, nalUnits, _ := bytes.Cut(pictures[i%len(pictures)], []byte{0, 0, 1}) // skip to the start code after the delimiter
+			const ticksPerPicture = 9000                                            // 100 ms at 90 kHz
+			packer.Pack(0, frame.Picture{Time: uint32(i * ticksPerPicture), Data: append([]byte{0, 0, 0, 1}, nalUnits...)},
+				func(p *video.Packet) { _ = camera.Send(p) })
 		}
 	}()
 	t.Cleanup(func() {
 		cancel()
-		<-over
+		<-done
 		_ = camera.Close()
 		session.Close()
 	})

@@ -15,8 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk/conference"
 )
 
-// newConferenceKeeper creates the keeper of the conferences (会商), which applies their rules as the record has
-// them.
+// newConferenceKeeper creates the keeper that enforces the recorded rules of conferences (会商).
 func (s *server) newConferenceKeeper() *conference.Keeper {
 	return conference.New(conference.Config{Site: s.cfg.Site.Number, Node: s.cfg.Node}, conference.Deps{
 		Attend: func(ctx context.Context, x state.Attendance) error {
@@ -34,18 +33,20 @@ func (s *server) runConferences(ctx context.Context) error { return s.conference
 
 // callToConference admits a person of this site to a conference that another site called them to, and rings
 // their telephone unless they are at a console.
-func (s *server) callToConference(ctx context.Context, x state.Conference, a state.Attendee) error {
-	if _, err := s.directory.Membership(a.Unit, x.Group); err != nil {
-		if err := s.node.Write(ctx, command.MemberSet, newID(), state.Member{Group: x.Group, Unit: a.Unit, Talk: true}); err != nil {
+func (s *server) callToConference(ctx context.Context, conf state.Conference, attendee state.Attendee) error {
+	if _, err := s.directory.Membership(attendee.Unit, conf.Group); err != nil {
+		if err := s.node.Write(ctx, command.MemberSet, newID(),
+			state.Member{Group: conf.Group, Unit: attendee.Unit, Talk: true}); err != nil {
 			return err
 		}
 	}
-	if s.presence.There(a.Unit, "console") {
+	if s.presence.There(attendee.Unit, "console") {
 		return nil
 	}
-	// A new leader derives the same ID, so there is one call.
-	sum := sha256.Sum256(fmt.Appendf(nil, "summoned\x00%s\x00%s\x00%d", x.ID, a.Who, a.Rings))
-	_, err := s.calls.Place(switchboard.User{Name: "system", Unit: x.Chair}, switchboard.CallRequest{ID: fusion.ID(sum[:16]), To: a.Unit, Group: x.Group})
+	// The call's ID is deterministic, so that a new leader doesn't place a second call.
+	sum := sha256.Sum256(fmt.Appendf(nil, "summoned\x00%s\x00%s\x00%d", conf.ID, attendee.Who, attendee.Rings))
+	_, err := s.calls.Place(switchboard.User{Name: "system", Unit: conf.Chair},
+		switchboard.CallRequest{ID: fusion.ID(sum[:16]), To: attendee.Unit, Group: conf.Group})
 	return err
 }
 

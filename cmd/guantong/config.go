@@ -149,8 +149,8 @@ type metricsConfig struct {
 	TokenFile string `yaml:"token_file"`
 }
 
-// configFile is read if no -config is given. The linker sets it in packages, whose configuration has a fixed
-// path.
+// configFile is read if no -config is given. The linker sets it for distribution packages, whose configuration
+// has a fixed path.
 var configFile string
 
 // loadConfig reads the defaults, then the file, if there is one, over them.
@@ -181,7 +181,7 @@ func loadDefaults() (c config, err error) {
 	return c, nil
 }
 
-// applyOldKeys reads keys by the names that they had in earlier versions (the tag "was").
+// applyOldKeys falls back to the names that keys had in earlier versions. Those fields have the tag "was".
 func (c *config) applyOldKeys() {
 	c.Telephone.Announce = cmp.Or(c.Telephone.Announce, c.Telephone.Advertise)
 	g := &c.Cameras.GB28181

@@ -11,15 +11,15 @@ import (
 
 // checkRequired reports required keys that are empty.
 func (c config) checkRequired() (errs []error) {
-	for _, need := range []struct{ key, value, write string }{
+	for _, required := range []struct{ key, value, example string }{
 		{"data", c.Data, "./data"},
 		{"site.name", c.Site.Name, "贯通试用站"},
 		{"site.realm", c.Site.Realm, "guantong"},
 		{"node", c.Node, "node-1"},
 		{"console.listen", c.Console.Listen, "[::]:8443"},
 	} {
-		if need.value == "" {
-			errs = append(errs, fmt.Errorf("%s: must not be empty; write, for example, %q", need.key, need.write))
+		if required.value == "" {
+			errs = append(errs, fmt.Errorf("%s: must not be empty; write, for example, %q", required.key, required.example))
 		}
 	}
 	return errs
@@ -54,14 +54,14 @@ func isAddress(text, format string) bool {
 // announced parses the addresses that browsers are told. Port 0 stands for the port of the media socket.
 func (c mediaConfig) announced() (list []netip.AddrPort, err error) {
 	for _, a := range c.Announce {
-		at, err := netip.ParseAddrPort(a)
-		if ip, bare := netip.ParseAddr(a); bare == nil {
-			at, err = netip.AddrPortFrom(ip, 0), nil
+		addr, err := netip.ParseAddrPort(a)
+		if ip, ipErr := netip.ParseAddr(a); ipErr == nil {
+			addr, err = netip.AddrPortFrom(ip, 0), nil
 		}
 		if err != nil {
 			return nil, fmt.Errorf("media.announce: %q is not an address or address:port", a)
 		}
-		list = append(list, at)
+		list = append(list, addr)
 	}
 	return list, nil
 }

@@ -20,10 +20,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
-// texts are the text values of a configuration by their full keys, such as "telephone.udp".
-type texts map[string]string
+// flatConfig holds the string values of a configuration by their full keys, such as "telephone.udp".
+type flatConfig map[string]string
 
-func (c texts) file(t *testing.T) string {
+func (c flatConfig) file(t *testing.T) string {
 	t.Helper()
 	tree := make(map[string]any)
 	for key, value := range c {
@@ -41,59 +41,60 @@ func (c texts) file(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return write(t, string(b))
+	return writeConfig(t, string(b))
 }
 
-// listening returns the default configuration with every service listening at a free port of loopback.
-func listening(t *testing.T, data string) texts {
+// loopbackConfig returns the default configuration with every service listening at a free port of loopback.
+func loopbackConfig(t *testing.T, data string) flatConfig {
 	t.Helper()
 	c, err := loadConfig("")
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := make(texts)
+	settings := make(flatConfig)
 	yamlfile.Walk(reflect.ValueOf(c), func(key string, tag reflect.StructTag, v reflect.Value) {
 		if v.Kind() == reflect.String && !strings.Contains(key, "[") {
-			all[key] = v.String()
+			settings[key] = v.String()
 		}
 		if tag.Get("address") == "host:port" && !strings.HasSuffix(key, "announce") {
-			all[key] = "127.0.0.1:0"
+			settings[key] = "127.0.0.1:0"
 		}
 	})
-	all["data"] = data
-	return all
+	settings["data"] = data
+	return settings
 }
 
-// Services are independent of each other. So each start leaves one key of every section empty, and the first
-// start leaves them all empty.
+// The server must start without each optional key. Sections are independent, so each variant of the
+// configuration empties one key of every section. The first variant empties all optional keys.
 func TestAServiceWithoutAnAddressIsLeftOut(t *testing.T) {
 	t.Parallel()
-	all := listening(t, filepath.Join(t.TempDir(), "data"))
-	starts := []texts{maps.Clone(all)}
-	left := make(map[string]int) // how many keys of a section were left empty
-	for _, key := range slices.Sorted(maps.Keys(all)) {
-		if all[key] == "" || refused(t, all, key) {
+	settings := loopbackConfig(t, filepath.Join(t.TempDir(), "data"))
+	variants := []flatConfig{maps.Clone(settings)}
+	emptied := make(map[string]int) // how many keys of a section were left empty
+	for _, key := range slices.Sorted(maps.Keys(settings)) {
+		if settings[key] == "" || isRequired(t, settings, key) {
 			continue
 		}
 		section, _, _ := strings.Cut(key, ".")
-		left[section]++
-		if len(starts) == left[section] {
-			starts = append(starts, maps.Clone(all))
+		emptied[section]++
+		if len(variants) == emptied[section] {
+			variants = append(variants, maps.Clone(settings))
 		}
-		starts[0][key], starts[left[section]][key] = "", ""
+		variants[0][key], variants[emptied[section]][key] = "", ""
 	}
-	for i, c := range starts {
-		said := serves(t, c.file(t))
-		if i == 0 && (!strings.Contains(said, "admin") || strings.Contains(said, "telephone")) {
-			t.Errorf("no telephone can register, and the first start prints:\n%s", said)
+	for i, c := range variants {
+		output := startAndStop(t, c.file(t))
+		if i == 0 && (!strings.Contains(output, "admin") || strings.Contains(output, "telephone")) {
+			t.Errorf("want a password for admin and none for telephones, which can't register; got:\n%s", output)
 		}
 	}
 }
 
-// refused reports whether a key is required. Then the check and the server must name it.
-func refused(t *testing.T, all texts, key string) bool {
+// isRequired reports whether "config check" refuses an empty value for key. If so, the server must refuse it
+// too, and name the key's section.
+func isRequired(t *testing.T, settings flatConfig, key string) bool {
 	t.Helper()
-	c := maps.Clone(all)
+	c := maps.Clone(settings)
 	c[key] = ""
 	file := c.file(t)
 	err := configCommand(t.Context(), []string{"check", file}, io.Discard)
@@ -101,25 +102,25 @@ func refused(t *testing.T, all texts, key string) bool {
 		return false
 	}
 	section, _, _ := strings.Cut(key, ".")
-	if serving := serveCommand(t.Context(), []string{"-config", file}, io.Discard, io.Discard); serving == nil || !strings.Contains(serving.Error(), section) {
-		t.Errorf("%s is empty: the check says %v, the server says %v", key, err, serving)
+	if serveErr := serveCommand(t.Context(), []string{"-config", file}, io.Discard, io.Discard); serveErr == nil || !strings.Contains(serveErr.Error(), section) {
+		t.Errorf("%s is empty: the check says %v, the server says %v", key, err, serveErr)
 	}
 	return true
 }
 
-// serves starts a server in this process, asks whether it is ready, and stops it. It returns what the server
+// startAndStop starts a server in this process, asks whether it is ready, and stops it. It returns what the server
 // printed before it named the console.
-func serves(t *testing.T, file string) (said string) {
+func startAndStop(t *testing.T, file string) (output string) {
 	t.Helper()
-	url, said, stop := starts(t, file)
-	ready(t, url, file)
+	url, output, stop := startServer(t, file)
+	checkReady(t, url, file)
 	stop()
-	return said
+	return output
 }
 
-// starts starts a server in this process. It returns the address of the console, and what the server printed
+// startServer starts a server in this process. It returns the address of the console, and what the server printed
 // before that.
-func starts(t *testing.T, file string) (url, said string, stop func()) {
+func startServer(t *testing.T, file string) (url, output string, stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	out, in := io.Pipe()
@@ -130,8 +131,8 @@ func starts(t *testing.T, file string) (url, said string, stop func()) {
 		ended <- err
 	}()
 	for lines := bufio.NewScanner(out); url == "" && lines.Scan(); {
-		said += lines.Text() + "\n"
-		if _, after, is := strings.Cut(lines.Text(), "  console "); is {
+		output += lines.Text() + "\n"
+		if _, after, found := strings.Cut(lines.Text(), "  console "); found {
 			url = after
 		}
 	}
@@ -140,7 +141,7 @@ func starts(t *testing.T, file string) (url, said string, stop func()) {
 		cancel()
 		t.Fatalf("the server ended: %v", <-ended)
 	}
-	return url, said, func() {
+	return url, output, func() {
 		cancel()
 		if err := <-ended; err != nil {
 			t.Error(err)
@@ -148,7 +149,7 @@ func starts(t *testing.T, file string) (url, said string, stop func()) {
 	}
 }
 
-func ready(t *testing.T, url, file string) {
+func checkReady(t *testing.T, url, file string) {
 	t.Helper()
 	c, err := loadConfig(file)
 	if err != nil {
@@ -173,7 +174,7 @@ func ready(t *testing.T, url, file string) {
 }
 
 func TestAnAddressWithoutAValueIsTheDefault(t *testing.T) {
-	c, err := loadConfig(write(t, "console:\n  listen:\ntelephone:\n  udp:\n  tcp: ~\n  tls: \"\"\nmedia:\n  listen:\n"))
+	c, err := loadConfig(writeConfig(t, "console:\n  listen:\ntelephone:\n  udp:\n  tcp: ~\n  tls: \"\"\nmedia:\n  listen:\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ func (c *config) eachNumber(visit func(key string, n reflect.Value)) {
 	})
 }
 
-// completeNumbers adds the site to short numbers. The configuration may have them as people dial them.
+// completeNumbers prefixes short numbers with the site's number, so that operators can write them as dialled.
 func (c *config) completeNumbers() {
 	c.eachNumber(func(_ string, n reflect.Value) {
 		if short := n.Uint(); short < fusion.LocalNumbers && n.CanSet() {
@@ -46,9 +46,9 @@ func (c config) checkNumbers() (errs []error) {
 // numbersPerRequest is how many numbers one request to the server may contain.
 const numbersPerRequest = 1000
 
-// missingNumbers asks the running server which numbers in the configuration don't exist at the site. asked is
+// missingNumbers asks the running server which numbers in the configuration don't exist at the site. checked is
 // false if there were numbers to check and no server could do it.
-func (c config) missingNumbers(ctx context.Context) (asked bool, err error) {
+func (c config) missingNumbers(ctx context.Context) (checked bool, err error) {
 	keys := make(map[string][]string)
 	c.eachNumber(func(key string, v reflect.Value) {
 		if n := fusion.Number(v.Uint()); n.Site() == c.Site.Number {
@@ -56,11 +56,11 @@ func (c config) missingNumbers(ctx context.Context) (asked bool, err error) {
 		}
 	})
 	var errs []error
-	for some := range slices.Chunk(slices.Sorted(maps.Keys(keys)), numbersPerRequest) {
+	for batch := range slices.Chunk(slices.Sorted(maps.Keys(keys)), numbersPerRequest) {
 		var answer controlReply
-		err := c.ask(ctx, controlLimit, "unknown "+strings.Join(some, " "), &answer)
-		// An older server doesn't know the question.
-		if _, refused := errors.AsType[*net.OpError](err); refused || answer.Error != "" {
+		err := c.ask(ctx, controlTimeout, "unknown "+strings.Join(batch, " "), &answer)
+		// Either no server is running, or it is an older one that doesn't know this command.
+		if _, unreachable := errors.AsType[*net.OpError](err); unreachable || answer.Error != "" {
 			return false, nil
 		}
 		if err != nil {
@@ -73,7 +73,7 @@ func (c config) missingNumbers(ctx context.Context) (asked bool, err error) {
 	return true, errors.Join(errs...)
 }
 
-// unknownNumbers answers config check. It returns those of the given numbers that the record doesn't have.
+// unknownNumbers serves "guantong config check". It returns the given numbers that aren't in the record.
 func (c *control) unknownNumbers(_ context.Context, words []string) (string, error) {
 	var out []string
 	err := c.server.node.View(func(v *state.View) error {
@@ -82,10 +82,10 @@ func (c *control) unknownNumbers(_ context.Context, words []string) (string, err
 			if err != nil {
 				return err
 			}
-			_, unit := v.Unit(n)
-			_, group := v.Group(n)
-			_, position := v.Position(n)
-			if unit != nil && group != nil && position != nil {
+			_, unitErr := v.Unit(n)
+			_, groupErr := v.Group(n)
+			_, positionErr := v.Position(n)
+			if unitErr != nil && groupErr != nil && positionErr != nil {
 				out = append(out, w)
 			}
 		}

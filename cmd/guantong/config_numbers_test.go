@@ -13,33 +13,33 @@ import (
 
 func TestAConfigurationNamesOnlyWhatTheSiteHas(t *testing.T) {
 	t.Parallel()
-	n := newRealSite(t).found()
+	n := newRealSite(t).startFirstNode()
 	check := func(entry int) (string, error) {
 		var out bytes.Buffer
-		err := configCommand(t.Context(), []string{"check", write(t, fmt.Sprintf("data: %s\ntelephone:\n  entry: %d\n", n.Data(), entry))}, &out)
+		err := configCommand(t.Context(), []string{"check", writeConfig(t, fmt.Sprintf("data: %s\ntelephone:\n  entry: %d\n", n.Data(), entry))}, &out)
 		return out.String(), err
 	}
-	if said, err := check(10001); err != nil || said != "configuration is good\n" {
-		t.Errorf("a group that is there: %q, %v", said, err)
+	if output, err := check(10001); err != nil || output != "configuration is good\n" {
+		t.Errorf("an existing group: %q, %v", output, err)
 	}
 	if _, err := check(10999); err == nil || !strings.Contains(err.Error(), "telephone.entry: the site has no unit, group or position 10999") {
-		t.Errorf("nobody's number: %v", err)
+		t.Errorf("a number that doesn't exist: got %v, want an error that names it", err)
 	}
 	n.Kill()
-	if said, err := check(10999); err != nil || !strings.Contains(said, "while the server runs") {
-		t.Errorf("without a server: %q, %v", said, err)
+	if output, err := check(10999); err != nil || !strings.Contains(output, "while the server runs") {
+		t.Errorf("without a server: %q, %v", output, err)
 	}
 }
 
 func TestAShortNumberIsOneOfTheSite(t *testing.T) {
-	c, err := loadConfig(write(t, "site: {number: 3}\ntelephone: {entry: 0701}\ndistance:\n  partners: {4: [40001, 12]}\n"))
+	c, err := loadConfig(writeConfig(t, "site: {number: 3}\ntelephone: {entry: 0701}\ndistance:\n  partners: {4: [40001, 12]}\n"))
 	if err != nil || c.Telephone.Entry != 30701 || fmt.Sprint(c.Distance.Partners[4]) != "[40001 30012]" {
 		t.Errorf("%v, %v, %v", c.Telephone.Entry, c.Distance.Partners, err)
 	}
 }
 
 func TestAConfigurationIsGoodBesideAnOlderServer(t *testing.T) {
-	dir, err := os.MkdirTemp("", "old") // a socket's path is short
+	dir, err := os.MkdirTemp("", "old") // t.TempDir may be too long for a Unix socket's path
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,14 +56,14 @@ func TestAConfigurationIsGoodBesideAnOlderServer(t *testing.T) {
 		}
 	}()
 	var out bytes.Buffer
-	err = configCommand(t.Context(), []string{"check", write(t, "data: "+dir+"\ntelephone: {entry: 10001}\n")}, &out)
+	err = configCommand(t.Context(), []string{"check", writeConfig(t, "data: "+dir+"\ntelephone: {entry: 10001}\n")}, &out)
 	if err != nil || !strings.Contains(out.String(), "in this version") {
 		t.Errorf("%q, %v", &out, err)
 	}
 }
 
 func TestCamerasAndHandsetsTakeShortNumbers(t *testing.T) {
-	c, err := loadConfig(write(t, `site: {number: 3}
+	c, err := loadConfig(writeConfig(t, `site: {number: 3}
 beidou: [{name: bd, port: /dev/ttyUSB0, handsets: [{number: "242407", unit: 801}]}]
 cameras: {called: [{name: dam, address: "rtsp://192.0.2.1/", groups: [9001]}]}
 `))

@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-func write(t *testing.T, text string) string {
+func writeConfig(t *testing.T, text string) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "c.yaml")
 	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
@@ -32,7 +32,7 @@ func TestTheManualIsTheDefaultsAndIsGood(t *testing.T) {
 }
 
 func TestKeysWorkByTheirOldNames(t *testing.T) {
-	c, err := loadConfig(write(t, "telephone: {advertise: 192.0.2.1}\ncameras: {gb28181: {advertise: 192.0.2.2}}\n"))
+	c, err := loadConfig(writeConfig(t, "telephone: {advertise: 192.0.2.1}\ncameras: {gb28181: {advertise: 192.0.2.2}}\n"))
 	if err != nil || c.Telephone.Announce != "192.0.2.1" || c.Cameras.GB28181.Announce != "192.0.2.2" {
 		t.Errorf("%q, %q, %v", c.Telephone.Announce, c.Cameras.GB28181.Announce, err)
 	}
@@ -44,48 +44,48 @@ func TestTheManualNamesEveryKey(t *testing.T) {
 	if err := yaml.Unmarshal(defaultConfig, &tree); err != nil {
 		t.Fatal(err)
 	}
-	named(t, reflect.TypeFor[config](), tree, "")
+	checkKeysListed(t, reflect.TypeFor[config](), tree, "")
 }
 
-func named(t *testing.T, typ reflect.Type, tree map[string]any, path string) {
+func checkKeysListed(t *testing.T, typ reflect.Type, tree map[string]any, path string) {
 	t.Helper()
 	for i := range typ.NumField() {
 		f := typ.Field(i)
-		if _, old := f.Tag.Lookup("was"); old {
+		if _, renamed := f.Tag.Lookup("was"); renamed {
 			continue
 		}
 		key := f.Tag.Get("yaml")
 		if key == ",inline" {
-			named(t, f.Type, tree, path)
+			checkKeysListed(t, f.Type, tree, path)
 		}
 		if key == ",inline" || key == "-" || !f.IsExported() {
 			continue
 		}
-		value, there := tree[key]
-		if !there {
+		value, found := tree[key]
+		if !found {
 			t.Errorf("%s%s is not in guantong.yaml", path, key)
 			continue
 		}
 		switch f.Type.Kind() {
 		case reflect.Struct:
 			sub, _ := value.(map[string]any)
-			named(t, f.Type, sub, path+key+".")
+			checkKeysListed(t, f.Type, sub, path+key+".")
 		case reflect.Slice:
-			inComments(t, f.Type.Elem(), path+key+".")
+			checkKeysInComments(t, f.Type.Elem(), path+key+".")
 		}
 	}
 }
 
-// inComments looks for the keys of a list's elements in the comments, because lists are empty by default.
-func inComments(t *testing.T, typ reflect.Type, path string) {
+// checkKeysInComments looks for the keys of a list's elements in the comments: lists are empty by default.
+func checkKeysInComments(t *testing.T, typ reflect.Type, path string) {
 	t.Helper()
 	if typ.Kind() != reflect.Struct {
 		return
 	}
 	for i := range typ.NumField() {
-		key, how, _ := strings.Cut(typ.Field(i).Tag.Get("yaml"), ",")
-		if how == "inline" {
-			inComments(t, typ.Field(i).Type, path)
+		key, option, _ := strings.Cut(typ.Field(i).Tag.Get("yaml"), ",")
+		if option == "inline" {
+			checkKeysInComments(t, typ.Field(i).Type, path)
 			continue
 		}
 		if key != "-" && !bytes.Contains(defaultConfig, []byte(key+":")) {
@@ -123,7 +123,7 @@ func TestAWrongConfigurationIsNamedWithItsPlace(t *testing.T) {
 		"shortwave: [{name: hf, port: tcp://h:1, call: X, rate: 300}]\n": "shortwave[0]",
 		"data: [1]\n":                                                    "line 1",
 	} {
-		err := configCommand(t.Context(), []string{"check", write(t, text)}, new(bytes.Buffer))
+		err := configCommand(t.Context(), []string{"check", writeConfig(t, text)}, new(bytes.Buffer))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q named", text, err, want)
 		}
@@ -132,13 +132,13 @@ func TestAWrongConfigurationIsNamedWithItsPlace(t *testing.T) {
 
 // A full disk or a power cut may have emptied the file.
 func TestSiteDoesNotStartWithAnEmptiedConfiguration(t *testing.T) {
-	file := write(t, "")
+	file := writeConfig(t, "")
 	for _, words := range [][]string{{"config", "check", file}, {"serve", "-config", file, "-data", t.TempDir()}} {
 		if err := run(t.Context(), words, new(bytes.Buffer), new(bytes.Buffer)); err == nil || !strings.Contains(err.Error(), file+": the file is empty") {
 			t.Errorf("%v: %v", words, err)
 		}
 	}
-	if _, err := loadConfig(write(t, "# all defaults\n")); err != nil {
+	if _, err := loadConfig(writeConfig(t, "# all defaults\n")); err != nil {
 		t.Error(err)
 	}
 }
@@ -148,7 +148,7 @@ func TestConfigShowPrintsAConfigurationThatIsGood(t *testing.T) {
 	if err := configCommand(t.Context(), []string{"show"}, &out); err != nil {
 		t.Fatal(err)
 	}
-	if err := configCommand(t.Context(), []string{"check", write(t, out.String())}, new(bytes.Buffer)); err != nil {
+	if err := configCommand(t.Context(), []string{"check", writeConfig(t, out.String())}, new(bytes.Buffer)); err != nil {
 		t.Error(err)
 	}
 }

@@ -142,14 +142,14 @@ func (s *server) ready() error {
 func (s *server) status() wire.Status {
 	st := s.node.Status()
 	w := wire.Status{
-		Node: s.cfg.Node, Version: version, Uptime: int64(time.Since(s.began) / time.Second), Time: state.Millis(time.Now().UnixMilli()),
+		Node: s.cfg.Node, Version: version, Uptime: int64(time.Since(s.started) / time.Second), Time: state.Millis(time.Now().UnixMilli()),
 		Leader: s.node.Leads(), Quorum: st.Leader != "", Degraded: []string{}, DiskFree: int64(st.DiskFree), DiskTotal: diskTotal(s.cfg.Data),
 		Phones: s.sip.Registrations(), Calls: len(s.switchboard.Calls()), Talking: s.talks.Talking(),
 		Consoles: s.console.api.Sockets(), RSS: residentMemory(),
 	}
-	for _, d := range []struct {
-		when bool
-		name string
+	for _, condition := range []struct {
+		applies bool
+		name    string
 	}{
 		{st.DiskFree < st.Reserve, "disk_reserve"},
 		{st.DiskFree >= st.Reserve && st.DiskFree < uint64(s.cfg.Disk.Warn), "disk_low"},
@@ -160,8 +160,8 @@ func (s *server) status() wire.Status {
 		{s.videoRecorder.Stats().Broken != nil, "pictures_not_recorded"},
 		{s.codec2 == nil && s.wantsCodec2(), "no_codec2"},
 	} {
-		if d.when {
-			w.Degraded = append(w.Degraded, d.name)
+		if condition.applies {
+			w.Degraded = append(w.Degraded, condition.name)
 		}
 	}
 	w.Degraded = append(w.Degraded, s.copyAlarmStatuses()...)

@@ -55,7 +55,7 @@ type control struct {
 
 func (s *server) openControl(ctx context.Context) error {
 	path := filepath.Join(s.cfg.Data, controlSocket)
-	// A crash may leave it; the lock proves that no other server uses it.
+	// A crash may leave the socket behind. We hold the data directory's lock, so no other server uses it.
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
@@ -78,8 +78,8 @@ func (c *control) Run(ctx context.Context) error {
 	})
 }
 
-// controlLimit limits an operator's command. It leaves time to elect another leader.
-const controlLimit = 30 * time.Second
+// controlTimeout limits an operator's command. It leaves time to elect another leader.
+const controlTimeout = 30 * time.Second
 
 // answerGrace is how long an operator's program has to read the answer when the server stops.
 const answerGrace = time.Second
@@ -89,7 +89,7 @@ const maxLine = 16 << 10
 
 func (c *control) answer(ctx context.Context, conn net.Conn) {
 	defer func() { _ = conn.Close() }()
-	if conn.SetDeadline(time.Now().Add(controlLimit)) != nil {
+	if conn.SetDeadline(time.Now().Add(controlTimeout)) != nil {
 		return
 	}
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now().Add(answerGrace)) })()
@@ -116,14 +116,14 @@ func (c *control) answer(ctx context.Context, conn net.Conn) {
 	} else if len(words) == 1 && words[0] == "gateways" {
 		answer = c.server.gateways.All()
 	} else {
-		limit := controlLimit
+		timeout := controlTimeout
 		if len(words) > 0 && words[0] == "courier" {
-			limit = courierLimit
+			timeout = courierTimeout
 		}
-		if conn.SetDeadline(time.Now().Add(limit)) != nil {
+		if conn.SetDeadline(time.Now().Add(timeout)) != nil {
 			return
 		}
-		ctx, cancel := context.WithTimeout(ctx, limit)
+		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		answer = c.execute(ctx, words)
 	}
@@ -167,13 +167,13 @@ func (c config) dialControl(ctx context.Context, line string) (net.Conn, error) 
 }
 
 // ask sends one line to the running server, and reads its answer.
-func (c config) ask(ctx context.Context, limit time.Duration, line string, answer any) error {
+func (c config) ask(ctx context.Context, timeout time.Duration, line string, answer any) error {
 	conn, err := c.dialControl(ctx, line)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	if err := conn.SetDeadline(time.Now().Add(limit)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return err
 	}
 	if err := json.NewDecoder(conn).Decode(answer); err != nil {
@@ -182,10 +182,10 @@ func (c config) ask(ctx context.Context, limit time.Duration, line string, answe
 	return nil
 }
 
-// request has the running server carry out a command, and returns what it says.
-func (c config) request(ctx context.Context, limit time.Duration, words ...string) (string, error) {
+// request has the running server carry out a command, and returns the text of its reply.
+func (c config) request(ctx context.Context, timeout time.Duration, words ...string) (string, error) {
 	var answer controlReply
-	err := c.ask(ctx, limit, strings.Join(words, " "), &answer)
+	err := c.ask(ctx, timeout, strings.Join(words, " "), &answer)
 	if err == nil && answer.Error != "" {
 		err = errors.New(answer.Error)
 	}
@@ -203,20 +203,20 @@ func (c *control) execute(ctx context.Context, words []string) controlReply {
 	if len(words) == 0 {
 		return controlReply{Error: errUsage.Error()}
 	}
-	ask := c.node
+	handler := c.node
 	switch words[0] {
 	case "state":
-		ask = c.stateHash
+		handler = c.stateHash
 	case "unknown":
-		ask = c.unknownNumbers
+		handler = c.unknownNumbers
 	case "site":
-		ask, words = c.sites, words[1:]
+		handler, words = c.sites, words[1:]
 	case "field":
-		ask, words = c.terminals, words[1:]
+		handler, words = c.terminals, words[1:]
 	case "courier":
-		ask, words = c.courier, words[1:]
+		handler, words = c.courier, words[1:]
 	}
-	text, err := ask(ctx, words)
+	text, err := handler(ctx, words)
 	if errors.Is(err, errNoPort) && c.server.rehearsal {
 		err = errRehearsal
 	}
@@ -233,7 +233,7 @@ func statusCommand(ctx context.Context, args []string, out io.Writer) error {
 		return err
 	}
 	var st nodeStatus
-	if err := c.ask(ctx, controlLimit, "status", &st); err != nil {
+	if err := c.ask(ctx, controlTimeout, "status", &st); err != nil {
 		return err
 	}
 	enc := json.NewEncoder(out)

@@ -26,8 +26,8 @@ type countyAndTown struct {
 
 func newCountyAndTown(t *testing.T) *countyAndTown {
 	r := newRealSite(t)
-	x := &countyAndTown{realSite: r, county: r.found(), backup: t.TempDir()}
-	x.town = foundSite(r, "7", "").nodes[0]
+	x := &countyAndTown{realSite: r, county: r.startFirstNode(), backup: t.TempDir()}
+	x.town = newOtherSite(r, "7", "").nodes[0]
 	r.nodes = append(r.nodes, x.town)
 	r.command(x.town, "site", "admit", r.command(x.county, "site", "card"))
 	r.command(x.county, "site", "admit", r.command(x.town, "site", "card"))
@@ -40,18 +40,19 @@ func newCountyAndTown(t *testing.T) *countyAndTown {
 	return x
 }
 
-// spare restores the county's backup on another machine, and starts it.
-func (x *countyAndTown) spare(config string, flags ...string) *siteNode {
+// startSpare restores the county's backup on another machine, and starts it.
+func (x *countyAndTown) startSpare(config string, flags ...string) *siteNode {
 	n := x.prepare("node-1", config)
 	x.command(n, append([]string{"restore", "-from", x.backup}, flags...)...)
 	n.User, n.Pass = x.county.User, x.county.Pass
 	x.nodes = append(x.nodes, n)
-	x.again(n)
+	x.restart(n)
 	return n
 }
 
-// callForHelp writes a message and raises an alert at the township. It returns a wait for both at another site.
-func (x *countyAndTown) callForHelp() (arrives func(at *siteNode)) {
+// callForHelp sends a message and raises an alert at the township. The function that it returns waits until
+// both have reached a node.
+func (x *countyAndTown) callForHelp() (awaitArrival func(at *siteNode)) {
 	x.t.Helper()
 	var message state.Message
 	var alert state.Alert
@@ -66,31 +67,31 @@ func (x *countyAndTown) callForHelp() (arrives func(at *siteNode)) {
 	return func(at *siteNode) {
 		x.t.Helper()
 		x.until(time.Minute, "the message and the alert", func() bool {
-			_, err := openAlert(ctx, at, alert.ID)
-			return err == nil && x.messages(at)[message.ID.String()] == 1 && x.sites(x.town)[0].Waiting == 0
+			_, err := findOpenAlert(ctx, at, alert.ID)
+			return err == nil && x.messageCounts(at)[message.ID.String()] == 1 && x.sites(x.town)[0].Waiting == 0
 		})
 	}
 }
 
-func (r *realSite) awaitTrouble(n *siteNode, word string, raised bool) {
+func (r *realSite) awaitDegraded(n *siteNode, reason string, raised bool) {
 	r.t.Helper()
-	r.until(time.Minute, "the status to change: "+word, func() bool {
+	r.until(time.Minute, "the status to change: "+reason, func() bool {
 		st := r.status(n).Node
-		return st.Node != "" && slices.Contains(st.Degraded, word) == raised
+		return st.Node != "" && slices.Contains(st.Degraded, reason) == raised
 	})
 }
 
 func TestANeighbourStaysWithTheLivingSiteUntilAnAdministratorDecides(t *testing.T) {
 	t.Parallel()
 	x := newCountyAndTown(t)
-	spare := x.spare("")
-	x.awaitTrouble(x.town, "twin_neighbour", true)
-	x.awaitTrouble(x.county, "twin_site", true)
-	x.awaitTrouble(spare, "not_followed", true)
-	arrives := x.callForHelp()
-	arrives(x.county)
-	if got := x.messages(spare); len(got) != 0 {
-		t.Errorf("the copy has got %v", got)
+	spare := x.startSpare("")
+	x.awaitDegraded(x.town, "twin_neighbour", true)
+	x.awaitDegraded(x.county, "twin_site", true)
+	x.awaitDegraded(spare, "not_followed", true)
+	awaitArrival := x.callForHelp()
+	awaitArrival(x.county)
+	if got := x.messageCounts(spare); len(got) != 0 {
+		t.Errorf("the restored copy received messages: %v", got)
 	}
 	copied := state.IncarnationText(x.incarnationAt(spare))
 	for _, n := range []*siteNode{x.town, x.county} {
@@ -112,9 +113,9 @@ func TestANeighbourStaysWithTheLivingSiteUntilAnAdministratorDecides(t *testing.
 
 	// The county's administrator moves the site to the spare machine after all.
 	x.command(x.county, "site", "follow", "1", copied)
-	arrives(spare)
-	x.awaitTrouble(x.town, "twin_neighbour", false)
-	x.awaitTrouble(x.county, "not_followed", true)
+	awaitArrival(spare)
+	x.awaitDegraded(x.town, "twin_neighbour", false)
+	x.awaitDegraded(x.county, "not_followed", true)
 	audit, err := peer.List[state.Audit](t.Context(), x.town.session.Load(), "/audit?limit=500")
 	if err != nil || !slices.ContainsFunc(audit, func(a state.Audit) bool { return a.Action == "peer.follow" }) {
 		t.Errorf("the decision isn't audited: %v", err)
@@ -125,36 +126,37 @@ func TestTheLivingSiteGetsWhatACopyAcknowledgedWhileItWasAway(t *testing.T) {
 	t.Parallel()
 	x := newCountyAndTown(t)
 	x.county.Kill()
-	spare := x.spare("")
-	arrives := x.callForHelp()
-	arrives(spare) // as after a real loss: without a decision
-	x.awaitTrouble(x.town, "twin_neighbour", false)
+	spare := x.startSpare("")
+	awaitArrival := x.callForHelp()
+	awaitArrival(spare) // the township follows the copy by itself, as it must after a real loss
+	x.awaitDegraded(x.town, "twin_neighbour", false)
 
-	x.again(x.county)
-	arrives(x.county)
-	x.awaitTrouble(x.county, "twin_site", true)
-	x.awaitTrouble(spare, "not_followed", true)
+	// The original county comes back, and gets what the copy has acknowledged.
+	x.restart(x.county)
+	awaitArrival(x.county)
+	x.awaitDegraded(x.county, "twin_site", true)
+	x.awaitDegraded(spare, "not_followed", true)
 	x.command(x.town, "site", "follow", "1", state.IncarnationText(x.incarnationAt(x.county)))
-	x.awaitTrouble(x.town, "twin_neighbour", false)
-	x.awaitTrouble(x.county, "twin_site", false)
+	x.awaitDegraded(x.town, "twin_neighbour", false)
+	x.awaitDegraded(x.county, "twin_site", false)
 	x.callForHelp()(x.county)
 }
 
 func TestARehearsalHasNoLinksAndSaysSoOnEveryPage(t *testing.T) {
 	t.Parallel()
 	x := newCountyAndTown(t)
-	spare := x.spare("gap: {out: "+t.TempDir()+", sites: [7]}\n", "-rehearse")
+	spare := x.startSpare("gap: {out: "+t.TempDir()+", sites: [7]}\n", "-rehearse")
 	spare.Kill()
-	x.again(spare)
-	x.awaitTrouble(spare, "rehearsal", true)
+	x.restart(spare)
+	x.awaitDegraded(spare, "rehearsal", true)
 	for _, address := range []string{spare.port, spare.SIP} {
 		if conn, err := net.Dial("tcp", address); err == nil {
 			t.Errorf("the rehearsal listens at %s (%v)", address, conn.Close())
 		}
 	}
 	for _, words := range [][]string{{"site", "list"}, {"field", "list"}, {"token"}} {
-		if said := x.refuses(spare, words...); !strings.Contains(said, "rehearsal") {
-			t.Errorf("%v: %s", words, said)
+		if out := x.mustFail(spare, words...); !strings.Contains(out, "rehearsal") {
+			t.Errorf("%v: %s", words, out)
 		}
 	}
 	x.callForHelp()(x.county)
@@ -163,20 +165,20 @@ func TestARehearsalHasNoLinksAndSaysSoOnEveryPage(t *testing.T) {
 	if b == nil {
 		t.Fatal("no browser")
 	}
-	const strip = `[data-testid="rehearsal"]`
-	awaitText(t, b, strip, "不是真实站点")
+	const banner = `[data-testid="rehearsal"]`
+	awaitText(t, b, banner, "不是真实站点")
 	awaitText(t, b, `[data-notice="degraded_rehearsal"]`, "恢复验证")
 	openLargeScreen(t, b, spare)
-	awaitText(t, b, strip, "不是真实站点")
+	awaitText(t, b, banner, "不是真实站点")
 	awaitText(t, b, "aside", "恢复验证")
 	if err := b.Open(t.Context(), "https://"+spare.HTTP+"/m"); err != nil {
 		t.Fatal(err)
 	}
-	awaitText(t, b, strip, "不是真实站点")
+	awaitText(t, b, banner, "不是真实站点")
 }
 
 func TestARehearsalKeepsNoSettingThatReachesOut(t *testing.T) {
-	c, err := loadConfig(write(t, `
+	c, err := loadConfig(writeConfig(t, `
 nodes: {listen: "127.0.0.1:7400", floating: 192.0.2.9/24 eth0}
 push: {hosts: [push.example], contact: "mailto:duty@county.example"}
 power: {ups: "ups@127.0.0.1:3493"}
@@ -186,11 +188,11 @@ telephone: {announce: 192.0.2.9}
 	if err != nil {
 		t.Fatal(err)
 	}
-	alone, err := c.isolated()
+	got, err := c.isolated()
 	want, _ := loadDefaults()
 	want.Telephone.UDP, want.Telephone.TCP, want.Telephone.TLS, want.Console.Nodes = "", "", "", nil
-	if err != nil || !reflect.DeepEqual(alone, want) {
-		t.Errorf("%+v, %v", alone, err)
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, %v", got, err)
 	}
 }
 
@@ -204,13 +206,13 @@ func TestASealedSiteIsRestoredSealedAndAWrongKeyIsNamed(t *testing.T) {
 		}
 	}
 	r, backup := newRealSite(t), t.TempDir()
-	r.command(r.foundWith("seal: {key_file: "+right+"}\n"), "backup", "-to", backup)
+	r.command(r.startFirstNodeWith("seal: {key_file: "+right+"}\n"), "backup", "-to", backup)
 	fresh := r.prepare("node-1", "")
-	if said := r.refuses(fresh, "restore", "-from", backup, "-key", wrong); !strings.HasPrefix(said, "wrong key") {
-		t.Error(said)
+	if out := r.mustFail(fresh, "restore", "-from", backup, "-key", wrong); !strings.HasPrefix(out, "wrong key") {
+		t.Error(out)
 	}
-	if said := r.refuses(fresh, "restore", "-from", backup, "-key", right); !strings.Contains(said, "seal.key_file") {
-		t.Error(said)
+	if out := r.mustFail(fresh, "restore", "-from", backup, "-key", right); !strings.Contains(out, "seal.key_file") {
+		t.Error(out)
 	}
 	if _, err := os.Stat(fresh.Data()); err == nil {
 		t.Error("a refused restore has made a data directory")

@@ -19,8 +19,8 @@ import (
 	"github.com/guantong-net/guantong/transports/courier"
 )
 
-// courierLimit limits how long the server may take to write or read a file.
-const courierLimit = time.Hour
+// courierTimeout limits how long the server may take to write or read a file.
+const courierTimeout = time.Hour
 
 // courierCommand asks the running server to write a file for other sites or to read one of theirs. "show"
 // describes a file without the server.
@@ -45,7 +45,7 @@ func courierCommand(ctx context.Context, args []string, out io.Writer) error {
 		return fmt.Errorf("courier %q (a path without blanks): %w", args, errUsage)
 	}
 	text := ""
-	if _, _, other := c.owner(); other && args[0] == "export" {
+	if _, _, ownedByOther := c.owner(); ownedByOther && args[0] == "export" {
 		text, err = c.exportAsRoot(ctx, path, rest[1:])
 	} else {
 		text, err = c.askCourier(ctx, args[0], path, rest[1:])
@@ -57,8 +57,8 @@ func courierCommand(ctx context.Context, args []string, out io.Writer) error {
 	return err
 }
 
-func (c config) askCourier(ctx context.Context, what, path string, sites []string) (string, error) {
-	return c.request(ctx, courierLimit, append([]string{"courier", what, path}, sites...)...)
+func (c config) askCourier(ctx context.Context, action, path string, sites []string) (string, error) {
+	return c.request(ctx, courierTimeout, append([]string{"courier", action, path}, sites...)...)
 }
 
 // exportAsRoot writes a file where only root may write, such as on a stick that root mounted.
@@ -67,10 +67,10 @@ func (c config) exportAsRoot(ctx context.Context, path string, sites []string) (
 	if err != nil {
 		return "", err
 	}
-	pipe, end, err := c.pipeTo(f, filepath.Base(path))
+	pipe, closePipe, err := c.pipeTo(f, filepath.Base(path))
 	if err == nil {
 		text, err = c.askCourier(ctx, "export", pipe, sites)
-		err = errors.Join(err, end())
+		err = errors.Join(err, closePipe())
 	}
 	if err == nil {
 		err = f.commit()
@@ -84,7 +84,7 @@ func (c config) exportAsRoot(ctx context.Context, path string, sites []string) (
 // courierFile is a file under construction. It gets its final name when it is complete.
 type courierFile struct {
 	*os.File
-	finalPath string // final path; empty for a pipe or device, which exists already
+	finalPath string // empty for a pipe or device, which exists already
 }
 
 func newCourierFile(ctx context.Context, path string) (courierFile, error) {
@@ -129,7 +129,7 @@ func (c *control) courier(ctx context.Context, words []string) (string, error) {
 
 // exportCourier writes the bundles that other sites are owed to a file: all of them, or those for the named
 // sites. The file appears only when it is complete.
-func (s *server) exportCourier(ctx context.Context, path string, to []string) (said string, err error) {
+func (s *server) exportCourier(ctx context.Context, path string, to []string) (summary string, err error) {
 	peers, err := state.Look(s.node, (*state.View).Peers)
 	if err != nil {
 		return "", err
@@ -157,6 +157,7 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 		return "", err
 	}
 	for _, p := range peers {
+		// Skip sites that are cut out, have no encryption key (Box), or weren't asked for.
 		if p.Cut != 0 || len(p.Box) == 0 || len(wanted) > 0 && !wanted[p.Site] {
 			continue
 		}
@@ -167,7 +168,7 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 		if err := s.relay.Export(ctx, p.Site, func(bundle []byte) error { n++; return w.Add(bundle) }); err != nil {
 			return "", err
 		}
-		said += fmt.Sprintf("for site %d %s: %d bundles\n", p.Site, p.Name, n)
+		summary += fmt.Sprintf("for site %d %s: %d bundles\n", p.Site, p.Name, n)
 	}
 	if err := errors.Join(w.Close(), b.Flush()); err != nil {
 		return "", err
@@ -178,8 +179,8 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 	if err := f.Close(); err != nil {
 		return "", err
 	}
-	s.auditCourier(ctx, "courier.export", path, strings.ReplaceAll(said, "\n", "; "))
-	return said + "written to " + path + "; it stays owed until the other site has acknowledged it, whichever way", nil
+	s.auditCourier(ctx, "courier.export", path, strings.ReplaceAll(summary, "\n", "; "))
+	return summary + "written to " + path + "; it stays owed until the other site has acknowledged it, whichever way", nil
 }
 
 // parseDestination parses the number of a site, or the full number of a field terminal's unit.
@@ -191,7 +192,7 @@ func parseDestination(word string) (fusion.Site, error) {
 	return fusion.Site(n), nil
 }
 
-// courier exchanges files with other sites for this one.
+// courier returns this site's reader and writer of courier files.
 func (s *server) courier() courier.Party {
 	return courier.Party{
 		Self: s.cfg.Site.Number, Authority: s.authority, Import: s.relay.Import,
@@ -213,13 +214,13 @@ func (s *server) enrolled(n fusion.Site) (state.Peer, bool) {
 
 // importCourier imports a file for an operator, and audits it.
 func (s *server) importCourier(ctx context.Context, path string) (string, error) {
-	said, err := s.courier().ReadFile(ctx, path)
+	summary, err := s.courier().ReadFile(ctx, path)
 	if err != nil {
 		s.auditCourier(ctx, "courier.import", path, err.Error())
-		return "", fmt.Errorf("%s, then: %w", said, err)
+		return "", fmt.Errorf("%s, then: %w", summary, err)
 	}
-	s.auditCourier(ctx, "courier.import", path, said)
-	return said, nil
+	s.auditCourier(ctx, "courier.import", path, summary)
+	return summary, nil
 }
 
 func (s *server) auditCourier(ctx context.Context, action, path, detail string) {

@@ -28,6 +28,6 @@ func TestACourierFileThatFailsLeavesThePipeAndNothingElse(t *testing.T) {
 		}
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 1 || left[0].Name() != "pipe" {
-		t.Errorf("%v, %v", left, err)
+		t.Errorf("the directory holds %v (%v), want only the pipe", left, err)
 	}
 }

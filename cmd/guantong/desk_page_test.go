@@ -40,7 +40,7 @@ func (p deskPage) shows(selector string, texts ...string) {
 	}
 }
 
-// choose presses an entry of a list until it is the chosen one, and the page has an element beside it.
+// choose clicks a list entry until it is selected and the page has an element that matches selector.
 func (p deskPage) choose(id, selector string) {
 	p.t.Helper()
 	const chosen = `(e => e?.matches('.on') ? document.querySelector(%q) : e?.click())(document.querySelector(%q))`

@@ -25,16 +25,16 @@ func (c config) checkDevices() (errs []error) {
 	for _, t := range c.Telephone.Trunks {
 		names[t.Name] = true
 	}
-	check := func(kind string, i int, d serial.Device, peers int, more error) {
+	check := func(kind string, i int, d serial.Device, peers int, kindErr error) {
 		err := d.Config().Check()
 		if d.Name == "" || names[d.Name] {
 			err = errors.Join(err, errors.New("it needs a name of its own"))
 		}
 		names[d.Name] = true
 		if peers > 0 && c.Nodes.Listen == "" {
-			more = errors.Join(more, errNeedsNodePort)
+			kindErr = errors.Join(kindErr, errNeedsNodePort)
 		}
-		if err = errors.Join(err, more); err != nil {
+		if err = errors.Join(err, kindErr); err != nil {
 			errs = append(errs, fmt.Errorf("%s[%d]: %w", kind, i, err))
 		}
 	}
@@ -53,19 +53,19 @@ func (s *server) openBeidou(radio.Deps) (list []transports.Gateway, err error) {
 	cards := beidou.NewCards(filepath.Join(s.cfg.Data, "beidou-cards.json"), beidou.BootTime, time.Now)
 	for _, c := range s.cfg.Beidou {
 		var t *beidou.Terminal
-		people := s.openHandsets(c.Name, "北斗", "beidou", c.Handsets, func(x handset.Text) error {
+		handsets := s.openHandsets(c.Name, "北斗", "beidou", c.Handsets, func(x handset.Text) error {
 			_, err := t.Offer(x)
 			return err
 		})
 		cfg := c.Config()
 		cfg.Cards, cfg.Log = cards, s.log
-		cfg.Words = func(from beidou.Number, text string) { people.Later(from.String(), text) }
-		cfg.Located = func(r beidou.Report, at time.Time) { people.Located(r.Card.String(), r.Lat, r.Lon, r.Accuracy, at) }
+		cfg.Words = func(from beidou.Number, text string) { handsets.Later(from.String(), text) }
+		cfg.Located = func(r beidou.Report, at time.Time) { handsets.Located(r.Card.String(), r.Lat, r.Lon, r.Accuracy, at) }
 		t = beidou.New(cfg)
 		s.warningGateways.beidou = append(s.warningGateways.beidou, t.Texter(c.Handsets.People))
-		list = append(list, transports.With(t, people.Run))
+		list = append(list, transports.With(t, handsets.Run))
 		if len(cfg.Peers) > 0 {
-			s.thin = append(s.thin, t.Bearer())
+			s.thinBearers = append(s.thinBearers, t.Bearer())
 		}
 	}
 	return list, nil
@@ -75,26 +75,27 @@ func (s *server) openBeidou(radio.Deps) (list []transports.Gateway, err error) {
 func (s *server) openSatphones(radio.Deps) (list []transports.Gateway, err error) {
 	for _, c := range s.cfg.Satphones {
 		var p *satphone.Phone
-		people := s.openHandsets(c.Name, "短信", "satellite", c.Handsets, func(x handset.Text) error { return p.Send(satphone.Message(x)) })
+		handsets := s.openHandsets(c.Name, "短信", "satellite", c.Handsets, func(x handset.Text) error { return p.Send(satphone.Message(x)) })
 		cfg, err := c.Config()
 		if err != nil {
 			return nil, err
 		}
-		cfg.Events, cfg.Incoming, cfg.Message, cfg.NewID, cfg.Log = s.switchboard, s.switchboard, people.Take, newID, s.log
+		cfg.Events, cfg.Incoming, cfg.Message, cfg.NewID, cfg.Log = s.switchboard, s.switchboard, handsets.Take, newID, s.log
 		p = satphone.New(cfg)
 		if len(cfg.Peers) > 0 {
-			s.thin = append(s.thin, p.Bearer())
+			s.thinBearers = append(s.thinBearers, p.Bearer())
 		}
 		s.satphones = append(s.satphones, p)
-		list = append(list, transports.With(p, people.Run))
+		list = append(list, transports.With(p, handsets.Run))
 	}
 	return list, nil
 }
 
-// openHandsets connects the people behind a gateway to the record. via is how package presence calls it.
-func (s *server) openHandsets(name, by, via string, c handset.Config, send func(handset.Text) error) *handset.Desk {
+// openHandsets connects the handsets behind a gateway to the record. label names the network for users, and
+// via names it in package presence.
+func (s *server) openHandsets(name, label, via string, c handset.Config, send func(handset.Text) error) *handset.Desk {
 	sum := sha256.Sum256([]byte(name))
-	c.Name, c.By, c.Via = name, by, via
+	c.Name, c.By, c.Via = name, label, via
 	return handset.New(c, handset.Deps{
 		Record: s.node, Inbox: func() (fusion.Number, bool) { return s.directory.TrunkEntry(name, "") }, Name: s.directory.Name, Heard: s.presence.Heard, Send: send,
 		Sent: sealed.JSON[map[string]int64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, fmt.Sprintf("sent-%x.json", sum[:8]))}, Log: s.log,

@@ -10,7 +10,7 @@ import (
 )
 
 // openDMR creates the gateways to DMR systems.
-func (s *server) openDMR(channels radio.Deps) (list []transports.Gateway, err error) {
+func (s *server) openDMR(radioDeps radio.Deps) (list []transports.Gateway, err error) {
 	c := s.cfg.DMR
 	for i, p := range s.vocoders.Ports() {
 		list = append(list, trunk370.NewVocoder(c.Vocoders[i].Name, c.Vocoders[i].Address, p))
@@ -22,11 +22,11 @@ func (s *server) openDMR(channels radio.Deps) (list []transports.Gateway, err er
 	if c.Listen != "" {
 		list = append(list, trunk370.NewDoor("dmr", c.Listen, connector.Master))
 	}
-	carriers, talkers := radios.NewNamesakes(s.node, time.Now(), s.topics()), trunk370.NewTalkers()
+	namesakes, talkers := radios.NewNamesakes(s.node, time.Now(), s.topics()), trunk370.NewTalkers()
 	for _, system := range c.Systems {
 		cfg := system.Config(c)
-		reports := radios.NewReports(s.cfg.Site.Number, cfg, system.Carried(), radios.Deps{Record: s.node, Namesakes: carriers, Raise: s.alarms.Raise, Log: s.log})
-		d := trunk370.Deps{Radio: channels, Log: s.log, Talkers: talkers, Located: reports.Located, Alarm: reports.Alarmed}
+		reports := radios.NewReports(s.cfg.Site.Number, cfg, system.Carried(), radios.Deps{Record: s.node, Namesakes: namesakes, Raise: s.alarms.Raise, Log: s.log})
+		d := trunk370.Deps{Radio: radioDeps, Log: s.log, Talkers: talkers, Located: reports.Located, Alarm: reports.Alarmed}
 		if system.Texts != "" {
 			d.Text = s.radioTexts.Hear
 		}

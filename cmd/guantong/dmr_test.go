@@ -8,6 +8,7 @@ import (
 
 func TestTheCheckSaysWhatOfDMRCannotWork(t *testing.T) {
 	const modem = "dmr:\n  systems:\n    - {name: a, by: modem, address: /dev/ttyUSB0, id: 9999, "
+	// The key completes the system's settings. The value is the expected complaint, or "" for none.
 	for text, want := range map[string]string{
 		"modem: {delay: 500ms}, slots: [{slot: 1, groups: [{group: 10001, radios: 1}]}]}":                                                        "",
 		"modem: {delay: 600ms}, slots: [{slot: 1, groups: [{group: 10001, radios: 1}]}]}":                                                        "modem.delay: 600ms: modems take 500ms",
@@ -18,16 +19,18 @@ func TestTheCheckSaysWhatOfDMRCannotWork(t *testing.T) {
 		"units: [{radio: 4602002}], slots: [{slot: 1, groups: [{group: 10001, radios: 1}]}]}":                                                    "units: each needs",
 	} {
 		var out bytes.Buffer
-		file := write(t, modem+text+"\n")
+		file := writeConfig(t, modem+text+"\n")
 		if err := configCommand(t.Context(), []string{"check", file}, &out); err != nil {
 			out.WriteString(err.Error())
 			if strings.HasPrefix(text, "texts") {
 				t.Errorf("%s: refused, though speech works: %v", text, err)
 			}
 		}
-		if said := out.String(); want == "" && (!strings.Contains(said, "is good") || strings.Contains(said, "dmr.")) || !strings.Contains(said, want) {
-			t.Errorf("%s: %s, want %q", text, said, want)
+		if got := out.String(); want == "" && (!strings.Contains(got, "is good") || strings.Contains(got, "dmr.")) ||
+			!strings.Contains(got, want) {
+			t.Errorf("%s: %s, want %q", text, got, want)
 		}
+		// Only the invalid units keep the server from starting.
 		if _, err := loadConfig(file); err != nil && !strings.HasPrefix(text, "units") {
 			t.Errorf("%s: the server does not start: %v", text, err)
 		}

@@ -19,6 +19,9 @@ import (
 // invitationLifetime is how long an invitation is valid by default.
 const invitationLifetime = 24 * time.Hour
 
+// maxPeerAddresses is how many addresses are kept for another site.
+const maxPeerAddresses = 8
+
 // inviteSite makes a token that enrols one other site once. The words are the site's number and, optionally,
 // how long the token is valid: "7 2h".
 func (s *server) inviteSite(ctx context.Context, words []string) (string, error) {
@@ -26,9 +29,9 @@ func (s *server) inviteSite(ctx context.Context, words []string) (string, error)
 	if err != nil {
 		return "", err
 	}
-	valid := invitationLifetime
+	lifetime := invitationLifetime
 	if len(words) > 1 {
-		if valid, err = time.ParseDuration(words[1]); err != nil || len(words) > 2 || valid < time.Second {
+		if lifetime, err = time.ParseDuration(words[1]); err != nil || len(words) > 2 || lifetime < time.Second {
 			return "", errors.Join(fmt.Errorf("site invite %q: %w", words, errUsage), err)
 		}
 	}
@@ -36,7 +39,7 @@ func (s *server) inviteSite(ctx context.Context, words []string) (string, error)
 	if err != nil {
 		return "", err
 	}
-	expires := time.Now().Add(valid)
+	expires := time.Now().Add(lifetime)
 	x := state.SiteInvitation{Hash: t.Hash(), Site: site, Expires: state.Millis(expires.UnixMilli())}
 	if err := s.writeAsOperator(ctx, command.SiteInvite, x); err != nil {
 		return "", err
@@ -56,30 +59,30 @@ func (s *server) enrolAt(ctx context.Context, invitation string) (string, error)
 	if err := s.mayEnrol(); err != nil {
 		return "", err
 	}
-	own, err := s.ownCard()
+	encodedCard, err := s.ownCard()
 	if err != nil {
 		return "", err
 	}
-	mine, err := pki.ReadCard(own)
+	ourCard, err := pki.ReadCard(encodedCard)
 	if err != nil {
 		return "", err
 	}
-	theirs, err := member.Enrol(ctx, token, address, own, time.Now)
+	theirCard, err := member.Enrol(ctx, token, address, encodedCard, time.Now)
 	if err != nil {
 		return "", err
 	}
-	p := member.PeerOf(theirs)
+	p := member.PeerOf(theirCard)
 	if !slices.Contains(p.Addresses, address) { // this address works: the site was just reached there
-		p.Addresses = append([]string{address}, p.Addresses[:min(len(p.Addresses), 7)]...)
+		p.Addresses = append([]string{address}, p.Addresses[:min(len(p.Addresses), maxPeerAddresses-1)]...)
 	}
-	if old, there := state.Find(s.node, (*state.View).Peer, p.Site); there {
+	if old, found := state.Find(s.node, (*state.View).Peer, p.Site); found {
 		p.Revision, p.Store, p.Via = old.Revision, old.Store, old.Via
 	}
 	if err := s.writeAsOperator(ctx, command.PeerSet, p); err != nil {
 		return "", fmt.Errorf("site %d has enrolled this one, but is not enrolled here: %w", p.Site, err)
 	}
 	return fmt.Sprintf("site %d %s and this one have enrolled each other\n  its fingerprint  %s\n  ours             %s", p.Site, p.Name,
-		theirs.Fingerprint(), mine.Fingerprint()), nil
+		theirCard.Fingerprint(), ourCard.Fingerprint()), nil
 }
 
 // mayEnrol checks that our own record will accept the other site, before the token is used up there.

@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// openEscalation creates what escalates an alert that nobody takes, and what rings the duty telephones for
-// it.
+// openEscalation creates the watch that escalates alerts which nobody takes, and the ringer that calls the
+// duty telephones about them.
 func (s *server) openEscalation(context.Context) error {
 	s.dutyRinger = escalation.NewDutyRinger(escalation.DutyDeps{
 		Open:  func() ([]state.Alert, error) { return state.Look(s.node, (*state.View).OpenAlerts) },
@@ -31,7 +31,7 @@ func (s *server) openEscalation(context.Context) error {
 func (s *server) followAlertsAndNotices(ctx context.Context) error {
 	return s.node.Follow(ctx, func() error { return nil }, func(e state.Event) {
 		s.warningSender.Follow(e)
-		if a, is := e.Data.(state.Alert); is {
+		if a, ok := e.Data.(state.Alert); ok {
 			s.escalation.Changed()
 			s.alertRaised(a)
 		}

@@ -25,12 +25,12 @@ const landslideScenario = `events:
   - {do: alert, title: 山体滑坡, from: 会商室电话, text: 后山村滑坡, earliest: 50m, latest: 55m}
 `
 
-// exerciseSite is a site with a trunk that takes no part in exercises, a desk, and a phone.
+// exerciseSite is a site with a dispatcher's console, a phone's page, and a trunk that exercises may not use.
 type exerciseSite struct {
 	t           *testing.T
 	ctx         context.Context
 	node        *siteNode
-	exchange    net.PacketConn
+	trunkPeer   net.PacketConn
 	desk, phone *peer.Chromium
 }
 
@@ -41,10 +41,10 @@ func newExerciseSite(t *testing.T) *exerciseSite {
 	s := &exerciseSite{t: t, ctx: ctx, node: r.prepare("node-1", "warnings: {lines: 0}\n")}
 	config, err := os.ReadFile(s.node.config)
 	s.check(err)
-	s.exchange, err = net.ListenPacket("udp", "127.0.0.1:0")
+	s.trunkPeer, err = net.ListenPacket("udp", "127.0.0.1:0")
 	s.check(err)
-	context.AfterFunc(ctx, func() { _ = s.exchange.Close() })
-	trunk := fmt.Sprintf("telephone:\n  trunks: [{name: pstn, transport: udp, hosts: [%q]}]\n", s.exchange.LocalAddr())
+	context.AfterFunc(ctx, func() { _ = s.trunkPeer.Close() })
+	trunk := fmt.Sprintf("telephone:\n  trunks: [{name: pstn, transport: udp, hosts: [%q]}]\n", s.trunkPeer.LocalAddr())
 	s.check(os.WriteFile(s.node.config, bytes.Replace(config, []byte("telephone:\n"), []byte(trunk), 1), 0o600))
 	r.nodes = append(r.nodes, s.node)
 	r.start(s.node)
@@ -56,11 +56,11 @@ func newExerciseSite(t *testing.T) *exerciseSite {
 		t.Fatal("no browser")
 	}
 	var invited wire.PhoneInvitation
-	s.call("POST", "/phones/invitations", wire.PhoneInvitationRequest{Groups: []fusion.Number{everybody}}, &invited)
-	said, err := speech.Load("pilot")
+	s.call("POST", "/phones/invitations", wire.PhoneInvitationRequest{Groups: []fusion.Number{firstGroup}}, &invited)
+	sample, err := speech.Load("pilot")
 	s.check(err)
 	s.phone, err = peer.StartChromium(t.Context(), peer.ChromiumConfig{
-		Dir: t.TempDir(), Microphone: said.Loop(0, 30), Trust: s.node.Trust, Width: 390, Height: 844, Touch: true, Deaf: true,
+		Dir: t.TempDir(), Microphone: sample.Loop(0, 30), Trust: s.node.Trust, Width: 390, Height: 844, Touch: true, Deaf: true,
 	})
 	s.check(err)
 	t.Cleanup(s.phone.Close)
@@ -99,8 +99,9 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	awaitText(t, s.desk, testID("status-open"), "")
 	var me wire.Me
 	s.call("GET", "/me", nil, &me)
+	// A warning from before the exercise stays real.
 	draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Audience: state.Audience{
-		Units: []fusion.Number{me.Unit.Number}, Groups: []fusion.Number{everybody},
+		Units: []fusion.Number{me.Unit.Number}, Groups: []fusion.Number{firstGroup},
 	}}
 	s.call("POST", "/warnings", draft, nil)
 	var x state.Exercise
@@ -110,9 +111,10 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	awaitText(t, s.desk, testID("exercise-real"), "暴雨红色预警")
 	awaitText(t, s.phone, testID("own-warning")+" "+testID("real"), "非演练")
 	s.click(s.desk, "own-confirm")
-	s.callsForARealList()
+	s.checkRealCallList()
 
-	s.call("POST", "/orders", map[string]any{"groups": []fusion.Number{everybody}, "text": "立即撤离"}, nil)
+	// From here on everything belongs to the exercise, except the alert that the dispatcher declares real.
+	s.call("POST", "/orders", map[string]any{"groups": []fusion.Number{firstGroup}, "text": "立即撤离"}, nil)
 	awaitText(t, s.phone, testID("own-warning")+" "+testID("emergency"), "紧急")
 	s.click(s.phone, "confirm")
 	awaitText(t, s.phone, testID("urgent")+" "+testID("drill"), "演练")
@@ -136,22 +138,23 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	awaitText(t, screen, ".alert "+testID("drill")+" + .what", "后山村滑坡")
 	awaitText(t, screen, ".order "+testID("drill")+" + .what", "立即撤离")
 
+	// Ending the exercise removes its alert, and keeps the real one.
 	s.click(s.desk, "exercise-end", "ask-yes")
 	s.check(s.desk.Until(s.ctx, `!document.querySelector('.alerts').textContent.includes('后山村滑坡')`))
 	awaitText(t, s.desk, ".alerts", "有人落水")
-	s.logsAndReviews(x)
+	s.checkLogAndReview(x)
 	s.click(s.desk, "exercise-begin")
 	awaitText(t, s.desk, testID("exercise-in-force"), "暴雨红色预警")
 }
 
-// callsForARealList has the dispatcher call a person on a real list, by the trunk that takes no part.
-func (s *exerciseSite) callsForARealList() {
+// checkRealCallList checks that a call for a real call list may use the trunk during an exercise.
+func (s *exerciseSite) checkRealCallList() {
 	const head, mobile = 10700, "13900000007"
 	s.call("PUT", "/units/10700", state.Unit{Name: "李镇长", Kind: state.PersonUnit}, nil)
 	s.call("PUT", "/contacts/10700", state.Contact{Mobiles: []string{mobile}}, nil)
 	err := s.node.session.Load().Call(s.ctx, "POST", "/calls", wire.Placing{Digits: mobile}, nil)
 	if err == nil || !strings.Contains(err.Error(), "exercise_fence") {
-		s.t.Fatalf("a call of the exercise: %v", err)
+		s.t.Fatalf("an exercise call over the trunk: got %v, want exercise_fence", err)
 	}
 	var list wire.NoticeInfo
 	s.call("POST", "/call-lists", notify.CallListDraft{
@@ -161,15 +164,15 @@ func (s *exerciseSite) callsForARealList() {
 	awaitText(s.t, s.desk, "main, .main", "李镇长")
 	s.click(s.desk, "board-take")
 	for packet := make([]byte, 4096); !bytes.HasPrefix(packet, []byte("INVITE sip:"+mobile)); {
-		_, _, err := s.exchange.ReadFrom(packet)
+		_, _, err := s.trunkPeer.ReadFrom(packet)
 		s.check(err)
 	}
-	s.opensARealIncident()
+	s.checkRealIncident()
 	s.click(s.desk, "person-confirm")
 }
 
-// opensARealIncident opens an incident from the real call that goes on, and closes it again.
-func (s *exerciseSite) opensARealIncident() {
+// checkRealIncident opens an incident from the real call in progress, checks that it is real, and closes it.
+func (s *exerciseSite) checkRealIncident() {
 	var calls struct{ Items []wire.CallInfo }
 	if s.call("GET", "/calls", nil, &calls); len(calls.Items) != 1 {
 		s.t.Fatalf("the calls: %+v", calls)
@@ -182,8 +185,8 @@ func (s *exerciseSite) opensARealIncident() {
 	s.call("PATCH", "/incidents/"+x.ID.String(), map[string]string{"state": "closed", "result": "已获救"}, nil)
 }
 
-// logsAndReviews checks the duty log, its table and the review of an exercise that has ended.
-func (s *exerciseSite) logsAndReviews(x state.Exercise) {
+// checkLogAndReview checks the duty log, its table and the review of an exercise that has ended.
+func (s *exerciseSite) checkLogAndReview(x state.Exercise) {
 	s.click(s.desk, "nav-positions")
 	awaitText(s.t, s.desk, "tr.alert", "【演练】会商室电话")
 	awaitText(s.t, s.desk, "tr.order", "【演练】立即撤离")

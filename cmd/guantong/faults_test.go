@@ -27,8 +27,8 @@ func awaitText(t *testing.T, b *peer.Chromium, selector, text string) {
 func openLargeScreen(t *testing.T, b *peer.Chromium, n *siteNode) {
 	t.Helper()
 	var link wire.SituationLinkReply
-	ask := wire.SituationLinkRequest{Name: "指挥大厅"}
-	if err := n.session.Load().Call(t.Context(), http.MethodPost, "/situation/links", ask, &link); err != nil {
+	request := wire.SituationLinkRequest{Name: "指挥大厅"}
+	if err := n.session.Load().Call(t.Context(), http.MethodPost, "/situation/links", request, &link); err != nil {
 		t.Fatal(err)
 	}
 	if err := b.Open(t.Context(), "https://"+n.HTTP+"/situation.html#"+link.Secret); err != nil {
@@ -37,9 +37,9 @@ func openLargeScreen(t *testing.T, b *peer.Chromium, n *siteNode) {
 }
 
 func TestTopBarIsYellowWhileANodeIsDead(t *testing.T) {
-	r := three(t)
-	stays, dies := r.nodes[0], r.nodes[2]
-	b := r.browse(t, stays)
+	r := newThreeNodeSite(t)
+	survivor, victim := r.nodes[0], r.nodes[2]
+	b := r.browse(t, survivor)
 	if b == nil {
 		t.Fatal("no browser")
 	}
@@ -47,8 +47,8 @@ func TestTopBarIsYellowWhileANodeIsDead(t *testing.T) {
 	awaitText(t, b, lights+" .good", "正常")
 
 	// On a busy machine a living node may seem faulty for a moment, so the test first waits for the real fault.
-	dies.Kill()
-	api := stays.session.Load()
+	victim.Kill()
+	api := survivor.session.Load()
 	r.until(time.Minute, "node-3 to be given up", func() bool {
 		nodes, _ := peer.List[wire.NodeState](t.Context(), api, "/nodes")
 		return slices.ContainsFunc(nodes, func(n wire.NodeState) bool { return n.Node == "node-3" && !n.Reachable })
@@ -56,7 +56,7 @@ func TestTopBarIsYellowWhileANodeIsDead(t *testing.T) {
 	r.until(time.Minute, "the API and the command to say node_down", func() bool {
 		var st wire.Status
 		return api.Call(t.Context(), http.MethodGet, "/status", nil, &st) == nil &&
-			slices.Contains(st.Degraded, "node_down") && slices.Contains(r.status(stays).Node.Degraded, "node_down")
+			slices.Contains(st.Degraded, "node_down") && slices.Contains(r.status(survivor).Node.Degraded, "node_down")
 	})
 	awaitText(t, b, `.warn[data-notice="faults"]`, "节点 node-3")
 	awaitText(t, b, `[data-testid="nav-nodes"] b`, "1")
@@ -68,11 +68,12 @@ func TestTopBarIsYellowWhileANodeIsDead(t *testing.T) {
 		t.Errorf("the top bar doesn't say 节点异常 in place of 正常: %v\n%s", err, b.Describe(t.Context()))
 	}
 
-	r.again(dies)
+	r.restart(victim)
 	awaitText(t, b, lights+" .good", "正常")
 
-	openLargeScreen(t, b, stays)
-	dies.Kill()
+	// The large screen shows the fault too.
+	openLargeScreen(t, b, survivor)
+	victim.Kill()
 	awaitText(t, b, `header.warn [data-testid="verdict"]`, "有情况")
 	awaitText(t, b, "aside", "节点 node-3")
 }

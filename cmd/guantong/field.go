@@ -24,25 +24,26 @@ func fieldCommand(ctx context.Context, args []string, out io.Writer) error {
 		return err
 	}
 	ask := func(words ...string) (string, error) {
-		return c.request(ctx, controlLimit, append([]string{"field"}, words...)...)
+		return c.request(ctx, controlTimeout, append([]string{"field"}, words...)...)
 	}
-	var said string
-	switch enrols := len(rest) > 0 && rest[0] == "enrol"; {
-	case enrols && len(rest) < 3:
+	var output string
+	switch isEnrol := len(rest) > 0 && rest[0] == "enrol"; {
+	case isEnrol && len(rest) < 3:
 		return fmt.Errorf("field enrol UNIT FILE: %w", errUsage)
-	case enrols:
-		said = rest[2] + " is written: carry it to the terminal by hand, guantong-field enrol FILE, and leave no copy"
+	case isEnrol:
+		output = rest[2] + " is written: carry it to the terminal by hand, guantong-field enrol FILE, and leave no copy"
+		// The server gets every word but FILE.
 		err = writeCredential(rest[2], func() (string, error) { return ask(append(rest[:2:2], rest[3:]...)...) })
 	default:
-		said, err = ask(rest...)
+		output, err = ask(rest...)
 	}
 	if err == nil {
-		_, err = fmt.Fprintln(out, said)
+		_, err = fmt.Fprintln(out, output)
 	}
 	return err
 }
 
-// writeCredential creates the file before it enrols, because enrolling cuts the unit's present terminal out.
+// writeCredential creates the file before it enrols, because enrolling revokes the unit's current terminal.
 func writeCredential(file string, enrol func() (string, error)) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
@@ -81,15 +82,15 @@ func (c *control) terminals(ctx context.Context, words []string) (string, error)
 	return "", fmt.Errorf("field %q: %w", words, errUsage)
 }
 
-// enrolTerminal makes the credential of a unit's terminal. An earlier credential becomes invalid; what waits
-// for the terminal goes to the new one. Given addresses replace those of this site's nodes.
-func (s *server) enrolTerminal(ctx context.Context, text string, addresses []string) (string, error) {
-	n, err := fusion.ParseNumber(text, s.cfg.Site.Number)
+// enrolTerminal makes the credential of a unit's terminal. An earlier credential becomes invalid, and queued
+// ops go to the new terminal. If addresses are given, they replace those of this site's nodes.
+func (s *server) enrolTerminal(ctx context.Context, number string, addresses []string) (string, error) {
+	n, err := fusion.ParseNumber(number, s.cfg.Site.Number)
 	if err != nil {
 		return "", err
 	}
-	unit, there := state.Find(s.node, (*state.View).Unit, n)
-	if !there {
+	unit, found := state.Find(s.node, (*state.View).Unit, n)
+	if !found {
 		return "", fmt.Errorf("no unit %s", n)
 	}
 	home, key, err := s.card()
@@ -100,6 +101,7 @@ func (s *server) enrolTerminal(ctx context.Context, text string, addresses []str
 		home.Addresses = addresses
 	}
 	old, _ := state.Find(s.node, (*state.View).Peer, n.Terminal())
+	// The upper 32 bits of a terminal's incarnation count its enrolments.
 	c, card, err := pki.NewCredential(n, unit.Name, uint32(old.Incarnation>>32)+1, home, key, time.Now())
 	if err != nil {
 		return "", err
@@ -115,19 +117,20 @@ func (s *server) enrolTerminal(ctx context.Context, text string, addresses []str
 func (s *server) listTerminals() (string, error) {
 	list, err := s.relay.Status()
 	var out strings.Builder
-	for _, x := range list {
-		if !x.Site.Terminal() {
+	for _, peer := range list {
+		if !peer.Site.Terminal() {
 			continue
 		}
-		how := "out of reach"
+		status := "out of reach"
 		switch {
-		case x.Cut != 0:
-			how = "cut out"
-		case len(x.Links) > 0 && x.Links[0].Ready:
-			how = x.Links[0].Bearer
+		case peer.Cut != 0:
+			status = "cut out"
+		case len(peer.Links) > 0 && peer.Links[0].Ready:
+			status = peer.Links[0].Bearer
 		}
-		fmt.Fprintf(&out, "terminal %s %s: %s, %d wait (%d octets), %d acknowledged, %d taken", x.Site.Unit(), x.Name, how, x.Waiting, x.Octets, x.Acked, x.Taken)
-		if f, there := state.Find(s.node, (*state.View).Fix, x.Site.Unit()); there {
+		fmt.Fprintf(&out, "terminal %s %s: %s, %d wait (%d octets), %d acknowledged, %d taken",
+			peer.Site.Unit(), peer.Name, status, peer.Waiting, peer.Octets, peer.Acked, peer.Taken)
+		if f, found := state.Find(s.node, (*state.View).Fix, peer.Site.Unit()); found {
 			fmt.Fprintf(&out, ", at %.5f %.5f since %s", f.Lat, f.Lon, time.UnixMilli(int64(f.At)).Format(time.DateTime))
 		}
 		out.WriteByte('\n')

@@ -12,6 +12,7 @@ func TestATerminalIsEnrolledOnlyIfItsCredentialsFileIsNew(t *testing.T) {
 	if err := writeCredential(file, func() (string, error) { return "", refused }); !errors.Is(err, refused) {
 		t.Fatal(err)
 	}
+	// The failed attempt has left no file, so the next one works. The one after it finds the file.
 	enrolments := 0
 	enrol := func() (string, error) { enrolments++; return "keys", nil }
 	first, second := writeCredential(file, enrol), writeCredential(file, enrol)

@@ -55,10 +55,11 @@ func (r *realSite) linkTerminal(t *testing.T, n *siteNode) (_ *field.Terminal, c
 	noError(t, err)
 	var c pki.Credential
 	noError(t, json.Unmarshal(data, &c))
-	cert, self, err := c.Certificate(1<<32, time.Now())
+	const firstIncarnation = 1 << 32
+	cert, self, err := c.Certificate(firstIncarnation, time.Now())
 	noError(t, err)
 	terminal, err := field.New(t.Context(),
-		field.Config{Credential: c, Incarnation: 1 << 32, Store: &memoryStore{mem: kv.NewMemory()}})
+		field.Config{Credential: c, Incarnation: firstIncarnation, Store: &memoryStore{mem: kv.NewMemory()}})
 	noError(t, err)
 	peers := []transports.Peer{{Site: 1, CA: terminal.Home().CA, Addresses: terminal.Home().Addresses}}
 	b := internet.New(internet.Config{Self: self, Certificate: pki.Always(cert), Admit: terminal.Admit,
@@ -77,7 +78,7 @@ func (r *realSite) linkTerminal(t *testing.T, n *siteNode) (_ *field.Terminal, c
 func TestATerminalWithoutAGroupReachesTheDeskGetsAWarningAndIsMissedWhenItsLinkDies(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
-	n := r.found()
+	n := r.startFirstNode()
 	desk, admin := deskPage{t, r.browse(t, n)}, n.session.Load()
 	terminal, cut := r.linkTerminal(t, n)
 	draft := field.Draft{To: []fusion.Number{state.DutyRoom(terminal.Unit())}, Text: "水进屋了", Precedence: fusion.Routine}

@@ -18,7 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// upload stores a file by a node and returns its attachment.
+// upload uploads a file to a node and returns its attachment.
 func (n *siteNode) upload(ctx context.Context, data []byte) (state.Attachment, error) {
 	sum := sha256.Sum256(data)
 	a := state.Attachment{Hash: "sha256:" + hex.EncodeToString(sum[:]), Name: "水位.jpg", Type: "image/jpeg", Size: int64(len(data))}
@@ -35,7 +35,7 @@ func (n *siteNode) upload(ctx context.Context, data []byte) (state.Attachment, e
 	return a, err
 }
 
-func (n *siteNode) send(ctx context.Context, a state.Attachment) (m state.Message, err error) {
+func (n *siteNode) sendAttachment(ctx context.Context, a state.Attachment) (m state.Message, err error) {
 	var id fusion.ID
 	_, _ = rand.Read(id[:])
 	q := wire.MessageRequest{To: []fusion.Number{10001}, Text: "附件", Attachments: []state.Attachment{a}, Precedence: fusion.Routine}
@@ -45,11 +45,12 @@ func (n *siteNode) send(ctx context.Context, a state.Attachment) (m state.Messag
 
 // onDisk reports whether a node has a file in its own directory.
 func (n *siteNode) onDisk(hash string) bool {
-	_, err := os.Stat(filepath.Join(n.Data(), "files", "content", hash[7:9], hash[7:]))
+	const prefix = len("sha256:")
+	_, err := os.Stat(filepath.Join(n.Data(), "files", "content", hash[prefix:prefix+2], hash[prefix:]))
 	return err == nil
 }
 
-func random(n int) []byte {
+func randomBytes(n int) []byte {
 	b := make([]byte, n)
 	_, _ = rand.Read(b)
 	return b
@@ -57,27 +58,27 @@ func random(n int) []byte {
 
 func TestAnAttachmentOutlivesTheNodeThatTookIt(t *testing.T) {
 	t.Parallel()
-	r := three(t)
-	taker := r.nodes[1]
-	data := random(3 << 20)
-	a, err := taker.upload(t.Context(), data)
+	r := newThreeNodeSite(t)
+	origin := r.nodes[1]
+	data := randomBytes(3 << 20)
+	a, err := origin.upload(t.Context(), data)
 	if err != nil {
 		t.Fatal(err)
 	}
-	have := 0
+	copies := 0
 	for _, n := range r.nodes {
 		if n.onDisk(a.Hash) {
-			have++
+			copies++
 		}
 	}
-	if have < 2 {
-		t.Fatalf("acknowledged, and on %d disks", have)
+	if copies < 2 {
+		t.Fatalf("the upload was acknowledged with %d copies, want at least 2", copies)
 	}
-	m, err := taker.send(t.Context(), a)
+	m, err := origin.sendAttachment(t.Context(), a)
 	if err != nil {
 		t.Fatal(err)
 	}
-	taker.Kill() // and its disk is lost, too
+	origin.Kill() // its files are deleted below
 	for _, n := range []*siteNode{r.nodes[0], r.nodes[2]} {
 		r.until(20*time.Second, "the attachment at "+n.id, func() bool {
 			got, err := n.session.Load().Raw(t.Context(), http.MethodGet, "/api/v1/files/"+m.Attachments[0].Hash, nil, nil)
@@ -85,12 +86,12 @@ func TestAnAttachmentOutlivesTheNodeThatTookIt(t *testing.T) {
 		})
 	}
 	r.until(20*time.Second, "both disks to have it", func() bool { return r.nodes[0].onDisk(a.Hash) && r.nodes[2].onDisk(a.Hash) })
-	if err := os.RemoveAll(filepath.Join(taker.Data(), "files", "content")); err != nil {
+	if err := os.RemoveAll(filepath.Join(origin.Data(), "files", "content")); err != nil {
 		t.Fatal(err)
 	}
-	r.again(taker) // it compares its files with the record's, and finds what is missing
-	r.until(30*time.Second, "the lost disk to be filled again", func() bool { return taker.onDisk(a.Hash) && r.status(taker).Files.Lacking == 0 })
-	if st := r.status(taker).Files; st.Fetched == 0 || len(st.Silent) > 0 {
+	r.restart(origin) // it compares its files with the record's, and finds what is missing
+	r.until(30*time.Second, "the lost disk to be filled again", func() bool { return origin.onDisk(a.Hash) && r.status(origin).Files.Lacking == 0 })
+	if st := r.status(origin).Files; st.Fetched == 0 || len(st.Silent) > 0 {
 		t.Errorf("%+v", st)
 	}
 }

@@ -78,6 +78,13 @@ func (f *siteSetup) number(local uint16) fusion.Number {
 	return fusion.NewNumber(f.cfg.Site.Number, local)
 }
 
+// Local numbers of a trial site.
+const (
+	trialAdmin     = 100
+	trialDutyPhone = 801 // the second telephone has the next number
+	trialPosition  = 901
+)
+
 func (f *siteSetup) addTrialSite(ctx context.Context) error {
 	for i, name := range []string{"指挥一组", "抢险二组", "转移安置组"} {
 		g := state.Group{Number: f.number(uint16(i + 1)), Name: name, Kind: state.TalkGroup, Priority: 3, Precedence: fusion.Routine, Open: true}
@@ -85,15 +92,15 @@ func (f *siteSetup) addTrialSite(ctx context.Context) error {
 			return err
 		}
 	}
-	all := []fusion.Role{fusion.Dispatcher, fusion.Operator, fusion.Auditor, fusion.SystemAdmin, fusion.SecurityAdmin, fusion.AuditAdmin}
-	if err := f.addUser(ctx, "admin", "值班员", 100, all); err != nil {
+	allRoles := []fusion.Role{fusion.Dispatcher, fusion.Operator, fusion.Auditor, fusion.SystemAdmin, fusion.SecurityAdmin, fusion.AuditAdmin}
+	if err := f.addUser(ctx, "admin", "值班员", trialAdmin, allRoles); err != nil {
 		return err
 	}
-	position := state.Position{Number: f.number(901), Name: "值班席"}
+	position := state.Position{Number: f.number(trialPosition), Name: "值班席"}
 	if f.cfg.Telephone.Listens() {
-		position.DutyPhone = f.number(801)
+		position.DutyPhone = f.number(trialDutyPhone)
 		for i, name := range []string{"值班电话", "会商室电话"} {
-			if err := f.addTelephone(uint16(801+i), name); err != nil {
+			if err := f.addTelephone(uint16(trialDutyPhone+i), name); err != nil {
 				return err
 			}
 		}
@@ -123,7 +130,7 @@ func (f *siteSetup) addUser(ctx context.Context, login, name string, local uint1
 	if err != nil {
 		return err
 	}
-	phc, err := f.hasher.Hash(ctx, password, true)
+	hash, err := f.hasher.Hash(ctx, password, true)
 	if err != nil {
 		return err
 	}
@@ -132,7 +139,7 @@ func (f *siteSetup) addUser(ctx context.Context, login, name string, local uint1
 	}
 	f.passwords = append(f.passwords, firstPassword{"user", login, password})
 	u := state.User{Name: login, Unit: f.number(local), Roles: roles, MustChange: true}
-	return f.add(command.UserSet, state.UserChange{User: u, Secret: &state.UserSecret{Name: login, Password: phc}})
+	return f.add(command.UserSet, state.UserChange{User: u, Secret: &state.UserSecret{Name: login, Password: hash}})
 }
 
 func (f *siteSetup) addTelephone(local uint16, name string) error {

@@ -12,7 +12,7 @@ import (
 func TestNodesAskOneAnotherForWhatTheyHaveRecorded(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
-	first := r.found()
+	first := r.startFirstNode()
 	second := r.join("node-2")
 	ask := func(n *siteNode) (list wire.VideoRecordings, err error) {
 		err = n.session.Load().Call(t.Context(), http.MethodGet, "/video/recordings", nil, &list)

@@ -29,18 +29,19 @@ func (s *server) gatewayKinds() []func(radio.Deps) ([]transports.Gateway, error)
 // them.
 func (s *server) openGateways(context.Context) error {
 	s.radioNets = radio.NewNets(s.cfg.Node)
-	sent := gossip.NewTable[fusion.ID](gossip.TableConfig{Open: s.topics(), Name: "radio nets", Grace: time.Second, Limit: 1000, Log: s.log})
-	sent.Subscribe(func(c gossip.Change[fusion.ID]) { s.radioNets.Elsewhere(c.Node, c.Key, c.Value, !c.Gone) })
-	s.radioNets.Share(func(net string, burst fusion.ID, sends bool) {
-		if sends {
-			sent.Set(net, burst)
+	// The nodes tell each other which burst they are transmitting on each radio net.
+	transmissions := gossip.NewTable[fusion.ID](gossip.TableConfig{Open: s.topics(), Name: "radio nets", Grace: time.Second, Limit: 1000, Log: s.log})
+	transmissions.Subscribe(func(c gossip.Change[fusion.ID]) { s.radioNets.Elsewhere(c.Node, c.Key, c.Value, !c.Gone) })
+	s.radioNets.Share(func(net string, burst fusion.ID, transmitting bool) {
+		if transmitting {
+			transmissions.Set(net, burst)
 		} else {
-			sent.Drop(net)
+			transmissions.Drop(net)
 		}
 	})
-	channels := radio.Deps{Talks: s.talks, Nets: s.radioNets, NewID: newID, Log: s.log}
+	radioDeps := radio.Deps{Talks: s.talks, Nets: s.radioNets, NewID: newID, Log: s.log}
 	for _, open := range s.gatewayKinds() {
-		list, err := open(channels)
+		list, err := open(radioDeps)
 		if err != nil {
 			return err
 		}
@@ -53,15 +54,15 @@ func (s *server) openGateways(context.Context) error {
 	for i, t := range s.cfg.Telephone.Trunks {
 		s.gateways.AddShown(t.Name, " (SIP)", func() transports.GatewayState { return s.sip.Trunks()[i] })
 	}
-	at := make(map[bool]int) // how many peers there are before one, by UDPCL and by TCPCL
+	nextIndex := make(map[bool]int) // each bearer has its own list of peers; the key is true for UDPCL
 	for _, p := range s.cfg.Bundles.Peers {
 		udp, peers := p.By == "udpcl", s.bundles.tcpcl.Peers
 		if udp {
 			peers = s.bundles.udpcl.Peers
 		}
-		i := at[udp]
+		i := nextIndex[udp]
 		s.gateways.AddShown(p.Name, " (DTN)", func() transports.GatewayState { return peers()[i] })
-		at[udp]++
+		nextIndex[udp]++
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func (s *server) openGB28181(d radio.Deps) ([]transports.Gateway, error) {
 	return []transports.Gateway{gw}, nil
 }
 
-// lastLocation returns a unit's last position.
+// lastLocation returns a unit's last known location.
 func (s *server) lastLocation(unit fusion.Number) (lat, lon float64, at time.Time, ok bool) {
 	fix, ok := state.Find(s.node, (*state.View).Fix, unit)
 	return fix.Lat, fix.Lon, time.UnixMilli(int64(fix.At)), ok
@@ -49,12 +49,13 @@ func (s *server) lastLocation(unit fusion.Number) (lat, lon float64, at time.Tim
 // alertRaised reports a new alert to higher platforms. Exercises aren't reported, nor are later changes, such
 // as an escalation or a call to other sites.
 func (s *server) alertRaised(a state.Alert) {
-	if s.gb28181 != nil && a.State == state.AlertRaised && a.Stage == 0 && len(a.Calls) == 0 && a.Exercise == "" && time.Since(time.UnixMilli(int64(a.Raised))) < time.Minute {
+	if s.gb28181 != nil && a.State == state.AlertRaised && a.Stage == 0 && len(a.Calls) == 0 && a.Exercise == "" &&
+		time.Since(time.UnixMilli(int64(a.Raised))) < time.Minute {
 		s.gb28181.Raised(gb28181.Alarm{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: a.Text, At: time.UnixMilli(int64(a.Raised)), Lat: a.Lat, Lon: a.Lon})
 	}
 }
 
-// cameraLocated records a camera's position as that of the unit which carries it.
+// cameraLocated records a camera's location as that of the unit which carries it.
 func (s *server) cameraLocated(unit fusion.Number, lat, lon float64, at time.Time) {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
@@ -67,6 +68,7 @@ func (s *server) cameraLocated(unit fusion.Number, lat, lon float64, at time.Tim
 func (s *server) cameraAlarm(a gb28181.Alarm) {
 	text := "【" + cmp.Or(a.Device, "执法记录仪") + "】" + a.Text
 	alert := state.Alert{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: text, Lat: a.Lat, Lon: a.Lon}
-	alert.Device = "camera " + strconv.Itoa(a.Method) + " " + a.Device // motion isn't gathered with the red key
+	// The alarm method is part of the name, so that a motion alarm isn't merged with a press of the SOS key.
+	alert.Device = "camera " + strconv.Itoa(a.Method) + " " + a.Device
 	s.alarms.RaiseOf(alert.Device+" "+a.Unit.String(), "camera "+a.ID.String(), func() state.Alert { return alert })
 }

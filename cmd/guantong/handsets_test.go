@@ -20,7 +20,7 @@ import (
 	"github.com/guantong-net/guantong/transports/telephone"
 )
 
-func gb(t *testing.T, text string) []byte {
+func encodeGB18030(t *testing.T, text string) []byte {
 	t.Helper()
 	b, err := simplifiedchinese.GB18030.NewEncoder().Bytes([]byte(text))
 	if err != nil {
@@ -56,13 +56,17 @@ satphones:
 	if err != nil {
 		t.Fatal(err)
 	}
-	handset.Type(242286, gb(t, "山口水位三米"))
+	handset.Type(242286, encodeGB18030(t, "山口水位三米"))
 	for from, text := range map[string]string{"17401234567": "桥断了", "13900001111": "我是\f路人"} {
 		if err := phone.Text(from, text); err != nil {
 			t.Fatal(err)
 		}
 	}
-	want := map[string]fusion.Number{"【北斗 0242407 未鉴权】山口水位三米": 10801, "【短信 17401234567 未鉴权】桥断了": 10801, "【短信 13900001111 未鉴权】我是路人": 10802}
+	want := map[string]fusion.Number{ // each text's sender
+		"【北斗 0242407 未鉴权】山口水位三米":   10801,
+		"【短信 17401234567 未鉴权】桥断了":  10801,
+		"【短信 13900001111 未鉴权】我是路人": 10802,
+	}
 	r.until(60*time.Second, "three texts of people outside", func() bool {
 		var page struct {
 			Items []state.Message `json:"items"`
@@ -75,19 +79,20 @@ satphones:
 		}
 		return err == nil && len(want) == 0
 	})
+	// A message to the person goes out by both Beidou and the satellite phone.
 	m := wire.MessageRequest{To: []fusion.Number{10801}, Text: "向高处转移", Precedence: fusion.Routine}
 	if err := admin.Call(t.Context(), http.MethodPost, "/messages", m, nil); err != nil {
 		t.Fatal(err)
 	}
 	r.until(60*time.Second, "a message to go to a person by both ways", func() bool {
-		byPhone, bySky := false, false
+		byPhone, byBeidou := false, false
 		for _, x := range phone.Sent() {
 			byPhone = byPhone || strings.HasSuffix(x.Text, "：向高处转移") && x.To == "17401234567"
 		}
 		for _, x := range sky.Log() {
-			bySky = bySky || x.To == 242407 && bytes.HasSuffix(x.Payload, fmt.Appendf(nil, "%X", gb(t, "：向高处转移")))
+			byBeidou = byBeidou || x.To == 242407 && bytes.HasSuffix(x.Payload, fmt.Appendf(nil, "%X", encodeGB18030(t, "：向高处转移")))
 		}
-		return byPhone && bySky
+		return byPhone && byBeidou
 	})
 }
 
@@ -95,6 +100,6 @@ func TestASatellitePhoneWithSoundIsDialledLikeATrunk(t *testing.T) {
 	c := config{Telephone: telephone.Settings{Trunks: []telephone.TrunkSettings{{Trunk: telephone.Trunk{Name: "pstn"}}}},
 		Satphones: []satphone.Settings{{Device: serial.Device{Name: "texts"}}, {Device: serial.Device{Name: "sat"}, Record: []string{"arecord"}}}}
 	if got := c.outgoingTrunks(); !slices.Equal(got, []string{"pstn", "sat"}) {
-		t.Errorf("a dispatcher can call by %v", got)
+		t.Errorf("outgoingTrunks = %v, want [pstn sat]", got)
 	}
 }

@@ -16,35 +16,36 @@ import (
 // quorum again, everybody gets it once.
 func TestAMessageAtANodeWithoutAQuorumIsShownThereAtOnceAndOnce(t *testing.T) {
 	t.Parallel()
-	r := three(t)
-	alone := r.nodes[2]
+	r := newThreeNodeSite(t)
+	isolated := r.nodes[2]
 	held, events := make(chan sdk.HeldMessage, 64), make(chan sdk.Event, 1024)
-	reader := r.enrol("reader", 10061)
+	reader := r.newParty("reader", 10061)
 	watch := func(n *siteNode) {
 		c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: insecure(), Dial: peer.DialPatiently})
 		r.until(20*time.Second, "the reader to be let in", func() bool {
 			_, err := c.Login(t.Context(), reader.name, reader.pass, "")
 			return err == nil
 		})
-		s, err := c.Open(t.Context(), -1, sdk.Handler{Held: func(m sdk.HeldMessage) { held <- m }, Event: func(e sdk.Event) { events <- e }})
+		s, err := c.Open(t.Context(), onlyNewEvents,
+			sdk.Handler{Held: func(m sdk.HeldMessage) { held <- m }, Event: func(e sdk.Event) { events <- e }})
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = s.Close() })
 	}
-	watch(alone)
+	watch(isolated)
 	for _, n := range r.nodes[:2] {
 		if err := n.Signal(syscall.SIGSTOP); err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = n.Signal(syscall.SIGCONT) })
 	}
-	r.until(20*time.Second, "the node to have no leader", func() bool { return r.status(alone).Record.Leader == "" })
+	r.until(20*time.Second, "the node to have no leader", func() bool { return r.status(isolated).Record.Leader == "" })
 	id := sdk.NewID()
 	var answer wire.Held
 	m := wire.MessageRequest{To: []fusion.Number{10061}, Text: "断网", Precedence: fusion.Routine}
 	begun := time.Now()
-	if err := alone.session.Load().CallAs(t.Context(), id, http.MethodPost, "/messages", m, &answer); err != nil || !answer.Held {
+	if err := isolated.session.Load().CallAs(t.Context(), id, http.MethodPost, "/messages", m, &answer); err != nil || !answer.Held {
 		t.Fatalf("%+v, %v", answer, err)
 	}
 	select {
@@ -54,25 +55,26 @@ func TestAMessageAtANodeWithoutAQuorumIsShownThereAtOnceAndOnce(t *testing.T) {
 		}
 		t.Logf("shown after %v", time.Since(begun))
 	case <-time.After(3 * time.Second):
-		t.Error("not shown")
+		t.Error("the held message wasn't shown to the reader")
 	}
 	for _, n := range r.nodes[:2] {
 		if err := n.Signal(syscall.SIGCONT); err != nil {
 			t.Fatal(err)
 		}
 	}
-	came := 0
+	eventCount := 0
 	r.until(20*time.Second, "the site to have it", func() bool {
 		for len(events) > 0 {
 			if e := <-events; e.Type == "message" && e.Key == id.String() {
-				came++
+				eventCount++
 			}
 		}
-		return came > 0 && r.status(alone).Record.Held == 0 && r.apart() == 0
+		return eventCount > 0 && r.status(isolated).Record.Held == 0 && r.appliedSpread() == 0
 	})
 	for _, n := range r.nodes {
-		if have := r.messages(n); have[id.String()] != 1 || came != 1 {
-			t.Errorf("%s has it %d times; it came %d times", n.id, have[id.String()], came)
+		if counts := r.messageCounts(n); counts[id.String()] != 1 || eventCount != 1 {
+			t.Errorf("%s has the message %d times, and the reader got %d events; want 1 and 1",
+				n.id, counts[id.String()], eventCount)
 		}
 	}
 	if len(held) != 0 {

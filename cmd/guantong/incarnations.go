@@ -16,7 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *server) newGuard() *incarnation.Guard {
+func (s *server) newIncarnationGuard() *incarnation.Guard {
 	return incarnation.NewGuard(incarnation.Config{
 		Record: s.node, Now: time.Now, Log: s.log,
 		Elsewhere: func(site fusion.Site) bool { return slices.Contains(s.sites.LinkedElsewhere(), site) },
@@ -26,14 +26,14 @@ func (s *server) newGuard() *incarnation.Guard {
 	})
 }
 
-// copyAlarm is an alarm about two incarnations of one site.
+// copyAlarm warns that two incarnations of one site are running, such as the original and a restored copy.
 type copyAlarm struct {
 	status  string // its name in the status
 	logText string // its message in the log
 	sites   []fusion.Site
 }
 
-// copyAlarms returns all kinds of such alarms. One is raised while it has sites.
+// copyAlarms returns every kind of copyAlarm. An alarm is raised while its list of sites isn't empty.
 func (s *server) copyAlarms() []copyAlarm {
 	var contested, reporting, refusing []fusion.Site
 	if s.incarnationGuard != nil {
@@ -54,16 +54,16 @@ func (s *server) copyAlarms() []copyAlarm {
 }
 
 // copyAlarmStatuses returns the names of the raised alarms about restored copies, for the status.
-func (s *server) copyAlarmStatuses() (words []string) {
+func (s *server) copyAlarmStatuses() (names []string) {
 	if s.rehearsal {
 		return []string{"rehearsal"}
 	}
 	for _, a := range s.copyAlarms() {
 		if len(a.sites) > 0 {
-			words = append(words, a.status)
+			names = append(names, a.status)
 		}
 	}
-	return words
+	return names
 }
 
 // logCopyAlarms logs each alarm when it begins, changes or ends.
@@ -99,12 +99,12 @@ func (s *server) copyMetrics(gauge func(name, help string, f func() float64)) {
 }
 
 // followIncarnation carries out an administrator's decision on which incarnation of a site is the real one.
-func (s *server) followIncarnation(ctx context.Context, site, which string) (string, error) {
+func (s *server) followIncarnation(ctx context.Context, site, chosen string) (string, error) {
 	n, err := siteNumber(site)
 	if err != nil {
 		return "", err
 	}
-	i, err := state.ParseIncarnation(which)
+	i, err := state.ParseIncarnation(chosen)
 	if err != nil {
 		return "", err
 	}
@@ -115,27 +115,27 @@ func (s *server) followIncarnation(ctx context.Context, site, which string) (str
 		return fmt.Sprintf("the sites %v refuse this server and don't hear it: run the command there", refusing), nil
 	}
 	if n == s.cfg.Site.Number {
-		return "the other sites are being told to follow " + which + "; the alarm ends when they have answered", nil
+		return "the other sites are being told to follow " + chosen + "; the alarm ends when they have answered", nil
 	}
-	return fmt.Sprintf("only incarnation %s of site %d is followed; it gets again what only another one has", which, n), nil
+	return fmt.Sprintf("only incarnation %s of site %d is followed; it gets again what only another one has", chosen, n), nil
 }
 
-// incarnationLines describes another site's incarnations, and what it hears of ours, for the list of sites.
-func (s *server) incarnationLines(x wire.SiteState) string {
+// incarnationLines returns the alarms for "guantong site list" about rival incarnations, the peer's or ours.
+func (s *server) incarnationLines(peer wire.SiteState) string {
 	var out strings.Builder
-	for _, r := range x.Rivals {
-		fmt.Fprintf(&out, "\n  ALARM: incarnation %s is followed, but %s is running too", x.Incarnation, r.Incarnation)
+	for _, r := range peer.Rivals {
+		fmt.Fprintf(&out, "\n  ALARM: incarnation %s is followed, but %s is running too", peer.Incarnation, r.Incarnation)
 		if r.Address != "" {
 			fmt.Fprintf(&out, " at %s", r.Address)
 		}
-		fmt.Fprintf(&out, "; decide: guantong site follow %d INCARNATION", x.Site)
+		fmt.Fprintf(&out, "; decide: guantong site follow %d INCARNATION", peer.Site)
 	}
 	own := state.IncarnationText(s.port.self.Incarnation)
-	if len(x.OurRivals) > 0 {
+	if len(peer.OurRivals) > 0 {
 		fmt.Fprintf(&out, "\n  ALARM: it hears %s beside this site's incarnation %s; decide: guantong site follow %d INCARNATION",
-			strings.Join(x.OurRivals, " and "), own, s.cfg.Site.Number)
+			strings.Join(peer.OurRivals, " and "), own, s.cfg.Site.Number)
 	}
-	if slices.Contains(s.incarnationGuard.RefusedBy(), x.Site) {
+	if slices.Contains(s.incarnationGuard.RefusedBy(), peer.Site) {
 		fmt.Fprintf(&out, "\n  ALARM: it refuses this site's incarnation %s, because it follows another one; "+
 			"decide there: guantong site follow %d INCARNATION", own, s.cfg.Site.Number)
 	}

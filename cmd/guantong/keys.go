@@ -77,15 +77,15 @@ func (s *server) certificate() (tls.Certificate, error) {
 		return tls.Certificate{}, err
 	}
 	err = errors.Join(s.vault.WriteFile(keyFile, key), osdir.WriteFile(chainFile, chain))
-	if err != nil && !errors.Is(err, syscall.ENOSPC) { // on a full disk it serves from memory
+	if err != nil && !errors.Is(err, syscall.ENOSPC) { // if the disk is full, use the certificate without saving it
 		return tls.Certificate{}, err
 	}
 	return tls.X509KeyPair(chain, key)
 }
 
 // autoRenew keeps a certificate up to date while the server runs.
-func (s *server) autoRenew(whose string, get func() (tls.Certificate, error)) (pki.Shown, error) {
-	return pki.Renewed(get, time.Now, func(err error) { s.log.Error("the certificate could not be renewed", "of", whose, "error", err) })
+func (s *server) autoRenew(owner string, get func() (tls.Certificate, error)) (pki.Shown, error) {
+	return pki.Renewed(get, time.Now, func(err error) { s.log.Error("the certificate could not be renewed", "of", owner, "error", err) })
 }
 
 // serverNames returns the names and addresses by which the server may be reached.

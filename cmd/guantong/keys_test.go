@@ -29,10 +29,10 @@ func TestASiteThatHasLostItsCAIsNotGivenAnother(t *testing.T) {
 		t.Fatal(err)
 	}
 	last := bytes.LastIndex(chain, []byte("-----BEGIN"))
-	if err := os.WriteFile(s.keyFile("ca.pem"), chain[last:], 0o600); err != nil { // as the message says
+	if err := os.WriteFile(s.keyFile("ca.pem"), chain[last:], 0o600); err != nil { // the repair that the error advises
 		t.Fatal(err)
 	}
-	if again, err := s.openAuthority(); err != nil || again.Fingerprint() != a.Fingerprint() {
+	if restored, err := s.openAuthority(); err != nil || restored.Fingerprint() != a.Fingerprint() {
 		t.Error(err)
 	}
 }

@@ -54,18 +54,18 @@ func (p livePort) Accept(ctx context.Context) (live.Path, error) {
 }
 
 // cachedView returns a function that reads a value from the record, at most twice a second. While the record
-// can't be read, the last value counts.
+// can't be read, the function returns the last value.
 func cachedView[T any](r state.Record, get func(*state.View) (T, error)) func() T {
 	var mu sync.Mutex
-	var read time.Time
+	var readAt time.Time
 	var last T
 	return func() T {
 		mu.Lock()
 		defer mu.Unlock()
-		if time.Since(read) >= time.Second/2 {
-			read = time.Now()
-			if now, err := state.Look(r, get); err == nil {
-				last = now
+		if time.Since(readAt) >= time.Second/2 {
+			readAt = time.Now()
+			if value, err := state.Look(r, get); err == nil {
+				last = value
 			}
 		}
 		return last

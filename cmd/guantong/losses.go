@@ -11,16 +11,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// watchLosses looks for ops that older sites gave to a restored copy of this site.
+// watchLosses looks for ops that never arrive because they went to a restored copy of this site. Sites that run
+// an older release don't resend them.
 func (s *server) watchLosses(sites []wire.SiteState) {
-	room := s.node.Guard().Check(0) == nil
-	for _, x := range sites {
-		gap, err := state.Look(s.node, func(v *state.View) (state.Gap, error) { return v.Gap(x.Site) })
-		if x.Expelled != 0 {
+	hasDiskSpace := s.node.Guard().Check(0) == nil
+	for _, peer := range sites {
+		gap, err := state.Look(s.node, func(v *state.View) (state.Gap, error) { return v.Gap(peer.Site) })
+		if peer.Expelled != 0 {
 			gap = state.Gap{}
 		}
 		if err == nil {
-			s.losses.Observe(x.Site, gap, room && slices.ContainsFunc(x.Links, isFastAndUp), time.Now())
+			s.losses.Observe(peer.Site, gap, hasDiskSpace && slices.ContainsFunc(peer.Links, isFastAndUp), time.Now())
 		}
 	}
 }
@@ -39,15 +40,16 @@ func (s *server) settleLosses(ctx context.Context, site string) (string, error) 
 	return fmt.Sprintf("the ops that are missing from site %d raise no alarm any more", n), err
 }
 
-// lossLines says what an older site may have given to a copy, for the list of sites.
-func (s *server) lossLines(x wire.SiteState) string {
-	if x.Missing > 0 {
+// lossLines returns the alarm for "guantong site list" about ops that the peer may have sent to a copy of us.
+func (s *server) lossLines(peer wire.SiteState) string {
+	if peer.Missing > 0 {
 		return fmt.Sprintf("\n  ALARM: %d of its ops (messages, alerts, receipts) are missing here; a restored copy may have "+
 			"taken them, and its release doesn't send them again. Ask it by telephone, then: guantong site settle %d",
-			x.Missing, x.Site)
+			peer.Missing, peer.Site)
 	}
-	if reports, _ := state.Look(s.node, (*state.View).RivalReports); len(reports) > 0 && x.Expelled == 0 &&
-		x.ClusterVersion < state.LineageSince {
+	// A copy of this site has been seen, and the peer's release is too old to resend what the copy received.
+	if reports, _ := state.Look(s.node, (*state.View).RivalReports); len(reports) > 0 && peer.Expelled == 0 &&
+		peer.ClusterVersion < state.LineageSince {
 		return "\n  ALARM: its release doesn't send again what the copy has taken; ask it by telephone what it has sent"
 	}
 	return ""

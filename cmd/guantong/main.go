@@ -132,7 +132,7 @@ func run(ctx context.Context, args []string, out, errOut io.Writer) error {
 	case "version":
 		_, err := fmt.Fprintln(out, "guantong", version)
 		return err
-	case "let-go":
+	case "let-go": // internal: the helper process that releases a radio's PTT if the server dies
 		return ptt.Main(rest)
 	case "help":
 		_, err := fmt.Fprint(out, usage)
@@ -142,12 +142,12 @@ func run(ctx context.Context, args []string, out, errOut io.Writer) error {
 }
 
 // parseCommand parses the flags and words of a command, and loads its configuration.
-func parseCommand(name string, args []string, more ...func(*flag.FlagSet)) (c config, rest []string, err error) {
+func parseCommand(name string, args []string, addFlags ...func(*flag.FlagSet)) (c config, rest []string, err error) {
 	fs := flag.NewFlagSet("guantong "+name, flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	path := fs.String("config", "", "configuration file")
 	data := fs.String("data", "", "data directory")
-	for _, add := range more {
+	for _, add := range addFlags {
 		add(fs)
 	}
 	for len(args) > 0 { // flags may follow words: guantong state hash -config FILE
@@ -155,7 +155,7 @@ func parseCommand(name string, args []string, more ...func(*flag.FlagSet)) (c co
 			return c, nil, fmt.Errorf("%s: %w: %w", name, err, errUsage)
 		}
 		left := fs.Args()
-		if read := len(args) - len(left); read > 0 && args[read-1] == "--" {
+		if consumed := len(args) - len(left); consumed > 0 && args[consumed-1] == "--" {
 			rest = append(rest, left...)
 			break
 		}
@@ -189,15 +189,15 @@ func configCommand(ctx context.Context, args []string, out io.Writer) error {
 	if err = errors.Join(err, c.checkUnused(), c.warningGatewayFlaws()); err != nil {
 		return err
 	}
-	asked, err := c.missingNumbers(ctx)
+	checked, err := c.missingNumbers(ctx)
 	if err != nil {
 		return err
 	}
-	said := strings.Join(slices.Concat([]string{"configuration is good"}, c.DMR.Notes(), c.WarningsOut.notes()), "\n")
-	if !asked {
-		said += "\nwhether its units, groups and positions exist can be checked while the server runs, in this version or a later one"
+	output := strings.Join(slices.Concat([]string{"configuration is good"}, c.DMR.Notes(), c.WarningsOut.notes()), "\n")
+	if !checked {
+		output += "\nwhether its units, groups and positions exist can be checked while the server runs, in this version or a later one"
 	}
-	_, err = fmt.Fprintln(out, said)
+	_, err = fmt.Fprintln(out, output)
 	return err
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/video/remote"
 )
 
-// metrics registers the figures of all parts.
+// metrics registers the Prometheus metrics of all parts.
 func (s *server) metrics() *prometheus.Registry {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -89,24 +89,24 @@ func (s *server) metrics() *prometheus.Registry {
 	return reg
 }
 
-func countUp(peers []live.PeerStatus, direct bool) (n int) {
+func countUp(peers []live.PeerStatus, directOnly bool) (n int) {
 	for _, p := range peers {
-		if p.Up && (p.Direct || !direct) {
+		if p.Up && (p.Direct || !directOnly) {
 			n++
 		}
 	}
 	return n
 }
 
-// siteMetrics registers the figures for speech between sites.
+// siteMetrics registers the metrics for speech between sites.
 func (s *server) siteMetrics(counter func(name, help string, f func() uint64), gauge func(name, help string, f func() float64)) {
 	if s.intersite == nil {
 		return
 	}
-	total := func(of func(intersite.Status) uint64) func() uint64 {
+	total := func(value func(intersite.Status) uint64) func() uint64 {
 		return func() (n uint64) {
 			for _, x := range s.intersite.Status() {
-				n += of(x)
+				n += value(x)
 			}
 			return n
 		}
@@ -119,11 +119,11 @@ func (s *server) siteMetrics(counter func(name, help string, f func() uint64), g
 	})
 	gauge("sites_live", "Links by which another site is heard live.", func() float64 { return float64(live()) })
 	gauge("sites_bursts", "Bursts that go to other sites now.", func() float64 { return float64(total(func(x intersite.Status) uint64 { return uint64(x.Sends) })()) })
-	gauge("sites_budget_fullest", "Part of what a link gives to speech and pictures that has gone in its fullest second, on links that are up.", func() (most float64) {
+	gauge("sites_budget_fullest", "Part of what a link gives to speech and pictures that has gone in its fullest second, on links that are up.", func() (fullest float64) {
 		for _, x := range s.intersite.Status() {
-			most = max(most, x.Fullest)
+			fullest = max(fullest, x.Fullest)
 		}
-		return most
+		return fullest
 	})
 	counter("sites_speech_refused_total", "Words and speech of other sites in groups that are not shared with them, or that came too fast, on links that are up.",
 		total(func(x intersite.Status) uint64 { return x.Refused }))
@@ -131,28 +131,28 @@ func (s *server) siteMetrics(counter func(name, help string, f func() uint64), g
 	counter("sites_speech_bad_total", "Live datagrams of other sites that were none, on links that are up.", total(func(x intersite.Status) uint64 { return x.Bad }))
 }
 
-// pictureMetrics registers the figures for pictures that are exchanged with other nodes and sites.
+// pictureMetrics registers the metrics for video that is exchanged with other nodes and sites.
 func (s *server) pictureMetrics(counter func(name, help string, f func() uint64), gauge func(name, help string, f func() float64)) {
 	if s.remoteVideo == nil {
 		return
 	}
-	total := func(of func(remote.Status) uint64) func() uint64 {
+	total := func(value func(remote.Status) uint64) func() uint64 {
 		return func() (n uint64) {
 			for _, x := range s.remoteVideo.Status() {
-				n += of(x)
+				n += value(x)
 			}
 			return n
 		}
 	}
 	streams := total(func(x remote.Status) uint64 { return uint64(x.Goes) })
 	gauge("far_streams", "Streams of pictures that go to other nodes and sites now.", func() float64 { return float64(streams()) })
-	gauge("far_room_bits", "What pictures may take of the links to other sites now, in bit/s.", func() (room float64) {
+	gauge("far_room_bits", "What pictures may take of the links to other sites now, in bit/s.", func() (rate float64) {
 		for _, x := range s.remoteVideo.Status() {
 			if x.Site != 0 {
-				room += float64(x.RoomRate)
+				rate += float64(x.RoomRate)
 			}
 		}
-		return room
+		return rate
 	})
 	counter("far_datagrams_total", "Datagrams of pictures that went to other nodes and sites.", total(func(x remote.Status) uint64 { return x.Sent }))
 	counter("far_again_total", "Those that were lost on the way and went again.", total(func(x remote.Status) uint64 { return x.Again }))
@@ -162,17 +162,17 @@ func (s *server) pictureMetrics(counter func(name, help string, f func() uint64)
 	counter("far_unsaid_total", "Descriptions of sources for other nodes and sites that no datagram holds, so that they do not know of them.", total(func(x remote.Status) uint64 { return x.Unsaid }))
 }
 
-// mediaMetrics registers the figures of the browsers' media port.
+// mediaMetrics registers the metrics of the browsers' media port.
 func (s *server) mediaMetrics(counter func(name, help string, f func() uint64), gauge func(name, help string, f func() float64)) {
-	stats := func() (none webrtc.Stats) {
+	stats := func() (zero webrtc.Stats) {
 		if s.media == nil {
-			return none
+			return zero
 		}
 		return s.media.Stats()
 	}
 	for _, m := range []struct {
 		name, help string
-		of         func(webrtc.Stats) uint64
+		value      func(webrtc.Stats) uint64
 	}{
 		{"offers_refused_total", "Media offers turned down: malformed, or too many sessions.", func(x webrtc.Stats) uint64 { return x.Refused }},
 		{"handshakes_failed_total", "DTLS handshakes that failed.", func(x webrtc.Stats) uint64 { return x.Failed }},
@@ -191,7 +191,7 @@ func (s *server) mediaMetrics(counter func(name, help string, f func() uint64), 
 		{"duplicate_total", "Speech packets not sent: their sequence number was used already.", func(x webrtc.Stats) uint64 { return x.Duplicate }},
 		{"early_total", "Speech packets not sent: the client was not connected yet.", func(x webrtc.Stats) uint64 { return x.Early }},
 	} {
-		counter("media_"+m.name, m.help, func() uint64 { return m.of(stats()) })
+		counter("media_"+m.name, m.help, func() uint64 { return m.value(stats()) })
 	}
 	gauge("media_sessions", "Media sessions of browsers that are open now.", func() float64 { return float64(stats().Sessions) })
 }

@@ -31,9 +31,9 @@ type nodePort struct {
 	mux            *mux.Mux
 	peers          *forward.Client
 	self           pki.NodeName
-	cert           pki.Shown // certificate for self
-	announce       string
-	joined         bool
+	cert           pki.Shown                    // certificate for self
+	announce       string                       // the address at which others reach this port
+	joined         bool                         // this node joined an existing site instead of founding one
 	forward        net.Listener                 // requests of other nodes
 	join           net.Listener                 // nodes that want to join
 	enrol          net.Listener                 // other sites that were invited
@@ -83,13 +83,13 @@ func (s *server) joinSite(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	about, err := json.Marshal(map[string]any{"site": grant.Site, "name": grant.SiteName, "realm": grant.Realm, "by": address})
+	joinInfo, err := json.Marshal(map[string]any{"site": grant.Site, "name": grant.SiteName, "realm": grant.Realm, "by": address})
 	if err != nil {
 		return err
 	}
 	return errors.Join(s.vault.WriteFile(s.keyFile("node.key"), key), osdir.WriteFile(s.keyFile("node.pem"), grant.Chain),
 		s.vault.WriteFile(s.keyFile("ca.key"), grant.CAKey), s.cfg.setIncarnation(grant.Incarnation), osdir.WriteFile(s.keyFile("ca.pem"), grant.CA),
-		osdir.WriteFile(s.keyFile(joinedFile), about))
+		osdir.WriteFile(s.keyFile(joinedFile), joinInfo))
 }
 
 // addressForJoining returns the address at which the site's nodes will reach this one, which must listen for
@@ -161,16 +161,17 @@ func (s *server) nodeCertificate(self pki.NodeName) (tls.Certificate, error) {
 	if err != nil {
 		return cert, err
 	}
+	// If the disk is full, use the certificate without saving it.
 	if err := osdir.WriteFile(chainFile, chain); err != nil && !errors.Is(err, syscall.ENOSPC) {
 		return cert, err
 	}
 	return tls.X509KeyPair(chain, key)
 }
 
-// configureCluster adds to the record's configuration how it reaches the other nodes, and how slow the
-// leader's disk may be.
+// configureCluster sets the cluster's transport to the other nodes, and the limit for a slow leader's disk.
 func (p *nodePort) configureCluster(c *cluster.Config, cfg nodesConfig) {
-	c.Watchdog.Limit = cmp.Or(cfg.SlowDisk, -1)
+	const watchdogOff = -1
+	c.Watchdog.Limit = cmp.Or(cfg.SlowDisk, watchdogOff)
 	c.Transport, c.Peers, c.Join = cluster.NewTransport(p.mux, c.NodeID, p.announce, c.Logger), p.peers, p.joined
 }
 
@@ -221,10 +222,11 @@ func (s *server) tokenKnown(hash []byte) (known bool, err error) {
 	return s.awaitKnown(func(v *state.View) (bool, error) { return v.TokenKnown(hash) })
 }
 
-// awaitKnown asks the record for something that may still be on its way to this node.
-func (s *server) awaitKnown(ask func(*state.View) (bool, error)) (known bool, err error) {
+// awaitKnown polls the record until query reports true, for at most tokenDelay. The leader doesn't wait,
+// because its record is up to date.
+func (s *server) awaitKnown(query func(*state.View) (bool, error)) (known bool, err error) {
 	for began := time.Now(); ; {
-		known, err = state.Look(s.node, ask)
+		known, err = state.Look(s.node, query)
 		if err != nil || known || s.node.Leads() || time.Since(began) > tokenDelay {
 			return known, err
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// node carries out the commands "token", "handover" and "node".
 func (c *control) node(ctx context.Context, words []string) (string, error) {
 	s := c.server
 	if s.port == nil {
@@ -79,9 +80,9 @@ func nodeCommand(ctx context.Context, name string, args []string, out io.Writer)
 	if name == "token" {
 		words = append(words, strconv.Itoa(int(valid/time.Second)))
 	}
-	said, err := c.request(ctx, controlLimit, append(words, member.Unwrap(rest)...)...)
+	output, err := c.request(ctx, controlTimeout, append(words, member.Unwrap(rest)...)...)
 	if err == nil {
-		_, err = fmt.Fprintln(out, said)
+		_, err = fmt.Fprintln(out, output)
 	}
 	return err
 }

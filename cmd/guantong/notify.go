@@ -23,7 +23,7 @@ func (s *server) openWarningSender(context.Context) error {
 	return nil
 }
 
-// noticeMetrics registers how far the open warnings and call lists have got.
+// noticeMetrics registers the metrics for the progress of open warnings and call lists.
 func (s *server) noticeMetrics(reg prometheus.Registerer) {
 	open := prometheus.NewDesc("guantong_notices_open", "Warnings and call lists that haven't ended.", nil, nil)
 	people := prometheus.NewDesc("guantong_notice_recipients", "This site's recipients of those, by how far they are.", []string{"state"}, nil)
@@ -31,14 +31,14 @@ func (s *server) noticeMetrics(reg prometheus.Registerer) {
 	reg.MustRegister(prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
 		stats := s.warningSender.Stats()
 		out <- prometheus.MustNewConstMetric(open, prometheus.GaugeValue, float64(stats.Open))
-		t := stats.People
-		counts := map[string]int{"listed": t.Listed, "delivered": t.Delivered, "confirmed": t.Confirmed, "to_call": t.ToCall,
-			"overdue": t.Overdue, "unreachable": t.Unreachable}
+		tally := stats.People
+		counts := map[string]int{"listed": tally.Listed, "delivered": tally.Delivered, "confirmed": tally.Confirmed, "to_call": tally.ToCall,
+			"overdue": tally.Overdue, "unreachable": tally.Unreachable}
 		for name, n := range counts {
 			out <- prometheus.MustNewConstMetric(people, prometheus.GaugeValue, float64(n), name)
 		}
-		for ended, n := range stats.Attempts {
-			out <- prometheus.MustNewConstMetric(attempts, prometheus.CounterValue, float64(n), string(ended.Means), string(ended.Outcome))
+		for key, n := range stats.Attempts {
+			out <- prometheus.MustNewConstMetric(attempts, prometheus.CounterValue, float64(n), string(key.Means), string(key.Outcome))
 		}
 	}))
 }

@@ -26,7 +26,7 @@ func TestEmergencyNumbersAreReadAsAChineseKeyboardTypesThem(t *testing.T) {
 		`[]`:                         nil,
 		``:                           nil,
 	} {
-		c, err := loadConfig(write(t, "telephone:\n  emergency: "+text+"\n"))
+		c, err := loadConfig(writeConfig(t, "telephone:\n  emergency: "+text+"\n"))
 		if err != nil {
 			t.Errorf("%s: %v", text, err)
 			continue
@@ -55,7 +55,7 @@ func TestAWrongNumberOfTheTelephonesIsNamedWithItsLine(t *testing.T) {
 		"telephone:\n  classes:\n    - name: a\n      prefixes: [{digits: [9]}]\n":   "line 4: a telephone number",
 		"telephone:\n  classes:\n    - name: a\n      prefixes: [{digits: “9，0”}]\n": "line 4: \"“9，0”\": one number",
 	} {
-		err := configCommand(t.Context(), []string{"check", write(t, text)}, new(bytes.Buffer))
+		err := configCommand(t.Context(), []string{"check", writeConfig(t, text)}, new(bytes.Buffer))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q named", text, err, want)
 		}
@@ -63,7 +63,7 @@ func TestAWrongNumberOfTheTelephonesIsNamedWithItsLine(t *testing.T) {
 }
 
 func TestAnEmergencyNumberIsNobodysShortNumber(t *testing.T) {
-	c, err := loadConfig(write(t, "telephone:\n  trunks: [{name: pstn, hosts: [10.0.0.1]}]\n  classes: [{name: a, prefixes: [{digits: “9”, trunk: pstn, strip: 1}, {digits: 1, trunk: pstn, strip: 1}]}]\n"))
+	c, err := loadConfig(writeConfig(t, "telephone:\n  trunks: [{name: pstn, hosts: [10.0.0.1]}]\n  classes: [{name: a, prefixes: [{digits: “9”, trunk: pstn, strip: 1}, {digits: 1, trunk: pstn, strip: 1}]}]\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,26 +78,26 @@ func TestAnEmergencyNumberIsNobodysShortNumber(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, dialled := range []string{"110", "9110", "1110"} { // the code 1 must not turn 110 into 10
+	for _, dialled := range []string{"110", "9110", "1110"} { // stripping the prefix 1 must not turn 110 into 10
 		if number, trunks := d.Emergency(dialled); number != "110" || !slices.Equal(trunks, []string{"pstn"}) {
-			t.Errorf("%s: %q by %v", dialled, number, trunks)
+			t.Errorf("Emergency(%s) = %q by %v, want 110 by pstn", dialled, number, trunks)
 		}
 	}
 	if number, _ := d.Emergency("10110"); number != "" {
-		t.Errorf("the full number leads to %s", number)
+		t.Errorf("the unit's full number is taken for the emergency number %s", number)
 	}
 	if kind, n, ok := d.Resolve("10110"); !ok || kind != switchboard.ToUnit || n != 10110 {
-		t.Errorf("%d %s %t", kind, n, ok)
+		t.Errorf("Resolve(10110) = %d, %s, %t; want the unit", kind, n, ok)
 	}
 }
 
 func TestThePickUpCodeHidesNoNumber(t *testing.T) {
 	for text, want := range map[string]string{"# defaults": "*8", "telephone:\n  pick_up: “*3”\n": "*3", "telephone:\n  pick_up: \"\"\n": "", "telephone:\n  pick_up: \"#9\"\n": "#9"} {
-		if c, err := loadConfig(write(t, text)); err != nil || string(c.Telephone.PickUp) != want {
+		if c, err := loadConfig(writeConfig(t, text)); err != nil || string(c.Telephone.PickUp) != want {
 			t.Errorf("%q: %q, %v", text, c.Telephone.PickUp, err)
 		}
 	}
-	if _, err := loadConfig(write(t, "telephone:\n  pick_up: 8\n")); err == nil || !strings.Contains(err.Error(), "telephone.pick_up") {
-		t.Errorf("%v", err)
+	if _, err := loadConfig(writeConfig(t, "telephone:\n  pick_up: 8\n")); err == nil || !strings.Contains(err.Error(), "telephone.pick_up") {
+		t.Errorf("a pick-up code of digits only: got %v, want an error that names the key", err)
 	}
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/guantong-net/guantong/transports/courier"
 )
 
-// openOneWayDirectory prepares this node's one-way directory (网闸), if there is one.
+// openOneWayDirectory sets up the exchange of courier files through the directories of a data diode (网闸), if
+// one is configured.
 func (s *server) openOneWayDirectory(context.Context) error {
 	c := s.cfg.Gap
 	if s.relay == nil || c.Out == "" && c.In == "" {
@@ -33,8 +34,8 @@ func (s *server) openOneWayDirectory(context.Context) error {
 			}
 			return peer.Box, nil
 		},
-		Refused: func(ctx context.Context, path string, why error) {
-			s.auditCourier(ctx, "courier.refused", path, why.Error())
+		Refused: func(ctx context.Context, path string, cause error) {
+			s.auditCourier(ctx, "courier.refused", path, cause.Error())
 		},
 	})
 	return nil

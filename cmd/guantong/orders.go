@@ -8,8 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
-// openOrders creates the caller with which dispatchers call lists of units (点名), and the giver of evacuation
-// orders (撤离), which everybody confirms.
+// openOrders creates the parts that run roll-calls (点名) and evacuation orders (撤离).
 func (s *server) openOrders() {
 	store := order.Store{Record: s.node, NewID: newID, Log: s.log}
 	s.rollCalls = order.NewRollCaller(order.RollCallConfig{Node: s.cfg.Node}, order.RollCallDeps{
@@ -24,7 +23,7 @@ func (s *server) openOrders() {
 	})
 }
 
-// noteFloor logs a floor event. Pressing the key also confirms an order.
+// noteFloor logs a floor event and passes it to the orders, because pressing push-to-talk confirms an order.
 func (s *server) noteFloor(e talk.FloorEvent) {
 	s.floorLog.Note(e)
 	if s.orders != nil {

@@ -25,10 +25,10 @@ import (
 // outletScene is a site with a dispatcher's page, whose outlets fail each in its own way. The town head and the
 // head's superior have only mobiles, and the warden has only an extension.
 type outletScene struct {
-	*outsiders
-	desk    deskPage
-	phone   *telephones.Handset
-	account atomic.Bool // the SMS operator takes texts
+	*gatewayScene
+	desk         deskPage
+	phone        *telephones.Handset
+	smsHasCredit atomic.Bool // while false, the SMS operator refuses texts
 }
 
 const townHead, headsSuperior, warden fusion.Number = 10700, 10701, 10801
@@ -39,24 +39,24 @@ func TestTheDeskShowsWhatBecomesOfAWarningAndOfAPlansTexts(t *testing.T) {
 	onDuty := state.Audience{Duties: []string{"镇长", "网格员"}}
 	draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Audience: onDuty}
 	id := callAPI[wire.NoticeInfo](t, s.node, http.MethodPost, "/warnings", draft).ID
-	s.wardenIsCalled(id)
-	s.namesRefusals()
-	s.showsOverdue(id)
+	s.awaitWardenCall(id)
+	s.checkRefusalsShown()
+	s.checkOverdueShown(id)
 
-	id = s.change(id, "warning-update", "warning-send", "ask-yes")
-	s.showsOverdue(id)
-	id = s.change(id, "warning-extend", "change-send")
-	s.change(id, "warning-cancel", "change-send")
+	id = s.replaceNotice(id, "warning-update", "warning-send", "ask-yes")
+	s.checkOverdueShown(id)
+	id = s.replaceNotice(id, "warning-extend", "change-send")
+	s.replaceNotice(id, "warning-cancel", "change-send")
 	s.desk.waitFor(`[...document.querySelectorAll('button.notice')].some((e) => /叫应超时.*已结束/s.test(e.textContent))`)
 
-	s.textsAPlansSteps()
-	s.endsAPhoneWithItsPassword()
+	s.checkPlanTexts()
+	s.checkNewPasswordRevokesPhone()
 }
 
 func newOutletScene(t *testing.T) *outletScene {
-	s := &outletScene{outsiders: &outsiders{realSite: newRealSite(t)}}
+	s := &outletScene{gatewayScene: &gatewayScene{realSite: newRealSite(t)}}
 	s.sms = outside.NewSMSGateway(func(outside.Text) string {
-		return map[bool]string{true: "ok", false: "余额不足"}[s.account.Load()]
+		return map[bool]string{true: "ok", false: "余额不足"}[s.smsHasCredit.Load()]
 	})
 	robot := outside.NewAnswering(`{"errcode":40008,"errmsg":"invalid message type"}`)
 	portal := outside.NewAnswering(outside.LoginPage)
@@ -67,7 +67,7 @@ func newOutletScene(t *testing.T) *outletScene {
 	t.Cleanup(func() { s.sms.Close(); robot.Close(); portal.Close(); s.platform.Close() })
 	reading := filepath.Join(t.TempDir(), "reading.wav")
 	s.check(speech.SaveWAV(reading, speech.Sound{Rate: 8000, Samples: slices.Repeat([]float64{0.3, 0, -0.3, 0}, 2000)}))
-	s.node = s.foundWith(fmt.Sprintf(`warnings:
+	s.node = s.startFirstNodeWith(fmt.Sprintf(`warnings:
   page_wait: 1s
   rules:
     - {name: 镇长, colours: [red], duties: [镇长], confirm: true, unread: 1s, overdue: 2s}
@@ -85,9 +85,9 @@ warnings_out:
 		person := state.Unit{Name: name, Kind: state.PersonUnit}
 		callAPI[state.Unit](t, s.node, http.MethodPut, "/units/"+unit.String(), person)
 	}
-	s.enter(int(headsSuperior), state.Contact{Mobiles: []string{"13900000701"}})
-	s.enter(int(townHead), state.Contact{Duty: "镇长", Mobiles: []string{"13900000700"}, Superior: headsSuperior})
-	s.enter(int(warden), state.Contact{Duty: "网格员"})
+	s.setContact(int(headsSuperior), state.Contact{Mobiles: []string{"13900000701"}})
+	s.setContact(int(townHead), state.Contact{Duty: "镇长", Mobiles: []string{"13900000700"}, Superior: headsSuperior})
+	s.setContact(int(warden), state.Contact{Duty: "网格员"})
 	s.until(time.Minute, "the cluster version that knows reasons", func() bool {
 		return s.status(s.node).Record.Version == state.ClusterVersion
 	})
@@ -100,14 +100,15 @@ warnings_out:
 	return s
 }
 
-func (s *outletScene) open(id fusion.ID) {
+func (s *outletScene) openNotice(id fusion.ID) {
 	s.t.Helper()
 	s.desk.click("nav-warnings", "warning-new")
 	s.desk.choose("notice-"+id.String(), testID("notice-delivery"))
 }
 
-// wardenIsCalled waits for the warden's call about a notice, and for the page to show it. The key 1 frees the line.
-func (s *outletScene) wardenIsCalled(id fusion.ID) {
+// awaitWardenCall waits for the warden's call about a notice, and for the page to show it. The warden presses
+// 1, which frees the line.
+func (s *outletScene) awaitWardenCall(id fusion.ID) {
 	s.t.Helper()
 	s.until(2*time.Minute, "the warden to get a call", func() bool {
 		_ = s.phone.Key(s.t.Context(), '1') // it fails while there is no call
@@ -115,11 +116,11 @@ func (s *outletScene) wardenIsCalled(id fusion.ID) {
 		reached := func(r state.Recipient) bool { return r.Unit == warden && r.Reached() }
 		return err == nil && slices.ContainsFunc(list, reached)
 	})
-	s.open(id)
+	s.openNotice(id)
 	s.desk.shows(testID("person-"+warden.String()), "✓", "电话 分机")
 }
 
-func (s *outletScene) namesRefusals() {
+func (s *outletScene) checkRefusalsShown() {
 	unreached := func(key string) string { return testID("notice-delivery") + ` [data-unreached="` + key + `"]` }
 	s.desk.shows(unreached("outlet-robot"), "对方拒收（errcode 40008 invalid message type）", "请电话通知对方值班员")
 	s.desk.shows(unreached("outlet-portal"), "返回的是网页")
@@ -135,8 +136,8 @@ func (s *outletScene) namesRefusals() {
 	s.desk.shows(".bad"+testID("gateway-portal"), "返回的是网页")
 }
 
-// showsOverdue finds the town head overdue on the board of a notice, and the superior's call list beside it.
-func (s *outletScene) showsOverdue(id fusion.ID) {
+// checkOverdueShown checks that a notice's board shows the town head as overdue, and the superior's call list.
+func (s *outletScene) checkOverdueShown(id fusion.ID) {
 	s.t.Helper()
 	s.desk.click("nav-callboard", "list-new")
 	s.desk.shows(testID("board-of-"+id.String()), "超时 1")
@@ -144,10 +145,10 @@ func (s *outletScene) showsOverdue(id fusion.ID) {
 	s.desk.shows(".notices", "叫应超时：镇长李大山未确认")
 }
 
-// change presses the buttons that replace a notice, and returns the new one once the warden has it too.
-func (s *outletScene) change(id fusion.ID, buttons ...string) (next fusion.ID) {
+// replaceNotice presses the buttons that replace a notice, and returns the new one once the warden has it.
+func (s *outletScene) replaceNotice(id fusion.ID, buttons ...string) (next fusion.ID) {
 	s.t.Helper()
-	s.open(id)
+	s.openNotice(id)
 	for i, button := range buttons[1:] {
 		s.desk.click(buttons[i], button)
 	}
@@ -160,14 +161,14 @@ func (s *outletScene) change(id fusion.ID, buttons ...string) (next fusion.ID) {
 		next = callAPI[wire.NoticeInfo](s.t, s.node, http.MethodGet, "/notices/"+id.String(), nil).ReplacedBy
 		return !next.IsZero()
 	})
-	s.wardenIsCalled(next)
+	s.awaitWardenCall(next)
 	return next
 }
 
-// textsAPlansSteps has a message and a task go to a person without a page. The message is done only after the
+// checkPlanTexts has a message and a task go to a person without a page. The message is done only after the
 // operator's report.
-func (s *outletScene) textsAPlansSteps() {
-	s.account.Store(true)
+func (s *outletScene) checkPlanTexts() {
+	s.smsHasCredit.Store(true)
 	p := callAPI[state.Plan](s.t, s.node, http.MethodPost, "/plans", map[string]any{"content": state.PlanContent{
 		Name: "防台风", Steps: []state.Step{
 			{Level: 4, Kind: state.MessageStep, Title: "通报响应级别", To: []string{"李大山"}, Text: "启动Ⅳ级响应"},
@@ -195,8 +196,8 @@ func (s *outletScene) awaitSMS(to, words string) outside.Text {
 	return s.sms.Got()[i]
 }
 
-// endsAPhoneWithItsPassword uses the browser as a user's own phone, which saves starting another.
-func (s *outletScene) endsAPhoneWithItsPassword() {
+// checkNewPasswordRevokesPhone reuses the desk's browser as the user's phone, which saves starting another.
+func (s *outletScene) checkNewPasswordRevokesPhone() {
 	li := state.User{Name: "li", Unit: townHead, Roles: []fusion.Role{fusion.Dispatcher}}
 	user := callAPI[wire.UserPut](s.t, s.node, http.MethodPut, "/users/li", wire.UserPut{User: li})
 	own := wire.PhoneInvitationRequest{User: "li"}

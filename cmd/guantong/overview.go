@@ -18,8 +18,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
-// topics returns how to open a topic that all nodes of the site share. Without a link to other nodes, topics
-// stay on this node.
+// topics returns the function that opens a topic shared by all nodes of the site. Without a link to other
+// nodes, topics stay on this node.
 func (s *server) topics() gossip.Open {
 	if s.link == nil {
 		return gossip.Alone
@@ -97,7 +97,8 @@ func (s *server) mediaAddresses() (list []string) {
 	for _, a := range s.media.Addresses() {
 		list = append(list, a.String())
 	}
-	return list[:min(len(list), 8)]
+	const maxAddresses = 8
+	return list[:min(len(list), maxAddresses)]
 }
 
 // holdFloatingAddress keeps the floating address at this node while it leads.
@@ -114,7 +115,7 @@ func (s *server) telephoneAddress() wire.TelephoneAddress {
 	p := s.cfg.Telephone
 	port := func(listen string) uint16 {
 		_, text, _ := net.SplitHostPort(listen)
-		n, _ := strconv.ParseUint(text, 10, 16) // without a port it is 0: not served
+		n, _ := strconv.ParseUint(text, 10, 16) // 0 if this protocol isn't served
 		return uint16(n)
 	}
 	return wire.TelephoneAddress{Host: cmp.Or(p.Announce, s.host(cmp.Or(p.UDP, p.TCP, p.TLS))), UDP: port(p.UDP), TCP: port(p.TCP), TLS: port(p.TLS)}
@@ -127,6 +128,7 @@ func (s *server) ownOrigins() (list []string) {
 	bound, announced := s.console.listener.Addr().String(), strings.TrimPrefix(s.consoleURL(), "https://")
 	for _, address := range []string{bound, announced} {
 		_, port, err := net.SplitHostPort(address)
+		// The announced address has no port if it is 443, so that error is expected.
 		if port = cmp.Or(port, "443"); (err == nil || port == "443") && !slices.Contains(ports, port) {
 			ports = append(ports, port)
 		}

@@ -7,25 +7,25 @@ import (
 	"syscall"
 )
 
-// A package's server runs as its own user, while operators run commands as root. Each must be able to use the
-// other's files.
+// When installed from a distribution package, the server runs as its own user, while operators run commands as
+// root. Each must be able to use the other's files.
 
 // owner returns the user and group of the data directory if it belongs to another user and root runs the
 // command.
-func (c config) owner() (uid, gid int, other bool) {
+func (c config) owner() (uid, gid int, ownedByOther bool) {
 	info, err := os.Stat(c.Data)
 	if err != nil || os.Geteuid() != 0 {
 		return 0, 0, false
 	}
-	of := info.Sys().(*syscall.Stat_t)
-	return int(of.Uid), int(of.Gid), of.Uid != 0
+	stat := info.Sys().(*syscall.Stat_t)
+	return int(stat.Uid), int(stat.Gid), stat.Uid != 0
 }
 
 // restoreOwner gives the files that root created in the data directory to the directory's owner. It follows
 // no link out of the directory.
 func (c config) restoreOwner() error {
-	uid, gid, other := c.owner()
-	if !other {
+	uid, gid, ownedByOther := c.owner()
+	if !ownedByOther {
 		return nil
 	}
 	root, err := os.OpenRoot(c.Data)
@@ -46,14 +46,14 @@ func (c config) restoreOwner() error {
 
 // chownForServer lets the server write into a directory that root names, if the directory is new or empty.
 func (c config) chownForServer(dir string) error {
-	uid, gid, other := c.owner()
-	if !other {
+	uid, gid, ownedByOther := c.owner()
+	if !ownedByOther {
 		return nil
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	if inside, err := os.ReadDir(dir); err != nil || len(inside) > 0 {
+	if entries, err := os.ReadDir(dir); err != nil || len(entries) > 0 {
 		return err
 	}
 	return os.Chown(dir, uid, gid)

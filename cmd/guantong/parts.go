@@ -20,7 +20,7 @@ const (
 // part is a job that runs as long as the server does. If it fails, the server stops.
 type part struct {
 	stage   stage
-	name    string // unique; begins the part's errors
+	name    string // unique; prefixes the part's errors
 	run     func(context.Context) error
 	enabled bool
 }

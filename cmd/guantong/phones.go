@@ -13,34 +13,36 @@ import (
 	"github.com/guantong-net/guantong/transports/webpush"
 )
 
-// wakeSilentPhones rings the telephones of people whose phone's page is silent, until ctx ends.
+// wakeSilentPhones calls people by telephone, or sends them a push message, when the web page on their phone
+// has stopped responding. It runs until ctx ends.
 func (s *server) wakeSilentPhones(ctx context.Context) error {
 	cfg := silentphone.Config{After: s.cfg.Alerts.Silent}
 	if trunks := s.cfg.outgoingTrunks(); len(trunks) > 0 {
 		cfg.Trunk = trunks[0]
 	}
 	if cfg.After <= 0 {
-		cfg.Lines = -1
+		const noCalls = -1
+		cfg.Lines = noCalls
 	}
 	d := silentphone.Deps{
 		Record: s.node, Leads: s.node.Leads, Listening: s.atConsole, Registered: s.sip.Registered,
 		Place: s.calls.Place, Call: s.calls.Call, Now: time.Now, Log: s.log,
 	}
 	if s.push != nil {
-		d.Push = func(unit fusion.Number, x silentphone.Thing) { s.pushTo(ctx, unit, x) }
+		d.Push = func(unit fusion.Number, item silentphone.Thing) { s.pushTo(ctx, unit, item) }
 	}
 	return silentphone.New(cfg, d).Run(ctx)
 }
 
 // pushTo sends a push message to a unit's phones, unless it belongs to an exercise in which push takes no part.
-func (s *server) pushTo(ctx context.Context, unit fusion.Number, x silentphone.Thing) {
-	if s.push == nil || !s.directory.Admits(api.PushGateway, x.Exercise) {
+func (s *server) pushTo(ctx context.Context, unit fusion.Number, item silentphone.Thing) {
+	if s.push == nil || !s.directory.Admits(api.PushGateway, item.Exercise) {
 		return
 	}
-	if x.Exercise != "" {
-		x.Text = notify.MarkedText(x.Text)
+	if item.Exercise != "" {
+		item.Text = notify.MarkedText(item.Text)
 	}
-	s.push.Push(ctx, unit, x)
+	s.push.Push(ctx, unit, item)
 }
 
 // openPush returns nil if the site has configured no push service.

@@ -8,8 +8,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// cutOff lets the page's posts fail, and sets its clock back, so that all it writes has waited for a minute.
-const cutOff = `(() => {
+// goOfflineScript makes the page's posts fail until reconnect() is called. It also sets the page's clock back,
+// so that queued posts seem a minute old.
+const goOfflineScript = `(() => {
 	const [fetch, now] = [window.fetch, Date.now]
 	const posts = (url, init) => init?.method === 'POST' && /messages$|field-reports$/.test(String(url))
 	window.fetch = (url, init) => (posts(url, init) ? Promise.reject(new TypeError('no network')) : fetch(url, init))
@@ -35,7 +36,7 @@ func (s *exerciseSite) writeAtPhone(text string) {
 
 func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
 	s := newExerciseSite(t)
-	s.run(s.phone, cutOff)
+	s.run(s.phone, goOfflineScript)
 	s.writeAtPhone("桥断了救命")
 	s.click(s.phone, "tab-report", "kind-QUAKE")
 	awaitText(t, s.phone, testID("report-place"), "")
@@ -43,14 +44,15 @@ func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
 	s.click(s.phone, "report-send")
 	awaitText(t, s.phone, testID("outbox"), "2 条待发送")
 
+	// While the phone is offline, its group is deleted and an exercise begins.
 	var groups struct{ Items []state.Group }
 	s.call("GET", "/groups", nil, &groups)
 	for _, g := range groups.Items {
 		s.call("DELETE", "/groups/"+g.Number.String(), nil, nil)
 	}
 	s.call("POST", "/exercises", wire.ExerciseRequest{Name: "防汛"}, nil)
-	played := wire.FieldReportRequest{Form: state.ReportForm{Kind: "FIRE", Title: "仓库火灾"}}
-	s.call("POST", "/field-reports", played, nil)
+	exerciseReport := wire.FieldReportRequest{Form: state.ReportForm{Kind: "FIRE", Title: "仓库火灾"}}
+	s.call("POST", "/field-reports", exerciseReport, nil)
 	awaitText(t, s.desk, "body", "收到信息报告：【演练】")
 	s.call("POST", "/alerts", wire.AlertRequest{Text: "有人落水"}, nil)
 	s.run(s.phone, "reconnect()")
@@ -63,6 +65,7 @@ func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
 
 	var got wire.MessagePage
 	s.call("GET", "/messages", nil, &got)
+	// Newest first: the exercise's text to the duty room, then the late text, which was passed on and stays real.
 	if m := got.Items; len(m) != 2 || !m[0].DutyRoom || m[0].PassedOn || m[0].Exercise != "防汛" ||
 		!m[1].PassedOn || m[1].Exercise != "" {
 		t.Errorf("%+v", m)
@@ -74,8 +77,8 @@ func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
 	awaitText(t, s.desk, ".past b", "【演练】仓库火灾")
 	s.check(s.desk.Until(s.ctx, `[...document.querySelectorAll('.past b')].some((e) => e.textContent.startsWith('山早村'))`))
 
-	// A refused text isn't promised to go.
-	s.run(s.phone, refuseAll)
+	// The page doesn't promise to resend a text that the server has refused.
+	s.run(s.phone, emptyMessagesScript)
 	s.writeAtPhone("还有两人")
 	awaitText(t, s.phone, testID("outbox"), "1 条没有发出")
 	s.click(s.phone, "outbox")
@@ -84,8 +87,8 @@ func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
 	s.check(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="box"]').textContent.includes('有网络时')`))
 }
 
-// refuseAll makes the site refuse the page's messages, by emptying them.
-const refuseAll = `(() => {
+// emptyMessagesScript makes the site refuse the page's messages, by emptying them.
+const emptyMessagesScript = `(() => {
 	const fetch = window.fetch
 	window.fetch = (url, init) =>
 		fetch(url, init?.method === 'POST' && String(url).endsWith('/messages') ? { ...init, body: '{}' } : init)

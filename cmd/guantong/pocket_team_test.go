@@ -16,13 +16,13 @@ func TestATeamBeginsInItsOwnGroupAndReadsNamesInsteadOfCodes(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	r := newRealSite(t)
-	s := &exerciseSite{t: t, ctx: ctx, node: r.found()}
+	s := &exerciseSite{t: t, ctx: ctx, node: r.startFirstNode()}
 	if s.desk = r.browse(t, s.node); s.desk == nil {
 		t.Fatal("no browser")
 	}
-	said, err := speech.Load("pilot")
+	sample, err := speech.Load("pilot")
 	s.check(err)
-	s.phone, err = peer.StartChromium(t.Context(), peer.ChromiumConfig{Dir: t.TempDir(), Microphone: said.Loop(0, 30),
+	s.phone, err = peer.StartChromium(t.Context(), peer.ChromiumConfig{Dir: t.TempDir(), Microphone: sample.Loop(0, 30),
 		Trust: s.node.Trust, Width: 390, Height: 844, Touch: true, Deaf: true})
 	s.check(err)
 	t.Cleanup(s.phone.Close)

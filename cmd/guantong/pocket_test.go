@@ -24,17 +24,17 @@ import (
 func TestSpeechGoesThroughThePhonesPageBothWays(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
-	n := r.found()
+	n := r.startFirstNode()
 	var invited wire.PhoneInvitation
-	request := wire.PhoneInvitationRequest{Groups: []fusion.Number{everybody}}
+	request := wire.PhoneInvitationRequest{Groups: []fusion.Number{firstGroup}}
 	if err := n.session.Load().Call(t.Context(), http.MethodPost, "/phones/invitations", request, &invited); err != nil {
 		t.Fatal(err)
 	}
-	said, err := speech.Load("pilot")
+	sample, err := speech.Load("pilot")
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := peer.ChromiumConfig{Dir: t.TempDir(), Microphone: said.Loop(0, 30), Trust: n.Trust, Width: 390, Height: 844, Touch: true, Deaf: true}
+	c := peer.ChromiumConfig{Dir: t.TempDir(), Microphone: sample.Loop(0, 30), Trust: n.Trust, Width: 390, Height: 844, Touch: true, Deaf: true}
 	phone, err := peer.StartChromium(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -50,21 +50,21 @@ func TestSpeechGoesThroughThePhonesPageBothWays(t *testing.T) {
 	}
 	must(phone.Open(ctx, "https://"+n.HTTP+"/m#"+invited.Code), phone.Type(ctx, "enrol-name", "Wang"), phone.Click(ctx, "enrol-go"),
 		phone.Until(ctx, `document.querySelector('[data-testid="ptt"].ready')`))
-	console, err := newParrot(ctx, t, n)
+	console, err := newEchoConsole(ctx, t, n)
 	must(err)
 
-	must(phone.MouseDown(ctx, "ptt"), console.learn(ctx), phone.MouseUp(ctx, "ptt"), console.await(ctx, talk.Idle))
+	must(phone.MouseDown(ctx, "ptt"), console.record(ctx), phone.MouseUp(ctx, "ptt"), console.await(ctx, talk.Idle))
 
-	talking, done := context.WithCancel(ctx)
-	over := make(chan error, 1)
-	go func() { over <- console.repeat(talking) }()
-	_, err = peer.Eval[bool](ctx, phone, played)
-	done()
-	must(err, <-over)
+	talking, stopTalking := context.WithCancel(ctx)
+	result := make(chan error, 1)
+	go func() { result <- console.replay(talking) }()
+	_, err = peer.Eval[bool](ctx, phone, awaitPlaybackScript)
+	stopTalking()
+	must(err, <-result)
 }
 
-// played resolves when the page shows a talker and has played more than silence.
-const played = `(async () => {
+// awaitPlaybackScript resolves when the page shows a talker and has played more than silence.
+const awaitPlaybackScript = `(async () => {
 	for (;;) {
 		const loud = (await __drill.stats()).flat().some(s => s.type === 'inbound-rtp' && s.totalAudioEnergy > 0.001)
 		if (loud && document.querySelector('[data-testid="talker"].on')) return true
@@ -72,17 +72,17 @@ const played = `(async () => {
 	}
 })()`
 
-// parrot is a console that repeats what it has heard.
-type parrot struct {
-	session *sdk.Session
-	media   *media.Conn
-	floor   chan talk.Indication
-	packets chan []byte
-	learnt  [][]byte
+// echoConsole is a console that repeats what it has heard.
+type echoConsole struct {
+	session  *sdk.Session
+	media    *media.Conn
+	floor    chan talk.Indication
+	packets  chan []byte
+	recorded [][]byte
 }
 
-func newParrot(ctx context.Context, t *testing.T, n *siteNode) (*parrot, error) {
-	p := &parrot{floor: make(chan talk.Indication, 256), packets: make(chan []byte, 256)}
+func newEchoConsole(ctx context.Context, t *testing.T, n *siteNode) (*echoConsole, error) {
+	p := &echoConsole{floor: make(chan talk.Indication, 256), packets: make(chan []byte, 256)}
 	roots := x509.NewCertPool()
 	roots.AddCert(n.Trust)
 	c := sdk.New("https://"+n.HTTP, sdk.Options{TLS: &tls.Config{RootCAs: roots}, Dial: peer.DialPatiently})
@@ -91,11 +91,11 @@ func newParrot(ctx context.Context, t *testing.T, n *siteNode) (*parrot, error) 
 		return nil, err
 	}
 	up := make(chan bool, 8)
-	if p.session, err = c.Open(ctx, -1, sdk.Handler{Media: keepNewest(up), Floor: keepNewest(p.floor)}); err != nil {
+	if p.session, err = c.Open(ctx, onlyNewEvents, sdk.Handler{Media: sendOrDrop(up), Floor: sendOrDrop(p.floor)}); err != nil {
 		return nil, err
 	}
 	t.Cleanup(func() { _ = p.session.Close() })
-	hear := func(x media.Packet) { keepNewest(p.packets)(bytes.Clone(x.Payload)) }
+	hear := func(x media.Packet) { sendOrDrop(p.packets)(bytes.Clone(x.Payload)) }
 	if p.media, err = media.Dial(ctx, media.Config{Receive: hear}, p.session.Offer); err != nil {
 		return nil, err
 	}
@@ -105,25 +105,25 @@ func newParrot(ctx context.Context, t *testing.T, n *siteNode) (*parrot, error) 
 	case <-ctx.Done():
 		return nil, fmt.Errorf("the console's media: %w", ctx.Err())
 	}
-	_, err = p.session.Join(ctx, fusion.GroupTalk(everybody), false)
+	_, err = p.session.Join(ctx, fusion.GroupTalk(firstGroup), false)
 	return p, err
 }
 
-// learn listens for three seconds of speech, and forgets what the floor said before.
-func (p *parrot) learn(ctx context.Context) error {
-	for len(p.learnt) < 150 {
+// record collects three seconds of speech (150 packets), and discards floor indications meanwhile.
+func (p *echoConsole) record(ctx context.Context) error {
+	for len(p.recorded) < 150 {
 		select {
 		case x := <-p.packets:
-			p.learnt = append(p.learnt, x)
+			p.recorded = append(p.recorded, x)
 		case <-p.floor:
 		case <-ctx.Done():
-			return fmt.Errorf("the console heard %d packets: %w", len(p.learnt), ctx.Err())
+			return fmt.Errorf("the console heard %d packets: %w", len(p.recorded), ctx.Err())
 		}
 	}
 	return nil
 }
 
-func (p *parrot) await(ctx context.Context, want talk.Kind) error {
+func (p *echoConsole) await(ctx context.Context, want talk.Kind) error {
 	for {
 		select {
 		case i := <-p.floor:
@@ -136,9 +136,9 @@ func (p *parrot) await(ctx context.Context, want talk.Kind) error {
 	}
 }
 
-// repeat takes the floor and sends what it has learnt, again and again until ctx ends.
-func (p *parrot) repeat(ctx context.Context) error {
-	if _, err := p.session.Press(ctx, sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(everybody)}}); err != nil {
+// replay takes the floor and sends the recorded packets in a loop until ctx ends.
+func (p *echoConsole) replay(ctx context.Context) error {
+	if _, err := p.session.Press(ctx, sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(firstGroup)}}); err != nil {
 		return err
 	}
 	if err := p.await(ctx, talk.Granted); err != nil {
@@ -147,7 +147,7 @@ func (p *parrot) repeat(ctx context.Context) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for i := 0; ctx.Err() == nil; i++ {
-		if err := p.media.Send(p.learnt[i%len(p.learnt)], 960, i == 0); err != nil {
+		if err := p.media.Send(p.recorded[i%len(p.recorded)], samplesPerPacket, i == 0); err != nil {
 			return err
 		}
 		<-tick.C

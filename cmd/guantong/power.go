@@ -9,7 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// openPower prepares the watch over the configured UPS, and what to switch off when its battery runs low.
+// openPower creates the monitor of the configured UPS, and the shedder that switches services off when its
+// battery runs low.
 func (s *server) openPower(context.Context) (err error) {
 	if s.cfg.Power.UPS == "" {
 		return nil
@@ -41,34 +42,34 @@ func (s *server) powerStatus() (*wire.Power, []string) {
 	if !st.Since.IsZero() {
 		p.Since = state.Millis(st.Since.UnixMilli())
 	}
-	why := s.shedder.Degraded()
+	degraded := s.shedder.Degraded()
 	switch {
 	case !st.Known:
-		return p, append(why, "ups_unknown")
+		return p, append(degraded, "ups_unknown")
 	case st.Critical():
-		return p, append(why, "battery_low")
+		return p, append(degraded, "battery_low")
 	case st.OnBattery:
-		return p, append(why, "on_battery")
+		return p, append(degraded, "on_battery")
 	}
-	return p, why
+	return p, degraded
 }
 
-// powerMetrics registers the figures of the UPS.
+// powerMetrics registers the metrics of the UPS.
 func (s *server) powerMetrics(gauge func(name, help string, f func() float64)) {
 	if s.power == nil {
 		return
 	}
-	flag := func(of func(power.State) bool) func() float64 {
+	boolGauge := func(isSet func(power.State) bool) func() float64 {
 		return func() float64 {
-			if of(s.power.State()) {
+			if isSet(s.power.State()) {
 				return 1
 			}
 			return 0
 		}
 	}
-	gauge("power_known", "1 while the UPS is heard.", flag(func(p power.State) bool { return p.Known }))
-	gauge("power_on_battery", "1 while this node lives from the battery of its UPS.", flag(func(p power.State) bool { return p.OnBattery }))
-	gauge("power_low", "1 while that battery is nearly empty.", flag(func(p power.State) bool { return p.Low }))
+	gauge("power_known", "1 while the UPS is heard.", boolGauge(func(p power.State) bool { return p.Known }))
+	gauge("power_on_battery", "1 while this node lives from the battery of its UPS.", boolGauge(func(p power.State) bool { return p.OnBattery }))
+	gauge("power_low", "1 while that battery is nearly empty.", boolGauge(func(p power.State) bool { return p.Low }))
 	gauge("power_charge_percent", "Charge of the battery; -1: unknown.", func() float64 { return float64(s.power.State().Charge) })
 	gauge("power_runtime_seconds", "How long the battery lasts; -1: unknown.", func() float64 {
 		if d := s.power.State().Runtime; d >= 0 {

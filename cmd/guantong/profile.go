@@ -38,12 +38,12 @@ func (p *profiler) Run(ctx context.Context) error {
 	mux.HandleFunc("/debug/pprof/cmdline", pprof.Cmdline)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	var asked jobs.Group
-	srv := &http.Server{Handler: asked.Handler(mux), ReadHeaderTimeout: 5 * time.Second}
+	var requests jobs.Group
+	srv := &http.Server{Handler: requests.Handler(mux), ReadHeaderTimeout: 5 * time.Second}
 	stop := context.AfterFunc(ctx, func() { _ = srv.Close() })
 	defer stop()
 	if err := srv.Serve(p.listener); !errors.Is(err, http.ErrServerClosed) {
 		return err
 	}
-	return asked.Wait(context.WithoutCancel(ctx))
+	return requests.Wait(context.WithoutCancel(ctx))
 }

@@ -123,7 +123,8 @@ func (s *server) openFiles(context.Context) (err error) {
 	return err
 }
 
-// uploadRoom stops uploads halfway from disk.warn down to the reserve. The rest is for messages and speech.
+// uploadRoom refuses uploads well before the disk is down to its reserve: it keeps a margin of half of
+// disk.warn, or a quarter of the reserve if that is more, for messages and speech.
 func (s *server) uploadRoom(octets int64) error {
 	guard := s.node.Guard()
 	return guard.Check(int(octets) + max(int(s.cfg.Disk.Warn)/2, int(guard.Reserve()/4)))
@@ -150,9 +151,11 @@ func (s *server) openJournal(context.Context) (err error) {
 // newLastSeen creates the keeper that records when units were last present. It must be created before this
 // node writes anything, because it reads when the record was last written.
 func (s *server) newLastSeen() *presence.LastSeen {
-	before, _ := state.Look(s.node, (*state.View).LastHLC)
+	const hlcCounterBits = 16 // the bits above these are Unix milliseconds
+	lastHLC, _ := state.Look(s.node, (*state.View).LastHLC)
 	return presence.NewLastSeen(presence.LastSeenDeps{
-		Known: s.presence.Known, Leads: s.node.Leads, Before: min(state.Millis(before>>16), state.Millis(time.Now().UnixMilli())), Now: time.Now, Log: s.log,
+		Known: s.presence.Known, Leads: s.node.Leads,
+		Before: min(state.Millis(lastHLC>>hlcCounterBits), state.Millis(time.Now().UnixMilli())), Now: time.Now, Log: s.log,
 		Kept: func() ([]state.Seen, error) { return state.Look(s.node, (*state.View).Seen) },
 		Record: func(ctx context.Context, x state.UnitsSeen) error {
 			return s.node.Write(ctx, command.UnitsSeen, newID(), x)

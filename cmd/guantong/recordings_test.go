@@ -16,37 +16,44 @@ import (
 func TestWhatAConferenceSeesIsRecorded(t *testing.T) {
 	sw := video.New(video.Deps{})
 	s := &server{conferences: conference.New(conference.Config{}, conference.Deps{Now: time.Now}), remoteVideo: remote.New(remote.Config{Switch: sw})}
-	screen, dam, away := video.Info{ID: fusion.ID{1}, Groups: []fusion.Number{19001}}, video.Info{ID: fusion.ID{2}}, video.Info{ID: fusion.ID{3}, Groups: []fusion.Number{19001}, Site: 2}
-	seen := func(want ...bool) {
+	screen, dam, foreign := video.Info{ID: fusion.ID{1}, Groups: []fusion.Number{19001}}, video.Info{ID: fusion.ID{2}}, video.Info{ID: fusion.ID{3}, Groups: []fusion.Number{19001}, Site: 2}
+	wantRecorded := func(want ...bool) {
 		t.Helper()
-		for i, info := range []video.Info{screen, dam, away} {
+		for i, info := range []video.Info{screen, dam, foreign} {
 			if got := s.inConference(info); got != want[i] {
 				t.Errorf("source %d is recorded: %t", i+1, got)
 			}
 		}
 	}
-	seen(false, false, false)
-	held := state.Conference{ID: fusion.ID{9}, Group: 19001}
-	s.conferences.Follow(held)
-	seen(true, false, false)
-	held.Sources = []fusion.ID{dam.ID}
-	s.conferences.Follow(held)
-	seen(true, true, false)
-	held.End = 1
-	s.conferences.Follow(held)
-	seen(false, false, false)
+	wantRecorded(false, false, false)
+	conf := state.Conference{ID: fusion.ID{9}, Group: 19001}
+	s.conferences.Follow(conf)
+	wantRecorded(true, false, false)
+	conf.Sources = []fusion.ID{dam.ID}
+	s.conferences.Follow(conf)
+	wantRecorded(true, true, false)
+	conf.End = 1
+	s.conferences.Follow(conf)
+	wantRecorded(false, false, false)
 }
 
-// Pictures of another site would otherwise use the satellite day and night.
+// Another site's source is recorded only if it is named exactly. Otherwise "*" would keep the satellite link
+// busy day and night.
 func TestAllMeansThisNodesOwn(t *testing.T) {
 	dam := video.Info{Name: "大坝", Kind: video.Fixed, Folder: "水库/东"}
 	for _, c := range []struct {
-		always    string
-		own, away bool
-	}{{"*", true, false}, {"大坝", true, true}, {string(video.Fixed), true, false}, {"水库", true, false}, {"水", false, false}} {
+		always       string
+		own, foreign bool // whether the source is recorded if it is ours, and if it isn't
+	}{
+		{"*", true, false},
+		{"大坝", true, true},                 // its name
+		{string(video.Fixed), true, false}, // its kind
+		{"水库", true, false},                // its folder
+		{"水", false, false},                // only a part of its folder's name
+	} {
 		r := recorder.Settings{Always: []string{c.always}}
-		if own, away := r.Records(dam, true), r.Records(dam, false); own != c.own || away != c.away {
-			t.Errorf("%q: own %t, away %t", c.always, own, away)
+		if own, foreign := r.Records(dam, true), r.Records(dam, false); own != c.own || foreign != c.foreign {
+			t.Errorf("always %q: records own source %t, foreign source %t", c.always, own, foreign)
 		}
 	}
 }

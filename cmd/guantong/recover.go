@@ -17,22 +17,22 @@ import (
 
 // incarnationOrigin returns how the site's incarnation began, and the cluster version that a new node must
 // support.
-func (s *server) incarnationOrigin() (began state.Recovery, version uint32, err error) {
+func (s *server) incarnationOrigin() (origin state.Recovery, version uint32, err error) {
 	site, err := siteOf(s.node)
 	if err != nil {
-		return began, 0, err
+		return origin, 0, err
 	}
 	err = s.node.View(func(v *state.View) (err error) {
 		if version, err = v.ClusterVersion(); err != nil {
 			return err
 		}
-		began, err = v.Recovery(site.Incarnation)
+		origin, err = v.Recovery(site.Incarnation)
 		if fusion.FaultOf(err) == fusion.NotFound {
 			err = nil // the first incarnation began without a recovery
 		}
 		return err
 	})
-	return began, version, err
+	return origin, version, err
 }
 
 // recoverCommand makes this node, whose server is stopped, the whole site. An interrupted run can be
@@ -52,65 +52,65 @@ func recoverCommand(ctx context.Context, args []string, out io.Writer) error {
 		return fmt.Errorf("no site in %s: %w", c.Data, err)
 	}
 	s := &server{cfg: c, log: slog.New(slog.DiscardHandler), repairing: true}
-	m, err := s.recover(ctx)
+	repair, err := s.recover(ctx)
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, `This node is the site now: incarnation %s. It has all log entries up to %d; what others had beyond that comes when they rejoin.
 The other nodes are not let in any more. Start this one (guantong serve), make a token for each (guantong token), and on each:
 guantong rejoin -join TOKEN@HOST:7400, or with an empty data directory guantong serve -join TOKEN@HOST:7400.
-`, state.IncarnationText(m.Incarnation), m.Index)
+`, state.IncarnationText(repair.Incarnation), repair.Index)
 	return err
 }
 
-func (s *server) recover(ctx context.Context) (m unfinishedRepair, err error) {
+func (s *server) recover(ctx context.Context) (repair unfinishedRepair, err error) {
 	if err := s.openData(ctx); err != nil {
-		return m, err
+		return repair, err
 	}
 	const name = "guantong recover -force"
-	if m, err = s.resumeRepair(name); err != nil {
-		return m, err
+	if repair, err = s.resumeRepair(name); err != nil {
+		return repair, err
 	}
-	if m.Incarnation == 0 {
-		m = unfinishedRepair{Command: name, ID: newID()}
-		if m.Before, err = s.cfg.incarnation(); err != nil {
-			return m, err
+	if repair.Incarnation == 0 {
+		repair = unfinishedRepair{Command: name, ID: newID()}
+		if repair.Before, err = s.cfg.incarnation(); err != nil {
+			return repair, err
 		}
-		m.Incarnation = state.RecoveredIncarnation(m.Before, randomBits())
-		if err := s.cfg.setUnfinished(m); err != nil {
-			return m, err
+		repair.Incarnation = state.RecoveredIncarnation(repair.Before, randomBits())
+		if err := s.cfg.setUnfinished(repair); err != nil {
+			return repair, err
 		}
 	}
-	if m.Index == 0 {
-		p, err := cluster.Refound(ctx, s.recordConfig())
+	if repair.Index == 0 {
+		point, err := cluster.Refound(ctx, s.recordConfig())
 		if err != nil {
-			return m, err
+			return repair, err
 		}
-		m.Index, m.Term = p.Index, p.Term
-		if err := s.cfg.setUnfinished(m); err != nil {
-			return m, err
+		repair.Index, repair.Term = point.Index, point.Term
+		if err := s.cfg.setUnfinished(repair); err != nil {
+			return repair, err
 		}
 	}
-	if err := s.beginIncarnation(ctx, m, state.Recovery{Kind: state.Recovered, Index: m.Index, Term: m.Term}); err != nil {
-		return m, err
+	if err := s.beginIncarnation(ctx, repair, state.Recovery{Kind: state.Recovered, Index: repair.Index, Term: repair.Term}); err != nil {
+		return repair, err
 	}
-	return m, s.cfg.markFinished()
+	return repair, s.cfg.markFinished()
 }
 
-// resumeRepair returns what an interrupted run of the same command left. It fails if another command was
-// interrupted.
+// resumeRepair returns the saved progress of an interrupted run of the same command, if any. It fails if
+// another command was interrupted.
 func (s *server) resumeRepair(command string) (unfinishedRepair, error) {
-	was, err := s.cfg.unfinished()
+	pending, err := s.cfg.unfinished()
 	switch {
-	case err != nil || was == nil:
+	case err != nil || pending == nil:
 		return unfinishedRepair{}, err
-	case was.Command != command:
+	case pending.Command != command:
 		return unfinishedRepair{}, s.cfg.refuseUnfinished()
 	}
-	return *was, nil
+	return *pending, nil
 }
 
-// recordConfig returns how commands open the record without other nodes.
+// recordConfig returns the configuration with which offline commands open the record, without other nodes.
 func (s *server) recordConfig() cluster.Config {
 	return cluster.Config{Dir: filepath.Join(s.cfg.Data, "record"), NodeID: s.cfg.Node, Key: s.recordKey(),
 		Logger: s.log, Reserve: uint64(s.cfg.Disk.Reserve), WriteDeadline: singleNodeWriteDeadline}

@@ -16,9 +16,9 @@ import (
 
 func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *testing.T) {
 	t.Parallel()
-	r := three(t)
-	acked := r.posted(r.nodes[0], 5)
-	r.until(20*time.Second, "all to have it", func() bool { return r.apart() == 0 })
+	r := newThreeNodeSite(t)
+	acked := r.postMessages(r.nodes[0], 5)
+	r.until(20*time.Second, "all to have it", func() bool { return r.appliedSpread() == 0 })
 	survivor := r.nodes[2]
 	r.until(20*time.Second, "another to lead", func() bool {
 		l := r.leader()
@@ -28,7 +28,7 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 		return l != nil && l != survivor
 	})
 	survivor.Kill()
-	acked = append(acked, r.posted(r.nodes[0], 7)...) // acknowledged, but the surviving node has none of them
+	acked = append(acked, r.postMessages(r.nodes[0], 7)...) // acknowledged, but the surviving node has none of them
 	var group state.Group
 	made := state.Group{Number: fusion.NewNumber(1, 77), Name: "抢通组", Kind: state.TalkGroup, Precedence: fusion.Routine}
 	if err := r.nodes[0].session.Load().CallAs(t.Context(), fusion.ID{7, 7}, http.MethodPut, "/groups/"+made.Number.String(), made, &group); err != nil {
@@ -36,16 +36,16 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	}
 	r.nodes[0].Kill()
 	r.nodes[1].Kill()
-	if said := r.refuses(survivor, "recover"); !strings.Contains(said, "-force") {
-		t.Errorf("without -force: %s", said)
+	if out := r.mustFail(survivor, "recover"); !strings.Contains(out, "-force") {
+		t.Errorf("without -force: %s", out)
 	}
-	if said := r.command(survivor, "recover", "-force"); !strings.Contains(said, "incarnation 2-") {
-		t.Fatal(said)
+	if out := r.command(survivor, "recover", "-force"); !strings.Contains(out, "incarnation 2-") {
+		t.Fatal(out)
 	}
 	lost := r.nodes[:2]
 	r.nodes = []*siteNode{survivor}
-	r.again(survivor)
-	acked = append(acked, r.posted(survivor, 3)...)
+	r.restart(survivor)
+	acked = append(acked, r.postMessages(survivor, 3)...)
 	// One of the old nodes comes back by itself. It is kept out and told why, and the site isn't harmed.
 	fenced, err := peer.StartProcess(t.Context(), t.TempDir(), nil, r.binary, "serve", "-config", lost[0].config)
 	if err != nil {
@@ -53,34 +53,35 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	}
 	t.Cleanup(fenced.Kill)
 	r.until(30*time.Second, "the fenced one to be told", func() bool { return strings.Contains(r.status(lost[0]).Record.Fault, "fenced") })
-	if said := r.refuses(lost[0], "rejoin", "-join", r.command(survivor, "token")); !strings.Contains(said, "in use") {
-		t.Errorf("while it serves: %s", said)
+	if out := r.mustFail(lost[0], "rejoin", "-join", r.command(survivor, "token")); !strings.Contains(out, "in use") {
+		t.Errorf("rejoin while the node's server runs: wrong error %s", out)
 	}
 	fenced.Kill()
-	acked = append(acked, r.posted(survivor, 1)...)
+	acked = append(acked, r.postMessages(survivor, 1)...)
+	// The old nodes rejoin, and bring the messages that the survivor lacks.
 	for i, n := range lost {
-		said := r.command(n, "rejoin", "-join", r.command(survivor, "token"))
-		t.Log(said)
-		if i == 0 && !strings.Contains(said, "proposed again") {
-			t.Error(said)
+		out := r.command(n, "rejoin", "-join", r.command(survivor, "token"))
+		t.Log(out)
+		if i == 0 && !strings.Contains(out, "proposed again") {
+			t.Error(out)
 		}
 		r.nodes = append(r.nodes, n)
-		r.again(n)
+		r.restart(n)
 	}
 	r.until(30*time.Second, "three voters", func() bool { return r.voters(survivor) == 3 })
-	r.until(30*time.Second, "all to have the same", func() bool { return r.apart() == 0 })
+	r.until(30*time.Second, "all to have the same", func() bool { return r.appliedSpread() == 0 })
 	for _, n := range r.nodes {
-		have := r.messages(n)
+		counts := r.messageCounts(n)
 		for _, id := range acked {
-			if have[id.String()] != 1 {
-				t.Errorf("%s has message %s %d times", n.id, id, have[id.String()])
+			if counts[id.String()] != 1 {
+				t.Errorf("%s has message %s %d times", n.id, id, counts[id.String()])
 			}
 		}
 	}
-	if said := r.refuses(lost[0], "rejoin", "-join", r.command(survivor, "token")); !strings.Contains(said, "in use") {
-		t.Error(said)
+	if out := r.mustFail(lost[0], "rejoin", "-join", r.command(survivor, "token")); !strings.Contains(out, "in use") {
+		t.Error(out)
 	}
 	if _, err := os.Stat(filepath.Join(lost[0].Data(), unfinishedFile)); err == nil {
-		t.Error("it is still said to be half way")
+		t.Error("the data directory is still marked as unfinished")
 	}
 }

@@ -41,7 +41,7 @@ func (c config) isRehearsal() (bool, error) {
 	return err == nil, err
 }
 
-// isolateRehearsal cuts the configuration of a rehearsal down, before any part reads it.
+// isolateRehearsal removes links and gateways from the configuration of a rehearsal, before any part reads it.
 func (s *server) isolateRehearsal(context.Context) (err error) {
 	if s.rehearsal, err = s.cfg.isRehearsal(); err != nil || !s.rehearsal {
 		return err
@@ -51,8 +51,8 @@ func (s *server) isolateRehearsal(context.Context) (err error) {
 	return err
 }
 
-// isolated returns the defaults with only those settings that reach nothing but browsers. So a gateway that a later
-// release adds is off too.
+// isolated returns a configuration with which the server talks only to browsers. It copies the harmless
+// settings onto the defaults, so that a gateway added by a later release is off too.
 func (c config) isolated() (config, error) {
 	alone, err := loadDefaults()
 	alone.Data, alone.Seal, alone.Site, alone.Node = c.Data, c.Seal, c.Site, c.Node

@@ -17,9 +17,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// guest is a console that uses the Go client. It continues at another node when its own dies.
-type guest struct {
-	*ear
+// roamingConsole is a console that uses the Go client. It continues at another node when its own dies.
+type roamingConsole struct {
+	*testConsole
 	roamer *sdk.Roamer
 	line   *media.Line
 	client *sdk.Client
@@ -27,15 +27,15 @@ type guest struct {
 	times  []time.Time // when each packet arrived, marked or not; guarded by ear.mu
 }
 
-func (g *guest) hears(p media.Packet) {
+func (g *roamingConsole) onPacket(p media.Packet) {
 	g.hear(p)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.times = append(g.times, time.Now())
 }
 
-// spoken returns how many packets were heard, and the longest time without one.
-func (g *guest) spoken() (n int, longest time.Duration) {
+// packetStats returns how many packets were heard, and the longest time without one.
+func (g *roamingConsole) packetStats() (n int, longest time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for i := 1; i < len(g.times); i++ {
@@ -44,12 +44,12 @@ func (g *guest) spoken() (n int, longest time.Duration) {
 	return len(g.times), longest
 }
 
-// welcome opens a console that starts at a node and joins the first group.
-func (r *realSite) welcome(n *siteNode) *guest {
+// openRoamingConsole opens a console that starts at a node and joins the first group.
+func (r *realSite) openRoamingConsole(n *siteNode) *roamingConsole {
 	r.t.Helper()
-	g := &guest{ear: newEar(r.t), moves: make(chan sdk.Move, 16)}
+	g := &roamingConsole{testConsole: newTestConsole(r.t), moves: make(chan sdk.Move, 16)}
 	var err error
-	if g.line, err = media.NewLine(media.Config{Receive: g.hears}); err != nil {
+	if g.line, err = media.NewLine(media.Config{Receive: g.onPacket}); err != nil {
 		r.t.Fatal(err)
 	}
 	// The certificate of one node doesn't cover the others.
@@ -58,7 +58,7 @@ func (r *realSite) welcome(n *siteNode) *guest {
 		r.t.Fatal(err)
 	}
 	connected := make(chan bool, 16)
-	g.roamer = g.client.Roam(sdk.RoamConfig{After: -1, Moved: func(m sdk.Move) { g.moves <- m },
+	g.roamer = g.client.Roam(sdk.RoamConfig{After: onlyNewEvents, Moved: func(m sdk.Move) { g.moves <- m },
 		Attach: func(ctx context.Context, s *sdk.Session) error { return g.line.Attach(ctx, s.Offer) },
 		Handler: sdk.Handler{Media: func(up bool) { connected <- up }, Floor: func(i talk.Indication) {
 			select {
@@ -67,16 +67,16 @@ func (r *realSite) welcome(n *siteNode) *guest {
 			}
 		}}})
 	ctx, cancel := context.WithCancel(context.Background())
-	over := make(chan error, 1)
-	go func() { over <- g.roamer.Run(ctx) }()
+	done := make(chan error, 1)
+	go func() { done <- g.roamer.Run(ctx) }()
 	r.t.Cleanup(func() {
 		cancel()
-		if err := errors.Join(<-over, g.line.Close()); err != nil && !errors.Is(err, context.Canceled) {
+		if err := errors.Join(<-done, g.line.Close()); err != nil && !errors.Is(err, context.Canceled) {
 			r.t.Log(err)
 		}
 	})
 	<-g.moves
-	if _, err := g.roamer.Join(r.t.Context(), fusion.GroupTalk(everybody), false); err != nil {
+	if _, err := g.roamer.Join(r.t.Context(), fusion.GroupTalk(firstGroup), false); err != nil {
 		r.t.Fatal(err)
 	}
 	<-connected
@@ -85,34 +85,34 @@ func (r *realSite) welcome(n *siteNode) *guest {
 
 // say sends marked packets from … to, 20 ms apart, even while there is no node. Packets that can't be sent
 // are lost.
-func (g *guest) say(from, to int, during func()) {
+func (g *roamingConsole) say(from, to int, halfway func()) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for i := from; i <= to; i++ {
-		if i == (from+to)/2 && during != nil {
-			go during()
+		if i == (from+to)/2 && halfway != nil {
+			go halfway()
 		}
-		_ = g.line.Send([]byte{0x48, 1, 2, byte(i)}, 960, i == from)
+		_ = g.line.Send([]byte{opusTOC, 1, 2, byte(i)}, samplesPerPacket, i == from)
 		<-tick.C
 	}
 }
 
 // sayUntil repeats one marked packet until a condition holds, for 20 s at most.
-func (g *guest) sayUntil(mark int, holds func() bool) bool {
+func (g *roamingConsole) sayUntil(mark int, condition func() bool) bool {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for range 1000 {
-		if holds() {
+		if condition() {
 			return true
 		}
-		_ = g.line.Send([]byte{0x48, 1, 2, byte(mark)}, 960, false)
+		_ = g.line.Send([]byte{opusTOC, 1, 2, byte(mark)}, samplesPerPacket, false)
 		<-tick.C
 	}
 	return false
 }
 
 // lost counts the packets from … to that weren't heard.
-func (e *ear) lost(from, to int) (lost int) {
+func (e *testConsole) lost(from, to int) (lost int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for i := from; i <= to; i++ {
@@ -123,21 +123,22 @@ func (e *ear) lost(from, to int) (lost int) {
 	return lost
 }
 
-// gap returns the longest time for which a listener heard nothing although the machine ran.
-func (e *ear) gap() (longest time.Duration) {
+// longestGap returns the longest time without a packet, not counting stalls of the test machine.
+func (e *testConsole) longestGap() (longest time.Duration) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for i := 1; i < len(e.at); i++ {
-		longest = max(longest, e.at[i]-e.at[i-1])
+	for i := 1; i < len(e.arrivals); i++ {
+		longest = max(longest, e.arrivals[i]-e.arrivals[i-1])
 	}
 	return longest
 }
 
-func (r *realSite) roles(leader bool) (talker, listener *siteNode) {
+// pickTwoNodes returns the leader and a follower if leaderFirst is set, and otherwise two followers.
+func (r *realSite) pickTwoNodes(leaderFirst bool) (talker, listener *siteNode) {
 	r.until(20*time.Second, "a leader", func() bool { return r.leader() != nil })
 	l := r.leader()
 	others := slices.DeleteFunc(slices.Clone(r.nodes), func(n *siteNode) bool { return n == l })
-	if leader {
+	if leaderFirst {
 		return l, others[0]
 	}
 	return others[0], others[1]
@@ -148,36 +149,36 @@ func (r *realSite) roles(leader bool) (talker, listener *siteNode) {
 // machine, and the measured times are logged.
 func TestClientsGoOnWhenTheirNodeDies(t *testing.T) {
 	// Not parallel: beside the servers of other tests the browser gets too little of two cores to keep its link.
-	r := three(t)
+	r := newThreeNodeSite(t)
 	if !t.Run("the leader stands still", func(t *testing.T) {
-		dies, stays := r.roles(true)
-		r.talkThrough(t, dies, stays, syscall.SIGSTOP)
-		if err := dies.Signal(syscall.SIGCONT); err != nil {
+		victim, survivor := r.pickTwoNodes(true)
+		r.talkAcrossNodeFailure(t, victim, survivor, syscall.SIGSTOP)
+		if err := victim.Signal(syscall.SIGCONT); err != nil {
 			t.Fatal(err)
 		}
 		r.until(20*time.Second, "the nodes to agree on a leader", func() bool {
-			leader := r.status(dies).Record.Leader // itself, until it hears of a later one
+			leader := r.status(victim).Record.Leader // itself, until it hears of a later one
 			return leader != "" && !slices.ContainsFunc(r.nodes, func(n *siteNode) bool { return r.status(n).Record.Leader != leader })
 		})
 	}) {
 		return
 	}
-	dies, stays := r.roles(false)
+	victim, survivor := r.pickTwoNodes(false)
 	t.Run("a follower is killed", func(t *testing.T) {
-		b := r.browse(t, dies)
+		b := r.browse(t, victim)
 		if b == nil {
-			r.talkThrough(t, dies, stays, syscall.SIGKILL)
+			r.talkAcrossNodeFailure(t, victim, survivor, syscall.SIGKILL)
 			return
 		}
-		wallGoesOn := r.hangs(t, b, stays)
-		r.talkThrough(t, dies, stays, syscall.SIGKILL)
-		r.browsedOn(t, b, stays)
-		wallGoesOn()
+		checkVideoResumes := r.showCameraOnWall(t, b, survivor)
+		r.talkAcrossNodeFailure(t, victim, survivor, syscall.SIGKILL)
+		r.checkPageMoved(t, b, survivor)
+		checkVideoResumes()
 	})
 }
 
-// told returns the floor's indications since the last call.
-func (g *guest) told() (all []talk.Indication) {
+// drainFloor returns the floor's indications since the last call.
+func (g *roamingConsole) drainFloor() (all []talk.Indication) {
 	for {
 		select {
 		case i := <-g.floor:
@@ -189,7 +190,7 @@ func (g *guest) told() (all []talk.Indication) {
 }
 
 // regained reports whether the floor was granted again for a request.
-func (g *guest) regained(press fusion.ID) bool {
+func (g *roamingConsole) regained(press fusion.ID) bool {
 	for {
 		select {
 		case i := <-g.floor:
@@ -202,13 +203,13 @@ func (g *guest) regained(press fusion.ID) bool {
 	}
 }
 
-// talkThrough lets a console talk at a node that dies. Two others listen: one at the same node, one at
-// another.
-func (r *realSite) talkThrough(t *testing.T, dies, stays *siteNode, how syscall.Signal) {
+// talkAcrossNodeFailure sends signal to victim while a console talks there. Two others listen: near at the
+// same node, far at survivor.
+func (r *realSite) talkAcrossNodeFailure(t *testing.T, victim, survivor *siteNode, signal syscall.Signal) {
 	t.Helper()
-	talker, far, near := r.welcome(dies), r.welcome(stays), r.welcome(dies)
+	talker, far, near := r.openRoamingConsole(victim), r.openRoamingConsole(survivor), r.openRoamingConsole(victim)
 	r.until(20*time.Second, "the nodes to be told", func() bool { return len(talker.client.KnownNodes()) == 3 })
-	press, err := talker.roamer.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(everybody)}})
+	press, err := talker.roamer.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(firstGroup)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,25 +217,25 @@ func (r *realSite) talkThrough(t *testing.T, dies, stays *siteNode, how syscall.
 		t.Fatal(err)
 	}
 	talker.say(1, 100, nil)
-	if err := dies.Signal(how); err != nil {
+	if err := victim.Signal(signal); err != nil {
 		t.Fatal(err)
 	}
 	if !talker.sayUntil(149, func() bool { return talker.regained(press) }) {
-		t.Fatal("the burst did not go on")
+		t.Fatal("the talker didn't regain the floor at another node")
 	}
 	m := <-talker.moves
-	heir := <-near.moves
-	t.Logf("talker at %s, %.0f ms after it noticed (%v); a listener of the same node at %s", m.Node, float64(m.Took.Microseconds())/1000, m.Why, heir.Node)
-	if !talker.sayUntil(150, func() bool { return far.has(150) && near.has(150) }) {
-		t.Fatalf("the talker is not heard again: at another node %t, at the same one %t", far.has(150), near.has(150))
+	nearMove := <-near.moves
+	t.Logf("talker at %s, %.0f ms after it noticed (%v); a listener of the same node at %s", m.Node, float64(m.Took.Microseconds())/1000, m.Why, nearMove.Node)
+	if !talker.sayUntil(150, func() bool { return far.hasHeard(150) && near.hasHeard(150) }) {
+		t.Fatalf("the talker is not heard again: at another node %t, at the same one %t", far.hasHeard(150), near.hasHeard(150))
 	}
 	talker.say(151, 250, nil) // even while the others elect a leader
-	t.Logf("longest gap at another node %v, at the same one %v", far.gap(), near.gap())
+	t.Logf("longest gap at another node %v, at the same one %v", far.longestGap(), near.longestGap())
 	if m, n := far.lost(151, 250), near.lost(151, 250); m+n > 25 {
-		t.Errorf("of the last 100 packets %d were not heard at another node, %d at the same one; the floor said %+v", m, n, talker.told())
+		t.Errorf("of the last 100 packets %d were not heard at another node, %d at the same one; the floor said %+v", m, n, talker.drainFloor())
 	}
-	if far.gap() > 4*time.Second || near.gap() > 4*time.Second {
-		t.Error("too long")
+	if far.longestGap() > 4*time.Second || near.longestGap() > 4*time.Second {
+		t.Error("the gap in the speech lasted more than 4 s")
 	}
 	if err := talker.roamer.Release(t.Context()); err != nil {
 		t.Error(err)
@@ -245,11 +246,11 @@ func (r *realSite) talkThrough(t *testing.T, dies, stays *siteNode, how syscall.
 // no browser.
 func (r *realSite) browse(t *testing.T, n *siteNode) *peer.Chromium {
 	t.Helper()
-	said, err := speech.Load("pilot")
+	sample, err := speech.Load("pilot")
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := peer.ChromiumConfig{Dir: t.TempDir(), Microphone: said.Loop(0, 30), Deaf: true}
+	c := peer.ChromiumConfig{Dir: t.TempDir(), Microphone: sample.Loop(0, 30), Deaf: true}
 	for _, n := range r.nodes {
 		c.TrustAlso = append(c.TrustAlso, n.Trust)
 	}
@@ -273,11 +274,11 @@ func (r *realSite) browse(t *testing.T, n *siteNode) *peer.Chromium {
 	return b
 }
 
-// browsedOn checks that the page has moved to another node, across origins, and that a person who talks there
-// is heard.
-func (r *realSite) browsedOn(t *testing.T, b *peer.Chromium, stays *siteNode) {
+// checkPageMoved checks that the page has moved to another node, across origins, and that a person who talks
+// there is heard.
+func (r *realSite) checkPageMoved(t *testing.T, b *peer.Chromium, survivor *siteNode) {
 	t.Helper()
-	listener := r.welcome(stays)
+	listener := r.openRoamingConsole(survivor)
 	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 	defer cancel()
 	for _, err := range []error{
@@ -288,7 +289,7 @@ func (r *realSite) browsedOn(t *testing.T, b *peer.Chromium, stays *siteNode) {
 			t.Fatalf("%v\n%s", err, b.Describe(ctx))
 		}
 	}
-	r.until(20*time.Second, "speech of a page that moved", func() bool { n, _ := listener.spoken(); return n > 50 })
+	r.until(20*time.Second, "speech of a page that moved", func() bool { n, _ := listener.packetStats(); return n > 50 })
 	where, err := peer.Eval[string](ctx, b, `location.host + ' at ' + document.querySelector('[data-testid="at-node"]').textContent`)
 	if err != nil {
 		t.Fatal(err)

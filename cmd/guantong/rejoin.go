@@ -29,8 +29,8 @@ import (
 
 const rejoinName = "guantong rejoin"
 
-// rejoinCommand brings back a stopped node that is still of the incarnation before a recovery. It proposes
-// again what the site may lack from the node's log and outbox. Then the site's record replaces the node's.
+// rejoinCommand brings back a stopped node after the site was recovered without it. It resubmits the commands
+// in the node's log and outbox that the site may lack. Then the site's record replaces the node's.
 func rejoinCommand(ctx context.Context, args []string, out io.Writer) error {
 	var invitation string
 	c, rest, err := parseCommand("rejoin", args, func(fs *flag.FlagSet) { fs.StringVar(&invitation, "join", "", "TOKEN@HOST:PORT") })
@@ -50,40 +50,41 @@ func rejoinCommand(ctx context.Context, args []string, out io.Writer) error {
 
 func (s *server) rejoin(ctx context.Context, out io.Writer) error {
 	if _, err := os.Stat(filepath.Join(s.cfg.Data, "record")); err != nil {
-		if m, bad := s.cfg.unfinished(); bad != nil || m == nil {
+		// An interrupted rejoin may have deleted the record already.
+		if repair, readErr := s.cfg.unfinished(); readErr != nil || repair == nil {
 			return fmt.Errorf("no site in %s: a new node joins by guantong serve -join: %w", s.cfg.Data, err)
 		}
 	}
 	if err := s.openData(ctx); err != nil {
 		return err
 	}
-	m, err := s.resumeRepair(rejoinName)
+	repair, err := s.resumeRepair(rejoinName)
 	if err != nil {
 		return err
 	}
 	if s.authority, err = s.openAuthority(); err != nil {
 		return err
 	}
-	if m.Grant == nil {
+	if repair.Grant == nil {
 		g, address, err := s.requestRejoin(ctx)
 		if err != nil {
 			return err
 		}
-		m = unfinishedRepair{Command: rejoinName, From: address, Incarnation: g.Incarnation, Grant: &g}
-		if err := s.cfg.setUnfinished(m); err != nil {
+		repair = unfinishedRepair{Command: rejoinName, From: address, Incarnation: g.Incarnation, Grant: &g}
+		if err := s.cfg.setUnfinished(repair); err != nil {
 			return err
 		}
 	}
-	if !m.Done {
-		if err := s.proposeSalvage(ctx, *m.Grant, m.From, out); err != nil {
+	if !repair.Done {
+		if err := s.proposeSalvage(ctx, *repair.Grant, repair.From, out); err != nil {
 			return err
 		}
-		m.Done = true
-		if err := s.cfg.setUnfinished(m); err != nil {
+		repair.Done = true
+		if err := s.cfg.setUnfinished(repair); err != nil {
 			return err
 		}
 	}
-	return s.replaceRecord(*m.Grant, m.From)
+	return s.replaceRecord(*repair.Grant, repair.From)
 }
 
 // requestRejoin presents the token to the site, and returns what the site grants.
@@ -92,7 +93,7 @@ func (s *server) requestRejoin(ctx context.Context) (g member.Grant, address str
 	if err != nil {
 		return g, "", err
 	}
-	was, err := s.cfg.incarnation()
+	current, err := s.cfg.incarnation()
 	switch {
 	case err != nil:
 		return g, "", err
@@ -114,14 +115,14 @@ func (s *server) requestRejoin(ctx context.Context) (g member.Grant, address str
 	if g, err = member.Join(ctx, token, address, s.cfg.Node, announce, request, time.Now); err != nil {
 		return g, "", err
 	}
-	if g.Incarnation>>32 <= was>>32 {
-		return g, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin", state.IncarnationText(g.Incarnation), state.IncarnationText(was))
+	if g.Incarnation>>32 <= current>>32 { // the upper 32 bits count incarnations; the rest is random
+		return g, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin", state.IncarnationText(g.Incarnation), state.IncarnationText(current))
 	}
 	g.CAKey = nil // this node has it already
 	return g, address, nil
 }
 
-// proposeSalvage proposes again what only this node may have, then reports and audits the result.
+// proposeSalvage resubmits the commands that only this node may have, then reports and audits the result.
 func (s *server) proposeSalvage(ctx context.Context, g member.Grant, address string, out io.Writer) error {
 	key, err := s.vault.ReadFile(s.keyFile("node.key"))
 	if err != nil {
@@ -141,23 +142,23 @@ func (s *server) proposeSalvage(ctx context.Context, g member.Grant, address str
 	if err != nil {
 		return err
 	}
-	h := &rejoin.Proposer{
+	proposer := &rejoin.Proposer{
 		Address: address, Node: s.cfg.Node, Store: store, NewID: newID,
 		Dial: port.Dialer(mux.Files), Peers: forward.NewClient(port.Dialer(mux.Forward)),
 	}
-	defer func() { _ = h.Peers.Close() }()
+	defer func() { _ = proposer.Peers.Close() }()
 	after := cluster.Point{Index: g.FromIndex, Term: g.FromTerm}
-	found, err := cluster.ReadSalvage(ctx, s.recordConfig(), after, func(cmd command.Command) error { return h.Propose(ctx, cmd) })
+	found, err := cluster.ReadSalvage(ctx, s.recordConfig(), after, func(cmd command.Command) error { return proposer.Propose(ctx, cmd) })
 	if err != nil {
 		return fmt.Errorf("%w; what was proposed is applied once, the same command goes on", err)
 	}
-	return h.Report(ctx, found, after, out)
+	return proposer.Report(ctx, found, after, out)
 }
 
 // replaceRecord deletes this node's record and makes it a node of the present site. Its files stay, because
 // they are named by the hash of their content.
 func (s *server) replaceRecord(g member.Grant, address string) error {
-	about, err := json.Marshal(map[string]any{"site": g.Site, "name": g.SiteName, "realm": g.Realm, "by": address})
+	joinInfo, err := json.Marshal(map[string]any{"site": g.Site, "name": g.SiteName, "realm": g.Realm, "by": address})
 	if err != nil {
 		return err
 	}
@@ -165,7 +166,7 @@ func (s *server) replaceRecord(g member.Grant, address string) error {
 		func() error { return os.RemoveAll(filepath.Join(s.cfg.Data, "record")) },
 		func() error { return osdir.WriteFile(s.keyFile("node.pem"), g.Chain) },
 		func() error { return s.cfg.setIncarnation(g.Incarnation) },
-		func() error { return osdir.WriteFile(s.keyFile(joinedFile), about) },
+		func() error { return osdir.WriteFile(s.keyFile(joinedFile), joinInfo) },
 		s.cfg.markFinished,
 	} {
 		if err := step(); err != nil {

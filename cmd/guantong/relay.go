@@ -32,7 +32,7 @@ func (s *server) openRelay(ctx context.Context) error {
 		return err
 	}
 	peers := s.peersBy("")
-	s.incarnationGuard = s.newGuard()
+	s.incarnationGuard = s.newIncarnationGuard()
 	b := internet.New(internet.Config{
 		Self: s.port.self, Certificate: s.port.cert, Peers: peers, Dials: s.node.Leads, Admit: s.incarnationGuard.Admit,
 		Log: s.log,
@@ -55,7 +55,7 @@ func (s *server) openRelay(ctx context.Context) error {
 		Beside: intersiteVideo{s.remoteVideo},
 	})
 	links = s.link.Topic("links", s.intersite.Nodes())
-	box, err := s.authority.BoxKey()
+	boxKey, err := s.authority.BoxKey()
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (s *server) openRelay(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.relay = relay.New(relay.Config{Self: s.cfg.Site.Number, Key: op.Key(key), Box: box, Borders: borders,
+	s.relay = relay.New(relay.Config{Self: s.cfg.Site.Number, Key: op.Key(key), Box: boxKey, Borders: borders,
 		Elsewhere: func() []fusion.Site { return s.sites.FastElsewhere() },
 		Fetched:   func() []fusion.Site { return s.sites.FetchedElsewhere() }, Pass: s.newFileMessagePasser().pass,
 		Record: s.node,
@@ -76,19 +76,19 @@ func (s *server) openRelay(ctx context.Context) error {
 // relayFiles gives the relay the site's files.
 type relayFiles struct {
 	fileLibrary
-	room    func(octets int64) error
-	resumer *filesync.Resumer
+	checkSpace func(octets int64) error
+	resumer    *filesync.Resumer
 }
 
-// roomForOthers keeps the rest of a nearly full disk for this site's own data. Files of other sites wait
-// there until there is room.
+// roomForOthers keeps the rest of a nearly full disk for this site's own data. Other sites keep their files
+// until there is room here.
 func (s *server) roomForOthers(octets int64) error {
 	return s.node.Guard().Check(int(octets + int64(s.cfg.Disk.Warn)))
 }
 
 // Receive implements relay.Files.
 func (c relayFiles) Receive(name string, size int64) (relay.Part, error) {
-	if err := c.room(size); err != nil {
+	if err := c.checkSpace(size); err != nil {
 		return nil, err
 	}
 	p, err := c.resumer.Receive(name, size)
@@ -104,20 +104,20 @@ func (s *server) runRelay(ctx context.Context) error {
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	over := func(name string, err error) {
+	logFailure := func(name string, err error) {
 		if err != nil {
 			s.log.ErrorContext(ctx, "a bearer does not carry any more", "bearer", name, "error", err)
 		}
 	}
 	return s.relay.Run(ctx, func(ctx context.Context) {
 		for _, b := range s.bundles.all {
-			running.Go(func() { over(b.Name(), b.Run(ctx, func(l transports.BundleLink) { s.relay.UpBundles(l) })) })
+			running.Go(func() { logFailure(b.Name(), b.Run(ctx, func(l transports.BundleLink) { s.relay.UpBundles(l) })) })
 		}
-		for _, b := range s.thin {
-			running.Go(func() { over(b.Name(), b.Run(ctx, func(l transports.ThinLink) { s.relay.UpThin(l) })) })
+		for _, b := range s.thinBearers {
+			running.Go(func() { logFailure(b.Name(), b.Run(ctx, func(l transports.ThinLink) { s.relay.UpThin(l) })) })
 		}
 		for _, b := range s.bearers {
-			running.Go(func() { over(b.Name(), b.Run(ctx, s.linkUp)) })
+			running.Go(func() { logFailure(b.Name(), b.Run(ctx, s.linkUp)) })
 		}
 		running.Go(func() { s.relay.FollowSchedule(ctx, s.cfg.Contacts) })
 		running.Go(func() { s.incarnationGuard.Run(ctx) })
@@ -126,7 +126,7 @@ func (s *server) runRelay(ctx context.Context) error {
 	})
 }
 
-// linkUp gives a new link to the relay, for what may wait, and to the bridge, for speech.
+// linkUp gives a new link to the relay, for stored traffic, and to the intersite bridge, for live speech.
 func (s *server) linkUp(l transports.Link) {
 	s.relay.Up(l)
 	if k, ok := l.(intersite.Link); ok {
@@ -158,12 +158,12 @@ func (s *server) peersBy(scheme string) func() []transports.Peer {
 	})
 }
 
-// filePassRate limits the octets a second that are passed on, since speech between the nodes has the same
-// link. What doesn't fit is requested again.
+// filePassRate limits the octets per second that are passed to other nodes, since speech uses the same link.
+// Parts beyond the limit are dropped and requested again.
 const filePassRate = 8 << 20
 
-// fileMessagePasser gives the parts of attachments that other bundle software sends to this node to the node
-// that has requested them.
+// fileMessagePasser passes parts of attachments on to the site's other nodes. Foreign bundle software may
+// deliver a part to another node than the one that requested it.
 type fileMessagePasser struct {
 	server  *server
 	topic   *live.Topic
@@ -201,8 +201,8 @@ func (p *fileMessagePasser) Hear(_ string, data []byte) {
 // have no scheme.
 func addressesWithScheme(addresses []string, scheme string) (out []string) {
 	for _, a := range addresses {
-		rest, has := strings.CutPrefix(a, scheme)
-		if has && !strings.Contains(rest, "://") {
+		rest, ok := strings.CutPrefix(a, scheme)
+		if ok && !strings.Contains(rest, "://") {
 			out = append(out, rest)
 		}
 	}

@@ -56,10 +56,10 @@ func unpack(t *testing.T, name string) string {
 	}
 }
 
-// opened returns a server whose parts exist but don't run, so that its data stays unchanged.
-func opened(t *testing.T, all texts) *server {
+// openServer returns a server whose parts exist but don't run, so that its data stays unchanged.
+func openServer(t *testing.T, settings flatConfig) *server {
 	t.Helper()
-	c, err := loadConfig(all.file(t))
+	c, err := loadConfig(settings.file(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +70,8 @@ func opened(t *testing.T, all texts) *server {
 	return s
 }
 
-// stopClockAtLastMessage makes the API answer as on the day of the data, whose invitations and links have ended since.
+// stopClockAtLastMessage sets the API's clock to when the data was written, because its invitations and links
+// have expired since.
 func (s *server) stopClockAtLastMessage(t *testing.T) {
 	t.Helper()
 	last, err := state.Look(s.node, func(v *state.View) ([]state.Message, error) {
@@ -99,26 +100,27 @@ func (s *server) stateHash(t *testing.T) string {
 func TestTheDataOfEveryReleaseOpensWhole(t *testing.T) {
 	t.Parallel()
 	for _, name := range released.Files(t, "data.tar.gz") {
-		all := listening(t, unpack(t, name))
-		s := opened(t, all)
+		settings := loopbackConfig(t, unpack(t, name))
+		s := openServer(t, settings)
 		s.stopClockAtLastMessage(t)
 		file := filepath.Join(filepath.Dir(name), "expect.json")
-		now := answers(t, s, expected(t, file))
+		current := collectAnswers(t, s, readExpected(t, file))
 		if released.Making(filepath.Base(filepath.Dir(name))) {
-			text, err := json.MarshalIndent(now, "", " ")
+			text, err := json.MarshalIndent(current, "", " ")
 			if err != nil {
 				t.Fatal(err)
 			}
 			released.Write(t, "expect.json", append(text, '\n'))
 		}
-		want := expected(t, file)
-		holds(t, name, want, now)
-		if err := errors.Join(s.abandon(), s.close(), os.RemoveAll(filepath.Join(all["data"], "record", "state"))); err != nil {
+		want := readExpected(t, file)
+		checkContains(t, name, want, current)
+		// Delete the state: replaying the log must rebuild the same one.
+		if err := errors.Join(s.abandon(), s.close(), os.RemoveAll(filepath.Join(settings["data"], "record", "state"))); err != nil {
 			t.Fatal(err)
 		}
-		s = opened(t, all)
+		s = openServer(t, settings)
 		if got := s.stateHash(t); got != want["state"] {
-			t.Errorf("%s: its log comes to a state with the hash %s", name, got)
+			t.Errorf("%s: replaying the log gives a different state, with hash %s", name, got)
 		}
 		if err := errors.Join(s.abandon(), s.close()); err != nil {
 			t.Error(err)
@@ -126,18 +128,18 @@ func TestTheDataOfEveryReleaseOpensWhole(t *testing.T) {
 	}
 }
 
-// exactly decodes JSON without rounding large numbers.
-func exactly(b []byte, into any) error {
+// decodeExact decodes JSON without rounding large numbers.
+func decodeExact(b []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
 	return d.Decode(into)
 }
 
-func expected(t *testing.T, name string) (want map[string]any) {
+func readExpected(t *testing.T, name string) (want map[string]any) {
 	t.Helper()
 	b, err := os.ReadFile(name)
 	if err == nil {
-		err = exactly(b, &want)
+		err = decodeExact(b, &want)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -145,14 +147,14 @@ func expected(t *testing.T, name string) (want map[string]any) {
 	return want
 }
 
-// answers returns all that a site shows of its data: the hash of its state, the API's answers to the
-// paths in asked, and the hashes of its recordings and files.
-func answers(t *testing.T, s *server, asked map[string]any) map[string]any {
+// collectAnswers returns all that a site shows of its data: the hash of its state, the API's answers for the
+// keys of paths, and the hashes of its recordings and files.
+func collectAnswers(t *testing.T, s *server, paths map[string]any) map[string]any {
 	t.Helper()
-	user, there := state.Find(s.node, (*state.View).User, "admin")
+	user, found := state.Find(s.node, (*state.View).User, "admin")
 	token, _, err := s.console.sessions.Open("admin", user.Epoch)
-	if !there || err != nil {
-		t.Fatal(there, err)
+	if !found || err != nil {
+		t.Fatal(found, err)
 	}
 	get := func(path string) []byte {
 		r := httptest.NewRequest(http.MethodGet, "/api/v1"+path, nil)
@@ -166,12 +168,12 @@ func answers(t *testing.T, s *server, asked map[string]any) map[string]any {
 	}
 	sum := func(path string) any { return fmt.Sprintf("%x", sha256.Sum256(get(path))) }
 	out, bursts, contents := map[string]any{"state": s.stateHash(t)}, map[string]any{}, map[string]any{}
-	for path := range asked {
+	for path := range paths {
 		if !strings.HasPrefix(path, "/") {
 			continue
 		}
 		var answer any
-		if err := exactly(get(path), &answer); err != nil {
+		if err := decodeExact(get(path), &answer); err != nil {
 			t.Errorf("%s: %v", path, err)
 		}
 		out[path] = answer
@@ -191,27 +193,27 @@ func answers(t *testing.T, s *server, asked map[string]any) map[string]any {
 	return out
 }
 
-// holds reports what is missing or different in a new answer. The new one may contain more.
-func holds(t *testing.T, path string, old, now any) {
+// checkContains reports the parts of want that are missing or different in now, which may have more fields.
+func checkContains(t *testing.T, path string, want, now any) {
 	t.Helper()
-	switch old := old.(type) {
+	switch want := want.(type) {
 	case map[string]any:
 		now, _ := now.(map[string]any)
-		for name, v := range old {
-			holds(t, path+" "+name, v, now[name])
+		for name, v := range want {
+			checkContains(t, path+" "+name, v, now[name])
 		}
 	case []any:
 		now, _ := now.([]any)
-		if len(old) != len(now) {
-			t.Errorf("%s: %d entries, not %d", path, len(now), len(old))
+		if len(want) != len(now) {
+			t.Errorf("%s: %d entries, not %d", path, len(now), len(want))
 			return
 		}
-		for i, v := range old {
-			holds(t, fmt.Sprintf("%s %d", path, i), v, now[i])
+		for i, v := range want {
+			checkContains(t, fmt.Sprintf("%s %d", path, i), v, now[i])
 		}
 	default:
-		if !reflect.DeepEqual(old, now) {
-			t.Errorf("%s: %v, not %v", path, now, old)
+		if !reflect.DeepEqual(want, now) {
+			t.Errorf("%s: %v, not %v", path, now, want)
 		}
 	}
 }

@@ -24,8 +24,9 @@ func clickWhenShown(t *testing.T, b *peer.Chromium, ids ...string) {
 	}
 }
 
-// warnsOfOlderSite has a county's dispatcher send a long text and a warning to site 7, whose release is unknown.
-func (r *realSite) warnsOfOlderSite(t *testing.T, county *siteNode) *peer.Chromium {
+// checkOlderSiteHints sends a long text and a warning to site 7, whose release is unknown, and checks that the
+// county's console warns about it.
+func (r *realSite) checkOlderSiteHints(t *testing.T, county *siteNode) *peer.Chromium {
 	b := r.browse(t, county)
 	if b == nil {
 		t.Fatal("no browser")
@@ -51,18 +52,18 @@ func (r *realSite) warnsOfOlderSite(t *testing.T, county *siteNode) *peer.Chromi
 func TestASiteOfUnknownReleaseIsNamedBeforeSendingAndIsNotGreen(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
-	county, town := r.found(), foundSite(r, "7", "").nodes[0]
+	county, town := r.startFirstNode(), newOtherSite(r, "7", "").nodes[0]
 	r.command(county, "site", "place", "331124")
 	r.command(town, "site", "place", "331124100", "under", "1")
 	r.command(county, "site", "admit", r.command(town, "site", "card"))
 	r.command(county, "site", "share", "0001", "7")
 	r.until(time.Minute, "the county to tell its release", func() bool { return r.sites(county)[0].Waiting >= 3 })
-	b := r.warnsOfOlderSite(t, county)
+	b := r.checkOlderSiteHints(t, county)
 	if list := r.command(county, "site", "list"); !strings.Contains(list, "1 long texts, 0 reports, 1 warnings") {
 		t.Error(list)
 	}
 
-	// The township turns out to have this release.
+	// Once the township enrols the county, the link comes up, and the county learns that its release is current.
 	r.command(town, "site", "admit", r.command(county, "site", "card"))
 	awaitText(t, b, `[data-testid="site-7"] .good`, "全部送达")
 	if x := r.sites(county)[0]; x.ClusterVersion != state.ClusterVersion || x.Release == "" {

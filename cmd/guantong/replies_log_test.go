@@ -14,11 +14,11 @@ import (
 
 func TestASecondCallForHelpBySMSIsAnnouncedAndLoggedAtEveryPosition(t *testing.T) {
 	t.Parallel()
-	o := &outsiders{realSite: newRealSite(t), sms: outside.NewSMSGateway(nil)}
+	o := &gatewayScene{realSite: newRealSite(t), sms: outside.NewSMSGateway(nil)}
 	t.Cleanup(o.sms.Close)
 	token, err := outside.TokenFile(t.TempDir())
 	o.check(err)
-	o.node = o.foundWith(fmt.Sprintf("warnings_out: {sms_gateways: [%s]}\n", o.sms.Settings("sms", token)))
+	o.node = o.startFirstNodeWith(fmt.Sprintf("warnings_out: {sms_gateways: [%s]}\n", o.sms.Settings("sms", token)))
 	o.admin = o.node.session.Load()
 	ctx := t.Context()
 	const other = "/positions/10977" // it isn't the inbox for texts
@@ -29,7 +29,7 @@ func TestASecondCallForHelpBySMSIsAnnouncedAndLoggedAtEveryPosition(t *testing.T
 		})
 		unread, err := peer.List[state.Message](ctx, o.admin, "/messages?unread_texts=1")
 		if err != nil || len(unread) != 1 {
-			t.Fatalf("round %d announces %+v, %v", round, unread, err)
+			t.Fatalf("round %d: unread texts = %+v, %v; want one", round, unread, err)
 		}
 		seen := map[string]string{"state": "read"}
 		o.check(o.admin.Call(ctx, http.MethodPost, "/messages/"+unread[0].ID.String()+"/receipts", seen, nil))

@@ -14,8 +14,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// enter gives a unit its entry in the address book. A new site refuses that for its first seconds.
-func (o *outsiders) enter(unit int, c state.Contact) {
+// setContact gives a unit its entry in the address book. A new site refuses that for its first seconds.
+func (o *gatewayScene) setContact(unit int, c state.Contact) {
 	o.t.Helper()
 	o.until(time.Minute, "the address book to take an entry", func() bool {
 		return o.admin.Call(o.t.Context(), http.MethodPut, fmt.Sprint("/contacts/", unit), c, nil) == nil
@@ -23,7 +23,7 @@ func (o *outsiders) enter(unit int, c state.Contact) {
 }
 
 // console opens the dispatcher's page.
-func (o *outsiders) console() *peer.Chromium {
+func (o *gatewayScene) console() *peer.Chromium {
 	o.t.Helper()
 	b := o.browse(o.t, o.node)
 	if b == nil {
@@ -32,8 +32,9 @@ func (o *outsiders) console() *peer.Chromium {
 	return b
 }
 
-// doubtsSentTexts checks the page of a site whose SMS gateway is configured without answer.
-func doubtsSentTexts(p deskPage) {
+// checkUnverifiedTextsHint checks that the console warns that "sent" texts may have been refused. It does so
+// if the SMS gateway lacks the setting "answer".
+func checkUnverifiedTextsHint(p deskPage) {
 	p.click("nav-gateways", "gateways-page")
 	p.shows(".warn"+testID("gateway-sms"), "被拒收的短信也可能显示为“已发出”")
 	p.click("nav-warnings", "warning-new")
@@ -42,21 +43,21 @@ func doubtsSentTexts(p deskPage) {
 
 func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
 	t.Parallel()
-	o := &outsiders{realSite: newRealSite(t), sms: outside.NewSMSGateway(nil)}
+	o := &gatewayScene{realSite: newRealSite(t), sms: outside.NewSMSGateway(nil)}
 	t.Cleanup(o.sms.Close)
 	token, err := outside.TokenFile(t.TempDir())
 	o.check(err)
 	const withoutAnswer = "warnings_out: {sms_gateways: [{name: sms, url: %q, token_file: %q, callback: {token_file: %[2]q}}]}\n"
-	o.node = o.foundWith(fmt.Sprintf(withoutAnswer, o.sms.URL, token))
+	o.node = o.startFirstNodeWith(fmt.Sprintf(withoutAnswer, o.sms.URL, token))
 	o.admin = o.node.session.Load()
-	o.enter(10802, state.Contact{Mobiles: []string{"13900001111"}, Division: "331124100000"})
+	o.setContact(10802, state.Contact{Mobiles: []string{"13900001111"}, Division: "331124100000"})
 	b := o.console()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	draft := map[string]string{"hazard": "11B03", "colour": "red"}
 	o.check(o.admin.Call(ctx, http.MethodPost, "/warnings", draft, nil))
 	o.until(time.Minute, "the warning's text", func() bool { return len(o.sms.Got()) > 0 })
-	doubtsSentTexts(deskPage{t, b})
+	checkUnverifiedTextsHint(deskPage{t, b})
 
 	const strip = `[data-testid="outside-strip"] article`
 	o.check(o.gateway("sms").Reply(ctx, "+8613900001111", "谢谢你们"))
@@ -73,10 +74,11 @@ func TestRepliesThatSayMoreAreAnnouncedByName(t *testing.T) {
 	awaitText(t, b, strip+":first-of-type", "3人被困")
 	o.check(b.Click(ctx, "outside-read"))
 	o.check(b.Until(ctx, `document.querySelectorAll('`+strip+`').length === 1`))
-	o.says("/messages", `"read_by":"admin"`)
+	o.awaitAPIText("/messages", `"read_by":"admin"`)
 
+	// An unread text is still shown after a reload, even behind many newer messages.
 	for range 201 { // more than a page loads at its start
-		later := wire.MessageRequest{To: []fusion.Number{everybody}, Text: "水位", Precedence: fusion.Routine}
+		later := wire.MessageRequest{To: []fusion.Number{firstGroup}, Text: "水位", Precedence: fusion.Routine}
 		o.check(o.admin.Call(ctx, http.MethodPost, "/messages", later, nil))
 	}
 	o.check(b.Open(ctx, "https://"+o.node.HTTP))

@@ -28,13 +28,13 @@ import (
 func restoreCommand(ctx context.Context, args []string, out io.Writer) (err error) {
 	var from, keyFile string
 	var check bool
-	var how restoreOptions
+	var choices restoreOptions
 	c, rest, err := parseCommand("restore", args, func(fs *flag.FlagSet) {
 		fs.StringVar(&from, "from", "", "directory of the backup; or the file, pipe or tape that it is in; or - for standard input")
 		fs.StringVar(&keyFile, "key", "", "file with the key that sealed the backup")
 		fs.BoolVar(&check, "check", false, "hold everything against its hash, and write nothing")
-		fs.BoolVar(&how.rehearse, "rehearse", false, "restore for a trial: the site will have no links and no gateways")
-		fs.BoolVar(&how.unseal, "unsealed", false, "restore a sealed backup into a data directory that isn't sealed")
+		fs.BoolVar(&choices.rehearse, "rehearse", false, "restore for a trial: the site will have no links and no gateways")
+		fs.BoolVar(&choices.unseal, "unsealed", false, "restore a sealed backup into a data directory that isn't sealed")
 	})
 	if err != nil {
 		return err
@@ -42,11 +42,11 @@ func restoreCommand(ctx context.Context, args []string, out io.Writer) (err erro
 	if from == "" || len(rest) > 0 {
 		return fmt.Errorf("restore: -from DIR: %w", errUsage)
 	}
-	from, done, err := c.unpackBackup(from)
+	from, cleanup, err := c.unpackBackup(from)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, done()) }()
+	defer func() { err = errors.Join(err, cleanup()) }()
 	opt := backup.Options{Dir: from, Random: rand.Reader}
 	s := &server{cfg: c, log: slog.New(slog.DiscardHandler), repairing: true}
 	if opt.Key, err = s.backupKey(keyFile, opt); err != nil {
@@ -59,7 +59,7 @@ func restoreCommand(ctx context.Context, args []string, out io.Writer) (err erro
 		}
 		return printBackupResult(out, "whole", res)
 	}
-	res, err := s.restore(ctx, opt, how)
+	res, err := s.restore(ctx, opt, choices)
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func restoreCommand(ctx context.Context, args []string, out io.Writer) (err erro
 		return err
 	}
 	note := restoreNote
-	if how.rehearse {
+	if choices.rehearse {
 		note = rehearsalNote
 	}
 	_, err = fmt.Fprintln(out, note, "Start it:", howToStart())
@@ -112,7 +112,7 @@ func (s *server) backupKey(keyFile string, opt backup.Options) ([]byte, error) {
 }
 
 // restore restores a backup, or continues an interrupted restore.
-func (s *server) restore(ctx context.Context, opt backup.Options, how restoreOptions) (res backup.Result, err error) {
+func (s *server) restore(ctx context.Context, opt backup.Options, choices restoreOptions) (res backup.Result, err error) {
 	if res, err = backup.Open(opt); err != nil {
 		return res, err
 	}
@@ -122,10 +122,10 @@ func (s *server) restore(ctx context.Context, opt backup.Options, how restoreOpt
 	if res.About.Cluster > state.ClusterVersion {
 		return res, fmt.Errorf("the backup is of cluster version %d, this program knows %d: it takes a newer one", res.About.Cluster, state.ClusterVersion)
 	}
-	if err := s.refuseUnsealing(opt, res.About); err != nil && !how.unseal {
+	if err := s.refuseUnsealing(opt, res.About); err != nil && !choices.unseal {
 		return res, err
 	}
-	m, err := s.beginRestore(ctx, opt, res.About, how)
+	repair, err := s.beginRestore(ctx, opt, res.About, choices)
 	if err != nil {
 		return res, err
 	}
@@ -137,10 +137,10 @@ func (s *server) restore(ctx context.Context, opt backup.Options, how restoreOpt
 	if res, err = backup.Read(ctx, opt, to); err != nil {
 		return res, err
 	}
-	if err := s.beginIncarnation(ctx, m, state.Recovery{Kind: state.Restored, Index: res.About.Index, Term: res.About.Term}); err != nil {
+	if err := s.beginIncarnation(ctx, repair, state.Recovery{Kind: state.Restored, Index: res.About.Index, Term: res.About.Term}); err != nil {
 		return res, err
 	}
-	if err := s.cfg.markRehearsal(how.rehearse); err != nil {
+	if err := s.cfg.markRehearsal(choices.rehearse); err != nil {
 		return res, err
 	}
 	return res, s.cfg.markFinished()
@@ -149,8 +149,8 @@ func (s *server) restore(ctx context.Context, opt backup.Options, how restoreOpt
 // beginRestore checks that the directory is empty, or half restored from the same backup, and marks it as
 // unfinished.
 func (s *server) beginRestore(ctx context.Context, opt backup.Options, about backup.About,
-	how restoreOptions) (unfinishedRepair, error) {
-	found, err := osdir.Read(s.cfg.Data)
+	choices restoreOptions) (unfinishedRepair, error) {
+	entries, err := osdir.Read(s.cfg.Data)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return unfinishedRepair{}, err
 	}
@@ -158,45 +158,45 @@ func (s *server) beginRestore(ctx context.Context, opt backup.Options, about bac
 		return unfinishedRepair{}, err
 	}
 	from := fmt.Sprintf("%s@%d/%d", opt.Dir, about.Index, about.At)
-	was, err := s.cfg.unfinished()
+	pending, err := s.cfg.unfinished()
 	switch {
 	case err != nil:
 		return unfinishedRepair{}, err
-	case was != nil && was.From == from:
+	case pending != nil && pending.From == from:
 		// The files there are from this backup and were checked. The record is written last, so it may be
 		// incomplete.
-		return *was, os.RemoveAll(filepath.Join(s.cfg.Data, "record"))
-	case was != nil:
+		return *pending, os.RemoveAll(filepath.Join(s.cfg.Data, "record"))
+	case pending != nil:
 		return unfinishedRepair{},
-			fmt.Errorf("%s is half way through %q, and this is another backup", s.cfg.Data, was.Command)
+			fmt.Errorf("%s is half way through %q, and this is another backup", s.cfg.Data, pending.Command)
 	}
-	for _, f := range found {
+	for _, f := range entries {
 		if f.Name() != lockFile && f.Name() != sealed.VaultFile {
 			return unfinishedRepair{},
 				fmt.Errorf("%s holds %s: a backup is restored into an empty data directory", s.cfg.Data, f.Name())
 		}
 	}
-	m := unfinishedRepair{Command: "guantong restore -from " + opt.Dir, From: from, ID: newID(),
+	repair := unfinishedRepair{Command: "guantong restore -from " + opt.Dir, From: from, ID: newID(),
 		Before: about.Incarnation}
-	if how.rehearse {
-		m.Command += " -rehearse"
+	if choices.rehearse {
+		repair.Command += " -rehearse"
 	}
-	m.Incarnation = nextIncarnation(about.Incarnation)
-	return m, s.cfg.setUnfinished(m)
+	repair.Incarnation = nextIncarnation(about.Incarnation)
+	return repair, s.cfg.setUnfinished(repair)
 }
 
 // beginIncarnation opens the record of this node, which is now the only one of its site, and starts the new
 // incarnation.
-func (s *server) beginIncarnation(ctx context.Context, m unfinishedRepair, r state.Recovery) error {
-	r.Incarnation, r.Before, r.Node = m.Incarnation, m.Before, s.cfg.Node
+func (s *server) beginIncarnation(ctx context.Context, repair unfinishedRepair, r state.Recovery) error {
+	r.Incarnation, r.Before, r.Node = repair.Incarnation, repair.Before, s.cfg.Node
 	node, err := cluster.Open(ctx, s.recordConfig())
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(node.Begin(ctx, m.ID, r), node.Close()); err != nil {
+	if err := errors.Join(node.Begin(ctx, repair.ID, r), node.Close()); err != nil {
 		return err
 	}
-	return s.cfg.setIncarnation(m.Incarnation)
+	return s.cfg.setIncarnation(repair.Incarnation)
 }
 
 // restoreTarget implements backup.Target with the data directory.
@@ -232,11 +232,11 @@ func (r *restoreTarget) Extra(name string, in io.Reader) error {
 	}
 	switch {
 	case isFloorLog(name):
-		var box bytes.Buffer
-		if _, err := r.server.vault.LogWriter(&box, journal.FloorPurpose).Write(b); err != nil {
+		var encrypted bytes.Buffer
+		if _, err := r.server.vault.LogWriter(&encrypted, journal.FloorPurpose).Write(b); err != nil {
 			return err
 		}
-		b = box.Bytes()
+		b = encrypted.Bytes()
 	case isSecret(name):
 		return r.server.vault.WriteFile(to, b)
 	}

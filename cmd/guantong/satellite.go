@@ -14,16 +14,16 @@ func (s *server) openSatellite() error {
 	if c.Listen == "" {
 		return nil
 	}
-	at, err := net.ResolveUDPAddr("udp", c.Listen)
+	addr, err := net.ResolveUDPAddr("udp", c.Listen)
 	if err != nil {
 		return fmt.Errorf("vsat.listen: %w", err)
 	}
-	conn, err := net.ListenUDP("udp", at)
+	conn, err := net.ListenUDP("udp", addr)
 	if err != nil {
 		return fmt.Errorf("vsat.listen: %w", err)
 	}
-	const burst = 1 << 20 // room for what arrives while this process waits for a processor
-	if err := errors.Join(conn.SetReadBuffer(burst), conn.SetWriteBuffer(burst/4)); err != nil {
+	const bufferSize = 1 << 20 // holds packets that arrive while this process waits for a CPU
+	if err := errors.Join(conn.SetReadBuffer(bufferSize), conn.SetWriteBuffer(bufferSize/4)); err != nil {
 		s.log.Warn("the satellite's socket keeps its usual buffers", "error", err)
 	}
 	c.Self, c.Certificate, c.Peers, c.Log = s.port.self, s.port.cert, s.peersBy(vsat.Scheme), s.log
@@ -39,7 +39,7 @@ func (s *server) satelliteMetrics(counter func(name, help string, f func() uint6
 	}
 	for _, m := range []struct {
 		name, help string
-		of         func(vsat.Stats) uint64
+		value      func(vsat.Stats) uint64
 	}{
 		{"sent_total", "Packets sent over the satellite.", func(x vsat.Stats) uint64 { return x.Sent }},
 		{"sent_bytes_total", "Octets sent over the satellite, IP headers counted.", func(x vsat.Stats) uint64 { return x.SentOctets }},
@@ -55,7 +55,7 @@ func (s *server) satelliteMetrics(counter func(name, help string, f func() uint6
 		{"refused_total", "First packets that could not be read, or beyond the limits.", func(x vsat.Stats) uint64 { return x.Refused }},
 		{"failed_total", "Handshakes that failed.", func(x vsat.Stats) uint64 { return x.Failed }},
 	} {
-		counter("vsat_"+m.name, m.help, func() uint64 { return m.of(s.satellite.Stats()) })
+		counter("vsat_"+m.name, m.help, func() uint64 { return m.value(s.satellite.Stats()) })
 	}
 	gauge("vsat_rate", "Bit/s that are sent at the most to the neighbour with the worst road; the modem's rate when there is none.", func() float64 { return float64(s.satellite.Rate()) })
 }

@@ -19,10 +19,10 @@ import (
 )
 
 func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) error {
-	var from siteSource
+	var source siteSource
 	c, rest, err := parseCommand("serve", args, func(fs *flag.FlagSet) {
-		fs.StringVar(&from.invitation, "join", "", "TOKEN@HOST:PORT")
-		fs.BoolVar(&from.noTrial, "no-trial", false, "end when there is no site yet, instead of setting a trial site up")
+		fs.StringVar(&source.invitation, "join", "", "TOKEN@HOST:PORT")
+		fs.BoolVar(&source.noTrial, "no-trial", false, "end when there is no site yet, instead of setting a trial site up")
 	})
 	if err != nil {
 		return err
@@ -30,8 +30,8 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 	if len(rest) > 0 {
 		return fmt.Errorf("serve: %q: %w", rest[0], errUsage)
 	}
-	if _, err := os.Stat(filepath.Join(c.Data, "keys", "ca.pem")); from.noTrial && from.invitation == "" && errors.Is(err, fs.ErrNotExist) {
-		// Before anything is written there, because only an empty directory can join a site.
+	if _, err := os.Stat(filepath.Join(c.Data, "keys", "ca.pem")); source.noTrial && source.invitation == "" && errors.Is(err, fs.ErrNotExist) {
+		// Fail before anything is written, because only a node with an empty directory can join a site later.
 		return fmt.Errorf("%s: %w", c.Data, errNoSite)
 	}
 	log, err := logger(errOut, c.Log)
@@ -41,11 +41,11 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 	if err := c.checkUnused(); err != nil {
 		log.Warn("a part of the configuration is not used", "error", err)
 	}
-	var kept backlog
+	var pending backlog
 	return keepServing(ctx, log, func(ctx context.Context) error {
 		return power.Await(ctx, power.Config{UPS: c.Power.UPS, Log: log}, c.Power.Settle)
 	}, func(ctx context.Context, first bool) (bool, error) {
-		return serveOnce(ctx, c, from, log, out, first, &kept)
+		return serveOnce(ctx, c, source, log, out, first, &pending)
 	})
 }
 
@@ -53,16 +53,17 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 const restartAfter = time.Second
 
 // keepServing restarts a server that failed while it served: a disk that hung for a moment must not silence a
-// site until somebody comes. After a stop for lack of power it first waits until powered returns. If the very
+// site until somebody comes. After a stop for lack of power it calls awaitPower first. If the very
 // first start fails, it returns the error, because the operator must act.
-func keepServing(ctx context.Context, log *slog.Logger, powered func(context.Context) error, serve func(ctx context.Context, first bool) (served bool, err error)) error {
+func keepServing(ctx context.Context, log *slog.Logger, awaitPower func(context.Context) error,
+	serve func(ctx context.Context, first bool) (served bool, err error)) error {
 	for first := true; ; first = false {
 		served, err := serve(ctx, first)
 		if ctx.Err() != nil || err == nil || first && !served {
 			return err
 		}
 		if errors.Is(err, power.ErrEmpty) {
-			if err := powered(ctx); err != nil {
+			if err := awaitPower(ctx); err != nil {
 				return err
 			}
 			continue
@@ -74,16 +75,16 @@ func keepServing(ctx context.Context, log *slog.Logger, powered func(context.Con
 	}
 }
 
-// backlog is what a server has in memory only, and hands to the next one when it starts over.
+// backlog holds orders and alarms that aren't in the record yet. It survives a restart within the process.
 type backlog struct {
 	orders order.Backlog
 	alarms escalation.Unrecorded
 }
 
 // serveOnce creates a server and serves until ctx ends or a part fails.
-func serveOnce(ctx context.Context, c config, from siteSource, log *slog.Logger, out io.Writer, first bool,
-	kept *backlog) (served bool, err error) {
-	s, err := newServer(ctx, c, from, log, out)
+func serveOnce(ctx context.Context, c config, source siteSource, log *slog.Logger, out io.Writer, first bool,
+	pending *backlog) (served bool, err error) {
+	s, err := newServer(ctx, c, source, log, out)
 	if err != nil {
 		return false, err
 	}
@@ -94,9 +95,9 @@ func serveOnce(ctx context.Context, c config, from siteSource, log *slog.Logger,
 			return false, errors.Join(err, s.close())
 		}
 	}
-	s.orders.Resume(kept.orders)
-	s.alarms.Resume(kept.alarms)
+	s.orders.Resume(pending.orders)
+	s.alarms.Resume(pending.alarms)
 	err = s.run(ctx)
-	*kept = backlog{s.orders.Backlog(), s.alarms.Unrecorded()}
+	*pending = backlog{s.orders.Backlog(), s.alarms.Unrecorded()}
 	return true, errors.Join(err, s.close())
 }

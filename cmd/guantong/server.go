@@ -59,7 +59,7 @@ import (
 type server struct {
 	cfg        config
 	log        *slog.Logger
-	began      time.Time
+	started    time.Time
 	now        func() time.Time // the API's clock, which a test of stored data sets back
 	out        io.Writer        // shows the passwords of a new site
 	siteSource                  // how the node gets its site
@@ -73,8 +73,8 @@ type server struct {
 	authority        *pki.Authority
 	cert             pki.Shown      // for browsers and telephones
 	port             *nodePort      // nil: no other nodes
-	power            *power.Monitor // nil: no UPS is named
-	shedder          *power.Shedder // nil: no UPS is named
+	power            *power.Monitor // nil: no UPS is configured
+	shedder          *power.Shedder // nil: no UPS is configured
 	node             *cluster.Node
 	files            *files.Store
 	fileSync         *filesync.Keeper
@@ -96,13 +96,13 @@ type server struct {
 	link             *live.Link          // nil: no other nodes
 	relay            *relay.Relay        // nil: no other sites
 	incarnationGuard *incarnation.Guard  // admits links to other sites; nil: no other sites
-	losses           incarnation.Losses  // ops that older sites gave to a copy of this one
+	losses           incarnation.Losses  // ops that sites of older releases sent to a restored copy of this one
 	intersite        *intersite.Bridge   // speech to other sites
 	bearers          []transports.Bearer // links to other sites
-	thin             []transports.ThinBearer
+	thinBearers      []transports.ThinBearer
 	bundles          bundleBearers // links by TCPCL and UDPCL
 	satellite        *vsat.Bearer  // one of the bearers; nil: no modem
-	oneWayDirectory  *courier.Gap  // one-way directory; nil: none
+	oneWayDirectory  *courier.Gap  // nil: no data diode is configured
 	origins          *overview.Origins
 	nodes            *overview.Nodes
 	sites            *overview.Sites
@@ -121,7 +121,7 @@ type server struct {
 	gateways         *overview.Gateways
 	radioNets        *radio.Nets
 	satphones        []*satphone.Phone // also among the gateways
-	warningGateways  warningGateways   // bring and send warnings
+	warningGateways  warningGateways   // receive and send warnings
 	vocoders         *vocoder.Bank
 	codec2           *codec2.Programs // nil: not installed
 	radioTexts       *radios.Texts
@@ -142,11 +142,11 @@ type siteSource struct {
 }
 
 // newServer creates the parts in the order in which they need one another. Nothing is served yet.
-func newServer(ctx context.Context, c config, from siteSource, log *slog.Logger, out io.Writer) (*server, error) {
-	s := &server{cfg: c, log: log, out: out, began: time.Now(), now: time.Now, siteSource: from, serves: true}
+func newServer(ctx context.Context, c config, source siteSource, log *slog.Logger, out io.Writer) (*server, error) {
+	s := &server{cfg: c, log: log, out: out, started: time.Now(), now: time.Now, siteSource: source, serves: true}
 	for _, step := range []struct {
 		name string
-		make func(context.Context) error
+		open func(context.Context) error
 	}{
 		{"data directory", s.openData},
 		{"rehearsal", s.isolateRehearsal},
@@ -174,7 +174,7 @@ func newServer(ctx context.Context, c config, from siteSource, log *slog.Logger,
 		{"profiles", s.openProfiles},
 		{"control socket", s.openControl},
 	} {
-		if err := step.make(ctx); err != nil {
+		if err := step.open(ctx); err != nil {
 			return nil, errors.Join(fmt.Errorf("open %s: %w", step.name, err), s.abandon(), s.close())
 		}
 	}

@@ -14,45 +14,45 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// sharersAnswerWithin is how long "site share" waits for the sites to say whom they have enrolled.
-const sharersAnswerWithin = 3 * time.Second
+// sharersTimeout is how long "site share" waits for the sites to say whom they have enrolled.
+const sharersTimeout = 3 * time.Second
 
 // shareGroup sets which sites share a group of ours, and names those that won't get each other's messages.
-func (s *server) shareGroup(ctx context.Context, group string, with []string) (string, error) {
+func (s *server) shareGroup(ctx context.Context, group string, sites []string) (string, error) {
 	n, err := fusion.ParseNumber(group, s.cfg.Site.Number)
 	if err != nil {
 		return "", err
 	}
-	x := state.GroupSharing{Group: n}
-	for _, word := range with {
+	sharing := state.GroupSharing{Group: n}
+	for _, word := range sites {
 		site, err := siteNumber(word)
 		if err != nil {
 			return "", err
 		}
-		x.Sites = append(x.Sites, site)
+		sharing.Sites = append(sharing.Sites, site)
 	}
-	if err := s.writeAsOperator(ctx, command.GroupShare, x); err != nil {
+	if err := s.writeAsOperator(ctx, command.GroupShare, sharing); err != nil {
 		return "", err
 	}
-	if len(x.Sites) == 0 {
+	if len(sharing.Sites) == 0 {
 		return fmt.Sprintf("group %s is ours alone", n), nil
 	}
 	s.awaitSharers(ctx, n)
 	gaps, err := s.describeGaps(n)
-	return fmt.Sprintf("group %s is shared with sites %v%s", n, x.Sites, gaps), err
+	return fmt.Sprintf("group %s is shared with sites %v%s", n, sharing.Sites, gaps), err
 }
 
-// awaitSharers waits a moment for the answers of the sites that a link leads to.
+// awaitSharers waits, for at most sharersTimeout, until the reachable sites that share the group have answered.
 func (s *server) awaitSharers(ctx context.Context, group fusion.Number) {
-	ctx, cancel := context.WithTimeout(ctx, sharersAnswerWithin)
+	ctx, cancel := context.WithTimeout(ctx, sharersTimeout)
 	defer cancel()
 	sites, _ := s.sites.All()
-	expected := func(g state.SharingGap) bool {
+	answerPending := func(g state.SharingGap) bool {
 		linked := func(x wire.SiteState) bool { return x.Site == g.From && x.State == "reachable" }
 		return g.Group == group && len(g.Unknown) > 0 && slices.ContainsFunc(sites, linked)
 	}
 	for range jobs.Every(ctx, 50*time.Millisecond) {
-		if gaps, _ := state.Look(s.node, (*state.View).SharingGaps); !slices.ContainsFunc(gaps, expected) {
+		if gaps, _ := state.Look(s.node, (*state.View).SharingGaps); !slices.ContainsFunc(gaps, answerPending) {
 			return
 		}
 	}

@@ -33,14 +33,15 @@ func (c shortwaveConfig) radio() (shortwave.Config, error) {
 }
 
 func (c config) checkShortwave() (errs []error) {
-	for i, x := range c.Shortwave {
-		_, err := x.radio()
-		for _, s := range x.Stations {
+	for i, settings := range c.Shortwave {
+		_, err := settings.radio()
+		for _, s := range settings.Stations {
+			// A station names either a unit or a valid site other than ours, but not both.
 			if (s.Site == 0) == (s.Unit == 0) || s.Site == c.Site.Number || s.Site > fusion.MaxSite {
 				err = errors.Join(err, fmt.Errorf("station %s: another site, or a unit that is a field terminal", s.Call))
 			}
 		}
-		if x.Name == "" {
+		if settings.Name == "" {
 			err = errors.Join(err, errors.New("it needs a name of its own"))
 		}
 		if c.Nodes.Listen == "" {
@@ -55,18 +56,18 @@ func (c config) checkShortwave() (errs []error) {
 
 // openShortwave creates this node's shortwave radios for data.
 func (s *server) openShortwave(d radio.Deps) (list []transports.Gateway, err error) {
-	for _, x := range s.cfg.Shortwave {
-		c, err := x.radio()
+	for _, settings := range s.cfg.Shortwave {
+		c, err := settings.radio()
 		if err != nil {
 			return nil, err
 		}
 		c.Log = s.log
-		if x.Net != "" {
-			c.Nets, c.Net = d.Nets, x.Net
+		if settings.Net != "" {
+			c.Nets, c.Net = d.Nets, settings.Net
 		}
 		r := shortwave.New(c)
 		list = append(list, r)
-		s.thin = append(s.thin, r.Bearer())
+		s.thinBearers = append(s.thinBearers, r.Bearer())
 	}
 	return list, nil
 }

@@ -43,30 +43,30 @@ type realSite struct {
 func newRealSite(t *testing.T) *realSite {
 	t.Helper()
 	needs.Time(t, "it builds the server and starts real nodes")
-	binary, err := program()
+	binary, err := serverBinary()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return &realSite{t: t, binary: binary}
 }
 
-// program is the server, built once for all tests.
-var program = sync.OnceValues(func() (string, error) { return peer.BuildServer(context.Background(), programs) })
+// serverBinary is the server, built once for all tests.
+var serverBinary = sync.OnceValues(func() (string, error) { return peer.BuildServer(context.Background(), binaryDir) })
 
-var programs string // its folder
+var binaryDir string
 
 func TestMain(m *testing.M) {
 	var err error
-	if programs, err = os.MkdirTemp("", "guantong-test-"); err != nil {
+	if binaryDir, err = os.MkdirTemp("", "guantong-test-"); err != nil {
 		panic(err)
 	}
 	code := m.Run()
-	_ = os.RemoveAll(programs) // the tests have ended
+	_ = os.RemoveAll(binaryDir) // the tests have ended
 	os.Exit(code)
 }
 
 // prepare writes a node's configuration.
-func (r *realSite) prepare(id, more string) *siteNode {
+func (r *realSite) prepare(id, extraConfig string) *siteNode {
 	r.t.Helper()
 	dir := r.t.TempDir()
 	s, err := peer.NewServer(r.binary, dir, filepath.Join(dir, "data"))
@@ -82,7 +82,7 @@ func (r *realSite) prepare(id, more string) *siteNode {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	text = append(text, fmt.Sprintf("node: %s\nnodes:\n  listen: %q\n%s", id, n.port, more)...)
+	text = append(text, fmt.Sprintf("node: %s\nnodes:\n  listen: %q\n%s", id, n.port, extraConfig)...)
 	if err := os.WriteFile(n.config, text, 0o600); err != nil {
 		r.t.Fatal(err)
 	}
@@ -98,13 +98,13 @@ func (r *realSite) start(n *siteNode) {
 	r.t.Cleanup(p.Kill)
 }
 
-// found starts the first node and logs in its administrator.
-func (r *realSite) found() *siteNode { return r.foundWith("") }
+// startFirstNode starts the first node and logs in its administrator.
+func (r *realSite) startFirstNode() *siteNode { return r.startFirstNodeWith("") }
 
-// foundWith does the same with additional configuration.
-func (r *realSite) foundWith(more string) *siteNode {
+// startFirstNodeWith is startFirstNode with additional YAML for the configuration.
+func (r *realSite) startFirstNodeWith(extraConfig string) *siteNode {
 	r.t.Helper()
-	n := r.prepare("node-1", more)
+	n := r.prepare("node-1", extraConfig)
 	r.start(n)
 	api, err := n.FirstLogin(r.t.Context())
 	if err != nil {
@@ -140,6 +140,7 @@ func (r *realSite) join(id string) *siteNode {
 	return n
 }
 
+// command runs a guantong command against a node, and returns its output.
 func (r *realSite) command(n *siteNode, words ...string) string {
 	r.t.Helper()
 	var out, errOut bytes.Buffer
@@ -211,7 +212,7 @@ type siteLoad struct {
 	mu    sync.Mutex
 	acked []fusion.ID
 
-	refused atomic.Pointer[peer.Refusal] // a refusal that none of these requests deserves
+	refused atomic.Pointer[peer.Refusal] // an unexpected client error: all requests are valid
 }
 
 func (l *siteLoad) write(ctx context.Context, nodes []*siteNode, offset int) {
@@ -219,8 +220,8 @@ func (l *siteLoad) write(ctx context.Context, nodes []*siteNode, offset int) {
 		var id fusion.ID
 		_, _ = rand.Read(id[:])
 		for try := 0; ctx.Err() == nil; try++ {
-			one, cancel := context.WithTimeout(ctx, 3*time.Second)
-			err := nodes[(turn+try)%len(nodes)].post(one, id)
+			attemptCtx, cancel := context.WithTimeout(ctx, 3*time.Second)
+			err := nodes[(turn+try)%len(nodes)].post(attemptCtx, id)
 			cancel()
 			if err == nil {
 				l.acknowledge(id)
@@ -228,6 +229,7 @@ func (l *siteLoad) write(ctx context.Context, nodes []*siteNode, offset int) {
 				break
 			}
 			var refusal *peer.Refusal
+			// 401 after a node's restart and 429 under load are expected, and retried.
 			if errors.As(err, &refusal) && refusal.Status/100 == 4 && refusal.Status != http.StatusUnauthorized && refusal.Status != http.StatusTooManyRequests {
 				l.refused.Store(refusal)
 				return
@@ -251,13 +253,13 @@ func (l *siteLoad) acknowledge(id fusion.ID) {
 	l.acked = append(l.acked, id)
 }
 
-// messages counts the messages that a node has, by their ID.
-func (r *realSite) messages(n *siteNode) map[string]int {
+// messageCounts counts the messages that a node has, by their ID.
+func (r *realSite) messageCounts(n *siteNode) map[string]int {
 	r.t.Helper()
 	var all []state.Message
 	r.until(60*time.Second, "the messages of "+n.id, func() (ok bool) {
 		var err error
-		// Refused while we ask too much.
+		// The rate limit may refuse the request at first.
 		all, err = peer.List[state.Message](r.t.Context(), n.session.Load(), "/messages?limit=500")
 		return err == nil
 	})
@@ -268,11 +270,11 @@ func (r *realSite) messages(n *siteNode) map[string]int {
 	return out
 }
 
-// three starts a site of three voters.
-func three(t *testing.T) *realSite {
+// newThreeNodeSite starts a site of three voters.
+func newThreeNodeSite(t *testing.T) *realSite {
 	t.Helper()
 	r := newRealSite(t)
-	first := r.found()
+	first := r.startFirstNode()
 	second := r.join("node-2")
 	r.until(20*time.Second, "node-2 to be told why it does not vote", func() bool {
 		for _, n := range r.status(second).Record.Nodes {
@@ -287,8 +289,8 @@ func three(t *testing.T) *realSite {
 	return r
 }
 
-// under runs f while many writers use all nodes. Afterwards every node must have every acknowledged message.
-func (r *realSite) under(f func()) {
+// underLoad runs f while many writers use all nodes. Then every node must have every acknowledged message.
+func (r *realSite) underLoad(f func()) {
 	ctx, stop := context.WithCancel(r.t.Context())
 	defer stop()
 	var load siteLoad
@@ -297,33 +299,33 @@ func (r *realSite) under(f func()) {
 		writing.Go(func() { load.write(ctx, r.nodes, i) })
 	}
 	f()
-	r.keepUp()
+	r.awaitCatchUp()
 	stop()
 	writing.Wait()
-	r.until(time.Minute, "all to have the same", func() bool { return r.apart() == 0 })
+	r.until(time.Minute, "all to have the same", func() bool { return r.appliedSpread() == 0 })
 	r.t.Logf("%d messages acknowledged", len(load.acked))
 	if refused := load.refused.Load(); refused != nil {
 		r.t.Errorf("a message was refused: %v", refused)
 	}
 	for _, n := range r.nodes {
-		have := r.messages(n)
+		counts := r.messageCounts(n)
 		for _, id := range load.acked {
-			if have[id.String()] != 1 {
-				r.t.Errorf("%s has message %s %d times", n.id, id, have[id.String()])
+			if counts[id.String()] != 1 {
+				r.t.Errorf("%s has message %s %d times", n.id, id, counts[id.String()])
 			}
 		}
 	}
 }
 
-// gap harms the leader, and returns it with the time in ms until another node acknowledged a message.
-func (r *realSite) gap(harm func(leader *siteNode)) (*siteNode, float64) {
+// measureFailover disrupts the leader, and returns it with the ms until another node acknowledged a message.
+func (r *realSite) measureFailover(disrupt func(leader *siteNode)) (*siteNode, float64) {
 	r.t.Helper()
 	r.until(20*time.Second, "a leader", func() bool { return r.leader() != nil })
 	leader := r.leader()
 	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
 	defer cancel()
 	begun := time.Now()
-	harm(leader)
+	disrupt(leader)
 	acknowledged := make(chan time.Duration, len(r.nodes))
 	for _, n := range r.nodes {
 		if n == leader {
@@ -349,8 +351,8 @@ func (r *realSite) gap(harm func(leader *siteNode)) (*siteNode, float64) {
 	}
 }
 
-// again restarts a node that has ended, and logs in.
-func (r *realSite) again(n *siteNode) {
+// restart starts a stopped node, and logs in.
+func (r *realSite) restart(n *siteNode) {
 	r.t.Helper()
 	r.start(n)
 	r.login(n)
@@ -369,14 +371,14 @@ func (r *realSite) login(n *siteNode) {
 
 func TestASiteOfThreeNodesLosesNothingWhenItsLeaderIsKilled(t *testing.T) {
 	t.Parallel()
-	r := three(t)
-	r.under(func() {
+	r := newThreeNodeSite(t)
+	r.underLoad(func() {
 		var gaps []float64
 		for range 5 {
-			dead, gap := r.gap(func(n *siteNode) { n.Kill() })
+			dead, gap := r.measureFailover(func(n *siteNode) { n.Kill() })
 			gaps = append(gaps, gap)
-			r.again(dead)
-			r.keepUp()
+			r.restart(dead)
+			r.awaitCatchUp()
 		}
 		slices.Sort(gaps)
 		t.Logf("first commit after kill -9 of the leader: p50 %.0f ms, max %.0f ms", gaps[len(gaps)/2], gaps[len(gaps)-1])
@@ -385,19 +387,20 @@ func TestASiteOfThreeNodesLosesNothingWhenItsLeaderIsKilled(t *testing.T) {
 
 func TestASiteOfThreeNodesOutlivesAFrozenLeaderAnOrderlyExitAndABlackout(t *testing.T) {
 	t.Parallel()
-	r := three(t)
-	r.under(func() {
-		frozen, gap := r.gap(func(n *siteNode) { _ = n.Signal(syscall.SIGSTOP) })
+	r := newThreeNodeSite(t)
+	r.underLoad(func() {
+		frozen, gap := r.measureFailover(func(n *siteNode) { _ = n.Signal(syscall.SIGSTOP) })
 		t.Logf("first commit after SIGSTOP of the leader: %.0f ms", gap)
 		if err := frozen.Signal(syscall.SIGCONT); err != nil {
 			t.Fatal(err)
 		}
-		r.keepUp()
-		left, gap := r.gap(func(n *siteNode) { _ = n.Signal(syscall.SIGTERM) })
+		r.awaitCatchUp()
+		left, gap := r.measureFailover(func(n *siteNode) { _ = n.Signal(syscall.SIGTERM) })
 		t.Logf("first commit after an orderly exit of the leader: %.0f ms", gap)
 		<-left.Done()
-		r.again(left)
-		r.keepUp()
+		r.restart(left)
+		r.awaitCatchUp()
+		// The blackout: all nodes die and start at once.
 		for _, n := range r.nodes {
 			n.Kill()
 		}
@@ -417,15 +420,15 @@ func TestASiteOfThreeNodesOutlivesAFrozenLeaderAnOrderlyExitAndABlackout(t *test
 	})
 }
 
-// keepUp waits until all nodes have applied what any of them had. A node ends if its disk takes longer than a
-// second. It is restarted here, as a service manager would do.
-func (r *realSite) keepUp() {
+// awaitCatchUp waits until all nodes have applied what any of them had. A node exits if its disk takes longer
+// than a second. It is restarted here, as a service manager would do.
+func (r *realSite) awaitCatchUp() {
 	r.t.Helper()
 	for _, n := range r.nodes {
 		select {
 		case <-n.Done():
 			r.t.Logf("%s had ended: %s", n.id, n.Log().Tail(200))
-			r.again(n)
+			r.restart(n)
 		default:
 		}
 	}
@@ -441,8 +444,8 @@ func (r *realSite) applied() (out []uint64) {
 	return out
 }
 
-// apart returns by how many entries the nodes differ.
-func (r *realSite) apart() uint64 {
+// appliedSpread returns by how many entries the nodes differ.
+func (r *realSite) appliedSpread() uint64 {
 	applied := r.applied()
 	return slices.Max(applied) - slices.Min(applied)
 }
@@ -450,15 +453,15 @@ func (r *realSite) apart() uint64 {
 func TestStrangersDoNotJoin(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
-	first := r.found()
+	first := r.startFirstNode()
 	token := r.command(first, "token")
-	short := r.command(first, "token", "-valid", "1s")
+	shortLived := r.command(first, "token", "-valid", "1s")
 	other := newRealSite(t)
-	elsewhere := other.found()
+	elsewhere := other.startFirstNode()
 	foreign, _, _ := strings.Cut(other.command(elsewhere, "token"), "@")
 	expired := time.Now().Add(1100 * time.Millisecond)
-	join := func(id, token, more string) string {
-		n := r.prepare(id, more)
+	join := func(id, token, extraConfig string) string {
+		n := r.prepare(id, extraConfig)
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 		defer cancel()
 		p, err := peer.StartProcess(ctx, t.TempDir(), nil, r.binary, "serve", "-config", n.config, "-join", token)
@@ -477,25 +480,26 @@ func TestStrangersDoNotJoin(t *testing.T) {
 		p.Kill()
 		return p.Log().String()
 	}
-	if said := join("node-2", token, ""); strings.Contains(said, "guantong:") {
-		t.Fatalf("a good token: %s", said)
+	if out := join("node-2", token, ""); strings.Contains(out, "guantong:") {
+		t.Fatalf("a good token: %s", out)
 	}
-	if said := join("node-3", token, ""); !strings.Contains(said, "token_used") {
-		t.Errorf("a used token: %s", said)
+	if out := join("node-3", token, ""); !strings.Contains(out, "token_used") {
+		t.Errorf("a used token: %s", out)
 	}
-	if said := join("node-3", foreign+"@"+first.port, ""); !strings.Contains(said, "its CA is another one") {
-		t.Errorf("another site's token: %s", said)
+	if out := join("node-3", foreign+"@"+first.port, ""); !strings.Contains(out, "its CA is another one") {
+		t.Errorf("another site's token: %s", out)
 	}
-	if said := join("node-3", r.command(first, "token"), "site: {number: 2}\n"); !strings.Contains(said, "the token is for site 1") {
-		t.Errorf("a node of another site: %s", said)
+	if out := join("node-3", r.command(first, "token"), "site: {number: 2}\n"); !strings.Contains(out, "the token is for site 1") {
+		t.Errorf("a node of another site: %s", out)
 	}
-	if said := join("node-2", r.command(first, "token"), ""); !strings.Contains(said, "node_taken") {
-		t.Errorf("a node ID that is taken: %s", said)
+	if out := join("node-2", r.command(first, "token"), ""); !strings.Contains(out, "node_taken") {
+		t.Errorf("a node ID that is taken: %s", out)
 	}
 	r.until(20*time.Second, "the token to end", func() bool { return time.Now().After(expired) })
-	if said := join("node-3", short, ""); !strings.Contains(said, "token_expired") {
-		t.Errorf("an expired token: %s", said)
+	if out := join("node-3", shortLived, ""); !strings.Contains(out, "token_expired") {
+		t.Errorf("an expired token: %s", out)
 	}
+	// Garbage at the node port is counted, and does no harm.
 	for range 20 {
 		if c, err := net.Dial("tcp", first.port); err == nil {
 			_, _ = c.Write([]byte("GET / HTTP/1.1\r\n\r\n"))
@@ -507,6 +511,6 @@ func TestStrangersDoNotJoin(t *testing.T) {
 		return p != nil && p.Refused+p.Limited >= 20 && p.Open < 5
 	})
 	if err := first.post(t.Context(), fusion.ID{1}); err != nil {
-		t.Errorf("the site is harmed: %v", err)
+		t.Errorf("a message failed after the garbage connections: %v", err)
 	}
 }

@@ -78,11 +78,11 @@ func (s *server) card() (pki.Card, ed25519.PrivateKey, error) {
 	if err != nil {
 		return pki.Card{}, nil, err
 	}
-	box, err := s.authority.BoxKey()
+	boxKey, err := s.authority.BoxKey()
 	if err != nil {
 		return pki.Card{}, nil, err
 	}
-	card := pki.Card{Box: box.PublicKey().Bytes(), Site: s.cfg.Site.Number, Name: s.cfg.Site.Name, CA: s.authority.Root().Raw,
+	card := pki.Card{Box: boxKey.PublicKey().Bytes(), Site: s.cfg.Site.Number, Name: s.cfg.Site.Name, CA: s.authority.Root().Raw,
 		Key: key.Public().(ed25519.PublicKey), Addresses: []string{s.port.announce}}
 	place, _ := state.Look(s.node, (*state.View).Place)
 	card.Code, card.Parent = place.Code, place.Parent
@@ -98,7 +98,7 @@ func (s *server) card() (pki.Card, ed25519.PrivateKey, error) {
 
 // admitSite enrols another site by its card. Given addresses replace those on the card. With "wait" we don't
 // dial, but wait for the site's call. "via=3,4" names sites that forward to it.
-func (s *server) admitSite(ctx context.Context, text string, how []string) (string, error) {
+func (s *server) admitSite(ctx context.Context, text string, options []string) (string, error) {
 	card, err := pki.ReadCard(text)
 	if err != nil {
 		return "", err
@@ -107,10 +107,10 @@ func (s *server) admitSite(ctx context.Context, text string, how []string) (stri
 	p.Addresses = nil
 	old, _ := state.Find(s.node, (*state.View).Peer, card.Site)
 	p.Revision, p.Store = old.Revision, old.Store
-	for _, word := range how {
-		via, is := strings.CutPrefix(word, "via=")
+	for _, word := range options {
+		via, isVia := strings.CutPrefix(word, "via=")
 		switch {
-		case is:
+		case isVia:
 			for v := range strings.SplitSeq(via, ",") {
 				n, err := siteNumber(v)
 				if err != nil {
@@ -155,41 +155,42 @@ func (s *server) placeSite(ctx context.Context, words []string) (string, error) 
 func (s *server) listSites() (string, error) {
 	list, err := s.sites.All()
 	var out strings.Builder
-	for _, x := range list {
-		fmt.Fprintf(&out, "site %d %s%s: %s, %d links, %d wait (%d octets), %d acknowledged, %d taken", x.Site, x.Name,
-			describePlace(x), x.State, len(x.Links),
-			x.Waiting, x.Octets, x.Acked, x.Taken)
-		out.WriteString(releaseLines(x) + s.incarnationLines(x) + s.lossLines(x))
-		if x.Live {
-			fmt.Fprintf(&out, "\n  heard live: %d groups are one, %d bursts go there now, room for %d", x.LiveGroups, x.LiveBursts, x.LiveRoom)
+	for _, peer := range list {
+		fmt.Fprintf(&out, "site %d %s%s: %s, %d links, %d wait (%d octets), %d acknowledged, %d taken", peer.Site, peer.Name,
+			describePlace(peer), peer.State, len(peer.Links),
+			peer.Waiting, peer.Octets, peer.Acked, peer.Taken)
+		out.WriteString(releaseLines(peer) + s.incarnationLines(peer) + s.lossLines(peer))
+		if peer.Live {
+			fmt.Fprintf(&out, "\n  heard live: %d groups are one, %d bursts go there now, room for %d", peer.LiveGroups, peer.LiveBursts, peer.LiveRoom)
 		}
-		for _, l := range x.Links {
+		for _, l := range peer.Links {
 			word, at := "since", l.Since
 			if l.Down != 0 {
 				word, at = "down since", l.Down
 			}
 			fmt.Fprintf(&out, "\n  %s of %s: %s, %s %s", l.Bearer, l.Node, l.Remote, word, time.UnixMilli(int64(at)).Format(time.DateTime))
 		}
-		if x.Explained != "" {
-			fmt.Fprintf(&out, "\n  %s", x.Explained)
+		if peer.Explained != "" {
+			fmt.Fprintf(&out, "\n  %s", peer.Explained)
 		}
 		out.WriteByte('\n')
 	}
 	if len(list) == 0 {
 		out.WriteString("no other site is enrolled\n")
 	}
-	gaps, unread := s.describeGaps(0)
-	return strings.TrimSuffix(out.String(), "\n") + gaps, cmp.Or(err, unread)
+	const allGroups = 0
+	gaps, gapsErr := s.describeGaps(allGroups)
+	return strings.TrimSuffix(out.String(), "\n") + gaps, cmp.Or(err, gapsErr)
 }
 
 // describePlace describes a site's division and the site above it, for a line of the list.
-func describePlace(x wire.SiteState) string {
+func describePlace(peer wire.SiteState) string {
 	out := ""
-	if x.Code != "" {
-		out += " [" + x.Code + "]"
+	if peer.Code != "" {
+		out += " [" + peer.Code + "]"
 	}
-	if x.Parent != 0 {
-		out += fmt.Sprintf(" under %d", x.Parent)
+	if peer.Parent != 0 {
+		out += fmt.Sprintf(" under %d", peer.Parent)
 	}
 	return out
 }

@@ -18,34 +18,42 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// ear is a console that uses the Go client, and counts the marked packets that it hears.
-type ear struct {
+// testConsole is a console that uses the Go client. It counts the marked packets that it hears: four octets,
+// the last of which is the packet's number.
+type testConsole struct {
 	session *sdk.Session
 	media   *media.Conn
 	floor   chan talk.Indication
 
-	mu    sync.Mutex
-	heard map[byte]int    // by the packet's mark, an octet
-	at    []time.Duration // when each came, by awake
+	mu       sync.Mutex
+	heard    map[byte]int    // counts by packet number
+	arrivals []time.Duration // runTime at the arrival of each packet
 
-	awake atomic.Int64 // for how long the test has run, without the time for which the machine stood still
+	runTime atomic.Int64 // a clock in ns that doesn't advance while the test machine stalls
 }
 
-func newEar(t *testing.T) *ear {
+func newTestConsole(t *testing.T) *testConsole {
 	const step = 20 * time.Millisecond
-	e := &ear{floor: make(chan talk.Indication, 256), heard: make(map[byte]int)}
+	e := &testConsole{floor: make(chan talk.Indication, 256), heard: make(map[byte]int)}
 	go func() {
 		for range jobs.Every(t.Context(), step) {
-			e.awake.Add(int64(step))
+			e.runTime.Add(int64(step))
 		}
 	}()
 	return e
 }
 
-const everybody = fusion.Number(10001)
+// firstGroup is the first talk group of a trial site. Everybody may join it.
+const firstGroup = fusion.Number(10001)
+
+const (
+	onlyNewEvents    = -1   // opens a session without replaying past events
+	opusTOC          = 0x48 // first octet of an Opus packet with one 20 ms wideband SILK frame
+	samplesPerPacket = 960  // 20 ms at 48 kHz
+)
 
 // listen opens a console at a node and joins the first group.
-func (r *realSite) listen(n *siteNode) *ear {
+func (r *realSite) listen(n *siteNode) *testConsole {
 	r.t.Helper()
 	pinned := &tls.Config{InsecureSkipVerify: true, VerifyConnection: func(cs tls.ConnectionState) error {
 		if !cs.PeerCertificates[0].Equal(n.Trust) {
@@ -57,10 +65,10 @@ func (r *realSite) listen(n *siteNode) *ear {
 	if _, err := c.Login(r.t.Context(), n.User, n.Pass, ""); err != nil {
 		r.t.Fatal(err)
 	}
-	e := newEar(r.t)
+	e := newTestConsole(r.t)
 	up := make(chan bool, 8)
 	var err error
-	e.session, err = c.Open(r.t.Context(), -1, sdk.Handler{Media: keepNewest(up), Floor: keepNewest(e.floor)})
+	e.session, err = c.Open(r.t.Context(), onlyNewEvents, sdk.Handler{Media: sendOrDrop(up), Floor: sendOrDrop(e.floor)})
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -75,14 +83,14 @@ func (r *realSite) listen(n *siteNode) *ear {
 	case <-time.After(30 * time.Second):
 		r.t.Fatal("no media in 30 s")
 	}
-	if _, err := e.session.Join(r.t.Context(), fusion.GroupTalk(everybody), false); err != nil {
+	if _, err := e.session.Join(r.t.Context(), fusion.GroupTalk(firstGroup), false); err != nil {
 		r.t.Fatal(err)
 	}
 	return e
 }
 
-// keepNewest passes values on, and drops them if nobody reads.
-func keepNewest[T any](to chan T) func(T) {
+// sendOrDrop returns a callback that sends its value to the channel, or drops it if the channel is full.
+func sendOrDrop[T any](to chan T) func(T) {
 	return func(v T) {
 		select {
 		case to <- v:
@@ -91,17 +99,17 @@ func keepNewest[T any](to chan T) func(T) {
 	}
 }
 
-func (e *ear) hear(p media.Packet) {
+func (e *testConsole) hear(p media.Packet) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if len(p.Payload) == 4 {
 		e.heard[p.Payload[3]]++
-		e.at = append(e.at, time.Duration(e.awake.Load()))
+		e.arrivals = append(e.arrivals, time.Duration(e.runTime.Load()))
 	}
 }
 
 // missing returns the packets 1 … n that weren't heard, and how many came more than once.
-func (e *ear) missing(n int) (lost []int, twice int) {
+func (e *testConsole) missing(n int) (lost []int, twice int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for i := 1; i <= n; i++ {
@@ -115,14 +123,14 @@ func (e *ear) missing(n int) (lost []int, twice int) {
 	return lost, twice
 }
 
-// has reports whether a packet was heard.
-func (e *ear) has(n int) bool {
+// hasHeard reports whether a packet was heard.
+func (e *testConsole) hasHeard(n int) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.heard[byte(n)] > 0
 }
 
-func (e *ear) await(ctx context.Context, want talk.Kind) (talk.Indication, error) {
+func (e *testConsole) await(ctx context.Context, want talk.Kind) (talk.Indication, error) {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	for {
@@ -137,25 +145,26 @@ func (e *ear) await(ctx context.Context, want talk.Kind) (talk.Indication, error
 	}
 }
 
-// speak sends packets from … to, each marked with its number, 20 ms apart. It starts during in the middle.
-func (e *ear) speak(t *testing.T, from, to int, during func()) {
+// speak sends the packets numbered from … to, 20 ms apart. It calls halfway, if set, at the middle packet.
+func (e *testConsole) speak(t *testing.T, from, to int, halfway func()) {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for i := from; i <= to; i++ {
-		if i == (from+to)/2 && during != nil {
-			go during()
+		if i == (from+to)/2 && halfway != nil {
+			go halfway()
 		}
-		if err := e.media.Send([]byte{0x48, 1, 2, byte(i)}, 960, i == from); err != nil {
+		if err := e.media.Send([]byte{opusTOC, 1, 2, byte(i)}, samplesPerPacket, i == from); err != nil {
 			t.Fatal(err)
 		}
 		<-tick.C
 	}
 }
 
+// The arbiter is the node that grants the floor: the leader.
 func TestOneBurstIsHeardAtAllNodesAndOutlivesItsArbiter(t *testing.T) {
 	t.Parallel()
-	r := three(t)
+	r := newThreeNodeSite(t)
 	r.until(20*time.Second, "a leader", func() bool { return r.leader() != nil })
 	leader := r.leader()
 	var talker, other *siteNode
@@ -166,38 +175,38 @@ func TestOneBurstIsHeardAtAllNodesAndOutlivesItsArbiter(t *testing.T) {
 			other = n
 		}
 	}
-	a, b, c := r.listen(talker), r.listen(leader), r.listen(other)
-	talks := []fusion.Talk{fusion.GroupTalk(everybody)}
+	speaker, atLeader, atThird := r.listen(talker), r.listen(leader), r.listen(other)
+	talks := []fusion.Talk{fusion.GroupTalk(firstGroup)}
 	begun := time.Now()
-	if _, err := a.session.Press(t.Context(), sdk.Press{Talks: talks}); err != nil {
+	if _, err := speaker.session.Press(t.Context(), sdk.Press{Talks: talks}); err != nil {
 		t.Fatal(err)
 	}
-	granted, err := a.await(t.Context(), talk.Granted)
+	granted, err := speaker.await(t.Context(), talk.Granted)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("granted by another node after %.1f ms; %d hear", float64(time.Since(begun).Microseconds())/1000, granted.Hearing)
-	a.speak(t, 1, 100, nil)
-	r.until(20*time.Second, "what was said last to arrive", func() bool { return b.has(100) })
-	if missing, twice := b.missing(100); len(missing)+twice > 0 {
+	speaker.speak(t, 1, 100, nil)
+	r.until(20*time.Second, "what was said last to arrive", func() bool { return atLeader.hasHeard(100) })
+	if missing, twice := atLeader.missing(100); len(missing)+twice > 0 {
 		t.Errorf("at the arbiter the packets %v were missing, %d came twice", missing, twice)
 	}
-	a.speak(t, 101, 250, func() { _ = leader.Signal(syscall.SIGKILL) })
-	r.until(20*time.Second, "the last packet", func() bool { return c.has(250) })
-	if missing, twice := c.missing(250); len(missing)+twice > 0 {
+	speaker.speak(t, 101, 250, func() { _ = leader.Signal(syscall.SIGKILL) })
+	r.until(20*time.Second, "the last packet", func() bool { return atThird.hasHeard(250) })
+	if missing, twice := atThird.missing(250); len(missing)+twice > 0 {
 		t.Errorf("at the third node the packets %v were missing, %d came twice", missing, twice)
 	}
-	if err := a.session.Release(t.Context(), talks...); err != nil {
+	if err := speaker.session.Release(t.Context(), talks...); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.await(t.Context(), talk.Idle); err != nil {
+	if _, err := atThird.await(t.Context(), talk.Idle); err != nil {
 		t.Fatalf("the third node was not told the end: %v", err)
 	}
 	r.until(20*time.Second, "another leader", func() bool { l := r.leader(); return l != nil && l != leader })
-	if _, err := c.session.Press(t.Context(), sdk.Press{Talks: talks}); err != nil {
+	if _, err := atThird.session.Press(t.Context(), sdk.Press{Talks: talks}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.await(t.Context(), talk.Granted); err != nil {
+	if _, err := atThird.await(t.Context(), talk.Granted); err != nil {
 		t.Fatalf("no floor under the new leader: %v", err)
 	}
 }

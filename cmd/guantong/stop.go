@@ -18,17 +18,18 @@ func (s *server) hangUp() {
 // abandon closes the sockets of a server that never ran, so that it can be created again. After a run the
 // parts have closed their own.
 func (s *server) abandon() error {
-	over, stop := context.WithCancel(context.Background())
-	stop()
+	// Run with a cancelled context only closes the part's sockets.
+	cancelled, cancel := context.WithCancel(context.Background())
+	cancel()
 	var errs []error
 	if s.sip != nil {
-		errs = append(errs, s.sip.Run(over))
+		errs = append(errs, s.sip.Run(cancelled))
 	}
 	if s.media != nil {
-		errs = append(errs, s.media.Run(over))
+		errs = append(errs, s.media.Run(cancelled))
 	}
 	if s.satellite != nil {
-		errs = append(errs, s.satellite.Run(over, func(transports.Link) {}))
+		errs = append(errs, s.satellite.Run(cancelled, func(transports.Link) {}))
 	}
 	var listeners []net.Listener
 	if s.console != nil {

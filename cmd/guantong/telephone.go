@@ -31,11 +31,11 @@ func (s *server) openTelephone(context.Context) (err error) {
 
 // takeUpLine continues a telephone's call whose node is lost. A node that is itself cut off must not take telephones
 // away from a site that works.
-func (s *server) takeUpLine(ctx context.Context, carried string) (switchboard.Line, error) {
+func (s *server) takeUpLine(ctx context.Context, callState string) (switchboard.Line, error) {
 	if err := s.node.AwaitLeader(ctx); err != nil {
 		return nil, err
 	}
-	return s.sip.TakeUp(ctx, carried)
+	return s.sip.TakeUp(ctx, callState)
 }
 
 // dialler implements switchboard.Dialler. It looks the telephones up at each call, because they are created after

@@ -25,7 +25,7 @@ func callInG729(t *testing.T, exchange net.PacketConn, server string) {
 	invite := fmt.Sprintf("INVITE sip:0901@%[1]s SIP/2.0\r\nVia: SIP/2.0/UDP %[2]s;branch=z9hG4bK1\r\n"+
 		"From: \"%[3]s\" <sip:13900001231@%[2]s>;tag=1\r\nTo: <sip:0901@%[1]s>\r\nCall-ID: 1\r\nCSeq: 1 INVITE\r\n"+
 		"Contact: <sip:%[2]s>\r\nContent-Type: application/sdp\r\nContent-Length: %[4]d\r\n\r\n%[5]s",
-		server, exchange.LocalAddr(), gb(t, "王錦"), len(offer), offer)
+		server, exchange.LocalAddr(), encodeGB18030(t, "王錦"), len(offer), offer)
 	if _, err := exchange.WriteTo([]byte(invite), net.UDPAddrFromAddrPort(netip.MustParseAddrPort(server))); err != nil {
 		t.Fatal(err)
 	}
@@ -90,21 +90,21 @@ func TestDispatchersSeeCallsThatCouldNotBeTaken(t *testing.T) {
 
 func TestAnEmergencyCallThatNobodyAnswersBecomesAnAlert(t *testing.T) {
 	t.Parallel()
-	o := &outsiders{realSite: newRealSite(t)}
-	o.node = o.foundWith("")
+	o := &gatewayScene{realSite: newRealSite(t)}
+	o.node = o.startFirstNodeWith("")
 	o.admin = o.node.session.Load()
 	phone, b := o.telephone(), o.console()
-	o.says("/registrations", `"unit":10801`)
+	o.awaitAPIText("/registrations", `"unit":10801`)
 	o.check(phone.Command("dial 110"))
 	awaitText(t, b, `[data-testid="call-emergency"]`, "报警电话 110")
-	o.screenSays(`"what":"110"`)
+	o.awaitScreenText(`"what":"110"`)
 	o.check(phone.Command("hangup"))
 	awaitText(t, b, `[data-testid^="alert-"]`, "拨打 110 无人接听")
 }
 
 func TestATelephoneIsOutWithItsAccountOrPassword(t *testing.T) {
 	t.Parallel()
-	r := three(t)
+	r := newThreeNodeSite(t)
 	admin := r.nodes[0].session.Load()
 	call := func(method, path string, body, reply any) {
 		t.Helper()

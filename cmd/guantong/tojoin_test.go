@@ -18,7 +18,7 @@ func TestAnAddressThatIsNoneIsAnsweredWithAnExample(t *testing.T) {
 		"console:\n  listen: \"8443\"\n":       `console.listen: "8443" is not host:port, such as 192.0.2.10:8443`,
 		"telephone:\n  advertise: pbx.local\n": `"pbx.local" is not IP, such as 192.0.2.10`,
 	} {
-		if _, err := loadConfig(write(t, text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := loadConfig(writeConfig(t, text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)
 		}
 	}

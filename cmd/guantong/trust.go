@@ -18,8 +18,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
-// defaultTrustListen is trust.listen in guantong.yaml. Nobody has asked for that port, so the server also starts
-// when another program or node has it.
+// defaultTrustListen is the default of trust.listen in guantong.yaml. The operator didn't choose that port, so
+// the server starts even if it is in use.
 const defaultTrustListen = ":8080"
 
 // browserTrust gets browsers to trust the console: by the certificate page, or by a certificate from ACME.
@@ -30,7 +30,7 @@ type browserTrust struct {
 	acme   *acmecert.Keeper    // nil: no ACME
 }
 
-// openTrust needs the console's listener.
+// openTrust creates the certificate page and the ACME client. The console's listener must be open.
 func (s *server) openTrust(ctx context.Context) (*browserTrust, error) {
 	t := &browserTrust{server: s}
 	secret, err := s.authority.ACMEKey()
@@ -42,7 +42,7 @@ func (s *server) openTrust(ctx context.Context) (*browserTrust, error) {
 		return nil, err
 	}
 	t.page, err = trustpage.New(trustpage.Site{
-		Name: s.cfg.Site.Name, CA: s.authority.Root(), Shown: t.shown,
+		Name: s.cfg.Site.Name, CA: s.authority.Root(), Shown: t.certificateFor,
 		Port: s.console.listener.Addr().(*net.TCPAddr).Port, Announced: s.consoleURL(),
 	})
 	if err != nil {
@@ -52,8 +52,8 @@ func (s *server) openTrust(ctx context.Context) (*browserTrust, error) {
 	return t, err
 }
 
-// shown returns the console's certificate for a name.
-func (t *browserTrust) shown(name string) *tls.Certificate {
+// certificateFor returns the console's certificate for a name.
+func (t *browserTrust) certificateFor(name string) *tls.Certificate {
 	if c := t.acme.For(name); c != nil {
 		return c
 	}
@@ -62,7 +62,7 @@ func (t *browserTrust) shown(name string) *tls.Certificate {
 
 // certificate implements tls.Config.GetCertificate.
 func (t *browserTrust) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-	return t.shown(hello.ServerName), nil
+	return t.certificateFor(hello.ServerName), nil
 }
 
 // servePlain serves the plain listener until ctx ends.
@@ -70,8 +70,8 @@ func (t *browserTrust) servePlain(ctx context.Context) error {
 	return t.plain.Serve(ctx, t.acme.Beside(t.page.Alone()))
 }
 
-// forInvitations returns what invitations say about the site's CA: nothing if the console has another's
-// certificate.
+// forInvitations returns the details of the site's CA for phone invitations, or nil if the console uses the
+// operator's own certificate.
 func (t *browserTrust) forInvitations() *wire.SiteTrust {
 	if t.server.cfg.Console.Certificate != "" {
 		return nil

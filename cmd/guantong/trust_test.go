@@ -16,8 +16,8 @@ import (
 
 func TestThePlainPortLeadsToATrustedConsole(t *testing.T) {
 	t.Parallel()
-	all := listening(t, filepath.Join(t.TempDir(), "data"))
-	file := all.file(t)
+	settings := loopbackConfig(t, filepath.Join(t.TempDir(), "data"))
+	file := settings.file(t)
 	c, err := loadConfig(file)
 	if err != nil {
 		t.Fatal(err)
@@ -48,18 +48,19 @@ func TestThePlainPortLeadsToATrustedConsole(t *testing.T) {
 		}
 		return string(body), res.Header
 	}
-	invited := s.console.trust.forInvitations()
-	ca, _ := get(fmt.Sprintf("http://127.0.0.1:%d/trust/ca.crt", invited.Port))
+	trust := s.console.trust.forInvitations()
+	ca, _ := get(fmt.Sprintf("http://127.0.0.1:%d/trust/ca.crt", trust.Port))
 	roots.AppendCertsFromPEM([]byte(ca))
 	page, header := get("https://" + s.console.listener.Addr().String() + "/trust")
 	if v := header.Get("Strict-Transport-Security"); v != "" {
-		t.Errorf("browsers are told to refuse the plain port: %s", v)
+		t.Errorf("HSTS is set, so browsers would refuse the plain port: %s", v)
 	}
 	var printed bytes.Buffer
 	if err := caCommand([]string{"-config", file, "-fingerprint"}, &printed); err != nil {
 		t.Fatal(err)
 	}
-	if f := invited.Fingerprint; len(f) != 95 || !strings.Contains(page, f) || !strings.Contains(printed.String(), f) {
+	const fingerprintLen = 32*3 - 1 // SHA-256 as hex pairs with separators
+	if f := trust.Fingerprint; len(f) != fingerprintLen || !strings.Contains(page, f) || !strings.Contains(printed.String(), f) {
 		t.Errorf("invitations show %s, unlike the page or the command:\n%s", f, &printed)
 	}
 }
@@ -71,7 +72,7 @@ func TestOnlyTheDefaultPlainPortMayBeBusy(t *testing.T) {
 }
 
 func TestACMENeedsThePlainPort(t *testing.T) {
-	_, err := loadConfig(write(t, "trust: {listen: ''}\nacme: {directory: 'https://ca.example', names: [a.example]}\n"))
+	_, err := loadConfig(writeConfig(t, "trust: {listen: ''}\nacme: {directory: 'https://ca.example', names: [a.example]}\n"))
 	if err == nil || !strings.Contains(err.Error(), "trust.listen") {
 		t.Error(err)
 	}

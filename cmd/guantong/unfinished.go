@@ -21,56 +21,56 @@ import (
 // exists no server starts there, because the data is neither the old state nor the new one. Running the same
 // command again finishes it.
 type unfinishedRepair struct {
-	Command     string    `json:"command"` // the command that finishes it
-	From        string    `json:"from,omitempty"`
-	ID          fusion.ID `json:"id"`          // request ID of the new incarnation
-	Incarnation uint64    `json:"incarnation"` // the new one
-	Before      uint64    `json:"before"`
+	Command     string    `json:"command"`         // the command that finishes it
+	From        string    `json:"from,omitempty"`  // the backup of a restore, or the site's address for a rejoin
+	ID          fusion.ID `json:"id"`              // request ID of the new incarnation
+	Incarnation uint64    `json:"incarnation"`     // the new one
+	Before      uint64    `json:"before"`          // the previous incarnation
 	Index       uint64    `json:"index,omitempty"` // of the recovery point; 0: not known yet
 	Term        uint64    `json:"term,omitempty"`
 
 	Grant *member.Grant `json:"grant,omitempty"` // the site's answer to the token, which works only once
-	Done  bool          `json:"done,omitempty"`  // everything that had to be saved has been saved
+	Done  bool          `json:"done,omitempty"`  // a rejoin has resubmitted this node's commands
 }
 
 const unfinishedFile = "mending.json"
 
-func (c config) unfinishedName() string { return filepath.Join(c.Data, unfinishedFile) }
+func (c config) unfinishedPath() string { return filepath.Join(c.Data, unfinishedFile) }
 
 // unfinished reads the unfinished operation. It returns nil if there is none.
 func (c config) unfinished() (*unfinishedRepair, error) {
-	b, err := os.ReadFile(c.unfinishedName())
+	b, err := os.ReadFile(c.unfinishedPath())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	m := new(unfinishedRepair)
-	if err := json.Unmarshal(b, m); err != nil {
-		return nil, fmt.Errorf("%s: %w", c.unfinishedName(), err)
+	repair := new(unfinishedRepair)
+	if err := json.Unmarshal(b, repair); err != nil {
+		return nil, fmt.Errorf("%s: %w", c.unfinishedPath(), err)
 	}
-	return m, nil
+	return repair, nil
 }
 
-func (c config) setUnfinished(m unfinishedRepair) error {
-	b, err := json.Marshal(m)
+func (c config) setUnfinished(repair unfinishedRepair) error {
+	b, err := json.Marshal(repair)
 	if err != nil {
 		return err
 	}
-	return osdir.WriteFile(c.unfinishedName(), b)
+	return osdir.WriteFile(c.unfinishedPath(), b)
 }
 
 // markFinished marks the operation as finished.
 func (c config) markFinished() error {
-	return errors.Join(os.Remove(c.unfinishedName()), osdir.Sync(c.Data))
+	return errors.Join(os.Remove(c.unfinishedPath()), osdir.Sync(c.Data))
 }
 
 // refuseUnfinished fails if the data directory has an unfinished operation.
 func (c config) refuseUnfinished() error {
-	m, err := c.unfinished()
-	if err == nil && m != nil {
-		err = fmt.Errorf("%s is half way through %q: run that again to its end", c.Data, m.Command)
+	repair, err := c.unfinished()
+	if err == nil && repair != nil {
+		err = fmt.Errorf("%s is half way through %q: run that again to its end", c.Data, repair.Command)
 	}
 	return err
 }
@@ -79,8 +79,8 @@ func (c config) refuseUnfinished() error {
 // and is needed before the record can be read.
 const incarnationFile = "incarnation"
 
-// incarnation reads the file. A new site draws its first incarnation. A node that has a record but no file is
-// older than incarnations, and has 0.
+// incarnation reads incarnationFile, or creates it for a new site. It returns 0 for a node with a record but no
+// file, whose data was written before incarnations existed.
 func (c config) incarnation() (uint64, error) {
 	name := filepath.Join(c.Data, "keys", incarnationFile)
 	b, err := os.ReadFile(name)

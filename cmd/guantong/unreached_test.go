@@ -12,21 +12,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// place gives a new site its place in the tree, once it has the cluster version that knows warnings.
+// place sets a new site's division and parent, once it has the cluster version that supports warnings.
 func (r *realSite) place(number, code string, under ...string) {
 	r.t.Helper()
-	admin, own := r.nodes[0].session.Load(), state.Contact{Division: state.DivisionOf(code)}
+	admin, contact := r.nodes[0].session.Load(), state.Contact{Division: state.DivisionOf(code)}
 	r.until(time.Minute, "the site to reach its cluster version", func() bool {
-		return admin.Call(r.t.Context(), http.MethodPut, "/contacts/"+number+"0100", own, nil) == nil
+		return admin.Call(r.t.Context(), http.MethodPut, "/contacts/"+number+"0100", contact, nil) == nil
 	})
 	r.command(r.nodes[0], slices.Concat([]string{"site", "place", code}, under)...)
 }
 
-// below founds a site under this one, and waits until this one knows where it is.
-func (r *realSite) below(own, number, code string) *realSite {
+// addChildSite sets up a site under this one, and waits until this one knows the child's division.
+func (r *realSite) addChildSite(parentNumber, number, code string) *realSite {
 	r.t.Helper()
-	other := foundSite(r, number, "")
-	other.place(number, code, "under", own)
+	other := newOtherSite(r, number, "")
+	other.place(number, code, "under", parentNumber)
 	other.command(other.nodes[0], "site", "enrol", r.command(r.nodes[0], "site", "invite", number))
 	r.until(time.Minute, "the site below to tell its place", func() bool {
 		return slices.ContainsFunc(r.sites(r.nodes[0]), func(s wire.SiteState) bool { return s.Code == code && s.State == "reachable" })
@@ -37,13 +37,13 @@ func (r *realSite) below(own, number, code string) *realSite {
 // A city has no SMS, no trunk and no speech program. A town two levels below it is dead, and later its county too.
 func TestAWarningNamesThePeopleAndSitesThatItDoesNotReach(t *testing.T) {
 	t.Parallel()
-	o := &outsiders{realSite: newRealSite(t)}
-	o.node = o.foundWith("warnings_out: {speech: []}\n")
+	o := &gatewayScene{realSite: newRealSite(t)}
+	o.node = o.startFirstNodeWith("warnings_out: {speech: []}\n")
 	o.admin = o.node.session.Load()
 	o.place("1", "331100")
-	county := o.below("1", "7", "331124")
-	county.below("7", "8", "331124101").nodes[0].Kill()
-	o.enter(10802, state.Contact{Duty: "镇长", Mobiles: []string{"13900001111"}, Deputy: 10100})
+	county := o.addChildSite("1", "7", "331124")
+	county.addChildSite("7", "8", "331124101").nodes[0].Kill()
+	o.setContact(10802, state.Contact{Duty: "镇长", Mobiles: []string{"13900001111"}, Deputy: 10100})
 	phone, b := o.telephone(), o.console()
 	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
 	defer cancel()
@@ -54,8 +54,8 @@ func TestAWarningNamesThePeopleAndSitesThatItDoesNotReach(t *testing.T) {
 			o.check(b.Click(ctx, id))
 		}
 	}
-	o.says("/gateways", `"kind":"speech"`)
-	o.says("/registrations", `"unit":10801`)
+	o.awaitAPIText("/gateways", `"kind":"speech"`)
+	o.awaitAPIText("/registrations", `"unit":10801`)
 
 	click("nav-warnings", "warning-new", "hazard-11B03", "colour-red")
 	awaitText(t, b, `[data-testid="warning-count"]`, "将通知本站点 2 人")
@@ -77,17 +77,17 @@ func TestAWarningNamesThePeopleAndSitesThatItDoesNotReach(t *testing.T) {
 	awaitText(t, b, top+`[data-unreached="1/10801"]`, "电话接通了，但没有播报内容")
 	awaitText(t, b, top+`[data-unreached="site-8"]`, "没有回音")
 	awaitText(t, b, `[data-testid="nav-warnings"] b.urgent`, "✕")
-	o.screenSays(`"kind":"warning"`)
-	o.says("/positions/10901/log", `"notices":[{"id"`)
-	o.says("/positions/10901/log", `"obstacle":"no_gateway"`)
+	o.awaitScreenText(`"kind":"warning"`)
+	o.awaitAPIText("/positions/10901/log", `"notices":[{"id"`)
+	o.awaitAPIText("/positions/10901/log", `"obstacle":"no_gateway"`)
 	click("nav-callboard")
 	awaitText(t, b, `[data-testid="board-confirmed"] [data-testid="board-10802"]`, "替补 值班员 已确认代为处置")
 
 	county.nodes[0].Kill()
-	o.until(2*time.Minute, "the link to be down", func() bool { return !o.reached(o.node, 7, "reachable") })
+	o.until(2*time.Minute, "the link to be down", func() bool { return !o.siteHasState(o.node, 7, "reachable") })
 	var n wire.NoticeInfo
 	o.check(o.admin.Call(ctx, http.MethodPost, "/warnings", map[string]string{"hazard": "11B01", "colour": "red"}, &n))
 	click("nav-warnings")
 	awaitText(t, b, `[data-testid="notice-`+n.ID.String()+`"] [data-delivery="unreachable"]`, "县站7")
-	o.says("/notice-gaps", `"name":"县站7","reason":"link_down"`)
+	o.awaitAPIText("/notice-gaps", `"name":"县站7","reason":"link_down"`)
 }

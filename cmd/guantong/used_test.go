@@ -36,7 +36,7 @@ func TestWhatIsSaidIsInTheRecordAlsoWhenItsIDWasUsedForSomethingElse(t *testing.
 		return state.Burst{ID: id, Call: fusion.ID{9}, Talker: 10001, Start: start, Duration: 1000, Heard: 1000, Size: 100, Codec: "opus",
 			Precedence: fusion.Routine, File: fmt.Sprintf("sha256:%064x", file)}
 	}
-	said := func(want int) {
+	wantBursts := func(want int) {
 		t.Helper()
 		got, err := state.Look(n, func(v *state.View) ([]state.Burst, error) { return v.Bursts(state.BurstFilter{}) })
 		if err != nil || len(got) != want {
@@ -49,43 +49,45 @@ func TestWhatIsSaidIsInTheRecordAlsoWhenItsIDWasUsedForSomethingElse(t *testing.
 			t.Fatal(err)
 		}
 	}
-	message := newID()
-	if err := n.Write(t.Context(), command.MessagePost, message, state.Message{From: 10001, To: []fusion.Number{10001}, Text: "x", Precedence: fusion.Routine}); err != nil {
+	messageID := newID()
+	if err := n.Write(t.Context(), command.MessagePost, messageID, state.Message{From: 10001, To: []fusion.Number{10001}, Text: "x", Precedence: fusion.Routine}); err != nil {
 		t.Fatal(err)
 	}
-	refused := newID()
-	if err := n.Write(t.Context(), command.MessagePost, refused, state.Message{From: 10001}); err == nil {
-		t.Fatal("taken")
+	refusedID := newID()
+	if err := n.Write(t.Context(), command.MessagePost, refusedID, state.Message{From: 10001}); err == nil {
+		t.Fatal("a message without recipients was accepted")
 	}
-	index(burst(message, 1000, 1))
-	said(1)
-	index(burst(message, 1000, 1)) // again after a crash
-	said(1)
-	index(burst(refused, 5000, 2))
-	said(2)
-	own := newID()
-	index(burst(own, 10_000, 3))
-	index(burst(own, 10_000, 3))
-	said(3)
-	index(burst(own, 20_000, 4)) // another burst at another node, under the same ID
-	said(4)
-	longer := burst(own, 30_000, 5)
+	index(burst(messageID, 1000, 1))
+	wantBursts(1)
+	index(burst(messageID, 1000, 1)) // again after a crash
+	wantBursts(1)
+	index(burst(refusedID, 5000, 2))
+	wantBursts(2)
+	burstID := newID()
+	index(burst(burstID, 10_000, 3))
+	index(burst(burstID, 10_000, 3))
+	wantBursts(3)
+	index(burst(burstID, 20_000, 4)) // another burst at another node, under the same ID
+	wantBursts(4)
+	longer := burst(burstID, 30_000, 5)
 	longer.Heard, longer.Duration = 9000, 9000
 	if err := entries.AddCopy(t.Context(), longer); err != nil { // a third node heard only this burst
 		t.Fatal(err)
 	}
-	said(5)
-	fuller := burst(own, 10_000, 6)
+	wantBursts(5)
+	// A more complete copy of a known burst replaces its recording instead of adding a burst.
+	fuller := burst(burstID, 10_000, 6)
 	fuller.Heard = 1001
 	if err := entries.AddCopy(t.Context(), fuller); err != nil {
 		t.Fatal(err)
 	}
-	said(5)
-	if b, ok := state.Find(n, (*state.View).Burst, own); !ok || b.File != fuller.File {
-		t.Errorf("what was said first is now %+v", b)
+	wantBursts(5)
+	if b, ok := state.Find(n, (*state.View).Burst, burstID); !ok || b.File != fuller.File {
+		t.Errorf("the first burst is %+v, want the file of the fuller copy", b)
 	}
 
-	switchboard.NewLog(n, newID, log).Add(state.CallRecord{ID: message, From: 10001, To: 10002, Start: 1000, End: 2000, Result: "answered"})
+	// A call is logged too, although a message has its ID.
+	switchboard.NewLog(n, newID, log).Add(state.CallRecord{ID: messageID, From: 10001, To: 10002, Start: 1000, End: 2000, Result: "answered"})
 	calls, err := state.Look(n, func(v *state.View) ([]state.CallRecord, error) { return v.Calls(state.CallFilter{}) })
 	if err != nil || len(calls) != 1 {
 		t.Errorf("%d calls", len(calls))

@@ -71,7 +71,10 @@ func (w nodeVideoLink) Send(datagram []byte, _ bool) bool {
 }
 
 // Room implements remote.Way.
-func (w nodeVideoLink) Room() bearer.Live { return bearer.Live{Rate: 1 << 40, Size: live.MaxFrame} }
+func (w nodeVideoLink) Room() bearer.Live {
+	const unlimited = 1 << 40
+	return bearer.Live{Rate: unlimited, Size: live.MaxFrame}
+}
 
 // Delay implements remote.Way.
 func (w nodeVideoLink) Delay() time.Duration { return time.Millisecond }

@@ -62,7 +62,7 @@ func (s *server) emergencyCallAbandoned(c switchboard.Call) {
 // atConsole reports whether a unit has a console or a phone's page open at any node.
 func (s *server) atConsole(unit fusion.Number) bool { return s.presence.Of(unit).HasPage() }
 
-// pageTakesCalls is atConsole without phones' pages, where nothing would ring.
+// pageTakesCalls reports whether a unit has a console open. A phone's page doesn't count: it wouldn't ring.
 func (s *server) pageTakesCalls(unit fusion.Number) bool { return s.presence.There(unit, "console") }
 
 func (s *server) openMedia(context.Context) (err error) {
@@ -91,17 +91,17 @@ func (s *server) wantsCodec2() bool {
 	return s.cfg.VSAT.Listen != "" || len(s.cfg.Shortwave) > 0 || len(s.cfg.Beidou) > 0
 }
 
-// codec2Decoder returns what makes the bridge's Codec2 decoders, or nil if the programs aren't installed.
+// codec2Decoder returns the intersite bridge's factory of Codec2 decoders, or nil if Codec2 isn't installed.
 func (s *server) codec2Decoder() func(func([]int16)) (intersite.Decoder, error) {
 	if s.codec2 == nil {
 		return nil
 	}
-	return func(heard func([]int16)) (intersite.Decoder, error) { return s.codec2.Decoder(heard) }
+	return func(onSamples func([]int16)) (intersite.Decoder, error) { return s.codec2.Decoder(onSamples) }
 }
 
-// sendSketches sends recorded speech, coded very low, to sites that only thin bearers reach.
+// sendSketches sends recorded speech at a very low bit rate to sites that only thin bearers reach.
 func (s *server) sendSketches(ctx context.Context) error {
-	if s.codec2 == nil || len(s.thin) == 0 {
+	if s.codec2 == nil || len(s.thinBearers) == 0 {
 		<-ctx.Done()
 		return nil
 	}

@@ -40,26 +40,26 @@ type warningGateways struct {
 func (s *server) openWarningGateways(radio.Deps) ([]transports.Gateway, error) {
 	w, in, out := &s.warningGateways, s.cfg.WarningsIn, s.cfg.WarningsOut
 	w.routes, w.admits = make(httpgate.Routes), s.directory.Admits
-	receive := capin.Deps{Log: s.log, Receive: func(ctx context.Context, r notify.Received) (notify.Taken, error) {
+	inDeps := capin.Deps{Log: s.log, Receive: func(ctx context.Context, r notify.Received) (notify.Taken, error) {
 		return s.warningSender.Receive(ctx, r)
 	}}
-	platform := broadcast.Deps{Numbers: s.broadcastNumbers(), Open: s.library().Open, Played: s.logBroadcast, Log: s.log}
-	platform.Failed = func(ctx context.Context, name, reference string, cause error) error {
+	broadcastDeps := broadcast.Deps{Numbers: s.broadcastNumbers(), Open: s.library().Open, Played: s.logBroadcast, Log: s.log}
+	broadcastDeps.Failed = func(ctx context.Context, name, reference string, cause error) error {
 		return s.warningSender.OutletFailed(ctx, name, reference, cause)
 	}
-	asCAP := capout.Deps{Site: s.cfg.Site.Name, Warnings: capout.Record{Record: s.node, Open: s.library().Open}, Admits: w.admits, Log: s.log}
+	capDeps := capout.Deps{Site: s.cfg.Site.Name, Warnings: capout.Record{Record: s.node, Open: s.library().Open}, Admits: w.admits, Log: s.log}
 	err := errors.Join(
-		addWarningGateways(w, "senders", in.Senders, receive, capin.NewSender),
-		addWarningGateways(w, "directories", in.Directories, receive,
+		addWarningGateways(w, "senders", in.Senders, inDeps, capin.NewSender),
+		addWarningGateways(w, "directories", in.Directories, inDeps,
 			func(c capin.DirectorySettings, d capin.Deps) (*capin.Directory, error) {
 				return capin.NewDirectory(c, d), nil
 			}),
-		addWarningGateways(w, "feeds", in.Feeds, receive, capin.NewFeed),
+		addWarningGateways(w, "feeds", in.Feeds, inDeps, capin.NewFeed),
 		addWarningGateways(w, "sms_gateways", out.SMSGateways, s, openSMSGateway),
-		addWarningGateways(w, "broadcast", out.Broadcast, platform, broadcast.NewPlatform),
+		addWarningGateways(w, "broadcast", out.Broadcast, broadcastDeps, broadcast.NewPlatform),
 		addWarningGateways(w, "webhooks", out.Webhooks, s.log, webhook.New),
-		addWarningGateways(w, "cap", out.CAP, asCAP, capout.NewPoster),
-		addWarningGateways(w, "cap_feeds", out.CAPFeeds, asCAP, capout.NewFeed),
+		addWarningGateways(w, "cap", out.CAP, capDeps, capout.NewPoster),
+		addWarningGateways(w, "cap_feeds", out.CAPFeeds, capDeps, capout.NewFeed),
 		s.openSpoken(),
 	)
 	for i, p := range s.satphones {
@@ -72,8 +72,8 @@ func (s *server) openWarningGateways(radio.Deps) ([]transports.Gateway, error) {
 	return w.gateways, err
 }
 
-// addWarningGateways creates the gateways of one list in the configuration, and uses each for all that it can
-// do.
+// addWarningGateways creates the gateways of one list in the configuration, and registers each as an HTTP
+// handler, a texter or an outlet, by the interfaces that it implements.
 func addWarningGateways[S, D any, G transports.Gateway](w *warningGateways, key string, list []S, deps D,
 	open func(S, D) (G, error)) error {
 	for i, settings := range list {
@@ -100,7 +100,7 @@ func openSMSGateway(c smsgate.Settings, s *server) (*smsgate.Gateway, error) {
 	return smsgate.New(c, smsgate.Deps{Reply: replies.TakeReply, Log: s.log})
 }
 
-// openSpoken creates what speaks warnings in calls and in groups.
+// openSpoken creates the caller and the announcer, which read warnings out in calls and in groups.
 func (s *server) openSpoken() error {
 	w, c := &s.warningGateways, s.cfg.WarningsOut.Calls
 	voice, err := spoken.NewVoice(spoken.VoiceDeps{Program: s.cfg.WarningsOut.Speech, Open: s.library().Open, Log: s.log})
@@ -119,16 +119,18 @@ func (s *server) replied(ctx context.Context, number, text string) (bool, error)
 	return s.warningSender.Replied(ctx, number, text)
 }
 
+// broadcastNumbers returns the source of sequence numbers for broadcast packets. A node's lane is its rank by
+// name, so that no two nodes use the same number.
 func (s *server) broadcastNumbers() *broadcast.Numbers {
 	file := sealed.JSON[uint64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, "broadcast-number.json")}
-	return &broadcast.Numbers{Load: file.Load, Save: file.Save, Lane: func() (own, of int) {
+	return &broadcast.Numbers{Load: file.Load, Save: file.Save, Lane: func() (index, count int) {
 		others := s.node.OtherNodes()
 		for _, n := range others {
 			if n.Node < s.cfg.Node {
-				own++
+				index++
 			}
 		}
-		return own, len(others) + 1
+		return index, len(others) + 1
 	}}
 }
 

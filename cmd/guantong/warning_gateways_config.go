@@ -63,25 +63,25 @@ func (c config) warningGatewayFlaws() error {
 	return errors.Join(flawsOf("warnings_out.sms_gateways", out.SMSGateways), flawsOf("warnings_out.webhooks", out.Webhooks))
 }
 
-func flawsOf[S interface{ Flaw() error }](key string, list []S) (all error) {
+func flawsOf[S interface{ Flaw() error }](key string, list []S) (errs error) {
 	for i, s := range list {
 		if err := s.Flaw(); err != nil {
-			all = errors.Join(all, fmt.Errorf("%s[%d]: %s", key, i, fusion.DetailOf(err)))
+			errs = errors.Join(errs, fmt.Errorf("%s[%d]: %s", key, i, fusion.DetailOf(err)))
 		}
 	}
-	return all
+	return errs
 }
 
 // checkEach checks a list of gateways, and adds their names to those that are taken.
-func checkEach[S interface{ Check() error }](key string, list []S, taken *[]string, name func(S) string) (all error) {
+func checkEach[S interface{ Check() error }](key string, list []S, taken *[]string, name func(S) string) (errs error) {
 	for i, s := range list {
 		err := s.Check()
 		if slices.Contains(*taken, name(s)) {
 			err = errors.Join(err, errors.New("it needs a name of its own"))
 		}
 		if *taken = append(*taken, name(s)); err != nil {
-			all = errors.Join(all, fmt.Errorf("%s[%d]: %w", key, i, err))
+			errs = errors.Join(errs, fmt.Errorf("%s[%d]: %w", key, i, err))
 		}
 	}
-	return all
+	return errs
 }

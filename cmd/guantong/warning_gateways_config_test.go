@@ -12,7 +12,7 @@ func TestTheCheckRefusesGatewaysThatWouldSaySentWronglyButTheServerTakesThem(t *
 		`sms_gateways: [{name: a, url: "https://sms.example", answer: {http: true}}]`:        "",
 		`webhooks: [{name: a, url: "https://oapi.dingtalk.com/robot/send", secret_file: x}]`: "webhooks[0]: url: the group robots",
 	} {
-		file := write(t, "warnings_out: {"+gateway+"}\n")
+		file := writeConfig(t, "warnings_out: {"+gateway+"}\n")
 		if _, err := loadConfig(file); err != nil {
 			t.Errorf("%s: the server wouldn't start: %v", gateway, err)
 		}

@@ -24,7 +24,8 @@ func (s *server) watchSpeech(voice *spoken.Voice) {
 	s.log.Warn("warnings can't be read out: "+withoutSpeech, "error", voice.Check())
 	const name = "语音合成"
 	s.gateways.AddShown(name, " (speech)", func() transports.GatewayState {
-		g := transports.GatewayState{Name: name, Kind: "speech", Up: true, Bars: -1}
+		const noSignalMeter = -1
+		g := transports.GatewayState{Name: name, Kind: "speech", Up: true, Bars: noSignalMeter}
 		if err := voice.Check(); err != nil {
 			g.Up, g.Fault, g.Why = false, transports.FaultUnplugged, err.Error()+": "+withoutSpeech
 		}

@@ -34,14 +34,14 @@ func TestWrongWaysForWarningsAreNamed(t *testing.T) {
 		"warnings_out: {sms_gateways: [{name: a, url: 'https://a.b', fields: {a: '{to}'}}]}": "{text}",
 		"warnings_out: {broadcast: [{name: a, url: 'https://a.example', from: '1'}]}":        "from: ",
 	} {
-		if _, err := loadConfig(write(t, text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := loadConfig(writeConfig(t, text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
 }
 
-// outsiders are the other systems around a real server.
-type outsiders struct {
+// gatewayScene is a real server with simulated outside systems at its gateways.
+type gatewayScene struct {
 	*realSite
 	node     *siteNode
 	admin    *peer.API
@@ -52,15 +52,15 @@ type outsiders struct {
 	sky      *peer.BeidouSky
 }
 
-func (o *outsiders) check(err error) {
+func (o *gatewayScene) check(err error) {
 	o.t.Helper()
 	if err != nil {
 		o.t.Fatal(err)
 	}
 }
 
-func newOutsiders(t *testing.T) *outsiders {
-	o := &outsiders{realSite: newRealSite(t), inbox: t.TempDir(), sms: outside.NewSMSGateway(nil), receiver: outside.NewReceiver()}
+func newGatewayScene(t *testing.T) *gatewayScene {
+	o := &gatewayScene{realSite: newRealSite(t), inbox: t.TempDir(), sms: outside.NewSMSGateway(nil), receiver: outside.NewReceiver()}
 	token, err := outside.TokenFile(t.TempDir())
 	o.check(err)
 	o.platform, err = outside.NewPlatform(t.TempDir())
@@ -69,7 +69,7 @@ func newOutsiders(t *testing.T) *outsiders {
 	o.sky = peer.NewBeidouSky(peer.BeidouSkyConfig{})
 	terminal, err := o.sky.Terminal(peer.BeidouCard{Number: 242286, Generation: 2, Period: time.Second, Level: 3, Bits: 628}).ServePTY(t.Context())
 	o.check(err)
-	o.node = o.foundWith(fmt.Sprintf(`beidou: [{name: bd, port: %s, handsets: [{number: "0242407", unit: 10100}]}]
+	o.node = o.startFirstNodeWith(fmt.Sprintf(`beidou: [{name: bd, port: %s, handsets: [{number: "0242407", unit: 10100}]}]
 warnings:
   rules: [{name: 责任人, colours: [red], duties: [乡长], confirm: true, unread: 1s}]
 warnings_in:
@@ -86,12 +86,12 @@ warnings_out:
 	return o
 }
 
-func (o *outsiders) gateway(name string) outside.Callback {
+func (o *gatewayScene) gateway(name string) outside.Callback {
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: peer.Pinned(o.node.Trust), DisableKeepAlives: true}}
 	return outside.Callback{Client: client, URL: "https://" + o.node.HTTP + "/gateways/" + name}
 }
 
-func (o *outsiders) feed() string {
+func (o *gatewayScene) feed() string {
 	feed := o.gateway("feed")
 	r, err := http.NewRequestWithContext(o.t.Context(), http.MethodGet, feed.URL, nil)
 	o.check(err)
@@ -104,8 +104,9 @@ func (o *outsiders) feed() string {
 	return string(list)
 }
 
-// telephone starts a baresip that answers by itself. It sends keys only while it has sound to send.
-func (o *outsiders) telephone() *peer.Baresip {
+// telephone starts a baresip that answers by itself. It plays silence, because it sends DTMF keys only while
+// it has audio to send.
+func (o *gatewayScene) telephone() *peer.Baresip {
 	quiet, account := filepath.Join(o.t.TempDir(), "quiet.wav"), o.node.Phones[0]
 	o.check(speech.SaveWAV(quiet, speech.Sound{Rate: 8000, Samples: make([]float64, 120*8000)}))
 	b, err := peer.StartBaresip(o.t.Context(), context.WithoutCancel(o.t.Context()), o.t.TempDir(),
@@ -115,21 +116,21 @@ func (o *outsiders) telephone() *peer.Baresip {
 	return b
 }
 
-// says waits until an answer of the API contains a text.
-func (o *outsiders) says(path, text string) {
+// awaitAPIText waits until an answer of the API contains a text.
+func (o *gatewayScene) awaitAPIText(path, text string) {
 	o.t.Helper()
-	o.saysTo(o.admin, path, text)
+	o.awaitAPITextAs(o.admin, path, text)
 }
 
-// screenSays waits until what a large screen is given contains a text.
-func (o *outsiders) screenSays(text string) {
+// awaitScreenText waits until the data for a large screen contains a text.
+func (o *gatewayScene) awaitScreenText(text string) {
 	o.t.Helper()
-	ask := wire.SituationLinkRequest{Name: "指挥大厅"}
-	link := callAPI[wire.SituationLinkReply](o.t, o.node, http.MethodPost, "/situation/links", ask)
-	o.saysTo(o.admin.With(link.Secret), "/situation", text)
+	request := wire.SituationLinkRequest{Name: "指挥大厅"}
+	link := callAPI[wire.SituationLinkReply](o.t, o.node, http.MethodPost, "/situation/links", request)
+	o.awaitAPITextAs(o.admin.With(link.Secret), "/situation", text)
 }
 
-func (o *outsiders) saysTo(session *peer.API, path, text string) {
+func (o *gatewayScene) awaitAPITextAs(session *peer.API, path, text string) {
 	o.t.Helper()
 	o.until(time.Minute, path+" to say "+text, func() bool {
 		answer, err := session.Raw(o.t.Context(), http.MethodGet, "/api/v1"+path, nil, nil)
@@ -139,7 +140,7 @@ func (o *outsiders) saysTo(session *peer.API, path, text string) {
 
 func TestAWarningComesInAndLeavesByEveryWay(t *testing.T) {
 	t.Parallel()
-	o, ctx := newOutsiders(t), t.Context()
+	o, ctx := newGatewayScene(t), t.Context()
 	phone := o.telephone()
 	for unit, contact := range map[int]state.Contact{10801: {Duty: "乡长"}, 10802: {Mobiles: []string{"13900001111"}}, 10100: {}} {
 		contact.Division = "331124100000"
@@ -161,34 +162,36 @@ func TestAWarningComesInAndLeavesByEveryWay(t *testing.T) {
 	}
 	o.check(o.gateway("sms").Report(ctx, o.sms.Got()[0], true))
 	o.check(o.gateway("sms").Reply(ctx, "+8613900001111", "收到"))
-	played := o.platform.Got()[0].Warning.ID.Identifier
-	_, err = o.platform.Report(ctx, o.gateway("speakers"), broadcast.Result{MessageID: played, State: broadcast.Played, Coverage: 0.98})
+	broadcastID := o.platform.Got()[0].Warning.ID.Identifier
+	_, err = o.platform.Report(ctx, o.gateway("speakers"), broadcast.Result{MessageID: broadcastID, State: broadcast.Played, Coverage: 0.98})
 	o.check(err)
-	o.says("/entries", "播发成功，覆盖率 98%")
+	o.awaitAPIText("/entries", "播发成功，覆盖率 98%")
 
 	o.until(time.Minute, "the telephone to hear the warning", func() bool {
 		return slices.ContainsFunc(phone.Heard(), func(name string) bool { f, err := os.Stat(name); return err == nil && f.Size() > 16_000 })
 	})
 	o.check(phone.Press("1", 200*time.Millisecond))
-	o.says("/notices/"+state.NoticeID(w).String(), `"confirmed":2`) // by the reply and by the key
+	o.awaitAPIText("/notices/"+state.NoticeID(w).String(), `"confirmed":2`) // by the reply and by the key
 
+	// The cancellation comes in through the watched directory.
 	file, _, err = capxml.Write(outside.Following(w, warning.Cancel))
 	o.check(err)
 	o.check(os.WriteFile(filepath.Join(o.inbox, "cancel.xml"), file, 0o600))
 	o.until(time.Minute, "the broadcast to be cancelled", func() bool {
 		got := o.platform.Got()
-		return len(got) == 2 && got[1].Warning.Kind == warning.Cancel && got[1].Warning.Refers[0].Identifier == played
+		return len(got) == 2 && got[1].Warning.Kind == warning.Cancel && got[1].Warning.Refers[0].Identifier == broadcastID
 	})
 	if list := o.feed(); strings.Count(list, "<entry>") != 1 || strings.Contains(list, state.NoticeID(w).String()) {
 		t.Errorf("the feed after the cancellation: %s", list)
 	}
+	// The platform refuses the cancellation after it has taken it.
 	_, err = o.platform.RefuseLater(ctx, o.gateway("speakers"), o.platform.Got()[1].ID)
 	o.check(err)
-	o.says("/entries", "播发失败（签名验证失败 证书已过期）")
-	o.says("/notice-gaps", "签名验证失败 证书已过期")
+	o.awaitAPIText("/entries", "播发失败（签名验证失败 证书已过期）")
+	o.awaitAPIText("/notice-gaps", "签名验证失败 证书已过期")
 	var gateways struct{ Items []wire.GatewayState }
 	o.check(o.admin.Call(ctx, http.MethodGet, "/gateways", nil, &gateways))
 	if len(gateways.Items) != 8 {
-		t.Errorf("%+v", gateways.Items)
+		t.Errorf("want the 8 configured gateways, got %+v", gateways.Items)
 	}
 }

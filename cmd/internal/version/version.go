@@ -2,8 +2,8 @@ package version
 
 import "runtime/debug"
 
-// Of gives the version that a linker flag has set, or else the one that Go notes in every program: a tag, or
-// the commit and its time.
+// Of returns linked, the version set by a linker flag. If that is empty, it returns the module version from
+// the build information: a tag, or the commit and its time.
 func Of(linked string) string {
 	if linked != "" {
 		return linked

@@ -27,13 +27,13 @@ func (c Command) check(args []string) error {
 		return err
 	}
 	if len(files) == 0 {
-		return c.misuse("name the files to check")
+		return c.usageError("name the files to check")
 	}
 	signer, err := readKey(*signerFile, broadcast.ParsePublicKey)
 	if err != nil {
 		return err
 	}
-	var all []named
+	var all []namedMessage
 	for _, file := range files {
 		messages := readMessages(file, signer)
 		for i, m := range messages {
@@ -41,7 +41,7 @@ func (c Command) check(args []string) error {
 			if len(messages) > 1 {
 				name = fmt.Sprintf("%s (%d of %d)", file, i+1, len(messages))
 			}
-			all = append(all, named{name, m})
+			all = append(all, namedMessage{name, m})
 		}
 	}
 	r := report{now: c.Now, places: places}
@@ -58,14 +58,14 @@ func (c Command) check(args []string) error {
 	return fmt.Errorf("refused: %d of %d", refused, len(all))
 }
 
-// named is a message with the name of its file.
-type named struct {
+// namedMessage is a message with the name of its file.
+type namedMessage struct {
 	name string
 	message
 }
 
 // relations says how a message relates to the others that are checked with it.
-func relations(all []named, i int) (found []string) {
+func relations(all []namedMessage, i int) (found []string) {
 	w, replaces := all[i].Warning, false
 	for j, other := range all {
 		switch {
@@ -82,10 +82,10 @@ func relations(all []named, i int) (found []string) {
 	return found
 }
 
-// place is a division or a position for which the administrator asks whether warnings cover it.
+// place is a division or a location for which the administrator asks whether warnings cover it.
 type place struct {
-	name    string
-	coverBy func(warning.Area) warning.Cover
+	name     string
+	coverage func(warning.Area) warning.Cover
 }
 
 func parsePlace(s string) (place, error) {

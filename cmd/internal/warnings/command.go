@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// Command has what the command needs from its program.
+// Command is "guantong warning", with its output streams, clock and source of randomness.
 type Command struct {
 	Out, Err io.Writer
 	Now      time.Time
@@ -26,22 +26,22 @@ func (c Command) Run(args []string) error {
 	case len(args) > 0 && args[0] == "convert":
 		return c.convert(args[1:])
 	}
-	return c.misuse("say check or convert")
+	return c.usageError("say check or convert")
 }
 
-func (c Command) misuse(format string, args ...any) error {
+func (c Command) usageError(format string, args ...any) error {
 	return fmt.Errorf("warning: %s: %w", fmt.Sprintf(format, args...), c.Usage)
 }
 
-// parse returns the names of files, which flags may follow.
+// parse parses the flags and returns the file names. Flags may also come after file names.
 func (c Command) parse(flags *flag.FlagSet, args []string) (files []string, err error) {
 	flags.SetOutput(io.Discard)
 	for len(args) > 0 {
 		if err := flags.Parse(args); err != nil {
-			return nil, c.misuse("%v", err)
+			return nil, c.usageError("%v", err)
 		}
 		left := flags.Args()
-		if read := len(args) - len(left); len(left) == 0 || read > 0 && args[read-1] == "--" {
+		if consumed := len(args) - len(left); len(left) == 0 || consumed > 0 && args[consumed-1] == "--" {
 			return append(files, left...), nil
 		}
 		files, args = append(files, left[0]), left[1:]
@@ -49,8 +49,8 @@ func (c Command) parse(flags *flag.FlagSet, args []string) (files []string, err 
 	return files, nil
 }
 
-// cause returns an error's sentence for people, without its code for programs.
-func cause(err error) string {
+// errorText returns an error's message without its machine-readable code.
+func errorText(err error) string {
 	if e, ok := errors.AsType[*fusion.Error](err); ok {
 		return e.Detail
 	}

@@ -22,11 +22,11 @@ func (c Command) convert(args []string) error {
 		return err
 	}
 	if len(files) != 1 || *format != "cap" && *format != "ebm" {
-		return c.misuse("convert needs -to cap or -to ebm, and one file")
+		return c.usageError("convert needs -to cap or -to ebm, and one file")
 	}
 	flags.Visit(func(f *flag.Flag) {
 		if *format == "cap" && f.Name != "to" && f.Name != "signer" {
-			err = c.misuse("-%s is for -to ebm only", f.Name)
+			err = c.usageError("-%s is for -to ebm only", f.Name)
 		}
 	})
 	if err != nil {
@@ -42,7 +42,7 @@ func (c Command) convert(args []string) error {
 	case len(messages) > 1:
 		return fmt.Errorf("%s has %d messages, and convert takes one", files[0], len(messages))
 	case m.Err != nil:
-		return fmt.Errorf("%s: refused: %s", files[0], input.Visible(cause(m.Err)))
+		return fmt.Errorf("%s: refused: %s", files[0], input.Visible(errorText(m.Err)))
 	}
 	c.printNotes(m.Notes)
 	if m.packet != nil && len(m.packet.Attachments) > 0 {

@@ -93,7 +93,7 @@ func readKey[K any](path string, parse func([]byte) (*K, error)) (*K, error) {
 	}
 	key, err := parse(data)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %s", path, cause(err))
+		return nil, fmt.Errorf("%s: %s", path, errorText(err))
 	}
 	return key, nil
 }

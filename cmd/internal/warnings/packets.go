@@ -58,7 +58,7 @@ func (o *packetOptions) declare(flags *flag.FlagSet) {
 func parseResource(s string) (broadcast.Resource, error) {
 	r, err := broadcast.ParseResource(s)
 	if err != nil {
-		return "", errors.New(cause(err))
+		return "", errors.New(errorText(err))
 	}
 	return r, nil
 }
@@ -75,9 +75,9 @@ func (c Command) writePackets(w warning.Warning, o packetOptions) (err error) {
 	e := o.envelope
 	switch {
 	case e.From == "" || e.To == "" || e.Number == 0 || o.keyFile == "" || e.Signer.Certificate == "":
-		return c.misuse("-to ebm needs -from, -dest, -number (1 or more), -key and -cert-sn")
+		return c.usageError("-to ebm needs -from, -dest, -number (1 or more), -key and -cert-sn")
 	case o.duration != 0 && o.duration < time.Second:
-		return c.misuse("-for needs a duration such as 30m")
+		return c.usageError("-for needs a duration such as 30m")
 	case len(w.Parts) > 1 && o.divisions != nil:
 		return fmt.Errorf("the warning has %d parts, and -area would play all of them in one area", len(w.Parts))
 	}
@@ -92,7 +92,7 @@ func (c Command) writePackets(w warning.Warning, o packetOptions) (err error) {
 	}
 	packets, notes, err := broadcast.Write(o.apply(w, c.Now), e)
 	if err != nil {
-		return errors.New(cause(err) + remedies[fusion.ReasonOf(err)])
+		return errors.New(errorText(err) + remedies[fusion.ReasonOf(err)])
 	}
 	c.printNotes(notes)
 	if err := os.MkdirAll(o.folder, 0o755); err != nil {

@@ -29,12 +29,12 @@ func (r *report) line(label string, words ...string) {
 	}
 }
 
-func (r *report) message(m named, relations []string) {
+func (r *report) message(m namedMessage, relations []string) {
 	if r.Len() > 0 {
 		r.WriteByte('\n')
 	}
 	if m.Err != nil {
-		fmt.Fprintf(r, "%s: refused: %s\n", input.Visible(m.name), input.Visible(cause(m.Err)))
+		fmt.Fprintf(r, "%s: refused: %s\n", input.Visible(m.name), input.Visible(errorText(m.Err)))
 		return
 	}
 	w := m.Warning
@@ -113,7 +113,7 @@ func (r *report) part(p warning.Part) {
 		r.line("area", fmt.Sprintf("and %d more", len(p.Area)-maxListed))
 	}
 	for _, place := range r.places {
-		r.line("covers", place.name+":", place.coverBy(p.Area).String())
+		r.line("covers", place.name+":", place.coverage(p.Area).String())
 	}
 	for _, t := range p.Texts {
 		r.text(t)
