@@ -4,30 +4,33 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// See Clocks that were ahead in DESIGN.md.
+// See "Clocks that were ahead" in DESIGN.md.
 
-// tidySince is the cluster version since which times from a clock that was ahead hide nothing later, and
-// positions lose their deleted telephones and groups.
-const tidySince = 7
+// hlcCounterBits is the width of the counter in a stamp of the hybrid logical clock. The bits above it are ms.
+const hlcCounterBits = 16
 
-func (c *change) tidies() bool { return clusterVersion(c) >= tidySince }
+// cleanupSince is the cluster version that added two rules: a time from a clock that was ahead doesn't
+// override later changes, and deleted telephones and groups are removed from positions.
+const cleanupSince = 7
 
-// ahead reports whether a stored time is so far in the future that it came from a wrong clock.
-func (c *change) ahead(t Millis) bool { return t > c.at()+maxAheadFix && c.tidies() }
+func (c *change) cleanupEnabled() bool { return clusterVersion(c) >= cleanupSince }
 
-// moment returns when an op of another site was made, for comparing it with other actions.
-func (c *change) moment(o *op.Op) Millis {
-	at := c.wall(Millis(o.HLC>>16), Millis(o.At))
-	return c.wall(at, c.at())
+// fromWrongClock reports whether a stored time is so far in the future that it came from a wrong clock.
+func (c *change) fromWrongClock(t Millis) bool { return t > c.at()+maxClockAhead && c.cleanupEnabled() }
+
+// opTime returns when an op of another site was made, for comparing it with other actions.
+func (c *change) opTime(o *op.Op) Millis {
+	at := c.plausibleTime(Millis(o.HLC>>hlcCounterBits), Millis(o.At))
+	return c.plausibleTime(at, c.at())
 }
 
-// now is moment for the command itself.
-func (c *change) now() Millis { return c.wall(stamped(c.cmd), c.at()) }
+// commandTime is opTime for the command itself.
+func (c *change) commandTime() Millis { return c.plausibleTime(stampTime(c.cmd), c.at()) }
 
-// wall returns a stamp's time, or the wall clock's if the stamp is further ahead of it than clocks may
-// differ.
-func (c *change) wall(stamp, at Millis) Millis {
-	if stamp > at+maxAheadFix && c.tidies() {
+// plausibleTime returns a stamp's time, or the wall clock's if the stamp is further ahead of it than clocks
+// may differ.
+func (c *change) plausibleTime(stamp, at Millis) Millis {
+	if stamp > at+maxClockAhead && c.cleanupEnabled() {
 		return at
 	}
 	return stamp

@@ -48,8 +48,8 @@ func alertSubject() subject {
 	}
 }
 
-// maxStage is the stage at which the parent site is asked. Each further stage asks a site above that.
-const maxStage = 3
+// parentStage is the stage at which the parent site is asked. Each further stage asks a site above that.
+const parentStage = 3
 
 func (c *change) raiseAlert(a Alert) error {
 	if a.ID.IsZero() {
@@ -59,7 +59,7 @@ func (c *change) raiseAlert(a Alert) error {
 	if a.ID != c.cmd.ID {
 		return bad("bad_id", "an alert's ID is its request ID")
 	}
-	if c.gathers() {
+	if c.gatheringEnabled() {
 		a = c.mendAlert(a)
 	} else if err := c.checkAlert(a); err != nil {
 		return err
@@ -68,20 +68,21 @@ func (c *change) raiseAlert(a Alert) error {
 	if a.Raised <= 0 {
 		a.Raised = c.at()
 	}
-	if !c.beforeExercise(c.pressedAt(a)) && (!c.gathers() || a.Device != EmergencyCall) {
+	// An alert gets the exercise's mark, unless it was pressed before the exercise or is an emergency call.
+	if !c.beforeExercise(c.pressedAt(a)) && (!c.gatheringEnabled() || a.Device != EmergencyCall) {
 		a.Exercise = cmp.Or(a.Exercise, site.Exercise)
 	}
 	a.Text = c.withLateNote(a.Text, a.Exercise, c.pressedAt(a))
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise}
-	if c.gathers() {
+	if c.gatheringEnabled() {
 		raised.Device, raised.Came = a.Device, min(max(a.Came, 0), c.at())
 	}
 	if old, there := c.alertOfDevice(raised); there {
 		c.gather(old, raised)
 		return nil
 	}
-	c.object = true
+	c.madeObject = true
 	c.openAlert(raised)
 	return nil
 }
@@ -96,7 +97,7 @@ func (c *change) openAlert(a Alert) {
 	c.saveAlert(a)
 }
 
-// checkAlert refuses an alert at a site that is below GatherSince.
+// checkAlert validates an alert while the cluster version is below GatherSince. Later, mendAlert repairs it.
 func (c *change) checkAlert(a Alert) error {
 	if !kv.Has(c, tUnit.Of(a.Unit)) {
 		return missing("unit_unknown", "no unit %s", a.Unit)
@@ -167,13 +168,13 @@ func (c *change) escalateAlert(x AlertChange) error {
 	if err != nil {
 		return err
 	}
-	if x.Stage > maxStage+maxAbove {
-		return bad("bad_stage", "an alert escalates to stage %d at most", maxStage+maxAbove)
+	if x.Stage > parentStage+maxAbove {
+		return bad("bad_stage", "an alert escalates to stage %d at most", parentStage+maxAbove)
 	}
 	if a.State != AlertRaised || x.Stage <= a.Stage {
 		return nil
 	}
-	if a.Stage = x.Stage; a.Stage >= maxStage {
+	if a.Stage = x.Stage; a.Stage >= parentStage {
 		a = c.climb(a)
 	}
 	c.saveAlert(a)
@@ -182,8 +183,8 @@ func (c *change) escalateAlert(x AlertChange) error {
 
 func (c *change) dropAlert(a Alert) {
 	c.Delete(tAlert.OfID(a.ID), tAlertTime.At(int64(a.Raised), a.ID), tAlertOpen.OfID(a.ID))
-	c.bury(a.ID)
-	c.gone("alert", a.ID.String())
+	c.leaveTombstone(a.ID)
+	c.emitDeleted("alert", a.ID.String())
 }
 
 func alertReserveUse(cmd command.Command) ReserveUse {
@@ -193,13 +194,13 @@ func alertReserveUse(cmd command.Command) ReserveUse {
 	return ReserveShare
 }
 
-func openAlert(r kv.Source) func(kv.Key) bool {
+func isOpenAlert(r kv.Source) func(kv.Key) bool {
 	return func(k kv.Key) bool { return kv.Has(r, tAlertOpen.OfID(k.LastID())) }
 }
 
 // retainAlerts deletes cleared alerts. An open one stays, however old.
 func (c *change) retainAlerts(until Millis, limit *int) {
-	c.EachUntil(tAlertTime, int64(until-1), limit, openAlert(c), func(k kv.Key) {
+	c.EachUntil(tAlertTime, int64(until-1), limit, isOpenAlert(c), func(k kv.Key) {
 		if a, there := kv.Get[Alert](c, tAlert.OfID(k.LastID())); there {
 			c.dropAlert(a)
 		}
@@ -207,5 +208,5 @@ func (c *change) retainAlerts(until Millis, limit *int) {
 }
 
 func alertsBefore(r kv.Source, until Millis, limit int) []kv.Key {
-	return kv.Until(r, tAlertTime, int64(until-1), limit, openAlert(r))
+	return kv.Until(r, tAlertTime, int64(until-1), limit, isOpenAlert(r))
 }

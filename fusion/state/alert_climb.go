@@ -10,7 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// An alert that nobody takes climbs the tree of sites: see Alerts in DESIGN.md.
+// An alert that nobody takes climbs the tree of sites: see Alerts in DESIGN.md. In this file a call is an
+// AlertCall, not a telephone call.
 
 const (
 	maxAbove = 8  // levels of the tree above a site
@@ -68,16 +69,16 @@ func (v *View) Climbs() ([]Climb, error) {
 func climbOf(r kv.Source, a Alert) Climb {
 	x := Climb{Alert: a}
 	self, _ := kv.Get[Site](r, tSite.Key())
-	if !answersFor(r, a, self.Number) {
+	if !escalatesAt(r, a, self.Number) {
 		return x
 	}
-	for _, s := range lineAbove(r, self.Number) {
+	for _, s := range sitesAbove(r, self.Number) {
 		p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
-		asked := askedOf(r, a, s)
+		asked := bestCallTo(r, a, s)
 		switch {
 		case asked.Had:
 			x.Next, x.Asked, x.Silent = 0, asked.At, false
-		case x.Next != 0 || !p.live():
+		case x.Next != 0 || !p.enrolled(): // a nearer site is next, or this one isn't enrolled
 		case asked.From != self.Number:
 			x.Next = s
 			fallthrough
@@ -90,17 +91,17 @@ func climbOf(r kv.Source, a Alert) Climb {
 	return x
 }
 
-// answersFor reports whether a site escalates an alert further: the unit's own site, each site that was
+// escalatesAt reports whether a site escalates an alert further: the unit's own site, each site that was
 // asked, and those above the unit's site. A site that only shares the alert's group doesn't, since the sites
 // above it aren't the unit's.
-func answersFor(r kv.Source, a Alert, self fusion.Site) bool {
+func escalatesAt(r kv.Source, a Alert, self fusion.Site) bool {
 	return a.Unit.Site() == self || slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.To == self }) ||
-		slices.Contains(lineAbove(r, a.Unit.Site()), self)
+		slices.Contains(sitesAbove(r, a.Unit.Site()), self)
 }
 
-// askedOf returns how a site was asked to take an alert; its own confirmation counts most. A site that got the
-// alert through its group has it without being asked.
-func askedOf(r kv.Source, a Alert, s fusion.Site) (best AlertCall) {
+// bestCallTo returns the call that asked a site to take an alert. It prefers a confirmed call, then our own.
+// A site that got the alert through its group counts as having confirmed.
+func bestCallTo(r kv.Source, a Alert, s fusion.Site) (best AlertCall) {
 	self, _ := kv.Get[Site](r, tSite.Key())
 	for _, x := range a.Calls {
 		if x.To == s && (best.At == 0 || x.Had && !best.Had || x.Had == best.Had && x.From == self.Number) {
@@ -120,11 +121,11 @@ func gotThroughGroup(r kv.Source, a Alert, self, s fusion.Site) bool {
 		return false
 	}
 	p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
-	return clusterVersion(r) < GatherSince || a.Unit.Site() == self && p.live()
+	return clusterVersion(r) < GatherSince || a.Unit.Site() == self && p.enrolled()
 }
 
-// lineAbove lists the sites above a site, the nearest first, as far as the tree is known here.
-func lineAbove(r kv.Source, s fusion.Site) (out []fusion.Site) {
+// sitesAbove lists the sites above a site, the nearest first, as far as the tree is known here.
+func sitesAbove(r kv.Source, s fusion.Site) (out []fusion.Site) {
 	self, _ := kv.Get[Site](r, tSite.Key())
 	place, _ := kv.Get[SitePlace](r, placeKey())
 	for len(out) < maxAbove {
@@ -141,102 +142,102 @@ func lineAbove(r kv.Source, s fusion.Site) (out []fusion.Site) {
 	return out
 }
 
-// kin reports whether this site is above or below another one.
-func (c *change) kin(s fusion.Site) bool {
+// aboveOrBelow reports whether this site is above or below another one.
+func (c *change) aboveOrBelow(s fusion.Site) bool {
 	self := c.self().Number
-	return slices.Contains(lineAbove(c, self), s) || slices.Contains(lineAbove(c, s), self)
+	return slices.Contains(sitesAbove(c, self), s) || slices.Contains(sitesAbove(c, s), self)
 }
 
-// vouches reports whether site "by" may introduce units of site "of" that aren't known here: "of" must lie
-// below "by" in the tree, or be unknown. Nobody may speak for a site that was cut out.
-func (c *change) vouches(by, of fusion.Site) bool {
-	if by.Terminal() || of == c.self().Number {
+// mayIntroduce reports whether the sender may introduce unknown units of their home site. That site must lie
+// below the sender in the tree, or be unknown. Nobody may speak for a site that was cut out.
+func (c *change) mayIntroduce(sender, home fusion.Site) bool {
+	if sender.Terminal() || home == c.self().Number {
 		return false
 	}
-	p := c.peerOf(of)
-	return p.Site == 0 || p.live() && slices.Contains(lineAbove(c, of), by)
+	p := c.peerOf(home)
+	return p.Site == 0 || p.enrolled() && slices.Contains(sitesAbove(c, home), sender)
 }
 
-// named reports whether a site has asked for an alert to be taken, or was asked.
-func (a Alert) named(s fusion.Site) bool {
+// callsInvolve reports whether a site has asked for an alert to be taken, or was asked.
+func (a Alert) callsInvolve(s fusion.Site) bool {
 	return slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == s || x.To == s })
 }
 
-// climb asks the next site above to take an alert. If a site above already has it when the first call is due,
-// from the alert's group, that site gets its time first.
+// climb asks the next site above to take an alert. If a site above already has it through the alert's group,
+// nobody is asked at parentStage, so that site has time to take it.
 func (c *change) climb(a Alert) Alert {
 	x := climbOf(c, a)
-	if x.Next == 0 || a.Stage == maxStage && x.Asked != 0 && !x.Silent || len(a.Calls) >= maxCalls {
+	if x.Next == 0 || a.Stage == parentStage && x.Asked != 0 && !x.Silent || len(a.Calls) >= maxCalls {
 		return a
 	}
 	a.Calls, _ = addCall(a.Calls, AlertCall{From: c.self().Number, To: x.Next, At: c.at()})
-	c.called(a, x.Next)
+	c.sendToAsked(a, x.Next)
 	if len(a.Calls) > 1 {
 		c.sendCalls(a, []fusion.Site{x.Next})
 	}
 	return a
 }
 
-// answer records that another site asks this one to take an alert, and confirms it. If that site is above us,
-// or was asked by us, its message only reports the alert's state.
-func (c *change) answer(a Alert, from fusion.Site) Alert {
+// confirmCall records that another site asks this one to take an alert, and confirms it. If that site is
+// above us, or was asked by us, its message only reports the alert's state.
+func (c *change) confirmCall(a Alert, from fusion.Site) Alert {
 	self := c.self().Number
 	asked := slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == self && x.To == from })
-	if asked || a.Unit.Site() == self || slices.Contains(lineAbove(c, self), from) {
+	if asked || a.Unit.Site() == self || slices.Contains(sitesAbove(c, self), from) {
 		return a
 	}
-	var news bool
-	if a.Calls, news = addCall(a.Calls, AlertCall{From: from, To: self, At: c.at(), Had: true}); !news {
+	var isNew bool
+	if a.Calls, isNew = addCall(a.Calls, AlertCall{From: from, To: self, At: c.at(), Had: true}); !isNew {
 		return a
 	}
 	if a.State != AlertRaised { // it was taken before we were asked
-		c.called(a, from)
+		c.sendToAsked(a, from)
 	}
 	c.tellCalls(a, 0)
 	return a
 }
 
-// called sends an alert to a site that was asked to take it. The group is left out, since that site may not
+// sendToAsked sends an alert to a site that was asked to take it. The group is left out, since that site may not
 // share it.
-func (c *change) called(a Alert, s fusion.Site) {
+func (c *change) sendToAsked(a Alert, s fusion.Site) {
 	above := []fusion.Site{s}
 	if a.Unit.Site() != s {
 		c.tellAnyUnit(a.Unit, uint8(fusion.Flash), above)
-		c.tellStandIn(a.Unit, above)
+		c.sendPlaceholderUnit(a.Unit, above)
 	}
 	about := alertRef(a.ID)
-	if c.gathers() && c.sharedWith(a.Group, s) {
+	if c.gatheringEnabled() && c.sharedWith(a.Group, s) {
 		about += "/up" // the op that names the group may still be waiting, and must not be replaced
 	}
 	a.Group = 0
 	c.sendAlertAbout(a, c.opID(alertRef(a.ID)+" up"), about, above)
 }
 
-// spread sends an alert's new state to the sites that share its group, unless byGroup says that they have it
-// from there, and to those that asked this site or were asked by it.
-func (c *change) spread(a Alert, from fusion.Site, byGroup bool) {
+// spreadAlert sends an alert's new state to the sites that asked this site or were asked by it. It also goes
+// to the sites that share the alert's group, unless byGroup says that they have it already.
+func (c *change) spreadAlert(a Alert, from fusion.Site, byGroup bool) {
 	self, sharers := c.self().Number, c.sharers(a.Group)
 	if others := without(sharers, from); !byGroup && len(others) > 0 {
 		c.tellAlert(a, self, others)
 	}
-	var line []fusion.Site
+	var involved []fusion.Site
 	if a.Group == 0 {
-		line = append(line, a.Unit.Site())
+		involved = append(involved, a.Unit.Site())
 	}
 	for _, x := range a.Calls {
 		if x.From == self {
-			line = append(line, x.To)
+			involved = append(involved, x.To)
 		}
 		if x.To == self {
-			line = append(line, x.From)
+			involved = append(involved, x.From)
 		}
 	}
-	if !byGroup || !c.gathers() { // otherwise a sharer that we have asked may not hear from the sender
-		line = without(line, sharers...)
+	if !byGroup || !c.gatheringEnabled() { // otherwise a sharer that we have asked may not hear from the sender
+		involved = without(involved, sharers...)
 	}
-	if line = without(line, from, self); len(line) > 0 {
+	if involved = without(involved, from, self); len(involved) > 0 {
 		a.Group = 0
-		c.sendAlert(a, c.opID(alertRef(a.ID)+" up"), line)
+		c.sendAlert(a, c.opID(alertRef(a.ID)+" up"), involved)
 	}
 }
 
@@ -245,7 +246,7 @@ func (c *change) tellCalls(a Alert, from fusion.Site) {
 	self := c.self().Number
 	to := []fusion.Site{a.Unit.Site()}
 	for _, s := range c.sharers(a.Group) {
-		if c.kin(s) {
+		if c.aboveOrBelow(s) {
 			to = append(to, s)
 		}
 	}
@@ -276,7 +277,7 @@ func (c *change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 	if !there {
 		return errWaits{alertRef(x.Alert)}
 	}
-	if !c.kin(o.Origin) && !a.named(o.Origin) && a.Unit.Site() != o.Origin {
+	if !c.aboveOrBelow(o.Origin) && !a.callsInvolve(o.Origin) && a.Unit.Site() != o.Origin {
 		return fusion.E(fusion.NotAllowed, "not_concerned", "site %d has nothing to do with alert %s", o.Origin, a.ID)
 	}
 	if len(x.Calls) > maxCalls {
@@ -287,9 +288,9 @@ func (c *change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 		if !y.From.Valid() || !y.To.Valid() || y.At <= 0 {
 			return bad("bad_calls", "site %d cannot have asked site %d", y.From, y.To)
 		}
-		var news bool
-		a.Calls, news = addCall(a.Calls, AlertCall{From: y.From, To: y.To, At: min(y.At, c.at()), Had: y.Had})
-		changed = changed || news
+		var isNew bool
+		a.Calls, isNew = addCall(a.Calls, AlertCall{From: y.From, To: y.To, At: min(y.At, c.at()), Had: y.Had})
+		changed = changed || isNew
 	}
 	if !changed {
 		return nil

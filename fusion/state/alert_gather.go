@@ -16,7 +16,7 @@ const (
 	soundStage  = 1  // the stage at which every console sounds
 	dutyStage   = 2  // the last stage within a site
 
-	// pressedAgain is the result of an alert that goes on as another one.
+	// pressedAgain is the result of an alert that was replaced by a new one.
 	pressedAgain = "再次求救，已并入新的告警"
 )
 
@@ -28,8 +28,8 @@ func (a Alert) Holds(request fusion.ID) bool {
 // AlertOfRequest returns the alert that holds a request. A gathered request is only found among the open alerts
 // and the newest others.
 func (v *View) AlertOfRequest(request fusion.ID) (Alert, error) {
-	a, unknown := v.Alert(request)
-	if unknown == nil {
+	a, notFound := v.Alert(request)
+	if notFound == nil {
 		return a, nil
 	}
 	open, err := v.OpenAlerts()
@@ -42,7 +42,7 @@ func (v *View) AlertOfRequest(request fusion.ID) (Alert, error) {
 			return a, nil
 		}
 	}
-	return a, cmp.Or(err, unknown)
+	return a, cmp.Or(err, notFound)
 }
 
 // alertOfDevice finds the open alert of the device that a press came from. A real call for help is never
@@ -61,25 +61,25 @@ func (c *change) alertOfDevice(press Alert) (Alert, bool) {
 
 // gather adds a press to the open alert of its device, and lets it sound again.
 func (c *change) gather(old, press Alert) {
-	a := old.with(press)
+	a := old.withPress(press)
 	otherGroup := press.Group != 0 && press.Group != old.Group
 	// A terminal waits for the outcome of each press, so none of their IDs may be dropped.
-	full := len(old.Gathered) == keptPresses && c.liveTerminal(old.Unit)
+	full := len(old.Gathered) == keptPresses && c.isOurTerminal(old.Unit)
 	if old.State != AlertRaised || otherGroup || full {
-		a.Group, c.object = press.Group, true
-		c.succeed(old, a, press.ID)
+		a.Group, c.madeObject = press.Group, true
+		c.replaceAlert(old, a, press.ID)
 		return
 	}
 	a.Gathered = append(slices.Clone(old.Gathered[max(0, len(old.Gathered)+1-keptPresses):]), press.ID)
 	a.Stage = max(a.Stage, soundStage)
-	if !a.saysTheSame(old) {
-		c.spread(a, 0, false)
+	if !a.sameTextAndPlace(old) {
+		c.spreadAlert(a, 0, false)
 	}
 	c.saveAlert(a)
 }
 
-// with returns the alert after one more press. A press that was delayed doesn't replace a newer place.
-func (a Alert) with(press Alert) Alert {
+// withPress returns the alert after one more press. A press that was delayed doesn't replace a newer place.
+func (a Alert) withPress(press Alert) Alert {
 	latest := cmp.Or(a.Pressed, a.Raised)
 	if press.Lat != nil && (a.Lat == nil || press.Raised >= latest) {
 		a.Lat, a.Lon = press.Lat, press.Lon
@@ -103,16 +103,16 @@ func addLine(text, line string) string {
 	return text + "\n" + line
 }
 
-func (a Alert) saysTheSame(b Alert) bool {
+func (a Alert) sameTextAndPlace(b Alert) bool {
 	if a.Lat == nil || b.Lat == nil {
 		return a.Text == b.Text && a.Lat == b.Lat
 	}
 	return a.Text == b.Text && *a.Lat == *b.Lat && *a.Lon == *b.Lon
 }
 
-// succeed opens a new alert in place of an old one. An alert's state only advances between sites, so one that
+// replaceAlert opens a new alert in place of an old one. An alert's state only advances between sites, so one that
 // was taken can't be raised again under its own ID.
-func (c *change) succeed(old, a Alert, id fusion.ID) {
+func (c *change) replaceAlert(old, a Alert, id fusion.ID) {
 	next := Alert{ID: id, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Pressed, Came: c.at(), Stage: soundStage, Exercise: a.Exercise,
 		Device: a.Device, Presses: a.Presses, Pressed: a.Pressed, First: cmp.Or(old.First, old.Raised)}
@@ -120,23 +120,23 @@ func (c *change) succeed(old, a Alert, id fusion.ID) {
 		next.Came, next.Stage = cmp.Or(old.Came, old.Raised), min(max(old.Stage, soundStage), dutyStage)
 	}
 	c.openAlert(next)
-	c.followUp(next, old)
+	c.repeatCalls(next, old)
 	for _, k := range kv.Keys(c, tIncidentOpen.Key(), 0) {
 		item := IncidentItem{Incident: k.LastID(), Kind: AlertItem, Key: old.ID.String()}
 		if item, filed := kv.Get[IncidentItem](c, item.key()); filed {
 			item.Key = id.String()
-			c.file(item)
+			c.addToIncident(item)
 		}
 	}
 	if old.State != AlertCleared {
-		old = c.passInto(old, id)
+		old = c.closeAsReplaced(old, id)
 		c.relayAlert(old)
 		c.saveAlert(old)
 	}
 }
 
-// passInto closes an alert that goes on as another one.
-func (c *change) passInto(a Alert, next fusion.ID) Alert {
+// closeAsReplaced closes an alert, and notes which one replaces it.
+func (c *change) closeAsReplaced(a Alert, next fusion.ID) Alert {
 	a.State, a.ClearedAt, a.ClearedBy, a.Result, a.Into = AlertCleared, c.at(), "system", pressedAgain, next
 	c.Delete(tAlertOpen.OfID(a.ID))
 	return a
@@ -153,7 +153,7 @@ func (c *change) keepLaterPress(before, a Alert) {
 	if !kv.Has(c, tGroup.Of(a.Group)) {
 		next.Group = 0
 	}
-	c.succeed(a, next, c.opID("pressed again "+a.ID.String()))
+	c.replaceAlert(a, next, c.opID("pressed again "+a.ID.String()))
 }
 
 // updatedBy returns another site's open alert with the place and the text of its latest press.
@@ -161,10 +161,10 @@ func (a Alert) updatedBy(x alertOp, from fusion.Site) Alert {
 	if a.State != AlertRaised || a.Unit.Site() != from || x.AckedAt != 0 || x.ClearedAt != 0 {
 		return a
 	}
-	said := Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon}.Mended()
-	a.Text = cmp.Or(said.Text, a.Text)
-	if said.Lat != nil {
-		a.Lat, a.Lon = said.Lat, said.Lon
+	update := Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon}.Mended()
+	a.Text = cmp.Or(update.Text, a.Text)
+	if update.Lat != nil {
+		a.Lat, a.Lon = update.Lat, update.Lon
 	}
 	return a
 }

@@ -12,7 +12,7 @@ import (
 // an alert is accepted whatever has become of its group and its unit.
 const GatherSince = 10
 
-func (c *change) gathers() bool { return clusterVersion(c) >= GatherSince }
+func (c *change) gatheringEnabled() bool { return clusterVersion(c) >= GatherSince }
 
 // Mended returns the alert without the details that the record would refuse. An alert with fewer details is
 // better than none.
@@ -49,7 +49,7 @@ func (a Alert) placeValid() bool {
 
 func withoutControls(s, allowed string) string {
 	return strings.Map(func(r rune) rune {
-		if control(r) && !strings.ContainsRune(allowed, r) {
+		if isControl(r) && !strings.ContainsRune(allowed, r) {
 			return -1
 		}
 		return r
@@ -68,10 +68,10 @@ func (c *change) mendAlert(a Alert) Alert {
 	return a.Mended()
 }
 
-// tellStandIn sends other sites a unit in place of one of ours that doesn't exist. They would otherwise wait for
-// the unit, and never show its alert.
-func (c *change) tellStandIn(n fusion.Number, sites []fusion.Site) {
-	if !c.gathers() || n.Site() != c.self().Number || n.Local() == 0 || kv.Has(c, tUnit.Of(n)) {
+// sendPlaceholderUnit sends other sites a unit in place of one of ours that doesn't exist. They would
+// otherwise wait for the unit, and never show its alert.
+func (c *change) sendPlaceholderUnit(n fusion.Number, sites []fusion.Site) {
+	if !c.gatheringEnabled() || n.Site() != c.self().Number || n.Local() == 0 || kv.Has(c, tUnit.Of(n)) {
 		return
 	}
 	var need []fusion.Site
@@ -102,5 +102,5 @@ func (c *change) raiseWithoutGroup(refused fusion.ID) {
 	a := old
 	a.ID, a.Group = c.opID("without group "+old.ID.String()), 0
 	c.openAlert(a)
-	c.saveAlert(c.passInto(old, a.ID))
+	c.saveAlert(c.closeAsReplaced(old, a.ID))
 }

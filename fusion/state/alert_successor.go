@@ -13,16 +13,16 @@ const (
 	searchedAlerts = 200
 )
 
-// followUp sends a new alert at once to the sites above that we had asked to take the one before it. They see the
+// repeatCalls sends a new alert at once to the sites above that we had asked to take the one before it. They see the
 // old one end, and would believe that all is well until the new one has climbed.
-func (c *change) followUp(a, old Alert) {
+func (c *change) repeatCalls(a, old Alert) {
 	self, calls := c.self().Number, len(a.Calls)
 	for _, x := range old.Calls {
-		if x.From != self || a.named(x.To) {
+		if x.From != self || a.callsInvolve(x.To) {
 			continue
 		}
 		a.Calls, _ = addCall(a.Calls, AlertCall{From: self, To: x.To, At: c.at()})
-		c.called(a, x.To)
+		c.sendToAsked(a, x.To)
 	}
 	if len(a.Calls) > calls {
 		c.saveAlert(a)
@@ -35,8 +35,8 @@ func (c *change) predecessorOf(a Alert) (found Alert) {
 	searched := 0
 	kv.Scan(c, tAlertTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
 		old, _ := kv.Get[Alert](c, tAlert.OfID(k.LastID()))
-		passedOn := strings.HasPrefix(old.ClearedBy, "system@") && c.at()-old.ClearedAt < succeedsWithin
-		if old.Unit == a.Unit && old.ID != a.ID && (old.State != AlertCleared || passedOn) {
+		justReplaced := strings.HasPrefix(old.ClearedBy, "system@") && c.at()-old.ClearedAt < succeedsWithin
+		if old.Unit == a.Unit && old.ID != a.ID && (old.State != AlertCleared || justReplaced) {
 			found = old
 		}
 		searched++

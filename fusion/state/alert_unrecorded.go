@@ -14,10 +14,10 @@ func (v *View) UntakenAlertsIn(ops []*op.Op) ([]Alert, error) {
 	for _, o := range ops {
 		x, err := opPayload[alertOp](o)
 		if err != nil {
-			continue // the record deals with it
+			continue // a bad payload is handled when the op is applied
 		}
 		taken[x.Alert] = taken[x.Alert] || x.AckedAt != 0 || x.ClearedAt != 0
-		open = append(open, Alert{ID: x.Alert, Unit: x.Unit, By: homeName(x.By, o.Origin), Group: x.Group, Text: x.Text,
+		open = append(open, Alert{ID: x.Alert, Unit: x.Unit, By: qualifiedName(x.By, o.Origin), Group: x.Group, Text: x.Text,
 			Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised, Exercise: o.Exercise}.Mended())
 	}
 	return kv.Ask(v.r, func(r kv.Source) (alerts []Alert) {

@@ -41,16 +41,16 @@ func (c *change) setArrangement(a Arrangement) error {
 	if len(a.Text) > MaxArrangementSize || !utf8.ValidString(a.Text) {
 		return bad("arrangement_too_large", "an arrangement is text of at most %d octets", MaxArrangementSize)
 	}
-	at := arrangementKey(a.User, a.Name)
+	key := arrangementKey(a.User, a.Name)
 	if a.Text == "" {
-		c.Delete(at)
+		c.Delete(key)
 		return nil
 	}
-	known := kv.Has(c, at)
+	known := kv.Has(c, key)
 	if found := kv.Keys(c, arrangementKey(a.User, ""), MaxArrangements); !known && len(found) >= MaxArrangements {
 		return conflict("too_many_arrangements", "a user has at most %d arrangements", MaxArrangements)
 	}
-	c.Save(at, a)
+	c.Save(key, a)
 	return nil
 }
 

@@ -34,8 +34,8 @@ func (a Audit) Digest() ([]byte, error) {
 	return sum[:], nil
 }
 
-// audit writes the entry of the current command, also of a refused one. Audited are the commands that change a
-// right, a definition or the record; messages, receipts, bursts and calls are in the journal instead.
+// audit writes the entry of the current command, even if it was refused. Commands that change a right, a
+// definition or the record are audited; messages, receipts, bursts and calls are in the journal instead.
 func (c *change) audit(res Result) {
 	action := c.rules.commands[c.cmd.Type].audit
 	if action == "" {
@@ -45,7 +45,7 @@ func (c *change) audit(res Result) {
 	if res.Reason != "" {
 		outcome = res.Reason
 	}
-	c.chain(Audit{By: c.cmd.By, Action: action, Target: c.target, Result: outcome, From: c.cmd.From})
+	c.appendAudit(Audit{By: c.cmd.By, Action: action, Target: c.target, Result: outcome, From: c.cmd.From})
 }
 
 // addAudit writes the entry of something that isn't a command: a log-in, a break-in, an export.
@@ -63,20 +63,20 @@ func (c *change) addAudit(a Audit) error {
 	}
 	a.By = cmp.Or(a.By, c.cmd.By)
 	a.From = cmp.Or(a.From, c.cmd.From)
-	c.chain(a)
+	c.appendAudit(a)
 	return nil
 }
 
-// chain appends an entry to the audit chain.
-func (c *change) chain(a Audit) {
-	c.n.Audit++
-	a.Seq, a.Alg, a.Prev = c.n.Audit, AuditAlg, c.n.Head
+// appendAudit appends an entry to the audit chain.
+func (c *change) appendAudit(a Audit) {
+	c.counters.Audit++
+	a.Seq, a.Alg, a.Prev = c.counters.Audit, AuditAlg, c.counters.Head
 	a.At = cmp.Or(a.At, c.at())
 	var err error
 	a.Hash, err = a.Digest()
 	c.Fail(err)
-	c.n.Head = a.Hash
-	c.n.Oldest = cmp.Or(c.n.Oldest, 1)
+	c.counters.Head = a.Hash
+	c.counters.Oldest = cmp.Or(c.counters.Oldest, 1)
 	c.Save(tAudit.Seq(a.Seq), a)
 }
 
@@ -89,7 +89,7 @@ const trimAction = "audit.trim"
 func (c *change) trimAudit(until Millis, limit *int) {
 	var last Audit
 	kv.Each(c, tAudit.Key(), nil, false, func(_ kv.Key, a Audit) bool {
-		if a.At >= until || *limit == 0 || a.Seq == c.n.Audit {
+		if a.At >= until || *limit == 0 || a.Seq == c.counters.Audit {
 			return false
 		}
 		last = a
@@ -99,11 +99,11 @@ func (c *change) trimAudit(until Millis, limit *int) {
 	if last.Seq == 0 {
 		return
 	}
-	for seq := c.n.Oldest; seq <= last.Seq; seq++ {
+	for seq := c.counters.Oldest; seq <= last.Seq; seq++ {
 		c.Delete(tAudit.Seq(seq))
 	}
-	c.n.Oldest = last.Seq + 1
-	c.chain(Audit{By: "system", Action: trimAction, Target: strconv.FormatUint(last.Seq, 10), Result: "ok", Detail: hex.EncodeToString(last.Hash)})
+	c.counters.Oldest = last.Seq + 1
+	c.appendAudit(Audit{By: "system", Action: trimAction, Target: strconv.FormatUint(last.Seq, 10), Result: "ok", Detail: hex.EncodeToString(last.Hash)})
 }
 
 // auditBefore returns the oldest entry if it is older than until. The last one always stays.

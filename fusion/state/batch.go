@@ -35,18 +35,18 @@ func (c *change) runInBatch(cmd command.Command) error {
 		}
 		return ErrUnknownCommand
 	}
-	res, done := recall(c, c.n, cmd)
+	res, done := storedResult(c, c.counters, cmd)
 	if done {
 		return res.Err()
 	}
-	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, n: c.n}
+	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, counters: c.counters}
 	if err := r.run(inner); err != nil {
 		return err
 	}
-	if err := inner.settle(nil); err != nil {
+	if err := inner.finishCommand(nil); err != nil {
 		return err
 	}
-	c.n = inner.n
+	c.counters = inner.counters
 	c.events = append(c.events, inner.events...)
 	return nil
 }

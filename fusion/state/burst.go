@@ -55,13 +55,13 @@ func (c *change) indexBurst(b Burst) error {
 			return conflict("burst_gone", "burst %s was indexed once, and retention has taken it", b.ID)
 		}
 	}
-	c.object = b.ID == c.cmd.ID
+	c.madeObject = b.ID == c.cmd.ID
 	b.Late, b.Arrived = false, 0
 	if there && !old.OnItsWay() && !b.Fuller(old) {
 		return nil
 	}
 	c.placeBurst(b, old, there)
-	c.heardLive(b)
+	c.noteOwnRecording(b)
 	c.relayBurst(b)
 	return nil
 }
@@ -119,14 +119,14 @@ func (c *change) saveBurst(b Burst) {
 }
 
 func (c *change) dropBurst(b Burst) {
-	said, waited := kv.Get[Burst](c, saidKey(b.ID))
-	if waited {
-		c.forgetSaid(said)
+	announced, awaited := kv.Get[Burst](c, announcedKey(b.ID))
+	if awaited {
+		c.stopAwaitingBurst(announced)
 	}
 	carried := kv.Keys(c, tCarriage.OfID(b.ID), 0)
 	c.Delete(append(append(burstKeys(b), tBurst.OfID(b.ID)), carried...)...)
-	c.bury(b.ID)
-	c.gone("burst", b.ID.String())
+	c.leaveTombstone(b.ID)
+	c.emitDeleted("burst", b.ID.String())
 }
 
 // keepObject flags a message or a burst, so that retention doesn't delete it.
@@ -148,7 +148,7 @@ func (c *change) keepObject(x KeepChange) error {
 	return nil
 }
 
-// files lists no recording that is still on its way from another site.
+// files returns the burst's recording, unless that is still on its way from another site.
 func (b Burst) files() ([]string, FileWorth) {
 	w := FileWorth{Urgent: b.Precedence.Above(fusion.Immediate), Keep: b.Keep, At: b.Start}
 	if b.OnItsWay() {

@@ -42,19 +42,19 @@ func (c *change) logCall(r CallRecord) error {
 	case r.ID != c.cmd.ID:
 		return bad("bad_id", "a new call record's ID is its request ID")
 	default:
-		c.object = true
+		c.madeObject = true
 	}
 	c.Set(tCallTime.At(int64(r.Start), r.ID), kv.Present)
 	c.Save(tCall.OfID(r.ID), r)
-	c.filePlaced(r)
+	c.filePlacedCall(r)
 	c.emit("call", r.ID.String(), r)
 	return nil
 }
 
 func (c *change) dropCall(r CallRecord) {
 	c.Delete(tCall.OfID(r.ID), tCallTime.At(int64(r.Start), r.ID))
-	c.bury(r.ID)
-	c.gone("call", r.ID.String())
+	c.leaveTombstone(r.ID)
+	c.emitDeleted("call", r.ID.String())
 }
 
 func (c *change) retainCalls(until Millis, limit *int) {

@@ -57,7 +57,7 @@ func printable(s string, limit int) bool {
 	if len(s) > limit || !utf8.ValidString(s) {
 		return false
 	}
-	return !strings.ContainsFunc(s, control)
+	return !strings.ContainsFunc(s, isControl)
 }
 
 // checkText accepts UTF-8 with line breaks and tabs, but no other control characters.
@@ -69,23 +69,24 @@ func checkText(s string) error {
 }
 
 func checkCharacters(s string) error {
-	if strings.ContainsFunc(s, func(r rune) bool { return control(r) && r != '\n' && r != '\r' && r != '\t' }) {
+	if strings.ContainsFunc(s, func(r rune) bool { return isControl(r) && r != '\n' && r != '\r' && r != '\t' }) {
 		return bad("bad_text", "the text holds control characters")
 	}
 	return nil
 }
 
-// control reports whether r is a control character of C0 or C1.
-func control(r rune) bool { return r < 0x20 || r >= 0x7F && r < 0xA0 }
+// isControl reports whether r is a control character of C0 or C1.
+func isControl(r rune) bool { return r < 0x20 || r >= 0x7F && r < 0xA0 }
 
 // CheckLogin accepts a log-in or SIP user name: 1 to 64 octets of a–z, 0–9, dot, dash, underscore and Chinese
 // characters. It uses no Unicode table: those differ between versions of Go, and so between nodes.
 func CheckLogin(s string) error {
+	const firstCJK, lastCJK = 0x4E00, 0x9FFF // Unicode's block of CJK Unified Ideographs
 	if s == "" || len(s) > 64 {
 		return bad("bad_user_name", "a user name is 1 to 64 octets long")
 	}
 	for _, r := range s {
-		ok := r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || strings.ContainsRune("._-", r) || r >= 0x4E00 && r <= 0x9FFF
+		ok := r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || strings.ContainsRune("._-", r) || r >= firstCJK && r <= lastCJK
 		if !ok {
 			return bad("bad_user_name", "a user name holds lower-case letters, digits, dots, dashes, underscores and Chinese characters")
 		}
@@ -123,16 +124,16 @@ func checkHash(h string) error {
 	return nil
 }
 
-// checkRevision compares the revision that the caller saw with the current one; saw is 0 to make a new
-// object.
-func checkRevision(there bool, is, saw uint64, what string) error {
+// checkRevision compares the revision that the caller has seen with the current one. The caller passes 0 to
+// make a new object.
+func checkRevision(there bool, current, seen uint64, what string) error {
 	switch {
-	case saw == 0 && there:
+	case seen == 0 && there:
 		return conflict("already_exists", "the %s exists already", what)
-	case saw != 0 && !there:
+	case seen != 0 && !there:
 		return conflict("gone", "the %s is no more", what)
-	case saw != is:
-		return conflict("revision_conflict", "the %s was changed by somebody else: revision %d, you saw %d", what, is, saw)
+	case seen != current:
+		return conflict("revision_conflict", "the %s was changed by somebody else: revision %d, you saw %d", what, current, seen)
 	}
 	return nil
 }
@@ -140,24 +141,24 @@ func checkRevision(there bool, is, saw uint64, what string) error {
 // kindOf returns what a number belongs to: "group", "unit", "position", or "" if it is free.
 func kindOf(r kv.Source, n fusion.Number) string {
 	for _, k := range []struct {
-		t    kv.Table
-		kind string
+		table kv.Table
+		kind  string
 	}{{tUnit, "unit"}, {tGroup, "group"}, {tPosition, "position"}} {
-		if kv.Has(r, k.t.Of(n)) {
+		if kv.Has(r, k.table.Of(n)) {
 			return k.kind
 		}
 	}
 	return ""
 }
 
-// claim checks that a number is well-formed, and that it is free or belongs to the given kind of object.
-func claim(r kv.Source, n fusion.Number, kind string) error {
+// checkNumberFor checks that a number is well-formed, and that it is free or belongs to the given kind of object.
+func checkNumberFor(r kv.Source, n fusion.Number, kind string) error {
 	if err := checkNumber(n); err != nil && !(kind == "unit" && n.InBook()) {
 		return err
 	}
-	is := kindOf(r, n)
-	if is != "" && is != kind {
-		return conflict("number_taken", "number %s is a %s", n, is)
+	current := kindOf(r, n)
+	if current != "" && current != kind {
+		return conflict("number_taken", "number %s is a %s", n, current)
 	}
 	return nil
 }

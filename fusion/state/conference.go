@@ -66,8 +66,8 @@ type Mark struct {
 	At Millis `json:"at,omitempty"`
 }
 
-// throw sets the switch, and reports whether this setting counted.
-func (m *Mark) throw(on bool, at Millis) bool {
+// set sets the switch, and reports whether this setting counted.
+func (m *Mark) set(on bool, at Millis) bool {
 	if at < m.At || at == m.At && m.On {
 		return false
 	}
@@ -75,19 +75,19 @@ func (m *Mark) throw(on bool, at Millis) bool {
 	return true
 }
 
-// throw is Mark.throw, but a setting from a clock that was ahead doesn't count.
-func (c *change) throw(m *Mark, on bool, at Millis) bool {
-	if c.ahead(m.At) {
+// setMark is Mark.set, but it overrides a stored setting from a clock that was ahead.
+func (c *change) setMark(m *Mark, on bool, at Millis) bool {
+	if c.fromWrongClock(m.At) {
 		m.At = 0
 	}
-	return m.throw(on, at)
+	return m.set(on, at)
 }
 
 // Attendee (参会人) is a person who was called to a conference, or came to it.
 type Attendee struct {
 	Conference fusion.ID     `json:"conference"`
 	Group      fusion.Number `json:"group"` // of the conference
-	Who        string        `json:"who"`   // Person
+	Who        string        `json:"who"`   // as the function Person returns it
 	Unit       fusion.Number `json:"unit,omitempty"`
 	Name       string        `json:"name"`
 	// Via says how the person attends, or did last: console, phone, outside.
@@ -99,7 +99,7 @@ type Attendee struct {
 	Rings Millis `json:"rings,omitempty"`
 	// Seen is the time of the latest report that the person came or left.
 	Seen Millis `json:"seen,omitempty"`
-	// Stays are the latest ones. If the last has no end, the person is there.
+	// Stays are the person's latest visits. If the last has no end, the person is there.
 	Stays   []Stay `json:"stays"`
 	Talked  int    `json:"talked,omitempty"` // seconds
 	Muted   Mark   `json:"muted"`
@@ -167,17 +167,17 @@ type ConferenceOpening struct {
 
 // Limits of conferences.
 const (
-	MaxAttendees   = 500  // people in one conference
-	MaxMinutes     = 2000 // lines of one conference
-	maxLine        = 16
-	maxSources     = 16
-	maxStays       = 20
-	maxConferences = 300
+	MaxAttendees       = 500  // people in one conference
+	MaxMinutes         = 2000 // lines of one conference
+	maxChairCandidates = 16
+	maxSources         = 16
+	maxStays           = 20
+	maxConferences     = 300
 )
 
-// afterwards is how long a conference's group is kept after the end, so that its members can read and hear
-// what was said.
-const afterwards Millis = 7 * 24 * 3600 * 1000
+// keepGroupAfterEnd is how long a conference's group is kept after the end, so that its members can read and
+// hear what was said.
+const keepGroupAfterEnd Millis = 7 * 24 * 3600 * 1000
 
 func attendeeKey(conference fusion.ID, who string) kv.Key {
 	return tAttendee.OfID(conference).Text(who)
@@ -188,8 +188,8 @@ func (c *change) openConference(o ConferenceOpening) error {
 	if err := checkName("conference's name", o.Name); err != nil {
 		return err
 	}
-	if len(o.Line) > maxLine || len(o.Called) > MaxAttendees {
-		return bad("bad_conference", "at most %d people may lead a conference, and %d be called at once", maxLine, MaxAttendees)
+	if len(o.Line) > maxChairCandidates || len(o.Called) > MaxAttendees {
+		return bad("bad_conference", "at most %d people may lead a conference, and %d be called at once", maxChairCandidates, MaxAttendees)
 	}
 	g, there := kv.Get[Group](c, tGroup.Of(o.Group))
 	if !there || g.Kind != TemporaryGroup {
@@ -198,13 +198,13 @@ func (c *change) openConference(o ConferenceOpening) error {
 	if kv.Has(c, tConferenceOf.Of(o.Group)) {
 		return conflict("conference_there", "group %s has its conference already", o.Group)
 	}
-	if err := c.ours(o.Group); err != nil {
+	if err := c.checkOwnNumber(o.Group); err != nil {
 		return err
 	}
 	if err := c.trimConferences(); err != nil {
 		return err
 	}
-	at := c.now()
+	at := c.commandTime()
 	x := Conference{ID: c.cmd.ID, Group: o.Group, Name: o.Name, By: c.cmd.By, Opener: o.Opener, Start: c.at(), Line: o.Line, LineAt: at,
 		Sources: []fusion.ID{}}
 	if x.Line == nil {
@@ -221,7 +221,7 @@ func (c *change) openConference(o ConferenceOpening) error {
 
 // beginConference stores a new conference, ours or another site's.
 func (c *change) beginConference(x Conference) {
-	c.object = true
+	c.madeObject = true
 	c.Save(tConferenceOf.Of(x.Group), x.ID)
 	c.Set(tConferenceTime.At(int64(x.Start), x.ID), kv.Present)
 	c.saveConference(x)
@@ -252,10 +252,10 @@ func (c *change) callPeople(x Conference, units []fusion.Number, by actOrigin) e
 	self := c.self().Number
 	for _, n := range slices.Compact(slices.Sorted(slices.Values(units))) {
 		u, there := kv.Get[Unit](c, tUnit.Of(n))
-		if !there && !by.away && n.Site() == self {
+		if !there && !by.remote && n.Site() == self {
 			return missing("unit_unknown", "no unit %s", n)
 		}
-		if err := reachable(n); there && err != nil {
+		if err := checkReachable(n); there && err != nil {
 			return err
 		}
 		a, _, err := c.attendee(x, Person(n, ""))
@@ -263,10 +263,10 @@ func (c *change) callPeople(x Conference, units []fusion.Number, by actOrigin) e
 			return err
 		}
 		a.Unit, a.Name, a.Called = n, cmp.Or(u.Name, a.Name), c.at()
-		if by.away && by.calls && n.Site() == self {
+		if by.remote && by.ring && n.Site() == self {
 			a.Rings = max(a.Rings, min(by.at, c.at()))
 		}
-		c.throw(&a.Removed, false, by.at)
+		c.setMark(&a.Removed, false, by.at)
 		c.saveAttendee(a)
 	}
 	return nil
@@ -283,7 +283,7 @@ func (c *change) callNames(x Conference, names []string, by actOrigin) error {
 			return err
 		}
 		a.Called = c.at()
-		c.throw(&a.Removed, false, by.at)
+		c.setMark(&a.Removed, false, by.at)
 		c.saveAttendee(a)
 	}
 	return nil
@@ -312,8 +312,8 @@ func (c *change) saveAttendee(a Attendee) {
 	c.emit("attendee", a.Conference.String()+"/"+a.Who, a)
 }
 
-// minute adds a line to the minutes. If there are too many, the oldest are deleted.
-func (c *change) minute(x Conference, m Minute) {
+// addMinute adds a line to the minutes. If there are too many, the oldest are deleted.
+func (c *change) addMinute(x Conference, m Minute) {
 	m.Conference, m.Group = x.ID, x.Group
 	m.At = cmp.Or(m.At, c.at())
 	m.By = cmp.Or(m.By, c.cmd.By)
@@ -372,15 +372,15 @@ func (c *change) retainConferences(until Millis, limit *int) {
 }
 
 func (c *change) forgetConference(k kv.Key, x Conference) {
-	doomed := []kv.Key{k, tConference.OfID(x.ID), tAttendees.OfID(x.ID)}
+	keys := []kv.Key{k, tConference.OfID(x.ID), tAttendees.OfID(x.ID)}
 	if id, _ := kv.Get[fusion.ID](c, tConferenceOf.Of(x.Group)); id == x.ID {
-		doomed = append(doomed, tConferenceOf.Of(x.Group))
+		keys = append(keys, tConferenceOf.Of(x.Group))
 	}
 	for _, prefix := range []kv.Key{tAttendee.OfID(x.ID), tMinute.OfID(x.ID)} {
 		found := kv.Keys(c, prefix, 0)
-		doomed = append(doomed, found...)
+		keys = append(keys, found...)
 	}
-	c.Delete(doomed...)
-	c.bury(x.ID)
-	c.gone("conference", x.ID.String())
+	c.Delete(keys...)
+	c.leaveTombstone(x.ID)
+	c.emitDeleted("conference", x.ID.String())
 }

@@ -12,7 +12,7 @@ import (
 // Act is an action in a conference. Whether the user may do it is checked where the request comes in.
 type Act string
 
-// The acts.
+// The acts. Each comment names the fields of ConferenceActing that the act uses.
 const (
 	ActCall   Act = "call"   // Units and Names are called, or let in again
 	ActLock   Act = "lock"   // On: nobody new may enter 锁定
@@ -46,9 +46,9 @@ type ConferenceActing struct {
 
 // actOrigin says where and when an action was done.
 type actOrigin struct {
-	at    Millis // decides between contradictory actions
-	away  bool   // at another site
-	calls bool   // somebody waits for the people who are called
+	at     Millis // decides between contradictory actions
+	remote bool   // at another site
+	ring   bool   // somebody waits for the called people, so their telephones should ring
 }
 
 func (c *change) actInConference(a ConferenceActing) error {
@@ -62,7 +62,7 @@ func (c *change) actInConference(a ConferenceActing) error {
 			return err
 		}
 	}
-	at := c.now()
+	at := c.commandTime()
 	if err := c.act(x, a, actOrigin{at: at}); err != nil || a.Act == ActAway {
 		return err
 	}
@@ -74,86 +74,86 @@ func (c *change) actInConference(a ConferenceActing) error {
 func (c *change) act(x Conference, a ConferenceActing, by actOrigin) error {
 	at := by.at
 	m := Minute{Kind: string(a.Act), On: a.On, Who: a.Who, Text: a.Text, At: at}
-	news := true
+	changed := true
 	var err error
 	switch a.Act {
 	case ActCall:
-		return c.call(x, a, m, by)
+		return c.callToConference(x, a, m, by)
 	case ActMute, ActRemove, ActHand:
-		news, err = c.actOn(x, a, at)
+		changed, err = c.actOnPerson(x, a, at)
 	case ActLock:
-		news = c.throw(&x.Locked, a.On, at)
+		changed = c.setMark(&x.Locked, a.On, at)
 	case ActQuiet:
-		news = c.throw(&x.Quiet, a.On, at)
+		changed = c.setMark(&x.Quiet, a.On, at)
 	case ActLead:
-		return c.lead(x, a.Units, at)
+		return c.preferAsChair(x, a.Units, at)
 	case ActShow:
 		m.Who = a.Source.String()
 		err = x.show(a.Source, a.On)
 	case ActAway:
 		m.Who = siteName(a.Site)
-		if news = x.miss(a.Site, a.On); news {
-			c.noteGoesOn(&x, at)
+		if changed = x.setAway(a.Site, a.On); changed {
+			c.ignoreEndsBefore(&x, at)
 		}
 	case ActDecide, ActNote:
-		m.ID, news = c.cmd.ID, false
+		m.ID, changed = c.cmd.ID, false
 		if err = checkText(a.Text); err == nil && a.Text == "" {
 			err = bad("bad_text", "a line of the minutes has a text")
 		}
 		if err == nil {
-			c.minute(x, m)
+			c.addMinute(x, m)
 		}
 	case ActEnd:
-		over := c.at()
-		if by.away {
-			over = min(over, at)
+		end := c.at()
+		if by.remote {
+			end = min(end, at)
 		}
-		c.endConference(x, over)
+		c.endConference(x, end)
 		return nil
 	default:
 		return bad("bad_act", "nobody does %q in a conference", a.Act)
 	}
-	if err != nil || !news {
+	if err != nil || !changed {
 		return err
 	}
 	if a.Act != ActHand {
-		c.minute(x, m)
+		c.addMinute(x, m)
 	}
-	c.lookForChair(x, true)
+	c.updateChair(x, true)
 	return nil
 }
 
-// call lets people in, and records each in the minutes.
-func (c *change) call(x Conference, a ConferenceActing, m Minute, by actOrigin) error {
+// callToConference lets people in, and records each in the minutes.
+func (c *change) callToConference(x Conference, a ConferenceActing, m Minute, by actOrigin) error {
 	if len(a.Units)+len(a.Names) > MaxAttendees {
 		return bad("bad_conference", "at most %d people are called at once", MaxAttendees)
 	}
-	whom := slices.Clone(a.Names)
+	people := slices.Clone(a.Names)
 	for _, n := range a.Units {
-		whom = append(whom, n.String())
+		people = append(people, n.String())
 	}
-	for _, m.Who = range whom {
-		c.minute(x, m)
+	for _, m.Who = range people {
+		c.addMinute(x, m)
 	}
-	by.calls = true
+	by.ring = true
 	if err := c.callNames(x, a.Names, by); err != nil {
 		return err
 	}
 	return c.callPeople(x, a.Units, by)
 }
 
-// actOn sets one of a person's switches.
-func (c *change) actOn(x Conference, a ConferenceActing, at Millis) (news bool, err error) {
+// actOnPerson sets one of a person's switches.
+func (c *change) actOnPerson(x Conference, a ConferenceActing, at Millis) (changed bool, err error) {
 	p, known, err := c.attendee(x, a.Who)
 	if err != nil || !known {
 		return false, cmp.Or(err, missing("person_unknown", "nobody of that name is in the conference"))
 	}
 	mark := map[Act]*Mark{ActMute: &p.Muted, ActRemove: &p.Removed, ActHand: &p.Hand}[a.Act]
-	if !c.throw(mark, a.On, at) {
+	if !c.setMark(mark, a.On, at) {
 		return false, nil
 	}
 	if a.Act == ActMute && !a.On || a.Act == ActRemove { // a person who may speak needn't ask any more
-		c.throw(&p.Hand, false, at)
+		c.setMark(&p.Hand, false, at)
 	}
 	if a.Act == ActRemove && a.On && p.There() {
 		p.Stays[len(p.Stays)-1].Left = c.at()
@@ -162,22 +162,22 @@ func (c *change) actOn(x Conference, a ConferenceActing, at Millis) (news bool, 
 	return true, nil
 }
 
-// lead puts a unit first among those who may chair.
-func (c *change) lead(x Conference, units []fusion.Number, at Millis) error {
+// preferAsChair puts a unit first among those who may chair.
+func (c *change) preferAsChair(x Conference, units []fusion.Number, at Millis) error {
 	if len(units) != 1 || units[0] == 0 {
 		return bad("bad_chair", "a conference is led by one unit")
 	}
-	if wrong := c.ahead(x.LineAt); at < x.LineAt && !wrong {
+	if wrong := c.fromWrongClock(x.LineAt); at < x.LineAt && !wrong {
 		return nil
 	}
 	x.Line = append([]fusion.Number{units[0]}, slices.DeleteFunc(slices.Clone(x.Line), func(n fusion.Number) bool { return n == units[0] })...)
-	x.Line, x.LineAt = x.Line[:min(len(x.Line), maxLine)], at
-	c.lookForChair(x, true)
+	x.Line, x.LineAt = x.Line[:min(len(x.Line), maxChairCandidates)], at
+	c.updateChair(x, true)
 	return nil
 }
 
-// miss records whether another site can be reached, and reports whether that has changed.
-func (x *Conference) miss(s fusion.Site, on bool) bool {
+// setAway records whether another site can be reached, and reports whether that has changed.
+func (x *Conference) setAway(s fusion.Site, on bool) bool {
 	if slices.Contains(x.Away, s) == on {
 		return false
 	}
@@ -201,23 +201,23 @@ func (x *Conference) show(source fusion.ID, on bool) error {
 	return nil
 }
 
-// lookForChair finds the current chair, and saves the conference if that or anything else has changed.
-func (c *change) lookForChair(x Conference, news bool) {
+// updateChair finds the current chair, and saves the conference if that or anything else has changed.
+func (c *change) updateChair(x Conference, changed bool) {
 	was := x.Chair
 	people := kv.List[Attendee](c, tAttendee.OfID(x.ID))
-	if x.Chair = chairOf(x, people); x.Chair == was && !news {
+	if x.Chair = chairOf(x, people); x.Chair == was && !changed {
 		return
 	}
 	c.saveConference(x)
 	if x.Chair == was || x.Chair == 0 {
 		return
 	}
-	c.minute(x, Minute{Kind: "chair", Who: x.Chair.String(), By: "system"})
+	c.addMinute(x, Minute{Kind: "chair", Who: x.Chair.String(), By: "system"})
 }
 
-// chairOf returns the chair: the first in the line who attends at a console; if there is none, the person who
-// has been at a console longest. A telephone has no keys for a chair's tasks. Sites needn't agree on a chair:
-// those that know the same people choose the same one, also after a cut.
+// chairOf returns the first person in x.Line who attends at a console, or else the one who has been at a
+// console longest. A telephone has no keys for a chair's tasks. Sites needn't agree on a chair: those that
+// know the same people choose the same one, also after a cut.
 func chairOf(x Conference, people []Attendee) fusion.Number {
 	people = slices.DeleteFunc(people, func(a Attendee) bool {
 		return !a.There() || a.Via != "console" || a.Unit == 0 || a.Removed.On || a.Site != 0 && slices.Contains(x.Away, a.Site)
@@ -229,7 +229,7 @@ func chairOf(x Conference, people []Attendee) fusion.Number {
 		if i := slices.Index(x.Line, a.Unit); i >= 0 {
 			return i
 		}
-		return maxLine
+		return maxChairCandidates
 	}
 	return slices.MinFunc(people, func(a, b Attendee) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Stays[len(a.Stays)-1].Came, b.Stays[len(b.Stays)-1].Came), cmp.Compare(a.Unit, b.Unit))
@@ -251,7 +251,7 @@ func (c *change) endConference(x Conference, at Millis) {
 	}
 	x.End, x.Chair = at, 0
 	c.saveConference(x)
-	c.minute(x, Minute{Kind: string(ActEnd)})
+	c.addMinute(x, Minute{Kind: string(ActEnd)})
 	g, there := kv.Get[Group](c, tGroup.Of(x.Group))
 	if !there {
 		return
@@ -259,13 +259,13 @@ func (c *change) endConference(x Conference, at Millis) {
 	if kv.Has(c, tCopy.Of(x.Group)) {
 		return
 	}
-	g.Ends, g.Revision = c.at()+afterwards, c.next()
+	g.Ends, g.Revision = c.at()+keepGroupAfterEnd, c.nextSeq()
 	c.Save(tGroup.Of(g.Number), g)
 	c.emit("group", g.Number.String(), g)
 }
 
-// heldIn returns the conference that is held in a group now.
-func (c *change) heldIn(group fusion.Number) (x Conference, held bool) {
+// conferenceIn returns the conference that is held in a group now.
+func (c *change) conferenceIn(group fusion.Number) (x Conference, held bool) {
 	id, there := kv.Get[fusion.ID](c, tConferenceOf.Of(group))
 	if !there {
 		return x, false
@@ -274,10 +274,10 @@ func (c *change) heldIn(group fusion.Number) (x Conference, held bool) {
 	return x, there && x.End == 0
 }
 
-// leaveConference ends the conference of a deleted group. It also frees the group's number, which another
+// endConferenceOf ends the conference of a deleted group. It also frees the group's number, which another
 // group may get.
-func (c *change) leaveConference(group fusion.Number) {
-	if x, held := c.heldIn(group); held {
+func (c *change) endConferenceOf(group fusion.Number) {
+	if x, held := c.conferenceIn(group); held {
 		c.endConference(x, c.at())
 	}
 	if kv.Has(c, tConferenceOf.Of(group)) {
@@ -285,19 +285,19 @@ func (c *change) leaveConference(group fusion.Number) {
 	}
 }
 
-// partConferences calls partConference for all groups, when a site was cut out.
-func (c *change) partConferences(from fusion.Site) {
+// dropSiteFromConferences calls dropSiteFromConference for all groups, when a site was cut out.
+func (c *change) dropSiteFromConferences(from fusion.Site) {
 	for _, k := range kv.Keys(c, tConferenceTime.Key(), 0) {
 		if x, _ := kv.Get[Conference](c, tConference.OfID(k.LastID())); x.End == 0 {
-			c.partConference(x.Group, from)
+			c.dropSiteFromConference(x.Group, from)
 		}
 	}
 }
 
-// partConference removes a site's people from a group's conference when the site no longer takes part: we
-// would learn nothing more of them, and none of them can chair.
-func (c *change) partConference(group fusion.Number, from fusion.Site) {
-	x, held := c.heldIn(group)
+// dropSiteFromConference removes a site's people from a group's conference when the site no longer takes
+// part: we would learn nothing more of them, and none of them can chair.
+func (c *change) dropSiteFromConference(group fusion.Number, from fusion.Site) {
+	x, held := c.conferenceIn(group)
 	if !held {
 		return
 	}
@@ -307,5 +307,5 @@ func (c *change) partConference(group fusion.Number, from fusion.Site) {
 			c.saveAttendee(a)
 		}
 	}
-	c.lookForChair(x, x.miss(from, false))
+	c.updateChair(x, x.setAway(from, false))
 }

@@ -42,29 +42,29 @@ func (c *change) attendConference(x Attendance) error {
 	if len(x.People) == 0 || len(x.People) > MaxPresences {
 		return bad("bad_attendance", "1 to %d people at once", MaxPresences)
 	}
-	at := c.now()
-	said := attendOp{Conference: conf.ID}
+	at := c.commandTime()
+	update := attendOp{Conference: conf.ID}
 	for _, p := range x.People {
-		if err := c.attend(conf, seatOf{node: x.Node, at: at}, p); err != nil {
+		if err := c.attend(conf, sighting{node: x.Node, at: at}, p); err != nil {
 			return err
 		}
-		said.People = append(said.People, presenceOp(p))
+		update.People = append(update.People, presenceOp(p))
 	}
 	if conf.End == 0 {
-		c.lookForChair(conf, false)
+		c.updateChair(conf, false)
 	}
-	c.tellConference(conf, op.ConferenceAttended, said)
+	c.tellConference(conf, op.ConferenceAttended, update)
 	return nil
 }
 
-// seatOf says where and when a person was seen.
-type seatOf struct {
+// sighting says where and when a person was seen.
+type sighting struct {
 	node string
 	site fusion.Site // another site; 0: this one
 	at   Millis
 }
 
-func (c *change) attend(x Conference, where seatOf, p Presence) error {
+func (c *change) attend(x Conference, where sighting, p Presence) error {
 	if err := checkLabel("name of somebody in a conference", p.Name+p.Via); err != nil {
 		return err
 	}
@@ -73,13 +73,13 @@ func (c *change) attend(x Conference, where seatOf, p Presence) error {
 		return err
 	}
 	a.Talked += min(max(p.Talked, 0), 24*3600)
-	wrong := c.ahead(a.Seen)
+	wrongClock := c.fromWrongClock(a.Seen)
 	switch {
-	case where.at < a.Seen && !wrong: // a later report is known
+	case where.at < a.Seen && !wrongClock: // a later report is known
 	case p.Gone && (a.Node != where.node || a.Site != where.site): // the person attends elsewhere by now
 	case p.Gone && a.There():
 		a.Stays[len(a.Stays)-1].Left, a.Seen = where.at, where.at
-		c.throw(&a.Hand, false, where.at)
+		c.setMark(&a.Hand, false, where.at)
 	case p.Gone:
 	default:
 		a.Unit, a.Name, a.Via, a.Node, a.Site, a.Seen = p.Unit, p.Name, p.Via, where.node, where.site, where.at

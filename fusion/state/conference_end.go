@@ -18,13 +18,13 @@ func (c *change) mayEnd(x Conference) error {
 	return SitesAway(x)
 }
 
-// SitesAway returns the refusal for a user who wants to end such a conference.
+// SitesAway returns the error with which mayEnd refuses.
 func SitesAway(x Conference) error {
 	return conflict("sites_away", "%d of its sites are not heard, and the conference is that of site %d: leave it instead", len(x.Away), x.Group.Site())
 }
 
-// noteGoesOn makes the home site of the group ignore ends from before a moment.
-func (c *change) noteGoesOn(x *Conference, at Millis) {
+// ignoreEndsBefore makes the home site of the group ignore ends from before a moment.
+func (c *change) ignoreEndsBefore(x *Conference, at Millis) {
 	if x.Group.Site() == c.self().Number {
 		x.GoesOn = max(x.GoesOn, at)
 	}
@@ -33,13 +33,15 @@ func (c *change) noteGoesOn(x *Conference, at Millis) {
 // endCounts reports whether another site's end of a conference counts. If the home site ignores it, it tells
 // the other sites that the conference continues.
 func (c *change) endCounts(x Conference, o *op.Op) bool {
-	home := x.Group.Site() == c.self().Number
-	late := c.moment(o) <= x.GoesOn
-	if o.Origin == x.Group.Site() || !late && (!home || len(x.Away) == 0) {
+	isHome := x.Group.Site() == c.self().Number
+	outdated := c.opTime(o) <= x.GoesOn
+	// The home site's end always counts. Another site's must not be outdated, and at the home site it counts
+	// only while all sites can be reached.
+	if o.Origin == x.Group.Site() || !outdated && (!isHome || len(x.Away) == 0) {
 		return true
 	}
-	if home {
-		x.GoesOn = max(x.GoesOn, c.now())
+	if isHome {
+		x.GoesOn = max(x.GoesOn, c.commandTime())
 		c.saveConference(x)
 		c.send(ledger.Letter{Op: op.Op{ID: c.opID("go on"), Type: op.ConferenceActed, Precedence: uint8(fusion.Immediate), By: "system"}},
 			actOp{Conference: x.ID, Act: actGoOn}, c.sharers(x.Group))
@@ -47,28 +49,29 @@ func (c *change) endCounts(x Conference, o *op.Op) bool {
 	return false
 }
 
-// reopen applies the home site's word that a conference is still held: a site that had ended it alone opens
-// it again.
+// reopen applies the home site's op which says that a conference is still held: a site that had ended it
+// alone opens it again.
 func (c *change) reopen(x Conference, o *op.Op) error {
 	if o.Origin != x.Group.Site() {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d is not the home of %s", o.Origin, x.Group)
 	}
-	at := c.moment(o)
+	at := c.opTime(o)
 	x.GoesOn = max(x.GoesOn, at)
 	if x.End == 0 || x.End > at { // the home site has ended it since
 		c.saveConference(x)
 		return nil
 	}
-	over := x.End
+	endedAt := x.End
 	x.End = 0
 	c.saveConference(x)
 	people := kv.List[Attendee](c, tAttendee.OfID(x.ID))
 	for _, a := range people { // all of them: consoles forgot them when the conference ended
-		if n := len(a.Stays) - 1; a.Site != 0 && n >= 0 && a.Stays[n].Left >= over && a.Seen < a.Stays[n].Left && !a.Removed.On {
+		// Resume the stays that only our own end has closed.
+		if n := len(a.Stays) - 1; a.Site != 0 && n >= 0 && a.Stays[n].Left >= endedAt && a.Seen < a.Stays[n].Left && !a.Removed.On {
 			a.Stays[n].Left = 0 // the people at other sites never left
 		}
 		c.saveAttendee(a)
 	}
-	c.lookForChair(x, false)
+	c.updateChair(x, false)
 	return nil
 }

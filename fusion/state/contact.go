@@ -28,9 +28,9 @@ const MaxMobiles = 8
 const maxMobile = 20 // characters of one number
 
 // Empty reports whether the contact has nothing to keep.
-func (x Contact) Empty() bool { return len(x.Mobiles) == 0 && x.Duty == "" && !x.forWarnings() }
+func (x Contact) Empty() bool { return len(x.Mobiles) == 0 && x.Duty == "" && !x.hasWarningFields() }
 
-func (x Contact) forWarnings() bool { return x.Division != "" || x.Deputy != 0 || x.Superior != 0 }
+func (x Contact) hasWarningFields() bool { return x.Division != "" || x.Deputy != 0 || x.Superior != 0 }
 
 // setContact makes or changes a contact, or deletes it if it is empty.
 func (c *change) setContact(x Contact) error {
@@ -54,7 +54,7 @@ func (c *change) setContact(x Contact) error {
 		c.dropContact(x.Unit)
 		return nil
 	}
-	x.Revision = c.next()
+	x.Revision = c.nextSeq()
 	c.Save(tContact.Of(x.Unit), x)
 	c.emit("contact", x.Unit.String(), x)
 	return nil
@@ -83,7 +83,7 @@ func (c *change) dropContact(unit fusion.Number) {
 		return
 	}
 	c.Delete(tContact.Of(unit))
-	c.gone("contact", unit.String())
+	c.emitDeleted("contact", unit.String())
 }
 
 // Contacts lists the address book by number.
@@ -101,16 +101,16 @@ func (v *View) Contact(unit fusion.Number) (Contact, error) {
 // inBookSince is the cluster version that added people who are only in the address book, without a number.
 const inBookSince = 7
 
-// numbered refuses a unit that doesn't exist, or is only in the address book.
-func (c *change) numbered(n fusion.Number) error {
+// checkHasNumber refuses a unit that doesn't exist, or is only in the address book.
+func (c *change) checkHasNumber(n fusion.Number) error {
 	if !kv.Has(c, tUnit.Of(n)) {
 		return missing("unit_unknown", "no unit %s", n)
 	}
-	return reachable(n)
+	return checkReachable(n)
 }
 
-// reachable refuses people who are only in the address book: they have no log-in and no terminal.
-func reachable(n fusion.Number) error {
+// checkReachable refuses people who are only in the address book: they have no log-in and no terminal.
+func checkReachable(n fusion.Number) error {
 	if n.InBook() {
 		return conflict("number_missing", "this person is in the address book only: give them a number first")
 	}

@@ -19,7 +19,7 @@ type Content struct {
 	// Have is how many octets had arrived at the last ContentProgress.
 	Have int64 `json:"have"`
 	Gone bool  `json:"gone,omitempty"` // From no longer has it
-	// Of lists the messages and bursts that name it, at most maxOf.
+	// Of lists the messages and bursts that name it, at most maxListedObjects.
 	Of []fusion.ID `json:"of"`
 }
 
@@ -40,8 +40,8 @@ type ContentOctets struct {
 }
 
 const (
-	maxProgress = 64
-	maxOf       = 16 // objects that Content.Of lists; more may name the file
+	maxProgress      = 64
+	maxListedObjects = 16 // objects that Content.Of lists; more may name the file
 )
 
 // contentPrefix begins the name of every file.
@@ -67,15 +67,15 @@ func ContentsOf(o *op.Op) (map[string]int64, error) {
 	return names, nil
 }
 
-// isHere reports whether a file is on this site's disks. Only then does the record have an entry for it, or a
+// fileIsHere reports whether a file is on this site's disks. Only then does the record have an entry for it, or a
 // reference.
-func isHere(r kv.Source, hash string) bool {
+func fileIsHere(r kv.Source, hash string) bool {
 	return kv.Has(r, tFile.Named(hash)) || kv.Any(r, tFileRef.Named(hash))
 }
 
-// await records that an object of another site names a file, and asks for the file if it isn't here.
-func (c *change) await(x Content, id fusion.ID) (here bool) {
-	here = isHere(c, x.Hash)
+// awaitFile records that an object of another site names a file, and asks for the file if it isn't here.
+func (c *change) awaitFile(x Content, id fusion.ID) (here bool) {
+	here = fileIsHere(c, x.Hash)
 	if here {
 		c.Set(tFileRef.Named(x.Hash).ID(id), kv.Present)
 		return true
@@ -102,13 +102,15 @@ func (c *change) saveContent(x Content) {
 	c.emit("content", x.Hash, x)
 }
 
-func awaitedBy(r kv.Source, hash string) []fusion.ID { return idsUnder(r, tAwaitOf.Named(hash), maxOf) }
+func awaitedBy(r kv.Source, hash string) []fusion.ID {
+	return idsUnder(r, tAwaitOf.Named(hash), maxListedObjects)
+}
 
 // awaitFiles calls await for each attachment of another site's message.
 func (c *change) awaitFiles(m Message, origin fusion.Site) {
 	for _, a := range m.Attachments {
 		x := Content{Hash: a.Hash, Name: a.Name, Type: a.Type, Size: a.Size, From: origin, Precedence: m.Precedence}
-		c.await(x, m.ID)
+		c.awaitFile(x, m.ID)
 	}
 }
 
@@ -124,12 +126,12 @@ func (c *change) contentHere(k ContentKey) error {
 			return err
 		}
 	}
-	for _, at := range kv.Keys(c, tAwaitOf.Named(k.Hash), 0) {
-		c.Delete(at)
-		c.arrive(k.Hash, at.LastID())
+	for _, ref := range kv.Keys(c, tAwaitOf.Named(k.Hash), 0) {
+		c.Delete(ref)
+		c.arrive(k.Hash, ref.LastID())
 	}
 	c.Delete(awaitKey(k.Hash))
-	c.gone("content", k.Hash)
+	c.emitDeleted("content", k.Hash)
 	return nil
 }
 
@@ -143,8 +145,8 @@ func (c *change) arrive(hash string, id fusion.ID) {
 	}
 }
 
-// progress records how much of some files has arrived, so that consoles can show it.
-func (c *change) progress(x ContentProgress) error {
+// noteProgress records how much of some files has arrived, so that consoles can show it.
+func (c *change) noteProgress(x ContentProgress) error {
 	if len(x.Items) == 0 || len(x.Items) > maxProgress {
 		return bad("bad_progress", "1 to %d contents at once", maxProgress)
 	}
@@ -169,19 +171,19 @@ func (c *change) contentGone(k ContentKey) error {
 	}
 	x.Gone = true
 	c.saveContent(x)
-	for _, at := range kv.Keys(c, tAwaitOf.Named(k.Hash), 0) {
-		c.tellGone(at.LastID())
+	for _, ref := range kv.Keys(c, tAwaitOf.Named(k.Hash), 0) {
+		c.reportRecordingGone(ref.LastID())
 	}
 	return nil
 }
 
-// tellGone tells the site of a burst that we can't get its recording.
-func (c *change) tellGone(id fusion.ID) {
-	said, there := kv.Get[Burst](c, saidKey(id))
+// reportRecordingGone tells the site of a burst that we can't get its recording.
+func (c *change) reportRecordingGone(id fusion.ID) {
+	announced, there := kv.Get[Burst](c, announcedKey(id))
 	if !there {
 		return
 	}
-	c.sayHeard(said, NotToHear)
+	c.reportHeard(announced, NotToHear)
 }
 
 // stopAwaiting removes a deleted object's reference to a file that hasn't arrived.
@@ -195,7 +197,7 @@ func (c *change) stopAwaiting(hash string, id fusion.ID) {
 		return
 	}
 	c.Delete(awaitKey(hash))
-	c.gone("content", hash)
+	c.emitDeleted("content", hash)
 }
 
 // EachContent visits the files of other sites that haven't arrived, by name, until f returns false. Their Of

@@ -80,23 +80,23 @@ func (c *change) addEntry(e Entry) error {
 		return err
 	}
 	e = Entry{ID: c.cmd.ID, Kind: e.Kind, Position: e.Position, Text: e.Text, Incident: e.Incident, Corrects: e.Corrects}
-	c.loosen(&e)
-	if err := c.strike(&e); err != nil {
+	c.dropDanglingRefs(&e)
+	if err := c.markCorrected(&e); err != nil {
 		return err
 	}
-	c.object = true
+	c.madeObject = true
 	c.saveEntry(e)
 	if e.Incident.IsZero() {
 		return nil
 	}
-	c.file(IncidentItem{Incident: e.Incident, Kind: EntryItem, Key: e.ID.String(), Position: e.Position, By: c.cmd.By})
+	c.addToIncident(IncidentItem{Incident: e.Incident, Kind: EntryItem, Key: e.ID.String(), Position: e.Position, By: c.cmd.By})
 	return nil
 }
 
-// loosen removes references to deleted objects. A node without a quorum may have held the entry while they
-// were deleted, and has already acknowledged it.
-func (c *change) loosen(e *Entry) {
-	for _, to := range []struct {
+// dropDanglingRefs removes references to deleted objects. A node without a quorum may have held the entry
+// while they were deleted, and has already acknowledged it.
+func (c *change) dropDanglingRefs(e *Entry) {
+	for _, ref := range []struct {
 		key  kv.Key
 		drop func()
 	}{
@@ -104,14 +104,14 @@ func (c *change) loosen(e *Entry) {
 		{tIncident.OfID(e.Incident), func() { e.Incident = fusion.ID{} }},
 		{tEntry.OfID(e.Corrects), func() { e.Corrects = fusion.ID{} }},
 	} {
-		if !kv.Has(c, to.key) {
-			to.drop()
+		if !kv.Has(c, ref.key) {
+			ref.drop()
 		}
 	}
 }
 
-// strike marks the entry that e corrects. The correction belongs to the same incident.
-func (c *change) strike(e *Entry) error {
+// markCorrected marks the entry that e corrects. The correction belongs to the same incident.
+func (c *change) markCorrected(e *Entry) error {
 	if e.Corrects.IsZero() {
 		return nil
 	}
@@ -166,8 +166,8 @@ func (c *change) retainEntries(until Millis, limit *int) {
 		}
 		id := k.LastID()
 		c.Delete(k, tEntry.OfID(id))
-		c.bury(id)
-		c.gone("entry", id.String())
+		c.leaveTombstone(id)
+		c.emitDeleted("entry", id.String())
 		*limit--
 	}
 }

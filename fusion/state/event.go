@@ -56,13 +56,13 @@ func EventObjects() map[string]any {
 
 // trimEvents deletes old events, but never the last one.
 func (c *change) trimEvents(k SeqKey) error {
-	if k.Seq >= c.n.Event {
-		return fusion.E(fusion.BadRequest, "trim_too_far", "event %d is the last one and stays", c.n.Event)
+	if k.Seq >= c.counters.Event {
+		return fusion.E(fusion.BadRequest, "trim_too_far", "event %d is the last one and stays", c.counters.Event)
 	}
-	last := min(k.Seq, c.n.Trimmed+kv.MaxWrites/2)
-	for seq := c.n.Trimmed + 1; seq <= last; seq++ {
+	last := min(k.Seq, c.counters.Trimmed+kv.MaxWrites/2)
+	for seq := c.counters.Trimmed + 1; seq <= last; seq++ {
 		c.Delete(tEvent.Seq(seq))
 	}
-	c.n.Trimmed = max(c.n.Trimmed, last)
+	c.counters.Trimmed = max(c.counters.Trimmed, last)
 	return nil
 }

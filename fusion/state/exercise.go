@@ -21,7 +21,7 @@ func exerciseSubject() subject {
 			command.ExerciseEnd: onCommand[IDKey]{
 				run: (*change).endExercise, since: 9, audit: "exercise.end", reserve: wholeReserve,
 			},
-			// Not audited: the audit must not tell a scenario.
+			// Not audited: the audit must not reveal the scenario.
 			command.InjectPlay: onCommand[InjectChange]{run: (*change).playInject, since: 9, class: Housekeeping},
 		},
 		events: events{"exercise": eventOf[Exercise]},
@@ -37,7 +37,7 @@ type Exercise struct {
 	ID       fusion.ID `json:"id"`
 	Name     string    `json:"name"`
 	Director string    `json:"director"` // the user who began it
-	// Gateways take part. Nothing that is marked leaves through any other.
+	// Gateways are those that take part. Nothing with the exercise's mark leaves through any other.
 	Gateways []string `json:"gateways,omitempty"`
 	Began    Millis   `json:"began"`
 	Until    Millis   `json:"until,omitempty"` // it ends by itself then; 0: only by hand
@@ -57,7 +57,7 @@ type ExerciseBeginning struct {
 const MaxExercise = 7 * 24 * 3600
 
 func exerciseKey(id fusion.ID) kv.Key { return tPlan.Named("e").ID(id) }
-func presentExercise() kv.Key         { return tPlan.Named("E") }
+func currentExerciseKey() kv.Key      { return tPlan.Named("E") }
 
 // Admits reports whether something with this mark may leave through a gateway while x goes on. Things without
 // a mark always may. Those of an earlier exercise, or of another site's, never may.
@@ -114,8 +114,8 @@ func (c *change) openExercise(b ExerciseBeginning) error {
 	if b.Lasts > 0 {
 		x.Until = x.Began + Millis(b.Lasts)*1000
 	}
-	c.object = true
-	c.Set(presentExercise(), x.ID[:])
+	c.madeObject = true
+	c.Set(currentExerciseKey(), x.ID[:])
 	c.Set(tExerciseTime.At(int64(x.Began), x.ID), kv.Present)
 	c.saveExercise(x)
 	c.exerciseToTerminals(x.Name, c.terminals())
@@ -130,7 +130,7 @@ func (c *change) saveExercise(x Exercise) {
 // endExercise ends an exercise if it is the present one.
 func (c *change) endExercise(k IDKey) error {
 	c.target = k.ID.String()
-	if k.ID.IsZero() || kv.IDAt(c, presentExercise()) != k.ID {
+	if k.ID.IsZero() || kv.IDAt(c, currentExerciseKey()) != k.ID {
 		return conflict("exercise_over", "the exercise has ended")
 	}
 	c.closeExercise()
@@ -141,36 +141,36 @@ func (c *change) endExercise(k IDKey) error {
 
 func (c *change) closeExercise() {
 	c.abortRuns()
-	if x, there := exerciseNow(c); there {
+	if x, there := currentExercise(c); there {
 		x.Ended, x.EndedBy = c.at(), c.cmd.By
-		c.Delete(presentExercise())
+		c.Delete(currentExerciseKey())
 		c.exerciseToTerminals("", c.terminals())
 		c.saveExercise(x)
-		for _, k := range kv.Keys(c, tNotice.Named("o"), 0) { // nobody is called for it any more
+		for _, k := range kv.Keys(c, tNotice.Named("o"), 0) { // the open notices: nobody is called for the exercise any more
 			if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); n.Exercise == x.Name && c.Roomy() {
 				c.stopNotices([]fusion.ID{n.ID})
 			}
 		}
-		c.endPlayed(x)
+		c.cleanUpExercise(x)
 	}
 }
 
 // followMark begins and ends exercises when the site's mark is set directly. No gateway takes part in those.
-func (c *change) followMark(was, is string) error {
-	if was == is || clusterVersion(c) < PlansSince {
+func (c *change) followMark(before, after string) error {
+	if before == after || clusterVersion(c) < PlansSince {
 		return nil
 	}
-	if was != "" {
+	if before != "" {
 		c.closeExercise()
 	}
-	if is == "" {
+	if after == "" {
 		return nil
 	}
-	return c.openExercise(ExerciseBeginning{Name: is})
+	return c.openExercise(ExerciseBeginning{Name: after})
 }
 
-func exerciseNow(r kv.Source) (Exercise, bool) {
-	return kv.Get[Exercise](r, exerciseKey(kv.IDAt(r, presentExercise())))
+func currentExercise(r kv.Source) (Exercise, bool) {
+	return kv.Get[Exercise](r, exerciseKey(kv.IDAt(r, currentExerciseKey())))
 }
 
 // exercisesBefore lists the exercises that ended before until, as keys of the time index.
@@ -189,8 +189,8 @@ func (c *change) retainExercises(until Millis, limit *int) {
 		}
 		id := k.LastID()
 		c.Delete(append(kv.Keys(c, injectsOf(id), 0), k, exerciseKey(id))...)
-		c.bury(id)
-		c.gone("exercise", id.String())
+		c.leaveTombstone(id)
+		c.emitDeleted("exercise", id.String())
 		*limit--
 	}
 }
@@ -198,7 +198,7 @@ func (c *change) retainExercises(until Millis, limit *int) {
 // PresentExercise returns the exercise that goes on. Its ID is zero if there is none.
 func (v *View) PresentExercise() (Exercise, error) {
 	return kv.Ask(v.r, func(r kv.Source) Exercise {
-		x, _ := exerciseNow(r)
+		x, _ := currentExercise(r)
 		return x
 	})
 }

@@ -18,9 +18,9 @@ const RealCallSince = 10
 // EndedWithExercise is the result of a scripted alert that was still open when its exercise ended.
 const EndedWithExercise = "演练结束"
 
-// endPlayed ends what an exercise has left open. Alerts that people raised stay: one of them may be real,
-// and be the very reason for the end.
-func (c *change) endPlayed(x Exercise) {
+// cleanUpExercise ends what an exercise has left open. Alerts that people raised stay: one of them may be
+// real, and be the very reason for the end.
+func (c *change) cleanUpExercise(x Exercise) {
 	if clusterVersion(c) < exerciseEndsSince {
 		return
 	}
@@ -31,7 +31,7 @@ func (c *change) endPlayed(x Exercise) {
 		}
 	}
 	c.target = target
-	lifted := c.liftPlayed(x)
+	cancelled := c.cancelExerciseWarnings(x)
 	for _, k := range kv.Keys(c, tRollCall.Key(), 0) {
 		if r, _ := kv.Get[RollCall](c, k); r.Order != "" && r.End == 0 && r.Exercise == x.Name && c.Roomy() {
 			old := r
@@ -40,8 +40,8 @@ func (c *change) endPlayed(x Exercise) {
 			c.shareOrder(old, r)
 		}
 	}
-	for _, l := range lifted { // last, since long lists may use up the command's room
-		c.nameUntold(l)
+	for _, l := range cancelled { // last, since long lists may reach the command's write limit
+		c.listUnreached(l)
 	}
 }
 
@@ -69,13 +69,13 @@ func (c *change) declareReal(k IDKey) error {
 		return nil
 	case old.Unit.Site() != c.self().Number:
 		return conflict("alert_elsewhere", "only site %d knows whether its alert is real", old.Unit.Site())
-	case slices.Contains(scriptedAlerts(c, kv.IDAt(c, presentExercise())), old.ID):
+	case slices.Contains(scriptedAlerts(c, kv.IDAt(c, currentExerciseKey())), old.ID):
 		return conflict("alert_scripted", "the alert is an event of the exercise's scenario")
 	}
 	actual := old
 	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
-	c.object = true
-	c.succeed(old, actual, c.cmd.ID)
+	c.madeObject = true
+	c.replaceAlert(old, actual, c.cmd.ID)
 	old, err = c.alert(old.ID)
 	old.ClearedBy, old.Result = c.cmd.By, "改为真实险情"
 	c.saveAlert(old)
@@ -136,12 +136,13 @@ func (c *change) markOfEntry(e Entry) string {
 // inRealDanger reports whether a unit has an open alert without a mark during an exercise. Its messages and reports
 // are real then, and so are the answers to it.
 func (c *change) inRealDanger(unit fusion.Number) bool {
-	return c.gathers() && c.self().Exercise != "" && slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
+	return c.gatheringEnabled() && c.self().Exercise != "" && slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
 		return a.Exercise == "" && a.Unit == unit
 	})
 }
 
-// concernsRealDanger leaves out a message that also goes to others: that may well belong to the exercise.
+// concernsRealDanger reports whether a message comes from a unit in real danger, or goes to such a unit alone.
+// A message that also goes to others may well belong to the exercise.
 func (c *change) concernsRealDanger(m Message) bool {
 	return c.inRealDanger(m.From) || len(m.To) == 1 && c.inRealDanger(m.To[0])
 }

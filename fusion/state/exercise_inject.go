@@ -83,7 +83,7 @@ func (c *change) planInjects(x Exercise, list []Inject) error {
 // playInject makes an inject's message or alert, and notes that in the same command. So it comes once, and never
 // after the exercise.
 func (c *change) playInject(ch InjectChange) error {
-	x, there := exerciseNow(c)
+	x, there := currentExercise(c)
 	if !there || x.ID != ch.Exercise {
 		return conflict("exercise_over", "the exercise has ended")
 	}
@@ -96,7 +96,7 @@ func (c *change) playInject(ch InjectChange) error {
 		return conflict("inject_over", "the event was played or dropped already")
 	}
 	if i.At, i.Dropped = c.at(), ch.Drop; !ch.Drop {
-		if err := c.stage(i); err != nil { // both refuse before they write anything
+		if err := c.deliverInject(i); err != nil { // a refused alert or message has written nothing
 			i.Reason = fusion.ReasonOf(err)
 		} else {
 			i.Object = c.cmd.ID
@@ -106,7 +106,7 @@ func (c *change) playInject(ch InjectChange) error {
 	return nil
 }
 
-func (c *change) stage(i Inject) error {
+func (c *change) deliverInject(i Inject) error {
 	if i.Kind == AlertInject {
 		a := Alert{Unit: i.From, Text: i.Text, Lat: i.Lat, Lon: i.Lon}
 		if len(i.To) > 0 {

@@ -10,7 +10,7 @@ const lateNote = "（请核实：演练期间发出，演练结束后才收到�
 
 // writtenAt returns when a message was written, or 0 if it didn't wait for a link.
 func (c *change) writtenAt(m Message) Millis {
-	if m.Written == 0 && c.gathers() && c.liveTerminal(m.From) {
+	if m.Written == 0 && c.gatheringEnabled() && c.isOurTerminal(m.From) {
 		return m.At
 	}
 	return m.Written
@@ -18,19 +18,19 @@ func (c *change) writtenAt(m Message) Millis {
 
 // pressedAt returns when an alert's key was pressed, or 0 if the alert didn't wait for a link.
 func (c *change) pressedAt(a Alert) Millis {
-	if !c.gathers() || a.Came == 0 {
+	if !c.gatheringEnabled() || a.Came == 0 {
 		return 0
 	}
 	return a.Raised
 }
 
-// beforeExercise reports whether a time is known, and lies before the beginning of the present exercise. What
-// was written then is real.
+// beforeExercise reports whether a time is known, and lies before the beginning of the present exercise. A
+// text that was written then is real.
 func (c *change) beforeExercise(at Millis) bool {
 	if at == 0 {
 		return false
 	}
-	x, _ := exerciseNow(c)
+	x, _ := currentExercise(c)
 	return at < x.Began
 }
 

@@ -8,37 +8,39 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// liftPlayed cancels an exercise's warnings at the other sites that have them. An ordinary cancellation waits for a
-// cut link, may overtake its warning, and is understood by every release.
-func (c *change) liftPlayed(x Exercise) (lifted []lifting) {
-	var played []Notice
+// cancelExerciseWarnings cancels an exercise's warnings at the other sites that have them. It uses ordinary
+// cancellations, since those wait for a cut link, may overtake their warning, and are known to every release.
+func (c *change) cancelExerciseWarnings(x Exercise) (cancelled []cancelledWarning) {
+	var inForce []Notice
 	kv.Scan(c, tNoticeTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
 		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
 		if n.Exercise == x.Name && n.inForceElsewhere() && n.Warning.Status == warning.Exercise {
-			played = append(played, n)
+			inForce = append(inForce, n)
 		}
 		// A clock that was set during the exercise may have dated a warning before its beginning.
 		return n.At >= x.Began-MaxExercise*1000
 	})
-	for _, n := range played {
-		if c.Roomy() && !kv.Has(c, noticeKey(n.ID.Derive(liftedWithExercise))) {
-			lifted = append(lifted, c.lift(n))
+	for _, n := range inForce {
+		if c.Roomy() && !kv.Has(c, noticeKey(n.ID.Derive(cancellationIDLabel))) {
+			cancelled = append(cancelled, c.cancelElsewhere(n))
 		}
 	}
-	return lifted
+	return cancelled
 }
 
-const liftedWithExercise = "exercise over"
+const cancellationIDLabel = "exercise over"
 
-// inForceElsewhere reports whether a warning began here, and may still apply at another site. A stop is local.
+// inForceElsewhere reports whether a warning began here, and may still apply at another site. Stopping a
+// notice affects only this site.
 func (n Notice) inForceElsewhere() bool {
 	return n.Kind.Warns() && len(n.Above) == 0 && n.Watched == 0 && (len(n.Below) > 0 || n.Escalated) &&
 		(n.Open() || n.Cause == NoticeStopped)
 }
 
-// lift sends the cancellation of a warning to other sites. Nobody here gets it: the exercise's gateways are closed.
-func (c *change) lift(old Notice) lifting {
-	w := warning.Warning{ID: OwnWarningID(c.self().Number, old.ID.Derive(liftedWithExercise)), Kind: warning.Cancel,
+// cancelElsewhere sends the cancellation of a warning to other sites. Nobody here gets it: the exercise's
+// gateways are closed.
+func (c *change) cancelElsewhere(old Notice) cancelledWarning {
+	w := warning.Warning{ID: OwnWarningID(c.self().Number, old.ID.Derive(cancellationIDLabel)), Kind: warning.Cancel,
 		Status: warning.Exercise, Scope: old.Warning.Scope, Audience: old.Warning.Audience,
 		Refers: []warning.ID{old.Warning.ID}, Note: EndedWithExercise}
 	w.ID.Sent = time.Unix(int64(c.at())/1000, 0).UTC()
@@ -46,33 +48,33 @@ func (c *change) lift(old Notice) lifting {
 		w.ID.Sent = old.Warning.ID.Sent
 	}
 	n := Notice{Warning: &StoredWarning{w}, Exercise: old.Exercise, Audience: Audience{NamedOnly: true}}
-	n.describe()
+	n.fillFromWarning()
 	c.beginNotice(n, Notice{})
-	c.inPassing(func() error { return c.endNotice(NoticeEnding{ID: n.ID, Cause: NoticeDone}) })
-	return lifting{warning: old.ID, cancellation: n.ID}
+	c.withoutAudit(func() error { return c.endNotice(NoticeEnding{ID: n.ID, Cause: NoticeDone}) })
+	return cancelledWarning{warning: old.ID, cancellation: n.ID}
 }
 
-// lifting is a warning that an exercise's end has cancelled.
-type lifting struct{ warning, cancellation fusion.ID }
+// cancelledWarning is a warning that an exercise's end has cancelled.
+type cancelledWarning struct{ warning, cancellation fusion.ID }
 
-// nameUntold lists the people who got a warning by text or call as not reached by its cancellation. Otherwise the
+// listUnreached lists the people who got a warning by text or call as not reached by its cancellation. Otherwise the
 // cancellation would count only other sites, and look complete.
-func (c *change) nameUntold(x lifting) {
+func (c *change) listUnreached(x cancelledWarning) {
 	n, err := c.notice(x.cancellation)
 	if err != nil {
 		return
 	}
 	site := c.self().Number
-	var untold []Recipient
+	var unreached []Recipient
 	kv.Each(c, listKey(x.warning, "r").Site(site), nil, false, func(_ kv.Key, r Recipient) bool {
 		if r.Sent.At != 0 && (r.Sent.Means != ByPage || r.Texts+r.Calls > 0) {
-			untold = append(untold, Recipient{Site: site, Unit: r.Unit, Name: r.Name, Duty: r.Duty,
+			unreached = append(unreached, Recipient{Site: site, Unit: r.Unit, Name: r.Name, Duty: r.Duty,
 				Division: r.Division, Why: GotEarlier, Listed: c.at(), Unreachable: GatewaysShut})
 		}
-		return len(untold) < MaxListed
+		return len(unreached) < MaxListed
 	})
 	l := c.openList(n)
-	for _, r := range untold {
+	for _, r := range unreached {
 		if c.Roomy() {
 			l.put(Recipient{}, r)
 		}

@@ -20,7 +20,7 @@ func recordSubject() subject {
 				run: (*change).raiseVersion, audit: "site.version", class: Housekeeping,
 			},
 		},
-		retention: retainBy(currentTime, (*change).forget, outcomesOver),
+		retention: retainBy(currentTime, (*change).forgetRequests, expiredOutcomes),
 	}
 }
 
@@ -36,7 +36,8 @@ type expiry struct {
 	due func(kv.Source, ExpireChange) bool                // whether run has anything to do; it may be nil
 }
 
-// retainBy makes the expiry of objects that go at one of an Expire's times. list returns those that are due.
+// retainBy makes an expiry. until picks the cut-off time from the command, run deletes the objects that are
+// due by then, and list finds them.
 func retainBy[T any](until func(ExpireChange) Millis, run func(*change, Millis, *int),
 	list func(r kv.Source, until Millis, limit int) []T) expiry {
 	return expiry{

@@ -21,7 +21,7 @@ func fileSubject() subject {
 				run:   (*change).contentHere,
 				files: func(x ContentKey) []string { return []string{x.Hash} },
 			},
-			command.ContentAt:   onCommand[ContentProgress]{run: (*change).progress},
+			command.ContentAt:   onCommand[ContentProgress]{run: (*change).noteProgress},
 			command.ContentGone: onCommand[ContentKey]{run: (*change).contentGone},
 		},
 		events:    events{"content": eventOf[Content]},
@@ -84,13 +84,13 @@ func FilesOf(cmd command.Command) ([]string, error) {
 		if !known {
 			continue
 		}
-		some, unread := r.files(x)
-		for _, name := range some {
+		files, decodeErr := r.files(x)
+		for _, name := range files {
 			if !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}
-		err = errors.Join(err, unread)
+		err = errors.Join(err, decodeErr)
 	}
 	return names, err
 }
@@ -105,8 +105,8 @@ func FilesIn(e Event) ([]string, FileWorth) {
 	return nil, FileWorth{}
 }
 
-// FileWorth returns how valuable a file is. If no object names it, there is false.
-func (v *View) FileWorth(hash string) (w FileWorth, there bool, err error) {
+// FileWorth returns how valuable a file is, and whether any object names it.
+func (v *View) FileWorth(hash string) (w FileWorth, found bool, err error) {
 	ids, err := v.FileRefs(hash, DefaultLimit)
 	if err != nil {
 		return w, false, err
@@ -114,11 +114,11 @@ func (v *View) FileWorth(hash string) (w FileWorth, there bool, err error) {
 	err = v.try(func(r kv.Source) {
 		for _, id := range ids {
 			if x, named := worthOf(r, id); named {
-				w, there = FileWorth{Urgent: w.Urgent || x.Urgent, Keep: w.Keep || x.Keep, At: max(w.At, x.At)}, true
+				w, found = FileWorth{Urgent: w.Urgent || x.Urgent, Keep: w.Keep || x.Keep, At: max(w.At, x.At)}, true
 			}
 		}
 	})
-	return w, there, err
+	return w, found, err
 }
 
 func worthOf(r kv.Source, id fusion.ID) (FileWorth, bool) {
@@ -149,7 +149,7 @@ func (c *change) storeFile(a Attachment) error {
 	if there {
 		c.Delete(fileTimeKey(old))
 	}
-	f := storedFile{Attachment: a, At: max(c.at(), Millis(c.n.HLC>>16))}
+	f := storedFile{Attachment: a, At: max(c.at(), Millis(c.counters.HLC>>hlcCounterBits))}
 	c.Set(fileTimeKey(f), kv.Present)
 	c.Save(k, f)
 	return nil
@@ -169,8 +169,9 @@ func (c *change) watchFile(hash string) {
 // retainFiles deletes stored files that no object has named in time. A file with references isn't watched any
 // more, until one of them is deleted (watchFile).
 func (c *change) retainFiles(until Millis, limit *int) {
+	const hashOffset = 1 + 8 // in a fileTimeKey, after the table and the time
 	c.EachUntil(tFileTime, int64(until-1), limit, nil, func(k kv.Key) {
-		hash := string(k[9:])
+		hash := string(k[hashOffset:])
 		c.Delete(k)
 		if !kv.Any(c, tFileRef.Named(hash)) {
 			c.Delete(tFile.Named(hash))

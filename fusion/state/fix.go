@@ -24,7 +24,7 @@ func fixSubject() subject {
 	}
 }
 
-// Fix is the last known position of a unit (定位). The newest measurement counts, in whatever order they
+// Fix is the last known location of a unit (定位). The newest measurement counts, in whatever order they
 // arrive.
 type Fix struct {
 	Unit     fusion.Number `json:"unit"`
@@ -44,21 +44,21 @@ type fixOp struct {
 }
 
 const (
-	maxAheadFix = Millis(5 * 60 * 1000) // a fix from further in the future would hide all later ones
-	fixLife     = 15 * 60               // seconds: an older position is useless at other sites
+	maxClockAhead = Millis(5 * 60 * 1000) // a fix from further in the future would hide all later ones
+	fixLife       = 15 * 60               // seconds: an older fix is useless at other sites
 )
 
 func checkFix(f Fix, now Millis) error {
 	if !(math.Abs(f.Lat) <= 90 && math.Abs(f.Lon) <= 180) || !(f.Accuracy >= 0 && f.Accuracy <= 1e7) {
 		return bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees, and an accuracy in metres")
 	}
-	if f.At <= 0 || f.At > now+maxAheadFix {
+	if f.At <= 0 || f.At > now+maxClockAhead {
 		return bad("bad_time", "a position was measured at some time, at most 5 minutes ahead of ours")
 	}
 	return checkLabel("exercise", f.Exercise)
 }
 
-// setFix stores a unit's position, unless a newer one is known, and sends it to the sites that may see it.
+// setFix stores a unit's location, unless a newer one is known, and sends it to the sites that may see it.
 func (c *change) setFix(f Fix) error {
 	c.target = f.Unit.String()
 	self := c.self()
@@ -76,7 +76,7 @@ func (c *change) setFix(f Fix) error {
 	if fresh := c.saveFix(f); !fresh || f.Unit.Site() != self.Number {
 		return nil
 	}
-	sites := c.fellows(f.Unit)
+	sites := c.sitesSharingUnit(f.Unit)
 	if len(sites) == 0 {
 		return nil
 	}
@@ -88,7 +88,7 @@ func (c *change) setFix(f Fix) error {
 
 func (c *change) saveFix(f Fix) (fresh bool) {
 	old, there := kv.Get[Fix](c, tFix.Of(f.Unit))
-	if wrong := c.ahead(old.At); there && old.At >= f.At && !wrong {
+	if wrongClock := c.fromWrongClock(old.At); there && old.At >= f.At && !wrongClock {
 		return false
 	}
 	c.Save(tFix.Of(f.Unit), f)
@@ -96,17 +96,17 @@ func (c *change) saveFix(f Fix) (fresh bool) {
 	return true
 }
 
-// fellows lists the other sites that share a group of the unit: they may see its position.
-func (c *change) fellows(unit fusion.Number) []fusion.Site {
+// sitesSharingUnit lists the other sites that share a group of the unit: they may see its location.
+func (c *change) sitesSharingUnit(unit fusion.Number) []fusion.Site {
 	groups := kv.Keys(c, tMembership.Of(unit), 0)
 	var all []fusion.Site
 	for _, k := range groups {
 		all = append(all, c.sharers(k.LastNumber())...)
 	}
-	return c.livePeers(all)
+	return c.enrolledPeers(all)
 }
 
-// takeFix applies the position of another site's unit.
+// takeFix applies the location of another site's unit.
 func (c *change) takeFix(x fixOp, o *op.Op, _ uint64) error {
 	if x.Unit.Site() != o.Origin {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not speak for number %s", o.Origin, x.Unit)
@@ -122,19 +122,19 @@ func (c *change) takeFix(x fixOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// dropFix deletes the position of a deleted unit.
+// dropFix deletes the location of a deleted unit.
 func (c *change) dropFix(unit fusion.Number) {
 	if !kv.Has(c, tFix.Of(unit)) {
 		return
 	}
 	c.Delete(tFix.Of(unit))
-	c.gone("fix", unit.String())
+	c.emitDeleted("fix", unit.String())
 }
 
-// Fixes lists the last positions of all units, by number.
+// Fixes lists the last locations of all units, by number.
 func (v *View) Fixes() ([]Fix, error) { return all[Fix](v, tFix.Key()) }
 
-// Fix returns the last position of a unit.
+// Fix returns the last location of a unit.
 func (v *View) Fix(unit fusion.Number) (Fix, error) {
 	return one[Fix](v, tFix.Of(unit), "fix_unknown", "position of the unit")
 }

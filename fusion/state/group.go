@@ -39,13 +39,13 @@ func groupSubject() subject {
 		again: resenders{
 			"group": resendNumber((*change).groupAgain),
 		},
-		lifetimes: retainBy(currentTime, (*change).endTemporary, groupsOver),
+		lifetimes: retainBy(currentTime, (*change).dropExpiredGroups, expiredGroups),
 	}
 }
 
 func (c *change) setGroup(g Group) error {
 	c.target = g.Number.String()
-	if err := claim(c, g.Number, "group"); err != nil {
+	if err := checkNumberFor(c, g.Number, "group"); err != nil {
 		return err
 	}
 	if err := checkGroup(g, c.at()); err != nil {
@@ -58,7 +58,7 @@ func (c *change) setGroup(g Group) error {
 	if edited, err := c.editCopy(g, old); err != nil || edited {
 		return err
 	}
-	g.Revision = c.next()
+	g.Revision = c.nextSeq()
 	c.Save(tGroup.Of(g.Number), g)
 	c.tellGroup(g)
 	c.emit("group", g.Number.String(), g)
@@ -97,7 +97,7 @@ func (c *change) deleteGroup(k NumberKey) error {
 	if k.Revision != 0 && k.Revision != old.Revision {
 		return checkRevision(true, old.Revision, k.Revision, "group")
 	}
-	if err := c.ours(k.Number); err != nil {
+	if err := c.checkOwnNumber(k.Number); err != nil {
 		return err
 	}
 	if kv.Has(c, tPatchOf.Of(k.Number)) {
@@ -118,8 +118,8 @@ func (c *change) dropGroup(n fusion.Number) {
 	c.keepGroupName(n)
 	c.Delete(tGroup.Of(n))
 	c.dropPositionGroup(n)
-	c.gone("group", n.String())
-	c.leaveConference(n)
+	c.emitDeleted("group", n.String())
+	c.endConferenceOf(n)
 }
 
 func (c *change) setMember(m Member) error {
@@ -127,7 +127,7 @@ func (c *change) setMember(m Member) error {
 	if !kv.Has(c, tGroup.Of(m.Group)) {
 		return missing("group_unknown", "no group %s", m.Group)
 	}
-	if err := c.numbered(m.Unit); err != nil {
+	if err := c.checkHasNumber(m.Unit); err != nil {
 		return err
 	}
 	if err := checkPriority(m.Priority); err != nil {
@@ -145,23 +145,23 @@ func (c *change) setMember(m Member) error {
 	return nil
 }
 
-func (c *change) saveMember(m Member, there bool) {
-	if !there {
+func (c *change) saveMember(m Member, existed bool) {
+	if !existed {
 		c.countMember(m.Group, 1)
 		c.Set(tMembership.Of(m.Unit).Number(m.Group), kv.Present)
 	}
 	c.Save(memberKey(m.Group, m.Unit), m)
-	if !there {
-		c.memberAtTerminal(m.Group, m.Unit)
+	if !existed {
+		c.tellTerminalJoined(m.Group, m.Unit)
 	}
 	c.emit("member", memberName(m.Group, m.Unit), m)
 }
 
 func memberName(group, unit fusion.Number) string { return fmt.Sprintf("%s/%s", group, unit) }
 
-func (c *change) countMember(group fusion.Number, by int) {
+func (c *change) countMember(group fusion.Number, delta int) {
 	n, _ := kv.Get[int](c, tMemberCount.Of(group))
-	if n += by; n > 0 {
+	if n += delta; n > 0 {
 		c.Save(tMemberCount.Of(group), n)
 	} else {
 		c.Delete(tMemberCount.Of(group))
@@ -182,8 +182,8 @@ func (c *change) dropMember(group, unit fusion.Number) {
 	c.countMember(group, -1)
 	c.Delete(memberKey(group, unit))
 	c.Delete(tMembership.Of(unit).Number(group))
-	c.partTerminal(group, unit)
-	c.gone("member", memberName(group, unit))
+	c.tellTerminalLeft(group, unit)
+	c.emitDeleted("member", memberName(group, unit))
 }
 
 // setPatch makes a patch, or changes its groups. A group is in at most one patch, so there can be no loops.
@@ -210,7 +210,7 @@ func (c *change) setPatch(p Patch) error {
 		}
 	}
 	p.By, p.At = c.cmd.By, c.at()
-	c.object = p.ID == c.cmd.ID
+	c.madeObject = p.ID == c.cmd.ID
 	c.Save(tPatch.OfID(p.ID), p)
 	c.logPatch(PatchedEntry, p)
 	c.emit("patch", p.ID.String(), p)
@@ -247,12 +247,12 @@ func (c *change) partPatch(k IDKey) error {
 func (c *change) dropPatch(p Patch) {
 	c.unlinkPatch(p)
 	c.Delete(tPatch.OfID(p.ID))
-	c.bury(p.ID)
+	c.leaveTombstone(p.ID)
 	c.logPatch(PartedEntry, p)
-	c.gone("patch", p.ID.String())
+	c.emitDeleted("patch", p.ID.String())
 }
 
-func (c *change) endTemporary(now Millis, limit *int) {
+func (c *change) dropExpiredGroups(now Millis, limit *int) {
 	for _, g := range kv.List[Group](c, tGroup.Key()) {
 		if g.Kind == TemporaryGroup && g.Ends <= now && *limit != 0 && c.Roomy() {
 			c.leavePatch(g.Number)
@@ -279,7 +279,7 @@ func (c *change) leavePatch(n fusion.Number) {
 	c.emit("patch", p.ID.String(), p)
 }
 
-func groupsOver(r kv.Source, now Millis, _ int) []Group {
+func expiredGroups(r kv.Source, now Millis, _ int) []Group {
 	return slices.DeleteFunc(kv.List[Group](r, tGroup.Key()), func(g Group) bool {
 		return g.Kind != TemporaryGroup || g.Ends > now
 	})

@@ -95,11 +95,11 @@ func (c *change) openIncident(o IncidentOpening) error {
 		Exercise: c.markOfIncident(o)}
 	if o.Kind != "" {
 		var err error
-		if x.Began, err = c.began(o.Kind, o.Key); err != nil {
+		if x.Began, err = c.itemTime(o.Kind, o.Key); err != nil {
 			return err
 		}
 	}
-	c.object = true
+	c.madeObject = true
 	for _, k := range []kv.Key{tIncidentTime.At(int64(x.Opened), x.ID), tIncidentOpen.OfID(x.ID)} {
 		c.Set(k, kv.Present)
 	}
@@ -174,7 +174,7 @@ func (c *change) changeIncident(x Incident, ch IncidentChange) error {
 	c.emit("incident", x.ID.String(), x)
 	e := Entry{ID: c.opID("incident " + x.ID.String()), Kind: IncidentEntry, Position: ch.Position, Text: x.Title, Incident: x.ID, Change: &ch}
 	c.saveEntry(e)
-	c.file(IncidentItem{Incident: x.ID, Kind: EntryItem, Key: e.ID.String(), Position: ch.Position, By: c.cmd.By})
+	c.addToIncident(IncidentItem{Incident: x.ID, Kind: EntryItem, Key: e.ID.String(), Position: ch.Position, By: c.cmd.By})
 	c.followIncident(x, levelBefore)
 	return nil
 }
@@ -227,8 +227,8 @@ func (c *change) forgetIncident(k kv.Key) {
 	id := k.LastID()
 	items := kv.Keys(c, tIncidentItem.OfID(id), 0)
 	c.Delete(append(items, k, tIncident.OfID(id), tIncidentItems.OfID(id))...)
-	c.bury(id)
-	c.gone("incident", id.String())
+	c.leaveTombstone(id)
+	c.emitDeleted("incident", id.String())
 }
 
 func blank(s string) bool { return strings.TrimSpace(s) == "" }

@@ -39,7 +39,7 @@ func (c *change) deskOf(user string) Position {
 // fileFrom adds an object that a position has made to the incident it works on.
 func (c *change) fileFrom(desk Position, kind ItemKind, id fusion.ID) {
 	if !desk.Incident.IsZero() {
-		c.file(IncidentItem{Incident: desk.Incident, Kind: kind, Key: id.String(), By: desk.Occupant, Position: desk.Number})
+		c.addToIncident(IncidentItem{Incident: desk.Incident, Kind: kind, Key: id.String(), By: desk.Occupant, Position: desk.Number})
 	}
 }
 
@@ -52,9 +52,9 @@ func (c *change) fileFromUser(user string, kind ItemKind, id fusion.ID) {
 	c.fileFrom(c.deskOf(user), kind, id)
 }
 
-// filePlaced adds a call that a dispatcher has placed. An answered call may be about anything, so the
-// dispatcher adds it by hand.
-func (c *change) filePlaced(r CallRecord) {
+// filePlacedCall adds a call that a dispatcher has placed to the incident they work on. An answered call may
+// be about anything, so the dispatcher adds it by hand.
+func (c *change) filePlacedCall(r CallRecord) {
 	if u, there := kv.Get[User](c, tUser.Named(r.By)); there && r.Position == 0 && u.Unit == r.From {
 		c.fileFromUser(r.By, CallItem, r.ID)
 	}

@@ -12,7 +12,7 @@ import (
 type IncidentItem struct {
 	Incident fusion.ID     `json:"incident"`
 	Kind     ItemKind      `json:"kind"`
-	Key      string        `json:"key"` // the object's ID; a unit's number
+	Key      string        `json:"key"` // the object's ID, or a unit's number
 	At       Millis        `json:"at"`  // when it was added
 	By       string        `json:"by"`
 	Position fusion.Number `json:"position,omitempty"`
@@ -65,15 +65,15 @@ func (c *change) fileItem(i IncidentItem) error {
 	if !kv.Has(c, tIncident.OfID(i.Incident)) {
 		return missing("incident_unknown", "no incident %s", i.Incident)
 	}
-	if !c.file(i) {
+	if !c.addToIncident(i) {
 		return fusion.E(fusion.Full, "incident_full", "an incident holds at most %d things", MaxIncidentItems)
 	}
 	return nil
 }
 
-// file adds an object once, and returns false if the incident is full. What a position makes goes on without
-// being filed then: that must not stop anybody's work.
-func (c *change) file(i IncidentItem) bool {
+// addToIncident adds an object once, and returns false if the incident is full. Automatic filing ignores
+// that result: a full incident must not stop anybody's work.
+func (c *change) addToIncident(i IncidentItem) bool {
 	count, _ := kv.Get[int](c, tIncidentItems.OfID(i.Incident))
 	if kv.Has(c, i.key()) || count >= MaxIncidentItems {
 		return kv.Has(c, i.key())
@@ -103,12 +103,12 @@ func (c *change) unfileItem(i IncidentItem) error {
 	count, _ := kv.Get[int](c, tIncidentItems.OfID(i.Incident))
 	c.Save(tIncidentItems.OfID(i.Incident), count-1)
 	c.Delete(i.key())
-	c.gone("incident_item", i.Incident.String()+"/"+i.name())
+	c.emitDeleted("incident_item", i.Incident.String()+"/"+i.name())
 	return nil
 }
 
-// began returns the time of the object that an incident is opened from, or now if it isn't known.
-func (c *change) began(kind ItemKind, key string) (Millis, error) {
+// itemTime returns the time of the object that an incident is opened from, or now if it isn't known.
+func (c *change) itemTime(kind ItemKind, key string) (Millis, error) {
 	item := IncidentItem{Kind: kind, Key: key}
 	if err := item.check(); err != nil || kind == UnitItem {
 		return c.at(), err

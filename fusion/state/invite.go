@@ -28,8 +28,8 @@ const (
 	maxInvitations = 1000
 	// keepInvitation counts from an invitation's end. Later its token is "unknown" instead of "used" or
 	// "expired".
-	keepInvitation = Millis(30 * 24 * 3600 * 1000)
-	maxInvited     = Millis(31 * 24 * 3600 * 1000)
+	keepInvitation    = Millis(30 * 24 * 3600 * 1000)
+	maxInvitationLife = Millis(31 * 24 * 3600 * 1000)
 )
 
 // inviteSite stores the token that was made for another site.
@@ -41,7 +41,7 @@ func (c *change) inviteSite(x SiteInvitation) error {
 		return bad("bad_peer", "another site has a number of 1 to %d that is not ours", fusion.MaxSite)
 	case len(x.Hash) != sha256.Size:
 		return bad("bad_token", "a token is known by a hash of %d octets", sha256.Size)
-	case x.Expires <= c.at() || x.Expires > c.at()+maxInvited:
+	case x.Expires <= c.at() || x.Expires > c.at()+maxInvitationLife:
 		return bad("bad_end", "an invitation ends within a month")
 	}
 	all := kv.List[SiteInvitation](c, tInvitation.Key())

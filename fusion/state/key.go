@@ -5,8 +5,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// These are the tables of a site's state, except for those of the packages delivery and search. An octet is
-// never reused for another kind of record.
+// These are the tables of a site's state, except for those of the packages ledger and search. An octet is
+// never reused for another kind of record. Each comment reads "parts of the key → value".
 const (
 	tCounters        kv.Table = 'C' // counters, a single record
 	tSite            kv.Table = 's' // Site, a single record
@@ -94,7 +94,7 @@ const (
 	tDoneTime       kv.Table = 'D'  // start of forgetAfter, request ID → nothing
 )
 
-// tReport holds incident reports. A letter follows it: "r", ID → Report; "i", incident, ID; "u", unit, time, ID;
+// tReport holds incident reports. A tag follows it: "r", ID → Report; "i", incident, ID; "u", unit, time, ID;
 // "t", sender, thread → incident; "w", sender, ID of a report that waits; "c", incident → ReportChain;
 // "a", incident of an active chain; "n", year → last issue; "s" → ReportRules.
 const tReport kv.Table = 0xA0

@@ -38,9 +38,9 @@ const (
 	NotToHear CarriageState = "gone" // it asked for ours, which we no longer have
 )
 
-// missed is how much, in ms, a recording may lack and still count as complete, so that the burst was heard
+// maxMissingMillis is how much a recording may lack and still count as complete, so that the burst was heard
 // live.
-const missed = 400
+const maxMissingMillis = 400
 
 // maxRecording limits the octets of a recording that is fetched: two days of uncompressed speech.
 const maxRecording = 8 << 30
@@ -50,11 +50,13 @@ func burstRef(id fusion.ID) string { return "burst " + id.String() }
 // OnItsWay reports whether the recording of a burst hasn't arrived from another site yet.
 func (b Burst) OnItsWay() bool { return b.Late && b.Arrived == 0 }
 
-// saidKey is the key under which the burst is stored as its site described it, until its recording arrives.
-func saidKey(id fusion.ID) kv.Key { return tAwait.Named("burst:").ID(id) }
+// announcedKey is the key under which the burst is stored as its site described it, until its recording arrives.
+func announcedKey(id fusion.ID) kv.Key { return tAwait.Named("burst:").ID(id) }
 
-// whole reports whether our own recording of another site's burst is complete.
-func (b Burst) whole(said Burst) bool { return !b.Late && b.Heard >= said.Heard-missed }
+// covers reports whether b is our own recording, and as complete as the one that the burst's site announced.
+func (b Burst) covers(announced Burst) bool {
+	return !b.Late && b.Heard >= announced.Heard-maxMissingMillis
+}
 
 // relayBurst announces a burst of one of our units to the sites that share its groups.
 func (c *change) relayBurst(b Burst) {
@@ -67,7 +69,7 @@ func (c *change) relayBurst(b Burst) {
 		found := c.sharers(g)
 		sites = append(sites, found...)
 	}
-	if sites = c.livePeers(sites); len(sites) == 0 {
+	if sites = c.enrolledPeers(sites); len(sites) == 0 {
 		return
 	}
 	c.sendBurst(b, sites)
@@ -88,85 +90,85 @@ func (c *change) takeBurst(x burstOp, o *op.Op, _ uint64) error {
 	if x.Talker.Site() != o.Origin {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not speak for number %s", o.Origin, x.Talker)
 	}
-	groups, err := c.heardIn(x.Groups, o.Origin)
+	groups, err := c.sharedGroupsOf(x.Groups, o.Origin)
 	if err != nil {
 		return err
 	}
-	said := Burst{ID: x.Burst, Groups: groups, Talker: x.Talker, Name: x.Name, Start: x.Start, Duration: x.Duration, Heard: x.Heard,
+	announced := Burst{ID: x.Burst, Groups: groups, Talker: x.Talker, Name: x.Name, Start: x.Start, Duration: x.Duration, Heard: x.Heard,
 		Codec: x.Codec, File: x.File,
 		Size: x.Size, Peaks: x.Peaks, Precedence: o.Level(), Emergency: x.Emergency, EndCause: x.EndCause, Exercise: o.Exercise, Late: true}
-	if err := c.checkBurst(said); err != nil {
+	if err := c.checkBurst(announced); err != nil {
 		return err
 	}
 	if x.Burst.IsZero() || x.Size <= 0 || x.Size > maxRecording {
 		return bad("bad_burst", "a burst has an ID, and a recording of 1 to %d octets", int64(maxRecording))
 	}
-	have, there := kv.Get[Burst](c, tBurst.OfID(said.ID))
-	gone := kv.Has(c, tDone.OfID(said.ID))
+	stored, there := kv.Get[Burst](c, tBurst.OfID(announced.ID))
+	gone := kv.Has(c, tDone.OfID(announced.ID))
 	switch {
 	case !there && gone: // retention has deleted it
 		return nil
-	case there && have.Talker != said.Talker:
-		return conflict("other_burst", "burst %s is another one here", said.ID)
-	case there && have.whole(said):
-		c.sayHeard(said, HeardLive)
+	case there && stored.Talker != announced.Talker:
+		return conflict("other_burst", "burst %s is another one here", announced.ID)
+	case there && stored.covers(announced):
+		c.reportHeard(announced, HeardLive)
 		return nil
-	case there && have.Late && !have.OnItsWay() && !have.Thin && !said.Fuller(have):
+	case there && stored.Late && !stored.OnItsWay() && !stored.Thin && !announced.Fuller(stored):
 		return nil // we have this one
 	}
-	c.awaitBurst(said, have, there)
+	c.awaitBurst(announced, stored, there)
 	return nil
 }
 
-// heardIn returns the groups of a burst that we share with its site. The burst waits if one of that site's
-// groups isn't known here yet.
-func (c *change) heardIn(groups []fusion.Number, origin fusion.Site) ([]fusion.Number, error) {
+// sharedGroupsOf returns the groups of a burst that we share with its site. The burst waits if one of that
+// site's groups isn't known here yet.
+func (c *change) sharedGroupsOf(groups []fusion.Number, origin fusion.Site) ([]fusion.Number, error) {
 	if len(groups) == 0 || len(groups) > MaxPatched {
 		return nil, bad("bad_burst", "a burst of another site is spoken in 1 to %d groups", MaxPatched)
 	}
 	var shared []fusion.Number
-	wait := fusion.Number(0)
+	unknown := fusion.Number(0)
 	for _, g := range groups {
 		if c.sharedWith(g, origin) {
 			shared = append(shared, g)
 		} else if !kv.Has(c, tGroup.Of(g)) {
-			wait = g
+			unknown = g
 		}
 	}
 	switch {
 	case len(shared) > 0:
 		return shared, nil
-	case wait != 0 && wait.Site() == origin:
-		return nil, errWaits{groupRef(wait)}
+	case unknown != 0 && unknown.Site() == origin:
+		return nil, errWaits{groupRef(unknown)}
 	}
 	return nil, fusion.E(fusion.NotAllowed, "not_shared", "site %d shares no group with this one that the burst was spoken in", origin)
 }
 
 // awaitBurst fetches the recording of a burst. Our own incomplete recording is kept until then.
-func (c *change) awaitBurst(said, have Burst, there bool) {
-	old, waited := kv.Get[Burst](c, saidKey(said.ID))
-	if waited && old.File != said.File {
-		if !said.Fuller(old) {
+func (c *change) awaitBurst(announced, stored Burst, exists bool) {
+	old, awaited := kv.Get[Burst](c, announcedKey(announced.ID))
+	if awaited && old.File != announced.File {
+		if !announced.Fuller(old) {
 			return
 		}
-		c.stopAwaiting(old.File, said.ID)
+		c.stopAwaiting(old.File, announced.ID)
 	}
-	c.Save(saidKey(said.ID), said)
-	here := c.await(Content{Hash: said.File, Size: said.Size, From: said.Talker.Site(), Precedence: said.Precedence}, said.ID)
+	c.Save(announcedKey(announced.ID), announced)
+	here := c.awaitFile(Content{Hash: announced.File, Size: announced.Size, From: announced.Talker.Site(), Precedence: announced.Precedence}, announced.ID)
 	if here {
-		c.arriveBurst(said)
+		c.arriveBurst(announced)
 		return
 	}
-	if there && !have.OnItsWay() {
+	if exists && !stored.OnItsWay() {
 		return
 	}
-	c.placeBurst(said, have, there)
+	c.placeBurst(announced, stored, exists)
 }
 
 // placeBurst stores a burst's entry, and replaces an earlier one.
-func (c *change) placeBurst(b, old Burst, there bool) {
-	b.Seq, b.Keep = c.next(), old.Keep
-	if there {
+func (c *change) placeBurst(b, old Burst, exists bool) {
+	b.Seq, b.Keep = c.nextSeq(), old.Keep
+	if exists {
 		c.Delete(burstKeys(old)...)
 	}
 	for _, k := range burstKeys(b) {
@@ -176,36 +178,36 @@ func (c *change) placeBurst(b, old Burst, there bool) {
 }
 
 // arriveBurst stores another site's burst, whose recording is now here.
-func (c *change) arriveBurst(said Burst) {
-	c.Delete(saidKey(said.ID))
-	have, there := kv.Get[Burst](c, tBurst.OfID(said.ID))
-	said.Arrived = c.at()
-	if there && !have.OnItsWay() && !have.Thin && !said.Fuller(have) {
-		c.Delete(tFileRef.Named(said.File).ID(said.ID))
+func (c *change) arriveBurst(announced Burst) {
+	c.Delete(announcedKey(announced.ID))
+	stored, there := kv.Get[Burst](c, tBurst.OfID(announced.ID))
+	announced.Arrived = c.at()
+	if there && !stored.OnItsWay() && !stored.Thin && !announced.Fuller(stored) {
+		c.Delete(tFileRef.Named(announced.File).ID(announced.ID))
 		return
 	}
-	c.placeBurst(said, have, there)
-	c.sayHeard(said, HeardLate)
+	c.placeBurst(announced, stored, there)
+	c.reportHeard(announced, HeardLate)
 }
 
-// heardLive stops waiting for another site's recording when our own is complete.
-func (c *change) heardLive(own Burst) {
-	said, waited := kv.Get[Burst](c, saidKey(own.ID))
-	if !waited || !own.whole(said) {
+// noteOwnRecording stops waiting for another site's recording when our own is complete.
+func (c *change) noteOwnRecording(own Burst) {
+	announced, awaited := kv.Get[Burst](c, announcedKey(own.ID))
+	if !awaited || !own.covers(announced) {
 		return
 	}
-	c.forgetSaid(said)
-	c.sayHeard(said, HeardLive)
+	c.stopAwaitingBurst(announced)
+	c.reportHeard(announced, HeardLive)
 }
 
-// forgetSaid stops waiting for the recording of a burst.
-func (c *change) forgetSaid(said Burst) {
-	c.Delete(saidKey(said.ID))
-	c.stopAwaiting(said.File, said.ID)
+// stopAwaitingBurst stops waiting for the recording of a burst.
+func (c *change) stopAwaitingBurst(announced Burst) {
+	c.Delete(announcedKey(announced.ID))
+	c.stopAwaiting(announced.File, announced.ID)
 }
 
-// sayHeard tells the site of a burst how we have got it.
-func (c *change) sayHeard(b Burst, s CarriageState) {
+// reportHeard tells the site of a burst how we have got it.
+func (c *change) reportHeard(b Burst, s CarriageState) {
 	about := "heard " + b.ID.String()
 	level := max(uint8(b.Precedence), uint8(fusion.Priority))
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID(about), Type: op.BurstHeard, Precedence: level, Exercise: b.Exercise}, About: about},
@@ -238,9 +240,9 @@ func (c *change) takeHeard(x heardOp, o *op.Op, _ uint64) error {
 func (s CarriageState) final() bool { return s == HeardLive || s == HeardLate || s == NotToHear }
 
 func (c *change) recordingArrived(id fusion.ID) bool {
-	said, there := kv.Get[Burst](c, saidKey(id))
+	announced, there := kv.Get[Burst](c, announcedKey(id))
 	if there {
-		c.arriveBurst(said)
+		c.arriveBurst(announced)
 	}
 	return there
 }
@@ -252,8 +254,8 @@ func (c *change) burstAgain(b Burst, dest fusion.Site) {
 
 func (c *change) heardAgain(b Burst, _ fusion.Site) {
 	if !b.Late {
-		c.sayHeard(b, HeardLive)
+		c.reportHeard(b, HeardLive)
 	} else if !b.OnItsWay() {
-		c.sayHeard(b, HeardLate)
+		c.reportHeard(b, HeardLate)
 	}
 }

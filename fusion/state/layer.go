@@ -21,7 +21,7 @@ func layerSubject() subject {
 	}
 }
 
-// Layer is a map drawing under the positions on the console: boundaries, roads, waters. An administrator
+// Layer is a map drawing under the locations on the console: boundaries, roads, waters. An administrator
 // uploads it as GeoJSON (RFC 7946), because online maps aren't available in an emergency. Its content is a
 // stored file.
 type Layer struct {
@@ -54,7 +54,7 @@ func (c *change) addLayer(l Layer) error {
 		return conflict("too_many_layers", "there are at most %d layers", MaxLayers)
 	}
 	l.ID, l.By, l.At = c.cmd.ID, c.cmd.By, c.at()
-	c.object = true
+	c.madeObject = true
 	c.Set(tFileRef.Named(l.Hash).ID(l.ID), kv.Present)
 	c.Save(tLayer.OfID(l.ID), l)
 	c.emit("layer", l.ID.String(), l)
@@ -70,8 +70,8 @@ func (c *change) dropLayer(k IDKey) error {
 	c.target = l.Name
 	c.watchFile(l.Hash)
 	c.Delete(tLayer.OfID(k.ID), tFileRef.Named(l.Hash).ID(k.ID))
-	c.bury(k.ID)
-	c.gone("layer", k.ID.String())
+	c.leaveTombstone(k.ID)
+	c.emitDeleted("layer", k.ID.String())
 	return nil
 }
 

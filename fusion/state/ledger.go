@@ -19,12 +19,12 @@ type host struct{ *change }
 func (c *change) ledger() *ledger.Ledger {
 	self := c.self()
 	return &ledger.Ledger{Overlay: c.Overlay, Host: host{c}, Self: self.Number, Incarnation: self.Incarnation, HLC: c.cmd.HLC, At: c.cmd.At,
-		Forwarding: &c.n.Transit}
+		Forwarding: &c.counters.Transit}
 }
 
 // send sends an op to other sites, except for those that aren't enrolled.
 func (c *change) send(l ledger.Letter, payload any, to []fusion.Site) {
-	if to = c.livePeers(to); len(to) > 0 {
+	if to = c.enrolledPeers(to); len(to) > 0 {
 		l.Op.Payload = c.Encode(payload)
 		c.countUnshown(l.Op, payload, to)
 		c.ledger().Send(l, to)
@@ -42,8 +42,8 @@ func (h host) Store(s fusion.Site) int64 { return cmp.Or(h.peerOf(s).Store, Defa
 
 // Met implements ledger.Host.
 func (h host) Met(s fusion.Site, incarnation uint64) {
-	if choosesAmong(h, s) {
-		h.meetOp(s, incarnation)
+	if tracksLineage(h, s) {
+		h.noteOpIncarnation(s, incarnation)
 	} else if ledger.Newer(incarnation, h.peerOf(s).Incarnation) {
 		h.notePeerIncarnation(s, incarnation)
 	}
@@ -54,13 +54,13 @@ func (h host) Met(s fusion.Site, incarnation uint64) {
 func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 	c := h.change
 	cmd := command.Command{Version: command.Version, Type: command.RelayTake, ID: o.ID, HLC: c.cmd.HLC, At: c.cmd.At, By: foreignName(o.By, o.Origin)}
-	if _, done := recall(c, c.n, cmd); done {
+	if _, done := storedResult(c, c.counters, cmd); done {
 		return ledger.Outcome{} // it came before, under another number
 	}
-	inner := &change{Overlay: kv.NewOverlay(c.Overlay), rules: c.rules, cmd: cmd, n: c.n}
+	inner := &change{Overlay: kv.NewOverlay(c.Overlay), rules: c.rules, cmd: cmd, counters: c.counters}
 	err := inner.runOp(o, seq)
 	c.Fail(inner.Failed())
-	if errors.Is(err, errLater) {
+	if errors.Is(err, errNeedsUpgrade) {
 		err = errWaits{versionRef(clusterVersion(c) + 1)}
 	}
 	if waits := (errWaits{}); errors.As(err, &waits) {
@@ -72,18 +72,18 @@ func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 	}
 	c.Fail(err)
 	inner.inferRelease(o)
-	inner.remember(Result{})
+	inner.storeResult(Result{})
 	inner.Merge(c.Overlay)
-	c.n = inner.n
+	c.counters = inner.counters
 	c.events = append(c.events, inner.events...)
 	return ledger.Outcome{Brings: c.refsOf(o)}
 }
 
 func (c *change) refuseOp(o *op.Op, cmd command.Command, refusal *fusion.Error) {
-	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, n: c.n}
-	inner.remember(Result{Fault: uint8(refusal.Fault), Reason: refusal.Reason, Detail: refusal.Detail})
+	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, counters: c.counters}
+	inner.storeResult(Result{Fault: uint8(refusal.Fault), Reason: refusal.Reason, Detail: refusal.Detail})
 	inner.tellRefused(o, refusal)
-	c.chain(Audit{By: cmd.By, Action: "relay.refused", Target: o.ID.String(), Result: refusal.Reason, From: "site " + siteName(o.Origin),
+	c.appendAudit(Audit{By: cmd.By, Action: "relay.refused", Target: o.ID.String(), Result: refusal.Reason, From: "site " + siteName(o.Origin),
 		Detail: refusal.Detail})
 }
 

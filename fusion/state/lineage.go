@@ -94,7 +94,7 @@ func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdic
 		if !alsoFollowed {
 			return ChangeOver
 		}
-	case l.onlyOutnumbered(incarnation, now):
+	case l.lostOnlyByNumber(incarnation, now):
 		return ChangeOver
 	case standing == Replaced && (!alsoFollowed || now-l.Since < settledAfter):
 		return Return
@@ -104,9 +104,9 @@ func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdic
 	return Contest
 }
 
-// onlyOutnumbered reports whether an incarnation has just lost to a higher number, as all did before an upgrade.
-// The followed one may then be a copy.
-func (l Lineage) onlyOutnumbered(incarnation uint64, now Millis) bool {
+// lostOnlyByNumber reports whether an incarnation was recently marked as replaced only because another one
+// has a higher number, which was the rule before LineageSince. The followed one may then be a copy.
+func (l Lineage) lostOnlyByNumber(incarnation uint64, now Millis) bool {
 	return l.Since == 0 && slices.ContainsFunc(l.Others, func(o OtherIncarnation) bool {
 		return o.Incarnation == incarnation && o.Standing == Replaced && now-o.At < settledAfter
 	})
@@ -181,8 +181,8 @@ func (c *change) beginLineages() {
 	}
 }
 
-// choosesAmong reports whether we choose among a site's incarnations. A terminal has no backups, so no copies.
-func choosesAmong(r kv.Source, s fusion.Site) bool {
+// tracksLineage reports whether we choose among a site's incarnations. A terminal has no backups, so no copies.
+func tracksLineage(r kv.Source, s fusion.Site) bool {
 	return !s.Terminal() && clusterVersion(r) >= LineageSince
 }
 

@@ -38,16 +38,16 @@ func rivalReportKey(s fusion.Site) kv.Key { return tLineage.Named("r").Site(s) }
 
 // saveLineage stores a lineage, and tells the site if it has or had rivals.
 func (c *change) saveLineage(s fusion.Site, l Lineage) {
-	had := len(lineageOf(c, s).Rivals()) > 0
+	hadRivals := len(lineageOf(c, s).Rivals()) > 0
 	c.Save(lineageKey(s), l)
-	if had || len(l.Rivals()) > 0 {
+	if hadRivals || len(l.Rivals()) > 0 {
 		c.tellRivals(s)
 	}
 }
 
 // forgetLineage is for a site that was enrolled with another key: its incarnations start again.
 func (c *change) forgetLineage(s fusion.Site) {
-	if choosesAmong(c, s) {
+	if tracksLineage(c, s) {
 		c.Delete(lineageKey(s), rivalReportKey(s))
 	}
 }
@@ -65,12 +65,12 @@ func (c *change) tellRivals(s fusion.Site) {
 
 func (c *change) takeRivals(x rivalsOp, o *op.Op, seq uint64) error {
 	if clusterVersion(c) < LineageSince {
-		return errLater
+		return errNeedsUpgrade
 	}
 	if len(x.Rivals) > maxOthers {
 		return bad("bad_payload", "at most %d incarnations", maxOthers)
 	}
-	if old, _ := kv.Get[RivalReport](c, rivalReportKey(o.Origin)); c.follows(o, seq, old.Op) {
+	if old, _ := kv.Get[RivalReport](c, rivalReportKey(o.Origin)); c.isLaterOp(o, seq, old.Op) {
 		c.Save(rivalReportKey(o.Origin), RivalReport{Site: o.Origin, Rivals: x.Rivals, Op: Described{o.Incarnation, seq}})
 	}
 	return nil
@@ -93,16 +93,16 @@ func (c *change) chooseIncarnation(x IncarnationChoice) error {
 		return missing("no_rival", "no other site has reported a choice between this site and incarnation %s",
 			IncarnationText(x.Incarnation))
 	}
-	for some := range slices.Chunk(to, op.MaxAudience) {
-		o := op.Op{ID: c.ownOpID("choice", some[0]), Type: op.IncarnationChosen, Precedence: uint8(fusion.Immediate)}
-		c.send(ledger.Letter{Op: o, About: "choice", Stays: true}, choiceOp{x.Incarnation}, some)
+	for sites := range slices.Chunk(to, op.MaxAudience) {
+		o := op.Op{ID: c.ownOpID("choice", sites[0]), Type: op.IncarnationChosen, Precedence: uint8(fusion.Immediate)}
+		c.send(ledger.Letter{Op: o, About: "choice", Stays: true}, choiceOp{x.Incarnation}, sites)
 	}
 	return nil
 }
 
 // settleLineage follows one incarnation of another site, and dismisses all others.
 func (c *change) settleLineage(x IncarnationChoice) error {
-	if !c.peerOf(x.Site).live() || x.Site.Terminal() {
+	if !c.peerOf(x.Site).enrolled() || x.Site.Terminal() {
 		return missing("peer_unknown", "site %d is not enrolled", x.Site)
 	}
 	l := lineageOf(c, x.Site)
@@ -123,7 +123,7 @@ func (c *change) settleLineage(x IncarnationChoice) error {
 // the followed incarnation is believed.
 func (c *change) takeChoice(x choiceOp, o *op.Op, _ uint64) error {
 	if clusterVersion(c) < LineageSince {
-		return errLater
+		return errNeedsUpgrade
 	}
 	if lineageOf(c, o.Origin).Followed != o.Incarnation {
 		return fusion.E(fusion.NotAllowed, "not_followed", "incarnation %s doesn't speak for site %d",
@@ -132,7 +132,7 @@ func (c *change) takeChoice(x choiceOp, o *op.Op, _ uint64) error {
 	if err := c.settleLineage(IncarnationChoice{Site: o.Origin, Incarnation: x.Incarnation}); err != nil {
 		return err
 	}
-	c.chain(Audit{By: foreignName("operator", o.Origin), Action: "peer.follow", Result: "ok",
+	c.appendAudit(Audit{By: foreignName("operator", o.Origin), Action: "peer.follow", Result: "ok",
 		Target: siteName(o.Origin) + ": " + IncarnationText(x.Incarnation), From: "site " + siteName(o.Origin)})
 	return nil
 }
@@ -140,7 +140,7 @@ func (c *change) takeChoice(x choiceOp, o *op.Op, _ uint64) error {
 func rivalReports(r kv.Source) []RivalReport {
 	return slices.DeleteFunc(kv.List[RivalReport](r, tLineage.Named("r")), func(x RivalReport) bool {
 		p, _ := kv.Get[Peer](r, tPeer.OfSite(x.Site))
-		return len(x.Rivals) == 0 || !p.live()
+		return len(x.Rivals) == 0 || !p.enrolled()
 	})
 }
 
@@ -164,7 +164,7 @@ func (v *View) Contested() ([]fusion.Site, error) {
 		})
 		return slices.DeleteFunc(out, func(s fusion.Site) bool {
 			p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
-			return !p.live()
+			return !p.enrolled()
 		})
 	})
 }

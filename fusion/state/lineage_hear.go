@@ -18,23 +18,23 @@ type IncarnationHearing struct {
 }
 
 func (c *change) hearIncarnation(h IncarnationHearing) error {
-	if !c.peerOf(h.Site).live() || h.Site.Terminal() {
+	if !c.peerOf(h.Site).enrolled() || h.Site.Terminal() {
 		return missing("peer_unknown", "site %d is not enrolled", h.Site)
 	}
 	if err := checkLabel("address", h.Address); err != nil {
 		return err
 	}
-	c.hear(h)
+	c.applyHearing(h)
 	return nil
 }
 
-// hear carries out the verdict on an incarnation.
-func (c *change) hear(h IncarnationHearing) {
+// applyHearing carries out the verdict on an incarnation.
+func (c *change) applyHearing(h IncarnationHearing) {
 	l := lineageOf(c, h.Site)
-	was, action := l.Followed, "peer.rival"
+	previous, action := l.Followed, "peer.rival"
 	// Nobody at a terminal could decide, so it keeps no rivals and goes with the incarnation that it hears.
 	standing := Rival
-	if c.terminal() {
+	if c.isTerminal() {
 		standing = Replaced
 	}
 	switch l.Judge(h.Incarnation, h.AlsoFollowed, c.at()) {
@@ -47,18 +47,18 @@ func (c *change) hear(h IncarnationHearing) {
 		c.probe(h.Site)
 	case ChangeOver:
 		action = "peer.incarnation"
-		original := l.onlyOutnumbered(h.Incarnation, c.at())
+		original := l.lostOnlyByNumber(h.Incarnation, c.at())
 		c.follow(h.Site, &l, h.Incarnation, Replaced)
 		l.Original = original
-		if recovers(h.Incarnation, was) {
+		if recovers(h.Incarnation, previous) {
 			l.dismissOthers(c.at())
 		}
 	}
 	c.saveLineage(h.Site, l)
-	if was != 0 {
+	if previous != 0 {
 		detail := fmt.Sprintf("heard %s beside or after %s; follows %s",
-			IncarnationText(h.Incarnation), IncarnationText(was), IncarnationText(l.Followed))
-		c.chain(Audit{By: "system", Action: action, Target: siteName(h.Site), Result: "ok", From: h.Address, Detail: detail})
+			IncarnationText(h.Incarnation), IncarnationText(previous), IncarnationText(l.Followed))
+		c.appendAudit(Audit{By: "system", Action: action, Target: siteName(h.Site), Result: "ok", From: h.Address, Detail: detail})
 	}
 }
 
@@ -87,16 +87,17 @@ func (c *change) lastOp(s fusion.Site) Described {
 // probe sends a site an op that every release knows. Its acknowledgement shows which incarnation is alive, and
 // what that one lacks.
 func (c *change) probe(s fusion.Site) {
-	if !c.terminal() {
+	if !c.isTerminal() {
 		c.tellSite([]fusion.Site{s})
 	}
 }
 
-// meetOp notes the incarnation of an op. A site also sends ops of its earlier incarnations, so those prove nothing.
-func (c *change) meetOp(s fusion.Site, incarnation uint64) {
+// noteOpIncarnation notes which incarnation wrote an op. A site also sends the ops of its earlier
+// incarnations, so such an op doesn't prove that its author is alive.
+func (c *change) noteOpIncarnation(s fusion.Site, incarnation uint64) {
 	l := lineageOf(c, s)
 	if !l.knows(incarnation) && !ledger.Newer(l.Followed, incarnation) {
-		c.hear(IncarnationHearing{Site: s, Incarnation: incarnation})
+		c.applyHearing(IncarnationHearing{Site: s, Incarnation: incarnation})
 	}
 	if lineageOf(c, s).Followed == incarnation {
 		c.notePeerIncarnation(s, incarnation)
@@ -107,15 +108,16 @@ func (c *change) meetOp(s fusion.Site, incarnation uint64) {
 type ackMeaning uint8
 
 const (
-	ackFollowed ackMeaning = iota // it is of the followed incarnation
-	ackAlive                      // it is of another one, which is alive
-	ackDoubtful                   // it is of an earlier one, and may have been on its way for long
+	ackFollowed ackMeaning = iota // from the followed incarnation
+	ackAlive                      // from another one, which is alive
+	ackDoubtful                   // from an earlier one; it may have been on its way for long
 	ackIgnored
 )
 
 func meaningOf(r kv.Source, a *op.Ack) ackMeaning {
 	l := lineageOf(r, a.By)
 	self, _ := kv.Get[Site](r, tSite.Key())
+	// It is fresh if it covers an op that we sent after l.Mark: only a living incarnation can have seen that.
 	fresh := a.Incarnation == self.Incarnation && len(a.Numbers) > 0 &&
 		(a.Incarnation != l.Mark.Incarnation || a.Numbers.Highest() > l.Mark.Seq)
 	switch standing := l.Standing(a.ByIncarnation); {
@@ -131,14 +133,14 @@ func meaningOf(r kv.Source, a *op.Ack) ackMeaning {
 	return ackIgnored
 }
 
-// meetAck notes the incarnation of an acknowledgement, and reports whether the acknowledgement counts. After a
+// noteAckIncarnation notes which incarnation wrote an acknowledgement, and reports whether it counts. After a
 // change of incarnation, everything that the followed one lacks is sent again.
-func (c *change) meetAck(a *op.Ack) bool {
+func (c *change) noteAckIncarnation(a *op.Ack) bool {
 	switch l := lineageOf(c, a.By); meaningOf(c, a) {
 	case ackAlive:
 		// A letter can't tell whether the followed one lives, so a settled successor isn't given up for it.
-		also := l.knows(a.ByIncarnation) && !c.terminal()
-		c.hear(IncarnationHearing{Site: a.By, Incarnation: a.ByIncarnation, AlsoFollowed: also})
+		alsoFollowed := l.knows(a.ByIncarnation) && !c.isTerminal()
+		c.applyHearing(IncarnationHearing{Site: a.By, Incarnation: a.ByIncarnation, AlsoFollowed: alsoFollowed})
 	case ackDoubtful:
 		if !l.knows(a.ByIncarnation) {
 			l.note(OtherIncarnation{Incarnation: a.ByIncarnation, Standing: Replaced, At: c.at()})
@@ -154,21 +156,21 @@ func (c *change) meetAck(a *op.Ack) bool {
 	return true
 }
 
-// supersedes reports whether an op is of a later incarnation than the one that defined something here.
-func (c *change) supersedes(o *op.Op, was uint64) bool {
-	return ledger.Newer(o.Incarnation, was) ||
-		o.Incarnation != was && choosesAmong(c, o.Origin) && lineageOf(c, o.Origin).Followed == o.Incarnation
+// supersedes reports whether an op's incarnation outranks the previous one: it is newer, or the followed one.
+func (c *change) supersedes(o *op.Op, previous uint64) bool {
+	return ledger.Newer(o.Incarnation, previous) ||
+		o.Incarnation != previous && tracksLineage(c, o.Origin) && lineageOf(c, o.Origin).Followed == o.Incarnation
 }
 
-// fromCopy reports whether an op is of a rival or a dismissed incarnation, which defines nothing here.
+// fromCopy reports whether an op comes from a rival or a dismissed incarnation, which may define nothing here.
 func (c *change) fromCopy(o *op.Op) bool {
 	l, _ := kv.Get[Lineage](c, lineageKey(o.Origin))
 	standing := l.Standing(o.Incarnation)
 	return standing == Rival || standing == Dismissed
 }
 
-// follows reports whether an op comes after the one that last described something.
-func (c *change) follows(o *op.Op, seq uint64, last Described) bool {
+// isLaterOp reports whether an op comes after the one that last described something.
+func (c *change) isLaterOp(o *op.Op, seq uint64, last Described) bool {
 	later := c.supersedes(o, last.Incarnation) || !ledger.Newer(last.Incarnation, o.Incarnation) && last.Seq <= seq
 	return later && !c.fromCopy(o)
 }
@@ -176,7 +178,7 @@ func (c *change) follows(o *op.Op, seq uint64, last Described) bool {
 // AckIsNews reports whether an acknowledgement would change the record.
 func (v *View) AckIsNews(a *op.Ack) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
-		chooses := choosesAmong(r, a.By)
+		chooses := tracksLineage(r, a.By)
 		if chooses {
 			if meaning := meaningOf(r, a); meaning != ackFollowed {
 				return meaning != ackIgnored

@@ -18,9 +18,9 @@ const longSince = 6
 // long reports whether a release before longSince would refuse the message's text.
 func (m Message) long() bool { return len(m.Text) > MaxText }
 
-// told returns the attachments with names of at most MaxName octets. A site or terminal before longSince
-// would refuse the whole message for a longer one.
-func (m Message) told() []Attachment {
+// relayedAttachments returns the attachments with names of at most MaxName octets. A site or terminal before
+// longSince would refuse the whole message for a longer one.
+func (m Message) relayedAttachments() []Attachment {
 	list := slices.Clone(m.Attachments)
 	for i := range list {
 		list[i].Name = shortName(list[i].Name)
@@ -34,31 +34,31 @@ func shortName(name string) string {
 	if len(name) <= MaxName {
 		return name
 	}
-	kind := path.Ext(name)
-	if len(kind) > MaxName/8 {
-		kind = ""
+	ext := path.Ext(name)
+	if len(ext) > MaxName/8 {
+		ext = ""
 	}
-	stem := name[:MaxName-len(kind)]
+	stem := name[:MaxName-len(ext)]
 	for !utf8.ValidString(stem) {
 		stem = stem[:len(stem)-1]
 	}
-	return stem + kind
+	return stem + ext
 }
 
-func (c *change) takesLong() bool { return clusterVersion(c) >= longSince }
+func (c *change) acceptsLong() bool { return clusterVersion(c) >= longSince }
 
-// waitLong makes another site's long message wait until every node of this site accepts it. A site of an
+// deferIfLong makes another site's long message wait until every node of this site accepts it. A site of an
 // older release does the same, because it doesn't know the field Long.
-func (c *change) waitLong(long bool) error {
-	if long && !c.takesLong() {
-		return errLater
+func (c *change) deferIfLong(long bool) error {
+	if long && !c.acceptsLong() {
+		return errNeedsUpgrade
 	}
 	return nil
 }
 
-// checkLetter checks the text of a message.
-func (c *change) checkLetter(text string) error {
-	if !c.takesLong() {
+// checkMessageText checks the text of a message.
+func (c *change) checkMessageText(text string) error {
+	if !c.acceptsLong() {
 		return checkText(text)
 	}
 	if utf8.RuneCountInString(text) > MaxText || !utf8.ValidString(text) {
@@ -71,7 +71,7 @@ func (c *change) checkAttachment(a Attachment) error {
 	if err := checkHash(a.Hash); err != nil {
 		return err
 	}
-	if !c.takesLong() {
+	if !c.acceptsLong() {
 		if err := checkName("file's name", a.Name); err != nil {
 			return err
 		}

@@ -12,16 +12,16 @@ import (
 func lostSubject() subject {
 	return subject{
 		commands: commands{
-			command.SiteLost:  onCommand[Lost]{run: (*change).loseSite, audit: "site.lost"},
-			command.SiteFound: onCommand[PeerKey]{run: (*change).findSite, audit: "site.found"},
+			command.SiteLost:  onCommand[Lost]{run: (*change).markSiteLost, audit: "site.lost"},
+			command.SiteFound: onCommand[PeerKey]{run: (*change).markSiteFound, audit: "site.found"},
 		},
 		events: events{"lost": eventOf[Lost]},
 	}
 }
 
 // Lost records that a person considers another site lost (失联): every means was tried, and nobody there
-// answered. If only the links are down, the console shows 通信中断 by itself. The record ends when the site is
-// heard again in any way, and is kept until the next time.
+// answered. If only the links are down, the console shows 通信中断 by itself. The status ends when the site is
+// heard again in any way; the entry is kept until the next time.
 type Lost struct {
 	Site    fusion.Site `json:"site"`
 	At      Millis      `json:"at"`
@@ -29,7 +29,7 @@ type Lost struct {
 	Tried   []string    `json:"tried"`             // Means by which nobody answered
 	Lacking []string    `json:"lacking,omitempty"` // Means that this site doesn't have
 	Note    string      `json:"note,omitempty"`
-	// Heard is when the site was heard again, or the record withdrawn; 0: lost.
+	// Heard is when the site was heard again, or the status withdrawn; 0: still lost.
 	Heard   Millis `json:"heard,omitempty"`
 	EndedBy string `json:"ended_by,omitempty"` // the user who withdrew it; empty: the site was heard
 }
@@ -43,12 +43,12 @@ func Means() []string {
 	return []string{"phone", "satphone", "radio", "shortwave", "beidou", "neighbour", "messenger"}
 }
 
-// loseSite stores that a site is lost. Whether it is really cut off is checked where the request comes in,
+// markSiteLost stores that a site is lost. Whether it is really cut off is checked where the request comes in,
 // since the record doesn't know the links.
-func (c *change) loseSite(l Lost) error {
+func (c *change) markSiteLost(l Lost) error {
 	c.target = siteName(l.Site)
 	p := c.peerOf(l.Site)
-	if !p.live() || l.Site.Terminal() {
+	if !p.enrolled() || l.Site.Terminal() {
 		return missing("peer_unknown", "site %d is not enrolled", l.Site)
 	}
 	if err := checkText(l.Note); err != nil {
@@ -66,8 +66,8 @@ func (c *change) loseSite(l Lost) error {
 	return nil
 }
 
-// findSite ends the record: a node has a link to the site again, or a person withdraws it.
-func (c *change) findSite(k PeerKey) error {
+// markSiteFound ends the lost status: a node has a link to the site again, or a person withdraws it.
+func (c *change) markSiteFound(k PeerKey) error {
 	c.target = siteName(k.Site)
 	l, _ := kv.Get[Lost](c, tLost.OfSite(k.Site))
 	if !l.Open() {
@@ -81,16 +81,16 @@ func (c *change) findSite(k PeerKey) error {
 	return nil
 }
 
-// heardLost ends the record because something from the site has arrived. It writes an audit entry, since the
-// command that brought it has none.
-func (c *change) heardLost(s fusion.Site) {
+// endLostOnContact ends the lost status because something from the site has arrived. It writes an audit
+// entry, since the command that brought it has none.
+func (c *change) endLostOnContact(s fusion.Site) {
 	l, there := kv.Get[Lost](c, tLost.OfSite(s))
 	if !there || !l.Open() {
 		return
 	}
 	l.Heard = c.at()
 	c.saveLost(l)
-	c.chain(Audit{By: "system", Action: "site.found", Target: siteName(s), Result: "ok"})
+	c.appendAudit(Audit{By: "system", Action: "site.found", Target: siteName(s), Result: "ok"})
 }
 
 func (c *change) saveLost(l Lost) {

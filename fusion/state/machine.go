@@ -44,12 +44,12 @@ func (m *Machine) Check(cmd command.Command) error {
 // change is the application of one command.
 type change struct {
 	*kv.Overlay
-	rules  *rulebook
-	cmd    command.Command
-	n      counters
-	events []Event
-	target string // the object that the audit entry names
-	object bool   // the command made an object, which has the command's ID
+	rules      *rulebook
+	cmd        command.Command
+	counters   counters
+	events     []Event
+	target     string // the object that the audit entry names
+	madeObject bool   // the command made an object, which has the command's ID
 
 	byPhone bool // the message that is being accepted was written on a phone
 }
@@ -73,39 +73,40 @@ func (m *Machine) apply(tx kv.Tx, cmd command.Command) (Result, []Event, error) 
 		return Result{}, nil, ErrUnknownCommand
 	}
 	c := &change{Overlay: kv.NewOverlay(tx), rules: m.rules, cmd: cmd}
-	c.n, _ = kv.Get[counters](c, tCounters.Key())
-	before, done := recall(c, c.n, cmd)
+	c.counters, _ = kv.Get[counters](c, tCounters.Key())
+	firstResult, done := storedResult(c, c.counters, cmd)
 	if done || c.Failed() != nil {
-		return before, nil, c.Failed()
+		return firstResult, nil, c.Failed()
 	}
-	counts := c.n
+	counts := c.counters
 	err := m.rules.commands[cmd.Type].run(c)
 	if err == nil {
-		err = c.settle(nil)
+		err = c.finishCommand(nil)
 	}
 	if refusal := (*fusion.Error)(nil); c.Failed() == nil && errors.As(err, &refusal) {
-		c = &change{Overlay: kv.NewOverlay(tx), rules: m.rules, cmd: cmd, n: counts, target: c.target}
-		err = c.settle(refusal)
+		// Discard the refused command's writes, and store only its refusal.
+		c = &change{Overlay: kv.NewOverlay(tx), rules: m.rules, cmd: cmd, counters: counts, target: c.target}
+		err = c.finishCommand(refusal)
 	}
 	if err = cmp.Or(c.Failed(), err); err != nil {
 		return Result{}, nil, err
 	}
-	res, _ := recall(c, c.n, cmd)
+	res, _ := storedResult(c, c.counters, cmd)
 	return res, c.events, c.Flush(tx)
 }
 
-// settle writes the records that follow from every command: its audit entry, its outcome, and the counters.
-func (c *change) settle(refusal *fusion.Error) error {
+// finishCommand writes what follows from every command: its audit entry, its outcome, and the counters.
+func (c *change) finishCommand(refusal *fusion.Error) error {
 	res := Result{}
 	if refusal != nil {
 		res = Result{Fault: uint8(refusal.Fault), Reason: refusal.Reason, Detail: refusal.Detail}
 	} else if len(c.events) > 0 {
-		res.Seq = c.n.Event
+		res.Seq = c.counters.Event
 	}
 	c.audit(res)
-	c.remember(res)
-	c.n.HLC = max(c.n.HLC, c.cmd.HLC)
-	c.Save(tCounters.Key(), c.n)
+	c.storeResult(res)
+	c.counters.HLC = max(c.counters.HLC, c.cmd.HLC)
+	c.Save(tCounters.Key(), c.counters)
 	if refusal != nil {
 		return nil
 	}
@@ -114,22 +115,23 @@ func (c *change) settle(refusal *fusion.Error) error {
 
 // emit appends an event with the new state of an object.
 func (c *change) emit(kind, objectKey string, data any) {
-	c.record(Event{Type: kind, Key: objectKey, Data: data})
+	c.appendEvent(Event{Type: kind, Key: objectKey, Data: data})
 }
 
-// gone appends an event that says that an object was deleted.
-func (c *change) gone(kind, objectKey string) {
-	c.record(Event{Type: kind, Key: objectKey, Gone: true})
+// emitDeleted appends an event that says that an object was deleted.
+func (c *change) emitDeleted(kind, objectKey string) {
+	c.appendEvent(Event{Type: kind, Key: objectKey, Gone: true})
 }
 
-func (c *change) record(e Event) {
-	c.n.Event++
-	e.Seq, e.At = c.n.Event, c.at()
+func (c *change) appendEvent(e Event) {
+	c.counters.Event++
+	e.Seq, e.At = c.counters.Event, c.at()
 	c.events = append(c.events, e)
 	c.saveEvent(e)
 }
 
-// next returns the sequence number of the next event. It becomes the revision of the object in that event.
-func (c *change) next() uint64 { return c.n.Event + 1 }
+// nextSeq returns the sequence number of the next event. It becomes the revision of the object in that event.
+func (c *change) nextSeq() uint64 { return c.counters.Event + 1 }
 
+// at returns the wall-clock time that the command carries.
 func (c *change) at() Millis { return Millis(c.cmd.At) }

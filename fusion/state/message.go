@@ -37,7 +37,7 @@ func (c *change) postMessage(m Message) error {
 }
 
 // acceptMessage is postMessage with the caller's check of the attachments.
-func (c *change) acceptMessage(m Message, files func(Message) error) error {
+func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error {
 	if m.ID.IsZero() {
 		m.ID = c.cmd.ID
 	}
@@ -53,19 +53,19 @@ func (c *change) acceptMessage(m Message, files func(Message) error) error {
 			return err
 		}
 	}
-	kinds, err := c.checkSender(m)
+	kinds, err := c.checkParties(m)
 	if err != nil {
 		return err
 	}
-	if err := files(m); err != nil {
+	if err := checkFiles(m); err != nil {
 		return err
 	}
 	c.stampMessage(&m)
-	c.object = true
+	c.madeObject = true
 	c.awaitReader(&m)
 	c.indexMessage(m)
 	c.saveMessage(m)
-	c.accept(m, kinds)
+	c.createReceipts(m, kinds)
 	c.index().Fill()
 	c.fileFromPosition(m.Position, MessageItem, m.ID)
 	if m.Outside == nil || m.From.Valid() { // other sites can't be told of a sender without a number
@@ -75,7 +75,7 @@ func (c *change) acceptMessage(m Message, files func(Message) error) error {
 }
 
 func (c *change) checkMessage(m *Message) error {
-	if err := c.checkLetter(m.Text); err != nil {
+	if err := c.checkMessageText(m.Text); err != nil {
 		return err
 	}
 	if err := checkPrecedence(m.Precedence); err != nil {
@@ -102,8 +102,8 @@ func (c *change) checkMessage(m *Message) error {
 	return nil
 }
 
-// checkSender checks the sender and the recipients, and returns each recipient's kind.
-func (c *change) checkSender(m Message) (kinds []string, err error) {
+// checkParties checks the sender and the recipients, and returns each recipient's kind.
+func (c *change) checkParties(m Message) (kinds []string, err error) {
 	from, there := kv.Get[Unit](c, tUnit.Of(m.From))
 	if !there && m.Outside == nil {
 		return nil, missing("unit_unknown", "no unit %s", m.From)
@@ -116,7 +116,7 @@ func (c *change) checkSender(m Message) (kinds []string, err error) {
 			return nil, err
 		}
 	}
-	terminal := c.terminal()
+	terminal := c.isTerminal()
 	for _, to := range m.To {
 		kind := kindOf(c, to)
 		switch {
@@ -124,9 +124,9 @@ func (c *change) checkSender(m Message) (kinds []string, err error) {
 		case terminal && kind == "":
 			err = checkNumber(to) // the home site knows all others
 		case kind == "":
-			err = c.nobody(to)
+			err = c.unknownRecipient(to)
 		default:
-			err = reachable(to)
+			err = checkReachable(to)
 		}
 		if err != nil {
 			return nil, err
@@ -136,12 +136,11 @@ func (c *change) checkSender(m Message) (kinds []string, err error) {
 	return kinds, nil
 }
 
-// nobody refuses a recipient that isn't known here, even if its site may tell us of it later: only that site
-// knows whether it shares the number with us, so the message might never be delivered, without anybody's
-// knowledge.
-func (c *change) nobody(to fusion.Number) error {
+// unknownRecipient refuses a recipient that isn't known here, even if its site may tell us of it later. Only
+// that site knows whether it shares the number with us, so the message might silently never be delivered.
+func (c *change) unknownRecipient(to fusion.Number) error {
 	p := c.peerOf(to.Site())
-	if !p.live() {
+	if !p.enrolled() {
 		return missing("recipient_unknown", "nobody has the number %s", to)
 	}
 	return missing("recipient_not_told", "number %s is of site %d, which has not told this site of it yet", to, p.Site)
@@ -176,14 +175,14 @@ func (c *change) stampMessage(m *Message) {
 }
 
 func (c *change) numberMessage(m *Message) {
-	c.n.Message++
-	m.Seq, m.By, m.Expired, m.Keep = c.n.Message, c.cmd.By, false, false
+	c.counters.Message++
+	m.Seq, m.By, m.Expired, m.Keep = c.counters.Message, c.cmd.By, false, false
 	m.HLC = cmp.Or(m.HLC, c.cmd.HLC)
 	m.At = cmp.Or(m.At, c.at())
 }
 
-// mailKeys returns the keys of the index entries that lead to a message's ID.
-func mailKeys(m Message) []kv.Key {
+// messageIndexKeys returns the keys of the index entries that lead to a message's ID.
+func messageIndexKeys(m Message) []kv.Key {
 	out := []kv.Key{tMessageTime.Seq(m.HLC).U64(m.Seq), tMessageSeq.Seq(m.Seq)}
 	for _, n := range slices.Compact(slices.Sorted(slices.Values(append([]fusion.Number{m.From}, m.To...)))) {
 		out = append(out, tMailbox.Of(n).U64(m.HLC).U64(m.Seq))
@@ -202,15 +201,15 @@ func (m Message) lifetimeKey() kv.Key {
 }
 
 func (c *change) indexMessage(m Message) {
-	for _, k := range mailKeys(m) {
+	for _, k := range messageIndexKeys(m) {
 		c.Set(k, m.ID[:])
 	}
 	c.index().Add(m.Seq, m.Text)
 }
 
-// accept makes the receipts of the units and positions in To. A terminal makes none: its home site does.
-func (c *change) accept(m Message, kinds []string) {
-	if c.terminal() {
+// createReceipts makes the receipts of the units and positions in To. A terminal makes none: its home site does.
+func (c *change) createReceipts(m Message, kinds []string) {
+	if c.isTerminal() {
 		return
 	}
 	for i, to := range m.To {
@@ -225,7 +224,7 @@ func (c *change) accept(m Message, kinds []string) {
 	}
 }
 
-// saveReceipt raises a receipt, and returns it.
+// saveReceipt advances a receipt to a state, and returns it.
 func (c *change) saveReceipt(r Receipt, to ReceiptState) Receipt {
 	r.State = to
 	r.Steps = append(r.Steps, ReceiptStep{State: to, At: c.at(), By: c.cmd.By})
@@ -234,7 +233,7 @@ func (c *change) saveReceipt(r Receipt, to ReceiptState) Receipt {
 	return r
 }
 
-// addReceipt raises a receipt. The recipient is in To, or belongs to a group in To.
+// addReceipt advances a receipt. The recipient is in To, or belongs to a group in To.
 func (c *change) addReceipt(x ReceiptChange) error {
 	c.target = x.Message.String() + "/" + x.Recipient.String()
 	if !x.State.Valid() {
@@ -260,7 +259,7 @@ func (c *change) checkRecipient(m Message, n fusion.Number) error {
 		return nil
 	}
 	for _, to := range m.To {
-		if c.gathers() && isEndedGroup(c, to) && kindOf(c, n) != "" {
+		if c.gatheringEnabled() && isEndedGroup(c, to) && kindOf(c, n) != "" {
 			return nil // or the message would stay unread for good
 		}
 		g, isGroup := kv.Get[Group](c, tGroup.Of(to))
@@ -288,13 +287,13 @@ func isEndedGroup(r kv.Source, n fusion.Number) bool {
 
 // dropMessage deletes a message with its index entries, receipts and references, and leaves a tombstone.
 func (c *change) dropMessage(m Message) {
-	doomed := append(mailKeys(m), tMessage.OfID(m.ID))
+	keys := append(messageIndexKeys(m), tMessage.OfID(m.ID))
 	c.index().Remove(m.Seq, m.Text)
 	for _, to := range m.To {
-		doomed = append(doomed, tUnsigned.Of(to).U64(m.Seq))
+		keys = append(keys, tUnsigned.Of(to).U64(m.Seq))
 	}
 	for _, a := range m.Attachments {
-		doomed = append(doomed, tFileRef.Named(a.Hash).ID(m.ID))
+		keys = append(keys, tFileRef.Named(a.Hash).ID(m.ID))
 	}
 	for _, a := range m.Attachments {
 		c.watchFile(a.Hash)
@@ -303,10 +302,10 @@ func (c *change) dropMessage(m Message) {
 	receipts := kv.Keys(c, tReceipt.OfID(m.ID), 0)
 	carried := kv.Keys(c, tCarriage.OfID(m.ID), 0)
 	missed := kv.Keys(c, tMissed.OfID(m.ID), 0)
-	c.Delete(slices.Concat(doomed, receipts, carried, missed)...)
+	c.Delete(slices.Concat(keys, receipts, carried, missed)...)
 	c.forgetUnopened(m)
-	c.bury(m.ID)
-	c.gone("message", m.ID.String())
+	c.leaveTombstone(m.ID)
+	c.emitDeleted("message", m.ID.String())
 }
 
 func messageBySeq(r kv.Source, seq uint64) (Message, bool) {

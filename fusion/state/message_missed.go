@@ -10,10 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// Devices is the set of ways by which a unit can be reached.
+// Devices is the set of device kinds by which a unit can be reached.
 type Devices uint8
 
-// The ways. Only an account shows messages.
+// The kinds of device. Only an account shows messages.
 const (
 	HasAccount Devices = 1 << iota
 	HasRadio           // it is a gateway's channel or a field terminal
@@ -21,8 +21,8 @@ const (
 	HasMobile
 )
 
-// Has reports whether the set includes a way.
-func (d Devices) Has(way Devices) bool { return d&way != 0 }
+// Has reports whether the set includes a kind of device.
+func (d Devices) Has(device Devices) bool { return d&device != 0 }
 
 func devicesOf(r kv.Source, u Unit) (d Devices) {
 	if len(kv.Keys(r, tUserOfUnit.Of(u.Number), 1)) > 0 {
@@ -40,12 +40,12 @@ func devicesOf(r kv.Source, u Unit) (d Devices) {
 	return d
 }
 
-// Devices returns the ways to one of this site's units.
+// Devices returns the devices of one of this site's units.
 func (v *View) Devices(u Unit) (Devices, error) {
 	return kv.Ask(v.r, func(r kv.Source) Devices { return devicesOf(r, u) })
 }
 
-// Missed lists the people whom their own site can't show a message, with what they have.
+// Missed lists the people to whom their own site can't show a message, with the devices that they have.
 type Missed map[fusion.Number]Devices
 
 type missedOp struct {
@@ -53,7 +53,7 @@ type missedOp struct {
 	People  Missed    `cbor:"2,keyasint"`
 }
 
-// maxMissed limits the people in one op. The sender names further ones when their receipts are overdue.
+// maxMissed limits the people in one op. The message's site names further ones when their receipts are overdue.
 const maxMissed = MaxRolled
 
 func missedKey(message fusion.ID, s fusion.Site) kv.Key { return tMissed.OfID(message).Site(s) }
@@ -80,7 +80,8 @@ func (c *change) ownRecipients(to []fusion.Number) (units []Unit) {
 	return units
 }
 
-// tellMissed tells the site of an urgent message which of our people won't see it. A terminal gets it by mail.
+// tellMissed tells the site of an urgent message which of our people won't see it. Field terminals aren't
+// listed: they get the message in a mailOp.
 func (c *change) tellMissed(m Message) {
 	home := m.From.Site()
 	if !m.Sign && !m.Precedence.Above(fusion.Immediate) || !c.knowsDeliveries(home) {
@@ -103,7 +104,7 @@ func (c *change) tellMissed(m Message) {
 
 func (c *change) takeMissed(x missedOp, o *op.Op, _ uint64) error {
 	if clusterVersion(c) < DeliverySince {
-		return errLater
+		return errNeedsUpgrade
 	}
 	if len(x.People) > maxMissed {
 		return bad("bad_payload", "%d people were missed", len(x.People))

@@ -23,7 +23,7 @@ type Outside struct {
 }
 
 const (
-	// A flood is so many unread messages in a row from one unit, or from strangers, within floodSpan.
+	// A flood is floodMessages unread messages in a row from one unit, or from strangers, within floodSpan.
 	floodMessages = 10
 	floodSpan     = Millis(10 * time.Minute / time.Millisecond)
 	maxGathered   = 6000 // octets of a message that gathers texts
@@ -40,6 +40,7 @@ func (c *change) acceptOutside(m *Message) (gathered bool, err error) {
 	if from, there := kv.Get[Unit](c, tUnit.Of(m.From)); !there || from.Revoked {
 		m.From = 0
 	}
+	// In a flood, the text is appended to the last message if it fits and is addressed and marked alike.
 	last, flood := c.floodFrom(m.From)
 	if !flood || len(last.Text)+len(m.Text) >= maxGathered || !slices.Equal(last.To, m.To) ||
 		last.Precedence != m.Precedence || last.Exercise != m.Exercise {
@@ -53,7 +54,7 @@ func (c *change) acceptOutside(m *Message) (gathered bool, err error) {
 	return true, nil
 }
 
-// floodFrom returns the latest message of a unit, or of strangers (0), and whether it ends a flood.
+// floodFrom returns the latest message of a unit, or of strangers (0), and whether it is part of a flood.
 func (c *change) floodFrom(unit fusion.Number) (last Message, flood bool) {
 	var ids []fusion.ID
 	kv.Scan(c, tMailbox.Of(unit), nil, true, func(_ kv.Key, id []byte) bool {

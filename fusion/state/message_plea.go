@@ -13,6 +13,7 @@ type Plea struct {
 	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
 }
 
+// helpWords matches calls for help; allClear matches phrases that deny them, such as "nobody is trapped".
 // Every node must mark the same messages, so other words need a new cluster version.
 var (
 	helpWords = regexp.MustCompile(`(?i)救[命救我人]|求[救助援]|请求[支增救]援|快来人|被[困埋淹]|[困埋]在|出不[来去]了?|落水|` +
@@ -42,11 +43,11 @@ func (c *change) awaitReader(m *Message) {
 	if len(to) == 0 {
 		return
 	}
-	ours := c.isByDispatcher(*m)
-	if !ours || c.byPhone { // a commander in the field may need help like anybody else
+	byDispatcher := c.isByDispatcher(*m)
+	if !byDispatcher || c.byPhone { // a commander in the field may need help like anybody else
 		m.Plea = pleaOf(*m)
 	}
-	if !ours && m.Plea == nil {
+	if !byDispatcher && m.Plea == nil {
 		c.noteUnopened(*m, to)
 	}
 }
@@ -54,7 +55,7 @@ func (c *change) awaitReader(m *Message) {
 // deskRecipients returns the recipients by which a message comes to this site's desks: groups, positions and
 // dispatchers. Texts from outside have none, since they have their own mark.
 func (c *change) deskRecipients(m Message) []fusion.Number {
-	if clusterVersion(c) < OutsideSince || c.terminal() || m.Outside != nil {
+	if clusterVersion(c) < OutsideSince || c.isTerminal() || m.Outside != nil {
 		return nil
 	}
 	here := c.self().Number

@@ -87,13 +87,13 @@ func (c *change) missedAgain(m Message, _ fusion.Site) { c.tellMissed(m) }
 // receiptAgain takes a name of the form "message/recipient".
 func (c *change) receiptAgain(dest fusion.Site, name string) {
 	message, recipient, _ := strings.Cut(name, "/")
-	id, noID := fusion.ParseID(message)
-	n, noNumber := fusion.ParseNumber(recipient, dest)
-	if noID != nil || noNumber != nil {
+	id, idErr := fusion.ParseID(message)
+	n, numberErr := fusion.ParseNumber(recipient, dest)
+	if idErr != nil || numberErr != nil {
 		return
 	}
-	again(c, tMessage.OfID(id), func(m Message) {
-		again(c, receiptKey(id, n), func(r Receipt) { c.relayReceipt(m, r) })
+	ifExists(c, tMessage.OfID(id), func(m Message) {
+		ifExists(c, receiptKey(id, n), func(r Receipt) { c.relayReceipt(m, r) })
 	})
 }
 
@@ -120,7 +120,7 @@ func messagesBefore(r kv.Source, until Millis, limit int) (due []fusion.ID) {
 		if !there || m.Keep {
 			return true
 		}
-		if Millis(m.HLC>>16) >= until || len(due) >= limit {
+		if Millis(m.HLC>>hlcCounterBits) >= until || len(due) >= limit {
 			return false
 		}
 		due = append(due, m.ID)

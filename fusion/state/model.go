@@ -318,7 +318,7 @@ type Audit struct {
 type Event struct {
 	Seq  uint64 `json:"seq"`
 	At   Millis `json:"at"`
-	Type string `json:"type"` // kind of object, such as "message"; readObject lists them all
+	Type string `json:"type"` // kind of object, such as "message"; EventObjects lists them all
 	Key  string `json:"key"`  // the object's number, ID, name, or "group/unit"
 	Gone bool   `json:"gone,omitempty"`
 	Data any    `json:"data,omitempty"` // the object after this change; nil if Gone

@@ -249,7 +249,7 @@ func checkConsole(origin string) error {
 }
 
 func (c *change) saveNode(n Node) {
-	n.Revision = c.next()
+	n.Revision = c.nextSeq()
 	c.Save(tNode.Named(n.ID), n)
 	c.emit("node", n.ID, n)
 }

@@ -36,10 +36,11 @@ type Notice struct {
 	At     Millis        `json:"at"`               // when this site got it
 	Source string        `json:"source,omitempty"` // the intake that it came by
 	Above  []fusion.Site `json:"above,omitempty"`  // the sites that get our evidence
-	Below  []fusion.Site `json:"below,omitempty"`  // the sites that we sent it to, or would but for a cut
-	// Watched is the site below that distributes it, and has told us because somebody is overdue there.
+	Below  []fusion.Site `json:"below,omitempty"`  // the sites that we sent it to, or skipped because they are cut out
+	// Watched is the site below that distributes the notice and shows it to us, because somebody is overdue
+	// there. It is 0 if this site distributes it.
 	Watched fusion.Site `json:"watched,omitempty"`
-	// Escalated says that the parent site was told for that reason. It gets the later messages too.
+	// Escalated says that we have shown it to the parent site for that reason. That gets the later messages too.
 	Escalated bool `json:"escalated,omitempty"`
 
 	Replaces   []fusion.ID `json:"replaces,omitempty"` // the earlier messages, whose recipients get this one too
@@ -164,8 +165,8 @@ func (n Notice) Part(i int) warning.Part {
 	return warning.Part{Colour: n.Colour, AllClear: n.Kind == WarningCancelled, Texts: []warning.Text{text}}
 }
 
-// describe sets what follows from a notice's warning.
-func (n *Notice) describe() {
+// fillFromWarning sets the fields that follow from a notice's warning.
+func (n *Notice) fillFromWarning() {
 	w := n.Warning.Warning
 	n.ID, n.Colour, n.Title, n.Text = NoticeID(w), w.Colour(), "", ""
 	if len(w.Parts) > 0 {

@@ -14,8 +14,8 @@ import (
 func noticeKey(id fusion.ID) kv.Key     { return tNotice.Named("n").ID(id) }
 func openNoticeKey(id fusion.ID) kv.Key { return tNotice.Named("o").ID(id) }
 
-// namedKey begins the index of the messages that have an identifier, or refer to it.
-func namedKey(identifier string) kv.Key {
+// identifierKey returns the prefix under which the messages that have an identifier, or refer to it, are indexed.
+func identifierKey(identifier string) kv.Key {
 	sum := sha256.Sum256([]byte(identifier))
 	return tNotice.Named("w").ID(fusion.ID(sum[:16]))
 }
@@ -44,7 +44,7 @@ func (c *change) addNotice(x Notice) error {
 	if n.Warning == nil && n.Kind != CallList {
 		return bad("bad_notice", "a notice is a warning or a call list")
 	}
-	if n.Recording != nil && !isHere(c, n.Recording.Hash) {
+	if n.Recording != nil && !fileIsHere(c, n.Recording.Hash) {
 		return missing("file_unknown", "the recording wasn't uploaded")
 	}
 	if err := c.checkNamed(n.Audience); err != nil {
@@ -81,7 +81,7 @@ func (c *change) beginNotice(n, watched Notice) {
 	c.Set(tNoticeTime.At(int64(n.At), n.ID), kv.Present)
 	var earlier []Notice
 	if n.Warning != nil && n.Watched == 0 {
-		earlier = c.relate(&n)
+		earlier = c.linkRelated(&n)
 		if n.Warning.Status == warning.Test {
 			n.Ended, n.Cause = c.at(), NoticeTest
 		}
@@ -101,23 +101,23 @@ func (c *change) saveNotice(n Notice) {
 	c.emit("notice", n.ID.String(), n)
 }
 
-// relate ends the messages that a new one replaces, and returns them. Messages arrive in any order, so the new
-// one may itself be replaced already.
-func (c *change) relate(n *Notice) (earlier []Notice) {
+// linkRelated ends the messages that a new one replaces, and returns them. Messages arrive in any order, so
+// the new one may itself be replaced already.
+func (c *change) linkRelated(n *Notice) (earlier []Notice) {
 	w := n.Warning.Warning
-	c.indexNames(*n)
-	for _, other := range c.sharingName(w) {
+	c.indexIdentifiers(*n)
+	for _, other := range c.relatedWarnings(w) {
 		switch {
 		case other.Replaces(w) && n.Open():
-			n.replaceBy(c.adopt(NoticeID(other), n.ID), c.at())
+			n.replaceBy(c.linkOrphan(NoticeID(other), n.ID), c.at())
 		case w.Replaces(other) && len(earlier) < maxReplaced && c.Roomy():
 			old, _ := kv.Get[Notice](c, noticeKey(NoticeID(other)))
-			earlier = append(earlier, c.replace(old, n))
+			earlier = append(earlier, c.replaceNotice(old, n))
 		}
 	}
 	if n.Kind == WarningCancelled {
 		earlier = append(c.endLocalChanges(n), earlier...)
-		n.nameLifted(earlier)
+		n.titleCancellation(earlier)
 	} else if isLocalChange(w) {
 		c.endLateChange(n, earlier)
 	}
@@ -125,8 +125,8 @@ func (c *change) relate(n *Notice) (earlier []Notice) {
 	return earlier
 }
 
-// replace makes a new message follow an old one, and returns the old one, which has ended.
-func (c *change) replace(old Notice, n *Notice) Notice {
+// replaceNotice makes a new message follow an old one, and returns the old one, which has ended.
+func (c *change) replaceNotice(old Notice, n *Notice) Notice {
 	if n.Replaces = append(n.Replaces, old.ID); old.Open() {
 		old.replaceBy(*n, c.at())
 		c.closeNotice(old)
@@ -134,34 +134,34 @@ func (c *change) replace(old Notice, n *Notice) Notice {
 	return old
 }
 
-// indexNames indexes a message, without its parts, under its identifiers.
-func (c *change) indexNames(n Notice) {
+// indexIdentifiers indexes a message, without its parts, under its identifiers.
+func (c *change) indexIdentifiers(n Notice) {
 	w := n.Warning.Warning
 	for _, name := range identifiers(w) {
-		c.Save(n.namedKey(name), warning.Warning{ID: w.ID, Kind: w.Kind, Status: w.Status, Refers: w.Refers})
+		c.Save(n.identifierKey(name), warning.Warning{ID: w.ID, Kind: w.Kind, Status: w.Status, Refers: w.Refers})
 	}
 }
 
-// sharingName returns the other messages that share an identifier with one: without their parts, and the newest
-// first.
-func (c *change) sharingName(w warning.Warning) (list []warning.Warning) {
+// relatedWarnings returns the other messages that share an identifier with w: without their parts, and the
+// newest first.
+func (c *change) relatedWarnings(w warning.Warning) (list []warning.Warning) {
 	seen := map[fusion.ID]bool{NoticeID(w): true}
 	for _, name := range identifiers(w) {
-		looked := 0
-		kv.Each(c, namedKey(name), nil, true, func(k kv.Key, other warning.Warning) bool {
+		scanned := 0
+		kv.Each(c, identifierKey(name), nil, true, func(k kv.Key, other warning.Warning) bool {
 			if !seen[k.LastID()] {
 				seen[k.LastID()], list = true, append(list, other)
 			}
-			looked++
-			return looked < maxRelated
+			scanned++
+			return scanned < maxRelated
 		})
 	}
 	slices.SortStableFunc(list, func(a, b warning.Warning) int { return b.ID.Sent.Compare(a.ID.Sent) })
 	return list
 }
 
-func (n Notice) namedKey(identifier string) kv.Key {
-	return namedKey(identifier).Time(n.Warning.ID.Sent.UnixMilli()).ID(n.ID)
+func (n Notice) identifierKey(identifier string) kv.Key {
+	return identifierKey(identifier).Time(n.Warning.ID.Sent.UnixMilli()).ID(n.ID)
 }
 
 // identifiers lists the message's own identifier and those that it refers to.
@@ -174,11 +174,11 @@ func identifiers(w warning.Warning) []string {
 	return slices.Compact(names)
 }
 
-// adopt notes that a message which came earlier replaces one that has only just arrived.
-func (c *change) adopt(later, late fusion.ID) Notice {
-	n, _ := kv.Get[Notice](c, noticeKey(later))
+// linkOrphan links a notice to its predecessor, which has arrived after it. It returns the successor.
+func (c *change) linkOrphan(successor, predecessor fusion.ID) Notice {
+	n, _ := kv.Get[Notice](c, noticeKey(successor))
 	if n.Orphan {
-		n.Orphan, n.Replaces = false, []fusion.ID{late}
+		n.Orphan, n.Replaces = false, []fusion.ID{predecessor}
 		c.saveNotice(n)
 	}
 	return n
@@ -191,8 +191,9 @@ func (n *Notice) replaceBy(later Notice, at Millis) {
 	}
 }
 
-// nameLifted gives a cancellation the colour of what it ends, and a title that nobody takes for a new warning.
-func (n *Notice) nameLifted(earlier []Notice) {
+// titleCancellation gives a cancellation the colour of the warning that it ends, and a title that nobody takes
+// for a new warning.
+func (n *Notice) titleCancellation(earlier []Notice) {
 	if len(earlier) > 0 {
 		n.Colour = earlier[0].Colour
 	}
@@ -200,15 +201,15 @@ func (n *Notice) nameLifted(earlier []Notice) {
 		return
 	}
 	if len(earlier) > 0 {
-		n.Title, _, _ = strings.Cut(strings.TrimPrefix(earlier[0].Title, liftedTitle), ExtendedMark)
+		n.Title, _, _ = strings.Cut(strings.TrimPrefix(earlier[0].Title, cancelledPrefix), ExtendedMark)
 	}
 	if n.Title == "" && len(n.Warning.Refers) > 0 {
 		n.Title = n.Warning.Refers[0].Identifier
 	}
-	n.Title = liftedTitle + cmp.Or(n.Title, n.Warning.ID.Identifier)
+	n.Title = cancelledPrefix + cmp.Or(n.Title, n.Warning.ID.Identifier)
 }
 
-const liftedTitle = "预警解除："
+const cancelledPrefix = "预警解除："
 
 // ExtendedMark begins the new end in the title of an extension.
 const ExtendedMark = "（延长至"

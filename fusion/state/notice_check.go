@@ -33,7 +33,7 @@ func (c *change) checkNotice(n *Notice) error {
 		if size := len(c.Encode(n.Warning)); size > MaxWarningSize {
 			return bad("warning_too_large", "the warning has %d octets, and may have %d", size, MaxWarningSize)
 		}
-		n.describe()
+		n.fillFromWarning()
 	} else if err := cmp.Or(checkText(n.Title), checkText(n.Text)); err != nil {
 		return err
 	} else if blank(n.Title) || n.Kind.Warns() {
@@ -64,7 +64,7 @@ func CheckWarning(w warning.Warning) error {
 		return bad("bad_warning", "a warning refers to at most %d others", MaxReferences)
 	}
 	for _, id := range append([]warning.ID{w.ID}, w.Refers...) {
-		if !printable(id.Sender, maxIdentifier) || !printable(id.Identifier, maxIdentifier) || !calendar(id.Sent) {
+		if !printable(id.Sender, maxIdentifier) || !printable(id.Identifier, maxIdentifier) || !validTimes(id.Sent) {
 			return bad("bad_warning", "a sender and an identifier are printable text of at most %d octets, with a possible time", maxIdentifier)
 		}
 	}
@@ -80,7 +80,7 @@ func checkPart(p warning.Part) error {
 	if len(p.Texts) == 0 || p.Colour > warning.Blue {
 		return bad("bad_warning", "each part of a warning needs a text and a known colour")
 	}
-	if !calendar(p.Period.Effective, p.Period.Onset, p.Period.Expires, p.Period.EventEnds) {
+	if !validTimes(p.Period.Effective, p.Period.Onset, p.Period.Expires, p.Period.EventEnds) {
 		return bad("bad_period", "the warning's period lies outside the years 1970 to 9000")
 	}
 	for _, z := range p.Area {
@@ -95,7 +95,7 @@ func checkPart(p warning.Part) error {
 			return bad("bad_area", "points are WGS 84 degrees, and a polygon is a closed ring with at least three corners")
 		}
 		for _, d := range z.Divisions {
-			if err := checkDivision(cmp.Or(d, "?")); err != nil {
+			if err := checkDivision(cmp.Or(d, "?")); err != nil { // "?" makes an empty code fail too
 				return err
 			}
 		}
@@ -103,8 +103,8 @@ func checkPart(p warning.Part) error {
 	return nil
 }
 
-// calendar reports whether times are zero, or such that JSON can show them in any time zone.
-func calendar(times ...time.Time) bool {
+// validTimes reports whether times are zero, or such that JSON can show them in any time zone.
+func validTimes(times ...time.Time) bool {
 	const year9000 = 221_845_392_000
 	return !slices.ContainsFunc(times, func(t time.Time) bool { return !t.IsZero() && (t.Unix() < 0 || t.Unix() > year9000) })
 }

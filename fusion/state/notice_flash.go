@@ -18,8 +18,9 @@ type NoticeFlash struct {
 	Receipt ReceiptState `cbor:"2,keyasint,omitempty"` // the furthest receipt of anybody there; 0: none
 }
 
-// flashRoute carries such messages to at most flashSharers sites. They take a message only from a known unit, and
-// show it to all dispatchers only in a shared group. The group exists here too, so that answers are seen.
+// flashRoute is the sender and the group of such messages, for at most flashSharers sites. Those accept a
+// message only from a known unit, and show it to all dispatchers only in a shared group. The group exists here
+// too, so that answers are seen.
 type flashRoute struct {
 	Unit  fusion.Number `cbor:"1,keyasint,omitempty"`
 	Group fusion.Number `cbor:"2,keyasint,omitempty"`
@@ -42,10 +43,10 @@ func flashID(id fusion.ID, route int) fusion.ID {
 	return id
 }
 
-// flashDown sends a warning as a flash message to those of the sites that aren't known to show warnings.
-func (c *change) flashDown(n Notice, sites []fusion.Site) {
+// sendAsFlash sends a warning as a flash message to those of the sites that aren't known to show warnings.
+func (c *change) sendAsFlash(n Notice, sites []fusion.Site) {
 	sites = slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool { return releaseOf(c, s).ShowsWarnings() })
-	if len(sites) == 0 || n.Warning == nil || !c.comparesReleases() {
+	if len(sites) == 0 || n.Warning == nil || !c.tracksReleases() {
 		return
 	}
 	defer func(target string) { c.target = target }(c.target)
@@ -84,7 +85,7 @@ func (c *change) openFlashRoute(i int) (flashRoute, error) {
 
 // shareFlashGroup shares a group with as many of the sites as it has room for, and returns those that share it.
 func (c *change) shareFlashGroup(group fusion.Number, sites []fusion.Site) (to []fusion.Site, err error) {
-	sharers := c.livePeers(c.sharers(group))
+	sharers := c.enrolledPeers(c.sharers(group))
 	before := len(sharers)
 	for _, s := range sites {
 		if !slices.Contains(sharers, s) && len(sharers) < flashSharers {
@@ -100,7 +101,8 @@ func (c *change) shareFlashGroup(group fusion.Number, sites []fusion.Site) (to [
 	return to, c.shareGroup(GroupSharing{Group: group, Sites: sharers})
 }
 
-// highestFreeNumber returns 0 if all numbers are taken. People count upwards, so it is least in their way.
+// highestFreeNumber returns 0 if all numbers are taken. Administrators assign numbers upwards, so they are
+// least likely to want the highest.
 func (c *change) highestFreeNumber() fusion.Number {
 	self := c.self().Number
 	for local := uint16(fusion.LocalNumbers - 1); local > 0; local-- {
@@ -128,13 +130,13 @@ func flashRef(notice fusion.ID) string { return "flash " + notice.String() }
 // flashAgain sends a flash message again to a site that has lost it, unless a later message has replaced it.
 func (c *change) flashAgain(n Notice, dest fusion.Site) {
 	if n.Open() || n.Kind == WarningCancelled {
-		c.flashDown(n, []fusion.Site{dest})
+		c.sendAsFlash(n, []fusion.Site{dest})
 	}
 }
 
 // flashText returns a warning in words, short enough for every release.
 func flashText(n Notice) string {
-	lines := []string{flashHeading(n) + strings.TrimPrefix(n.Title, liftedTitle)}
+	lines := []string{flashHeading(n) + strings.TrimPrefix(n.Title, cancelledPrefix)}
 	if !n.Kind.Warns() {
 		lines = append(lines, n.Text)
 	} else {
@@ -149,7 +151,7 @@ func flashText(n Notice) string {
 	}
 	ending := "\n" + beijingTime(n.Warning.ID.Sent) + " 发布。本消息不会自动通知责任人，请值班员立即转告。"
 	text := strings.Map(func(r rune) rune {
-		if control(r) && r != '\n' {
+		if isControl(r) && r != '\n' {
 			return ' '
 		}
 		return r

@@ -17,19 +17,19 @@ func isLocalChange(w warning.Warning) bool {
 	return w.Kind == warning.Update && strings.HasPrefix(w.ID.Sender, ownSender)
 }
 
-// localChanges lists the updates and extensions that other sites' dispatchers made to the messages that their
-// issuer cancels. The issuer doesn't know of them, so its cancellation can't name them.
+// localChanges lists the updates and extensions that dispatchers made to the messages which an issuer now
+// cancels. The issuer doesn't know of them, so its cancellation can't name them. The search is breadth-first.
 func (c *change) localChanges(cancel warning.Warning) (ids []fusion.ID) {
 	queue, seen := []warning.Warning{cancel}, map[fusion.ID]bool{NoticeID(cancel): true}
 	for i := 0; i < min(len(queue), maxFollowed); i++ {
 		w := queue[i]
-		for _, other := range c.sharingName(w) {
+		for _, other := range c.relatedWarnings(w) {
 			id, byIssuer := NoticeID(other), other.ID.Sender == cancel.ID.Sender
 			switch {
 			case seen[id]:
-			case byIssuer && w.Replaces(other):
+			case byIssuer && w.Replaces(other): // an earlier message of the issuer: search on from it
 				seen[id], queue = true, append(queue, other)
-			case byIssuer || !isLocalChange(other) || other.Status != w.Status:
+			case byIssuer || !isLocalChange(other) || other.Status != w.Status: // no local change of this warning
 			case other.Replaces(w) || referToSame(other, w, cancel.ID.Sender):
 				seen[id], queue, ids = true, append(queue, other), append(ids, id)
 			}
@@ -52,7 +52,7 @@ func (c *change) endLocalChanges(cancel *Notice) (ended []Notice) {
 	for _, id := range c.localChanges(cancel.Warning.Warning) {
 		old, _ := kv.Get[Notice](c, noticeKey(id))
 		if old.ReplacedBy.IsZero() && !slices.Contains(cancel.Replaces, id) && len(ended) < maxReplaced && c.Roomy() {
-			ended = append(ended, c.replace(old, cancel))
+			ended = append(ended, c.replaceNotice(old, cancel))
 		}
 	}
 	return ended

@@ -8,17 +8,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// warnNewcomers sends the warnings in force to the sites that have come below this one, or into their area, since
-// they were sent. enrolled is a site that has just been enrolled, or 0: it may be listed, but lack what came while
-// it was cut out.
+// warnNewcomers sends the warnings in force to the sites that have since come below this one, or into their
+// area. The argument is a site that has just been enrolled, or 0. That site gets them even if Notice.Below
+// lists it, since it lacks those that came while it was cut out.
 func (c *change) warnNewcomers(enrolled fusion.Site) {
 	inForce := c.warningsForSitesBelow()
-	if len(inForce) == 0 || !c.knowsObstacles() {
+	if len(inForce) == 0 || !c.obstaclesEnabled() {
 		return
 	}
 	below := c.peersBelow()
 	for _, n := range inForce {
-		lacking := c.livePeers(slices.DeleteFunc(n.concerned(below), func(s fusion.Site) bool {
+		lacking := c.enrolledPeers(slices.DeleteFunc(n.concerned(below), func(s fusion.Site) bool {
 			return s != enrolled && slices.Contains(n.Below, s)
 		}))
 		switch {
@@ -26,7 +26,7 @@ func (c *change) warnNewcomers(enrolled fusion.Site) {
 		case c.Roomy():
 			c.sendLate(n, lacking)
 		case c.Written()+len(lacking) < kv.MaxWrites*3/4: // a site's name takes far less room than a warning
-			c.nameUnwarned(n, lacking)
+			c.markSitesUnreached(n, lacking)
 		}
 	}
 }
@@ -46,15 +46,15 @@ func (c *change) warningsForSitesBelow() (list []Notice) {
 func (c *change) sendLate(n Notice, to []fusion.Site) {
 	n.Below = slices.Compact(slices.Sorted(slices.Values(append(n.Below, to...))))
 	c.sendNotice(n, to)
-	c.flashDown(n, to)
+	c.sendAsFlash(n, to)
 	c.saveNotice(n)
 	l := c.openList(n)
 	l.progress.Changes++ // so that the sites above learn of them
 	l.close()
 }
 
-// nameUnwarned makes the sites count as not reached by a warning that wasn't sent to them.
-func (c *change) nameUnwarned(n Notice, sites []fusion.Site) {
+// markSitesUnreached makes the sites count as not reached by a warning that wasn't sent to them.
+func (c *change) markSitesUnreached(n Notice, sites []fusion.Site) {
 	l := c.openList(n)
 	for _, s := range sites {
 		l.takeSilent(SentSite{Site: s, Name: c.peerOf(s).Name})
@@ -62,19 +62,19 @@ func (c *change) nameUnwarned(n Notice, sites []fusion.Site) {
 	l.close()
 }
 
-// missedChangesRoom leaves most of a command's octets to the warnings in force. Those must go last, or an older
+// maxMissedOctets leaves most of a command's octets to the warnings in force. Those must go last, or an older
 // release would tell its people an old all-clear after a new warning.
-const missedChangesRoom = 48 << 10
+const maxMissedOctets = 48 << 10
 
 // sendMissedChanges sends a site that is enrolled again what has become of the warnings that it got before its cut.
 // An update that was replaced meanwhile goes too, since the next message may refer to that one alone.
 func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
-	if cut == 0 || !c.knowsObstacles() {
+	if cut == 0 || !c.obstaclesEnabled() {
 		return
 	}
 	var missed []Notice
-	mayHold := map[fusion.ID]bool{}
-	kv.Scan(c, tNoticeTime.Key(), tNoticeTime.Key().Time(int64(cut-missedAfterCut)), false, func(k kv.Key, _ []byte) bool {
+	mayHold := map[fusion.ID]bool{} // the notices that the site may think are in force, and their successors
+	kv.Scan(c, tNoticeTime.Key(), tNoticeTime.Key().Time(int64(cut-cutSiteCountsFor)), false, func(k kv.Key, _ []byte) bool {
 		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
 		if n.Warning == nil || !slices.Contains(n.Below, s) {
 			return true
@@ -87,7 +87,7 @@ func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
 		}
 		return true
 	})
-	room := missedChangesRoom
+	room := maxMissedOctets
 	for _, n := range missed {
 		encoded, _ := n.Warning.MarshalBinary() // it was stored in this form
 		if len(encoded) <= room && c.Roomy() {  // otherwise the site stays named as not reached

@@ -22,8 +22,8 @@ func (v *View) NewerWarnings(ending Notice) ([]fusion.ID, error) {
 		}
 		for _, k := range kv.Keys(r, tNotice.Named("o"), 0) {
 			n, _ := kv.Get[Notice](r, noticeKey(k.LastID()))
-			asReal := n.Exercise == "" || n.Exercise == ending.Exercise
-			if n.Kind.Warns() && n.Watched == 0 && asReal && n.cameAfter(ending) && mayBeSame(ended, n.hazards()) {
+			realOrSameExercise := n.Exercise == "" || n.Exercise == ending.Exercise
+			if n.Kind.Warns() && n.Watched == 0 && realOrSameExercise && n.cameAfter(ending) && mayShareHazard(ended, n.hazards()) {
 				newer = append(newer, n.ID)
 			}
 		}
@@ -49,8 +49,9 @@ func (n Notice) hazards() (list []warning.Hazard) {
 	return list
 }
 
-// mayBeSame is true unless all hazards are known and differ: a missing all-clear does less harm than a wrong one.
-func mayBeSame(ended, warned []warning.Hazard) bool {
+// mayShareHazard is true unless all hazards are known and differ: a missing all-clear does less harm than a
+// wrong one.
+func mayShareHazard(ended, warned []warning.Hazard) bool {
 	return len(ended) == 0 || slices.Contains(ended, "") ||
 		slices.ContainsFunc(warned, func(h warning.Hazard) bool { return h == "" || slices.Contains(ended, h) })
 }

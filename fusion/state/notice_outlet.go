@@ -46,7 +46,7 @@ func (c *change) stepOutlet(x OutletStep) error {
 	}
 	k := outletKey(n.ID, a.Means, a.Via)
 	o, _ := kv.Get[NoticeOutlet](c, k)
-	refusedLater := o.Outcome == AttemptSent && a.Outcome == AttemptFailed && c.knowsObstacles()
+	refusedLater := o.Outcome == AttemptSent && a.Outcome == AttemptFailed && c.obstaclesEnabled()
 	switch {
 	case a.UnderWay() && (!n.Open() || o.UnderWay() || o.ID != x.After):
 		return conflict("claimed", "the notice has ended, or another node sends it there")
@@ -55,6 +55,7 @@ func (c *change) stepOutlet(x OutletStep) error {
 		o.Notice, o.Attempt, o.Tries = n.ID, a, o.Tries+1
 	case o.ID.IsZero():
 		return nil
+	// An outcome ends the latest attempt, or corrects one that was interrupted or seemed to be sent.
 	case o.ID == a.ID && (o.UnderWay() || o.Outcome == AttemptInterrupted || refusedLater):
 		o.Ended, o.Outcome, o.Detail, o.Reason = c.at(), a.Outcome, a.Detail, a.Reason
 	}

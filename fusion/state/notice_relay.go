@@ -42,17 +42,17 @@ func (c *change) sendDown(n *Notice, earlier []Notice) {
 	if !n.Audience.NamedOnly && (n.Kind.Warns() || n.Orphan) {
 		n.Below = append(n.Below, n.concerned(c.peersBelow())...)
 	}
-	live := c.livePeers(n.Below)
-	n.Below = append(c.justCutOut(n.Below, live), live...)
+	live := c.enrolledPeers(n.Below)
+	n.Below = append(c.recentlyCutOut(n.Below, live), live...)
 	c.sendNotice(*n, live)
-	c.flashDown(*n, live)
+	c.sendAsFlash(*n, live)
 }
 
 // peersBelow lists the sites at any depth below this one, also those that were cut out.
 func (c *change) peersBelow() []Peer {
 	self := c.self().Number
 	return slices.DeleteFunc(kv.List[Peer](c, tPeer.Key()), func(p Peer) bool {
-		return p.Site.Terminal() || !slices.Contains(lineAbove(c, p.Site), self)
+		return p.Site.Terminal() || !slices.Contains(sitesAbove(c, p.Site), self)
 	})
 }
 
@@ -66,15 +66,15 @@ func (n Notice) concerned(peers []Peer) (sites []fusion.Site) {
 	return sites
 }
 
-// missedAfterCut is how long a site that was cut out still counts as meant: its people are there all the same.
-const missedAfterCut = Millis(30 * 24 * 3600e3)
+// cutSiteCountsFor is how long a site that was cut out still counts as a recipient: its people are still there.
+const cutSiteCountsFor = Millis(30 * 24 * 3600e3)
 
-// justCutOut returns those of the meant sites that were cut out lately, unless a live one has taken their place.
-func (c *change) justCutOut(meant, live []fusion.Site) (cut []fusion.Site) {
-	for _, s := range slices.Compact(slices.Sorted(slices.Values(meant))) {
+// recentlyCutOut returns the intended sites that were cut out lately, unless a live one has taken their place.
+func (c *change) recentlyCutOut(intended, live []fusion.Site) (cut []fusion.Site) {
+	for _, s := range slices.Compact(slices.Sorted(slices.Values(intended))) {
 		p := c.peerOf(s)
 		replaced := slices.ContainsFunc(live, func(other fusion.Site) bool { return c.peerOf(other).Code == p.Code })
-		if c.knowsObstacles() && p.Cut != 0 && c.at()-p.Cut < missedAfterCut && !replaced {
+		if c.obstaclesEnabled() && p.Cut != 0 && c.at()-p.Cut < cutSiteCountsFor && !replaced {
 			cut = append(cut, s)
 		}
 	}
@@ -86,12 +86,12 @@ func (c *change) sendNotice(n Notice, to []fusion.Site) {
 	if n.Warning == nil {
 		x.ID, x.Title, x.Text = n.ID, n.Title, n.Text
 	}
-	for some := range slices.Chunk(to, op.MaxAudience) {
-		o := op.Op{ID: c.ownOpID(noticeRef(n.ID), some[0]), Type: op.NoticeSent, Precedence: uint8(n.Level()), Exercise: n.Exercise}
+	for batch := range slices.Chunk(to, op.MaxAudience) {
+		o := op.Op{ID: c.ownOpID(noticeRef(n.ID), batch[0]), Type: op.NoticeSent, Precedence: uint8(n.Level()), Exercise: n.Exercise}
 		if len(n.By) <= op.MaxText && len(n.Above) == 0 {
 			o.By = n.By
 		}
-		c.send(ledger.Letter{Op: o, About: noticeRef(n.ID), Stays: true}, x, some)
+		c.send(ledger.Letter{Op: o, About: noticeRef(n.ID), Stays: true}, x, batch)
 	}
 }
 
@@ -103,7 +103,7 @@ func (c *change) ownOpID(about string, dest fusion.Site) fusion.ID {
 // takeNotice applies a notice of another site. One from above is distributed here, one from below only shown.
 func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
 	if clusterVersion(c) < noticesSince {
-		return errLater
+		return errNeedsUpgrade
 	}
 	self := c.self().Number
 	n := Notice{ID: x.ID, Kind: x.Kind, Title: x.Title, Text: x.Text, Warning: x.Warning, Audience: Audience{Duties: x.Duties},
@@ -113,9 +113,9 @@ func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
 	}
 	old, there := kv.Get[Notice](c, noticeKey(n.ID))
 	switch {
-	case n.Warning != nil && slices.Contains(lineAbove(c, self), o.Origin):
+	case n.Warning != nil && slices.Contains(sitesAbove(c, self), o.Origin):
 		c.takeFromAbove(n, old, o.Origin)
-	case n.ID.IsZero() || !slices.Contains(lineAbove(c, o.Origin), self):
+	case n.ID.IsZero() || !slices.Contains(sitesAbove(c, o.Origin), self):
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d isn't above this one, so it can't warn its people", o.Origin)
 	case !there:
 		n.Watched, n.Recording = o.Origin, nil
@@ -128,7 +128,7 @@ func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
 func (c *change) takeFromAbove(n, old Notice, from fusion.Site) {
 	if old.ID.IsZero() || old.Watched != 0 {
 		if a := n.Recording; a != nil {
-			c.await(Content{Hash: a.Hash, Name: a.Name, Type: a.Type, Size: a.Size, From: from, Precedence: fusion.Immediate}, n.ID)
+			c.awaitFile(Content{Hash: a.Hash, Name: a.Name, Type: a.Type, Size: a.Size, From: from, Precedence: fusion.Immediate}, n.ID)
 		}
 		n.Above = []fusion.Site{from}
 		c.beginNotice(n, old)
@@ -141,10 +141,10 @@ func (c *change) takeFromAbove(n, old Notice, from fusion.Site) {
 
 // escalate makes the parent site see a notice for which somebody is overdue, if it doesn't already.
 func (l *recipientList) escalate() {
-	parent := l.c.place().Parent
-	if parent != 0 && !slices.Contains(l.notice.Above, parent) && l.c.peerOf(parent).live() {
-		l.c.sendNotice(l.notice, []fusion.Site{parent})
-		l.notice.Escalated = l.c.knowsObstacles()
+	parent := l.change.place().Parent
+	if parent != 0 && !slices.Contains(l.notice.Above, parent) && l.change.peerOf(parent).enrolled() {
+		l.change.sendNotice(l.notice, []fusion.Site{parent})
+		l.notice.Escalated = l.change.obstaclesEnabled()
 		l.reportTo(parent)
 	}
 }

@@ -24,8 +24,8 @@ type uplink struct {
 // lacks returns at most how many changes the site lacks. Tallies that are held back count as one.
 func (u uplink) lacks(changes uint64) uint64 { return max(changes-u.Told, min(changes-u.Tallied, 1)) }
 
-// tallyPatience is how long tallies may be on their way before newer ones replace them.
-const tallyPatience = Millis(10 * time.Minute / time.Millisecond)
+// tallyAckTimeout is how long tallies may be on their way before newer ones replace them.
+const tallyAckTimeout = Millis(10 * time.Minute / time.Millisecond)
 
 // evidenceOp carries tallies or recipients up the tree. Each has its version, so their order doesn't matter.
 type evidenceOp struct {
@@ -46,7 +46,7 @@ func (l *recipientList) reportTo(s fusion.Site) {
 	l.progress.Changes++
 	if !slices.Contains(l.notice.Above, s) {
 		l.notice.Above = append(l.notice.Above, s)
-		l.c.saveNotice(l.notice)
+		l.change.saveNotice(l.notice)
 	}
 }
 
@@ -60,7 +60,7 @@ func (c *change) reportEvidence(k IDKey) error {
 	p, _ := kv.Get[listProgress](c, progressKey(k.ID))
 	for i := range p.Uplinks {
 		u := &p.Uplinks[i]
-		if u.Tallied < p.Changes && c.Roomy() && !c.holdsTallies(n, *u, p.Total) {
+		if u.Tallied < p.Changes && c.Roomy() && !c.delaysTallies(n, *u, p.Total) {
 			c.sendTallies(n, u.Site, p.Total)
 			u.Tallied, u.TalliedAt, u.Overdue = p.Changes, c.at(), p.Total.Overdue > 0
 		}
@@ -77,11 +77,12 @@ func (c *change) reportEvidence(k IDKey) error {
 
 func evidenceRef(id fusion.ID) string { return "evidence " + id.String() }
 
-// holdsTallies reports whether new tallies wait for the last ones to be acknowledged. Each replacement costs a
-// void, and on a thin link those would leave no room for any tally. The first overdue person doesn't wait.
-func (c *change) holdsTallies(n Notice, u uplink, total Tally) bool {
+// delaysTallies reports whether new tallies wait for the last ones to be acknowledged. A replaced op is still
+// sent, as an empty (void) one, and on a thin link those would leave no room for any tally. The first overdue
+// person is reported at once.
+func (c *change) delaysTallies(n Notice, u uplink, total Tally) bool {
 	age := c.at() - u.TalliedAt
-	return age >= 0 && age < tallyPatience && (u.Overdue || total.Overdue == 0) && c.ledger().Owes(u.Site, evidenceRef(n.ID))
+	return age >= 0 && age < tallyAckTimeout && (u.Overdue || total.Overdue == 0) && c.ledger().Owes(u.Site, evidenceRef(n.ID))
 }
 
 // sendTallies sends the tallies of all sites. They replace those that still wait for a link.
@@ -95,8 +96,8 @@ func (c *change) sendTallies(n Notice, dest fusion.Site, total Tally) {
 	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{dest})
 }
 
-// sendRecipients sends changed recipients, and returns the last change that is told now. Those who are overdue go
-// ahead; the others must not keep messages off a thin link.
+// sendRecipients sends changed recipients, and returns the number of the last change that it has covered.
+// Overdue people get a higher precedence; the others must not keep messages off a thin link.
 func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 	changed := recipientChanges(c, n.ID, u.Told, MaxReported)
 	if len(changed) == MaxReported {
@@ -120,8 +121,8 @@ func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 // recipientChanges lists the recipients whose last change is after a number, in the order of their changes.
 func recipientChanges(r kv.Source, id fusion.ID, after uint64, limit int) []Recipient {
 	var keys []kv.Key
-	kv.Scan(r, listKey(id, "x"), changeKey(id, after+1), false, func(_ kv.Key, who []byte) bool {
-		keys = append(keys, append(listKey(id, "r"), who...))
+	kv.Scan(r, listKey(id, "x"), changeKey(id, after+1), false, func(_ kv.Key, siteAndUnit []byte) bool {
+		keys = append(keys, append(listKey(id, "r"), siteAndUnit...))
 		return len(keys) < limit
 	})
 	out := make([]Recipient, len(keys))
@@ -134,9 +135,9 @@ func recipientChanges(r kv.Source, id fusion.ID, after uint64, limit int) []Reci
 // takeEvidence applies evidence from a site below. It may speak for itself and for the sites below it.
 func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 	if clusterVersion(c) < noticesSince {
-		return errLater
+		return errNeedsUpgrade
 	}
-	if !slices.Contains(lineAbove(c, o.Origin), c.self().Number) {
+	if !slices.Contains(sitesAbove(c, o.Origin), c.self().Number) {
 		return fusion.E(fusion.NotAllowed, "not_below", "site %d isn't below this one", o.Origin)
 	}
 	if len(x.Recipients) > MaxReported || len(x.Sites) > int(fusion.MaxSite) {
@@ -147,16 +148,16 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 		return errWaits{noticeRef(x.Notice)}
 	}
 	l := c.openList(n)
-	speaksFor := func(s fusion.Site) bool { return s == o.Origin || s.Valid() && c.vouches(o.Origin, s) }
+	speaksFor := func(s fusion.Site) bool { return s == o.Origin || s.Valid() && c.mayIntroduce(o.Origin, s) }
 	for _, t := range x.Sites {
 		if speaksFor(t.Site) && err == nil {
 			err = l.takeTally(t)
 		}
 	}
 	// An earlier release counts a deputy's own confirmation for the person, although nobody asked the deputy.
-	doubtful := c.comparesReleases() && releaseOf(c, o.Origin).Version < ObstaclesSince
+	ignoreCovered := c.tracksReleases() && releaseOf(c, o.Origin).Version < ObstaclesSince
 	for _, r := range x.Recipients {
-		if doubtful {
+		if ignoreCovered {
 			r.Covered = 0
 		}
 		if speaksFor(r.Site) && err == nil {
@@ -175,18 +176,18 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 }
 
 func (l *recipientList) takeTally(t SiteTally) error {
-	const most = 10_000_000 // people in an address book
-	if slices.ContainsFunc(t.counts(), func(n *int) bool { return *n < 0 || *n > most }) {
+	const maxCount = 10_000_000 // people in an address book
+	if slices.ContainsFunc(t.counts(), func(n *int) bool { return *n < 0 || *n > maxCount }) {
 		return bad("bad_evidence", "site %d has an impossible number of recipients", t.Site)
 	}
-	if t.Tally = t.withoutObstacles(); t.Version == 0 {
+	if t.Tally = t.withoutObstacles(); t.Version == 0 { // a silent site: see talliesForSitesAbove
 		l.takeSilent(SentSite{Site: t.Site, Name: t.Name})
 	}
 	k := siteTallyKey(l.notice.ID, t.Site)
-	if old, _ := kv.Get[SiteTally](l.c, k); t.Version > old.Version {
-		l.c.Save(k, t)
+	if old, _ := kv.Get[SiteTally](l.change, k); t.Version > old.Version {
+		l.change.Save(k, t)
 		l.retally(old.Tally, t.Tally)
-		l.noteMoved(old, t)
+		l.noteSiteProgress(old, t)
 		l.progress.Changes++
 	}
 	return checkLabel("site's name", t.Name)
@@ -196,8 +197,8 @@ func (l *recipientList) takeRecipient(r Recipient) error {
 	if err := r.check(); err != nil {
 		return err
 	}
-	if old, _ := kv.Get[Recipient](l.c, recipientKey(l.notice.ID, r.Site, r.Unit)); r.Version > old.Version {
-		if r.Unreachable, r.StandIn = "", (StandIn{}); l.c.knowsObstacles() && !r.Reached() {
+	if old, _ := kv.Get[Recipient](l.change, recipientKey(l.notice.ID, r.Site, r.Unit)); r.Version > old.Version {
+		if r.Unreachable, r.StandIn = "", (StandIn{}); l.change.obstaclesEnabled() && !r.Reached() {
 			r.Unreachable = r.sentObstacle()
 		}
 		r.Attempts = nil

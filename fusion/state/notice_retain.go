@@ -11,15 +11,15 @@ func noticesBefore(r kv.Source, until Millis, limit int) []kv.Key {
 
 // retainNotices deletes old notices with their evidence. A long list takes several commands.
 func (c *change) retainNotices(until Millis, limit *int) {
-	const atOnce = 2000 // records of a list
+	const batchSize = 2000 // records of a list
 	for _, k := range noticesBefore(c, until, *limit) {
-		for rest := true; rest; {
+		for more := true; more; {
 			if !c.Roomy() {
 				return
 			}
-			keys := kv.Keys(c, tNoticeList.OfID(k.LastID()), atOnce)
+			keys := kv.Keys(c, tNoticeList.OfID(k.LastID()), batchSize)
 			c.Delete(keys...)
-			rest = len(keys) == atOnce
+			more = len(keys) == batchSize
 		}
 		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
 		c.dropNotice(n)
@@ -36,9 +36,9 @@ func (c *change) dropNotice(n Notice) {
 	}
 	if n.Warning != nil {
 		for _, name := range identifiers(n.Warning.Warning) {
-			c.Delete(n.namedKey(name))
+			c.Delete(n.identifierKey(name))
 		}
 	}
 	c.Delete(noticeKey(n.ID), unreportedKey(n.ID))
-	c.gone("notice", n.ID.String())
+	c.emitDeleted("notice", n.ID.String())
 }

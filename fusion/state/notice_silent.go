@@ -69,7 +69,7 @@ func (c *change) talliesForSitesAbove(n Notice) []SiteTally {
 	for i := range list {
 		list[i].Tally = list[i].withoutObstacles()
 	}
-	if c.knowsObstacles() {
+	if c.obstaclesEnabled() {
 		for _, s := range silentSites(c, n) {
 			list = append(list, SiteTally{Site: s.Site, Name: s.Name})
 		}
@@ -80,8 +80,8 @@ func (c *change) talliesForSitesAbove(n Notice) []SiteTally {
 // takeSilent notes a site that a site below has sent the notice to.
 func (l *recipientList) takeSilent(s SentSite) {
 	k := listKey(l.notice.ID, "q").Site(s.Site)
-	if l.c.knowsObstacles() && !s.Site.Terminal() && !kv.Has(l.c, k) {
-		l.c.Save(k, s)
+	if l.change.obstaclesEnabled() && !s.Site.Terminal() && !kv.Has(l.change, k) {
+		l.change.Save(k, s)
 		l.progress.Changes++
 	}
 }

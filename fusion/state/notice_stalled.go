@@ -6,9 +6,10 @@ import (
 )
 
 const (
-	// stalledAfter is how long people at a site below may wait while nothing leaves there.
+	// stalledAfter is how long a site below may send nothing to its waiting recipients.
 	stalledAfter = Millis(45_000)
-	// shortList is the longest list that needs no queue, so its time runs from the notice on.
+	// shortList is the longest list that is sent without queueing. For it, stalledAfter counts from the notice's
+	// arrival, not from the site's last progress.
 	shortList = 20
 )
 
@@ -16,10 +17,10 @@ const (
 type StalledSite struct {
 	Site   fusion.Site `json:"site"`
 	Name   string      `json:"name"`
-	People int         `json:"people"` // nothing has left for them; a Tally has them as waiting
+	People int         `json:"people"` // nothing was sent to them; a Tally counts them as waiting
 }
 
-// siteProgress is what the tally of a site below doesn't tell.
+// siteProgress holds the facts about a site below that its tally lacks.
 type siteProgress struct {
 	Moved     Millis `cbor:"1,keyasint,omitempty"` // by our clock, when it last listed or sent more
 	Obstacles Tally  `cbor:"2,keyasint"`           // of the recipients that it has sent us
@@ -27,7 +28,7 @@ type siteProgress struct {
 
 func siteProgressKey(id fusion.ID, s fusion.Site) kv.Key { return listKey(id, "b").Site(s) }
 
-// Waiting counts the people for whom nothing has left, and no obstacle is known.
+// Waiting counts the people to whom nothing was sent, and for whom no obstacle is known.
 func (t Tally) Waiting() int { return t.Listed - t.Sent - t.Unreachable + t.Bounced }
 
 // StalledSites lists the sites below whose waiting people count as unreachable. An older release names no obstacles.
@@ -52,28 +53,28 @@ func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
 	})
 }
 
-// noteMoved notes the time if a site's new tally has listed or sent more.
-func (l *recipientList) noteMoved(old, t SiteTally) {
-	if l.c.knowsObstacles() && (t.Listed > old.Listed || t.Sent > old.Sent) {
-		l.changeSite(t.Site, func(p *siteProgress) { p.Moved = l.c.at() })
+// noteSiteProgress notes the time if a site's new tally has listed or sent more.
+func (l *recipientList) noteSiteProgress(old, t SiteTally) {
+	if l.change.obstaclesEnabled() && (t.Listed > old.Listed || t.Sent > old.Sent) {
+		l.changeSite(t.Site, func(p *siteProgress) { p.Moved = l.change.at() })
 	}
 }
 
 // recountObstacles counts the obstacles of a recipient of a site below, in the total and for that site.
-func (l *recipientList) recountObstacles(s fusion.Site, old, now Tally) {
-	if old == now {
+func (l *recipientList) recountObstacles(s fusion.Site, old, current Tally) {
+	if old == current {
 		return
 	}
-	l.retally(old, now)
+	l.retally(old, current)
 	l.changeSite(s, func(p *siteProgress) {
 		p.Obstacles.Add(old, -1)
-		p.Obstacles.Add(now, 1)
+		p.Obstacles.Add(current, 1)
 	})
 }
 
 func (l *recipientList) changeSite(s fusion.Site, change func(*siteProgress)) {
 	k := siteProgressKey(l.notice.ID, s)
-	p, _ := kv.Get[siteProgress](l.c, k)
+	p, _ := kv.Get[siteProgress](l.change, k)
 	change(&p)
-	l.c.Save(k, p)
+	l.change.Save(k, p)
 }

@@ -18,7 +18,7 @@ func (c *change) followEscalated(n Notice, earlier []Notice) {
 
 // replaceWatched makes a message of a site below follow the earlier ones that the site has shown us.
 func (c *change) replaceWatched(n *Notice) {
-	if n.Warning == nil || !c.knowsObstacles() {
+	if n.Warning == nil || !c.obstaclesEnabled() {
 		return
 	}
 	var earlier []Notice
@@ -33,6 +33,6 @@ func (c *change) replaceWatched(n *Notice) {
 		}
 	}
 	if n.Kind == WarningCancelled {
-		n.nameLifted(earlier)
+		n.titleCancellation(earlier)
 	}
 }

@@ -35,14 +35,14 @@ type outcome struct {
 	Object bool `cbor:"3,keyasint,omitempty"`
 }
 
-// recall returns the result if the command was applied before. It refuses a command so old that its ID may be
-// forgotten, since that could have been applied already.
-func recall(r kv.Source, n counters, cmd command.Command) (Result, bool) {
+// storedResult returns the result if the command was applied before. It refuses a command so old that its ID
+// may be forgotten, since that could have been applied already.
+func storedResult(r kv.Source, n counters, cmd command.Command) (Result, bool) {
 	o, ok := kv.Get[outcome](r, tDone.OfID(cmd.ID))
 	if ok {
 		return o.Result, ok
 	}
-	if n.Horizon > 0 && stamped(cmd) <= n.Horizon {
+	if n.Horizon > 0 && stampTime(cmd) <= n.Horizon {
 		return Result{Fault: uint8(fusion.Conflict), Reason: "request_too_old",
 			Detail: "a request this old may have been applied and forgotten; make it again with a new ID"}, true
 	}
@@ -52,33 +52,34 @@ func recall(r kv.Source, n counters, cmd command.Command) (Result, bool) {
 // Used reports whether a request ID was used here, even if the request was refused.
 func (v *View) Used(id fusion.ID) (bool, error) { return v.has(tDone.OfID(id)) }
 
-// remember stores the outcome under the request ID.
-func (c *change) remember(res Result) {
-	object := c.object && res.Reason == ""
+// storeResult stores the outcome under the request ID.
+func (c *change) storeResult(res Result) {
+	object := c.madeObject && res.Reason == ""
 	c.Save(tDone.OfID(c.cmd.ID), outcome{Result: res, Type: c.cmd.Type, Object: object})
 	if object {
 		return
 	}
-	c.Set(tDoneTime.At(int64(stamped(c.cmd)), c.cmd.ID), kv.Present)
+	c.Set(tDoneTime.At(int64(stampTime(c.cmd)), c.cmd.ID), kv.Present)
 }
 
-// bury leaves a tombstone of a deleted object, so that its request ID is remembered for another forgetAfter.
-func (c *change) bury(id fusion.ID) {
+// leaveTombstone keeps the request ID of a deleted object for another forgetAfter.
+func (c *change) leaveTombstone(id fusion.ID) {
 	if !kv.Has(c, tDone.OfID(id)) {
 		return
 	}
-	c.Set(tDoneTime.At(int64(stamped(c.cmd)), id), kv.Present)
+	c.Set(tDoneTime.At(int64(stampTime(c.cmd)), id), kv.Present)
 }
 
-// forget deletes request IDs whose time is over, and moves the horizon: older commands are refused from now
-// on.
-func (c *change) forget(now Millis, limit *int) {
-	until := forgetUntil(stamped(c.cmd), now)
+// forgetRequests deletes request IDs whose time is over, and moves the horizon: older commands are refused
+// from now on.
+func (c *change) forgetRequests(now Millis, limit *int) {
+	const timeEnd = 1 + 8 // a key of tDoneTime begins with the table and the time
+	until := forgetUntil(stampTime(c.cmd), now)
 	old := kv.Until(c, tDoneTime, int64(until), *limit, nil)
 	for _, k := range old {
 		c.Delete(tDone.OfID(k.LastID()))
 		c.Delete(k)
-		c.n.Horizon = max(c.n.Horizon, Millis(k[:9].LastU64()))
+		c.counters.Horizon = max(c.counters.Horizon, Millis(k[:timeEnd].LastU64()))
 	}
 	*limit -= len(old)
 }
@@ -93,10 +94,10 @@ func forgetUntil(stamp, now Millis) Millis {
 	return stamp - forgetAfter
 }
 
-// stamped returns the physical time in the command's hybrid logical clock.
-func stamped(cmd command.Command) Millis { return Millis(cmd.HLC >> 16) }
+// stampTime returns the physical time in the command's hybrid logical clock.
+func stampTime(cmd command.Command) Millis { return Millis(cmd.HLC >> hlcCounterBits) }
 
-func outcomesOver(r kv.Source, now Millis, limit int) []kv.Key {
+func expiredOutcomes(r kv.Source, now Millis, limit int) []kv.Key {
 	n, _ := kv.Get[counters](r, tCounters.Key())
-	return kv.Until(r, tDoneTime, int64(forgetUntil(Millis(n.HLC>>16), now)), limit, nil)
+	return kv.Until(r, tDoneTime, int64(forgetUntil(Millis(n.HLC>>hlcCounterBits), now)), limit, nil)
 }

@@ -80,7 +80,7 @@ const (
 )
 
 func siteName(s fusion.Site) string   { return strconv.Itoa(int(s)) }
-func (p Peer) live() bool             { return p.Site != 0 && p.Cut == 0 }
+func (p Peer) enrolled() bool         { return p.Site != 0 && p.Cut == 0 }
 func (c *change) self() Site          { s, _ := kv.Get[Site](c, tSite.Key()); return s }
 func toldKey(n fusion.Number) kv.Key  { return tTold.Of(n) }
 func unitRef(n fusion.Number) string  { return "unit " + n.String() }
@@ -107,14 +107,14 @@ func (c *change) setPeer(p Peer) error {
 	if err := c.checkTerminal(p, self.Number); err != nil {
 		return err
 	}
-	if old.live() && !p.Site.Terminal() && (!slices.Equal(old.Key, p.Key) || !slices.Equal(old.CA, p.CA)) {
+	if old.enrolled() && !p.Site.Terminal() && (!slices.Equal(old.Key, p.Key) || !slices.Equal(old.CA, p.CA)) {
 		return conflict("peer_key_fixed", "site %d is enrolled with another key; cut it out first", p.Site)
 	}
 	if all := kv.List[Peer](c, tPeer.Key()); !there && len(all) >= maxPeers {
 		return conflict("too_many_peers", "a site knows at most %d others", maxPeers)
 	}
 	p.Since, p.Cut, p.Incarnation, p.Described = old.Since, 0, old.Incarnation, old.Described
-	if !old.live() {
+	if !old.enrolled() {
 		p.Since = c.at()
 	}
 	if there && !slices.Equal(old.Key, p.Key) {
@@ -123,7 +123,7 @@ func (c *change) setPeer(p Peer) error {
 		c.forgetLineage(p.Site)
 	}
 	c.savePeer(p)
-	if old.live() && !p.Site.Terminal() {
+	if old.enrolled() && !p.Site.Terminal() {
 		c.warnNewcomers(0)
 		return nil
 	}
@@ -131,7 +131,7 @@ func (c *change) setPeer(p Peer) error {
 		c.greetTerminal(p.Site.Unit())
 		return nil
 	}
-	c.welcome(p)
+	c.sendOwnPlace(p)
 	c.tellRelease([]fusion.Site{p.Site})
 	c.introduceToPeer(p.Site)
 	c.tellEnrolments()
@@ -140,16 +140,16 @@ func (c *change) setPeer(p Peer) error {
 	return nil
 }
 
-// welcome sends our name and place in the tree to a newly enrolled site, whose copy of our card may be older.
-func (c *change) welcome(p Peer) {
-	if at := c.place(); at == (SitePlace{}) {
+// sendOwnPlace sends our name and place in the tree to a newly enrolled site, whose copy of our card may be old.
+func (c *change) sendOwnPlace(p Peer) {
+	if place := c.place(); place == (SitePlace{}) {
 		return
 	}
 	c.tellSite([]fusion.Site{p.Site})
 }
 
 func (c *change) savePeer(p Peer) {
-	p.Revision = c.next()
+	p.Revision = c.nextSeq()
 	c.Save(tPeer.OfSite(p.Site), p)
 	c.emit("peer", siteName(p.Site), p)
 }
@@ -189,12 +189,12 @@ func checkPeer(p Peer, self fusion.Site) error {
 func (c *change) cutPeer(k PeerKey) error {
 	c.target = siteName(k.Site)
 	p := c.peerOf(k.Site)
-	if !p.live() {
+	if !p.enrolled() {
 		return missing("peer_unknown", "site %d is not enrolled", k.Site)
 	}
 	p.Cut = c.at()
 	c.savePeer(p)
-	c.partConferences(k.Site)
+	c.dropSiteFromConferences(k.Site)
 	c.tellEnrolments()
 	return nil
 }
@@ -216,20 +216,20 @@ func (c *change) shareGroup(g GroupSharing) error {
 	}
 	for _, s := range sites {
 		p := c.peerOf(s)
-		if !p.live() {
+		if !p.enrolled() {
 			return missing("peer_unknown", "site %d is not enrolled", s)
 		}
 	}
 	before := c.sharers(g.Group)
 	c.saveSharers(g.Group, before, sites)
-	left := slices.DeleteFunc(slices.Clone(before), func(s fusion.Site) bool { return slices.Contains(sites, s) })
-	c.tellGroupGone(g.Group, left)
-	if len(left) > 0 {
-		c.dropRequests(g.Group, left)
+	removed := slices.DeleteFunc(slices.Clone(before), func(s fusion.Site) bool { return slices.Contains(sites, s) })
+	c.tellGroupGone(g.Group, removed)
+	if len(removed) > 0 {
+		c.dropRequests(g.Group, removed)
 	}
-	c.partMembers(g.Group, left)
+	c.dropMembersOfSites(g.Group, removed)
 	c.tellGroup(group)
-	c.welcomeToGroup(g.Group, slices.DeleteFunc(sites, func(s fusion.Site) bool { return slices.Contains(before, s) }))
+	c.sendFullMemberList(g.Group, slices.DeleteFunc(sites, func(s fusion.Site) bool { return slices.Contains(before, s) }))
 	c.emit("group", g.Group.String(), group)
 	return nil
 }
@@ -243,7 +243,7 @@ func (c *change) saveSharers(group fusion.Number, before, now []fusion.Site) {
 	}
 	for _, s := range before {
 		if !slices.Contains(now, s) {
-			c.partConference(group, s)
+			c.dropSiteFromConference(group, s)
 		}
 	}
 }
@@ -260,8 +260,8 @@ func sharersOf(r kv.Source, group fusion.Number) []fusion.Site {
 	return out
 }
 
-// ours refuses a change of another site's definition, which only its home site may change.
-func (c *change) ours(n fusion.Number) error {
+// checkOwnNumber refuses a change of another site's definition, which only its home site may change.
+func (c *change) checkOwnNumber(n fusion.Number) error {
 	if kv.Has(c, tCopy.Of(n)) {
 		return fusion.E(fusion.NotAllowed, "foreign_definition", "number %s belongs to site %d, which alone changes it", n, n.Site())
 	}

@@ -16,7 +16,7 @@ func importSubject() subject {
 		commands: commands{
 			command.PeopleImport: onCommand[ImportStep]{run: (*change).stepImport, since: 6},
 			command.SheetsPrinted: onCommand[SheetsPrinted]{
-				run: (*change).putSheetsAway, since: 6, audit: "import.printed",
+				run: (*change).clearPrinted, since: 6, audit: "import.printed",
 			},
 		},
 	}
@@ -78,17 +78,17 @@ func (c *change) stepImport(x ImportStep) error {
 		return err
 	}
 	old, there := kv.Get[PeopleImport](c, importKey(x.Import.ID))
-	now := x.Import
-	if now.By, now.At, now.Last = old.By, old.At, c.at(); !there {
-		now.By, now.At = c.cmd.By, c.at()
+	updated := x.Import
+	if updated.By, updated.At, updated.Last = old.By, old.At, c.at(); !there {
+		updated.By, updated.At = c.cmd.By, c.at()
 		if err := c.trimImports(); err != nil {
 			return err
 		}
 	}
 	for _, s := range x.Sheets {
-		c.saveSheet(now.ID, s)
+		c.saveSheet(updated.ID, s)
 	}
-	c.Save(importKey(now.ID), now)
+	c.Save(importKey(updated.ID), updated)
 	return nil
 }
 
@@ -108,30 +108,30 @@ func (c *change) trimImports() error {
 	return conflict("sheets_wait", "the account sheets of %d imports wait to be printed", len(all))
 }
 
-// saveSheet stores a sheet, and marks of the passwords that its accounts have now.
+// saveSheet stores a sheet, with digests of the passwords that its accounts have now.
 func (c *change) saveSheet(id fusion.ID, s AccountSheet) {
 	s.Import = id
-	s.Password, s.Telephone = passwordsOf(c, s)
+	s.Password, s.Telephone = passwordDigests(c, s)
 	c.Save(sheetKey(id).U64(uint64(max(s.Line, 0))), s)
 }
 
-// passwordsOf returns marks of the passwords that the accounts of a sheet have now.
-func passwordsOf(r kv.Source, s AccountSheet) (user, telephone []byte) {
-	mark := func(text string) []byte { sum := sha256.Sum256([]byte(text)); return sum[:8] }
+// passwordDigests returns short hashes of the secrets that the accounts of a sheet have now.
+func passwordDigests(r kv.Source, s AccountSheet) (user, telephone []byte) {
+	digest := func(text string) []byte { sum := sha256.Sum256([]byte(text)); return sum[:8] }
 	if s.User != "" {
 		secret, _ := kv.Get[UserSecret](r, tUserSecret.Named(s.User))
-		user = mark(secret.Password)
+		user = digest(secret.Password)
 	}
 	if s.Username != "" {
 		secret, _ := kv.Get[ExtensionSecret](r, tExtensionSecret.Of(s.Unit))
-		telephone = mark(secret.SHA256)
+		telephone = digest(secret.SHA256)
 	}
 	return user, telephone
 }
 
-// putSheetsAway removes the printed accounts from their sheets, and deletes the empty ones, up to
+// clearPrinted removes the printed accounts from their sheets, and deletes the empty ones, up to
 // sheetsAtOnce.
-func (c *change) putSheetsAway(x SheetsPrinted) error {
+func (c *change) clearPrinted(x SheetsPrinted) error {
 	imported, there := kv.Get[PeopleImport](c, importKey(x.Import))
 	if !there {
 		return missing("import_unknown", "there is no such import")
@@ -183,7 +183,7 @@ func (v *View) PeopleImports() ([]PeopleImport, error) {
 func (v *View) EachAccountSheet(id fusion.ID, after int, visit func(AccountSheet) bool) error {
 	return v.try(func(r kv.Source) {
 		kv.Each(r, sheetKey(id), sheetKey(id).U64(uint64(max(after, 0))+1), false, func(_ kv.Key, s AccountSheet) bool {
-			user, telephone := passwordsOf(r, s)
+			user, telephone := passwordDigests(r, s)
 			if !slices.Equal(user, s.Password) {
 				s.User = ""
 			}

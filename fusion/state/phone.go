@@ -104,7 +104,7 @@ func (c *change) enrolPhone(x PhoneEnrolling) error {
 	c.Set(phonesOfKey(p.User).ID(p.ID), kv.Present)
 	i.Used++
 	c.savePhoneInvitation(i)
-	c.object, c.target, c.cmd.By = true, u.Name, u.Name
+	c.madeObject, c.target, c.cmd.By = true, u.Name, u.Name
 	c.savePhone(p)
 	return nil
 }

@@ -127,15 +127,15 @@ func (c *change) trimPhoneInvitations() error {
 }
 
 func (c *change) dropPhoneInvitation(id fusion.ID) {
-	doomed := []kv.Key{phoneInvitationKey(id)}
-	kv.Scan(c, tPhone.Named("c"), nil, false, func(k kv.Key, of []byte) bool {
-		if fusion.ID(of) == id {
-			doomed = append(doomed, slices.Clone(k))
+	keys := []kv.Key{phoneInvitationKey(id)}
+	kv.Scan(c, tPhone.Named("c"), nil, false, func(k kv.Key, value []byte) bool {
+		if fusion.ID(value) == id {
+			keys = append(keys, slices.Clone(k))
 		}
 		return true
 	})
-	c.Delete(doomed...)
-	c.gone("phone_invitation", id.String())
+	c.Delete(keys...)
+	c.emitDeleted("phone_invitation", id.String())
 }
 
 // endPhoneInvitation revokes an invitation for good. Phones that have enrolled with it stay.
@@ -183,8 +183,8 @@ func (v *View) PhoneInvitations() ([]PhoneInvitation, error) {
 
 // PhoneInvitation returns the invitation whose code has this hash.
 func (v *View) PhoneInvitation(code []byte) (x PhoneInvitation, err error) {
-	failed := v.try(func(r kv.Source) { x, err = phoneInvitation(r, code) })
-	return x, cmp.Or(failed, err)
+	readErr := v.try(func(r kv.Source) { x, err = phoneInvitation(r, code) })
+	return x, cmp.Or(readErr, err)
 }
 
 func phoneInvitation(r kv.Source, code []byte) (PhoneInvitation, error) {

@@ -14,6 +14,13 @@ type PhoneSubscription struct {
 	Auth     []byte    `json:"auth"`
 }
 
+// Sizes of a subscription's fields, in octets.
+const (
+	maxPushEndpoint = 1024
+	pushKeySize     = 65 // an uncompressed P-256 point
+	pushAuthSize    = 16
+)
+
 func phonePushKey(id fusion.ID) kv.Key { return tPhone.Named("w").ID(id) }
 
 func (c *change) subscribePhone(x PhoneSubscription) error {
@@ -24,15 +31,16 @@ func (c *change) subscribePhone(x PhoneSubscription) error {
 		c.Delete(phonePushKey(x.Phone))
 		return nil
 	}
-	if len(x.Endpoint) > 1024 || !printable(x.Endpoint, 1024) || len(x.Key) != 65 || len(x.Auth) != 16 {
+	if len(x.Endpoint) > maxPushEndpoint || !printable(x.Endpoint, maxPushEndpoint) ||
+		len(x.Key) != pushKeySize || len(x.Auth) != pushAuthSize {
 		return bad("bad_push_address", "a subscription has an address of at most 1024 octets and two keys")
 	}
 	c.Save(phonePushKey(x.Phone), x)
 	return nil
 }
 
-// reachedAs returns the unit as which a phone's user may be reached now, or 0.
-func reachedAs(r kv.Source, p EnrolledPhone, now Millis) fusion.Number {
+// activeUnitOf returns the unit of a phone's user, or 0 if the phone, the user or the unit is no longer valid.
+func activeUnitOf(r kv.Source, p EnrolledPhone, now Millis) fusion.Number {
 	u, _ := kv.Get[User](r, tUser.Named(p.User))
 	unit, there := kv.Get[Unit](r, tUnit.Of(u.Unit))
 	if p.Ended(now) != 0 || u.Disabled || !there || unit.Revoked {
@@ -46,7 +54,7 @@ func (v *View) PhoneUnits(now Millis) (map[fusion.Number]bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.Number]bool {
 		out := make(map[fusion.Number]bool)
 		for _, p := range kv.List[EnrolledPhone](r, tPhone.Named("p")) {
-			if n := reachedAs(r, p, now); n != 0 {
+			if n := activeUnitOf(r, p, now); n != 0 {
 				out[n] = true
 			}
 		}
@@ -58,7 +66,7 @@ func (v *View) PhoneUnits(now Millis) (map[fusion.Number]bool, error) {
 func (v *View) PhoneSubscriptions(unit fusion.Number, now Millis) ([]PhoneSubscription, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []PhoneSubscription) {
 		for _, p := range kv.List[EnrolledPhone](r, tPhone.Named("p")) {
-			if s, there := kv.Get[PhoneSubscription](r, phonePushKey(p.ID)); there && reachedAs(r, p, now) == unit {
+			if s, there := kv.Get[PhoneSubscription](r, phonePushKey(p.ID)); there && activeUnitOf(r, p, now) == unit {
 				out = append(out, s)
 			}
 		}

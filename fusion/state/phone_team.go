@@ -34,7 +34,7 @@ func (c *change) newTeamMember(i PhoneInvitation, x PhoneEnrolling) (User, error
 	return u, nil
 }
 
-// firstFree returns the first of the numbers that nothing has.
+// firstFree returns the first of the numbers that isn't in use.
 func (c *change) firstFree(numbers []fusion.Number) (fusion.Number, error) {
 	for _, n := range numbers {
 		if kindOf(c, n) == "" {
@@ -74,17 +74,18 @@ func (c *change) endPhone(p EnrolledPhone, by string) error {
 	p.Revoked, p.RevokedBy = c.at(), by
 	c.Delete(phonePushKey(p.ID))
 	c.savePhone(p)
-	if !p.Team || !c.onlyByPhone(p.User) {
+	if !p.Team || !c.hasNoOtherLogin(p.User) {
 		return nil
 	}
 	return c.retire(p)
 }
 
-// onlyByPhone reports whether a user has neither a password nor another valid phone. It is false for a
+// hasNoOtherLogin reports whether a user has neither a password nor another valid phone. It is false for a
 // security administrator, who may be the last one.
-func (c *change) onlyByPhone(user string) bool {
+func (c *change) hasNoOtherLogin(user string) bool {
 	u, _ := kv.Get[User](c, tUser.Named(user))
-	return !slices.Contains(u.Roles, fusion.SecurityAdmin) && !kv.Has(c, tUserSecret.Named(user)) && !slices.ContainsFunc(phonesOf(c, user), func(p EnrolledPhone) bool { return p.Ended(c.at()) == 0 })
+	return !slices.Contains(u.Roles, fusion.SecurityAdmin) && !kv.Has(c, tUserSecret.Named(user)) &&
+		!slices.ContainsFunc(phonesOf(c, user), func(p EnrolledPhone) bool { return p.Ended(c.at()) == 0 })
 }
 
 // retire disables the user and the unit of a team's phone and takes the unit out of its groups, so that no
@@ -143,28 +144,28 @@ func (c *change) endPhones(user string, phones []EnrolledPhone) error {
 }
 
 // phonesDue lists the phones whose time is over, and those that ended before until and can be forgotten.
-func phonesDue(r kv.Source, now, until Millis, limit int) (over, old []EnrolledPhone) {
+func phonesDue(r kv.Source, now, until Millis, limit int) (expired, old []EnrolledPhone) {
 	kv.Each(r, tPhone.Named("p"), nil, false, func(_ kv.Key, p EnrolledPhone) bool {
 		switch ended := p.Ended(now); {
 		case ended != 0 && ended < until:
 			old = append(old, p)
 		case ended != 0 && p.Revoked == 0:
-			over = append(over, p)
+			expired = append(expired, p)
 		}
-		return len(over)+len(old) < limit
+		return len(expired)+len(old) < limit
 	})
-	return over, old
+	return expired, old
 }
 
 func phonesExpire(r kv.Source, x ExpireChange) bool {
-	over, old := phonesDue(r, x.Now, x.Messages, 1)
-	return len(over)+len(old) > 0
+	expired, old := phonesDue(r, x.Now, x.Messages, 1)
+	return len(expired)+len(old) > 0
 }
 
 func (c *change) retainPhones(x ExpireChange, limit *int) error {
 	now, until := x.Now, x.Messages
-	over, old := phonesDue(c, now, until, *limit)
-	for _, p := range append(over, old...) {
+	expired, old := phonesDue(c, now, until, *limit)
+	for _, p := range append(expired, old...) {
 		if !c.Roomy() {
 			return nil
 		}
@@ -187,9 +188,9 @@ func (c *change) retainPhones(x ExpireChange, limit *int) error {
 // dropPhone forgets a phone that has ended, and the user and the unit that were made for it.
 func (c *change) dropPhone(p EnrolledPhone) error {
 	c.Delete(phoneKey(p.ID), phoneSecretKey(p.ID), phonesOfKey(p.User).ID(p.ID))
-	c.gone("phone", p.ID.String())
-	c.bury(p.ID)
-	if !p.Team || !c.onlyByPhone(p.User) {
+	c.emitDeleted("phone", p.ID.String())
+	c.leaveTombstone(p.ID)
+	if !p.Team || !c.hasNoOtherLogin(p.User) {
 		return nil
 	}
 	if kv.Has(c, tUser.Named(p.User)) {
@@ -202,7 +203,7 @@ func (c *change) dropPhone(p EnrolledPhone) error {
 
 // dropUnusedUnit deletes a unit unless something else depends on it.
 func (c *change) dropUnusedUnit(n fusion.Number) error {
-	err := c.unitUnused(n)
+	err := c.checkUnitUnused(n)
 	if err == nil {
 		err = c.deleteUnit(NumberKey{Number: n})
 	}

@@ -105,13 +105,13 @@ func (c *change) askPictures(r PictureRequest) error {
 	if err := c.checkPictures(r); err != nil {
 		return err
 	}
-	if _, err := c.checkSender(Message{From: r.Unit, To: []fusion.Number{r.Group}}); err != nil {
+	if _, err := c.checkParties(Message{From: r.Unit, To: []fusion.Number{r.Group}}); err != nil {
 		return err
 	}
 	if r.Unit.Site() != self.Number {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "unit %s is not of this site", r.Unit)
 	}
-	if c.pictureKnown(r.ID) {
+	if c.idInUse(r.ID) {
 		return conflict("id_taken", "%s is another request or message", r.ID)
 	}
 	c.savePictures(r)
@@ -149,8 +149,8 @@ func (c *change) checkPictures(r PictureRequest) error {
 	return nil
 }
 
-// pictureKnown reports whether an ID is already used, by another request or any other command.
-func (c *change) pictureKnown(id fusion.ID) bool {
+// idInUse reports whether an ID is already used, by another request or any other command.
+func (c *change) idInUse(id fusion.ID) bool {
 	return id == c.cmd.ID || kv.Has(c, tPicture.OfID(id)) || kv.Has(c, tDone.OfID(id))
 }
 
@@ -209,7 +209,7 @@ func (c *change) takePictureRequest(x pictureOp, o *op.Op, _ uint64) error {
 	if x.Unit.Site() != o.Origin {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not speak for number %s", o.Origin, x.Unit)
 	}
-	if err := c.meantForUs(Message{To: []fusion.Number{x.Group}}, o.Origin); err != nil {
+	if err := c.checkAddressedToUs(Message{To: []fusion.Number{x.Group}}, o.Origin); err != nil {
 		return err
 	}
 	r := PictureRequest{ID: x.ID, Source: x.Source, Site: x.Site, Group: x.Group, Unit: x.Unit, Text: x.Text, From: x.From, Seconds: x.Seconds,
@@ -220,7 +220,7 @@ func (c *change) takePictureRequest(x pictureOp, o *op.Op, _ uint64) error {
 	if !kv.Has(c, tUnit.Of(x.Unit)) {
 		return errWaits{unitRef(x.Unit)}
 	}
-	if c.pictureKnown(r.ID) {
+	if c.idInUse(r.ID) {
 		return conflict("id_taken", "%s is another request or message", r.ID)
 	}
 	c.savePictures(r)
@@ -244,15 +244,16 @@ func (c *change) takeNoPictures(x noPictureOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// asked checks that a site may write this message in the name of another site's unit: only if it answers that
-// unit's request. It returns the user who asked.
-func (c *change) asked(x messageOp, o *op.Op) (by string, err error) {
+// acceptPictureAnswer checks that a site may write this message in the name of another site's unit: only if
+// it answers that unit's request. It marks the request as answered, and returns the user who asked.
+func (c *change) acceptPictureAnswer(x messageOp, o *op.Op) (by string, err error) {
 	r, there := kv.Get[PictureRequest](c, tPicture.OfID(o.ID))
 	if !there {
 		return "", errWaits{pictureRef(o.ID)}
 	}
-	same := r.Unit == x.From && r.Text == x.Text && slices.Equal(x.To, []fusion.Number{r.Group}) && r.Precedence == o.Level() && x.Position == 0 && !x.Sign
-	if r.Site != o.Origin || !same || r.State != PicturesAsked || len(x.Attachments) == 0 {
+	matchesRequest := r.Unit == x.From && r.Text == x.Text && slices.Equal(x.To, []fusion.Number{r.Group}) &&
+		r.Precedence == o.Level() && x.Position == 0 && !x.Sign
+	if r.Site != o.Origin || !matchesRequest || r.State != PicturesAsked || len(x.Attachments) == 0 {
 		return "", fusion.E(fusion.NotAllowed, "not_asked", "nobody has asked site %d for message %s", o.Origin, o.ID)
 	}
 	r.State = PicturesSent

@@ -26,18 +26,18 @@ func CheckCode(code string) error {
 	if code == "" {
 		return nil
 	}
-	wrong := bad("bad_code", "%.16q is no code of a division: 6 digits of GB/T 2260, 9 of a township, 12 of a village", code)
+	errCode := bad("bad_code", "%.16q is no code of a division: 6 digits of GB/T 2260, 9 of a township, 12 of a village", code)
 	if n := len(code); n != 6 && n != 9 && n != 12 || strings.Trim(code, "0123456789") != "" || !slices.Contains(strings.Fields(provinces), code[:2]) {
-		return wrong
+		return errCode
 	}
 	prefecture, county := code[2:4], code[4:6]
 	switch {
 	case prefecture == "00" && county != "00":
-		return wrong // a county lies in a prefecture
+		return errCode // a county lies in a prefecture
 	case len(code) > 6 && prefecture == "00":
-		return wrong // so does a township; in a prefecture without counties, the county's digits are 00
+		return errCode // so does a township; in a prefecture without counties, the county's digits are 00
 	case len(code) == 9 && code[6:] == "000", len(code) == 12 && code[6:9] == "000":
-		return wrong // the county's own code has 6 digits
+		return errCode // the county's own code has 6 digits
 	}
 	return nil
 }
@@ -98,9 +98,9 @@ func (c *change) tellSite(to []fusion.Site) {
 			to = append(to, p.Site)
 		}
 	}
-	for some := range slices.Chunk(to, op.MaxAudience) {
-		o := op.Op{ID: c.opID("site for " + siteName(some[0])), Type: op.SiteDescribed, Precedence: uint8(fusion.Priority)}
-		c.send(ledger.Letter{Op: o, About: siteRef, Stays: true}, siteOp{self.Name, p.Code, p.Parent}, some)
+	for batch := range slices.Chunk(to, op.MaxAudience) {
+		o := op.Op{ID: c.opID("site for " + siteName(batch[0])), Type: op.SiteDescribed, Precedence: uint8(fusion.Priority)}
+		c.send(ledger.Letter{Op: o, About: siteRef, Stays: true}, siteOp{self.Name, p.Code, p.Parent}, batch)
 	}
 }
 
@@ -116,7 +116,7 @@ func (c *change) describeSite(x siteOp, o *op.Op, seq uint64) error {
 		return bad("bad_parent", "site %d cannot be above site %d", x.Parent, o.Origin)
 	}
 	p := c.peerOf(o.Origin)
-	if !p.live() || !c.follows(o, seq, p.Described) {
+	if !p.enrolled() || !c.isLaterOp(o, seq, p.Described) {
 		return nil
 	}
 	p.Name, p.Code, p.Parent, p.Described = x.Name, x.Code, x.Parent, Described{o.Incarnation, seq}

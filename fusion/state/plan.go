@@ -89,8 +89,8 @@ const (
 // PlansSince is the cluster version that added plans and exercises.
 const PlansSince = 9
 
-func planKey(id fusion.ID) kv.Key      { return tPlan.Named("p").ID(id) }
-func planVersions(id fusion.ID) kv.Key { return tPlan.Named("v").ID(id) }
+func planKey(id fusion.ID) kv.Key         { return tPlan.Named("p").ID(id) }
+func planVersionsKey(id fusion.ID) kv.Key { return tPlan.Named("v").ID(id) }
 
 // Check returns the refusal that the record would give for the content.
 func (p PlanContent) Check() error {
@@ -128,7 +128,7 @@ func isLevel(l uint8) bool { return l >= 1 && l <= lowestLevel }
 
 func (c *change) setPlan(x PlanChange) error {
 	p := Plan{ID: x.ID, Version: x.Version + 1, By: c.cmd.By, At: c.at(), Content: x.Content}
-	if c.object = x.ID.IsZero(); c.object {
+	if c.madeObject = x.ID.IsZero(); c.madeObject {
 		p.ID = c.cmd.ID
 	}
 	c.target = p.ID.String()
@@ -139,7 +139,7 @@ func (c *change) setPlan(x PlanChange) error {
 		return bad("too_large", "a plan has at most %d octets", MaxPlanSize)
 	}
 	old, there := kv.Get[Plan](c, planKey(p.ID))
-	if !there && !c.object {
+	if !there && !c.madeObject {
 		return missing("plan_unknown", "no plan %s", p.ID)
 	}
 	if err := checkRevision(there, uint64(old.Version), uint64(x.Version), "plan"); err != nil {
@@ -149,9 +149,9 @@ func (c *change) setPlan(x PlanChange) error {
 		return conflict("too_many_plans", "a site has at most %d plans: delete one", MaxPlans)
 	}
 	c.Save(planKey(p.ID), p)
-	c.Save(planVersions(p.ID).U64(uint64(p.Version)), p)
+	c.Save(planVersionsKey(p.ID).U64(uint64(p.Version)), p)
 	if p.Version > MaxPlanVersions {
-		c.Delete(planVersions(p.ID).U64(uint64(p.Version - MaxPlanVersions)))
+		c.Delete(planVersionsKey(p.ID).U64(uint64(p.Version - MaxPlanVersions)))
 	}
 	c.emit("plan", p.ID.String(), p)
 	return nil
@@ -163,9 +163,9 @@ func (c *change) deletePlan(k IDKey) error {
 	if !kv.Has(c, planKey(k.ID)) {
 		return missing("plan_unknown", "no plan %s", k.ID)
 	}
-	c.Delete(append(kv.Keys(c, planVersions(k.ID), 0), planKey(k.ID))...)
-	c.bury(k.ID)
-	c.gone("plan", k.ID.String())
+	c.Delete(append(kv.Keys(c, planVersionsKey(k.ID), 0), planKey(k.ID))...)
+	c.leaveTombstone(k.ID)
+	c.emitDeleted("plan", k.ID.String())
 	return nil
 }
 
@@ -178,9 +178,9 @@ func (v *View) Plan(id fusion.ID) (Plan, error) {
 }
 
 // PlanVersions lists the versions of a plan that are kept, the oldest first.
-func (v *View) PlanVersions(id fusion.ID) ([]Plan, error) { return all[Plan](v, planVersions(id)) }
+func (v *View) PlanVersions(id fusion.ID) ([]Plan, error) { return all[Plan](v, planVersionsKey(id)) }
 
 // PlanVersion returns one version of a plan.
 func (v *View) PlanVersion(id fusion.ID, version int) (Plan, error) {
-	return one[Plan](v, planVersions(id).U64(uint64(version)), "plan_unknown", "version of the plan")
+	return one[Plan](v, planVersionsKey(id).U64(uint64(version)), "plan_unknown", "version of the plan")
 }

@@ -7,23 +7,23 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// outlives reports whether a step's level is over.
-func (r PlanRun) outlives(s RunStep) bool {
+// levelOver reports whether a step's level is over.
+func (r PlanRun) levelOver(s RunStep) bool {
 	return s.Step.Level != AtEnd && (r.Ended != 0 || !s.Step.inForce(r.Level))
 }
 
-// stale reports whether a step must not begin any more.
-func (c *change) stale(s RunStep) bool {
+// stepStale reports whether a step must not begin any more.
+func (c *change) stepStale(s RunStep) bool {
 	r, _ := kv.Get[PlanRun](c, runKey(s.Run))
 	site, _ := kv.Get[Site](c, tSite.Key())
-	return r.outlives(s) || s.Exercise != "" && s.Exercise != site.Exercise
+	return r.levelOver(s) || s.Exercise != "" && s.Exercise != site.Exercise
 }
 
 // closeSteps closes the steps whose level is over. A running one is closed when its outcome comes. If a huge run
 // fills the command, its other waiting steps are cancelled when they are due: the end must never be refused.
 func (c *change) closeSteps(r PlanRun) {
-	for _, s := range kv.List[RunStep](c, runSteps(r.ID)) {
-		if c.Roomy() && !s.Closed && s.State != StepRunning && r.outlives(s) && c.closeStep(r, &s) {
+	for _, s := range kv.List[RunStep](c, runStepsKey(r.ID)) {
+		if c.Roomy() && !s.Closed && s.State != StepRunning && r.levelOver(s) && c.closeStep(r, &s) {
 			c.saveStep(s)
 		}
 	}
@@ -63,9 +63,9 @@ func (c *change) unpatch(o StepOutcome) {
 	}
 }
 
-// inPassing changes another object than the one that the command's audit entry names. A refusal means that there is
-// nothing left to close.
-func (c *change) inPassing(change func() error) {
+// withoutAudit changes another object, and keeps the target of the command's audit entry. It ignores a
+// refusal, which means that there is nothing left to close.
+func (c *change) withoutAudit(change func() error) {
 	target := c.target
 	_ = change()
 	c.target = target
@@ -73,7 +73,7 @@ func (c *change) inPassing(change func() error) {
 
 func (c *change) stopNotices(ids []fusion.ID) {
 	for _, id := range ids {
-		c.inPassing(func() error { return c.endNotice(NoticeEnding{ID: id, Cause: NoticeStopped}) })
+		c.withoutAudit(func() error { return c.endNotice(NoticeEnding{ID: id, Cause: NoticeStopped}) })
 	}
 }
 
@@ -84,17 +84,17 @@ func (c *change) stopCalling(s RunStep) {
 	}
 }
 
-// restoreTimes goes back to the report times of the level that is left, or ends them.
+// restoreTimes goes back to the report times of the steps that remain in force, or ends them.
 func (c *change) restoreTimes(r PlanRun, o StepOutcome) {
 	var times ReportTimes
-	for _, s := range kv.List[RunStep](c, runSteps(r.ID)) {
-		if s.Result.Times != nil && !s.Closed && !r.outlives(s) {
+	for _, s := range kv.List[RunStep](c, runStepsKey(r.ID)) {
+		if s.Result.Times != nil && !s.Closed && !r.levelOver(s) {
 			times = *s.Result.Times
 		}
 	}
 	for _, incident := range o.Objects {
 		if x, _ := kv.Get[Incident](c, tIncident.OfID(incident)); x.State == IncidentOpen {
-			c.inPassing(func() error { return c.setReportTimes(ReportTiming{Incident: incident, Times: times}) })
+			c.withoutAudit(func() error { return c.setReportTimes(ReportTiming{Incident: incident, Times: times}) })
 		}
 	}
 }
@@ -107,10 +107,10 @@ const RunGroupLife = Millis(30 * 24 * 3600_000)
 func (c *change) endGroups(groups []fusion.Number, opened Millis) {
 	for _, n := range groups {
 		g, _ := kv.Get[Group](c, tGroup.Of(n))
-		if g.Kind != TemporaryGroup || g.Ends != opened+RunGroupLife || g.Ends <= c.at()+groupAfterRuns {
+		if g.Kind != TemporaryGroup || g.Ends != opened+RunGroupLife || g.Ends <= c.at()+keepGroupAfterRun {
 			continue
 		}
-		g.Ends, g.Revision = c.at()+groupAfterRuns, c.next()
+		g.Ends, g.Revision = c.at()+keepGroupAfterRun, c.nextSeq()
 		c.Save(tGroup.Of(n), g)
 		c.tellGroup(g)
 		c.emit("group", n.String(), g)

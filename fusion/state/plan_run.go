@@ -35,22 +35,22 @@ type RunChange struct {
 	ID    fusion.ID `json:"id"`
 	Level uint8     `json:"level"`
 	Note  string    `json:"note,omitempty"`
-	// Exercise is the one that the starter believes to go on; "": none. If nil, it isn't checked.
+	// Exercise is the one that the user believes to be running; "": none. If nil, it isn't checked.
 	Exercise *string `json:"exercise,omitempty"`
 }
 
 // Limits of runs.
 const (
-	MaxRunSteps    = 1000 // of one run, besides those of its end
-	maxOpenRuns    = 16
-	maxRunChanges  = 100
-	maxRunNote     = 1000                  // octets
-	groupAfterRuns = Millis(24 * 3600_000) // how long a run's groups stay after its end
+	MaxRunSteps       = 1000 // of one run, besides those of its end
+	maxOpenRuns       = 16
+	maxRunChanges     = 100
+	maxRunNote        = 1000                  // octets
+	keepGroupAfterRun = Millis(24 * 3600_000) // how long a run's groups stay after its end
 )
 
-func runKey(id fusion.ID) kv.Key     { return tPlan.Named("r").ID(id) }
-func runContent(id fusion.ID) kv.Key { return tPlan.Named("c").ID(id) }
-func openRunKey(id fusion.ID) kv.Key { return tPlan.Named("o").ID(id) }
+func runKey(id fusion.ID) kv.Key        { return tPlan.Named("r").ID(id) }
+func runContentKey(id fusion.ID) kv.Key { return tPlan.Named("c").ID(id) }
+func openRunKey(id fusion.ID) kv.Key    { return tPlan.Named("o").ID(id) }
 
 func checkNote(note string, limit int) error {
 	if len(note) > limit {
@@ -80,8 +80,8 @@ func (c *change) startPlan(x RunChange) error {
 		return conflict("exercise_changed", "an exercise has begun or ended meanwhile: look again")
 	}
 	r := PlanRun{ID: c.cmd.ID, Plan: p.ID, Version: p.Version, Name: p.Content.Name, Started: c.at(), Exercise: site.Exercise}
-	c.object = true
-	c.Save(runContent(r.ID), p.Content)
+	c.madeObject = true
+	c.Save(runContentKey(r.ID), p.Content)
 	c.Set(openRunKey(r.ID), kv.Present)
 	c.Set(tRunTime.At(int64(r.Started), r.ID), kv.Present)
 	return c.changeLevel(r, x, p.Content.Steps)
@@ -99,7 +99,7 @@ func (c *change) setRunLevel(x RunChange) error {
 	case x.Level != AtEnd && len(r.Changes) >= maxRunChanges:
 		return conflict("run_full", "a run's level changes at most %d times: end it and start again", maxRunChanges)
 	}
-	content, _ := kv.Get[PlanContent](c, runContent(r.ID))
+	content, _ := kv.Get[PlanContent](c, runContentKey(r.ID))
 	return c.changeLevel(r, x, content.Steps)
 }
 
@@ -108,7 +108,7 @@ func (c *change) changeLevel(r PlanRun, x RunChange, steps []Step) error {
 	if err := checkNote(x.Note, maxRunNote); err != nil {
 		return err
 	}
-	before := cmp.Or(r.Level, lowestLevel+1)
+	before := cmp.Or(r.Level, lowestLevel+1) // a new run starts from below the lowest level
 	r.Changes = append(r.Changes, LevelChange{Level: x.Level, At: c.at(), By: c.cmd.By, Note: x.Note})
 	if x.Level == AtEnd {
 		r.Ended = c.at()
@@ -179,9 +179,9 @@ func (c *change) retainRuns(until Millis, limit *int) {
 			return
 		}
 		id := k.LastID()
-		c.Delete(slices.Concat(kv.Keys(c, runSteps(id), 0), kv.Keys(c, pendingSteps().ID(id), 0), []kv.Key{k, runKey(id), runContent(id)})...)
-		c.bury(id)
-		c.gone("plan_run", id.String())
+		c.Delete(slices.Concat(kv.Keys(c, runStepsKey(id), 0), kv.Keys(c, pendingStepsKey().ID(id), 0), []kv.Key{k, runKey(id), runContentKey(id)})...)
+		c.leaveTombstone(id)
+		c.emitDeleted("plan_run", id.String())
 		*limit--
 	}
 }
@@ -202,5 +202,5 @@ func (v *View) PlanRun(id fusion.ID) (PlanRun, error) {
 
 // RunContent returns the plan as it was when a run started.
 func (v *View) RunContent(id fusion.ID) (PlanContent, error) {
-	return one[PlanContent](v, runContent(id), "run_unknown", "run")
+	return one[PlanContent](v, runContentKey(id), "run_unknown", "run")
 }

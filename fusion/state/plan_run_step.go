@@ -19,19 +19,19 @@ type StepChange struct {
 	Text    string        `json:"text,omitempty"`    // the answer, or why the step is skipped
 }
 
-func runSteps(run fusion.ID) kv.Key { return tPlan.Named("s").ID(run) }
-func pendingSteps() kv.Key          { return tPlan.Named("w") }
+func runStepsKey(run fusion.ID) kv.Key { return tPlan.Named("s").ID(run) }
+func pendingStepsKey() kv.Key          { return tPlan.Named("w") }
 
 func (s RunStep) name() string { return strconv.Itoa(s.N) }
 
 // saveStep stores a step, and keeps the index of those that the runner has to do.
 func (c *change) saveStep(s RunStep) {
-	if pending := pendingSteps().ID(s.Run).U64(uint64(s.N)); s.State == StepWaiting || s.State == StepRunning {
+	if pending := pendingStepsKey().ID(s.Run).U64(uint64(s.N)); s.State == StepWaiting || s.State == StepRunning {
 		c.Set(pending, s.Run[:])
 	} else {
 		c.Delete(pending)
 	}
-	c.Save(runSteps(s.Run).U64(uint64(s.N)), s)
+	c.Save(runStepsKey(s.Run).U64(uint64(s.N)), s)
 	c.emit("plan_step", s.Run.String()+"/"+s.name(), s)
 }
 
@@ -45,7 +45,7 @@ func (c *change) appendStep(r *PlanRun, s RunStep, after int) {
 
 func (c *change) runStep(x StepChange) (RunStep, error) {
 	c.target = x.Run.String() + "/" + strconv.Itoa(x.N)
-	s, there := kv.Get[RunStep](c, runSteps(x.Run).U64(uint64(x.N)))
+	s, there := kv.Get[RunStep](c, runStepsKey(x.Run).U64(uint64(x.N)))
 	if !there {
 		return s, missing("step_unknown", "no step %d in run %s", x.N, x.Run)
 	}
@@ -91,7 +91,7 @@ func (c *change) repetition(x StepChange) (RunStep, error) {
 	if old.State == StepWaiting || old.State == StepRunning {
 		return old, conflict("step_state", "the step is still %s", old.State)
 	}
-	for _, s := range kv.List[RunStep](c, runSteps(x.Run)) {
+	for _, s := range kv.List[RunStep](c, runStepsKey(x.Run)) {
 		if s.Repeats == old.N {
 			return old, conflict("step_repeated", "%s has repeated the step already, as step %d", s.By, s.N)
 		}
@@ -121,7 +121,7 @@ func (c *change) progressStep(x StepChange) error {
 	switch {
 	case err != nil:
 		return err
-	case x.Outcome == nil && s.State == StepWaiting && c.stale(s):
+	case x.Outcome == nil && s.State == StepWaiting && c.stepStale(s):
 		s.State, s.Ended = StepCancelled, c.at()
 		c.saveStep(s)
 		return nil
@@ -141,7 +141,7 @@ func (c *change) progressStep(x StepChange) error {
 	} else if s.Step.Kind == TaskStep && len(s.Result.Asked) > 0 {
 		s.State, s.Ended = StepAsked, 0
 	}
-	if r, _ := kv.Get[PlanRun](c, runKey(s.Run)); r.outlives(s) { // the level changed while the step ran
+	if r, _ := kv.Get[PlanRun](c, runKey(s.Run)); r.levelOver(s) { // the level changed while the step ran
 		c.closeStep(r, &s)
 	}
 	c.saveStep(s)
@@ -174,19 +174,19 @@ func (c *change) answerStep(x StepChange) error {
 }
 
 // RunSteps lists the steps of a run in order.
-func (v *View) RunSteps(run fusion.ID) ([]RunStep, error) { return all[RunStep](v, runSteps(run)) }
+func (v *View) RunSteps(run fusion.ID) ([]RunStep, error) { return all[RunStep](v, runStepsKey(run)) }
 
 // RunStep returns a step of a run.
 func (v *View) RunStep(run fusion.ID, n int) (RunStep, error) {
-	return one[RunStep](v, runSteps(run).U64(uint64(n)), "step_unknown", "step")
+	return one[RunStep](v, runStepsKey(run).U64(uint64(n)), "step_unknown", "step")
 }
 
 // PendingSteps lists the steps of all runs that wait or are running, in order within each run.
 func (v *View) PendingSteps() ([]RunStep, error) { return kv.Ask(v.r, pendingRunSteps) }
 
 func pendingRunSteps(r kv.Source) (out []RunStep) {
-	for _, k := range kv.Keys(r, pendingSteps(), 0) {
-		s, _ := kv.Get[RunStep](r, runSteps(kv.IDAt(r, k)).U64(k.LastU64()))
+	for _, k := range kv.Keys(r, pendingStepsKey(), 0) {
+		s, _ := kv.Get[RunStep](r, runStepsKey(kv.IDAt(r, k)).U64(k.LastU64()))
 		out = append(out, s)
 	}
 	return out

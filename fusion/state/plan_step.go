@@ -68,12 +68,12 @@ func (s Step) Check() error {
 }
 
 func (s Step) checkKind() error {
-	var needsText, needsTo, stays bool
+	var needsText, needsTo, lastsForRun bool
 	switch s.Kind {
 	case GroupStep, PatchStep:
-		needsTo, stays = true, true
+		needsTo, lastsForRun = true, true
 	case ReportsStep:
-		stays = true
+		lastsForRun = true
 	case ConferenceStep, CamerasStep:
 		needsTo = true
 	case CallStep, MessageStep, TaskStep:
@@ -96,7 +96,7 @@ func (s Step) checkKind() error {
 		return bad("bad_times", "reports are due at least once a week, and at most at %d times of day", maxTimesOfDay)
 	case s.Kind == WarningStep && (s.Hazard == "" || s.Colour == ""):
 		return bad("step_hazard_missing", "a warning has a hazard and a colour")
-	case stays && s.Level == AtEnd:
+	case lastsForRun && s.Level == AtEnd:
 		return bad("bad_level", "a %s step lasts as long as the response, so it can't run at its end", s.Kind)
 	}
 	return nil
@@ -168,7 +168,7 @@ const (
 type StepOutcome struct {
 	Reason string `json:"reason,omitempty"` // empty: it worked
 	Detail string `json:"detail,omitempty"`
-	// Missing are the names that meant nobody. The step was done for the others.
+	// Missing are the names that matched nobody. The step was done for the others.
 	Missing []string `json:"missing,omitempty"`
 	// Objects are its messages or cameras, or its one patch, conference, warning, call list or incident.
 	Objects []fusion.ID     `json:"objects,omitempty"`

@@ -28,7 +28,7 @@ func positionSubject() subject {
 
 func (c *change) setPosition(p Position) error {
 	c.target = p.Number.String()
-	if err := claim(c, p.Number, "position"); err != nil {
+	if err := checkNumberFor(c, p.Number, "position"); err != nil {
 		return err
 	}
 	if err := checkName("position's name", p.Name); err != nil {
@@ -39,7 +39,7 @@ func (c *change) setPosition(p Position) error {
 			return missing("unit_unknown", "no unit %s for the duty phone", p.DutyPhone)
 		}
 	}
-	if err := c.checkPhones(p.Phones); err != nil {
+	if err := c.checkTelephones(p.Phones); err != nil {
 		return err
 	}
 	if err := c.checkOverflow(p); err != nil {
@@ -54,8 +54,8 @@ func (c *change) setPosition(p Position) error {
 	return nil
 }
 
-// checkPhones accepts existing telephones, each once.
-func (c *change) checkPhones(phones []fusion.Number) error {
+// checkTelephones accepts existing telephones, each once.
+func (c *change) checkTelephones(phones []fusion.Number) error {
 	if len(phones) > MostPhones {
 		return bad("too_many_phones", "at most %d telephones ring with a position", MostPhones)
 	}
@@ -70,8 +70,8 @@ func (c *change) checkPhones(phones []fusion.Number) error {
 	return nil
 }
 
-// dropPhones removes telephones that no longer exist from the positions with which they ring.
-func (c *change) dropPhones() {
+// dropDeletedTelephones removes telephones that no longer exist from the positions with which they ring.
+func (c *change) dropDeletedTelephones() {
 	for _, p := range kv.List[Position](c, tPosition.Key()) {
 		was := len(p.Phones)
 		if p.Phones = existing(c, tExtension, p.Phones); len(p.Phones) < was {
@@ -93,8 +93,9 @@ func existing(r kv.Source, t kv.Table, numbers []fusion.Number) []fusion.Number 
 
 // checkOverflow refuses a chain of overflow positions that has a loop or is too long.
 func (c *change) checkOverflow(p Position) error {
+	const maxOverflowSteps = 16
 	for n, steps := p.Overflow, 0; n != 0; steps++ {
-		if n == p.Number || steps > 16 {
+		if n == p.Number || steps > maxOverflowSteps {
 			return bad("overflow_loop", "the overflow of position %s comes back to it, or is too long", p.Number)
 		}
 		next, there := kv.Get[Position](c, tPosition.Of(n))
@@ -107,7 +108,7 @@ func (c *change) checkOverflow(p Position) error {
 }
 
 func (c *change) savePosition(p Position) {
-	p.Revision = c.next()
+	p.Revision = c.nextSeq()
 	c.Save(tPosition.Of(p.Number), p)
 	c.emit("position", p.Number.String(), p)
 }
@@ -138,7 +139,7 @@ func (c *change) deletePosition(k NumberKey) error {
 		}
 	}
 	c.Delete(tPosition.Of(k.Number), positionGroupsKey(k.Number))
-	c.gone("position", k.Number.String())
+	c.emitDeleted("position", k.Number.String())
 	return nil
 }
 
@@ -172,8 +173,8 @@ func (c *change) takePosition(x HandoverChange) error {
 func (c *change) handOver(p Position, to, note string) {
 	h := Handover{ID: c.cmd.ID, Position: p.Number, From: p.Occupant, To: to, At: c.at(), Note: note}
 	h.Alerts, h.Patches, h.Incidents = idsUnder(c, tAlertOpen.Key(), maxOpen), idsUnder(c, tPatch.Key(), maxOpen), idsUnder(c, tIncidentOpen.Key(), maxOpen)
-	h.Unsigned = c.unsigned(p.Number)
-	c.object = true
+	h.Unsigned = c.unsignedMessages(p.Number)
+	c.madeObject = true
 	c.Save(tHandover.Of(p.Number).Time(int64(h.At)).ID(h.ID), h)
 	c.emit("handover", h.ID.String(), h)
 	if to != p.Occupant || clusterVersion(c) < DutyLogSince { // the same occupant only adds a note for the next shift
@@ -197,7 +198,7 @@ func idsUnder(r kv.Source, prefix kv.Key, limit int) []fusion.ID {
 	return ids
 }
 
-func (c *change) unsigned(n fusion.Number) (ids []fusion.ID) {
+func (c *change) unsignedMessages(n fusion.Number) (ids []fusion.ID) {
 	kv.Scan(c, tUnsigned.Of(n), nil, false, func(_ kv.Key, v []byte) bool {
 		ids = append(ids, fusion.ID(v))
 		return len(ids) < maxOpen

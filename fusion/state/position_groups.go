@@ -40,7 +40,7 @@ func (c *change) setPositionGroups(p PositionGroups) error {
 
 // dropPositionGroup removes a deleted group from all positions, since another group may get its number.
 func (c *change) dropPositionGroup(n fusion.Number) {
-	if !c.tidies() {
+	if !c.cleanupEnabled() {
 		return
 	}
 	for _, p := range kv.List[PositionGroups](c, arrangementKey("", "")) {

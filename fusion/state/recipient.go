@@ -50,7 +50,7 @@ type Why string
 
 // The reasons.
 const (
-	InArea      Why = "area"    // by division or position
+	InArea      Why = "area"    // by division or location
 	MaybeInArea Why = "unknown" // nothing shows that the person is outside
 	ByName      Why = "named"   // as a unit, or as a member of a group
 	GotEarlier  Why = "earlier" // the person got a message that this one replaces
@@ -78,7 +78,7 @@ type Proof struct {
 	Note  string `json:"note,omitempty" cbor:"4,keyasint,omitempty"`
 }
 
-// Taking says that a dispatcher calls a person. The system doesn't call meanwhile.
+// Taking says that a dispatcher has taken over calling a person. The system doesn't call meanwhile.
 type Taking struct {
 	By   string        `json:"by" cbor:"1,keyasint"`
 	Unit fusion.Number `json:"unit" cbor:"2,keyasint"`
@@ -176,7 +176,7 @@ func (t *Tally) counts() []*int {
 		&t.Unreachable, &t.Bounced, &t.Withheld}
 }
 
-// Add adds another tally so many times; -1 subtracts it.
+// Add adds another tally, multiplied by times; -1 subtracts it.
 func (t *Tally) Add(other Tally, times int) {
 	theirs := other.counts()
 	for i, n := range t.counts() {
@@ -187,6 +187,7 @@ func (t *Tally) Add(other Tally, times int) {
 // Tally counts this one recipient. The zero Recipient counts nothing.
 func (r Recipient) Tally() (t Tally) {
 	counts := t.counts()
+	// The conditions are in the order of counts.
 	for i, is := range []bool{r.Unit != 0, r.Sent.At != 0, r.Reached(), r.Read.At != 0, r.Confirmed.At != 0, r.MustConfirm,
 		r.OnCallList(), r.Calling || r.Taken.By != "", r.Late(), r.Unreachable != "", r.Unreachable != "" && r.Sent.At != 0,
 		r.Unreachable == WarnedAgain} {

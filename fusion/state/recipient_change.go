@@ -45,7 +45,7 @@ const (
 	FoundOverdue   FindingKind = "overdue"
 	FoundTaken     FindingKind = "taken"
 	FoundReleased  FindingKind = "released" // the system may call again
-	FoundObstacle  FindingKind = "obstacle" // the person can't be reached; without a Reason: a way is open again
+	FoundObstacle  FindingKind = "obstacle" // the person can't be reached; without a Reason: they can again
 	FoundAgreed    FindingKind = "agreed"   // a deputy's page confirms the request whose StandInID is in Attempt
 	FoundRelieved  FindingKind = "relieved" // the deputy isn't needed any more
 )
@@ -59,22 +59,22 @@ func (f Finding) Check() error {
 		checkLabel("reason", f.Reason))
 }
 
-// lists opens the lists that one command changes, each once.
-type lists struct {
-	c    *change
-	open []*recipientList
+// openLists opens the lists that one command changes, each once.
+type openLists struct {
+	change *change
+	open   []*recipientList
 }
 
 // of returns a notice's list, or nil if the notice was deleted.
-func (ls *lists) of(id fusion.ID) *recipientList {
+func (ls *openLists) of(id fusion.ID) *recipientList {
 	if i := slices.IndexFunc(ls.open, func(l *recipientList) bool { return l.notice.ID == id }); i >= 0 {
 		return ls.open[i]
 	}
-	n, err := ls.c.notice(id)
+	n, err := ls.change.notice(id)
 	if err != nil {
 		return nil
 	}
-	ls.open = append(ls.open, ls.c.openList(n))
+	ls.open = append(ls.open, ls.change.openList(n))
 	return ls.open[len(ls.open)-1]
 }
 
@@ -82,13 +82,13 @@ func (c *change) noteFindings(x Findings) error {
 	if len(x.Items) > MaxFindings {
 		return bad("too_many_findings", "at most %d findings at once", MaxFindings)
 	}
-	ls := lists{c: c}
+	ls := openLists{change: c}
 	for _, f := range x.Items {
 		if err := f.Check(); err != nil {
 			return err
 		}
 		if f.What == FoundEnded {
-			c.freeLine(f.Unit, f.Attempt)
+			c.releaseCall(f.Unit, f.Attempt)
 		}
 		if l := ls.of(f.Notice); l != nil {
 			l.note(f)
@@ -124,70 +124,70 @@ func (l *recipientList) note(f Finding) {
 
 // apply changes a recipient, and reports whether the finding was news.
 func (l *recipientList) apply(r *Recipient, f Finding) bool {
-	at := l.c.at()
+	at := l.change.at()
 	proof := Proof{At: at, Means: f.Means, Via: f.Via, Note: f.Note}
 	switch f.What {
 	case FoundDelivered:
-		return prove(proof, &r.Delivered, &r.Sent)
+		return recordProof(proof, &r.Delivered, &r.Sent)
 	case FoundRead:
-		return prove(proof, &r.Read, &r.Delivered, &r.Sent)
+		return recordProof(proof, &r.Read, &r.Delivered, &r.Sent)
 	case FoundConfirmed:
-		return r.confirm(proof, r.toldBy(f.Means))
+		return r.confirm(proof, r.answersStandIn(f.Means))
 	case FoundAgreed:
 		return r.StandIn.Open && f.Attempt == StandInID(l.notice.ID, r.StandIn.Round) && r.confirm(proof, true)
 	case FoundRelieved:
-		return setOnce(&r.StandIn.Open, false, r.StandIn.Open)
+		return setIf(&r.StandIn.Open, false, r.StandIn.Open)
 	case FoundObstacle:
-		return setOnce(&r.Unreachable, Obstacle(f.Reason), !r.Reached() && r.Unreachable != Obstacle(f.Reason))
+		return setIf(&r.Unreachable, Obstacle(f.Reason), !r.Reached() && r.Unreachable != Obstacle(f.Reason))
 	case FoundEnded:
 		ended := r.endAttempt(f, at)
-		if ended && f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt && l.c.knowsObstacles() {
+		if ended && f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt && l.change.obstaclesEnabled() {
 			r.Unplaced++
 		}
 		return ended
 	case FoundReleased:
-		return setOnce(&r.Taken, Taking{}, r.Taken.By != "")
+		return setIf(&r.Taken, Taking{}, r.Taken.By != "")
 	case FoundStandIn:
 		principal, _ := l.get(f.Other)
 		return l.askToStandIn(r, principal)
 	case FoundDeputy:
-		return setOnce(&r.Deputy, f.Other, r.Deputy == 0 && !r.Answered())
+		return setIf(&r.Deputy, f.Other, r.Deputy == 0 && !r.Answered())
 	case FoundCovered:
-		return setOnce(&r.Covered, at, !r.Answered())
+		return setIf(&r.Covered, at, !r.Answered())
 	case FoundOverdue:
-		late := setOnce(&r.Overdue, at, r.Overdue == 0 && !r.Answered())
+		late := setIf(&r.Overdue, at, r.Overdue == 0 && !r.Answered())
 		if late {
 			l.escalate()
 		}
 		return late
 	case FoundTaken:
-		return setOnce(&r.Taken, Taking{By: f.Via, Unit: f.Other, At: at}, r.Taken.By == "" && !r.Settled())
+		return setIf(&r.Taken, Taking{By: f.Via, Unit: f.Other, At: at}, r.Taken.By == "" && !r.Settled())
 	}
 	return false
 }
 
-// confirm notes a confirmation, and reports whether it was news. told says that it answers a request to stand in.
-func (r *Recipient) confirm(p Proof, told bool) bool {
-	agreed := r.agree(told, p.At)
-	return prove(p, &r.Confirmed, &r.Read, &r.Delivered, &r.Sent) || agreed
+// confirm notes a confirmation, which may answer a request to stand in, and reports whether it was new.
+func (r *Recipient) confirm(p Proof, answersRequest bool) bool {
+	agreed := r.agree(answersRequest, p.At)
+	return recordProof(p, &r.Confirmed, &r.Read, &r.Delivered, &r.Sent) || agreed
 }
 
-// setOnce sets a field if a condition holds, and returns the condition.
-func setOnce[T any](field *T, value T, when bool) bool {
+// setIf sets a field if a condition holds, and returns the condition.
+func setIf[T any](field *T, value T, when bool) bool {
 	if when {
 		*field = value
 	}
 	return when
 }
 
-// prove sets a step of the evidence unless it is proved already, and the earlier steps that it implies.
-func prove(p Proof, step *Proof, implied ...*Proof) bool {
+// recordProof sets a step of the evidence unless it is proved already, and the earlier steps that it implies.
+func recordProof(p Proof, step *Proof, implied ...*Proof) bool {
 	if step.At != 0 {
 		return false
 	}
 	*step, p.Note = p, ""
 	for _, earlier := range implied {
-		setOnce(earlier, p, earlier.At == 0)
+		setIf(earlier, p, earlier.At == 0)
 	}
 	return true
 }
@@ -210,10 +210,10 @@ func (r *Recipient) endAttempt(f Finding, at Millis) bool {
 	case AttemptPostponed:
 		*r.tries(a.Means)--
 	case AttemptSent:
-		prove(proof, &r.Sent)
+		recordProof(proof, &r.Sent)
 	case AttemptAnswered:
 		if a.Reason == "" { // otherwise the call didn't say the whole text
-			prove(proof, &r.Delivered, &r.Sent)
+			recordProof(proof, &r.Delivered, &r.Sent)
 		}
 	case AttemptConfirmed:
 		if a.Reason != NoSpeech || r.Reached() { // nobody can confirm what they were never told
@@ -268,30 +268,31 @@ func (c *change) claimAttempts(x Claims) error {
 	if len(x.Items) > MaxFindings || x.Means != ByText && x.Means != ByCall {
 		return bad("bad_claims", "a node claims at most %d texts or calls at once", MaxFindings)
 	}
-	l, free := c.openList(n), x.Lines-len(kv.Keys(c, noticeCallsKey(), 0))
+	l, freeLines := c.openList(n), x.Lines-len(kv.Keys(c, noticeCallsKey(), 0))
 	for _, claim := range x.Items {
 		if err := cmp.Or(checkName("node's name", x.Node), checkLabel("gateway", claim.Via)); err != nil {
 			return err
 		}
 		old, there := l.get(claim.Unit)
+		// Skip a claim that is needless, or that another node's attempt has overtaken.
 		if last := old.Last(x.Means); !there || old.Settled() || last.UnderWay() || last.ID != claim.After || claim.Attempt.IsZero() {
 			continue
 		}
-		if line := noticeCallsKey().Number(claim.Unit); x.Means == ByCall {
-			if free <= 0 || old.Taken.By != "" || kv.Has(c, line) {
+		if callKey := noticeCallsKey().Number(claim.Unit); x.Means == ByCall {
+			if freeLines <= 0 || old.Taken.By != "" || kv.Has(c, callKey) {
 				continue
 			}
-			free--
-			c.Save(line, NoticeCall{Notice: n.ID, Unit: claim.Unit, Node: x.Node, Attempt: claim.Attempt})
+			freeLines--
+			c.Save(callKey, NoticeCall{Notice: n.ID, Unit: claim.Unit, Node: x.Node, Attempt: claim.Attempt})
 		}
-		l.put(old, old.attempting(Attempt{ID: claim.Attempt, Means: x.Means, Via: claim.Via, Node: x.Node, Began: c.at()}))
+		l.put(old, old.withAttempt(Attempt{ID: claim.Attempt, Means: x.Means, Via: claim.Via, Node: x.Node, Began: c.at()}))
 	}
 	l.close()
 	return nil
 }
 
-// attempting returns the recipient with a new attempt. The latest attempt by the other medium is always kept.
-func (r Recipient) attempting(a Attempt) Recipient {
+// withAttempt returns the recipient with a new attempt. The latest attempt by the other medium is always kept.
+func (r Recipient) withAttempt(a Attempt) Recipient {
 	r.Attempts = slices.DeleteFunc(slices.Clone(r.Attempts), func(old Attempt) bool { return old.Means == a.Means && old.Outcome == AttemptPostponed })
 	a.StandIn = r.StandIn.Open
 	r.Attempts = append(r.Attempts, a)
@@ -305,9 +306,9 @@ func (r Recipient) attempting(a Attempt) Recipient {
 	return r
 }
 
-func (c *change) freeLine(unit fusion.Number, attempt fusion.ID) {
-	line := noticeCallsKey().Number(unit)
-	if call, there := kv.Get[NoticeCall](c, line); there && call.Attempt == attempt {
-		c.Delete(line)
+func (c *change) releaseCall(unit fusion.Number, attempt fusion.ID) {
+	callKey := noticeCallsKey().Number(unit)
+	if call, there := kv.Get[NoticeCall](c, callKey); there && call.Attempt == attempt {
+		c.Delete(callKey)
 	}
 }

@@ -59,28 +59,28 @@ type listProgress struct {
 
 // recipientList changes a notice's list during one command, and keeps its tallies and its index of changes.
 type recipientList struct {
-	c         *change
-	notice    Notice
-	progress  listProgress
-	began     uint64 // the last change before this command
-	own       SiteTally
-	changed   []Recipient
-	concerned []fusion.Number
-	deputies  []fusion.Number // whose request to stand in has changed
+	change        *change
+	notice        Notice
+	progress      listProgress
+	changesBefore uint64 // the last change before this command
+	own           SiteTally
+	changed       []Recipient
+	concerned     []fusion.Number
+	deputies      []fusion.Number // whose request to stand in has changed
 }
 
 func (c *change) openList(n Notice) *recipientList {
 	self := c.self()
-	l := &recipientList{c: c, notice: n}
+	l := &recipientList{change: c, notice: n}
 	l.progress, _ = kv.Get[listProgress](c, progressKey(n.ID))
 	l.own, _ = kv.Get[SiteTally](c, siteTallyKey(n.ID, self.Number))
-	l.began, l.own.Site, l.own.Name, l.own.Came = l.progress.Changes, self.Number, self.Name, n.At
+	l.changesBefore, l.own.Site, l.own.Name, l.own.Came = l.progress.Changes, self.Number, self.Name, n.At
 	return l
 }
 
 // get returns one of this site's recipients.
 func (l *recipientList) get(unit fusion.Number) (Recipient, bool) {
-	return kv.Get[Recipient](l.c, recipientKey(l.notice.ID, l.own.Site, unit))
+	return kv.Get[Recipient](l.change, recipientKey(l.notice.ID, l.own.Site, unit))
 }
 
 // nextVersion returns a version that is later than an old one.
@@ -90,7 +90,7 @@ func (c *change) nextVersion(old uint64) uint64 { return max(old+1, c.cmd.HLC) }
 func (l *recipientList) put(old, r Recipient) {
 	id := l.notice.ID
 	if r.Site == l.own.Site {
-		r.Version = l.c.nextVersion(old.Version)
+		r.Version = l.change.nextVersion(old.Version)
 		own := l.own.Tally
 		l.own.Add(old.Tally(), -1)
 		l.own.Add(r.Tally(), 1)
@@ -99,15 +99,15 @@ func (l *recipientList) put(old, r Recipient) {
 		l.recountObstacles(r.Site, old.Tally().obstacles(), r.Tally().obstacles())
 	}
 	if old.Unit != 0 {
-		l.c.Delete(changeKey(id, old.Change))
-		l.count(old, -1)
+		l.change.Delete(changeKey(id, old.Change))
+		l.countInPlace(old, -1)
 	}
-	l.count(r, 1)
+	l.countInPlace(r, 1)
 	l.progress.Changes++
 	r.Change = l.progress.Changes
 	key := recipientKey(id, r.Site, r.Unit)
-	l.c.Save(key, r)
-	l.c.Set(changeKey(id, r.Change), key[len(listKey(id, "r")):])
+	l.change.Save(key, r)
+	l.change.Set(changeKey(id, r.Change), key[len(listKey(id, "r")):])
 	l.changed = append(l.changed, r)
 }
 
@@ -116,17 +116,17 @@ func (l *recipientList) retally(old, now Tally) {
 	l.progress.Total.Add(now, 1)
 }
 
-func (l *recipientList) count(r Recipient, times int) {
+func (l *recipientList) countInPlace(r Recipient, times int) {
 	k := placeTallyKey(l.notice.ID, r.Division)
-	t, _ := kv.Get[Tally](l.c, k)
+	t, _ := kv.Get[Tally](l.change, k)
 	t.Add(r.Tally(), times)
-	l.c.Save(k, t)
+	l.change.Save(k, t)
 }
 
 // close stores the tallies and emits the events, if anything has changed.
 func (l *recipientList) close() {
-	c, id := l.c, l.notice.ID
-	if l.progress.Changes == l.began {
+	c, id := l.change, l.notice.ID
+	if l.progress.Changes == l.changesBefore {
 		return
 	}
 	if l.notice.Watched == 0 {
@@ -148,8 +148,8 @@ func (l *recipientList) close() {
 	}
 }
 
-// listRecipients adds recipients. The proposing node has chosen them: processors may disagree about a point
-// on the edge of an area.
+// listRecipients adds recipients. The proposing node has chosen them, because different CPUs may disagree
+// about whether a point on the edge of an area lies inside.
 func (c *change) listRecipients(x NoticeListing) error {
 	n, err := c.notice(x.Notice)
 	if err != nil || !n.Open() || n.Watched != 0 {
@@ -161,8 +161,8 @@ func (c *change) listRecipients(x NoticeListing) error {
 	if err := CheckCallRules(x.Rules); err != nil {
 		return err
 	}
-	news := len(n.Rules) == 0 && len(x.Rules) > 0
-	if news {
+	noticeChanged := len(n.Rules) == 0 && len(x.Rules) > 0
+	if noticeChanged {
 		n.Rules = x.Rules
 	}
 	l := c.openList(n)
@@ -171,13 +171,14 @@ func (c *change) listRecipients(x NoticeListing) error {
 			return err
 		}
 	}
-	n = l.notice // it may have gone to the parent site
+	n = l.notice // add may have escalated it
+	// The list is complete for the first time, or a notice that concerned nobody here now has a recipient.
 	if x.Complete && n.Listed == 0 || n.Elsewhere && l.own.Listed > 0 {
-		news, n.Listed = true, cmp.Or(n.Listed, c.at())
+		noticeChanged, n.Listed = true, cmp.Or(n.Listed, c.at())
 		n.Elsewhere = l.own.Listed == 0 && n.Warning != nil && len(n.Audience.Announce) == 0 && !n.Warning.Touches(DivisionOf(c.place().Code))
 		l.progress.Changes++ // the sites above learn that we have it, even without recipients
 	}
-	if news {
+	if noticeChanged {
 		c.saveNotice(n)
 	}
 	l.close()
@@ -185,7 +186,7 @@ func (c *change) listRecipients(x NoticeListing) error {
 }
 
 func (l *recipientList) add(x Recipient) error {
-	r := Recipient{Site: l.own.Site, Unit: x.Unit, Name: x.Name, Duty: x.Duty, Division: x.Division, Why: x.Why, Part: x.Part, Listed: l.c.at()}
+	r := Recipient{Site: l.own.Site, Unit: x.Unit, Name: x.Name, Duty: x.Duty, Division: x.Division, Why: x.Why, Part: x.Part, Listed: l.change.at()}
 	if err := r.check(); err != nil {
 		return err
 	}
@@ -196,9 +197,9 @@ func (l *recipientList) add(x Recipient) error {
 		r.Rule, r.MustConfirm = x.Rule, l.notice.Rules[x.Rule-1].Confirm
 	}
 	if x.Sent.Means == ByPage { // the person's page is connected, so the event of this command sends it
-		r.Sent = Proof{At: l.c.at(), Means: ByPage}
+		r.Sent = Proof{At: l.change.at(), Means: ByPage}
 	}
-	if x.Overdue != 0 && r.MustConfirm && l.c.knowsObstacles() { // for the message that this one replaces
+	if x.Overdue != 0 && r.MustConfirm && l.change.obstaclesEnabled() { // for the message that this one replaces
 		r.Overdue = x.Overdue
 		l.escalate()
 	}

@@ -6,7 +6,7 @@ import "slices"
 // silent sites.
 const ObstaclesSince = 10
 
-func (c *change) knowsObstacles() bool { return clusterVersion(c) >= ObstaclesSince }
+func (c *change) obstaclesEnabled() bool { return clusterVersion(c) >= ObstaclesSince }
 
 // Obstacle says why a notice can't reach a person.
 type Obstacle string

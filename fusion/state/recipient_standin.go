@@ -26,12 +26,12 @@ func (l *recipientList) askToStandIn(r *Recipient, principal Recipient) bool {
 	if !principal.MustConfirm {
 		return false
 	}
-	news := !r.MustConfirm
-	if news {
+	changed := !r.MustConfirm
+	if changed {
 		r.Rule, r.MustConfirm = principal.Rule, true
 	}
-	if !l.c.knowsObstacles() {
-		return news
+	if !l.change.obstaclesEnabled() {
+		return changed
 	}
 	names := principal.Name
 	if r.StandIn.Open {
@@ -54,9 +54,9 @@ func (r *Recipient) agree(told bool, at Millis) bool {
 	return true
 }
 
-// toldBy reports whether a confirmation by a medium answers the request. A dispatcher sees the request while
-// speaking with the deputy.
-func (r Recipient) toldBy(m Medium) bool {
+// answersStandIn reports whether a confirmation by a medium answers the request. A dispatcher sees the request
+// while speaking with the deputy.
+func (r Recipient) answersStandIn(m Medium) bool {
 	text := r.Last(ByText)
 	return m == ByOperator || m == ByText && text.StandIn && text.Outcome == AttemptSent
 }

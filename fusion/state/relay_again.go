@@ -25,7 +25,7 @@ func (h host) Again(dest fusion.Site, ref string) {
 func resend[T any](key func(fusion.ID) kv.Key, send func(*change, T, fusion.Site)) resender {
 	return func(c *change, dest fusion.Site, name string) {
 		if id, err := idIn(name); err == nil {
-			again(c, key(id), func(x T) { send(c, x, dest) })
+			ifExists(c, key(id), func(x T) { send(c, x, dest) })
 		}
 	}
 }
@@ -45,8 +45,8 @@ func idIn(name string) (fusion.ID, error) {
 	return fusion.ParseID(id)
 }
 
-// again calls do with an object, unless that was deleted.
-func again[T any](c *change, k kv.Key, do func(T)) {
+// ifExists calls do with an object, unless that was deleted.
+func ifExists[T any](c *change, k kv.Key, do func(T)) {
 	if x, there := kv.Get[T](c, k); there {
 		do(x)
 	}

@@ -35,13 +35,13 @@ func (c *change) relayAlert(a Alert) {
 		return
 	}
 	c.alertToTerminals(a)
-	c.spread(a, 0, false)
+	c.spreadAlert(a, 0, false)
 }
 
 // tellAlert sends an alert to other sites, and the unit that raised it.
 func (c *change) tellAlert(a Alert, self fusion.Site, sites []fusion.Site) {
 	c.tellUnit(a.Unit, uint8(fusion.Flash), sites)
-	c.tellStandIn(a.Unit, sites)
+	c.sendPlaceholderUnit(a.Unit, sites)
 	id := c.opID(alertRef(a.ID))
 	if a.State == AlertRaised && a.Unit.Site() == self && a.Presses == 0 {
 		id = a.ID
@@ -61,14 +61,14 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 		Exercise: a.Exercise}, About: about}, x, to)
 }
 
-// takeAlert applies another site's report of an alert. The unit's own site raises it; sites that share its
+// takeAlert applies another site's op about an alert. The unit's own site raises it; sites that share its
 // group, and sites that were asked to take it, may acknowledge and clear it. The state only advances, in
-// whatever order reports arrive.
+// whatever order the ops arrive.
 func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
-	if c.gathers() && x.Group != 0 && c.groupLost(x.Group, o.Origin) {
+	if c.gatheringEnabled() && x.Group != 0 && c.groupLost(x.Group, o.Origin) {
 		x.Group = 0
 	}
-	if err := c.speaksOfAlert(x, o.Origin); err != nil {
+	if err := c.checkAlertSender(x, o.Origin); err != nil {
 		return err
 	}
 	for _, name := range []string{x.By, x.AckedBy, x.ClearedBy} {
@@ -91,12 +91,12 @@ func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// speaksOfAlert checks that a site may report about an alert. An alert with a group needs a site that shares
-// it. One without a group has climbed: then any site may speak for its own unit.
-func (c *change) speaksOfAlert(x alertOp, from fusion.Site) error {
+// checkAlertSender checks that a site may send ops about an alert. An alert with a group needs a site that
+// shares it. One without a group has climbed: then any site may speak for its own unit.
+func (c *change) checkAlertSender(x alertOp, from fusion.Site) error {
 	if x.Group == 0 {
 		a, there := kv.Get[Alert](c, tAlert.OfID(x.Alert))
-		if there && !a.named(from) && x.Unit.Site() != from && !c.kin(from) { // newForeignAlert checks new ones
+		if there && !a.callsInvolve(from) && x.Unit.Site() != from && !c.aboveOrBelow(from) { // newForeignAlert checks new ones
 			return fusion.E(fusion.NotAllowed, "not_shared", "site %d has nothing to do with alert %s", from, x.Alert)
 		}
 		return nil
@@ -118,17 +118,17 @@ func (c *change) speaksOfAlert(x alertOp, from fusion.Site) error {
 func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 	by := foreignName(x.By, o.Origin)
 	if x.Unit.Site() != o.Origin {
-		if x.Group != 0 || !c.vouches(o.Origin, x.Unit.Site()) {
+		if x.Group != 0 || !c.mayIntroduce(o.Origin, x.Unit.Site()) {
 			return Alert{}, errWaits{alertRef(x.Alert)}
 		}
-		by = homeName(x.By, o.Origin)
+		by = qualifiedName(x.By, o.Origin)
 	}
-	if unitless := c.gathers() && x.Unit.Local() == 0; !unitless && !kv.Has(c, tUnit.Of(x.Unit)) {
+	if unitless := c.gatheringEnabled() && x.Unit.Local() == 0; !unitless && !kv.Has(c, tUnit.Of(x.Unit)) {
 		return Alert{}, errWaits{unitRef(x.Unit)}
 	}
 	a := Alert{ID: x.Alert, Unit: x.Unit, By: by, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised,
 		Exercise: o.Exercise, Came: c.at()}
-	if c.gathers() {
+	if c.gatheringEnabled() {
 		a = a.Mended()
 	} else if err := c.checkAlert(a); err != nil {
 		return a, err
@@ -136,7 +136,7 @@ func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 	if a.ID.IsZero() || a.Raised <= 0 {
 		return a, bad("bad_alert", "an alert has an ID and a time")
 	}
-	if err := c.bearable(o.Origin, a.Unit); err != nil {
+	if err := c.checkAlertLimit(o.Origin, a.Unit); err != nil {
 		return a, err
 	}
 	c.Set(tAlertTime.At(int64(a.Raised), a.ID), kv.Present)
@@ -151,88 +151,88 @@ const (
 	maxFirstAlerts = 2000
 )
 
-// bearable refuses a new alert from a site that has reached its limit.
-func (c *change) bearable(from fusion.Site, unit fusion.Number) error {
+// checkAlertLimit refuses a new alert from a site that has reached its limit.
+func (c *change) checkAlertLimit(from fusion.Site, unit fusion.Number) error {
 	found := kv.Keys(c, tAlertOpen.Key(), 0)
 	if len(found) < maxAlerts {
 		return nil
 	}
-	n, first := 0, c.gathers()
+	n, firstOfUnit := 0, c.gatheringEnabled()
 	for _, k := range found {
 		a, _ := kv.Get[Alert](c, tAlert.OfID(k.LastID()))
 		if a.Unit.Site() == from || slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == from }) {
 			n++
 		}
-		first = first && a.Unit != unit
+		firstOfUnit = firstOfUnit && a.Unit != unit
 	}
-	if n >= maxFirstAlerts || n >= maxAlerts && !first {
+	if n >= maxFirstAlerts || n >= maxAlerts && !firstOfUnit {
 		return fusion.E(fusion.Full, "too_many_alerts", "%d alerts that site %d told of are open", n, from)
 	}
 	return nil
 }
 
-// mergeAlert applies a report to an alert, and passes on what it changes.
-func (c *change) mergeAlert(a Alert, there bool, x alertOp, from fusion.Site) {
+// mergeAlert applies an op to an alert, and passes on what it changes.
+func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 	before := a
 	self := c.self()
-	if earlier(x.AckedAt, homeName(x.AckedBy, from), a.AckedAt, homeName(a.AckedBy, self.Number)) {
-		a.AckedAt, a.AckedBy, a.AckedPos = x.AckedAt, homeName(x.AckedBy, from), x.AckedPos
+	if actedFirst(x.AckedAt, qualifiedName(x.AckedBy, from), a.AckedAt, qualifiedName(a.AckedBy, self.Number)) {
+		a.AckedAt, a.AckedBy, a.AckedPos = x.AckedAt, qualifiedName(x.AckedBy, from), x.AckedPos
 		if a.State == AlertRaised {
 			a.State = AlertAcknowledged
 		}
 	}
-	if earlier(x.ClearedAt, homeName(x.ClearedBy, from), a.ClearedAt, homeName(a.ClearedBy, self.Number)) {
-		a.State, a.ClearedAt, a.ClearedBy = AlertCleared, x.ClearedAt, homeName(x.ClearedBy, from)
+	if actedFirst(x.ClearedAt, qualifiedName(x.ClearedBy, from), a.ClearedAt, qualifiedName(a.ClearedBy, self.Number)) {
+		a.State, a.ClearedAt, a.ClearedBy = AlertCleared, x.ClearedAt, qualifiedName(x.ClearedBy, from)
 		c.Delete(tAlertOpen.OfID(a.ID))
 	}
-	terminal := c.terminal()
+	terminal := c.isTerminal()
 	if !terminal && x.Group == 0 {
-		a = c.answer(a, from)
+		a = c.confirmCall(a, from)
 	}
-	if !terminal && c.gathers() {
+	if !terminal && c.gatheringEnabled() {
 		a = a.updatedBy(x, from)
 	}
-	if c.gathers() && a.Group == 0 && a.Unit.Site() == from {
+	if c.gatheringEnabled() && a.Group == 0 && a.Unit.Site() == from {
 		a.Group = x.Group // the alert has climbed here before the op that names its group came
 	}
-	news := !there || a.fate() != before.fate()
-	if !news && !terminal && a.Group != before.Group {
+	changed := !known || a.outcome() != before.outcome()
+	if !changed && !terminal && a.Group != before.Group {
 		c.alertToTerminals(a)
 	}
-	if news && !terminal {
+	if changed && !terminal {
 		c.alertToTerminals(a)
-		if there {
-			c.spread(a, from, x.Group != 0)
+		if known {
+			c.spreadAlert(a, from, x.Group != 0)
 		}
 	}
-	if news || a.Group != before.Group || !slices.Equal(a.Calls, before.Calls) || !a.saysTheSame(before) {
+	if changed || a.Group != before.Group || !slices.Equal(a.Calls, before.Calls) || !a.sameTextAndPlace(before) {
 		c.saveAlert(a)
 	}
-	if !there && !terminal && c.gathers() && a.State == AlertRaised {
-		c.followUp(a, c.predecessorOf(a))
+	if !known && !terminal && c.gatheringEnabled() && a.State == AlertRaised {
+		c.repeatCalls(a, c.predecessorOf(a))
 	}
 	c.keepLaterPress(before, a)
 }
 
 // alertOutcome is the outcome of an alert so far.
 type alertOutcome struct {
-	state          AlertState
-	acked, cleared Millis
-	taker, clearer string
+	state              AlertState
+	acked, cleared     Millis
+	ackedBy, clearedBy string
 }
 
-func (a Alert) fate() alertOutcome {
-	return alertOutcome{state: a.State, acked: a.AckedAt, cleared: a.ClearedAt, taker: a.AckedBy, clearer: a.ClearedBy}
+func (a Alert) outcome() alertOutcome {
+	return alertOutcome{state: a.State, acked: a.AckedAt, cleared: a.ClearedAt, ackedBy: a.AckedBy, clearedBy: a.ClearedBy}
 }
 
-// earlier reports whether the first of two people who did the same at different sites was earlier. All sites
-// thus name the same person.
-func earlier(at Millis, by string, than Millis, who string) bool {
-	return at > 0 && (than == 0 || at < than || at == than && by < who)
+// actedFirst compares two people who did the same at different sites; a time of 0 means not done. The names
+// break a tie, so that all sites name the same person.
+func actedFirst(at Millis, by string, otherAt Millis, otherBy string) bool {
+	return at > 0 && (otherAt == 0 || at < otherAt || at == otherAt && by < otherBy)
 }
 
-// homeName adds the site to another site's user name, unless it already names one.
-func homeName(name string, from fusion.Site) string {
+// qualifiedName adds the site to another site's user name, unless it already names one.
+func qualifiedName(name string, from fusion.Site) string {
 	if strings.Contains(name, "@") {
 		return name
 	}
@@ -247,7 +247,7 @@ func (c *change) alertAgain(a Alert, dest fusion.Site) {
 		c.sendAlert(a, a.ID, []fusion.Site{dest})
 	case c.sharedWith(a.Group, dest):
 		c.tellAlert(a, self, []fusion.Site{dest})
-	case a.named(dest) || a.Unit.Site() == dest:
-		c.called(a, dest)
+	case a.callsInvolve(dest) || a.Unit.Site() == dest:
+		c.sendToAsked(a, dest)
 	}
 }

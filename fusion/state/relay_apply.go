@@ -17,9 +17,10 @@ type copyOf struct {
 	Gone        bool   `cbor:"3,keyasint,omitempty"`
 }
 
-// latest reports whether an op is newer than the known definition of a number, and records it as the latest.
-func (c *change) latest(n fusion.Number, o *op.Op, seq uint64, gone bool) (bool, error) {
-	terminal := c.terminal()
+// acceptDefinition reports whether an op is newer than the known definition of a number, and if so records it
+// as the latest.
+func (c *change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bool) (bool, error) {
+	terminal := c.isTerminal()
 	if n.Site() != o.Origin && !terminal {
 		return false, fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not define number %s", o.Origin, n)
 	}
@@ -37,7 +38,7 @@ func (c *change) latest(n fusion.Number, o *op.Op, seq uint64, gone bool) (bool,
 }
 
 func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
-	if err := claim(c, x.Number, "group"); err != nil {
+	if err := checkNumberFor(c, x.Number, "group"); err != nil {
 		return err
 	}
 	g := Group{Number: x.Number, Name: x.Name, Kind: x.Kind, Priority: x.Priority, Precedence: x.Precedence, TalkLimit: x.TalkLimit,
@@ -45,7 +46,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	if err := checkGroup(g, 0); err != nil {
 		return err
 	}
-	if ok, err := c.latest(g.Number, o, seq, false); err != nil || !ok {
+	if ok, err := c.acceptDefinition(g.Number, o, seq, false); err != nil || !ok {
 		return err
 	}
 	self := c.self()
@@ -67,7 +68,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 }
 
 func (c *change) endGroup(x groupOp, o *op.Op, seq uint64) error {
-	if ok, err := c.latest(x.Number, o, seq, true); err != nil || !ok {
+	if ok, err := c.acceptDefinition(x.Number, o, seq, true); err != nil || !ok {
 		return err
 	}
 	if !kv.Has(c, tGroup.Of(x.Number)) {
@@ -79,44 +80,44 @@ func (c *change) endGroup(x groupOp, o *op.Op, seq uint64) error {
 }
 
 func (c *change) defineUnit(x unitOp, o *op.Op, seq uint64) error {
-	if err := claim(c, x.Number, "unit"); err != nil {
+	if err := checkNumberFor(c, x.Number, "unit"); err != nil {
 		return err
 	}
 	u := Unit(unitFields(x))
 	if err := u.Check(); err != nil {
 		return err
 	}
-	if ok, err := c.latestUnit(u.Number, o, seq); err != nil || !ok {
+	if ok, err := c.acceptUnitDefinition(u.Number, o, seq); err != nil || !ok {
 		return err
 	}
-	u.Revision = c.next()
+	u.Revision = c.nextSeq()
 	c.Save(tUnit.Of(u.Number), u)
 	c.emit("unit", u.Number.String(), u)
 	c.settleUnit(u.Number)
 	return nil
 }
 
-// latestUnit is latest, but also accepts an unknown unit from a site that asks us to take its alert. Anything
-// that the unit's own site sends replaces this.
-func (c *change) latestUnit(n fusion.Number, o *op.Op, seq uint64) (bool, error) {
-	if c.terminal() || n.Site() == o.Origin || !c.vouches(o.Origin, n.Site()) {
-		return c.latest(n, o, seq, false)
+// acceptUnitDefinition is acceptDefinition, but also accepts an unknown unit from a site that asks us to take
+// its alert. Anything that the unit's own site sends replaces this.
+func (c *change) acceptUnitDefinition(n fusion.Number, o *op.Op, seq uint64) (bool, error) {
+	if c.isTerminal() || n.Site() == o.Origin || !c.mayIntroduce(o.Origin, n.Site()) {
+		return c.acceptDefinition(n, o, seq, false)
 	}
 	if kv.Has(c, tUnit.Of(n)) {
 		return false, nil
 	}
-	told := ledger.IntroducedKey(o.Origin)
-	count, _ := kv.Get[int](c, told)
-	if count >= maxHearsay {
+	countKey := ledger.IntroducedKey(o.Origin)
+	count, _ := kv.Get[int](c, countKey)
+	if count >= maxIntroduced {
 		return false, fusion.E(fusion.Full, "too_many_units", "site %d has spoken for %d units of others", o.Origin, count)
 	}
-	c.Save(told, count+1)
+	c.Save(countKey, count+1)
 	c.Save(tCopy.Of(n), copyOf{})
 	return true, nil
 }
 
-// maxHearsay limits the units of other sites that one site may introduce.
-const maxHearsay = 1000
+// maxIntroduced limits the units of other sites that one site may introduce.
+const maxIntroduced = 1000
 
 func unitFields(x unitOp) Unit {
 	return Unit{Number: x.Number, Name: x.Name, Kind: x.Kind, Org: x.Org, Revoked: x.Revoked}
@@ -125,16 +126,16 @@ func unitFields(x unitOp) Unit {
 // takeMessage applies a message from another site. It waits until its sender is known here, and a group or
 // number that it is addressed to.
 func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
-	if err := c.waitLong(x.Long); err != nil {
+	if err := c.deferIfLong(x.Long); err != nil {
 		return err
 	}
-	by, err := c.writer(x, o)
+	by, err := c.messageAuthor(x, o)
 	if err != nil {
 		return err
 	}
 	m := Message{ID: o.ID, From: x.From, By: by, Position: x.Position, To: x.To, Text: x.Text, Attachments: x.Attachments,
 		Precedence: o.Level(), Lifetime: int(o.Lifetime), Sign: x.Sign, Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At)}
-	m.HLC = c.placeable(m.HLC)
+	m.HLC = c.sortStamp(m.HLC)
 	if err := c.checkMessage(&m); err != nil {
 		return err
 	}
@@ -144,39 +145,39 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	if !kv.Has(c, tUnit.Of(m.From)) {
 		return errWaits{unitRef(m.From)}
 	}
-	if err := c.meantForUs(m, o.Origin); err != nil {
+	if err := c.checkAddressedToUs(m, o.Origin); err != nil {
 		return err
 	}
-	c.n.Message++
-	m.Seq = c.n.Message
-	c.object = true
+	c.counters.Message++
+	m.Seq = c.counters.Message
+	c.madeObject = true
 	c.awaitReader(&m)
 	c.indexMessage(m)
 	c.Save(tMessage.OfID(m.ID), m)
 	c.awaitFiles(m, o.Origin)
 	c.emit("message", m.ID.String(), m)
-	c.acceptOurs(m)
+	c.createOwnReceipts(m)
 	c.tellMissed(m)
 	c.index().Fill()
 	c.mailTerminals(m)
 	return c.takeCodedFrom(m, o.Origin)
 }
 
-// placeable returns the HLC stamp that sorts another site's message among ours. That is its own stamp, unless
+// sortStamp returns the HLC stamp that sorts another site's message among ours. That is its own stamp, unless
 // it is further in the future than clocks may differ: such a message would stay the newest for years, and
 // never be deleted. Its displayed time doesn't change.
-func (c *change) placeable(hlc uint64) uint64 {
-	if hlc > c.cmd.HLC+uint64(maxAheadFix)<<16 {
+func (c *change) sortStamp(hlc uint64) uint64 {
+	if hlc > c.cmd.HLC+uint64(maxClockAhead)<<hlcCounterBits {
 		return c.cmd.HLC
 	}
 	return hlc
 }
 
-// writer returns the user who wrote a message. A site may write for its own units, and for a unit that has
-// asked it for pictures.
-func (c *change) writer(x messageOp, o *op.Op) (string, error) {
+// messageAuthor returns the user who wrote a message. A site may write for its own units, and for a unit that
+// has asked it for pictures.
+func (c *change) messageAuthor(x messageOp, o *op.Op) (string, error) {
 	if x.Asked {
-		return c.asked(x, o)
+		return c.acceptPictureAnswer(x, o)
 	}
 	if x.From.Site() != o.Origin {
 		return "", fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not speak for number %s", o.Origin, x.From)
@@ -184,11 +185,11 @@ func (c *change) writer(x messageOp, o *op.Op) (string, error) {
 	return c.cmd.By, nil
 }
 
-// meantForUs checks that a message is addressed to a group that its site shares with us, or to a number of
-// ours.
-func (c *change) meantForUs(m Message, origin fusion.Site) error {
+// checkAddressedToUs checks that a message is addressed to a group that its site shares with us, or to a
+// number of ours.
+func (c *change) checkAddressedToUs(m Message, origin fusion.Site) error {
 	self := c.self()
-	wait, share := fusion.Number(0), ""
+	unknownGroup, awaitedShare := fusion.Number(0), ""
 	for _, to := range m.To {
 		kind := kindOf(c, to)
 		if kind == "group" {
@@ -196,25 +197,25 @@ func (c *change) meantForUs(m Message, origin fusion.Site) error {
 				return nil
 			}
 			ref := c.awaitShare(to, origin)
-			share = cmp.Or(share, ref)
+			awaitedShare = cmp.Or(awaitedShare, ref)
 		} else if kind != "" && to.Site() == self.Number {
 			return nil
 		}
-		if kind == "" && to.Site() != self.Number && wait == 0 {
-			wait = to
+		if kind == "" && to.Site() != self.Number && unknownGroup == 0 {
+			unknownGroup = to
 		}
 	}
-	if wait != 0 {
-		return errWaits{groupRef(wait)}
+	if unknownGroup != 0 {
+		return errWaits{groupRef(unknownGroup)}
 	}
-	if share != "" {
-		return errWaits{share}
+	if awaitedShare != "" {
+		return errWaits{awaitedShare}
 	}
 	return fusion.E(fusion.NotAllowed, "not_shared", "site %d shares no group with this one that the message names", origin)
 }
 
-// acceptOurs makes the receipts of our own units and positions in To.
-func (c *change) acceptOurs(m Message) {
+// createOwnReceipts makes the receipts of our own units and positions in To.
+func (c *change) createOwnReceipts(m Message) {
 	self := c.self()
 	ours := m
 	ours.To = slices.DeleteFunc(slices.Clone(m.To), func(n fusion.Number) bool { return n.Site() != self.Number })
@@ -222,12 +223,12 @@ func (c *change) acceptOurs(m Message) {
 	for i, to := range ours.To {
 		kinds[i] = kindOf(c, to)
 	}
-	c.accept(ours, kinds)
+	c.createReceipts(ours, kinds)
 }
 
 // takeReceipt applies another site's receipt for one of its own numbers. The furthest state counts.
 func (c *change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
-	terminal := c.terminal()
+	terminal := c.isTerminal()
 	if x.Recipient.Site() != o.Origin && !terminal {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not speak for number %s", o.Origin, x.Recipient)
 	}
@@ -241,7 +242,7 @@ func (c *change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
 	if !there {
 		return errWaits{messageRef(x.Message)}
 	}
-	if err := c.receives(m, x.Recipient, o.Origin); err != nil && !terminal {
+	if err := c.checkSentTo(m, x.Recipient, o.Origin); err != nil && !terminal {
 		return err
 	}
 	r, _ := kv.Get[Receipt](c, receiptKey(x.Message, x.Recipient))
@@ -261,9 +262,9 @@ func (c *change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// receives checks that a message went to another site's number, directly or through a group that the site
+// checkSentTo checks that a message went to another site's number, directly or through a group that the site
 // shares.
-func (c *change) receives(m Message, n fusion.Number, s fusion.Site) error {
+func (c *change) checkSentTo(m Message, n fusion.Number, s fusion.Site) error {
 	for _, to := range m.To {
 		if to == n {
 			return nil

@@ -65,7 +65,7 @@ func (c *change) takeConference(x conferenceOp, o *op.Op, _ uint64) error {
 	if err := checkName("conference's name", x.Name); err != nil {
 		return err
 	}
-	if len(x.Line) > maxLine || len(x.Called) > MaxAttendees {
+	if len(x.Line) > maxChairCandidates || len(x.Called) > MaxAttendees {
 		return bad("bad_conference", "too many people")
 	}
 	if kv.Has(c, tConferenceOf.Of(x.Group)) {
@@ -74,14 +74,14 @@ func (c *change) takeConference(x conferenceOp, o *op.Op, _ uint64) error {
 	if err := c.trimConferences(); err != nil {
 		return err
 	}
-	at := c.moment(o)
+	at := c.opTime(o)
 	conf := Conference{ID: o.ID, Group: x.Group, Name: x.Name, By: foreignName(o.By, o.Origin), Opener: x.Opener, Start: at, Line: x.Line,
 		LineAt: at, Sources: []fusion.ID{}}
 	if conf.Line == nil {
 		conf.Line = []fusion.Number{}
 	}
 	c.beginConference(conf)
-	return c.callPeople(conf, x.Called, actOrigin{at: at, away: true})
+	return c.callPeople(conf, x.Called, actOrigin{at: at, remote: true})
 }
 
 // sharedConference returns the conference that another site's op is about. It may have ended here; what was
@@ -111,9 +111,9 @@ func (c *change) takeAct(a actOp, o *op.Op, _ uint64) error {
 			return nil
 		}
 	}
-	at := c.moment(o)
+	at := c.opTime(o)
 	return c.act(x, ConferenceActing{Conference: a.Conference, Act: a.Act, On: a.On, Who: a.Who, Units: a.Units, Names: a.Names,
-		Source: a.Source, Text: a.Text}, actOrigin{at: at, away: true})
+		Source: a.Source, Text: a.Text}, actOrigin{at: at, remote: true})
 }
 
 func (c *change) takeAttendance(a attendOp, o *op.Op, _ uint64) error {
@@ -124,15 +124,15 @@ func (c *change) takeAttendance(a attendOp, o *op.Op, _ uint64) error {
 	if len(a.People) > MaxPresences {
 		return bad("bad_attendance", "at most %d people at once", MaxPresences)
 	}
-	at := c.moment(o)
+	at := c.opTime(o)
 	for _, p := range a.People {
-		if err := c.attend(x, seatOf{site: o.Origin, at: at}, Presence(p)); err != nil {
+		if err := c.attend(x, sighting{site: o.Origin, at: at}, Presence(p)); err != nil {
 			return err
 		}
 	}
 	if x.End != 0 {
 		return nil
 	}
-	c.lookForChair(x, false)
+	c.updateChair(x, false)
 	return nil
 }

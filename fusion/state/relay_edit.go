@@ -128,7 +128,7 @@ func (c *change) editCopy(g, old Group) (done bool, err error) {
 		return false, nil
 	}
 	if old.Number == 0 {
-		return true, c.ours(g.Number) // its home site has deleted it: the number isn't free here
+		return true, c.checkOwnNumber(g.Number) // its home site has deleted it: the number isn't free here
 	}
 	o, there := kv.Get[Overlay](c, overlayKey(g.Number))
 	home := old
@@ -138,12 +138,12 @@ func (c *change) editCopy(g, old Group) (done bool, err error) {
 	o = Overlay{Group: g.Number, Request: c.cmd.ID, Wanted: g, Home: home, State: EditPending, By: c.cmd.By, At: c.at()}
 	c.saveCopy(g)
 	c.saveOverlay(o)
-	c.askFor(o, false)
+	c.sendEdit(o, false)
 	return true, nil
 }
 
-// askFor sends an edit or its withdrawal to the home site. A later one replaces an earlier one.
-func (c *change) askFor(o Overlay, withdrawn bool) {
+// sendEdit sends an edit or its withdrawal to the home site. A later one replaces an earlier one.
+func (c *change) sendEdit(o Overlay, withdrawn bool) {
 	id := o.Request
 	if withdrawn {
 		id = c.opID("withdraw " + groupRef(o.Group))
@@ -155,7 +155,7 @@ func (c *change) askFor(o Overlay, withdrawn bool) {
 
 // saveCopy stores the definition of another site's group that applies here.
 func (c *change) saveCopy(g Group) {
-	g.Revision = c.next()
+	g.Revision = c.nextSeq()
 	c.Save(tGroup.Of(g.Number), g)
 	c.emit("group", g.Number.String(), g)
 }
@@ -235,7 +235,7 @@ func (c *change) answerRequest(a RequestAnswer) error {
 	r.State, r.Note, r.Answered, r.AnswerAt = EditRefused, a.Note, c.cmd.By, c.at()
 	if a.Accept {
 		r.State = EditAccepted
-		if err := c.makeOwn(r.Wanted); err != nil {
+		if err := c.adoptEdit(r.Wanted); err != nil {
 			return err
 		}
 	}
@@ -246,15 +246,15 @@ func (c *change) answerRequest(a RequestAnswer) error {
 	return nil
 }
 
-// makeOwn adopts a requested definition for one of our groups.
-func (c *change) makeOwn(g Group) error {
+// adoptEdit adopts a requested definition for one of our groups.
+func (c *change) adoptEdit(g Group) error {
 	if !kv.Has(c, tGroup.Of(g.Number)) {
 		return missing("group_unknown", "no group %s", g.Number)
 	}
 	if err := checkGroup(g, c.at()); err != nil {
 		return err
 	}
-	g.Revision = c.next()
+	g.Revision = c.nextSeq()
 	c.Save(tGroup.Of(g.Number), g)
 	c.tellGroup(g)
 	c.emit("group", g.Number.String(), g)
@@ -282,8 +282,8 @@ func (c *change) takeAnswer(x answerOp, o *op.Op, _ uint64) error {
 	if x.Accepted && !e.Overtaken {
 		return nil
 	}
-	now, there := kv.Get[Group](c, tGroup.Of(x.Group))
-	if !there || sameGroup(now, e.Home) {
+	current, there := kv.Get[Group](c, tGroup.Of(x.Group))
+	if !there || sameGroup(current, e.Home) {
 		return nil
 	}
 	c.saveCopy(e.Home)
@@ -298,7 +298,7 @@ func (c *change) endOverlay(x OverlayEnd) error {
 		return missing("overlay_unknown", "group %s was not edited here", x.Group)
 	}
 	if o.State == EditPending {
-		c.askFor(o, true)
+		c.sendEdit(o, true)
 		if !o.Overtaken {
 			c.saveCopy(o.Home)
 		}
@@ -312,15 +312,15 @@ func (c *change) dropOverlay(group fusion.Number) {
 		return
 	}
 	c.Delete(overlayKey(group))
-	c.gone("overlay", group.String())
+	c.emitDeleted("overlay", group.String())
 }
 
-// dropRequests deletes other sites' requests for a group; only nil: those of all sites.
-func (c *change) dropRequests(group fusion.Number, only []fusion.Site) {
+// dropRequests deletes some sites' requests for a group. If sites is nil, it deletes those of all sites.
+func (c *change) dropRequests(group fusion.Number, sites []fusion.Site) {
 	for _, r := range kv.List[GroupRequest](c, tEdit.Named("r").Number(group)) {
-		if only == nil || slices.Contains(only, r.Site) {
+		if sites == nil || slices.Contains(sites, r.Site) {
 			c.Delete(requestKey(group, r.Site))
-			c.gone("request", group.String()+"/"+siteName(r.Site))
+			c.emitDeleted("request", group.String()+"/"+siteName(r.Site))
 		}
 	}
 }

@@ -57,11 +57,11 @@ const (
 
 func toldEnrolmentKey(home fusion.Site) kv.Key { return tEdit.Named("t").Site(home) }
 func heardEnrolmentKey(s fusion.Site) kv.Key   { return tEdit.Named("h").Site(s) }
-func hearsayNameKey(s fusion.Site) kv.Key      { return tEdit.Named("n").Site(s) }
+func reportedNameKey(s fusion.Site) kv.Key     { return tEdit.Named("n").Site(s) }
 
 // tellEnrolments tells each home site of a shared group what has changed in its enrolmentOp.
 func (c *change) tellEnrolments() {
-	if clusterVersion(c) < DeliverySince || c.terminal() {
+	if clusterVersion(c) < DeliverySince || c.isTerminal() {
 		return
 	}
 	self, others := c.self().Number, make(map[fusion.Site][]fusion.Site)
@@ -70,10 +70,10 @@ func (c *change) tellEnrolments() {
 			others[home] = append(others[home], without(x.Sites, home)...)
 		}
 	}
-	for _, home := range c.livePeers(slices.Collect(maps.Keys(others))) {
+	for _, home := range c.enrolledPeers(slices.Collect(maps.Keys(others))) {
 		sites := slices.Compact(slices.Sorted(slices.Values(others[home])))
 		sites = sites[:min(len(sites), maxPeers)]
-		x := enrolmentOp{Enrolled: c.livePeers(sites)}
+		x := enrolmentOp{Enrolled: c.enrolledPeers(sites)}
 		x.Missing = without(sites, x.Enrolled...)
 		old, _ := kv.Get[enrolmentOp](c, toldEnrolmentKey(home))
 		if !slices.Equal(old.Enrolled, x.Enrolled) || !slices.Equal(old.Missing, x.Missing) {
@@ -94,33 +94,33 @@ func (c *change) sendAboutSites(t op.Type, about string, payload any, to fusion.
 
 func (c *change) takeEnrolment(x enrolmentOp, o *op.Op, seq uint64) error {
 	if clusterVersion(c) < DeliverySince {
-		return errLater
+		return errNeedsUpgrade
 	}
 	if len(x.Enrolled)+len(x.Missing) > maxPeers {
 		return bad("bad_payload", "an enrolment names at most %d sites", maxPeers)
 	}
-	now := heardEnrolment{Op: x, From: stamp{Incarnation: o.Incarnation, Revision: seq}}
-	if old, there := kv.Get[heardEnrolment](c, heardEnrolmentKey(o.Origin)); there && !old.From.before(now.From) {
+	latest := heardEnrolment{Op: x, From: stamp{Incarnation: o.Incarnation, Revision: seq}}
+	if old, there := kv.Get[heardEnrolment](c, heardEnrolmentKey(o.Origin)); there && !old.From.before(latest.From) {
 		return nil
 	}
-	c.Save(heardEnrolmentKey(o.Origin), now)
-	c.sendSiteNames(now, o.Origin)
+	c.Save(heardEnrolmentKey(o.Origin), latest)
+	c.sendSiteNames(latest, o.Origin)
 	return nil
 }
 
 // sendSiteNames names the missing sites that share one of our groups with the asking site, and no others.
 func (c *change) sendSiteNames(asked heardEnrolment, to fusion.Site) {
-	self, fellows := c.self().Number, make(map[fusion.Site]bool)
+	self, sharers := c.self().Number, make(map[fusion.Site]bool)
 	for _, x := range sharings(c) {
 		if x.Group.Site() == self && slices.Contains(x.Sites, to) {
 			for _, s := range x.Sites {
-				fellows[s] = true
+				sharers[s] = true
 			}
 		}
 	}
 	var names siteNamesOp
 	for _, s := range asked.Op.Missing {
-		if fellows[s] {
+		if sharers[s] {
 			names.Sites = append(names.Sites, siteNameOp{Site: s, Name: c.peerOf(s).Name})
 		}
 	}
@@ -132,7 +132,7 @@ func (c *change) sendSiteNames(asked heardEnrolment, to fusion.Site) {
 // takeSiteNames keeps only the names that we have asked this site for.
 func (c *change) takeSiteNames(x siteNamesOp, o *op.Op, _ uint64) error {
 	if clusterVersion(c) < DeliverySince {
-		return errLater
+		return errNeedsUpgrade
 	}
 	asked, _ := kv.Get[enrolmentOp](c, toldEnrolmentKey(o.Origin))
 	for _, s := range x.Sites {
@@ -140,7 +140,7 @@ func (c *change) takeSiteNames(x siteNamesOp, o *op.Op, _ uint64) error {
 			return err
 		}
 		if slices.Contains(asked.Missing, s.Site) {
-			c.Save(hearsayNameKey(s.Site), s.Name)
+			c.Save(reportedNameKey(s.Site), s.Name)
 		}
 	}
 	return nil
@@ -153,7 +153,7 @@ func (v *View) SiteName(s fusion.Site) (string, error) {
 		if p, there := kv.Get[Peer](r, tPeer.OfSite(s)); there {
 			return p.Name
 		}
-		name, _ := kv.Get[string](r, hearsayNameKey(s))
+		name, _ := kv.Get[string](r, reportedNameKey(s))
 		return name
 	})
 }
@@ -174,7 +174,7 @@ func (v *View) SharingGaps() ([]SharingGap, error) {
 		for _, x := range sharings(r) {
 			gaps := []SharingGap{{Group: x.Group, From: self.Number}}
 			for _, s := range x.Sites {
-				if p, _ := kv.Get[Peer](r, tPeer.OfSite(s)); !p.live() {
+				if p, _ := kv.Get[Peer](r, tPeer.OfSite(s)); !p.enrolled() {
 					gaps[0].NotReached = append(gaps[0].NotReached, s)
 				} else if x.Group.Site() == self.Number {
 					gaps = append(gaps, gapOf(r, x, s))
@@ -198,8 +198,9 @@ func gapOf(r kv.Source, x GroupSharing, from fusion.Site) SharingGap {
 
 // sharings lists all shared groups, with the other sites that share each.
 func sharings(r kv.Source) (out []GroupSharing) {
+	const siteOctets = 4 // the site at the end of a key
 	for _, k := range kv.Keys(r, tShare.Key(), 0) {
-		group := k[:len(k)-4].LastNumber()
+		group := k[:len(k)-siteOctets].LastNumber()
 		if n := len(out); n == 0 || out[n-1].Group != group {
 			out = append(out, GroupSharing{Group: group})
 		}
@@ -210,9 +211,9 @@ func sharings(r kv.Source) (out []GroupSharing) {
 }
 
 func (c *change) enrolmentAgain(dest fusion.Site, _ string) {
-	again(c, toldEnrolmentKey(dest), func(x enrolmentOp) { c.sendEnrolment(x, dest) })
+	ifExists(c, toldEnrolmentKey(dest), func(x enrolmentOp) { c.sendEnrolment(x, dest) })
 }
 
 func (c *change) siteNamesAgain(dest fusion.Site, _ string) {
-	again(c, heardEnrolmentKey(dest), func(x heardEnrolment) { c.sendSiteNames(x, dest) })
+	ifExists(c, heardEnrolmentKey(dest), func(x heardEnrolment) { c.sendSiteNames(x, dest) })
 }

@@ -5,16 +5,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// heardOf records that something from a site has arrived, in any way. Unlike the nodes' own knowledge, this
+// noteHeard records that something from a site has arrived, in any way. Unlike the nodes' own knowledge, this
 // survives their restart.
-func (c *change) heardOf(s fusion.Site) {
+func (c *change) noteHeard(s fusion.Site) {
 	k := tHeard.OfSite(s)
 	at, _ := kv.Get[Millis](c, k)
-	if at >= c.at() && !c.tidies() { // before tidySince such a letter changed nothing
+	if at >= c.at() && !c.cleanupEnabled() { // before cleanupSince such a letter changed nothing
 		return
 	}
-	c.heardLost(s)
-	if at < c.at() || c.ahead(at) {
+	c.endLostOnContact(s)
+	if at < c.at() || c.fromWrongClock(at) {
 		c.Save(k, c.at())
 	}
 }

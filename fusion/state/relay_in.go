@@ -21,7 +21,7 @@ func relaySubject() subject {
 				files: RelayTaking.sketches,
 			},
 			command.RelayForwarded: onCommand[RelayForwarding]{
-				run: (*change).forwarded, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).dropForwarded, class: Housekeeping, reserve: wholeReserve,
 			},
 			command.GapSettle: onCommand[PeerKey]{run: (*change).settleGap, since: 10, audit: "peer.settle"},
 		},
@@ -53,8 +53,8 @@ type RelayForwarding struct {
 // the rest again.
 const MaxLetters = 512
 
-// errLater means that an op's type, or a field of it, is known only to a later cluster version.
-var errLater = errors.New("state: waits for a later version")
+// errNeedsUpgrade means that an op's type, or a field of it, is known only to a later cluster version.
+var errNeedsUpgrade = errors.New("state: waits for a later version")
 
 func versionRef(v uint32) string { return "version " + strconv.Itoa(int(v)) }
 
@@ -83,13 +83,13 @@ func (c *change) takeLetters(x RelayTaking) error {
 			return bad("bad_letter", "%v", err)
 		}
 		author := c.peerOf(op.Author(content))
-		if !author.live() {
+		if !author.enrolled() {
 			continue // it was cut out in the meantime
 		}
-		c.heardOf(author.Site)
+		c.noteHeard(author.Site)
 		if letter.Dest == l.Self {
 			c.takeLetter(l, content)
-		} else if c.peerOf(letter.Dest).live() {
+		} else if c.peerOf(letter.Dest).enrolled() {
 			l.PassOn(x.From, letter.Dest, letter.Data, letter.Hops, content)
 		}
 	}
@@ -98,14 +98,15 @@ func (c *change) takeLetters(x RelayTaking) error {
 
 // takeLetter takes in a letter for this site.
 func (c *change) takeLetter(l *ledger.Ledger, content op.Content) {
-	if a, is := content.(*op.Ack); is && a.Origin == l.Self && choosesAmong(c, a.By) && !c.meetAck(a) {
+	// An acknowledgement of our ops counts only if it comes from the followed incarnation.
+	if a, is := content.(*op.Ack); is && a.Origin == l.Self && tracksLineage(c, a.By) && !c.noteAckIncarnation(a) {
 		return
 	}
 	l.Take(content)
 }
 
-// forwarded deletes letters that the next site has.
-func (c *change) forwarded(x RelayForwarding) error {
+// dropForwarded deletes letters that the next site has.
+func (c *change) dropForwarded(x RelayForwarding) error {
 	if len(x.Keys) == 0 || len(x.Keys) > maxExpire {
 		return bad("bad_forwarding", "1 to %d letters at once", maxExpire)
 	}
@@ -120,7 +121,7 @@ func (c *change) expireLetters(x ExpireChange, limit *int) error {
 		return nil
 	}
 	for _, p := range kv.List[Peer](c, tPeer.Key()) {
-		if !p.live() {
+		if !p.enrolled() {
 			c.ledger().Forget(p.Site, limit)
 		}
 	}
@@ -130,7 +131,7 @@ func (c *change) expireLetters(x ExpireChange, limit *int) error {
 func ledgerDue(r kv.Source, x ExpireChange) bool {
 	var all, cut []fusion.Site
 	for _, p := range kv.List[Peer](r, tPeer.Key()) {
-		if all = append(all, p.Site); !p.live() {
+		if all = append(all, p.Site); !p.enrolled() {
 			cut = append(cut, p.Site)
 		}
 	}

@@ -14,8 +14,8 @@ const DeliverySince = 10
 // introduction is the rest of a group's members, which one command had no room to send to other sites.
 type introduction struct {
 	Sites []fusion.Site `cbor:"1,keyasint"`
-	Next  fusion.Number `cbor:"2,keyasint,omitempty"` // the first member that is left
-	// Anew are newly enrolled sites. Units may be marked as sent to them, though nothing left before the enrolment.
+	Next  fusion.Number `cbor:"2,keyasint,omitempty"` // the first member that is still to be sent
+	// Anew are newly enrolled sites. Units may be marked as sent to them, though nothing was sent before enrolment.
 	Anew []fusion.Site `cbor:"3,keyasint,omitempty"`
 }
 
@@ -52,7 +52,7 @@ func (c *change) introduceFrom(group fusion.Number, x introduction) fusion.Numbe
 func (c *change) introduceLater(group fusion.Number, x introduction) {
 	k := introductionsKey().Number(group)
 	old, _ := kv.Get[introduction](c, k)
-	c.Save(k, introduction{Sites: c.livePeers(append(old.Sites, x.Sites...)), Anew: c.livePeers(append(old.Anew, x.Anew...))})
+	c.Save(k, introduction{Sites: c.enrolledPeers(append(old.Sites, x.Sites...)), Anew: c.enrolledPeers(append(old.Anew, x.Anew...))})
 }
 
 // continueIntroduction goes on with the first group in the queue.
@@ -60,7 +60,7 @@ func (c *change) continueIntroduction() {
 	for _, k := range kv.Keys(c, introductionsKey(), 1) {
 		x, _ := kv.Get[introduction](c, k)
 		group := k.LastNumber()
-		x.Sites = slices.DeleteFunc(c.livePeers(x.Sites), func(s fusion.Site) bool { return !c.sharedWith(group, s) })
+		x.Sites = slices.DeleteFunc(c.enrolledPeers(x.Sites), func(s fusion.Site) bool { return !c.sharedWith(group, s) })
 		if x.Next = c.introduceFrom(group, x); x.Next == 0 {
 			c.Delete(k)
 		} else {
@@ -71,18 +71,18 @@ func (c *change) continueIntroduction() {
 
 // introduce sends our units among the members of another site's group to the sites that have begun to share it.
 func (c *change) introduce(group fusion.Number, before []fusion.Site) {
-	fresh := without(without(c.sharers(group), before...), group.Site())
+	newSharers := without(without(c.sharers(group), before...), group.Site())
 	if clusterVersion(c) >= DeliverySince {
-		fresh = c.livePeers(fresh) // the others get the members when they are enrolled
+		newSharers = c.enrolledPeers(newSharers) // the others get the members when they are enrolled
 	}
-	if len(fresh) > 0 {
-		c.introduceMembers(group, fresh)
+	if len(newSharers) > 0 {
+		c.introduceMembers(group, newSharers)
 	}
 }
 
 // introduceToPeer queues the members of all groups that a newly enrolled site shares with us already.
 func (c *change) introduceToPeer(s fusion.Site) {
-	if clusterVersion(c) < DeliverySince || c.terminal() {
+	if clusterVersion(c) < DeliverySince || c.isTerminal() {
 		return
 	}
 	for _, x := range sharings(c) {
@@ -94,7 +94,7 @@ func (c *change) introduceToPeer(s fusion.Site) {
 
 // beginDeliveries catches up on what earlier cluster versions didn't keep.
 func (c *change) beginDeliveries() {
-	if c.terminal() {
+	if c.isTerminal() {
 		return
 	}
 	for _, x := range sharings(c) {

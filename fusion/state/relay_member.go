@@ -31,27 +31,29 @@ type stamp struct {
 	Revision    uint64
 }
 
+// before puts the zero stamp first, then orders by the incarnation's counter (its upper 32 bits), then by revision.
 func (s stamp) before(t stamp) bool {
-	return s == (stamp{}) && t != s || ledger.Newer(t.Incarnation, s.Incarnation) || s.Incarnation>>32 == t.Incarnation>>32 && s.Revision < t.Revision
+	return s == (stamp{}) && t != s || ledger.Newer(t.Incarnation, s.Incarnation) ||
+		s.Incarnation>>32 == t.Incarnation>>32 && s.Revision < t.Revision
 }
 
 // memberSet holds the additions and removals of one unit in one shared group. Gone lists removed additions
 // that may still arrive. The home site gets each addition once; other sites may get it again with the full
 // list of a group's members.
 type memberSet struct {
-	Adds []memberAdd `cbor:"1,keyasint,omitempty"`
-	Gone []memberOut `cbor:"2,keyasint,omitempty"`
+	Adds []memberAdd     `cbor:"1,keyasint,omitempty"`
+	Gone []memberRemoval `cbor:"2,keyasint,omitempty"`
 }
 
-type memberOut struct {
+type memberRemoval struct {
 	_    struct{} `cbor:",toarray"`
 	Tag  fusion.ID
 	From stamp
 }
 
 // membersOp carries additions and removals to the group's home site, and from there to all sites that share
-// the group, including the one that sent them. All thus have what the home site has, and what that refused is
-// kept nowhere.
+// the group, including the one that sent them. All sites thus have the home site's list, and none keeps a
+// change that the home site refused.
 type membersOp struct {
 	Group    fusion.Number `cbor:"1,keyasint"`
 	Revision uint64        `cbor:"2,keyasint,omitempty"` // set by the home site
@@ -84,7 +86,7 @@ func memberSetKey(group, unit fusion.Number) kv.Key {
 func memberWaitKey(unit, group fusion.Number) kv.Key {
 	return tEdit.Named("p").Number(unit).Number(group)
 }
-func memberFloorKey(group fusion.Number) kv.Key { return tEdit.Named("f").Number(group) }
+func fullListStampKey(group fusion.Number) kv.Key { return tEdit.Named("f").Number(group) }
 
 // sharedGroup reports whether other sites know the members of a group.
 func (c *change) sharedGroup(group fusion.Number) bool {
@@ -116,14 +118,14 @@ func (c *change) unshareMember(group, unit fusion.Number) {
 	c.tellMembers(x, group.Site())
 }
 
-func (c *change) replaceMember(group, unit fusion.Number, by []memberAdd) membersOp {
+func (c *change) replaceMember(group, unit fusion.Number, adds []memberAdd) membersOp {
 	x := membersOp{Group: group}
 	k := memberSetKey(group, unit)
 	set, _ := kv.Get[memberSet](c, k)
 	for _, a := range set.Adds {
 		x.Gone = append(x.Gone, goneOp{Unit: unit, Tag: a.Tag})
 	}
-	set.Adds = by
+	set.Adds = adds
 	c.saveMemberSet(k, set)
 	return x
 }
@@ -142,7 +144,7 @@ func (c *change) tellMembers(x membersOp, home fusion.Site) {
 	sites := []fusion.Site{home}
 	if home == self.Number {
 		sites = c.sharers(x.Group)
-		x.Revision = c.next()
+		x.Revision = c.nextSeq()
 	}
 	all := c.sharers(x.Group)
 	for _, a := range x.Adds { // all sites that share the group must know the new members
@@ -182,7 +184,7 @@ func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	from := stamp{}
 	if fromHome {
 		from = stamp{Incarnation: o.Incarnation, Revision: x.Revision}
-		if stale := c.memberFloor(x, from); stale {
+		if stale := c.applyFullList(x, from); stale {
 			return nil
 		}
 	}
@@ -197,11 +199,11 @@ func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// memberFloor reports whether the home site's op is older than its last full list. A new full list deletes
-// what earlier ops have brought.
-func (c *change) memberFloor(x membersOp, from stamp) (stale bool) {
-	floor, _ := kv.Get[stamp](c, memberFloorKey(x.Group))
-	if from.before(floor) {
+// applyFullList reports whether the home site's op is older than its last full list. If the op is a new full
+// list, it deletes what earlier ops have brought.
+func (c *change) applyFullList(x membersOp, from stamp) (stale bool) {
+	lastFullList, _ := kv.Get[stamp](c, fullListStampKey(x.Group))
+	if from.before(lastFullList) {
 		return true
 	}
 	if !x.Whole {
@@ -210,11 +212,11 @@ func (c *change) memberFloor(x membersOp, from stamp) (stale bool) {
 	for _, k := range kv.Keys(c, tEdit.Named("m").Number(x.Group), 0) {
 		set, _ := kv.Get[memberSet](c, k)
 		set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return a.From.before(from) })
-		set.Gone = slices.DeleteFunc(set.Gone, func(g memberOut) bool { return g.From.before(from) })
+		set.Gone = slices.DeleteFunc(set.Gone, func(g memberRemoval) bool { return g.From.before(from) })
 		c.saveMemberSet(k, set)
 		c.settleMember(x.Group, k.LastNumber())
 	}
-	c.Save(memberFloorKey(x.Group), from)
+	c.Save(fullListStampKey(x.Group), from)
 	return false
 }
 
@@ -250,8 +252,8 @@ func (c *change) mergeMembers(x membersOp, from stamp) error {
 func (c *change) addTag(group fusion.Number, a addOp, from stamp) {
 	k := memberSetKey(group, a.Unit)
 	set, _ := kv.Get[memberSet](c, k)
-	if i := slices.IndexFunc(set.Gone, func(g memberOut) bool { return g.Tag == a.Tag }); i >= 0 {
-		if from != (stamp{}) {
+	if i := slices.IndexFunc(set.Gone, func(g memberRemoval) bool { return g.Tag == a.Tag }); i >= 0 {
+		if from != (stamp{}) { // not at the home site: the addition may come again, so keep its removal
 			return
 		}
 		set.Gone = slices.Delete(set.Gone, i, i+1)
@@ -276,9 +278,9 @@ func (c *change) removeTag(group fusion.Number, g goneOp, from stamp) {
 	set, _ := kv.Get[memberSet](c, k)
 	n := len(set.Adds)
 	set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return a.Tag == g.Tag })
-	comes := from != (stamp{}) || len(set.Adds) == n
-	if comes && !slices.ContainsFunc(set.Gone, func(x memberOut) bool { return x.Tag == g.Tag }) {
-		if set.Gone = append(set.Gone, memberOut{Tag: g.Tag, From: from}); len(set.Gone) > maxTags {
+	mayStillArrive := from != (stamp{}) || len(set.Adds) == n
+	if mayStillArrive && !slices.ContainsFunc(set.Gone, func(x memberRemoval) bool { return x.Tag == g.Tag }) {
+		if set.Gone = append(set.Gone, memberRemoval{Tag: g.Tag, From: from}); len(set.Gone) > maxTags {
 			set.Gone = set.Gone[1:] // the addition of the oldest removal has arrived long ago
 		}
 	}
@@ -292,10 +294,10 @@ func (c *change) settleMember(group, unit fusion.Number) {
 	if !kv.Has(c, tGroup.Of(group)) {
 		return
 	}
-	old, was := kv.Get[Member](c, memberKey(group, unit))
+	old, wasMember := kv.Get[Member](c, memberKey(group, unit))
 	if len(set.Adds) == 0 {
 		c.Delete(memberWaitKey(unit, group))
-		if !was {
+		if !wasMember {
 			return
 		}
 		c.dropMember(group, unit)
@@ -307,15 +309,15 @@ func (c *change) settleMember(group, unit fusion.Number) {
 	}
 	a := slices.MaxFunc(set.Adds, func(a, b memberAdd) int { return cmp.Or(cmp.Compare(a.HLC, b.HLC), bytes.Compare(a.Tag[:], b.Tag[:])) })
 	m := Member{Group: group, Unit: unit, Talk: a.Talk, Priority: a.Priority}
-	if was && old == m {
+	if wasMember && old == m {
 		return
 	}
-	if n, _ := kv.Get[int](c, tMemberCount.Of(group)); !was && n >= MaxMembers {
+	if n, _ := kv.Get[int](c, tMemberCount.Of(group)); !wasMember && n >= MaxMembers {
 		return // the group is full here
 	}
 	c.Delete(memberWaitKey(unit, group))
-	c.saveMember(m, was)
-	if !was { // another site may have added one of our units
+	c.saveMember(m, wasMember)
+	if !wasMember { // another site may have added one of our units
 		c.tellUnit(unit, uint8(fusion.Priority), c.sharers(group))
 	}
 }
@@ -327,9 +329,9 @@ func (c *change) settleUnit(unit fusion.Number) {
 	}
 }
 
-// welcomeToGroup sends the full list of members to sites that begin to share one of our groups. Members from
-// before the group was shared get their memberAdd now.
-func (c *change) welcomeToGroup(group fusion.Number, sites []fusion.Site) {
+// sendFullMemberList sends all members to sites that begin to share one of our groups. Members from before
+// the group was shared get their memberAdd now.
+func (c *change) sendFullMemberList(group fusion.Number, sites []fusion.Site) {
 	if len(sites) == 0 {
 		return
 	}
@@ -341,7 +343,7 @@ func (c *change) welcomeToGroup(group fusion.Number, sites []fusion.Site) {
 		add := memberAdd{Tag: c.opID("member " + memberName(group, m.Unit)), HLC: c.cmd.HLC, Talk: m.Talk, Priority: m.Priority}
 		c.Save(k, memberSet{Adds: []memberAdd{add}})
 	}
-	x := membersOp{Group: group, Revision: c.next(), Whole: true}
+	x := membersOp{Group: group, Revision: c.nextSeq(), Whole: true}
 	kv.Each(c, tEdit.Named("m").Number(group), nil, false, func(k kv.Key, set memberSet) bool {
 		unit := k.LastNumber()
 		for _, a := range set.Adds {
@@ -356,13 +358,13 @@ func (c *change) welcomeToGroup(group fusion.Number, sites []fusion.Site) {
 	c.sendMembers(x, sites)
 }
 
-// partMembers removes the units of sites that no longer share one of our groups.
-func (c *change) partMembers(group fusion.Number, left []fusion.Site) {
-	if len(left) == 0 {
+// dropMembersOfSites removes the units of sites that no longer share one of our groups.
+func (c *change) dropMembersOfSites(group fusion.Number, sites []fusion.Site) {
+	if len(sites) == 0 {
 		return
 	}
 	for _, m := range kv.List[Member](c, tMember.Of(group)) {
-		if slices.Contains(left, m.Unit.Site()) {
+		if slices.Contains(sites, m.Unit.Site()) {
 			c.unshareMember(group, m.Unit)
 			c.dropMember(group, m.Unit)
 		}

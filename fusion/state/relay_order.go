@@ -16,10 +16,10 @@ import (
 type orderOp struct {
 	ID        fusion.ID        `cbor:"1,keyasint"`
 	Confirmed []confirmationOp `cbor:"2,keyasint,omitempty"`
-	// Only the site that gave the order says these.
+	// Only the site that gave the order sets these.
 	Start Millis  `cbor:"3,keyasint,omitempty"`
 	Cause RollEnd `cbor:"4,keyasint,omitempty"`
-	// Only the other site says this.
+	// Only the other site sets this.
 	Offline []fusion.Number `cbor:"5,keyasint,omitempty"`
 }
 
@@ -45,17 +45,17 @@ func (c *change) orderSites(r RollCall) []fusion.Site {
 	for _, group := range m.To {
 		sites = append(append(sites, c.sharers(group)...), group.Site())
 	}
-	return slices.DeleteFunc(c.livePeers(sites), func(s fusion.Site) bool { return !c.knowsDeliveries(s) })
+	return slices.DeleteFunc(c.enrolledPeers(sites), func(s fusion.Site) bool { return !c.knowsDeliveries(s) })
 }
 
 // orderFor returns what a site is told of an order. Signatures are left out, since they travel as receipts.
 func (c *change) orderFor(r RollCall, dest fusion.Site) orderOp {
-	x, whose := orderOp{ID: r.ID}, c.self().Number
+	x, peopleSite := orderOp{ID: r.ID}, c.self().Number
 	if r.Site == 0 && !r.Message.IsZero() {
-		x.Start, x.Cause, whose = r.Start, r.Cause, dest
+		x.Start, x.Cause, peopleSite = r.Start, r.Cause, dest
 	}
 	for _, e := range r.Called {
-		if e.Unit.Site() != whose || e.Net != "" {
+		if e.Unit.Site() != peopleSite || e.Net != "" {
 			continue
 		}
 		if e.State == RollAnswered && e.How != RollBySignature {
@@ -74,9 +74,9 @@ func (c *change) shareOrder(old, r RollCall) {
 		return
 	}
 	for _, s := range c.orderSites(r) {
-		was, is := c.orderFor(old, s), c.orderFor(r, s)
-		same := was.Start == is.Start && was.Cause == is.Cause && slices.Equal(was.Confirmed, is.Confirmed) &&
-			slices.Equal(was.Offline, is.Offline)
+		before, after := c.orderFor(old, s), c.orderFor(r, s)
+		same := before.Start == after.Start && before.Cause == after.Cause && slices.Equal(before.Confirmed, after.Confirmed) &&
+			slices.Equal(before.Offline, after.Offline)
 		if !same {
 			c.sendOrder(r, s)
 		}
@@ -89,10 +89,10 @@ func (c *change) sendOrder(r RollCall, dest fusion.Site) {
 	c.send(ledger.Letter{Op: o, About: orderRef(r.ID)}, c.orderFor(r, dest), []fusion.Site{dest})
 }
 
-// takeOrder applies what another site says of its own order, or of its people on the list of ours.
+// takeOrder applies another site's op, which is about its own order or about its people on the list of ours.
 func (c *change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
 	if clusterVersion(c) < DeliverySince {
-		return errLater
+		return errNeedsUpgrade
 	}
 	if err := x.check(); err != nil {
 		return err
@@ -109,7 +109,7 @@ func (c *change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
 		c.changeOrder(r, x, c.self().Number, o.Origin)
 	case giver != c.self().Number || r.Site != 0:
 		return fusion.E(fusion.NotAllowed, "not_its_own", "order %s isn't between site %d and this one", x.ID, o.Origin)
-	case known:
+	case known: // our own order
 		offline := Missed{}
 		for _, n := range x.Offline {
 			offline[n] = HasAccount
@@ -132,7 +132,7 @@ func (x orderOp) check() error {
 	return err
 }
 
-// openOrder lists our people whom another site's order means. The node that leads then keeps the list.
+// openOrder makes the list of our people to whom another site's order goes. The leader then keeps the list.
 func (c *change) openOrder(x orderOp, m Message) error {
 	if err := checkLabel("order", m.Text); err != nil {
 		return err
@@ -161,10 +161,10 @@ func (c *change) openOrder(x orderOp, m Message) error {
 
 // changeOrder adds the confirmations of one site's people, and ends a list with the order. A confirmation counts
 // even after the end, since a cut link may have held it back.
-func (c *change) changeOrder(r RollCall, x orderOp, whose, from fusion.Site) {
+func (c *change) changeOrder(r RollCall, x orderOp, peopleSite, from fusion.Site) {
 	for _, a := range x.Confirmed {
 		i := slices.IndexFunc(r.Called, func(e RollEntry) bool { return e.Unit == a.Unit && e.Net == "" })
-		if i < 0 || a.Unit.Site() != whose || r.Called[i].State == RollAnswered {
+		if i < 0 || a.Unit.Site() != peopleSite || r.Called[i].State == RollAnswered {
 			continue
 		}
 		if strings.HasPrefix(a.How, RollByWord) {

@@ -42,8 +42,8 @@ type reportReceiptOp struct {
 	Note    string    `cbor:"5,keyasint,omitempty"`
 }
 
-// briefTitle limits the title of a brief, in octets. The whole report brings the rest.
-const briefTitle = 48
+// maxBriefTitle limits the title of a brief, in octets. The whole report brings the rest.
+const maxBriefTitle = 48
 
 // sendBrief sends a report's numbers ahead of it: its text may take a quarter of an hour on a thin bearer.
 func (c *change) sendBrief(r Report) {
@@ -51,14 +51,14 @@ func (c *change) sendBrief(r Report) {
 	if err != nil {
 		return // the coded form has no room for its number
 	}
-	x := briefOp{Title: fusion.Shorten(r.Form.Title, briefTitle), Level: r.Form.Level}
+	x := briefOp{Title: fusion.Shorten(r.Form.Title, maxBriefTitle), Level: r.Form.Level}
 	x.Coded, err = coded.Append(nil, nil)
 	c.Fail(err)
 	if r.Thread != r.ID {
 		x.Thread = &r.Thread
 	}
 	level := fusion.Immediate
-	if severer(r.Form.Level, 3) {
+	if moreSevere(r.Form.Level, 3) { // level 1 or 2: 特别重大 or 重大
 		level = fusion.Flash
 	}
 	c.send(ledger.Letter{Op: op.Op{ID: r.ID, Type: op.ReportBriefed, Precedence: uint8(level), Exercise: r.Exercise}}, x, []fusion.Site{r.To})
@@ -110,8 +110,8 @@ func (c *change) takeReport(x reportOp, o *op.Op, _ uint64) error {
 // takeSiteReport stores a report or its brief, which may come in either order. Any enrolled site may report:
 // it may not have told us yet that we are the site above it.
 func (c *change) takeSiteReport(r Report, o *op.Op) error {
-	if !c.keepsReports() {
-		return errLater
+	if !c.reportsEnabled() {
+		return errNeedsUpgrade
 	}
 	r.Site, r.Office, r.By, r.Exercise = o.Origin, c.peerOf(o.Origin).Name, c.cmd.By, o.Exercise
 	old, there := kv.Get[Report](c, reportKey(r.ID))
@@ -123,7 +123,7 @@ func (c *change) takeSiteReport(r Report, o *op.Op) error {
 	case there:
 		return c.completeBrief(old, r)
 	}
-	if err := c.admit(r); err != nil {
+	if err := c.checkIncoming(r); err != nil {
 		return err
 	}
 	c.awaitPhotos(r.ID, r.Form.Photos, r.Site)

@@ -59,8 +59,8 @@ func sharedBy(r kv.Source, group fusion.Number, s fusion.Site) bool {
 }
 
 // without returns a list of sites without some of them.
-func without(all []fusion.Site, some ...fusion.Site) []fusion.Site {
-	return slices.DeleteFunc(slices.Clone(all), func(s fusion.Site) bool { return slices.Contains(some, s) })
+func without(all []fusion.Site, excluded ...fusion.Site) []fusion.Site {
+	return slices.DeleteFunc(slices.Clone(all), func(s fusion.Site) bool { return slices.Contains(excluded, s) })
 }
 
 // groupRefs returns what a group's definition brings: the group, and that each of its sites shares it.

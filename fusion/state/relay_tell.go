@@ -57,8 +57,8 @@ type stepOp struct {
 	By    string       `cbor:"3,keyasint,omitempty"`
 }
 
-// told is the state of one of our units that was last sent to a site.
-type told struct {
+// sentUnit is the state of one of our units that was last sent to a site.
+type sentUnit struct {
 	Revision   uint64 `cbor:"1,keyasint"`
 	Precedence uint8  `cbor:"2,keyasint"`
 }
@@ -88,8 +88,8 @@ func (c *change) tellGroupGone(n fusion.Number, sites []fusion.Site) {
 		groupOp{Number: n}, sites)
 }
 
-// tellUnit makes sure that sites learn of one of our units no later than of an op that refers to it with this
-// precedence.
+// tellUnit sends one of our units to the sites that lack it, so that it arrives no later than an op of the
+// given precedence that refers to it.
 func (c *change) tellUnit(n fusion.Number, level uint8, sites []fusion.Site) {
 	self := c.self()
 	if n.Site() != self.Number {
@@ -106,7 +106,8 @@ func (c *change) tellAnyUnit(n fusion.Number, level uint8, sites []fusion.Site) 
 	}
 	var need []fusion.Site
 	for _, s := range sites {
-		t, known := kv.Get[told](c, toldKey(n).Site(s))
+		t, known := kv.Get[sentUnit](c, toldKey(n).Site(s))
+		// Send it if the site lacks this revision, or if it still waits here at a lower precedence.
 		if !known || t.Revision != u.Revision || t.Precedence > level && ledger.Waits(c, s, unitRef(n)) {
 			need = append(need, s)
 		}
@@ -116,7 +117,7 @@ func (c *change) tellAnyUnit(n fusion.Number, level uint8, sites []fusion.Site) 
 
 func (c *change) sendUnit(u Unit, level uint8, sites []fusion.Site) {
 	for _, s := range sites {
-		c.Save(toldKey(u.Number).Site(s), told{Revision: u.Revision, Precedence: level})
+		c.Save(toldKey(u.Number).Site(s), sentUnit{Revision: u.Revision, Precedence: level})
 	}
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID(unitRef(u.Number)), Type: op.UnitDefined, Precedence: level}, About: unitRef(u.Number), Stays: true},
 		unitOp{Number: u.Number, Name: u.Name, Kind: u.Kind, Org: u.Org, Revoked: u.Revoked}, sites)
@@ -144,7 +145,7 @@ func (c *change) retellUnit(u Unit) {
 func (c *change) relayMessage(m Message) {
 	c.mailTerminals(m)
 	var sites []fusion.Site
-	terminal := c.terminal()
+	terminal := c.isTerminal()
 	if terminal {
 		sites = append(sites, m.From.Site())
 	}
@@ -152,7 +153,7 @@ func (c *change) relayMessage(m Message) {
 		found := c.sharers(to)
 		sites = append(append(sites, found...), to.Site())
 	}
-	sites = c.livePeers(sites)
+	sites = c.enrolledPeers(sites)
 	if len(sites) == 0 {
 		return
 	}
@@ -165,15 +166,15 @@ func (c *change) sendMessage(m Message, sites []fusion.Site) {
 	o := op.Op{ID: m.ID, HLC: m.HLC, At: int64(m.At), Type: op.MessageSent, Precedence: uint8(m.Precedence), Lifetime: uint32(m.Lifetime),
 		Exercise: m.Exercise, By: m.By}
 	c.send(ledger.Letter{Op: o, Message: m.ID},
-		messageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.told(), Sign: m.Sign, Asked: asked, Long: m.long()}, sites)
+		messageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.relayedAttachments(), Sign: m.Sign, Asked: asked, Long: m.long()}, sites)
 }
 
-// livePeers returns the enrolled sites in a list, each once.
-func (c *change) livePeers(sites []fusion.Site) []fusion.Site {
+// enrolledPeers returns the enrolled sites in a list, each once.
+func (c *change) enrolledPeers(sites []fusion.Site) []fusion.Site {
 	var out []fusion.Site
 	for _, s := range slices.Compact(slices.Sorted(slices.Values(sites))) {
 		p := c.peerOf(s)
-		if p.live() {
+		if p.enrolled() {
 			out = append(out, s)
 		}
 	}
@@ -197,11 +198,11 @@ func (c *change) relayReceipt(m Message, r Receipt) {
 }
 
 func (c *change) sendReceipt(m Message, r Receipt, to fusion.Site) {
-	if peers := c.livePeers([]fusion.Site{to}); len(peers) == 0 {
+	if peers := c.enrolledPeers([]fusion.Site{to}); len(peers) == 0 {
 		return
 	}
 	level := max(uint8(m.Precedence), uint8(fusion.Immediate))
-	c.tellUnitOnce(r.Recipient, level, to)
+	c.tellUnitTo(r.Recipient, level, to)
 	x := receiptOp{Message: r.Message, Recipient: r.Recipient}
 	for _, s := range r.Steps {
 		x.Steps = append(x.Steps, stepOp(s))
@@ -214,8 +215,8 @@ func receiptRef(r Receipt) string {
 	return "receipt " + r.Message.String() + "/" + r.Recipient.String()
 }
 
-// tellUnitOnce is tellUnit for a site, and tellAnyUnit for a terminal.
-func (c *change) tellUnitOnce(n fusion.Number, level uint8, to fusion.Site) {
+// tellUnitTo is tellUnit for a site, and tellAnyUnit for a terminal.
+func (c *change) tellUnitTo(n fusion.Number, level uint8, to fusion.Site) {
 	if to.Terminal() {
 		c.tellAnyUnit(n, level, []fusion.Site{to})
 		return
@@ -235,5 +236,5 @@ func (c *change) groupAgain(n fusion.Number, dest fusion.Site) {
 
 // unitAgain sends a unit at flash precedence, ahead of anything that may refer to it.
 func (c *change) unitAgain(n fusion.Number, dest fusion.Site) {
-	again(c, tUnit.Of(n), func(u Unit) { c.sendUnit(u, uint8(fusion.Flash), []fusion.Site{dest}) })
+	ifExists(c, tUnit.Of(n), func(u Unit) { c.sendUnit(u, uint8(fusion.Flash), []fusion.Site{dest}) })
 }

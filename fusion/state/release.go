@@ -64,10 +64,10 @@ type releaseOp struct {
 
 const releaseRef = "release"
 
-func ownReleaseKey() kv.Key              { return tRelease.Named("o") }
-func unshownKey(s fusion.Site) kv.Key    { return tRelease.Named("u").Site(s) }
-func longTextsKey(s fusion.Site) kv.Key  { return tRelease.Named("m").Site(s) }
-func (c *change) comparesReleases() bool { return kv.Has(c, ownReleaseKey()) }
+func ownReleaseKey() kv.Key             { return tRelease.Named("o") }
+func unshownKey(s fusion.Site) kv.Key   { return tRelease.Named("u").Site(s) }
+func longTextsKey(s fusion.Site) kv.Key { return tRelease.Named("m").Site(s) }
+func (c *change) tracksReleases() bool  { return kv.Has(c, ownReleaseKey()) }
 
 func releaseKey(s fusion.Site, incarnation uint64) kv.Key {
 	return tRelease.Named("p").Site(s).U64(incarnation)
@@ -100,15 +100,15 @@ func (c *change) tellRelease(to []fusion.Site) {
 	if !there {
 		return
 	}
-	for some := range slices.Chunk(to, op.MaxAudience) {
-		o := op.Op{ID: c.ownOpID(releaseRef, some[0]), Type: op.ReleaseTold, Precedence: uint8(fusion.Priority)}
-		c.send(ledger.Letter{Op: o, About: releaseRef, Stays: true}, releaseOp{own.Name, own.Version}, some)
+	for batch := range slices.Chunk(to, op.MaxAudience) {
+		o := op.Op{ID: c.ownOpID(releaseRef, batch[0]), Type: op.ReleaseTold, Precedence: uint8(fusion.Priority)}
+		c.send(ledger.Letter{Op: o, About: releaseRef, Stays: true}, releaseOp{own.Name, own.Version}, batch)
 	}
 }
 
 func (c *change) takeRelease(x releaseOp, o *op.Op, seq uint64) error {
 	if clusterVersion(c) < ReleasesSince {
-		return errLater
+		return errNeedsUpgrade
 	}
 	if err := checkLabel("release", x.Name); err != nil {
 		return err
@@ -158,7 +158,7 @@ func (c *change) saveRelease(s fusion.Site, x Release) {
 // countUnshown notes an op for the sites that may acknowledge it without showing it.
 func (c *change) countUnshown(o op.Op, payload any, to []fusion.Site) {
 	m, _ := payload.(messageOp)
-	if !m.Long && o.Type != op.ReportSent && o.Type != op.NoticeSent || !c.comparesReleases() {
+	if !m.Long && o.Type != op.ReportSent && o.Type != op.NoticeSent || !c.tracksReleases() {
 		return
 	}
 	for _, s := range to {

@@ -79,7 +79,7 @@ func reportsKey(incident fusion.ID) kv.Key  { return tReport.Named("i").ID(incid
 func unitReportsKey(n fusion.Number) kv.Key { return tReport.Named("u").Number(n) }
 func (r Report) unitKey() kv.Key            { return unitReportsKey(r.Unit).Time(int64(r.At)).ID(r.ID) }
 func (r Report) incidentKey() kv.Key        { return reportsKey(r.Incident).ID(r.ID) }
-func (c *change) keepsReports() bool        { return clusterVersion(c) >= ReportsSince }
+func (c *change) reportsEnabled() bool      { return clusterVersion(c) >= ReportsSince }
 func (r Report) heading() string {
 	return "【" + report.Heading(r.Stage.coded(), r.Number) + "】" + r.Form.Title
 }
@@ -97,7 +97,7 @@ func (c *change) report(id fusion.ID) (Report, error) {
 }
 
 func (c *change) saveReport(r Report) {
-	r.Revision = c.next()
+	r.Revision = c.nextSeq()
 	c.Save(reportKey(r.ID), r)
 	c.Set(r.incidentKey(), kv.Present)
 	c.indexUnarrived(r)
@@ -108,7 +108,7 @@ func (c *change) saveReport(r Report) {
 func (c *change) logReport(kind EntryKind, incident fusion.ID, text string) {
 	e := Entry{ID: c.opID(string(kind) + " " + incident.String()), Kind: kind, Text: text, Incident: incident, Position: c.deskOf(c.cmd.By).Number}
 	c.saveEntry(e)
-	c.file(IncidentItem{Incident: incident, Kind: EntryItem, Key: e.ID.String(), Position: e.Position, By: c.cmd.By})
+	c.addToIncident(IncidentItem{Incident: incident, Kind: EntryItem, Key: e.ID.String(), Position: e.Position, By: c.cmd.By})
 }
 
 // personName returns the name of the user who gives the command, as an office prints it.
@@ -143,8 +143,8 @@ func (c *change) dropReport(r Report) {
 	if r.Incoming && kv.IDAt(c, r.threadKey()) == r.Incident {
 		c.Delete(r.threadKey())
 	}
-	c.bury(r.ID)
-	c.gone("report", r.ID.String())
+	c.leaveTombstone(r.ID)
+	c.emitDeleted("report", r.ID.String())
 }
 
 // forgetReports deletes an incident's reports, and returns false if this command had no room for all.
@@ -159,7 +159,7 @@ func (c *change) forgetReports(incident fusion.ID) bool {
 		c.dropReport(r)
 	}
 	c.Delete(chainKey(incident), activeKey().ID(incident))
-	c.gone("report_chain", incident.String())
+	c.emitDeleted("report_chain", incident.String())
 	return true
 }
 

@@ -65,7 +65,7 @@ func activeKey() kv.Key                  { return tReport.Named("a") }
 func (c *change) chainOf(x Incident) ReportChain {
 	ch, there := kv.Get[ReportChain](c, chainKey(x.ID))
 	if !there {
-		ch = ReportChain{Incident: x.ID, Exercise: x.Exercise, Started: c.n.Event}
+		ch = ReportChain{Incident: x.ID, Exercise: x.Exercise, Started: c.counters.Event}
 	}
 	ch.Title, ch.Place, ch.Level, ch.Began, ch.Closed = x.Title, x.Place, x.Level, x.Began, x.State == IncidentClosed
 	return ch
@@ -85,7 +85,7 @@ func (c *change) reportChain(incident fusion.ID) (ReportChain, error) {
 }
 
 func (c *change) saveChain(ch ReportChain) {
-	ch.reckon(reportRules(c))
+	ch.updateDeadlines(reportRules(c))
 	c.Save(chainKey(ch.Incident), ch)
 	if k := activeKey().ID(ch.Incident); !ch.Closed || ch.Waiting > 0 {
 		c.Set(k, kv.Present)
@@ -98,11 +98,11 @@ func (c *change) saveChain(ch ReportChain) {
 // followIncident updates the chain of an incident that has changed. Rating an incident starts the time for
 // its first report, so that nobody has to remember that.
 func (c *change) followIncident(x Incident, levelBefore uint8) {
-	if !c.keepsReports() || x.Level == levelBefore && !kv.Has(c, chainKey(x.ID)) {
+	if !c.reportsEnabled() || x.Level == levelBefore && !kv.Has(c, chainKey(x.ID)) {
 		return
 	}
 	ch := c.chainOf(x)
-	if severer(x.Level, levelBefore) {
+	if moreSevere(x.Level, levelBefore) {
 		ch.Learned, ch.Waived = cmp.Or(ch.Learned, x.Began), ""
 		if limit := reportRules(c).Limits[x.Level].Written; ch.Sent > 0 && limit > 0 && !ch.Final {
 			ch.Raised = earliest(ch.Raised, c.at()+minutes(limit))
@@ -114,11 +114,11 @@ func (c *change) followIncident(x Incident, levelBefore uint8) {
 	c.saveChain(ch)
 }
 
-// severer reports whether a level is more severe than another. Every level is more severe than none.
-func severer(level, than uint8) bool { return level != 0 && (than == 0 || level < than) }
+// moreSevere reports whether a level is more severe than another. Every level is more severe than none.
+func moreSevere(level, than uint8) bool { return level != 0 && (than == 0 || level < than) }
 
-// rate gives an incident a report's level, and returns its chain as it is then.
-func (c *change) rate(ch ReportChain, level uint8) (ReportChain, error) {
+// setLevel gives an incident a report's level, and returns its chain as it is then.
+func (c *change) setLevel(ch ReportChain, level uint8) (ReportChain, error) {
 	if level == 0 || level == ch.Level {
 		return ch, nil
 	}
@@ -128,14 +128,14 @@ func (c *change) rate(ch ReportChain, level uint8) (ReportChain, error) {
 	return c.reportChain(ch.Incident)
 }
 
-// locate notes what and where an incident is, for finding double reports.
-func (ch *ReportChain) locate(f ReportForm) {
+// noteKindAndPlace notes what and where an incident is, for finding duplicates.
+func (ch *ReportChain) noteKindAndPlace(f ReportForm) {
 	if ch.Kind = f.Kind; f.Lat != nil {
 		ch.Lat, ch.Lon = f.Lat, f.Lon
 	}
 }
 
-func (c *change) phoneReport(x ReportNote) error {
+func (c *change) notePhonedReport(x ReportNote) error {
 	ch, err := c.reportChain(x.Incident)
 	if err = cmp.Or(err, checkName("name of the person who was told", x.Text)); err != nil {
 		return err

@@ -11,17 +11,18 @@ type ClockJump struct {
 
 // StartsAhead reports whether a running deadline was set by a clock that was ahead of now.
 func (ch ReportChain) StartsAhead(now Millis) bool {
-	mended := ch
-	mended.mend(now)
-	return mended != ch
+	fixed := ch
+	fixed.fixFutureStarts(now)
+	return fixed != ch
 }
 
-// mend starts deadlines now whose start lies in the future.
-func (ch *ReportChain) mend(now Millis) {
-	if ch.owesFirst() && ch.Learned+ch.Shift > now+maxAheadFix {
+// fixFutureStarts restarts from now the deadlines whose start lies in the future.
+func (ch *ReportChain) fixFutureStarts(now Millis) {
+	if ch.owesFirst() && ch.Learned+ch.Shift > now+maxClockAhead {
 		ch.Shift = now - ch.Learned
 	}
-	if ch.Times != nil && ch.Regular > ch.Times.after(ch.Times.after(now+earlyEnough)) {
+	// A regular report is never due later than at the next time but one.
+	if ch.Times != nil && ch.Regular > ch.Times.after(ch.Times.after(now+earlyReportWindow)) {
 		ch.Regular = ch.Times.after(now)
 	}
 	if ch.Raised > now+minutes(maxReportMinutes) {
@@ -42,7 +43,7 @@ func (ch *ReportChain) shift(by, now Millis) {
 	case ch.Times == nil:
 	case ch.Times.Every > 0:
 		ch.Regular += by
-	case max(by, -by) > earlyEnough:
+	case max(by, -by) > earlyReportWindow:
 		ch.Regular = min(ch.Regular+by, ch.Times.after(now))
 	}
 }
@@ -54,7 +55,7 @@ func (c *change) jumpClock(x ClockJump) error {
 		if ch.Started < x.After {
 			ch.shift(x.By, c.at())
 		}
-		if ch.mend(c.at()); ch != before && c.Roomy() {
+		if ch.fixFutureStarts(c.at()); ch != before && c.Roomy() {
 			c.saveChain(ch)
 		}
 	}

@@ -47,9 +47,9 @@ const (
 	maxSigners       = 64
 	maxTimesOfDay    = 24
 	oneDay           = Millis(24 * 3600e3)
-	beijing          = Millis(8 * 3600e3) // ahead of UTC; China has one time zone and no summer time
-	// earlyEnough is how long before its time of day a regular report may be signed.
-	earlyEnough = Millis(3600e3)
+	beijingOffset    = Millis(8 * 3600e3) // ahead of UTC; China has one time zone and no summer time
+	// earlyReportWindow is how long before its time of day a regular report may be signed.
+	earlyReportWindow = Millis(3600e3)
 )
 
 func minutes(n int) Millis { return Millis(n) * 60_000 }
@@ -77,10 +77,10 @@ func reportRules(r kv.Source) ReportRules {
 func (v *View) ReportRules() (ReportRules, error) { return kv.Ask(v.r, reportRules) }
 
 func (x ReportRules) check() error {
-	outside := func(l ReportLimit) bool {
+	outOfRange := func(l ReportLimit) bool {
 		return min(l.Phone, l.Written) < 0 || max(l.Phone, l.Written) > maxReportMinutes
 	}
-	if len(x.Limits) != lowestLevel+1 || slices.ContainsFunc(x.Limits, outside) {
+	if len(x.Limits) != lowestLevel+1 || slices.ContainsFunc(x.Limits, outOfRange) {
 		return bad("bad_limits", "there are %d limits, each of 0 to %d minutes", lowestLevel+1, maxReportMinutes)
 	}
 	if len(x.Signers) > maxSigners {
@@ -101,12 +101,12 @@ func (c *change) setReportRules(x ReportRules) error {
 			return missing("user_unknown", "no user %.64q", name)
 		}
 	}
-	x.Revision = c.next()
+	x.Revision = c.nextSeq()
 	c.Save(rulesKey(), x)
 	c.emit("report_rules", "reports", x)
 	for _, ch := range activeChains(c) {
 		before := ch
-		if ch.reckon(x); ch != before && c.Roomy() {
+		if ch.updateDeadlines(x); ch != before && c.Roomy() {
 			c.saveChain(ch)
 		}
 	}
@@ -118,8 +118,7 @@ func (ch ReportChain) owesFirst() bool {
 	return !ch.Closed && ch.Sent == 0 && ch.Waived == "" && ch.Learned != 0
 }
 
-// reckon computes the deadlines.
-func (ch *ReportChain) reckon(rules ReportRules) {
+func (ch *ReportChain) updateDeadlines(rules ReportRules) {
 	ch.PhoneDue, ch.Due = 0, 0
 	if ch.owesFirst() {
 		limit, start := rules.Limits[ch.Level], ch.Learned+ch.Shift
@@ -153,7 +152,7 @@ func (t ReportTimes) after(now Millis) (next Millis) {
 	if t.Every > 0 {
 		return now + minutes(t.Every)
 	}
-	midnight := now - (now+beijing)%oneDay
+	midnight := now - (now+beijingOffset)%oneDay
 	for _, text := range t.At {
 		clock, _ := time.Parse("15:04", text)
 		due := midnight + minutes(clock.Hour()*60+clock.Minute())
@@ -165,15 +164,16 @@ func (t ReportTimes) after(now Millis) (next Millis) {
 	return next
 }
 
-// reported moves the regular deadline on after a report. A report long before a time of the day is an extra one.
-func (ch *ReportChain) reported(now Millis) {
+// advanceAfterReport moves the regular deadline on. A report long before a time of the day is an extra one, and
+// doesn't move it.
+func (ch *ReportChain) advanceAfterReport(now Millis) {
 	switch {
 	case ch.Final:
 		ch.Times, ch.Regular = nil, 0
 	case ch.Times == nil:
 	case ch.Times.Every > 0:
 		ch.Regular = ch.Times.after(now)
-	case now >= ch.Regular-earlyEnough:
+	case now >= ch.Regular-earlyReportWindow:
 		ch.Regular = ch.Times.after(max(now, ch.Regular))
 	}
 	ch.Raised = 0

@@ -38,8 +38,10 @@ type ReportForm struct {
 }
 
 const (
-	maxDetails    = 16
-	maxReportTime = Millis(1) << 43 // the year 2248; later times can't be shown by every client
+	maxDetails     = 16
+	maxReportTime  = Millis(1) << 43 // the year 2248; later times can't be shown by every client
+	countyDigits   = 6               // of a division's code
+	codedPerDegree = 1e4             // a coded report's coordinates are ten-thousandths of a degree
 )
 
 // Check refuses a form with values outside its limits.
@@ -88,11 +90,11 @@ func (f ReportForm) checkLists() error {
 
 // Coded returns the form's numbers as a coded report, without a remark.
 func (f ReportForm) Coded(stage ReportStage, number int) (report.Form, error) {
-	place, _ := strconv.Atoi(fusion.Shorten(f.Division, 6))
+	place, _ := strconv.Atoi(fusion.Shorten(f.Division, countyDigits))
 	x := report.New(stage.coded(), cmp.Or(place, report.NoPlace), f.Kind)
 	x.Number = number
 	if x.Located = f.Lat != nil && f.Lon != nil; x.Located {
-		x.Lat, x.Lon = int32(math.Round(*f.Lat*1e4)), int32(math.Round(*f.Lon*1e4))
+		x.Lat, x.Lon = int32(math.Round(*f.Lat*codedPerDegree)), int32(math.Round(*f.Lon*codedPerDegree))
 	}
 	for i, key := range report.CountKeys() {
 		if n, known := f.Counts[key]; known {
@@ -105,15 +107,15 @@ func (f ReportForm) Coded(stage ReportStage, number int) (report.Form, error) {
 	return x, x.Check()
 }
 
-// codedTitle limits the part of a coded report's remark that goes into its title, in octets.
-const codedTitle = 60
+// maxCodedTitle limits the part of a coded report's remark that goes into its title, in octets.
+const maxCodedTitle = 60
 
 // formOf returns what a coded report says.
 func formOf(x report.Form) ReportForm {
 	f := ReportForm{Kind: x.Event, Division: x.Division(), Text: x.Remark, Counts: map[string]int{}, Supplies: map[string]string{}}
-	f.Title = strings.TrimSpace(report.KindName(x.Event) + " " + fusion.Label(x.Remark, codedTitle))
+	f.Title = strings.TrimSpace(report.KindName(x.Event) + " " + fusion.Label(x.Remark, maxCodedTitle))
 	if x.Located {
-		lat, lon := float64(x.Lat)/1e4, float64(x.Lon)/1e4
+		lat, lon := float64(x.Lat)/codedPerDegree, float64(x.Lon)/codedPerDegree
 		f.Lat, f.Lon = &lat, &lon
 	}
 	for i, key := range report.CountKeys() {
@@ -141,7 +143,7 @@ const (
 
 func reportStages() []ReportStage { return []ReportStage{FirstReport, FollowUpReport, FinalReport} }
 
-// coded returns a stage that no coded report has if s is unknown.
+// coded converts a stage for a coded report. An unknown stage becomes an invalid one.
 func (s ReportStage) coded() report.Stage { return report.Stage(slices.Index(reportStages(), s)) }
 
 // Check refuses an unknown stage.

@@ -58,17 +58,17 @@ func (c *change) thread(r Report) []Report {
 	})
 }
 
-// admit refuses an incoming report before anything is written.
-func (c *change) admit(r Report) error {
+// checkIncoming validates an incoming report before anything is written.
+func (c *change) checkIncoming(r Report) error {
 	if err := cmp.Or(r.Stage.Check(), r.Form.Check(), c.checkAttachments(r.Form.Photos), checkLabel("exercise", r.Exercise)); err != nil {
 		return err
 	}
-	most := maxWaitingOfUnit
+	limit := maxWaitingOfUnit
 	if r.Site != 0 {
-		most = maxWaitingOfSite
+		limit = maxWaitingOfSite
 	}
-	if len(kv.Keys(c, r.senderKey("w"), most)) == most {
-		return conflict("reports_waiting", "%d reports of this sender wait for a dispatcher; call the duty room", most)
+	if len(kv.Keys(c, r.senderKey("w"), limit)) == limit {
+		return conflict("reports_waiting", "%d reports of this sender wait for a dispatcher; call the duty room", limit)
 	}
 	return nil
 }
@@ -80,13 +80,13 @@ func (c *change) fileReport(r Report, incident fusion.ID) error {
 	known, there := kv.Get[Incident](c, tIncident.OfID(incident))
 	if !there || known.Exercise != r.Exercise || len(kv.Keys(c, reportsKey(incident), maxReports)) == maxReports {
 		r.Incident = c.opID("incident")
-		if err := c.openFor(r.Incident, r.Form, r.Exercise); err != nil {
+		if err := c.openIncidentFor(r.Incident, r.Form, r.Exercise); err != nil {
 			return err
 		}
 	}
 	ch, err := c.reportChain(r.Incident)
-	if err == nil && severer(r.Form.Level, ch.Level) {
-		ch, err = c.rate(ch, r.Form.Level)
+	if err == nil && moreSevere(r.Form.Level, ch.Level) {
+		ch, err = c.setLevel(ch, r.Form.Level)
 	}
 	if err != nil {
 		return err
@@ -99,13 +99,13 @@ func (c *change) fileReport(r Report, incident fusion.ID) error {
 	}
 	c.saveReport(r)
 	ch.Waiting, ch.Learned = ch.Waiting+1, cmp.Or(ch.Learned, c.at())
-	ch.locate(r.Form)
+	ch.noteKindAndPlace(r.Form)
 	c.saveChain(ch)
 	c.logReport(ReportInEntry, r.Incident, r.Office+" "+r.heading())
 	return nil
 }
 
-func (c *change) giveReport(x FieldReport) error {
+func (c *change) takeFieldReport(x FieldReport) error {
 	c.target = c.cmd.ID.String()
 	unit, there := kv.Get[Unit](c, tUnit.Of(x.Unit))
 	if !there || unit.Revoked {
@@ -127,10 +127,10 @@ func (c *change) giveReport(x FieldReport) error {
 			r.Number = max(r.Number, e.Number+1)
 		}
 	}
-	if err := cmp.Or(c.admit(r), c.holdPhotos(r.ID, r.Form.Photos)); err != nil {
+	if err := cmp.Or(c.checkIncoming(r), c.holdPhotos(r.ID, r.Form.Photos)); err != nil {
 		return err
 	}
-	c.object = true
+	c.madeObject = true
 	if err := c.fileReport(r, kv.IDAt(c, r.threadKey())); err != nil {
 		return err
 	}
@@ -157,11 +157,11 @@ func (c *change) addReportPhotos(x ReportPhotos) error {
 // takeCoded makes a report of a message whose text is a coded report. The message stays what it is, also if
 // the report is refused. The same text again is the same report, and may bring its photos.
 func (c *change) takeCoded(m Message) error {
-	coded, is := report.Parse(strings.TrimSpace(m.Text))
-	if !is || !c.keepsReports() || c.terminal() {
+	coded, isCoded := report.Parse(strings.TrimSpace(m.Text))
+	if !isCoded || !c.reportsEnabled() || c.isTerminal() {
 		return nil
 	}
-	if same, there := c.repeated(m); there {
+	if same, there := c.findRepeated(m); there {
 		c.addCodedPhotos(same, m)
 		if same.State == ReportReceived && len(m.Attachments) == 0 {
 			c.signAsDutyRoom(m.ID)
@@ -182,16 +182,16 @@ func (c *change) takeCoded(m Message) error {
 			incident = fusion.ID{} // another incident of the same kind in the same county
 		}
 	}
-	if r.Form.Photos = m.Attachments; c.admit(r) != nil {
+	if r.Form.Photos = m.Attachments; c.checkIncoming(r) != nil {
 		return nil
 	}
 	c.awaitPhotos(r.ID, m.Attachments, m.From.Site())
 	return c.fileReport(r, incident)
 }
 
-// repeated finds the report that a message repeats, among its unit's latest. Once an incident is closed, the
-// same words without a photo are news.
-func (c *change) repeated(m Message) (r Report, there bool) {
+// findRepeated finds the report that a message repeats, among its unit's latest. Once an incident is closed,
+// the same words without a photo are a new report.
+func (c *change) findRepeated(m Message) (r Report, there bool) {
 	left := maxWaitingOfUnit
 	kv.Scan(c, unitReportsKey(m.From), nil, true, func(k kv.Key, _ []byte) bool {
 		r, _ = kv.Get[Report](c, reportKey(k.LastID()))
@@ -216,7 +216,7 @@ func (c *change) addCodedPhotos(r Report, m Message) {
 func (c *change) takeCodedFrom(m Message, origin fusion.Site) error {
 	self := c.self().Number
 	ours := func(n fusion.Number) bool { return n.Site() == self }
-	if !strings.HasPrefix(m.Text, "【") || !slices.ContainsFunc(m.To, ours) || !slices.Contains(lineAbove(c, origin), self) {
+	if !strings.HasPrefix(m.Text, "【") || !slices.ContainsFunc(m.To, ours) || !slices.Contains(sitesAbove(c, origin), self) {
 		return nil
 	}
 	return c.takeCoded(m)

@@ -13,7 +13,8 @@ type ReportMerging struct {
 	Into     fusion.ID `json:"into"`
 }
 
-// mergeReports adds up no counts: two reports of one incident mostly count the same people.
+// mergeReports merges two incidents. It doesn't add up their counts: two reports of one incident mostly count
+// the same people.
 func (c *change) mergeReports(x ReportMerging) error {
 	into, err := c.reportChain(x.Into)
 	if err != nil {
@@ -27,13 +28,13 @@ func (c *change) mergeReports(x ReportMerging) error {
 	if err := checkMerge(from, into, len(moved)+len(kv.Keys(c, reportsKey(into.Incident), 0))); err != nil {
 		return err
 	}
-	if severer(from.Level, into.Level) {
-		if into, err = c.rate(into, from.Level); err != nil {
+	if moreSevere(from.Level, into.Level) {
+		if into, err = c.setLevel(into, from.Level); err != nil {
 			return err
 		}
 	}
 	into.absorb(from)
-	c.beginEarlier(&into, from.Began)
+	c.backdateIncident(&into, from.Began)
 	for _, r := range moved {
 		c.moveReport(r, into)
 	}
@@ -94,8 +95,8 @@ func (ch *ReportChain) absorb(other ReportChain) {
 	ch.Waiting += other.Waiting
 }
 
-// beginEarlier dates an incident back to the first word of its double.
-func (c *change) beginEarlier(ch *ReportChain, began Millis) {
+// backdateIncident makes an incident begin when its duplicate did, if that was earlier.
+func (c *change) backdateIncident(ch *ReportChain, began Millis) {
 	x, _ := kv.Get[Incident](c, tIncident.OfID(ch.Incident))
 	if began < x.Began {
 		x.Began, ch.Began = began, began
@@ -104,8 +105,8 @@ func (c *change) beginEarlier(ch *ReportChain, began Millis) {
 	}
 }
 
-// moveReport also leads the sender's later reports to the other incident. It emits no event, since hundreds of
-// forms wouldn't fit one command: clients read the reports again when the chain changes.
+// moveReport moves a report, and its sender's later ones, to another incident. It emits no event, since
+// hundreds of forms wouldn't fit one command: clients read the reports again when the chain changes.
 func (c *change) moveReport(r Report, into ReportChain) {
 	if r.Incoming && kv.IDAt(c, r.threadKey()) == r.Incident {
 		c.Set(r.threadKey(), into.Incident[:])

@@ -31,7 +31,7 @@ func (c *change) draftReport(x ReportDrafting) error {
 	if err := x.Form.Check(); err != nil {
 		return err
 	}
-	if x.Form.Learned > c.at()+maxAheadFix || x.Form.Occurred > c.at()+maxAheadFix {
+	if x.Form.Learned > c.at()+maxClockAhead || x.Form.Occurred > c.at()+maxClockAhead {
 		return bad("time_ahead", "the incident's time, or the time when it became known, lies in the future")
 	}
 	r, err := c.draftFor(x)
@@ -45,7 +45,7 @@ func (c *change) draftReport(x ReportDrafting) error {
 	if !ch.Draft.IsZero() && ch.Draft != r.ID {
 		return conflict("draft_exists", "the incident has a draft already; change that one")
 	}
-	if ch, err = c.rate(ch, x.Form.Level); err != nil {
+	if ch, err = c.setLevel(ch, x.Form.Level); err != nil {
 		return err
 	}
 	c.target = r.ID.String()
@@ -57,15 +57,15 @@ func (c *change) draftReport(x ReportDrafting) error {
 	r.Stage, r.Number = ch.nextStage(x.Final)
 	c.saveReport(r)
 	ch.Draft = r.ID
-	ch.admitLearned(x.Form.Learned)
-	ch.locate(x.Form)
+	ch.noteLearned(x.Form.Learned)
+	ch.noteKindAndPlace(x.Form)
 	c.saveChain(ch)
 	return nil
 }
 
-// admitLearned lets a draft say that the site knew earlier; it can't put the deadline off. An incident that has
+// noteLearned lets a draft say that the site knew earlier; it can't put the deadline off. An incident that has
 // only regular reports gets no deadline for a first one.
-func (ch *ReportChain) admitLearned(learned Millis) {
+func (ch *ReportChain) noteLearned(learned Millis) {
 	if ch.Learned == 0 && ch.Times != nil {
 		return
 	}
@@ -79,11 +79,11 @@ func (c *change) draftFor(x ReportDrafting) (Report, error) {
 	if !x.ID.IsZero() {
 		return c.draft(x.ID, x.Revision)
 	}
-	c.object = true
+	c.madeObject = true
 	r := Report{ID: c.cmd.ID, Incident: x.Incident, State: ReportDrafted, Office: c.self().Name, At: c.at()}
 	if r.Incident.IsZero() {
 		r.Incident = c.opID("incident")
-		return r, c.openFor(r.Incident, x.Form, c.self().Exercise)
+		return r, c.openIncidentFor(r.Incident, x.Form, c.self().Exercise)
 	}
 	if len(kv.Keys(c, reportsKey(r.Incident), maxReports)) == maxReports {
 		return r, errChainFull()
@@ -103,8 +103,8 @@ func (c *change) draft(id fusion.ID, revision uint64) (Report, error) {
 	return r, err
 }
 
-// openFor opens the incident that a report is about.
-func (c *change) openFor(id fusion.ID, f ReportForm, exercise string) error {
+// openIncidentFor opens the incident that a report is about.
+func (c *change) openIncidentFor(id fusion.ID, f ReportForm, exercise string) error {
 	x := Incident{ID: id, By: c.cmd.By, Opened: c.at(), Began: c.at(), Exercise: exercise}
 	c.Set(tIncidentTime.At(int64(x.Opened), id), kv.Present)
 	c.Set(tIncidentOpen.OfID(id), kv.Present)
@@ -157,14 +157,14 @@ func (c *change) signReport(x ReportSigning) error {
 	r.Due, r.Late = ch.Due, ch.Due != 0 && c.at() > ch.Due
 	r.Form.Division = cmp.Or(r.Form.Division, c.place().Code)
 	above := c.peerOf(c.place().Parent)
-	if r.ToName = reportRules(c).To; above.live() {
+	if r.ToName = reportRules(c).To; above.enrolled() {
 		r.To, r.ToName = above.Site, cmp.Or(r.ToName, above.Name)
 	}
 	c.saveReport(r)
 	c.sendBrief(r)
 	c.sendReport(r)
 	ch.Draft, ch.Sent, ch.Final, ch.Waived = fusion.ID{}, ch.Sent+1, r.Stage == FinalReport, ""
-	ch.reported(c.at())
+	ch.advanceAfterReport(c.at())
 	c.saveChain(ch)
 	c.logReport(ReportSentEntry, r.Incident, r.heading())
 	return nil
@@ -172,7 +172,7 @@ func (c *change) signReport(x ReportSigning) error {
 
 // nextIssue numbers the reports of a year. Exercises are counted apart, so that they leave no gaps.
 func (c *change) nextIssue(exercise bool) int {
-	k := tReport.Named("n").U64(uint64(time.UnixMilli(int64(c.at() + beijing)).UTC().Year()))
+	k := tReport.Named("n").U64(uint64(time.UnixMilli(int64(c.at() + beijingOffset)).UTC().Year()))
 	if exercise {
 		k = k.Text("x")
 	}

@@ -10,8 +10,8 @@ import (
 // pleaID is the ID of the message that announces a report's call for help.
 func (r Report) pleaID() fusion.ID { return r.ID.Derive("plea") }
 
-// announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help. A report
-// alone waits behind its title, and somebody in danger may well write 救命 into the form.
+// announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help. A
+// waiting report shows only its title, and somebody in danger may well write 救命 (help) into the form.
 func (c *change) announcePlea(r Report, written Millis) {
 	words := strings.TrimSpace(r.Form.Text + "\n" + r.Form.Requests)
 	text := fusion.Shorten("【报灾】"+r.Form.Title+"："+words, MaxText)
@@ -22,12 +22,12 @@ func (c *change) announcePlea(r Report, written Millis) {
 	}
 	readers := c.dutyReaders(r.Unit)
 	m.To = slices.Compact(slices.Sorted(slices.Values(readers[:min(len(readers), MaxRecipients)])))
-	kinds, err := c.checkSender(m)
+	kinds, err := c.checkParties(m)
 	if err != nil || len(m.To) == 0 {
 		return // the report waits for whoever logs in
 	}
 	c.numberMessage(&m)
 	c.indexMessage(m)
 	c.saveMessage(m)
-	c.accept(m, kinds)
+	c.createReceipts(m, kinds)
 }

@@ -18,7 +18,7 @@ func reportSubject() subject {
 			command.ReportDiscard: onCommand[IDKey]{run: (*change).discardReport, since: 9, audit: "report.discard"},
 			command.ReportSign:    onCommand[ReportSigning]{run: (*change).signReport, since: 9, audit: "report.sign"},
 			command.ReportGive: onCommand[FieldReport]{
-				run: (*change).giveReport, since: 9, class: Holdable,
+				run: (*change).takeFieldReport, since: 9, class: Holdable,
 				version: func(x FieldReport) uint32 { return needs(WrittenSince, x.Written != 0) },
 				files:   func(x FieldReport) []string { return hashesOf(x.Form.Photos) },
 			},
@@ -29,7 +29,7 @@ func reportSubject() subject {
 			command.ReportReceive: onCommand[ReportReceiving]{
 				run: (*change).receiveReport, since: 9, audit: "report.receive",
 			},
-			command.ReportPhone: onCommand[ReportNote]{run: (*change).phoneReport, since: 9, audit: "report.phone"},
+			command.ReportPhone: onCommand[ReportNote]{run: (*change).notePhonedReport, since: 9, audit: "report.phone"},
 			command.ReportWaive: onCommand[ReportNote]{run: (*change).waiveReport, since: 9, audit: "report.waive"},
 			command.ReportMerge: onCommand[ReportMerging]{run: (*change).mergeReports, since: 9, audit: "report.merge"},
 			command.ReportTimes: onCommand[ReportTiming]{

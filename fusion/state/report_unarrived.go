@@ -30,7 +30,7 @@ func unarrivedInChains(r kv.Source) (out []Report) {
 	return out
 }
 
-// UnarrivedReports lists our signed reports of which nobody above has said yet that they have it. A report that goes
+// UnarrivedReports lists our signed reports whose arrival the site above hasn't confirmed. A report that goes
 // on paper is listed only while its incident is open.
 func (v *View) UnarrivedReports() ([]Report, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Report) {

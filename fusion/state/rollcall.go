@@ -215,7 +215,7 @@ func (c *change) trimRollCalls() {
 	}
 	for _, k := range found[:len(found)-maxRollCalls+1] {
 		c.Delete(k)
-		c.gone("roll_call", k.LastID().String())
+		c.emitDeleted("roll_call", k.LastID().String())
 	}
 }
 

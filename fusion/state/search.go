@@ -16,13 +16,13 @@ const maxQuery = 256
 type Query struct {
 	Text   string             // in any letter case and width
 	Keep   func(Message) bool // whether the caller wants a message; nil: all
-	Before uint64             // continues a search: next of the last one
+	Before uint64             // continues a search: the value next that Search returned
 	Limit  int                // 0: DefaultLimit
 }
 
 // index returns the search index, for the command that is being applied.
 func (c *change) index() *search.Index {
-	return &search.Index{Overlay: c.Overlay, Tail: &c.n.Tail, Weight: &c.n.Weight, Last: c.n.Message, Text: func(seq uint64) (string, bool) {
+	return &search.Index{Overlay: c.Overlay, Tail: &c.counters.Tail, Weight: &c.counters.Weight, Last: c.counters.Message, Text: func(seq uint64) (string, bool) {
 		m, there := messageBySeq(c, seq)
 		return m.Text, there
 	}}

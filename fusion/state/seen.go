@@ -5,7 +5,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Seen is when, and by which way, a unit was last online (最后在线). Unlike presence it survives a restart.
+// Seen is when and how a unit was last online (最后在线). Unlike presence it survives a restart.
 type Seen struct {
 	Unit fusion.Number `json:"unit"`
 	Via  string        `json:"via"`

@@ -31,9 +31,9 @@ type sketchOp struct {
 const HeardThin CarriageState = "thin"
 
 const (
-	maxSketch  = 12 << 10  // octets
-	sketchLife = 24 * 3600 // seconds: by then the recording should have arrived
-	sketchHead = "\xc0\xde\xc2\x01"
+	maxSketch   = 12 << 10           // octets
+	sketchLife  = 24 * 3600          // seconds: by then the recording should have arrived
+	sketchMagic = "\xc0\xde\xc2\x01" // the first octets of a Codec2 file
 )
 
 func sketchRef(id fusion.ID) string { return "sketch " + id.String() }
@@ -58,7 +58,7 @@ func SketchIn(content op.Content) (name string, data []byte, ok bool) {
 }
 
 func checkSketch(data []byte) error {
-	if len(data) <= len(sketchHead) || len(data) > maxSketch || string(data[:len(sketchHead)]) != sketchHead {
+	if len(data) <= len(sketchMagic) || len(data) > maxSketch || string(data[:len(sketchMagic)]) != sketchMagic {
 		return bad("bad_sketch", "a sketch is a recording in Codec2 of at most %d octets", maxSketch)
 	}
 	return nil
@@ -75,12 +75,12 @@ func (c *change) sendSketch(x Sketch) error {
 		return missing("burst_unknown", "there is no burst %s", x.Burst)
 	}
 	k := tCarriage.OfID(b.ID).Site(x.Site)
-	on, there := kv.Get[Carriage](c, k)
-	if !there || on.Sketched || on.State != Waiting && on.State != Arrived {
+	carriage, there := kv.Get[Carriage](c, k)
+	if !there || carriage.Sketched || carriage.State != Waiting && carriage.State != Arrived {
 		return nil
 	}
-	on.Sketched = true
-	c.Save(k, on)
+	carriage.Sketched = true
+	c.Save(k, carriage)
 	about := sketchRef(b.ID)
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID(about), Type: op.BurstSketched, Precedence: uint8(b.Precedence), Exercise: b.Exercise,
 		Lifetime: sketchLife}, About: about, First: true},
@@ -94,29 +94,29 @@ func (c *change) takeSketch(x sketchOp, o *op.Op, _ uint64) error {
 	if err := checkSketch(x.Data); err != nil {
 		return err
 	}
-	have, there := kv.Get[Burst](c, tBurst.OfID(x.Burst))
+	stored, there := kv.Get[Burst](c, tBurst.OfID(x.Burst))
 	if !there {
 		if kv.Has(c, tDone.OfID(x.Burst)) {
 			return nil
 		}
 		return errWaits{burstRef(x.Burst)}
 	}
-	if have.Talker.Site() != o.Origin {
-		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not speak for number %s", o.Origin, have.Talker)
+	if stored.Talker.Site() != o.Origin {
+		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not speak for number %s", o.Origin, stored.Talker)
 	}
-	if !have.OnItsWay() {
+	if !stored.OnItsWay() {
 		return nil
 	}
-	b := have
-	b.Thin, b.Arrived, b.Heard = true, c.at(), max(0, min(x.Heard, have.Heard))
+	b := stored
+	b.Thin, b.Arrived, b.Heard = true, c.at(), max(0, min(x.Heard, stored.Heard))
 	b.File, b.Size, b.Codec = sketchName(x.Data), int64(len(x.Data)), "codec2"
-	c.placeBurst(b, have, true)
-	c.sayHeard(b, HeardThin)
+	c.placeBurst(b, stored, true)
+	c.reportHeard(b, HeardThin)
 	return nil
 }
 
 // MayHoldSketch is a quick test for letters without a sketch, since thousands may come at once.
-func MayHoldSketch(letter []byte) bool { return bytes.Contains(letter, []byte(sketchHead)) }
+func MayHoldSketch(letter []byte) bool { return bytes.Contains(letter, []byte(sketchMagic)) }
 
 // sketches lists the files of the sketches in the letters.
 func (x RelayTaking) sketches() (names []string) {

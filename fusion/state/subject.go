@@ -16,7 +16,7 @@ type subject struct {
 	again    resenders
 	holder   fileHolder // set if its objects name files
 
-	lifetimes expiry // ends objects whose time is over; all subjects' run before any retention
+	lifetimes expiry // ends objects whose time is over; it runs before any subject's retention
 	retention expiry // deletes old objects
 }
 
@@ -63,8 +63,8 @@ type rulebook struct {
 	expiries []expiry
 }
 
-// gather makes the rulebook. It panics if two subjects declare the same thing.
-func gather(subjects ...subject) *rulebook {
+// newRulebook makes the rulebook. It panics if two subjects declare the same thing.
+func newRulebook(subjects ...subject) *rulebook {
 	b := &rulebook{
 		commands: map[command.Type]commandRule{}, ops: map[op.Type]opRule{}, events: events{}, again: resenders{},
 	}

@@ -8,13 +8,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Class says what becomes of a command that misses the site's log.
+// Class says what happens to a command that can't reach the site's log, or is lost from it in a recovery.
 type Class uint8
 
 // The classes of commands.
 const (
-	// Defining commands, such as those on rights, mean one state of the site. They need a quorum, and after a
-	// recovery the operators are told to make them again.
+	// Defining commands, such as those on rights, depend on the site's current state. They need a quorum, and
+	// after a recovery the operators are told to make them again.
 	Defining Class = iota
 	// Housekeeping commands are made by the site itself, so nobody needs to hear of a lost one.
 	Housekeeping

@@ -27,11 +27,11 @@ func (d onOp[T]) rule() opRule {
 		handle := d.fromSite
 		if o.Origin.Terminal() {
 			handle = d.fromTerminal
-		} else if c.terminal() {
+		} else if c.isTerminal() {
 			handle = d.fromHome
 		}
 		if handle == nil {
-			return errLater
+			return errNeedsUpgrade
 		}
 		x, err := opPayload[T](o)
 		if err != nil {
@@ -54,7 +54,7 @@ func opPayload[T any](o *op.Op) (T, error) {
 	var v T
 	err := command.Unmarshal(o.Payload, &v)
 	if errors.Is(err, command.ErrUnknownField) {
-		return v, errLater
+		return v, errNeedsUpgrade
 	}
 	if err != nil {
 		return v, bad("bad_payload", "the payload of an op of type %d cannot be read", o.Type)
@@ -66,7 +66,7 @@ func opPayload[T any](o *op.Op) (T, error) {
 func (c *change) runOp(o *op.Op, seq uint64) error {
 	r, known := c.rules.ops[o.Type]
 	if !known || o.Version != opVersion {
-		return errLater
+		return errNeedsUpgrade
 	}
 	return r.run(c, o, seq)
 }

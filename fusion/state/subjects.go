@@ -2,7 +2,7 @@ package state
 
 // declared has the rules of all subjects. Retention runs in this order, which thus decides the state: add a new
 // subject at the end.
-var declared = gather(
+var declared = newRulebook(
 	relaySubject(),
 	messageSubject(),
 	groupSubject(),

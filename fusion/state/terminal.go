@@ -13,6 +13,7 @@ import (
 // A field terminal (野外终端) keeps a record of its own; its home site is its only peer. See Field terminals in
 // DESIGN.md.
 
+// mailOp carries a message from the home site to a terminal.
 type mailOp struct {
 	Message     fusion.ID       `cbor:"1,keyasint"`
 	From        fusion.Number   `cbor:"2,keyasint"`
@@ -71,7 +72,7 @@ func (c *change) greetTerminal(unit fusion.Number) {
 // terminals lists our terminals by number.
 func (c *change) terminals() (out []fusion.Number) {
 	kv.Each(c, tPeer.Key(), tPeer.Of(fusion.LocalNumbers), false, func(_ kv.Key, p Peer) bool {
-		if p.live() {
+		if p.enrolled() {
 			out = append(out, p.Site.Unit())
 		}
 		return true
@@ -79,14 +80,14 @@ func (c *change) terminals() (out []fusion.Number) {
 	return out
 }
 
-// liveTerminal reports whether a unit is one of our terminals. In a terminal's own record none is.
-func (c *change) liveTerminal(unit fusion.Number) bool {
+// isOurTerminal reports whether a unit is one of our terminals. In a terminal's own record none is.
+func (c *change) isOurTerminal(unit fusion.Number) bool {
 	p := c.peerOf(unit.Terminal())
-	return p.live()
+	return p.enrolled()
 }
 
-// listening returns the terminals that numbers reach, directly or as members of groups.
-func (c *change) listening(to []fusion.Number) []fusion.Number {
+// terminalsReached returns the terminals that numbers reach, directly or as members of groups.
+func (c *change) terminalsReached(to []fusion.Number) []fusion.Number {
 	all := c.terminals()
 	var out []fusion.Number
 	for _, unit := range all {
@@ -103,8 +104,8 @@ func (c *change) listening(to []fusion.Number) []fusion.Number {
 // mailTerminals sends a message to each terminal that it concerns, as an op of its own: the link to a
 // terminal is thin.
 func (c *change) mailTerminals(m Message) {
-	to := c.listening(m.To)
-	x := mailOp{Message: m.ID, From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.told(), Sign: m.Sign, Long: m.long()}
+	to := c.terminalsReached(m.To)
+	x := mailOp{Message: m.ID, From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.relayedAttachments(), Sign: m.Sign, Long: m.long()}
 	for _, unit := range to {
 		if unit == m.From {
 			continue
@@ -120,7 +121,7 @@ func (c *change) mailTerminals(m Message) {
 
 // receiptToTerminal sends a terminal the receipt of a message that it wrote.
 func (c *change) receiptToTerminal(m Message, r Receipt) {
-	if live := c.liveTerminal(m.From); !live || r.Recipient == m.From || r.State < Delivered {
+	if ours := c.isOurTerminal(m.From); !ours || r.Recipient == m.From || r.State < Delivered {
 		return
 	}
 	c.sendReceipt(m, r, m.From.Terminal())
@@ -128,7 +129,7 @@ func (c *change) receiptToTerminal(m Message, r Receipt) {
 
 // alertToTerminals sends an alert's state to the terminals of its group, and to the one that raised it.
 func (c *change) alertToTerminals(a Alert) {
-	to := c.listening([]fusion.Number{a.Group, a.Unit})
+	to := c.terminalsReached([]fusion.Number{a.Group, a.Unit})
 	for _, unit := range to {
 		if unit == a.Unit && a.State == AlertRaised {
 			continue
@@ -149,7 +150,7 @@ func (c *change) alertToTerminals(a Alert) {
 
 // groupToTerminals sends a group's definition to the terminals in it.
 func (c *change) groupToTerminals(g Group) {
-	to := c.listening([]fusion.Number{g.Number})
+	to := c.terminalsReached([]fusion.Number{g.Number})
 	for _, unit := range to {
 		c.groupToTerminal(g, unit)
 	}
@@ -163,18 +164,18 @@ func (c *change) groupToTerminal(g Group, unit fusion.Number) {
 			Ends: g.Ends}, []fusion.Site{unit.Terminal()})
 }
 
-// memberAtTerminal tells a terminal that it has joined a group.
-func (c *change) memberAtTerminal(group, unit fusion.Number) {
-	if !c.liveTerminal(unit) {
+// tellTerminalJoined tells a terminal that it has joined a group.
+func (c *change) tellTerminalJoined(group, unit fusion.Number) {
+	if !c.isOurTerminal(unit) {
 		return
 	}
 	g, _ := kv.Get[Group](c, tGroup.Of(group))
 	c.groupToTerminal(g, unit)
 }
 
-// partTerminal tells a terminal that it has left a group.
-func (c *change) partTerminal(group, unit fusion.Number) {
-	if !c.liveTerminal(unit) {
+// tellTerminalLeft tells a terminal that it has left a group.
+func (c *change) tellTerminalLeft(group, unit fusion.Number) {
+	if !c.isOurTerminal(unit) {
 		return
 	}
 	ref := groupRef(group)
@@ -183,7 +184,7 @@ func (c *change) partTerminal(group, unit fusion.Number) {
 		groupOp{Number: group}, []fusion.Site{unit.Terminal()})
 }
 
-func itsOwn(n fusion.Number, o *op.Op) error {
+func checkOwnUnit(n fusion.Number, o *op.Op) error {
 	if n != o.Origin.Unit() {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "terminal %s does not speak for number %s", o.Origin.Unit(), n)
 	}
@@ -192,15 +193,15 @@ func itsOwn(n fusion.Number, o *op.Op) error {
 
 // postForTerminal accepts a terminal's message as if it had been written here.
 func (c *change) postForTerminal(x messageOp, o *op.Op, _ uint64) error {
-	if err := c.waitLong(x.Long); err != nil {
+	if err := c.deferIfLong(x.Long); err != nil {
 		return err
 	}
-	if err := itsOwn(x.From, o); err != nil {
+	if err := checkOwnUnit(x.From, o); err != nil {
 		return err
 	}
 	m := Message{ID: o.ID, From: x.From, To: x.To, Text: x.Text, Attachments: x.Attachments, Precedence: o.Level(), Lifetime: int(o.Lifetime), Sign: x.Sign,
 		Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At)}
-	files := func(m Message) error { return c.filesToCome(m, o.Origin) }
+	files := func(m Message) error { return c.expectFiles(m, o.Origin) }
 	if clusterVersion(c) >= DutyRoomSince {
 		return c.postOrPassOn(m, o, files)
 	}
@@ -220,8 +221,8 @@ func (c *change) checkTerminalMember(unit, to fusion.Number) error {
 	return nil
 }
 
-// filesToCome accepts attachments whose files are here or still on their way.
-func (c *change) filesToCome(m Message, from fusion.Site) error {
+// expectFiles accepts attachments whose files are here or still on their way.
+func (c *change) expectFiles(m Message, from fusion.Site) error {
 	if err := c.checkAttachments(m.Attachments); err != nil {
 		return err
 	}
@@ -229,9 +230,9 @@ func (c *change) filesToCome(m Message, from fusion.Site) error {
 	return nil
 }
 
-// receiptOfTerminal raises the receipt of a terminal's unit.
+// receiptOfTerminal advances the receipt of a terminal's unit.
 func (c *change) receiptOfTerminal(x receiptOp, o *op.Op, _ uint64) error {
-	if err := itsOwn(x.Recipient, o); err != nil {
+	if err := checkOwnUnit(x.Recipient, o); err != nil {
 		return err
 	}
 	if err := checkSteps(x.Steps); err != nil {
@@ -258,7 +259,7 @@ func (c *change) receiptOfTerminal(x receiptOp, o *op.Op, _ uint64) error {
 
 // alertOfTerminal raises the alert of a terminal's unit.
 func (c *change) alertOfTerminal(x alertOp, o *op.Op, _ uint64) error {
-	if err := itsOwn(x.Unit, o); err != nil {
+	if err := checkOwnUnit(x.Unit, o); err != nil {
 		return err
 	}
 	if x.Alert != o.ID {
@@ -271,7 +272,7 @@ func (c *change) alertOfTerminal(x alertOp, o *op.Op, _ uint64) error {
 		Raised: x.Raised, Exercise: o.Exercise, Device: "terminal", Came: c.at()})
 }
 
-// fixOfTerminal stores the position of a terminal. A time in the future becomes now, so that later positions
+// fixOfTerminal stores the location of a terminal. A time in the future becomes now, so that later fixes
 // count once the terminal's clock is right.
 func (c *change) fixOfTerminal(x fixOp, o *op.Op, _ uint64) error {
 	if x.Unit != o.Origin.Unit() {

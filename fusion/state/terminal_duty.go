@@ -14,15 +14,15 @@ import (
 // DutyRoomSince is the cluster version since which the duty room gets stray messages of terminals and phones.
 const DutyRoomSince = 10
 
-// passedOn begins the detail of a refusal whose message went to the duty room. It isn't a field of the op, since
-// older terminals couldn't read that.
-const passedOn = "passed on to the duty room: "
+// passedOnPrefix begins the detail of a refusal whose message went to the duty room. It isn't a field of the
+// op, since older terminals couldn't read that.
+const passedOnPrefix = "passed on to the duty room: "
 
 // DutyRoom returns the number by which a field terminal or a phone writes to the dispatchers of its home site.
 func DutyRoom(terminal fusion.Number) fusion.Number { return fusion.NewNumber(terminal.Site(), 0) }
 
 // PassedOn reports whether the duty room got the message in place of the recipient who was refused.
-func (r SendRefusal) PassedOn() bool { return strings.HasPrefix(r.Detail, passedOn) }
+func (r SendRefusal) PassedOn() bool { return strings.HasPrefix(r.Detail, passedOnPrefix) }
 
 // postOrPassOn accepts a terminal's message, and tells the terminal if the duty room has stood in.
 func (c *change) postOrPassOn(m Message, o *op.Op, files func(Message) error) error {
@@ -33,7 +33,7 @@ func (c *change) postOrPassOn(m Message, o *op.Op, files func(Message) error) er
 	if err := c.acceptMessage(m, files); err != nil || refusal == nil {
 		return err
 	}
-	c.tellRefused(o, fusion.E(fusion.FaultOf(refusal), fusion.ReasonOf(refusal), "%s%v", passedOn, refusal))
+	c.tellRefused(o, fusion.E(fusion.FaultOf(refusal), fusion.ReasonOf(refusal), "%s%v", passedOnPrefix, refusal))
 	return nil
 }
 
@@ -51,8 +51,8 @@ func (c *change) postForPhone(m Message) error {
 	return c.acceptMessage(m, c.checkFiles)
 }
 
-// readdress lets the duty room stand in for recipients that can't have a message, and says why the first can't.
-// The message may be a call for help that has waited for a link longer than its group has lived.
+// readdress replaces the recipients that can't get a message by the duty room, and returns the refusal for the
+// first of them. The message may be a call for help whose group has ended while it waited for a link.
 func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 	var reached, missed []fusion.Number
 	for _, to := range m.To {
@@ -71,8 +71,8 @@ func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 	}
 	readers := c.dutyReaders(m.From)
 	if len(readers) == 0 {
-		nobody := missing("no_position", "the site has no position or dispatcher to read the message")
-		return m, refusal, cmp.Or(refusal, nobody)
+		noReader := missing("no_position", "the site has no position or dispatcher to read the message")
+		return m, refusal, cmp.Or(refusal, noReader)
 	}
 	m.To = append(reached, readers[:min(len(readers), max(MaxRecipients-len(reached), 1))]...)
 	return c.forDutyRoom(m, missed), refusal, nil
@@ -91,12 +91,12 @@ func (c *change) signAsDutyRoom(message fusion.ID) {
 
 func (c *change) checkTerminalRecipient(from, to fusion.Number) error {
 	if kindOf(c, to) == "" {
-		return c.nobody(to)
+		return c.unknownRecipient(to)
 	}
 	if g, _ := kv.Get[Group](c, tGroup.Of(to)); g.endedBy(c.at()) {
 		return missing("recipient_unknown", "group %s has ended", to)
 	}
-	return cmp.Or(c.checkTerminalMember(from, to), reachable(to))
+	return cmp.Or(c.checkTerminalMember(from, to), checkReachable(to))
 }
 
 // dutyReaders returns the first position where somebody sits. If all are vacant, it returns the first one and the
@@ -136,7 +136,7 @@ func (c *change) forDutyRoom(m Message, missed []fusion.Number) Message {
 	if len(missed) == 0 {
 		return m
 	}
-	// A living group keeps its number here: its name may be hidden from the sender, and the desk knows it.
+	// A group that still exists is named by number: its name may be hidden from the sender, and the desk knows it.
 	name := cmp.Or(c.endedGroupName(missed[0]), missed[0].String())
 	if text := "【发往 " + name + " 未能送达，转值班室】" + m.Text; len(text) <= MaxText {
 		m.Text = text

@@ -24,7 +24,7 @@ type homeExercise struct {
 func homeExerciseKey() kv.Key { return tPlan.Named("H") }
 
 func (c *change) exerciseToTerminals(name string, units []fusion.Number) {
-	if !c.gathers() {
+	if !c.gatheringEnabled() {
 		return
 	}
 	for _, unit := range units {
@@ -77,7 +77,7 @@ func (c *change) receiptFromHome(x receiptOp, o *op.Op, seq uint64) error {
 
 // homeMark returns the mark of the message or alert that an op of the home site is about.
 func (c *change) homeMark(o *op.Op) string {
-	if !c.gathers() || checkLabel("exercise", o.Exercise) != nil {
+	if !c.gatheringEnabled() || checkLabel("exercise", o.Exercise) != nil {
 		return ""
 	}
 	return o.Exercise

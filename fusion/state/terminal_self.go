@@ -29,15 +29,15 @@ type SendRefusal struct {
 	At     Millis    `json:"at"`
 }
 
-// terminal reports whether this record belongs to a field terminal.
-func (c *change) terminal() bool {
+// isTerminal reports whether this record belongs to a field terminal.
+func (c *change) isTerminal() bool {
 	self := c.self()
 	return self.Number.Terminal()
 }
 
 // takeMail stores a message, and reports it as delivered.
 func (c *change) takeMail(x mailOp, o *op.Op, _ uint64) error {
-	if err := c.waitLong(x.Long); err != nil {
+	if err := c.deferIfLong(x.Long); err != nil {
 		return err
 	}
 	m := Message{ID: x.Message, From: x.From, By: o.By, Position: x.Position, To: x.To, Text: x.Text, Attachments: x.Attachments, Precedence: o.Level(),
@@ -48,11 +48,11 @@ func (c *change) takeMail(x mailOp, o *op.Op, _ uint64) error {
 	if kv.Has(c, tMessage.OfID(m.ID)) {
 		return nil
 	}
-	if err := c.filesToCome(m, o.Origin); err != nil {
+	if err := c.expectFiles(m, o.Origin); err != nil {
 		return err
 	}
-	c.n.Message++
-	m.Seq = c.n.Message
+	c.counters.Message++
+	m.Seq = c.counters.Message
 	c.indexMessage(m)
 	c.Save(tMessage.OfID(m.ID), m)
 	c.emit("message", m.ID.String(), m)
@@ -72,7 +72,7 @@ func (c *change) putReceipt(m Message, r Receipt) {
 	c.emit("receipt", r.Message.String()+"/"+r.Recipient.String(), r)
 }
 
-// alertFromHome applies the state of an alert. It only advances, in whatever order reports arrive.
+// alertFromHome applies the state of an alert. It only advances, in whatever order the ops arrive.
 func (c *change) alertFromHome(x alertOp, o *op.Op, _ uint64) error {
 	for _, name := range []string{x.By, x.AckedBy, x.ClearedBy} {
 		if err := checkLabel("name", name); err != nil {
@@ -104,13 +104,13 @@ func (c *change) takeRefusal(x refusedOp, _ *op.Op, _ uint64) error {
 	r := SendRefusal{ID: x.ID, Reason: x.Reason, Detail: x.Detail, At: c.at()}
 	c.Save(tRefused.OfID(r.ID), r)
 	c.emit("refused", r.ID.String(), r)
-	if c.gathers() && r.Reason == "group_unknown" {
+	if c.gatheringEnabled() && r.Reason == "group_unknown" {
 		c.raiseWithoutGroup(r.ID)
 	}
 	return nil
 }
 
-// setOwnFix stores the terminal's own position, and sends the latest one to the home site.
+// setOwnFix stores the terminal's own location, and sends the latest one to the home site.
 func (c *change) setOwnFix(self Site, f Fix) error {
 	if f.Unit != self.Number.Unit() {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "a terminal says where it is itself")
@@ -124,8 +124,8 @@ func (c *change) setOwnFix(self Site, f Fix) error {
 	return nil
 }
 
-// ownFixLife is the lifetime of a terminal's last position on its way to the home site, in seconds. It is
-// long, because people search there.
+// ownFixLife is the lifetime of a terminal's last fix on its way to the home site, in seconds. It is long,
+// because a search for the person begins at that location.
 const ownFixLife = 24 * 3600
 
 // Refusal returns the home site's refusal of something that this terminal sent, and whether there is one.

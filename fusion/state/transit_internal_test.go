@@ -5,8 +5,8 @@ import "github.com/guantong-net/guantong/fusion/state/kv"
 // Crowd sets the number of letters that a site forwards.
 func Crowd(m *kv.Memory, letters int) error {
 	c := &change{Overlay: kv.NewOverlay(m)}
-	c.n, _ = kv.Get[counters](c, tCounters.Key())
-	c.n.Transit = letters
-	c.Save(tCounters.Key(), c.n)
+	c.counters, _ = kv.Get[counters](c, tCounters.Key())
+	c.counters.Transit = letters
+	c.Save(tCounters.Key(), c.counters)
 	return c.Flush(m)
 }

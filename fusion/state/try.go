@@ -11,7 +11,7 @@ import (
 // changes nothing. A preview thus can't differ from the real result.
 func (m *Machine) Try(v *View, commands []command.Command) error {
 	c := &change{Overlay: kv.NewOverlay(v.r), rules: m.rules}
-	c.n, _ = kv.Get[counters](c, tCounters.Key())
+	c.counters, _ = kv.Get[counters](c, tCounters.Key())
 	for _, cmd := range commands {
 		if err := c.runInBatch(cmd); err != nil {
 			return cmp.Or(c.Failed(), err)

@@ -27,7 +27,7 @@ func unitSubject() subject {
 			},
 			command.ContactSet: onCommand[Contact]{
 				run: (*change).setContact, since: 5, audit: "contact.set",
-				version: func(x Contact) uint32 { return needs(noticesSince, x.forWarnings()) },
+				version: func(x Contact) uint32 { return needs(noticesSince, x.hasWarningFields()) },
 			},
 			command.UnitsSeen: onCommand[UnitsSeen]{run: (*change).seeUnits, since: 5},
 		},
@@ -50,7 +50,7 @@ func unitSubject() subject {
 
 func (c *change) setUnit(u Unit) error {
 	c.target = u.Number.String()
-	if err := claim(c, u.Number, "unit"); err != nil {
+	if err := checkNumberFor(c, u.Number, "unit"); err != nil {
 		return err
 	}
 	if err := u.Check(); err != nil {
@@ -59,17 +59,17 @@ func (c *change) setUnit(u Unit) error {
 	if u.Number.InBook() && u.Kind != PersonUnit {
 		return bad("bad_number", "only people are in the address book without a number")
 	}
-	if err := c.ours(u.Number); err != nil {
+	if err := c.checkOwnNumber(u.Number); err != nil {
 		return err
 	}
 	old, there := kv.Get[Unit](c, tUnit.Of(u.Number))
 	if err := checkRevision(there, old.Revision, u.Revision, "unit"); err != nil {
 		return err
 	}
-	u.Revision = c.next()
+	u.Revision = c.nextSeq()
 	c.Save(tUnit.Of(u.Number), u)
 	c.retellUnit(u)
-	if c.liveTerminal(u.Number) && u.Revoked {
+	if c.isOurTerminal(u.Number) && u.Revoked {
 		if err := c.cutPeer(PeerKey{Site: u.Number.Terminal()}); err != nil {
 			return err
 		}
@@ -103,10 +103,10 @@ func (c *change) deleteUnit(k NumberKey) error {
 	if k.Revision != 0 && k.Revision != old.Revision {
 		return checkRevision(true, old.Revision, k.Revision, "unit")
 	}
-	if err := c.ours(k.Number); err != nil {
+	if err := c.checkOwnNumber(k.Number); err != nil {
 		return err
 	}
-	if err := c.unitUnused(k.Number); err != nil {
+	if err := c.checkUnitUnused(k.Number); err != nil {
 		return err
 	}
 	for _, m := range kv.Keys(c, tMembership.Of(k.Number), 0) {
@@ -117,17 +117,17 @@ func (c *change) deleteUnit(k NumberKey) error {
 	c.dropContact(k.Number)
 	c.Delete(tSeen.Of(k.Number))
 	c.Delete(tUnit.Of(k.Number))
-	c.gone("unit", k.Number.String())
+	c.emitDeleted("unit", k.Number.String())
 	return nil
 }
 
-// unitUnused refuses to delete a unit that a user, a telephone account, a field terminal or a position
+// checkUnitUnused refuses to delete a unit that a user, a telephone account, a field terminal or a position
 // depends on.
-func (c *change) unitUnused(n fusion.Number) error {
+func (c *change) checkUnitUnused(n fusion.Number) error {
 	if kv.Any(c, tUserOfUnit.Of(n)) {
 		return conflict("unit_in_use", "a user acts as unit %s", n)
 	}
-	if c.liveTerminal(n) {
+	if c.isOurTerminal(n) {
 		return conflict("unit_in_use", "unit %s is a field terminal; cut it out first", n)
 	}
 	if kv.Has(c, tExtension.Of(n)) {
@@ -144,7 +144,7 @@ func (c *change) unitUnused(n fusion.Number) error {
 func (c *change) setExtension(x ExtensionChange) error {
 	e := x.Extension
 	c.target = e.Unit.String()
-	if err := c.numbered(e.Unit); err != nil {
+	if err := c.checkHasNumber(e.Unit); err != nil {
 		return err
 	}
 	if err := CheckLogin(e.Username); err != nil {
@@ -163,14 +163,14 @@ func (c *change) setExtension(x ExtensionChange) error {
 	if err := c.nameExtension(old, e); err != nil {
 		return err
 	}
-	e.Revision = c.next()
+	e.Revision = c.nextSeq()
 	c.Save(tExtension.Of(e.Unit), e)
 	c.emit("extension", e.Unit.String(), e)
 	return nil
 }
 
-func (c *change) setExtensionSecret(unit fusion.Number, there bool, s *ExtensionSecret) error {
-	if s == nil && !there {
+func (c *change) setExtensionSecret(unit fusion.Number, exists bool, s *ExtensionSecret) error {
+	if s == nil && !exists {
 		return bad("secret_missing", "a new extension needs a password")
 	}
 	if s == nil {
@@ -218,9 +218,9 @@ func (c *change) deleteExtension(k NumberKey) error {
 	for _, k := range []kv.Key{tExtension.Of(k.Number), tExtensionSecret.Of(k.Number), tExtensionName.Named(old.Username)} {
 		c.Delete(k)
 	}
-	if c.tidies() {
-		c.dropPhones()
+	if c.cleanupEnabled() {
+		c.dropDeletedTelephones()
 	}
-	c.gone("extension", k.Number.String())
+	c.emitDeleted("extension", k.Number.String())
 	return nil
 }

@@ -50,6 +50,7 @@ func (c *change) setUser(x UserChange) error {
 		}
 		u.TOTP = len(x.Secret.TOTP) > 0
 	}
+	// End the user's sessions if the password or the rights have changed.
 	if there && (x.Secret != nil || u.Disabled && !old.Disabled || u.Unit != old.Unit || !slices.Equal(u.Roles, old.Roles)) {
 		u.Epoch++
 	}
@@ -66,7 +67,7 @@ func (c *change) checkUser(u User) error {
 	if err := CheckLogin(u.Name); err != nil {
 		return err
 	}
-	if err := c.numbered(u.Unit); err != nil {
+	if err := c.checkHasNumber(u.Unit); err != nil {
 		return err
 	}
 	for i, r := range u.Roles {
@@ -101,7 +102,7 @@ func (c *change) saveUser(old, u User) {
 		c.Delete(tUserOfUnit.Of(old.Unit).Text(u.Name))
 	}
 	c.Set(tUserOfUnit.Of(u.Unit).Text(u.Name), kv.Present)
-	u.Revision = c.next()
+	u.Revision = c.nextSeq()
 	c.Save(tUser.Named(u.Name), u)
 	c.emit("user", u.Name, u)
 }
@@ -150,6 +151,7 @@ func (c *change) setUserSecret(x UserSecretChange) error {
 		x.Secret.LastTOTPStep = max(x.Secret.LastTOTPStep, old.LastTOTPStep)
 	}
 	samePassword := old.Password == x.Secret.Password
+	// A change of nothing but the TOTP step uses up a one-time code, so the step must be new.
 	if samePassword && slices.Equal(old.TOTP, x.Secret.TOTP) && len(old.TOTP) > 0 && slices.Equal(old.PendingTOTP, x.Secret.PendingTOTP) &&
 		x.MustChange == u.MustChange && x.Secret.LastTOTPStep <= old.LastTOTPStep {
 		return conflict("code_used", "this one-time code was used already")
@@ -200,7 +202,7 @@ func (c *change) deleteUser(k NameKey) error {
 	for _, k := range []kv.Key{tUser.Named(u.Name), tUserSecret.Named(u.Name), tUserOfUnit.Of(u.Unit).Text(u.Name)} {
 		c.Delete(k)
 	}
-	c.gone("user", u.Name)
+	c.emitDeleted("user", u.Name)
 	c.vacate(u.Name)
 	c.dropArrangements(u.Name)
 	if err := c.endPhonesOf(u.Name); err != nil {

@@ -67,8 +67,8 @@ func (c *change) raiseVersion(v VersionChange) error {
 	}
 	c.index().Begin()
 	c.Save(tVersion.Key(), v)
-	if old < tidySince && v.Version >= tidySince {
-		c.dropPhones()
+	if old < cleanupSince && v.Version >= cleanupSince {
+		c.dropDeletedTelephones()
 	}
 	if old < DeliverySince && v.Version >= DeliverySince {
 		c.beginDeliveries()

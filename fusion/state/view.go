@@ -32,7 +32,7 @@ func clampLimit(n int) int {
 	return min(n, MaxLimit)
 }
 
-// try is ask for a function that has no result.
+// try is kv.Ask for a function that has no result.
 func (v *View) try(read func(kv.Source)) error {
 	_, err := kv.Ask(v.r, func(r kv.Source) bool { read(r); return true })
 	return err
@@ -196,14 +196,14 @@ func (v *View) PatchOf(group fusion.Number) (p Patch, there bool, err error) {
 // FileReferenced reports whether a stored file is still needed: a message or a burst names it, or it was
 // stored so recently that one may be about to.
 func (v *View) FileReferenced(hash string) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return isHere(r, hash) })
+	return kv.Ask(v.r, func(r kv.Source) bool { return fileIsHere(r, hash) })
 }
 
 // FileExpected reports whether, according to the record, a file is stored here or on its way here.
 func (v *View) FileExpected(hash string) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		x, there := kv.Get[Content](r, awaitKey(hash))
-		return there && !x.Gone || isHere(r, hash)
+		return there && !x.Gone || fileIsHere(r, hash)
 	})
 }
 
@@ -222,6 +222,7 @@ func (v *View) EachFile(visit func(hash string) error) error {
 	if err != nil {
 		return err
 	}
+	// Then visit the files that only references name, skipping from one hash to the next.
 	last := ""
 	for {
 		hash := ""
@@ -243,7 +244,7 @@ func (v *View) EachFile(visit func(hash string) error) error {
 	}
 }
 
-// afterRefs returns a key behind all references to a file; nil, if there is no file yet.
+// afterRefs returns a key that sorts after all references to a file. For an empty hash it returns nil.
 func afterRefs(hash string) []byte {
 	if hash == "" {
 		return nil

@@ -11,19 +11,19 @@ import (
 // AuditFilter selects audit entries. Zero fields match all.
 type AuditFilter struct {
 	By           func(user string) bool
-	Actions      []string // or the part before the dot: "user" matches user.set
+	Actions      []string // whole actions, or their part before the dot: "user" matches user.set
 	Since, Until Millis
 	Before       uint64 // only entries with a lower sequence number
 	Limit        int    // 0: DefaultLimit
 }
 
-func (f AuditFilter) fits(a Audit) bool {
+func (f AuditFilter) matches(a Audit) bool {
 	return (f.By == nil || f.By(a.By)) && (f.Until == 0 || a.At <= f.Until) && a.At >= f.Since && (len(f.Actions) == 0 ||
 		slices.ContainsFunc(f.Actions, func(x string) bool { return a.Action == x || strings.HasPrefix(a.Action, x+".") }))
 }
 
-// auditLook limits the entries that one search reads, so that a year's log doesn't keep a node busy.
-const auditLook = 20000
+// maxAuditScan limits the entries that one search reads, so that a year's log doesn't keep a node busy.
+const maxAuditScan = 20000
 
 // FindAudit searches the audit entries, the newest first. If next isn't 0, the search can continue with it as
 // Before; there may then be fewer entries than Limit, or none.
@@ -32,14 +32,14 @@ func (v *View) FindAudit(f AuditFilter) (found []Audit, next uint64, err error) 
 	if f.Before != 0 {
 		from = tAudit.Seq(f.Before - 1)
 	}
-	looked := 0
+	scanned := 0
 	found, err = kv.Ask(v.r, func(r kv.Source) (found []Audit) {
 		kv.Each(r, tAudit.Key(), from, true, func(_ kv.Key, a Audit) bool {
-			if f.fits(a) {
+			if f.matches(a) {
 				found = append(found, a)
 			}
-			looked++
-			if len(found) == clampLimit(f.Limit) || looked == auditLook {
+			scanned++
+			if len(found) == clampLimit(f.Limit) || scanned == maxAuditScan {
 				next = a.Seq
 				return false
 			}
@@ -54,8 +54,8 @@ func (v *View) FindAudit(f AuditFilter) (found []Audit, next uint64, err error) 
 // own later.
 const auditSkew = Millis(31 * 24 * 60 * 60 * 1000)
 
-// auditLate is how many such late entries may follow one another.
-const auditLate = 8192
+// maxLateEntries is how many such late entries may follow one another.
+const maxLateEntries = 8192
 
 // AuditBetween visits the entries with a time in [from, to), in the order of the log, until visit returns an
 // error.
@@ -88,17 +88,17 @@ func auditSince(r kv.Source, from Millis) uint64 {
 	return first
 }
 
-// auditWhile visits entries from seq on, forwards or back, until auditLate entries in a row aren't wanted: no
+// auditWhile visits entries from seq on, forwards or back, until maxLateEntries entries in a row aren't wanted: no
 // wanted one can follow then.
-func auditWhile(r kv.Source, seq uint64, back bool, wanted func(Audit) (bool, error)) {
-	others := 0
-	kv.Each(r, tAudit.Key(), tAudit.Seq(seq), back, func(_ kv.Key, a Audit) bool {
-		is, err := wanted(a)
+func auditWhile(r kv.Source, seq uint64, reverse bool, wanted func(Audit) (bool, error)) {
+	unwanted := 0
+	kv.Each(r, tAudit.Key(), tAudit.Seq(seq), reverse, func(_ kv.Key, a Audit) bool {
+		ok, err := wanted(a)
 		r.Fail(err)
-		others++
-		if is {
-			others = 0
+		unwanted++
+		if ok {
+			unwanted = 0
 		}
-		return err == nil && others < auditLate
+		return err == nil && unwanted < maxLateEntries
 	})
 }

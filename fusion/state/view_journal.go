@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// u64Octets is the size of a time, a stamp or a sequence number in a key.
+const u64Octets = 8
+
 // MessageFilter selects messages. Zero fields match all.
 type MessageFilter struct {
 	With      fusion.Number // sender or recipient
@@ -31,11 +34,12 @@ func (v *View) Messages(f MessageFilter) ([]Message, error) {
 	case f.BeforeHLC != 0:
 		from = slices.Clone(prefix).U64(f.BeforeHLC - 1).U64(math.MaxUint64)
 	case f.Before > 0:
-		from = slices.Clone(prefix).U64(uint64(f.Before)<<16 - 1).U64(math.MaxUint64)
+		from = slices.Clone(prefix).U64(uint64(f.Before)<<hlcCounterBits - 1).U64(math.MaxUint64)
 	}
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
 		kv.Scan(r, prefix, from, true, func(k kv.Key, id []byte) bool {
-			if len(out) == clampLimit(f.Limit) || k[:len(k)-8].LastU64()>>16 < uint64(max(f.Since, 0)) {
+			// The key ends with the message's HLC and its Seq.
+			if len(out) == clampLimit(f.Limit) || k[:len(k)-u64Octets].LastU64()>>hlcCounterBits < uint64(max(f.Since, 0)) {
 				return false
 			}
 			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
@@ -152,7 +156,8 @@ func (v *View) Call(id fusion.ID) (CallRecord, error) {
 	return one[CallRecord](v, tCall.OfID(id), "call_unknown", "call")
 }
 
-// Handovers lists the shift changes of a position, the newest first. before continues a list behind that one.
+// Handovers lists the shift changes of a position, the newest first. If before isn't zero, the list continues
+// behind that handover.
 func (v *View) Handovers(position fusion.Number, before fusion.ID, limit int) ([]Handover, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Handover) {
 		found := before.IsZero()
@@ -169,23 +174,22 @@ func (v *View) Handovers(position fusion.Number, before fusion.ID, limit int) ([
 
 // Displaced returns the user who lost a position to a command that meant to replace somebody else: its sender
 // didn't know yet that the occupant had changed. It is empty if there was none.
-func (v *View) Displaced(position fusion.Number, command fusion.ID, meant string) (string, error) {
+func (v *View) Displaced(position fusion.Number, command fusion.ID, expected string) (string, error) {
 	last, err := v.Handovers(position, fusion.ID{}, 1)
-	if err != nil || len(last) == 0 || last[0].ID != command || last[0].From == meant {
+	if err != nil || len(last) == 0 || last[0].ID != command || last[0].From == expected {
 		return "", err
 	}
 	return last[0].From, nil
 }
 
-// span selects a part of a time index: [from, to), and only what is older than the object before, the last
-// one seen.
+// span selects the part [from, to) of a time index.
 type span struct {
 	from, to Millis
-	before   fusion.ID
+	before   fusion.ID // if not zero, only objects older than this one are selected
 	limit    int
 }
 
-// newest lists the objects of a time index, the newest first, as far as keep wants them (nil: all).
+// newest lists the objects of a time index, the newest first. keep filters them, and may be nil.
 func newest[T any](v *View, index kv.Key, s span, object func(fusion.ID) (T, error), at func(T) Millis, keep func(T) bool) ([]T, error) {
 	var start kv.Key
 	if !s.before.IsZero() {
@@ -203,7 +207,7 @@ func newest[T any](v *View, index kv.Key, s span, object func(fusion.ID) (T, err
 			if string(k) == string(start) && !s.before.IsZero() {
 				return true
 			}
-			if Millis(k[len(index):len(index)+8].LastU64()) < s.from {
+			if Millis(k[len(index):len(index)+u64Octets].LastU64()) < s.from {
 				return false
 			}
 			x, err := object(k.LastID())

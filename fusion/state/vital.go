@@ -19,7 +19,7 @@ const (
 // ReserveUseOf decides about a command. The reserve is for alerts, warnings, flash messages, orders and
 // revocations, for the plans that issue them, and for commands that make room.
 func ReserveUseOf(cmd command.Command) ReserveUse {
-	switch cmd.Type { // these two hold others, which decide
+	switch cmd.Type { // these two contain other commands or ops, which decide
 	case command.Batch:
 		return batchReserveUse(cmd)
 	case command.RelayTake:
@@ -44,7 +44,7 @@ func reserveIf[T any](vital func(T) bool) func(command.Command) ReserveUse {
 	}
 }
 
-// batchReserveUse allows a batch what it allows the least of its commands.
+// batchReserveUse returns the lowest ReserveUse among a batch's commands.
 func batchReserveUse(cmd command.Command) ReserveUse {
 	b, err := payload[BatchChange](cmd)
 	if err != nil {

@@ -39,7 +39,7 @@ func (c *change) setTemplate(t WarningTemplate) error {
 	if t.Hours < 1 || t.Hours > maxTemplateHours {
 		return bad("bad_period", "a template's warning is valid for 1 to %d hours", maxTemplateHours)
 	}
-	t.Revision = c.next()
+	t.Revision = c.nextSeq()
 	c.Save(k, t)
 	c.emit("warning_template", c.target, t)
 	return nil
