@@ -10,11 +10,11 @@ type Fault uint8
 
 // The faults. The API shows them by their String form.
 const (
-	Broken     Fault = iota // we are: a defect or a failing part
+	Broken     Fault = iota // the server: a defect or a failing part
 	BadRequest              // the caller: the request can never succeed as it is
 	NotAllowed              // the caller: it lacks the right, or is not logged in
 	NotFound                // the caller: it names something that is not there
-	Conflict                // the caller: what it changes has changed, or is in another state
+	Conflict                // the caller: the object has changed meanwhile, or is in the wrong state
 	Busy                    // nobody: try again soon
 	CutOff                  // the network: no quorum, or no bearer
 	Full                    // the store: no room left above the reserve
@@ -37,7 +37,8 @@ type Error struct {
 	Err    error  // the cause, may be nil
 }
 
-// E makes an Error. Detail is formatted as by fmt.Sprintf when there are args; an arg that is an error, given last, becomes the cause.
+// E makes an Error. If there are args, detail is formatted as by fmt.Sprintf. If the last arg is an error,
+// it becomes the cause.
 func E(fault Fault, reason, detail string, args ...any) *Error {
 	e := &Error{Fault: fault, Reason: reason, Detail: detail}
 	if len(args) == 0 {
@@ -66,7 +67,7 @@ func (e *Error) Is(target error) bool {
 	return ok && t.Fault == e.Fault && t.Reason == e.Reason
 }
 
-// FaultOf finds the fault of any error: Broken when none says otherwise.
+// FaultOf returns the fault of the first Error in err's chain, or Broken if there is none.
 func FaultOf(err error) Fault {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Fault
@@ -74,7 +75,7 @@ func FaultOf(err error) Fault {
 	return Broken
 }
 
-// ReasonOf finds the reason of any error: "internal" when none says otherwise.
+// ReasonOf returns the reason of the first Error in err's chain, or "internal" if there is none.
 func ReasonOf(err error) string {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Reason

@@ -47,7 +47,7 @@ func TestWordsSurviveJSON(t *testing.T) {
 	}
 	for _, bad := range []string{`{"ID":"12"}`, `{"ID":"zz000000000000000000000000000000"}`, `{"Talk":"call:1"}`, `{"Talk":"12"}`, `{"Prec":"urgent"}`} {
 		if json.Unmarshal([]byte(bad), &out) == nil {
-			t.Errorf("%s was taken", bad)
+			t.Errorf("%s was accepted", bad)
 		}
 	}
 }
@@ -59,10 +59,10 @@ func TestAnErrorKeepsItsFaultAndReasonThroughWrapping(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 	if !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) || errors.Is(err, &fusion.Error{Fault: fusion.Full}) {
-		t.Error("errors are compared by fault and reason")
+		t.Error("errors.Is must compare both fault and reason")
 	}
 	if fusion.FaultOf(cause) != fusion.Broken {
-		t.Error("an error that says nothing is our own fault")
+		t.Error("a plain error must have the fault Broken")
 	}
 }
 

@@ -54,17 +54,19 @@ func within(path string, folders ...string) bool {
 	return slices.ContainsFunc(folders, func(f string) bool { return path == f || strings.HasPrefix(path, f+"/") })
 }
 
-// pure packages have no clock, no chance, no goroutine and no I/O: the same inputs give the same outputs on every node.
+// pure packages use no clock, randomness, goroutines or I/O, so the same inputs give the same outputs on
+// every node.
 var pure = []string{"fusion/state", "fusion/floor", "fusion/bearer", "fusion/relay/op", "fusion/relay/bundle",
 	"fusion/relay/compact", "fusion/relay/queue", "fusion/warning"}
 
-// isPure leaves out the reader of warnings' files, which only shares their folder.
+// isPure reports whether a package must be pure. capxml is exempt: it reads warning files, and only shares
+// the folder of a pure package.
 func isPure(path string) bool { return within(path, pure...) && path != "fusion/warning/capxml" }
 
 // impure is what pure packages may not import.
 var impure = []string{"os", "net", "sync", "math/rand", "crypto/rand", "io/fs", "syscall", "runtime"}
 
-// owners says who alone may import a library. Tests are free to use them as peers.
+// owners lists the only folders that may import each library. Tests may use any of them as peers.
 var owners = map[string][]string{
 	"github.com/hashicorp/raft":     {"cluster"},
 	"github.com/hashicorp/raft-wal": {"cluster/raftlog"},
@@ -95,13 +97,13 @@ func TestPackagesWithoutTheRaceDetectorAreCalm(t *testing.T) {
 	}
 	_, rest, _ := strings.Cut(string(makefile), "\nCALM := ")
 	list, _, _ := strings.Cut(strings.ReplaceAll(rest, "\\\n", " "), "\n")
-	calm := strings.Fields(list)
+	withoutRace := strings.Fields(list)
 	for _, p := range pure {
-		if !slices.Contains(calm, p) {
+		if !slices.Contains(withoutRace, p) {
 			t.Errorf("%s is pure, and not in the Makefile's list", p)
 		}
 	}
-	for _, folder := range calm {
+	for _, folder := range withoutRace {
 		err := filepath.WalkDir(filepath.Join("..", folder), func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") {
 				return err
@@ -131,58 +133,60 @@ func TestPackagesWithoutTheRaceDetectorAreCalm(t *testing.T) {
 
 func TestPackagesImportWhatTheDesignAllows(t *testing.T) {
 	for _, p := range packages(t) {
-		at := strings.TrimPrefix(p.ImportPath, module)
+		pkgPath := strings.TrimPrefix(p.ImportPath, module)
 		for _, imp := range p.Imports {
-			if why := forbidden(at, imp); why != "" {
-				t.Errorf("%s imports %s: %s", at, imp, why)
+			if why := forbidden(pkgPath, imp); why != "" {
+				t.Errorf("%s imports %s: %s", pkgPath, imp, why)
 			}
 		}
 	}
 }
 
-// network is the folder of transports that a package is in: transports/internet of transports/internet/tcpcl.
+// network returns the transport that a package belongs to: transports/internet for transports/internet/tcpcl.
 // Each gateway under transports/warnings is a network of its own.
-func network(at string) string {
-	folders, depth := strings.Split(at, "/"), 2
-	if within(at, "transports/warnings") {
+func network(pkgPath string) string {
+	folders, depth := strings.Split(pkgPath, "/"), 2
+	if within(pkgPath, "transports/warnings") {
 		depth = 3
 	}
 	return strings.Join(folders[:min(len(folders), depth)], "/")
 }
 
-func forbidden(at, imp string) string {
-	own, inside := strings.CutPrefix(imp, module)
+// forbidden returns why the package at pkgPath must not import imp, or "" if it may.
+func forbidden(pkgPath, imp string) string {
+	target, inModule := strings.CutPrefix(imp, module)
 	switch {
-	case at == "fusion" && (inside || strings.Contains(imp, ".")):
+	case pkgPath == "fusion" && (inModule || strings.Contains(imp, ".")):
 		return "package fusion imports the standard library only"
-	case within(at, "fusion") && inside && !within(own, "fusion"):
+	case within(pkgPath, "fusion") && inModule && !within(target, "fusion"):
 		return "fusion declares the interfaces that it needs"
-	case isPure(at) && within(imp, impure...):
+	case isPure(pkgPath) && within(imp, impure...):
 		return "a pure package has no I/O, no locks and no chance"
-	case isPure(at) && inside && own != "fusion" && !isPure(own):
+	case isPure(pkgPath) && inModule && target != "fusion" && !isPure(target):
 		return "a pure package imports pure ones only"
-	case within(at, "clients") && inside && within(own, "cluster"):
+	case within(pkgPath, "clients") && inModule && within(target, "cluster"):
 		return "clients import no cluster"
-	case inside && within(own, "testbed") && !within(at, "testbed", "cmd/guantong-drill"):
+	case inModule && within(target, "testbed") && !within(pkgPath, "testbed", "cmd/guantong-drill"):
 		return "only tests and the drill import testbed"
-	case within(at, "transports") && inside && within(own, "transports") && own != "transports" && !within(own, "transports/serial", "transports/sipstack", "transports/httpgate", network(at)):
+	case within(pkgPath, "transports") && inModule && within(target, "transports") && target != "transports" &&
+		!within(target, "transports/serial", "transports/sipstack", "transports/httpgate", network(pkgPath)):
 		return "transports do not import one another"
-	case within(at, "transports", "cluster", "clients") && inside && within(own, "cmd"):
+	case within(pkgPath, "transports", "cluster", "clients") && inModule && within(target, "cmd"):
 		return "only cmd wires"
 	}
-	for lib, who := range owners {
-		if within(imp, lib) && !within(at, who...) {
-			return "its owner is " + strings.Join(who, ", ")
+	for lib, allowed := range owners {
+		if within(imp, lib) && !within(pkgPath, allowed...) {
+			return "its owner is " + strings.Join(allowed, ", ")
 		}
 	}
 	return ""
 }
 
-// TestNothingOutlivesAGateway sees to it that each package of transports with a Run tests it by package leaks.
+// Every package under transports that has a Run method must test it with package leaks.
 func TestNothingOutlivesAGateway(t *testing.T) {
 	for _, p := range packages(t) {
-		at := strings.TrimPrefix(p.ImportPath, module)
-		if !within(at, "transports") || slices.Contains(slices.Concat(p.TestImports, p.XTestImports), module+"testbed/check/leaks") {
+		pkgPath := strings.TrimPrefix(p.ImportPath, module)
+		if !within(pkgPath, "transports") || slices.Contains(slices.Concat(p.TestImports, p.XTestImports), module+"testbed/check/leaks") {
 			continue
 		}
 		for _, file := range p.GoFiles {
@@ -191,7 +195,7 @@ func TestNothingOutlivesAGateway(t *testing.T) {
 				t.Fatal(err)
 			}
 			if bytes.Contains(code, []byte(") Run(ctx context.Context")) {
-				t.Errorf("%s: run it in a test by testbed/check/leaks", filepath.Join(at, file))
+				t.Errorf("%s: run it in a test by testbed/check/leaks", filepath.Join(pkgPath, file))
 			}
 		}
 	}
@@ -199,12 +203,12 @@ func TestNothingOutlivesAGateway(t *testing.T) {
 
 func TestEveryPackageSaysWhatItIsFor(t *testing.T) {
 	for _, p := range packages(t) {
-		at := strings.TrimPrefix(p.ImportPath, module)
-		if within(at, "cmd") {
+		pkgPath := strings.TrimPrefix(p.ImportPath, module)
+		if within(pkgPath, "cmd") {
 			continue
 		}
 		if _, err := os.Stat(filepath.Join(p.Dir, "doc.go")); err != nil {
-			t.Errorf("%s has no doc.go", at)
+			t.Errorf("%s has no doc.go", pkgPath)
 		}
 	}
 }

@@ -9,8 +9,9 @@ import (
 // so that trunked radio carries it too. The zero Number names nobody.
 type Number uint32
 
-// Site is the number of a site (站点), 1 to MaxSite; or, as an address between those that exchange ops, a field terminal (野外终端): the number of
-// its unit, which is above all sites' numbers. So a terminal is a node of ipn like a site.
+// Site is the number of a site (站点), 1 to MaxSite. As an address for ops it may also be a field terminal
+// (野外终端), whose address is its unit's number and so above all site numbers. A terminal therefore has a
+// node number in the bundle protocol's ipn scheme, as a site does.
 type Site uint32
 
 // MaxSite is the highest site number: MaxSite × 10000 + 9999 still fits 24 bits.
@@ -19,7 +20,7 @@ const MaxSite Site = 1676
 // LocalNumbers is how many numbers one site number owns.
 const LocalNumbers = 10000
 
-// ErrBadNumber reports digits that are no number of any site.
+// ErrBadNumber reports digits that aren't a valid number.
 var ErrBadNumber = errors.New("fusion: a number is a local part of at most 4 digits, or site (1-1676) followed by 4 digits")
 
 // FirstInBook to LastInBook are the numbers of people who are in the address book (通讯录) only. They identify these
@@ -62,16 +63,16 @@ func (n Number) Site() Site { return Site(uint32(n) / LocalNumbers) }
 // Local is the part that suffices inside the site.
 func (n Number) Local() uint16 { return uint16(uint32(n) % LocalNumbers) }
 
-// Terminal is the address of the field terminal that is this unit.
+// Terminal returns the address of the field terminal that serves this unit.
 func (n Number) Terminal() Site { return Site(n) }
 
 // Terminal reports whether the address is a field terminal's.
 func (s Site) Terminal() bool { return s.Unit().Valid() && s.Unit().Local() != 0 }
 
-// Unit is the unit that a field terminal is.
+// Unit returns the unit that a field terminal serves.
 func (s Site) Unit() Number { return Number(s) }
 
-// Home is the site that an address belongs to: of a terminal its home site.
+// Home returns a field terminal's home site. For a site it returns the site itself.
 func (s Site) Home() Site {
 	if s.Terminal() {
 		return s.Unit().Site()

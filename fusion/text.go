@@ -5,21 +5,21 @@ import (
 	"unicode/utf8"
 )
 
-// Shorten returns at most so many octets of a text, without splitting a character.
-func Shorten(s string, octets int) string {
-	if len(s) <= octets {
+// Shorten cuts s to at most maxOctets octets, without splitting a character.
+func Shorten(s string, maxOctets int) string {
+	if len(s) <= maxOctets {
 		return s
 	}
-	for octets > 0 && !utf8.RuneStart(s[octets]) {
-		octets--
+	for maxOctets > 0 && !utf8.RuneStart(s[maxOctets]) {
+		maxOctets--
 	}
-	return s[:octets]
+	return s[:maxOctets]
 }
 
-// Label makes a name from another site fit to be shown: valid UTF-8 of at most so many octets, without ASCII
-// control characters.
-func Label(s string, most int) string {
-	s = Shorten(strings.ToValidUTF8(s, ""), most)
+// Label sanitises a name from another site for display: valid UTF-8 of at most maxOctets octets, without
+// ASCII control characters.
+func Label(s string, maxOctets int) string {
+	s = Shorten(strings.ToValidUTF8(s, ""), maxOctets)
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f {
 			return -1

@@ -17,7 +17,7 @@ type Connection struct {
 // Admit decides whether a connection becomes a link. The bearer closes a refused one with the error's text.
 type Admit func(Connection) error
 
-// OtherEnd begins the Reason of a connection that the other end has closed. Its own words follow.
+// OtherEnd is the prefix of Reason if the other end closed the connection. The reason that it gave follows.
 const OtherEnd = "the other end: "
 
 // CertificateRefused is the Reason of a connection whose other end has proved who it is, and then refused our

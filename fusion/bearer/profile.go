@@ -23,8 +23,8 @@ type Profile struct {
 	// between the starts of two packets, for example of a Beidou card; 0: only Rate limits them.
 	Period     time.Duration
 	HalfDuplex bool // one direction at a time
-	// Largest packet in octets; 0: not a thin bearer. Package relay sets it, and makes Frame hold the largest
-	// op.
+	// Largest packet in octets; 0: not a thin bearer. Package relay sets it, and then sets Frame large enough
+	// for the largest op.
 	Packet int
 }
 
@@ -35,8 +35,9 @@ type Live struct {
 	Size int   // largest datagram in octets
 	// Octets that lower layers add to each datagram: IP, UDP, encryption, error correction.
 	Overhead int
-	// Speech of one stream in one datagram: 20 ms on a wire, 60 to 120 ms where each datagram is expensive.
+	// Pack is how much speech of one stream goes into a datagram: 20 ms on a wire, 60 to 120 ms where each
+	// datagram is expensive.
 	Pack time.Duration
-	// Overhead of a datagram of pictures, if it differs: they do without the error correction of speech.
+	// Pictures replaces Overhead for video datagrams, if it differs: they lack the error correction of speech.
 	Pictures int
 }

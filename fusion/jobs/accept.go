@@ -6,9 +6,9 @@ import (
 	"net"
 )
 
-// Accept gives each connection of l to take, until ctx ends and l is closed. peers says in an error who was
-// expected.
-func Accept(ctx context.Context, l net.Listener, peers string, take func(net.Conn)) error {
+// Accept calls handle with each connection of l. When ctx ends, it closes l and returns nil. The argument
+// peers names the kind of client in error messages.
+func Accept(ctx context.Context, l net.Listener, peers string, handle func(net.Conn)) error {
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
 	for {
 		conn, err := l.Accept()
@@ -21,6 +21,6 @@ func Accept(ctx context.Context, l net.Listener, peers string, take func(net.Con
 		if err != nil {
 			return fmt.Errorf("accept %s: %w", peers, err)
 		}
-		take(conn)
+		handle(conn)
 	}
 }

@@ -21,6 +21,7 @@ func TestEveryEndsWithItsContext(t *testing.T) {
 		if n != 3 {
 			t.Errorf("%d ticks, want 3", n)
 		}
+		// NowAndEvery yields at once, so two more ticks take only one second.
 		for now := range NowAndEvery(t.Context(), time.Second) {
 			if n++; !now.Equal(time.Now()) || n == 5 {
 				break

@@ -9,10 +9,10 @@ import (
 // Group counts running jobs. Unlike a sync.WaitGroup, it allows new jobs while somebody waits, the wait can
 // be limited, and the group can be closed. The zero Group is ready to use.
 type Group struct {
-	mu     sync.Mutex
-	n      int
-	closed bool
-	idle   chan struct{} // closed when n becomes 0; nil: nobody waits
+	mu      sync.Mutex
+	running int
+	closed  bool
+	idle    chan struct{} // closed when running becomes 0; nil: nobody waits
 }
 
 // Go runs f on a new goroutine. After Close it returns false and doesn't run f.
@@ -52,14 +52,14 @@ func (g *Group) begin() bool {
 	if g.closed {
 		return false
 	}
-	g.n++
+	g.running++
 	return true
 }
 
 func (g *Group) end() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.n--; g.n == 0 && g.idle != nil {
+	if g.running--; g.running == 0 && g.idle != nil {
 		close(g.idle)
 		g.idle = nil
 	}
@@ -68,7 +68,7 @@ func (g *Group) end() {
 // Wait returns nil when no job is running, or the cause if ctx ends first.
 func (g *Group) Wait(ctx context.Context) error {
 	g.mu.Lock()
-	if g.n == 0 {
+	if g.running == 0 {
 		g.mu.Unlock()
 		return nil
 	}

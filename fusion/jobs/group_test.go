@@ -45,8 +45,8 @@ func TestWaitEndsWithItsContext(t *testing.T) {
 func TestAClosedGroupBeginsNothing(t *testing.T) {
 	var g Group
 	g.Close()
-	f := func() { t.Error("begun after Close") }
+	f := func() { t.Error("a job ran after Close") }
 	if g.Go(f) || g.Do(f) {
-		t.Error("taken after Close")
+		t.Error("a job was accepted after Close")
 	}
 }

@@ -10,15 +10,15 @@ import (
 // Stage is a set of parts that stop together. The parts of later stages still run while an earlier one stops.
 type Stage struct {
 	Parts map[string]func(context.Context) error
-	After func() // runs when all of them have stopped, or after stageLimit; may be nil
+	After func() // runs when all of them have stopped, or after stopTimeout; may be nil
 }
 
-// stageLimit is how long the next stage waits for parts that don't stop. A request that hangs on a disk must
-// not keep telephones from going to another node, or a transmitter on the air.
-const stageLimit = 15 * time.Second
+// stopTimeout is how long the next stage waits for parts that don't stop. A request that hangs on a disk must
+// not prevent telephones from moving to another node, or leave a transmitter on the air.
+const stopTimeout = 15 * time.Second
 
 // RunStages runs all parts until ctx ends or one of them fails, then stops the stages one after the other. It
-// returns only when every part has, because the caller closes what they use.
+// returns only when every part has returned, because the caller then closes what they use.
 func RunStages(ctx context.Context, stages ...Stage) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -60,7 +60,7 @@ func (s Stage) start(ctx context.Context, fail context.CancelCauseFunc) *running
 
 func (r *runningStage) stop() {
 	r.cancel()
-	limit, cancel := context.WithTimeout(context.Background(), stageLimit)
+	limit, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
 	_ = r.parts.Wait(limit)
 	if r.after != nil {

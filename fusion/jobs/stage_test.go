@@ -52,21 +52,21 @@ func TestStagesStopOneAfterTheOther(t *testing.T) {
 func TestAPartThatHangsDoesNotKeepTheOthersRunning(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		disk, stopped, ended := make(chan struct{}), make(chan struct{}), make(chan error, 1)
-		request := func(context.Context) error { <-disk; return nil }
+		unblock, stopped, ended := make(chan struct{}), make(chan struct{}), make(chan error, 1)
+		hangingRequest := func(context.Context) error { <-unblock; return nil }
 		telephone := func(ctx context.Context) error { <-ctx.Done(); close(stopped); return nil }
 		go func() {
 			ended <- RunStages(ctx,
-				Stage{Parts: map[string]func(context.Context) error{"console": request}},
+				Stage{Parts: map[string]func(context.Context) error{"console": hangingRequest}},
 				Stage{Parts: map[string]func(context.Context) error{"telephone": telephone}})
 		}()
 		cancel()
 		<-stopped
 		time.Sleep(time.Hour)
 		if len(ended) > 0 {
-			t.Error("what the request uses is closed under it")
+			t.Error("RunStages returned while a part was still running")
 		}
-		close(disk)
+		close(unblock)
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}

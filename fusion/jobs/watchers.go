@@ -8,7 +8,7 @@ type Watchers[F any] struct {
 	all map[*F]struct{}
 }
 
-// Add subscribes f until cancel is called. Both take mu, the owner's lock.
+// Add subscribes f until cancel is called. Both Add and cancel take mu, the owner's lock.
 func (w *Watchers[F]) Add(mu sync.Locker, f F) (cancel func()) {
 	mu.Lock()
 	defer mu.Unlock()

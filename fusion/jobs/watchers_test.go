@@ -12,6 +12,7 @@ func TestAWatcherIsCalledUntilItCancels(t *testing.T) {
 	count := func() { calls++ }
 	cancel := w.Add(&mu, count)
 	w.Add(&mu, count)
+	// Both watchers are called in the first round, then only one. A second cancel does nothing.
 	for _, want := range []int{2, 3, 4} {
 		for f := range w.All {
 			f()

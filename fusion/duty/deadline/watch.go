@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	every = 2 * time.Second
-	// smallest is the smallest jump that moves deadlines. They are given in minutes.
-	smallest = time.Minute
+	checkInterval = 2 * time.Second
+	// minJump is the smallest jump that moves deadlines. They are given in minutes.
+	minJump = time.Minute
 )
 
 // Record is the site's record. cluster.Node implements it.
@@ -27,9 +27,9 @@ type Record interface {
 
 // reading is the wall clock, the time since the start, and the record's last event, at one moment.
 type reading struct {
-	wall  time.Time
-	up    time.Duration
-	event uint64
+	wall   time.Time
+	uptime time.Duration
+	event  uint64
 }
 
 // Watch watches the clock of one node.
@@ -45,7 +45,7 @@ func New(r Record, log *slog.Logger) *Watch { return &Watch{record: r, log: log}
 // Run watches until ctx ends.
 func (w *Watch) Run(ctx context.Context) error {
 	began := time.Now()
-	for range jobs.NowAndEvery(ctx, every) {
+	for range jobs.NowAndEvery(ctx, checkInterval) {
 		now := time.Now()
 		if err := w.Check(ctx, now.Round(0), now.Sub(began)); err != nil && ctx.Err() == nil {
 			w.log.WarnContext(ctx, "deadlines of reports not moved with the clock yet", "error", err)
@@ -56,39 +56,40 @@ func (w *Watch) Run(ctx context.Context) error {
 
 // Check compares the wall clock and the time since the start with those of the last check. After an error the
 // next check finds the same jump again.
-func (w *Watch) Check(ctx context.Context, wall time.Time, up time.Duration) error {
+func (w *Watch) Check(ctx context.Context, wall time.Time, uptime time.Duration) error {
 	event, err := state.Look(w.record, (*state.View).LastEvent)
 	if err == nil && w.record.Leads() {
-		err = w.tell(ctx, wall, up)
+		err = w.recordJump(ctx, wall, uptime)
 	}
 	if err == nil {
-		w.last = reading{wall, up, event}
+		w.last = reading{wall, uptime, event}
 	}
 	return err
 }
 
-func (w *Watch) tell(ctx context.Context, wall time.Time, up time.Duration) error {
+func (w *Watch) recordJump(ctx context.Context, wall time.Time, uptime time.Duration) error {
 	chains, err := state.Look(w.record, (*state.View).ReportChains)
 	if err != nil {
 		return err
 	}
-	x := state.ClockJump{After: w.last.event}
-	if jump := wall.Sub(w.last.wall) - (up - w.last.up); !w.last.wall.IsZero() && jump.Abs() >= smallest {
-		x.By = state.Millis(jump.Milliseconds())
+	clockJump := state.ClockJump{After: w.last.event}
+	if jump := wall.Sub(w.last.wall) - (uptime - w.last.uptime); !w.last.wall.IsZero() && jump.Abs() >= minJump {
+		clockJump.By = state.Millis(jump.Milliseconds())
 	}
-	concerned := func(ch state.ReportChain) bool {
-		return x.By != 0 && (ch.Due != 0 || ch.PhoneDue != 0) || ch.StartsAhead(state.MillisOf(wall))
+	// A chain is affected if the clock jumped while it has a deadline, or if a clock that was ahead set one.
+	affected := func(ch state.ReportChain) bool {
+		return clockJump.By != 0 && (ch.Due != 0 || ch.PhoneDue != 0) || ch.StartsAhead(state.MillisOf(wall))
 	}
-	if !slices.ContainsFunc(chains, concerned) {
+	if !slices.ContainsFunc(chains, affected) {
 		return nil
 	}
-	return w.record.Write(ctx, command.ReportClock, w.jumpID(), x)
+	return w.record.Write(ctx, command.ReportClock, w.jumpID(), clockJump)
 }
 
-// jumpID follows from the last good reading, so that a write whose answer was lost moves nothing twice.
+// jumpID is derived from the last good reading, so that a retried write doesn't move the deadlines twice.
 func (w *Watch) jumpID() fusion.ID {
 	if w.last.wall.IsZero() {
 		return fusion.ID{} // the record chooses one
 	}
-	return fusion.ID{}.Derive("clock " + w.last.wall.String() + w.last.up.String())
+	return fusion.ID{}.Derive("clock " + w.last.wall.String() + w.last.uptime.String())
 }

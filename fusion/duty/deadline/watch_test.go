@@ -16,27 +16,27 @@ import (
 
 // node is a record in memory with a wall clock that a test sets.
 type node struct {
-	t       *testing.T
-	mem     *kv.Memory
-	wall    time.Time
-	up      time.Duration
-	written byte
-	lost    error // the next write is done, but answers with this
+	t            *testing.T
+	mem          *kv.Memory
+	wall         time.Time
+	uptime       time.Duration
+	writes       byte
+	nextWriteErr error // returned by the next write, which is applied all the same
 }
 
 func (n *node) View(f func(*state.View) error) error { return f(state.NewView(n.mem)) }
 func (n *node) Leads() bool                          { return true }
 
 func (n *node) Write(_ context.Context, t command.Type, id fusion.ID, payload any) error {
-	if n.written++; id.IsZero() {
-		id = fusion.ID{n.written}
+	if n.writes++; id.IsZero() {
+		id = fusion.ID{n.writes}
 	}
 	cmd, err := command.New(t, id, uint64(n.wall.UnixMilli())<<16, n.wall.UnixMilli(), "system", payload)
 	if err != nil {
 		return err
 	}
 	res, _, err := state.New().Apply(n.mem, cmd, 0)
-	err, n.lost = errors.Join(err, res.Err(), n.lost), nil
+	err, n.nextWriteErr = errors.Join(err, res.Err(), n.nextWriteErr), nil
 	return err
 }
 
@@ -44,7 +44,7 @@ func (n *node) do(t command.Type, payload any) fusion.ID {
 	if err := n.Write(n.t.Context(), t, fusion.ID{}, payload); err != nil {
 		n.t.Fatal(err)
 	}
-	return fusion.ID{n.written}
+	return fusion.ID{n.writes}
 }
 
 // open opens an incident whose report is due in 30 minutes.
@@ -52,10 +52,10 @@ func (n *node) open() fusion.ID {
 	return n.do(command.IncidentOpen, state.IncidentOpening{Title: "滑坡", Level: 2})
 }
 
-func (n *node) pass(d time.Duration) { n.wall, n.up = n.wall.Add(d), n.up+d }
+func (n *node) advance(d time.Duration) { n.wall, n.uptime = n.wall.Add(d), n.uptime+d }
 
 func (n *node) check(w *deadline.Watch) {
-	if err := w.Check(n.t.Context(), n.wall, n.up); err != nil {
+	if err := w.Check(n.t.Context(), n.wall, n.uptime); err != nil {
 		n.t.Fatal(err)
 	}
 }
@@ -80,11 +80,11 @@ func TestACountdownKeepsItsTimeWhenTheClockJumps(t *testing.T) {
 		before := n.open()
 		regular := n.do(command.ReportTimes, state.ReportTiming{Title: "防台", Times: state.ReportTimes{Every: 60}})
 		n.check(w)
-		n.pass(10 * time.Minute)
+		n.advance(10 * time.Minute)
 		n.wall = n.wall.Add(jump)
 		after := n.open()
-		n.lost = errors.New("the answer was lost")
-		if w.Check(t.Context(), n.wall, n.up) == nil {
+		n.nextWriteErr = errors.New("the answer was lost")
+		if w.Check(t.Context(), n.wall, n.uptime) == nil {
 			t.Fatal("the jump wasn't written")
 		}
 		n.check(w)
@@ -100,10 +100,10 @@ func TestADeadlineFromAClockThatWasAheadBeginsAtTheRestart(t *testing.T) {
 	n.wall = n.wall.AddDate(-1, 0, 0)
 	n.check(w)
 	n.wantLeft(id, 30*time.Minute)
-	written := n.written
-	n.pass(time.Hour)
+	writes := n.writes
+	n.advance(time.Hour)
 	n.check(w)
-	if n.wantLeft(id, -30*time.Minute); n.written != written {
-		t.Error("a steady clock writes to the record")
+	if n.wantLeft(id, -30*time.Minute); n.writes != writes {
+		t.Error("the watch wrote to the record although the clock didn't jump")
 	}
 }

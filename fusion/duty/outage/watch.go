@@ -12,11 +12,11 @@ import (
 )
 
 const (
-	// every is the interval between two checks.
-	every = 5 * time.Second
-	// settled is how long a change must last before it is recorded. Otherwise unstable links would fill the
+	// checkInterval is the interval between two checks.
+	checkInterval = 5 * time.Second
+	// settleTime is how long a change must last before it is recorded. Otherwise unstable links would fill the
 	// log.
-	settled = 20 * time.Second
+	settleTime = 20 * time.Second
 )
 
 // Thing is a node or a link to another site.
@@ -60,7 +60,7 @@ func New(r Record, things func() (map[Thing]bool, error), log *slog.Logger) *Wat
 
 func newWatch(d deps) *Watch { return &Watch{deps: d, since: make(map[Thing]time.Time)} }
 
-// keepsLog reports whether all nodes know the duty log.
+// keepsLog reports whether all nodes run a version that has the duty log.
 func keepsLog(r Record) bool {
 	version, err := state.Look(r, (*state.View).ClusterVersion)
 	return err == nil && version >= state.DutyLogSince
@@ -69,16 +69,16 @@ func keepsLog(r Record) bool {
 // logged reads the newest outages from the log. They include the last one of each node and site.
 func logged(v *state.View) (out []state.Entry, err error) {
 	for before := (fusion.ID{}); ; {
-		some, err := v.Entries(0, 0, before, state.MaxLimit)
-		if err != nil || len(some) == 0 {
+		page, err := v.Entries(0, 0, before, state.MaxLimit)
+		if err != nil || len(page) == 0 {
 			return out, err
 		}
-		for _, e := range some {
+		for _, e := range page {
 			if e.Outage() {
 				out = append(out, e)
 			}
 		}
-		if before = some[len(some)-1].ID; len(some) < state.MaxLimit || len(out) >= state.MaxLimit {
+		if before = page[len(page)-1].ID; len(page) < state.MaxLimit || len(out) >= state.MaxLimit {
 			return out, nil
 		}
 	}
@@ -86,21 +86,21 @@ func logged(v *state.View) (out []state.Entry, err error) {
 
 // Run watches until ctx ends.
 func (w *Watch) Run(ctx context.Context) error {
-	for range jobs.Every(ctx, every) {
-		if err := w.round(ctx); err != nil && ctx.Err() == nil {
+	for range jobs.Every(ctx, checkInterval) {
+		if err := w.check(ctx); err != nil && ctx.Err() == nil {
 			w.deps.log.WarnContext(ctx, "outage not written into the duty log yet", "error", err)
 		}
 	}
 	return nil
 }
 
-func (w *Watch) round(ctx context.Context) error {
+func (w *Watch) check(ctx context.Context) error {
 	if !w.deps.leads() {
 		w.down = nil
 		clear(w.since)
 		return nil
 	}
-	if err := w.recall(); err != nil {
+	if err := w.loadLog(); err != nil {
 		return err
 	}
 	things, err := w.deps.things()
@@ -110,8 +110,8 @@ func (w *Watch) round(ctx context.Context) error {
 	return w.compare(ctx, things)
 }
 
-// recall reads the log. The last entry about each thing counts.
-func (w *Watch) recall() error {
+// loadLog reads the log. The last entry about each thing counts.
+func (w *Watch) loadLog() error {
 	if w.down != nil {
 		return nil
 	}
@@ -132,8 +132,8 @@ func (w *Watch) recall() error {
 
 func (w *Watch) compare(ctx context.Context, failed map[Thing]bool) error {
 	now := w.deps.now()
-	for _, some := range []map[Thing]bool{failed, w.down} {
-		for t := range some {
+	for _, things := range []map[Thing]bool{failed, w.down} {
+		for t := range things {
 			if _, seen := w.since[t]; !seen && failed[t] != w.down[t] {
 				w.since[t] = now
 			}
@@ -144,10 +144,10 @@ func (w *Watch) compare(ctx context.Context, failed map[Thing]bool) error {
 			delete(w.since, t)
 			continue
 		}
-		if now.Sub(since) < settled {
+		if now.Sub(since) < settleTime {
 			continue
 		}
-		if _, used := failed[t]; used { // what was taken out of use doesn't work again
+		if _, used := failed[t]; used { // a thing that was taken out of use is not logged as recovered
 			if err := w.deps.write(ctx, state.Entry{Kind: kindOf(t, failed[t]), Text: t.Name}); err != nil {
 				return err
 			}

@@ -11,118 +11,119 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// house simulates nodes that fail, and a log.
-type house struct {
-	leads  bool
-	failed []Thing
-	gone   []Thing // taken out of use
-	log    []state.Entry
-	refuse error
-	now    time.Time
+// fakeSite simulates nodes that fail, and a log.
+type fakeSite struct {
+	leads    bool
+	failed   []Thing
+	removed  []Thing // taken out of use
+	log      []state.Entry
+	writeErr error
+	now      time.Time
 }
 
-func (h *house) watch() *Watch {
+func (s *fakeSite) watch() *Watch {
 	things := func() (map[Thing]bool, error) {
 		all := map[Thing]bool{{Name: "b"}: false, {Link: true, Name: "乙县"}: false}
-		for _, t := range h.gone {
+		for _, t := range s.removed {
 			delete(all, t)
 		}
-		for _, t := range h.failed {
+		for _, t := range s.failed {
 			all[t] = true
 		}
 		return all, nil
 	}
-	return newWatch(deps{leads: func() bool { return h.leads }, things: things, logged: func() ([]state.Entry, error) { return h.log, nil },
-		now: func() time.Time { return h.now }, log: slog.New(slog.DiscardHandler), write: func(_ context.Context, e state.Entry) error {
-			if h.refuse == nil {
-				h.log = slices.Insert(h.log, 0, e)
+	return newWatch(deps{leads: func() bool { return s.leads }, things: things, logged: func() ([]state.Entry, error) { return s.log, nil },
+		now: func() time.Time { return s.now }, log: slog.New(slog.DiscardHandler), write: func(_ context.Context, e state.Entry) error {
+			if s.writeErr == nil {
+				s.log = slices.Insert(s.log, 0, e)
 			}
-			return h.refuse
+			return s.writeErr
 		}})
 }
 
-// goes lets time pass, with a check every five seconds.
-func (h *house) goes(t *testing.T, w *Watch, d time.Duration) {
-	for range d / every {
-		h.now = h.now.Add(every)
-		if err := w.round(t.Context()); err != nil && !errors.Is(err, h.refuse) {
+// advance lets time pass, with a check every five seconds.
+func (s *fakeSite) advance(t *testing.T, w *Watch, d time.Duration) {
+	for range d / checkInterval {
+		s.now = s.now.Add(checkInterval)
+		if err := w.check(t.Context()); err != nil && !errors.Is(err, s.writeErr) {
 			t.Fatal(err)
 		}
 	}
 }
 
-func (h *house) told() (out []string) {
-	for _, e := range slices.Backward(h.log) {
+func (s *fakeSite) entries() (out []string) {
+	for _, e := range slices.Backward(s.log) {
 		out = append(out, string(e.Kind)+" "+e.Text)
 	}
 	return out
 }
 
 func TestAnOutageAndItsEndAreWrittenOnce(t *testing.T) {
-	h := &house{leads: true}
-	w := h.watch()
-	h.goes(t, w, time.Minute)
-	h.failed = []Thing{{Name: "b"}}
-	h.goes(t, w, time.Minute)
-	h.failed = []Thing{{Link: true, Name: "乙县"}}
-	h.goes(t, w, time.Minute)
-	if want := []string{"node_down b", "node_up b", "link_down 乙县"}; !slices.Equal(slices.Sorted(slices.Values(h.told())), slices.Sorted(slices.Values(want))) || h.told()[0] != want[0] {
-		t.Errorf("%q", h.told())
+	s := &fakeSite{leads: true}
+	w := s.watch()
+	s.advance(t, w, time.Minute)
+	s.failed = []Thing{{Name: "b"}}
+	s.advance(t, w, time.Minute)
+	s.failed = []Thing{{Link: true, Name: "乙县"}}
+	s.advance(t, w, time.Minute)
+	if want := []string{"node_down b", "node_up b", "link_down 乙县"}; !slices.Equal(slices.Sorted(slices.Values(s.entries())), slices.Sorted(slices.Values(want))) || s.entries()[0] != want[0] {
+		t.Errorf("%q", s.entries())
 	}
 }
 
 func TestWhatWasTakenAwayDoesNotWorkAgain(t *testing.T) {
-	h := &house{leads: true, failed: []Thing{{Name: "b"}}}
-	w := h.watch()
-	h.goes(t, w, time.Minute)
-	h.failed, h.gone = nil, []Thing{{Name: "b"}}
-	h.goes(t, w, time.Minute)
-	if want := []string{"node_down b"}; !slices.Equal(h.told(), want) {
-		t.Errorf("%q", h.told())
+	s := &fakeSite{leads: true, failed: []Thing{{Name: "b"}}}
+	w := s.watch()
+	s.advance(t, w, time.Minute)
+	s.failed, s.removed = nil, []Thing{{Name: "b"}}
+	s.advance(t, w, time.Minute)
+	if want := []string{"node_down b"}; !slices.Equal(s.entries(), want) {
+		t.Errorf("%q", s.entries())
 	}
 }
 
 func TestALinkThatFlapsDoesNotFillTheLog(t *testing.T) {
-	h := &house{leads: true}
-	w := h.watch()
+	s := &fakeSite{leads: true}
+	w := s.watch()
 	for range 20 {
-		h.failed = []Thing{{Link: true, Name: "乙县"}}
-		h.goes(t, w, 10*time.Second)
-		h.failed = nil
-		h.goes(t, w, 5*time.Second)
+		s.failed = []Thing{{Link: true, Name: "乙县"}}
+		s.advance(t, w, 10*time.Second)
+		s.failed = nil
+		s.advance(t, w, 5*time.Second)
 	}
-	if len(h.log) != 0 {
-		t.Errorf("%q", h.told())
+	if len(s.log) != 0 {
+		t.Errorf("%q", s.entries())
 	}
 }
 
 func TestANewLeaderGoesOnWithWhatTheLogSays(t *testing.T) {
-	h := &house{leads: true, failed: []Thing{{Name: "b"}}}
-	h.goes(t, h.watch(), time.Minute)
-	next := h.watch()
-	h.goes(t, next, time.Minute)
-	if len(h.log) != 1 {
-		t.Errorf("written again: %q", h.told())
+	s := &fakeSite{leads: true, failed: []Thing{{Name: "b"}}}
+	s.advance(t, s.watch(), time.Minute)
+	next := s.watch()
+	s.advance(t, next, time.Minute)
+	if len(s.log) != 1 {
+		t.Errorf("written again: %q", s.entries())
 	}
-	h.failed = nil
-	h.goes(t, next, time.Minute)
-	if len(h.log) != 2 || h.log[0].Kind != state.NodeUpEntry {
-		t.Errorf("%q", h.told())
+	s.failed = nil
+	s.advance(t, next, time.Minute)
+	if len(s.log) != 2 || s.log[0].Kind != state.NodeUpEntry {
+		t.Errorf("%q", s.entries())
 	}
 }
 
 func TestWhatCouldNotBeWrittenIsTriedAgain(t *testing.T) {
-	h := &house{leads: true, failed: []Thing{{Name: "b"}}, refuse: errors.New("no quorum")}
-	w := h.watch()
-	h.goes(t, w, time.Minute)
-	h.refuse = nil
-	h.goes(t, w, every)
-	if len(h.log) != 1 {
-		t.Errorf("%q", h.told())
+	s := &fakeSite{leads: true, failed: []Thing{{Name: "b"}}, writeErr: errors.New("no quorum")}
+	w := s.watch()
+	s.advance(t, w, time.Minute)
+	s.writeErr = nil
+	s.advance(t, w, checkInterval)
+	if len(s.log) != 1 {
+		t.Errorf("%q", s.entries())
 	}
-	h.leads, h.failed = false, nil
-	h.goes(t, w, time.Minute)
-	if len(h.log) != 1 {
-		t.Error("a follower writes")
+	// A follower doesn't log the recovery.
+	s.leads, s.failed = false, nil
+	s.advance(t, w, time.Minute)
+	if len(s.log) != 1 {
+		t.Error("a follower wrote to the log")
 	}
 }
