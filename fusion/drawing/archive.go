@@ -16,25 +16,30 @@ import (
 // maxDirectory limits how many octets of an archive are read to find its files.
 const maxDirectory = 8 << 20
 
+const (
+	unlimited    = -1 // as limitedReaderAt.left
+	zipEncrypted = 1  // bit in a file's flags
+)
+
 // archive is a KMZ file, or a ZIP archive with shapefiles or other maps.
 type archive struct {
-	files []*zip.File
-	most  int64 // maximum octets of all files together, unpacked
-	read  int64
+	files    []*zip.File
+	maxSize  int64 // maximum octets of all files together, unpacked
+	unpacked int64 // total size of the files opened so far
 }
 
-func openArchive(f io.ReadSeeker, most int64) (*archive, error) {
+func openArchive(f io.ReadSeeker, maxSize int64) (*archive, error) {
 	size, err := f.Seek(0, io.SeekEnd)
 	if err != nil {
 		return nil, err
 	}
-	at := &window{f: f, left: maxDirectory}
-	z, err := zip.NewReader(at, size)
+	reader := &limitedReaderAt{file: f, left: maxDirectory}
+	z, err := zip.NewReader(reader, size)
 	if err != nil {
 		return nil, fusion.E(fusion.BadRequest, "bad_archive", "the archive can't be read: %v", err)
 	}
-	at.left = -1
-	a := &archive{most: most}
+	reader.left = unlimited
+	a := &archive{maxSize: maxSize}
 	for _, f := range z.File {
 		if name := path.Base(f.Name); f.FileInfo().Mode().IsRegular() && !strings.HasPrefix(name, ".") && !strings.HasPrefix(f.Name, "__MACOSX/") {
 			a.files = append(a.files, f)
@@ -44,22 +49,22 @@ func openArchive(f io.ReadSeeker, most int64) (*archive, error) {
 	return a, nil
 }
 
-// window reads an archive at any offset. If left isn't negative, it limits how much may be read.
-type window struct {
-	f    io.ReadSeeker
+// limitedReaderAt reads an archive at any offset. If left isn't negative, it limits how much may be read.
+type limitedReaderAt struct {
+	file io.ReadSeeker
 	left int64
 }
 
-func (w *window) ReadAt(p []byte, at int64) (int, error) {
+func (w *limitedReaderAt) ReadAt(p []byte, at int64) (int, error) {
 	if w.left >= 0 {
 		if w.left -= int64(len(p)); w.left < 0 {
 			return 0, errors.New("its list of files is too long")
 		}
 	}
-	if _, err := w.f.Seek(at, io.SeekStart); err != nil {
+	if _, err := w.file.Seek(at, io.SeekStart); err != nil {
 		return 0, err
 	}
-	n, err := io.ReadFull(w.f, p)
+	n, err := io.ReadFull(w.file, p)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = io.EOF
 	}
@@ -69,8 +74,8 @@ func (w *window) ReadAt(p []byte, at int64) (int, error) {
 // extension returns a name's extension in lower case, without the dot.
 func extension(name string) string { return strings.ToLower(strings.TrimPrefix(path.Ext(name), ".")) }
 
-// beside returns the file with the same name and a different extension, or nil.
-func (a *archive) beside(f *zip.File, ext string) *zip.File {
+// sibling returns the file with the same name and a different extension, or nil.
+func (a *archive) sibling(f *zip.File, ext string) *zip.File {
 	stem := strings.TrimSuffix(f.Name, path.Ext(f.Name))
 	for _, other := range a.files {
 		if extension(other.Name) == ext && strings.EqualFold(strings.TrimSuffix(other.Name, path.Ext(other.Name)), stem) {
@@ -82,26 +87,26 @@ func (a *archive) beside(f *zip.File, ext string) *zip.File {
 
 // open opens a file of the archive. It can be read again after seeking to its beginning.
 func (a *archive) open(f *zip.File) (*entry, error) {
-	if f.Flags&1 != 0 {
+	if f.Flags&zipEncrypted != 0 {
 		return nil, fusion.E(fusion.BadRequest, "layer_locked", "the archive has a password")
 	}
-	if a.read += int64(min(f.UncompressedSize64, uint64(a.most)+1)); a.read > a.most {
-		return nil, tooLarge(a.most)
+	if a.unpacked += int64(min(f.UncompressedSize64, uint64(a.maxSize)+1)); a.unpacked > a.maxSize {
+		return nil, tooLarge(a.maxSize)
 	}
-	e := &entry{f: f}
+	e := &entry{file: f}
 	_, err := e.Seek(0, io.SeekStart)
 	return e, err
 }
 
-func tooLarge(most int64) error {
-	return fusion.E(fusion.BadRequest, "layer_too_large", "a map has at most %d octets, unpacked", most)
+func tooLarge(maxSize int64) error {
+	return fusion.E(fusion.BadRequest, "layer_too_large", "a map has at most %d octets, unpacked", maxSize)
 }
 
 // entry is a file in an archive. It returns no more than the size that the archive gives for it.
 type entry struct {
-	f    *zip.File
-	r    io.ReadCloser
-	left int64
+	file    *zip.File
+	content io.ReadCloser
+	left    int64
 }
 
 // Seek returns to the beginning. Other offsets aren't supported.
@@ -110,10 +115,10 @@ func (e *entry) Seek(offset int64, whence int) (int64, error) {
 		return 0, errors.ErrUnsupported
 	}
 	err := e.Close()
-	e.left = int64(e.f.UncompressedSize64)
+	e.left = int64(e.file.UncompressedSize64)
 	if err == nil {
-		if e.r, err = e.f.Open(); err != nil {
-			return 0, fusion.E(fusion.BadRequest, "bad_archive", "%s can't be unpacked: %v", e.f.Name, err)
+		if e.content, err = e.file.Open(); err != nil {
+			return 0, fusion.E(fusion.BadRequest, "bad_archive", "%s can't be unpacked: %v", e.file.Name, err)
 		}
 	}
 	return 0, err
@@ -123,26 +128,26 @@ func (e *entry) Read(p []byte) (int, error) {
 	if e.left == 0 {
 		return 0, io.EOF
 	}
-	n, err := e.r.Read(p[:min(int64(len(p)), e.left)])
+	n, err := e.content.Read(p[:min(int64(len(p)), e.left)])
 	e.left -= int64(n)
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = fusion.E(fusion.BadRequest, "bad_archive", "%s can't be unpacked: %v", e.f.Name, err)
+		err = fusion.E(fusion.BadRequest, "bad_archive", "%s can't be unpacked: %v", e.file.Name, err)
 	}
 	return n, err
 }
 
 // Close closes the file. Further calls do nothing.
 func (e *entry) Close() error {
-	r := e.r
-	if e.r = nil; r == nil {
+	r := e.content
+	if e.content = nil; r == nil {
 		return nil
 	}
 	return r.Close()
 }
 
-// archive reads all maps in an archive. If there are several, each becomes a folder with the name of its
+// readArchive reads all maps in an archive. If there are several, each becomes a folder with the name of its
 // file.
-func (d *Drawing) archive(f io.ReadSeeker, o Options) error {
+func (d *Drawing) readArchive(f io.ReadSeeker, o Options) error {
 	a, err := openArchive(f, MaxFile)
 	if err != nil {
 		return err
@@ -159,9 +164,9 @@ func (d *Drawing) archive(f io.ReadSeeker, o Options) error {
 	for _, m := range maps {
 		p := newShapeCollector(d.folders)
 		if name := path.Base(m.Name); len(maps) > 1 {
-			p.enter(nameReader([]byte(name))([]byte(strings.TrimSuffix(name, path.Ext(name)))))
+			p.enterFolder(nameReader([]byte(name))([]byte(strings.TrimSuffix(name, path.Ext(name)))))
 		}
-		if err := d.member(a, m, p, o); err != nil {
+		if err := d.readMember(a, m, p, o); err != nil {
 			return err
 		}
 	}
@@ -170,47 +175,47 @@ func (d *Drawing) archive(f io.ReadSeeker, o Options) error {
 	return nil
 }
 
-func (d *Drawing) member(a *archive, m *zip.File, p *shapeCollector, o Options) error {
+func (d *Drawing) readMember(a *archive, m *zip.File, p *shapeCollector, o Options) error {
 	f, err := a.open(m)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }()
 	if extension(m.Name) != "shp" {
-		return d.text(f, p, o)
+		return d.readText(f, p, o)
 	}
-	text, err := a.small(m, "prj")
+	text, err := a.readSibling(m, "prj")
 	if err != nil {
 		return err
 	}
 	if crs, err := projection.ByText(text); err == nil {
 		p.crs = &crs
 	} else if errors.Is(err, projection.ErrUnknown) {
-		p.strange = err.Error()
+		p.projectionError = err.Error()
 	}
-	page, err := a.small(m, "cpg")
+	codePage, err := a.readSibling(m, "cpg")
 	if err != nil {
 		return err
 	}
-	var names *table
-	if t := a.beside(m, "dbf"); t != nil {
+	var nameTable *table
+	if t := a.sibling(m, "dbf"); t != nil {
 		rows, err := a.open(t)
 		if err != nil {
 			return err
 		}
 		defer func() { _ = rows.Close() }()
-		names = openTable(rows, page)
+		nameTable = openTable(rows, codePage)
 	}
-	p.foreign = true
-	if err := readShapefile(f, p, names); err != nil {
+	p.needsConversion = true
+	if err := readShapefile(f, p, nameTable); err != nil {
 		return err
 	}
 	return d.add(p, o)
 }
 
-// small reads a small file beside another one. It returns "" if there is none.
-func (a *archive) small(m *zip.File, ext string) (string, error) {
-	f := a.beside(m, ext)
+// readSibling reads the small file that has m's name and the extension ext. It returns "" if there is none.
+func (a *archive) readSibling(m *zip.File, ext string) (string, error) {
+	f := a.sibling(m, ext)
 	if f == nil {
 		return "", nil
 	}

@@ -24,11 +24,11 @@ type City struct {
 	Bearing float64 `json:"bearing"`
 }
 
-const farAway = 1_000_000 // metres; a city that is farther away says nothing
+const maxCityDistance = 1_000_000 // metres; a more distant city is useless as a landmark
 
 // nearest returns the nearest city, which tells a person where the map is. It returns nil if there is none.
 func nearest(at projection.Degrees) *City {
-	best := City{Metres: farAway}
+	best := City{Metres: maxCityDistance}
 	words := strings.Fields(cities)
 	for i := 0; i+2 < len(words); i += 3 {
 		lat, err1 := strconv.ParseFloat(words[i+1], 64)
@@ -37,8 +37,8 @@ func nearest(at projection.Degrees) *City {
 			continue
 		}
 		north, east := (at.Lat-lat)*metresInDegree, (at.Lon-lon)*metresInDegree*math.Cos(at.Lat*math.Pi/180)
-		if far := math.Hypot(north, east); far < best.Metres {
-			best = City{words[i], far, math.Mod(math.Atan2(east, north)*180/math.Pi+360, 360)}
+		if distance := math.Hypot(north, east); distance < best.Metres {
+			best = City{words[i], distance, math.Mod(math.Atan2(east, north)*180/math.Pi+360, 360)}
 		}
 	}
 	if best.Name == "" {
@@ -47,8 +47,8 @@ func nearest(at projection.Degrees) *City {
 	return &best
 }
 
-// middle returns the median position of the samples, so that a few wrong points don't matter.
-func middle(sample []projection.Degrees) projection.Degrees {
+// median returns the median position of the samples, so that a few wrong points don't matter.
+func median(sample []projection.Degrees) projection.Degrees {
 	var lons, lats []float64
 	for _, p := range sample {
 		if valid(p) {

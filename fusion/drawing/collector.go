@@ -9,98 +9,100 @@ import (
 )
 
 const (
-	maxPoints  = 6_000_000
-	maxShapes  = 1_000_000
-	maxName    = 200     // octets
-	maxFolders = 1000    // folders with different names
-	samples    = 1 << 10 // points used to detect the projection
-	metreSteps = 100
-	firstMetre = 400 // larger numbers can't be degrees
-	stepsOfDeg = 1e7
-	farthest   = 1e9
+	maxPoints           = 6_000_000
+	maxShapes           = 1_000_000
+	maxName             = 200     // octets
+	maxFolders          = 1000    // folders with different names
+	maxSamples          = 1 << 10 // points used to detect the projection
+	stepsPerMetre       = 100     // resolution at which coordinates in metres are stored
+	maxDegrees          = 400     // larger numbers can't be degrees
+	inputStepsPerDegree = 1e7     // the same for degrees, before they are converted
+	invalidCoordinate   = 1e9     // points with a coordinate of this size or more are skipped
 )
 
 func newShapeCollector(folders []string) *shapeCollector {
-	return &shapeCollector{ink: shapeStore{steps: stepsOfDeg}, ranks: make(ranks), folders: folders}
+	return &shapeCollector{store: shapeStore{steps: inputStepsPerDegree}, ranks: make(ranks), folders: folders}
 }
 
 // shapeCollector collects what a format's reader finds in a file.
 type shapeCollector struct {
-	ink           shapeStore
-	ranks         ranks
-	folders       []string
-	folder        uint16
-	crs           *projection.Projection // the projection that the file names
-	strange       string                 // the name of a projection that isn't supported
-	first         int                    // the first shape without a name yet
-	begun         bool                   // a shape has been begun
-	fresh         bool                   // the next part begins a new area
-	foreign       bool                   // consoles can't read the file without a conversion
-	skipped       int                    // points and objects that can't be drawn
-	deleted       int                    // objects that a shapefile's table marks as deleted
-	pictures      int
-	links         int // links to other files, which aren't fetched
-	skippedBefore int // skipped, when the present object began
-	points        int
-	every         int // one in so many points is a sample
-	sample        [][2]float64
+	store           shapeStore
+	ranks           ranks
+	folders         []string
+	folder          uint16
+	crs             *projection.Projection // the projection that the file names
+	projectionError string                 // set if the file names an unsupported projection
+	firstUnnamed    int                    // the first shape without a name yet
+	inShape         bool
+	newArea         bool // the next part begins a new area
+	needsConversion bool // consoles can't read the file without a conversion
+	skipped         int  // points and objects that can't be drawn
+	deleted         int  // objects that a shapefile's table marks as deleted
+	pictures        int
+	links           int // links to other files, which aren't fetched
+	skippedBefore   int // value of skipped when the current object began
+	points          int
+	sampleEvery     int // interval between samples, in points
+	sample          [][2]float64
 }
 
 // point adds a point to the current line, ring or group of points.
 func (p *shapeCollector) point(x, y float64) error {
-	if !(math.Abs(x) < farthest && math.Abs(y) < farthest) || unknown(x, y) { // also true for NaN
+	if !(math.Abs(x) < invalidCoordinate && math.Abs(y) < invalidCoordinate) || isPlaceholder(x, y) { // also true for NaN
 		p.skipped++
 		return nil
 	}
 	if p.points++; p.points > maxPoints {
 		return fusion.E(fusion.BadRequest, "layer_too_dense", "the map has more than %d points", maxPoints)
 	}
-	if !p.begun {
-		p.begun, p.fresh = true, true
-		p.ink.begin(shape{folder: p.folder}, nil)
+	if !p.inShape {
+		p.inShape, p.newArea = true, true
+		p.store.begin(shape{folder: p.folder}, nil)
 	}
-	p.ink.put(x, y, p.fresh)
-	p.fresh = false
+	p.store.put(x, y, p.newArea)
+	p.newArea = false
 	p.keepSample(x, y)
 	return nil
 }
 
-// unknown reports whether a position is 0, 0, which programs write if they have none.
-func unknown(x, y float64) bool { return math.Abs(x) < 1/placeSteps && math.Abs(y) < 1/placeSteps }
+// isPlaceholder reports whether a point is 0, 0, which programs write for an unknown location.
+func isPlaceholder(x, y float64) bool {
+	return math.Abs(x) < 1/stepsPerDegree && math.Abs(y) < 1/stepsPerDegree
+}
 
 // keepSample keeps points from all over the file. The selection is always the same.
 func (p *shapeCollector) keepSample(x, y float64) {
-	p.every = cmp.Or(p.every, 1)
-	if p.points%p.every != 0 {
+	p.sampleEvery = cmp.Or(p.sampleEvery, 1)
+	if p.points%p.sampleEvery != 0 {
 		return
 	}
-	if len(p.sample) == samples {
-		for i := range samples / 2 {
+	if len(p.sample) == maxSamples {
+		for i := range maxSamples / 2 {
 			p.sample[i] = p.sample[2*i+1]
 		}
-		p.sample = p.sample[:samples/2]
-		p.every *= 2
+		p.sample = p.sample[:maxSamples/2]
+		p.sampleEvery *= 2
 		return
 	}
 	p.sample = append(p.sample, [2]float64{x, y})
 }
 
 // endArea lets the next part begin a new area.
-func (p *shapeCollector) endArea() { p.ink.endPart(); p.fresh = true }
+func (p *shapeCollector) endArea() { p.store.endPart(); p.newArea = true }
 
 // endShape ends the current shape.
 func (p *shapeCollector) endShape(k kind) error {
-	p.ink.endPart()
-	if !p.begun {
+	p.store.endPart()
+	if !p.inShape {
 		return nil
 	}
-	p.begun = false
-	last := len(p.ink.shapes) - 1
-	p.ink.shapes[last].kind = k
-	if last > p.first && p.ink.shapes[last-1].kind == k {
-		p.ink.join()
+	p.inShape = false
+	last := len(p.store.shapes) - 1
+	p.store.shapes[last].kind = k
+	if last > p.firstUnnamed && p.store.shapes[last-1].kind == k {
+		p.store.join()
 	}
-	if len(p.ink.shapes) > maxShapes {
+	if len(p.store.shapes) > maxShapes {
 		return fusion.E(fusion.BadRequest, "layer_too_dense", "the map has more than %d objects", maxShapes)
 	}
 	return nil
@@ -109,23 +111,23 @@ func (p *shapeCollector) endShape(k kind) error {
 // endObject names the shapes since the last object, or counts it as skipped if it has none. The encoding of
 // names is detected later.
 func (p *shapeCollector) endObject(name string) {
-	if len(p.ink.shapes) > p.first {
+	if len(p.store.shapes) > p.firstUnnamed {
 		if len(name) > maxName {
 			name = name[:maxName]
 		}
 		// These shapes are the last ones and have no names yet, so the first one's name may have any length.
-		p.ink.names = append(p.ink.names, name...)
-		for i := p.first + 1; i < len(p.ink.shapes); i++ {
-			p.ink.shapes[i].name = uint32(len(p.ink.names))
+		p.store.names = append(p.store.names, name...)
+		for i := p.firstUnnamed + 1; i < len(p.store.shapes); i++ {
+			p.store.shapes[i].name = uint32(len(p.store.names))
 		}
 	} else if p.skipped == p.skippedBefore {
 		p.skipped++
 	}
-	p.first, p.skippedBefore = len(p.ink.shapes), p.skipped
+	p.firstUnnamed, p.skippedBefore = len(p.store.shapes), p.skipped
 }
 
-// enter assigns the shapes that follow to a folder.
-func (p *shapeCollector) enter(folder string) {
+// enterFolder assigns the shapes that follow to a folder.
+func (p *shapeCollector) enterFolder(folder string) {
 	for i, f := range p.folders {
 		if f == folder {
 			p.folder = uint16(i)

@@ -45,12 +45,12 @@ func nearChina(p projection.Degrees) bool {
 	return p.Lat >= 2 && p.Lat <= 56 && p.Lon >= 70 && p.Lon <= 140
 }
 
-// choose detects how coordinates are meant. It takes the first interpretation that puts most samples into
-// China, or else anywhere on earth. The projection named in the file is tried first, but many files name
-// none, or one from before a conversion.
-func choose(sample [][2]float64, said *projection.Projection, meridian float64) (coordinateSystem, error) {
-	metres := flat(sample)
-	var sure, guessed []coordinateSystem
+// detectCoordinateSystem returns the first interpretation that puts most samples into China, or else anywhere
+// on earth. The projection declared in the file is tried first, but many files declare none, or one from
+// before a conversion.
+func detectCoordinateSystem(sample [][2]float64, declared *projection.Projection, meridian float64) (coordinateSystem, error) {
+	metres := inMetres(sample)
+	var preferred, guessed []coordinateSystem
 	add := func(to *[]coordinateSystem, g coordinateSystem) {
 		if g.Flat == metres {
 			swapped := g
@@ -59,22 +59,22 @@ func choose(sample [][2]float64, said *projection.Projection, meridian float64) 
 		}
 	}
 	if meridian != 0 {
-		add(&sure, coordinateSystem{Projection: projection.GaussKrueger(meridian)})
+		add(&preferred, coordinateSystem{Projection: projection.GaussKrueger(meridian)})
 	}
-	if said != nil {
-		add(&sure, coordinateSystem{Projection: *said})
+	if declared != nil {
+		add(&preferred, coordinateSystem{Projection: *declared})
 	}
-	add(&sure, coordinateSystem{Projection: projection.Projection{Name: "WGS 84"}})
+	add(&preferred, coordinateSystem{Projection: projection.Projection{Name: "WGS 84"}})
 	add(&guessed, coordinateSystem{Projection: projection.GaussKrueger(0), numbered: true})
 	if 2*count(sample, webMercator) > len(sample) {
 		guessed = []coordinateSystem{{Projection: projection.WebMercator()}}
 	}
 	for _, try := range []struct {
-		ways  []coordinateSystem
-		there func(coordinateSystem, [2]float64) bool
-	}{{sure, coordinateSystem.inZone}, {guessed, coordinateSystem.inZone}, {sure, coordinateSystem.inChina}, {sure, coordinateSystem.onEarth}} {
-		for _, g := range try.ways {
-			if 2*count(sample, func(at [2]float64) bool { return try.there(g, at) }) > len(sample) {
+		candidates []coordinateSystem
+		plausible  func(coordinateSystem, [2]float64) bool
+	}{{preferred, coordinateSystem.inZone}, {guessed, coordinateSystem.inZone}, {preferred, coordinateSystem.inChina}, {preferred, coordinateSystem.onEarth}} {
+		for _, g := range try.candidates {
+			if 2*count(sample, func(at [2]float64) bool { return try.plausible(g, at) }) > len(sample) {
 				return g, nil
 			}
 		}
@@ -93,9 +93,9 @@ func webMercator(at [2]float64) bool {
 	return x > 8.1e6 && x < 15.04e6 && y > 3e5 && y < 7.2e6 && (x < 14.1e6 || y > 5.1e6)
 }
 
-// flat reports whether most coordinates are in metres.
-func flat(sample [][2]float64) bool {
-	return 2*count(sample, func(at [2]float64) bool { return math.Abs(at[0]) > firstMetre || math.Abs(at[1]) > firstMetre }) > len(sample)
+// inMetres reports whether most coordinates are in metres.
+func inMetres(sample [][2]float64) bool {
+	return 2*count(sample, func(at [2]float64) bool { return math.Abs(at[0]) > maxDegrees || math.Abs(at[1]) > maxDegrees }) > len(sample)
 }
 
 // zoneless reports whether a point has an easting without a zone number and a northing within China.
@@ -104,9 +104,9 @@ func zoneless(at [2]float64) bool {
 	return east > 1e5 && east < 9e5 && north > 3e5 && north < 6.3e6
 }
 
-func count(sample [][2]float64, is func([2]float64) bool) (n int) {
+func count(sample [][2]float64, matches func([2]float64) bool) (n int) {
 	for _, at := range sample {
-		if is(at) {
+		if matches(at) {
 			n++
 		}
 	}

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	placeSteps = 1e6 // steps in a degree: 0.1 m
-	someNames  = 6
-	longName   = 40 // characters; consoles don't show more
+	stepsPerDegree = 1e6 // a step is 0.1 m
+	maxExamples    = 6   // names and folders listed in a Summary
+	maxNameLength  = 40  // characters; consoles don't show more
 )
 
 // nameReader returns a function that decodes names. A shapefile's table seldom says whether it uses GBK, so
@@ -30,34 +30,34 @@ func nameReader(all []byte) func([]byte) string {
 			}
 		}
 		text := input.Name(strings.ReplaceAll(strings.ToValidUTF8(string(name), ""), string(utf8.RuneError), ""))
-		if r := []rune(text); len(r) > longName {
-			text = string(r[:longName])
+		if r := []rune(text); len(r) > maxNameLength {
+			text = string(r[:maxNameLength])
 		}
 		return text
 	}
 }
 
-// placing converts coordinates of a file to WGS 84.
-type placing func(stated datum, x, y float64) projection.Degrees
+// converter converts coordinates of a file to WGS 84.
+type converter func(stated datum, x, y float64) projection.Degrees
 
-// copy copies and counts everything that can be drawn, and converts its coordinates.
-func (d *Drawing) copy(from *shapeStore, name func([]byte) string, place placing) {
-	d.ink.steps = placeSteps
+// copyShapes copies and counts everything that can be drawn, and converts its coordinates.
+func (d *Drawing) copyShapes(from *shapeStore, decodeName func([]byte) string, convert converter) {
+	d.store.steps = stepsPerDegree
 	for i, s := range from.shapes {
-		text := name(from.nameOf(i))
-		d.ink.begin(s, []byte(text))
-		before := len(d.ink.data)
+		text := decodeName(from.nameOf(i))
+		d.store.begin(s, []byte(text))
+		before := len(d.store.data)
 		r := from.read(i)
-		for fresh := false; r.more(); {
-			n, first := r.part()
-			fresh = fresh || first
-			if d.part(&r, s, n, fresh, place) {
-				fresh = false
+		for newArea := false; r.more(); {
+			n, startsArea := r.part()
+			newArea = newArea || startsArea
+			if d.copyPart(&r, s, n, newArea, convert) {
+				newArea = false
 			}
 		}
-		if len(d.ink.data) == before {
-			d.ink.shapes = d.ink.shapes[:len(d.ink.shapes)-1]
-			d.ink.names = d.ink.names[:len(d.ink.names)-len(text)]
+		if len(d.store.data) == before {
+			d.store.shapes = d.store.shapes[:len(d.store.shapes)-1]
+			d.store.names = d.store.names[:len(d.store.names)-len(text)]
 			continue
 		}
 		if s.datum == gcj02 || s.datum == bd09 {
@@ -65,43 +65,43 @@ func (d *Drawing) copy(from *shapeStore, name func([]byte) string, place placing
 		}
 		if text != "" {
 			d.Named++
-			if len(d.Some) < someNames && !slices.Contains(d.Some, text) {
+			if len(d.Some) < maxExamples && !slices.Contains(d.Some, text) {
 				d.Some = append(d.Some, text)
 			}
 		}
-		if f := d.folders[s.folder]; f != "" && len(d.Folders) < someNames && !slices.Contains(d.Folders, f) {
+		if f := d.folders[s.folder]; f != "" && len(d.Folders) < maxExamples && !slices.Contains(d.Folders, f) {
 			d.Folders = append(d.Folders, f)
 		}
 	}
 }
 
-// part copies a line, a ring or points. It returns false if too few of the points have a valid position.
-func (d *Drawing) part(r *reader, s shape, n int, fresh bool, place placing) bool {
-	k, data := s.kind, len(d.ink.data)
+// copyPart copies a line, a ring or points. It returns false if too few of the points have a valid position.
+func (d *Drawing) copyPart(r *reader, s shape, n int, newArea bool, convert converter) bool {
+	k, partStart := s.kind, len(d.store.data)
 	kept := 0
 	for range n {
 		x, y := r.point()
-		p := place(s.datum, x, y)
-		if !valid(p) || unknown(p.Lon, p.Lat) {
+		p := convert(s.datum, x, y)
+		if !valid(p) || isPlaceholder(p.Lon, p.Lat) {
 			d.Skipped++
 			continue
 		}
-		d.ink.put(p.Lon, p.Lat, fresh)
+		d.store.put(p.Lon, p.Lat, newArea)
 		d.South, d.West, d.North, d.East = min(d.South, p.Lat), min(d.West, p.Lon), max(d.North, p.Lat), max(d.East, p.Lon)
 		kept++
 	}
 	if kept == 0 || k != dots && kept < 2 {
-		d.ink.data, d.ink.n = d.ink.data[:data], 0
+		d.store.data, d.store.partPoints = d.store.data[:partStart], 0
 		d.Skipped++
 		return false
 	}
-	d.ink.endPart()
+	d.store.endPart()
 	switch {
 	case k == dots:
 		d.Points += kept
 	case k == lines:
 		d.Lines++
-	case fresh:
+	case newArea:
 		d.Areas++
 	}
 	return true

@@ -22,7 +22,7 @@ type Options struct {
 // Drawing is a map that was read, with coordinates in WGS 84.
 type Drawing struct {
 	Summary
-	ink     shapeStore
+	store   shapeStore
 	folders []string
 	sample  []projection.Degrees
 	plain   bool // the file can be kept unchanged
@@ -61,6 +61,16 @@ type Summary struct {
 	Links    int `json:"links,omitempty"`
 }
 
+// Signatures at the start of files.
+const (
+	zipMagic       = "PK\x03\x04"
+	emptyZipMagic  = "PK\x05\x06"
+	rarMagic       = "Rar!"
+	sevenZipMagic  = "7z\xbc\xaf"
+	gzipMagic      = "\x1f\x8b"
+	shapefileMagic = "\x00\x00\x27\x0a"
+)
+
 // MaxFile is the maximum size of a map, both packed and unpacked.
 const MaxFile = 64 << 20
 
@@ -76,14 +86,14 @@ func Read(f io.ReadSeeker, o Options) (*Drawing, error) {
 		return nil, err
 	}
 	switch head := string(head[:n]); {
-	case strings.HasPrefix(head, "PK\x03\x04"), strings.HasPrefix(head, "PK\x05\x06"):
-		err = d.archive(f, o)
-	case strings.HasPrefix(head, "Rar!"), strings.HasPrefix(head, "7z\xbc\xaf"), strings.HasPrefix(head, "\x1f\x8b"):
+	case strings.HasPrefix(head, zipMagic), strings.HasPrefix(head, emptyZipMagic):
+		err = d.readArchive(f, o)
+	case strings.HasPrefix(head, rarMagic), strings.HasPrefix(head, sevenZipMagic), strings.HasPrefix(head, gzipMagic):
 		err = fusion.E(fusion.BadRequest, "layer_packed", "only ZIP archives are unpacked")
-	case strings.HasPrefix(head, "\x00\x00\x27\x0a"):
+	case strings.HasPrefix(head, shapefileMagic):
 		err = fusion.E(fusion.BadRequest, "layer_shapefile", "a shapefile comes with its .dbf and .prj files in a ZIP archive")
 	default:
-		err = d.text(f, newShapeCollector(d.folders), o)
+		err = d.readText(f, newShapeCollector(d.folders), o)
 	}
 	if err == nil && d.Points+d.Lines+d.Areas == 0 {
 		err = d.whyEmpty()
@@ -91,7 +101,7 @@ func Read(f io.ReadSeeker, o Options) (*Drawing, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.Near = nearest(middle(d.sample))
+	d.Near = nearest(median(d.sample))
 	return d, nil
 }
 
@@ -115,9 +125,9 @@ func errFormat() error {
 	return fusion.E(fusion.BadRequest, "layer_format", "the file is none of GeoJSON, KML, KMZ, GPX and zipped shapefiles")
 }
 
-// text reads GeoJSON, KML or GPX.
-func (d *Drawing) text(f io.ReadSeeker, p *shapeCollector, o Options) error {
-	decoded, plain, err := input.Reader(f)
+// readText reads GeoJSON, KML or GPX.
+func (d *Drawing) readText(f io.ReadSeeker, p *shapeCollector, o Options) error {
+	decoded, alreadyUTF8, err := input.Reader(f)
 	if err != nil {
 		return err
 	}
@@ -132,7 +142,7 @@ func (d *Drawing) text(f io.ReadSeeker, p *shapeCollector, o Options) error {
 	if err == nil {
 		err = r.UnreadByte()
 	}
-	p.foreign = !plain || first != '{'
+	p.needsConversion = !alreadyUTF8 || first != '{'
 	switch {
 	case err != nil:
 		return err
@@ -157,10 +167,10 @@ func (d *Drawing) add(p *shapeCollector, o Options) error {
 	if len(p.sample) == 0 {
 		return nil
 	}
-	if p.strange != "" && flat(p.sample) {
-		return fusion.E(fusion.BadRequest, "layer_projection", "the projection %s is not known", p.strange)
+	if p.projectionError != "" && inMetres(p.sample) {
+		return fusion.E(fusion.BadRequest, "layer_projection", "the projection %s is not known", p.projectionError)
 	}
-	g, err := choose(p.sample, p.crs, o.Meridian)
+	g, err := detectCoordinateSystem(p.sample, p.crs, o.Meridian)
 	if err != nil {
 		return err
 	}
@@ -172,11 +182,11 @@ func (d *Drawing) add(p *shapeCollector, o Options) error {
 		d.Projection, d.Metres = g.Name, g.Flat
 	}
 	d.Datum = cmp.Or(d.Datum, g.Datum)
-	d.plain = !g.Flat && !g.swapped && !o.Shifted && !p.foreign
+	d.plain = !g.Flat && !g.swapped && !o.Shifted && !p.needsConversion
 	for _, at := range p.sample {
 		d.sample = append(d.sample, assumed.correct(g.place(at[0], at[1])))
 	}
-	d.copy(&p.ink, nameReader(p.ink.names), func(stated datum, x, y float64) projection.Degrees {
+	d.copyShapes(&p.store, nameReader(p.store.names), func(stated datum, x, y float64) projection.Degrees {
 		return cmp.Or(stated, assumed).correct(g.place(x, y))
 	})
 	return nil

@@ -23,7 +23,7 @@ func point(x, y float64, properties string) string {
 	return fmt.Sprintf(`{"type":"FeatureCollection","features":[{"type":"Feature","properties":%s,"geometry":{"type":"Point","coordinates":[%.12g,%.12g]}}]}`, properties, x, y)
 }
 
-func encode(t *testing.T, data []byte, err error) string {
+func mustString(t *testing.T, data []byte, err error) string {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -57,12 +57,12 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 	named := `{"name":"岩坦镇"}`
 	utf8 := point(lon, lat, named)
 	gbk, err := simplifiedchinese.GBK.NewEncoder().Bytes([]byte(utf8))
-	ansi := encode(t, gbk, err)
+	ansi := mustString(t, gbk, err)
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(utf8))
-	utf16 := encode(t, wide, err)
+	utf16 := mustString(t, wide, err)
 	for _, c := range []struct {
 		name, file string
-		o          drawing.Options
+		options    drawing.Options
 	}{
 		{"as it should be", utf8, drawing.Options{}},
 		{"saved as ANSI", ansi, drawing.Options{}},
@@ -95,7 +95,7 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 		{"degrees under the name of a zone", strings.Replace(utf8, `"features"`, `"crs":{"type":"name","properties":{"name":"EPSG:4549"}},"features"`, 1), drawing.Options{}},
 		{"shifted", point(120.734228, 28.397054, named), drawing.Options{Shifted: true}},
 	} {
-		d, err := drawing.Read(strings.NewReader(c.file), c.o)
+		d, err := drawing.Read(strings.NewReader(c.file), c.options)
 		if err != nil {
 			t.Errorf("%s: %v", c.name, err)
 			continue
@@ -143,11 +143,11 @@ func TestFilesThatCannotBeDrawnSayWhy(t *testing.T) {
 	}
 }
 
-// hills makes lines and rings with many points.
-func hills(n int) string {
+// denseCircles makes GeoJSON with a line and a ring, each a circle of n points with a radius of 0.1°.
+func denseCircles(n int) string {
 	var b strings.Builder
 	b.WriteString(`{"type":"FeatureCollection","features":[`)
-	for _, shape := range []struct{ open, shut string }{
+	for _, shape := range []struct{ open, end string }{
 		{`{"type":"Feature","properties":{"name":"楠溪江"},"geometry":{"type":"LineString","coordinates":[`, `]}},`},
 		{`{"type":"Feature","properties":{},"geometry":{"type":"MultiPolygon","coordinates":[[[`, `]]]}}`},
 	} {
@@ -156,7 +156,7 @@ func hills(n int) string {
 			a := 2 * math.Pi * float64(i%(n-1)) / float64(n-1)
 			fmt.Fprintf(&b, "[%.7f,%.7f],", 120.7+0.1*math.Cos(a)+1e-6*math.Sin(float64(i)), 28.4+0.1*math.Sin(a))
 		}
-		text := strings.TrimSuffix(b.String(), ",") + shape.shut
+		text := strings.TrimSuffix(b.String(), ",") + shape.end
 		b.Reset()
 		b.WriteString(text)
 	}
@@ -173,10 +173,10 @@ func read(t *testing.T, file string) *drawing.Drawing {
 }
 
 func TestALargeDrawingIsThinnedUntilConsolesCanDrawIt(t *testing.T) {
-	file := hills(20_000)
+	file := denseCircles(20_000)
 	d := read(t, file)
 	if d.Plain(int64(len(file)), drawing.Limits{Octets: 1 << 20, Points: 1000}) || !d.Plain(int64(len(file)), drawing.Limits{Octets: 1 << 24, Points: 1 << 20}) {
-		t.Error("plain as the limits aren't")
+		t.Error("Plain must be false above the limits and true within them")
 	}
 	if err := d.Fit(drawing.Limits{Octets: 1 << 20, Points: 1000}); err != nil {
 		t.Fatal(err)

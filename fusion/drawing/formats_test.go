@@ -16,8 +16,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/drawing"
 )
 
-// packed makes an archive. files has names and contents in turn.
-func packed(t *testing.T, files ...string) string {
+// zipOf makes an archive. files has names and contents in turn.
+func zipOf(t *testing.T, files ...string) string {
 	t.Helper()
 	var out bytes.Buffer
 	z := zip.NewWriter(&out)
@@ -36,8 +36,8 @@ func packed(t *testing.T, files ...string) string {
 	return out.String()
 }
 
-// swollen makes an archive with a file that claims to be larger than the limit.
-func swollen(t *testing.T) string {
+// oversizedZip makes an archive with a file that claims to be larger than the limit.
+func oversizedZip(t *testing.T) string {
 	t.Helper()
 	var out bytes.Buffer
 	z := zip.NewWriter(&out)
@@ -48,14 +48,26 @@ func swollen(t *testing.T) string {
 	return out.String()
 }
 
-// shapes makes a .shp file. Each record has a type and rings or lines; a point counts as one part with one
-// point.
-func shapes(kind uint32, parts ...[][2]float64) string {
-	out := binary.BigEndian.AppendUint32(nil, 9994)
-	out = append(out, make([]byte, 96)...)
+// Shape types of a .shp file. Adding 10 gives a type heights (Z), adding 20 measures (M).
+const (
+	shpPoint      = 1
+	shpPolyline   = 3
+	shpPolygon    = 5
+	shpPointZ     = 11
+	shpPointM     = 21
+	shpMultipatch = 31
+)
+
+const shpHeaderSize = 100
+
+// shpFile makes a .shp file with one record, whose parts are rings or lines. A point counts as one part with
+// one point.
+func shpFile(kind uint32, parts ...[][2]float64) string {
+	out := binary.BigEndian.AppendUint32(nil, 9994) // file code
+	out = append(out, make([]byte, shpHeaderSize-4)...)
 	body := binary.LittleEndian.AppendUint32(nil, kind)
-	if kind%10 != 1 {
-		body = append(body, make([]byte, 32)...)
+	if kind%10 != shpPoint {
+		body = append(body, make([]byte, 32)...) // bounding box
 		points := 0
 		starts := []byte(nil)
 		for _, p := range parts {
@@ -78,19 +90,19 @@ func shapes(kind uint32, parts ...[][2]float64) string {
 	return string(append(out, body...))
 }
 
-// rows makes a .dbf file with a number and a name in each row.
-func rows(head string, names ...string) string {
-	const number, name = 6, 20
+// dbfFile makes a .dbf file with a number and a name in each row.
+func dbfFile(nameColumn string, names ...string) string {
+	const numberWidth, nameWidth = 6, 20
 	out := make([]byte, 32, 256)
-	out[0] = 3
+	out[0] = 3 // dBASE III
 	binary.LittleEndian.PutUint32(out[4:], uint32(len(names)))
-	binary.LittleEndian.PutUint16(out[8:], 32+2*32+1)
-	binary.LittleEndian.PutUint16(out[10:], 1+number+name)
+	binary.LittleEndian.PutUint16(out[8:], 32+2*32+1)                // size of the header with two field descriptors
+	binary.LittleEndian.PutUint16(out[10:], 1+numberWidth+nameWidth) // size of a row with its deletion mark
 	for _, f := range []struct {
 		name string
 		kind byte
 		size byte
-	}{{"OBJECTID", 'N', number}, {head, 'C', name}} {
+	}{{"OBJECTID", 'N', numberWidth}, {nameColumn, 'C', nameWidth}} {
 		field := make([]byte, 32)
 		copy(field[:10], f.name)
 		field[11], field[16] = f.kind, f.size
@@ -99,9 +111,9 @@ func rows(head string, names ...string) string {
 	out = append(out, '\r')
 	for _, n := range names {
 		out = append(out, "      7"...)
-		out = append(out, (n + strings.Repeat(" ", name))[:name]...)
+		out = append(out, (n + strings.Repeat(" ", nameWidth))[:nameWidth]...)
 	}
-	return string(append(out, 0x1a))
+	return string(append(out, 0x1a)) // end of file
 }
 
 const zone40 = `PROJCS["CGCS2000_3_Degree_GK_Zone_40",GEOGCS["GCS_China_Geodetic_Coordinate_System_2000",DATUM["D_China_2000",SPHEROID["CGCS2000",6378137.0,298.257222101]]],PROJECTION["Gauss_Kruger"],` +
@@ -125,13 +137,16 @@ func TestFormatsThatPeopleHave(t *testing.T) {
 		{"blanks behind commas", strings.Replace(placemark, "120.7301,28.4003,0", "\n 120.7301, 28.4003, 0 \n", 1)},
 		{"a picture on the ground", strings.Replace(placemark, "<Placemark>", "<GroundOverlay><gx:LatLonQuad><coordinates>120,28 121,28 121,29 120,29</coordinates></gx:LatLonQuad></GroundOverlay><Placemark>", 1)},
 		{"an entity of HTML", strings.Replace(placemark, "<![CDATA[<b>a</b>]]>", "a&nbsp;b & c", 1)},
-		{"KMZ", packed(t, "files/icon.png", "x", "doc.kml", placemark)},
-		{"KMZ with a file for each layer", packed(t, "doc.kml", `<kml><NetworkLink><Link><href>layers/a.kml</href></Link></NetworkLink></kml>`, "layers/a.kml", placemark)},
+		{"KMZ", zipOf(t, "files/icon.png", "x", "doc.kml", placemark)},
+		{"KMZ with a file for each layer", zipOf(t, "doc.kml", `<kml><NetworkLink><Link><href>layers/a.kml</href></Link></NetworkLink></kml>`, "layers/a.kml", placemark)},
 		{"GPX", `<gpx version="1.1"><wpt lat="28.4003" lon="120.7301"><ele>90</ele><name>岩坦镇</name></wpt></gpx>`},
-		{"shapefile in GBK without .cpg", packed(t, "乡镇/a.SHP", shapes(1, metres), "乡镇/a.dbf", rows("XZQMC", name), "乡镇/a.prj", zone40)},
-		{"shapefile with heights and a wrong .cpg", packed(t, "a.shp", shapes(11, metres), "a.dbf", rows("NAME", name), "a.cpg", "UTF-8")},
-		{"shapefile in UTF-8", packed(t, "a.shp", shapes(21, metres), "a.dbf", rows("名称", "岩坦镇"), "a.prj", zone40, "__MACOSX/._a.shp", "x")},
-		{"GeoJSON in an archive", packed(t, "a.geojson", point(lon, lat, `{"name":"岩坦镇"}`))},
+		{"shapefile in GBK without .cpg",
+			zipOf(t, "乡镇/a.SHP", shpFile(shpPoint, metres), "乡镇/a.dbf", dbfFile("XZQMC", name), "乡镇/a.prj", zone40)},
+		{"shapefile with heights and a wrong .cpg",
+			zipOf(t, "a.shp", shpFile(shpPointZ, metres), "a.dbf", dbfFile("NAME", name), "a.cpg", "UTF-8")},
+		{"shapefile in UTF-8", zipOf(t, "a.shp", shpFile(shpPointM, metres), "a.dbf", dbfFile("名称", "岩坦镇"),
+			"a.prj", zone40, "__MACOSX/._a.shp", "x")},
+		{"GeoJSON in an archive", zipOf(t, "a.geojson", point(lon, lat, `{"name":"岩坦镇"}`))},
 	} {
 		d, err := drawing.Read(strings.NewReader(c.file), drawing.Options{})
 		if err != nil {
@@ -167,27 +182,29 @@ func TestLinesAreasAndFolders(t *testing.T) {
 		t.Errorf("a recorded track and a point behind it: %+v %s", recorded.Summary, text)
 	}
 	outer, hole := [][2]float64{{120, 28}, {120, 29}, {121, 29}, {120, 28}}, [][2]float64{{120.1, 28.5}, {120.2, 28.6}, {120.1, 28.6}, {120.1, 28.5}}
-	several := read(t, packed(t, "a.shp", shapes(5, outer, hole, outer), "b.shp", shapes(3, outer)))
+	several := read(t, zipOf(t, "a.shp", shpFile(shpPolygon, outer, hole, outer), "b.shp", shpFile(shpPolyline, outer)))
 	if several.Areas != 2 || several.Lines != 1 || !slices.Equal(several.Folders, []string{"a", "b"}) {
 		t.Errorf("two shapefiles: %+v", several.Summary)
 	}
 }
 
 func TestOtherFilesAreRefusedByName(t *testing.T) {
-	shp := shapes(1, [][2]float64{{571547, 3143020}})
+	shp := shpFile(shpPoint, [][2]float64{{571547, 3143020}})
 	albers := `PROJCS["Albers",GEOGCS["GCS_WGS_1984",DATUM["D_WGS_1984"]],PROJECTION["Albers"],UNIT["Meter",1.0]]`
 	for _, c := range []struct{ name, file, reason string }{
 		{"RAR", "Rar!\x1a\x07\x00 and more", "layer_packed"}, {"a shapefile alone", shp, "layer_shapefile"},
-		{"a workbook", packed(t, "xl/workbook.xml", "<a/>"), "layer_format"}, {"another XML file", "<svg><path/></svg>", "layer_format"},
-		{"Albers", packed(t, "a.shp", shp, "a.prj", albers), "layer_projection"}, {"metres without a zone", packed(t, "a.shp", shp), "layer_meridian"},
-		{"a ring of places that aren't known", packed(t, "a.shp", shapes(5, make([][2]float64, 4))), "layer_empty"},
-		{"buildings in three dimensions", packed(t, "a.shp", shapes(31, [][2]float64{{120, 28}})), "layer_empty"},
+		{"a workbook", zipOf(t, "xl/workbook.xml", "<a/>"), "layer_format"}, {"another XML file", "<svg><path/></svg>", "layer_format"},
+		{"Albers", zipOf(t, "a.shp", shp, "a.prj", albers), "layer_projection"}, {"metres without a zone", zipOf(t, "a.shp", shp), "layer_meridian"},
+		{"a ring of places that aren't known", zipOf(t, "a.shp", shpFile(shpPolygon, make([][2]float64, 4))), "layer_empty"},
+		{"buildings in three dimensions", zipOf(t, "a.shp", shpFile(shpMultipatch, [][2]float64{{120, 28}})), "layer_empty"},
 		{"links only", `<kml><NetworkLink><Link><href>http://example.com/a.kml</href></Link></NetworkLink></kml>`, "layer_linked"},
-		{"half a shapefile", packed(t, "a.shp", shp[:120]), "layer_cut_off"}, {"half a KML", `<kml><Placemark><name>x`, "layer_cut_off"},
-		{"half an archive", packed(t, "a.shp", shp)[:80], "bad_archive"},
-		{"too much in an archive", swollen(t), "layer_too_large"},
+		{"half a shapefile", zipOf(t, "a.shp", shp[:120]), "layer_cut_off"}, {"half a KML", `<kml><Placemark><name>x`, "layer_cut_off"},
+		{"half an archive", zipOf(t, "a.shp", shp)[:80], "bad_archive"},
+		{"too much in an archive", oversizedZip(t), "layer_too_large"},
 		{"deep nesting", strings.Repeat("<Folder>", 1000), "bad_layer"},
-		{"a lie about parts", packed(t, "a.shp", strings.Replace(shapes(3, [][2]float64{{1, 2}, {3, 4}}), "\x01\x00\x00\x00\x02\x00\x00\x00", "\xff\xff\xff\x7f\x02\x00\x00\x00", 1)), "bad_layer"},
+		// The record claims 2^31-1 parts instead of one.
+		{"a lie about parts", zipOf(t, "a.shp", strings.Replace(shpFile(shpPolyline, [][2]float64{{1, 2}, {3, 4}}),
+			"\x01\x00\x00\x00\x02\x00\x00\x00", "\xff\xff\xff\x7f\x02\x00\x00\x00", 1)), "bad_layer"},
 	} {
 		if d, err := drawing.Read(strings.NewReader(c.file), drawing.Options{}); err == nil || fusion.ReasonOf(err) != c.reason || fusion.FaultOf(err) != fusion.BadRequest {
 			t.Errorf("%s: %+v, %v, want %s", c.name, d, err, c.reason)
@@ -201,7 +218,7 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte(`<kml><Folder><Placemark><Polygon><outerBoundaryIs><LinearRing><coordinates>1,2 3,4 5,6 1,2</coordinates></LinearRing></outerBoundaryIs></Polygon></Placemark></Folder></kml>`))
 	f.Add([]byte(`<gpx><trk><trkseg><trkpt lat="1" lon="2"/><trkpt lat="3" lon="4"/></trkseg></trk></gpx>`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		for _, file := range []string{string(data), packed(t, "a.shp", string(data), "a.dbf", string(data), "a.prj", string(data))} {
+		for _, file := range []string{string(data), zipOf(t, "a.shp", string(data), "a.dbf", string(data), "a.prj", string(data))} {
 			d, err := drawing.Read(strings.NewReader(file), drawing.Options{})
 			if err != nil {
 				if fusion.FaultOf(err) != fusion.BadRequest {

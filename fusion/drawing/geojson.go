@@ -15,29 +15,36 @@ import (
 // maxDepth limits the nesting of collections.
 const maxDepth = 16
 
+// The jsontext.Kinds that aren't a delimiter.
+const (
+	jsonNumber = '0'
+	jsonNull   = 'n'
+	jsonError  = 0
+)
+
 // geojson reads GeoJSON. It also reads ESRI's JSON, which has the same structure with different names.
 type geojson struct {
 	*shapeCollector
-	d *jsontext.Decoder
+	dec *jsontext.Decoder
 }
 
 func readGeoJSON(r io.Reader, p *shapeCollector) error {
-	m := &jsonRepairer{r: r}
-	g := geojson{p, jsontext.NewDecoder(m, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))}
+	repairer := &jsonRepairer{r: r}
+	g := geojson{p, jsontext.NewDecoder(repairer, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))}
 	objects := 0
-	for ; g.d.PeekKind() == '{'; objects++ { // some files have one feature per line
+	for ; g.dec.PeekKind() == '{'; objects++ { // some files have one feature per line
 		if err := g.object(0); err != nil {
 			return g.explain(err)
 		}
 	}
-	if objects == 0 && g.d.PeekKind() == '[' { // features without a collection around them
-		p.foreign = true
+	if objects == 0 && g.dec.PeekKind() == '[' { // features without a collection around them
+		p.needsConversion = true
 		if err := g.each(g.feature); err != nil {
 			return g.explain(err)
 		}
 	}
-	p.foreign = p.foreign || objects > 1 || m.mended
-	_, err := g.d.ReadToken()
+	p.needsConversion = p.needsConversion || objects > 1 || repairer.repaired
+	_, err := g.dec.ReadToken()
 	if errors.Is(err, io.EOF) {
 		return nil
 	}
@@ -54,17 +61,17 @@ func (g *geojson) explain(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		return fusion.E(fusion.BadRequest, "layer_cut_off", "the file ends in the middle: %v", err)
 	}
-	return fusion.E(fusion.BadRequest, "bad_layer", "the file can't be read at %s: %v", g.d.StackPointer(), err)
+	return fusion.E(fusion.BadRequest, "bad_layer", "the file can't be read at %s: %v", g.dec.StackPointer(), err)
 }
 
 // geometry collects the members of an object, which may come in any order.
 type geometry struct {
-	kind    string
-	depth   int // nesting of the brackets around a point
-	naming  naming
-	x, y    float64
-	flat    bool // an ESRI point, which has x and y
-	feature bool
+	kind       string
+	depth      int // nesting of the brackets around a point
+	nameFinder nameFinder
+	x, y       float64
+	esriPoint  bool // the object has the members x and y
+	feature    bool
 }
 
 // object reads a collection, a feature or a geometry.
@@ -72,12 +79,12 @@ func (g *geojson) object(depth int) error {
 	if depth > maxDepth {
 		return fusion.E(fusion.BadRequest, "bad_layer", "collections are nested more than %d deep", maxDepth)
 	}
-	if _, err := g.d.ReadToken(); err != nil {
+	if _, err := g.dec.ReadToken(); err != nil {
 		return err
 	}
 	var o geometry
-	for g.d.PeekKind() == '"' {
-		name, err := g.d.ReadToken()
+	for g.dec.PeekKind() == '"' {
+		name, err := g.dec.ReadToken()
 		if err != nil {
 			return err
 		}
@@ -85,11 +92,11 @@ func (g *geojson) object(depth int) error {
 			return err
 		}
 	}
-	if _, err := g.d.ReadToken(); err != nil {
+	if _, err := g.dec.ReadToken(); err != nil {
 		return err
 	}
-	o.flat = o.flat && o.kind == "" // GeoJSON has a type, and may have an unrelated x
-	if o.flat {
+	o.esriPoint = o.esriPoint && o.kind == "" // GeoJSON has a type, and may have an unrelated x
+	if o.esriPoint {
 		if err := g.point(o.x, o.y); err != nil {
 			return err
 		}
@@ -98,16 +105,16 @@ func (g *geojson) object(depth int) error {
 		return err
 	}
 	if o.feature {
-		g.endObject(o.naming.name)
+		g.endObject(o.nameFinder.name)
 	}
 	return nil
 }
 
 func (g *geojson) member(o *geometry, name string, depth int) error {
-	next := g.d.PeekKind()
+	next := g.dec.PeekKind()
 	switch {
 	case name == "type" && next == '"':
-		t, err := g.d.ReadToken()
+		t, err := g.dec.ReadToken()
 		o.kind = strings.ToLower(t.String())
 		o.feature = o.feature || o.kind == "feature"
 		return err
@@ -120,20 +127,21 @@ func (g *geojson) member(o *geometry, name string, depth int) error {
 		return g.object(depth + 1)
 	case name == "coordinates" && next == '[':
 		return g.coordinates(o)
-	case (name == "x" || name == "y") && next == '0', (name == "rings" || name == "paths" || name == "points") && next == '[':
+	case (name == "x" || name == "y") && next == jsonNumber,
+		(name == "rings" || name == "paths" || name == "points") && next == '[':
 		return g.esri(o, name)
 	case (name == "properties" || name == "attributes") && next == '{':
-		return g.properties(&o.naming)
+		return g.properties(&o.nameFinder)
 	case (name == "crs" || name == "spatialReference") && next == '{':
 		return g.reference()
 	}
-	return g.d.SkipValue()
+	return g.dec.SkipValue()
 }
 
 // feature reads an object of a collection. A geometry without a feature around it has no name.
 func (g *geojson) feature() error {
 	err := g.object(1)
-	if len(g.ink.shapes) > g.first {
+	if len(g.store.shapes) > g.firstUnnamed {
 		g.endObject("")
 	}
 	return err
@@ -141,7 +149,7 @@ func (g *geojson) feature() error {
 
 // esri reads a member of an ESRI geometry. The member's name gives the kind of the geometry.
 func (g *geojson) esri(o *geometry, name string) error {
-	g.foreign = true
+	g.needsConversion = true
 	switch name {
 	case "rings":
 		o.kind = "polygon"
@@ -150,11 +158,11 @@ func (g *geojson) esri(o *geometry, name string) error {
 	case "points":
 		o.kind = "point"
 	default:
-		t, err := g.d.ReadToken()
+		t, err := g.dec.ReadToken()
 		if err != nil {
 			return err
 		}
-		if o.flat = true; name == "x" {
+		if o.esriPoint = true; name == "x" {
 			o.x = t.Float()
 		} else {
 			o.y = t.Float()
@@ -166,20 +174,20 @@ func (g *geojson) esri(o *geometry, name string) error {
 
 // each reads the objects of an array. Anything else counts as skipped.
 func (g *geojson) each(read func() error) error {
-	if _, err := g.d.ReadToken(); err != nil {
+	if _, err := g.dec.ReadToken(); err != nil {
 		return err
 	}
 	for {
 		var err error
-		switch g.d.PeekKind() {
+		switch g.dec.PeekKind() {
 		case '{':
 			err = read()
-		case ']', 0:
-			_, err = g.d.ReadToken()
+		case ']', jsonError:
+			_, err = g.dec.ReadToken()
 			return err
 		default:
 			g.skipped++
-			err = g.d.SkipValue()
+			err = g.dec.SkipValue()
 		}
 		if err != nil {
 			return err
@@ -190,14 +198,14 @@ func (g *geojson) each(read func() error) error {
 // shape returns the kind of the geometry: by its type, or without one by the nesting of its coordinates.
 func (o *geometry) shape() kind {
 	switch {
-	case o.flat || strings.Contains(o.kind, "point"):
+	case o.esriPoint || strings.Contains(o.kind, "point"):
 		return dots
 	case strings.Contains(o.kind, "line"):
 		return lines
 	case strings.Contains(o.kind, "polygon"):
 		return areas
 	}
-	return kind(min(max(o.depth-1, 0), 2))
+	return kind(min(max(o.depth-1, 0), 2)) // depth 1: dots, 2: lines, 3 or more: areas
 }
 
 // coordinates reads points in any number of nested brackets.
@@ -205,7 +213,7 @@ func (g *geojson) coordinates(o *geometry) error {
 	var at [2]float64
 	numbers, depth, inPart := 0, 0, false
 	for {
-		t, err := g.d.ReadToken()
+		t, err := g.dec.ReadToken()
 		if err != nil {
 			return err
 		}
@@ -221,7 +229,7 @@ func (g *geojson) coordinates(o *geometry) error {
 				}
 				o.depth, inPart = max(o.depth, depth), true
 			case inPart:
-				g.ink.endPart()
+				g.store.endPart()
 				inPart = false
 			default:
 				g.endArea()
@@ -230,70 +238,70 @@ func (g *geojson) coordinates(o *geometry) error {
 			if depth--; depth == 0 {
 				return nil
 			}
-		case '0':
+		case jsonNumber:
 			if numbers < len(at) {
 				at[numbers] = t.Float()
 			}
 			numbers++
 		case '"':
-			g.foreign = true
+			g.needsConversion = true
 			if numbers < len(at) {
 				if at[numbers], err = strconv.ParseFloat(strings.TrimSpace(t.String()), 64); err != nil {
-					at[numbers] = farthest // unknown
+					at[numbers] = invalidCoordinate
 				}
 			}
 			numbers++
-		case 'n':
+		case jsonNull:
 			if numbers < len(at) {
-				at[numbers] = farthest
+				at[numbers] = invalidCoordinate
 			}
 			numbers++
 		default:
-			return fusion.E(fusion.BadRequest, "bad_layer", "coordinates at %s hold something else than numbers", g.d.StackPointer())
+			return fusion.E(fusion.BadRequest, "bad_layer", "coordinates at %s hold something else than numbers", g.dec.StackPointer())
 		}
 	}
 }
 
 // properties finds the name among the properties of a feature.
-func (g *geojson) properties(n *naming) error {
-	if _, err := g.d.ReadToken(); err != nil {
+func (g *geojson) properties(n *nameFinder) error {
+	if _, err := g.dec.ReadToken(); err != nil {
 		return err
 	}
 	folder := ""
-	for g.d.PeekKind() == '"' {
-		t, err := g.d.ReadToken()
+	for g.dec.PeekKind() == '"' {
+		t, err := g.dec.ReadToken()
 		if err != nil {
 			return err
 		}
 		property := t.String()
-		if next := g.d.PeekKind(); next != '"' && next != '0' {
-			if err := g.d.SkipValue(); err != nil {
+		if next := g.dec.PeekKind(); next != '"' && next != jsonNumber {
+			if err := g.dec.SkipValue(); err != nil {
 				return err
 			}
 			continue
 		}
-		if t, err = g.d.ReadToken(); err != nil {
+		if t, err = g.dec.ReadToken(); err != nil {
 			return err
 		}
 		if property == "folder" {
 			folder = t.String()
 		}
-		n.see(g.ranks.of(property), property, t.String())
+		n.consider(g.ranks.of(property), property, t.String())
 	}
-	g.enter(folder)
-	g.foreign = g.foreign || n.name != "" && !n.known
-	_, err := g.d.ReadToken()
+	g.enterFolder(folder)
+	g.needsConversion = g.needsConversion || n.name != "" && !n.standard
+	_, err := g.dec.ReadToken()
 	return err
 }
 
 // reference reads the projection that the file names: {"properties":{"name":"EPSG:4528"}} or {"wkid":4528}.
 func (g *geojson) reference() error {
-	v, err := g.d.ReadValue()
+	v, err := g.dec.ReadValue()
 	if err != nil {
 		return err
 	}
 	for _, word := range strings.FieldsFunc(string(v), func(r rune) bool { return strings.ContainsRune(`{}",`, r) }) {
-		if p, there := projection.ByName(strings.TrimPrefix(word, ":")); there {
+		if p, ok := projection.ByName(strings.TrimPrefix(word, ":")); ok {
 			g.crs = &p
 		}
 	}

@@ -8,14 +8,14 @@ const maxString = 4 << 10
 // jsonRepairer corrects JSON that common programs write in violation of the standard. It replaces line breaks and
 // other control characters in strings by blanks, and NaN for an unknown number by an empty string.
 type jsonRepairer struct {
-	r      io.Reader
-	inText bool
-	cut    bool // the rest of the string is left out
-	long   int  // octets of the string so far
-	plain  int  // octets since the last backslash
-	word   int  // letters of NaN or Infinity so far
-	minus  bool // there was a minus sign before them, which needs a number
-	mended bool
+	r              io.Reader
+	inString       bool
+	truncating     bool // the rest of the string is left out
+	stringLen      int  // octets of the string so far
+	sinceBackslash int  // octets since the last backslash
+	wordLen        int  // letters of NaN or Infinity so far
+	minus          bool // there was a minus sign before them, which needs a number
+	repaired       bool
 }
 
 func (m *jsonRepairer) Read(p []byte) (int, error) {
@@ -23,7 +23,7 @@ func (m *jsonRepairer) Read(p []byte) (int, error) {
 		n, err := m.r.Read(p)
 		kept := 0
 		for _, c := range p[:n] {
-			if c, keep := m.octet(c); keep {
+			if c, keep := m.repair(c); keep {
 				p[kept] = c
 				kept++
 			}
@@ -34,45 +34,46 @@ func (m *jsonRepairer) Read(p []byte) (int, error) {
 	}
 }
 
-func (m *jsonRepairer) octet(c byte) (out byte, keep bool) {
+func (m *jsonRepairer) repair(c byte) (out byte, keep bool) {
 	if c < ' ' {
 		c = ' '
-		m.mended = m.mended || m.inText
+		m.repaired = m.repaired || m.inString
 	}
-	if m.inText {
-		return c, m.text(c)
+	if m.inString {
+		return c, m.keepInString(c)
 	}
 	letter := c|0x20 >= 'a' && c|0x20 <= 'z'
 	switch {
 	case c == '"':
-		*m = jsonRepairer{r: m.r, inText: true, plain: longestEscape, mended: m.mended}
-	case c == 'N' || c == 'I' || letter && m.word > 0:
-		m.word++
-		m.mended = true
+		*m = jsonRepairer{r: m.r, inString: true, sinceBackslash: longestEscape, repaired: m.repaired}
+	case c == 'N' || c == 'I' || letter && m.wordLen > 0:
+		m.wordLen++
+		m.repaired = true
 		if m.minus {
-			return "9e9"[min(m.word, 3)-1], m.word <= 3 // farther away than any position
+			return "9e9"[min(m.wordLen, 3)-1], m.wordLen <= 3 // -Infinity becomes -9e9, an invalid coordinate
 		}
-		return '"', m.word <= 2
+		return '"', m.wordLen <= 2 // two letters become quotes, the rest is dropped
 	default:
-		m.word, m.minus = 0, c == '-'
+		m.wordLen, m.minus = 0, c == '-'
 	}
 	return c, true
 }
 
 const longestEscape = 6 // the length of \u5ca9
 
-// text reports whether to keep the next octet of a string.
-func (m *jsonRepairer) text(c byte) bool {
-	m.long++
-	escaped := m.plain == 0
-	m.plain++
+// keepInString reports whether to keep the next octet of a string.
+func (m *jsonRepairer) keepInString(c byte) bool {
+	m.stringLen++
+	escaped := m.sinceBackslash == 0
+	m.sinceBackslash++
 	switch {
 	case c == '"' && !escaped:
-		m.inText = false
+		m.inString = false
 		return true
 	case c == '\\' && !escaped:
-		m.plain = 0
+		m.sinceBackslash = 0
 	}
-	m.cut = m.cut || m.long > maxString && m.plain > longestEscape
-	return !m.cut
+	// Never truncate inside an escape sequence.
+	m.truncating = m.truncating || m.stringLen > maxString && m.sinceBackslash > longestEscape
+	return !m.truncating
 }

@@ -45,15 +45,16 @@ func (r ranks) of(property string) int {
 	return n
 }
 
-// naming finds the best name among the properties of one object.
-type naming struct {
-	best  int
-	name  string
-	known bool // it is in a property where every console finds it
+// nameFinder finds the best name among the properties of one object.
+type nameFinder struct {
+	bestRank int
+	name     string
+	standard bool // the name is in a property that every console reads
 }
 
-func (n *naming) see(rank int, property, value string) {
-	if rank > n.best && value != "" {
-		n.best, n.name, n.known = rank, value, property == "name" || property == "NAME" || property == "名称" || property == "name:zh"
+func (n *nameFinder) consider(rank int, property, value string) {
+	if rank > n.bestRank && value != "" {
+		n.bestRank, n.name, n.standard = rank, value,
+			property == "name" || property == "NAME" || property == "名称" || property == "name:zh"
 	}
 }

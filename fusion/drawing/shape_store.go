@@ -11,7 +11,7 @@ type kind uint8
 const (
 	dots  kind = iota // not connected
 	lines             // each part is a line
-	areas             // each part is a ring; a fresh one begins a new area
+	areas             // each part is a ring; one with newAreaFlag begins a new area
 )
 
 // shapeStore stores the shapes of a drawing. Each point is stored as its difference from the previous one in its
@@ -19,13 +19,13 @@ const (
 type shapeStore struct {
 	steps  float64 // steps in a degree
 	shapes []shape
-	data   []byte // parts, each with a head of four octets followed by its points
+	data   []byte // parts, each a little-endian uint32 header followed by its points
 	names  []byte
 
-	last [2]int64
-	head int     // offset of the current part's head
-	n    uint32  // points in the current part
-	unit float64 // steps in a degree or metre of the current part
+	last       [2]int64
+	header     int     // offset of the current part's header
+	partPoints uint32  // points in the current part
+	unit       float64 // steps in a degree or metre of the current part
 }
 
 // shape is an object of a map, or a part of one. Its data and name end where those of the next shape begin.
@@ -33,32 +33,32 @@ type shape struct {
 	kind   kind
 	datum  datum // as the file states it for this object
 	folder uint16
-	data   uint32
-	name   uint32
+	data   uint32 // offset in shapeStore.data
+	name   uint32 // offset in shapeStore.names
 }
 
-// Flags in a part's head. The rest of the head is the number of points.
+// Flags in a part's header. The rest of the header is the number of points.
 const (
-	freshPart = 1 << 31
-	metrePart = 1 << 30 // its coordinates are in metres, which need coarser steps
-	marks     = freshPart | metrePart
+	newAreaFlag = 1 << 31
+	metresFlag  = 1 << 30 // its coordinates are in metres, which need coarser steps
+	allFlags    = newAreaFlag | metresFlag
 )
 
 // put adds a point to the current part.
-func (k *shapeStore) put(x, y float64, fresh bool) {
-	if k.n == 0 {
-		k.head, k.last = len(k.data), [2]int64{}
+func (k *shapeStore) put(x, y float64, newArea bool) {
+	if k.partPoints == 0 {
+		k.header, k.last = len(k.data), [2]int64{}
 		k.data = append(k.data, 0, 0, 0, 0)
-		if fresh {
-			k.data[k.head+3] = freshPart >> 24
+		if newArea {
+			k.data[k.header+3] = newAreaFlag >> 24
 		}
 		k.unit = k.steps
-		if math.Abs(x) > firstMetre || math.Abs(y) > firstMetre {
-			k.unit = metreSteps
-			k.data[k.head+3] |= metrePart >> 24
+		if math.Abs(x) > maxDegrees || math.Abs(y) > maxDegrees {
+			k.unit = stepsPerMetre
+			k.data[k.header+3] |= metresFlag >> 24
 		}
 	}
-	k.n++
+	k.partPoints++
 	at := [2]int64{int64(math.Round(x * k.unit)), int64(math.Round(y * k.unit))}
 	k.data = binary.AppendVarint(binary.AppendVarint(k.data, at[0]-k.last[0]), at[1]-k.last[1])
 	k.last = at
@@ -66,17 +66,17 @@ func (k *shapeStore) put(x, y float64, fresh bool) {
 
 // endPart ends the current line or ring.
 func (k *shapeStore) endPart() {
-	if k.n > 0 {
-		head := k.data[k.head:]
-		binary.LittleEndian.PutUint32(head, binary.LittleEndian.Uint32(head)|k.n)
-		k.n = 0
+	if k.partPoints > 0 {
+		header := k.data[k.header:]
+		binary.LittleEndian.PutUint32(header, binary.LittleEndian.Uint32(header)|k.partPoints)
+		k.partPoints = 0
 	}
 }
 
-// refresh makes the current part begin a new area.
-func (k *shapeStore) refresh() {
-	if k.n > 0 {
-		k.data[k.head+3] |= freshPart >> 24
+// markNewArea makes the current part begin a new area.
+func (k *shapeStore) markNewArea() {
+	if k.partPoints > 0 {
+		k.data[k.header+3] |= newAreaFlag >> 24
 	}
 }
 
@@ -100,14 +100,14 @@ func (k *shapeStore) nameOf(i int) []byte {
 
 // reader iterates over the points of a shape.
 type reader struct {
-	k       *shapeStore
+	store   *shapeStore
 	at, end int
 	last    [2]int64
 	unit    float64 // steps in a degree or metre of the current part
 }
 
 func (k *shapeStore) read(i int) reader {
-	r := reader{k: k, at: int(k.shapes[i].data), end: len(k.data)}
+	r := reader{store: k, at: int(k.shapes[i].data), end: len(k.data)}
 	if i+1 < len(k.shapes) {
 		r.end = int(k.shapes[i+1].data)
 	}
@@ -118,18 +118,18 @@ func (k *shapeStore) read(i int) reader {
 func (r *reader) more() bool { return r.at < r.end }
 
 // part begins the next part and returns the number of its points.
-func (r *reader) part() (n int, fresh bool) {
-	head := binary.LittleEndian.Uint32(r.k.data[r.at:])
-	r.at, r.last, r.unit = r.at+4, [2]int64{}, r.k.steps
-	if head&metrePart != 0 {
-		r.unit = metreSteps
+func (r *reader) part() (n int, newArea bool) {
+	header := binary.LittleEndian.Uint32(r.store.data[r.at:])
+	r.at, r.last, r.unit = r.at+4, [2]int64{}, r.store.steps
+	if header&metresFlag != 0 {
+		r.unit = stepsPerMetre
 	}
-	return int(head &^ marks), head&freshPart != 0
+	return int(header &^ allFlags), header&newAreaFlag != 0
 }
 
 func (r *reader) point() (x, y float64) {
 	for i := range r.last {
-		d, n := binary.Varint(r.k.data[r.at:])
+		d, n := binary.Varint(r.store.data[r.at:])
 		r.at += n
 		r.last[i] += d
 	}

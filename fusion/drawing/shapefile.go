@@ -20,18 +20,25 @@ type shapefile struct {
 }
 
 const (
-	shapefileMark = 9994
-	multipatch    = 31 // surfaces of a building
+	shapefileCode = 9994
+
+	// Shape types.
+	nullShape       = 0
+	pointShape      = 1
+	polylineShape   = 3
+	polygonShape    = 5
+	multipointShape = 8
+	multipatch      = 31 // surfaces of a building
 )
 
 func readShapefile(r io.Reader, p *shapeCollector, names *table) error {
 	s := shapefile{shapeCollector: p, r: bufio.NewReaderSize(r, 64<<10)}
 	var head [100]byte
-	if _, err := io.ReadFull(s.r, head[:]); err != nil || binary.BigEndian.Uint32(head[:]) != shapefileMark {
+	if _, err := io.ReadFull(s.r, head[:]); err != nil || binary.BigEndian.Uint32(head[:]) != shapefileCode {
 		return fusion.E(fusion.BadRequest, "bad_layer", "the .shp file has no head of a shapefile")
 	}
 	for {
-		var record [8]byte
+		var record [8]byte // its number, then its length in 16-bit words
 		_, err := io.ReadFull(s.r, record[:])
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -56,9 +63,9 @@ func readShapefile(r io.Reader, p *shapeCollector, names *table) error {
 }
 
 func explainShapefile(err error, record uint32) error {
-	var own *fusion.Error
+	var fusionErr *fusion.Error
 	switch {
-	case errors.As(err, &own):
+	case errors.As(err, &fusionErr):
 		return err
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
 		return fusion.E(fusion.BadRequest, "layer_cut_off", "the .shp file ends within record %d", record)
@@ -93,23 +100,23 @@ func (s *shapefile) record() error {
 	if s.left < 4 {
 		return nil
 	}
-	of, err := s.integers(1)
+	shapeType, err := s.integers(1)
 	if err != nil {
 		return err
 	}
-	if of[0] == multipatch {
+	if shapeType[0] == multipatch {
 		s.skipped++
 		return nil
 	}
-	switch of[0] % 10 { // types 11 to 18 have heights, 21 to 28 measures
-	case 1:
+	switch shapeType[0] % 10 { // types 11 to 18 have heights, 21 to 28 measures
+	case pointShape:
 		if err := s.points(1, nil); err != nil {
 			return err
 		}
 		return s.endShape(dots)
-	case 3, 5, 8:
+	case polylineShape, polygonShape, multipointShape:
 	default:
-		if of[0] != 0 {
+		if shapeType[0] != nullShape {
 			s.skipped++
 		}
 		return nil
@@ -117,18 +124,18 @@ func (s *shapefile) record() error {
 	if err := s.take(make([]byte, 32)); err != nil { // the bounding box
 		return err
 	}
-	if of[0]%10 == 8 {
+	if shapeType[0]%10 == multipointShape {
 		n, err := s.integers(1)
 		if err == nil {
 			err = s.points(int(n[0]), nil)
 		}
 		return errors.Join(err, s.endShape(dots))
 	}
-	return s.parts(map[int32]kind{3: lines, 5: areas}[of[0]%10])
+	return s.parts(map[int32]kind{polylineShape: lines, polygonShape: areas}[shapeType[0]%10])
 }
 
 func (s *shapefile) parts(k kind) error {
-	counts, err := s.integers(2)
+	counts, err := s.integers(2) // of parts, and of points
 	if err != nil {
 		return err
 	}
@@ -141,19 +148,19 @@ func (s *shapefile) parts(k kind) error {
 		if i+1 < len(starts) {
 			to = starts[i+1]
 		}
-		var turn winding
-		if err := s.points(int(to)-int(from), &turn); err != nil {
+		var ring winding
+		if err := s.points(int(to)-int(from), &ring); err != nil {
 			return err
 		}
-		if turn.clockwise() && k == areas {
-			s.ink.refresh() // outer rings run clockwise, holes the other way
+		if ring.clockwise() && k == areas {
+			s.store.markNewArea() // outer rings run clockwise, holes the other way
 		}
-		s.ink.endPart()
+		s.store.endPart()
 	}
 	return s.endShape(k)
 }
 
-func (s *shapefile) points(n int, turn *winding) error {
+func (s *shapefile) points(n int, ring *winding) error {
 	if n < 0 || int64(n)*16 > s.left {
 		return fmt.Errorf("%d points don't fit into it", n)
 	}
@@ -163,7 +170,7 @@ func (s *shapefile) points(n int, turn *winding) error {
 			return err
 		}
 		x, y := math.Float64frombits(binary.LittleEndian.Uint64(at[:])), math.Float64frombits(binary.LittleEndian.Uint64(at[8:]))
-		turn.add(x, y)
+		ring.add(x, y)
 		if err := s.point(x, y); err != nil {
 			return err
 		}

@@ -2,19 +2,19 @@ package drawing
 
 import "io"
 
-// longText is the maximum length of text between two tags that is passed on in one piece.
-const longText = 32 << 10
+// maxTextLen is the maximum length of text between two tags that is passed on in one piece.
+const maxTextLen = 32 << 10
 
 // splitter divides very long XML texts by inserting empty comments at blanks. The XML decoder would otherwise
 // hold several copies of a line with a million points.
 type splitter struct {
-	r     io.Reader
-	in    [16 << 10]byte
-	out   []byte
-	at    int // offset in out of the next octet to read
-	err   error
-	inTag bool
-	long  int
+	r       io.Reader
+	in      [16 << 10]byte
+	out     []byte
+	at      int // offset in out of the next octet to read
+	err     error
+	inTag   bool
+	textLen int
 }
 
 func (s *splitter) Read(p []byte) (int, error) {
@@ -41,13 +41,13 @@ func (s *splitter) octet(c byte) {
 	s.out = append(s.out, c)
 	switch {
 	case c == '<':
-		s.inTag, s.long = true, 0
+		s.inTag, s.textLen = true, 0
 	case c == '>':
-		s.inTag, s.long = false, 0
+		s.inTag, s.textLen = false, 0
 	case !s.inTag:
-		if s.long++; s.long > longText && c <= ' ' {
+		if s.textLen++; s.textLen > maxTextLen && c <= ' ' {
 			s.out = append(s.out, "<!---->"...)
-			s.long = 0
+			s.textLen = 0
 		}
 	}
 }

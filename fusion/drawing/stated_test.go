@@ -19,15 +19,15 @@ func TestEachPlacemarkIsReadInTheDatumThatItStates(t *testing.T) {
 		"<Placemark><name>丙</name><Point><coordinates>119.487747,28.454943</coordinates></Point>" +
 		"<OvCoordType>BD09</OvCoordType></Placemark>" +
 		"<Placemark><name>丁</name>" + at + "</Placemark></Document></kml>"
-	corrected, written84 := [2]float64{119.47622, 28.45227}, [2]float64{119.4812, 28.4491}
-	// A person's choice applies only where the file says nothing, so no place is corrected twice.
-	for shifted, unstated := range map[bool][2]float64{false: written84, true: corrected} {
+	corrected, unchanged := [2]float64{119.47622, 28.45227}, [2]float64{119.4812, 28.4491}
+	// Options.Shifted applies only to placemarks that state no datum, so none is corrected twice.
+	for shifted, unstated := range map[bool][2]float64{false: unchanged, true: corrected} {
 		d, err := drawing.Read(strings.NewReader(file), drawing.Options{Shifted: shifted})
 		if err != nil || d.Corrected != 2 {
 			t.Fatalf("%+v, %v", d, err)
 		}
 		_, features := written(t, d)
-		for i, want := range [][2]float64{corrected, written84, corrected, unstated} {
+		for i, want := range [][2]float64{corrected, unchanged, corrected, unstated} {
 			var got [][2]float64
 			if err := json.Unmarshal(features[i].Geometry.Coordinates, &got); err != nil {
 				t.Fatal(err)
@@ -40,9 +40,9 @@ func TestEachPlacemarkIsReadInTheDatumThatItStates(t *testing.T) {
 }
 
 func TestADeletedObjectIsNotDrawn(t *testing.T) {
-	shp := shapes(1, [][2]float64{{120, 28}}) + shapes(1, [][2]float64{{121, 29}})[100:]
-	dbf := strings.Replace(rows("NAME", "旧安置点", "新安置点"), "\r ", "\r*", 1)
-	d := read(t, packed(t, "a.shp", shp, "a.dbf", dbf))
+	shp := shpFile(shpPoint, [][2]float64{{120, 28}}) + shpFile(shpPoint, [][2]float64{{121, 29}})[shpHeaderSize:]
+	dbf := strings.Replace(dbfFile("NAME", "旧安置点", "新安置点"), "\r ", "\r*", 1) // marks the first row as deleted
+	d := read(t, zipOf(t, "a.shp", shp, "a.dbf", dbf))
 	if d.Points != 1 || d.Deleted != 1 || d.West != 121 || !slices.Equal(d.Some, []string{"新安置点"}) {
 		t.Errorf("%+v", d.Summary)
 	}

@@ -27,38 +27,47 @@ type column struct {
 	from, to int
 }
 
+// Layout of a dBASE file: a header, a descriptor for each field, and the rows.
 const (
-	fieldSize = 32
-	big5Mark  = 0x78 // a language driver in the header
+	fieldSize = 32 // of a field descriptor, and of the fixed part of the header
+
+	headerSizeOffset = 8
+	rowSizeOffset    = 10
+	languageOffset   = 29
+	languageBig5     = 0x78
+
+	fieldNameSize    = 11
+	fieldWidthOffset = 16
+	endOfFields      = '\r'
 )
 
 // openTable reads the header of a table. If it can't, it returns nil, and the shapes have no names.
-func openTable(r io.Reader, page string) *table {
-	t := &table{r: bufio.NewReaderSize(r, 64<<10), big5: bytes.Contains([]byte(page), []byte("950")) || bytes.Contains(bytes.ToLower([]byte(page)), []byte("big5"))}
+func openTable(r io.Reader, codePage string) *table {
+	t := &table{r: bufio.NewReaderSize(r, 64<<10), big5: bytes.Contains([]byte(codePage), []byte("950")) || bytes.Contains(bytes.ToLower([]byte(codePage)), []byte("big5"))}
 	var head [fieldSize]byte
 	if _, err := io.ReadFull(t.r, head[:]); err != nil {
 		return nil
 	}
-	t.big5 = t.big5 || head[29] == big5Mark
-	fields := make([]byte, max(0, int(binary.LittleEndian.Uint16(head[8:]))-fieldSize))
+	t.big5 = t.big5 || head[languageOffset] == languageBig5
+	fields := make([]byte, max(0, int(binary.LittleEndian.Uint16(head[headerSizeOffset:]))-fieldSize))
 	if _, err := io.ReadFull(t.r, fields); err != nil {
 		return nil
 	}
-	t.row = make([]byte, binary.LittleEndian.Uint16(head[10:]))
+	t.row = make([]byte, binary.LittleEndian.Uint16(head[rowSizeOffset:]))
 	at := 1 // after the deletion mark of the row
-	for ; len(fields) >= fieldSize && fields[0] != '\r'; fields = fields[fieldSize:] {
-		name, _, _ := bytes.Cut(fields[:11], []byte{0})
-		width := int(fields[16])
+	for ; len(fields) >= fieldSize && fields[0] != endOfFields; fields = fields[fieldSize:] {
+		name, _, _ := bytes.Cut(fields[:fieldNameSize], []byte{0})
+		width := int(fields[fieldWidthOffset])
 		if to := at + width; to <= len(t.row) {
-			t.columns = append(t.columns, column{rank(headOf(name)), at, to})
+			t.columns = append(t.columns, column{rank(columnName(name)), at, to})
 		}
 		at += width
 	}
 	return t
 }
 
-// headOf decodes the name of a column. Some programs cut it after ten octets, in the middle of a character.
-func headOf(name []byte) string {
+// columnName decodes the name of a column. Some programs cut it after ten octets, in the middle of a character.
+func columnName(name []byte) string {
 	var g input.Guess
 	if rest := g.Add(name); g.UTF8() {
 		return string(name[:len(name)-len(rest)])
@@ -84,10 +93,10 @@ func (t *table) next() (name string, deleted bool) {
 }
 
 func (t *table) name() string {
-	var n naming
+	var n nameFinder
 	for _, c := range t.columns {
 		if value := bytes.Trim(t.row[c.from:c.to], " \x00"); c.rank > 0 && len(value) > 0 {
-			n.see(c.rank, "", string(value))
+			n.consider(c.rank, "", string(value))
 		}
 	}
 	if t.big5 {

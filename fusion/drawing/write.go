@@ -13,7 +13,7 @@ import (
 // saves much space.
 func (d *Drawing) WriteTo(w io.Writer) (int64, error) {
 	count := counter{w: w}
-	g := writer{d: d, w: bufio.NewWriterSize(&count, 64<<10)}
+	g := writer{drawing: d, out: bufio.NewWriterSize(&count, 64<<10)}
 	g.text(`{"type":"FeatureCollection","features":[`)
 	order := d.order()
 	for from := 0; from < len(order); {
@@ -21,7 +21,7 @@ func (d *Drawing) WriteTo(w io.Writer) (int64, error) {
 			g.text(",\n")
 		}
 		end := from + 1
-		for end < len(order) && len(d.ink.nameOf(order[from])) == 0 && d.ink.alike(order[from], order[end]) {
+		for end < len(order) && len(d.store.nameOf(order[from])) == 0 && d.store.alike(order[from], order[end]) {
 			end++
 		}
 		if err := g.feature(order[from:end]); err != nil {
@@ -30,23 +30,23 @@ func (d *Drawing) WriteTo(w io.Writer) (int64, error) {
 		from = end
 	}
 	g.text("]}\n")
-	err := g.w.Flush()
+	err := g.out.Flush()
 	return count.n, err
 }
 
 // order returns the shapes with a name, followed by those without one, sorted by kind and folder.
 func (d *Drawing) order() []int {
-	order := make([]int, 0, len(d.ink.shapes))
+	order := make([]int, 0, len(d.store.shapes))
 	var nameless []int
-	for i := range d.ink.shapes {
-		if len(d.ink.nameOf(i)) > 0 {
+	for i := range d.store.shapes {
+		if len(d.store.nameOf(i)) > 0 {
 			order = append(order, i)
 		} else {
 			nameless = append(nameless, i)
 		}
 	}
 	slices.SortStableFunc(nameless, func(a, b int) int {
-		x, y := d.ink.shapes[a], d.ink.shapes[b]
+		x, y := d.store.shapes[a], d.store.shapes[b]
 		return cmp.Or(cmp.Compare(x.kind, y.kind), cmp.Compare(x.folder, y.folder))
 	})
 	return append(order, nameless...)
@@ -69,39 +69,39 @@ func (c *counter) Write(p []byte) (int, error) {
 }
 
 type writer struct {
-	d   *Drawing
-	r   reader
-	w   *bufio.Writer // remembers its first error
-	buf []byte
+	drawing *Drawing
+	shape   reader
+	out     *bufio.Writer // remembers its first error
+	buf     []byte
 }
 
-func (g *writer) text(s string) { _, _ = g.w.WriteString(s) }
+func (g *writer) text(s string) { _, _ = g.out.WriteString(s) }
 
 func (g *writer) feature(shapes []int) error {
-	s := g.d.ink.shapes[shapes[0]]
+	s := g.drawing.store.shapes[shapes[0]]
 	properties, err := json.Marshal(struct {
 		Name   string `json:"name,omitempty"`
 		Folder string `json:"folder,omitempty"`
-	}{string(g.d.ink.nameOf(shapes[0])), g.d.folders[s.folder]})
+	}{string(g.drawing.store.nameOf(shapes[0])), g.drawing.folders[s.folder]})
 	if err != nil {
 		return err
 	}
 	g.text(`{"type":"Feature","properties":`)
-	_, _ = g.w.Write(properties)
+	_, _ = g.out.Write(properties)
 	g.text(`,"geometry":{"type":"` + [...]string{"MultiPoint", "MultiLineString", "MultiPolygon"}[s.kind] + `","coordinates":[`)
 	first := true
 	for _, i := range shapes {
-		for g.r = g.d.ink.read(i); g.r.more(); {
-			n, fresh := g.r.part()
+		for g.shape = g.drawing.store.read(i); g.shape.more(); {
+			n, newArea := g.shape.part()
 			if !first {
 				switch {
-				case s.kind == areas && fresh:
+				case s.kind == areas && newArea:
 					g.text("],")
 				default:
 					g.text(",")
 				}
 			}
-			if s.kind == areas && (fresh || first) {
+			if s.kind == areas && (newArea || first) {
 				g.text("[")
 			}
 			first = false
@@ -123,9 +123,9 @@ func (g *writer) points(n int, brackets bool) {
 		if i > 0 {
 			g.text(",")
 		}
-		g.r.point()
-		g.buf = append(decimal(append(decimal(append(g.buf[:0], '['), g.r.last[0]), ','), g.r.last[1]), ']')
-		_, _ = g.w.Write(g.buf)
+		g.shape.point()
+		g.buf = append(decimal(append(decimal(append(g.buf[:0], '['), g.shape.last[0]), ','), g.shape.last[1]), ']')
+		_, _ = g.out.Write(g.buf)
 	}
 	if brackets {
 		g.text("]")
@@ -137,12 +137,12 @@ func decimal(to []byte, v int64) []byte {
 	if v < 0 {
 		to, v = append(to, '-'), -v
 	}
-	to = strconv.AppendInt(to, v/placeSteps, 10)
-	if v %= placeSteps; v == 0 {
+	to = strconv.AppendInt(to, v/stepsPerDegree, 10)
+	if v %= stepsPerDegree; v == 0 {
 		return to
 	}
 	at := len(to)
-	to = strconv.AppendInt(to, v+placeSteps, 10) // the leading 1 keeps the zeros after the point
+	to = strconv.AppendInt(to, v+stepsPerDegree, 10) // the leading 1 keeps the zeros after the point
 	to[at] = '.'
 	for to[len(to)-1] == '0' {
 		to = to[:len(to)-1]

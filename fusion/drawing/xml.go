@@ -14,21 +14,21 @@ import (
 // maxElements limits the nesting of elements.
 const maxElements = 100
 
-// markup reads KML and GPX. It never fetches anything that a file refers to.
-type markup struct {
+// xmlReader reads KML and GPX. It never fetches anything that a file refers to.
+type xmlReader struct {
 	*shapeCollector
-	path     []string // names of the elements around the next token
-	folders  []uint16 // the folders around the present one
-	naming   naming
-	datum    datum  // of the present placemark
-	before   int    // points before the present shape
-	property string // the property whose value comes next
-	text     []byte
-	tuple    tuple
+	path         []string // names of the elements around the next token
+	folders      []uint16 // the folders around the present one
+	nameFinder   nameFinder
+	datum        datum  // of the present placemark
+	pointsBefore int    // points before the present shape
+	property     string // the property whose value comes next
+	text         []byte
+	tuple        tuple
 }
 
 func readXML(r io.Reader, p *shapeCollector) error {
-	m := markup{shapeCollector: p}
+	m := xmlReader{shapeCollector: p}
 	d := xml.NewDecoder(&splitter{r: r})
 	d.Strict, d.Entity = false, xml.HTMLEntity
 	// The text has been converted to UTF-8 already.
@@ -43,14 +43,14 @@ func readXML(r io.Reader, p *shapeCollector) error {
 		case xml.CharData:
 			err = m.chars(t)
 		}
-		var own *fusion.Error
+		var fusionErr *fusion.Error
 		switch {
 		case err == nil:
 		case errors.Is(err, io.EOF) && len(m.path) == 0:
 			return nil
 		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 			return fusion.E(fusion.BadRequest, "layer_cut_off", "the file ends within <%s>", strings.Join(m.path, "><"))
-		case errors.As(err, &own):
+		case errors.As(err, &fusionErr):
 			return err
 		default:
 			return fusion.E(fusion.BadRequest, "bad_layer", "the file can't be read: %v", err)
@@ -58,7 +58,7 @@ func readXML(r io.Reader, p *shapeCollector) error {
 	}
 }
 
-func (m *markup) start(e xml.StartElement) error {
+func (m *xmlReader) start(e xml.StartElement) error {
 	name := e.Name.Local
 	if len(m.path) == 0 && !slices.Contains([]string{"kml", "gpx", "Document", "Folder", "Placemark"}, name) {
 		return errFormat()
@@ -79,9 +79,9 @@ func (m *markup) start(e xml.StartElement) error {
 	case "Folder", "Document":
 		m.folders = append(m.folders, m.folder)
 	case "Placemark", "wpt", "rte", "trk":
-		m.naming, m.datum, m.before = naming{}, unstated, m.points
+		m.nameFinder, m.datum, m.pointsBefore = nameFinder{}, unstated, m.points
 	case "LineString", "Track":
-		m.before = m.points
+		m.pointsBefore = m.points
 	case "Data", "SimpleData":
 		m.property = attribute("name")
 	case "NetworkLink":
@@ -101,7 +101,7 @@ func (m *markup) start(e xml.StartElement) error {
 	return nil
 }
 
-func (m *markup) chars(text []byte) error {
+func (m *xmlReader) chars(text []byte) error {
 	switch {
 	// LatLonQuad has the corners of a picture, which isn't drawn.
 	case len(m.path) == 0, slices.Contains(m.path, "LatLonQuad"):
@@ -113,7 +113,7 @@ func (m *markup) chars(text []byte) error {
 	return nil
 }
 
-func (m *markup) end(name string) error {
+func (m *xmlReader) end(name string) error {
 	if len(m.path) == 0 || m.path[len(m.path)-1] != name {
 		return fusion.E(fusion.BadRequest, "bad_layer", "</%s> ends what has not begun", name)
 	}
@@ -126,11 +126,11 @@ func (m *markup) end(name string) error {
 	m.text = m.text[:0]
 	switch name {
 	case "name":
-		m.named(parent, text)
+		m.setName(parent, text)
 	case "value", "SimpleData":
-		m.naming.see(m.ranks.of(m.property), m.property, text)
+		m.nameFinder.consider(m.ranks.of(m.property), m.property, text)
 	case "coordinates":
-		defer m.ink.endPart()
+		defer m.store.endPart()
 		return m.tuple.end(m.point)
 	case "coord": // a point of a track, with blanks between its numbers
 		if err := m.tuple.read([]byte(strings.Join(strings.Fields(text), ",")), m.point); err != nil {
@@ -152,37 +152,37 @@ func (m *markup) end(name string) error {
 	case "Polygon":
 		return m.endShape(areas)
 	case "trkseg":
-		m.ink.endPart()
+		m.store.endPart()
 	case "Folder", "Document":
 		m.folder, m.folders = m.folders[len(m.folders)-1], m.folders[:len(m.folders)-1]
 	case "Placemark", "wpt", "rte", "trk":
 		err := m.endLine()
-		for i := m.first; i < len(m.ink.shapes); i++ {
-			m.ink.shapes[i].datum = m.datum
+		for i := m.firstUnnamed; i < len(m.store.shapes); i++ {
+			m.store.shapes[i].datum = m.datum
 		}
-		m.endObject(m.naming.name)
+		m.endObject(m.nameFinder.name)
 		return err
 	}
 	return nil
 }
 
 // endLine ends a line or a track. With only one point it is drawn as that point.
-func (m *markup) endLine() error {
-	if m.points == m.before+1 {
+func (m *xmlReader) endLine() error {
+	if m.points == m.pointsBefore+1 {
 		return m.endShape(dots)
 	}
 	return m.endShape(lines)
 }
 
-func (m *markup) named(parent, text string) {
+func (m *xmlReader) setName(parent, text string) {
 	switch parent {
 	case "Folder":
-		m.enter(text)
+		m.enterFolder(text)
 	case "Document":
 		if len(m.folders) > 1 { // the outermost document has the name of the file
-			m.enter(text)
+			m.enterFolder(text)
 		}
 	case "Placemark", "wpt", "rte", "trk":
-		m.naming.see(m.ranks.of("name"), "name", text)
+		m.nameFinder.consider(m.ranks.of("name"), "name", text)
 	}
 }

@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// Telephone numbers, which no spreadsheet calculates.
+// international matches telephone numbers such as +86139…, which begin with a plus but are no formula.
 var international = regexp.MustCompile(`^\+\d+(、\+?\d+)*$`)
 
 // ToCell protects text from being calculated as a formula by a spreadsheet: after an apostrophe it is shown
 // unchanged.
 func ToCell(text string) string {
-	begin := strings.TrimSpace(text)
-	if begin == "" || !strings.ContainsRune("=+-@＝＋－＠", []rune(begin)[0]) || international.MatchString(text) {
+	trimmed := strings.TrimSpace(text)
+	if trimmed == "" || !strings.ContainsRune("=+-@＝＋－＠", []rune(trimmed)[0]) || international.MatchString(text) {
 		return text
 	}
 	return "'" + text

@@ -6,24 +6,25 @@ import (
 	"strings"
 )
 
-// maxAngle limits the length of an angle's text, in octets.
-const maxAngle = 200
+// maxAngleLength limits the length of an angle's text, in octets.
+const maxAngleLength = 200
 
 var (
 	// For example 28.24.01 or 28-24-01.
 	triple = regexp.MustCompile(`^([+-]?\d{1,3})[.,-](\d{1,2})[.,-](\d{1,2}(?:\.\d+)?)$`)
-	parts  = regexp.MustCompile(`^([+-]?)(\d+(?:\.\d+)?)(?:[d: ]+(\d+(?:\.\d+)?)(?:[m: ]+(\d+(?:\.\d+)?) ?s?)?m?)? ?d?$`)
-	// The notation of GNSS receivers.
+	// Captures the sign, degrees, minutes and seconds.
+	anglePattern = regexp.MustCompile(`^([+-]?)(\d+(?:\.\d+)?)(?:[d: ]+(\d+(?:\.\d+)?)(?:[m: ]+(\d+(?:\.\d+)?) ?s?)?m?)? ?d?$`)
+	// The notation of GNSS receivers: dddmm.mm, or dddmmss.ss.
 	joined = regexp.MustCompile(`^(\d{2,3})(\d{2}(?:\.\d+)?)$|^(\d{2,3})(\d\d)(\d\d(?:\.\d+)?)$`)
 )
 
 // Degrees reads a single angle, such as a meridian: 120.5, 120°30′, 东经120度30分.
 func Degrees(text string) (float64, bool) {
-	if len(text) > maxAngle {
+	if len(text) > maxAngleLength {
 		return 0, false
 	}
-	text = strings.Trim(letters(text), "EO ,;:=.()[]{}&/|")
-	m := parts.FindStringSubmatch(triple.ReplaceAllString(text, "$1 $2 $3"))
+	text = strings.Trim(applyNotation(text), "EO ,;:=.()[]{}&/|") // O stands for "longitude"
+	m := anglePattern.FindStringSubmatch(triple.ReplaceAllString(text, "$1 $2 $3"))
 	if m == nil {
 		return 0, false
 	}

@@ -5,7 +5,7 @@ func Excerpt(s string) string {
 	out := make([]rune, 0, len(s))
 	size := 0
 	for _, r := range s {
-		if r < 0x20 || r >= 0x7F && r < 0xA0 || r == 0xFFFD {
+		if r < 0x20 || r >= 0x7F && r < 0xA0 || r == 0xFFFD { // C0 and C1 controls, DEL, invalid UTF-8
 			r = '?'
 		}
 		if size += len(string(r)); size > 200 {

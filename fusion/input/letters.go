@@ -43,7 +43,7 @@ var notation = rules(
 	`^([^,;]*\.\d+[^,;]*[,;][^,;]*\.\d+)[,;] ?-?\d+(\.\d+)?$`, `$1`,
 )
 
-func letters(text string) string {
+func applyNotation(text string) string {
 	text = Plain(text)
 	for _, r := range notation {
 		text = r.from.ReplaceAllString(text, r.to)

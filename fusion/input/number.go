@@ -8,19 +8,19 @@ import (
 var (
 	scheme = regexp.MustCompile(`(?i)^(tel|callto|phone)\s*:\s*`)
 	// +86 (0)577 …: the 0 is only for calls within the country.
-	trunkZero  = regexp.MustCompile(`^(\+\s*\d{1,3}[\s-]*)\(0\)`)
-	separators = strings.NewReplacer(" ", "", "-", "", "(", "", ")", "", ".", "", "/", "", "_", "", "~", "")
-	dialled    = regexp.MustCompile(`^\+?[0-9*#]{1,20}$`) // longer text may be two numbers in one cell
-	wholeTable = regexp.MustCompile(`^(\d+)\.0+$`)        // a spreadsheet's number format may add decimals
-	// The same for a telephone number; 6700.0000 is a number with eight digits.
-	decimals      = regexp.MustCompile(`^(\d+)\.0{1,3}$`)
-	thousands     = regexp.MustCompile(`^[1-9]\d{0,2}(,\d{3})+(\.0+)?$`)
-	groupedDigits = regexp.MustCompile(`^\d[\d-]*$`)
+	trunkZero    = regexp.MustCompile(`^(\+\s*\d{1,3}[\s-]*)\(0\)`)
+	separators   = strings.NewReplacer(" ", "", "-", "", "(", "", ")", "", ".", "", "/", "", "_", "", "~", "")
+	dialled      = regexp.MustCompile(`^\+?[0-9*#]{1,20}$`) // longer text may be two numbers in one cell
+	zeroDecimals = regexp.MustCompile(`^(\d+)\.0+$`)        // a spreadsheet's number format may add decimals
+	// Like zeroDecimals, but for telephone numbers: 6700.0000 is one with eight digits.
+	fewZeroDecimals = regexp.MustCompile(`^(\d+)\.0{1,3}$`)
+	thousands       = regexp.MustCompile(`^[1-9]\d{0,2}(,\d{3})+(\.0+)?$`)
+	groupedDigits   = regexp.MustCompile(`^\d[\d-]*$`)
 )
 
 // Telephone returns the characters to dial for a telephone number in any usual notation, or "".
 func Telephone(s string) string {
-	if m := decimals.FindStringSubmatch(Compact(s)); m != nil {
+	if m := fewZeroDecimals.FindStringSubmatch(Compact(s)); m != nil {
 		s = m[1]
 	}
 	s = scheme.ReplaceAllString(Plain(s), "")
@@ -36,7 +36,7 @@ func Number(s string) string {
 	if s = Compact(s); thousands.MatchString(s) {
 		s = strings.ReplaceAll(s, ",", "")
 	}
-	if m := wholeTable.FindStringSubmatch(s); m != nil {
+	if m := zeroDecimals.FindStringSubmatch(s); m != nil {
 		return m[1]
 	}
 	if !groupedDigits.MatchString(s) {
@@ -54,7 +54,7 @@ func Telephones(s string) (list []string, ok bool) {
 	if s = Plain(s); thousands.MatchString(s) && len(s) > len("110,119,120") {
 		s = strings.ReplaceAll(s, ",", "")
 	}
-	for range 2 { // a match takes the beginning of the next number with it
+	for range 2 { // twice, because a match consumes the start of the next number
 		s = severalNumbers.ReplaceAllString(s, "$1;$2")
 	}
 	for _, part := range strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune(",;|", r) }) {
@@ -64,7 +64,7 @@ func Telephones(s string) (list []string, ok bool) {
 		}
 		for _, word := range strings.Fields(part) {
 			number := Telephone(word)
-			if len(number) < shortest {
+			if len(number) < minSeparateDigits {
 				return nil, false
 			}
 			list = append(list, number)
@@ -82,6 +82,7 @@ var shortNumber = regexp.MustCompile(`(?:(1[3-9]\d[ -]?\d{4}[ -]?\d{4})\s*[ (/-]
 func CutShortNumbers(s string) (rest string, short []string) {
 	plain := Plain(s)
 	for m := shortNumber.FindStringSubmatchIndex(plain); m != nil; m = shortNumber.FindStringSubmatchIndex(plain) {
+		// Group 1 or 2 is the full number, group 3 the short one.
 		short = append(short, plain[m[6]:m[7]])
 		plain = plain[:max(m[3], m[5])] + strings.TrimPrefix(plain[m[7]:], ")")
 		if s = plain; len(short) == maxShortNumbers {
@@ -94,8 +95,8 @@ func CutShortNumbers(s string) (rest string, short []string) {
 // maxShortNumbers keeps the work for one cell small.
 const maxShortNumbers = 16
 
-// shortest is the minimum number of digits if only a blank or a slash separates two numbers. 0577/67222222 is
+// minSeparateDigits is the minimum length of numbers that only a blank or a slash separates. 0577/67222222 is
 // a single number.
-const shortest = 7
+const minSeparateDigits = 7
 
 var severalNumbers = regexp.MustCompile(`(\d{7}|1[3-9]\d[ -]\d{4}[ -]\d{4})\s*[/ (]\s*(\+?\d[\d -]{6})`)

@@ -5,9 +5,9 @@ import (
 	"unicode"
 )
 
-// alike replaces characters by the ASCII characters that look the same, or that are on the same key of a
+// lookalikes replaces characters by the ASCII characters that look the same, or that are on the same key of a
 // Chinese keyboard.
-var alike = strings.NewReplacer(
+var lookalikes = strings.NewReplacer(
 	"“", `"`, "”", `"`, "„", `"`, "″", `"`, "〃", `"`, "‘", "'", "’", "'", "‚", "'", "′", "'", "´", "'", "`", "'", "ʹ", "'", "ʼ", "'",
 	"，", ",", "、", ",", "；", ";", "：", ":", "∶", ":", "。", ".", "．", ".", "·", ".",
 	"‐", "-", "‑", "-", "‒", "-", "–", "-", "—", "-", "―", "-", "−", "-", "﹣", "-", "ー", "-",
@@ -20,7 +20,7 @@ var alike = strings.NewReplacer(
 func Visible(s string) string {
 	s = strings.Map(func(r rune) rune {
 		switch {
-		case unicode.IsSpace(r), r == '\u2800', r == '\u3164':
+		case unicode.IsSpace(r), r == '\u2800', r == '\u3164': // Braille blank, Hangul filler
 			return ' '
 		case unicode.Is(unicode.Cf, r), unicode.Is(unicode.Cc, r), unicode.Is(unicode.Variation_Selector, r):
 			return -1
@@ -38,7 +38,7 @@ func Plain(s string) string {
 			return r - '！' + '!'
 		}
 		return r
-	}, alike.Replace(Visible(s)))
+	}, lookalikes.Replace(Visible(s)))
 	return strings.TrimSpace(s)
 }
 
@@ -52,7 +52,7 @@ func Name(s string) string {
 	words := strings.Fields(Visible(s))
 	var out strings.Builder
 	for i, w := range words {
-		if i > 0 && !(chineseEnd(words[i-1]) && chineseStart(w)) {
+		if i > 0 && !(endsWithHan(words[i-1]) && startsWithHan(w)) {
 			out.WriteByte(' ')
 		}
 		out.WriteString(w)
@@ -60,9 +60,9 @@ func Name(s string) string {
 	return out.String()
 }
 
-func chineseEnd(s string) bool {
+func endsWithHan(s string) bool {
 	r := []rune(s)
 	return unicode.Is(unicode.Han, r[len(r)-1])
 }
 
-func chineseStart(s string) bool { return unicode.Is(unicode.Han, []rune(s)[0]) }
+func startsWithHan(s string) bool { return unicode.Is(unicode.Han, []rune(s)[0]) }

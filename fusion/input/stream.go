@@ -21,10 +21,10 @@ func Reader(f io.ReadSeeker) (r io.Reader, plain bool, err error) {
 	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) && !errors.Is(err, io.EOF) {
 		return nil, false, err
 	}
-	wide := wideText(head[:n])
-	marked := bytes.HasPrefix(head[:n], []byte("\ufeff"))
+	utf16 := detectUTF16(head[:n])
+	hasBOM := bytes.HasPrefix(head[:n], []byte("\ufeff"))
 	var g Guess
-	if wide == nil {
+	if utf16 == nil {
 		if err := g.readAll(f, head[:n]); err != nil {
 			return nil, false, err
 		}
@@ -33,19 +33,19 @@ func Reader(f io.ReadSeeker) (r io.Reader, plain bool, err error) {
 		return nil, false, err
 	}
 	switch {
-	case wide != nil:
-		return transform.NewReader(f, wide.NewDecoder()), false, nil
+	case utf16 != nil:
+		return transform.NewReader(f, utf16.NewDecoder()), false, nil
 	case !g.UTF8():
 		return transform.NewReader(f, simplifiedchinese.GB18030.NewDecoder()), false, nil
-	case marked || g.broken > 0:
+	case hasBOM || g.invalid > 0:
 		return transform.NewReader(f, unicode.UTF8BOM.NewDecoder()), false, nil
 	}
 	return f, true, nil
 }
 
-// wideText recognises UTF-16 by its byte-order mark, or by the zeros beside the ASCII characters at the
+// detectUTF16 recognises UTF-16 by its byte-order mark, or by the zeros beside the ASCII characters at the
 // beginning.
-func wideText(head []byte) encoding.Encoding {
+func detectUTF16(head []byte) encoding.Encoding {
 	switch {
 	case len(head) < 2:
 		return nil
@@ -58,7 +58,7 @@ func wideText(head []byte) encoding.Encoding {
 }
 
 // Guess distinguishes UTF-8 from GBK by all text that it has seen. A short text may be valid in both.
-type Guess struct{ sound, broken int }
+type Guess struct{ valid, invalid int }
 
 // Add adds a piece of text. It returns an incomplete character at the end of the piece, if there is one.
 func (g *Guess) Add(text []byte) (rest []byte) {
@@ -72,9 +72,9 @@ func (g *Guess) Add(text []byte) (rest []byte) {
 		}
 		r, size := utf8.DecodeRune(text)
 		if r == utf8.RuneError && size == 1 {
-			g.broken++
+			g.invalid++
 		} else {
-			g.sound++
+			g.valid++
 		}
 		text = text[size:]
 	}
@@ -82,7 +82,7 @@ func (g *Guess) Add(text []byte) (rest []byte) {
 }
 
 // UTF8 reports whether the text is UTF-8, allowing for a few broken characters.
-func (g *Guess) UTF8() bool { return g.broken == 0 || g.sound > 8*g.broken }
+func (g *Guess) UTF8() bool { return g.invalid == 0 || g.valid > 8*g.invalid }
 
 func (g *Guess) readAll(f io.Reader, head []byte) error {
 	buf := make([]byte, 64<<10)
@@ -91,7 +91,7 @@ func (g *Guess) readAll(f io.Reader, head []byte) error {
 		n, err := f.Read(buf[rest:])
 		rest = copy(buf, g.Add(buf[:rest+n]))
 		if errors.Is(err, io.EOF) {
-			g.broken += rest
+			g.invalid += rest
 			return nil
 		}
 		if err != nil {

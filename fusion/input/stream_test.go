@@ -13,7 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
-func encoded(t *testing.T, bytes []byte, err error) string {
+func mustString(t *testing.T, bytes []byte, err error) string {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -24,11 +24,11 @@ func encoded(t *testing.T, bytes []byte, err error) string {
 func TestLongTextsInTheirEncodings(t *testing.T) {
 	text := "{" + strings.Repeat("岩坦镇、枫林 abc", 20_000) + "}"
 	gbk, err := simplifiedchinese.GBK.NewEncoder().Bytes([]byte(text))
-	ansi := encoded(t, gbk, err)
+	ansi := mustString(t, gbk, err)
 	little, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(text))
-	utf16le := encoded(t, little, err)
+	utf16le := mustString(t, little, err)
 	big, err := unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewEncoder().Bytes([]byte(text))
-	utf16be := encoded(t, big, err)
+	utf16be := mustString(t, big, err)
 	for _, c := range []struct {
 		name, file, want string
 		plain            bool
@@ -41,7 +41,7 @@ func TestLongTextsInTheirEncodings(t *testing.T) {
 		{"UTF-8 cut within a character", text + "岩坦镇"[:8], text + "岩坦\ufffd", false},
 		{"nothing", "", "", true},
 	} {
-		r, plain, err := input.Reader(halting{strings.NewReader(c.file)})
+		r, plain, err := input.Reader(shortReader{strings.NewReader(c.file)})
 		if err != nil {
 			t.Errorf("%s: %v", c.name, err)
 			continue
@@ -53,7 +53,7 @@ func TestLongTextsInTheirEncodings(t *testing.T) {
 	}
 }
 
-// halting returns a file in pieces that end in the middle of characters.
-type halting struct{ *strings.Reader }
+// shortReader returns a file in pieces that end in the middle of characters.
+type shortReader struct{ *strings.Reader }
 
-func (h halting) Read(p []byte) (int, error) { return iotest.HalfReader(h.Reader).Read(p) }
+func (h shortReader) Read(p []byte) (int, error) { return iotest.HalfReader(h.Reader).Read(p) }

@@ -45,6 +45,7 @@ func TestAShortChineseTextIsNoCyrillic(t *testing.T) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}
+	// Real UTF-8 must not be mistaken for GBK.
 	texts := []string{"a: Müller, José, créée", "28° ±5 · 3×4", "name: Иванов", "Ελληνικά", "plain", "", "name: 永康\n", "name: 建德\n", "number,name\n10281,赵海\n"}
 	for _, text := range texts {
 		if got, err := input.Text([]byte(text)); err != nil || got != text {
@@ -52,6 +53,6 @@ func TestAShortChineseTextIsNoCyrillic(t *testing.T) {
 		}
 	}
 	if _, err := input.Text(slices.Repeat([]byte{0xff, 0x80}, 9)); err == nil {
-		t.Error("octets that are no text were read")
+		t.Error("binary data was accepted as text")
 	}
 }

@@ -8,36 +8,36 @@ import (
 
 // family is a series of EPSG codes, one for each zone from west to east.
 type family struct {
-	first, zones int
-	datum        datum
-	width        float64 // width of a zone in degrees
-	zone         int     // number of the first zone
-	numbered     bool    // eastings begin with the zone's number
+	firstCode, zones int
+	datum            datum
+	width            float64 // width of a zone in degrees
+	zone             int     // number of the first zone
+	numbered         bool    // eastings begin with the zone's number
 }
 
 // datum is the reference for the coordinates of a map.
 type datum struct {
-	name string
-	off  bool // its positions differ from WGS 84
+	name             string
+	differsFromWGS84 bool
 	ellipsoid
 }
 
 func (d datum) warning() string {
-	if d.off {
+	if d.differsFromWGS84 {
 		return d.name
 	}
 	return ""
 }
 
-// datums lists the datums of Chinese maps. The mark is a part of a datum's name, in lower case without blanks
-// and underscores.
+// datums lists the datums of Chinese maps. The keyword is a part of a datum's name, in lower case without
+// blanks and underscores.
 func datums() []struct {
-	mark  string
-	datum datum
+	keyword string
+	datum   datum
 } {
 	return []struct {
-		mark  string
-		datum datum
+		keyword string
+		datum   datum
 	}{
 		{"beijing1954", datum{"北京54", true, krasovsky}}, {"krasovsky", datum{"北京54", true, krasovsky}}, {"newbeijing", datum{"新北京54", true, krasovsky}},
 		{"xian1980", datum{"西安80", true, xian}}, {"cgcs2000", datum{"CGCS2000", false, grs80}}, {"china2000", datum{"CGCS2000", false, grs80}},
@@ -66,11 +66,11 @@ func Meridian(zone int) float64 {
 	return 0
 }
 
-var code = regexp.MustCompile(`(?i)(?:epsg[:/]+(?:[\d.]*[:/]+)?)?(\d{4,6})$`)
+var codePattern = regexp.MustCompile(`(?i)(?:epsg[:/]+(?:[\d.]*[:/]+)?)?(\d{4,6})$`)
 
 // ByName returns the projection for a name such as "urn:ogc:def:crs:EPSG::4528" or "EPSG:4528".
 func ByName(name string) (Projection, bool) {
-	m := code.FindStringSubmatch(name)
+	m := codePattern.FindStringSubmatch(name)
 	if m == nil {
 		return Projection{}, false
 	}
@@ -84,7 +84,7 @@ func ByName(name string) (Projection, bool) {
 // ByCode returns the projection for an EPSG code that is used for maps of China.
 func ByCode(code int) (Projection, bool) {
 	for _, f := range families() {
-		i := code - f.first
+		i := code - f.firstCode
 		if i < 0 || i >= f.zones {
 			continue
 		}

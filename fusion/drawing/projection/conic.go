@@ -32,8 +32,8 @@ func newConic(e ellipsoid, equalAreas bool, scale, lat1, lat2, lat0 float64) *co
 	return c
 }
 
-// good reports whether such a cone exists. It doesn't if the parallels are equally far north and south.
-func (c *conic) good() bool {
+// valid reports whether such a cone exists. It doesn't if the parallels are equally far north and south.
+func (c *conic) valid() bool {
 	return math.Abs(c.n) > 1e-6 && !math.IsNaN(c.apex) && !math.IsInf(c.apex, 0)
 }
 
@@ -51,31 +51,31 @@ func (c *conic) place(e ellipsoid, x, y float64) Degrees {
 
 func (e ellipsoid) eccentricity() float64 { return math.Sqrt(e.f * (2 - e.f)) }
 
-// parallel returns the radius of a parallel relative to the equator's (m).
+// parallel returns the radius of a parallel relative to the equator's (Snyder's m).
 func (e ellipsoid) parallel(lat float64) float64 {
 	s := e.eccentricity() * math.Sin(lat)
 	return math.Cos(lat) / math.Sqrt(1-s*s)
 }
 
-// area returns the area from the equator to a latitude (q).
+// area returns the area from the equator to a latitude (Snyder's q).
 func (e ellipsoid) area(lat float64) float64 {
 	k := e.eccentricity()
 	s := k * math.Sin(lat)
 	return (1 - k*k) / k * (s/(1-s*s) + math.Atanh(s))
 }
 
-// angle returns the tangent of half the polar distance on the conformal sphere (t).
+// angle returns the tangent of half the polar distance on the conformal sphere (Snyder's t).
 func (e ellipsoid) angle(lat float64) float64 {
 	k := e.eccentricity()
 	return math.Tan(math.Pi/4-lat/2) * math.Exp(k*math.Atanh(k*math.Sin(lat)))
 }
 
-const steps = 8 // each step makes the error about a hundred times smaller
+const iterations = 8 // each makes the error about a hundred times smaller
 
 func (e ellipsoid) latitudeOfArea(q float64) float64 {
 	k := e.eccentricity()
 	lat := math.Asin(q / 2)
-	for range steps {
+	for range iterations {
 		s := k * math.Sin(lat)
 		lat += (1 - s*s) * (1 - s*s) / (2 * math.Cos(lat)) * (q - e.area(lat)) / (1 - k*k)
 	}
@@ -85,7 +85,7 @@ func (e ellipsoid) latitudeOfArea(q float64) float64 {
 func (e ellipsoid) latitudeOfAngle(t float64) float64 {
 	k := e.eccentricity()
 	lat := math.Pi/2 - 2*math.Atan(t)
-	for range steps {
+	for range iterations {
 		lat = math.Pi/2 - 2*math.Atan(t*math.Exp(-k*math.Atanh(k*math.Sin(lat))))
 	}
 	return lat

@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/drawing/projection"
 )
 
-func near(t *testing.T, what string, got projection.Degrees, lon, lat float64) {
+func wantNear(t *testing.T, what string, got projection.Degrees, lon, lat float64) {
 	t.Helper()
 	if math.Abs(got.Lon-lon) > 2e-8 || math.Abs(got.Lat-lat) > 2e-8 { // 2 mm
 		t.Errorf("%s: %.9f, %.9f, want %g, %g", what, got.Lon, got.Lat, lon, lat)
@@ -37,24 +37,24 @@ func TestPlacesAreThoseOfPROJ(t *testing.T) {
 		{"EPSG:3857", 13439613.2554, 3299536.8475, 120.7301, 28.4003},
 		{"urn:ogc:def:crs:EPSG::4490", 120.7301, 28.4003, 120.7301, 28.4003},
 	} {
-		p, there := projection.ByName(c.name)
-		if !there {
+		p, ok := projection.ByName(c.name)
+		if !ok {
 			t.Errorf("%s is unknown", c.name)
 		}
-		near(t, c.name, p.Place(c.x, c.y), c.lon, c.lat)
+		wantNear(t, c.name, p.Place(c.x, c.y), c.lon, c.lat)
 	}
-	near(t, "Beijing 1954 on its own ellipsoid", must(t, "EPSG:2437").Place(571547.9372, 3143020.8948), 120+0.73008426, 28.39979572)
+	wantNear(t, "Beijing 1954 on its own ellipsoid", mustByName(t, "EPSG:2437").Place(571547.9372, 3143020.8948), 120+0.73008426, 28.39979572)
 	for _, name := range []string{"", "EPSG:2193", "urn:ogc:def:crs:OGC:1.3:CRS84", "12"} {
-		if p, there := projection.ByName(name); there {
+		if p, ok := projection.ByName(name); ok {
 			t.Errorf("%q is taken for %s", name, p.Name)
 		}
 	}
 }
 
-func must(t *testing.T, name string) projection.Projection {
+func mustByName(t *testing.T, name string) projection.Projection {
 	t.Helper()
-	p, there := projection.ByName(name)
-	if !there {
+	p, ok := projection.ByName(name)
+	if !ok {
 		t.Fatalf("%s is unknown", name)
 	}
 	return p
@@ -69,9 +69,9 @@ func TestTextsOfProjections(t *testing.T) {
 			`PARAMETER["Scale factor at natural origin",1],PARAMETER["False easting",500000],PARAMETER["False northing",0]],CS[Cartesian,2],AXIS["northing (X)",north,ORDER[1],LENGTHUNIT["metre",1]]]`
 		web = `PROJCS["WGS_1984_Web_Mercator_Auxiliary_Sphere",GEOGCS["GCS_WGS_1984",DATUM["D_WGS_1984",SPHEROID["WGS_1984",6378137.0,298.257223563]]],PROJECTION["Mercator_Auxiliary_Sphere"],` +
 			`PARAMETER["False_Easting",0.0],PARAMETER["Central_Meridian",0.0],PARAMETER["Standard_Parallel_1",0.0],UNIT["Meter",1.0]]`
-		degrees = `GEOGCS["GCS_WGS_1984",DATUM["D_WGS_1984",SPHEROID["WGS_1984",6378137.0,298.257223563]],PRIMEM["Greenwich",0.0],UNIT["Degree",0.0174532925199433]]`
-		polar   = `PROJCS["North_Pole",GEOGCS["GCS_WGS_1984",DATUM["D_WGS_1984"]],PROJECTION["Stereographic"],PARAMETER["Central_Meridian",105.0],UNIT["Meter",1.0]]`
-		cone    = `PROJCS["Albers_China",GEOGCS["GCS_WGS_1984",DATUM["D_WGS_1984"]],PROJECTION["Albers"],PARAMETER["Central_Meridian",105.0],PARAMETER["Standard_Parallel_1",-25.0],PARAMETER["Standard_Parallel_2",25.0],UNIT["Meter",1.0]]`
+		degrees        = `GEOGCS["GCS_WGS_1984",DATUM["D_WGS_1984",SPHEROID["WGS_1984",6378137.0,298.257223563]],PRIMEM["Greenwich",0.0],UNIT["Degree",0.0174532925199433]]`
+		polar          = `PROJCS["North_Pole",GEOGCS["GCS_WGS_1984",DATUM["D_WGS_1984"]],PROJECTION["Stereographic"],PARAMETER["Central_Meridian",105.0],UNIT["Meter",1.0]]`
+		degenerateCone = `PROJCS["Albers_China",GEOGCS["GCS_WGS_1984",DATUM["D_WGS_1984"]],PROJECTION["Albers"],PARAMETER["Central_Meridian",105.0],PARAMETER["Standard_Parallel_1",-25.0],PARAMETER["Standard_Parallel_2",25.0],UNIT["Meter",1.0]]`
 	)
 	for _, c := range []struct {
 		text string
@@ -81,12 +81,12 @@ func TestTextsOfProjections(t *testing.T) {
 		if err != nil || p.Datum != "" {
 			t.Errorf("%.40s: %q, %v", c.text, p.Datum, err)
 		}
-		near(t, p.Name, p.Place(c.x, c.y), 120.7301, 28.4003)
+		wantNear(t, p.Name, p.Place(c.x, c.y), 120.7301, 28.4003)
 	}
 	if p, err := projection.ByText(strings.ReplaceAll(esri, "D_China_2000", "D_Xian_1980")); err != nil || p.Datum != "西安80" {
 		t.Errorf("Xi'an 1980: %q, %v", p.Datum, err)
 	}
-	for _, text := range []string{polar, cone, strings.Replace(esri, `UNIT["Meter",1.0]`, `UNIT["Foot",0.3048]`, 1)} {
+	for _, text := range []string{polar, degenerateCone, strings.Replace(esri, `UNIT["Meter",1.0]`, `UNIT["Foot",0.3048]`, 1)} {
 		if _, err := projection.ByText(text); !errors.Is(err, projection.ErrUnknown) {
 			t.Errorf("%.20s: %v", text, err)
 		}
@@ -125,8 +125,8 @@ func TestMapsOnACone(t *testing.T) {
 			t.Errorf("%s: %q, %v", c.text, p.Datum, err)
 			continue
 		}
-		near(t, c.text, p.Place(c.x1, c.y1), 120.7301, 28.4003)
-		near(t, c.text, p.Place(c.x2, c.y2), 87.5, 43.8)
+		wantNear(t, c.text, p.Place(c.x1, c.y1), 120.7301, 28.4003)
+		wantNear(t, c.text, p.Place(c.x2, c.y2), 87.5, 43.8)
 	}
 }
 

@@ -5,10 +5,10 @@ import "math"
 // Unshift converts a position from a public map of China (GCJ-02) to the true one, within a metre.
 func Unshift(p Degrees) Degrees {
 	if p.Lon < 72 || p.Lon > 138 || p.Lat < 0.8 || p.Lat > 56 {
-		return p
+		return p // maps aren't shifted outside China
 	}
 	q := p
-	for range 4 {
+	for range 4 { // invert shift by fixed-point iteration
 		s := shift(q)
 		q = Degrees{q.Lon + p.Lon - s.Lon, q.Lat + p.Lat - s.Lat}
 	}

@@ -23,7 +23,7 @@ func ByText(text string) (Projection, error) {
 	names := make(map[string]string)
 	for _, m := range named.FindAllStringSubmatch(text, -1) {
 		kind := strings.ToUpper(m[1])
-		if _, there := names[kind]; !there {
+		if _, ok := names[kind]; !ok {
 			names[kind] = m[2]
 		}
 	}
@@ -43,7 +43,7 @@ func ByText(text string) (Projection, error) {
 		return Projection{Name: d.name, Datum: d.warning()}, nil
 	}
 	p := Projection{Name: name, Datum: d.warning(), Flat: true, ellipsoid: d.ellipsoid,
-		Lon0: first(values, "centralmeridian", "longitudeofnaturalorigin", "longitudeofcenter"), East: first(values, "falseeasting"), north: first(values, "falsenorthing")}
+		Lon0: firstPresent(values, "centralmeridian", "longitudeofnaturalorigin", "longitudeofcenter"), East: firstPresent(values, "falseeasting"), north: firstPresent(values, "falsenorthing")}
 	method := strings.ToLower(plainName.Replace(names["PROJECTION"] + names["METHOD"]))
 	if units := unit.FindAllStringSubmatch(text, -1); len(units) > 0 {
 		if metre, err := strconv.ParseFloat(units[len(units)-1][1], 64); err == nil && metre != 1 {
@@ -52,17 +52,17 @@ func ByText(text string) (Projection, error) {
 	}
 	switch {
 	case strings.Contains(method, "gausskr") || strings.Contains(method, "transversemercator"):
-		if p.scale = first(values, "scalefactor", "scalefactoratnaturalorigin"); p.scale == 0 {
+		if p.scale = firstPresent(values, "scalefactor", "scalefactoratnaturalorigin"); p.scale == 0 {
 			p.scale = 1
 		}
 		if p.scale == 1 {
 			p.Name = zoneName(d.name, p.Lon0)
 		}
-		if first(values, "latitudeoforigin", "latitudeofnaturalorigin") == 0 {
+		if firstPresent(values, "latitudeoforigin", "latitudeofnaturalorigin") == 0 {
 			return p, nil
 		}
 	case strings.Contains(method, "auxiliarysphere") || strings.Contains(method, "pseudo") || strings.HasPrefix(method, "mercator") && strings.Contains(text, "3857"):
-		return p, nil
+		return p, nil // a scale of 0 means Web Mercator
 	case strings.Contains(method, "albers") || strings.Contains(method, "lambertconformalconic"):
 		return conical(p, values, strings.Contains(method, "albers"))
 	}
@@ -71,22 +71,22 @@ func ByText(text string) (Projection, error) {
 
 // conical reads the parameters of a conic projection. If no parallel is given, it is the origin's.
 func conical(p Projection, values map[string]float64, equalAreas bool) (Projection, error) {
-	lat0 := first(values, "latitudeoforigin", "latitudeofnaturalorigin", "latitudeoffalseorigin", "latitudeofcenter", "centralparallel")
-	lat1, lat2, scale := lat0, lat0, first(values, "scalefactor", "scalefactoratnaturalorigin")
-	if v, there := values["standardparallel1"]; there {
+	lat0 := firstPresent(values, "latitudeoforigin", "latitudeofnaturalorigin", "latitudeoffalseorigin", "latitudeofcenter", "centralparallel")
+	lat1, lat2, scale := lat0, lat0, firstPresent(values, "scalefactor", "scalefactoratnaturalorigin")
+	if v, ok := values["standardparallel1"]; ok {
 		lat1, lat2 = v, v
-	} else if v, there := values["latitudeof1ststandardparallel"]; there {
+	} else if v, ok := values["latitudeof1ststandardparallel"]; ok {
 		lat1, lat2 = v, v
 	}
-	if v := first(values, "standardparallel2", "latitudeof2ndstandardparallel"); v != 0 {
+	if v := firstPresent(values, "standardparallel2", "latitudeof2ndstandardparallel"); v != 0 {
 		lat2 = v
 	}
 	scale = cmp.Or(scale, 1)
-	p.Lon0 = first(values, "centralmeridian", "longitudeofnaturalorigin", "longitudeoffalseorigin", "longitudeofcenter")
-	p.East = first(values, "falseeasting", "eastingatfalseorigin")
-	p.north = first(values, "falsenorthing", "northingatfalseorigin")
+	p.Lon0 = firstPresent(values, "centralmeridian", "longitudeofnaturalorigin", "longitudeoffalseorigin", "longitudeofcenter")
+	p.East = firstPresent(values, "falseeasting", "eastingatfalseorigin")
+	p.north = firstPresent(values, "falsenorthing", "northingatfalseorigin")
 	p.conic = newConic(p.ellipsoid, equalAreas, scale, lat1, lat2, lat0)
-	if !p.conic.good() {
+	if !p.conic.valid() {
 		return Projection{}, errors.Join(ErrUnknown, errors.New(p.Name))
 	}
 	return p, nil
@@ -95,16 +95,16 @@ func conical(p Projection, values map[string]float64, equalAreas bool) (Projecti
 func datumOf(name string) datum {
 	name = strings.ToLower(plainName.Replace(strings.TrimPrefix(name, "D_")))
 	for _, d := range datums() {
-		if strings.Contains(name, d.mark) {
+		if strings.Contains(name, d.keyword) {
 			return d.datum
 		}
 	}
 	return datum{"WGS 84", false, grs80}
 }
 
-func first(values map[string]float64, names ...string) float64 {
+func firstPresent(values map[string]float64, names ...string) float64 {
 	for _, n := range names {
-		if v, there := values[n]; there {
+		if v, ok := values[n]; ok {
 			return v
 		}
 	}

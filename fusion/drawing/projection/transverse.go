@@ -23,7 +23,7 @@ type Projection struct {
 	conic     *conic // set for a conic projection, otherwise nil
 }
 
-type ellipsoid struct{ a, f float64 }
+type ellipsoid struct{ a, f float64 } // semi-major axis in metres, and flattening
 
 var (
 	grs80     = ellipsoid{6378137, 1 / 298.257222101}
@@ -80,8 +80,8 @@ func (p Projection) offset(x, y float64) (east, north float64) {
 }
 
 const (
-	widestMap = 1.3e6 // metres from the central meridian; Inner Mongolia in a single zone needs 1.2e6
-	pole      = 1e7
+	widestMap    = 1.3e6 // metres from the central meridian; Inner Mongolia in a single zone needs 1.2e6
+	poleNorthing = 1e7
 )
 
 // Likely reports whether an easting and a northing may be in this order. The wrong order often gives a valid
@@ -91,7 +91,7 @@ func (p Projection) Likely(x, y float64) bool {
 		return true
 	}
 	east, north := p.offset(x, y)
-	return math.Abs(east) < widestMap && north >= 0 && north < pole
+	return math.Abs(east) < widestMap && north >= 0 && north < poleNorthing
 }
 
 // transverse computes the inverse transverse Mercator projection with Krüger's series. It is accurate to a

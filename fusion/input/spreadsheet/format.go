@@ -34,22 +34,22 @@ func builtIn(id int) format {
 
 // readStyles reads the number format of each style.
 func (b *workbook) readStyles(part string) error {
-	codes, cells := make(map[int]format), false
+	codes, inCellStyles := make(map[int]format), false
 	return b.each(part, func(_ *decoder, e xml.StartElement) error {
 		id, _ := strconv.Atoi(attribute(e, "numFmtId"))
 		switch e.Name.Local {
 		case "numFmt":
 			codes[id] = formatOf(attribute(e, "formatCode"))
 		case "cellXfs":
-			cells = true
+			inCellStyles = true
 		case "cellStyles":
-			return errEnough
+			return errStop
 		case "xf":
-			f, own := codes[id]
-			if !own {
+			f, custom := codes[id]
+			if !custom {
 				f = builtIn(id)
 			}
-			if cells {
+			if inCellStyles {
 				b.formats = append(b.formats, f)
 			}
 		}
@@ -57,8 +57,8 @@ func (b *workbook) readStyles(part string) error {
 	})
 }
 
-// shown formats a number the way a person would copy it: with all digits, and without decimals that are zero.
-func (f format) shown(value string, epoch time.Time) string {
+// display formats a number the way a person would copy it: with all digits, and without decimals that are zero.
+func (f format) display(value string, epoch time.Time) string {
 	v, err := strconv.ParseFloat(value, 64)
 	if err != nil {
 		return value

@@ -16,8 +16,8 @@ type region struct {
 	text                     string
 }
 
-// regions holds a sheet's merged cells, sorted by their first row. Those in here cover the current row.
-type regions struct{ ahead, here []region }
+// regions holds a sheet's merged cells, sorted by their first row. The active ones cover the current row.
+type regions struct{ pending, active []region }
 
 const maxRegions = 200_000
 
@@ -37,31 +37,31 @@ func (b *workbook) readMerged(part string) (*regions, error) {
 	defer r.Close()
 	tags := bufio.NewScanner(io.LimitReader(r, maxUnpacked))
 	tags.Buffer(make([]byte, 64<<10), maxCell)
-	tags.Split(func(data []byte, end bool) (int, []byte, error) {
+	tags.Split(func(data []byte, atEOF bool) (int, []byte, error) {
 		if i := bytes.IndexByte(data, '>'); i >= 0 {
 			return i + 1, data[:i], nil
 		}
-		if end {
+		if atEOF {
 			return len(data), nil, nil
 		}
 		return 0, nil, nil
 	})
 	all := &regions{}
-	for tags.Scan() && len(all.ahead) < maxRegions {
+	for tags.Scan() && len(all.pending) < maxRegions {
 		if !bytes.Contains(tags.Bytes(), []byte("mergeCell ")) {
 			continue
 		}
 		if m := mergedCells.FindSubmatch(tags.Bytes()); m != nil {
-			top, left, ok1 := place(string(m[1]))
-			bottom, right, ok2 := place(string(m[2]))
+			top, left, ok1 := parseCellRef(string(m[1]))
+			bottom, right, ok2 := parseCellRef(string(m[2]))
 			if ok1 && ok2 && right < maxColumns {
-				all.ahead = append(all.ahead, region{top: top, bottom: bottom, left: left, right: right})
+				all.pending = append(all.pending, region{top: top, bottom: bottom, left: left, right: right})
 			}
 		}
 	}
-	slices.SortFunc(all.ahead, func(a, b region) int { return cmp.Compare(a.top, b.top) })
+	slices.SortFunc(all.pending, func(a, b region) int { return cmp.Compare(a.top, b.top) })
 	if err := tags.Err(); err == bufio.ErrTooLong {
-		return nil, longCell()
+		return nil, cellTooLong()
 	} else if err != nil {
 		return nil, damaged(err)
 	}
@@ -71,33 +71,33 @@ func (b *workbook) readMerged(part string) (*regions, error) {
 // fill copies a block's text to each of its cells. Valid blocks don't overlap, so maxColumns limits the work
 // for a row.
 func (m *regions) fill(row *Row) {
-	for len(m.ahead) > 0 && m.ahead[0].top <= row.Number {
-		next := m.ahead[0]
-		m.ahead = m.ahead[1:]
+	for len(m.pending) > 0 && m.pending[0].top <= row.Number {
+		next := m.pending[0]
+		m.pending = m.pending[1:]
 		if next.top == row.Number && next.left < len(row.Cells) {
 			next.text = row.Cells[next.left]
 		}
 		if next.text != "" {
-			m.here = append(m.here, next)
+			m.active = append(m.active, next)
 		}
 	}
 	width := 0
-	m.here = slices.DeleteFunc(m.here, func(r region) bool {
+	m.active = slices.DeleteFunc(m.active, func(r region) bool {
 		width += r.right - r.left + 1
 		return r.bottom < row.Number || width > maxColumns
 	})
-	for _, r := range m.here {
+	for _, r := range m.active {
 		for column := r.left; column <= r.right; column++ {
 			row.set(column, r.text)
 			if r.top < row.Number {
-				row.copied(column)
+				row.markCopied(column)
 			}
 		}
 	}
 }
 
-// copied marks a cell whose text comes from a row above.
-func (r *Row) copied(column int) {
+// markCopied marks a cell whose text comes from a row above.
+func (r *Row) markCopied(column int) {
 	for len(r.Copied) <= column {
 		r.Copied = append(r.Copied, false)
 	}

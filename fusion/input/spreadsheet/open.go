@@ -30,9 +30,12 @@ func (s Sheet) Rows() iter.Seq2[Row, error] { return s.rows }
 // maxCell limits the text of a cell, in octets. Excel allows 32,767 characters.
 const maxCell = 128 << 10
 
-// foreign lists the first octets of other files that people often choose by mistake, with the explanation for
-// each.
-func foreign() []struct{ begin, reason, detail string } {
+// oleMagic begins an OLE compound file: an .xls workbook, or an encrypted .xlsx.
+const oleMagic = "\xd0\xcf\x11\xe0"
+
+// wrongFormats lists the first octets of other files that people often choose by mistake, with the
+// explanation for each.
+func wrongFormats() []struct{ begin, reason, detail string } {
 	return []struct{ begin, reason, detail string }{
 		{"%PDF", "not_a_table", "this is a PDF document: save the list as .xlsx or CSV"},
 		{"<", "web_table", "this is a web page that is named like a workbook: open it and save it as .xlsx"},
@@ -46,7 +49,7 @@ func foreign() []struct{ begin, reason, detail string } {
 // the one that has the expected headings.
 func Open(file []byte) ([]Sheet, error) {
 	switch {
-	case bytes.HasPrefix(file, []byte("\xd0\xcf\x11\xe0")):
+	case bytes.HasPrefix(file, []byte(oleMagic)):
 		if bytes.Contains(file, []byte("E\x00n\x00c\x00r\x00y\x00p\x00t\x00e\x00d\x00P\x00a\x00c\x00k\x00a\x00g\x00e")) {
 			return nil, refuse("locked_workbook", "the workbook has a password: save it without one")
 		}
@@ -55,7 +58,7 @@ func Open(file []byte) ([]Sheet, error) {
 		return openWorkbook(file)
 	}
 	begin := bytes.TrimLeft(bytes.TrimPrefix(file, []byte("\ufeff")), " \t\r\n")
-	for _, f := range foreign() {
+	for _, f := range wrongFormats() {
 		if bytes.HasPrefix(begin, []byte(f.begin)) {
 			return nil, refuse(f.reason, "%s", f.detail)
 		}

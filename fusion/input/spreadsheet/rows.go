@@ -21,7 +21,7 @@ func (b *workbook) rows(part string, yield func(Row, error) bool) {
 		yield(Row{}, err)
 		return
 	}
-	last, filled := 0, 0
+	last, lastFilled := 0, 0
 	err = b.each(part, func(d *decoder, e xml.StartElement) error {
 		if e.Name.Local != "row" {
 			return nil
@@ -38,12 +38,12 @@ func (b *workbook) rows(part string, yield func(Row, error) bool) {
 		merged.fill(&row)
 		switch {
 		case !empty:
-			filled = last
+			lastFilled = last
 			if !yield(row, nil) {
-				return errEnough
+				return errStop
 			}
-		case last-filled > maxBlank:
-			return errEnough
+		case last-lastFilled > maxBlank:
+			return errStop
 		}
 		return nil
 	})
@@ -65,7 +65,7 @@ func (b *workbook) cells(d *decoder, row *Row) error {
 				continue
 			}
 			column++ // a cell without an address follows the last one, even if that was empty
-			if _, n, ok := place(attribute(t, "r")); ok {
+			if _, n, ok := parseCellRef(attribute(t, "r")); ok {
 				column = n
 			}
 			text, err := b.cell(d, t)
@@ -101,7 +101,7 @@ func (b *workbook) cell(d *decoder, c xml.StartElement) (string, error) {
 		}
 		switch t := t.(type) {
 		case xml.StartElement:
-			if t.Name.Local != "v" && t.Name.Local != "is" {
+			if t.Name.Local != "v" && t.Name.Local != "is" { // value, inline string
 				continue
 			}
 			if value, err = plainText(d, t.Name.Local); err != nil {
@@ -112,7 +112,7 @@ func (b *workbook) cell(d *decoder, c xml.StartElement) (string, error) {
 				continue
 			}
 			style, _ := strconv.Atoi(attribute(c, "s"))
-			return strings.TrimSpace(b.shown(kind, value, style)), nil
+			return strings.TrimSpace(b.display(kind, value, style)), nil
 		}
 	}
 }
@@ -131,7 +131,7 @@ func plainText(d *decoder, name string) (string, error) {
 		switch t := t.(type) {
 		case xml.CharData:
 			if text += string(t); len(text) > maxCell {
-				return "", longCell()
+				return "", cellTooLong()
 			}
 		case xml.EndElement:
 			return text, nil
@@ -139,30 +139,30 @@ func plainText(d *decoder, name string) (string, error) {
 	}
 }
 
-// shown returns what a cell shows, depending on its type.
-func (b *workbook) shown(kind, value string, style int) string {
+// display returns what a cell shows, depending on its type.
+func (b *workbook) display(kind, value string, style int) string {
 	switch kind {
-	case "s":
+	case "s": // shared string
 		if i, err := strconv.Atoi(value); err == nil && i >= 0 && i < len(b.strings) {
 			return b.strings[i]
 		}
 		return ""
-	case "e":
+	case "e": // error
 		return ""
 	case "inlineStr":
 		return value
-	case "", "n":
+	case "", "n": // number
 		f := format{}
 		if style >= 0 && style < len(b.formats) {
 			f = b.formats[style]
 		}
-		return f.shown(value, b.epoch)
+		return f.display(value, b.epoch)
 	}
 	return unescape(value)
 }
 
-// place reads the reference of a cell: "B3" is row 3, column 1 (counted from 0).
-func place(ref string) (row, column int, ok bool) {
+// parseCellRef reads the reference of a cell: "B3" is row 3, column 1 (counted from 0).
+func parseCellRef(ref string) (row, column int, ok bool) {
 	i := 0
 	for ; i < len(ref) && ref[i] >= 'A' && ref[i] <= 'Z' && column < maxRow; i++ {
 		column = column*26 + int(ref[i]-'A') + 1

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/input/spreadsheet"
 )
 
-// shown returns the rows of each sheet as "number: cells".
-func shown(t *testing.T, file []byte) string {
+// dump returns the rows of each visible sheet as "number: cells", or the reason of the first error.
+func dump(t *testing.T, file []byte) string {
 	t.Helper()
 	sheets, err := spreadsheet.Open(file)
 	if err != nil {
@@ -44,7 +44,7 @@ func TestRowsHaveTheNumbersOfTheSpreadsheet(t *testing.T) {
 		"a,b\n1,\"2\n":                "bad_quotes",
 		"":                            "",
 	} {
-		if got := shown(t, []byte(file)); got != want {
+		if got := dump(t, []byte(file)); got != want {
 			t.Errorf("%q:\n%s\nwant\n%s", file, got, want)
 		}
 	}
@@ -92,34 +92,34 @@ func parts() map[string]string {
 
 func TestAWorkbookIsReadAsItIsShown(t *testing.T) {
 	want := "说明1: 填表说明\n名单2: 姓名||单位\n名单3: 石磊||交通局|0302|13900000000\n名单4: |11482|交通局|2026年7月1日"
-	if got := shown(t, workbook(t, parts())); got != want {
+	if got := dump(t, workbook(t, parts())); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
 func TestOtherFilesAreRefusedByTheirName(t *testing.T) {
-	cut := workbook(t, parts())
+	whole := workbook(t, parts())
 	broken := parts()
 	broken["xl/worksheets/a.xml"] = "<worksheet><sheetData><row><c></row>"
 	long := parts()
 	long["xl/sharedStrings.xml"] = "<sst><si><t>" + strings.Repeat("a", 1<<20)
-	hidden := parts()
-	hidden["xl/sharedStrings.xml"] = "<sst><si><t><![CDATA[" + strings.Repeat("<a", 1<<20)
+	longCDATA := parts()
+	longCDATA["xl/sharedStrings.xml"] = "<sst><si><t><![CDATA[" + strings.Repeat("<a", 1<<20)
 	for want, file := range map[string][]byte{
 		"old_workbook":     []byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"),
 		"locked_workbook":  []byte("\xd0\xcf\x11\xe0 E\x00n\x00c\x00r\x00y\x00p\x00t\x00e\x00d\x00P\x00a\x00c\x00k\x00a\x00g\x00e\x00"),
 		"web_table":        []byte("\ufeff\r\n<html><table>"),
 		"not_a_table":      workbook(t, map[string]string{"word/document.xml": "<w/>"}),
-		"damaged_workbook": cut[:len(cut)/2],
+		"damaged_workbook": whole[:len(whole)/2],
 		"large_cell":       workbook(t, long),
 		"bad_encoding":     bytes.Repeat([]byte{0xff, 0x81}, 9),
 	} {
-		if got := shown(t, file); got != want {
+		if got := dump(t, file); got != want {
 			t.Errorf("%s: %.200s", want, got)
 		}
 	}
-	for want, parts := range map[string]map[string]string{"damaged_workbook": broken, "large_cell": hidden} {
-		if got := shown(t, workbook(t, parts)); got != want {
+	for want, parts := range map[string]map[string]string{"damaged_workbook": broken, "large_cell": longCDATA} {
+		if got := dump(t, workbook(t, parts)); got != want {
 			t.Errorf("%s: %.200s", want, got)
 		}
 	}
@@ -134,7 +134,7 @@ func TestCellsAsOtherProgramsWriteThem(t *testing.T) {
 	} {
 		p := parts()
 		p["xl/worksheets/c.xml"] = "<worksheet><sheetData><row>" + cells + "</row></sheetData></worksheet>"
-		if got := shown(t, workbook(t, p)); got != "说明1: 填表说明\n名单1: "+want {
+		if got := dump(t, workbook(t, p)); got != "说明1: 填表说明\n名单1: "+want {
 			t.Errorf("%s: %s, want %s", cells, got, want)
 		}
 	}
@@ -153,7 +153,7 @@ func TestPartsMayHaveOtherNamesAndDatesMayCountFrom1904(t *testing.T) {
 		"looks.xml":      stylesPart,
 		"data/one.xml":   `<worksheet><sheetData><row><c t="s"><v>1</v></c><c s="2"><v>44742</v></c></row></sheetData></worksheet>`,
 	})
-	if got, want := shown(t, file), "名单1: 石磊|2026年7月1日"; got != want {
+	if got, want := dump(t, file), "名单1: 石磊|2026年7月1日"; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
 }
@@ -168,7 +168,7 @@ func TestABombIsRefusedAtOnce(t *testing.T) {
 	if err := z.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if got := shown(t, b.Bytes()); got != "large_workbook" {
+	if got := dump(t, b.Bytes()); got != "large_workbook" {
 		t.Error(got)
 	}
 }
@@ -185,7 +185,7 @@ func TestDamagedDataIsNoDefectOfOurs(t *testing.T) {
 	if err == nil {
 		err = z.Close()
 	}
-	if got := shown(t, b.Bytes()); err != nil || got != "damaged_workbook" {
+	if got := dump(t, b.Bytes()); err != nil || got != "damaged_workbook" {
 		t.Error(got, err)
 	}
 }
@@ -193,7 +193,7 @@ func TestDamagedDataIsNoDefectOfOurs(t *testing.T) {
 func FuzzOpen(f *testing.F) {
 	f.Add([]byte("a,b\n1,\"2\n"))
 	f.Add([]byte("PK\x03\x04"))
-	f.Fuzz(func(t *testing.T, file []byte) { shown(t, file) })
+	f.Fuzz(func(t *testing.T, file []byte) { dump(t, file) })
 }
 
 // FuzzSheet reads damaged sheets of a workbook.
@@ -202,6 +202,6 @@ func FuzzSheet(f *testing.F) {
 	f.Fuzz(func(t *testing.T, sheet string) {
 		p := parts()
 		p["xl/worksheets/a.xml"] = sheet
-		shown(t, workbook(t, p))
+		dump(t, workbook(t, p))
 	})
 }

@@ -79,7 +79,7 @@ func (b *workbook) relations(part string) (map[string]string, error) {
 	})
 }
 
-// partName writes the name of a part in one way. Some programs use backslashes, or begin with a slash.
+// partName normalises the name of a part. Some programs use backslashes, or begin with a slash.
 func partName(name string) string {
 	return strings.TrimPrefix(strings.ToLower(strings.ReplaceAll(name, `\`, "/")), "/")
 }
@@ -104,7 +104,7 @@ func (b *workbook) each(part string, visit func(*decoder, xml.StartElement) erro
 		if start, ok := t.(xml.StartElement); ok && err == nil {
 			err = visit(d, start)
 		}
-		if errors.Is(err, errEnough) {
+		if errors.Is(err, errStop) {
 			return nil
 		}
 		if err != nil {
@@ -113,12 +113,12 @@ func (b *workbook) each(part string, visit func(*decoder, xml.StartElement) erro
 	}
 }
 
-// errEnough stops the reading of a part.
-var errEnough = errors.New("enough")
+// errStop stops the reading of a part.
+var errStop = errors.New("enough")
 
-// damaged explains an error while reading a part, unless err explains itself.
+// damaged reports a read error as a damaged workbook, unless it is a fusion.Error already.
 func damaged(err error) error {
-	if named := (*fusion.Error)(nil); errors.As(err, &named) {
+	if fusionErr := (*fusion.Error)(nil); errors.As(err, &fusionErr) {
 		return err
 	}
 	return refuse("damaged_workbook", "the workbook is damaged: open it and save it again")
@@ -145,7 +145,7 @@ func (b *workbook) sheets(main string) ([]Sheet, error) {
 		id, state := attribute(e, "id"), attribute(e, "state")
 		part := targets[id]
 		if slices.ContainsFunc(sheets, func(s Sheet) bool { return s.part == part }) {
-			part = "" // reading one part for many sheets would pass the limit of the unpacked size
+			part = "" // reading one part for many sheets would evade maxUnpacked
 		}
 		sheets = append(sheets, Sheet{
 			Name: cmp.Or(attribute(e, "name"), "Sheet"), Hidden: state != "" && state != "visible", part: part,
@@ -179,7 +179,7 @@ func (b *workbook) readStrings(part string) error {
 			return nil
 		}
 		text, err := textOf(d, e.Name.Local)
-		if size += len(text) + 16; size > maxStrings {
+		if size += len(text) + 16; size > maxStrings { // 16 octets for the string's header
 			return refuse("large_workbook", "the workbook has more than %d MB of text", maxStrings>>20)
 		}
 		b.strings = append(b.strings, text)
@@ -189,7 +189,7 @@ func (b *workbook) readStrings(part string) error {
 
 // textOf reads the text up to the end of an element. It skips phonetic guides (拼音).
 func textOf(d *decoder, name string) (string, error) {
-	text, aid, inside := "", false, false
+	text, inPhonetic, inText := "", false, false
 	for {
 		t, err := d.RawToken()
 		if err != nil {
@@ -197,21 +197,21 @@ func textOf(d *decoder, name string) (string, error) {
 		}
 		switch t := t.(type) {
 		case xml.StartElement:
-			aid = aid || t.Name.Local == "rPh"
-			inside = t.Name.Local == "t"
+			inPhonetic = inPhonetic || t.Name.Local == "rPh"
+			inText = t.Name.Local == "t"
 		case xml.CharData:
-			if inside && !aid {
+			if inText && !inPhonetic {
 				text += string(t)
 			}
 			if len(text) > maxCell {
-				return "", longCell()
+				return "", cellTooLong()
 			}
 		case xml.EndElement:
 			if t.Name.Local == name {
 				return unescape(text), nil
 			}
-			aid = aid && t.Name.Local != "rPh"
-			inside = false
+			inPhonetic = inPhonetic && t.Name.Local != "rPh"
+			inText = false
 		}
 	}
 }
@@ -232,9 +232,9 @@ func unescape(text string) string {
 
 // decoder reads XML, and refuses a text or tag that is longer than any cell before it is stored.
 type decoder struct {
-	tokens *xml.Decoder
-	r      io.Reader
-	run    int // octets read since the last token
+	tokens     *xml.Decoder
+	r          io.Reader
+	sinceToken int // octets read since the last token
 }
 
 func newDecoder(r io.Reader) *decoder {
@@ -244,19 +244,19 @@ func newDecoder(r io.Reader) *decoder {
 }
 
 func (d *decoder) Read(p []byte) (int, error) {
-	if d.run > maxCell {
-		return 0, longCell()
+	if d.sinceToken > maxCell {
+		return 0, cellTooLong()
 	}
 	n, err := d.r.Read(p)
-	d.run += n
+	d.sinceToken += n
 	return n, err
 }
 
 func (d *decoder) RawToken() (xml.Token, error) {
-	d.run = 0
+	d.sinceToken = 0
 	return d.tokens.RawToken()
 }
 
-func longCell() error {
+func cellTooLong() error {
 	return refuse("large_cell", "a cell of the workbook has more than %d octets", maxCell)
 }

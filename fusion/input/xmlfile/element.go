@@ -14,10 +14,10 @@ type Element struct {
 	attributes  []xml.Attr
 }
 
-// Is reports whether the element has a name.
+// Is reports whether the element has the given name.
 func (e *Element) Is(name string) bool { return e != nil && strings.EqualFold(e.Name, name) }
 
-// All returns the children with a name.
+// All returns the children with the given name.
 func (e *Element) All(name string) []*Element {
 	if e == nil {
 		return nil
@@ -31,7 +31,7 @@ func (e *Element) All(name string) []*Element {
 	return found
 }
 
-// Child returns the first child with a name, or nil.
+// Child returns the first child with the given name, or nil.
 func (e *Element) Child(name string) *Element {
 	if e == nil {
 		return nil

@@ -20,10 +20,10 @@ func decode(data []byte) (text string, notes []string, err error) {
 	if m := declaration.FindSubmatch(data[:min(len(data), 256)]); m != nil {
 		declared = strings.ToUpper(string(m[1]))
 	}
-	chinese := strings.HasPrefix(declared, "GB") || declared == "CP936"
-	wide := bytes.IndexByte(data[:min(len(data), 8)], 0) >= 0
+	declaredGBK := strings.HasPrefix(declared, "GB") || declared == "CP936"
+	isUTF16 := bytes.IndexByte(data[:min(len(data), 8)], 0) >= 0
 	switch {
-	case wide, chinese:
+	case isUTF16, declaredGBK:
 	case utf8.Valid(data):
 		return string(data), nil, nil
 	case declared == "ISO-8859-1", declared == "WINDOWS-1252":

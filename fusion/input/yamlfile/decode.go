@@ -36,7 +36,7 @@ func Decode(file []byte, into any) error {
 // number, and “110” as a text that contains quotes.
 type reader struct{ errs []error }
 
-func (r *reader) wrong(n *yaml.Node, format string, args ...any) {
+func (r *reader) errorf(n *yaml.Node, format string, args ...any) {
 	r.errs = append(r.errs, fmt.Errorf("line %d: "+format, append([]any{n.Line}, args...)...))
 }
 
@@ -51,9 +51,9 @@ func (r *reader) read(n *yaml.Node, t reflect.Type) {
 	case n.Kind == yaml.ScalarNode && isNumber(t):
 		r.number(n)
 	case n.Kind == yaml.ScalarNode && t.Kind() == reflect.Struct:
-		r.noKeys(n)
+		r.reportMissingKeys(n)
 	case n.Kind == yaml.ScalarNode:
-		asTyped(n)
+		normaliseScalar(n)
 	case n.Kind == yaml.MappingNode && t.Kind() == reflect.Struct:
 		r.fields(n, keysOf(t))
 	case n.Kind == yaml.MappingNode && t.Kind() == reflect.Map:
@@ -62,7 +62,7 @@ func (r *reader) read(n *yaml.Node, t reflect.Type) {
 			r.read(n.Content[i+1], t.Elem())
 		}
 	case n.Kind == yaml.SequenceNode && t.Kind() == reflect.Slice:
-		split(n)
+		splitAtChineseCommas(n)
 		for _, item := range n.Content {
 			r.read(item, t.Elem())
 		}
@@ -72,7 +72,7 @@ func (r *reader) read(n *yaml.Node, t reflect.Type) {
 func (r *reader) fields(n *yaml.Node, keys map[string]reflect.Type) {
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key, value := n.Content[i], n.Content[i+1]
-		if err := noColon(key, value); err != nil {
+		if err := checkColon(key, value); err != nil {
 			r.errs = append(r.errs, err)
 			continue
 		}
@@ -83,34 +83,34 @@ func (r *reader) fields(n *yaml.Node, keys map[string]reflect.Type) {
 			value.Value = unquoted(value) // people read it, so it keeps its punctuation
 		case known:
 			r.read(value, t)
-		case key.Value == "<<" && value.Kind == yaml.MappingNode: // its keys may be meant for other sections, too
-			new(reader).fields(value, keys)
+		case key.Value == "<<" && value.Kind == yaml.MappingNode: // a merge, whose keys may be meant for other sections
+			new(reader).fields(value, keys) // a new reader discards the errors
 		case key.Value != "<<":
-			r.wrong(key, "there is no key %q here; there may be: %s", key.Value, strings.Join(slices.Sorted(maps.Keys(keys)), ", "))
+			r.errorf(key, "there is no key %q here; there may be: %s", key.Value, strings.Join(slices.Sorted(maps.Keys(keys)), ", "))
 		}
 	}
 }
 
-// noColon finds an entry such as {card： 1}, which YAML reads as one long key.
-func noColon(key, value *yaml.Node) error {
+// checkColon rejects an entry such as {card： 1}, which YAML reads as one long key.
+func checkColon(key, value *yaml.Node) error {
 	if value.ShortTag() == "!!null" {
 		for _, mark := range "：\u3000\u00a0" {
 			if strings.ContainsRune(key.Value, mark) {
-				return markFound(key.Line, mark)
+				return punctuationError(key.Line, mark)
 			}
 		}
 	}
 	return nil
 }
 
-// noKeys explains why there is text where keys are expected.
-func (r *reader) noKeys(n *yaml.Node) {
+// reportMissingKeys explains why there is text where keys are expected.
+func (r *reader) reportMissingKeys(n *yaml.Node) {
 	switch marks := chineseMarks(n.Value); {
 	case n.ShortTag() == "!!null":
 	case len(marks) > 0:
-		r.errs = append(r.errs, markFound(n.Line, marks[0]))
+		r.errs = append(r.errs, punctuationError(n.Line, marks[0]))
 	default:
-		r.wrong(n, "%q: lines of \"key: value\" are wanted here", n.Value)
+		r.errorf(n, "%q: lines of \"key: value\" are wanted here", n.Value)
 	}
 }
 
@@ -119,9 +119,9 @@ func keysOf(t reflect.Type) map[string]reflect.Type {
 	keys := make(map[string]reflect.Type)
 	for i := range t.NumField() {
 		f := t.Field(i)
-		key, how, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+		key, option, _ := strings.Cut(f.Tag.Get("yaml"), ",")
 		switch {
-		case how == "inline":
+		case option == "inline":
 			maps.Copy(keys, keysOf(f.Type))
 		case key != "-" && f.IsExported():
 			keys[cmp.Or(key, strings.ToLower(f.Name))] = f.Type
@@ -146,18 +146,18 @@ func (r *reader) number(n *yaml.Node) {
 	}
 	if _, err := strconv.ParseFloat(text, 64); err != nil {
 		if _, err := strconv.ParseInt(text, 0, 64); err != nil {
-			r.wrong(n, "%q is no number", n.Value)
+			r.errorf(n, "%q is no number", n.Value)
 			return
 		}
 	}
 	n.Value, n.Tag, n.Style = text, "", 0
 }
 
-// asTyped replaces Chinese punctuation in addresses and codes. A text with Chinese characters keeps its
-// punctuation.
-func asTyped(n *yaml.Node) {
+// normaliseScalar replaces Chinese punctuation in addresses and codes. A text with Chinese characters keeps
+// its punctuation.
+func normaliseScalar(n *yaml.Node) {
 	text := unquoted(n)
-	if plain := input.Plain(text); !ascii(text) && ascii(plain) && strings.Trim(plain, ",;:.'\"()-° ") != "" {
+	if plain := input.Plain(text); !isASCII(text) && isASCII(plain) && strings.Trim(plain, ",;:.'\"()-° ") != "" {
 		text = plain
 	}
 	n.Value = text
@@ -167,19 +167,19 @@ func asTyped(n *yaml.Node) {
 func unquoted(n *yaml.Node) string {
 	const quotes = "“”‘’＂＇\"'"
 	inner := strings.Trim(n.Value, quotes)
-	both := strings.TrimLeft(n.Value, quotes) != n.Value && strings.TrimRight(n.Value, quotes) != n.Value
-	if n.Style != 0 || !both || strings.ContainsAny(inner, quotes) {
+	quoted := strings.TrimLeft(n.Value, quotes) != n.Value && strings.TrimRight(n.Value, quotes) != n.Value
+	if n.Style != 0 || !quoted || strings.ContainsAny(inner, quotes) {
 		return n.Value
 	}
 	return inner
 }
 
-func ascii(text string) bool {
+func isASCII(text string) bool {
 	return strings.IndexFunc(text, func(r rune) bool { return r > '~' }) < 0
 }
 
-// split turns [a，b] into a list of two.
-func split(n *yaml.Node) {
+// splitAtChineseCommas turns [a，b] into a list of two.
+func splitAtChineseCommas(n *yaml.Node) {
 	if n.Style&yaml.FlowStyle == 0 {
 		return
 	}

@@ -16,7 +16,7 @@ func ReadFile(path string, into any) error {
 	if err != nil {
 		return fmt.Errorf("read configuration: %w", err)
 	}
-	if path != os.DevNull && lost(b) {
+	if path != os.DevNull && emptyOrZeroed(b) {
 		err = errors.New("the file is empty or damaged, as after a power cut or on a full disk: restore it from a copy, or write it again (a line with # stands for default settings)")
 	} else {
 		err = Decode(b, into)
@@ -27,9 +27,9 @@ func ReadFile(path string, into any) error {
 	return nil
 }
 
-// lost reports whether a file has no text, or has zero octets, which file systems leave where data was not
-// written in time.
-func lost(file []byte) bool {
+// emptyOrZeroed reports whether a file has no text, or has zero octets, which file systems leave where data
+// was not written in time.
+func emptyOrZeroed(file []byte) bool {
 	text, err := input.Text(file)
 	return err == nil && (strings.TrimSpace(text) == "" || strings.Contains(text, "\x00"))
 }

@@ -19,7 +19,7 @@ func Parse(file []byte) (*yaml.Node, error) {
 	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal([]byte(text), &doc); err != nil {
-		return nil, explained(err, text)
+		return nil, explain(err, text)
 	}
 	if len(doc.Content) == 0 {
 		return nil, nil
@@ -27,59 +27,61 @@ func Parse(file []byte) (*yaml.Node, error) {
 	return doc.Content[0], nil
 }
 
-// explained finds the line that causes an error of the parser. The parser itself often names a later line, or
-// gives an unhelpful message. So explained replaces one tab or Chinese punctuation mark at a time, and looks
+// explain finds the line that causes an error of the parser. The parser itself often names a later line, or
+// gives an unhelpful message. So explain replaces one tab or Chinese punctuation mark at a time, and looks
 // whether the error changes.
-func explained(err error, text string) error {
+func explain(err error, text string) error {
 	lines := strings.Split(text, "\n")
-	other := func(i int, line string) bool {
+	changesError := func(i int, line string) bool {
 		old := lines[i]
 		lines[i] = line
-		again := yaml.Unmarshal([]byte(strings.Join(lines, "\n")), new(yaml.Node))
+		newErr := yaml.Unmarshal([]byte(strings.Join(lines, "\n")), new(yaml.Node))
 		lines[i] = old
-		return again == nil || again.Error() != err.Error()
+		return newErr == nil || newErr.Error() != err.Error()
 	}
-	for i, tries := 0, 0; i < len(lines) && tries < mostTries; i++ {
+	for i, tries := 0, 0; i < len(lines) && tries < maxTries; i++ {
 		line := lines[i]
 		if strings.HasPrefix(line, "```") && strings.Contains(err.Error(), "cannot start") {
 			return fmt.Errorf("line %d has ```, which chat programs write around a text: take such lines out", i+1)
 		}
 		indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 		if strings.Contains(indent, "\t") {
-			if tries++; other(i, strings.ReplaceAll(indent, "\t", "  ")+line[len(indent):]) {
+			if tries++; changesError(i, strings.ReplaceAll(indent, "\t", "  ")+line[len(indent):]) {
 				return fmt.Errorf("line %d begins with a tab: indent it by blanks", i+1)
 			}
 		}
 		for _, mark := range chineseMarks(line) {
-			meant := keyboard.Replace(string(mark))
-			if tries++; other(i, strings.ReplaceAll(line, string(mark), meant)) || meant == "  " && other(i, strings.ReplaceAll(line, string(mark), " ")) {
-				return markFound(i+1, mark)
+			ascii := toASCII.Replace(string(mark))
+			// A full-width blank may stand for two blanks or for one.
+			if tries++; changesError(i, strings.ReplaceAll(line, string(mark), ascii)) ||
+				ascii == "  " && changesError(i, strings.ReplaceAll(line, string(mark), " ")) {
+				return punctuationError(i+1, mark)
 			}
 		}
 	}
 	return errors.New(strings.TrimPrefix(err.Error(), "yaml: "))
 }
 
-// mostTries limits how often a file is parsed again to explain an error.
-const mostTries = 100
+// maxTries limits how often a file is parsed again to explain an error.
+const maxTries = 100
 
-// keyboard replaces Chinese punctuation by the characters that YAML needs. A full-width blank is as wide as
+// toASCII replaces Chinese punctuation by the characters that YAML needs. A full-width blank is as wide as
 // two blanks.
-var keyboard = strings.NewReplacer("，", ", ", "、", ", ", "：", ": ", "；", ";", "“", `"`, "”", `"`, "‘", "'", "’", "'", "【", "[", "】", "]", "［", "[", "］", "]", "｛", "{", "｝", "}",
+var toASCII = strings.NewReplacer("，", ", ", "、", ", ", "：", ": ", "；", ";", "“", `"`, "”", `"`, "‘", "'", "’", "'", "【", "[", "】", "]", "［", "[", "］", "]", "｛", "{", "｝", "}",
 	"＃", "#", "—", "-", "－", "-", "\u3000", "  ", "\u00a0", " ")
 
-func markFound(line int, mark rune) error {
+func punctuationError(line int, mark rune) error {
 	switch mark {
 	case '\u3000', '\u00a0':
 		return fmt.Errorf("line %d has a wide blank (全角空格): write an ordinary one", line)
 	}
-	return fmt.Errorf("line %d has %q, which was typed with a Chinese keyboard: write %s", line, mark, strings.TrimSpace(keyboard.Replace(string(mark))))
+	return fmt.Errorf("line %d has %q, which was typed with a Chinese keyboard: write %s", line, mark, strings.TrimSpace(toASCII.Replace(string(mark))))
 }
 
 // chineseMarks returns the Chinese punctuation marks outside quotes and comments, which YAML reads as text.
 // If a quote isn't closed, the marks after it count too, since one of them may be the missing quote.
 func chineseMarks(line string) (out []rune) {
-	quote, before, quoted := rune(0), ' ', []rune(nil)
+	quote, previous, quoted := rune(0), ' ', []rune(nil)
 	for _, r := range line {
 		mark := strings.ContainsRune("，、：；“”‘’【】［］｛｝＃—－\u3000\u00a0", r)
 		switch {
@@ -92,12 +94,12 @@ func chineseMarks(line string) (out []rune) {
 			}
 		case r == '"' || r == '\'':
 			quote = r
-		case r == '#' && before == ' ':
+		case r == '#' && previous == ' ':
 			return out
 		case mark && !slices.Contains(out, r):
 			out = append(out, r)
 		}
-		before = r
+		previous = r
 	}
 	return append(out, quoted...)
 }

@@ -12,16 +12,16 @@ import (
 // also knows the types.
 func Tidy(n *yaml.Node) error {
 	if n.Kind == yaml.ScalarNode {
-		asTyped(n)
+		normaliseScalar(n)
 		return nil
 	}
 	if n.Kind == yaml.SequenceNode {
-		split(n)
+		splitAtChineseCommas(n)
 	}
 	var errs []error
 	for i, item := range n.Content {
 		if n.Kind == yaml.MappingNode && i%2 == 0 {
-			if err := noColon(item, n.Content[i+1]); err != nil {
+			if err := checkColon(item, n.Content[i+1]); err != nil {
 				errs = append(errs, err)
 			}
 			item.Value = input.Visible(item.Value)

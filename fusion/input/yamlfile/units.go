@@ -33,17 +33,17 @@ func (r *reader) duration(n *yaml.Node) {
 	if n.ShortTag() == "!!null" {
 		return
 	}
-	asTyped(n)
+	normaliseScalar(n)
 	d, err := time.ParseDuration(n.Value)
 	if days, ok := strings.CutSuffix(n.Value, "d"); ok {
 		v, err := strconv.ParseFloat(days, 64)
 		if err != nil {
-			r.wrong(n, "%q is no duration", n.Value)
+			r.errorf(n, "%q is no duration", n.Value)
 			return
 		}
 		d = time.Duration(v * 24 * float64(time.Hour))
 	} else if err != nil {
-		r.wrong(n, "%q is no duration (500ms, 30s, 10m, 12h, 180d)", n.Value)
+		r.errorf(n, "%q is no duration (500ms, 30s, 10m, 12h, 180d)", n.Value)
 		return
 	}
 	n.Value, n.Tag = d.String(), "!!str"
