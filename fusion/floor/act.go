@@ -8,15 +8,15 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// asked describes the burst that the input requests.
-func (m *Machine) asked() Holding {
+// requested describes the burst that the input requests.
+func (m *Machine) requested() Holding {
 	unit, site := m.seat.Unit, m.seat.Site
 	if site != 0 {
 		unit, site = m.in.Unit, cmp.Or(m.in.Site, site)
 	}
 	return Holding{
-		Site: site, Seat: m.in.Seat, Unit: unit, Group: m.seat.parts[m.seat.part(m.in.Seat)].Group, Burst: m.in.Burst,
-		Precedence: m.ask.precedence, Emergency: m.ask.emergency, BreakIn: m.ask.breakIn, Since: m.now,
+		Site: site, Seat: m.in.Seat, Unit: unit, Group: m.seat.legs[m.seat.legIndex(m.in.Seat)].Group, Burst: m.in.Burst,
+		Precedence: m.reqRank.precedence, Emergency: m.reqRank.emergency, BreakIn: m.reqRank.breakIn, Since: m.now,
 	}
 }
 
@@ -44,7 +44,7 @@ func (m *Machine) indicator(emergency bool) Indicator {
 // grant grants the floor: the stream opens, the talker is told, then everybody else (§6.3.4.4.2).
 func (m *Machine) grant(h Holding, r rank, s *seat) {
 	m.install(h, r, s)
-	m.emit(m.stream(BurstStart))
+	m.emit(m.burstOutput(BurstStart))
 	m.tellGranted()
 	m.tellTaken()
 }
@@ -54,29 +54,29 @@ func (m *Machine) install(h Holding, r rank, s *seat) {
 	m.drop(func(e *entry) bool { return e.seat == s })
 	m.hold = holding{Holding: h, rank: r, seat: s}
 	m.ending = 0
-	m.stopTalk()
+	m.stopTalkTimers()
 	m.t1 = m.after(m.cfg.EndOfMedia)
-	m.inCall = m.cfg.Kind == Broadcast
+	m.broadcasting = m.cfg.Kind == Broadcast
 }
 
-// stopTalk stops all timers except that of a new arbiter.
-func (m *Machine) stopTalk() {
+// stopTalkTimers stops all timers except settle, by which a new arbiter waits for the nodes' reports.
+func (m *Machine) stopTalkTimers() {
 	m.t1, m.t2, m.warn, m.t3, m.t4 = time.Time{}, time.Time{}, time.Time{}, time.Time{}, time.Time{}
 }
 
-func (m *Machine) stopAll() {
-	m.stopTalk()
+func (m *Machine) stopAllTimers() {
+	m.stopTalkTimers()
 	m.settle = time.Time{}
 }
 
-// stream makes an instruction about the stream of the present burst.
-func (m *Machine) stream(t Type) Output {
+// burstOutput makes an output of type t that describes the current burst.
+func (m *Machine) burstOutput(t Type) Output {
 	h := &m.hold
 	return Output{Type: t, Burst: h.Burst, Talker: h.Seat, Unit: h.Unit, Group: h.Group, Site: h.Site, Precedence: h.Precedence, Emergency: h.Emergency}
 }
 
 func (m *Machine) tellGranted() {
-	o := m.stream(FloorGranted)
+	o := m.burstOutput(FloorGranted)
 	o.To, o.Left, o.Indicator, o.MayRequest = m.hold.Seat, m.talkTimeLeft(), m.indicator(m.hold.Emergency), true
 	m.emit(o)
 }
@@ -94,13 +94,13 @@ func (m *Machine) tellTaken() {
 	m.seq++
 	for _, s := range m.seats {
 		if s != m.hold.seat {
-			m.taken(s, s.ID)
+			m.sendTaken(s, s.ID)
 		}
 	}
 }
 
-func (m *Machine) taken(s *seat, to fusion.ID) {
-	o := m.stream(FloorTaken)
+func (m *Machine) sendTaken(s *seat, to fusion.ID) {
+	o := m.burstOutput(FloorTaken)
 	o.To, o.Seq, o.Indicator, o.MayRequest = to, m.seq, m.indicator(m.hold.Emergency), m.mayRequest(s)
 	m.emit(o)
 }
@@ -110,18 +110,18 @@ func (m *Machine) taken(s *seat, to fusion.ID) {
 func (m *Machine) tellIdle() {
 	m.seq++
 	for _, s := range m.seats {
-		if m.queued(s) < 0 {
-			m.idle(s, s.ID)
+		if m.queueIndex(s) < 0 {
+			m.sendIdle(s, s.ID)
 		}
 	}
 	m.t4 = m.after(m.cfg.Inactivity)
-	if m.inCall { // §6.2.4.6.4: a broadcast ends with its talker's release
-		m.inCall = false
+	if m.broadcasting { // §6.2.4.6.4: a broadcast ends with its talker's release
+		m.broadcasting = false
 		m.tellEnd()
 	}
 }
 
-func (m *Machine) idle(s *seat, to fusion.ID) {
+func (m *Machine) sendIdle(s *seat, to fusion.ID) {
 	m.emit(Output{Type: FloorIdle, To: to, Seq: m.seq, Indicator: m.indicator(false), MayRequest: m.mayRequest(s)})
 }
 
@@ -133,7 +133,7 @@ func (m *Machine) tellEnd() {
 
 // endBurst closes the stream. Unless it is cut, its last packets may still come.
 func (m *Machine) endBurst(why EndCause, cut bool) {
-	o := m.stream(BurstEnd)
+	o := m.burstOutput(BurstEnd)
 	o.Ended, o.Cut = why, cut
 	m.emit(o)
 	m.tail = tail{}
@@ -141,15 +141,15 @@ func (m *Machine) endBurst(why EndCause, cut bool) {
 		m.tail = tail{seat: m.hold.Seat, burst: m.hold.Burst, until: m.now.Add(m.cfg.Tail)}
 	}
 	if why == TooLong || why == Forced {
-		m.hold.seat.retry = m.after(m.cfg.RetryAfter)
+		m.hold.seat.retryAt = m.after(m.cfg.RetryAfter)
 	}
 	m.hold, m.ending = holding{}, 0
-	m.stopTalk()
+	m.stopTalkTimers()
 }
 
 // tellRevoke tells the talker to stop. During the grace time the talker is still heard (§6.3.4.5.2).
 func (m *Machine) tellRevoke(why RevokeCause, grace time.Duration) {
-	o := m.stream(FloorRevoke)
+	o := m.burstOutput(FloorRevoke)
 	o.To, o.Revoked, o.Grace, o.Indicator = m.hold.Seat, why, grace, m.indicator(m.hold.Emergency)
 	if why == BurstTooLong || why == RevokedByAnother {
 		o.Retry = m.cfg.RetryAfter
@@ -157,20 +157,20 @@ func (m *Machine) tellRevoke(why RevokeCause, grace time.Duration) {
 	m.emit(o)
 }
 
-// raise gives the present burst the requested rank, if that is higher.
-func (m *Machine) raise() {
-	m.declare()
-	if _, above := m.ask.above(m.hold.rank); !above {
+// raiseRank gives the present burst the requested rank, if that is higher.
+func (m *Machine) raiseRank() {
+	m.noteEmergency()
+	if _, above := m.reqRank.above(m.hold.rank); !above {
 		return
 	}
-	m.hold.rank = m.ask
-	m.hold.Emergency, m.hold.BreakIn, m.hold.Precedence = m.ask.emergency, m.ask.breakIn, m.ask.precedence
+	m.hold.rank = m.reqRank
+	m.hold.Emergency, m.hold.BreakIn, m.hold.Precedence = m.reqRank.emergency, m.reqRank.breakIn, m.reqRank.precedence
 	m.tellTaken()
 }
 
-// declare notes the emergency of the input's unit.
-func (m *Machine) declare() {
-	if m.in.Kind != EmergencyRaise || m.alarmed(m.seat) {
+// noteEmergency notes the emergency of the input's unit.
+func (m *Machine) noteEmergency() {
+	if m.in.Kind != EmergencyRaise || m.hasEmergency(m.seat) {
 		return
 	}
 	a := alarm{unit: m.seat.Unit}
@@ -180,15 +180,15 @@ func (m *Machine) declare() {
 	m.alarms = append(m.alarms, a)
 }
 
-func (a alarm) of(s *seat) bool {
+func (a alarm) belongsTo(s *seat) bool {
 	if a.unit != 0 {
 		return a.unit == s.Unit
 	}
-	return s.part(a.seat) >= 0
+	return s.legIndex(a.seat) >= 0
 }
 
-func (m *Machine) alarmed(s *seat) bool {
-	return slices.ContainsFunc(m.alarms, func(a alarm) bool { return a.of(s) })
+func (m *Machine) hasEmergency(s *seat) bool {
+	return slices.ContainsFunc(m.alarms, func(a alarm) bool { return a.belongsTo(s) })
 }
 
 // clearAlarms ends the emergencies that the input names. Their units continue to talk or wait with ordinary
@@ -198,16 +198,16 @@ func (m *Machine) clearAlarms() {
 	if unit == 0 && s != nil {
 		unit = s.Unit
 	}
-	meant := func(of *seat, u fusion.Number) bool {
-		return all || (u != 0 && u == unit) || (of != nil && of == s)
+	matches := func(candidate *seat, u fusion.Number) bool {
+		return all || (u != 0 && u == unit) || (candidate != nil && candidate == s)
 	}
-	m.alarms = slices.DeleteFunc(m.alarms, func(a alarm) bool { return meant(m.byID[a.seat], a.unit) })
+	m.alarms = slices.DeleteFunc(m.alarms, func(a alarm) bool { return matches(m.byID[a.seat], a.unit) })
 	// A burst that another site granted is for that site to change.
-	if h := &m.hold; h.seat != nil && h.Site == 0 && meant(h.seat, h.Unit) {
+	if h := &m.hold; h.seat != nil && h.Site == 0 && matches(h.seat, h.Unit) {
 		h.Emergency, h.rank.emergency = false, false
 	}
 	for i := range m.queue {
-		if e := &m.queue[i]; meant(e.seat, e.Unit) {
+		if e := &m.queue[i]; matches(e.seat, e.Unit) {
 			e.Emergency, e.rank.emergency = false, false
 		}
 	}

@@ -12,7 +12,7 @@ const (
 	ReceiveOnly          DenyCause = 5 // no right to talk here
 	NoResources          DenyCause = 6
 	QueueFull            DenyCause = 7
-	DenyOther            DenyCause = 255 // no dispatcher, or the call is ending
+	DenyOther            DenyCause = 255 // a break-in by a non-dispatcher, or the call is ending
 )
 
 // RevokeCause says why the floor was revoked (TS 24.380 §8.2.10.2).
@@ -39,13 +39,13 @@ const (
 	Released   EndCause = iota + 1 // the talker let go
 	TooLong                        // the talk limit
 	Preempted                      // by somebody more urgent
-	Forced                         // 强拆
+	Forced                         // a dispatcher's force-clear (强拆)
 	Withdrawn                      // the right to talk was withdrawn
 	Silent                         // no packet for too long
 	Left                           // the talker left
 	CallEnded                      // the whole call ended
-	Superseded                     // two grants met, and the other one won
-	// The same, and the winner is at another site, which heard no more of this burst.
+	Superseded                     // two bursts were granted at once, and the other one won
+	// Like Superseded, but the winner is at another site, which didn't hear the rest of this burst.
 	Outranked
 	LinkLost // the link to the talker's site was lost
 )

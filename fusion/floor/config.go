@@ -34,7 +34,7 @@ const (
 type Config struct {
 	Kind  FloorKind
 	Group fusion.Number // the group; 0 for a call or a patch
-	Home  fusion.Site   // the group's home site: its units win when two grants meet (Outranks)
+	Home  fusion.Site   // the group's home site, which wins if two sites grant at once (Outranks)
 	Self  fusion.Site   // this site
 
 	TalkLimit   time.Duration // T2 (stop talking), from the first packet; 0: no limit
@@ -53,8 +53,8 @@ type Config struct {
 	QueueTimeout time.Duration // how long a request may wait, unless it is an emergency; 0: forever
 
 	GroupPriority uint8 // for participants without their own; higher goes first
-	// Deny #3 if nobody else is there (§6.3.4.3.3). Off by default: a burst is recorded and can be heard
-	// later.
+	// DenyAlone denies a request with OnlyOneParticipant if nobody else is there (§6.3.4.3.3). Off by default:
+	// a burst is recorded and can be heard later.
 	DenyAlone bool
 
 	// The weakest level that interrupts a talker; weaker levels only order the queue.
@@ -99,7 +99,7 @@ type Participant struct {
 	ReceiveOnly  bool // can't talk, whatever its rights
 	Dispatcher   bool // may break in (强插)
 	Monitor      bool // hears without being listed, and talks only by breaking in (监听)
-	// Several people talk by it, such as a radio net: each request says whether it is an emergency.
+	// Several people talk through this leg, as in a radio net: each request says whether it is an emergency.
 	Shared bool
 
 	// The other site that the seat represents: it doesn't request, it reports grants (Meet); 0: an ordinary

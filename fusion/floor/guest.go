@@ -8,68 +8,70 @@ import "github.com/guantong-net/guantong/fusion"
 // again. The zero Guest is ready. Messages of the other site may come twice and the floor's answers may be
 // lost, so a repeated message asks again.
 type Guest struct {
-	there Holding   // on the air at the other site; without a Burst: nothing
-	here  bool      // it is on the air here, too
-	over  fusion.ID // the burst that was stopped here
+	remote  Holding   // the burst on the air at the other site; zero Burst: none
+	heard   bool      // it is on the air here, too
+	stopped fusion.ID // the burst that was stopped here
 }
 
-// Says notes what the other site has on the air. It reports whether to ask the floor.
+// Says records the burst that the other site has on the air. It reports whether to ask the floor.
 func (g *Guest) Says(h Holding) (ask bool) {
-	if h.Burst != g.there.Burst {
-		g.here = false
+	if h.Burst != g.remote.Burst {
+		g.heard = false
 	}
-	changed := h.Emergency != g.there.Emergency || h.Precedence != g.there.Precedence
-	g.there = h
-	return g.wants() || changed && g.here
+	changed := h.Emergency != g.remote.Emergency || h.Precedence != g.remote.Precedence
+	g.remote = h
+	return g.shouldAsk() || changed && g.heard
 }
 
 // Ends notes the end of a burst there. It reports whether to tell the floor (Release, with the burst).
 func (g *Guest) Ends(burst fusion.ID) (release bool) {
-	if burst != g.there.Burst || burst.IsZero() {
+	if burst != g.remote.Burst || burst.IsZero() {
 		return false
 	}
-	release = g.here
-	g.there, g.here = Holding{}, false
+	release = g.heard
+	g.remote, g.heard = Holding{}, false
 	return release
 }
 
 // Told notes an answer of the floor. It reports whether to ask the floor again.
 func (g *Guest) Told(what Type, burst fusion.ID, why RevokeCause) (ask bool) {
-	mine := burst == g.there.Burst && !burst.IsZero()
+	sameBurst := burst == g.remote.Burst && !burst.IsZero()
 	switch what {
 	case FloorGranted:
-		g.here = mine
+		g.heard = sameBurst
 	case FloorDeny:
-		g.here = g.here && !mine
+		g.heard = g.heard && !sameBurst
 	case FloorRevoke:
-		if !mine {
+		if !sameBurst {
 			return false
 		}
-		g.here = false
+		g.heard = false
 		if why != BurstPreempted && why != OtherSite {
-			g.over = burst
+			g.stopped = burst
 		}
 	case FloorIdle:
-		g.here = false
-		return g.wants()
+		g.heard = false
+		return g.shouldAsk()
 	case FloorTaken:
-		if !mine {
-			g.here = false
-			return g.wants()
+		if !sameBurst {
+			g.heard = false
+			return g.shouldAsk()
 		}
 	}
 	return false
 }
 
-func (g *Guest) wants() bool { return !g.there.Burst.IsZero() && !g.here && g.there.Burst != g.over }
+func (g *Guest) shouldAsk() bool {
+	return !g.remote.Burst.IsZero() && !g.heard && g.remote.Burst != g.stopped
+}
 
 // There gives what the other site has on the air; ok is false if nothing is.
-func (g *Guest) There() (h Holding, ok bool) { return g.there, !g.there.Burst.IsZero() }
+func (g *Guest) There() (h Holding, ok bool) { return g.remote, !g.remote.Burst.IsZero() }
 
 // Heard reports whether the other site's burst is on the air here.
-func (g *Guest) Heard() bool { return g.here }
+func (g *Guest) Heard() bool { return g.heard }
 
 // Input gives the input by which to ask the floor.
 func (g *Guest) Input(seat fusion.ID) Input {
-	return Input{Kind: Meet, Seat: seat, Unit: g.there.Unit, Burst: g.there.Burst, Precedence: g.there.Precedence, Emergency: g.there.Emergency, Site: g.there.Site}
+	return Input{Kind: Meet, Seat: seat, Unit: g.remote.Unit, Burst: g.remote.Burst, Precedence: g.remote.Precedence, Emergency: g.remote.Emergency, Site: g.remote.Site}
 }

@@ -11,7 +11,7 @@ type Kind uint8
 
 // The inputs. Those after Close come from the machine itself: from its timers, Merge and Part.
 const (
-	// Who takes a seat; a second Join with the same ID changes its rights, but doesn't end a burst: see
+	// Input.Who takes a seat. A second Join with the same ID changes its rights, but doesn't end a burst: see
 	// Revoke.
 	Join  Kind = iota
 	Leave      // Seat leaves
@@ -28,7 +28,8 @@ const (
 	EmergencyClear // the emergency of Unit or of Seat is over; with neither, all are
 	Revoke         // Seat may no longer talk, from now on
 	QueuePosition  // Floor Queue Position Request from Seat (§6.3.5.4.7)
-	// A node reports a Burst of Seat that is already on the air, to a new arbiter or after two grants met.
+	// A node reports a Burst of Seat that is already on the air: to a new arbiter, or after two bursts were
+	// granted at once.
 	Carry
 	Meet  // the site that Seat represents has granted Unit the Burst
 	Close // the call is over (§6.3.4.6)
@@ -43,7 +44,7 @@ const (
 
 	Regrouped // groups were patched or parted (Merge, Part)
 	Rejoined  // a node is back that may have a burst on the air (Await)
-	kinds     = iota
+	numKinds  = iota
 )
 
 // Input is one event. Which fields count depends on Kind.

@@ -13,30 +13,30 @@ type Machine struct {
 	epoch uint64
 	state State
 
-	seats  []*seat // in order of joining
-	byID   map[fusion.ID]*seat
-	hold   holding
-	queue  []entry
-	alarms []alarm
-	tail   tail
-	missed missed
-	ending EndCause // why the burst ends after the grace time
-	inCall bool     // a broadcast is on the air
+	seats        []*seat // in order of joining
+	byID         map[fusion.ID]*seat
+	hold         holding
+	queue        []entry
+	alarms       []alarm
+	tail         tail
+	missed       missed
+	ending       EndCause // why the burst ends after the grace time
+	broadcasting bool
 
 	t1, t2, warn, t3, t4, settle time.Time // timers of TS 24.380 §11.1.3; zero: not running
 
-	seq      uint16
-	arrivals uint64
-	strays   uint64
+	seq      uint16 // message sequence number (§8.2.3.10)
+	arrivals uint64 // numbers the queued requests
+	strays   uint64 // inputs from seats that hadn't joined
 
 	// The input that is being handled.
-	now  time.Time
-	in   Input
-	seat *seat // the seat of in.Seat
-	ask  rank  // the request's rank
-	out  []Output
+	now     time.Time
+	in      Input
+	seat    *seat // the seat of in.Seat
+	reqRank rank
+	out     []Output
 
-	trace func(m *Machine, from State, on Kind, r *row, said []Output) // for tests
+	trace func(m *Machine, from State, on Kind, r *row, outputs []Output) // for tests
 }
 
 type holding struct {
@@ -55,7 +55,7 @@ type alarm struct {
 type tail struct {
 	seat, burst fusion.ID
 	until       time.Time
-	told        bool // its site has reported the end
+	endReported bool // its site has reported the end
 }
 
 // missed is the burst that was on the air when the last arbiter was lost.
@@ -96,12 +96,12 @@ func (m *Machine) Settling() bool { return !m.settle.IsZero() }
 // Settle ends the wait of a new arbiter: all nodes have reported. The result is valid until the next call.
 func (m *Machine) Settle(now time.Time) []Output {
 	m.begin(now)
-	m.serve()
+	m.runTimers()
 	if m.Settling() {
-		m.in, m.seat, m.ask = Input{Kind: Settled}, nil, rank{}
-		m.stop(Settled)
+		m.in, m.seat, m.reqRank = Input{Kind: Settled}, nil, rank{}
+		m.stopTimer(Settled)
 		m.fire(Settled)
-		m.serve()
+		m.runTimers()
 	}
 	return m.out
 }
@@ -110,13 +110,13 @@ func (m *Machine) Settle(now time.Time) []Output {
 // air that another arbiter granted. The wait ends by until. The result is valid until the next call.
 func (m *Machine) Await(now, until time.Time) []Output {
 	m.begin(now)
-	m.serve()
-	m.in, m.seat, m.ask = Input{Kind: Rejoined}, nil, rank{}
+	m.runTimers()
+	m.in, m.seat, m.reqRank = Input{Kind: Rejoined}, nil, rank{}
 	m.fire(Rejoined)
 	if m.settle.After(until) {
 		m.settle = until
 	}
-	m.serve()
+	m.runTimers()
 	return m.out
 }
 
@@ -138,20 +138,20 @@ func (m *Machine) Alarm(units ...fusion.Number) {
 // The result is valid until the next call.
 func (m *Machine) Handle(now time.Time, in Input) []Output {
 	m.begin(now)
-	m.serve()
+	m.runTimers()
 	if !m.prepare(in) {
 		m.strays++
 		return m.out
 	}
 	m.fire(in.Kind)
-	m.serve()
+	m.runTimers()
 	return m.out
 }
 
 // Tick runs the due timers. The result is valid until the next call.
 func (m *Machine) Tick(now time.Time) []Output {
 	m.begin(now)
-	m.serve()
+	m.runTimers()
 	return m.out
 }
 
@@ -165,9 +165,9 @@ func (m *Machine) begin(now time.Time) {
 // prepare prepares an input for the guards. It is false if the seat hasn't joined.
 func (m *Machine) prepare(in Input) bool {
 	if in.Kind > Close {
-		return false
+		return false // only the machine itself makes these inputs
 	}
-	m.in, m.seat, m.ask = in, nil, rank{}
+	m.in, m.seat, m.reqRank = in, nil, rank{}
 	switch in.Kind {
 	case Join:
 		return !in.Who.ID.IsZero()
@@ -192,15 +192,15 @@ func (m *Machine) computeRank() {
 	if !m.in.Precedence.Valid() {
 		m.in.Precedence = fusion.Routine
 	}
-	m.ask = rank{
-		emergency:  m.in.Emergency || m.in.Kind == EmergencyRaise || !m.seat.Shared && m.alarmed(m.seat),
+	m.reqRank = rank{
+		emergency:  m.in.Emergency || m.in.Kind == EmergencyRaise || !m.seat.Shared && m.hasEmergency(m.seat),
 		breakIn:    m.in.Kind == BreakIn && m.seat.Dispatcher,
 		precedence: m.in.Precedence,
 		user:       m.seat.Priority,
 		group:      m.seat.GroupPriority,
 	}
 	if m.in.Kind == EmergencyRaise && m.in.Burst.IsZero() {
-		if i := m.queued(m.seat); i >= 0 { // its queued request becomes the emergency
+		if i := m.queueIndex(m.seat); i >= 0 { // its queued request becomes the emergency
 			m.in.Burst, m.in.Precedence = m.queue[i].Burst, m.queue[i].Precedence
 		}
 	}
@@ -213,7 +213,7 @@ func (m *Machine) fire(on Kind) {
 	if r == nil || r.never {
 		return
 	}
-	said := len(m.out)
+	firstOutput := len(m.out)
 	for i := range r.do {
 		r.do[i].do(m)
 	}
@@ -221,50 +221,50 @@ func (m *Machine) fire(on Kind) {
 		m.state = r.to
 	}
 	if m.trace != nil {
-		m.trace(m, from, on, r, m.out[said:])
+		m.trace(m, from, on, r, m.out[firstOutput:])
 	}
 }
 
-// serve runs the due timers, the earliest first. If the floor has become idle while a new arbiter still waits
+// runTimers runs the due timers, the earliest first. If the floor has become idle while a new arbiter still waits
 // for reports, it first returns to that wait.
-func (m *Machine) serve() {
+func (m *Machine) runTimers() {
 	for {
 		if m.state == Idle && m.Settling() {
-			m.in, m.seat, m.ask = Input{Kind: Rejoined}, nil, rank{}
+			m.in, m.seat, m.reqRank = Input{Kind: Rejoined}, nil, rank{}
 			m.fire(Rejoined)
 		}
-		k, at := m.next()
+		k, at := m.nextTimer()
 		if at.IsZero() || at.After(m.now) {
 			return
 		}
-		m.stop(k)
-		m.in, m.seat, m.ask = Input{Kind: k}, nil, rank{}
+		m.stopTimer(k)
+		m.in, m.seat, m.reqRank = Input{Kind: k}, nil, rank{}
 		m.fire(k)
 	}
 }
 
-// next finds the timer that runs out first.
-func (m *Machine) next() (k Kind, at time.Time) {
-	first := func(kind Kind, t time.Time) {
+// nextTimer finds the timer that runs out first.
+func (m *Machine) nextTimer() (k Kind, at time.Time) {
+	consider := func(kind Kind, t time.Time) {
 		if !t.IsZero() && (at.IsZero() || t.Before(at)) {
 			k, at = kind, t
 		}
 	}
-	first(Settled, m.settle)
-	first(StopTalkingGrace, m.t3)
-	first(StopTalking, m.t2)
-	first(EndOfMedia, m.t1)
-	first(TalkWarn, m.warn)
-	first(Inactive, m.t4)
+	consider(Settled, m.settle)
+	consider(StopTalkingGrace, m.t3)
+	consider(StopTalking, m.t2)
+	consider(EndOfMedia, m.t1)
+	consider(TalkWarn, m.warn)
+	consider(Inactive, m.t4)
 	if m.cfg.QueueTimeout > 0 {
 		for i := range m.queue {
-			first(QueueExpired, m.queue[i].expires(m.cfg.QueueTimeout))
+			consider(QueueExpired, m.queue[i].expires(m.cfg.QueueTimeout))
 		}
 	}
 	return k, at
 }
 
-func (m *Machine) stop(k Kind) {
+func (m *Machine) stopTimer(k Kind) {
 	switch k {
 	case Settled:
 		m.settle = time.Time{}
@@ -283,7 +283,7 @@ func (m *Machine) stop(k Kind) {
 
 // Deadline says when to call Tick next; zero: no timer runs. Each call of Handle may change it.
 func (m *Machine) Deadline() time.Time {
-	_, at := m.next()
+	_, at := m.nextTimer()
 	return at
 }
 
@@ -293,7 +293,7 @@ func (m *Machine) emit(o Output) {
 	m.out = append(m.out, o)
 }
 
-// after gives a deadline; for d = 0 none.
+// after returns the deadline d from now, or the zero time (no timer) if d isn't positive.
 func (m *Machine) after(d time.Duration) time.Time {
 	if d <= 0 {
 		return time.Time{}

@@ -12,7 +12,7 @@ import (
 // have a talker, the one that Outranks the others stays; their bursts end at once, and the recordings are
 // kept. The queues become one.
 //
-// Speech can't go round in a patch: it is one machine, and each device joins it once, however many of its
+// Speech can't loop in a patch: it is one machine, and each device joins it once, however many of its
 // groups it is in.
 func Merge(cfg Config, epoch uint64, now time.Time, floors ...*Machine) (*Machine, []Output) {
 	m := New(cfg, epoch)
@@ -23,10 +23,10 @@ func Merge(cfg Config, epoch uint64, now time.Time, floors ...*Machine) (*Machin
 	winner := m.gather(floors)
 	for _, f := range floors {
 		if f.hold.seat != nil && f != winner {
-			m.retire(f)
+			m.supersede(f)
 		}
 	}
-	m.state = m.rest(floors)
+	m.state = m.stateWithoutTalker(floors)
 	if winner != nil {
 		m.carryOver(winner)
 	}
@@ -35,7 +35,7 @@ func Merge(cfg Config, epoch uint64, now time.Time, floors ...*Machine) (*Machin
 		f.abandon()
 	}
 	m.fire(Regrouped)
-	m.serve()
+	m.runTimers()
 	return m, m.out
 }
 
@@ -48,10 +48,10 @@ func (m *Machine) gather(floors []*Machine) (winner *Machine) {
 			m.missed = f.missed
 		}
 		for _, s := range f.seats {
-			for _, p := range s.parts {
-				n := m.sit(p)
-				n.retry, n.warnedAt = latest(n.retry, s.retry), latest(n.warnedAt, s.warnedAt)
-				n.strayed = latest(n.strayed, s.strayed)
+			for _, p := range s.legs {
+				n := m.addLeg(p)
+				n.retryAt, n.warnedAt = latest(n.retryAt, s.retryAt), latest(n.warnedAt, s.warnedAt)
+				n.lastUnpermitted = latest(n.lastUnpermitted, s.lastUnpermitted)
 			}
 		}
 		for _, a := range f.alarms {
@@ -66,8 +66,8 @@ func (m *Machine) gather(floors []*Machine) (winner *Machine) {
 	return winner
 }
 
-// rest gives the state of a patch in which nobody talks.
-func (m *Machine) rest(floors []*Machine) State {
+// stateWithoutTalker gives the state of a patch in which nobody talks.
+func (m *Machine) stateWithoutTalker(floors []*Machine) State {
 	for _, f := range floors {
 		m.settle = latest(m.settle, f.settle)
 	}
@@ -80,12 +80,12 @@ func (m *Machine) rest(floors []*Machine) State {
 	return Idle
 }
 
-// retire ends the burst of a talker who lost.
-func (m *Machine) retire(f *Machine) {
+// supersede revokes and cuts the burst of f's talker.
+func (m *Machine) supersede(f *Machine) {
 	h := m.hold
 	m.hold = f.hold
 	m.tellRevoke(BurstPreempted, 0)
-	o := m.stream(BurstEnd)
+	o := m.burstOutput(BurstEnd)
 	o.Ended, o.Cut = Superseded, true
 	m.emit(o)
 	m.hold = h
@@ -93,7 +93,7 @@ func (m *Machine) retire(f *Machine) {
 
 // carryOver takes over the burst of f with its timers.
 func (m *Machine) carryOver(f *Machine) {
-	m.state, m.hold, m.ending, m.inCall = f.state, f.hold, f.ending, f.inCall && m.cfg.Kind == Broadcast
+	m.state, m.hold, m.ending, m.broadcasting = f.state, f.hold, f.ending, f.broadcasting && m.cfg.Kind == Broadcast
 	m.hold.seat = m.byID[f.hold.Seat]
 	m.t1, m.t2, m.warn, m.t3 = f.t1, f.t2, f.warn, f.t3
 }
@@ -114,7 +114,7 @@ func (m *Machine) mergeQueues(floors []*Machine) {
 	m.sort()
 	for i := 0; i < len(m.queue); {
 		e := m.queue[i]
-		if e.seat == m.hold.seat || m.queued(e.seat) < i {
+		if e.seat == m.hold.seat || m.queueIndex(e.seat) < i {
 			m.cancel(i)
 			continue
 		}
@@ -127,7 +127,7 @@ func (m *Machine) mergeQueues(floors []*Machine) {
 
 // abandon empties a machine that is no longer used.
 func (m *Machine) abandon() {
-	m.stopAll()
+	m.stopAllTimers()
 	m.state, m.seats, m.queue, m.hold, m.alarms, m.tail, m.missed = StartStop, nil, nil, holding{}, nil, tail{}, missed{}
 	m.byID = make(map[fusion.ID]*seat)
 }
@@ -137,19 +137,19 @@ func (m *Machine) abandon() {
 // participants of other groups are dropped. The patch's machine can't be used any more.
 func (m *Machine) Part(epoch uint64, now time.Time, groups ...Config) ([]*Machine, []Output) {
 	m.begin(now)
-	m.serve()
+	m.runTimers()
 	var out []Output
 	parted := make([]*Machine, len(groups))
 	for i, cfg := range groups {
 		parted[i] = m.split(cfg, epoch)
 	}
 	if m.hold.seat != nil && !slices.ContainsFunc(parted, func(p *Machine) bool { return p.hold.seat != nil }) {
-		m.retire(m)
+		m.supersede(m)
 	}
 	out = append(out, m.out...)
 	for _, p := range parted {
 		p.fire(Regrouped)
-		p.serve()
+		p.runTimers()
 		out = append(out, p.out...)
 	}
 	m.abandon()
@@ -161,10 +161,10 @@ func (m *Machine) split(cfg Config, epoch uint64) *Machine {
 	p := New(cfg, epoch)
 	p.now, p.seq, p.arrivals, p.settle, p.missed, p.trace = m.now, m.seq, m.arrivals, m.settle, m.missed, m.trace
 	for _, s := range m.seats {
-		for _, part := range s.parts {
+		for _, part := range s.legs {
 			if part.Group == cfg.Group {
-				n := p.sit(part)
-				n.retry, n.warnedAt, n.strayed = s.retry, s.warnedAt, s.strayed
+				n := p.addLeg(part)
+				n.retryAt, n.warnedAt, n.lastUnpermitted = s.retryAt, s.warnedAt, s.lastUnpermitted
 			}
 		}
 	}
@@ -173,7 +173,7 @@ func (m *Machine) split(cfg Config, epoch uint64) *Machine {
 			p.alarms = append(p.alarms, a)
 		}
 	}
-	p.state = p.rest([]*Machine{m})
+	p.state = p.stateWithoutTalker([]*Machine{m})
 	if m.hold.seat != nil && m.hold.Group == cfg.Group && p.byID[m.hold.Seat] != nil {
 		p.carryOver(m)
 	}

@@ -22,8 +22,8 @@ func (e *entry) expires(timeout time.Duration) time.Time {
 	return e.Since.Add(timeout)
 }
 
-// queued finds the request of a participant, from any leg.
-func (m *Machine) queued(s *seat) int {
+// queueIndex returns the index of a participant's queued request, from any leg, or -1.
+func (m *Machine) queueIndex(s *seat) int {
 	return slices.IndexFunc(m.queue, func(e entry) bool { return e.seat == s })
 }
 
@@ -32,35 +32,35 @@ func (m *Machine) waitingEmergency(s *seat) bool {
 	return slices.ContainsFunc(m.queue, func(e entry) bool { return e.rank.emergency && e.seat != s })
 }
 
-// ready reports whether the first in the queue may be granted the floor now. While a new arbiter waits for
-// reports, only an emergency may.
-func (m *Machine) ready() bool {
+// canGrantNext reports whether the first in the queue may be granted the floor now. While a new arbiter
+// waits for reports, only an emergency may.
+func (m *Machine) canGrantNext() bool {
 	return len(m.queue) > 0 && (!m.Settling() || m.queue[0].rank.emergency)
 }
 
-// full reports whether the queue is full. A request that already waits needs no new place.
-func (m *Machine) full() bool { return len(m.queue) >= m.cfg.QueueDepth }
+// queueFull reports whether the queue is full. A request that already waits needs no new place.
+func (m *Machine) queueFull() bool { return len(m.queue) >= m.cfg.QueueDepth }
 
 // outranksLast reports whether the request goes before the last one in the queue.
 func (m *Machine) outranksLast() bool {
 	if len(m.queue) == 0 {
 		return false
 	}
-	_, above := m.ask.above(m.queue[len(m.queue)-1].rank)
+	_, above := m.reqRank.above(m.queue[len(m.queue)-1].rank)
 	return above
 }
 
 // drop removes requests without telling anybody.
-func (m *Machine) drop(which func(*entry) bool) {
-	m.queue = slices.DeleteFunc(m.queue, func(e entry) bool { return which(&e) })
+func (m *Machine) drop(matches func(*entry) bool) {
+	m.queue = slices.DeleteFunc(m.queue, func(e entry) bool { return matches(&e) })
 }
 
-// put queues the input's request. If the participant already waits, the place by arrival and the better rank
+// enqueue queues the input's request. If the participant already waits, the place by arrival and the better rank
 // are kept.
-func (m *Machine) put() {
-	m.declare()
-	e := entry{Holding: m.asked(), rank: m.ask, seat: m.seat}
-	if i := m.queued(m.seat); i >= 0 {
+func (m *Machine) enqueue() {
+	m.noteEmergency()
+	e := entry{Holding: m.requested(), rank: m.reqRank, seat: m.seat}
+	if i := m.queueIndex(m.seat); i >= 0 {
 		old := m.queue[i]
 		e.arrival, e.Since = old.arrival, old.Since
 		if _, above := old.rank.above(e.rank); above {

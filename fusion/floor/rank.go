@@ -51,8 +51,8 @@ func (h Holding) site() fusion.Site {
 	return h.Unit.Site()
 }
 
-// preempts reports whether a request of rank a interrupts the talker. For a talker at another site only the
-// criteria count that both sites use: else the talker would win again as soon as the two grants meet.
+// preempts reports whether a request of rank a interrupts the talker. Against a talker at another site, only
+// the criteria that both sites use count. Otherwise that talker would win the floor back by Outranks.
 func (m *Machine) preempts(a rank) bool {
 	h := m.hold.rank
 	if m.hold.Site != 0 {

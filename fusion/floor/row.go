@@ -23,13 +23,13 @@ type guard struct {
 
 // action is something to do, its name in the printed table, and the outputs that it may give.
 type action struct {
-	name string
-	says []Type
-	do   func(*Machine)
+	name    string
+	outputs []Type
+	do      func(*Machine)
 }
 
 // index finds the rows of a state and an input.
-type index [states][kinds][]*row
+type index [numStates][numKinds][]*row
 
 func newIndex(rows []row) *index {
 	ix := &index{}

@@ -11,17 +11,17 @@ import (
 // seat is one participant: usually one leg. In a patch all legs of one device are one seat, so nobody hears
 // or counts twice.
 type seat struct {
-	Participant               // the rights of all parts together
-	parts       []Participant // in the order of joining; messages go to the first
-	retry       time.Time     // T9: no ordinary request before this time
-	warnedAt    time.Time     // when the seat was last told that it sends without permission
-	strayed     time.Time     // when it last sent without permission
+	Participant                   // the rights of all legs together
+	legs            []Participant // in the order of joining; messages go to the first
+	retryAt         time.Time     // T9: no ordinary request before this time
+	warnedAt        time.Time     // when the seat was last told that it sends without permission
+	lastUnpermitted time.Time     // when it last sent without permission
 }
 
-// sum computes the seat's rights from those of its parts.
-func (s *seat) sum() {
-	s.Participant = s.parts[0]
-	for _, p := range s.parts[1:] {
+// mergeRights computes the seat's rights from those of its legs.
+func (s *seat) mergeRights() {
+	s.Participant = s.legs[0]
+	for _, p := range s.legs[1:] {
 		s.Priority = max(s.Priority, p.Priority)
 		s.GroupPriority = max(s.GroupPriority, p.GroupPriority)
 		s.MayTalk = s.MayTalk || p.MayTalk
@@ -32,15 +32,15 @@ func (s *seat) sum() {
 	}
 }
 
-// part finds a leg of the seat.
-func (s *seat) part(id fusion.ID) int {
-	return slices.IndexFunc(s.parts, func(p Participant) bool { return p.ID == id })
+// legIndex returns the index of a leg in s.legs, or -1.
+func (s *seat) legIndex(id fusion.ID) int {
+	return slices.IndexFunc(s.legs, func(p Participant) bool { return p.ID == id })
 }
 
-// takes reports whether p is the same device as the seat, from another group.
-func (s *seat) takes(p Participant) bool {
+// accepts reports whether p is the same device as the seat, from another group.
+func (s *seat) accepts(p Participant) bool {
 	same := false
-	for _, q := range s.parts {
+	for _, q := range s.legs {
 		if q.Group == p.Group {
 			return false
 		}
@@ -53,13 +53,13 @@ func (s *seat) takes(p Participant) bool {
 	return same
 }
 
-// sit gives p a seat, or makes p part of its device's seat.
-func (m *Machine) sit(p Participant) *seat {
+// addLeg gives p a seat, or makes p part of its device's seat.
+func (m *Machine) addLeg(p Participant) *seat {
 	p.Group = cmp.Or(p.Group, m.cfg.Group)
 	p.GroupPriority = cmp.Or(p.GroupPriority, m.cfg.GroupPriority)
 	if s := m.byID[p.ID]; s != nil {
-		s.parts[s.part(p.ID)] = p
-		s.sum()
+		s.legs[s.legIndex(p.ID)] = p
+		s.mergeRights()
 		return s
 	}
 	s := m.sameDevice(p)
@@ -67,15 +67,15 @@ func (m *Machine) sit(p Participant) *seat {
 		s = &seat{}
 		m.seats = append(m.seats, s)
 	}
-	s.parts = append(s.parts, p)
-	s.sum()
+	s.legs = append(s.legs, p)
+	s.mergeRights()
 	m.byID[p.ID] = s
 	return s
 }
 
 func (m *Machine) sameDevice(p Participant) *seat {
 	for _, s := range m.seats {
-		if s.takes(p) {
+		if s.accepts(p) {
 			return s
 		}
 	}
@@ -87,40 +87,40 @@ func (m *Machine) unseat() {
 	s, id := m.seat, m.in.Seat
 	delete(m.byID, id)
 	m.drop(func(e *entry) bool { return e.Seat == id })
-	i := s.part(id)
-	s.parts = slices.Delete(s.parts, i, i+1)
-	if len(s.parts) > 0 {
-		s.sum()
-		m.reunite(s)
+	i := s.legIndex(id)
+	s.legs = slices.Delete(s.legs, i, i+1)
+	if len(s.legs) > 0 {
+		s.mergeRights()
+		m.mergeSeats(s)
 		return
 	}
 	m.seats = slices.DeleteFunc(m.seats, func(x *seat) bool { return x == s })
 	m.alarms = slices.DeleteFunc(m.alarms, func(a alarm) bool { return a.unit == 0 && a.seat == id })
 }
 
-// reunite joins two seats of one device. They arise when a leg joins a patched group again before its old leg
-// has left.
-func (m *Machine) reunite(s *seat) {
+// mergeSeats joins two seats of one device. They arise when a leg joins a patched group again before its old
+// leg has left.
+func (m *Machine) mergeSeats(s *seat) {
 	i := slices.IndexFunc(m.seats, func(o *seat) bool {
-		return o != s && !slices.ContainsFunc(s.parts, func(p Participant) bool { return !o.takes(p) })
+		return o != s && !slices.ContainsFunc(s.legs, func(p Participant) bool { return !o.accepts(p) })
 	})
-	if i < 0 || m.hold.seat == s || m.queued(s) >= 0 {
+	if i < 0 || m.hold.seat == s || m.queueIndex(s) >= 0 {
 		return
 	}
 	o := m.seats[i]
-	for _, p := range s.parts {
+	for _, p := range s.legs {
 		m.byID[p.ID] = o
 	}
-	o.parts = append(o.parts, s.parts...)
-	o.sum()
+	o.legs = append(o.legs, s.legs...)
+	o.mergeRights()
 	m.seats = slices.DeleteFunc(m.seats, func(x *seat) bool { return x == s })
 }
 
-// others counts the listed participants of other units.
-func (m *Machine) others(than *seat) int {
+// countOthers counts the listed participants of other units.
+func (m *Machine) countOthers(except *seat) int {
 	n := 0
 	for _, s := range m.seats {
-		if s != than && !s.Monitor && (s.Unit == 0 || s.Unit != than.Unit) {
+		if s != except && !s.Monitor && (s.Unit == 0 || s.Unit != except.Unit) {
 			n++
 		}
 	}

@@ -12,7 +12,7 @@ const (
 	PendingRevoke
 	Releasing    // 'Releasing' §6.3.4.7: the call is over
 	Initialising // 'G: Floor Initialising' §6.3.4.8: a new arbiter waits for the nodes' reports
-	states       = iota
+	numStates    = iota
 )
 
 // SeatState is the floor's state towards one participant (TS 24.380 §6.3.5). It is computed from State and

@@ -19,7 +19,7 @@ import (
 
 var update = flag.Bool("update", false, "write TABLE.md anew")
 
-// TestTableIsPrinted prints the table (go test shows it with -v) and keeps TABLE.md true.
+// TestTableIsPrinted prints the table (go test shows it with -v) and checks that TABLE.md is up to date.
 func TestTableIsPrinted(t *testing.T) {
 	var doc bytes.Buffer
 	doc.WriteString("# The transitions\n\nWritten by `go test ./fusion/floor -run Table -update`, from what the code runs. The first row whose guard holds is taken;\n`=` is the same state. Clauses are of TS 24.380; `ours` is explained in DESIGN.md.\n")
@@ -39,11 +39,11 @@ func TestTableIsPrinted(t *testing.T) {
 	}
 }
 
-// TestTable proves that the server's table has a row for every state and input, and that random walks take every row that can
-// be taken from every state and input it is for, and no other.
+// TestTable checks that the table has a row for every state and input, and that random walks take every
+// possible row, from each of its states and inputs, and no other row.
 func TestTable(t *testing.T) {
 	needs.Time(t, "it makes thousands of random walks")
-	whole(t, transitions)
+	checkComplete(t, transitions)
 
 	seen := map[seenRow]int{}
 	missing := unseen(seen)
@@ -58,10 +58,10 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// unseen lists the rows, by state and input, that should have been taken and were not. That none is taken which should not is checked as they are.
+// unseen lists the possible rows, by state and input, that no walk took. walker.watch catches wrong rows.
 func unseen(seen map[seenRow]int) (missing []seenRow) {
-	for s := range State(states) {
-		for k := range Kind(kinds) {
+	for s := range State(numStates) {
+		for k := range Kind(numKinds) {
 			for _, r := range transitions[s][k] {
 				if row := (seenRow{s, k, r}); seen[row] == 0 && !r.never {
 					missing = append(missing, row)
@@ -85,17 +85,17 @@ func seeded(t *testing.T, seed, checks string, run func()) {
 	run()
 }
 
-// whole proves that every state and input has rows, and that the last of them has no guard.
-func whole(t *testing.T, ix *index) {
-	for s := range states {
-		for k := range kinds {
+// checkComplete proves that every state and input has rows, and that the last of them has no guard.
+func checkComplete(t *testing.T, ix *index) {
+	for s := range numStates {
+		for k := range numKinds {
 			rows := ix[s][k]
 			if len(rows) == 0 {
 				t.Errorf("no row for %v × %v", State(s), Kind(k))
 				continue
 			}
 			for i, r := range rows {
-				if open := r.when.holds == nil; open != (i == len(rows)-1) {
+				if unguarded := r.when.holds == nil; unguarded != (i == len(rows)-1) {
 					t.Errorf("%v × %v: row %d of %d, guard %q", State(s), Kind(k), i+1, len(rows), r.when.name)
 				}
 				if r.clause == "" || r.stays && r.to != 0 {
@@ -109,11 +109,11 @@ func whole(t *testing.T, ix *index) {
 func printRows(out io.Writer, rows []row) {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "STATE\tINPUT\tWHEN\tNEXT\tCLAUSE\tDO")
-	for s := range states {
-		for k := range kinds {
+	for s := range numStates {
+		for k := range numKinds {
 			for i := range rows {
-				if r := &rows[i]; r.is(State(s), Kind(k)) && !r.never {
-					fmt.Fprintf(w, "%v\t%v\t%s\t%s\t%s\t%s\n", State(s), Kind(k), r.when.name, next(r), r.clause, doing(r))
+				if r := &rows[i]; r.appliesTo(State(s), Kind(k)) && !r.never {
+					fmt.Fprintf(w, "%v\t%v\t%s\t%s\t%s\t%s\n", State(s), Kind(k), r.when.name, nextState(r), r.clause, actionNames(r))
 				}
 			}
 		}
@@ -121,7 +121,7 @@ func printRows(out io.Writer, rows []row) {
 	w.Flush()
 }
 
-func doing(r *row) string {
+func actionNames(r *row) string {
 	var names []string
 	for _, a := range r.do {
 		names = append(names, a.name)
@@ -132,12 +132,14 @@ func doing(r *row) string {
 	return strings.Join(names, "; ")
 }
 
-func next(r *row) string {
+func nextState(r *row) string {
 	if r.stays {
 		return "="
 	}
 	return r.to.String()
 }
 
-// is reports whether the row is for this state and input.
-func (r *row) is(s State, k Kind) bool { return slices.Contains(r.in, s) && slices.Contains(r.on, k) }
+// appliesTo reports whether the row is for this state and input.
+func (r *row) appliesTo(s State, k Kind) bool {
+	return slices.Contains(r.in, s) && slices.Contains(r.on, k)
+}

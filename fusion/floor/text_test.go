@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// roundTrip proves that every name is there, is one value's only, and is read back.
+// roundTrip checks that there are n names, and that each is unique and parses back to its value.
 func roundTrip[T ~uint8, P interface {
 	*T
 	encoding.TextUnmarshaler
@@ -33,19 +33,19 @@ func roundTrip[T ~uint8, P interface {
 }
 
 func TestNames(t *testing.T) {
-	roundTrip(t, kindNames, kinds)
+	roundTrip(t, kindNames, numKinds)
 	roundTrip(t, typeNames, 16)
 	roundTrip(t, denyNames, 8)
 	roundTrip(t, revokeNames, 8)
 	roundTrip(t, endNames, 11)
-	roundTrip(t, stateNames, states)
+	roundTrip(t, stateNames, numStates)
 	roundTrip(t, seatNames, 8)
 	roundTrip(t, floorKindNames, 4)
 	roundTrip(t, levelNames, 5)
 }
 
 func TestOutputIsJSON(t *testing.T) {
-	s := setScene(t, nil, zhang, li)
+	s := newScenario(t, nil, zhang, li)
 	s.on(Request, zhang, 1)
 	for _, want := range s.out {
 		text, err := json.Marshal(want)

@@ -68,7 +68,7 @@ func (m *Machine) Seat(now time.Time, id fusion.ID) SeatState {
 		return PendingFloorRevoke
 	case m.Forwards(id):
 		return Permitted
-	case !s.strayed.IsZero() && now.Sub(s.strayed) < m.cfg.RevokeEvery:
+	case !s.lastUnpermitted.IsZero() && now.Sub(s.lastUnpermitted) < m.cfg.RevokeEvery:
 		return NotPermittedSends
 	case m.state == Initialising:
 		return NotPermittedInitiates

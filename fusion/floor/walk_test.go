@@ -12,16 +12,16 @@ import (
 
 // walker drives a floor through random inputs and checks after each one what must always hold.
 type walker struct {
-	t    *rapid.T
-	mood int
-	m    *Machine
-	now  time.Time
+	t   *rapid.T
+	mix int // index into inputMixes
+	m   *Machine
+	now time.Time
 
-	joined map[fusion.ID]bool
-	open   map[fusion.ID]bool // streams
-	bursts *uint16
-	step   string
-	seen   map[seenRow]int
+	joined     map[fusion.ID]bool
+	openBursts map[fusion.ID]bool
+	bursts     *uint16
+	step       string
+	seen       map[seenRow]int
 }
 
 type seenRow struct {
@@ -30,14 +30,17 @@ type seenRow struct {
 	row  *row
 }
 
+// noInput is the Kind that check gets after a step without an input, such as a tick.
+const noInput = numKinds
+
 func seatID(n int) fusion.ID { return fusion.ID{0: 's', 1: byte(n)} }
 
 var epochStart = time.Date(2026, 5, 12, 14, 28, 0, 0, time.UTC)
 
 func newWalker(t *rapid.T, seen map[seenRow]int) *walker {
-	w := &walker{t: t, now: epochStart, mood: rapid.IntRange(0, len(moods)-1).Draw(t, "mood"), joined: map[fusion.ID]bool{}, open: map[fusion.ID]bool{}, seen: seen, bursts: new(uint16)}
+	w := &walker{t: t, now: epochStart, mix: rapid.IntRange(0, len(inputMixes)-1).Draw(t, "mood"), joined: map[fusion.ID]bool{}, openBursts: map[fusion.ID]bool{}, seen: seen, bursts: new(uint16)}
 	cfg := drawConfig(t, 1)
-	if w.mood == len(moods)-1 {
+	if w.mix == len(inputMixes)-1 {
 		cfg.Kind = Private
 	}
 	if rapid.IntRange(0, 3).Draw(t, "resume") == 0 {
@@ -67,8 +70,9 @@ func drawConfig(t *rapid.T, group fusion.Number) Config {
 	return cfg
 }
 
-// moods are what walks are about; one hurries through what the others seldom meet.
-var moods = [][]Kind{
+// inputMixes are the inputs that a walk draws from; repetition gives weight. The first mix has all inputs.
+// The others reach rare rows sooner.
+var inputMixes = [][]Kind{
 	{Join, Join, Join, Leave, Request, Request, Request, Request, Release, Release, Media, Media, Media, BreakIn, ForceClear,
 		EmergencyRaise, EmergencyRaise, EmergencyClear, Revoke, QueuePosition, Carry, Meet, Meet, Close},
 	{Join, Join, Request, Request, Media, BreakIn, ForceClear, QueuePosition, Meet},
@@ -82,15 +86,15 @@ var moods = [][]Kind{
 
 // watch checks each row that is taken against what it declares.
 func (w *walker) watch(m *Machine) {
-	m.trace = func(m *Machine, from State, on Kind, r *row, said []Output) {
-		if !r.is(from, on) || r.never {
+	m.trace = func(m *Machine, from State, on Kind, r *row, outputs []Output) {
+		if !r.appliesTo(from, on) || r.never {
 			w.t.Fatalf("%s: %v × %v took a row that is not for it", w.step, from, on)
 		}
 		if r.stays && m.state != from || !r.stays && m.state != r.to {
 			w.t.Fatalf("%s: %v × %v ended in %v", w.step, from, on, m.state)
 		}
-		for _, o := range said {
-			if !may(r, o.Type) {
+		for _, o := range outputs {
+			if !declares(r, o.Type) {
 				w.t.Fatalf("%s: %v × %v said %v, which the row does not declare", w.step, from, on, o.Type)
 			}
 		}
@@ -100,21 +104,21 @@ func (w *walker) watch(m *Machine) {
 	}
 }
 
-func may(r *row, t Type) bool {
+func declares(r *row, t Type) bool {
 	for _, a := range r.do {
-		if slices.Contains(a.says, t) {
+		if slices.Contains(a.outputs, t) {
 			return true
 		}
 	}
 	return false
 }
 
-func (w *walker) id() fusion.ID {
+func (w *walker) newBurstID() fusion.ID {
 	*w.bursts++
 	return fusion.ID{0: 'b', 1: byte(*w.bursts >> 8), 2: byte(*w.bursts)}
 }
 
-func (w *walker) drawWho(seat int, group fusion.Number) Participant {
+func (w *walker) drawParticipant(seat int, group fusion.Number) Participant {
 	t := w.t
 	p := Participant{
 		ID: seatID(seat), Group: group,
@@ -136,18 +140,18 @@ func (w *walker) drawWho(seat int, group fusion.Number) Participant {
 func (w *walker) drawInput() Input {
 	t := w.t
 	seats := 5
-	if w.mood > 3 {
+	if w.mix > 3 {
 		seats = 2
 	}
 	seat := rapid.IntRange(1, seats).Draw(t, "seat")
-	kind := rapid.SampledFrom(moods[w.mood]).Draw(t, "kind")
+	kind := rapid.SampledFrom(inputMixes[w.mix]).Draw(t, "kind")
 	if w.m.state == PendingRevoke && rapid.Bool().Draw(t, "ask") {
 		kind = rapid.SampledFrom([]Kind{Request, BreakIn, EmergencyRaise, Media, Leave, Revoke, Carry, Meet, EmergencyClear, Close}).Draw(t, "kind of ask")
 	}
 	if w.m.state == PendingRevoke && w.m.cfg.Kind == Private && rapid.IntRange(0, 2).Draw(t, "hangs up") == 0 {
 		kind = Leave
 	}
-	if w.m.tail.told && rapid.Bool().Draw(t, "slower way") {
+	if w.m.tail.endReported && rapid.Bool().Draw(t, "slower way") {
 		kind = Meet
 	}
 	if kind == Close && rapid.IntRange(0, 9).Draw(t, "really") > 0 {
@@ -156,11 +160,11 @@ func (w *walker) drawInput() Input {
 	in := Input{Kind: kind, Seat: seatID(seat)}
 	switch kind {
 	case Join:
-		in.Seat, in.Who = fusion.ID{}, w.drawWho(seat, 1)
+		in.Seat, in.Who = fusion.ID{}, w.drawParticipant(seat, 1)
 	case Request, BreakIn, EmergencyRaise, Carry, Meet:
 		in.Precedence = fusion.Precedence(rapid.IntRange(0, 5).Draw(t, "precedence"))
 		in.Emergency = rapid.IntRange(0, 5).Draw(t, "emergency") == 0
-		in.Burst = w.id()
+		in.Burst = w.newBurstID()
 		switch rapid.IntRange(0, 9).Draw(t, "burst") {
 		case 0:
 			in.Burst = fusion.ID{}
@@ -179,7 +183,7 @@ func (w *walker) drawInput() Input {
 		if kind == Meet && rapid.IntRange(0, 2).Draw(t, "known") == 0 {
 			in.Seat, in.Burst = w.m.hold.Seat, w.m.hold.Burst
 		}
-		if kind == Meet && w.m.tail.told && rapid.Bool().Draw(t, "just over") {
+		if kind == Meet && w.m.tail.endReported && rapid.Bool().Draw(t, "just over") {
 			in.Seat, in.Burst = w.m.tail.seat, w.m.tail.burst
 		}
 		in.Unit = fusion.Number(20000 + rapid.IntRange(1, 3).Draw(t, "there"))
@@ -215,23 +219,24 @@ func (w *walker) advance() {
 	w.step = fmt.Sprintf("tick after %v", d)
 	if rapid.IntRange(0, 79).Draw(w.t, "rejoined") == 0 {
 		w.step = "await"
-		w.check(Input{Kind: kinds}, before, w.m.Await(w.now, w.now.Add(w.m.Config().Settle)))
+		w.check(Input{Kind: noInput}, before, w.m.Await(w.now, w.now.Add(w.m.Config().Settle)))
 		return
 	}
 	if w.m.state == Initialising && rapid.IntRange(0, 9).Draw(w.t, "settled") == 0 {
 		w.step = "settle"
-		w.check(Input{Kind: kinds}, before, w.m.Settle(w.now))
+		w.check(Input{Kind: noInput}, before, w.m.Settle(w.now))
 		return
 	}
-	w.check(Input{Kind: kinds}, before, w.m.Tick(w.now))
+	w.check(Input{Kind: noInput}, before, w.m.Tick(w.now))
 }
 
 func (w *walker) do(in Input) []Output {
 	before := w.m.Queue()
 	w.step = fmt.Sprintf("%v of %x in %v", in.Kind, in.Seat[1], w.m.State())
+	// A carried burst is already on the air, so no BurstStart opens it.
 	carried := in.Kind == Carry && w.joined[in.Seat] && w.m.state != StartStop && !in.Burst.IsZero() && in.Burst != w.m.hold.Burst
 	if carried {
-		w.open[in.Burst] = true
+		w.openBursts[in.Burst] = true
 	}
 	seated, strays := w.joined[in.Seat], w.m.Strays()
 	out := w.m.Handle(w.now, in)
@@ -242,16 +247,16 @@ func (w *walker) do(in Input) []Output {
 		delete(w.joined, in.Seat)
 	}
 	if !seated && w.m.Strays() == strays && in.Kind != Join && in.Kind != ForceClear && in.Kind != Close && in.Kind != EmergencyClear {
-		w.t.Fatalf("%s: a stranger was heard", w.step)
+		w.t.Fatalf("%s: an input from a seat that hasn't joined wasn't ignored", w.step)
 	}
 	w.check(in, before, out)
 	if seated {
-		w.answered(in, out)
+		w.checkAnswered(in, out)
 	}
 	return out
 }
 
-// check is what holds after every input.
+// check verifies the outputs and the invariants after a step. before is the queue before that step.
 func (w *walker) check(in Input, before []Waiting, out []Output) {
 	t := w.t
 	for _, o := range out {
@@ -260,32 +265,32 @@ func (w *walker) check(in Input, before []Waiting, out []Output) {
 		}
 		switch o.Type {
 		case BurstStart:
-			if len(w.open) > 0 {
+			if len(w.openBursts) > 0 {
 				t.Fatalf("%s: a second talker", w.step)
 			}
-			w.open[o.Burst] = true
+			w.openBursts[o.Burst] = true
 		case BurstEnd:
-			if !w.open[o.Burst] && !(in.Kind == Carry && o.Burst == in.Burst) {
+			if !w.openBursts[o.Burst] && !(in.Kind == Carry && o.Burst == in.Burst) {
 				t.Fatalf("%s: end of a burst that is not open", w.step)
 			}
-			delete(w.open, o.Burst)
+			delete(w.openBursts, o.Burst)
 		}
 	}
-	w.consistent()
+	w.checkState()
 	for _, q := range before {
-		w.fate(in, q, out)
+		w.checkNotLost(in, q, out)
 	}
 }
 
-// consistent is what holds of the machine at rest.
-func (w *walker) consistent() {
+// checkState verifies the invariants of the machine between inputs.
+func (w *walker) checkState() {
 	t, m := w.t, w.m
 	h, talks := m.Holder()
 	if talks != (m.state == Taken || m.state == PendingRevoke) {
 		t.Fatalf("%s: state %v, holder %v", w.step, m.state, talks)
 	}
-	if len(w.open) > 1 || len(w.open) == 1 && !w.open[h.Burst] || talks && !w.open[h.Burst] {
-		t.Fatalf("%s: %d streams open, holder %v", w.step, len(w.open), talks)
+	if len(w.openBursts) > 1 || len(w.openBursts) == 1 && !w.openBursts[h.Burst] || talks && !w.openBursts[h.Burst] {
+		t.Fatalf("%s: %d streams open, holder %v", w.step, len(w.openBursts), talks)
 	}
 	if talks && !w.joined[h.Seat] {
 		t.Fatalf("%s: the holder is not there", w.step)
@@ -316,8 +321,8 @@ func (w *walker) consistent() {
 	}
 }
 
-// fate proves that a queued request did not get lost.
-func (w *walker) fate(in Input, q Waiting, out []Output) {
+// checkNotLost verifies that a queued request still waits, was answered, or was ended by its own participant.
+func (w *walker) checkNotLost(in Input, q Waiting, out []Output) {
 	if slices.ContainsFunc(w.m.queue, func(e entry) bool { return e.Burst == q.Burst && e.Seat == q.Seat }) {
 		return
 	}
@@ -329,15 +334,15 @@ func (w *walker) fate(in Input, q Waiting, out []Output) {
 			return
 		}
 	}
-	own := in.Seat == q.Seat || w.m.byID[in.Seat] == w.m.byID[q.Seat] && in.Kind != kinds
+	own := in.Seat == q.Seat || w.m.byID[in.Seat] == w.m.byID[q.Seat] && in.Kind != noInput
 	if own && (in.Kind == Release || in.Kind == Request || in.Kind == BreakIn || in.Kind == EmergencyRaise || in.Kind == Carry || in.Kind == Meet) {
 		return
 	}
 	w.t.Fatalf("%s: the queued request of %x is lost", w.step, q.Seat[1])
 }
 
-// answered proves that whoever asks is told something, and that an emergency gets through at once.
-func (w *walker) answered(in Input, out []Output) {
+// checkAnswered verifies that every request gets an answer, and that an emergency is granted at once.
+func (w *walker) checkAnswered(in Input, out []Output) {
 	if in.Kind != Request && in.Kind != BreakIn && (in.Kind != EmergencyRaise || in.Burst.IsZero()) {
 		return
 	}
@@ -348,6 +353,7 @@ func (w *walker) answered(in Input, out []Output) {
 		w.t.Fatalf("%s: no answer", w.step)
 	}
 	s := w.m.byID[in.Seat]
+	// The rest applies only to an emergency of a seat that may raise one.
 	if in.Kind != EmergencyRaise || s.ReceiveOnly || s.Site != 0 || s.Monitor || !s.MayTalk && !s.MayEmergency || w.m.state == Releasing {
 		return
 	}
@@ -358,42 +364,42 @@ func (w *walker) answered(in Input, out []Output) {
 		return
 	}
 	if slices.ContainsFunc(w.m.queue, func(e entry) bool { return e.rank.emergency }) {
-		w.t.Fatalf("%s: an emergency waits for less", w.step)
+		w.t.Fatalf("%s: an emergency waits although no other emergency has the floor", w.step)
 	}
 	w.t.Fatalf("%s: an emergency was not granted: holder %+v, said %+v", w.step, w.m.hold.Holding, out)
 }
 
-// regroup patches the floor with another one, and perhaps parts it again.
+// regroup patches the floor with another one, takes some steps, and splits the patch again.
 func (w *walker) regroup() {
 	if w.m.cfg.Kind == Private || w.m.state == Releasing {
 		return
 	}
 	t := w.t
-	other := &walker{t: t, m: New(drawConfig(t, 2), 1), now: w.now, joined: w.joined, open: map[fusion.ID]bool{}, bursts: w.bursts}
+	other := &walker{t: t, m: New(drawConfig(t, 2), 1), now: w.now, joined: w.joined, openBursts: map[fusion.ID]bool{}, bursts: w.bursts}
 	other.m.cfg.Kind = Group
 	if rapid.IntRange(0, 3).Draw(t, "other resumes") == 0 {
 		other.m = Resume(other.m.cfg, 1, w.now)
 	}
 	for i := range rapid.IntRange(0, 3).Draw(t, "other seats") {
-		other.do(Input{Kind: Join, Who: other.drawWho(6+i, 2)})
+		other.do(Input{Kind: Join, Who: other.drawParticipant(6+i, 2)})
 	}
 	for range rapid.IntRange(0, 3).Draw(t, "other asks") {
 		other.do(Input{Kind: rapid.SampledFrom([]Kind{Request, BreakIn, EmergencyRaise}).Draw(t, "ask"), Seat: seatID(6 + rapid.IntRange(0, 2).Draw(t, "who")),
-			Burst: other.id(), Precedence: fusion.Precedence(rapid.IntRange(0, 4).Draw(t, "precedence"))})
+			Burst: other.newBurstID(), Precedence: fusion.Precedence(rapid.IntRange(0, 4).Draw(t, "precedence"))})
 	}
 	cfg, out := drawConfig(t, 0), []Output(nil)
 	cfg.Kind = Group
 	own, old := w.m.cfg, w.m
-	for b := range other.open {
-		w.open[b] = true
+	for b := range other.openBursts {
+		w.openBursts[b] = true
 	}
 	before := append(w.m.Queue(), other.m.Queue()...)
 	w.step = "merge"
 	w.m, out = Merge(cfg, 2, w.now, old, other.m)
-	w.check(Input{Kind: kinds}, before, out)
+	w.check(Input{Kind: noInput}, before, out)
 	for _, s := range w.m.seats {
 		for _, p := range w.m.seats {
-			if s != p && s.takes(p.Participant) && len(p.parts) == 1 && len(s.parts) == 1 {
+			if s != p && s.accepts(p.Participant) && len(p.legs) == 1 && len(s.legs) == 1 {
 				t.Fatalf("a device is there twice")
 			}
 		}
@@ -411,26 +417,26 @@ func (w *walker) regroup() {
 			t.Fatalf("part: %v to a stranger", o.Type)
 		}
 		if o.Type == BurstStart {
-			w.open[o.Burst] = true
+			w.openBursts[o.Burst] = true
 		}
 		if o.Type == BurstEnd {
-			delete(w.open, o.Burst)
+			delete(w.openBursts, o.Burst)
 		}
 	}
 	if h, ok := ms[1].Holder(); ok {
 		if was == Taken && ms[0].hold.Burst == h.Burst {
 			t.Fatalf("part: one burst in two groups")
 		}
-		delete(w.open, h.Burst)
+		delete(w.openBursts, h.Burst)
 	}
 	for _, s := range ms[1].seats {
-		for _, p := range s.parts {
+		for _, p := range s.legs {
 			delete(w.joined, p.ID)
 		}
 	}
 	w.m = ms[0]
 	w.watch(w.m)
-	w.consistent()
+	w.checkState()
 }
 
 func (w *walker) walk(steps int) {
@@ -441,8 +447,9 @@ func (w *walker) walk(steps int) {
 			continue
 		}
 		in := w.drawInput()
-		for _, s := range w.m.seats { // seldom met otherwise: one that must wait asks, one that has let go still sends
-			if in.Kind == Request && w.m.state == PendingRevoke && s.retry.After(w.now) {
+		// Steer towards rare cases: a request while T9 runs, and a packet after the release.
+		for _, s := range w.m.seats {
+			if in.Kind == Request && w.m.state == PendingRevoke && s.retryAt.After(w.now) {
 				in.Seat = s.ID
 			}
 		}
@@ -459,11 +466,11 @@ func (w *walker) walk(steps int) {
 	}
 }
 
-// settle lets everybody go and proves that the floor is free.
-func (w *walker) settle() {
+// releaseAll releases every seat, and verifies that the floor is free.
+func (w *walker) releaseAll() {
 	w.now = w.now.Add(2 * time.Second)
 	w.step = "settle"
-	w.check(Input{Kind: kinds}, w.m.Queue(), w.m.Tick(w.now))
+	w.check(Input{Kind: noInput}, w.m.Queue(), w.m.Tick(w.now))
 	for range 20 {
 		for n := range 10 {
 			w.do(Input{Kind: Release, Seat: seatID(n)})
@@ -478,6 +485,6 @@ func TestFloorKeepsItsInvariants(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := newWalker(t, nil)
 		w.walk(40)
-		w.settle()
+		w.releaseAll()
 	})
 }
