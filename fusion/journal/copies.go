@@ -17,7 +17,7 @@ type Held struct {
 	Heard int64 `cbor:"1,keyasint,omitempty"` // ms of speech, in the most complete recording
 	Own   bool  `cbor:"2,keyasint,omitempty"` // the talker was here, so this node will index the burst
 	Open  bool  `cbor:"3,keyasint,omitempty"` // it is still being recorded
-	None  bool  `cbor:"4,keyasint,omitempty"`
+	None  bool  `cbor:"4,keyasint,omitempty"` // the node has no recording of the burst
 }
 
 // Site asks the other nodes of a site. Its methods may take a moment.
@@ -27,7 +27,7 @@ type Site interface {
 	// Copies asks all other reachable nodes what they have of a burst. Nodes that don't answer are missing in
 	// the result.
 	Copies(ctx context.Context, burst fusion.ID) map[string]Held
-	// Located reports whether a content is here or at a reachable node.
+	// Located reports whether the named file is stored here or at a reachable node.
 	Located(ctx context.Context, name string) bool
 }
 
@@ -40,15 +40,15 @@ const (
 
 // storedCopy is a finished copy. It belongs to the goroutine that decides about copies.
 type storedCopy struct {
-	name     string
-	ended    time.Time
-	measured bool // the following fields are known
-	id       fusion.ID
-	origin   string
-	heard    int64 // ms
-	next     time.Time
-	interval time.Duration
-	pending  unindexed
+	name      string
+	ended     time.Time
+	measured  bool // the following fields are known
+	id        fusion.ID
+	origin    string
+	heard     int64 // ms
+	nextCheck time.Time
+	interval  time.Duration
+	pending   unindexed
 }
 
 // Held returns what this node has of a burst.
@@ -64,17 +64,17 @@ func (r *Recorder) Held(id fusion.ID) Held {
 	if r.unindexed[id] > 0 {
 		h.None, h.Own = false, true
 	}
-	for name, k := range r.copies {
-		if idIn(name) == id {
-			// It will soon be known how complete it is.
-			h.None, h.Heard, h.Open = false, max(h.Heard, k.heard), h.Open || !k.measured
+	for name, cp := range r.copies {
+		if burstIDOf(name) == id {
+			// A copy that isn't measured yet counts as open, so that other nodes wait for its length.
+			h.None, h.Heard, h.Open = false, max(h.Heard, cp.heard), h.Open || !cp.measured
 		}
 	}
 	return h
 }
 
-// idIn returns the burst ID in a finished recording's name, or zero.
-func idIn(name string) fusion.ID {
+// burstIDOf returns the burst ID in a finished recording's name, or zero.
+func burstIDOf(name string) fusion.ID {
 	_, rest, _ := strings.Cut(name, ".")
 	id, err := fusion.ParseID(rest[:min(len(rest), 2*len(fusion.ID{}))])
 	if err != nil {
@@ -89,7 +89,7 @@ func isPiece(name string) bool {
 	return len(rest) > 2*len(fusion.ID{}) && rest[2*len(fusion.ID{})] == '-'
 }
 
-// settleAll decides about copies until ctx ends. The rest waits for the next start.
+// settleAll decides about copies until ctx ends. Undecided copies wait for the next start.
 func (r *Recorder) settleAll(ctx context.Context) {
 	for range jobs.Every(ctx, settleEvery) {
 		r.settleSome(ctx, time.Now())
@@ -101,26 +101,26 @@ func (r *Recorder) settleAll(ctx context.Context) {
 func (r *Recorder) settleSome(ctx context.Context, now time.Time) {
 	r.mu.Lock()
 	var due []*storedCopy
-	for _, k := range r.copies {
-		if !k.next.After(now) {
-			due = append(due, k)
+	for _, cp := range r.copies {
+		if !cp.nextCheck.After(now) {
+			due = append(due, cp)
 		}
 	}
 	r.mu.Unlock()
-	for _, k := range due {
+	for _, cp := range due {
 		if ctx.Err() != nil {
 			return
 		}
-		settled, err := r.settle(ctx, k, now)
+		settled, err := r.settle(ctx, cp, now)
 		if err == nil && settled {
 			r.mu.Lock()
-			delete(r.copies, k.name)
+			delete(r.copies, cp.name)
 			r.mu.Unlock()
 			continue
 		}
-		k.next = now.Add(k.interval)
+		cp.nextCheck = now.Add(cp.interval)
 		if err != nil {
-			r.cfg.Log.Warn("copy of a burst not settled yet", "file", k.name, "error", err)
+			r.cfg.Log.Warn("copy of a burst not settled yet", "file", cp.name, "error", err)
 			return
 		}
 	}
@@ -128,57 +128,57 @@ func (r *Recorder) settleSome(ctx context.Context, now time.Time) {
 
 // settle decides about one copy. It is deleted if the index entry has as much speech and its file is
 // available. It is indexed if no other node will do that better. Otherwise it waits.
-func (r *Recorder) settle(ctx context.Context, k *storedCopy, now time.Time) (settled bool, err error) {
-	path := filepath.Join(r.cfg.Dir, copyDir, k.name)
-	k.interval = settleEvery
-	if err := r.measure(k, path); err != nil {
+func (r *Recorder) settle(ctx context.Context, cp *storedCopy, now time.Time) (settled bool, err error) {
+	path := filepath.Join(r.cfg.Dir, copyDir, cp.name)
+	cp.interval = settleEvery
+	if err := r.measure(cp, path); err != nil {
 		if !damaged(err) {
-			k.interval = maxCheckInterval // the disk failed. Read this copy later and go on with the others
+			cp.interval = maxCheckInterval // the disk failed. Read this copy later and go on with the others
 			return false, err
 		}
-		return true, r.setAside(k.name, path, err)
+		return true, r.setAside(cp.name, path, err)
 	}
-	entry, indexed, err := r.cfg.Entry(k.id)
+	entry, indexed, err := r.cfg.Entry(cp.id)
 	if err != nil {
 		return false, err
 	}
-	if indexed && entry.Heard >= k.heard {
+	if indexed && entry.Heard >= cp.heard {
 		if !r.cfg.Site.Located(ctx, entry.File) {
 			// This copy may be all that remains of the burst.
-			k.interval = min(maxCheckInterval, max(settleEvery, now.Sub(k.ended)/4))
+			cp.interval = min(maxCheckInterval, max(settleEvery, now.Sub(cp.ended)/4))
 			return false, nil
 		}
 		return true, os.Remove(path)
 	}
-	if now.Sub(k.ended) < settleGrace || !r.shouldIndex(ctx, k, indexed, now) {
+	if now.Sub(cp.ended) < settleGrace || !r.shouldIndex(ctx, cp, indexed, now) {
 		return false, nil
 	}
-	err = r.commit(ctx, &k.pending, path, r.cfg.IndexCopy)
+	err = r.commit(ctx, &cp.pending, path, r.cfg.IndexCopy)
 	if isDeleted(err) {
 		return true, os.Remove(path)
 	}
 	if err == nil {
-		r.cfg.Log.Info("a burst was indexed from a copy", "burst", k.id.String(), "origin", k.origin, "heard_ms", k.heard)
+		r.cfg.Log.Info("a burst was indexed from a copy", "burst", cp.id.String(), "origin", cp.origin, "heard_ms", cp.heard)
 	}
 	return err == nil, err
 }
 
 // measure reads how much speech a copy has.
-func (r *Recorder) measure(k *storedCopy, path string) error {
-	if k.measured {
+func (r *Recorder) measure(cp *storedCopy, path string) error {
+	if cp.measured {
 		return nil
 	}
 	s, err := validate(r.cfg.Vault.OpenFile(path))
 	if err != nil {
 		return err
 	}
-	if s.meta.ID != idIn(k.name) {
+	if s.meta.ID != burstIDOf(cp.name) {
 		return errors.Join(ErrFormat, errOtherBurst)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	k.measured, k.id, k.origin, k.heard = true, s.meta.ID, s.meta.Origin, s.heard.Milliseconds()
-	k.pending = unindexed{name: k.name}
+	cp.measured, cp.id, cp.origin, cp.heard = true, s.meta.ID, s.meta.Origin, s.heard.Milliseconds()
+	cp.pending = unindexed{name: cp.name}
 	return nil
 }
 
@@ -186,21 +186,21 @@ var errOtherBurst = errors.New("journal: a copy holds another burst than its nam
 
 // shouldIndex reports whether this node should index its copy: the burst's own node doesn't, no node has a
 // more complete copy, and of those with an equal one this node has the lowest name.
-func (r *Recorder) shouldIndex(ctx context.Context, k *storedCopy, indexed bool, now time.Time) bool {
-	if h := r.Held(k.id); h.Open || h.Heard > k.heard {
+func (r *Recorder) shouldIndex(ctx context.Context, cp *storedCopy, indexed bool, now time.Time) bool {
+	if h := r.Held(cp.id); h.Open || h.Heard > cp.heard {
 		return false // this node has another piece of it
 	}
-	if now.Sub(k.ended) > originTimeout {
+	if now.Sub(cp.ended) > originTimeout {
 		return true // the record keeps the most complete one anyway
 	}
-	answers := r.cfg.Site.Copies(ctx, k.id)
-	if !indexed && r.cfg.Site.Alive(k.origin) {
-		if h, answered := answers[k.origin]; !answered || h.Own || h.Open {
+	answers := r.cfg.Site.Copies(ctx, cp.id)
+	if !indexed && r.cfg.Site.Alive(cp.origin) {
+		if h, answered := answers[cp.origin]; !answered || h.Own || h.Open {
 			return false
 		}
 	}
 	for node, h := range answers {
-		if h.Open || !h.None && (h.Heard > k.heard || h.Heard == k.heard && !h.Own && node < r.cfg.Node) {
+		if h.Open || !h.None && (h.Heard > cp.heard || h.Heard == cp.heard && !h.Own && node < r.cfg.Node) {
 			return false
 		}
 	}

@@ -16,23 +16,23 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// town is three recorders of one site, with their common index.
-type town struct {
+// testCluster is three recorders of one site, with their common index.
+type testCluster struct {
 	t      *testing.T
 	nodes  map[string]*fixture
 	dead   map[string]bool
 	quorum bool
 
-	mu    sync.Mutex
-	index map[fusion.ID]state.Burst
-	times int
-	lost  bool // no node has any content
-	rest  map[string][]unindexed
+	mu        sync.Mutex
+	index     map[fusion.ID]state.Burst
+	commits   int
+	filesLost bool // no node has any indexed file
+	unindexed map[string][]unindexed
 }
 
-func newTown(t *testing.T) *town {
-	c := &town{t: t, nodes: make(map[string]*fixture), dead: make(map[string]bool),
-		index: make(map[fusion.ID]state.Burst), quorum: true, rest: make(map[string][]unindexed)}
+func newTestCluster(t *testing.T) *testCluster {
+	c := &testCluster{t: t, nodes: make(map[string]*fixture), dead: make(map[string]bool),
+		index: make(map[fusion.ID]state.Burst), quorum: true, unindexed: make(map[string][]unindexed)}
 	for _, id := range []string{"node-1", "node-2", "node-3"} {
 		c.open(id, t.TempDir())
 	}
@@ -40,41 +40,41 @@ func newTown(t *testing.T) *town {
 }
 
 // open starts a node's recorder on a directory.
-func (c *town) open(id, dir string) {
-	f := open(c.t, dir)
-	f.cfg.Node, f.cfg.Site, f.cfg.Entry, f.cfg.Index, f.cfg.IndexCopy = id, neighbours{c, id}, c.entry, c.commit, c.commit
+func (c *testCluster) open(id, dir string) {
+	f := openFixture(c.t, dir)
+	f.cfg.Node, f.cfg.Site, f.cfg.Entry, f.cfg.Index, f.cfg.IndexCopy = id, peers{c, id}, c.entry, c.commit, c.commit
 	c.nodes[id] = f
 }
 
-func (c *town) entry(id fusion.ID) (state.Burst, bool, error) {
+func (c *testCluster) entry(id fusion.ID) (state.Burst, bool, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	b, ok := c.index[id]
 	return b, ok, nil
 }
 
-func (c *town) commit(_ context.Context, b state.Burst) error {
+func (c *testCluster) commit(_ context.Context, b state.Burst) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.quorum {
 		return fusion.E(fusion.CutOff, "no_leader", "")
 	}
-	c.times++
-	if old, there := c.index[b.ID]; !there || b.Fuller(old) {
+	c.commits++
+	if old, ok := c.index[b.ID]; !ok || b.Fuller(old) {
 		c.index[b.ID] = b
 	}
 	return nil
 }
 
-// neighbours is the town from one node's point of view.
-type neighbours struct {
-	*town
+// peers implements Site for one node of the cluster.
+type peers struct {
+	*testCluster
 	self string
 }
 
-func (n neighbours) Alive(node string) bool { return !n.dead[node] }
+func (n peers) Alive(node string) bool { return !n.dead[node] }
 
-func (n neighbours) Copies(_ context.Context, id fusion.ID) map[string]Held {
+func (n peers) Copies(_ context.Context, id fusion.ID) map[string]Held {
 	out := make(map[string]Held)
 	for node, f := range n.nodes {
 		if node != n.self && !n.dead[node] {
@@ -84,20 +84,20 @@ func (n neighbours) Copies(_ context.Context, id fusion.ID) map[string]Held {
 	return out
 }
 
-func (n neighbours) Located(context.Context, string) bool { return !n.lost }
+func (n peers) Located(context.Context, string) bool { return !n.filesLost }
 
-// speak makes all nodes record a burst. Each one misses some packets.
-func (c *town) speak(id codec.ID, origin string, missed map[string][]int) fusion.ID {
+// speak makes all nodes record a burst of 1000 ms. missed lists the packets that each node doesn't get.
+func (c *testCluster) speak(id codec.ID, origin string, missed map[string][]int) fusion.ID {
 	c.t.Helper()
 	var burst fusion.ID
 	for node, f := range c.nodes {
-		b := info(id)
+		b := burstInfo(id)
 		burst = b.Burst
 		if node != origin {
 			b.Origin = origin
 		}
 		rec := f.Begin(b)
-		say(c.t, rec, id, 50, missed[node]...)
+		recordTone(c.t, rec, id, 50, missed[node]...)
 		rec.End("released", time.Now())
 		f.drain(time.Now())
 	}
@@ -105,17 +105,17 @@ func (c *town) speak(id codec.ID, origin string, missed map[string][]int) fusion
 }
 
 // settle makes every living node index its own recordings and decide about its copies.
-func (c *town) settle(after time.Duration) {
+func (c *testCluster) settle(after time.Duration) {
 	for _, node := range []string{"node-3", "node-2", "node-1"} {
 		if f := c.nodes[node]; !c.dead[node] {
-			c.rest[node] = f.indexSome(c.t.Context(), append(c.rest[node], append(crashed(f), f.takeFinished()...)...))
+			c.unindexed[node] = f.indexSome(c.t.Context(), append(c.unindexed[node], append(recovered(f), f.takeFinished()...)...))
 			f.recovered = nil
 			f.settleSome(c.t.Context(), time.Now().Add(after))
 		}
 	}
 }
 
-func (c *town) copies() (n int) {
+func (c *testCluster) copies() (n int) {
 	for _, f := range c.nodes {
 		n += f.Stats().Copies
 		left, _ := filepath.Glob(filepath.Join(f.dir, copyDir, "*"))
@@ -128,41 +128,41 @@ func (c *town) copies() (n int) {
 
 func TestACopyIsDroppedOnceItsOwnNodeHasIndexedTheBurst(t *testing.T) {
 	for _, id := range []codec.ID{codec.Opus, codec.PCMA} {
-		c := newTown(t)
+		c := newTestCluster(t)
 		c.quorum = false
 		burst := c.speak(id, "node-2", map[string][]int{"node-1": {5, 6}})
 		for range 3 {
 			c.settle(time.Minute)
 		}
 		if c.copies() != 2 || len(c.index) != 0 {
-			t.Fatalf("its own node lives, and has not indexed it: %d copies", c.copies())
+			t.Fatalf("%d copies; both must wait while the origin is alive and hasn't indexed the burst", c.copies())
 		}
 		c.quorum = true
 		c.settle(time.Minute) // node-3 decides before node-2 has indexed
 		c.settle(2 * time.Minute)
-		if b := c.index[burst]; c.copies() != 0 || c.times != 1 || b.Heard != 1000 || b.Duration < 990 {
-			t.Errorf("%s: %d copies, indexed %d times, %+v", id, c.copies(), c.times, b)
+		if b := c.index[burst]; c.copies() != 0 || c.commits != 1 || b.Heard != 1000 || b.Duration < 990 {
+			t.Errorf("%s: %d copies, indexed %d times, %+v", id, c.copies(), c.commits, b)
 		}
 	}
 }
 
 func TestWhenItsOwnNodeIsDeadTheLowestNamedOfTheFullestIndexesABurst(t *testing.T) {
-	c := newTown(t)
+	c := newTestCluster(t)
 	burst := c.speak(codec.PCMA, "node-1", map[string][]int{"node-1": {30, 31, 32, 33}, "node-2": {7}})
 	c.dead["node-1"] = true
 	c.settle(time.Second)
 	if len(c.index) != 0 {
-		t.Fatal("nobody waited for its own node")
+		t.Fatal("a copy was indexed before settleGrace had passed")
 	}
 	c.quorum = false
 	c.settle(10 * time.Second)
 	if c.copies() != 2 || len(c.index) != 0 {
-		t.Fatal("no quorum, and a copy is gone")
+		t.Fatal("a copy was removed or indexed without a quorum")
 	}
 	c.quorum = true
 	c.settle(20 * time.Second)
-	if b := c.index[burst]; b.Heard != 1000 || c.times != 1 {
-		t.Fatalf("indexed %d times: %+v", c.times, b)
+	if b := c.index[burst]; b.Heard != 1000 || c.commits != 1 {
+		t.Fatalf("indexed %d times: %+v", c.commits, b)
 	}
 	c.settle(30 * time.Second)
 	if c.copies() != 0 {
@@ -170,9 +170,9 @@ func TestWhenItsOwnNodeIsDeadTheLowestNamedOfTheFullestIndexesABurst(t *testing.
 	}
 	c.dead["node-1"] = false
 	full := c.index[burst]
-	c.settle(40 * time.Second) // the node returns with less
-	if c.index[burst].File != full.File || c.times != 2 {
-		t.Errorf("indexed %d times: %+v", c.times, c.index[burst])
+	c.settle(40 * time.Second) // the origin returns with a less complete recording
+	if c.index[burst].File != full.File || c.commits != 2 {
+		t.Errorf("indexed %d times: %+v", c.commits, c.index[burst])
 	}
 	f, _, err := c.nodes["node-3"].Audio(t.Context(), full, false)
 	if err != nil {
@@ -185,19 +185,19 @@ func TestWhenItsOwnNodeIsDeadTheLowestNamedOfTheFullestIndexesABurst(t *testing.
 }
 
 func TestOfTwoEquallyFullCopiesOneIsIndexed(t *testing.T) {
-	c := newTown(t)
+	c := newTestCluster(t)
 	burst := c.speak(codec.PCMA, "node-2", nil)
 	c.dead["node-2"] = true
 	for i := range 4 {
 		c.settle(time.Duration(10+i*3) * time.Second)
 	}
-	if b := c.index[burst]; c.times != 1 || b.Heard != 1000 || c.nodes["node-1"].Stats().Stored != 1 {
-		t.Errorf("indexed %d times: %+v", c.times, b)
+	if b := c.index[burst]; c.commits != 1 || b.Heard != 1000 || c.nodes["node-1"].Stats().Stored != 1 {
+		t.Errorf("indexed %d times: %+v", c.commits, b)
 	}
 }
 
 func TestACopyThatHoldsMoreReplacesWhatItsOwnNodeIndexed(t *testing.T) {
-	c := newTown(t)
+	c := newTestCluster(t)
 	burst := c.speak(codec.PCMA, "node-2", map[string][]int{"node-2": {1, 2, 3, 4}, "node-1": {9}})
 	c.settle(0)
 	if b := c.index[burst]; b.Heard != 920 {
@@ -206,21 +206,21 @@ func TestACopyThatHoldsMoreReplacesWhatItsOwnNodeIndexed(t *testing.T) {
 	for i := range 4 {
 		c.settle(time.Duration(10+i*3) * time.Second)
 	}
-	if b := c.index[burst]; b.Heard != 1000 || c.copies() != 0 || c.times != 2 {
-		t.Errorf("indexed %d times, %d copies left: %+v", c.times, c.copies(), b)
+	if b := c.index[burst]; b.Heard != 1000 || c.copies() != 0 || c.commits != 2 {
+		t.Errorf("indexed %d times, %d copies left: %+v", c.commits, c.copies(), b)
 	}
 }
 
 func TestACopyStaysWhileWhatIsIndexedIsOnNoDisk(t *testing.T) {
-	c := newTown(t)
+	c := newTestCluster(t)
 	c.speak(codec.PCMA, "node-2", nil)
-	c.lost = true
+	c.filesLost = true
 	c.settle(0)
 	c.settle(time.Minute)
 	if c.copies() != 2 {
 		t.Fatalf("%d copies are left of a burst whose file is lost", c.copies())
 	}
-	c.lost = false
+	c.filesLost = false
 	c.settle(time.Hour)
 	if c.copies() != 0 {
 		t.Errorf("%d copies are left", c.copies())
@@ -228,11 +228,11 @@ func TestACopyStaysWhileWhatIsIndexedIsOnNoDisk(t *testing.T) {
 }
 
 func TestACopyOutlivesAPowerCutInTheMiddleOfTheBurst(t *testing.T) {
-	c := newTown(t)
-	b := info(codec.PCMA)
+	c := newTestCluster(t)
+	b := burstInfo(codec.PCMA)
 	b.Origin = "node-1"
 	rec := c.nodes["node-2"].Begin(b)
-	say(t, rec, codec.PCMA, 50)
+	recordTone(t, rec, codec.PCMA, 50)
 	now := time.Now()
 	c.nodes["node-2"].drain(now)
 	c.nodes["node-2"].drain(now.Add(syncEvery))
@@ -252,18 +252,18 @@ func TestACopyOutlivesAPowerCutInTheMiddleOfTheBurst(t *testing.T) {
 }
 
 func TestAPowerCutWhileACopyIsIndexedLosesNothing(t *testing.T) {
-	for name, arrange := range map[string]func(*town, *fixture){
-		"before the file is stored": func(_ *town, f *fixture) { f.cfg.Files = cutPower{Files: f.cfg.Files, before: true} },
-		"after the file is stored":  func(_ *town, f *fixture) { f.cfg.Files = cutPower{Files: f.cfg.Files, after: true} },
-		"before the entry": func(_ *town, f *fixture) {
+	for name, arrange := range map[string]func(*testCluster, *fixture){
+		"before the file is stored": func(_ *testCluster, f *fixture) { f.cfg.Files = cutPower{Files: f.cfg.Files, before: true} },
+		"after the file is stored":  func(_ *testCluster, f *fixture) { f.cfg.Files = cutPower{Files: f.cfg.Files, after: true} },
+		"before the entry": func(_ *testCluster, f *fixture) {
 			f.cfg.IndexCopy = func(context.Context, state.Burst) error { panic("power") }
 		},
-		"after the entry": func(c *town, f *fixture) {
+		"after the entry": func(c *testCluster, f *fixture) {
 			f.cfg.IndexCopy = func(ctx context.Context, b state.Burst) error { _ = c.commit(ctx, b); panic("power") }
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := newTown(t)
+			c := newTestCluster(t)
 			burst := c.speak(codec.PCMA, "node-1", map[string][]int{"node-3": {1}})
 			c.dead["node-1"] = true
 			c.nodes["node-3"].settleSome(t.Context(), time.Now()) // so that it knows how complete its copy is
@@ -285,7 +285,7 @@ func TestAPowerCutWhileACopyIsIndexedLosesNothing(t *testing.T) {
 }
 
 func TestACopyThatCannotBeReadIsSetAside(t *testing.T) {
-	c := newTown(t)
+	c := newTestCluster(t)
 	dir := c.nodes["node-1"].dir
 	for i, text := range []string{"no recording", "OggS"} {
 		name := fmt.Sprintf("released.%032x-0000000000000000.ogg", i+1)
@@ -303,7 +303,7 @@ func TestACopyThatCannotBeReadIsSetAside(t *testing.T) {
 }
 
 func TestWhatRetentionHasTakenIsNotIndexedFromACopy(t *testing.T) {
-	c := newTown(t)
+	c := newTestCluster(t)
 	c.speak(codec.PCMA, "node-1", nil)
 	c.dead["node-1"] = true
 	for _, f := range c.nodes {
@@ -320,12 +320,12 @@ func TestWhatRetentionHasTakenIsNotIndexedFromACopy(t *testing.T) {
 }
 
 func TestAPieceThatComesAfterRetentionHasTakenItsBurstIsDropped(t *testing.T) {
-	f := open(t, t.TempDir())
+	f := openFixture(t, t.TempDir())
 	f.cfg.IndexCopy = func(context.Context, state.Burst) error { return fusion.E(fusion.Conflict, "burst_gone", "") }
-	b := info(codec.PCMA)
+	b := burstInfo(codec.PCMA)
 	b.Site = 2
 	rec := f.Begin(b)
-	say(t, rec, codec.PCMA, 20)
+	recordTone(t, rec, codec.PCMA, 20)
 	rec.End("released", time.Now())
 	f.drain(time.Now())
 	rest := f.indexSome(t.Context(), f.takeFinished())

@@ -26,8 +26,8 @@ func (r *Recorder) checkRoom() error {
 	return r.cfg.Room(minFreeOctets)
 }
 
-// tryDisk tests whether a failed disk works again, so that the warning disappears even if nobody talks.
-func (r *Recorder) tryDisk(now time.Time) {
+// probeDisk tests whether a failed disk works again, so that the warning disappears even if nobody talks.
+func (r *Recorder) probeDisk(now time.Time) {
 	if !r.broken.Load() || now.Sub(r.probedAt) < probeEvery {
 		return
 	}
@@ -50,26 +50,26 @@ func writeProbe(name string) error {
 	return errors.Join(err, f.Close(), os.Remove(name))
 }
 
-// recent remembers the latest burst IDs.
-type recent struct {
+// recentIDs remembers the latest burst IDs.
+type recentIDs struct {
 	ids  map[fusion.ID]bool
 	ring []fusion.ID
 	next int
 }
 
-const recentIDs = 8192
+const maxRecentIDs = 8192
 
 // add reports whether the ID is new.
-func (r *recent) add(id fusion.ID) bool {
+func (r *recentIDs) add(id fusion.ID) bool {
 	if r.ids[id] {
 		return false
 	}
 	if r.ids == nil {
-		r.ids, r.ring = make(map[fusion.ID]bool), make([]fusion.ID, recentIDs)
+		r.ids, r.ring = make(map[fusion.ID]bool), make([]fusion.ID, maxRecentIDs)
 	}
 	delete(r.ids, r.ring[r.next])
 	r.ids[id], r.ring[r.next] = true, id
-	r.next = (r.next + 1) % recentIDs
+	r.next = (r.next + 1) % maxRecentIDs
 	return true
 }
 

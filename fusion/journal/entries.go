@@ -39,16 +39,16 @@ func (e Entries) Add(ctx context.Context, b state.Burst) error {
 	if _, err = e.Record.Propose(ctx, cmd); err != nil {
 		return err
 	}
-	there := false
+	found := false
 	err = e.Record.ViewCurrent(ctx, func(v *state.View) error {
 		old, err := v.Burst(b.ID)
-		there = err == nil && sameBurst(old, b)
+		found = err == nil && sameBurst(old, b)
 		if fusion.FaultOf(err) == fusion.NotFound {
 			return nil
 		}
 		return err
 	})
-	if err != nil || there {
+	if err != nil || found {
 		return err
 	}
 	return e.addUnderNewID(ctx, b)
@@ -72,7 +72,7 @@ func sameBurst(a, b state.Burst) bool {
 // two bursts, the second doesn't replace the first. This isn't checked for units of other sites, whose clocks
 // may be far from ours.
 func (e Entries) AddCopy(ctx context.Context, b state.Burst) error {
-	if old, there, err := e.Of(b.ID); err == nil && there && b.Talker.Site() == e.Site && !sameBurst(old, b) {
+	if old, found, err := e.Of(b.ID); err == nil && found && b.Talker.Site() == e.Site && !sameBurst(old, b) {
 		return e.addUnderNewID(ctx, b)
 	}
 	sum := sha256.Sum256(append(b.ID[:], b.File...))
@@ -81,7 +81,7 @@ func (e Entries) AddCopy(ctx context.Context, b state.Burst) error {
 
 // Of returns the entry of a burst that has a recording at this site. An entry whose recording is still to come
 // from another site doesn't count, because our own copy comes first.
-func (e Entries) Of(id fusion.ID) (b state.Burst, there bool, err error) {
+func (e Entries) Of(id fusion.ID) (b state.Burst, found bool, err error) {
 	b, err = state.Look(e.Record, func(v *state.View) (state.Burst, error) { return v.Burst(id) })
 	if fusion.FaultOf(err) == fusion.NotFound && err != nil {
 		return b, false, nil

@@ -42,8 +42,8 @@ type ExportSet struct {
 	Entries     []state.Entry    // entries of the duty log
 	Floor       *FloorLog        // may be nil
 	More        []ExportFile     // files of that time from other packages
-	Missing     []string         // what they have but couldn't provide
-	Sheet       *Sheet           // nil: export everything, for programs
+	Missing     []string         // files that those packages couldn't provide
+	Sheet       *Sheet           // if set, only recordings and their table are exported; nil: a full export
 	Names       *Sheet           // in a full export: names for the table of orders; nil: no table
 }
 
@@ -65,14 +65,14 @@ type manifest struct {
 	By       string          `json:"by"`
 	At       state.Millis    `json:"at"`
 	HashedBy string          `json:"hashed_by"`
-	Files    []exported      `json:"files"`
+	Files    []manifestEntry `json:"files"`
 	// Recordings and attachments that this node lacks; video@NODE: pictures of a node that couldn't be
 	// reached.
 	Missing []string `json:"missing,omitempty"`
 }
 
-// exported is one file in the ZIP.
-type exported struct {
+// manifestEntry is one file in the ZIP.
+type manifestEntry struct {
 	Name    string `json:"name"`
 	Size    int64  `json:"size"`
 	Hash    string `json:"hash"`
@@ -95,7 +95,7 @@ func (r *Recorder) Export(ctx context.Context, w io.Writer, set ExportSet) error
 	}{{"bursts.json", set.Bursts}, {"messages.json", set.Messages}, {"receipts.json", set.Receipts}, {"alerts.json", set.Alerts}, {"calls.json", set.Calls},
 		{"conferences.json", set.Conferences}, {"attendance.json", set.Attendees}, {"minutes.json", set.Minutes}, {"roll_calls.json", set.RollCalls},
 		{"incidents.json", set.Incidents}, {"entries.json", set.Entries}, {"reports.json", set.Reports}} {
-		if err := e.json(part.name, part.data); err != nil {
+		if err := e.addJSON(part.name, part.data); err != nil {
 			return err
 		}
 	}
@@ -104,14 +104,14 @@ func (r *Recorder) Export(ctx context.Context, w io.Writer, set ExportSet) error
 			return err
 		}
 	}
-	if err := e.floor(set); err != nil {
+	if err := e.addFloorLog(set); err != nil {
 		return err
 	}
 	for _, b := range set.Bursts {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := e.burst(ctx, r, b); err != nil {
+		if err := e.addBurst(ctx, r, b); err != nil {
 			return err
 		}
 	}
@@ -120,7 +120,7 @@ func (r *Recorder) Export(ctx context.Context, w io.Writer, set ExportSet) error
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			if err := e.attachment(r, m.ID, i+1, a); err != nil {
+			if err := e.addAttachment(r, m.ID, i+1, a); err != nil {
 				return err
 			}
 		}
@@ -134,13 +134,13 @@ func (e *exporter) finish(ctx context.Context, set ExportSet) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		// The name may contain more slashes, perhaps with bad intentions.
+		// Only the first slash separates the folder. More slashes may be an attempt at path traversal.
 		folder, name, _ := strings.Cut(f.Name, "/")
 		if err := e.add(fmt.Sprintf("%s/%04d-%s", folder, i+1, safeName(name)), f.At, false, f.Write); err != nil {
 			return err
 		}
 	}
-	if err := ctx.Err(); err != nil { // the last file may have been cut short by it
+	if err := ctx.Err(); err != nil { // cancellation may have cut the last file short
 		return err
 	}
 	return e.close()
@@ -163,36 +163,36 @@ func (e *exporter) add(name string, at time.Time, deflate bool, write func(io.Wr
 		return fmt.Errorf("export %s: %w", name, err)
 	}
 	hash := sha256.New()
-	sum := &countingWriter{w: io.MultiWriter(w, hash)}
-	err = write(sum)
-	if sum.failed != nil {
-		return fmt.Errorf("export %s: %w", name, sum.failed)
+	counter := &countingWriter{w: io.MultiWriter(w, hash)}
+	err = write(counter)
+	if counter.writeErr != nil {
+		return fmt.Errorf("export %s: %w", name, counter.writeErr)
 	}
 	if err != nil {
 		e.log.Error("a file is exported only as far as it can be read", "file", name, "error", err)
 	}
 	e.manifest.Files = append(e.manifest.Files,
-		exported{Name: name, Size: sum.count, Hash: "sha256:" + hex.EncodeToString(hash.Sum(nil)), Damaged: err != nil})
+		manifestEntry{Name: name, Size: counter.count, Hash: "sha256:" + hex.EncodeToString(hash.Sum(nil)), Damaged: err != nil})
 	return nil
 }
 
 // countingWriter counts what is written, and remembers whether writing itself failed.
 type countingWriter struct {
-	w      io.Writer
-	count  int64
-	failed error
+	w        io.Writer
+	count    int64
+	writeErr error
 }
 
 func (c *countingWriter) Write(p []byte) (int, error) {
 	n, err := c.w.Write(p)
 	c.count += int64(n)
 	if err != nil {
-		c.failed = err
+		c.writeErr = err
 	}
 	return n, err
 }
 
-func (e *exporter) json(name string, data any) error {
+func (e *exporter) addJSON(name string, data any) error {
 	return e.add(name, time.UnixMilli(int64(e.manifest.At)), true, func(w io.Writer) error {
 		enc := json.NewEncoder(w)
 		enc.SetIndent("", "  ")
@@ -200,7 +200,7 @@ func (e *exporter) json(name string, data any) error {
 	})
 }
 
-func (e *exporter) floor(set ExportSet) error {
+func (e *exporter) addFloorLog(set ExportSet) error {
 	if set.Floor == nil {
 		return nil
 	}
@@ -211,7 +211,7 @@ func (e *exporter) floor(set ExportSet) error {
 	})
 }
 
-func (e *exporter) burst(ctx context.Context, r *Recorder, b state.Burst) error {
+func (e *exporter) addBurst(ctx context.Context, r *Recorder, b state.Burst) error {
 	f, _, err := r.Audio(ctx, b, false)
 	if err != nil {
 		e.manifest.Missing = append(e.manifest.Missing, b.ID.String())
@@ -223,7 +223,7 @@ func (e *exporter) burst(ctx context.Context, r *Recorder, b state.Burst) error 
 	return e.add(name, at, false, func(w io.Writer) error { _, err := io.Copy(w, f); return err })
 }
 
-func (e *exporter) attachment(r *Recorder, message fusion.ID, number int, a state.Attachment) error {
+func (e *exporter) addAttachment(r *Recorder, message fusion.ID, number int, a state.Attachment) error {
 	f, err := r.cfg.Files.Open(a.Hash)
 	if err != nil {
 		e.manifest.Missing = append(e.manifest.Missing, a.Hash)
@@ -238,8 +238,8 @@ func (e *exporter) attachment(r *Recorder, message fusion.ID, number int, a stat
 	})
 }
 
-// unpackedName is how many octets a sender's file name may have after the message's ID.
-const unpackedName = 200
+// maxNameOctets is how many octets a sender's file name may have after the message's ID.
+const maxNameOctets = 200
 
 // safeName changes a sender's file name so that it can't leave the folder into which it is unpacked.
 func safeName(s string) string {
@@ -249,7 +249,7 @@ func safeName(s string) string {
 			out[i] = '_'
 		}
 	}
-	return input.FileName(string(out), unpackedName)
+	return input.FileName(string(out), maxNameOctets)
 }
 
 func (e *exporter) close() error {

@@ -16,26 +16,26 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// worn returns only the beginning of some files, like a disk with bad sectors.
-type worn struct {
+// failingFiles returns only the beginning of some files, like a disk with bad sectors.
+type failingFiles struct {
 	Files
 	bad map[string]bool
 }
 
-type wornFile struct {
+type failingFile struct {
 	File
 	left int
 }
 
-func (w worn) Open(name string) (File, error) {
+func (w failingFiles) Open(name string) (File, error) {
 	f, err := w.Files.Open(name)
 	if err == nil && w.bad[name] {
-		return &wornFile{f, 2000}, nil
+		return &failingFile{f, 2000}, nil
 	}
 	return f, err
 }
 
-func (f *wornFile) Read(b []byte) (int, error) {
+func (f *failingFile) Read(b []byte) (int, error) {
 	if f.left == 0 {
 		return 0, syscall.EIO
 	}
@@ -45,15 +45,15 @@ func (f *wornFile) Read(b []byte) (int, error) {
 }
 
 func TestWhatIsDamagedDoesNotKeepTheRestFromBeingExported(t *testing.T) {
-	f := open(t, t.TempDir())
+	f := openFixture(t, t.TempDir())
 	bad := make(map[string]bool)
-	f.cfg.Files = worn{f.cfg.Files, bad}
+	f.cfg.Files = failingFiles{f.cfg.Files, bad}
 	for i := range 2 {
 		for _, id := range []codec.ID{codec.PCMA, codec.Opus} {
-			b := info(id)
+			b := burstInfo(id)
 			b.Burst = fusion.ID{byte(i + 1), byte(id)}
 			rec := f.Begin(b)
-			say(t, rec, id, 100)
+			recordTone(t, rec, id, 100)
 			rec.End("released", time.Now())
 		}
 	}
@@ -81,27 +81,28 @@ func TestWhatIsDamagedDoesNotKeepTheRestFromBeingExported(t *testing.T) {
 		t.Fatal(err)
 	}
 	audio := 0
-	for _, x := range m.Files {
-		if _, name, is := strings.Cut(x.Name, "audio/"); is {
+	for _, file := range m.Files {
+		if _, name, isAudio := strings.Cut(file.Name, "audio/"); isAudio {
 			audio++
 			id := strings.TrimSuffix(name[strings.LastIndex(name, "-")+1:], ".ogg")
-			if x.Damaged != damaged[id] || x.Size == 0 {
-				t.Errorf("%+v", x)
+			if file.Damaged != damaged[id] || file.Size == 0 {
+				t.Errorf("%+v", file)
 			}
 		}
 	}
 	if audio != 4 || !slices.Equal(m.Missing, []string{"video@two"}) {
 		t.Errorf("%d of 4 recordings, missing %v", audio, m.Missing)
 	}
-	if err := f.Export(t.Context(), &full{room: out.Len() / 2}, ExportSet{Bursts: bursts}); !errors.Is(err, io.ErrShortWrite) {
-		t.Errorf("whoever asked has gone: %v", err)
+	// Unlike a read error, a write error ends the export.
+	if err := f.Export(t.Context(), &limitedWriter{room: out.Len() / 2}, ExportSet{Bursts: bursts}); !errors.Is(err, io.ErrShortWrite) {
+		t.Errorf("export to a failing writer: %v, want io.ErrShortWrite", err)
 	}
 }
 
-// full accepts a limited number of octets.
-type full struct{ room int }
+// limitedWriter accepts a limited number of octets.
+type limitedWriter struct{ room int }
 
-func (f *full) Write(b []byte) (int, error) {
+func (f *limitedWriter) Write(b []byte) (int, error) {
 	if f.room -= len(b); f.room < 0 {
 		return 0, io.ErrShortWrite
 	}

@@ -24,7 +24,7 @@ import (
 type FloorLog struct {
 	dir     string
 	vault   sealed.Vault
-	in      chan talk.FloorEvent
+	events  chan talk.FloorEvent
 	dropped atomic.Uint64
 }
 
@@ -40,13 +40,13 @@ const FloorPurpose = "floor log"
 
 // NewFloorLog makes a log in dir, which must exist, encrypted by a Vault.
 func NewFloorLog(dir string, v sealed.Vault) *FloorLog {
-	return &FloorLog{dir: dir, vault: v, in: make(chan talk.FloorEvent, floorQueue)}
+	return &FloorLog{dir: dir, vault: v, events: make(chan talk.FloorEvent, floorQueue)}
 }
 
 // Note adds an event. It doesn't block.
 func (l *FloorLog) Note(e talk.FloorEvent) {
 	select {
-	case l.in <- e:
+	case l.events <- e:
 	default:
 		l.dropped.Add(1)
 	}
@@ -63,15 +63,15 @@ func (l *FloorLog) Run(ctx context.Context) error {
 	defer d.close()
 	for {
 		select {
-		case e := <-l.in:
+		case e := <-l.events:
 			if err := d.write(e); err != nil {
 				l.dropped.Add(1)
 			}
 		case <-tick.C:
 			d.flush()
 		case <-ctx.Done():
-			for len(l.in) > 0 {
-				_ = d.write(<-l.in)
+			for len(l.events) > 0 {
+				_ = d.write(<-l.events)
 			}
 			return nil
 		}
@@ -144,7 +144,7 @@ func (l *FloorLog) Between(from, to time.Time, groups []fusion.Number, f func(ta
 			continue
 		}
 		if err := l.readDay(name, func(e talk.FloorEvent) error {
-			if e.At.Before(from) || !e.At.Before(to) || !among(groups, e.Talk.Group) {
+			if e.At.Before(from) || !e.At.Before(to) || !inGroups(groups, e.Talk.Group) {
 				return nil
 			}
 			return f(e)
@@ -182,7 +182,7 @@ func (l *FloorLog) readDay(name string, f func(talk.FloorEvent) error) error {
 	return lines.Err()
 }
 
-func among(groups []fusion.Number, g fusion.Number) bool {
+func inGroups(groups []fusion.Number, g fusion.Number) bool {
 	return len(groups) == 0 || slices.Contains(groups, g)
 }
 

@@ -33,10 +33,10 @@ var ErrFormat = errors.New("journal: not a recording")
 
 // frame is one stored packet.
 type frame struct {
-	seq     uint16
-	stamp   uint32
-	at      uint32 // ms since the recording began
-	payload []byte
+	seq          uint16
+	timestamp    uint32
+	offsetMillis uint32 // since the recording began
+	payload      []byte
 }
 
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) }
@@ -65,8 +65,8 @@ func newFramedWriter(w io.Writer, m meta) (*framedWriter, error) {
 func (f *framedWriter) packet(p frame) error {
 	b := binary.BigEndian.AppendUint16(f.buf[:0], uint16(len(p.payload)))
 	b = binary.BigEndian.AppendUint16(b, p.seq)
-	b = binary.BigEndian.AppendUint32(b, p.stamp)
-	b = binary.BigEndian.AppendUint32(b, p.at)
+	b = binary.BigEndian.AppendUint32(b, p.timestamp)
+	b = binary.BigEndian.AppendUint32(b, p.offsetMillis)
 	b = append(b, p.payload...)
 	b = binary.BigEndian.AppendUint32(b, crc32.Checksum(b, f.crc))
 	f.buf = b
@@ -129,7 +129,7 @@ func (f *framedReader) next() (frame, error) {
 	}
 	f.validOctets += int64(len(f.buf))
 	return frame{
-		seq: binary.BigEndian.Uint16(head[2:]), stamp: binary.BigEndian.Uint32(head[4:]), at: binary.BigEndian.Uint32(head[8:]),
+		seq: binary.BigEndian.Uint16(head[2:]), timestamp: binary.BigEndian.Uint32(head[4:]), offsetMillis: binary.BigEndian.Uint32(head[8:]),
 		payload: f.buf[frameHeaderSize:end],
 	}, nil
 }

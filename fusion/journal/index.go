@@ -45,7 +45,7 @@ func (r *Recorder) indexAll(ctx context.Context, stopped <-chan struct{}) {
 	for {
 		list = r.indexSome(ctx, append(list, r.takeFinished()...))
 		select {
-		case <-r.todo:
+		case <-r.indexWake:
 		case <-retry.C:
 		case <-stopped:
 			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopGrace)
@@ -87,19 +87,19 @@ func (r *Recorder) indexSome(ctx context.Context, list []unindexed) (rest []unin
 // step: until the entry is committed, the file has a link in the recorder's directory. That link also tells
 // files.Prune that the file is still needed.
 func (r *Recorder) index(ctx context.Context, w *unindexed) error {
-	entry := r.cfg.Index
+	addEntry := r.cfg.Index
 	if isPiece(w.name) && r.cfg.IndexCopy != nil {
-		entry = r.cfg.IndexCopy
+		addEntry = r.cfg.IndexCopy
 	}
 	path := filepath.Join(r.cfg.Dir, doneDir, w.name)
-	err := r.commit(ctx, w, path, entry)
+	err := r.commit(ctx, w, path, addEntry)
 	if isDeleted(err) {
 		err = os.Remove(path)
 	}
 	if err == nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		id := idIn(w.name)
+		id := burstIDOf(w.name)
 		if r.unindexed[id]--; r.unindexed[id] <= 0 {
 			delete(r.unindexed, id)
 		}
@@ -112,7 +112,7 @@ func isDeleted(err error) bool { return fusion.ReasonOf(err) == "burst_gone" }
 
 // commit does the work of index, for a recording in any directory of the recorder.
 func (r *Recorder) commit(ctx context.Context, w *unindexed, path string,
-	entry func(context.Context, state.Burst) error) error {
+	addEntry func(context.Context, state.Burst) error) error {
 	if err := w.read(r.cfg.Vault, path); err != nil {
 		if damaged(err) {
 			return r.setAside(w.name, path, err)
@@ -126,7 +126,7 @@ func (r *Recorder) commit(ctx context.Context, w *unindexed, path string,
 	b := *w.entry
 	var err error
 	if b.File, b.Size, err = r.cfg.Files.Adopt(path); err == nil {
-		err = entry(ctx, b)
+		err = addEntry(ctx, b)
 	}
 	if err != nil {
 		err = errors.Join(err, os.Rename(keep, path))
@@ -148,7 +148,7 @@ func damaged(err error) bool {
 	if _, disk := errors.AsType[*fs.PathError](err); disk { // for example, too many open files
 		return false
 	}
-	return slices.ContainsFunc([]error{ErrFormat, ogg.ErrFormat, sealed.ErrSealed, sealed.ErrNotSealed}, func(is error) bool { return errors.Is(err, is) })
+	return slices.ContainsFunc([]error{ErrFormat, ogg.ErrFormat, sealed.ErrSealed, sealed.ErrNotSealed}, func(target error) bool { return errors.Is(err, target) })
 }
 
 // read makes the index entry, once.
@@ -231,7 +231,7 @@ func (r *Recorder) listFinished(dir string) ([]string, error) {
 
 // noteUnindexed remembers the burst ID of a waiting recording, so that no other one takes its name.
 func (r *Recorder) noteUnindexed(name string) {
-	if id := idIn(name); !id.IsZero() {
+	if id := burstIDOf(name); !id.IsZero() {
 		r.seen.add(id)
 		r.unindexed[id]++
 	}
@@ -276,15 +276,15 @@ func (r *Recorder) truncate(path string, size int64) error {
 // validity says how much of a file is valid.
 type validity struct {
 	meta        meta
-	validOctets int64 // valid octets
+	validOctets int64
 	packets     int
 	heard       time.Duration
 }
 
 // validate checks a file without decoding the speech. It fails if the file isn't a recording, or if the disk
 // fails.
-func validate(f *sealed.File, opened error) (s validity, err error) {
-	p, err := openPackets(f, opened)
+func validate(f *sealed.File, openErr error) (s validity, err error) {
+	p, err := openPackets(f, openErr)
 	if err != nil {
 		return s, err
 	}
@@ -292,33 +292,33 @@ func validate(f *sealed.File, opened error) (s validity, err error) {
 	return measure(p)
 }
 
-func measure(p *packets) (s validity, err error) {
+func measure(p *packetReader) (s validity, err error) {
 	s.meta = p.meta
 	for {
 		if _, err := p.next(); err != nil {
 			s.validOctets, s.heard = p.validOctets(), p.heard
-			return s, p.src.failed
+			return s, p.src.err
 		}
 		s.packets++
 	}
 }
 
 // describe reads a whole recording and returns its index entry.
-func describe(f *sealed.File, opened error) (state.Burst, error) {
-	p, err := openPackets(f, opened)
+func describe(f *sealed.File, openErr error) (state.Burst, error) {
+	p, err := openPackets(f, openErr)
 	if err != nil {
 		return state.Burst{}, err
 	}
 	defer p.close()
 	b := p.meta.burst()
-	// Such speech needs the vocoder, which live speech may be using, so only its length is read.
+	// An opaque codec needs the vocoder, which live speech may be using, so only the length is read.
 	if p.codec.Opaque() {
 		b.Duration = p.length().Milliseconds()
 		b.Heard = p.heard.Milliseconds()
-		return b, p.src.failed
+		return b, p.src.err
 	}
 	var w waveform
-	if err := errors.Join(play(codec.Builtin{}, p, maxDescribed, w.add), p.src.failed); err != nil {
+	if err := errors.Join(play(codec.Builtin{}, p, maxDescribed, w.add), p.src.err); err != nil {
 		return state.Burst{}, err
 	}
 	b.Duration, b.Heard = w.samples*1000/codec.PCMRate, p.heard.Milliseconds()
@@ -328,20 +328,20 @@ func describe(f *sealed.File, opened error) (state.Burst, error) {
 
 // waveform collects the loudest sample of each 20 ms.
 type waveform struct {
-	samples int64
-	top     []byte
+	samples    int64
+	framePeaks []byte
 }
 
 func (w *waveform) add(pcm []int16) error {
 	for len(pcm) > 0 {
 		at := int(w.samples % codec.FrameSamples)
 		if at == 0 {
-			w.top = append(w.top, 0)
+			w.framePeaks = append(w.framePeaks, 0)
 		}
 		n := min(len(pcm), codec.FrameSamples-at)
-		top := max(int(slices.Max(pcm[:n])), -int(slices.Min(pcm[:n])))
-		last := &w.top[len(w.top)-1]
-		*last = max(*last, byte(min(255, top>>7)))
+		peak := max(int(slices.Max(pcm[:n])), -int(slices.Min(pcm[:n])))
+		last := &w.framePeaks[len(w.framePeaks)-1]
+		*last = max(*last, byte(min(255, peak>>7)))
 		w.samples += int64(n)
 		pcm = pcm[n:]
 	}
@@ -350,18 +350,18 @@ func (w *waveform) add(pcm []int16) error {
 
 // peaks returns the small waveform: the loudest sample of each part, 0 to 255.
 func (w *waveform) peaks() []byte {
-	n := min(peakCount, len(w.top))
+	n := min(peakCount, len(w.framePeaks))
 	out := make([]byte, n)
 	for i := range out {
-		out[i] = slices.Max(w.top[len(w.top)*i/n : len(w.top)*(i+1)/n])
+		out[i] = slices.Max(w.framePeaks[len(w.framePeaks)*i/n : len(w.framePeaks)*(i+1)/n])
 	}
 	return out
 }
 
-// packets reads both kinds of recordings.
-type packets struct {
+// packetReader reads both kinds of recordings.
+type packetReader struct {
 	file   io.Closer
-	src    *source
+	src    *errorTracker
 	meta   meta
 	ogg    *ogg.Reader
 	framed *framedReader
@@ -369,12 +369,12 @@ type packets struct {
 	heard  time.Duration // speech read so far, without filled gaps
 }
 
-// openPackets takes the results of opening a file. The file is closed with the packets.
-func openPackets(f *sealed.File, opened error) (*packets, error) {
-	if opened != nil {
-		return nil, fmt.Errorf("open recording: %w", opened)
+// openPackets takes the results of opening a file. Closing the reader closes the file.
+func openPackets(f *sealed.File, openErr error) (*packetReader, error) {
+	if openErr != nil {
+		return nil, fmt.Errorf("open recording: %w", openErr)
 	}
-	p, err := newPackets(f)
+	p, err := newPacketReader(f)
 	if err != nil {
 		_ = f.Close()
 		return nil, err
@@ -383,19 +383,19 @@ func openPackets(f *sealed.File, opened error) (*packets, error) {
 	return p, nil
 }
 
-func newPackets(r io.Reader) (*packets, error) {
-	p := &packets{src: &source{r: r}}
+func newPacketReader(r io.Reader) (*packetReader, error) {
+	p := &packetReader{src: &errorTracker{r: r}}
 	br := newPeeker(p.src)
 	var err error
-	if br.starts(framedMagic) {
+	if br.hasPrefix(framedMagic) {
 		if p.framed, err = newFramedReader(br); err == nil {
 			p.meta = p.framed.meta
 		}
 	} else if p.ogg, err = ogg.NewReader(br); err == nil {
 		p.meta, err = metaFromComments(p.ogg.Comments())
 	}
-	if p.src.failed != nil {
-		return nil, p.src.failed
+	if p.src.err != nil {
+		return nil, p.src.err
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrFormat, err)
@@ -404,45 +404,45 @@ func newPackets(r io.Reader) (*packets, error) {
 	return p, nil
 }
 
-// source remembers the first read error, because both containers treat it like the end of the valid part.
-type source struct {
-	r      io.Reader
-	failed error
+// errorTracker remembers the first read error, because both containers treat it as the end of the valid part.
+type errorTracker struct {
+	r   io.Reader
+	err error
 }
 
-func (s *source) Read(b []byte) (int, error) {
+func (s *errorTracker) Read(b []byte) (int, error) {
 	n, err := s.r.Read(b)
-	if err != nil && !errors.Is(err, io.EOF) && s.failed == nil {
-		s.failed = fmt.Errorf("read recording: %w", err)
+	if err != nil && !errors.Is(err, io.EOF) && s.err == nil {
+		s.err = fmt.Errorf("read recording: %w", err)
 	}
 	return n, err
 }
 
 // length reads all packets and returns how long they play, including silences.
-func (p *packets) length() time.Duration {
-	t, have := timeline{clock: int64(p.codec.Clock())}, 0
+func (p *packetReader) length() time.Duration {
+	t, samples := timeline{clock: int64(p.codec.Clock())}, 0
 	for {
 		f, err := p.next()
 		if err != nil {
-			return time.Duration(have) * time.Second / codec.PCMRate
+			return time.Duration(samples) * time.Second / codec.PCMRate
 		}
 		d, _ := codec.Duration(p.codec, f.payload)
-		if gap, ok := t.gap(f.stamp, have); ok {
-			have += gap + int(d.Seconds()*codec.PCMRate)
+		if gap, ok := t.gap(f.timestamp, samples); ok {
+			samples += gap + int(d.Seconds()*codec.PCMRate)
 		}
 	}
 }
 
-func (p *packets) close() { _ = p.file.Close() }
+func (p *packetReader) close() { _ = p.file.Close() }
 
-func (p *packets) validOctets() int64 {
+func (p *packetReader) validOctets() int64 {
 	if p.ogg != nil {
 		return p.ogg.Whole()
 	}
 	return p.framed.validOctets
 }
 
-func (p *packets) next() (frame, error) {
+func (p *packetReader) next() (frame, error) {
 	f, err := frame{}, error(nil)
 	if p.framed != nil {
 		f, err = p.framed.next()

@@ -31,13 +31,13 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
-// shelf implements Files in one directory.
-type shelf struct {
+// dirFiles implements Files in one directory.
+type dirFiles struct {
 	dir   string
 	vault sealed.Vault
 }
 
-func (s shelf) Adopt(path string) (string, int64, error) {
+func (s dirFiles) Adopt(path string) (string, int64, error) {
 	f, err := s.vault.OpenFile(path)
 	if err != nil {
 		return "", 0, err
@@ -52,15 +52,17 @@ func (s shelf) Adopt(path string) (string, int64, error) {
 	return hash, int64(len(b)), os.Rename(path, filepath.Join(s.dir, hash))
 }
 
-func (s shelf) Open(hash string) (File, error) { return s.vault.OpenFile(filepath.Join(s.dir, hash)) }
+func (s dirFiles) Open(hash string) (File, error) {
+	return s.vault.OpenFile(filepath.Join(s.dir, hash))
+}
 
 type fixture struct {
 	*Recorder
-	dir   string
-	vault sealed.Vault
-	mu    sync.Mutex
-	got   []state.Burst
-	fail  bool
+	dir       string
+	vault     sealed.Vault
+	mu        sync.Mutex
+	indexed   []state.Burst
+	failIndex bool
 }
 
 // keyOf returns the key for a test that runs within TestTheSameWhenSealed.
@@ -81,7 +83,7 @@ func TestTheSameWhenSealed(t *testing.T) {
 	}
 }
 
-func open(t *testing.T, dir string) *fixture {
+func openFixture(t *testing.T, dir string) *fixture {
 	t.Helper()
 	f := &fixture{dir: dir}
 	var err error
@@ -91,7 +93,7 @@ func open(t *testing.T, dir string) *fixture {
 	if err := os.MkdirAll(filepath.Join(dir, "files"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	f.Recorder, err = Open(Config{Dir: dir, Vault: f.vault, Files: shelf{filepath.Join(dir, "files"), f.vault}, Log: slog.New(slog.DiscardHandler), Index: f.index})
+	f.Recorder, err = Open(Config{Dir: dir, Vault: f.vault, Files: dirFiles{filepath.Join(dir, "files"), f.vault}, Log: slog.New(slog.DiscardHandler), Index: f.index})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,17 +103,17 @@ func open(t *testing.T, dir string) *fixture {
 func (f *fixture) index(_ context.Context, b state.Burst) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.fail {
+	if f.failIndex {
 		return errors.New("no quorum")
 	}
-	f.got = append(f.got, b)
+	f.indexed = append(f.indexed, b)
 	return nil
 }
 
 func (f *fixture) bursts() []state.Burst {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return append([]state.Burst(nil), f.got...)
+	return append([]state.Burst(nil), f.indexed...)
 }
 
 // run runs the recorder until n bursts are indexed.
@@ -135,15 +137,15 @@ func (f *fixture) run(t *testing.T, n int) []state.Burst {
 	return f.bursts()
 }
 
-func info(id codec.ID) talk.BurstInfo {
+func burstInfo(id codec.ID) talk.BurstInfo {
 	return talk.BurstInfo{
 		Info:   voice.Info{Burst: fusion.ID{1, byte(id)}, Talk: fusion.GroupTalk(10001), Talker: 10101, Name: "张三", Precedence: fusion.Routine},
 		Groups: []fusion.Number{10001}, Start: time.Now(), Codec: id.String(),
 	}
 }
 
-// say records n frames of a tone, without the packets in skip.
-func say(t testing.TB, rec talk.Recording, id codec.ID, n int, skip ...int) {
+// recordTone records n frames of a tone, without the packets in skip.
+func recordTone(t testing.TB, rec talk.Recording, id codec.ID, n int, skip ...int) {
 	t.Helper()
 	enc, err := codec.NewEncoder(codec.Params{ID: id, Bitrate: 24000})
 	if err != nil {
@@ -171,9 +173,9 @@ func say(t testing.TB, rec talk.Recording, id codec.ID, n int, skip ...int) {
 func TestABurstIsStoredIndexedAndReplayed(t *testing.T) {
 	for _, id := range []codec.ID{codec.Opus, codec.PCMA, codec.PCMU, codec.G722} {
 		t.Run(id.String(), func(t *testing.T) {
-			f := open(t, t.TempDir())
-			rec := f.Begin(info(id))
-			say(t, rec, id, 100, 10, 11, 40)
+			f := openFixture(t, t.TempDir())
+			rec := f.Begin(burstInfo(id))
+			recordTone(t, rec, id, 100, 10, 11, 40)
 			rec.End("released", time.Now())
 			b := f.run(t, 1)[0]
 			if b.Duration < 1980 || b.Duration > 2020 || b.EndCause != "released" || b.Codec != id.String() || b.Talker != 10101 || len(b.Peaks) != 64 || b.Peaks[20] < 40 {
@@ -210,11 +212,11 @@ func ffmpegSeconds(t *testing.T, r io.Reader) float64 {
 func TestABurstThatACrashInterruptedIsFoundAgain(t *testing.T) {
 	for _, id := range []codec.ID{codec.Opus, codec.PCMA} {
 		dir := t.TempDir()
-		f := open(t, dir)
-		rec := f.Begin(info(id))
-		say(t, rec, id, 150)
+		f := openFixture(t, dir)
+		rec := f.Begin(burstInfo(id))
+		recordTone(t, rec, id, 150)
 		f.drain(time.Now())
-		say(t, rec, id, 10) // still in memory, so a power failure loses it
+		recordTone(t, rec, id, 10) // still in memory, so a power failure loses it
 		live, _ := filepath.Glob(filepath.Join(dir, liveDir, "*"))
 		if len(live) != 1 {
 			t.Fatal(live)
@@ -227,7 +229,7 @@ func TestABurstThatACrashInterruptedIsFoundAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = file.Close()
-		b := open(t, dir).run(t, 1)[0]
+		b := openFixture(t, dir).run(t, 1)[0]
 		if b.EndCause != "interrupted" || b.Duration < 2980 || b.Duration > 3020 {
 			t.Errorf("%s: %+v", id, b)
 		}
@@ -236,28 +238,28 @@ func TestABurstThatACrashInterruptedIsFoundAgain(t *testing.T) {
 
 func TestABurstIsIndexedOnceTheRecordPlaneTakesItAgain(t *testing.T) {
 	dir := t.TempDir()
-	f := open(t, dir)
-	f.fail = true
-	rec := f.Begin(info(codec.Opus))
-	say(t, rec, codec.Opus, 50)
+	f := openFixture(t, dir)
+	f.failIndex = true
+	rec := f.Begin(burstInfo(codec.Opus))
+	recordTone(t, rec, codec.Opus, 50)
 	rec.End("released", time.Now())
 	f.drain(time.Now())
 	rest := f.indexSome(t.Context(), f.takeFinished())
 	if len(rest) != 1 {
 		t.Fatal("indexed in spite of the failure")
 	}
-	f.fail = false
+	f.failIndex = false
 	if rest := f.indexSome(t.Context(), rest); len(rest) != 0 || len(f.bursts()) != 1 {
 		t.Fatal("not indexed when it could be")
 	}
-	if again := open(t, dir); len(again.recovered) != 0 {
+	if again := openFixture(t, dir); len(again.recovered) != 0 {
 		t.Errorf("left to be indexed: %v", again.recovered)
 	}
 }
 
 func TestNothingSaidLeavesNothing(t *testing.T) {
-	f := open(t, t.TempDir())
-	f.Begin(info(codec.Opus)).End("released", time.Now())
+	f := openFixture(t, t.TempDir())
+	f.Begin(burstInfo(codec.Opus)).End("released", time.Now())
 	f.drain(time.Now())
 	if s := f.Stats(); s.Active != 0 || s.Failed != 0 {
 		t.Errorf("%+v", s)
@@ -265,27 +267,27 @@ func TestNothingSaidLeavesNothing(t *testing.T) {
 }
 
 func TestASlowDiskLosesPacketsOfTheRecordingOnly(t *testing.T) {
-	f := open(t, t.TempDir())
+	f := openFixture(t, t.TempDir())
 	var log bytes.Buffer
 	f.cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
-	rec := f.Begin(info(codec.PCMA))
+	rec := f.Begin(burstInfo(codec.PCMA))
 	for range 3000 {
 		rec.Packet(&voice.Packet{Codec: codec.PCMA, Payload: make([]byte, 160)})
 	}
 	dropped := f.Stats().Dropped
 	if dropped == 0 {
-		t.Error("memory grows without bound")
+		t.Error("no packet was dropped, so the buffer has no limit")
 	}
 	rec.End("released", time.Now())
 	f.drain(time.Now())
-	if want := fmt.Sprintf("burst=%s packets=%d", info(codec.PCMA).Burst, dropped); !strings.Contains(log.String(), want) {
+	if want := fmt.Sprintf("burst=%s packets=%d", burstInfo(codec.PCMA).Burst, dropped); !strings.Contains(log.String(), want) {
 		t.Errorf("the log does not say %q: %s", want, log.String())
 	}
 }
 
 func TestAPacketIsTakenWithoutAllocating(t *testing.T) {
-	f := open(t, t.TempDir())
-	rec := f.Begin(info(codec.Opus)).(*recording)
+	f := openFixture(t, t.TempDir())
+	rec := f.Begin(burstInfo(codec.Opus)).(*recording)
 	p := &voice.Packet{Codec: codec.Opus, Payload: make([]byte, 80), Arrived: time.Now()}
 	for range 2 {
 		rec.pending = make([]byte, 0, maxPending)
@@ -297,9 +299,9 @@ func TestAPacketIsTakenWithoutAllocating(t *testing.T) {
 }
 
 func TestAnExportIsWholeAndItsHashesFit(t *testing.T) {
-	f := open(t, t.TempDir())
-	rec := f.Begin(info(codec.PCMA))
-	say(t, rec, codec.PCMA, 50)
+	f := openFixture(t, t.TempDir())
+	rec := f.Begin(burstInfo(codec.PCMA))
+	recordTone(t, rec, codec.PCMA, 50)
 	rec.End("released", time.Now())
 	bursts := f.run(t, 1)
 	log := NewFloorLog(f.dir, f.vault)
@@ -355,7 +357,7 @@ func checkExport(t *testing.T, b []byte) {
 	}
 	for name, want := range map[string]string{"conferences.json": "防汛会商", "attendance.json": "王芳", "minutes.json": "转移群众", "roll_calls.json": "全体撤离"} {
 		if !strings.Contains(string(content[name]), want) {
-			t.Errorf("%s says nothing of %s", name, want)
+			t.Errorf("%s doesn't contain %s", name, want)
 		}
 	}
 	if n := strings.Count(string(content["floor.jsonl"]), "\n"); n != 1 {
@@ -364,15 +366,16 @@ func checkExport(t *testing.T, b []byte) {
 }
 
 func TestAnAttachmentsNameStaysInItsFolder(t *testing.T) {
-	if got := safeName("../../etc/passwd\x00"); strings.ContainsAny(got, "/\\\x00") {
-		t.Error(got)
+	if indexed := safeName("../../etc/passwd\x00"); strings.ContainsAny(indexed, "/\\\x00") {
+		t.Error(indexed)
 	}
 }
 
+// The name of a file that another package adds must stay in its folder too.
 func TestSoDoesTheNameOfWhatOthersAdd(t *testing.T) {
 	var out bytes.Buffer
 	more := ExportFile{Name: "video/door/../../../etc/passwd", At: time.Now(), Write: func(w io.Writer) error { return nil }}
-	if err := open(t, t.TempDir()).Export(t.Context(), &out, ExportSet{More: []ExportFile{more}}); err != nil {
+	if err := openFixture(t, t.TempDir()).Export(t.Context(), &out, ExportSet{More: []ExportFile{more}}); err != nil {
 		t.Fatal(err)
 	}
 	z, err := zip.NewReader(bytes.NewReader(out.Bytes()), int64(out.Len()))
@@ -388,7 +391,7 @@ func TestSoDoesTheNameOfWhatOthersAdd(t *testing.T) {
 
 func FuzzRecording(f *testing.F) {
 	var b bytes.Buffer
-	w, err := newFramedWriter(&b, metaOf(info(codec.PCMA)))
+	w, err := newFramedWriter(&b, metaOf(burstInfo(codec.PCMA)))
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -402,7 +405,7 @@ func FuzzRecording(f *testing.F) {
 	}
 	f.Add(o.Bytes())
 	f.Fuzz(func(t *testing.T, b []byte) {
-		p, err := newPackets(bytes.NewReader(b))
+		p, err := newPacketReader(bytes.NewReader(b))
 		if err != nil {
 			return
 		}

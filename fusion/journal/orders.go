@@ -25,7 +25,7 @@ func (e *exporter) exportOrders(set ExportSet) error {
 	return e.add("撤离令.csv", time.UnixMilli(int64(set.At)), true, func(w io.Writer) error { return writeTable(w, rows) })
 }
 
-func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, here fusion.Site) (rows [][]string) {
+func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite fusion.Site) (rows [][]string) {
 	at := func(t state.Millis) string { return time.UnixMilli(int64(t)).In(s.Zone).Format(time.DateTime) }
 	var groups []string
 	for _, g := range r.To() {
@@ -37,11 +37,11 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, here fusio
 			name = s.Name(e.Unit)
 		}
 		var notes []string
-		if note := absence(r, e, here); note != "" {
+		if note := absenceNote(r, e, thisSite); note != "" {
 			notes = append(notes, note)
 		}
 		if e.State == state.RollAnswered {
-			result, how, when = "已确认", s.means(e.How), at(e.At)
+			result, how, when = "已确认", s.confirmedBy(e.How), at(e.At)
 		} else if signed := signedAt(receipts, r.Message, e.Unit); signed != 0 {
 			notes = append(notes, "结束后签收 "+at(signed))
 		}
@@ -51,12 +51,13 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, here fusio
 	return rows
 }
 
-// absence says why a person may not have heard an order. Only their own site knows whether they were connected.
-func absence(r state.RollCall, e state.RollEntry, here fusion.Site) string {
+// absenceNote says why a person may not have heard an order. Only their own site knows whether they were
+// connected.
+func absenceNote(r state.RollCall, e state.RollEntry, thisSite fusion.Site) string {
 	switch {
-	case !e.Absent || here != 0 && e.Unit.Site() != here:
+	case !e.Absent || thisSite != 0 && e.Unit.Site() != thisSite:
 		return ""
-	case r.Site == 0: // a field terminal or a telephone on the hook may be online all the same
+	case r.Site == 0: // our own order; a field terminal or an idle telephone may be online without listening
 		return "下令时未在组内收听"
 	case !e.Offline:
 		return "未听到撤离信号"
@@ -80,8 +81,8 @@ func signedAt(receipts []state.Receipt, message fusion.ID, unit fusion.Number) s
 	return 0
 }
 
-// means describes how somebody confirmed, in the words of the duty log.
-func (s *Sheet) means(how string) string {
+// confirmedBy describes how somebody confirmed, in the words of the duty log.
+func (s *Sheet) confirmedBy(how string) string {
 	if user, spoken := strings.CutPrefix(how, state.RollByWord); spoken {
 		return s.Person(user) + "口头核实"
 	}

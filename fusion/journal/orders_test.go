@@ -29,7 +29,7 @@ func TestAnExportNamesEverybodyWhoWasOrderedToEvacuate(t *testing.T) {
 	signed := state.Receipt{Message: fusion.ID{7}, Recipient: 10103, State: state.Signed, Steps: []state.ReceiptStep{{State: state.Delivered, At: given}, {State: state.Signed, At: given + 3_600_000}}}
 	export := func(calls ...state.RollCall) map[string][]byte {
 		var out bytes.Buffer
-		if err := open(t, t.TempDir()).Export(t.Context(), &out, ExportSet{RollCalls: calls, Receipts: []state.Receipt{signed}, Names: names}); err != nil {
+		if err := openFixture(t, t.TempDir()).Export(t.Context(), &out, ExportSet{RollCalls: calls, Receipts: []state.Receipt{signed}, Names: names}); err != nil {
 			t.Fatal(err)
 		}
 		return unzip(t, out.Bytes())
@@ -48,7 +48,8 @@ func TestAnExportNamesEverybodyWhoWasOrderedToEvacuate(t *testing.T) {
 			t.Errorf("%s\nwant … %s", got, want)
 		}
 	}
-	if _, there := export(state.RollCall{Group: 10001})["撤离令.csv"]; there {
+	// A roll-call without an order gets no table.
+	if _, ok := export(state.RollCall{Group: 10001})["撤离令.csv"]; ok {
 		t.Error("there is a table of orders, though none was given")
 	}
 }
@@ -66,7 +67,7 @@ func TestTablesMarkWhatBelongsToAnExercise(t *testing.T) {
 
 func TestExportCallsNobodyOfflineOnAGuess(t *testing.T) {
 	for _, c := range []struct {
-		givenBy fusion.Site
+		givenBy fusion.Site // 0: this site, which is site 1
 		entry   state.RollEntry
 		want    string
 	}{
@@ -75,7 +76,7 @@ func TestExportCallsNobodyOfflineOnAGuess(t *testing.T) {
 		{2, state.RollEntry{Unit: 10102, Absent: true}, "未听到撤离信号"},
 		{2, state.RollEntry{Unit: 10102, Absent: true, Offline: true}, "下令时未在线"},
 	} {
-		if got := absence(state.RollCall{Site: c.givenBy}, c.entry, 1); got != c.want {
+		if got := absenceNote(state.RollCall{Site: c.givenBy}, c.entry, 1); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}

@@ -60,9 +60,9 @@ type Config struct {
 	// IndexCopy commits the index entry of a copy, like Index, with a request ID derived from the burst and
 	// its file. Entry returns a burst's index entry.
 	IndexCopy func(context.Context, state.Burst) error
-	Entry     func(fusion.ID) (b state.Burst, there bool, err error)
-	// Room returns an error if so many more octets would use the disk's reserve, which the record needs. May
-	// be nil.
+	Entry     func(fusion.ID) (b state.Burst, found bool, err error)
+	// Room returns an error if writing that many more octets would cut into the disk's reserve, which the record
+	// needs. May be nil.
 	Room func(octets int64) error
 	// Coders decode recordings. They may take long, like a vocoder chip. If it is nil, codec.Builtin is used.
 	Coders codec.Coders
@@ -74,18 +74,18 @@ type Config struct {
 type Recorder struct {
 	cfg       Config
 	wake      chan struct{}
-	todo      chan struct{} // signals that finished has entries
+	indexWake chan struct{} // signals that finished has entries
 	recovered []string      // recordings that were found at the start
 	probedAt  time.Time     // when a broken disk was last tested; belongs to the writer
 
 	mu        sync.Mutex
 	active    []*recording
 	finished  []string // recordings that must be indexed, by file name
-	seen      recent
+	seen      recentIDs
 	stopped   bool
 	unindexed map[fusion.ID]int      // how many of our own recordings of a burst aren't indexed yet
 	copies    map[string]*storedCopy // finished copies, by file name
-	replays   *replays
+	replays   *replayCache
 
 	dropped atomic.Uint64
 	failed  atomic.Uint64
@@ -108,8 +108,8 @@ func Open(cfg Config) (*Recorder, error) {
 	if cfg.Coders == nil {
 		cfg.Coders = codec.Builtin{}
 	}
-	r := &Recorder{cfg: cfg, wake: make(chan struct{}, 1), todo: make(chan struct{}, 1),
-		unindexed: make(map[fusion.ID]int), copies: make(map[string]*storedCopy), replays: newReplays()}
+	r := &Recorder{cfg: cfg, wake: make(chan struct{}, 1), indexWake: make(chan struct{}, 1),
+		unindexed: make(map[fusion.ID]int), copies: make(map[string]*storedCopy), replays: newReplayCache()}
 	for _, d := range []string{liveDir, doneDir, copyDir} {
 		if err := os.MkdirAll(filepath.Join(cfg.Dir, d), 0o700); err != nil {
 			return nil, fmt.Errorf("open journal: %w", err)
@@ -201,7 +201,7 @@ func (r *Recorder) finish(name string, m meta) {
 	r.finished = append(r.finished, name)
 	r.unindexed[m.ID]++
 	r.mu.Unlock()
-	jobs.Poke(r.todo)
+	jobs.Poke(r.indexWake)
 }
 
 // drain writes what has come since the last call.
@@ -209,7 +209,7 @@ func (r *Recorder) drain(now time.Time) {
 	r.mu.Lock()
 	active := append([]*recording(nil), r.active...)
 	r.mu.Unlock()
-	r.tryDisk(now)
+	r.probeDisk(now)
 	for _, rec := range active {
 		if !rec.write(now) {
 			continue
@@ -236,7 +236,7 @@ type recording struct {
 	pending []byte     // packets, as frames without a checksum
 	ended   bool
 	cause   string
-	lost    uint64 // packets that are missing in it
+	lost    uint64 // packets that were dropped
 
 	// The rest belongs to the writer.
 	spare  []byte
@@ -251,7 +251,7 @@ func (c *recording) isCopy() bool { return c.meta.Origin != "" }
 // to its talker was interrupted.
 func (c *recording) inPieces() bool { return c.isCopy() || c.meta.Site != 0 }
 
-// name returns the file name without its ending.
+// name returns the file name without its extension.
 func (c *recording) name() string {
 	if c.inPieces() {
 		return fmt.Sprintf("%s-%016x", c.meta.ID, uint64(c.began.UnixNano()))
@@ -269,7 +269,7 @@ func (c *recording) Packet(p *voice.Packet) {
 		c.recorder.dropped.Add(1)
 		return
 	}
-	c.pending = appendFrame(c.pending, frame{seq: p.Seq, stamp: p.Time, at: at, payload: p.Payload})
+	c.pending = appendFrame(c.pending, frame{seq: p.Seq, timestamp: p.Time, offsetMillis: at, payload: p.Payload})
 }
 
 // End implements talk.Recording.
@@ -293,10 +293,10 @@ func (c *recording) takePending() (b []byte, ended bool, cause string) {
 }
 
 // write writes what has come. It returns true when the recording is over.
-func (c *recording) write(now time.Time) (over bool) {
+func (c *recording) write(now time.Time) (finished bool) {
 	b, ended, cause := c.takePending()
 	if !c.failed {
-		if err := c.put(b, now, ended, cause); err != nil {
+		if err := c.writePackets(b, now, ended, cause); err != nil {
 			c.fail(err)
 		}
 	}
@@ -309,7 +309,7 @@ func (c *recording) write(now time.Time) (over bool) {
 	return ended
 }
 
-// logLost logs that a recording has gaps that listeners didn't hear.
+// logLost logs packets that the listeners got but the recording lacks.
 func (c *recording) logLost() {
 	c.mu.Lock()
 	lost := c.lost
@@ -343,7 +343,7 @@ func (c *recording) salvage() {
 	}
 }
 
-func (c *recording) put(b []byte, now time.Time, ended bool, cause string) error {
+func (c *recording) writePackets(b []byte, now time.Time, ended bool, cause string) error {
 	if c.out == nil {
 		if len(b) == 0 {
 			return nil // nothing was said, so there is nothing to keep
@@ -357,7 +357,7 @@ func (c *recording) put(b []byte, now time.Time, ended bool, cause string) error
 			return err
 		}
 	}
-	if err := c.out.frames(b); err != nil {
+	if err := c.out.writeFrames(b); err != nil {
 		return err
 	}
 	if !ended {

@@ -36,9 +36,9 @@ type peeker struct{ *bufio.Reader }
 
 func newPeeker(r io.Reader) peeker { return peeker{bufio.NewReader(r)} }
 
-func (p peeker) starts(with string) bool {
-	b, err := p.Peek(len(with))
-	return err == nil && string(b) == with
+func (p peeker) hasPrefix(prefix string) bool {
+	b, err := p.Peek(len(prefix))
+	return err == nil && string(b) == prefix
 }
 
 // Audio opens a recording for replay. It returns Ogg Opus, converted if necessary, or the stored format if
@@ -48,11 +48,11 @@ func (r *Recorder) Audio(ctx context.Context, b state.Burst, raw bool) (f File, 
 		f, err := r.open(b)
 		return f, storedAs(b), err
 	}
-	turn := r.replays.turn
+	slot := r.replays.cpuSlot
 	if codecNamed(b.Codec).Opaque() {
-		turn = r.replays.chip
+		slot = r.replays.vocoderSlot
 	}
-	out, err := r.replays.get(ctx, turn, b.File, func() (replay, error) {
+	out, err := r.replays.get(ctx, slot, b.File, func() (replay, error) {
 		f, err := r.open(b)
 		if err != nil {
 			return replay{}, err
@@ -63,7 +63,7 @@ func (r *Recorder) Audio(ctx context.Context, b state.Burst, raw bool) (f File, 
 	if err != nil {
 		return nil, "", err
 	}
-	return memoryFile{bytes.NewReader(out.data), out.torn}, OggType, nil
+	return memoryFile{bytes.NewReader(out.data), out.readErr}, OggType, nil
 }
 
 func (r *Recorder) open(b state.Burst) (File, error) {
@@ -89,49 +89,49 @@ func storedAs(b state.Burst) string {
 // error too.
 type memoryFile struct {
 	io.ReadSeeker
-	torn error
+	readErr error
 }
 
 func (m memoryFile) Read(b []byte) (int, error) {
 	n, err := m.ReadSeeker.Read(b)
-	if errors.Is(err, io.EOF) && m.torn != nil {
-		err = m.torn
+	if errors.Is(err, io.EOF) && m.readErr != nil {
+		err = m.readErr
 	}
 	return n, err
 }
 
 func (memoryFile) Close() error { return nil }
 
-// errTorn means that only the first part of a recording could be read.
-var errTorn = errors.New("journal: a recording cannot be read to its end")
+// errIncomplete means that only the first part of a recording could be read.
+var errIncomplete = errors.New("journal: a recording cannot be read to its end")
 
 // Speech returns the speech of a recording at codec.PCMRate, up to a maximum length.
-func (r *Recorder) Speech(ctx context.Context, b state.Burst, most time.Duration) ([]int16, error) {
+func (r *Recorder) Speech(ctx context.Context, b state.Burst, maxLength time.Duration) ([]int16, error) {
 	f, err := r.open(b)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
-	limit := int(most.Seconds() * codec.PCMRate)
+	limit := int(maxLength.Seconds() * codec.PCMRate)
 	var out []int16
 	err = r.decode(ctx, f, b, limit, func(pcm []int16) error {
 		out = append(out, pcm...)
 		return nil
 	})
-	if errors.Is(err, errTorn) {
+	if errors.Is(err, errIncomplete) {
 		err = nil // the readable part is useful too
 	}
 	return out[:min(len(out), limit)], err
 }
 
 // decode passes the speech of any recording to emit in pieces, until ctx ends. If only the first part can be
-// read, it then returns errTorn.
+// read, it then returns errIncomplete.
 func (r *Recorder) decode(ctx context.Context, f io.Reader, b state.Burst, limit int, emit func([]int16) error) error {
 	br := newPeeker(f)
 	if head, _ := br.Peek(codec2.HeadLength); codec2.Is(head) {
 		return r.decodeCodec2(ctx, br, b, emit)
 	}
-	p, err := newPackets(br)
+	p, err := newPacketReader(br)
 	if err == nil {
 		err = play(r.cfg.Coders, p, limit, func(pcm []int16) error {
 			if err := ctx.Err(); err != nil {
@@ -139,8 +139,8 @@ func (r *Recorder) decode(ctx context.Context, f io.Reader, b state.Burst, limit
 			}
 			return emit(pcm)
 		})
-		if err == nil && p.src.failed != nil {
-			err = fmt.Errorf("%w: %w", errTorn, p.src.failed)
+		if err == nil && p.src.err != nil {
+			err = fmt.Errorf("%w: %w", errIncomplete, p.src.err)
 		}
 	}
 	if errors.Is(err, codec.ErrNoVocoder) {
@@ -179,8 +179,8 @@ func (r *Recorder) convert(ctx context.Context, f io.Reader, b state.Burst) (out
 	if c.enc, err = codec.NewEncoder(codec.Params{ID: codec.Opus, Bitrate: replayBitrate}); err != nil {
 		return out, err
 	}
-	if err := r.decode(ctx, f, b, maxReplay, c.add); errors.Is(err, errTorn) {
-		out.torn = err
+	if err := r.decode(ctx, f, b, maxReplay, c.add); errors.Is(err, errIncomplete) {
+		out.readErr = err
 	} else if err != nil {
 		return out, fmt.Errorf("replay %s: %w", b.ID, err)
 	}
@@ -213,7 +213,7 @@ func (c *converter) frame(pcm []int16) (err error) {
 	if c.packet, err = c.enc.Encode(c.packet[:0], pcm); err != nil {
 		return err
 	}
-	return c.w.Packet(c.packet, 960)
+	return c.w.Packet(c.packet, 20*opusTicksPerMilli) // a frame has 20 ms
 }
 
 func (c *converter) close() error {
@@ -229,7 +229,7 @@ func (c *converter) close() error {
 
 // play passes a recording's speech to emit in pieces at 16 kHz, at most limit samples and one piece more. By
 // the packets' timestamps it conceals lost packets and keeps silences. A piece is valid until emit returns.
-func play(coders codec.Coders, p *packets, limit int, emit func([]int16) error) error {
+func play(coders codec.Coders, p *packetReader, limit int, emit func([]int16) error) error {
 	id := codecNamed(p.meta.Codec)
 	dec, err := coders.NewDecoder(id)
 	if err != nil {
@@ -238,14 +238,14 @@ func play(coders codec.Coders, p *packets, limit int, emit func([]int16) error) 
 	defer codec.Close(dec)
 	var pcm []int16
 	t := timeline{clock: int64(id.Clock())}
-	for have := 0; have < limit; have += len(pcm) {
+	for decoded := 0; decoded < limit; decoded += len(pcm) {
 		f, err := p.next()
 		if err != nil {
 			return nil
 		}
 		pcm = pcm[:0]
 		if p.framed != nil {
-			gap, ok := t.gap(f.stamp, have)
+			gap, ok := t.gap(f.timestamp, decoded)
 			if !ok {
 				continue
 			}
@@ -268,15 +268,16 @@ type timeline struct {
 	first   uint32
 }
 
-// gap returns how many samples are missing before a packet. Ok is false if the packet comes too late.
-func (t *timeline) gap(stamp uint32, have int) (missing int, ok bool) {
+// gap returns how many samples are missing between those decoded so far and the packet with this timestamp.
+// ok is false if the packet comes too late.
+func (t *timeline) gap(timestamp uint32, decoded int) (missing int, ok bool) {
 	if !t.started {
-		t.started, t.first = true, stamp-uint32(int64(have)*t.clock/codec.PCMRate)
+		t.started, t.first = true, timestamp-uint32(int64(decoded)*t.clock/codec.PCMRate)
 	}
-	at := int64(int32(stamp-t.first)) * codec.PCMRate / t.clock
-	gap := at - int64(have)
+	at := int64(int32(timestamp-t.first)) * codec.PCMRate / t.clock
+	gap := at - int64(decoded)
 	if gap < -codec.PCMRate || gap > 10*codec.PCMRate { // the talker's clock jumped, so continue from here
-		t.first = stamp - uint32(int64(have)*t.clock/codec.PCMRate)
+		t.first = timestamp - uint32(int64(decoded)*t.clock/codec.PCMRate)
 		return 0, true
 	}
 	return int(max(0, gap)), gap > -codec.FrameSamples/2

@@ -11,18 +11,18 @@ const maxCachedOctets = 16 << 20
 
 // replay is a converted recording.
 type replay struct {
-	data []byte
-	torn error // why it is incomplete; nil: it isn't
+	data    []byte
+	readErr error // why it is incomplete; nil: it isn't
 }
 
-// replays keeps the latest converted recordings. Only one is converted at a time, because a few replays at
-// once would take the processors from live speech. Others who want the same recording wait and get it from
-// here.
-type replays struct {
-	turn chan struct{} // held by whoever converts
-	// The same for a vocoder chip, which takes long but hardly any processor time, so that nobody waits
-	// behind it.
-	chip chan struct{}
+// replayCache keeps the latest converted recordings. Only one is converted at a time, because a few replays
+// at once would take the processors from live speech. Other requests for the same recording wait, and get it
+// from the cache.
+type replayCache struct {
+	cpuSlot chan struct{} // a semaphore, held during a conversion
+	// A separate semaphore for a vocoder chip, which takes long but hardly any processor time. Other conversions
+	// needn't wait for it.
+	vocoderSlot chan struct{}
 
 	mu    sync.Mutex
 	files map[string][]byte
@@ -30,40 +30,40 @@ type replays struct {
 	size  int
 }
 
-func newReplays() *replays {
-	return &replays{turn: make(chan struct{}, 1), chip: make(chan struct{}, 1), files: make(map[string][]byte)}
+func newReplayCache() *replayCache {
+	return &replayCache{cpuSlot: make(chan struct{}, 1), vocoderSlot: make(chan struct{}, 1), files: make(map[string][]byte)}
 }
 
-// get returns a converted recording. If necessary, it waits for its turn and converts it, unless ctx ends
-// before.
-func (c *replays) get(ctx context.Context, turn chan struct{}, file string, convert func() (replay, error)) (replay, error) {
-	if data, there := c.kept(file); there {
+// get returns a converted recording. If it isn't cached, get acquires slot and converts it, unless ctx ends
+// first.
+func (c *replayCache) get(ctx context.Context, slot chan struct{}, file string, convert func() (replay, error)) (replay, error) {
+	if data, ok := c.lookup(file); ok {
 		return replay{data: data}, nil
 	}
 	select {
-	case turn <- struct{}{}:
-		defer func() { <-turn }()
+	case slot <- struct{}{}:
+		defer func() { <-slot }()
 	case <-ctx.Done():
 		return replay{}, ctx.Err()
 	}
-	if data, there := c.kept(file); there { // converted by the previous holder
+	if data, ok := c.lookup(file); ok { // converted by the previous holder
 		return replay{data: data}, nil
 	}
 	out, err := convert()
-	if err == nil && out.torn == nil { // otherwise the disk may return more at the next attempt
-		c.keep(file, out.data)
+	if err == nil && out.readErr == nil { // otherwise the disk may return more at the next attempt
+		c.store(file, out.data)
 	}
 	return out, err
 }
 
-func (c *replays) kept(file string) ([]byte, bool) {
+func (c *replayCache) lookup(file string) ([]byte, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	data, there := c.files[file]
-	return data, there
+	data, ok := c.files[file]
+	return data, ok
 }
 
-func (c *replays) keep(file string, data []byte) {
+func (c *replayCache) store(file string, data []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.files[file] = data

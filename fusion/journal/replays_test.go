@@ -12,10 +12,10 @@ import (
 
 func TestOneRecordingIsConvertedAtATimeAndOnceForAll(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := newReplays()
+		c := newReplayCache()
 		running, converted, got := 0, 0, make(chan string, 8)
-		ask := func(ctx context.Context, file string, release <-chan struct{}) {
-			out, err := c.get(ctx, c.turn, file, func() (replay, error) {
+		request := func(ctx context.Context, file string, release <-chan struct{}) {
+			out, err := c.get(ctx, c.cpuSlot, file, func() (replay, error) {
 				running++
 				defer func() { running-- }()
 				select {
@@ -32,32 +32,32 @@ func TestOneRecordingIsConvertedAtATimeAndOnceForAll(t *testing.T) {
 			got <- string(out.data)
 		}
 		release := make(chan struct{})
-		first, leave := context.WithCancel(t.Context())
-		go ask(first, "a", release)
+		firstCtx, cancelFirst := context.WithCancel(t.Context())
+		go request(firstCtx, "a", release)
 		synctest.Wait()
-		waits, giveUp := context.WithCancel(t.Context())
-		go ask(waits, "b", release)
+		waiterCtx, cancelWaiter := context.WithCancel(t.Context())
+		go request(waiterCtx, "b", release)
 		for range 3 {
-			go ask(t.Context(), "a", release)
+			go request(t.Context(), "a", release)
 		}
 		synctest.Wait()
 		if running != 1 {
 			t.Errorf("%d are converted at once", running)
 		}
-		giveUp()
+		cancelWaiter()
 		synctest.Wait()
-		if x := <-got; x != "gone" || running != 1 {
-			t.Errorf("who waits and leaves gets %q", x)
+		if result := <-got; result != "gone" || running != 1 {
+			t.Errorf("a request that was cancelled while waiting got %q", result)
 		}
-		leave()
+		cancelFirst()
 		synctest.Wait()
-		if x := <-got; x != "gone" || running != 1 {
-			t.Errorf("who leaves while it is converted gets %q, and %d are converted for the others", x, running)
+		if result := <-got; result != "gone" || running != 1 {
+			t.Errorf("the cancelled conversion gave %q; %d run for the other requests, want 1", result, running)
 		}
 		close(release)
 		for range 3 {
-			if x := <-got; x != "a" {
-				t.Errorf("got %q", x)
+			if result := <-got; result != "a" {
+				t.Errorf("got %q", result)
 			}
 		}
 		if converted != 1 {
@@ -67,19 +67,19 @@ func TestOneRecordingIsConvertedAtATimeAndOnceForAll(t *testing.T) {
 }
 
 func TestAConversionEndsWithWhoAskedForIt(t *testing.T) {
-	f := open(t, t.TempDir())
-	rec := f.Begin(info(codec.PCMA))
-	say(t, rec, codec.PCMA, 50)
-	rec.End("released", info(codec.PCMA).Start)
+	f := openFixture(t, t.TempDir())
+	rec := f.Begin(burstInfo(codec.PCMA))
+	recordTone(t, rec, codec.PCMA, 50)
+	rec.End("released", burstInfo(codec.PCMA).Start)
 	b := f.run(t, 1)[0]
-	ctx, leave := context.WithCancel(t.Context())
-	leave()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
 	audio, err := f.open(b)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = audio.Close() }()
 	if _, err := f.convert(ctx, audio, b); !errors.Is(err, context.Canceled) {
-		t.Errorf("it goes on: %v", err)
+		t.Errorf("convert after cancellation: %v, want context.Canceled", err)
 	}
 }

@@ -67,13 +67,13 @@ func (s *Sheet) row(number int, b state.Burst) (row []string, file string) {
 	for _, g := range b.Groups {
 		groups = append(groups, s.Name(g))
 	}
-	where, urgent := strings.Join(groups, "、"), ""
+	where, emergency := strings.Join(groups, "、"), ""
 	where = state.MarkedText(b.Exercise, cmp.Or(where, "电话"))
 	if b.Emergency {
-		urgent = "是"
+		emergency = "是"
 	}
 	file = "录音/" + safeName(fmt.Sprintf("%04d %s %s %s.wav", number, at.Format("2006-01-02 150405"), talker, where))
-	return []string{at.Format(time.DateTime), talker, where, strconv.FormatFloat(float64(b.Duration)/1000, 'f', 1, 64), urgent, file}, file
+	return []string{at.Format(time.DateTime), talker, where, strconv.FormatFloat(float64(b.Duration)/1000, 'f', 1, 64), emergency, file}, file
 }
 
 // length returns the number of samples of a recording, which the head of a WAV file needs.
@@ -89,7 +89,7 @@ func (r *Recorder) decodeReadable(ctx context.Context, b state.Burst, emit func(
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	if err := r.decode(ctx, f, b, maxReplay, emit); !errors.Is(err, errTorn) {
+	if err := r.decode(ctx, f, b, maxReplay, emit); !errors.Is(err, errIncomplete) {
 		return err
 	}
 	return nil
@@ -99,14 +99,14 @@ func (r *Recorder) decodeReadable(ctx context.Context, b state.Burst, emit func(
 func (r *Recorder) writeWAV(ctx context.Context, w io.Writer, b state.Burst, samples int) error {
 	out := bufio.NewWriter(w)
 	octets := uint32(2 * samples)
-	head := binary.LittleEndian.AppendUint32([]byte("RIFF"), 36+octets)
-	head = binary.LittleEndian.AppendUint32(append(head, "WAVEfmt "...), 16)
-	for _, v := range []uint16{1, 1} { // PCM, mono
+	head := binary.LittleEndian.AppendUint32([]byte("RIFF"), 36+octets)      // 36: the rest of the header
+	head = binary.LittleEndian.AppendUint32(append(head, "WAVEfmt "...), 16) // 16: the size of the fmt chunk
+	for _, v := range []uint16{1, 1} {                                       // PCM, mono
 		head = binary.LittleEndian.AppendUint16(head, v)
 	}
 	head = binary.LittleEndian.AppendUint32(head, codec.PCMRate)
-	head = binary.LittleEndian.AppendUint32(head, 2*codec.PCMRate)
-	for _, v := range []uint16{2, 16} { // octets and bits of a sample
+	head = binary.LittleEndian.AppendUint32(head, 2*codec.PCMRate) // octets per second
+	for _, v := range []uint16{2, 16} {                            // octets and bits of a sample
 		head = binary.LittleEndian.AppendUint16(head, v)
 	}
 	head = binary.LittleEndian.AppendUint32(append(head, "data"...), octets)
@@ -117,7 +117,7 @@ func (r *Recorder) writeWAV(ctx context.Context, w io.Writer, b state.Burst, sam
 	return errors.Join(err, out.Flush())
 }
 
-// writeTable writes CSV, beginning with the mark by which Excel and WPS recognise UTF-8.
+// writeTable writes CSV, beginning with the byte-order mark by which Excel and WPS recognise UTF-8.
 func writeTable(w io.Writer, rows [][]string) error {
 	if _, err := io.WriteString(w, "\uFEFF"); err != nil {
 		return err

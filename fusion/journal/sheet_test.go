@@ -15,12 +15,12 @@ import (
 )
 
 func TestAnExportForPeopleIsATableWithSoundThatPlaysEverywhere(t *testing.T) {
-	f := open(t, t.TempDir())
+	f := openFixture(t, t.TempDir())
 	for _, id := range []codec.ID{codec.PCMA, codec.Opus} {
-		b := info(id)
+		b := burstInfo(id)
 		b.Burst, b.Name = fusion.ID{1, byte(id)}, "=张三"
 		rec := f.Begin(b)
-		say(t, rec, id, 100)
+		recordTone(t, rec, id, 100)
 		rec.End("released", time.Now())
 	}
 	bursts := f.run(t, 2)
@@ -33,17 +33,20 @@ func TestAnExportForPeopleIsATableWithSoundThatPlaysEverywhere(t *testing.T) {
 		t.Fatal(err)
 	}
 	files := unzip(t, out.Bytes())
-	table, marked := strings.CutPrefix(string(files["录音.csv"]), "\uFEFF")
+	table, hasBOM := strings.CutPrefix(string(files["录音.csv"]), "\uFEFF")
 	rows, err := csv.NewReader(strings.NewReader(table)).ReadAll()
-	if !marked || err != nil || len(rows) != 4 {
-		t.Fatalf("marked %t, %v, %q", marked, err, rows)
+	if !hasBOM || err != nil || len(rows) != 4 {
+		t.Fatalf("byte-order mark %t, %v, %q", hasBOM, err, rows)
 	}
 	if rows[1][0] != "2027-01-15 16:00:00" || rows[1][1] != "'=张三" || rows[1][2] != "指挥一组" || rows[3][5] != "没有录音" {
 		t.Errorf("%q", rows)
 	}
+	const rateOffset, dataSizeOffset, headerSize = 24, 40, 44 // of a WAV file
 	for _, row := range rows[1:3] {
 		wav := files[row[5]]
-		if len(wav) < 16_000 || string(wav[:4]) != "RIFF" || int(binary.LittleEndian.Uint32(wav[40:])) != len(wav)-44 || binary.LittleEndian.Uint32(wav[24:]) != codec.PCMRate {
+		if len(wav) < 16_000 || string(wav[:4]) != "RIFF" ||
+			int(binary.LittleEndian.Uint32(wav[dataSizeOffset:])) != len(wav)-headerSize ||
+			binary.LittleEndian.Uint32(wav[rateOffset:]) != codec.PCMRate {
 			t.Errorf("%s has %d octets", row[5], len(wav))
 		}
 	}

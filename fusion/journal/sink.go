@@ -16,14 +16,19 @@ import (
 
 type codecID = codec.ID
 
-// maxGap is the longest silence that a recording keeps. A larger jump of the talker's clock is ignored.
-const maxGap = 10 * 48000
+const (
+	opusTicksPerMilli  = 48 // timestamps of Opus always count at 48 kHz
+	opusFrameCountMask = 3  // in a packet's first octet (RFC 6716 §3.1)
+)
+
+// maxGap is the longest silence that a recording keeps: 10 s. A larger jump of the talker's clock is ignored.
+const maxGap = 10_000 * opusTicksPerMilli
 
 func appendFrame(dst []byte, f frame) []byte {
 	dst = binary.BigEndian.AppendUint16(dst, uint16(len(f.payload)))
 	dst = binary.BigEndian.AppendUint16(dst, f.seq)
-	dst = binary.BigEndian.AppendUint32(dst, f.stamp)
-	dst = binary.BigEndian.AppendUint32(dst, f.at)
+	dst = binary.BigEndian.AppendUint32(dst, f.timestamp)
+	dst = binary.BigEndian.AppendUint32(dst, f.offsetMillis)
 	return append(dst, f.payload...)
 }
 
@@ -32,7 +37,7 @@ func cutFrame(b []byte) (f frame, rest []byte, ok bool) {
 		return frame{}, nil, false
 	}
 	n := int(binary.BigEndian.Uint16(b))
-	f = frame{seq: binary.BigEndian.Uint16(b[2:]), stamp: binary.BigEndian.Uint32(b[4:]), at: binary.BigEndian.Uint32(b[8:])}
+	f = frame{seq: binary.BigEndian.Uint16(b[2:]), timestamp: binary.BigEndian.Uint32(b[4:]), offsetMillis: binary.BigEndian.Uint32(b[8:])}
 	f.payload = b[frameHeaderSize : frameHeaderSize+n]
 	return f, b[frameHeaderSize+n:], true
 }
@@ -70,8 +75,8 @@ func newSink(v sealed.Vault, dir, name string, m meta, id codecID) (*sink, error
 	return s, nil
 }
 
-// frames writes packets.
-func (s *sink) frames(b []byte) error {
+// writeFrames writes the packets that appendFrame has put into b.
+func (s *sink) writeFrames(b []byte) error {
 	for {
 		f, rest, ok := cutFrame(b)
 		if !ok {
@@ -90,7 +95,8 @@ func (s *sink) frames(b []byte) error {
 	}
 }
 
-// flush protects what was written against a crash, and now and then (synced) against a power failure.
+// flush hands buffered data to the file, so that it survives a crash. Every syncEvery it also syncs the file,
+// against a power failure.
 func (s *sink) flush(now time.Time) (synced bool, err error) {
 	if s.opus != nil {
 		if err := s.opus.w.Flush(); err != nil {
@@ -164,9 +170,9 @@ func (o *opusFile) packet(f frame) error {
 	if err != nil {
 		return nil // the voice switch has refused it already; a recording contains only what can be played
 	}
-	samples := int(d * 48 / time.Millisecond)
+	samples := int(d * opusTicksPerMilli / time.Millisecond)
 	if o.started {
-		switch gap := int32(f.stamp - o.next); {
+		switch gap := int32(f.timestamp - o.next); {
 		case gap < 0 && gap > -maxGap:
 			return nil // too late: its time has been filled
 		case gap > 0 && gap <= maxGap:
@@ -176,8 +182,8 @@ func (o *opusFile) packet(f frame) error {
 		}
 	}
 	o.started = true
-	o.next = f.stamp + uint32(samples)
-	o.silence[0] = f.payload[0] &^ 3 // the same configuration, with one frame
+	o.next = f.timestamp + uint32(samples)
+	o.silence[0] = f.payload[0] &^ opusFrameCountMask // the same configuration, with one frame
 	return o.w.Packet(f.payload, samples)
 }
 
@@ -187,7 +193,7 @@ func (o *opusFile) fillGap(samples int) error {
 	if err != nil {
 		return nil
 	}
-	for step := int(d * 48 / time.Millisecond); samples >= step; samples -= step {
+	for step := int(d * opusTicksPerMilli / time.Millisecond); samples >= step; samples -= step {
 		if err := o.w.Packet(o.silence[:], step); err != nil {
 			return err
 		}

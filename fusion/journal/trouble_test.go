@@ -48,19 +48,19 @@ func TestAPowerCutAtAnyStepOfIndexingLosesNothingAndRepeatsNothing(t *testing.T)
 	for name, arrange := range steps {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			f := open(t, dir)
+			f := openFixture(t, dir)
 			arrange(f)
-			rec := f.Begin(info(codec.Opus))
-			say(t, rec, codec.Opus, 50)
+			rec := f.Begin(burstInfo(codec.Opus))
+			recordTone(t, rec, codec.Opus, 50)
 			rec.End("released", time.Now())
 			f.drain(time.Now())
 			func() {
 				defer func() { _ = recover() }()
 				f.indexSome(t.Context(), f.takeFinished())
 			}()
-			for range 2 { // and once more after that start
-				f = open(t, dir)
-				if rest := f.indexSome(t.Context(), crashed(f)); len(rest) > 0 {
+			for range 2 { // the second start must find nothing to index
+				f = openFixture(t, dir)
+				if rest := f.indexSome(t.Context(), recovered(f)); len(rest) > 0 {
 					t.Fatal("not indexed at the next start")
 				}
 				for _, b := range f.bursts() {
@@ -81,7 +81,7 @@ func TestAPowerCutAtAnyStepOfIndexingLosesNothingAndRepeatsNothing(t *testing.T)
 	}
 }
 
-func crashed(f *fixture) (list []unindexed) {
+func recovered(f *fixture) (list []unindexed) {
 	for _, name := range f.recovered {
 		list = append(list, unindexed{name: name})
 	}
@@ -89,7 +89,7 @@ func crashed(f *fixture) (list []unindexed) {
 }
 
 func TestAFullDiskEndsTheRecordingKeepsWhatWasWrittenAndIsOverWhenThereIsRoom(t *testing.T) {
-	f := open(t, t.TempDir())
+	f := openFixture(t, t.TempDir())
 	full := false
 	f.cfg.Room = func(int64) error {
 		if full {
@@ -98,31 +98,31 @@ func TestAFullDiskEndsTheRecordingKeepsWhatWasWrittenAndIsOverWhenThereIsRoom(t 
 		return nil
 	}
 	now := time.Now()
-	rec := f.Begin(info(codec.Opus))
-	say(t, rec, codec.Opus, 50)
+	rec := f.Begin(burstInfo(codec.Opus))
+	recordTone(t, rec, codec.Opus, 50)
 	f.drain(now)
 	now = time.Now() // the speech takes some time on a slow machine
 	full = true
-	say(t, rec, codec.Opus, 1)
+	recordTone(t, rec, codec.Opus, 1)
 	f.drain(now.Add(3 * time.Second))
 	if s := f.Stats(); !s.Broken || s.Failed != 1 {
 		t.Fatalf("%+v", s)
 	}
-	other := talk.BurstInfo{Info: info(codec.Opus).Info, Start: now, Codec: "opus"}
+	other := talk.BurstInfo{Info: burstInfo(codec.Opus).Info, Start: now, Codec: "opus"}
 	other.Burst = fusion.ID{2}
 	lost := f.Begin(other)
-	say(t, lost, codec.Opus, 10)
+	recordTone(t, lost, codec.Opus, 10)
 	lost.End("released", now)
 	rec.End("released", now)
 	f.drain(now.Add(4 * time.Second))
 	full = false
 	f.drain(now.Add(20 * time.Second))
 	if s := f.Stats(); s.Broken || s.Active != 0 {
-		t.Errorf("there is room again: %+v", s)
+		t.Errorf("the recorder didn't recover when there was room again: %+v", s)
 	}
 	b := f.run(t, 1)
 	if len(b) != 1 || b[0].EndCause != "interrupted" || b[0].Duration < 980 {
-		t.Errorf("what was written before: %+v", b)
+		t.Errorf("the speech from before the disk was full wasn't kept: %+v", b)
 	}
 	if left, _ := filepath.Glob(filepath.Join(f.dir, liveDir, "*")); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
@@ -130,27 +130,27 @@ func TestAFullDiskEndsTheRecordingKeepsWhatWasWrittenAndIsOverWhenThereIsRoom(t 
 }
 
 func TestTwoBurstsWithOneIDAreBothKept(t *testing.T) {
-	f := open(t, t.TempDir())
+	f := openFixture(t, t.TempDir())
 	for range 2 {
-		rec := f.Begin(info(codec.Opus))
-		say(t, rec, codec.Opus, 20)
+		rec := f.Begin(burstInfo(codec.Opus))
+		recordTone(t, rec, codec.Opus, 20)
 		rec.End("released", time.Now())
 	}
 	if b := f.run(t, 2); b[0].ID == b[1].ID {
-		t.Error("both have one ID: the index would keep one")
+		t.Error("both bursts have the same ID, so the index would keep only one")
 	}
 }
 
 func TestARecorderThatStopsIndexesWhatHasEnded(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		f := open(t, t.TempDir())
+		f := openFixture(t, t.TempDir())
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- f.Run(ctx) }()
-		rec := f.Begin(info(codec.PCMA))
-		say(t, rec, codec.PCMA, 30)
-		still := f.Begin(info(codec.Opus))
-		say(t, still, codec.Opus, 30)
+		rec := f.Begin(burstInfo(codec.PCMA))
+		recordTone(t, rec, codec.PCMA, 30)
+		ongoing := f.Begin(burstInfo(codec.Opus))
+		recordTone(t, ongoing, codec.Opus, 30)
 		rec.End("left", time.Now())
 		cancel()
 		if err := <-done; err != nil {
@@ -163,7 +163,7 @@ func TestARecorderThatStopsIndexesWhatHasEnded(t *testing.T) {
 }
 
 func TestABurstThatTheRecordNeverTakesDoesNotHoldUpTheOthers(t *testing.T) {
-	f := open(t, t.TempDir())
+	f := openFixture(t, t.TempDir())
 	f.cfg.Index = func(ctx context.Context, b state.Burst) error {
 		if b.Codec == codec.PCMA.String() {
 			return fusion.E(fusion.BadRequest, "bad_burst", "")
@@ -171,8 +171,8 @@ func TestABurstThatTheRecordNeverTakesDoesNotHoldUpTheOthers(t *testing.T) {
 		return f.index(ctx, b)
 	}
 	for _, id := range []codec.ID{codec.PCMA, codec.Opus} {
-		rec := f.Begin(info(id))
-		say(t, rec, id, 20)
+		rec := f.Begin(burstInfo(id))
+		recordTone(t, rec, id, 20)
 		rec.End("released", time.Now())
 	}
 	f.run(t, 1)
@@ -186,7 +186,7 @@ func TestALongRecordingIsMeasuredWhole(t *testing.T) {
 		t.Skip("runs without the race detector")
 	}
 	dir := t.TempDir()
-	i := info(codec.PCMA)
+	i := burstInfo(codec.PCMA)
 	s, err := newSink(sealed.Vault{}, dir, i.Burst.String(), metaOf(i), codec.PCMA)
 	if err != nil {
 		t.Fatal(err)
@@ -195,8 +195,8 @@ func TestALongRecordingIsMeasuredWhole(t *testing.T) {
 	payload := make([]byte, 160)
 	var b []byte
 	for n := range minutes * 60 { // one packet a second; the gaps count too
-		b = appendFrame(b[:0], frame{seq: uint16(n), stamp: uint32(n * 8000), payload: payload})
-		if err := s.frames(b); err != nil {
+		b = appendFrame(b[:0], frame{seq: uint16(n), timestamp: uint32(n * 8000), payload: payload})
+		if err := s.writeFrames(b); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -205,6 +205,7 @@ func TestALongRecordingIsMeasuredWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := describe(sealed.Vault{}.OpenFile(filepath.Join(dir, name)))
+	// The last second has only its packet of 20 ms.
 	if err != nil || got.Duration != minutes*60*1000-980 || len(got.Peaks) != peakCount {
 		t.Errorf("%d ms of %d min, %v", got.Duration, minutes, err)
 	}

@@ -14,30 +14,33 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
-// chip decodes a radio's frames, like the coders of package vocoder, and counts them.
-type chip struct {
+const ambeFrameOctets = 9 // 20 ms of speech
+
+// fakeVocoder decodes a radio's frames, like the coders of package vocoder, and counts them.
+type fakeVocoder struct {
 	codec.Builtin
 	codec.Decoder
 	frames int
 }
 
-func (c *chip) NewDecoder(codec.ID) (codec.Decoder, error) { return c, nil }
+func (c *fakeVocoder) NewDecoder(codec.ID) (codec.Decoder, error) { return c, nil }
 
-func (c *chip) Decode(dst []int16, payload []byte) ([]int16, error) {
-	c.frames += len(payload) / 9
-	return append(dst, make([]int16, len(payload)/9*codec.FrameSamples)...), nil
+func (c *fakeVocoder) Decode(dst []int16, payload []byte) ([]int16, error) {
+	c.frames += len(payload) / ambeFrameOctets
+	return append(dst, make([]int16, len(payload)/ambeFrameOctets*codec.FrameSamples)...), nil
 }
 
-func (c *chip) Conceal(dst []int16, n int) []int16 { return append(dst, make([]int16, n)...) }
+func (c *fakeVocoder) Conceal(dst []int16, n int) []int16 { return append(dst, make([]int16, n)...) }
 
 // TestSpeechOfARadiosVocoderIsIndexedWithoutOneAndReplayedWithOne checks that the entry contains everything
 // that is known without a vocoder.
 func TestSpeechOfARadiosVocoderIsIndexedWithoutOneAndReplayedWithOne(t *testing.T) {
-	f := open(t, t.TempDir())
-	rec := f.Begin(info(codec.AMBE2))
-	for i := range 30 {
+	f := openFixture(t, t.TempDir())
+	rec := f.Begin(burstInfo(codec.AMBE2))
+	for i := range 30 { // packets of 60 ms, one of which is lost
 		if i != 10 {
-			rec.Packet(&voice.Packet{Codec: codec.AMBE2, Seq: uint16(i), Time: uint32(i * 480), Payload: make([]byte, 27), Arrived: time.Now()})
+			rec.Packet(&voice.Packet{Codec: codec.AMBE2, Seq: uint16(i), Time: uint32(i * 480),
+				Payload: make([]byte, 3*ambeFrameOctets), Arrived: time.Now()})
 		}
 	}
 	rec.End("released", time.Now())
@@ -48,7 +51,7 @@ func TestSpeechOfARadiosVocoderIsIndexedWithoutOneAndReplayedWithOne(t *testing.
 	if _, _, err := f.Audio(t.Context(), b, false); fusion.ReasonOf(err) != "needs_vocoder" {
 		t.Errorf("without a vocoder: %v", err)
 	}
-	c := &chip{}
+	c := &fakeVocoder{}
 	f.cfg.Coders = c
 	for range 2 { // a player requests it more than once
 		audio, kind, err := f.Audio(t.Context(), b, false)
@@ -67,7 +70,7 @@ func TestSpeechOfARadiosVocoderIsIndexedWithoutOneAndReplayedWithOne(t *testing.
 // TestARecordingThatCameByAThinBearerIsReplayed uses c2dec.
 func TestARecordingThatCameByAThinBearerIsReplayed(t *testing.T) {
 	needs.Programs(t, "c2enc", "c2dec")
-	f := open(t, t.TempDir())
+	f := openFixture(t, t.TempDir())
 	programs, err := codec2.Find()
 	if err != nil {
 		t.Fatal(err)

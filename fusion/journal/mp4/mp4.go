@@ -20,7 +20,7 @@ const Type = "audio/mp4"
 const clock = 48000 // ticks of Opus in a second
 
 // FromOgg puts the speech of an Ogg Opus file into MP4, without decoding it. The result isn't fragmented, since
-// iPhones take the length of a fragmented file for twice as long, or for 0.
+// iPhones report the length of a fragmented file as twice the real one, or as 0.
 func FromOgg(r io.Reader) ([]byte, error) {
 	in, err := ogg.NewReader(r)
 	if err != nil {

@@ -48,6 +48,6 @@ func TestSpeechInMP4HasItsLengthAtTheBeginning(t *testing.T) {
 		}
 	}
 	if _, err := FromOgg(strings.NewReader("no recording")); err == nil {
-		t.Error("anything is taken for a recording")
+		t.Error("input that isn't Ogg was accepted")
 	}
 }

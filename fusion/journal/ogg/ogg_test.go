@@ -69,7 +69,7 @@ func TestATornStreamIsReadUpToTheLastSoundPage(t *testing.T) {
 			t.Fatalf("cut at %d: whole %d, %d packets, ended %v", cut, o.Whole(), n, o.last)
 		}
 		if _, again, _ := readAll(bytes.NewReader(whole[:o.Whole()])); again.Whole() != o.Whole() {
-			t.Fatal("the sound part is not sound by itself")
+			t.Fatal("the first Whole() octets aren't a valid stream on their own")
 		}
 	}
 }
@@ -78,7 +78,7 @@ func TestAPageWithOneWrongBitEndsTheStream(t *testing.T) {
 	b := stream(t, 100)
 	b[len(b)/2] ^= 1
 	if n, o, _ := readAll(bytes.NewReader(b)); n >= 100 || o.last {
-		t.Fatalf("%d packets were believed", n)
+		t.Fatalf("%d packets were read in spite of a wrong checksum", n)
 	}
 }
 

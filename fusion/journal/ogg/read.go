@@ -13,7 +13,7 @@ var ErrFormat = errors.New("ogg: not an Ogg Opus stream")
 
 // maxPacket limits one packet. 120 ms of Opus have at most 7662 octets (RFC 6716 §3.2), and comments fit into
 // a page.
-const maxPacket = maxSegments * 255
+const maxPacket = maxSegments * fullSegment
 
 // Reader reads an Ogg Opus stream packet by packet.
 type Reader struct {
@@ -37,7 +37,9 @@ func NewReader(r io.Reader) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(head) < 19 || !bytes.HasPrefix(head, []byte("OpusHead")) || head[8]>>4 != 0 || head[9] == 0 {
+	const headSize, versionAt, channelsAt = 19, 8, 9 // RFC 7845 §5.1; the version's upper half is the major one
+	if len(head) < headSize || !bytes.HasPrefix(head, []byte("OpusHead")) ||
+		head[versionAt]>>4 != 0 || head[channelsAt] == 0 {
 		return nil, ErrFormat
 	}
 	tags, err := o.Next()
@@ -55,7 +57,7 @@ func parseTags(p []byte) ([]string, error) {
 	if !ok {
 		return nil, ErrFormat
 	}
-	_, rest, ok = cutString(rest)
+	_, rest, ok = cutString(rest) // the vendor
 	if !ok || len(rest) < 4 {
 		return nil, ErrFormat
 	}
@@ -98,7 +100,7 @@ func (o *Reader) Next() ([]byte, error) {
 			if o.last {
 				return nil, io.EOF
 			}
-			if err := o.page(); err != nil {
+			if err := o.readPage(); err != nil {
 				return nil, err
 			}
 			continue
@@ -110,18 +112,18 @@ func (o *Reader) Next() ([]byte, error) {
 		if len(o.packet) > maxPacket {
 			return nil, fmt.Errorf("%w: packet too large", ErrFormat)
 		}
-		if n < 255 {
+		if n < fullSegment {
 			return o.packet, nil
 		}
 	}
 }
 
-func (o *Reader) page() error {
+func (o *Reader) readPage() error {
 	h := o.header[:headerBytes]
 	if _, err := io.ReadFull(o.r, h); err != nil {
 		return io.EOF
 	}
-	if string(h[:4]) != "OggS" || h[4] != 0 {
+	if string(h[:4]) != "OggS" || h[4] != 0 { // capture pattern and version
 		return io.EOF
 	}
 	n := int(h[segmentsAt])
@@ -145,7 +147,7 @@ func (o *Reader) page() error {
 	if o.read > 0 && serial != o.serial {
 		return io.EOF
 	}
-	o.serial, o.last = serial, page[headerType]&flagLast != 0
+	o.serial, o.last = serial, page[flagsAt]&flagLast != 0
 	o.granule = binary.LittleEndian.Uint64(page[granuleAt:])
 	o.lacing, o.body = page[headerBytes:len(full)], page[len(full):]
 	o.read += int64(len(page))

@@ -9,8 +9,9 @@ import (
 // PreSkip is how many samples at 48 kHz a decoder drops at the start (RFC 7845 §4.2).
 const PreSkip = 312
 
+// Layout of a page (RFC 3533 §6).
 const (
-	headerType  = 5 // offset of the header type flag in a page
+	flagsAt     = 5
 	granuleAt   = 6
 	serialAt    = 14
 	sequenceAt  = 18
@@ -18,6 +19,7 @@ const (
 	segmentsAt  = 26
 	headerBytes = 27
 	maxSegments = 255
+	fullSegment = 255 // octets; a shorter segment ends a packet
 
 	flagFirst = 2
 	flagLast  = 4
@@ -50,7 +52,7 @@ func NewWriter(w io.Writer, serial uint32, comments []string) (*Writer, error) {
 	for _, c := range comments {
 		tags = appendString(tags, c)
 	}
-	if len(tags) >= maxSegments*255 {
+	if len(tags) >= maxSegments*fullSegment {
 		return nil, fmt.Errorf("ogg: comments of %d octets do not fit a page", len(tags))
 	}
 	o.append(tags)
@@ -65,14 +67,15 @@ func appendString(dst []byte, s string) []byte {
 	return append(binary.LittleEndian.AppendUint32(dst, uint32(len(s))), s...)
 }
 
-// Packet adds one packet with so many samples at 48 kHz. A page is written when it is full, or by Flush.
+// Packet adds one packet, whose length is given in samples at 48 kHz. A page is written when it is full, or
+// by Flush.
 func (o *Writer) Packet(payload []byte, samples int) error {
-	if len(o.lacing)+len(payload)/255+1 > maxSegments {
+	if len(o.lacing)+len(payload)/fullSegment+1 > maxSegments {
 		if err := o.flush(0); err != nil {
 			return err
 		}
 	}
-	if len(payload)/255+1 > maxSegments {
+	if len(payload)/fullSegment+1 > maxSegments {
 		return fmt.Errorf("ogg: a packet of %d octets does not fit a page", len(payload))
 	}
 	o.append(payload)
@@ -94,19 +97,19 @@ func (o *Writer) Close() error { return o.flush(flagLast) }
 func (o *Writer) append(p []byte) {
 	o.page = append(o.page, p...)
 	n := len(p)
-	for ; n >= 255; n -= 255 {
-		o.lacing = append(o.lacing, 255)
+	for ; n >= fullSegment; n -= fullSegment {
+		o.lacing = append(o.lacing, fullSegment)
 	}
 	o.lacing = append(o.lacing, byte(n))
 }
 
 func (o *Writer) flush(flags byte) error {
 	b := append(o.out[:0], "OggS"...)
-	b = append(b, 0, flags)
+	b = append(b, 0, flags) // version 0
 	b = binary.LittleEndian.AppendUint64(b, o.granule)
 	b = binary.LittleEndian.AppendUint32(b, o.serial)
 	b = binary.LittleEndian.AppendUint32(b, o.sequence)
-	b = append(b, 0, 0, 0, 0, byte(len(o.lacing)))
+	b = append(b, 0, 0, 0, 0, byte(len(o.lacing))) // the checksum is filled in below
 	b = append(append(b, o.lacing...), o.page...)
 	binary.LittleEndian.PutUint32(b[checksumAt:], checksum(b))
 	o.sequence++
