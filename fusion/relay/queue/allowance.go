@@ -7,9 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// Limits of what another site may bring in. A site that is broken or in the wrong hands must neither fill our
-// disks nor ring all day. The first number may come at once, and is more than a long outage accumulates; the
-// second is restored each second. The rest waits at that site.
+// Rate limits for letters from another site. A broken or compromised site must neither fill our disks nor
+// raise alarms all day. Each limit is a token bucket that holds more than a long outage accumulates. Letters
+// over the limit wait at that site.
 const (
 	octetsAtOnce    = 512 << 20
 	octetsPerSecond = 16 << 10 // 1.4 GB a day
@@ -17,7 +17,7 @@ const (
 	urgentPerSecond = 0.5
 )
 
-// allowance is what a site may still bring in.
+// allowance holds the rate limiters of one sending site.
 type allowance struct{ octets, urgent *rate.Limiter }
 
 // chargeAllowance charges a letter to its author's allowance. It returns false if the letter has to come

@@ -40,8 +40,8 @@ func (x *Border) protect(b *bundle.Bundle, self bundle.EID) error {
 		b.Primary.ReportTo = self
 	}
 	if x.Seal != nil {
-		// ION writes this type, and sites of older releases decrypt only with the CRC type that was used for
-		// encrypting.
+		// ION writes CRC-16, and sites of older releases can decrypt only if the CRC type hasn't changed since
+		// encryption.
 		b.Primary.CRC = bundle.CRC16
 	}
 	if x.Sign != nil {
@@ -85,7 +85,7 @@ func (x *Border) accept(b *bundle.Bundle) error {
 	if x.Sign == nil && x.Seal == nil {
 		return nil
 	}
-	all, err := b.Accept(func(op bundle.Operation) [][]byte {
+	outcomes, err := b.Accept(func(op bundle.Operation) [][]byte {
 		if op.Service == bundle.IntegrityBlock && x.Sign != nil {
 			return [][]byte{x.Sign}
 		}
@@ -98,11 +98,13 @@ func (x *Border) accept(b *bundle.Bundle) error {
 		return err
 	}
 	passed := func(service bundle.BlockType, target uint64) bool {
-		return slices.ContainsFunc(all, func(o bundle.Outcome) bool {
+		return slices.ContainsFunc(outcomes, func(o bundle.Outcome) bool {
 			return o.Result == bundle.Passed && o.Service == service && o.Target == target
 		})
 	}
-	if x.Seal != nil && !passed(bundle.ConfidentialityBlock, bundle.PayloadNumber) || x.Sign != nil && !passed(bundle.IntegrityBlock, bundle.PrimaryNumber) ||
+	// The payload needs a signature only if it isn't encrypted: AES-GCM authenticates it too.
+	if x.Seal != nil && !passed(bundle.ConfidentialityBlock, bundle.PayloadNumber) ||
+		x.Sign != nil && !passed(bundle.IntegrityBlock, bundle.PrimaryNumber) ||
 		x.Sign != nil && x.Seal == nil && !passed(bundle.IntegrityBlock, bundle.PayloadNumber) {
 		return errUnprotected
 	}

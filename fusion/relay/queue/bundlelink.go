@@ -2,7 +2,7 @@ package queue
 
 import "github.com/guantong-net/guantong/fusion/bearer"
 
-// bundle returns what a frame says on a link of whole bundles. Only transfers and their answers go there.
+// bundle converts a frame for a link of whole bundles. Such links carry only transfers and their answers.
 func (f *frame) bundle() bearer.Bundle {
 	b := bearer.Bundle{Transfer: f.transfer, Data: f.data}
 	switch {

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 )
 
-func bundles(oneWay bool) bearer.Profile {
+func bundleProfile(oneWay bool) bearer.Profile {
 	return bearer.Profile{Name: "tcpcl", Rate: 1_000_000, Frame: 1 << 20, Bundles: true, Lowest: fusion.Routine, OneWay: oneWay}
 }
 
@@ -22,21 +22,26 @@ func opLetter(dest fusion.Site, seq uint64, from fusion.Site) queue.Letter {
 
 func TestANodeOfOthersIsAskedForWhatItIsListedForAndNeverForWhatItBrought(t *testing.T) {
 	m := queue.New(queue.Config{Self: 1, Load: func(queue.Key) ([]byte, error) { return []byte("x"), nil }})
-	now, hub := time.UnixMilli(1_800_000_000_000), bearer.ForeignNeighbour("ipn:5001.0")
-	if !bearer.IsForeign(hub) || bearer.IsForeign(fusion.MaxSite) || hub != bearer.ForeignNeighbour("ipn:5001.0") {
-		t.Fatal(hub)
+	now, foreign := time.UnixMilli(1_800_000_000_000), bearer.ForeignNeighbour("ipn:5001.0")
+	if !bearer.IsForeign(foreign) || bearer.IsForeign(fusion.MaxSite) || foreign != bearer.ForeignNeighbour("ipn:5001.0") {
+		t.Fatal(foreign)
 	}
-	m.Handle(now, queue.LinkUp{Link: 1, Neighbour: hub, Profile: bundles(true), Carries: []fusion.Site{2}})
+	m.Handle(now, queue.LinkUp{Link: 1, Neighbour: foreign, Profile: bundleProfile(true), Carries: []fusion.Site{2}})
 	for seq, c := range []struct {
 		letter queue.Letter
-		goes   bool
-	}{{opLetter(2, 0, 0), true}, {opLetter(3, 1, 0), false}, {opLetter(2, 2, hub), false}, {opLetter(2, 3, 4), true}} {
+		routed bool
+	}{
+		{opLetter(2, 0, 0), true},
+		{opLetter(3, 1, 0), false},       // the foreign node doesn't reach site 3
+		{opLetter(2, 2, foreign), false}, // it came from the foreign node
+		{opLetter(2, 3, 4), true},        // it came from another neighbour
+	} {
 		m.Handle(now, queue.Offer{Letter: c.letter})
 		d, _ := m.Explain(c.letter.Key)
-		if goes := len(d.Chosen) > 0; goes != c.goes {
+		if routed := len(d.Chosen) > 0; routed != c.routed {
 			t.Errorf("letter %d: %s", seq, d)
 		}
-		if c.goes && !strings.Contains(d.String(), "a node of others") {
+		if c.routed && !strings.Contains(d.String(), "a node of others") {
 			t.Error(d)
 		}
 	}
@@ -55,9 +60,9 @@ func TestABundleGoesInOnePiece(t *testing.T) {
 		}
 		return all
 	}
-	m.Handle(now, queue.LinkUp{Link: 1, Neighbour: 2, Profile: bundles(false)})
+	m.Handle(now, queue.LinkUp{Link: 1, Neighbour: 2, Profile: bundleProfile(false)})
 	if got := m.Handle(now, queue.Room{Link: 1}); len(got) > 0 {
-		t.Errorf("it begins with %+v", got)
+		t.Errorf("a new link of bundles outputs %+v, want nothing", got)
 	}
 	got := sent(m.Handle(now, queue.Offer{Letter: opLetter(2, 1, 0)}))
 	if len(got) != 1 || got[0].Answer != bearer.NoAnswer || !bytes.Equal(got[0].Data, data) {
@@ -69,8 +74,10 @@ func TestABundleGoesInOnePiece(t *testing.T) {
 		handed = handed || ok
 	}
 	if !handed {
-		t.Error("it is not handed on")
+		t.Error("no Handed after the neighbour took the bundle")
 	}
+
+	// The other direction: a bundle arrives, and gets each of the three answers.
 	data = data[:1000]
 	for answer, in := range map[bearer.Answer]queue.Input{bearer.Taken: queue.Taken{Link: 1, Transfer: 7},
 		bearer.Later: queue.Reject{Link: 1, Transfer: 7, Later: true}, bearer.Refused: queue.Reject{Link: 1, Transfer: 7}} {

@@ -57,8 +57,8 @@ func (q *Letters) writeBundle(v *state.View, k Key) ([]byte, error) {
 // writeAck acknowledges the numbers of an origin's incarnation. Incarnation 0 says that we have nothing from
 // that origin.
 func (q *Letters) writeAck(v *state.View, k Key) ([]byte, error) {
-	in, err := v.Inbox(k.Dest, k.Incarnation)
-	if err != nil || len(in.Taken) == 0 && k.Incarnation != 0 {
+	inbox, err := v.Inbox(k.Dest, k.Incarnation)
+	if err != nil || len(inbox.Taken) == 0 && k.Incarnation != 0 {
 		return nil, err
 	}
 	self, err := v.Site()
@@ -66,7 +66,7 @@ func (q *Letters) writeAck(v *state.View, k Key) ([]byte, error) {
 		return nil, err
 	}
 	return q.signAndWrap(&op.Ack{By: q.cfg.Self, Origin: k.Dest, Incarnation: k.Incarnation,
-		Numbers: fittingRanges(in.Taken), ByIncarnation: self.Incarnation}, k, 0)
+		Numbers: fittingRanges(inbox.Taken), ByIncarnation: self.Incarnation}, k, 0)
 }
 
 // fittingRanges returns as many ranges as fit into a letter.
@@ -76,11 +76,12 @@ func fittingRanges(r op.Ranges) op.Ranges { return r[:min(len(r), op.MaxRanges)]
 // truncates longer ones: the highest 2 for the kind, the lowest for the destination. The rest tells apart
 // bundles of the same millisecond.
 func creationSequence(kind op.Kind, dest fusion.Site, n uint64) uint64 {
-	address := 12
+	const kindShift = 30
+	destBits := 12
 	if dest.Terminal() {
-		address = 24
+		destBits = 24
 	}
-	return uint64(kind)<<30 | n<<address&(1<<30-1) | uint64(dest)
+	return uint64(kind)<<kindShift | n<<destBits&(1<<kindShift-1) | uint64(dest)
 }
 
 func (q *Letters) signAndWrap(c op.Content, k Key, hops uint8) ([]byte, error) {
@@ -91,9 +92,10 @@ func (q *Letters) signAndWrap(c op.Content, k Key, hops uint8) ([]byte, error) {
 	return wrapInBundle(q.now, q.cfg.Self, letter, c, k, hops)
 }
 
+// writeTransit returns the bundle of a letter that we forward for another site.
 func (q *Letters) writeTransit(v *state.View, k Key) ([]byte, error) {
-	t, there := q.transits[k]
-	if !there {
+	t, ok := q.transits[k]
+	if !ok {
 		return nil, nil
 	}
 	letter, hops, err := v.TransitLetter(t)

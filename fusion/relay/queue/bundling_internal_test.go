@@ -16,7 +16,7 @@ func TestSequenceNumbersHave32BitsAndDiffer(t *testing.T) {
 				k := Key{Dest: dest, Kind: kind, Seq: n}
 				s := creationSequence(kind, dest, n)
 				if old, twice := seen[s]; twice || s > math.MaxUint32 {
-					t.Errorf("%+v has %#x, as %+v", k, s, old)
+					t.Errorf("%+v gets %#x, which exceeds 32 bits or collides with %+v", k, s, old)
 				}
 				seen[s] = k
 			}

@@ -10,21 +10,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// Owed lists everything that a destination must get now, from this site or through it: first what we have of
-// that site, then the most urgent. It is for bearers without links, such as files.
+// Owed lists everything that a destination must get now, from this site or through it: first our
+// acknowledgements, then the other letters by precedence. It is for bearers without links, such as files.
 func (q *Letters) Owed(dest fusion.Site) ([]Letter, error) {
-	boxes, err := state.Look(q.cfg.Record, func(v *state.View) ([]ledger.Inbox, error) { return v.Inboxes(dest) })
-	if len(boxes) == 0 {
-		boxes = []ledger.Inbox{{Origin: dest}}
+	inboxes, err := state.Look(q.cfg.Record, func(v *state.View) ([]ledger.Inbox, error) { return v.Inboxes(dest) })
+	if len(inboxes) == 0 {
+		inboxes = []ledger.Inbox{{Origin: dest}}
 	}
 	var list []Letter
-	for _, b := range boxes {
+	for _, b := range inboxes {
 		k := Key{Dest: dest, Kind: op.AckLetter, Author: q.cfg.Self, Incarnation: b.Incarnation}
 		list = append(list, Letter{Key: k, Precedence: fusion.Immediate, Mark: b.Taken.Count()})
 	}
 	var waiting []*queuedLetter
 	for k, e := range q.machine.letters {
-		if k.Dest == dest && (k.Kind != op.AckLetter || k.Author != q.cfg.Self) {
+		if k.Dest == dest && (k.Kind != op.AckLetter || k.Author != q.cfg.Self) { // our own are listed above
 			waiting = append(waiting, e)
 		}
 	}
@@ -52,17 +52,18 @@ func (q *Letters) Inspect(bundles [][]byte) ([]Inspected, error) {
 	out := make([]Inspected, 0, len(bundles))
 	for _, data := range bundles {
 		var x arrival
-		reason, _ := q.open(0, data, &x)
+		const noNeighbour = 0
+		reason, _ := q.open(noNeighbour, data, &x)
 		if reason != "" {
 			q.rejected[reason]++
 			out = append(out, Inspected{Reason: reason})
 			continue
 		}
-		there, err := q.inRecord(&x)
+		recorded, err := q.inRecord(&x)
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, Inspected{Letter: x.letter, There: there, content: x.content})
+		out = append(out, Inspected{Letter: x.letter, There: recorded, content: x.content})
 	}
 	return out, nil
 }
@@ -70,13 +71,13 @@ func (q *Letters) Inspect(bundles [][]byte) ([]Inspected, error) {
 // Acknowledge queues acknowledgements for those letters that are in the record.
 func (q *Letters) Acknowledge(letters []Inspected) []Output {
 	q.begin(q.now)
-	told := make(map[stream]op.Content)
+	toAcknowledge := make(map[stream]op.Content)
 	for _, x := range letters {
 		if s, ok := streamOf(x.content); ok && x.There {
-			told[s] = x.content
+			toAcknowledge[s] = x.content
 		}
 	}
-	for _, c := range told {
+	for _, c := range toAcknowledge {
 		q.acknowledgeContent(c, true)
 	}
 	return q.out

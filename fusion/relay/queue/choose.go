@@ -45,18 +45,18 @@ func bestTwo(all []Choice) (chosen, others []Choice) {
 func (m *Machine) choices(e *queuedLetter) []Choice {
 	var all []Choice
 	for _, n := range m.neighbours(e) {
-		hop := time.Duration(0)
+		detour := time.Duration(0)
 		if n != e.Dest {
-			hop = detourCost
+			detour = detourCost
 		}
 		up := make(map[string]bool)
 		for _, l := range m.links {
-			if l.neighbour != n || !l.profile.accepts(e) || !l.bringsTo(e.Dest) || m.leftToOtherNode(l, e) {
+			if l.neighbour != n || !l.profile.accepts(e) || !l.usableFor(e.Dest) || m.leftToOtherNode(l, e) {
 				continue
 			}
 			up[l.profile.Name] = true
 			ahead := l.octetsBefore(e.Precedence)
-			expected := hop + m.penalty(l, e) + l.routingProfile.expected(ahead, e.Size)
+			expected := detour + m.penalty(l, e) + l.routingProfile.expected(ahead, e.Size)
 			all = append(all, Choice{Neighbour: n, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: expected})
 		}
 		for _, c := range m.contacts {
@@ -68,7 +68,7 @@ func (m *Machine) choices(e *queuedLetter) []Choice {
 			if wait == 0 {
 				continue // the contact should have begun, but there is no link
 			}
-			all = append(all, Choice{Neighbour: n, Bearer: p.Name, Expected: hop + wait + p.expected(0, e.Size)})
+			all = append(all, Choice{Neighbour: n, Bearer: p.Name, Expected: detour + wait + p.expected(0, e.Size)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Choice) int { return cmp.Compare(a.Expected, b.Expected) })
@@ -85,16 +85,16 @@ func (m *Machine) neighbours(e *queuedLetter) []fusion.Site {
 		}
 	}
 	for _, l := range m.links {
-		if n := l.neighbour; bearer.IsForeign(n) && n != e.From && l.bringsTo(e.Dest) && !slices.Contains(out, n) {
+		if n := l.neighbour; bearer.IsForeign(n) && n != e.From && l.usableFor(e.Dest) && !slices.Contains(out, n) {
 			out = append(out, n)
 		}
 	}
 	return out
 }
 
-// bringsTo reports whether a link may be used for a destination. A foreign node is used only for the sites
+// usableFor reports whether a link may be used for a destination. A foreign node is used only for the sites
 // that it is configured to reach.
-func (l *link) bringsTo(dest fusion.Site) bool {
+func (l *link) usableFor(dest fusion.Site) bool {
 	return !bearer.IsForeign(l.neighbour) || slices.Contains(l.carries, dest)
 }
 
@@ -115,10 +115,10 @@ func (l *link) octetsBefore(p fusion.Precedence) int64 {
 	return n
 }
 
-// Explain says how a letter is sent and why. It returns false if the letter isn't here.
+// Explain says how a letter is sent and why. It returns false for an unknown letter.
 func (m *Machine) Explain(k Key) (Decision, bool) {
-	e, there := m.letters[k]
-	if !there {
+	e, ok := m.letters[k]
+	if !ok {
 		return Decision{}, false
 	}
 	d := e.decision
@@ -129,7 +129,7 @@ func (m *Machine) Explain(k Key) (Decision, bool) {
 	return d, true
 }
 
-// Queue is what waits at one precedence.
+// Queue counts the letters that wait at one precedence.
 type Queue struct {
 	Count  int   `json:"count"`
 	Octets int64 `json:"octets"`
@@ -187,10 +187,10 @@ func (m *Machine) Waiting(dest fusion.Site) (queues [levels]Queue, handed int) {
 }
 
 // Seen returns when a neighbour was last heard; zero: never.
-func (m *Machine) Seen(neighbour fusion.Site) time.Time { return m.seen[neighbour] }
+func (m *Machine) Seen(neighbour fusion.Site) time.Time { return m.lastHeard[neighbour] }
 
-// Heard returns when each neighbour was last heard. Those that never were are missing.
-func (m *Machine) Heard() map[fusion.Site]time.Time { return maps.Clone(m.seen) }
+// Heard returns when each neighbour was last heard. It omits neighbours that were never heard.
+func (m *Machine) Heard() map[fusion.Site]time.Time { return maps.Clone(m.lastHeard) }
 
 // Broken counts links that were closed because the neighbour broke the protocol.
-func (m *Machine) Broken() uint64 { return m.broken }
+func (m *Machine) Broken() uint64 { return m.brokenLinks }

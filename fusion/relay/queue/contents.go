@@ -33,7 +33,7 @@ type (
 	// Octets answers a Read. NotHere: this site doesn't have the content. Gone: and it never will.
 	Octets struct {
 		Link          LinkID
-		Ask           uint64
+		Ask           uint64 // the request's number, from Read
 		Data          []byte
 		Recording     bool // a recording leaves most of the link to others
 		NotHere, Gone bool
@@ -49,7 +49,7 @@ type (
 	// Read requests octets of a content that a neighbour wants. It is answered by Octets.
 	Read struct {
 		Link   LinkID
-		Ask    uint64
+		Ask    uint64 // the request's number
 		Hash   Hash
 		From   fusion.Site // the site that owns it
 		Offset int64
@@ -73,7 +73,7 @@ func (Lost) output()  {}
 
 const (
 	requestsPerLevel = 2         // contents of one level that are requested from a neighbour at once
-	maxServed        = 32        // contents that a neighbour may request at once
+	maxUploads       = 32        // contents that a neighbour may request at once
 	readOctets       = 128 << 10 // octets that are read at once
 
 	// A recording's share of a link's rate. With all overhead that is below 30 %, so that live speech and new
@@ -84,11 +84,11 @@ const (
 // download is a Want and its progress.
 type download struct {
 	Want
-	order    uint64
-	link     *link // the link that it was requested on; nil: none
-	request  uint64
-	complete bool // complete, and waits for Unwant
-	retryAt  map[LinkID]time.Time
+	order    uint64               // its place in the queue: lower goes first
+	link     *link                // the link that it was requested on; nil: none
+	request  uint64               // the request's number on that link
+	complete bool                 // complete, and waits for Unwant
+	retryAt  map[LinkID]time.Time // a link isn't asked again before its time
 
 	pull       *pull // its progress on a link of whole bundles; nil: it wasn't requested there
 	unanswered int   // consecutive requests there without an answer
@@ -101,19 +101,19 @@ type upload struct {
 	offset    int64  // the next octet to be sent
 	end       int64  // the offset after the last one
 	buf       []byte // octets from offset on
-	reading   bool
-	parked    bool // it isn't here yet
-	recording bool // it is a recording
-	inBundles bool // it goes in bundles, to want.For
+	reading   bool   // a Read is unanswered
+	parked    bool   // this site must fetch the content first
+	recording bool   // it may use only recordingShare of the link
+	inBundles bool   // it goes in bundles, to want.For
 }
 
 func (in Wants) apply(m *Machine) {
-	named := make(map[Hash]bool, len(in.List))
+	listed := make(map[Hash]bool, len(in.List))
 	for _, w := range in.List {
 		if w.Have >= w.Size {
 			continue // there is nothing to ask for
 		}
-		named[w.Hash] = true
+		listed[w.Hash] = true
 		old := m.wants[w.Hash]
 		if old == nil {
 			m.order++
@@ -123,7 +123,7 @@ func (in Wants) apply(m *Machine) {
 		}
 	}
 	for h, w := range m.wants {
-		if !named[h] {
+		if !listed[h] {
 			m.cancelDownload(w)
 			delete(m.wants, h)
 		}
@@ -135,7 +135,7 @@ func (m *Machine) cancelDownload(w *download) {
 	if w.link == nil {
 		return
 	}
-	if w.pull == nil { // in bundles, it ends by itself after the requested octets
+	if w.pull == nil { // a pull needs no stop: it ends after the requested octets
 		w.link.queueControl(&frame{kind: stopFrame, transfer: w.request})
 	}
 	w.endRequest()
@@ -188,7 +188,7 @@ func (m *Machine) startDownloads() {
 // for it; of these the fastest.
 func (m *Machine) bestSource(w *download) (best *link) {
 	for _, l := range m.links {
-		if !m.canBring(l, w.Want) || m.now.Before(w.retryAt[l.id]) ||
+		if !m.canDownload(l, w.Want) || m.now.Before(w.retryAt[l.id]) ||
 			l.countDownloads(w.Precedence) >= requestsPerLevel {
 			continue
 		}
@@ -202,11 +202,11 @@ func (m *Machine) bestSource(w *download) (best *link) {
 
 // carriesFilesTo reports whether a link leads to a site and carries contents of a precedence.
 func (m *Machine) carriesFilesTo(l *link, to fusion.Site, p fusion.Precedence) bool {
-	able := !l.profile.OneWay
+	carriesFiles := !l.profile.OneWay
 	if l.profile.Bundles {
-		able = l.profile.Packet == 0 && m.cfg.WriteFileMessage != nil
+		carriesFiles = l.profile.Packet == 0 && m.cfg.WriteFileMessage != nil // thin bearers carry no contents
 	}
-	return able && l.ready && p <= l.profile.Lowest && m.providerFor(l, to) != 0
+	return carriesFiles && l.ready && p <= l.profile.Lowest && m.providerFor(l, to) != 0
 }
 
 // providerFor returns the site behind a link that can provide another site's contents: that site itself, or
@@ -224,8 +224,8 @@ func (m *Machine) providerFor(l *link, to fusion.Site) fusion.Site {
 	return 0
 }
 
-// canBring reports whether a content can come by a link. It is never requested from the site that wants it.
-func (m *Machine) canBring(l *link, w Want) bool {
+// canDownload reports whether a content can come by a link. It is never requested from the site that wants it.
+func (m *Machine) canDownload(l *link, w Want) bool {
 	return m.carriesFilesTo(l, w.From, w.Precedence) && m.providerFor(l, w.From) != w.For
 }
 
@@ -237,15 +237,15 @@ func (m *Machine) Reaches(site fusion.Site, p fusion.Precedence) bool {
 // Brings reports whether a content can come now: a link leads to its owner without going through the
 // requester, and the neighbour there hasn't just said "later".
 func (m *Machine) Brings(w Want) bool {
-	var later map[LinkID]time.Time
+	var retryAt map[LinkID]time.Time
 	if old := m.wants[w.Hash]; old != nil {
 		if old.link != nil || old.complete {
 			return true
 		}
-		later = old.retryAt
+		retryAt = old.retryAt
 	}
 	return slices.ContainsFunc(m.links, func(l *link) bool {
-		return m.canBring(l, w) && !m.now.Before(later[l.id])
+		return m.canDownload(l, w) && !m.now.Before(retryAt[l.id])
 	})
 }
 
@@ -265,16 +265,16 @@ func (m *Machine) handleRequest(l *link, f frame) {
 		m.breakLink(l, "a request that cannot be")
 		return
 	}
-	if len(l.uploads) >= maxServed || f.hops >= maxHops {
+	if len(l.uploads) >= maxUploads || f.hops >= maxHops {
 		l.queueControl(&frame{kind: unavailableFrame, transfer: f.transfer, later: true})
 		return
 	}
 	l.uploads = append(l.uploads, &upload{request: f.transfer, want: w, offset: int64(f.offset), end: w.Size})
 }
 
-func (l *link) findUpload(ask uint64) *upload {
+func (l *link) findUpload(request uint64) *upload {
 	for _, s := range l.uploads {
-		if s.request == ask {
+		if s.request == request {
 			return s
 		}
 	}
@@ -287,10 +287,11 @@ func (m *Machine) nextUpload(l *link, p fusion.Precedence) *upload {
 		if s.want.Precedence != p || s.parked || s.inBundles && len(l.unansweredChunks) >= maxFileMessages {
 			continue
 		}
-		if rest := s.end - s.offset - int64(len(s.buf)); rest > 0 && !s.reading && len(s.buf) < readOctets/2 {
+		// Refill the buffer once it is half empty.
+		if unread := s.end - s.offset - int64(len(s.buf)); unread > 0 && !s.reading && len(s.buf) < readOctets/2 {
 			s.reading = true
 			m.emit(Read{Link: l.id, Ask: s.request, Hash: s.want.Hash, From: s.want.From,
-				Offset: s.offset + int64(len(s.buf)), Length: int(min(rest, readOctets))})
+				Offset: s.offset + int64(len(s.buf)), Length: int(min(unread, readOctets))})
 		}
 		if len(s.buf) == 0 {
 			return nil
@@ -321,12 +322,12 @@ func (m *Machine) nextChunkFrame(l *link, s *upload) *frame {
 	return f
 }
 
-// Wake returns when the next link may go on with a recording; zero: none waits for that.
+// Wake returns the earliest time at which a link may resume a paused recording; zero: none is paused.
 func (m *Machine) Wake() (at time.Time) {
 	for _, l := range m.links {
-		waits := func(s *upload) bool { return s.recording && len(s.buf) > 0 }
+		hasRecordingData := func(s *upload) bool { return s.recording && len(s.buf) > 0 }
 		if l.hasRoom && m.now.Before(l.recordingPausedUntil) && (at.IsZero() || l.recordingPausedUntil.Before(at)) &&
-			slices.ContainsFunc(l.uploads, waits) {
+			slices.ContainsFunc(l.uploads, hasRecordingData) {
 			at = l.recordingPausedUntil
 		}
 	}
@@ -414,25 +415,25 @@ func (m *Machine) handleChunk(l *link, f frame) {
 func (m *Machine) handleUnavailable(l *link, f frame) {
 	w := l.downloads[f.transfer]
 	if w != nil {
-		m.postponeDownload(w, !f.later, laterRetry)
+		m.postponeDownload(w, !f.later, firstRefusalRetry)
 	}
 }
 
-// postponeDownload lets a content rest that its link doesn't bring now, or never. Others of its level then go
-// first.
-func (m *Machine) postponeDownload(w *download, gone bool, rest time.Duration) {
+// postponeDownload ends a request that its link can't serve now or, if gone is set, ever. Other contents of
+// the same precedence then go first.
+func (m *Machine) postponeDownload(w *download, gone bool, wait time.Duration) {
 	l := w.link
 	w.endRequest()
 	m.order++
 	w.order = m.order
-	w.retryAt[l.id] = m.now.Add(rest)
+	w.retryAt[l.id] = m.now.Add(wait)
 	if gone {
 		w.retryAt[l.id] = m.now.Add(maxRetry)
 		m.emit(Lost{w.Want})
 	}
 }
 
-// releaseDownloads frees what was requested on a link for other links.
+// releaseDownloads ends a link's requests, so that other links can take them over.
 func (l *link) releaseDownloads() {
 	for _, w := range l.downloads {
 		w.endRequest()

@@ -11,7 +11,7 @@ import (
 
 func TestRecordingsLeaveMostOfALinkToOthers(t *testing.T) {
 	const rate, size = 80_000, 200_000
-	for _, speech := range []bool{true, false} {
+	for _, recording := range []bool{true, false} {
 		m, now := New(Config{Self: 1}), time.Unix(1e9, 0)
 		began := now
 		m.Handle(now, LinkUp{Link: 1, Neighbour: 2, Profile: bearer.Profile{Name: "vsat", Rate: rate, Frame: 500, Lowest: fusion.Routine}})
@@ -32,7 +32,7 @@ func TestRecordingsLeaveMostOfALinkToOthers(t *testing.T) {
 					}
 					now = now.Add(time.Duration(len(x.Data)) * 8 * time.Second / rate) // the link is busy with it
 				case Read:
-					out = append(out, m.Handle(now, Octets{Link: 1, Ask: x.Ask, Data: make([]byte, x.Length), Recording: speech})...)
+					out = append(out, m.Handle(now, Octets{Link: 1, Ask: x.Ask, Data: make([]byte, x.Length), Recording: recording})...)
 				}
 			}
 			if at := m.Wake(); now.Before(at) {
@@ -40,8 +40,8 @@ func TestRecordingsLeaveMostOfALinkToOthers(t *testing.T) {
 			}
 		}
 		share := float64(sent) * 8 / rate / now.Sub(began).Seconds()
-		if sent != size || speech && (share < 0.2 || share > recordingShare) || !speech && share < 0.9 {
-			t.Errorf("speech %v: %d octets, %.2f of the link", speech, sent, share)
+		if sent != size || recording && (share < 0.2 || share > recordingShare) || !recording && share < 0.9 {
+			t.Errorf("recording %v: sent %d octets with %.2f of the link's rate", recording, sent, share)
 		}
 	}
 }

@@ -11,22 +11,22 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// passing puts letters from one site to another into the record of this one, which forwards them.
-func (s *site) passing(from, to fusion.Site, letters ...op.Content) {
-	x := state.RelayTaking{From: from}
+// storeTransit puts letters from one site to another into the record of this one, which forwards them.
+func (s *site) storeTransit(from, to fusion.Site, letters ...op.Content) {
+	batch := state.RelayTaking{From: from}
 	for i, c := range letters {
 		data, err := op.Seal(c, siteKey(from))
 		if err != nil {
-			s.f.t.Fatal(err)
+			s.fed.t.Fatal(err)
 		}
-		if x.Letters = append(x.Letters, state.RelayLetter{Dest: to, Data: data}); len(x.Letters) == 200 || i == len(letters)-1 {
-			s.do(command.RelayTake, x)
-			x.Letters = nil
+		if batch.Letters = append(batch.Letters, state.RelayLetter{Dest: to, Data: data}); len(batch.Letters) == 200 || i == len(letters)-1 {
+			s.do(command.RelayTake, batch)
+			batch.Letters = nil
 		}
 	}
 }
 
-func said(from, to fusion.Site, seq uint64, p fusion.Precedence) *op.Op {
+func messageOp(from, to fusion.Site, seq uint64, p fusion.Precedence) *op.Op {
 	return &op.Op{ID: fusion.ID{byte(from), byte(seq >> 8), byte(seq)}, Origin: from, Incarnation: 1, Type: op.MessageSent, Version: 1, Precedence: uint8(p), Audience: []op.Sequence{{Site: to, Seq: seq}}}
 }
 
@@ -35,14 +35,14 @@ func TestTheUrgentIsQueuedBehindTenThousandLettersOfAnotherSite(t *testing.T) {
 	hub := f.sites[2]
 	var routine []op.Content
 	for seq := range uint64(10_001) {
-		routine = append(routine, said(2, 1, seq+1, fusion.Routine))
+		routine = append(routine, messageOp(2, 1, seq+1, fusion.Routine))
 	}
-	hub.passing(2, 1, routine...)
+	hub.storeTransit(2, 1, routine...)
 	hub.sync()
 	if queues, _ := hub.letters.Machine().Waiting(1); queues[fusion.Routine].Count != 10_000 {
 		t.Fatalf("%d are queued", queues[fusion.Routine].Count)
 	}
-	hub.passing(4, 1, said(4, 1, 1, fusion.Flash), &op.Ack{By: 4, Origin: 1, Incarnation: 1, Numbers: op.Span(1, 9), ByIncarnation: 1})
+	hub.storeTransit(4, 1, messageOp(4, 1, 1, fusion.Flash), &op.Ack{By: 4, Origin: 1, Incarnation: 1, Numbers: op.Span(1, 9), ByIncarnation: 1})
 	f.now = f.now.Add(2 * time.Second)
 	hub.sync()
 	for _, k := range []queue.Key{{Dest: 1, Kind: op.OpLetter, Author: 4, Incarnation: 1, Seq: 1}, {Dest: 1, Kind: op.AckLetter, Author: 4, Incarnation: 1}} {

@@ -7,19 +7,19 @@ import (
 )
 
 // Expect estimates a letter's delivery from its present state: what is ahead of it in its queues, or how much
-// of it remains to be sent. It returns false if the letter isn't here.
+// of it remains to be sent. It returns false for an unknown letter.
 func (m *Machine) Expect(k Key) (Decision, bool) {
-	e, there := m.letters[k]
-	if !there {
+	e, ok := m.letters[k]
+	if !ok {
 		return Decision{}, false
 	}
 	d := Decision{Key: k, Precedence: e.Precedence, Size: e.Size, Handed: e.confirmedBy()}
 	for _, l := range e.active {
-		left := e.Size
+		remaining := e.Size
 		if t := l.current[e.Precedence]; t != nil && t.letter == e {
-			left = len(t.data) - t.offset
+			remaining = len(t.data) - t.offset
 		}
-		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e), left))
+		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e), remaining))
 	}
 	for _, l := range e.queued {
 		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e)+l.octetsOfLevelBefore(e), e.Size))
@@ -28,8 +28,8 @@ func (m *Machine) Expect(k Key) (Decision, bool) {
 		d.Chosen = append(d.Chosen, e.lastUnconfirmed)
 	}
 	if len(d.Chosen) == 0 && d.Handed == 0 {
-		if now := m.decide(e); len(now.Chosen) > 0 && now.Chosen[0].Link == 0 {
-			d.Chosen = now.Chosen[:1] // it waits for a planned contact
+		if fresh := m.decide(e); len(fresh.Chosen) > 0 && fresh.Chosen[0].Link == 0 {
+			d.Chosen = fresh.Chosen[:1] // it waits for a planned contact
 		}
 	}
 	for i, c := range d.Chosen {
@@ -46,7 +46,7 @@ func (l *link) choice(ahead int64, size int) Choice {
 
 // moreUrgentOctets returns how many octets of higher precedence go before a letter.
 func (m *Machine) moreUrgentOctets(l *link, e *queuedLetter) int64 {
-	if e.Precedence == 0 {
+	if e.Precedence == fusion.FlashOverride {
 		return 0
 	}
 	return l.octetsBefore(e.Precedence - 1)

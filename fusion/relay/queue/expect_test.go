@@ -19,19 +19,20 @@ func TestWhatIsExpectedCountsWhatIsAheadNow(t *testing.T) {
 	}
 	offer(1, fusion.Routine)
 	if d, ok := m.Expect(key(1)); !ok || len(d.Chosen) != 0 || d.Handed != 0 {
-		t.Fatalf("without a bearer it is held: %+v", d)
+		t.Fatalf("the letter should be held while there is no bearer: %+v", d)
 	}
 	vsat := bearer.Profile{Name: "vsat", Rate: 8000, Delay: 300 * time.Millisecond, Frame: 100, Lowest: fusion.Routine}
 	m.Handle(now, queue.LinkUp{Link: 1, Neighbour: 2, Profile: vsat})
 	offer(2, fusion.Routine)
 	offer(3, fusion.Flash)
+	// Each letter takes 1 s to send, and the flash goes first.
 	for _, x := range []struct {
-		seq   uint64
-		ahead int64
-		in    time.Duration
+		seq      uint64
+		ahead    int64
+		expected time.Duration
 	}{{3, 0, 1300 * time.Millisecond}, {1, 1000, 2300 * time.Millisecond}, {2, 2000, 3300 * time.Millisecond}} {
 		d, ok := m.Expect(key(x.seq))
-		if !ok || len(d.Chosen) != 1 || d.Chosen[0].Ahead != x.ahead || d.Chosen[0].Expected != x.in {
+		if !ok || len(d.Chosen) != 1 || d.Chosen[0].Ahead != x.ahead || d.Chosen[0].Expected != x.expected {
 			t.Errorf("letter %d: %+v", x.seq, d)
 		}
 	}
@@ -40,7 +41,7 @@ func TestWhatIsExpectedCountsWhatIsAheadNow(t *testing.T) {
 		t.Fatalf("%v", l.Drains)
 	}
 	if _, ok := m.Expect(key(9)); ok {
-		t.Fatal("a letter that is not here is expected")
+		t.Fatal("Expect has an estimate for an unknown letter")
 	}
 }
 

@@ -17,49 +17,64 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// Octets of the frames that tests write by hand: see frame.go. A Hello is helloFrame, frameVersion, the site
+// and its number of partial transfers. Other frames begin with their kind and the transfer's number.
+const (
+	helloFrame   = 1
+	dataFrame    = 2
+	takenFrame   = 3
+	refusedFrame = 4
+
+	frameVersion = 1
+	noPartials   = 0
+	firstPiece   = 1 // flag of a data frame
+	tryLater     = 1 // flag of a refusal
+)
+
 func siteKey(s fusion.Site) op.Key {
 	return op.Key(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{byte(s)}, ed25519.SeedSize)))
 }
 
 // site is a site of the federation under test. Its record survives a crash, its letters don't.
 type site struct {
-	f       *federation
+	fed     *federation
 	number  fusion.Site
 	record  *kv.Memory
-	apply   *state.Machine
+	machine *state.Machine
 	letters *queue.Letters
-	ends    map[queue.LinkID]*end
-	under   []*queue.Proposal // proposals without a result so far
+	ends    map[queue.LinkID]*linkEnd
+	pending []*queue.Proposal // proposals without a result so far
 	seq     uint64
 }
 
 // View implements queue.Record.
 func (s *site) View(f func(*state.View) error) error { return f(state.NewView(s.record)) }
 
-// end is one end of a link, with the frames that it was given to send, by level.
-type end struct {
-	at     *site
+// linkEnd is one end of a link, with the frames that it was given to send, by level.
+type linkEnd struct {
+	site   *site
 	id     queue.LinkID
-	other  *end
-	levels [5][]queue.Send
+	other  *linkEnd
+	outbox [5][]queue.Send
 	dead   bool
-	thin   bool // frames are lost now and then, and nobody says so
+	thin   bool // every third transfer is lost silently
 }
 
 // federation is some sites with links between them, on a virtual clock.
 type federation struct {
-	t     testing.TB
-	now   time.Time
-	sites []*site
-	links queue.LinkID
-	old   []queue.Send // frames that were sent earlier
+	t          testing.TB
+	now        time.Time
+	sites      []*site
+	lastLink   queue.LinkID
+	sentFrames []queue.Send // kept so that tests can replay them
 }
 
-// newFederation makes n sites that know one another. Site 1 shares its group with all others.
+// newFederation makes n sites that know one another. Site 1 shares its group with all others. via[a][b] lists
+// the sites through which a reaches b.
 func newFederation(t testing.TB, n int, via map[fusion.Site]map[fusion.Site][]fusion.Site) *federation {
 	f := &federation{t: t, now: time.UnixMilli(1_800_000_000_000)}
 	for i := range n {
-		s := &site{f: f, number: fusion.Site(i + 1), record: kv.NewMemory(), apply: state.New()}
+		s := &site{fed: f, number: fusion.Site(i + 1), record: kv.NewMemory(), machine: state.New()}
 		f.sites = append(f.sites, s)
 		s.do(command.SiteSet, state.Site{Number: s.number, Name: "站", Realm: "guantong", Incarnation: 1<<32 | uint64(s.number)})
 		s.do(command.UnitSet, state.Unit{Number: fusion.NewNumber(s.number, 1), Name: "终端", Kind: state.PersonUnit})
@@ -83,21 +98,21 @@ func newFederation(t testing.TB, n int, via map[fusion.Site]map[fusion.Site][]fu
 
 func (s *site) command(t command.Type, payload any) command.Command {
 	s.seq++
-	s.f.now = s.f.now.Add(time.Millisecond)
-	at := s.f.now.UnixMilli()
+	s.fed.now = s.fed.now.Add(time.Millisecond)
+	at := s.fed.now.UnixMilli()
 	id := fusion.ID{byte(s.number), byte(s.seq >> 16), byte(s.seq >> 8), byte(s.seq), 1}
 	cmd, err := command.New(t, id, uint64(at)<<16, at, "zhang", payload)
 	if err != nil {
-		s.f.t.Fatal(err)
+		s.fed.t.Fatal(err)
 	}
 	return cmd
 }
 
 func (s *site) do(t command.Type, payload any) fusion.ID {
 	cmd := s.command(t, payload)
-	res, _, err := s.apply.Apply(s.record, cmd, s.seq)
+	res, _, err := s.machine.Apply(s.record, cmd, s.seq)
 	if err = errors.Join(err, res.Err()); err != nil {
-		s.f.t.Fatalf("site %d, command %d: %v", s.number, t, err)
+		s.fed.t.Fatalf("site %d, command %d: %v", s.number, t, err)
 	}
 	return cmd.ID
 }
@@ -107,27 +122,27 @@ func (s *site) restart() {
 	for _, e := range s.ends {
 		e.cut()
 	}
-	s.ends, s.under = make(map[queue.LinkID]*end), nil
+	s.ends, s.pending = make(map[queue.LinkID]*linkEnd), nil
 	s.letters = queue.NewLetters(queue.LettersConfig{Self: s.number, Key: siteKey(s.number), Record: s})
 	s.sync()
 }
 
 func (s *site) sync() {
-	out, err := s.letters.Sync(s.f.now)
+	out, err := s.letters.Sync(s.fed.now)
 	if err != nil {
-		s.f.t.Fatal(err)
+		s.fed.t.Fatal(err)
 	}
-	s.carryOut(out)
+	s.execute(out)
 }
 
-func (s *site) handle(in queue.Input) { s.carryOut(s.letters.Handle(s.f.now, in)) }
+func (s *site) handle(in queue.Input) { s.execute(s.letters.Handle(s.fed.now, in)) }
 
-func (s *site) carryOut(out []queue.Output) {
+func (s *site) execute(out []queue.Output) {
 	for _, x := range append([]queue.Output(nil), out...) {
 		switch x := x.(type) {
 		case queue.Send:
 			if e := s.ends[x.Link]; e != nil {
-				e.levels[x.Level] = append(e.levels[x.Level], x)
+				e.outbox[x.Level] = append(e.outbox[x.Level], x)
 			}
 		case queue.Break:
 			if e := s.ends[x.Link]; e != nil {
@@ -137,25 +152,25 @@ func (s *site) carryOut(out []queue.Output) {
 	}
 }
 
-func (e *end) cut() {
+func (e *linkEnd) cut() {
 	if e.dead {
 		return
 	}
 	e.dead, e.other.dead = true, true
-	for _, x := range []*end{e, e.other} {
-		delete(x.at.ends, x.id)
-		x.at.handle(queue.LinkDown{Link: x.id})
+	for _, x := range []*linkEnd{e, e.other} {
+		delete(x.site.ends, x.id)
+		x.site.handle(queue.LinkDown{Link: x.id})
 	}
 }
 
-func wire() bearer.Profile {
+func wiredProfile() bearer.Profile {
 	return bearer.Profile{Name: "wired", Rate: 1_000_000, Delay: 10 * time.Millisecond, Frame: 200, Lowest: fusion.Routine}
 }
 
 // connect links two sites.
-func (f *federation) connect(a, b *site, p bearer.Profile) *end {
-	f.links++
-	ea, eb := &end{at: a, id: f.links, thin: p.Packet > 0}, &end{at: b, id: f.links, thin: p.Packet > 0}
+func (f *federation) connect(a, b *site, p bearer.Profile) *linkEnd {
+	f.lastLink++
+	ea, eb := &linkEnd{site: a, id: f.lastLink, thin: p.Packet > 0}, &linkEnd{site: b, id: f.lastLink, thin: p.Packet > 0}
 	ea.other, eb.other = eb, ea
 	a.ends[ea.id], b.ends[eb.id] = ea, eb
 	a.handle(queue.LinkUp{Link: ea.id, Neighbour: b.number, Profile: p})
@@ -164,61 +179,67 @@ func (f *federation) connect(a, b *site, p bearer.Profile) *end {
 }
 
 // step moves one frame of a level to the other end.
-func (e *end) step(level int) bool {
-	if e.dead || len(e.levels[level]) == 0 {
+func (e *linkEnd) step(level int) bool {
+	if e.dead || len(e.outbox[level]) == 0 {
 		return false
 	}
-	x := e.levels[level][0]
-	e.levels[level] = e.levels[level][1:]
-	f := e.at.f
-	if len(f.old) < 500 {
-		f.old = append(f.old, x)
+	x := e.outbox[level][0]
+	e.outbox[level] = e.outbox[level][1:]
+	f := e.site.fed
+	if len(f.sentFrames) < 500 {
+		f.sentFrames = append(f.sentFrames, x)
 	}
 	if e.thin {
-		e.at.handle(queue.Left{Link: e.id, Transfer: x.Bundle.Transfer})
+		e.site.handle(queue.Left{Link: e.id, Transfer: x.Bundle.Transfer})
 		if x.Bundle.Transfer%3 == 0 {
 			return true
 		}
 	}
-	e.other.at.handle(queue.Received{Link: e.other.id, Data: x.Data, Bundle: x.Bundle})
+	e.other.site.handle(queue.Received{Link: e.other.id, Data: x.Data, Bundle: x.Bundle})
 	return true
 }
 
-func (e *end) room() {
+func (e *linkEnd) offerRoom() {
 	if !e.dead {
-		e.at.handle(queue.Room{Link: e.id})
+		e.site.handle(queue.Room{Link: e.id})
 	}
 }
 
-// propose brings what is due into the record. Fate 0: it works. 1: it works, but nobody learns of it. 2: it
-// fails.
-func (s *site) propose(fate int) bool {
-	p, _ := s.letters.Next(s.f.now)
+// The outcomes of a proposal.
+const (
+	commitSucceeds    = 0
+	commitUnconfirmed = commitSucceeds + 1 // it is applied, but the proposer gets an error
+	commitFails       = commitUnconfirmed + 1
+)
+
+// propose proposes the next command that is due, and reports whether there was one.
+func (s *site) propose(outcome int) bool {
+	p, _ := s.letters.Next(s.fed.now)
 	if p == nil {
 		return false
 	}
 	var failed error
-	if fate < 2 {
+	if outcome < commitFails {
 		s.do(p.Type, p.Payload)
 	}
-	if fate > 0 {
+	if outcome > commitSucceeds {
 		failed = errors.New("no leader answers")
 	}
-	s.carryOut(s.letters.Settled(s.f.now, p, failed))
+	s.execute(s.letters.Settled(s.fed.now, p, failed))
 	s.sync()
 	return true
 }
 
-// calm runs everything until nothing is left to do.
-func (f *federation) calm() {
+// runUntilSettled runs everything until nothing is left to do.
+func (f *federation) runUntilSettled() {
 	for range 20_000 {
 		moved := false
 		for _, s := range f.sites {
-			moved = s.propose(0) || moved
-			for id := queue.LinkID(1); id <= f.links; id++ {
+			moved = s.propose(commitSucceeds) || moved
+			for id := queue.LinkID(1); id <= f.lastLink; id++ {
 				if e := s.ends[id]; e != nil {
-					e.room()
-					for level := range e.levels {
+					e.offerRoom()
+					for level := range e.outbox {
 						moved = e.step(level) || moved
 					}
 				}
@@ -235,20 +256,20 @@ func (f *federation) calm() {
 			}
 		}
 	}
-	f.t.Fatalf("it does not come to rest: %s", f.debts())
+	f.t.Fatalf("the sites don't settle: %s", f.describeUnacknowledged())
 }
 
-// pass runs everything for some time.
-func (f *federation) pass(d time.Duration) {
+// runFor runs everything for some time.
+func (f *federation) runFor(d time.Duration) {
 	for end := f.now.Add(d); f.now.Before(end); f.now = f.now.Add(time.Second) {
 		for moved := true; moved; {
 			moved = false
 			for _, s := range f.sites {
 				s.handle(queue.Tick{})
-				moved = s.propose(0) || moved
+				moved = s.propose(commitSucceeds) || moved
 				for _, e := range s.ends {
-					e.room()
-					for level := range e.levels {
+					e.offerRoom()
+					for level := range e.outbox {
 						moved = e.step(level) || moved
 					}
 				}
@@ -258,9 +279,9 @@ func (f *federation) pass(d time.Duration) {
 }
 
 // settled reports whether no site owes another one anything.
-func (f *federation) settled() bool { return f.debts() == "" }
+func (f *federation) settled() bool { return f.describeUnacknowledged() == "" }
 
-func (f *federation) debts() string {
+func (f *federation) describeUnacknowledged() string {
 	out := ""
 	for _, s := range f.sites {
 		for _, d := range f.sites {
@@ -293,12 +314,12 @@ func (f *federation) debts() string {
 func (s *site) messages() map[fusion.ID]string {
 	list, err := state.NewView(s.record).Messages(state.MessageFilter{Limit: state.MaxLimit})
 	if err != nil {
-		s.f.t.Fatal(err)
+		s.fed.t.Fatal(err)
 	}
 	out := make(map[fusion.ID]string)
 	for _, m := range list {
 		if _, twice := out[m.ID]; twice {
-			s.f.t.Fatalf("message %s is there twice", m.ID)
+			s.fed.t.Fatalf("message %s is there twice", m.ID)
 		}
 		out[m.ID] = m.Text
 	}
@@ -306,33 +327,33 @@ func (s *site) messages() map[fusion.ID]string {
 }
 
 func TestASiteThatWasRestoredFromABackupGetsAgainWhatItHadAcknowledged(t *testing.T) {
-	for _, row := range []bool{false, true} {
+	for _, viaThirdSite := range []bool{false, true} {
 		via := map[fusion.Site]map[fusion.Site][]fusion.Site{}
-		if row { // a third site lies between the two
+		if viaThirdSite {
 			via = map[fusion.Site]map[fusion.Site][]fusion.Site{1: {3: {2}}, 3: {1: {2}}}
 		}
 		n := 2
-		if row {
+		if viaThirdSite {
 			n = 3
 		}
 		f := newFederation(t, n, via)
 		a, b := f.sites[0], f.sites[n-1]
-		join := func() {
+		connectAll := func() {
 			for i := range n - 1 {
-				f.connect(f.sites[i], f.sites[i+1], wire())
+				f.connect(f.sites[i], f.sites[i+1], wiredProfile())
 			}
-			f.calm()
+			f.runUntilSettled()
 		}
 		write := func(count int) {
 			for i := range count {
-				a.do(command.MessagePost, post(fmt.Sprint("第", i), fusion.Precedence(i%5)))
+				a.do(command.MessagePost, groupMessage(fmt.Sprint("第", i), fusion.Precedence(i%5)))
 			}
 			a.sync()
-			f.calm()
+			f.runUntilSettled()
 		}
-		join()
+		connectAll()
 		write(3)
-		old := b.record.Clone()
+		backup := b.record.Clone()
 		write(5)
 		if got := len(b.messages()); got != 8 {
 			t.Fatalf("%d messages of 8", got)
@@ -342,17 +363,17 @@ func TestASiteThatWasRestoredFromABackupGetsAgainWhatItHadAcknowledged(t *testin
 				e.cut()
 			}
 		}
-		b.record = old
+		b.record = backup
 		before := 1<<32 | uint64(b.number)
 		b.do(command.SiteRecover, state.Recovery{Incarnation: state.NextIncarnation(before, 9), Before: before, Kind: state.Restored, Node: "node-1"})
 		b.restart()
-		join()
+		connectAll()
 		for range 4 { // the acknowledgements reach the record a second later, hop by hop
 			f.now = f.now.Add(2 * time.Second)
-			f.calm()
+			f.runUntilSettled()
 		}
 		if got := len(b.messages()); got != 8 {
-			t.Errorf("row %v: %d messages of 8", row, got)
+			t.Errorf("via a third site %v: %d messages of 8", viaThirdSite, got)
 		}
 	}
 }

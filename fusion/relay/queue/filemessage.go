@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// fileService is the ipn service for contents on links of whole bundles. Files that are carried by hand use service
-// 2.
+// fileService is the ipn service for contents on links of whole bundles. Service 2 is for files that are
+// carried by hand.
 const fileService = 3
 
 // FileMessageKind says what a FileMessage is.
@@ -22,7 +22,7 @@ type FileMessageKind uint8
 const (
 	FileRequest     FileMessageKind = iota + 1 // a request for octets of a content
 	FileChunk                                  // some of its octets
-	FileUnavailable                            // the content doesn't come now, or never if Gone
+	FileUnavailable                            // the content isn't available now or, if Gone is set, ever
 )
 
 // FileMessage is a message between two sites about a content, in a bundle. Foreign nodes lose and reorder bundles,

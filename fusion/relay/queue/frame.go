@@ -33,9 +33,10 @@ const maxHelloPartials = 32
 // Digest identifies a transfer's data by the first half of its SHA-256.
 type Digest [16]byte
 
+// partialTransfer is the beginning of an interrupted transfer that the receiver has kept.
 type partialTransfer struct {
 	digest Digest
-	have   uint64
+	have   uint64 // octets received
 }
 
 // frame is a link frame. Its kind decides which fields are used.
@@ -55,7 +56,8 @@ type frame struct {
 	hops     uint8             // request: how many sites the request has passed
 }
 
-// frameOverhead is the largest size of a data frame without its data.
+// frameOverhead is the largest size of a data frame without its data: kind, first, transfer, total, offset
+// and digest.
 const frameOverhead = 2 + 3*binary.MaxVarintLen64 + len(Digest{})
 
 func (f *frame) append(b []byte) []byte {

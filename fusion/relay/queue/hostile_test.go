@@ -17,20 +17,20 @@ import (
 func TestASiteThatIsCutOutInTheMiddleOfATransferIsRidOf(t *testing.T) {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
-	e := f.connect(a, b, wire())
-	f.calm()
-	whole := a.do(command.MessagePost, post("到了", fusion.Routine))
+	e := f.connect(a, b, wiredProfile())
+	f.runUntilSettled()
+	whole := a.do(command.MessagePost, groupMessage("到了", fusion.Routine))
 	a.sync()
 	move := func(frames int) {
 		for range frames {
-			e.room()
-			for level := range e.levels {
+			e.offerRoom()
+			for level := range e.outbox {
 				e.step(level)
 			}
 		}
 	}
 	move(10)
-	long := a.do(command.MessagePost, post(strings.Repeat("照", 2500), fusion.Routine))
+	long := a.do(command.MessagePost, groupMessage(strings.Repeat("照", 2500), fusion.Routine))
 	a.sync()
 	move(10)
 	if b.letters.Held() == 0 {
@@ -39,74 +39,75 @@ func TestASiteThatIsCutOutInTheMiddleOfATransferIsRidOf(t *testing.T) {
 	b.do(command.PeerCut, state.PeerKey{Site: 1})
 	b.sync()
 	if len(b.ends) != 0 || b.letters.Held() != 0 {
-		t.Errorf("%d links, %d octets of it are held", len(b.ends), b.letters.Held())
+		t.Errorf("%d links and %d octets of the removed site remain", len(b.ends), b.letters.Held())
 	}
 	for range 3 { // the removed site tries again
-		e = f.connect(a, b, wire())
+		e = f.connect(a, b, wiredProfile())
 		move(80)
-		for b.propose(0) {
+		for b.propose(commitSucceeds) {
 		}
 		b.sync()
 		if len(b.ends) != 0 {
-			t.Error("its link is left to it")
+			t.Error("the removed site's link stays open")
 		}
 	}
 	if got := b.messages(); got[whole] != "" || got[long] != "" {
-		t.Errorf("it was taken: %d messages", len(got))
+		t.Errorf("the record took %d messages from the removed site", len(got))
 	}
 }
 
 // A neighbour sends frames that need answers, and never reads.
 func TestAFloodOfWhatIsToBeAnsweredEndsTheLink(t *testing.T) {
 	m, now := queue.New(queue.Config{Self: 1}), time.Unix(1_700_000_000, 0)
-	m.Handle(now, queue.LinkUp{Link: 1, Neighbour: 2, Profile: wire()})
-	hello := []byte{1, 1, 2, 0}
+	m.Handle(now, queue.LinkUp{Link: 1, Neighbour: 2, Profile: wiredProfile()})
+	hello := []byte{helloFrame, frameVersion, 2, noPartials}
 	m.Handle(now, queue.Received{Link: 1, Data: hello})
 	for i := range 20_000 {
-		// The next piece of a transfer that we don't know.
-		frame := []byte{2, byte(i&0x7f | 0x80), byte(i>>7&0x7f | 0x80), byte(i >> 14), 1}
-		frame = append(frame, make([]byte, 16)...)
-		frame = append(frame, 100, 50, 0xff)
+		// Resume transfer i (a varint), whose beginning the Machine doesn't have. Each needs a refusal.
+		const total, offset = 100, 50
+		frame := []byte{dataFrame, byte(i&0x7f | 0x80), byte(i>>7&0x7f | 0x80), byte(i >> 14), firstPiece}
+		frame = append(frame, make([]byte, len(queue.Digest{}))...)
+		frame = append(frame, total, offset, 0xff)
 		for _, out := range m.Handle(now, queue.Received{Link: 1, Data: frame}) {
 			if _, ended := out.(queue.Break); ended {
 				if i < 1000 {
-					t.Fatalf("after %d frames already: %+v", i, out)
+					t.Fatalf("the link is closed after only %d frames: %+v", i, out)
 				}
 				return
 			}
 		}
 	}
-	t.Error("it may go on for ever")
+	t.Error("the link is never closed")
 }
 
 // The faster of two paths to a site swallows everything that is sent on it, and never answers.
 func TestWhatANeighbourSwallowsGoesByAnotherWay(t *testing.T) {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
-	swallows := f.connect(a, b, wire())
+	blackHole := f.connect(a, b, wiredProfile())
 	slow := f.connect(a, b, bearer.Profile{Name: "vsat", Rate: 64_000, Delay: 300 * time.Millisecond, Frame: 200, Lowest: fusion.Routine})
-	f.calm()
-	id := a.do(command.MessagePost, post("快", fusion.Routine))
+	f.runUntilSettled()
+	id := a.do(command.MessagePost, groupMessage("快", fusion.Routine))
 	a.sync()
 	sent := 0
 	for second := 0; b.messages()[id] == ""; second++ {
 		if second > 90 {
-			t.Fatalf("it does not come; %d frames were swallowed", sent)
+			t.Fatalf("the message doesn't arrive; %d frames were swallowed", sent)
 		}
 		f.now = f.now.Add(time.Second)
 		a.handle(queue.Tick{})
-		swallows.room()
-		for level := range swallows.levels {
-			sent += len(swallows.levels[level])
-			swallows.levels[level] = nil
+		blackHole.offerRoom()
+		for level := range blackHole.outbox {
+			sent += len(blackHole.outbox[level])
+			blackHole.outbox[level] = nil
 		}
-		for _, e := range []*end{slow, slow.other} {
-			e.room()
-			for level := range e.levels {
+		for _, e := range []*linkEnd{slow, slow.other} {
+			e.offerRoom()
+			for level := range e.outbox {
 				e.step(level)
 			}
 		}
-		for b.propose(0) {
+		for b.propose(commitSucceeds) {
 		}
 	}
 	if sent == 0 {

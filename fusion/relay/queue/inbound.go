@@ -28,32 +28,32 @@ type arrival struct {
 	arrivedAt  time.Time
 }
 
-// batch is what came from one neighbour and goes into the record together.
+// batch holds the letters from one neighbour that are proposed to the record together.
 type batch struct {
 	letters    []arrival
 	octets     int
-	urgent     bool
+	urgent     bool      // propose without waiting for the interval
 	inFlight   []arrival // the letters of the proposal that is under way
 	proposedAt time.Time // when the last one was made
 	limit      int       // letters in the next proposal, after one that was too large for the record; 0: no limit
 }
 
 const (
-	batchOctets = 256 << 10
-	batchEvery  = time.Second
-	// foreignEvery is the same for a foreign node. HDTN stops reading while a few of its bundles have no
-	// answer.
-	foreignEvery = 100 * time.Millisecond
-	maxTries     = 5
-	maxHops      = 8
+	batchOctets   = 256 << 10   // a batch of this size is proposed at once
+	batchInterval = time.Second // time between proposals for one neighbour
+	// foreignBatchInterval is the same for a foreign node. HDTN stops reading while a few of its bundles have
+	// no answer.
+	foreignBatchInterval = 100 * time.Millisecond
+	maxTries             = 5 // proposals without progress before a letter is rejected
+	maxHops              = 8 // sites that a letter or a request may pass
 )
 
 // handleArrived verifies a bundle and queues its letter for the record. A letter that is already there is
 // only answered.
 func (q *Letters) handleArrived(a Arrived) {
 	x := arrival{link: a.Link, transfer: a.Transfer}
-	data, cut := q.reassemble(a)
-	if cut {
+	data, fragmented := q.reassemble(a)
+	if fragmented {
 		if x.link, x.transfer = 0, 0; data == nil { // the fragments were answered already
 			return
 		}
@@ -75,12 +75,12 @@ func (q *Letters) handleArrived(a Arrived) {
 	if bearer.IsForeign(a.Neighbour) {
 		q.feed(Heard{Site: op.Author(x.content)})
 	}
-	there, err := q.inRecord(&x)
+	recorded, err := q.inRecord(&x)
 	if err != nil {
 		q.feed(Reject{Link: a.Link, Transfer: a.Transfer, Later: true})
 		return
 	}
-	if there {
+	if recorded {
 		q.confirmTaken(x)
 		q.acknowledgeContent(x.content, true)
 		return
@@ -123,8 +123,8 @@ func (b *batch) add(x arrival) {
 	}
 }
 
-// open decodes and verifies a letter's bundle. Reason says why it is refused, and later whether it may be
-// taken at another time.
+// open decodes and verifies a letter's bundle into x. If it refuses the letter, it returns the reason and
+// whether the sender may try again later.
 func (q *Letters) open(neighbour fusion.Site, data []byte, x *arrival) (reason string, later bool) {
 	b, reason := q.unwrap(neighbour, data)
 	if reason != "" {
@@ -133,10 +133,10 @@ func (q *Letters) open(neighbour fusion.Site, data []byte, x *arrival) (reason s
 	return q.openLetter(b, x)
 }
 
-// unwrap decodes a bundle and removes its security blocks. Reason says why it is refused.
+// unwrap decodes a bundle and removes its security blocks. If it refuses the bundle, it returns the reason.
 func (q *Letters) unwrap(neighbour fusion.Site, data []byte) (b *bundle.Bundle, reason string) {
 	b, err := bundle.Decode(data, bundle.Limits{})
-	if border, is := q.cfg.Borders[neighbour]; is && err == nil {
+	if border, ok := q.cfg.Borders[neighbour]; ok && err == nil {
 		err = border.accept(b)
 	}
 	if err != nil {
@@ -176,7 +176,7 @@ func (q *Letters) verify(data []byte) (op.Content, error) {
 	if err != nil || l.Voucher() != q.cfg.Self {
 		return op.Open(data, q.keyOf, q.mayVouch)
 	}
-	if p := q.peers[op.Author(c)]; p.Site == 0 || p.Cut != 0 {
+	if p := q.peers[op.Author(c)]; p.Site == 0 || p.Cut != 0 { // not enrolled, or cut out
 		return nil, op.ErrNoKey
 	}
 	if own, err := op.Vouch(c, q.cfg.Self, q.cfg.Key); err != nil || !bytes.Equal(own, data) {
@@ -185,9 +185,9 @@ func (q *Letters) verify(data []byte) (op.Content, error) {
 	return c, nil
 }
 
-// mayVouch reports whether we believe a site about letters that it got over a thin bearer: if it is the
-// terminal's home site or forwards for the author. An author with its own link to us speaks for itself, so
-// that a site in the wrong hands can't forge its letters.
+// mayVouch reports whether a site may vouch for letters that it got over a thin bearer: it must be the
+// terminal's home site or forward for the author. A forwarder may not while the author has its own link to
+// us, so that a compromised site can't forge the author's letters.
 func (q *Letters) mayVouch(by, author fusion.Site) bool {
 	return by == author.Home() || slices.Contains(q.peers[author].Via, by) && !q.machine.hasOwnLink(author)
 }
@@ -199,14 +199,14 @@ func (q *Letters) mayBeVouchedLater(data []byte) bool {
 	return err == nil && slices.Contains(q.peers[op.Author(c)].Via, l.Voucher())
 }
 
-// hasOwnLink reports whether a site has its own link to us, by which its letters come with its signature.
+// hasOwnLink reports whether a site has a two-way link to us that isn't thin, and so carries its signatures.
 func (m *Machine) hasOwnLink(s fusion.Site) bool {
 	return slices.ContainsFunc(m.links, func(l *link) bool { return l.neighbour == s && l.ready && l.profile.Packet == 0 && !l.profile.OneWay })
 }
 
 // openTransit checks a letter that has to go on to another site.
 func (q *Letters) openTransit(b *bundle.Bundle, x *arrival) (reason string, later bool) {
-	if p := q.peers[x.letter.Dest]; p.Site == 0 || p.Cut != 0 {
+	if p := q.peers[x.letter.Dest]; p.Site == 0 || p.Cut != 0 { // not enrolled, or cut out
 		return "no_route", true
 	}
 	_, hops, found, err := b.Hops()
@@ -217,7 +217,8 @@ func (q *Letters) openTransit(b *bundle.Bundle, x *arrival) (reason string, late
 	return "", false
 }
 
-// sequenceAt returns a letter's number at a destination, 1 if it has none, or 0 if it isn't for that site.
+// sequenceAt returns an op's number at a destination, or 0 if the letter isn't for that site. Voids and
+// acknowledgements have no number, and count as 1.
 func sequenceAt(c op.Content, dest fusion.Site) uint64 {
 	switch c := c.(type) {
 	case *op.Op:
@@ -242,7 +243,7 @@ func (q *Letters) keyOf(s fusion.Site) ed25519.PublicKey {
 }
 
 // inRecord reports whether a letter is already in the record.
-func (q *Letters) inRecord(x *arrival) (yes bool, err error) {
+func (q *Letters) inRecord(x *arrival) (recorded bool, err error) {
 	err = q.cfg.Record.View(func(v *state.View) error {
 		if x.letter.Dest != q.cfg.Self {
 			k, _ := ledger.TransitOf(x.letter.Dest, x.content)
@@ -250,36 +251,36 @@ func (q *Letters) inRecord(x *arrival) (yes bool, err error) {
 			if fusion.FaultOf(err) == fusion.NotFound && err != nil {
 				return nil
 			}
-			yes = string(data) == string(x.letter.Data)
+			recorded = string(data) == string(x.letter.Data)
 			return err
 		}
 		switch c := x.content.(type) {
 		case *op.Op:
-			taken, err := q.takenOf(v, stream{c.Origin, c.Incarnation})
-			yes = taken.Has(c.SequenceAt(q.cfg.Self))
+			taken, err := q.recordedNumbers(v, stream{c.Origin, c.Incarnation})
+			recorded = taken.Has(c.SequenceAt(q.cfg.Self))
 			return err
 		case *op.Void:
-			taken, err := q.takenOf(v, stream{c.Origin, c.Incarnation})
-			yes = len(c.Numbers.Minus(taken)) == 0
+			taken, err := q.recordedNumbers(v, stream{c.Origin, c.Incarnation})
+			recorded = len(c.Numbers.Minus(taken)) == 0
 			return err
 		case *op.Ack:
-			news, err := v.AckIsNews(c)
-			yes = !news
+			isNew, err := v.AckIsNews(c)
+			recorded = !isNew
 			return err
 		}
 		return nil
 	})
-	return yes, err
+	return recorded, err
 }
 
-// takenOf returns the numbers of an origin that are in the record. It caches them, as there may be thousands
-// of ranges after an outage. A letter that another node took meanwhile is proposed once more, which changes
-// nothing.
-func (q *Letters) takenOf(v *state.View, s stream) (op.Ranges, error) {
+// recordedNumbers returns the numbers of an origin that are in the record. It caches them, as there may be
+// thousands of ranges after an outage. A letter that another node took meanwhile is proposed once more, which
+// changes nothing.
+func (q *Letters) recordedNumbers(v *state.View, s stream) (op.Ranges, error) {
 	if taken, known := q.taken[s]; known {
 		return taken, nil
 	}
-	in, err := v.Inbox(s.dest, s.incarnation)
+	in, err := v.Inbox(s.site, s.incarnation)
 	if err == nil {
 		q.taken[s] = in.Taken
 	}
@@ -290,21 +291,21 @@ func (q *Letters) takenOf(v *state.View, s stream) (op.Ranges, error) {
 func (q *Letters) confirmTaken(x arrival) { q.feed(Taken{Link: x.link, Transfer: x.transfer}) }
 
 // acknowledgeContent queues the acknowledgement for a letter.
-func (q *Letters) acknowledgeContent(c op.Content, anew bool) {
+func (q *Letters) acknowledgeContent(c op.Content, resend bool) {
 	s, ok := streamOf(c)
 	if !ok || sequenceAt(c, q.cfg.Self) == 0 {
 		return
 	}
-	in, err := state.Look(q.cfg.Record, func(v *state.View) (ledger.Inbox, error) { return v.Inbox(s.dest, s.incarnation) })
+	in, err := state.Look(q.cfg.Record, func(v *state.View) (ledger.Inbox, error) { return v.Inbox(s.site, s.incarnation) })
 	if err == nil { // otherwise it is acknowledged when it is sent again
-		q.acknowledge(in, anew, min(fusion.Precedence(levelOf(c)), fusion.Immediate))
+		q.acknowledge(in, resend, min(fusion.Precedence(levelOf(c)), fusion.Immediate))
 	}
 }
 
 // letterOverhead is about what a letter costs in memory besides its octets.
 const letterOverhead = 1 << 10
 
-// Held returns about how many octets wait to be proposed. While that is much, don't read from links.
+// Held estimates how many octets wait to be proposed. Callers stop reading from links while it is high.
 func (q *Letters) Held() int {
 	n := 0
 	for _, b := range q.batches {
@@ -313,11 +314,11 @@ func (q *Letters) Held() int {
 	return n
 }
 
-// Unrecorded lists this site's ops of one type that came before a time, and still wait for the record.
+// Unrecorded lists the ops of one type for this site that arrived before a time and aren't in the record yet.
 func (q *Letters) Unrecorded(t op.Type, before time.Time) (ops []*op.Op) {
 	for _, b := range q.batches {
 		for _, x := range slices.Concat(b.inFlight, b.letters) {
-			if o, is := x.content.(*op.Op); is && o.Type == t && x.letter.Dest == q.cfg.Self &&
+			if o, ok := x.content.(*op.Op); ok && o.Type == t && x.letter.Dest == q.cfg.Self &&
 				x.arrivedAt.Before(before) {
 				ops = append(ops, o)
 			}
@@ -326,41 +327,42 @@ func (q *Letters) Unrecorded(t op.Type, before time.Time) (ops []*op.Op) {
 	return ops
 }
 
-// Next returns the next command that is due, or nil. Then wake is the latest time to ask again; zero: after
-// the next event.
+// Next returns the next command that is due. If none is, it returns nil and the latest time to call it again;
+// zero: after the next event.
 func (q *Letters) Next(now time.Time) (p *Proposal, wake time.Time) {
 	q.begin(now)
-	sooner := func(t time.Time) {
+	wakeBy := func(t time.Time) {
 		if wake.IsZero() || t.Before(wake) {
 			wake = t
 		}
 	}
 	if at := q.machine.Wake(); !at.IsZero() {
-		sooner(at)
+		wakeBy(at)
 	}
 	for _, s := range slices.Sorted(maps.Keys(q.batches)) {
 		b := q.batches[s]
 		if len(b.inFlight) > 0 || len(b.letters) == 0 {
 			continue
 		}
-		every := batchEvery
+		interval := batchInterval
 		if bearer.IsForeign(s) {
-			every = foreignEvery
+			interval = foreignBatchInterval
 		}
-		if due := b.proposedAt.Add(every); !b.urgent && b.octets < batchOctets && len(b.letters) < state.MaxLetters &&
+		// A batch waits for its interval unless it is urgent or full.
+		if due := b.proposedAt.Add(interval); !b.urgent && b.octets < batchOctets && len(b.letters) < state.MaxLetters &&
 			now.Before(due) {
-			sooner(due)
+			wakeBy(due)
 			continue
 		}
 		return b.propose(s, now), time.Time{}
 	}
-	if q.unblocked {
+	if q.unblocked { // an empty batch makes the record apply the ops that were blocked
 		q.unblocked = false
 		return &Proposal{Type: command.RelayTake, Payload: state.RelayTaking{From: q.cfg.Self}, from: q.cfg.Self}, time.Time{}
 	}
 	if len(q.forwarded) > 0 {
-		if due := q.removalProposedAt.Add(batchEvery); now.Before(due) {
-			sooner(due)
+		if due := q.removalProposedAt.Add(batchInterval); now.Before(due) {
+			wakeBy(due)
 			return nil, wake
 		}
 		n := min(len(q.forwarded), pageSize)
@@ -376,11 +378,12 @@ func (q *Letters) Next(now time.Time) (p *Proposal, wake time.Time) {
 func (b *batch) propose(from fusion.Site, now time.Time) *Proposal {
 	slices.SortStableFunc(b.letters, func(x, y arrival) int { return levelOf(x.content) - levelOf(y.content) })
 	n, octets := 0, 0
-	most := state.MaxLetters
+	limit := state.MaxLetters
 	if b.limit > 0 {
-		most = min(most, b.limit)
+		limit = min(limit, b.limit)
 	}
-	for n < len(b.letters) && n < most && (n == 0 || octets+len(b.letters[n].letter.Data) <= 2*batchOctets) {
+	// The first letter always goes, however large it is.
+	for n < len(b.letters) && n < limit && (n == 0 || octets+len(b.letters[n].letter.Data) <= 2*batchOctets) {
 		octets += len(b.letters[n].letter.Data)
 		n++
 	}
@@ -404,11 +407,11 @@ func levelOf(c op.Content) int {
 }
 
 // Settled handles the result of a proposal. Without an error, the record has taken what it had room for;
-// after an error nobody knows. What the record lacks is proposed again.
-func (q *Letters) Settled(now time.Time, p *Proposal, failed error) []Output {
+// after an error the outcome is unknown. Letters that the record lacks are proposed again.
+func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output {
 	q.begin(now)
 	if p.Type == command.RelayForwarded {
-		if failed != nil {
+		if proposeErr != nil {
 			q.forwarded = append(q.forwarded, p.keys...)
 			return q.out
 		}
@@ -419,54 +422,56 @@ func (q *Letters) Settled(now time.Time, p *Proposal, failed error) []Output {
 	}
 	b := q.batches[p.from]
 	if b == nil {
-		return q.out // it had no letters
+		return q.out // the proposal had no letters
 	}
 	b.inFlight = nil
-	clear(q.taken) // the record has changed
-	told := make(map[stream]op.Content)
-	var rest []arrival
-	moved := 0
+	clear(q.taken)                               // the record has changed
+	toAcknowledge := make(map[stream]op.Content) // the most urgent recorded letter of each stream
+	var remaining []arrival
+	progressed := 0
 	for _, x := range p.letters {
-		there, err := q.inRecord(&x)
-		if err == nil && there {
+		recorded, err := q.inRecord(&x)
+		if err == nil && recorded {
 			q.confirmTaken(x)
-			moved++
-			if s, ok := streamOf(x.content); ok && (told[s] == nil || levelOf(x.content) < levelOf(told[s])) {
-				told[s] = x.content
+			progressed++
+			if s, ok := streamOf(x.content); ok &&
+				(toAcknowledge[s] == nil || levelOf(x.content) < levelOf(toAcknowledge[s])) {
+				toAcknowledge[s] = x.content
 			}
 			continue
 		}
-		left := q.unrecordedNumbers(x.content)
-		if left != x.unrecorded {
-			moved++
+		unrecorded := q.unrecordedNumbers(x.content)
+		if unrecorded != x.unrecorded {
+			progressed++
 		}
-		x.unrecorded = left
-		rest = append(rest, x)
+		x.unrecorded = unrecorded
+		remaining = append(remaining, x)
 	}
-	if fusion.FaultOf(failed) == fusion.Full && q.keepVital(b, rest) {
+	if fusion.FaultOf(proposeErr) == fusion.Full && q.keepVital(b, remaining) {
 		return q.out
 	}
-	alone := b.adjustLimit(len(p.letters), moved, len(rest), failed)
-	for _, x := range rest {
-		if moved == 0 {
+	tooLargeAlone := b.adjustLimit(len(p.letters), progressed, len(remaining), proposeErr)
+	for _, x := range remaining {
+		if progressed == 0 {
 			x.tries++
 		}
-		if (failed == nil || alone) && x.tries >= maxTries {
+		if (proposeErr == nil || tooLargeAlone) && x.tries >= maxTries {
 			q.rejected["record_took_it_not"]++
 			q.feed(Reject{Link: x.link, Transfer: x.transfer, Later: true})
 			continue
 		}
 		b.add(x)
-		b.urgent = failed == nil
+		b.urgent = proposeErr == nil
 	}
-	for _, c := range told {
+	for _, c := range toAcknowledge {
 		q.acknowledgeContent(c, false)
 	}
 	return q.out
 }
 
-// keepVital handles letters that a full disk has refused. Those that may not use its reserve go back to the
-// neighbour for later, because they would hold up alerts and warnings. It returns false if there were none.
+// keepVital handles letters that were refused because the disk is full. It keeps the vital ones, which may use
+// the disk's reserve, and rejects the rest for now, since they would hold up alerts and warnings. If all are
+// vital, it does nothing and returns false.
 func (q *Letters) keepVital(b *batch, refused []arrival) bool {
 	if !slices.ContainsFunc(refused, func(x arrival) bool { return !state.VitalLetter(x.content) }) {
 		return false
@@ -483,18 +488,18 @@ func (q *Letters) keepVital(b *batch, refused []arrival) bool {
 }
 
 // adjustLimit makes the proposals smaller while the record refuses them for their size or has no room for all
-// letters, and larger again later. It returns true if a letter was refused alone: that one must not delay the
-// neighbour's others.
-func (b *batch) adjustLimit(letters, moved, rest int, failed error) (alone bool) {
+// letters, and larger again later. It returns true if a single letter was too large by itself: that letter
+// must not delay the neighbour's others.
+func (b *batch) adjustLimit(letters, progressed, remaining int, proposeErr error) (tooLargeAlone bool) {
 	switch {
-	case fusion.ReasonOf(failed) == "too_large":
+	case fusion.ReasonOf(proposeErr) == "too_large":
 		b.limit = max(letters/2, 1)
 		return letters == 1
-	case failed == nil && rest > 0:
-		b.limit = moved + moved/4 + 1
-	case failed == nil && b.limit < state.MaxLetters:
+	case proposeErr == nil && remaining > 0:
+		b.limit = progressed + progressed/4 + 1
+	case proposeErr == nil && b.limit < state.MaxLetters:
 		b.limit *= 2
-	case failed == nil:
+	case proposeErr == nil:
 		b.limit = 0
 	}
 	return false

@@ -75,7 +75,7 @@ type (
 	// Received is what arrived on a link: a frame, or on a link of whole bundles a bundle or its answer.
 	Received struct {
 		Link   LinkID
-		Data   []byte // the frame; nil: it is Bundle
+		Data   []byte // the frame; nil: Bundle is used instead
 		Bundle bearer.Bundle
 	}
 	// Room says that a link can take another frame. It is answered by one Send, now or as soon as there is
@@ -90,7 +90,7 @@ type (
 		Link     LinkID
 		Transfer uint64
 	}
-	// Heard says that a letter arrived that a site behind a foreign node has signed.
+	// Heard says that a signed letter has arrived from a site behind a foreign node.
 	Heard struct{ Site fusion.Site }
 	// Taken says that an arrived transfer is in the record.
 	Taken struct {
@@ -124,7 +124,7 @@ type (
 	Send struct {
 		Link   LinkID
 		Level  fusion.Precedence
-		Data   []byte // the frame; nil: it is Bundle
+		Data   []byte // the frame; nil: Bundle is used instead
 		Bundle bearer.Bundle
 	}
 	// Arrived is a complete bundle from a neighbour. It is answered by Taken or Reject.
@@ -188,27 +188,27 @@ type Decision struct {
 
 // String explains the decision to people in one line.
 func (d Decision) String() string {
-	what := fmt.Sprintf("%s, %d octets to site %d: ", d.Precedence, d.Size, d.Key.Dest)
+	prefix := fmt.Sprintf("%s, %d octets to site %d: ", d.Precedence, d.Size, d.Key.Dest)
 	switch {
 	case d.Handed != 0 && d.Handed == d.Key.Dest:
-		return what + "it has it; its acknowledgement is on the way"
+		return prefix + "it has it; its acknowledgement is on the way"
 	case bearer.IsForeign(d.Handed):
-		return what + "a node of others has it and forwards it"
+		return prefix + "a node of others has it and forwards it"
 	case d.Handed != 0:
-		return what + fmt.Sprintf("site %d has it and forwards it", d.Handed)
+		return prefix + fmt.Sprintf("site %d has it and forwards it", d.Handed)
 	case d.Sent != "":
-		return what + fmt.Sprintf("sent by %s; not acknowledged yet, else again in %s", d.Sent, d.Again.Round(time.Second))
+		return prefix + fmt.Sprintf("sent by %s; not acknowledged yet, else again in %s", d.Sent, d.Again.Round(time.Second))
 	case len(d.Chosen) == 0:
-		return what + "held: no bearer is up, and none is planned"
+		return prefix + "held: no bearer is up, and none is planned"
 	}
-	out := what + describeChoices(d.Chosen, " and ")
+	out := prefix + describeChoices(d.Chosen, " and ")
 	if len(d.Others) > 0 {
 		out += "; not " + describeChoices(d.Others, ", ")
 	}
 	return out
 }
 
-func describeChoices(choices []Choice, between string) string {
+func describeChoices(choices []Choice, separator string) string {
 	var all []string
 	for _, c := range choices {
 		through := fmt.Sprintf("site %d", c.Neighbour)
@@ -221,5 +221,5 @@ func describeChoices(choices []Choice, between string) string {
 		}
 		all = append(all, s)
 	}
-	return strings.Join(all, between)
+	return strings.Join(all, separator)
 }

@@ -17,18 +17,19 @@ import (
 func TestALetterThatChangesTooMuchHoldsUpNoOther(t *testing.T) {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
-	f.connect(a, b, wire())
-	f.calm()
-	const many = 40
-	for i := range many {
+	f.connect(a, b, wiredProfile())
+	f.runUntilSettled()
+	const count = 40
+	for i := range count {
 		text := fmt.Sprint("第", i)
-		if i == many/2 {
+		if i == count/2 {
 			text = "太长"
 		}
-		a.do(command.MessagePost, post(text, fusion.Routine))
+		a.do(command.MessagePost, groupMessage(text, fusion.Routine))
 	}
 	a.sync()
-	take := func() {
+	// Site b's record refuses every batch that has the text 太长 ("too long").
+	proposeAtB := func() {
 		p, _ := b.letters.Next(f.now)
 		if p == nil {
 			return
@@ -43,7 +44,7 @@ func TestALetterThatChangesTooMuchHoldsUpNoOther(t *testing.T) {
 		if failed == nil {
 			b.do(p.Type, p.Payload)
 		}
-		b.carryOut(b.letters.Settled(f.now, p, failed))
+		b.execute(b.letters.Settled(f.now, p, failed))
 		b.sync()
 	}
 	for range 120 { // seconds
@@ -51,17 +52,17 @@ func TestALetterThatChangesTooMuchHoldsUpNoOther(t *testing.T) {
 		for _, s := range f.sites {
 			s.handle(queue.Tick{})
 			for _, e := range s.ends {
-				e.room()
-				for level := range e.levels {
+				e.offerRoom()
+				for level := range e.outbox {
 					for e.step(level) {
 					}
 				}
 			}
 		}
-		a.propose(0)
-		take()
+		a.propose(commitSucceeds)
+		proposeAtB()
 	}
-	if got := len(b.messages()); got != many-1 {
-		t.Errorf("%d messages have come, want all but one of %d", got, many)
+	if got := len(b.messages()); got != count-1 {
+		t.Errorf("%d messages have come, want all but one of %d", got, count)
 	}
 }

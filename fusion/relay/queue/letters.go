@@ -32,16 +32,16 @@ type LettersConfig struct {
 // stream identifies a sequence of op numbers: of one of our incarnations to a destination, or of an origin's
 // to us.
 type stream struct {
-	dest        fusion.Site
+	site        fusion.Site // the destination or the origin
 	incarnation uint64
 }
 
 // cursor is how far a stream was read from the record.
 type cursor struct {
-	offered uint64
+	offered uint64 // the highest number that was offered to the Machine
 	acked   op.Ranges
 	voids   op.Ranges
-	mark    uint64
+	mark    uint64 // the Letter.Mark of the latest void
 }
 
 // Letters connects a Machine with the record. It returns the Machine's outputs, except Arrived and Handed,
@@ -53,7 +53,7 @@ type Letters struct {
 	out               []Output
 	peers             map[fusion.Site]state.Peer
 	cursors           map[stream]cursor
-	transits          map[Key]ledger.TransitKey
+	transits          map[Key]ledger.TransitKey // queued letters that we forward for other sites
 	batches           map[fusion.Site]*batch
 	forwarded         []ledger.TransitKey        // forwarded letters that the record may forget
 	awaitingRemoval   map[ledger.TransitKey]bool // forwarded letters that the record still has
@@ -63,7 +63,7 @@ type Letters struct {
 	taken             map[stream]op.Ranges       // an origin's numbers in the record, kept until the record changes
 	letterFragments   *bundle.Reassembler        // joins fragments of letters
 	allowances        map[fusion.Site]allowance  // for each site that has sent something
-	// Destinations with more letters than are queued: not read again before.
+	// For destinations with more than maxTransitLetters: when their letters are next read from the record.
 	rereadAt         map[fusion.Site]time.Time
 	fileFragments    *bundle.Reassembler // joins fragments of contents, so that they take no room from letters
 	fileMessageCount uint32              // how many FileMessages were written
@@ -117,7 +117,7 @@ func (q *Letters) Handle(now time.Time, in Input) []Output {
 // handleLinkUp handles a new link without a Hello, or whose Hello says nothing of the sites behind it.
 func (q *Letters) handleLinkUp(up LinkUp) {
 	switch {
-	case up.Profile.Packet > 0:
+	case up.Profile.Packet > 0: // a thin link
 		q.acknowledgeAfterRestore(up.Neighbour)
 	case bearer.IsForeign(up.Neighbour):
 		q.loadLastHeard(up.Carries)
@@ -228,8 +228,9 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 func (q *Letters) setPeers(peers []state.Peer) bool {
 	changed := false
 	for _, p := range peers {
-		was := q.peers[p.Site]
-		changed = changed || !slices.Equal(was.Via, p.Via) || was.Site == 0 || (was.Cut == 0) != (p.Cut == 0)
+		old := q.peers[p.Site]
+		// Routes change when a site has other forwarders, is new, or was cut out or admitted again.
+		changed = changed || !slices.Equal(old.Via, p.Via) || old.Site == 0 || (old.Cut == 0) != (p.Cut == 0)
 		q.peers[p.Site] = p
 	}
 	return changed
@@ -246,10 +247,16 @@ func (q *Letters) routes() map[fusion.Site][]fusion.Site {
 }
 
 func (q *Letters) opKey(s stream, seq uint64) Key {
-	return Key{Dest: s.dest, Kind: op.OpLetter, Author: q.cfg.Self, Incarnation: s.incarnation, Seq: seq}
+	return Key{Dest: s.site, Kind: op.OpLetter, Author: q.cfg.Self, Incarnation: s.incarnation, Seq: seq}
 }
 
 const pageSize = 1000 // entries read at once
+
+// Estimated size of a void or an acknowledgement in octets: a fixed part, and a part for each range.
+const (
+	replyBaseSize  = 150
+	replyRangeSize = 18
+)
 
 // readStream offers a stream's new ops, and withdraws those that were acknowledged or given up.
 func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
@@ -264,16 +271,16 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 			inputs = append(inputs, Withdraw{q.opKey(s, seq)})
 		}
 	}
-	void := Letter{Key: Key{Dest: s.dest, Kind: op.VoidLetter, Author: q.cfg.Self, Incarnation: s.incarnation}, Precedence: fusion.Immediate}
+	void := Letter{Key: Key{Dest: s.site, Kind: op.VoidLetter, Author: q.cfg.Self, Incarnation: s.incarnation}, Precedence: fusion.Immediate}
 	if len(st.Voids.Minus(c.voids)) > 0 {
 		c.mark++
-		void.Mark, void.Size = c.mark, 150+18*len(st.Voids)
+		void.Mark, void.Size = c.mark, replyBaseSize+replyRangeSize*len(st.Voids)
 		inputs = append(inputs, Offer{void})
 	} else if len(st.Voids) == 0 && len(c.voids) > 0 {
 		inputs = append(inputs, Withdraw{void.Key})
 	}
 	for c.offered < st.Last {
-		list, err := v.Outgoing(s.dest, s.incarnation, c.offered+1, pageSize)
+		list, err := v.Outgoing(s.site, s.incarnation, c.offered+1, pageSize)
 		if err != nil {
 			return nil, err
 		}
@@ -296,41 +303,42 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 
 const (
 	maxTransitLetters = 10_000      // other sites' letters that are queued for one destination
-	crowdedEvery      = time.Second // how often a destination with more of them is read
+	rereadInterval    = time.Second // how often a destination with more of them is read
 )
 
-// mostUrgent returns the letters from other sites to queue for a destination. The record sorts them by
+// mostUrgentTransits returns the letters from other sites to queue for a destination. The record sorts them by
 // author, so a flash may be the last.
-func (q *Letters) mostUrgent(v *state.View, dest fusion.Site) ([]ledger.Transit, error) {
+func (q *Letters) mostUrgentTransits(v *state.View, dest fusion.Site) ([]ledger.Transit, error) {
 	list, err := v.Transits(dest, math.MaxInt)
 	if err != nil || len(list) <= maxTransitLetters {
 		return list, err
 	}
-	q.rereadAt[dest] = q.now.Add(crowdedEvery)
+	q.rereadAt[dest] = q.now.Add(rereadInterval)
 	slices.SortStableFunc(list, func(a, b ledger.Transit) int { return cmp.Compare(a.Precedence, b.Precedence) })
 	return list[:maxTransitLetters], nil
 }
 
+// readTransits offers the letters that we forward to a destination, and withdraws expired and forwarded ones.
 func (q *Letters) readTransits(v *state.View, dest fusion.Site) ([]Input, error) {
 	if q.now.Before(q.rereadAt[dest]) {
 		return nil, nil
 	}
-	list, err := q.mostUrgent(v, dest)
+	list, err := q.mostUrgentTransits(v, dest)
 	if err != nil {
 		return nil, err
 	}
 	var inputs []Input
-	here := make(map[Key]bool, len(list))
+	inRecord := make(map[Key]bool, len(list))
 	for _, t := range list {
 		k := Key{Dest: t.Dest, Kind: op.Kind(t.Kind), Author: t.Author, Incarnation: t.Incarnation}
 		if k.Kind == op.OpLetter {
 			k.Seq = t.Seq
 		}
-		here[k] = true
+		inRecord[k] = true
 		if q.awaitingRemoval[t.TransitKey] {
 			continue
 		}
-		if t.Ends > 0 && int64(t.Ends) <= q.now.UnixMilli() { // its origin sends a void for its number
+		if t.Ends > 0 && int64(t.Ends) <= q.now.UnixMilli() { // expired: its origin sends a void instead
 			q.forwarded = append(q.forwarded, t.TransitKey)
 			q.awaitingRemoval[t.TransitKey] = true
 			delete(q.transits, k)
@@ -348,7 +356,7 @@ func (q *Letters) readTransits(v *state.View, dest fusion.Site) ([]Input, error)
 		inputs = append(inputs, Offer{letter})
 	}
 	for k := range q.transits {
-		if k.Dest == dest && !here[k] {
+		if k.Dest == dest && !inRecord[k] {
 			delete(q.transits, k) // another node has forwarded it
 			inputs = append(inputs, Withdraw{k})
 		}
@@ -363,7 +371,7 @@ func (q *Letters) handleHanded(h Handed) {
 		q.feed(Withdraw{h.Key})
 		return
 	}
-	if t, there := q.transits[h.Key]; there && h.Key.Author != q.cfg.Self {
+	if t, ok := q.transits[h.Key]; ok && h.Key.Author != q.cfg.Self {
 		delete(q.transits, h.Key)
 		q.forwarded = append(q.forwarded, t)
 		q.awaitingRemoval[t] = true
@@ -382,17 +390,17 @@ func (q *Letters) acknowledgeAll(neighbour fusion.Site) {
 	}
 	slices.Sort(origins)
 	for _, s := range origins {
-		// After an error, it is acknowledged when it is sent again.
+		// Errors are ignored: the origin repeats its ops, and they are acknowledged then.
 		_ = q.cfg.Record.View(func(v *state.View) error {
-			boxes, err := v.Inboxes(s)
-			for _, b := range boxes {
+			inboxes, err := v.Inboxes(s)
+			for _, b := range inboxes {
 				q.acknowledge(b, true, fusion.Immediate)
 			}
-			// It may remember us from before we were restored from a backup.
-			if err == nil && len(boxes) == 0 {
+			// Send an empty acknowledgement: the origin may remember us from before we were restored from a backup.
+			if err == nil && len(inboxes) == 0 {
 				k := Key{Dest: s, Kind: op.AckLetter, Author: q.cfg.Self}
 				q.feed(Withdraw{k})
-				q.feed(Offer{Letter{Key: k, Precedence: fusion.Immediate, Size: 150, Mark: 1}})
+				q.feed(Offer{Letter{Key: k, Precedence: fusion.Immediate, Size: replyBaseSize, Mark: 1}})
 			}
 			return err
 		})
@@ -403,10 +411,10 @@ func (q *Letters) acknowledgeAll(neighbour fusion.Site) {
 // from a backup and not heard since. We may lack ops that we had acknowledged, and thin links have no Hello
 // that would show it.
 func (q *Letters) acknowledgeAfterRestore(neighbour fusion.Site) {
-	// After an error, it is acknowledged when something comes.
+	// Errors are ignored: the neighbour's next letter causes an acknowledgement too.
 	_ = q.cfg.Record.View(func(v *state.View) error {
 		self, err := v.Site()
-		if err != nil || self.Incarnation>>32 <= 1 {
+		if err != nil || self.Incarnation>>32 <= 1 { // never restored: the upper half counts from 1
 			return err
 		}
 		streams, err := v.Streams(neighbour)
@@ -415,8 +423,8 @@ func (q *Letters) acknowledgeAfterRestore(neighbour fusion.Site) {
 				return err
 			}
 		}
-		boxes, err2 := v.Inboxes(neighbour)
-		for _, b := range boxes {
+		inboxes, err2 := v.Inboxes(neighbour)
+		for _, b := range inboxes {
 			q.acknowledge(b, true, fusion.Immediate)
 		}
 		return errors.Join(err, err2)
@@ -424,16 +432,17 @@ func (q *Letters) acknowledgeAfterRestore(neighbour fusion.Site) {
 }
 
 // acknowledge queues an acknowledgement of everything in an inbox. Its precedence follows what it answers,
-// because on thin bearers only urgent ones go at once.
-func (q *Letters) acknowledge(b ledger.Inbox, anew bool, level fusion.Precedence) {
+// because on thin bearers only urgent ones go at once. With resend, it goes even if the same one was sent.
+func (q *Letters) acknowledge(b ledger.Inbox, resend bool, level fusion.Precedence) {
 	k := Key{Dest: b.Origin, Kind: op.AckLetter, Author: q.cfg.Self, Incarnation: b.Incarnation}
 	if len(b.Taken) == 0 {
 		return
 	}
-	if anew {
+	if resend {
 		q.feed(Withdraw{k})
 	}
-	q.feed(Offer{Letter{Key: k, Precedence: level, Size: 150 + 18*len(b.Taken), Mark: b.Taken.Count()}})
+	q.feed(Offer{Letter{Key: k, Precedence: level, Size: replyBaseSize + replyRangeSize*len(b.Taken),
+		Mark: b.Taken.Count()}})
 }
 
 // Proposal is a command that the Letters want in the record. It is answered by Settled.

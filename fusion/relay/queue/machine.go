@@ -20,43 +20,43 @@ type Config struct {
 }
 
 const (
-	levels           = int(fusion.Routine) + 1
-	maxInbound       = 16                // incomplete incoming transfers of a link
-	maxPartials      = 8                 // partial transfers that are kept for each neighbour
-	maxControlFrames = 8192              // answers that a neighbour may leave unread before its link is closed
-	maxBundle        = 1 << 20           // largest transfer from a neighbour in octets
-	maxSent          = 1024              // unanswered transfers on a link, except flash and above
-	minFrame         = frameOverhead + 8 // smallest frame that can carry data
+	levels           = int(fusion.Routine) + 1 // a level is a precedence, as an index
+	maxInbound       = 16                      // incomplete incoming transfers of a link
+	maxPartials      = 8                       // partial transfers that are kept for each neighbour
+	maxControlFrames = 8192                    // answers that a neighbour may leave unread before its link is closed
+	maxBundle        = 1 << 20                 // largest transfer from a neighbour in octets
+	maxUnanswered    = 1024                    // unanswered transfers on a link, except flash and above
+	minFrame         = frameOverhead + 8       // smallest frame that can carry data
 
-	scanEvery       = time.Second      // how often due letters are looked for
-	laterRetry      = 10 * time.Second // first wait after a neighbour said "later"
-	firstRetry      = time.Minute      // first wait for an acknowledgement before a letter is sent again
-	maxRetry        = time.Hour        // longest such wait
-	unansweredLimit = time.Minute      // without a neighbour's answer for so long, a letter goes another way too
-	detourCost      = 2 * time.Second  // penalty for a path through another site when bearers are chosen
+	scanEvery         = time.Second      // how often due letters are looked for
+	firstRefusalRetry = 10 * time.Second // first wait after a neighbour said "later"
+	firstRetry        = time.Minute      // first wait for an acknowledgement before a letter is sent again
+	maxRetry          = time.Hour        // longest such wait
+	answerTimeout     = time.Minute      // after this, an unanswered letter goes by another link too
+	detourCost        = 2 * time.Second  // penalty for a path through another site when bearers are chosen
 )
 
 // queuedLetter is a letter and its state: queued, being sent, waiting to be sent again, or without a bearer.
 type queuedLetter struct {
 	Letter
-	order           uint64
-	generation      uint64  // counts how often it left the queues: its older queue entries are void
-	queued          []*link // links that have it in a queue
-	active          []*link // links that are sending it, or wait for the answer
-	handedTo        fusion.Site
-	lastUnconfirmed Choice    // the link that last sent it without a confirmation; Bearer is empty: none
-	retryAt         time.Time // when it is queued again; zero: it isn't waiting
-	waitsForThin    bool      // it waits only because a thin link is slow or didn't take it: see addFastLink
+	order           uint64      // its place in the queue: lower goes first
+	generation      uint64      // counts how often it left the queues: its older queue entries are stale
+	queued          []*link     // links that have it in a queue
+	active          []*link     // links that are sending it, or wait for the answer
+	handedTo        fusion.Site // the neighbour that it was handed to; 0: none
+	lastUnconfirmed Choice      // the link that last sent it without a confirmation; Bearer is empty: none
+	retryAt         time.Time   // when it is queued again; zero: it isn't waiting
+	waitsForThin    bool        // it waits only because a thin link is slow or didn't take it: see addFastLink
 	tries           int
 	withdrawn       bool
 	decision        Decision
 	sentAt          time.Time // when a link of bundles last sent it without a confirmation; zero: never
 
 	refusals int    // consecutive answers of "later"
-	missedBy LinkID // the card that last sent it in vain; 0: none
+	lostOn   LinkID // the link of a Beidou card that last sent it without an acknowledgement; 0: none
 }
 
-// queueEntry is an entry in a queue. It is void once the letter's generation has changed.
+// queueEntry is an entry in a queue. It is stale once the letter's generation has changed.
 type queueEntry struct {
 	letter     *queuedLetter
 	generation uint64
@@ -81,17 +81,18 @@ type incoming struct {
 	complete bool // complete, and waits for Taken or Reject
 }
 
+// link is one connection to a neighbour. It is thin if profile.Packet > 0, and fast otherwise.
 type link struct {
 	id                   LinkID
 	neighbour            fusion.Site
-	profile              profile   // its present properties
-	routingProfile       profile   // the properties by which bearers are chosen
-	betterSince          time.Time // since when profile is clearly better than routingProfile; zero: it isn't
-	carries              []fusion.Site
+	profile              profile       // its present properties
+	routingProfile       profile       // the properties by which bearers are chosen
+	betterSince          time.Time     // since when profile is clearly better than routingProfile; zero: it isn't
+	carries              []fusion.Site // for a foreign node: the sites that it reaches
 	since                time.Time
 	ready                bool      // the neighbour has said Hello
 	hasRoom              bool      // it can take a frame
-	fullLevels           int       // except for so many of the least urgent levels
+	fullLevels           int       // how many of the least urgent levels have no room even so
 	ackPausedUntil       time.Time // thin: no separate acknowledgement before this time
 	heardAt              time.Time // thin: when something last came by it
 	ackOverdue           bool      // thin: an acknowledgement is overdue since heardAt
@@ -101,7 +102,7 @@ type link struct {
 	current              [levels]*outgoing
 	sent                 map[uint64]*outgoing // sent completely, and not answered
 	peerPartials         map[Digest]uint64    // partial transfers that the neighbour had when the link came up
-	lastNumber           uint64
+	lastNumber           uint64               // of our latest transfer or request
 	incoming             map[uint64]*incoming
 	downloads            map[uint64]*download // contents requested from the neighbour
 	uploads              []*upload            // contents that it has requested, in order
@@ -119,17 +120,17 @@ type Machine struct {
 	out              []Output
 	letters          map[Key]*queuedLetter
 	wants            map[Hash]*download
-	order            uint64
+	order            uint64  // the last order given to a letter or a content
 	links            []*link // sorted by ID
 	routes           map[fusion.Site][]fusion.Site
 	contacts         []Contact
 	reachedElsewhere map[fusion.Site]bool // see Elsewhere
 	partials         map[fusion.Site][]*incoming
-	seen             map[fusion.Site]time.Time // when a neighbour, or a site behind a foreign node, was last heard
+	lastHeard        map[fusion.Site]time.Time // when a neighbour, or a site behind a foreign node, was last heard
 	silences         map[fusion.Site]*silence  // for sites behind foreign nodes
 	checkedForLoss   map[fusion.Site]time.Time // when lost letters to them were last looked for
-	scanned          time.Time
-	broken           uint64
+	scannedAt        time.Time
+	brokenLinks      uint64
 }
 
 // New makes a Machine without letters and links.
@@ -139,7 +140,7 @@ func New(cfg Config) *Machine {
 		letters:        make(map[Key]*queuedLetter),
 		wants:          make(map[Hash]*download),
 		partials:       make(map[fusion.Site][]*incoming),
-		seen:           make(map[fusion.Site]time.Time),
+		lastHeard:      make(map[fusion.Site]time.Time),
 		silences:       make(map[fusion.Site]*silence),
 		checkedForLoss: make(map[fusion.Site]time.Time),
 	}
@@ -153,7 +154,7 @@ func (m *Machine) Handle(now time.Time, in Input) []Output {
 	}
 	m.out = m.out[:0]
 	in.apply(m)
-	if m.now.Sub(m.scanned) >= scanEvery {
+	if m.now.Sub(m.scannedAt) >= scanEvery {
 		m.scan()
 	}
 	m.startDownloads()
@@ -177,11 +178,11 @@ func (m *Machine) link(id LinkID) *link {
 func (Tick) apply(*Machine) {}
 
 func (in Offer) apply(m *Machine) {
-	old, there := m.letters[in.Letter.Key]
-	if there && (in.Letter.Kind == op.OpLetter || in.Letter.Mark <= old.Mark) {
+	old, ok := m.letters[in.Letter.Key]
+	if ok && (in.Letter.Kind == op.OpLetter || in.Letter.Mark <= old.Mark) {
 		return
 	}
-	if there {
+	if ok {
 		m.withdraw(old)
 	}
 	m.order++
@@ -191,7 +192,7 @@ func (in Offer) apply(m *Machine) {
 }
 
 func (in Withdraw) apply(m *Machine) {
-	if e, there := m.letters[in.Key]; there {
+	if e, ok := m.letters[in.Key]; ok {
 		m.withdraw(e)
 	}
 }
@@ -251,11 +252,11 @@ func (m *Machine) requeue() {
 	}
 	slices.SortFunc(all, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
 	for _, e := range all {
-		thinly := e.onlyThin()
-		if thinly {
+		onlyThin := e.onlyThin()
+		if onlyThin {
 			m.addFastLink(e)
 		}
-		if !thinly || e.stuck() {
+		if !onlyThin || e.stuck() {
 			m.enqueue(e)
 		}
 	}
@@ -284,7 +285,7 @@ func (in LinkUp) apply(m *Machine) {
 	m.links = append(m.links, l)
 	slices.SortFunc(m.links, func(a, b *link) int { return cmp.Compare(a.id, b.id) })
 	switch {
-	case p.dataOnly():
+	case p.dataOnly(): // such links have no Hello
 	case p.Bundles: // the neighbour doesn't know our frames, so it can't say Hello
 		m.noteHeard(l.neighbour)
 		l.heardAt = m.now
@@ -300,9 +301,9 @@ func (in LinkUp) apply(m *Machine) {
 	m.requeue()
 }
 
-// releaseForNewLink prepares letters for a new link. It frees what a site on the way has taken if the link
-// leads to the destination itself, and what was refused for now. Tries on thin links don't delay a letter on
-// a fast one.
+// releaseForNewLink ends waits that a new link makes needless. A letter that a forwarder has is sent again if
+// the link leads straight to its destination. A fast link also resets the back-off from refusals and from
+// tries on thin links.
 func (m *Machine) releaseForNewLink(l *link) {
 	for _, e := range m.letters {
 		if e.Dest == l.neighbour && e.handedTo != 0 && e.handedTo != l.neighbour {
@@ -328,7 +329,7 @@ func (in LinkDown) apply(m *Machine) {
 	}
 	m.links = without(m.links, l)
 	if l.ready {
-		m.seen[l.neighbour] = m.now
+		m.lastHeard[l.neighbour] = m.now
 	}
 	for _, t := range l.current {
 		if t != nil {
@@ -369,6 +370,7 @@ func (m *Machine) keepPartial(from fusion.Site, p *incoming) {
 	m.partials[from] = append(kept, p)
 }
 
+// takePartial removes a kept partial transfer, and returns it if it has exactly the expected length.
 func (m *Machine) takePartial(from fusion.Site, d Digest, have int) *incoming {
 	for i, p := range m.partials[from] {
 		if p.digest == d {
@@ -385,8 +387,8 @@ func (m *Machine) takePartial(from fusion.Site, d Digest, have int) *incoming {
 // scan queues letters whose wait is over, drops expired ones, and chooses bearers again when a planned
 // contact begins or ends.
 func (m *Machine) scan() {
-	before := m.scanned
-	m.scanned = m.now
+	lastScan := m.scannedAt
+	m.scannedAt = m.now
 	var due []*queuedLetter
 	for _, e := range m.letters {
 		switch {
@@ -395,8 +397,8 @@ func (m *Machine) scan() {
 		case !e.retryAt.IsZero() && !m.now.Before(e.retryAt):
 			if l := m.link(e.lastUnconfirmed.Link); l != nil {
 				l.ackOverdue = true
-				if l.profile.Period > 0 { // unlike a modem, a card can't tell whether its packets arrive
-					e.missedBy = l.id
+				if l.profile.Period > 0 { // unlike a modem, a Beidou card can't tell whether its packets arrive
+					e.lostOn = l.id
 				}
 			}
 			e.handedTo = 0
@@ -417,7 +419,7 @@ func (m *Machine) scan() {
 		return
 	}
 	for _, c := range m.contacts {
-		if (c.From.After(before) && !c.From.After(m.now)) || (c.To.After(before) && !c.To.After(m.now)) {
+		if (c.From.After(lastScan) && !c.From.After(m.now)) || (c.To.After(lastScan) && !c.To.After(m.now)) {
 			m.requeue()
 			return
 		}
@@ -432,20 +434,20 @@ func (m *Machine) enqueueAll(list []*queuedLetter) {
 	}
 }
 
-// detour sends a letter another way too if the neighbour that has it doesn't answer: that neighbour may be
-// broken, or swallow it.
+// detour sends a letter by a second link if only one fast link has it, and the neighbour there doesn't answer.
+// That neighbour may be broken, or drop letters silently.
 func (m *Machine) detour() {
-	var held []*queuedLetter
+	var unanswered []*queuedLetter
 	for _, l := range m.links {
 		for _, t := range l.sent {
 			if l.profile.Packet == 0 && !t.letter.withdrawn && len(t.letter.queued) == 0 && len(t.letter.active) == 1 &&
-				m.now.Sub(t.sentAt) >= unansweredLimit {
-				held = append(held, t.letter)
+				m.now.Sub(t.sentAt) >= answerTimeout {
+				unanswered = append(unanswered, t.letter)
 			}
 		}
 	}
-	slices.SortFunc(held, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
-	for _, e := range held {
+	slices.SortFunc(unanswered, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
+	for _, e := range unanswered {
 		for _, c := range m.choices(e) {
 			l := m.link(c.Link)
 			if l == nil || slices.Contains(e.active, l) || !m.reachable(l) || l.delaysAck(e, m.now) {

@@ -22,8 +22,8 @@ const (
 	pullTries        = 3
 )
 
-// pull is a content's progress on a link of whole bundles. Octets are requested some way ahead, and lost ones
-// again.
+// pull is a download's progress on a link of whole bundles. A window of octets is requested ahead, and lost
+// ones are requested again.
 type pull struct {
 	from        fusion.Site // the site that is asked
 	requestedTo int64       // everything up to here was requested
@@ -47,11 +47,11 @@ func (l *link) chunkSize() int {
 	if !l.profile.Bundles {
 		return l.profile.Frame - frameOverhead
 	}
-	most := maxChunk
+	limit := maxChunk
 	if l.profile.OneWay {
-		most = maxLossyChunk
+		limit = maxLossyChunk
 	}
-	return int(min(max(l.profile.Rate/32, minChunk), int64(most)))
+	return int(min(max(l.profile.Rate/(8*4), minChunk), int64(limit))) // Rate is in bit/s
 }
 
 // window returns how much of a content is requested ahead: two seconds' worth.
@@ -116,20 +116,20 @@ func (m *Machine) requestGaps(w *download, from, to int64) {
 	w.pull.repeatedTo = max(w.pull.repeatedTo, to)
 }
 
-// retryPulls requests again what doesn't come. After several tries without an answer the content rests.
+// retryPulls repeats requests that have timed out. After pullTries repetitions the download is postponed.
 func (m *Machine) retryPulls() {
 	for _, w := range m.wants {
 		p := w.pull
 		if p == nil {
 			continue
 		}
-		patience := pullTimeout + 2*w.link.profile.Delay + w.link.profile.airTime(2*w.link.window())
-		if m.now.Sub(p.progressAt) < patience<<p.tries {
+		timeout := pullTimeout + 2*w.link.profile.Delay + w.link.profile.airTime(2*w.link.window())
+		if m.now.Sub(p.progressAt) < timeout<<p.tries {
 			continue
 		}
 		if p.tries++; p.tries > pullTries {
 			w.unanswered++
-			m.postponeDownload(w, false, min(laterRetry<<min(w.unanswered, 20), nonUrgentRetry))
+			m.postponeDownload(w, false, min(firstRefusalRetry<<min(w.unanswered, maxDoublings), nonUrgentRetry))
 			continue
 		}
 		p.progressAt = m.now
@@ -145,10 +145,10 @@ func (in FileMessageIn) apply(m *Machine) {
 			m.passOnStray(in)
 		}
 	case w == nil || w.pull == nil || w.Size != in.Message.Size || in.From != w.pull.from:
-		// The content came another way meanwhile, or a site sends it that wasn't asked, and could spoil it.
+		// The content has come by another link meanwhile, or the sender wasn't asked and could corrupt it.
 		m.passOnStray(in)
 	case in.Message.Kind == FileUnavailable:
-		m.postponeDownload(w, in.Message.Gone, laterRetry)
+		m.postponeDownload(w, in.Message.Gone, firstRefusalRetry)
 	case in.Message.Kind == FileChunk:
 		m.handlePulledChunk(w, chunk{in.Message.Offset, in.Message.Data})
 	}
@@ -164,10 +164,11 @@ func (m *Machine) passOnStray(in FileMessageIn) {
 // handlePulledChunk handles a piece. Pieces behind a gap wait until it is closed.
 func (m *Machine) handlePulledChunk(w *download, c chunk) {
 	p := w.pull
-	i, there := slices.BinarySearchFunc(p.outOfOrder, c.offset, func(x chunk, at int64) int {
+	i, duplicate := slices.BinarySearchFunc(p.outOfOrder, c.offset, func(x chunk, at int64) int {
 		return cmp.Compare(x.offset, at)
 	})
-	if there || c.end() <= w.Have || c.end() > p.requestedTo || len(p.outOfOrder) >= maxOutOfOrder {
+	// Drop a piece that we have already, didn't request, or have no room for.
+	if duplicate || c.end() <= w.Have || c.end() > p.requestedTo || len(p.outOfOrder) >= maxOutOfOrder {
 		return
 	}
 	p.outOfOrder = slices.Insert(p.outOfOrder, i, c)
@@ -186,8 +187,8 @@ func (m *Machine) handlePulledChunk(w *download, c chunk) {
 		w.endRequest()
 		return
 	}
-	if late := c.offset - reorderTolerance*int64(len(c.data)); late > max(p.repeatedTo, w.Have) {
-		m.requestGaps(w, max(p.repeatedTo, w.Have), late)
+	if lostBefore := c.offset - reorderTolerance*int64(len(c.data)); lostBefore > max(p.repeatedTo, w.Have) {
+		m.requestGaps(w, max(p.repeatedTo, w.Have), lostBefore)
 	}
 	m.requestAhead(w)
 }
@@ -202,18 +203,18 @@ func (m *Machine) takeFileRequest(from fusion.Site, x FileMessage) bool {
 	w := Want{Hash: x.Hash, Size: x.Size, From: x.Whose, Precedence: x.Level, For: from, Hops: x.Hops + 1}
 	for _, s := range l.uploads {
 		switch {
-		case !s.inBundles || s.want.Hash != x.Hash || s.want.For != from:
-		case x.Offset == s.end:
+		case !s.inBundles || s.want.Hash != x.Hash || s.want.For != from: // an unrelated upload
+		case x.Offset == s.end: // the request extends this upload
 			s.end += x.Length
 			return true
-		case x.Offset >= s.offset && x.Offset+x.Length <= s.end:
+		case x.Offset >= s.offset && x.Offset+x.Length <= s.end: // this upload covers the request
 			return true
 		}
 	}
 	m.order++
 	s := &upload{request: m.order, want: w, offset: x.Offset, end: x.Offset + x.Length, inBundles: true}
 	l.uploads = append(l.uploads, s)
-	if x.Hops >= maxHops || len(l.uploads) > maxServed {
+	if x.Hops >= maxHops || len(l.uploads) > maxUploads {
 		m.sendUnavailable(l, s, false)
 	}
 	return true

@@ -20,20 +20,20 @@ func fileFragmentLimits() bundle.Hold {
 // reassemble reassembles fragmented bundles and returns others unchanged. It returns nil while fragments are
 // missing, or if they were refused. A fragment is confirmed once it is in memory, because some senders wait
 // for that before the next one. If this node fails, the origin repeats the whole bundle.
-func (q *Letters) reassemble(a Arrived) (whole []byte, cut bool) {
+func (q *Letters) reassemble(a Arrived) (whole []byte, fragmented bool) {
 	b, err := bundle.Decode(a.Bundle, bundle.Limits{})
 	if err != nil || !b.Primary.Is(bundle.IsFragment) {
 		return a.Bundle, false
 	}
-	now, parts, wait := bundle.DTNTimeOf(q.now), q.letterFragments, letterFragmentLimits().WaitMS
+	now, reassembler, wait := bundle.DTNTimeOf(q.now), q.letterFragments, letterFragmentLimits().WaitMS
 	if q.isFileMessage(b) {
-		parts, wait = q.fileFragments, fileFragmentLimits().WaitMS
+		reassembler, wait = q.fileFragments, fileFragmentLimits().WaitMS
 	}
-	parts.Expire(now)
-	joined, err := parts.Add(b, now, wait)
+	reassembler.Expire(now)
+	joined, err := reassembler.Add(b, now, wait)
 	if errors.Is(err, bundle.ErrOverlap) { // repeated by an older release, which encrypts anew each time
-		parts.Forget(b)
-		joined, err = parts.Add(b, now, wait)
+		reassembler.Forget(b)
+		joined, err = reassembler.Add(b, now, wait)
 	}
 	if err == nil && joined != nil {
 		whole, err = joined.Append(nil)

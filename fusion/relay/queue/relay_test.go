@@ -18,18 +18,18 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func post(text string, p fusion.Precedence) state.Message {
+func groupMessage(text string, p fusion.Precedence) state.Message {
 	return state.Message{From: 10001, To: []fusion.Number{10100}, Text: text, Precedence: p}
 }
 
 func TestAMessageGoesAcrossAndIsAcknowledged(t *testing.T) {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
-	f.connect(a, b, wire())
-	f.calm()
-	id := a.do(command.MessagePost, post("水位上涨", fusion.Flash))
+	f.connect(a, b, wiredProfile())
+	f.runUntilSettled()
+	id := a.do(command.MessagePost, groupMessage("水位上涨", fusion.Flash))
 	a.sync()
-	f.calm()
+	f.runUntilSettled()
 	if got := b.messages(); got[id] != "水位上涨" || len(got) != 1 {
 		t.Fatalf("%v", got)
 	}
@@ -39,14 +39,14 @@ func TestAMessageGoesAcrossAndIsAcknowledged(t *testing.T) {
 	}
 }
 
-// world lets random things go wrong between sites, then restores all links and checks that every message
-// arrived once.
-func world(t *testing.T, rt *rapid.T, f *federation, pairs [][2]int) {
+// runRandomFaults lets random things go wrong between sites, then restores all links and checks that every
+// message arrived once. pairs has the indexes of the sites that may be linked.
+func runRandomFaults(t *testing.T, rt *rapid.T, f *federation, pairs [][2]int) {
 	posted := make(map[fusion.ID]string)
-	profiles := []bearer.Profile{wire(), {Name: "vsat", Rate: 10_000, Delay: 300 * time.Millisecond, Frame: 100, Lowest: fusion.Routine},
+	profiles := []bearer.Profile{wiredProfile(), {Name: "vsat", Rate: 10_000, Delay: 300 * time.Millisecond, Frame: 100, Lowest: fusion.Routine},
 		{Name: "radio", Rate: 1200, Delay: time.Second, Packet: 78, Bundles: true, Lowest: fusion.Priority}}
 	pick := func(name string) *site { return rapid.SampledFrom(f.sites).Draw(rt, name) }
-	anyEnd := func() *end {
+	anyEnd := func() *linkEnd {
 		s := pick("at")
 		ids := slices.Sorted(maps.Keys(s.ends))
 		if len(ids) == 0 {
@@ -78,20 +78,20 @@ func world(t *testing.T, rt *rapid.T, f *federation, pairs [][2]int) {
 		case 5:
 			pick("tick").handle(queue.Tick{})
 		case 6:
-			pick("proposer").propose(rapid.IntRange(0, 2).Draw(rt, "fate"))
+			pick("proposer").propose(rapid.IntRange(commitSucceeds, commitFails).Draw(rt, "fate"))
 		case 7: // an old frame arrives again
-			if e := anyEnd(); e != nil && len(f.old) > 0 {
-				x := rapid.SampledFrom(f.old).Draw(rt, "old")
-				e.at.handle(queue.Received{Link: e.id, Data: x.Data, Bundle: x.Bundle})
+			if e := anyEnd(); e != nil && len(f.sentFrames) > 0 {
+				x := rapid.SampledFrom(f.sentFrames).Draw(rt, "old")
+				e.site.handle(queue.Received{Link: e.id, Data: x.Data, Bundle: x.Bundle})
 			}
 		case 8:
-			pick("proposer").propose(0)
+			pick("proposer").propose(commitSucceeds)
 		default:
 			if e := anyEnd(); e != nil {
-				e.room()
+				e.offerRoom()
 				for range rapid.IntRange(1, 8).Draw(rt, "frames") {
 					e.step(rapid.IntRange(0, 4).Draw(rt, "level"))
-					e.room()
+					e.offerRoom()
 				}
 			}
 		}
@@ -102,9 +102,9 @@ func world(t *testing.T, rt *rapid.T, f *federation, pairs [][2]int) {
 		}
 	}
 	for _, p := range pairs {
-		f.connect(f.sites[p[0]], f.sites[p[1]], wire())
+		f.connect(f.sites[p[0]], f.sites[p[1]], wiredProfile())
 	}
-	f.calm()
+	f.runUntilSettled()
 	for _, s := range f.sites {
 		got := s.messages()
 		for id, text := range posted {
@@ -120,14 +120,14 @@ func world(t *testing.T, rt *rapid.T, f *federation, pairs [][2]int) {
 
 func TestTwoSitesLoseNothingAndDoubleNothing(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		world(t, rt, newFederation(t, 2, nil), [][2]int{{0, 1}})
+		runRandomFaults(t, rt, newFederation(t, 2, nil), [][2]int{{0, 1}})
 	})
 }
 
 func TestThreeSitesInARowLoseNothingAndDoubleNothing(t *testing.T) {
 	via := map[fusion.Site]map[fusion.Site][]fusion.Site{1: {3: {2}}, 3: {1: {2}}}
 	rapid.Check(t, func(rt *rapid.T) {
-		world(t, rt, newFederation(t, 3, via), [][2]int{{0, 1}, {1, 2}})
+		runRandomFaults(t, rt, newFederation(t, 3, via), [][2]int{{0, 1}, {1, 2}})
 	})
 }
 
@@ -136,19 +136,19 @@ func TestThreeSitesInARowLoseNothingAndDoubleNothing(t *testing.T) {
 func TestTheImportantGoesFirst(t *testing.T) {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
-	f.connect(a, b, wire())
-	f.calm()
+	f.connect(a, b, wiredProfile())
+	f.runUntilSettled()
 	for _, e := range a.ends {
 		e.cut()
 	}
 	level := make(map[fusion.ID]fusion.Precedence)
 	for i := range 50 {
 		p := fusion.Precedence((i*7 + 3) % 5)
-		level[a.do(command.MessagePost, post(fmt.Sprint("第", i), p))] = p
+		level[a.do(command.MessagePost, groupMessage(fmt.Sprint("第", i), p))] = p
 	}
 	a.sync()
-	f.connect(a, b, wire())
-	f.calm()
+	f.connect(a, b, wiredProfile())
+	f.runUntilSettled()
 	events, err := state.NewView(b.record).Events(0, state.MaxLimit)
 	if err != nil {
 		t.Fatal(err)
@@ -169,39 +169,39 @@ func TestTheImportantGoesFirst(t *testing.T) {
 func TestFlashOvertakesWhatIsHalfSent(t *testing.T) {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
-	e := f.connect(a, b, wire())
-	f.calm()
-	long := a.do(command.MessagePost, post(strings.Repeat("照", 2000), fusion.Routine))
+	e := f.connect(a, b, wiredProfile())
+	f.runUntilSettled()
+	long := a.do(command.MessagePost, groupMessage(strings.Repeat("照", 2000), fusion.Routine))
 	a.sync()
 	for range 10 {
-		e.room()
-		for level := range e.levels {
+		e.offerRoom()
+		for level := range e.outbox {
 			e.step(level)
 		}
 	}
 	if len(b.messages()) != 0 {
-		t.Fatal("the long one is there already")
+		t.Fatal("the long message has arrived already")
 	}
-	flash := a.do(command.MessagePost, post("快", fusion.Flash))
+	flash := a.do(command.MessagePost, groupMessage("快", fusion.Flash))
 	a.sync()
 	frames := 0
 	for ; b.messages()[flash] == ""; frames++ {
 		if frames > 20 {
-			t.Fatal("it does not come")
+			t.Fatal("the flash message doesn't arrive")
 		}
-		e.room()
-		for level := range e.levels {
+		e.offerRoom()
+		for level := range e.outbox {
 			e.step(level)
 		}
-		for b.propose(0) {
+		for b.propose(commitSucceeds) {
 		}
 	}
 	if frames > 6 || b.messages()[long] != "" {
-		t.Errorf("it took %d frames of 200 octets", frames)
+		t.Errorf("the flash message didn't overtake: it took %d frames of 200 octets", frames)
 	}
-	f.calm()
+	f.runUntilSettled()
 	if b.messages()[long] == "" {
-		t.Error("the long one did not go on")
+		t.Error("the long message wasn't resumed")
 	}
 }
 
@@ -209,16 +209,16 @@ func TestFlashOvertakesWhatIsHalfSent(t *testing.T) {
 func TestATransferGoesOnWhereItWasCut(t *testing.T) {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
-	e := f.connect(a, b, wire())
-	f.calm()
-	long := a.do(command.MessagePost, post(strings.Repeat("照", 2500), fusion.Routine))
+	e := f.connect(a, b, wiredProfile())
+	f.runUntilSettled()
+	long := a.do(command.MessagePost, groupMessage(strings.Repeat("照", 2500), fusion.Routine))
 	a.sync()
 	sent := 0
 	move := func() {
-		e.room()
-		for level := range e.levels {
-			if len(e.levels[level]) > 0 {
-				sent += len(e.levels[level][0].Data)
+		e.offerRoom()
+		for level := range e.outbox {
+			if len(e.outbox[level]) > 0 {
+				sent += len(e.outbox[level][0].Data)
 			}
 			e.step(level)
 		}
@@ -228,20 +228,20 @@ func TestATransferGoesOnWhereItWasCut(t *testing.T) {
 	}
 	before := sent
 	e.cut()
-	e = f.connect(a, b, wire())
+	e = f.connect(a, b, wiredProfile())
 	sent = 0
 	for range 60 {
 		move()
-		e.other.room()
-		for level := range e.other.levels {
+		e.other.offerRoom()
+		for level := range e.other.outbox {
 			e.other.step(level)
 		}
 		f.now = f.now.Add(time.Second)
-		for b.propose(0) {
+		for b.propose(commitSucceeds) {
 		}
 	}
 	if b.messages()[long] == "" {
-		t.Fatal("it is not there")
+		t.Fatal("the message didn't arrive")
 	}
 	if before < 3000 || sent > 6000 { // the whole message takes over 9000
 		t.Errorf("%d octets before the cut, %d after it", before, sent)
@@ -252,37 +252,39 @@ func TestFlashGoesOnTwoBearersAndRoutineOnTheBest(t *testing.T) {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
 	slow := bearer.Profile{Name: "vsat", Rate: 64_000, Delay: 300 * time.Millisecond, Frame: 200, Lowest: fusion.Routine}
-	f.connect(a, b, wire())
+	f.connect(a, b, wiredProfile())
 	f.connect(a, b, slow)
-	f.calm()
-	a.do(command.MessagePost, post("快", fusion.Flash))
-	a.do(command.MessagePost, post("慢", fusion.Routine))
+	f.runUntilSettled()
+	a.do(command.MessagePost, groupMessage("快", fusion.Flash))
+	a.do(command.MessagePost, groupMessage("慢", fusion.Routine))
 	a.sync()
 	st, err := state.NewView(a.record).Streams(2)
 	if err != nil {
 		t.Fatal(err)
 	}
-	line := func(seq uint64) string {
+	explain := func(seq uint64) string {
 		d, ok := a.letters.Machine().Explain(queue.Key{Dest: 2, Kind: op.OpLetter, Author: 1, Incarnation: 1<<32 | 1, Seq: seq})
 		if !ok {
 			t.Fatalf("number %d is not queued", seq)
 		}
 		return d.String()
 	}
-	if got := line(st[0].Last); !strings.Contains(got, "wired through site 2 in") || !strings.Contains(got, "; not vsat") {
+	if got := explain(st[0].Last); !strings.Contains(got, "wired through site 2 in") || !strings.Contains(got, "; not vsat") {
 		t.Error(got)
 	}
-	if got := line(st[0].Last - 1); !strings.Contains(got, "wired") || !strings.Contains(got, " and vsat") {
+	if got := explain(st[0].Last - 1); !strings.Contains(got, "wired") || !strings.Contains(got, " and vsat") {
 		t.Error(got)
 	}
+
+	// Without links the message is held, and then waits for a planned contact.
 	for _, e := range a.ends {
 		e.cut()
 	}
-	if got := line(st[0].Last); !strings.Contains(got, "held: no bearer is up") {
+	if got := explain(st[0].Last); !strings.Contains(got, "held: no bearer is up") {
 		t.Error(got)
 	}
 	a.handle(queue.Plan{Contacts: []queue.Contact{{Neighbour: 2, Profile: slow, From: f.now.Add(10 * time.Minute), To: f.now.Add(20 * time.Minute)}}})
-	if got := line(st[0].Last); !strings.Contains(got, "held for vsat to site 2, there in 10m") {
+	if got := explain(st[0].Last); !strings.Contains(got, "held for vsat to site 2, there in 10m") {
 		t.Error(got)
 	}
 }
@@ -291,20 +293,20 @@ func TestAThirdSiteForwardsAndTheAcknowledgementComesBack(t *testing.T) {
 	via := map[fusion.Site]map[fusion.Site][]fusion.Site{1: {3: {2}}, 3: {1: {2}}}
 	f := newFederation(t, 3, via)
 	a, b, c := f.sites[0], f.sites[1], f.sites[2]
-	f.connect(a, b, wire())
-	f.connect(b, c, wire())
-	f.calm()
-	id := a.do(command.MessagePost, post("绕行", fusion.Priority))
+	f.connect(a, b, wiredProfile())
+	f.connect(b, c, wiredProfile())
+	f.runUntilSettled()
+	id := a.do(command.MessagePost, groupMessage("绕行", fusion.Priority))
 	a.sync()
-	f.calm()
+	f.runUntilSettled()
 	if b.messages()[id] == "" || c.messages()[id] == "" {
-		t.Fatal("it is not everywhere")
+		t.Fatal("the message didn't reach both other sites")
 	}
 	for range 5 {
 		f.now = f.now.Add(5 * time.Second)
 		for _, s := range f.sites {
 			s.handle(queue.Tick{})
-			for s.propose(0) {
+			for s.propose(commitSucceeds) {
 			}
 		}
 	}
@@ -317,19 +319,19 @@ func TestWhatOutlivesItsLifetimeOnTheWayIsForgottenThere(t *testing.T) {
 	via := map[fusion.Site]map[fusion.Site][]fusion.Site{1: {3: {2}}, 3: {1: {2}}}
 	f := newFederation(t, 3, via)
 	a, b := f.sites[0], f.sites[1]
-	f.connect(a, b, wire())
-	m := post("短", fusion.Routine)
+	f.connect(a, b, wiredProfile())
+	m := groupMessage("短", fusion.Routine)
 	m.Lifetime = 5
 	a.do(command.MessagePost, m)
 	a.sync()
 	run := func() {
 		for range 300 {
 			for _, s := range []*site{a, b} {
-				for s.propose(0) {
+				for s.propose(commitSucceeds) {
 				}
 				for _, e := range s.ends {
-					e.room()
-					for level := range e.levels {
+					e.offerRoom()
+					for level := range e.outbox {
 						e.step(level)
 					}
 				}
@@ -338,7 +340,7 @@ func TestWhatOutlivesItsLifetimeOnTheWayIsForgottenThere(t *testing.T) {
 		}
 	}
 	run()
-	ops := func() (n int) {
+	expiringOps := func() (n int) {
 		list, err := state.NewView(b.record).Transits(3, 100)
 		if err != nil {
 			t.Fatal(err)
@@ -350,25 +352,25 @@ func TestWhatOutlivesItsLifetimeOnTheWayIsForgottenThere(t *testing.T) {
 		}
 		return n
 	}
-	if ops() != 1 {
-		t.Fatalf("%d on their way", ops())
+	if expiringOps() != 1 {
+		t.Fatalf("the forwarder has %d ops with a lifetime, want 1", expiringOps())
 	}
 	f.now = f.now.Add(10 * time.Second)
 	b.sync()
 	run()
-	if ops() != 0 {
-		t.Error("it is still there")
+	if expiringOps() != 0 {
+		t.Error("the forwarder still has the expired op")
 	}
 }
 
 func FuzzLink(f *testing.F) {
-	f.Add([]byte{1, 1, 2, 0}, []byte{2, 1, 1})
+	f.Add([]byte{helloFrame, frameVersion, 2, noPartials}, []byte{dataFrame, 1, firstPiece})
 	f.Fuzz(func(t *testing.T, one, two []byte) {
 		fed := newFederation(t, 2, nil)
-		e := fed.connect(fed.sites[0], fed.sites[1], wire())
-		for _, data := range [][]byte{{1, 1, 2, 0}, one, two, one} {
-			e.at.handle(queue.Received{Link: e.id, Data: data})
+		e := fed.connect(fed.sites[0], fed.sites[1], wiredProfile())
+		for _, data := range [][]byte{{helloFrame, frameVersion, 2, noPartials}, one, two, one} {
+			e.site.handle(queue.Received{Link: e.id, Data: data})
 		}
-		e.room()
+		e.offerRoom()
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// replaced says that another incarnation speaks for a neighbour now. It lacks the letters that the earlier one has
-// taken, and that one's acknowledgements no longer count.
+// replaced is the input that says that a neighbour has a new incarnation. The new one lacks the letters that
+// the old one took, and the old one's acknowledgements no longer count.
 type replaced struct{ neighbour fusion.Site }
 
 func (in replaced) apply(m *Machine) {
@@ -19,16 +19,17 @@ func (in replaced) apply(m *Machine) {
 	m.requeue()
 }
 
-// noteIncarnation frees the letters of a neighbour whose incarnation has changed in the record.
-func (q *Letters) noteIncarnation(neighbour fusion.Site, was, is uint64) []Input {
-	if was == 0 || was == is {
+// noteIncarnation returns the input that requeues a neighbour's letters, if its incarnation has changed.
+func (q *Letters) noteIncarnation(neighbour fusion.Site, old, current uint64) []Input {
+	if old == 0 || old == current {
 		return nil
 	}
 	q.replacing[neighbour] = true
 	return []Input{replaced{neighbour}}
 }
 
-// metSuccessor frees them once more, because the earlier incarnation's link outlasts the change by a moment.
+// metSuccessor requeues those letters once more when the new incarnation says Hello, because the old one's
+// link outlasts the change by a moment.
 func (q *Letters) metSuccessor(neighbour fusion.Site) {
 	if q.replacing[neighbour] {
 		delete(q.replacing, neighbour)

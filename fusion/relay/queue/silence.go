@@ -22,14 +22,14 @@ const (
 
 // silence describes a site that owes us an answer.
 type silence struct {
-	since, probed time.Time
+	since, probedAt time.Time
 }
 
 // noteHeard notes that something came from a neighbour, or from a site behind a foreign node. Letters that
 // seem to be lost are sent again at once.
 func (m *Machine) noteHeard(site fusion.Site) {
-	before := m.seen[site]
-	m.seen[site] = m.now
+	before := m.lastHeard[site]
+	m.lastHeard[site] = m.now
 	delete(m.silences, site)
 	if m.now.Sub(m.checkedForLoss[site]) < scanEvery {
 		return
@@ -48,14 +48,16 @@ func (m *Machine) noteHeard(site fusion.Site) {
 // with each try, because a slow node may still have the letter. A lost acknowledgement is replaced when its
 // op comes again.
 func (m *Machine) seemsLost(e *queuedLetter, heardBefore time.Time) bool {
-	answer, wait := ackTimeout, m.now.Sub(e.sentAt)
+	timeout, waited := ackTimeout, m.now.Sub(e.sentAt)
 	if e.Precedence.Above(fusion.Immediate) {
-		answer = urgentAckTimeout
+		timeout = urgentAckTimeout
 	}
-	if e.Kind == op.AckLetter || wait < answer {
+	if e.Kind == op.AckLetter || waited < timeout {
 		return false
 	}
-	return e.sentAt.After(heardBefore) || e.Author == m.cfg.Self && wait >= answer<<min(e.tries, 10)/2
+	// If the site was silent since the letter was sent, one timeout is enough. Otherwise only our own letters
+	// are repeated, with back-off.
+	return e.sentAt.After(heardBefore) || e.Author == m.cfg.Self && waited >= timeout<<min(e.tries, 10)/2
 }
 
 // awaitsForeignAck reports whether a letter went to a foreign node that doesn't confirm what it gets, and
@@ -94,7 +96,7 @@ func (e *queuedLetter) confirmedBy() fusion.Site {
 // expectAck notes that a site behind a foreign node owes us an acknowledgement.
 func (m *Machine) expectAck(e *queuedLetter) {
 	if bearer.IsForeign(e.handedTo) && e.Kind == op.OpLetter && !e.withdrawn && m.silences[e.Dest] == nil {
-		m.silences[e.Dest] = &silence{since: m.now, probed: m.now}
+		m.silences[e.Dest] = &silence{since: m.now, probedAt: m.now}
 	}
 }
 
@@ -103,10 +105,10 @@ func (m *Machine) expectAck(e *queuedLetter) {
 func (m *Machine) probe() {
 	var all []*queuedLetter
 	for site, s := range m.silences {
-		if m.now.Sub(s.probed) < min(max(m.now.Sub(s.since)/8, probeEvery), maxProbeInterval) {
+		if m.now.Sub(s.probedAt) < min(max(m.now.Sub(s.since)/8, probeEvery), maxProbeInterval) {
 			continue
 		}
-		s.probed = m.now
+		s.probedAt = m.now
 		if e := m.unacknowledged(site); e != nil {
 			all = append(all, e)
 		}
@@ -128,24 +130,24 @@ func (m *Machine) unacknowledged(site fusion.Site) (first *queuedLetter) {
 	return first
 }
 
-// Answers reports whether a site behind a foreign node seems to be reachable: it was heard, and doesn't owe
-// an answer for long.
+// Answers reports whether a site behind a foreign node seems to be reachable: it was heard, and no
+// acknowledgement from it has been outstanding for silentAfter.
 func (m *Machine) Answers(site fusion.Site) bool {
 	s := m.silences[site]
-	return !m.seen[site].IsZero() && (s == nil || m.now.Sub(s.since) < silentAfter)
+	return !m.lastHeard[site].IsZero() && (s == nil || m.now.Sub(s.since) < silentAfter)
 }
 
 // loadLastHeard reads from the record when sites behind a foreign node were last heard, since this node may
 // have restarted meanwhile.
 func (q *Letters) loadLastHeard(sites []fusion.Site) {
-	_ = q.cfg.Record.View(func(v *state.View) error { // after an error, the next letter tells
+	_ = q.cfg.Record.View(func(v *state.View) error { // errors are ignored: a site's next letter sets the time too
 		for _, s := range sites {
 			at, err := v.Heard(s)
 			if err != nil {
 				return err
 			}
-			if at > 0 && q.machine.seen[s].IsZero() {
-				q.machine.seen[s] = time.UnixMilli(int64(at))
+			if at > 0 && q.machine.lastHeard[s].IsZero() {
+				q.machine.lastHeard[s] = time.UnixMilli(int64(at))
 			}
 		}
 		return nil

@@ -12,8 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// How the Machine treats thin bearers: there is no Hello and no "taken", acknowledgements use a tenth of the
-// time at most, and an op is repeated only once its acknowledgement is overdue.
+// How the Machine treats thin bearers, which are those with Packet > 0: there is no Hello and no "taken",
+// acknowledgements use a tenth of the time at most, and an op is repeated only once its acknowledgement is
+// overdue.
 
 const (
 	ackOctets      = 32 // approximate octets of an acknowledgement
@@ -52,14 +53,14 @@ func (p *profile) octets(size int) int {
 // airTime returns how long it takes to send some octets. If the bearer has a Period, each packet takes at
 // least that long.
 func (p *profile) airTime(octets int64) time.Duration {
-	const longest = 365 * 24 * 3600
-	seconds := min(float64(octets)*8/float64(max(p.Rate, 1)), longest)
+	const maxSeconds = 365 * 24 * 3600 // keeps the Duration from overflowing
+	seconds := min(float64(octets)*8/float64(max(p.Rate, 1)), maxSeconds)
 	air := time.Duration(seconds * float64(time.Second))
 	if p.Period <= 0 || p.Packet <= 0 {
 		return air
 	}
-	packets := min((octets+int64(p.Packet)-1)/int64(p.Packet), longest)
-	return max(air, time.Duration(min(float64(packets)*p.Period.Seconds(), longest)*float64(time.Second)))
+	packets := min((octets+int64(p.Packet)-1)/int64(p.Packet), maxSeconds)
+	return max(air, time.Duration(min(float64(packets)*p.Period.Seconds(), maxSeconds)*float64(time.Second)))
 }
 
 // expected estimates the time until a letter is delivered, with other octets ahead of it.
@@ -102,6 +103,7 @@ func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 	}
 	var waiting []*queuedLetter
 	for k, x := range m.letters {
+		// Find the acknowledgements for this neighbour that are delayed and weren't sent yet.
 		if k.Kind == op.AckLetter && k.Dest == l.neighbour && !x.retryAt.IsZero() && x.lastUnconfirmed.Bearer == "" &&
 			x.handedTo == 0 && len(x.active) == 0 {
 			waiting = append(waiting, x)
@@ -116,7 +118,7 @@ func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 
 // Spare returns the size of the largest op that an idle thin bearer could bring to a site within a time. It
 // returns 0 if there is no such bearer, or if contents reach the site another way.
-func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Duration) (most int64) {
+func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Duration) (largest int64) {
 	if m.reachedElsewhere[dest] || m.Reaches(dest, p) {
 		return 0
 	}
@@ -129,9 +131,9 @@ func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Durat
 		if l.profile.Period > 0 {
 			octets = min(octets, int64(within/l.profile.Period)*int64(l.profile.Packet))
 		}
-		most = max(most, min(octets, compact.MaxFrame/2)-thinFrameOverhead)
+		largest = max(largest, min(octets, compact.MaxFrame/2)-thinFrameOverhead)
 	}
-	return most
+	return largest
 }
 
 // thinFrameOverhead is the size of a frame around an op's payload if nothing in it can be shortened, with a
@@ -161,7 +163,7 @@ func (in Left) apply(m *Machine) {
 	}
 	if t := l.sent[in.Transfer]; t != nil {
 		l.endTransfer(t)
-		if !t.letter.withdrawn { // a withdrawn letter leaves a dead link too
+		if !t.letter.withdrawn { // even a dead link reports withdrawn letters as left, so they are no progress
 			l.progressAt = m.now
 		}
 		m.sentUnconfirmed(l, t.letter)
@@ -170,8 +172,8 @@ func (in Left) apply(m *Machine) {
 
 // onlyThin reports whether only thin links have carried a letter so far, without a confirmation.
 func (e *queuedLetter) onlyThin() bool {
-	wide := slices.ContainsFunc(e.active, func(l *link) bool { return l.profile.Packet == 0 })
-	return e.handedTo == 0 && !wide && (len(e.active) > 0 || e.waitsForThin)
+	onFastLink := slices.ContainsFunc(e.active, func(l *link) bool { return l.profile.Packet == 0 })
+	return e.handedTo == 0 && !onFastLink && (len(e.active) > 0 || e.waitsForThin)
 }
 
 // addFastLink sends such a letter by the best fast link too. The thin link goes on, because the fast one may

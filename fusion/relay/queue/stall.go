@@ -7,20 +7,20 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// A thin link stays up while its device is plugged in, even if the card is under a roof or the other station
-// is off. So the time that was lost on it counts against it when a bearer is chosen.
+// A thin link (Packet > 0) stays up while its device is plugged in, even if a Beidou card sees no satellite or
+// the other station is off. So the time that it has been stalled counts against it when a bearer is chosen.
 
 // updateStall updates how long a thin link has been stalled, and reports whether that has changed. It grows
-// in doubling steps, because each change has all bearers chosen again.
+// in doubling steps, because each change makes the Machine choose all letters' bearers again.
 func (l *link) updateStall(now time.Time) bool {
 	overdue := time.Duration(0)
 	if l.profile.Packet > 0 && len(l.sent) > 0 {
 		overdue = now.Sub(l.progressAt) - l.profile.expected(l.octetsInDevice(fusion.Routine), 0)
 	}
 	switch {
-	case overdue >= max(2*l.stall, unansweredLimit):
+	case overdue >= max(2*l.stall, answerTimeout):
 		l.stall = overdue
-	case l.stall > 0 && (len(l.sent) == 0 || now.Sub(l.progressAt) < l.stall):
+	case l.stall > 0 && (len(l.sent) == 0 || now.Sub(l.progressAt) < l.stall): // the link is idle, or has made progress
 		l.stall = 0
 	default:
 		return false
@@ -37,7 +37,7 @@ func (e *queuedLetter) stuck() bool {
 // penalty returns the time that is added to a link's estimate for a letter: its stall, and the wait for an
 // acknowledgement that never came after this link had sent the letter.
 func (m *Machine) penalty(l *link, e *queuedLetter) time.Duration {
-	if e.missedBy == l.id {
+	if e.lostOn == l.id {
 		return l.stall + m.retryAfter(l, e)
 	}
 	return l.stall

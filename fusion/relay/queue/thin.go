@@ -39,7 +39,8 @@ func NewThin(cfg ThinConfig) *Thin {
 // Flags of the header that precedes a frame when the receiver can't know its author, destination or
 // incarnation otherwise.
 const (
-	headerMark          = 0xe0
+	headerMark          = 0xe0 // the upper half of the header's first octet
+	headerMarkMask      = 0xf0
 	hasIncarnation      = 0x01 // 8 octets: the author's incarnation
 	hasAuthor           = 0x02 // 3 octets: the author, if it isn't the sender
 	hasDestination      = 0x04 // 3 octets: the destination, if it isn't the receiver
@@ -54,7 +55,7 @@ type thinHeader struct {
 	from, to         fusion.Site
 	incarnation      uint64
 	ackedTo          uint64 // all numbers up to this one are acknowledged
-	known            bool   // the other end knows the incarnation
+	incarnationKnown bool   // sending: the other end knows it; receiving: the header gave it
 	ackedIncarnation uint64 // the destination's incarnation that is acknowledged
 }
 
@@ -72,49 +73,49 @@ func (t *Thin) Out(now time.Time, data []byte) ([]byte, error) {
 }
 
 func (t *Thin) seal(now time.Time, content op.Content, dest fusion.Site) ([]byte, error) {
-	w := thinHeader{from: op.Author(content), to: dest}
+	h := thinHeader{from: op.Author(content), to: dest}
 	switch c := content.(type) {
 	case *op.Op:
-		w.incarnation = c.Incarnation
+		h.incarnation = c.Incarnation
 	case *op.Void:
-		w.incarnation = c.Incarnation
+		h.incarnation = c.Incarnation
 	case *op.Ack:
-		w.incarnation, w.ackedIncarnation = c.ByIncarnation, c.Incarnation
+		h.incarnation, h.ackedIncarnation = c.ByIncarnation, c.Incarnation
 		if len(c.Numbers) == 0 {
 			return nil, ErrSilent
 		}
 	}
-	if err := t.readAcked(&w); err != nil {
+	if err := t.readAcked(&h); err != nil {
 		return nil, err
 	}
-	s := compact.NewSealer(t.context(w, t.cfg.Out), t.cfg.Coder)
+	s := compact.NewSealer(t.context(h, t.cfg.Out), t.cfg.Coder)
 	var frame []byte
 	var err error
 	switch c := content.(type) {
 	case *op.Op:
-		frame, err = s.Op(now, c, w.ackedTo)
+		frame, err = s.Op(now, c, h.ackedTo)
 	case *op.Void:
 		frame, err = s.Void(c)
 	case *op.Ack:
 		frame, err = s.Ack(c)
 	}
-	return append(t.header(w), frame...), err
+	return append(t.header(h), frame...), err
 }
 
-func (t *Thin) context(w thinHeader, key compact.Key) compact.Context {
-	return compact.Context{From: w.from, To: w.to, Incarnation: w.incarnation, Key: key}
+func (t *Thin) context(h thinHeader, key compact.Key) compact.Context {
+	return compact.Context{From: h.from, To: h.to, Incarnation: h.incarnation, Key: key}
 }
 
 // readAcked reads which of our numbers the neighbour has acknowledged.
-func (t *Thin) readAcked(w *thinHeader) error {
-	if w.from != t.cfg.Self || w.to != t.cfg.Neighbour {
+func (t *Thin) readAcked(h *thinHeader) error {
+	if h.from != t.cfg.Self || h.to != t.cfg.Neighbour {
 		return nil
 	}
 	return t.cfg.Record.View(func(v *state.View) error {
-		streams, err := v.Streams(w.to)
+		streams, err := v.Streams(h.to)
 		for _, s := range streams {
-			if s.Incarnation == w.incarnation {
-				w.ackedTo, w.known = s.Acked.Whole(), len(s.Acked) > 0
+			if s.Incarnation == h.incarnation {
+				h.ackedTo, h.incarnationKnown = s.Acked.Whole(), len(s.Acked) > 0
 			}
 		}
 		return err
@@ -122,22 +123,22 @@ func (t *Thin) readAcked(w *thinHeader) error {
 }
 
 // header returns the header for what the frame itself doesn't say, or nil.
-func (t *Thin) header(w thinHeader) []byte {
+func (t *Thin) header(h thinHeader) []byte {
 	b := []byte{headerMark}
-	if !w.known {
+	if !h.incarnationKnown {
 		b[0] |= hasIncarnation
-		b = binary.BigEndian.AppendUint64(b, w.incarnation)
+		b = binary.BigEndian.AppendUint64(b, h.incarnation)
 	}
-	if w.from != t.cfg.Self {
+	if h.from != t.cfg.Self {
 		b[0] |= hasAuthor
-		b = append(b, byte(w.from>>16), byte(w.from>>8), byte(w.from))
+		b = append(b, byte(h.from>>16), byte(h.from>>8), byte(h.from))
 	}
-	if w.to != t.cfg.Neighbour {
+	if h.to != t.cfg.Neighbour {
 		b[0] |= hasDestination
-		b = append(b, byte(w.to>>16), byte(w.to>>8), byte(w.to))
-		if w.ackedIncarnation != 0 {
+		b = append(b, byte(h.to>>16), byte(h.to>>8), byte(h.to))
+		if h.ackedIncarnation != 0 {
 			b[0] |= hasAckedIncarnation
-			b = binary.BigEndian.AppendUint64(b, w.ackedIncarnation)
+			b = binary.BigEndian.AppendUint64(b, h.ackedIncarnation)
 		}
 	}
 	if b[0] == headerMark {
@@ -148,12 +149,12 @@ func (t *Thin) header(w thinHeader) []byte {
 
 // In expands a received frame into a bundle.
 func (t *Thin) In(now time.Time, frame []byte) ([]byte, error) {
-	w := thinHeader{from: t.cfg.Neighbour, to: t.cfg.Self}
-	body, err := t.readHeader(&w, frame)
+	h := thinHeader{from: t.cfg.Neighbour, to: t.cfg.Self}
+	body, err := t.readHeader(&h, frame)
 	if err != nil {
 		return nil, err
 	}
-	c, err := t.open(now, w, body)
+	c, err := t.open(now, h, body)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +162,7 @@ func (t *Thin) In(now time.Time, frame []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return wrapInBundle(now, t.cfg.Self, letter, c, Key{Dest: w.to, Author: w.from}, 0)
+	return wrapInBundle(now, t.cfg.Self, letter, c, Key{Dest: h.to, Author: h.from}, 0)
 }
 
 // checkAuthor refuses a message in the name of a site that the neighbour doesn't forward for. The neighbour's
@@ -180,49 +181,50 @@ func (t *Thin) checkAuthor(author fusion.Site) error {
 }
 
 // readHeader reads the header that may precede a frame.
-func (t *Thin) readHeader(w *thinHeader, b []byte) ([]byte, error) {
-	if len(b) == 0 || b[0]&0xf0 != headerMark {
+func (t *Thin) readHeader(h *thinHeader, b []byte) ([]byte, error) {
+	if len(b) == 0 || b[0]&headerMarkMask != headerMark {
 		return b, nil
 	}
 	flags, r := b[0], bits.Reader{Rest: b[1:], OK: true}
 	if flags&hasIncarnation != 0 {
-		w.incarnation, w.known = binary.BigEndian.Uint64(r.Take(8)), true
+		h.incarnation, h.incarnationKnown = binary.BigEndian.Uint64(r.Take(8)), true
 	}
-	site := func(s *fusion.Site) {
+	readSite := func(s *fusion.Site) {
 		x := r.Take(3)
 		*s = fusion.Site(x[0])<<16 | fusion.Site(x[1])<<8 | fusion.Site(x[2])
 	}
 	if flags&hasAuthor != 0 {
-		site(&w.from)
+		readSite(&h.from)
 	}
 	if flags&hasDestination != 0 {
-		site(&w.to)
+		readSite(&h.to)
 	}
 	if flags&hasAckedIncarnation != 0 {
-		w.ackedIncarnation = binary.BigEndian.Uint64(r.Take(8))
+		h.ackedIncarnation = binary.BigEndian.Uint64(r.Take(8))
 	}
-	if !r.OK || len(r.Rest) == 0 || !w.from.Valid() || !w.to.Valid() || w.from == t.cfg.Self {
+	if !r.OK || len(r.Rest) == 0 || !h.from.Valid() || !h.to.Valid() || h.from == t.cfg.Self {
 		return nil, compact.ErrMalformed
 	}
-	return r.Rest, t.checkAuthor(w.from)
+	return r.Rest, t.checkAuthor(h.from)
 }
 
 // open finds the incarnation with which a frame can be decoded.
-func (t *Thin) open(now time.Time, w thinHeader, body []byte) (op.Content, error) {
-	lives, own, taken, err := t.candidates(w)
+func (t *Thin) open(now time.Time, h thinHeader, body []byte) (op.Content, error) {
+	theirs, ours, taken, err := t.candidates(h)
 	if err != nil {
 		return nil, err
 	}
-	err = fmt.Errorf("site %d has not said which incarnation it is: %w", w.from, compact.ErrForged)
-	for _, life := range lives {
-		w.incarnation = life
-		for _, peer := range own {
+	err = fmt.Errorf("site %d has not said which incarnation it is: %w", h.from, compact.ErrForged)
+	for _, theirIncarnation := range theirs {
+		h.incarnation = theirIncarnation
+		for _, ourIncarnation := range ours {
 			var c compact.Content
-			c, err = compact.NewOpener(t.context(w, t.cfg.In), peer, t.cfg.Coder, taken[life]).Open(now, body)
+			c, err = compact.NewOpener(t.context(h, t.cfg.In), ourIncarnation, t.cfg.Coder,
+				taken[theirIncarnation]).Open(now, body)
 			if err != nil && !errors.Is(err, compact.ErrReplay) { // a repeated frame is acknowledged again
 				continue
 			}
-			t.incarnations[w.from] = life
+			t.incarnations[h.from] = theirIncarnation
 			switch {
 			case c.Op != nil:
 				return c.Op, nil
@@ -239,39 +241,40 @@ func (t *Thin) open(now time.Time, w thinHeader, body []byte) (op.Content, error
 
 // candidates lists the incarnations in which the author may write, and those of ours that it may refer to,
 // the latest first.
-func (t *Thin) candidates(w thinHeader) (lives, own []uint64, taken map[uint64]op.Ranges, err error) {
+func (t *Thin) candidates(h thinHeader) (theirs, ours []uint64, taken map[uint64]op.Ranges, err error) {
 	taken = make(map[uint64]op.Ranges)
 	add := func(list *[]uint64, n uint64) {
 		if n != 0 && !slices.Contains(*list, n) {
 			*list = append(*list, n)
 		}
 	}
-	if w.known {
-		add(&lives, w.incarnation)
+	if h.incarnationKnown {
+		add(&theirs, h.incarnation)
 	} else {
-		add(&lives, t.incarnations[w.from])
+		add(&theirs, t.incarnations[h.from])
 	}
-	add(&own, w.ackedIncarnation)
+	add(&ours, h.ackedIncarnation)
 	err = t.cfg.Record.View(func(v *state.View) error {
 		self, err1 := v.Site()
-		add(&own, self.Incarnation)
-		streams, err2 := v.Streams(w.from)
+		add(&ours, self.Incarnation)
+		streams, err2 := v.Streams(h.from)
 		for _, s := range slices.Backward(streams) {
-			add(&own, s.Incarnation)
-			if !w.known {
-				add(&lives, s.Heard)
+			add(&ours, s.Incarnation)
+			if !h.incarnationKnown {
+				add(&theirs, s.Heard)
 			}
 		}
-		boxes, err3 := v.Inboxes(w.from)
-		for _, b := range slices.Backward(boxes) {
-			if w.to == t.cfg.Self {
+		inboxes, err3 := v.Inboxes(h.from)
+		for _, b := range slices.Backward(inboxes) {
+			if h.to == t.cfg.Self {
 				taken[b.Incarnation] = b.Taken
 			}
-			if !w.known {
-				add(&lives, b.Incarnation)
+			if !h.incarnationKnown {
+				add(&theirs, b.Incarnation)
 			}
 		}
 		return errors.Join(err1, err2, err3)
 	})
-	return lives[:min(len(lives), 4)], own[:min(len(own), 4)], taken, err
+	const maxCandidates = 4
+	return theirs[:min(len(theirs), maxCandidates)], ours[:min(len(ours), maxCandidates)], taken, err
 }

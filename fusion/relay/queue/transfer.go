@@ -72,7 +72,7 @@ func (m *Machine) send(l *link, p fusion.Precedence, f *frame) {
 // startTransfer starts the next transfer of a level.
 func (m *Machine) startTransfer(l *link, level int) *outgoing {
 	urgent := fusion.Precedence(level).Above(fusion.Immediate)
-	window := maxSent
+	window := maxUnanswered
 	if bearer.IsForeign(l.neighbour) {
 		window = min(window, foreignWindow)
 	}
@@ -92,7 +92,7 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 		data, err := m.cfg.Load(e.Key)
 		if err != nil {
 			m.unqueue(e)
-			e.retryAt = m.now.Add(laterRetry)
+			e.retryAt = m.now.Add(firstRefusalRetry)
 			continue
 		}
 		if data == nil {
@@ -139,7 +139,8 @@ func (l *link) nextDataFrame(t *outgoing) *frame {
 	return f
 }
 
-// sentCompletely is called when a transfer was sent completely.
+// sentCompletely makes a transfer wait for the neighbour's answer or, on a thin link (Packet > 0), for Left.
+// On other one-way links neither comes, so the transfer ends here.
 func (m *Machine) sentCompletely(l *link, t *outgoing) {
 	l.current[t.letter.Precedence] = nil
 	if !l.profile.OneWay || l.profile.Packet > 0 {
@@ -160,6 +161,8 @@ func (m *Machine) sentCompletely(l *link, t *outgoing) {
 // sentUnconfirmed handles a letter that was sent on a link where nobody confirms what arrives.
 func (m *Machine) sentUnconfirmed(l *link, e *queuedLetter) {
 	m.awaitAck(l, e)
+	// Only our own ops and voids are repeated without limit. Other letters count as handed over after
+	// blindTries, and an acknowledgement on a thin link at once.
 	if !e.withdrawn && (e.tries >= blindTries && (e.Kind == op.AckLetter || e.Author != m.cfg.Self) ||
 		e.Kind == op.AckLetter && l.profile.Packet > 0) {
 		m.emit(Handed{Key: e.Key, Neighbour: l.neighbour})
@@ -170,7 +173,7 @@ func (m *Machine) sentUnconfirmed(l *link, e *queuedLetter) {
 // half an hour.
 const blindTries = 6
 
-// awaitAck lets a letter rest that was sent to a neighbour, until it is acknowledged end to end or due to be
+// awaitAck makes a letter that was sent to a neighbour wait until it is acknowledged end to end, or due to be
 // sent again.
 func (m *Machine) awaitAck(l *link, e *queuedLetter) {
 	if e.withdrawn {
@@ -198,13 +201,16 @@ const urgentRetry = 4 * time.Minute
 // it has room again.
 const nonUrgentRetry = 15 * time.Minute
 
+// maxDoublings keeps an exponential back-off from overflowing.
+const maxDoublings = 20
+
 // retryAfter returns how long a letter waits before it is sent again. The wait doubles with each try.
 func (m *Machine) retryAfter(l *link, e *queuedLetter) time.Duration {
-	most := maxRetry
+	longest := maxRetry
 	if l.profile.Packet > 0 && e.Precedence.Above(fusion.Immediate) && m.now.Sub(l.heardAt) < thinAliveFor {
-		most = urgentRetry
+		longest = urgentRetry
 	}
-	return min(firstRetry<<min(e.tries, 20), most)
+	return min(firstRetry<<min(e.tries, maxDoublings), longest)
 }
 
 func (in Received) apply(m *Machine) {
@@ -263,7 +269,7 @@ func (in Received) apply(m *Machine) {
 }
 
 func (m *Machine) breakLink(l *link, reason string) {
-	m.broken++
+	m.brokenLinks++
 	m.emit(Break{Link: l.id, Reason: reason})
 }
 
@@ -279,8 +285,8 @@ func (m *Machine) handleHello(l *link, f frame) {
 	m.emit(Met{Link: l.id, Neighbour: l.neighbour})
 }
 
-// handleRefused lets a letter rest that a neighbour didn't take. The neighbour has dropped the letter's
-// beginning too.
+// handleRefused postpones a letter that a neighbour refused. The neighbour has dropped its partial transfer
+// too.
 func (m *Machine) handleRefused(l *link, f frame) {
 	t := l.sent[f.transfer]
 	for _, c := range l.current {
@@ -308,15 +314,15 @@ func (m *Machine) handleRefused(l *link, f frame) {
 	t.letter.retryAt = m.now.Add(wait)
 }
 
-// delayAfterRefusal returns how long a letter rests after a neighbour said "later". The wait doubles each
+// delayAfterRefusal returns how long a letter waits after a neighbour said "later". The wait doubles each
 // time, because what the neighbour lacks may come in a moment or in hours.
 func (m *Machine) delayAfterRefusal(e *queuedLetter) time.Duration {
-	most := nonUrgentRetry
+	longest := nonUrgentRetry
 	if e.Precedence.Above(fusion.Immediate) {
-		most = min(most, urgentRetry)
+		longest = min(longest, urgentRetry)
 	}
 	e.refusals++
-	return min(laterRetry<<min(e.refusals-1, 20), most)
+	return min(firstRefusalRetry<<min(e.refusals-1, maxDoublings), longest)
 }
 
 // handleData handles a piece of a transfer.

@@ -27,10 +27,11 @@ func (in Carries) apply(m *Machine) {
 // updateRoutingProfile updates the profile by which bearers are chosen, once the link clearly differs from
 // it. It reports whether it did.
 func (l *link) updateRoutingProfile(now time.Time) bool {
-	is, was := l.profile, l.routingProfile
+	current, old := l.profile, l.routingProfile
 	const jitter = 50 * time.Millisecond
-	worse := is.Rate < was.Rate/5*4 || is.Delay > 2*was.Delay+jitter
-	if better := is.Rate > was.Rate/2*3 || 2*is.Delay+jitter < was.Delay; !better {
+	// Worse is under 80 % of the rate or twice the delay; better is over 150 % of the rate or half the delay.
+	worse := current.Rate < old.Rate/5*4 || current.Delay > 2*old.Delay+jitter
+	if better := current.Rate > old.Rate/2*3 || 2*current.Delay+jitter < old.Delay; !better {
 		l.betterSince = time.Time{}
 	} else if l.betterSince.IsZero() {
 		l.betterSince = now
@@ -38,6 +39,6 @@ func (l *link) updateRoutingProfile(now time.Time) bool {
 	if !worse && (l.betterSince.IsZero() || now.Sub(l.betterSince) < betterFor) {
 		return false
 	}
-	l.routingProfile, l.betterSince = is, time.Time{}
+	l.routingProfile, l.betterSince = current, time.Time{}
 	return true
 }

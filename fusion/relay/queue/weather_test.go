@@ -16,34 +16,34 @@ func TestRainMovesWhatWaitsToAnotherBearer(t *testing.T) {
 	m := queue.New(queue.Config{Self: 1, Load: func(queue.Key) ([]byte, error) { return make([]byte, 10_000), nil }})
 	now := time.Unix(1_700_000_000, 0)
 	k := queue.Key{Dest: 2, Kind: op.OpLetter, Author: 1, Seq: 1}
-	by := func(want string, expected time.Duration) {
+	wantBearer := func(want string, expected time.Duration) {
 		t.Helper()
 		d, ok := m.Expect(k)
 		if !ok || len(d.Chosen) != 1 || d.Chosen[0].Bearer != want || d.Chosen[0].Expected != expected {
 			t.Errorf("%+v, want %s in %v", d, want, expected)
 		}
 	}
-	weather := func(rate int64) { m.Handle(now, queue.Weather{Link: 1, Rate: rate, Delay: 300 * time.Millisecond}) }
+	setVSATRate := func(rate int64) { m.Handle(now, queue.Weather{Link: 1, Rate: rate, Delay: 300 * time.Millisecond}) }
 	m.Handle(now, queue.LinkUp{Link: 1, Neighbour: 2, Profile: bearer.Profile{Name: "vsat", Rate: 2_000_000, Delay: 300 * time.Millisecond, Frame: 100, Lowest: fusion.Routine}})
 	m.Handle(now, queue.LinkUp{Link: 2, Neighbour: 2, Profile: bearer.Profile{Name: "handset", Rate: 80_000, Delay: 200 * time.Millisecond, Frame: 100, Lowest: fusion.Routine}})
 	m.Handle(now, queue.Offer{Letter: queue.Letter{Key: k, Precedence: fusion.Routine, Size: 10_000}})
-	by("vsat", 340*time.Millisecond)
-	weather(1_900_000)
-	weather(1_600_000)
-	by("vsat", 350*time.Millisecond)
-	weather(40_000)
-	by("handset", 1200*time.Millisecond)
+	wantBearer("vsat", 340*time.Millisecond)
+	setVSATRate(1_900_000)
+	setVSATRate(1_600_000)
+	wantBearer("vsat", 350*time.Millisecond)
+	setVSATRate(40_000)
+	wantBearer("handset", 1200*time.Millisecond)
 	for range 6 { // showers
-		weather(2_000_000)
+		setVSATRate(2_000_000)
 		now = now.Add(5 * time.Second)
 		m.Handle(now, queue.Tick{})
-		by("handset", 1200*time.Millisecond)
-		weather(40_000)
+		wantBearer("handset", 1200*time.Millisecond)
+		setVSATRate(40_000)
 		now = now.Add(5 * time.Second)
 	}
-	weather(2_000_000)
+	setVSATRate(2_000_000)
 	now = now.Add(11 * time.Second)
 	m.Handle(now, queue.Tick{})
-	by("vsat", 340*time.Millisecond)
-	m.Handle(now, queue.Weather{Link: 9, Rate: 1})
+	wantBearer("vsat", 340*time.Millisecond)
+	m.Handle(now, queue.Weather{Link: 9, Rate: 1}) // an unknown link is ignored
 }
