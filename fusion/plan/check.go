@@ -46,15 +46,15 @@ type Warning struct {
 // WarningOf reads the hazard, colour and divisions of a step, given by their codes or in Chinese.
 func WarningOf(s state.Step) (w Warning, err error) {
 	var coded bool
-	if w.Hazard, coded = warning.ParseHazard(key(s.Hazard)); !coded {
-		w.Hazard = warning.HazardNamed(key(s.Hazard))
+	if w.Hazard, coded = warning.ParseHazard(normalise(s.Hazard)); !coded {
+		w.Hazard = warning.HazardNamed(normalise(s.Hazard))
 	}
 	for c := warning.Red; c <= warning.Blue; c++ {
-		if word := key(s.Colour); strings.EqualFold(word, c.String()) || word == c.Name() || word+"色" == c.Name() {
+		if word := normalise(s.Colour); strings.EqualFold(word, c.String()) || word == c.Name() || word+"色" == c.Name() {
 			w.Colour = c
 		}
 	}
-	divisions, unreadable := warning.ParseDivisions(key(strings.Join(s.Divisions, ",")))
+	divisions, unreadable := warning.ParseDivisions(normalise(strings.Join(s.Divisions, ",")))
 	switch w.Divisions = divisions; {
 	case w.Hazard == "":
 		err = fusion.E(fusion.BadRequest, "bad_hazard", "%q is no hazard, such as 台风 or 11B01", s.Hazard)
@@ -69,7 +69,7 @@ func WarningOf(s state.Step) (w Warning, err error) {
 // TimesOfDay returns the times at which a step wants reports, in the form 07:00.
 func TimesOfDay(s state.Step) (times []string, err error) {
 	for _, text := range s.At {
-		t, err := time.Parse("15:04", key(text))
+		t, err := time.Parse("15:04", normalise(text))
 		if err != nil {
 			return nil, fusion.E(fusion.BadRequest, "bad_times", "%q is no time of day, such as 07:00", text)
 		}

@@ -73,7 +73,7 @@ func (l *nameList) UnmarshalYAML(n *yaml.Node) error {
 			return fmt.Errorf("line %d: a list of names is wanted here, such as [值班席, 0801]", item.Line)
 		}
 		parts := []string{item.Value}
-		if item.Style == 0 { // a name in quotes may contain commas
+		if item.Style == 0 { // unquoted; a name in quotes may contain commas
 			parts = strings.FieldsFunc(item.Value, func(r rune) bool { return strings.ContainsRune(",，、；;", r) })
 		}
 		for _, part := range parts {
@@ -102,11 +102,19 @@ func badFile(format string, args ...any) error {
 	return fusion.E(fusion.BadRequest, "bad_file", format, args...)
 }
 
+// The first octets of documents that people upload by mistake.
+const (
+	zipMagic = "PK\x03\x04" // .docx, .xlsx
+	pdfMagic = "%PDF"
+	oleMagic = "\xD0\xCF\x11\xE0" // .doc, .xls
+)
+
 func decode(file []byte, into any) error {
 	if len(file) > MaxFile {
 		return fusion.E(fusion.BadRequest, "too_large", "the file has more than %d octets", MaxFile)
 	}
-	if bytes.HasPrefix(file, []byte("PK\x03\x04")) || bytes.HasPrefix(file, []byte("%PDF")) || bytes.HasPrefix(file, []byte("\xD0\xCF\x11\xE0")) {
+	if bytes.HasPrefix(file, []byte(zipMagic)) || bytes.HasPrefix(file, []byte(pdfMagic)) ||
+		bytes.HasPrefix(file, []byte(oleMagic)) {
 		return badFile("this is an office document; a plan or a scenario is a text file in YAML, like the example")
 	}
 	if err := yamlfile.Decode(file, into); err != nil {
@@ -115,8 +123,8 @@ func decode(file []byte, into any) error {
 	return nil
 }
 
-func seconds(d time.Duration) int { return int(d / time.Second) }
-func span(s int) time.Duration    { return time.Duration(s) * time.Second }
+func seconds(d time.Duration) int  { return int(d / time.Second) }
+func duration(s int) time.Duration { return time.Duration(s) * time.Second }
 
 // Read reads the file of a plan, as people type and save it.
 func Read(file []byte) (state.PlanContent, error) {
@@ -153,8 +161,8 @@ func Write(p state.PlanContent) ([]byte, error) {
 	}
 	for _, s := range p.Steps {
 		f.Steps = append(f.Steps, stepFile{Level: new(fileLevel(s.Level)), Do: string(s.Kind), Title: s.Title, To: s.To,
-			Text: s.Text, After: span(s.After), Within: span(s.Within), Again: s.Again, Urgent: s.Urgent,
-			Hazard: s.Hazard, Colour: s.Colour, Divisions: s.Divisions, Lasts: span(s.Lasts), Every: span(s.Every), At: s.At})
+			Text: s.Text, After: duration(s.After), Within: duration(s.Within), Again: s.Again, Urgent: s.Urgent,
+			Hazard: s.Hazard, Colour: s.Colour, Divisions: s.Divisions, Lasts: duration(s.Lasts), Every: duration(s.Every), At: s.At})
 	}
 	var out bytes.Buffer
 	e := yaml.NewEncoder(&out)

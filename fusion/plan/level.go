@@ -38,7 +38,7 @@ type fileLevel uint8
 
 // UnmarshalYAML implements yaml.Unmarshaler.
 func (l *fileLevel) UnmarshalYAML(n *yaml.Node) error {
-	word := strings.TrimSuffix(strings.TrimSuffix(strings.Trim(key(n.Value), `"'`), "响应"), "级")
+	word := strings.TrimSuffix(strings.TrimSuffix(strings.Trim(normalise(n.Value), `"'`), "响应"), "级")
 	for i, words := range levelWords {
 		if slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, word) }) {
 			*l = fileLevel(i)

@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Names finds whom the names in a plan mean at this site now. It is valid as long as its View.
+// Names resolves the names in a plan to this site's present numbers. It is valid as long as its View.
 type Names struct {
 	view   *state.View
 	site   fusion.Site
@@ -19,8 +19,8 @@ type Names struct {
 	duties map[string][]fusion.Number
 }
 
-// key lets names match however they were typed: 张　三, ０８０１.
-func key(name string) string { return input.Compact(name) }
+// normalise lets names match however they were typed: 张　三, ０８０１.
+func normalise(name string) string { return input.Compact(name) }
 
 // NamesOf reads the site's names. roles are those of the plan.
 func NamesOf(v *state.View, roles []state.PlanRole) (*Names, error) {
@@ -31,7 +31,7 @@ func NamesOf(v *state.View, roles []state.PlanRole) (*Names, error) {
 	n := &Names{view: v, site: site.Number, roles: roles, opened: make(map[string]fusion.Number),
 		named: make(map[string][]fusion.Number), duties: make(map[string][]fusion.Number)}
 	add := func(to map[string][]fusion.Number, name string, number fusion.Number) {
-		to[key(name)] = append(to[key(name)], number)
+		to[normalise(name)] = append(to[normalise(name)], number)
 	}
 	for _, g := range groups {
 		if g.Kind != state.TemporaryGroup { // the last response may have left one of the same name
@@ -64,7 +64,7 @@ func (n *Names) Opened(steps []state.RunStep) {
 			continue
 		}
 		if g, err := n.view.Group(s.Result.Groups[0]); err == nil && g.Name == Title(s) {
-			n.opened[key(s.Step.Title)] = g.Number
+			n.opened[normalise(s.Step.Title)] = g.Number
 		}
 	}
 }
@@ -75,19 +75,19 @@ func Title(s state.RunStep) string {
 }
 
 // Group returns the group that the run has opened under a title, or 0.
-func (n *Names) Group(title string) fusion.Number { return n.opened[key(title)] }
+func (n *Names) Group(title string) fusion.Number { return n.opened[normalise(title)] }
 
-// Find returns the groups, positions and units that a step names, each once, and the names that mean nobody. A
+// Find returns the groups, positions and units that a step names, each once, and the names that match nothing. A
 // name is tried as a group of the run, a role of the plan, a number, a name at the site, and a duty.
 func (n *Names) Find(s state.Step) (found []fusion.Number, missing []string) {
 	for _, name := range s.To {
 		list := []string{name}
-		own := s.Kind == state.GroupStep && key(name) == key(s.Title)
-		if own || n.Group(name) == 0 {
+		opensThisGroup := s.Kind == state.GroupStep && normalise(name) == normalise(s.Title)
+		if opensThisGroup || n.Group(name) == 0 {
 			list = Expand(n.roles, list)
 		}
 		for _, entry := range list {
-			numbers := n.one(entry, own)
+			numbers := n.lookup(entry, opensThisGroup)
 			if len(numbers) == 0 && !slices.Contains(missing, entry) {
 				missing = append(missing, entry)
 			}
@@ -100,7 +100,7 @@ func (n *Names) Find(s state.Step) (found []fusion.Number, missing []string) {
 // Expand replaces the roles in a list by their entries.
 func Expand(roles []state.PlanRole, names []string) (out []string) {
 	for _, name := range names {
-		i := slices.IndexFunc(roles, func(r state.PlanRole) bool { return key(r.Name) == key(name) && len(r.To) > 0 })
+		i := slices.IndexFunc(roles, func(r state.PlanRole) bool { return normalise(r.Name) == normalise(name) && len(r.To) > 0 })
 		if i < 0 {
 			out = append(out, name)
 		} else {
@@ -110,18 +110,19 @@ func Expand(roles []state.PlanRole, names []string) (out []string) {
 	return out
 }
 
-// one looks a name up. The step that opens a group must find its members, not that group.
-func (n *Names) one(name string, opening bool) []fusion.Number {
+// lookup resolves one name. opening is set for the step that opens a group of that name: it must find the
+// members, not the group.
+func (n *Names) lookup(name string, opening bool) []fusion.Number {
 	if g := n.Group(name); g != 0 && !opening {
 		return []fusion.Number{g}
 	}
-	if number, err := fusion.ParseNumber(key(name), n.site); err == nil && n.Kind(number) != "" {
+	if number, err := fusion.ParseNumber(normalise(name), n.site); err == nil && n.Kind(number) != "" {
 		return []fusion.Number{number}
 	}
-	if list := n.named[key(name)]; len(list) > 0 {
+	if list := n.named[normalise(name)]; len(list) > 0 {
 		return list
 	}
-	return n.duties[key(name)]
+	return n.duties[normalise(name)]
 }
 
 // Kind returns "group", "position", "unit", or "" for a free number.
@@ -175,14 +176,14 @@ func (n *Names) Units(numbers []fusion.Number) (out []fusion.Number) {
 func distinct(list []fusion.Number) []fusion.Number {
 	seen := map[fusion.Number]bool{0: true}
 	return slices.DeleteFunc(list, func(n fusion.Number) bool {
-		was := seen[n]
+		duplicate := seen[n]
 		seen[n] = true
-		return was
+		return duplicate
 	})
 }
 
-// Unknown lists, for each step of a plan, the names that would mean nobody if it started now. It leaves cameras
-// out.
+// Unknown lists, for each step of a plan, the names that would match nothing if the plan started now. It skips
+// camera steps.
 func (n *Names) Unknown(steps []state.Step) [][]string {
 	out := make([][]string, len(steps))
 	for i, s := range steps {
@@ -198,8 +199,9 @@ func (n *Names) Unknown(steps []state.Step) [][]string {
 // opensBefore reports whether a step opens a group of this name before step i runs.
 func opensBefore(steps []state.Step, i int, name string) bool {
 	for j, s := range steps {
+		// A higher number is a lower level, whose steps the higher levels include. Steps at the end follow all others.
 		earlier := j < i && s.Level >= steps[i].Level || steps[i].Level == state.AtEnd
-		if s.Kind == state.GroupStep && key(s.Title) == key(name) && earlier {
+		if s.Kind == state.GroupStep && normalise(s.Title) == normalise(name) && earlier {
 			return true
 		}
 	}

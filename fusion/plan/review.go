@@ -30,7 +30,7 @@ type ReviewLine struct {
 	Level uint8     `json:"level"`
 	Kind  string    `json:"kind"`
 	Title string    `json:"title"`
-	// State is asked as long as somebody hasn't answered or signed.
+	// State is StepAsked as long as somebody hasn't answered or signed.
 	State    state.StepState `json:"state"`
 	By       string          `json:"by,omitempty"` // who caused or skipped a step, or took an inject
 	Note     string          `json:"note,omitempty"`
@@ -63,8 +63,8 @@ func ReviewRun(v *state.View, id fusion.ID, now state.Millis) (Review, error) {
 	return out, out.addRun(v, r, now)
 }
 
-// ReviewExercise reviews an exercise. Only with injects does it list those that were played.
-func ReviewExercise(v *state.View, x state.Exercise, injects bool, now state.Millis) (Review, error) {
+// ReviewExercise reviews an exercise. If withInjects is set, it also lists the injects that were played.
+func ReviewExercise(v *state.View, x state.Exercise, withInjects bool, now state.Millis) (Review, error) {
 	out := Review{Name: x.Name, Exercise: x.Name, Began: x.Began, Ended: x.Ended, Runs: []state.PlanRun{}, Lines: []ReviewLine{}}
 	runs, err := v.PlanRuns(x.Began, cmp.Or(x.Ended, math.MaxInt64-1)+1, fusion.ID{}, state.MaxLimit)
 	for _, r := range slices.Backward(runs) {
@@ -73,9 +73,9 @@ func ReviewExercise(v *state.View, x state.Exercise, injects bool, now state.Mil
 		}
 	}
 	if err == nil {
-		out.ByHand, err = reviewByHand(v, x, out.Runs, injects)
+		out.ByHand, err = reviewByHand(v, x, out.Runs, withInjects)
 	}
-	if err != nil || !injects {
+	if err != nil || !withInjects {
 		return out, err
 	}
 	list, err := v.Injects(x.ID)
@@ -100,7 +100,7 @@ func (out *Review) addRun(v *state.View, r state.PlanRun, now state.Millis) erro
 		} else if r.Ended != 0 && s.Step.Level != state.AtEnd {
 			until = r.Ended
 		}
-		l.count(answers(v, s), until)
+		l.countAnswers(answers(v, s), until)
 		out.Lines = append(out.Lines, l)
 	}
 	return err
@@ -111,7 +111,7 @@ func answers(v *state.View, s state.RunStep) []state.Asked {
 	asked := slices.Clone(s.Result.Asked)
 	site, _ := v.Site()
 	for i, a := range asked {
-		if s.Step.Kind == state.MessageStep { // a key or a reply counts as a signature
+		if s.Step.Kind == state.MessageStep { // a key press or a reply counts as signing for the message
 			r, _, _ := v.Recipient(s.Result.Notice, site.Number, a.Number)
 			asked[i].Answered = r.Confirmed.At
 		}
@@ -137,8 +137,8 @@ func signed(r state.Receipt) state.ReceiptStep {
 	return state.ReceiptStep{}
 }
 
-// count notes how many have answered, and who was late by the time until.
-func (l *ReviewLine) count(asked []state.Asked, until state.Millis) {
+// countAnswers notes how many have answered, and who was late. A deadline after until makes nobody late.
+func (l *ReviewLine) countAnswers(asked []state.Asked, until state.Millis) {
 	l.Asked = len(asked)
 	for _, a := range asked {
 		if a.Answered != 0 {
@@ -177,7 +177,7 @@ func injectLine(v *state.View, i state.Inject, until state.Millis) ReviewLine {
 		}
 	}
 	l.By = first.By
-	l.count([]state.Asked{{Name: cmp.Or(first.By, addressee(v, i)), Answered: first.At}}, until)
+	l.countAnswers([]state.Asked{{Name: cmp.Or(first.By, addressee(v, i)), Answered: first.At}}, until)
 	return l
 }
 

@@ -14,18 +14,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-var stateWords = map[state.StepState]string{
+var stateLabels = map[state.StepState]string{
 	state.StepWaiting: "待执行", state.StepRunning: "执行中", state.StepAsked: "未全部反馈", state.StepDone: "已完成",
 	state.StepFailed: "失败", state.StepSkipped: "已跳过", state.StepCancelled: "已撤销",
 }
 
 // WriteCSV writes the review as a table that spreadsheets open. Times are Beijing time.
 func (r Review) WriteCSV(w io.Writer) error {
-	if _, err := io.WriteString(w, "\uFEFF"); err != nil {
+	const byteOrderMark = "\uFEFF"
+	if _, err := io.WriteString(w, byteOrderMark); err != nil {
 		return err
 	}
 	rows := [][]string{
-		{"复盘", state.MarkedText(r.Exercise, r.Name), "开始", clock(r.Began), "结束", clock(r.Ended)},
+		{"复盘", state.MarkedText(r.Exercise, r.Name), "开始", formatTime(r.Began), "结束", formatTime(r.Ended)},
+		// Plan, number, level, title, state, by, due, ended, seconds taken, deadline, answered, asked, late,
+		// cause of failure, not found, note, not reached.
 		{"预案", "序号", "级别", "事项", "状态", "操作人", "应执行", "完成", "用时（秒）", "时限", "已反馈", "应反馈", "超时", "失败原因", "未找到", "备注", "未送达"},
 	}
 	names := make(map[fusion.ID]string)
@@ -36,11 +39,11 @@ func (r Review) WriteCSV(w io.Writer) error {
 		rows = append(rows, l.row(names[l.Run]))
 	}
 	for _, l := range r.ByHand {
-		rows = append(rows, l.row("人工："+handWords[l.Kind]))
+		rows = append(rows, l.row("人工："+manualKindLabels[l.Kind]))
 	}
 	for _, run := range r.Runs {
 		for _, c := range run.Changes {
-			rows = append(rows, []string{run.Name, "", LevelName(c.Level), "响应级别", "", c.By, clock(c.At), "", "",
+			rows = append(rows, []string{run.Name, "", LevelName(c.Level), "响应级别", "", c.By, formatTime(c.At), "", "",
 				"", "", "", "", "", "", c.Note, ""})
 		}
 	}
@@ -58,9 +61,9 @@ func (l ReviewLine) row(plan string) []string {
 	if l.Run.IsZero() {
 		level = ""
 	}
-	word := stateWords[l.State]
+	label := stateLabels[l.State]
 	if l.incomplete() {
-		word, l.Ended = "未全部送达", 0
+		label, l.Ended = "未全部送达", 0
 	} else if l.State == state.StepDone && l.Ended != 0 {
 		took = fmt.Sprintf("%.1f", float64(max(l.Ended-l.Due, 0))/1000)
 	}
@@ -75,8 +78,8 @@ func (l ReviewLine) row(plan string) []string {
 			late = append(late, fmt.Sprintf("%s（迟 %d 秒）", a.Name, (a.Answered-l.Deadline+999)/1000))
 		}
 	}
-	return []string{cmp.Or(plan, "导调事件"), fmt.Sprint(l.N), level, l.Title, word, l.By, clock(l.Due), clock(l.Ended),
-		took, clock(l.Deadline),
+	return []string{cmp.Or(plan, "导调事件"), fmt.Sprint(l.N), level, l.Title, label, l.By, formatTime(l.Due), formatTime(l.Ended),
+		took, formatTime(l.Deadline),
 		answered, asked, strings.Join(late, "、"), strings.TrimSpace(l.Reason + " " + l.Detail), strings.Join(l.Missing, "、"), l.Note,
 		l.unreached()}
 }
@@ -98,7 +101,7 @@ func (l ReviewLine) unreached() string {
 	return strings.Join(names, "、")
 }
 
-func clock(at state.Millis) string {
+func formatTime(at state.Millis) string {
 	if at == 0 {
 		return ""
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// handReview collects what people did in an exercise without a plan or the scenario.
-type handReview struct {
+// manualReview collects what people did in an exercise without a plan or the scenario.
+type manualReview struct {
 	view     *state.View
 	exercise state.Exercise
 	until    state.Millis
@@ -20,12 +20,12 @@ type handReview struct {
 }
 
 // reviewByHand lists the warnings, call lists, orders, incidents and alerts that people began themselves.
-// Without alerts it leaves those out, since the list would tell which of the others are scripted.
-func reviewByHand(v *state.View, x state.Exercise, runs []state.PlanRun, alerts bool) ([]ReviewLine, error) {
-	h := &handReview{view: v, exercise: x, until: cmp.Or(x.Ended, math.MaxInt64-1) + 1,
+// Alerts are listed only if withAlerts is set, since the list would reveal which other alerts are scripted.
+func reviewByHand(v *state.View, x state.Exercise, runs []state.PlanRun, withAlerts bool) ([]ReviewLine, error) {
+	h := &manualReview{view: v, exercise: x, until: cmp.Or(x.Ended, math.MaxInt64-1) + 1,
 		scripted: make(map[fusion.ID]bool)}
 	err := errors.Join(h.findScripted(runs), h.notices(), h.orders(), h.incidents())
-	if alerts {
+	if withAlerts {
 		err = errors.Join(err, h.alerts())
 	}
 	slices.SortStableFunc(h.lines, func(a, b ReviewLine) int { return cmp.Compare(a.Due, b.Due) })
@@ -35,7 +35,7 @@ func reviewByHand(v *state.View, x state.Exercise, runs []state.PlanRun, alerts 
 	return h.lines, err
 }
 
-func (h *handReview) findScripted(runs []state.PlanRun) error {
+func (h *manualReview) findScripted(runs []state.PlanRun) error {
 	for _, r := range runs {
 		steps, err := h.view.RunSteps(r.ID)
 		if err != nil {
@@ -56,7 +56,7 @@ func (h *handReview) findScripted(runs []state.PlanRun) error {
 }
 
 // add adds a line if its object belongs to the exercise.
-func (h *handReview) add(id fusion.ID, mark string, l ReviewLine) {
+func (h *manualReview) add(id fusion.ID, mark string, l ReviewLine) {
 	if mark != h.exercise.Name || h.scripted[id] || l.Due < h.exercise.Began || l.Due >= h.until {
 		return
 	}
@@ -66,7 +66,7 @@ func (h *handReview) add(id fusion.ID, mark string, l ReviewLine) {
 	h.lines = append(h.lines, l)
 }
 
-func (h *handReview) notices() error {
+func (h *manualReview) notices() error {
 	list, err := h.view.Notices(h.exercise.Began, h.until, fusion.ID{}, state.MaxLimit)
 	for _, n := range list {
 		if !n.About.IsZero() {
@@ -85,7 +85,7 @@ func (h *handReview) notices() error {
 	return err
 }
 
-func (h *handReview) orders() error {
+func (h *manualReview) orders() error {
 	list, err := h.view.RollCalls(state.MaxLimit)
 	for _, r := range list {
 		l := ReviewLine{Kind: "order", Title: r.Order, By: r.By, Due: r.Start, Asked: len(r.Called), Answered: r.Answered()}
@@ -102,7 +102,7 @@ func (h *handReview) orders() error {
 	return err
 }
 
-func (h *handReview) incidents() error {
+func (h *manualReview) incidents() error {
 	list, err := h.view.Incidents(h.exercise.Began, h.until, fusion.ID{}, state.MaxLimit)
 	for _, x := range list {
 		h.add(x.ID, x.Exercise, ReviewLine{Kind: "incident", Title: x.Title, By: x.By, Due: x.Opened, Ended: x.Closed})
@@ -110,7 +110,7 @@ func (h *handReview) incidents() error {
 	return err
 }
 
-func (h *handReview) alerts() error {
+func (h *manualReview) alerts() error {
 	list, err := h.view.Alerts(state.AlertFilter{From: h.exercise.Began, To: h.until, Limit: state.MaxLimit})
 	names := &Names{view: h.view}
 	for _, a := range list {
@@ -136,7 +136,7 @@ func firstTaken(a state.Alert) state.ReceiptStep {
 	return state.ReceiptStep{At: a.ClearedAt, By: a.ClearedBy}
 }
 
-// handWords are the names of the kinds in a review's table.
-var handWords = map[string]string{
+// manualKindLabels are the names of the kinds in a review's table.
+var manualKindLabels = map[string]string{
 	"warning": "预警", "call_list": "叫应", "order": "命令", "roll_call": "点名", "incident": "警情", "alert": "告警",
 }

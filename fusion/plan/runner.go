@@ -31,9 +31,9 @@ type Deps struct {
 }
 
 const (
-	roundEvery = time.Second
-	tryWithin  = 15 * time.Second // for one attempt
-	// retryFor is how long a step is tried again after errors that may pass.
+	roundInterval  = time.Second
+	attemptTimeout = 15 * time.Second
+	// retryFor is how long a step is tried again after temporary errors.
 	retryFor = state.Millis(30_000)
 )
 
@@ -52,7 +52,7 @@ func (r *Runner) Wake() { jobs.Poke(r.poke) }
 
 // Run works until ctx ends.
 func (r *Runner) Run(ctx context.Context) error {
-	for range jobs.EveryOrPoked(ctx, roundEvery, r.poke) {
+	for range jobs.EveryOrPoked(ctx, roundInterval, r.poke) {
 		if err := r.Round(ctx); err != nil && ctx.Err() == nil {
 			r.deps.Log.WarnContext(ctx, "a plan or an exercise is held up, trying on", "error", err)
 		}
@@ -60,16 +60,16 @@ func (r *Runner) Run(ctx context.Context) error {
 	return nil
 }
 
-// Round does once what is due.
+// Round runs the steps and injects that are due now.
 func (r *Runner) Round(ctx context.Context) error {
 	if !r.deps.Leads() {
 		return nil
 	}
-	errs := []error{r.direct(ctx)}
+	errs := []error{r.advanceExercise(ctx)}
 	steps, err := state.Look(r.deps.Record, (*state.View).PendingSteps)
 	for _, s := range steps {
 		if r.due(s) && r.deps.Leads() && ctx.Err() == nil {
-			errs = append(errs, r.step(ctx, s))
+			errs = append(errs, r.runStep(ctx, s))
 		}
 	}
 	return errors.Join(append(errs, err)...)
@@ -77,14 +77,14 @@ func (r *Runner) Round(ctx context.Context) error {
 
 func (r *Runner) now() state.Millis { return state.MillisOf(r.deps.Now()) }
 
-// due reports whether a step's time has come. One without a delay doesn't wait for the clock, since that of the node
-// which took the request may be ahead of ours.
+// due reports whether a step's time has come. A step without a delay doesn't wait for the clock, since the clock
+// of the node that took the request may be ahead of ours.
 func (r *Runner) due(s state.RunStep) bool {
 	return s.State == state.StepRunning || s.Step.After == 0 || s.Repeats != 0 || s.Due <= r.now()
 }
 
-// step begins a step, does it, and records its outcome.
-func (r *Runner) step(ctx context.Context, s state.RunStep) error {
+// runStep begins a step, does it, and records its outcome.
+func (r *Runner) runStep(ctx context.Context, s state.RunStep) error {
 	change := state.StepChange{Run: s.Run, N: s.N}
 	if s.State == state.StepWaiting {
 		if err := r.write(ctx, command.StepProgress, "system", change); err != nil {
@@ -95,10 +95,10 @@ func (r *Runner) step(ctx context.Context, s state.RunStep) error {
 	if err != nil || s.State != state.StepRunning { // somebody has skipped it, or its level is over
 		return err
 	}
-	try, cancel := context.WithTimeout(ctx, tryWithin)
+	attemptCtx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	outcome, err := r.deps.Do(try, s)
-	if err != nil && !r.final(s, err) {
+	outcome, err := r.deps.Do(attemptCtx, s)
+	if err != nil && !r.isFinal(s, err) {
 		return err
 	}
 	if err != nil {
@@ -109,8 +109,8 @@ func (r *Runner) step(ctx context.Context, s state.RunStep) error {
 	return r.write(ctx, command.StepProgress, "system", change)
 }
 
-// final reports whether an error ends a step. Without a quorum it never does: the step may have been committed.
-func (r *Runner) final(s state.RunStep, err error) bool {
+// isFinal reports whether an error ends a step. Without a quorum it never does: the step may have been committed.
+func (r *Runner) isFinal(s state.RunStep, err error) bool {
 	switch fusion.FaultOf(err) {
 	case fusion.CutOff, fusion.Busy, fusion.Broken:
 		return r.now()-s.Began > retryFor && r.deps.Leads()
@@ -118,8 +118,8 @@ func (r *Runner) final(s state.RunStep, err error) bool {
 	return true
 }
 
-// direct ends the exercise if its time is over, or plays the injects that are due.
-func (r *Runner) direct(ctx context.Context) error {
+// advanceExercise ends the exercise if its time is over, or plays the injects that are due.
+func (r *Runner) advanceExercise(ctx context.Context) error {
 	x, err := state.Look(r.deps.Record, (*state.View).PresentExercise)
 	if err != nil || x.ID.IsZero() {
 		return err
@@ -138,7 +138,7 @@ func (r *Runner) direct(ctx context.Context) error {
 
 // write commits a command. A conflict is no error: a person or the last leader was first.
 func (r *Runner) write(ctx context.Context, t command.Type, by string, payload any) error {
-	ctx, cancel := context.WithTimeout(ctx, tryWithin)
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
 	err := r.deps.Record.WriteAs(ctx, t, fusion.ID{}, by, "", payload)
 	if err != nil && fusion.FaultOf(err) == fusion.Conflict {

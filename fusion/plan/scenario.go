@@ -38,7 +38,7 @@ type eventFile struct {
 
 // ReadScenario reads the file of a scenario, and draws the time of each event. Every name must be known and every
 // event must come before the exercise ends: otherwise nobody would notice that one is missing.
-func ReadScenario(file []byte, names *Names, lasts time.Duration, chance *rand.Rand) ([]state.Inject, error) {
+func ReadScenario(file []byte, names *Names, exerciseLength time.Duration, rng *rand.Rand) ([]state.Inject, error) {
 	var f scenarioFile
 	if err := decode(file, &f); err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func ReadScenario(file []byte, names *Names, lasts time.Duration, chance *rand.R
 	}
 	var list []state.Inject
 	for n, e := range f.Events {
-		i, err := e.inject(names, lasts, chance)
+		i, err := e.inject(names, exerciseLength, rng)
 		if err != nil {
 			return nil, badFile("event %d (%.40s): %s", n+1, e.Title, fusion.DetailOf(err))
 		}
@@ -58,7 +58,7 @@ func ReadScenario(file []byte, names *Names, lasts time.Duration, chance *rand.R
 	return list, nil
 }
 
-func (e eventFile) inject(names *Names, lasts time.Duration, chance *rand.Rand) (state.Inject, error) {
+func (e eventFile) inject(names *Names, exerciseLength time.Duration, rng *rand.Rand) (state.Inject, error) {
 	i := state.Inject{Kind: state.InjectKind(strings.ToLower(e.Do)), Title: e.Title, Text: e.Text, Urgent: e.Urgent, Lat: e.Lat, Lon: e.Lon,
 		Within: seconds(e.Within)}
 	from, _ := names.Find(state.Step{To: []string{e.From}})
@@ -77,10 +77,10 @@ func (e eventFile) inject(names *Names, lasts time.Duration, chance *rand.Rand) 
 		return i, badFile("a position is lat and lon in WGS 84 degrees")
 	case e.Earliest < 0 || latest < e.Earliest:
 		return i, badFile("latest is before earliest")
-	case latest >= lasts:
-		return i, badFile("it may come after %s, but the exercise lasts only %s", latest, lasts)
+	case latest >= exerciseLength:
+		return i, badFile("it may come after %s, but the exercise lasts only %s", latest, exerciseLength)
 	}
 	i.From, i.To = from[0], to
-	i.After = seconds(e.Earliest) + chance.IntN(seconds(latest)-seconds(e.Earliest)+1)
+	i.After = seconds(e.Earliest) + rng.IntN(seconds(latest)-seconds(e.Earliest)+1)
 	return i, i.Check()
 }

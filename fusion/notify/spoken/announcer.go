@@ -16,7 +16,7 @@ import (
 const announcerName = "预警播报"
 
 const (
-	floorWithin      = 90 * time.Second // longer than a request stays in a floor's queue
+	floorTimeout     = 90 * time.Second // longer than a request stays in a floor's queue
 	maxInterruptions = 2
 	// Speech that is longer than a group's talk limit takes several bursts. Each ends a little early, the
 	// next repeats its last words, and people may talk in between.
@@ -30,11 +30,11 @@ const (
 type Announcer struct {
 	Talks      Talks
 	Voice      *Voice
-	Conference func(group fusion.Number) bool // the group has no floor
+	Conference func(group fusion.Number) bool // reports whether a group is a conference, which has no floor
 	NewID      func() fusion.ID
 }
 
-// Announce implements notify.Announcer. The units that it returns were there from the beginning to the end.
+// Announce implements notify.Announcer. It returns the units that listened from the beginning to the end.
 func (a Announcer) Announce(ctx context.Context, _ fusion.ID, group fusion.Number, s notify.Speech) ([]fusion.Number, error) {
 	if a.Conference(group) {
 		return nil, fusion.E(fusion.NotAllowed, "conference", "%s is a conference, which gets no announcements", group)
@@ -62,34 +62,35 @@ type announcement struct {
 	seat  talk.Seat
 }
 
-// speak begins again after an interruption, since half a warning may mislead.
+// speak plays the speech in one or more bursts. It starts over after an interruption, since half a warning
+// may mislead.
 func (x announcement) speak(ctx context.Context, speech []int16) (heard []fusion.Number, err error) {
-	for at, interruptions := 0, 0; ; {
-		limit, err := x.floor(ctx)
+	for offset, interruptions := 0, 0; ; {
+		limit, err := x.acquireFloor(ctx)
 		if err != nil {
 			return nil, err
 		}
-		if at == 0 {
+		if offset == 0 {
 			heard = x.listeners()
 		}
 		end := len(speech)
 		if limit > 0 {
-			end = min(end, at+samples(max(limit-limitMargin, 2*overlap)))
+			end = min(end, offset+samples(max(limit-limitMargin, 2*overlap)))
 		}
-		whole, err := x.burst(ctx, speech[at:end])
+		finished, err := x.sendBurst(ctx, speech[offset:end])
 		present := x.listeners()
 		heard = slices.DeleteFunc(heard, func(unit fusion.Number) bool { return !slices.Contains(present, unit) })
 		switch {
 		case err != nil:
 			return nil, err
-		case whole && end == len(speech):
+		case finished && end == len(speech):
 			return heard, nil
-		case whole:
-			at = end - samples(overlap)
+		case finished:
+			offset = end - samples(overlap)
 		case interruptions == maxInterruptions:
 			return nil, fusion.E(fusion.Busy, "interrupted", "more urgent talk interrupted the announcement again and again")
 		default:
-			at, interruptions = 0, interruptions+1
+			offset, interruptions = 0, interruptions+1
 		}
 		if !jobs.Pause(ctx, burstPause) {
 			return nil, errNoFloor
@@ -99,11 +100,11 @@ func (x announcement) speak(ctx context.Context, speech []int16) (heard []fusion
 
 var errNoFloor = fusion.E(fusion.Busy, "no_floor", "the announcement did not get the floor in time")
 
-// floor waits for the floor, and returns how long it may be held; 0 is no limit.
-func (x announcement) floor(ctx context.Context) (time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, floorWithin)
+// acquireFloor waits for the floor, and returns how long it may be held; 0 is no limit.
+func (x announcement) acquireFloor(ctx context.Context) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, floorTimeout)
 	defer cancel()
-	x.leg.lost() // forgets what was said about the last burst
+	x.leg.lost() // discards the indications about the previous burst
 	id := x.NewID()
 	x.seat.Request(talk.Request{ID: id, Precedence: x.level})
 	for {
@@ -121,14 +122,14 @@ func (x announcement) floor(ctx context.Context) (time.Duration, error) {
 	}
 }
 
-func (x announcement) burst(ctx context.Context, pcm []int16) (whole bool, err error) {
+func (x announcement) sendBurst(ctx context.Context, pcm []int16) (finished bool, err error) {
 	defer x.seat.Release()
-	m, err := newMouth(x.seat, codec.Params{ID: codec.Opus, Bitrate: 24_000})
+	sender, err := newSoundSender(x.seat, codec.Params{ID: codec.Opus, Bitrate: 24_000})
 	if err != nil {
 		return false, err
 	}
-	defer m.close()
-	return m.send(pcm, func() bool { return ctx.Err() != nil || x.leg.lost() })
+	defer sender.close()
+	return sender.send(pcm, func() bool { return ctx.Err() != nil || x.leg.lost() })
 }
 
 // listeners returns the units in the conversation that can hear now.
@@ -157,7 +158,7 @@ func (l *floorLeg) Indicate(i talk.Indication) {
 	}
 }
 
-// lost reads the waiting messages, and reports whether one of them takes the floor away.
+// lost drains the queued indications, and reports whether one of them takes the floor away.
 func (l *floorLeg) lost() (lost bool) {
 	for {
 		select {

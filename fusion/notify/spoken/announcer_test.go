@@ -29,15 +29,16 @@ func TestAnAnnouncementTakesTheFloorByItsPrecedence(t *testing.T) {
 	for level, waits := range map[fusion.Precedence]bool{fusion.Flash: false, fusion.Immediate: true} {
 		bubble.Test(t, func(t *testing.T) {
 			s, began := newSite(t, 0), time.Now()
-			talker, leaves := s.join(t, 10801), s.join(t, 10802)
+			talker, leaver := s.join(t, 10801), s.join(t, 10802)
 			talker.Request(talk.Request{Precedence: fusion.Routine})
 			released := time.AfterFunc(3500*time.Millisecond, talker.Release)
 			defer released.Stop()
-			time.AfterFunc(2*time.Second, leaves.Leave)
+			time.AfterFunc(2*time.Second, leaver.Leave)
 			heard := s.announce(t, notify.Speech{Recording: "1s", Level: level})
 			if waited := time.Since(began) > 5*time.Second; waited != waits || !slices.Equal(heard, []fusion.Number{10801}) {
 				t.Errorf("%s: over after %s, heard by %v", level, time.Since(began), heard)
 			}
+			// The chime takes 1.2 s, the speech 1 s.
 			if got := s.recordings(announcerName); !slices.Equal(got, []time.Duration{2200 * time.Millisecond}) {
 				t.Errorf("%s: recorded %v", level, got)
 			}
@@ -62,6 +63,7 @@ func TestALongAnnouncementKeepsTheTalkLimit(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t, 4*time.Second)
 		s.announce(t, recorded)
+		// The 2.2 s of chime and speech are split 2 s before the limit; the second burst repeats 1 s.
 		if got := s.recordings(announcerName); !slices.Equal(got, []time.Duration{2 * time.Second, 1200 * time.Millisecond}) {
 			t.Errorf("recorded %v", got)
 		}

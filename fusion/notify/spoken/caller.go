@@ -39,7 +39,7 @@ type Caller struct {
 	counts [len(outcomes)]atomic.Uint64
 
 	mu    sync.Mutex
-	calls map[fusion.ID]fusion.ID // the switchboard's IDs, by those of notify
+	calls map[fusion.ID]fusion.ID // maps notify's call IDs to the switchboard's
 }
 
 var outcomes = [...]notify.Outcome{notify.Confirmed, notify.Answered, notify.NoAnswer, notify.Busy, notify.TakenOver}
@@ -58,8 +58,8 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 	speech, err := c.deps.Voice.sound(ctx, call.Speech)
 	sounds := callSounds{speech: speech, closing: c.deps.Voice.prompts.confirmed}
 	if err != nil && fusion.ReasonOf(err) == state.NoSpeech { // the telephone must still ring
-		speech, err = c.deps.Voice.marked(c.deps.Voice.prompts.unspoken, call.Exercise != ""), nil
-		// The key may not count after this sentence, so the person hears again what to do, and not 已确认.
+		speech, err = c.deps.Voice.withExerciseMark(c.deps.Voice.prompts.unspoken, call.Exercise != ""), nil
+		// A key press may not count as a confirmation here, so it is answered by the same sentence, not by 已确认.
 		sounds = callSounds{speech: speech, closing: speech}
 		if call.Unspoken != nil {
 			call.Unspoken()
@@ -71,7 +71,7 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 	defer c.forget(call.ID)
 	var outcome notify.Outcome
 	for _, to := range targets {
-		if outcome, err = c.dial(ctx, call, to, sounds); !unsent(err) || ctx.Err() != nil {
+		if outcome, err = c.dial(ctx, call, to, sounds); !tryNextTrunk(err) || ctx.Err() != nil {
 			break
 		}
 	}
@@ -83,11 +83,11 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 	return outcome, err
 }
 
-func unsent(err error) bool {
+func tryNextTrunk(err error) bool {
 	return fusion.FaultOf(err) == fusion.Busy || fusion.FaultOf(err) == fusion.CutOff
 }
 
-// NoTrunk reports that no outside number can be called with the mark of an exercise (empty: none).
+// NoTrunk reports whether no trunk may carry calls of an exercise. An empty name stands for real calls.
 func (c *Caller) NoTrunk(exercise string) bool {
 	admitted := func(trunk string) bool { return c.deps.Admits.Check(trunk, exercise) == nil }
 	return !slices.ContainsFunc(c.cfg.Trunks, admitted)
@@ -129,6 +129,7 @@ func (c *Caller) dial(ctx context.Context, call notify.Call, to switchboard.Targ
 	c.mu.Lock()
 	c.calls[call.ID] = id
 	c.mu.Unlock()
+	// Wait until the call is connected or over.
 	for p := r.snapshot(); !p.over() && p.call.Talk.IsZero() && ctx.Err() == nil; p = r.snapshot() {
 		select {
 		case <-r.changed:
@@ -151,16 +152,16 @@ func (p progress) outcome(failure error) (notify.Outcome, error) {
 	switch cause := p.call.Cause; {
 	case p.confirmed:
 		return notify.Confirmed, nil
-	case p.relieved:
+	case p.takenOver:
 		return notify.TakenOver, nil
 	case failure != nil:
 		return "", fusion.E(fusion.Broken, "speech_failed", "the call was answered, but nothing could be said: %v", failure)
 	case !p.call.Answered.IsZero():
 		return notify.Answered, nil
-	case fusion.ReasonOf(p.notDialled) == "not_registered":
+	case fusion.ReasonOf(p.dialErr) == "not_registered":
 		return "", fusion.E(fusion.NotFound, "not_registered", "the extension is switched off, or not connected")
-	case p.notDialled != nil:
-		return "", p.notDialled
+	case p.dialErr != nil:
+		return "", p.dialErr
 	case cause == switchboard.BusyHere, cause == switchboard.Refused:
 		return notify.Busy, nil
 	case cause == switchboard.NotFound, cause == switchboard.NotAllowed:

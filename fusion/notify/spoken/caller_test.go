@@ -32,20 +32,20 @@ func (s *site) call(ctx context.Context, c notify.Call) <-chan string {
 }
 
 func TestOnlyTheKeyConfirms(t *testing.T) {
-	const start, reading = 1200 * time.Millisecond, time.Second + keysFor + keyWait
+	const chimeLength, reading = 1200 * time.Millisecond, time.Second + keysPromptLength + keyWait
 	for name, c := range map[string]struct {
-		do    func(*site, *line)
-		want  notify.Outcome
-		hears time.Duration
+		do           func(*site, *line)
+		want         notify.Outcome
+		wantListened time.Duration
 	}{
-		"a mailbox": {func(*site, *line) {}, notify.Answered, start + 2*reading},
+		"a mailbox": {func(*site, *line) {}, notify.Answered, chimeLength + 2*reading},
 		"a wrong key": {func(s *site, l *line) {
 			s.board.Keyed(l, '4')
 			time.Sleep(time.Second)
 			s.board.Ended(l, switchboard.Normal)
 		}, notify.Answered, time.Second},
 		"an early key still hears all": {
-			func(s *site, l *line) { s.board.Keyed(l, '1') }, notify.Confirmed, start + time.Second + confirmedFor,
+			func(s *site, l *line) { s.board.Keyed(l, '1') }, notify.Confirmed, chimeLength + time.Second + confirmedPromptLength,
 		},
 		"the key and hanging up": {func(s *site, l *line) { s.board.Keyed(l, '1'); s.board.Ended(l, switchboard.Normal) }, notify.Confirmed, 0},
 		"once more": {
@@ -56,7 +56,7 @@ func TestOnlyTheKeyConfirms(t *testing.T) {
 			pcm := silence(500 * time.Millisecond)
 			tone.NewGenerator(must(tone.DTMF("1", 150*time.Millisecond, 0))).Read(pcm)
 			speak(l.seat.Load().(talk.Seat), pcm)
-		}, notify.Confirmed, 4*time.Second + confirmedFor},
+		}, notify.Confirmed, 4*time.Second + confirmedPromptLength},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -69,11 +69,11 @@ func TestOnlyTheKeyConfirms(t *testing.T) {
 				c.do(s, l)
 				got := <-result
 				synctest.Wait()
-				if got != string(c.want) || answered != 1 || (l.listened()-c.hears).Abs() > 300*time.Millisecond {
-					t.Errorf("%s after %s, want %s after %s", got, l.listened(), c.want, c.hears)
+				if got != string(c.want) || answered != 1 || (l.listened()-c.wantListened).Abs() > 300*time.Millisecond {
+					t.Errorf("%s after %s, want %s after %s", got, l.listened(), c.want, c.wantListened)
 				}
-				if heard != (c.hears > start+time.Second) {
-					t.Errorf("heard to the end after %s: %t", c.hears, heard)
+				if heard != (c.wantListened > chimeLength+time.Second) {
+					t.Errorf("heard to the end after %s: %t", c.wantListened, heard)
 				}
 				if len(s.board.Calls()) > 0 || len(s.recordings(callerName)) != 1 {
 					t.Errorf("calls: %v, recordings: %v", s.board.Calls(), s.recordings(callerName))
@@ -97,13 +97,15 @@ func TestSeveralLinesRingAndEachEndsInItsOwnWay(t *testing.T) {
 			t.Errorf("the outside call went to %+v", outside.to)
 		}
 		if got := <-silent; got != "no_answer" {
-			t.Errorf("nobody answered: %s", got)
+			t.Errorf("outcome %s, want no_answer", got)
 		}
+
+		// Cancelling the context hangs up a call that rings.
 		stopped := s.call(ctx, notify.Call{Unit: 10801})
 		stop()
 		<-stopped
 		synctest.Wait()
-		if ended, lines := s.caller.Counts(); !extension.hung.Load() || !(<-s.dialled).hung.Load() || lines != 0 || ended[notify.Busy] != 1 {
+		if ended, lines := s.caller.Counts(); !extension.hungUp.Load() || !(<-s.dialled).hungUp.Load() || lines != 0 || ended[notify.Busy] != 1 {
 			t.Errorf("a line still rings, or the counts are wrong: %v, %d", ended, lines)
 		}
 	})
@@ -139,10 +141,10 @@ func TestWithoutASpeechProgramTheTelephoneStillRings(t *testing.T) {
 			t.Errorf("%s; the sender knows that the text wasn't read: %v", got, unspoken)
 		}
 		if chimeAndTwice := 3200 * time.Millisecond; (l.listened() - chimeAndTwice).Abs() > 100*time.Millisecond {
-			t.Errorf("after %s: the key is answered by the sentence again, and not by thanks", l.listened())
+			t.Errorf("the caller spoke for %s, want the chime and the built-in sentence twice", l.listened())
 		}
-		if said := len(newVoice().prompts.unspoken); said < samples(3*time.Second) {
-			t.Errorf("the built-in sentence has %d samples", said)
+		if length := len(newVoice().prompts.unspoken); length < samples(3*time.Second) {
+			t.Errorf("the built-in sentence has %d samples", length)
 		}
 	})
 }
@@ -158,12 +160,12 @@ func TestADispatcherTakesACallOver(t *testing.T) {
 				time.Sleep(time.Second)
 			}
 			if err := s.caller.TakeOver(t.Context(), id, "zhang", 10100); err != nil || <-result != "taken_over" {
-				t.Fatalf("it wasn't taken over: %v", err)
+				t.Fatalf("the call wasn't taken over: %v", err)
 			}
 			s.board.Answered(l, false)
 			time.Sleep(2 * time.Minute)
 			calls := s.board.Calls()
-			if len(calls) != 1 || calls[0].ByUnit != 10100 || calls[0].Status != switchboard.StatusAnswered || l.hung.Load() || l.listened() > 1100*time.Millisecond {
+			if len(calls) != 1 || calls[0].ByUnit != 10100 || calls[0].Status != switchboard.StatusAnswered || l.hungUp.Load() || l.listened() > 1100*time.Millisecond {
 				t.Errorf("after %s of speech: %+v", l.listened(), calls)
 			}
 		})

@@ -9,7 +9,7 @@ import (
 
 const (
 	keyWait    = 5 * time.Second
-	maxRepeats = 5 // that a person may ask for
+	maxRepeats = 5 // extra readings that a person may ask for
 )
 
 // callSounds are the sounds that differ from call to call.
@@ -18,7 +18,8 @@ type callSounds struct {
 	closing []int16 // the answer to the key that confirms
 }
 
-// converse speaks in a call that was answered, until it is confirmed or over. heard may be nil.
+// converse speaks in a call that was answered, until it is confirmed or over. It calls heard, if not nil,
+// after the first complete reading.
 func (c *Caller) converse(ctx context.Context, r *robot, sounds callSounds, heard func()) error {
 	seat, err := c.deps.Talks.Join(ctx, r.snapshot().call.Talk, r,
 		talk.JoinOptions{Name: callerName, Via: "console", MayTalk: true, Mark: new(r.snapshot().call.Exercise)})
@@ -29,27 +30,27 @@ func (c *Caller) converse(ctx context.Context, r *robot, sounds callSounds, hear
 		return err
 	}
 	defer seat.Leave()
-	m, err := newMouth(seat, r.Format())
+	sender, err := newSoundSender(seat, r.Format())
 	if err != nil {
 		return err
 	}
-	defer m.close()
-	s := script{soundSender: m, robot: r, ctx: ctx}
+	defer sender.close()
+	s := script{soundSender: sender, robot: r, ctx: ctx}
 	s.play(chime(), never)
 	for round, extra := 0, 0; round == 0 || round < c.cfg.Readings+extra && !r.snapshot().confirmed; round++ {
-		asked := r.snapshot().repeats
-		keyed := func(p progress) bool { return p.confirmed || p.repeats > asked }
+		repeatsBefore := r.snapshot().repeats
+		keyPressed := func(p progress) bool { return p.confirmed || p.repeats > repeatsBefore }
 		if round == 0 {
 			// An early key counts, but the person still hears the whole warning once.
-			if whole := s.play(sounds.speech, never); whole && heard != nil {
+			if finished := s.play(sounds.speech, never); finished && heard != nil {
 				heard()
 			}
 		} else {
 			s.play(sounds.speech, func(p progress) bool { return p.confirmed })
 		}
-		s.play(c.deps.Voice.prompts.keys, keyed)
-		s.play(silence(keyWait), keyed)
-		if r.snapshot().repeats > asked && extra < maxRepeats {
+		s.play(c.deps.Voice.prompts.keys, keyPressed)
+		s.play(silence(keyWait), keyPressed)
+		if r.snapshot().repeats > repeatsBefore && extra < maxRepeats {
 			extra++
 		}
 	}
@@ -67,14 +68,14 @@ type script struct {
 	err   error
 }
 
-func (s *script) play(pcm []int16, skip func(progress) bool) (whole bool) {
+func (s *script) play(pcm []int16, skip func(progress) bool) (finished bool) {
 	if s.err == nil {
-		whole, s.err = s.send(pcm, func() bool {
+		finished, s.err = s.send(pcm, func() bool {
 			p := s.robot.snapshot()
 			return p.over() || s.ctx.Err() != nil || skip(p)
 		})
 	}
-	return whole
+	return finished
 }
 
 func never(progress) bool { return false }

@@ -42,19 +42,34 @@ func audible(sample int16) bool { return sample > 200 || sample < -200 }
 
 var errNotWAV = errors.New("the sound is not WAV with 16-bit PCM")
 
+// Layout of a WAV file, in octets.
+const (
+	riffHeaderSize  = 12 // "RIFF", length, "WAVE"
+	chunkHeaderSize = 8  // name, length
+
+	fmtChannelsOffset = 2
+	fmtRateOffset     = 4
+	fmtBitsOffset     = 14
+	fmtChunkSize      = 16
+)
+
+// formatPCM is the format tag with which the "fmt " chunk of uncompressed sound begins.
+const formatPCM = 1
+
 // readWAV returns the sound at codec.PCMRate. Programs that write to a pipe can't know the length of the
 // data, so it reaches to the end of the file if its length is impossible.
 func readWAV(file []byte) ([]int16, error) {
-	if len(file) < 12 || string(file[:4]) != "RIFF" || string(file[8:12]) != "WAVE" {
+	if len(file) < riffHeaderSize || string(file[:4]) != "RIFF" || string(file[8:12]) != "WAVE" {
 		return nil, errNotWAV
 	}
 	le, rate, channels := binary.LittleEndian, 0, 0
-	for rest := file[12:]; len(rest) >= 8; {
-		name, body := string(rest[:4]), rest[8:]
+	for rest := file[riffHeaderSize:]; len(rest) >= chunkHeaderSize; {
+		name, body := string(rest[:4]), rest[chunkHeaderSize:]
 		size := int(min(uint64(le.Uint32(rest[4:])), uint64(len(body))))
 		switch {
-		case name == "fmt " && size >= 16 && le.Uint16(body) == 1 && le.Uint16(body[14:]) == 16:
-			channels, rate = int(le.Uint16(body[2:])), int(le.Uint32(body[4:]))
+		case name == "fmt " && size >= fmtChunkSize && le.Uint16(body) == formatPCM &&
+			le.Uint16(body[fmtBitsOffset:]) == 16:
+			channels, rate = int(le.Uint16(body[fmtChannelsOffset:])), int(le.Uint32(body[fmtRateOffset:]))
 		case name == "data" && channels > 0:
 			resampler, err := dsp.NewResampler(rate, codec.PCMRate)
 			if err != nil {
@@ -65,7 +80,7 @@ func readWAV(file []byte) ([]int16, error) {
 			}
 			return resampler.Append(nil, firstChannel(body, channels)), nil
 		}
-		rest = body[min(size+size%2, len(body)):]
+		rest = body[min(size+size%2, len(body)):] // chunks are padded to an even length
 	}
 	return nil, errNotWAV
 }
@@ -80,24 +95,24 @@ func firstChannel(data []byte, channels int) []int16 {
 
 // run starts a program without a shell, and returns its standard output.
 func run(ctx context.Context, command []string, input []byte) ([]byte, error) {
-	out, complaints := capped{room: maxRecording}, capped{room: 64 << 10}
+	out, stderr := limitedBuffer{limit: maxRecording}, limitedBuffer{limit: 64 << 10}
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = bytes.NewReader(input), &out, &complaints, 10*time.Second
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = bytes.NewReader(input), &out, &stderr, 10*time.Second
 	if err := cmd.Run(); err != nil {
-		said := strings.ToValidUTF8(strings.Join(strings.Fields(string(complaints.data)), " "), "")
-		return nil, fmt.Errorf("run %s: %w %s", command[0], err, fusion.Shorten(said, 100))
+		message := strings.ToValidUTF8(strings.Join(strings.Fields(string(stderr.data)), " "), "")
+		return nil, fmt.Errorf("run %s: %w %s", command[0], err, fusion.Shorten(message, 100))
 	}
 	return out.data, nil
 }
 
-// capped is a buffer that fails when it is full, which ends the program that writes to it.
-type capped struct {
-	data []byte
-	room int
+// limitedBuffer is a buffer that fails when it is full, which ends the program that writes to it.
+type limitedBuffer struct {
+	data  []byte
+	limit int
 }
 
-func (c *capped) Write(b []byte) (int, error) {
-	if len(c.data)+len(b) > c.room {
+func (c *limitedBuffer) Write(b []byte) (int, error) {
+	if len(c.data)+len(b) > c.limit {
 		return 0, errors.New("the program writes too much")
 	}
 	c.data = append(c.data, b...)

@@ -1,9 +1,9 @@
-// Package spoken speaks warnings: a Caller makes telephone calls that ask for a key, and an Announcer takes
-// the floor in talk groups. Both take part in ordinary conversations, so all that they say is recorded.
+// Package spoken speaks warnings: a Caller makes telephone calls that ask for a key press, and an Announcer
+// takes the floor in talk groups. Both take part in ordinary conversations, so all that they say is recorded.
 //
 // A Voice provides the sound, from a dispatcher's recording or from a speech program. The program gets the
-// text on its standard input, never in an argument or through a shell. Each text is read once, however many
-// are called.
+// text on its standard input, never in an argument or through a shell. Each text is synthesised once, however
+// many people are called.
 //
 // Invariants:
 //

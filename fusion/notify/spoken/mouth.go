@@ -25,8 +25,8 @@ type soundSender struct {
 	frame   [codec.FrameSamples]int16
 }
 
-// newMouth begins a stream. The caller closes it.
-func newMouth(seat talk.Seat, p codec.Params) (*soundSender, error) {
+// newSoundSender begins a stream. The caller closes it.
+func newSoundSender(seat talk.Seat, p codec.Params) (*soundSender, error) {
 	encoder, err := codec.NewEncoder(p)
 	if err != nil {
 		return nil, err
@@ -35,26 +35,26 @@ func newMouth(seat talk.Seat, p codec.Params) (*soundSender, error) {
 		packet: voice.Packet{Codec: p.ID, Marker: true}}, nil
 }
 
-func (m *soundSender) close() { m.tick.Stop() }
+func (s *soundSender) close() { s.tick.Stop() }
 
 // send plays sound until it ends or stop returns true, and reports whether it reached the end. stop is called
 // before each frame.
-func (m *soundSender) send(pcm []int16, stop func() bool) (whole bool, err error) {
-	p := &m.packet
+func (s *soundSender) send(pcm []int16, stop func() bool) (finished bool, err error) {
+	p := &s.packet
 	for len(pcm) > 0 {
 		if stop() {
 			return false, nil
 		}
-		n := copy(m.frame[:], pcm)
-		clear(m.frame[n:])
+		n := copy(s.frame[:], pcm)
+		clear(s.frame[n:])
 		pcm = pcm[n:]
-		if p.Payload, err = m.encoder.Encode(p.Payload[:0], m.frame[:]); err != nil {
+		if p.Payload, err = s.encoder.Encode(p.Payload[:0], s.frame[:]); err != nil {
 			return false, err
 		}
 		p.Arrived = time.Now()
-		m.seat.Push(p)
+		s.seat.Push(p)
 		p.Marker, p.Seq, p.Time = false, p.Seq+1, p.Time+p.Codec.Ticks(voice.FrameTime)
-		<-m.tick.C
+		<-s.tick.C
 	}
 	return true, nil
 }

@@ -17,9 +17,9 @@ var promptFiles embed.FS
 
 // prompts are built in, so that recordings work without a speech program.
 type prompts struct {
-	exercise  []int16 // 这是演练
-	keys      []int16 // 确认收到请按一，再听一遍请按二
-	confirmed []int16 // 已确认，谢谢
+	exercise  []int16 // 这是演练 (this is an exercise)
+	keys      []int16 // 确认收到请按一，再听一遍请按二 (press 1 to confirm, 2 to repeat)
+	confirmed []int16 // 已确认，谢谢 (confirmed, thank you)
 	unspoken  []int16 // 这里是应急值班室…: replaces a text that can't be read out
 }
 
@@ -27,9 +27,9 @@ func loadPrompts() (p prompts, err error) {
 	files := map[string]*[]int16{"exercise": &p.exercise, "keys": &p.keys, "confirmed": &p.confirmed,
 		"unspoken": &p.unspoken}
 	for name, pcm := range files {
-		data, unread := promptFiles.ReadFile("prompts/" + name + ".g722")
-		decoder, missing := codec.NewDecoder(codec.G722)
-		if err := errors.Join(unread, missing); err != nil {
+		data, readErr := promptFiles.ReadFile("prompts/" + name + ".g722")
+		decoder, codecErr := codec.NewDecoder(codec.G722)
+		if err := errors.Join(readErr, codecErr); err != nil {
 			return p, err
 		}
 		for frame := range slices.Chunk(data, codec.FrameSamples/2) {

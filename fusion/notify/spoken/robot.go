@@ -31,14 +31,14 @@ type robot struct {
 
 // progress is what has happened in a call.
 type progress struct {
-	call       switchboard.Call
-	notDialled error
-	relieved   bool
-	confirmed  bool
-	repeats    int // how often the person has asked to hear it again
+	call      switchboard.Call
+	dialErr   error
+	takenOver bool // by a dispatcher
+	confirmed bool
+	repeats   int // how often the person has asked to hear it again
 }
 
-func (p progress) over() bool { return p.relieved || p.call.Status == switchboard.StatusEnded }
+func (p progress) over() bool { return p.takenOver || p.call.Status == switchboard.StatusEnded }
 
 func newRobot() *robot { return &robot{changed: make(chan struct{}, 1), detector: tone.NewDetector()} }
 
@@ -57,8 +57,8 @@ func (r *robot) update(f func(*progress)) {
 
 // Changed, NotDialled, Relieved and Keyed implement switchboard.Robot.
 func (r *robot) Changed(c switchboard.Call) { r.update(func(p *progress) { p.call = c }) }
-func (r *robot) NotDialled(err error)       { r.update(func(p *progress) { p.notDialled = err }) }
-func (r *robot) Relieved()                  { r.update(func(p *progress) { p.relieved = true }) }
+func (r *robot) NotDialled(err error)       { r.update(func(p *progress) { p.dialErr = err }) }
+func (r *robot) Relieved()                  { r.update(func(p *progress) { p.takenOver = true }) }
 func (r *robot) Keyed(key byte)             { r.update(func(p *progress) { p.press(key) }) }
 
 func (p *progress) press(key byte) {

@@ -29,7 +29,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// wav returns a file with a tone.
+// wav returns a WAV file with a tone: 16 kHz, mono, 16 bits.
 func wav(length time.Duration) []byte {
 	pcm := silence(length)
 	tone.NewGenerator(tone.RingBack()).Read(pcm)
@@ -41,7 +41,7 @@ type file struct{ *bytes.Reader }
 
 func (file) Close() error { return nil }
 
-// newVoice has recordings whose hashes are their lengths.
+// newVoice makes a Voice with fake recordings. Their "hash" is their duration, such as "1s".
 func newVoice(program ...string) *Voice {
 	return must(NewVoice(VoiceDeps{Program: program, Log: slog.New(slog.DiscardHandler), Open: func(_ context.Context, hash string) (io.ReadSeekCloser, error) {
 		length, err := time.ParseDuration(hash)
@@ -53,7 +53,7 @@ func newVoice(program ...string) *Voice {
 }
 
 // Calls have short prompts here, since coding sound is slow with the race detector.
-const keysFor, confirmedFor = 400 * time.Millisecond, 600 * time.Millisecond
+const keysPromptLength, confirmedPromptLength = 400 * time.Millisecond, 600 * time.Millisecond
 
 var recorded = notify.Speech{Recording: "1s", Level: fusion.Flash}
 
@@ -82,7 +82,7 @@ func newSite(t *testing.T, talkLimit time.Duration) *site {
 	s.caller = NewCaller(CallSettings{Readings: 2, From: "0", Trunks: []string{"full", "pstn"}}, CallerDeps{
 		Board: s.board, Talks: s.talks, Voice: newVoice(), Admits: func(trunk, exercise string) bool { return trunk == exercise },
 	})
-	s.caller.deps.Voice.prompts = prompts{keys: silence(keysFor), confirmed: silence(confirmedFor)}
+	s.caller.deps.Voice.prompts = prompts{keys: silence(keysPromptLength), confirmed: silence(confirmedPromptLength)}
 	t.Cleanup(func() { s.board.Close(); s.talks.Close(); sw.Close() })
 	return s
 }
@@ -140,11 +140,11 @@ func (s *site) recordings(name string) (list []time.Duration) {
 // line is a telephone, or a radio in a group.
 type line struct {
 	deafLeg
-	to     switchboard.Target
-	format codec.ID
-	heard  atomic.Int32
-	hung   atomic.Bool
-	seat   atomic.Value
+	to           switchboard.Target
+	format       codec.ID
+	packetsHeard atomic.Int32
+	hungUp       atomic.Bool
+	seat         atomic.Value
 }
 
 func (l *line) ID() fusion.ID       { return fusion.ID{} }
@@ -155,10 +155,10 @@ func (l *line) Caller() switchboard.Caller {
 func (l *line) Ringing()                              {}
 func (l *line) Answer(context.Context) error          { return nil }
 func (l *line) Play(switchboard.Tone)                 {}
-func (l *line) Hang(switchboard.Cause)                { l.hung.Store(true) }
+func (l *line) Hang(switchboard.Cause)                { l.hungUp.Store(true) }
 func (l *line) Outlet() voice.Outlet                  { return l }
 func (l *line) Begin(voice.Info) (int, bool)          { return 0, true }
-func (l *line) Deliver(*voice.Packet, []voice.Target) { l.heard.Add(1) }
+func (l *line) Deliver(*voice.Packet, []voice.Target) { l.packetsHeard.Add(1) }
 
 func (l *line) Format() codec.Params {
 	if l.format == codec.None {
@@ -173,10 +173,12 @@ func (l *line) Sit(seat talk.Seat, _ bool) {
 	}
 }
 
-func (l *line) listened() time.Duration { return time.Duration(l.heard.Load()) * voice.FrameTime }
+func (l *line) listened() time.Duration {
+	return time.Duration(l.packetsHeard.Load()) * voice.FrameTime
+}
 
 func speak(seat talk.Seat, pcm []int16) {
-	m := must(newMouth(seat, codec.Params{ID: codec.G722}))
+	m := must(newSoundSender(seat, codec.Params{ID: codec.G722}))
 	defer m.close()
 	must(m.send(pcm, func() bool { return false }))
 }

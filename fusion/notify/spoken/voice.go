@@ -18,12 +18,12 @@ import (
 )
 
 const (
-	maxSpeech    = 5 * time.Minute
-	maxText      = 600 // characters, which take about three minutes
-	maxRecording = 32 << 20
-	maxKept      = 8
-	makeWithin   = time.Minute
-	failedFor    = 10 * time.Second // a broken program isn't started again for each of a thousand calls
+	maxSpeech        = 5 * time.Minute
+	maxText          = 600      // characters, which take about three minutes
+	maxRecording     = 32 << 20 // octets
+	maxCached        = 8
+	renderTimeout    = time.Minute
+	failureCacheTime = 10 * time.Second // a broken program isn't started again for each of a thousand calls
 )
 
 // VoiceDeps are what a Voice needs.
@@ -36,21 +36,21 @@ type VoiceDeps struct {
 
 // Voice turns texts and recordings into sound. It is safe for concurrent use.
 type Voice struct {
-	deps    VoiceDeps
-	prompts prompts
-	making  chan struct{} // full while a program runs
-	broken  atomic.Bool   // the program's last run has failed
+	deps       VoiceDeps
+	prompts    prompts
+	renderSlot chan struct{} // full while a program runs
+	broken     atomic.Bool   // the program's last run has failed
 
-	mu   sync.Mutex
-	kept []sound // the newest last
+	mu    sync.Mutex
+	cache []sound // the newest last
 }
 
 // sound is the result for one notify.Speech.
 type sound struct {
-	of  source
-	pcm []int16
-	err error
-	at  time.Time
+	src        source
+	pcm        []int16
+	err        error
+	renderedAt time.Time
 }
 
 type source struct {
@@ -61,67 +61,67 @@ type source struct {
 // NewVoice makes a Voice.
 func NewVoice(d VoiceDeps) (*Voice, error) {
 	p, err := loadPrompts()
-	return &Voice{deps: d, prompts: p, making: make(chan struct{}, 1)}, err
+	return &Voice{deps: d, prompts: p, renderSlot: make(chan struct{}, 1)}, err
 }
 
 // sound returns the speech at codec.PCMRate. The caller must not change it.
 func (v *Voice) sound(ctx context.Context, s notify.Speech) ([]int16, error) {
-	of := source{s.Text, s.Recording, s.Exercise != ""}
-	if x, ok := v.find(of); ok {
+	src := source{s.Text, s.Recording, s.Exercise != ""}
+	if x, ok := v.cached(src); ok {
 		return x.pcm, x.err
 	}
 	select {
-	case v.making <- struct{}{}:
-		defer func() { <-v.making }()
+	case v.renderSlot <- struct{}{}:
+		defer func() { <-v.renderSlot }()
 	case <-ctx.Done():
 		return nil, errStopped
 	}
-	if x, ok := v.find(of); ok { // another call has made it meanwhile
+	if x, ok := v.cached(src); ok { // another call has made it meanwhile
 		return x.pcm, x.err
 	}
-	pcm, err := v.make(ctx, of)
+	pcm, err := v.render(ctx, src)
 	if ctx.Err() != nil {
 		return nil, errStopped
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.kept = append(slices.Delete(v.kept, 0, max(0, len(v.kept)+1-maxKept)), sound{of, pcm, err, time.Now()})
+	v.cache = append(slices.Delete(v.cache, 0, max(0, len(v.cache)+1-maxCached)), sound{src, pcm, err, time.Now()})
 	return pcm, err
 }
 
 var errStopped = fusion.E(fusion.CutOff, "speech_stopped", "it was stopped before anything was said")
 
-func (v *Voice) find(of source) (sound, bool) {
+func (v *Voice) cached(src source) (sound, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	for _, x := range slices.Backward(v.kept) {
-		if x.of == of {
-			return x, x.err == nil || time.Since(x.at) < failedFor
+	for _, x := range slices.Backward(v.cache) {
+		if x.src == src {
+			return x, x.err == nil || time.Since(x.renderedAt) < failureCacheTime
 		}
 	}
 	return sound{}, false
 }
 
-// make prefers the recording, and reads the text if that can't be played.
-func (v *Voice) make(ctx context.Context, of source) (pcm []int16, err error) {
-	ctx, cancel := context.WithTimeout(ctx, makeWithin)
+// render prefers the recording, and reads the text if that can't be played.
+func (v *Voice) render(ctx context.Context, src source) (pcm []int16, err error) {
+	ctx, cancel := context.WithTimeout(ctx, renderTimeout)
 	defer cancel()
-	if of.recording != "" {
-		if pcm, err = v.recording(ctx, of.recording); err != nil {
+	if src.recording != "" {
+		if pcm, err = v.recording(ctx, src.recording); err != nil {
 			v.deps.Log.WarnContext(ctx, "a warning's recording can't be played; its text is read instead", "error", err)
 		}
 	}
 	if len(pcm) == 0 {
-		var unread error
-		if pcm, unread = v.read(ctx, of.text); unread != nil {
-			return nil, fusion.E(fusion.Broken, state.NoSpeech, "%v", errors.Join(err, unread))
+		var synthErr error
+		if pcm, synthErr = v.synthesise(ctx, src.text); synthErr != nil {
+			return nil, fusion.E(fusion.Broken, state.NoSpeech, "%v", errors.Join(err, synthErr))
 		}
 	}
-	return v.marked(pcm, of.exercise), nil
+	return v.withExerciseMark(pcm, src.exercise), nil
 }
 
-// marked puts 这是演练 around the speech of an exercise.
-func (v *Voice) marked(pcm []int16, exercise bool) []int16 {
+// withExerciseMark puts 这是演练 ("this is an exercise") around the speech of an exercise.
+func (v *Voice) withExerciseMark(pcm []int16, exercise bool) []int16 {
 	if exercise {
 		return slices.Concat(v.prompts.exercise, pcm, v.prompts.exercise)
 	}
@@ -141,8 +141,8 @@ func (v *Voice) recording(ctx context.Context, hash string) ([]int16, error) {
 	return decode(ctx, file)
 }
 
-func (v *Voice) read(ctx context.Context, text string) ([]int16, error) {
-	switch text = sayable(text); {
+func (v *Voice) synthesise(ctx context.Context, text string) ([]int16, error) {
+	switch text = sanitiseText(text); {
 	case len(v.deps.Program) == 0:
 		return nil, errors.New("no speech program is configured; record the warning instead")
 	case text == "":
@@ -159,22 +159,22 @@ func (v *Voice) read(ctx context.Context, text string) ([]int16, error) {
 	return pcm, err
 }
 
-// sayable returns one line without what speech programs take for commands: control characters, SSML and
+// sanitiseText returns one line without what speech programs take for commands: control characters, SSML and
 // phonemes in brackets. A text that is too long ends after its last whole sentence.
-func sayable(text string) string {
+func sanitiseText(text string) string {
 	text = strings.NewReplacer("\r\n", "，", "\n", "，", "<", "小于", ">", "大于").Replace(strings.TrimSpace(text))
-	letters := []rune(strings.Map(func(r rune) rune {
+	runes := []rune(strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || strings.ContainsRune("[]【】", r) {
 			return ' '
 		}
 		return r
 	}, text))
-	if len(letters) > maxText {
+	if len(runes) > maxText {
 		end := maxText
-		for end > maxText/2 && !strings.ContainsRune("。！？；", letters[end-1]) {
+		for end > maxText/2 && !strings.ContainsRune("。！？；", runes[end-1]) {
 			end--
 		}
-		letters = append(letters[:end], []rune("其余内容请查看文字预警。")...)
+		runes = append(runes[:end], []rune("其余内容请查看文字预警。")...)
 	}
-	return strings.TrimSpace(string(letters))
+	return strings.TrimSpace(string(runes))
 }

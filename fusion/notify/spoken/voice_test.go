@@ -15,9 +15,9 @@ import (
 
 func TestTheProgramGetsEachTextOnceOnItsInput(t *testing.T) {
 	dir := t.TempDir()
-	said, sound := filepath.Join(dir, "said"), filepath.Join(dir, "a.wav")
+	inputLog, sound := filepath.Join(dir, "said"), filepath.Join(dir, "a.wav")
 	must(0, os.WriteFile(sound, wav(time.Second), 0o600))
-	v := newVoice("sh", "-c", `cat >> "$0"; cat "$1"`, said, sound)
+	v := newVoice("sh", "-c", `cat >> "$0"; cat "$1"`, inputLog, sound)
 	var calls sync.WaitGroup
 	for range 8 {
 		calls.Go(func() {
@@ -27,7 +27,7 @@ func TestTheProgramGetsEachTextOnceOnItsInput(t *testing.T) {
 		})
 	}
 	calls.Wait()
-	if got := string(must(os.ReadFile(said))); got != "-w $(x);，  水位  大于3\n" {
+	if got := string(must(os.ReadFile(inputLog))); got != "-w $(x);，  水位  大于3\n" {
 		t.Errorf("the program got %q", got)
 	}
 }
@@ -63,12 +63,12 @@ func TestARecordingInAnExerciseIsMarked(t *testing.T) {
 	real := must(v.sound(t.Context(), recorded))
 	marked := must(v.sound(t.Context(), notify.Speech{Recording: recorded.Recording, Exercise: "防汛"}))
 	if len(v.prompts.exercise) == 0 || !slices.Equal(marked, slices.Concat(v.prompts.exercise, real, v.prompts.exercise)) {
-		t.Error("it isn't marked")
+		t.Error("the recording isn't enclosed by the exercise prompt")
 	}
 }
 
 func TestALongTextEndsAfterAWholeSentence(t *testing.T) {
-	if got := sayable(strings.Repeat("请不要靠近河道和山坡。", 100)); !strings.HasSuffix(got, "山坡。其余内容请查看文字预警。") || len([]rune(got)) > maxText+20 {
+	if got := sanitiseText(strings.Repeat("请不要靠近河道和山坡。", 100)); !strings.HasSuffix(got, "山坡。其余内容请查看文字预警。") || len([]rune(got)) > maxText+20 {
 		t.Error(got)
 	}
 }

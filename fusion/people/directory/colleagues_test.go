@@ -34,10 +34,16 @@ func TestColleaguesShareATalkGroupOrAPosition(t *testing.T) {
 		t.Fatal(err)
 	}
 	for pair, want := range map[[2]fusion.Number]bool{
-		{10801, 10802}: true, {10802, 10801}: true, {10802, 10803}: false, {10804, 10801}: false, {10803, 10901}: true, {10801, 10901}: false, {10801, 0}: false,
+		{10801, 10802}: true, // the same talk group
+		{10802, 10801}: true,
+		{10802, 10803}: false, // only the same broadcast group
+		{10804, 10801}: false, // 10804 is in no group
+		{10803, 10901}: true,  // the position's duty telephone
+		{10801, 10901}: false,
+		{10801, 0}:     false,
 	} {
 		if got := d.Colleagues(pair[0], pair[1]); got != want {
-			t.Errorf("%s and what rings at %s: %t", pair[0], pair[1], got)
+			t.Errorf("Colleagues(%s, %s) = %t", pair[0], pair[1], got)
 		}
 	}
 }

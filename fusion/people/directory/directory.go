@@ -32,20 +32,20 @@ type Config struct {
 
 // Directory implements switchboard.Directory, and telephone.Accounts for the SIP registrar.
 type Directory struct {
-	cfg     Config
-	record  state.Record
-	online  func(fusion.Number) bool // whether a unit is at a console
-	cache   atomic.Pointer[cache]
-	reading sync.Mutex // one Refresh at a time, so that the newest is stored last
+	cfg       Config
+	record    state.Record
+	online    func(fusion.Number) bool // whether a unit is at a console
+	cache     atomic.Pointer[cache]
+	refreshMu sync.Mutex // one Refresh at a time, so that the newest is stored last
 }
 
-// cache has what live traffic asks for.
+// cache is a snapshot of the parts of the record that live traffic needs.
 type cache struct {
-	groups   map[fusion.Number]talk.GroupConfig
-	shared   map[fusion.Site][]fusion.Number // the groups shared with each site
-	holders  map[fusion.Number][]fusion.Site // the other sites in each conference, by its group
-	exercise string
-	fence    state.Exercise
+	groups          map[fusion.Number]talk.GroupConfig
+	shared          map[fusion.Site][]fusion.Number // the groups shared with each site
+	conferenceSites map[fusion.Number][]fusion.Site // the other sites in each conference, by its group
+	exerciseName    string
+	presentExercise state.Exercise
 }
 
 // New makes a Directory. online reports whether a unit is at a console.
@@ -54,10 +54,10 @@ func New(cfg Config, r state.Record, online func(fusion.Number) bool) (*Director
 	return d, d.Refresh()
 }
 
-// Refresh reads again what live traffic asks for.
+// Refresh reloads the cache from the record.
 func (d *Directory) Refresh() error {
-	d.reading.Lock()
-	defer d.reading.Unlock()
+	d.refreshMu.Lock()
+	defer d.refreshMu.Unlock()
 	c, err := state.Look(d.record, readCache)
 	if err == nil {
 		d.cache.Store(c)
@@ -66,7 +66,7 @@ func (d *Directory) Refresh() error {
 }
 
 func readCache(v *state.View) (*cache, error) {
-	c := &cache{groups: make(map[fusion.Number]talk.GroupConfig), shared: make(map[fusion.Site][]fusion.Number), holders: make(map[fusion.Number][]fusion.Site)}
+	c := &cache{groups: make(map[fusion.Number]talk.GroupConfig), shared: make(map[fusion.Site][]fusion.Number), conferenceSites: make(map[fusion.Number][]fusion.Site)}
 	list, err := v.Groups()
 	if err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func readCache(v *state.View) (*cache, error) {
 			return nil, err
 		}
 		c.groups[g.Number] = talk.GroupConfig{
-			Duplex: err == nil,
+			Duplex: err == nil, // the group is a conference
 			Name:   g.Name, Broadcast: g.Kind == state.BroadcastGroup, Temporary: g.Kind == state.TemporaryGroup,
 			Priority: g.Priority, Prec: g.Precedence, TalkLimit: time.Duration(g.TalkLimit) * time.Second,
 		}
@@ -86,23 +86,23 @@ func readCache(v *state.View) (*cache, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.exercise = site.Exercise
-	if c.fence, err = v.PresentExercise(); err != nil {
+	c.exerciseName = site.Exercise
+	if c.presentExercise, err = v.PresentExercise(); err != nil {
 		return nil, err
 	}
 	peers, err := v.Peers()
 	if err != nil {
 		return nil, err
 	}
-	live := make(map[fusion.Site]bool, len(peers))
+	active := make(map[fusion.Site]bool, len(peers))
 	for _, p := range peers {
-		live[p.Site] = p.Cut == 0
+		active[p.Site] = p.Cut == 0
 	}
-	return c, errors.Join(c.share(v, site.Number, list, live), c.hold(v, live))
+	return c, errors.Join(c.addSharedGroups(v, site.Number, list, active), c.addConferenceSites(v, active))
 }
 
-// hold adds the other sites that take part in each conference, except those that were cut out.
-func (c *cache) hold(v *state.View, live map[fusion.Site]bool) error {
+// addConferenceSites adds the other sites that take part in each conference, except those that were cut out.
+func (c *cache) addConferenceSites(v *state.View, active map[fusion.Site]bool) error {
 	for n, g := range c.groups {
 		if !g.Duplex {
 			continue
@@ -111,14 +111,17 @@ func (c *cache) hold(v *state.View, live map[fusion.Site]bool) error {
 		if err != nil {
 			return err
 		}
-		c.holders[n] = slices.DeleteFunc(sites, func(s fusion.Site) bool { enrolled, known := live[s]; return known && !enrolled })
+		c.conferenceSites[n] = slices.DeleteFunc(sites, func(s fusion.Site) bool {
+			enrolled, known := active[s]
+			return known && !enrolled
+		})
 	}
 	return nil
 }
 
-// share adds the groups that are shared with each site. Our own groups go to all sites that share them. Copies
+// addSharedGroups adds the groups that are shared with each site. Our own groups go to all sites that share them. Copies
 // go to their home site only, because only that site knows who else shares them.
-func (c *cache) share(v *state.View, self fusion.Site, groups []state.Group, live map[fusion.Site]bool) (err error) {
+func (c *cache) addSharedGroups(v *state.View, self fusion.Site, groups []state.Group, active map[fusion.Site]bool) (err error) {
 	for _, g := range groups {
 		with := []fusion.Site{g.Number.Site()}
 		if g.Number.Site() == self {
@@ -127,7 +130,7 @@ func (c *cache) share(v *state.View, self fusion.Site, groups []state.Group, liv
 			}
 		}
 		for _, s := range with {
-			if live[s] {
+			if active[s] {
 				c.shared[s] = append(c.shared[s], g.Number)
 			}
 		}
@@ -135,11 +138,13 @@ func (c *cache) share(v *state.View, self fusion.Site, groups []state.Group, liv
 	return nil
 }
 
-// SharedWith returns the groups that are one with those of another site while its speech arrives live.
+// SharedWith returns the groups whose live speech is exchanged with another site.
 func (d *Directory) SharedWith(s fusion.Site) []fusion.Number { return d.cache.Load().shared[s] }
 
 // Holders returns the other sites that take part in a conference, whether or not they are neighbours.
-func (d *Directory) Holders(group fusion.Number) []fusion.Site { return d.cache.Load().holders[group] }
+func (d *Directory) Holders(group fusion.Number) []fusion.Site {
+	return d.cache.Load().conferenceSites[group]
+}
 
 // Group returns the settings of a talk group for live speech.
 func (d *Directory) Group(n fusion.Number) (talk.GroupConfig, bool) {
@@ -147,13 +152,13 @@ func (d *Directory) Group(n fusion.Number) (talk.GroupConfig, bool) {
 	return g, ok
 }
 
-// Exercise returns the name of the exercise (演练) that goes on, or "".
-func (d *Directory) Exercise() string { return d.cache.Load().exercise }
+// Exercise returns the name of the running exercise (演练), or "".
+func (d *Directory) Exercise() string { return d.cache.Load().exerciseName }
 
 // Admits reports whether something with an exercise's mark may leave through a gateway. Everything that leads
 // outside asks here.
 func (d *Directory) Admits(gateway, mark string) bool {
-	return d.cache.Load().fence.Admits(gateway, mark)
+	return d.cache.Load().presentExercise.Admits(gateway, mark)
 }
 
 // Joiner lets legs take part in conversations. *talk.Exchange implements it.
@@ -163,10 +168,10 @@ type Joiner interface {
 
 // Join lets users join a group that they have just created, even if the Directory hasn't heard of it yet. Only
 // this first attempt may wait for the record; live speech must not.
-func (d *Directory) Join(ctx context.Context, in Joiner, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error) {
-	seat, err := in.Join(ctx, t, leg, opt)
+func (d *Directory) Join(ctx context.Context, joiner Joiner, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error) {
+	seat, err := joiner.Join(ctx, t, leg, opt)
 	if fusion.ReasonOf(err) == "group_unknown" && d.Refresh() == nil {
-		return in.Join(ctx, t, leg, opt)
+		return joiner.Join(ctx, t, leg, opt)
 	}
 	return seat, err
 }
@@ -217,6 +222,7 @@ func (d *Directory) Membership(unit, group fusion.Number) (opt talk.JoinOptions,
 		if u.Revoked || !member && !g.Open {
 			return fusion.E(fusion.NotAllowed, "not_a_member", "%s is not in %s", unit, group)
 		}
+		// Non-members may talk in an open group, unless it is a broadcast group.
 		opt = talk.JoinOptions{Name: u.Name, MayTalk: m.Talk || !member && g.Kind != state.BroadcastGroup, MayEmergency: true, Priority: m.Priority}
 		return nil
 	})
@@ -313,12 +319,12 @@ func (d *Directory) Staffed() (list []fusion.Number) {
 
 // Colleagues implements switchboard.Directory. Colleagues share a talk group; broadcast groups don't count. A
 // position's own telephones and its duty telephone may also pick up its calls.
-func (d *Directory) Colleagues(extension, at fusion.Number) bool {
-	if slices.Contains(append(d.Phones(at), d.DutyPhone(at)), extension) {
+func (d *Directory) Colleagues(extension, called fusion.Number) bool {
+	if slices.Contains(append(d.Phones(called), d.DutyPhone(called)), extension) {
 		return true
 	}
 	shared, _ := state.Look(d.record, func(v *state.View) (bool, error) {
-		theirs, err := v.MembershipsOf(at)
+		theirs, err := v.MembershipsOf(called)
 		if err != nil {
 			return false, err
 		}

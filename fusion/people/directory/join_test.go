@@ -23,7 +23,7 @@ func TestAGroupIsThereForWhoeverMadeIt(t *testing.T) {
 	}
 	group := fusion.NewNumber(1, 9001)
 	if _, err := d.Join(t.Context(), liveTalks{d}, fusion.GroupTalk(group), nil, talk.JoinOptions{}); fusion.ReasonOf(err) != "group_unknown" {
-		t.Errorf("a group that nobody made: %v", err)
+		t.Errorf("joining an unknown group: got %v, want group_unknown", err)
 	}
 	if err := r.Do(command.GroupSet, state.Group{Number: group, Name: "专项组", Kind: state.TemporaryGroup, Ends: 1 << 50}); err != nil {
 		t.Fatal(err)
@@ -34,10 +34,10 @@ func TestAGroupIsThereForWhoeverMadeIt(t *testing.T) {
 }
 
 // liveTalks knows only the groups that the directory knows.
-type liveTalks struct{ d *Directory }
+type liveTalks struct{ directory *Directory }
 
 func (l liveTalks) Join(_ context.Context, t fusion.Talk, _ talk.Leg, _ talk.JoinOptions) (talk.Seat, error) {
-	if _, ok := l.d.Group(t.Group); !ok {
+	if _, ok := l.directory.Group(t.Group); !ok {
 		return nil, fusion.E(fusion.NotFound, "group_unknown", "no such group: %s", t)
 	}
 	return nil, nil

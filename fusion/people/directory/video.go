@@ -29,10 +29,10 @@ func (d *Directory) MayWatch(unit fusion.Number, info video.Info) bool {
 	})
 }
 
-// maxPath limits the path of a source that a device brings, in octets.
+// maxPath limits the path of a source that a device publishes, in octets.
 const maxPath = 100
 
-// Describe describes a source that a unit brings. The members of the unit's groups may see it.
+// Describe describes a source that a unit publishes. The members of the unit's groups may see it.
 func (d *Directory) Describe(unit fusion.Number, path string) (video.Info, error) {
 	path = strings.Trim(path, "/")
 	if len(path) > maxPath {

@@ -13,7 +13,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-func small(t *testing.T) *identity.Hasher {
+func cheapHasher(t *testing.T) *identity.Hasher {
 	t.Helper()
 	h, err := identity.NewHasher(identity.Params{Memory: 64, Time: 1, Threads: 1}, rand.Reader)
 	if err != nil {
@@ -23,7 +23,7 @@ func small(t *testing.T) *identity.Hasher {
 }
 
 func TestAPasswordFitsItsHashOnly(t *testing.T) {
-	h := small(t)
+	h := cheapHasher(t)
 	phc, err := h.Hash(t.Context(), "贯通-correct-horse", false)
 	if err != nil || !strings.HasPrefix(phc, "$argon2id$v=19$m=64,t=1,p=1$") {
 		t.Fatalf("%q, %v", phc, err)
@@ -34,7 +34,7 @@ func TestAPasswordFitsItsHashOnly(t *testing.T) {
 		}
 	}
 	if got, err := h.Verify(t.Context(), "", "decoy", false); got || err != nil {
-		t.Errorf("nobody's password: %v, %v", got, err)
+		t.Errorf("Verify for an unknown user = %v, %v", got, err)
 	}
 	// This hash comes from the reference implementation of RFC 9106: echo -n password | argon2 somesalt -id
 	// -t 2 -m 16 -p 1 -l 24.
@@ -44,23 +44,23 @@ func TestAPasswordFitsItsHashOnly(t *testing.T) {
 	}
 	for _, damaged := range []string{"x", "$argon2i$v=19$m=64,t=1,p=1$c29tZXNhbHQ$AAAA", "$argon2id$v=19$m=4294967295,t=1,p=1$c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc"} {
 		if _, err := h.Verify(t.Context(), damaged, "x", false); err == nil {
-			t.Errorf("%q is taken", damaged)
+			t.Errorf("damaged hash %q is accepted", damaged)
 		}
 	}
 }
 
 func TestAFloodOfStrangersLeavesAPlaceForTheDesk(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		h := small(t)
-		block := identity.Hold(h, 2)
-		defer block()
+		h := cheapHasher(t)
+		release := identity.Hold(h, 2)
+		defer release()
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if _, err := h.Verify(ctx, "", "x", false); fusion.ReasonOf(err) != "login_busy" {
-			t.Errorf("a stranger: %v", err)
+			t.Errorf("unknown address: got %v, want login_busy", err)
 		}
 		if _, err := h.Verify(t.Context(), "", "x", true); err != nil {
-			t.Errorf("the desk: %v", err)
+			t.Errorf("a known address is refused: %v", err)
 		}
 	})
 }
@@ -74,6 +74,8 @@ func TestThePolicyRefusesWhatEverybodyTries(t *testing.T) {
 			t.Errorf("%q: %v", password, err)
 		}
 	}
+
+	// Generated passwords are unique, readable, and pass the policy.
 	seen := make(map[string]bool)
 	for range 100 {
 		p, err := identity.NewPassword(rand.Reader)
@@ -111,61 +113,63 @@ func TestOneTimeCodes(t *testing.T) {
 
 func TestSessionsEnd(t *testing.T) {
 	now := time.Unix(1e9, 0)
-	x := identity.NewSessions(identity.SessionConfig{Now: func() time.Time { return now }, Rand: rand.Reader, PerUser: 2})
+	sessions := identity.NewSessions(identity.SessionConfig{Now: func() time.Time { return now }, Rand: rand.Reader, PerUser: 2})
 	open := func(user string, epoch uint64) (string, *identity.Session) {
-		token, s, err := x.Open(user, epoch)
+		token, s, err := sessions.Open(user, epoch)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return token, s
 	}
 	token, s := open("zhang", 1)
-	if got, ok := x.Find(token); !ok || got != s {
-		t.Fatal("not found")
+	if got, ok := sessions.Find(token); !ok || got != s {
+		t.Fatal("a new session isn't found")
 	}
-	if _, ok := x.Find(token + "x"); ok {
-		t.Error("another token is taken")
+	if _, ok := sessions.Find(token + "x"); ok {
+		t.Error("a wrong token is accepted")
 	}
-	x.EndUser("zhang", 1, "revoked")
-	if _, ok := x.Find(token); !ok {
-		t.Error("ended in its own epoch")
+	sessions.EndUser("zhang", 1, "revoked")
+	if _, ok := sessions.Find(token); !ok {
+		t.Error("EndUser ended a session of the current epoch")
 	}
-	x.EndUser("zhang", 2, "revoked")
-	if _, ok := x.Find(token); ok || s.Why() != "revoked" {
-		t.Errorf("still there, %q", s.Why())
+	sessions.EndUser("zhang", 2, "revoked")
+	if _, ok := sessions.Find(token); ok || s.Why() != "revoked" {
+		t.Errorf("a session of an old epoch isn't revoked; reason %q", s.Why())
 	}
 	token, s = open("zhang", 2)
 	now = now.Add(31 * time.Minute)
-	if _, ok := x.Find(token); ok || s.Why() != "expired" {
-		t.Error("idle for 31 minutes and valid")
+	if _, ok := sessions.Find(token); ok || s.Why() != "expired" {
+		t.Error("a session is valid after 31 idle minutes")
 	}
 	token, s = open("zhang", 2)
 	for range 30 {
 		now = now.Add(25 * time.Minute)
-		x.Touch(s)
+		sessions.Touch(s)
 	}
-	if _, ok := x.Find(token); ok {
-		t.Error("older than 12 hours and valid")
+	if _, ok := sessions.Find(token); ok {
+		t.Error("a session in use is valid after more than 12 hours")
 	}
+
+	// A user's third session ends the oldest.
 	_, first := open("li", 1)
 	now = now.Add(time.Second)
 	open("li", 1)
 	open("li", 1)
-	if first.Why() != "expired" || x.Len() != 2 {
-		t.Errorf("%d sessions, the oldest %q", x.Len(), first.Why())
+	if first.Why() != "expired" || sessions.Len() != 2 {
+		t.Errorf("%d sessions, the oldest %q", sessions.Len(), first.Why())
 	}
 }
 
 func TestAGuesserIsSlowedDownAlone(t *testing.T) {
 	now := time.Unix(1e9, 0)
-	th := identity.NewThrottle(identity.ThrottleConfig{Now: func() time.Time { return now }})
-	if th.Allow("desk", "zhang") != 0 {
+	throttle := identity.NewThrottle(identity.ThrottleConfig{Now: func() time.Time { return now }})
+	if throttle.Allow("desk", "zhang") != 0 {
 		t.Fatal("the first try waits")
 	}
-	th.Success("desk", "zhang")
+	throttle.Success("desk", "zhang")
 	tries := 0
 	for range 10_000 { // more than a day, one try every ten seconds
-		if th.Allow("evil", "zhang") == 0 {
+		if throttle.Allow("evil", "zhang") == 0 {
 			tries++
 		}
 		now = now.Add(10 * time.Second)
@@ -173,22 +177,24 @@ func TestAGuesserIsSlowedDownAlone(t *testing.T) {
 	if tries > 360 {
 		t.Errorf("%d guesses in a day", tries)
 	}
-	if w := th.Allow("elsewhere", "zhang"); w != 0 {
+	if w := throttle.Allow("elsewhere", "zhang"); w != 0 {
 		t.Errorf("zhang waits %v elsewhere", w)
 	}
 	for range 100 {
-		th.Allow("desk", "zhang")
+		throttle.Allow("desk", "zhang")
 	}
-	if w := th.Allow("desk", "zhang"); w > 5*time.Second {
+	if w := throttle.Allow("desk", "zhang"); w > 5*time.Second {
 		t.Errorf("the desk waits %v", w)
 	}
+
+	// The Throttle survives a flood of user names from one address.
 	for i := range 200_000 {
-		th.Allow("flood", string(rune('a'+i%26))+time.Duration(i).String())
+		throttle.Allow("flood", string(rune('a'+i%26))+time.Duration(i).String())
 	}
 }
 
 func TestAdministrationsExcludeOneAnother(t *testing.T) {
-	hear := []identity.Right{identity.TalkAnywhere, identity.ReplayAll, identity.Monitor, identity.Export}
+	listeningRights := []identity.Right{identity.TalkAnywhere, identity.ReplayAll, identity.Monitor, identity.Export}
 	admins := map[fusion.Role]identity.Right{fusion.SystemAdmin: identity.AdminObjects, fusion.SecurityAdmin: identity.AdminUsers, fusion.AuditAdmin: identity.ReadAudit}
 	for role, own := range admins {
 		rights := identity.RightsOf([]fusion.Role{role})
@@ -197,7 +203,7 @@ func TestAdministrationsExcludeOneAnother(t *testing.T) {
 				t.Errorf("%s has %s: %v", role, theirs, rights.Has(theirs))
 			}
 		}
-		for _, r := range hear {
+		for _, r := range listeningRights {
 			if rights.Has(r) {
 				t.Errorf("%s has %s", role, r)
 			}
@@ -226,7 +232,7 @@ func FuzzVerify(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, phc string) {
 		if ok, _ := h.Verify(t.Context(), phc, "no such password", false); ok {
-			t.Errorf("%q fits", phc)
+			t.Errorf("%q matches a wrong password", phc)
 		}
 	})
 }

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	savedAfter = 500 * time.Millisecond // how soon a log-in or log-out is saved
-	savedEvery = time.Minute            // how soon the last use of a session is saved
+	changeSaveInterval  = 500 * time.Millisecond // how soon a log-in or log-out is saved
+	lastUseSaveInterval = time.Minute            // how soon the last use of a session is saved
 )
 
 // Restore reads the sessions that Keep has saved. If that fails, everybody must log in again.
@@ -28,16 +28,16 @@ func (s *Sessions) Restore(file sealed.JSON[[]Saved], log *slog.Logger) {
 // Keep saves log-ins until ctx ends, so that dispatchers continue without a password after a restart of the node.
 // The file holds hashes of the tokens, not the tokens.
 func (s *Sessions) Keep(ctx context.Context, file sealed.JSON[[]Saved], log *slog.Logger) error {
-	saved, at := s.Changes(), time.Now()
-	for now := range jobs.Every(ctx, savedAfter) {
-		n := s.Changes()
-		if n == saved && now.Sub(at) < savedEvery {
+	savedChanges, savedAt := s.Changes(), time.Now()
+	for now := range jobs.Every(ctx, changeSaveInterval) {
+		changes := s.Changes()
+		if changes == savedChanges && now.Sub(savedAt) < lastUseSaveInterval {
 			continue
 		}
 		if err := file.Save(s.Save()); err != nil { // a full disk must not stop the server, and with it speech
 			log.WarnContext(ctx, "sessions are not kept", "error", err)
 		}
-		saved, at = n, now
+		savedChanges, savedAt = changes, now
 	}
 	if err := file.Save(s.Save()); err != nil {
 		return fmt.Errorf("keep sessions: %w", err)

@@ -24,9 +24,9 @@ type Params struct {
 // and acceptable for a vehicle's computer.
 func DefaultParams() Params { return Params{Memory: 32 << 10, Time: 3, Threads: 1} }
 
-// madeParams are for passwords of NewPassword: nobody can guess their 78 random bits, however fast a guess
-// is, and an import makes thousands.
-func madeParams() Params { return Params{Memory: 1 << 10, Time: 1, Threads: 1} }
+// generatedParams are cheap parameters for passwords from NewPassword: nobody can guess their 78 random bits,
+// however fast a guess is, and an import makes thousands.
+func generatedParams() Params { return Params{Memory: 1 << 10, Time: 1, Threads: 1} }
 
 const (
 	saltSize = 16
@@ -41,37 +41,39 @@ const (
 
 // Hasher makes and checks password hashes, a few at a time.
 type Hasher struct {
-	p       Params
-	rand    io.Reader
-	lane    chan struct{} // checks for anybody
-	reserve chan struct{} // checks for addresses that have logged in before
-	decoy   string        // checked if the user doesn't exist, so that it takes as long
+	params       Params
+	rand         io.Reader
+	slots        chan struct{} // a semaphore for hashing, open to anybody
+	reservedSlot chan struct{} // the same for addresses that have logged in before
+	decoy        string        // checked if the user doesn't exist, so that it takes as long
 }
 
 // NewHasher makes a Hasher that runs two checks at a time for anybody, and one more for known addresses.
 func NewHasher(p Params, rand io.Reader) (*Hasher, error) {
-	h := &Hasher{p: p, rand: rand, lane: make(chan struct{}, 2), reserve: make(chan struct{}, 1)}
+	h := &Hasher{params: p, rand: rand, slots: make(chan struct{}, 2), reservedSlot: make(chan struct{}, 1)}
 	salt, err := h.salt()
 	// No password has to match the decoy, so the start needn't spend the memory of a hash on it.
 	h.decoy = formatPHC(p, salt, make([]byte, keySize))
 	return h, err
 }
 
-// Hash returns the PHC string of a password. If known is true, it may use the reserved check.
-func (h *Hasher) Hash(ctx context.Context, password string, known bool) (string, error) {
+// Hash returns the PHC string of a password. A known address may use the reserved slot.
+func (h *Hasher) Hash(ctx context.Context, password string, knownAddress bool) (string, error) {
 	if len(password) > MaxPassword {
 		return "", fusion.E(fusion.BadRequest, "password_too_long", "a password has at most %d octets", MaxPassword)
 	}
-	leave, err := h.enter(ctx, known)
+	release, err := h.acquire(ctx, knownAddress)
 	if err != nil {
 		return "", err
 	}
-	defer leave()
-	return h.hash(h.p, password)
+	defer release()
+	return h.hash(h.params, password)
 }
 
 // HashMade returns the PHC string of a password from NewPassword. It is fast, and never waits.
-func (h *Hasher) HashMade(password string) (string, error) { return h.hash(madeParams(), password) }
+func (h *Hasher) HashMade(password string) (string, error) {
+	return h.hash(generatedParams(), password)
+}
 
 func (h *Hasher) hash(p Params, password string) (string, error) {
 	salt, err := h.salt()
@@ -97,41 +99,41 @@ func formatPHC(p Params, salt, key []byte) string {
 
 // Verify reports whether a password matches a PHC string. An empty string, for a user who doesn't exist,
 // takes as long and never matches.
-func (h *Hasher) Verify(ctx context.Context, phc, password string, known bool) (bool, error) {
-	there := phc != ""
-	if !there {
+func (h *Hasher) Verify(ctx context.Context, phc, password string, knownAddress bool) (bool, error) {
+	mayMatch := phc != ""
+	if !mayMatch {
 		phc = h.decoy
 	}
 	if len(password) > MaxPassword {
-		there, password = false, password[:MaxPassword]
+		mayMatch, password = false, password[:MaxPassword]
 	}
 	p, salt, want, err := parsePHC(phc)
 	if err != nil {
 		return false, err
 	}
-	leave, err := h.enter(ctx, known)
+	release, err := h.acquire(ctx, knownAddress)
 	if err != nil {
 		return false, err
 	}
-	defer leave()
+	defer release()
 	got := argon2.IDKey([]byte(password), salt, p.Time, p.Memory, p.Threads, uint32(len(want)))
-	if p == madeParams() { // otherwise the time would reveal who has never logged in
-		argon2.IDKey([]byte(password), salt, h.p.Time, h.p.Memory, h.p.Threads, keySize)
+	if p == generatedParams() { // otherwise the time would reveal who has never logged in
+		argon2.IDKey([]byte(password), salt, h.params.Time, h.params.Memory, h.params.Threads, keySize)
 	}
-	return subtle.ConstantTimeCompare(got, want) == 1 && there, nil
+	return subtle.ConstantTimeCompare(got, want) == 1 && mayMatch, nil
 }
 
-// enter waits for a free check. Known addresses may use the reserved one.
-func (h *Hasher) enter(ctx context.Context, known bool) (leave func(), err error) {
-	reserve := h.reserve
-	if !known {
-		reserve = nil
+// acquire waits for a free slot. Known addresses may use the reserved one.
+func (h *Hasher) acquire(ctx context.Context, knownAddress bool) (release func(), err error) {
+	reservedSlot := h.reservedSlot
+	if !knownAddress {
+		reservedSlot = nil
 	}
 	select {
-	case h.lane <- struct{}{}:
-		return func() { <-h.lane }, nil
-	case reserve <- struct{}{}:
-		return func() { <-h.reserve }, nil
+	case h.slots <- struct{}{}:
+		return func() { <-h.slots }, nil
+	case reservedSlot <- struct{}{}:
+		return func() { <-h.reservedSlot }, nil
 	case <-ctx.Done():
 		return nil, fusion.E(fusion.Busy, "login_busy", "too many log-ins at once")
 	}

@@ -28,22 +28,23 @@ func CheckPassword(password, user string) error {
 	case utf8.RuneCountInString(password) < MinPassword:
 		return fusion.E(fusion.BadRequest, "weak_password", "a password has at least %d characters", MinPassword)
 	}
-	plain := strings.ToLower(password)
-	if user != "" && len(user) >= 4 && strings.Contains(plain, strings.ToLower(user)) {
+	lower := strings.ToLower(password)
+	if user != "" && len(user) >= 4 && strings.Contains(lower, strings.ToLower(user)) {
 		return fusion.E(fusion.BadRequest, "password_with_name", "the password contains the user's name")
 	}
-	if different(plain) < 5 || isRun(plain) {
+	if distinctRunes(lower) < 5 || isSequence(lower) {
 		return weak("the password has too few different characters, or is a sequence")
 	}
 	for _, common := range []string{"password", "qwerty", "admin123", "guantong", "12345678", "iloveyou", "woaini", "a123456"} {
-		if rest := strings.Replace(plain, common, "", 1); len(rest)+2 < len(plain) && utf8.RuneCountInString(rest) < 5 {
+		// Refuse a common password with fewer than five characters added.
+		if rest := strings.Replace(lower, common, "", 1); len(rest)+2 < len(lower) && utf8.RuneCountInString(rest) < 5 {
 			return weak("the password is one that everybody tries")
 		}
 	}
 	return nil
 }
 
-func different(s string) int {
+func distinctRunes(s string) int {
 	seen := make(map[rune]bool)
 	for _, r := range s {
 		seen[r] = true
@@ -51,7 +52,7 @@ func different(s string) int {
 	return len(seen)
 }
 
-func isRun(s string) bool {
+func isSequence(s string) bool {
 	r := []rune(s)
 	up, down := true, true
 	for i := 1; i < len(r); i++ {
@@ -61,9 +62,9 @@ func isRun(s string) bool {
 	return up || down
 }
 
-// readable leaves out characters that are easily confused when read aloud or copied by hand: 0 O o, 1 l I, u
-// v.
-const readable = "abcdefghijkmnpqrstwxyz23456789"
+// passwordAlphabet leaves out characters that are easily confused when read aloud or copied by hand:
+// 0 O o, 1 l I, u v.
+const passwordAlphabet = "abcdefghijkmnpqrstwxyz23456789"
 
 // NewPassword makes a random password of 78 bits, in four groups of four: "k7mp-w3xa-9tbn-hq4d".
 func NewPassword(rand io.Reader) (string, error) {
@@ -73,13 +74,13 @@ func NewPassword(rand io.Reader) (string, error) {
 		if _, err := io.ReadFull(rand, one[:]); err != nil {
 			return "", fmt.Errorf("make password: %w", err)
 		}
-		if int(one[0]) >= 256/len(readable)*len(readable) {
+		if int(one[0]) >= 256/len(passwordAlphabet)*len(passwordAlphabet) {
 			continue // so that every character is equally likely
 		}
 		if n > 0 && n%4 == 0 {
 			b.WriteByte('-')
 		}
-		b.WriteByte(readable[int(one[0])%len(readable)])
+		b.WriteByte(passwordAlphabet[int(one[0])%len(passwordAlphabet)])
 		n++
 	}
 	return b.String(), nil

@@ -30,9 +30,9 @@ const (
 	Steer        Right = "steer"    // point cameras (云台)
 )
 
-// table returns the rights of a role. The three administrator roles have no right in common (三员分立), and can
+// roleRights returns the rights of a role. The three administrator roles have no right in common (三员分立), and can
 // neither hear nor read what is said.
-func table(r fusion.Role) []Right {
+func roleRights(r fusion.Role) []Right {
 	switch r {
 	case fusion.Dispatcher, fusion.Commander:
 		return []Right{TalkAnywhere, BreakIn, ForceClear, Monitor, Patch, AdmitCall, DialOut, Warn, ReplayAll, Export, SeeStatus, Exercise, Plans, Steer}
@@ -57,7 +57,7 @@ type Rights map[Right]bool
 func RightsOf(roles []fusion.Role) Rights {
 	set := make(Rights)
 	for _, role := range roles {
-		for _, r := range table(role) {
+		for _, r := range roleRights(role) {
 			set[r] = true
 		}
 	}

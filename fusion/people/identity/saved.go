@@ -22,27 +22,27 @@ type Saved struct {
 	Ended string `json:"ended,omitempty"`
 }
 
-// ended remembers a session that was ended on purpose. A session in a later epoch is still valid: its user
-// has given a password since.
-type ended struct {
+// tombstone remembers a session that was ended on purpose. A session in a later epoch is still valid: its user
+// has given a password since. (A user's epoch rises with each change of password.)
+type tombstone struct {
 	user    string
-	why     string
+	reason  string
 	epoch   uint64 // the first epoch in which the session is valid
 	expires time.Time
 }
 
 const (
-	anyEpoch = ^uint64(0)
-	maxUser  = 64              // octets of a user name
-	ahead    = 5 * time.Minute // how far a node's clock may be ahead of ours
+	anyEpoch     = ^uint64(0)
+	maxTextLen   = 64              // octets of a user name or a reason
+	maxClockSkew = 5 * time.Minute // how far a node's clock may be ahead of ours
 )
 
 // Share sets the function that sends changes to other nodes. It is called with the lock of Sessions held, so
 // it must neither block nor call back.
-func (x *Sessions) Share(tell func([]Saved)) {
+func (x *Sessions) Share(broadcast func([]Saved)) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.tell = tell
+	x.broadcast = broadcast
 }
 
 // Changes counts log-ins, ends and renewals. If it has grown, the sessions should be saved again.
@@ -56,11 +56,11 @@ func (x *Sessions) Changes() uint64 {
 func (x *Sessions) Save() []Saved {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	list := make([]Saved, 0, len(x.all)+len(x.ended))
-	for _, s := range x.all {
+	list := make([]Saved, 0, len(x.byKey)+len(x.tombstones))
+	for _, s := range x.byKey {
 		list = append(list, s.saved())
 	}
-	for key, e := range x.ended {
+	for key, e := range x.tombstones {
 		list = append(list, e.saved(key))
 	}
 	return list
@@ -74,11 +74,11 @@ func (x *Sessions) SavedOf(s *Session) Saved {
 }
 
 func (s *Session) saved() Saved {
-	return Saved{Key: slices.Clone(s.key[:]), User: s.User, Phone: s.Phone, Epoch: s.Epoch, Created: s.Created, Expires: s.Expires, Seen: s.seen}
+	return Saved{Key: slices.Clone(s.key[:]), User: s.User, Phone: s.Phone, Epoch: s.Epoch, Created: s.Created, Expires: s.Expires, Seen: s.lastUsed}
 }
 
-func (e ended) saved(key [32]byte) Saved {
-	return Saved{Key: slices.Clone(key[:]), User: e.user, Epoch: e.epoch, Expires: e.expires, Ended: e.why}
+func (e tombstone) saved(key [32]byte) Saved {
+	return Saved{Key: slices.Clone(key[:]), User: e.user, Epoch: e.epoch, Expires: e.expires, Ended: e.reason}
 }
 
 // Merge adds saved sessions, or those of another node, and passes on what is new. They may come in any order
@@ -91,11 +91,11 @@ func (x *Sessions) Merge(list []Saved) {
 	var fresh []Saved
 	for _, v := range list {
 		var key [32]byte
-		if copy(key[:], v.Key) != len(key) || len(v.Key) != len(key) || len(v.User) > maxUser || len(v.Ended) > maxUser {
+		if copy(key[:], v.Key) != len(key) || len(v.Key) != len(key) || len(v.User) > maxTextLen || len(v.Ended) > maxTextLen {
 			continue
 		}
 		// Another node's clock can't extend a session for long.
-		if latest := now.Add(x.cfg.Absolute + ahead); v.Expires.After(latest) {
+		if latest := now.Add(x.cfg.Absolute + maxClockSkew); v.Expires.After(latest) {
 			v.Expires = latest
 		}
 		if !now.Before(v.Expires) {
@@ -106,20 +106,20 @@ func (x *Sessions) Merge(list []Saved) {
 		}
 	}
 	if len(fresh) > 0 {
-		x.tell(fresh)
+		x.broadcast(fresh)
 	}
 }
 
-func (x *Sessions) mergeEnd(key [32]byte, v Saved) (fresh bool) {
-	old, there := x.ended[key]
-	if there && old.epoch >= v.Epoch {
+func (x *Sessions) mergeEnd(key [32]byte, v Saved) (changed bool) {
+	old, ok := x.tombstones[key]
+	if ok && old.epoch >= v.Epoch {
 		return false
 	}
-	s := x.all[key]
+	s := x.byKey[key]
 	if s != nil && s.Expires.After(v.Expires) {
 		v.Expires = s.Expires // the node that ended it didn't know that it was extended
 	}
-	x.remember(key, ended{user: v.User, why: v.Ended, epoch: v.Epoch, expires: v.Expires})
+	x.addTombstone(key, tombstone{user: v.User, reason: v.Ended, epoch: v.Epoch, expires: v.Expires})
 	if s != nil && s.epoch() < v.Epoch {
 		x.forget(s, v.Ended)
 	}
@@ -127,71 +127,71 @@ func (x *Sessions) mergeEnd(key [32]byte, v Saved) (fresh bool) {
 	return true
 }
 
-func (x *Sessions) mergeSession(key [32]byte, v Saved, now time.Time) (fresh bool) {
-	if e, ok := x.ended[key]; ok && (v.Epoch < e.epoch || e.epoch == anyEpoch) {
+func (x *Sessions) mergeSession(key [32]byte, v Saved, now time.Time) (changed bool) {
+	if e, ok := x.tombstones[key]; ok && (v.Epoch < e.epoch || e.epoch == anyEpoch) {
 		return false
 	}
 	if v.Seen.After(now) {
 		v.Seen = now
 	}
-	s := x.all[key]
+	s := x.byKey[key]
 	if s == nil {
-		s = &Session{User: v.User, Phone: v.Phone, Epoch: v.Epoch, Created: v.Created, Expires: v.Expires, seen: v.Seen, told: v.Seen, key: key, done: make(chan struct{})}
-		if x.over(s, now) || len(x.all) >= x.cfg.Total {
+		s = &Session{User: v.User, Phone: v.Phone, Epoch: v.Epoch, Created: v.Created, Expires: v.Expires, lastUsed: v.Seen, broadcastUse: v.Seen, key: key, done: make(chan struct{})}
+		if x.expired(s, now) || len(x.byKey) >= x.cfg.Total {
 			return false
 		}
-		x.all[key] = s
+		x.byKey[key] = s
 		x.changes++
 		return true
 	}
 	if s.User != v.User {
 		return false
 	}
-	// Not by Expires: our own clock limits that, so it would move with every message.
+	// Compare Created, not Expires: Merge caps Expires by our own clock, so it could move with every message.
 	extended := v.Created.After(s.Created)
 	if extended {
 		s.Created, s.Expires = v.Created, v.Expires
 	}
-	fresh = extended || v.Epoch > s.Epoch || v.Seen.Sub(s.told) >= tellUse
+	changed = extended || v.Epoch > s.Epoch || v.Seen.Sub(s.broadcastUse) >= useBroadcastInterval
 	s.Epoch = max(s.Epoch, v.Epoch)
-	if v.Seen.After(s.seen) {
-		s.seen = v.Seen
+	if v.Seen.After(s.lastUsed) {
+		s.lastUsed = v.Seen
 	}
-	if fresh {
-		s.told = s.seen
+	if changed {
+		s.broadcastUse = s.lastUsed
 		x.changes++
 	}
-	return fresh
+	return changed
 }
 
-// endFor ends a session for all epochs below one, at every node.
-func (x *Sessions) endFor(s *Session, epoch uint64, why string) {
-	if x.all[s.key] != s {
+// endBelowEpoch ends a session at every node, for all epochs below the given one.
+func (x *Sessions) endBelowEpoch(s *Session, epoch uint64, reason string) {
+	if x.byKey[s.key] != s {
 		return
 	}
-	x.forget(s, why)
-	e := ended{user: s.User, why: why, epoch: epoch, expires: s.Expires}
-	x.remember(s.key, e)
-	x.tell([]Saved{e.saved(s.key)})
+	x.forget(s, reason)
+	e := tombstone{user: s.User, reason: reason, epoch: epoch, expires: s.Expires}
+	x.addTombstone(s.key, e)
+	x.broadcast([]Saved{e.saved(s.key)})
 }
 
-// remember keeps an end until the session would have expired. If there are too many, those that expire first
-// are dropped.
-func (x *Sessions) remember(key [32]byte, e ended) {
-	if len(x.ended) >= 2*x.cfg.Total {
-		x.sweepEnded(x.cfg.Now())
+// addTombstone keeps a tombstone until the session would have expired. If there are too many, the eighth that
+// expires first is dropped.
+func (x *Sessions) addTombstone(key [32]byte, e tombstone) {
+	if len(x.tombstones) >= 2*x.cfg.Total {
+		x.sweepTombstones(x.cfg.Now())
 	}
-	if len(x.ended) >= 2*x.cfg.Total {
+	if len(x.tombstones) >= 2*x.cfg.Total {
 		var times []time.Time
-		for _, old := range x.ended {
+		for _, old := range x.tombstones {
 			times = append(times, old.expires)
 		}
 		slices.SortFunc(times, time.Time.Compare)
-		x.sweepEnded(times[len(times)/8])
+		x.sweepTombstones(times[len(times)/8])
 	}
-	x.ended[key] = e
+	x.tombstones[key] = e
 }
 
-func (x *Sessions) sweepEnded(now time.Time) {
-	maps.DeleteFunc(x.ended, func(_ [32]byte, e ended) bool { return !now.Before(e.expires) })
+func (x *Sessions) sweepTombstones(now time.Time) {
+	maps.DeleteFunc(x.tombstones, func(_ [32]byte, e tombstone) bool { return !now.Before(e.expires) })
 }

@@ -13,38 +13,38 @@ func TestSessionsOutliveARestartUntilTheyAreOver(t *testing.T) {
 	now := time.Unix(1000, 0)
 	cfg := identity.SessionConfig{Now: func() time.Time { return now }, Rand: rand.Reader}
 	old := identity.NewSessions(cfg)
-	stays, _, err := old.Open("wang", 3)
+	activeToken, _, err := old.Open("wang", 3)
 	if err != nil {
 		t.Fatal(err)
 	}
-	gone, s, err := old.Open("zhao", 1)
+	endedToken, s, err := old.Open("zhao", 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	before := old.Changes()
 	old.End(s, "logged_out")
 	if old.Changes() == before {
-		t.Error("an end is no change to be saved")
+		t.Error("ending a session doesn't count as a change")
 	}
 	saved := append(old.Save(), identity.Saved{Key: []byte("short"), User: "x", Expires: now.Add(time.Hour), Seen: now})
 	fresh := identity.NewSessions(cfg)
 	fresh.Merge(saved)
-	if got, ok := fresh.Find(stays); !ok || got.User != "wang" || fresh.EpochOf(got) != 3 {
+	if got, ok := fresh.Find(activeToken); !ok || got.User != "wang" || fresh.EpochOf(got) != 3 {
 		t.Errorf("the session came back as %v, %t", got, ok)
 	}
-	if _, ok := fresh.Find(gone); ok || fresh.Len() != 1 {
-		t.Errorf("what had ended came back, or a key that is none: %d sessions", fresh.Len())
+	if _, ok := fresh.Find(endedToken); ok || fresh.Len() != 1 {
+		t.Errorf("an ended or malformed session was restored: %d sessions", fresh.Len())
 	}
 	now = now.Add(13 * time.Hour)
 	late := identity.NewSessions(cfg)
 	late.Merge(saved)
 	if late.Len() != 0 {
-		t.Error("a session came back after its time")
+		t.Error("an expired session was restored")
 	}
 }
 
-// site makes the sessions of several nodes with one clock.
-func site(now *time.Time, n int) []*identity.Sessions {
+// newNodes makes the sessions of several nodes with one clock.
+func newNodes(now *time.Time, n int) []*identity.Sessions {
 	nodes := make([]*identity.Sessions, n)
 	for i := range nodes {
 		nodes[i] = identity.NewSessions(identity.SessionConfig{Now: func() time.Time { return *now }, Rand: rand.Reader, Total: 100})
@@ -52,7 +52,7 @@ func site(now *time.Time, n int) []*identity.Sessions {
 	return nodes
 }
 
-// link makes a send its changes to b, after everything that it already has.
+// link copies node a's sessions to node b, and then forwards a's changes.
 func link(a, b *identity.Sessions) {
 	var waiting [][]identity.Saved
 	busy := false
@@ -81,52 +81,52 @@ func open(t *testing.T, x *identity.Sessions, user string, epoch uint64) (string
 
 func TestASessionIsGoodAtAnotherNodeAndEndsThereToo(t *testing.T) {
 	now := time.Unix(1000, 0)
-	n := site(&now, 2)
+	n := newNodes(&now, 2)
 	link(n[0], n[1])
 	tok, s := open(t, n[0], "wang", 2)
-	there, ok := n[1].Find(tok)
-	if !ok || there.User != "wang" {
+	remote, ok := n[1].Find(tok)
+	if !ok || remote.User != "wang" {
 		t.Fatal("the session is not known at the other node")
 	}
 	n[0].End(s, "logged_out")
 	select {
-	case <-there.Done():
-		if there.Why() != "logged_out" {
-			t.Errorf("ended as %q", there.Why())
+	case <-remote.Done():
+		if remote.Why() != "logged_out" {
+			t.Errorf("ended as %q", remote.Why())
 		}
 	default:
-		t.Error("it goes on at the other node")
+		t.Error("the session isn't ended at the other node")
 	}
 	if _, ok := n[1].Find(tok); ok {
-		t.Error("it is still found")
+		t.Error("the other node still finds the session")
 	}
 }
 
 func TestWhoeverHasLoggedOutIsKnownAtEveryNodeUntilTheNextLogIn(t *testing.T) {
 	now := time.Unix(1000, 0)
-	n := site(&now, 2)
+	n := newNodes(&now, 2)
 	link(n[0], n[1])
 	_, first := open(t, n[0], "wang", 1)
 	_, second := open(t, n[0], "wang", 1)
 	_, revoked := open(t, n[0], "li", 1)
 	n[0].End(revoked, "revoked")
 	n[0].End(first, "logged_out")
-	if left := n[1].LoggedOut(); len(left) != 0 {
-		t.Errorf("%v have left", left)
+	if loggedOut := n[1].LoggedOut(); len(loggedOut) != 0 {
+		t.Errorf("LoggedOut = %v while wang has a second session, want nobody", loggedOut)
 	}
 	n[0].End(second, "logged_out")
-	if left := n[1].LoggedOut(); len(left) != 1 || !left["wang"] {
-		t.Errorf("%v have left", left)
+	if loggedOut := n[1].LoggedOut(); len(loggedOut) != 1 || !loggedOut["wang"] {
+		t.Errorf("LoggedOut = %v, want wang", loggedOut)
 	}
 	open(t, n[0], "wang", 1)
-	if left := n[1].LoggedOut(); len(left) != 0 {
-		t.Errorf("%v have left", left)
+	if loggedOut := n[1].LoggedOut(); len(loggedOut) != 0 {
+		t.Errorf("LoggedOut = %v after a new log-in, want nobody", loggedOut)
 	}
 }
 
 func TestAnEndWinsOverOldDataThatComesBack(t *testing.T) {
 	now := time.Unix(1000, 0)
-	n := site(&now, 3)
+	n := newNodes(&now, 3)
 	tok, s := open(t, n[0], "wang", 2)
 	old := n[0].Save() // a disconnected node or a backup still has it
 	n[0].End(s, "revoked")
@@ -134,20 +134,22 @@ func TestAnEndWinsOverOldDataThatComesBack(t *testing.T) {
 	if _, ok := n[0].Find(tok); ok {
 		t.Error("old data brought an ended session back")
 	}
+
+	// Other nodes get the old data and the end in either order.
 	n[2].Merge(old)
 	n[2].Merge(n[0].Save())
 	n[1].Merge(n[0].Save())
 	n[1].Merge(old)
 	for i := 1; i < 3; i++ {
 		if _, ok := n[i].Find(tok); ok {
-			t.Errorf("order matters at node %d", i)
+			t.Errorf("node %d has the ended session", i)
 		}
 	}
 }
 
 func TestARenewalOutlivesTheEndOfTheEpochBefore(t *testing.T) {
 	now := time.Unix(1000, 0)
-	n := site(&now, 2)
+	n := newNodes(&now, 2)
 	tok, s := open(t, n[0], "wang", 2)
 	other, _ := open(t, n[0], "wang", 2)
 	n[1].Merge(n[0].Save())
@@ -165,14 +167,14 @@ func TestARenewalOutlivesTheEndOfTheEpochBefore(t *testing.T) {
 			t.Errorf("node %d ended the session that changed its own password", i)
 		}
 		if _, ok := x.Find(other); ok {
-			t.Errorf("node %d keeps the other one", i)
+			t.Errorf("node %d keeps the user's other session", i)
 		}
 	}
 }
 
 func TestASessionWhoseChangeOfPasswordFailedEndsWithTheNextOne(t *testing.T) {
 	now := time.Unix(1000, 0)
-	n := site(&now, 2)
+	n := newNodes(&now, 2)
 	link(n[0], n[1])
 	tok, s := open(t, n[0], "wang", 2)
 	if err := n[0].Renew(s, 3, func() error { return io.ErrUnexpectedEOF }); err != io.ErrUnexpectedEOF {
@@ -184,14 +186,14 @@ func TestASessionWhoseChangeOfPasswordFailedEndsWithTheNextOne(t *testing.T) {
 		}
 	}
 	if _, ok := n[0].Find(tok); ok {
-		t.Error("it is still found")
+		t.Error("the session is still found")
 	}
 }
 
 func TestAWrongClockEndsNothingElsewhere(t *testing.T) {
 	now, fast := time.Unix(1000, 0), time.Unix(1000, 0).Add(48*time.Hour)
-	a := site(&now, 1)[0]
-	b := site(&fast, 1)[0]
+	a := newNodes(&now, 1)[0]
+	b := newNodes(&fast, 1)[0]
 	tok, _ := open(t, a, "wang", 0)
 	b.Merge(a.Save())
 	b.Sweep()
@@ -199,27 +201,27 @@ func TestAWrongClockEndsNothingElsewhere(t *testing.T) {
 	if _, ok := a.Find(tok); !ok {
 		t.Error("a node whose clock is ahead ended the session of another")
 	}
-	far, _ := open(t, b, "zhao", 0)
+	futureToken, _ := open(t, b, "zhao", 0)
 	a.Merge(b.Save())
-	if s, ok := a.Find(far); !ok || s.Expires.After(now.Add(13*time.Hour)) {
+	if s, ok := a.Find(futureToken); !ok || s.Expires.After(now.Add(13*time.Hour)) {
 		t.Error("a session of a node whose clock is ahead lasts as long as that clock says")
 	}
 }
 
 func TestUseIsToldNowAndThen(t *testing.T) {
 	now := time.Unix(1000, 0)
-	a := site(&now, 1)[0]
+	a := newNodes(&now, 1)[0]
 	tok, _ := open(t, a, "wang", 0)
-	told := 0
-	a.Share(func(list []identity.Saved) { told += len(list) })
+	broadcasts := 0
+	a.Share(func(list []identity.Saved) { broadcasts += len(list) })
 	for range 300 {
 		now = now.Add(time.Second)
 		a.Find(tok)
 	}
-	if told != 5 {
-		t.Errorf("told %d times in five minutes", told)
+	if broadcasts != 5 {
+		t.Errorf("%d broadcasts in five minutes, want 5", broadcasts)
 	}
-	b := site(&now, 1)[0]
+	b := newNodes(&now, 1)[0]
 	b.Merge(a.Save())
 	for range 4 { // a is used, and b only learns of it
 		now = now.Add(20 * time.Minute)
@@ -227,13 +229,13 @@ func TestUseIsToldNowAndThen(t *testing.T) {
 		b.Merge(a.Save())
 	}
 	if _, ok := b.Find(tok); !ok {
-		t.Error("it was idle at the other node only")
+		t.Error("the session expired at node b although it is in use at node a")
 	}
 }
 
 func TestFloodsOfSessionsAndEndsAreBounded(t *testing.T) {
 	now := time.Unix(1000, 0)
-	a := site(&now, 1)[0]
+	a := newNodes(&now, 1)[0]
 	for i := range 1000 {
 		key := make([]byte, 32)
 		key[0], key[1] = byte(i), byte(i>>8)
@@ -248,10 +250,10 @@ func TestFloodsOfSessionsAndEndsAreBounded(t *testing.T) {
 
 func TestASessionThatIsExtendedLastsAnotherTermAtEveryNode(t *testing.T) {
 	now := time.Unix(1000, 0)
-	n := site(&now, 2)
+	n := newNodes(&now, 2)
 	link(n[0], n[1])
 	tok, s := open(t, n[0], "wang", 0)
-	for range 47 {
+	for range 47 { // just under 12 hours
 		now = now.Add(15 * time.Minute)
 		n[0].Touch(s)
 	}
@@ -267,11 +269,11 @@ func TestASessionThatIsExtendedLastsAnotherTermAtEveryNode(t *testing.T) {
 	}
 	for i, x := range n {
 		if _, ok := x.Find(tok); !ok {
-			t.Errorf("node %d ended it", i)
+			t.Errorf("node %d ended the extended session", i)
 		}
 	}
 	now = now.Add(15 * time.Minute)
 	if _, ok := n[0].Extend(s); ok {
-		t.Error("what is over was extended")
+		t.Error("an expired session was extended")
 	}
 }

@@ -43,15 +43,15 @@ type Session struct {
 	User    string
 	Phone   fusion.ID // the enrolled smartphone that logged in; zero for a password
 	Epoch   uint64    // the user's epoch at log-in: a higher one ends the session
-	Created time.Time // or last extended; guarded by Sessions
+	Created time.Time // when it began or was last extended; guarded by Sessions
 	Expires time.Time // guarded by Sessions
 
-	next uint64    // epoch of its own password change in progress; guarded by Sessions, like Epoch
-	seen time.Time // guarded by Sessions
-	told time.Time // the last time of use that other nodes know
-	key  [32]byte
-	done chan struct{}
-	why  string
+	pendingEpoch uint64    // epoch of its own password change in progress; guarded by Sessions, like Epoch
+	lastUsed     time.Time // guarded by Sessions
+	broadcastUse time.Time // the value of lastUsed that other nodes know
+	key          [32]byte  // SHA-256 of the token
+	done         chan struct{}
+	reason       string // why it ended
 }
 
 // Done returns a channel that is closed when the session ends.
@@ -61,7 +61,7 @@ func (s *Session) Done() <-chan struct{} { return s.done }
 func (s *Session) Why() string {
 	select {
 	case <-s.done:
-		return s.why
+		return s.reason
 	default:
 		return ""
 	}
@@ -70,18 +70,18 @@ func (s *Session) Why() string {
 // Sessions holds the site's sessions in memory, as far as this node knows them. Save and Merge keep them over
 // a restart and exchange them between nodes; Share sends changes.
 type Sessions struct {
-	cfg   SessionConfig
-	mu    sync.Mutex
-	all   map[[32]byte]*Session
-	ended map[[32]byte]ended // ended on purpose; kept so that old data can't restore them
+	cfg        SessionConfig
+	mu         sync.Mutex
+	byKey      map[[32]byte]*Session
+	tombstones map[[32]byte]tombstone // ended on purpose; kept so that old data can't restore them
 
-	tell    func([]Saved)
-	changes uint64
+	broadcast func([]Saved) // sends changes to the other nodes
+	changes   uint64
 }
 
 // NewSessions makes an empty Sessions.
 func NewSessions(cfg SessionConfig) *Sessions {
-	return &Sessions{cfg: cfg.withDefaults(), all: make(map[[32]byte]*Session), ended: make(map[[32]byte]ended), tell: func([]Saved) {}}
+	return &Sessions{cfg: cfg.withDefaults(), byKey: make(map[[32]byte]*Session), tombstones: make(map[[32]byte]tombstone), broadcast: func([]Saved) {}}
 }
 
 // Open begins a session and returns its token: 256 random bits, of which only the hash is kept.
@@ -97,15 +97,15 @@ func (x *Sessions) OpenPhone(user string, epoch uint64, phone fusion.ID) (token 
 	}
 	token = base64.RawURLEncoding.EncodeToString(raw[:])
 	now := x.cfg.Now()
-	s = &Session{User: user, Phone: phone, Epoch: epoch, Created: now, Expires: now.Add(x.cfg.Absolute), seen: now, told: now,
+	s = &Session{User: user, Phone: phone, Epoch: epoch, Created: now, Expires: now.Add(x.cfg.Absolute), lastUsed: now, broadcastUse: now,
 		key: sha256.Sum256([]byte(token)), done: make(chan struct{})}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.makeRoom(user)
-	if len(x.all) >= x.cfg.Total {
-		return "", nil, fusion.E(fusion.Busy, "too_many_sessions", "this node has %d sessions", len(x.all))
+	if len(x.byKey) >= x.cfg.Total {
+		return "", nil, fusion.E(fusion.Busy, "too_many_sessions", "this node has %d sessions", len(x.byKey))
 	}
-	x.all[s.key] = s
+	x.byKey[s.key] = s
 	x.changed(s)
 	return token, s, nil
 }
@@ -114,17 +114,17 @@ func (x *Sessions) OpenPhone(user string, epoch uint64, phone fusion.ID) (token 
 func (x *Sessions) makeRoom(user string) {
 	n := 0
 	var oldest *Session
-	for _, s := range x.all {
+	for _, s := range x.byKey {
 		if s.User != user {
 			continue
 		}
 		n++
-		if oldest == nil || s.seen.Before(oldest.seen) {
+		if oldest == nil || s.lastUsed.Before(oldest.lastUsed) {
 			oldest = s
 		}
 	}
 	if n >= x.cfg.PerUser {
-		x.endFor(oldest, anyEpoch, "expired")
+		x.endBelowEpoch(oldest, anyEpoch, "expired")
 	}
 }
 
@@ -138,11 +138,11 @@ func (x *Sessions) Find(token string) (*Session, bool) {
 	now := x.cfg.Now()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	s := x.all[key]
+	s := x.byKey[key]
 	if s == nil {
 		return nil, false
 	}
-	if x.over(s, now) {
+	if x.expired(s, now) {
 		x.forget(s, "expired")
 		return nil, false
 	}
@@ -155,71 +155,71 @@ func (x *Sessions) Touch(s *Session) {
 	now := x.cfg.Now()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.over(s, now) {
+	if x.expired(s, now) {
 		x.forget(s, "expired")
 		return
 	}
 	x.use(s, now)
 }
 
-// tellUse is how old other nodes' information about the last use may be.
-const tellUse = time.Minute
+// useBroadcastInterval is how old other nodes' information about the last use may be.
+const useBroadcastInterval = time.Minute
 
 func (x *Sessions) use(s *Session, now time.Time) {
-	s.seen = now
-	if x.all[s.key] == s && now.Sub(s.told) >= tellUse {
-		s.told = now
-		x.tell([]Saved{s.saved()})
+	s.lastUsed = now
+	if x.byKey[s.key] == s && now.Sub(s.broadcastUse) >= useBroadcastInterval {
+		s.broadcastUse = now
+		x.broadcast([]Saved{s.saved()})
 	}
 }
 
 // changed records that a session has begun or was renewed, and tells the other nodes.
 func (x *Sessions) changed(s *Session) {
 	x.changes++
-	s.told = s.seen
-	x.tell([]Saved{s.saved()})
+	s.broadcastUse = s.lastUsed
+	x.broadcast([]Saved{s.saved()})
 }
 
-func (x *Sessions) over(s *Session, now time.Time) bool {
-	return !now.Before(s.Expires) || now.Sub(s.seen) >= x.cfg.Idle
+func (x *Sessions) expired(s *Session, now time.Time) bool {
+	return !now.Before(s.Expires) || now.Sub(s.lastUsed) >= x.cfg.Idle
 }
 
 // End ends a session for good, at every node.
-func (x *Sessions) End(s *Session, why string) {
+func (x *Sessions) End(s *Session, reason string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.endFor(s, anyEpoch, why)
+	x.endBelowEpoch(s, anyEpoch, reason)
 }
 
 // Forget ends a session at this node only, for a reason that only this node may know. If another node still
 // has the session, it sends it again.
-func (x *Sessions) Forget(s *Session, why string) {
+func (x *Sessions) Forget(s *Session, reason string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.forget(s, why)
+	x.forget(s, reason)
 }
 
 // forget ends a session without telling other nodes. Each node checks for itself whether a session has
 // expired: a node with a wrong clock must not end everybody's sessions.
-func (x *Sessions) forget(s *Session, why string) {
-	if x.all[s.key] != s {
+func (x *Sessions) forget(s *Session, reason string) {
+	if x.byKey[s.key] != s {
 		return
 	}
-	delete(x.all, s.key)
+	delete(x.byKey, s.key)
 	x.changes++
-	s.why = why
+	s.reason = reason
 	close(s.done)
 }
 
 // EndUser ends the sessions of a user that began before an epoch, at every node. It returns their number. For
 // a disabled user the caller passes the highest epoch.
-func (x *Sessions) EndUser(user string, epoch uint64, why string) int {
+func (x *Sessions) EndUser(user string, epoch uint64, reason string) int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	n := 0
-	for _, s := range x.all {
+	for _, s := range x.byKey {
 		if s.User == user && s.epoch() < epoch {
-			x.endFor(s, epoch, why)
+			x.endBelowEpoch(s, epoch, reason)
 			n++
 		}
 	}
@@ -227,23 +227,23 @@ func (x *Sessions) EndUser(user string, epoch uint64, why string) int {
 }
 
 // EndPhone ends the sessions of a smartphone for good, at every node.
-func (x *Sessions) EndPhone(phone fusion.ID, why string) {
+func (x *Sessions) EndPhone(phone fusion.ID, reason string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, s := range x.all {
+	for _, s := range x.byKey {
 		if s.Phone == phone && !phone.IsZero() {
-			x.endFor(s, anyEpoch, why)
+			x.endBelowEpoch(s, anyEpoch, reason)
 		}
 	}
 }
 
 // ForgetUser ends the sessions of a user whom this node doesn't know, at this node only.
-func (x *Sessions) ForgetUser(user, why string) {
+func (x *Sessions) ForgetUser(user, reason string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, s := range x.all {
+	for _, s := range x.byKey {
 		if s.User == user {
-			x.forget(s, why)
+			x.forget(s, reason)
 		}
 	}
 }
@@ -253,17 +253,17 @@ func (x *Sessions) ForgetUser(user, why string) {
 // stays so, also at other nodes, only if change succeeds.
 func (x *Sessions) Renew(s *Session, epoch uint64, change func() error) error {
 	x.mu.Lock()
-	s.next = epoch
+	s.pendingEpoch = epoch
 	x.mu.Unlock()
 	err := change()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	s.next = 0
+	s.pendingEpoch = 0
 	if err != nil {
 		return err
 	}
 	s.Epoch = max(s.Epoch, epoch)
-	if x.all[s.key] == s {
+	if x.byKey[s.key] == s {
 		x.changed(s)
 	}
 	return nil
@@ -275,10 +275,10 @@ func (x *Sessions) Extend(s *Session) (expires time.Time, ok bool) {
 	now := x.cfg.Now()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.all[s.key] != s || x.over(s, now) {
+	if x.byKey[s.key] != s || x.expired(s, now) {
 		return time.Time{}, false
 	}
-	s.Created, s.Expires, s.seen = now, now.Add(x.cfg.Absolute), now
+	s.Created, s.Expires, s.lastUsed = now, now.Add(x.cfg.Absolute), now
 	x.changed(s)
 	return s.Expires, true
 }
@@ -290,7 +290,7 @@ func (x *Sessions) ExpiresOf(s *Session) time.Time {
 	return s.Expires
 }
 
-func (s *Session) epoch() uint64 { return max(s.Epoch, s.next) }
+func (s *Session) epoch() uint64 { return max(s.Epoch, s.pendingEpoch) }
 
 // EpochOf returns the current epoch of a session.
 func (x *Sessions) EpochOf(s *Session) uint64 {
@@ -304,12 +304,12 @@ func (x *Sessions) LoggedOut() map[string]bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	out := make(map[string]bool)
-	for _, e := range x.ended {
-		if e.why == "logged_out" {
+	for _, e := range x.tombstones {
+		if e.reason == "logged_out" {
 			out[e.user] = true
 		}
 	}
-	for _, s := range x.all {
+	for _, s := range x.byKey {
 		delete(out, s.User)
 	}
 	return out
@@ -321,7 +321,7 @@ func (x *Sessions) Users() []string {
 	defer x.mu.Unlock()
 	seen := make(map[string]bool)
 	var out []string
-	for _, s := range x.all {
+	for _, s := range x.byKey {
 		if !seen[s.User] {
 			seen[s.User] = true
 			out = append(out, s.User)
@@ -334,7 +334,7 @@ func (x *Sessions) Users() []string {
 func (x *Sessions) Phones() (list []fusion.ID) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, s := range x.all {
+	for _, s := range x.byKey {
 		if !s.Phone.IsZero() && !slices.Contains(list, s.Phone) {
 			list = append(list, s.Phone)
 		}
@@ -347,17 +347,17 @@ func (x *Sessions) Sweep() {
 	now := x.cfg.Now()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, s := range x.all {
-		if x.over(s, now) {
+	for _, s := range x.byKey {
+		if x.expired(s, now) {
 			x.forget(s, "expired")
 		}
 	}
-	x.sweepEnded(now)
+	x.sweepTombstones(now)
 }
 
 // Len returns the number of sessions.
 func (x *Sessions) Len() int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return len(x.all)
+	return len(x.byKey)
 }

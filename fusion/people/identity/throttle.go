@@ -12,8 +12,8 @@ const (
 	freeTries   = 3               // wrong passwords before the first delay
 	longestWait = 5 * time.Minute // longest delay between two tries from an unknown address
 	knownWait   = 5 * time.Second // longest delay at an address from which the user has logged in before
-	sourceTries = 20              // wrong passwords of one address for any users, before it must wait for all
-	forgetWait  = time.Hour       // failures are forgotten after this time without a new one
+	sourceTries = 20              // wrong passwords from one address before it is delayed for all users
+	forgetAfter = time.Hour       // failures are forgotten after this time without a new one
 	maxTracked  = 20000           // pairs and addresses that are remembered
 )
 
@@ -51,11 +51,11 @@ func (t *Throttle) Allow(source, user string) (wait time.Duration) {
 	defer t.mu.Unlock()
 	now := t.now()
 	_, known := t.known[pair{source, user}]
-	most := longestWait
+	maxDelay := longestWait
 	if known {
-		most = knownWait
+		maxDelay = knownWait
 	}
-	wait = t.pairs[pair{source, user}].wait(now, freeTries, most)
+	wait = t.pairs[pair{source, user}].wait(now, freeTries, maxDelay)
 	if !known {
 		wait = max(wait, t.pairs[pair{source, ""}].wait(now, sourceTries, longestWait))
 	}
@@ -67,13 +67,13 @@ func (t *Throttle) Allow(source, user string) (wait time.Duration) {
 	return 0
 }
 
-func (x *tries) wait(now time.Time, free int, most time.Duration) time.Duration {
+func (x *tries) wait(now time.Time, free int, maxDelay time.Duration) time.Duration {
 	if x == nil || x.failed < free {
 		return 0
 	}
-	delay := most
-	if shift := x.failed - free; shift < 9 {
-		delay = min(most, time.Second<<shift)
+	delay := maxDelay
+	if shift := x.failed - free; shift < 9 { // 2⁹ s is over longestWait
+		delay = min(maxDelay, time.Second<<shift)
 	}
 	return max(0, delay-now.Sub(x.last))
 }
@@ -85,7 +85,7 @@ func (t *Throttle) count(p pair, now time.Time) {
 		x = &tries{}
 		t.pairs[p] = x
 	}
-	if now.Sub(x.last) > forgetWait {
+	if now.Sub(x.last) > forgetAfter {
 		x.failed = 0
 	}
 	x.failed, x.last = x.failed+1, now
@@ -97,16 +97,16 @@ func (t *Throttle) makeRoom(now time.Time) {
 		return
 	}
 	var weakest pair
-	least, looked := 0, 0
+	least, sampled := 0, 0
 	for p, x := range t.pairs {
-		if now.Sub(x.last) > forgetWait {
+		if now.Sub(x.last) > forgetAfter {
 			delete(t.pairs, p)
 			continue
 		}
-		if looked == 0 || x.failed < least {
+		if sampled == 0 || x.failed < least {
 			weakest, least = p, x.failed
 		}
-		if looked++; looked == 64 {
+		if sampled++; sampled == 64 {
 			break
 		}
 	}

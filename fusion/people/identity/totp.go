@@ -16,16 +16,16 @@ import (
 )
 
 const (
-	totpStep   = 30 // seconds, RFC 6238 §5.2
-	totpKey    = 20 // octets, RFC 4226 §4 R6
-	totpDigits = 6
+	totpStep    = 30 // seconds, RFC 6238 §5.2
+	totpKeySize = 20 // octets, RFC 4226 §4 R6
+	totpDigits  = 6
 )
 
 var unpadded = base32.StdEncoding.WithPadding(base32.NoPadding)
 
 // NewTOTP makes the key of a second factor.
 func NewTOTP(rand io.Reader) ([]byte, error) {
-	key := make([]byte, totpKey)
+	key := make([]byte, totpKeySize)
 	if _, err := io.ReadFull(rand, key); err != nil {
 		return nil, fmt.Errorf("make TOTP key: %w", err)
 	}
@@ -49,8 +49,8 @@ func CheckTOTP(key []byte, code string, now time.Time, last int64) (step int64, 
 	}
 	secret := unpadded.EncodeToString(key)
 	opts := hotp.ValidateOpts{Digits: otp.DigitsSix, Algorithm: otp.AlgorithmSHA1}
-	at := now.Unix() / totpStep
-	for _, s := range []int64{at, at - 1, at + 1} {
+	current := now.Unix() / totpStep
+	for _, s := range []int64{current, current - 1, current + 1} {
 		ok, err := hotp.ValidateCustom(code, uint64(s), secret, opts)
 		if err != nil {
 			return 0, wrong

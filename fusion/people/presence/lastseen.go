@@ -20,9 +20,9 @@ const (
 
 // LastSeenDeps are what a LastSeen needs.
 type LastSeenDeps struct {
-	Known  func() []Entry
-	Kept   func() ([]state.Seen, error)
-	Record func(context.Context, state.UnitsSeen) error
+	Known  func() []Entry                               // the present state: Board.Known
+	Kept   func() ([]state.Seen, error)                 // reads the record
+	Record func(context.Context, state.UnitsSeen) error // writes to the record
 	Leads  func() bool
 	Before state.Millis // when the record was last written before this node started
 	Now    func() time.Time
@@ -32,9 +32,9 @@ type LastSeenDeps struct {
 // LastSeen records when each unit was last online (最后在线), so that this survives a restart. Arrivals are recorded
 // too: after a power cut, those who were online count as last seen at the last write. Its Run must run once.
 type LastSeen struct {
-	deps     LastSeenDeps
-	recorded map[fusion.Number]state.Seen // the content of the record; nil while another node leads
-	since    time.Time                    // since when this node leads
+	deps         LastSeenDeps
+	recorded     map[fusion.Number]state.Seen // the content of the record; nil while another node leads
+	leadingSince time.Time                    // since when this node leads
 }
 
 // NewLastSeen makes a LastSeen.
@@ -60,14 +60,14 @@ func (k *LastSeen) step(ctx context.Context) error {
 			return err
 		}
 	}
-	for part := range slices.Chunk(k.changes(), state.MaxSeen) {
-		within, cancel := context.WithTimeout(ctx, recordEvery)
-		err := k.deps.Record(within, state.UnitsSeen{Units: part})
+	for batch := range slices.Chunk(k.changes(), state.MaxSeen) {
+		writeCtx, cancel := context.WithTimeout(ctx, recordEvery)
+		err := k.deps.Record(writeCtx, state.UnitsSeen{Units: batch})
 		cancel()
 		if err != nil {
 			return err
 		}
-		for _, s := range part {
+		for _, s := range batch {
 			k.recorded[s.Unit] = s
 		}
 	}
@@ -79,7 +79,7 @@ func (k *LastSeen) load() error {
 	if err != nil {
 		return err
 	}
-	k.recorded, k.since = make(map[fusion.Number]state.Seen, len(list)), k.deps.Now()
+	k.recorded, k.leadingSince = make(map[fusion.Number]state.Seen, len(list)), k.deps.Now()
 	for _, s := range list {
 		k.recorded[s.Unit] = s
 	}
@@ -96,7 +96,7 @@ func (k *LastSeen) changes() (out []state.Seen) {
 			out = append(out, s)
 		}
 	}
-	if k.deps.Now().Sub(k.since) < reconnectGrace {
+	if k.deps.Now().Sub(k.leadingSince) < reconnectGrace {
 		return out
 	}
 	for n, s := range k.recorded {
@@ -109,9 +109,9 @@ func (k *LastSeen) changes() (out []state.Seen) {
 }
 
 // changed reports whether a unit has come online, gone offline, or changed its way of being online.
-func changed(old, now state.Seen) bool {
-	if now.Here {
-		return !old.Here || old.Via != now.Via
+func changed(old, current state.Seen) bool {
+	if current.Here {
+		return !old.Here || old.Via != current.Via
 	}
-	return old.Here || now.At > old.At
+	return old.Here || current.At > old.At
 }

@@ -58,13 +58,13 @@ func (r *record) size() (writes, units int) {
 }
 
 // serve runs a server for a while, with its own presence board.
-func serve(t *testing.T, r *record, before time.Time, f func(*presence.Board)) {
+func serve(t *testing.T, r *record, lastWrite time.Time, f func(*presence.Board)) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	b := presence.New(time.Now)
 	k := presence.NewLastSeen(presence.LastSeenDeps{
 		Known: b.Known, Kept: r.list, Record: r.write, Leads: func() bool { return true },
-		Before: state.Millis(before.UnixMilli()), Now: time.Now, Log: slog.New(slog.DiscardHandler),
+		Before: state.Millis(lastWrite.UnixMilli()), Now: time.Now, Log: slog.New(slog.DiscardHandler),
 	})
 	done := make(chan error)
 	go func() { done <- k.Run(ctx) }()
@@ -78,7 +78,7 @@ func serve(t *testing.T, r *record, before time.Time, f func(*presence.Board)) {
 func TestARestartForgetsNobody(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &record{seen: make(map[fusion.Number]state.Seen)}
-		var left, cut time.Time
+		var left, powerCut time.Time
 		serve(t, r, time.Time{}, func(b *presence.Board) {
 			leave := b.Enter(10001, "console")
 			b.Enter(10002, "phone") // online when the power fails
@@ -86,13 +86,13 @@ func TestARestartForgetsNobody(t *testing.T) {
 			leave()
 			left = time.Now()
 			time.Sleep(time.Hour)
-			cut = time.Now()
+			powerCut = time.Now()
 		})
 		time.Sleep(8 * time.Hour)
-		serve(t, r, cut, func(*presence.Board) { time.Sleep(time.Hour) })
+		serve(t, r, powerCut, func(*presence.Board) { time.Sleep(time.Hour) })
 		want := map[fusion.Number]state.Seen{
 			10001: {Unit: 10001, Via: "console", At: state.Millis(left.UnixMilli())},
-			10002: {Unit: 10002, Via: "phone", At: state.Millis(cut.UnixMilli())},
+			10002: {Unit: 10002, Via: "phone", At: state.Millis(powerCut.UnixMilli())},
 		}
 		for n, w := range want {
 			if r.seen[n] != w {

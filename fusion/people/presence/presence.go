@@ -9,17 +9,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
-// Mobile is the way of an enrolled phone's page. It gets messages and speech like a console, but takes no calls.
+// Mobile is the Via of an enrolled phone's page. It gets messages and speech like a console, but takes no calls.
 const Mobile = "mobile"
 
 // Entry says whether and how a unit can be reached.
 type Entry struct {
 	Unit   fusion.Number
 	Online bool
-	// Via is "console", "mobile", "phone", "radio", "beidou" or "satellite". Of several it is the first one at
-	// this node, or else the first one. If the unit is offline, it is the last one.
+	// Via is "console", "mobile", "phone", "radio", "beidou" or "satellite". If several apply, it is the oldest
+	// at this node, or else the oldest at any. If the unit is offline, it is the last one used.
 	Via  string
-	Ways []string // all current ones
+	Ways []string // every Via by which the unit is online now
 	// Node is the site's other node where the unit is online. It is empty for this node, or if the unit is
 	// offline.
 	Node  string
@@ -45,20 +45,21 @@ type Way struct {
 
 // Board knows which units are online. It is safe for concurrent use.
 type Board struct {
-	now   func() time.Time
-	mu    sync.Mutex
-	units map[fusion.Number]*unit
-	watch jobs.Watchers[func(Entry)]
-	share func(Way)
+	now      func() time.Time
+	mu       sync.Mutex
+	units    map[fusion.Number]*unit
+	watchers jobs.Watchers[func(Entry)]
+	share    func(Way)
 }
 
 type unit struct {
-	ways      []way // in the order of their arrival
-	offlineAt time.Time
-	last      string // the last way before the unit went offline
+	connections []connection // in the order of their arrival
+	offlineAt   time.Time
+	lastVia     string // how the unit was online last
 }
 
-type way struct {
+// connection stands for all of a unit's connections of one kind at one node.
+type connection struct {
 	via   string
 	node  string // "" for this node
 	count int
@@ -70,15 +71,15 @@ func New(now func() time.Time) *Board {
 	return &Board{now: now, units: make(map[fusion.Number]*unit), share: func(Way) {}}
 }
 
-// Enter adds a way by which a unit is online. The returned function removes it, and may be called more than
-// once.
+// Enter adds a connection by which a unit is online. The returned function removes it, and may be called more
+// than once.
 func (b *Board) Enter(n fusion.Number, via string) (leave func()) {
-	b.change(n, way{via: via}, 1)
+	b.change(n, connection{via: via}, 1)
 	var once sync.Once
-	return func() { once.Do(func() { b.change(n, way{via: via}, -1) }) }
+	return func() { once.Do(func() { b.change(n, connection{via: via}, -1) }) }
 }
 
-// Heard notes a sign of life over a way without a connection, such as a text by Beidou.
+// Heard notes a sign of life that came without a connection, such as a text by Beidou.
 func (b *Board) Heard(n fusion.Number, via string) { b.Enter(n, via)() }
 
 // Elsewhere handles another node's report about one of its units.
@@ -91,9 +92,9 @@ func (b *Board) Elsewhere(node string, w Way) {
 	b.mu.Unlock()
 	switch {
 	case w.Gone && known:
-		b.change(w.Unit, way{via: w.Via, node: node}, -1)
+		b.change(w.Unit, connection{via: w.Via, node: node}, -1)
 	case !w.Gone && !known:
-		b.change(w.Unit, way{via: w.Via, node: node, since: w.Since}, 1)
+		b.change(w.Unit, connection{via: w.Via, node: node, since: w.Since}, 1)
 	}
 }
 
@@ -104,7 +105,7 @@ func (b *Board) Share(f func(Way)) {
 	defer b.mu.Unlock()
 	b.share = f
 	for n, u := range b.units {
-		for _, w := range u.ways {
+		for _, w := range u.connections {
 			if w.node == "" {
 				f(Way{Unit: n, Via: w.via, Since: w.since})
 			}
@@ -112,9 +113,9 @@ func (b *Board) Share(f func(Way)) {
 	}
 }
 
-// change adds or removes a way, and informs the watchers if the unit's Entry has changed. They are called
-// with the lock held, so that they get changes in order.
-func (b *Board) change(n fusion.Number, w way, by int) {
+// change adds (delta 1) or removes (delta -1) a connection, and informs the watchers if the unit's Entry has
+// changed. They are called with the lock held, so that they get changes in order.
+func (b *Board) change(n fusion.Number, w connection, delta int) {
 	if n == 0 {
 		return
 	}
@@ -130,7 +131,7 @@ func (b *Board) change(n fusion.Number, w way, by int) {
 		w.since = now
 	}
 	before, had := u.entry(n), u.find(w.via, w.node) >= 0
-	u.count(w, by, now)
+	u.adjust(w, delta, now)
 	if has := u.find(w.via, w.node) >= 0; w.node == "" && has != had {
 		b.share(Way{Unit: n, Via: w.via, Since: w.since, Gone: !has})
 	}
@@ -138,43 +139,43 @@ func (b *Board) change(n fusion.Number, w way, by int) {
 	if before.equal(after) {
 		return
 	}
-	for f := range b.watch.All {
+	for f := range b.watchers.All {
 		f(after)
 	}
 }
 
 func (u *unit) find(via, node string) int {
-	return slices.IndexFunc(u.ways, func(w way) bool { return w.via == via && w.node == node })
+	return slices.IndexFunc(u.connections, func(w connection) bool { return w.via == via && w.node == node })
 }
 
-func (u *unit) count(w way, by int, now time.Time) {
+func (u *unit) adjust(w connection, delta int, now time.Time) {
 	i := u.find(w.via, w.node)
 	switch {
-	case i < 0 && by > 0:
-		w.count = by
-		u.ways = append(u.ways, w)
+	case i < 0 && delta > 0:
+		w.count = delta
+		u.connections = append(u.connections, w)
 	case i >= 0:
-		if u.ways[i].count += by; u.ways[i].count <= 0 {
-			u.ways = slices.Delete(u.ways, i, i+1)
+		if u.connections[i].count += delta; u.connections[i].count <= 0 {
+			u.connections = slices.Delete(u.connections, i, i+1)
 		}
 	}
-	if len(u.ways) == 0 {
-		u.offlineAt, u.last = now, w.via
+	if len(u.connections) == 0 {
+		u.offlineAt, u.lastVia = now, w.via
 	}
 }
 
 func (u *unit) entry(n fusion.Number) Entry {
-	if len(u.ways) == 0 {
-		return Entry{Unit: n, Since: u.offlineAt, Via: u.last}
+	if len(u.connections) == 0 {
+		return Entry{Unit: n, Since: u.offlineAt, Via: u.lastVia}
 	}
 	var ways []string
-	for _, w := range u.ways {
+	for _, w := range u.connections {
 		if !slices.Contains(ways, w.via) {
 			ways = append(ways, w.via)
 		}
 	}
-	first := u.ways[0]
-	for _, w := range u.ways { // a way at this node is preferred
+	first := u.connections[0]
+	for _, w := range u.connections { // a connection at this node is preferred
 		if w.node == "" {
 			first = w
 			break
@@ -210,7 +211,7 @@ func (b *Board) Known() []Entry {
 	return out
 }
 
-// Here reports whether a unit is online at this node by a given way.
+// Here reports whether a unit is online at this node by the given means.
 func (b *Board) Here(n fusion.Number, via string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -218,23 +219,23 @@ func (b *Board) Here(n fusion.Number, via string) bool {
 	return u != nil && u.find(via, "") >= 0
 }
 
-// There reports whether a unit is online by a given way at any node of the site.
+// There reports whether a unit is online by the given means at any node of the site.
 func (b *Board) There(n fusion.Number, via string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	u := b.units[n]
-	return u != nil && slices.ContainsFunc(u.ways, func(w way) bool { return w.via == via })
+	return u != nil && slices.ContainsFunc(u.connections, func(w connection) bool { return w.via == via })
 }
 
-// Away reports whether a unit is online by a given way at another node.
+// Away reports whether a unit is online by the given means at another node.
 func (b *Board) Away(n fusion.Number, via string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	u := b.units[n]
-	return u != nil && slices.ContainsFunc(u.ways, func(w way) bool { return w.via == via && w.node != "" })
+	return u != nil && slices.ContainsFunc(u.connections, func(w connection) bool { return w.via == via && w.node != "" })
 }
 
-// Count returns the number of units that are online at this node by a given way.
+// Count returns the number of units that are online at this node by the given means.
 func (b *Board) Count(via string) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -249,5 +250,5 @@ func (b *Board) Count(via string) int {
 
 // Subscribe calls f for every change. f must not block or call the board.
 func (b *Board) Subscribe(f func(Entry)) (cancel func()) {
-	return b.watch.Add(&b.mu, f)
+	return b.watchers.Add(&b.mu, f)
 }

@@ -16,8 +16,9 @@ const (
 	// vacateAfter is how long dispatchers keep their position without a console. After a short break a page
 	// returns much sooner, also at another node.
 	vacateAfter = 10 * time.Second
-	// leftNote is known to the console, which leaves it out of the hand-over (positions/open.ts).
-	leftNote = "页面已断开，自动离席"
+	// vacatedNote says "page disconnected, left automatically". The console knows this text, and leaves it out of
+	// the hand-over (positions/open.ts).
+	vacatedNote = "页面已断开，自动离席"
 )
 
 // absence is a dispatcher who sits at a position but has no console open.
@@ -31,9 +32,9 @@ type absences map[fusion.Number]absence
 
 // overdue updates who is absent, and returns the positions that were left for too long.
 func (a absences) overdue(now time.Time, positions []state.Position,
-	there func(user string) bool) (left []state.Position) {
+	present func(user string) bool) (abandoned []state.Position) {
 	for _, p := range positions {
-		if p.Occupant == "" || there(p.Occupant) {
+		if p.Occupant == "" || present(p.Occupant) {
 			delete(a, p.Number)
 			continue
 		}
@@ -41,10 +42,10 @@ func (a absences) overdue(now time.Time, positions []state.Position,
 			a[p.Number] = absence{p.Occupant, now}
 		}
 		if now.Sub(a[p.Number].since) >= vacateAfter {
-			left = append(left, p)
+			abandoned = append(abandoned, p)
 		}
 	}
-	return left
+	return abandoned
 }
 
 // Record is the site's record. cluster.Node implements it.
@@ -65,14 +66,14 @@ type Positions struct {
 
 // Run frees positions until ctx ends.
 func (s Positions) Run(ctx context.Context) error {
-	gone := absences{}
+	absent := absences{}
 	for now := range jobs.Every(ctx, vacateEvery) {
 		if !s.Record.Leads() {
-			clear(gone) // another node counts; this one starts again when it leads
+			clear(absent) // the leader tracks absences; this node starts afresh when it leads
 			continue
 		}
 		positions, _ := state.Look(s.Record, (*state.View).Positions)
-		for _, p := range gone.overdue(now, positions, s.atConsole) {
+		for _, p := range absent.overdue(now, positions, s.atConsole) {
 			if err := s.free(ctx, p); err != nil {
 				s.Log.WarnContext(ctx, "a position that was left is not freed", "position", p.Number.String(), "error", err)
 			}
@@ -94,15 +95,15 @@ func (s Positions) free(ctx context.Context, p state.Position) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	id := s.NewID()
-	if err := s.Record.Write(ctx, command.PositionTake, id, state.HandoverChange{Position: p.Number, Note: leftNote}); err != nil {
+	if err := s.Record.Write(ctx, command.PositionTake, id, state.HandoverChange{Position: p.Number, Note: vacatedNote}); err != nil {
 		return err
 	}
-	sat, _ := state.Look(s.Record, func(v *state.View) (string, error) { return v.Displaced(p.Number, id, p.Occupant) })
-	if sat == "" && s.atConsole(p.Occupant) {
-		sat = p.Occupant
+	reinstate, _ := state.Look(s.Record, func(v *state.View) (string, error) { return v.Displaced(p.Number, id, p.Occupant) })
+	if reinstate == "" && s.atConsole(p.Occupant) {
+		reinstate = p.Occupant
 	}
-	if sat == "" {
+	if reinstate == "" {
 		return nil
 	}
-	return s.Record.Write(ctx, command.PositionTake, fusion.ID{}, state.HandoverChange{Position: p.Number, To: sat})
+	return s.Record.Write(ctx, command.PositionTake, fusion.ID{}, state.HandoverChange{Position: p.Number, To: reinstate})
 }

@@ -12,29 +12,29 @@ import (
 )
 
 func TestAPositionIsFreeSecondsAfterItsPageHasGoneAndKeptOverAShortBreak(t *testing.T) {
-	now, gone := time.Unix(1e9, 0), absences{}
+	now, absent := time.Unix(1e9, 0), absences{}
 	away := map[string]bool{}
 	positions := []state.Position{{Number: 10901, Occupant: "li"}, {Number: 10902, Occupant: "wang"}, {Number: 10903}}
-	after := func(d time.Duration) int {
+	overdueAfter := func(d time.Duration) int {
 		now = now.Add(d)
-		return len(gone.overdue(now, positions, func(user string) bool { return !away[user] }))
+		return len(absent.overdue(now, positions, func(user string) bool { return !away[user] }))
 	}
 	away["li"] = true
-	if after(0) != 0 || after(vacateAfter-time.Second) != 0 {
+	if overdueAfter(0) != 0 || overdueAfter(vacateAfter-time.Second) != 0 {
 		t.Error("a page that reloads loses its position")
 	}
 	away["li"] = false
-	after(time.Second)
+	overdueAfter(time.Second)
 	away["li"] = true
-	if after(0) != 0 || after(vacateAfter-time.Second) != 0 {
+	if overdueAfter(0) != 0 || overdueAfter(vacateAfter-time.Second) != 0 {
 		t.Error("two short breaks count as a long one")
 	}
-	positions[0].Occupant = "zhao" // has taken over, and the page has just gone
+	positions[0].Occupant = "zhao" // zhao takes over, and loses the page at once
 	away["zhao"] = true
-	if after(time.Second) != 0 {
+	if overdueAfter(time.Second) != 0 {
 		t.Error("the absence of one dispatcher counts for the next")
 	}
-	if after(vacateAfter) != 1 {
+	if overdueAfter(vacateAfter) != 1 {
 		t.Error("the position of a page that is gone stays taken")
 	}
 }
@@ -57,16 +57,16 @@ func TestAPageThatComesBackWhileItsPositionIsFreedKeepsIt(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	seen := false
-	s := Positions{Record: leader{r}, There: func(fusion.Number) bool { return seen }, NewID: func() (id fusion.ID) { _, _ = rand.Read(id[:]); return id }}
-	for _, there := range []bool{true, false} {
-		seen = there
+	online := false
+	s := Positions{Record: leader{r}, There: func(fusion.Number) bool { return online }, NewID: func() (id fusion.ID) { _, _ = rand.Read(id[:]); return id }}
+	for _, pageOpen := range []bool{true, false} {
+		online = pageOpen
 		p, _ := state.Find(r, (*state.View).Position, 10901)
 		if err := s.free(t.Context(), p); err != nil {
 			t.Fatal(err)
 		}
-		if p, _ = state.Find(r, (*state.View).Position, 10901); (p.Occupant == "li") != there {
-			t.Errorf("his page is there: %v; at the position is %q", there, p.Occupant)
+		if p, _ = state.Find(r, (*state.View).Position, 10901); (p.Occupant == "li") != pageOpen {
+			t.Errorf("li's page is open: %v, but the occupant is %q", pageOpen, p.Occupant)
 		}
 	}
 }
