@@ -10,25 +10,27 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// wireNodes hands frames straight to the other exchange, and messages in order.
-type wireNodes struct {
-	from string
-	to   *talk.Exchange
-	said chan []byte
+// directLink hands frames straight to the other exchange, and messages in order.
+type directLink struct {
+	from     string
+	to       *talk.Exchange
+	messages chan []byte
 }
 
-func (w *wireNodes) Send(_ string, m []byte)  { w.said <- m }
-func (w *wireNodes) Broadcast(m []byte)       { w.said <- m }
-func (w *wireNodes) Frame(_ string, f []byte) { w.to.Frame(w.from, f) }
+func (w *directLink) Send(_ string, m []byte)  { w.messages <- m }
+func (w *directLink) Broadcast(m []byte)       { w.messages <- m }
+func (w *directLink) Frame(_ string, f []byte) { w.to.Frame(w.from, f) }
 
-// BenchmarkFrameToAnotherNode is one packet of a talker from its leg to a leg at another node: it allocates nothing.
+// BenchmarkFrameToAnotherNode measures one packet from a talker to a leg at another node. It shouldn't
+// allocate.
 func BenchmarkFrameToAnotherNode(b *testing.B) {
-	one, two := &wireNodes{from: "n1", said: make(chan []byte, 64)}, &wireNodes{from: "n2", said: make(chan []byte, 64)}
+	one, two := &directLink{from: "n1", messages: make(chan []byte, 64)},
+		&directLink{from: "n2", messages: make(chan []byte, 64)}
 	x1, x2 := benchExchange(b, "n1", one), benchExchange(b, "n2", two)
 	one.to, two.to = x2, x1
-	for _, w := range []*wireNodes{one, two} {
+	for _, w := range []*directLink{one, two} {
 		go func() {
-			for m := range w.said {
+			for m := range w.messages {
 				w.to.Hear(w.from, m)
 			}
 		}()
@@ -37,7 +39,7 @@ func BenchmarkFrameToAnotherNode(b *testing.B) {
 		x.Up(other)
 		x.Arbitrate(talk.Arbiter{Node: "n1", Term: 1})
 	}
-	time.Sleep(300 * time.Millisecond) // a new arbiter waits for what others carry
+	time.Sleep(300 * time.Millisecond) // a new arbiter first waits for the other nodes' inventories
 	alice, bob := newLeg(10101), newLeg(10102)
 	sa, err := x1.Join(b.Context(), fusion.GroupTalk(groupA), alice, talk.JoinOptions{MayTalk: true})
 	if err != nil {
@@ -48,24 +50,24 @@ func BenchmarkFrameToAnotherNode(b *testing.B) {
 	}
 	burst := fusion.ID{1}
 	sa.Request(talk.Request{ID: burst, Precedence: fusion.Routine})
-	p := voice.Packet{Codec: codec.Opus, Payload: []byte{0x48, 1, 2, 3}, Arrived: time.Now()}
+	p := voice.Packet{Codec: codec.Opus, Payload: []byte{opusTOC, 1, 2, 3}, Arrived: time.Now()}
 	for bob.heard(burst) == 0 {
 		sa.Push(&p)
 	}
 	b.ReportAllocs()
 	for b.Loop() {
 		p.Seq++
-		p.Time += 960
+		p.Time += samplesPerPacket
 		sa.Push(&p)
 	}
 }
 
 func benchExchange(b *testing.B, self string, n talk.Nodes) *talk.Exchange {
-	k := &bench{rec: &recorder{ended: make(map[fusion.ID]string), count: make(map[fusion.ID]int)}}
-	k.ids.Store(uint32(self[1]) << 16)
-	k.sw = voice.New(voice.Config{}, voice.Deps{})
-	b.Cleanup(k.sw.Close)
-	d := k.deps()
+	f := &fixture{rec: &recorder{ended: make(map[fusion.ID]string), count: make(map[fusion.ID]int)}}
+	f.ids.Store(uint32(self[1]) << 16) // the digit of its name gives each node its own IDs
+	f.voiceSwitch = voice.New(voice.Config{}, voice.Deps{})
+	b.Cleanup(f.voiceSwitch.Close)
+	d := f.deps()
 	d.Self, d.Nodes = self, n
 	x := talk.New(d)
 	b.Cleanup(x.Close)

@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+// On a site of several nodes one of them, the arbiter, decides who gets the floor. The others follow it: they
+// send it their seats' requests, and an inventory of their seats and bursts whenever the arbiter changes.
+
 // proxy represents, at the arbiter, a leg of another node. That node delivers speech and floor messages to
 // the leg.
 type proxy struct {
@@ -42,7 +45,7 @@ func (s *seat) update(info seatInfo) {
 	s.deaf, s.siteListeners = info.Deaf, info.Hearing
 }
 
-// describe gives what other nodes need to know about the seat, as update reads it.
+// describe returns what other nodes need to know about the seat. It is the reverse of update.
 func (s *seat) describe() seatInfo {
 	o := s.opt
 	return seatInfo{
@@ -52,8 +55,8 @@ func (s *seat) describe() seatInfo {
 	}
 }
 
-// arbitrate handles a message from another node to the arbiter. x.mu is held.
-func (x *Exchange) arbitrate(node string, msg nodeMessage) {
+// handleAsArbiter handles a message from another node to the arbiter. x.mu is held.
+func (x *Exchange) handleAsArbiter(node string, msg nodeMessage) {
 	if x.nodes.arbiter.Node != x.deps.Self || msg.Epoch != x.nodes.arbiter.epoch() {
 		x.send(node, nodeMessage{Refuse: true})
 		return
@@ -62,28 +65,30 @@ func (x *Exchange) arbitrate(node string, msg nodeMessage) {
 		x.applyRemoteInput(node, *msg.Input)
 		return
 	}
-	here := make(map[fusion.ID]bool, len(msg.Inventory.Seats))
+	// An inventory is complete: add all that it lists, then remove the node's other seats and bursts.
+	reportedSeats := make(map[fusion.ID]bool, len(msg.Inventory.Seats))
 	for _, info := range msg.Inventory.Seats {
-		here[info.ID] = true
+		reportedSeats[info.ID] = true
 		x.applyRemoteInput(node, floorRequest{Kind: floor.Join, Seat: info.ID, Talk: info.Talk, Info: &info})
 		x.resendHolder(node, info)
 	}
 	for _, in := range append(msg.Inventory.OnAir, msg.Inventory.Pending...) {
 		x.applyRemoteInput(node, in)
 	}
-	has := make(map[fusion.ID]bool, len(msg.Inventory.OnAir)+len(msg.Inventory.Pending))
+	reportedBursts := make(map[fusion.ID]bool, len(msg.Inventory.OnAir)+len(msg.Inventory.Pending))
 	for _, in := range append(msg.Inventory.OnAir, msg.Inventory.Pending...) {
-		has[in.Burst] = true
+		reportedBursts[in.Burst] = true
 	}
 	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
 		for _, s := range slices.Clone(r.joined) {
-			if s.node == node && !here[s.id] {
+			if s.node == node && !reportedSeats[s.id] {
 				r.dismiss(s)
 			}
 		}
-		if h, ok := r.holder(); ok && r.seats[h.Seat] != nil && r.seats[h.Seat].node == node && !has[h.Burst] {
-			// It released the floor, and the message was lost.
+		if h, ok := r.holder(); ok && r.seats[h.Seat] != nil && r.seats[h.Seat].node == node &&
+			!reportedBursts[h.Burst] {
+			// The holder has released the floor, but that message was lost.
 			r.handle(floor.Input{Kind: floor.Release, Seat: h.Seat})
 		}
 		r.closeIfUnused()
@@ -94,7 +99,7 @@ func (x *Exchange) arbitrate(node string, msg nodeMessage) {
 	delete(x.nodes.awaitedSince, node)
 	for _, other := range msg.Inventory.Hears {
 		if !x.nodes.reported[other] && !x.nodes.awaited[other] && other != x.deps.Self {
-			x.awaitReport(other)
+			x.awaitInventory(other)
 		}
 	}
 	x.settle()
@@ -105,9 +110,9 @@ func (x *Exchange) arbitrate(node string, msg nodeMessage) {
 func (x *Exchange) applyRemoteInput(node string, in floorRequest) {
 	r := x.rooms[in.Talk]
 	if r == nil && in.Kind == floor.Join && in.Talk.Group != 0 {
-		r, _ = x.findRoom(in.Talk) // a group that isn't known here yet is asked for later (Regroup)
+		r, _ = x.findRoom(in.Talk) // if the group isn't known here yet, Regroup queries the other nodes later
 	}
-	if r == nil || r.duplex { // a call that isn't known here yet is asked for later (OpenCall)
+	if r == nil || r.duplex { // if the call isn't known here yet, OpenCall queries the other nodes later
 		return
 	}
 	r.mu.Lock()
@@ -115,35 +120,35 @@ func (x *Exchange) applyRemoteInput(node string, in floorRequest) {
 	s := r.seats[in.Seat]
 	switch {
 	case in.Kind == floor.ForceClear || in.Kind == floor.EmergencyClear:
-		r.handle(in.floor(time.Now()))
+		r.handle(in.toInput(time.Now()))
 	case in.Kind == floor.Join && s == nil && in.Info != nil:
 		s = x.proxySeat(node, *in.Info)
 		s.room.Store(r)
 		r.admit(s)
-	case s == nil || s.node != node: // it has left, or belongs to another node
+	case s == nil || s.node != node: // the seat has left, or belongs to another node
 	case in.Kind == floor.Join && in.Info != nil:
 		s.update(*in.Info)
 	case in.Kind == floor.Leave:
-		s.ended = in.Ended
+		s.endCause = in.Ended
 		r.dismiss(s)
 		r.closeIfUnused()
-	case in.Kind == floor.Meet && in.Info != nil:
+	case in.Kind == floor.Meet && in.Info != nil: // somebody talks at another site
 		s.update(*in.Info)
 		s.speaker.Unit = in.Unit
-		r.handle(in.floor(time.Now()))
-	case in.Kind == floor.Carry:
+		r.handle(in.toInput(time.Now()))
+	case in.Kind == floor.Carry: // the burst is already on the air at that node
 		s.speaker.Unit = in.Unit
 		r.adoptBurst(s, in)
 	default:
 		if in.Info != nil {
-			s.update(*in.Info) // the name of this talker
+			s.update(*in.Info) // the talker's name may have changed
 		}
-		r.handle(in.floor(time.Now()))
+		r.handle(in.toInput(time.Now()))
 	}
-	r.changed()
+	r.publishSoon()
 }
 
-// holder tells who has the floor, if the room has one.
+// holder returns the floor's holder. It returns false if nobody talks or the room has no floor.
 func (r *room) holder() (floor.Holding, bool) {
 	if r.floor == nil {
 		return floor.Holding{}, false
@@ -169,15 +174,15 @@ func (x *Exchange) resendHolder(node string, info seatInfo) {
 
 // adoptBurst takes over a burst that another node has on the air. Its talker was granted the floor before.
 func (r *room) adoptBurst(s *seat, in floorRequest) {
-	outs := slices.Clone(r.floor.Handle(time.Now(), in.floor(time.Now())))
+	outs := slices.Clone(r.floor.Handle(time.Now(), in.toInput(time.Now())))
 	outs = slices.DeleteFunc(outs, func(o floor.Output) bool { return o.Type == floor.FloorGranted && o.To == s.id })
-	r.runAll(outs)
+	r.applyOutputs(outs)
 	r.resetTimer()
 }
 
-// lead makes this node the arbiter of a room that it followed, or starts a new epoch: another node may have
-// arbitrated in between. r.mu and x.mu are held.
-func (r *room) lead(a Arbiter) {
+// becomeArbiter gives the room a new floor, which this node controls. A new epoch of the same arbiter needs
+// one too, since another node may have arbitrated in between. r.mu and x.mu are held.
+func (r *room) becomeArbiter(a Arbiter) {
 	if r.duplex {
 		return
 	}
@@ -198,40 +203,40 @@ func (r *room) lead(a Arbiter) {
 		r.floor.Missing(r.lost.burst, r.lost.talker)
 	}
 	var outs []floor.Output
-	do := func(in floor.Input) { outs = append(outs, r.floor.Handle(now, in)...) }
+	feed := func(in floor.Input) { outs = append(outs, r.floor.Handle(now, in)...) }
 	for _, s := range r.joined {
-		do(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
+		feed(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 	}
 	outs = outs[:0] // the seats know who talks, and are told when that changes
 	for _, b := range r.carryRequests() {
-		do(b.floor(now))
+		feed(b.toInput(now))
 		outs = slices.DeleteFunc(outs, func(o floor.Output) bool { return o.Type == floor.FloorGranted })
 	}
 	for _, s := range r.joined {
 		if s.pending != nil {
-			do(s.pending.floor(now))
+			feed(s.pending.toInput(now))
 		}
 	}
-	r.runAll(slices.Clone(outs))
+	r.applyOutputs(slices.Clone(outs))
 	r.resetTimer()
-	r.changed()
+	r.publishSoon()
 }
 
-// settle lets a floor grant again that has waited for the reports of other nodes. If a burst is heard from a
-// node that hasn't reported, its talker keeps the floor until that node is down or the wait is over
-// (floor.Config.Settle). r.mu and x.mu are held.
+// settle ends a floor's wait for the inventories of other nodes, so that it grants again. If the burst on the
+// air comes from a node that hasn't sent one, its talker keeps the floor until that node is down or the wait
+// times out (floor.Config.Settle). r.mu and x.mu are held.
 func (r *room) settle() {
-	if r.follows || r.floor == nil || !r.floor.Settling() || r.exchange.settling() {
+	if r.follows || r.floor == nil || !r.floor.Settling() || r.exchange.awaitsInventories() {
 		return
 	}
-	s := &r.exchange.nodes
-	if burst := r.onAir; burst != nil && !burst.local && !s.reported[burst.origin] &&
-		slices.Contains(s.up, burst.origin) {
+	nodes := &r.exchange.nodes
+	if burst := r.onAir; burst != nil && !burst.local && !nodes.reported[burst.origin] &&
+		slices.Contains(nodes.up, burst.origin) {
 		return
 	}
-	r.runAll(slices.Clone(r.floor.Settle(time.Now())))
+	r.applyOutputs(slices.Clone(r.floor.Settle(time.Now())))
 	r.resetTimer()
-	r.changed()
+	r.publishSoon()
 }
 
 // removeNode removes a node that is down: its seats leave and its bursts end. r.mu is held.
@@ -304,7 +309,13 @@ func (o floorMessage) sameExceptRecipients(p floorMessage) bool {
 	return false
 }
 
-// nextGrantNumber numbers a grant. The later one counts, in whatever order the nodes learn of them.
+// A grant number is the arbiter's epoch followed by a counter.
+const (
+	grantCounterBits = 24
+	grantCounterMask = 1<<grantCounterBits - 1
+)
+
+// nextGrantNumber numbers a grant. The higher number wins, in whatever order the nodes learn of two grants.
 func (r *room) nextGrantNumber() uint64 {
-	return r.arbiter.epoch()<<24 | r.exchange.turns.Add(1)&0xffffff
+	return r.arbiter.epoch()<<grantCounterBits | r.exchange.grantCount.Add(1)&grantCounterMask
 }

@@ -18,21 +18,21 @@ type liveBurst struct {
 	info         voice.Info
 	talker       *seat
 	start        time.Time
-	press        fusion.ID
-	duplex       bool // one side of a full-duplex call, which has no floor
-	inConference bool // a turn in a conference: it lasts as long as somebody speaks
-	cause        string
-	timer        *time.Timer
+	press        fusion.ID   // shared by the bursts of one key press in several conversations; may be zero
+	duplex       bool        // one side of a full-duplex call, which has no floor
+	inConference bool        // a turn in a conference: it lasts as long as somebody speaks
+	cause        string      // why the burst ended
+	timer        *time.Timer // closes the burst after it has ended or was replaced
 
-	local   bool      // the talker is at this node
-	origin  string    // the node that the talker is at; empty: this one
-	turn    uint64    // the number of the grant: the later one counts
-	resumed fusion.ID // the burst that it continues, when the talker's node was lost
+	local       bool      // the talker is at this node
+	origin      string    // the talker's node, or empty for this node
+	grantNumber uint64    // of two competing bursts, the one with the higher number stays on the air
+	resumedFrom fusion.ID // the burst that this one continues after the talker's node was lost
 
 	finished  bool // ended, but its last packets may still arrive
 	closeOnce sync.Once
 	packetMu  sync.Mutex   // guards packet
-	packet    voice.Packet // the one received last from another node
+	packet    voice.Packet // reused for each packet from another node
 }
 
 // close closes the stream and the recording, once.
@@ -50,7 +50,7 @@ func (burst *liveBurst) close() {
 }
 
 // startBurst opens the stream of a burst that the floor has granted to a seat at this node.
-func (r *room) startBurst(o floor.Output, turn uint64) {
+func (r *room) startBurst(o floor.Output, grantNumber uint64) {
 	s := r.seats[o.Talker]
 	if s == nil {
 		return
@@ -63,26 +63,26 @@ func (r *room) startBurst(o floor.Output, turn uint64) {
 		info.Exercise, info.Site = s.speaker.Exercise, cmp.Or(s.speaker.Site, s.opt.Site)
 	}
 	burst := r.openLocalBurst(s, info)
-	burst.press, burst.turn = s.press(o.Burst), turn
+	burst.press, burst.grantNumber = s.pressOf(o.Burst), grantNumber
 	r.takeOffAir()
 	r.onAir, r.lost = burst, lostBurst{}
-	if !r.exchange.alone() {
-		r.exchange.send("", nodeMessage{Begin: burst.startMessage()})
+	if !r.exchange.singleNode() {
+		r.exchange.send(allNodes, nodeMessage{Begin: burst.startMessage()})
 	}
 	for _, id := range r.floor.Hears() {
-		if l := r.seats[id]; l != nil {
-			r.attach(burst, l, true)
+		if listener := r.seats[id]; listener != nil {
+			r.attach(burst, listener, true)
 		}
 	}
 	s.mediaReportedAt.Store(0)
-	s.out.Store(burst)
-	s.deferred = nil
+	s.outgoing.Store(burst)
+	s.deferredMessage = nil
 	r.notifySiteLegs("")
 }
 
 // openLocalBurst opens a stream for a seat at this node.
 func (r *room) openLocalBurst(s *seat, info voice.Info) *liveBurst {
-	return r.openBurst(s, info, s.leg.Format().ID, "", time.Now())
+	return r.openBurst(s, info, s.leg.Format().ID, thisNode, time.Now())
 }
 
 // groups lists the room's groups.
@@ -96,10 +96,10 @@ func (r *room) groups() []fusion.Number {
 	return list
 }
 
-// attach lets s hear a burst, unless its own device speaks it or already hears the same press in another
-// conversation.
+// attach lets a seat of this node hear a burst. It skips the talker's own device, a seat on hold, a gateway
+// outside the burst's exercise, and a device that already hears the same key press in another conversation.
 func (r *room) attach(burst *liveBurst, s *seat, fromStart bool) {
-	if s.node != "" || s.sameDevice(burst.talker) || s.held || s.fenced(burst.info.Exercise) ||
+	if s.node != thisNode || s.sameDevice(burst.talker) || s.held || s.excludedFromExercise(burst.info.Exercise) ||
 		!r.exchange.claimPress(burst, s) {
 		return
 	}
@@ -109,13 +109,14 @@ func (r *room) attach(burst *liveBurst, s *seat, fromStart bool) {
 func (r *room) detach(burst *liveBurst, s *seat) {
 	burst.stream.Detach(s.sink())
 	if r.exchange.releasePress(burst, s) {
-		// Its device may hear the press in another conversation; takes the locks of other rooms.
+		// The device may hear the press in another conversation. That needs other rooms' locks, hence the
+		// goroutine.
 		go r.exchange.reattachPress(burst.press)
 	}
 }
 
-// claimPress makes s the only seat of its device that hears a press. r.mu is held; the table has its own
-// lock.
+// claimPress makes s the only seat of its device that hears the burst's key press. It returns false if
+// another seat of the device already does. r.mu is held.
 func (x *Exchange) claimPress(burst *liveBurst, s *seat) bool {
 	if burst.press.IsZero() {
 		return true
@@ -123,7 +124,7 @@ func (x *Exchange) claimPress(burst *liveBurst, s *seat) bool {
 	k := pressKey{s.opt.Terminal, burst.press}
 	x.pressMu.Lock()
 	defer x.pressMu.Unlock()
-	if o := x.pressListeners[k]; o != nil && o != s {
+	if claimant := x.pressListeners[k]; claimant != nil && claimant != s {
 		return false
 	}
 	x.pressListeners[k] = s
@@ -148,7 +149,7 @@ func (x *Exchange) releasePress(burst *liveBurst, s *seat) bool {
 // finishBurst ends a burst, whether it is on the air or was replaced. Unless it is cut, its last packets may
 // still arrive. A burst from another node ends when that node says so, unless it is cut.
 func (r *room) finishBurst(o floor.Output) {
-	burst := r.burst(o.Burst)
+	burst := r.findBurst(o.Burst)
 	if burst == nil {
 		return
 	}
@@ -157,10 +158,10 @@ func (r *room) finishBurst(o floor.Output) {
 		return
 	}
 	if burst.finished {
-		return // only its tail is still out
+		return // it only waits for its last packets
 	}
 	burst.finished = true
-	burst.talker.out.CompareAndSwap(burst, nil)
+	burst.talker.outgoing.CompareAndSwap(burst, nil)
 	if burst == r.onAir {
 		r.onAir = nil
 		r.tails = append(r.tails, burst)
@@ -182,8 +183,8 @@ func (r *room) finishBurst(o floor.Output) {
 	burst.timer = time.AfterFunc(tailTime, func() { r.exchange.closeTail(burst) })
 }
 
-// burst finds a burst that is on the air or still has packets on their way.
-func (r *room) burst(id fusion.ID) *liveBurst {
+// findBurst finds a burst that is on the air or still has packets on their way.
+func (r *room) findBurst(id fusion.ID) *liveBurst {
 	if r.onAir != nil && r.onAir.info.Burst == id {
 		return r.onAir
 	}
@@ -219,14 +220,14 @@ func (x *Exchange) reattachPress(id fusion.ID) {
 	}
 }
 
-// tailPacket sends the packet that is being handled into the ended burst that it belongs to.
-func (r *room) tailPacket(o floor.Output) {
-	if r.packet == nil {
+// pushTailPacket adds a late packet, r.currentPacket, to the ended burst that it belongs to.
+func (r *room) pushTailPacket(o floor.Output) {
+	if r.currentPacket == nil {
 		return
 	}
 	for _, burst := range r.tails {
 		if burst.info.Burst == o.Burst {
-			burst.push(r.packet)
+			burst.push(r.currentPacket)
 		}
 	}
 }

@@ -21,13 +21,13 @@ import (
 
 // House knows the rules of conferences. Its methods do not block; they are called with a conversation's lock held.
 type House interface {
-	// Enter says why somebody may not join a conference.
+	// Enter returns an error if somebody may not join the conference.
 	Enter(group, unit fusion.Number, name string) error
 	// Silent reports whether somebody is muted.
 	Silent(group, unit fusion.Number, name string) bool
 	// Chair gives the unit that leads the conference. It always gets a turn.
 	Chair(group fusion.Number) fusion.Number
-	// Hand is told that a participant asks to speak by a key, or no longer does.
+	// Hand raises or lowers a participant's hand, the request to speak, after a key press.
 	Hand(group, unit fusion.Number, name string, up bool)
 }
 
@@ -40,7 +40,7 @@ const (
 	turnRetryEvery   = 100 * time.Millisecond // after a turn was refused
 	mainSpeakerAfter = 1500 * time.Millisecond
 	turnCheckEvery   = 500 * time.Millisecond
-	lostAfter        = 2 * time.Second // without a packet: the far end is silent and sends nothing, or is gone
+	packetTimeout    = 2 * time.Second // a turn ends after so long without a packet: the far end is silent or gone
 )
 
 // speechDetection says when somebody counts as speaking: after 60 ms of speech, until 1.2 s of silence, so
@@ -61,7 +61,7 @@ func (x *Exchange) openConference(t fusion.Talk) *room {
 	return r
 }
 
-// checkEntry asks the house whether somebody may join.
+// checkEntry returns an error if the seat's group is a conference that its participant may not join.
 func (x *Exchange) checkEntry(s *seat) error {
 	g, ok := x.deps.Groups(s.talk.Group)
 	if x.deps.House == nil || !ok || !g.Duplex || s.opt.Site != 0 {
@@ -79,7 +79,7 @@ func (x *Exchange) Rules(group fusion.Number) {
 	if r == nil || r.conference == nil || x.deps.House == nil {
 		return
 	}
-	out := make(map[*seat]error)
+	expelled := make(map[*seat]error)
 	r.mu.Lock()
 	for _, s := range r.joined {
 		if s.opt.Site != 0 {
@@ -87,54 +87,54 @@ func (x *Exchange) Rules(group fusion.Number) {
 			continue
 		}
 		if err := x.deps.House.Enter(group, s.leg.Unit(), s.opt.Name); err != nil {
-			out[s] = err
+			expelled[s] = err
 			continue
 		}
 		r.applyMute(s)
 	}
-	r.changed()
+	r.publishSoon()
 	r.mu.Unlock()
-	for s, err := range out {
+	for s, err := range expelled {
 		s.end(fusion.ReasonOf(err))
 	}
 }
 
 // applyMute mutes a seat or lets it speak again, and tells it so.
 func (r *room) applyMute(s *seat) {
-	m := s.detector.Load()
-	if m == nil {
+	detector := s.detector.Load()
+	if detector == nil {
 		return
 	}
 	silent := r.exchange.deps.House != nil && r.exchange.deps.House.Silent(s.talk.Group, s.leg.Unit(), s.opt.Name)
-	if m.muted.Swap(silent) == silent {
+	if detector.muted.Swap(silent) == silent {
 		return
 	}
-	i := Indication{Talk: s.talk, Kind: Granted, Cause: "unmuted", Hearing: 1}
+	indication := Indication{Talk: s.talk, Kind: Granted, Cause: "unmuted", Hearing: 1}
 	if silent {
-		i = Indication{Talk: s.talk, Kind: Revoked, Cause: "muted"}
+		indication = Indication{Talk: s.talk, Kind: Revoked, Cause: "muted"}
 		if n := len(s.requests); n > 0 {
-			i.Request = s.requests[n-1].ID
+			indication.Request = s.requests[n-1].ID
 		}
 		r.endStream(s, "muted")
 	}
-	s.leg.Indicate(i)
+	s.leg.Indicate(indication)
 }
 
-// requestInConference handles a press in a conference. For most it asks to speak. A radio sends only after a
-// grant, so a press there lets it speak at once.
+// requestInConference handles a press of the talk key in a conference. Normally that raises the participant's
+// hand. A radio sends only after a grant, so it gets one at once unless it is muted.
 func (r *room) requestInConference(s *seat, q Request) {
-	m := s.detector.Load()
-	if s.opt.Net == "" || m == nil || s.left {
+	detector := s.detector.Load()
+	if s.opt.Net == "" || detector == nil || s.left {
 		r.raiseHand(s, true)
 		return
 	}
 	s.requests, s.talkerName = append(s.requests[:0], q), q.Name
-	i := Indication{Talk: s.talk, Kind: Granted, Request: q.ID, Hearing: 1}
-	if m.muted.Load() {
+	indication := Indication{Talk: s.talk, Kind: Granted, Request: q.ID, Hearing: 1}
+	if detector.muted.Load() {
 		r.raiseHand(s, true)
-		i = Indication{Talk: s.talk, Kind: Denied, Request: q.ID, Cause: "muted"}
+		indication = Indication{Talk: s.talk, Kind: Denied, Request: q.ID, Cause: "muted"}
 	}
-	s.leg.Indicate(i)
+	s.leg.Indicate(indication)
 }
 
 func (r *room) raiseHand(s *seat, up bool) {
@@ -143,14 +143,15 @@ func (r *room) raiseHand(s *seat, up bool) {
 	}
 }
 
-// requestTurn gives a seat a turn, if one is free. Packets that came since began belong to it.
+// requestTurn gives a seat a turn, or returns nil if it can't have one. began is the time of the first
+// packet.
 func (s *seat) requestTurn(level float64, source codec.ID, began time.Time) *liveBurst {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
-	if m := s.detector.Load(); m != nil && m.muted.Load() {
+	if detector := s.detector.Load(); detector != nil && detector.muted.Load() {
 		return nil // it was muted since the speech was detected
 	}
-	if s.left || r.conference == nil || r.exchange.quiet.Load() {
+	if s.left || r.conference == nil || r.exchange.emergencyOnly.Load() {
 		return nil
 	}
 	sameNet := func(burst *liveBurst) bool { return burst.info.Net == s.opt.Net }
@@ -167,23 +168,23 @@ func (s *seat) requestTurn(level float64, source codec.ID, began time.Time) *liv
 
 // openTurn opens a turn for a seat at this node, and lets everybody hear it.
 func (r *room) openTurn(s *seat, info voice.Info, source codec.ID, began time.Time) *liveBurst {
-	burst := r.openBurst(s, info, source, "", began)
+	burst := r.openBurst(s, info, source, thisNode, began)
 	burst.duplex, burst.inConference = true, true
 	r.assignLane(burst)
 	for _, o := range r.joined {
 		r.attachTurn(burst, o, false)
 	}
-	s.out.Store(burst)
-	if !r.exchange.alone() {
-		r.exchange.send("", nodeMessage{Begin: burst.startMessage()})
+	s.outgoing.Store(burst)
+	if !r.exchange.singleNode() {
+		r.exchange.send(allNodes, nodeMessage{Begin: burst.startMessage()})
 	}
 	r.watchTurns()
-	r.changed()
+	r.publishSoon()
 	return burst
 }
 
-// makeRoomForTurn reports whether one more may speak. If need be, the quietest speaker at this node loses the
-// turn, unless it has only begun.
+// makeRoomForTurn reports whether s may have a turn. If all are taken and s is clearly louder, it ends the
+// turn of the quietest speaker at this node. The chair's turn and those younger than minTurn are spared.
 func (r *room) makeRoomForTurn(s *seat, level float64) bool {
 	all := r.duplexStreams()
 	if len(all) < maxSpeakers {
@@ -193,13 +194,13 @@ func (r *room) makeRoomForTurn(s *seat, level float64) bool {
 		return true
 	}
 	var quietest *seat
-	least := level - louderBy
+	lowestLevel := level - louderBy
 	for _, burst := range all {
 		if !burst.local || time.Since(burst.start) < minTurn || r.isChair(burst.talker) {
 			continue
 		}
-		if m := burst.talker.detector.Load(); m != nil && m.loudness() < least {
-			quietest, least = burst.talker, m.loudness()
+		if detector := burst.talker.detector.Load(); detector != nil && detector.loudness() < lowestLevel {
+			quietest, lowestLevel = burst.talker, detector.loudness()
 		}
 	}
 	if quietest != nil {
@@ -213,13 +214,13 @@ func (r *room) isChair(s *seat) bool {
 	return h != nil && unit != 0 && h.Chair(s.talk.Group) == unit
 }
 
-// endTurn ends a turn.
+// endTurn ends a turn because its speaker has fallen silent.
 func (s *seat) endTurn(burst *liveBurst) {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
-	if s.out.Load() == burst {
+	if s.outgoing.Load() == burst {
 		r.endStream(s, "silent")
-		r.changed()
+		r.publishSoon()
 	}
 }
 
@@ -234,15 +235,15 @@ func (r *room) watchTurns() {
 		r.conference.timer = nil
 		now := time.Now()
 		for _, s := range r.joined {
-			m := s.detector.Load()
-			if m != nil && s.out.Load() != nil &&
-				(now.Sub(time.Unix(0, m.lastPacket.Load())).Abs() > lostAfter || r.exchange.quiet.Load()) {
+			detector := s.detector.Load()
+			if detector != nil && s.outgoing.Load() != nil &&
+				(now.Sub(time.Unix(0, detector.lastPacket.Load())).Abs() > packetTimeout || r.exchange.emergencyOnly.Load()) {
 				r.endStream(s, "silent")
-				r.changed()
+				r.publishSoon()
 			}
 		}
 		if r.chooseMainSpeaker() {
-			r.changed()
+			r.publishSoon()
 		}
 		if len(r.duplexStreams()) > 0 {
 			r.watchTurns()
@@ -252,20 +253,20 @@ func (r *room) watchTurns() {
 
 // chooseMainSpeaker chooses the speaker who is shown large: the latest to begin of those who have spoken for
 // a while. So an interjection changes nothing, and all nodes choose the same.
-func (r *room) chooseMainSpeaker() (news bool) {
-	was := r.conference.mainTurn
+func (r *room) chooseMainSpeaker() (changed bool) {
+	previous := r.conference.mainTurn
 	r.conference.mainTurn = fusion.ID{}
-	var best *liveBurst
+	var latest *liveBurst
 	for _, burst := range r.duplexStreams() {
-		if time.Since(burst.start) >= mainSpeakerAfter && (best == nil ||
-			cmp.Or(burst.start.Compare(best.start), slices.Compare(burst.info.Burst[:], best.info.Burst[:])) > 0) {
-			best = burst
+		if time.Since(burst.start) >= mainSpeakerAfter && (latest == nil ||
+			cmp.Or(burst.start.Compare(latest.start), slices.Compare(burst.info.Burst[:], latest.info.Burst[:])) > 0) {
+			latest = burst
 		}
 	}
-	if best != nil {
-		r.conference.mainTurn = best.info.Burst
+	if latest != nil {
+		r.conference.mainTurn = latest.info.Burst
 	}
-	return r.conference.mainTurn != was
+	return r.conference.mainTurn != previous
 }
 
 func (r *room) addMainSpeaker(st *State) {
@@ -299,11 +300,11 @@ func (x *Exchange) Sitting(group fusion.Number) (list []Sitting) {
 		if s.opt.Monitor || s.opt.Site != 0 {
 			continue
 		}
-		one := Sitting{Unit: s.leg.Unit(), Name: s.opt.Name, Via: s.opt.Via}
-		if m := s.detector.Load(); m != nil {
-			one.Talked = time.Duration(m.talked.Load())
+		participant := Sitting{Unit: s.leg.Unit(), Name: s.opt.Name, Via: s.opt.Via}
+		if detector := s.detector.Load(); detector != nil {
+			participant.Talked = time.Duration(detector.talked.Load())
 		}
-		list = append(list, one)
+		list = append(list, participant)
 	}
 	return list
 }
@@ -312,116 +313,123 @@ func (x *Exchange) Sitting(group fusion.Number) (list []Sitting) {
 // that a browser takes at once.
 const preRollPackets = 10
 
-// speechDetector detects speech, by the loudness that the device tells, else by decoding.
+const (
+	silenceLevel   = -96 // dBm0
+	levelSmoothing = 8   // each frame moves the smoothed level by this part of the difference
+)
+
+// speechDetector detects speech by the audio level that the device sends, or else by decoding the packets.
 type speechDetector struct {
 	seat       *seat
 	muted      atomic.Bool
 	lastPacket atomic.Int64  // when a packet came, in Unix ns
 	level      atomic.Uint64 // smoothed, as a float64 in dBm0
-	talked     atomic.Int64  // ns
+	talked     atomic.Int64  // total speaking time in ns
 
-	mu      sync.Mutex // taken before the room's lock
-	voice   *tone.Voice
-	codec   codec.ID
-	decoder codec.Decoder
-	pcm     []int16
-	askedAt time.Time
-	preRoll [preRollPackets]voice.Packet // a ring; the payloads are its own
-	count   int                          // packets in the ring
-	next    int
+	mu              sync.Mutex // taken before the room's lock
+	voice           *tone.Voice
+	codec           codec.ID
+	decoder         codec.Decoder
+	pcm             []int16
+	turnRequestedAt time.Time
+	preRoll         [preRollPackets]voice.Packet // a ring buffer, with copies of the payloads
+	preRollLen      int
+	preRollNext     int
 }
 
 func newSpeechDetector(s *seat) *speechDetector {
-	m := &speechDetector{seat: s, voice: tone.NewVoice(speechDetection)}
-	m.level.Store(math.Float64bits(-96))
+	detector := &speechDetector{seat: s, voice: tone.NewVoice(speechDetection)}
+	detector.level.Store(math.Float64bits(silenceLevel))
 	if h := s.exchange.deps.House; h != nil {
-		m.muted.Store(h.Silent(s.talk.Group, s.leg.Unit(), s.opt.Name))
+		detector.muted.Store(h.Silent(s.talk.Group, s.leg.Unit(), s.opt.Name))
 	}
-	return m
+	return detector
 }
 
-func (m *speechDetector) loudness() float64 { return math.Float64frombits(m.level.Load()) }
+func (d *speechDetector) loudness() float64 { return math.Float64frombits(d.level.Load()) }
 
 // push handles a packet of the leg's speech. It allocates only when a turn begins.
-func (m *speechDetector) push(p *voice.Packet) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	last := m.lastPacket.Swap(p.Arrived.UnixNano())
-	if m.muted.Load() || m.seat.onHold.Load() {
-		m.count = 0
+func (d *speechDetector) push(p *voice.Packet) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	last := d.lastPacket.Swap(p.Arrived.UnixNano())
+	if d.muted.Load() || d.seat.onHold.Load() {
+		d.preRollLen = 0
 		return
 	}
-	speaks := m.detect(p)
-	burst := m.seat.out.Load()
+	speaks := d.detect(p)
+	burst := d.seat.outgoing.Load()
 	switch {
 	case burst != nil && speaks:
 		burst.push(p)
-		m.talked.Add(min(max(p.Arrived.UnixNano()-last, 0), int64(turnCheckEvery)))
+		d.talked.Add(min(max(p.Arrived.UnixNano()-last, 0), int64(turnCheckEvery)))
 		return
 	case burst != nil:
-		m.seat.endTurn(burst)
-	case speaks && p.Arrived.Sub(m.askedAt).Abs() >= turnRetryEvery:
-		m.askedAt = p.Arrived
-		m.beginTurn(p)
+		d.seat.endTurn(burst)
+	case speaks && p.Arrived.Sub(d.turnRequestedAt).Abs() >= turnRetryEvery:
+		d.turnRequestedAt = p.Arrived
+		d.beginTurn(p)
 		return
 	}
-	m.addPreRoll(p)
+	d.addPreRoll(p)
 }
 
 // beginTurn asks for a turn, and sends the kept packets before the current one.
-func (m *speechDetector) beginTurn(p *voice.Packet) {
+func (d *speechDetector) beginTurn(p *voice.Packet) {
 	began := p.Arrived
-	if m.count > 0 {
-		began = m.preRoll[(m.next-m.count+preRollPackets)%preRollPackets].Arrived
+	if d.preRollLen > 0 {
+		began = d.preRoll[(d.preRollNext-d.preRollLen+preRollPackets)%preRollPackets].Arrived
 	}
-	burst := m.seat.requestTurn(m.loudness(), p.Codec, began)
+	burst := d.seat.requestTurn(d.loudness(), p.Codec, began)
 	if burst == nil {
-		m.addPreRoll(p)
+		d.addPreRoll(p)
 		return
 	}
-	for ; m.count > 0; m.count-- {
-		if k := &m.preRoll[(m.next-m.count+preRollPackets)%preRollPackets]; k.Codec == p.Codec {
-			burst.push(k)
+	for ; d.preRollLen > 0; d.preRollLen-- {
+		if kept := &d.preRoll[(d.preRollNext-d.preRollLen+preRollPackets)%preRollPackets]; kept.Codec == p.Codec {
+			burst.push(kept)
 		}
 	}
 	burst.push(p)
 }
 
-func (m *speechDetector) addPreRoll(p *voice.Packet) {
-	k := &m.preRoll[m.next]
-	payload := append(k.Payload[:0], p.Payload...)
-	*k = *p
-	k.Payload = payload
-	m.next, m.count = (m.next+1)%preRollPackets, min(m.count+1, preRollPackets)
+func (d *speechDetector) addPreRoll(p *voice.Packet) {
+	kept := &d.preRoll[d.preRollNext]
+	payload := append(kept.Payload[:0], p.Payload...)
+	*kept = *p
+	kept.Payload = payload
+	d.preRollNext, d.preRollLen = (d.preRollNext+1)%preRollPackets, min(d.preRollLen+1, preRollPackets)
 }
 
 // detect reports whether somebody speaks, by this packet and those before it.
-func (m *speechDetector) detect(p *voice.Packet) bool {
-	const dBm0 = 6.15 // the loudest level of RFC 6464: a full-scale sine is +3.14 dBm0, and 3.01 dB below it
+func (d *speechDetector) detect(p *voice.Packet) bool {
+	// Packet.Level is in dB below the overload point (RFC 6464). A full-scale sine, +3.14 dBm0, is 3.01 dB below
+	// it.
+	const overloadDBm0 = 6.15
 	if p.Level != 0 {
-		return m.addLevel(dBm0 - float64(p.Level))
+		return d.addLevel(overloadDBm0 - float64(p.Level))
 	}
-	if m.codec != p.Codec || m.decoder == nil {
+	if d.codec != p.Codec || d.decoder == nil {
 		var err error
-		if m.decoder, err = codec.NewDecoder(p.Codec); err != nil {
-			return m.addLevel(0) // a radio's vocoder, which can't be decoded here: radios send only speech
+		if d.decoder, err = codec.NewDecoder(p.Codec); err != nil {
+			return d.addLevel(0) // a radio's vocoder can't be decoded here; assume speech, as radios send nothing else
 		}
-		m.codec = p.Codec
+		d.codec = p.Codec
 	}
-	pcm, err := m.decoder.Decode(m.pcm[:0], p.Payload)
+	pcm, err := d.decoder.Decode(d.pcm[:0], p.Payload)
 	if err != nil {
-		return m.voice.Active()
+		return d.voice.Active()
 	}
-	m.pcm = pcm
-	speaks := m.voice.Active()
+	d.pcm = pcm
+	speaks := d.voice.Active()
 	for ; len(pcm) >= codec.FrameSamples; pcm = pcm[codec.FrameSamples:] {
-		speaks = m.addLevel(tone.Level(pcm[:codec.FrameSamples]))
+		speaks = d.addLevel(tone.Level(pcm[:codec.FrameSamples]))
 	}
 	return speaks
 }
 
-// addLevel adds the level of 20 ms.
-func (m *speechDetector) addLevel(level float64) bool {
-	m.level.Store(math.Float64bits(m.loudness() + (level-m.loudness())/8))
-	return m.voice.Hear(level)
+// addLevel takes the level of a 20 ms frame in dBm0, and reports whether somebody speaks.
+func (d *speechDetector) addLevel(level float64) bool {
+	d.level.Store(math.Float64bits(d.loudness() + (level-d.loudness())/levelSmoothing))
+	return d.voice.Hear(level)
 }

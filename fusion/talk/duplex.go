@@ -31,9 +31,9 @@ func (r *room) admitDuplex(s *seat) {
 		r.attach(burst, o, false)
 	}
 	burst.duplex = true
-	s.out.Store(burst)
-	if !r.exchange.alone() {
-		r.exchange.send("", nodeMessage{Begin: burst.startMessage()})
+	s.outgoing.Store(burst)
+	if !r.exchange.singleNode() {
+		r.exchange.send(allNodes, nodeMessage{Begin: burst.startMessage()})
 	}
 }
 
@@ -44,15 +44,15 @@ func (r *room) dismissDuplex(s *seat) {
 		}
 	}
 	cause := "left"
-	if s.ended != 0 {
-		cause = s.ended.String()
+	if s.endCause != 0 {
+		cause = s.endCause.String()
 	}
 	r.endStream(s, cause)
 }
 
 // endStream ends the stream of a seat at this node.
 func (r *room) endStream(s *seat, cause string) {
-	if burst := s.out.Swap(nil); burst != nil {
+	if burst := s.outgoing.Swap(nil); burst != nil {
 		burst.cause = cause
 		r.broadcastEnd(burst, false)
 		burst.close()
@@ -78,7 +78,7 @@ func (r *room) applyHoldDuplex(s *seat) {
 func (r *room) duplexStreams() []*liveBurst {
 	list := slices.Clone(r.remoteStreams)
 	for _, o := range r.joined {
-		if burst := o.out.Load(); burst != nil && burst.duplex {
+		if burst := o.outgoing.Load(); burst != nil && burst.duplex {
 			list = append(list, burst)
 		}
 	}
@@ -94,7 +94,7 @@ func (r *room) bursts() []*liveBurst {
 	return list
 }
 
-// announce tells another node of all bursts from this one.
+// announce tells another node about this node's unfinished bursts.
 func (r *room) announce(node string) {
 	for _, burst := range r.bursts() {
 		if burst.local && !burst.finished {
@@ -115,7 +115,7 @@ func (r *room) addRemoteStream(burst *liveBurst) {
 		// Its first packets may have overtaken the announcement.
 		r.attachTurn(burst, s, burst.inConference && time.Since(burst.start) < lateEntryGrace)
 	}
-	r.changed()
+	r.publishSoon()
 }
 
 // removeRemoteStream removes a stream from another node. Its last packets may still arrive.
@@ -124,7 +124,7 @@ func (r *room) removeRemoteStream(burst *liveBurst) {
 	r.remoteStreams = slices.DeleteFunc(r.remoteStreams, func(o *liveBurst) bool { return o == burst })
 	if len(r.remoteStreams) < n {
 		r.tails = append(r.tails, burst)
-		r.changed()
+		r.publishSoon()
 		if burst.inConference {
 			r.freeLane(burst, burst.cause)
 		}
@@ -141,7 +141,7 @@ func (r *room) endRemoteStreams() {
 	r.remoteStreams = nil
 }
 
-// addRemoteSeats adds the participants at other nodes and sites to what is shown.
+// addRemoteSeats adds the participants at other nodes and sites to st.
 func (r *room) addRemoteSeats(st *State) {
 	for _, burst := range r.remoteStreams {
 		st.Seats = append(st.Seats, burst.talker.state())
@@ -150,7 +150,7 @@ func (r *room) addRemoteSeats(st *State) {
 		st.Hearing++
 	}
 	for _, s := range r.joined {
-		if burst := s.out.Load(); burst != nil && burst.inConference && s.opt.Site != 0 { // at another site
+		if burst := s.outgoing.Load(); burst != nil && burst.inConference && s.opt.Site != 0 { // at another site
 			st.Seats = append(st.Seats,
 				SeatState{Unit: burst.info.Talker, Name: burst.info.Name, Via: s.opt.Via, Talk: true, Speaks: true})
 		}
@@ -160,8 +160,8 @@ func (r *room) addRemoteSeats(st *State) {
 	}
 }
 
-// describeCall tells a node what this one knows about a call that the other has just learned of. x.mu is
-// held.
+// describeCall answers the Query of a node that has just learned of a conversation. It announces our bursts
+// and, if that node is the arbiter, sends our seats and requests again. x.mu is held.
 func (x *Exchange) describeCall(node string, t fusion.Talk) {
 	r := x.rooms[t]
 	if r == nil {

@@ -29,15 +29,15 @@ func (r *room) logEvent(s *seat, kind string, burstID fusion.ID, cause string) {
 		e.Talk, e.Unit, e.Name, e.Net = s.talk, s.unit(), s.name(), s.opt.Net
 		e.Emergency = s.isEmergency(burstID)
 	}
-	r.exchange.note(e)
+	r.exchange.journalEvent(e)
 }
 
-// note writes an event to the journals of all nodes, so that each is complete.
-func (x *Exchange) note(e FloorEvent) {
+// journalEvent writes an event to the journals of all nodes, so that each is complete.
+func (x *Exchange) journalEvent(e FloorEvent) {
 	x.deps.Note(e)
-	if !x.alone() {
-		n := &journalEntry{At: e.At.UnixMilli(), Event: e}
-		n.Event.At = time.Time{}
-		x.send("", nodeMessage{Journal: n})
+	if !x.singleNode() {
+		entry := &journalEntry{At: e.At.UnixMilli(), Event: e}
+		entry.Event.At = time.Time{}
+		x.send(allNodes, nodeMessage{Journal: entry})
 	}
 }

@@ -35,7 +35,7 @@ type BurstInfo struct {
 	Groups []fusion.Number // all groups that hear it; none in a call
 	Start  time.Time
 	Codec  string // what the talker sends
-	Origin string // the talker's node; empty: this one
+	Origin string // the talker's node, or empty for this node
 }
 
 // Deps are what an Exchange needs.
@@ -43,18 +43,18 @@ type Deps struct {
 	Switch   *voice.Switch
 	Recorder Recorder
 	Groups   func(fusion.Number) (GroupConfig, bool) // looks a group up; it does not block
-	// The rules of conferences; nil: everybody may join and speak.
+	// House has the rules of conferences. If it is nil, everybody may join and speak.
 	House    House
 	Exercise func() string // the exercise under way, or empty
-	// Admits reports whether speech with an exercise's mark may leave through a gateway; nil: it may.
+	// Admits reports whether speech with an exercise's mark may leave through a gateway. Nil admits everything.
 	Admits func(gateway, mark string) bool
 	NewID  func() fusion.ID
-	Note   func(FloorEvent) // for the journal; it does not block
-	// The arbiter's Raft term, on a site of one node; with Nodes, Arbitrate tells it.
+	Note   func(FloorEvent) // writes an event to the journal; it does not block
+	// Epoch is the Raft term on a site of one node. With several nodes the epoch comes from Arbitrate.
 	Epoch uint64
 	Self  string      // this node
 	Site  fusion.Site // this site
-	Nodes Nodes       // the site's other nodes; nil: none
+	Nodes Nodes       // the site's other nodes, or nil if there are none
 	Log   *slog.Logger
 }
 
@@ -66,19 +66,19 @@ type Exchange struct {
 	rooms          map[fusion.Talk]*room
 	seats          map[fusion.ID]*seat // at this node
 	nodes          otherNodes
-	turns          atomic.Uint64 // the grants that this node gave as arbiter
-	frames         sync.Pool
+	grantCount     atomic.Uint64 // the grants that this node gave as arbiter
+	frameBuffers   sync.Pool
 	speechNodes    atomic.Pointer[[]string] // the nodes that speech goes to
 	pressMu        sync.Mutex
 	pressListeners map[pressKey]*seat // the seat by which a device hears a press that goes to several conversations
 	watchers       jobs.Watchers[func(State)]
 	closed         bool
-	quiet          atomic.Bool // only emergency calls may talk
+	emergencyOnly  atomic.Bool // the node saves its battery; see Quiet
 
 	publishMu sync.Mutex // States are published one at a time, so that the last one is the newest
 }
 
-// pressKey identifies a press and a device that hears it.
+// pressKey identifies one press of the talk key (Request.Press) and a device that hears it.
 type pressKey struct {
 	terminal, press fusion.ID
 }
@@ -89,7 +89,7 @@ func New(d Deps) *Exchange {
 		pressListeners: make(map[pressKey]*seat)}
 	x.speechNodes.Store(new([]string))
 	x.nodes.states = make(map[fusion.Talk]sharedState)
-	x.frames.New = func() any { return new([]byte) }
+	x.frameBuffers.New = func() any { return new([]byte) }
 	return x
 }
 
@@ -105,7 +105,7 @@ func (x *Exchange) Join(_ context.Context, t fusion.Talk, leg Leg, opt JoinOptio
 	if x.closed {
 		return nil, fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
 	}
-	if t.Group == 0 && x.quiet.Load() {
+	if t.Group == 0 && x.emergencyOnly.Load() {
 		return nil, fusion.E(fusion.Busy, PowerLow, "this node saves its battery: no calls")
 	}
 	if err := x.checkEntry(s); err != nil {
@@ -146,11 +146,11 @@ func (x *Exchange) findRoom(t fusion.Talk) (*room, error) {
 	return r, nil
 }
 
-// newFloor makes the floor of a group. A new arbiter's floor first waits for what the other nodes have on the
-// air. x.mu is held.
+// newFloor makes a floor. If this node has just become the arbiter, the one that decides for all nodes, the
+// floor first waits to learn what the others have on the air. x.mu is held.
 func (x *Exchange) newFloor(c floor.Config) *floor.Machine {
 	now := time.Now()
-	if x.alone() || x.nodes.arbiter.Node != x.deps.Self || !x.settling() {
+	if x.singleNode() || x.nodes.arbiter.Node != x.deps.Self || !x.awaitsInventories() {
 		return floor.New(c, x.epoch())
 	}
 	return floor.Resume(c, x.epoch(), now)
@@ -158,7 +158,7 @@ func (x *Exchange) newFloor(c floor.Config) *floor.Machine {
 
 // epoch gives the number of the current arbiter's term. x.mu is held.
 func (x *Exchange) epoch() uint64 {
-	if x.alone() {
+	if x.singleNode() {
 		return x.deps.Epoch
 	}
 	return x.nodes.arbiter.epoch()
@@ -212,8 +212,8 @@ func (x *Exchange) OpenCall(id fusion.ID, halfDuplex bool) fusion.Talk {
 	r := x.newRoom([]fusion.Talk{t}, m)
 	r.duplex, r.follows = m == nil, r.follows && m != nil
 	x.rooms[t] = r
-	if !x.alone() {
-		x.send("", nodeMessage{Query: &t}) // other nodes may have opened it earlier
+	if !x.singleNode() {
+		x.send(allNodes, nodeMessage{Query: &t}) // other nodes may have opened it earlier
 	}
 	return t
 }
@@ -224,7 +224,7 @@ func (x *Exchange) CloseCall(t fusion.Talk, cause string) {
 	r := x.rooms[t]
 	x.mu.Unlock()
 	if r != nil && t.Group == 0 {
-		r.clear(cause)
+		r.endForAll(cause)
 	}
 }
 
@@ -237,7 +237,7 @@ func (x *Exchange) CloseGroup(n fusion.Number) {
 	if r == nil {
 		return
 	}
-	for _, s := range r.seated(t) {
+	for _, s := range r.seatsOf(t) {
 		s.end("group_gone")
 	}
 }
@@ -254,8 +254,8 @@ func (x *Exchange) Regroup(n fusion.Number) {
 	t := fusion.GroupTalk(n)
 	r := x.rooms[t]
 	if r == nil {
-		if !x.alone() {
-			x.send("", nodeMessage{Query: &t}) // others may have joined or talked before the group was known here
+		if !x.singleNode() {
+			x.send(allNodes, nodeMessage{Query: &t}) // others may have joined or talked before the group was known here
 		}
 		return
 	}
@@ -286,13 +286,13 @@ func (x *Exchange) becameConference(n fusion.Number) bool {
 
 // ForceClear takes the floor from its holder and empties the queue (强拆).
 func (x *Exchange) ForceClear(t fusion.Talk, by string) error {
-	x.note(FloorEvent{At: time.Now(), Talk: t, Kind: "force_clear", By: by})
+	x.journalEvent(FloorEvent{At: time.Now(), Talk: t, Kind: "force_clear", By: by})
 	return x.handle(t, floor.Input{Kind: floor.ForceClear})
 }
 
 // EndEmergency ends a unit's emergency call in a conversation; unit 0 ends all.
 func (x *Exchange) EndEmergency(t fusion.Talk, unit fusion.Number, by string) error {
-	x.note(FloorEvent{At: time.Now(), Talk: t, Kind: "emergency_cleared", By: by})
+	x.journalEvent(FloorEvent{At: time.Now(), Talk: t, Kind: "emergency_cleared", By: by})
 	return x.handle(t, floor.Input{Kind: floor.EmergencyClear, Unit: unit})
 }
 
@@ -309,7 +309,7 @@ func (x *Exchange) handle(t fusion.Talk, in floor.Input) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.handle(in)
-	r.changed()
+	r.publishSoon()
 	r.closeIfUnused()
 	return nil
 }
@@ -323,7 +323,7 @@ func (x *Exchange) closeIfUnused(r *room) {
 	r.closeIfUnused()
 }
 
-// Revoke takes the right to talk from a unit in one conversation, or (zero Talk) removes it from all.
+// Revoke removes a unit from one conversation, or from all if t is zero.
 func (x *Exchange) Revoke(unit fusion.Number, t fusion.Talk, cause string) {
 	x.mu.Lock()
 	var all []*seat
@@ -338,15 +338,15 @@ func (x *Exchange) Revoke(unit fusion.Number, t fusion.Talk, cause string) {
 	}
 	x.mu.Unlock()
 	for _, s := range all {
-		if s.node != "" {
-			s.revokeRemote() // its own node learns of this, too, and tells it why
+		if s.node != thisNode {
+			s.revokeRemote() // the seat's own node gets the same revocation, and tells the leg why
 			continue
 		}
 		s.end(cause)
 	}
 }
 
-// State tells who is in a conversation; ok is false if nobody is.
+// State returns the state of a conversation, and false if nobody is in it.
 func (x *Exchange) State(t fusion.Talk) (State, bool) {
 	x.mu.Lock()
 	r := x.rooms[t]
@@ -393,11 +393,11 @@ func (x *Exchange) publish(talks []fusion.Talk) {
 	x.publishMu.Lock()
 	defer x.publishMu.Unlock()
 	x.mu.Lock()
-	fs := slices.Collect(x.watchers.All)
+	subscribers := slices.Collect(x.watchers.All)
 	x.mu.Unlock()
 	for _, t := range talks {
 		s, _ := x.State(t)
-		for _, f := range fs {
+		for _, f := range subscribers {
 			f(s)
 		}
 	}
@@ -412,17 +412,17 @@ func (x *Exchange) Close() {
 	x.speechNodes.Store(new([]string))
 	x.mu.Unlock()
 	for _, r := range x.allRooms() {
-		r.clear("shutting_down")
+		r.endForAll("shutting_down")
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, r := range x.rooms { // patches
+	for _, r := range x.rooms { // the rooms of patches stay open without participants
 		r.mu.Lock()
 		r.close()
 		r.mu.Unlock()
 	}
 	clear(x.rooms)
-	if x.nodes.resync != nil {
-		x.nodes.resync.Stop()
+	if x.nodes.resyncTimer != nil {
+		x.nodes.resyncTimer.Stop()
 	}
 }

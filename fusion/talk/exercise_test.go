@@ -11,17 +11,17 @@ import (
 
 func TestAnExerciseIsHeardOnlyBehindItsOwnGateways(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newFixture(t)
 		d := b.deps()
 		d.Exercise = func() string { return "防汛" }
 		d.Admits = func(gateway, mark string) bool { return mark == "" || gateway == "dmr" }
-		b.x = talk.New(d)
+		b.exchange = talk.New(d)
 		console, inside, outside := newLeg(10102), newLeg(10103), newLeg(10104)
 		talker := b.join(t, groupA, newLeg(10101), talk.JoinOptions{})
 		b.join(t, groupA, console, talk.JoinOptions{})
 		b.join(t, groupA, inside, talk.JoinOptions{Gateway: "dmr"})
 		b.join(t, groupA, outside, talk.JoinOptions{Gateway: "analogue"})
-		burst := b.id()
+		burst := b.newID()
 		talker.Request(talk.Request{ID: burst, Precedence: fusion.Routine})
 		speak(talker, 10)
 		talker.Release()
@@ -29,7 +29,8 @@ func TestAnExerciseIsHeardOnlyBehindItsOwnGateways(t *testing.T) {
 		if console.heard(burst) != 10 || inside.heard(burst) != 10 || outside.heard(burst) != 0 {
 			t.Errorf("heard %d, %d and %d packets", console.heard(burst), inside.heard(burst), outside.heard(burst))
 		}
-		warner, warning := b.join(t, groupA, newLeg(10105), talk.JoinOptions{Mark: new("")}), b.id()
+		// An empty mark means real speech, which passes every gateway.
+		warner, warning := b.join(t, groupA, newLeg(10105), talk.JoinOptions{Mark: new("")}), b.newID()
 		warner.Request(talk.Request{ID: warning, Precedence: fusion.Routine})
 		speak(warner, 10)
 		warner.Release()
@@ -37,7 +38,7 @@ func TestAnExerciseIsHeardOnlyBehindItsOwnGateways(t *testing.T) {
 		if outside.heard(warning) != 10 {
 			t.Errorf("%d packets of a real warning are heard outside", outside.heard(warning))
 		}
-		if st, _ := b.x.State(fusion.GroupTalk(groupA)); len(st.Deaf) != 1 {
+		if st, _ := b.exchange.State(fusion.GroupTalk(groupA)); len(st.Deaf) != 1 {
 			t.Errorf("shown as not hearing: %q", st.Deaf)
 		}
 	})

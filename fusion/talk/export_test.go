@@ -1,6 +1,6 @@
 package talk
 
-// Left counts what an exchange still holds: rooms, and claims on presses.
+// Left counts what an exchange still holds, to find leaks: rooms, and entries of pressListeners.
 func (x *Exchange) Left() (rooms, claims int) {
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -7,34 +7,34 @@ import (
 	"github.com/guantong-net/guantong/fusion/floor"
 )
 
-// A room that follows has a floor for the seats of this node only. That floor decides nothing: the arbiter's
-// does, at another node.
+// A room follows when another node, the arbiter, decides who gets the floor. Its own floor then only keeps
+// track of this node's seats, and decides nothing.
 
 // follow puts a room under another node's floor. r.mu and x.mu are held.
 func (r *room) follow(a Arbiter) {
 	if r.duplex {
 		return
 	}
-	was := r.follows
+	alreadyFollows := r.follows
 	r.follows, r.arbiter = true, a
-	if was {
+	if alreadyFollows {
 		return
 	}
 	for _, s := range slices.Clone(r.joined) {
-		if s.node != "" {
+		if s.node != thisNode {
 			r.unseat(s)
 		}
 	}
 	r.floor = r.localFloor(r.floor.Config())
 	r.resetTimer()
-	r.changed()
+	r.publishSoon()
 }
 
 // localFloor makes a floor for the seats of this node.
 func (r *room) localFloor(c floor.Config) *floor.Machine {
 	m := floor.New(c, 0)
 	for _, s := range r.joined {
-		if s.node == "" {
+		if s.node == thisNode {
 			m.Handle(time.Now(), floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 		}
 	}
@@ -54,36 +54,36 @@ func (r *room) passToArbiter(in floor.Input) {
 	if s == nil {
 		return
 	}
-	w := floorRequest{
+	request := floorRequest{
 		Kind: in.Kind, Seat: s.id, Talk: s.talk, Burst: in.Burst, Precedence: in.Precedence, Emergency: in.Emergency, Resume: in.Resume, Unit: in.Unit, Ended: in.Ended,
 		Site: in.Site,
 	}
 	switch in.Kind {
 	case floor.Join, floor.Meet:
 		info := s.describe()
-		w.Info = &info
+		request.Info = &info
 	case floor.Request, floor.BreakIn, floor.EmergencyRaise:
 		if s.talkerName != "" {
 			info := s.describe()
-			w.Info = &info
+			request.Info = &info
 		}
-		if r.resumeLostBurst(s, w) {
+		if r.resumeLostBurst(s, request) {
 			return
 		}
 	case floor.Release, floor.Leave:
 		r.stopTalking(s, in)
 	case floor.Media:
-		if r.packet != nil && r.passTail(s) {
+		if r.currentPacket != nil && r.pushLatePacket(s) {
 			return
 		}
 	}
-	r.toArbiter(w)
+	r.toArbiter(request)
 }
 
 // stopTalking ends the burst of a seat that releases the floor or leaves. The arbiter would say so, too, but
 // it may be gone, and it has nobody to tell once the seat has left.
 func (r *room) stopTalking(s *seat, in floor.Input) {
-	if burst := s.out.Load(); burst != nil {
+	if burst := s.outgoing.Load(); burst != nil {
 		o := floor.Output{Type: floor.BurstEnd, Burst: burst.info.Burst, Ended: floor.Released}
 		if in.Kind == floor.Leave {
 			o.Ended = floor.Left
@@ -92,55 +92,60 @@ func (r *room) stopTalking(s *seat, in floor.Input) {
 			o.Ended = in.Ended
 		}
 		r.finishBurst(o)
-		r.changed()
+		r.publishSoon()
 	}
 }
 
-// passTail sends the last packets of a burst that has just ended.
-func (r *room) passTail(s *seat) bool {
+// pushLatePacket adds r.currentPacket to the seat's burst that has just ended. It reports whether there is
+// one.
+func (r *room) pushLatePacket(s *seat) bool {
 	for _, burst := range r.tails {
 		if burst.local && burst.talker == s {
-			burst.push(r.packet)
+			burst.push(r.currentPacket)
 			return true
 		}
 	}
 	return false
 }
 
-// resumeLostBurst lets a talker continue at once whose node was lost together with the arbiter: nobody else
-// can have been granted the floor. The next arbiter is told that the burst is on the air here.
-func (r *room) resumeLostBurst(s *seat, w floorRequest) bool {
-	l, before := r.lost, r.onAir
-	// It continues here already, and now moves to another leg of this node: a page whose media has come up.
-	leg := before != nil && before.local && !before.resumed.IsZero()
-	if before != nil && (leg || !before.local) {
-		l = lostBurst{before.info.Burst, before.info.Talker, before.origin, before.turn, before.info.Precedence, before.info.Emergency}
+// resumeLostBurst lets a talker continue at once if the talker's node was lost together with the arbiter:
+// nobody else can have been granted the floor. The next arbiter is told that the burst is on the air here.
+func (r *room) resumeLostBurst(s *seat, request floorRequest) bool {
+	lost, previous := r.lost, r.onAir
+	// The burst was already resumed here, and now moves to another leg: a browser's media has come up.
+	changesLeg := previous != nil && previous.local && !previous.resumedFrom.IsZero()
+	if previous != nil && (changesLeg || !previous.local) {
+		lost = lostBurst{previous.info.Burst, previous.info.Talker, previous.origin, previous.grantNumber,
+			previous.info.Precedence, previous.info.Emergency}
 	}
-	if w.Resume.IsZero() || l.burst != w.Resume || l.talker != s.unit() || l.talker == 0 || !leg && r.arbiter.Node != l.origin && r.arbiter.Node != "" {
+	// The request must name the lost burst and come from its talker. If there is an arbiter other than the lost
+	// node, that one decides, unless the talker only changes legs.
+	if request.Resume.IsZero() || lost.burst != request.Resume || lost.talker != s.unit() || lost.talker == 0 ||
+		!changesLeg && r.arbiter.Node != lost.origin && r.arbiter.Node != "" {
 		return false
 	}
-	r.startBurst(floor.Output{Type: floor.BurstStart, Burst: w.Burst, Talker: s.id, Unit: l.talker,
-		Precedence: l.precedence, Emergency: l.emergency}, l.turn+1)
-	if leg {
-		r.finishBurst(floor.Output{Type: floor.BurstEnd, Burst: before.info.Burst, Ended: floor.Left})
+	r.startBurst(floor.Output{Type: floor.BurstStart, Burst: request.Burst, Talker: s.id, Unit: lost.talker,
+		Precedence: lost.precedence, Emergency: lost.emergency}, lost.grantNumber+1)
+	if changesLeg {
+		r.finishBurst(floor.Output{Type: floor.BurstEnd, Burst: previous.info.Burst, Ended: floor.Left})
 	}
 	if burst := r.onAir; burst != nil && burst.local {
-		burst.resumed = w.Resume
+		burst.resumedFrom = request.Resume
 		r.toArbiter(burst.carryRequest())
 	}
-	r.indicate(floor.Output{Type: floor.FloorGranted, To: s.id, Burst: w.Burst, Precedence: l.precedence,
-		Emergency: l.emergency}, "", r.countListeners(s))
-	r.changed()
+	r.indicate(floor.Output{Type: floor.FloorGranted, To: s.id, Burst: request.Burst, Precedence: lost.precedence,
+		Emergency: lost.emergency}, "", r.countListeners(s))
+	r.publishSoon()
 	return true
 }
 
-// addToInventory adds this room to the report for the arbiter.
+// addToInventory adds the room's seats, unanswered requests and bursts to the inventory for the arbiter.
 func (r *room) addToInventory(all *inventory) {
 	if !r.follows {
 		return
 	}
 	for _, s := range r.joined {
-		if s.node != "" {
+		if s.node != thisNode {
 			continue
 		}
 		info := s.describe()
@@ -153,11 +158,11 @@ func (r *room) addToInventory(all *inventory) {
 	all.OnAir = append(all.OnAir, r.carryRequests()...)
 }
 
-// carryRequest describes a burst on the air for the arbiter.
+// carryRequest asks the arbiter to adopt a burst that is already on the air.
 func (burst *liveBurst) carryRequest() floorRequest {
 	return floorRequest{
 		Kind: floor.Carry, Seat: burst.talker.id, Talk: burst.talker.talk, Burst: burst.info.Burst,
-		Precedence: burst.info.Precedence, Emergency: burst.info.Emergency, Resume: burst.resumed,
+		Precedence: burst.info.Precedence, Emergency: burst.info.Emergency, Resume: burst.resumedFrom,
 		Age: time.Since(burst.start).Milliseconds(), Unit: burst.info.Talker, Site: burst.info.Site,
 	}
 }
@@ -168,8 +173,8 @@ func (r *room) reportHearing() {
 		return
 	}
 	for _, s := range r.joined {
-		if able := s.canHear(); s.node == "" && able != s.reportedHearing {
-			s.reportedHearing = able
+		if canHear := s.canHear(); s.node == thisNode && canHear != s.reportedHearing {
+			s.reportedHearing = canHear
 			info := s.describe()
 			r.toArbiter(floorRequest{Kind: floor.Join, Seat: s.id, Talk: s.talk, Info: &info})
 		}
@@ -177,68 +182,68 @@ func (r *room) reportHearing() {
 }
 
 // applyFloorMessages carries out the arbiter's floor messages to seats of this node. x.mu is held.
-func (x *Exchange) applyFloorMessages(orders []floorMessage) {
-	for i := range orders {
-		o := &orders[i]
-		for _, id := range o.To {
+func (x *Exchange) applyFloorMessages(messages []floorMessage) {
+	for i := range messages {
+		msg := &messages[i]
+		for _, id := range msg.To {
 			s := x.seats[id]
 			if s == nil {
 				continue
 			}
-			r := s.lock()
+			r := s.lockRoom()
 			if !s.left && r.follows {
-				r.applyFloorMessage(s, o)
+				r.applyFloorMessage(s, msg)
 			}
 			r.mu.Unlock()
 		}
 	}
 }
 
-func (r *room) applyFloorMessage(s *seat, o *floorMessage) {
-	out := o.output(s.id)
-	switch o.Type {
+func (r *room) applyFloorMessage(s *seat, msg *floorMessage) {
+	out := msg.output(s.id)
+	switch msg.Type {
 	case floor.BurstStart:
-		if burst := r.onAir; burst == nil || burst.info.Burst != o.Burst {
-			r.startBurst(out, o.Turn)
+		if burst := r.onAir; burst == nil || burst.info.Burst != msg.Burst {
+			r.startBurst(out, msg.Turn)
 		}
-		r.changed()
+		r.publishSoon()
 	case floor.BurstEnd:
-		if burst := s.out.Load(); burst != nil && burst.info.Burst == o.Burst && o.Ended != floor.Released &&
-			s.last != (lastIndication{Revoked, o.Burst}) {
-			// The arbiter believed that the talker was lost.
+		if burst := s.outgoing.Load(); burst != nil && burst.info.Burst == msg.Burst && msg.Ended != floor.Released &&
+			s.lastIndication != (lastIndication{Revoked, msg.Burst}) {
+			// The talker has neither released the floor nor been told to stop: the arbiter took it for lost.
 			out.Type, out.Revoked = floor.FloorRevoke, floor.RevokeOther
 			r.indicate(out, "", 0)
 			out.Type = floor.BurstEnd
 		}
 		r.finishBurst(out)
-		if o.Ended == floor.Superseded {
+		if msg.Ended == floor.Superseded {
 			r.indicateDeferred(s)
 		}
-		r.changed()
+		r.publishSoon()
 	case floor.FloorGranted:
 		// BurstStart comes first. It is missing only if it was sent under an earlier arbiter; then the new
 		// one was asked again, and answers with the grant alone.
-		if s.pending != nil && s.pending.Burst == o.Burst && r.burst(o.Burst) == nil {
-			r.startBurst(out, o.Turn)
-			r.changed()
+		if s.pending != nil && s.pending.Burst == msg.Burst && r.findBurst(msg.Burst) == nil {
+			r.startBurst(out, msg.Turn)
+			r.publishSoon()
 		}
-		r.indicate(out, o.Name, o.Hearing)
+		r.indicate(out, msg.Name, msg.Hearing)
 	case floor.FloorTaken, floor.FloorIdle:
 		// The arbiter said this before it knew that the seat goes on talking here (resumeLostBurst).
-		if s.out.Load() != nil {
-			s.deferred = o
+		if s.outgoing.Load() != nil {
+			s.deferredMessage = msg
 			return
 		}
-		r.indicate(out, o.Name, o.Hearing)
+		r.indicate(out, msg.Name, msg.Hearing)
 	default:
-		r.indicate(out, o.Name, o.Hearing)
+		r.indicate(out, msg.Name, msg.Hearing)
 	}
 }
 
 // indicateDeferred tells a seat whose burst had to give way who has the floor.
 func (r *room) indicateDeferred(s *seat) {
-	if o := s.deferred; o != nil {
-		s.deferred = nil
-		r.indicate(o.output(s.id), o.Name, o.Hearing)
+	if msg := s.deferredMessage; msg != nil {
+		s.deferredMessage = nil
+		r.indicate(msg.output(s.id), msg.Name, msg.Hearing)
 	}
 }

@@ -29,8 +29,8 @@ func (x *Exchange) Lanes(group fusion.Number) int {
 	return 1
 }
 
-// lane gives the turn that a site's seat carries; nil: none.
-func (r *room) lane(s *seat) *liveBurst {
+// turnInLane returns the turn in the lane of another site's seat, or nil if the lane is free.
+func (r *room) turnInLane(s *seat) *liveBurst {
 	n := 0
 	if l, ok := s.leg.(Laner); ok {
 		n = l.Lane()
@@ -43,8 +43,8 @@ func (r *room) lane(s *seat) *liveBurst {
 
 // assignLane gives a turn a free lane. Without one, other sites don't hear it live and get its recording.
 func (r *room) assignLane(burst *liveBurst) {
-	for i, o := range r.conference.lanes {
-		if o == nil {
+	for i, occupant := range r.conference.lanes {
+		if occupant == nil {
 			r.conference.lanes[i] = burst
 			return
 		}
@@ -53,8 +53,8 @@ func (r *room) assignLane(burst *liveBurst) {
 
 // freeLane frees the lane of a turn that is over, and tells the other sites.
 func (r *room) freeLane(burst *liveBurst, cause string) {
-	for i, o := range r.conference.lanes {
-		if o != burst {
+	for i, occupant := range r.conference.lanes {
+		if occupant != burst {
 			continue
 		}
 		r.conference.lanes[i] = nil
@@ -72,57 +72,61 @@ func (r *room) attachTurn(burst *liveBurst, s *seat, fromStart bool) {
 		r.attach(burst, s, fromStart)
 		return
 	}
-	w, ok := s.leg.(SiteLeg)
-	if !ok || s.node != "" || r.lane(s) != burst {
+	siteLeg, ok := s.leg.(SiteLeg)
+	if !ok || s.node != thisNode || r.turnInLane(s) != burst {
 		return
 	}
 	r.attach(burst, s, fromStart)
-	w.OnAir(burst.info, "")
+	siteLeg.OnAir(burst.info, "")
 }
 
-// maySpeak asks the house whether a speaker at another site may speak. That site checks, too, but may learn
-// of a change seconds later.
-func (r *room) maySpeak(group fusion.Number, p Speaker) bool {
+// maySpeak reports whether a speaker at another site is neither muted nor removed. That site checks too, but
+// may learn of a change seconds later.
+func (r *room) maySpeak(group fusion.Number, speaker Speaker) bool {
 	h := r.exchange.deps.House
-	return h == nil || !h.Silent(group, p.Unit, p.Name) && fusion.ReasonOf(h.Enter(group, p.Unit, p.Name)) != "removed"
+	return h == nil || !h.Silent(group, speaker.Unit, speaker.Name) &&
+		fusion.ReasonOf(h.Enter(group, speaker.Unit, speaker.Name)) != "removed"
 }
 
 // applyMuteToSite applies changed rules to another site's seat: a muted speaker is not heard here, and one
 // who may speak again is heard in the middle of the turn.
 func (r *room) applyMuteToSite(s *seat) {
-	burst, may := s.out.Load(), r.maySpeak(s.talk.Group, s.speaker)
+	burst, allowed := s.outgoing.Load(), r.maySpeak(s.talk.Group, s.speaker)
 	switch {
-	case burst != nil && !may:
+	case burst != nil && !allowed:
 		r.endStream(s, "muted")
 		s.leg.Indicate(Indication{Talk: s.talk, Kind: Denied, Burst: burst.info.Burst, Request: burst.info.Burst,
 			Cause: "muted"})
-	case burst == nil && may && !s.speaker.Burst.IsZero():
+	case burst == nil && allowed && !s.speaker.Burst.IsZero():
 		r.admitSiteTurn(s, s.speaker)
 	}
 }
 
-// admitSiteTurn handles a turn at another site. Without a floor to ask, it is heard if there is room and the
-// house allows it. If the same turn is already heard another way, this one is refused until that ends.
-func (r *room) admitSiteTurn(s *seat, p Speaker) {
-	s.speaker = p
-	if burst := s.out.Load(); burst != nil && burst.info.Burst != p.Burst {
+// admitSiteTurn handles a turn from another site. There is no floor to ask: it is heard if a stream is free
+// and the speaker may speak. If the same turn already arrives by another route, it is refused until that
+// ends.
+func (r *room) admitSiteTurn(s *seat, speaker Speaker) {
+	s.speaker = speaker
+	if burst := s.outgoing.Load(); burst != nil && burst.info.Burst != speaker.Burst {
 		r.endStream(s, "superseded")
 	}
-	told := Indication{Talk: s.talk, Kind: Granted, Burst: p.Burst, Request: p.Burst, Prec: p.Precedence, Hearing: 1}
-	if s.out.Load() == nil {
+	answer := Indication{Talk: s.talk, Kind: Granted, Burst: speaker.Burst, Request: speaker.Burst,
+		Prec: speaker.Precedence, Hearing: 1}
+	if s.outgoing.Load() == nil {
 		all := r.duplexStreams()
-		known := false
+		alreadyHeard := false
 		for _, burst := range all {
-			known = known || burst.info.Burst == p.Burst
+			alreadyHeard = alreadyHeard || burst.info.Burst == speaker.Burst
 		}
-		if known || len(all) >= maxStreams || r.exchange.quiet.Load() || !r.maySpeak(s.talk.Group, p) {
-			told.Kind = Denied
+		if alreadyHeard || len(all) >= maxStreams || r.exchange.emergencyOnly.Load() || !r.maySpeak(s.talk.Group, speaker) {
+			answer.Kind = Denied
 		} else {
 			r.openTurn(s, voice.Info{
-				Burst: p.Burst, Talk: s.talk, Talker: p.Unit, Name: p.Name, Precedence: p.Precedence, Emergency: p.Emergency, Exercise: p.Exercise,
-				Site: cmp.Or(p.Site, s.opt.Site), Net: p.Net,
+				Burst: speaker.Burst, Talk: s.talk, Talker: speaker.Unit, Name: speaker.Name,
+				Precedence: speaker.Precedence, Emergency: speaker.Emergency, Exercise: speaker.Exercise,
+				Site: cmp.Or(speaker.Site, s.opt.Site), Net: speaker.Net,
 			}, s.leg.Format().ID, time.Now())
 		}
 	}
-	s.leg.Indicate(told)
+	s.leg.Indicate(answer)
 }

@@ -46,10 +46,10 @@ type Indication struct {
 	Cause     string            `json:"cause,omitempty"` // in snake_case, by the floor's names
 	Place     int               `json:"place,omitempty"` // in the queue, from 1
 	Limit     int               `json:"limit,omitempty"` // seconds of talk time
-	// With Granted: how many hear; for 0 the talker gets a special tone.
+	// Hearing is the number of listeners, with Granted. If it is 0, the talker gets a special tone.
 	Hearing int `json:"hearing"`
 
-	Revoked floor.RevokeCause `json:"-"` // with Revoked: Cause
+	Revoked floor.RevokeCause `json:"-"` // with Revoked: the same as Cause, as the floor's value
 }
 
 // Request asks for the floor.
@@ -58,12 +58,13 @@ type Request struct {
 	Precedence fusion.Precedence // must be set: the zero value is FlashOverride
 	Ordinary   bool              // use the group's precedence (GroupConfig.Prec), or routine in a call
 	Emergency  bool
-	BreakIn    bool      // a dispatcher's 强插
-	Resume     fusion.ID // the unit's burst when its node was lost: it may continue before anybody else talks
-	// The talker's name this time, if the leg serves several, such as a radio net; empty: the leg's own name.
+	BreakIn    bool      // a dispatcher takes the floor from its holder (强插)
+	Resume     fusion.ID // a burst that the loss of its node cut off; its talker continues before anybody else
+	// Name is the talker's name, for a leg with several talkers such as a radio net. The default is the leg's
+	// name.
 	Name string
-	// The same for all requests of one press in several conversations (多选): a device in two of them hears it
-	// once.
+	// Press is the same in all requests of one key press in several conversations (多选), so that a device in
+	// two of them hears the speech once.
 	Press fusion.ID
 }
 

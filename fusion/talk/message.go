@@ -19,7 +19,7 @@ var errMessage = errors.New("talk: bad message from another node")
 // nodeMessage is one message between the exchanges of two nodes. One of its parts is set.
 type nodeMessage struct {
 	Epoch uint64 `cbor:"1,keyasint,omitempty"` // the arbiter's epoch, if the message belongs to one
-	// A node to the arbiter: everything about its seats and bursts.
+	// Inventory goes from a node to the arbiter, the node that decides who gets the floor.
 	Inventory *inventory     `cbor:"2,keyasint,omitempty"`
 	Input     *floorRequest  `cbor:"3,keyasint,omitempty"` // a node to the arbiter: what happened at a seat
 	Floor     []floorMessage `cbor:"4,keyasint,omitempty"` // the arbiter to a node: what the floor says
@@ -27,10 +27,12 @@ type nodeMessage struct {
 	Begin     *burstStart    `cbor:"6,keyasint,omitempty"` // the talker's node to all
 	End       *burstEnd      `cbor:"7,keyasint,omitempty"` // the talker's node to all
 	Journal   *journalEntry  `cbor:"8,keyasint,omitempty"` // a node to all, for the journal
-	// "I am not the arbiter: report again when you know who is".
+	// Refuse says that the sender isn't the arbiter of that epoch. The recipient sends its inventory again
+	// later.
 	Refuse bool `cbor:"9,keyasint,omitempty"`
 
-	Query *fusion.Talk `cbor:"10,keyasint,omitempty"` // "what do you know about this call? It is new to me"
+	// Query asks for the seats and bursts of a conversation that the sender has only just learned of.
+	Query *fusion.Talk `cbor:"10,keyasint,omitempty"`
 }
 
 // seatInfo describes a seat for other nodes.
@@ -53,12 +55,12 @@ type seatInfo struct {
 	Net          string        `cbor:"16,keyasint,omitempty"` // the radio net that the seat represents
 }
 
-// inventory is a node's report to the arbiter.
+// inventory tells the arbiter about all seats and bursts of a node.
 type inventory struct {
 	Seats   []seatInfo     `cbor:"1,keyasint,omitempty"`
 	OnAir   []floorRequest `cbor:"2,keyasint,omitempty"` // bursts of its seats that are on the air
 	Pending []floorRequest `cbor:"3,keyasint,omitempty"` // requests without a final answer
-	// The other nodes that it hears, and that may have bursts on the air, too.
+	// Hears lists the other nodes that the sender hears from. They may have bursts on the air, too.
 	Hears []string `cbor:"4,keyasint,omitempty"`
 }
 
@@ -72,15 +74,16 @@ type floorRequest struct {
 	Precedence fusion.Precedence `cbor:"6,keyasint"`
 	Emergency  bool              `cbor:"7,keyasint,omitempty"`
 	Resume     fusion.ID         `cbor:"8,keyasint"`
-	// Carry: milliseconds since it began; the nodes' clocks may differ.
+	// Age, with floor.Carry, is the burst's age in milliseconds. It is no time, as the nodes' clocks may differ.
 	Age int64 `cbor:"9,keyasint,omitempty"`
-	// EmergencyClear: whose, 0 for all; for a site's seat: the talker there.
+	// Unit is, with floor.EmergencyClear, the unit whose emergency ends, or 0 for all. For another site's seat
+	// it is the talker there.
 	Unit  fusion.Number  `cbor:"10,keyasint,omitempty"`
-	Ended floor.EndCause `cbor:"11,keyasint,omitempty"` // of a site's seat
+	Ended floor.EndCause `cbor:"11,keyasint,omitempty"` // for a site's seat: why its burst ended
 	Site  fusion.Site    `cbor:"12,keyasint,omitempty"` // for a site's seat: the talker's site
 }
 
-func (i floorRequest) floor(now time.Time) floor.Input {
+func (i floorRequest) toInput(now time.Time) floor.Input {
 	in := floor.Input{Kind: i.Kind, Seat: i.Seat, Burst: i.Burst, Precedence: i.Precedence, Emergency: i.Emergency, Resume: i.Resume, Unit: i.Unit, Ended: i.Ended, Site: i.Site}
 	if i.Kind == floor.Carry {
 		in.Since = now.Add(-time.Duration(i.Age) * time.Millisecond)
@@ -102,10 +105,10 @@ type floorMessage struct {
 	Revoked    floor.RevokeCause `cbor:"9,keyasint,omitempty"`
 	Ended      floor.EndCause    `cbor:"10,keyasint,omitempty"`
 	Cut        bool              `cbor:"11,keyasint,omitempty"`
-	Left       time.Duration     `cbor:"12,keyasint,omitempty"`
-	Position   int               `cbor:"13,keyasint,omitempty"`
-	Hearing    int               `cbor:"14,keyasint,omitempty"` // Granted
-	// BurstStart, Granted: the number of the grant.
+	Left       time.Duration     `cbor:"12,keyasint,omitempty"` // remaining talk time
+	Position   int               `cbor:"13,keyasint,omitempty"` // in the queue
+	Hearing    int               `cbor:"14,keyasint,omitempty"` // with FloorGranted: the number of listeners
+	// Turn is the grant number, with BurstStart and FloorGranted.
 	Turn uint64      `cbor:"15,keyasint,omitempty"`
 	Site fusion.Site `cbor:"16,keyasint,omitempty"` // the talker's site
 }
@@ -131,7 +134,7 @@ type burstStart struct {
 	Exercise   string            `cbor:"9,keyasint,omitempty"`
 	Codec      codec.ID          `cbor:"10,keyasint"`
 	Press      fusion.ID         `cbor:"11,keyasint"`
-	Turn       uint64            `cbor:"12,keyasint"` // the number of the grant: the later one counts
+	Turn       uint64            `cbor:"12,keyasint"` // the grant number; the higher one wins
 	Age        int64             `cbor:"13,keyasint"` // milliseconds
 	Via        string            `cbor:"14,keyasint,omitempty"`
 	Site       fusion.Site       `cbor:"15,keyasint,omitempty"`
@@ -172,10 +175,16 @@ func decodeMessage(b []byte) (msg nodeMessage, err error) {
 	return msg, nil
 }
 
-// A frame of speech between nodes: burst (16 octets), codec, flags, sequence number, timestamp, payload.
+// A frame of speech between nodes has a header with these fields, followed by the payload.
 const (
-	frameHeaderSize = 16 + 1 + 1 + 2 + 4
-	frameMarker     = 1
+	frameBurstIDSize = 16
+	frameCodecOffset = frameBurstIDSize
+	frameFlagsOffset = frameCodecOffset + 1
+	frameSeqOffset   = frameFlagsOffset + 1
+	frameTimeOffset  = frameSeqOffset + 2
+	frameHeaderSize  = frameTimeOffset + 4
+
+	frameMarker = 1 // the flag for Packet.Marker
 )
 
 func appendFrame(b []byte, burstID fusion.ID, p *voice.Packet) []byte {
@@ -190,12 +199,13 @@ func appendFrame(b []byte, burstID fusion.ID, p *voice.Packet) []byte {
 	return append(b, p.Payload...)
 }
 
-// parseFrame reads a frame without its burst ID. The packet's payload stays part of b.
+// parseFrame reads a frame into p, skipping its burst ID. The packet's payload aliases b.
 func parseFrame(b []byte, p *voice.Packet) error {
 	if len(b) < frameHeaderSize {
 		return fmt.Errorf("%w: a frame of %d octets", errMessage, len(b))
 	}
-	p.Codec, p.Marker = codec.ID(b[16]), b[17]&frameMarker != 0
-	p.Seq, p.Time, p.Payload = binary.BigEndian.Uint16(b[18:]), binary.BigEndian.Uint32(b[20:]), b[frameHeaderSize:]
+	p.Codec, p.Marker = codec.ID(b[frameCodecOffset]), b[frameFlagsOffset]&frameMarker != 0
+	p.Seq, p.Time, p.Payload = binary.BigEndian.Uint16(b[frameSeqOffset:]),
+		binary.BigEndian.Uint32(b[frameTimeOffset:]), b[frameHeaderSize:]
 	return nil
 }

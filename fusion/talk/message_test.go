@@ -31,7 +31,7 @@ func FuzzDecodeWord(f *testing.F) {
 			return
 		}
 		if _, err := encodeMessage(msg); err != nil {
-			t.Fatalf("read, but not written: %v", err)
+			t.Fatalf("a decoded message can't be encoded: %v", err)
 		}
 	})
 }
@@ -43,8 +43,8 @@ func FuzzParseFrame(f *testing.F) {
 		if parseFrame(b, &p) != nil {
 			return
 		}
-		again := appendFrame(nil, fusion.ID(b[:16]), &p)
-		if b[17] <= frameMarker && !bytes.Equal(again, b) {
+		again := appendFrame(nil, fusion.ID(b[:frameBurstIDSize]), &p)
+		if b[frameFlagsOffset] <= frameMarker && !bytes.Equal(again, b) { // unknown flags are dropped
 			t.Fatalf("%x became %x", b, again)
 		}
 	})

@@ -15,6 +15,12 @@ type Nodes interface {
 	Frame(node string, frame []byte) // at once or not at all
 }
 
+// Special values of a node's name.
+const (
+	thisNode = "" // as a seat's node or a burst's origin
+	allNodes = "" // as the recipient of send
+)
+
 // Arbiter says which node decides about the floors of a site's groups.
 type Arbiter struct {
 	Node   string   // empty: not known yet
@@ -26,32 +32,32 @@ type Arbiter struct {
 
 // epoch numbers arbiters in the order of their terms.
 func (a Arbiter) epoch() uint64 {
-	return a.Term<<8 | a.Round
+	const roundBits = 8
+	return a.Term<<roundBits | a.Round
 }
 
-// resyncAfter is how long a node waits before it reports again to a node that didn't know yet that it is the
-// arbiter.
+// resyncAfter is the pause before an inventory, the list of this node's seats and bursts, is sent again to a
+// node that didn't know yet that it is the arbiter.
 const resyncAfter = 50 * time.Millisecond
 
 // otherNodes is what an exchange knows about the other nodes. Exchange.mu guards it, except incoming.
 type otherNodes struct {
 	arbiter      Arbiter
 	up           []string
-	awaited      map[string]bool      // nodes whose report this node, as a new arbiter, waits for
-	reported     map[string]bool      // nodes that have reported
-	waitUntil    time.Time            // the end of that wait
-	awaitedSince map[string]time.Time // when the wait began, for nodes that haven't reported since
-	states       map[fusion.Talk]sharedState
-	resync       *time.Timer
+	awaited      map[string]bool             // nodes whose inventory this node, as a new arbiter, waits for
+	reported     map[string]bool             // nodes whose inventory has arrived
+	waitUntil    time.Time                   // when the wait for inventories times out
+	awaitedSince map[string]time.Time        // when the wait began, for nodes that haven't reported since
+	states       map[fusion.Talk]sharedState // as received from the arbiter
+	resyncTimer  *time.Timer
 
 	incoming incomingBursts
 }
 
-// alone reports whether there are no other nodes.
-func (x *Exchange) alone() bool { return x.deps.Nodes == nil }
+func (x *Exchange) singleNode() bool { return x.deps.Nodes == nil }
 
 // isArbiter reports whether this node is the arbiter. x.mu is held.
-func (x *Exchange) isArbiter() bool { return x.alone() || x.nodes.arbiter.Node == x.deps.Self }
+func (x *Exchange) isArbiter() bool { return x.singleNode() || x.nodes.arbiter.Node == x.deps.Self }
 
 func (x *Exchange) send(node string, msg nodeMessage) {
 	b, err := encodeMessage(msg)
@@ -59,7 +65,7 @@ func (x *Exchange) send(node string, msg nodeMessage) {
 		x.deps.Log.Error("a message for another node cannot be written", "error", err)
 		return
 	}
-	if node == "" {
+	if node == allNodes {
 		x.deps.Nodes.Broadcast(b)
 		return
 	}
@@ -78,7 +84,7 @@ func (r *room) toArbiter(in floorRequest) {
 func (x *Exchange) Arbitrate(a Arbiter) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.closed || x.alone() {
+	if x.closed || x.singleNode() {
 		return
 	}
 	x.nodes.arbiter = a
@@ -91,7 +97,7 @@ func (x *Exchange) Arbitrate(a Arbiter) {
 			r.closeIfUnused()
 			r.mu.Unlock()
 		}
-		x.report()
+		x.sendInventory()
 	default:
 		x.takeOver(a)
 	}
@@ -115,13 +121,13 @@ func (x *Exchange) takeOver(a Arbiter) {
 	}
 	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
-		r.lead(a)
+		r.becomeArbiter(a)
 		r.closeIfUnused()
 		r.mu.Unlock()
 	}
-	shown := x.nodes.states
+	oldStates := x.nodes.states
 	x.nodes.states = make(map[fusion.Talk]sharedState)
-	for t := range shown {
+	for t := range oldStates {
 		if x.rooms[t] == nil {
 			go x.publish([]fusion.Talk{t})
 		}
@@ -131,7 +137,7 @@ func (x *Exchange) takeOver(a Arbiter) {
 
 // settle lets floors grant again once the other nodes have reported what they have on the air. x.mu is held.
 func (x *Exchange) settle() {
-	if x.alone() || x.nodes.arbiter.Node != x.deps.Self {
+	if x.singleNode() || x.nodes.arbiter.Node != x.deps.Self {
 		return
 	}
 	for _, r := range x.allRoomsLocked() {
@@ -141,9 +147,9 @@ func (x *Exchange) settle() {
 	}
 }
 
-// awaitReport stops floors from granting until a returning node has reported what it has on the air: it may
-// have had its own arbiter. x.mu is held.
-func (x *Exchange) awaitReport(node string) {
+// awaitInventory stops floors from granting until a returning node has reported what it has on the air: it
+// may have had its own arbiter. x.mu is held.
+func (x *Exchange) awaitInventory(node string) {
 	if x.nodes.arbiter.Node != x.deps.Self {
 		return
 	}
@@ -164,15 +170,15 @@ func (x *Exchange) awaitReport(node string) {
 	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
 		if !r.follows && r.floor != nil {
-			r.runAll(slices.Clone(r.floor.Await(now, x.nodes.waitUntil)))
+			r.applyOutputs(slices.Clone(r.floor.Await(now, x.nodes.waitUntil)))
 			r.resetTimer()
 		}
 		r.mu.Unlock()
 	}
 }
 
-// settling reports whether reports of other nodes are still missing. x.mu is held.
-func (x *Exchange) settling() bool {
+// awaitsInventories reports whether reports of other nodes are still missing. x.mu is held.
+func (x *Exchange) awaitsInventories() bool {
 	return len(x.nodes.awaited) > 0 && time.Now().Before(x.nodes.waitUntil)
 }
 
@@ -189,8 +195,8 @@ func (x *Exchange) allRoomsLocked() []*room {
 	return list
 }
 
-// report tells the arbiter everything about this node's seats and bursts. x.mu is held.
-func (x *Exchange) report() {
+// sendInventory tells the arbiter everything about this node's seats and bursts. x.mu is held.
+func (x *Exchange) sendInventory() {
 	a := x.nodes.arbiter
 	if a.Node == "" || a.Node == x.deps.Self || !slices.Contains(x.nodes.up, a.Node) {
 		return
@@ -203,29 +209,29 @@ func (x *Exchange) report() {
 	}
 	for _, r := range x.allRoomsLocked() {
 		r.mu.Lock()
-		// After sending: else a press or a release could overtake the report and be undone by it.
+		// Unlock only after sending: else a press or a release could overtake the inventory and be undone by it.
 		defer r.mu.Unlock()
 		r.addToInventory(&all)
 	}
 	x.send(a.Node, nodeMessage{Epoch: a.epoch(), Inventory: &all})
 }
 
-// reportSoon reports again in a moment. x.mu is held.
-func (x *Exchange) reportSoon() {
-	if x.nodes.resync != nil {
+// sendInventorySoon sends the inventory again after resyncAfter. x.mu is held.
+func (x *Exchange) sendInventorySoon() {
+	if x.nodes.resyncTimer != nil {
 		return
 	}
-	x.nodes.resync = time.AfterFunc(resyncAfter, func() {
+	x.nodes.resyncTimer = time.AfterFunc(resyncAfter, func() {
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		x.nodes.resync = nil
+		x.nodes.resyncTimer = nil
 		if !x.closed {
-			x.report()
+			x.sendInventory()
 		}
 	})
 }
 
-// Up notes that a node is there. It is told who talks here and, if it is the arbiter, gets our report.
+// Up notes that a node is reachable. It is told who talks here and, if it is the arbiter, gets our inventory.
 func (x *Exchange) Up(node string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -234,7 +240,7 @@ func (x *Exchange) Up(node string) {
 	}
 	if !slices.Contains(x.nodes.up, node) {
 		x.nodes.up = append(x.nodes.up, node)
-		x.awaitReport(node)
+		x.awaitInventory(node)
 		x.updateSpeechNodes()
 	}
 	for _, r := range x.allRoomsLocked() {
@@ -246,7 +252,7 @@ func (x *Exchange) Up(node string) {
 	case x.deps.Self:
 		x.sendStates(node)
 	case node:
-		x.report()
+		x.sendInventory()
 	}
 }
 
@@ -296,11 +302,11 @@ func (x *Exchange) Hear(node string, message []byte) {
 		msg.Journal.Event.At = time.UnixMilli(msg.Journal.At)
 		x.deps.Note(msg.Journal.Event)
 	case msg.Inventory != nil || msg.Input != nil:
-		x.arbitrate(node, msg)
+		x.handleAsArbiter(node, msg)
 	case node != x.nodes.arbiter.Node:
 		// Messages of a former arbiter no longer count.
 	case msg.Refuse:
-		x.reportSoon()
+		x.sendInventorySoon()
 	case msg.States != nil:
 		x.handleStates(*msg.States)
 	case msg.Epoch == x.nodes.arbiter.epoch():

@@ -45,10 +45,10 @@ func (x *Exchange) closeUnusedRooms(groups []fusion.Number) {
 	}
 }
 
-// roomsToPatch finds the rooms of the groups to be patched; none if this patch exists already. x.mu is held.
+// roomsToPatch returns the rooms of the groups, or nil if this patch exists already. x.mu is held.
 func (x *Exchange) roomsToPatch(id fusion.ID, groups []fusion.Number) ([]*room, error) {
 	var rooms []*room
-	standing := 0
+	alreadyPatched := 0
 	for _, g := range groups {
 		t := fusion.GroupTalk(g)
 		r, err := x.findRoom(t)
@@ -58,14 +58,14 @@ func (x *Exchange) roomsToPatch(id fusion.ID, groups []fusion.Number) ([]*room, 
 		case r.duplex:
 			return nil, fusion.E(fusion.Conflict, "conference", "a conference is held in group %s", g)
 		case r.patch == id:
-			standing++
+			alreadyPatched++
 		case !r.patch.IsZero():
 			return nil, fusion.E(fusion.Conflict, "group_patched", "group %s is in another patch", g)
 		default:
 			rooms = append(rooms, r)
 		}
 	}
-	if standing > 0 && len(rooms) > 0 {
+	if alreadyPatched > 0 && len(rooms) > 0 {
 		return nil, fusion.E(fusion.Conflict, "patch_stands", "patch %s stands with other groups", id)
 	}
 	return rooms, nil
@@ -75,32 +75,32 @@ func (x *Exchange) roomsToPatch(id fusion.ID, groups []fusion.Number) ([]*room, 
 func (x *Exchange) merge(id fusion.ID, rooms []*room) {
 	var floors []*floor.Machine
 	var cfgs []floor.Config
-	p := x.newRoom(nil, nil)
-	p.follows = rooms[0].follows
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.patch = id
+	patched := x.newRoom(nil, nil)
+	patched.follows = rooms[0].follows
+	patched.mu.Lock()
+	defer patched.mu.Unlock()
+	patched.patch = id
 	var bursts []*liveBurst
 	for _, r := range rooms {
 		cfgs = append(cfgs, r.floor.Config())
 		floors = append(floors, r.floor)
-		p.talks = append(p.talks, r.talks...)
+		patched.talks = append(patched.talks, r.talks...)
 		if r.onAir != nil {
 			bursts = append(bursts, r.onAir)
 		}
-		p.tails, r.tails = append(p.tails, r.tails...), nil
+		patched.tails, r.tails = append(patched.tails, r.tails...), nil
 	}
 	var outs []floor.Output
-	p.floor, outs = floor.Merge(p.config(cfgs), x.epoch(), time.Now(), floors...)
+	patched.floor, outs = floor.Merge(patched.config(cfgs), x.epoch(), time.Now(), floors...)
 	for _, r := range rooms {
-		r.move(p, func(*seat) bool { return true })
+		r.moveSeats(patched, func(*seat) bool { return true })
 		r.onAir = nil
 		r.close()
 	}
-	for _, t := range p.talks {
-		x.rooms[t] = p
+	for _, t := range patched.talks {
+		x.rooms[t] = patched
 	}
-	p.resume(bursts, outs)
+	patched.applyNewFloor(bursts, outs)
 }
 
 // config gives the settings of a room's floor: the group's own, or for a patch those that suit all its
@@ -127,11 +127,11 @@ func (r *room) reconfigure(c floor.Config) {
 	r.floor, outs = floor.Merge(c, r.exchange.epoch(), time.Now(), r.floor)
 	bursts := []*liveBurst{r.onAir}
 	r.onAir = nil
-	r.resume(bursts, outs)
+	r.applyNewFloor(bursts, outs)
 }
 
-// resume continues the burst that the new floor has kept, and carries out what the floor says.
-func (r *room) resume(bursts []*liveBurst, outs []floor.Output) {
+// applyNewFloor continues the burst that the new floor has kept, and carries out what the floor says.
+func (r *room) applyNewFloor(bursts []*liveBurst, outs []floor.Output) {
 	r.onAir = r.survivingBurst(bursts)
 	for _, burst := range bursts {
 		if burst != nil && burst != r.onAir && (r.follows || !burst.local) {
@@ -141,7 +141,7 @@ func (r *room) resume(bursts []*liveBurst, outs []floor.Output) {
 	var rest []floor.Output
 	for _, o := range outs {
 		switch {
-		case r.follows:
+		case r.follows: // another node's floor decides
 		case o.Type == floor.BurstEnd && (r.onAir == nil || o.Burst != r.onAir.info.Burst):
 			r.dropBurst(bursts, o)
 			r.sendOutputs([]floor.Output{o})
@@ -149,23 +149,23 @@ func (r *room) resume(bursts []*liveBurst, outs []floor.Output) {
 			rest = append(rest, o)
 		}
 	}
-	r.runAll(rest)
+	r.applyOutputs(rest)
 	if r.onAir != nil {
 		r.updateListeners()
 	}
 	r.resetTimer()
 	r.notifySiteLegs("")
-	r.changed()
+	r.publishSoon()
 }
 
-// survivingBurst finds the burst that stays on the air: the floor holder's, or under another node's floor the
-// latest.
+// survivingBurst finds the burst that stays on the air: the floor holder's or, if another node controls the
+// floor, the one that was granted last.
 func (r *room) survivingBurst(bursts []*liveBurst) (best *liveBurst) {
 	if !r.follows {
 		return holderBurst(bursts, r.floor)
 	}
 	for _, burst := range bursts {
-		if burst != nil && (best == nil || burst.turn > best.turn) {
+		if burst != nil && (best == nil || burst.grantNumber > best.grantNumber) {
 			best = burst
 		}
 	}
@@ -177,28 +177,28 @@ func (r *room) survivingBurst(bursts []*liveBurst) (best *liveBurst) {
 func (x *Exchange) Part(id fusion.ID) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	p := x.patchRoom(id)
-	if p == nil {
+	patched := x.patchRoom(id)
+	if patched == nil {
 		return fusion.E(fusion.NotFound, "patch_unknown", "no patch %s stands", id)
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	patched.mu.Lock()
+	defer patched.mu.Unlock()
 	var rooms []*room
 	var cfgs []floor.Config
-	for _, t := range p.talks {
+	for _, t := range patched.talks {
 		g, _ := x.deps.Groups(t.Group)
 		cfgs = append(cfgs, x.floorConfig(t.Group, g))
 	}
-	machines, outs := p.floor.Part(x.epoch(), time.Now(), cfgs...)
+	machines, outs := patched.floor.Part(x.epoch(), time.Now(), cfgs...)
 	outs = slices.Clone(outs)
 	for i, m := range machines {
-		r := x.newRoom([]fusion.Talk{p.talks[i]}, m)
+		r := x.newRoom([]fusion.Talk{patched.talks[i]}, m)
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		rooms = append(rooms, r)
-		x.rooms[p.talks[i]] = r
+		x.rooms[patched.talks[i]] = r
 	}
-	x.split(p, rooms, outs)
+	x.split(patched, rooms, outs)
 	return nil
 }
 
@@ -212,60 +212,61 @@ func (x *Exchange) patchRoom(id fusion.ID) *room {
 }
 
 // split moves the participants of a patch to the rooms of their groups. All locks are held.
-func (x *Exchange) split(p *room, rooms []*room, outs []floor.Output) {
-	bursts := []*liveBurst{p.onAir}
+func (x *Exchange) split(patched *room, rooms []*room, outs []floor.Output) {
+	bursts := []*liveBurst{patched.onAir}
 	for _, r := range rooms {
-		p.move(r, func(s *seat) bool { return s.talk == r.talks[0] })
+		patched.moveSeats(r, func(s *seat) bool { return s.talk == r.talks[0] })
 	}
 	for _, r := range rooms {
 		if r.onAir = r.burstAfterPatch(bursts); r.onAir != nil {
-			for _, o := range rooms {
-				for _, s := range o.joined {
-					if o != r && s.node == "" {
-						o.detach(r.onAir, s)
+			// The burst continues in r only, so the other groups stop hearing it.
+			for _, other := range rooms {
+				for _, s := range other.joined {
+					if other != r && s.node == thisNode {
+						other.detach(r.onAir, s)
 					}
 				}
 			}
 			r.updateListeners()
 		}
 	}
-	for _, burst := range p.tails {
+	for _, burst := range patched.tails {
 		if r := x.rooms[burst.talker.talk]; r != nil {
 			r.tails = append(r.tails, burst)
 		}
 	}
-	p.tails = nil
+	patched.tails = nil
 	for _, r := range rooms {
 		r.restoreReplaced() // a burst that was replaced in the patch is on the air again in its own group
 	}
-	p.onAir = nil
-	p.close()
+	patched.onAir = nil
+	patched.close()
 	for _, o := range outs {
-		who := o.To
+		seatID := o.To
 		// These have no recipient: the talker's group gets them.
 		if o.Type == floor.BurstStart || o.Type == floor.BurstEnd {
-			who = o.Talker
+			seatID = o.Talker
 		}
 		for _, r := range rooms {
 			switch {
-			case r.seats[who] == nil || r.follows:
+			case r.seats[seatID] == nil || r.follows:
 			case o.Type == floor.BurstEnd && (r.onAir == nil || o.Burst != r.onAir.info.Burst):
 				r.dropBurst(bursts, o)
 				r.sendOutputs([]floor.Output{o})
 			default:
-				r.runAll([]floor.Output{o})
+				r.applyOutputs([]floor.Output{o})
 			}
 		}
 	}
 	for _, r := range rooms {
 		r.resetTimer()
-		r.changed()
+		r.publishSoon()
 		r.closeIfUnused()
 	}
 }
 
-// move takes the matching seats from r to another room. Both locks are held.
-func (r *room) move(to *room, belongs func(*seat) bool) {
+// moveSeats takes the matching seats from r to another room. Both locks are held.
+func (r *room) moveSeats(to *room, belongs func(*seat) bool) {
 	for _, s := range slices.Clone(r.joined) {
 		if !belongs(s) {
 			continue
@@ -305,7 +306,7 @@ func (r *room) dropBurst(bursts []*liveBurst, o floor.Output) {
 		if burst == nil || burst.info.Burst != o.Burst || !burst.local {
 			continue
 		}
-		burst.talker.out.Store(nil)
+		burst.talker.outgoing.Store(nil)
 		burst.cause = o.Ended.String()
 		r.logEvent(burst.talker, "ended", burst.info.Burst, burst.cause)
 		r.broadcastEnd(burst, true)

@@ -22,13 +22,13 @@ const (
 	groups  = 3
 )
 
-// step is one thing that happens; numbers are taken modulo what there is.
+// step is one random action.
 type step struct {
 	Do   string
-	A, B int
-	Mask int
+	A, B int // indexes of a device and of a group
+	Mask int // a set of groups, one bit each; for "wait", the length
 	Prec fusion.Precedence
-	Urge bool
+	Urge bool // the press is an emergency call
 }
 
 func steps() *rapid.Generator[step] {
@@ -43,188 +43,190 @@ func steps() *rapid.Generator[step] {
 	})
 }
 
-// world is an exchange with what ought to be true of it.
-type world struct {
-	*bench
+// model is an exchange together with its expected state.
+type model struct {
+	*fixture
 	legs  [devices][groups]*leg // a device hears each group by a sink of its own, as a browser does
 	units [devices]fusion.Number
 	seats [devices][groups]talk.Seat
 	held  [devices][groups]bool
 
-	pressed map[fusion.ID]fusion.ID // the press of a burst
-	patch   map[fusion.ID][]int
-	round   byte
-	wrong   error
+	pressOfBurst map[fusion.ID]fusion.ID
+	patch        map[fusion.ID][]int // the groups of each patch
+	round        byte                // counts the calls of speak
+	failure      error
 }
 
 func TestWhateverHappensOneTalksAndEachHearsOnce(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		list := rapid.SliceOfN(steps(), 20, 120).Draw(rt, "steps")
-		var wrong error
-		bubble.Test(t, func(t *testing.T) { wrong = live(t, list) })
-		if wrong != nil {
-			rt.Fatal(wrong)
+		var failure error
+		bubble.Test(t, func(t *testing.T) { failure = runSteps(t, list) })
+		if failure != nil {
+			rt.Fatal(failure)
 		}
 	})
 }
 
-func live(t *testing.T, list []step) error {
-	w := &world{bench: newBench(t), patch: make(map[fusion.ID][]int), pressed: make(map[fusion.ID]fusion.ID)}
-	for i := range w.legs {
-		w.units[i] = fusion.Number(10101 + i)
+func runSteps(t *testing.T, list []step) error {
+	m := &model{fixture: newFixture(t), patch: make(map[fusion.ID][]int), pressOfBurst: make(map[fusion.ID]fusion.ID)}
+	for i := range m.legs {
+		m.units[i] = fusion.Number(10101 + i)
 		for g := range groups {
-			w.legs[i][g] = newLeg(w.units[i])
-			w.legs[i][g].packets = make(map[string]int)
+			m.legs[i][g] = newLeg(m.units[i])
+			m.legs[i][g].packets = make(map[string]int)
 		}
 	}
 	for i, s := range list {
-		w.do(t, s)
+		m.do(t, s)
 		synctest.Wait()
-		if w.wrong != nil {
-			return fmt.Errorf("step %d, %+v: %w", i, s, w.wrong)
+		if m.failure != nil {
+			return fmt.Errorf("step %d, %+v: %w", i, s, m.failure)
 		}
 	}
-	return w.end()
+	return m.end()
 }
 
-func number(g int) fusion.Number { return groupA + fusion.Number(g) }
+func groupNumber(g int) fusion.Number { return groupA + fusion.Number(g) }
 
-func (w *world) do(t *testing.T, s step) {
-	seat := w.seats[s.A][s.B]
+func (m *model) do(t *testing.T, s step) {
+	seat := m.seats[s.A][s.B]
 	switch s.Do {
 	case "join":
 		if seat == nil {
-			w.seats[s.A][s.B] = w.join(t, number(s.B), w.legs[s.A][s.B], talk.JoinOptions{Terminal: fusion.ID{7, byte(s.A)}, MayEmergency: true})
+			m.seats[s.A][s.B] = m.join(t, groupNumber(s.B), m.legs[s.A][s.B], talk.JoinOptions{Terminal: fusion.ID{7, byte(s.A)}, MayEmergency: true})
 		}
 	case "press":
-		w.press(s)
+		m.press(s)
 	case "patch":
-		w.patchGroups(s)
+		m.patchGroups(s)
 	case "part":
-		w.partOne()
+		m.partOne()
 	case "clear":
-		_ = w.x.ForceClear(fusion.GroupTalk(number(s.B)), "test")
+		_ = m.exchange.ForceClear(fusion.GroupTalk(groupNumber(s.B)), "test")
 	case "calm":
-		_ = w.x.EndEmergency(fusion.GroupTalk(number(s.B)), 0, "test")
+		_ = m.exchange.EndEmergency(fusion.GroupTalk(groupNumber(s.B)), 0, "test")
 	case "regroup":
-		w.limit.Store(int64(s.Prec) * int64(time.Second))
-		w.x.Regroup(number(s.B))
+		m.talkLimit.Store(int64(s.Prec) * int64(time.Second))
+		m.exchange.Regroup(groupNumber(s.B))
 	case "close":
-		w.x.CloseGroup(number(s.B))
-		for i := range w.seats {
-			w.seats[i][s.B], w.held[i][s.B] = nil, false
+		m.exchange.CloseGroup(groupNumber(s.B))
+		for i := range m.seats {
+			m.seats[i][s.B], m.held[i][s.B] = nil, false
 		}
 	case "revoke":
-		w.x.Revoke(w.units[s.A], fusion.Talk{}, "revoked")
-		w.seats[s.A], w.held[s.A] = [groups]talk.Seat{}, [groups]bool{}
+		m.exchange.Revoke(m.units[s.A], fusion.Talk{}, "revoked")
+		m.seats[s.A], m.held[s.A] = [groups]talk.Seat{}, [groups]bool{}
 	case "wait":
 		time.Sleep(time.Duration(s.Mask) * 700 * time.Millisecond)
 	case "speak":
-		w.speak()
+		m.speak()
 	}
 	if seat != nil {
-		w.seated(s, seat)
+		m.doAtSeat(s, seat)
 	}
 }
 
-// seated does what takes a seat.
-func (w *world) seated(s step, seat talk.Seat) {
+// doAtSeat performs the steps that need a seat.
+func (m *model) doAtSeat(s step, seat talk.Seat) {
 	switch s.Do {
 	case "leave":
 		seat.Leave()
-		seat.Release() // what is late does no harm
-		seat.Push(&voice.Packet{Codec: codec.Opus, Payload: []byte{0x48, 0, 0, 0}, Arrived: time.Now()})
-		w.seats[s.A][s.B], w.held[s.A][s.B] = nil, false
+		seat.Release() // calls after Leave must be harmless
+		seat.Push(&voice.Packet{Codec: codec.Opus, Payload: []byte{opusTOC, 0, 0, 0}, Arrived: time.Now()})
+		m.seats[s.A][s.B], m.held[s.A][s.B] = nil, false
 	case "release":
 		seat.Release()
 	case "hold", "resume":
-		w.held[s.A][s.B] = s.Do == "hold"
+		m.held[s.A][s.B] = s.Do == "hold"
 		seat.Hold(s.Do == "hold")
 	}
 }
 
-func (w *world) press(s step) {
+func (m *model) press(s step) {
 	var press fusion.ID
 	if s.B > 0 {
-		press = w.id() // else a client that does not say so
+		press = m.newID() // otherwise act as a client that sends no press ID
 	}
 	for g := range groups {
-		if seat := w.seats[s.A][g]; seat != nil && s.Mask&(1<<g) != 0 {
-			id := w.id()
-			w.held[s.A][g], w.pressed[id] = false, press
+		if seat := m.seats[s.A][g]; seat != nil && s.Mask&(1<<g) != 0 {
+			id := m.newID()
+			m.held[s.A][g], m.pressOfBurst[id] = false, press
 			seat.Request(talk.Request{ID: id, Press: press, Precedence: s.Prec, Emergency: s.Urge})
 		}
 	}
 }
 
-func (w *world) patchGroups(s step) {
-	var in []int
+func (m *model) patchGroups(s step) {
+	var members []int
 	var numbers []fusion.Number
 	for g := range groups {
 		if s.Mask&(1<<g) != 0 {
-			in, numbers = append(in, g), append(numbers, number(g))
+			members, numbers = append(members, g), append(numbers, groupNumber(g))
 		}
 	}
-	id := w.id()
-	if w.x.Patch(id, numbers) == nil {
-		w.patch[id] = in
+	id := m.newID()
+	if m.exchange.Patch(id, numbers) == nil {
+		m.patch[id] = members
 	}
 }
 
-func (w *world) partOne() {
-	for id := range w.patch {
-		if err := w.x.Part(id); err != nil {
-			w.wrong = err
+func (m *model) partOne() {
+	for id := range m.patch {
+		if err := m.exchange.Part(id); err != nil {
+			m.failure = err
 		}
-		delete(w.patch, id)
+		delete(m.patch, id)
 		return
 	}
 }
 
-// floorOf names the floor that a group is at.
-func (w *world) floorOf(g int) int {
-	for _, in := range w.patch {
-		if slices.Contains(in, g) {
-			return in[0]
+// floorOf identifies a group's floor: by the first group of its patch, or by the group itself.
+func (m *model) floorOf(g int) int {
+	for _, members := range m.patch {
+		if slices.Contains(members, g) {
+			return members[0]
 		}
 	}
 	return g
 }
 
 // speak lets every seat send a packet, and looks at who heard what.
-func (w *world) speak() {
+func (m *model) speak() {
 	time.Sleep(350 * time.Millisecond)
 	synctest.Wait()
-	w.caughtUp()
-	w.round++
-	open := w.rec.open()
-	for d := range w.seats {
-		for g, seat := range w.seats[d] {
+	m.drainHeard()
+	m.round++
+	open := m.rec.openTalkers()
+	for d := range m.seats {
+		for g, seat := range m.seats[d] {
 			if seat != nil {
-				seat.Push(&voice.Packet{Codec: codec.Opus, Seq: uint16(w.round), Time: uint32(w.round) * 960, Payload: []byte{0x48, byte(d), byte(g), w.round}, Arrived: time.Now()})
+				seat.Push(&voice.Packet{Codec: codec.Opus, Seq: uint16(m.round), Time: uint32(m.round) * samplesPerPacket,
+					Payload: []byte{opusTOC, byte(d), byte(g), m.round}, Arrived: time.Now()})
 			}
 		}
 	}
 	synctest.Wait()
-	talker := w.talkers()
-	for d := range w.legs {
-		w.judge(d, talker, open)
+	talker := m.talkers()
+	for d := range m.legs {
+		m.checkHeard(d, talker, open)
 	}
 }
 
-// caughtUp takes away what was heard since the last round: who sat down just then may have been given its packet.
-func (w *world) caughtUp() {
-	for d := range w.legs {
-		for key, n := range w.heardBy(d) {
-			if n > 1 || !strings.HasSuffix(key, fmt.Sprintf(" %d", w.round)) {
-				w.wrong = fmt.Errorf("device %d heard %q %d times after round %d", d, key, n, w.round)
+// drainHeard discards what was heard since the last round. A device that joined just after that round may
+// have got its packet, once; anything else is a failure.
+func (m *model) drainHeard() {
+	for d := range m.legs {
+		for key, n := range m.heardBy(d) {
+			if n > 1 || !strings.HasSuffix(key, fmt.Sprintf(" %d", m.round)) {
+				m.failure = fmt.Errorf("device %d heard %q %d times after round %d", d, key, n, m.round)
 			}
 		}
 	}
 }
 
-// open lists the units whose bursts are being recorded: the talkers, and those whose tail is still out.
-func (r *recorder) open() map[fusion.Number]bool {
+// openTalkers returns the units with an open recording: they talk, or their last packets may still arrive.
+func (r *recorder) openTalkers() map[fusion.Number]bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	units := make(map[fusion.Number]bool)
@@ -236,18 +238,18 @@ func (r *recorder) open() map[fusion.Number]bool {
 	return units
 }
 
-// talkers finds who talks at each floor, by its State.
-func (w *world) talkers() map[int][2]int {
+// talkers returns the talker's device and group for each floor, according to its State.
+func (m *model) talkers() map[int][2]int {
 	talker := make(map[int][2]int)
 	for g := range groups {
-		s, _ := w.x.State(fusion.GroupTalk(number(g)))
+		s, _ := m.exchange.State(fusion.GroupTalk(groupNumber(g)))
 		if s.Burst.IsZero() {
 			continue
 		}
-		f := w.floorOf(g)
-		for d := range w.seats {
-			for from, seat := range w.seats[d] {
-				if seat != nil && w.units[d] == s.Talker && w.floorOf(from) == f {
+		f := m.floorOf(g)
+		for d := range m.seats {
+			for from, seat := range m.seats[d] {
+				if seat != nil && m.units[d] == s.Talker && m.floorOf(from) == f {
 					talker[f] = [2]int{d, from}
 				}
 			}
@@ -256,93 +258,93 @@ func (w *world) talkers() map[int][2]int {
 	return talker
 }
 
-// judge checks what one device heard in this round.
-func (w *world) judge(d int, talker map[int][2]int, open map[fusion.Number]bool) {
+// checkHeard checks what one device heard in this round.
+func (m *model) checkHeard(d int, talker map[int][2]int, open map[fusion.Number]bool) {
 	heard := make(map[int]int)       // by floor
 	from := make(map[int]int)        // by talking device
 	press := make(map[fusion.ID]int) // by press
-	for key, n := range w.heardBy(d) {
+	for key, n := range m.heardBy(d) {
 		if n > 1 {
-			w.wrong = fmt.Errorf("device %d heard %q %d times", d, key, n)
+			m.failure = fmt.Errorf("device %d heard %q %d times", d, key, n)
 		}
-		var who, g, round int
-		if _, err := fmt.Sscanf(key, "%d %d %d", &who, &g, &round); err != nil || round != int(w.round) {
-			w.wrong = fmt.Errorf("device %d heard %q late", d, key)
+		var sender, g, round int
+		if _, err := fmt.Sscanf(key, "%d %d %d", &sender, &g, &round); err != nil || round != int(m.round) {
+			m.failure = fmt.Errorf("device %d heard %q late", d, key)
 			return
 		}
-		f := w.floorOf(g)
+		f := m.floorOf(g)
 		heard[f] += n
-		from[who] += n
-		on, _ := w.x.State(fusion.GroupTalk(number(g)))
-		if p := w.pressed[on.Burst]; on.Talker == w.units[who] && !p.IsZero() {
+		from[sender] += n
+		current, _ := m.exchange.State(fusion.GroupTalk(groupNumber(g)))
+		if p := m.pressOfBurst[current.Burst]; current.Talker == m.units[sender] && !p.IsZero() {
 			if press[p] += n; press[p] > 1 {
-				w.wrong = fmt.Errorf("device %d heard one press of %d twice", d, who)
+				m.failure = fmt.Errorf("device %d heard one press of %d twice", d, sender)
 			}
 		}
-		if !w.sits(d, f) || !open[w.units[who]] {
-			w.wrong = fmt.Errorf("device %d heard %q: not seated there, or not on the air", d, key)
+		if !m.hasSeat(d, f) || !open[m.units[sender]] {
+			m.failure = fmt.Errorf("device %d heard %q: not seated there, or not on the air", d, key)
 		}
 	}
 	for f, n := range heard {
 		if n > 2 { // the talker, and the tail of the one before
-			w.wrong = fmt.Errorf("device %d heard floor %d %d times", d, f, n)
+			m.failure = fmt.Errorf("device %d heard floor %d %d times", d, f, n)
 		}
 	}
 	for f, t := range talker {
-		if w.sits(d, f) && t[0] != d && from[t[0]] == 0 && !w.anyHeld(d) {
-			w.wrong = fmt.Errorf("device %d did not hear device %d at floor %d", d, t[0], f)
+		if m.hasSeat(d, f) && t[0] != d && from[t[0]] == 0 && !m.anyHeld(d) {
+			m.failure = fmt.Errorf("device %d did not hear device %d at floor %d", d, t[0], f)
 		}
 	}
 }
 
-// heardBy gives what a device heard by all its sinks since the last time.
-func (w *world) heardBy(d int) map[string]int {
+// heardBy counts the packets that a device has heard since the last call. The keys are "device group round".
+func (m *model) heardBy(d int) map[string]int {
 	all := make(map[string]int)
-	for _, l := range w.legs[d] {
-		for key, n := range l.take() {
+	for _, l := range m.legs[d] {
+		for key, n := range l.takePackets() {
 			all[key] += n
 		}
 	}
 	return all
 }
 
-func (w *world) sits(d, floor int) bool {
-	for g, seat := range w.seats[d] {
-		if seat != nil && w.floorOf(g) == floor {
+func (m *model) hasSeat(d, floor int) bool {
+	for g, seat := range m.seats[d] {
+		if seat != nil && m.floorOf(g) == floor {
 			return true
 		}
 	}
 	return false
 }
 
-func (w *world) anyHeld(d int) bool { return slices.Contains(w.held[d][:], true) }
+func (m *model) anyHeld(d int) bool { return slices.Contains(m.held[d][:], true) }
 
-// end closes everything and looks for what is left.
-func (w *world) end() error {
-	for len(w.patch) > 0 && w.wrong == nil {
-		w.partOne()
+// end closes everything and checks for leaks.
+func (m *model) end() error {
+	for len(m.patch) > 0 && m.failure == nil {
+		m.partOne()
 	}
-	for d := range w.seats {
-		for g, seat := range w.seats[d] {
+	for d := range m.seats {
+		for g, seat := range m.seats[d] {
 			if seat != nil {
 				seat.Leave()
 			}
-			_ = w.x.EndEmergency(fusion.GroupTalk(number(g)), 0, "test")
+			_ = m.exchange.EndEmergency(fusion.GroupTalk(groupNumber(g)), 0, "test")
 		}
 	}
 	time.Sleep(time.Second)
 	synctest.Wait()
-	if rooms, claims := w.x.Left(); rooms+claims > 0 {
+	if rooms, claims := m.exchange.Left(); rooms+claims > 0 {
 		return fmt.Errorf("left: %d rooms, %d claims", rooms, claims)
 	}
-	w.x.Close()
-	w.rec.mu.Lock()
-	defer w.rec.mu.Unlock()
-	if len(w.rec.begun) != len(w.rec.ended) {
-		return fmt.Errorf("%d recordings begun, %d ended", len(w.rec.begun), len(w.rec.ended))
+	m.exchange.Close()
+	m.rec.mu.Lock()
+	defer m.rec.mu.Unlock()
+	if len(m.rec.begun) != len(m.rec.ended) {
+		return fmt.Errorf("%d recordings begun, %d ended", len(m.rec.begun), len(m.rec.ended))
 	}
-	if n := w.sw.Stats().Streams; n != 0 {
+	if n := m.voiceSwitch.Stats().Streams; n != 0 {
 		return fmt.Errorf("%d streams left", n)
 	}
-	return w.wrong
+	return m.failure
 }

@@ -14,7 +14,7 @@ const PowerLow = "power_low"
 
 // Warn tells the talkers at this node how soon they will be cut off.
 func (x *Exchange) Warn(left time.Duration) {
-	for _, s := range x.talkers() {
+	for _, s := range x.ordinaryTalkers() {
 		s.leg.Indicate(Indication{Talk: s.talk, Kind: Expiring, Limit: int(left / time.Second)})
 	}
 }
@@ -22,34 +22,34 @@ func (x *Exchange) Warn(left time.Duration) {
 // Quiet stops ordinary talking at this node, or allows it again. Talkers are stopped, calls end and requests
 // are refused. Emergency calls still go through, and people still hear the other nodes.
 func (x *Exchange) Quiet(on bool) {
-	if x.quiet.Swap(on) == on || !on {
+	if x.emergencyOnly.Swap(on) == on || !on {
 		return
 	}
-	for _, s := range x.talkers() {
+	for _, s := range x.ordinaryTalkers() {
 		s.Release()
 		s.leg.Indicate(Indication{Talk: s.talk, Kind: Revoked, Cause: PowerLow, Revoked: floor.NoResourcesLeft})
 	}
 	for _, r := range x.allRooms() {
 		r.mu.Lock()
-		calls := r.talks
+		talks := r.talks
 		r.mu.Unlock()
-		for _, t := range calls {
-			x.CloseCall(t, PowerLow)
+		for _, t := range talks {
+			x.CloseCall(t, PowerLow) // does nothing for a group
 		}
 	}
 }
 
-// talkers lists this node's seats that have a floor, except in emergencies.
-func (x *Exchange) talkers() (list []*seat) {
+// ordinaryTalkers lists this node's seats that hold a floor, except for an emergency call.
+func (x *Exchange) ordinaryTalkers() (list []*seat) {
 	x.mu.Lock()
 	all := slices.Collect(maps.Values(x.seats))
 	x.mu.Unlock()
 	for _, s := range all {
-		burst := s.out.Load()
+		burst := s.outgoing.Load()
 		if burst == nil || burst.duplex || !s.isLocal() {
 			continue
 		}
-		r := s.lock()
+		r := s.lockRoom()
 		if !s.isEmergency(burst.info.Burst) {
 			list = append(list, s)
 		}
@@ -60,7 +60,7 @@ func (x *Exchange) talkers() (list []*seat) {
 
 // isLocal reports whether the seat belongs to a person at this node, and not to another node or site.
 func (s *seat) isLocal() bool {
-	return s.node == "" && (s.opt.Site == 0 || s.opt.Site == s.exchange.deps.Site)
+	return s.node == thisNode && (s.opt.Site == 0 || s.opt.Site == s.exchange.deps.Site)
 }
 
 // isEmergency reports whether a burst is an emergency call. The room's lock is held.

@@ -16,7 +16,7 @@ import (
 
 const (
 	maxEarlyBursts = 64              // bursts whose frames came before their announcement
-	maxTail        = 2 * time.Second // how long a replaced burst may continue without its end
+	maxTail        = 2 * time.Second // how long a replaced burst stays open if its end isn't announced
 )
 
 // incomingBursts finds the burst of a frame. It has its own lock, held only for moments: each talker sends 50
@@ -30,12 +30,12 @@ type incomingBursts struct {
 // lostBurst describes the burst that was on the air when its node was lost. Its talker may come back by
 // another leg.
 type lostBurst struct {
-	burst      fusion.ID
-	talker     fusion.Number
-	origin     string
-	turn       uint64
-	precedence fusion.Precedence
-	emergency  bool
+	burst       fusion.ID
+	talker      fusion.Number
+	origin      string
+	grantNumber uint64
+	precedence  fusion.Precedence
+	emergency   bool
 }
 
 // nodeLost is the cause when a burst ended because its node was lost.
@@ -45,16 +45,16 @@ const nodeLost = "node_lost"
 func (burst *liveBurst) push(p *voice.Packet) {
 	burst.stream.Push(p)
 	x := burst.talker.exchange
-	if x.alone() {
+	if x.singleNode() {
 		return
 	}
-	b := x.frames.Get().(*[]byte)
+	b := x.frameBuffers.Get().(*[]byte)
 	frame := appendFrame((*b)[:0], burst.info.Burst, p)
 	for _, node := range *x.speechNodes.Load() {
 		x.deps.Nodes.Frame(node, frame)
 	}
 	*b = frame
-	x.frames.Put(b)
+	x.frameBuffers.Put(b)
 }
 
 // startMessage announces a burst of this node.
@@ -63,7 +63,7 @@ func (burst *liveBurst) startMessage() *burstStart {
 	return &burstStart{
 		Burst: i.Burst, Talk: burst.talker.talk, Seat: burst.talker.id, Terminal: burst.talker.opt.Terminal,
 		Talker: i.Talker, Name: i.Name, Precedence: i.Precedence, Emergency: i.Emergency, Exercise: i.Exercise,
-		Codec: burst.stream.Source(), Press: burst.press, Turn: burst.turn, Age: time.Since(burst.start).Milliseconds(),
+		Codec: burst.stream.Source(), Press: burst.press, Turn: burst.grantNumber, Age: time.Since(burst.start).Milliseconds(),
 		Via: burst.talker.opt.Via, Site: i.Site, Net: i.Net,
 	}
 }
@@ -73,7 +73,7 @@ func (x *Exchange) handleBurstStart(node string, b burstStart) {
 	r := x.rooms[b.Talk]
 	if r == nil {
 		if b.Talk.Group == 0 {
-			return // a call that isn't known here yet is asked for later (OpenCall)
+			return // the call isn't known here yet; OpenCall queries the other nodes later
 		}
 		var err error
 		if r, err = x.findRoom(b.Talk); err != nil {
@@ -87,7 +87,7 @@ func (x *Exchange) handleBurstStart(node string, b burstStart) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if burst := x.nodes.incoming.find(b.Burst); burst != nil {
-		if b.Turn <= burst.turn || x.rooms[burst.talker.talk] != r {
+		if b.Turn <= burst.grantNumber || x.rooms[burst.talker.talk] != r {
 			return
 		}
 		// Another site's burst continues over another link: the end of the old stream must not end the new
@@ -107,26 +107,26 @@ func (r *room) startRemoteBurst(node string, b burstStart) {
 	}
 	age := min(max(time.Duration(b.Age)*time.Millisecond, 0), time.Hour)
 	burst := r.openBurst(s, info, b.Codec, node, time.Now().Add(-age))
-	burst.press, burst.turn = b.Press, b.Turn
+	burst.press, burst.grantNumber = b.Press, b.Turn
 	burst.catchUp(&r.exchange.nodes.incoming)
 	if r.duplex {
 		r.addRemoteStream(burst)
 		return
 	}
-	if r.onAir != nil && r.onAir.turn > burst.turn {
+	if r.onAir != nil && r.onAir.grantNumber > burst.grantNumber {
 		r.keepAsTail(burst) // another burst has replaced it already: recorded, not heard
 		return
 	}
 	r.takeOffAir()
 	r.onAir, r.lost = burst, lostBurst{}
-	hears := r.floor.Hears()
+	listeners := r.floor.Hears()
 	for _, l := range r.joined {
-		if slices.Contains(hears, l.id) {
+		if slices.Contains(listeners, l.id) {
 			r.attach(burst, l, true)
 		}
 	}
 	r.notifySiteLegs("")
-	r.changed()
+	r.publishSoon()
 }
 
 // takeOffAir takes the present burst off the air for a later one. Its node ends it.
@@ -145,14 +145,14 @@ func (r *room) keepAsTail(burst *liveBurst) {
 	}
 }
 
-// restoreReplaced puts a replaced burst back on the air if it still continues. That happens when two grants
-// met, and the other one was withdrawn.
+// restoreReplaced puts a replaced burst back on the air if it hasn't ended. That happens when two grants
+// conflicted and the later one was withdrawn.
 func (r *room) restoreReplaced() {
 	if r.onAir != nil || r.floor == nil {
 		return
 	}
 	for _, burst := range r.tails {
-		if !burst.finished && (r.onAir == nil || burst.turn > r.onAir.turn) {
+		if !burst.finished && (r.onAir == nil || burst.grantNumber > r.onAir.grantNumber) {
 			r.onAir = burst
 		}
 	}
@@ -165,7 +165,7 @@ func (r *room) restoreReplaced() {
 	}
 	r.tails = slices.DeleteFunc(r.tails, func(burst *liveBurst) bool { return burst == r.onAir })
 	r.updateListeners()
-	r.changed()
+	r.publishSoon()
 }
 
 // carryRequests describes this node's bursts on the air for the arbiter.
@@ -178,14 +178,14 @@ func (r *room) carryRequests() (list []floorRequest) {
 	return list
 }
 
-// closeTail closes a burst whose last packets had their time.
+// closeTail closes an ended or replaced burst after the wait for its last packets.
 func (x *Exchange) closeTail(burst *liveBurst) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	// By its conversation, not by its seat: the seat may have left before a patch moved the burst.
+	// Find the room by the conversation: the seat may have left before a patch moved the burst.
 	r := x.rooms[burst.talker.talk]
 	if r == nil {
-		return // closed together with its bursts
+		return // the room was closed together with its bursts
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -195,7 +195,7 @@ func (x *Exchange) closeTail(burst *liveBurst) {
 	r.tails = slices.DeleteFunc(r.tails, func(t *liveBurst) bool { return t == burst })
 	if burst.local && !burst.finished {
 		burst.cause = floor.Superseded.String()
-		burst.talker.out.CompareAndSwap(burst, nil)
+		burst.talker.outgoing.CompareAndSwap(burst, nil)
 		r.indicateDeferred(burst.talker)
 		r.broadcastEnd(burst, true)
 	}
@@ -230,11 +230,11 @@ func (r *room) endRemoteBurst(burst *liveBurst, e burstEnd) {
 	if r.onAir == burst {
 		r.onAir = nil
 		if e.Cause == nodeLost {
-			r.lost = lostBurst{burst.info.Burst, burst.info.Talker, burst.origin, burst.turn, burst.info.Precedence,
+			r.lost = lostBurst{burst.info.Burst, burst.info.Talker, burst.origin, burst.grantNumber, burst.info.Precedence,
 				burst.info.Emergency}
 		}
 		r.tails = append(r.tails, burst)
-		r.changed()
+		r.publishSoon()
 	}
 	r.releasePresses(burst) // a device that heard the press here may hear the rest in another conversation
 	if burst.timer != nil {
@@ -256,7 +256,8 @@ func (x *Exchange) Frame(node string, frame []byte) {
 		return
 	}
 	now := time.Now()
-	if burst := x.nodes.incoming.findOrKeep(fusion.ID(frame[:16]), frame, now); burst != nil && burst.origin == node {
+	if burst := x.nodes.incoming.findOrKeep(fusion.ID(frame[:frameBurstIDSize]), frame, now); burst != nil &&
+		burst.origin == node {
 		burst.receive(frame, now)
 	}
 }
@@ -304,7 +305,7 @@ func (in *incomingBursts) findOrKeep(burstID fusion.ID, frame []byte, now time.T
 	return nil
 }
 
-// add registers a burst and gives its packets that came before.
+// add registers a burst and returns the frames that arrived before its announcement.
 func (in *incomingBursts) add(burst *liveBurst) [][]byte {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -323,7 +324,7 @@ func (in *incomingBursts) remove(burstID fusion.ID) {
 
 // openBurst begins a stream and its recording.
 func (r *room) openBurst(s *seat, info voice.Info, source codec.ID, origin string, start time.Time) *liveBurst {
-	burst := &liveBurst{info: info, talker: s, start: start, origin: origin, local: origin == ""}
+	burst := &liveBurst{info: info, talker: s, start: start, origin: origin, local: origin == thisNode}
 	burst.recording = r.exchange.deps.Recorder.Begin(BurstInfo{Info: info, Groups: r.groups(), Start: start,
 		Codec: source.String(), Origin: origin})
 	var self voice.Sink
@@ -336,7 +337,7 @@ func (r *room) openBurst(s *seat, info voice.Info, source codec.ID, origin strin
 
 // broadcastEnd tells the other nodes that a burst of this node has ended.
 func (r *room) broadcastEnd(burst *liveBurst, cut bool) {
-	if burst.local && !r.exchange.alone() {
-		r.exchange.send("", nodeMessage{End: &burstEnd{Burst: burst.info.Burst, Cause: burst.cause, Cut: cut}})
+	if burst.local && !r.exchange.singleNode() {
+		r.exchange.send(allNodes, nodeMessage{End: &burstEnd{Burst: burst.info.Burst, Cause: burst.cause, Cut: cut}})
 	}
 }

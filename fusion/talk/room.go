@@ -35,12 +35,12 @@ type room struct {
 	tails         []*liveBurst // bursts that were replaced, or have ended and may still get their last packets
 	remoteStreams []*liveBurst // in a full-duplex call: the streams of other nodes
 	conference    *conference  // set in a conference, where only speakers have a stream
-	timer         *time.Timer
+	floorTimer    *time.Timer
 	publishTimer  *time.Timer   // runs until the next State is published
-	packet        *voice.Packet // the packet that is being handled
+	currentPacket *voice.Packet // set while the floor decides about a packet of a seat that doesn't hold it
 
-	follows bool      // another node arbitrates
-	arbiter Arbiter   // the node that does
+	follows bool      // another node is the arbiter
+	arbiter Arbiter   // the node that decides who gets the floor
 	lost    lostBurst // the burst that was on the air when its node was lost
 }
 
@@ -50,13 +50,14 @@ func (x *Exchange) newRoom(talks []fusion.Talk, m *floor.Machine) *room {
 	return r
 }
 
-// admit adds a seat, which hears at once what is being said. r.mu is held, as for all that follow.
+// admit adds a seat, which hears at once what is being said. r.mu is held, as for every method below that
+// doesn't take it itself.
 func (r *room) admit(s *seat) {
 	r.seats[s.id] = s
 	r.joined = append(r.joined, s)
 	if r.floor == nil {
 		r.admitDuplex(s)
-		r.changed()
+		r.publishSoon()
 		return
 	}
 	r.handle(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
@@ -69,52 +70,52 @@ func (r *room) admit(s *seat) {
 	if s.opt.Site != 0 {
 		r.notifySiteLegs("")
 	}
-	r.changed()
+	r.publishSoon()
 }
 
 // isListener reports whether the floor counts s as a listener. A device that is in two patched groups counts
 // once.
 func (r *room) isListener(s *seat) bool { return slices.Contains(r.floor.Hears(), s.id) }
 
-// dismiss removes a seat and ends what it does.
+// dismiss removes a seat, and ends its listening, its burst and its request.
 func (r *room) dismiss(s *seat) {
 	if r.seats[s.id] == nil {
 		return
 	}
 	for _, burst := range r.bursts() {
-		if s.node == "" {
+		if s.node == thisNode {
 			r.detach(burst, s)
 		}
 	}
 	if r.floor == nil {
 		r.dismissDuplex(s)
 	} else {
-		r.handle(floor.Input{Kind: floor.Leave, Seat: s.id, Ended: s.ended})
+		r.handle(floor.Input{Kind: floor.Leave, Seat: s.id, Ended: s.endCause})
 	}
 	r.unseat(s)
 	if r.floor != nil && r.onAir != nil {
 		r.updateListeners()
 	}
-	r.changed()
+	r.publishSoon()
 }
 
-// unseat only removes a seat.
+// unseat removes a seat from the room's lists without telling the floor.
 func (r *room) unseat(s *seat) {
 	delete(r.seats, s.id)
 	r.joined = slices.DeleteFunc(r.joined, func(o *seat) bool { return o == s })
 }
 
-// updateListeners makes the listeners those whom the floor counts now. When one seat of a device leaves,
-// another takes its place; when a patch brings several together, one continues to hear.
+// updateListeners attaches the burst on the air to the floor's current listeners, and detaches all others.
+// The floor counts one seat per device, which may change when a seat leaves or groups are patched.
 func (r *room) updateListeners() {
-	hears := r.floor.Hears()
+	listeners := r.floor.Hears()
 	for _, s := range r.joined {
-		if !slices.Contains(hears, s.id) {
+		if !slices.Contains(listeners, s.id) {
 			r.detach(r.onAir, s)
 		}
 	}
 	for _, s := range r.joined {
-		if slices.Contains(hears, s.id) && r.onAir.talker != s {
+		if slices.Contains(listeners, s.id) && r.onAir.talker != s {
 			r.attach(r.onAir, s, false)
 		}
 	}
@@ -126,18 +127,18 @@ func (r *room) handle(in floor.Input) {
 		r.passToArbiter(in)
 		return
 	}
-	r.runAll(slices.Clone(r.floor.Handle(time.Now(), in)))
+	r.applyOutputs(slices.Clone(r.floor.Handle(time.Now(), in)))
 	r.resetTimer()
 }
 
-// runAll carries out what the floor says, here or at the nodes concerned.
-func (r *room) runAll(outs []floor.Output) {
+// applyOutputs carries out what the floor says, here or at the nodes concerned.
+func (r *room) applyOutputs(outs []floor.Output) {
 	for _, o := range outs {
-		if s := r.seats[seatOf(o)]; s == nil || s.node == "" || o.Type == floor.BurstEnd {
-			r.run(o)
+		if s := r.seats[seatOf(o)]; s == nil || s.node == thisNode || o.Type == floor.BurstEnd {
+			r.applyOutput(o)
 		}
 	}
-	if !r.exchange.alone() {
+	if !r.exchange.singleNode() {
 		r.sendOutputs(outs)
 	}
 }
@@ -150,8 +151,8 @@ func (r *room) tick() {
 		return
 	}
 	if outs := slices.Clone(r.floor.Tick(time.Now())); len(outs) > 0 {
-		r.runAll(outs)
-		r.changed() // somebody at another node may have left the queue
+		r.applyOutputs(outs)
+		r.publishSoon() // somebody at another node may have left the queue
 	}
 	r.resetTimer()
 }
@@ -163,28 +164,28 @@ func (r *room) resetTimer() {
 		at = time.Time{}
 	}
 	switch {
-	case at.IsZero() && r.timer != nil:
-		r.timer.Stop()
+	case at.IsZero() && r.floorTimer != nil:
+		r.floorTimer.Stop()
 	case at.IsZero():
-	case r.timer == nil:
-		r.timer = time.AfterFunc(time.Until(at), r.tick)
+	case r.floorTimer == nil:
+		r.floorTimer = time.AfterFunc(time.Until(at), r.tick)
 	default:
-		r.timer.Reset(time.Until(at))
+		r.floorTimer.Reset(time.Until(at))
 	}
 }
 
-// run carries out one output of the floor at this node.
-func (r *room) run(o floor.Output) {
+// applyOutput carries out one output of the floor at this node.
+func (r *room) applyOutput(o floor.Output) {
 	switch o.Type {
 	case floor.BurstStart:
 		r.startBurst(o, r.nextGrantNumber())
-		r.changed()
+		r.publishSoon()
 	case floor.BurstEnd:
 		r.finishBurst(o)
-		r.changed()
+		r.publishSoon()
 	case floor.MediaTail:
-		r.tailPacket(o)
-	default: // also CallEnd: after a broadcast its group stays, and hears the next one
+		r.pushTailPacket(o)
+	default: // indicate ignores CallEnd: a group stays open for the next broadcast
 		name, hearing := "", 0
 		if t := r.seats[o.Talker]; t != nil {
 			name = t.name()
@@ -217,10 +218,10 @@ func (r *room) indicate(o floor.Output, name string, hearing int) {
 		in.Kind, in.Cause, in.Revoked = Revoked, o.Revoked.String(), o.Revoked
 	case floor.QueuePositionInfo:
 		in.Kind, in.Request, in.Place = Queued, o.Burst, o.Position
-		r.changed()
+		r.publishSoon()
 	case floor.QueueCancel:
 		in.Kind, in.Request = Unqueued, o.Burst
-		r.changed()
+		r.publishSoon()
 	case floor.TalkWarning:
 		in.Kind, in.Limit = Expiring, int(o.Left/time.Second)
 	default:
@@ -231,10 +232,10 @@ func (r *room) indicate(o floor.Output, name string, hearing int) {
 			s.pending = nil
 		}
 	}
-	if (in.Kind == Taken || in.Kind == Idle) && s.last == (lastIndication{in.Kind, in.Burst}) && s.opt.Site == 0 {
+	if (in.Kind == Taken || in.Kind == Idle) && s.lastIndication == (lastIndication{in.Kind, in.Burst}) && s.opt.Site == 0 {
 		return // a new arbiter repeats what the old one said
 	}
-	s.last = lastIndication{in.Kind, in.Burst}
+	s.lastIndication = lastIndication{in.Kind, in.Burst}
 	s.leg.Indicate(in)
 	if s.opt.Site != 0 {
 		return // messages to another site aren't for the journal of this one
@@ -245,8 +246,8 @@ func (r *room) indicate(o floor.Output, name string, hearing int) {
 	}
 }
 
-// clear ends the conversation for everybody.
-func (r *room) clear(cause string) {
+// endForAll ends the conversation for everybody.
+func (r *room) endForAll(cause string) {
 	r.mu.Lock()
 	all := slices.Clone(r.joined)
 	r.mu.Unlock()
@@ -262,19 +263,19 @@ func (r *room) clear(cause string) {
 // closeIfUnused closes a room that nothing needs any more: no participants, patch, open call or emergency is
 // left. An emergency stays even without the unit's legs. x.mu and r.mu are held.
 func (r *room) closeIfUnused() {
-	call := r.talks[0].Group == 0
-	if call && r.callClosed {
+	isCall := r.talks[0].Group == 0
+	if isCall && r.callClosed {
 		r.endRemoteStreams()
 	}
 	remote := func(burst *liveBurst) bool { return !burst.local }
 	if r.onAir != nil && remote(r.onAir) || slices.ContainsFunc(r.tails, remote) {
 		return // bursts of other nodes are recorded here even without listeners
 	}
-	if len(r.seats) > 0 || r.closed || !r.patch.IsZero() || call && !r.callClosed ||
+	if len(r.seats) > 0 || r.closed || !r.patch.IsZero() || isCall && !r.callClosed ||
 		r.floor != nil && len(r.floor.Emergencies()) > 0 || r.conference != nil && len(r.remoteStreams) > 0 {
 		return
 	}
-	r.changed()
+	r.publishSoon()
 	r.close()
 	for _, t := range r.talks {
 		if r.exchange.rooms[t] == r {
@@ -286,8 +287,8 @@ func (r *room) closeIfUnused() {
 // close stops the room's timers and streams.
 func (r *room) close() {
 	r.closed = true
-	if r.timer != nil {
-		r.timer.Stop()
+	if r.floorTimer != nil {
+		r.floorTimer.Stop()
 	}
 	if r.conference != nil {
 		r.endRemoteStreams()
@@ -298,8 +299,8 @@ func (r *room) close() {
 	r.tails = nil
 }
 
-// seated lists the seats of one of the room's conversations.
-func (r *room) seated(t fusion.Talk) []*seat {
+// seatsOf lists the seats of one of the room's conversations.
+func (r *room) seatsOf(t fusion.Talk) []*seat {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var list []*seat
@@ -311,8 +312,8 @@ func (r *room) seated(t fusion.Talk) []*seat {
 	return list
 }
 
-// changed has the State published soon.
-func (r *room) changed() {
+// publishSoon schedules the publication of the room's State.
+func (r *room) publishSoon() {
 	if r.publishTimer != nil || r.closed {
 		return
 	}

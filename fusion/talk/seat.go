@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// mediaEvery is how often the floor is told that a talker's speech still arrives.
-const mediaEvery = int64(500 * time.Millisecond)
+// mediaReportEvery is how often the floor is told that a talker's speech still arrives.
+const mediaReportEvery = int64(500 * time.Millisecond)
 
 // maxRequests is how many requests of a seat are remembered.
 const maxRequests = 4
@@ -24,13 +24,14 @@ type seat struct {
 	talk     fusion.Talk
 	leg      Leg
 	opt      JoinOptions
-	// The leg's node, if it is another one: then the seat represents it at the arbiter.
+	// node is the leg's node, or thisNode. The arbiter, which decides who gets the floor, also has seats for
+	// the legs of other nodes.
 	node string
 	room atomic.Pointer[room] // changes with patches
 
-	out             atomic.Pointer[liveBurst]      // where the seat's speech goes while it may talk
+	outgoing        atomic.Pointer[liveBurst]      // where the seat's speech goes while it may talk
 	mediaReportedAt atomic.Int64                   // when the floor was last told that speech arrives
-	onHold          atomic.Bool                    // on hold
+	onHold          atomic.Bool                    // a copy of held that Push reads without the lock
 	detector        atomic.Pointer[speechDetector] // in a conference: detects speech
 
 	// Guarded by the room's lock.
@@ -38,8 +39,8 @@ type seat struct {
 	requests        []Request // the last few: a queued request may be granted after it was repeated under another ID
 	left            bool
 	pending         *floorRequest // the request without a final answer, for a new arbiter
-	last            lastIndication
-	deferred        *floorMessage // who has the floor, as the arbiter said while this seat talked
+	lastIndication  lastIndication
+	deferredMessage *floorMessage // the arbiter's Taken or Idle, held back while this seat talks
 	reportedHearing bool          // whether the arbiter was told that the seat hears
 	deaf            bool          // another node's seat can't hear now, as that node says
 
@@ -47,7 +48,7 @@ type seat struct {
 
 	// For a seat that represents another site:
 	speaker       Speaker        // the talker there
-	ended         floor.EndCause // why that burst ended
+	endCause      floor.EndCause // why that burst ended
 	siteListeners int            // how many hear there
 }
 
@@ -57,8 +58,8 @@ type lastIndication struct {
 	burst fusion.ID
 }
 
-// lock takes the lock of the seat's room.
-func (s *seat) lock() *room {
+// lockRoom locks the seat's room and returns it. It retries if a patch has moved the seat meanwhile.
+func (s *seat) lockRoom() *room {
 	for {
 		r := s.room.Load()
 		r.mu.Lock()
@@ -82,7 +83,7 @@ func (s *seat) participant() floor.Participant {
 }
 
 func (s *seat) state() SeatState {
-	burst := s.out.Load()
+	burst := s.outgoing.Load()
 	return SeatState{Unit: s.leg.Unit(), Name: s.opt.Name, Via: s.opt.Via, Net: s.opt.Net, Talk: s.opt.MayTalk,
 		Speaks: burst != nil && burst.inConference}
 }
@@ -93,8 +94,8 @@ func (s *seat) name() string { return cmp.Or(s.talkerName, s.opt.Name) }
 // sameDevice reports whether both seats belong to one device.
 func (s *seat) sameDevice(o *seat) bool { return o != nil && s.opt.Terminal == o.opt.Terminal }
 
-// press gives the press whose request led to a burst.
-func (s *seat) press(burstID fusion.ID) fusion.ID {
+// pressOf returns Request.Press of the request that led to a burst.
+func (s *seat) pressOf(burstID fusion.ID) fusion.ID {
 	for _, q := range s.requests {
 		if q.ID == burstID {
 			return q.Press
@@ -103,7 +104,7 @@ func (s *seat) press(burstID fusion.ID) fusion.ID {
 	return fusion.ID{}
 }
 
-// sink gives the sink that hears for the seat.
+// sink returns the sink that receives speech for the seat.
 func (s *seat) sink() voice.Sink {
 	if l, ok := s.leg.(Listener); ok {
 		return l.Sink()
@@ -113,7 +114,7 @@ func (s *seat) sink() voice.Sink {
 
 // canHear reports whether speech would reach the leg now.
 func (s *seat) canHear() bool {
-	if s.held || s.deaf || s.opt.Gateway != "" && s.fenced(s.exchange.deps.Exercise()) {
+	if s.held || s.deaf || s.opt.Gateway != "" && s.excludedFromExercise(s.exchange.deps.Exercise()) {
 		return false
 	}
 	h, ok := s.leg.(Hearer)
@@ -128,14 +129,14 @@ func (s *seat) exercise() string {
 	return s.exchange.deps.Exercise()
 }
 
-// fenced reports whether speech with an exercise's mark is kept from the leg.
-func (s *seat) fenced(mark string) bool {
+// excludedFromExercise reports whether the leg is behind a gateway that must not get speech with this mark.
+func (s *seat) excludedFromExercise(mark string) bool {
 	return s.opt.Gateway != "" && s.exchange.deps.Admits != nil && !s.exchange.deps.Admits(s.opt.Gateway, mark)
 }
 
 // Request implements Seat.
 func (s *seat) Request(q Request) {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if q.ID.IsZero() {
 		q.ID = s.exchange.deps.NewID()
@@ -146,7 +147,7 @@ func (s *seat) Request(q Request) {
 	if s.left || r.floor == nil {
 		return
 	}
-	if s.exchange.quiet.Load() && !q.Emergency && s.isLocal() {
+	if s.exchange.emergencyOnly.Load() && !q.Emergency && s.isLocal() {
 		s.leg.Indicate(Indication{Talk: s.talk, Kind: Denied, Request: q.ID, Cause: PowerLow})
 		return
 	}
@@ -158,7 +159,7 @@ func (s *seat) Request(q Request) {
 	}
 	s.requests, s.talkerName = append(s.requests, q), q.Name
 	if s.held { // a request ends the hold
-		s.hold(r, false)
+		s.setHold(r, false)
 	}
 	in := floor.Input{Kind: floor.Request, Seat: s.id, Burst: q.ID, Precedence: q.Precedence, Resume: q.Resume}
 	switch {
@@ -174,31 +175,31 @@ func (s *seat) Request(q Request) {
 
 // Release implements Seat.
 func (s *seat) Release() {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if r.conference != nil {
 		r.raiseHand(s, false)
 		if s.opt.Net != "" {
 			r.endStream(s, "released")
-			r.changed()
+			r.publishSoon()
 		}
 	}
 	if !s.left && r.floor != nil {
 		s.pending = nil
 		r.handle(floor.Input{Kind: floor.Release, Seat: s.id})
-		r.changed()
+		r.publishSoon()
 	}
 }
 
 // Push implements Seat.
 func (s *seat) Push(p *voice.Packet) {
-	if m := s.detector.Load(); m != nil {
-		m.push(p)
+	if detector := s.detector.Load(); detector != nil {
+		detector.push(p)
 		return
 	}
-	burst := s.out.Load()
+	burst := s.outgoing.Load()
 	if burst == nil {
-		s.reportMedia(p) // it may be the end of a burst; any other is refused
+		s.reportMedia(p) // the floor accepts it only as a late packet of an ended burst
 		return
 	}
 	if burst.duplex && s.onHold.Load() {
@@ -209,7 +210,7 @@ func (s *seat) Push(p *voice.Packet) {
 		return
 	}
 	at := p.Arrived.UnixNano()
-	if d := at - s.mediaReportedAt.Load(); d > mediaEvery || d < 0 { // also when the clock was set back
+	if d := at - s.mediaReportedAt.Load(); d > mediaReportEvery || d < 0 { // also when the clock was set back
 		s.mediaReportedAt.Store(at)
 		s.reportMedia(nil)
 	}
@@ -217,19 +218,19 @@ func (s *seat) Push(p *voice.Packet) {
 
 // reportMedia tells the floor that speech arrives. The packet is nil if the seat has the floor.
 func (s *seat) reportMedia(p *voice.Packet) {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if s.left || r.floor == nil {
 		return
 	}
-	r.packet = p
+	r.currentPacket = p
 	r.handle(floor.Input{Kind: floor.Media, Seat: s.id})
-	r.packet = nil
+	r.currentPacket = nil
 }
 
 // Hold implements Seat.
 func (s *seat) Hold(on bool) {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if s.left || s.held == on {
 		return
@@ -238,21 +239,21 @@ func (s *seat) Hold(on bool) {
 		s.pending = nil
 		r.handle(floor.Input{Kind: floor.Release, Seat: s.id})
 	}
-	s.hold(r, on)
+	s.setHold(r, on)
 }
 
-func (s *seat) hold(r *room, on bool) {
+func (s *seat) setHold(r *room, on bool) {
 	s.held = on
 	s.onHold.Store(on)
 	r.applyHold(s)
-	r.changed()
+	r.publishSoon()
 }
 
 // Notice implements Noticer.
 func (s *seat) Notice() {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
-	r.changed()
+	r.publishSoon()
 }
 
 // Leave implements Seat.
@@ -261,7 +262,7 @@ func (s *seat) Leave() { s.leave() }
 func (s *seat) leave() bool {
 	s.exchange.mu.Lock()
 	defer s.exchange.mu.Unlock()
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if s.left {
 		return false

@@ -15,8 +15,8 @@ import (
 // SiteLeg represents another site in one group. OnAir, like Indicate, must not block and must not call back.
 type SiteLeg interface {
 	Leg
-	// OnAir says what this node has on the air in the group from now on. An Info without a Burst means
-	// nothing; cause is then why the last burst ended. It may repeat itself.
+	// OnAir announces the burst that this node now has on the air in the group. If info.Burst is zero, nobody
+	// talks, and cause says why the last burst ended. The same call may be repeated.
 	OnAir(info voice.Info, cause string)
 }
 
@@ -29,29 +29,29 @@ type Speaker struct {
 	Emergency  bool
 	Exercise   string
 	Net        string      // the radio net that the talker uses there
-	Site       fusion.Site // the talker's site, if the neighbour passes the burst on; 0: the neighbour itself
+	Site       fusion.Site // the talker's site if the neighbour only passes the burst on, else 0
 }
 
-// SiteSeat is the seat of a SiteLeg. What it pushes is heard while the floor here has granted its burst.
+// SiteSeat is the seat of a SiteLeg. Its packets are heard while the floor here has granted its burst.
 type SiteSeat interface {
-	// Meet says who talks there. The answer is an Indication: Granted, perhaps only after a repeated call
-	// when the floor here is free, or Denied.
+	// Meet announces a talker at the other site. The answer is an Indication, Granted or Denied. A repeated
+	// call may be granted once the floor here is free.
 	Meet(Speaker)
-	// Over says that a burst has ended there, and why.
+	// Over reports that a burst has ended at the other site.
 	Over(burstID fusion.ID, why floor.EndCause)
-	// Hearing says how many hear there.
+	// Hearing sets the number of listeners at the other site.
 	Hearing(n int)
 	// Push sends one packet of the burst that Meet named.
 	Push(*voice.Packet)
 	// Reformat says that the leg now takes another format (voice.Sink.Format).
 	Reformat()
-	// LeaveFor ends the seat; why becomes the cause of the burst that it speaks.
+	// LeaveFor ends the seat. If it has a burst, that ends with the given cause.
 	LeaveFor(why floor.EndCause)
 }
 
 // JoinSite lets another site take part in a group that it shares. Participants don't see it listed.
-func (x *Exchange) JoinSite(ctx context.Context, group fusion.Number, of fusion.Site, name string, leg SiteLeg) (SiteSeat, error) {
-	s, err := x.Join(ctx, fusion.GroupTalk(group), leg, JoinOptions{Name: name, Via: "site", Monitor: true, Site: of})
+func (x *Exchange) JoinSite(ctx context.Context, group fusion.Number, site fusion.Site, name string, leg SiteLeg) (SiteSeat, error) {
+	s, err := x.Join(ctx, fusion.GroupTalk(group), leg, JoinOptions{Name: name, Via: "site", Monitor: true, Site: site})
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func (s *seat) unit() fusion.Number {
 
 // Meet implements SiteSeat.
 func (s *seat) Meet(p Speaker) {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if !s.left && r.conference != nil && s.opt.Site != 0 {
 		r.admitSiteTurn(s, p)
@@ -86,29 +86,29 @@ func (s *seat) Meet(p Speaker) {
 
 // Over implements SiteSeat.
 func (s *seat) Over(burstID fusion.ID, why floor.EndCause) {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if r.conference != nil && s.speaker.Burst == burstID {
 		s.speaker = Speaker{}
 	}
-	if burst := s.out.Load(); !s.left && r.conference != nil && burst != nil && burst.info.Burst == burstID {
+	if burst := s.outgoing.Load(); !s.left && r.conference != nil && burst != nil && burst.info.Burst == burstID {
 		r.endStream(s, why.String())
-		r.changed()
+		r.publishSoon()
 	}
 	if s.left || r.floor == nil {
 		return
 	}
 	s.pending = nil
-	if burst := s.out.Load(); burst != nil && burst.info.Burst != burstID {
+	if burst := s.outgoing.Load(); burst != nil && burst.info.Burst != burstID {
 		return // the next burst has begun
 	}
 	r.handle(floor.Input{Kind: floor.Release, Seat: s.id, Burst: burstID, Ended: why})
-	r.changed()
+	r.publishSoon()
 }
 
 // Hearing implements SiteSeat.
 func (s *seat) Hearing(n int) {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if s.left || s.siteListeners == n {
 		return
@@ -118,7 +118,7 @@ func (s *seat) Hearing(n int) {
 		info := s.describe()
 		r.toArbiter(floorRequest{Kind: floor.Join, Seat: s.id, Talk: s.talk, Info: &info})
 	}
-	r.changed()
+	r.publishSoon()
 }
 
 // Reformat implements SiteSeat.
@@ -126,8 +126,8 @@ func (s *seat) Reformat() { s.exchange.deps.Switch.Reformat(s.sink()) }
 
 // LeaveFor implements SiteSeat.
 func (s *seat) LeaveFor(why floor.EndCause) {
-	r := s.lock()
-	s.ended = why
+	r := s.lockRoom()
+	s.endCause = why
 	r.mu.Unlock()
 	s.leave()
 }
@@ -135,13 +135,13 @@ func (s *seat) LeaveFor(why floor.EndCause) {
 // notifySiteLegs tells the legs of other sites what is on the air. r.mu is held.
 func (r *room) notifySiteLegs(cause string) {
 	for _, s := range r.joined {
-		w, ok := s.leg.(SiteLeg)
+		siteLeg, ok := s.leg.(SiteLeg)
 		switch {
 		case !ok:
 		case r.onAir != nil:
-			w.OnAir(r.onAir.info, "")
+			siteLeg.OnAir(r.onAir.info, "")
 		default:
-			w.OnAir(voice.Info{}, cause)
+			siteLeg.OnAir(voice.Info{}, cause)
 		}
 	}
 }

@@ -12,182 +12,185 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// foreign is the leg of another site.
-type foreign struct {
+// siteLeg is the leg of another site.
+type siteLeg struct {
 	*leg
-	onAir []voice.Info
-	why   []string
+	onAir  []voice.Info
+	causes []string
 }
 
-func (f *foreign) Outlet() voice.Outlet { return foreignOutlet{} }
+func (other *siteLeg) Outlet() voice.Outlet { return siteOutlet{} }
 
-func (f *foreign) OnAir(info voice.Info, cause string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.onAir, f.why = append(f.onAir, info), append(f.why, cause)
+func (other *siteLeg) OnAir(info voice.Info, cause string) {
+	other.mu.Lock()
+	defer other.mu.Unlock()
+	other.onAir, other.causes = append(other.onAir, info), append(other.causes, cause)
 }
 
-func (f *foreign) now() (voice.Info, string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if len(f.onAir) == 0 {
+func (other *siteLeg) lastOnAir() (voice.Info, string) {
+	other.mu.Lock()
+	defer other.mu.Unlock()
+	if len(other.onAir) == 0 {
 		return voice.Info{}, ""
 	}
-	return f.onAir[len(f.onAir)-1], f.why[len(f.why)-1]
+	return other.onAir[len(other.onAir)-1], other.causes[len(other.causes)-1]
 }
 
-type foreignOutlet struct{}
+type siteOutlet struct{}
 
-func (foreignOutlet) Deliver(_ *voice.Packet, to []voice.Target) {
+func (siteOutlet) Deliver(_ *voice.Packet, to []voice.Target) {
 	for _, t := range to {
-		f := t.Sink.(*foreign)
-		f.mu.Lock()
-		f.got[f.on[t.Handle]]++
-		f.mu.Unlock()
+		other := t.Sink.(*siteLeg)
+		other.mu.Lock()
+		other.packetsByBurst[other.burstByHandle[t.Handle]]++
+		other.mu.Unlock()
 	}
 }
 
-func (n *townNode) foreign(t *testing.T, of fusion.Site) (*foreign, talk.SiteSeat) {
+func (n *testNode) joinSite(t *testing.T, number fusion.Site) (*siteLeg, talk.SiteSeat) {
 	t.Helper()
-	f := &foreign{leg: newLeg(0)}
-	s, err := n.x.JoinSite(t.Context(), groupA, of, "另一站点", f)
+	other := &siteLeg{leg: newLeg(0)}
+	s, err := n.exchange.JoinSite(t.Context(), groupA, number, "另一站点", other)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return f, s
+	return other, s
 }
 
-func utter(s talk.SiteSeat, n int) {
+func speakFromSite(s talk.SiteSeat, n int) {
 	for i := range n {
-		s.Push(&voice.Packet{Codec: 1, Seq: uint16(i), Time: uint32(i) * 960, Payload: []byte{0x48, 1, 2, 3}, Arrived: time.Now()})
+		const opus = 1 // codec.Opus
+		s.Push(&voice.Packet{Codec: opus, Seq: uint16(i), Time: uint32(i) * samplesPerPacket,
+			Payload: []byte{opusTOC, 1, 2, 3}, Arrived: time.Now()})
 		time.Sleep(20 * time.Millisecond)
 	}
 }
 
 func TestAnotherSiteTalksAtTheNodeThatHasTheLink(t *testing.T) {
-	for _, arbiter := range []string{"n1", "n2"} { // another node than the link's, and that one
+	for _, arbiter := range []string{"n1", "n2"} { // n2 has the link
 		bubble.Test(t, func(t *testing.T) {
-			w := newTown(t, "n1", "n2", "n3")
-			defer w.end()
-			w.arbiter(arbiter, 1)
+			site := newTestSite(t, "n1", "n2", "n3")
+			defer site.close()
+			site.setArbiter(arbiter, 1)
 			alice, bob := newLeg(10101), newLeg(10102)
-			sa := w.nodes["n1"].join(t, groupA, alice, talk.JoinOptions{})
-			w.nodes["n3"].join(t, groupA, bob, talk.JoinOptions{})
-			f, sf := w.nodes["n2"].foreign(t, 2)
+			aliceSeat := site.nodes["n1"].join(t, groupA, alice, talk.JoinOptions{})
+			site.nodes["n3"].join(t, groupA, bob, talk.JoinOptions{})
+			other, siteSeat := site.nodes["n2"].joinSite(t, 2)
 			settle()
-			sf.Hearing(7)
+			siteSeat.Hearing(7)
 			settle()
 
-			first := w.nodes["n1"].id()
-			sa.Request(talk.Request{ID: first, Precedence: fusion.Routine})
+			first := site.nodes["n1"].newID()
+			aliceSeat.Request(talk.Request{ID: first, Precedence: fusion.Routine})
 			settle()
 			if got := alice.last(); got.Kind != talk.Granted || got.Hearing != 8 {
 				t.Errorf("%s: alice was told %+v", arbiter, got)
 			}
-			speak(sa, 20)
-			if info, _ := f.now(); info.Burst != first || info.Site != 0 || info.Talker != 10101 || f.heard(first) != 20 {
-				t.Errorf("%s: the other site is shown %+v, and heard %d packets", arbiter, info, f.heard(first))
+			speak(aliceSeat, 20)
+			if info, _ := other.lastOnAir(); info.Burst != first || info.Site != 0 || info.Talker != 10101 || other.heard(first) != 20 {
+				t.Errorf("%s: the other site is shown %+v, and heard %d packets", arbiter, info, other.heard(first))
 			}
 
-			there := w.nodes["n2"].id()
-			p := talk.Speaker{Burst: there, Unit: 20101, Name: "县调度", Precedence: fusion.Flash, Exercise: "演练"}
-			sf.Meet(p)
+			// A more urgent talker at the other site takes the floor.
+			remoteBurst := site.nodes["n2"].newID()
+			speaker := talk.Speaker{Burst: remoteBurst, Unit: 20101, Name: "县调度", Precedence: fusion.Flash, Exercise: "演练"}
+			siteSeat.Meet(speaker)
 			settle()
 			if got := alice.last(); got.Kind != talk.Taken || got.Talker != 20101 || got.Site != 2 || got.Name != "县调度" {
 				t.Errorf("%s: alice was told %+v", arbiter, got)
 			}
-			if w.nodes["n1"].rec.end(first) != "other_site" {
-				t.Errorf("%s: her burst ended as %q", arbiter, w.nodes["n1"].rec.end(first))
+			if site.nodes["n1"].rec.endCause(first) != "other_site" {
+				t.Errorf("%s: her burst ended as %q", arbiter, site.nodes["n1"].rec.endCause(first))
 			}
-			utter(sf, 30)
+			speakFromSite(siteSeat, 30)
 			settle()
-			if alice.heard(there) != 30 || bob.heard(there) != 30 || f.heard(there) != 0 {
-				t.Errorf("%s: heard %d %d %d", arbiter, alice.heard(there), bob.heard(there), f.heard(there))
+			if alice.heard(remoteBurst) != 30 || bob.heard(remoteBurst) != 30 || other.heard(remoteBurst) != 0 {
+				t.Errorf("%s: heard %d %d %d", arbiter, alice.heard(remoteBurst), bob.heard(remoteBurst), other.heard(remoteBurst))
 			}
-			for _, n := range w.nodes {
-				st, _ := n.x.State(fusion.GroupTalk(groupA))
-				if st.Talker != 20101 || st.Name != "县调度" || len(st.Seats) != 2 || n.rec.packets(there) != 30 {
-					t.Errorf("%s: %s shows %+v and recorded %d packets", arbiter, n.name, st, n.rec.packets(there))
+			for _, n := range site.nodes {
+				st, _ := n.exchange.State(fusion.GroupTalk(groupA))
+				if st.Talker != 20101 || st.Name != "县调度" || len(st.Seats) != 2 || n.rec.packets(remoteBurst) != 30 {
+					t.Errorf("%s: %s shows %+v and recorded %d packets", arbiter, n.name, st, n.rec.packets(remoteBurst))
 				}
 			}
-			sf.Over(there, floor.TooLong)
+			siteSeat.Over(remoteBurst, floor.TooLong)
 			settle()
 			if got := bob.last(); got.Kind != talk.Idle {
 				t.Errorf("%s: bob was told %+v", arbiter, got)
 			}
 			time.Sleep(time.Second)
-			for _, n := range w.nodes {
-				if n.rec.end(there) != "too_long" {
-					t.Errorf("%s: at %s the burst ended as %q", arbiter, n.name, n.rec.end(there))
+			for _, n := range site.nodes {
+				if n.rec.endCause(remoteBurst) != "too_long" {
+					t.Errorf("%s: at %s the burst ended as %q", arbiter, n.name, n.rec.endCause(remoteBurst))
 				}
 			}
-			if info, why := f.now(); !info.Burst.IsZero() || why != "too_long" {
+			if info, why := other.lastOnAir(); !info.Burst.IsZero() || why != "too_long" {
 				t.Errorf("%s: the other site is shown %+v, %q", arbiter, info, why)
 			}
-			sf.LeaveFor(floor.LinkLost)
+			siteSeat.LeaveFor(floor.LinkLost)
 		})
 	}
 }
 
 func TestAnotherSitesTalkerGoesOnWhenTheArbiterDies(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		w := newTown(t, "n1", "n2", "n3")
-		defer w.end()
-		w.arbiter("n1", 1)
+		site := newTestSite(t, "n1", "n2", "n3")
+		defer site.close()
+		site.setArbiter("n1", 1)
 		bob := newLeg(10102)
-		w.nodes["n3"].join(t, groupA, bob, talk.JoinOptions{})
-		f, sf := w.nodes["n2"].foreign(t, 2)
-		there := w.nodes["n2"].id()
-		sf.Meet(talk.Speaker{Burst: there, Unit: 20101, Name: "县调度", Precedence: fusion.Routine})
+		site.nodes["n3"].join(t, groupA, bob, talk.JoinOptions{})
+		other, siteSeat := site.nodes["n2"].joinSite(t, 2)
+		remoteBurst := site.nodes["n2"].newID()
+		siteSeat.Meet(talk.Speaker{Burst: remoteBurst, Unit: 20101, Name: "县调度", Precedence: fusion.Routine})
 		settle()
-		utter(sf, 10)
-		w.kill("n1")
-		utter(sf, 20)
-		w.arbiter("n3", 2)
-		utter(sf, 10)
-		w.missed("n1")
-		utter(sf, 10)
+		speakFromSite(siteSeat, 10)
+		site.kill("n1")
+		speakFromSite(siteSeat, 20)
+		site.setArbiter("n3", 2)
+		speakFromSite(siteSeat, 10)
+		site.reportDown("n1")
+		speakFromSite(siteSeat, 10)
 		settle()
-		if got := bob.heard(there); got != 50 {
+		if got := bob.heard(remoteBurst); got != 50 {
 			t.Errorf("bob heard %d packets of 50", got)
 		}
-		if slices.Contains(f.kinds(), talk.Revoked) {
-			t.Errorf("the other site was told %v", f.kinds())
+		if slices.Contains(other.kinds(), talk.Revoked) {
+			t.Errorf("the other site was told %v", other.kinds())
 		}
-		st, _ := w.nodes["n3"].x.State(fusion.GroupTalk(groupA))
+		st, _ := site.nodes["n3"].exchange.State(fusion.GroupTalk(groupA))
 		if st.Talker != 20101 || st.Name != "县调度" {
 			t.Errorf("%+v", st)
 		}
-		sf.LeaveFor(floor.LinkLost)
+		siteSeat.LeaveFor(floor.LinkLost)
 		time.Sleep(time.Second)
-		if c := w.nodes["n3"].rec.end(there); c != "link_lost" {
+		if c := site.nodes["n3"].rec.endCause(remoteBurst); c != "link_lost" {
 			t.Errorf("it ended as %q", c)
 		}
 	})
 }
 
-// TestAnotherSitesTalkerIsHeardEverywhereWhenAnotherLinkTakesOver: the same burst begins anew before the tail of the old one is out.
+// The same burst begins again over the second link while the old stream still waits for its last packets.
 func TestAnotherSitesTalkerIsHeardEverywhereWhenAnotherLinkTakesOver(t *testing.T) {
-	for _, next := range []string{"n2", "n1"} { // that has the other link
+	for _, next := range []string{"n2", "n1"} { // the node with the second link
 		bubble.Test(t, func(t *testing.T) {
-			w := newTown(t, "n1", "n2", "n3")
-			defer w.end()
-			w.arbiter("n1", 1)
+			site := newTestSite(t, "n1", "n2", "n3")
+			defer site.close()
+			site.setArbiter("n1", 1)
 			bob := newLeg(10102)
-			w.nodes["n3"].join(t, groupA, bob, talk.JoinOptions{})
-			_, wire := w.nodes["n2"].foreign(t, 2)
-			_, satellite := w.nodes[next].foreign(t, 2)
-			p := talk.Speaker{Burst: w.nodes["n2"].id(), Unit: 20101, Name: "县调度", Precedence: fusion.Routine}
-			wire.Meet(p)
+			site.nodes["n3"].join(t, groupA, bob, talk.JoinOptions{})
+			_, wire := site.nodes["n2"].joinSite(t, 2)
+			_, satellite := site.nodes[next].joinSite(t, 2)
+			speaker := talk.Speaker{Burst: site.nodes["n2"].newID(), Unit: 20101, Name: "县调度", Precedence: fusion.Routine}
+			wire.Meet(speaker)
 			settle()
-			utter(wire, 10)
+			speakFromSite(wire, 10)
 			wire.LeaveFor(floor.LinkLost)
 			settle()
-			satellite.Meet(p)
+			satellite.Meet(speaker)
 			settle()
-			utter(satellite, 50)
+			speakFromSite(satellite, 50)
 			settle()
-			if got := bob.heard(p.Burst); got != 60 {
+			if got := bob.heard(speaker.Burst); got != 60 {
 				t.Errorf("%s goes on: bob heard %d packets of 60", next, got)
 			}
 			satellite.LeaveFor(floor.LinkLost)

@@ -11,7 +11,8 @@ import (
 type JoinOptions struct {
 	Name string // shown to the others
 	Via  string // "console", "phone", "outside", "terminal"
-	// The device, if it has several seats (a console in many groups), so that it hears nothing twice.
+	// Terminal identifies a device with several seats (a console in many groups), so that it hears nothing
+	// twice.
 	Terminal     fusion.ID
 	MayTalk      bool
 	MayEmergency bool  // may take the floor in an emergency even without MayTalk
@@ -21,8 +22,8 @@ type JoinOptions struct {
 
 	// Gateway is the gateway behind which the leg's listeners are, if they are outside. See Deps.Admits.
 	Gateway string
-	// Mark is set by a program that knows which exercise its speech belongs to; "" means that it is real. Other
-	// speech belongs to the exercise that goes on.
+	// Mark is set by a program that knows which exercise its speech belongs to; "" means real speech. If Mark
+	// is nil, the speech belongs to the current exercise, if any.
 	Mark *string
 
 	Net  string      // the radio net that the leg speaks for
@@ -81,8 +82,8 @@ type Hearer interface {
 	Hears() bool
 }
 
-// Noticer is implemented by a Seat, for legs that begin or stop hearing by themselves (Hearer).
+// Noticer is implemented by a Seat. A leg uses it when the result of its Hearer.Hears has changed.
 type Noticer interface {
-	// Notice has the conversation's State published soon.
+	// Notice schedules the publication of the conversation's State.
 	Notice()
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/floor"
 )
 
-// The arbiter tells all nodes the states of conversations, since only it knows the participants at every
-// node.
+// The arbiter, the node that decides who gets the floor, sends the states of conversations to all others:
+// only it knows the participants at every node.
 
 // broadcastStates tells the other nodes the states of some conversations.
 func (x *Exchange) broadcastStates(talks []fusion.Talk) {
-	if x.alone() {
+	if x.singleNode() {
 		return
 	}
 	x.mu.Lock()
@@ -22,27 +22,27 @@ func (x *Exchange) broadcastStates(talks []fusion.Talk) {
 	if x.nodes.arbiter.Node != x.deps.Self {
 		return
 	}
-	var w stateList
+	var states stateList
 	for _, t := range talks {
 		if !x.isDuplex(t) {
-			w.List = append(w.List, x.sharedState(t))
+			states.List = append(states.List, x.sharedState(t))
 		}
 	}
-	if len(w.List) == 0 {
+	if len(states.List) == 0 {
 		return
 	}
-	x.send("", nodeMessage{Epoch: x.epoch(), States: &w})
+	x.send(allNodes, nodeMessage{Epoch: x.epoch(), States: &states})
 }
 
 // sendStates tells one node the states of all conversations. x.mu is held.
 func (x *Exchange) sendStates(node string) {
-	w := stateList{All: true}
+	states := stateList{All: true}
 	for t := range x.rooms {
 		if !x.isDuplex(t) {
-			w.List = append(w.List, x.sharedState(t))
+			states.List = append(states.List, x.sharedState(t))
 		}
 	}
-	x.send(node, nodeMessage{Epoch: x.epoch(), States: &w})
+	x.send(node, nodeMessage{Epoch: x.epoch(), States: &states})
 }
 
 // isDuplex reports whether a conversation is a full-duplex call. Its state needs no arbiter, since each node
@@ -69,34 +69,34 @@ func (x *Exchange) sharedState(t fusion.Talk) sharedState {
 	return s
 }
 
-// handleStates handles the states that the arbiter tells. x.mu is held.
-func (x *Exchange) handleStates(w stateList) {
+// handleStates stores and publishes the states that the arbiter has sent. x.mu is held.
+func (x *Exchange) handleStates(states stateList) {
 	if x.nodes.arbiter.Node == x.deps.Self {
 		return
 	}
-	news := make(map[fusion.Talk]bool, len(w.List))
-	for _, s := range w.List {
+	changed := make(map[fusion.Talk]bool, len(states.List))
+	for _, s := range states.List {
 		if s.State.Talk.IsZero() || x.isDuplex(s.State.Talk) {
 			continue
 		}
 		if !s.State.Burst.IsZero() {
 			s.State.Since = time.Now().Add(-time.Duration(s.Age) * time.Millisecond)
 		}
-		news[s.State.Talk] = true
+		changed[s.State.Talk] = true
 		x.nodes.states[s.State.Talk] = s
 		if st := s.State; len(st.Seats)+len(st.Queue)+len(st.Alarms) == 0 && st.Burst.IsZero() && st.Patch.IsZero() {
-			delete(x.nodes.states, s.State.Talk)
+			delete(x.nodes.states, s.State.Talk) // the conversation is empty
 		}
 	}
-	if w.All {
+	if states.All {
 		for t := range x.nodes.states {
-			if !news[t] {
+			if !changed[t] {
 				delete(x.nodes.states, t)
-				news[t] = true
+				changed[t] = true
 			}
 		}
 	}
-	talks := slices.Collect(maps.Keys(news))
+	talks := slices.Collect(maps.Keys(changed))
 	if len(talks) > 0 {
 		go x.publish(talks) // subscribers may take their own locks
 	}
@@ -105,7 +105,7 @@ func (x *Exchange) handleStates(w stateList) {
 // forwardToArbiter passes a dispatcher's command on to the arbiter if the conversation has no participants
 // here. It reports whether there is such a conversation. x.mu is held.
 func (x *Exchange) forwardToArbiter(t fusion.Talk, in floor.Input) bool {
-	if x.alone() {
+	if x.singleNode() {
 		return false
 	}
 	a := x.nodes.arbiter
@@ -118,10 +118,10 @@ func (x *Exchange) forwardToArbiter(t fusion.Talk, in floor.Input) bool {
 
 // revokeRemote takes the floor at once from a seat of another node.
 func (s *seat) revokeRemote() {
-	r := s.lock()
+	r := s.lockRoom()
 	defer r.mu.Unlock()
 	if r.floor != nil && !r.follows && r.seats[s.id] == s {
 		r.handle(floor.Input{Kind: floor.Revoke, Seat: s.id})
-		r.changed()
+		r.publishSoon()
 	}
 }

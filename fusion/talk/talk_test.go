@@ -17,20 +17,25 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
+const (
+	opusTOC          = 0x48 // the first octet of an Opus packet with one frame of 20 ms
+	samplesPerPacket = 960  // 20 ms at 48 kHz
+)
+
 // leg is a participant that remembers what it heard and was told.
 type leg struct {
-	unit fusion.Number
-	mu   sync.Mutex
-	told []talk.Indication
-	got  map[fusion.ID]int // packets by burst
-	on   map[int]fusion.ID
-	next int
+	unit           fusion.Number
+	mu             sync.Mutex
+	indications    []talk.Indication
+	packetsByBurst map[fusion.ID]int
+	burstByHandle  map[int]fusion.ID
+	lastHandle     int
 
-	packets map[string]int // by the content, where that is wanted
+	packets map[string]int // counts by payload; only if a test has set it
 }
 
-// take gives the packets that were heard since the last time.
-func (l *leg) take() map[string]int {
+// takePackets gives the packets that were heard since the last time.
+func (l *leg) takePackets() map[string]int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.packets
@@ -39,7 +44,7 @@ func (l *leg) take() map[string]int {
 }
 
 func newLeg(unit fusion.Number) *leg {
-	return &leg{unit: unit, got: make(map[fusion.ID]int), on: make(map[int]fusion.ID)}
+	return &leg{unit: unit, packetsByBurst: make(map[fusion.ID]int), burstByHandle: make(map[int]fusion.ID)}
 }
 
 func (l *leg) Unit() fusion.Number  { return l.unit }
@@ -50,33 +55,33 @@ func (l *leg) Outlet() voice.Outlet { return outlet{} }
 func (l *leg) Indicate(i talk.Indication) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.told = append(l.told, i)
+	l.indications = append(l.indications, i)
 }
 
 func (l *leg) Begin(info voice.Info) (int, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.next++
-	l.on[l.next] = info.Burst
-	return l.next, true
+	l.lastHandle++
+	l.burstByHandle[l.lastHandle] = info.Burst
+	return l.lastHandle, true
 }
 
 func (l *leg) End(_ voice.Info, handle int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	delete(l.on, handle)
+	delete(l.burstByHandle, handle)
 }
 
 func (l *leg) heard(b fusion.ID) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.got[b]
+	return l.packetsByBurst[b]
 }
 
 func (l *leg) kinds() (list []talk.Kind) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, i := range l.told {
+	for _, i := range l.indications {
 		list = append(list, i.Kind)
 	}
 	return list
@@ -85,10 +90,10 @@ func (l *leg) kinds() (list []talk.Kind) {
 func (l *leg) last() talk.Indication {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.told) == 0 {
+	if len(l.indications) == 0 {
 		return talk.Indication{}
 	}
-	return l.told[len(l.told)-1]
+	return l.indications[len(l.indications)-1]
 }
 
 type outlet struct{}
@@ -97,7 +102,7 @@ func (outlet) Deliver(p *voice.Packet, to []voice.Target) {
 	for _, t := range to {
 		l := t.Sink.(*leg)
 		l.mu.Lock()
-		l.got[l.on[t.Handle]]++
+		l.packetsByBurst[l.burstByHandle[t.Handle]]++
 		if l.packets != nil {
 			l.packets[fmt.Sprintf("%d %d %d", p.Payload[1], p.Payload[2], p.Payload[3])]++
 		}
@@ -109,18 +114,18 @@ func (outlet) Deliver(p *voice.Packet, to []voice.Target) {
 type recorder struct {
 	mu    sync.Mutex
 	begun []talk.BurstInfo
-	ended map[fusion.ID]string
-	count map[fusion.ID]int
+	ended map[fusion.ID]string // the cause, by burst
+	count map[fusion.ID]int    // packets by burst
 }
 
 func (r *recorder) Begin(b talk.BurstInfo) talk.Recording {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.begun = append(r.begun, b)
-	return &recording{r: r, id: b.Burst, copy: b.Origin != "" || b.Site != 0}
+	return &recording{recorder: r, id: b.Burst, remote: b.Origin != "" || b.Site != 0}
 }
 
-func (r *recorder) end(b fusion.ID) string {
+func (r *recorder) endCause(b fusion.ID) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.ended[b]
@@ -141,74 +146,77 @@ func (r *recorder) packets(b fusion.ID) int {
 func (l *leg) streams() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.got)
+	return len(l.packetsByBurst)
 }
 
 type recording struct {
-	r  *recorder
-	id fusion.ID
+	recorder *recorder
+	id       fusion.ID
 
-	copy bool // of another node's or site's burst, which may come in pieces
-	over bool
+	remote bool // the burst is another node's or site's, so it may be recorded in pieces
+	closed bool
 }
 
 func (c *recording) Packet(*voice.Packet) {
-	c.r.mu.Lock()
-	defer c.r.mu.Unlock()
-	c.r.count[c.id]++
+	c.recorder.mu.Lock()
+	defer c.recorder.mu.Unlock()
+	c.recorder.count[c.id]++
 }
 
 func (c *recording) End(cause string, _ time.Time) {
-	c.r.mu.Lock()
-	defer c.r.mu.Unlock()
-	if c.over || c.r.ended[c.id] != "" && !c.copy {
+	c.recorder.mu.Lock()
+	defer c.recorder.mu.Unlock()
+	if c.closed || c.recorder.ended[c.id] != "" && !c.remote {
 		panic("a recording ended twice")
 	}
-	c.over = true
-	c.r.ended[c.id] = cause
+	c.closed = true
+	c.recorder.ended[c.id] = cause
 }
 
-type bench struct {
-	x   *talk.Exchange
-	rec *recorder
-	sw  *voice.Switch
-	ids atomic.Uint32
+type fixture struct {
+	exchange    *talk.Exchange
+	rec         *recorder
+	voiceSwitch *voice.Switch
+	ids         atomic.Uint32
 
-	limit atomic.Int64 // talk limit of the groups
-	house house
+	talkLimit atomic.Int64 // of all groups
+	house     fakeHouse
 }
 
-func newBench(t *testing.T) *bench {
-	b := &bench{rec: &recorder{ended: make(map[fusion.ID]string), count: make(map[fusion.ID]int)}}
-	b.sw = voice.New(voice.Config{}, voice.Deps{})
-	b.x = talk.New(b.deps())
-	t.Cleanup(b.sw.Close)
+func newFixture(t *testing.T) *fixture {
+	b := &fixture{rec: &recorder{ended: make(map[fusion.ID]string), count: make(map[fusion.ID]int)}}
+	b.voiceSwitch = voice.New(voice.Config{}, voice.Deps{})
+	b.exchange = talk.New(b.deps())
+	t.Cleanup(b.voiceSwitch.Close)
 	return b
 }
 
-func (b *bench) deps() talk.Deps {
+func (b *fixture) deps() talk.Deps {
 	return talk.Deps{
-		Switch: b.sw, Recorder: b.rec, NewID: b.id, Epoch: 1, Log: slog.New(slog.DiscardHandler),
+		Switch: b.voiceSwitch, Recorder: b.rec, NewID: b.newID, Epoch: 1, Log: slog.New(slog.DiscardHandler),
 		Groups: func(n fusion.Number) (talk.GroupConfig, bool) {
 			prec := fusion.Routine
-			if n == urgent {
+			if n == urgentGroup {
 				prec = fusion.Flash
 			}
-			return talk.GroupConfig{Name: n.String(), Prec: prec, Broadcast: n == broadcast, TalkLimit: time.Duration(b.limit.Load()), Duplex: n == hall}, n.Local() < 100
+			return talk.GroupConfig{
+				Name: n.String(), Prec: prec, Broadcast: n == broadcastGroup,
+				TalkLimit: time.Duration(b.talkLimit.Load()), Duplex: n == conferenceGroup,
+			}, n.Local() < 100 // higher numbers are units
 		},
 		Exercise: func() string { return "" }, Note: func(talk.FloorEvent) {}, House: &b.house,
 	}
 }
 
-func (b *bench) id() fusion.ID {
+func (b *fixture) newID() fusion.ID {
 	n := b.ids.Add(1)
 	return fusion.ID{0: 1, 13: byte(n >> 16), 14: byte(n >> 8), 15: byte(n)}
 }
 
-func (b *bench) join(t *testing.T, group fusion.Number, l *leg, opt talk.JoinOptions) talk.Seat {
+func (b *fixture) join(t *testing.T, group fusion.Number, l *leg, opt talk.JoinOptions) talk.Seat {
 	t.Helper()
 	opt.Name, opt.Via, opt.MayTalk = l.unit.String(), "console", true
-	s, err := b.x.Join(context.Background(), fusion.GroupTalk(group), l, opt)
+	s, err := b.exchange.Join(context.Background(), fusion.GroupTalk(group), l, opt)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +226,8 @@ func (b *bench) join(t *testing.T, group fusion.Number, l *leg, opt talk.JoinOpt
 // speak pushes n Opus packets, 20 ms apart.
 func speak(s talk.Seat, n int) {
 	for i := range n {
-		s.Push(&voice.Packet{Codec: codec.Opus, Seq: uint16(i), Time: uint32(i * 960), Payload: []byte{0x48, 1, 2, 3}, Arrived: time.Now()})
+		s.Push(&voice.Packet{Codec: codec.Opus, Seq: uint16(i), Time: uint32(i * samplesPerPacket),
+			Payload: []byte{opusTOC, 1, 2, 3}, Arrived: time.Now()})
 		time.Sleep(20 * time.Millisecond)
 	}
 }
@@ -227,17 +236,17 @@ const (
 	groupA fusion.Number = 10001
 	groupB fusion.Number = 10002
 
-	broadcast fusion.Number = 10050
-	urgent    fusion.Number = 10060 // whose ordinary precedence is flash
-	hall      fusion.Number = 10070 // a conference is held there
+	broadcastGroup  fusion.Number = 10050
+	urgentGroup     fusion.Number = 10060 // its default precedence is flash
+	conferenceGroup fusion.Number = 10070
 )
 
 func TestOneTalksAndTheOthersHearEveryPacket(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newFixture(t)
 		alice, bob, carol := newLeg(10101), newLeg(10102), newLeg(10103)
 		sa, sb, sc := b.join(t, groupA, alice, talk.JoinOptions{}), b.join(t, groupA, bob, talk.JoinOptions{}), b.join(t, groupB, carol, talk.JoinOptions{})
-		burst := b.id()
+		burst := b.newID()
 		sa.Request(talk.Request{ID: burst, Precedence: fusion.Routine})
 		if got := alice.last(); got.Kind != talk.Granted || got.Hearing != 1 || got.Request != burst {
 			t.Fatalf("alice was told %+v", got)
@@ -247,7 +256,7 @@ func TestOneTalksAndTheOthersHearEveryPacket(t *testing.T) {
 		}
 		speak(sa, 50)
 		sa.Release()
-		speak(sa, 3) // the tail
+		speak(sa, 3) // the last packets arrive after the release
 		time.Sleep(time.Second)
 		if n := bob.heard(burst); n != 53 {
 			t.Errorf("bob heard %d packets of 53", n)
@@ -255,22 +264,22 @@ func TestOneTalksAndTheOthersHearEveryPacket(t *testing.T) {
 		if alice.heard(burst) != 0 || carol.heard(burst) != 0 {
 			t.Error("the talker or another group heard the burst")
 		}
-		if b.rec.end(burst) != "released" || b.rec.packets(burst) != 53 {
-			t.Errorf("recorded %d packets, ended %q", b.rec.packets(burst), b.rec.end(burst))
+		if b.rec.endCause(burst) != "released" || b.rec.packets(burst) != 53 {
+			t.Errorf("recorded %d packets, ended %q", b.rec.packets(burst), b.rec.endCause(burst))
 		}
 		for _, s := range []talk.Seat{sa, sb, sc} {
 			s.Leave()
-			s.Leave()
+			s.Leave() // leaving twice is harmless
 		}
 	})
 }
 
 func TestPacketsOfOneWithoutTheFloorAreNotHeard(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newFixture(t)
 		alice, bob := newLeg(10101), newLeg(10102)
 		sa, sb := b.join(t, groupA, alice, talk.JoinOptions{}), b.join(t, groupA, bob, talk.JoinOptions{})
-		burst := b.id()
+		burst := b.newID()
 		sa.Request(talk.Request{ID: burst, Precedence: fusion.Routine})
 		speak(sb, 20)
 		if !slices.Contains(bob.kinds(), talk.Revoked) {
@@ -286,29 +295,29 @@ func TestPacketsOfOneWithoutTheFloorAreNotHeard(t *testing.T) {
 
 func TestAPatchIsHeardByEverybodyOnceAndPartsInOneAction(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newFixture(t)
 		alice, bob, both := newLeg(10101), newLeg(10102), newLeg(10103)
-		device := b.id()
+		device := b.newID()
 		sa, sb := b.join(t, groupA, alice, talk.JoinOptions{}), b.join(t, groupB, bob, talk.JoinOptions{})
 		s1, s2 := b.join(t, groupA, both, talk.JoinOptions{Terminal: device}), b.join(t, groupB, both, talk.JoinOptions{Terminal: device})
-		first := b.id()
+		first := b.newID()
 		sa.Request(talk.Request{ID: first, Precedence: fusion.Routine})
 		speak(sa, 10)
-		patch := b.id()
-		if err := b.x.Patch(patch, []fusion.Number{groupB, groupA}); err != nil {
+		patch := b.newID()
+		if err := b.exchange.Patch(patch, []fusion.Number{groupB, groupA}); err != nil {
 			t.Fatal(err)
 		}
-		if err := b.x.Patch(patch, []fusion.Number{groupB, groupA}); err != nil {
-			t.Fatalf("the same again: %v", err)
+		if err := b.exchange.Patch(patch, []fusion.Number{groupB, groupA}); err != nil {
+			t.Fatalf("repeating the patch: %v", err)
 		}
-		if err := b.x.Patch(b.id(), []fusion.Number{groupB, 10003}); fusion.FaultOf(err) != fusion.Conflict {
+		if err := b.exchange.Patch(b.newID(), []fusion.Number{groupB, 10003}); fusion.FaultOf(err) != fusion.Conflict {
 			t.Fatalf("a group in two patches: %v", err)
 		}
 		speak(sa, 10)
 		if n, m := bob.heard(first), both.heard(first); n < 9 || m != 20 {
 			t.Errorf("bob heard %d of the 10 packets after patching, both %d of 20", n, m)
 		}
-		if err := b.x.Part(patch); err != nil {
+		if err := b.exchange.Part(patch); err != nil {
 			t.Fatal(err)
 		}
 		was := bob.heard(first)
@@ -321,28 +330,28 @@ func TestAPatchIsHeardByEverybodyOnceAndPartsInOneAction(t *testing.T) {
 			s.Leave()
 		}
 		time.Sleep(time.Second)
-		if b.rec.end(first) != "released" {
-			t.Errorf("the burst ended %q", b.rec.end(first))
+		if b.rec.endCause(first) != "released" {
+			t.Errorf("the burst ended %q", b.rec.endCause(first))
 		}
 	})
 }
 
 func TestWhenTwoTalkersArePatchedTheLessUrgentOneIsKeptButRevoked(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newFixture(t)
 		alice, bob := newLeg(10101), newLeg(10102)
 		sa, sb := b.join(t, groupA, alice, talk.JoinOptions{}), b.join(t, groupB, bob, talk.JoinOptions{})
-		low, high := b.id(), b.id()
+		low, high := b.newID(), b.newID()
 		sa.Request(talk.Request{ID: low, Precedence: fusion.Routine})
 		sb.Request(talk.Request{ID: high, Precedence: fusion.Flash})
 		speak(sa, 5)
 		speak(sb, 5)
-		if err := b.x.Patch(b.id(), []fusion.Number{groupA, groupB}); err != nil {
+		if err := b.exchange.Patch(b.newID(), []fusion.Number{groupA, groupB}); err != nil {
 			t.Fatal(err)
 		}
 		speak(sb, 5)
-		if b.rec.end(low) != "superseded" || alice.heard(high) < 4 || !slices.Contains(alice.kinds(), talk.Revoked) {
-			t.Errorf("low ended %q; alice heard %d and was told %v", b.rec.end(low), alice.heard(high), alice.kinds())
+		if b.rec.endCause(low) != "superseded" || alice.heard(high) < 4 || !slices.Contains(alice.kinds(), talk.Revoked) {
+			t.Errorf("low ended %q; alice heard %d and was told %v", b.rec.endCause(low), alice.heard(high), alice.kinds())
 		}
 		sa.Leave()
 		sb.Leave()
@@ -351,18 +360,18 @@ func TestWhenTwoTalkersArePatchedTheLessUrgentOneIsKeptButRevoked(t *testing.T) 
 
 func TestOnePressInSeveralGroupsIsHeardOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newFixture(t)
 		alice, both := newLeg(10101), newLeg(10103)
-		device := b.id()
+		device := b.newID()
 		a1, a2 := b.join(t, groupA, alice, talk.JoinOptions{}), b.join(t, groupB, alice, talk.JoinOptions{})
 		s1, s2 := b.join(t, groupA, both, talk.JoinOptions{Terminal: device}), b.join(t, groupB, both, talk.JoinOptions{Terminal: device})
-		press, first, second := b.id(), b.id(), b.id()
+		press, first, second := b.newID(), b.newID(), b.newID()
 		a1.Request(talk.Request{ID: first, Press: press, Precedence: fusion.Routine})
 		a2.Request(talk.Request{ID: second, Press: press, Precedence: fusion.Routine})
 		speak(a1, 5)
 		speak(a2, 5)
 		if n, m := both.heard(first), both.heard(second); n+m != 5 {
-			t.Errorf("heard %d and %d packets, together 5 were to be heard", n, m)
+			t.Errorf("heard %d and %d packets, want 5 in all", n, m)
 		}
 		for _, s := range []talk.Seat{a1, a2, s1, s2} {
 			s.Leave()
@@ -372,21 +381,21 @@ func TestOnePressInSeveralGroupsIsHeardOnce(t *testing.T) {
 
 func TestAFullDuplexCallIsHeardBothWays(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b := newBench(t)
-		call := b.x.OpenCall(b.id(), false)
-		alice, bob, spy := newLeg(10101), newLeg(0), newLeg(10104)
+		b := newFixture(t)
+		call := b.exchange.OpenCall(b.newID(), false)
+		alice, bob, monitor := newLeg(10101), newLeg(0), newLeg(10104)
 		opt := talk.JoinOptions{Name: "x", MayTalk: true}
-		sa, _ := b.x.Join(t.Context(), call, alice, opt)
-		sb, _ := b.x.Join(t.Context(), call, bob, opt)
-		ss, err := b.x.Join(t.Context(), call, spy, talk.JoinOptions{Name: "spy", Monitor: true})
+		sa, _ := b.exchange.Join(t.Context(), call, alice, opt)
+		sb, _ := b.exchange.Join(t.Context(), call, bob, opt)
+		ss, err := b.exchange.Join(t.Context(), call, monitor, talk.JoinOptions{Name: "spy", Monitor: true})
 		if err != nil {
 			t.Fatal(err)
 		}
 		speak(sa, 5)
 		speak(sb, 5)
 		speak(ss, 5)
-		if alice.streams() != 1 || bob.streams() != 1 || spy.streams() != 2 {
-			t.Errorf("alice hears %d streams, bob %d, the monitor %d", alice.streams(), bob.streams(), spy.streams())
+		if alice.streams() != 1 || bob.streams() != 1 || monitor.streams() != 2 {
+			t.Errorf("alice hears %d streams, bob %d, the monitor %d", alice.streams(), bob.streams(), monitor.streams())
 		}
 		sa.Hold(true)
 		was := alice.streams()
@@ -394,11 +403,11 @@ func TestAFullDuplexCallIsHeardBothWays(t *testing.T) {
 		if alice.streams() != was {
 			t.Error("heard while on hold")
 		}
-		b.x.CloseCall(call, "normal")
+		b.exchange.CloseCall(call, "normal")
 		if alice.last().Kind != talk.Ended || bob.last().Kind != talk.Ended {
-			t.Error("the end was not told")
+			t.Error("a party wasn't told that the call has ended")
 		}
-		if _, ok := b.x.State(call); ok {
+		if _, ok := b.exchange.State(call); ok {
 			t.Error("the call is still there")
 		}
 		b.rec.mu.Lock()
@@ -411,33 +420,33 @@ func TestAFullDuplexCallIsHeardBothWays(t *testing.T) {
 
 func TestARevokedUnitIsOutAtOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newFixture(t)
 		alice, bob := newLeg(10101), newLeg(10102)
 		sa, sb := b.join(t, groupA, alice, talk.JoinOptions{}), b.join(t, groupA, bob, talk.JoinOptions{})
-		burst := b.id()
+		burst := b.newID()
 		sa.Request(talk.Request{ID: burst, Precedence: fusion.Routine})
 		speak(sa, 5)
-		b.x.Revoke(10101, fusion.Talk{}, "revoked")
+		b.exchange.Revoke(10101, fusion.Talk{}, "revoked")
 		speak(sa, 5)
 		if n := bob.heard(burst); n != 5 {
 			t.Errorf("bob heard %d packets, 5 were allowed", n)
 		}
 		time.Sleep(time.Second)
-		if alice.last().Kind != talk.Ended || b.rec.end(burst) != "left" {
-			t.Errorf("alice was told %+v, the burst ended %q", alice.last(), b.rec.end(burst))
+		if alice.last().Kind != talk.Ended || b.rec.endCause(burst) != "left" {
+			t.Errorf("alice was told %+v, the burst ended %q", alice.last(), b.rec.endCause(burst))
 		}
 		sb.Leave()
 	})
 }
 
 func TestPushAllocatesNothing(t *testing.T) {
-	b := newBench(t)
+	b := newFixture(t)
 	alice, bob := newLeg(10101), newLeg(10102)
 	sa, sb := b.join(t, groupA, alice, talk.JoinOptions{}), b.join(t, groupA, bob, talk.JoinOptions{})
-	sa.Request(talk.Request{ID: b.id(), Precedence: fusion.Routine})
-	p := &voice.Packet{Codec: codec.Opus, Payload: []byte{0x48, 1, 2, 3}, Arrived: time.Now()}
+	sa.Request(talk.Request{ID: b.newID(), Precedence: fusion.Routine})
+	p := &voice.Packet{Codec: codec.Opus, Payload: []byte{opusTOC, 1, 2, 3}, Arrived: time.Now()}
 	sa.Push(p)
-	if n := testing.AllocsPerRun(200, func() { p.Seq++; p.Time += 960; sa.Push(p) }); n > 0 {
+	if n := testing.AllocsPerRun(200, func() { p.Seq++; p.Time += samplesPerPacket; sa.Push(p) }); n > 0 {
 		t.Errorf("%v allocations a packet", n)
 	}
 	sa.Leave()

@@ -14,16 +14,16 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// deed is one thing that happens at a site of several nodes; numbers are taken modulo what there is.
-type deed struct {
+// action is one random event at a site of several nodes.
+type action struct {
 	Do   string
-	A, B int
+	A, B int // indexes of a unit and of a node; A also varies the timing
 	Prec fusion.Precedence
 }
 
-func deeds() *rapid.Generator[deed] {
-	return rapid.Custom(func(t *rapid.T) deed {
-		return deed{
+func actions() *rapid.Generator[action] {
+	return rapid.Custom(func(t *rapid.T) action {
+		return action{
 			Do: rapid.SampledFrom([]string{"join", "join", "join", "leave", "press", "press", "press", "press", "alarm", "release", "release", "lead", "island",
 				"kill", "cut", "heal", "wait", "patch", "part", "clear", "speak"}).Draw(t, "do"),
 			A: rapid.IntRange(0, 5).Draw(t, "a"), B: rapid.IntRange(0, 2).Draw(t, "b"),
@@ -32,253 +32,255 @@ func deeds() *rapid.Generator[deed] {
 	})
 }
 
-// resident is a unit with one leg at one node in one group.
-type resident struct {
+// member is a unit with one leg at one node in one group.
+type member struct {
 	leg   *leg
 	seat  talk.Seat
-	node  *townNode
+	node  *testNode
 	group fusion.Number
 }
 
-// life is a town with those who live in it.
-type life struct {
-	*town
-	t      *testing.T
-	names  []string
-	units  [6]resident
-	leads  string
-	term   uint64
-	patch  fusion.ID
-	calls  uint32
-	killed bool
+// simulation is a site of three nodes with its units.
+type simulation struct {
+	*testSite
+	t       *testing.T
+	names   []string
+	units   [6]member
+	leader  string
+	term    uint64
+	patch   fusion.ID
+	idCount uint32
+	killed  bool
 }
 
 func TestWhateverHappensToItsNodesASiteHasOneFloorForEachGroup(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		list := rapid.SliceOfN(deeds(), 10, 60).Draw(rt, "deeds")
-		var wrong error
-		bubble.Test(t, func(t *testing.T) { wrong = thrive(t, list) })
-		if wrong != nil {
-			rt.Fatal(wrong)
+		list := rapid.SliceOfN(actions(), 10, 60).Draw(rt, "deeds")
+		var failure error
+		bubble.Test(t, func(t *testing.T) { failure = simulate(t, list) })
+		if failure != nil {
+			rt.Fatal(failure)
 		}
 	})
 }
 
-func thrive(t *testing.T, list []deed) error {
-	l := &life{town: newTown(t, "n1", "n2", "n3"), t: t, names: []string{"n1", "n2", "n3"}, term: 1, leads: "n1"}
-	defer l.end()
-	l.arbiter("n1", 1)
-	for i, d := range list {
-		l.do(d)
-		if d.Do != "speak" {
+func simulate(t *testing.T, list []action) error {
+	sim := &simulation{testSite: newTestSite(t, "n1", "n2", "n3"), t: t, names: []string{"n1", "n2", "n3"}, term: 1, leader: "n1"}
+	defer sim.close()
+	sim.setArbiter("n1", 1)
+	for i, act := range list {
+		sim.do(act)
+		if act.Do != "speak" {
 			continue
 		}
-		if err := l.judge(); err != nil {
+		if err := sim.checkFloors(); err != nil {
 			return fmt.Errorf("after deed %d: %w", i, err)
 		}
 	}
-	return l.judge()
+	return sim.checkFloors()
 }
 
-func (l *life) id() fusion.ID {
-	l.calls++
-	return fusion.ID{0: 9, 12: byte(l.calls >> 8), 13: byte(l.calls)}
+func (sim *simulation) newID() fusion.ID {
+	sim.idCount++
+	return fusion.ID{0: 9, 12: byte(sim.idCount >> 8), 13: byte(sim.idCount)}
 }
 
-func (l *life) do(d deed) {
-	u := &l.units[d.A%len(l.units)]
-	switch d.Do {
+func (sim *simulation) do(act action) {
+	u := &sim.units[act.A%len(sim.units)]
+	switch act.Do {
 	case "join":
-		l.join(u, fusion.Number(10101+d.A%len(l.units)), l.nodes[l.names[d.B%len(l.names)]], []fusion.Number{groupA, groupB}[d.A%2])
+		sim.join(u, fusion.Number(10101+act.A%len(sim.units)), sim.nodes[sim.names[act.B%len(sim.names)]],
+			[]fusion.Number{groupA, groupB}[act.A%2])
 	case "leave":
 		if u.seat != nil {
 			u.seat.Leave()
-			*u = resident{}
+			*u = member{}
 		}
 	case "press", "alarm":
 		if u.seat != nil {
-			u.seat.Request(talk.Request{ID: l.id(), Precedence: d.Prec, Emergency: d.Do == "alarm"})
+			u.seat.Request(talk.Request{ID: sim.newID(), Precedence: act.Prec, Emergency: act.Do == "alarm"})
 		}
 	case "release":
 		if u.seat != nil {
 			u.seat.Release()
 		}
 	case "clear":
-		_ = l.nodes[l.leads].x.EndEmergency(fusion.GroupTalk(groupA), 0, "test")
+		_ = sim.nodes[sim.leader].exchange.EndEmergency(fusion.GroupTalk(groupA), 0, "test")
 	case "wait":
-		time.Sleep(time.Duration(d.A) * 300 * time.Millisecond)
+		time.Sleep(time.Duration(act.A) * 300 * time.Millisecond)
 	case "patch", "part":
-		l.repatch(d.Do == "patch")
+		sim.setPatched(act.Do == "patch")
 	default:
-		l.harm(d)
+		sim.injectFault(act)
 	}
-	if d.A%2 == 0 {
+	if act.A%2 == 0 {
 		settle()
 	}
 }
 
-func (l *life) join(u *resident, unit fusion.Number, n *townNode, group fusion.Number) {
+func (sim *simulation) join(u *member, unit fusion.Number, n *testNode, group fusion.Number) {
 	if u.seat == nil && !n.dead {
-		*u = resident{leg: newLeg(unit), node: n, group: group}
-		u.seat = n.bench.join(l.t, group, u.leg, talk.JoinOptions{MayEmergency: true, Terminal: fusion.ID{7, byte(unit)}})
+		*u = member{leg: newLeg(unit), node: n, group: group}
+		u.seat = n.fixture.join(sim.t, group, u.leg, talk.JoinOptions{MayEmergency: true, Terminal: fusion.ID{7, byte(unit)}})
 	}
 }
 
-func (l *life) repatch(on bool) {
-	if on == !l.patch.IsZero() {
+func (sim *simulation) setPatched(on bool) {
+	if on == !sim.patch.IsZero() {
 		return
 	}
 	if on {
-		l.patch = l.id()
+		sim.patch = sim.newID()
 	}
-	for _, n := range l.nodes {
+	for _, n := range sim.nodes {
 		if on && !n.dead {
-			_ = n.x.Patch(l.patch, []fusion.Number{groupA, groupB})
+			_ = n.exchange.Patch(sim.patch, []fusion.Number{groupA, groupB})
 		} else if !n.dead {
-			_ = n.x.Part(l.patch)
+			_ = n.exchange.Part(sim.patch)
 		}
 	}
 	if !on {
-		l.patch = fusion.ID{}
+		sim.patch = fusion.ID{}
 	}
 }
 
-// harm does something to a node, or to what ties nodes together.
-func (l *life) harm(d deed) {
-	alive := l.alive()
-	n := alive[d.B%len(alive)]
-	switch d.Do {
+// injectFault changes the arbiter, kills a node, or isolates one.
+func (sim *simulation) injectFault(act action) {
+	alive := sim.alive()
+	n := alive[act.B%len(alive)]
+	switch act.Do {
 	case "lead":
-		l.term++
-		l.leads = n.name
-		l.town.arbiter(n.name, l.term)
+		sim.term++
+		sim.leader = n.name
+		sim.testSite.setArbiter(n.name, sim.term)
 	case "kill":
-		if len(alive) < 3 || l.killed {
+		if len(alive) < 3 || sim.killed {
 			return
 		}
-		l.killed = true
-		l.kill(n.name)
-		for i := range l.units {
-			if l.units[i].node == n {
-				l.units[i] = resident{}
+		sim.killed = true
+		sim.kill(n.name)
+		for i := range sim.units {
+			if sim.units[i].node == n {
+				sim.units[i] = member{}
 			}
 		}
-		l.missed(n.name)
-		if n.name == l.leads {
-			l.leads, l.term = l.alive()[0].name, l.term+1
-			l.town.arbiter(l.leads, l.term)
+		sim.reportDown(n.name)
+		if n.name == sim.leader {
+			sim.leader, sim.term = sim.alive()[0].name, sim.term+1
+			sim.testSite.setArbiter(sim.leader, sim.term)
 		}
 	case "island":
-		l.part(n)
+		sim.isolate(n)
 	}
 }
 
-// part takes a node away from the others for a while, and brings it back.
-func (l *life) part(n *townNode) {
-	others := slices.DeleteFunc(l.alive(), func(o *townNode) bool { return o == n })
+// isolate takes a node away from the others for a while, and brings it back.
+func (sim *simulation) isolate(n *testNode) {
+	others := slices.DeleteFunc(sim.alive(), func(o *testNode) bool { return o == n })
 	if len(others) == 0 {
 		return
 	}
-	set := func(cut bool) {
-		l.mu.Lock()
-		defer l.mu.Unlock()
+	setCut := func(cut bool) {
+		sim.mu.Lock()
+		defer sim.mu.Unlock()
 		for _, o := range others {
-			l.cut[[2]string{n.name, o.name}] = cut
+			sim.cut[[2]string{n.name, o.name}] = cut
 		}
 	}
-	set(true)
+	setCut(true)
 	for _, o := range others {
-		n.in <- func() { n.x.Down(o.name) }
-		o.in <- func() { o.x.Down(n.name) }
+		n.inbox <- func() { n.exchange.Down(o.name) }
+		o.inbox <- func() { o.exchange.Down(n.name) }
 	}
-	alone := talk.Arbiter{Node: n.name, Term: l.term, Round: 1, Island: true}
-	n.in <- func() { n.x.Arbitrate(alone) }
-	if n.name == l.leads {
-		l.leads, l.term = others[0].name, l.term+1
-		next := talk.Arbiter{Node: l.leads, Term: l.term}
+	alone := talk.Arbiter{Node: n.name, Term: sim.term, Round: 1, Island: true}
+	n.inbox <- func() { n.exchange.Arbitrate(alone) }
+	if n.name == sim.leader {
+		sim.leader, sim.term = others[0].name, sim.term+1
+		next := talk.Arbiter{Node: sim.leader, Term: sim.term}
 		for _, o := range others {
-			o.in <- func() { o.x.Arbitrate(next) }
+			o.inbox <- func() { o.exchange.Arbitrate(next) }
 		}
 	}
 	settle()
-	for i := range l.units {
-		if l.units[i].seat != nil && i%2 == 0 {
-			l.units[i].seat.Request(talk.Request{ID: l.id(), Precedence: fusion.Routine})
+	for i := range sim.units {
+		if sim.units[i].seat != nil && i%2 == 0 {
+			sim.units[i].seat.Request(talk.Request{ID: sim.newID(), Precedence: fusion.Routine})
 		}
 	}
 	time.Sleep(500 * time.Millisecond)
-	set(false)
+	setCut(false)
 	for _, o := range others {
-		n.in <- func() { n.x.Up(o.name) }
-		o.in <- func() { o.x.Up(n.name) }
+		n.inbox <- func() { n.exchange.Up(o.name) }
+		o.inbox <- func() { o.exchange.Up(n.name) }
 	}
-	l.term++ // an office is never taken up again: words of the earlier one may still be on their way
-	next := talk.Arbiter{Node: l.leads, Term: l.term}
-	for _, o := range l.alive() {
-		o.in <- func() { o.x.Arbitrate(next) }
+	sim.term++ // a term is never reused: its messages may still be on their way
+	next := talk.Arbiter{Node: sim.leader, Term: sim.term}
+	for _, o := range sim.alive() {
+		o.inbox <- func() { o.exchange.Arbitrate(next) }
 	}
 	settle()
 }
 
-func (l *life) alive() (list []*townNode) {
-	for _, name := range l.names {
-		if !l.nodes[name].dead {
-			list = append(list, l.nodes[name])
+func (sim *simulation) alive() (list []*testNode) {
+	for _, name := range sim.names {
+		if !sim.nodes[name].dead {
+			list = append(list, sim.nodes[name])
 		}
 	}
 	return list
 }
 
-// judge waits until everything has settled and looks whether all nodes agree, and whether who holds the floor is heard by all, once.
-func (l *life) judge() error {
+// checkFloors waits until everything has settled. It then checks that all nodes agree, and that everybody
+// hears the floor's holder exactly once.
+func (sim *simulation) checkFloors() error {
 	time.Sleep(1500 * time.Millisecond)
 	synctest.Wait()
 	floors := [][]fusion.Number{{groupA}, {groupB}}
-	if !l.patch.IsZero() {
+	if !sim.patch.IsZero() {
 		floors = [][]fusion.Number{{groupA, groupB}}
 	}
 	for _, groups := range floors {
-		if err := l.judgeFloor(groups); err != nil {
+		if err := sim.checkFloor(groups); err != nil {
 			return fmt.Errorf("groups %v: %w", groups, err)
 		}
 	}
 	return nil
 }
 
-// agree gives the state of a group, if all nodes show the same.
-func (l *life) agree(group fusion.Number) (talk.State, error) {
-	want, _ := l.nodes[l.leads].x.State(fusion.GroupTalk(group))
-	for _, n := range l.alive() {
-		got, _ := n.x.State(fusion.GroupTalk(group))
+// agreedState gives the state of a group, if all nodes show the same.
+func (sim *simulation) agreedState(group fusion.Number) (talk.State, error) {
+	want, _ := sim.nodes[sim.leader].exchange.State(fusion.GroupTalk(group))
+	for _, n := range sim.alive() {
+		got, _ := n.exchange.State(fusion.GroupTalk(group))
 		if got.Burst != want.Burst || got.Talker != want.Talker || len(got.Seats) != len(want.Seats) || len(got.Queue) != len(want.Queue) {
 			return want, fmt.Errorf("%s shows %s with %d seats, %d waiting; the arbiter %s shows %s with %d, %d", n.name, got.Burst, len(got.Seats), len(got.Queue),
-				l.leads, want.Burst, len(want.Seats), len(want.Queue))
+				sim.leader, want.Burst, len(want.Seats), len(want.Queue))
 		}
 	}
 	return want, nil
 }
 
-func (l *life) judgeFloor(groups []fusion.Number) error {
-	l.speak(groups, 1) // who holds the floor must not lose it for silence meanwhile
+func (sim *simulation) checkFloor(groups []fusion.Number) error {
+	sim.speak(groups, 1) // so that the holder doesn't lose the floor for silence meanwhile
 	settle()
-	want, err := l.agree(groups[0])
+	want, err := sim.agreedState(groups[0])
 	if err != nil {
-		settle() // a State is told a moment after it has changed
-		if want, err = l.agree(groups[0]); err != nil {
+		settle() // a State is published a moment after it has changed
+		if want, err = sim.agreedState(groups[0]); err != nil {
 			return err
 		}
 	}
 	var before []int
-	for i := range l.units {
+	for i := range sim.units {
 		before = append(before, 0)
-		if u := &l.units[i]; u.seat != nil {
+		if u := &sim.units[i]; u.seat != nil {
 			before[i] = u.leg.heard(want.Burst)
 		}
 	}
-	l.speak(groups, 3)
+	sim.speak(groups, 3)
 	settle()
-	for i := range l.units {
-		u := &l.units[i]
+	for i := range sim.units {
+		u := &sim.units[i]
 		if u.seat == nil || !slices.Contains(groups, u.group) || want.Burst.IsZero() || u.leg.unit == want.Talker {
 			continue
 		}
@@ -289,10 +291,10 @@ func (l *life) judgeFloor(groups []fusion.Number) error {
 	return nil
 }
 
-// speak lets everybody in the groups speak; one is heard.
-func (l *life) speak(groups []fusion.Number, packets int) {
-	for i := range l.units {
-		if u := &l.units[i]; u.seat != nil && slices.Contains(groups, u.group) {
+// speak lets everybody in the groups send packets. Only the floor's holder should be heard.
+func (sim *simulation) speak(groups []fusion.Number, packets int) {
+	for i := range sim.units {
+		if u := &sim.units[i]; u.seat != nil && slices.Contains(groups, u.group) {
 			speak(u.seat, packets)
 		}
 	}

@@ -20,12 +20,12 @@ const (
 	gatherFor  = 200 * time.Millisecond
 	checkEvery = time.Second
 	// Interval for recording how long people have spoken; it is also recorded when they leave.
-	talkEvery = 30 * time.Second
+	recordTalkTimeEvery = 30 * time.Second
 	// A node may be away this long before its people count as gone, since they may connect to another node.
-	nodeGrace  = 10 * time.Second
-	recordWait = 5 * time.Second
-	retryFor   = 10 * time.Second // how long we try to record the speaking times after the end
-	emptyFor   = 30 * time.Minute // a conference ends after nobody has been there for so long
+	nodeGrace       = 10 * time.Second
+	writeTimeout    = 5 * time.Second
+	retryFor        = 10 * time.Second // how long we try to record the speaking times after the end
+	endWhenEmptyFor = 30 * time.Minute // a conference ends after nobody has been there for so long
 	// After another site has called somebody, their telephone rings only within this time. Later nobody waits
 	// for them any more.
 	ringFor     = time.Minute
@@ -44,9 +44,9 @@ func (k *Keeper) Run(ctx context.Context, talks Talks) error {
 	}
 	defer talks.Subscribe(func(s talk.State) {
 		k.mu.RLock()
-		ours := k.meetings[s.Talk.Group] != nil
+		isConference := k.meetings[s.Talk.Group] != nil
 		k.mu.RUnlock()
-		if ours {
+		if isConference {
 			k.poke()
 		}
 	})()
@@ -69,13 +69,14 @@ func (k *Keeper) Run(ctx context.Context, talks Talks) error {
 	}
 }
 
-// write calls f, which writes to the record. After a failure the next look tries again.
-func (k *Keeper) write(ctx context.Context, what string, f func(context.Context) error) bool {
-	ctx, cancel := context.WithTimeout(ctx, recordWait)
+// write calls f, which writes to the record, and reports success. After a failure the next reconcile tries
+// again.
+func (k *Keeper) write(ctx context.Context, failureText string, f func(context.Context) error) bool {
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
 	err := f(ctx)
 	if err != nil && ctx.Err() == nil {
-		k.deps.Log.Info("conference: "+what, "error", err)
+		k.deps.Log.Info("conference: "+failureText, "error", err)
 	}
 	return err == nil
 }
@@ -89,17 +90,17 @@ func (k *Keeper) reconcile(ctx context.Context, talks Talks) {
 	for group, m := range all {
 		k.noteParticipants(m, talks.Sitting(group))
 		k.mu.RLock()
-		news := k.attendanceChanges(m)
+		changes := k.attendanceChanges(m)
 		k.mu.RUnlock()
-		for _, x := range news {
-			attend := func(ctx context.Context) error { return k.deps.Attend(ctx, x) }
+		for _, attendance := range changes {
+			attend := func(ctx context.Context) error { return k.deps.Attend(ctx, attendance) }
 			if k.write(ctx, "who comes and goes is not written down", attend) {
-				m.noteRecorded(x, k.deps.Now())
+				m.noteRecorded(attendance, k.deps.Now())
 			}
 		}
-		x, summoned := k.calledByOtherSite(m)
-		for _, a := range summoned {
-			ring := func(ctx context.Context) error { return k.deps.Ring(ctx, x, a) }
+		conf, invited := k.calledByOtherSite(m)
+		for _, a := range invited {
+			ring := func(ctx context.Context) error { return k.deps.Ring(ctx, conf, a) }
 			if k.write(ctx, "who was called by another site is not rung up", ring) {
 				m.rung[a.Who] = a.Rings
 			}
@@ -126,15 +127,15 @@ func (k *Keeper) recordEnded(ctx context.Context) {
 	for _, e := range over {
 		k.noteParticipants(e.meeting, e.sitting)
 		var people []state.Presence
-		for _, x := range e.meeting.participants {
-			if s := int((x.Talked - x.counted).Round(time.Second) / time.Second); s > 0 {
-				people = append(people, state.Presence{Unit: x.Unit, Name: x.Name, Via: x.Via, Gone: true, Talked: s})
+		for _, p := range e.meeting.participants {
+			if s := int((p.Talked - p.recordedTalk).Round(time.Second) / time.Second); s > 0 {
+				people = append(people, state.Presence{Unit: p.Unit, Name: p.Name, Via: p.Via, Gone: true, Talked: s})
 			}
 		}
-		for _, x := range k.attendances(e.meeting, people) {
-			attend := func(ctx context.Context) error { return k.deps.Attend(ctx, x) }
+		for _, attendance := range k.attendances(e.meeting, people) {
+			attend := func(ctx context.Context) error { return k.deps.Attend(ctx, attendance) }
 			if k.write(ctx, "how long people have spoken is not written down", attend) {
-				e.meeting.noteRecorded(x, k.deps.Now())
+				e.meeting.noteRecorded(attendance, k.deps.Now())
 			} else if k.deps.Now().Sub(e.at) < retryFor {
 				k.mu.Lock()
 				k.ended = append(k.ended, e)
@@ -161,20 +162,20 @@ func (k *Keeper) noteParticipants(m *meeting, sitting []talk.Sitting) {
 	for _, s := range sitting {
 		who := state.Person(s.Unit, s.Name)
 		talked[who] += s.Talked
-		x := m.participants[who]
-		if x == nil {
-			x = &participant{}
-			m.participants[who] = x
+		p := m.participants[who]
+		if p == nil {
+			p = &participant{}
+			m.participants[who] = p
 		}
 		// Of two legs the console counts, since only there can one be the chair.
-		if x.seenAt != now || s.Via == viaConsole {
-			x.Sitting = s
+		if p.seenAt != now || s.Via == viaConsole {
+			p.Sitting = s
 		}
-		x.seenAt = now
+		p.seenAt = now
 	}
 	for who, d := range talked {
-		if x := m.participants[who]; d < x.counted { // a new leg counts from zero
-			x.counted = 0
+		if x := m.participants[who]; d < x.recordedTalk { // a new leg counts from zero
+			x.recordedTalk = 0
 		}
 		m.participants[who].Talked = d
 	}
@@ -185,23 +186,26 @@ func (k *Keeper) noteParticipants(m *meeting, sitting []talk.Sitting) {
 func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
 	now := k.deps.Now()
 	var people []state.Presence
-	for who, x := range m.participants {
-		a := m.people[who]
-		here := a.There() && a.Node == k.cfg.Node && a.Site == 0
-		p := state.Presence{Unit: x.Unit, Name: x.Name, Via: x.Via, Talked: int((x.Talked - x.counted) / time.Second)}
-		switch sits := now.Sub(x.seenAt) < k.cfg.Grace; {
-		case a.Removed.On && !here && p.Talked == 0:
+	for who, local := range m.participants {
+		attendee := m.attendees[who]
+		recordedHere := attendee.There() && attendee.Node == k.cfg.Node && attendee.Site == 0
+		p := state.Presence{Unit: local.Unit, Name: local.Name, Via: local.Via,
+			Talked: int((local.Talked - local.recordedTalk) / time.Second)}
+		switch present := now.Sub(local.seenAt) < k.cfg.Grace; {
+		case attendee.Removed.On && !recordedHere && p.Talked == 0:
 			continue
-		case a.Removed.On && !here: // speech since the last report
+		case attendee.Removed.On && !recordedHere: // removed, but some speaking time isn't recorded yet
 			p.Gone = true
-		case sits && !here && (!x.recorded || !a.There() && now.Sub(x.recordedAt) >= repeatAfter):
-		case sits && x.Talked-x.counted >= talkEvery && here:
-		// A chair must be at a console.
-		case sits && a.There() && a.Site == 0 && a.Via != x.Via && (here || x.Via == viaConsole) &&
-			now.Sub(x.recordedAt) >= repeatAfter:
-		case !sits && here:
+		case present && !recordedHere && (!local.recorded || !attendee.There() && now.Sub(local.recordedAt) >= repeatAfter):
+			// They have just joined, or the record still shows them as absent.
+		case present && local.Talked-local.recordedTalk >= recordTalkTimeEvery && recordedHere:
+			// Their speaking time is due to be recorded.
+		case present && attendee.There() && attendee.Site == 0 && attendee.Via != local.Via &&
+			(recordedHere || local.Via == viaConsole) && now.Sub(local.recordedAt) >= repeatAfter:
+			// They have changed devices. A console wins over a leg at another node, since a chair needs one.
+		case !present && recordedHere:
 			p.Gone = true
-		case !sits:
+		case !present:
 			delete(m.participants, who)
 			continue
 		default:
@@ -209,18 +213,19 @@ func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
 		}
 		people = append(people, p)
 	}
-	for who, a := range m.people { // they were here before this node restarted
+	for who, a := range m.attendees { // they were here before this node restarted
 		if a.There() && a.Node == k.cfg.Node && a.Site == 0 && m.participants[who] == nil {
 			m.participants[who] = &participant{Sitting: talk.Sitting{Unit: a.Unit, Name: a.Name, Via: a.Via},
 				seenAt: now, recorded: true}
 		}
 	}
-	return append(k.attendances(m, people), k.orphans(m, now)...)
+	return append(k.attendances(m, people), k.departuresFromLostNodes(m, now)...)
 }
 
-// orphans returns the people of nodes that are gone. The leading node records that they have left.
-func (k *Keeper) orphans(m *meeting, now time.Time) (out []state.Attendance) {
-	for _, a := range m.people {
+// departuresFromLostNodes returns commands that mark the people at lost nodes as gone. Only the leading node
+// returns any, after nodeGrace.
+func (k *Keeper) departuresFromLostNodes(m *meeting, now time.Time) (out []state.Attendance) {
+	for _, a := range m.attendees {
 		if !a.There() || a.Site != 0 || a.Node == k.cfg.Node || k.deps.Alive(a.Node) {
 			delete(m.lostSince, a.Who)
 			continue
@@ -236,14 +241,14 @@ func (k *Keeper) orphans(m *meeting, now time.Time) (out []state.Attendance) {
 
 // calledByOtherSite returns the people whom another site has just called. Only this site knows their
 // telephones, and its leading node calls them.
-func (k *Keeper) calledByOtherSite(m *meeting) (x state.Conference, out []state.Attendee) {
+func (k *Keeper) calledByOtherSite(m *meeting) (conf state.Conference, out []state.Attendee) {
 	if !k.deps.Leads() {
-		return x, nil
+		return conf, nil
 	}
 	k.mu.RLock()
 	defer k.mu.RUnlock()
 	now := k.deps.Now()
-	for who, a := range m.people {
+	for who, a := range m.attendees {
 		if a.Rings > m.rung[who] && !a.There() && !a.Removed.On && now.Sub(time.UnixMilli(int64(a.Rings))) < ringFor {
 			out = append(out, a)
 		}
@@ -264,13 +269,13 @@ func (k *Keeper) deserted(m *meeting) (id fusion.ID) {
 		return id
 	}
 	last := max(m.Start, m.GoesOn)
-	for _, a := range m.people {
+	for _, a := range m.attendees {
 		if a.There() {
 			return id
 		}
 		last = max(last, a.Called, a.Seen)
 	}
-	if k.deps.Now().Sub(time.UnixMilli(int64(last))) >= emptyFor {
+	if k.deps.Now().Sub(time.UnixMilli(int64(last))) >= endWhenEmptyFor {
 		id = m.ID
 	}
 	return id
@@ -286,8 +291,8 @@ func (k *Keeper) siteChanges(group fusion.Number, m *meeting) (out []state.Confe
 	away, id := m.Away, m.ID
 	k.mu.RUnlock()
 	now := k.deps.Now()
-	for s, heard := range k.deps.Sites(group) {
-		if slices.Contains(away, s) != heard {
+	for s, connected := range k.deps.Sites(group) {
+		if slices.Contains(away, s) != connected { // the record is up to date
 			delete(m.changedSince, s)
 			continue
 		}
@@ -295,7 +300,7 @@ func (k *Keeper) siteChanges(group fusion.Number, m *meeting) (out []state.Confe
 			m.changedSince[s] = now
 		} else if now.Sub(since) >= k.cfg.Grace {
 			delete(m.changedSince, s)
-			out = append(out, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: s, On: !heard})
+			out = append(out, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: s, On: !connected})
 		}
 	}
 	return out
@@ -309,6 +314,6 @@ func (m *meeting) noteRecorded(x state.Attendance, now time.Time) {
 			continue
 		}
 		s.recorded, s.recordedAt = !p.Gone, now
-		s.counted += time.Duration(p.Talked) * time.Second
+		s.recordedTalk += time.Duration(p.Talked) * time.Second
 	}
 }

@@ -26,7 +26,7 @@ type Talks interface {
 type Config struct {
 	Site  fusion.Site
 	Node  string
-	Grace time.Duration // after so long without a seat somebody has left [5 s]
+	Grace time.Duration // after so long without a seat somebody has left; the default is 5 s
 }
 
 // Deps are the functions that a Keeper needs. It calls them without holding a lock.
@@ -56,11 +56,11 @@ type Keeper struct {
 	mu       sync.RWMutex
 	talks    Talks // set by Run
 	meetings map[fusion.Number]*meeting
-	ended    []ended // conferences whose last speaking times aren't recorded yet
+	ended    []endedMeeting // conferences whose last speaking times aren't recorded yet
 }
 
-// ended is a conference that has ended, with its last participants at this node.
-type ended struct {
+// endedMeeting is a conference that has ended, with its last participants at this node.
+type endedMeeting struct {
 	meeting *meeting
 	sitting []talk.Sitting
 	at      time.Time
@@ -69,10 +69,10 @@ type ended struct {
 // meeting is what this node knows about a conference.
 type meeting struct {
 	state.Conference
-	people map[string]state.Attendee
+	attendees map[string]state.Attendee // from the record, by state.Person
 	// participants has the present and recent participants at this node. Only the goroutine of Run uses it.
 	participants map[string]*participant
-	lostSince    map[string]time.Time
+	lostSince    map[string]time.Time    // by person: since when their node is down
 	rung         map[string]state.Millis // by person: the call for which their telephone has rung
 	// changedSince has the sites whose connection differs from the record, and since when.
 	changedSince map[fusion.Site]time.Time
@@ -81,10 +81,10 @@ type meeting struct {
 // participant is what this node knows about a participant.
 type participant struct {
 	talk.Sitting
-	seenAt     time.Time     // when they were last here
-	recorded   bool          // the record has them as present, or soon will
-	recordedAt time.Time     // when that was last written
-	counted    time.Duration // how much of their speaking time is recorded
+	seenAt       time.Time     // when they were last here
+	recorded     bool          // the record has them as present, or soon will
+	recordedAt   time.Time     // when that was last written
+	recordedTalk time.Duration // how much of their speaking time is recorded
 }
 
 var _ talk.House = (*Keeper)(nil)
@@ -111,10 +111,10 @@ func (k *Keeper) Follow(object any) {
 		switch {
 		case x.End != 0 && (m == nil || m.ID == x.ID):
 			if delete(k.meetings, group); m != nil {
-				k.ended = append(k.ended, ended{m, last, k.deps.Now()})
+				k.ended = append(k.ended, endedMeeting{m, last, k.deps.Now()})
 			}
 		case m == nil || m.ID != x.ID:
-			k.meetings[group] = &meeting{Conference: x, people: make(map[string]state.Attendee),
+			k.meetings[group] = &meeting{Conference: x, attendees: make(map[string]state.Attendee),
 				participants: make(map[string]*participant), lostSince: make(map[string]time.Time),
 				rung: make(map[string]state.Millis), changedSince: make(map[fusion.Site]time.Time)}
 		default:
@@ -122,8 +122,8 @@ func (k *Keeper) Follow(object any) {
 		}
 	case state.Attendee:
 		if m := k.meetings[x.Group]; m != nil && m.ID == x.Conference {
-			was := m.people[x.Who]
-			m.people[x.Who] = x
+			was := m.attendees[x.Who]
+			m.attendees[x.Who] = x
 			if was.Muted != x.Muted || was.Removed != x.Removed {
 				group = x.Group
 			}
@@ -143,7 +143,7 @@ func (k *Keeper) finalParticipants(object any) []talk.Sitting {
 	k.mu.RLock()
 	talks := k.talks
 	k.mu.RUnlock()
-	if x, is := object.(state.Conference); is && x.End != 0 && talks != nil {
+	if x, ok := object.(state.Conference); ok && x.End != 0 && talks != nil {
 		return talks.Sitting(x.Group)
 	}
 	return nil
@@ -154,7 +154,7 @@ func (k *Keeper) poke() { jobs.Poke(k.wake) }
 // find returns the conference of a group and a person's entry in it. k.mu is held.
 func (k *Keeper) find(group, unit fusion.Number, name string) (m *meeting, a state.Attendee, known bool) {
 	if m = k.meetings[group]; m != nil {
-		a, known = m.people[state.Person(unit, name)]
+		a, known = m.attendees[state.Person(unit, name)]
 	}
 	a.Unit = unit
 	return m, a, known
