@@ -42,12 +42,12 @@ type Call struct {
 	Cause    Cause     // set when the call has ended
 	Rev      uint64    // increases with every change
 	Lined    bool      // the call depends on a telephone line of this node
-	Carried  string    // what another node needs to take over that line (Carrier); empty: impossible
+	Carried  string    // what another node needs to take over that line (Carrier); empty if none can
 	Exercise string    `json:",omitempty"` // the exercise (演练) that it belongs to
 }
 
-// stuck reports whether the call ends with its node.
-func (c Call) stuck() bool { return c.Lined && c.Carried == "" }
+// endsWithNode reports whether the call ends with its node.
+func (c Call) endsWithNode() bool { return c.Lined && c.Carried == "" }
 
 // Outside reports whether the caller's identity is unproved (未鉴权).
 func (c Call) Outside() bool { return c.From.Unit == 0 && c.From.Digits != "" }
@@ -87,21 +87,21 @@ type liveCall struct {
 	Call
 	calling, called *party         // the caller's line, and the line that was called, if any
 	ringing         []*party       // other lines that ring for it, such as the duty phone's
-	timer           *time.Timer    // runs when nobody answers
-	guard           *time.Timer    // checks whether the console that serves it is still there
-	greeting        *time.Timer    // answers the line of a waiting caller
+	timer           *time.Timer    // the current phase's timeout, such as for an unanswered call
+	consoleCheck    *time.Timer    // checks whether the console that serves it is still there
+	greetingTimer   *time.Timer    // answers the line of a waiting caller
 	class           string         // the class of service whose limit it counts against
 	emergency       *emergencyCall // for a call to an emergency number
 	returnTo        fusion.Number  // the position that it returns to if nobody takes a transfer
 	referrer        *party         // the telephone that transferred it, until somebody takes the call
-	// The same telephone after it has hung up: it rings again if nobody takes the call.
-	recall    fusion.Number
-	forwarded int // how often telephones have forwarded it
-	// Increases whenever the call goes elsewhere: results of an earlier phase are dropped.
-	phase      int
-	unattended int  // how often in a row the guard found no console
-	adopting   bool // its line is being taken over from a node that is gone
-	pickup     bool // its line was answered for a pickup, and watchers aren't told when it is removed
+	// recall is the referrer's number after it has hung up. It is called back if nobody takes the call.
+	recall       fusion.Number
+	forwardCount int // how often telephones have forwarded it
+	// phase increases whenever the call is rerouted. Background work of an earlier phase drops its result.
+	phase        int
+	failedChecks int  // how often in a row consoleCheck found no console
+	adopting     bool // its line is being taken over from a node that is gone
+	pickup       bool // the call only serves to pick up another one; watchers aren't told of it
 
 	adopted bool  // it was taken over from a node that is gone
 	robot   Robot // serves the call instead of a console, or nil
@@ -109,19 +109,19 @@ type liveCall struct {
 
 // party is one telephone line of a call.
 type party struct {
-	line Line
-	call *liveCall
-	seat talk.Seat
-	up   bool // answered
-	gone bool
+	line     Line
+	call     *liveCall
+	seat     talk.Seat
+	answered bool
+	gone     bool
 
-	instead fusion.Number // the telephone that was forwarded to this line, for a waiting call
+	forwardedFrom fusion.Number // the telephone that was forwarded to this line, for a waiting call
 }
 
-// of returns the telephone that the line is, or replaces.
-func (p *party) of() fusion.Number {
-	if p.instead != 0 {
-		return p.instead
+// dialledUnit returns the line's telephone, or the one that was forwarded to this line.
+func (p *party) dialledUnit() fusion.Number {
+	if p.forwardedFrom != 0 {
+		return p.forwardedFrom
 	}
 	return p.line.Unit()
 }
@@ -139,11 +139,11 @@ func (c *liveCall) parties() (list []*party) {
 // needsLine reports whether the call depends on a line of this node. Lines that only ring for it don't count.
 func (c *liveCall) needsLine() bool {
 	return c.adopting || c.robot != nil || c.calling != nil && !c.calling.gone ||
-		c.called != nil && c.called.up && !c.called.gone
+		c.called != nil && c.called.answered && !c.called.gone
 }
 
-// carried returns what another node needs to take over the call's only answered line, or "".
-func (c *liveCall) carried() string {
+// takeoverState returns what another node needs to take over the call's only answered line, or "".
+func (c *liveCall) takeoverState() string {
 	if c.adopting {
 		return c.Carried
 	}
@@ -154,7 +154,8 @@ func (c *liveCall) carried() string {
 	if c.waits() && c.calling != nil { // lines that ring for it are dialled again
 		all = []*party{c.calling}
 	}
-	if len(all) != 1 || !all[0].up || all[0].gone || c.Status == StatusRinging || c.Status == StatusDialling && !c.waits() {
+	if len(all) != 1 || !all[0].answered || all[0].gone || c.Status == StatusRinging ||
+		c.Status == StatusDialling && !c.waits() {
 		return ""
 	}
 	if l, ok := all[0].line.(Carrier); ok {
@@ -166,6 +167,6 @@ func (c *liveCall) carried() string {
 // isRinging reports whether a telephone rings for the call.
 func (c *liveCall) isRinging(unit fusion.Number) bool {
 	return slices.ContainsFunc(c.ringing, func(p *party) bool {
-		return !p.gone && (p.line.Unit() == unit || p.instead == unit)
+		return !p.gone && (p.line.Unit() == unit || p.forwardedFrom == unit)
 	})
 }

@@ -10,17 +10,17 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// confer brings an extension and an outside number into a conference.
-func (s *site) confer(t *testing.T) (inside, outside *line) {
+// joinConference brings an extension and an outside number into a conference.
+func (s *site) joinConference(t *testing.T) (inside, outside *line) {
 	t.Helper()
 	inside = s.call(switchboard.Caller{Unit: phoneA}, "0003")
-	if _, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "13800000000", Trunk: "pstn", Group: meeting}); err != nil {
+	if _, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "13800000000", Trunk: "pstn", Group: conferenceGroup}); err != nil {
 		t.Fatal(err)
 	}
-	outside = s.last()
+	outside = s.lastDialled()
 	s.board.Answered(outside, false)
 	if synctest.Wait(); !inside.seated() || !outside.seated() {
-		t.Fatal("they are not in it")
+		t.Fatal("the two lines aren't both in the conference")
 	}
 	return inside, outside
 }
@@ -28,10 +28,10 @@ func (s *site) confer(t *testing.T) (inside, outside *line) {
 func TestTelephonesAreToldThatTheConferenceIsOverAndHungUp(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		a, b := s.confer(t)
-		s.board.CloseGroup(meeting)
+		a, b := s.joinConference(t)
+		s.board.CloseGroup(conferenceGroup)
 		time.Sleep(3 * time.Second)
-		s.board.CloseGroup(meeting) // its group is deleted too, which must not be announced again
+		s.board.CloseGroup(conferenceGroup) // its group is deleted too, which must not be announced again
 		time.Sleep(2 * time.Second)
 		synctest.Wait()
 		for _, l := range []*line{a, b} {
@@ -46,18 +46,19 @@ func TestOnlyWhoWasRemovedFromAConferenceIsHungUp(t *testing.T) {
 	for _, outside := range []bool{false, true} {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
-			goes, stays := s.confer(t)
+			removed, remaining := s.joinConference(t)
 			if outside {
-				goes, stays = stays, goes
-				s.board.Remove(meeting, 0, "13900000000")
-				s.board.Remove(meeting, 0, "13800000000")
+				removed, remaining = remaining, removed
+				s.board.Remove(conferenceGroup, 0, "13900000000") // not a participant
+				s.board.Remove(conferenceGroup, 0, "13800000000")
 			} else {
-				s.board.Remove(meeting, phoneA, "")
+				s.board.Remove(conferenceGroup, phoneA, "")
 			}
 			time.Sleep(5 * time.Second)
 			synctest.Wait()
-			if goes.tone != switchboard.ConferenceRemoved || goes.cause() != switchboard.NotAllowed || !stays.seated() || stays.cause() != "" {
-				t.Errorf("outside %t: tone %q, hung up with %q, the other with %q", outside, goes.tone, goes.cause(), stays.cause())
+			if removed.tone != switchboard.ConferenceRemoved || removed.cause() != switchboard.NotAllowed ||
+				!remaining.seated() || remaining.cause() != "" {
+				t.Errorf("outside %t: tone %q, hung up with %q, the other with %q", outside, removed.tone, removed.cause(), remaining.cause())
 			}
 		})
 	}
@@ -66,7 +67,7 @@ func TestOnlyWhoWasRemovedFromAConferenceIsHungUp(t *testing.T) {
 func TestWhoWasRemovedAndCallsAgainIsToldAndRefused(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.talks.refuse = fusion.E(fusion.NotAllowed, "removed", "")
+		s.talks.joinErr = fusion.E(fusion.NotAllowed, "removed", "")
 		l := s.call(switchboard.Caller{Unit: phoneA}, "0003")
 		if l.tone != switchboard.ConferenceRemoved || l.cause() != "" {
 			t.Errorf("tone %q, hung up with %q", l.tone, l.cause())

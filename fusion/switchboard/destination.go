@@ -2,7 +2,7 @@ package switchboard
 
 import "github.com/guantong-net/guantong/fusion"
 
-// destination is what a dialled text leads to. The zero value means nothing at this site.
+// destination is what a dialled text leads to. The zero value means that this site has no such number.
 type destination struct {
 	kind   DestKind
 	number fusion.Number
@@ -23,24 +23,24 @@ func (s *Switchboard) destination(dialled string) destination {
 	return destination{kind: kind, number: n}
 }
 
-// emergency reports whether a dialled text leads to an emergency number.
-func (s *Switchboard) emergency(dialled string) bool {
+// isEmergency reports whether a dialled text leads to an emergency number.
+func (s *Switchboard) isEmergency(dialled string) bool {
 	digits, _ := s.deps.Directory.Emergency(dialled)
 	return digits != ""
 }
 
-// chosen resolves a number or digits from a console. A full number was chosen from a list and is taken
-// literally; a short one was typed.
-func (s *Switchboard) chosen(n fusion.Number, digits string) destination {
+// consoleDestination resolves a number or digits from a console. A full number was chosen from a list and is
+// taken literally; a short one was typed.
+func (s *Switchboard) consoleDestination(n fusion.Number, digits string) destination {
 	switch {
 	case digits != "":
 		if d := s.destination(digits); d.kind == ToEmergency {
 			return d
 		}
 		return destination{}
-	case n.InBook():
+	case n.InBook(): // an entry of the address book
 		return destination{}
-	case !n.Valid():
+	case !n.Valid(): // a short number
 		return s.destination(n.String())
 	}
 	kind, _, ok := s.deps.Directory.Resolve(n.String())

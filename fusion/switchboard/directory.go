@@ -19,6 +19,9 @@ const (
 	ToEmergency          // an emergency number outside
 )
 
+// toUnknown is the kind of digits that are no number of this site. They may be an outside number.
+const toUnknown DestKind = 0
+
 // Directory knows the site's numbers and rights. Its methods only read state and don't block for long.
 type Directory interface {
 	// Resolve returns what digits mean inside the site.
@@ -56,11 +59,11 @@ type Directory interface {
 type Class struct {
 	Name     string   `yaml:"name"`
 	Prefixes []Prefix `yaml:"prefixes"`
-	Minutes  int      `yaml:"minutes"` // longest call in minutes; 0: 60
-	Calls    int      `yaml:"calls"`   // calls at once from all extensions of the class; 0: 1
+	Minutes  int      `yaml:"minutes"` // longest call in minutes; 60 by default
+	Calls    int      `yaml:"calls"`   // calls at once from all extensions of the class; 1 by default
 }
 
-// Prefix allows digits that begin with it, by a trunk.
+// Prefix allows numbers that begin with Digits, and routes them to a trunk.
 type Prefix struct {
 	Digits emergency.Digits `yaml:"digits"`
 	Trunk  string           `yaml:"trunk"`
@@ -77,11 +80,11 @@ func (c Class) match(digits string) (best Prefix, ok bool) {
 	return best, ok
 }
 
-func (c Class) minutes() time.Duration {
+func (c Class) maxDuration() time.Duration {
 	if c.Minutes <= 0 {
 		return time.Hour
 	}
 	return time.Duration(c.Minutes) * time.Minute
 }
 
-func (c Class) calls() int { return max(1, c.Calls) }
+func (c Class) maxCalls() int { return max(1, c.Calls) }

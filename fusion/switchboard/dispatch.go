@@ -27,43 +27,43 @@ type CallRequest struct {
 	Group  fusion.Number // the group that the called party joins when it answers, or 0
 	Floor  bool          // half-duplex, with a floor
 
-	Exercise string // the exercise that the call belongs to; empty: the one that goes on, if any
+	Exercise string // the exercise that the call belongs to; by default the current one, if any
 	Real     bool   // it is about something real, even if an exercise goes on
 }
 
 // Place makes a call for a console. A unit without a telephone rings at its console.
-func (s *Switchboard) Place(by User, p CallRequest) (call Call, err error) {
+func (s *Switchboard) Place(by User, req CallRequest) (call Call, err error) {
 	s.locked(func() {
-		if known := s.calls[p.ID]; known != nil {
-			call, err = known.asked(by)
+		if known := s.calls[req.ID]; known != nil {
+			call, err = known.forRepeatedRequest(by)
 			return
 		}
-		if p.Used {
-			err = errUsed
+		if req.Used {
+			err = errRequestIDUsed
 			return
 		}
-		d := s.chosen(p.To, p.Digits)
+		d := s.consoleDestination(req.To, req.Digits)
 		if d.kind == ToEmergency {
-			p.To, p.Digits = 0, d.digits
+			req.To, req.Digits = 0, d.digits
 		}
-		if err = s.placeable(by, p, d); err != nil {
+		if err = s.checkRequest(by, req, d); err != nil {
 			return
 		}
-		c := s.placed(by, p)
+		c := s.newConsoleCall(by, req)
 		defer func() { call = c.Call }()
 		switch d.kind {
 		case ToEmergency:
-			s.callEmergency(c, d, p.Trunk)
+			s.callEmergency(c, d, req.Trunk)
 			return
 		case ToPosition:
-			s.admitTo(c, p.To)
+			s.enqueueIfRoom(c, req.To)
 			return
 		}
 		c.Position = by.Position
-		s.set(c, StatusDialling)
-		s.after(c, s.cfg.Unanswered, func() { s.finish(c, NoAnswer) })
-		if p.Digits != "" || s.deps.Dialler.Registered(p.To) {
-			s.ring(c, Target{Unit: p.To, Digits: p.Digits, Trunk: p.Trunk, From: by.Unit.String()}, func(l *party) {
+		s.setStatus(c, StatusDialling)
+		s.setTimeout(c, s.cfg.Unanswered, func() { s.finish(c, NoAnswer) })
+		if req.Digits != "" || s.deps.Dialler.Registered(req.To) {
+			s.ring(c, Target{Unit: req.To, Digits: req.Digits, Trunk: req.Trunk, From: by.Unit.String()}, func(l *party) {
 				c.called = l
 			})
 		}
@@ -71,52 +71,52 @@ func (s *Switchboard) Place(by User, p CallRequest) (call Call, err error) {
 	return call, err
 }
 
-// placed creates the call that a console requested.
-func (s *Switchboard) placed(by User, p CallRequest) *liveCall {
-	c := s.begin(Caller{Unit: by.Unit, Name: s.deps.Directory.Name(by.Unit)}, StatusDialling)
-	if !p.ID.IsZero() {
+// newConsoleCall creates the call that a console requested.
+func (s *Switchboard) newConsoleCall(by User, req CallRequest) *liveCall {
+	c := s.newCall(Caller{Unit: by.Unit, Name: s.deps.Directory.Name(by.Unit)}, StatusDialling)
+	if !req.ID.IsZero() {
 		delete(s.calls, c.ID)
-		c.ID = p.ID
+		c.ID = req.ID
 		s.calls[c.ID] = c
 	}
-	c.By, c.ByUnit, c.To, c.Digits, c.Group, c.Floor = by.Name, by.Unit, p.To, p.Digits, p.Group, p.Floor
-	c.Exercise = s.markOf(p)
+	c.By, c.ByUnit, c.To, c.Digits, c.Group, c.Floor = by.Name, by.Unit, req.To, req.Digits, req.Group, req.Floor
+	c.Exercise = s.exerciseOf(req)
 	return c
 }
 
-// errUsed refuses a request ID that the record knows as something else.
-var errUsed = fusion.E(fusion.Conflict, "request_used", "this request ID was used for something else; call with a new one")
+// errRequestIDUsed refuses a request ID that the record knows as something else.
+var errRequestIDUsed = fusion.E(fusion.Conflict, "request_used", "this request ID was used for something else; call with a new one")
 
-// asked returns a call for a repeated request, if the same unit asks.
-func (c Call) asked(by User) (Call, error) {
+// forRepeatedRequest returns a call for a repeated request, if the same unit asks.
+func (c Call) forRepeatedRequest(by User) (Call, error) {
 	if c.From.Unit != by.Unit {
-		return Call{}, errUsed
+		return Call{}, errRequestIDUsed
 	}
 	return c, nil
 }
 
-func (s *Switchboard) placeable(by User, p CallRequest, d destination) error {
+func (s *Switchboard) checkRequest(by User, req CallRequest, d destination) error {
 	switch {
 	case s.closed:
 		return fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
-	case s.full(p.Digits):
+	case s.isFull(req.Digits):
 		return fusion.E(fusion.Busy, "too_many_calls", "%d calls are under way", len(s.calls))
 	case d.kind == ToEmergency && len(d.trunks) == 0:
 		return fusion.E(fusion.CutOff, "trunk", "no trunk leads outside")
-	case d.kind == ToEmergency, d.kind == ToPosition && p.Group == 0:
+	case d.kind == ToEmergency, d.kind == ToPosition && req.Group == 0:
 		return nil
-	case p.To != 0 && d.kind != ToUnit:
-		return fusion.E(fusion.BadRequest, "whom", "%s is not a unit", p.To)
-	case (p.To == 0) == (p.Digits == ""):
+	case req.To != 0 && d.kind != ToUnit:
+		return fusion.E(fusion.BadRequest, "whom", "%s is not a unit", req.To)
+	case (req.To == 0) == (req.Digits == ""):
 		return fusion.E(fusion.BadRequest, "whom", "name a unit or digits, not both")
-	case p.Digits != "" && p.Trunk == "":
+	case req.Digits != "" && req.Trunk == "":
 		return fusion.E(fusion.BadRequest, "trunk", "digits outside need a trunk")
-	case p.To == by.Unit && p.To != 0:
+	case req.To == by.Unit && req.To != 0:
 		return fusion.E(fusion.BadRequest, "yourself", "that is yourself")
-	case p.To != 0 && !s.deps.Dialler.Registered(p.To) && !s.deps.Directory.Online(p.To):
-		return fusion.E(fusion.Busy, "not_reachable", "%s is not reachable now", p.To)
-	case p.Digits != "":
-		return s.fenced(p.Trunk, s.markOf(p))
+	case req.To != 0 && !s.deps.Dialler.Registered(req.To) && !s.deps.Directory.Online(req.To):
+		return fusion.E(fusion.Busy, "not_reachable", "%s is not reachable now", req.To)
+	case req.Digits != "":
+		return s.checkFence(req.Trunk, s.exerciseOf(req))
 	}
 	return nil
 }
@@ -129,16 +129,18 @@ func (s *Switchboard) Answer(id fusion.ID, by User) (Call, error) { return s.ans
 func (s *Switchboard) PickUp(id fusion.ID, by User) (Call, error) { return s.answerFor(id, by, true) }
 
 func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, err error) {
-	err = s.do(id, func(c *liveCall) error {
+	err = s.withCall(id, func(c *liveCall) error {
 		if c.robot != nil && pickUp {
-			s.relieve(c, by)
+			s.takeOverFromRobot(c, by)
 			call = c.Call
 			return nil
 		}
-		if err := answerable(c, by, pickUp); err != nil {
+		if err := checkAnswerable(c, by, pickUp); err != nil {
 			return err
 		}
-		if c.By == "" && c.robot == nil || c.Position != 0 { // if a console calls a position, it is known as the caller
+		// The user now serves the call, unless a console or a robot does. At a position the user always does:
+		// a calling console is still known from c.From.
+		if c.By == "" && c.robot == nil || c.Position != 0 {
 			c.By, c.ByUnit = by.Name, by.Unit
 		}
 		for _, p := range append([]*party{c.called}, c.ringing...) {
@@ -147,10 +149,10 @@ func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, 
 			}
 		}
 		c.called, c.ringing = nil, nil
-		s.leaveLineup(c, false)
+		s.leaveEmergencyQueue(c, false)
 		c.emergency = nil // the dispatcher takes care of it
 		if c.Status == StatusDialling && c.Group != 0 {
-			s.joinsByItself(c)
+			s.finishInvitation(c)
 		} else {
 			s.bridge(c)
 		}
@@ -160,15 +162,15 @@ func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, 
 	return call, err
 }
 
-// joinsByItself ends a call that was to bring a console into a group. The console has accepted and joins the
-// group itself.
-func (s *Switchboard) joinsByItself(c *liveCall) {
+// finishInvitation ends a call that was to bring a console into a group. The console has accepted and joins
+// the group itself.
+func (s *Switchboard) finishInvitation(c *liveCall) {
 	c.Answered = time.Now()
-	s.set(c, StatusInGroup)
+	s.setStatus(c, StatusInGroup)
 	s.finish(c, Normal)
 }
 
-func answerable(c *liveCall, by User, pickUp bool) error {
+func checkAnswerable(c *liveCall, by User, pickUp bool) error {
 	switch c.Status {
 	case StatusQueued, StatusRinging:
 		if c.emergency != nil && c.calling == nil {
@@ -194,7 +196,7 @@ func answerable(c *liveCall, by User, pickUp bool) error {
 
 // Hang ends a call. Only its caller may end an emergency call, unless the console that made it is gone.
 func (s *Switchboard) Hang(id fusion.ID, by User) error {
-	return s.do(id, func(c *liveCall) error {
+	return s.withCall(id, func(c *liveCall) error {
 		if c.emergency != nil && !s.mayEnd(c, by) {
 			return fusion.E(fusion.NotAllowed, "emergency_call", "only its caller ends a call to %s", c.emergency.digits)
 		}
@@ -218,22 +220,22 @@ func (s *Switchboard) mayEnd(c *liveCall, by User) bool {
 
 // Hold puts a call on hold. Its line hears a prompt now and then, and nobody hears the line.
 func (s *Switchboard) Hold(id fusion.ID) error {
-	return s.do(id, func(c *liveCall) error {
+	return s.withCall(id, func(c *liveCall) error {
 		if c.Status != StatusAnswered {
 			return fusion.E(fusion.Conflict, "call_state", "the call is %s", c.Status)
 		}
 		for _, p := range c.parties() {
 			if p.seat != nil {
-				s.park(p)
+				s.holdLine(p)
 			}
 		}
-		s.set(c, StatusHeld)
+		s.setStatus(c, StatusHeld)
 		return nil
 	})
 }
 
-// park puts a line on hold.
-func (s *Switchboard) park(p *party) {
+// holdLine puts a line on hold.
+func (s *Switchboard) holdLine(p *party) {
 	p.seat.Hold(true)
 	p.line.Sit(nil, false)
 	p.line.Play(OnHold)
@@ -241,7 +243,7 @@ func (s *Switchboard) park(p *party) {
 
 // Resume ends a call's hold.
 func (s *Switchboard) Resume(id fusion.ID) error {
-	return s.do(id, func(c *liveCall) error {
+	return s.withCall(id, func(c *liveCall) error {
 		if c.Status != StatusHeld {
 			return fusion.E(fusion.Conflict, "call_state", "the call is %s", c.Status)
 		}
@@ -252,14 +254,14 @@ func (s *Switchboard) Resume(id fusion.ID) error {
 				p.seat.Hold(false)
 			}
 		}
-		s.set(c, StatusAnswered)
+		s.setStatus(c, StatusAnswered)
 		return nil
 	})
 }
 
 // Admit lets a call into a talk group, for a dispatcher. Outside callers can't get there any other way.
 func (s *Switchboard) Admit(id fusion.ID, by User, group fusion.Number) error {
-	return s.do(id, func(c *liveCall) error {
+	return s.withCall(id, func(c *liveCall) error {
 		p := s.farLine(c)
 		if p == nil {
 			return fusion.E(fusion.Conflict, "call_state", "the call has no telephone line")
@@ -268,8 +270,8 @@ func (s *Switchboard) Admit(id fusion.ID, by User, group fusion.Number) error {
 		if c.By == "" {
 			c.By, c.ByUnit = by.Name, by.Unit
 		}
-		s.release(c, p, "admitted")
-		s.set(c, StatusAnswered) // so nobody else answers it meanwhile
+		s.keepOnlyLine(c, p, "admitted")
+		s.setStatus(c, StatusAnswered) // so nobody else answers it meanwhile
 		phase := c.phase
 		s.background(func(ctx context.Context) {
 			if !s.answer(ctx, p) {
@@ -285,24 +287,24 @@ func (s *Switchboard) Admit(id fusion.ID, by User, group fusion.Number) error {
 	})
 }
 
-// release takes a line out of its conversation, and removes all others from the call.
-func (s *Switchboard) release(c *liveCall, p *party, cause string) {
+// keepOnlyLine takes a line out of its conversation, and removes all others from the call.
+func (s *Switchboard) keepOnlyLine(c *liveCall, p *party, cause string) {
 	s.nextPhase(c)
-	s.handedOver(c)
+	s.releaseReferrer(c)
 	c.dismissRobot()
 	c.emergency = nil // the call is no longer for an emergency number
 	s.unseat(p)
 	for _, o := range c.parties() {
 		switch {
 		case o == p:
-		case o.up:
+		case o.answered:
 			s.drop(o, Normal)
 		default:
 			s.drop(o, Elsewhere) // it rang too
 		}
 	}
 	if p.line.Caller().Unit != 0 { // the outside line is gone
-		s.freePlace(c)
+		s.releaseClassSlot(c)
 	}
 	c.calling, c.called, c.ringing, c.Group, c.returnTo = p, nil, nil, 0, 0
 	s.closeTalk(c, cause)
@@ -311,7 +313,7 @@ func (s *Switchboard) release(c *liveCall, p *party, cause string) {
 // answer answers a line if necessary. It returns false if the line has gone.
 func (s *Switchboard) answer(ctx context.Context, p *party) bool {
 	s.mu.Lock()
-	up := p.up
+	up := p.answered
 	s.mu.Unlock()
 	if up {
 		return true
@@ -337,7 +339,7 @@ func (s *Switchboard) farLine(c *liveCall) *party {
 
 // Dismiss removes a call from the group that it was let into, and ends it.
 func (s *Switchboard) Dismiss(id fusion.ID) error {
-	return s.do(id, func(c *liveCall) error {
+	return s.withCall(id, func(c *liveCall) error {
 		if c.Status != StatusInGroup {
 			return fusion.E(fusion.Conflict, "call_state", "the call is %s", c.Status)
 		}
@@ -356,16 +358,16 @@ type TransferTo struct {
 // HandOn transfers (转接) a call's line. The console that served it leaves the call. If the destination doesn't
 // answer, the call returns to the position that it came from.
 func (s *Switchboard) HandOn(id fusion.ID, by User, to TransferTo) error {
-	return s.do(id, func(c *liveCall) error {
+	return s.withCall(id, func(c *liveCall) error {
 		p := s.farLine(c)
 		if p == nil {
 			return fusion.E(fusion.Conflict, "call_state", "the call has no telephone line")
 		}
-		d := s.chosen(to.Number, to.Digits)
-		if to.Number != 0 && (d.kind == 0 || d.kind == ToGroup) {
+		d := s.consoleDestination(to.Number, to.Digits)
+		if to.Number != 0 && (d.kind == toUnknown || d.kind == ToGroup) {
 			return fusion.E(fusion.NotFound, "destination_unknown", "%s is neither a unit nor a position", to.Number)
 		}
-		if err := s.reachable(p, d, to); err != nil {
+		if err := s.checkTransferTarget(p, d, to); err != nil {
 			return err
 		}
 		s.handOn(c, p, by, d, to)
@@ -373,8 +375,8 @@ func (s *Switchboard) HandOn(id fusion.ID, by User, to TransferTo) error {
 	})
 }
 
-// reachable returns an error if a line can't be transferred there.
-func (s *Switchboard) reachable(p *party, d destination, to TransferTo) error {
+// checkTransferTarget returns an error if a line can't be transferred there.
+func (s *Switchboard) checkTransferTarget(p *party, d destination, to TransferTo) error {
 	if d.kind == ToUnit && !s.deps.Dialler.Registered(to.Number) && !s.deps.Directory.Online(to.Number) {
 		return fusion.E(fusion.Busy, "not_reachable", "%s is not reachable now", to.Number)
 	}
@@ -385,12 +387,12 @@ func (s *Switchboard) reachable(p *party, d destination, to TransferTo) error {
 }
 
 func (s *Switchboard) handOn(c *liveCall, p *party, by User, d destination, to TransferTo) {
-	back := cmp.Or(c.Position, by.Position)
-	s.release(c, p, "transferred")
+	returnTo := cmp.Or(c.Position, by.Position)
+	s.keepOnlyLine(c, p, "transferred")
 	c.By, c.ByUnit, c.Floor = "", 0, false
 	c.From = p.line.Caller()
-	c.ID, c.Started = s.renamed(c), time.Now()
-	if p.up {
+	c.ID, c.Started = s.restartWithNewID(c), time.Now()
+	if p.answered {
 		p.line.Play(RingBack)
 	}
 	switch d.kind {
@@ -402,19 +404,19 @@ func (s *Switchboard) handOn(c *liveCall, p *party, by User, d destination, to T
 		s.enqueue(c, to.Number)
 		return
 	}
-	c.To, c.Digits, c.returnTo = to.Number, to.Digits, back
-	s.set(c, StatusRinging)
-	s.after(c, s.cfg.Unanswered, func() { s.unreached(c, NoAnswer) })
+	c.To, c.Digits, c.returnTo = to.Number, to.Digits, returnTo
+	s.setStatus(c, StatusRinging)
+	s.setTimeout(c, s.cfg.Unanswered, func() { s.handleUnanswered(c, NoAnswer) })
 	if to.Digits != "" || s.deps.Dialler.Registered(to.Number) {
-		s.ring(c, Target{Unit: to.Number, Digits: to.Digits, Trunk: to.Trunk, From: s.shownAs(c)}, func(l *party) {
+		s.ring(c, Target{Unit: to.Number, Digits: to.Digits, Trunk: to.Trunk, From: s.callerID(c)}, func(l *party) {
 			c.called = l
 		})
 	}
 }
 
-// renamed records the call so far and continues it under a new ID, because each conversation needs its own
-// ID.
-func (s *Switchboard) renamed(c *liveCall) fusion.ID {
+// restartWithNewID records the call so far and continues it under a new ID, because each conversation needs
+// its own. It returns that ID.
+func (s *Switchboard) restartWithNewID(c *liveCall) fusion.ID {
 	past := c.Call
 	past.Cause = Normal
 	past.Status = StatusEnded

@@ -4,35 +4,35 @@ import "slices"
 
 // emergencyCall is the state of an outgoing emergency call.
 type emergencyCall struct {
-	digits string   // the emergency number
-	first  string   // the trunk that the caller's prefix selects
-	trunks []string // the trunks that weren't tried yet in this round
+	digits         string   // the emergency number
+	preferredTrunk string   // the trunk that the caller's prefix selects
+	trunks         []string // the trunks that weren't tried yet in this round
 }
 
 // callEmergency calls an emergency number by any trunk that leads there, until somebody answers or the caller
 // hangs up. At a site without a trunk, the caller can at least speak to a position.
-func (s *Switchboard) callEmergency(c *liveCall, d destination, first string) {
+func (s *Switchboard) callEmergency(c *liveCall, d destination, preferredTrunk string) {
 	c.Digits, c.Exercise = d.digits, "" // an emergency call is always real
 	if len(d.trunks) == 0 {
 		s.deps.Log.Error("an emergency number was called, and no trunk leads outside", "number", d.digits,
 			"call", c.ID.String())
-		s.helpInside(c)
+		s.queueEmergencyLocally(c)
 		return
 	}
-	c.emergency = &emergencyCall{digits: d.digits, first: first}
-	s.watchOver(c)
-	if s.lineups[d.digits] != nil {
-		s.lineUp(c)
+	c.emergency = &emergencyCall{digits: d.digits, preferredTrunk: preferredTrunk}
+	s.watchConsole(c)
+	if s.emergencyQueues[d.digits] != nil {
+		s.waitForTrunk(c)
 		return
 	}
-	s.set(c, StatusDialling)
+	s.setStatus(c, StatusDialling)
 	s.ringBack(c)
 	s.greetLater(c)
-	s.tryHelp(c)
+	s.tryAllTrunks(c)
 }
 
-// helpInside sends an emergency call that can't leave the site to the position for outside calls.
-func (s *Switchboard) helpInside(c *liveCall) {
+// queueEmergencyLocally sends an emergency call that can't leave the site to the position for outside calls.
+func (s *Switchboard) queueEmergencyLocally(c *liveCall) {
 	pos, ok := s.deps.Directory.TrunkEntry("", c.Digits)
 	if !ok || c.calling == nil {
 		s.finish(c, Overloaded)
@@ -45,44 +45,44 @@ func (s *Switchboard) helpInside(c *liveCall) {
 // A dispatcher who called from a console knows the outcome.
 func (s *Switchboard) reportAbandoned(c Call) {
 	fromTelephone := c.From.Unit != 0 && c.From.Unit != c.ByUnit
-	if s.deps.Abandoned != nil && fromTelephone && c.Answered.IsZero() && s.emergency(c.Digits) {
+	if s.deps.Abandoned != nil && fromTelephone && c.Answered.IsZero() && s.isEmergency(c.Digits) {
 		s.deps.Abandoned(c)
 	}
 }
 
-// tryHelp begins a round in which all trunks are tried.
-func (s *Switchboard) tryHelp(c *liveCall) {
-	h := c.emergency
-	_, trunks := s.deps.Directory.Emergency(h.digits)
-	if i := slices.Index(trunks, h.first); i > 0 {
+// tryAllTrunks begins a round in which all trunks are tried.
+func (s *Switchboard) tryAllTrunks(c *liveCall) {
+	e := c.emergency
+	_, trunks := s.deps.Directory.Emergency(e.digits)
+	if i := slices.Index(trunks, e.preferredTrunk); i > 0 {
 		trunks = slices.Concat(trunks[i:i+1], trunks[:i], trunks[i+1:])
 	}
-	h.trunks = trunks
+	e.trunks = trunks
 	s.nextTrunk(c)
 }
 
 // nextTrunk dials by the next trunk of the round. After the last one, the call waits for the next round.
 func (s *Switchboard) nextTrunk(c *liveCall) {
-	h := c.emergency
-	if len(h.trunks) == 0 {
-		s.lineUp(c)
+	e := c.emergency
+	if len(e.trunks) == 0 {
+		s.waitForTrunk(c)
 		return
 	}
-	to := Target{Digits: h.digits, Trunk: h.trunks[0], From: s.shownAs(c), Patient: true}
-	h.trunks = h.trunks[1:]
-	to.Hasty = len(h.trunks) > 0
+	to := Target{Digits: e.digits, Trunk: e.trunks[0], From: s.callerID(c), Patient: true}
+	e.trunks = e.trunks[1:]
+	to.Hasty = len(e.trunks) > 0
 	s.ring(c, to, func(p *party) { c.called = p })
 }
 
-// rang notes that an emergency number rings, so the next waiting caller may try.
-func (s *Switchboard) rang(p *party) {
+// handleRinging notes that an emergency number rings, so the next waiting caller may try.
+func (s *Switchboard) handleRinging(p *party) {
 	c := p.call
 	if c.emergency == nil || p != c.called || !c.waits() {
 		return
 	}
-	s.leaveLineup(c, true)
+	s.leaveEmergencyQueue(c, true)
 	if c.Status != StatusDialling {
-		s.set(c, StatusDialling)
+		s.setStatus(c, StatusDialling)
 		s.ringBack(c)
 	}
 }

@@ -32,7 +32,7 @@ func (s *site) dialledOut() (list []*line) {
 func (s *site) answeredByDispatcher(t *testing.T) (*line, switchboard.Call) {
 	t.Helper()
 	l := s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "8000")
-	c, err := s.board.Answer(s.only(t).ID, dispatcher)
+	c, err := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func TestAnEmergencyNumberGoesOutsideThoughAColleagueHasIt(t *testing.T) {
 			return err
 		},
 		"into a conference": func(_ *testing.T, s *site) error {
-			_, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "119", Group: meeting})
+			_, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "119", Group: conferenceGroup})
 			return err
 		},
 		"a transfer by a dispatcher": func(t *testing.T, s *site) error {
@@ -62,7 +62,7 @@ func TestAnEmergencyNumberGoesOutsideThoughAColleagueHasIt(t *testing.T) {
 		},
 		"a transfer by a telephone": func(_ *testing.T, s *site) error {
 			a := s.call(switchboard.Caller{Unit: phoneA}, "0802")
-			s.board.Answered(s.last(), false)
+			s.board.Answered(s.lastDialled(), false)
 			synctest.Wait()
 			s.board.Transfer(a, "119")
 			return nil
@@ -74,7 +74,7 @@ func TestAnEmergencyNumberGoesOutsideThoughAColleagueHasIt(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 				return
 			}
-			out := s.last()
+			out := s.lastDialled()
 			if out == nil || out.caller.Digits != "119" || out.caller.Trunk == "" {
 				t.Fatalf("%s: dialled %+v", name, out)
 			}
@@ -91,7 +91,7 @@ func TestTheFullNumberReachesTheColleague(t *testing.T) {
 		s := newSite(t)
 		s.online = colleague
 		s.call(switchboard.Caller{Unit: phoneB}, colleague.String())
-		if c := s.only(t); c.To != colleague || len(s.dialledOut()) != 0 {
+		if c := s.onlyCall(t); c.To != colleague || len(s.dialledOut()) != 0 {
 			t.Errorf("%+v", c)
 		}
 		if c, err := s.board.Place(dispatcher, switchboard.CallRequest{To: colleague}); err != nil || c.To != colleague {
@@ -107,13 +107,13 @@ func TestEveryExtensionMayCallAnEmergencyNumber(t *testing.T) {
 		unit   fusion.Number
 		digits string
 		trunks [2]string
-	}{{phoneB, "119", [2]string{"satellite", "pstn"}}, {duty, "9119", [2]string{"pstn", "satellite"}}} {
+	}{{phoneB, "119", [2]string{"satellite", "pstn"}}, {dutyPhone, "9119", [2]string{"pstn", "satellite"}}} {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
 			s.call(switchboard.Caller{Unit: phoneA}, "913800000000") // uses the only call that the class allows
 			l := s.call(switchboard.Caller{Unit: c.unit}, c.digits)
 			for i, trunk := range c.trunks {
-				out := s.last()
+				out := s.lastDialled()
 				if out.caller.Digits != "119" || out.caller.Trunk != trunk {
 					t.Fatalf("%s dialled %+v, hung up as %q", c.digits, out.caller, l.cause())
 				}
@@ -121,7 +121,7 @@ func TestEveryExtensionMayCallAnEmergencyNumber(t *testing.T) {
 					s.board.Ended(out, switchboard.Failed)
 				}
 			}
-			s.board.Answered(s.last(), false)
+			s.board.Answered(s.lastDialled(), false)
 			time.Sleep(2 * time.Hour)
 			if !l.seated() || l.cause() != "" {
 				t.Errorf("%s: hung up as %q", c.digits, l.cause())
@@ -134,30 +134,31 @@ func TestAnEmergencyCallWaitsForATrunkForAsLongAsItsCallerHoldsOn(t *testing.T) 
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Unit: phoneB}, "120")
-		s.last().Hang(switchboard.Overloaded)
-		if c := s.only(t); c.Status != switchboard.StatusQueued || !c.Answered.IsZero() || !l.answered || l.tone != switchboard.TrunkBusy {
+		s.lastDialled().Hang(switchboard.Overloaded)
+		if c := s.onlyCall(t); c.Status != switchboard.StatusQueued || !c.Answered.IsZero() || !l.answered ||
+			l.tone != switchboard.TrunkBusy {
 			t.Fatalf("%+v, tone %q", c, l.tone)
 		}
 		for end := time.Now().Add(time.Hour); time.Now().Before(end); time.Sleep(time.Second) {
-			if out := s.last(); out.cause() == "" {
+			if out := s.lastDialled(); out.cause() == "" {
 				out.Hang(switchboard.Overloaded)
 			}
 		}
-		if n := len(s.dialledOut()); n < 100 || n > 721 {
+		if n := len(s.dialledOut()); n < 100 || n > 721 { // at most every 5 s
 			t.Errorf("the trunk was tried %d times in an hour", n)
 		}
 		if l.cause() != "" {
 			t.Fatalf("hung up as %q", l.cause())
 		}
 		time.Sleep(6 * time.Second)
-		out := s.last()
+		out := s.lastDialled()
 		s.board.Answered(out, true)
-		if synctest.Wait(); l.tone != switchboard.RingBack || s.only(t).Status != switchboard.StatusDialling {
-			t.Errorf("it rings there: tone %q", l.tone)
+		if synctest.Wait(); l.tone != switchboard.RingBack || s.onlyCall(t).Status != switchboard.StatusDialling {
+			t.Errorf("the emergency number rings, and the caller hears %q", l.tone)
 		}
 		time.Sleep(time.Hour)
 		s.board.Answered(out, false)
-		if c := s.only(t); c.Status != switchboard.StatusAnswered || !l.seated() || !out.seated() {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusAnswered || !l.seated() || !out.seated() {
 			t.Errorf("%+v", c)
 		}
 	})
@@ -167,9 +168,9 @@ func TestACallerWhoHangsUpLeavesTheLineOfThoseWhoWait(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Unit: phoneB}, "120")
-		s.last().Hang(switchboard.BusyHere)
+		s.lastDialled().Hang(switchboard.BusyHere)
 		time.Sleep(6 * time.Second)
-		out := s.last()
+		out := s.lastDialled()
 		l.Hang(switchboard.Normal)
 		if r := s.records(); len(r) != 1 || r[0].Result != "missed" || r[0].Answered != 0 || r[0].ToDigits != "120" {
 			t.Errorf("recorded as %+v", r)
@@ -180,7 +181,7 @@ func TestACallerWhoHangsUpLeavesTheLineOfThoseWhoWait(t *testing.T) {
 		n := len(s.dialledOut())
 		time.Sleep(time.Minute)
 		if len(s.board.Calls()) != 0 || len(s.dialledOut()) != n {
-			t.Error("it is dialled on")
+			t.Error("the call goes on after its caller has hung up")
 		}
 	})
 }
@@ -194,12 +195,12 @@ func TestThoseWhoWaitForATrunkDoNotStormIt(t *testing.T) {
 		for i := range 100 {
 			callers = append(callers, s.call(switchboard.Caller{Unit: phoneB}, "120"))
 			if i == 0 {
-				s.last().Hang(switchboard.Failed)
+				s.lastDialled().Hang(switchboard.Failed)
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
 		for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Second) {
-			if out := s.last(); out.cause() == "" {
+			if out := s.lastDialled(); out.cause() == "" {
 				out.Hang(switchboard.Failed)
 			}
 		}
@@ -208,7 +209,7 @@ func TestThoseWhoWaitForATrunkDoNotStormIt(t *testing.T) {
 		}
 		time.Sleep(6 * time.Second)
 		for i, l := range callers {
-			out := s.last()
+			out := s.lastDialled()
 			s.board.Answered(out, true)
 			s.board.Answered(out, false)
 			if synctest.Wait(); !l.seated() {
@@ -224,11 +225,11 @@ func TestOneEmergencyNumberDoesNotWaitForAnother(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Unit: phoneA}, "119")
 		for range 2 {
-			s.last().Hang(switchboard.BusyHere)
+			s.lastDialled().Hang(switchboard.BusyHere)
 			synctest.Wait()
 		}
 		s.call(switchboard.Caller{Unit: phoneB}, "120")
-		if out := s.last(); out.caller.Digits != "120" {
+		if out := s.lastDialled(); out.caller.Digits != "120" {
 			t.Errorf("%+v", out.caller)
 		}
 	})
@@ -239,11 +240,11 @@ func TestACallThatOnlyRingsIsAnsweredForItsCallerToHoldOn(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
 			l := s.call(switchboard.Caller{Unit: phoneB}, digits)
-			if time.Sleep(10 * time.Second); l.up() {
+			if time.Sleep(10 * time.Second); l.isAnswered() {
 				t.Errorf("%s: answered at once", digits)
 			}
 			time.Sleep(time.Hour)
-			if c := s.only(t); !l.up() || l.tone != tone || l.cause() != "" || !c.Answered.IsZero() {
+			if c := s.onlyCall(t); !l.isAnswered() || l.tone != tone || l.cause() != "" || !c.Answered.IsZero() {
 				t.Errorf("%s: %+v, tone %q", digits, c, l.tone)
 			}
 		})
@@ -254,14 +255,14 @@ func TestADispatcherMayTakeACallThatWaitsForATrunk(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Unit: phoneB}, "120")
-		s.last().Hang(switchboard.Failed)
-		c, err := s.board.PickUp(s.only(t).ID, dispatcher)
+		s.lastDialled().Hang(switchboard.Failed)
+		c, err := s.board.PickUp(s.onlyCall(t).ID, dispatcher)
 		if err != nil || c.Status != switchboard.StatusAnswered {
 			t.Fatalf("%+v, %v", c, err)
 		}
 		n := len(s.dialledOut())
 		if time.Sleep(time.Minute); !l.seated() || len(s.dialledOut()) != n {
-			t.Error("it is dialled on")
+			t.Error("after the pickup the caller isn't connected, or the number is still dialled")
 		}
 	})
 }
@@ -271,15 +272,15 @@ func TestACallThatDoesNotSayWhetherItRingsKeepsNobodyWaiting(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		first := s.call(switchboard.Caller{Unit: phoneB}, "120")
-		s.last().Hang(switchboard.BusyHere)
+		s.lastDialled().Hang(switchboard.BusyHere)
 		time.Sleep(6 * time.Second)
-		silent := s.last()
+		silent := s.lastDialled()
 		s.call(switchboard.Caller{Unit: phoneA}, "120")
-		if s.last() != silent {
+		if s.lastDialled() != silent {
 			t.Fatal("the second caller overtakes")
 		}
 		time.Sleep(30 * time.Second)
-		if s.last() == silent || silent.cause() != "" {
+		if s.lastDialled() == silent || silent.cause() != "" {
 			t.Fatalf("the second caller isn't put through, the first was hung up as %q", silent.cause())
 		}
 		s.board.Answered(silent, false)
@@ -293,13 +294,13 @@ func TestACallerWhoseDispatcherIsGoneWaitsForTheEmergencyNumberAgain(t *testing.
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Unit: phoneB}, "120")
-		s.last().Hang(switchboard.Failed)
-		if _, err := s.board.PickUp(s.only(t).ID, dispatcher); err != nil {
+		s.lastDialled().Hang(switchboard.Failed)
+		if _, err := s.board.PickUp(s.onlyCall(t).ID, dispatcher); err != nil {
 			t.Fatal(err)
 		}
-		s.away.Store(true) // the page was closed
+		s.dispatcherOffline.Store(true) // the page was closed
 		time.Sleep(time.Minute)
-		if out := s.last(); l.cause() != "" || out.caller.Digits != "120" || out.cause() != "" {
+		if out := s.lastDialled(); l.cause() != "" || out.caller.Digits != "120" || out.cause() != "" {
 			t.Errorf("the caller was hung up as %q; dialled: %+v", l.cause(), out)
 		}
 	})
@@ -312,11 +313,11 @@ func TestAnybodyEndsAnEmergencyCallWhoseConsoleIsGone(t *testing.T) {
 		if _, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "120", Group: group}); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.board.Hang(s.only(t).ID, clerkUser); fusion.ReasonOf(err) != "emergency_call" {
-			t.Errorf("its console is there: %v", err)
+		if err := s.board.Hang(s.onlyCall(t).ID, clerkUser); fusion.ReasonOf(err) != "emergency_call" {
+			t.Errorf("hanging up while the calling console is online: got %v, want emergency_call", err)
 		}
-		s.away.Store(true)
-		if err := s.board.Hang(s.only(t).ID, clerkUser); err != nil {
+		s.dispatcherOffline.Store(true)
+		if err := s.board.Hang(s.onlyCall(t).ID, clerkUser); err != nil {
 			t.Error(err)
 		}
 	})
@@ -329,7 +330,7 @@ func TestAnEmergencyNumberBehindACodeIsNoOrdinaryCall(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Unit: phoneA}, "67120")
 		time.Sleep(time.Hour)
-		if out := s.last(); out == nil || out.caller.Digits != "120" || out.cause() != "" || l.cause() != "" {
+		if out := s.lastDialled(); out == nil || out.caller.Digits != "120" || out.cause() != "" || l.cause() != "" {
 			t.Errorf("dialled %+v, hung up as %q", out, l.cause())
 		}
 	})
@@ -339,8 +340,8 @@ func TestNobodyElseHangsAnEmergencyCallUp(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Unit: phoneB}, "120")
-		s.last().Hang(switchboard.Overloaded)
-		id := s.only(t).ID
+		s.lastDialled().Hang(switchboard.Overloaded)
+		id := s.onlyCall(t).ID
 		if err := s.board.Hang(id, dispatcher); fusion.ReasonOf(err) != "emergency_call" {
 			t.Errorf("a dispatcher: %v", err)
 		}
@@ -359,19 +360,19 @@ func TestAConsoleWaitsForAnEmergencyNumberToo(t *testing.T) {
 		if _, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "120"}); err != nil {
 			t.Fatal(err)
 		}
-		s.last().Hang(switchboard.Failed)
+		s.lastDialled().Hang(switchboard.Failed)
 		time.Sleep(time.Hour)
-		c := s.only(t)
+		c := s.onlyCall(t)
 		if c.Status != switchboard.StatusQueued || c.Position != 0 {
 			t.Fatalf("%+v", c)
 		}
 		if _, err := s.board.PickUp(c.ID, clerkUser); err == nil {
 			t.Error("somebody took a console's own call")
 		}
-		s.away.Store(true) // the page was closed
+		s.dispatcherOffline.Store(true) // the page was closed
 		time.Sleep(2 * time.Minute)
 		if len(s.board.Calls()) != 0 {
-			t.Error("it rings on for nobody")
+			t.Error("the call goes on although its console is gone")
 		}
 	})
 }
@@ -381,18 +382,18 @@ func TestAnEmergencyCallThatIsHandedOnIsNotDialledAgain(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Unit: phoneA}, "119")
-		s.board.Answered(s.last(), false)
+		s.board.Answered(s.lastDialled(), false)
 		time.Sleep(2 * time.Minute)
-		if err := s.board.HandOn(s.only(t).ID, dispatcher, switchboard.TransferTo{Number: phoneB}); err != nil {
+		if err := s.board.HandOn(s.onlyCall(t).ID, dispatcher, switchboard.TransferTo{Number: phoneB}); err != nil {
 			t.Fatal(err)
 		}
-		rung := s.last()
+		rung := s.lastDialled()
 		if rung.caller.Unit != phoneB {
 			t.Fatalf("%+v rings", rung.caller)
 		}
 		s.board.Ended(rung, switchboard.Refused)
 		time.Sleep(time.Second)
-		if next := s.last(); next.caller.Digits != "" {
+		if next := s.lastDialled(); next.caller.Digits != "" {
 			t.Errorf("%+v is dialled", next.caller)
 		}
 	})
@@ -403,7 +404,7 @@ func TestWithoutATrunkAnEmergencyCallReachesAPosition(t *testing.T) {
 		s := newSite(t)
 		s.trunks = nil
 		s.call(switchboard.Caller{Unit: phoneB}, "120")
-		if c := s.only(t); c.Status != switchboard.StatusQueued || c.Position != desk1 {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusQueued || c.Position != desk1 {
 			t.Errorf("%+v", c)
 		}
 	})
@@ -426,7 +427,7 @@ func TestOnlyATelephonesUnansweredEmergencyCallIsReported(t *testing.T) {
 		s.trunks = nil
 		hang(s.call(switchboard.Caller{Unit: phoneB}, "120")) // it rings at the position
 		answered := s.call(switchboard.Caller{Unit: phoneB}, "120")
-		if _, err := s.board.Answer(s.only(t).ID, dispatcher); err != nil {
+		if _, err := s.board.Answer(s.onlyCall(t).ID, dispatcher); err != nil {
 			t.Fatal(err)
 		}
 		hang(answered)
@@ -439,7 +440,7 @@ func TestOnlyATelephonesUnansweredEmergencyCallIsReported(t *testing.T) {
 func TestAFullQueueStillTakesCallsToTheEmergencyNumberOfThisSite(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		for range 20 {
+		for range 20 { // fills the queue
 			s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "8000")
 		}
 		if l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "8000"); l.cause() != switchboard.BusyHere {

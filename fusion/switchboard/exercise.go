@@ -20,16 +20,16 @@ type noFence struct{}
 func (noFence) Exercise() string           { return "" }
 func (noFence) Admits(string, string) bool { return true }
 
-// markOf returns the exercise that a requested call belongs to.
-func (s *Switchboard) markOf(p CallRequest) string {
-	if p.Real {
+// exerciseOf returns the exercise that a requested call belongs to.
+func (s *Switchboard) exerciseOf(req CallRequest) string {
+	if req.Real {
 		return ""
 	}
-	return cmp.Or(p.Exercise, s.deps.Fence.Exercise())
+	return cmp.Or(req.Exercise, s.deps.Fence.Exercise())
 }
 
-// fenced refuses a marked call to a trunk that doesn't take part in its exercise.
-func (s *Switchboard) fenced(trunk, mark string) error {
+// checkFence refuses a marked call to a trunk that doesn't take part in its exercise.
+func (s *Switchboard) checkFence(trunk, mark string) error {
 	if trunk == "" || s.deps.Fence.Admits(trunk, mark) {
 		return nil
 	}

@@ -26,8 +26,8 @@ func TestAnExerciseCallsOutsideOnlyByItsOwnTrunks(t *testing.T) {
 			t.Errorf("a telephone: %q", l.cause())
 		}
 		c, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "13800000000", Trunk: "satellite"})
-		s.board.Answered(s.last(), false)
-		if l := s.last(); err != nil || c.Exercise != "防汛" || l.tone != switchboard.InExercise {
+		s.board.Answered(s.lastDialled(), false)
+		if l := s.lastDialled(); err != nil || c.Exercise != "防汛" || l.tone != switchboard.InExercise {
 			t.Errorf("%+v, %v: it hears %q", c, err, l.tone)
 		}
 	})

@@ -4,7 +4,7 @@ package switchboard
 func (s *Switchboard) Outgoing() (n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, v := range s.out {
+	for _, v := range s.outgoingByClass {
 		n += v
 	}
 	return n

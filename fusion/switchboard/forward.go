@@ -15,10 +15,10 @@ const maxForwards = 5
 // forward rings where a telephone is forwarded to (呼叫转移). It returns false if the call can't go there.
 func (s *Switchboard) forward(c *liveCall, p *party) bool {
 	f, ok := p.line.(Forwarder)
-	if !ok || c.forwarded >= maxForwards {
+	if !ok || c.forwardCount >= maxForwards {
 		return false
 	}
-	c.forwarded++
+	c.forwardCount++
 	digits := f.ForwardedTo()
 	d := s.destination(digits)
 	switch {
@@ -28,20 +28,21 @@ func (s *Switchboard) forward(c *liveCall, p *party) bool {
 			return true
 		}
 		c.called, c.To = nil, d.number
-		s.ringInstead(c, Target{Unit: d.number, From: s.shownAs(c)})
+		s.ringInstead(c, Target{Unit: d.number, From: s.callerID(c)})
 		return true
-	case d.kind == 0 && (p != c.called || c.From.Unit == 0):
+	case d.kind == toUnknown && (p != c.called || c.From.Unit == 0):
 		return s.forwardOut(c, p, digits)
 	case p != c.called || c.calling == nil || c.referrer != nil || c.Group != 0:
+		// The cases below act as if the caller had dialled the number. That needs a plain call from a telephone.
 		return false
 	case d.kind == ToPosition:
 		c.called = nil
-		s.admitTo(c, d.number)
+		s.enqueueIfRoom(c, d.number)
 		return true
-	case d.kind == 0:
-		if _, may := s.deps.Directory.Class(c.From.Unit).match(digits); may {
+	case d.kind == toUnknown:
+		if _, allowed := s.deps.Directory.Class(c.From.Unit).match(digits); allowed {
 			c.called, c.To = nil, 0
-			s.outgoing(c, digits)
+			s.callOutside(c, digits)
 			return true
 		}
 	}
@@ -52,18 +53,18 @@ func (s *Switchboard) forward(c *liveCall, p *party) bool {
 // waits at a position. The class of the forwarded telephone decides, but the call doesn't count against its
 // limit.
 func (s *Switchboard) forwardOut(c *liveCall, p *party, digits string) bool {
-	prefix, may := s.deps.Directory.Class(p.line.Unit()).match(digits)
-	if !may {
+	prefix, allowed := s.deps.Directory.Class(p.line.Unit()).match(digits)
+	if !allowed {
 		return false
 	}
-	to := Target{Digits: digits[prefix.Strip:], Trunk: prefix.Trunk, From: s.shownAs(c)}
+	to := Target{Digits: digits[prefix.Strip:], Trunk: prefix.Trunk, From: s.callerID(c)}
 	if p == c.called {
 		c.called = nil
 		s.ringInstead(c, to)
 		return true
 	}
 	s.ring(c, to, func(l *party) {
-		l.instead = p.line.Unit()
+		l.forwardedFrom = p.line.Unit()
 		c.ringing = append(c.ringing, l)
 	})
 	return true
@@ -71,7 +72,7 @@ func (s *Switchboard) forwardOut(c *liveCall, p *party, digits string) bool {
 
 // ringInstead rings another line instead of the one that was called, for the usual time.
 func (s *Switchboard) ringInstead(c *liveCall, to Target) {
-	s.after(c, s.cfg.Unanswered, func() { s.unreached(c, NoAnswer) })
+	s.setTimeout(c, s.cfg.Unanswered, func() { s.handleUnanswered(c, NoAnswer) })
 	s.ring(c, to, func(l *party) { c.called = l })
 	s.publish(c)
 }

@@ -13,14 +13,18 @@ import (
 // A forwarded telephone names another number, and the caller is connected as if it had dialled that number.
 func TestAForwardedCallGoesWhereTheCallerMayCall(t *testing.T) {
 	for _, c := range []struct {
-		from   fusion.Number
-		to     string
-		rings  fusion.Number // 0: a line outside
-		digits string
-		cause  switchboard.Cause // of the caller's line; empty: it isn't hung up
+		from       fusion.Number
+		forwardTo  string
+		wantUnit   fusion.Number // the telephone that rings next; 0 for an outside number
+		wantDigits string
+		wantCause  switchboard.Cause // of the caller's line; empty: it isn't hung up
 	}{
-		{phoneA, "0803", duty, "", ""}, {phoneA, "912345", 0, "12345", ""},
-		{phoneB, "912345", 0, "", switchboard.NoAnswer}, {phoneA, "0801", 0, "", switchboard.NoAnswer}, {phoneA, "0001", 0, "", switchboard.NoAnswer}, {phoneA, "", 0, "", switchboard.NoAnswer},
+		{phoneA, "0803", dutyPhone, "", ""},             // an extension
+		{phoneA, "912345", 0, "12345", ""},              // an outside number
+		{phoneB, "912345", 0, "", switchboard.NoAnswer}, // this caller may not call outside
+		{phoneA, "0801", 0, "", switchboard.NoAnswer},   // the caller's own number
+		{phoneA, "0001", 0, "", switchboard.NoAnswer},   // a group
+		{phoneA, "", 0, "", switchboard.NoAnswer},       // no number
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
@@ -29,32 +33,32 @@ func TestAForwardedCallGoesWhereTheCallerMayCall(t *testing.T) {
 				called = "0801"
 			}
 			a := s.call(switchboard.Caller{Unit: c.from}, called)
-			first := s.last()
-			first.diverted = c.to
+			first := s.lastDialled()
+			first.forwardTo = c.forwardTo
 			first.Hang(switchboard.Forwarded)
-			next := s.last()
-			if a.cause() != c.cause {
-				t.Errorf("%s to %q: the caller's line ended as %q, want %q", c.from, c.to, a.cause(), c.cause)
+			next := s.lastDialled()
+			if a.cause() != c.wantCause {
+				t.Errorf("%s to %q: the caller's line ended as %q, want %q", c.from, c.forwardTo, a.cause(), c.wantCause)
 			}
-			if c.cause == "" && (next == first || next.caller.Unit != c.rings || next.caller.Digits != c.digits) {
-				t.Errorf("%s to %q: %+v rings", c.from, c.to, next.caller)
+			if c.wantCause == "" && (next == first || next.caller.Unit != c.wantUnit || next.caller.Digits != c.wantDigits) {
+				t.Errorf("%s to %q: %+v rings", c.from, c.forwardTo, next.caller)
 			}
 		})
 	}
 }
 
-// The telephone at the end of the forwarding may not answer for long, while the caller waits.
+// The telephone that a call is forwarded to may ring unanswered for many rounds while the caller waits.
 func TestAForwardedTelephoneRingsInEachRound(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.phones = append(s.phones, phoneA)
-		s.dutyless.Store(true)
+		s.noDutyPhone.Store(true)
 		s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "110")
 		for round := range 10 {
-			first := s.last()
-			first.diverted = phoneB.String()
+			first := s.lastDialled()
+			first.forwardTo = phoneB.String()
 			first.Hang(switchboard.Forwarded)
-			next := s.last()
+			next := s.lastDialled()
 			if first.caller.Unit != phoneA || next.caller.Unit != phoneB {
 				t.Fatalf("round %d: %s rings, then %s", round, first.caller.Unit, next.caller.Unit)
 			}
@@ -69,21 +73,21 @@ func TestAWaitingCallRingsAtTheMobileOfAPosition(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.phones = append(s.phones, phoneA)
-		s.dutyless.Store(true)
+		s.noDutyPhone.Store(true)
 		caller := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "8000")
-		first := s.last()
-		first.diverted = "913800000000"
+		first := s.lastDialled()
+		first.forwardTo = "913800000000"
 		first.Hang(switchboard.Forwarded)
-		mobile := s.last()
+		mobile := s.lastDialled()
 		if mobile.caller.Digits != "13800000000" || mobile.caller.Trunk != "pstn" {
 			t.Fatalf("%+v rings", mobile.caller)
 		}
 		time.Sleep(40 * time.Second) // the next rounds
-		if s.last() != mobile {
-			t.Errorf("%+v rings, too", s.last().caller)
+		if s.lastDialled() != mobile {
+			t.Errorf("%+v rings, too", s.lastDialled().caller)
 		}
 		s.board.Answered(mobile, false)
-		if c := s.only(t); c.Status != switchboard.StatusAnswered || c.To != phoneA || !caller.seated() || !mobile.seated() {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusAnswered || c.To != phoneA || !caller.seated() || !mobile.seated() {
 			t.Errorf("%+v", c)
 		}
 	})
@@ -91,21 +95,21 @@ func TestAWaitingCallRingsAtTheMobileOfAPosition(t *testing.T) {
 
 // Only numbers that the forwarded telephone may call are allowed.
 func TestACallerFromOutsideIsForwardedAsTheTelephoneMayCall(t *testing.T) {
-	for unit, rings := range map[fusion.Number]string{phoneA: "12345", phoneB: ""} {
+	for unit, wantDigits := range map[fusion.Number]string{phoneA: "12345", phoneB: ""} {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
 			s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "8000")
-			c, err := s.board.Answer(s.only(t).ID, dispatcher)
+			c, err := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: unit}); err != nil {
 				t.Fatal(err)
 			}
-			called := s.last()
-			called.diverted = "912345"
+			called := s.lastDialled()
+			called.forwardTo = "912345"
 			called.Hang(switchboard.Forwarded)
-			if next := s.last(); next.caller.Digits != rings {
+			if next := s.lastDialled(); next.caller.Digits != wantDigits {
 				t.Errorf("%s: %+v rings", unit, next.caller)
 			}
 		})
@@ -118,8 +122,8 @@ func TestTelephonesForwardedToEachOtherEndTheCall(t *testing.T) {
 		a := s.call(switchboard.Caller{Unit: phoneA}, "0802")
 		n := 0
 		for ; a.cause() == "" && n < 20; n++ {
-			l := s.last()
-			l.diverted = map[fusion.Number]string{phoneB: "0803", duty: "0802"}[l.caller.Unit]
+			l := s.lastDialled()
+			l.forwardTo = map[fusion.Number]string{phoneB: "0803", dutyPhone: "0802"}[l.caller.Unit]
 			l.Hang(switchboard.Forwarded)
 			synctest.Wait()
 		}
@@ -133,15 +137,15 @@ func TestAnEmergencyServiceSeesAHiddenNumber(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn", Withheld: true}, "8000")
-		c, err := s.board.Answer(s.only(t).ID, dispatcher)
+		c, err := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: 119}); err != nil {
 			t.Fatal(err)
 		}
-		if out := s.last(); out.caller.Digits != "119" || s.shown != "13800000000" {
-			t.Errorf("%s sees %q", out.caller.Digits, s.shown)
+		if out := s.lastDialled(); out.caller.Digits != "119" || s.lastCallerID != "13800000000" {
+			t.Errorf("%s sees %q", out.caller.Digits, s.lastCallerID)
 		}
 	})
 }
@@ -151,8 +155,8 @@ func TestACallerWhoHidesItsNumberIsShownToNobodyElse(t *testing.T) {
 		s := newSite(t)
 		s.phones = append(s.phones, phoneA)
 		s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn", Withheld: true}, "110")
-		if s.last(); s.shown != "anonymous" || s.only(t).From.Digits != "13800000000" {
-			t.Errorf("the telephone shows %q", s.shown)
+		if s.lastDialled(); s.lastCallerID != "anonymous" || s.onlyCall(t).From.Digits != "13800000000" {
+			t.Errorf("the telephone shows %q", s.lastCallerID)
 		}
 	})
 }

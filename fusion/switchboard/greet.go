@@ -19,12 +19,12 @@ func (s *Switchboard) greetLater(c *liveCall) {
 	var t *time.Timer
 	t = time.AfterFunc(s.cfg.Greet, func() {
 		s.locked(func() {
-			if c.greeting == t && c.waits() {
+			if c.greetingTimer == t && c.waits() {
 				s.greet(c)
 			}
 		})
 	})
-	c.greeting = t
+	c.greetingTimer = t
 }
 
 // greet tells a waiting caller why it waits, and answers the caller's line for that.
@@ -33,7 +33,7 @@ func (s *Switchboard) greet(c *liveCall) {
 	if p == nil || p.gone {
 		return
 	}
-	if p.up {
+	if p.answered {
 		p.line.Play(c.tone())
 		return
 	}
@@ -41,11 +41,11 @@ func (s *Switchboard) greet(c *liveCall) {
 		err := p.line.Answer(ctx)
 		s.locked(func() {
 			switch {
-			case p.gone || c.Status == StatusEnded || p.up:
+			case p.gone || c.Status == StatusEnded || p.answered:
 			case err != nil: // the caller has gone
 				s.handleLineEnded(p, Normal)
 			default:
-				p.up = true
+				p.answered = true
 				if c.calling == p && c.waits() {
 					p.line.Play(c.tone())
 					s.publish(c) // another node can take over the line now
@@ -70,7 +70,7 @@ func (c *liveCall) tone() Tone {
 func (s *Switchboard) ringBack(c *liveCall) {
 	switch {
 	case c.calling == nil || c.calling.gone:
-	case c.calling.up:
+	case c.calling.answered:
 		c.calling.line.Play(RingBack)
 	default:
 		c.calling.line.Ringing()

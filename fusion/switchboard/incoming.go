@@ -13,14 +13,14 @@ import (
 func (s *Switchboard) Incoming(line Line, digits string) {
 	s.locked(func() {
 		from := line.Caller()
-		if s.full(digits) || s.closed {
+		if s.isFull(digits) || s.closed {
 			s.refuse(line, Overloaded)
 			if from.Unit == 0 {
-				s.miss(from, digits, string(Overloaded))
+				s.recordMissed(from, digits, string(Overloaded))
 			}
 			return
 		}
-		c := s.begin(from, StatusRinging)
+		c := s.newCall(from, StatusRinging)
 		c.calling = s.addLine(c, line)
 		if from.Unit == 0 {
 			s.handleOutside(c, digits)
@@ -30,16 +30,16 @@ func (s *Switchboard) Incoming(line Line, digits string) {
 	})
 }
 
-// full reports whether there is no room for another call. Emergency calls may use a tenth more. Calls that were
-// taken over don't count, so that a node isn't full just when another one is gone.
-func (s *Switchboard) full(dialled string) bool {
+// isFull reports whether there is no room for another call. Emergency calls may exceed the limit by a tenth.
+// Calls taken over from another node don't count, so that its failure doesn't fill this one.
+func (s *Switchboard) isFull(dialled string) bool {
 	own := 0
 	for _, c := range s.calls {
 		if !c.adopted {
 			own++
 		}
 	}
-	return own >= s.cfg.Calls && (own >= s.cfg.Calls+s.cfg.Calls/10 || !s.emergency(dialled))
+	return own >= s.cfg.Calls && (own >= s.cfg.Calls+s.cfg.Calls/10 || !s.isEmergency(dialled))
 }
 
 func (s *Switchboard) refuse(line Line, cause Cause) {
@@ -53,11 +53,11 @@ func (s *Switchboard) handleOutside(c *liveCall, digits string) {
 		s.finish(c, NotFound)
 		return
 	}
-	if s.emergency(digits) { // this site answers the emergency number
+	if s.isEmergency(digits) { // this site answers the emergency number
 		s.enqueue(c, pos)
 		return
 	}
-	s.admitTo(c, pos)
+	s.enqueueIfRoom(c, pos)
 }
 
 // handleInside handles a call from one of our extensions.
@@ -70,7 +70,7 @@ func (s *Switchboard) handleInside(c *liveCall, digits string) {
 	case ToGroup:
 		s.toGroup(c, d.number)
 	case ToPosition:
-		s.admitTo(c, d.number)
+		s.enqueueIfRoom(c, d.number)
 	case ToUnit:
 		s.toUnit(c, d.number)
 	default:
@@ -79,7 +79,7 @@ func (s *Switchboard) handleInside(c *liveCall, digits string) {
 			s.pickUp(c, number)
 			return
 		}
-		s.outgoing(c, digits)
+		s.callOutside(c, digits)
 	}
 }
 
@@ -123,12 +123,12 @@ func (s *Switchboard) intoGroup(c *liveCall, p *party, group fusion.Number, opt 
 		return
 	}
 	s.nextPhase(c)
-	p.up, c.Group, c.returnTo = true, group, 0
+	p.answered, c.Group, c.returnTo = true, group, 0
 	if c.Answered.IsZero() {
 		c.Answered = time.Now()
 	}
 	p.line.Play(tone)
-	s.set(c, StatusInGroup)
+	s.setStatus(c, StatusInGroup)
 }
 
 // toUnit rings a unit's telephone, its console, or both.
@@ -144,15 +144,15 @@ func (s *Switchboard) toUnit(c *liveCall, unit fusion.Number) {
 		return
 	}
 	c.calling.line.Ringing()
-	s.set(c, StatusRinging)
-	s.after(c, s.cfg.Unanswered, func() { s.unreached(c, NoAnswer) })
+	s.setStatus(c, StatusRinging)
+	s.setTimeout(c, s.cfg.Unanswered, func() { s.handleUnanswered(c, NoAnswer) })
 	if phone {
-		s.ring(c, Target{Unit: unit, From: s.shownAs(c)}, func(p *party) { c.called = p })
+		s.ring(c, Target{Unit: unit, From: s.callerID(c)}, func(p *party) { c.called = p })
 	}
 }
 
-// shownAs returns the caller ID that the called person sees.
-func (s *Switchboard) shownAs(c *liveCall) string {
+// callerID returns the caller ID that the called person sees.
+func (s *Switchboard) callerID(c *liveCall) string {
 	switch {
 	case c.From.Unit != 0:
 		return c.From.Unit.String()
@@ -163,10 +163,10 @@ func (s *Switchboard) shownAs(c *liveCall) string {
 	return c.From.Digits
 }
 
-// ring dials a target for a call, and calls keep with its line, unless the call went elsewhere meanwhile. If
-// somebody has taken the call by then, the telephone lists no missed one.
-func (s *Switchboard) ring(c *liveCall, to Target, keep func(*party)) {
-	phase, err := c.phase, s.fenced(to.Trunk, c.Exercise)
+// ring dials a target in the background, and passes the new line to onLine. If the call was rerouted or has
+// ended meanwhile, it hangs the line up instead.
+func (s *Switchboard) ring(c *liveCall, to Target, onLine func(*party)) {
+	phase, err := c.phase, s.checkFence(to.Trunk, c.Exercise)
 	s.dialing++
 	s.background(func(ctx context.Context) {
 		var line Line
@@ -174,29 +174,30 @@ func (s *Switchboard) ring(c *liveCall, to Target, keep func(*party)) {
 			line, err = s.deps.Dialler.Dial(ctx, to)
 		}
 		s.locked(func() {
-			was := s.dialed(line)
+			early := s.finishDial(line)
 			switch {
 			case c.phase != phase || c.Status == StatusEnded:
-				if err == nil && !was.ended {
-					s.refuse(line, c.tooLate())
+				if err == nil && !early.ended {
+					s.refuse(line, c.lateDialCause())
 				}
 			case err != nil:
 				s.deps.Log.Info("call not put through", "call", c.ID.String(), "error", err)
 				if c.robot != nil {
 					c.robot.NotDialled(err)
 				}
-				s.missedRing(c, causeOf(err))
+				s.handleRingFailure(c, causeOf(err))
 			default:
 				p := s.addLine(c, line)
-				keep(p)
-				s.catchUp(p, was)
+				onLine(p)
+				s.replayEarlyEvents(p, early)
 			}
 		})
 	})
 }
 
-// tooLate returns why a line isn't needed that was dialled for an earlier phase of the call.
-func (c *liveCall) tooLate() Cause {
+// lateDialCause returns the cause for hanging up a line that is no longer needed when Dial returns it. With
+// Elsewhere the telephone lists no missed call.
+func (c *liveCall) lateDialCause() Cause {
 	switch c.Status {
 	case StatusAnswered, StatusHeld, StatusInGroup:
 		return Elsewhere
@@ -204,33 +205,34 @@ func (c *liveCall) tooLate() Cause {
 	return Normal
 }
 
-// dialed returns what a line did before Dial returned it. Such events are dropped once no Dial is running.
-func (s *Switchboard) dialed(line Line) (was earlyEvents) {
+// finishDial notes that a Dial has returned, and returns the events that its line has had so far. Unclaimed
+// events are dropped once no Dial is running.
+func (s *Switchboard) finishDial(line Line) (early earlyEvents) {
 	if e := s.early[line]; e != nil {
-		was = *e
+		early = *e
 		delete(s.early, line)
 	}
 	if s.dialing--; s.dialing == 0 {
 		clear(s.early)
 	}
-	return was
+	return early
 }
 
-// catchUp handles those events: a telephone may answer before Dial returns.
-func (s *Switchboard) catchUp(p *party, was earlyEvents) {
+// replayEarlyEvents handles what a line did before Dial returned it: a telephone may answer that fast.
+func (s *Switchboard) replayEarlyEvents(p *party, early earlyEvents) {
 	switch {
-	case was.ended:
-		s.handleLineEnded(p, was.cause)
-	case was.answered:
-		p.up = true
+	case early.ended:
+		s.handleLineEnded(p, early.cause)
+	case early.answered:
+		p.answered = true
 		s.connect(p)
-	case was.rang:
-		s.rang(p)
+	case early.rang:
+		s.handleRinging(p)
 	}
 }
 
-// unknown returns the event record of a line that Dial may be about to return.
-func (s *Switchboard) unknown(line Line) *earlyEvents {
+// earlyEventsOf returns where to note the events of an unknown line, which Dial may be about to return.
+func (s *Switchboard) earlyEventsOf(line Line) *earlyEvents {
 	if s.dialing == 0 {
 		return &earlyEvents{}
 	}
@@ -242,21 +244,21 @@ func (s *Switchboard) unknown(line Line) *earlyEvents {
 	return e
 }
 
-// missedRing ends a call if only the failed line could have answered it.
-func (s *Switchboard) missedRing(c *liveCall, cause Cause) {
+// handleRingFailure ends a call if only the failed line could have answered it.
+func (s *Switchboard) handleRingFailure(c *liveCall, cause Cause) {
 	switch {
 	case c.emergency != nil && c.waits():
 		s.nextTrunk(c)
 	case c.Status != StatusRinging && c.Status != StatusDialling:
 	case c.To != 0 && s.deps.Directory.Online(c.To) && cause != Refused && c.robot == nil: // its console still rings
 	default:
-		s.unreached(c, cause)
+		s.handleUnanswered(c, cause)
 	}
 }
 
-// unreached ends a call that nobody took. A transferred call returns to where it came from.
-func (s *Switchboard) unreached(c *liveCall, cause Cause) {
-	if s.comesBack(c, cause) {
+// handleUnanswered ends a call that nobody took. A transferred call returns to where it came from.
+func (s *Switchboard) handleUnanswered(c *liveCall, cause Cause) {
+	if s.returnToReferrer(c, cause) {
 		return
 	}
 	if c.returnTo == 0 {
@@ -286,9 +288,9 @@ func causeOf(err error) Cause {
 	return Failed
 }
 
-// admitTo puts a new call into a position's queue (席位), unless too many wait there.
-func (s *Switchboard) admitTo(c *liveCall, pos fusion.Number) {
-	if s.waiting(pos) >= s.cfg.Queue {
+// enqueueIfRoom puts a new call into a position's queue (席位), unless too many wait there.
+func (s *Switchboard) enqueueIfRoom(c *liveCall, pos fusion.Number) {
+	if s.queueLength(pos) >= s.cfg.Queue {
 		c.Position = pos
 		s.finish(c, BusyHere)
 		return
@@ -296,7 +298,7 @@ func (s *Switchboard) admitTo(c *liveCall, pos fusion.Number) {
 	s.enqueue(c, pos)
 }
 
-func (s *Switchboard) waiting(pos fusion.Number) (n int) {
+func (s *Switchboard) queueLength(pos fusion.Number) (n int) {
 	for _, c := range s.calls {
 		if c.Position == pos && c.Status == StatusQueued {
 			n++
@@ -310,10 +312,10 @@ func (s *Switchboard) waiting(pos fusion.Number) (n int) {
 // nobody would hear the call is skipped.
 func (s *Switchboard) enqueue(c *liveCall, pos fusion.Number) {
 	s.nextPhase(c)
-	pos = s.staffed(pos)
+	pos = s.attendedPosition(pos)
 	c.Position = pos
-	s.set(c, StatusQueued)
-	if c.calling != nil && c.calling.up {
+	s.setStatus(c, StatusQueued)
+	if c.calling != nil && c.calling.answered {
 		s.greet(c)
 	} else {
 		s.ringBack(c)
@@ -324,7 +326,7 @@ func (s *Switchboard) enqueue(c *liveCall, pos fusion.Number) {
 		phones = append(phones, s.deps.Directory.DutyPhone(pos))
 	}
 	s.ringAll(c, phones)
-	s.attend(c, s.cfg.DutyAfter)
+	s.watchQueuedCall(c, s.cfg.DutyAfter)
 }
 
 // ringAll rings telephones for a waiting call. Those that ring already continue.
@@ -333,7 +335,7 @@ func (s *Switchboard) ringAll(c *liveCall, units []fusion.Number) {
 		if n == 0 || n == c.From.Unit || c.isRinging(n) || !s.deps.Dialler.Registered(n) {
 			continue
 		}
-		s.ring(c, Target{Unit: n, From: s.shownAs(c)}, func(p *party) {
+		s.ring(c, Target{Unit: n, From: s.callerID(c)}, func(p *party) {
 			if c.isRinging(n) { // it was dialled twice
 				s.drop(p, Elsewhere)
 				return
@@ -348,25 +350,25 @@ func (s *Switchboard) ringAll(c *liveCall, units []fusion.Number) {
 func (s *Switchboard) escalate(c *liveCall) {
 	next := s.deps.Directory.Overflow(c.Position)
 	if next != 0 && next != c.Position && time.Since(c.Since) >= s.cfg.DutyAfter+s.cfg.Overflow {
-		s.moveOn(c, next)
+		s.moveToPosition(c, next)
 		return
 	}
-	c.forwarded = 0 // telephones may be forwarded again in each round
+	c.forwardCount = 0 // telephones may be forwarded again in each round
 	s.ringAll(c, append(s.deps.Directory.Phones(c.Position), s.deps.Directory.DutyPhone(c.Position)))
 	wait := s.cfg.DutyAfter
 	if left := s.cfg.DutyAfter + s.cfg.Overflow - time.Since(c.Since); left > 0 {
 		wait = min(wait, left)
 	}
-	s.attend(c, wait)
+	s.watchQueuedCall(c, wait)
 }
 
-// outgoing calls outside for an extension, by a trunk, if its class of service allows it.
-func (s *Switchboard) outgoing(c *liveCall, digits string) {
+// callOutside calls outside for an extension, by a trunk, if its class of service allows it.
+func (s *Switchboard) callOutside(c *liveCall, digits string) {
 	c.Digits = digits
 	class := s.deps.Directory.Class(c.From.Unit)
 	prefix, ok := class.match(digits)
-	// With the code 10, 110 is dialled as 10110, which could also be a colleague's full number. No such
-	// colleague exists here.
+	// With the outside-line prefix 10, 110 is dialled as 10110, which could also be a unit's full number. By now
+	// we know that there is no such unit.
 	rest := digits[prefix.Strip:]
 	if d := s.destination(rest); d.kind == ToEmergency && d.digits == rest {
 		s.callEmergency(c, d, prefix.Trunk)
@@ -376,16 +378,16 @@ func (s *Switchboard) outgoing(c *liveCall, digits string) {
 		s.finish(c, NotAllowed)
 		return
 	}
-	if s.out[class.Name] >= class.calls() {
+	if s.outgoingByClass[class.Name] >= class.maxCalls() {
 		s.finish(c, BusyHere)
 		return
 	}
-	s.out[class.Name]++
+	s.outgoingByClass[class.Name]++
 	c.class = class.Name
 	c.calling.line.Ringing()
-	s.set(c, StatusDialling)
-	s.after(c, s.cfg.Unanswered, func() { s.finish(c, NoAnswer) })
-	s.ring(c, Target{Digits: rest, Trunk: prefix.Trunk, From: s.shownAs(c)}, func(p *party) { c.called = p })
+	s.setStatus(c, StatusDialling)
+	s.setTimeout(c, s.cfg.Unanswered, func() { s.finish(c, NoAnswer) })
+	s.ring(c, Target{Digits: rest, Trunk: prefix.Trunk, From: s.callerID(c)}, func(p *party) { c.called = p })
 }
 
 // Answered implements LineEvents.
@@ -394,13 +396,13 @@ func (s *Switchboard) Answered(line Line, early bool) {
 		p := s.lines[line]
 		switch {
 		case p == nil && early:
-			s.unknown(line).rang = true
+			s.earlyEventsOf(line).rang = true
 		case p == nil:
-			s.unknown(line).answered = true
+			s.earlyEventsOf(line).answered = true
 		case early:
-			s.rang(p)
-		case !p.up:
-			p.up = true
+			s.handleRinging(p)
+		case !p.answered:
+			p.answered = true
 			s.connect(p)
 		}
 	})
@@ -418,9 +420,9 @@ func (s *Switchboard) connect(p *party) {
 		}
 	}
 	c.called, c.ringing = p, nil
-	s.leaveLineup(c, true)
+	s.leaveEmergencyQueue(c, true)
 	if c.To == 0 {
-		c.To = p.of() // the telephone that answered a waiting call
+		c.To = p.dialledUnit() // the telephone that answered a waiting call
 	}
 	if c.Group != 0 { // a dispatcher is calling it into a group
 		s.intoGroup(c, p, c.Group, s.callOptions(p))
@@ -432,7 +434,7 @@ func (s *Switchboard) connect(p *party) {
 // bridge connects a call's lines, and the console that serves it, in one conversation.
 func (s *Switchboard) bridge(c *liveCall) {
 	s.nextPhase(c)
-	s.handedOver(c)
+	s.releaseReferrer(c)
 	c.returnTo = 0
 	if c.Talk.IsZero() {
 		c.Talk = s.deps.Talks.OpenCall(c.ID, c.Floor)
@@ -440,26 +442,26 @@ func (s *Switchboard) bridge(c *liveCall) {
 	if c.Answered.IsZero() {
 		c.Answered = time.Now()
 	}
-	s.set(c, StatusAnswered)
+	s.setStatus(c, StatusAnswered)
 	for _, p := range c.parties() {
-		s.take(c, p)
+		s.answerAndSeat(c, p)
 	}
-	s.limit(c)
-	s.watchOver(c)
+	s.limitDuration(c)
+	s.watchConsole(c)
 }
 
-// limit ends a call with an outside line after the time that its class of service allows. Emergency calls
-// have no limit.
-func (s *Switchboard) limit(c *liveCall) {
+// limitDuration ends a call with an outside line after the time that its class of service allows. Emergency
+// calls have no limit.
+func (s *Switchboard) limitDuration(c *liveCall) {
 	if c.class != "" && c.emergency == nil {
 		class := s.deps.Directory.Class(c.From.Unit)
-		s.after(c, class.minutes(), func() { s.finish(c, Normal) })
+		s.setTimeout(c, class.maxDuration(), func() { s.finish(c, Normal) })
 	}
 }
 
-// take answers a line of a call if necessary, and seats it.
-func (s *Switchboard) take(c *liveCall, p *party) {
-	if p.up {
+// answerAndSeat answers a line of a call if necessary, and seats it.
+func (s *Switchboard) answerAndSeat(c *liveCall, p *party) {
+	if p.answered {
 		s.seatInCall(c, p)
 		return
 	}
@@ -472,7 +474,7 @@ func (s *Switchboard) take(c *liveCall, p *party) {
 				c.Answered = time.Time{}
 				s.handleLineEnded(p, Normal)
 			default:
-				p.up = true
+				p.answered = true
 				s.seatInCall(c, p)
 			}
 		})
@@ -491,7 +493,7 @@ func (s *Switchboard) seatInCall(c *liveCall, p *party) {
 		return
 	}
 	if c.Status == StatusHeld {
-		s.park(p)
+		s.holdLine(p)
 	}
 }
 
@@ -512,7 +514,7 @@ func (s *Switchboard) Ended(line Line, cause Cause) {
 			s.handleLineEnded(p, cause)
 			return
 		}
-		e := s.unknown(line)
+		e := s.earlyEventsOf(line)
 		e.ended, e.cause = true, cause
 	})
 }
@@ -536,17 +538,17 @@ func (s *Switchboard) handleLineEnded(p *party, cause Cause) {
 		c.referrer, c.recall = nil, p.line.Unit()
 		return
 	}
-	if p == c.called && !p.up {
+	if p == c.called && !p.answered {
 		if cause == Forwarded && s.forward(c, p) {
 			return
 		} else if cause == Forwarded {
 			cause = NoAnswer
 		}
 		c.called = nil
-		s.missedRing(c, cause)
+		s.handleRingFailure(c, cause)
 		return
 	}
-	if p == c.calling && !p.up && cause == Failed { // our answer didn't set the call up, so nobody has spoken
+	if p == c.calling && !p.answered && cause == Failed { // our answer didn't set the call up, so nobody has spoken
 		c.Answered = time.Time{}
 	}
 	s.finish(c, cause)

@@ -114,7 +114,7 @@ type Target struct {
 	Digits  string
 	Trunk   string
 	From    string // the caller ID to show
-	Hasty   bool   // there are other trunks, so give this one up after some seconds without a sign
+	Hasty   bool   // there are other trunks, so give this one up after some seconds without a response
 	Patient bool   // it may ring without a time limit
 }
 

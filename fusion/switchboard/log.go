@@ -12,9 +12,10 @@ import (
 )
 
 const (
-	logWithin    = 30 * time.Second
-	missedWithin = 7 * 24 * time.Hour // a later call doesn't count as returning the missed one
-	maxMissed    = 200
+	logTimeout      = 30 * time.Second
+	callBackWindow  = 7 * 24 * time.Hour // a later call doesn't count as returning the missed one
+	maxMissed       = 200                // missed calls that are searched
+	minCallerDigits = 3                  // a shorter caller ID matches no call back
 )
 
 // Record is the site's record. cluster.Node implements it.
@@ -24,7 +25,8 @@ type Record interface {
 	WriteOrHold(ctx context.Context, t command.Type, id fusion.ID, payload any) error
 }
 
-// Log writes finished calls into the record, and marks missed calls that they return.
+// Log writes finished calls into the record. If one calls a missed caller back, it marks that call as
+// returned.
 type Log struct {
 	record Record
 	newID  func() fusion.ID
@@ -34,22 +36,22 @@ type Log struct {
 // NewLog makes a Log.
 func NewLog(r Record, newID func() fusion.ID, log *slog.Logger) *Log { return &Log{r, newID, log} }
 
-// Add records a finished call, also without a quorum. The record has the call's ID, so several nodes that
-// record one call make one record. If a node was wrongly taken for dead, its call was recorded too early;
-// then the later end counts.
+// Add logs a finished call, even without a quorum. The entry has the call's ID, so several nodes that log one
+// call make one entry. If a node was wrongly taken for dead, its call was logged too early; then the later
+// end wins.
 func (l *Log) Add(r state.CallRecord) {
-	ctx, cancel := context.WithTimeout(context.Background(), logWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), logTimeout)
 	defer cancel()
 	if version, _ := state.Look(l.record, (*state.View).ClusterVersion); version < state.PlansSince {
 		r.Exercise = "" // older nodes couldn't read the record
 	}
 	used, _ := state.Find(l.record, (*state.View).Used, r.ID)
-	old, there := state.Find(l.record, (*state.View).Call, r.ID)
+	old, logged := state.Find(l.record, (*state.View).Call, r.ID)
 	id := r.ID
 	switch {
-	case there && old.End < r.End:
+	case logged && old.End < r.End:
 		id = l.newID()
-	case !there && used: // a client used the call's ID for another request: record the call under a new ID
+	case !logged && used: // a client used the call's ID for another request: record the call under a new ID
 		id = l.newID()
 		r.ID = id
 	}
@@ -57,7 +59,7 @@ func (l *Log) Add(r state.CallRecord) {
 		l.log.Error("call not logged", "call", r.ID.String(), "error", err)
 		return
 	}
-	for _, m := range l.returned(r) {
+	for _, m := range l.missedCallsReturnedBy(r) {
 		m.Returned = true
 		if err := l.record.WriteOrHold(ctx, command.CallLog, l.newID(), m); err != nil {
 			l.log.Error("missed call not marked as returned", "call", m.ID.String(), "error", err)
@@ -65,12 +67,12 @@ func (l *Log) Add(r state.CallRecord) {
 	}
 }
 
-// returned finds the missed calls that an answered call returns.
-func (l *Log) returned(r state.CallRecord) (list []state.CallRecord) {
+// missedCallsReturnedBy finds the missed calls whose caller was reached by the call r.
+func (l *Log) missedCallsReturnedBy(r state.CallRecord) (list []state.CallRecord) {
 	if !byPerson(r) || r.Answered == 0 || r.To == 0 && r.ToDigits == "" {
 		return nil
 	}
-	from := r.Start - state.Millis(missedWithin.Milliseconds())
+	from := r.Start - state.Millis(callBackWindow.Milliseconds())
 	missed, _ := state.Find(l.record, (*state.View).Calls,
 		state.CallFilter{From: from, To: r.Start, Result: "missed", Limit: maxMissed})
 	for _, m := range missed {
@@ -81,7 +83,8 @@ func (l *Log) returned(r state.CallRecord) (list []state.CallRecord) {
 	return list
 }
 
-// byPerson reports whether one of our people made a call. A warning's call doesn't ask what the other end wanted.
+// byPerson reports whether one of our people made a call. An automatic call, such as a warning, is no call
+// back.
 func byPerson(r state.CallRecord) bool { return r.From != 0 && r.By != "system" }
 
 // callsBack reports whether call r returns the missed call m. Extensions are compared by number. An outside
@@ -94,5 +97,5 @@ func callsBack(r, m state.CallRecord) bool {
 	if i := strings.LastIndexByte(digits, '<'); i >= 0 {
 		digits = strings.TrimSuffix(digits[i+1:], ">")
 	}
-	return len(digits) >= 3 && strings.HasSuffix(r.ToDigits, digits)
+	return len(digits) >= minCallerDigits && strings.HasSuffix(r.ToDigits, digits)
 }

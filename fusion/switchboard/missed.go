@@ -15,7 +15,7 @@ type MissedCalls interface {
 const (
 	// An exchange repeats a refused call by its other routes. Within this time that is one missed call.
 	repeatWithin = 30 * time.Second
-	// Callers that are recorded within repeatWithin. Further ones are only logged.
+	// At most so many callers are recorded within repeatWithin. Further ones are only logged.
 	maxRefused = 1000
 )
 
@@ -24,21 +24,21 @@ type outsideCaller struct{ trunk, digits string }
 
 // Missed implements MissedCalls, so that dispatchers can call back.
 func (s *Switchboard) Missed(from Caller, dialled, cause string) {
-	s.locked(func() { s.miss(from, dialled, cause) })
+	s.locked(func() { s.recordMissed(from, dialled, cause) })
 }
 
-// miss records a call from outside that never became a live call.
-func (s *Switchboard) miss(from Caller, dialled, cause string) {
-	now, who := time.Now(), outsideCaller{from.Trunk, from.Digits}
+// recordMissed records a call from outside that never became a live call.
+func (s *Switchboard) recordMissed(from Caller, dialled, cause string) {
+	now, caller := time.Now(), outsideCaller{from.Trunk, from.Digits}
 	maps.DeleteFunc(s.refused, func(_ outsideCaller, at time.Time) bool { return now.Sub(at) >= repeatWithin })
-	if _, repeated := s.refused[who]; repeated {
+	if _, repeated := s.refused[caller]; repeated {
 		return
 	}
 	s.logMissed(from, cause)
 	if len(s.refused) >= maxRefused {
 		return
 	}
-	s.refused[who] = now
+	s.refused[caller] = now
 	c := Call{ID: s.deps.NewID(), From: from, Started: now}
 	c.Position, _ = s.deps.Directory.TrunkEntry(from.Trunk, dialled)
 	s.background(func(context.Context) { s.deps.Record(c.record(now)) })
@@ -48,7 +48,7 @@ func (s *Switchboard) logMissed(from Caller, cause string) {
 	s.deps.Log.Warn("a call from outside couldn't be taken", "trunk", from.Trunk, "from", from.Digits, "cause", cause)
 }
 
-// turnedAway reports whether a call from outside ended unanswered for a cause of ours.
+// turnedAway reports whether a call from outside ended unanswered because we couldn't take it.
 func (c Call) turnedAway() bool {
 	if c.From.Trunk == "" || !c.Answered.IsZero() {
 		return false

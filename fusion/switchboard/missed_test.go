@@ -32,7 +32,7 @@ func TestACallThatATransportRefusesIsMissedOnce(t *testing.T) {
 func TestACallerWhoFindsTheQueueFullIsMissed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		for range 20 {
+		for range 20 { // the default of Config.Queue
 			s.call(switchboard.Caller{Digits: "13900000000", Trunk: "pstn"}, "0901")
 		}
 		l := s.call(switchboard.Caller{Digits: "13900001231", Trunk: "pstn"}, "0901")
@@ -47,7 +47,7 @@ func TestACallerWhoFindsTheQueueFullIsMissed(t *testing.T) {
 func TestACallerWhoFindsTheSwitchboardFullIsMissed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		for range 500 {
+		for range 500 { // the default of Config.Calls
 			s.call(switchboard.Caller{Unit: phoneA}, "0001")
 		}
 		l := s.call(switchboard.Caller{Digits: "13900001231", Trunk: "pstn"}, "0901")

@@ -11,97 +11,97 @@ import (
 // name, or earlier at a node where somebody acts on it. A call with a telephone line goes on if the line can
 // be taken over, and sooner, because somebody hears nothing. Otherwise it has ended.
 
-// lineGrace divides Grace: lines are taken over after a quarter of it. If the node comes back after all, it
+// Lines are taken over after SiteConfig.Grace / lineGraceDivisor. If their node comes back after all, it
 // gives them up.
-const lineGrace = 4
+const lineGraceDivisor = 4
 
-// doubtSelf is called when a node has gone. If all others went at once, this node was probably stalled itself,
-// and they still serve their telephones. So it waits for them longer. mu is held.
-func (s *Site) doubtSelf(now time.Time) {
-	if len(s.up) == 0 && now.Sub(s.lastDown) < s.cfg.Grace/lineGrace {
+// detectOwnStall is called when a node has gone. If all others went at once, this node was probably stalled
+// itself, and they still serve their telephones. So it waits for them longer. mu is held.
+func (s *Site) detectOwnStall(now time.Time) {
+	if len(s.up) == 0 && now.Sub(s.lastDown) < s.cfg.Grace/lineGraceDivisor {
 		s.noTakeoverUntil = now.Add(3 * s.cfg.Grace)
 	}
 	s.lastDown = now
 }
 
-// orphaned makes orphans of a node's calls if it is still away; if lines is set, only of those whose line can
-// be taken over.
-func (s *Site) orphaned(node string, lines bool) {
+// markOrphans marks a node's calls as orphans if the node is still down. With linesOnly it marks only the
+// calls whose telephone line can be taken over.
+func (s *Site) markOrphans(node string, linesOnly bool) {
 	s.mu.Lock()
 	if s.up[node] || s.closed {
 		s.mu.Unlock()
 		return
 	}
-	doubt := time.Until(s.noTakeoverUntil)
-	if doubt > 0 && lines {
-		time.AfterFunc(doubt, func() { s.orphaned(node, true) })
+	holdOff := time.Until(s.noTakeoverUntil)
+	if holdOff > 0 && linesOnly {
+		time.AfterFunc(holdOff, func() { s.markOrphans(node, true) })
 	}
-	for _, c := range s.copies {
-		due := !lines
+	for _, c := range s.remoteCalls {
+		due := !linesOnly
 		if c.Call.Carried != "" {
-			due = doubt <= 0
+			due = holdOff <= 0
 		}
 		c.orphan = c.orphan || c.Owner == node && due
 	}
 	s.mu.Unlock()
-	s.settle(false)
+	s.resolveOrphans(false)
 }
 
-// listed handles a node's list of its calls. Any other calls that we know from it belong to a time before its
-// restart.
-func (s *Site) listed(node string, all []fusion.ID) {
+// handleCallList handles a node's list of its calls. Its other calls that we know of are from before its
+// restart, and become orphans.
+func (s *Site) handleCallList(node string, all []fusion.ID) {
 	s.mu.Lock()
-	for id, c := range s.copies {
+	for id, c := range s.remoteCalls {
 		c.orphan = c.orphan || c.Owner == node && !slices.Contains(all, id)
 	}
 	s.mu.Unlock()
-	s.settle(false)
+	s.resolveOrphans(false)
 }
 
-// settle decides about the orphans. Those that another node should take are checked again later, because that
-// node may not know of them.
-func (s *Site) settle(late bool) {
-	s.reporting.Lock()
+// resolveOrphans ends or adopts the orphans. Those that another node should adopt are checked again later,
+// with overdue set, because that node may not know of them.
+func (s *Site) resolveOrphans(overdue bool) {
+	s.reportMu.Lock()
 	s.mu.Lock()
-	var lost, ended, mine []Call
-	wait := false
-	for id, c := range s.copies {
+	var lost, ended, claimed []Call
+	checkAgain := false
+	for id, c := range s.remoteCalls {
 		switch {
 		case !c.orphan || s.closed:
-		// After this time two nodes might take the same line from each other.
-		case c.Call.stuck() || late && c.Call.Lined:
-			delete(s.copies, id)
+			// An overdue line is given up, since two nodes might take it from each other.
+		case c.Call.endsWithNode() || overdue && c.Call.Lined:
+			delete(s.remoteCalls, id)
 			if s.takesOver(c.Owner) {
 				c.Call.Cause = NodeLost
 				go s.cfg.Record(c.Call.record(time.Now()))
 				ended = append(ended, c.Call)
 			}
 			lost = append(lost, c.Call)
-		case late || s.takesOver(c.Owner):
-			mine = append(mine, s.claim(c))
+		case overdue || s.takesOver(c.Owner):
+			claimed = append(claimed, s.claim(c))
 		default:
-			wait = true
+			checkAgain = true
 		}
 	}
-	fs := s.watchers()
+	watchers := s.watchers()
 	s.mu.Unlock()
 	for _, c := range lost {
 		c.Status, c.Cause, c.Since, c.Talk = StatusEnded, NodeLost, time.Now(), fusion.Talk{}
 		s.cfg.Talks.CloseCall(fusion.CallTalk(c.ID), string(NodeLost))
-		for _, f := range fs {
+		for _, f := range watchers {
 			f(c)
 		}
 	}
-	s.reporting.Unlock()
+	s.reportMu.Unlock()
 	for _, c := range ended {
 		s.board.locked(func() { s.board.reportAbandoned(c) })
 	}
-	for _, c := range mine {
+	for _, c := range claimed {
 		s.cfg.Log.Info("a call goes on at this node", "call", c.ID.String(), "status", string(c.Status))
 		s.board.Adopt(c)
 	}
-	if wait {
-		time.AfterFunc(2*s.cfg.Grace, func() { s.settle(true) })
+	if checkAgain {
+		time.AfterFunc(2*s.cfg.Grace, func() { s.resolveOrphans(true) })
 	}
 }
 
@@ -117,6 +117,6 @@ func (s *Site) takesOver(owner string) bool {
 
 // claim marks a call as ours. The caller then gives it to the switchboard. mu is held.
 func (s *Site) claim(c *remoteCall) Call {
-	s.gens[c.Call.ID] = c.Gen + 1
+	s.generations[c.Call.ID] = c.Gen + 1
 	return c.Call
 }

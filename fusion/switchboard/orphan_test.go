@@ -13,17 +13,17 @@ import (
 // A node that wakes from a stall finds all others gone, and meets them again one by one.
 func TestANodeThatWasStalledLeavesTheOthersTheirTelephones(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c, there := newCounty(t, "n1", "n2", "n3"), true
-		owner := c.carries(&there)
-		line := c.nodes["n2"].callsGroup(owner)
-		c.part("n1", "n2")
-		c.part("n1", "n3")
+		c, phoneReachable := newCluster(t, "n1", "n2", "n3"), true
+		owner := c.enableTakeover(&phoneReachable)
+		line := c.nodes["n2"].dialGroup(owner)
+		c.disconnect("n1", "n2")
+		c.disconnect("n1", "n3")
 		time.Sleep(100 * time.Millisecond)
-		c.meet("n1", "n3")
+		c.connect("n1", "n3")
 		time.Sleep(1200 * time.Millisecond)
-		c.meet("n1", "n2")
+		c.connect("n1", "n2")
 		time.Sleep(10 * time.Second)
-		if c.same(switchboard.StatusInGroup); *owner != "n2" || line.cause() != "" {
+		if c.wantOneCall(switchboard.StatusInGroup); *owner != "n2" || line.cause() != "" {
 			t.Errorf("the telephone is at %s, and its line was hung up as %q", *owner, line.cause())
 		}
 	})
@@ -31,9 +31,9 @@ func TestANodeThatWasStalledLeavesTheOthersTheirTelephones(t *testing.T) {
 
 func TestAnEmergencyCallThatEndsWithItsNodeIsReportedOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := newCounty(t, "n1", "n2", "n3")
+		c := newCluster(t, "n1", "n2", "n3")
 		c.nodes["n1"].call(switchboard.Caller{Unit: phoneB}, "119")
-		c.same(switchboard.StatusDialling)
+		c.wantOneCall(switchboard.StatusDialling)
 		c.kill("n1")
 		time.Sleep(5 * time.Second)
 		synctest.Wait()

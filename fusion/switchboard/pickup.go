@@ -14,8 +14,8 @@ import (
 
 // pickUpCode reports whether an extension has dialled the code, and returns the number after it. If its class
 // of service has a prefix for these digits, they are for the telephone exchange.
-func (s *Switchboard) pickUpCode(by fusion.Number, dialled string) (number string, ok bool) {
-	if prefix, _ := s.deps.Directory.Class(by).match(dialled); s.cfg.PickUp == "" || prefix.Digits != "" {
+func (s *Switchboard) pickUpCode(extension fusion.Number, dialled string) (number string, ok bool) {
+	if prefix, _ := s.deps.Directory.Class(extension).match(dialled); s.cfg.PickUp == "" || prefix.Digits != "" {
 		return "", false
 	}
 	return strings.CutPrefix(strings.TrimRight(input.Telephone(input.Plain(dialled)), "#"), s.cfg.PickUp)
@@ -23,7 +23,7 @@ func (s *Switchboard) pickUpCode(by fusion.Number, dialled string) (number strin
 
 // pickUp gives an extension the call that rings at a number, or at any colleague's if there is no number.
 func (s *Switchboard) pickUp(c *liveCall, number string) {
-	var at fusion.Number
+	var ringingAt fusion.Number
 	if number != "" {
 		d := s.destination(number)
 		switch d.kind {
@@ -31,18 +31,18 @@ func (s *Switchboard) pickUp(c *liveCall, number string) {
 			s.callEmergency(c, d, "")
 			return
 		case ToUnit, ToPosition:
-			at = d.number
+			ringingAt = d.number
 		default:
 			s.finish(c, NotFound)
 			return
 		}
 	}
-	s.pick(c, func() *liveCall { return s.longestRinging(c.From.Unit, at) })
+	s.answerPickup(c, func() *liveCall { return s.longestRinging(c.From.Unit, ringingAt) })
 }
 
-// pick answers a line and then gives it the call that find returns. Until the line is up, the call goes on
-// ringing, because a colleague may answer first, or this caller may hang up.
-func (s *Switchboard) pick(c *liveCall, find func() *liveCall) {
+// answerPickup answers a line and then gives it the call that find returns. Until the line is up, the call
+// goes on ringing, because a colleague may answer first, or this caller may hang up.
+func (s *Switchboard) answerPickup(c *liveCall, find func() *liveCall) {
 	if find() == nil {
 		s.finish(c, NotFound)
 		return
@@ -52,16 +52,16 @@ func (s *Switchboard) pick(c *liveCall, find func() *liveCall) {
 	s.background(func(ctx context.Context) {
 		err := p.line.Answer(ctx)
 		s.locked(func() {
-			switch x := find(); {
+			switch ringing := find(); {
 			case p.gone || c.Status == StatusEnded:
 			case err != nil:
 				s.handleLineEnded(p, Normal)
-			case x == nil:
-				p.up = true
+			case ringing == nil:
+				p.answered = true
 				s.finish(c, NotFound)
 			default:
-				p.up = true
-				s.connectPickup(x, p)
+				p.answered = true
+				s.connectPickup(ringing, p)
 			}
 		})
 	})
@@ -69,10 +69,10 @@ func (s *Switchboard) pick(c *liveCall, find func() *liveCall) {
 
 // connectPickup connects an answered line with a ringing call. The call with which the line came is removed.
 func (s *Switchboard) connectPickup(c *liveCall, p *party) {
-	by := p.call
-	s.nextPhase(by)
-	by.calling, by.Status = nil, StatusEnded
-	delete(s.calls, by.ID)
+	pickupCall := p.call
+	s.nextPhase(pickupCall)
+	pickupCall.calling, pickupCall.Status = nil, StatusEnded
+	delete(s.calls, pickupCall.ID)
 	for _, o := range append([]*party{c.called}, c.ringing...) {
 		if o != nil {
 			s.drop(o, Elsewhere)
@@ -84,18 +84,18 @@ func (s *Switchboard) connectPickup(c *liveCall, p *party) {
 
 // longestRinging returns the call that has rung longest at a number, or anywhere if it is 0, among those that
 // the extension may pick up.
-func (s *Switchboard) longestRinging(by, at fusion.Number) (first *liveCall) {
+func (s *Switchboard) longestRinging(extension, ringingAt fusion.Number) (first *liveCall) {
 	for _, c := range s.calls {
-		if (first == nil || c.Since.Before(first.Since)) && s.mayPickUp(by, at, c) {
+		if (first == nil || c.Since.Before(first.Since)) && s.mayPickUp(extension, ringingAt, c) {
 			first = c
 		}
 	}
 	return first
 }
 
-func (s *Switchboard) mayPickUp(by, at fusion.Number, c *liveCall) bool {
-	return c.From.Unit != by && slices.ContainsFunc(c.ringsAt(), func(n fusion.Number) bool {
-		return (at == 0 || at == n) && s.deps.Directory.Colleagues(by, n)
+func (s *Switchboard) mayPickUp(extension, ringingAt fusion.Number, c *liveCall) bool {
+	return c.From.Unit != extension && slices.ContainsFunc(c.ringsAt(), func(n fusion.Number) bool {
+		return (ringingAt == 0 || ringingAt == n) && s.deps.Directory.Colleagues(extension, n)
 	})
 }
 
@@ -106,7 +106,7 @@ func (c *liveCall) ringsAt() (list []fusion.Number) {
 	case c.Status == StatusQueued:
 		list = append(list, c.Position)
 		for _, p := range c.ringing {
-			list = append(list, p.of())
+			list = append(list, p.dialledUnit())
 		}
 	case c.Status == StatusRinging && c.calling != nil, c.Status == StatusDialling && c.Digits == "":
 		list = append(list, c.To)

@@ -11,20 +11,21 @@ import (
 )
 
 // The caller is connected at once. The other telephone stops ringing and lists no missed call, and the call
-// to the code leaves no trace.
+// to the pickup code, *8, leaves no trace.
 func TestATelephonePicksUpACallThatRingsAtAColleagues(t *testing.T) {
 	for _, code := range []string{"*8", "*8#", "*80803", "＊８ 0803", "*810803"} {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
 			caller := s.call(switchboard.Caller{Unit: phoneA}, "0803")
-			called := s.last()
-			by := s.call(switchboard.Caller{Unit: phoneB}, code)
-			c := s.only(t)
+			called := s.lastDialled()
+			picker := s.call(switchboard.Caller{Unit: phoneB}, code)
+			c := s.onlyCall(t)
 			if c.Status != switchboard.StatusAnswered || c.From.Unit != phoneA || c.To != phoneB {
 				t.Errorf("%s: %+v", code, c)
 			}
-			if called.cause() != switchboard.Elsewhere || !by.seated() || !caller.seated() || !caller.up() {
-				t.Errorf("%s: it ended as %q; who picked it up is seated: %t, the caller: %t", code, called.cause(), by.seated(), caller.seated())
+			if called.cause() != switchboard.Elsewhere || !picker.seated() || !caller.seated() || !caller.isAnswered() {
+				t.Errorf("%s: the ringing line ended as %q; picker seated: %t, caller seated: %t",
+					code, called.cause(), picker.seated(), caller.seated())
 			}
 			if n := len(s.records()); n != 0 {
 				t.Errorf("%s: %d records while it is up", code, n)
@@ -36,19 +37,25 @@ func TestATelephonePicksUpACallThatRingsAtAColleagues(t *testing.T) {
 func TestOnlyWhatRingsForColleaguesIsPickedUp(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		if l := s.call(switchboard.Caller{Unit: phoneA}, "*8"); l.cause() != switchboard.NotFound || l.up() {
-			t.Errorf("nothing rings: %q, answered %t", l.cause(), l.up())
+		if l := s.call(switchboard.Caller{Unit: phoneA}, "*8"); l.cause() != switchboard.NotFound || l.isAnswered() {
+			t.Errorf("nothing rings: %q, answered %t", l.cause(), l.isAnswered())
 		}
 		caller := s.call(switchboard.Caller{Unit: phoneA}, "0802")
 		for _, c := range []struct {
-			by   switchboard.Caller
-			code string
-		}{{switchboard.Caller{Unit: phoneA}, "*8"}, {switchboard.Caller{Unit: duty}, "*8"}, {switchboard.Caller{Unit: duty}, "*80802"}, {switchboard.Caller{Unit: phoneB}, "*80803"}, {switchboard.Caller{Unit: phoneB}, "*80001"}} {
-			if l := s.call(c.by, c.code); l.cause() != switchboard.NotFound || l.up() {
-				t.Errorf("%s by %s: %q", c.code, c.by.Unit, l.cause())
+			picker switchboard.Caller
+			code   string
+		}{
+			{switchboard.Caller{Unit: phoneA}, "*8"},    // its own call
+			{switchboard.Caller{Unit: dutyPhone}, "*8"}, // the duty phone has no colleagues
+			{switchboard.Caller{Unit: dutyPhone}, "*80802"},
+			{switchboard.Caller{Unit: phoneB}, "*80803"}, // nothing rings there
+			{switchboard.Caller{Unit: phoneB}, "*80001"}, // a group
+		} {
+			if l := s.call(c.picker, c.code); l.cause() != switchboard.NotFound || l.isAnswered() {
+				t.Errorf("%s by %s: %q", c.code, c.picker.Unit, l.cause())
 			}
 		}
-		if c := s.only(t); c.Status != switchboard.StatusRinging || caller.cause() != "" {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusRinging || caller.cause() != "" {
 			t.Errorf("the call doesn't ring any more: %+v", c)
 		}
 	})
@@ -58,10 +65,10 @@ func TestOnlyWhatRingsForColleaguesIsPickedUp(t *testing.T) {
 func TestACodeOfTheExchangeGoesOut(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.codes = true
+		s.allowExchangeCodes = true
 		s.call(switchboard.Caller{Unit: phoneB}, "0803")
 		s.call(switchboard.Caller{Unit: phoneA}, "*81")
-		if out := s.last(); out.caller.Digits != "*81" || out.caller.Trunk != "pstn" {
+		if out := s.lastDialled(); out.caller.Digits != "*81" || out.caller.Trunk != "pstn" {
 			t.Errorf("%+v is called", out.caller)
 		}
 	})
@@ -72,20 +79,20 @@ func TestAnEmergencyNumberBehindTheCodeIsCalled(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Unit: phoneA}, "0803")
 		s.call(switchboard.Caller{Unit: phoneB}, "*8119")
-		if out := s.last(); out.caller.Digits != "119" {
+		if out := s.lastDialled(); out.caller.Digits != "119" {
 			t.Errorf("%+v is called", out.caller)
 		}
 	})
 }
 
-// answering is a line that runs a function while it is being answered.
-type answering struct {
+// hookedLine is a line that runs a function while it is being answered.
+type hookedLine struct {
 	*line
-	look func()
+	onAnswer func()
 }
 
-func (l *answering) Answer(ctx context.Context) error {
-	l.look()
+func (l *hookedLine) Answer(ctx context.Context) error {
+	l.onAnswer()
 	return l.line.Answer(ctx)
 }
 
@@ -96,9 +103,9 @@ func TestACallToTheCodeIsNotListed(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Unit: phoneA}, "0803")
 		var listed []switchboard.Call
-		by := &line{id: s.newID(), caller: switchboard.Caller{Unit: phoneB}, board: s.board}
-		s.board.Incoming(&answering{by, func() { listed = s.board.Calls() }}, "*8")
-		if c := s.only(t); c.To != phoneB || len(listed) != 1 || listed[0].ID != c.ID {
+		picker := &line{id: s.newID(), caller: switchboard.Caller{Unit: phoneB}, board: s.board}
+		s.board.Incoming(&hookedLine{picker, func() { listed = s.board.Calls() }}, "*8")
+		if c := s.onlyCall(t); c.To != phoneB || len(listed) != 1 || listed[0].ID != c.ID {
 			t.Errorf("listed: %+v; then %+v", listed, c)
 		}
 	})
@@ -109,18 +116,18 @@ func TestACallRingsOnUntilItsPickUpIsThere(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Unit: phoneA}, "0803")
-		called := s.last()
-		gone := &line{id: s.newID(), caller: switchboard.Caller{Unit: phoneB}, board: s.board, deaf: true}
+		called := s.lastDialled()
+		gone := &line{id: s.newID(), caller: switchboard.Caller{Unit: phoneB}, board: s.board, failAnswer: true}
 		s.board.Incoming(gone, "*8")
 		synctest.Wait()
-		if c := s.only(t); c.Status != switchboard.StatusRinging || called.cause() != "" {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusRinging || called.cause() != "" {
 			t.Fatalf("%+v; %q", c, called.cause())
 		}
 		if r := s.records(); len(r) != 0 {
 			t.Errorf("the pickup is listed as a call: %+v", r)
 		}
 		s.board.Answered(called, false)
-		if c := s.only(t); c.Status != switchboard.StatusAnswered || c.To != duty {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusAnswered || c.To != dutyPhone {
 			t.Errorf("%+v", c)
 		}
 	})
@@ -131,22 +138,22 @@ func TestATelephoneThatIsDialledTooLateListsNoMissedCall(t *testing.T) {
 	for name, take := range map[string]func(*site){
 		"picked up": func(s *site) { s.call(switchboard.Caller{Unit: phoneB}, "*8") },
 		"admitted": func(s *site) {
-			if err := s.board.Admit(s.only(t).ID, dispatcher, group); err != nil {
+			if err := s.board.Admit(s.onlyCall(t).ID, dispatcher, group); err != nil {
 				t.Error(err)
 			}
 		},
-		"": func(*site) {},
+		"": func(*site) {}, // nobody takes the call, and the caller hangs up
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
-			s.slow = time.Second
+			s.dialDelay = time.Second
 			caller, want := s.call(switchboard.Caller{Unit: phoneA}, "0803"), switchboard.Elsewhere
 			if take(s); name == "" {
 				s.board.Ended(caller, switchboard.Normal)
 				want = switchboard.Normal
 			}
 			time.Sleep(2 * time.Second)
-			if called := s.last(); called.cause() != want {
+			if called := s.lastDialled(); called.cause() != want {
 				t.Errorf("%s: hung up as %q", name, called.cause())
 			}
 		})
@@ -178,36 +185,41 @@ func TestATransferredCallIsPickedUp(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		caller := s.call(switchboard.Caller{Digits: "138", Trunk: "pstn"}, "8000")
-		c, err := s.board.Answer(s.only(t).ID, dispatcher)
+		c, err := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: duty}); err != nil {
+		if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: dutyPhone}); err != nil {
 			t.Fatal(err)
 		}
-		s.last()
-		by := s.call(switchboard.Caller{Unit: phoneB}, "*8")
-		if !by.seated() || !caller.seated() || s.only(t).To != phoneB {
-			t.Errorf("%+v", s.only(t))
+		s.lastDialled()
+		picker := s.call(switchboard.Caller{Unit: phoneB}, "*8")
+		if !picker.seated() || !caller.seated() || s.onlyCall(t).To != phoneB {
+			t.Errorf("%+v", s.onlyCall(t))
 		}
 	})
 }
 
-// A telephone's key with a lamp names the ringing call when it dials (RFC 3891).
+// A telephone's busy-lamp key picks a call up by naming it in Replaces (RFC 3891).
 func TestACallThatRingsIsReplacedByAColleague(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		caller := s.call(switchboard.Caller{Unit: phoneA}, "0803")
-		called := s.last()
+		called := s.lastDialled()
 		for _, c := range []struct {
-			by    switchboard.Caller
-			takes bool
-		}{{switchboard.Caller{Digits: "1", Trunk: "pstn"}, false}, {switchboard.Caller{Unit: duty}, false}, {switchboard.Caller{Unit: phoneB}, true}, {switchboard.Caller{Unit: phoneB}, false}} {
-			l := &line{id: s.newID(), caller: c.by, board: s.board}
+			picker switchboard.Caller
+			takes  bool
+		}{
+			{switchboard.Caller{Digits: "1", Trunk: "pstn"}, false}, // from outside
+			{switchboard.Caller{Unit: dutyPhone}, false},            // no colleague
+			{switchboard.Caller{Unit: phoneB}, true},
+			{switchboard.Caller{Unit: phoneB}, false}, // already picked up
+		} {
+			l := &line{id: s.newID(), caller: c.picker, board: s.board}
 			s.board.TakeOver(l, called)
 			synctest.Wait()
 			if l.seated() != c.takes || !c.takes && l.cause() != switchboard.NotFound {
-				t.Errorf("%+v takes it: %t, %q", c.by, l.seated(), l.cause())
+				t.Errorf("%+v takes it: %t, %q", c.picker, l.seated(), l.cause())
 			}
 		}
 		if !caller.seated() {

@@ -13,9 +13,9 @@ import (
 func TestATelephoneThatAnswersBeforeTheDiallerReturnsIsHeard(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.quick = true
+		s.answerAtOnce = true
 		l := s.call(switchboard.Caller{Unit: phoneA}, "0802")
-		if c := s.only(t); c.Status != switchboard.StatusAnswered || !l.seated() || !s.last().seated() {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusAnswered || !l.seated() || !s.lastDialled().seated() {
 			t.Errorf("%+v", c)
 		}
 	})
@@ -27,14 +27,15 @@ func TestATransferThatIsRefusedOrBusyComesBack(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newSite(t)
 				l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
-				c, _ := s.board.Answer(s.only(t).ID, dispatcher)
+				c, _ := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 				synctest.Wait()
 				if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: phoneB}); err != nil {
 					t.Fatal(err)
 				}
-				s.last().Hang(cause)
-				if n := s.only(t); n.Status != switchboard.StatusQueued || n.Position != desk1 || l.cause() != "" || l.tone != switchboard.Waiting {
-					t.Errorf("%+v, tone %q", n, l.tone)
+				s.lastDialled().Hang(cause)
+				if got := s.onlyCall(t); got.Status != switchboard.StatusQueued || got.Position != desk1 || l.cause() != "" ||
+					l.tone != switchboard.Waiting {
+					t.Errorf("%+v, tone %q", got, l.tone)
 				}
 			})
 		})
@@ -45,16 +46,16 @@ func TestTheDutyPhoneRingsAgainUntilSomebodyAnswers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "0902") // a position without an overflow
-		s.dutyOf2.Store(true)
+		s.desk2HasDutyPhone.Store(true)
 		for range 5 {
 			time.Sleep(16 * time.Second)
-			d := s.last()
-			if d == nil || d.cause() != "" {
+			dutyLine := s.lastDialled()
+			if dutyLine == nil || dutyLine.cause() != "" {
 				t.Fatal("the duty phone does not ring")
 			}
-			d.Hang(switchboard.NoAnswer)
+			dutyLine.Hang(switchboard.NoAnswer)
 		}
-		if c := s.only(t); c.Status != switchboard.StatusQueued {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusQueued {
 			t.Errorf("%+v", c)
 		}
 	})
@@ -71,7 +72,8 @@ func TestThePhonesOfAPositionRingAtOnceAndTheFirstThatAnswersHasTheCall(t *testi
 		first, second := s.dialed[0], s.dialed[1]
 		s.board.Answered(second, false)
 		s.board.Answered(first, false) // a moment too late
-		if c := s.only(t); c.Status != switchboard.StatusAnswered || c.To != second.Unit() || !second.seated() || first.cause() != switchboard.Elsewhere || !l.seated() {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusAnswered || c.To != second.Unit() || !second.seated() ||
+			first.cause() != switchboard.Elsewhere || !l.seated() {
 			t.Errorf("%+v, the other one was hung up with %q", c, first.cause())
 		}
 	})
@@ -81,15 +83,16 @@ func TestACallWhoseConsoleHasGoneWaitsAgain(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
-		c, _ := s.board.Answer(s.only(t).ID, dispatcher)
+		c, _ := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 		time.Sleep(time.Minute)
-		if s.only(t).ID != c.ID {
-			t.Fatal("taken away from a console that is there")
+		if s.onlyCall(t).ID != c.ID {
+			t.Fatal("the call was taken from a console that is still online")
 		}
-		s.away.Store(true)
+		s.dispatcherOffline.Store(true)
 		time.Sleep(25 * time.Second)
-		if n := s.only(t); n.Status != switchboard.StatusQueued || n.Position != desk1 || n.By != "" || l.cause() != "" || !s.talks.closed[c.Talk] {
-			t.Errorf("%+v", n)
+		if got := s.onlyCall(t); got.Status != switchboard.StatusQueued || got.Position != desk1 || got.By != "" ||
+			l.cause() != "" || !s.talks.closed[c.Talk] {
+			t.Errorf("%+v", got)
 		}
 	})
 }
@@ -127,8 +130,8 @@ func TestACallerWhoHadGoneWhenAConsoleAnsweredWasMissed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
-		l.do(func() { l.deaf = true })
-		if _, err := s.board.Answer(s.only(t).ID, dispatcher); err != nil {
+		l.locked(func() { l.failAnswer = true })
+		if _, err := s.board.Answer(s.onlyCall(t).ID, dispatcher); err != nil {
 			t.Fatal(err)
 		}
 		if r := s.records(); len(r) != 1 || r[0].Result != "missed" || r[0].Position != desk1 {
@@ -156,7 +159,7 @@ func TestACallOfAConsoleToAPositionBelongsToWhoeverAnswers(t *testing.T) {
 		if _, err := s.board.Place(switchboard.User{Name: "wang", Unit: clerk}, switchboard.CallRequest{To: desk1}); err != nil {
 			t.Fatal(err)
 		}
-		got, err := s.board.Answer(s.only(t).ID, dispatcher)
+		got, err := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 		if err != nil || got.By != dispatcher.Name || got.ByUnit != dispatcher.Unit || got.From.Unit != clerk {
 			t.Errorf("%+v %v", got, err)
 		}
@@ -168,14 +171,15 @@ func TestLettingACallIntoAGroupTakesItOutOfItsConversation(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
 		time.Sleep(16 * time.Second)
-		d := s.last()
-		s.board.Answered(d, false)
-		c := s.only(t)
+		dutyLine := s.lastDialled()
+		s.board.Answered(dutyLine, false)
+		c := s.onlyCall(t)
 		if err := s.board.Admit(c.ID, dispatcher, group); err != nil {
 			t.Fatal(err)
 		}
-		if n := s.only(t); n.Status != switchboard.StatusInGroup || d.cause() != switchboard.Normal || !s.talks.closed[c.Talk] || s.talks.count(fusion.GroupTalk(group)) != 1 {
-			t.Errorf("%+v, the duty phone was hung up with %q", n, d.cause())
+		if got := s.onlyCall(t); got.Status != switchboard.StatusInGroup || dutyLine.cause() != switchboard.Normal ||
+			!s.talks.closed[c.Talk] || s.talks.count(fusion.GroupTalk(group)) != 1 {
+			t.Errorf("%+v, the duty phone was hung up with %q", got, dutyLine.cause())
 		}
 	})
 }

@@ -31,220 +31,220 @@ func steps() *rapid.Generator[step] {
 	})
 }
 
-// life is a switchboard with every line that it ever had.
-type life struct {
+// simulation is a switchboard with every line that it ever had.
+type simulation struct {
 	*site
-	t     *testing.T
-	lines []*line
-	last  map[fusion.ID]switchboard.Status // as the watchers were told
-	ended map[fusion.ID]int
-	wrong error
+	t          *testing.T
+	lines      []*line
+	lastStatus map[fusion.ID]switchboard.Status // as the watchers were told
+	ended      map[fusion.ID]int
+	failure    error
 }
 
 func TestWhateverHappensNoCallLineSeatOrPlaceIsLeft(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		list := rapid.SliceOfN(steps(), 5, 80).Draw(rt, "steps")
-		var wrong error
-		bubble.Test(t, func(t *testing.T) { wrong = lead(t, list) })
-		if wrong != nil {
-			rt.Fatal(wrong)
+		var failure error
+		bubble.Test(t, func(t *testing.T) { failure = simulate(t, list) })
+		if failure != nil {
+			rt.Fatal(failure)
 		}
 	})
 }
 
-func lead(t *testing.T, list []step) error {
-	l := &life{site: newSite(t), t: t, last: make(map[fusion.ID]switchboard.Status), ended: make(map[fusion.ID]int)}
-	l.phones = []fusion.Number{phoneB}
-	defer l.board.Subscribe(func(c switchboard.Call) {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		l.last[c.ID] = c.Status
+func simulate(t *testing.T, list []step) error {
+	sim := &simulation{site: newSite(t), t: t, lastStatus: make(map[fusion.ID]switchboard.Status), ended: make(map[fusion.ID]int)}
+	sim.phones = []fusion.Number{phoneB}
+	defer sim.board.Subscribe(func(c switchboard.Call) {
+		sim.mu.Lock()
+		defer sim.mu.Unlock()
+		sim.lastStatus[c.ID] = c.Status
 		if c.Status == switchboard.StatusEnded {
-			l.ended[c.ID]++
+			sim.ended[c.ID]++
 		}
 	})()
 	for i, s := range list {
-		l.do(s)
+		sim.do(s)
 		if s.C > 3 { // otherwise the next event happens at the same moment
-			l.look()
+			sim.checkInvariants()
 		}
-		if l.wrong != nil {
-			return fmt.Errorf("step %d, %+v: %w", i, s, l.wrong)
+		if sim.failure != nil {
+			return fmt.Errorf("step %d, %+v: %w", i, s, sim.failure)
 		}
 	}
-	return l.close()
+	return sim.close()
 }
 
-func (l *life) do(s step) {
+func (sim *simulation) do(s step) {
 	switch s.Do {
 	case "outside":
-		l.come(switchboard.Caller{Digits: "13800000000", Name: "李", Trunk: "pstn"}, "110")
+		sim.incomingCall(switchboard.Caller{Digits: "13800000000", Name: "李", Trunk: "pstn"}, "110")
 	case "extension":
 		digits := []string{"0001", "0002", "0802", "0803", "0901", "0101", "913800000000", "77", "120", "119"}[s.A]
-		l.come(switchboard.Caller{Unit: phoneA}, digits)
+		sim.incomingCall(switchboard.Caller{Unit: phoneA}, digits)
 	case "place":
 		p := []switchboard.CallRequest{{To: phoneB}, {To: clerk, Floor: true}, {Digits: "120", Trunk: "pstn"}, {Digits: "120", Trunk: "pstn", Group: group}, {To: desk1}}[s.A%5]
-		_, _ = l.board.Place(l.user(s.B), p)
+		_, _ = sim.board.Place(sim.user(s.B), p)
 	case "wait":
 		time.Sleep(time.Duration(s.A*s.B) * time.Second)
 	case "away", "back":
-		l.away.Store(s.Do == "away")
+		sim.dispatcherOffline.Store(s.Do == "away")
 	case "group":
-		l.board.CloseGroup(group)
+		sim.board.CloseGroup(group)
 	case "revoke":
-		l.board.Revoke(phoneA, []fusion.Number{0, group}[s.A%2])
+		sim.board.Revoke(phoneA, []fusion.Number{0, group}[s.A%2])
 	case "settle":
 		synctest.Wait()
 	default:
-		l.onCall(s)
-		l.onLine(s)
+		sim.onCall(s)
+		sim.onLine(s)
 	}
 }
 
-func (l *life) user(n int) switchboard.User {
+func (sim *simulation) user(n int) switchboard.User {
 	return []switchboard.User{dispatcher, {Name: "li", Unit: clerk, Position: desk2}}[n%2]
 }
 
-func (l *life) come(from switchboard.Caller, digits string) {
-	n := &line{id: l.newID(), caller: from, board: l.board, deaf: len(l.lines)%7 == 3}
-	l.lines = append(l.lines, n)
-	l.board.Incoming(n, digits)
+func (sim *simulation) incomingCall(from switchboard.Caller, digits string) {
+	n := &line{id: sim.newID(), caller: from, board: sim.board, failAnswer: len(sim.lines)%7 == 3} // every seventh caller
+	sim.lines = append(sim.lines, n)
+	sim.board.Incoming(n, digits)
 }
 
-func (l *life) onCall(s step) {
-	calls := l.board.Calls()
+func (sim *simulation) onCall(s step) {
+	calls := sim.board.Calls()
 	if len(calls) == 0 {
 		return
 	}
 	id := calls[s.A%len(calls)].ID
 	switch s.Do {
 	case "answer":
-		_, _ = l.board.Answer(id, l.user(s.B))
+		_, _ = sim.board.Answer(id, sim.user(s.B))
 	case "pickup":
-		_, _ = l.board.PickUp(id, l.user(s.B))
+		_, _ = sim.board.PickUp(id, sim.user(s.B))
 	case "hang":
-		_ = l.board.Hang(id, l.user(s.B))
+		_ = sim.board.Hang(id, sim.user(s.B))
 	case "hold":
-		_ = l.board.Hold(id)
+		_ = sim.board.Hold(id)
 	case "resume":
-		_ = l.board.Resume(id)
+		_ = sim.board.Resume(id)
 	case "admit":
-		_ = l.board.Admit(id, l.user(s.B), group)
+		_ = sim.board.Admit(id, sim.user(s.B), group)
 	case "dismiss":
-		_ = l.board.Dismiss(id)
+		_ = sim.board.Dismiss(id)
 	case "handon":
-		_ = l.board.HandOn(id, l.user(s.B), []switchboard.TransferTo{{Number: phoneB}, {Number: desk2}, {Number: clerk}, {Digits: "119", Trunk: "pstn"}}[s.C%4])
+		_ = sim.board.HandOn(id, sim.user(s.B), []switchboard.TransferTo{{Number: phoneB}, {Number: desk2}, {Number: clerk}, {Digits: "119", Trunk: "pstn"}}[s.C%4])
 	}
 }
 
-func (l *life) onLine(s step) {
-	l.mu.Lock()
-	all := append(append([]*line(nil), l.lines...), l.dialed...)
-	l.mu.Unlock()
+func (sim *simulation) onLine(s step) {
+	sim.mu.Lock()
+	all := append(append([]*line(nil), sim.lines...), sim.dialed...)
+	sim.mu.Unlock()
 	if len(all) == 0 {
 		return
 	}
 	n := all[len(all)-1-s.A%len(all)]
 	switch s.Do {
 	case "taken":
-		l.board.Answered(n, false)
+		sim.board.Answered(n, false)
 	case "early":
-		l.board.Answered(n, true)
+		sim.board.Answered(n, true)
 	case "gone":
 		n.Hang(switchboard.Normal)
 	case "refused":
-		n.diverted = []string{"0801", "0802", "0803", "0901", "0001", "912345", ""}[s.C%7]
+		n.forwardTo = []string{"0801", "0802", "0803", "0901", "0001", "912345", ""}[s.C%7]
 		n.Hang([]switchboard.Cause{switchboard.BusyHere, switchboard.Refused, switchboard.NoAnswer, switchboard.Forwarded}[s.B%4])
 	case "held":
-		l.board.Held(n, s.B%2 == 0)
+		sim.board.Held(n, s.B%2 == 0)
 	case "refer":
-		l.board.Transfer(n, []string{"0802", "0901", "0001", "0803"}[s.B%4])
+		sim.board.Transfer(n, []string{"0802", "0901", "0001", "0803"}[s.B%4])
 	case "join":
-		l.board.Join(n, all[s.B%len(all)])
+		sim.board.Join(n, all[s.B%len(all)])
 	case "takeover":
-		by := &line{id: l.newID(), caller: n.caller, board: l.board, deaf: s.C == 0}
-		l.lines = append(l.lines, by)
-		l.board.TakeOver(by, n)
+		replacement := &line{id: sim.newID(), caller: n.caller, board: sim.board, failAnswer: s.C == 0}
+		sim.lines = append(sim.lines, replacement)
+		sim.board.TakeOver(replacement, n)
 	}
 }
 
-// look checks the invariants once everything has settled.
-func (l *life) look() {
+// checkInvariants checks the invariants once everything has settled.
+func (sim *simulation) checkInvariants() {
 	synctest.Wait()
-	calls := l.board.Calls()
+	calls := sim.board.Calls()
 	live := make(map[fusion.ID]bool)
 	for _, c := range calls {
 		live[c.ID] = true
 		if c.Status == switchboard.StatusEnded {
-			l.wrong = errors.New("an ended call is live")
+			sim.failure = errors.New("an ended call is live")
 		}
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	sim.mu.Lock()
+	defer sim.mu.Unlock()
 	for _, c := range calls {
-		// It is being answered.
-		if l.last[c.ID] != c.Status && !(l.last[c.ID] == "" && c.Status == switchboard.StatusRinging) {
-			l.wrong = fmt.Errorf("the watchers were told %q of a call that is %q", l.last[c.ID], c.Status)
+		// Watchers haven't heard of a new call yet while its line is being answered.
+		if sim.lastStatus[c.ID] != c.Status && !(sim.lastStatus[c.ID] == "" && c.Status == switchboard.StatusRinging) {
+			sim.failure = fmt.Errorf("the watchers were told %q of a call that is %q", sim.lastStatus[c.ID], c.Status)
 		}
 	}
-	for id, status := range l.last {
+	for id, status := range sim.lastStatus {
 		if status != switchboard.StatusEnded && !live[id] {
-			l.wrong = fmt.Errorf("a call is gone and was shown last as %q", status)
+			sim.failure = fmt.Errorf("a call is gone and was shown last as %q", status)
 		}
 	}
-	for id, n := range l.ended {
+	for id, n := range sim.ended {
 		if n != 1 {
-			l.wrong = fmt.Errorf("call %s ended %d times", id, n)
+			sim.failure = fmt.Errorf("call %s ended %d times", id, n)
 		}
 	}
-	l.lost(len(calls))
+	sim.checkLeakedLines(len(calls))
 }
 
-// lost looks for lines that nobody serves and nobody has hung up.
-func (l *life) lost(calls int) {
+// checkLeakedLines looks for lines that nobody serves and nobody has hung up.
+func (sim *simulation) checkLeakedLines(calls int) {
 	n := 0
-	for _, x := range append(append([]*line(nil), l.lines...), l.dialed...) {
+	for _, x := range append(append([]*line(nil), sim.lines...), sim.dialed...) {
 		x.mu.Lock()
-		if x.hung == "" && !x.deaf {
+		if x.hangUpCause == "" && !x.failAnswer {
 			n++
 		}
 		x.mu.Unlock()
 	}
 	if calls == 0 && n > 0 {
-		l.wrong = fmt.Errorf("%d lines are left without a call", n)
+		sim.failure = fmt.Errorf("%d lines are left without a call", n)
 	}
 }
 
 // close ends everything and looks for leftovers.
-func (l *life) close() error {
-	l.board.Close()
-	l.look()
-	if l.wrong != nil {
-		return fmt.Errorf("after the end: %w", l.wrong)
+func (sim *simulation) close() error {
+	sim.board.Close()
+	sim.checkInvariants()
+	if sim.failure != nil {
+		return fmt.Errorf("after the end: %w", sim.failure)
 	}
-	l.talks.mu.Lock()
-	defer l.talks.mu.Unlock()
-	for k, n := range l.talks.in {
+	sim.talks.mu.Lock()
+	defer sim.talks.mu.Unlock()
+	for k, n := range sim.talks.seats {
 		if n != 0 {
 			return fmt.Errorf("%d seats left in %s", n, k)
 		}
-		if k.Group == 0 && !l.talks.closed[k] {
+		if k.Group == 0 && !sim.talks.closed[k] {
 			return fmt.Errorf("conversation %s stays open", k)
 		}
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	sim.mu.Lock()
+	defer sim.mu.Unlock()
 	seen := make(map[fusion.ID]bool)
-	for _, r := range l.log {
+	for _, r := range sim.log {
 		if seen[r.ID] || r.Result == "" || r.Result == "answered" && r.Answered == state.Millis(0) {
 			return fmt.Errorf("record %+v", r)
 		}
 		seen[r.ID] = true
 	}
-	if len(l.log) != len(l.ended) {
-		return fmt.Errorf("%d calls ended, %d recorded", len(l.ended), len(l.log))
+	if len(sim.log) != len(sim.ended) {
+		return fmt.Errorf("%d calls ended, %d recorded", len(sim.ended), len(sim.log))
 	}
-	if n := l.board.Outgoing(); n != 0 {
+	if n := sim.board.Outgoing(); n != 0 {
 		return fmt.Errorf("%d outgoing calls are still counted", n)
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 // call's Talk once the call is answered. Its methods are called under the switchboard's lock, and must not
 // block.
 type Robot interface {
-	// Changed gets each change of the call, until it has ended or the robot is relieved.
+	// Changed gets each change of the call, until it has ended or somebody takes it over.
 	Changed(Call)
 	// NotDialled says why no line was dialled, before the call ends.
 	NotDialled(error)
@@ -30,31 +30,31 @@ type KeyEvents interface {
 type RobotCall struct {
 	Name string        // the caller's name on consoles and in the record
 	To   Target        // an extension, or digits by a trunk
-	Ring time.Duration // how long it may ring; 0: Config.Unanswered
+	Ring time.Duration // how long it may ring; Config.Unanswered by default
 	// Exercise is the one that the call belongs to. If it is empty the call is real, also during an exercise.
 	Exercise string
 }
 
 // PlaceRobot makes a call for a robot, and returns its ID. A dispatcher takes it over with PickUp.
-func (s *Switchboard) PlaceRobot(p RobotCall, r Robot) (id fusion.ID, err error) {
+func (s *Switchboard) PlaceRobot(req RobotCall, r Robot) (id fusion.ID, err error) {
 	s.locked(func() {
 		switch {
 		case s.closed:
 			err = fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
-		case s.chosen(p.To.Unit, p.To.Digits).kind == ToEmergency:
+		case s.consoleDestination(req.To.Unit, req.To.Digits).kind == ToEmergency:
 			err = fusion.E(fusion.NotAllowed, "emergency_number", "a program must not call an emergency number")
-		case s.full(""):
+		case s.isFull(""):
 			err = fusion.E(fusion.Busy, "too_many_calls", "%d calls are under way", len(s.calls))
 		}
 		if err != nil {
 			return
 		}
-		c := s.begin(Caller{Name: p.Name}, StatusDialling)
-		c.robot, c.To, c.Digits, id = r, p.To.Unit, p.To.Digits, c.ID
-		c.Exercise = p.Exercise
-		s.set(c, StatusDialling)
-		s.after(c, cmp.Or(p.Ring, s.cfg.Unanswered), func() { s.finish(c, NoAnswer) })
-		s.ring(c, p.To, func(l *party) { c.called = l })
+		c := s.newCall(Caller{Name: req.Name}, StatusDialling)
+		c.robot, c.To, c.Digits, id = r, req.To.Unit, req.To.Digits, c.ID
+		c.Exercise = req.Exercise
+		s.setStatus(c, StatusDialling)
+		s.setTimeout(c, cmp.Or(req.Ring, s.cfg.Unanswered), func() { s.finish(c, NoAnswer) })
+		s.ring(c, req.To, func(l *party) { c.called = l })
 	})
 	return id, err
 }
@@ -71,19 +71,20 @@ func (s *Switchboard) HangRobot(id fusion.ID) {
 // Keyed implements KeyEvents.
 func (s *Switchboard) Keyed(line Line, key byte) {
 	s.locked(func() {
-		if p := s.lines[line]; p != nil && p.up && p.call.robot != nil {
+		if p := s.lines[line]; p != nil && p.answered && p.call.robot != nil {
 			p.call.robot.Keyed(key)
 		}
 	})
 }
 
-// relieve turns a robot's call into one that a console has made. If it still rings, it goes on ringing.
-func (s *Switchboard) relieve(c *liveCall, by User) {
+// takeOverFromRobot turns a robot's call into one that a console has made. If it still rings, it goes on
+// ringing.
+func (s *Switchboard) takeOverFromRobot(c *liveCall, by User) {
 	c.dismissRobot()
 	c.From, c.By, c.ByUnit = Caller{Unit: by.Unit, Name: s.deps.Directory.Name(by.Unit)}, by.Name, by.Unit
 	c.Position = by.Position
 	if c.Status != StatusDialling {
-		s.watchOver(c)
+		s.watchConsole(c)
 	}
 	s.publish(c)
 }

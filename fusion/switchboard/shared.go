@@ -10,62 +10,62 @@ import (
 // Messages in which nodes share their calls. Each node sends every change of its calls to all others, and all
 // of its calls to a new node.
 
-// shared is a call as its owner describes it.
-type shared struct {
+// callVersion is a call as its owner, the node that serves it, describes it.
+type callVersion struct {
 	Call   Call   `json:"call"`
 	Owner  string `json:"owner"`
-	Gen    uint64 `json:"gen,omitempty"` // how often another node has taken it over
-	Orphan bool   `json:"orphan,omitempty"`
+	Gen    uint64 `json:"gen,omitempty"`    // how often another node has taken it over
+	Orphan bool   `json:"orphan,omitempty"` // the owner is stopping and gives the call up
 }
 
-func (x shared) ended() bool { return x.Call.Status == StatusEnded }
+func (v callVersion) ended() bool { return v.Call.Status == StatusEnded }
 
 // hasLine reports whether the other node had the call's line. It didn't if it gave the call up as lost with
 // its node.
-func (x shared) hasLine() bool {
-	return x.Call.Lined && !x.ended() || x.ended() && x.Call.Cause != NodeLost
+func (v callVersion) hasLine() bool {
+	return v.Call.Lined && !v.ended() || v.ended() && v.Call.Cause != NodeLost
 }
 
-// supersedes reports whether x replaces o, a version of the same call. Two nodes may both have taken a call
-// over while they couldn't hear each other.
-func (x shared) supersedes(o shared) bool {
+// supersedes reports whether v replaces another version of the same call. Two nodes may both have taken a
+// call over while they couldn't hear each other.
+func (v callVersion) supersedes(other callVersion) bool {
 	switch {
-	case x.Gen != o.Gen:
-		return x.Gen > o.Gen
-	case x.Owner == o.Owner:
-		return x.Call.Rev > o.Call.Rev
-	case x.ended() != o.ended():
-		return x.ended()
+	case v.Gen != other.Gen:
+		return v.Gen > other.Gen
+	case v.Owner == other.Owner:
+		return v.Call.Rev > other.Call.Rev
+	case v.ended() != other.ended():
+		return v.ended()
 	}
-	return x.Owner < o.Owner
+	return v.Owner < other.Owner
 }
 
 // nodeMessage is one message. A new node gets all calls, including ended ones, and then the list of live calls.
 type nodeMessage struct {
-	Call   *shared     `json:"call,omitempty"`
-	All    []fusion.ID `json:"all,omitempty"` // the sender's live calls
-	Listed bool        `json:"listed,omitempty"`
-	Ask    *callAction `json:"ask,omitempty"`
-	Reply  bool        `json:"reply,omitempty"`
-	Number uint64      `json:"number,omitempty"` // number of the question or reply
-	Fault  *fault      `json:"fault,omitempty"`  // of a reply; nil: it was done
+	Call   *callVersion `json:"call,omitempty"`
+	All    []fusion.ID  `json:"all,omitempty"`    // the sender's live calls
+	Listed bool         `json:"listed,omitempty"` // All is valid, even if it is empty
+	Ask    *callAction  `json:"ask,omitempty"`
+	Reply  bool         `json:"reply,omitempty"`
+	Number uint64       `json:"number,omitempty"` // matches a reply with its Ask
+	Fault  *wireError   `json:"fault,omitempty"`  // in a reply: why the action failed
 }
 
-// fault is a fusion.Error in a message.
-type fault struct {
+// wireError is a fusion.Error in a message.
+type wireError struct {
 	Fault  fusion.Fault `json:"fault"`
 	Reason string       `json:"reason"`
 	Detail string       `json:"detail,omitempty"`
 }
 
-func faultOf(err error) *fault {
+func toWireError(err error) *wireError {
 	if err == nil {
 		return nil
 	}
-	return &fault{Fault: fusion.FaultOf(err), Reason: fusion.ReasonOf(err), Detail: fusion.DetailOf(err)}
+	return &wireError{Fault: fusion.FaultOf(err), Reason: fusion.ReasonOf(err), Detail: fusion.DetailOf(err)}
 }
 
-func (f *fault) err() error {
+func (f *wireError) err() error {
 	if f == nil {
 		return nil
 	}
@@ -73,50 +73,53 @@ func (f *fault) err() error {
 }
 
 const (
-	maxMessage = 64 << 10 // largest accepted message in octets
-	maxName    = 64       // longest name of a node in octets
+	maxMessage  = 64 << 10 // largest accepted message in octets
+	maxNodeName = 64       // longest name of a node in octets
+	allNodes    = ""       // as the recipient of send
 )
 
-// send sends a message to a node, or to all if node is empty. mu is held, so that messages stay in order.
-func (s *Site) send(node string, w nodeMessage) {
-	data, err := json.Marshal(w)
+// send sends a message to one node or to allNodes. mu is held, so that messages stay in order.
+func (s *Site) send(node string, msg nodeMessage) {
+	data, err := json.Marshal(msg)
 	if err != nil {
 		s.cfg.Log.Error("calls are not told to other nodes", "error", err)
 		return
 	}
-	if node == "" {
+	if node == allNodes {
 		s.topic.Broadcast(data)
 		return
 	}
 	s.topic.Send(node, data)
 }
 
-// shared returns a call of ours as other nodes get it. mu is held.
-func (s *Site) shared(c Call) shared { return shared{Call: c, Owner: s.cfg.Self, Gen: s.gens[c.ID]} }
+// versionOf returns a call of ours as other nodes get it. mu is held.
+func (s *Site) versionOf(c Call) callVersion {
+	return callVersion{Call: c, Owner: s.cfg.Self, Gen: s.generations[c.ID]}
+}
 
 // handleLocalChange handles a change at this node's switchboard.
 func (s *Site) handleLocalChange(c Call) {
-	s.reporting.Lock()
-	defer s.reporting.Unlock()
+	s.reportMu.Lock()
+	defer s.reportMu.Unlock()
 	s.mu.Lock()
-	x := s.shared(c)
-	if o := s.copies[c.ID]; o != nil && !x.supersedes(o.shared) {
+	version := s.versionOf(c)
+	if other := s.remoteCalls[c.ID]; other != nil && !version.supersedes(other.callVersion) {
 		s.mu.Unlock()
 		return // another node has taken it over
 	}
-	delete(s.copies, c.ID)
-	if x.ended() {
-		s.past.add(x)
-		delete(s.gens, c.ID)
+	delete(s.remoteCalls, c.ID)
+	if version.ended() {
+		s.ended.add(version)
+		delete(s.generations, c.ID)
 	}
-	s.send("", nodeMessage{Call: &x})
-	fs := s.watchers()
+	s.send(allNodes, nodeMessage{Call: &version})
+	watchers := s.watchers()
 	s.mu.Unlock()
-	if x.ended() {
+	if version.ended() {
 		// Another switchboard opened the conversation of a call that was taken over.
 		s.cfg.Talks.CloseCall(fusion.CallTalk(c.ID), string(c.Cause))
 	}
-	for _, f := range fs {
+	for _, f := range watchers {
 		f(c)
 	}
 }
@@ -126,181 +129,181 @@ func (s *Site) Up(node string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.up[node] = true
-	w := nodeMessage{Listed: true}
+	msg := nodeMessage{Listed: true}
 	for _, c := range s.board.Calls() {
-		x := s.shared(c)
-		s.send(node, nodeMessage{Call: &x})
-		w.All = append(w.All, c.ID)
+		version := s.versionOf(c)
+		s.send(node, nodeMessage{Call: &version})
+		msg.All = append(msg.All, c.ID)
 	}
-	for _, x := range s.past.list {
-		if x.Owner == s.cfg.Self {
-			s.send(node, nodeMessage{Call: &x})
+	for _, version := range s.ended.list {
+		if version.Owner == s.cfg.Self {
+			s.send(node, nodeMessage{Call: &version})
 		}
 	}
-	s.send(node, w)
+	s.send(node, msg)
 }
 
-// Down implements gossip.Handler. Questions to the node fail at once. Its calls are taken over unless it soon
-// comes back.
+// Down implements gossip.Handler. Pending requests to the node fail at once. Its calls are taken over unless
+// it soon comes back.
 func (s *Site) Down(node string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.up, node)
-	for n, q := range s.questions {
+	for n, q := range s.requests {
 		if q.node == node {
-			q.answer <- errAway
-			delete(s.questions, n)
+			q.answer <- errNodeGone
+			delete(s.requests, n)
 		}
 	}
-	s.doubtSelf(time.Now())
-	time.AfterFunc(s.cfg.Grace/lineGrace, func() { s.orphaned(node, true) })
-	time.AfterFunc(s.cfg.Grace, func() { s.orphaned(node, false) })
+	s.detectOwnStall(time.Now())
+	time.AfterFunc(s.cfg.Grace/lineGraceDivisor, func() { s.markOrphans(node, true) })
+	time.AfterFunc(s.cfg.Grace, func() { s.markOrphans(node, false) })
 }
 
 // Hear implements gossip.Handler.
 func (s *Site) Hear(node string, data []byte) {
-	var w nodeMessage
-	if len(data) > maxMessage || json.Unmarshal(data, &w) != nil {
+	var msg nodeMessage
+	if len(data) > maxMessage || json.Unmarshal(data, &msg) != nil {
 		s.rejected.Add(1)
 		return
 	}
 	switch {
-	case w.Ask != nil:
-		err := s.board.perform(*w.Ask)
+	case msg.Ask != nil:
+		err := s.board.perform(*msg.Ask)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		reply := nodeMessage{Reply: true, Number: w.Number, Fault: faultOf(err)}
-		if c, ok := s.board.Call(w.Ask.Call); ok {
-			x := s.shared(c)
-			reply.Call = &x
-		} else if x, ok := s.past.find(w.Ask.Call); ok {
-			reply.Call = &x
+		reply := nodeMessage{Reply: true, Number: msg.Number, Fault: toWireError(err)}
+		if c, ok := s.board.Call(msg.Ask.Call); ok {
+			version := s.versionOf(c)
+			reply.Call = &version
+		} else if version, ok := s.ended.find(msg.Ask.Call); ok {
+			reply.Call = &version
 		}
 		s.send(node, reply)
 		return
-	case w.Call != nil:
-		s.handleRemoteCall(node, *w.Call)
-	case w.Listed:
-		s.listed(node, w.All)
+	case msg.Call != nil:
+		s.handleRemoteCall(node, *msg.Call)
+	case msg.Listed:
+		s.handleCallList(node, msg.All)
 	}
-	if w.Reply {
-		s.replied(w.Number, node, w.Fault.err())
+	if msg.Reply {
+		s.handleReply(msg.Number, node, msg.Fault.err())
 	}
 }
 
-func (s *Site) replied(n uint64, node string, err error) {
+func (s *Site) handleReply(n uint64, node string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if q := s.questions[n]; q != nil && q.node == node {
+	if q := s.requests[n]; q != nil && q.node == node {
 		q.answer <- err
-		delete(s.questions, n)
+		delete(s.requests, n)
 	}
 }
 
 // handleRemoteCall handles another node's version of a call.
-func (s *Site) handleRemoteCall(node string, x shared) {
-	if x.Owner == s.cfg.Self || x.Owner == "" || len(x.Owner) > maxName || x.Call.ID.IsZero() {
+func (s *Site) handleRemoteCall(node string, version callVersion) {
+	if version.Owner == s.cfg.Self || version.Owner == "" || len(version.Owner) > maxNodeName || version.Call.ID.IsZero() {
 		s.rejected.Add(1)
 		return
 	}
-	s.reporting.Lock()
-	defer s.reporting.Unlock()
+	s.reportMu.Lock()
+	defer s.reportMu.Unlock()
 	s.mu.Lock()
-	was, news := s.accept(node, x)
-	fs := s.watchers()
+	previous, changed := s.accept(node, version)
+	watchers := s.watchers()
 	s.mu.Unlock()
-	if !news {
+	if !changed {
 		return
 	}
-	t := fusion.CallTalk(x.Call.ID)
+	t := fusion.CallTalk(version.Call.ID)
 	switch {
-	case !x.Call.Talk.IsZero():
-		s.cfg.Talks.OpenCall(x.Call.ID, x.Call.Floor)
-	case x.ended() || !was.Talk.IsZero():
-		s.cfg.Talks.CloseCall(t, string(x.Call.Cause))
+	case !version.Call.Talk.IsZero():
+		s.cfg.Talks.OpenCall(version.Call.ID, version.Call.Floor)
+	case version.ended() || !previous.Talk.IsZero():
+		s.cfg.Talks.CloseCall(t, string(version.Call.Cause))
 	}
-	for _, f := range fs {
-		f(x.Call)
+	for _, f := range watchers {
+		f(version.Call)
 	}
-	if x.Orphan {
-		go s.settle(false)
+	if version.Orphan {
+		go s.resolveOrphans(false)
 	}
 }
 
-// accept stores another node's version of a call if it is the valid one. mu is held.
-func (s *Site) accept(node string, x shared) (was Call, news bool) {
-	id := x.Call.ID
-	if p, ok := s.past.find(id); ok && !x.supersedes(p) {
-		if !x.ended() {
-			s.send(node, nodeMessage{Call: &p}) // the node still serves a call that has ended
+// accept stores another node's version of a call if it supersedes what this node knows. mu is held.
+func (s *Site) accept(node string, version callVersion) (previous Call, changed bool) {
+	id := version.Call.ID
+	if ended, ok := s.ended.find(id); ok && !version.supersedes(ended) {
+		if !version.ended() {
+			s.send(node, nodeMessage{Call: &ended}) // the node still serves a call that has ended
 		}
-		return was, false
+		return previous, false
 	}
-	c := s.copies[id]
+	c := s.remoteCalls[id]
 	if own, ok := s.board.Call(id); ok && c == nil {
-		mine := s.shared(own)
-		if x.supersedes(mine) && own.Lined && !x.hasLine() {
-			s.gens[id] = x.Gen + 1 // we have the line, so our version must win
-			mine = s.shared(own)
+		mine := s.versionOf(own)
+		if version.supersedes(mine) && own.Lined && !version.hasLine() {
+			s.generations[id] = version.Gen + 1 // we have the line, so our version must win
+			mine = s.versionOf(own)
 		}
-		if !x.supersedes(mine) {
+		if !version.supersedes(mine) {
 			s.send(node, nodeMessage{Call: &mine})
-			return was, false
+			return previous, false
 		}
-		was = own
+		previous = own
 		cause := Normal
-		if x.Call.Lined && !x.ended() {
+		if version.Call.Lined && !version.ended() {
 			cause = Moved
 		}
 		s.board.Yield(id, cause)
-		delete(s.gens, id)
+		delete(s.generations, id)
 	} else if c != nil {
-		was = c.Call
-		if c.Owner == x.Owner && c.Gen == x.Gen && c.Call.Rev == x.Call.Rev {
-			c.orphan = x.Orphan
-			return was, x.Orphan
+		previous = c.Call
+		if c.Owner == version.Owner && c.Gen == version.Gen && c.Call.Rev == version.Call.Rev {
+			c.orphan = version.Orphan
+			return previous, version.Orphan
 		}
-		if !x.supersedes(c.shared) {
-			return was, false
+		if !version.supersedes(c.callVersion) {
+			return previous, false
 		}
 	}
-	if x.ended() {
-		delete(s.copies, id)
-		s.past.add(x)
-		return was, true
+	if version.ended() {
+		delete(s.remoteCalls, id)
+		s.ended.add(version)
+		return previous, true
 	}
-	if c == nil && len(s.copies) >= maxCopies {
+	if c == nil && len(s.remoteCalls) >= maxRemoteCalls {
 		s.rejected.Add(1)
-		return was, false
+		return previous, false
 	}
-	s.copies[id] = &remoteCall{shared: x, orphan: x.Orphan}
-	return was, true
+	s.remoteCalls[id] = &remoteCall{callVersion: version, orphan: version.Orphan}
+	return previous, true
 }
 
 // endedCalls remembers the latest ended calls, so that an old message can't revive them.
 type endedCalls struct {
-	list []shared
+	list []callVersion
 }
 
-func (p *endedCalls) find(id fusion.ID) (shared, bool) {
+func (p *endedCalls) find(id fusion.ID) (callVersion, bool) {
 	for i := len(p.list) - 1; i >= 0; i-- {
 		if p.list[i].Call.ID == id {
 			return p.list[i], true
 		}
 	}
-	return shared{}, false
+	return callVersion{}, false
 }
 
-func (p *endedCalls) add(x shared) {
-	x.Orphan = false
+func (p *endedCalls) add(version callVersion) {
+	version.Orphan = false
 	for i := range p.list {
-		if p.list[i].Call.ID == x.Call.ID {
-			p.list[i] = x
+		if p.list[i].Call.ID == version.Call.ID {
+			p.list[i] = version
 			return
 		}
 	}
-	if len(p.list) >= maxPast {
-		p.list = append(p.list[:0], p.list[maxPast/4:]...)
+	if len(p.list) >= maxEndedCalls {
+		p.list = append(p.list[:0], p.list[maxEndedCalls/4:]...) // forget the oldest quarter
 	}
-	p.list = append(p.list, x)
+	p.list = append(p.list, version)
 }

@@ -18,8 +18,8 @@ import (
 const CallsTopic = "calls"
 
 const (
-	maxCopies = 4096 // calls of other nodes that are kept
-	maxPast   = 1024 // ended calls that are remembered
+	maxRemoteCalls = 4096 // calls of other nodes that are kept
+	maxEndedCalls  = 1024 // ended calls that are remembered
 )
 
 // SiteConfig configures a Site. Zero fields take the defaults in brackets.
@@ -42,29 +42,29 @@ type Site struct {
 	rejected atomic.Uint64 // messages that weren't understood, and calls for which there was no room
 
 	// Held while watchers are called, so that they get all changes in order; locked before mu.
-	reporting    sync.Mutex
-	mu           sync.Mutex // locked before the switchboard's lock
-	up           map[string]bool
-	gens         map[fusion.ID]uint64 // generations of our calls that were another node's before
-	copies       map[fusion.ID]*remoteCall
-	past         endedCalls
-	questions    map[uint64]*question
-	lastQuestion uint64
-	watch        jobs.Watchers[func(Call)]
-	closed       bool
+	reportMu    sync.Mutex
+	mu          sync.Mutex // locked before the switchboard's lock
+	up          map[string]bool
+	generations map[fusion.ID]uint64 // generations of our calls that were another node's before
+	remoteCalls map[fusion.ID]*remoteCall
+	ended       endedCalls
+	requests    map[uint64]*remoteRequest
+	lastRequest uint64
+	subscribers jobs.Watchers[func(Call)]
+	closed      bool
 
 	lastDown        time.Time // when a node last went away
-	noTakeoverUntil time.Time // until then this node takes over no lines, see doubtSelf
+	noTakeoverUntil time.Time // until then this node takes over no lines, see detectOwnStall
 }
 
 // remoteCall is a call that another node serves, or served.
 type remoteCall struct {
-	shared
+	callVersion
 	orphan bool // its owner is gone
 }
 
-// question is an action that another node was asked to do.
-type question struct {
+// remoteRequest is an action that another node was asked to do.
+type remoteRequest struct {
 	node   string
 	answer chan error
 }
@@ -80,8 +80,8 @@ func NewSite(cfg SiteConfig, own *Switchboard) *Site {
 	if cfg.Patience <= 0 {
 		cfg.Patience = 3 * time.Second
 	}
-	s := &Site{cfg: cfg, board: own, up: make(map[string]bool), gens: make(map[fusion.ID]uint64), copies: make(map[fusion.ID]*remoteCall),
-		questions: make(map[uint64]*question)}
+	s := &Site{cfg: cfg, board: own, up: make(map[string]bool), generations: make(map[fusion.ID]uint64), remoteCalls: make(map[fusion.ID]*remoteCall),
+		requests: make(map[uint64]*remoteRequest)}
 	s.topic = cfg.Open(CallsTopic, s)
 	own.Subscribe(s.handleLocalChange)
 	return s
@@ -97,9 +97,9 @@ func (s *Site) Close() {
 	s.closed = true
 	if len(s.up) > 0 {
 		for _, c := range s.board.Release() {
-			x := s.shared(c)
-			x.Orphan = true
-			s.send("", nodeMessage{Call: &x})
+			version := s.versionOf(c)
+			version.Orphan = true
+			s.send(allNodes, nodeMessage{Call: &version})
 		}
 	}
 	s.mu.Unlock()
@@ -107,19 +107,19 @@ func (s *Site) Close() {
 }
 
 // Place makes a call for a console. If the request is repeated, at any node, it returns the same call.
-func (s *Site) Place(by User, p CallRequest) (Call, error) {
-	if !p.ID.IsZero() {
-		if c, ok := s.Call(p.ID); ok {
-			return c.asked(by)
+func (s *Site) Place(by User, req CallRequest) (Call, error) {
+	if !req.ID.IsZero() {
+		if c, ok := s.Call(req.ID); ok {
+			return c.forRepeatedRequest(by)
 		}
 		s.mu.Lock()
-		x, ok := s.past.find(p.ID)
+		version, ok := s.ended.find(req.ID)
 		s.mu.Unlock()
 		if ok {
-			return x.Call.asked(by)
+			return version.Call.forRepeatedRequest(by)
 		}
 	}
-	return s.board.Place(by, p)
+	return s.board.Place(by, req)
 }
 
 // Call returns one live call of the site.
@@ -129,7 +129,7 @@ func (s *Site) Call(id fusion.ID) (Call, bool) {
 	if c, ok := s.board.Call(id); ok {
 		return c, true
 	}
-	if c := s.copies[id]; c != nil {
+	if c := s.remoteCalls[id]; c != nil {
 		return c.Call, true
 	}
 	return Call{}, false
@@ -144,7 +144,7 @@ func (s *Site) Calls() []Call {
 	for _, c := range list {
 		ours[c.ID] = true
 	}
-	for id, c := range s.copies {
+	for id, c := range s.remoteCalls {
 		if !ours[id] {
 			list = append(list, c.Call)
 		}
@@ -156,7 +156,7 @@ func (s *Site) Calls() []Call {
 // Subscribe calls f with each change of any call of the site. The last change has StatusEnded. f must not
 // block.
 func (s *Site) Subscribe(f func(Call)) (cancel func()) {
-	return s.watch.Add(&s.mu, f)
+	return s.subscribers.Add(&s.mu, f)
 }
 
 // Answer makes a console take a call that rings for it or waits at its position. The console then joins the
@@ -202,14 +202,14 @@ func (s *Site) Admit(ctx context.Context, id fusion.ID, by User, group fusion.Nu
 
 // do acts on a call, wherever it is served. If the call's node is gone, this node first takes the call over,
 // if possible.
-func (s *Site) do(ctx context.Context, d callAction) error {
-	gone := fusion.E(fusion.CutOff, "node_lost", "the server that this call hangs on is not heard")
-	for range 3 {
-		if _, ok := s.board.Call(d.Call); ok {
-			return s.board.perform(d)
+func (s *Site) do(ctx context.Context, action callAction) error {
+	errUnreachable := fusion.E(fusion.CutOff, "node_lost", "the server that this call hangs on is not heard")
+	for range 3 { // the call may change its owner meanwhile
+		if _, ok := s.board.Call(action.Call); ok {
+			return s.board.perform(action)
 		}
 		s.mu.Lock()
-		c := s.copies[d.Call]
+		c := s.remoteCalls[action.Call]
 		switch {
 		case c == nil:
 			s.mu.Unlock()
@@ -217,38 +217,38 @@ func (s *Site) do(ctx context.Context, d callAction) error {
 		case s.up[c.Owner] && !c.orphan:
 			owner := c.Owner
 			s.mu.Unlock()
-			err := s.ask(ctx, owner, d)
-			if err != errAway {
+			err := s.ask(ctx, owner, action)
+			if err != errNodeGone {
 				return err
 			}
 		case c.Call.Lined: // if its line can be taken over, that happens soon
 			s.mu.Unlock()
-			return gone
+			return errUnreachable
 		default:
 			call := s.claim(c)
 			s.mu.Unlock()
 			s.board.Adopt(call)
 		}
 	}
-	return gone
+	return errUnreachable
 }
 
-// errAway means that a node went away before it answered.
-var errAway = fusion.E(fusion.CutOff, "node_lost", "the server that serves this call went away")
+// errNodeGone means that a node went away before it answered.
+var errNodeGone = fusion.E(fusion.CutOff, "node_lost", "the server that serves this call went away")
 
 // ask asks another node to act on its call.
-func (s *Site) ask(ctx context.Context, node string, d callAction) error {
-	q := &question{node: node, answer: make(chan error, 1)}
+func (s *Site) ask(ctx context.Context, node string, action callAction) error {
+	q := &remoteRequest{node: node, answer: make(chan error, 1)}
 	s.mu.Lock()
-	s.lastQuestion++
-	n := s.lastQuestion
-	s.questions[n] = q
-	s.send(node, nodeMessage{Ask: &d, Number: n})
+	s.lastRequest++
+	n := s.lastRequest
+	s.requests[n] = q
+	s.send(node, nodeMessage{Ask: &action, Number: n})
 	s.mu.Unlock()
 	defer func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		delete(s.questions, n)
+		delete(s.requests, n)
 	}()
 	wait := time.NewTimer(s.cfg.Patience)
 	defer wait.Stop()
@@ -263,7 +263,7 @@ func (s *Site) ask(ctx context.Context, node string, d callAction) error {
 }
 
 // watchers returns the subscribed functions. mu is held.
-func (s *Site) watchers() []func(Call) { return slices.Collect(s.watch.All) }
+func (s *Site) watchers() []func(Call) { return slices.Collect(s.subscribers.All) }
 
-// Strange counts what other nodes sent and this one ignored.
+// Strange counts the messages from other nodes that this one has rejected.
 func (s *Site) Strange() uint64 { return s.rejected.Load() }

@@ -14,48 +14,48 @@ const staffCheckEvery = 2 * time.Second
 // maxOverflowChain is how many overflow positions are tried to find somebody.
 const maxOverflowChain = 16
 
-// staffed returns the position where a call for pos can be heard: pos itself, the next position of its
-// overflow where something rings, or any position with somebody at it. If nobody is anywhere, the call waits
-// at pos.
-func (s *Switchboard) staffed(pos fusion.Number) fusion.Number {
-	there := s.deps.Directory.Staffed()
+// attendedPosition returns the position where a call for pos can be heard: pos itself, the first position in
+// its overflow chain with a dispatcher or a reachable telephone, or any staffed one. If there is none, the
+// call waits at pos.
+func (s *Switchboard) attendedPosition(pos fusion.Number) fusion.Number {
+	staffed := s.deps.Directory.Staffed()
 	for n, steps := pos, 0; n != 0 && steps < maxOverflowChain; n, steps = s.deps.Directory.Overflow(n), steps+1 {
-		if slices.Contains(there, n) || s.rings(n) {
+		if slices.Contains(staffed, n) || s.hasReachablePhone(n) {
 			return n
 		}
 	}
-	if len(there) > 0 {
-		return there[0]
+	if len(staffed) > 0 {
+		return staffed[0]
 	}
 	return pos
 }
 
-// rings reports whether any telephone of a position can be reached.
-func (s *Switchboard) rings(pos fusion.Number) bool {
+// hasReachablePhone reports whether any telephone of a position can be reached.
+func (s *Switchboard) hasReachablePhone(pos fusion.Number) bool {
 	return slices.ContainsFunc(append(s.deps.Directory.Phones(pos), s.deps.Directory.DutyPhone(pos)),
 		func(n fusion.Number) bool {
 			return n != 0 && s.deps.Dialler.Registered(n)
 		})
 }
 
-// attend makes more telephones ring when it is time, and moves a waiting call at once if its position is
-// deserted.
-func (s *Switchboard) attend(c *liveCall, louder time.Duration) {
-	wait := min(louder, staffCheckEvery)
-	s.after(c, wait, func() {
-		switch next := s.staffed(c.Position); {
+// watchQueuedCall escalates a waiting call after escalateIn. Until then it moves the call to another position
+// if nobody can hear it where it is.
+func (s *Switchboard) watchQueuedCall(c *liveCall, escalateIn time.Duration) {
+	wait := min(escalateIn, staffCheckEvery)
+	s.setTimeout(c, wait, func() {
+		switch next := s.attendedPosition(c.Position); {
 		case next != c.Position:
-			s.moveOn(c, next)
-		case wait == louder:
+			s.moveToPosition(c, next)
+		case wait == escalateIn:
 			s.escalate(c)
 		default:
-			s.attend(c, louder-wait)
+			s.watchQueuedCall(c, escalateIn-wait)
 		}
 	})
 }
 
-// moveOn moves a waiting call to another position.
-func (s *Switchboard) moveOn(c *liveCall, next fusion.Number) {
+// moveToPosition moves a waiting call to another position.
+func (s *Switchboard) moveToPosition(c *liveCall, next fusion.Number) {
 	for _, p := range c.ringing {
 		s.drop(p, NoAnswer)
 	}

@@ -34,16 +34,16 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	def := func(d *time.Duration, v time.Duration) {
+	setDefault := func(d *time.Duration, v time.Duration) {
 		if *d <= 0 {
 			*d = v
 		}
 	}
-	def(&c.Unanswered, 45*time.Second)
-	def(&c.DutyAfter, 15*time.Second)
-	def(&c.Overflow, 60*time.Second)
-	def(&c.Greet, 20*time.Second)
-	def(&c.Retry, 5*time.Second)
+	setDefault(&c.Unanswered, 45*time.Second)
+	setDefault(&c.DutyAfter, 15*time.Second)
+	setDefault(&c.Overflow, 60*time.Second)
+	setDefault(&c.Greet, 20*time.Second)
+	setDefault(&c.Retry, 5*time.Second)
 	if c.Queue <= 0 {
 		c.Queue = 20
 	}
@@ -74,25 +74,25 @@ type Deps struct {
 // Switchboard serves all calls of a node. It implements Incoming and LineEvents. All methods are safe for
 // concurrent use.
 type Switchboard struct {
-	cfg  Config
-	deps Deps
-	ctx  context.Context // ends with Close
-	end  context.CancelFunc
+	cfg    Config
+	deps   Deps
+	ctx    context.Context // ends with Close
+	cancel context.CancelFunc
 
-	mu        sync.Mutex
-	calls     map[fusion.ID]*liveCall
-	lines     map[Line]*party
-	out       map[string]int     // number of outgoing calls for each class of service
-	lineups   map[string]*lineup // emergency calls that wait for a trunk, by emergency number
-	watch     jobs.Watchers[func(Call)]
-	changes   []Call // changes to report once the lock is free
-	reporting bool   // a goroutine is reporting them
-	closed    bool
-	dialing   int                   // Dial calls that haven't returned
-	early     map[Line]*earlyEvents // events of lines that Dial hasn't returned yet
-	wg        sync.WaitGroup
+	mu              sync.Mutex
+	calls           map[fusion.ID]*liveCall
+	lines           map[Line]*party
+	outgoingByClass map[string]int             // number of outgoing calls for each class of service
+	emergencyQueues map[string]*emergencyQueue // emergency calls that wait for a trunk, by emergency number
+	watchers        jobs.Watchers[func(Call)]
+	changes         []Call // changes to report once the lock is free
+	reporting       bool   // a goroutine is reporting them
+	closed          bool
+	dialing         int                   // Dial calls that haven't returned
+	early           map[Line]*earlyEvents // events of lines that Dial hasn't returned yet
+	wg              sync.WaitGroup
 
-	refused map[outsideCaller]time.Time // when callers from outside were last recorded by miss
+	refused map[outsideCaller]time.Time // when recordMissed last recorded each caller
 }
 
 // earlyEvents is what a line did before Dial returned it.
@@ -108,16 +108,16 @@ func New(cfg Config, d Deps) *Switchboard {
 	}
 	s := &Switchboard{
 		cfg: cfg.withDefaults(), deps: d, calls: make(map[fusion.ID]*liveCall), lines: make(map[Line]*party),
-		out: make(map[string]int), lineups: make(map[string]*lineup), early: make(map[Line]*earlyEvents),
+		outgoingByClass: make(map[string]int), emergencyQueues: make(map[string]*emergencyQueue), early: make(map[Line]*earlyEvents),
 		refused: make(map[outsideCaller]time.Time),
 	}
-	s.ctx, s.end = context.WithCancel(context.Background())
+	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s
 }
 
 // Close ends all calls and accepts no more.
 func (s *Switchboard) Close() {
-	s.end()
+	s.cancel()
 	s.locked(func() {
 		for _, c := range s.calls {
 			s.finish(c, Normal)
@@ -145,13 +145,13 @@ func (s *Switchboard) locked(f func()) {
 
 // reportChanges reports the new changes. The caller holds the lock, which is released meanwhile.
 func (s *Switchboard) reportChanges() {
-	news := s.changes
+	changes := s.changes
 	s.changes = nil
-	fs := slices.Collect(s.watch.All)
+	watchers := slices.Collect(s.watchers.All)
 	s.mu.Unlock()
 	defer s.mu.Lock()
-	for _, c := range news {
-		for _, w := range fs {
+	for _, c := range changes {
+		for _, w := range watchers {
 			w(c)
 		}
 	}
@@ -198,11 +198,11 @@ func (s *Switchboard) Call(id fusion.ID) (Call, bool) {
 
 // Subscribe calls f with each change of a call. The last change has StatusEnded. f must not block.
 func (s *Switchboard) Subscribe(f func(Call)) (cancel func()) {
-	return s.watch.Add(&s.mu, f)
+	return s.watchers.Add(&s.mu, f)
 }
 
-// begin adds a new call. The lock is held, as in everything below.
-func (s *Switchboard) begin(from Caller, status Status) *liveCall {
+// newCall adds a new call. The lock is held, as in everything below.
+func (s *Switchboard) newCall(from Caller, status Status) *liveCall {
 	now := time.Now()
 	c := &liveCall{Call: Call{ID: s.deps.NewID(), Status: status, From: from, Since: now, Started: now}}
 	if from.Trunk == "" { // a caller from outside knows of no exercise, and may really need help
@@ -219,7 +219,7 @@ func (s *Switchboard) addLine(c *liveCall, line Line) *party {
 	return p
 }
 
-func (s *Switchboard) set(c *liveCall, status Status) {
+func (s *Switchboard) setStatus(c *liveCall, status Status) {
 	c.Status, c.Since = status, time.Now()
 	s.publish(c)
 }
@@ -227,15 +227,15 @@ func (s *Switchboard) set(c *liveCall, status Status) {
 // publish reports a call's new state to the watchers.
 func (s *Switchboard) publish(c *liveCall) {
 	c.Rev++
-	c.Lined, c.Carried = c.needsLine(), c.carried()
+	c.Lined, c.Carried = c.needsLine(), c.takeoverState()
 	s.changes = append(s.changes, c.Call)
 	if c.robot != nil {
 		c.robot.Changed(c.Call)
 	}
 }
 
-// after runs f under the lock after some time, unless the call has ended or a newer timer was set for it.
-func (s *Switchboard) after(c *liveCall, d time.Duration, f func()) {
+// setTimeout runs f under the lock after d, unless the call has ended or got a newer timeout.
+func (s *Switchboard) setTimeout(c *liveCall, d time.Duration, f func()) {
 	if c.timer != nil {
 		c.timer.Stop()
 	}
@@ -250,15 +250,16 @@ func (s *Switchboard) after(c *liveCall, d time.Duration, f func()) {
 	c.timer = t
 }
 
-// nextPhase stops a call's timers and begins its next phase.
+// nextPhase is called when a call is rerouted. It stops the call's timers, and invalidates its background
+// work.
 func (s *Switchboard) nextPhase(c *liveCall) {
-	for _, t := range []*time.Timer{c.timer, c.guard, c.greeting} {
+	for _, t := range []*time.Timer{c.timer, c.consoleCheck, c.greetingTimer} {
 		if t != nil {
 			t.Stop()
 		}
 	}
-	c.timer, c.guard, c.greeting = nil, nil, nil
-	s.leaveLineup(c, false)
+	c.timer, c.consoleCheck, c.greetingTimer = nil, nil, nil
+	s.leaveEmergencyQueue(c, false)
 	c.phase++
 }
 
@@ -276,13 +277,13 @@ func (s *Switchboard) finish(c *liveCall, cause Cause) {
 		s.drop(p, cause)
 	}
 	s.closeTalk(c, string(cause))
-	s.freePlace(c)
+	s.releaseClassSlot(c)
 	delete(s.calls, c.ID)
-	if c.pickup { // a pickup that came to nothing is no missed call, and watchers don't know of it
+	if c.pickup { // a failed pickup is no missed call, and watchers don't know of it
 		c.Status = StatusEnded
 		return
 	}
-	s.set(c, StatusEnded)
+	s.setStatus(c, StatusEnded)
 	if c.turnedAway() {
 		s.logMissed(c.From, string(cause))
 	}
@@ -291,13 +292,13 @@ func (s *Switchboard) finish(c *liveCall, cause Cause) {
 	s.background(func(context.Context) { s.deps.Record(rec) })
 }
 
-// freePlace no longer counts a call against its class of service.
-func (s *Switchboard) freePlace(c *liveCall) {
+// releaseClassSlot stops counting a call against the limit of its class of service.
+func (s *Switchboard) releaseClassSlot(c *liveCall) {
 	if c.class == "" {
 		return
 	}
-	if s.out[c.class]--; s.out[c.class] == 0 {
-		delete(s.out, c.class)
+	if s.outgoingByClass[c.class]--; s.outgoingByClass[c.class] == 0 {
+		delete(s.outgoingByClass, c.class)
 	}
 	c.class = ""
 }
@@ -367,8 +368,8 @@ func (s *Switchboard) find(id fusion.ID) (*liveCall, error) {
 	return nil, fusion.E(fusion.NotFound, "call_unknown", "no such call")
 }
 
-// do runs f on a live call under the lock.
-func (s *Switchboard) do(id fusion.ID, f func(*liveCall) error) (err error) {
+// withCall runs f on a live call under the lock.
+func (s *Switchboard) withCall(id fusion.ID, f func(*liveCall) error) (err error) {
 	s.locked(func() {
 		var c *liveCall
 		if c, err = s.find(id); err == nil {

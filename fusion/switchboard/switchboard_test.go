@@ -28,28 +28,30 @@ type line struct {
 	caller switchboard.Caller
 	board  *switchboard.Switchboard
 
-	mu       sync.Mutex
-	ringing  bool
-	answered bool
-	hung     switchboard.Cause
-	tone     switchboard.Tone
-	seat     talk.Seat
-	duplex   bool
-	deaf     bool // its caller hangs up before the answer
-	told     []switchboard.Cause
-	diverted string
+	mu          sync.Mutex
+	ringing     bool
+	answered    bool
+	hangUpCause switchboard.Cause
+	tone        switchboard.Tone
+	seat        talk.Seat
+	duplex      bool
+	failAnswer  bool // its caller hangs up before the answer
+	transfers   []switchboard.Cause
+	forwardTo   string
 }
 
 // ForwardedTo implements switchboard.Forwarder.
-func (l *line) ForwardedTo() string { return l.diverted }
+func (l *line) ForwardedTo() string { return l.forwardTo }
 
 // Transferred implements switchboard.Referrer.
-func (l *line) Transferred(c switchboard.Cause) { l.do(func() { l.told = append(l.told, c) }) }
+func (l *line) Transferred(c switchboard.Cause) {
+	l.locked(func() { l.transfers = append(l.transfers, c) })
+}
 
-func (l *line) result() string {
+func (l *line) transferResults() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return fmt.Sprint(l.told)
+	return fmt.Sprint(l.transfers)
 }
 
 func (l *line) ID() fusion.ID                          { return l.id }
@@ -61,11 +63,11 @@ func (l *line) Format() codec.Params                   { return codec.Params{ID:
 func (l *line) SingleStream() bool                     { return true }
 func (l *line) Begin(voice.Info) (handle int, ok bool) { return 0, true }
 func (l *line) End(voice.Info, int)                    {}
-func (l *line) Ringing()                               { l.do(func() { l.ringing = true }) }
-func (l *line) Play(t switchboard.Tone)                { l.do(func() { l.tone = t }) }
-func (l *line) Sit(s talk.Seat, duplex bool)           { l.do(func() { l.seat, l.duplex = s, duplex }) }
+func (l *line) Ringing()                               { l.locked(func() { l.ringing = true }) }
+func (l *line) Play(t switchboard.Tone)                { l.locked(func() { l.tone = t }) }
+func (l *line) Sit(s talk.Seat, duplex bool)           { l.locked(func() { l.seat, l.duplex = s, duplex }) }
 
-func (l *line) do(f func()) {
+func (l *line) locked(f func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	f()
@@ -74,7 +76,7 @@ func (l *line) do(f func()) {
 func (l *line) Answer(context.Context) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.deaf {
+	if l.failAnswer {
 		return errors.New("the caller has gone")
 	}
 	l.answered = true
@@ -82,7 +84,7 @@ func (l *line) Answer(context.Context) error {
 }
 
 func (l *line) Hang(c switchboard.Cause) {
-	l.do(func() { l.hung = c })
+	l.locked(func() { l.hangUpCause = c })
 	l.board.Ended(l, c)
 }
 
@@ -92,7 +94,7 @@ func (l *line) seated() bool {
 	return l.seat != nil
 }
 
-func (l *line) up() bool {
+func (l *line) isAnswered() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.answered
@@ -101,7 +103,7 @@ func (l *line) up() bool {
 func (l *line) cause() switchboard.Cause {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.hung
+	return l.hangUpCause
 }
 
 // seat and talks replace the real conversations. They know who is in which one.
@@ -117,23 +119,23 @@ func (s *seat) Hold(bool)            {}
 func (s *seat) Leave() {
 	s.talks.mu.Lock()
 	defer s.talks.mu.Unlock()
-	s.talks.in[s.talk]--
+	s.talks.seats[s.talk]--
 }
 
 type talks struct {
-	refuse error
-	mu     sync.Mutex
-	in     map[fusion.Talk]int
-	closed map[fusion.Talk]bool
+	joinErr error
+	mu      sync.Mutex
+	seats   map[fusion.Talk]int
+	closed  map[fusion.Talk]bool
 }
 
 func (t *talks) Join(_ context.Context, k fusion.Talk, _ talk.Leg, _ talk.JoinOptions) (talk.Seat, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.refuse != nil {
-		return nil, t.refuse
+	if t.joinErr != nil {
+		return nil, t.joinErr
 	}
-	t.in[k]++
+	t.seats[k]++
 	return &seat{t, k}, nil
 }
 
@@ -148,49 +150,50 @@ func (t *talks) CloseCall(k fusion.Talk, _ string) {
 func (t *talks) count(k fusion.Talk) int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.in[k]
+	return t.seats[k]
 }
 
 const (
-	group      fusion.Number = 10001
-	otherGroup fusion.Number = 10002
-	meeting    fusion.Number = 10003 // a group with a conference
-	phoneA     fusion.Number = 10801
-	phoneB     fusion.Number = 10802
-	duty       fusion.Number = 10803
-	desk1      fusion.Number = 10901
-	desk2      fusion.Number = 10902
-	clerk      fusion.Number = 10101 // a person at a console, without a telephone
+	group           fusion.Number = 10001
+	otherGroup      fusion.Number = 10002
+	conferenceGroup fusion.Number = 10003 // a group with a conference
+	phoneA          fusion.Number = 10801
+	phoneB          fusion.Number = 10802
+	dutyPhone       fusion.Number = 10803
+	desk1           fusion.Number = 10901
+	desk2           fusion.Number = 10902
+	clerk           fusion.Number = 10101 // a person at a console, without a telephone
 )
 
+// site is a switchboard under test. It is also that switchboard's Dialler, Directory and Fence.
 type site struct {
 	board *switchboard.Switchboard
 	talks *talks
 	ids   atomic.Uint32
 
-	dutyOf2  atomic.Bool // the second position has the same duty phone
-	away     atomic.Bool // the dispatcher's page is closed
-	exercise string
-	phones   []fusion.Number
-	trunks   []string      // trunks that lead to 120
-	online   fusion.Number // another unit at a console
-	codes    bool          // the class of service allows the codes of the exchange
-	quick    bool          // telephones answer before Dial returns
-	slow     time.Duration // how long Dial takes
-	takeUp   func(context.Context, string) (switchboard.Line, error)
-	dutyless atomic.Bool // the first position has no duty phone
-	empty    atomic.Bool // nobody is at the console of the first position
+	desk2HasDutyPhone  atomic.Bool
+	dispatcherOffline  atomic.Bool
+	exercise           string
+	phones             []fusion.Number // the telephones of every position
+	trunks             []string        // trunks that lead to 120
+	online             fusion.Number   // another unit at a console
+	allowExchangeCodes bool            // the class of service allows the codes of the exchange
+	answerAtOnce       bool            // telephones answer before Dial returns
+	dialDelay          time.Duration
+	takeUp             func(context.Context, string) (switchboard.Line, error)
+	noDutyPhone        atomic.Bool // the first position has no duty phone
+	desk1Unstaffed     atomic.Bool
 
-	mu     sync.Mutex
-	dialed []*line
-	shown  string // the latest caller ID that was shown
-	log    []state.CallRecord
+	mu           sync.Mutex
+	dialed       []*line
+	lastCallerID string
+	log          []state.CallRecord
 
 	abandoned []string // emergency numbers that nobody answered
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{trunks: []string{"pstn"}, talks: &talks{in: make(map[fusion.Talk]int), closed: make(map[fusion.Talk]bool)}}
+	s := &site{trunks: []string{"pstn"}, talks: &talks{seats: make(map[fusion.Talk]int), closed: make(map[fusion.Talk]bool)}}
 	s.board = switchboard.New(switchboard.Config{PickUp: "*8"}, switchboard.Deps{
 		Talks: s.talks, Dialler: s, Directory: s, Fence: s, Log: slog.New(slog.DiscardHandler), NewID: s.newID,
 		Record: func(r state.CallRecord) { s.mu.Lock(); s.log = append(s.log, r); s.mu.Unlock() },
@@ -215,18 +218,18 @@ func (s *site) call(c switchboard.Caller, digits string) *line {
 }
 
 func (s *site) Dial(_ context.Context, to switchboard.Target) (switchboard.Line, error) {
-	time.Sleep(s.slow)
+	time.Sleep(s.dialDelay)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	l := &line{id: s.newID(), caller: switchboard.Caller{Unit: to.Unit, Digits: to.Digits, Trunk: to.Trunk}, board: s.board}
-	s.dialed, s.shown = append(s.dialed, l), to.From
-	if s.quick {
+	s.dialed, s.lastCallerID = append(s.dialed, l), to.From
+	if s.answerAtOnce {
 		s.board.Answered(l, false)
 	}
 	return l, nil
 }
 
-func (s *site) last() *line {
+func (s *site) lastDialled() *line {
 	synctest.Wait()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -243,14 +246,14 @@ func (s *site) records() []state.CallRecord {
 	return s.log
 }
 
-func (s *site) Registered(n fusion.Number) bool { return n >= phoneA && n <= duty }
+func (s *site) Registered(n fusion.Number) bool { return n >= phoneA && n <= dutyPhone }
 func (s *site) Extension(n fusion.Number) bool  { return s.Registered(n) }
 func (s *site) Online(n fusion.Number) bool {
-	return n == clerk || n == s.online || n == dispatcher.Unit && !s.away.Load()
+	return n == clerk || n == s.online || n == dispatcher.Unit && !s.dispatcherOffline.Load()
 }
-func (s *site) Colleagues(by, at fusion.Number) bool { return by != duty && at != desk2 }
+func (s *site) Colleagues(by, at fusion.Number) bool { return by != dutyPhone && at != desk2 }
 func (s *site) Staffed() []fusion.Number {
-	if s.empty.Load() {
+	if s.desk1Unstaffed.Load() {
 		return []fusion.Number{desk2}
 	}
 	return []fusion.Number{desk1, desk2}
@@ -266,7 +269,7 @@ func (s *site) Resolve(digits string) (switchboard.DestKind, fusion.Number, bool
 		return switchboard.ToGroup, n, true
 	case n >= desk1 && n <= desk2:
 		return switchboard.ToPosition, n, true
-	case n <= duty:
+	case n <= dutyPhone:
 		return switchboard.ToUnit, n, true
 	}
 	return 0, 0, false
@@ -286,13 +289,13 @@ func (s *site) Membership(unit, g fusion.Number) (talk.JoinOptions, error) {
 	return talk.JoinOptions{Name: unit.String(), MayTalk: true}, nil
 }
 
-func (s *site) Duplex(g fusion.Number) bool { return g == meeting }
+func (s *site) Duplex(g fusion.Number) bool { return g == conferenceGroup }
 
 func (s *site) Class(unit fusion.Number) switchboard.Class {
-	if s.codes {
+	if s.allowExchangeCodes {
 		return switchboard.Class{Name: "codes", Prefixes: []switchboard.Prefix{{Digits: "*", Trunk: "pstn"}}}
 	}
-	if unit == phoneA || unit == duty {
+	if unit == phoneA || unit == dutyPhone {
 		return switchboard.Class{Name: "county", Prefixes: []switchboard.Prefix{{Digits: "9", Trunk: "pstn", Strip: 1}, {Digits: "67", Trunk: "pstn", Strip: 2}}, Minutes: 5}
 	}
 	return switchboard.Class{}
@@ -309,8 +312,8 @@ func (s *site) Emergency(dialled string) (string, []string) {
 }
 
 func (s *site) DutyPhone(p fusion.Number) fusion.Number {
-	if p == desk1 && !s.dutyless.Load() || s.dutyOf2.Load() {
-		return duty
+	if p == desk1 && !s.noDutyPhone.Load() || s.desk2HasDutyPhone.Load() {
+		return dutyPhone
 	}
 	return 0
 }
@@ -322,7 +325,7 @@ func (s *site) Overflow(p fusion.Number) fusion.Number {
 	return 0
 }
 
-func (s *site) only(t *testing.T) switchboard.Call {
+func (s *site) onlyCall(t *testing.T) switchboard.Call {
 	t.Helper()
 	synctest.Wait()
 	list := s.board.Calls()
@@ -338,7 +341,7 @@ func TestAnExtensionIsPutIntoTheGroupItDials(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Unit: phoneA}, "0001")
-		if c := s.only(t); c.Status != switchboard.StatusInGroup || !l.seated() || l.duplex || l.tone != switchboard.GroupJoined {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusInGroup || !l.seated() || l.duplex || l.tone != switchboard.GroupJoined {
 			t.Fatalf("%+v, tone %q", c, l.tone)
 		}
 		l.Hang(switchboard.Normal)
@@ -361,14 +364,15 @@ func TestACallFromOutsideWaitsAtAPositionAndNeverEntersAGroupByItself(t *testing
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "0001")
-		c := s.only(t)
+		c := s.onlyCall(t)
 		if c.Status != switchboard.StatusQueued || c.Position != desk1 || l.answered || !c.Outside() {
 			t.Fatalf("%+v", c)
 		}
 		if err := s.board.Admit(c.ID, dispatcher, group); err != nil {
 			t.Fatal(err)
 		}
-		if c := s.only(t); c.Status != switchboard.StatusInGroup || c.By != "zhang" || s.talks.count(fusion.GroupTalk(group)) != 1 {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusInGroup || c.By != "zhang" ||
+			s.talks.count(fusion.GroupTalk(group)) != 1 {
 			t.Fatalf("%+v", c)
 		}
 		if err := s.board.Dismiss(c.ID); err != nil {
@@ -376,7 +380,7 @@ func TestACallFromOutsideWaitsAtAPositionAndNeverEntersAGroupByItself(t *testing
 		}
 		synctest.Wait()
 		if s.talks.count(fusion.GroupTalk(group)) != 0 || l.cause() != switchboard.Normal {
-			t.Error("dismissed and still there")
+			t.Error("the dismissed line is still in the group, or wasn't hung up")
 		}
 	})
 }
@@ -386,16 +390,17 @@ func TestAnUnansweredCallRingsTheDutyPhoneThenTheNextPositionAndIsNeverCutOff(t 
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
 		time.Sleep(16 * time.Second)
-		d := s.last()
-		if d == nil || d.caller.Unit != duty {
+		dutyLine := s.lastDialled()
+		if dutyLine == nil || dutyLine.caller.Unit != dutyPhone {
 			t.Fatal("the duty phone did not ring")
 		}
 		time.Sleep(61 * time.Second)
-		if c := s.only(t); c.Position != desk2 || c.Status != switchboard.StatusQueued || d.cause() != switchboard.NoAnswer {
+		if c := s.onlyCall(t); c.Position != desk2 || c.Status != switchboard.StatusQueued ||
+			dutyLine.cause() != switchboard.NoAnswer {
 			t.Fatalf("%+v", c)
 		}
 		time.Sleep(time.Hour)
-		if s.only(t).Status != switchboard.StatusQueued || l.cause() != "" {
+		if s.onlyCall(t).Status != switchboard.StatusQueued || l.cause() != "" {
 			t.Error("a caller who waits was cut off")
 		}
 		l.Hang(switchboard.Normal) // the caller gives up
@@ -408,23 +413,24 @@ func TestAnUnansweredCallRingsTheDutyPhoneThenTheNextPositionAndIsNeverCutOff(t 
 func TestACallRingsWhereSomebodyIs(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.dutyless.Store(true)
+		s.noDutyPhone.Store(true)
 		s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
-		if c := s.only(t); c.Position != desk1 {
+		if c := s.onlyCall(t); c.Position != desk1 {
 			t.Fatalf("%+v", c)
 		}
-		s.empty.Store(true) // the dispatcher logs out while it rings
+		s.desk1Unstaffed.Store(true) // the dispatcher logs out while it rings
 		time.Sleep(3 * time.Second)
-		if c := s.only(t); c.Position != desk2 || c.Status != switchboard.StatusQueued {
+		if c := s.onlyCall(t); c.Position != desk2 || c.Status != switchboard.StatusQueued {
 			t.Errorf("it waits where nobody hears it: %+v", c)
 		}
 		s.board.Close()
 	})
+	// A new call to a position without a dispatcher rings the duty phone at once.
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.empty.Store(true)
+		s.desk1Unstaffed.Store(true)
 		s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
-		if d := s.last(); d == nil || d.caller.Unit != duty {
+		if dutyLine := s.lastDialled(); dutyLine == nil || dutyLine.caller.Unit != dutyPhone {
 			t.Error("nobody is at the console, and the duty phone doesn't ring at once")
 		}
 	})
@@ -435,15 +441,15 @@ func TestTheDutyPhoneAnswersAQueuedCall(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
 		time.Sleep(16 * time.Second)
-		d := s.last()
-		s.board.Answered(d, false)
-		if c := s.only(t); c.Status != switchboard.StatusAnswered || !l.seated() || !d.seated() || !l.duplex {
+		dutyLine := s.lastDialled()
+		s.board.Answered(dutyLine, false)
+		if c := s.onlyCall(t); c.Status != switchboard.StatusAnswered || !l.seated() || !dutyLine.seated() || !l.duplex {
 			t.Fatalf("%+v", c)
 		}
-		d.Hang(switchboard.Normal)
+		dutyLine.Hang(switchboard.Normal)
 		synctest.Wait()
 		if l.cause() == "" || len(s.board.Calls()) != 0 {
-			t.Error("the caller hangs on")
+			t.Error("the call goes on after the duty phone has hung up")
 		}
 	})
 }
@@ -452,7 +458,7 @@ func TestAConsoleAnswersHoldsAndResumes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
-		c, err := s.board.Answer(s.only(t).ID, dispatcher)
+		c, err := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 		if err != nil || c.Talk.IsZero() {
 			t.Fatalf("%+v %v", c, err)
 		}
@@ -483,16 +489,16 @@ func TestATransferThatNobodyAnswersComesBack(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
-		c, _ := s.board.Answer(s.only(t).ID, dispatcher)
+		c, _ := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 		synctest.Wait()
 		if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: phoneB}); err != nil {
 			t.Fatal(err)
 		}
-		if n := s.only(t); n.ID == c.ID || n.Status != switchboard.StatusRinging || n.To != phoneB {
+		if n := s.onlyCall(t); n.ID == c.ID || n.Status != switchboard.StatusRinging || n.To != phoneB {
 			t.Fatalf("%+v", n)
 		}
 		time.Sleep(46 * time.Second)
-		if n := s.only(t); n.Status != switchboard.StatusQueued || n.Position != desk1 || l.cause() != "" {
+		if n := s.onlyCall(t); n.Status != switchboard.StatusQueued || n.Position != desk1 || l.cause() != "" {
 			t.Fatalf("%+v", n)
 		}
 	})
@@ -502,13 +508,13 @@ func TestATransferIsAnswered(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
-		c, _ := s.board.Answer(s.only(t).ID, dispatcher)
+		c, _ := s.board.Answer(s.onlyCall(t).ID, dispatcher)
 		synctest.Wait()
 		if err := s.board.HandOn(c.ID, dispatcher, switchboard.TransferTo{Number: phoneB}); err != nil {
 			t.Fatal(err)
 		}
-		s.board.Answered(s.last(), false)
-		if n := s.only(t); n.Status != switchboard.StatusAnswered || !l.seated() || !s.last().seated() {
+		s.board.Answered(s.lastDialled(), false)
+		if n := s.onlyCall(t); n.Status != switchboard.StatusAnswered || !l.seated() || !s.lastDialled().seated() {
 			t.Fatalf("%+v", n)
 		}
 	})
@@ -521,7 +527,7 @@ func TestOutgoingCallsNeedAClassOfService(t *testing.T) {
 			t.Errorf("no class: hung %q", l.cause())
 		}
 		a := s.call(switchboard.Caller{Unit: phoneA}, "913800000000")
-		out := s.last()
+		out := s.lastDialled()
 		if out == nil || out.caller.Digits != "13800000000" || out.caller.Trunk != "pstn" {
 			t.Fatalf("dialled %+v", out)
 		}
@@ -535,7 +541,7 @@ func TestOutgoingCallsNeedAClassOfService(t *testing.T) {
 		}
 		time.Sleep(6 * time.Minute)
 		if a.cause() != switchboard.Normal {
-			t.Error("longer than the class allows")
+			t.Error("the call lasts longer than its class allows")
 		}
 	})
 }
@@ -553,17 +559,17 @@ func TestACallThatHasNoLineOutsideAnyMoreTakesNoPlaceOfItsClass(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
 			s.call(switchboard.Caller{Unit: phoneA}, "913800000000")
-			out := s.last()
+			out := s.lastDialled()
 			s.board.Answered(out, false)
-			if err := leave(s, s.only(t).ID); err != nil {
+			if err := leave(s, s.onlyCall(t).ID); err != nil {
 				t.Fatal(err)
 			}
 			synctest.Wait()
 			if out.cause() == "" {
 				t.Errorf("%s: the line outside is still there", name)
 			}
-			l := s.call(switchboard.Caller{Unit: duty}, "912345")
-			if next := s.last(); l.cause() != "" || next.caller.Digits != "12345" {
+			l := s.call(switchboard.Caller{Unit: dutyPhone}, "912345")
+			if next := s.lastDialled(); l.cause() != "" || next.caller.Digits != "12345" {
 				t.Errorf("%s: the next of the class was hung up as %q", name, l.cause())
 			}
 		})
@@ -575,11 +581,12 @@ func TestALineOutsideThatIsHandedOnKeepsItsPlace(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		a := s.call(switchboard.Caller{Unit: phoneA}, "913800000000")
-		s.board.Answered(s.last(), false)
+		s.board.Answered(s.lastDialled(), false)
 		synctest.Wait()
 		s.board.Transfer(a, phoneB.String())
-		s.board.Answered(s.last(), false)
-		if l := s.call(switchboard.Caller{Unit: duty}, "912345"); a.cause() != switchboard.Normal || l.cause() != switchboard.BusyHere {
+		s.board.Answered(s.lastDialled(), false)
+		if l := s.call(switchboard.Caller{Unit: dutyPhone}, "912345"); a.cause() != switchboard.Normal ||
+			l.cause() != switchboard.BusyHere {
 			t.Errorf("hung up as %q; the next of the class as %q", a.cause(), l.cause())
 		}
 	})
@@ -590,7 +597,7 @@ func TestALineFromOutsideCannotTransferItself(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Digits: "1", Trunk: "pstn"}, "110")
 		s.board.Transfer(l, "0801")
-		if s.last() != nil || s.only(t).Status != switchboard.StatusQueued {
+		if s.lastDialled() != nil || s.onlyCall(t).Status != switchboard.StatusQueued {
 			t.Error("a caller from outside reached an extension by itself")
 		}
 	})
@@ -602,13 +609,13 @@ func TestADispatcherCallsANumberIntoAGroup(t *testing.T) {
 		if _, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "120", Trunk: "pstn", Group: group}); err != nil {
 			t.Fatal(err)
 		}
-		out := s.last()
+		out := s.lastDialled()
 		s.board.Answered(out, true)
-		if s.only(t).Status != switchboard.StatusDialling {
-			t.Error("ringing taken for answered")
+		if s.onlyCall(t).Status != switchboard.StatusDialling {
+			t.Error("a line that only rings counts as answered")
 		}
 		s.board.Answered(out, false)
-		if c := s.only(t); c.Status != switchboard.StatusInGroup || c.Group != group || !out.seated() {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusInGroup || c.Group != group || !out.seated() {
 			t.Errorf("%+v", c)
 		}
 	})
@@ -634,11 +641,11 @@ func TestAPrivateCallToAConsole(t *testing.T) {
 func TestACallerWhoHasGoneWhenAnsweredEndsTheCall(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		l := &line{id: s.newID(), caller: switchboard.Caller{Unit: phoneA}, board: s.board, deaf: true}
+		l := &line{id: s.newID(), caller: switchboard.Caller{Unit: phoneA}, board: s.board, failAnswer: true}
 		s.board.Incoming(l, "0001")
 		synctest.Wait()
 		if len(s.board.Calls()) != 0 {
-			t.Error("a call without a caller")
+			t.Error("the call goes on without its caller")
 		}
 	})
 }
@@ -653,7 +660,7 @@ func TestAConsoleIsCalledIntoAGroupAndJoinsByItself(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := s.board.PickUp(c.ID, switchboard.User{Name: "wang", Unit: 10777}); fusion.FaultOf(err) != fusion.Conflict {
-			t.Errorf("somebody else reports in its place: %v", err)
+			t.Errorf("picking up somebody else's invitation: got %v, want a conflict", err)
 		}
 		if _, err := s.board.Answer(c.ID, switchboard.User{Name: "li", Unit: clerk}); err != nil {
 			t.Fatal(err)

@@ -14,48 +14,48 @@ import (
 // nobody else would serve it.
 func (s *Switchboard) Adopt(call Call) {
 	s.locked(func() {
-		if s.closed || s.calls[call.ID] != nil || call.stuck() || call.Status == StatusEnded {
+		if s.closed || s.calls[call.ID] != nil || call.endsWithNode() || call.Status == StatusEnded {
 			return
 		}
 		c := &liveCall{Call: call, adopted: true}
 		s.calls[c.ID] = c
 		if call.Lined {
-			s.takeUp(c)
+			s.adoptLine(c)
 			return
 		}
 		switch c.Status {
 		case StatusQueued:
-			s.waitOn(c)
+			s.requeue(c)
 			return
 		case StatusAnswered, StatusHeld:
-			s.watchOver(c)
+			s.watchConsole(c)
 		default:
-			s.ringOn(c)
+			s.resumeRinging(c)
 		}
 		s.publish(c)
 	})
 }
 
-// ringOn continues the ringing for the rest of the time that a unit has to answer. It always leaves a
-// quarter, because the other node's clock may differ.
-func (s *Switchboard) ringOn(c *liveCall) {
-	if c.Digits != "" && s.emergency(c.Digits) {
-		s.waitOn(c)
+// resumeRinging lets a call ring for the rest of Config.Unanswered, but for at least a quarter of it, because
+// the other node's clock may differ.
+func (s *Switchboard) resumeRinging(c *liveCall) {
+	if c.Digits != "" && s.isEmergency(c.Digits) {
+		s.requeue(c)
 		return
 	}
 	left := s.cfg.Unanswered - max(0, time.Since(c.Since))
-	s.after(c, max(left, s.cfg.Unanswered/4), func() { s.finish(c, NoAnswer) })
+	s.setTimeout(c, max(left, s.cfg.Unanswered/4), func() { s.finish(c, NoAnswer) })
 	if c.Digits != "" {
 		s.finishSoon(c, NodeLost) // this node doesn't know by which trunk it went
 		return
 	}
 	if s.deps.Dialler.Registered(c.To) {
-		s.ring(c, Target{Unit: c.To, From: s.shownAs(c)}, func(p *party) { c.called = p })
+		s.ring(c, Target{Unit: c.To, From: s.callerID(c)}, func(p *party) { c.called = p })
 	}
 }
 
-// waitOn queues a call again where it waited, because its node or console is gone.
-func (s *Switchboard) waitOn(c *liveCall) {
+// requeue queues a call again where it waited, because its node or console is gone.
+func (s *Switchboard) requeue(c *liveCall) {
 	if d := s.destination(c.Digits); d.kind == ToEmergency && c.Position == 0 {
 		s.callEmergency(c, d, "")
 		return
@@ -63,12 +63,12 @@ func (s *Switchboard) waitOn(c *liveCall) {
 	s.enqueue(c, c.Position)
 }
 
-// takeUpLimit is how long it may take to take over a line. A telephone that has hung up meanwhile says so at
-// once.
-const takeUpLimit = 15 * time.Second
+// adoptLineTimeout is how long it may take to take over a line. A telephone that has hung up meanwhile says
+// so at once.
+const adoptLineTimeout = 15 * time.Second
 
-// takeUp takes over the telephone line of a call whose node is gone.
-func (s *Switchboard) takeUp(c *liveCall) {
+// adoptLine takes over the telephone line of a call whose node is gone.
+func (s *Switchboard) adoptLine(c *liveCall) {
 	c.adopting = true
 	s.publish(c)
 	if s.deps.TakeUp == nil {
@@ -78,19 +78,19 @@ func (s *Switchboard) takeUp(c *liveCall) {
 	carried, phase := c.Carried, c.phase
 	s.dialing++
 	s.background(func(ctx context.Context) {
-		ctx, cancel := context.WithTimeout(ctx, takeUpLimit)
+		ctx, cancel := context.WithTimeout(ctx, adoptLineTimeout)
 		defer cancel()
 		line, err := s.deps.TakeUp(ctx, carried)
 		s.locked(func() {
-			was := s.dialed(line)
+			early := s.finishDial(line)
 			c.adopting = false
 			switch {
 			case err != nil:
 				s.deps.Log.Info("a line of a node that is gone could not be taken up", "call", c.ID.String(),
 					"error", err)
 				s.finish(c, NodeLost)
-			case was.ended:
-				s.finish(c, was.cause)
+			case early.ended:
+				s.finish(c, early.cause)
 			case c.phase != phase || c.Status == StatusEnded:
 				s.refuse(line, Normal)
 			default:
@@ -103,19 +103,19 @@ func (s *Switchboard) takeUp(c *liveCall) {
 // seatAgain puts a line that was taken over back where it was.
 func (s *Switchboard) seatAgain(c *liveCall, line Line) {
 	p := s.addLine(c, line)
-	p.up = true
+	p.answered = true
 	if c.From.Unit == line.Unit() {
 		c.calling = p
 	} else {
 		c.called = p
 	}
 	if c.Status == StatusQueued || c.Status == StatusDialling {
-		s.waitOn(c)
+		s.requeue(c)
 		return
 	}
 	if c.Status != StatusInGroup {
 		s.seatInCall(c, p)
-		s.watchOver(c)
+		s.watchConsole(c)
 		s.publish(c)
 		return
 	}
@@ -133,11 +133,11 @@ func (s *Switchboard) seatAgain(c *liveCall, line Line) {
 }
 
 func (s *Switchboard) finishSoon(c *liveCall, cause Cause) {
-	s.after(c, time.Millisecond, func() { s.finish(c, cause) })
+	s.setTimeout(c, time.Millisecond, func() { s.finish(c, cause) })
 }
 
-// Yield drops a call that another node serves now, without telling watchers or recording it. Cause is for its
-// lines: Moved if the other node has them.
+// Yield drops a call that another node serves now, without telling watchers or recording it. Its answered
+// lines are hung up with cause, which is Moved if the other node has them.
 func (s *Switchboard) Yield(id fusion.ID, cause Cause) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -149,13 +149,13 @@ func (s *Switchboard) Yield(id fusion.ID, cause Cause) {
 func (s *Switchboard) forget(c *liveCall, cause Cause) {
 	s.nextPhase(c)
 	for _, p := range c.parties() {
-		if p.up {
+		if p.answered {
 			s.drop(p, cause)
 		} else {
 			s.drop(p, Normal)
 		}
 	}
-	s.freePlace(c)
+	s.releaseClassSlot(c)
 	c.Status = StatusEnded
 	delete(s.calls, c.ID)
 }
@@ -165,7 +165,7 @@ func (s *Switchboard) Release() (calls []Call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, c := range s.calls {
-		if !c.Call.stuck() {
+		if !c.Call.endsWithNode() {
 			calls = append(calls, c.Call)
 			s.forget(c, Moved)
 		}
@@ -182,26 +182,26 @@ type callAction struct {
 }
 
 // perform carries out an action on a call of this node.
-func (s *Switchboard) perform(d callAction) (err error) {
-	switch d.Verb {
+func (s *Switchboard) perform(action callAction) (err error) {
+	switch action.Verb {
 	case "answer":
-		_, err = s.Answer(d.Call, d.By)
+		_, err = s.Answer(action.Call, action.By)
 	case "pickup":
-		_, err = s.PickUp(d.Call, d.By)
+		_, err = s.PickUp(action.Call, action.By)
 	case "hang":
-		err = s.Hang(d.Call, d.By)
+		err = s.Hang(action.Call, action.By)
 	case "hold":
-		err = s.Hold(d.Call)
+		err = s.Hold(action.Call)
 	case "resume":
-		err = s.Resume(d.Call)
+		err = s.Resume(action.Call)
 	case "dismiss":
-		err = s.Dismiss(d.Call)
+		err = s.Dismiss(action.Call)
 	case "transfer":
-		err = s.HandOn(d.Call, d.By, TransferTo{Number: d.To})
+		err = s.HandOn(action.Call, action.By, TransferTo{Number: action.To})
 	case "admit":
-		err = s.Admit(d.Call, d.By, d.To)
+		err = s.Admit(action.Call, action.By, action.To)
 	default:
-		err = fusion.E(fusion.BadRequest, "bad_deed", "what is %q?", d.Verb)
+		err = fusion.E(fusion.BadRequest, "bad_deed", "what is %q?", action.Verb)
 	}
 	return err
 }

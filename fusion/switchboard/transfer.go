@@ -19,8 +19,8 @@ func tellReferrer(p *party, cause Cause) {
 	}
 }
 
-// other returns the line that speaks with a line of a call, or nil.
-func (c *liveCall) other(p *party) *party {
+// otherParty returns the answered line that p speaks with, or nil.
+func (c *liveCall) otherParty(p *party) *party {
 	o := c.calling
 	switch p {
 	case c.calling:
@@ -29,7 +29,7 @@ func (c *liveCall) other(p *party) *party {
 	default:
 		return nil
 	}
-	if o == nil || o.gone || !o.up {
+	if o == nil || o.gone || !o.answered {
 		return nil
 	}
 	return o
@@ -52,15 +52,15 @@ func (s *Switchboard) Transfer(line Line, digits string) {
 
 func (s *Switchboard) transfer(p *party, digits string) error {
 	c, d := p.call, s.destination(digits)
-	other := c.other(p)
+	other := c.otherParty(p)
 	switch {
 	case p.line.Caller().Unit == 0 || other == nil || d.kind == ToGroup:
 		return fusion.E(fusion.NotAllowed, "transfer", "only an extension transfers, and only the other telephone of its call")
-	case d.kind == 0:
+	case d.kind == toUnknown:
 		return fusion.E(fusion.NotFound, "destination_unknown", "%q", digits)
 	}
 	to := TransferTo{Number: d.number}
-	if err := s.reachable(other, d, to); err != nil {
+	if err := s.checkTransferTarget(other, d, to); err != nil {
 		return err
 	}
 	if d.kind != ToUnit { // somebody will take the call there
@@ -79,8 +79,8 @@ func (s *Switchboard) transfer(p *party, digits string) error {
 	return nil
 }
 
-// handedOver releases the telephone that requested a transfer, because somebody else has the call.
-func (s *Switchboard) handedOver(c *liveCall) {
+// releaseReferrer releases the telephone that requested a transfer, because somebody else has the call.
+func (s *Switchboard) releaseReferrer(c *liveCall) {
 	if p := c.referrer; p != nil {
 		c.referrer = nil
 		tellReferrer(p, Normal)
@@ -89,9 +89,9 @@ func (s *Switchboard) handedOver(c *liveCall) {
 	c.recall = 0
 }
 
-// comesBack returns a call to the telephone that transferred it, if nobody takes it. If that telephone has
-// hung up, it rings again. It returns false if that isn't possible.
-func (s *Switchboard) comesBack(c *liveCall, cause Cause) bool {
+// returnToReferrer returns a call that nobody took to the telephone that transferred it. If that telephone
+// has hung up, it rings again. The result is false if neither is possible.
+func (s *Switchboard) returnToReferrer(c *liveCall, cause Cause) bool {
 	p, unit := c.referrer, c.recall
 	if c.calling == nil || c.calling.gone || p == nil && unit == 0 {
 		return false
@@ -114,9 +114,9 @@ func (s *Switchboard) comesBack(c *liveCall, cause Cause) bool {
 	}
 	s.nextPhase(c)
 	c.To = unit
-	s.set(c, StatusRinging)
-	s.after(c, s.cfg.Unanswered, func() { s.unreached(c, NoAnswer) })
-	s.ring(c, Target{Unit: unit, From: s.shownAs(c)}, func(l *party) { c.called = l })
+	s.setStatus(c, StatusRinging)
+	s.setTimeout(c, s.cfg.Unanswered, func() { s.handleUnanswered(c, NoAnswer) })
+	s.ring(c, Target{Unit: unit, From: s.callerID(c)}, func(l *party) { c.called = l })
 	return true
 }
 
@@ -139,20 +139,22 @@ func (s *Switchboard) join(p, q *party) error {
 	if q == nil || q.call == p.call {
 		return fusion.E(fusion.NotFound, "call_unknown", "the other call is over")
 	}
-	asked := p
-	if p.call.other(p) == nil { // that call's other party is a console, so the other call's line moves there
+	requester := p
+	if p.call.otherParty(p) == nil { // that call's other party is a console, so the other call's line moves there
 		p, q = q, p
 	}
-	moves, to := p.call.other(p), q.call
+	moving, target := p.call.otherParty(p), q.call
 	switch {
-	case moves == nil || q != to.calling && q != to.called || to.Status == StatusInGroup || to.referrer != nil ||
-		p.call.referrer != nil:
+	// There must be a line to move, q must be one end of a call outside groups, and no transfer may be under
+	// way.
+	case moving == nil || q != target.calling && q != target.called || target.Status == StatusInGroup ||
+		target.referrer != nil || p.call.referrer != nil:
 		return fusion.E(fusion.NotAllowed, "transfer", "there are no two parties that could be joined")
-	case asked.line.Caller().Unit == 0 || moves.line.Unit() == 0 && s.outsideOnly(to, q):
+	case requester.line.Caller().Unit == 0 || moving.line.Unit() == 0 && s.outsideOnly(target, q):
 		return fusion.E(fusion.NotAllowed, "transfer", "only a dispatcher joins two lines from outside")
 	}
-	tellReferrer(asked, Normal)
-	s.replace(to, q, moves)
+	tellReferrer(requester, Normal)
+	s.replace(target, q, moving)
 	return nil
 }
 
@@ -160,37 +162,37 @@ func (s *Switchboard) join(p, q *party) error {
 // way (RFC 3891).
 func (s *Switchboard) TakeOver(line, old Line) {
 	s.locked(func() {
-		q := s.lines[old]
-		if s.closed || q == nil {
+		replaced := s.lines[old]
+		if s.closed || replaced == nil {
 			s.refuse(line, NotFound)
 			return
 		}
-		// It names a ringing call, which means a pickup (RFC 3891 §7.1).
-		if !q.up && !q.connected() && line.Caller().Unit != 0 {
-			c := s.begin(line.Caller(), StatusRinging)
+		// Replacing a line that still rings is a pickup (RFC 3891 §7.1).
+		if !replaced.answered && !replaced.connected() && line.Caller().Unit != 0 {
+			c := s.newCall(line.Caller(), StatusRinging)
 			c.calling = s.addLine(c, line)
-			s.pick(c, func() *liveCall {
-				if x := q.call; !q.gone && s.mayPickUp(c.From.Unit, 0, x) {
-					return x
+			s.answerPickup(c, func() *liveCall {
+				if ringing := replaced.call; !replaced.gone && s.mayPickUp(c.From.Unit, 0, ringing) {
+					return ringing
 				}
 				return nil
 			})
 			return
 		}
-		// Another unit's line was meant as a pickup, and came just after the answer.
-		if !q.connected() || line.Unit() != old.Unit() {
+		// Only the same unit may replace a line. Another unit meant a pickup, and came just after the answer.
+		if !replaced.connected() || line.Unit() != old.Unit() {
 			s.refuse(line, NotFound)
 			return
 		}
-		c := q.call
+		c := replaced.call
 		p := s.addLine(c, line)
-		if c.calling == q {
+		if c.calling == replaced {
 			c.calling, c.From = p, line.Caller()
 		} else {
 			c.called = p
 		}
-		s.drop(q, Normal)
-		s.take(c, p)
+		s.drop(replaced, Normal)
+		s.answerAndSeat(c, p)
 		s.publish(c)
 	})
 }
@@ -199,50 +201,50 @@ func (s *Switchboard) TakeOver(line, old Line) {
 // before it has acknowledged the answer.
 func (p *party) connected() bool {
 	c := p.call
-	return (c.Status == StatusAnswered || c.Status == StatusHeld) && (p == c.calling || p == c.called && p.up)
+	return (c.Status == StatusAnswered || c.Status == StatusHeld) && (p == c.calling || p == c.called && p.answered)
 }
 
 // outsideOnly reports whether everybody in a call, apart from one line, is outside. Emergency numbers don't
 // count, because anybody may be connected to them.
-func (s *Switchboard) outsideOnly(c *liveCall, but *party) bool {
-	if c.Digits != "" && s.emergency(c.Digits) {
+func (s *Switchboard) outsideOnly(c *liveCall, except *party) bool {
+	if c.Digits != "" && s.isEmergency(c.Digits) {
 		return false
 	}
 	if c.Digits != "" && c.To == 0 {
 		return true
 	}
-	return slices.ContainsFunc(c.parties(), func(p *party) bool { return p != but && p.line.Unit() == 0 })
+	return slices.ContainsFunc(c.parties(), func(p *party) bool { return p != except && p.line.Unit() == 0 })
 }
 
 // replace moves a line into another call, where it replaces one that leaves. Its old call ends.
-func (s *Switchboard) replace(to *liveCall, gone, by *party) {
-	from := by.call
-	s.unseat(by)
-	if from.calling == by {
+func (s *Switchboard) replace(to *liveCall, leaving, moving *party) {
+	from := moving.call
+	s.unseat(moving)
+	if from.calling == moving {
 		from.calling = nil
 	} else {
 		from.called = nil
 	}
-	outside := from.class != "" && to.class == "" && by.line.Unit() == 0
+	outside := from.class != "" && to.class == "" && moving.line.Unit() == 0
 	if outside { // the outside line still counts against its class
 		to.class, from.class = from.class, ""
 	}
-	by.call = to
-	if to.calling == gone {
-		to.calling, to.From = by, by.line.Caller()
+	moving.call = to
+	if to.calling == leaving {
+		to.calling, to.From = moving, moving.line.Caller()
 	} else {
-		to.called, to.To = by, by.line.Unit()
+		to.called, to.To = moving, moving.line.Unit()
 	}
-	s.drop(gone, Normal)
+	s.drop(leaving, Normal)
 	s.finish(from, Normal)
 	switch to.Status {
 	case StatusAnswered, StatusHeld:
-		s.seatInCall(to, by)
+		s.seatInCall(to, moving)
 		if outside {
-			s.limit(to)
+			s.limitDuration(to)
 		}
 	default:
-		by.line.Play(to.tone())
+		moving.line.Play(to.tone())
 	}
 	s.publish(to)
 }

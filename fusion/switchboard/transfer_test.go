@@ -9,16 +9,16 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// transferred lets the first telephone answer an outside call and request a transfer to the second one. It
+// startTransfer lets the first telephone answer an outside call and request a transfer to the second one. It
 // returns the caller's line, the telephone's and the one that rings.
-func transferred(t *testing.T, s *site) (caller, referrer, target *line) {
+func startTransfer(t *testing.T, s *site) (caller, referrer, target *line) {
 	t.Helper()
 	caller = s.call(switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "110")
-	referrer = s.last() // the position's telephone
+	referrer = s.lastDialled() // the position's telephone
 	s.board.Answered(referrer, false)
 	synctest.Wait()
 	s.board.Transfer(referrer, phoneB.String())
-	target = s.last()
+	target = s.lastDialled()
 	if target == referrer || caller.cause() != "" || referrer.cause() != "" || referrer.seated() {
 		t.Fatalf("caller %q, telephone %q", caller.cause(), referrer.cause())
 	}
@@ -29,11 +29,12 @@ func TestATelephoneThatTransfersIsOutWhenTheCallIsTaken(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.phones = append(s.phones, phoneA)
-		caller, referrer, target := transferred(t, s)
+		caller, referrer, target := startTransfer(t, s)
 		s.board.Answered(target, false)
 		synctest.Wait()
-		if referrer.cause() != switchboard.Normal || referrer.result() != "[normal]" || !caller.seated() || !target.seated() {
-			t.Errorf("telephone %q, told %s; caller seated %v", referrer.cause(), referrer.result(), caller.seated())
+		if referrer.cause() != switchboard.Normal || referrer.transferResults() != "[normal]" || !caller.seated() ||
+			!target.seated() {
+			t.Errorf("telephone %q, told %s; caller seated %v", referrer.cause(), referrer.transferResults(), caller.seated())
 		}
 	})
 }
@@ -43,16 +44,17 @@ func TestATransferThatFailsGivesTheCallerBack(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
 			s.phones = append(s.phones, phoneA)
-			caller, referrer, target := transferred(t, s)
+			caller, referrer, target := startTransfer(t, s)
 			if cause == switchboard.NoAnswer {
 				time.Sleep(time.Minute) // nobody answers
 			} else {
 				target.Hang(cause)
 			}
 			synctest.Wait()
-			c := s.only(t)
-			if c.Status != switchboard.StatusAnswered || c.To != phoneA || !caller.seated() || !referrer.seated() || target.cause() == "" || referrer.result() != "["+string(cause)+"]" {
-				t.Errorf("%s: %+v; told %s", cause, c, referrer.result())
+			c := s.onlyCall(t)
+			if c.Status != switchboard.StatusAnswered || c.To != phoneA || !caller.seated() || !referrer.seated() ||
+				target.cause() == "" || referrer.transferResults() != "["+string(cause)+"]" {
+				t.Errorf("%s: %+v; told %s", cause, c, referrer.transferResults())
 			}
 			referrer.Hang(switchboard.Normal)
 			synctest.Wait()
@@ -68,10 +70,10 @@ func TestATelephoneThatHasHungUpRingsWhenItsTransferFails(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.phones = append(s.phones, phoneA)
-		caller, referrer, target := transferred(t, s)
+		caller, referrer, target := startTransfer(t, s)
 		referrer.Hang(switchboard.Normal)
 		target.Hang(switchboard.BusyHere)
-		again := s.last()
+		again := s.lastDialled()
 		if again == target || again.caller.Unit != phoneA || caller.cause() != "" {
 			t.Fatalf("%+v rings; the caller is hung up as %q", again.caller, caller.cause())
 		}
@@ -87,25 +89,27 @@ func TestATransferToNowhereChangesNothing(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		a := s.call(switchboard.Caller{Unit: phoneA}, "0802")
-		b := s.last()
+		b := s.lastDialled()
 		s.board.Answered(b, false)
 		synctest.Wait()
+		// An unreachable unit, and two groups.
 		for digits, want := range map[string]string{"0777": "[busy]", "77": "[not_allowed]", "0001": "[not_allowed]"} {
-			a.told = nil
+			a.transfers = nil
 			s.board.Transfer(a, digits)
 			synctest.Wait()
-			if a.result() != want || !a.seated() || !b.seated() {
-				t.Errorf("%s: told %s, want %s", digits, a.result(), want)
+			if a.transferResults() != want || !a.seated() || !b.seated() {
+				t.Errorf("%s: told %s, want %s", digits, a.transferResults(), want)
 			}
 		}
 	})
 }
 
-// consulted lets the first telephone speak with a caller, put the caller on hold, and call a colleague.
-func consulted(t *testing.T, s *site, from switchboard.Caller, digits string) (caller, first, second *line) {
+// startConsultation lets the first telephone speak with a caller, put the caller on hold, and call a
+// colleague.
+func startConsultation(t *testing.T, s *site, from switchboard.Caller, digits string) (caller, first, second *line) {
 	t.Helper()
 	caller = s.call(from, digits)
-	first = s.last()
+	first = s.lastDialled()
 	s.board.Answered(first, false)
 	synctest.Wait()
 	s.board.Held(first, true)
@@ -114,28 +118,28 @@ func consulted(t *testing.T, s *site, from switchboard.Caller, digits string) (c
 }
 
 func TestATelephoneJoinsItsTwoCalls(t *testing.T) {
-	for _, rings := range []bool{false, true} {
+	for _, stillRinging := range []bool{false, true} {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
 			s.phones = append(s.phones, phoneA)
-			caller, first, second := consulted(t, s, switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "110")
-			colleague := s.last()
-			if !rings {
+			caller, first, second := startConsultation(t, s, switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "110")
+			colleague := s.lastDialled()
+			if !stillRinging {
 				s.board.Answered(colleague, false)
 				synctest.Wait()
 			}
 			s.board.Join(first, second)
 			synctest.Wait()
-			if rings {
+			if stillRinging {
 				s.board.Answered(colleague, false)
 				synctest.Wait()
 			}
-			c := s.only(t)
+			c := s.onlyCall(t)
 			if c.Status != switchboard.StatusAnswered || c.From.Digits != "13800000000" || c.To != phoneB || !caller.seated() || !colleague.seated() {
-				t.Errorf("while it rings %v: %+v", rings, c)
+				t.Errorf("while it rings %v: %+v", stillRinging, c)
 			}
-			if first.cause() != switchboard.Normal || second.cause() != switchboard.Normal || first.result() != "[normal]" {
-				t.Errorf("the telephone's lines: %q, %q; told %s", first.cause(), second.cause(), first.result())
+			if first.cause() != switchboard.Normal || second.cause() != switchboard.Normal || first.transferResults() != "[normal]" {
+				t.Errorf("the telephone's lines: %q, %q; told %s", first.cause(), second.cause(), first.transferResults())
 			}
 		})
 	}
@@ -144,17 +148,17 @@ func TestATelephoneJoinsItsTwoCalls(t *testing.T) {
 func TestALineOutsideKeepsItsLimitWhenItIsJoined(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		first, out, second := consulted(t, s, switchboard.Caller{Unit: phoneA}, "912345")
-		s.board.Answered(s.last(), false)
+		first, out, second := startConsultation(t, s, switchboard.Caller{Unit: phoneA}, "912345")
+		s.board.Answered(s.lastDialled(), false)
 		synctest.Wait()
 		s.board.Join(first, second)
-		if c := s.only(t); c.Status != switchboard.StatusAnswered || !out.seated() {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusAnswered || !out.seated() {
 			t.Fatalf("they are not joined: %+v", c)
 		}
 		time.Sleep(time.Hour + time.Second)
 		synctest.Wait()
 		if len(s.board.Calls()) > 0 || out.cause() != switchboard.Normal {
-			t.Error("it takes a line for ever")
+			t.Error("the joined call has no time limit")
 		}
 	})
 }
@@ -163,16 +167,16 @@ func TestTwoLinesFromOutsideAreNotJoinedByATelephone(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.phones = append(s.phones, phoneA)
-		caller, first, _ := consulted(t, s, switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "110")
-		s.last().Hang(switchboard.Normal)
+		caller, first, _ := startConsultation(t, s, switchboard.Caller{Digits: "13800000000", Trunk: "pstn"}, "110")
+		s.lastDialled().Hang(switchboard.Normal)
 		synctest.Wait()
 		out := s.call(switchboard.Caller{Unit: phoneA}, "913900000000")
-		s.board.Answered(s.last(), false)
+		s.board.Answered(s.lastDialled(), false)
 		synctest.Wait()
 		s.board.Join(first, out)
 		synctest.Wait()
-		if first.result() != "[not_allowed]" || caller.cause() != "" || !first.seated() || !out.seated() {
-			t.Errorf("told %s; caller %q", first.result(), caller.cause())
+		if first.transferResults() != "[not_allowed]" || caller.cause() != "" || !first.seated() || !out.seated() {
+			t.Errorf("told %s; caller %q", first.transferResults(), caller.cause())
 		}
 	})
 }
@@ -185,16 +189,17 @@ func TestAConsoleIsJoinedWithTheOtherCall(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		first := s.last()
+		first := s.lastDialled()
 		s.board.Answered(first, false)
 		second := s.call(switchboard.Caller{Unit: phoneA}, "0802")
-		colleague := s.last()
+		colleague := s.lastDialled()
 		s.board.Answered(colleague, false)
 		synctest.Wait()
 		s.board.Join(first, second)
 		synctest.Wait()
-		if got := s.only(t); got.ID != c.ID || got.Talk.IsZero() || got.To != phoneB || !colleague.seated() || first.cause() == "" || second.cause() == "" {
-			t.Errorf("%+v; told %s", got, first.result())
+		if got := s.onlyCall(t); got.ID != c.ID || got.Talk.IsZero() || got.To != phoneB || !colleague.seated() ||
+			first.cause() == "" || second.cause() == "" {
+			t.Errorf("%+v; told %s", got, first.transferResults())
 		}
 	})
 }
@@ -203,12 +208,13 @@ func TestANewLineTakesThePlaceOfAnOldOne(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		a := s.call(switchboard.Caller{Unit: phoneA}, "0802")
-		b := s.last()
+		b := s.lastDialled()
 		s.board.Answered(b, false)
 		synctest.Wait()
 		next := &line{id: s.newID(), caller: a.caller, board: s.board}
 		s.board.TakeOver(next, a)
-		if c := s.only(t); c.Status != switchboard.StatusAnswered || !next.seated() || !b.seated() || a.cause() != switchboard.Normal {
+		if c := s.onlyCall(t); c.Status != switchboard.StatusAnswered || !next.seated() || !b.seated() ||
+			a.cause() != switchboard.Normal {
 			t.Errorf("%+v; the old line ended as %q", c, a.cause())
 		}
 		late := &line{id: s.newID(), caller: a.caller, board: s.board}
@@ -219,18 +225,18 @@ func TestANewLineTakesThePlaceOfAnOldOne(t *testing.T) {
 	})
 }
 
-// A colleague's key names a ringing call, and the telephone is answered before that request arrives here.
+// A colleague picks a call up with Replaces, but the telephone is answered before that request arrives.
 func TestAPickupThatComesTooLateDoesNotReplaceWhoAnswered(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.call(switchboard.Caller{Unit: phoneA}, "0803")
-		called := s.last()
+		called := s.lastDialled()
 		s.board.Answered(called, false)
 		synctest.Wait()
 		late := &line{id: s.newID(), caller: switchboard.Caller{Unit: phoneB}, board: s.board}
 		s.board.TakeOver(late, called)
 		if synctest.Wait(); late.cause() != switchboard.NotFound || !called.seated() {
-			t.Errorf("the pickup ended as %q; who answered is seated: %t", late.cause(), called.seated())
+			t.Errorf("the pickup ended as %q; the answering line is seated: %t", late.cause(), called.seated())
 		}
 	})
 }

@@ -8,56 +8,56 @@ import (
 )
 
 const (
-	guardEvery    = 10 * time.Second
-	maxUnattended = 2 // so many checks in a row without a console mean that it is gone
-	// The same while it waits for an emergency number, since it would lose its position in the queue.
-	maxUnattendedWaiting = 6
-	promptTime           = 4 * time.Second // time for a prompt before a line is hung up
+	consoleCheckEvery = 10 * time.Second
+	maxFailedChecks   = 2 // so many checks in a row without a console mean that it is gone
+	// A console that waits for an emergency number gets longer, since it would lose its place in the queue.
+	maxFailedChecksWaiting = 6
+	promptTime             = 4 * time.Second // time for a prompt before a line is hung up
 )
 
-// watchOver checks whether the console that serves a call is still there. A closed page or a failed computer
-// must not leave a caller in silence: the call then waits at its position again. A call that the console had
-// made ends.
-func (s *Switchboard) watchOver(c *liveCall) {
+// watchConsole keeps checking whether the console that serves a call is still there. A closed page or a
+// failed computer must not leave a caller in silence: the call then waits at its position again. A call that
+// the console had made ends.
+func (s *Switchboard) watchConsole(c *liveCall) {
 	if c.ByUnit == 0 || c.Group != 0 || (c.calling != nil && c.called != nil) {
-		return
+		return // the call doesn't depend on a console
 	}
-	c.unattended = 0
-	var look func()
-	look = func() {
+	c.failedChecks = 0
+	var check func()
+	check = func() {
 		s.locked(func() {
-			if c.guard == nil || c.Status != StatusAnswered && c.Status != StatusHeld && !c.waits() {
+			if c.consoleCheck == nil || c.Status != StatusAnswered && c.Status != StatusHeld && !c.waits() {
 				return
 			}
-			if c.unattended++; s.deps.Directory.Online(c.ByUnit) && s.callerThere(c) {
-				c.unattended = 0
+			if c.failedChecks++; s.deps.Directory.Online(c.ByUnit) && s.callerOnline(c) {
+				c.failedChecks = 0
 			}
-			if c.unattended >= maxUnattendedWaiting || c.unattended >= maxUnattended && !c.waits() {
-				s.deserted(c)
+			if c.failedChecks >= maxFailedChecksWaiting || c.failedChecks >= maxFailedChecks && !c.waits() {
+				s.handleConsoleGone(c)
 				return
 			}
-			c.guard = time.AfterFunc(guardEvery, look)
+			c.consoleCheck = time.AfterFunc(consoleCheckEvery, check)
 		})
 	}
-	c.guard = time.AfterFunc(guardEvery, look)
+	c.consoleCheck = time.AfterFunc(consoleCheckEvery, check)
 }
 
-// callerThere reports whether a calling console is still there. Telephone lines report their end themselves.
-func (s *Switchboard) callerThere(c *liveCall) bool {
+// callerOnline reports whether a calling console is still there. Telephone lines report their end themselves.
+func (s *Switchboard) callerOnline(c *liveCall) bool {
 	return c.calling != nil || c.From.Unit == 0 || s.deps.Directory.Online(c.From.Unit)
 }
 
-// deserted handles a call whose console is gone.
-func (s *Switchboard) deserted(c *liveCall) {
+// handleConsoleGone handles a call whose console is gone.
+func (s *Switchboard) handleConsoleGone(c *liveCall) {
 	s.deps.Log.Warn("the console that served a call has gone", "call", c.ID.String(), "user", c.By)
-	if c.calling == nil || c.calling.gone || c.Position == 0 && !s.emergency(c.Digits) {
+	if c.calling == nil || c.calling.gone || c.Position == 0 && !s.isEmergency(c.Digits) {
 		s.finish(c, Failed)
 		return
 	}
-	s.release(c, c.calling, "console_gone")
+	s.keepOnlyLine(c, c.calling, "console_gone")
 	c.By, c.ByUnit, c.Floor = "", 0, false
-	c.ID = s.renamed(c)
-	s.waitOn(c)
+	c.ID = s.restartWithNewID(c)
+	s.requeue(c)
 }
 
 // CloseGroup hangs up the lines in a group that was deleted, or whose conference is over.
@@ -107,7 +107,7 @@ func (s *Switchboard) Remove(group, unit fusion.Number, name string) {
 }
 
 // expel takes a call's line out of its group, tells it why, and hangs up.
-func (s *Switchboard) expel(c *liveCall, why Tone, cause Cause) {
+func (s *Switchboard) expel(c *liveCall, prompt Tone, cause Cause) {
 	if c.Status != StatusInGroup {
 		s.finish(c, cause)
 		return
@@ -119,28 +119,28 @@ func (s *Switchboard) expel(c *liveCall, why Tone, cause Cause) {
 	s.nextPhase(c)
 	for _, p := range c.parties() {
 		s.unseat(p)
-		p.line.Play(why)
+		p.line.Play(prompt)
 	}
-	s.after(c, promptTime, func() { s.finish(c, cause) })
+	s.setTimeout(c, promptTime, func() { s.finish(c, cause) })
 }
 
 // turnAway tells a line why it can't join a group, and hangs up.
 func (s *Switchboard) turnAway(c *liveCall, p *party, err error) {
-	var why Tone
+	var prompt Tone
 	switch fusion.ReasonOf(err) {
 	case "removed":
-		why = ConferenceRemoved
+		prompt = ConferenceRemoved
 	case "conference_over":
-		why = ConferenceOver
+		prompt = ConferenceOver
 	case "conference_locked":
-		why = NotInGroup
+		prompt = NotInGroup
 	default:
 		s.deps.Log.Warn("a line could not join a group", "group", c.Group.String(), "error", err)
 		s.finish(c, Failed)
 		return
 	}
 	s.nextPhase(c)
-	p.up = true
-	p.line.Play(why)
-	s.after(c, promptTime, func() { s.finish(c, NotAllowed) })
+	p.answered = true
+	p.line.Play(prompt)
+	s.setTimeout(c, promptTime, func() { s.finish(c, NotAllowed) })
 }

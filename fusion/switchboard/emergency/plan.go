@@ -15,19 +15,25 @@ type Plan map[string]string
 // National returns the emergency numbers of China: police, fire, ambulance, traffic accidents.
 func National() []string { return []string{"110", "119", "120", "122"} }
 
-// NewPlan makes the plan of a site. numbers are additional emergency numbers, and codes the prefixes for an
-// outside line.
-func NewPlan(site fusion.Site, numbers, codes []string) Plan {
+const (
+	minPrefixedDigits = 3 // shorter emergency numbers work only without a prefix
+	localDigits       = 4 // of a number within a site
+)
+
+// NewPlan makes the plan of a site from its additional emergency numbers and its prefixes for an outside
+// line.
+func NewPlan(site fusion.Site, numbers, prefixes []string) Plan {
 	p := make(Plan)
 	for _, n := range append(National(), numbers...) {
-		for _, code := range codes {
-			if len(n) < 3 {
+		for _, prefix := range prefixes {
+			if len(n) < minPrefixedDigits {
 				continue // with the prefix 9, the number 12 would hide extension 912
 			}
-			if full, err := fusion.ParseNumber(code+n, site); err == nil && len(code+n) > 4 && full.Site() == site {
+			if full, err := fusion.ParseNumber(prefix+n, site); err == nil && len(prefix+n) > localDigits &&
+				full.Site() == site {
 				continue // it is a complete number of this site: with the prefix 10, 10110 would be lost
 			}
-			p[code+n] = n
+			p[prefix+n] = n
 		}
 	}
 	for _, n := range append(National(), numbers...) {
