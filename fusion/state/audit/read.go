@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// page is how many audit entries are read at a time.
-const page = 1000
+// pageSize is how many audit entries are read at a time.
+const pageSize = 1000
 
 // ParseHead parses a head of the chain as "guantong audit verify" prints it.
 func ParseHead(s string) (head Head, err error) {
@@ -30,18 +30,18 @@ func ParseHead(s string) (head Head, err error) {
 func Entries(r state.Record) iter.Seq2[state.Audit, error] {
 	return func(yield func(state.Audit, error) bool) {
 		for from := uint64(1); ; {
-			some, err := state.Look(r, func(v *state.View) ([]state.Audit, error) { return v.Audit(from, page) })
+			page, err := state.Look(r, func(v *state.View) ([]state.Audit, error) { return v.Audit(from, pageSize) })
 			if err != nil {
 				yield(state.Audit{}, err)
 				return
 			}
-			for _, a := range some {
+			for _, a := range page {
 				if !yield(a, nil) {
 					return
 				}
 				from = a.Seq + 1
 			}
-			if len(some) == 0 {
+			if len(page) == 0 {
 				return
 			}
 		}

@@ -35,26 +35,27 @@ func Verify(entries iter.Seq2[state.Audit, error]) (Head, error) {
 			return v.head, fmt.Errorf("%w at entry %d: %w", ErrBroken, a.Seq, err)
 		}
 	}
-	if v.owed.Seq != 0 {
-		return v.head, fmt.Errorf("%w at entry %d: no entry says that the %d before it were taken by retention", ErrBroken, v.owed.Seq+1, v.owed.Seq)
+	if v.unconfirmedTrim.Seq != 0 {
+		return v.head, fmt.Errorf("%w at entry %d: no entry says that the %d before it were taken by retention",
+			ErrBroken, v.unconfirmedTrim.Seq+1, v.unconfirmedTrim.Seq)
 	}
 	return v.head, nil
 }
 
 // VerifyTo checks a chain like Verify, and also that it contains a checkpoint.
 func VerifyTo(entries iter.Seq2[state.Audit, error], checkpoint Head) (Head, error) {
-	passed := checkpoint.Seq == 0
+	found := checkpoint.Seq == 0
 	head, err := Verify(func(yield func(state.Audit, error) bool) {
 		for a, err := range entries {
 			if err == nil && a.Seq == checkpoint.Seq {
-				passed = bytes.Equal(a.Hash, checkpoint.Hash)
+				found = bytes.Equal(a.Hash, checkpoint.Hash)
 			}
 			if !yield(a, err) {
 				return
 			}
 		}
 	})
-	if err == nil && !passed {
+	if err == nil && !found {
 		err = fmt.Errorf("%w at entry %d: the checkpoint is not in it", ErrBroken, checkpoint.Seq)
 	}
 	return head, err
@@ -63,16 +64,16 @@ func VerifyTo(entries iter.Seq2[state.Audit, error], checkpoint Head) (Head, err
 type verifier struct {
 	begun bool
 	head  Head
-	// owed is the last entry that retention has deleted, according to the first remaining one. A later entry
-	// with TrimAction must confirm it.
-	owed Head
+	// unconfirmedTrim is the last entry that retention has deleted, according to the first remaining one. A
+	// later entry with TrimAction must confirm it.
+	unconfirmedTrim Head
 }
 
 func (v *verifier) next(a state.Audit) error {
 	if !v.begun {
 		v.begun = true
 		v.head = Head{Seq: a.Seq - 1, Hash: a.Prev}
-		v.owed = v.head
+		v.unconfirmedTrim = v.head
 	}
 	switch {
 	case a.Seq == 0 || a.Seq != v.head.Seq+1:
@@ -92,8 +93,9 @@ func (v *verifier) next(a state.Audit) error {
 		return errors.New("its content does not match its hash")
 	}
 	v.head = Head{Seq: a.Seq, Hash: a.Hash}
-	if a.Action == TrimAction && a.Target == strconv.FormatUint(v.owed.Seq, 10) && a.Detail == hex.EncodeToString(v.owed.Hash) {
-		v.owed = Head{}
+	if a.Action == TrimAction && a.Target == strconv.FormatUint(v.unconfirmedTrim.Seq, 10) &&
+		a.Detail == hex.EncodeToString(v.unconfirmedTrim.Hash) {
+		v.unconfirmedTrim = Head{}
 	}
 	return nil
 }

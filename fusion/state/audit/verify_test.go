@@ -15,21 +15,22 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-const ms = 1_800_000_000_000
+const startMillis = 1_800_000_000_000
 
 // chain applies n audit entries. It returns the store and the entries.
 func chain(t testing.TB, n int) (*kv.Memory, []state.Audit) {
 	t.Helper()
 	mem, m := kv.NewMemory(), state.New()
 	for i := range n {
-		apply(t, m, mem, command.AuditAdd, byte(i), ms+int64(i), state.Audit{Action: "login", Target: "zhang", Result: "ok"})
+		apply(t, m, mem, command.AuditAdd, byte(i), startMillis+int64(i), state.Audit{Action: "login", Target: "zhang", Result: "ok"})
 	}
 	return mem, entries(t, mem)
 }
 
 func apply(t testing.TB, m *state.Machine, tx kv.Tx, typ command.Type, id byte, at int64, payload any) {
 	t.Helper()
-	cmd, err := command.New(typ, fusion.ID{byte(typ), id}, uint64(at)<<16, at, "zhang", payload)
+	const hlcCounterBits = 16
+	cmd, err := command.New(typ, fusion.ID{byte(typ), id}, uint64(at)<<hlcCounterBits, at, "zhang", payload)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +52,7 @@ func entries(t testing.TB, r kv.Reader) []state.Audit {
 	return all
 }
 
-func seq(all []state.Audit) iter.Seq2[state.Audit, error] {
+func iterate(all []state.Audit) iter.Seq2[state.Audit, error] {
 	return func(yield func(state.Audit, error) bool) {
 		for _, a := range all {
 			if !yield(a, nil) {
@@ -63,14 +64,14 @@ func seq(all []state.Audit) iter.Seq2[state.Audit, error] {
 
 func TestAWholeChainVerifies(t *testing.T) {
 	_, all := chain(t, 20)
-	head, err := audit.Verify(seq(all))
+	head, err := audit.Verify(iterate(all))
 	if err != nil || head.Seq != 20 {
 		t.Fatalf("head %d, %v", head.Seq, err)
 	}
 }
 
 func TestAnEmptyChainVerifies(t *testing.T) {
-	if _, err := audit.Verify(seq(nil)); err != nil {
+	if _, err := audit.Verify(iterate(nil)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -112,7 +113,7 @@ func TestEveryTamperingIsNamedAtItsEntry(t *testing.T) {
 			}
 			forged[i], forged[i+1] = forged[i+1], forged[i]
 		}
-		if _, err := audit.Verify(seq(forged)); !errors.Is(err, audit.ErrBroken) {
+		if _, err := audit.Verify(iterate(forged)); !errors.Is(err, audit.ErrBroken) {
 			rt.Fatalf("got %v", err)
 		}
 	})
@@ -121,10 +122,10 @@ func TestEveryTamperingIsNamedAtItsEntry(t *testing.T) {
 func TestACutEndIsShownByACheckpoint(t *testing.T) {
 	_, all := chain(t, 20)
 	checkpoint := audit.Head{Seq: 20, Hash: all[19].Hash}
-	if _, err := audit.VerifyTo(seq(all), checkpoint); err != nil {
+	if _, err := audit.VerifyTo(iterate(all), checkpoint); err != nil {
 		t.Fatal(err)
 	}
-	_, err := audit.VerifyTo(seq(all[:19]), checkpoint)
+	_, err := audit.VerifyTo(iterate(all[:19]), checkpoint)
 	if !errors.Is(err, audit.ErrBroken) || !strings.Contains(err.Error(), "entry 20") {
 		t.Fatalf("got %v", err)
 	}
@@ -133,29 +134,29 @@ func TestACutEndIsShownByACheckpoint(t *testing.T) {
 func TestARewrittenChainIsShownByACheckpoint(t *testing.T) {
 	_, all := chain(t, 20)
 	_, other := chain(t, 21)
-	if _, err := audit.VerifyTo(seq(other[1:]), audit.Head{Seq: 20, Hash: all[19].Hash}); !errors.Is(err, audit.ErrBroken) {
+	if _, err := audit.VerifyTo(iterate(other[1:]), audit.Head{Seq: 20, Hash: all[19].Hash}); !errors.Is(err, audit.ErrBroken) {
 		t.Fatalf("got %v", err)
 	}
 }
 
 func TestWhatRetentionTookIsVouchedFor(t *testing.T) {
 	mem, _ := chain(t, 20)
-	apply(t, state.New(), mem, command.Expire, 1, ms+100, state.ExpireChange{Now: ms + 100, Audit: ms + 10})
+	apply(t, state.New(), mem, command.Expire, 1, startMillis+100, state.ExpireChange{Now: startMillis + 100, Audit: startMillis + 10})
 	rest := entries(t, mem)
 	if rest[0].Seq != 11 {
 		t.Fatalf("the first one kept is %d", rest[0].Seq)
 	}
-	if _, err := audit.Verify(seq(rest)); err != nil {
+	if _, err := audit.Verify(iterate(rest)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := audit.Verify(seq(rest[1:])); !errors.Is(err, audit.ErrBroken) {
-		t.Fatalf("stolen entry 11: got %v", err)
+	if _, err := audit.Verify(iterate(rest[1:])); !errors.Is(err, audit.ErrBroken) {
+		t.Fatalf("without entry 11, which retention has kept: got %v, want ErrBroken", err)
 	}
 }
 
 func TestAStolenStartIsNoticed(t *testing.T) {
 	_, all := chain(t, 20)
-	if _, err := audit.Verify(seq(all[5:])); !errors.Is(err, audit.ErrBroken) {
+	if _, err := audit.Verify(iterate(all[5:])); !errors.Is(err, audit.ErrBroken) {
 		t.Fatalf("got %v", err)
 	}
 }

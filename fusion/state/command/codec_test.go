@@ -70,9 +70,9 @@ func TestGoldenVectors(t *testing.T) {
 		if got := hex.EncodeToString(data); got != v.Encoded {
 			t.Errorf("%s:\n got %s\nwant %s", v.Name, got, v.Encoded)
 		}
-		back, err := command.Decode(data)
-		if err != nil || back.ID != v.ID || back.At != v.At || !bytes.Equal(back.Payload, v.command(t).Payload) {
-			t.Errorf("%s: decoded %+v, %v", v.Name, back, err)
+		decoded, err := command.Decode(data)
+		if err != nil || decoded.ID != v.ID || decoded.At != v.At || !bytes.Equal(decoded.Payload, v.command(t).Payload) {
+			t.Errorf("%s: decoded %+v, %v", v.Name, decoded, err)
 		}
 	}
 	if *update {
@@ -113,11 +113,11 @@ func TestRoundTripIsIdentityAndCanonical(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		back, err := command.Decode(data)
+		decoded, err := command.Decode(data)
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := command.Encode(back)
+		again, err := command.Encode(decoded)
 		if err != nil || !bytes.Equal(data, again) {
 			t.Fatalf("%x and then %x, %v", data, again, err)
 		}
@@ -125,7 +125,9 @@ func TestRoundTripIsIdentityAndCanonical(t *testing.T) {
 }
 
 func TestWhatExceedsTheLimitsIsRefused(t *testing.T) {
-	ok := command.Command{Version: command.Version, Type: command.GroupSet, ID: fusion.ID{1}, By: "zhang", Payload: []byte{0xa0}}
+	const emptyCBORMap = 0xa0
+	valid := command.Command{Version: command.Version, Type: command.GroupSet, ID: fusion.ID{1}, By: "zhang",
+		Payload: []byte{emptyCBORMap}}
 	for name, c := range map[string]struct {
 		change func(*command.Command)
 		want   error
@@ -136,9 +138,9 @@ func TestWhatExceedsTheLimitsIsRefused(t *testing.T) {
 		"long name":     {func(c *command.Command) { c.By = string(make([]byte, 257)) }, command.ErrInvalid},
 		"large payload": {func(c *command.Command) { c.Payload = make([]byte, command.MaxSize) }, command.ErrTooLarge},
 	} {
-		c2 := ok
-		c.change(&c2)
-		if _, err := command.Encode(c2); !errors.Is(err, c.want) {
+		changed := valid
+		c.change(&changed)
+		if _, err := command.Encode(changed); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
 	}
@@ -148,7 +150,18 @@ func TestWhatExceedsTheLimitsIsRefused(t *testing.T) {
 }
 
 func TestMalformedInputIsAnErrorNotAPanic(t *testing.T) {
-	for _, text := range []string{"", "00", "a0", "bf01ff", "a1010", "a201010101", "d9d9f7a0", "81818181818181818181a0", "a10163616263", "ff"} {
+	for _, text := range []string{
+		"",
+		"00",                     // a number
+		"a0",                     // an empty map
+		"bf01ff",                 // indefinite length
+		"a1010",                  // truncated
+		"a201010101",             // a duplicate key
+		"d9d9f7a0",               // a tag
+		"81818181818181818181a0", // nested too deeply
+		"a10163616263",           // a text as the version
+		"ff",                     // a stray break
+	} {
 		data, _ := hex.DecodeString(text)
 		if c, err := command.Decode(data); err == nil {
 			t.Errorf("%s decoded to %+v", text, c)
@@ -186,9 +199,9 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			t.Fatalf("decoded but does not encode: %v", err)
 		}
-		back, err := command.Decode(again)
-		if err != nil || back.ID != c.ID || back.HLC != c.HLC || !bytes.Equal(back.Payload, c.Payload) {
-			t.Fatalf("%+v and then %+v, %v", c, back, err)
+		decoded, err := command.Decode(again)
+		if err != nil || decoded.ID != c.ID || decoded.HLC != c.HLC || !bytes.Equal(decoded.Payload, c.Payload) {
+			t.Fatalf("%+v and then %+v, %v", c, decoded, err)
 		}
 	})
 }

@@ -2,7 +2,7 @@ package kv
 
 import "cmp"
 
-// query is the Source for one question.
+// query is the Source for one call of Ask.
 type query struct {
 	Reader
 	failed error
@@ -10,7 +10,7 @@ type query struct {
 
 func (q *query) Fail(err error) { q.failed = cmp.Or(q.failed, err) }
 
-// Ask returns what a function reads, or the failure that it met.
+// Ask calls read, and returns its result and the first error of the store.
 func Ask[T any](r Reader, read func(Source) T) (T, error) {
 	q := &query{Reader: r}
 	out := read(q)
@@ -18,10 +18,10 @@ func Ask[T any](r Reader, read func(Source) T) (T, error) {
 }
 
 // Find reads a record that may be missing.
-func Find[T any](r Reader, k Key) (x T, there bool, err error) {
+func Find[T any](r Reader, k Key) (x T, found bool, err error) {
 	x, err = Ask(r, func(r Source) (x T) {
-		x, there = Get[T](r, k)
+		x, found = Get[T](r, k)
 		return x
 	})
-	return x, there, err
+	return x, found, err
 }

@@ -23,7 +23,7 @@ const (
 // Overlay collects the writes of one command on top of a Reader, so that a refused command leaves no trace.
 type Overlay struct {
 	base   Reader
-	writes map[string][]byte // nil: deleted
+	writes map[string][]byte // a nil value is a deletion
 	tables [256]bool         // tables with writes: a scan of another table needn't sort thousands of them
 	size   int
 	failed error // the first failure of the store, or to encode a record
@@ -74,7 +74,7 @@ func (o *Overlay) Fail(err error) { o.failed = cmp.Or(o.failed, err) }
 // Failed returns the first failure.
 func (o *Overlay) Failed() error { return o.failed }
 
-// Reserve counts octets that a later write will need against the limits; a negative number returns them.
+// Reserve counts octets that a later write will need against the limits. A negative number releases them.
 func (o *Overlay) Reserve(octets int) { o.size += octets }
 
 // Len counts the writes, without those of the overlays below this one.
@@ -85,8 +85,8 @@ func (o *Overlay) Roomy() bool { return len(o.writes) < MaxWrites/2 && o.size < 
 
 // Written counts the records that the command has written, including those of the overlays below this one.
 func (o *Overlay) Written() int {
-	if before, ok := o.base.(*Overlay); ok {
-		return before.Written() + len(o.writes)
+	if parent, ok := o.base.(*Overlay); ok {
+		return parent.Written() + len(o.writes)
 	}
 	return len(o.writes)
 }
@@ -129,9 +129,9 @@ func (o *Overlay) CheckSize() error {
 
 // Scan merges the collected writes with the records of the base.
 func (o *Overlay) Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
-	var mine []string
+	var ownKeys []string
 	if len(prefix) == 0 || o.tables[prefix[0]] {
-		mine = sortedKeys(o.writes, string(prefix), string(from), reverse)
+		ownKeys = sortedKeys(o.writes, string(prefix), string(from), reverse)
 	}
 	stopped := false
 	emit := func(key string) (bool, error) {
@@ -144,37 +144,38 @@ func (o *Overlay) Scan(prefix, from []byte, reverse bool, visit func(key, value 
 		return more, err
 	}
 	err := o.base.Scan(prefix, from, reverse, func(key, value []byte) (bool, error) {
-		for len(mine) > 0 && before(mine[0], key, reverse) {
-			more, err := emit(mine[0])
-			mine = mine[1:]
+		for len(ownKeys) > 0 && sortsBefore(ownKeys[0], key, reverse) {
+			more, err := emit(ownKeys[0])
+			ownKeys = ownKeys[1:]
 			if err != nil || !more {
 				return false, err
 			}
 		}
-		if len(mine) > 0 && mine[0] == string(key) {
-			more, err := emit(mine[0])
-			mine = mine[1:]
+		if len(ownKeys) > 0 && ownKeys[0] == string(key) {
+			more, err := emit(ownKeys[0])
+			ownKeys = ownKeys[1:]
 			return more, err
 		}
 		more, err := visit(key, value)
 		stopped = !more
 		return more, err
 	})
-	for err == nil && !stopped && len(mine) > 0 {
-		_, err = emit(mine[0])
-		mine = mine[1:]
+	for err == nil && !stopped && len(ownKeys) > 0 {
+		_, err = emit(ownKeys[0])
+		ownKeys = ownKeys[1:]
 	}
 	return err
 }
 
-func before(mine string, base []byte, reverse bool) bool {
-	c := bytes.Compare([]byte(mine), base)
+func sortsBefore(own string, base []byte, reverse bool) bool {
+	c := bytes.Compare([]byte(own), base)
 	if reverse {
 		return c > 0
 	}
 	return c < 0
 }
 
+// sortedKeys returns the keys that a Scan with these arguments visits, in its order.
 func sortedKeys(writes map[string][]byte, prefix, from string, reverse bool) []string {
 	var keys []string
 	for k := range writes {

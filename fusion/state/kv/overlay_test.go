@@ -20,8 +20,8 @@ func TestNothingIsStoredAfterAFailure(t *testing.T) {
 	mem := kv.NewMemory()
 	o := kv.NewOverlay(broken{mem})
 	o.Save(table.Seq(1), "before")
-	if _, there := kv.Get[string](o, table.Seq(2)); there {
-		t.Error("it reads what isn't there")
+	if _, found := kv.Get[string](o, table.Seq(2)); found {
+		t.Error("a failed read reports a record")
 	}
 	o.Save(table.Seq(3), "after")
 	if err := o.Flush(mem); !errors.Is(err, errBroken) || mem.Len() != 0 {

@@ -15,14 +15,14 @@ type Source interface {
 }
 
 // Get reads a record, and reports whether it exists.
-func Get[T any](r Source, k Key) (v T, there bool) {
+func Get[T any](r Source, k Key) (v T, found bool) {
 	data, err := r.Get(k)
 	if err != nil || data == nil {
 		r.Fail(err)
 		return v, false
 	}
-	there = Decode(r, k, data, &v)
-	return v, there
+	found = Decode(r, k, data, &v)
+	return v, found
 }
 
 // Decode decodes a record.
@@ -46,7 +46,7 @@ func Scan(r Source, prefix, from Key, reverse bool, visit func(k Key, data []byt
 	r.Fail(r.Scan(prefix, from, reverse, func(k, data []byte) (bool, error) { return visit(k, data), nil }))
 }
 
-// Each is scan with the decoded records.
+// Each is like Scan, but decodes the records.
 func Each[T any](r Source, prefix, from Key, reverse bool, visit func(k Key, v T) bool) {
 	Scan(r, prefix, from, reverse, func(k Key, data []byte) bool {
 		var v T
@@ -63,7 +63,7 @@ func List[T any](r Source, prefix Key) (out []T) {
 	return out
 }
 
-// Keys copies the keys under a prefix, at most limit of them (0: all).
+// Keys copies at most limit keys under a prefix, or all if limit is 0.
 func Keys(r Source, prefix Key, limit int) (out []Key) {
 	Scan(r, prefix, nil, false, func(k Key, _ []byte) bool {
 		out = append(out, append(Key(nil), k...))
@@ -75,7 +75,7 @@ func Keys(r Source, prefix Key, limit int) (out []Key) {
 // Any reports whether there is a record under a prefix.
 func Any(r Source, prefix Key) bool { return len(Keys(r, prefix, 1)) > 0 }
 
-// IDAt returns the ID that a record consists of; zero: there is no such record.
+// IDAt reads a record whose value is an ID. It returns the zero ID if there is no such record.
 func IDAt(r Source, k Key) (id fusion.ID) {
 	data, err := r.Get(k)
 	r.Fail(err)

@@ -5,7 +5,7 @@ type Reader interface {
 	// Get returns the value of a key, or nil if it has none. The caller may keep the value but not change it.
 	Get(key []byte) ([]byte, error)
 	// Scan visits the keys that begin with prefix, in order or in reverse, until visit returns false or an
-	// error. It begins at the key from, or at the next one if that doesn't exist; nil: at the first. Key and
+	// error. It begins at the key from, or the next one that exists; a nil from means the first. Key and
 	// value are valid only during visit, which must neither write nor scan.
 	Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error
 }

@@ -1,12 +1,16 @@
 package kv
 
-// Until returns the keys of a time index up to a time in ms, except those for which pass is true (nil: none).
-func Until(r Source, t Table, until int64, limit int, pass func(Key) bool) (out []Key) {
+// timePrefixLen is the length of the table octet and the time with which the keys of a time index begin.
+const timePrefixLen = 1 + 8
+
+// Until returns at most limit keys of a time index, up to a time in ms. It leaves out those for which skip
+// returns true; skip may be nil.
+func Until(r Source, t Table, until int64, limit int, skip func(Key) bool) (out []Key) {
 	Scan(r, t.Key(), nil, false, func(k Key, _ []byte) bool {
-		if len(out) >= limit || int64(k[:9].LastU64()) > until {
+		if len(out) >= limit || int64(k[:timePrefixLen].LastU64()) > until {
 			return false
 		}
-		if pass == nil || !pass(k) {
+		if skip == nil || !skip(k) {
 			out = append(out, append(Key(nil), k...))
 		}
 		return true
@@ -14,9 +18,9 @@ func Until(r Source, t Table, until int64, limit int, pass func(Key) bool) (out 
 	return out
 }
 
-// EachUntil calls f for these keys as far as the command has room, and takes them off the limit.
-func (o *Overlay) EachUntil(t Table, until int64, limit *int, pass func(Key) bool, f func(Key)) {
-	for _, k := range Until(o, t, until, *limit, pass) {
+// EachUntil calls f for the keys that Until returns while the command is Roomy. Each call decrements *limit.
+func (o *Overlay) EachUntil(t Table, until int64, limit *int, skip func(Key) bool, f func(Key)) {
+	for _, k := range Until(o, t, until, *limit, skip) {
 		if !o.Roomy() {
 			return
 		}

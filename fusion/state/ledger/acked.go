@@ -15,35 +15,35 @@ type sentEntry struct {
 	At  int64  `cbor:"2,keyasint"`
 }
 
-// acknowledged applies a destination's acknowledgement. It ignores numbers that were never assigned.
-func (l *Ledger) acknowledged(a *op.Ack) {
-	if !l.reborn(a) {
+// applyAck applies a destination's acknowledgement. It ignores numbers that were never assigned.
+func (l *Ledger) applyAck(a *op.Ack) {
+	if !l.acceptIncarnation(a) {
 		return
 	}
-	p := place{Dest: a.By, Incarnation: a.Incarnation}
-	s, there := kv.Get[stream](l, p.stream())
-	if !there {
+	p := slot{Dest: a.By, Incarnation: a.Incarnation}
+	s, ok := kv.Get[stream](l, p.streamKey())
+	if !ok {
 		return
 	}
-	var noted op.Ranges
+	var applied op.Ranges
 	for _, r := range a.Numbers.Within(s.Last).Minus(s.Acked) {
 		for p.Seq = r.Low; p.Seq <= r.High && l.Roomy(); p.Seq++ {
-			l.arrived(p, &s)
+			l.markArrived(p, &s)
 		}
-		noted = noted.Union(op.Span(r.Low, p.Seq-1))
+		applied = applied.Union(op.Span(r.Low, p.Seq-1))
 		if !l.Roomy() {
 			break
 		}
 	}
-	s.Acked = s.Acked.Union(noted)
+	s.Acked = s.Acked.Union(applied)
 	s.Voids = s.Voids.Minus(s.Acked)
-	l.Save(p.stream(), s)
+	l.Save(p.streamKey(), s)
 }
 
-// arrived records that an op is in its destination's record.
-func (l *Ledger) arrived(p place, s *stream) {
-	e, waited := l.leave(p, s)
-	if !waited {
+// markArrived records that an op is in its destination's record.
+func (l *Ledger) markArrived(p slot, s *stream) {
+	e, wasWaiting := l.removeEntry(p, s)
+	if !wasWaiting {
 		return
 	}
 	l.noteSent(p, e)
@@ -53,31 +53,31 @@ func (l *Ledger) arrived(p place, s *stream) {
 	l.Host.Carry(e.Message, p.Dest, Arrived)
 }
 
-func (p place) sent() kv.Key { return tSent.OfSite(p.Dest).U64(p.Incarnation).U64(p.Seq) }
+func (p slot) sentKey() kv.Key { return tSent.OfSite(p.Dest).U64(p.Incarnation).U64(p.Seq) }
 
-// againKey marks a stream with ops to send again for which there was no room yet.
-func againKey(p place) kv.Key { return tWait.Named("a").Site(p.Dest).U64(p.Incarnation) }
+// resendKey marks a stream with ops to send again that didn't fit into the command's write limits.
+func resendKey(p slot) kv.Key { return tWait.Named(resendPrefix).Site(p.Dest).U64(p.Incarnation) }
 
 // noteSent stores the subject of an acknowledged op.
-func (l *Ledger) noteSent(p place, e entry) {
+func (l *Ledger) noteSent(p slot, e entry) {
 	ref := e.About
 	if ref == "" {
 		ref = "message " + e.Message.String()
 	}
-	l.Save(p.sent(), sentEntry{Ref: ref, At: l.At})
+	l.Save(p.sentKey(), sentEntry{Ref: ref, At: l.At})
 }
 
-// reborn compares the incarnation of the destination in an acknowledgement with the last one. A new
-// incarnation has only what the acknowledgement lists; everything else that the old one had acknowledged is
-// sent again. It returns false if the acknowledgement is from an old incarnation.
-func (l *Ledger) reborn(a *op.Ack) bool {
+// acceptIncarnation returns false if an acknowledgement is from an outdated incarnation of the destination. A
+// new incarnation has only what the acknowledgement lists, so everything else that the old one had
+// acknowledged is sent again.
+func (l *Ledger) acceptIncarnation(a *op.Ack) bool {
 	streams := streamsOf(l, a.By)
 	if slices.ContainsFunc(streams, func(st Stream) bool { return Newer(st.Heard, a.ByIncarnation) }) {
 		return false
 	}
 	for _, st := range streams {
 		if Newer(a.ByIncarnation, st.Heard) {
-			l.changeOver(st, a)
+			l.switchIncarnation(st, a)
 		}
 	}
 	return true
@@ -87,65 +87,66 @@ func (l *Ledger) reborn(a *op.Ack) bool {
 // start again.
 func (l *Ledger) ForgetHeard(dest fusion.Site) {
 	for _, st := range streamsOf(l, dest) {
-		p := place{Dest: dest, Incarnation: st.Incarnation}
-		s, _ := kv.Get[stream](l, p.stream())
+		p := slot{Dest: dest, Incarnation: st.Incarnation}
+		s, _ := kv.Get[stream](l, p.streamKey())
 		s.Heard = 0
-		l.Save(p.stream(), s)
+		l.Save(p.streamKey(), s)
 	}
 }
 
-// markLost turns the numbers that a destination has lost into voids, and sends their subjects again under new
-// numbers. The destination recognises by the ID what it had before the backup.
-func (l *Ledger) markLost(p place, have op.Ranges, incarnation uint64) {
-	s, _ := kv.Get[stream](l, p.stream())
+// markLost turns the numbers that a destination has lost into voids, numbers without an op, and sends their
+// subjects again under new numbers. The destination recognises by the ID what it had before the backup.
+func (l *Ledger) markLost(p slot, have op.Ranges, incarnation uint64) {
+	s, _ := kv.Get[stream](l, p.streamKey())
 	if s.Heard != 0 {
 		lost := s.Acked.Minus(have)
 		s.Acked, s.Voids, s.Again = s.Acked.Minus(lost), s.Voids.Union(lost), s.Again.Union(lost)
 	}
 	s.Heard = incarnation
-	l.Save(p.stream(), s)
+	l.Save(p.streamKey(), s)
 	if len(s.Again) > 0 {
 		l.sendAgain(p)
 	}
 }
 
-// sendAgain sends again what a destination has lost, as far as there is room. The next command continues.
-func (l *Ledger) sendAgain(p place) {
+// sendAgain resends what a destination has lost, within the command's write limits. The next command
+// continues.
+func (l *Ledger) sendAgain(p slot) {
 	for {
-		s, _ := kv.Get[stream](l, p.stream())
+		s, _ := kv.Get[stream](l, p.streamKey())
 		if len(s.Again) == 0 {
-			l.Delete(againKey(p))
+			l.Delete(resendKey(p))
 			return
 		}
 		if !l.Roomy() {
-			l.Set(againKey(p), kv.Present)
+			l.Set(resendKey(p), kv.Present)
 			return
 		}
 		// Only numbers with a sentEntry have a subject. All others (voids, entries that retention has
 		// deleted) are skipped in one step.
 		p.Seq = s.Again[0].Low
-		found := l.firstSent(p)
+		next := l.firstSent(p)
 		upTo := s.Again.Highest()
-		if found != 0 {
-			upTo = found
+		if next != 0 {
+			upTo = next
 		}
 		s.Again = s.Again.Minus(op.Span(p.Seq, upTo))
-		lost := found != 0 && s.Voids.Has(found)
-		l.Save(p.stream(), s)
+		lost := next != 0 && s.Voids.Has(next)
+		l.Save(p.streamKey(), s)
 		if !lost {
 			continue
 		}
-		p.Seq = found
-		e, _ := kv.Get[sentEntry](l, p.sent())
-		l.Delete(p.sent())
+		p.Seq = next
+		e, _ := kv.Get[sentEntry](l, p.sentKey())
+		l.Delete(p.sentKey())
 		l.Host.Again(p.Dest, e.Ref)
 	}
 }
 
 // firstSent returns the first number from p on that has a sentEntry, or 0.
-func (l *Ledger) firstSent(p place) (seq uint64) {
+func (l *Ledger) firstSent(p slot) (seq uint64) {
 	prefix := tSent.OfSite(p.Dest).U64(p.Incarnation)
-	kv.Scan(l, prefix, p.sent(), false, func(k kv.Key, _ []byte) bool {
+	kv.Scan(l, prefix, p.sentKey(), false, func(k kv.Key, _ []byte) bool {
 		seq = k.LastU64()
 		return false
 	})

@@ -6,15 +6,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// giveUp turns a number into a void: its op isn't sent any more.
-func (l *Ledger) giveUp(p place, why op.Reason) {
-	s, _ := kv.Get[stream](l, p.stream())
-	e, there := l.leave(p, &s)
-	if !there {
+// giveUp stops sending an op. Its number becomes a void: the destination is told not to expect it.
+func (l *Ledger) giveUp(p slot, why op.Reason) {
+	s, _ := kv.Get[stream](l, p.streamKey())
+	e, ok := l.removeEntry(p, &s)
+	if !ok {
 		return
 	}
 	s.Voids = s.Voids.Add(p.Seq)
-	l.Save(p.stream(), s)
+	l.Save(p.streamKey(), s)
 	if e.Message.IsZero() || why == op.Superseded {
 		return
 	}
@@ -25,34 +25,34 @@ func (l *Ledger) giveUp(p place, why op.Reason) {
 	l.Host.Carry(e.Message, p.Dest, fate)
 }
 
-// leave removes a place's entry and updates its stream, which the caller saves. It returns false if the op
-// was already acknowledged or given up.
-func (l *Ledger) leave(p place, s *stream) (entry, bool) {
-	e, there := kv.Get[entry](l, p.entry())
-	if !there {
+// removeEntry removes an op's entry and updates its stream, which the caller saves. It returns false if the
+// op was already acknowledged or given up.
+func (l *Ledger) removeEntry(p slot, s *stream) (entry, bool) {
+	e, ok := kv.Get[entry](l, p.entryKey())
+	if !ok {
 		return e, false
 	}
 	s.Count--
 	s.Size -= int64(e.Size)
-	doomed := []kv.Key{p.entry(), p.rank(e)}
+	keys := []kv.Key{p.entryKey(), p.rankKey(e)}
 	if e.Ends > 0 {
-		doomed = append(doomed, p.end(e.Ends))
+		keys = append(keys, p.expiryKey(e.Ends))
 	}
 	if e.About != "" {
-		k := tOutKey.OfSite(p.Dest).Text(e.About)
-		if at, _ := kv.Get[place](l, k); at == p {
-			doomed = append(doomed, k)
+		k := tOutSubject.OfSite(p.Dest).Text(e.About)
+		if latest, _ := kv.Get[slot](l, k); latest == p {
+			keys = append(keys, k)
 		}
 	}
-	l.Delete(doomed...)
-	l.release(e.ID)
+	l.Delete(keys...)
+	l.releaseOp(e.ID)
 	return e, true
 }
 
-// release deletes an op when no destination needs it any more.
-func (l *Ledger) release(id fusion.ID) {
-	o, there := kv.Get[storedOp](l, tOp.OfID(id))
-	if !there {
+// releaseOp deletes an op when no destination needs it any more.
+func (l *Ledger) releaseOp(id fusion.ID) {
+	o, ok := kv.Get[storedOp](l, tOp.OfID(id))
+	if !ok {
 		return
 	}
 	o.Left--
@@ -66,20 +66,21 @@ func (l *Ledger) release(id fusion.ID) {
 // evict makes room among the ops that wait for a site: first it removes expired ones, then those of the
 // lowest precedence, the largest first. Flash and above are never evicted.
 func (l *Ledger) evict(dest fusion.Site) {
-	most := l.Host.Store(dest)
-	if l.waitingSize(dest) <= most {
+	quota := l.Host.Store(dest)
+	if l.waitingSize(dest) <= quota {
 		return
 	}
-	l.expireOps(l.At, func(at place) bool { return at.Dest == dest }, atOnce)
-	for range atOnce {
-		if l.waitingSize(dest) <= most {
+	l.expireOps(l.At, func(at slot) bool { return at.Dest == dest }, maxEvictions)
+	for range maxEvictions {
+		if l.waitingSize(dest) <= quota {
 			return
 		}
-		found := kv.Keys(l, tOutRank.OfSite(dest), 1)
-		if len(found) == 0 || found[0][5] > lowest-uint8(fusion.Immediate) {
-			return
+		keys := kv.Keys(l, tOutRank.OfSite(dest), 1)
+		if len(keys) == 0 || keys[0][rankOffset] > lowestPrecedence-uint8(fusion.Immediate) {
+			return // nothing below flash is left
 		}
-		l.giveUp(place{Dest: dest, Incarnation: found[0][:len(found[0])-8].LastU64(), Seq: found[0].LastU64()}, op.Evicted)
+		l.giveUp(slot{Dest: dest, Incarnation: keys[0][:len(keys[0])-u64Size].LastU64(), Seq: keys[0].LastU64()},
+			op.Evicted)
 	}
 }
 
@@ -91,13 +92,13 @@ func (l *Ledger) waitingSize(dest fusion.Site) (size int64) {
 }
 
 // expireOps gives up ops whose lifetime has ended.
-func (l *Ledger) expireOps(now int64, which func(place) bool, limit int) {
-	var due []place
-	kv.Scan(l, tOutEnd.Key(), nil, false, func(k kv.Key, _ []byte) bool {
-		if int64(k[:9].LastU64()) > now || len(due) >= limit {
+func (l *Ledger) expireOps(now int64, match func(slot) bool, limit int) {
+	var due []slot
+	kv.Scan(l, tOutExpiry.Key(), nil, false, func(k kv.Key, _ []byte) bool {
+		if int64(k[:tableSize+u64Size].LastU64()) > now || len(due) >= limit {
 			return false
 		}
-		if p := placeOf(k); which(p) {
+		if p := slotOf(k); match(p) {
 			due = append(due, p)
 		}
 		return true
@@ -109,12 +110,12 @@ func (l *Ledger) expireOps(now int64, which func(place) bool, limit int) {
 
 // Expire gives up ops whose lifetime has ended, as a step of retention.
 func (l *Ledger) Expire(now int64, limit *int) {
-	l.EachUntil(tOutEnd, now, limit, nil, func(k kv.Key) { l.giveUp(placeOf(k), op.Expired) })
+	l.EachUntil(tOutExpiry, now, limit, nil, func(k kv.Key) { l.giveUp(slotOf(k), op.Expired) })
 }
 
 // Withdraw gives up the op about a subject that waits for a site, if there is one.
 func (l *Ledger) Withdraw(to fusion.Site, about string) {
-	if p, there := kv.Get[place](l, tOutKey.OfSite(to).Text(about)); there {
+	if p, ok := kv.Get[slot](l, tOutSubject.OfSite(to).Text(about)); ok {
 		l.giveUp(p, op.Superseded)
 	}
 }
@@ -126,7 +127,7 @@ func (l *Ledger) Forget(dest fusion.Site, limit *int) {
 			return
 		}
 		*limit--
-		l.giveUp(placeOf(k), op.Evicted)
+		l.giveUp(slotOf(k), op.Evicted)
 	}
 	for _, k := range kv.Keys(l, tTransit.OfSite(dest), *limit) {
 		if *limit <= 0 || !l.Roomy() {
@@ -137,5 +138,5 @@ func (l *Ledger) Forget(dest fusion.Site, limit *int) {
 	}
 }
 
-// atOnce limits the ops that one command gives up to make room for a site.
-const atOnce = 2000
+// maxEvictions limits the ops that one command gives up to make room for a site.
+const maxEvictions = 2000

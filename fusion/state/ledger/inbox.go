@@ -11,10 +11,10 @@ type Arrivals struct {
 	Taken   op.Ranges `cbor:"1,keyasint,omitempty"` // numbers that are acknowledged
 	Applied uint64    `cbor:"2,keyasint,omitempty"` // ops that were applied, or wait for an object they refer to
 	Refused uint64    `cbor:"3,keyasint,omitempty"`
-	Voids   uint64    `cbor:"4,keyasint,omitempty"`
+	Voids   uint64    `cbor:"4,keyasint,omitempty"` // numbers whose ops the origin has given up
 }
 
-type box struct {
+type cachedInbox struct {
 	Arrivals
 	reserved int // octets of the command's limit that writing it will need, approximately
 }
@@ -45,41 +45,41 @@ func Authors(r kv.Source, origin fusion.Site) (incarnations []uint64) {
 	return incarnations
 }
 
-func (l *Ledger) box(origin fusion.Site, incarnation uint64) *box {
+func (l *Ledger) inbox(origin fusion.Site, incarnation uint64) *cachedInbox {
 	k := string(inboxKey(origin, incarnation))
-	if l.boxes == nil {
-		l.boxes = make(map[string]*box)
+	if l.inboxes == nil {
+		l.inboxes = make(map[string]*cachedInbox)
 	}
-	if l.boxes[k] == nil {
-		b := &box{}
+	if l.inboxes[k] == nil {
+		b := &cachedInbox{}
 		b.Arrivals, _ = kv.Get[Arrivals](l, kv.Key(k))
 		b.reserved = rangeOctets * len(b.Taken)
 		l.Reserve(b.reserved)
-		l.boxes[k] = b
+		l.inboxes[k] = b
 	}
-	return l.boxes[k]
+	return l.inboxes[k]
 }
 
 // Close writes what Take has collected.
 func (l *Ledger) Close() {
-	for k, b := range l.boxes { // in any order: the overlay writes in the order of its keys
+	for k, b := range l.inboxes { // in any order: the overlay writes in the order of its keys
 		l.Reserve(-b.reserved)
 		l.Save(kv.Key(k), b.Arrivals)
 	}
 }
 
-// Take takes in a letter for this site, in whatever order letters arrive. Close must follow.
+// Take processes a letter for this site. Letters may arrive in any order. Call Close afterwards.
 func (l *Ledger) Take(content op.Content) {
 	switch x := content.(type) {
 	case *op.Ack:
 		if x.Origin == l.Self {
-			l.acknowledged(x)
+			l.applyAck(x)
 		}
 	case *op.Void:
 		if x.Dest != l.Self {
 			return
 		}
-		b := l.box(x.Origin, x.Incarnation)
+		b := l.inbox(x.Origin, x.Incarnation)
 		fresh := x.Numbers.Within(b.Taken.Whole() + maxAhead).Minus(b.Taken)
 		if taken := b.Taken.Union(fresh); len(taken) <= op.MaxRanges {
 			b.Taken, b.Voids = taken, b.Voids+fresh.Count()
@@ -92,7 +92,7 @@ func (l *Ledger) Take(content op.Content) {
 // takeOp applies an op once; its number tells whether it has already arrived. The op is applied, waits for an
 // object, or is refused: in each case it is in the record, and its number is acknowledged.
 func (l *Ledger) takeOp(o *op.Op, seq uint64) {
-	b := l.box(o.Origin, o.Incarnation)
+	b := l.inbox(o.Origin, o.Incarnation)
 	if seq == 0 || b.Taken.Has(seq) || seq > b.Taken.Whole()+maxAhead {
 		return
 	}
@@ -101,8 +101,8 @@ func (l *Ledger) takeOp(o *op.Op, seq uint64) {
 		return
 	}
 	l.Host.Met(o.Origin, o.Incarnation)
-	refused, room := l.apply(o, seq)
-	if !room {
+	refused, stored := l.apply(o, seq)
+	if !stored {
 		return
 	}
 	b.Taken = taken

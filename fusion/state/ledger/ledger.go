@@ -16,9 +16,9 @@ type Ledger struct {
 	At          int64  // its time, in ms since 1970
 	Forwarding  *int   // number of letters of other sites that this site forwards
 
-	// boxes are the inboxes that the command has changed, so that each is read and written only once. After
-	// an outage urgent ops arrive first, so an inbox may have thousands of separate ranges.
-	boxes map[string]*box
+	// inboxes caches those that the command has changed, so that each is read and written only once. After an
+	// outage urgent ops arrive first, so an inbox may have thousands of separate ranges.
+	inboxes map[string]*cachedInbox
 }
 
 // Host is the state machine as the ledger sees it.
@@ -55,23 +55,42 @@ const (
 
 // These are the tables of the ledger. An octet is never reused, nor used by package state.
 const (
-	tStream kv.Table = '0' // destination, incarnation → stream
-	tOut    kv.Table = '1' // destination, incarnation, number → entry
-	tOp     kv.Table = '2' // ID of our op → storedOp
-	tOutKey kv.Table = '3' // destination, subject → place of the latest op, which replaces earlier ones
-	tOutEnd kv.Table = '4' // end of its lifetime, destination, incarnation, number → nothing
+	tStream     kv.Table = '0' // destination, incarnation → stream
+	tOut        kv.Table = '1' // destination, incarnation, number → entry
+	tOp         kv.Table = '2' // ID of our op → storedOp
+	tOutSubject kv.Table = '3' // destination, subject → slot of the latest op, which replaces earlier ones
+	tOutExpiry  kv.Table = '4' // end of its lifetime, destination, incarnation, number → nothing
 	// tOutRank: destination, rank (first to evict comes first), incarnation, number → nothing.
 	tOutRank kv.Table = '5'
 	tInbox   kv.Table = '6' // origin, incarnation → Arrivals
-	// tWait: "w", object, ID → waiting; "n", site → number of its waiting ops; "u", object that has arrived,
-	// and "a", stream: there was no room to go on; "t", author → octets in transit; "h", see IntroducedKey.
+	// tWait holds several kinds of record, told apart by the prefixes below.
 	tWait    kv.Table = '7'
 	tTransit kv.Table = '8' // destination, kind, author, incarnation, number → transit
 	tSent    kv.Table = '=' // destination, incarnation, acknowledged number → sentEntry
 )
 
+// The prefixes within tWait.
+const (
+	waitingPrefix     = "w" // object, op ID → waitingOp
+	waitCountPrefix   = "n" // site → number of its waiting ops
+	unblockedPrefix   = "u" // object that has arrived → nothing; some of its waiting ops aren't applied yet
+	resendPrefix      = "a" // destination, incarnation → nothing; some lost ops aren't sent again yet
+	transitSizePrefix = "t" // author → octets in transit
+	introducedPrefix  = "h" // see IntroducedKey
+)
+
+// Sizes of the parts of a key, in octets.
+const (
+	tableSize = 1
+	siteSize  = 4
+	u64Size   = 8
+)
+
+// Only an incarnation's bits above incarnationShift count for its order.
+const incarnationShift = 32
+
 // IntroducedKey is where the state counts the units of others that a site has introduced.
-func IntroducedKey(by fusion.Site) kv.Key { return tWait.Named("h").Site(by) }
+func IntroducedKey(by fusion.Site) kv.Key { return tWait.Named(introducedPrefix).Site(by) }
 
 // Newer reports whether incarnation a of a site is later than b.
-func Newer(a, b uint64) bool { return a>>32 > b>>32 || b == 0 && a != 0 }
+func Newer(a, b uint64) bool { return a>>incarnationShift > b>>incarnationShift || b == 0 && a != 0 }

@@ -9,11 +9,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+const firstIncarnation = 1 << 32
+
 // host applies ops in the order in which the ledger hands them over.
 type host struct {
-	applied []byte // first octets of their IDs
-	waits   map[byte]string
-	brings  map[byte]string
+	applied []byte          // first octets of their IDs
+	waits   map[byte]string // by op: the object that it must wait for
+	brings  map[byte]string // by op: the object that it creates
 	fates   []ledger.Fate
 }
 
@@ -32,11 +34,12 @@ func (h *host) Apply(o *op.Op, _ uint64) ledger.Outcome {
 	return ledger.Outcome{Brings: []string{h.brings[id]}}
 }
 
-// at runs a command of a site.
-func at(t *testing.T, mem *kv.Memory, self fusion.Site, h *host, do func(*ledger.Ledger)) {
+// runCommand calls do with the Ledger of one command at site self, and stores its writes.
+func runCommand(t *testing.T, mem *kv.Memory, self fusion.Site, h *host, do func(*ledger.Ledger)) {
 	t.Helper()
 	o := kv.NewOverlay(mem)
-	l := &ledger.Ledger{Overlay: o, Host: h, Self: self, Incarnation: 1 << 32, HLC: 1 << 16, At: 1, Forwarding: new(int)}
+	l := &ledger.Ledger{Overlay: o, Host: h, Self: self, Incarnation: firstIncarnation, HLC: 1 << 16, At: 1,
+		Forwarding: new(int)}
 	do(l)
 	l.Close()
 	if err := o.Flush(mem); err != nil {
@@ -46,13 +49,13 @@ func at(t *testing.T, mem *kv.Memory, self fusion.Site, h *host, do func(*ledger
 
 func TestAnOpIsOwedUntilItIsAcknowledged(t *testing.T) {
 	mem, h := kv.NewMemory(), &host{}
-	at(t, mem, 1, h, func(l *ledger.Ledger) {
+	runCommand(t, mem, 1, h, func(l *ledger.Ledger) {
 		l.Send(ledger.Letter{Op: op.Op{ID: fusion.ID{1}}, Message: fusion.ID{7}}, []fusion.Site{2})
 		l.Send(ledger.Letter{Op: op.Op{ID: fusion.ID{2}}, About: "group"}, []fusion.Site{2})
 		l.Send(ledger.Letter{Op: op.Op{ID: fusion.ID{3}}, About: "group"}, []fusion.Site{2}) // replaces the second
 	})
 	owed := func() (n int) {
-		list, err := ledger.NewView(mem).Outgoing(2, 1<<32, 0, 9)
+		list, err := ledger.NewView(mem).Outgoing(2, firstIncarnation, 0, 9)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -61,8 +64,9 @@ func TestAnOpIsOwedUntilItIsAcknowledged(t *testing.T) {
 	if owed() != 2 {
 		t.Errorf("%d are owed", owed())
 	}
-	at(t, mem, 1, h, func(l *ledger.Ledger) {
-		l.Take(&op.Ack{By: 2, Origin: 1, Incarnation: 1 << 32, Numbers: op.Span(1, 3), ByIncarnation: 1 << 32})
+	runCommand(t, mem, 1, h, func(l *ledger.Ledger) {
+		l.Take(&op.Ack{By: 2, Origin: 1, Incarnation: firstIncarnation, Numbers: op.Span(1, 3),
+			ByIncarnation: firstIncarnation})
 	})
 	if owed() != 0 || len(h.fates) != 2 || h.fates[1] != ledger.Arrived {
 		t.Errorf("%d are owed, fates %v", owed(), h.fates)
@@ -72,9 +76,10 @@ func TestAnOpIsOwedUntilItIsAcknowledged(t *testing.T) {
 func TestAnOpIsAppliedOnceAndAfterWhatItRefersTo(t *testing.T) {
 	mem, h := kv.NewMemory(), &host{waits: map[byte]string{1: "unit"}, brings: map[byte]string{2: "unit"}}
 	letter := func(id byte, seq uint64) *op.Op {
-		return &op.Op{ID: fusion.ID{id}, Origin: 2, Incarnation: 1 << 32, Audience: []op.Sequence{{Site: 1, Seq: seq}}}
+		return &op.Op{ID: fusion.ID{id}, Origin: 2, Incarnation: firstIncarnation,
+			Audience: []op.Sequence{{Site: 1, Seq: seq}}}
 	}
-	at(t, mem, 1, h, func(l *ledger.Ledger) {
+	runCommand(t, mem, 1, h, func(l *ledger.Ledger) {
 		for range 2 {
 			l.Take(letter(1, 1))
 			l.Take(letter(2, 2))
@@ -83,7 +88,7 @@ func TestAnOpIsAppliedOnceAndAfterWhatItRefersTo(t *testing.T) {
 	if string(h.applied) != "\x02\x01" {
 		t.Errorf("applied: %v", h.applied)
 	}
-	if in, err := ledger.NewView(mem).Inbox(2, 1<<32); err != nil || in.Applied != 2 || in.Taken.Count() != 2 {
+	if in, err := ledger.NewView(mem).Inbox(2, firstIncarnation); err != nil || in.Applied != 2 || in.Taken.Count() != 2 {
 		t.Errorf("%+v, %v", in, err)
 	}
 }

@@ -17,7 +17,7 @@ type stream struct {
 	Count int       `cbor:"4,keyasint,omitempty"` // waiting ops
 	Size  int64     `cbor:"5,keyasint,omitempty"` // octets of the waiting ops
 	Heard uint64    `cbor:"6,keyasint,omitempty"` // the destination's incarnation that acknowledged last
-	// Again are numbers that it has lost, whose subjects are to be sent again.
+	// Again are numbers that the destination has lost, whose subjects are to be sent again.
 	Again op.Ranges `cbor:"7,keyasint,omitempty"`
 }
 
@@ -26,10 +26,10 @@ type entry struct {
 	ID         fusion.ID `cbor:"1,keyasint"`
 	Precedence uint8     `cbor:"2,keyasint"`
 	Size       int       `cbor:"3,keyasint"`
-	Ends       int64     `cbor:"4,keyasint,omitempty"`
+	Ends       int64     `cbor:"4,keyasint,omitempty"` // the end of its lifetime in ms, or 0
 	HLC        uint64    `cbor:"5,keyasint"`
 	About      string    `cbor:"6,keyasint,omitempty"` // subject; a later op about the same replaces this one
-	Message    fusion.ID `cbor:"7,keyasint"`           // message or burst whose Carriage is shown, or zero
+	Message    fusion.ID `cbor:"7,keyasint"`           // as in Letter
 	First      bool      `cbor:"8,keyasint,omitempty"` // evicted first among its precedence
 }
 
@@ -44,29 +44,33 @@ type storedOp struct {
 type Letter struct {
 	Op      op.Op
 	About   string    // subject; a later op about the same replaces this one
-	Message fusion.ID // message or burst whose way is shown (Host.Carry), or zero
+	Message fusion.ID // message or burst whose progress goes to Host.Carry, or zero
 	First   bool      // evicted first among its precedence
 	Stays   bool      // never evicted: a definition for which other ops may wait
 }
 
+// opOverhead estimates the octets of an op besides its payload.
+const opOverhead = 100
+
 // Send assigns a number for each destination to an op, and keeps it until all have acknowledged it.
-func (l *Ledger) Send(x Letter, to []fusion.Site) {
-	o := x.Op
+func (l *Ledger) Send(letter Letter, to []fusion.Site) {
+	o := letter.Op
 	o.Origin, o.Incarnation, o.Version = l.Self, l.Incarnation, 1
 	if o.HLC == 0 {
 		o.HLC, o.At = l.HLC, l.At
 	}
-	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + 100, Ends: o.Ends(), HLC: o.HLC, About: x.About, Message: x.Message, First: x.First}
+	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.Ends(), HLC: o.HLC,
+		About: letter.About, Message: letter.Message, First: letter.First}
 	for _, s := range to {
-		p := place{Dest: s, Incarnation: o.Incarnation}
-		st, _ := kv.Get[stream](l, p.stream())
+		p := slot{Dest: s, Incarnation: o.Incarnation}
+		st, _ := kv.Get[stream](l, p.streamKey())
 		st.Last++
 		p.Seq = st.Last
 		o.Audience = append(o.Audience, op.Sequence{Site: s, Seq: p.Seq})
 		st.Count++
 		st.Size += int64(e.Size)
-		l.Save(p.stream(), st)
-		l.enter(p, e, x.Stays)
+		l.Save(p.streamKey(), st)
+		l.addEntry(p, e, letter.Stays)
 	}
 	l.storeOp(o)
 	for _, s := range to {
@@ -76,32 +80,32 @@ func (l *Ledger) Send(x Letter, to []fusion.Site) {
 
 // Owes reports whether an op about a subject still waits for a destination's acknowledgement.
 func (l *Ledger) Owes(dest fusion.Site, about string) bool {
-	return kv.Has(l, tOutKey.OfSite(dest).Text(about))
+	return kv.Has(l, tOutSubject.OfSite(dest).Text(about))
 }
 
-// storeOp stores an op. If the same op still waits for other destinations, it keeps their places too.
+// storeOp stores an op. If the same op still waits for other destinations, it keeps their numbers too.
 func (l *Ledger) storeOp(o op.Op) {
-	x, there := kv.Get[storedOp](l, tOp.OfID(o.ID))
-	x.Left += len(o.Audience)
-	if there {
-		for _, old := range x.Op.Audience {
+	stored, ok := kv.Get[storedOp](l, tOp.OfID(o.ID))
+	stored.Left += len(o.Audience)
+	if ok {
+		for _, old := range stored.Op.Audience {
 			if o.SequenceAt(old.Site) == 0 {
 				o.Audience = append(o.Audience, old)
 			}
 		}
 		slices.SortFunc(o.Audience, func(a, b op.Sequence) int { return cmp.Compare(a.Site, b.Site) })
 	}
-	x.Op = o
-	l.Save(tOp.OfID(o.ID), x)
+	stored.Op = o
+	l.Save(tOp.OfID(o.ID), stored)
 }
 
-func (l *Ledger) enter(p place, e entry, stays bool) {
-	l.Save(p.entry(), e)
-	if !stays {
-		l.Set(p.rank(e), kv.Present)
+func (l *Ledger) addEntry(p slot, e entry, neverEvict bool) {
+	l.Save(p.entryKey(), e)
+	if !neverEvict {
+		l.Set(p.rankKey(e), kv.Present)
 	}
 	if e.Ends > 0 {
-		l.Set(p.end(e.Ends), kv.Present)
+		l.Set(p.expiryKey(e.Ends), kv.Present)
 	}
 	if !e.Message.IsZero() {
 		l.Host.Carry(e.Message, p.Dest, Waiting)
@@ -109,8 +113,8 @@ func (l *Ledger) enter(p place, e entry, stays bool) {
 	if e.About == "" {
 		return
 	}
-	k := tOutKey.OfSite(p.Dest).Text(e.About)
-	if old, there := kv.Get[place](l, k); there {
+	k := tOutSubject.OfSite(p.Dest).Text(e.About)
+	if old, ok := kv.Get[slot](l, k); ok {
 		l.giveUp(old, op.Superseded)
 	}
 	l.Save(k, p)

@@ -6,17 +6,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Limits of the letters that this site forwards to all others together. keptRoom is reserved for flash and
-// above, voids and acknowledgements, which letters for one absent site could otherwise keep out.
+// Limits of the number of letters that this site forwards. urgentReserve is extra room for flash and above,
+// voids (numbers that were given up) and acknowledgements, which letters for one absent site could keep out.
 const (
-	maxTransit = 50_000
-	keptRoom   = maxTransit / 10
+	maxTransit    = 50_000
+	urgentReserve = maxTransit / 10
 )
 
-// maxTransitOf limits the octets from one site that this site forwards. A site that is faulty or compromised
+// maxTransitPerAuthor limits the octets from one site that this site forwards. A faulty or compromised site
 // thus can't take the room of all others; the rest waits at that site. Letters of flash or above may take the
 // same amount again.
-const maxTransitOf = 64 << 20
+const maxTransitPerAuthor = 64 << 20
 
 // transit is a letter of another site that this site forwards.
 type transit struct {
@@ -34,8 +34,15 @@ type TransitKey struct {
 	Kind        uint8       `json:"kind"`
 	Author      fusion.Site `json:"author"`
 	Incarnation uint64      `json:"incarnation"`
-	Seq         uint64      `json:"seq"` // an op's number; for voids and acknowledgements, how much they say
+	Seq         uint64      `json:"seq"` // an op's number, or the progress of other letters (see TransitOf)
 }
+
+// Offsets in the key of a forwarded letter.
+const (
+	transitKindOffset     = tableSize + siteSize
+	transitAuthorEnd      = transitKindOffset + 1 + siteSize
+	transitIncarnationEnd = transitAuthorEnd + u64Size
+)
 
 func (k TransitKey) key() kv.Key {
 	out := append(tTransit.OfSite(k.Dest), k.Kind).Site(k.Author).U64(k.Incarnation)
@@ -53,25 +60,25 @@ func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content
 	if k.Author == dest {
 		return
 	}
-	if a, is := content.(*op.Ack); is {
-		l.passedThrough(a)
+	if a, ok := content.(*op.Ack); ok {
+		l.dropAcknowledged(a)
 	}
-	old, there := kv.Get[transit](l, k.key())
+	old, exists := kv.Get[transit](l, k.key())
 	urgent := t.Precedence <= uint8(fusion.Flash)
-	most := maxTransit
+	limit := maxTransit
 	if op.Kind(k.Kind) != op.OpLetter {
 		if old.HLC > t.HLC {
-			return
+			return // the stored one is newer
 		}
 		urgent = true
 	}
 	if urgent {
-		most += keptRoom
+		limit += urgentReserve
 	}
-	if !there && *l.Forwarding >= most || !l.holdTransit(k, t) {
+	if !exists && *l.Forwarding >= limit || !l.chargeAuthor(k, t) {
 		return
 	}
-	if !there {
+	if !exists {
 		*l.Forwarding++
 	}
 	l.Save(k.key(), t)
@@ -80,18 +87,18 @@ func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content
 // Forwarded deletes letters that the next site has.
 func (l *Ledger) Forwarded(keys []TransitKey) {
 	for _, k := range keys {
-		t, there := kv.Get[transit](l, k.key())
-		if there && (op.Kind(k.Kind) == op.OpLetter || t.HLC == k.Seq) { // otherwise it was replaced
+		t, exists := kv.Get[transit](l, k.key())
+		if exists && (op.Kind(k.Kind) == op.OpLetter || t.HLC == k.Seq) { // otherwise it was replaced
 			l.dropTransit(k.key())
 		}
 	}
 }
 
-// passedThrough deletes forwarded letters that the destination acknowledges in a letter on its way back
+// dropAcknowledged deletes forwarded letters that the destination acknowledges in a letter on its way back
 // through this site. On a thin bearer nothing else confirms them, so they would be sent again.
-func (l *Ledger) passedThrough(a *op.Ack) {
+func (l *Ledger) dropAcknowledged(a *op.Ack) {
 	first := TransitKey{Dest: a.By, Kind: uint8(op.OpLetter), Author: a.Origin, Incarnation: a.Incarnation}.key()
-	for _, k := range kv.Keys(l, first[:len(first)-8], 0) {
+	for _, k := range kv.Keys(l, first[:len(first)-u64Size], 0) {
 		if !l.Roomy() {
 			return
 		}
@@ -101,8 +108,8 @@ func (l *Ledger) passedThrough(a *op.Ack) {
 	}
 }
 
-// TransitOf returns the key of a letter to forward. A void or an acknowledgement replaces earlier ones; its
-// HLC field holds how much it says.
+// TransitOf returns the key and the entry of a letter to forward. A void or an acknowledgement replaces those
+// with less progress, which Seq and HLC then hold: a void's highest number, or ackProgress.
 func TransitOf(dest fusion.Site, content op.Content) (TransitKey, transit) {
 	switch x := content.(type) {
 	case *op.Op:
@@ -111,52 +118,52 @@ func TransitOf(dest fusion.Site, content op.Content) (TransitKey, transit) {
 		return TransitKey{dest, uint8(op.VoidLetter), x.Origin, x.Incarnation, x.Numbers.Highest()}, transit{Precedence: uint8(fusion.Immediate),
 			HLC: x.Numbers.Highest()}
 	case *op.Ack:
-		return TransitKey{dest, uint8(op.AckLetter), x.By, x.Incarnation, ackWorth(x)}, transit{Precedence: uint8(fusion.Immediate), HLC: ackWorth(x)}
+		return TransitKey{dest, uint8(op.AckLetter), x.By, x.Incarnation, ackProgress(x)},
+			transit{Precedence: uint8(fusion.Immediate), HLC: ackProgress(x)}
 	}
 	return TransitKey{}, transit{}
 }
 
-// ackWorth orders acknowledgements by how much they say. One from a later incarnation says more than all
-// before it.
-func ackWorth(a *op.Ack) uint64 {
-	const counts = 40 // bits
-	return a.ByIncarnation>>32<<counts | min(a.Numbers.Count(), 1<<counts-1)
+// ackProgress orders acknowledgements by their author's incarnation, then by how many numbers they list.
+func ackProgress(a *op.Ack) uint64 {
+	const countBits = 40
+	return a.ByIncarnation>>incarnationShift<<countBits | min(a.Numbers.Count(), 1<<countBits-1)
 }
 
-// transitOctets is the key of the count of an author's octets.
-func transitOctets(author fusion.Site) kv.Key { return tWait.Named("t").Site(author) }
+// transitSizeKey is the key of the count of an author's octets.
+func transitSizeKey(author fusion.Site) kv.Key { return tWait.Named(transitSizePrefix).Site(author) }
 
-// holdTransit counts a letter against its author's limit, and reports whether there is room for it.
-func (l *Ledger) holdTransit(k TransitKey, t transit) (room bool) {
-	n, _ := kv.Get[int](l, transitOctets(k.Author))
-	if old, there := kv.Get[transit](l, k.key()); there {
+// chargeAuthor counts a letter against its author's limit, and reports whether there is room for it.
+func (l *Ledger) chargeAuthor(k TransitKey, t transit) (fits bool) {
+	n, _ := kv.Get[int](l, transitSizeKey(k.Author))
+	if old, exists := kv.Get[transit](l, k.key()); exists {
 		n = max(n-len(old.Data), 0)
 	}
 	n += len(t.Data)
-	most := maxTransitOf
+	limit := maxTransitPerAuthor
 	if t.Precedence <= uint8(fusion.Flash) {
-		most *= 2
+		limit *= 2
 	}
-	if n > most {
+	if n > limit {
 		return false
 	}
-	l.Save(transitOctets(k.Author), n)
+	l.Save(transitSizeKey(k.Author), n)
 	return true
 }
 
 // dropTransit deletes a letter that this site was to forward.
 func (l *Ledger) dropTransit(k kv.Key) {
-	t, there := kv.Get[transit](l, k)
-	if !there {
+	t, exists := kv.Get[transit](l, k)
+	if !exists {
 		return
 	}
 	*l.Forwarding = max(*l.Forwarding, 1) - 1
 	l.Delete(k)
-	author := k[:10].LastSite() // follows the destination and the kind
-	n, _ := kv.Get[int](l, transitOctets(author))
+	author := k[:transitAuthorEnd].LastSite()
+	n, _ := kv.Get[int](l, transitSizeKey(author))
 	if n -= len(t.Data); n <= 0 {
-		l.Delete(transitOctets(author))
+		l.Delete(transitSizeKey(author))
 		return
 	}
-	l.Save(transitOctets(author), n)
+	l.Save(transitSizeKey(author), n)
 }

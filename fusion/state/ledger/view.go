@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// View answers queries on the account in one consistent state.
-type View struct{ r kv.Reader }
+// View answers queries on one consistent state of the ledger.
+type View struct{ reader kv.Reader }
 
 // NewView makes a View on a Reader.
 func NewView(r kv.Reader) View { return View{r} }
@@ -62,10 +62,10 @@ func streamsOf(r kv.Source, dest fusion.Site) (out []Stream) {
 	return out
 }
 
-// one reads a record that must exist.
-func one[T any](v View, k kv.Key, what string) (T, error) {
-	x, there, err := kv.Find[T](v.r, k)
-	if err == nil && !there {
+// getExisting reads a record that must exist.
+func getExisting[T any](v View, k kv.Key, what string) (T, error) {
+	x, found, err := kv.Find[T](v.reader, k)
+	if err == nil && !found {
 		err = fusion.E(fusion.NotFound, what+"_unknown", "there is no such %s", what)
 	}
 	return x, err
@@ -73,12 +73,12 @@ func one[T any](v View, k kv.Key, what string) (T, error) {
 
 // Streams lists what we owe a destination, one entry for each of our incarnations.
 func (v View) Streams(dest fusion.Site) ([]Stream, error) {
-	return kv.Ask(v.r, func(r kv.Source) []Stream { return streamsOf(r, dest) })
+	return kv.Ask(v.reader, func(r kv.Source) []Stream { return streamsOf(r, dest) })
 }
 
 // Outgoing lists at most limit ops of one incarnation that wait for a destination, from a number on.
 func (v View) Outgoing(dest fusion.Site, incarnation, from uint64, limit int) ([]Outgoing, error) {
-	return kv.Ask(v.r, func(r kv.Source) (out []Outgoing) {
+	return kv.Ask(v.reader, func(r kv.Source) (out []Outgoing) {
 		kv.Each(r, tOut.OfSite(dest).U64(incarnation), tOut.OfSite(dest).U64(incarnation).U64(from), false, func(k kv.Key, e entry) bool {
 			out = append(out, Outgoing{Seq: k.LastU64(), ID: e.ID, Precedence: fusion.Precedence(e.Precedence), Size: e.Size, Ends: e.Ends, HLC: e.HLC})
 			return len(out) < limit
@@ -89,14 +89,14 @@ func (v View) Outgoing(dest fusion.Site, incarnation, from uint64, limit int) ([
 
 // Op returns an op that we still owe to at least one site, to be signed and sent.
 func (v View) Op(id fusion.ID) (op.Op, error) {
-	o, err := one[storedOp](v, tOp.OfID(id), "op")
+	o, err := getExisting[storedOp](v, tOp.OfID(id), "op")
 	return o.Op, err
 }
 
 // OpAt returns the op that has a number in the sequence for a destination. If it goes to more sites than a letter
 // may name, it names only that destination.
 func (v View) OpAt(dest fusion.Site, incarnation, seq uint64) (op.Op, error) {
-	e, err := one[entry](v, place{dest, incarnation, seq}.entry(), "op")
+	e, err := getExisting[entry](v, slot{dest, incarnation, seq}.entryKey(), "op")
 	if err != nil {
 		return op.Op{}, err
 	}
@@ -109,7 +109,7 @@ func (v View) OpAt(dest fusion.Site, incarnation, seq uint64) (op.Op, error) {
 
 // Inboxes lists what came from a site, one entry for each of its incarnations.
 func (v View) Inboxes(origin fusion.Site) ([]Inbox, error) {
-	return kv.Ask(v.r, func(r kv.Source) (out []Inbox) {
+	return kv.Ask(v.reader, func(r kv.Source) (out []Inbox) {
 		kv.Each(r, tInbox.OfSite(origin), nil, false, func(k kv.Key, b Arrivals) bool {
 			out = append(out, Inbox{origin, k.LastU64(), b})
 			return true
@@ -120,29 +120,31 @@ func (v View) Inboxes(origin fusion.Site) ([]Inbox, error) {
 
 // Inbox returns what came from one incarnation of a site. It is empty, without an error, if nothing did.
 func (v View) Inbox(origin fusion.Site, incarnation uint64) (Inbox, error) {
-	b, _, err := kv.Find[Arrivals](v.r, inboxKey(origin, incarnation))
+	b, _, err := kv.Find[Arrivals](v.reader, inboxKey(origin, incarnation))
 	return Inbox{origin, incarnation, b}, err
 }
 
 // Blocked counts the ops of a site that wait for an object they refer to.
 func (v View) Blocked(s fusion.Site) (int, error) {
-	n, _, err := kv.Find[int](v.r, waitCount(s))
+	n, _, err := kv.Find[int](v.reader, waitCountKey(s))
 	return n, err
 }
 
-// Unblocked reports whether work is left that had no room in earlier commands: ops whose objects have
-// arrived, or ops to be sent again.
+// Unblocked reports whether work is left that exceeded the write limits of earlier commands: ops whose
+// objects have arrived, or ops to be sent again.
 func (v View) Unblocked() (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Any(r, tWait.Named("u")) || kv.Any(r, tWait.Named("a")) })
+	return kv.Ask(v.reader, func(r kv.Source) bool {
+		return kv.Any(r, tWait.Named(unblockedPrefix)) || kv.Any(r, tWait.Named(resendPrefix))
+	})
 }
 
 // Transits lists at most limit letters that this site forwards to a destination.
 func (v View) Transits(dest fusion.Site, limit int) ([]Transit, error) {
-	return kv.Ask(v.r, func(r kv.Source) (out []Transit) {
+	return kv.Ask(v.reader, func(r kv.Source) (out []Transit) {
 		kv.Each(r, tTransit.OfSite(dest), nil, false, func(k kv.Key, t transit) bool {
-			x := Transit{TransitKey: TransitKey{Dest: dest, Kind: k[5]}, From: t.From, Precedence: fusion.Precedence(t.Precedence), Ends: t.Ends,
-				HLC: t.HLC, Size: len(t.Data)}
-			x.Author, x.Incarnation, x.Seq = k[:10].LastSite(), k[:18].LastU64(), t.HLC
+			x := Transit{TransitKey: TransitKey{Dest: dest, Kind: k[transitKindOffset]}, From: t.From,
+				Precedence: fusion.Precedence(t.Precedence), Ends: t.Ends, HLC: t.HLC, Size: len(t.Data)}
+			x.Author, x.Incarnation, x.Seq = k[:transitAuthorEnd].LastSite(), k[:transitIncarnationEnd].LastU64(), t.HLC
 			if op.Kind(x.Kind) == op.OpLetter {
 				x.Seq = k.LastU64()
 			}
@@ -155,19 +157,19 @@ func (v View) Transits(dest fusion.Site, limit int) ([]Transit, error) {
 
 // TransitLetter returns the letter itself, and the number of sites that it has passed.
 func (v View) TransitLetter(k TransitKey) (data []byte, hops uint8, err error) {
-	t, err := one[transit](v, k.key(), "letter")
+	t, err := getExisting[transit](v, k.key(), "letter")
 	return t.Data, t.Hops, err
 }
 
 // Waits reports whether an op about a subject waits for a site.
 func Waits(r kv.Source, to fusion.Site, about string) bool {
-	return kv.Has(r, tOutKey.OfSite(to).Text(about))
+	return kv.Has(r, tOutSubject.OfSite(to).Text(about))
 }
 
 // Due reports whether retention would find anything to do: ops whose lifetime has ended by now, sentEntries
 // of the given sites from before until, or anything that waits for the sites that were cut out.
 func Due(r kv.Source, now, until int64, sites, cut []fusion.Site) bool {
-	return len(kv.Until(r, tOutEnd, now, 1, nil)) > 0 ||
+	return len(kv.Until(r, tOutExpiry, now, 1, nil)) > 0 ||
 		slices.ContainsFunc(sites, func(s fusion.Site) bool { return len(oldSent(r, s, until, 1)) > 0 }) ||
 		slices.ContainsFunc(cut, func(s fusion.Site) bool { return kv.Any(r, tOut.OfSite(s)) || kv.Any(r, tTransit.OfSite(s)) })
 }

@@ -7,19 +7,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// block is a block that is being built.
+// block is the index of consecutive messages while it is built. Its keys are grams: pairs of adjacent
+// characters.
 type block struct {
-	first  uint64
-	end    blockEnd
-	weight uint64
-	at     map[gram][]byte // the messages that have it, as differences of sequence numbers from first on
-	last   map[gram]uint64 // sequence number of the last message that has it
+	first    uint64 // sequence number of its first message
+	end      blockEnd
+	weight   uint64          // the sum of weightOf for its messages
+	postings map[gram][]byte // the messages with each gram, as varint deltas of sequence numbers
+	last     map[gram]uint64 // the last message with each gram
 }
 
-func (x *Index) gather(first, to uint64) *block {
-	b := &block{first: first, at: make(map[gram][]byte), last: make(map[gram]uint64)}
+func (x *Index) buildBlock(first, to uint64) *block {
+	b := &block{first: first, postings: make(map[gram][]byte), last: make(map[gram]uint64)}
 	for seq := first; seq <= to; seq++ {
-		if text, there := x.Text(seq); there && !b.add(seq, text) {
+		if text, ok := x.Text(seq); ok && !b.add(seq, text) {
 			break
 		}
 		b.end.Last = seq
@@ -29,13 +30,13 @@ func (x *Index) gather(first, to uint64) *block {
 
 // add adds a message, unless the block is full.
 func (b *block) add(seq uint64, text string) bool {
-	all, more := grams(text), 0
+	all, newGrams := grams(text), 0
 	for _, g := range all {
-		if b.at[g] == nil {
-			more++
+		if b.postings[g] == nil {
+			newGrams++
 		}
 	}
-	if len(b.at) > 0 && len(b.at)+more > blockGrams {
+	if len(b.postings) > 0 && len(b.postings)+newGrams > blockGrams {
 		return false
 	}
 	for _, g := range all {
@@ -43,7 +44,7 @@ func (b *block) add(seq uint64, text string) bool {
 		if !known {
 			last = b.first
 		}
-		b.at[g] = binary.AppendUvarint(b.at[g], seq-last)
+		b.postings[g] = binary.AppendUvarint(b.postings[g], seq-last)
 		b.last[g] = seq
 	}
 	b.end.Left++
@@ -51,20 +52,20 @@ func (b *block) add(seq uint64, text string) bool {
 	return true
 }
 
-// long reports whether the block is a single long message: see Index.Fits.
-func (b *block) long() bool { return b.end.Left == 1 && b.weight > longText+1 }
+// isOneLongMessage reports whether the block is a single long message: see Index.Fits.
+func (b *block) isOneLongMessage() bool { return b.end.Left == 1 && b.weight > longText+1 }
 
 func weightOf(text string) uint64 { return uint64(len(text)) + 1 }
 
-// members decodes the sequence numbers of a block's messages that have a gram.
-func members(r kv.Source, first uint64, data []byte) (out []uint64) {
+// decodePostings decodes the sequence numbers of a block's messages that have a gram.
+func decodePostings(r kv.Source, first uint64, data []byte) (out []uint64) {
 	for seq := first; len(data) > 0; {
-		d, n := binary.Uvarint(data)
+		delta, n := binary.Uvarint(data)
 		if n <= 0 {
 			r.Fail(fmt.Errorf("state: search block %d is damaged", first))
 			return nil
 		}
-		seq, data = seq+d, data[n:]
+		seq, data = seq+delta, data[n:]
 		out = append(out, seq)
 	}
 	return out

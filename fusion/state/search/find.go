@@ -9,12 +9,12 @@ import (
 
 const (
 	maxExamined = 20_000 // messages that one search reads
-	sampled     = 64     // index entries that are read of each gram to find the rarest
+	sampleSize  = 64     // index entries that are read per gram (pair of characters) to find the rarest
 )
 
 // Query says where to search.
 type Query struct {
-	Text       string // folded
+	Text       string // as Fold returns it
 	Before     uint64 // only messages with a lower sequence number
 	Tail, Last uint64 // as in Index
 	All        kv.Key // prefix of the keys that end with the sequence numbers of all messages
@@ -25,21 +25,21 @@ type Query struct {
 func Find(r kv.Source, q Query, visit func(seq uint64) bool) (next uint64) {
 	f := finder{Source: r, Query: q, grams: grams(q.Text), visit: visit}
 	if len(f.grams) == 0 {
-		f.singly(q.All)
+		f.searchKeys(q.All)
 		return f.next
 	}
 	rarest, fewest := f.grams[0], math.MaxInt
 	for _, g := range f.grams {
-		if weight := f.weigh(g); weight < fewest {
-			rarest, fewest = g, weight
+		if count := f.estimateCount(g); count < fewest {
+			rarest, fewest = g, count
 		}
 	}
-	if f.inTail(); f.next == 0 {
-		f.inBlocks(rarest)
+	if f.searchTail(); f.next == 0 {
+		f.searchBlocks(rarest)
 	}
 	if f.next == 0 {
-		f.ofOwn = true
-		f.singly(rarest.singly())
+		f.checkGrams = true
+		f.searchKeys(rarest.messagePrefix())
 	}
 	return f.next
 }
@@ -47,17 +47,18 @@ func Find(r kv.Source, q Query, visit func(seq uint64) bool) (next uint64) {
 type finder struct {
 	kv.Source
 	Query
-	grams    []gram
-	visit    func(seq uint64) bool
-	examined int
-	next     uint64
-	ofOwn    bool // the messages are indexed one by one, not in blocks
+	grams      []gram
+	visit      func(seq uint64) bool
+	examined   int
+	next       uint64
+	checkGrams bool // the candidates are indexed one by one, so examine must check their other grams
 }
 
-// examine shows a message to the caller, and reports whether the search goes on.
+// examine passes a candidate to visit, unless it lacks a gram. It reports whether the search goes on.
 func (f *finder) examine(seq uint64) bool {
 	if f.examined++; f.examined <= maxExamined {
-		if f.ofOwn && slices.ContainsFunc(f.grams, func(g gram) bool { return !kv.Has(f, g.singly().U64(seq)) }) || f.visit(seq) {
+		if f.checkGrams && slices.ContainsFunc(f.grams, func(g gram) bool { return !kv.Has(f, g.messagePrefix().U64(seq)) }) ||
+			f.visit(seq) {
 			return true
 		}
 	}
@@ -65,47 +66,47 @@ func (f *finder) examine(seq uint64) bool {
 	return false
 }
 
-// singly searches the messages whose sequence numbers end the keys under a prefix.
-func (f *finder) singly(prefix kv.Key) {
+// searchKeys searches the messages whose sequence numbers end the keys under a prefix.
+func (f *finder) searchKeys(prefix kv.Key) {
 	kv.Scan(f, prefix, slices.Clone(prefix).U64(f.Before-1), true, func(k kv.Key, _ []byte) bool { return f.examine(k.LastU64()) })
 }
 
-// inTail searches the messages that aren't in a block yet, the newest first.
-func (f *finder) inTail() {
+// searchTail searches the messages that aren't in a block yet, the newest first.
+func (f *finder) searchTail() {
 	for seq := min(f.Last, f.Before-1); f.Tail > 0 && seq >= f.Tail && f.examine(seq); seq-- {
 	}
 }
 
-// weigh estimates how many messages have a gram, from its first blocks and its first single entrief.
-func (f *finder) weigh(g gram) int {
-	weight, blocks := len(kv.Keys(f, g.singly(), sampled)), 0
-	kv.Scan(f, g.inBlocks(), nil, false, func(_ kv.Key, data []byte) bool {
-		weight += len(data)
+// estimateCount estimates how many messages have a gram, from its first blocks and its first single entries.
+func (f *finder) estimateCount(g gram) int {
+	count, blocks := len(kv.Keys(f, g.messagePrefix(), sampleSize)), 0
+	kv.Scan(f, g.blockPrefix(), nil, false, func(_ kv.Key, data []byte) bool {
+		count += len(data)
 		blocks++
-		return blocks < sampled
+		return blocks < sampleSize
 	})
-	return weight
+	return count
 }
 
-// also keeps the messages that have another gram too.
-func (f *finder) also(g gram, first uint64, found []uint64) []uint64 {
-	data, err := f.Get(g.inBlock(first))
+// intersect keeps those of found that also have g, in the block that begins at first.
+func (f *finder) intersect(g gram, first uint64, found []uint64) []uint64 {
+	data, err := f.Get(g.blockKey(first))
 	f.Fail(err)
-	others := members(f, first, data)
+	others := decodePostings(f, first, data)
 	return slices.DeleteFunc(found, func(seq uint64) bool {
 		_, has := slices.BinarySearch(others, seq)
 		return !has
 	})
 }
 
-// inBlocks searches the blocks that contain a gram, the newest first.
-func (f *finder) inBlocks(rarest gram) {
-	kv.Scan(f, rarest.inBlocks(), rarest.inBlock(f.Before-1), true, func(k kv.Key, data []byte) bool {
+// searchBlocks searches the blocks that contain a gram, the newest first.
+func (f *finder) searchBlocks(rarest gram) {
+	kv.Scan(f, rarest.blockPrefix(), rarest.blockKey(f.Before-1), true, func(k kv.Key, data []byte) bool {
 		first := k.LastU64()
-		found := members(f, first, data)
+		found := decodePostings(f, first, data)
 		for _, g := range f.grams {
 			if g != rarest && len(found) > 0 {
-				found = f.also(g, first, found)
+				found = f.intersect(g, first, found)
 			}
 		}
 		for _, seq := range slices.Backward(found) {

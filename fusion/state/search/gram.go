@@ -21,21 +21,27 @@ const (
 // narrow a search enough, too.
 type gram uint64
 
-func (g gram) singly() kv.Key              { return tGram.Seq(uint64(g)) }
-func (g gram) inBlocks() kv.Key            { return tBlockGram.Seq(uint64(g)) }
-func (g gram) inBlock(first uint64) kv.Key { return g.inBlocks().U64(first) }
+func (g gram) messagePrefix() kv.Key        { return tGram.Seq(uint64(g)) }
+func (g gram) blockPrefix() kv.Key          { return tBlockGram.Seq(uint64(g)) }
+func (g gram) blockKey(first uint64) kv.Key { return g.blockPrefix().U64(first) }
+
+const (
+	firstFullWidth   = 0xFF01 // the full-width form of '!'
+	lastFullWidth    = 0xFF5E // of '~'
+	ideographicSpace = 0x3000
+)
 
 // Fold converts a text to the form in which it is searched: Latin letters in lower case, full-width forms as
 // plain ones, any white space as one blank. It uses no Unicode table: those differ between versions of Go.
 func Fold(s string) string {
 	folded := strings.Map(func(r rune) rune {
-		if r >= 0xFF01 && r <= 0xFF5E {
-			r -= 0xFF01 - '!'
+		if r >= firstFullWidth && r <= lastFullWidth {
+			r -= firstFullWidth - '!'
 		}
 		switch {
 		case r >= 'A' && r <= 'Z':
 			return r - 'A' + 'a'
-		case r == '\n' || r == '\r' || r == '\t' || r == 0x3000:
+		case r == '\n' || r == '\r' || r == '\t' || r == ideographicSpace:
 			return ' '
 		}
 		return r
@@ -47,12 +53,12 @@ func Fold(s string) string {
 func grams(text string) []gram {
 	folded := Fold(text)
 	out := make([]gram, 0, len(folded))
-	before := ' '
+	previous := ' '
 	for _, r := range folded {
-		if r != ' ' && before != ' ' {
-			out = append(out, gram(uint32(before))<<32|gram(uint32(r)))
+		if r != ' ' && previous != ' ' {
+			out = append(out, gram(uint32(previous))<<32|gram(uint32(r)))
 		}
-		before = r
+		previous = r
 	}
 	slices.Sort(out)
 	return slices.Compact(out)

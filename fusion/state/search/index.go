@@ -8,21 +8,23 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// The index maps grams, pairs of adjacent characters, to messages. It is written in blocks of many messages.
 const (
-	blockMessages = 256
-	blockOctets   = 64 << 10 // of text in a block
-	blockGrams    = 4000     // in a block; its first message may have more
-	beforeBlock   = 1000     // a command that has written more doesn't complete a block
-	longText      = 8 << 10  // octets; see Index.Fits
+	blockMessages  = 256
+	blockOctets    = 64 << 10 // of text in a block
+	blockGrams     = 4000     // in a block; its first message may have more
+	maxPriorWrites = 1000     // a command that has written more records doesn't write a block
+	longText       = 8 << 10  // octets; see Index.Fits
+	gramSize       = 8        // octets of a stored gram
 )
 
 // Index is the index as one command sees and changes it.
 type Index struct {
 	*kv.Overlay         // the command's writes
-	Tail        *uint64 // the first message that isn't in a block yet; 0: there are no blocks
+	Tail        *uint64 // the first message that isn't in a block yet; 0 until Begin
 	Weight      *uint64 // octets of the messages' texts from Tail on
 	Last        uint64  // the last message
-	Text        func(seq uint64) (text string, there bool)
+	Text        func(seq uint64) (text string, ok bool)
 }
 
 // blockEnd holds the last message of a block, and how many of its messages still exist.
@@ -45,30 +47,31 @@ func (x *Index) Add(seq uint64, text string) {
 		return
 	}
 	for _, g := range grams(text) {
-		x.Set(g.singly().U64(seq), kv.Present)
+		x.Set(g.messagePrefix().U64(seq), kv.Present)
 	}
 }
 
 // Fits reports whether the command has room for the index entries of a text. Those of a long one may need
 // more than half of what a command can write.
-func (x *Index) Fits(text string) bool { return len(text) <= longText || x.Written() <= beforeBlock }
+func (x *Index) Fits(text string) bool { return len(text) <= longText || x.Written() <= maxPriorWrites }
 
-// Fill writes a block if enough messages wait for it.
+// Fill writes a block if enough messages or enough text wait for it, and the command has written little so
+// far.
 func (x *Index) Fill() {
-	if *x.Tail == 0 || x.Last < *x.Tail+blockMessages-1 && *x.Weight < blockOctets || x.Len() > beforeBlock {
+	if *x.Tail == 0 || x.Last < *x.Tail+blockMessages-1 && *x.Weight < blockOctets || x.Len() > maxPriorWrites {
 		return
 	}
 	first := *x.Tail
-	b := x.gather(first, min(x.Last, first+blockMessages-1))
-	if b.long() && x.Written() > beforeBlock {
+	b := x.buildBlock(first, min(x.Last, first+blockMessages-1))
+	if b.isOneLongMessage() && x.Written() > maxPriorWrites {
 		return
 	}
-	list := make([]byte, 0, 8*len(b.at))
-	for _, g := range slices.Sorted(maps.Keys(b.at)) {
-		x.Set(g.inBlock(first), b.at[g])
-		list = binary.BigEndian.AppendUint64(list, uint64(g))
+	gramList := make([]byte, 0, gramSize*len(b.postings))
+	for _, g := range slices.Sorted(maps.Keys(b.postings)) {
+		x.Set(g.blockKey(first), b.postings[g])
+		gramList = binary.BigEndian.AppendUint64(gramList, uint64(g))
 	}
-	x.Set(tBlock.Seq(first), list)
+	x.Set(tBlock.Seq(first), gramList)
 	*x.Tail, *x.Weight = b.end.Last+1, *x.Weight-min(b.weight, *x.Weight)
 	if *x.Tail > x.Last {
 		*x.Weight = 0
@@ -81,10 +84,10 @@ func (x *Index) Remove(seq uint64, text string) {
 	if *x.Tail > 0 && seq >= *x.Tail {
 		return
 	}
-	first, end, there := blockOf(x, seq)
-	if !there {
+	first, end, ok := blockOf(x, seq)
+	if !ok {
 		for _, g := range grams(text) {
-			x.Delete(g.singly().U64(seq))
+			x.Delete(g.messagePrefix().U64(seq))
 		}
 		return
 	}
@@ -92,18 +95,18 @@ func (x *Index) Remove(seq uint64, text string) {
 		x.Save(tBlockEnd.Seq(first), end)
 		return
 	}
-	list, err := x.Get(tBlock.Seq(first))
+	gramList, err := x.Get(tBlock.Seq(first))
 	x.Fail(err)
-	for ; len(list) >= 8; list = list[8:] {
-		x.Delete(append(tBlockGram.Key(), list[:8]...).U64(first))
+	for ; len(gramList) >= gramSize; gramList = gramList[gramSize:] {
+		x.Delete(append(tBlockGram.Key(), gramList[:gramSize]...).U64(first))
 	}
 	x.Delete(tBlock.Seq(first), tBlockEnd.Seq(first))
 }
 
-func blockOf(r kv.Source, seq uint64) (first uint64, end blockEnd, there bool) {
+func blockOf(r kv.Source, seq uint64) (first uint64, end blockEnd, ok bool) {
 	kv.Each(r, tBlockEnd.Key(), tBlockEnd.Seq(seq), true, func(k kv.Key, e blockEnd) bool {
-		first, end, there = k.LastU64(), e, true
+		first, end, ok = k.LastU64(), e, true
 		return false
 	})
-	return first, end, there && end.Last >= seq
+	return first, end, ok && end.Last >= seq
 }
