@@ -92,7 +92,7 @@ func TestASealedStoreTellsNothing(t *testing.T) {
 		files++
 		for _, word := range []string{"撤离", "zhangsan", "route", strings.TrimPrefix(name, Prefix), strings.TrimPrefix(p.Hash, Prefix)} {
 			if bytes.Contains(data, []byte(word)) || strings.Contains(path, word) {
-				t.Errorf("%s tells %q", path, word)
+				t.Errorf("%s reveals %q", path, word)
 			}
 		}
 		return err
@@ -114,7 +114,7 @@ func promise(data []byte) Promise {
 	return Promise{Name: "x", Type: "image/jpeg", Size: int64(len(data)), Hash: Prefix + hex.EncodeToString(sum[:])}
 }
 
-func wants(t *testing.T, err error, reason string) {
+func wantReason(t *testing.T, err error, reason string) {
 	t.Helper()
 	if err == nil || fusion.ReasonOf(err) != reason {
 		t.Errorf("got %v, want %s", err, reason)
@@ -144,41 +144,41 @@ func TestAnUploadSurvivesAPowerCutAtEverySync(t *testing.T) {
 		now := time.Unix(1e9, 0)
 		dir := t.TempDir()
 		s := open(t, dir, &now)
-		syncs, dead := 0, errors.New("power cut")
+		syncs, errPowerCut := 0, errors.New("power cut")
 		s.sync = func(f syncer) error {
 			if syncs++; syncs >= cut {
-				return dead
+				return errPowerCut
 			}
 			return f.Sync()
 		}
-		answered, done := int64(-1), false
+		confirmed, done := int64(-1), false // not even Begin has succeeded yet
 		id := fusion.ID{byte(cut)}
 		if u, err := s.Begin(id, "zhang", p); err == nil {
-			answered = u.Offset
+			confirmed = u.Offset
 			for !u.Done && err == nil {
 				if u, err = s.Append(t.Context(), id, "zhang", u.Offset, bytes.NewReader(data[u.Offset:min(u.Offset+10_000, int64(len(data)))])); err == nil {
-					answered, done = u.Offset, u.Done
+					confirmed, done = u.Offset, u.Done
 				}
 			}
 		}
-		part := s.file(id, ".part")
+		part := s.uploadPath(id, ".part")
 		// Unsynced data may be anything.
 		if f, err := os.OpenFile(part, os.O_APPEND|os.O_WRONLY, 0); err == nil && !done {
 			_, _ = f.Write([]byte("garbage"))
 			_ = f.Close()
 		}
-		again := open(t, dir, &now)
-		u, err := again.Begin(id, "zhang", p)
-		if err != nil || u.Offset < answered || u.Done != (u.Offset == u.Size) || done && !u.Done {
-			t.Fatalf("cut at sync %d: answered for %d (%v), found %+v, %v", cut, answered, done, u, err)
+		reopened := open(t, dir, &now)
+		u, err := reopened.Begin(id, "zhang", p)
+		if err != nil || u.Offset < confirmed || u.Done != (u.Offset == u.Size) || done && !u.Done {
+			t.Fatalf("cut at sync %d: confirmed %d octets (done: %v), found %+v, %v", cut, confirmed, done, u, err)
 		}
 		for !u.Done {
-			if u, err = again.Append(t.Context(), u.ID, "zhang", u.Offset, bytes.NewReader(data[u.Offset:])); err != nil {
+			if u, err = reopened.Append(t.Context(), u.ID, "zhang", u.Offset, bytes.NewReader(data[u.Offset:])); err != nil {
 				t.Fatalf("cut at sync %d: %v", cut, err)
 			}
 		}
-		if !bytes.Equal(content(t, again, p.Hash), data) {
-			t.Fatalf("cut at sync %d: another content", cut)
+		if !bytes.Equal(content(t, reopened, p.Hash), data) {
+			t.Fatalf("cut at sync %d: the stored content differs", cut)
 		}
 		left, err := os.ReadDir(filepath.Join(dir, uploadDir))
 		if err != nil || len(left) != 0 {
@@ -192,13 +192,13 @@ func TestAnUploadSurvivesAPowerCutAtEverySync(t *testing.T) {
 func TestAContentIsNotHereBeforeItsPlaceIsSynced(t *testing.T) {
 	data := bytes.Repeat([]byte("0123456789"), 300)
 	p := promise(data)
-	for bad := 1; bad <= 10; bad++ {
+	for firstFailure := 1; firstFailure <= 10; firstFailure++ {
 		now := time.Unix(1e9, 0)
 		s := open(t, t.TempDir(), &now)
 		syncs, failing := 0, true
 		var clean map[string]bool // directories of contents that were synced since their last change
 		s.sync = func(f syncer) error {
-			if syncs++; failing && syncs >= bad {
+			if syncs++; failing && syncs >= firstFailure {
 				return errors.New("input/output error")
 			}
 			if clean == nil {
@@ -207,7 +207,7 @@ func TestAContentIsNotHereBeforeItsPlaceIsSynced(t *testing.T) {
 			clean[f.Name()] = true
 			return f.Sync()
 		}
-		path, err := s.place(p.Hash)
+		path, err := s.contentPath(p.Hash)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -224,12 +224,12 @@ func TestAContentIsNotHereBeforeItsPlaceIsSynced(t *testing.T) {
 			_, has := s.Has(p.Hash)
 			_, touched := s.Touch(p.Hash)
 			if (done || has || touched) && !durable() {
-				t.Fatalf("syncs fail from %d on: done %v, has %v, touched %v", bad, done, has, touched)
+				t.Fatalf("syncs fail from %d on: done %v, has %v, touched %v", firstFailure, done, has, touched)
 			}
 		}
 		failing = false
 		if !try() || !durable() || !bytes.Equal(content(t, s, p.Hash), data) {
-			t.Fatalf("syncs failed from %d on: not done when they worked again", bad)
+			t.Fatalf("syncs failed from %d on: not done when they worked again", firstFailure)
 		}
 	}
 }
@@ -253,12 +253,12 @@ func TestWhatAnEarlierRunLeftIsSyncedBeforeItIsHere(t *testing.T) {
 		return f.Sync()
 	}
 	if _, ok := s.Has(name); ok {
-		t.Error("here, and its place could not be synced")
+		t.Error("Has reports a content whose directory couldn't be synced")
 	}
 	works = true
 	for range 3 {
 		if _, ok := s.Has(name); !ok {
-			t.Error("not here")
+			t.Error("Has doesn't report the content although syncs work again")
 		}
 	}
 	if synced != 2 {
@@ -276,12 +276,12 @@ func TestWhatASenderBreaksOffGoesOn(t *testing.T) {
 	}
 	broken := io.MultiReader(bytes.NewReader(data[:3000]), iotest.ErrReader(errors.New("reset")))
 	u, err = s.Append(t.Context(), u.ID, "zhang", 0, broken)
-	wants(t, err, "broken_off")
+	wantReason(t, err, "broken_off")
 	if u.Offset != 3000 {
 		t.Errorf("kept %d octets", u.Offset)
 	}
 	_, err = s.Append(t.Context(), u.ID, "zhang", 0, bytes.NewReader(data))
-	wants(t, err, "wrong_offset")
+	wantReason(t, err, "wrong_offset")
 	if u, err = s.Append(t.Context(), u.ID, "zhang", 3000, bytes.NewReader(data[3000:])); err != nil || !u.Done {
 		t.Fatalf("%+v, %v", u, err)
 	}
@@ -299,21 +299,21 @@ func TestQuotasAndStaleUploads(t *testing.T) {
 		}
 	}
 	_, err := s.Begin(fusion.ID{9}, "zhang", promise([]byte("more")))
-	wants(t, err, "upload_quota")
+	wantReason(t, err, "upload_quota")
 	if _, err := s.Begin(fusion.ID{9}, "li", promise([]byte("more"))); err != nil {
 		t.Errorf("another user: %v", err)
 	}
 	for _, p := range []Promise{{Name: "x", Size: 0, Hash: promise(nil).Hash}, {Name: "x", Size: 2 << 20, Hash: promise(nil).Hash}} {
 		_, err = s.Begin(fusion.ID{10}, "wang", p)
-		wants(t, err, "bad_size")
+		wantReason(t, err, "bad_size")
 	}
 	_, err = s.Begin(fusion.ID{10}, "wang", Promise{Name: "x", Size: 1, Hash: "sha256:../../etc/passwd"})
-	wants(t, err, "bad_hash")
-	now = now.Add(49 * time.Hour)
+	wantReason(t, err, "bad_hash")
+	now = now.Add(49 * time.Hour) // past the default of StaleAfter
 	if n := s.Sweep(); n != 5 {
 		t.Errorf("%d stale uploads", n)
 	}
 	s.cfg.Room = func(int64) error { return fusion.E(fusion.Full, "disk_reserve", "") }
 	_, err = s.Begin(fusion.ID{11}, "zhang", promise([]byte("full")))
-	wants(t, err, "disk_reserve")
+	wantReason(t, err, "disk_reserve")
 }

@@ -23,21 +23,21 @@ const (
 	MaxPart = 8 << 30
 	// maxParts limits the contents that arrive at once.
 	maxParts = 64
-	// partSync is how many octets are written between two syncs. If a gigabyte of ours waited for the disk,
+	// partSyncEvery is how many octets are written between two syncs. If a gigabyte of ours waited for the disk,
 	// the record's log would miss its deadline.
-	partSync = 2 << 20
+	partSyncEvery = 2 << 20
 )
 
 // Part is a content that arrives in pieces from another node. If it breaks off, the next Part of the same
 // name goes on there. It counts only after Commit has checked the hash. Not safe for concurrent use.
 type Part struct {
-	store *Store
-	name  string
-	size  int64
-	file  *sealed.File
-	hash  hash.Hash
-	at    int64
-	dirty int64 // octets written since the last sync
+	store    *Store
+	name     string
+	size     int64
+	file     *sealed.File
+	hash     hash.Hash
+	offset   int64
+	unsynced int64 // octets written since the last sync
 }
 
 // Receive begins or resumes an incoming content of this size. Errors: Conflict file_here if it is stored
@@ -55,25 +55,25 @@ func (s *Store) Receive(name string, size int64) (*Part, error) {
 	}
 	p := &Part{store: s, name: name, size: size, hash: sha256.New()}
 	if err := p.open(path); err != nil {
-		s.disclaim(name)
+		s.release(name)
 		return nil, err
 	}
 	return p, nil
 }
 
 func (s *Store) partPath(name string) (string, error) {
-	place, err := s.place(name)
-	return s.path(partDir, filepath.Base(place)), err
+	path, err := s.contentPath(name)
+	return s.path(partDir, filepath.Base(path)), err
 }
 
 // claim reserves a content, so that it arrives only once at a time, and not at all if it is stored.
 func (s *Store) claim(name string) error {
 	err := s.reserve(name)
-	if _, here := s.Has(name); !here { // this may wait for the disk, so it is asked without the lock
+	if _, stored := s.Has(name); !stored { // this may wait for the disk, so it is asked without the lock
 		return err
 	}
 	if err == nil {
-		s.disclaim(name)
+		s.release(name)
 	}
 	return fusion.E(fusion.Conflict, "file_here", "%s is stored already", name)
 }
@@ -91,7 +91,7 @@ func (s *Store) reserve(name string) error {
 	return nil
 }
 
-func (s *Store) disclaim(name string) {
+func (s *Store) release(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.parts, name)
@@ -114,13 +114,13 @@ func (p *Part) open(path string) error {
 		err = f.Truncate(p.size)
 	}
 	if err == nil {
-		p.at, err = io.Copy(p.hash, f)
+		p.offset, err = io.Copy(p.hash, f)
 	}
-	if err == nil && p.at > p.size {
+	if err == nil && p.offset > p.size {
 		err = p.restart()
 	}
 	if err == nil {
-		err = p.store.cfg.Room(p.size - p.at)
+		err = p.store.cfg.Room(p.size - p.offset)
 	}
 	if err != nil {
 		_ = f.Close()
@@ -130,7 +130,7 @@ func (p *Part) open(path string) error {
 }
 
 func (p *Part) restart() error {
-	p.at = 0
+	p.offset = 0
 	p.hash.Reset()
 	return p.file.Restart(p.store.cfg.Vault)
 }
@@ -139,18 +139,18 @@ func (p *Part) restart() error {
 func (p *Part) Size() int64 { return p.size }
 
 // Offset returns how many octets have come. The next Write follows them.
-func (p *Part) Offset() int64 { return p.at }
+func (p *Part) Offset() int64 { return p.offset }
 
 // Write implements io.Writer. It refuses more octets than were announced.
 func (p *Part) Write(b []byte) (int, error) {
-	if int64(len(b)) > p.size-p.at {
+	if int64(len(b)) > p.size-p.offset {
 		return 0, fusion.E(fusion.BadRequest, "too_long", "more octets came than the %d that were said", p.size)
 	}
 	n, err := p.file.Write(b)
 	_, _ = p.hash.Write(b[:n]) // a hash never fails
-	p.at += int64(n)
-	p.dirty += int64(n)
-	if err == nil && p.dirty >= partSync {
+	p.offset += int64(n)
+	p.unsynced += int64(n)
+	if err == nil && p.unsynced >= partSyncEvery {
 		err = p.flush()
 	}
 	if err != nil {
@@ -161,15 +161,15 @@ func (p *Part) Write(b []byte) (int, error) {
 
 // flush syncs what was written, and checks that there is room for the rest.
 func (p *Part) flush() error {
-	p.dirty = 0
-	return errors.Join(p.store.sync(p.file), p.store.cfg.Room(p.size-p.at))
+	p.unsynced = 0
+	return errors.Join(p.store.sync(p.file), p.store.cfg.Room(p.size-p.offset))
 }
 
 // Commit checks the content and stores it permanently, with its directory synced. If the hash is wrong, the
 // content is discarded, and the error is BadRequest hash_mismatch.
 func (p *Part) Commit() error {
-	if p.at != p.size {
-		return fusion.E(fusion.BadRequest, "too_short", "%d of %d octets came", p.at, p.size)
+	if p.offset != p.size {
+		return fusion.E(fusion.BadRequest, "too_short", "%d of %d octets came", p.offset, p.size)
 	}
 	path := p.file.Name()
 	if got := Prefix + hex.EncodeToString(p.hash.Sum(nil)); got != p.name {
@@ -181,7 +181,7 @@ func (p *Part) Commit() error {
 	if err := p.store.sync(p.file); err != nil {
 		return fmt.Errorf("receive file: %w", err)
 	}
-	if err := p.store.keep(path, p.name); err != nil {
+	if err := p.store.moveIntoStore(path, p.name); err != nil {
 		return fmt.Errorf("receive file: %w", err)
 	}
 	return nil
@@ -190,7 +190,7 @@ func (p *Part) Commit() error {
 // Close closes the Part. What has come stays for the next one.
 func (p *Part) Close() error {
 	err := p.file.Close()
-	p.store.disclaim(p.name)
+	p.store.release(p.name)
 	return err
 }
 
@@ -211,15 +211,15 @@ func (s *Store) OpenPart(name string) (*sealed.File, error) {
 	return f, nil
 }
 
-// Touch gives a content the present time, so that it isn't pruned before something names it. It returns false
-// if the content isn't here.
+// Touch sets a content's modification time to now, so that it isn't pruned before something refers to it. It
+// returns false if the content isn't stored.
 func (s *Store) Touch(name string) (size int64, ok bool) {
-	path, err := s.place(name)
+	path, err := s.contentPath(name)
 	if err != nil {
 		return 0, false
 	}
-	s.storing.Lock()
-	defer s.storing.Unlock()
+	s.contentMu.Lock()
+	defer s.contentMu.Unlock()
 	size, ok = s.Has(name)
 	now := s.cfg.Now()
 	if !ok || os.Chtimes(path, time.Time{}, now) != nil {
@@ -239,7 +239,7 @@ func (s *Store) sweepParts() (n int) {
 		if err != nil || s.cfg.Now().Sub(info.ModTime()) <= s.cfg.StaleAfter {
 			continue
 		}
-		digits, err := s.names.show(e.Name())
+		digits, err := s.names.hashDigits(e.Name())
 		if err != nil {
 			continue
 		}

@@ -36,13 +36,13 @@ func TestAContentFromAnotherNodeGoesOnWhereItStopped(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = s.Receive(name, int64(len(data)))
-	wants(t, err, "file_busy")
-	wants(t, p.Commit(), "too_short")
+	wantReason(t, err, "file_busy")
+	wantReason(t, p.Commit(), "too_short")
 	if err := p.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, here := s.Has(name); here {
-		t.Error("half a content counts")
+	if _, stored := s.Has(name); stored {
+		t.Error("an incomplete content counts as stored")
 	}
 	s = open(t, dir, &now) // the process died
 	p = receive(t, s, name, data)
@@ -53,10 +53,10 @@ func TestAContentFromAnotherNodeGoesOnWhereItStopped(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(content(t, s, name), data) {
-		t.Error("another content")
+		t.Error("the stored content differs")
 	}
 	_, err = s.Receive(name, int64(len(data)))
-	wants(t, err, "file_here")
+	wantReason(t, err, "file_here")
 }
 
 func TestAContentThatIsNotWhatItsNameSaysIsThrownAway(t *testing.T) {
@@ -72,14 +72,14 @@ func TestAContentThatIsNotWhatItsNameSaysIsThrownAway(t *testing.T) {
 		}
 		p := receive(t, s, name, data)
 		err := p.Commit()
-		if _, here := s.Has(name); here != (err == nil) {
-			t.Fatalf("%q: stored %t, %v", garbage, here, err)
+		if _, stored := s.Has(name); stored != (err == nil) {
+			t.Fatalf("%q: stored %t, %v", garbage, stored, err)
 		}
 		if err := p.Close(); err != nil {
 			t.Fatal(err)
 		}
 		if err != nil { // it begins again, and succeeds
-			wants(t, err, "hash_mismatch")
+			wantReason(t, err, "hash_mismatch")
 			p = receive(t, s, name, data)
 			if err := p.Commit(); err != nil {
 				t.Fatal(err)
@@ -90,17 +90,18 @@ func TestAContentThatIsNotWhatItsNameSaysIsThrownAway(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	// Wrong sizes and names are refused.
 	p, err := s.Receive(name, 4)
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, err = p.Write([]byte("too much"))
-	wants(t, err, "too_long")
+	wantReason(t, err, "too_long")
 	_ = p.Close()
 	_, err = s.Receive("sha256:../../etc/passwd", 4)
-	wants(t, err, "bad_hash")
+	wantReason(t, err, "bad_hash")
 	_, err = s.Receive(name, MaxPart+1)
-	wants(t, err, "bad_size")
+	wantReason(t, err, "bad_size")
 }
 
 func TestAFullDiskTakesNoContentsAndOldPartsAreSweptAway(t *testing.T) {
@@ -117,7 +118,7 @@ func TestAFullDiskTakesNoContentsAndOldPartsAreSweptAway(t *testing.T) {
 	data := make([]byte, 6<<20)
 	name := promise(data).Hash
 	if _, err := s.Receive(name, int64(len(data))); err == nil {
-		t.Error("no room, and taken")
+		t.Error("Receive accepted a content for which there is no room")
 	}
 	free = 6 << 20
 	p, err := s.Receive(name, int64(len(data)))
@@ -125,12 +126,12 @@ func TestAFullDiskTakesNoContentsAndOldPartsAreSweptAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	free = 0 // others fill the disk meanwhile
-	if _, err := p.Write(data[:partSync]); err == nil {
-		t.Error("the disk is full, and it goes on")
+	if _, err := p.Write(data[:partSyncEvery]); err == nil {
+		t.Error("Write succeeded on a full disk")
 	}
-	now = now.Add(49 * time.Hour)
+	now = now.Add(49 * time.Hour) // past the default of StaleAfter
 	if n := s.Sweep(); n != 0 {
-		t.Error("swept away while it comes")
+		t.Error("Sweep removed a part that is still open")
 	}
 	_ = p.Close()
 	if n := s.Sweep(); n != 1 {
@@ -149,16 +150,16 @@ func TestATouchedContentIsNotPruned(t *testing.T) {
 	if size, ok := s.Touch(name); !ok || size != 25 {
 		t.Fatal(size, ok)
 	}
-	nothing := func(string) (bool, error) { return false, nil }
-	if n, _, err := s.Prune(t.Context(), nothing); err != nil || n != 0 {
+	unreferenced := func(string) (bool, error) { return false, nil }
+	if n, _, err := s.Prune(t.Context(), unreferenced); err != nil || n != 0 {
 		t.Error(n, err)
 	}
 	now = now.Add(50 * time.Hour)
-	if n, _, err := s.Prune(t.Context(), nothing); err != nil || n != 1 {
+	if n, _, err := s.Prune(t.Context(), unreferenced); err != nil || n != 1 {
 		t.Error(n, err)
 	}
 	if _, ok := s.Touch(name); ok {
-		t.Error("gone, and touched")
+		t.Error("Touch succeeded for a pruned content")
 	}
 }
 
@@ -180,15 +181,15 @@ func TestASlowDiskHoldsUpNobodyElse(t *testing.T) {
 		"a new upload":                func(s *Store) error { _, err := s.Begin(fusion.ID{2}, "li", promise([]byte("new"))); return err },
 	} {
 		s := open(t, dir, &now)
-		waits, works := make(chan bool, 100), make(chan bool)
+		syncStarted, unblockSync := make(chan bool, 100), make(chan bool)
 		s.sync = func(f syncer) error {
-			waits <- true
-			<-works
+			syncStarted <- true
+			<-unblockSync
 			return f.Sync()
 		}
 		done := make(chan error, 1)
 		go func() { done <- slow(s) }()
-		<-waits
+		<-syncStarted
 		other := make(chan error, 1)
 		go func() { _, err := s.State(fusion.ID{1}, "zhang"); other <- err }()
 		select {
@@ -197,11 +198,11 @@ func TestASlowDiskHoldsUpNobodyElse(t *testing.T) {
 				t.Errorf("%s: %v", what, err)
 			}
 		case <-time.After(5 * time.Second):
-			t.Errorf("all wait while the disk syncs %s", what)
+			t.Errorf("State blocks while the disk syncs %s", what)
 		}
-		close(works)
+		close(unblockSync)
 		if err := <-done; err != nil {
-			wants(t, err, "file_here")
+			wantReason(t, err, "file_here")
 		}
 	}
 }

@@ -10,17 +10,17 @@ import (
 	"time"
 )
 
-// Prune removes contents that nothing names any more: leftovers of retention, and uploads that were never
+// Prune removes contents that nothing refers to any more: leftovers of retention, and uploads that were never
 // sent. It keeps those younger than Config.StaleAfter, because their message may still come, and those with a
-// second link, because package journal still needs them.
-func (s *Store) Prune(ctx context.Context, named func(name string) (bool, error)) (removed int, freed int64, err error) {
-	limit := s.cfg.Now().Add(-s.cfg.StaleAfter)
+// second hard link, because package journal still needs them.
+func (s *Store) Prune(ctx context.Context, referenced func(name string) (bool, error)) (removed int, freed int64, err error) {
+	cutoff := s.cfg.Now().Add(-s.cfg.StaleAfter)
 	var failed error
 	err = s.Walk(func(name string, size int64, at time.Time) bool {
-		if at.After(limit) {
+		if at.After(cutoff) {
 			return ctx.Err() == nil
 		}
-		gone, err := s.pruneOne(name, limit, named)
+		gone, err := s.pruneOne(name, cutoff, referenced)
 		if err != nil {
 			failed = fmt.Errorf("prune %s: %w", name, err)
 			return false
@@ -35,13 +35,13 @@ func (s *Store) Prune(ctx context.Context, named func(name string) (bool, error)
 
 // pruneOne removes one content unless it is needed. Meanwhile nothing can be stored, so a content that comes
 // again isn't removed.
-func (s *Store) pruneOne(name string, limit time.Time, named func(string) (bool, error)) (gone bool, err error) {
-	if needed, err := named(name); err != nil || needed {
+func (s *Store) pruneOne(name string, cutoff time.Time, referenced func(string) (bool, error)) (gone bool, err error) {
+	if needed, err := referenced(name); err != nil || needed {
 		return false, err
 	}
-	s.storing.Lock()
-	defer s.storing.Unlock()
-	path, err := s.place(name)
+	s.contentMu.Lock()
+	defer s.contentMu.Unlock()
+	path, err := s.contentPath(name)
 	if err != nil {
 		return false, err
 	}
@@ -49,13 +49,13 @@ func (s *Store) pruneOne(name string, limit time.Time, named func(string) (bool,
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
-	if err != nil || info.ModTime().After(limit) || links(info) > 1 {
+	if err != nil || info.ModTime().After(cutoff) || links(info) > 1 {
 		return false, err
 	}
 	return true, s.Remove(name)
 }
 
-// links returns how many names a file has.
+// links returns the number of a file's hard links.
 func links(info fs.FileInfo) uint64 {
 	if st, ok := info.Sys().(*syscall.Stat_t); ok {
 		return uint64(st.Nlink)

@@ -26,20 +26,22 @@ func TestPruningRemovesWhatNobodyNamesAndNothingElse(t *testing.T) {
 		return name
 	}
 	old, needed, linked := put("nobody names it"), put("a message names it"), put("it is being indexed")
-	place := filepath.Join(dir, "content", linked[7:9], linked[7:])
-	if err := os.Link(place, filepath.Join(dir, "keep")); err != nil {
+	const hashStart = len(files.Prefix) // a content's directory is named by the first two digits of its hash
+	linkedPath := filepath.Join(dir, "content", linked[hashStart:hashStart+2], linked[hashStart:])
+	if err := os.Link(linkedPath, filepath.Join(dir, "keep")); err != nil {
 		t.Fatal(err)
 	}
-	now = now.Add(49 * time.Hour)
-	if err := os.Chtimes(place, now.Add(-49*time.Hour), now.Add(-49*time.Hour)); err != nil {
+	now = now.Add(49 * time.Hour) // past the default of StaleAfter
+	if err := os.Chtimes(linkedPath, now.Add(-49*time.Hour), now.Add(-49*time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	fresh := put("its message may still come")
-	if err := os.Chtimes(filepath.Join(dir, "content", fresh[7:9], fresh[7:]), now, now); err != nil {
+	if err := os.Chtimes(filepath.Join(dir, "content", fresh[hashStart:hashStart+2], fresh[hashStart:]),
+		now, now); err != nil {
 		t.Fatal(err)
 	}
-	named := func(name string) (bool, error) { return name == needed, nil }
-	n, freed, err := s.Prune(t.Context(), named)
+	referenced := func(name string) (bool, error) { return name == needed, nil }
+	n, freed, err := s.Prune(t.Context(), referenced)
 	if err != nil || n != 1 || freed != int64(len("nobody names it")) {
 		t.Errorf("removed %d (%d octets), %v", n, freed, err)
 	}
@@ -48,10 +50,11 @@ func TestPruningRemovesWhatNobodyNamesAndNothingElse(t *testing.T) {
 			t.Errorf("%s is there: %t", name, ok)
 		}
 	}
+	// If the references can't be looked up, nothing is removed.
 	if _, _, err := s.Prune(t.Context(), func(string) (bool, error) { return false, errors.New("the record cannot be read") }); err == nil {
-		t.Error("no error")
+		t.Error("Prune didn't return the lookup's error")
 	}
 	if _, ok := s.Has(needed); !ok {
-		t.Error("removed what could not be judged")
+		t.Error("Prune removed a content although the lookup failed")
 	}
 }

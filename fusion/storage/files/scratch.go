@@ -12,17 +12,17 @@ import (
 // the program ends. Not safe for concurrent use.
 type Scratch struct{ *sealed.File }
 
-// Scratch stores everything from a reader, for which there must be room for most octets. Errors of the reader
-// are returned unchanged.
-func (s *Store) Scratch(r io.Reader, most int64) (*Scratch, error) {
-	if err := s.cfg.Room(most); err != nil {
+// Scratch copies a reader into a temporary file, if the disk has room for maxSize octets. Errors of the
+// reader are returned unchanged.
+func (s *Store) Scratch(r io.Reader, maxSize int64) (*Scratch, error) {
+	if err := s.cfg.Room(maxSize); err != nil {
 		return nil, err
 	}
 	f, err := s.cfg.Vault.CreateTemp(s.path(uploadDir), "scratch-*")
 	if err != nil {
 		return nil, fmt.Errorf("scratch file: %w", err)
 	}
-	x := &Scratch{f}
+	scratch := &Scratch{f}
 	if err := os.Remove(f.Name()); err != nil { // the data stays until the file is closed
 		_ = f.Close()
 		return nil, fmt.Errorf("scratch file: %w", err)
@@ -34,5 +34,5 @@ func (s *Store) Scratch(r io.Reader, most int64) (*Scratch, error) {
 		_ = f.Close()
 		return nil, err
 	}
-	return x, nil
+	return scratch, nil
 }

@@ -10,61 +10,61 @@ import (
 // successful sync.
 type durability struct {
 	mu      sync.Mutex
-	synced  map[string]bool // directories that were synced in this run, together with their own names
-	pending map[string]bool // contents that were moved to their place since then and aren't synced yet
+	synced  map[string]bool // directories that were synced in this run, as were their parents
+	pending map[string]bool // contents that were renamed into a directory and aren't synced yet
 }
 
-// moving notes that a content is about to be moved to its place. If that fails, the note does no harm.
-func (s *Store) moving(name string) {
-	s.settling.mu.Lock()
-	defer s.settling.mu.Unlock()
-	s.settling.pending[name] = true
+// markPending notes that a content is about to be renamed to its path. If that fails, the note does no harm.
+func (s *Store) markPending(name string) {
+	s.durability.mu.Lock()
+	defer s.durability.mu.Unlock()
+	s.durability.pending[name] = true
 }
 
-// moved reports whether a content was moved to its place, but not synced there.
-func (s *Store) moved(name string) bool {
-	s.settling.mu.Lock()
-	defer s.settling.mu.Unlock()
-	return s.settling.pending[name]
+// isPending reports whether a content was renamed to its path, but its directory isn't synced yet.
+func (s *Store) isPending(name string) bool {
+	s.durability.mu.Lock()
+	defer s.durability.mu.Unlock()
+	return s.durability.pending[name]
 }
 
-// settle syncs a content's directory.
-func (s *Store) settle(name, path string) error {
-	if err := s.syncPlace(filepath.Dir(path), true); err != nil {
+// makeDurable syncs a content's directory.
+func (s *Store) makeDurable(name, path string) error {
+	if err := s.syncContentDir(filepath.Dir(path), true); err != nil {
 		return err
 	}
-	s.settling.mu.Lock()
-	defer s.settling.mu.Unlock()
-	delete(s.settling.pending, name)
+	s.durability.mu.Lock()
+	defer s.durability.mu.Unlock()
+	delete(s.durability.pending, name)
 	return nil
 }
 
-// settled reports whether a content at its place would survive a power failure. For contents of an earlier
-// run, the first call syncs their directory.
-func (s *Store) settled(name, path string) bool {
-	return !s.moved(name) && s.syncPlace(filepath.Dir(path), false) == nil && !s.moved(name)
+// isDurable reports whether a stored content would survive a power failure. For contents of an earlier run,
+// the first call syncs their directory.
+func (s *Store) isDurable(name, path string) bool {
+	return !s.isPending(name) && s.syncContentDir(filepath.Dir(path), false) == nil && !s.isPending(name)
 }
 
-// syncPlace syncs a directory of contents, and the directory above if this one may be new. Unless anyway is
-// set, it does so only once in a run.
-func (s *Store) syncPlace(dir string, anyway bool) error {
-	s.settling.mu.Lock()
-	known := s.settling.synced[dir]
-	s.settling.mu.Unlock()
-	if known && !anyway {
+// syncContentDir syncs a directory of contents, and its parent if it may be new. Without force it does so
+// only once in a run.
+func (s *Store) syncContentDir(dir string, force bool) error {
+	s.durability.mu.Lock()
+	synced := s.durability.synced[dir]
+	s.durability.mu.Unlock()
+	if synced && !force {
 		return nil
 	}
 	if err := s.syncDir(dir); err != nil {
 		return err
 	}
-	if known {
+	if synced {
 		return nil
 	}
 	if err := s.syncDir(filepath.Dir(dir)); err != nil {
 		return err
 	}
-	s.settling.mu.Lock()
-	defer s.settling.mu.Unlock()
-	s.settling.synced[dir] = true
+	s.durability.mu.Lock()
+	defer s.durability.mu.Unlock()
+	s.durability.synced[dir] = true
 	return nil
 }

@@ -28,7 +28,7 @@ type Config struct {
 	PerOwner int64  // octets announced by one user's open uploads [250 MiB]
 	Uploads  int    // open uploads of one user [32]
 	Total    int64  // octets announced by all open uploads [4 GiB]
-	// How long an upload without progress, or a content that nothing names, is kept [48 h].
+	// How long an upload without progress, or a content that nothing refers to, is kept [48 h].
 	StaleAfter time.Duration
 	Now        func() time.Time
 	Rand       io.Reader
@@ -68,6 +68,7 @@ const (
 	contentDir = "content"
 	uploadDir  = "upload"
 	partDir    = "part"
+	hexHashLen = 2 * sha256.Size
 	// Prefix is the beginning of every content's name. It names the hash function.
 	Prefix = "sha256:"
 )
@@ -83,10 +84,10 @@ type Store struct {
 	cfg  Config
 	sync func(syncer) error // tests replace it to simulate crashes
 
-	names   namer
-	storing sync.Mutex // held while a content is moved to its place or removed
+	names     namer
+	contentMu sync.Mutex // held while a content is moved to its place or removed
 
-	settling durability
+	durability durability
 
 	mu      sync.Mutex
 	uploads map[fusion.ID]*upload
@@ -96,13 +97,13 @@ type Store struct {
 // Open prepares the directory and resumes the uploads of an earlier run.
 func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg.withDefaults(), sync: syncer.Sync, names: newNamer(cfg.Vault), uploads: make(map[fusion.ID]*upload), parts: make(map[string]bool),
-		settling: durability{synced: make(map[string]bool), pending: make(map[string]bool)}}
+		durability: durability{synced: make(map[string]bool), pending: make(map[string]bool)}}
 	for _, d := range []string{cfg.Dir, s.path(contentDir), s.path(uploadDir), s.path(partDir)} {
 		if err := os.MkdirAll(d, 0o700); err != nil {
 			return nil, fmt.Errorf("open file store: %w", err)
 		}
 	}
-	if err := s.takeUp(); err != nil {
+	if err := s.resumeUploads(); err != nil {
 		return nil, fmt.Errorf("open file store: %w", err)
 	}
 	return s, nil
@@ -112,25 +113,25 @@ func (s *Store) path(parts ...string) string {
 	return filepath.Join(append([]string{s.cfg.Dir}, parts...)...)
 }
 
-// place returns the path of a content.
-func (s *Store) place(name string) (string, error) {
+// contentPath returns the path of a content.
+func (s *Store) contentPath(name string) (string, error) {
 	digits, ok := strings.CutPrefix(name, Prefix)
-	if !ok || len(digits) != 64 || strings.Trim(digits, "0123456789abcdef") != "" {
+	if !ok || len(digits) != hexHashLen || strings.Trim(digits, "0123456789abcdef") != "" {
 		return "", fusion.E(fusion.BadRequest, "bad_hash", "a file is named by sha256: and 64 hexadecimal digits")
 	}
-	digits = s.names.hide(digits)
+	digits = s.names.fileName(digits)
 	return s.path(contentDir, digits[:2], digits), nil
 }
 
 // Has reports whether a content is stored permanently, and its size. A content whose directory couldn't be
 // synced doesn't count.
 func (s *Store) Has(name string) (size int64, ok bool) {
-	path, err := s.place(name)
+	path, err := s.contentPath(name)
 	if err != nil {
 		return 0, false
 	}
 	info, err := os.Stat(path)
-	if err != nil || !s.settled(name, path) {
+	if err != nil || !s.isDurable(name, path) {
 		return 0, false
 	}
 	size, err = s.cfg.Vault.FileSize(info.Size())
@@ -139,7 +140,7 @@ func (s *Store) Has(name string) (size int64, ok bool) {
 
 // OpenFile opens a content. The caller closes it.
 func (s *Store) OpenFile(name string) (*sealed.File, error) {
-	path, err := s.place(name)
+	path, err := s.contentPath(name)
 	if err != nil {
 		return nil, err
 	}
@@ -174,7 +175,7 @@ func (s *Store) Adopt(path string) (name string, size int64, err error) {
 	if err != nil {
 		return "", 0, fmt.Errorf("adopt file: %w", err)
 	}
-	if err := s.keep(path, name); err != nil {
+	if err := s.moveIntoStore(path, name); err != nil {
 		return "", 0, fmt.Errorf("adopt file: %w", err)
 	}
 	return name, size, nil
@@ -211,26 +212,26 @@ func (s *Store) Take(r io.Reader) (name string, err error) {
 	return name, nil
 }
 
-// keep moves a synced file to the place for its hash. When keep returns without an error, the content is
-// stored permanently.
-func (s *Store) keep(path, name string) error {
-	to, err := s.place(name)
+// moveIntoStore renames a synced file to the path for its hash. If it returns no error, the content is stored
+// permanently.
+func (s *Store) moveIntoStore(path, name string) error {
+	to, err := s.contentPath(name)
 	if err != nil {
 		return err
 	}
-	s.storing.Lock()
-	defer s.storing.Unlock()
+	s.contentMu.Lock()
+	defer s.contentMu.Unlock()
 	dir := filepath.Dir(to)
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	if _, here := s.Has(name); !here { // otherwise a power failure leaves either of two equal files
-		s.moving(name)
+	if _, stored := s.Has(name); !stored { // replacing a stored content by an equal file is safe without a sync
+		s.markPending(name)
 	}
 	if err := os.Rename(path, to); err != nil {
 		return err
 	}
-	return s.settle(name, to)
+	return s.makeDurable(name, to)
 }
 
 func (s *Store) syncDir(path string) error {
@@ -242,9 +243,9 @@ func (s *Store) syncDir(path string) error {
 	return s.sync(d)
 }
 
-// Remove deletes a content that nothing names any more. It is no error if there is none.
+// Remove deletes a content that nothing refers to any more. It is no error if there is none.
 func (s *Store) Remove(name string) error {
-	path, err := s.place(name)
+	path, err := s.contentPath(name)
 	if err != nil {
 		return err
 	}
@@ -257,10 +258,10 @@ func (s *Store) Remove(name string) error {
 // Walk calls visit for every content until visit returns false.
 func (s *Store) Walk(visit func(name string, size int64, at time.Time) bool) error {
 	err := osdir.WalkDir(s.path(contentDir), func(_ string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || len(d.Name()) != 64 {
+		if err != nil || d.IsDir() || len(d.Name()) != hexHashLen {
 			return err
 		}
-		digits, err := s.names.show(d.Name())
+		digits, err := s.names.hashDigits(d.Name())
 		if err != nil {
 			return nil // not one of our files
 		}

@@ -44,14 +44,14 @@ type upload struct {
 	Owner string    `json:"owner"`
 	Promise
 
-	create func() error // writes its files, once; everybody else waits for that
-	busy   sync.Mutex   // one Append at a time
-	offset int64        // guarded by Store.mu
-	at     time.Time    // guarded by Store.mu
-	gone   bool         // guarded by Store.mu
+	create       func() error // writes its files, once; everybody else waits for that
+	appendMu     sync.Mutex
+	offset       int64     // guarded by Store.mu
+	lastProgress time.Time // guarded by Store.mu
+	dropped      bool      // guarded by Store.mu
 }
 
-func (u *upload) shown() Upload {
+func (u *upload) status() Upload {
 	return Upload{ID: u.ID, Owner: u.Owner, Offset: u.offset, Promise: u.Promise}
 }
 
@@ -59,7 +59,7 @@ func (u *upload) shown() Upload {
 // content is already stored. This includes an upload whose last octet came just before the server died,
 // because its sender has nothing left to send.
 func (s *Store) Begin(id fusion.ID, owner string, p Promise) (Upload, error) {
-	if err := s.check(p); err != nil {
+	if err := s.checkPromise(p); err != nil {
 		return Upload{}, err
 	}
 	if size, ok := s.Has(p.Hash); ok {
@@ -68,20 +68,20 @@ func (s *Store) Begin(id fusion.ID, owner string, p Promise) (Upload, error) {
 		}
 		return Upload{ID: id, Owner: owner, Offset: size, Done: true, Promise: p}, nil
 	}
-	u, shown, err := s.begin(id, owner, p)
-	if err != nil || shown.Offset < u.Size {
-		return shown, err
+	u, status, err := s.begin(id, owner, p)
+	if err != nil || status.Offset < u.Size {
+		return status, err
 	}
-	if !u.busy.TryLock() {
+	if !u.appendMu.TryLock() {
 		return Upload{}, errBusy()
 	}
-	defer u.busy.Unlock()
+	defer u.appendMu.Unlock()
 	return s.finish(u)
 }
 
 // begin returns the existing upload, or opens a new one.
 func (s *Store) begin(id fusion.ID, owner string, p Promise) (*upload, Upload, error) {
-	u, err := s.book(id, owner, p)
+	u, err := s.findOrAdd(id, owner, p)
 	if err != nil {
 		return nil, Upload{}, err
 	}
@@ -90,21 +90,21 @@ func (s *Store) begin(id fusion.ID, owner string, p Promise) (*upload, Upload, e
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return u, u.shown(), nil
+	return u, u.status(), nil
 }
 
-// book returns the existing upload, or a new one whose files aren't written yet.
-func (s *Store) book(id fusion.ID, owner string, p Promise) (*upload, error) {
+// findOrAdd returns the existing upload, or a new one whose files aren't written yet.
+func (s *Store) findOrAdd(id fusion.ID, owner string, p Promise) (*upload, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	u, err := s.existing(id, owner, p)
 	if err != nil || u != nil {
 		return u, err
 	}
-	if err := s.allow(owner, p.Size); err != nil {
+	if err := s.checkQuota(owner, p.Size); err != nil {
 		return nil, err
 	}
-	u = &upload{ID: id, Owner: owner, Promise: p, at: s.cfg.Now()}
+	u = &upload{ID: id, Owner: owner, Promise: p, lastProgress: s.cfg.Now()}
 	u.create = sync.OnceValue(func() error {
 		err := s.create(u)
 		if err != nil {
@@ -125,12 +125,13 @@ func errUnknown(id fusion.ID) error {
 }
 
 const (
-	maxName = 255 // octets, as file systems allow
-	maxType = 128
+	maxName    = 255 // octets, as file systems allow
+	maxType    = 128
+	offsetSize = 8 // octets of an .off file
 )
 
-func (s *Store) check(p Promise) error {
-	if _, err := s.place(p.Hash); err != nil {
+func (s *Store) checkPromise(p Promise) error {
+	if _, err := s.contentPath(p.Hash); err != nil {
 		return err
 	}
 	if p.Size < 1 || p.Size > s.cfg.MaxFile {
@@ -158,30 +159,32 @@ func (s *Store) existing(id fusion.ID, owner string, p Promise) (*upload, error)
 	return nil, nil
 }
 
-// allow checks the quotas and the disk's reserve. s.mu is held.
-func (s *Store) allow(owner string, size int64) error {
-	n, mine, all := 0, size, size
+// checkQuota checks the quotas and the disk's reserve. s.mu is held.
+func (s *Store) checkQuota(owner string, size int64) error {
+	n, ownerSize, totalSize := 0, size, size
 	for _, u := range s.uploads {
-		all += u.Size - u.offset
+		totalSize += u.Size - u.offset
 		if u.Owner == owner {
 			n++
-			mine += u.Size
+			ownerSize += u.Size
 		}
 	}
 	switch {
-	case n >= s.cfg.Uploads || mine > s.cfg.PerOwner:
-		return fusion.E(fusion.Busy, "upload_quota", "you have %d open uploads of %d octets; finish them first", n, mine-size)
-	case all > s.cfg.Total:
+	case n >= s.cfg.Uploads || ownerSize > s.cfg.PerOwner:
+		return fusion.E(fusion.Busy, "upload_quota", "you have %d open uploads of %d octets; finish them first", n, ownerSize-size)
+	case totalSize > s.cfg.Total:
 		return fusion.E(fusion.Busy, "upload_quota", "too many uploads at once on this node")
 	}
-	return s.uploadRoom(all)
+	return s.uploadRoom(totalSize)
 }
 
 func (s *Store) uploadRoom(octets int64) error {
 	return cmp.Or(s.cfg.Room(octets), s.cfg.UploadRoom(octets))
 }
 
-func (s *Store) file(id fusion.ID, ext string) string { return s.path(uploadDir, id.String()+ext) }
+func (s *Store) uploadPath(id fusion.ID, ext string) string {
+	return s.path(uploadDir, id.String()+ext)
+}
 
 // create writes the files of a new upload. The .json comes last, because the upload exists once that is
 // there.
@@ -200,18 +203,18 @@ func (s *Store) create(u *upload) error {
 	if err := errors.Join(s.sync(part), part.Close()); err != nil {
 		return errors.Join(err, os.Remove(part.Name()))
 	}
-	if err := os.Rename(part.Name(), s.file(u.ID, ".part")); err != nil {
+	if err := os.Rename(part.Name(), s.uploadPath(u.ID, ".part")); err != nil {
 		return err
 	}
 	for _, f := range []struct {
 		ext  string
 		data []byte
-	}{{".off", make([]byte, 8)}, {".tmp", data}} {
-		if err := s.write(s.file(u.ID, f.ext), f.data); err != nil {
+	}{{".off", make([]byte, offsetSize)}, {".tmp", data}} {
+		if err := s.write(s.uploadPath(u.ID, f.ext), f.data); err != nil {
 			return err
 		}
 	}
-	if err := os.Rename(s.file(u.ID, ".tmp"), s.file(u.ID, ".json")); err != nil {
+	if err := os.Rename(s.uploadPath(u.ID, ".tmp"), s.uploadPath(u.ID, ".json")); err != nil {
 		return err
 	}
 	return s.syncDir(s.path(uploadDir))
@@ -247,7 +250,7 @@ func (s *Store) State(id fusion.ID, owner string) (Upload, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return u.shown(), nil
+	return u.status(), nil
 }
 
 // Append adds the octets that follow offset. What it confirms is on the disk. After the last octet, it checks
@@ -257,45 +260,45 @@ func (s *Store) Append(ctx context.Context, id fusion.ID, owner string, offset i
 	if err != nil {
 		return Upload{}, err
 	}
-	if !u.busy.TryLock() {
+	if !u.appendMu.TryLock() {
 		return Upload{}, errBusy()
 	}
-	defer u.busy.Unlock()
+	defer u.appendMu.Unlock()
 	s.mu.Lock()
-	at, gone := u.offset, u.gone
+	confirmed, dropped := u.offset, u.dropped
 	s.mu.Unlock()
-	if gone {
+	if dropped {
 		return Upload{}, errUnknown(id)
 	}
-	if at == u.Size { // everything is here, but an earlier attempt to finish failed
+	if confirmed == u.Size { // everything is here, but an earlier attempt to finish failed
 		return s.finish(u)
 	}
-	if offset != at {
-		return Upload{}, fusion.E(fusion.Conflict, "wrong_offset", "the upload goes on at %d, not at %d", at, offset)
+	if offset != confirmed {
+		return Upload{}, fusion.E(fusion.Conflict, "wrong_offset", "the upload goes on at %d, not at %d", confirmed, offset)
 	}
-	if err := s.uploadRoom(u.Size - at); err != nil {
+	if err := s.uploadRoom(u.Size - confirmed); err != nil {
 		return Upload{}, err
 	}
-	n, readErr, err := s.append(ctx, u, at, r)
+	n, readErr, err := s.append(ctx, u, confirmed, r)
 	if err != nil {
 		return Upload{}, err
 	}
 	s.mu.Lock()
-	u.offset, u.at = at+n, s.cfg.Now()
-	shown := u.shown()
+	u.offset, u.lastProgress = confirmed+n, s.cfg.Now()
+	status := u.status()
 	s.mu.Unlock()
-	if shown.Offset == u.Size {
+	if status.Offset == u.Size {
 		return s.finish(u)
 	}
-	return shown, readErr
+	return status, readErr
 }
 
 // append writes and syncs the octets from r. ReadErr means that the sender broke off; what came before is
 // kept.
-func (s *Store) append(ctx context.Context, u *upload, at int64, r io.Reader) (n int64, readErr, err error) {
-	f, err := s.cfg.Vault.Resume(s.file(u.ID, ".part"))
+func (s *Store) append(ctx context.Context, u *upload, offset int64, r io.Reader) (n int64, readErr, err error) {
+	f, err := s.cfg.Vault.Resume(s.uploadPath(u.ID, ".part"))
 	if err == nil {
-		_, err = f.Seek(at, io.SeekStart)
+		_, err = f.Seek(offset, io.SeekStart)
 	}
 	if err != nil {
 		return 0, nil, fmt.Errorf("append to upload: %w", err)
@@ -307,7 +310,7 @@ func (s *Store) append(ctx context.Context, u *upload, at int64, r io.Reader) (n
 		if k, readErr = r.Read(buf); k == 0 {
 			continue
 		}
-		if at+n+int64(k) > u.Size {
+		if offset+n+int64(k) > u.Size {
 			return 0, nil, fusion.E(fusion.BadRequest, "too_long", "more octets came than the %d that were promised", u.Size)
 		}
 		if _, err := f.Write(buf[:k]); err != nil {
@@ -318,7 +321,7 @@ func (s *Store) append(ctx context.Context, u *upload, at int64, r io.Reader) (n
 	if err := s.sync(f); err != nil {
 		return 0, nil, fmt.Errorf("append to upload: %w", err)
 	}
-	if err := s.mark(u.ID, at+n); err != nil {
+	if err := s.saveOffset(u.ID, offset+n); err != nil {
 		return 0, nil, fmt.Errorf("append to upload: %w", err)
 	}
 	if errors.Is(readErr, io.EOF) {
@@ -330,10 +333,10 @@ func (s *Store) append(ctx context.Context, u *upload, at int64, r io.Reader) (n
 	return n, readErr, nil
 }
 
-// mark records how much of the data is synced. The eight octets are in one sector, so a power failure leaves
-// the old or the new number.
-func (s *Store) mark(id fusion.ID, offset int64) error {
-	f, err := os.OpenFile(s.file(id, ".off"), os.O_WRONLY, 0)
+// saveOffset records how much of the data is synced. The eight octets are in one sector, so a power failure
+// leaves the old or the new number.
+func (s *Store) saveOffset(id fusion.ID, offset int64) error {
+	f, err := os.OpenFile(s.uploadPath(id, ".off"), os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
@@ -344,39 +347,39 @@ func (s *Store) mark(id fusion.ID, offset int64) error {
 	return errors.Join(err, f.Close())
 }
 
-// finish checks the complete file and stores it. u.busy is held.
+// finish checks the complete file and stores it. u.appendMu is held.
 func (s *Store) finish(u *upload) (Upload, error) {
 	if _, ok := s.Has(u.Hash); !ok {
-		if s.discarded(u) {
+		if s.isDropped(u) {
 			return Upload{}, errUnknown(u.ID)
 		}
-		if err := s.take(u); err != nil {
+		if err := s.storeUpload(u); err != nil {
 			return Upload{}, err
 		}
 	}
 	s.drop(u)
-	done := u.shown()
+	done := u.status()
 	done.Offset, done.Done = u.Size, true
 	return done, nil
 }
 
-// take moves a complete upload to the place for its hash. If an earlier attempt did that but couldn't sync
-// it, take does.
-func (s *Store) take(u *upload) error {
-	if s.moved(u.Hash) {
-		path, err := s.place(u.Hash)
+// storeUpload moves a complete upload to the path for its hash. If an earlier attempt did that but failed to
+// sync, it only repeats the sync.
+func (s *Store) storeUpload(u *upload) error {
+	if s.isPending(u.Hash) {
+		path, err := s.contentPath(u.Hash)
 		if err == nil {
-			err = s.settle(u.Hash, path)
+			err = s.makeDurable(u.Hash, path)
 		}
 		if err != nil {
 			return fmt.Errorf("finish upload: %w", err)
 		}
-		if _, here := s.Has(u.Hash); here {
+		if _, stored := s.Has(u.Hash); stored {
 			return nil
 		}
 	}
-	part := s.file(u.ID, ".part")
-	name, err := s.seal(part, u.Size)
+	part := s.uploadPath(u.ID, ".part")
+	name, err := s.finishPart(part, u.Size)
 	if err != nil {
 		return fmt.Errorf("finish upload: %w", err)
 	}
@@ -384,14 +387,14 @@ func (s *Store) take(u *upload) error {
 		s.drop(u)
 		return fusion.E(fusion.BadRequest, "hash_mismatch", "the content has the hash %s, not %s; the upload is discarded", name, u.Hash)
 	}
-	if err := s.keep(part, name); err != nil {
+	if err := s.moveIntoStore(part, name); err != nil {
 		return fmt.Errorf("finish upload: %w", err)
 	}
 	return nil
 }
 
-// seal finishes the data of a complete upload and returns its hash. It may be repeated.
-func (s *Store) seal(part string, size int64) (name string, err error) {
+// finishPart finishes the data of a complete upload and returns its hash. It may be repeated.
+func (s *Store) finishPart(part string, size int64) (name string, err error) {
 	f, err := s.cfg.Vault.Resume(part)
 	if err != nil {
 		return "", err
@@ -408,21 +411,21 @@ func (s *Store) seal(part string, size int64) (name string, err error) {
 	return name, errors.Join(err, f.Close())
 }
 
-// discarded reports whether the previous holder of the upload has given it up.
-func (s *Store) discarded(u *upload) bool {
+// isDropped reports whether the upload was dropped before the caller got u.appendMu.
+func (s *Store) isDropped(u *upload) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return u.gone
+	return u.dropped
 }
 
-// drop removes an upload. Its .json goes first: without it, takeUp removes the other files.
+// drop removes an upload. Its .json goes first: without it, resumeUploads removes the other files.
 func (s *Store) drop(u *upload) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	u.gone = true
+	u.dropped = true
 	delete(s.uploads, u.ID)
 	for _, ext := range []string{".json", ".part", ".off", ".tmp"} {
-		_ = os.Remove(s.file(u.ID, ext))
+		_ = os.Remove(s.uploadPath(u.ID, ext))
 	}
 }
 
@@ -431,27 +434,27 @@ func (s *Store) Sweep() int {
 	s.mu.Lock()
 	var stale []*upload
 	for _, u := range s.uploads {
-		if s.cfg.Now().Sub(u.at) > s.cfg.StaleAfter && u.busy.TryLock() {
+		if s.cfg.Now().Sub(u.lastProgress) > s.cfg.StaleAfter && u.appendMu.TryLock() {
 			stale = append(stale, u)
 		}
 	}
 	s.mu.Unlock()
 	for _, u := range stale {
 		s.drop(u)
-		u.busy.Unlock()
+		u.appendMu.Unlock()
 	}
 	return len(stale) + s.sweepParts()
 }
 
-// takeUp resumes the uploads of an earlier run, and removes all other files.
-func (s *Store) takeUp() error {
+// resumeUploads resumes the uploads of an earlier run, and removes all other files.
+func (s *Store) resumeUploads() error {
 	entries, err := osdir.Read(s.path(uploadDir))
 	if err != nil {
 		return err
 	}
 	for _, e := range entries {
 		if name, ok := strings.CutSuffix(e.Name(), ".json"); ok {
-			s.takeUpOne(name)
+			s.resumeUpload(name)
 		}
 	}
 	for _, e := range entries {
@@ -466,8 +469,8 @@ func (s *Store) takeUp() error {
 	return nil
 }
 
-// takeUpOne resumes one upload at its synced offset. A damaged one is left for takeUp to remove.
-func (s *Store) takeUpOne(name string) {
+// resumeUpload resumes one upload at its synced offset. A damaged one is left for resumeUploads to remove.
+func (s *Store) resumeUpload(name string) {
 	base := filepath.Join(s.path(uploadDir), name)
 	data, err := os.ReadFile(base + ".json")
 	if err == nil {
@@ -476,23 +479,24 @@ func (s *Store) takeUpOne(name string) {
 	if err != nil {
 		return
 	}
-	u := &upload{at: s.cfg.Now(), create: func() error { return nil }}
-	if err := json.Unmarshal(data, u); err != nil || u.ID.String() != name || s.check(u.Promise) != nil {
+	u := &upload{lastProgress: s.cfg.Now(), create: func() error { return nil }}
+	if err := json.Unmarshal(data, u); err != nil || u.ID.String() != name || s.checkPromise(u.Promise) != nil {
 		return
 	}
 	off, err := os.ReadFile(base + ".off")
-	if err != nil || len(off) != 8 {
+	if err != nil || len(off) != offsetSize {
 		return
 	}
 	u.offset = int64(binary.BigEndian.Uint64(off))
-	if _, stored := s.Has(u.Hash); stored || u.offset < 0 || u.offset > u.Size || s.cut(base+".part", u.offset) != nil {
+	if _, stored := s.Has(u.Hash); stored || u.offset < 0 || u.offset > u.Size ||
+		s.truncatePart(base+".part", u.offset) != nil {
 		return
 	}
 	s.uploads[u.ID] = u
 }
 
-// cut shortens an upload's data to the synced part. It is an error if there is less.
-func (s *Store) cut(part string, size int64) error {
+// truncatePart shortens an upload's data to the synced part. It is an error if there is less.
+func (s *Store) truncatePart(part string, size int64) error {
 	if _, err := os.Stat(part); err != nil {
 		return err
 	}

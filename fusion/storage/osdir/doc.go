@@ -3,6 +3,6 @@
 //
 // WriteFile replaces a file so that a power cut leaves the old content or the new one.
 //
-// Use Read and WalkDir to check whether a directory is empty, or where every entry counts as our own. It imports nothing of
-// the project.
+// Use Read and WalkDir to check whether a directory is empty, or wherever code takes every entry for its own.
+// The package imports nothing from this project.
 package osdir

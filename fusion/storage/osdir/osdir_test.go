@@ -14,7 +14,7 @@ func TestAFreshDiskIsEmpty(t *testing.T) {
 	for _, name := range []string{
 		"lost+found", "System Volume Information", ".Trash-1000", "$RECYCLE.BIN", "$Recycle.Bin", ".Spotlight-V100", ".fseventsd", ".Trashes", "FOUND.000", "LOST.DIR", "@eaDir",
 	} {
-		// Like lost+found for everybody but root.
+		// Unreadable, as lost+found is for everybody but root.
 		if err := os.Mkdir(filepath.Join(dir, name), 0o000); err != nil {
 			t.Fatal(err)
 		}

@@ -18,19 +18,22 @@ import (
 // another line.
 const FileMagic = "guantong sealed aes-ctr 1\n"
 
+// noChunk is File.chunkNumber while no chunk is decrypted.
+const noChunk = -1
+
 // File is a file of a Vault that can be written in parts, interrupted anywhere, and read at any position,
 // such as an upload or a recording. It behaves like os.File, but isn't safe for concurrent use. Until Finish
 // its owner must check the data; from then on, reading returns authentic data or ErrSealed. See DESIGN.md.
 type File struct {
-	f    *os.File
-	at   int64
-	keys *fileKeys // nil: it isn't encrypted
+	file   *os.File
+	offset int64
+	keys   *fileKeys // nil if the file isn't encrypted
 
-	finished bool // data is checked with its tag when it is read
-	size     int64
-	chunk    []byte // the last chunk that was opened
-	number   int64
-	spare    []byte
+	finished    bool // data is checked with its tag when it is read
+	size        int64
+	chunk       []byte // the chunk that was decrypted last
+	chunkNumber int64
+	writeBuf    []byte
 }
 
 // fileKeys are the keys of one file.
@@ -40,39 +43,39 @@ type fileKeys struct {
 }
 
 func newFileKeys(key, salt []byte) (*fileKeys, error) {
-	own, err := hkdf.Key(sha256.New, key, salt, FileMagic, 64)
+	derived, err := hkdf.Key(sha256.New, key, salt, FileMagic, 2*keySize)
 	if err != nil {
 		return nil, fmt.Errorf("sealed: %w", err)
 	}
-	block, err := aes.NewCipher(own[:32])
+	block, err := aes.NewCipher(derived[:keySize])
 	if err != nil {
 		return nil, fmt.Errorf("sealed: %w", err)
 	}
-	return &fileKeys{block: block, mac: own[32:]}, nil
+	return &fileKeys{block: block, mac: derived[keySize:]}, nil
 }
 
 // xor encrypts or decrypts data at a position of the file.
-func (k *fileKeys) xor(dst, src []byte, at int64) {
+func (k *fileKeys) xor(dst, src []byte, offset int64) {
 	var iv [aes.BlockSize]byte
-	binary.BigEndian.PutUint64(iv[8:], uint64(at)/aes.BlockSize)
+	binary.BigEndian.PutUint64(iv[8:], uint64(offset)/aes.BlockSize)
 	stream := cipher.NewCTR(k.block, iv[:])
 	var skip [aes.BlockSize]byte
-	stream.XORKeyStream(skip[:at%aes.BlockSize], skip[:at%aes.BlockSize])
+	stream.XORKeyStream(skip[:offset%aes.BlockSize], skip[:offset%aes.BlockSize])
 	stream.XORKeyStream(dst, src)
 }
 
-// tag returns the tag of one encrypted chunk.
-func (k *fileKeys) tag(number, size int64, box []byte) []byte {
+// tag authenticates one encrypted chunk, together with its number and the file's size.
+func (k *fileKeys) tag(number, size int64, ciphertext []byte) []byte {
 	mac := hmac.New(sha256.New, k.mac)
-	var bound [16]byte
-	binary.BigEndian.PutUint64(bound[:8], uint64(number))
-	binary.BigEndian.PutUint64(bound[8:], uint64(size))
-	mac.Write(bound[:]) // a hash never fails
-	mac.Write(box)
+	var numberAndSize [16]byte
+	binary.BigEndian.PutUint64(numberAndSize[:8], uint64(number))
+	binary.BigEndian.PutUint64(numberAndSize[8:], uint64(size))
+	mac.Write(numberAndSize[:]) // a hash never fails
+	mac.Write(ciphertext)
 	return mac.Sum(nil)[:tagSize]
 }
 
-func chunksOf(size int64) int64 { return max(1, (size+chunkSize-1)/chunkSize) }
+func chunkCount(size int64) int64 { return max(1, (size+chunkSize-1)/chunkSize) }
 
 // CreateTemp makes a new file, like os.CreateTemp.
 func (v Vault) CreateTemp(dir, pattern string) (*File, error) {
@@ -80,7 +83,7 @@ func (v Vault) CreateTemp(dir, pattern string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return v.begun(f)
+	return v.initFile(f)
 }
 
 // Create makes a new file that only its owner may read. It fails if the file exists.
@@ -89,11 +92,11 @@ func (v Vault) Create(path string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return v.begun(f)
+	return v.initFile(f)
 }
 
-func (v Vault) begun(f *os.File) (*File, error) {
-	s := &File{f: f}
+func (v Vault) initFile(f *os.File) (*File, error) {
+	s := &File{file: f}
 	if err := s.Restart(v); err != nil {
 		return nil, errors.Join(err, f.Close(), os.Remove(f.Name()))
 	}
@@ -102,15 +105,15 @@ func (v Vault) begun(f *os.File) (*File, error) {
 
 // Restart empties the file and chooses a new key.
 func (f *File) Restart(v Vault) error {
-	f.at = 0
-	if err := f.f.Truncate(0); err != nil || !v.Sealed() {
+	f.offset = 0
+	if err := f.file.Truncate(0); err != nil || !v.Sealed() {
 		return err
 	}
 	head := append([]byte(FileMagic), make([]byte, saltSize)...)
 	if _, err := io.ReadFull(v.random, head[len(FileMagic):]); err != nil {
 		return fmt.Errorf("sealed: %w", err)
 	}
-	if _, err := f.f.WriteAt(head, 0); err != nil {
+	if _, err := f.file.WriteAt(head, 0); err != nil {
 		return err
 	}
 	var err error
@@ -125,7 +128,7 @@ func (v Vault) Resume(path string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &File{f: f}
+	s := &File{file: f}
 	if v.Sealed() {
 		info, err := f.Stat()
 		if err == nil && info.Size() < int64(headSize) {
@@ -151,7 +154,7 @@ func (v Vault) open(path string, finished bool) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &File{f: f}
+	s := &File{file: f}
 	if !v.Sealed() {
 		return s, nil
 	}
@@ -168,8 +171,8 @@ func (v Vault) open(path string, finished bool) (*File, error) {
 
 func (f *File) readHead(v Vault) error {
 	var head [headSize]byte
-	if _, err := f.f.ReadAt(head[:], 0); err != nil {
-		return errors.Join(ErrSealed, brokenRead(err))
+	if _, err := f.file.ReadAt(head[:], 0); err != nil {
+		return errors.Join(ErrSealed, ignoreEOF(err))
 	}
 	if !bytes.HasPrefix(head[:], []byte(FileMagic)) {
 		return ErrNotSealed
@@ -180,12 +183,12 @@ func (f *File) readHead(v Vault) error {
 }
 
 func (f *File) expectTags() error {
-	info, err := f.f.Stat()
+	info, err := f.file.Stat()
 	if err != nil {
 		return err
 	}
 	f.size, err = PlainSize(info.Size())
-	f.finished, f.number = true, -1
+	f.finished, f.chunkNumber = true, noChunk
 	return err
 }
 
@@ -199,21 +202,21 @@ func (v Vault) FileSize(onDisk int64) (int64, error) {
 }
 
 // Name returns the file's path.
-func (f *File) Name() string { return f.f.Name() }
+func (f *File) Name() string { return f.file.Name() }
 
 // Size returns the size of the plain data.
 func (f *File) Size() (int64, error) {
 	if f.finished {
 		return f.size, nil
 	}
-	info, err := f.f.Stat()
+	info, err := f.file.Stat()
 	if err != nil {
 		return 0, err
 	}
-	return max(0, info.Size()-f.head()), nil
+	return max(0, info.Size()-f.dataStart()), nil
 }
 
-func (f *File) head() int64 {
+func (f *File) dataStart() int64 {
 	if f.keys == nil {
 		return 0
 	}
@@ -226,7 +229,7 @@ func (f *File) Read(p []byte) (int, error) {
 		return 0, nil
 	}
 	n, err := f.read(p)
-	f.at += int64(n)
+	f.offset += int64(n)
 	if n > 0 {
 		err = nil // the next call returns the error
 	}
@@ -235,45 +238,45 @@ func (f *File) Read(p []byte) (int, error) {
 
 func (f *File) read(p []byte) (int, error) {
 	if !f.finished {
-		n, err := f.f.ReadAt(p, f.head()+f.at)
+		n, err := f.file.ReadAt(p, f.dataStart()+f.offset)
 		if f.keys != nil {
-			f.keys.xor(p[:n], p[:n], f.at)
+			f.keys.xor(p[:n], p[:n], f.offset)
 		}
 		return n, err
 	}
-	if f.at >= f.size {
+	if f.offset >= f.size {
 		return 0, io.EOF
 	}
-	if err := f.load(f.at / chunkSize); err != nil {
+	if err := f.load(f.offset / chunkSize); err != nil {
 		return 0, err
 	}
-	return copy(p, f.chunk[f.at%chunkSize:]), nil
+	return copy(p, f.chunk[f.offset%chunkSize:]), nil
 }
 
 // load decrypts a chunk if it is authentic.
 func (f *File) load(number int64) error {
-	if number == f.number {
+	if number == f.chunkNumber {
 		return nil
 	}
-	f.number = -1
+	f.chunkNumber = noChunk
 	if f.chunk == nil {
 		f.chunk = make([]byte, chunkSize)
 	}
 	from := number * chunkSize
-	box := f.chunk[:min(chunkSize, f.size-from)]
+	ciphertext := f.chunk[:min(chunkSize, f.size-from)]
 	var want [tagSize]byte
-	_, err := f.f.ReadAt(box, f.head()+from)
+	_, err := f.file.ReadAt(ciphertext, f.dataStart()+from)
 	if err == nil {
-		_, err = f.f.ReadAt(want[:], f.head()+f.size+number*tagSize)
+		_, err = f.file.ReadAt(want[:], f.dataStart()+f.size+number*tagSize)
 	}
 	if err != nil {
-		return errors.Join(ErrSealed, brokenRead(err))
+		return errors.Join(ErrSealed, ignoreEOF(err))
 	}
-	if !hmac.Equal(want[:], f.keys.tag(number, f.size, box)) {
+	if !hmac.Equal(want[:], f.keys.tag(number, f.size, ciphertext)) {
 		return ErrSealed
 	}
-	f.keys.xor(box, box, from)
-	f.chunk, f.number = box, number
+	f.keys.xor(ciphertext, ciphertext, from)
+	f.chunk, f.chunkNumber = ciphertext, number
 	return nil
 }
 
@@ -281,7 +284,7 @@ func (f *File) load(number int64) error {
 func (f *File) Seek(offset int64, whence int) (int64, error) {
 	switch whence {
 	case io.SeekCurrent:
-		offset += f.at
+		offset += f.offset
 	case io.SeekEnd:
 		size, err := f.Size()
 		if err != nil {
@@ -292,7 +295,7 @@ func (f *File) Seek(offset int64, whence int) (int64, error) {
 	if offset < 0 {
 		return 0, fmt.Errorf("seek to %d: %w", offset, os.ErrInvalid)
 	}
-	f.at = offset
+	f.offset = offset
 	return offset, nil
 }
 
@@ -300,20 +303,20 @@ func (f *File) Seek(offset int64, whence int) (int64, error) {
 func (f *File) Write(p []byte) (int, error) {
 	out := p
 	if f.keys != nil {
-		f.spare = append(f.spare[:0], p...)
-		f.keys.xor(f.spare, f.spare, f.at)
-		out = f.spare
+		f.writeBuf = append(f.writeBuf[:0], p...)
+		f.keys.xor(f.writeBuf, f.writeBuf, f.offset)
+		out = f.writeBuf
 	}
-	n, err := f.f.WriteAt(out, f.head()+f.at)
-	f.at += int64(n)
+	n, err := f.file.WriteAt(out, f.dataStart()+f.offset)
+	f.offset += int64(n)
 	return n, err
 }
 
 // Truncate shortens an unfinished file. It also removes the tags of a file whose writer died just after
 // Finish.
-func (f *File) Truncate(size int64) error { return f.f.Truncate(f.head() + size) }
+func (f *File) Truncate(size int64) error { return f.file.Truncate(f.dataStart() + size) }
 
-// Finish completes a file with this much data. Call Sync afterwards.
+// Finish truncates an encrypted file's data to size, and appends a tag for each chunk. Call Sync afterwards.
 func (f *File) Finish(size int64) error {
 	if f.keys == nil {
 		return nil
@@ -321,28 +324,28 @@ func (f *File) Finish(size int64) error {
 	if err := f.Truncate(size); err != nil {
 		return err
 	}
-	box := make([]byte, chunkSize)
-	tags := make([]byte, 0, chunksOf(size)*tagSize)
-	for i := range chunksOf(size) {
-		box := box[:min(chunkSize, size-i*chunkSize)]
-		if _, err := f.f.ReadAt(box, f.head()+i*chunkSize); err != nil {
+	ciphertext := make([]byte, chunkSize)
+	tags := make([]byte, 0, chunkCount(size)*tagSize)
+	for i := range chunkCount(size) {
+		ciphertext := ciphertext[:min(chunkSize, size-i*chunkSize)]
+		if _, err := f.file.ReadAt(ciphertext, f.dataStart()+i*chunkSize); err != nil {
 			return fmt.Errorf("finish %s: %w", f.Name(), err)
 		}
-		tags = append(tags, f.keys.tag(i, size, box)...)
+		tags = append(tags, f.keys.tag(i, size, ciphertext)...)
 	}
-	_, err := f.f.WriteAt(tags, f.head()+size)
+	_, err := f.file.WriteAt(tags, f.dataStart()+size)
 	return err
 }
 
 // Finished reports whether a file opened by Resume has the length of a finished file with this much data,
 // because its writer died just after Finish.
 func (f *File) Finished(size int64) bool {
-	on, err := f.Size()
-	return f.keys != nil && err == nil && on == size+chunksOf(size)*tagSize
+	onDisk, err := f.Size()
+	return f.keys != nil && err == nil && onDisk == size+chunkCount(size)*tagSize
 }
 
 // Sync writes the file to the disk.
-func (f *File) Sync() error { return f.f.Sync() }
+func (f *File) Sync() error { return f.file.Sync() }
 
 // Close closes the file.
-func (f *File) Close() error { return f.f.Close() }
+func (f *File) Close() error { return f.file.Close() }

@@ -21,8 +21,8 @@ func (v Vault) LogWriter(w io.Writer, purpose string) io.Writer {
 }
 
 type logWriter struct {
-	v       Vault
-	w       io.Writer
+	vault   Vault
+	out     io.Writer
 	purpose string
 }
 
@@ -30,12 +30,12 @@ type logWriter struct {
 func (l logWriter) Write(p []byte) (n int, err error) {
 	for len(p) > 0 {
 		piece := p[:min(len(p), maxLogWrite)]
-		box, err := l.v.Seal(l.purpose, piece)
+		ciphertext, err := l.vault.Seal(l.purpose, piece)
 		if err != nil {
 			return n, err
 		}
-		line := append(base64.StdEncoding.AppendEncode(nil, box), '\n')
-		if _, err := l.w.Write(line); err != nil {
+		line := append(base64.StdEncoding.AppendEncode(nil, ciphertext), '\n')
+		if _, err := l.out.Write(line); err != nil {
 			return n, err
 		}
 		p, n = p[len(piece):], n+len(piece)
@@ -48,11 +48,11 @@ func (v Vault) LogReader(r io.Reader, purpose string) io.Reader {
 	if !v.Sealed() {
 		return r
 	}
-	return &logReader{v: v, lines: bufio.NewReaderSize(r, 2*maxLogWrite), purpose: purpose}
+	return &logReader{vault: v, lines: bufio.NewReaderSize(r, 2*maxLogWrite), purpose: purpose}
 }
 
 type logReader struct {
-	v       Vault
+	vault   Vault
 	lines   *bufio.Reader
 	purpose string
 	text    []byte
@@ -65,11 +65,11 @@ func (l *logReader) Read(p []byte) (int, error) {
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
 			return 0, err // a last line without its end is incomplete
 		}
-		box, err := base64.StdEncoding.AppendDecode(nil, bytes.TrimSuffix(line, []byte("\n")))
+		ciphertext, err := base64.StdEncoding.AppendDecode(nil, bytes.TrimSuffix(line, []byte("\n")))
 		if err != nil {
 			continue
 		}
-		if l.text, err = l.v.Open(l.purpose, box); err != nil {
+		if l.text, err = l.vault.Open(l.purpose, ciphertext); err != nil {
 			l.text = nil
 		}
 	}

@@ -16,6 +16,8 @@ import (
 const Magic = "guantong sealed aes-gcm 1\n"
 
 const (
+	keySize   = 32
+	nonceSize = 12
 	saltSize  = 32
 	chunkSize = 64 << 10
 	tagSize   = 16
@@ -33,11 +35,11 @@ func aead(key, salt []byte, purpose string) (cipher.AEAD, error) {
 	if n := len(key); n != 16 && n != 24 && n != 32 {
 		return nil, fmt.Errorf("sealed: a key has 16, 24 or 32 octets, not %d", n)
 	}
-	own, err := hkdf.Key(sha256.New, key, salt, Magic+purpose, 32)
+	streamKey, err := hkdf.Key(sha256.New, key, salt, Magic+purpose, keySize)
 	if err != nil {
 		return nil, fmt.Errorf("sealed: %w", err)
 	}
-	block, err := aes.NewCipher(own)
+	block, err := aes.NewCipher(streamKey)
 	if err != nil {
 		return nil, fmt.Errorf("sealed: %w", err)
 	}
@@ -45,8 +47,9 @@ func aead(key, salt []byte, purpose string) (cipher.AEAD, error) {
 }
 
 // nonce returns the nonce of a chunk: its number, and whether it is the last one.
-func nonce(number uint64, last bool) []byte {
-	n := binary.BigEndian.AppendUint64(make([]byte, 3, 12), number)
+func nonce(chunkNumber uint64, last bool) []byte {
+	const padding = nonceSize - 8 - 1 // zeros before the number and the flag
+	n := binary.BigEndian.AppendUint64(make([]byte, padding, nonceSize), chunkNumber)
 	if last {
 		return append(n, 1)
 	}
@@ -55,12 +58,12 @@ func nonce(number uint64, last bool) []byte {
 
 // Writer encrypts what is written to it.
 type Writer struct {
-	w      io.Writer
-	aead   cipher.AEAD
-	plain  []byte
-	box    []byte
-	number uint64
-	err    error
+	out         io.Writer
+	aead        cipher.AEAD
+	plain       []byte
+	ciphertext  []byte
+	chunkNumber uint64
+	err         error
 }
 
 // NewWriter begins a sealed stream with a key of 16, 24 or 32 octets. Close ends the stream, but doesn't
@@ -77,7 +80,7 @@ func NewWriter(w io.Writer, key []byte, purpose string, random io.Reader) (*Writ
 	if _, err := w.Write(append([]byte(Magic), salt...)); err != nil {
 		return nil, err
 	}
-	return &Writer{w: w, aead: a}, nil
+	return &Writer{out: w, aead: a}, nil
 }
 
 // Write implements io.Writer. A full chunk waits for more data, because the last chunk is marked.
@@ -86,18 +89,18 @@ func (s *Writer) Write(p []byte) (n int, err error) {
 		if len(s.plain) == chunkSize {
 			s.seal(false)
 		}
-		took := min(len(p), chunkSize-len(s.plain))
-		s.plain = append(s.plain, p[:took]...)
-		p, n = p[took:], n+took
+		count := min(len(p), chunkSize-len(s.plain))
+		s.plain = append(s.plain, p[:count]...)
+		p, n = p[count:], n+count
 	}
 	return n, s.err
 }
 
 func (s *Writer) seal(last bool) {
-	s.box = s.aead.Seal(s.box[:0], nonce(s.number, last), s.plain, nil)
-	s.number++
+	s.ciphertext = s.aead.Seal(s.ciphertext[:0], nonce(s.chunkNumber, last), s.plain, nil)
+	s.chunkNumber++
 	s.plain = s.plain[:0]
-	if _, err := s.w.Write(s.box); err != nil && s.err == nil {
+	if _, err := s.out.Write(s.ciphertext); err != nil && s.err == nil {
 		s.err = err
 	}
 }
@@ -112,12 +115,12 @@ func (s *Writer) Close() error {
 
 // reader decrypts a stream chunk by chunk.
 type reader struct {
-	r      io.Reader
-	aead   cipher.AEAD
-	box    []byte // the next chunk, which is the last one if nothing follows it
-	plain  []byte // the rest of a decrypted chunk
-	number uint64
-	err    error
+	in          io.Reader
+	aead        cipher.AEAD
+	ciphertext  []byte // the next chunk, which is the last one if nothing follows it
+	plain       []byte // the rest of a decrypted chunk
+	chunkNumber uint64
+	err         error
 }
 
 // NewReader opens a sealed stream, or returns ErrNotSealed. Reading returns ErrSealed if the stream isn't
@@ -126,9 +129,9 @@ func NewReader(r io.Reader, key []byte, purpose string) (io.Reader, error) {
 	head := make([]byte, headSize)
 	if n, err := io.ReadFull(r, head); err != nil {
 		if n < len(Magic) || !bytes.HasPrefix(head, []byte(Magic)) {
-			return nil, errors.Join(ErrNotSealed, brokenRead(err))
+			return nil, errors.Join(ErrNotSealed, ignoreEOF(err))
 		}
-		return nil, errors.Join(ErrSealed, brokenRead(err))
+		return nil, errors.Join(ErrSealed, ignoreEOF(err))
 	}
 	if !bytes.HasPrefix(head, []byte(Magic)) {
 		return nil, ErrNotSealed
@@ -137,13 +140,13 @@ func NewReader(r io.Reader, key []byte, purpose string) (io.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &reader{r: r, aead: a}
-	s.box, s.err = s.next()
+	s := &reader{in: r, aead: a}
+	s.ciphertext, s.err = s.next()
 	return s, nil
 }
 
-// brokenRead returns nil if a stream simply ended.
-func brokenRead(err error) error {
+// ignoreEOF returns nil if a stream simply ended.
+func ignoreEOF(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return nil
 	}
@@ -152,9 +155,9 @@ func brokenRead(err error) error {
 
 // next reads one encrypted chunk. It is empty at the end of the stream.
 func (s *reader) next() ([]byte, error) {
-	box := make([]byte, chunkSize+tagSize)
-	n, err := io.ReadFull(s.r, box)
-	return box[:n], brokenRead(err)
+	ciphertext := make([]byte, chunkSize+tagSize)
+	n, err := io.ReadFull(s.in, ciphertext)
+	return ciphertext[:n], ignoreEOF(err)
 }
 
 // Read implements io.Reader.
@@ -177,14 +180,14 @@ func (s *reader) open() {
 		return
 	}
 	last := len(ahead) == 0
-	if s.plain, err = s.aead.Open(nil, nonce(s.number, last), s.box, nil); err != nil {
+	if s.plain, err = s.aead.Open(nil, nonce(s.chunkNumber, last), s.ciphertext, nil); err != nil {
 		s.plain, s.err = nil, ErrSealed
 		return
 	}
-	if s.number++; last {
+	if s.chunkNumber++; last {
 		s.err = io.EOF
 	}
-	s.box = ahead
+	s.ciphertext = ahead
 }
 
 // PlainSize returns how much data a sealed stream of a size contains. ErrSealed means that no stream has this
@@ -194,10 +197,11 @@ func PlainSize(size int64) (int64, error) {
 	if body < tagSize {
 		return 0, ErrSealed
 	}
-	const whole = chunkSize + tagSize
-	chunks := (body + whole - 1) / whole
+	const sealedChunkSize = chunkSize + tagSize
+	chunks := (body + sealedChunkSize - 1) / sealedChunkSize
 	plain := body - chunks*tagSize
-	if rest := body % whole; rest != 0 && (rest < tagSize || rest == tagSize && chunks > 1) {
+	// The last chunk needs a whole tag, and may be empty only if it is the only one.
+	if rest := body % sealedChunkSize; rest != 0 && (rest < tagSize || rest == tagSize && chunks > 1) {
 		return 0, ErrSealed
 	}
 	return plain, nil

@@ -35,19 +35,19 @@ type Vault struct {
 }
 
 // OpenVault returns the Vault of a data directory. If there is a key, and the directory has no files except
-// those in but, it is sealed from now on. It gets its own random key, so two directories with the same
+// those to ignore, it is sealed from now on. It gets its own random key, so two directories with the same
 // operator's key have nothing in common.
-func OpenVault(dir string, key []byte, random io.Reader, but ...string) (Vault, error) {
-	box, err := os.ReadFile(filepath.Join(dir, VaultFile))
+func OpenVault(dir string, key []byte, random io.Reader, ignore ...string) (Vault, error) {
+	ciphertext, err := os.ReadFile(filepath.Join(dir, VaultFile))
 	switch {
 	case err == nil && len(key) == 0:
 		return Vault{}, ErrNoKey
 	case err == nil:
-		own, err := openSmall(key, vaultPurpose, box)
-		if err != nil || len(own) != sha256.Size {
+		dirKey, err := openSmall(key, vaultPurpose, ciphertext)
+		if err != nil || len(dirKey) != sha256.Size {
 			return Vault{}, errors.Join(ErrWrongKey, err)
 		}
-		return Vault{key: own, random: random}, nil
+		return Vault{key: dirKey, random: random}, nil
 	case !errors.Is(err, fs.ErrNotExist):
 		return Vault{}, fmt.Errorf("open sealed directory: %w", err)
 	case len(key) == 0:
@@ -58,15 +58,15 @@ func OpenVault(dir string, key []byte, random io.Reader, but ...string) (Vault, 
 		return Vault{}, fmt.Errorf("open sealed directory: %w", err)
 	}
 	for _, f := range found {
-		if !slices.Contains(but, f.Name()) && f.Name() != VaultFile+newSuffix {
+		if !slices.Contains(ignore, f.Name()) && f.Name() != VaultFile+newSuffix {
 			return Vault{}, fmt.Errorf("%w: %s", ErrReadable, f.Name())
 		}
 	}
-	own := make([]byte, sha256.Size)
-	if _, err := io.ReadFull(random, own); err != nil {
+	dirKey := make([]byte, sha256.Size)
+	if _, err := io.ReadFull(random, dirKey); err != nil {
 		return Vault{}, fmt.Errorf("seal directory: %w", err)
 	}
-	v := Vault{key: own, random: random}
+	v := Vault{key: dirKey, random: random}
 	return v, v.Rekey(dir, key)
 }
 
@@ -74,7 +74,7 @@ const newSuffix = ".new"
 
 // Rekey encrypts the directory's own key with another operator's key. The data doesn't change.
 func (v Vault) Rekey(dir string, key []byte) error {
-	box, err := sealSmall(key, vaultPurpose, v.key, v.random)
+	ciphertext, err := sealSmall(key, vaultPurpose, v.key, v.random)
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (v Vault) Rekey(dir string, key []byte) error {
 	if err != nil {
 		return fmt.Errorf("seal directory: %w", err)
 	}
-	_, err = f.Write(box)
+	_, err = f.Write(ciphertext)
 	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
 		err = os.Rename(name+newSuffix, name)
 	}
@@ -121,23 +121,23 @@ func (v Vault) Seal(purpose string, plain []byte) ([]byte, error) {
 }
 
 // Open decrypts what Seal has encrypted for the same purpose.
-func (v Vault) Open(purpose string, box []byte) ([]byte, error) {
+func (v Vault) Open(purpose string, ciphertext []byte) ([]byte, error) {
 	if !v.Sealed() {
-		if bytes.HasPrefix(box, []byte(Magic)) {
+		if bytes.HasPrefix(ciphertext, []byte(Magic)) {
 			return nil, ErrNoKey
 		}
-		return box, nil
+		return ciphertext, nil
 	}
-	return openSmall(v.key, purpose, box)
+	return openSmall(v.key, purpose, ciphertext)
 }
 
 // ReadFile reads and decrypts a small file whose purpose is its name.
 func (v Vault) ReadFile(path string) ([]byte, error) {
-	box, err := os.ReadFile(path)
+	ciphertext, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
-	plain, err := v.Open(filepath.Base(path), box)
+	plain, err := v.Open(filepath.Base(path), ciphertext)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
@@ -146,11 +146,11 @@ func (v Vault) ReadFile(path string) ([]byte, error) {
 
 // WriteFile encrypts a small file's content, and writes it like osdir.WriteFile.
 func (v Vault) WriteFile(path string, plain []byte) error {
-	box, err := v.Seal(filepath.Base(path), plain)
+	ciphertext, err := v.Seal(filepath.Base(path), plain)
 	if err != nil {
 		return err
 	}
-	return osdir.WriteFile(path, box)
+	return osdir.WriteFile(path, ciphertext)
 }
 
 func sealSmall(key []byte, purpose string, plain []byte, random io.Reader) ([]byte, error) {
@@ -166,20 +166,21 @@ func sealSmall(key []byte, purpose string, plain []byte, random io.Reader) ([]by
 	return out.Bytes(), err
 }
 
-func openSmall(key []byte, purpose string, box []byte) ([]byte, error) {
+func openSmall(key []byte, purpose string, ciphertext []byte) ([]byte, error) {
 	// One chunk needs no large buffers.
-	if len(box) <= headSize+chunkSize+tagSize && len(box) >= headSize+tagSize && bytes.HasPrefix(box, []byte(Magic)) {
-		a, err := aead(key, box[len(Magic):headSize], purpose)
+	if len(ciphertext) <= headSize+chunkSize+tagSize && len(ciphertext) >= headSize+tagSize &&
+		bytes.HasPrefix(ciphertext, []byte(Magic)) {
+		a, err := aead(key, ciphertext[len(Magic):headSize], purpose)
 		if err != nil {
 			return nil, err
 		}
-		plain, err := a.Open(nil, nonce(0, true), box[headSize:], nil)
+		plain, err := a.Open(nil, nonce(0, true), ciphertext[headSize:], nil)
 		if err != nil {
 			return nil, ErrSealed
 		}
 		return plain, nil
 	}
-	r, err := NewReader(bytes.NewReader(box), key, purpose)
+	r, err := NewReader(bytes.NewReader(ciphertext), key, purpose)
 	if err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ func listing(t *testing.T, dir string) (all []byte) {
 
 func TestAWrongOrMissingKeySaysSoAndChangesNothing(t *testing.T) {
 	dir := t.TempDir()
-	box, err := vault(t, dir).Seal("x", []byte("plain"))
+	ciphertext, err := vault(t, dir).Seal("x", []byte("plain"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,9 +57,10 @@ func TestAWrongOrMissingKeySaysSoAndChangesNothing(t *testing.T) {
 	if !bytes.Equal(listing(t, dir), before) {
 		t.Error("the directory was changed")
 	}
-	if got, err := vault(t, dir).Open("x", box); err != nil || string(got) != "plain" {
+	if got, err := vault(t, dir).Open("x", ciphertext); err != nil || string(got) != "plain" {
 		t.Errorf("%q, %v", got, err)
 	}
+	// A directory that already has unencrypted data can't be sealed.
 	readable := t.TempDir()
 	for _, name := range []string{"lock", "desktop.ini", "record"} {
 		if err := os.WriteFile(filepath.Join(readable, name), nil, 0o600); err != nil {
@@ -90,7 +91,7 @@ func TestTheOperatorsKeyIsChangedWithoutTheData(t *testing.T) {
 	}
 	again, err := sealed.OpenVault(dir, other, rand.Reader)
 	if err != nil || !bytes.Equal(again.Key("state"), v.Key("state")) || bytes.Equal(v.Key("state"), v.Key("log")) {
-		t.Errorf("the data's own keys: %v", err)
+		t.Errorf("the derived keys changed with Rekey, or don't differ by purpose (error: %v)", err)
 	}
 }
 
@@ -164,23 +165,25 @@ func TestAnAlteredFileIsNotBelieved(t *testing.T) {
 	if err := errors.Join(f.Finish(int64(len(plain))), f.Close()); err != nil {
 		t.Fatal(err)
 	}
-	box, err := os.ReadFile(filepath.Join(dir, "file"))
+	ciphertext, err := os.ReadFile(filepath.Join(dir, "file"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if bytes.Contains(box, plain[:16]) {
-		t.Error("it can be read")
+	if bytes.Contains(ciphertext, plain[:16]) {
+		t.Error("the sealed file contains plain text")
 	}
 	path := filepath.Join(dir, "bad")
 	rapid.Check(t, func(t *rapid.T) {
-		bad := bytes.Clone(box)
+		bad := bytes.Clone(ciphertext)
 		switch rapid.IntRange(0, 2).Draw(t, "harm") {
-		case 0:
+		case 0: // alter an octet
 			bad[rapid.IntRange(0, len(bad)-1).Draw(t, "at")] ^= byte(rapid.IntRange(1, 255).Draw(t, "by"))
-		case 1:
+		case 1: // cut anywhere
 			bad = bad[:rapid.IntRange(0, len(bad)-1).Draw(t, "cut to")]
-		case 2:
-			copy(bad[58:], box[58+65_536:58+2*65_536])
+		case 2: // replace the first chunk by the second
+			const saltSize = 32
+			const head, chunk = len(sealed.FileMagic) + saltSize, 64 << 10
+			copy(bad[head:], ciphertext[head+chunk:head+2*chunk])
 		}
 		if err := os.WriteFile(path, bad, 0o600); err != nil {
 			t.Fatal(err)
@@ -192,7 +195,7 @@ func TestAnAlteredFileIsNotBelieved(t *testing.T) {
 			_ = f.Close()
 		}
 		if !errors.Is(err, sealed.ErrSealed) && !errors.Is(err, sealed.ErrNotSealed) || !bytes.HasPrefix(plain, got) {
-			t.Fatalf("%d octets were given, %v", len(got), err)
+			t.Fatalf("read %d octets, %v; want an error after authentic data only", len(got), err)
 		}
 	})
 }
