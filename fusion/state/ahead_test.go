@@ -10,21 +10,21 @@ import (
 
 // inTheFuture calls f while the site's clock is a year ahead.
 func (s *site) inTheFuture(f func()) {
-	s.at += wrongYear
+	s.now += yearAhead
 	f()
-	s.at -= wrongYear
+	s.now -= yearAhead
 }
 
 func TestALostSiteIsHeardAgainAfterAClockWasAhead(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	a.inTheFuture(func() { exchange(a, b) })
-	a.do(command.SiteLost, lost(2))
+	a.do(command.SiteLost, lostReport(2))
 	exchange(a, b)
 	if l := a.lost(); l.Open() {
 		t.Errorf("%+v", l)
 	}
-	if at := must[state.Millis](t)(a.view().Heard(2)); at > state.Millis(a.at) {
-		t.Errorf("last heard in %d ms", at-state.Millis(a.at))
+	if at := must[state.Millis](t)(a.view().Heard(2)); at > state.Millis(a.now) {
+		t.Errorf("the site counts as last heard %d ms in the future", at-state.Millis(a.now))
 	}
 }
 
@@ -37,15 +37,16 @@ func TestAPositionFromAClockThatWasAheadIsReplaced(t *testing.T) {
 	}
 }
 
-// The stamps of such a site stand still in the future, so they can't tell which setting was the later one.
+// After a clock was ahead, the site's stamps stand still in the future, so they can't tell which setting was the
+// later one.
 func TestAConferenceIsLedAtASiteWhoseClockWasAhead(t *testing.T) {
-	s, id := meeting(t)
-	s.raise(state.ClusterVersion)
-	still := uint64(s.at+wrongYear) << 16
+	s, id := newMeeting(t)
+	s.upgradeTo(state.ClusterVersion)
+	stamp := uint64(s.now+yearAhead) << 16
 	do := func(typ command.Type, payload any) {
-		still++
+		stamp++
 		cmd := s.command(typ, payload)
-		cmd.HLC = still
+		cmd.HLC = stamp
 		if err := s.apply(cmd).Err(); err != nil {
 			t.Fatal(err)
 		}
@@ -59,22 +60,22 @@ func TestAConferenceIsLedAtASiteWhoseClockWasAhead(t *testing.T) {
 			t.Errorf("switched %v: %+v, %+v", on, a.Muted, x.Locked)
 		}
 	}
-	if came := s.attendee(id, 10002).Stays[0].Came; came > state.Millis(s.at) {
-		t.Errorf("came in %d ms", came-state.Millis(s.at))
+	if came := s.attendee(id, 10002).Stays[0].Came; came > state.Millis(s.now) {
+		t.Errorf("the person's arrival lies %d ms in the future", came-state.Millis(s.now))
 	}
 }
 
 // Site 2 has corrected its clock, but its stamps stay ahead.
 func TestASiteWhoseClockWasAheadDoesNotDecideAloneInASharedConference(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
-	a.do(command.GroupSet, state.Group{Number: hall, Name: "会商", Kind: state.TemporaryGroup, Ends: state.Millis(a.at + 1e9)})
-	a.do(command.GroupShare, state.GroupSharing{Group: hall, Sites: []fusion.Site{2}})
-	id := a.do(command.ConferenceOpen, state.ConferenceOpening{Group: hall, Name: "会商", Called: []fusion.Number{10001}})
+	a.do(command.GroupSet, state.Group{Number: meetingGroup, Name: "会商", Kind: state.TemporaryGroup, Ends: state.Millis(a.now + 1e9)})
+	a.do(command.GroupShare, state.GroupSharing{Group: meetingGroup, Sites: []fusion.Site{2}})
+	id := a.do(command.ConferenceOpen, state.ConferenceOpening{Group: meetingGroup, Name: "会商", Called: []fusion.Number{10001}})
 	exchange(a, b)
-	b.at = a.at
-	b.ahead(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActLock, On: true})
+	b.now = a.now
+	b.doStampedAhead(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActLock, On: true})
 	exchange(a, b)
-	a.at = max(a.at, b.at)
+	a.now = max(a.now, b.now)
 	a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActLock})
 	exchange(a, b)
 	if x, y := a.conference(id).Locked, b.conference(id).Locked; x.On || x != y {

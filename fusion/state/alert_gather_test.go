@@ -27,11 +27,11 @@ func (s *site) onlyAlert() state.Alert {
 }
 
 func TestAnAlertIsAcceptedWhateverBecameOfItsGroupAndUnit(t *testing.T) {
-	s := federatedBefore(t, 1)
-	s.raise(state.GatherSince - 1)
+	s := federatedV1(t, 1)
+	s.upgradeTo(state.GatherSince - 1)
 	broken := state.Alert{Unit: 10077, Group: 10999, Lat: new(95.0), Text: "救\x00命" + strings.Repeat("啊", state.MaxText)}
 	s.refused("unit_unknown", command.AlertRaise, broken) // old logs replay as they did
-	s.raise(state.GatherSince)
+	s.upgradeTo(state.GatherSince)
 	a := alertOf(s, s.do(command.AlertRaise, broken))
 	if a.State != state.AlertRaised || a.Unit != 10077 || a.Group != 0 || a.Lat != nil || !strings.HasPrefix(a.Text, "救命啊") {
 		t.Errorf("%.200v", a)
@@ -47,19 +47,21 @@ func TestManyPressesOfOneDeviceAreOneAlertThatSounds(t *testing.T) {
 		last = s.do(command.AlertRaise, press)
 	}
 	a := s.onlyAlert()
-	if a.ID != first || a.Presses != 200 || a.Pressed != state.Millis(s.at) || *a.Lat != 28 || a.Stage != 1 ||
+	if a.ID != first || a.Presses != 200 || a.Pressed != state.Millis(s.now) || *a.Lat != 28 || a.Stage != 1 ||
 		!strings.HasSuffix(a.Text, "198。") || len(a.Text) > state.MaxText {
 		t.Errorf("%.200v", a)
 	}
 	if got := must[state.Alert](t)(s.view().AlertOfRequest(last)); got.ID != first {
 		t.Errorf("the last press is in %s", got.ID)
 	}
+	// A delayed press doesn't replace the newer location.
 	delayed := pressAt(21)
 	delayed.Raised = a.Raised
 	s.do(command.AlertRaise, delayed)
 	if got := s.onlyAlert(); *got.Lat != 28 || got.Pressed != a.Pressed {
 		t.Errorf("a delayed press moved it to %v at %d", *got.Lat, got.Pressed)
 	}
+	// Another device, and a press in an exercise, each open an alert of their own.
 	other, drill := pressAt(28), pressAt(28)
 	other.Device, drill.Exercise = "radio", "防汛演练"
 	s.do(command.AlertRaise, other)
@@ -110,7 +112,7 @@ func TestAClearAtAnotherSiteDoesNotEndALaterPress(t *testing.T) {
 	first := a.do(command.AlertRaise, pressAt(27))
 	exchange(a, b)
 	b.do(command.AlertClear, state.AlertChange{ID: first})
-	a.at = b.at + 5000
+	a.now = b.now + 5000
 	a.do(command.AlertRaise, pressAt(28))
 	exchange(a, b)
 	for _, s := range []*site{a, b} {
@@ -135,11 +137,11 @@ func TestAnAlertInAGroupThatHasEndedAtItsHomeSiteIsShownThere(t *testing.T) {
 func TestAnAlertWithoutAKnownUnitClimbs(t *testing.T) {
 	city, county := federated(t, 1, 2), federated(t, 2, 1)
 	county.do(command.SitePlaceSet, state.SitePlace{Code: "510181", Parent: 1})
-	calm(city, county)
+	exchangeAll(city, county)
 	for _, unit := range []fusion.Number{20077, 0} {
 		id := county.do(command.AlertRaise, state.Alert{Unit: unit, Text: "电台 2001"})
 		county.do(command.AlertEscalate, state.AlertChange{ID: id, Stage: 3})
-		calm(city, county)
+		exchangeAll(city, county)
 		if got := alertOf(city, id); got.State != state.AlertRaised || got.Unit != max(unit, 20000) {
 			t.Errorf("%+v", got)
 		}
@@ -149,7 +151,7 @@ func TestAnAlertWithoutAKnownUnitClimbs(t *testing.T) {
 func TestASiteWithManyOpenAlertsStillGetsAUnitsFirstOneThrough(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
-	for range 201 {
+	for range 201 { // one more than a site may open here
 		a.do(command.AlertRaise, state.Alert{Unit: 10001, Group: 10100})
 		b.take(1, a.owed(2)...)
 		a.take(2, b.owed(1)...)
@@ -165,7 +167,7 @@ func TestATerminalHearsTheOutcomeOfEachGatheredPress(t *testing.T) {
 	home, terminal := withTerminal(t)
 	home.do(command.GroupDelete, state.NumberKey{Number: 10100})
 	for range 3 {
-		terminal.do(command.AlertRaise, state.Alert{Unit: unit, Group: 10100})
+		terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit, Group: 10100})
 	}
 	exchange(home, terminal)
 	a := home.onlyAlert()
@@ -180,14 +182,14 @@ func TestATerminalHearsTheOutcomeOfEachGatheredPress(t *testing.T) {
 }
 
 func TestATerminalRaisesAgainWhatAnOlderHomeSiteRefusedForItsGroup(t *testing.T) {
-	home := federatedBefore(t, 1)
-	home.raise(state.GatherSince - 1)
-	home.do(command.MemberSet, state.Member{Group: 10100, Unit: unit})
+	home := federatedV1(t, 1)
+	home.upgradeTo(state.GatherSince - 1)
+	home.do(command.MemberSet, state.Member{Group: 10100, Unit: fieldUnit})
 	terminal := terminalOf(t, home, 1)
-	terminal.raise(state.GatherSince)
+	terminal.upgradeTo(state.GatherSince)
 	exchange(home, terminal)
 	home.do(command.GroupDelete, state.NumberKey{Number: 10100})
-	terminal.do(command.AlertRaise, state.Alert{Unit: unit, Group: 10100, Text: "被困"})
+	terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit, Group: 10100, Text: "被困"})
 	exchange(home, terminal)
 	if a := home.onlyAlert(); a.Text != "被困" || a.ID != terminal.onlyAlert().ID {
 		t.Errorf("%+v", a)
@@ -195,11 +197,11 @@ func TestATerminalRaisesAgainWhatAnOlderHomeSiteRefusedForItsGroup(t *testing.T)
 }
 
 func TestAnAlertThatNamesItsDeviceWaitsForEveryNodesUpgrade(t *testing.T) {
-	s := furnished(t)
-	if since := s.m.Since(s.command(command.AlertRaise, pressAt(28))); since != state.GatherSince {
+	s := sampleSite(t)
+	if since := s.machine.Since(s.command(command.AlertRaise, pressAt(28))); since != state.GatherSince {
 		t.Errorf("an alert with a device needs version %d", since)
 	}
-	if since := s.m.Since(s.command(command.AlertRaise, pressAt(28).ForVersion(9))); since != 1 {
+	if since := s.machine.Since(s.command(command.AlertRaise, pressAt(28).ForVersion(9))); since != 1 {
 		t.Errorf("the old form needs version %d", since)
 	}
 }

@@ -14,8 +14,8 @@ func TestAUserKeepsWhatItHasArranged(t *testing.T) {
 	s := newSite(t)
 	s.do(command.UnitSet, state.Unit{Number: 10001, Name: "张", Kind: state.PersonUnit})
 	s.refused("user_unknown", command.ArrangementSet, state.Arrangement{Name: "video", Text: "{}"})
-	s.do(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10001, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: argon}})
-	s.do(command.ArrangementSet, state.Arrangement{User: "li", Name: "video", Text: "{}"})
+	s.do(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10001, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: passwordHash}})
+	s.do(command.ArrangementSet, state.Arrangement{User: "li", Name: "video", Text: "{}"}) // User is ignored: zhang gives the command
 	text := func(user string) string { return must[state.Arrangement](t)(s.view().Arrangement(user, "video")).Text }
 	if text("zhang") != "{}" || text("li") != "" {
 		t.Errorf("zhang has %q, li %q", text("zhang"), text("li"))
@@ -26,10 +26,10 @@ func TestAUserKeepsWhatItHasArranged(t *testing.T) {
 	}
 	s.refused("too_many_arrangements", command.ArrangementSet, state.Arrangement{Name: "more", Text: "x"})
 	s.do(command.ArrangementSet, state.Arrangement{Name: "video", Text: "again"})
-	s.do(command.ArrangementSet, state.Arrangement{Name: "0"})
+	s.do(command.ArrangementSet, state.Arrangement{Name: "0"}) // an empty text deletes it
 	s.do(command.ArrangementSet, state.Arrangement{Name: "more", Text: "x"})
 	s.do(command.UserDelete, state.NameKey{Name: "zhang"})
 	if text("zhang") != "" {
-		t.Error("it outlives its user")
+		t.Error("the arrangement outlives its user")
 	}
 }

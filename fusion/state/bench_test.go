@@ -10,8 +10,8 @@ import (
 // BenchmarkApplyMessage applies messages of 256 octets to a map: the cost of the state machine without a
 // disk.
 func BenchmarkApplyMessage(b *testing.B) {
-	s := furnished(b)
-	m := post(10002)
+	s := sampleSite(b)
+	m := messageTo(10002)
 	m.Text = ""
 	for len(m.Text) < 256 {
 		m.Text += "三号大坝水位上涨"

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// sitrep makes a text of common words, and now and then a long one of rare characters.
-func sitrep(r *rand.Rand) string {
+// randomText makes a text of common words, and now and then a long one of rare characters.
+func randomText(r *rand.Rand) string {
 	words := []string{"永和镇", "水位", "上涨", "Dam", "no. ", "７号", "需要担架", "道路塌方", "请求增援"}
 	var b strings.Builder
 	for range 1 + r.IntN(12) {
@@ -20,14 +20,14 @@ func sitrep(r *rand.Rand) string {
 	}
 	if r.IntN(100) == 0 {
 		for range 2000 {
-			b.WriteRune(rune(0x4E00 + r.IntN(0x5000)))
+			b.WriteRune(rune(0x4E00 + r.IntN(0x5000))) // any CJK character
 		}
 	}
 	return b.String()
 }
 
-// found returns the messages that Search finds for a query.
-func found(t *testing.T, s *site, query string) (out []uint64) {
+// searchSeqs returns the messages that Search finds for a query.
+func searchSeqs(t *testing.T, s *site, query string) (out []uint64) {
 	t.Helper()
 	all, _, err := s.view().Search(state.Query{Text: query, Limit: state.MaxLimit})
 	if err != nil {
@@ -39,10 +39,11 @@ func found(t *testing.T, s *site, query string) (out []uint64) {
 	return out
 }
 
-// indexed counts the records of the search index.
-func indexed(t *testing.T, s *site) (count int) {
+// indexRecords counts the records of the search index.
+func indexRecords(t *testing.T, s *site) (count int) {
 	t.Helper()
-	for _, table := range "xTYH" {
+	const searchTables = "xTYH" // see search/gram.go
+	for _, table := range searchTables {
 		if err := s.mem.Scan([]byte(string(table)), nil, false, func(_, _ []byte) (bool, error) { count++; return true, nil }); err != nil {
 			t.Fatal(err)
 		}
@@ -52,17 +53,17 @@ func indexed(t *testing.T, s *site) (count int) {
 
 func TestBlocksTakeFewerRecordsThanSingleEntries(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
-	blocks, single := furnished(t), furnished(t)
-	blocks.do(command.VersionRaise, state.VersionChange{Version: 2})
+	blocks, single := sampleSite(t), sampleSite(t)
+	blocks.do(command.VersionRaise, state.VersionChange{Version: 2}) // from this version on the index has blocks
 	for range 300 {
-		m := post(10002)
+		m := messageTo(10002)
 		// Leave out texts in which all pairs differ.
-		for m.Text = sitrep(r); len(m.Text) > 1000; m.Text = sitrep(r) {
+		for m.Text = randomText(r); len(m.Text) > 1000; m.Text = randomText(r) {
 		}
 		blocks.do(command.MessagePost, m)
 		single.do(command.MessagePost, m)
 	}
-	if a, b := indexed(t, blocks), indexed(t, single); a == 0 || a > b/2 {
+	if a, b := indexRecords(t, blocks), indexRecords(t, single); a == 0 || a > b/2 {
 		t.Errorf("%d records of the index with blocks, %d without", a, b)
 	}
 }
@@ -70,14 +71,14 @@ func TestBlocksTakeFewerRecordsThanSingleEntries(t *testing.T) {
 // One site raises its version in the middle of the test, the other never does.
 func TestBlocksFindWhatSingleEntriesFind(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 1))
-	blocks, single := furnished(t), furnished(t)
+	blocks, single := sampleSite(t), sampleSite(t)
 	for i := range 500 {
 		if i == 100 {
 			blocks.do(command.VersionRaise, state.VersionChange{Version: 2})
 		}
-		m := post(10002)
-		m.Text = sitrep(r)
-		m.At = state.Millis(start + int64(i)*1000)
+		m := messageTo(10002)
+		m.Text = randomText(r)
+		m.At = state.Millis(startTime + int64(i)*1000)
 		m.HLC = uint64(m.At) << 16
 		blocks.do(command.MessagePost, m)
 		single.do(command.MessagePost, m)
@@ -90,20 +91,21 @@ func TestBlocksFindWhatSingleEntriesFind(t *testing.T) {
 		}
 	}
 	for _, query := range []string{"水位", "上涨dam", "7号需要担架", "no. 道路", "塌方", "镇镇", "永", "ＤＡＭ", "nothing of the kind"} {
-		if a, b := found(t, blocks, query), found(t, single, query); !slices.Equal(a, b) {
+		if a, b := searchSeqs(t, blocks, query), searchSeqs(t, single, query); !slices.Equal(a, b) {
 			t.Errorf("%q: %d found with blocks, %d without", query, len(a), len(b))
 		}
 	}
-	for blocks.apply(blocks.command(command.Expire, state.ExpireChange{Now: state.Millis(blocks.at), Messages: state.Millis(blocks.at + 10_000_000)})); len(found(t, blocks, "水位")) > 0; {
-		blocks.do(command.Expire, state.ExpireChange{Now: state.Millis(blocks.at), Messages: state.Millis(blocks.at + 10_000_000)})
+	// Delete all messages: the index must then be empty.
+	for blocks.apply(blocks.command(command.Expire, state.ExpireChange{Now: state.Millis(blocks.now), Messages: state.Millis(blocks.now + 10_000_000)})); len(searchSeqs(t, blocks, "水位")) > 0; {
+		blocks.do(command.Expire, state.ExpireChange{Now: state.Millis(blocks.now), Messages: state.Millis(blocks.now + 10_000_000)})
 	}
-	if left := indexed(t, blocks); left != 0 {
+	if left := indexRecords(t, blocks); left != 0 {
 		t.Errorf("%d records of the index are left when all messages are gone", left)
 	}
 }
 
 func TestABlockIsNeverTooLargeForTheCommandThatCompletesIt(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.VersionRaise, state.VersionChange{Version: 2})
 	r := rand.New(rand.NewPCG(1, 2))
 	texts := make([]string, 18)
@@ -113,14 +115,14 @@ func TestABlockIsNeverTooLargeForTheCommandThatCompletesIt(t *testing.T) {
 			b.WriteRune(rune('!' + r.IntN(0x700)))
 		}
 		texts[i] = strings.Map(func(r rune) rune {
-			if r >= 0x7F && r < 0xA0 {
+			if r >= 0x7F && r < 0xA0 { // control characters would be refused
 				return '+'
 			}
 			return r
 		}, b.String())
 	}
 	for i, text := range texts {
-		m := post(10002)
+		m := messageTo(10002)
 		m.Text = fmt.Sprint(i, " ") + strings.ToValidUTF8(text[:len(text)/2], "")
 		if i%3 == 0 { // a batch that already writes much
 			var all []command.Command
@@ -136,14 +138,14 @@ func TestABlockIsNeverTooLargeForTheCommandThatCompletesIt(t *testing.T) {
 		if i%3 == 0 {
 			continue
 		}
-		if got := found(t, s, strings.ToValidUTF8(text[:12], "")); len(got) == 0 {
+		if got := searchSeqs(t, s, strings.ToValidUTF8(text[:12], "")); len(got) == 0 {
 			t.Errorf("message %d is not found", i)
 		}
 	}
 }
 
-// endless returns a text of the greatest length in which all pairs of characters differ.
-func endless(first rune) string {
+// longestText returns a text of the greatest length in which all pairs of characters differ.
+func longestText(first rune) string {
 	text := make([]rune, state.MaxText)
 	for i := range text {
 		text[i] = first + rune(i)
@@ -152,18 +154,18 @@ func endless(first rune) string {
 }
 
 func TestALongTextIsNeverTooLargeForTheCommandThatForgetsIt(t *testing.T) {
-	s := furnished(t)
-	s.raise(state.ClusterVersion)
-	long := endless('一')
+	s := sampleSite(t)
+	s.upgradeTo(state.ClusterVersion)
+	long := longestText('一')
 	for _, text := range []string{string([]rune(long)[:3990]), long, long, long, "水位", "水位"} {
-		m := post(10002)
+		m := messageTo(10002)
 		m.Text = text
 		s.do(command.MessagePost, m)
 	}
 	for range 6 { // one command has a limit
-		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.at), Messages: state.Millis(s.at + 10_000_000)})
+		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.now), Messages: state.Millis(s.now + 10_000_000)})
 	}
-	if left := indexed(t, s); left != 0 {
+	if left := indexRecords(t, s); left != 0 {
 		t.Errorf("%d records of the index are left when all messages are gone", left)
 	}
 }
@@ -174,9 +176,9 @@ func TestALongTextHoldsUpNothingOfAnotherSite(t *testing.T) {
 	share(a, 2)
 	exchange(a, b)
 	for i := range state.MaxLetters {
-		m := post(10100)
+		m := messageTo(10100)
 		if i >= state.MaxLetters-10 && i%2 == 0 {
-			m.Text = endless('一')
+			m.Text = longestText('一')
 		}
 		a.do(command.MessagePost, m)
 	}
@@ -188,7 +190,7 @@ func TestALongTextHoldsUpNothingOfAnotherSite(t *testing.T) {
 		b.do(command.RelayTake, x)
 		a.take(2, b.owed(1)...)
 	}
-	if got := found(t, b, "一丁"); len(got) != 5 {
+	if got := searchSeqs(t, b, "一丁"); len(got) != 5 {
 		t.Errorf("%d long messages are found, want 5", len(got))
 	}
 }

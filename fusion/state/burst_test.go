@@ -15,12 +15,12 @@ import (
 // doAs applies a command under a request ID.
 func (s *site) doAs(id fusion.ID, k command.Type, payload any) state.Result {
 	s.t.Helper()
-	s.at += 1000
-	cmd, err := command.New(k, id, uint64(s.at)<<16, s.at, "system", payload)
+	s.now += 1000
+	cmd, err := command.New(k, id, uint64(s.now)<<16, s.now, "system", payload)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	res, _, err := s.m.Apply(s.mem, cmd, 1)
+	res, _, err := s.machine.Apply(s.mem, cmd, 1)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -28,19 +28,19 @@ func (s *site) doAs(id fusion.ID, k command.Type, payload any) state.Result {
 }
 
 func TestAFullerRecordingReplacesWhatWasIndexed(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	id := fusion.ID{7}
-	own := burst(state.Millis(start), 10100)
+	own := burst(state.Millis(startTime), 10100)
 	own.ID, own.Heard, own.EndCause = id, 3000, "interrupted"
-	fuller, less := own, own
-	fuller.Heard, fuller.File, fuller.EndCause, fuller.Start = 9000, hash('d'), "released", own.Start+5
-	less.Heard, less.File = 2000, hash('e')
-	for i, b := range []state.Burst{own, less, fuller, less} {
-		as := id
+	fuller, shorter := own, own
+	fuller.Heard, fuller.File, fuller.EndCause, fuller.Start = 9000, fileHash('d'), "released", own.Start+5
+	shorter.Heard, shorter.File = 2000, fileHash('e')
+	for i, b := range []state.Burst{own, shorter, fuller, shorter} {
+		requestID := id
 		if i > 0 {
-			as = fusion.ID{7, byte(i)}
+			requestID = fusion.ID{7, byte(i)}
 		}
-		if res := s.doAs(as, command.BurstIndex, b); res.Err() != nil {
+		if res := s.doAs(requestID, command.BurstIndex, b); res.Err() != nil {
 			t.Fatal(res)
 		}
 		s.do(command.ObjectKeep, state.KeepChange{ID: id, Keep: true})
@@ -49,7 +49,7 @@ func TestAFullerRecordingReplacesWhatWasIndexed(t *testing.T) {
 	if got.File != fuller.File || !got.Keep || got.Heard != 9000 {
 		t.Errorf("%+v", got)
 	}
-	for hash, want := range map[string]bool{own.File: false, less.File: false, fuller.File: true} {
+	for hash, want := range map[string]bool{own.File: false, shorter.File: false, fuller.File: true} {
 		if named := must[bool](t)(s.view().FileReferenced(hash)); named != want {
 			t.Errorf("%s is named: %t", hash, named)
 		}
@@ -60,11 +60,11 @@ func TestAFullerRecordingReplacesWhatWasIndexed(t *testing.T) {
 }
 
 func TestACopyDoesNotBringBackWhatRetentionTook(t *testing.T) {
-	s := furnished(t)
-	b := burst(state.Millis(start), 10100)
+	s := sampleSite(t)
+	b := burst(state.Millis(startTime), 10100)
 	b.ID = fusion.ID{7}
 	s.doAs(b.ID, command.BurstIndex, b)
-	all := state.Millis(s.at + 1_000_000)
+	all := state.Millis(s.now + 1_000_000)
 	s.do(command.Expire, state.ExpireChange{Now: all, Recordings: all})
 	b.Heard = 99_000
 	if res := s.doAs(fusion.ID{8}, command.BurstIndex, b); res.Reason != "burst_gone" {
@@ -78,16 +78,16 @@ func TestWhichRecordingIsKeptDoesNotDependOnTheOrder(t *testing.T) {
 		n := rapid.IntRange(2, 5).Draw(r, "recordings")
 		all := make([]state.Burst, n)
 		for i := range all {
-			b := burst(state.Millis(start+rapid.Int64Range(0, 3).Draw(r, "start")), 10100)
-			b.ID, b.File = fusion.ID{7}, hash("0123456789"[i])
+			b := burst(state.Millis(startTime+rapid.Int64Range(0, 3).Draw(r, "start")), 10100)
+			b.ID, b.File = fusion.ID{7}, fileHash("0123456789"[i])
 			b.Heard, b.Duration, b.Size = rapid.Int64Range(0, 2).Draw(r, "heard"), rapid.Int64Range(0, 2).Draw(r, "duration"), rapid.Int64Range(0, 2).Draw(r, "size")
 			all[i] = b
 		}
 		apply := func(order []int) string {
-			s := furnished(t)
+			s := sampleSite(t)
 			for _, i := range order {
-				as := fusion.ID{7, byte(i)}
-				if res := s.doAs(as, command.BurstIndex, all[i]); res.Err() != nil {
+				requestID := fusion.ID{7, byte(i)}
+				if res := s.doAs(requestID, command.BurstIndex, all[i]); res.Err() != nil {
 					r.Fatal(res)
 				}
 			}

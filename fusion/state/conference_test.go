@@ -10,16 +10,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-const hall = fusion.Number(19001)
+const meetingGroup = fusion.Number(19001)
 
-// meeting opens a conference that units 1 and 2 may chair, in this order.
-func meeting(t *testing.T) (*site, fusion.ID) {
-	s := furnished(t)
-	s.do(command.GroupSet, state.Group{Number: hall, Name: "防汛会商", Kind: state.TemporaryGroup, Ends: state.Millis(s.at + 1e9)})
-	return s, s.do(command.ConferenceOpen, state.ConferenceOpening{Group: hall, Name: "防汛会商", Opener: 10001, Line: []fusion.Number{10001, 10002}, Called: []fusion.Number{10001, 10002, 10003}})
+// newMeeting opens a conference that units 1 and 2 may chair, in this order.
+func newMeeting(t *testing.T) (*site, fusion.ID) {
+	s := sampleSite(t)
+	s.do(command.GroupSet, state.Group{Number: meetingGroup, Name: "防汛会商", Kind: state.TemporaryGroup, Ends: state.Millis(s.now + 1e9)})
+	return s, s.do(command.ConferenceOpen, state.ConferenceOpening{Group: meetingGroup, Name: "防汛会商", Opener: 10001, Line: []fusion.Number{10001, 10002}, Called: []fusion.Number{10001, 10002, 10003}})
 }
 
-func (s *site) come(id fusion.ID, node string, units ...fusion.Number) {
+func (s *site) join(id fusion.ID, node string, units ...fusion.Number) {
 	x := state.Attendance{Conference: id, Node: node}
 	for _, u := range units {
 		x.People = append(x.People, state.Presence{Unit: u, Name: u.String(), Via: "console"})
@@ -46,7 +46,7 @@ func (s *site) attendee(id fusion.ID, unit fusion.Number) state.Attendee {
 }
 
 func TestAConferenceIsLedByTheFirstInTheLineWhoIsThere(t *testing.T) {
-	s, id := meeting(t)
+	s, id := newMeeting(t)
 	if x := s.conference(id); x.Chair != 0 || x.Start == 0 {
 		t.Errorf("nobody is there yet: %+v", x)
 	}
@@ -54,12 +54,12 @@ func TestAConferenceIsLedByTheFirstInTheLineWhoIsThere(t *testing.T) {
 		do    func()
 		chair fusion.Number
 	}{
-		{func() { s.come(id, "a", 10003) }, 10003}, // anybody may chair until a person from the line comes
-		{func() { s.come(id, "a", 10002) }, 10002},
-		{func() { s.come(id, "b", 10001) }, 10001},
+		{func() { s.join(id, "a", 10003) }, 10003}, // anybody may chair until a person from the line comes
+		{func() { s.join(id, "a", 10002) }, 10002},
+		{func() { s.join(id, "b", 10001) }, 10001},
 		{func() { s.leave(id, "a", 10001) }, 10001}, // this node no longer has the unit
 		{func() { s.leave(id, "b", 10001) }, 10002},
-		{func() { s.come(id, "a", 10001) }, 10001},
+		{func() { s.join(id, "a", 10001) }, 10001},
 		{func() {
 			s.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActLead, Units: []fusion.Number{10003}})
 		}, 10003},
@@ -77,8 +77,8 @@ func TestAConferenceIsLedByTheFirstInTheLineWhoIsThere(t *testing.T) {
 }
 
 func TestWhoWasRemovedComesBackOnlyWhenCalled(t *testing.T) {
-	s, id := meeting(t)
-	s.come(id, "a", 10001, 10003)
+	s, id := newMeeting(t)
+	s.join(id, "a", 10001, 10003)
 	act := func(a state.Act, who string, on bool) {
 		s.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: a, Who: who, On: on})
 	}
@@ -86,7 +86,7 @@ func TestWhoWasRemovedComesBackOnlyWhenCalled(t *testing.T) {
 	if a := s.attendee(id, 10003); a.There() || s.conference(id).Enters(a, true) {
 		t.Errorf("removed: %+v", a)
 	}
-	s.come(id, "a", 10003) // from a node that doesn't know of the removal yet
+	s.join(id, "a", 10003) // from a node that doesn't know of the removal yet
 	if a := s.attendee(id, 10003); a.There() {
 		t.Errorf("%+v", a)
 	}
@@ -97,14 +97,14 @@ func TestWhoWasRemovedComesBackOnlyWhenCalled(t *testing.T) {
 	s.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActLock, On: true})
 	x := s.conference(id)
 	if x.Enters(state.Attendee{Unit: 10099}, false) || !x.Enters(s.attendee(id, 10002), true) || !x.Enters(state.Attendee{Unit: 10002}, false) {
-		t.Error("a locked conference keeps out who is new, and nobody else")
+		t.Error("a locked conference should keep out new people only")
 	}
 	s.refused("person_unknown", command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActMute, Who: "10099", On: true})
 }
 
 func TestTheLastWordAboutSomebodyOrEverybodyCounts(t *testing.T) {
-	s, id := meeting(t)
-	s.come(id, "a", 10001, 10002, 10003)
+	s, id := newMeeting(t)
+	s.join(id, "a", 10001, 10002, 10003)
 	silent := func() (out []fusion.Number) {
 		for _, a := range must[[]state.Attendee](t)(s.view().Attendees(id)) {
 			if s.conference(id).Silent(a) {
@@ -130,14 +130,14 @@ func TestTheLastWordAboutSomebodyOrEverybodyCounts(t *testing.T) {
 		}
 	}
 	if s.attendee(id, 10003).Hand.On {
-		t.Error("who was given the word still has a hand up")
+		t.Error("the hand of a person who was unmuted is still up")
 	}
 }
 
 func TestAConferenceThatIsOverKeepsItsMinutes(t *testing.T) {
-	s, id := meeting(t)
-	s.come(id, "a", 10001)
-	s.refused("conference_there", command.ConferenceOpen, state.ConferenceOpening{Group: hall, Name: "again"})
+	s, id := newMeeting(t)
+	s.join(id, "a", 10001)
+	s.refused("conference_there", command.ConferenceOpen, state.ConferenceOpening{Group: meetingGroup, Name: "again"})
 	s.refused("group_unknown", command.ConferenceOpen, state.ConferenceOpening{Group: 10100, Name: "in a talk group"})
 	s.refused("bad_text", command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActDecide})
 	s.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActDecide, Text: "三小时内转移低洼村组"})
@@ -153,13 +153,13 @@ func TestAConferenceThatIsOverKeepsItsMinutes(t *testing.T) {
 	if want := []string{"chair", "decide", "end"}; !slices.Equal(kinds, want) {
 		t.Errorf("minutes %v", kinds)
 	}
-	if x := must[state.Conference](t)(s.view().ConferenceOf(hall)); x.ID != id {
+	if x := must[state.Conference](t)(s.view().ConferenceOf(meetingGroup)); x.ID != id {
 		t.Errorf("%+v", x)
 	}
 }
 
 func TestAHundredPeopleWhoComeAtOnceAreOneCommand(t *testing.T) {
-	s, id := meeting(t)
+	s, id := newMeeting(t)
 	x := state.Attendance{Conference: id, Node: "a"}
 	for i := range state.MaxPresences {
 		x.People = append(x.People, state.Presence{Name: fmt.Sprint("13800000", i), Via: "outside"})
@@ -178,12 +178,12 @@ func TestAHundredPeopleWhoComeAtOnceAreOneCommand(t *testing.T) {
 // federatedMeeting is a conference of two sites. The chair is at the first, the next in line at the second.
 func federatedMeeting(t *testing.T) (a, b *site, id fusion.ID) {
 	a, b = federated(t, 1, 2), federated(t, 2, 1)
-	a.do(command.GroupSet, state.Group{Number: hall, Name: "联合会商", Kind: state.TemporaryGroup, Ends: state.Millis(a.at + 1e9)})
-	a.do(command.GroupShare, state.GroupSharing{Group: hall, Sites: []fusion.Site{2}})
-	id = a.do(command.ConferenceOpen, state.ConferenceOpening{Group: hall, Name: "联合会商", Opener: 10001, Line: []fusion.Number{10001, 20001}, Called: []fusion.Number{10002}})
+	a.do(command.GroupSet, state.Group{Number: meetingGroup, Name: "联合会商", Kind: state.TemporaryGroup, Ends: state.Millis(a.now + 1e9)})
+	a.do(command.GroupShare, state.GroupSharing{Group: meetingGroup, Sites: []fusion.Site{2}})
+	id = a.do(command.ConferenceOpen, state.ConferenceOpening{Group: meetingGroup, Name: "联合会商", Opener: 10001, Line: []fusion.Number{10001, 20001}, Called: []fusion.Number{10002}})
 	exchange(a, b)
-	a.come(id, "n", 10001, 10002)
-	b.come(id, "n", 20001, 20002)
+	a.join(id, "n", 10001, 10002)
+	b.join(id, "n", 20001, 20002)
 	exchange(a, b)
 	return a, b, id
 }
@@ -198,21 +198,21 @@ func TestAConferenceOfTwoSitesIsOneAndHasOneChairAgainAfterACut(t *testing.T) {
 	a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActMute, Who: "20002", On: true})
 	exchange(a, b)
 	if !b.conference(id).Silent(b.attendee(id, 20002)) {
-		t.Error("who is muted by the chair speaks on at the other site")
+		t.Error("a person whom the chair muted isn't muted at the other site")
 	}
 	// The link is cut. Each site has a chair, and each does something.
 	a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 2, On: true})
 	b.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 1, On: true})
 	if a.conference(id).Chair != 10001 || b.conference(id).Chair != 20001 {
-		t.Errorf("alone %s and %s lead", a.conference(id).Chair, b.conference(id).Chair)
+		t.Errorf("while cut off, the chairs are %s and %s", a.conference(id).Chair, b.conference(id).Chair)
 	}
 	a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActLock, On: true})
 	a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActDecide, Text: "封闭下穿通道"})
-	b.at = a.at + 5000 // later than at site 1
+	b.now = a.now + 5000 // later than at site 1
 	b.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActLock, On: true})
 	b.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActLock})
 	b.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActDecide, Text: "开放避难场所"})
-	a.at = b.at
+	a.now = b.now
 	exchange(a, b)
 	a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 2})
 	b.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 1})
@@ -231,55 +231,55 @@ func TestAConferenceOfTwoSitesIsOneAndHasOneChairAgainAfterACut(t *testing.T) {
 	a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActEnd})
 	exchange(a, b)
 	if b.conference(id).End == 0 {
-		t.Error("it is over at one site only")
+		t.Error("the conference has ended at one site only")
 	}
-	calm(a, b)
+	exchangeAll(a, b)
 }
 
 func TestTheNumberOfAConferenceThatIsGoneServesAnother(t *testing.T) {
-	s, id := meeting(t)
-	s.come(id, "a", 10001)
-	s.do(command.GroupDelete, state.NumberKey{Number: hall})
+	s, id := newMeeting(t)
+	s.join(id, "a", 10001)
+	s.do(command.GroupDelete, state.NumberKey{Number: meetingGroup})
 	if x := s.conference(id); x.End == 0 || s.attendee(id, 10001).There() {
 		t.Errorf("its group is gone, and it is held still: %+v", x)
 	}
-	s.do(command.GroupSet, state.Group{Number: hall, Name: "临时组", Kind: state.TemporaryGroup, Ends: state.Millis(s.at + 1e9)})
-	if x, err := s.view().ConferenceOf(hall); fusion.FaultOf(err) != fusion.NotFound {
+	s.do(command.GroupSet, state.Group{Number: meetingGroup, Name: "临时组", Kind: state.TemporaryGroup, Ends: state.Millis(s.now + 1e9)})
+	if x, err := s.view().ConferenceOf(meetingGroup); fusion.FaultOf(err) != fusion.NotFound {
 		t.Errorf("a new group has the conference of an old one: %+v, %v", x, err)
 	}
-	s.do(command.ConferenceOpen, state.ConferenceOpening{Group: hall, Name: "another"})
+	s.do(command.ConferenceOpen, state.ConferenceOpening{Group: meetingGroup, Name: "another"})
 }
 
 func TestNobodyOfASiteThatIsCutOutLeads(t *testing.T) {
-	for name, part := range map[string]func(*site){
+	for name, exclude := range map[string]func(*site){
 		"cut out":             func(a *site) { a.do(command.PeerCut, state.PeerKey{Site: 2}) },
-		"not shared any more": func(a *site) { a.do(command.GroupShare, state.GroupSharing{Group: hall}) },
+		"not shared any more": func(a *site) { a.do(command.GroupShare, state.GroupSharing{Group: meetingGroup}) },
 	} {
 		a, b := federated(t, 1, 2), federated(t, 2, 1)
-		a.do(command.GroupSet, state.Group{Number: hall, Name: "联合会商", Kind: state.TemporaryGroup, Ends: state.Millis(a.at + 1e9)})
-		a.do(command.GroupShare, state.GroupSharing{Group: hall, Sites: []fusion.Site{2}})
-		id := a.do(command.ConferenceOpen, state.ConferenceOpening{Group: hall, Name: "联合会商", Line: []fusion.Number{20001, 10001}})
-		a.come(id, "n", 10001)
+		a.do(command.GroupSet, state.Group{Number: meetingGroup, Name: "联合会商", Kind: state.TemporaryGroup, Ends: state.Millis(a.now + 1e9)})
+		a.do(command.GroupShare, state.GroupSharing{Group: meetingGroup, Sites: []fusion.Site{2}})
+		id := a.do(command.ConferenceOpen, state.ConferenceOpening{Group: meetingGroup, Name: "联合会商", Line: []fusion.Number{20001, 10001}})
+		a.join(id, "n", 10001)
 		exchange(a, b)
-		b.come(id, "m", 20001)
+		b.join(id, "m", 20001)
 		exchange(a, b)
 		if x := a.conference(id); x.Chair != 20001 {
 			t.Fatalf("before: %+v", x)
 		}
-		if part(a); a.conference(id).Chair != 10001 || a.attendee(id, 20001).There() {
+		if exclude(a); a.conference(id).Chair != 10001 || a.attendee(id, 20001).There() {
 			t.Errorf("%s: %+v", name, a.conference(id))
 		}
 	}
 }
 
 func TestACallToTooManyPeopleIsRefused(t *testing.T) {
-	s, id := meeting(t)
+	s, id := newMeeting(t)
 	s.refused("bad_conference", command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActCall, Units: make([]fusion.Number, state.MaxAttendees+1)})
 }
 
 // No telephone number is kept for ever. A conference that is still held stays.
 func TestAConferenceIsForgottenWithItsMessages(t *testing.T) {
-	s, id := meeting(t)
+	s, id := newMeeting(t)
 	s.do(command.ConferenceAttend, state.Attendance{Conference: id, Node: "a", People: []state.Presence{{Name: "13800000000", Via: "outside"}}})
 	expire := func(until int64) (due bool) {
 		x := state.ExpireChange{Messages: state.Millis(until)}
@@ -287,50 +287,51 @@ func TestAConferenceIsForgottenWithItsMessages(t *testing.T) {
 		s.do(command.Expire, x)
 		return due
 	}
-	there := func(when string, want bool) {
+	wantKept := func(when string, want bool) {
 		t.Helper()
 		people := must[[]state.Attendee](t)(s.view().Attendees(id))
 		if _, err := s.view().Conference(id); (err == nil) != want || len(people) > 0 != want {
 			t.Errorf("%s: %v, %+v", when, err, people)
 		}
 	}
-	expire(s.at + 1)
+	expire(s.now + 1)
 	s.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActEnd})
 	end := int64(s.conference(id).End)
 	if expire(end) {
-		t.Error("there is something to do too early")
+		t.Error("retention is due too early")
 	}
-	there("before its time", true)
+	wantKept("before its time", true)
 	if !expire(end + 1) {
-		t.Error("nothing is to be done")
+		t.Error("retention isn't due after the conference's end")
 	}
-	there("when its time has come", false)
+	wantKept("when its time has come", false)
 	if expire(end + 1) {
-		t.Error("there is still something to do")
+		t.Error("retention is still due after it has run")
 	}
-	s, id = meeting(t)
-	expire(s.at + 1e6)
-	there("while it is held", true)
+	// A conference that is still held stays, however old.
+	s, id = newMeeting(t)
+	expire(s.now + 1e6)
+	wantKept("while it is held", true)
 }
 
 // The link is cut, and the county's acting chair ends the conference. The province continues.
 func TestWhoIsCutOffDoesNotEndTheConferenceOfAllOthers(t *testing.T) {
-	for name, found := range map[string]bool{"after the cut was noticed": true, "before": false} {
+	for name, cutNoticed := range map[string]bool{"after the cut was noticed": true, "before": false} {
 		a, b, id := federatedMeeting(t)
 		end := state.ConferenceActing{Conference: id, Act: state.ActEnd}
-		if found {
+		if cutNoticed {
 			b.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 1, On: true})
 			b.refused("sites_away", command.ConferenceAct, end)
 		} else {
 			b.do(command.ConferenceAct, end)
 		}
-		a.at = b.at + 5000
+		a.now = b.now + 5000
 		a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 2, On: true})
-		a.at += 60_000
+		a.now += 60_000
 		a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 2})
-		b.at = a.at
+		b.now = a.now
 		exchange(a, b)
-		if found {
+		if cutNoticed {
 			b.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 1})
 		}
 		for _, s := range []*site{a, b} {
@@ -338,35 +339,36 @@ func TestWhoIsCutOffDoesNotEndTheConferenceOfAllOthers(t *testing.T) {
 				t.Errorf("%s: site %d: %+v", name, s.number(), x)
 			}
 		}
-		b.at += 1000
+		// With the link back, the county may end it.
+		b.now += 1000
 		b.do(command.ConferenceAct, end)
 		exchange(a, b)
 		if a.conference(id).End == 0 || b.conference(id).End == 0 {
-			t.Errorf("%s: nobody ends it any more", name)
+			t.Errorf("%s: the conference can't be ended after the link is back", name)
 		}
-		calm(a, b)
+		exchangeAll(a, b)
 	}
 }
 
 func TestACallThatArrivesLateDoesNotLetInWhoWasRemovedSince(t *testing.T) {
 	a, b, id := federatedMeeting(t)
 	a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActCall, Units: []fusion.Number{10002}})
-	b.at = a.at + 1000
+	b.now = a.now + 1000
 	b.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActRemove, Who: "10002", On: true})
-	b.at += 60_000
-	a.at = b.at
+	b.now += 60_000
+	a.now = b.now
 	exchange(a, b)
 	for _, s := range []*site{a, b} {
 		if !s.attendee(id, 10002).Removed.On {
-			t.Errorf("site %d lets him in again", s.number())
+			t.Errorf("site %d lets the removed person in again", s.number())
 		}
 	}
 }
 
 func TestWhoCameByTelephoneDoesNotLead(t *testing.T) {
-	s, id := meeting(t)
+	s, id := newMeeting(t)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	by := func(unit fusion.Number, via string) {
+	joinBy := func(unit fusion.Number, via string) {
 		s.do(command.ConferenceAttend, state.Attendance{Conference: id, Node: "a", People: []state.Presence{{Unit: unit, Name: unit.String(), Via: via}}})
 	}
 	for _, step := range []struct {
@@ -380,7 +382,7 @@ func TestWhoCameByTelephoneDoesNotLead(t *testing.T) {
 		{10001, "console", 10001},
 		{10001, "phone", 10002}, // the former chair has left the console and is on the phone
 	} {
-		if by(step.unit, step.via); s.conference(id).Chair != step.chair {
+		if joinBy(step.unit, step.via); s.conference(id).Chair != step.chair {
 			t.Errorf("after %s has come by %s, %s leads, not %s", step.unit, step.via, s.conference(id).Chair, step.chair)
 		}
 	}
@@ -400,14 +402,14 @@ func TestATelephoneOutsideIsCalledIntoALockedConferenceAndAgainAfterItsRemoval(t
 		a.do(command.ConferenceAct, call)
 		exchange(a, b)
 		if !enters(a) || !enters(b) {
-			t.Error("he answers, and may not come in")
+			t.Error("the called telephone may not enter")
 		}
-		a.at += 1000
+		a.now += 1000
 		a.do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActRemove, Who: outside, On: true})
 		if enters(a) {
-			t.Error("removed, and let in")
+			t.Error("the removed telephone may still enter")
 		}
-		a.at += 1000
+		a.now += 1000
 	}
 	a.refused("bad_person", command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActCall, Names: []string{"10001"}})
 }

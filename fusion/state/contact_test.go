@@ -11,7 +11,7 @@ import (
 )
 
 func TestAContactIsKeptWithItsUnitAndGoesWithIt(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	c := state.Contact{Unit: 10003, Mobiles: []string{"13857712345", "+8657767222222"}, Duty: "值班主任"}
 	s.do(command.ContactSet, c)
 	got := must[state.Contact](t)(s.view().Contact(10003))
@@ -25,12 +25,12 @@ func TestAContactIsKeptWithItsUnitAndGoesWithIt(t *testing.T) {
 
 	s.do(command.UnitDelete, state.NumberKey{Number: 10003})
 	if all := must[[]state.Contact](t)(s.view().Contacts()); len(all) != 0 {
-		t.Errorf("the address book has a unit that is no more: %+v", all)
+		t.Errorf("the address book still has the deleted unit: %+v", all)
 	}
 }
 
 func TestAnEmptyContactIsForgotten(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.ContactSet, state.Contact{Unit: 10003, Duty: "科长"})
 	c := must[state.Contact](t)(s.view().Contact(10003))
 	c.Duty = ""
@@ -41,7 +41,7 @@ func TestAnEmptyContactIsForgotten(t *testing.T) {
 }
 
 func TestWhatIsNoTelephoneNumberIsRefused(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	for _, m := range []string{"", "12", "138 5771", "1385771234x", "++8613857712345", strings.Repeat("1", 21), "１３８５７７１２３４５"} {
 		s.refused("bad_telephone", command.ContactSet, state.Contact{Unit: 10003, Mobiles: []string{m}})
 	}
@@ -51,7 +51,7 @@ func TestWhatIsNoTelephoneNumberIsRefused(t *testing.T) {
 }
 
 func TestWhenUnitsWereLastThereIsKept(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.UnitsSeen, state.UnitsSeen{Units: []state.Seen{{Unit: 10003, Via: "console", At: 5000, Here: true}, {Unit: 10777, Via: "phone", At: 1}}})
 	s.do(command.UnitsSeen, state.UnitsSeen{Units: []state.Seen{{Unit: 10003, Via: "phone", At: 9000}}})
 	if all := must[[]state.Seen](t)(s.view().Seen()); !slices.Equal(all, []state.Seen{{Unit: 10003, Via: "phone", At: 9000}}) {
@@ -62,18 +62,18 @@ func TestWhenUnitsWereLastThereIsKept(t *testing.T) {
 }
 
 func TestTheAddressBookWaitsForNodesThatKnowIt(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	if v := state.New().Since(s.command(command.ContactSet, state.Contact{Unit: 10003})); v != 5 {
 		t.Errorf("since version %d", v)
 	}
 }
 
 func TestSomebodyInTheAddressBookOnlyHasNoAccount(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	const n = fusion.FirstInBook
 	set := s.command(command.UnitSet, state.Unit{Number: n, Name: "孟川", Kind: state.PersonUnit})
-	if v := s.m.Since(set); v != 7 {
-		t.Errorf("an earlier program is asked to know it: version %d", v)
+	if v := s.machine.Since(set); v != 7 {
+		t.Errorf("a person without a number needs cluster version %d, want 7", v)
 	}
 	s.do(command.UnitSet, state.Unit{Number: n, Name: "孟川", Kind: state.PersonUnit})
 	s.do(command.ContactSet, state.Contact{Unit: n, Mobiles: []string{"13900001111"}})

@@ -11,7 +11,7 @@ import (
 )
 
 func TestAChangeNamesTheRevisionThatItSaw(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	g := must[state.Group](t)(s.view().Group(10100))
 	g.Name = "总指挥"
 	s.do(command.GroupSet, g)
@@ -23,7 +23,7 @@ func TestAChangeNamesTheRevisionThatItSaw(t *testing.T) {
 }
 
 func TestAnObjectMadeAgainDoesNotTakeAnOldChange(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	old := must[state.Group](t)(s.view().Group(10101))
 	s.do(command.GroupDelete, state.NumberKey{Number: 10101})
 	s.do(command.GroupSet, state.Group{Number: 10101, Name: "新", Kind: state.TalkGroup})
@@ -31,7 +31,7 @@ func TestAnObjectMadeAgainDoesNotTakeAnOldChange(t *testing.T) {
 }
 
 func TestANumberBelongsToOneKind(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.refused("number_taken", command.GroupSet, state.Group{Number: 10001, Name: "x", Kind: state.TalkGroup})
 	s.refused("number_taken", command.UnitSet, state.Unit{Number: 10100, Name: "x", Kind: state.PersonUnit})
 	s.refused("number_taken", command.PositionSet, state.Position{Number: 10100, Name: "x"})
@@ -40,7 +40,7 @@ func TestANumberBelongsToOneKind(t *testing.T) {
 }
 
 func TestDefinitionsAreChecked(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.refused("bad_name", command.GroupSet, state.Group{Number: 10110, Name: " ", Kind: state.TalkGroup})
 	s.refused("bad_name", command.GroupSet, state.Group{Number: 10110, Name: "a\x00b", Kind: state.TalkGroup})
 	s.refused("bad_name", command.GroupSet, state.Group{Number: 10110, Name: string(make([]byte, 200)), Kind: state.TalkGroup})
@@ -56,7 +56,7 @@ func TestDefinitionsAreChecked(t *testing.T) {
 }
 
 func TestAGroupHasAtMostItsMembers(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	for i := range state.MaxMembers {
 		n := fusion.Number(20001 + i)
 		s.do(command.UnitSet, state.Unit{Number: n, Name: "x", Kind: state.TerminalUnit})
@@ -72,7 +72,7 @@ func TestAGroupHasAtMostItsMembers(t *testing.T) {
 }
 
 func TestAGroupIsInOnePatch(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.GroupSet, state.Group{Number: 10102, Name: "医疗", Kind: state.TalkGroup})
 	id := s.do(command.PatchSet, state.Patch{Name: "联合", Groups: []fusion.Number{10101, 10100, 10100}})
 	s.refused("group_patched", command.PatchSet, state.Patch{Name: "另一", Groups: []fusion.Number{10100, 10102}})
@@ -91,28 +91,28 @@ func TestAGroupIsInOnePatch(t *testing.T) {
 }
 
 func TestThreeAdministrationsExcludeOneAnother(t *testing.T) {
-	s := furnished(t)
-	both := state.UserChange{User: state.User{Name: "root", Unit: 10001, Roles: []fusion.Role{fusion.SystemAdmin, fusion.AuditAdmin}}, Secret: &state.UserSecret{Password: argon}}
+	s := sampleSite(t)
+	both := state.UserChange{User: state.User{Name: "root", Unit: 10001, Roles: []fusion.Role{fusion.SystemAdmin, fusion.AuditAdmin}}, Secret: &state.UserSecret{Password: passwordHash}}
 	s.refused("roles_exclude", command.UserSet, both)
-	was := must[state.Site](t)(s.view().Site())
-	was.Trial = true
-	s.refused("trial_over", command.SiteSet, was)
+	trial := must[state.Site](t)(s.view().Site())
+	trial.Trial = true
+	s.refused("trial_over", command.SiteSet, trial)
 }
 
 func TestATrialSiteMayJoinThem(t *testing.T) {
 	s := newSite(t)
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "试用", Realm: "guantong", Incarnation: 1, Trial: true})
 	s.do(command.UnitSet, state.Unit{Number: 10001, Name: "a", Kind: state.PersonUnit})
-	root := state.UserChange{User: state.User{Name: "root", Unit: 10001, Roles: []fusion.Role{fusion.SystemAdmin, fusion.SecurityAdmin, fusion.AuditAdmin}}, Secret: &state.UserSecret{Password: argon}}
+	root := state.UserChange{User: state.User{Name: "root", Unit: 10001, Roles: []fusion.Role{fusion.SystemAdmin, fusion.SecurityAdmin, fusion.AuditAdmin}}, Secret: &state.UserSecret{Password: passwordHash}}
 	s.do(command.UserSet, root)
-	over := must[state.Site](t)(s.view().Site())
-	over.Trial = false
-	s.refused("roles_exclude", command.SiteSet, over)
+	noTrial := must[state.Site](t)(s.view().Site())
+	noTrial.Trial = false
+	s.refused("roles_exclude", command.SiteSet, noTrial)
 }
 
 func TestTheLastSecurityAdministratorStays(t *testing.T) {
-	s := furnished(t)
-	s.do(command.UserSet, state.UserChange{User: state.User{Name: "sec", Unit: 10001, Roles: []fusion.Role{fusion.SecurityAdmin}}, Secret: &state.UserSecret{Password: argon}})
+	s := sampleSite(t)
+	s.do(command.UserSet, state.UserChange{User: state.User{Name: "sec", Unit: 10001, Roles: []fusion.Role{fusion.SecurityAdmin}}, Secret: &state.UserSecret{Password: passwordHash}})
 	s.refused("last_security_admin", command.UserDelete, state.NameKey{Name: "sec"})
 	u := must[state.User](t)(s.view().User("sec"))
 	u.Disabled = true
@@ -120,14 +120,14 @@ func TestTheLastSecurityAdministratorStays(t *testing.T) {
 }
 
 func TestANewPasswordEndsSessionsAndACodeWorksOnce(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	epoch := func() uint64 { return must[state.User](t)(s.view().User("zhang")).Epoch }
 	secret := must[state.UserSecret](t)(s.view().UserSecret("zhang"))
 	before := epoch()
-	secret.Password = argon + "x"
+	secret.Password = passwordHash + "x"
 	s.do(command.UserSecretSet, state.UserSecretChange{Secret: secret})
 	if epoch() != before+1 {
-		t.Fatal("sessions go on")
+		t.Fatal("the new password didn't end the sessions")
 	}
 	secret.TOTP = []byte("12345678901234567890")
 	s.do(command.UserSecretSet, state.UserSecretChange{Secret: secret, TOTP: true})
@@ -139,12 +139,12 @@ func TestANewPasswordEndsSessionsAndACodeWorksOnce(t *testing.T) {
 	}
 	s.do(command.UserEndSessions, state.NameKey{Name: "zhang"})
 	if epoch() != before+2 {
-		t.Fatal("sessions go on")
+		t.Fatal("UserEndSessions didn't end the sessions")
 	}
 }
 
 func TestACodeOrAFactorBringsNoOldPasswordBack(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	read := func() (state.UserSecret, uint64) {
 		return must[state.UserSecret](t)(s.view().UserSecret("zhang")), must[state.User](t)(s.view().User("zhang")).Revision
 	}
@@ -153,25 +153,26 @@ func TestACodeOrAFactorBringsNoOldPasswordBack(t *testing.T) {
 	s.do(command.UserSecretSet, state.UserSecretChange{Secret: secret, TOTP: true, Revision: revision})
 	old, before := read()
 	changed := old
-	changed.Password = argon + "new"
+	changed.Password = passwordHash + "new"
 	s.do(command.UserSecretSet, state.UserSecretChange{Secret: changed, TOTP: true, Revision: before})
 	old.LastTOTPStep = 7 // a log-in that read the secret before the change
 	s.refused("revision_conflict", command.UserSecretSet, state.UserSecretChange{Secret: old, TOTP: true, Revision: before})
 
-	reads, revision := read()
-	used := reads
+	// A password change that read the secret before a code was used doesn't make that code valid again.
+	stale, revision := read()
+	used := stale
 	used.LastTOTPStep = 9
 	s.do(command.UserSecretSet, state.UserSecretChange{Secret: used, TOTP: true, Revision: revision})
-	reads.Password = argon + "newer"
-	s.do(command.UserSecretSet, state.UserSecretChange{Secret: reads, TOTP: true, Revision: revision})
-	if got, _ := read(); got.Password != reads.Password || got.LastTOTPStep != 9 {
+	stale.Password = passwordHash + "newer"
+	s.do(command.UserSecretSet, state.UserSecretChange{Secret: stale, TOTP: true, Revision: revision})
+	if got, _ := read(); got.Password != stale.Password || got.LastTOTPStep != 9 {
 		t.Errorf("the code of step 9 works again: %d", got.LastTOTPStep)
 	}
 }
 
 func TestExtensionsHaveUniqueNamesAndSecrets(t *testing.T) {
-	s := furnished(t)
-	secret := &state.ExtensionSecret{MD5: hash('0')[7:39], SHA256: hash('0')[7:]}
+	s := sampleSite(t)
+	secret := &state.ExtensionSecret{MD5: fileHash('0')[hexStart:md5End], SHA256: fileHash('0')[hexStart:]}
 	s.refused("secret_missing", command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: 10001, Username: "0001"}})
 	s.do(command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: 10001, Username: "0001"}, Secret: secret})
 	s.refused("username_taken", command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: 10002, Username: "0001"}, Secret: secret})
@@ -189,7 +190,7 @@ func TestExtensionsHaveUniqueNamesAndSecrets(t *testing.T) {
 }
 
 func TestASecretIsInNoEvent(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	for _, e := range s.events {
 		switch e.Data.(type) {
 		case state.UserSecret, state.ExtensionSecret, state.UserChange, state.ExtensionChange:
@@ -199,7 +200,7 @@ func TestASecretIsInNoEvent(t *testing.T) {
 }
 
 func TestABatchIsAllOrNothing(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	good := s.command(command.GroupSet, state.Group{Number: 10110, Name: "a", Kind: state.TalkGroup})
 	bad := s.command(command.GroupSet, state.Group{Number: 10001, Name: "b", Kind: state.TalkGroup})
 	s.refused("number_taken", command.Batch, state.BatchChange{Commands: []command.Command{good, bad}})
@@ -214,7 +215,7 @@ func TestABatchIsAllOrNothing(t *testing.T) {
 }
 
 func TestACommandThatWritesTooMuchIsRefusedEverywhere(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	var many []command.Command
 	for i := range 4000 {
 		many = append(many, s.command(command.UnitSet, state.Unit{Number: fusion.Number(30001 + i), Name: "x", Kind: state.PersonUnit}))
@@ -223,7 +224,7 @@ func TestACommandThatWritesTooMuchIsRefusedEverywhere(t *testing.T) {
 }
 
 func TestThePhonesOfAPositionAreExtensionsEachOnceAndFew(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	secret := &state.ExtensionSecret{MD5: strings.Repeat("a", 32), SHA256: strings.Repeat("b", 64)}
 	s.do(command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: 10002, Username: "8002"}, Secret: secret})
 	s.refused("extension_unknown", command.PositionSet, state.Position{Number: 10210, Name: "x", Phones: []fusion.Number{10001}})
@@ -233,8 +234,8 @@ func TestThePhonesOfAPositionAreExtensionsEachOnceAndFew(t *testing.T) {
 }
 
 func TestADeletedTelephoneLeavesItsPositions(t *testing.T) {
-	s := furnished(t)
-	s.raise(6)
+	s := sampleSite(t)
+	s.upgradeTo(6)
 	secret := &state.ExtensionSecret{MD5: strings.Repeat("a", 32), SHA256: strings.Repeat("b", 64)}
 	phones := []fusion.Number{10001, 10002, 10003}
 	for _, n := range phones {
@@ -244,7 +245,7 @@ func TestADeletedTelephoneLeavesItsPositions(t *testing.T) {
 	position := func() state.Position { return must[state.Position](t)(s.view().Position(10210)) }
 	s.do(command.ExtensionDelete, state.NumberKey{Number: 10001}) // older nodes keep it in the position
 	s.refused("extension_unknown", command.PositionSet, position())
-	s.raise(7)
+	s.upgradeTo(7)
 	s.do(command.PositionSet, position())
 	s.do(command.ExtensionDelete, state.NumberKey{Number: 10002})
 	s.do(command.PositionSet, position())

@@ -8,17 +8,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// exercising begins an exercise at a cluster version, and plays its scripted alert.
-func exercising(t *testing.T, version uint32) (s *site, exercise, scripted fusion.ID) {
-	s = furnished(t)
-	s.raise(version)
+// siteInExercise begins an exercise at a cluster version, and plays its scripted alert.
+func siteInExercise(t *testing.T, version uint32) (s *site, exercise, scripted fusion.ID) {
+	s = sampleSite(t)
+	s.upgradeTo(version)
 	landslide := state.Inject{Kind: state.AlertInject, Title: "滑坡", From: 10002}
 	exercise = s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛", Injects: []state.Inject{landslide}})
 	return s, exercise, s.do(command.InjectPlay, state.InjectChange{Exercise: exercise, N: 1})
 }
 
 func TestEndOfAnExerciseEndsItsScriptedAlertsAndOrdersButNoPersonsAlert(t *testing.T) {
-	s, x, scripted := exercising(t, state.ClusterVersion)
+	s, x, scripted := siteInExercise(t, state.ClusterVersion)
 	person := s.do(command.AlertRaise, state.Alert{Unit: 10001})
 	order := state.RollCall{
 		ID: fusion.ID{7}, Group: 10100, Lines: 1, Start: 1, Order: "撤离", Called: []state.RollEntry{{Unit: 10002}},
@@ -39,7 +39,7 @@ func TestEndOfAnExerciseEndsItsScriptedAlertsAndOrdersButNoPersonsAlert(t *testi
 }
 
 func TestEndOfAnExerciseInAnOlderLogLeavesItsAlertsOpen(t *testing.T) {
-	s, x, _ := exercising(t, 9)
+	s, x, _ := siteInExercise(t, 9)
 	s.do(command.ExerciseEnd, state.IDKey{ID: x})
 	if open := must[[]state.Alert](t)(s.view().OpenAlerts()); len(open) != 1 {
 		t.Errorf("open alerts: %+v", open)
@@ -47,7 +47,7 @@ func TestEndOfAnExerciseInAnOlderLogLeavesItsAlertsOpen(t *testing.T) {
 }
 
 func TestAlertDuringAnExerciseCanBeDeclaredRealUnlessItIsScripted(t *testing.T) {
-	s, _, scripted := exercising(t, state.ClusterVersion)
+	s, _, scripted := siteInExercise(t, state.ClusterVersion)
 	s.refused("alert_scripted", command.AlertReal, state.IDKey{ID: scripted})
 	marked := s.do(command.AlertRaise, state.Alert{Unit: 10001, Text: "落水"})
 	actual := must[state.Alert](t)(s.view().Alert(s.do(command.AlertReal, state.IDKey{ID: marked})))
@@ -58,7 +58,7 @@ func TestAlertDuringAnExerciseCanBeDeclaredRealUnlessItIsScripted(t *testing.T) 
 }
 
 func TestTheWordsOfSomebodyWithARealAlertAreRealDuringAnExercise(t *testing.T) {
-	s, _, _ := exercising(t, state.ClusterVersion)
+	s, _, _ := siteInExercise(t, state.ClusterVersion)
 	marks := func() (got [4]string) {
 		for i, m := range []state.Message{
 			{From: 10001, To: []fusion.Number{10002}},
@@ -72,34 +72,34 @@ func TestTheWordsOfSomebodyWithARealAlertAreRealDuringAnExercise(t *testing.T) {
 		got[3] = s.reportOf(s.do(command.ReportGive, report)).Exercise
 		return got
 	}
-	played := [4]string{"防汛", "防汛", "防汛", "防汛"}
+	allMarked := [4]string{"防汛", "防汛", "防汛", "防汛"}
 	marked := s.do(command.AlertRaise, state.Alert{Unit: 10001})
 	before := marks()
 	actual := s.do(command.AlertReal, state.IDKey{ID: marked})
 	during := marks()
 	s.do(command.AlertClear, state.AlertChange{ID: actual})
-	if after := marks(); before != played || during != [4]string{2: "防汛"} || after != played {
+	if after := marks(); before != allMarked || during != [4]string{2: "防汛"} || after != allMarked {
 		t.Errorf("before the real alert: %q; during it: %q; after it: %q", before, during, after)
 	}
 }
 
 func TestEntriesAreAsRealAsTheirSubject(t *testing.T) {
-	s, x, _ := exercising(t, state.ClusterVersion)
+	s, x, _ := siteInExercise(t, state.ClusterVersion)
 	mark := func(e state.Entry) string {
 		return must[state.Entry](t)(s.view().Entry(s.do(command.EntryAdd, e))).Exercise
 	}
 	if got := mark(state.Entry{Kind: state.NodeDownEntry, Text: "node-2"}); got != "" {
 		t.Errorf("a failure has the mark %q", got)
 	}
-	played := s.do(command.IncidentOpen, state.IncidentOpening{Title: "滑坡"})
+	incident := s.do(command.IncidentOpen, state.IncidentOpening{Title: "滑坡"})
 	s.do(command.ExerciseEnd, state.IDKey{ID: x})
-	if got := mark(state.Entry{Kind: state.NoteEntry, Text: "已处置", Incident: played}); got != "防汛" {
+	if got := mark(state.Entry{Kind: state.NoteEntry, Text: "已处置", Incident: incident}); got != "防汛" {
 		t.Errorf("a late note about the exercise's incident has the mark %q", got)
 	}
 }
 
 func TestAnIncidentThatIsOpenedFromSomethingRealIsRealDuringAnExercise(t *testing.T) {
-	s, _, scripted := exercising(t, state.ClusterVersion)
+	s, _, scripted := siteInExercise(t, state.ClusterVersion)
 	text := s.do(command.MessagePost, state.Message{To: []fusion.Number{10001}, Text: "救命",
 		Precedence: fusion.Immediate, Outside: &state.Outside{Number: "13999990000"}})
 	emergency := s.do(command.AlertRaise, state.Alert{Unit: 10001, Device: state.EmergencyCall})
@@ -116,7 +116,7 @@ func TestAnIncidentThatIsOpenedFromSomethingRealIsRealDuringAnExercise(t *testin
 }
 
 func TestAnUnansweredEmergencyCallIsRealDuringAnExercise(t *testing.T) {
-	s, _, _ := exercising(t, state.ClusterVersion)
+	s, _, _ := siteInExercise(t, state.ClusterVersion)
 	raised := s.do(command.AlertRaise, state.Alert{Unit: 10001, Device: state.EmergencyCall})
 	if a := must[state.Alert](t)(s.view().Alert(raised)); a.Exercise != "" {
 		t.Errorf("marked %q", a.Exercise)
@@ -124,7 +124,7 @@ func TestAnUnansweredEmergencyCallIsRealDuringAnExercise(t *testing.T) {
 }
 
 func TestAnAlertThatWasPressedBeforeAnExerciseBeganIsReal(t *testing.T) {
-	s, id, _ := exercising(t, state.ClusterVersion)
+	s, id, _ := siteInExercise(t, state.ClusterVersion)
 	began := must[state.Exercise](t)(s.view().Exercise(id)).Began
 	for pressed, mark := range map[state.Millis]string{began - 1: "", began: "防汛"} {
 		raised := s.do(command.AlertRaise, state.Alert{Unit: 10001, Raised: pressed, Came: began})

@@ -11,7 +11,8 @@ import (
 
 const lateNote = "（请核实：演练期间发出，演练结束后才收到）"
 
-// lateTexts sends one of each kind that can wait for a network, and returns their texts. None may be marked.
+// lateTexts sends a message, a coded report, a report and an alert that were all written earlier, and returns
+// their stored texts. It checks that none has an exercise's mark.
 func lateTexts(s *site, written state.Millis) map[string]string {
 	s.t.Helper()
 	post := func(text string) state.Message {
@@ -20,7 +21,7 @@ func lateTexts(s *site, written state.Millis) map[string]string {
 	}
 	message, coded := post("救命"), s.reportOf(post(codedText).ID.Derive("report"))
 	report := s.reportOf(s.do(command.ReportGive, state.FieldReport{Unit: 10001, Stage: state.FirstReport, Form: landslide(0), Written: written}))
-	raised := s.do(command.AlertRaise, state.Alert{Unit: 10001, Raised: written, Came: state.Millis(s.at)})
+	raised := s.do(command.AlertRaise, state.Alert{Unit: 10001, Raised: written, Came: state.Millis(s.now)})
 	alert := must[state.Alert](s.t)(s.view().Alert(raised))
 	if marks := message.Exercise + coded.Exercise + report.Exercise + alert.Exercise; marks != "" {
 		s.t.Errorf("marked %q", marks)
@@ -39,7 +40,7 @@ func TestWhatIsWrittenInAnExerciseAndArrivesAfterItAsksToBeChecked(t *testing.T)
 		"at its end":          {func(x state.Exercise) state.Millis { return x.Ended }, false},
 	} {
 		for _, anotherGoesOn := range []bool{false, true} {
-			s, id, _ := exercising(t, state.ClusterVersion)
+			s, id, _ := siteInExercise(t, state.ClusterVersion)
 			s.do(command.ExerciseEnd, state.IDKey{ID: id})
 			if anotherGoesOn {
 				s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "抗震"})
@@ -56,10 +57,10 @@ func TestWhatIsWrittenInAnExerciseAndArrivesAfterItAsksToBeChecked(t *testing.T)
 func TestATerminalsWordsFromAnExerciseThatHasEndedAskToBeChecked(t *testing.T) {
 	home, terminal := withTerminal(t)
 	exercise := home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
-	terminal.at = home.at + 10_000
-	message := terminal.do(command.MessagePost, state.Message{From: unit, To: []fusion.Number{10100}, Text: "救命"})
-	alert := terminal.do(command.AlertRaise, state.Alert{Unit: unit})
-	home.at = terminal.at + 10_000
+	terminal.now = home.now + 10_000
+	message := terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: "救命"})
+	alert := terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit})
+	home.now = terminal.now + 10_000
 	home.do(command.ExerciseEnd, state.IDKey{ID: exercise})
 	exchange(home, terminal)
 	m, a := must[state.Message](t)(home.view().Message(message)), must[state.Alert](t)(home.view().Alert(alert))

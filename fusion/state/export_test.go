@@ -29,7 +29,7 @@ func HashDefinitions(r kv.Reader) ([]byte, error) {
 	return h.Sum(nil), plain.Failed()
 }
 
-// rewrite sets the revisions of records to 0.
+// rewrite changes each record of a table with f.
 func rewrite[T any](o *kv.Overlay, t kv.Table, f func(*T)) {
 	for _, k := range kv.Keys(o, t.Key(), 0) {
 		rec, _ := kv.Get[T](o, k)

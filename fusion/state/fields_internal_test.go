@@ -19,7 +19,8 @@ var recordFields = flag.Bool("release", false, "record today's payload fields as
 const releasedFields = "testdata/released-fields.txt"
 
 // opFieldsSince gives the cluster version of each op, and field of an op, that came after the last release. An
-// older site holds such an op back, so the sender must do without it there, or be able to wait.
+// older site holds such an op back, so the sender must do without it there, or be able to wait. A name is the
+// op's type number, followed by the CBOR keys that lead to the field.
 var opFieldsSince = map[string]uint32{
 	"op 76": 10, "op 77": 10, "op 78": 10, "op 84": 10, "op 85": 10, "op 86": 10, "op 87": 10, "op 88": 10,
 	// The obstacles and stand-ins of a notice's evidence.
@@ -45,12 +46,12 @@ type field struct {
 	fill func(payload reflect.Value)
 }
 
-// fieldsOf lists a type's field and all fields below it. at finds the field in a payload.
-func fieldsOf(name, parent string, t reflect.Type, at func(reflect.Value) reflect.Value) []field {
-	all := []field{{name, parent, func(v reflect.Value) { fill(at(v)) }}}
+// fieldsOf lists a field of type t and all fields below it. The function locate finds the field in a payload.
+func fieldsOf(name, parent string, t reflect.Type, locate func(reflect.Value) reflect.Value) []field {
+	all := []field{{name, parent, func(v reflect.Value) { fill(locate(v)) }}}
 	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map {
-		outer := at
-		t, at = t.Elem(), func(v reflect.Value) reflect.Value { return element(outer(v)) }
+		outer := locate
+		t, locate = t.Elem(), func(v reflect.Value) reflect.Value { return element(outer(v)) }
 	}
 	if t.Kind() != reflect.Struct {
 		return all
@@ -60,7 +61,7 @@ func fieldsOf(name, parent string, t reflect.Type, at func(reflect.Value) reflec
 		if !f.IsExported() || f.Anonymous && key == "" || key == "-" {
 			continue
 		}
-		inner := func(v reflect.Value) reflect.Value { return at(v).FieldByIndex(f.Index) }
+		inner := func(v reflect.Value) reflect.Value { return locate(v).FieldByIndex(f.Index) }
 		all = append(all, fieldsOf(name+" "+cmp.Or(key, f.Name), name, f.Type, inner)...)
 	}
 	return all
@@ -82,7 +83,7 @@ func element(v reflect.Value) reflect.Value {
 	return x
 }
 
-// fill gives a value something else than zero.
+// fill sets a value to something other than zero.
 func fill(v reflect.Value) {
 	switch {
 	case v.CanInt():
@@ -108,14 +109,14 @@ func fill(v reflect.Value) {
 	}
 }
 
-func whole(v reflect.Value) reflect.Value { return v }
+func identity(v reflect.Value) reflect.Value { return v }
 
 // released returns the last release's cluster version, and whether it knows a field.
 func released(t *testing.T) (version uint32, knows func(string) bool) {
 	data, err := os.ReadFile(releasedFields)
 	lines := strings.Split(string(data), "\n")
-	if _, bad := fmt.Sscanf(lines[0], "cluster version %d", &version); err != nil || bad != nil {
-		t.Fatal(err, bad)
+	if _, scanErr := fmt.Sscanf(lines[0], "cluster version %d", &version); err != nil || scanErr != nil {
+		t.Fatal(err, scanErr)
 	}
 	return version, func(name string) bool { return name == "" || slices.Contains(lines, name) }
 }
@@ -124,7 +125,7 @@ func released(t *testing.T) (version uint32, knows func(string) bool) {
 func TestANewFieldOfACommandNeedsANewClusterVersion(t *testing.T) {
 	version, knows := released(t)
 	for typ, rule := range declared.commands {
-		for _, f := range fieldsOf(fmt.Sprint("command ", typ), "", rule.payload, whole) {
+		for _, f := range fieldsOf(fmt.Sprint("command ", typ), "", rule.payload, identity) {
 			if knows(f.name) || !knows(f.parent) || slices.Contains(neverProposed, f.name) {
 				continue
 			}
@@ -143,7 +144,7 @@ func TestANewFieldOfACommandNeedsANewClusterVersion(t *testing.T) {
 func TestANewFieldOfAnOpNamesItsClusterVersion(t *testing.T) {
 	version, knows := released(t)
 	for typ, rule := range declared.ops {
-		for _, f := range fieldsOf(fmt.Sprint("op ", typ), "", rule.payload, whole) {
+		for _, f := range fieldsOf(fmt.Sprint("op ", typ), "", rule.payload, identity) {
 			since := opFieldsSince[f.name]
 			if !knows(f.name) && knows(f.parent) && (since <= version || since > ClusterVersion) {
 				t.Errorf("%s (%s) needs a cluster version above %d in opFieldsSince", f.name, rule.payload, version)
@@ -155,7 +156,7 @@ func TestANewFieldOfAnOpNamesItsClusterVersion(t *testing.T) {
 // allFields lists the names of all payloads' fields.
 func allFields() (names []string) {
 	add := func(name string, t reflect.Type) {
-		for _, f := range fieldsOf(name, "", t, whole) {
+		for _, f := range fieldsOf(name, "", t, identity) {
 			names = append(names, f.name)
 		}
 	}

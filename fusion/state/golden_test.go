@@ -105,46 +105,47 @@ func goldenLog(t *testing.T) []command.Command {
 		add(command.GroupSet, state.Group{Number: fusion.Number(10100 + i), Name: fmt.Sprint("组", i), Kind: state.TalkGroup, Precedence: fusion.Routine, Open: i == 3})
 	}
 	add(command.GroupSet, state.Group{Number: 10001, Name: "number taken", Kind: state.TalkGroup})
-	add(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10001, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: argon}})
-	add(command.UserSet, state.UserChange{User: state.User{Name: "sec", Unit: 10002, Roles: []fusion.Role{fusion.SecurityAdmin}}, Secret: &state.UserSecret{Password: argon}})
-	add(command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: 10003, Username: "0003", VAD: true}, Secret: &state.ExtensionSecret{MD5: hash('1')[7:39], SHA256: hash('2')[7:]}})
+	add(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10001, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: passwordHash}})
+	add(command.UserSet, state.UserChange{User: state.User{Name: "sec", Unit: 10002, Roles: []fusion.Role{fusion.SecurityAdmin}}, Secret: &state.UserSecret{Password: passwordHash}})
+	add(command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: 10003, Username: "0003", VAD: true},
+		Secret: &state.ExtensionSecret{MD5: fileHash('1')[hexStart:md5End], SHA256: fileHash('2')[hexStart:]}})
 	add(command.PositionSet, state.Position{Number: 10200, Name: "值班席", DutyPhone: 10003})
 	add(command.PositionTake, state.HandoverChange{Position: 10200, To: "zhang", Note: "早班"})
 	for i := range 4 {
 		add(command.MemberSet, state.Member{Group: 10100, Unit: fusion.Number(10001 + i), Talk: i != 3, Priority: uint8(i)})
 	}
 	patch := add(command.PatchSet, state.Patch{Name: "联合", Groups: []fusion.Number{10101, 10100}})
-	add(command.FileStored, file())
+	add(command.FileStored, sampleFile())
 	lat, lon := 30.572815, 104.066801
 	alert := add(command.AlertRaise, state.Alert{Unit: 10002, Group: 10100, Text: "塌方", Lat: &lat, Lon: &lon})
 	add(command.AlertEscalate, state.AlertChange{ID: alert, Stage: 1})
 	add(command.AlertAck, state.AlertChange{ID: alert, Position: 10200})
 	for i := range 12 {
 		id := add(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10002, 10100, 10200}, Text: fmt.Sprint("第", i, "号大坝水位上涨，请立即转移 Dam No.", i),
-			Precedence: fusion.Precedence(i % 5), Sign: i%3 == 0, Attachments: []state.Attachment{file()}})
+			Precedence: fusion.Precedence(i % 5), Sign: i%3 == 0, Attachments: []state.Attachment{sampleFile()}})
 		add(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.ReceiptState(1 + i%4)})
 		add(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10003, State: state.Read})
 	}
 	for i := range 5 {
-		add(command.BurstIndex, burst(state.Millis(start+int64(i)*7000), 10100, 10101))
+		add(command.BurstIndex, burst(state.Millis(startTime+int64(i)*7000), 10100, 10101))
 	}
-	add(command.CallLog, state.CallRecord{FromName: "13800000000", Outside: true, Position: 10200, Start: state.Millis(start), End: state.Millis(start + 9000), Result: "missed"})
+	add(command.CallLog, state.CallRecord{FromName: "13800000000", Outside: true, Position: 10200, Start: state.Millis(startTime), End: state.Millis(startTime + 9000), Result: "missed"})
 	add(command.AuditAdd, state.Audit{Action: "break_in", Target: "10100", Result: "ok", Detail: "强插"})
 	add(command.PositionTake, state.HandoverChange{Position: 10200, To: "sec", Note: "中班"})
 	add(command.AlertClear, state.AlertChange{ID: alert})
 	add(command.PatchPart, state.IDKey{ID: patch})
-	log = append(log, log[7:20]...)
+	log = append(log, log[7:20]...) // repeated commands
 	add(command.Batch, state.BatchChange{Commands: []command.Command{
-		s.command(command.GroupSet, state.Group{Number: 10110, Name: "临时", Kind: state.TemporaryGroup, Ends: state.Millis(s.at + 600_000)}),
+		s.command(command.GroupSet, state.Group{Number: 10110, Name: "临时", Kind: state.TemporaryGroup, Ends: state.Millis(s.now + 600_000)}),
 		s.command(command.MemberSet, state.Member{Group: 10110, Unit: 10005, Talk: true}),
 	}})
-	s.at += 200 * 24 * 3600 * 1000
+	s.now += 200 * 24 * 3600 * 1000
 	for range 3 {
-		add(command.Expire, state.ExpireChange{Now: state.Millis(s.at), Messages: state.Millis(start + 60_000), Recordings: state.Millis(start + 20_000), Audit: state.Millis(start + 20_000)})
+		add(command.Expire, state.ExpireChange{Now: state.Millis(s.now), Messages: state.Millis(startTime + 60_000), Recordings: state.Millis(startTime + 20_000), Audit: state.Millis(startTime + 20_000)})
 	}
 	add(command.EventsTrim, state.SeqKey{Seq: 30})
 	add(command.GroupDelete, state.NumberKey{Number: 10103})
-	for len(log)%10 != 0 {
+	for len(log)%10 != 0 { // so that the log ends with a hash
 		add(command.AuditAdd, state.Audit{Action: "login", Target: "zhang", Result: "ok"})
 	}
 	return log
@@ -163,8 +164,8 @@ func goldenConference(t *testing.T) []command.Command {
 	for i := range 3 {
 		add(command.UnitSet, state.Unit{Number: fusion.Number(10001 + i), Name: fmt.Sprint("席位", i), Kind: state.PersonUnit})
 	}
-	add(command.GroupSet, state.Group{Number: hall, Name: "会商", Kind: state.TemporaryGroup, Ends: state.Millis(s.at + 1e9)})
-	id := add(command.ConferenceOpen, state.ConferenceOpening{Group: hall, Name: "会商", Opener: 10001, Line: []fusion.Number{10001, 10002}, Called: []fusion.Number{10002, 10003}})
+	add(command.GroupSet, state.Group{Number: meetingGroup, Name: "会商", Kind: state.TemporaryGroup, Ends: state.Millis(s.now + 1e9)})
+	id := add(command.ConferenceOpen, state.ConferenceOpening{Group: meetingGroup, Name: "会商", Opener: 10001, Line: []fusion.Number{10001, 10002}, Called: []fusion.Number{10002, 10003}})
 	here := state.Attendance{Conference: id, Node: "a", People: []state.Presence{{Unit: 10001, Name: "席位0", Via: "console"}, {Unit: 10002, Name: "席位1", Via: "phone"}, {Name: "13800000000", Via: "outside"}}}
 	add(command.ConferenceAttend, here)
 	for _, a := range []state.ConferenceActing{

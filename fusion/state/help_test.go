@@ -9,30 +9,36 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-const start = int64(1_800_000_000_000)
+const startTime = int64(1_800_000_000_000) // ms since 1970
 
-const argon = "$argon2id$v=19$m=65536,t=3,p=2$c2FsdA$aGFzaA"
+const passwordHash = "$argon2id$v=19$m=65536,t=3,p=2$c2FsdA$aGFzaA"
 
 // site is a state under test: a Machine on a Memory. Its clock advances by a second with each command.
 type site struct {
-	t      testing.TB
-	m      *state.Machine
-	mem    *kv.Memory
-	at     int64
-	n      uint64
-	events []state.Event
+	t            testing.TB
+	machine      *state.Machine
+	mem          *kv.Memory
+	now          int64  // ms since 1970
+	commandCount uint64 // makes the request IDs
+	events       []state.Event
 }
 
+// A fileHash is "sha256:" and 64 hexadecimal digits. Tests cut telephones' password digests from it.
+const (
+	hexStart = len("sha256:")
+	md5End   = hexStart + 32
+)
+
 func newSite(t testing.TB) *site {
-	return &site{t: t, m: state.New(), mem: kv.NewMemory(), at: start}
+	return &site{t: t, machine: state.New(), mem: kv.NewMemory(), now: startTime}
 }
 
 func (s *site) command(typ command.Type, payload any) command.Command {
 	s.t.Helper()
-	s.n++
-	s.at += 1000
-	id := fusion.ID{0xff, byte(s.n >> 24), byte(s.n >> 16), byte(s.n >> 8), byte(s.n)}
-	cmd, err := command.New(typ, id, uint64(s.at)<<16, s.at, "zhang", payload)
+	s.commandCount++
+	s.now += 1000
+	id := fusion.ID{0xff, byte(s.commandCount >> 24), byte(s.commandCount >> 16), byte(s.commandCount >> 8), byte(s.commandCount)}
+	cmd, err := command.New(typ, id, uint64(s.now)<<16, s.now, "zhang", payload)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -41,7 +47,7 @@ func (s *site) command(typ command.Type, payload any) command.Command {
 
 func (s *site) apply(cmd command.Command) state.Result {
 	s.t.Helper()
-	res, events, err := s.m.Apply(s.mem, cmd, s.n)
+	res, events, err := s.machine.Apply(s.mem, cmd, s.commandCount)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -62,16 +68,16 @@ func (s *site) do(typ command.Type, payload any) fusion.ID {
 // refused applies a command that must be refused with this reason.
 func (s *site) refused(reason string, typ command.Type, payload any) {
 	s.t.Helper()
-	before := s.objects()
+	before := s.lastEvent()
 	if res := s.apply(s.command(typ, payload)); res.Reason != reason {
 		s.t.Fatalf("command %d: got %+v, want %s", typ, res, reason)
 	}
-	if after := s.objects(); before != after {
+	if after := s.lastEvent(); before != after {
 		s.t.Fatalf("a refused command changed the state: last event %d, then %d", before, after)
 	}
 }
 
-func (s *site) objects() uint64 {
+func (s *site) lastEvent() uint64 {
 	last, err := s.view().LastEvent()
 	if err != nil {
 		s.t.Fatal(err)
@@ -101,8 +107,9 @@ func must[T any](t testing.TB) func(T, error) T {
 	}
 }
 
-// furnished is a site with units, groups, a position, a user and a file.
-func furnished(t testing.TB) *site {
+// sampleSite returns site 1 with units 10001 to 10003, groups 10100 and 10101, position 10200, the dispatcher
+// zhang (10001) and a file. Unit 10002 is a member of 10100.
+func sampleSite(t testing.TB) *site {
 	s := newSite(t)
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县指挥中心", Realm: "guantong", Incarnation: 1})
 	for i, name := range []string{"值班员", "抢险一队", "抢险二队"} {
@@ -112,17 +119,17 @@ func furnished(t testing.TB) *site {
 		s.do(command.GroupSet, state.Group{Number: fusion.Number(10100 + i), Name: name, Kind: state.TalkGroup, Precedence: fusion.Routine})
 	}
 	s.do(command.PositionSet, state.Position{Number: 10200, Name: "值班席"})
-	s.do(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10001, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: argon}})
+	s.do(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10001, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: passwordHash}})
 	s.do(command.MemberSet, state.Member{Group: 10100, Unit: 10002, Talk: true})
-	s.do(command.FileStored, file())
+	s.do(command.FileStored, sampleFile())
 	return s
 }
 
-func file() state.Attachment {
-	return state.Attachment{Hash: hash('a'), Name: "大坝.jpg", Type: "image/jpeg", Size: 100}
+func sampleFile() state.Attachment {
+	return state.Attachment{Hash: fileHash('a'), Name: "大坝.jpg", Type: "image/jpeg", Size: 100}
 }
 
-func hash(c byte) string {
+func fileHash(c byte) string {
 	h := []byte("sha256:")
 	for range 64 {
 		h = append(h, c)
@@ -130,6 +137,6 @@ func hash(c byte) string {
 	return string(h)
 }
 
-func post(to ...fusion.Number) state.Message {
+func messageTo(to ...fusion.Number) state.Message {
 	return state.Message{From: 10001, To: to, Text: "水位上涨", Precedence: fusion.Routine}
 }

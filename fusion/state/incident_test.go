@@ -12,7 +12,7 @@ import (
 
 // atDesk is a site whose dispatcher zhang sits at position 10200.
 func atDesk(t *testing.T) *site {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.do(command.PositionTake, state.HandoverChange{Position: 10200, To: "zhang"})
 	return s
@@ -47,19 +47,19 @@ func TestAnIncidentGoesFromTheFirstWordToItsResult(t *testing.T) {
 	before := len(s.entries())
 	s.do(command.IncidentSet, state.IncidentChange{ID: id, Title: " "}) // changes and logs nothing
 	if len(s.entries()) != before {
-		t.Error("a change of nothing is in the log")
+		t.Error("an empty change was logged")
 	}
 	s.refused("incident_is_so", command.IncidentSet, state.IncidentChange{ID: id, State: state.IncidentClosed, Result: "三人获救"})
 	x := must[state.Incident](t)(s.view().Incident(id))
 	if x.Title != "张村桥梁垮塌" || x.Place != "张村" || x.Level != 2 || x.Result != "三人获救" || x.ClosedBy != "zhang" {
 		t.Errorf("%+v", x)
 	}
-	var told []string
+	var logged []string
 	for _, e := range s.entries() { // who did what when, the newest first
-		told = append(told, string(e.Change.State)+e.Change.Result)
+		logged = append(logged, string(e.Change.State)+e.Change.Result)
 	}
-	if want := []string{"closed三人获救", "", "open"}; !slices.Equal(told, want) {
-		t.Errorf("the log says %q", told)
+	if want := []string{"closed三人获救", "", "open"}; !slices.Equal(logged, want) {
+		t.Errorf("the log says %q", logged)
 	}
 	s.do(command.IncidentSet, state.IncidentChange{ID: id, State: state.IncidentOpen}) // closed by mistake
 	if x := must[state.Incident](t)(s.view().Incident(id)); x.Result != "" || x.Closed != 0 || len(must[[]state.Incident](t)(s.view().OpenIncidents())) != 1 {
@@ -75,10 +75,11 @@ func TestWhatADeskBeginsIsFiledUnderItsIncident(t *testing.T) {
 	s.do(command.MessagePost, post) // the position works on no incident yet
 	s.do(command.PositionIncident, state.PositionIncidentChange{Position: 10200, Incident: id})
 	message := s.do(command.MessagePost, post)
-	placed := s.do(command.CallLog, state.CallRecord{From: 10001, ToDigits: "13800000000", By: "zhang", Start: state.Millis(s.at), Result: "answered"})
+	placed := s.do(command.CallLog, state.CallRecord{From: 10001, ToDigits: "13800000000", By: "zhang", Start: state.Millis(s.now), Result: "answered"})
 	// An answered call may be about anything.
-	s.do(command.CallLog, state.CallRecord{FromName: "139", Position: 10200, By: "zhang", Start: state.Millis(s.at), Result: "answered"})
-	order := s.do(command.RollCallSet, state.RollCall{ID: fusion.ID{0xff, 0, 0, byte((s.n + 1) >> 8), byte(s.n + 1)}, Group: 10100, Lines: 1, By: "zhang", Start: 5, Order: "撤离",
+	s.do(command.CallLog, state.CallRecord{FromName: "139", Position: 10200, By: "zhang", Start: state.Millis(s.now), Result: "answered"})
+	// A new roll-call must have the ID that the next command will get.
+	order := s.do(command.RollCallSet, state.RollCall{ID: fusion.ID{0xff, 0, 0, byte((s.commandCount + 1) >> 8), byte(s.commandCount + 1)}, Group: 10100, Lines: 1, By: "zhang", Start: 5, Order: "撤离",
 		Called: []state.RollEntry{{Unit: 10002, State: state.RollWaiting}}})
 	s.do(command.PatchSet, state.Patch{Name: "联合", Groups: []fusion.Number{10100, 10101}})
 	patched := s.entries()[0]
@@ -146,20 +147,20 @@ func TestEveryOpenIncidentIsListedWithWhatBelongsToIt(t *testing.T) {
 		after, more = last, !last.IsZero()
 	}
 	if len(seen) != many || pages != 3 {
-		t.Errorf("what belongs to %d incidents in %d pages", len(seen), pages)
+		t.Errorf("got the items of %d incidents in %d pages", len(seen), pages)
 	}
 }
 
 func TestAnEntryIsStruckThroughAndNeverChanged(t *testing.T) {
 	s := atDesk(t)
 	first := s.do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Position: 10200, Text: "14:05 张村来电：桥已封闭"})
-	right := s.do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "是李村", Corrects: first})
+	correction := s.do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "是李村", Corrects: first})
 	old := must[state.Entry](t)(s.view().Entry(first))
-	if old.Text != "14:05 张村来电：桥已封闭" || old.Corrected != right || old.By != "zhang" {
+	if old.Text != "14:05 张村来电：桥已封闭" || old.Corrected != correction || old.By != "zhang" {
 		t.Errorf("%+v", old)
 	}
 	// A correction may be corrected too.
-	s.do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "是王村", Corrects: right})
+	s.do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "是王村", Corrects: correction})
 	s.refused("entry_empty", command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "  "})
 	s.refused("bad_entry", command.EntryAdd, state.Entry{Kind: state.PatchedEntry, Text: "x"})
 	s.do(command.PatchSet, state.Patch{Name: "联合", Groups: []fusion.Number{10100, 10101}})
@@ -192,7 +193,7 @@ func TestIncidentsAndEntriesAreKeptAsLongAsMessages(t *testing.T) {
 	closed := s.do(command.IncidentOpen, state.IncidentOpening{Title: "误报"})
 	filed := s.do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "水位 3.2 米", Incident: open})
 	s.do(command.IncidentSet, state.IncidentChange{ID: closed, State: state.IncidentClosed, Result: "误报"})
-	x := state.ExpireChange{Now: state.Millis(s.at), Messages: state.Millis(s.at + 10_000)}
+	x := state.ExpireChange{Now: state.Millis(s.now), Messages: state.Millis(s.now + 10_000)}
 	for range 2 { // an incident's entries are deleted after it
 		s.do(command.Expire, x)
 	}
@@ -206,7 +207,7 @@ func TestIncidentsAndEntriesAreKeptAsLongAsMessages(t *testing.T) {
 }
 
 func TestOlderNodesGetNoneOfIt(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.VersionRaise, state.VersionChange{Version: 4})
 	s.do(command.PatchSet, state.Patch{Name: "联合", Groups: []fusion.Number{10100, 10101}})
 	if all := s.entries(); len(all) != 0 {

@@ -14,7 +14,7 @@ import (
 func TestAnInvitationEnrolsTheOneSiteThatItIsForOnceAndInTime(t *testing.T) {
 	s := federated(t, 1)
 	hash := bytes.Repeat([]byte{7}, 32)
-	expires := func(seconds int64) state.Millis { return state.Millis(s.at + seconds*1000) }
+	expires := func(seconds int64) state.Millis { return state.Millis(s.now + seconds*1000) }
 	s.refused("bad_peer", command.SiteInvite, state.SiteInvitation{Hash: hash, Site: 1, Expires: expires(60)})
 	s.refused("bad_token", command.SiteInvite, state.SiteInvitation{Hash: hash[1:], Site: 3, Expires: expires(60)})
 	s.refused("bad_end", command.SiteInvite, state.SiteInvitation{Hash: hash, Site: 3, Expires: expires(-60)})
@@ -31,9 +31,10 @@ func TestAnInvitationEnrolsTheOneSiteThatItIsForOnceAndInTime(t *testing.T) {
 	if p := must[state.Peer](t)(s.view().Peer(3)); p.Cut != 0 || p.Since == 0 {
 		t.Fatalf("%+v", p)
 	}
+	// An expired token is refused, and all attempts are audited.
 	late := bytes.Repeat([]byte{9}, 32)
 	s.do(command.SiteInvite, state.SiteInvitation{Hash: late, Site: 5, Expires: expires(60)})
-	s.at += 61_000
+	s.now += 61_000
 	s.refused("token_expired", command.SiteEnrol, state.SiteEnrolling{Hash: late, Peer: peer(5)})
 	results := make(map[string]bool)
 	for _, a := range must[[]state.Audit](t)(s.view().Audit(1, 1000)) {
@@ -51,7 +52,7 @@ func TestAnInvitationEnrolsTheOneSiteThatItIsForOnceAndInTime(t *testing.T) {
 func TestASiteThatIsEnrolledDoesNotChangeItsKeyByAnInvitation(t *testing.T) {
 	s := federated(t, 1, 3)
 	hash := bytes.Repeat([]byte{7}, 32)
-	s.do(command.SiteInvite, state.SiteInvitation{Hash: hash, Site: 3, Expires: state.Millis(s.at + 60_000)})
+	s.do(command.SiteInvite, state.SiteInvitation{Hash: hash, Site: 3, Expires: state.Millis(s.now + 60_000)})
 	other := peer(3)
 	other.Key = peer(4).Key
 	s.refused("peer_key_fixed", command.SiteEnrol, state.SiteEnrolling{Hash: hash, Peer: other})
@@ -73,11 +74,11 @@ func TestNothingOfASiteThatWasCutOutIsTaken(t *testing.T) {
 	b.do(command.MessagePost, state.Message{From: 20001, To: []fusion.Number{10100}, Text: "迟到", Precedence: 0})
 	letters := b.owed(1)
 	a.do(command.PeerCut, state.PeerKey{Site: 2})
-	before := a.content()
+	before := a.snapshot()
 	a.take(2, letters...) // directly
 	a.take(3, letters...) // through another site
-	if got := a.content(); got != before {
-		t.Fatalf("what a site that was cut out wrote has changed the record: %s, %s", before, got)
+	if got := a.snapshot(); got != before {
+		t.Fatalf("letters of the cut-out site have changed the record: %s, %s", before, got)
 	}
 	// We neither keep anything for it, nor forward its letters.
 	last := a.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "给三", Precedence: 0})
@@ -89,31 +90,32 @@ func TestNothingOfASiteThatWasCutOutIsTaken(t *testing.T) {
 	for _, l := range b.owed(3) {
 		a.do(command.RelayTake, state.RelayTaking{From: 2, Letters: []state.RelayLetter{{Dest: 3, Data: l}}})
 	}
-	if on := must[[]ledger.Transit](t)(a.view().Transits(3, 10)); len(on) != 0 {
-		t.Fatalf("letters of it go on: %+v", on)
+	if transits := must[[]ledger.Transit](t)(a.view().Transits(3, 10)); len(transits) != 0 {
+		t.Fatalf("its letters are forwarded: %+v", transits)
 	}
 	for _, l := range c.owed(2) {
 		a.do(command.RelayTake, state.RelayTaking{From: 3, Letters: []state.RelayLetter{{Dest: 2, Data: l}}})
 	}
-	if on := must[[]ledger.Transit](t)(a.view().Transits(2, 10)); len(on) != 0 {
-		t.Fatalf("letters to it are kept: %+v", on)
+	if transits := must[[]ledger.Transit](t)(a.view().Transits(2, 10)); len(transits) != 0 {
+		t.Fatalf("letters to it are kept: %+v", transits)
 	}
+	// Letters that already wait for a site are dropped when it is cut out.
 	a.do(command.PeerSet, withRevision(a, 2))
 	for _, l := range c.owed(2) {
 		a.do(command.RelayTake, state.RelayTaking{From: 3, Letters: []state.RelayLetter{{Dest: 2, Data: l}}})
 	}
 	a.do(command.PeerCut, state.PeerKey{Site: 2})
-	a.do(command.Expire, state.ExpireChange{Now: state.Millis(a.at)})
-	if on := must[[]ledger.Transit](t)(a.view().Transits(2, 10)); len(on) != 0 {
-		t.Fatalf("letters to it stay when it is cut out: %+v", on)
+	a.do(command.Expire, state.ExpireChange{Now: state.Millis(a.now)})
+	if transits := must[[]ledger.Transit](t)(a.view().Transits(2, 10)); len(transits) != 0 {
+		t.Fatalf("letters to it stay when it is cut out: %+v", transits)
 	}
 }
 
-// content describes everything that a site has, except what every command leaves behind.
-func (s *site) content() string {
+// snapshot returns a site's last event number, its messages and its inboxes of site 2, for comparing.
+func (s *site) snapshot() string {
 	s.t.Helper()
 	v := s.view()
-	return fmt.Sprint(s.objects(), must[[]state.Message](s.t)(v.Messages(state.MessageFilter{Limit: 100})), must[[]ledger.Inbox](s.t)(v.Inboxes(2)))
+	return fmt.Sprint(s.lastEvent(), must[[]state.Message](s.t)(v.Messages(state.MessageFilter{Limit: 100})), must[[]ledger.Inbox](s.t)(v.Inboxes(2)))
 }
 
 func withRevision(s *site, n fusion.Site) state.Peer {

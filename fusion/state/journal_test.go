@@ -12,9 +12,9 @@ import (
 )
 
 func TestAMessageIsAcceptedForThoseItNames(t *testing.T) {
-	s := furnished(t)
-	m := post(10002, 10100, 10200)
-	m.Attachments, m.Sign = []state.Attachment{file()}, true
+	s := sampleSite(t)
+	m := messageTo(10002, 10100, 10200)
+	m.Attachments, m.Sign = []state.Attachment{sampleFile()}, true
 	id := s.do(command.MessagePost, m)
 	got := must[state.Message](t)(s.view().Message(id))
 	if got.Seq != 1 || got.HLC == 0 || got.By != "zhang" || got.At == 0 {
@@ -24,20 +24,20 @@ func TestAMessageIsAcceptedForThoseItNames(t *testing.T) {
 	if len(rs) != 2 || rs[0].Recipient != 10002 || rs[1].Recipient != 10200 || rs[0].State != state.Accepted {
 		t.Fatalf("%+v", rs)
 	}
-	if in := must[bool](t)(s.view().FileReferenced(file().Hash)); !in {
+	if in := must[bool](t)(s.view().FileReferenced(sampleFile().Hash)); !in {
 		t.Fatal("its file is not referenced")
 	}
 }
 
 func TestMessagesAreChecked(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	with := func(f func(*state.Message)) state.Message {
-		m := post(10002)
+		m := messageTo(10002)
 		f(&m)
 		return m
 	}
-	s.refused("recipient_unknown", command.MessagePost, post(10999))
-	s.refused("bad_recipients", command.MessagePost, post())
+	s.refused("recipient_unknown", command.MessagePost, messageTo(10999))
+	s.refused("bad_recipients", command.MessagePost, messageTo())
 	s.refused("unit_unknown", command.MessagePost, with(func(m *state.Message) { m.From = 10999 }))
 	s.refused("empty_message", command.MessagePost, with(func(m *state.Message) { m.Text = "" }))
 	s.refused("bad_text", command.MessagePost, with(func(m *state.Message) { m.Text = string(make([]byte, 9000)) }))
@@ -47,7 +47,7 @@ func TestMessagesAreChecked(t *testing.T) {
 	s.refused("bad_lifetime", command.MessagePost, with(func(m *state.Message) { m.Lifetime = -1 }))
 	s.refused("bad_lifetime", command.MessagePost, with(func(m *state.Message) { m.Precedence, m.Lifetime = fusion.Flash, 73*3600 }))
 	s.refused("file_unknown", command.MessagePost, with(func(m *state.Message) {
-		m.Attachments = []state.Attachment{{Hash: hash('b'), Name: "x"}}
+		m.Attachments = []state.Attachment{{Hash: fileHash('b'), Name: "x"}}
 	}))
 	s.refused("bad_hash", command.MessagePost, with(func(m *state.Message) {
 		m.Attachments = []state.Attachment{{Hash: "md5:1", Name: "x"}}
@@ -55,43 +55,43 @@ func TestMessagesAreChecked(t *testing.T) {
 	u := must[state.Unit](t)(s.view().Unit(10001))
 	u.Revoked = true
 	s.do(command.UnitSet, u)
-	s.refused("unit_revoked", command.MessagePost, post(10002))
+	s.refused("unit_revoked", command.MessagePost, messageTo(10002))
 }
 
 func TestAMessageCanBeReadAfterItsTemporaryGroupHasEnded(t *testing.T) {
-	s := federatedBefore(t, 1)
-	s.raise(state.GatherSince - 1)
+	s := federatedV1(t, 1)
+	s.upgradeTo(state.GatherSince - 1)
 	s.do(command.GroupSet, state.Group{Number: 19674, Name: "临时抢险", Kind: state.TalkGroup, Precedence: fusion.Routine})
 	s.do(command.MemberSet, state.Member{Group: 19674, Unit: 10001, Talk: true})
-	read := state.ReceiptChange{Message: s.do(command.MessagePost, post(19674)), Recipient: 10002, State: state.Read}
+	read := state.ReceiptChange{Message: s.do(command.MessagePost, messageTo(19674)), Recipient: 10002, State: state.Read}
 	s.do(command.GroupDelete, state.NumberKey{Number: 19674})
 	s.refused("no_recipient", command.ReceiptAdd, read) // old logs replay as they did
-	s.raise(state.GatherSince)
+	s.upgradeTo(state.GatherSince)
 	s.do(command.ReceiptAdd, read)
 }
 
 func TestAReceiptOnlyGrows(t *testing.T) {
-	s := furnished(t)
-	id := s.do(command.MessagePost, post(10002, 10100))
-	move := func(n fusion.Number, to state.ReceiptState) state.ReceiptChange {
+	s := sampleSite(t)
+	id := s.do(command.MessagePost, messageTo(10002, 10100))
+	receipt := func(n fusion.Number, to state.ReceiptState) state.ReceiptChange {
 		return state.ReceiptChange{Message: id, Recipient: n, State: to}
 	}
-	s.do(command.ReceiptAdd, move(10002, state.Read))
-	s.do(command.ReceiptAdd, move(10002, state.Delivered))
+	s.do(command.ReceiptAdd, receipt(10002, state.Read))
+	s.do(command.ReceiptAdd, receipt(10002, state.Delivered))
 	r := must[state.Receipt](t)(s.view().Receipt(id, 10002))
 	if r.State != state.Read || len(r.Steps) != 2 || r.Steps[1].By != "zhang" {
 		t.Fatalf("%+v", r)
 	}
-	s.refused("no_recipient", command.ReceiptAdd, move(10003, state.Read))
+	s.refused("no_recipient", command.ReceiptAdd, receipt(10003, state.Read))
 	s.refused("message_unknown", command.ReceiptAdd, state.ReceiptChange{Message: fusion.ID{1}, Recipient: 10002, State: state.Read})
-	s.refused("bad_receipt", command.ReceiptAdd, move(10002, 9))
+	s.refused("bad_receipt", command.ReceiptAdd, receipt(10002, 9))
 	s.do(command.MemberSet, state.Member{Group: 10100, Unit: 10003})
-	s.do(command.ReceiptAdd, move(10003, state.Read))
+	s.do(command.ReceiptAdd, receipt(10003, state.Read))
 }
 
 func TestSigningForClosesTheOpenList(t *testing.T) {
-	s := furnished(t)
-	m := post(10200)
+	s := sampleSite(t)
+	m := messageTo(10200)
 	m.Sign = true
 	id := s.do(command.MessagePost, m)
 	s.do(command.PositionTake, state.HandoverChange{Position: 10200, To: "zhang"})
@@ -108,7 +108,7 @@ func TestSigningForClosesTheOpenList(t *testing.T) {
 }
 
 func TestASuccessorWhoWasNotKnownYetIsNamedAfterAPositionWasFreed(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.PositionTake, state.HandoverChange{Position: 10200, To: "zhang"})
 	id := s.do(command.PositionTake, state.HandoverChange{Position: 10200})
 	for meant, want := range map[string]string{"zhang": "", "li": "zhang"} {
@@ -122,7 +122,7 @@ func TestASuccessorWhoWasNotKnownYetIsNamedAfterAPositionWasFreed(t *testing.T) 
 }
 
 func TestAnAlertOnlyGoesForward(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	lat, lon := 30.5, 104.1
 	a := s.do(command.AlertRaise, state.Alert{Unit: 10002, Group: 10100, Lat: &lat, Lon: &lon, State: state.AlertCleared})
 	b := s.do(command.AlertRaise, state.Alert{Unit: 10002})
@@ -154,10 +154,10 @@ func TestAnAlertOnlyGoesForward(t *testing.T) {
 }
 
 func TestMessagesAreListedByClockWithRecipientAndTime(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	var ids []fusion.ID
 	for i := range 10 {
-		ids = append(ids, s.do(command.MessagePost, post([]fusion.Number{10002, 10003}[i%2])))
+		ids = append(ids, s.do(command.MessagePost, messageTo([]fusion.Number{10002, 10003}[i%2])))
 	}
 	all := must[[]state.Message](t)(s.view().Messages(state.MessageFilter{}))
 	if len(all) != 10 || all[0].ID != ids[9] {
@@ -178,9 +178,9 @@ func TestMessagesAreListedByClockWithRecipientAndTime(t *testing.T) {
 }
 
 func TestSearchFindsChineseAndLatin(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	for _, text := range []string{"三号大坝水位上涨，请立即转移", "请 Zhang Wei 回电", "ＡＢＣ ward\nfull", "水", "大水坝"} {
-		m := post(10002)
+		m := messageTo(10002)
 		m.Text = text
 		s.do(command.MessagePost, m)
 	}
@@ -202,10 +202,10 @@ func TestSearchFindsChineseAndLatin(t *testing.T) {
 // The search covers messages in blocks, newer ones that aren't in a block yet, and old ones with single
 // records.
 func TestASearchGoesOnUntilTheOldestOfWhatCounts(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	want := 0
 	for i := range 600 {
-		m := post(10002)
+		m := messageTo(10002)
 		m.Text = fmt.Sprintf("第 %d 号堤段水位正常", i)
 		s.do(command.MessagePost, m)
 		if i%7 == 0 {
@@ -230,14 +230,14 @@ func TestASearchGoesOnUntilTheOldestOfWhatCounts(t *testing.T) {
 }
 
 func burst(start state.Millis, groups ...fusion.Number) state.Burst {
-	return state.Burst{Groups: groups, Talker: 10002, Name: "抢险一队", Start: start, Duration: 1200, Codec: "opus", File: hash('c'), Size: 4000, EndCause: "released", Precedence: fusion.Routine}
+	return state.Burst{Groups: groups, Talker: 10002, Name: "抢险一队", Start: start, Duration: 1200, Codec: "opus", File: fileHash('c'), Size: 4000, EndCause: "released", Precedence: fusion.Routine}
 }
 
 func TestBurstsAreFoundByGroupTalkerAndTime(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	var ids []fusion.ID
 	for i := range 6 {
-		ids = append(ids, s.do(command.BurstIndex, burst(state.Millis(start+int64(i)*10), 10100+fusion.Number(i%2))))
+		ids = append(ids, s.do(command.BurstIndex, burst(state.Millis(startTime+int64(i)*10), 10100+fusion.Number(i%2))))
 	}
 	list := func(f state.BurstFilter) []state.Burst {
 		t.Helper()
@@ -252,7 +252,7 @@ func TestBurstsAreFoundByGroupTalkerAndTime(t *testing.T) {
 	if got := list(state.BurstFilter{Before: ids[3], Group: 10100}); len(got) != 2 || got[0].ID != ids[2] {
 		t.Errorf("%+v", got)
 	}
-	if got := list(state.BurstFilter{From: state.Millis(start + 10), To: state.Millis(start + 40)}); len(got) != 3 || got[0].ID != ids[3] || got[2].ID != ids[1] {
+	if got := list(state.BurstFilter{From: state.Millis(startTime + 10), To: state.Millis(startTime + 40)}); len(got) != 3 || got[0].ID != ids[3] || got[2].ID != ids[1] {
 		t.Errorf("%+v", got)
 	}
 	s.refused("bad_burst", command.BurstIndex, burst(1))
@@ -260,8 +260,8 @@ func TestBurstsAreFoundByGroupTalkerAndTime(t *testing.T) {
 }
 
 func TestAMissedCallIsCalledBack(t *testing.T) {
-	s := furnished(t)
-	call := state.CallRecord{FromName: "13800000000", Outside: true, Position: 10200, Start: state.Millis(start), End: state.Millis(start + 5), Result: "missed"}
+	s := sampleSite(t)
+	call := state.CallRecord{FromName: "13800000000", Outside: true, Position: 10200, Start: state.Millis(startTime), End: state.Millis(startTime + 5), Result: "missed"}
 	call.ID = s.do(command.CallLog, call)
 	call.Returned = true
 	s.do(command.CallLog, call)
@@ -276,19 +276,19 @@ func TestAMissedCallIsCalledBack(t *testing.T) {
 }
 
 func TestRetentionTakesWhatIsOldAndLeavesWhatIsFlagged(t *testing.T) {
-	s := furnished(t)
-	m := post(10002)
-	m.Attachments = []state.Attachment{file()}
+	s := sampleSite(t)
+	m := messageTo(10002)
+	m.Attachments = []state.Attachment{sampleFile()}
 	old := s.do(command.MessagePost, m)
 	kept := s.do(command.MessagePost, m)
 	s.do(command.ObjectKeep, state.KeepChange{ID: kept, Keep: true})
-	b := s.do(command.BurstIndex, burst(state.Millis(start), 10100))
-	kb := s.do(command.BurstIndex, burst(state.Millis(start), 10100))
-	s.do(command.ObjectKeep, state.KeepChange{ID: kb, Keep: true})
+	b := s.do(command.BurstIndex, burst(state.Millis(startTime), 10100))
+	keptBurst := s.do(command.BurstIndex, burst(state.Millis(startTime), 10100))
+	s.do(command.ObjectKeep, state.KeepChange{ID: keptBurst, Keep: true})
 	open := s.do(command.AlertRaise, state.Alert{Unit: 10002})
 	closed := s.do(command.AlertRaise, state.Alert{Unit: 10002})
 	s.do(command.AlertClear, state.AlertChange{ID: closed})
-	all := state.Millis(s.at + 1_000_000_000)
+	all := state.Millis(s.now + 1_000_000_000)
 	change := state.ExpireChange{Now: all, Messages: all, Recordings: all}
 	if due := must[bool](t)(s.view().ExpireDue(change)); !due {
 		t.Fatal("nothing due")
@@ -301,20 +301,20 @@ func TestRetentionTakesWhatIsOldAndLeavesWhatIsFlagged(t *testing.T) {
 		t.Error("what retention keeps is due again in every round")
 	}
 	for what, err := range map[string]error{
-		"message": second(v.Message(old)), "burst": second(v.Burst(b)), "alert": second(v.Alert(closed)),
+		"message": errorOf(v.Message(old)), "burst": errorOf(v.Burst(b)), "alert": errorOf(v.Alert(closed)),
 	} {
 		if fusion.FaultOf(err) != fusion.NotFound {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
 	for what, err := range map[string]error{
-		"kept message": second(v.Message(kept)), "kept burst": second(v.Burst(kb)), "open alert": second(v.Alert(open)),
+		"kept message": errorOf(v.Message(kept)), "kept burst": errorOf(v.Burst(keptBurst)), "open alert": errorOf(v.Alert(open)),
 	} {
 		if err != nil {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
-	if in := must[bool](t)(v.FileReferenced(file().Hash)); !in {
+	if in := must[bool](t)(v.FileReferenced(sampleFile().Hash)); !in {
 		t.Error("the kept message's file is gone")
 	}
 	if found, _, err := v.Search(state.Query{Text: "水位"}); err != nil || len(found) != 1 {
@@ -322,27 +322,27 @@ func TestRetentionTakesWhatIsOldAndLeavesWhatIsFlagged(t *testing.T) {
 	}
 }
 
-func second[T any](_ T, err error) error { return err }
+func errorOf[T any](_ T, err error) error { return err }
 
 func TestALifetimeEnds(t *testing.T) {
-	s := furnished(t)
-	m := post(10002)
+	s := sampleSite(t)
+	m := messageTo(10002)
 	m.Lifetime = 60
 	id := s.do(command.MessagePost, m)
 	at := must[state.Message](t)(s.view().Message(id)).At
 	s.do(command.Expire, state.ExpireChange{Now: at + 59_999})
 	if must[state.Message](t)(s.view().Message(id)).Expired {
-		t.Fatal("too early")
+		t.Fatal("the message expired too early")
 	}
 	s.do(command.Expire, state.ExpireChange{Now: at + 60_000})
 	if !must[state.Message](t)(s.view().Message(id)).Expired {
-		t.Fatal("it goes on")
+		t.Fatal("the message didn't expire")
 	}
 }
 
 func TestATemporaryGroupEndsAndLeavesItsPatch(t *testing.T) {
-	s := furnished(t)
-	end := state.Millis(s.at + 100_000)
+	s := sampleSite(t)
+	end := state.Millis(s.now + 100_000)
 	s.do(command.GroupSet, state.Group{Number: 10150, Name: "临时", Kind: state.TemporaryGroup, Ends: end})
 	s.do(command.PatchSet, state.Patch{Name: "p", Groups: []fusion.Number{10100, 10150}})
 	s.do(command.Expire, state.ExpireChange{Now: end})
@@ -355,9 +355,9 @@ func TestATemporaryGroupEndsAndLeavesItsPatch(t *testing.T) {
 }
 
 func TestEventsAreDenseAndResume(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	for i := range 20 {
-		m := post(10002)
+		m := messageTo(10002)
 		m.Text = fmt.Sprint(i)
 		s.do(command.MessagePost, m)
 	}
@@ -375,7 +375,7 @@ func TestEventsAreDenseAndResume(t *testing.T) {
 			i++
 		}
 	}
-	if last := s.objects(); after != last {
+	if last := s.lastEvent(); after != last {
 		t.Fatalf("%d of %d", after, last)
 	}
 	s.do(command.EventsTrim, state.SeqKey{Seq: 10})
@@ -385,5 +385,5 @@ func TestEventsAreDenseAndResume(t *testing.T) {
 	if events := must[[]state.Event](t)(s.view().Events(10, 1)); events[0].Seq != 11 {
 		t.Fatal(events)
 	}
-	s.refused("trim_too_far", command.EventsTrim, state.SeqKey{Seq: s.objects()})
+	s.refused("trim_too_far", command.EventsTrim, state.SeqKey{Seq: s.lastEvent()})
 }

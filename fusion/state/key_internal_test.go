@@ -9,7 +9,7 @@ import (
 
 // Two tables with the same octet would read each other's records.
 func TestEachTableHasALetterOfItsOwn(t *testing.T) {
-	of := make(map[string]string)
+	tableByLetter := make(map[string]string)
 	for _, name := range []string{"key.go", "ledger/ledger.go", "search/gram.go"} {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		if err != nil {
@@ -24,14 +24,14 @@ func TestEachTableHasALetterOfItsOwn(t *testing.T) {
 				return true
 			}
 			letter := spec.Values[0].(*ast.BasicLit).Value
-			if other := of[letter]; other != "" {
+			if other := tableByLetter[letter]; other != "" {
 				t.Errorf("%s and %s are both %s", other, spec.Names[0].Name, letter)
 			}
-			of[letter] = spec.Names[0].Name
+			tableByLetter[letter] = spec.Names[0].Name
 			return true
 		})
 	}
-	if len(of) < 80 {
-		t.Errorf("only %d tables were found", len(of))
+	if len(tableByLetter) < 80 {
+		t.Errorf("only %d tables were found", len(tableByLetter))
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// twins returns a township, its county, and a copy of the county that the township hasn't heard yet.
-func twins(t *testing.T) (town, county, spare *site) {
+// townCountyAndCopy returns a township, its county, and a copy of the county that the township hasn't heard yet.
+func townCountyAndCopy(t *testing.T) (town, county, clone *site) {
 	town, county = federated(t, 1, 2), federated(t, 2, 1)
 	share(town, 2)
 	exchange(town, county)
-	return town, county, county.backup().restored(county.at)
+	return town, county, county.backup().restored(county.now)
 }
 
 func (s *site) incarnation() uint64 { return must[state.Site](s.t)(s.view().Site()).Incarnation }
@@ -31,7 +31,7 @@ func (s *site) hears(other *site, alsoFollowed bool) {
 }
 
 // callsForHelp writes a message and raises an alert. It returns a check that another site has both.
-func (s *site) callsForHelp() (arrived func(at *site)) {
+func (s *site) callsForHelp() (wantArrived func(at *site)) {
 	message := s.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "决堤", Precedence: fusion.Flash})
 	alert := s.do(command.AlertRaise, state.Alert{Unit: 10001, Group: 10100, Text: "救命"})
 	return func(at *site) {
@@ -55,59 +55,59 @@ func wantAlarms(t *testing.T, town, county *site, n int) {
 }
 
 func TestWhatOnlyACopyAcknowledgedReachesTheLivingSiteByLettersAlone(t *testing.T) {
-	town, county, spare := twins(t)
-	arrived := town.callsForHelp()
-	exchange(town, spare)
-	arrived(spare)
+	town, county, clone := townCountyAndCopy(t)
+	wantArrived := town.callsForHelp()
+	exchange(town, clone)
+	wantArrived(clone)
 	exchange(town, county)
-	arrived(county)
+	wantArrived(county)
 	wantAlarms(t, town, county, 1)
 }
 
 func TestAnUpgradedSiteGoesWithTheLivingSiteAndNotWithADeadCopyThatItHeardBefore(t *testing.T) {
-	town, county := federatedBefore(t, 1, 2), federated(t, 2, 1)
-	town.raise(state.LineageSince - 1)
+	town, county := federatedV1(t, 1, 2), federated(t, 2, 1)
+	town.upgradeTo(state.LineageSince - 1)
 	share(town, 2)
 	exchange(town, county)
-	spare := county.backup().restored(county.at)
+	clone := county.backup().restored(county.now)
 	town.callsForHelp()
-	exchange(town, spare)
-	town.raise(state.LineageSince)
-	arrived := town.callsForHelp()
+	exchange(town, clone)
+	town.upgradeTo(state.LineageSince)
+	wantArrived := town.callsForHelp()
 	exchange(town, county)
-	if arrived(county); town.lineage(2).Followed != county.incarnation() {
+	if wantArrived(county); town.lineage(2).Followed != county.incarnation() {
 		t.Errorf("%+v", town.lineage(2))
 	}
 	wantAlarms(t, town, county, 0)
-	if town.hears(spare, true); town.lineage(2).Followed != county.incarnation() {
+	if town.hears(clone, true); town.lineage(2).Followed != county.incarnation() {
 		t.Errorf("the copy is started again, and displaces the living site: %+v", town.lineage(2))
 	}
 }
 
 // upgradedAfterACopy returns a township that has heard a copy of its county before its own upgrade.
-func upgradedAfterACopy(t *testing.T) (town, county, spare *site) {
-	town, county = federatedBefore(t, 1, 2), federated(t, 2, 1)
-	town.raise(state.LineageSince - 1)
+func upgradedAfterACopy(t *testing.T) (town, county, clone *site) {
+	town, county = federatedV1(t, 1, 2), federated(t, 2, 1)
+	town.upgradeTo(state.LineageSince - 1)
 	share(town, 2)
 	county.do(command.SitePlaceSet, state.SitePlace{Parent: 1}) // like every site, it describes itself
 	exchange(town, county)
-	spare = county.backup().restored(county.at)
+	clone = county.backup().restored(county.now)
 	town.callsForHelp()
-	exchange(town, spare)
-	town.raise(state.LineageSince)
-	return town, county, spare
+	exchange(town, clone)
+	town.upgradeTo(state.LineageSince)
+	return town, county, clone
 }
 
 func TestACopyThatWasHeardBeforeAnUpgradeNeverKeepsTheLivingSiteOut(t *testing.T) {
 	for _, copyRuns := range []bool{true, false} {
 		for _, livingSiteIsHeard := range []bool{true, false} {
-			town, county, spare := upgradedAfterACopy(t)
+			town, county, clone := upgradedAfterACopy(t)
 			town.hears(county, copyRuns) // by its link, before any letter
-			town.hears(spare, livingSiteIsHeard)
-			arrived := town.callsForHelp()
+			town.hears(clone, livingSiteIsHeard)
+			wantArrived := town.callsForHelp()
 			town.hears(county, true)
 			exchange(town, county)
-			if arrived(county); town.lineage(2).Followed != county.incarnation() {
+			if wantArrived(county); town.lineage(2).Followed != county.incarnation() {
 				t.Errorf("the copy runs at the upgrade: %t; it next calls beside the living site: %t; %+v",
 					copyRuns, livingSiteIsHeard, town.lineage(2))
 			}
@@ -118,48 +118,49 @@ func TestACopyThatWasHeardBeforeAnUpgradeNeverKeepsTheLivingSiteOut(t *testing.T
 
 func TestADayAfterAnUpgradeAnOldMachineNoLongerDisplacesItsSuccessor(t *testing.T) {
 	town, old, successor := upgradedAfterACopy(t)
-	town.at += (25 * time.Hour).Milliseconds()
+	town.now += (25 * time.Hour).Milliseconds()
 	if town.hears(old, true); town.lineage(2).Followed != successor.incarnation() {
 		t.Errorf("%+v", town.lineage(2))
 	}
 }
 
 func TestTheAcknowledgementOfARivalDoesNotCount(t *testing.T) {
-	town, county, spare := twins(t)
-	town.hears(spare, true)
-	arrived := town.callsForHelp()
-	exchange(town, spare)
+	town, county, clone := townCountyAndCopy(t)
+	town.hears(clone, true)
+	wantArrived := town.callsForHelp()
+	exchange(town, clone)
 	exchange(town, county)
-	arrived(county)
+	wantArrived(county)
 	wantAlarms(t, town, county, 1)
 
-	spare.do(command.PeerFollow, state.IncarnationChoice{Site: 2, Incarnation: spare.incarnation()})
-	exchange(town, spare)
+	// Only the followed incarnation may decide which one is real.
+	clone.do(command.PeerFollow, state.IncarnationChoice{Site: 2, Incarnation: clone.incarnation()})
+	exchange(town, clone)
 	if town.lineage(2).Followed != county.incarnation() {
 		t.Fatal("the copy has chosen itself")
 	}
 	county.do(command.PeerFollow, state.IncarnationChoice{Site: 2, Incarnation: county.incarnation()})
 	exchange(town, county)
 	wantAlarms(t, town, county, 0)
-	if got := town.lineage(2).Judge(spare.incarnation(), false, 0); got != state.Refuse {
+	if got := town.lineage(2).Judge(clone.incarnation(), false, 0); got != state.Refuse {
 		t.Errorf("verdict on the dismissed copy: %d", got)
 	}
 }
 
 func TestTheChosenCopyGetsWhatOnlyTheEarlierIncarnationHad(t *testing.T) {
-	town, county, spare := twins(t)
-	town.hears(spare, true)
-	arrived := town.callsForHelp()
+	town, county, clone := townCountyAndCopy(t)
+	town.hears(clone, true)
+	wantArrived := town.callsForHelp()
 	exchange(town, county)
-	town.do(command.PeerFollow, state.IncarnationChoice{Site: 2, Incarnation: spare.incarnation()})
-	exchange(town, spare)
-	arrived(spare)
-	wantAlarms(t, town, spare, 0)
+	town.do(command.PeerFollow, state.IncarnationChoice{Site: 2, Incarnation: clone.incarnation()})
+	exchange(town, clone)
+	wantArrived(clone)
+	wantAlarms(t, town, clone, 0)
 }
 
 func TestALateAcknowledgementOfALostSiteRaisesNoAlarm(t *testing.T) {
-	town, county, restored := twins(t)
-	arrived := town.callsForHelp()
+	town, county, restored := townCountyAndCopy(t)
+	wantArrived := town.callsForHelp()
 	county.take(1, town.owed(2)...)
 	late := county.owed(1)
 	exchange(town, restored)
@@ -169,38 +170,38 @@ func TestALateAcknowledgementOfALostSiteRaisesNoAlarm(t *testing.T) {
 		t.Error("the relay would propose the late acknowledgement again and again")
 	}
 	exchange(town, restored)
-	arrived(restored)
+	wantArrived(restored)
 	wantAlarms(t, town, restored, 0)
 }
 
 func TestASecondRestoreOfOneBackupGetsWhatTheFirstAcknowledged(t *testing.T) {
-	town, county, first := twins(t)
-	arrived := town.callsForHelp()
+	town, county, first := townCountyAndCopy(t)
+	wantArrived := town.callsForHelp()
 	exchange(town, first)
 	second, before := county.backup(), county.incarnation()
 	second.do(command.SiteRecover, state.Recovery{Incarnation: state.NextIncarnation(before, 8), Before: before,
 		Kind: state.Restored, Node: "node-1"})
 	exchange(town, second)
-	arrived(second)
+	wantArrived(second)
 	wantAlarms(t, town, second, 0)
 }
 
 func TestTheLivingSiteDefinesItsGroupsAgainAfterACopyDid(t *testing.T) {
-	town, county, spare := twins(t)
+	town, county, clone := townCountyAndCopy(t)
 	rename := func(s *site, name string) {
 		g := must[state.Group](t)(s.view().Group(20100))
 		g.Name = name
 		s.do(command.GroupSet, g)
 		exchange(town, s)
 	}
-	share(spare, 1)
+	share(clone, 1)
 	for range 5 {
-		rename(spare, "副本")
+		rename(clone, "副本")
 	}
 	town.hears(county, true)
 	share(county, 1)
 	rename(county, "真的")
-	rename(spare, "又是副本")
+	rename(clone, "又是副本")
 	if g := must[state.Group](t)(town.view().Group(20100)); g.Name != "真的" {
 		t.Errorf("the group is called %s", g.Name)
 	}
@@ -212,10 +213,10 @@ func TestVerdictsOnIncarnations(t *testing.T) {
 	l := state.Lineage{Followed: followed, Since: day}
 	l.Others = []state.OtherIncarnation{{Incarnation: earlier, Standing: state.Replaced}}
 	for name, x := range map[string]struct {
-		incarnation uint64
-		also        bool
-		now         state.Millis
-		want        state.Verdict
+		incarnation  uint64
+		alsoFollowed bool
+		now          state.Millis
+		want         state.Verdict
 	}{
 		"a restore after a loss":                {state.NextIncarnation(followed, 3), false, 0, state.ChangeOver},
 		"a restore of an older backup":          {state.NextIncarnation(0, 3), false, 0, state.ChangeOver},
@@ -225,14 +226,14 @@ func TestVerdictsOnIncarnations(t *testing.T) {
 		"the old server days after a restore":   {earlier, true, day, state.Contest},
 		"the living site after a long cut":      {earlier, false, day, state.Return},
 	} {
-		if got := l.Judge(x.incarnation, x.also, l.Since+x.now); got != x.want {
+		if got := l.Judge(x.incarnation, x.alsoFollowed, l.Since+x.now); got != x.want {
 			t.Errorf("%s: verdict %d, want %d", name, got, x.want)
 		}
 	}
 }
 
 func TestNodesFromBeforeARecoveryAreRefusedWithoutAnAlarm(t *testing.T) {
-	town, county, _ := twins(t)
+	town, county, _ := townCountyAndCopy(t)
 	recovered := state.RecoveredIncarnation(county.incarnation(), 5)
 	town.do(command.PeerHeard, state.IncarnationHearing{Site: 2, Incarnation: recovered, AlsoFollowed: true})
 	town.hears(county, false)
@@ -245,12 +246,12 @@ func TestNodesFromBeforeARecoveryAreRefusedWithoutAnAlarm(t *testing.T) {
 func TestATerminalRepeatsItsAlertWhenItIsBackFromACopyOfItsSite(t *testing.T) {
 	home, terminal := withTerminal(t)
 	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	spare := home.backup().restored(home.at)
-	terminal.hears(spare, false)
-	alert := terminal.do(command.AlertRaise, state.Alert{Unit: unit, Group: 10100, Text: "救命"})
-	message := terminal.do(command.MessagePost, state.Message{From: unit, To: []fusion.Number{10100}, Text: "桥断了"})
-	exchange(spare, terminal)
-	must[state.Alert](t)(spare.view().Alert(alert))
+	clone := home.backup().restored(home.now)
+	terminal.hears(clone, false)
+	alert := terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit, Group: 10100, Text: "救命"})
+	message := terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: "桥断了"})
+	exchange(clone, terminal)
+	must[state.Alert](t)(clone.view().Alert(alert))
 	terminal.hears(home, false)
 	exchange(home, terminal)
 	must[state.Alert](t)(home.view().Alert(alert))
@@ -261,7 +262,7 @@ func TestATerminalRepeatsItsAlertWhenItIsBackFromACopyOfItsSite(t *testing.T) {
 }
 
 func TestWhatAnOlderSiteGaveToACopyIsAGapUntilItIsSettled(t *testing.T) {
-	town, county := federatedBefore(t, 1, 2), federated(t, 2, 1)
+	town, county := federatedV1(t, 1, 2), federated(t, 2, 1)
 	share(town, 2)
 	write := func(to *site) {
 		town.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "决堤"})
@@ -275,14 +276,14 @@ func TestWhatAnOlderSiteGaveToACopyIsAGapUntilItIsSettled(t *testing.T) {
 	}
 	write(county)
 	wantGap(0)
-	spare := county.backup().restored(county.at)
-	write(spare)
-	write(spare)
+	clone := county.backup().restored(county.now)
+	write(clone)
+	write(clone)
 	write(county)
 	wantGap(2)
 	county.do(command.GapSettle, state.PeerKey{Site: 1})
 	wantGap(0)
-	write(spare)
+	write(clone)
 	write(county)
 	wantGap(1)
 }

@@ -9,20 +9,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// raise brings a site to a version in single steps, as upgrades do.
-func (s *site) raise(version uint32) {
+// upgradeTo brings a site to a version in single steps, as upgrades do.
+func (s *site) upgradeTo(version uint32) {
 	for v := must[uint32](s.t)(s.view().ClusterVersion()) + 1; v <= version; v++ {
 		s.do(command.VersionRaise, state.VersionChange{Version: v})
 	}
 }
 
 func TestTheLimitOfATextIsInCharacters(t *testing.T) {
-	s := furnished(t)
-	s.raise(5)
-	m := post(10002)
+	s := sampleSite(t)
+	s.upgradeTo(5)
+	m := messageTo(10002)
 	m.Text = strings.Repeat("汛", state.MaxText)
 	s.refused("bad_text", command.MessagePost, m) // some nodes may still run the previous release
-	s.raise(6)
+	s.upgradeTo(6)
 	for _, character := range []string{"a", "汛", "𬭎"} {
 		m.Text = strings.Repeat(character, state.MaxText)
 		s.do(command.MessagePost, m)
@@ -34,13 +34,13 @@ func TestTheLimitOfATextIsInCharacters(t *testing.T) {
 }
 
 func TestAFileMayHaveAnyNameOfAFileSystem(t *testing.T) {
-	s := furnished(t)
-	s.raise(5)
+	s := sampleSite(t)
+	s.upgradeTo(5)
 	file := state.Attachment{Hash: fmt.Sprintf("sha256:%064x", 7), Name: strings.Repeat("山", 83) + ".jpeg", Type: "image/jpeg", Size: 1}
 	s.refused("bad_name", command.FileStored, file)
-	s.raise(6)
+	s.upgradeTo(6)
 	s.do(command.FileStored, file)
-	m := post(10002)
+	m := messageTo(10002)
 	m.Attachments = []state.Attachment{file}
 	id := s.do(command.MessagePost, m)
 	if got := must[state.Message](t)(s.view().Message(id)); got.Attachments[0].Name != file.Name {
@@ -52,17 +52,17 @@ func TestAFileMayHaveAnyNameOfAFileSystem(t *testing.T) {
 
 // The message waits until that site is upgraded, instead of being refused there.
 func TestALongMessageWaitsAtASiteOfAnOlderRelease(t *testing.T) {
-	a, b := federated(t, 1, 2), federatedBefore(t, 2, 1)
-	b.raise(5)
+	a, b := federated(t, 1, 2), federatedV1(t, 2, 1)
+	b.upgradeTo(5)
 	share(a, 2)
-	m := post(10100)
+	m := messageTo(10100)
 	m.Text = strings.Repeat("汛", 3000)
 	id := a.do(command.MessagePost, m)
 	exchange(a, b)
 	if _, err := b.view().Message(id); err == nil {
-		t.Error("taken, though a node may run the release before")
+		t.Error("the long message was accepted, though a node may still run the previous release")
 	}
-	b.raise(6)
+	b.upgradeTo(6)
 	if got := must[state.Message](t)(b.view().Message(id)); got.Text != m.Text {
 		t.Errorf("%d octets", len(got.Text))
 	}
@@ -70,11 +70,11 @@ func TestALongMessageWaitsAtASiteOfAnOlderRelease(t *testing.T) {
 
 // The file arrives with a shorter name.
 func TestAFileOfALongNameArrivesAtASiteOfAnOlderRelease(t *testing.T) {
-	a, b := federated(t, 1, 2), federatedBefore(t, 2, 1)
-	b.raise(5)
+	a, b := federated(t, 1, 2), federatedV1(t, 2, 1)
+	b.upgradeTo(5)
 	share(a, 2)
-	m := post(10100)
-	m.Attachments = []state.Attachment{{Hash: hash('c'), Name: strings.Repeat("汛", 60) + ".docx", Type: "application/msword", Size: 9}}
+	m := messageTo(10100)
+	m.Attachments = []state.Attachment{{Hash: fileHash('c'), Name: strings.Repeat("汛", 60) + ".docx", Type: "application/msword", Size: 9}}
 	a.do(command.FileStored, m.Attachments[0])
 	id := a.do(command.MessagePost, m)
 	exchange(a, b)

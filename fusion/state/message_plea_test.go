@@ -10,9 +10,9 @@ import (
 
 // withDesks is a site where zhang (10001) dispatches, and li (10002) doesn't.
 func withDesks(t *testing.T) *site {
-	s := furnished(t)
-	s.raise(state.OutsideSince)
-	s.do(command.UserSet, state.UserChange{User: state.User{Name: "li", Unit: 10002}, Secret: &state.UserSecret{Password: argon}})
+	s := sampleSite(t)
+	s.upgradeTo(state.OutsideSince)
+	s.do(command.UserSet, state.UserChange{User: state.User{Name: "li", Unit: 10002}, Secret: &state.UserSecret{Password: passwordHash}})
 	return s
 }
 
@@ -45,6 +45,7 @@ func TestPleasAreToldFromAllClears(t *testing.T) {
 
 func TestOnlyAMessageFromTheFieldToTheDesksIsAPlea(t *testing.T) {
 	s := withDesks(t)
+	// 10100 is a group, 10200 a position, 10001 the dispatcher; 10002 and 10003 are in the field.
 	for _, c := range []struct {
 		from, to fusion.Number
 		want     bool
@@ -71,7 +72,7 @@ func TestAPleaWaitsForADispatcherWhateverFollows(t *testing.T) {
 	for range 600 {
 		s.writes(10002, "已到位", 10101)
 	}
-	s.at += 24 * 3600_000
+	s.now += 24 * 3600_000
 	s.readsAs("li", 10002, plea)
 	if unread := must[[]state.Message](t)(s.view().UnreadTexts(0, 0)); len(unread) != 1 || unread[0].ID != plea {
 		t.Fatalf("%+v", unread)

@@ -21,15 +21,15 @@ func TestASilentSiteIsNamedTwoLevelsUp(t *testing.T) {
 	spreadEvidence(city, county)
 	spreadEvidence(province, city)
 	id := province.warn(rainstorm(warning.Alert, "a", 0))
-	silent := func(want ...state.SentSite) {
+	wantSilent := func(want ...state.SentSite) {
 		t.Helper()
 		if got := must[[]state.SentSite](t)(province.view().SilentSites(province.notice(id))); !slices.Equal(got, want) {
 			t.Errorf("%+v, want %+v", got, want)
 		}
 	}
-	silent(state.SentSite{Site: 2, Name: "站2"})
+	wantSilent(state.SentSite{Site: 2, Name: "站2"})
 	spreadEvidence(province, city)
-	silent(state.SentSite{Site: 3, Name: "站3"})
+	wantSilent(state.SentSite{Site: 3, Name: "站3"})
 	n := province.notice(id)
 	for after, want := range map[state.Millis]int{1000: 0, 50_000: 1} { // as the large screen and plans read it
 		got := must[delivery.Summary](t)(delivery.NewReader(province.view(), delivery.Live{Now: n.At + after}).Notice(n))
@@ -39,7 +39,7 @@ func TestASilentSiteIsNamedTwoLevelsUp(t *testing.T) {
 	}
 	spreadEvidence(city, county)
 	spreadEvidence(province, city)
-	silent()
+	wantSilent()
 }
 
 func TestASiteThatWasCutOutIsNamedForAMonthAndGetsNothing(t *testing.T) {
@@ -49,20 +49,20 @@ func TestASiteThatWasCutOutIsNamedForAMonthAndGetsNothing(t *testing.T) {
 	spreadEvidence(province, city)
 	province.do(command.PeerCut, state.PeerKey{Site: 2})
 	for i, want := range [][]state.SentSite{{{Site: 2, Name: "站2"}}, nil} {
-		w := rainstorm(warning.Alert, fmt.Sprint(i), int(province.at-start)/60_000)
+		w := rainstorm(warning.Alert, fmt.Sprint(i), int(province.now-startTime)/60_000)
 		n := province.notice(province.warn(w))
 		got := must[[]state.SentSite](t)(province.view().SilentSites(n))
 		if !n.Open() || !slices.Equal(got, want) || len(must[[]state.Carriage](t)(province.view().Carriages(n.ID))) != 0 {
 			t.Errorf("warning %d (open: %t) names %+v, want %+v", i, n.Open(), got, want)
 		}
-		province.at += (31 * 24 * time.Hour).Milliseconds()
+		province.now += (31 * 24 * time.Hour).Milliseconds()
 	}
 }
 
 func TestASiteWhoseClockIsPastAWarningsEndIsNamedAbove(t *testing.T) {
 	all := warningTree(t)
 	province, county := all[0], all[2]
-	county.at += (24 * time.Hour).Milliseconds()
+	county.now += (24 * time.Hour).Milliseconds()
 	id := province.warn(rainstorm(warning.Alert, "a", 0))
 	spreadEvidence(all...)
 	got := must[[]state.SentSite](t)(province.view().LateSites(province.notice(id)))
@@ -76,7 +76,7 @@ func TestASiteIsNamedWhileOnlyItsCountsHaveArrived(t *testing.T) {
 	city, county := all[1], all[2]
 	id := all[0].warn(rainstorm(warning.Alert, "a", 0))
 	spreadEvidence(all...)
-	county.enlist(id, 2)
+	county.listPeople(id, 2)
 	county.reportEvidence()
 	unlisted := func() []state.SiteTally { return must[[]state.SiteTally](t)(city.view().UnlistedSites(id)) }
 	var got []state.SiteTally
@@ -97,12 +97,12 @@ func TestTheSitesAboveSeeWhoIsUnreachable(t *testing.T) {
 	province, county := all[0], all[2]
 	id := province.warn(rainstorm(warning.Alert, "a", 0))
 	spreadEvidence(all...)
-	county.enlist(id, 2)
+	county.listPeople(id, 2)
 	for _, step := range []struct {
 		what state.FindingKind
 		want state.Obstacle
 	}{{state.FoundObstacle, state.NoGateway}, {state.FoundDelivered, ""}} {
-		county.find(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: step.what, Reason: string(step.want)})
+		county.addFindings(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: step.what, Reason: string(step.want)})
 		spreadEvidence(all...)
 		above, below := must[state.Tally](t)(province.view().NoticeTally(id)), must[state.Tally](t)(county.view().NoticeTally(id))
 		if r := province.evidence(id)[0]; r.Unreachable != step.want || above != below || above.Unreachable+above.Delivered != 1 {
@@ -120,8 +120,8 @@ func TestTheSiteAboveGetsTheUpdateAndTheLiftingOfWhatWasOverdue(t *testing.T) {
 		return county.warn(n)
 	}
 	first := county.warn(rainstorm(warning.Alert, "a", 0))
-	county.enlist(first, 1)
-	county.find(state.Finding{Notice: first, Unit: fusion.FirstInBook, What: state.FoundOverdue})
+	county.listPeople(first, 1)
+	county.addFindings(state.Finding{Notice: first, Unit: fusion.FirstInBook, What: state.FoundOverdue})
 	spreadEvidence(all...)
 
 	second := issue(warning.Update, "b", 1, "a")

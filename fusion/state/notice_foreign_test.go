@@ -15,9 +15,9 @@ func TestACallListNamesTheMembersAtOtherSitesWhomItDoesNotCall(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	a.do(command.MemberSet, state.Member{Group: 10100, Unit: 10001, Talk: true})
 	share(a, 2)
-	calm(a, b)
+	exchangeAll(a, b)
 	b.do(command.MemberSet, state.Member{Group: 10100, Unit: 20001, Talk: true})
-	calm(a, b)
+	exchangeAll(a, b)
 	list := state.Notice{Kind: state.CallList, Audience: state.Audience{Groups: []fusion.Number{10100}}}
 	if got := must[[]state.Unit](t)(a.view().ForeignMembers(list)); len(got) != 1 || got[0].Number != 20001 {
 		t.Errorf("foreign members: %+v", got)

@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// writtenAt is a message that a site's dispatcher writes about an earlier one.
-func writtenAt(s fusion.Site, kind warning.Kind, minute int, earlier state.Notice) state.Notice {
+// localChange is a message that a site's dispatcher writes about an earlier one.
+func localChange(s fusion.Site, kind warning.Kind, minute int, earlier state.Notice) state.Notice {
 	n := rainstorm(kind, "", minute)
 	id := state.OwnWarningID(s, fusion.ID{0xee, byte(s), byte(minute)})
 	id.Sent = n.Warning.ID.Sent
@@ -20,8 +20,8 @@ func writtenAt(s fusion.Site, kind warning.Kind, minute int, earlier state.Notic
 
 func TestOnlyTheIssuersCancellationEndsLocalChanges(t *testing.T) {
 	alert, update := rainstorm(warning.Alert, "a", 0), rainstorm(warning.Update, "b", 4, "a")
-	first := writtenAt(2, warning.Update, 2, alert)
-	second := writtenAt(3, warning.Update, 3, first)
+	first := localChange(2, warning.Update, 2, alert)
+	second := localChange(3, warning.Update, 3, first)
 	cancel, drill := rainstorm(warning.Cancel, "c", 5, "a"), rainstorm(warning.Cancel, "c", 5, "a")
 	drill.Warning.Status = warning.Exercise
 	for name, c := range map[string]struct {
@@ -34,8 +34,8 @@ func TestOnlyTheIssuersCancellationEndsLocalChanges(t *testing.T) {
 		"between the changes":       {[]state.Notice{first, cancel, second}, true},
 		"naming only a later one":   {[]state.Notice{first, second, update, rainstorm(warning.Cancel, "c", 5, "b")}, true},
 		"an exercise":               {[]state.Notice{first, second, drill}, false},
-		"by another site":           {[]state.Notice{first, second, writtenAt(4, warning.Cancel, 5, alert)}, false},
-		"by another site, and soon": {[]state.Notice{writtenAt(4, warning.Cancel, 1, alert), first, second}, false},
+		"by another site":           {[]state.Notice{first, second, localChange(4, warning.Cancel, 5, alert)}, false},
+		"by another site, and soon": {[]state.Notice{localChange(4, warning.Cancel, 1, alert), first, second}, false},
 	} {
 		s := federated(t, 1)
 		s.warn(alert)
@@ -52,7 +52,7 @@ func TestACancellationFollowsALocalChangeToTheSitesBelow(t *testing.T) {
 	all := warningTree(t)
 	city, elsewhere := all[1], all[3]
 	alert := rainstorm(warning.Alert, "a", 0)
-	wider := writtenAt(2, warning.Update, 1, alert)
+	wider := localChange(2, warning.Update, 1, alert)
 	wider.Warning.Parts[0].Area = warning.Area{{Divisions: []warning.Division{"331100000000"}}}
 	city.warn(alert)
 	id := city.warn(wider)

@@ -114,7 +114,7 @@ func TestASiteThatIsEnrolledAgainGetsTheCancellationThatItMissed(t *testing.T) {
 func TestASiteThatIsEnrolledAgainGetsNoCancellationOfAWarningThatHasExpired(t *testing.T) {
 	city, county, warned := cutOut(t)
 	city.warn(rainstorm(warning.Cancel, "b", 1, "a"))
-	city.at += 2 * 3600_000
+	city.now += 2 * 3600_000
 	city.enrolAgain(county)
 	if all := must[[]state.Notice](t)(county.view().Notices(0, 0, fusion.ID{}, 0)); len(all) != 1 || all[0].ID != warned {
 		t.Errorf("the county has %+v", all)
@@ -139,7 +139,7 @@ func TestANewSiteIsNamedForEachWarningThatItsEnrolmentHasNoRoomFor(t *testing.T)
 	county.take(1, city.owed(2)...)
 	got := must[[]fusion.ID](t)(county.view().OpenNotices())
 	if len(got) == len(ids) {
-		t.Fatal("there was room for all")
+		t.Fatal("setup: one command had room for all warnings, so this test needs more")
 	}
 	for i, id := range ids {
 		if silent := must[[]state.SentSite](t)(city.view().SilentSites(city.notice(id))); len(silent) != 1 {

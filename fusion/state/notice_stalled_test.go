@@ -19,7 +19,7 @@ func newWarnedCounty(t *testing.T, people int) warnedCounty {
 	w := warnedCounty{all: warningTree(t)}
 	w.id = w.all[0].warn(rainstorm(warning.Alert, "a", 0))
 	spreadEvidence(w.all...)
-	w.all[2].enlist(w.id, people)
+	w.all[2].listPeople(w.id, people)
 	spreadEvidence(w.all...)
 	return w
 }
@@ -27,10 +27,10 @@ func newWarnedCounty(t *testing.T, people int) warnedCounty {
 // findAfter lets some seconds pass, and then tells the province a finding about the county's i-th person.
 func (w warnedCounty) findAfter(seconds int64, i fusion.Number, f state.Finding) {
 	for _, s := range w.all {
-		s.at += seconds * 1000
+		s.now += seconds * 1000
 	}
 	f.Notice, f.Unit = w.id, fusion.FirstInBook+i
-	w.all[2].find(f)
+	w.all[2].addFindings(f)
 	spreadEvidence(w.all...)
 }
 
@@ -41,7 +41,7 @@ func (w warnedCounty) wantStalled(s *site, seconds int64, people int) {
 	if people > 0 {
 		want = append(want, state.StalledSite{Site: 3, Name: "站3", People: people})
 	}
-	got, err := s.view().StalledSites(s.notice(w.id), state.Millis(s.at+seconds*1000))
+	got, err := s.view().StalledSites(s.notice(w.id), state.Millis(s.now+seconds*1000))
 	if !slices.Equal(got, want) || err != nil {
 		s.t.Errorf("in %d s: %+v, %v; want %+v", seconds, got, err, want)
 	}

@@ -13,9 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// rainstorm is a message of the weather service for one county, sent so many minutes after the start.
+// rainstorm returns a weather service's message for one county, sent the given number of minutes after startTime.
 func rainstorm(kind warning.Kind, name string, minute int, refers ...string) state.Notice {
-	sent := time.UnixMilli(start).Add(time.Duration(minute) * time.Minute)
+	sent := time.UnixMilli(startTime).Add(time.Duration(minute) * time.Minute)
 	w := warning.Warning{ID: warning.ID{Sender: "气象台", Identifier: name, Sent: sent}, Kind: kind, Status: warning.Actual, Scope: warning.Public}
 	for _, ref := range refers {
 		w.Refers = append(w.Refers, warning.ID{Sender: "气象台", Identifier: ref})
@@ -40,8 +40,8 @@ func (s *site) notice(id fusion.ID) state.Notice {
 	return must[state.Notice](s.t)(s.view().Notice(id))
 }
 
-// enlist lists so many people, who must all confirm.
-func (s *site) enlist(id fusion.ID, people int) {
+// listPeople adds a number of recipients to a notice, who must all confirm.
+func (s *site) listPeople(id fusion.ID, people int) {
 	x := state.NoticeListing{Notice: id, Rules: []state.CallRule{{Confirm: true, Rounds: 1}}}
 	for i := range people {
 		r := state.Recipient{Unit: fusion.FirstInBook + fusion.Number(i), Name: "村民", Division: "331124101000", Why: state.InArea, Rule: 1}
@@ -54,7 +54,7 @@ func (s *site) enlist(id fusion.ID, people int) {
 	s.do(command.NoticeList, x)
 }
 
-func (s *site) find(f ...state.Finding) { s.do(command.NoticeFind, state.Findings{Items: f}) }
+func (s *site) addFindings(f ...state.Finding) { s.do(command.NoticeFind, state.Findings{Items: f}) }
 
 func (s *site) evidence(id fusion.ID) (list []state.Recipient) {
 	err := s.view().EachRecipient(id, 0, 0, func(r state.Recipient) bool {
@@ -83,6 +83,7 @@ func warningTree(t *testing.T) []*site {
 	return all
 }
 
+// spreadEvidence lets each site report its evidence and deliver its letters to the others, in two rounds.
 func spreadEvidence(sites ...*site) {
 	for range 2 {
 		for i, a := range sites {
@@ -131,8 +132,9 @@ func TestAnExerciseOrATestNeverEndsARealWarning(t *testing.T) {
 func TestOnlyOneNodeGetsACall(t *testing.T) {
 	s := federated(t, 1)
 	id, other := s.warn(rainstorm(warning.Alert, "a", 0)), s.warn(rainstorm(warning.Alert, "b", 0))
-	s.enlist(id, 3)
-	s.enlist(other, 3)
+	s.listPeople(id, 3)
+	s.listPeople(other, 3)
+	// claim lets a node claim calls to people, given by their index in the list, and returns the calls that it holds.
 	claim := func(notice fusion.ID, node string, attempt, after byte, people ...fusion.Number) []state.NoticeCall {
 		x := state.Claims{Notice: notice, Node: node, Means: state.ByCall, Lines: 2}
 		for _, n := range people {
@@ -144,12 +146,12 @@ func TestOnlyOneNodeGetsACall(t *testing.T) {
 	if a, b, c := claim(id, "a", 1, 0, 0), claim(id, "b", 2, 0, 0), claim(other, "c", 3, 0, 0); len(a) != 1 || len(b)+len(c) != 0 {
 		t.Fatalf("one person is called by %v, %v and %v", a, b, c)
 	}
-	s.find(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: state.FoundEnded, Attempt: fusion.ID{1}, Outcome: state.AttemptNoAnswer})
+	s.addFindings(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: state.FoundEnded, Attempt: fusion.ID{1}, Outcome: state.AttemptNoAnswer})
 	if late := claim(id, "b", 2, 0, 0); len(late) != 0 {
 		t.Errorf("a node that missed the last call got the next: %v", late)
 	}
 	if got := claim(id, "b", 4, 0, 1, 2); len(got) != 2 || len(claim(id, "c", 5, 1, 0)) != 0 {
-		t.Errorf("two lines carry %v, and a third call", got)
+		t.Errorf("two lines should carry two calls and no third: %v", got)
 	}
 }
 
@@ -158,9 +160,9 @@ func TestAWarningGoesDownAndItsEvidenceComesBack(t *testing.T) {
 	province, city, county, elsewhere := all[0], all[1], all[2], all[3]
 	id := province.warn(rainstorm(warning.Alert, "a", 0))
 	spreadEvidence(province, county) // the city is cut off
-	county.enlist(id, 450)
+	county.listPeople(id, 450)
 	spreadEvidence(all...)
-	county.find(state.Finding{Notice: id, Unit: fusion.FirstInBook + 7, What: state.FoundConfirmed, Means: state.ByOperator, Via: "zhang"})
+	county.addFindings(state.Finding{Notice: id, Unit: fusion.FirstInBook + 7, What: state.FoundConfirmed, Means: state.ByOperator, Via: "zhang"})
 	spreadEvidence(county, city)
 	spreadEvidence(city, province)
 	check := func(s *site) {
@@ -179,6 +181,7 @@ func TestAWarningGoesDownAndItsEvidenceComesBack(t *testing.T) {
 	if _, err := elsewhere.view().Notice(id); err == nil || len(county.notice(id).Above) != 2 {
 		t.Errorf("another county has it (%v), or the county's is from %v", err, county.notice(id).Above)
 	}
+	// The cancellation goes to the same sites.
 	cancel := province.warn(rainstorm(warning.Cancel, "c", 5, "a"))
 	spreadEvidence(all...)
 	if _, err := elsewhere.view().Notice(cancel); err == nil || county.notice(id).Cause != state.NoticeCancelled || county.notice(cancel).Title != "预警解除：暴雨红色预警" {
@@ -196,10 +199,10 @@ func TestNewTalliesWaitForTheLastOnesUnlessTheyAreOldOrSomebodyIsOverdue(t *test
 		city, county := all[1], all[2]
 		id := city.warn(rainstorm(warning.Alert, "a", 0))
 		county.take(city.number(), city.owed(county.number())...)
-		county.enlist(id, 2)
+		county.listPeople(id, 2)
 		county.reportEvidence()
-		county.at += c.after.Milliseconds()
-		county.find(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: c.what, Means: state.ByOperator, Via: "zhang"})
+		county.now += c.after.Milliseconds()
+		county.addFindings(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: c.what, Means: state.ByOperator, Via: "zhang"})
 		county.reportEvidence()
 		city.take(county.number(), county.owed(city.number())...)
 		tally := func(s *site) state.Tally { return must[state.Tally](t)(s.view().NoticeTally(id)) }
@@ -218,9 +221,9 @@ func TestARestoredProvinceGetsTheEvidenceAgain(t *testing.T) {
 	id := province.warn(rainstorm(warning.Alert, "a", 0))
 	exchange(province, county)
 	old := province.backup()
-	county.enlist(id, 3)
+	county.listPeople(id, 3)
 	spreadEvidence(province, county)
-	province = old.restored(province.at)
+	province = old.restored(province.now)
 	exchange(province, county)
 	spreadEvidence(province, county)
 	if got := province.evidence(id); len(got) != 3 {
@@ -232,12 +235,12 @@ func TestTheSiteAboveSeesWhoIsOverdueButWarnsNobody(t *testing.T) {
 	all := warningTree(t)
 	city, county := all[1], all[2]
 	id := county.warn(rainstorm(warning.Alert, "a", 0))
-	county.enlist(id, 2)
+	county.listPeople(id, 2)
 	spreadEvidence(all...)
 	if _, err := city.view().Notice(id); err == nil {
 		t.Error("a county's warning went up without a reason")
 	}
-	county.find(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: state.FoundOverdue})
+	county.addFindings(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: state.FoundOverdue})
 	spreadEvidence(all...)
 	if n, tally := city.notice(id), must[state.Tally](t)(city.view().NoticeTally(id)); n.Watched != 3 || len(n.Below) != 0 || tally.Overdue != 1 {
 		t.Errorf("%+v, %+v", n, tally)
@@ -252,11 +255,11 @@ func TestTheSiteAboveSeesWhoIsOverdueButWarnsNobody(t *testing.T) {
 func TestRetentionDeletesAnEndedNoticeWithAllItsEvidence(t *testing.T) {
 	s := federated(t, 1)
 	n := rainstorm(warning.Alert, "a", 0)
-	original := file()
+	original := sampleFile()
 	n.Original = &original
 	id := s.warn(n)
-	s.enlist(id, 4000)
-	x := state.ExpireChange{Now: state.Millis(s.at), Messages: state.Millis(s.at)}
+	s.listPeople(id, 4000)
+	x := state.ExpireChange{Now: state.Millis(s.now), Messages: state.Millis(s.now)}
 	if s.do(command.Expire, x); !must[bool](t)(s.view().FileReferenced(original.Hash)) {
 		t.Fatal("the original of an open warning is gone")
 	}
@@ -264,7 +267,8 @@ func TestRetentionDeletesAnEndedNoticeWithAllItsEvidence(t *testing.T) {
 	for must[bool](t)(s.view().ExpireDue(x)) {
 		s.do(command.Expire, x)
 	}
-	for table := byte(0x90); table <= 0x92; table++ {
+	const firstTable, lastTable = 0x90, 0x92 // the tables of notices: see key.go
+	for table := byte(firstTable); table <= lastTable; table++ {
 		_ = s.mem.Scan([]byte{table}, nil, false, func(k, _ []byte) (bool, error) {
 			t.Errorf("%q is left", k)
 			return false, nil

@@ -23,11 +23,11 @@ func (s *site) try(typ command.Type, payload any) fusion.ID {
 	return cmd.ID
 }
 
-// known describes what a site knows of the objects that all three share, in a form that is the same at each.
-func (s *site) known(all []*site) map[string]string {
+// sharedState describes a site's view of the objects that all three share, in a form that is the same at each.
+func (s *site) sharedState(all []*site) map[string]string {
 	out := make(map[string]string)
 	v, self := s.view(), s.number()
-	who := func(name string) string {
+	qualified := func(name string) string {
 		if name == "" || strings.Contains(name, "@") {
 			return name
 		}
@@ -37,10 +37,10 @@ func (s *site) known(all []*site) map[string]string {
 	g.Revision = 0
 	out["group"], out["members"] = fmt.Sprintf("%+v", g), s.members()
 	for _, m := range must[[]state.Message](s.t)(v.Messages(state.MessageFilter{Limit: state.MaxLimit})) {
-		out["message "+m.ID.String()] = fmt.Sprint(m.From, m.To, m.Text, m.Precedence, m.HLC, m.At, who(m.By))
+		out["message "+m.ID.String()] = fmt.Sprint(m.From, m.To, m.Text, m.Precedence, m.HLC, m.At, qualified(m.By))
 	}
 	for _, a := range must[[]state.Alert](s.t)(v.Alerts(state.AlertFilter{Limit: state.MaxLimit})) {
-		out["alert "+a.ID.String()] = fmt.Sprint(a.Unit, a.Group, a.Text, a.Raised, a.State, a.AckedAt, who(a.AckedBy), a.ClearedAt, who(a.ClearedBy))
+		out["alert "+a.ID.String()] = fmt.Sprint(a.Unit, a.Group, a.Text, a.Raised, a.State, a.AckedAt, qualified(a.AckedBy), a.ClearedAt, qualified(a.ClearedBy))
 	}
 	for _, o := range all {
 		n := o.number()
@@ -55,12 +55,12 @@ func (s *site) known(all []*site) map[string]string {
 	return out
 }
 
-// acts applies one random action of a person at a site.
-func (s *site) acts(rt *rapid.T, i int, home *site) {
+// actAtRandom applies one random action of a person at a site.
+func (s *site) actAtRandom(rt *rapid.T, i int, home *site) {
 	own := fusion.NewNumber(s.number(), 1)
 	switch rapid.IntRange(0, 9).Draw(rt, "act") {
 	case 0:
-		s.edit(fmt.Sprint("组", s.number(), "/", i), i%10)
+		s.editGroup(fmt.Sprint("组", s.number(), "/", i), i%10)
 	case 1:
 		for _, r := range home.requests() {
 			if r.State == state.EditPending {
@@ -99,36 +99,36 @@ func TestThreeSitesKnowTheSameHoweverTheyWereParted(t *testing.T) {
 		sites := []*site{federated(t, 1, 2, 3), federated(t, 2, 1, 3), federated(t, 3, 1, 2)}
 		home := sites[0]
 		share(home, 2, 3)
-		calm(sites...)
+		exchangeAll(sites...)
 		for _, s := range sites {
 			s.do(command.MemberSet, state.Member{Group: 10100, Unit: fusion.NewNumber(s.number(), 1), Talk: true})
 		}
-		calm(sites...)
+		exchangeAll(sites...)
 		// Whether the link between two sites is cut, by the index of the third site.
 		parted := make(map[int]bool)
 		for i := range rapid.IntRange(1, 40).Draw(rt, "steps") {
 			s := rapid.IntRange(0, 2).Draw(rt, "at")
 			switch rapid.IntRange(0, 4).Draw(rt, "what") {
 			case 0, 1:
-				sites[s].acts(rt, i, home)
+				sites[s].actAtRandom(rt, i, home)
 			case 2:
 				parted[s] = rapid.Bool().Draw(rt, "parted")
 			default:
 				if to := (s + rapid.IntRange(1, 2).Draw(rt, "to")) % 3; !parted[3-s-to] {
-					some(rt, sites[s], sites[to])
+					deliverSome(rt, sites[s], sites[to])
 				}
 			}
 		}
-		calm(sites...)
+		exchangeAll(sites...)
 		for _, r := range home.requests() {
 			if r.State == state.EditPending {
 				home.answer(r, rapid.Bool().Draw(rt, "last"))
 			}
 		}
-		calm(sites...)
-		want := home.known(sites)
+		exchangeAll(sites...)
+		want := home.sharedState(sites)
 		for _, s := range sites {
-			got := s.known(sites)
+			got := s.sharedState(sites)
 			for k := range maps.Keys(got) {
 				if _, there := want[k]; !there {
 					rt.Fatalf("site %d knows of %s, its home does not", s.number(), k)
@@ -152,8 +152,8 @@ func (s *site) receiptsAgree(rt *rapid.T, sites []*site) {
 		if err != nil || r.State < state.Delivered {
 			continue
 		}
-		if there, err := sites[m.From.Site()-1].view().Receipt(m.ID, own); err != nil || there.State != r.State {
-			rt.Fatalf("message %s is %v with %s, and its sender is told %v, %v", m.ID, r.State, own, there.State, err)
+		if atSender, err := sites[m.From.Site()-1].view().Receipt(m.ID, own); err != nil || atSender.State != r.State {
+			rt.Fatalf("message %s is %v with %s, and its sender is told %v, %v", m.ID, r.State, own, atSender.State, err)
 		}
 	}
 }

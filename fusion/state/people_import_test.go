@@ -25,7 +25,7 @@ func TestAnAccountSheetWaitsUntilItIsPrinted(t *testing.T) {
 	s.do(command.PeopleImport, state.ImportStep{Import: state.PeopleImport{ID: id, Name: "名单.xlsx", Rows: 2, Done: 1, By: "somebody else"},
 		Sheets: []state.AccountSheet{{Line: 2, Unit: 13001, User: "mc", Username: "3001"}}})
 	s.do(command.PeopleImport, state.ImportStep{Import: state.PeopleImport{ID: id, Name: "名单.xlsx", Rows: 2, Done: 2, Ended: true}})
-	shows := func(want string) {
+	wantSheets := func(want string) {
 		t.Helper()
 		got := ""
 		err := s.view().EachAccountSheet(id, 0, func(x state.AccountSheet) bool {
@@ -42,13 +42,13 @@ func TestAnAccountSheetWaitsUntilItIsPrinted(t *testing.T) {
 	if x := must[[]state.PeopleImport](t)(s.view().PeopleImports()); len(x) != 1 || x[0].By != "zhang" || x[0].Done != 2 || x[0].Last <= x[0].At {
 		t.Errorf("%+v", x)
 	}
-	shows("2 mc 3001;")
+	wantSheets("2 mc 3001;")
 	s.do(command.UserSecretSet, state.UserSecretChange{Secret: state.UserSecret{Name: "mc", Password: "$argon2id$2"}})
-	shows("2  3001;") // the person has chosen a password, which the sheet can't show
+	wantSheets("2  3001;") // the person has chosen a password, which the sheet can't show
 	s.do(command.SheetsPrinted, state.SheetsPrinted{Import: id, Telephones: true})
-	shows("")
+	wantSheets("")
 	s.do(command.SheetsPrinted, state.SheetsPrinted{Import: id, Users: true})
-	shows("")
+	wantSheets("")
 	s.refused("import_unknown", command.SheetsPrinted, state.SheetsPrinted{Import: fusion.ID{8}, Users: true})
 }
 
@@ -72,10 +72,10 @@ func TestTryingChangesNothing(t *testing.T) {
 	s := newSite(t)
 	unit := s.command(command.UnitSet, state.Unit{Number: 13001, Name: "孟川", Kind: state.PersonUnit})
 	contact := s.command(command.ContactSet, state.Contact{Unit: 13001, Mobiles: []string{"13900001111"}})
-	if err := s.m.Try(s.view(), []command.Command{unit, contact}); err != nil {
+	if err := s.machine.Try(s.view(), []command.Command{unit, contact}); err != nil {
 		t.Error(err)
 	}
-	if err := s.m.Try(s.view(), []command.Command{contact}); fusion.ReasonOf(err) != "unit_unknown" {
-		t.Errorf("%v: the unit was only tried", err)
+	if err := s.machine.Try(s.view(), []command.Command{contact}); fusion.ReasonOf(err) != "unit_unknown" {
+		t.Errorf("got %v, want unit_unknown: Try must not store the unit", err)
 	}
 }

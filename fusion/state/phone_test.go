@@ -12,16 +12,16 @@ import (
 
 const hour = state.Millis(3600e3)
 
-// invites is a furnished site in which phones may enrol. zhang is its only user.
-func invites(t *testing.T) *site {
-	s := furnished(t)
-	s.raise(state.ClusterVersion)
+// phoneSite is a sampleSite at which phones may enrol. zhang is its only user.
+func phoneSite(t *testing.T) *site {
+	s := sampleSite(t)
+	s.upgradeTo(state.ClusterVersion)
 	return s
 }
 
 func (s *site) invite(code byte, i state.PhoneInvitation) fusion.ID {
 	s.t.Helper()
-	i.Ends = state.Millis(s.at) + hour
+	i.Ends = state.Millis(s.now) + hour
 	return s.do(command.PhoneInvite, state.PhoneInviting{Invitation: i, Code: secretHash(code)})
 }
 
@@ -30,7 +30,7 @@ func enrolling(code, secret byte, name string) state.PhoneEnrolling {
 }
 
 func TestAPersonsInvitationEnrolsAsManyPhonesAsItSays(t *testing.T) {
-	s := invites(t)
+	s := phoneSite(t)
 	id := s.invite(1, state.PhoneInvitation{User: "zhang", Uses: 2, Lasts: hour, Used: 7, By: "somebody else"})
 	s.refused("invitation_unknown", command.PhoneEnrol, enrolling(9, 1, "手机"))
 	s.refused("bad_name", command.PhoneEnrol, enrolling(1, 1, "\n"))
@@ -57,7 +57,7 @@ func TestAPersonsInvitationEnrolsAsManyPhonesAsItSays(t *testing.T) {
 }
 
 func TestEachPhoneOfATeamGetsAUnitThatEndsWithIt(t *testing.T) {
-	s := invites(t)
+	s := phoneSite(t)
 	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100, 10101}, Team: "志愿者", Uses: 5})
 	first := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
 	s.do(command.GroupDelete, state.NumberKey{Number: 10101})
@@ -89,7 +89,7 @@ func TestEachPhoneOfATeamGetsAUnitThatEndsWithIt(t *testing.T) {
 }
 
 func TestASecurityAdministratorStaysWhenThePhoneEnds(t *testing.T) {
-	s := invites(t)
+	s := phoneSite(t)
 	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100}, Team: "志愿者", Uses: 5})
 	id := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
 	u := must[state.User](t)(s.view().User("phone.500"))
@@ -97,12 +97,12 @@ func TestASecurityAdministratorStaysWhenThePhoneEnds(t *testing.T) {
 	s.do(command.UserSet, state.UserChange{User: u})
 	s.do(command.PhoneRevoke, state.IDKey{ID: id})
 	if u := must[state.User](t)(s.view().User("phone.500")); u.Disabled {
-		t.Error("nobody may be left to manage users")
+		t.Error("the security administrator was disabled with the phone")
 	}
 }
 
 func TestPhonesEndWithTheirTimeAndAreForgottenLater(t *testing.T) {
-	s := invites(t)
+	s := phoneSite(t)
 	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100}, Team: "志愿者", Uses: 5, Lasts: hour})
 	id := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
 	expire := func(now, messages state.Millis) {
@@ -112,13 +112,13 @@ func TestPhonesEndWithTheirTimeAndAreForgottenLater(t *testing.T) {
 		}
 		s.do(command.Expire, x)
 	}
-	s.at += 2 * int64(hour)
-	expire(state.Millis(s.at), 1)
+	s.now += 2 * int64(hour)
+	expire(state.Millis(s.now), 1)
 	if p := must[state.EnrolledPhone](t)(s.view().EnrolledPhone(id)); p.RevokedBy != "system" {
-		t.Errorf("its time is over: %+v", p)
+		t.Errorf("the expired phone wasn't revoked by the system: %+v", p)
 	}
-	s.at += 2 * int64(hour)
-	expire(state.Millis(s.at), state.Millis(s.at)-hour)
+	s.now += 2 * int64(hour)
+	expire(state.Millis(s.now), state.Millis(s.now)-hour)
 	if _, err := s.view().EnrolledPhone(id); fusion.ReasonOf(err) != "phone_unknown" {
 		t.Errorf("after retention: %v", err)
 	}
@@ -131,8 +131,8 @@ func TestPhonesEndWithTheirTimeAndAreForgottenLater(t *testing.T) {
 }
 
 func TestADeletedUserHasNoPhonesAndNoInvitation(t *testing.T) {
-	s := invites(t)
-	s.do(command.UserSet, state.UserChange{User: state.User{Name: "li", Unit: 10002}, Secret: &state.UserSecret{Password: argon}})
+	s := phoneSite(t)
+	s.do(command.UserSet, state.UserChange{User: state.User{Name: "li", Unit: 10002}, Secret: &state.UserSecret{Password: passwordHash}})
 	s.invite(1, state.PhoneInvitation{User: "li", Uses: 2})
 	id := s.do(command.PhoneEnrol, enrolling(1, 1, "手机"))
 	s.do(command.UserDelete, state.NameKey{Name: "li"})
@@ -143,11 +143,11 @@ func TestADeletedUserHasNoPhonesAndNoInvitation(t *testing.T) {
 }
 
 func TestInvitationsAreLimited(t *testing.T) {
-	s := invites(t)
-	ends := state.Millis(s.at) + hour
+	s := phoneSite(t)
+	ends := state.Millis(s.now) + hour
 	for reason, i := range map[string]state.PhoneInvitation{
 		"bad_uses":       {User: "zhang", Uses: 0, Ends: ends},
-		"bad_end":        {User: "zhang", Uses: 1, Ends: state.Millis(s.at) - 1},
+		"bad_end":        {User: "zhang", Uses: 1, Ends: state.Millis(s.now) - 1},
 		"bad_invitation": {User: "zhang", Groups: []fusion.Number{10100}, Uses: 1, Ends: ends},
 		"user_unknown":   {User: "nobody", Uses: 1, Ends: ends},
 		"group_unknown":  {Groups: []fusion.Number{10999}, Team: "队", Uses: 1, Ends: ends},

@@ -16,7 +16,7 @@ func TestCodesOfDivisionsAreThoseOfTheStandard(t *testing.T) {
 	}
 	for _, wrong := range []string{"5", "51018", "5101811", "51018110", "5101811050", "51018a", "990000", "160000", "510001", "510000001", "510181000", "510181000201", "５１０１８１", "5101811052010"} {
 		if err := state.CheckCode(wrong); err == nil {
-			t.Errorf("%s was taken", wrong)
+			t.Errorf("%s was accepted", wrong)
 		}
 	}
 	for _, x := range []struct {
@@ -70,7 +70,7 @@ func TestASiteThatIsEnrolledLaterIsToldWhereTheOthersStand(t *testing.T) {
 	if p := must[state.Peer](t)(b.view().Peer(1)); p.Name != "省厅" {
 		t.Fatalf("%+v", p)
 	}
-	// An operator may change the name. Later the site itself sends its own.
+	// A peer with an impossible parent is refused.
 	p := must[state.Peer](t)(b.view().Peer(1))
 	p.Parent = fusion.MaxSite + 1
 	b.refused("bad_peer", command.PeerSet, p)

@@ -10,19 +10,19 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func note(level uint8, title string) state.Step {
+func messageStep(level uint8, title string) state.Step {
 	return state.Step{Level: level, Kind: state.MessageStep, Title: title, To: []string{"指挥"}, Text: title}
 }
 
-// planned is a site with a plan of these steps.
-func planned(t *testing.T, steps ...state.Step) (*site, fusion.ID) {
-	s := furnished(t)
+// siteWithPlan returns a site with a plan of these steps, and the plan's ID.
+func siteWithPlan(t *testing.T, steps ...state.Step) (*site, fusion.ID) {
+	s := sampleSite(t)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	return s, s.do(command.PlanSet, state.PlanChange{Content: state.PlanContent{Name: "防台风", Steps: steps}})
 }
 
-// board shows the steps of a run as "title:state".
-func (s *site) board(run fusion.ID) string {
+// stepStates shows the steps of a run as "title:state".
+func (s *site) stepStates(run fusion.ID) string {
 	var out []string
 	for _, x := range must[[]state.RunStep](s.t)(s.view().RunSteps(run)) {
 		out = append(out, fmt.Sprintf("%s:%s", x.Step.Title, x.State))
@@ -30,10 +30,10 @@ func (s *site) board(run fusion.ID) string {
 	return strings.Join(out, " ")
 }
 
-func (s *site) wantBoard(run fusion.ID, want string) {
+func (s *site) wantSteps(run fusion.ID, want string) {
 	s.t.Helper()
-	if got := s.board(run); got != want {
-		s.t.Fatalf("the board is\n%s, want\n%s", got, want)
+	if got := s.stepStates(run); got != want {
+		s.t.Fatalf("the steps are\n%s, want\n%s", got, want)
 	}
 }
 
@@ -44,12 +44,12 @@ func (s *site) doStep(run fusion.ID, n int, o state.StepOutcome) {
 }
 
 func TestHigherLevelsIncludeTheLowerOnes(t *testing.T) {
-	announce := note(4, "tell")
+	announce := messageStep(4, "tell")
 	announce.Again = true
-	s, p := planned(t, announce, note(4, "iv"), note(3, "iii"), note(2, "ii"), note(1, "i"), note(state.AtEnd, "bye"))
+	s, p := siteWithPlan(t, announce, messageStep(4, "iv"), messageStep(3, "iii"), messageStep(2, "ii"), messageStep(1, "i"), messageStep(state.AtEnd, "bye"))
 	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 3})
 	s.refused("plan_running", command.PlanStart, state.RunChange{ID: p, Level: 4})
-	s.wantBoard(run, "tell:waiting iv:waiting iii:waiting")
+	s.wantSteps(run, "tell:waiting iv:waiting iii:waiting")
 	for n := 1; n <= 3; n++ {
 		s.doStep(run, n, state.StepOutcome{})
 	}
@@ -57,17 +57,17 @@ func TestHigherLevelsIncludeTheLowerOnes(t *testing.T) {
 	s.refused("level_is_so", command.RunLevel, state.RunChange{ID: run, Level: 2})
 	s.doStep(run, 4, state.StepOutcome{})
 	s.do(command.RunLevel, state.RunChange{ID: run, Level: 4})
-	s.wantBoard(run, "tell:done iv:done iii:done tell:done ii:cancelled tell:waiting")
+	s.wantSteps(run, "tell:done iv:done iii:done tell:done ii:cancelled tell:waiting")
 	s.refused("level_over", command.StepAdd, state.StepChange{Run: run, N: 3})
 	s.do(command.RunLevel, state.RunChange{ID: run, Level: state.AtEnd})
-	s.wantBoard(run, "tell:done iv:done iii:done tell:done ii:cancelled tell:cancelled bye:waiting")
+	s.wantSteps(run, "tell:done iv:done iii:done tell:done ii:cancelled tell:cancelled bye:waiting")
 	s.refused("run_over", command.RunLevel, state.RunChange{ID: run, Level: 1})
 }
 
 func TestARunKeepsTheVersionThatItBeganWith(t *testing.T) {
-	s, p := planned(t, note(4, "iv"), note(3, "old"))
+	s, p := siteWithPlan(t, messageStep(4, "iv"), messageStep(3, "old"))
 	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
-	next := state.PlanChange{ID: p, Version: 1, Content: state.PlanContent{Name: "防台风", Steps: []state.Step{note(3, "new")}}}
+	next := state.PlanChange{ID: p, Version: 1, Content: state.PlanContent{Name: "防台风", Steps: []state.Step{messageStep(3, "new")}}}
 	s.do(command.PlanSet, next)
 	s.refused("revision_conflict", command.PlanSet, next)
 	if first := must[state.Plan](t)(s.view().PlanVersion(p, 1)); len(first.Content.Steps) != 2 {
@@ -75,11 +75,11 @@ func TestARunKeepsTheVersionThatItBeganWith(t *testing.T) {
 	}
 	s.do(command.PlanDelete, state.IDKey{ID: p})
 	s.do(command.RunLevel, state.RunChange{ID: run, Level: 3})
-	s.wantBoard(run, "iv:waiting old:waiting")
+	s.wantSteps(run, "iv:waiting old:waiting")
 }
 
 func TestAStepIsSkippedOrDoneButNeverBoth(t *testing.T) {
-	s, p := planned(t, note(4, "a"), note(4, "b"))
+	s, p := siteWithPlan(t, messageStep(4, "a"), messageStep(4, "b"))
 	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
 	s.do(command.StepSkip, state.StepChange{Run: run, N: 1})
 	s.refused("step_state", command.StepProgress, state.StepChange{Run: run, N: 1})
@@ -88,12 +88,12 @@ func TestAStepIsSkippedOrDoneButNeverBoth(t *testing.T) {
 	s.do(command.StepProgress, state.StepChange{Run: run, N: 2, Outcome: &state.StepOutcome{Reason: "nobody_named"}})
 	s.do(command.StepAdd, state.StepChange{Run: run, N: 2})
 	s.refused("step_repeated", command.StepAdd, state.StepChange{Run: run, N: 2})
-	s.do(command.StepAdd, state.StepChange{Run: run, Step: new(note(1, "c"))})
-	s.wantBoard(run, "a:skipped b:failed b:waiting c:waiting")
+	s.do(command.StepAdd, state.StepChange{Run: run, Step: new(messageStep(1, "c"))})
+	s.wantSteps(run, "a:skipped b:failed b:waiting c:waiting")
 }
 
 func TestLoweringPartsAPatchThatWasMadeMeanwhile(t *testing.T) {
-	s, p := planned(t, state.Step{Level: 2, Kind: state.PatchStep, Title: "联通", To: []string{"指挥", "抢险"}})
+	s, p := siteWithPlan(t, state.Step{Level: 2, Kind: state.PatchStep, Title: "联通", To: []string{"指挥", "抢险"}})
 	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 2})
 	s.do(command.StepProgress, state.StepChange{Run: run, N: 1})
 	s.do(command.RunLevel, state.RunChange{ID: run, Level: 4})
@@ -106,9 +106,9 @@ func TestLoweringPartsAPatchThatWasMadeMeanwhile(t *testing.T) {
 }
 
 func TestAHugeRunCanAlwaysBeEnded(t *testing.T) {
-	s, p := planned(t, note(4, "a"))
+	s, p := siteWithPlan(t, messageStep(4, "a"))
 	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
-	big := note(4, "big")
+	big := messageStep(4, "big")
 	big.Text = strings.Repeat("x", state.MaxText)
 	for range 80 {
 		s.do(command.StepAdd, state.StepChange{Run: run, Step: &big})
@@ -117,13 +117,13 @@ func TestAHugeRunCanAlwaysBeEnded(t *testing.T) {
 	for _, x := range must[[]state.RunStep](t)(s.view().PendingSteps()) {
 		s.do(command.StepProgress, state.StepChange{Run: run, N: x.N})
 	}
-	if n := strings.Count(s.board(run), "cancelled"); n != 81 {
+	if n := strings.Count(s.stepStates(run), "cancelled"); n != 81 {
 		t.Errorf("%d steps are cancelled", n)
 	}
 }
 
 func TestNothingOfAnExerciseBeginsAfterItsEnd(t *testing.T) {
-	s, p := planned(t, note(4, "a"), note(4, "b"), note(state.AtEnd, "bye"))
+	s, p := siteWithPlan(t, messageStep(4, "a"), messageStep(4, "b"), messageStep(state.AtEnd, "bye"))
 	alarm := state.Inject{Kind: state.AlertInject, Title: "滑坡", From: 10002}
 	x := s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛", Injects: []state.Inject{alarm, alarm}})
 	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
@@ -136,14 +136,14 @@ func TestNothingOfAnExerciseBeginsAfterItsEnd(t *testing.T) {
 	site := must[state.Site](t)(s.view().Site())
 	site.Exercise = ""
 	s.do(command.SiteSet, site) // as consoles of earlier releases end it
-	s.wantBoard(run, "a:cancelled b:cancelled")
+	s.wantSteps(run, "a:cancelled b:cancelled")
 	s.refused("exercise_over", command.InjectPlay, state.InjectChange{Exercise: x, N: 2})
 	s.refused("run_over", command.StepAdd, state.StepChange{Run: run, N: 1})
 	s.refused("exercise_changed", command.PlanStart, state.RunChange{ID: p, Level: 4, Exercise: new("防汛")})
 }
 
 func TestNoExerciseBeginsDuringARealResponse(t *testing.T) {
-	s, p := planned(t, note(4, "a"), note(state.AtEnd, "bye"))
+	s, p := siteWithPlan(t, messageStep(4, "a"), messageStep(state.AtEnd, "bye"))
 	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
 	begin := state.ExerciseBeginning{Name: "防汛", Gateways: []string{"dmr"}}
 	s.refused("response_running", command.ExerciseBegin, begin)
@@ -158,18 +158,18 @@ func TestNoExerciseBeginsDuringARealResponse(t *testing.T) {
 }
 
 func TestRetentionDeletesOnlyRunsAndExercisesThatHaveEnded(t *testing.T) {
-	s, p := planned(t, note(4, "a"))
+	s, p := siteWithPlan(t, messageStep(4, "a"))
 	x := s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛", Injects: []state.Inject{{Kind: state.AlertInject, Title: "滑坡", From: 10002}}})
 	old := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
 	s.do(command.ExerciseEnd, state.IDKey{ID: x})
 	open := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
-	expire := state.ExpireChange{Messages: state.Millis(s.at + 1)}
+	expire := state.ExpireChange{Messages: state.Millis(s.now + 1)}
 	if !must[bool](t)(s.view().ExpireDue(expire)) {
 		t.Error("nothing is due")
 	}
 	s.do(command.Expire, expire)
-	s.wantBoard(old, "")
-	s.wantBoard(open, "a:waiting")
+	s.wantSteps(old, "")
+	s.wantSteps(open, "a:waiting")
 	if _, err := s.view().Exercise(x); err == nil || len(must[[]state.Inject](t)(s.view().Injects(x))) != 0 {
 		t.Error("the exercise is still there")
 	}

@@ -36,13 +36,14 @@ func anyCommand(t *rapid.T, n int) command.Command {
 	case command.MemberSet, command.MemberDelete:
 		payload = state.Member{Group: group, Unit: unit, Talk: true}
 	case command.UserSet:
-		payload = state.UserChange{User: state.User{Name: "u1", Unit: unit, Roles: []fusion.Role{fusion.SecurityAdmin}, Revision: revision}, Secret: &state.UserSecret{Password: argon}}
+		payload = state.UserChange{User: state.User{Name: "u1", Unit: unit, Roles: []fusion.Role{fusion.SecurityAdmin}, Revision: revision}, Secret: &state.UserSecret{Password: passwordHash}}
 	case command.UserSecretSet:
-		payload = state.UserSecretChange{Secret: state.UserSecret{Name: "u1", Password: argon + text}}
+		payload = state.UserSecretChange{Secret: state.UserSecret{Name: "u1", Password: passwordHash + text}}
 	case command.UserDelete, command.UserEndSessions:
 		payload = state.NameKey{Name: "u1"}
 	case command.ExtensionSet:
-		payload = state.ExtensionChange{Extension: state.Extension{Unit: unit, Username: "1", Revision: revision}, Secret: &state.ExtensionSecret{MD5: hash('1')[7:39], SHA256: hash('1')[7:]}}
+		payload = state.ExtensionChange{Extension: state.Extension{Unit: unit, Username: "1", Revision: revision},
+			Secret: &state.ExtensionSecret{MD5: fileHash('1')[hexStart:md5End], SHA256: fileHash('1')[hexStart:]}}
 	case command.PositionSet:
 		payload = state.Position{Number: 10200, Name: "p" + text, Revision: revision}
 	case command.PositionTake:
@@ -58,11 +59,11 @@ func anyCommand(t *rapid.T, n int) command.Command {
 	case command.AlertAck, command.AlertClear, command.AlertEscalate:
 		payload = state.AlertChange{ID: ref, Stage: uint8(rapid.IntRange(0, 4).Draw(t, "stage"))}
 	case command.BurstIndex:
-		payload = burst(state.Millis(start+int64(n)), group)
+		payload = burst(state.Millis(startTime+int64(n)), group)
 	case command.CallLog:
-		payload = state.CallRecord{FromName: text, Start: state.Millis(start), Result: "missed"}
+		payload = state.CallRecord{FromName: text, Start: state.Millis(startTime), Result: "missed"}
 	case command.FileStored:
-		payload = file()
+		payload = sampleFile()
 	case command.ObjectKeep:
 		payload = state.KeepChange{ID: ref, Keep: true}
 	case command.PatchPart:
@@ -70,7 +71,7 @@ func anyCommand(t *rapid.T, n int) command.Command {
 	case command.AuditAdd:
 		payload = state.Audit{Action: "login", Target: text, Result: "ok"}
 	case command.Expire:
-		payload = state.ExpireChange{Now: state.Millis(start + 60_000), Messages: state.Millis(start + rapid.Int64Range(0, 50_000).Draw(t, "old"))}
+		payload = state.ExpireChange{Now: state.Millis(startTime + 60_000), Messages: state.Millis(startTime + rapid.Int64Range(0, 50_000).Draw(t, "old"))}
 	case command.EventsTrim:
 		payload = state.SeqKey{Seq: rapid.Uint64Max(40).Draw(t, "trim")}
 	case command.SiteSet:
@@ -80,7 +81,7 @@ func anyCommand(t *rapid.T, n int) command.Command {
 	case command.NodeWish:
 		payload = state.NodeWishChange{Node: node, Wish: rapid.SampledFrom([]state.NodeWish{state.WishServe, state.WishDrain, state.WishRemove}).Draw(t, "wish")}
 	case command.TokenAdd:
-		payload = state.JoinToken{Hash: bytes.Repeat([]byte{byte(unit)}, 32), Expires: state.Millis(start + 40_000)}
+		payload = state.JoinToken{Hash: bytes.Repeat([]byte{byte(unit)}, 32), Expires: state.Millis(startTime + 40_000)}
 	case command.TokenUse:
 		payload = state.TokenUse{Hash: bytes.Repeat([]byte{byte(unit)}, 32), Node: node, Address: node}
 	case command.SiteRecover:
@@ -89,7 +90,7 @@ func anyCommand(t *rapid.T, n int) command.Command {
 	case command.VersionRaise:
 		payload = state.VersionChange{Version: uint32(rapid.IntRange(0, 4).Draw(t, "version"))}
 	}
-	at := start + int64(n)*1000
+	at := startTime + int64(n)*1000
 	cmd, err := command.New(typ, fusion.ID{0xee, byte(n)}, uint64(at)<<16, at, "zhang", payload)
 	if err != nil {
 		t.Fatal(err)
@@ -137,13 +138,13 @@ func digest(t *rapid.T, tx *kv.Memory) string {
 	return fmt.Sprintf("%x", h)
 }
 
-func world(t testing.TB) *kv.Memory {
-	s := furnished(t)
+func sampleState(t testing.TB) *kv.Memory {
+	s := sampleSite(t)
 	return s.mem
 }
 
 func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
-	base := world(t)
+	base := sampleState(t)
 	rapid.Check(t, func(t *rapid.T) {
 		log := anyLog(t)
 		once, twice := base.Clone(), base.Clone()
@@ -165,7 +166,7 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 }
 
 func TestReplayFromASnapshotIsReplayFromTheStart(t *testing.T) {
-	base := world(t)
+	base := sampleState(t)
 	rapid.Check(t, func(t *rapid.T) {
 		log := anyLog(t)
 		cut := rapid.IntRange(0, len(log)).Draw(t, "cut")
@@ -190,7 +191,7 @@ func TestTheOrderOfUnrelatedDefinitionsDoesNotMatter(t *testing.T) {
 			if i%2 == 1 {
 				typ, payload = command.GroupSet, state.Group{Number: n, Name: "x", Kind: state.TalkGroup}
 			}
-			cmd, err := command.New(typ, fusion.ID{0xdd, byte(i)}, uint64(start)<<16, start, "zhang", payload)
+			cmd, err := command.New(typ, fusion.ID{0xdd, byte(i)}, uint64(startTime)<<16, startTime, "zhang", payload)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -211,7 +212,7 @@ func TestTheOrderOfUnrelatedDefinitionsDoesNotMatter(t *testing.T) {
 }
 
 func TestIndexesAgreeWithTheRecords(t *testing.T) {
-	base := world(t)
+	base := sampleState(t)
 	rapid.Check(t, func(t *rapid.T) {
 		tx := base.Clone()
 		applyAll(t, tx, anyLog(t))
@@ -263,22 +264,23 @@ func TestIndexesAgreeWithTheRecords(t *testing.T) {
 }
 
 func TestACommandOfANewerVersionStopsUnlessItMayBePassedOver(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	before := s.hash()
-	cmd := s.command(999, struct{}{})
-	if _, _, err := s.m.Apply(s.mem, cmd, 1); !errors.Is(err, state.ErrUnknownCommand) {
+	const unknownType = 999
+	cmd := s.command(unknownType, struct{}{})
+	if _, _, err := s.machine.Apply(s.mem, cmd, 1); !errors.Is(err, state.ErrUnknownCommand) {
 		t.Fatalf("got %v", err)
 	}
 	field := s.command(command.GroupSet, map[string]any{"number": 10109, "name": "x", "colour": "red"})
-	if _, _, err := s.m.Apply(s.mem, field, 1); !errors.Is(err, state.ErrUnknownCommand) {
+	if _, _, err := s.machine.Apply(s.mem, field, 1); !errors.Is(err, state.ErrUnknownCommand) {
 		t.Fatalf("got %v", err)
 	}
 	inner := s.command(command.Batch, state.BatchChange{Commands: []command.Command{cmd}})
-	if _, _, err := s.m.Apply(s.mem, inner, 1); !errors.Is(err, state.ErrUnknownCommand) {
+	if _, _, err := s.machine.Apply(s.mem, inner, 1); !errors.Is(err, state.ErrUnknownCommand) {
 		t.Fatalf("got %v", err)
 	}
 	cmd.Flags = command.Skippable
-	if _, _, err := s.m.Apply(s.mem, cmd, 1); err != nil {
+	if _, _, err := s.machine.Apply(s.mem, cmd, 1); err != nil {
 		t.Fatal(err)
 	}
 	if s.hash() != before {
@@ -287,21 +289,21 @@ func TestACommandOfANewerVersionStopsUnlessItMayBePassedOver(t *testing.T) {
 }
 
 func TestAForgottenRequestIsRefusedRatherThanAppliedTwice(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	old := s.command(command.MemberDelete, state.Member{Group: 10100, Unit: 10002})
 	if err := s.apply(old).Err(); err != nil {
 		t.Fatal(err)
 	}
 	s.do(command.MemberSet, state.Member{Group: 10100, Unit: 10002})
-	s.at += 40 * 24 * 3600 * 1000
+	s.now += 40 * 24 * 3600 * 1000
 	for range 2 {
-		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.at)})
+		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.now)})
 	}
 	if res := s.apply(old); res.Reason != "request_too_old" {
 		t.Fatalf("%+v", res)
 	}
 	if _, err := s.view().Member(10100, 10002); err != nil {
-		t.Fatal("it was applied again")
+		t.Fatal("the forgotten command was applied again")
 	}
 }

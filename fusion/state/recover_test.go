@@ -10,13 +10,13 @@ import (
 )
 
 func TestARecoveryBeginsAnIncarnationOfOneNodeAndVoidsWhatTheOthersHold(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	before := must[state.Site](t)(s.view().Site()).Incarnation
 	for _, id := range []string{"node-1", "node-2", "node-3"} {
 		s.do(command.NodeSet, state.Node{ID: id, Address: id + ":7400", Role: state.NodeVoter})
 	}
 	s.do(command.NodeWish, state.NodeWishChange{Node: "node-2", Wish: state.WishDrain})
-	s.do(command.TokenAdd, state.JoinToken{Hash: token(1), Expires: state.Millis(s.at + 60_000)})
+	s.do(command.TokenAdd, state.JoinToken{Hash: token(1), Expires: state.Millis(s.now + 60_000)})
 	next := state.NextIncarnation(before, 0xdeadbeef)
 	r := state.Recovery{Incarnation: next, Before: before, Kind: state.Recovered, Node: "node-2", Index: 77, Term: 5}
 	for reason, f := range map[string]func(*state.Recovery){
@@ -42,8 +42,8 @@ func TestARecoveryBeginsAnIncarnationOfOneNodeAndVoidsWhatTheOthersHold(t *testi
 		t.Errorf("%+v", nodes)
 	}
 	s.refused("token_unknown", command.TokenUse, state.TokenUse{Hash: token(1), Node: "node-4", Address: "d:7400"})
-	s.do(command.TokenAdd, state.JoinToken{Hash: token(2), Expires: state.Millis(s.at + 60_000)})
-	// It joins again.
+	s.do(command.TokenAdd, state.JoinToken{Hash: token(2), Expires: state.Millis(s.now + 60_000)})
+	// A removed node joins again with a new token.
 	s.do(command.TokenUse, state.TokenUse{Hash: token(2), Node: "node-1", Address: "node-1:7400"})
 	if got := must[state.Recovery](t)(s.view().Recovery(next)); got.Index != 77 || got.At == 0 {
 		t.Errorf("%+v", got)
@@ -52,12 +52,12 @@ func TestARecoveryBeginsAnIncarnationOfOneNodeAndVoidsWhatTheOthersHold(t *testi
 		return a.Action == "site.recover" && a.Result == "ok" && strings.Contains(a.Target, "-deadbeef after ")
 	})
 	if i < 0 {
-		t.Error("it is not audited")
+		t.Error("the recovery isn't audited")
 	}
 }
 
 func TestTheClusterVersionOnlyRisesAndGatesWhatCameWithIt(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	if v := must[uint32](t)(s.view().ClusterVersion()); v != 1 {
 		t.Fatal(v)
 	}
@@ -66,28 +66,31 @@ func TestTheClusterVersionOnlyRisesAndGatesWhatCameWithIt(t *testing.T) {
 	if v := must[uint32](t)(s.view().ClusterVersion()); v != 3 {
 		t.Fatal(v)
 	}
-	m := state.Extended(4, 900)
-	later := s.command(900, state.Audit{Action: "later"})
+	// A command type that came with version 4 needs that version, also inside a batch.
+	const newType = 900
+	m := state.Extended(4, newType)
+	later := s.command(newType, state.Audit{Action: "later"})
 	batch := s.command(command.Batch, state.BatchChange{Commands: []command.Command{s.command(command.GroupDelete, state.NumberKey{}), later}})
-	if m.Since(later) != 4 || m.Since(batch) != 4 || m.Since(s.command(command.GroupDelete, state.NumberKey{})) != 1 || !m.Knows(900) || state.New().Knows(900) {
-		t.Error("what came with a version is not gated by it")
+	if m.Since(later) != 4 || m.Since(batch) != 4 || m.Since(s.command(command.GroupDelete, state.NumberKey{})) != 1 ||
+		!m.Knows(newType) || state.New().Knows(newType) {
+		t.Error("the new command type isn't gated by its version")
 	}
 }
 
 func TestEachFileIsVisitedOnce(t *testing.T) {
-	s := furnished(t)
-	s.do(command.FileStored, file())
-	m := post(10002)
-	m.Attachments = []state.Attachment{file()}
+	s := sampleSite(t)
+	s.do(command.FileStored, sampleFile())
+	m := messageTo(10002)
+	m.Attachments = []state.Attachment{sampleFile()}
 	s.do(command.MessagePost, m)
-	s.do(command.BurstIndex, burst(state.Millis(start), 10100))
-	s.do(command.BurstIndex, burst(state.Millis(start+7000), 10100))
+	s.do(command.BurstIndex, burst(state.Millis(startTime), 10100))
+	s.do(command.BurstIndex, burst(state.Millis(startTime+7000), 10100))
 	var got []string
 	if err := s.view().EachFile(func(hash string) error { got = append(got, hash); return nil }); err != nil {
 		t.Fatal(err)
 	}
-	want := []string{file().Hash}
-	if other := burst(state.Millis(start), 10100).File; other != file().Hash {
+	want := []string{sampleFile().Hash}
+	if other := burst(state.Millis(startTime), 10100).File; other != sampleFile().Hash {
 		want = append(want, other)
 	}
 	slices.Sort(got)

@@ -21,9 +21,9 @@ func (s *site) backup() *site {
 
 // restored begins a new incarnation of a site from a backup.
 func (s *site) restored(at int64) *site {
-	s.at, s.n = at, s.n+1<<16
-	now := must[state.Site](s.t)(s.view().Site()).Incarnation
-	s.do(command.SiteRecover, state.Recovery{Incarnation: state.NextIncarnation(now, 7), Before: now, Kind: state.Restored, Node: "node-1"})
+	s.now, s.commandCount = at, s.commandCount+1<<16 // skips the request IDs used since the backup
+	current := must[state.Site](s.t)(s.view().Site()).Incarnation
+	s.do(command.SiteRecover, state.Recovery{Incarnation: state.NextIncarnation(current, 7), Before: current, Kind: state.Restored, Node: "node-1"})
 	return s
 }
 
@@ -38,10 +38,10 @@ func TestWhatASiteHasLostWithABackupIsSentAgainAndAppliedOnce(t *testing.T) {
 		late[a.do(command.MessagePost, state.Message{From: 10002, To: []fusion.Number{10100}, Text: fmt.Sprint("晚", i), Precedence: fusion.Precedence(i % 5)})] = true
 	}
 	alert := a.do(command.AlertRaise, state.Alert{Unit: 10001, Group: 10100, Text: "塌方"})
-	said := spoken(a, 10100, 1, 5000)
+	recorded := recordBurst(a, 10100, 1, 5000)
 	a.do(command.GroupSet, state.Group{Number: 10100, Name: "新名", Kind: state.TalkGroup, Precedence: fusion.Routine, Revision: must[state.Group](t)(a.view().Group(10100)).Revision})
 	exchange(a, b)
-	own := said
+	own := recorded
 	own.File = fmt.Sprintf("sha256:%064x", 2)
 	b.do(command.BurstIndex, own)
 	question := b.do(command.MessagePost, state.Message{From: 20001, To: []fusion.Number{10100}, Text: "问", Precedence: fusion.Routine})
@@ -49,10 +49,10 @@ func TestWhatASiteHasLostWithABackupIsSentAgainAndAppliedOnce(t *testing.T) {
 	a.do(command.MemberSet, state.Member{Group: 10100, Unit: 10001})
 	a.do(command.ReceiptAdd, state.ReceiptChange{Message: question, Recipient: 10001, State: state.Read})
 	exchange(a, b)
-	gone := a.backup() // a itself doesn't change with what follows at site 2
+	beforeRestore := a.backup() // to compare what site 3 is owed
 	stale := b.owed(1)
 
-	b = old.restored(b.at)
+	b = old.restored(b.now)
 	before := must[uint64](t)(b.view().LastEvent())
 	exchange(a, b)
 	a.take(2, stale...) // letters of the old incarnation have no effect
@@ -77,21 +77,21 @@ func TestWhatASiteHasLostWithABackupIsSentAgainAndAppliedOnce(t *testing.T) {
 	if x, err := b.view().Alert(alert); err != nil || x.Text != "塌方" {
 		t.Errorf("%+v, %v", x, err)
 	}
-	if x, err := b.view().Burst(said.ID); err != nil || !x.OnItsWay() {
+	if x, err := b.view().Burst(recorded.ID); err != nil || !x.OnItsWay() {
 		t.Errorf("%+v, %v", x, err)
 	}
 	if g := must[state.Group](t)(b.view().Group(10100)); g.Name != "新名" {
 		t.Errorf("%+v", g)
 	}
-	if c := must[[]state.Carriage](t)(a.view().Carriages(said.ID)); len(c) != 2 || c[0].State != state.Arrived || c[1].State != state.Waiting {
-		t.Errorf("how the others have the burst: %+v", c)
+	if c := must[[]state.Carriage](t)(a.view().Carriages(recorded.ID)); len(c) != 2 || c[0].State != state.Arrived || c[1].State != state.Waiting {
+		t.Errorf("the burst should have arrived at site 2 and wait for site 3: %+v", c)
 	}
 	for _, st := range must[[]ledger.Stream](t)(a.view().Streams(2)) {
 		if st.Count != 0 || len(st.Voids) != 0 || st.Acked.Whole() != st.Last {
 			t.Errorf("still owed: %+v", st)
 		}
 	}
-	if len(a.owed(3)) != len(gone.owed(3)) {
+	if len(a.owed(3)) != len(beforeRestore.owed(3)) {
 		t.Error("what the third site is owed has changed")
 	}
 	for _, letter := range a.owed(3) {
@@ -118,7 +118,7 @@ func TestASiteThatIsRestoredFromBeforeItKnewAnybodyGetsEverything(t *testing.T) 
 	if list := must[[]state.Message](t)(b.view().Messages(state.MessageFilter{Limit: 1000})); len(list) == 0 {
 		t.Fatal("nothing came")
 	}
-	b = old.restored(b.at)
+	b = old.restored(b.now)
 	for range 8 {
 		exchange(a, b)
 	}
@@ -147,7 +147,7 @@ func TestRetentionForgetsWhatWasSent(t *testing.T) {
 		a.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "早", Precedence: fusion.Routine})
 	}
 	exchange(a, b)
-	x := state.ExpireChange{Now: state.Millis(a.at), Messages: state.Millis(a.at + 10_000), Limit: 1000}
+	x := state.ExpireChange{Now: state.Millis(a.now), Messages: state.Millis(a.now + 10_000), Limit: 1000}
 	if due := must[bool](t)(a.view().ExpireDue(x)); !due {
 		t.Error("nothing is due")
 	}
@@ -161,7 +161,7 @@ func TestASiteThatIsFoundedAnewUnderItsNumberAcknowledgesAgain(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
 	exchange(a, b)
-	b.restored(b.at)
+	b.restored(b.now)
 	exchange(a, b)
 	a.do(command.PeerCut, state.PeerKey{Site: 2})
 	p := peer(2)
@@ -179,15 +179,15 @@ func TestASiteThatIsFoundedAnewUnderItsNumberAcknowledgesAgain(t *testing.T) {
 
 func TestATerminalSendsAgainWhatItsHomeSiteHasLostWithABackup(t *testing.T) {
 	home, terminal := withTerminal(t)
-	terminal.do(command.MessagePost, state.Message{From: unit, To: []fusion.Number{10100}, Text: "到位"})
+	terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: "到位"})
 	exchange(home, terminal)
 	old := home.backup()
-	id := terminal.do(command.MessagePost, state.Message{From: unit, To: []fusion.Number{10100}, Text: "桥断了", Precedence: fusion.Flash})
-	alert := terminal.do(command.AlertRaise, state.Alert{Unit: unit, Group: 10100})
+	id := terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: "桥断了", Precedence: fusion.Flash})
+	alert := terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit, Group: 10100})
 	exchange(home, terminal)
-	home = old.restored(home.at)
+	home = old.restored(home.now)
 	if _, err := home.view().Message(id); err == nil {
-		t.Fatal("the backup has what came after it")
+		t.Fatal("setup: the backup has a message that was written after it")
 	}
 	exchange(home, terminal)
 	exchange(home, terminal)

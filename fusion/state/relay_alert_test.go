@@ -18,11 +18,11 @@ func TestWhoTookAnAlertFirstIsTheSameEverywhere(t *testing.T) {
 	share(a, 2)
 	id := a.do(command.AlertRaise, state.Alert{Unit: 10001, Group: 10100, Text: "塌方"})
 	exchange(a, b)
-	a.at, b.at = a.at+5000, b.at+60_000
+	a.now, b.now = a.now+5000, b.now+60_000
 	a.do(command.AlertAck, state.AlertChange{ID: id})
 	b.do(command.AlertAck, state.AlertChange{ID: id})
 	b.do(command.AlertClear, state.AlertChange{ID: id})
-	a.at = b.at + 60_000
+	a.now = b.now + 60_000
 	a.do(command.AlertClear, state.AlertChange{ID: id})
 	exchange(a, b)
 	x, y := alertOf(a, id), alertOf(b, id)
@@ -38,31 +38,31 @@ func TestWhoTookAnAlertFirstIsTheSameEverywhere(t *testing.T) {
 func TestAnAlertThatNobodyTakesIsCalledUpToTheSiteAbove(t *testing.T) {
 	a, b, c := federated(t, 1, 2, 3), federated(t, 2, 1, 3), federated(t, 3, 1, 2)
 	b.do(command.SitePlaceSet, state.SitePlace{Code: "510181", Parent: 1})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	id := b.do(command.AlertRaise, state.Alert{Unit: 20001, Group: 20100, Text: "塌方"})
 	b.do(command.AlertEscalate, state.AlertChange{ID: id, Stage: 2})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	if _, err := a.view().Alert(id); err == nil {
-		t.Error("the site above hears of it before its time")
+		t.Error("the site above got the alert too early")
 	}
 	b.do(command.AlertEscalate, state.AlertChange{ID: id, Stage: 3})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	if x := alertOf(a, id); x.State != state.AlertRaised || x.Unit != 20001 || x.Group != 0 || x.Text != "塌方" || x.Stage != 0 {
 		t.Fatalf("above: %+v", x)
 	}
 	if _, err := c.view().Alert(id); err == nil {
-		t.Error("a site beside them hears of it")
+		t.Error("an unrelated site got the alert")
 	}
 	a.do(command.AlertAck, state.AlertChange{ID: id})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	if x := alertOf(b, id); x.State != state.AlertAcknowledged || x.AckedBy != "zhang@1" || x.Group != 20100 {
 		t.Fatalf("below, after it was taken above: %+v", x)
 	}
-	// From now on they share it.
+	// The clearing also arrives if the sites have begun to share the group meanwhile.
 	b.do(command.GroupShare, state.GroupSharing{Group: 20100, Sites: []fusion.Site{1}})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	b.do(command.AlertClear, state.AlertChange{ID: id})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	if x := alertOf(a, id); x.State != state.AlertCleared || x.ClearedBy != "zhang@2" {
 		t.Fatalf("above, after it was cleared below: %+v", x)
 	}
@@ -88,17 +88,17 @@ func TestASiteGetsNothingThatIsNotReleasedToIt(t *testing.T) {
 	a, b, c := federated(t, 1, 2, 3), federated(t, 2, 1, 3), federated(t, 3, 1, 2)
 	share(a, 2)
 	a.do(command.GroupSet, state.Group{Number: 10101, Name: "内部", Kind: state.TalkGroup, Precedence: fusion.Routine})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	a.do(command.MemberSet, state.Member{Group: 10100, Unit: 10001, Talk: true})
 	a.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "给二", Precedence: fusion.Flash})
 	a.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10101, 10002}, Text: "内部", Precedence: fusion.Flash})
 	a.do(command.AlertRaise, state.Alert{Unit: 10001, Group: 10100})
 	a.do(command.AlertRaise, state.Alert{Unit: 10002, Group: 10101})
-	calm(a, b, c)
-	b.edit("县指挥", 30)
+	exchangeAll(a, b, c)
+	b.editGroup("县指挥", 30)
 	b.do(command.MemberSet, state.Member{Group: 10100, Unit: 20001, Talk: true})
 	b.do(command.MessagePost, state.Message{From: 20001, To: []fusion.Number{10100}, Text: "给一", Precedence: fusion.Routine})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	for _, from := range []fusion.Site{1, 2} {
 		if in := must[[]ledger.Inbox](t)(c.view().Inboxes(from)); len(in) != 0 {
 			t.Errorf("site %d sent something: %+v", from, in)

@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// edit changes the group of the first site, at any site.
-func (s *site) edit(name string, limit int) {
+// editGroup changes the group of the first site, at any site.
+func (s *site) editGroup(name string, limit int) {
 	s.t.Helper()
 	g := s.group()
 	g.Name, g.TalkLimit = name, limit
@@ -43,11 +43,11 @@ func TestAnEditOfACopyHoldsHereAndIsARequestThere(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
 	exchange(a, b)
-	b.edit("县指挥", 30)
+	b.editGroup("县指挥", 30)
 	if b.group().Name != "县指挥" || b.overlay() != state.EditPending {
-		t.Fatalf("it does not hold here: %+v, %s", b.group(), b.overlay())
+		t.Fatalf("the edit doesn't apply at its own site: %+v, %s", b.group(), b.overlay())
 	}
-	b.edit("县指挥", 40) // while it is cut off
+	b.editGroup("县指挥", 40) // while it is cut off
 	exchange(a, b)
 	r := a.requests()
 	if len(r) != 1 || r[0].State != state.EditPending || r[0].Wanted.TalkLimit != 40 || r[0].Seen.Name != "指挥" || r[0].By != "zhang@2" || a.group().Name != "指挥" {
@@ -62,7 +62,7 @@ func TestAnEditOfACopyHoldsHereAndIsARequestThere(t *testing.T) {
 	}
 	b.do(command.EditEnd, state.OverlayEnd{Group: 10100})
 	if b.overlay() != "" || b.group().Name != "县指挥" {
-		t.Fatalf("what was put away is still there: %s, %+v", b.overlay(), b.group())
+		t.Fatalf("the answered edit should be gone, and its result stay: %s, %+v", b.overlay(), b.group())
 	}
 }
 
@@ -70,7 +70,7 @@ func TestARefusedEditEndsWithANotice(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
 	exchange(a, b)
-	b.edit("县指挥", 30)
+	b.editGroup("县指挥", 30)
 	exchange(a, b)
 	a.answer(a.requests()[0], false)
 	exchange(a, b)
@@ -84,8 +84,8 @@ func TestTheHomeSiteWinsAndTheEditStaysARequest(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
 	exchange(a, b)
-	b.edit("县指挥", 30)
-	a.edit("省指挥", 50)
+	b.editGroup("县指挥", 30)
+	a.editGroup("省指挥", 50)
 	exchange(a, b)
 	o := must[state.Overlay](t)(b.view().Overlay(10100))
 	if b.group().Name != "省指挥" || o.State != state.EditPending || !o.Overtaken || len(a.requests()) != 1 {
@@ -102,7 +102,7 @@ func TestOnlyWhoSharesAGroupMayAskForAChangeOfIt(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
 	exchange(a, b)
-	b.edit("县指挥", 30)
+	b.editGroup("县指挥", 30)
 	share(a) // the group is no longer shared with site 2
 	exchange(a, b)
 	if len(a.requests()) != 0 {
@@ -113,8 +113,8 @@ func TestOnlyWhoSharesAGroupMayAskForAChangeOfIt(t *testing.T) {
 	}
 }
 
-// calm exchanges letters between all sites until nobody owes anything.
-func calm(sites ...*site) {
+// exchangeAll exchanges letters between all sites until nobody owes anything.
+func exchangeAll(sites ...*site) {
 	for range 6 {
 		for _, a := range sites {
 			for _, b := range sites {
@@ -126,8 +126,8 @@ func calm(sites ...*site) {
 	}
 }
 
-// some delivers some of the letters, in any order; they may come again later.
-func some(rt *rapid.T, from, to *site) {
+// deliverSome delivers some of the letters, in any order; they may come again later.
+func deliverSome(rt *rapid.T, from, to *site) {
 	letters := from.owed(to.number())
 	if len(letters) == 0 {
 		return
@@ -149,13 +149,13 @@ func TestEditsOnAllSidesConverge(t *testing.T) {
 		sites := []*site{federated(t, 1, 2, 3), federated(t, 2, 1, 3), federated(t, 3, 1, 2)}
 		a := sites[0]
 		share(a, 2, 3)
-		calm(sites...)
+		exchangeAll(sites...)
 		pick := func(name string) *site { return sites[rapid.IntRange(0, 2).Draw(rt, name)] }
 		for i := range rapid.IntRange(1, 40).Draw(rt, "steps") {
 			s := pick("at")
 			switch rapid.IntRange(0, 5).Draw(rt, "what") {
 			case 0, 1:
-				s.edit(fmt.Sprint("组", s.number(), "/", i), rapid.IntRange(0, 9).Draw(rt, "limit"))
+				s.editGroup(fmt.Sprint("组", s.number(), "/", i), rapid.IntRange(0, 9).Draw(rt, "limit"))
 			case 2:
 				for _, r := range a.requests() {
 					if r.State == state.EditPending {
@@ -169,17 +169,17 @@ func TestEditsOnAllSidesConverge(t *testing.T) {
 				}
 			default:
 				if to := pick("to"); to != s {
-					some(rt, s, to)
+					deliverSome(rt, s, to)
 				}
 			}
 		}
-		calm(sites...)
+		exchangeAll(sites...)
 		for _, r := range a.requests() {
 			if r.State == state.EditPending {
 				a.answer(r, rapid.Bool().Draw(rt, "last"))
 			}
 		}
-		calm(sites...)
+		exchangeAll(sites...)
 		want := a.group()
 		want.Revision = 0
 		for _, s := range sites[1:] {

@@ -24,13 +24,13 @@ func TestMembersFromBeforeTheGroupWasSharedAndUnitsOfAllSitesAreMembersEverywher
 	a, b, c := federated(t, 1, 2, 3), federated(t, 2, 1, 3), federated(t, 3, 1, 2)
 	a.do(command.MemberSet, state.Member{Group: 10100, Unit: 10001, Talk: true})
 	share(a, 2)
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	b.do(command.MemberSet, state.Member{Group: 10100, Unit: 20001, Talk: true, Priority: 5})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	share(a, 2, 3) // the third site joins later, and learns of all members
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	c.do(command.MemberSet, state.Member{Group: 10100, Unit: 30002})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	for _, s := range []*site{a, b, c} {
 		for _, u := range []fusion.Number{10001, 20001, 30002} {
 			if _, ok := s.member(u); !ok {
@@ -39,12 +39,12 @@ func TestMembersFromBeforeTheGroupWasSharedAndUnitsOfAllSitesAreMembersEverywher
 		}
 	}
 	c.do(command.MemberDelete, state.Member{Group: 10100, Unit: 20001})
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	if _, ok := b.member(20001); ok || a.members() != b.members() || b.members() != c.members() {
 		t.Fatalf("%s\n%s\n%s", a.members(), b.members(), c.members())
 	}
 	share(a, 3) // site 2 leaves: its units are no longer members
-	calm(a, b, c)
+	exchangeAll(a, b, c)
 	if _, err := b.view().Group(10100); err == nil {
 		t.Fatal("the group is still there")
 	}
@@ -70,7 +70,7 @@ func TestAddWinsOverARemovalThatDidNotSeeIt(t *testing.T) {
 	b.do(command.MemberDelete, state.Member{Group: 10100, Unit: 10001})
 	exchange(a, b)
 	if _, ok := a.member(10001); ok {
-		t.Fatalf("a removal that saw all is not done: %s", a.members())
+		t.Fatalf("a removal that saw all additions had no effect: %s", a.members())
 	}
 }
 
@@ -79,7 +79,7 @@ func TestMembersOfAllSitesConverge(t *testing.T) {
 		sites := []*site{federated(t, 1, 2, 3), federated(t, 2, 1, 3), federated(t, 3, 1, 2)}
 		a := sites[0]
 		share(a, 2)
-		calm(sites...)
+		exchangeAll(sites...)
 		pick := func(name string) *site { return sites[rapid.IntRange(0, 2).Draw(rt, name)] }
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
 			s := pick("at")
@@ -97,12 +97,12 @@ func TestMembersOfAllSitesConverge(t *testing.T) {
 				share(a, rapid.SampledFrom([][]fusion.Site{{2}, {3}, {2, 3}, {2, 3}}).Draw(rt, "with")...)
 			default:
 				if to := pick("to"); to != s {
-					some(rt, s, to)
+					deliverSome(rt, s, to)
 				}
 			}
 		}
 		share(a, 2, 3)
-		calm(sites...)
+		exchangeAll(sites...)
 		for _, s := range sites[1:] {
 			if s.members() != a.members() {
 				rt.Fatalf("site %d has %s, its home %s", s.number(), s.members(), a.members())

@@ -19,11 +19,11 @@ func countyAndCity(t *testing.T) (county, city *site) {
 
 func TestAReportGoesUpAndItsReceiptComesBack(t *testing.T) {
 	county, city := countyAndCity(t)
-	county.do(command.FileStored, file())
+	county.do(command.FileStored, sampleFile())
 	f := landslide(2)
-	f.Photos = []state.Attachment{file()}
-	r := county.signed(state.ReportDrafting{Form: f})
-	next := county.signed(state.ReportDrafting{Incident: r.Incident, Form: landslide(1)})
+	f.Photos = []state.Attachment{sampleFile()}
+	r := county.draftAndSign(state.ReportDrafting{Form: f})
+	next := county.draftAndSign(state.ReportDrafting{Incident: r.Incident, Form: landslide(1)})
 	exchange(county, city)
 	got := city.reportOf(r.ID)
 	if got.Brief || got.Signer != "王县长" || got.Office != "站2" || got.Form.Text != f.Text || county.reportOf(r.ID).State != state.ReportArrived {
@@ -32,7 +32,7 @@ func TestAReportGoesUpAndItsReceiptComesBack(t *testing.T) {
 	if ch := city.chainOf(got.Incident); ch.Waiting != 2 || ch.Level != 1 || ch.Place != f.Place || city.reportOf(next.ID).Incident != got.Incident || ch.Due == 0 {
 		t.Errorf("%+v", ch)
 	}
-	if _, awaited, _ := city.view().Content(file().Hash); !awaited {
+	if _, awaited, _ := city.view().Content(sampleFile().Hash); !awaited {
 		t.Error("the photo isn't fetched")
 	}
 	city.do(command.ReportReceive, state.ReportReceiving{ID: r.ID, Note: "全力搜救"})
@@ -45,7 +45,7 @@ func TestAReportGoesUpAndItsReceiptComesBack(t *testing.T) {
 func TestTheNumbersOfAReportGoAheadOfItsText(t *testing.T) {
 	for _, briefFirst := range []bool{true, false} {
 		county, city := countyAndCity(t)
-		r := county.signed(state.ReportDrafting{Form: landslide(2)})
+		r := county.draftAndSign(state.ReportDrafting{Form: landslide(2)})
 		letters := county.owed(1)
 		at := slices.IndexFunc(letters, func(l []byte) bool {
 			_, content, _ := op.Read(l)
@@ -69,10 +69,10 @@ func TestTheNumbersOfAReportGoAheadOfItsText(t *testing.T) {
 }
 
 func TestAReportWaitsForTheUpgradeOfTheSiteAbove(t *testing.T) {
-	county, city := federated(t, 2, 1), federatedBefore(t, 1, 2)
+	county, city := federated(t, 2, 1), federatedV1(t, 1, 2)
 	city.do(command.VersionRaise, state.VersionChange{Version: state.ReportsSince - 1})
 	county.do(command.SitePlaceSet, state.SitePlace{Parent: 1})
-	r := county.signed(state.ReportDrafting{Form: landslide(3)})
+	r := county.draftAndSign(state.ReportDrafting{Form: landslide(3)})
 	if exchange(county, city); county.reportOf(r.ID).State != state.ReportSigned {
 		t.Fatal("a report that nobody can read counts as arrived")
 	}
@@ -96,18 +96,18 @@ func TestACodedMessageFromBelowIsAReportAbove(t *testing.T) {
 func TestATerminalsPhotoFindsItsReportAfterAnotherHasOvertakenIt(t *testing.T) {
 	home, terminal := withTerminal(t)
 	home.do(command.PositionSet, state.Position{Number: 10200, Name: "值班席"})
-	home.do(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10002, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: argon}})
+	home.do(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10002, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: passwordHash}})
 	home.do(command.PositionTake, state.HandoverChange{Position: 10200, To: "zhang"})
-	terminal.do(command.FileStored, file())
-	m := state.Message{From: unit, To: []fusion.Number{10100}, Text: codedText}
+	terminal.do(command.FileStored, sampleFile())
+	m := state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: codedText}
 	id := terminal.do(command.MessagePost, m)
-	terminal.do(command.MessagePost, state.Message{From: unit, To: m.To, Text: codedText + "，另一处"})
-	m.Attachments = []state.Attachment{file()}
+	terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: m.To, Text: codedText + "，另一处"})
+	m.Attachments = []state.Attachment{sampleFile()}
 	terminal.do(command.MessagePost, m)
 	exchange(home, terminal)
 	r := home.reportOf(id.Derive("report"))
-	photo, _, _ := home.view().Content(file().Hash)
-	if len(home.chains()) != 2 || len(r.Form.Photos) != 1 || photo.From != unit.Terminal() {
+	photo, _, _ := home.view().Content(sampleFile().Hash)
+	if len(home.chains()) != 2 || len(r.Form.Photos) != 1 || photo.From != fieldUnit.Terminal() {
 		t.Fatalf("%+v\n%+v", r, photo)
 	}
 	home.do(command.ReportReceive, state.ReportReceiving{ID: r.ID})

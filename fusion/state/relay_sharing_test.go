@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// goOn applies the commands without letters that the relay proposes while work is left.
-func (s *site) goOn() {
+// finishPendingWork applies the commands without letters that the relay proposes while work is left.
+func (s *site) finishPendingWork() {
 	for n := 0; must[bool](s.t)(s.view().Unblocked()); n++ {
 		if n == 100 {
 			s.t.Fatal("the work that is left doesn't end")
@@ -39,13 +39,14 @@ func TestAllMembersOfALargeSharedGroupAreIntroduced(t *testing.T) {
 	if !must[bool](t)(home.view().Unblocked()) {
 		t.Fatal("one command had room for all, so this test needs a larger group")
 	}
-	home.goOn()
+	home.finishPendingWork()
 	exchange(home, last)
-	if last.goOn(); last.memberCount(10100) != 300 {
+	if last.finishPendingWork(); last.memberCount(10100) != 300 {
 		t.Errorf("%d of 300 members are known at the other site", last.memberCount(10100))
 	}
 }
 
+// gaps prints each SharingGap as {Group From [NotReached] [Unknown]}.
 func (s *site) gaps() string {
 	return fmt.Sprint(must[[]state.SharingGap](s.t)(s.view().SharingGaps()))
 }
@@ -68,13 +69,13 @@ func TestSitesThatShareAGroupAndDoNotKnowEachOtherAreNamed(t *testing.T) {
 	east.addMembers(10100, 2)
 	exchange(east, home)
 	exchange(home, west)
-	if meant := must[[]fusion.Number](t)(west.view().MemberNumbers(10100)); len(meant) != 2 || west.memberCount(10100) != 0 {
-		t.Errorf("the members of a site that isn't enrolled must count: %v", meant)
+	if numbers := must[[]fusion.Number](t)(west.view().MemberNumbers(10100)); len(numbers) != 2 || west.memberCount(10100) != 0 {
+		t.Errorf("the members of a site that isn't enrolled must count: %v", numbers)
 	}
 
 	east.do(command.PeerSet, peer(3))
 	west.do(command.PeerSet, peer(2))
-	east.goOn()
+	east.finishPendingWork()
 	exchange(home, east)
 	exchange(home, west)
 	exchange(east, west)
@@ -84,7 +85,7 @@ func TestSitesThatShareAGroupAndDoNotKnowEachOtherAreNamed(t *testing.T) {
 }
 
 func TestAnUpgradedSiteTellsTheHomeSiteWhomItHasEnrolled(t *testing.T) {
-	home, east := federated(t, 1, 2, 3), federatedBefore(t, 2, 1)
+	home, east := federated(t, 1, 2, 3), federatedV1(t, 2, 1)
 	east.do(command.VersionRaise, state.VersionChange{Version: state.DeliverySince - 1})
 	share(home, 2, 3)
 	if exchange(home, east); home.gaps() != "[{10100 2 [] [3]} {10100 3 [] [2]}]" {
@@ -99,14 +100,14 @@ func TestAnUpgradedSiteTellsTheHomeSiteWhomItHasEnrolled(t *testing.T) {
 func TestASignedReportIsListedUntilItArrivesThoughItsIncidentIsClosed(t *testing.T) {
 	county, city := countyAndCity(t)
 	unarrived := func() int { return len(must[[]state.Report](t)(county.view().UnarrivedReports())) }
-	first := county.signed(state.ReportDrafting{Form: landslide(3)})
+	first := county.draftAndSign(state.ReportDrafting{Form: landslide(3)})
 	if unarrived() != 1 {
 		t.Fatal("the first report isn't listed")
 	}
 	if must[uint32](t)(county.view().ClusterVersion()) < state.DeliverySince {
 		county.do(command.VersionRaise, state.VersionChange{Version: state.DeliverySince})
 	}
-	county.signed(state.ReportDrafting{Incident: first.Incident, Final: true, Form: landslide(3)})
+	county.draftAndSign(state.ReportDrafting{Incident: first.Incident, Final: true, Form: landslide(3)})
 	county.do(command.IncidentSet, state.IncidentChange{ID: first.Incident, State: state.IncidentClosed, Result: "处置完毕"})
 	if unarrived() != 2 {
 		t.Errorf("%d of 2 reports are listed", unarrived())

@@ -24,18 +24,18 @@ func peer(s fusion.Site) state.Peer {
 	return state.Peer{Site: s, Name: fmt.Sprint("站", s), CA: []byte{1}, Key: ed25519.PrivateKey(siteKey(s)).Public().(ed25519.PublicKey)}
 }
 
-// federated is a site with units, a group, and other sites that it knows. The first site shares its group
-// with them.
+// federated returns site N with units N0001 to N0003 and group N0100, which has enrolled the other sites. It is
+// at the current cluster version.
 func federated(t testing.TB, self fusion.Site, others ...fusion.Site) *site {
-	s := federatedBefore(t, self, others...)
+	s := federatedV1(t, self, others...)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	return s
 }
 
-// federatedBefore is such a site before all its nodes have this release.
-func federatedBefore(t testing.TB, self fusion.Site, others ...fusion.Site) *site {
+// federatedV1 is federated for a site that is still at cluster version 1.
+func federatedV1(t testing.TB, self fusion.Site, others ...fusion.Site) *site {
 	s := newSite(t)
-	s.n = uint64(self) << 24
+	s.commandCount = uint64(self) << 24 // keeps the sites' request IDs apart
 	s.do(command.SiteSet, state.Site{Number: self, Name: fmt.Sprint("站", self), Realm: "guantong", Incarnation: 1<<32 | uint64(self)})
 	for i := range 3 {
 		s.do(command.UnitSet, state.Unit{Number: fusion.NewNumber(self, uint16(1+i)), Name: fmt.Sprint("终端", i), Kind: state.PersonUnit})
@@ -75,12 +75,13 @@ func (s *site) owed(dest fusion.Site) [][]byte {
 	return out
 }
 
+// take applies letters from a neighbour. Without letters it applies one empty RelayTake.
 func (s *site) take(from fusion.Site, letters ...[]byte) {
-	some := [][][]byte{nil}
+	batches := [][][]byte{nil}
 	if len(letters) > 0 {
-		some = slices.Collect(slices.Chunk(letters, 100))
+		batches = slices.Collect(slices.Chunk(letters, 100))
 	}
-	for _, part := range some {
+	for _, part := range batches {
 		x := state.RelayTaking{From: from}
 		for _, l := range part {
 			x.Letters = append(x.Letters, state.RelayLetter{Dest: s.number(), Data: l})
@@ -97,6 +98,7 @@ func exchange(a, b *site) {
 	}
 }
 
+// share sets the sites with which site N shares its group N0100.
 func share(a *site, with ...fusion.Site) {
 	a.do(command.GroupShare, state.GroupSharing{Group: fusion.NewNumber(a.number(), 100), Sites: with})
 }
@@ -202,6 +204,7 @@ func TestASiteSpeaksForItselfAlone(t *testing.T) {
 	share(a, 2)
 	exchange(a, b)
 	before := must[uint64](t)(b.view().LastEvent())
+	// Site 3 forges ops about the units and the group of others. The last op is corrupt.
 	for i, o := range []op.Op{
 		{Type: op.UnitDefined, Payload: must[[]byte](t)(op.MarshalPayload(map[int]any{1: 20001, 2: "假", 3: "person"}))},
 		{Type: op.UnitDefined, Payload: must[[]byte](t)(op.MarshalPayload(map[int]any{1: 10001, 2: "假", 3: "person"}))},
@@ -220,7 +223,7 @@ func TestASiteSpeaksForItselfAlone(t *testing.T) {
 	}
 	for _, e := range must[[]state.Event](t)(b.view().Events(before, 0)) {
 		if e.Type != "peer" {
-			t.Errorf("what was refused changed something: %+v", e)
+			t.Errorf("a refused op caused an event: %+v", e)
 		}
 	}
 	b.refused("foreign_definition", command.GroupDelete, state.NumberKey{Number: 10100})
@@ -229,7 +232,9 @@ func TestASiteSpeaksForItselfAlone(t *testing.T) {
 
 func TestWhatIsNotKnownYetIsKeptAndAcknowledged(t *testing.T) {
 	b := federated(t, 2, 1)
-	o := op.Op{ID: fusion.ID{1}, Origin: 1, Incarnation: 1, Type: 999, Version: 1, Audience: []op.Sequence{{Site: 2, Seq: 1}}, Payload: []byte{0xa0}}
+	const unknownType, emptyCBORMap = 999, 0xa0
+	o := op.Op{ID: fusion.ID{1}, Origin: 1, Incarnation: 1, Type: unknownType, Version: 1,
+		Audience: []op.Sequence{{Site: 2, Seq: 1}}, Payload: []byte{emptyCBORMap}}
 	b.take(1, must[[]byte](t)(op.Seal(&o, siteKey(1))))
 	if in := must[ledger.Inbox](t)(b.view().Inbox(1, 1)); in.Taken.Whole() != 1 || must[int](t)(b.view().Blocked(1)) != 1 {
 		t.Errorf("%+v", in)
@@ -244,10 +249,11 @@ func TestOfASiteThatWasCutOutNothingIsTakenAnyMore(t *testing.T) {
 	b.do(command.PeerCut, state.PeerKey{Site: 1})
 	b.take(1, letters...)
 	if _, err := b.view().Message(id); err == nil {
-		t.Error("it was taken")
+		t.Error("a message of the cut-out site was accepted")
 	}
+	// Nothing is kept for a cut-out site or sent to it, either.
 	a.do(command.PeerCut, state.PeerKey{Site: 2})
-	a.do(command.Expire, state.ExpireChange{Now: state.Millis(a.at)})
+	a.do(command.Expire, state.ExpireChange{Now: state.Millis(a.now)})
 	if got := must[[]ledger.Outgoing](t)(a.view().Outgoing(2, 1<<32|1, 0, 10)); len(got) != 0 {
 		t.Errorf("something is still kept for it: %+v", got)
 	}
@@ -271,23 +277,23 @@ func TestAFullStoreGivesUpTheLowestAndLargestAndNeverFlash(t *testing.T) {
 	}
 	small, large, urgent := send(fusion.Routine, 100), send(fusion.Routine, 900), send(fusion.Priority, 900)
 	flash := []fusion.ID{send(fusion.Flash, 900), send(fusion.Flash, 900), send(fusion.FlashOverride, 900)}
-	now := func(id fusion.ID) state.CarriageState {
+	carriage := func(id fusion.ID) state.CarriageState {
 		return must[[]state.Carriage](t)(a.view().Carriages(id))[0].State
 	}
-	if now(large) != state.GivenUp || now(small) != state.GivenUp || now(urgent) != state.GivenUp {
-		t.Errorf("small %s, large %s, priority %s", now(small), now(large), now(urgent))
+	if carriage(large) != state.GivenUp || carriage(small) != state.GivenUp || carriage(urgent) != state.GivenUp {
+		t.Errorf("small %s, large %s, priority %s", carriage(small), carriage(large), carriage(urgent))
 	}
 	for _, id := range flash {
-		if now(id) != state.Waiting {
-			t.Errorf("flash is %s", now(id))
+		if carriage(id) != state.Waiting {
+			t.Errorf("flash is %s", carriage(id))
 		}
 	}
 	if st := must[[]ledger.Stream](t)(a.view().Streams(2))[0]; st.Voids.Count() < 3 {
 		t.Errorf("%+v", st)
 	}
 	last := send(fusion.Routine, 10)
-	if now(last) != state.GivenUp {
-		t.Errorf("a message for which there is no room is %s", now(last))
+	if carriage(last) != state.GivenUp {
+		t.Errorf("a message for which there is no room is %s", carriage(last))
 	}
 }
 
@@ -295,8 +301,8 @@ func TestAnOpOutOfLifetimeBecomesAVoidAndTheRangeCloses(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
 	id := a.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "短", Precedence: fusion.Routine, Lifetime: 5})
-	a.at += 10_000
-	a.do(command.Expire, state.ExpireChange{Now: state.Millis(a.at)})
+	a.now += 10_000
+	a.do(command.Expire, state.ExpireChange{Now: state.Millis(a.now)})
 	if c := must[[]state.Carriage](t)(a.view().Carriages(id)); c[0].State != state.ExpiredThere {
 		t.Fatalf("%+v", c)
 	}
@@ -347,12 +353,12 @@ func TestALetterForAnotherSiteIsKeptUntilTheNextOneHasIt(t *testing.T) {
 	x.From = 1
 	c.do(command.RelayTake, x)
 	c.do(command.RelayTake, x)
-	on := must[[]ledger.Transit](t)(c.view().Transits(2, 100))
-	if len(on) != len(x.Letters) {
-		t.Fatalf("%d letters on their way, %d came", len(on), len(x.Letters))
+	transits := must[[]ledger.Transit](t)(c.view().Transits(2, 100))
+	if len(transits) != len(x.Letters) {
+		t.Fatalf("%d letters on their way, %d came", len(transits), len(x.Letters))
 	}
 	var done state.RelayForwarding
-	for _, l := range on {
+	for _, l := range transits {
 		data, _, err := c.view().TransitLetter(l.TransitKey)
 		if err != nil {
 			t.Fatal(err)
@@ -370,8 +376,8 @@ func TestALetterForAnotherSiteIsKeptUntilTheNextOneHasIt(t *testing.T) {
 }
 
 func TestWithoutOtherSitesNothingIsSentAnywhere(t *testing.T) {
-	s := furnished(t)
-	id := s.do(command.MessagePost, post(10100))
+	s := sampleSite(t)
+	id := s.do(command.MessagePost, messageTo(10100))
 	if c := must[[]state.Carriage](t)(s.view().Carriages(id)); len(c) != 0 {
 		t.Errorf("%+v", c)
 	}
@@ -419,7 +425,7 @@ func TestAnAlertOfAnotherSitesUnitWaitsForThatSite(t *testing.T) {
 	c.do(command.AlertClear, state.AlertChange{ID: id})
 	b.take(3, c.owed(2)...) // the clearing arrives before the alert
 	if _, err := b.view().Alert(id); err == nil {
-		t.Error("it is there before its own site has said so")
+		t.Error("the alert exists before its own site has sent it")
 	}
 	b.take(1, a.owed(2)...)
 	if got := must[state.Alert](t)(b.view().Alert(id)); got.State != state.AlertCleared {
@@ -455,19 +461,20 @@ func TestAnAttachmentOfAnotherSiteIsOnItsWayUntilItIsHere(t *testing.T) {
 	if refs := must[[]fusion.ID](t)(b.view().FileRefs(file.Hash, 10)); !slices.Contains(refs, first) || !slices.Contains(refs, second) {
 		t.Errorf("%v", refs)
 	}
-	told := 0
+	events := 0
 	for _, e := range must[[]state.Event](t)(b.view().Events(before, 0)) {
 		if e.Type == "message" || e.Type == "content" && e.Gone {
-			told++
+			events++
 		}
 	}
-	if told != 3 {
-		t.Errorf("%d events of 3", told)
+	if events != 3 {
+		t.Errorf("%d events of 3", events)
 	}
+	// A further message with the same file doesn't fetch it again.
 	third := send()
 	exchange(a, b)
 	if _, there, _ := b.view().Content(file.Hash); there {
-		t.Error("what is here is on its way again")
+		t.Error("the file is awaited again although it is here")
 	}
 	if refs := must[[]fusion.ID](t)(b.view().FileRefs(file.Hash, 10)); !slices.Contains(refs, third) {
 		t.Errorf("%v", refs)
@@ -481,19 +488,19 @@ func TestAMessageThatGoesTakesAlongWhatItWaitedFor(t *testing.T) {
 	a.do(command.FileStored, file)
 	a.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Attachments: []state.Attachment{file}, Precedence: fusion.Routine})
 	exchange(a, b)
-	b.do(command.Expire, state.ExpireChange{Now: state.Millis(b.at), Messages: state.Millis(b.at + 1000), Limit: 100})
+	b.do(command.Expire, state.ExpireChange{Now: state.Millis(b.now), Messages: state.Millis(b.now + 1000), Limit: 100})
 	if list := must[[]state.Content](t)(b.view().Contents(0)); len(list) != 0 {
 		t.Errorf("%+v", list)
 	}
 	b.do(command.ContentHere, state.ContentKey{Hash: file.Hash})
-	if yes := must[bool](t)(b.view().FileReferenced(file.Hash)); yes {
-		t.Error("nothing names it, and it is kept")
+	if referenced := must[bool](t)(b.view().FileReferenced(file.Hash)); referenced {
+		t.Error("the file is kept although no message names it")
 	}
 }
 
-// spoken indexes a burst of a site's first unit in a group. The burst has the command's ID.
-func spoken(s *site, group fusion.Number, hash int, heard int64) state.Burst {
-	b := state.Burst{Groups: []fusion.Number{group}, Talker: fusion.NewNumber(s.number(), 1), Name: "张", Start: state.Millis(s.at - 10_000), Duration: heard, Heard: heard, Codec: "opus",
+// recordBurst indexes a burst of a site's first unit in a group. The burst has the command's ID.
+func recordBurst(s *site, group fusion.Number, hash int, heard int64) state.Burst {
+	b := state.Burst{Groups: []fusion.Number{group}, Talker: fusion.NewNumber(s.number(), 1), Name: "张", Start: state.Millis(s.now - 10_000), Duration: heard, Heard: heard, Codec: "opus",
 		File: fmt.Sprintf("sha256:%064x", hash), Size: 4000, Peaks: []byte{1, 2}, Precedence: fusion.Priority, EndCause: "released"}
 	b.ID = s.do(command.BurstIndex, b)
 	return must[state.Burst](s.t)(s.view().Burst(b.ID))
@@ -511,31 +518,31 @@ func heardState(t *testing.T, s *site, id fusion.ID) state.CarriageState {
 func TestABurstThatWasNotHeardLiveComesLate(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
-	said := spoken(a, 10100, 1, 5000)
-	if got := heardState(t, a, said.ID); got != state.Waiting {
+	recorded := recordBurst(a, 10100, 1, 5000)
+	if got := heardState(t, a, recorded.ID); got != state.Waiting {
 		t.Fatalf("before: %s", got)
 	}
 	exchange(a, b)
-	got := must[state.Burst](t)(b.view().Burst(said.ID))
+	got := must[state.Burst](t)(b.view().Burst(recorded.ID))
 	if !got.Late || !got.OnItsWay() || got.Talker != 10001 || got.Duration != 5000 || len(got.Groups) != 1 {
 		t.Fatalf("on its way: %+v", got)
 	}
-	if yes := must[bool](t)(b.view().FileReferenced(said.File)); yes {
+	if referenced := must[bool](t)(b.view().FileReferenced(recorded.File)); referenced {
 		t.Error("its recording is said to be here")
 	}
-	if s := heardState(t, a, said.ID); s != state.Arrived {
-		t.Errorf("the other site knows of it: %s", s)
+	if s := heardState(t, a, recorded.ID); s != state.Arrived {
+		t.Errorf("the carriage is %s, want arrived", s)
 	}
-	if x, there, _ := b.view().Content(said.File); !there || x.From != 1 || x.Size != 4000 || x.Precedence != fusion.Priority {
+	if x, there, _ := b.view().Content(recorded.File); !there || x.From != 1 || x.Size != 4000 || x.Precedence != fusion.Priority {
 		t.Fatalf("%+v", x)
 	}
-	b.do(command.ContentHere, state.ContentKey{Hash: said.File})
-	got = must[state.Burst](t)(b.view().Burst(said.ID))
-	if !got.Late || got.OnItsWay() || !must[bool](t)(b.view().FileReferenced(said.File)) {
+	b.do(command.ContentHere, state.ContentKey{Hash: recorded.File})
+	got = must[state.Burst](t)(b.view().Burst(recorded.ID))
+	if !got.Late || got.OnItsWay() || !must[bool](t)(b.view().FileReferenced(recorded.File)) {
 		t.Errorf("here: %+v", got)
 	}
 	exchange(a, b)
-	if s := heardState(t, a, said.ID); s != state.HeardLate {
+	if s := heardState(t, a, recorded.ID); s != state.HeardLate {
 		t.Errorf("afterwards: %s", s)
 	}
 	if list := must[[]state.Burst](t)(b.view().Bursts(state.BurstFilter{Group: 10100})); len(list) != 1 {
@@ -553,38 +560,38 @@ func TestASketchOfABurstIsHeardUntilTheWholeIsHere(t *testing.T) {
 	for _, wholeFirst := range []bool{false, true} {
 		a, b := federated(t, 1, 2), federated(t, 2, 1)
 		share(a, 2)
-		said := spoken(a, 10100, 1, 5000)
+		recorded := recordBurst(a, 10100, 1, 5000)
 		exchange(a, b)
-		sketch := state.Sketch{Burst: said.ID, Site: 2, Heard: 5000, Data: []byte("\xc0\xde\xc2\x01\x00\x04\x00speech")}
+		sketch := state.Sketch{Burst: recorded.ID, Site: 2, Heard: 5000, Data: []byte("\xc0\xde\xc2\x01\x00\x04\x00speech")}
 		a.do(command.BurstSketch, sketch)
 		a.do(command.BurstSketch, sketch) // from another node with a thin bearer
 		if s := must[[]ledger.Stream](t)(a.view().Streams(2)); s[0].Count != 1 {
-			t.Errorf("it goes %d times", s[0].Count)
+			t.Errorf("the sketch is sent %d times", s[0].Count)
 		}
 		if wholeFirst {
-			b.do(command.ContentHere, state.ContentKey{Hash: said.File})
+			b.do(command.ContentHere, state.ContentKey{Hash: recorded.File})
 		}
 		exchange(a, b)
-		got := must[state.Burst](t)(b.view().Burst(said.ID))
+		got := must[state.Burst](t)(b.view().Burst(recorded.ID))
 		if got.Thin == wholeFirst || !got.Late || got.OnItsWay() || !must[bool](t)(b.view().FileReferenced(got.File)) {
 			t.Fatalf("whole first %v: %+v", wholeFirst, got)
 		}
-		if want := map[bool]state.CarriageState{false: state.HeardThin, true: state.HeardLate}[wholeFirst]; heardState(t, a, said.ID) != want {
-			t.Errorf("whole first %v: its own site knows %s", wholeFirst, heardState(t, a, said.ID))
+		if want := map[bool]state.CarriageState{false: state.HeardThin, true: state.HeardLate}[wholeFirst]; heardState(t, a, recorded.ID) != want {
+			t.Errorf("whole first %v: its own site knows %s", wholeFirst, heardState(t, a, recorded.ID))
 		}
 		if wholeFirst {
 			continue
 		}
-		if _, there, _ := b.view().Content(said.File); !there {
-			t.Fatal("the whole is not asked for any more")
+		if _, there, _ := b.view().Content(recorded.File); !there {
+			t.Fatal("the full recording is no longer awaited")
 		}
-		b.do(command.ContentHere, state.ContentKey{Hash: said.File})
+		b.do(command.ContentHere, state.ContentKey{Hash: recorded.File})
 		exchange(a, b)
-		whole := must[state.Burst](t)(b.view().Burst(said.ID))
-		if whole.Thin || whole.File != said.File || whole.Codec != said.Codec || must[bool](t)(b.view().FileReferenced(got.File)) {
+		whole := must[state.Burst](t)(b.view().Burst(recorded.ID))
+		if whole.Thin || whole.File != recorded.File || whole.Codec != recorded.Codec || must[bool](t)(b.view().FileReferenced(got.File)) {
 			t.Errorf("the whole: %+v", whole)
 		}
-		if s := heardState(t, a, said.ID); s != state.HeardLate {
+		if s := heardState(t, a, recorded.ID); s != state.HeardLate {
 			t.Errorf("afterwards: %s", s)
 		}
 	}
@@ -595,22 +602,22 @@ func TestABurstThatWasHeardLiveIsNotFetched(t *testing.T) {
 		a, b := federated(t, 1, 2), federated(t, 2, 1)
 		share(a, 2)
 		exchange(a, b)
-		said := spoken(a, 10100, 1, 5000)
-		own := said
+		recorded := recordBurst(a, 10100, 1, 5000)
+		own := recorded
 		own.File, own.Heard = fmt.Sprintf("sha256:%064x", 2), 4800
 		if order == "told first" {
 			exchange(a, b)
 		}
 		b.do(command.BurstIndex, own)
 		exchange(a, b)
-		got := must[state.Burst](t)(b.view().Burst(said.ID))
+		got := must[state.Burst](t)(b.view().Burst(recorded.ID))
 		if got.Late || got.File != own.File {
 			t.Errorf("%s: %+v", order, got)
 		}
 		if list := must[[]state.Content](t)(b.view().Contents(0)); len(list) != 0 {
 			t.Errorf("%s: it is fetched: %+v", order, list)
 		}
-		if s := heardState(t, a, said.ID); s != state.HeardLive {
+		if s := heardState(t, a, recorded.ID); s != state.HeardLive {
 			t.Errorf("%s: %s", order, s)
 		}
 		if s := must[[]ledger.Stream](t)(b.view().Streams(1)); s[0].Count != 0 {
@@ -623,33 +630,34 @@ func TestABurstThatWasHeardInPartIsKeptUntilTheWholeIsHere(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
 	exchange(a, b)
-	said := spoken(a, 10100, 1, 5000)
-	part := said
+	recorded := recordBurst(a, 10100, 1, 5000)
+	part := recorded
 	part.File, part.Heard, part.Duration = fmt.Sprintf("sha256:%064x", 2), 2000, 2000
 	exchange(a, b)
 	b.do(command.BurstIndex, part)
-	if got := must[state.Burst](t)(b.view().Burst(said.ID)); got.File != part.File || got.Late {
+	if got := must[state.Burst](t)(b.view().Burst(recorded.ID)); got.File != part.File || got.Late {
 		t.Fatalf("our part: %+v", got)
 	}
 	if list := must[[]state.Content](t)(b.view().Contents(0)); len(list) != 1 {
-		t.Fatalf("the whole is not fetched: %+v", list)
+		t.Fatalf("the full recording isn't fetched: %+v", list)
 	}
-	b.do(command.ContentHere, state.ContentKey{Hash: said.File})
-	if got := must[state.Burst](t)(b.view().Burst(said.ID)); got.File != said.File || !got.Late || got.Arrived == 0 {
+	b.do(command.ContentHere, state.ContentKey{Hash: recorded.File})
+	if got := must[state.Burst](t)(b.view().Burst(recorded.ID)); got.File != recorded.File || !got.Late || got.Arrived == 0 {
 		t.Errorf("the whole: %+v", got)
 	}
 	if must[bool](t)(b.view().FileReferenced(part.File)) {
-		t.Error("the part is kept beside the whole")
+		t.Error("the partial recording is kept beside the full one")
 	}
 }
 
 func TestABurstGoesOnlyToThoseWhoShareItsGroup(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
-	said := spoken(a, 10100, 1, 5000)
-	if list := must[[]state.Carriage](t)(a.view().Carriages(said.ID)); len(list) != 0 {
+	recorded := recordBurst(a, 10100, 1, 5000)
+	if list := must[[]state.Carriage](t)(a.view().Carriages(recorded.ID)); len(list) != 0 {
 		t.Errorf("%+v", list)
 	}
-	x := map[int]any{1: said.ID, 2: []fusion.Number{20100}, 3: fusion.Number(10001), 5: 1000, 6: 10, 8: "opus", 9: said.File, 10: 100}
+	// A burst in a group that isn't shared is refused. The payload has the CBOR keys of burstOp.
+	x := map[int]any{1: recorded.ID, 2: []fusion.Number{20100}, 3: fusion.Number(10001), 5: 1000, 6: 10, 8: "opus", 9: recorded.File, 10: 100}
 	o := op.Op{ID: fusion.ID{9}, Origin: 1, Incarnation: 1<<32 | 1, At: 1, Type: op.BurstKept, Version: 1, Audience: []op.Sequence{{Site: 2, Seq: 1}}, Payload: must[[]byte](t)(op.MarshalPayload(x))}
 	b.take(1, must[[]byte](t)(op.Seal(&o, siteKey(1))))
 	if in := must[ledger.Inbox](t)(b.view().Inbox(1, 1<<32|1)); in.Refused != 1 {
@@ -660,20 +668,20 @@ func TestABurstGoesOnlyToThoseWhoShareItsGroup(t *testing.T) {
 func TestRetentionTakesABurstThatIsOnItsWay(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)
-	said := spoken(a, 10100, 1, 5000)
+	recorded := recordBurst(a, 10100, 1, 5000)
 	exchange(a, b)
 	for _, s := range []*site{a, b} {
-		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.at), Recordings: state.Millis(s.at + 1000), Limit: 100})
+		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.now), Recordings: state.Millis(s.now + 1000), Limit: 100})
 	}
 	if list := must[[]state.Content](t)(b.view().Contents(0)); len(list) != 0 {
 		t.Errorf("%+v", list)
 	}
-	if list := must[[]state.Carriage](t)(a.view().Carriages(said.ID)); len(list) != 0 {
+	if list := must[[]state.Carriage](t)(a.view().Carriages(recorded.ID)); len(list) != 0 {
 		t.Errorf("%+v", list)
 	}
-	b.do(command.ContentHere, state.ContentKey{Hash: said.File})
-	if _, err := b.view().Burst(said.ID); err == nil {
-		t.Error("it came back")
+	b.do(command.ContentHere, state.ContentKey{Hash: recorded.File})
+	if _, err := b.view().Burst(recorded.ID); err == nil {
+		t.Error("the deleted burst came back with its recording")
 	}
 }
 
@@ -708,7 +716,7 @@ func TestAMessageAndARevocationReachMoreSitesThanOneLetterNames(t *testing.T) {
 	unit.Revoked = true
 	city.do(command.UnitSet, unit)
 	for _, s := range []fusion.Site{2, last} {
-		town := federatedBefore(t, s, 1)
+		town := federatedV1(t, s, 1)
 		exchange(city, town)
 		must[state.Message](t)(town.view().Message(id))
 		if u := must[state.Unit](t)(town.view().Unit(10001)); !u.Revoked {

@@ -12,7 +12,7 @@ import (
 
 // withOlderSite returns a county of this release, and a township below it that is at an earlier cluster version.
 func withOlderSite(t *testing.T, version uint32) (county, town *site) {
-	county, town = federated(t, 1, 2), federatedBefore(t, 2, 1)
+	county, town = federated(t, 1, 2), federatedV1(t, 2, 1)
 	town.do(command.VersionRaise, state.VersionChange{Version: version})
 	county.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
 	county.do(command.SitePlaceSet, state.SitePlace{Code: "331124"})
@@ -56,6 +56,7 @@ func TestAnOlderSiteGetsAWarningItsUpdateAndItsLiftingAsFlashMessages(t *testing
 	if n := must[state.Unshown](t)(county.view().Unshown(2)); n.Warnings != 3 || len(county.allMessages()) != 0 {
 		t.Errorf("unshown %+v; messages at the county %+v", n, county.allMessages())
 	}
+	// The township can answer in the group of the flash messages.
 	answer := town.do(command.MessagePost, state.Message{From: 20001, To: town.allMessages()[0].To, Text: "已转告",
 		Precedence: fusion.Routine})
 	exchange(county, town)
@@ -120,7 +121,7 @@ func TestMoreOlderSitesThanShareOneGroupAllGetTheFlashMessage(t *testing.T) {
 	}
 	id := county.warn(rainstorm(warning.Alert, "a", 0))
 	for _, s := range []fusion.Site{2, last} {
-		town := federatedBefore(t, s, 1)
+		town := federatedV1(t, s, 1)
 		exchange(county, town)
 		if _, sent, _ := county.view().NoticeFlash(id, s); !sent || len(town.allMessages()) != 1 {
 			t.Errorf("site %d: sent %v, messages %+v", s, sent, town.allMessages())
@@ -136,8 +137,8 @@ func TestAnOlderSitesWordThatADeputyCoversSomebodyIsNotBelieved(t *testing.T) {
 		}
 		id := county.warn(rainstorm(warning.Alert, "a", 0))
 		exchange(county, town)
-		town.enlist(id, 1)
-		town.find(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: state.FoundCovered})
+		town.listPeople(id, 1)
+		town.addFindings(state.Finding{Notice: id, Unit: fusion.FirstInBook, What: state.FoundCovered})
 		spreadEvidence(county, town)
 		if r := county.evidence(id)[0]; (r.Covered != 0) != believed {
 			t.Errorf("from version %d: %+v", version, r)

@@ -16,8 +16,8 @@ const (
 	codedText = "【初报】地点330324 事件11A01 坐标28.3512N 120.6043E 失联9 被困120 道路中断 补充 山早村堰塞湖溃决"
 )
 
-func reporting(t *testing.T) *site {
-	s := furnished(t)
+func reportSite(t *testing.T) *site {
+	s := sampleSite(t)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	return s
 }
@@ -44,25 +44,25 @@ func (s *site) reportsOf(incident fusion.ID) []state.Report {
 	return must[[]state.Report](s.t)(s.view().Reports(incident))
 }
 
-func (s *site) signed(x state.ReportDrafting) state.Report {
+func (s *site) draftAndSign(x state.ReportDrafting) state.Report {
 	s.t.Helper()
 	id := s.do(command.ReportDraft, x)
 	s.do(command.ReportSign, state.ReportSigning{ID: id, Revision: s.reportOf(id).Revision, Signer: "王县长"})
 	return s.reportOf(id)
 }
 
-func (s *site) given(unit fusion.Number, thread fusion.ID, stage state.ReportStage, f state.ReportForm) state.Report {
+func (s *site) fieldReport(unit fusion.Number, thread fusion.ID, stage state.ReportStage, f state.ReportForm) state.Report {
 	s.t.Helper()
 	return s.reportOf(s.do(command.ReportGive, state.FieldReport{Unit: unit, Thread: thread, Stage: stage, Form: f}))
 }
 
 func TestReportsFormOneNumberedChain(t *testing.T) {
-	s := reporting(t)
-	first := s.signed(state.ReportDrafting{Form: landslide(2)})
+	s := reportSite(t)
+	first := s.draftAndSign(state.ReportDrafting{Form: landslide(2)})
 	next := state.ReportDrafting{Incident: first.Incident, Form: landslide(2)}
-	all := []state.Report{first, s.signed(next), s.signed(next)}
+	all := []state.Report{first, s.draftAndSign(next), s.draftAndSign(next)}
 	next.Final = true
-	all = append(all, s.signed(next))
+	all = append(all, s.draftAndSign(next))
 	for i, stage := range []state.ReportStage{state.FirstReport, state.FollowUpReport, state.FollowUpReport, state.FinalReport} {
 		if r := all[i]; r.Stage != stage || r.Number != i%3 || r.Issue != i+1 || r.Thread != first.ID || r.Late || r.Signer != "王县长" || r.Editor != "值班员" {
 			t.Errorf("report %d: %+v", i, r)
@@ -71,14 +71,15 @@ func TestReportsFormOneNumberedChain(t *testing.T) {
 	if ch := s.chainOf(first.Incident); !ch.Final || ch.Sent != 4 || ch.Due != 0 || ch.Level != 2 {
 		t.Errorf("%+v", ch)
 	}
-	s.at += 366 * 24 * anHour
-	if r := s.signed(state.ReportDrafting{Form: landslide(4)}); r.Issue != 1 {
+	// The issue numbers start again each year.
+	s.now += 366 * 24 * anHour
+	if r := s.draftAndSign(state.ReportDrafting{Form: landslide(4)}); r.Issue != 1 {
 		t.Errorf("issue %d in a new year", r.Issue)
 	}
 }
 
 func TestOnlyTheDraftThatWasReadIsSigned(t *testing.T) {
-	s := reporting(t)
+	s := reportSite(t)
 	r := s.reportOf(s.do(command.ReportDraft, state.ReportDrafting{Form: landslide(3)}))
 	s.refused("draft_exists", command.ReportDraft, state.ReportDrafting{Incident: r.Incident, Form: landslide(3)})
 	s.refused("report_unsigned", command.ReportReceive, state.ReportReceiving{ID: r.ID, Name: "李"})
@@ -96,7 +97,7 @@ func TestOnlyTheDraftThatWasReadIsSigned(t *testing.T) {
 }
 
 func TestABadFormIsRefusedWithItsCause(t *testing.T) {
-	s, nan := reporting(t), math.NaN()
+	s, nan := reportSite(t), math.NaN()
 	for reason, spoil := range map[string]func(*state.ReportForm){
 		"bad_kind":     func(f *state.ReportForm) { f.Kind = "滑坡" },
 		"bad_name":     func(f *state.ReportForm) { f.Title = " " },
@@ -106,8 +107,8 @@ func TestABadFormIsRefusedWithItsCause(t *testing.T) {
 		"bad_position": func(f *state.ReportForm) { f.Lat, f.Lon = &nan, &nan },
 		"bad_code":     func(f *state.ReportForm) { f.Division = "33032" },
 		"bad_text":     func(f *state.ReportForm) { f.Text = strings.Repeat("x", state.MaxText+1) },
-		"time_ahead":   func(f *state.ReportForm) { f.Occurred = state.Millis(s.at + anHour) },
-		"file_unknown": func(f *state.ReportForm) { f.Photos = []state.Attachment{{Hash: hash('b'), Name: "a.jpg"}} },
+		"time_ahead":   func(f *state.ReportForm) { f.Occurred = state.Millis(s.now + anHour) },
+		"file_unknown": func(f *state.ReportForm) { f.Photos = []state.Attachment{{Hash: fileHash('b'), Name: "a.jpg"}} },
 	} {
 		f := landslide(3)
 		spoil(&f)
@@ -116,11 +117,11 @@ func TestABadFormIsRefusedWithItsCause(t *testing.T) {
 }
 
 func TestALevelStartsTheDeadlines(t *testing.T) {
-	s := reporting(t)
+	s := reportSite(t)
 	id := s.do(command.IncidentOpen, state.IncidentOpening{Title: "桥梁垮塌"})
-	began := state.Millis(s.at)
+	began := state.Millis(s.now)
 	if len(s.chains()) != 0 {
-		t.Fatal("an incident without a level is asked for a report")
+		t.Fatal("an incident without a level has a chain of reports")
 	}
 	wantDue := func(phone, written state.Millis) {
 		t.Helper()
@@ -138,52 +139,53 @@ func TestALevelStartsTheDeadlines(t *testing.T) {
 	wantDue(began+20*aMinute, began+40*aMinute)
 	s.do(command.ReportPhone, state.ReportNote{Incident: id, Text: "市值班室"})
 	wantDue(0, began+40*aMinute)
-	s.at += 41 * aMinute
+	s.now += 41 * aMinute
 	f := landslide(3)
-	f.Learned = state.Millis(s.at)
-	if r := s.signed(state.ReportDrafting{Incident: id, Form: f}); !r.Late || r.Due != began+40*aMinute {
+	f.Learned = state.Millis(s.now)
+	if r := s.draftAndSign(state.ReportDrafting{Incident: id, Form: f}); !r.Late || r.Due != began+40*aMinute {
 		t.Errorf("a later time in the form hides that it is late: %+v", r)
 	}
 	wantDue(0, 0)
 	s.do(command.IncidentSet, state.IncidentChange{ID: id, Level: 2})
-	wantDue(0, state.Millis(s.at)+10*aMinute)
+	wantDue(0, state.Millis(s.now)+10*aMinute)
 	s.do(command.IncidentSet, state.IncidentChange{ID: id, State: state.IncidentClosed, Result: "已修复"})
 	wantDue(0, 0)
 }
 
 func TestRegularReportsAreDueAtTheirTimes(t *testing.T) {
-	s := reporting(t) // it is 16:00 in Beijing
+	s := reportSite(t) // it is 16:00 in Beijing
 	s.refused("bad_times", command.ReportTimes, state.ReportTiming{Title: "防台", Times: state.ReportTimes{At: []string{"25:00"}}})
 	id := s.do(command.ReportTimes, state.ReportTiming{Title: "防台", Times: state.ReportTimes{At: []string{"07:00", "18:00"}}})
 	next := state.ReportDrafting{Incident: id, Form: landslide(0)}
-	for _, step := range []struct{ signed, due int64 }{{0, 2}, {2*60 - 20, 15}, {16 * 60, 26}} {
-		s.at = max(s.at, start+step.signed*aMinute)
-		r := s.signed(next)
-		if due := s.chainOf(id).Due; due != state.Millis(start+step.due*anHour) || r.Late != (step.due == 26) {
-			t.Errorf("signed after %d minutes: next after %d, late %t", step.signed, (int64(due)-start)/aMinute, r.Late)
+	// Times count from 16:00. The reports are: an extra one, the one for 18:00 a bit early, the one for 07:00 late.
+	for _, step := range []struct{ signedMinute, dueHour int64 }{{0, 2}, {2*60 - 20, 15}, {16 * 60, 26}} {
+		s.now = max(s.now, startTime+step.signedMinute*aMinute)
+		r := s.draftAndSign(next)
+		if due := s.chainOf(id).Due; due != state.Millis(startTime+step.dueHour*anHour) || r.Late != (step.dueHour == 26) {
+			t.Errorf("signed after %d minutes: next after %d, late %t", step.signedMinute, (int64(due)-startTime)/aMinute, r.Late)
 		}
 	}
 	s.do(command.ReportTimes, state.ReportTiming{Incident: id, Times: state.ReportTimes{Every: 120}})
-	if r := s.signed(next); s.chainOf(id).Due != r.Signed+2*anHour {
+	if r := s.draftAndSign(next); s.chainOf(id).Due != r.Signed+2*anHour {
 		t.Errorf("%+v", s.chainOf(id))
 	}
 	next.Final = true
-	if s.signed(next); s.chainOf(id).Due != 0 {
+	if s.draftAndSign(next); s.chainOf(id).Due != 0 {
 		t.Error("a report is due after the final one")
 	}
 }
 
 func TestAUnitsReportsJoinInAnyOrder(t *testing.T) {
-	s, thread := reporting(t), fusion.ID{7}
-	second := s.given(10002, thread, state.FollowUpReport, landslide(0))
-	first := s.given(10002, thread, state.FirstReport, landslide(2))
-	other := s.given(10003, thread, state.FollowUpReport, landslide(0))
+	s, thread := reportSite(t), fusion.ID{7}
+	second := s.fieldReport(10002, thread, state.FollowUpReport, landslide(0))
+	first := s.fieldReport(10002, thread, state.FirstReport, landslide(2))
+	other := s.fieldReport(10003, thread, state.FollowUpReport, landslide(0))
 	if ch := s.chainOf(first.Incident); second.Incident != first.Incident || other.Incident == first.Incident || second.Number != 1 || ch.Waiting != 2 || ch.Level != 2 {
 		t.Fatalf("%+v", ch)
 	}
-	s.refused("not_yours", command.ReportAttach, state.ReportPhotos{ID: first.ID, Unit: 10003, Photos: []state.Attachment{file()}})
+	s.refused("not_yours", command.ReportAttach, state.ReportPhotos{ID: first.ID, Unit: 10003, Photos: []state.Attachment{sampleFile()}})
 	for range 2 {
-		s.do(command.ReportAttach, state.ReportPhotos{ID: first.ID, Unit: 10002, Photos: []state.Attachment{file()}})
+		s.do(command.ReportAttach, state.ReportPhotos{ID: first.ID, Unit: 10002, Photos: []state.Attachment{sampleFile()}})
 	}
 	s.do(command.ReportReceive, state.ReportReceiving{ID: first.ID, Note: "已派队伍"})
 	s.refused("report_received", command.ReportReceive, state.ReportReceiving{ID: first.ID})
@@ -193,9 +195,9 @@ func TestAUnitsReportsJoinInAnyOrder(t *testing.T) {
 }
 
 func TestOneUnitCannotFloodTheDutyRoom(t *testing.T) {
-	s := reporting(t)
+	s := reportSite(t)
 	for range 50 {
-		s.given(10002, fusion.ID{1}, state.FollowUpReport, landslide(0))
+		s.fieldReport(10002, fusion.ID{1}, state.FollowUpReport, landslide(0))
 	}
 	s.refused("reports_waiting", command.ReportGive, state.FieldReport{Unit: 10002, Stage: state.FirstReport, Form: landslide(0)})
 	s.do(command.MessagePost, state.Message{From: 10002, To: []fusion.Number{10100}, Text: codedText})
@@ -205,10 +207,11 @@ func TestOneUnitCannotFloodTheDutyRoom(t *testing.T) {
 }
 
 func TestACodedMessageIsAReport(t *testing.T) {
-	s := reporting(t)
+	s := reportSite(t)
 	m := state.Message{From: 10002, To: []fusion.Number{10100}, Text: codedText, Precedence: fusion.Flash}
 	id := s.do(command.MessagePost, m)
-	m.Attachments = []state.Attachment{file()}
+	// The same text again only adds its photo; a follow-up joins the incident.
+	m.Attachments = []state.Attachment{sampleFile()}
 	s.do(command.MessagePost, m)
 	m.Attachments, m.Text = nil, "【续报1】地点330324 事件11A01 死亡2"
 	s.do(command.MessagePost, m)
@@ -239,7 +242,7 @@ func TestACodedMessageIsAReport(t *testing.T) {
 }
 
 func TestBeforeTheUpgradeNothingBecomesAReport(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ReportsSince - 1})
 	s.do(command.MessagePost, state.Message{From: 10002, To: []fusion.Number{10100}, Text: codedText})
 	s.do(command.IncidentOpen, state.IncidentOpening{Title: "桥梁垮塌", Level: 1})
@@ -249,31 +252,32 @@ func TestBeforeTheUpgradeNothingBecomesAReport(t *testing.T) {
 }
 
 func TestAMergeKeepsTheEarlierDeadlineAndBothSenders(t *testing.T) {
-	s := reporting(t)
-	a := s.given(10002, fusion.ID{}, state.FirstReport, landslide(2))
-	s.at += 10 * aMinute
-	b := s.given(10003, fusion.ID{}, state.FirstReport, landslide(4))
+	s := reportSite(t)
+	a := s.fieldReport(10002, fusion.ID{}, state.FirstReport, landslide(2))
+	s.now += 10 * aMinute
+	b := s.fieldReport(10003, fusion.ID{}, state.FirstReport, landslide(4))
 	s.refused("merge_itself", command.ReportMerge, state.ReportMerging{Incident: a.Incident, Into: a.Incident})
 	s.do(command.ReportMerge, state.ReportMerging{Incident: a.Incident, Into: b.Incident})
 	s.refused("incident_merged", command.ReportMerge, state.ReportMerging{Incident: b.Incident, Into: a.Incident})
-	s.given(10002, a.ID, state.FollowUpReport, landslide(0))
+	s.fieldReport(10002, a.ID, state.FollowUpReport, landslide(0))
 	all := s.chains()
 	if len(all) != 1 || all[0].Waiting != 3 || all[0].Level != 2 || all[0].Due != a.At+30*aMinute || len(s.reportsOf(b.Incident)) != 3 {
 		t.Fatalf("%+v", all)
 	}
-	sent := s.signed(state.ReportDrafting{Form: landslide(2)})
+	// After an incident that was reported is merged in, the next report continues its thread.
+	sent := s.draftAndSign(state.ReportDrafting{Form: landslide(2)})
 	s.do(command.ReportMerge, state.ReportMerging{Incident: sent.Incident, Into: b.Incident})
-	if r := s.signed(state.ReportDrafting{Incident: b.Incident, Form: landslide(2)}); r.Stage != state.FollowUpReport || r.Thread != sent.ID {
+	if r := s.draftAndSign(state.ReportDrafting{Incident: b.Incident, Form: landslide(2)}); r.Stage != state.FollowUpReport || r.Thread != sent.ID {
 		t.Errorf("the site above gets a second first report: %+v", r)
 	}
 }
 
 func TestAnExerciseStaysApartFromRealReports(t *testing.T) {
-	s := reporting(t)
-	real := s.signed(state.ReportDrafting{Form: landslide(3)})
+	s := reportSite(t)
+	real := s.draftAndSign(state.ReportDrafting{Form: landslide(3)})
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县指挥中心", Realm: "guantong", Incarnation: 1, Exercise: "防汛演练"})
-	drill := s.signed(state.ReportDrafting{Form: landslide(3)})
-	more := s.signed(state.ReportDrafting{Incident: real.Incident, Form: landslide(3)})
+	drill := s.draftAndSign(state.ReportDrafting{Form: landslide(3)})
+	more := s.draftAndSign(state.ReportDrafting{Incident: real.Incident, Form: landslide(3)})
 	if drill.Exercise != "防汛演练" || drill.Issue != 1 || more.Exercise != "" || more.Issue != 2 {
 		t.Errorf("%+v\n%+v", drill, more)
 	}
@@ -281,13 +285,13 @@ func TestAnExerciseStaysApartFromRealReports(t *testing.T) {
 }
 
 func TestRetentionDeletesReportsWithTheirIncident(t *testing.T) {
-	s, f := reporting(t), landslide(3)
-	f.Photos = []state.Attachment{file()}
-	r := s.given(10002, fusion.ID{}, state.FirstReport, f)
+	s, f := reportSite(t), landslide(3)
+	f.Photos = []state.Attachment{sampleFile()}
+	r := s.fieldReport(10002, fusion.ID{}, state.FirstReport, f)
 	expire := func() bool {
-		s.at += 400 * 24 * anHour
-		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.at), Messages: state.Millis(s.at)})
-		return must[bool](t)(s.view().FileReferenced(file().Hash))
+		s.now += 400 * 24 * anHour
+		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.now), Messages: state.Millis(s.now)})
+		return must[bool](t)(s.view().FileReferenced(sampleFile().Hash))
 	}
 	if !expire() {
 		t.Fatal("the photo of an open incident is deleted")
@@ -296,7 +300,8 @@ func TestRetentionDeletesReportsWithTheirIncident(t *testing.T) {
 	if expire() {
 		t.Error("the photo is kept")
 	}
-	_ = s.mem.Scan([]byte{0xA0}, nil, false, func(k, _ []byte) (bool, error) {
+	const reportTable = 0xA0 // tReport in key.go
+	_ = s.mem.Scan([]byte{reportTable}, nil, false, func(k, _ []byte) (bool, error) {
 		t.Errorf("key %q is left", k)
 		return true, nil
 	})

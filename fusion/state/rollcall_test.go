@@ -9,8 +9,8 @@ import (
 )
 
 func TestAnOrderToSeveralGroupsWaitsForNoUpgrade(t *testing.T) {
-	s := furnished(t)
-	r := state.RollCall{ID: fusion.ID{42}, Group: 10100, Groups: []fusion.Number{10100, 10101}, Lines: 1, Order: "撤离", Start: state.Millis(start)}
+	s := sampleSite(t)
+	r := state.RollCall{ID: fusion.ID{42}, Group: 10100, Groups: []fusion.Number{10100, 10101}, Lines: 1, Order: "撤离", Start: state.Millis(startTime)}
 	m := state.New()
 	if got := m.Since(s.command(command.RollCallSet, r)); got != 5 {
 		t.Errorf("it is proposed from version %d on", got)
@@ -21,22 +21,22 @@ func TestAnOrderToSeveralGroupsWaitsForNoUpgrade(t *testing.T) {
 }
 
 func TestARollCallIsNotedUntilItEnds(t *testing.T) {
-	s := furnished(t)
-	r := state.RollCall{ID: fusion.ID{42}, Group: 10100, Lines: 3, By: "zhang", Start: state.Millis(start), Called: []state.RollEntry{{Unit: 10001, State: state.RollWaiting}, {Unit: 10002, State: state.RollWaiting}}}
+	s := sampleSite(t)
+	r := state.RollCall{ID: fusion.ID{42}, Group: 10100, Lines: 3, By: "zhang", Start: state.Millis(startTime), Called: []state.RollEntry{{Unit: 10001, State: state.RollWaiting}, {Unit: 10002, State: state.RollWaiting}}}
 	s.refused("bad_id", command.RollCallSet, r)
 	if res := s.doAs(r.ID, command.RollCallSet, r); res.Err() != nil {
 		t.Fatal(res.Err())
 	}
 	r.Called[0].State = state.RollAnswered
 	s.do(command.RollCallSet, r)
-	r.End, r.Cause = state.Millis(start)+1, state.RollDone
+	r.End, r.Cause = state.Millis(startTime)+1, state.RollDone
 	s.do(command.RollCallSet, r)
 	s.refused("roll_call_over", command.RollCallSet, r)
 	if found, there, err := s.view().RollCall(r.ID); err != nil || !there || found.ID != r.ID {
 		t.Errorf("%+v, %v", found, err)
 	}
 	if _, there, err := s.view().RollCall(fusion.ID{43}); err != nil || there {
-		t.Errorf("one that was never: %v", err)
+		t.Errorf("an unknown roll-call was found, or the query failed: %v", err)
 	}
 	list := must[[]state.RollCall](t)(s.view().RollCalls(0))
 	if len(list) != 1 || list[0].Answered() != 1 || list[0].Cause != state.RollDone {

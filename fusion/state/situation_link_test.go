@@ -15,7 +15,7 @@ func secretHash(n byte) []byte { return bytes.Repeat([]byte{n}, 32) }
 
 func TestASituationLinkIsKnownByItsHashUntilItIsRevokedOrOver(t *testing.T) {
 	s := newSite(t)
-	in := func(seconds int64) state.Millis { return state.Millis(s.at + seconds*1000) }
+	in := func(seconds int64) state.Millis { return state.Millis(s.now + seconds*1000) }
 	s.refused("bad_name", command.SituationLinkAdd, state.SituationLink{Name: " ", Hash: secretHash(1)})
 	s.refused("bad_token", command.SituationLinkAdd, state.SituationLink{Name: "大厅", Hash: secretHash(1)[1:]})
 	s.refused("bad_end", command.SituationLinkAdd, state.SituationLink{Name: "大厅", Hash: secretHash(1), Expires: in(-60)})
@@ -23,12 +23,12 @@ func TestASituationLinkIsKnownByItsHashUntilItIsRevokedOrOver(t *testing.T) {
 	s.refused("token_known", command.SituationLinkAdd, state.SituationLink{Name: "走廊", Hash: secretHash(1)})
 	short := s.do(command.SituationLinkAdd, state.SituationLink{Name: "车载", Hash: secretHash(2), Expires: in(60)})
 	ended := func(n byte) state.Millis {
-		return must[state.SituationLink](t)(s.view().SituationLink(secretHash(n))).Ended(state.Millis(s.at))
+		return must[state.SituationLink](t)(s.view().SituationLink(secretHash(n))).Ended(state.Millis(s.now))
 	}
 	if ended(1) != 0 || ended(2) != 0 {
 		t.Fatal("a new link has ended")
 	}
-	s.at += 61_000
+	s.now += 61_000
 	if ended(1) != 0 || ended(2) == 0 {
 		t.Error("a link without an end has ended, or the other one has not")
 	}

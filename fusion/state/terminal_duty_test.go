@@ -17,23 +17,23 @@ func TestATerminalsMessageWithoutARecipientGoesToTheDutyRoom(t *testing.T) {
 		meanwhile    func(home *site)
 		text, reason string
 	}{
-		"written to it": {state.DutyRoom(unit), func(*site) {}, "救命", ""},
+		"written to it": {state.DutyRoom(fieldUnit), func(*site) {}, "救命", ""},
 		"the group is deleted": {group, func(home *site) {
 			home.do(command.GroupDelete, state.NumberKey{Number: group})
 		}, marked, "recipient_unknown"},
-		"the group has ended": {group, func(home *site) { home.at += 100_000 }, marked, "recipient_unknown"},
+		"the group has ended": {group, func(home *site) { home.now += 100_000 }, marked, "recipient_unknown"},
 		"the unit has left": {group, func(home *site) {
-			home.do(command.MemberDelete, state.Member{Group: group, Unit: unit})
+			home.do(command.MemberDelete, state.Member{Group: group, Unit: fieldUnit})
 		}, "【发往 10101 未能送达，转值班室】救命", "not_a_member"},
 	} {
 		home, terminal := withTerminal(t)
 		home.do(command.PositionSet, state.Position{Number: position, Name: "值班席"})
-		ends := state.Millis(home.at + 90_000)
+		ends := state.Millis(home.now + 90_000)
 		home.do(command.GroupSet, state.Group{Number: group, Name: "临时", Kind: state.TemporaryGroup, Ends: ends})
-		home.do(command.MemberSet, state.Member{Group: group, Unit: unit})
+		home.do(command.MemberSet, state.Member{Group: group, Unit: fieldUnit})
 		exchange(home, terminal)
 		id := terminal.do(command.MessagePost,
-			state.Message{From: unit, To: []fusion.Number{c.to}, Text: "救命", Precedence: fusion.Routine})
+			state.Message{From: fieldUnit, To: []fusion.Number{c.to}, Text: "救命", Precedence: fusion.Routine})
 		c.meanwhile(home)
 		exchange(home, terminal)
 		m := must[state.Message](t)(home.view().Message(id))
@@ -54,7 +54,7 @@ func TestATerminalsMessageWithoutARecipientGoesToTheDutyRoom(t *testing.T) {
 func TestATerminalIsToldIfItsSiteHasNoDutyRoom(t *testing.T) {
 	home, terminal := withTerminal(t)
 	id := terminal.do(command.MessagePost,
-		state.Message{From: unit, To: []fusion.Number{state.DutyRoom(unit)}, Text: "救命"})
+		state.Message{From: fieldUnit, To: []fusion.Number{state.DutyRoom(fieldUnit)}, Text: "救命"})
 	exchange(home, terminal)
 	if r, _, _ := terminal.view().Refusal(id); r.Reason != "no_position" || r.PassedOn() {
 		t.Errorf("%+v", r)
@@ -65,9 +65,9 @@ func TestATerminalKnowsWhetherItsSignatureHasArrived(t *testing.T) {
 	home, terminal := withTerminal(t)
 	id := home.do(command.MessagePost, state.Message{From: 10002, To: []fusion.Number{10100}, Text: "撤离", Sign: true})
 	exchange(home, terminal)
-	terminal.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: unit, State: state.Signed})
+	terminal.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: fieldUnit, State: state.Signed})
 	for _, want := range []bool{true, false} {
-		if waits := must[bool](t)(terminal.view().ReceiptWaits(state.Receipt{Message: id, Recipient: unit})); waits != want {
+		if waits := must[bool](t)(terminal.view().ReceiptWaits(state.Receipt{Message: id, Recipient: fieldUnit})); waits != want {
 			t.Errorf("waits is %v", waits)
 		}
 		exchange(home, terminal)
@@ -77,7 +77,7 @@ func TestATerminalKnowsWhetherItsSignatureHasArrived(t *testing.T) {
 func TestOnlyTakingAReportOverSignsForTheDutyRoom(t *testing.T) {
 	home, terminal := withTerminal(t)
 	home.do(command.MemberSet, state.Member{Group: 10100, Unit: 10002})
-	m := state.Message{From: unit, To: []fusion.Number{10100}, Text: codedText, Precedence: fusion.Flash}
+	m := state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: codedText, Precedence: fusion.Flash}
 	signed := func(id fusion.ID, by fusion.Number) bool {
 		exchange(home, terminal)
 		r, _ := terminal.view().Receipt(id, by)
@@ -86,14 +86,14 @@ func TestOnlyTakingAReportOverSignsForTheDutyRoom(t *testing.T) {
 	id := terminal.do(command.MessagePost, m)
 	exchange(home, terminal)
 	home.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Signed})
-	if !signed(id, 10002) || signed(id, state.DutyRoom(unit)) {
+	if !signed(id, 10002) || signed(id, state.DutyRoom(fieldUnit)) {
 		t.Error("a teammate's signature is lost, or counts as the duty room's")
 	}
 	home.do(command.ReportReceive, state.ReportReceiving{ID: id.Derive("report")})
-	if !signed(id, state.DutyRoom(unit)) {
+	if !signed(id, state.DutyRoom(fieldUnit)) {
 		t.Error("the terminal isn't told that the report was taken over")
 	}
-	if again := terminal.do(command.MessagePost, m); !signed(again, state.DutyRoom(unit)) {
+	if again := terminal.do(command.MessagePost, m); !signed(again, state.DutyRoom(fieldUnit)) {
 		t.Error("a repetition of the report stays unsigned")
 	}
 }
@@ -103,7 +103,7 @@ func TestATerminalKnowsTheNameOfAnEndedGroup(t *testing.T) {
 	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	home.do(command.GroupDelete, state.NumberKey{Number: 10100})
 	exchange(home, terminal)
-	for n, want := range map[fusion.Number]string{10100: "指挥", unit: "山口", 10777: ""} {
+	for n, want := range map[fusion.Number]string{10100: "指挥", fieldUnit: "山口", 10777: ""} {
 		if got := must[string](t)(terminal.view().NameOf(n)); got != want {
 			t.Errorf("%s is %q", n, got)
 		}

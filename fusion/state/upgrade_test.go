@@ -14,7 +14,7 @@ import (
 // hashes come from release b87ba9f, which some of the site's nodes may still run.
 func goldenBetween(t *testing.T) []command.Command {
 	a, b := federated(t, 1, 2, 3), newSite(t)
-	b.n = 2 << 24
+	b.commandCount = 2 << 24
 	var log []command.Command
 	add := func(typ command.Type, payload any) fusion.ID {
 		cmd := b.command(typ, payload)
@@ -39,36 +39,37 @@ func goldenBetween(t *testing.T) []command.Command {
 	add(command.PeerSet, peer(1))
 	add(command.PeerSet, peer(3))
 	add(command.GroupShare, state.GroupSharing{Group: 20100, Sites: []fusion.Site{1}})
-	said := add(command.BurstIndex, state.Burst{Groups: []fusion.Number{20100}, Talker: 20001, Start: state.Millis(b.at - 9000), Duration: 4000, Heard: 4000, Codec: "opus", File: fmt.Sprintf("sha256:%064x", 1), Size: 4000,
+	ownBurst := add(command.BurstIndex, state.Burst{Groups: []fusion.Number{20100}, Talker: 20001, Start: state.Millis(b.now - 9000), Duration: 4000, Heard: 4000, Codec: "opus", File: fmt.Sprintf("sha256:%064x", 1), Size: 4000,
 		Precedence: fusion.Priority})
 
-	a.do(command.GroupSet, state.Group{Number: hall, Name: "联合会商", Kind: state.TemporaryGroup, Ends: state.Millis(a.at + 1e9)})
-	a.do(command.GroupShare, state.GroupSharing{Group: hall, Sites: []fusion.Site{2}})
+	a.do(command.GroupSet, state.Group{Number: meetingGroup, Name: "联合会商", Kind: state.TemporaryGroup, Ends: state.Millis(a.now + 1e9)})
+	a.do(command.GroupShare, state.GroupSharing{Group: meetingGroup, Sites: []fusion.Site{2}})
 	share(a, 2)
-	id := a.do(command.ConferenceOpen, state.ConferenceOpening{Group: hall, Name: "联合会商", Line: []fusion.Number{10001}})
-	a.come(id, "n", 10001)
-	burst := spoken(a, 10100, 1, 5000)
+	id := a.do(command.ConferenceOpen, state.ConferenceOpening{Group: meetingGroup, Name: "联合会商", Line: []fusion.Number{10001}})
+	a.join(id, "n", 10001)
+	burst := recordBurst(a, 10100, 1, 5000)
 	a.do(command.BurstSketch, state.Sketch{Burst: burst.ID, Site: 2, Heard: 5000, Data: []byte("\xc0\xde\xc2\x01\x00\x04\x00speech")})
 	take(1, 2, a.owed(2)...)
 
 	heard := struct {
 		Burst fusion.ID           `cbor:"1,keyasint"`
 		State state.CarriageState `cbor:"2,keyasint"`
-	}{said, state.HeardThin}
-	more := must[[]byte](t)(op.MarshalPayload(map[int]int{99: 1}))
+	}{ownBurst, state.HeardThin}
+	unknownField := must[[]byte](t)(op.MarshalPayload(map[int]int{99: 1}))
+	// One op that this site can read; then an unknown field, an unknown version and an unknown type, which wait.
 	for i, o := range []op.Op{
 		{Type: op.BurstHeard, Version: 1, Payload: must[[]byte](t)(op.MarshalPayload(heard))},
-		{Type: op.UnitDefined, Version: 1, Payload: more},
-		{Type: op.UnitDefined, Version: 2, Payload: more},
-		{Type: 999, Version: 1, Payload: more},
+		{Type: op.UnitDefined, Version: 1, Payload: unknownField},
+		{Type: op.UnitDefined, Version: 2, Payload: unknownField},
+		{Type: 999, Version: 1, Payload: unknownField},
 	} {
 		o.ID, o.Origin, o.Incarnation, o.At, o.Audience = fusion.ID{9, byte(i)}, 1, 1<<32|1, 1, []op.Sequence{{Site: 2, Seq: uint64(100 + i)}}
 		take(1, 2, seal(&o, 1))
 	}
-	through := op.Op{ID: fusion.ID{8}, Origin: 3, Incarnation: 1<<32 | 3, At: b.at, Type: op.MessageSent, Version: 1, Audience: []op.Sequence{{Site: 1, Seq: 1}}, Payload: more}
-	take(3, 1, seal(&through, 3))
+	inTransit := op.Op{ID: fusion.ID{8}, Origin: 3, Incarnation: 1<<32 | 3, At: b.now, Type: op.MessageSent, Version: 1, Audience: []op.Sequence{{Site: 1, Seq: 1}}, Payload: unknownField}
+	take(3, 1, seal(&inTransit, 3))
 	take(1, 3, seal(&op.Ack{By: 1, Origin: 3, Incarnation: 1<<32 | 3, Numbers: op.Span(1, 1)}, 1))
-	for len(log)%10 != 0 {
+	for len(log)%10 != 0 { // so that the log ends with a hash
 		add(command.AuditAdd, state.Audit{Action: "login", Target: "zhang", Result: "ok"})
 	}
 	return log
@@ -80,13 +81,13 @@ func TestUnknownOpsWaitForEachLaterVersion(t *testing.T) {
 	for _, cmd := range goldenBetween(t) {
 		s.apply(cmd)
 	}
-	s.n = 3 << 24
+	s.commandCount = 3 << 24
 	for version := uint32(4); version <= state.ClusterVersion; version++ {
 		if version > 4 {
 			s.do(command.VersionRaise, state.VersionChange{Version: version})
 		}
 		if n := must[int](t)(s.view().Blocked(1)); n != 3 {
-			t.Errorf("at version %d %d wait", version, n)
+			t.Errorf("at version %d, %d ops wait, want 3", version, n)
 		}
 	}
 }

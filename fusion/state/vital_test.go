@@ -8,7 +8,7 @@ import (
 )
 
 func TestAPasswordsResetMayUseTheReserveButANewUserMayNot(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	for revision, want := range map[uint64]state.ReserveUse{0: state.NoReserve, 7: state.WholeReserve} {
 		change := state.UserChange{User: state.User{Name: "zhang", Revision: revision}, Secret: &state.UserSecret{}}
 		if got := state.ReserveUseOf(s.command(command.UserSet, change)); got != want {
