@@ -14,18 +14,19 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-func lifted(deeds []deed) bool {
-	return slices.ContainsFunc(deeds, func(d deed) bool { return strings.Contains(d.words, "解除") })
+func hasAllClear(outputs []output) bool {
+	return slices.ContainsFunc(outputs, func(d output) bool { return strings.Contains(d.text, "解除") })
 }
 
 func TestALateAllClearIsNotTextedToSomebodyUnderANewerWarning(t *testing.T) {
 	const warnedAgain, outside fusion.Number = 10001, 10002
+	// Only a new warning of the same hazard, 11B03, overtakes the all-clear.
 	for hazard, overtakes := range map[warning.Hazard]bool{"11B03": true, "11B17": false} {
 		bubble.Test(t, func(t *testing.T) {
-			s := county(t)
-			s.person(state.Contact{Unit: warnedAgain, Division: "331124101000"})
-			s.person(state.Contact{Unit: outside, Division: "331124102000"})
-			s.text = func(string, notify.Text) error {
+			s := newCounty(t)
+			s.addPerson(state.Contact{Unit: warnedAgain, Division: "331124101000"})
+			s.addPerson(state.Contact{Unit: outside, Division: "331124102000"})
+			s.onText = func(string, notify.Text) error {
 				if age := time.Since(s.began); age > time.Minute && age < 4*time.Minute {
 					return errors.New("余额不足")
 				}
@@ -33,17 +34,17 @@ func TestALateAllClearIsNotTextedToSomebodyUnderANewerWarning(t *testing.T) {
 			}
 			s.start("a", "sms")
 			first := s.warn(warning.Blue)
-			s.until(2 * time.Minute)
+			s.runUntil(2 * time.Minute)
 			allClear := s.write(func(w notify.Writer) (state.Notice, error) { return w.Cancel(first, "可以回家") })
-			s.until(3 * time.Minute)
+			s.runUntil(3 * time.Minute)
 			s.write(func(w notify.Writer) (state.Notice, error) {
 				return w.Issue(notify.WarningDraft{Hazard: hazard, Colour: warning.Blue, Divisions: []string{"331124101000"}})
 			})
-			s.until(3*time.Minute + 3*time.Second)
+			s.runUntil(3*time.Minute + 3*time.Second)
 			if tally := s.tally(allClear); (tally.Withheld == 1) != overtakes || tally.Unreachable != 2 {
 				t.Errorf("just after a warning of %s: %+v", hazard, tally)
 			}
-			s.until(time.Hour)
+			s.runUntil(time.Hour)
 			r := s.recipient(allClear, warnedAgain)
 			if (r.Sent.At == 0) != overtakes || (r.Unreachable == state.WarnedAgain) != overtakes {
 				t.Errorf("after a warning of %s: %+v", hazard, r)
@@ -57,22 +58,22 @@ func TestALateAllClearIsNotTextedToSomebodyUnderANewerWarning(t *testing.T) {
 
 func TestAnAllClearThatComesWithANewerWarningIsNeitherTextedNorSpoken(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := county(t)
+		s := newCounty(t)
 		s.cfg.Announce = []fusion.Number{11001}
-		s.person(state.Contact{Unit: 10001})
+		s.addPerson(state.Contact{Unit: 10001})
 		s.start("a", "sms")
 		first := s.warn(warning.Red)
-		s.until(2 * time.Minute)
+		s.runUntil(2 * time.Minute)
 		var allClear state.Notice
-		s.ok(s.View(func(v *state.View) (err error) {
+		s.must(s.View(func(v *state.View) (err error) {
 			allClear, err = notify.Writer{View: v, ID: s.newID(), Now: s.now()}.Cancel(first, "可以回家")
 			return err
 		}))
-		s.until(3 * time.Minute)
+		s.runUntil(3 * time.Minute)
 		s.warn(warning.Red) // a link that returns may bring the newer one first
 		s.write(func(notify.Writer) (state.Notice, error) { return allClear, nil })
-		s.until(time.Hour)
-		if texts, spoken := s.done("sms", ""), s.done("radio", ""); len(texts) != 2 || len(spoken) != 2 || lifted(texts) || lifted(spoken) {
+		s.runUntil(time.Hour)
+		if texts, spoken := s.sent("sms", ""), s.sent("radio", ""); len(texts) != 2 || len(spoken) != 2 || hasAllClear(texts) || hasAllClear(spoken) {
 			t.Errorf("texts %+v\nspoken %+v", texts, spoken)
 		}
 	})

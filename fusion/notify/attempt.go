@@ -14,14 +14,14 @@ import (
 
 // attempt is a text, call, announcement or publication that this node has claimed.
 type attempt struct {
-	id       fusion.ID
-	means    state.Medium
-	via      string
-	notice   state.Notice
-	unit     fusion.Number // 0 for an announcement or a publication
-	drop     context.CancelFunc
-	answered atomic.Bool
-	handed   bool // a dispatcher was asked to take the call
+	id         fusion.ID
+	means      state.Medium
+	via        string
+	notice     state.Notice
+	unit       fusion.Number // 0 for an announcement or a publication
+	drop       context.CancelFunc
+	answered   atomic.Bool
+	handedOver bool // a dispatcher was asked to take the call
 }
 
 // result is how an attempt ended.
@@ -32,7 +32,8 @@ type result struct {
 	references []string
 }
 
-// resultOf returns the result of an attempt that ended with an error, or with success.
+// resultOf returns the outcome success if err is nil. Otherwise the attempt has failed, or is postponed if
+// the error is temporary.
 func resultOf(success state.AttemptEnd, err error) result {
 	if err == nil {
 		return result{outcome: success}
@@ -46,44 +47,44 @@ func resultOf(success state.AttemptEnd, err error) result {
 
 // start makes an attempt in the background, and records its outcome.
 func (s *Sender) start(ctx context.Context, a *attempt, limit time.Duration, do func(context.Context) result) {
-	wanted, drop := context.WithCancel(ctx)
+	attemptCtx, drop := context.WithCancel(ctx)
 	a.drop = drop
 	s.mu.Lock()
 	s.running[a.id] = a
 	s.mu.Unlock()
 	s.attempts.Go(func() {
 		defer drop()
-		within, cancel := context.WithTimeout(wanted, limit)
-		r := do(within)
+		limitedCtx, cancel := context.WithTimeout(attemptCtx, limit)
+		r := do(limitedCtx)
 		cancel()
-		achieved := slices.Contains([]state.AttemptEnd{state.AttemptSent, state.AttemptAnswered, state.AttemptConfirmed, state.AttemptTakenOver}, r.outcome)
+		succeeded := slices.Contains([]state.AttemptEnd{state.AttemptSent, state.AttemptAnswered, state.AttemptConfirmed, state.AttemptTakenOver}, r.outcome)
 		switch {
-		case !achieved && ctx.Err() != nil:
+		case !succeeded && ctx.Err() != nil:
 			r.outcome, r.reason, r.detail = state.AttemptInterrupted, "", ""
-		case !achieved && wanted.Err() != nil:
+		case !succeeded && attemptCtx.Err() != nil:
 			r.outcome, r.reason, r.detail = state.AttemptDropped, "", ""
 		}
-		s.persist(ctx, func(ctx context.Context) error { return s.record(ctx, a, r) })
+		s.persist(ctx, func(ctx context.Context) error { return s.recordOutcome(ctx, a, r) })
 		s.mu.Lock()
 		delete(s.running, a.id)
 		s.stats.note(a.means, r.outcome)
 		s.mu.Unlock()
-		jobs.Poke(s.work)
+		jobs.Poke(s.wakeRounds)
 	})
 }
 
-func (s *Sender) record(ctx context.Context, a *attempt, r result) error {
+func (s *Sender) recordOutcome(ctx context.Context, a *attempt, r result) error {
 	if a.unit != 0 {
 		return s.findings.Add(ctx, state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundEnded,
-			Attempt: a.id, Outcome: r.outcome, Note: r.detail, Reason: s.reason(r.reason)})
+			Attempt: a.id, Outcome: r.outcome, Note: r.detail, Reason: s.storableReason(r.reason)})
 	}
 	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: a.notice.ID, References: r.references,
 		Attempt: state.Attempt{ID: a.id, Means: a.means, Via: a.via, Node: s.deps.Node, Outcome: r.outcome,
-			Detail: r.detail, Reason: s.reason(r.reason)}})
+			Detail: r.detail, Reason: s.storableReason(r.reason)}})
 }
 
-// reason returns the code of a failure if the record can hold it.
-func (s *Sender) reason(code string) string {
+// storableReason returns the code of a failure, or "" while the cluster's version is too old to store it.
+func (s *Sender) storableReason(code string) string {
 	if !s.knowsObstacles.Load() {
 		return ""
 	}
@@ -92,7 +93,7 @@ func (s *Sender) reason(code string) string {
 
 // persist tries a write until the record takes or refuses it. When the node stops, it tries once more.
 func (s *Sender) persist(ctx context.Context, write func(context.Context) error) {
-	const lastWords = 3 * time.Second
+	const finalTimeout = 3 * time.Second
 	for ctx.Err() == nil {
 		err := write(ctx)
 		if fault := fusion.FaultOf(err); err == nil || fault == fusion.BadRequest || fault == fusion.NotFound {
@@ -100,28 +101,28 @@ func (s *Sender) persist(ctx context.Context, write func(context.Context) error)
 		}
 		jobs.Pause(ctx, roundEvery)
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)
+	finalCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finalTimeout)
 	defer cancel()
-	if err := write(last); err != nil {
+	if err := write(finalCtx); err != nil {
 		s.deps.Log.Warn("evidence of a warning is lost since this node stops", "error", err)
 	}
 }
 
-// claim asks the record for texts or calls, and returns the attempts that this node has got.
-func (s *Sender) claim(ctx context.Context, l *live, means state.Medium, items []state.Claim) (map[fusion.ID]bool, error) {
+// claim asks the record to assign texts or calls to this node, and returns the IDs of those that it got.
+func (s *Sender) claim(ctx context.Context, l *openNotice, means state.Medium, items []state.Claim) (map[fusion.ID]bool, error) {
 	if err := s.write(ctx, command.NoticeClaim,
 		state.Claims{Notice: l.ID, Node: s.deps.Node, Means: means, Lines: s.cfg.Lines, Items: items}); err != nil {
 		return nil, err
 	}
-	got := make(map[fusion.ID]bool)
-	return got, s.deps.Record.View(func(v *state.View) error {
+	claimed := make(map[fusion.ID]bool)
+	return claimed, s.deps.Record.View(func(v *state.View) error {
 		for _, c := range items {
 			r, _, err := v.Recipient(l.ID, s.site, c.Unit)
 			if err != nil {
 				return err
 			}
 			if a := r.Last(means); a.ID == c.Attempt && a.UnderWay() {
-				got[a.ID] = true
+				claimed[a.ID] = true
 			}
 		}
 		return nil
@@ -140,10 +141,10 @@ func (s *Sender) ownAttempts() (list []*attempt) {
 // supervise drops attempts that aren't needed any more, and hands calls to the dispatchers who take them.
 func (s *Sender) supervise(ctx context.Context) {
 	for _, a := range s.ownAttempts() {
-		i := slices.IndexFunc(s.notices, func(l *live) bool { return l.ID == a.notice.ID })
+		i := slices.IndexFunc(s.notices, func(l *openNotice) bool { return l.ID == a.notice.ID })
 		switch {
-		case a.means == state.ByOutlet: // it must end, or we wouldn't know what to withdraw
-		case i < 0 && (a.notice.Kind.Warns() || !a.answered.Load()):
+		case a.means == state.ByOutlet: // a publication must finish, or we wouldn't know what to withdraw
+		case i < 0 && (a.notice.Kind.Warns() || !a.answered.Load()): // the notice has ended
 			a.drop()
 		case i >= 0 && a.means == state.ByCall && !s.notices[i].behind:
 			s.superviseCall(ctx, a, s.notices[i].byUnit[a.unit])
@@ -154,10 +155,11 @@ func (s *Sender) supervise(ctx context.Context) {
 func (s *Sender) superviseCall(ctx context.Context, a *attempt, p *person) {
 	switch {
 	case p == nil:
+	// The record no longer has this call under way, or the person needs no call and hasn't picked up.
 	case p.call.ID != a.id || !p.call.UnderWay(), p.Settled() && !a.answered.Load():
 		a.drop()
-	case p.Taken.By != "" && !a.handed:
-		a.handed = true
+	case p.Taken.By != "" && !a.handedOver:
+		a.handedOver = true
 		by := p.Taken
 		s.attempts.Go(func() {
 			if err := s.deps.Means.Caller.TakeOver(ctx, a.id, by.By, by.Unit); err != nil {
@@ -182,17 +184,17 @@ func (s *Sender) orphaned(id fusion.ID, node string) bool {
 	if s.deps.Alive(node) {
 		return false
 	}
-	if _, watched := s.silent[node]; !watched {
-		s.silent[node] = time.Now()
+	if _, watched := s.unreachableSince[node]; !watched {
+		s.unreachableSince[node] = time.Now()
 	}
-	return s.deps.Leads() && time.Since(s.silent[node]) >= deadAfter
+	return s.deps.Leads() && time.Since(s.unreachableSince[node]) >= deadAfter
 }
 
 // releaseOrphans ends the orphaned texts and calls, so that they are tried again.
 func (s *Sender) releaseOrphans(ctx context.Context) error {
-	for node := range s.silent {
+	for node := range s.unreachableSince {
 		if s.deps.Alive(node) {
-			delete(s.silent, node)
+			delete(s.unreachableSince, node)
 		}
 	}
 	// Calls of ended notices count too, since they keep a line and a person busy.
@@ -213,20 +215,20 @@ func (s *Sender) releaseOrphans(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.note(ctx, found)
+	return s.commitFindings(ctx, found)
 }
 
-// note commits findings, and returns when this node has applied them.
-func (s *Sender) note(ctx context.Context, found []state.Finding) error {
-	for some := range slices.Chunk(found, state.MaxFindings) {
-		if err := s.write(ctx, command.NoticeFind, state.Findings{Items: some}); err != nil {
+// commitFindings commits findings, and returns when this node has applied them.
+func (s *Sender) commitFindings(ctx context.Context, found []state.Finding) error {
+	for chunk := range slices.Chunk(found, state.MaxFindings) {
+		if err := s.write(ctx, command.NoticeFind, state.Findings{Items: chunk}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// later commits a finding that a gateway reports by a callback, which must not wait.
-func (s *Sender) later(ctx context.Context, f state.Finding) {
-	s.late.Go(func() { s.persist(ctx, func(ctx context.Context) error { return s.findings.Add(ctx, f) }) })
+// commitAsync commits a finding that a gateway reports by a callback, which must not wait.
+func (s *Sender) commitAsync(ctx context.Context, f state.Finding) {
+	s.asyncCommits.Go(func() { s.persist(ctx, func(ctx context.Context) error { return s.findings.Add(ctx, f) }) })
 }

@@ -11,8 +11,8 @@ import (
 // Batcher commits findings together. While one command is under way, the next one fills, so a single finding
 // doesn't wait and thousands take few commands.
 type Batcher struct {
-	write func(context.Context, state.Findings) error
-	turn  chan struct{} // holds a value while a batch is written
+	write   func(context.Context, state.Findings) error
+	writing chan struct{} // holds a value while a batch is written
 
 	mu   sync.Mutex
 	open *batch // nil: the next finding begins a batch
@@ -24,18 +24,18 @@ type batch struct {
 	err   error
 }
 
-// writeWithin limits how long the record may take for one command.
-const writeWithin = 30 * time.Second
+// writeTimeout limits how long the record may take for one command.
+const writeTimeout = 30 * time.Second
 
 // NewBatcher makes a Batcher. write commits a command.NoticeFind.
 func NewBatcher(write func(context.Context, state.Findings) error) *Batcher {
-	return &Batcher{write: write, turn: make(chan struct{}, 1)}
+	return &Batcher{write: write, writing: make(chan struct{}, 1)}
 }
 
 // Add returns when a finding is committed, or can't be.
 func (b *Batcher) Add(ctx context.Context, f state.Finding) error {
 	if err := f.Check(); err != nil {
-		return err // it must not spoil the batch of others
+		return err // an invalid finding must not fail the whole batch
 	}
 	b.mu.Lock()
 	if b.open == nil || len(b.open.items) == state.MaxFindings {
@@ -46,29 +46,30 @@ func (b *Batcher) Add(ctx context.Context, f state.Finding) error {
 	b.mu.Unlock()
 	select {
 	case <-mine.done:
-	case b.turn <- struct{}{}:
+	case b.writing <- struct{}{}:
 		b.flush(ctx, mine)
-		<-b.turn
+		<-b.writing
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 	return mine.err
 }
 
-// flush writes a batch unless that is done. Others wait for it, so it goes on if its writer gives up.
-func (b *Batcher) flush(ctx context.Context, x *batch) {
+// flush writes a batch, unless it is written already. It ignores the cancellation of ctx, because other
+// callers wait for the same batch.
+func (b *Batcher) flush(ctx context.Context, pending *batch) {
 	select {
-	case <-x.done:
+	case <-pending.done:
 		return
 	default:
 	}
 	b.mu.Lock()
-	if b.open == x {
+	if b.open == pending {
 		b.open = nil
 	}
 	b.mu.Unlock()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeWithin)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout)
 	defer cancel()
-	x.err = b.write(ctx, state.Findings{Items: x.items})
-	close(x.done)
+	pending.err = b.write(ctx, state.Findings{Items: pending.items})
+	close(pending.done)
 }

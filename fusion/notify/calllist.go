@@ -6,7 +6,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// CallListDraft is a list of people who must confirm something that is no warning, such as a plan's start.
+// CallListDraft is a list of people who must confirm something other than a warning, such as a plan's start.
 type CallListDraft struct {
 	Title     string            `json:"title"`
 	Text      string            `json:"text,omitempty"`
@@ -19,7 +19,7 @@ type CallListDraft struct {
 
 // CallList writes a call list.
 func (w Writer) CallList(d CallListDraft) (state.Notice, error) {
-	n := state.Notice{ID: w.ID, Kind: state.CallList, Title: plain(d.Title), Text: plain(d.Text), Audience: d.Audience, Recording: d.Recording}
+	n := state.Notice{ID: w.ID, Kind: state.CallList, Title: stripControls(d.Title), Text: stripControls(d.Text), Audience: d.Audience, Recording: d.Recording}
 	if len(d.Audience.Duties)+len(d.Audience.Units)+len(d.Audience.Groups) == 0 {
 		return n, refuse("nobody_named", "name at least one duty, unit or group")
 	}

@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	unsentWait   = 10 * time.Second // somebody whom no page or text has reached by then is called early
-	nextNumber   = 2 * time.Second  // between a person's telephones
-	callAgain    = 10 * time.Second // after a call that didn't get through, or whose node failed
-	maxPostponed = 3                // then such a call counts as a try, so that the deputy is called
-	talkWithin   = 6 * time.Minute  // a call's length after the ringing
+	unsentWait      = 10 * time.Second // somebody whom no page or text has reached by then is called early
+	nextNumberPause = 2 * time.Second  // between a person's telephones
+	callRetryPause  = 10 * time.Second // after a call that didn't get through, or whose node failed
+	maxPostponed    = 3                // the next one counts as a try, so that the deputy is called
+	maxTalkTime     = 6 * time.Minute  // a call's length after the ringing
 )
 
 // telephones lists a person's telephones in the order in which they ring. "" is the extension.
@@ -34,24 +34,25 @@ func (s *Sender) noSpeech() bool { return s.deps.Means.NoSpeech != nil && s.deps
 func (p *person) callsMade() int { return max(0, p.Calls-p.StandIn.Calls) }
 
 // firstCall returns when a person is called for the first time.
-func (l *live) firstCall(p *person) time.Time {
+func (l *openNotice) firstCall(p *person) time.Time {
 	rule := l.rule(p)
 	switch wait := duration(rule.Unread); {
 	case p.Why == state.AsDeputy || p.StandIn.Open:
-		return p.listed
-	case p.Overdue != 0: // for the message that this one replaces
-		return p.listed.Add(min(wait, unsentWait))
+		return p.listedAt
+	case p.Overdue != 0: // still overdue from the message that this one replaces
+		return p.listedAt.Add(min(wait, unsentWait))
 	case p.Read.At != 0:
-		return p.listed.Add(duration(rule.Read))
+		return p.listedAt.Add(duration(rule.Read))
 	case p.Sent.At == 0 && !p.text.UnderWay():
-		return p.listed.Add(min(wait, unsentWait))
+		return p.listedAt.Add(min(wait, unsentWait))
 	default:
-		return p.listed.Add(wait)
+		return p.listedAt.Add(wait)
 	}
 }
 
-// callDue returns when a person with so many telephones is called next, if they are.
-func (l *live) callDue(p *person, telephones int) (time.Time, bool) {
+// callDue returns when a person is called next, or false if no call is due. telephones is how many
+// numbers they have.
+func (l *openNotice) callDue(p *person, telephones int) (time.Time, bool) {
 	rule, last, calls := l.rule(p), p.call, p.callsMade()
 	switch {
 	case !p.OnCallList() || last.UnderWay() || p.Taken.By != "" || telephones == 0:
@@ -59,20 +60,21 @@ func (l *live) callDue(p *person, telephones int) (time.Time, bool) {
 	case last.ID.IsZero():
 		return l.firstCall(p), true
 	case p.StandIn.Open && !last.StandIn:
-		return last.ended.Add(nextNumber), true
-	case last.Outcome == state.AttemptConfirmed && p.Reached(): // the request couldn't be read out, so another call is no use
+		return last.ended.Add(nextNumberPause), true
+	// The person pressed the key, but the request to stand in couldn't be read out. Another call is no use.
+	case last.Outcome == state.AttemptConfirmed && p.Reached():
 		return time.Time{}, false
 	case last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
-		return last.ended.Add(callAgain), calls <= rule.Rounds*telephones
-	case calls%telephones != 0:
-		return last.ended.Add(nextNumber), calls < rule.Rounds*telephones
+		return last.ended.Add(callRetryPause), calls <= rule.Rounds*telephones
+	case calls%telephones != 0: // the round goes on with the next telephone
+		return last.ended.Add(nextNumberPause), calls < rule.Rounds*telephones
 	}
 	return last.ended.Add(duration(rule.Again)), calls < rule.Rounds*telephones
 }
 
 // plannedCall is a call that is due.
 type plannedCall struct {
-	notice *live
+	notice *openNotice
 	person *person
 	due    time.Time
 	digits string
@@ -94,9 +96,9 @@ func (s *Sender) placeCalls(ctx context.Context, now time.Time) error {
 	return err
 }
 
-// order puts the more urgent call first. Among equally urgent people the one who has waited longest comes first,
-// so that those who never answer can't keep the lines.
-func (a plannedCall) order(b plannedCall) int {
+// compare puts the more urgent call first. Among equally urgent people the one who has waited longest comes
+// first, so that those who never answer can't occupy the lines.
+func (a plannedCall) compare(b plannedCall) int {
 	if first := cmp.Or(firstIf(a.notice.Exercise == "", b.notice.Exercise == ""),
 		firstIf(a.person.MustConfirm, b.person.MustConfirm)); first != 0 {
 		return first
@@ -109,16 +111,16 @@ func (a plannedCall) order(b plannedCall) int {
 
 // shortlist keeps the calls for the free lines. Sorting all that are due would hold up the texts of a long list.
 type shortlist struct {
-	calls []plannedCall // in order, one for a person
+	calls []plannedCall // the most urgent first; at most one for each person
 	lines int
 }
 
-func (s *shortlist) takes(c plannedCall) bool {
-	return len(s.calls) < s.lines || c.order(s.calls[len(s.calls)-1]) < 0
+func (s *shortlist) hasRoomFor(c plannedCall) bool {
+	return len(s.calls) < s.lines || c.compare(s.calls[len(s.calls)-1]) < 0
 }
 
 func (s *shortlist) add(c plannedCall) {
-	i := slices.IndexFunc(s.calls, func(other plannedCall) bool { return c.order(other) < 0 })
+	i := slices.IndexFunc(s.calls, func(other plannedCall) bool { return c.compare(other) < 0 })
 	if i < 0 {
 		i = len(s.calls)
 	}
@@ -138,23 +140,23 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 	}
 	for _, l := range s.notices {
 		for _, p := range l.people {
-			if l.over || !p.OnCallList() || now.Before(p.noCall) || l.overtakenFor(p) {
+			if l.expired || !p.OnCallList() || now.Before(p.noTelephoneUntil) || l.overtakenFor(p) {
 				continue
 			}
-			// Nobody is due earlier than this, and knowing it needs no address book.
+			// Filter by the earliest possible due time first, which needs no look-up in the address book.
 			c := plannedCall{notice: l, person: p, due: p.call.ended}
 			if p.call.ID.IsZero() {
 				c.due = l.firstCall(p)
 			}
-			if now.Before(c.due) || !best.takes(c) || slices.ContainsFunc(busy, func(b state.NoticeCall) bool { return b.Unit == p.Unit }) {
+			if now.Before(c.due) || !best.hasRoomFor(c) || slices.ContainsFunc(busy, func(b state.NoticeCall) bool { return b.Unit == p.Unit }) {
 				continue
 			}
-			if err := p.look(v); err != nil {
+			if err := p.loadContact(v); err != nil {
 				return nil, err
 			}
 			numbers := s.telephones(l.Exercise, p)
 			if len(numbers) == 0 {
-				p.noCall = time.Now().Add(callAgain)
+				p.noTelephoneUntil = time.Now().Add(callRetryPause)
 			}
 			if at, wanted := l.callDue(p, len(numbers)); wanted && !now.Before(at) {
 				best.add(plannedCall{l, p, at, numbers[p.callsMade()%len(numbers)]})
@@ -164,7 +166,7 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 	return best.calls, nil
 }
 
-func (s *Sender) claimCalls(ctx context.Context, l *live, calls []plannedCall) error {
+func (s *Sender) claimCalls(ctx context.Context, l *openNotice, calls []plannedCall) error {
 	if len(calls) == 0 {
 		return nil
 	}
@@ -194,10 +196,10 @@ func (s *Sender) recording(n state.Notice) (string, error) {
 	if n.Recording == nil {
 		return "", nil
 	}
-	here, err := state.Look(s.deps.Record, func(v *state.View) (bool, error) {
+	arrived, err := state.Look(s.deps.Record, func(v *state.View) (bool, error) {
 		return v.FileReferenced(n.Recording.Hash)
 	})
-	if !here {
+	if !arrived {
 		return "", err
 	}
 	return n.Recording.Hash, err
@@ -208,30 +210,30 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 	if p.postponed++; p.call.Outcome != state.AttemptPostponed {
 		p.postponed = 0
 	}
-	counts := p.postponed >= maxPostponed
+	countsAsTry := p.postponed >= maxPostponed
 	call := Call{ID: a.id, Unit: a.unit, Digits: c.digits, Ring: s.cfg.Ring,
 		Speech: Speech{Text: SpokenText(n, p.Part), Recording: recording, Level: n.Level(), Exercise: n.Exercise}}
 	var unspoken bool
 	if names := c.notice.standsFor(p); names != "" {
 		call.Text = StandInText(names) + "。" + call.Text
-		// A recording lacks the request, so it is played only if the text can't be read out.
+		// A recording lacks the request to stand in, so it is played only if the text can't be read out.
 		if unspoken = s.noSpeech(); !unspoken {
 			call.Recording = ""
 		}
 	}
-	delivers := true // the built-in sentence says nothing of the notice
+	delivers := true // false if only the built-in sentence is played, which lacks the notice's content
 	call.Unspoken = func() { unspoken, delivers = true, false }
 	call.Answered = func() { a.answered.Store(true) }
 	heard := false
 	call.Heard = func() {
 		if heard = true; delivers {
-			s.later(ctx, state.Finding{Notice: n.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByCall, Via: a.via})
+			s.commitAsync(ctx, state.Finding{Notice: n.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByCall, Via: a.via})
 		}
 	}
-	s.start(ctx, a, s.cfg.Ring+talkWithin, func(ctx context.Context) result {
+	s.start(ctx, a, s.cfg.Ring+maxTalkTime, func(ctx context.Context) result {
 		outcome, err := s.deps.Means.Caller.Call(ctx, call)
 		r := resultOf(state.AttemptEnd(outcome), err)
-		if r.outcome == state.AttemptPostponed && counts {
+		if r.outcome == state.AttemptPostponed && countsAsTry {
 			r.outcome = state.AttemptFailed
 		}
 		if unspoken && err == nil {

@@ -31,18 +31,18 @@ func (s *site) receive(kind warning.Kind) fusion.ID {
 
 func TestTheIssuersCancellationReachesThoseWhomALocalUpdateAdded(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := county(t)
-		s.person(state.Contact{Unit: 10001, Division: "331124102000"})
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001, Division: "331124102000"})
 		s.start("a", "sms")
 		id := s.receive(warning.Alert)
-		s.until(time.Minute)
+		s.runUntil(time.Minute)
 		wider := s.write(func(w notify.Writer) (state.Notice, error) {
 			return w.Update(id, notify.WarningDraft{Divisions: []string{"331124"}})
 		})
-		s.until(2 * time.Minute)
+		s.runUntil(2 * time.Minute)
 		s.receive(warning.Cancel)
-		s.until(3 * time.Minute)
-		if texts := s.done("sms", ""); len(texts) != 2 || !strings.Contains(texts[1].words, "解除") || s.notice(wider).Cause != state.NoticeCancelled {
+		s.runUntil(3 * time.Minute)
+		if texts := s.sent("sms", ""); len(texts) != 2 || !strings.Contains(texts[1].text, "解除") || s.notice(wider).Cause != state.NoticeCancelled {
 			t.Errorf("%+v, cause %q", texts, s.notice(wider).Cause)
 		}
 	})
@@ -50,21 +50,21 @@ func TestTheIssuersCancellationReachesThoseWhomALocalUpdateAdded(t *testing.T) {
 
 func TestAWarningThatAFastClockExpiredIsShownAndCanBeExtended(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := county(t)
-		s.person(state.Contact{Unit: 10001, Division: "331124101000"})
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001, Division: "331124101000"})
 		s.start("a", "sms")
 		s.skew.Store(int64(24 * time.Hour))
 		id := s.receive(warning.Alert)
-		s.until(time.Minute)
-		if cause, texts := s.notice(id).Cause, s.done("sms", ""); cause != state.NoticeExpired || len(texts) != 0 {
+		s.runUntil(time.Minute)
+		if cause, texts := s.notice(id).Cause, s.sent("sms", ""); cause != state.NoticeExpired || len(texts) != 0 {
 			t.Fatalf("cause %q, %+v", cause, texts)
 		}
 		s.skew.Store(0)
 		s.write(func(w notify.Writer) (state.Notice, error) {
 			return w.Extend(id, state.MillisOf(s.now().Add(2*time.Hour)))
 		})
-		s.until(2 * time.Minute)
-		if texts := s.done("sms", ""); len(texts) != 1 {
+		s.runUntil(2 * time.Minute)
+		if texts := s.sent("sms", ""); len(texts) != 1 {
 			t.Errorf("%+v", texts)
 		}
 	})

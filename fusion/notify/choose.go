@@ -14,11 +14,11 @@ import (
 type resident struct {
 	state.Contact // its division is the site's if the person has none
 	name          string
-	fix           state.Fix // zero: the position is unknown
+	fix           state.Fix // zero: the location is unknown
 }
 
-// freshFix is how long a position shows that somebody is outside an area.
-const freshFix = 30 * time.Minute
+// maxFixAge is how long a fix counts as proof that somebody is outside an area.
+const maxFixAge = 30 * time.Minute
 
 // residents lists this site's own people and devices, by number.
 func residents(v *state.View) ([]resident, error) {
@@ -45,37 +45,37 @@ func residents(v *state.View) ([]resident, error) {
 }
 
 // byUnit finds a unit's entry in a sorted list, or returns zero.
-func byUnit[T any](list []T, unit fusion.Number, of func(T) fusion.Number) (x T) {
-	if i, found := slices.BinarySearchFunc(list, unit, func(x T, n fusion.Number) int { return cmp.Compare(of(x), n) }); found {
+func byUnit[T any](list []T, unit fusion.Number, unitOf func(T) fusion.Number) (x T) {
+	if i, found := slices.BinarySearchFunc(list, unit, func(x T, n fusion.Number) int { return cmp.Compare(unitOf(x), n) }); found {
 		return list[i]
 	}
 	return x
 }
 
-// cover says whether an area covers a person. Each zone must show that they are outside it: by their division,
-// or by a fresh position.
+// cover says whether an area covers a person. They count as outside only if their division or a fresh fix
+// puts them outside every zone.
 func (r resident) cover(area warning.Area, now time.Time) warning.Cover {
 	if len(area) == 0 {
 		return warning.Unknown
 	}
-	most := warning.Outside
+	result := warning.Outside
 	for i := range area {
-		zone, home, here := area[i:i+1], warning.Unknown, warning.Unknown
+		zone, byDivision, byLocation := area[i:i+1], warning.Unknown, warning.Unknown
 		if r.Division != "" {
-			home = zone.CoversDivision(r.Division)
+			byDivision = zone.CoversDivision(r.Division)
 		}
 		if r.fix.At != 0 {
-			here = zone.CoversPosition(warning.Point{Lat: r.fix.Lat, Lon: r.fix.Lon})
+			byLocation = zone.CoversPosition(warning.Point{Lat: r.fix.Lat, Lon: r.fix.Lon})
 		}
-		fresh := now.Sub(time.UnixMilli(int64(r.fix.At))).Abs() <= freshFix
+		fresh := now.Sub(time.UnixMilli(int64(r.fix.At))).Abs() <= maxFixAge
 		switch {
-		case home == warning.Inside || here == warning.Inside:
+		case byDivision == warning.Inside || byLocation == warning.Inside:
 			return warning.Inside
-		case home != warning.Outside && (here != warning.Outside || !fresh):
-			most = warning.Unknown
+		case byDivision != warning.Outside && (byLocation != warning.Outside || !fresh):
+			result = warning.Unknown
 		}
 	}
-	return most
+	return result
 }
 
 // part returns the most severe part of a warning that may concern a person. If none does, it returns the most
@@ -86,15 +86,18 @@ func (r resident) part(w warning.Warning, now time.Time) (best int, cover warnin
 		if p.Period.Over(now) && !(warning.Period{Expires: w.End()}).Over(now) {
 			c = warning.Outside // only the other parts still apply
 		}
-		concerns, concerned := c != warning.Outside, cover != warning.Outside
-		if concerns && !concerned || concerns == concerned && severer(p, w.Parts[best]) {
+		applies, bestApplies := c != warning.Outside, cover != warning.Outside
+		// A part that applies beats one that doesn't. Otherwise the more severe one wins.
+		if applies && !bestApplies || applies == bestApplies && moreSevere(p, w.Parts[best]) {
 			best, cover = i, c
 		}
 	}
 	return best, cover
 }
 
-func severer(p, q warning.Part) bool { return !p.AllClear && (q.AllClear || p.Colour.Above(q.Colour)) }
+func moreSevere(p, q warning.Part) bool {
+	return !p.AllClear && (q.AllClear || p.Colour.Above(q.Colour))
+}
 
 // chooser chooses the recipients of one notice.
 type chooser struct {
@@ -102,19 +105,19 @@ type chooser struct {
 	cfg     Config
 	now     time.Time
 	named   map[fusion.Number]bool
-	earlier map[fusion.Number]earlierNews
+	earlier map[fusion.Number]priorState
 }
 
-// earlierNews is what a person has from the messages that a notice replaces.
-type earlierNews struct {
-	got     bool           // something was sent to them
-	settled bool           // they confirmed it, or were reached if that was enough
-	colour  warning.Colour // of the latest message that they settled
-	byVoice bool           // a message reached them by telephone, and no text had left
+// priorState sums up how far the messages that a notice replaces have come with one person.
+type priorState struct {
+	attempted bool           // a page, text or call was tried
+	settled   bool           // they confirmed it, or were reached if that was enough
+	colour    warning.Colour // of the latest message that they settled
+	byVoice   bool           // a message reached them by telephone, and no text had left
 
-	listed     bool         // the rest is of the latest message that listed them
-	overdue    state.Millis // they are still overdue for it
-	lateColour warning.Colour
+	listed        bool         // the fields below come from the latest message that listed them
+	overdue       state.Millis // they are still overdue for it
+	overdueColour warning.Colour
 }
 
 // Choose returns the people whom a notice concerns now, by unit. Their rules are those of cfg.
@@ -127,7 +130,7 @@ func Choose(v *state.View, n state.Notice, cfg Config, now time.Time) ([]state.R
 }
 
 func chooseAmong(v *state.View, people []resident, n state.Notice, cfg Config, now time.Time) ([]state.Recipient, error) {
-	c := chooser{notice: n, cfg: cfg, now: now, named: make(map[fusion.Number]bool), earlier: make(map[fusion.Number]earlierNews)}
+	c := chooser{notice: n, cfg: cfg, now: now, named: make(map[fusion.Number]bool), earlier: make(map[fusion.Number]priorState)}
 	if err := cmp.Or(c.readNamed(v), c.readEarlier(v)); err != nil {
 		return nil, err
 	}
@@ -167,17 +170,17 @@ func (c *chooser) readEarlier(v *state.View) error {
 			if r.Site != site.Number {
 				return false
 			}
-			news := c.earlier[r.Unit]
-			news.got = news.got || r.Sent.At != 0 || r.Texts+r.Calls > 0
-			news.byVoice = news.byVoice || onlyByVoice(r)
-			if !news.listed && r.Late() {
-				news.overdue, news.lateColour = r.Overdue, old.Part(r.Part).Colour
+			prior := c.earlier[r.Unit]
+			prior.attempted = prior.attempted || r.Sent.At != 0 || r.Texts+r.Calls > 0
+			prior.byVoice = prior.byVoice || onlyByVoice(r)
+			if !prior.listed && r.Late() {
+				prior.overdue, prior.overdueColour = r.Overdue, old.Part(r.Part).Colour
 			}
-			news.listed = true
-			if !news.settled && r.Answered() && (r.Rule != 0 && r.Why != state.GotEarlier || r.Confirmed.At != 0) {
-				news.settled, news.colour = true, old.Part(r.Part).Colour
+			prior.listed = true
+			if !prior.settled && r.Answered() && (r.Rule != 0 && r.Why != state.GotEarlier || r.Confirmed.At != 0) {
+				prior.settled, prior.colour = true, old.Part(r.Part).Colour
 			}
-			c.earlier[r.Unit] = news
+			c.earlier[r.Unit] = prior
 			return true
 		})
 	})
@@ -192,8 +195,8 @@ func onlyByVoice(r state.Recipient) bool {
 // maxEarlier limits how far back the messages of a warning are followed.
 const maxEarlier = 64
 
-// eachEarlier visits the messages that a notice replaces, the nearest first, and goes on behind each for which
-// visit returns true.
+// eachEarlier visits the messages that a notice replaces, the latest first. If visit returns true for a
+// message, the messages which that one replaces are visited too.
 func eachEarlier(v *state.View, n state.Notice, visit func(state.Notice) (bool, error)) error {
 	queue := slices.Clone(n.Replaces)
 	for i := 0; i < min(len(queue), maxEarlier); i++ {
@@ -201,15 +204,15 @@ func eachEarlier(v *state.View, n state.Notice, visit func(state.Notice) (bool, 
 		if err != nil && fusion.FaultOf(err) == fusion.NotFound {
 			continue // retention has deleted it
 		}
-		behind := false
+		followReplaced := false
 		if err == nil {
-			behind, err = visit(old)
+			followReplaced, err = visit(old)
 		}
 		if err != nil {
 			return err
 		}
 		for _, id := range old.Replaces {
-			if behind && !slices.Contains(queue, id) {
+			if followReplaced && !slices.Contains(queue, id) {
 				queue = append(queue, id)
 			}
 		}
@@ -223,31 +226,31 @@ func (c *chooser) recipient(p resident) state.Recipient {
 	r := state.Recipient{Unit: p.Unit, Name: p.name, Duty: p.Duty, Division: p.Division}
 	if n.Kind == state.CallList {
 		if c.named[p.Unit] || len(n.Audience.Duties) > 0 && hasDuty(p.Duty, n.Audience.Duties) {
-			r.Why, r.Rule = state.ByName, 1
+			r.Why, r.Rule = state.ByName, 1 // a call list has one rule, and rules count from 1
 		}
 		return r
 	}
-	news, cover := c.earlier[p.Unit], warning.Outside
+	prior, cover := c.earlier[p.Unit], warning.Outside
 	if n.Kind.Warns() {
 		r.Part, cover = p.part(n.Warning.Warning, c.now)
 	}
 	part := n.Part(r.Part)
-	meant := cover != warning.Outside && !part.AllClear && !n.Audience.NamedOnly && hasDuty(p.Duty, n.Audience.Duties) &&
+	inAudience := cover != warning.Outside && !part.AllClear && !n.Audience.NamedOnly && hasDuty(p.Duty, n.Audience.Duties) &&
 		(!confidential(n) || p.Duty != "")
 	switch {
-	case meant && cover == warning.Inside:
+	case inAudience && cover == warning.Inside:
 		r.Why = state.InArea
 	case c.named[p.Unit]:
 		r.Why = state.ByName
-	case meant:
+	case inAudience:
 		r.Why = state.MaybeInArea
-	case news.got:
+	case prior.attempted:
 		r.Why = state.GotEarlier
 	}
 	if n.Kind.Warns() && r.Why != state.GotEarlier {
-		r.Rule, r.Overdue = c.rule(part.Colour, p.Duty, news), news.overdue
+		r.Rule, r.Overdue = c.rule(part.Colour, p.Duty, prior), prior.overdue
 	}
-	if r.Rule == 0 && news.byVoice {
+	if r.Rule == 0 && prior.byVoice {
 		r.Rule = c.cfg.followUpNumber(n.Kind)
 	}
 	return r
@@ -255,13 +258,13 @@ func (c *chooser) recipient(p resident) state.Recipient {
 
 // rule returns the number of the rule for somebody in a warning's area, or 0. An overdue person has to confirm
 // even a milder update. Nobody else is called again for a warning that they know of, unless it is more severe.
-func (c *chooser) rule(colour warning.Colour, duty string, news earlierNews) int {
+func (c *chooser) rule(colour warning.Colour, duty string, prior priorState) int {
 	rule := c.cfg.ruleFor(colour, duty)
 	switch {
-	case news.overdue != 0 && (rule == 0 || !c.cfg.Rules[rule-1].Confirm):
+	case prior.overdue != 0 && (rule == 0 || !c.cfg.Rules[rule-1].Confirm):
 		confirming := 1 + slices.IndexFunc(c.cfg.Rules, func(r Rule) bool { return r.Confirm })
-		return cmp.Or(c.cfg.ruleFor(news.lateColour, duty), confirming)
-	case news.overdue == 0 && news.settled && !colour.Above(news.colour):
+		return cmp.Or(c.cfg.ruleFor(prior.overdueColour, duty), confirming)
+	case prior.overdue == 0 && prior.settled && !colour.Above(prior.colour):
 		return 0
 	}
 	return rule

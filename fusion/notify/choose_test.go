@@ -12,15 +12,15 @@ import (
 )
 
 func TestOnlyThoseWhoAreShownToBeOutsideAreLeftOut(t *testing.T) {
-	s := county(t)
+	s := newCounty(t)
 	const in, out = "331124101201", "331124102201"
 	for i, p := range []struct {
 		division warning.Division
-		lat      float64
-		age      time.Duration
+		lat      float64       // 0: no fix; 28: inside the circle; 29: outside it
+		age      time.Duration // of the fix
 	}{{in, 0, 0}, {out, 0, 0}, {"", 0, 0}, {out, 28, 0}, {in, 29, 0}, {"", 29, 0}, {"", 29, time.Hour}} {
 		unit := 10001 + fusion.Number(i)
-		s.person(state.Contact{Unit: unit, Division: p.division, Duty: []string{"", "副镇长"}[i%2]})
+		s.addPerson(state.Contact{Unit: unit, Division: p.division, Duty: []string{"", "副镇长"}[i%2]})
 		if p.lat != 0 {
 			s.do(command.FixSet, state.Fix{Unit: unit, Lat: p.lat, Lon: 119, At: state.MillisOf(s.now().Add(-p.age))})
 		}
@@ -32,7 +32,7 @@ func TestOnlyThoseWhoAreShownToBeOutsideAreLeftOut(t *testing.T) {
 		area     warning.Area
 		audience state.Audience
 		scope    warning.Scope
-		want     string // for each person, the first letter of why: area, unknown, named
+		want     string // a letter for each person's Why: area, unknown, named; -: not chosen
 	}{
 		"no area":        {want: "uuuuuuu"},
 		"a township":     {area: warning.Area{{Divisions: town}}, want: "a-u-auu"},
@@ -58,9 +58,9 @@ func TestOnlyThoseWhoAreShownToBeOutsideAreLeftOut(t *testing.T) {
 }
 
 func TestEachPersonGetsTheWorstPartThatMayConcernThem(t *testing.T) {
-	s := county(t)
+	s := newCounty(t)
 	for i, d := range []warning.Division{"331124101000", "331124102000", "331124103000", ""} {
-		s.person(state.Contact{Unit: 10001 + fusion.Number(i), Division: d, Duty: "镇长"})
+		s.addPerson(state.Contact{Unit: 10001 + fusion.Number(i), Division: d, Duty: "镇长"})
 	}
 	area := func(d ...warning.Division) warning.Area { return warning.Area{{Divisions: d}} }
 	w := warning.Warning{Parts: []warning.Part{{Colour: warning.Red, AllClear: true, Area: area("331124103000")},
@@ -73,7 +73,7 @@ func TestEachPersonGetsTheWorstPartThatMayConcernThem(t *testing.T) {
 }
 
 func TestOwnWordsReplaceTheTemplateInShortTextsToo(t *testing.T) {
-	s := county(t)
+	s := newCounty(t)
 	edited := warning.BuiltIn("11B03", warning.Orange)
 	edited.Short = "{发布单位}提醒：{区域}暴雨"
 	s.do(command.TemplateSet, state.WarningTemplate{Template: edited})

@@ -38,12 +38,12 @@ type Rule struct {
 	Times   `yaml:",inline"`
 }
 
-// Times are those of a state.CallRule.
+// Times is the timing of a state.CallRule, which explains the fields.
 type Times struct {
 	Unread  time.Duration `yaml:"unread"`
 	Read    time.Duration `yaml:"read"`   // 0: as Unread
-	Again   time.Duration `yaml:"again"`  // [2 min]
-	Rounds  int           `yaml:"rounds"` // [10]
+	Again   time.Duration `yaml:"again"`  // default: 2 min
+	Rounds  int           `yaml:"rounds"` // default: 10
 	Overdue time.Duration `yaml:"overdue"`
 }
 
@@ -132,7 +132,7 @@ func (c Config) ruleFor(colour warning.Colour, duty string) int {
 
 const anyDuty = "*"
 
-// hasDuty reports whether a duty contains one of some words. Without words, everybody fits.
+// hasDuty reports whether duty contains one of the words. An empty list matches everybody.
 func hasDuty(duty string, words []string) bool {
 	return len(words) == 0 || duty != "" && slices.ContainsFunc(words, func(w string) bool { return w == anyDuty || strings.Contains(duty, w) })
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// takenFor is how long the system leaves a person to a dispatcher who has taken the call and notes no result.
-const takenFor = 5 * time.Minute
+// takeoverTimeout is how long automatic calls pause after a dispatcher has taken one over and notes no result.
+const takeoverTimeout = 5 * time.Minute
 
 // keepDeadlines ends notices, calls deputies and reports who is overdue. Only the leader does.
 func (s *Sender) keepDeadlines(ctx context.Context) (err error) {
@@ -26,24 +26,24 @@ func (s *Sender) keepDeadlines(ctx context.Context) (err error) {
 	return err
 }
 
-func (s *Sender) keepDeadlinesOf(ctx context.Context, l *live) error {
-	cause, err := s.ending(l)
+func (s *Sender) keepDeadlinesOf(ctx context.Context, l *openNotice) error {
+	cause, err := s.endCause(l)
 	if cause != "" {
 		return s.write(ctx, command.NoticeEnd, state.NoticeEnding{ID: l.ID, Cause: cause})
 	}
 	if err != nil || len(l.people) == 0 {
 		return err
 	}
-	d := deadlines{live: l, now: time.Now(), superiors: make(map[fusion.Number][]*person)}
+	d := deadlines{openNotice: l, now: time.Now(), superiors: make(map[fusion.Number][]*person)}
 	d.relieveDeputies()
 	err = s.deps.Record.View(func(v *state.View) (err error) {
 		for i := 0; i < len(l.people) && err == nil && len(d.found) < state.MaxListed; i++ {
 			p := l.people[i]
-			if s.field.wroteTo(p) && (p.Confirmed.At == 0 || p.StandIn.Open) {
+			if s.terminals.wroteTo(p) && (p.Confirmed.At == 0 || p.StandIn.Open) {
 				err = d.readReceipt(v, p)
 			}
 			if !p.Settled() && err == nil {
-				err = s.check(v, &d, p)
+				err = s.checkPerson(v, &d, p)
 			}
 		}
 		return err
@@ -60,15 +60,15 @@ func (s *Sender) keepDeadlinesOf(ctx context.Context, l *live) error {
 	if err != nil {
 		return err
 	}
-	return s.note(ctx, d.found)
+	return s.commitFindings(ctx, d.found)
 }
 
-// ending returns why a notice ends now, or "".
-func (s *Sender) ending(l *live) (state.NoticeEnd, error) {
+// endCause returns why a notice ends now, or "".
+func (s *Sender) endCause(l *openNotice) (state.NoticeEnd, error) {
 	switch {
-	case l.over && l.Kind.Warns():
+	case l.expired && l.Kind.Warns():
 		return state.NoticeExpired, nil
-	case l.over:
+	case l.expired:
 		return state.NoticeDone, nil
 	case l.Kind != state.CallList || l.Listed == 0:
 		return "", nil
@@ -96,9 +96,9 @@ func (s *Sender) ending(l *live) (state.NoticeEnd, error) {
 	return state.NoticeDone, nil
 }
 
-// needsSuperior reports whether a call to a superior still has a reason: one of the superior's people has to confirm
-// the notice that it is about, or the latest update of that.
-func (s *Sender) needsSuperior(v *state.View, call *live) (bool, error) {
+// needsSuperior reports whether a call list for a superior is still needed: one of the superior's people has
+// yet to confirm the notice that it is about, or that notice's latest update.
+func (s *Sender) needsSuperior(v *state.View, call *openNotice) (bool, error) {
 	n, err := v.Notice(call.About)
 	for i := 0; i < maxEarlier && err == nil && !n.ReplacedBy.IsZero(); i++ {
 		n, err = v.Notice(n.ReplacedBy)
@@ -106,7 +106,7 @@ func (s *Sender) needsSuperior(v *state.View, call *live) (bool, error) {
 	if err != nil || !n.Open() || n.Kind == state.WarningCancelled {
 		return false, err
 	}
-	i := slices.IndexFunc(s.notices, func(l *live) bool { return l.ID == n.ID })
+	i := slices.IndexFunc(s.notices, func(l *openNotice) bool { return l.ID == n.ID })
 	if i < 0 || s.notices[i].Listed == 0 || s.notices[i].behind {
 		return true, nil // the list isn't known yet
 	}
@@ -114,7 +114,7 @@ func (s *Sender) needsSuperior(v *state.View, call *live) (bool, error) {
 		if !p.MustConfirm || p.Answered() {
 			continue
 		}
-		if err := p.look(v); err != nil || slices.Contains(call.Audience.Units, p.contact.Superior) {
+		if err := p.loadContact(v); err != nil || slices.Contains(call.Audience.Units, p.contact.Superior) {
 			return true, err
 		}
 	}
@@ -123,32 +123,32 @@ func (s *Sender) needsSuperior(v *state.View, call *live) (bool, error) {
 
 // deadlines collects what is due for one notice.
 type deadlines struct {
-	*live
+	*openNotice
 	now       time.Time
 	found     []state.Finding
 	deputies  []state.Recipient
-	superiors map[fusion.Number][]*person // with those of their people who have become overdue
+	superiors map[fusion.Number][]*person // the newly overdue people, by their superior
 }
 
-func (d *deadlines) find(unit fusion.Number, what state.FindingKind, other fusion.Number) {
+func (d *deadlines) addFinding(unit fusion.Number, what state.FindingKind, other fusion.Number) {
 	d.found = append(d.found, state.Finding{Notice: d.ID, Unit: unit, What: what, Other: other})
 }
 
-func (s *Sender) check(v *state.View, d *deadlines, p *person) error {
-	if p.Taken.By != "" && d.now.Sub(p.taken) >= takenFor {
-		d.find(p.Unit, state.FoundReleased, 0)
+func (s *Sender) checkPerson(v *state.View, d *deadlines, p *person) error {
+	if p.Taken.By != "" && d.now.Sub(p.takenAt) >= takeoverTimeout {
+		d.addFinding(p.Unit, state.FoundReleased, 0)
 	}
 	if !p.MustConfirm || p.Answered() {
 		return nil
 	}
 	if deputy := d.byUnit[p.Deputy]; deputy != nil && deputy.hasAgreed() {
-		d.find(p.Unit, state.FoundCovered, 0)
+		d.addFinding(p.Unit, state.FoundCovered, 0)
 		return nil
 	}
 	if p.onlyDeputy() || d.now.Before(d.firstCall(p)) && !d.isOverdue(p) {
 		return nil
 	}
-	if err := p.look(v); err != nil {
+	if err := p.loadContact(v); err != nil {
 		return err
 	}
 	// The deputy is called when each of the person's telephones has rung once, or if there is no time for that.
@@ -159,7 +159,7 @@ func (s *Sender) check(v *state.View, d *deadlines, p *person) error {
 		}
 	}
 	if p.Overdue == 0 && d.isOverdue(p) {
-		d.find(p.Unit, state.FoundOverdue, 0)
+		d.addFinding(p.Unit, state.FoundOverdue, 0)
 		if superior := p.contact.Superior; superior != 0 && d.About.IsZero() {
 			d.superiors[superior] = append(d.superiors[superior], p)
 		}
@@ -169,18 +169,18 @@ func (s *Sender) check(v *state.View, d *deadlines, p *person) error {
 
 func (d *deadlines) isOverdue(p *person) bool {
 	limit := duration(d.rule(p).Overdue)
-	return p.Overdue != 0 || limit > 0 && d.now.Sub(p.owes) >= limit
+	return p.Overdue != 0 || limit > 0 && d.now.Sub(p.owingSince) >= limit
 }
 
 // callSuperior starts a call list that tells a superior who is overdue.
-func (s *Sender) callSuperior(ctx context.Context, l *live, superior fusion.Number, late []*person) error {
-	const named = 5
+func (s *Sender) callSuperior(ctx context.Context, l *openNotice, superior fusion.Number, late []*person) error {
+	const maxNames = 5
 	var names []string
-	for _, p := range late[:min(len(late), named)] {
+	for _, p := range late[:min(len(late), maxNames)] {
 		names = append(names, p.Duty+p.Name)
 	}
 	who := strings.Join(names, "、")
-	if len(late) > named {
+	if len(late) > maxNames {
 		who += fmt.Sprintf("等%d人", len(late))
 	}
 	n := state.Notice{Kind: state.CallList, Title: "叫应超时：" + who + "未确认", Text: Label(l.Title) + "。请设法联系。",

@@ -20,8 +20,8 @@ func (d *deadlines) addDeputy(v *state.View, p *person) error {
 	contact, err2 := v.Contact(u.Number)
 	d.deputies = append(d.deputies, state.Recipient{Unit: u.Number, Name: u.Name, Duty: contact.Duty,
 		Division: cmp.Or(contact.Division, p.Division), Why: state.AsDeputy, Part: p.Part, Rule: p.Rule})
-	d.find(u.Number, state.FoundStandIn, p.Unit)
-	d.find(p.Unit, state.FoundDeputy, u.Number)
+	d.addFinding(u.Number, state.FoundStandIn, p.Unit)
+	d.addFinding(p.Unit, state.FoundDeputy, u.Number)
 	return cmp.Or(err, err2)
 }
 
@@ -29,8 +29,8 @@ func (d *deadlines) addDeputy(v *state.View, p *person) error {
 // deadline, and no deputy in turn.
 func (p *person) onlyDeputy() bool { return p.Why == state.AsDeputy || p.Why == state.GotEarlier }
 
-// hasAgreed reports whether a deputy has confirmed after being asked to stand in. Before state.ObstaclesSince the
-// record has no requests; only a deputy who was listed for that purpose can have known it then.
+// hasAgreed reports whether a deputy has confirmed after being asked to stand in. Cluster versions before
+// state.ObstaclesSince store no such request. There, only the confirmation of somebody listed as a deputy counts.
 func (p *person) hasAgreed() bool {
 	if p.StandIn.Round == 0 {
 		return p.Why == state.AsDeputy && p.Confirmed.At != 0
@@ -39,7 +39,7 @@ func (p *person) hasAgreed() bool {
 }
 
 // standsFor returns the names for which a person is asked to stand in, or "".
-func (l *live) standsFor(p *person) string {
+func (l *openNotice) standsFor(p *person) string {
 	if p.StandIn.Open {
 		return p.StandIn.For
 	}
@@ -62,7 +62,7 @@ func (d *deadlines) relieveDeputies() {
 	}
 	for _, p := range d.people {
 		if p.StandIn.Open && !needed[p.Unit] {
-			d.find(p.Unit, state.FoundRelieved, 0)
+			d.addFinding(p.Unit, state.FoundRelieved, 0)
 		}
 	}
 }

@@ -13,17 +13,17 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// colleagues warns a head and his deputy. The deputy confirms for himself, and the head misses his first round.
-func colleagues(t *testing.T, answer func(context.Context, notify.Call) notify.Outcome) (*site, *node, fusion.ID) {
-	s := county(t)
-	s.answer = answer
-	s.person(state.Contact{Unit: deputy, Duty: "副镇长"})
-	s.person(state.Contact{Unit: head, Duty: "镇长", Deputy: deputy})
+// warnHeadAndDeputy runs until the deputy has confirmed for himself, and the head has missed his first call.
+func warnHeadAndDeputy(t *testing.T, answer func(context.Context, notify.Call) notify.Outcome) (*site, *node, fusion.ID) {
+	s := newCounty(t)
+	s.onCall = answer
+	s.addPerson(state.Contact{Unit: deputy, Duty: "副镇长"})
+	s.addPerson(state.Contact{Unit: head, Duty: "镇长", Deputy: deputy})
 	n := s.start("a", "sms")
 	id := s.warn(warning.Red)
-	s.until(10 * time.Second)
+	s.runUntil(10 * time.Second)
 	s.reply(n, deputy)
-	s.until(4 * time.Minute)
+	s.runUntil(4 * time.Minute)
 	return s, n, id
 }
 
@@ -36,16 +36,17 @@ func (s *site) reply(n *node, from fusion.Number) {
 
 func TestADeputysOwnConfirmationCoversNobody(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s, _, id := colleagues(t, nil)
-		s.find(state.Finding{Notice: id, Unit: deputy, What: state.FoundConfirmed, Means: state.ByPage}) // from an outbox
-		s.until(16 * time.Minute)
+		s, _, id := warnHeadAndDeputy(t, nil)
+		// The deputy's confirmation for himself comes again, late, from a page's outbox.
+		s.addFinding(state.Finding{Notice: id, Unit: deputy, What: state.FoundConfirmed, Means: state.ByPage})
+		s.runUntil(16 * time.Minute)
 		if r := s.recipient(id, head); r.Covered != 0 || r.Calls < 3 || !r.Late() || s.recipient(id, deputy).Late() {
 			t.Errorf("%+v", r)
 		}
 		const request = "联系不上人10002，请您代为处置。"
-		texts, calls := s.done("sms", mobile(deputy)), s.done("call", mobile(deputy))
-		if len(texts) != 2 || !strings.HasPrefix(texts[1].words, request) ||
-			len(calls) < 2 || !strings.HasPrefix(calls[0].words, request) {
+		texts, calls := s.sent("sms", mobile(deputy)), s.sent("call", mobile(deputy))
+		if len(texts) != 2 || !strings.HasPrefix(texts[1].text, request) ||
+			len(calls) < 2 || !strings.HasPrefix(calls[0].text, request) {
 			t.Errorf("the deputy got %+v and %+v", texts, calls)
 		}
 	})
@@ -56,18 +57,19 @@ func TestADeputyCoversByAnsweringTheRequest(t *testing.T) {
 		"by a key":   func(*site, *node, fusion.ID) {},
 		"by a reply": func(s *site, n *node, _ fusion.ID) { s.reply(n, deputy) },
 		"on a page": func(s *site, _ *node, id fusion.ID) {
-			s.find(state.Finding{Notice: id, Unit: deputy, What: state.FoundAgreed, Means: state.ByPage,
+			s.addFinding(state.Finding{Notice: id, Unit: deputy, What: state.FoundAgreed, Means: state.ByPage,
 				Attempt: state.StandInID(id, 1)})
 		},
 		"by word": func(s *site, _ *node, id fusion.ID) {
-			s.find(state.Finding{Notice: id, Unit: deputy, What: state.FoundConfirmed, Means: state.ByOperator})
+			s.addFinding(state.Finding{Notice: id, Unit: deputy, What: state.FoundConfirmed, Means: state.ByOperator})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				s, n, id := colleagues(t, confirms(map[string]fusion.Number{"by a key": deputy}[name]))
+				// The deputy presses the key only in the case "by a key".
+				s, n, id := warnHeadAndDeputy(t, confirms(map[string]fusion.Number{"by a key": deputy}[name]))
 				agree(s, n, id)
-				s.until(20 * time.Minute)
+				s.runUntil(20 * time.Minute)
 				if r := s.recipient(id, head); r.Covered == 0 || r.Calls != 1 || s.tally(id).ToCall != 0 {
 					t.Errorf("%+v, %+v", r, s.recipient(id, deputy))
 				}
@@ -78,9 +80,9 @@ func TestADeputyCoversByAnsweringTheRequest(t *testing.T) {
 
 func TestTheDeputyIsLeftAloneOnceTheHeadConfirms(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s, n, id := colleagues(t, nil)
+		s, n, id := warnHeadAndDeputy(t, nil)
 		s.reply(n, head)
-		s.until(20 * time.Minute)
+		s.runUntil(20 * time.Minute)
 		if r := s.recipient(id, deputy); !r.Settled() || r.StandIn.Agreed != 0 || r.Calls != 1 {
 			t.Errorf("%+v", r)
 		}

@@ -18,7 +18,7 @@ type KnownDivision struct {
 	Name   string           `json:"name,omitempty"`
 	Own    bool             `json:"own,omitempty"`    // it is this site's
 	People int              `json:"people"`           // of this site, in it and below it
-	Centre *warning.Point   `json:"centre,omitempty"` // the mean of their last positions
+	Centre *warning.Point   `json:"centre,omitempty"` // the mean of their last locations
 }
 
 // No table of townships and villages stays right for long, so their names come from their people's organisations.
@@ -27,34 +27,34 @@ var divisionNames = map[warning.Level]*regexp.Regexp{
 	warning.Village:  regexp.MustCompile(`^(.+?(?:村|社区|嘎查))(?:委会|村民委员会|民委员会|居委会|居民委员会)?$`),
 }
 
-// survey collects what the people of one division tell about it.
-type survey struct {
+// divisionStats counts the people of one division, with their locations and the names of their organisations.
+type divisionStats struct {
 	people, located int
 	sum             warning.Point
 	names           map[string]int
 	site            string // the name of the site that has this division
 }
 
-func (s *survey) add(level warning.Level, org string, fix state.Fix) {
+func (s *divisionStats) add(level warning.Level, org string, fix state.Fix) {
 	s.people++
 	if fix.At != 0 {
 		s.located++
 		s.sum.Lat, s.sum.Lon = s.sum.Lat+fix.Lat, s.sum.Lon+fix.Lon
 	}
 	if pattern := divisionNames[level]; pattern != nil {
-		for step := range strings.SplitSeq(org, "/") {
-			if m := pattern.FindStringSubmatch(step); m != nil {
+		for segment := range strings.SplitSeq(org, "/") {
+			if m := pattern.FindStringSubmatch(segment); m != nil {
 				s.names[m[1]]++
 			}
 		}
 	}
 }
 
-func (s *survey) result(code warning.Division) KnownDivision {
-	d, most := KnownDivision{Code: code, Name: s.site, People: s.people}, 0
+func (s *divisionStats) result(code warning.Division) KnownDivision {
+	d, maxCount := KnownDivision{Code: code, Name: s.site, People: s.people}, 0
 	for _, name := range slices.Sorted(maps.Keys(s.names)) {
-		if s.names[name] > most {
-			d.Name, most = name, s.names[name]
+		if s.names[name] > maxCount {
+			d.Name, maxCount = name, s.names[name]
 		}
 	}
 	if n := float64(s.located); n > 0 {
@@ -72,22 +72,22 @@ func Divisions(v *state.View) ([]KnownDivision, error) {
 	if err := cmp.Or(err1, err2, err3, v.EachUnit(func(u state.Unit) { orgs[u.Number] = u.Org })); err != nil {
 		return nil, err
 	}
-	found := make(map[warning.Division]*survey)
-	upwards := func(d warning.Division, visit func(warning.Division, *survey)) {
+	found := make(map[warning.Division]*divisionStats)
+	eachAncestor := func(d warning.Division, visit func(warning.Division, *divisionStats)) {
 		for level := d.Level(); level >= warning.Province; level-- {
 			if at := d.At(level); at.Level() == level { // a city may have no counties
 				if found[at] == nil {
-					found[at] = &survey{names: make(map[string]int)}
+					found[at] = &divisionStats{names: make(map[string]int)}
 				}
 				visit(at, found[at])
 			}
 		}
 	}
 	for _, p := range people {
-		upwards(p.Division, func(d warning.Division, s *survey) { s.add(d.Level(), orgs[p.Unit], p.fix) })
+		eachAncestor(p.Division, func(d warning.Division, s *divisionStats) { s.add(d.Level(), orgs[p.Unit], p.fix) })
 	}
 	for _, p := range append(peers, state.Peer{Code: place.Code}) {
-		upwards(state.DivisionOf(p.Code), func(d warning.Division, s *survey) {
+		eachAncestor(state.DivisionOf(p.Code), func(d warning.Division, s *divisionStats) {
 			if d == state.DivisionOf(p.Code) {
 				s.site = cmp.Or(s.site, p.Name)
 			}

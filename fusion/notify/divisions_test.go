@@ -12,7 +12,7 @@ import (
 )
 
 func TestDivisionsGetTheirNamesAndCentresFromTheirPeople(t *testing.T) {
-	s := county(t)
+	s := newCounty(t)
 	for i, org := range []string{"桐乡市/西屏街道办事处/东街村村民委员会", "西屏街道/东街村委会", "古市镇/卫生院"} {
 		unit := 10001 + fusion.Number(i)
 		s.do(command.UnitSet, state.Unit{Number: unit, Name: "张三", Kind: state.PersonUnit, Org: org})
@@ -22,7 +22,7 @@ func TestDivisionsGetTheirNamesAndCentresFromTheirPeople(t *testing.T) {
 		}
 	}
 	list, err := state.Look(s, notify.Divisions)
-	s.ok(err)
+	s.must(err)
 	var names []string
 	for _, d := range list {
 		names = append(names, string(d.Code)+d.Name)

@@ -54,7 +54,7 @@ func (w Writer) Issue(d WarningDraft) (state.Notice, error) { return w.write(d, 
 
 // Update writes a warning that replaces an earlier one. It has that one's audience unless it names another.
 func (w Writer) Update(id fusion.ID, d WarningDraft) (state.Notice, error) {
-	earlier, err := w.valid(id)
+	earlier, err := w.replaceable(id)
 	if err != nil {
 		return earlier, err
 	}
@@ -68,7 +68,7 @@ func (w Writer) Update(id fusion.ID, d WarningDraft) (state.Notice, error) {
 
 // Extend writes an update that only gives a warning a later end.
 func (w Writer) Extend(id fusion.ID, ends state.Millis) (state.Notice, error) {
-	earlier, err := w.valid(id)
+	earlier, err := w.replaceable(id)
 	if err != nil {
 		return earlier, err
 	}
@@ -76,7 +76,7 @@ func (w Writer) Extend(id fusion.ID, ends state.Millis) (state.Notice, error) {
 	if end := earlier.Warning.End(); end.IsZero() || !until.After(end) || !until.After(w.Now) {
 		return earlier, refuse("bad_period", "an extension must end later than the warning does now")
 	}
-	n, err := w.message(warning.Update, earlier, false)
+	n, err := w.newNotice(warning.Update, earlier, false)
 	if err != nil {
 		return n, err
 	}
@@ -108,13 +108,13 @@ func spokenTime(t time.Time) string { return t.In(warning.Beijing()).Format("1æœ
 
 // Cancel writes the cancellation of a warning.
 func (w Writer) Cancel(id fusion.ID, note string) (state.Notice, error) {
-	earlier, err := w.valid(id)
+	earlier, err := w.replaceable(id)
 	if err != nil {
 		return earlier, err
 	}
-	n, err := w.message(warning.Cancel, earlier, false)
+	n, err := w.newNotice(warning.Cancel, earlier, false)
 	if err == nil {
-		n.Warning.Note, n.Audience = plain(note), state.Audience{Announce: w.audienceOf(earlier).Announce}
+		n.Warning.Note, n.Audience = stripControls(note), state.Audience{Announce: w.audienceOf(earlier).Announce}
 		n.Audience.NamedOnly = earlier.Audience.NamedOnly
 	}
 	return n, err
@@ -132,8 +132,9 @@ func (w Writer) audienceOf(earlier state.Notice) state.Audience {
 	return a
 }
 
-// valid returns a warning that can be updated or cancelled. A repeated request finds it replaced by itself.
-func (w Writer) valid(id fusion.ID) (state.Notice, error) {
+// replaceable returns a warning if it can be updated or cancelled. It accepts one that this same request has
+// replaced already, so that the request can be repeated.
+func (w Writer) replaceable(id fusion.ID) (state.Notice, error) {
 	n, err := w.View.Notice(id)
 	switch {
 	case err != nil:
@@ -146,8 +147,8 @@ func (w Writer) valid(id fusion.ID) (state.Notice, error) {
 	return n, nil
 }
 
-// message returns a notice with a warning that has no parts yet.
-func (w Writer) message(kind warning.Kind, earlier state.Notice, actual bool) (state.Notice, error) {
+// newNotice returns a notice with a warning that has no parts yet.
+func (w Writer) newNotice(kind warning.Kind, earlier state.Notice, actual bool) (state.Notice, error) {
 	site, err := w.View.Site()
 	m := warning.Warning{ID: state.OwnWarningID(site.Number, w.ID), Kind: kind, Status: warning.Actual, Scope: warning.Public}
 	m.ID.Sent = w.Now.Truncate(time.Second)
@@ -169,7 +170,7 @@ func (w Writer) write(d WarningDraft, earlier state.Notice) (state.Notice, error
 	if earlier.Warning == nil {
 		kind = warning.Alert
 	}
-	n, err := w.message(kind, earlier, d.Actual)
+	n, err := w.newNotice(kind, earlier, d.Actual)
 	if err != nil {
 		return n, err
 	}

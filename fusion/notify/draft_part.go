@@ -34,32 +34,34 @@ func (w Writer) part(d WarningDraft, earlier state.Notice) (p warning.Part, err 
 	if p.Area, err = w.area(d, earlier); err != nil {
 		return p, err
 	}
-	place := plain(d.Place)
+	place := stripControls(d.Place)
 	if len(d.Divisions)+len(d.Polygons)+len(d.Circles) == 0 {
 		place = cmp.Or(place, strings.Join(earlier.Part(0).Text().Places, "、"), "本辖区")
 	}
-	p.Texts = []warning.Text{d.over(t).Fill(cmp.Or(plain(d.Issuer), site.Name), cmp.Or(place, "您所在区域"), spokenTime(w.Now))}
+	p.Texts = []warning.Text{d.override(t).Fill(cmp.Or(stripControls(d.Issuer), site.Name),
+		cmp.Or(place, "您所在区域"), spokenTime(w.Now))}
 	return p, nil
 }
 
-// over returns the template with the draft's own texts. Shorter forms that the draft doesn't give are then derived
-// from those, so that a text message never says something else than the page.
-func (d WarningDraft) over(t warning.Template) warning.Template {
-	if s := plain(d.Instruction); s != "" && t.Instruction != "" {
+// override returns the template with the draft's own texts. Shorter forms that the draft doesn't give are
+// then derived from those, so that a text message never differs in content from the page.
+func (d WarningDraft) override(t warning.Template) warning.Template {
+	if s := stripControls(d.Instruction); s != "" && t.Instruction != "" {
 		t.Short, t.Spoken = strings.ReplaceAll(t.Short, t.Instruction, s), strings.ReplaceAll(t.Spoken, t.Instruction, s)
 	}
-	if s := plain(d.Instruction); plain(d.Description) != "" && d.Description != t.Description || !strings.Contains(t.Short, s) {
+	// Drop the template's short forms if the draft changes the description, or if they lack its instruction.
+	if s := stripControls(d.Instruction); stripControls(d.Description) != "" && d.Description != t.Description || !strings.Contains(t.Short, s) {
 		t.Short, t.Spoken = "", ""
 	}
 	for text, own := range map[*string]string{&t.Headline: d.Headline, &t.Description: d.Description, &t.Instruction: d.Instruction,
 		&t.Short: d.Short, &t.Spoken: d.Spoken} {
-		*text = cmp.Or(plain(own), *text)
+		*text = cmp.Or(stripControls(own), *text)
 	}
 	return t
 }
 
-// plain removes control characters, which gateways might obey.
-func plain(s string) string {
+// stripControls removes control characters, which gateways might obey.
+func stripControls(s string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
 		if r < ' ' && r != '\n' || r >= 0x7f && r < 0xa0 {
 			return -1
@@ -94,11 +96,11 @@ func (w Writer) area(d WarningDraft, earlier state.Notice) (area warning.Area, e
 		area = append(area, warning.Zone{Divisions: divisions})
 	}
 	drawn := warning.Zone{Circles: d.Circles}
-	for _, g := range d.Polygons {
-		if len(g) > 0 && g[0] != g[len(g)-1] {
-			g = append(slices.Clone(g), g[0])
+	for _, polygon := range d.Polygons {
+		if len(polygon) > 0 && polygon[0] != polygon[len(polygon)-1] {
+			polygon = append(slices.Clone(polygon), polygon[0]) // close the ring
 		}
-		drawn.Polygons = append(drawn.Polygons, g)
+		drawn.Polygons = append(drawn.Polygons, polygon)
 	}
 	if len(d.Polygons)+len(d.Circles) > 0 {
 		area = append(area, drawn)

@@ -11,7 +11,7 @@ import (
 )
 
 func TestACancellationDoesNotRepeatAnExtension(t *testing.T) {
-	s := county(t)
+	s := newCounty(t)
 	id := s.warn(warning.Red)
 	id = s.write(func(w notify.Writer) (state.Notice, error) {
 		return w.Extend(id, state.MillisOf(s.now().Add(24*time.Hour)))
@@ -23,7 +23,7 @@ func TestACancellationDoesNotRepeatAnExtension(t *testing.T) {
 }
 
 func TestAShortTextNamesItsWarningWithoutLosingTheInstruction(t *testing.T) {
-	s := county(t)
+	s := newCounty(t)
 	long := strings.Repeat("快", notify.OneSMS-3)
 	for want, d := range map[string]notify.WarningDraft{
 		"台风红色预警：即将登陆 撤": {Headline: "速转移", Description: "即将登陆", Instruction: "撤"},

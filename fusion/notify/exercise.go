@@ -57,15 +57,15 @@ func Marked(w warning.Warning) warning.Warning {
 }
 
 // Texter returns a texter that keeps the rules of exercises.
-func (admits Admits) Texter(t Texter) Texter { return fencedTexter{t, admits} }
+func (admits Admits) Texter(t Texter) Texter { return exerciseTexter{t, admits} }
 
-type fencedTexter struct {
+type exerciseTexter struct {
 	Texter
 	admits Admits
 }
 
 // Address implements Texter.
-func (t fencedTexter) Address(p Person, exercise string) (number string, characters int) {
+func (t exerciseTexter) Address(p Person, exercise string) (number string, characters int) {
 	if t.admits.Check(t.Name(), exercise) != nil {
 		return "", 0
 	}
@@ -73,7 +73,7 @@ func (t fencedTexter) Address(p Person, exercise string) (number string, charact
 }
 
 // Send implements Texter. It checks again, because the exercise may have ended meanwhile.
-func (t fencedTexter) Send(ctx context.Context, x Text) error {
+func (t exerciseTexter) Send(ctx context.Context, x Text) error {
 	if err := t.admits.Check(t.Name(), x.Exercise); err != nil {
 		return err
 	}
@@ -84,26 +84,26 @@ func (t fencedTexter) Send(ctx context.Context, x Text) error {
 }
 
 // Outlet returns an outlet that keeps the rules of exercises.
-func (admits Admits) Outlet(o Outlet) Outlet { return fencedOutlet{o, admits} }
+func (admits Admits) Outlet(o Outlet) Outlet { return exerciseOutlet{o, admits} }
 
-type fencedOutlet struct {
+type exerciseOutlet struct {
 	Outlet
 	admits Admits
 }
 
 // Takes implements Outlet.
-func (o fencedOutlet) Takes(w warning.Warning, exercise string) bool {
+func (o exerciseOutlet) Takes(w warning.Warning, exercise string) bool {
 	return o.admits.Check(o.Name(), MarkOf(w, exercise)) == nil && o.Outlet.Takes(w, exercise)
 }
 
 // Publish implements Outlet.
-func (o fencedOutlet) Publish(ctx context.Context, p Publication) ([]string, error) {
+func (o exerciseOutlet) Publish(ctx context.Context, p Publication) ([]string, error) {
 	mark := MarkOf(p.Warning, p.Exercise)
 	if err := o.admits.Check(o.Name(), mark); err != nil {
 		return nil, err
 	}
 	if mark != "" {
-		p.Warning, p.Recording = Marked(p.Warning), "" // a recording may not say that it is an exercise
+		p.Warning, p.Recording = Marked(p.Warning), "" // a recording might not mention the exercise
 	}
 	return o.Outlet.Publish(ctx, p)
 }

@@ -10,23 +10,23 @@ import (
 	"github.com/guantong-net/guantong/testbed/fake/outside"
 )
 
-// gateway is a texter and an outlet that keeps the last thing that left.
+// gateway is a texter and an outlet that remembers what it sent last.
 type gateway struct {
 	notify.Filter
-	left string
-	last notify.Publication
+	lastText string
+	last     notify.Publication
 }
 
 func (*gateway) Name() string                                { return "gateway" }
 func (*gateway) Address(notify.Person, string) (string, int) { return "139", 70 }
 
 func (g *gateway) Send(_ context.Context, t notify.Text) error {
-	g.left = t.Text
+	g.lastText = t.Text
 	return nil
 }
 
 func (g *gateway) Publish(_ context.Context, p notify.Publication) ([]string, error) {
-	g.left, g.last = p.Warning.Parts[0].Texts[0].For(warning.Speaker), p
+	g.lastText, g.last = p.Warning.Parts[0].Texts[0].For(warning.Speaker), p
 	return nil, nil
 }
 
@@ -37,15 +37,15 @@ func TestAnExerciseLeavesOnlyByItsGatewaysAndIsMarked(t *testing.T) {
 		var texter, outlet gateway
 		number, _ := admits.Texter(&texter).Address(notify.Person{}, exercise)
 		err := admits.Texter(&texter).Send(t.Context(), notify.Text{Text: "转移", Exercise: exercise})
-		if texter.left != want || (number == "") != (want == "") || (err != nil) != (want == "") {
-			t.Errorf("a text of %q: %q to %q, %v", exercise, texter.left, number, err)
+		if texter.lastText != want || (number == "") != (want == "") || (err != nil) != (want == "") {
+			t.Errorf("a text of %q: %q to %q, %v", exercise, texter.lastText, number, err)
 		}
 		w := outside.Rainstorm("a", time.Now())
 		w.Parts[0].Texts[0].Wordings = []warning.Wording{{Means: warning.Speaker, Text: "转移"}}
 		w.Original.Signed = true
 		_, err = admits.Outlet(&outlet).Publish(t.Context(), notify.Publication{Warning: w, Exercise: exercise, Recording: "hash"})
-		if outlet.left != want || admits.Outlet(&outlet).Takes(w, exercise) != (want != "") || w.Parts[0].Texts[0].Wordings[0].Text != "转移" {
-			t.Errorf("a warning of %q: %q, %v", exercise, outlet.left, err)
+		if outlet.lastText != want || admits.Outlet(&outlet).Takes(w, exercise) != (want != "") || w.Parts[0].Texts[0].Wordings[0].Text != "转移" {
+			t.Errorf("a warning of %q: %q, %v", exercise, outlet.lastText, err)
 		}
 		if p := outlet.last; exercise == "ours" && (p.Warning.Status != warning.Exercise || p.Warning.Original.Signed || p.Recording != "") {
 			t.Errorf("something real left in an exercise: %+v", p)
@@ -59,7 +59,7 @@ func TestAnExerciseLeavesOnlyByItsGatewaysAndIsMarked(t *testing.T) {
 func TestAnotherSystemsTestDoesNotLeave(t *testing.T) {
 	w := outside.Rainstorm("a", time.Now())
 	if w.Status = warning.Test; admits.Outlet(&gateway{}).Takes(w, "") {
-		t.Error("it leaves")
+		t.Error("the outlet takes another system's test warning")
 	}
 }
 

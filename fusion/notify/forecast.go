@@ -13,13 +13,13 @@ type Forecast struct {
 // maxForecast limits the people whom a Forecast names.
 const maxForecast = 50
 
-// Forecast looks at the ways to a notice's recipients before it is sent.
+// Forecast checks which of a notice's recipients can be reached, before it is sent.
 func (s *Sender) Forecast(v *state.View, n state.Notice) (f Forecast, err error) {
 	f.NoSpeech = s.noSpeech()
 	people, err := Choose(v, n, s.cfg, s.deps.Now())
 	for i := 0; i < len(people) && err == nil; i++ {
 		p := &person{Recipient: people[i]}
-		if err = p.look(v); !p.Unit.InBook() && s.deps.Listening(p.Unit) || len(s.gatewaysTo(n, p)) > 0 {
+		if err = p.loadContact(v); !p.Unit.InBook() && s.deps.Listening(p.Unit) || len(s.gatewaysTo(n, p)) > 0 {
 			continue
 		}
 		if p.Unreachable = s.obstacleWithoutTexts(p, len(s.telephones(n.Exercise, p))); p.Unreachable == "" {

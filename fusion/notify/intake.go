@@ -12,12 +12,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// Receive stores a warning from outside with its Original, and so has it distributed. The same message again
-// changes nothing.
+// Receive stores a warning from outside with its Original, which starts its distribution. Receiving the same
+// message again changes nothing.
 func (s *Sender) Receive(ctx context.Context, r Received) (Taken, error) {
 	taken := Taken{ID: state.NoticeID(r.Warning)}
-	known, there := state.Find(s.deps.Record, (*state.View).Notice, taken.ID)
-	if taken.Repeated = there && known.Watched == 0; taken.Repeated {
+	known, found := state.Find(s.deps.Record, (*state.View).Notice, taken.ID)
+	if taken.Repeated = found && known.Watched == 0; taken.Repeated {
 		return taken, nil
 	}
 	w, notes, err := fit(r.Warning)
@@ -35,7 +35,7 @@ func (s *Sender) Receive(ctx context.Context, r Received) (Taken, error) {
 			return taken, err
 		}
 	}
-	if n.Original, err = s.keep(r.Warning.Original, taken.ID); err != nil {
+	if n.Original, err = s.storeOriginal(r.Warning.Original, taken.ID); err != nil {
 		// The warning matters more than its file.
 		s.deps.Log.WarnContext(ctx, "a warning's original isn't kept", "source", r.Source, "error", err)
 		n.Notes.Add("the original file couldn't be stored")
@@ -43,8 +43,8 @@ func (s *Sender) Receive(ctx context.Context, r Received) (Taken, error) {
 	return taken, s.deps.Record.WriteAs(ctx, command.NoticeAdd, s.deps.NewID(), cmp.Or(r.By, "system"), n.Source, n)
 }
 
-// keep stores the file in which a warning came, if there is one.
-func (s *Sender) keep(o warning.Original, id fusion.ID) (*state.Attachment, error) {
+// storeOriginal stores the file in which a warning came, if there is one.
+func (s *Sender) storeOriginal(o warning.Original, id fusion.ID) (*state.Attachment, error) {
 	if len(o.Data) == 0 {
 		return nil, nil
 	}
@@ -56,10 +56,11 @@ func (s *Sender) keep(o warning.Original, id fusion.ID) (*state.Attachment, erro
 		return nil, err
 	}
 	a := &state.Attachment{Hash: hash, Name: id.String() + ".xml", Type: "application/xml", Size: int64(len(o.Data))}
+	const tarMagicOffset = 257
 	switch {
 	case bytes.HasPrefix(o.Data, []byte("PK")):
 		a.Name, a.Type = id.String()+".zip", "application/zip"
-	case bytes.HasPrefix(o.Data[min(len(o.Data), 257):], []byte("ustar")):
+	case bytes.HasPrefix(o.Data[min(len(o.Data), tarMagicOffset):], []byte("ustar")):
 		a.Name, a.Type = id.String()+".tar", "application/x-tar"
 	}
 	return a, nil

@@ -24,22 +24,22 @@ func (s *site) lift(id fusion.ID) fusion.ID {
 
 func TestSomebodyWithOnlyAnExtensionIsCalledForEveryLaterMessage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := county(t)
-		s.person(state.Contact{Unit: head, Duty: "镇长", Mobiles: []string{}})
-		s.extensions, s.answer = []fusion.Number{head}, confirms(head)
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: head, Duty: "镇长", Mobiles: []string{}})
+		s.extensions, s.onCall = []fusion.Number{head}, confirms(head)
 		s.start("a", "sms")
 		id := s.warn(warning.Red)
-		s.until(time.Minute)
+		s.runUntil(time.Minute)
 		id = s.update(id, warning.Yellow)
-		s.until(2 * time.Minute)
+		s.runUntil(2 * time.Minute)
 		id = s.write(func(w notify.Writer) (state.Notice, error) {
 			return w.Extend(id, state.MillisOf(s.now().Add(48*time.Hour)))
 		})
-		s.until(3 * time.Minute)
+		s.runUntil(3 * time.Minute)
 		s.lift(id)
-		s.until(30 * time.Minute)
-		calls := s.done("call", "")
-		if len(calls) != 4 || !strings.Contains(calls[1].words, "黄色") || !strings.Contains(calls[3].words, "解除") {
+		s.runUntil(30 * time.Minute)
+		calls := s.sent("call", "")
+		if len(calls) != 4 || !strings.Contains(calls[1].text, "黄色") || !strings.Contains(calls[3].text, "解除") {
 			t.Errorf("%+v", calls)
 		}
 	})
@@ -48,20 +48,20 @@ func TestSomebodyWithOnlyAnExtensionIsCalledForEveryLaterMessage(t *testing.T) {
 func TestAnOverduePersonStaysOverdueUntilTheyConfirm(t *testing.T) {
 	for _, colour := range []warning.Colour{warning.Red, warning.Yellow} {
 		bubble.Test(t, func(t *testing.T) {
-			s := township(t)
+			s := newTownship(t)
 			s.start("a", "sms")
 			id := s.warnTownship()
-			s.until(16 * time.Minute)
+			s.runUntil(16 * time.Minute)
 			was := s.recipient(id, head).Overdue
 			id = s.update(id, colour)
-			s.until(18 * time.Minute)
+			s.runUntil(18 * time.Minute)
 			if r := s.recipient(id, head); !r.Late() || r.Overdue != was || r.Calls == 0 {
 				t.Fatalf("%v: %+v", colour, r)
 			}
-			s.find(state.Finding{Notice: id, Unit: head, What: state.FoundConfirmed, Means: state.ByPage})
-			calls := len(s.done("call", mobile(superior)))
-			s.until(40 * time.Minute)
-			if later := len(s.done("call", mobile(superior))); s.tally(id).Overdue != 0 || calls < 2 || later != calls {
+			s.addFinding(state.Finding{Notice: id, Unit: head, What: state.FoundConfirmed, Means: state.ByPage})
+			calls := len(s.sent("call", mobile(superior)))
+			s.runUntil(40 * time.Minute)
+			if later := len(s.sent("call", mobile(superior))); s.tally(id).Overdue != 0 || calls < 2 || later != calls {
 				t.Errorf("%v: the superior had %d calls, then %d; %+v", colour, calls, later, s.tally(id))
 			}
 		})
@@ -70,12 +70,12 @@ func TestAnOverduePersonStaysOverdueUntilTheyConfirm(t *testing.T) {
 
 func TestAnUpdateDoesNotRestartTheDeadline(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := township(t)
+		s := newTownship(t)
 		s.start("a", "sms")
 		id := s.warnTownship()
-		s.until(14 * time.Minute)
+		s.runUntil(14 * time.Minute)
 		id = s.update(id, warning.Orange)
-		s.until(15*time.Minute + 10*time.Second)
+		s.runUntil(15*time.Minute + 10*time.Second)
 		if r := s.recipient(id, head); !r.Late() {
 			t.Errorf("%+v", r)
 		}
@@ -84,16 +84,16 @@ func TestAnUpdateDoesNotRestartTheDeadline(t *testing.T) {
 
 func TestLiftingAWarningEndsTheCallsToTheSuperior(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := township(t)
+		s := newTownship(t)
 		s.start("a", "sms")
 		id := s.warnTownship()
-		s.until(16 * time.Minute)
+		s.runUntil(16 * time.Minute)
 		id = s.update(id, warning.Red)
-		s.until(17 * time.Minute)
+		s.runUntil(17 * time.Minute)
 		s.lift(id)
-		calls := len(s.done("call", mobile(superior)))
-		s.until(time.Hour)
-		if later := s.done("call", mobile(superior)); calls == 0 || len(later) != calls {
+		calls := len(s.sent("call", mobile(superior)))
+		s.runUntil(time.Hour)
+		if later := s.sent("call", mobile(superior)); calls == 0 || len(later) != calls {
 			t.Errorf("%d calls before the lifting, and in all %+v", calls, later)
 		}
 	})

@@ -13,64 +13,64 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// lister writes the lists of recipients, at the leader. It works beside the rounds, so that the first people get
-// a warning while thousands are still being listed.
+// lister writes the lists of recipients, at the leader. It runs concurrently with the Sender's rounds, so that
+// the first people get a warning while thousands are still being listed.
 type lister struct {
 	*Sender
-	known  map[fusion.ID]*listing
-	people []resident // as read at readAt
-	readAt time.Time
-	failed string
+	known       map[fusion.ID]*listing
+	people      []resident // as read at readAt
+	readAt      time.Time
+	lastFailure string
 }
 
 // listing is an open notice as the lister knows it.
 type listing struct {
-	notice state.Notice
-	at     time.Time              // when it was last listed by this node
-	units  map[fusion.Number]bool // those who are on its list; nil: not read yet
-	read   bool                   // the lister has read the people since the notice came
+	notice     state.Notice
+	listedAt   time.Time              // when it was last listed by this node
+	units      map[fusion.Number]bool // those who are on its list; nil: not read yet
+	peopleRead bool                   // the lister has read the people since the notice came
 }
 
 // relistEvery is how soon a warning finds people who have entered its area, or the address book.
 const relistEvery = time.Minute
 
 func (l *lister) run(ctx context.Context) {
-	jobs.Poke(l.news)
-	for range jobs.EveryOrPoked(ctx, roundEvery, l.news) {
+	jobs.Poke(l.wakeLister)
+	for range jobs.EveryOrPoked(ctx, roundEvery, l.wakeLister) {
 		if !l.deps.Leads() {
 			clear(l.known)
 			l.people = nil
 			continue
 		}
-		l.complain(ctx, &l.failed, "the recipients of a warning aren't listed", l.step(ctx))
+		l.logNewFailure(ctx, &l.lastFailure, "the recipients of a warning aren't listed", l.step(ctx))
 	}
 }
 
-// step lists one notice, so that a new and urgent one waits for no more than that.
+// step lists only one notice, so that a new and urgent one doesn't have to wait for all others.
 func (l *lister) step(ctx context.Context) error {
 	var x *listing
-	var fresh []state.Recipient
+	var unlisted []state.Recipient
 	err := l.deps.Record.View(func(v *state.View) (err error) {
 		if x, err = l.next(v); x == nil || err != nil {
 			return err
 		}
-		fresh, err = l.choose(v, x)
+		unlisted, err = l.choose(v, x)
 		return err
 	})
 	if x == nil || err != nil {
 		return err
 	}
-	if err := l.list(ctx, x, fresh); err != nil {
-		x.at, x.units = time.Now(), nil // other notices get their turn first
+	if err := l.list(ctx, x, unlisted); err != nil {
+		x.listedAt, x.units = time.Now(), nil // other notices get their turn first
 		return err
 	}
-	x.at = time.Now()
+	x.listedAt = time.Now()
 	if x.notice, err = state.Look(l.deps.Record, func(v *state.View) (state.Notice, error) {
 		return v.Notice(x.notice.ID)
 	}); err != nil {
 		clear(l.known)
 	}
-	jobs.Poke(l.news)
+	jobs.Poke(l.wakeLister)
 	return err
 }
 
@@ -96,7 +96,7 @@ func (l *lister) next(v *state.View) (*listing, error) {
 		return nil, nil
 	}
 	return slices.MinFunc(due, func(a, b *listing) int {
-		return cmp.Or(firstIf(a.notice.Listed == 0, b.notice.Listed == 0), a.at.Compare(b.at), moreUrgent(a.notice, b.notice), cmp.Compare(a.notice.At, b.notice.At))
+		return cmp.Or(firstIf(a.notice.Listed == 0, b.notice.Listed == 0), a.listedAt.Compare(b.listedAt), moreUrgent(a.notice, b.notice), cmp.Compare(a.notice.At, b.notice.At))
 	}), nil
 }
 
@@ -111,38 +111,38 @@ func (x *listing) due(now time.Time) bool {
 	case n.Listed == 0:
 		return true
 	}
-	return n.Kind.Warns() && !n.Elsewhere && !endedBy(now) && time.Since(x.at) >= relistEvery
+	return n.Kind.Warns() && !n.Elsewhere && !endedBy(now) && time.Since(x.listedAt) >= relistEvery
 }
 
-// choose returns the people who are missing on a notice's list: first those who must confirm, then those whose
-// pages wait.
-func (l *lister) choose(v *state.View, x *listing) (fresh []state.Recipient, err error) {
-	// People who were entered just before a warning must get it, so only what is older uses the last reading.
-	if l.people == nil || time.Since(l.readAt) > relistEvery/2 || x.notice.Listed == 0 && !x.read {
+// choose returns the people who are missing on a notice's list: first those who must confirm, then those with
+// a connected page.
+func (l *lister) choose(v *state.View, x *listing) (unlisted []state.Recipient, err error) {
+	// A new notice never uses people cached before it came: those who were entered just before must get it too.
+	if l.people == nil || time.Since(l.readAt) > relistEvery/2 || x.notice.Listed == 0 && !x.peopleRead {
 		if l.people, err = residents(v); err != nil {
 			return nil, err
 		}
 		l.readAt = time.Now()
 		for _, other := range l.known {
-			other.read = true
+			other.peopleRead = true
 		}
 	}
 	if err := x.readUnits(v); err != nil {
 		return nil, err
 	}
 	all, err := chooseAmong(v, l.people, x.notice, l.cfg, l.deps.Now())
-	fresh = slices.DeleteFunc(all, func(r state.Recipient) bool { return x.units[r.Unit] })
+	unlisted = slices.DeleteFunc(all, func(r state.Recipient) bool { return x.units[r.Unit] })
 	rules := l.rules(x.notice)
-	for i, r := range fresh {
-		fresh[i].MustConfirm = r.Rule > 0 && r.Rule <= len(rules) && rules[r.Rule-1].Confirm
+	for i, r := range unlisted {
+		unlisted[i].MustConfirm = r.Rule > 0 && r.Rule <= len(rules) && rules[r.Rule-1].Confirm
 		if !r.Unit.InBook() && l.deps.Listening(r.Unit) {
-			fresh[i].Sent.Means = state.ByPage
+			unlisted[i].Sent.Means = state.ByPage
 		}
 	}
-	slices.SortStableFunc(fresh, func(a, b state.Recipient) int {
+	slices.SortStableFunc(unlisted, func(a, b state.Recipient) int {
 		return cmp.Or(firstIf(a.MustConfirm, b.MustConfirm), firstIf(a.Sent.Means != "", b.Sent.Means != ""))
 	})
-	return fresh, err
+	return unlisted, err
 }
 
 func (x *listing) readUnits(v *state.View) error {
@@ -169,16 +169,16 @@ func (l *lister) rules(n state.Notice) []state.CallRule {
 	return l.cfg.rulesOf(n.Kind)
 }
 
-func (l *lister) list(ctx context.Context, x *listing, fresh []state.Recipient) error {
+func (l *lister) list(ctx context.Context, x *listing, unlisted []state.Recipient) error {
 	n := x.notice
-	for more := len(fresh) > 0 || n.Listed == 0; more; {
-		some := fresh[:min(len(fresh), state.MaxListed)]
-		fresh = fresh[len(some):]
-		more = len(fresh) > 0
-		if err := l.write(ctx, command.NoticeList, state.NoticeListing{Notice: n.ID, Rules: l.rules(n), Recipients: some, Complete: !more}); err != nil {
+	for more := len(unlisted) > 0 || n.Listed == 0; more; {
+		chunk := unlisted[:min(len(unlisted), state.MaxListed)]
+		unlisted = unlisted[len(chunk):]
+		more = len(unlisted) > 0
+		if err := l.write(ctx, command.NoticeList, state.NoticeListing{Notice: n.ID, Rules: l.rules(n), Recipients: chunk, Complete: !more}); err != nil {
 			return err
 		}
-		for _, r := range some {
+		for _, r := range chunk {
 			if x.units[r.Unit] = true; !r.Unit.InBook() && r.Sent.Means == "" && n.Kind != state.WarningExpired {
 				l.deps.Push(ctx, r.Unit, n.ID, ShortText(n, state.Recipient{Part: r.Part}, OneSMS), n.Exercise)
 			}

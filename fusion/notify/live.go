@@ -10,20 +10,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// live is this node's copy of an open notice and of its own recipients. Its times are on the monotonic clock, so
-// deadlines keep their length when the wall clock jumps.
-type live struct {
+// openNotice is this node's copy of an open notice and of the site's own recipients. Its times are on the
+// monotonic clock, so deadlines keep their length when the wall clock jumps.
+type openNotice struct {
 	state.Notice
-	came   time.Time
-	over   bool   // it has had its time, and the leader is about to end it
-	after  uint64 // the last change that was read
-	behind bool   // there are more changes to read
-	byUnit map[fusion.Number]*person
-	tally  state.Tally
-	people []*person // those who must confirm come first
+	arrived    time.Time
+	expired    bool   // the leader is about to end it
+	lastChange uint64 // the last change that was read
+	behind     bool   // there are more changes to read
+	byUnit     map[fusion.Number]*person
+	tally      state.Tally
+	people     []*person // those who must confirm come first
 	// owing says since when people have had to confirm the messages that this one replaces.
 	owing map[fusion.Number]time.Time
-	newer []*live // for a cancellation or an expiry: the warnings that have overtaken it
+	newer []*openNotice // for a cancellation or an expiry: the warnings that have overtaken it
 
 	outlets   map[string]seenAttempt // by medium and name
 	published bool                   // this node has nothing more to announce or publish
@@ -32,16 +32,16 @@ type live struct {
 // person is a recipient.
 type person struct {
 	state.Recipient
-	listed, taken time.Time
-	owes          time.Time   // since when the person has had to confirm this message, or one that it replaces
-	text, call    seenAttempt // the latest ones
+	listedAt, takenAt time.Time
+	owingSince        time.Time   // since when they have had to confirm this message, or one that it replaces
+	text, call        seenAttempt // the latest ones
 
-	contact   state.Contact
-	looked    time.Time // when contact was read
-	gateways  []string  // this node's gateways that reach the person by that contact; nil: not known yet
-	noCall    time.Time // until then, this node needn't look for a telephone again
-	postponed int       // calls in a row that didn't get through
-	judged    time.Time // when the leader last looked for an obstacle; zero after each change
+	contact           state.Contact
+	contactReadAt     time.Time
+	gateways          []string  // this node's gateways that reach the contact; nil: not known yet
+	noTelephoneUntil  time.Time // until then, this node needn't look for one again
+	postponed         int       // calls in a row that didn't get through
+	obstacleCheckedAt time.Time // by the leader; zero after each change
 }
 
 // seenAttempt is an attempt, and when it ended.
@@ -50,33 +50,33 @@ type seenAttempt struct {
 	ended time.Time
 }
 
-// see replaces an attempt by its latest state.
-func (s *Sender) see(old *seenAttempt, a state.Attempt) {
+// updateAttempt replaces an attempt by its latest state.
+func (s *Sender) updateAttempt(old *seenAttempt, a state.Attempt) {
 	if old.Attempt != a {
-		*old = seenAttempt{a, s.steady(a.Ended)}
+		*old = seenAttempt{a, s.toMonotonic(a.Ended)}
 	}
 }
 
-// steady returns a time of the record, which this node sees for the first time, on the monotonic clock. Only
-// after a start must the wall clock tell how long ago that was.
-func (s *Sender) steady(at state.Millis) time.Time {
-	const starting, fresh = time.Minute, 5 * time.Second
+// toMonotonic converts a time from the record, which this node sees for the first time, to the monotonic
+// clock. The wall clock is trusted for its age only just after a start: later, anything new must be recent.
+func (s *Sender) toMonotonic(at state.Millis) time.Time {
+	const startupPeriod, maxAge = time.Minute, 5 * time.Second
 	age := max(0, s.deps.Now().Sub(time.UnixMilli(int64(at))))
-	if time.Since(s.began) > starting {
-		age = min(age, fresh)
+	if time.Since(s.began) > startupPeriod {
+		age = min(age, maxAge)
 	}
 	return time.Now().Add(-min(age, longestLife))
 }
 
-// changesAtOnce limits the changes of one notice that a round reads.
-const changesAtOnce = 5000
+// maxChangesPerRound limits the changes of one notice that a round reads.
+const maxChangesPerRound = 5000
 
 // refresh reads what has changed in the record.
 func (s *Sender) refresh() error {
 	stale := s.stale.Swap(false)
 	err := s.deps.Record.View(func(v *state.View) error {
 		if stale {
-			if err := s.field.refresh(v); err != nil {
+			if err := s.terminals.refresh(v); err != nil {
 				return err
 			}
 		}
@@ -97,7 +97,7 @@ func (s *Sender) refresh() error {
 			if err := s.readChanges(v, l); err != nil {
 				return err
 			}
-			l.over = l.hadItsTime(s.deps.Now())
+			l.expired = l.hasExpired(s.deps.Now())
 		}
 		return nil
 	})
@@ -109,15 +109,15 @@ func (s *Sender) refresh() error {
 
 func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 	site, err := v.Site()
-	known := make(map[fusion.ID]*live, len(s.notices))
+	known := make(map[fusion.ID]*openNotice, len(s.notices))
 	for _, l := range s.notices {
 		known[l.ID] = l
 	}
-	notices := make([]*live, len(ids))
+	notices := make([]*openNotice, len(ids))
 	for i := 0; i < len(ids) && err == nil; i++ {
 		l := known[ids[i]]
 		if l == nil {
-			l = &live{byUnit: make(map[fusion.Number]*person), outlets: make(map[string]seenAttempt)}
+			l = &openNotice{byUnit: make(map[fusion.Number]*person), outlets: make(map[string]seenAttempt)}
 		}
 		if notices[i] = l; stale || l.Listed == 0 && l.Watched == 0 {
 			was := l.Notice
@@ -126,7 +126,7 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 				l.Notice, l.published = n, l.published && n.Elsewhere == was.Elsewhere
 			}
 			if l.At != was.At {
-				l.came, l.owing = s.steady(l.At), owing(known, l.Replaces)
+				l.arrived, l.owing = s.toMonotonic(l.At), owing(known, l.Replaces)
 			}
 		}
 	}
@@ -134,40 +134,42 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 		err = readNewer(v, notices)
 	}
 	if err == nil {
-		slices.SortFunc(notices, func(a, b *live) int { return cmp.Or(moreUrgent(a.Notice, b.Notice), a.came.Compare(b.came)) })
+		slices.SortFunc(notices, func(a, b *openNotice) int {
+			return cmp.Or(moreUrgent(a.Notice, b.Notice), a.arrived.Compare(b.arrived))
+		})
 		s.site, s.notices = site.Number, notices
 	}
 	return err
 }
 
-func readNewer(v *state.View, notices []*live) error {
+func readNewer(v *state.View, notices []*openNotice) error {
 	for _, l := range notices {
 		ids, err := v.NewerWarnings(l.Notice)
 		if err != nil {
 			return err
 		}
-		l.newer = slices.DeleteFunc(slices.Clone(notices), func(other *live) bool { return !slices.Contains(ids, other.ID) })
+		l.newer = slices.DeleteFunc(slices.Clone(notices), func(other *openNotice) bool { return !slices.Contains(ids, other.ID) })
 	}
 	return nil
 }
 
 // overtakenFor reports whether a person is under a newer warning, and so mustn't be told that the danger is over.
-func (l *live) overtakenFor(p *person) bool {
-	return slices.ContainsFunc(l.newer, func(w *live) bool { return w.byUnit[p.Unit] != nil && w.byUnit[p.Unit].Warned() })
+func (l *openNotice) overtakenFor(p *person) bool {
+	return slices.ContainsFunc(l.newer, func(w *openNotice) bool { return w.byUnit[p.Unit] != nil && w.byUnit[p.Unit].Warned() })
 }
 
 // overtakenHere reports whether a newer warning concerns anybody at this site.
-func (l *live) overtakenHere() bool {
-	return slices.ContainsFunc(l.newer, func(w *live) bool { return !w.Elsewhere })
+func (l *openNotice) overtakenHere() bool {
+	return slices.ContainsFunc(l.newer, func(w *openNotice) bool { return !w.Elsewhere })
 }
 
 // owing returns since when people have had to confirm some notices. An update must not restart their deadlines.
-func owing(known map[fusion.ID]*live, ids []fusion.ID) map[fusion.Number]time.Time {
+func owing(known map[fusion.ID]*openNotice, ids []fusion.ID) map[fusion.Number]time.Time {
 	since := make(map[fusion.Number]time.Time)
 	for _, id := range ids {
-		for _, p := range cmp.Or(known[id], &live{}).people {
+		for _, p := range cmp.Or(known[id], &openNotice{}).people {
 			if p.MustConfirm && !p.Answered() && !p.onlyDeputy() {
-				since[p.Unit] = p.owes
+				since[p.Unit] = p.owingSince
 			}
 		}
 	}
@@ -191,40 +193,41 @@ func firstIf(a, b bool) int {
 	return 1
 }
 
-func (s *Sender) readChanges(v *state.View, l *live) error {
-	changes, err := v.RecipientChanges(l.ID, l.after, changesAtOnce)
+func (s *Sender) readChanges(v *state.View, l *openNotice) error {
+	changes, err := v.RecipientChanges(l.ID, l.lastChange, maxChangesPerRound)
 	if err != nil {
 		return err
 	}
 	before := len(l.people)
 	for _, r := range changes {
-		if l.after = r.Change; r.Site != s.site {
+		if l.lastChange = r.Change; r.Site != s.site {
 			continue
 		}
 		p := l.byUnit[r.Unit]
 		if p == nil {
-			p = &person{listed: s.steady(r.Listed)}
-			p.owes = cmp.Or(l.owing[r.Unit], p.listed)
+			p = &person{listedAt: s.toMonotonic(r.Listed)}
+			p.owingSince = cmp.Or(l.owing[r.Unit], p.listedAt)
 			l.byUnit[r.Unit], l.people = p, append(l.people, p)
 		}
 		if r.Taken != p.Taken {
-			p.taken = s.steady(r.Taken.At)
+			p.takenAt = s.toMonotonic(r.Taken.At)
 		}
 		l.tally.Add(p.Tally(), -1)
 		l.tally.Add(r.Tally(), 1)
-		p.Recipient, p.judged = r, time.Time{}
+		p.Recipient, p.obstacleCheckedAt = r, time.Time{}
+		// Note which gateways other nodes are using.
 		if a := r.Last(state.ByText); a.ID != p.text.ID && a.Node != s.deps.Node &&
 			a.Outcome != state.AttemptPostponed {
-			s.texted[a.Via] = time.Now()
+			s.remoteTextAt[a.Via] = time.Now()
 		}
-		s.see(&p.text, r.Last(state.ByText))
-		s.see(&p.call, r.Last(state.ByCall))
+		s.updateAttempt(&p.text, r.Last(state.ByText))
+		s.updateAttempt(&p.call, r.Last(state.ByCall))
 	}
 	if len(l.people) > before {
 		slices.SortStableFunc(l.people, func(a, b *person) int { return firstIf(a.MustConfirm, b.MustConfirm) })
 	}
-	if l.behind = len(changes) == changesAtOnce; l.behind {
-		jobs.Poke(s.work)
+	if l.behind = len(changes) == maxChangesPerRound; l.behind {
+		jobs.Poke(s.wakeRounds)
 	}
 	return nil
 }
@@ -236,10 +239,10 @@ const (
 	endingLife   = 6 * time.Hour // a cancellation or an expiry
 )
 
-// hadItsTime reports whether a notice should end. A warning's end must have come by the wall clock, and by the
+// hasExpired reports whether a notice should end. A warning's end must have come by the wall clock, and by the
 // time that has really passed: a clock that jumps ahead must not end it.
-func (l *live) hadItsTime(wall time.Time) bool {
-	age := time.Since(l.came)
+func (l *openNotice) hasExpired(wall time.Time) bool {
+	age := time.Since(l.arrived)
 	switch {
 	case l.Kind == state.CallList:
 		return age >= callListLife
@@ -254,21 +257,21 @@ func (l *live) hadItsTime(wall time.Time) bool {
 	return !wall.Before(end) && age >= min(left, longestLife)
 }
 
-func (l *live) rule(p *person) state.CallRule {
+func (l *openNotice) rule(p *person) state.CallRule {
 	if p.Rule < 1 || p.Rule > len(l.Rules) {
 		return state.CallRule{}
 	}
 	return l.Rules[p.Rule-1]
 }
 
-// lookAgain is how soon a change in the address book counts.
-const lookAgain = 30 * time.Second
+// contactTTL is how long a person's entry in the address book is cached.
+const contactTTL = 30 * time.Second
 
-// look reads a person's entry in the address book, unless it was read lately.
-func (p *person) look(v *state.View) (err error) {
-	if p.looked.IsZero() || time.Since(p.looked) >= lookAgain {
+// loadContact reads a person's entry in the address book, unless it was read lately.
+func (p *person) loadContact(v *state.View) (err error) {
+	if p.contactReadAt.IsZero() || time.Since(p.contactReadAt) >= contactTTL {
 		if p.contact, err = v.Contact(p.Unit); err == nil {
-			p.looked, p.gateways = time.Now(), nil
+			p.contactReadAt, p.gateways = time.Now(), nil
 		}
 	}
 	return err

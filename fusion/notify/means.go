@@ -8,7 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// Means are the ways out of this node. Any of them may be missing. They are called from many goroutines.
+// Means are this node's channels to people and other systems. Any of them may be missing. They are called from
+// many goroutines.
 //
 // An error with the fault fusion.Busy or fusion.CutOff means that nothing has left, and that the same may be
 // tried again later. Any other error is kept as evidence, so its text must contain no secret.
@@ -17,7 +18,7 @@ type Means struct {
 	Caller    Caller
 	Announcer Announcer
 	Outlets   []Outlet
-	// NoTrunk reports that the Caller reaches only extensions, for the mark of an exercise (empty: none).
+	// NoTrunk reports whether the Caller reaches only extensions in the given exercise (empty: real calls).
 	NoTrunk func(exercise string) bool
 	// NoSpeech reports that texts can't be read out.
 	NoSpeech func() bool
@@ -37,7 +38,7 @@ type Texter interface {
 	// Address returns the number under which the gateway reaches a person, and how many characters a text may
 	// have. The number is empty if it can't reach them, or if it isn't part of the exercise (empty: none).
 	Address(p Person, exercise string) (number string, characters int)
-	// Send returns when the text has left, or can't.
+	// Send returns when the text has been sent, or has failed.
 	Send(ctx context.Context, t Text) error
 }
 

@@ -13,20 +13,20 @@ import (
 // returned. A refusal of a notice that has ended changes nothing. After an error the outlet should report again.
 func (s *Sender) OutletFailed(ctx context.Context, outlet, reference string, cause error) error {
 	o, err := state.Look(s.deps.Record, func(v *state.View) (state.NoticeOutlet, error) {
-		return published(v, outlet, reference)
+		return findPublication(v, outlet, reference)
 	})
 	if err != nil || o.Outcome != state.AttemptSent {
 		return err
 	}
 	o.Outcome = state.AttemptFailed
-	o.Reason, o.Detail = s.reason(Label(fusion.ReasonOf(cause))), Label(fusion.DetailOf(cause))
+	o.Reason, o.Detail = s.storableReason(Label(fusion.ReasonOf(cause))), Label(fusion.DetailOf(cause))
 	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: o.Notice, Attempt: o.Attempt})
 }
 
-// published finds the publication of an open notice by one of its references.
-func published(v *state.View, outlet, reference string) (state.NoticeOutlet, error) {
+// findPublication finds the publication of an open notice by one of its references.
+func findPublication(v *state.View, outlet, reference string) (state.NoticeOutlet, error) {
 	ids, err := v.OpenNotices()
-	var early error
+	var errPending error
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var outlets []state.NoticeOutlet
 		outlets, err = v.NoticeOutlets(ids[i])
@@ -36,12 +36,12 @@ func published(v *state.View, outlet, reference string) (state.NoticeOutlet, err
 			case slices.Contains(o.References, reference):
 				return o, nil
 			case o.UnderWay():
-				early = fusion.E(fusion.Busy, "publication_under_way", "the publication isn't recorded yet")
+				errPending = fusion.E(fusion.Busy, "publication_under_way", "the publication isn't recorded yet")
 			}
 		}
 	}
 	if err == nil {
-		err = early
+		err = errPending
 	}
 	return state.NoticeOutlet{}, err
 }

@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	publishWithin  = time.Minute
-	announceWithin = 6 * time.Minute
-	publishAgain   = 15 * time.Second
-	maxAnnounced   = 3 // tries in one group
+	publishTimeout    = time.Minute
+	announceTimeout   = 6 * time.Minute
+	publishRetryPause = 15 * time.Second
+	maxAnnounceTries  = 3 // tries in one group
 )
 
 // target is an outlet, or a group for an announcement.
@@ -32,7 +32,7 @@ func (t target) means() (state.Medium, string) {
 	return state.ByRadio, t.group.String()
 }
 
-func (t target) in(list []state.NoticeOutlet) state.NoticeOutlet {
+func (t target) findIn(list []state.NoticeOutlet) state.NoticeOutlet {
 	means, via := t.means()
 	if i := slices.IndexFunc(list, func(o state.NoticeOutlet) bool { return o.Means == means && o.Via == via }); i >= 0 {
 		return list[i]
@@ -40,17 +40,17 @@ func (t target) in(list []state.NoticeOutlet) state.NoticeOutlet {
 	return state.NoticeOutlet{}
 }
 
-// history is what a target has from the messages that a notice replaces.
+// history says what a target was sent of the messages that a notice replaces.
 type history struct {
-	got, underWay bool
-	references    []string // of those that no later message has withdrawn there
+	received, underWay bool
+	references         []string // of the messages that no later one has withdrawn at the target
 }
 
 func (t target) history(v *state.View, n state.Notice) (h history, err error) {
 	err = eachEarlier(v, n, func(old state.Notice) (bool, error) {
 		outlets, err := v.NoticeOutlets(old.ID)
-		o := t.in(outlets)
-		h.got = h.got || len(o.References) > 0 || o.Tries > 0 && o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
+		o := t.findIn(outlets)
+		h.received = h.received || len(o.References) > 0 || o.Tries > 0 && o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
 		h.underWay, h.references = h.underWay || o.UnderWay(), append(h.references, o.References...)
 		return o.Outcome != state.AttemptSent, err
 	})
@@ -63,13 +63,14 @@ func (s *Sender) wants(t target, n state.Notice, h history) bool {
 	switch {
 	case n.Kind == state.WarningExpired:
 		return false
-	case h.got && (!confidential(n) || n.Kind == state.WarningCancelled):
+	case h.received && (!confidential(n) || n.Kind == state.WarningCancelled):
 		return true
 	case n.Kind == state.WarningCancelled && !n.Orphan:
 		return false
 	case t.outlet != nil:
 		return public && t.outlet.Takes(n.Warning.Warning, n.Exercise)
 	}
+	// A group hears a notice that names it. The configured groups also hear public red and orange warnings.
 	return slices.Contains(n.Audience.Announce, t.group) ||
 		slices.Contains(s.cfg.Announce, t.group) && public && n.Kind.Warns() && !confidential(n) && n.Colour.Above(warning.Yellow)
 }
@@ -103,16 +104,16 @@ type plannedOutlet struct {
 // publish announces and publishes the notices, as soon as it is known whether they concern this site.
 func (s *Sender) publish(ctx context.Context, now time.Time) (failed error) {
 	for _, l := range s.notices {
-		if l.published || l.over || l.Listed == 0 && len(l.people) == 0 || now.Before(l.came) {
+		if l.published || l.expired || l.Listed == 0 && len(l.people) == 0 || now.Before(l.arrived) {
 			continue
 		}
 		steps, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedOutlet, error) {
 			return s.planOutlets(v, l, now)
 		})
 		l.published = l.published && err == nil
-		for _, x := range steps {
+		for _, planned := range steps {
 			if err == nil {
-				err = s.stepOutlet(ctx, l.Notice, x)
+				err = s.stepOutlet(ctx, l.Notice, planned)
 			}
 		}
 		failed = cmp.Or(failed, err)
@@ -120,7 +121,7 @@ func (s *Sender) publish(ctx context.Context, now time.Time) (failed error) {
 	return failed
 }
 
-func (s *Sender) planOutlets(v *state.View, l *live, now time.Time) (steps []plannedOutlet, err error) {
+func (s *Sender) planOutlets(v *state.View, l *openNotice, now time.Time) (steps []plannedOutlet, err error) {
 	targets, err1 := s.targets(v, l.Notice)
 	outlets, err2 := v.NoticeOutlets(l.ID)
 	if err := cmp.Or(err1, err2); err != nil {
@@ -132,29 +133,33 @@ func (s *Sender) planOutlets(v *state.View, l *live, now time.Time) (steps []pla
 		if err != nil {
 			return nil, err
 		}
-		o := t.in(outlets)
-		if !s.wants(t, l.Notice, h) || o.Outcome == state.AttemptSent || o.Outcome == state.AttemptFailed && (t.outlet != nil || o.Tries >= maxAnnounced) {
+		o := t.findIn(outlets)
+		// After a failure an outlet isn't tried again, but a group is, a few times.
+		if !s.wants(t, l.Notice, h) || o.Outcome == state.AttemptSent ||
+			o.Outcome == state.AttemptFailed && (t.outlet != nil || o.Tries >= maxAnnounceTries) {
 			continue
 		}
 		if t.outlet == nil && !o.UnderWay() && l.overtakenHere() {
-			continue // a group would hear the all-clear last; an outlet is told which message it ends
+			// A group would hear the all-clear after the newer warning. An outlet is told which warning it ends.
+			continue
 		}
 		l.published = false
 		means, via := t.means()
 		last := l.outlets[string(means)+via]
-		s.see(&last, o.Attempt)
+		s.updateAttempt(&last, o.Attempt)
 		l.outlets[string(means)+via] = last
-		x := plannedOutlet{t, state.OutletStep{Notice: l.ID, After: o.ID,
+		planned := plannedOutlet{t, state.OutletStep{Notice: l.ID, After: o.ID,
 			Attempt: state.Attempt{ID: s.deps.NewID(), Means: means, Via: via, Node: s.deps.Node}}, h.references}
 		switch {
 		case o.UnderWay() && s.orphaned(o.ID, o.Node):
-			x.step.Attempt.ID, x.step.Attempt.Outcome = o.ID, state.AttemptInterrupted
-		case o.UnderWay(), o.Tries > 0 && now.Before(last.ended.Add(publishAgain)), s.busyWith(means, via):
+			planned.step.Attempt.ID, planned.step.Attempt.Outcome = o.ID, state.AttemptInterrupted
+		case o.UnderWay(), o.Tries > 0 && now.Before(last.ended.Add(publishRetryPause)), s.busyWith(means, via):
 			continue
-		case h.underWay && now.Before(l.came.Add(publishWithin+deadAfter)): // its references are still to come
+			// Wait for the references of the earlier message, which is still being published.
+		case h.underWay && now.Before(l.arrived.Add(publishTimeout+deadAfter)):
 			continue
 		}
-		steps = append(steps, x)
+		steps = append(steps, planned)
 	}
 	return steps, nil
 }
@@ -164,13 +169,13 @@ func (s *Sender) busyWith(means state.Medium, via string) bool {
 	return slices.ContainsFunc(s.ownAttempts(), func(a *attempt) bool { return a.means == means && a.via == via })
 }
 
-func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, x plannedOutlet) error {
+func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned plannedOutlet) error {
 	recording, err := s.recording(n)
 	if err != nil {
 		return err
 	}
-	claim := x.step.Attempt
-	if err := s.write(ctx, command.NoticeOutlet, x.step); err != nil || !claim.UnderWay() {
+	claim := planned.step.Attempt
+	if err := s.write(ctx, command.NoticeOutlet, planned.step); err != nil || !claim.UnderWay() {
 		if fusion.ReasonOf(err) == "claimed" {
 			return nil
 		}
@@ -178,19 +183,19 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, x plannedOutlet
 	}
 	a := &attempt{id: claim.ID, means: claim.Means, via: claim.Via, notice: n}
 	id := n.ID.Derive(string(a.means) + a.via)
-	if x.outlet == nil {
+	if planned.outlet == nil {
 		speech := Speech{Text: SpokenText(n, s.partHere(n)), Recording: recording, Level: n.Level(), Exercise: n.Exercise}
-		s.start(ctx, a, announceWithin, func(within context.Context) result {
-			heard, err := s.deps.Means.Announcer.Announce(within, a.id, x.group, speech)
+		s.start(ctx, a, announceTimeout, func(announceCtx context.Context) result {
+			heard, err := s.deps.Means.Announcer.Announce(announceCtx, a.id, planned.group, speech)
 			for i := 0; i < len(heard) && err == nil; i++ {
-				s.later(ctx, state.Finding{Notice: n.ID, Unit: heard[i], What: state.FoundDelivered, Means: state.ByRadio, Via: a.via})
+				s.commitAsync(ctx, state.Finding{Notice: n.ID, Unit: heard[i], What: state.FoundDelivered, Means: state.ByRadio, Via: a.via})
 			}
 			return resultOf(state.AttemptSent, err)
 		})
 		return nil
 	}
-	s.start(ctx, a, publishWithin, func(ctx context.Context) result {
-		references, err := x.outlet.Publish(ctx, Publication{ID: id, Warning: n.Warning.Warning, Exercise: n.Exercise, Earlier: x.earlier, Recording: recording})
+	s.start(ctx, a, publishTimeout, func(ctx context.Context) result {
+		references, err := planned.outlet.Publish(ctx, Publication{ID: id, Warning: n.Warning.Warning, Exercise: n.Exercise, Earlier: planned.earlier, Recording: recording})
 		r := resultOf(state.AttemptSent, err)
 		r.references = references
 		return r

@@ -28,8 +28,8 @@ func OnlyAcknowledges(text string) bool {
 	return acknowledging.MatchString(strings.ToLower(input.Compact(text)))
 }
 
-// Owners returns the units that have a number, including revoked ones. If the address book can't be read, the
-// number is a stranger's.
+// Owners returns the units that have the given telephone number, including revoked ones. It returns none if
+// the address book can't be read.
 func (s *Sender) Owners(number string) []fusion.Number {
 	units, _ := state.Look(s.deps.Record, func(v *state.View) ([]fusion.Number, error) {
 		return s.numbers.find(v, s.deps.Means.Texters, number)
@@ -48,7 +48,7 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 		if err != nil {
 			return nil, err
 		}
-		found, err := texted(v, units)
+		found, err := confirmations(v, units)
 		for i, f := range found {
 			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
 		}
@@ -80,9 +80,9 @@ type sentText struct {
 	to     state.Recipient
 }
 
-// texted returns a confirmation for each of the units whose latest text is of an open notice. A second reply doesn't
-// confirm an earlier text, because it may be the operator's repetition of the first.
-func texted(v *state.View, units []fusion.Number) (found []state.Finding, err error) {
+// confirmations returns a confirmation for each unit whose latest text belongs to an open notice. A second
+// reply doesn't confirm an earlier text, because the mobile network may have repeated the first reply.
+func confirmations(v *state.View, units []fusion.Number) (found []state.Finding, err error) {
 	open, err1 := v.OpenNotices()
 	recent, err2 := v.Notices(0, 0, fusion.ID{}, recentNotices)
 	if err := cmp.Or(err1, err2); err != nil {
@@ -110,7 +110,8 @@ func texted(v *state.View, units []fusion.Number) (found []state.Finding, err er
 	return found, nil
 }
 
-// textsTo lists the texts of some notices that a unit has got, the latest first. Doubtful ones come last.
+// textsTo lists the texts that a unit was sent for the given notices, the latest first. Texts with an unknown
+// outcome come last.
 func textsTo(v *state.View, unit fusion.Number, notices []fusion.ID) (texts []sentText, _ error) {
 	site, err := v.Site()
 	if err != nil {
@@ -121,26 +122,26 @@ func textsTo(v *state.View, unit fusion.Number, notices []fusion.ID) (texts []se
 		if err != nil {
 			return nil, err
 		}
-		if textLeft(r) || textMayHaveLeft(r) {
+		if textSent(r) || textMaybeSent(r) {
 			texts = append(texts, sentText{id, r})
 		}
 	}
 	slices.SortStableFunc(texts, func(a, b sentText) int {
-		return cmp.Or(firstIf(textLeft(a.to), textLeft(b.to)),
+		return cmp.Or(firstIf(textSent(a.to), textSent(b.to)),
 			cmp.Compare(b.to.Last(state.ByText).Began, a.to.Last(state.ByText).Began))
 	})
 	return texts, nil
 }
 
-// textLeft reports whether a gateway took a text for a person. A reply can't be about one that was refused.
-func textLeft(r state.Recipient) bool {
+// textSent reports whether a gateway took a text for a person. A reply can't be about one that was refused.
+func textSent(r state.Recipient) bool {
 	return r.Delivered.Means == state.ByText || slices.ContainsFunc(r.Attempts, func(a state.Attempt) bool {
 		return a.Means == state.ByText && a.Outcome == state.AttemptSent
 	})
 }
 
-// textMayHaveLeft reports whether the outcome of a person's last text is unknown.
-func textMayHaveLeft(r state.Recipient) bool {
+// textMaybeSent reports whether the outcome of a person's last text is unknown.
+func textMaybeSent(r state.Recipient) bool {
 	last := r.Last(state.ByText)
 	return last.UnderWay() || last.Outcome == state.AttemptInterrupted
 }
@@ -152,8 +153,8 @@ type numberIndex struct {
 	stale atomic.Bool // the address book has changed
 }
 
-// sameNumber returns a number without what networks put before it.
-func sameNumber(number string) string {
+// numberKey strips prefixes such as +86 from a number, so that all its notations compare equal.
+func numberKey(number string) string {
 	const mobileDigits = 11
 	digits := strings.TrimLeft(input.Telephone(number), "+0")
 	return digits[max(0, len(digits)-mobileDigits):]
@@ -174,7 +175,7 @@ func (x *numberIndex) find(v *state.View, texters []Texter, number string) ([]fu
 			return nil, err
 		}
 	}
-	return x.units[sameNumber(number)], nil
+	return x.units[numberKey(number)], nil
 }
 
 func (x *numberIndex) add(p Person, texters []Texter) {
@@ -184,7 +185,7 @@ func (x *numberIndex) add(p Person, texters []Texter) {
 		numbers = append(numbers, number)
 	}
 	for _, number := range numbers {
-		if key := sameNumber(number); key != "" && !slices.Contains(x.units[key], p.Unit) {
+		if key := numberKey(number); key != "" && !slices.Contains(x.units[key], p.Unit) {
 			x.units[key] = append(x.units[key], p.Unit)
 		}
 	}

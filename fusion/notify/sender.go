@@ -43,27 +43,27 @@ type Deps struct {
 
 // Sender brings notices to people. Every node runs one.
 type Sender struct {
-	cfg      Config
-	deps     Deps
-	findings *Batcher
-	numbers  numberIndex
-	field    *terminals
-	late     jobs.Group    // findings that gateways report by callbacks
-	work     chan struct{} // wakes the rounds
-	news     chan struct{} // wakes the lister
-	stale    atomic.Bool   // a notice itself has changed, or which terminals there are
+	cfg          Config
+	deps         Deps
+	findings     *Batcher
+	numbers      numberIndex
+	terminals    *terminals
+	asyncCommits jobs.Group // findings that gateways report by callbacks
+	wakeRounds   chan struct{}
+	wakeLister   chan struct{}
+	stale        atomic.Bool // a notice itself or the set of field terminals has changed
 
-	knowsObstacles atomic.Bool // the site has reached state.ObstaclesSince
+	knowsObstacles atomic.Bool // the cluster's version is state.ObstaclesSince or later
 
 	// Only the goroutine of the rounds uses these.
-	began    time.Time
-	reviewed time.Time
-	site     fusion.Site
-	notices  []*live              // the open ones, the most urgent first
-	silent   map[string]time.Time // since when other nodes can't be reached
-	texted   map[string]time.Time // when another node last began a text, by gateway
-	trouble  string               // why the last round failed
-	attempts sync.WaitGroup
+	began            time.Time
+	reviewed         time.Time
+	site             fusion.Site
+	notices          []*openNotice        // the open ones, the most urgent first
+	unreachableSince map[string]time.Time // by node
+	remoteTextAt     map[string]time.Time // when another node last began a text, by gateway
+	lastFailure      string               // why the last round failed
+	attempts         sync.WaitGroup
 
 	mu       sync.Mutex
 	running  map[fusion.ID]*attempt // this node's, until the record has their outcome
@@ -73,11 +73,11 @@ type Sender struct {
 
 // New makes a Sender.
 func New(cfg Config, d Deps) *Sender {
-	s := &Sender{cfg: cfg, deps: d, work: make(chan struct{}, 1), news: make(chan struct{}, 1),
-		silent: make(map[string]time.Time),
-		texted: make(map[string]time.Time), running: make(map[fusion.ID]*attempt), gateways: make(map[string]*gateway)}
-	s.field = &terminals{record: d.Record, from: cfg.Unit, newID: d.NewID}
-	s.deps.Means.Texters = append([]Texter{s.field}, d.Means.Texters...)
+	s := &Sender{cfg: cfg, deps: d, wakeRounds: make(chan struct{}, 1), wakeLister: make(chan struct{}, 1),
+		unreachableSince: make(map[string]time.Time),
+		remoteTextAt:     make(map[string]time.Time), running: make(map[fusion.ID]*attempt), gateways: make(map[string]*gateway)}
+	s.terminals = &terminals{record: d.Record, from: cfg.Unit, newID: d.NewID}
+	s.deps.Means.Texters = append([]Texter{s.terminals}, d.Means.Texters...)
 	s.findings = NewBatcher(func(ctx context.Context, x state.Findings) error {
 		return d.Record.WriteOrHold(ctx, command.NoticeFind, d.NewID(), x)
 	})
@@ -92,17 +92,17 @@ func (s *Sender) Follow(e state.Event) {
 	switch e.Data.(type) {
 	case state.Notice, state.Peer:
 		s.stale.Store(true)
-		jobs.Poke(s.news)
-		jobs.Poke(s.work)
+		jobs.Poke(s.wakeLister)
+		jobs.Poke(s.wakeRounds)
 	case state.NoticeProgress, state.NoticeOutlet:
-		jobs.Poke(s.work)
+		jobs.Poke(s.wakeRounds)
 	}
 }
 
 const (
 	roundEvery = time.Second           // deadlines are as exact as this
 	roundPause = 25 * time.Millisecond // lets changes gather
-	// reviewEvery spaces the steps that look at every recipient. Texts need many more rounds than they do.
+	// reviewEvery is the interval of the steps that scan all recipients. Texts are sent in every round.
 	reviewEvery = roundEvery / 2
 	// followerWait is how much later than the leader another node acts. It thus does only what the leader can't.
 	followerWait = 2 * time.Second
@@ -115,19 +115,19 @@ func (s *Sender) Run(ctx context.Context) error {
 	var loops sync.WaitGroup
 	loops.Go(func() { (&lister{Sender: s, known: make(map[fusion.ID]*listing)}).run(ctx) })
 	loops.Go(func() { s.report(ctx) })
-	jobs.Poke(s.work)
-	for range jobs.EveryOrPoked(ctx, roundEvery, s.work) {
-		s.complain(ctx, &s.trouble, "warnings are held up", s.round(ctx))
+	jobs.Poke(s.wakeRounds)
+	for range jobs.EveryOrPoked(ctx, roundEvery, s.wakeRounds) {
+		s.logNewFailure(ctx, &s.lastFailure, "warnings are held up", s.round(ctx))
 		jobs.Pause(ctx, roundPause)
 	}
 	loops.Wait()
 	s.attempts.Wait()
-	s.late.Close()
-	return s.late.Wait(context.WithoutCancel(ctx))
+	s.asyncCommits.Close()
+	return s.asyncCommits.Wait(context.WithoutCancel(ctx))
 }
 
-// complain logs a failure, unless it is the same as the last one.
-func (s *Sender) complain(ctx context.Context, last *string, what string, err error) {
+// logNewFailure logs a failure, unless it is the same as the last one.
+func (s *Sender) logNewFailure(ctx context.Context, last *string, what string, err error) {
 	reason := ""
 	if err != nil {
 		reason = fusion.ReasonOf(err)
@@ -158,15 +158,15 @@ func (s *Sender) round(ctx context.Context) error {
 	return cmp.Or(err, s.placeCalls(ctx, now), s.releaseOrphans(ctx), s.keepDeadlines(ctx))
 }
 
-// commitWithin limits how long a round waits for the record.
-const commitWithin = 10 * time.Second
+// commitTimeout limits how long a round waits for the record.
+const commitTimeout = 10 * time.Second
 
 func (s *Sender) write(ctx context.Context, t command.Type, payload any) error {
 	return s.writeOnce(ctx, t, s.deps.NewID(), payload)
 }
 
 func (s *Sender) writeOnce(ctx context.Context, t command.Type, id fusion.ID, payload any) error {
-	ctx, cancel := context.WithTimeout(ctx, commitWithin)
+	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	return s.deps.Record.WriteAs(ctx, t, id, "system", "", payload)
 }

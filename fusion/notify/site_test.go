@@ -31,27 +31,27 @@ type site struct {
 	ids   atomic.Uint64
 	skew  atomic.Int64 // of the wall clock
 
-	record  sync.Mutex
-	machine *state.Machine
-	memory  *kv.Memory
-	nodes   []*node
+	recordMu sync.Mutex
+	machine  *state.Machine
+	memory   *kv.Memory
+	nodes    []*node
 
 	mu         sync.Mutex
-	pages      []fusion.Number
+	pages      []fusion.Number // units with a connected page
 	extensions []fusion.Number // those that are registered
 	noTrunk    bool
-	deeds      []deed
-	text       func(gateway string, t notify.Text) error               // nil: every text leaves
-	answer     func(ctx context.Context, c notify.Call) notify.Outcome // nil: nobody answers
+	outputs    []output
+	onText     func(gateway string, t notify.Text) error               // nil: every text leaves
+	onCall     func(ctx context.Context, c notify.Call) notify.Outcome // nil: nobody answers
 }
 
-// deed is something that left the site.
-type deed struct {
+// output is a text, call, announcement or publication that left the site.
+type output struct {
 	at            time.Duration
-	by, to, words string
+	via, to, text string
 }
 
-func county(t *testing.T) *site {
+func newCounty(t *testing.T) *site {
 	severe := []warning.Colour{warning.Red, warning.Orange}
 	s := &site{t: t, machine: state.New(), memory: kv.NewMemory(), began: time.Now(), cfg: notify.Config{
 		PageWait: 30 * time.Second, Lines: 2, Ring: 40 * time.Second, Texts: 16, TextExpiry: true, Lists: notify.Times{Overdue: 15 * time.Minute},
@@ -74,8 +74,8 @@ func (s *site) newID() (id fusion.ID) {
 func (s *site) now() time.Time { return time.Now().Add(time.Duration(s.skew.Load())).Round(0) }
 
 func (s *site) View(f func(*state.View) error) error {
-	s.record.Lock()
-	defer s.record.Unlock()
+	s.recordMu.Lock()
+	defer s.recordMu.Unlock()
 	return f(state.NewView(s.memory))
 }
 
@@ -85,8 +85,8 @@ func (s *site) apply(t command.Type, id fusion.ID, payload any) error {
 	if err != nil {
 		return err
 	}
-	s.record.Lock()
-	defer s.record.Unlock()
+	s.recordMu.Lock()
+	defer s.recordMu.Unlock()
 	res, events, err := s.machine.Apply(s.memory, cmd, 0)
 	if err != nil {
 		return err
@@ -101,10 +101,10 @@ func (s *site) apply(t command.Type, id fusion.ID, payload any) error {
 
 func (s *site) do(t command.Type, payload any) {
 	s.t.Helper()
-	s.ok(s.apply(t, s.newID(), payload))
+	s.must(s.apply(t, s.newID(), payload))
 }
 
-func (s *site) ok(err error) {
+func (s *site) must(err error) {
 	s.t.Helper()
 	if err != nil {
 		s.t.Fatal(err)
@@ -113,8 +113,8 @@ func (s *site) ok(err error) {
 
 func mobile(unit fusion.Number) string { return fmt.Sprintf("139%08d", unit) }
 
-// person adds somebody whose mobile number follows from the unit, unless the contact has a list.
-func (s *site) person(c state.Contact) {
+// addPerson adds somebody whose mobile number follows from the unit, unless the contact has a list.
+func (s *site) addPerson(c state.Contact) {
 	if c.Mobiles == nil {
 		c.Mobiles = []string{mobile(c.Unit)}
 	}
@@ -126,8 +126,8 @@ func (s *site) write(f func(notify.Writer) (state.Notice, error)) fusion.ID {
 	s.t.Helper()
 	id := s.newID()
 	n, err := state.Look(s, func(v *state.View) (state.Notice, error) { return f(notify.Writer{View: v, ID: id, Now: s.now()}) })
-	s.ok(err)
-	s.ok(s.apply(command.NoticeAdd, id, n))
+	s.must(err)
+	s.must(s.apply(command.NoticeAdd, id, n))
 	return id
 }
 
@@ -138,7 +138,7 @@ func (s *site) warn(colour warning.Colour, divisions ...string) fusion.ID {
 	})
 }
 
-func (s *site) find(f state.Finding) {
+func (s *site) addFinding(f state.Finding) {
 	s.do(command.NoticeFind, state.Findings{Items: []state.Finding{f}})
 }
 
@@ -153,30 +153,30 @@ func (s *site) tally(id fusion.ID) state.Tally {
 }
 
 func (s *site) recipient(id fusion.ID, unit fusion.Number) (r state.Recipient) {
-	s.ok(s.View(func(v *state.View) (err error) {
+	s.must(s.View(func(v *state.View) (err error) {
 		r, _, err = v.Recipient(id, 1, unit)
 		return err
 	}))
 	return r
 }
 
-// until lets virtual time pass until so long after the start.
-func (s *site) until(d time.Duration) {
+// runUntil advances virtual time to d after the start.
+func (s *site) runUntil(d time.Duration) {
 	time.Sleep(time.Until(s.began.Add(d)))
 	synctest.Wait()
 }
 
-func (s *site) did(by, to, words string) {
+func (s *site) logOutput(via, to, text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.deeds = append(s.deeds, deed{time.Since(s.began), by, to, words})
+	s.outputs = append(s.outputs, output{time.Since(s.began), via, to, text})
 }
 
-// done lists what left by one way, to one address or ("") to any.
-func (s *site) done(by, to string) []deed {
+// sent lists the outputs of one means to the address to, or to any address if to is empty.
+func (s *site) sent(via, to string) []output {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(s.deeds), func(d deed) bool { return d.by != by || to != "" && d.to != to })
+	return slices.DeleteFunc(slices.Clone(s.outputs), func(d output) bool { return d.via != via || to != "" && d.to != to })
 }
 
 // node is one server of the site. The first that is alive leads.
@@ -201,16 +201,16 @@ func (n *node) WriteOrHold(_ context.Context, t command.Type, id fusion.ID, payl
 	return n.site.apply(t, id, payload)
 }
 
-// kill ends a node without any last words.
+// kill stops a node as a crash would: it can write nothing more to the record.
 func (n *node) kill() {
 	n.dead.Store(true)
 	n.stop()
 }
 
-func (s *site) alive(is func(*node) bool) *node {
+func (s *site) firstAlive(matches func(*node) bool) *node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if i := slices.IndexFunc(s.nodes, func(n *node) bool { return !n.dead.Load() && is(n) }); i >= 0 {
+	if i := slices.IndexFunc(s.nodes, func(n *node) bool { return !n.dead.Load() && matches(n) }); i >= 0 {
 		return s.nodes[i]
 	}
 	return nil
@@ -219,30 +219,30 @@ func (s *site) alive(is func(*node) bool) *node {
 // start starts a node with a telephone line, a loudspeaker, a broadcast platform, and some gateways for texts.
 func (s *site) start(name string, gateways ...string) *node {
 	n := &node{site: s, name: name}
-	means := notify.Means{Caller: world{s, "call"}, Announcer: world{s, "radio"}, Outlets: []notify.Outlet{world{s, "broadcast"}}}
+	means := notify.Means{Caller: fakeMeans{s, "call"}, Announcer: fakeMeans{s, "radio"}, Outlets: []notify.Outlet{fakeMeans{s, "broadcast"}}}
 	means.NoTrunk = func(string) bool { return s.noTrunk }
 	for _, g := range gateways {
-		means.Texters = append(means.Texters, world{s, g})
+		means.Texters = append(means.Texters, fakeMeans{s, g})
 	}
 	n.Sender = notify.New(s.cfg, notify.Deps{
 		Node: name, Record: n, Means: means, NewID: s.newID, Now: s.now, Log: slog.New(slog.DiscardHandler),
-		Leads:      func() bool { return s.alive(func(*node) bool { return true }) == n },
-		Alive:      func(name string) bool { return s.alive(func(n *node) bool { return n.name == name }) != nil },
+		Leads:      func() bool { return s.firstAlive(func(*node) bool { return true }) == n },
+		Alive:      func(name string) bool { return s.firstAlive(func(n *node) bool { return n.name == name }) != nil },
 		Listening:  func(unit fusion.Number) bool { return slices.Contains(s.pages, unit) },
 		Registered: func(unit fusion.Number) bool { return slices.Contains(s.extensions, unit) },
 		Push: func(_ context.Context, unit fusion.Number, _ fusion.ID, text, _ string) {
-			s.did("push", unit.String(), text)
+			s.logOutput("push", unit.String(), text)
 		},
 		Store: func(r io.Reader) (string, error) {
 			data, err := io.ReadAll(r)
 			return fmt.Sprintf("sha256:%x", sha256.Sum256(data)), err
 		},
 	})
-	s.record.Lock()
+	s.recordMu.Lock()
 	s.mu.Lock()
 	s.nodes = append(s.nodes, n)
 	s.mu.Unlock()
-	s.record.Unlock()
+	s.recordMu.Unlock()
 	var ctx context.Context
 	var running sync.WaitGroup
 	ctx, n.stop = context.WithCancel(s.t.Context())
@@ -251,53 +251,53 @@ func (s *site) start(name string, gateways ...string) *node {
 	return n
 }
 
-// world is every means, under one name.
-type world struct {
+// fakeMeans implements Texter, Caller, Announcer and Outlet. It logs each output under its name.
+type fakeMeans struct {
 	*site
 	name string
 }
 
-func (w world) Name() string { return w.name }
+func (w fakeMeans) Name() string { return w.name }
 
-func (w world) Address(p notify.Person, _ string) (string, int) { return p.Mobile(), notify.OneSMS }
+func (w fakeMeans) Address(p notify.Person, _ string) (string, int) { return p.Mobile(), notify.OneSMS }
 
-func (w world) Send(_ context.Context, t notify.Text) error {
-	if w.text != nil {
-		if err := w.text(w.name, t); err != nil {
+func (w fakeMeans) Send(_ context.Context, t notify.Text) error {
+	if w.onText != nil {
+		if err := w.onText(w.name, t); err != nil {
 			return err
 		}
 	}
-	w.did(w.name, t.To, t.Text)
+	w.logOutput(w.name, t.To, t.Text)
 	return nil
 }
 
-func (w world) Call(ctx context.Context, c notify.Call) (notify.Outcome, error) {
-	w.did(w.name, c.Digits, c.Text)
-	if w.answer != nil {
-		if outcome := w.answer(ctx, c); outcome != "" {
+func (w fakeMeans) Call(ctx context.Context, c notify.Call) (notify.Outcome, error) {
+	w.logOutput(w.name, c.Digits, c.Text)
+	if w.onCall != nil {
+		if outcome := w.onCall(ctx, c); outcome != "" {
 			return outcome, nil
 		}
 	}
 	if !jobs.Pause(ctx, c.Ring) {
-		w.did("hung up", c.Digits, "")
+		w.logOutput("hung up", c.Digits, "")
 	}
 	return notify.NoAnswer, nil
 }
 
-func (w world) TakeOver(_ context.Context, _ fusion.ID, user string, _ fusion.Number) error {
-	w.did("handed over", user, "")
+func (w fakeMeans) TakeOver(_ context.Context, _ fusion.ID, user string, _ fusion.Number) error {
+	w.logOutput("handed over", user, "")
 	return nil
 }
 
-func (w world) Announce(_ context.Context, _ fusion.ID, group fusion.Number, s notify.Speech) ([]fusion.Number, error) {
-	w.did(w.name, group.String(), s.Text)
+func (w fakeMeans) Announce(_ context.Context, _ fusion.ID, group fusion.Number, s notify.Speech) ([]fusion.Number, error) {
+	w.logOutput(w.name, group.String(), s.Text)
 	return []fusion.Number{10001}, nil
 }
 
-func (w world) Takes(x warning.Warning, _ string) bool { return x.Colour().Above(warning.Yellow) }
+func (w fakeMeans) Takes(x warning.Warning, _ string) bool { return x.Colour().Above(warning.Yellow) }
 
-func (w world) Publish(ctx context.Context, p notify.Publication) ([]string, error) {
-	w.did(w.name, string(p.Warning.Kind), fmt.Sprint(p.Earlier))
+func (w fakeMeans) Publish(ctx context.Context, p notify.Publication) ([]string, error) {
+	w.logOutput(w.name, string(p.Warning.Kind), fmt.Sprint(p.Earlier))
 	jobs.Pause(ctx, 20*time.Second)
 	return []string{"ebm-" + string(p.Warning.Kind)}, nil
 }

@@ -17,7 +17,7 @@ type terminals struct {
 	record   Record
 	from     fusion.Number // 0: the unit named authorName
 	newID    func() fusion.ID
-	making   sync.Mutex // held while that unit is looked for and made
+	authorMu sync.Mutex // held while that unit is looked up or created
 	enrolled atomic.Pointer[[]fusion.Number]
 }
 
@@ -80,8 +80,8 @@ func (t *terminals) author(ctx context.Context) (fusion.Number, error) {
 	if t.from != 0 {
 		return t.from, nil
 	}
-	t.making.Lock()
-	defer t.making.Unlock()
+	t.authorMu.Lock()
+	defer t.authorMu.Unlock()
 	u, err := state.Look(t.record, findAuthor)
 	if err == nil && u.Revision == 0 {
 		err = t.record.WriteAs(ctx, command.UnitSet, t.newID(), "system", "", u)
@@ -90,7 +90,7 @@ func (t *terminals) author(ctx context.Context) (fusion.Number, error) {
 }
 
 // findAuthor returns the unit named authorName, or a new one. It searches from the highest number down, since
-// people count upwards.
+// administrators assign numbers from the lowest up.
 func findAuthor(v *state.View) (state.Unit, error) {
 	site, err := v.Site()
 	author := state.Unit{Name: authorName, Kind: state.GatewayUnit, Org: site.Name}

@@ -11,48 +11,49 @@ import (
 )
 
 const (
-	quickTexts  = 5                // tries for one person in the first minute
-	maxTexts    = 20               // tries in all, over three hours
-	slowestText = 15 * time.Minute // the longest pause between them
-	undelivered = "the network couldn't deliver the text"
-	textAgain   = 5 * time.Second  // the pause after a failure, times the number of tries
-	textWithin  = 10 * time.Minute // a Beidou card may send only once in some minutes
-	longestRest = 10 * time.Second
-	looksAtOnce = 2000 // people whose addresses one round looks up
+	quickTextTries     = 5                // tries for one person in the first minute
+	maxTextTries       = 20               // in all, over three hours
+	maxTextPause       = 15 * time.Minute // between tries
+	undelivered        = "the network couldn't deliver the text"
+	textRetryPause     = 5 * time.Second  // the pause after a failure, times the number of tries
+	textTimeout        = 10 * time.Minute // a Beidou card may send only once in some minutes
+	maxBackoff         = 10 * time.Second
+	maxLookupsPerRound = 2000 // people whose addresses one round looks up
 )
 
 // gateway is the state of a Texter at this node.
 type gateway struct {
-	sending int
-	rest    time.Duration // grows while the gateway is busy or cut off
-	until   time.Time     // it isn't used before
+	sending     int
+	backoff     time.Duration // grows while the gateway is busy or cut off
+	pausedUntil time.Time
 }
 
-// textDue returns when a person should get a text, if they should.
+// textDue returns when a person should get a text, or false if none is due.
 func (s *Sender) textDue(p *person) (time.Time, bool) {
 	switch last := p.text; {
 	case p.StandIn.Open && !last.StandIn && !last.UnderWay():
-		return p.listed, true
-	case p.Reached() && !p.StandIn.Open || p.Settled() || p.Texts >= maxTexts:
-	case p.Texts >= quickTexts && last.Detail == undelivered: // the gateway works, and charges for each try
+		return p.listedAt, true
+	case p.Reached() && !p.StandIn.Open || p.Settled() || p.Texts >= maxTextTries:
+	case p.Texts >= quickTextTries && last.Detail == undelivered: // the gateway works, and charges for each try
 	case p.waitsForTerminal(): // its link may be down, so a mobile gets the text too
 		return last.ended.Add(s.cfg.PageWait), true
 	case last.ID.IsZero() && p.Sent.Means == state.ByPage:
-		return p.listed.Add(s.cfg.PageWait), true
+		return p.listedAt.Add(s.cfg.PageWait), true
 	case last.ID.IsZero():
-		return p.listed, true
+		return p.listedAt, true
 	case last.Outcome == state.AttemptFailed || last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
 		return last.ended.Add(textPause(p.Texts)), true
 	}
 	return time.Time{}, false
 }
 
-// textPause returns the pause after so many tries. The slow ones outlast a gateway's fault, such as an empty account.
+// textPause returns the pause after the given number of tries. The later pauses are long, to outlast a
+// gateway's fault such as an empty account.
 func textPause(tries int) time.Duration {
-	if tries < quickTexts {
-		return textAgain * time.Duration(max(tries, 1))
+	if tries < quickTextTries {
+		return textRetryPause * time.Duration(max(tries, 1))
 	}
-	return min(time.Minute<<(tries-quickTexts), slowestText)
+	return min(time.Minute<<(tries-quickTextTries), maxTextPause)
 }
 
 // plannedText is a text that this node is about to claim.
@@ -66,7 +67,7 @@ type plannedText struct {
 func (s *Sender) sendTexts(ctx context.Context, now time.Time) error {
 	room := s.room()
 	for _, l := range s.notices {
-		if len(room) == 0 || len(l.people) == 0 || l.over || !s.texts(l.Notice) {
+		if len(room) == 0 || len(l.people) == 0 || l.expired || !s.sendsAsText(l.Notice) {
 			continue
 		}
 		texts, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedText, error) {
@@ -82,8 +83,8 @@ func (s *Sender) sendTexts(ctx context.Context, now time.Time) error {
 	return nil
 }
 
-// texts reports whether a notice is sent as a text at all.
-func (s *Sender) texts(n state.Notice) bool {
+// sendsAsText reports whether a notice is sent as a text at all.
+func (s *Sender) sendsAsText(n state.Notice) bool {
 	return n.Kind != state.WarningExpired || s.cfg.TextExpiry
 }
 
@@ -98,36 +99,38 @@ func (s *Sender) room() map[string]int {
 		if s.gateways[t.Name()] == nil {
 			s.gateways[t.Name()] = &gateway{}
 		}
-		if t.Name() == terminalsName && s.field.none() {
+		if t.Name() == terminalsName && s.terminals.none() {
 			continue
 		}
-		if !leads && time.Since(s.texted[t.Name()]) < longestRest {
+		if !leads && time.Since(s.remoteTextAt[t.Name()]) < maxBackoff {
 			continue
 		}
-		if g := s.gateways[t.Name()]; g.sending < s.cfg.Texts && !time.Now().Before(g.until) {
+		if g := s.gateways[t.Name()]; g.sending < s.cfg.Texts && !time.Now().Before(g.pausedUntil) {
 			room[t.Name()] = s.cfg.Texts - g.sending
 		}
 	}
 	return room
 }
 
-func (s *Sender) planTexts(v *state.View, l *live, now time.Time, room map[string]int) (texts []plannedText, err error) {
-	looks := 0
+func (s *Sender) planTexts(v *state.View, l *openNotice, now time.Time, room map[string]int) (texts []plannedText, err error) {
+	lookups := 0
 	for _, p := range l.people {
-		if len(room) == 0 || len(texts) == state.MaxFindings || looks == looksAtOnce {
+		if len(room) == 0 || len(texts) == state.MaxFindings || lookups == maxLookupsPerRound {
 			break
 		}
 		if due, wanted := s.textDue(p); !wanted || now.Before(due) || l.overtakenFor(p) {
 			continue
 		}
-		if p.gateways != nil && time.Since(p.looked) < lookAgain && !slices.ContainsFunc(p.gateways, func(name string) bool { return room[name] > 0 }) {
+		// Skip the look-up if all gateways that are known to reach the person are full.
+		if p.gateways != nil && time.Since(p.contactReadAt) < contactTTL &&
+			!slices.ContainsFunc(p.gateways, func(name string) bool { return room[name] > 0 }) {
 			continue
 		}
-		if err := p.look(v); err != nil {
+		if err := p.loadContact(v); err != nil {
 			return nil, err
 		}
-		if looks++; looks == looksAtOnce {
-			jobs.Poke(s.work)
+		if lookups++; lookups == maxLookupsPerRound {
+			jobs.Poke(s.wakeRounds)
 		}
 		if t, ok := s.route(l, p, room); ok {
 			texts = append(texts, t)
@@ -140,7 +143,7 @@ func (s *Sender) planTexts(v *state.View, l *live, now time.Time, room map[strin
 }
 
 // route chooses the best gateway that has room, among those that have failed the person least.
-func (s *Sender) route(l *live, p *person, room map[string]int) (t plannedText, ok bool) {
+func (s *Sender) route(l *openNotice, p *person, room map[string]int) (t plannedText, ok bool) {
 	who := Person{Unit: p.Unit, Name: p.Name, Mobiles: p.contact.Mobiles}
 	fewest, characters := 0, 0
 	p.gateways = []string{}
@@ -161,7 +164,7 @@ func (s *Sender) route(l *live, p *person, room map[string]int) (t plannedText, 
 		return t, false
 	}
 	t.unit, t.ID, t.Level, t.Exercise = p.Unit, textID(l.ID, p.Recipient), l.Level(), l.Exercise
-	t.Text.Text, t.Expires = ShortText(l.Notice, p.Recipient, characters), time.Now().Add(textWithin)
+	t.Text.Text, t.Expires = ShortText(l.Notice, p.Recipient, characters), time.Now().Add(textTimeout)
 	return t, true
 }
 
@@ -174,7 +177,7 @@ func textID(notice fusion.ID, r state.Recipient) fusion.ID {
 	return notice.Derive("text " + r.Unit.String())
 }
 
-func (s *Sender) claimTexts(ctx context.Context, l *live, texts []plannedText) error {
+func (s *Sender) claimTexts(ctx context.Context, l *openNotice, texts []plannedText) error {
 	if len(texts) == 0 {
 		return nil
 	}
@@ -183,9 +186,9 @@ func (s *Sender) claimTexts(ctx context.Context, l *live, texts []plannedText) e
 		claims[i] = state.Claim{Unit: t.unit, Attempt: s.deps.NewID(), After: l.byUnit[t.unit].text.ID,
 			Via: t.texter.Name()}
 	}
-	got, err := s.claim(ctx, l, state.ByText, claims)
+	claimed, err := s.claim(ctx, l, state.ByText, claims)
 	for i, t := range texts {
-		if got[claims[i].Attempt] {
+		if claimed[claims[i].Attempt] {
 			s.sendText(ctx, &attempt{id: claims[i].Attempt, means: state.ByText, via: t.texter.Name(), notice: l.Notice, unit: t.unit}, t)
 		}
 	}
@@ -197,24 +200,24 @@ func (s *Sender) sendText(ctx context.Context, a *attempt, t plannedText) {
 	t.Delivered = func(ok bool) {
 		if !ok {
 			f.What, f.Attempt, f.Outcome, f.Note = state.FoundEnded, a.id, state.AttemptFailed, undelivered
-			f.Reason = s.reason("undeliverable")
+			f.Reason = s.storableReason("undeliverable")
 		}
-		s.later(ctx, f)
+		s.commitAsync(ctx, f)
 	}
 	s.mu.Lock()
 	g := s.gateways[a.via]
 	g.sending++
 	s.mu.Unlock()
-	s.start(ctx, a, textWithin, func(ctx context.Context) result {
+	s.start(ctx, a, textTimeout, func(ctx context.Context) result {
 		r := resultOf(state.AttemptSent, t.texter.Send(ctx, t.Text))
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		g.sending--
 		if r.outcome != state.AttemptPostponed {
-			g.rest = 0
-		} else if !time.Now().Before(g.until) {
-			g.rest = min(max(2*g.rest, time.Second), longestRest)
-			g.until = time.Now().Add(g.rest)
+			g.backoff = 0
+		} else if !time.Now().Before(g.pausedUntil) {
+			g.backoff = min(max(2*g.backoff, time.Second), maxBackoff)
+			g.pausedUntil = time.Now().Add(g.backoff)
 		}
 		return r
 	})

@@ -19,8 +19,8 @@ const (
 	longestSpeech = 300 // characters: about a minute and a half
 )
 
-// ShortText returns a notice's text for a recipient in so many characters. The mark of an exercise is never left
-// out, but the request for a reply is if there is hardly any room.
+// ShortText returns a notice's text for a recipient, within a limit of characters. The mark of an exercise is
+// never left out, but the request for a reply is if there is hardly any room.
 func ShortText(n state.Notice, r state.Recipient, characters int) string {
 	var mark, ask string
 	if n.Exercise != "" {
@@ -33,18 +33,18 @@ func ShortText(n state.Notice, r state.Recipient, characters int) string {
 	if r.MustConfirm && characters >= OneSMS/2 {
 		ask = " " + askReply
 	}
-	return mark + plain(namedShort(n, n.Part(r.Part), characters-utf8.RuneCountInString(mark+ask))) + ask
+	return mark + stripControls(namedShort(n, n.Part(r.Part), characters-utf8.RuneCountInString(mark+ask))) + ask
 }
 
 // namedShort returns a part's short text, after the warning's name and colour if the text lacks them. The
 // sender's own wording for text messages stays as it is, and the name never pushes the instruction out.
 func namedShort(n state.Notice, p warning.Part, characters int) string {
 	t, hazard, colour := p.Text(), p.Hazard.Name(), p.Colour.Name()
-	named := func(s string) bool { return strings.Contains(s, hazard) && strings.Contains(s, colour) }
-	worded := slices.ContainsFunc(t.Wordings, func(w warning.Wording) bool { return w.Means == warning.SMS })
+	hasName := func(s string) bool { return strings.Contains(s, hazard) && strings.Contains(s, colour) }
+	hasSMSWording := slices.ContainsFunc(t.Wordings, func(w warning.Wording) bool { return w.Means == warning.SMS })
 	lifted := p.AllClear || n.Kind == state.WarningCancelled
 	text := t.Short(characters)
-	if worded || lifted || hazard == "" || colour == "" || named(text) || characters < OneSMS/2 {
+	if hasSMSWording || lifted || hazard == "" || colour == "" || hasName(text) || characters < OneSMS/2 {
 		return text
 	}
 	name := hazard + colour + "预警："
@@ -55,7 +55,7 @@ func namedShort(n state.Notice, p warning.Part, characters int) string {
 			return text
 		}
 	}
-	if named(rest) {
+	if hasName(rest) {
 		return rest
 	}
 	return name + rest
@@ -72,12 +72,12 @@ func SpokenText(n state.Notice, part int) string {
 		text = t.Short(longestSpeech)
 	}
 	if n.Exercise != "" {
-		return "这是演练。" + plain(text) + "这是演练。"
+		return "这是演练。" + stripControls(text) + "这是演练。"
 	}
-	return plain(text)
+	return stripControls(text)
 }
 
 // Label returns the beginning of a text as one line that the record takes as a note.
 func Label(text string) string {
-	return fusion.Shorten(strings.Join(strings.Fields(plain(text)), " "), state.MaxName)
+	return fusion.Shorten(strings.Join(strings.Fields(stripControls(text)), " "), state.MaxName)
 }
