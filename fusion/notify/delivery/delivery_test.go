@@ -26,7 +26,7 @@ type site struct {
 	*kv.Memory
 	t       *testing.T
 	machine *state.Machine
-	n       uint64
+	seq     uint64 // counts the commands, and is the clock in milliseconds
 	by      string
 	online  map[fusion.Number]bool
 	cutOff  map[fusion.Site]bool
@@ -40,7 +40,7 @@ func newSite(t *testing.T) *site {
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "test", Incarnation: 1<<32 | 1, Trial: true})
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.do(command.GroupSet, state.Group{Number: group, Name: "指挥", Kind: state.TalkGroup, Precedence: fusion.Routine})
-	s.member(sender, "值班员", state.PersonUnit)
+	s.addMember(sender, "值班员", state.PersonUnit)
 	return s
 }
 
@@ -58,7 +58,7 @@ func (s *site) Scan(prefix, from []byte, reverse bool, visit func(key, value []b
 }
 
 func (s *site) nextID() (id fusion.ID) {
-	binary.BigEndian.PutUint64(id[8:], s.n+1)
+	binary.BigEndian.PutUint64(id[8:], s.seq+1)
 	return id
 }
 
@@ -66,26 +66,26 @@ func (s *site) do(t command.Type, payload any) fusion.ID { return s.doAs(s.nextI
 
 func (s *site) doAs(id fusion.ID, t command.Type, payload any) fusion.ID {
 	s.t.Helper()
-	s.n++
-	at := int64(1_800_000_000_000 + s.n)
+	s.seq++
+	at := int64(1_800_000_000_000 + s.seq)
 	cmd, err := command.New(t, id, uint64(at)<<16, at, s.by, payload)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	res, _, err := s.machine.Apply(s.Memory, cmd, s.n)
+	res, _, err := s.machine.Apply(s.Memory, cmd, s.seq)
 	if err != nil || res.Err() != nil {
 		s.t.Fatalf("command %d: %v %v", t, err, res.Err())
 	}
 	return id
 }
 
-func (s *site) member(n fusion.Number, name string, kind state.UnitKind) {
+func (s *site) addMember(n fusion.Number, name string, kind state.UnitKind) {
 	s.do(command.UnitSet, state.Unit{Number: n, Name: name, Kind: kind})
 	s.do(command.MemberSet, state.Member{Group: group, Unit: n, Talk: true})
 }
 
-func (s *site) user(n fusion.Number, name string) {
-	s.member(n, name, state.PersonUnit)
+func (s *site) addUser(n fusion.Number, name string) {
+	s.addMember(n, name, state.PersonUnit)
 	s.do(command.UserSet, state.UserChange{User: state.User{Name: name, Unit: n, Roles: []fusion.Role{fusion.Dispatcher}},
 		Secret: &state.UserSecret{Name: name, Password: "$argon2id$v=19$m=8,t=1,p=1$c2FsdHNhbHQ$aGFzaGhhc2g"}})
 }
@@ -124,8 +124,9 @@ func (s *site) summary(r *delivery.Reader, id fusion.ID) delivery.Summary {
 	return x
 }
 
-// is compares a summary: its state, whether it is green, the counts of people, and the names with their reasons.
-func is(t *testing.T, s delivery.Summary, want string) {
+// wantSummary compares a summary with a line such as "sent false {0 0 2 0 0} name:reason". That is State,
+// Done (shown in green), the people {unreachable waiting sent delivered confirmed}, and the unreached.
+func wantSummary(t *testing.T, s delivery.Summary, want string) {
 	t.Helper()
 	words := []string{fmt.Sprint(s.State, " ", s.Done, " ", s.People)}
 	for _, x := range s.Unreached {
@@ -138,21 +139,21 @@ func is(t *testing.T, s delivery.Summary, want string) {
 
 func TestAMessageCountsEverybodyAndSaysWhyEachIsNotReached(t *testing.T) {
 	s := newSite(t)
-	s.user(10002, "reads")
-	s.user(10003, "connected")
-	s.user(10004, "away")
-	s.member(10005, "手机", state.PersonUnit)
+	s.addUser(10002, "reads")
+	s.addUser(10003, "connected")
+	s.addUser(10004, "away")
+	s.addMember(10005, "手机", state.PersonUnit)
 	s.do(command.ContactSet, state.Contact{Unit: 10005, Mobiles: []string{"13900000005"}})
-	s.member(10006, "话机", state.PhoneUnit)
+	s.addMember(10006, "话机", state.PhoneUnit)
 	s.do(command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: 10006, Username: "0006"},
 		Secret: &state.ExtensionSecret{Unit: 10006, MD5: strings.Repeat("a", 32), SHA256: strings.Repeat("a", 64)}})
-	s.member(10007, "电台", state.GatewayUnit)
-	s.member(10008, "无", state.PersonUnit)
+	s.addMember(10007, "电台", state.GatewayUnit)
+	s.addMember(10008, "无", state.PersonUnit)
 	s.do(command.PositionSet, state.Position{Number: desk, Name: "值班席"})
 	s.online[10003] = true
 	id := s.post(false, group, desk)
 	s.receipt(id, 10002, state.Read)
-	is(t, s.summary(s.reader(), id), "unreachable false {6 0 1 1 0} "+
+	wantSummary(t, s.summary(s.reader(), id), "unreachable false {6 0 1 1 0} "+
 		"away:offline 手机:only_mobile 话机:only_telephone 电台:only_radio 无:no_device 值班席:vacant")
 
 	r := s.reader()
@@ -167,41 +168,42 @@ func TestAMessageCountsEverybodyAndSaysWhyEachIsNotReached(t *testing.T) {
 
 func TestAMessageToBeSignedIsGreenOnlyAfterTheLastSignature(t *testing.T) {
 	s := newSite(t)
-	s.user(10002, "li")
-	s.user(10003, "wang")
+	s.addUser(10002, "li")
+	s.addUser(10003, "wang")
 	s.do(command.PositionSet, state.Position{Number: desk, Name: "值班席"})
 	s.online[10002], s.online[10003] = true, true
 	id := s.post(true, group)
-	is(t, s.summary(s.reader(), id), "sent false {0 0 2 0 0}")
+	wantSummary(t, s.summary(s.reader(), id), "sent false {0 0 2 0 0}")
 	s.receipt(id, 10002, state.Signed)
 	s.receipt(id, 10003, state.Delivered)
-	is(t, s.summary(s.reader(), id), "delivered false {0 0 0 1 1}")
+	wantSummary(t, s.summary(s.reader(), id), "delivered false {0 0 0 1 1}")
 	s.by = "wang" // a signature at a position counts for the member who sits there
 	s.receipt(id, desk, state.Signed)
-	is(t, s.summary(s.reader(), id), "confirmed true {0 0 0 0 2}")
+	wantSummary(t, s.summary(s.reader(), id), "confirmed true {0 0 0 0 2}")
 }
 
 func TestASignatureOfAPositionThatWasNotMeantAddsNobodyToTheCount(t *testing.T) {
 	s := newSite(t)
-	s.user(10002, "li")
+	s.addUser(10002, "li")
 	s.online[10002] = true
 	s.do(command.PositionSet, state.Position{Number: 10901, Name: "值班席"})
 	id := s.post(true, group)
 	s.receipt(id, 10901, state.Signed)
-	is(t, s.summary(s.reader(), id), "sent false {0 0 1 0 0}")
+	wantSummary(t, s.summary(s.reader(), id), "sent false {0 0 1 0 0}")
 }
 
 func TestAMessageForNobodyIsNotGreen(t *testing.T) {
 	s := newSite(t)
 	id := s.post(false, group)
-	is(t, s.summary(s.reader(), id), "unreachable false {0 0 0 0 0} 指挥:no_members")
+	wantSummary(t, s.summary(s.reader(), id), "unreachable false {0 0 0 0 0} 指挥:no_members")
 	s.do(command.GroupDelete, state.NumberKey{Number: group})
-	is(t, s.summary(s.reader(), id), "unreachable false {1 0 0 0 0} 10100:deleted")
+	wantSummary(t, s.summary(s.reader(), id), "unreachable false {1 0 0 0 0} 10100:deleted")
 }
 
 func TestSitesThatAreNotReachedComeBeforePeople(t *testing.T) {
 	s := newSite(t)
-	s.user(10002, "away")
+	s.addUser(10002, "away")
+	// Site 2 is reachable, 3 is cut off, 4 is no longer enrolled, and 5 gets the group only after the message.
 	for i, name := range []string{"通", "断", "除名", "后来"} {
 		s.enrol(fusion.Site(2+i), name)
 	}
@@ -211,7 +213,7 @@ func TestSitesThatAreNotReachedComeBeforePeople(t *testing.T) {
 	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2, 3, 5}})
 	s.cutOff[3] = true
 	x := s.summary(s.reader(), id)
-	is(t, x, "unreachable false {1 0 0 0 0} 断:link_down 后来:not_sent away:offline")
+	wantSummary(t, x, "unreachable false {1 0 0 0 0} 断:link_down 后来:not_sent away:offline")
 	if x.Sites != (delivery.Counts{Unreachable: 2, Sent: 1}) {
 		t.Errorf("%+v", x.Sites)
 	}
@@ -234,13 +236,13 @@ func TestAPersonAtAnotherSiteIsNamedIfNoReceiptComes(t *testing.T) {
 		}
 		return x
 	}
-	is(t, after(40_000), "sent false {0 0 1 0 0}")
-	is(t, after(50_000), "unreachable false {1 0 0 0 0} 乙镇 20001:no_receipt")
+	wantSummary(t, after(40_000), "sent false {0 0 1 0 0}")
+	wantSummary(t, after(50_000), "unreachable false {1 0 0 0 0} 乙镇 20001:no_receipt")
 }
 
 func TestAnOrderThatItsListHasConfirmedIsNotGreenWhileASiteLacksIt(t *testing.T) {
 	s := newSite(t)
-	s.user(10002, "li")
+	s.addUser(10002, "li")
 	s.enrol(2, "乙镇")
 	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
 	s.do(command.PeerCut, state.PeerKey{Site: 2})
@@ -252,7 +254,7 @@ func TestAnOrderThatItsListHasConfirmedIsNotGreenWhileASiteLacksIt(t *testing.T)
 				state.Message{From: sender, To: order.To(), Text: order.Order, Precedence: fusion.Flash, Sign: true})
 		}
 		x, err := s.reader().Order(order)
-		if is(t, x, "unreachable false {0 0 0 0 2} 乙镇:not_enrolled"); err != nil {
+		if wantSummary(t, x, "unreachable false {0 0 0 0 2} 乙镇:not_enrolled"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -262,7 +264,7 @@ func TestAHundredMessagesReadTheirLargeGroupOnce(t *testing.T) {
 	const members, messages = 500, 100
 	s := newSite(t)
 	for i := range members {
-		s.member(fusion.Number(11000+i), fmt.Sprint("网格员", i), state.PersonUnit)
+		s.addMember(fusion.Number(11000+i), fmt.Sprint("网格员", i), state.PersonUnit)
 	}
 	var ids []fusion.ID
 	for range messages {
@@ -276,8 +278,8 @@ func TestAHundredMessagesReadTheirLargeGroupOnce(t *testing.T) {
 			t.Fatalf("%+v", x)
 		}
 	}
-	if most := members + 10*messages; s.queries > most {
-		t.Errorf("%d queries; one for each member and ten for each message are %d", s.queries, most)
+	if limit := members + 10*messages; s.queries > limit {
+		t.Errorf("%d queries, want at most %d: one for each member and ten for each message", s.queries, limit)
 	}
 }
 
@@ -289,7 +291,7 @@ func TestAStepsCallListNamesSomebodyAtAnotherSite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	is(t, got[0], "unreachable false {1 0 0 0 0} 20001:other_site")
+	wantSummary(t, got[0], "unreachable false {1 0 0 0 0} 20001:other_site")
 }
 
 // callSender starts a call list with one person.
@@ -320,8 +322,8 @@ func (s *site) stepAfter(id fusion.ID, after state.Millis) delivery.Summary {
 func TestAStepNamesSomebodyWhoseCallStillWaitsItsTurn(t *testing.T) {
 	s := newSite(t)
 	list := s.callSender()
-	is(t, s.stepAfter(list, 40_000), "waiting false {0 1 0 0 0}")
-	is(t, s.stepAfter(list, 50_000), "unreachable false {1 0 0 0 0} 值班员:no_answer")
+	wantSummary(t, s.stepAfter(list, 40_000), "waiting false {0 1 0 0 0}")
+	wantSummary(t, s.stepAfter(list, 50_000), "unreachable false {1 0 0 0 0} 值班员:no_answer")
 }
 
 func TestAStepNamesSomebodyWhoseTextHasNoDeliveryReport(t *testing.T) {
@@ -336,8 +338,8 @@ func TestAStepNamesSomebodyWhoseTextHasNoDeliveryReport(t *testing.T) {
 		s.do(command.NoticeFind, state.Findings{Items: []state.Finding{f}})
 	}
 	find(state.FoundEnded)
-	is(t, s.stepAfter(list, 40_000), "sent false {0 0 1 0 0}")
-	is(t, s.stepAfter(list, 50_000), "unreachable false {1 0 0 0 0} 值班员:no_report")
+	wantSummary(t, s.stepAfter(list, 40_000), "sent false {0 0 1 0 0}")
+	wantSummary(t, s.stepAfter(list, 50_000), "unreachable false {1 0 0 0 0} 值班员:no_report")
 	find(state.FoundDelivered)
-	is(t, s.stepAfter(list, 60_000), "delivered true {0 0 0 1 0}")
+	wantSummary(t, s.stepAfter(list, 60_000), "delivered true {0 0 0 1 0}")
 }

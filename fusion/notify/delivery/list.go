@@ -23,25 +23,25 @@ func (p progress) rank() int {
 	return slices.Index([]State{Unreachable, Waiting, Sent, Delivered, Confirmed}, p.state)
 }
 
-// list collects everybody who was meant.
+// list collects the progress of all recipients, people and sites.
 type list struct {
 	*Reader
-	people  map[fusion.Number]progress
-	sites   map[fusion.Site]progress
-	others  []Unreached // what has no number, or stands for an unknown number of people
-	extra   Counts      // people who are only counted
-	unnamed int         // those of them who aren't reached, and aren't in others
+	people      map[fusion.Number]progress
+	sites       map[fusion.Site]progress
+	others      []Unreached // entries without a number, or for an unknown number of people
+	countedOnly Counts      // people who have no entry in the map people
+	unnamed     int         // those of them who aren't reached, and aren't in others
 
 	missed state.Missed // of the message that is being added
 
-	toldNames map[fusion.Site]string // of sites that may not be enrolled here
+	reportedNames map[fusion.Site]string // of sites that may not be enrolled here
 }
 
 func (r *Reader) newList() *list {
 	return &list{Reader: r, people: make(map[fusion.Number]progress), sites: make(map[fusion.Site]progress)}
 }
 
-// note lists a person. If there are several ways to them, the best one counts.
+// note records a person's progress. If it is noted several times, the best one counts.
 func (l *list) note(n fusion.Number, p progress) {
 	if p.rank() >= l.people[n].rank() {
 		l.people[n] = p
@@ -60,13 +60,13 @@ func (l *list) noteOther(n fusion.Number, name string, why Reason) {
 }
 
 func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
-	s := Summary{ID: id, NeedsConfirmation: needsConfirmation, People: l.extra, More: l.unnamed, Unreached: []Unreached{}}
+	s := Summary{ID: id, NeedsConfirmation: needsConfirmation, People: l.countedOnly, More: l.unnamed, Unreached: []Unreached{}}
 	var missed []fusion.Number
-	behind := make(map[fusion.Site]int) // people whose whole site isn't reached
+	peopleAtSite := make(map[fusion.Site]int) // people whose whole site isn't reached
 	for n, p := range l.people {
 		s.People.add(p.state, 1)
 		if p.state == Unreachable && l.foreign(n) && l.sites[n.Site()].state == Unreachable {
-			behind[n.Site()]++
+			peopleAtSite[n.Site()]++
 		} else if p.state == Unreachable {
 			missed = append(missed, n)
 		}
@@ -75,8 +75,8 @@ func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 		p := l.sites[site]
 		if s.Sites.add(p.state, 1); p.state == Unreachable && l.hasRoom(&s) {
 			s.Unreached = append(s.Unreached,
-				Unreached{Site: site, Name: cmp.Or(l.siteName(site), l.toldNames[site]), Reason: p.reason,
-					Advice: CallSite, People: behind[site]})
+				Unreached{Site: site, Name: cmp.Or(l.siteName(site), l.reportedNames[site]), Reason: p.reason,
+					Advice: CallSite, People: peopleAtSite[site]})
 		}
 	}
 	for _, x := range l.others {
@@ -87,11 +87,11 @@ func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 	slices.Sort(missed)
 	for _, n := range missed {
 		if l.hasRoom(&s) {
-			s.Unreached = append(s.Unreached, l.named(n, l.people[n].reason))
+			s.Unreached = append(s.Unreached, l.unreachedEntry(n, l.people[n].reason))
 		}
 	}
 	s.conclude()
-	return s, l.failed
+	return s, l.firstErr
 }
 
 // hasRoom reports whether a summary takes another name, and counts the name as left out if it doesn't.
@@ -103,20 +103,20 @@ func (l *list) hasRoom(s *Summary) bool {
 	return !full
 }
 
-func (l *list) named(n fusion.Number, why Reason) Unreached {
-	w := l.otherWays(n)
+func (l *list) unreachedEntry(n fusion.Number, why Reason) Unreached {
+	contact := l.contactOf(n)
 	if why == Offline && !l.foreign(n) {
-		why = w.reason
+		why = contact.reason
 	}
 	x := Unreached{Unit: n, Name: cmp.Or(l.person(n).name, n.String()), Reason: why, Advice: why.advice()}
-	if l.foreign(n) { // every site has a 值班员
+	if l.foreign(n) { // names such as 值班员 (duty officer) occur at every site
 		x.Name = strings.TrimSpace(l.siteName(n.Site()) + " " + x.Name)
 	}
 	if l.foreign(n) && why != Revoked && why != Expired { // only its own site has the person's telephone numbers
 		x.Advice = CallSite
 	}
 	if l.Telephones {
-		x.Telephone = w.mobile
+		x.Telephone = contact.mobile
 	}
 	return x
 }

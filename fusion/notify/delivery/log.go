@@ -19,7 +19,7 @@ type Shortfall struct {
 	More      int          `json:"more,omitempty"`
 }
 
-// Shortfalls lists those of some orders and notices that haven't reached everybody.
+// Shortfalls returns a line for each of the given orders and notices that hasn't reached everybody.
 func (r *Reader) Shortfalls(orders []state.RollCall, notices []state.Notice) ([]Shortfall, error) {
 	out := []Shortfall{}
 	add := func(x Shortfall, s Summary, err error) {
@@ -44,7 +44,7 @@ func (r *Reader) Shortfalls(orders []state.RollCall, notices []state.Notice) ([]
 		s, err := r.missedBy(n)
 		add(x, s, err)
 	}
-	return out, r.failed
+	return out, r.firstErr
 }
 
 // StepShortfalls lists the messages and tasks of plans that haven't reached everybody. It leaves out the people on
@@ -58,37 +58,37 @@ func (r *Reader) StepShortfalls(steps []state.RunStep) (out []Shortfall, _ error
 		if len(s) == 0 {
 			continue
 		}
-		unreached := slices.DeleteFunc(s[0].Unreached, func(u Unreached) bool { return r.lists(step.Result.Notice, u.Unit) })
+		unreached := slices.DeleteFunc(s[0].Unreached, func(u Unreached) bool { return r.isListed(step.Result.Notice, u.Unit) })
 		if len(unreached)+s[0].More > 0 {
 			out = append(out, Shortfall{ID: step.ID(), Kind: "step", At: step.Began, By: step.By,
 				Title: step.Step.Title, Exercise: step.Exercise, Unreached: unreached, More: s[0].More})
 		}
 	}
-	return out, r.failed
+	return out, r.firstErr
 }
 
-// lists reports whether a person is on this site's list of a notice.
-func (r *Reader) lists(notice fusion.ID, unit fusion.Number) bool {
+// isListed reports whether a person is on this site's list of a notice.
+func (r *Reader) isListed(notice fusion.ID, unit fusion.Number) bool {
 	if notice.IsZero() || unit == 0 {
 		return false
 	}
-	_, there, err := r.v.Recipient(notice, unit.Site(), unit)
-	return r.found(err) && there
+	_, listed, err := r.view.Recipient(notice, unit.Site(), unit)
+	return r.found(err) && listed
 }
 
 // missedBy names the sites and people that don't have a notice. While it is new, only known obstacles count.
 func (r *Reader) missedBy(n state.Notice) (Summary, error) {
-	l, due := r.newList(), !n.Open() || r.live.Now-n.At >= receiptWithin
+	l, due := r.newList(), !n.Open() || r.live.Now-n.At >= receiptTimeout
 	l.addUnwarnedSites(n, due)
 	l.addForeignMembers(n)
 	if due {
-		unlisted, err := r.v.UnlistedSites(n.ID)
+		unlisted, err := r.view.UnlistedSites(n.ID)
 		r.found(err)
 		for _, s := range unlisted {
 			l.noteUnwarnedAt(s.Site, s.Name, s.Listed-s.Delivered)
 		}
 	}
-	r.found(r.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
+	r.found(r.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 		if !x.Reached() && x.Confirmed.At == 0 && (due || x.Unreachable != "") {
 			l.noteUnwarned(x)
 		}

@@ -50,7 +50,7 @@ func TestTheDutyLogNamesASiteThatHasNotAnsweredAWarning(t *testing.T) {
 
 func TestTheDutyLogNamesWhomAStepHasMissedUnlessItsCallListDoes(t *testing.T) {
 	s := newSite(t)
-	s.member(10002, "巡查员", state.PersonUnit)
+	s.addMember(10002, "巡查员", state.PersonUnit)
 	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.MessageStep, Title: "泄洪"}}
 	step.Result.Objects = []fusion.ID{s.post(false, 10002)}
 	for _, listWithoutHim := range []fusion.ID{{}, s.warn().ID} {

@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Message summarises a message. It means the present members of its groups, and all others who have answered.
-// Another site's message means only our own people, since receipts go to the sender's site alone.
+// Message summarises a message. Its recipients are the current members of its groups, and all others who have
+// answered. For another site's message only our own people count, since receipts go to the sender's site alone.
 func (r *Reader) Message(m state.Message) (Summary, error) {
 	l := r.newList()
 	l.addMessage(m)
@@ -17,7 +17,7 @@ func (r *Reader) Message(m state.Message) (Summary, error) {
 
 func (l *list) addMessage(m state.Message) {
 	var err error
-	l.missed, err = l.v.Missed(m.ID)
+	l.missed, err = l.view.Missed(m.ID)
 	l.found(err)
 	l.addSites(m)
 	for _, to := range m.To {
@@ -28,7 +28,7 @@ func (l *list) addMessage(m state.Message) {
 		return
 	}
 	for _, to := range m.To {
-		if g, err := l.v.Group(to); l.found(err) && !g.Open {
+		if g, err := l.view.Group(to); l.found(err) && !g.Open {
 			l.noteOther(to, g.Name, NoMembers)
 		}
 	}
@@ -40,7 +40,7 @@ func (l *list) addSites(m state.Message) {
 	}
 	carried := l.carriages(m.ID, m.From, m.To, m.At)
 	for _, c := range carried {
-		l.noteSite(c.Site, l.site(c))
+		l.noteSite(c.Site, l.carriageProgress(c))
 	}
 	for _, s := range l.sitesOf(m.To) {
 		if !slices.ContainsFunc(carried, func(c state.Carriage) bool { return c.Site == s }) {
@@ -50,7 +50,7 @@ func (l *list) addSites(m state.Message) {
 }
 
 func (l *list) addRecipient(m state.Message, to fusion.Number) {
-	if _, err := l.v.Group(to); !l.found(err) {
+	if _, err := l.view.Group(to); !l.found(err) {
 		l.addPerson(m, to)
 		return
 	}
@@ -61,14 +61,15 @@ func (l *list) addRecipient(m state.Message, to fusion.Number) {
 	}
 }
 
-// receiptWithin is how long a receipt from another site or a delivery report may take, before the person is named.
-const receiptWithin = state.Millis(45_000)
+// receiptTimeout is how long a receipt from another site or a delivery report may take, before the
+// person is named.
+const receiptTimeout = state.Millis(45_000)
 
-// addPerson lists somebody as they stand without a receipt.
+// addPerson notes the progress that a recipient has as long as there is no receipt.
 func (l *list) addPerson(m state.Message, n fusion.Number) {
 	devices, missed := l.missed[n]
 	switch obstacle := l.person(n).obstacle; {
-	case l.foreign(n) && l.foreign(m.From):
+	case l.foreign(n) && l.foreign(m.From): // their receipts don't come here
 	case l.foreign(n) && l.sites[n.Site()].state == Unreachable:
 		l.note(n, l.sites[n.Site()])
 	case m.Expired:
@@ -77,7 +78,7 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 		l.note(n, unreachable(obstacle))
 	case missed:
 		l.note(n, unreachable(reasonFor(devices)))
-	case l.foreign(n) && l.live.Now-m.At >= receiptWithin:
+	case l.foreign(n) && l.live.Now-m.At >= receiptTimeout:
 		l.note(n, unreachable(NoReceipt))
 	default:
 		l.note(n, progress{state: Sent})
@@ -85,14 +86,14 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 }
 
 func (l *list) addReceipts(m state.Message) {
-	receipts, err := l.v.Receipts(m.ID)
+	receipts, err := l.view.Receipts(m.ID)
 	l.found(err)
 	for _, x := range receipts {
 		l.addReceipt(m, x)
 	}
 }
 
-// addReceipt counts a position's receipt for the member who sat there, unless the position itself was meant.
+// addReceipt counts a position's receipt for the member who sat there, and for the position if it is addressed.
 func (l *list) addReceipt(m state.Message, x state.Receipt) {
 	p := progress{state: Delivered}
 	if x.State < state.Delivered {
@@ -100,16 +101,17 @@ func (l *list) addReceipt(m state.Message, x state.Receipt) {
 	} else if x.State == state.Signed {
 		p.state = Confirmed
 	}
-	_, meant := l.people[x.Recipient]
-	sitter := l.unitOf(x.Steps[len(x.Steps)-1].By)
-	_, member := l.people[sitter]
+	_, addressed := l.people[x.Recipient]
+	occupant := l.unitOf(x.Steps[len(x.Steps)-1].By)
+	_, member := l.people[occupant]
 	if member {
-		l.note(sitter, p)
+		l.note(occupant, p)
 	}
-	// A dispatcher who only reads along isn't asked to sign. A position's signature would add a person to the count.
-	kind, err := l.v.KindOf(x.Recipient)
+	// If the message must be signed, somebody who isn't addressed is added only by a unit's signature. A dispatcher
+	// who reads along isn't asked to sign, and a position's signature would add a person to the count.
+	kind, err := l.view.KindOf(x.Recipient)
 	l.found(err)
-	if meant || !member && (p.state == Confirmed && kind == "unit" || !m.Sign) {
+	if addressed || !member && (p.state == Confirmed && kind == "unit" || !m.Sign) {
 		l.note(x.Recipient, p)
 	}
 }

@@ -15,7 +15,8 @@ func (r *Reader) Notice(n state.Notice) (Summary, error) {
 	return l.summary(n.ID, false)
 }
 
-// noteUnwarned names a person whom a notice hasn't reached. People of the sites below may have our people's names.
+// noteUnwarned names a person whom a notice hasn't reached. At a site below, the site's name is put first,
+// since names may repeat.
 func (l *list) noteUnwarned(x state.Recipient) {
 	if x.Site != l.self {
 		x.Name = strings.TrimSpace(l.siteName(x.Site) + " " + x.Name)
@@ -26,7 +27,7 @@ func (l *list) noteUnwarned(x state.Recipient) {
 
 // addNotice lists the people of a call list or a warning.
 func (l *list) addNotice(id fusion.ID) {
-	n, err := l.v.Notice(id)
+	n, err := l.view.Notice(id)
 	if !l.found(err) {
 		return
 	}
@@ -34,14 +35,14 @@ func (l *list) addNotice(id fusion.ID) {
 		l.addWarning(n)
 		return
 	}
-	desks := make(map[fusion.Number][]fusion.Number) // a position is reached through those who stand for it
+	desks := make(map[fusion.Number][]fusion.Number) // positions, by the units through which they are reached
 	for listed := range l.people {
-		for _, unit := range l.person(listed).standIns {
+		for _, unit := range l.person(listed).reachedVia {
 			desks[unit] = append(desks[unit], listed)
 		}
 	}
 	for _, unit := range n.Audience.Units {
-		x, _, err := l.v.Recipient(id, l.self, unit)
+		x, _, err := l.view.Recipient(id, l.self, unit)
 		l.found(err)
 		p := l.recipient(n, unit, x)
 		for _, desk := range desks[unit] {
@@ -55,7 +56,7 @@ func (l *list) addNotice(id fusion.ID) {
 
 // recipient is the progress of a person on a notice's list. x is zero if the list isn't made yet.
 func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) progress {
-	underWay, late := n.Open() && x.Unreachable == "", l.live.Now-n.At > receiptWithin
+	underWay, late := n.Open() && x.Unreachable == "", l.live.Now-n.At > receiptTimeout
 	switch {
 	case x.Confirmed.At != 0:
 		return progress{state: Confirmed}
@@ -63,7 +64,7 @@ func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) 
 		return progress{state: Delivered}
 	case underWay && late && x.Sent.At != 0:
 		return unreachable(NoReport)
-	case underWay && late: // such as behind other calls to them
+	case underWay && late: // for example, the call is queued behind others to them
 		return unreachable(NoAnswer)
 	case underWay && x.Sent.At != 0:
 		return progress{state: Sent}
@@ -78,16 +79,16 @@ func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) 
 // addWarning counts a warning's people by its tally, since there may be 50,000 of them. Those who can't be reached
 // are named only if the list is short; the warning's own page names them all.
 func (l *list) addWarning(n state.Notice) {
-	t, err := l.v.NoticeTally(n.ID)
+	t, err := l.view.NoticeTally(n.ID)
 	l.found(err)
-	l.extra = Counts{Unreachable: t.Unreachable, Waiting: t.Waiting(),
+	l.countedOnly = Counts{Unreachable: t.Unreachable, Waiting: t.Waiting(),
 		Sent: t.Sent - t.Delivered - t.Bounced, Delivered: t.Delivered - t.Confirmed, Confirmed: t.Confirmed}
-	stalled, err := l.v.StalledSites(n, l.live.Now)
+	stalled, err := l.view.StalledSites(n, l.live.Now)
 	l.found(err)
 	l.addStalled(stalled)
 	l.addForeignMembers(n)
 	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
-		l.found(l.v.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
+		l.found(l.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 			if x.Unreachable != "" {
 				l.noteUnwarned(x)
 				l.unnamed--
@@ -98,13 +99,13 @@ func (l *list) addWarning(n state.Notice) {
 	if n.Listed == 0 && n.Open() {
 		l.noteSite(l.self, progress{state: Waiting}) // its list isn't complete
 	}
-	answered, err := l.v.NoticeSites(n.ID)
+	answered, err := l.view.NoticeSites(n.ID)
 	l.found(err)
 	for _, s := range n.Below {
 		if slices.ContainsFunc(answered, func(t state.SiteTally) bool { return t.Site == s }) {
 			l.noteSite(s, progress{state: Delivered})
 		} else {
-			l.noteSite(s, l.onItsWay(s))
+			l.noteSite(s, l.inTransit(s))
 		}
 	}
 	l.addUnwarnedSites(n, l.live.Now-n.At >= SiteAnswersWithin)
@@ -113,20 +114,20 @@ func (l *list) addWarning(n state.Notice) {
 // addUnwarnedSites names the sites at any depth that don't have a notice. Until their answers are due, only known
 // obstacles count.
 func (l *list) addUnwarnedSites(n state.Notice, due bool) {
-	silent, err := SilentSites(l.v, n, l.live.Now, due)
+	silent, err := SilentSites(l.view, n, l.live.Now, due)
 	l.found(err)
 	for _, s := range silent {
-		flash, _, err := l.v.NoticeFlash(n.ID, s.Site)
+		flash, _, err := l.view.NoticeFlash(n.ID, s.Site)
 		if l.found(err); flash.Receipt >= state.Delivered {
 			continue
 		}
-		if p := l.onItsWay(s.Site); p.state == Unreachable && slices.Contains(n.Below, s.Site) {
+		if p := l.inTransit(s.Site); p.state == Unreachable && slices.Contains(n.Below, s.Site) {
 			l.noteSite(s.Site, p)
 		} else if s.Overdue {
 			l.noteUnwarnedSite(s.SentSite)
 		}
 	}
-	late, err := l.v.LateSites(n)
+	late, err := l.view.LateSites(n)
 	l.found(err)
 	for _, s := range late {
 		l.noteUnwarnedSite(s)
@@ -135,16 +136,16 @@ func (l *list) addUnwarnedSites(n state.Notice, due bool) {
 
 // noteUnwarnedSite keeps the site's name, which may be known only from the site in between.
 func (l *list) noteUnwarnedSite(s state.SentSite) {
-	if l.toldNames == nil {
-		l.toldNames = make(map[fusion.Site]string)
+	if l.reportedNames == nil {
+		l.reportedNames = make(map[fusion.Site]string)
 	}
-	l.toldNames[s.Site] = s.Name
+	l.reportedNames[s.Site] = s.Name
 	l.noteSite(s.Site, unreachable(NotWarned))
 }
 
 // addForeignMembers names the other sites' members of a notice's groups. Its own list leaves them out.
 func (l *list) addForeignMembers(n state.Notice) {
-	foreign, err := l.v.ForeignMembers(n)
+	foreign, err := l.view.ForeignMembers(n)
 	l.found(err)
 	for _, u := range foreign {
 		l.note(u.Number, unreachable(OtherSite))
@@ -154,9 +155,9 @@ func (l *list) addForeignMembers(n state.Notice) {
 // addStalled counts the people at stalled sites as unreachable, and names those sites.
 func (l *list) addStalled(sites []state.StalledSite) {
 	for _, s := range sites {
-		people := min(s.People, l.extra.Waiting)
-		l.extra.Waiting -= people
-		l.extra.Unreachable += people
+		people := min(s.People, l.countedOnly.Waiting)
+		l.countedOnly.Waiting -= people
+		l.countedOnly.Unreachable += people
 		l.noteUnwarnedAt(s.Site, s.Name, s.People)
 	}
 }

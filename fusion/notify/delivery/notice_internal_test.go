@@ -10,7 +10,7 @@ import (
 
 func TestPeopleAtAStalledSiteCountAsUnreachableAndTheSiteIsNamed(t *testing.T) {
 	l := (&Reader{self: 1}).newList()
-	l.extra = Counts{Unreachable: 3, Waiting: 4}
+	l.countedOnly = Counts{Unreachable: 3, Waiting: 4}
 	l.addStalled([]state.StalledSite{{Site: 2, Name: "古市镇", People: 3}})
 	s, err := l.summary(fusion.ID{}, false)
 	want := []Unreached{{Site: 2, Name: "古市镇", Reason: NotWarned, Advice: CallSite, People: 3}}

@@ -17,8 +17,8 @@ type SilentSite struct {
 	Overdue bool
 }
 
-// SilentSites lists the sites that haven't answered a notice. due says that their time for that is over. A site
-// that is overdue for an earlier message of the same warning gets no new time.
+// SilentSites lists the sites that haven't answered a notice. If due is true, all of them are overdue.
+// Otherwise only those are that were already overdue for an earlier message of the same warning.
 func SilentSites(v *state.View, n state.Notice, now state.Millis, due bool) ([]SilentSite, error) {
 	silent, err := v.SilentSites(n)
 	var list []SilentSite
@@ -41,15 +41,15 @@ func SilentSites(v *state.View, n state.Notice, now state.Millis, due bool) ([]S
 
 // overdueBefore lists the sites that are overdue for a message that n replaces, and have answered no later one.
 func overdueBefore(v *state.View, n state.Notice, now state.Millis) (overdue []state.SentSite, _ error) {
-	answered, read := make(map[fusion.Site]bool), map[fusion.ID]bool{n.ID: true}
+	answered, visited := make(map[fusion.Site]bool), map[fusion.ID]bool{n.ID: true}
 	for todo := []fusion.ID{n.ID}; len(todo) > 0; todo = todo[1:] {
 		x, err := v.Notice(todo[0])
-		if err != nil && fusion.FaultOf(err) == fusion.NotFound { // deleted by age
+		if err != nil && fusion.FaultOf(err) == fusion.NotFound { // retention has deleted it
 			continue
 		}
-		tallies, uncounted := v.NoticeSites(x.ID)
-		silent, unlisted := v.SilentSites(x)
-		if err := cmp.Or(err, uncounted, unlisted); err != nil {
+		tallies, tallyErr := v.NoticeSites(x.ID)
+		silent, silentErr := v.SilentSites(x)
+		if err := cmp.Or(err, tallyErr, silentErr); err != nil {
 			return nil, err
 		}
 		for _, t := range tallies {
@@ -67,8 +67,8 @@ func overdueBefore(v *state.View, n state.Notice, now state.Millis) (overdue []s
 			continue
 		}
 		for _, id := range x.Replaces {
-			if !read[id] {
-				read[id], todo = true, append(todo, id)
+			if !visited[id] {
+				visited[id], todo = true, append(todo, id)
 			}
 		}
 	}

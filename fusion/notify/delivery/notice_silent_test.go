@@ -14,7 +14,7 @@ import (
 
 // update replaces a warning some milliseconds after the last command.
 func (s *site) update(old state.Notice, after uint64) state.Notice {
-	s.n += after
+	s.seq += after
 	w := old.Warning.Warning
 	w.Kind, w.Refers = warning.Update, []warning.ID{w.ID}
 	w.ID.Identifier, w.ID.Sent = w.ID.Identifier+"+", w.ID.Sent.Add(1e9)

@@ -4,11 +4,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Order summarises an order: everybody on its list, and everybody whom its message means. That includes other sites,
-// and the members for whom the list has no room.
+// Order summarises an order: everybody on its list, and all recipients of its message. That includes other
+// sites, and the members for whom the list has no room.
 func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	l := r.newList()
-	m, err := r.v.Message(state.OrderMessageID(o.ID))
+	m, err := r.view.Message(state.OrderMessageID(o.ID))
 	written := r.found(err)
 	if written {
 		l.addMessage(m)
@@ -25,14 +25,14 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 		case e.State == state.RollAnswered:
 			p.state = Confirmed
 		case listed && (e.Absent || o.Unheard):
-			continue
+			continue // they heard no signal, so only the message's progress counts
 		case e.Absent && l.person(e.Unit).obstacle != "":
 			p = unreachable(l.person(e.Unit).obstacle)
 		case e.Absent || o.Unheard:
 			p.state = Waiting
 		}
 		if e.Unit == 0 {
-			l.extra.add(p.state, 1)
+			l.countedOnly.add(p.state, 1)
 		} else {
 			l.note(e.Unit, p)
 		}
@@ -42,7 +42,8 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	return s, err
 }
 
-// signalOnly names the telephones and radios that have confirmed an order. The list must have only its message yet.
+// signalOnly names the telephones and radios that have confirmed an order by key. It must be called while
+// the list holds only the progress of the order's message.
 func (l *list) signalOnly(o state.RollCall) (names []string) {
 	for _, e := range o.Called {
 		switch p := l.people[e.Unit]; {
@@ -59,7 +60,7 @@ func (l *list) signalOnly(o state.RollCall) (names []string) {
 // addUnwritten lists the sites of an order whose message isn't in the record.
 func (l *list) addUnwritten(o state.RollCall) {
 	for _, s := range l.sitesOf(o.To()) {
-		p := l.onItsWay(s)
+		p := l.inTransit(s)
 		if p.state == Sent && o.Unwritten {
 			p = unreachable(NotSent)
 		} else if p.state == Sent {

@@ -9,9 +9,9 @@ import (
 
 // person is a unit or a position.
 type person struct {
-	name     string
-	obstacle Reason          // why a message doesn't get there now; empty: it does. See otherWays for Offline.
-	standIns []fusion.Number // for a position: the person who sits there, or its telephones
+	name       string
+	obstacle   Reason          // why a message doesn't arrive now; empty: it does. contactOf refines Offline.
+	reachedVia []fusion.Number // for a position: the person who sits there, or its telephones
 }
 
 func (r *Reader) person(n fusion.Number) *person {
@@ -24,7 +24,7 @@ func (r *Reader) person(n fusion.Number) *person {
 }
 
 func (r *Reader) readPerson(n fusion.Number) *person {
-	u, err := r.v.Unit(n)
+	u, err := r.view.Unit(n)
 	switch {
 	case !r.found(err):
 		return r.readPosition(n)
@@ -37,51 +37,51 @@ func (r *Reader) readPerson(n fusion.Number) *person {
 }
 
 func (r *Reader) readPosition(n fusion.Number) *person {
-	desk, err := r.v.Position(n)
-	switch there := r.found(err); {
+	desk, err := r.view.Position(n)
+	switch exists := r.found(err); {
 	case r.foreign(n): // only its own site knows
 		return &person{name: desk.Name}
-	case !there:
+	case !exists:
 		return &person{obstacle: Deleted}
 	case desk.Occupant == "":
-		return &person{name: desk.Name, obstacle: Vacant, standIns: append(desk.Phones, desk.DutyPhone)}
+		return &person{name: desk.Name, obstacle: Vacant, reachedVia: append(desk.Phones, desk.DutyPhone)}
 	}
 	occupant := r.unitOf(desk.Occupant)
-	return &person{name: desk.Name, obstacle: r.person(occupant).obstacle, standIns: []fusion.Number{occupant}}
+	return &person{name: desk.Name, obstacle: r.person(occupant).obstacle, reachedVia: []fusion.Number{occupant}}
 }
 
-// ways is what somebody has besides a connected page.
-type ways struct {
+// contactInfo says how somebody can be reached without a connected page.
+type contactInfo struct {
 	mobile    string
 	extension bool
 	reason    Reason // more exact than Offline
 }
 
-// otherWays takes several queries, so it is asked only for the people who are named.
-func (r *Reader) otherWays(n fusion.Number) ways {
-	w, known := r.ways[n]
+// contactOf takes several queries, so it is called only for the people who are named.
+func (r *Reader) contactOf(n fusion.Number) contactInfo {
+	c, known := r.contacts[n]
 	if !known {
-		w = r.readWays(n)
-		r.ways[n] = w
+		c = r.readContact(n)
+		r.contacts[n] = c
 	}
-	return w
+	return c
 }
 
-func (r *Reader) readWays(n fusion.Number) (w ways) {
-	u, err := r.v.Unit(n)
+func (r *Reader) readContact(n fusion.Number) (c contactInfo) {
+	u, err := r.view.Unit(n)
 	if !r.found(err) {
-		return ways{reason: Offline}
+		return contactInfo{reason: Offline}
 	}
-	if contact, err := r.v.Contact(n); r.found(err) && len(contact.Mobiles) > 0 {
-		w.mobile = contact.Mobiles[0]
+	if contact, err := r.view.Contact(n); r.found(err) && len(contact.Mobiles) > 0 {
+		c.mobile = contact.Mobiles[0]
 	}
-	devices, err := r.v.Devices(u)
+	devices, err := r.view.Devices(u)
 	r.found(err)
 	if slices.Contains([]string{"radio", "beidou", "satellite"}, r.live.Presence(n).Via) {
 		devices |= state.HasRadio
 	}
-	w.extension, w.reason = devices.Has(state.HasExtension), reasonFor(devices)
-	return w
+	c.extension, c.reason = devices.Has(state.HasExtension), reasonFor(devices)
+	return c
 }
 
 // NeedTextOrCall returns those of this site's units that have no connected page, and may be reached otherwise. If
@@ -92,14 +92,14 @@ func (r *Reader) NeedTextOrCall(units []fusion.Number) (out []fusion.Number, _ e
 		if r.person(n).obstacle != Offline {
 			continue
 		}
-		if w := r.otherWays(n); w.mobile != "" || w.extension || w.reason == OnlyRadio {
+		if c := r.contactOf(n); c.mobile != "" || c.extension || c.reason == OnlyRadio {
 			out, reachable = append(out, n), true
-		} else if w.reason == NoDevice {
+		} else if c.reason == NoDevice {
 			out = append(out, n)
 		}
 	}
 	if !reachable {
-		return nil, r.failed
+		return nil, r.firstErr
 	}
-	return out, r.failed
+	return out, r.firstErr
 }

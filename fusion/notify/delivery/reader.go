@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Live is what the record doesn't know.
+// Live is the current state of links and presence, which isn't in the record.
 type Live struct {
 	Now      state.Millis
 	CutOff   map[fusion.Site]bool // sites that no link leads to now, or that take nothing
@@ -21,20 +21,20 @@ type Reader struct {
 	Names      int  // limits the entries in Summary.Unreached; 0: no limit
 	Telephones bool // the caller may see the address book
 
-	v       *state.View
-	live    Live
-	self    fusion.Site
-	members map[fusion.Number][]fusion.Number
-	people  map[fusion.Number]*person
-	ways    map[fusion.Number]ways
-	users   map[string]fusion.Number
-	failed  error
+	view     *state.View
+	live     Live
+	self     fusion.Site
+	members  map[fusion.Number][]fusion.Number
+	people   map[fusion.Number]*person
+	contacts map[fusion.Number]contactInfo
+	users    map[string]fusion.Number
+	firstErr error
 }
 
 // NewReader makes a Reader.
 func NewReader(v *state.View, live Live) *Reader {
-	r := &Reader{v: v, live: live, members: make(map[fusion.Number][]fusion.Number),
-		people: make(map[fusion.Number]*person), ways: make(map[fusion.Number]ways), users: make(map[string]fusion.Number)}
+	r := &Reader{view: v, live: live, members: make(map[fusion.Number][]fusion.Number),
+		people: make(map[fusion.Number]*person), contacts: make(map[fusion.Number]contactInfo), users: make(map[string]fusion.Number)}
 	site, err := v.Site()
 	r.found(err)
 	r.self = site.Number
@@ -44,7 +44,7 @@ func NewReader(v *state.View, live Live) *Reader {
 // found reports whether a query has found its object. It keeps any other error for the summary's caller.
 func (r *Reader) found(err error) bool {
 	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
-		r.failed = cmp.Or(r.failed, err)
+		r.firstErr = cmp.Or(r.firstErr, err)
 	}
 	return err == nil
 }
@@ -53,7 +53,7 @@ func (r *Reader) membersOf(group fusion.Number) []fusion.Number {
 	list, known := r.members[group]
 	if !known {
 		var err error
-		list, err = r.v.MemberNumbers(group)
+		list, err = r.view.MemberNumbers(group)
 		r.found(err)
 		r.members[group] = list
 	}
@@ -64,7 +64,7 @@ func (r *Reader) membersOf(group fusion.Number) []fusion.Number {
 func (r *Reader) unitOf(user string) fusion.Number {
 	unit, known := r.users[user]
 	if !known {
-		u, err := r.v.User(user)
+		u, err := r.view.User(user)
 		r.found(err)
 		unit, r.users[user] = u.Unit, u.Unit
 	}

@@ -10,7 +10,7 @@ import (
 // somebody notes that the office above has it.
 func (r *Reader) Report(x state.Report) (Summary, error) {
 	l := r.newList()
-	unshown, err := r.v.ReportUnshown(x)
+	unshown, err := r.view.ReportUnshown(x)
 	r.found(err)
 	switch {
 	case x.State == state.ReportReceived:
@@ -22,7 +22,7 @@ func (r *Reader) Report(x state.Report) (Summary, error) {
 	case unshown:
 		l.noteSite(x.To, unreachable(OldRelease))
 	default:
-		l.noteSite(x.To, r.onItsWay(x.To))
+		l.noteSite(x.To, r.inTransit(x.To))
 	}
 	s, err := l.summary(x.ID, false)
 	for i, site := range s.Unreached {

@@ -7,15 +7,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Carriages is View.Carriages with the sites that should get a message or a burst of ours, and aren't enrolled.
+// Carriages extends View.Carriages by the sites that should get our message or burst, but aren't enrolled.
 func Carriages(v *state.View, id fusion.ID, from fusion.Number, to []fusion.Number, at state.Millis) ([]state.Carriage, error) {
 	r := NewReader(v, Live{})
 	list := r.carriages(id, from, to, at)
-	return list, r.failed
+	return list, r.firstErr
 }
 
 func (r *Reader) carriages(id fusion.ID, from fusion.Number, to []fusion.Number, at state.Millis) []state.Carriage {
-	list, err := r.v.Carriages(id)
+	list, err := r.view.Carriages(id)
 	r.found(err)
 	if r.foreign(from) {
 		return list
@@ -31,7 +31,7 @@ func (r *Reader) carriages(id fusion.ID, from fusion.Number, to []fusion.Number,
 // sitesOf lists the other sites that share or own some numbers.
 func (r *Reader) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 	for _, n := range numbers {
-		sharers, err := r.v.Sharers(n)
+		sharers, err := r.view.Sharers(n)
 		r.found(err)
 		if sites = append(sites, sharers...); r.foreign(n) {
 			sites = append(sites, n.Site())
@@ -43,12 +43,12 @@ func (r *Reader) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 
 // enrolled reports whether a site is enrolled, and has been since a time.
 func (r *Reader) enrolled(s fusion.Site, since state.Millis) bool {
-	p, err := r.v.Peer(s)
+	p, err := r.view.Peer(s)
 	return r.found(err) && p.Cut == 0 && p.Since <= since
 }
 
-// site tells how far something has come on its way to a site.
-func (r *Reader) site(c state.Carriage) progress {
+// carriageProgress tells how far something has come on its way to a site.
+func (r *Reader) carriageProgress(c state.Carriage) progress {
 	switch c.State {
 	case state.Arrived:
 		return progress{state: Delivered}
@@ -61,12 +61,12 @@ func (r *Reader) site(c state.Carriage) progress {
 	case state.GivenUp:
 		return unreachable(StoreFull)
 	}
-	return r.onItsWay(c.Site)
+	return r.inTransit(c.Site)
 }
 
-// onItsWay is the progress of something that waits for a site's acknowledgement.
-func (r *Reader) onItsWay(s fusion.Site) progress {
-	if p, err := r.v.Peer(s); !r.found(err) || p.Cut != 0 {
+// inTransit is the progress of something that waits for a site's acknowledgement.
+func (r *Reader) inTransit(s fusion.Site) progress {
+	if p, err := r.view.Peer(s); !r.found(err) || p.Cut != 0 {
 		return unreachable(NotEnrolled)
 	}
 	if r.live.CutOff[s] {
@@ -76,7 +76,7 @@ func (r *Reader) onItsWay(s fusion.Site) progress {
 }
 
 func (r *Reader) siteName(s fusion.Site) string {
-	name, err := r.v.SiteName(s)
+	name, err := r.view.SiteName(s)
 	r.found(err)
 	return name
 }

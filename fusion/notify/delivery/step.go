@@ -16,12 +16,12 @@ func (r *Reader) Steps(steps []state.RunStep) ([]Summary, error) {
 		if step.State == state.StepFailed || !l.addStep(step) {
 			continue
 		}
-		asks := step.Step.Kind == state.CallStep || step.Step.Kind == state.ConferenceStep || len(step.Result.Asked) > 0
-		s, _ := l.summary(step.Run, asks)
+		needsConfirmation := step.Step.Kind == state.CallStep || step.Step.Kind == state.ConferenceStep || len(step.Result.Asked) > 0
+		s, _ := l.summary(step.Run, needsConfirmation)
 		s.Step = step.N
 		out = append(out, s)
 	}
-	return out, r.failed
+	return out, r.firstErr
 }
 
 // addStep reports whether there is anything to say about a step. Messages that retention has deleted leave nothing.
@@ -30,7 +30,7 @@ func (l *list) addStep(s state.RunStep) bool {
 	for _, id := range s.Result.Objects {
 		switch s.Step.Kind {
 		case state.MessageStep, state.TaskStep:
-			if m, err := l.v.Message(id); l.found(err) {
+			if m, err := l.view.Message(id); l.found(err) {
 				messages = append(messages, m)
 			}
 		case state.CallStep, state.WarningStep:
@@ -43,13 +43,13 @@ func (l *list) addStep(s state.RunStep) bool {
 	if s.Step.Kind == state.GroupStep {
 		l.addOutOfGroups(s.Result.Groups)
 	}
-	l.addWritten(messages, s.Result.Meant)
+	l.addMessages(messages, s.Result.Meant)
 	l.addNotice(s.Result.Notice)
 	l.addAsked(s)
 	if s.Step.Kind == state.TaskStep && s.State == state.StepDone {
 		clear(l.sites) // everybody has answered, by whatever way
 	}
-	return len(l.people)+len(l.sites)+len(l.others)+l.extra.Meant() > 0
+	return len(l.people)+len(l.sites)+len(l.others)+l.countedOnly.Meant() > 0
 }
 
 // addMissing names what a step couldn't find or use, except for the people whom it lists anyway.
@@ -74,25 +74,25 @@ func (l *list) addMissing(s state.RunStep) {
 // it. It counts nobody, since a page gives no receipt for a group.
 func (l *list) addOutOfGroups(groups []fusion.Number) {
 	for _, g := range groups {
-		members, err := l.v.Members(g)
+		members, err := l.view.Members(g)
 		l.found(err)
-		sharers, err := l.v.Sharers(g)
+		sharers, err := l.view.Sharers(g)
 		l.found(err)
 		for _, m := range members {
-			u, err := l.v.Unit(m.Unit)
+			u, err := l.view.Unit(m.Unit)
 			if l.foreign(m.Unit) && !slices.Contains(sharers, m.Unit.Site()) {
-				l.others = append(l.others, l.named(m.Unit, NotShared))
+				l.others = append(l.others, l.unreachedEntry(m.Unit, NotShared))
 			} else if why := l.person(m.Unit).obstacle; why != "" && l.found(err) && u.Kind != state.GatewayUnit {
-				l.others = append(l.others, l.named(m.Unit, why))
+				l.others = append(l.others, l.unreachedEntry(m.Unit, why))
 			}
 		}
 	}
 }
 
-// addWritten lists the people of a step's messages. If the step has noted whom it meant, it doesn't matter what has
-// become of their groups since.
-func (l *list) addWritten(messages []state.Message, meant []fusion.Number) {
-	if len(meant) == 0 || len(messages) == 0 {
+// addMessages lists the people of a step's messages. If the step has recorded its recipients, later changes
+// to their groups don't matter.
+func (l *list) addMessages(messages []state.Message, recipients []fusion.Number) {
+	if len(recipients) == 0 || len(messages) == 0 {
 		for _, m := range messages {
 			l.addMessage(m)
 		}
@@ -101,7 +101,7 @@ func (l *list) addWritten(messages []state.Message, meant []fusion.Number) {
 	for _, m := range messages {
 		l.addSites(m)
 	}
-	for _, n := range meant {
+	for _, n := range recipients {
 		l.addPerson(messages[0], n)
 	}
 	for _, m := range messages {
@@ -127,18 +127,18 @@ func (l *list) addAsked(s state.RunStep) {
 	}
 }
 
-// addConference lists those who were called to a conference. Coming confirms it. No call has gone to
-// the people in notRung.
+// addConference lists those who were called to a conference. Joining counts as confirmation. notRung names
+// the people to whom no call could be made.
 func (l *list) addConference(id fusion.ID, notRung []string) {
-	x, err := l.v.Conference(id)
+	conference, err := l.view.Conference(id)
 	if !l.found(err) {
 		return
 	}
-	attendees, err := l.v.Attendees(id)
+	attendees, err := l.view.Attendees(id)
 	l.found(err)
 	owners := make(map[string]fusion.Number) // somebody who is called on a mobile attends under its digits
 	for _, a := range attendees {
-		contact, err := l.v.Contact(a.Unit)
+		contact, err := l.view.Contact(a.Unit)
 		l.found(err)
 		for _, digits := range contact.Mobiles {
 			owners[state.Person(0, digits)] = a.Unit
@@ -153,16 +153,16 @@ func (l *list) addConference(id fusion.ID, notRung []string) {
 			p.state = Confirmed
 		case a.Unit != 0 && slices.Contains(notRung, l.person(a.Unit).name):
 			p = unreachable(cmp.Or(l.person(a.Unit).obstacle, NoAnswer))
-		case x.End != 0 || l.live.Now-a.Called > comesWithin:
+		case conference.End != 0 || l.live.Now-a.Called > joinTimeout:
 			p = unreachable(NoAnswer)
 		}
 		if unit := cmp.Or(a.Unit, owners[a.Who]); unit != 0 {
 			l.note(unit, p)
-		} else if l.extra.add(p.state, 1); p.state == Unreachable {
+		} else if l.countedOnly.add(p.state, 1); p.state == Unreachable {
 			l.noteOther(0, a.Name, p.reason)
 		}
 	}
 }
 
-// comesWithin is how long somebody who is called to a conference has, before the step names them.
-const comesWithin = state.Millis(45_000)
+// joinTimeout is how long somebody who is called to a conference has, before the step names them.
+const joinTimeout = state.Millis(45_000)

@@ -11,8 +11,8 @@ import (
 
 func TestAStepThatOpensAGroupNamesThoseWhoCannotHearIt(t *testing.T) {
 	s := newSite(t)
-	s.member(10002, "镇长", state.PersonUnit)
-	s.member(10003, "集群电台", state.GatewayUnit)
+	s.addMember(10002, "镇长", state.PersonUnit)
+	s.addMember(10003, "集群电台", state.GatewayUnit)
 	s.do(command.ContactSet, state.Contact{Unit: 10002, Mobiles: []string{"13900000002"}})
 	s.online[sender] = true
 	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.GroupStep}}
@@ -21,7 +21,7 @@ func TestAStepThatOpensAGroupNamesThoseWhoCannotHearIt(t *testing.T) {
 	if err != nil || len(got) != 1 {
 		t.Fatal(got, err)
 	}
-	is(t, got[0], "unreachable false {0 0 0 0 0} 镇长:only_mobile")
+	wantSummary(t, got[0], "unreachable false {0 0 0 0 0} 镇长:only_mobile")
 	s.online[10002] = true
 	if got, err := s.reader().Steps([]state.RunStep{step}); err != nil || len(got) != 0 {
 		t.Errorf("everybody has a page: %+v, %v", got, err)
@@ -31,7 +31,7 @@ func TestAStepThatOpensAGroupNamesThoseWhoCannotHearIt(t *testing.T) {
 func TestAStepThatOpensAGroupNamesAMemberWhoseSiteDoesNotShareIt(t *testing.T) {
 	s := newSite(t)
 	s.enrol(2, "乙镇")
-	s.member(20100, "值班员", state.PersonUnit)
+	s.addMember(20100, "值班员", state.PersonUnit)
 	s.online[sender] = true
 	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.GroupStep}}
 	step.Result.Groups = []fusion.Number{group}
@@ -39,7 +39,7 @@ func TestAStepThatOpensAGroupNamesAMemberWhoseSiteDoesNotShareIt(t *testing.T) {
 	if err != nil || len(got) != 1 {
 		t.Fatal(got, err)
 	}
-	is(t, got[0], "unreachable false {0 0 0 0 0} 乙镇 值班员:not_shared")
+	wantSummary(t, got[0], "unreachable false {0 0 0 0 0} 乙镇 值班员:not_shared")
 	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
 	if got, err := s.reader().Steps([]state.RunStep{step}); err != nil || len(got) != 0 {
 		t.Errorf("the site shares the group: %+v, %v", got, err)
@@ -48,8 +48,8 @@ func TestAStepThatOpensAGroupNamesAMemberWhoseSiteDoesNotShareIt(t *testing.T) {
 
 func TestAStepsCallListIncludesSomebodyWithoutAnyDevice(t *testing.T) {
 	s := newSite(t)
-	s.member(10002, "镇长", state.PersonUnit)
-	s.member(10003, "巡查员", state.PersonUnit)
+	s.addMember(10002, "镇长", state.PersonUnit)
+	s.addMember(10003, "巡查员", state.PersonUnit)
 	s.online[sender] = true
 	meant := []fusion.Number{sender, 10002, 10003}
 	if got, err := s.reader().NeedTextOrCall(meant); got != nil || err != nil {
@@ -63,8 +63,8 @@ func TestAStepsCallListIncludesSomebodyWithoutAnyDevice(t *testing.T) {
 
 func TestAnOrderNamesThoseWhoHaveConfirmedOnlyItsSignal(t *testing.T) {
 	s := newSite(t)
-	s.member(10002, "村部电话", state.PersonUnit)
-	s.user(10003, "li")
+	s.addMember(10002, "村部电话", state.PersonUnit)
+	s.addUser(10003, "li")
 	order := state.RollCall{ID: s.nextID(), Group: group, Order: "撤离", Called: []state.RollEntry{
 		{Unit: 10002, State: state.RollAnswered, How: state.RollByKey},
 		{Unit: 10003, State: state.RollAnswered, How: state.RollByKey},

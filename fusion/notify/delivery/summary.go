@@ -124,7 +124,7 @@ type Summary struct {
 	State State     `json:"state"`          // the worst of all people and sites
 	// NeedsConfirmation says that a delivery alone isn't enough.
 	NeedsConfirmation bool        `json:"needs_confirmation,omitempty"`
-	Done              bool        `json:"done"` // everybody has said so; only this may be shown in green
+	Done              bool        `json:"done"` // all receipts have come; only then may it be shown in green
 	People            Counts      `json:"people"`
 	Sites             Counts      `json:"sites"`
 	Unreached         []Unreached `json:"unreached"`      // sites first

@@ -19,13 +19,13 @@ type Alarms struct {
 	newID      func() fusion.ID
 	sound      func(state.Alert)
 	log        *slog.Logger
-	raised     chan alarm    // has room for all that are being recorded
+	raised     chan alarm    // buffered for maxAlarms, so sending never blocks
 	backlogged chan struct{} // the backlog has a device that hasn't sounded yet
 
-	mu        sync.Mutex
-	recording map[string]bool // the alarms that are being recorded
-	backlog   backlog         // the alarms beyond maxAlarms
-	left      []alarm         // those that weren't recorded when Run ended
+	mu         sync.Mutex
+	inFlight   map[string]bool // keys of the alarms that are being recorded
+	backlog    backlog         // the alarms beyond maxAlarms
+	unrecorded []alarm         // those that were left when Run ended
 }
 
 // Record is what Alarms need of the site's record. cluster.Node implements it.
@@ -43,18 +43,18 @@ type alarm struct {
 }
 
 const (
-	maxAlarms     = 1024             // alarms that are being recorded at once
-	soundAfter    = time.Second      // an alert sounds if it isn't recorded by then
-	alarmAgain    = time.Second      // wait before the second attempt, doubled after each
-	alarmAgainMax = 30 * time.Second // each attempt also tells consoles that have connected since
-	alarmWithin   = 30 * time.Second // limits each attempt
+	maxAlarms       = 1024             // alarms that are being recorded at once
+	soundAfter      = time.Second      // an alert sounds if it isn't recorded by then
+	firstRetryPause = time.Second      // wait before the second attempt, doubled after each
+	maxRetryPause   = 30 * time.Second // each attempt also tells consoles that have connected since
+	attemptTimeout  = 30 * time.Second
 )
 
 // NewAlarms makes Alarms. sound lets an alert sound at this node's consoles.
 func NewAlarms(r Record, newID func() fusion.ID, sound func(state.Alert), log *slog.Logger) *Alarms {
 	return &Alarms{
 		record: r, newID: newID, sound: sound, log: log,
-		raised: make(chan alarm, maxAlarms), backlogged: make(chan struct{}, 1), recording: make(map[string]bool),
+		raised: make(chan alarm, maxAlarms), backlogged: make(chan struct{}, 1), inFlight: make(map[string]bool),
 	}
 }
 
@@ -71,9 +71,9 @@ func (a *Alarms) add(device string, x alarm) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch {
-	case a.recording[x.key]:
-	case len(a.recording) < maxAlarms:
-		a.recording[x.key] = true
+	case a.inFlight[x.key]:
+	case len(a.inFlight) < maxAlarms:
+		a.inFlight[x.key] = true
 		a.raised <- x
 	default:
 		a.backlog.add(device, x, a.newID)
@@ -104,7 +104,7 @@ func (a *Alarms) Run(ctx context.Context) error {
 	}
 }
 
-// soundBacklog shows the devices that are new in the backlog, since their turn may be far off.
+// soundBacklog sounds the alarms of devices that are new in the backlog, since recording them may take long.
 func (a *Alarms) soundBacklog() {
 	a.mu.Lock()
 	fresh := a.backlog.takeUnheard()
@@ -119,26 +119,26 @@ func (a *Alarms) soundBacklog() {
 // work records an alarm, and then those of the backlog.
 func (a *Alarms) work(ctx context.Context, x alarm) {
 	for more := true; more; {
-		a.keep(ctx, x)
+		a.recordWithRetries(ctx, x)
 		a.mu.Lock()
-		delete(a.recording, x.key)
+		delete(a.inFlight, x.key)
 		if x, more = a.backlog.next(); more {
-			a.recording[x.key] = true
+			a.inFlight[x.key] = true
 		}
 		a.mu.Unlock()
 	}
 }
 
-func (a *Alarms) keep(ctx context.Context, x alarm) {
+func (a *Alarms) recordWithRetries(ctx context.Context, x alarm) {
 	alert := x.alert()
 	if alert.Raised = x.at; alert.ID.IsZero() {
 		alert.ID = a.newID()
 	}
-	for wait := alarmAgain; !a.try(ctx, &alert); wait = min(2*wait, alarmAgainMax) {
+	for wait := firstRetryPause; !a.try(ctx, &alert); wait = min(2*wait, maxRetryPause) {
 		if !jobs.Pause(ctx, wait) {
 			if !a.try(ctx, &alert) {
 				a.log.Error("this node stops, and an alarm is not recorded", "unit", alert.Unit, "text", alert.Text)
-				a.leave(alarm{x.key, x.at, func() state.Alert { return alert }})
+				a.addUnrecorded(alarm{x.key, x.at, func() state.Alert { return alert }})
 			}
 			return
 		}
@@ -148,11 +148,11 @@ func (a *Alarms) keep(ctx context.Context, x alarm) {
 // try reports whether the record or the outbox has the alert now. If not, the alert sounds.
 func (a *Alarms) try(ctx context.Context, alert *state.Alert) bool {
 	shown := *alert
-	late := time.AfterFunc(soundAfter, func() { a.sound(shown) })
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), alarmWithin)
+	soundTimer := time.AfterFunc(soundAfter, func() { a.sound(shown) })
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), attemptTimeout)
 	defer cancel()
 	held, err := a.write(ctx, alert)
-	if late.Stop() && (held || err != nil) {
+	if soundTimer.Stop() && (held || err != nil) {
 		a.sound(shown)
 	}
 	if err != nil {
@@ -164,7 +164,7 @@ func (a *Alarms) try(ctx context.Context, alert *state.Alert) bool {
 // write writes an alert into the record, or into the outbox if there is no quorum. After a refusal it changes
 // the alert so that another attempt can succeed.
 func (a *Alarms) write(ctx context.Context, alert *state.Alert) (held bool, err error) {
-	if err := fit(a.record, alert); err != nil {
+	if err := sanitise(a.record, alert); err != nil {
 		return false, err
 	}
 	cmd, err := a.record.Command(command.AlertRaise, alert.ID, "system", *alert)
@@ -181,9 +181,9 @@ func (a *Alarms) write(ctx context.Context, alert *state.Alert) (held bool, err 
 	return false, err
 }
 
-// fit removes what the record would refuse from an alert. It returns an error if the unit is unknown and the
-// site's version still refuses an alert for that.
-func fit(r state.Record, a *state.Alert) error {
+// sanitise removes what the record would refuse from an alert. It returns an error if the unit is unknown and
+// the site's version still refuses an alert for that.
+func sanitise(r state.Record, a *state.Alert) error {
 	return r.View(func(v *state.View) error {
 		version, err := v.ClusterVersion()
 		if err != nil {

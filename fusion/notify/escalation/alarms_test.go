@@ -17,12 +17,12 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
-// alertRecord is a record that refuses alerts while err is set, and a console.
+// alertRecord is a record that refuses alerts while err is set. It also collects the alerts that sound.
 type alertRecord struct {
 	*memstate.Record
 	mu      sync.Mutex
 	err     error
-	slow    time.Duration
+	delay   time.Duration
 	held    bool
 	written []state.Alert
 	sounded []state.Alert
@@ -30,21 +30,21 @@ type alertRecord struct {
 
 func newAlertRecord(t *testing.T, err error) *alertRecord {
 	t.Helper()
-	r, bad := memstate.New()
-	if bad == nil {
-		bad = r.Do(command.UnitSet, state.Unit{Number: 10821, Name: "李强", Kind: state.PersonUnit})
+	r, setupErr := memstate.New()
+	if setupErr == nil {
+		setupErr = r.Do(command.UnitSet, state.Unit{Number: 10821, Name: "李强", Kind: state.PersonUnit})
 	}
-	if bad != nil {
-		t.Fatal(bad)
+	if setupErr != nil {
+		t.Fatal(setupErr)
 	}
 	return &alertRecord{Record: r, err: err}
 }
 
 func (r *alertRecord) ProposeOrHold(_ context.Context, cmd command.Command) (res state.Result, held bool, err error) {
 	r.mu.Lock()
-	slow := r.slow
+	delay := r.delay
 	r.mu.Unlock()
-	time.Sleep(slow)
+	time.Sleep(delay)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.err == nil {
@@ -62,10 +62,10 @@ func (r *alertRecord) sound(a state.Alert) {
 	r.sounded = append(r.sounded, a)
 }
 
-func (r *alertRecord) become(err error, slow time.Duration, held bool) {
+func (r *alertRecord) setBehaviour(err error, delay time.Duration, held bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.err, r.slow, r.held = err, slow, held
+	r.err, r.delay, r.held = err, delay, held
 }
 
 // all returns the alerts that were written and sounded so far.
@@ -110,8 +110,8 @@ func TestARadiosAlarmIsTriedUntilItIsRecorded(t *testing.T) {
 				}
 				time.Sleep(10 * time.Minute)
 				a.Raise("radio 10821", alertWith(0)) // the radio repeats it
-				r.become(nil, 0, false)
-				time.Sleep(alarmAgainMax)
+				r.setBehaviour(nil, 0, false)
+				time.Sleep(maxRetryPause)
 				synctest.Wait()
 				if written, _ := r.all(); len(written) != 1 || written[0].ID != sounded[0].ID || written[0].Raised != pressed {
 					t.Errorf("recorded: %+v", written)
@@ -129,20 +129,20 @@ func TestAnAlarmSoundsWhileTheRecordIsSlow(t *testing.T) {
 		a.Raise("1", alertWith(1))
 		synctest.Wait()
 		if written, sounded := r.all(); len(written) != 1 || len(sounded) != 0 {
-			t.Errorf("a healthy site: %+v, %+v", written, sounded)
+			t.Errorf("with a fast record: written %+v, sounded %+v", written, sounded)
 		}
-		r.become(nil, 10*time.Second, false)
+		r.setBehaviour(nil, 10*time.Second, false)
 		a.Raise("2", alertWith(2))
 		time.Sleep(2 * soundAfter)
 		if _, sounded := r.all(); len(sounded) != 1 {
-			t.Errorf("a slow one: %+v", sounded)
+			t.Errorf("with a slow record: sounded %+v, want one alert", sounded)
 		}
 		time.Sleep(10 * time.Second)
-		r.become(nil, 0, true)
+		r.setBehaviour(nil, 0, true)
 		a.Raise("3", alertWith(3))
 		time.Sleep(time.Minute)
 		if written, sounded := r.all(); len(sounded) != 2 || len(written) != 3 {
-			t.Errorf("the outbox has it: %+v, %+v", written, sounded)
+			t.Errorf("with an alert held in the outbox: written %+v, sounded %+v", written, sounded)
 		}
 	})
 }
@@ -187,8 +187,8 @@ func TestEveryDeviceOfAFloodOfAlarmsSoundsAndIsRecorded(t *testing.T) {
 		if _, sounded := r.all(); len(texts(sounded)) != devices || len(a.backlog.order) != devices-maxAlarms {
 			t.Errorf("%d devices sound, and the backlog has %d entries", len(texts(sounded)), len(a.backlog.order))
 		}
-		r.become(nil, 0, false)
-		time.Sleep(alarmAgainMax)
+		r.setBehaviour(nil, 0, false)
+		time.Sleep(maxRetryPause)
 		written, _ := r.all()
 		if got := texts(written); len(written) != devices || len(got) != devices || !got["记录仪（共告警 5000 次）"] {
 			t.Errorf("%d alerts of %d devices are recorded", len(written), len(got))
@@ -199,28 +199,29 @@ func TestEveryDeviceOfAFloodOfAlarmsSoundsAndIsRecorded(t *testing.T) {
 func TestAnAlertFitsTheRecord(t *testing.T) {
 	r := newAlertRecord(t, nil)
 	a := state.Alert{Unit: 10870, Group: 10009}
-	if err := fit(r, &a); fusion.FaultOf(err) != fusion.NotFound || a.Group != 0 {
+	if err := sanitise(r, &a); fusion.FaultOf(err) != fusion.NotFound || a.Group != 0 {
 		t.Errorf("%+v, %v", a, err)
 	}
 	if err := r.Do(command.GroupSet, state.Group{Number: 10001, Name: "搜救", Kind: state.TalkGroup}); err != nil {
 		t.Fatal(err)
 	}
-	if a.Unit, a.Group = 10821, 10001; fit(r, &a) != nil || a.Group != 10001 {
+	if a.Unit, a.Group = 10821, 10001; sanitise(r, &a) != nil || a.Group != 10001 {
 		t.Errorf("%+v", a)
 	}
 }
 
+// From the cluster version state.GatherSince on, an alert may name a device and an unknown unit.
 func TestAnAlarmOfAnUnknownUnitFitsASiteThatGathers(t *testing.T) {
 	r := newAlertRecord(t, nil)
 	a := state.Alert{Unit: 10821, Device: "radio 2001"}
-	if err := fit(r, &a); err != nil || a.Device != "" {
+	if err := sanitise(r, &a); err != nil || a.Device != "" {
 		t.Errorf("before the upgrade: %+v, %v", a, err)
 	}
 	if err := r.Do(command.VersionRaise, state.VersionChange{Version: state.GatherSince}); err != nil {
 		t.Fatal(err)
 	}
 	a = state.Alert{Unit: 10870, Device: "radio 2001"}
-	if err := fit(r, &a); err != nil || a.Device == "" {
+	if err := sanitise(r, &a); err != nil || a.Device == "" {
 		t.Errorf("%+v, %v", a, err)
 	}
 }
@@ -234,7 +235,7 @@ func TestAnAlarmOnAFullDiskIsRecordedAfterTheServerHasStartedOver(t *testing.T) 
 		time.Sleep(time.Minute)
 		stop()
 
-		r.become(nil, 0, false)
+		r.setBehaviour(nil, 0, false)
 		second, stop := r.run(t)
 		defer stop()
 		second.Resume(first.Unrecorded())

@@ -9,31 +9,31 @@ import (
 
 // backlog holds the alarms that wait for their turn, as one entry for each device. The zero value is empty.
 type backlog struct {
-	devices map[string]*gathered
+	devices map[string]*mergedAlarm
 	order   []string // the devices, the oldest first
 	unheard []alarm  // the first alarms of the devices that haven't sounded yet
 }
 
-// gathered stands for all alarms of a device: the time of the first, and the details of the latest.
-type gathered struct {
+// mergedAlarm stands for all alarms of a device: the time of the first, and the details of the latest.
+type mergedAlarm struct {
 	alarm
 	id    fusion.ID // the alert is recorded under the ID with which it has sounded
 	count int
 }
 
 func (b *backlog) add(device string, x alarm, newID func() fusion.ID) {
-	if g := b.devices[device]; g != nil {
-		if x.key != g.key {
-			g.count++
+	if m := b.devices[device]; m != nil {
+		if x.key != m.key {
+			m.count++
 		}
-		g.key, g.alert = x.key, x.alert
+		m.key, m.alert = x.key, x.alert
 		return
 	}
 	if b.devices == nil {
-		b.devices = make(map[string]*gathered)
+		b.devices = make(map[string]*mergedAlarm)
 	}
-	g := &gathered{alarm: x, id: newID(), count: 1}
-	b.devices[device], b.order, b.unheard = g, append(b.order, device), append(b.unheard, g.asOne())
+	m := &mergedAlarm{alarm: x, id: newID(), count: 1}
+	b.devices[device], b.order, b.unheard = m, append(b.order, device), append(b.unheard, m.asAlarm())
 }
 
 // next removes the device that has waited longest, and returns its alarm.
@@ -41,10 +41,10 @@ func (b *backlog) next() (alarm, bool) {
 	if len(b.order) == 0 {
 		return alarm{}, false
 	}
-	g := b.devices[b.order[0]]
+	m := b.devices[b.order[0]]
 	delete(b.devices, b.order[0])
 	b.order = b.order[1:]
-	return g.asOne(), true
+	return m.asAlarm(), true
 }
 
 func (b *backlog) takeUnheard() []alarm {
@@ -53,11 +53,11 @@ func (b *backlog) takeUnheard() []alarm {
 	return list
 }
 
-func (g gathered) asOne() alarm {
-	return alarm{g.key, g.at, func() state.Alert {
-		a := g.alert()
-		if a.ID = g.id; g.count > 1 {
-			a.Text += fmt.Sprintf("（共告警 %d 次）", g.count)
+func (m mergedAlarm) asAlarm() alarm {
+	return alarm{m.key, m.at, func() state.Alert {
+		a := m.alert()
+		if a.ID = m.id; m.count > 1 {
+			a.Text += fmt.Sprintf("（共告警 %d 次）", m.count)
 		}
 		return a
 	}}

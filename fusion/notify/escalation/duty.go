@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	// dutyEvery is how soon a duty telephone rings again if it didn't answer, was busy or not registered.
-	dutyEvery = 10 * time.Second
-	// dutyGather is how long due alerts are collected: thousands may come due in the same second.
-	dutyGather = time.Second
+	// ringInterval is how soon a duty telephone rings again if it didn't answer, was busy or not registered.
+	ringInterval = 10 * time.Second
+	// batchPause is how long due alerts are collected: thousands may come due in the same second.
+	batchPause = time.Second
 )
 
 // DutyDeps are the functions that a DutyRinger needs.
@@ -42,13 +42,13 @@ type DutyRinger struct {
 
 // dutyPhone remembers what a telephone was rung for.
 type dutyPhone struct {
-	last        ringing
-	why         string                // why the last call failed; empty if it didn't
-	lastByAlert map[fusion.ID]ringing // the last call for each alert that is still due
+	last        dutyCall
+	lastFailure string                 // why the last call failed; empty if it didn't
+	lastByAlert map[fusion.ID]dutyCall // the last call for each alert that is still due
 }
 
-// ringing is a call to a duty telephone.
-type ringing struct {
+// dutyCall is a call to a duty telephone.
+type dutyCall struct {
 	call fusion.ID
 	at   time.Time
 }
@@ -66,9 +66,9 @@ func (d *DutyRinger) Ring(context.Context, state.Alert) error {
 
 // Run rings until ctx ends.
 func (d *DutyRinger) Run(ctx context.Context) error {
-	for range jobs.EveryOrPoked(ctx, dutyEvery, d.poke) {
+	for range jobs.EveryOrPoked(ctx, ringInterval, d.poke) {
 		d.round()
-		if !jobs.Pause(ctx, dutyGather) {
+		if !jobs.Pause(ctx, batchPause) {
 			return nil
 		}
 	}
@@ -85,56 +85,56 @@ func (d *DutyRinger) round() {
 		return // the next round reads again
 	}
 	alerts = slices.DeleteFunc(alerts, func(a state.Alert) bool { return a.State != state.AlertRaised || a.Stage < DutyPhone })
-	still := make(map[fusion.Number]*dutyPhone)
+	kept := make(map[fusion.Number]*dutyPhone)
 	for _, n := range d.deps.Phones() {
 		p := d.phones[n]
 		if p == nil {
 			p = new(dutyPhone)
 		}
-		if still[n] == nil && len(alerts) > 0 { // one telephone may serve several positions
-			still[n] = p
+		if kept[n] == nil && len(alerts) > 0 { // one telephone may serve several positions
+			kept[n] = p
 			d.ring(n, p, alerts)
 		}
 	}
-	d.phones = still
+	d.phones = kept
 }
 
 // ring calls a telephone into an alert's group, unless it is ringing or rang a moment ago.
 func (d *DutyRinger) ring(phone fusion.Number, p *dutyPhone, alerts []state.Alert) {
 	now := d.deps.Now()
-	if c, live := d.deps.Call(p.last.call); live && c.Answered.IsZero() || now.Sub(p.last.at) < dutyEvery {
+	if c, active := d.deps.Call(p.last.call); active && c.Answered.IsZero() || now.Sub(p.last.at) < ringInterval {
 		return
 	}
 	a, due := d.next(p, alerts)
 	if !due {
 		return
 	}
-	p.last = ringing{call: d.deps.NewID(), at: now}
+	p.last = dutyCall{call: d.deps.NewID(), at: now}
 	p.lastByAlert[a.ID] = p.last
-	why := ""
+	failure := ""
 	call := switchboard.CallRequest{ID: p.last.call, To: phone, Group: a.Group, Exercise: a.Exercise, Real: a.Exercise == ""}
 	if _, err := d.deps.Place(switchboard.User{Name: "system", Unit: a.Unit}, call); err != nil {
-		if why = err.Error(); why != p.why {
+		if failure = err.Error(); failure != p.lastFailure {
 			d.deps.Log.Warn("duty phone not rung, trying on", "alert", a.ID.String(), "phone", phone.String(),
 				"error", err)
 		}
 	}
-	p.why = why
+	p.lastFailure = failure
 }
 
 // next returns the alert that a telephone was rung for longest ago. Alerts with a call in progress are
 // skipped, so while somebody talks there about one alert, the telephone is called for the others.
 func (d *DutyRinger) next(p *dutyPhone, alerts []state.Alert) (best state.Alert, due bool) {
-	still := make(map[fusion.ID]ringing)
+	kept := make(map[fusion.ID]dutyCall)
 	for _, a := range alerts {
 		r, known := p.lastByAlert[a.ID]
 		if known {
-			still[a.ID] = r
+			kept[a.ID] = r
 		}
-		if _, live := d.deps.Call(r.call); !live && (!due || r.at.Before(still[best.ID].at)) {
+		if _, active := d.deps.Call(r.call); !active && (!due || r.at.Before(kept[best.ID].at)) {
 			best, due = a, true
 		}
 	}
-	p.lastByAlert = still
+	p.lastByAlert = kept
 	return best, due
 }

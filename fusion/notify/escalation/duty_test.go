@@ -13,29 +13,29 @@ import (
 // dutyRoom is a ringer with one duty telephone and a list of open alerts.
 type dutyRoom struct {
 	*DutyRinger
-	t      *testing.T
-	alerts []state.Alert
-	live   map[fusion.ID]switchboard.Call
-	placed []switchboard.CallRequest
-	refuse error
-	tried  int
-	logged int
-	clock  time.Time
+	t        *testing.T
+	alerts   []state.Alert
+	active   map[fusion.ID]switchboard.Call
+	placed   []switchboard.CallRequest
+	placeErr error
+	tried    int
+	logged   int
+	clock    time.Time
 }
 
 func newDutyRoom(t *testing.T, alerts ...state.Alert) *dutyRoom {
-	r := &dutyRoom{t: t, alerts: alerts, live: make(map[fusion.ID]switchboard.Call), clock: time.Unix(1e9, 0)}
+	r := &dutyRoom{t: t, alerts: alerts, active: make(map[fusion.ID]switchboard.Call), clock: time.Unix(1e9, 0)}
 	r.DutyRinger = NewDutyRinger(DutyDeps{
 		Open: func() ([]state.Alert, error) { return append([]state.Alert(nil), r.alerts...), nil }, Leads: func() bool { return true },
 		Phones: func() []fusion.Number { return []fusion.Number{10803, 10803} },
 		Place: func(_ switchboard.User, p switchboard.CallRequest) (switchboard.Call, error) {
 			r.tried++
-			if r.refuse == nil {
-				r.placed, r.live[p.ID] = append(r.placed, p), switchboard.Call{ID: p.ID}
+			if r.placeErr == nil {
+				r.placed, r.active[p.ID] = append(r.placed, p), switchboard.Call{ID: p.ID}
 			}
-			return switchboard.Call{}, r.refuse
+			return switchboard.Call{}, r.placeErr
 		},
-		Call:  func(id fusion.ID) (switchboard.Call, bool) { c, ok := r.live[id]; return c, ok },
+		Call:  func(id fusion.ID) (switchboard.Call, bool) { c, ok := r.active[id]; return c, ok },
 		NewID: func() fusion.ID { return fusion.ID{9, byte(r.tried >> 8), byte(r.tried)} }, Now: func() time.Time { return r.clock },
 		Log: slog.New(slog.NewTextHandler(r, nil)),
 	})
@@ -65,15 +65,15 @@ func TestTheDutyPhoneRingsUntilTheAlertIsAcknowledged(t *testing.T) {
 	r.expect("too early", 0, 0)
 	r.alerts[0].Stage = DutyPhone
 	r.expect("due", 0, 1)
-	r.expect("it rings", dutyEvery, 1)
-	clear(r.live)
-	r.refuse = fusion.E(fusion.Busy, "not_reachable", "")
-	r.expect("not there", dutyEvery, 1)
-	r.refuse = nil
-	r.expect("nobody answered", dutyEvery, 2)
+	r.expect("it rings", ringInterval, 1)
+	clear(r.active)
+	r.placeErr = fusion.E(fusion.Busy, "not_reachable", "")
+	r.expect("not there", ringInterval, 1)
+	r.placeErr = nil
+	r.expect("nobody answered", ringInterval, 2)
 	r.alerts[0].State = state.AlertAcknowledged
-	clear(r.live)
-	r.expect("acknowledged", dutyEvery, 2)
+	clear(r.active)
+	r.expect("acknowledged", ringInterval, 2)
 	if r.placed[0].Group != 10001 || r.placed[0].To != 10803 {
 		t.Errorf("%+v", r.placed[0])
 	}
@@ -82,13 +82,13 @@ func TestTheDutyPhoneRingsUntilTheAlertIsAcknowledged(t *testing.T) {
 func TestADutyPhoneRingsForOneAlertAtATime(t *testing.T) {
 	r := newDutyRoom(t, dueAlert(1), dueAlert(2))
 	r.expect("due", 0, 1)
-	r.expect("it rings", dutyEvery, 1)
-	clear(r.live)
-	r.expect("nobody answered: the other alert", dutyEvery, 2)
-	clear(r.live)
-	r.expect("in turn", dutyEvery, 3)
-	r.live[r.phones[10803].last.call] = switchboard.Call{Answered: r.clock}
-	r.expect("somebody speaks for one: it is called for the other", dutyEvery, 4)
+	r.expect("it rings", ringInterval, 1)
+	clear(r.active)
+	r.expect("nobody answered: the other alert", ringInterval, 2)
+	clear(r.active)
+	r.expect("in turn", ringInterval, 3)
+	r.active[r.phones[10803].last.call] = switchboard.Call{Answered: r.clock}
+	r.expect("somebody speaks for one: it is called for the other", ringInterval, 4)
 	for i, group := range []fusion.Number{10001, 10002, 10001, 10002} {
 		if got := r.placed[i].Group; got != group {
 			t.Errorf("call %d went into group %s, want %s", i, got, group)
@@ -98,10 +98,10 @@ func TestADutyPhoneRingsForOneAlertAtATime(t *testing.T) {
 
 func TestADeadDutyPhoneIsTriedOnceForThousandsOfAlerts(t *testing.T) {
 	r := newDutyRoom(t)
-	r.refuse = fusion.E(fusion.Busy, "not_reachable", "")
+	r.placeErr = fusion.E(fusion.Busy, "not_reachable", "")
 	for i := range 250 { // each comes due shortly after the previous one
 		r.alerts = append(r.alerts, dueAlert(byte(i+1)))
-		r.expect("dead", dutyEvery/100, 0)
+		r.expect("dead", ringInterval/100, 0)
 	}
 	if r.tried != 3 || r.logged != 1 {
 		t.Errorf("%d attempts and %d lines of log within 25 s, want 3 and 1", r.tried, r.logged)

@@ -58,11 +58,12 @@ func (l Ladder) next(a state.Climb) (time.Time, bool) {
 			since = a.Came
 		}
 		return time.UnixMilli(int64(since)).Add(l[a.Stage]), true
-	case a.Next == 0:
+	case a.Next == 0: // there is no further site above
 		return time.Time{}, false
-	case a.Silent:
+	case a.Silent: // the site above hasn't confirmed the alert
 		return time.UnixMilli(int64(a.Asked)).Add(l[0]), true
 	}
+	// The site above has the alert. Give it twice the whole ladder before going past it.
 	return time.UnixMilli(int64(a.Asked)).Add(2 * l[len(l)-1]), true
 }
 
@@ -87,11 +88,11 @@ type Watch struct {
 	ladder    Ladder
 	deeds     Deeds
 	poke      chan struct{}
-	firstSeen map[future]state.Millis // when this node first saw a time in the future
+	firstSeen map[futureTime]state.Millis // when this node first saw a time in the future
 }
 
-// future is a time that an alert has from a clock that was ahead.
-type future struct {
+// futureTime is a time that an alert has from a clock that was ahead.
+type futureTime struct {
 	alert fusion.ID
 	at    state.Millis
 }
@@ -136,7 +137,7 @@ func (w *Watch) handleDue(ctx context.Context) time.Duration {
 		return retryAfter
 	}
 	now := w.deeds.Now()
-	w.correct(open, state.Millis(now.UnixMilli()))
+	w.clampFutureTimes(open, state.Millis(now.UnixMilli()))
 	due, wait := w.ladder.Step(now, open)
 	for _, d := range due {
 		w.act(ctx, d)
@@ -150,35 +151,35 @@ func (w *Watch) handleDue(ctx context.Context) time.Duration {
 	return min(wait, maxCheckInterval)
 }
 
-// correct replaces times in the future, for which an alert would wait too long, by the time when this node
-// first saw them.
-func (w *Watch) correct(open []state.Climb, now state.Millis) {
-	met := make(map[future]state.Millis)
+// clampFutureTimes replaces times in the future, for which an alert would wait too long, by the time when
+// this node first saw them.
+func (w *Watch) clampFutureTimes(open []state.Climb, now state.Millis) {
+	seen := make(map[futureTime]state.Millis)
 	for i := range open {
 		a := &open[i]
 		for _, at := range []*state.Millis{&a.Raised, &a.Came, &a.Asked} {
 			if *at <= now {
 				continue
 			}
-			k := future{a.ID, *at}
-			met[k] = cmp.Or(w.firstSeen[k], now)
-			*at = met[k]
+			k := futureTime{a.ID, *at}
+			seen[k] = cmp.Or(w.firstSeen[k], now)
+			*at = seen[k]
 		}
 	}
-	w.firstSeen = met
+	w.firstSeen = seen
 }
 
 func (w *Watch) act(ctx context.Context, d Due) {
-	deed := func(context.Context, state.Alert) error { return nil }
+	action := func(context.Context, state.Alert) error { return nil }
 	switch d.Stage {
 	case Consoles:
 	case DutyPhone:
-		deed = w.deeds.RingDutyPhones
+		action = w.deeds.RingDutyPhones
 	default:
-		deed = w.deeds.CallParent
+		action = w.deeds.CallParent
 	}
 	log := w.deeds.Log.With("alert", d.Alert.ID.String(), "stage", d.Stage)
-	if err := deed(ctx, d.Alert); err != nil {
+	if err := action(ctx, d.Alert); err != nil {
 		log.Error("alert not carried on", "error", err)
 	}
 	if err := w.deeds.Escalate(ctx, d.Alert.ID, d.Stage); err != nil {

@@ -15,16 +15,16 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-var usual = escalation.Ladder{15 * time.Second, 30 * time.Second, time.Minute}
+var defaultLadder = escalation.Ladder{15 * time.Second, 30 * time.Second, time.Minute}
 
 func TestTheLadderIsClimbedOnceEvenThroughARestart(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		began := time.Now()
 		var mu sync.Mutex
 		a := state.Climb{Alert: state.Alert{ID: fusion.ID{1}, State: state.AlertRaised, Raised: state.Millis(began.UnixMilli())}}
-		var deeds []string
+		var events []string
 		note := func(what string) {
-			deeds = append(deeds, time.Since(began).Round(time.Second).String()+" "+what)
+			events = append(events, time.Since(began).Round(time.Second).String()+" "+what)
 		}
 		d := escalation.Deeds{
 			Open:  func() ([]state.Climb, error) { mu.Lock(); defer mu.Unlock(); return []state.Climb{a}, nil },
@@ -43,27 +43,28 @@ func TestTheLadderIsClimbedOnceEvenThroughARestart(t *testing.T) {
 		run := func(until time.Duration) {
 			ctx, cancel := context.WithTimeout(t.Context(), until-time.Since(began))
 			defer cancel()
-			if err := escalation.NewWatch(usual, d).Run(ctx); err != nil {
+			if err := escalation.NewWatch(defaultLadder, d).Run(ctx); err != nil {
 				t.Error(err)
 			}
 		}
 		run(40 * time.Second)
 		run(3 * time.Minute)
 		want := []string{"15s stage", "30s phones", "30s stage", "1m0s parent", "1m0s stage"}
-		if !slices.Equal(deeds, want) {
-			t.Errorf("%q", deeds)
+		if !slices.Equal(events, want) {
+			t.Errorf("%q", events)
 		}
 	})
 }
 
 func TestATakenAlertClimbsNoFurther(t *testing.T) {
-	l := usual
+	l := defaultLadder
 	now := time.Unix(1e9, 0)
 	old := state.Millis(now.Add(-time.Hour).UnixMilli())
 	due, wait := l.Step(now, climbs(state.Alert{State: state.AlertAcknowledged, Raised: old}, state.Alert{State: state.AlertRaised, Raised: old, Stage: 3}))
 	if len(due) != 0 || wait != 0 {
 		t.Errorf("%v %v", due, wait)
 	}
+	// Untaken alerts do climb: the old one is due, and the new one will be in 10 s.
 	due, wait = l.Step(now, climbs(state.Alert{State: state.AlertRaised, Raised: old}, state.Alert{State: state.AlertRaised, Raised: state.Millis(now.Add(-5 * time.Second).UnixMilli())}))
 	if len(due) != 1 || due[0].Stage != escalation.Consoles || wait != 10*time.Second {
 		t.Errorf("%v %v", due, wait)
@@ -79,21 +80,21 @@ func climbs(all ...state.Alert) (out []state.Climb) {
 
 func TestASiteAboveIsClimbedOverWhenItIsSilentAndWaitedForWhenItIsNot(t *testing.T) {
 	now := time.Unix(1e9, 0)
-	before := func(d time.Duration) state.Millis { return state.Millis(now.Add(-d).UnixMilli()) }
-	a := state.Climb{Alert: state.Alert{State: state.AlertRaised, Raised: before(time.Hour), Came: before(10 * time.Second)}, Next: 1}
-	if due, wait := usual.Step(now, []state.Climb{a}); len(due) != 0 || wait != 5*time.Second {
+	ago := func(d time.Duration) state.Millis { return state.Millis(now.Add(-d).UnixMilli()) }
+	a := state.Climb{Alert: state.Alert{State: state.AlertRaised, Raised: ago(time.Hour), Came: ago(10 * time.Second)}, Next: 1}
+	if due, wait := defaultLadder.Step(now, []state.Climb{a}); len(due) != 0 || wait != 5*time.Second {
 		t.Errorf("an old alert that has just come: %v, %v", due, wait)
 	}
-	a.Stage, a.Asked = escalation.Parent, before(20*time.Second)
-	if due, wait := usual.Step(now, []state.Climb{a}); len(due) != 0 || wait != 100*time.Second {
+	a.Stage, a.Asked = escalation.Parent, ago(20*time.Second)
+	if due, wait := defaultLadder.Step(now, []state.Climb{a}); len(due) != 0 || wait != 100*time.Second {
 		t.Errorf("the site above has it: %v, %v", due, wait)
 	}
 	a.Silent = true
-	if due, _ := usual.Step(now, []state.Climb{a}); len(due) != 1 || due[0].Stage != escalation.Parent+1 {
+	if due, _ := defaultLadder.Step(now, []state.Climb{a}); len(due) != 1 || due[0].Stage != escalation.Parent+1 {
 		t.Errorf("the site above says nothing: %v", due)
 	}
 	a.Next = 0
-	if due, wait := usual.Step(now, []state.Climb{a}); len(due) != 0 || wait != 0 {
+	if due, wait := defaultLadder.Step(now, []state.Climb{a}); len(due) != 0 || wait != 0 {
 		t.Errorf("nobody is above: %v, %v", due, wait)
 	}
 }
@@ -111,7 +112,7 @@ func TestAnAlertFromAClockThatWasAheadStillClimbs(t *testing.T) {
 			Escalate: func(context.Context, fusion.ID, uint8) error { after = time.Since(began); cancel(); return nil },
 			Now:      time.Now, Log: slog.New(slog.DiscardHandler),
 		}
-		if err := escalation.NewWatch(usual, d).Run(ctx); err != nil || after != usual[0] {
+		if err := escalation.NewWatch(defaultLadder, d).Run(ctx); err != nil || after != defaultLadder[0] {
 			t.Errorf("consoles sound after %v, %v", after, err)
 		}
 	})

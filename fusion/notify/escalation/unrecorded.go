@@ -3,11 +3,11 @@ package escalation
 // Unrecorded holds the alarms that weren't recorded when their Alarms stopped.
 type Unrecorded struct{ alarms []alarm }
 
-// Unrecorded returns the alarms for the Alarms that follow these in the same process. Run must have returned.
+// Unrecorded returns the alarms to pass to Resume of the next Alarms in this process. Run must have returned.
 func (a *Alarms) Unrecorded() Unrecorded {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return Unrecorded{a.left}
+	return Unrecorded{a.unrecorded}
 }
 
 // Resume raises earlier alarms again, with their times and IDs.
@@ -17,8 +17,8 @@ func (a *Alarms) Resume(u Unrecorded) {
 	}
 }
 
-func (a *Alarms) leave(x alarm) {
+func (a *Alarms) addUnrecorded(x alarm) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.left = append(a.left, x)
+	a.unrecorded = append(a.unrecorded, x)
 }

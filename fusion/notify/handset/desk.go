@@ -22,7 +22,7 @@ type Config struct {
 	Name   string        `yaml:"-"`     // the gateway's name
 	By     string        `yaml:"-"`     // how people see it: 短信, 北斗
 	Via    string        `yaml:"-"`     // the same for package presence: satellite, beidou
-	Unit   fusion.Number `yaml:"unit"`  // in whose name strangers write; 0: in nobody's
+	Unit   fusion.Number `yaml:"unit"`  // the sender of strangers' messages; 0: none
 	Inbox  fusion.Number `yaml:"inbox"` // gets the texts; 0: Deps.Inbox
 	People []Person      `yaml:"handsets"`
 }
@@ -54,7 +54,7 @@ type Deps struct {
 
 	// Replied reports whether a text confirms a warning (see notify.Sender). It may be nil.
 	Replied func(ctx context.Context, number, text string) (bool, error)
-	// Owners returns the units that have a number in the address book. It may be nil.
+	// Owners returns the units that have the given number in the address book. It may be nil.
 	Owners func(number string) []fusion.Number
 }
 
@@ -63,7 +63,7 @@ type Text struct {
 	To, Text  string
 	Level     fusion.Precedence
 	Expires   time.Time
-	Done      func(error) // is called when it has left, or can't
+	Done      func(error) // is called when the text has been sent, or has failed
 	Delivered func(bool)  // is called if the network tells what became of it
 }
 
@@ -77,19 +77,19 @@ type Desk struct {
 	replies *lru.Cache // whether the latest texts confirmed a warning, by their IDs
 
 	mu      sync.Mutex
-	untaken []waitingText
+	pending []waitingText
 	sent    map[string]int64 // by "message unit": when it was sent or given up, in Unix seconds
 	sending map[string]bool  // being sent by the gateway now
 }
 
 const (
-	lookEvery = 2 * time.Second
-	maxAge    = 24 * time.Hour // a text is useless after a day
-	maxWork   = 256
-	// maxReplies is how many texts are remembered to know an operator's repetitions.
+	pollInterval = 2 * time.Second
+	maxAge       = 24 * time.Hour // a text is useless after a day
+	maxWork      = 256
+	// maxReplies is how many texts are remembered, to recognise those that the network delivers again.
 	maxReplies = 50_000
-	// recordWithin limits how long the record may take for one thing.
-	recordWithin = 30 * time.Second
+	// recordTimeout limits each piece of queued work.
+	recordTimeout = 30 * time.Second
 )
 
 // New makes a Desk.
@@ -113,21 +113,21 @@ func (o *Desk) Run(ctx context.Context) {
 	} else if sent != nil {
 		o.sent = sent
 	}
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case f := <-o.work:
-			within, cancel := context.WithTimeout(ctx, recordWithin)
-			if err := f(within); err != nil && ctx.Err() == nil {
+			workCtx, cancel := context.WithTimeout(ctx, recordTimeout)
+			if err := f(workCtx); err != nil && ctx.Err() == nil {
 				o.deps.Log.WarnContext(ctx, "what came from outside was not taken", "gateway", o.cfg.Name, "error", err)
 			}
 			cancel()
 		case <-tick.C:
-			_ = o.takeAgain(ctx) // the first attempt has logged the cause
-			o.findUnsent()
+			_ = o.takePending(ctx) // the first attempt has logged the cause
+			o.offerUnsent()
 		}
 	}
 }
@@ -141,8 +141,8 @@ func (o *Desk) enqueue(f func(context.Context) error) {
 	}
 }
 
-// heard returns the unit behind a number, and marks it as present. It returns 0 for a stranger.
-func (o *Desk) heard(from string) fusion.Number {
+// markPresent returns the unit behind a number, and marks it as present. It returns 0 for a stranger.
+func (o *Desk) markPresent(from string) fusion.Number {
 	unit := o.units[strings.TrimLeft(from, "0")]
 	if unit != 0 {
 		o.deps.Heard(unit, o.cfg.Via)
@@ -150,7 +150,7 @@ func (o *Desk) heard(from string) fusion.Number {
 	return unit
 }
 
-// Check reports people without a number of their own, or without a unit.
+// Check reports people whose number is invalid or a duplicate, or who have no unit.
 func (c Config) Check() error {
 	var errs []error
 	seen := make(map[string]bool)

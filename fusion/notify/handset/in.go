@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	longestText = state.MaxText - 4*state.MaxName // leaves room for the label
-	repeatSpan  = time.Minute                     // an operator repeats a delivery within this time
+	maxTextLength = state.MaxText - 4*state.MaxName // leaves room for the label
+	repeatWindow  = time.Minute                     // a network operator repeats a delivery within this time
 )
 
 // incoming is a text from outside.
@@ -47,12 +47,12 @@ func (o *Desk) TakeReply(ctx context.Context, from, text, id string) error {
 }
 
 func (o *Desk) take(ctx context.Context, x incoming) error {
-	confirmed, unknown := o.confirm(ctx, x)
+	confirmed, confirmErr := o.confirm(ctx, x)
 	if confirmed && notify.OnlyAcknowledges(x.text) {
-		o.heard(x.from)
+		o.markPresent(x.from)
 		return nil
 	}
-	return cmp.Or(unknown, o.post(ctx, x))
+	return cmp.Or(confirmErr, o.post(ctx, x))
 }
 
 // confirm reports whether a text confirms a warning. A repeated delivery gets the first one's result, or it would
@@ -62,7 +62,7 @@ func (o *Desk) confirm(ctx context.Context, x incoming) (bool, error) {
 		return false, nil
 	}
 	id := o.idOf(x)
-	if confirmed, again := o.replies.Get(id); again {
+	if confirmed, repeated := o.replies.Get(id); repeated {
 		return confirmed.(bool), nil
 	}
 	confirmed, err := o.deps.Replied(ctx, x.from, x.text)
@@ -82,12 +82,12 @@ func (o *Desk) idOf(x incoming) fusion.ID {
 // post turns a text into a message.
 func (o *Desk) post(ctx context.Context, x incoming) error {
 	var units []fusion.Number
-	if unit := o.heard(x.from); unit != 0 {
+	if unit := o.markPresent(x.from); unit != 0 {
 		units = append(units, unit)
 	} else if o.deps.Owners != nil {
 		units = o.deps.Owners(x.from)
 	}
-	x.from, x.text = notify.Label(x.from), fusion.Shorten(printable(strings.ToValidUTF8(x.text, "")), longestText)
+	x.from, x.text = notify.Label(x.from), fusion.Shorten(printable(strings.ToValidUTF8(x.text, "")), maxTextLength)
 	m, err := state.Look(o.deps.Record, func(v *state.View) (state.Message, error) { return o.message(v, x, units) })
 	if err != nil {
 		return err
@@ -103,7 +103,7 @@ func (o *Desk) post(ctx context.Context, x incoming) error {
 
 // stillUnread reports whether the same text of the same sender has just come, and nobody has read it yet.
 func (o *Desk) stillUnread(m state.Message) bool {
-	since := state.MillisOf(time.Now().Add(-repeatSpan))
+	since := state.MillisOf(time.Now().Add(-repeatWindow))
 	newest, _ := state.Find(o.deps.Record, (*state.View).Messages, state.MessageFilter{})
 	return slices.ContainsFunc(newest, func(old state.Message) bool {
 		unread := old.Outside != nil && old.Outside.ReadBy == ""
@@ -111,9 +111,9 @@ func (o *Desk) stillUnread(m state.Message) bool {
 	})
 }
 
-// Located records the position that a person's handset reports.
+// Located records the location that a person's handset reports.
 func (o *Desk) Located(from string, lat, lon, accuracy float64, at time.Time) {
-	unit := o.heard(from)
+	unit := o.markPresent(from)
 	if unit == 0 {
 		return
 	}

@@ -17,8 +17,8 @@ type waitingText struct {
 func (o *Desk) Later(from, text string) {
 	o.queue(waitingText{from, text, time.Now()})
 	select {
-	case o.work <- o.takeAgain:
-	default: // Run also looks at the queue by the clock
+	case o.work <- o.takePending:
+	default: // Run also polls the queue
 	}
 }
 
@@ -27,35 +27,35 @@ func (o *Desk) Later(from, text string) {
 func (o *Desk) queue(x waitingText) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	i := slices.IndexFunc(o.untaken, func(old waitingText) bool { return old.from == x.from })
-	if i < 0 || len(o.untaken) < maxWork {
-		o.untaken = append(o.untaken, x)
+	i := slices.IndexFunc(o.pending, func(old waitingText) bool { return old.from == x.from })
+	if i < 0 || len(o.pending) < maxWork {
+		o.pending = append(o.pending, x)
 		return
 	}
-	if old := o.untaken[i].text; strings.Contains(old, x.text) {
+	if old := o.pending[i].text; strings.Contains(old, x.text) {
 		x.text = old
 	} else {
 		x.text = old + "\n" + x.text
 	}
-	for len(x.text) > longestText && strings.Contains(x.text, "\n") { // the oldest lines make room
+	for len(x.text) > maxTextLength && strings.Contains(x.text, "\n") { // the oldest lines make room
 		_, x.text, _ = strings.Cut(x.text, "\n")
 	}
-	o.untaken[i] = x
+	o.pending[i] = x
 }
 
-// takeAgain tries the queued texts, and returns the last error.
-func (o *Desk) takeAgain(ctx context.Context) (failed error) {
-	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+// takePending tries the queued texts, and returns the last error.
+func (o *Desk) takePending(ctx context.Context) (lastErr error) {
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	o.mu.Lock()
-	waiting := o.untaken
-	o.untaken = nil
+	waiting := o.pending
+	o.pending = nil
 	o.mu.Unlock()
 	for _, x := range waiting {
 		if err := o.Take(ctx, x.from, x.text, x.at); err != nil && time.Since(x.at) <= maxAge {
 			o.queue(x)
-			failed = err
+			lastErr = err
 		}
 	}
-	return failed
+	return lastErr
 }

@@ -21,7 +21,7 @@ var (
 func (o *Desk) message(v *state.View, x incoming, units []fusion.Number) (m state.Message, err error) {
 	site, err1 := v.Site()
 	version, err2 := v.ClusterVersion()
-	to, err3 := o.readers(v)
+	to, err3 := o.recipients(v)
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return m, err
 	}
@@ -51,7 +51,7 @@ func (o *Desk) message(v *state.View, x incoming, units []fusion.Number) (m stat
 	return m, nil
 }
 
-// sender returns the first of some units that may write, or 0, and the names of all that exist.
+// sender returns the first of the units that isn't revoked, or 0, and the names of all that exist.
 func sender(v *state.View, units []fusion.Number) (from fusion.Number, names []string) {
 	for _, n := range units {
 		u, err := v.Unit(n)
@@ -68,10 +68,10 @@ func sender(v *state.View, units []fusion.Number) (from fusion.Number, names []s
 	return from, names
 }
 
-// readers returns the inbox for texts. If that doesn't exist, they go to the dispatchers themselves.
-func (o *Desk) readers(v *state.View) (to []fusion.Number, err error) {
-	usual, _ := o.deps.Inbox()
-	for _, inbox := range []fusion.Number{o.cfg.Inbox, usual} {
+// recipients returns the inbox for texts. If that doesn't exist, they go to the dispatchers themselves.
+func (o *Desk) recipients(v *state.View) (to []fusion.Number, err error) {
+	defaultInbox, _ := o.deps.Inbox()
+	for _, inbox := range []fusion.Number{o.cfg.Inbox, defaultInbox} {
 		if kind, err := v.KindOf(inbox); kind != "" || err != nil {
 			return []fusion.Number{inbox}, err
 		}

@@ -20,8 +20,8 @@ func expires(m state.Message) time.Time {
 	return time.UnixMilli(int64(m.At)).Add(life)
 }
 
-// findUnsent finds messages that the people behind the gateway haven't received.
-func (o *Desk) findUnsent() {
+// offerUnsent gives the gateway the messages that its people haven't been sent yet.
+func (o *Desk) offerUnsent() {
 	for _, p := range o.cfg.People {
 		list, err := state.Look(o.deps.Record, func(v *state.View) ([]state.Message, error) {
 			return v.Messages(state.MessageFilter{With: p.Unit, Since: state.Millis(time.Now().Add(-maxAge).UnixMilli())})
@@ -78,8 +78,8 @@ func (o *Desk) recordResult(key string, m state.Message, err error) {
 	maps.DeleteFunc(o.sent, func(_ string, at int64) bool { return time.Since(time.Unix(at, 0)) > 2*maxAge })
 	sent := maps.Clone(o.sent)
 	o.mu.Unlock()
-	if bad := o.deps.Sent.Save(sent); bad != nil {
-		o.deps.Log.Warn("a restart may send a text twice", "gateway", o.cfg.Name, "error", bad)
+	if saveErr := o.deps.Sent.Save(sent); saveErr != nil {
+		o.deps.Log.Warn("a restart may send a text twice", "gateway", o.cfg.Name, "error", saveErr)
 	}
 	if err != nil {
 		o.deps.Log.Warn("a text did not leave", "gateway", o.cfg.Name, "message", m.ID.String(), "error", err)

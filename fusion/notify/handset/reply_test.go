@@ -18,20 +18,20 @@ import (
 )
 
 const (
-	warden fusion.Number = fusion.FirstInBook
-	wife   fusion.Number = fusion.FirstInBook + 1
-	thief  fusion.Number = 10003
-	inbox  fusion.Number = 10901
+	warden  fusion.Number = fusion.FirstInBook
+	wife    fusion.Number = fusion.FirstInBook + 1 // shares the number "twice" with the warden
+	revoked fusion.Number = 10003
+	inbox   fusion.Number = 10901
 )
 
 // county is a real record with a gateway that has the default settings.
 type county struct {
 	*Desk
-	t       *testing.T
-	mu      sync.Mutex
-	memory  *kv.Memory
-	changes uint64
-	down    error
+	t        *testing.T
+	mu       sync.Mutex
+	memory   *kv.Memory
+	changes  uint64
+	writeErr error
 }
 
 func newCounty(t *testing.T, version uint32) *county {
@@ -41,8 +41,8 @@ func newCounty(t *testing.T, version uint32) *county {
 	c.must(command.PositionSet, state.Position{Number: inbox, Name: "值班席"})
 	c.must(command.UnitSet, state.Unit{Number: warden, Name: "王网格", Kind: state.PersonUnit})
 	c.must(command.UnitSet, state.Unit{Number: wife, Name: "李大姐", Kind: state.PersonUnit})
-	c.must(command.UnitSet, state.Unit{Number: thief, Name: "赵停用", Kind: state.PersonUnit, Revoked: true})
-	book := map[string][]fusion.Number{"known": {warden}, "twice": {warden, wife}, "revoked": {thief}, "deleted": {10009}}
+	c.must(command.UnitSet, state.Unit{Number: revoked, Name: "赵停用", Kind: state.PersonUnit, Revoked: true})
+	book := map[string][]fusion.Number{"known": {warden}, "twice": {warden, wife}, "revoked": {revoked}, "deleted": {10009}}
 	c.Desk = New(Config{Name: "sms", By: "短信"}, Deps{
 		Record: c, Log: slog.New(slog.DiscardHandler),
 		Inbox:   func() (fusion.Number, bool) { return inbox, true },
@@ -66,7 +66,7 @@ func (c *county) WriteOrHold(_ context.Context, t command.Type, id fusion.ID, pa
 		id = id.Derive(fmt.Sprint(c.changes))
 	}
 	cmd, err := command.New(t, id, c.changes<<16, time.Now().UnixMilli(), "zhang", payload)
-	if err = errors.Join(err, c.down); err != nil {
+	if err = errors.Join(err, c.writeErr); err != nil {
 		return err
 	}
 	res, _, err := state.New().Apply(c.memory, cmd, 0)
@@ -83,8 +83,8 @@ func (c *county) must(t command.Type, payload any) {
 	}
 }
 
-// write sends a text twice, as gateways do, and returns all messages, the newest first.
-func (c *county) write(from, text string) []state.Message {
+// receive sends a text twice, as gateways do, and returns all messages, the newest first.
+func (c *county) receive(from, text string) []state.Message {
 	c.t.Helper()
 	at := time.Now()
 	if err := errors.Join(c.Take(c.t.Context(), from, text, at), c.Take(c.t.Context(), from, text, at)); err != nil {
@@ -113,7 +113,7 @@ func TestACallForHelpIsKeptWhoeverSendsIt(t *testing.T) {
 		"deleted":  {0, "", "deleted"},
 		"stranger": {0, "", "stranger"},
 	} {
-		got := newCounty(t, state.OutsideSince).write(number, "救命\f")
+		got := newCounty(t, state.OutsideSince).receive(number, "救命\f")
 		if len(got) != 1 || got[0].From != want.from || got[0].Outside.Name != want.name ||
 			got[0].Text != "【短信 "+want.label+" 未鉴权】救命" || got[0].Precedence != fusion.Immediate {
 			t.Errorf("%s: %+v", number, got)
@@ -123,12 +123,12 @@ func TestACallForHelpIsKeptWhoeverSendsIt(t *testing.T) {
 
 func TestAReplyConfirmsAndStillReachesDispatchersIfItSaysMore(t *testing.T) {
 	for text, messages := range map[string]int{"收到": 0, "收到，谢谢。": 0, "收到，救命": 1, "收到，还有三户没有转移": 1, "桥断了": 1} {
-		if got := newCounty(t, state.OutsideSince).write("known", text); len(got) != messages {
+		if got := newCounty(t, state.OutsideSince).receive("known", text); len(got) != messages {
 			t.Errorf("%s: %+v", text, got)
 		}
 	}
-	if got := newCounty(t, state.OutsideSince).write("stranger", "好的"); got[0].Precedence != fusion.Routine {
-		t.Errorf("an acknowledgement that confirms nothing is announced: %+v", got)
+	if got := newCounty(t, state.OutsideSince).receive("stranger", "好的"); got[0].Precedence != fusion.Routine {
+		t.Errorf("an acknowledgement that confirms nothing must become a routine message: %+v", got)
 	}
 }
 
@@ -144,6 +144,7 @@ func TestARepeatedDeliveryDoesNotConfirmALaterWarning(t *testing.T) {
 	c := newCounty(t, state.OutsideSince)
 	confirmations := 0
 	c.deps.Replied = func(context.Context, string, string) (bool, error) { confirmations++; return true, nil }
+	// 71 and 72 confirm once each. A text without an ID can't be recognised, so each of those confirms.
 	for _, id := range []string{"71", "71", "72", "71", "", ""} {
 		if err := c.TakeReply(t.Context(), "known", "1", id); err != nil {
 			t.Fatal(err)
@@ -179,31 +180,31 @@ func TestAFloodIsGatheredAndLosesNoText(t *testing.T) {
 	c.giveRole(fusion.Dispatcher)
 	var got []state.Message
 	for i := range 100 {
-		got = c.write(fmt.Sprint(13900000000+i), fmt.Sprintf("第%d户被困", i))
+		got = c.receive(fmt.Sprint(13900000000+i), fmt.Sprintf("第%d户被困", i))
 	}
 	if len(got) != 10 || got[0].Outside.Texts != 91 || !strings.HasSuffix(got[0].Text, "13900000099 未鉴权】第99户被困") {
 		t.Fatalf("%d messages, the last is %+v", len(got), got[0])
 	}
-	if got = c.write("known", "救命"); len(got) != 11 {
-		t.Errorf("strangers bury the text of a known person: %d messages", len(got))
+	if got = c.receive("known", "救命"); len(got) != 11 {
+		t.Errorf("a known person's text must get a message of its own: %d messages, want 11", len(got))
 	}
 	c.must(command.ReceiptAdd, state.ReceiptChange{Message: got[1].ID, Recipient: wife, State: state.Read})
-	if got = c.write("stranger", "救命"); len(got) != 12 || got[2].Outside.ReadBy != "zhang" {
-		t.Errorf("a text joins a message that was read: %+v", got[:3])
+	if got = c.receive("stranger", "救命"); len(got) != 12 || got[2].Outside.ReadBy != "zhang" {
+		t.Errorf("a text was appended to a message that was already read: %+v", got[:3])
 	}
 }
 
 func TestATextIsNoExerciseIfItsGatewayTakesNoPart(t *testing.T) {
 	c := newCounty(t, state.OutsideSince)
 	c.must(command.SiteSet, state.Site{Number: 1, Name: "松阳县", Realm: "test", Incarnation: 1, Exercise: "汛前演练"})
-	if got := c.write("known", "救命"); got[0].Exercise != "" {
+	if got := c.receive("known", "救命"); got[0].Exercise != "" {
 		t.Errorf("%+v", got)
 	}
 }
 
 func TestDuringAnUpgradeKnownPeoplePassAndStrangersWait(t *testing.T) {
 	c := newCounty(t, state.OutsideSince-1)
-	if got := c.write("known", "救命"); got[0].From != warden || got[0].Outside != nil {
+	if got := c.receive("known", "救命"); got[0].From != warden || got[0].Outside != nil {
 		t.Errorf("%+v", got)
 	}
 	if err := c.Take(t.Context(), "stranger", "救命", time.Now()); fusion.FaultOf(err) != fusion.Busy {
@@ -218,21 +219,21 @@ func TestWithoutAPositionTextsGoToTheDispatchers(t *testing.T) {
 		t.Errorf("a text that nobody can read is taken: %v", err)
 	}
 	c.giveRole(fusion.Dispatcher)
-	if got := c.write("known", "救命"); !slices.Equal(got[0].To, []fusion.Number{10100}) {
+	if got := c.receive("known", "救命"); !slices.Equal(got[0].To, []fusion.Number{10100}) {
 		t.Errorf("%+v", got)
 	}
 }
 
 func TestABeidouTextWaitsUntilTheRecordTakesIt(t *testing.T) {
 	c := newCounty(t, state.OutsideSince)
-	c.down = errors.New("the disk is full")
+	c.writeErr = errors.New("the disk is full")
 	c.Later("stranger", "救命")
 	if err := (<-c.work)(t.Context()); err == nil {
 		t.Fatal("the text was taken")
 	}
-	c.down = nil
-	err := c.takeAgain(t.Context())
-	if got := c.messages(); err != nil || len(got) != 1 || len(c.untaken) != 0 {
+	c.writeErr = nil
+	err := c.takePending(t.Context())
+	if got := c.messages(); err != nil || len(got) != 1 || len(c.pending) != 0 {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
@@ -243,10 +244,10 @@ func TestManyWaitingTextsAreJoinedBySenderAndNoSenderIsDropped(t *testing.T) {
 		c.Later("stranger", fmt.Sprintf("水位 %d 厘米", i))
 	}
 	c.Later("known", "救命")
-	if len(c.untaken) != maxWork+1 {
-		t.Errorf("%d texts wait", len(c.untaken))
+	if len(c.pending) != maxWork+1 {
+		t.Errorf("%d texts wait", len(c.pending))
 	}
-	if err := c.takeAgain(t.Context()); err != nil {
+	if err := c.takePending(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	for _, text := range []string{"known 未鉴权】救命", fmt.Sprintf("水位 %d 厘米", 3*maxWork-1)} {

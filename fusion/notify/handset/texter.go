@@ -15,8 +15,8 @@ type Texter struct {
 	Mobiles    bool     // everybody else is reached at their mobile number
 	Characters int
 	Up         func() bool // the device could send now
-	// Offer queues a text. back takes it out of the queue if that is still possible, and then calls its Done.
-	Offer func(Text) (back func(), err error)
+	// Offer queues a text. withdraw removes it from the queue if that is still possible, and then calls its Done.
+	Offer func(Text) (withdraw func(), err error)
 }
 
 // Name implements notify.Texter.
@@ -42,7 +42,7 @@ func (t Texter) Send(ctx context.Context, x notify.Text) error {
 		return fusion.E(fusion.CutOff, "gateway_down", "%s is unplugged or has no network", t.Gateway)
 	}
 	done := make(chan error, 1)
-	back, err := t.Offer(Text{
+	withdraw, err := t.Offer(Text{
 		To: x.To, Text: strings.TrimSpace(printable(x.Text)), Level: x.Level, Expires: x.Expires,
 		Done: func(err error) { done <- err }, Delivered: x.Delivered,
 	})
@@ -54,7 +54,7 @@ func (t Texter) Send(ctx context.Context, x notify.Text) error {
 		return err
 	case <-ctx.Done():
 	}
-	back()
+	withdraw()
 	select {
 	case err := <-done:
 		if fusion.FaultOf(err) != fusion.Conflict {

@@ -17,7 +17,7 @@ type answer struct {
 	net     string
 	message fusion.ID
 	shown   fusion.ID // the only order that a press confirms; zero: all
-	// emergency is set for a call for help. Its caller may be unable to carry the order out, so it confirms nothing.
+	// emergency is set for a call for help. The caller may be unable to obey the order, so it confirms nothing.
 	emergency bool
 }
 
@@ -45,11 +45,11 @@ const ended talk.Kind = "ended"
 
 func (g *Giver) pressed(e talk.FloorEvent) {
 	switch {
-	case e.Unit == 0 && e.Name == speaker:
+	case e.Unit == 0 && e.Name == signalName:
 		g.signalled(e)
-	case e.Unit == 0 && e.Name == reminder, talk.Kind(e.Kind) == ended:
+	case e.Unit == 0 && e.Name == reminderName, talk.Kind(e.Kind) == ended:
 	default:
-		g.hearOnAir(e.Talk.Group)
+		g.noteSignalOnAir(e.Talk.Group)
 		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net, emergency: e.Emergency}
 		if a.net == "" {
 			a.shown = g.onScreen(a.unit, a.group, a.at)
@@ -64,7 +64,7 @@ func (g *Giver) signalled(e talk.FloorEvent) {
 	case talk.Granted:
 		g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now())
 	case ended:
-		over := g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now().Add(-reactionTime)).over
+		over := g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now().Add(-reactionTime)).done
 		select {
 		case <-over:
 		default:
@@ -99,14 +99,15 @@ func (o *order) applyAnswer(a answer) {
 		if a.message == state.OrderMessageID(o.roll.ID) {
 			o.confirm(a.at, func(x state.RollEntry) bool { return x.Unit == a.unit }, state.RollBySignature)
 		}
-	case slices.Contains(o.groups, a.group) && !a.at.Before(o.since):
-		o.giveWay(a.group, a.at)
+	case slices.Contains(o.groups, a.group) && !a.at.Before(o.answersFrom):
+		o.interruptReminder(a.group, a.at)
 		if a.emergency || !a.shown.IsZero() && a.shown != o.roll.ID {
 			return
 		}
-		came := o.heardLater(a.unit, a.at)
+		// A press confirms for a whole radio net, or else for one unit. An absent one must have heard a reminder.
+		heardReminder := o.heardReminder(a.unit, a.at)
 		o.confirm(a.at, func(x state.RollEntry) bool {
-			return (!x.Absent || came) && (x.Net != "" && x.Net == a.net || x.Net == "" && x.Unit != 0 && x.Unit == a.unit)
+			return (!x.Absent || heardReminder) && (x.Net != "" && x.Net == a.net || x.Net == "" && x.Unit != 0 && x.Unit == a.unit)
 		}, state.RollByKey)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// recordWithin is how long the giver of an order waits to learn whether it is recorded.
-const recordWithin = time.Second
+// recordTimeout is how long the giver of an order waits to learn whether it is recorded.
+const recordTimeout = time.Second
 
 // Backlog holds the orders that a Giver kept when it stopped. The record may lack them, or their latest changes.
 type Backlog struct{ orders []*order }
@@ -35,10 +35,10 @@ func (g *Giver) Recorded(ctx context.Context, id fusion.ID) bool {
 	o := g.orders[id]
 	g.mu.Unlock()
 	if o == nil {
-		_, there, _ := g.deps.Find(id)
-		return there
+		_, found, _ := g.deps.Find(id)
+		return found
 	}
-	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	select {
 	case <-o.tried:

@@ -10,7 +10,7 @@ import (
 
 // heardSignal is the signal of an order that was heard here, from any node or another site.
 type heardSignal struct {
-	over      chan struct{} // closed at its end
+	done      chan struct{} // closed at its end
 	began     time.Time
 	listeners []state.RollEntry // everybody who was in the conversation then
 }
@@ -31,45 +31,45 @@ func (g *Giver) noteSignal(burst fusion.ID, group fusion.Number, began time.Time
 	if heard := g.signals[burst]; heard != nil {
 		return heard
 	}
-	if len(g.heard) == maxSignals {
-		delete(g.signals, g.heard[0])
-		g.heard = slices.Delete(g.heard, 0, 1)
+	if len(g.signalOrder) == maxSignals {
+		delete(g.signals, g.signalOrder[0])
+		g.signalOrder = slices.Delete(g.signalOrder, 0, 1)
 	}
-	heard := &heardSignal{over: make(chan struct{}), began: began, listeners: listeners}
-	g.signals[burst], g.heard = heard, append(g.heard, burst)
+	heard := &heardSignal{done: make(chan struct{}), began: began, listeners: listeners}
+	g.signals[burst], g.signalOrder = heard, append(g.signalOrder, burst)
 	for _, o := range g.orders {
-		if o.elsewhere {
-			g.meetListeners(o)
+		if o.fromOtherSite {
+			g.addListeners(o)
 		}
 	}
 	return heard
 }
 
-// hearOnAir notices another site's signal while it sounds, since a floor event tells only of its end.
-func (g *Giver) hearOnAir(group fusion.Number) {
-	if st, _ := g.deps.Talks.State(fusion.GroupTalk(group)); st.Talker == 0 && st.Name == speaker {
+// noteSignalOnAir notes another site's signal while it sounds, since a floor event tells only of its end.
+func (g *Giver) noteSignalOnAir(group fusion.Number) {
+	if st, _ := g.deps.Talks.State(fusion.GroupTalk(group)); st.Talker == 0 && st.Name == signalName {
 		g.noteSignal(st.Burst, group, st.Since)
 	}
 }
 
-// takeUp begins to keep the list of another site's order. g.mu is held.
-func (g *Giver) takeUp(o *order) {
-	o.since = g.deps.Now()
-	g.meetListeners(o)
+// adoptRemote begins to keep the list of another site's order. g.mu is held.
+func (g *Giver) adoptRemote(o *order) {
+	o.answersFrom = g.deps.Now()
+	g.addListeners(o)
 	for i, e := range o.roll.Called {
 		o.roll.Called[i].Offline = e.Absent && e.State != state.RollAnswered && g.deps.Offline != nil &&
 			g.deps.Offline(e.Unit)
 	}
 }
 
-// meetListeners completes the list of another site's order. A press counts only from people who have heard its
+// addListeners completes the list of another site's order. A press counts only from people who have heard its
 // signal here: over a cut or thin link only the message comes. g.mu is held.
-func (g *Giver) meetListeners(o *order) {
+func (g *Giver) addListeners(o *order) {
 	id := o.snapshot().ID
 	for _, n := range o.groups {
 		for _, burst := range []fusion.ID{signalID(id, n, true), signalID(id, n, false)} {
 			if heard := g.signals[burst]; heard != nil {
-				o.since = heard.began.Add(reactionTime)
+				o.answersFrom = heard.began.Add(reactionTime)
 				o.update(func(r *state.RollCall) { r.Called = withListeners(r.Called, heard.listeners) })
 			}
 		}

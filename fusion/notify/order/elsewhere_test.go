@@ -19,17 +19,17 @@ func TestAPressConfirmsAnotherSitesOrderOnlyIfItsSignalWasHeardHere(t *testing.T
 			s := &site{lists: make(map[fusion.ID]state.RollCall)}
 			sw := voice.New(voice.Config{}, voice.Deps{})
 			defer sw.Close()
-			s.x = talk.New(talk.Deps{Switch: sw, Recorder: tape{}, NewID: s.id, Log: slog.New(slog.DiscardHandler),
+			s.exchange = talk.New(talk.Deps{Switch: sw, Recorder: nopRecorder{}, NewID: s.newID, Log: slog.New(slog.DiscardHandler),
 				Exercise: func() string { return "" },
 				Groups:   func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 				Note:     func(e talk.FloorEvent) { s.giver.Pressed(e) }})
-			defer s.x.Close()
+			defer s.exchange.Close()
 			defer s.run(t)()
-			_, star := s.sit(t, group, talk.JoinOptions{Name: "电话"}, 10002)
-			s.sit(t, group, talk.JoinOptions{Name: "一队电台", Net: "dmr/1"}, 0)
+			_, phoneSeat := s.join(t, group, talk.JoinOptions{Name: "电话"}, 10002)
+			s.join(t, group, talk.JoinOptions{Name: "一队电台", Net: "dmr/1"}, 0)
 			id, start := fusion.ID{7}, state.Millis(time.Now().UnixMilli())
 			if heard {
-				link, err := s.x.JoinSite(t.Context(), group, 2, "县", &siteLeg{})
+				link, err := s.exchange.JoinSite(t.Context(), group, 2, "县", &siteLeg{})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -37,13 +37,14 @@ func TestAPressConfirmsAnotherSitesOrderOnlyIfItsSignalWasHeardHere(t *testing.T
 				time.Sleep(time.Second)
 				link.LeaveFor(0)
 			}
-			star.Request(talk.Request{ID: s.id(), Ordinary: true})
-			star.Release()
+			phoneSeat.Request(talk.Request{ID: s.newID(), Ordinary: true})
+			phoneSeat.Release()
 			_ = s.record(t.Context(), state.RollCall{ID: id, Site: 2, Group: group, Start: start, Order: "撤离",
 				Message: state.OrderMessageID(id), Called: []state.RollEntry{{Unit: 10002, State: state.RollWaiting, Absent: true}}}, true)
 			time.Sleep(5 * time.Second)
 			synctest.Wait()
 			r := s.list(id)
+			// If the signal was heard, the telephone is present and has confirmed, and the radio net is added.
 			if r.Node != "a" || (r.Answered() == 1) != heard || r.Called[0].Absent == heard || (len(r.Called) == 2) != heard {
 				t.Errorf("heard %v: %+v", heard, r)
 			}

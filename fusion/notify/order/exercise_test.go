@@ -27,7 +27,7 @@ func (s *site) setExercise(name string) {
 func (s *site) wantMark(t *testing.T, speaker, mark string) {
 	t.Helper()
 	for range 600 {
-		if st, _ := s.x.State(fusion.GroupTalk(group)); st.Name == speaker {
+		if st, _ := s.exchange.State(fusion.GroupTalk(group)); st.Name == speaker {
 			if st.Exercise != mark {
 				t.Errorf("%s has the mark %q, not %q", speaker, st.Exercise, mark)
 			}
@@ -43,7 +43,7 @@ func TestAnOrdersSoundsKeepItsMarkWhenAnExerciseBeginsOrEnds(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			s := newSite(t)
 			s.setExercise(given)
-			s.sit(t, group, talk.JoinOptions{Via: "phone"}, 10002)
+			s.join(t, group, talk.JoinOptions{Via: "phone"}, 10002)
 			chief := switchboard.User{Name: "chief", Unit: 10001}
 			if _, err := s.giver.Give(t.Context(), fusion.ID{7}, chief, []fusion.Number{group}, "撤离"); err != nil {
 				t.Fatal(err)
@@ -58,8 +58,8 @@ func TestAnOrdersSoundsKeepItsMarkWhenAnExerciseBeginsOrEnds(t *testing.T) {
 func TestTheSoundsOfAnotherSitesExerciseAreMarkedHere(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.sit(t, group, talk.JoinOptions{Via: "phone"}, 10002)
-		link, err := s.x.JoinSite(t.Context(), group, 2, "县", &siteLeg{})
+		s.join(t, group, talk.JoinOptions{Via: "phone"}, 10002)
+		link, err := s.exchange.JoinSite(t.Context(), group, 2, "县", &siteLeg{})
 		if err != nil {
 			t.Fatal(err)
 		}

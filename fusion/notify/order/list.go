@@ -21,14 +21,14 @@ const storeRetryAfter = time.Second
 
 // order is an order with its list.
 type order struct {
-	groups  []fusion.Number
-	from    string    // the node that kept the list before, if any
-	since   time.Time // from then on, a press is an answer
-	changed chan struct{}
-	tried   chan struct{} // closed after the first attempt to store the list
-	by      switchboard.User
+	groups       []fusion.Number
+	previousNode string    // the node that kept the list before, if any
+	answersFrom  time.Time // presses before this time don't confirm
+	changed      chan struct{}
+	tried        chan struct{} // closed after the first attempt to store the list
+	by           switchboard.User
 
-	elsewhere bool // another site gave it
+	fromOtherSite bool
 	// exercise is the order's mark. Its sounds keep it, whatever exercise this site has by then.
 	exercise string
 
@@ -43,7 +43,7 @@ type order struct {
 func newOrder(r state.RollCall, groups ...fusion.Number) *order {
 	return &order{
 		roll: r, groups: groups, changed: make(chan struct{}, 1), tried: make(chan struct{}),
-		elsewhere: r.Site != 0, exercise: r.Exercise, since: time.UnixMilli(int64(r.Start)).Add(reactionTime),
+		fromOtherSite: r.Site != 0, exercise: r.Exercise, answersFrom: time.UnixMilli(int64(r.Start)).Add(reactionTime),
 		reminded: make(map[fusion.Number]time.Time), sounding: make(map[fusion.Number]context.CancelFunc),
 	}
 }
@@ -63,16 +63,16 @@ func (o *order) update(change func(*state.RollCall)) {
 	jobs.Poke(o.changed)
 }
 
-// confirm marks the entries for which who is true as confirmed.
-func (o *order) confirm(now time.Time, who func(state.RollEntry) bool, how string) {
+// confirm marks the matching entries as confirmed.
+func (o *order) confirm(now time.Time, matches func(state.RollEntry) bool, how string) {
 	if !slices.ContainsFunc(o.snapshot().Called, func(e state.RollEntry) bool {
-		return e.State != state.RollAnswered && who(e)
+		return e.State != state.RollAnswered && matches(e)
 	}) {
 		return
 	}
 	o.update(func(r *state.RollCall) {
 		for i, e := range r.Called {
-			if e.State != state.RollAnswered && who(e) {
+			if e.State != state.RollAnswered && matches(e) {
 				r.Called[i].State, r.Called[i].At, r.Called[i].How = state.RollAnswered, state.Millis(now.UnixMilli()), how
 			}
 		}
@@ -88,19 +88,19 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 	defer end.Stop()
 	retry := time.NewTimer(0)
 	defer retry.Stop()
-	look := time.NewTicker(adoptEvery)
-	defer look.Stop()
+	poll := time.NewTicker(adoptEvery)
+	defer poll.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-confirm.C:
-			o.update(g.unconfirmed)
+			o.update(g.markUnconfirmed)
 			continue
 		case <-end.C:
 			o.update(g.end(state.RollDone))
 			continue
-		case <-look.C:
+		case <-poll.C:
 			r, _, err := g.deps.Find(o.roll.ID)
 			if err == nil && r.End != 0 {
 				return // another node or site has ended it, or the end of its exercise
@@ -110,8 +110,8 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 		case <-o.changed:
 		case <-retry.C:
 		}
-		r, news := g.merge(ctx, o)
-		if elsewhere := r.Node != g.cfg.Node; elsewhere && !news {
+		r, unsaved := g.merge(ctx, o)
+		if movedAway := r.Node != g.cfg.Node; movedAway && !unsaved {
 			return
 		}
 		err := g.deps.Record(ctx, r, !o.isRecorded())
@@ -132,45 +132,46 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 }
 
 // merge merges the record's list with this node's, since two nodes may have kept it for a while. A
-// confirmation in either counts, and the node in the record continues. news is true if the record lacks a
+// confirmation in either counts, and the node in the record continues. unsaved is true if the record lacks a
 // confirmation.
-func (g *Giver) merge(ctx context.Context, o *order) (r state.RollCall, news bool) {
-	there, is, err := g.deps.Find(o.roll.ID)
+func (g *Giver) merge(ctx context.Context, o *order) (r state.RollCall, unsaved bool) {
+	stored, found, err := g.deps.Find(o.roll.ID)
 	if err != nil {
 		g.deps.Log.WarnContext(ctx, "what the record says of an order is not known", "order", o.roll.ID.String(),
 			"error", err)
 	}
-	if err != nil || !is {
+	if err != nil || !found {
 		return o.snapshot(), true
 	}
-	news = o.absorb(there)
+	unsaved = o.absorb(stored)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if there.Node != o.from {
-		o.roll.Node = there.Node
+	if stored.Node != o.previousNode {
+		o.roll.Node = stored.Node
 	}
 	r = o.roll
 	r.Called = slices.Clone(r.Called)
-	return r, news
+	return r, unsaved
 }
 
 // absorb copies the confirmations of the record's list, and reports whether that lacks one of ours.
-func (o *order) absorb(there state.RollCall) (news bool) {
+func (o *order) absorb(stored state.RollCall) (unsaved bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for i, e := range o.roll.Called {
-		k := slices.IndexFunc(there.Called, e.Same)
+		k := slices.IndexFunc(stored.Called, e.Same)
 		switch {
-		case k >= 0 && there.Called[k].State == state.RollAnswered:
-			o.roll.Called[i] = there.Called[k]
+		case k >= 0 && stored.Called[k].State == state.RollAnswered:
+			o.roll.Called[i] = stored.Called[k]
 		case e.State == state.RollAnswered:
-			news = true
+			unsaved = true
 		}
 	}
-	return news
+	return unsaved
 }
 
-// end ends a list. An ended list stays in memory until it is recorded, and keeps its first end.
+// end returns a change that ends a list. An ended list stays in memory until it is recorded, and keeps its
+// first end.
 func (g *Giver) end(cause state.RollEnd) func(*state.RollCall) {
 	return func(r *state.RollCall) {
 		if r.End == 0 {
@@ -179,8 +180,8 @@ func (g *Giver) end(cause state.RollEnd) func(*state.RollCall) {
 	}
 }
 
-// unconfirmed marks everybody who hasn't confirmed in time.
-func (g *Giver) unconfirmed(r *state.RollCall) {
+// markUnconfirmed marks everybody who hasn't confirmed in time.
+func (g *Giver) markUnconfirmed(r *state.RollCall) {
 	for i, e := range r.Called {
 		if e.State == state.RollWaiting {
 			r.Called[i].State, r.Called[i].At = state.RollSilent, state.Millis(g.deps.Now().UnixMilli())

@@ -21,18 +21,18 @@ import (
 // nodes are two nodes of a site with one conversation, and a record that may lack a quorum.
 type nodes struct {
 	site
-	givers  map[string]*order.Giver
-	stop    map[string]func()
-	written map[fusion.ID]int // messages by ID
-	refuses error
-	gone    string
-	events  []talk.FloorEvent
+	givers    map[string]*order.Giver
+	stop      map[string]func()
+	written   map[fusion.ID]int // messages by ID
+	recordErr error
+	deadNode  string
+	events    []talk.FloorEvent
 }
 
 func (n *nodes) record(ctx context.Context, r state.RollCall, first bool) error {
 	n.mu.Lock()
-	err := n.refuses
-	if _, there := n.lists[r.ID]; err == nil && first && there {
+	err := n.recordErr
+	if _, exists := n.lists[r.ID]; err == nil && first && exists {
 		n.mu.Unlock()
 		return nil // the same command
 	}
@@ -48,7 +48,7 @@ func (n *nodes) record(ctx context.Context, r state.RollCall, first bool) error 
 
 func (n *nodes) start(t *testing.T, name string) {
 	g := order.New(order.Config{Node: name}, order.Deps{
-		Talks: n.x, NewID: n.id, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: n.record,
+		Talks: n.exchange, NewID: n.newID, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: n.record,
 		Joined:  func(g fusion.Number) []fusion.Number { return []fusion.Number{g} },
 		Members: func(fusion.Number) []fusion.Number { return nil },
 		AtPage:  func(unit fusion.Number) bool { return unit == atPage },
@@ -62,7 +62,7 @@ func (n *nodes) start(t *testing.T, name string) {
 		Orphan: func(node string) bool {
 			n.mu.Lock()
 			defer n.mu.Unlock()
-			return node == n.gone
+			return node == n.deadNode
 		},
 		Past: func() (all []state.RollCall, _ error) {
 			n.mu.Lock()
@@ -86,7 +86,8 @@ func newNodes(t *testing.T) *nodes {
 	n := &nodes{site: site{lists: make(map[fusion.ID]state.RollCall)}, givers: make(map[string]*order.Giver), stop: make(map[string]func()), written: make(map[fusion.ID]int)}
 	sw := voice.New(voice.Config{}, voice.Deps{})
 	t.Cleanup(sw.Close)
-	n.x = talk.New(talk.Deps{Switch: sw, Recorder: tape{}, NewID: n.id, Log: slog.New(slog.DiscardHandler), Exercise: func() string { return "" },
+	n.exchange = talk.New(talk.Deps{Switch: sw, Recorder: nopRecorder{}, NewID: n.newID,
+		Log: slog.New(slog.DiscardHandler), Exercise: func() string { return "" },
 		Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 		Note: func(e talk.FloorEvent) {
 			n.mu.Lock()
@@ -101,11 +102,11 @@ func newNodes(t *testing.T) *nodes {
 	return n
 }
 
-func (n *nodes) end() {
+func (n *nodes) close() {
 	for _, stop := range n.stop {
 		stop()
 	}
-	n.x.Close()
+	n.exchange.Close()
 }
 
 func (l *leg) count() int {
@@ -120,9 +121,9 @@ var chief = switchboard.User{Name: "chief", Unit: 10001}
 func TestAnOrderAskedForAgainAtAnotherNodeSoundsOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNodes(t)
-		defer n.end()
-		n.refuses = errors.New("no quorum")
-		phone, _ := n.sit(t, group, talk.JoinOptions{}, 10002)
+		defer n.close()
+		n.recordErr = errors.New("no quorum")
+		phone, _ := n.join(t, group, talk.JoinOptions{}, 10002)
 		id := fusion.ID{7}
 		for i, node := range []string{"a", "b", "b"} {
 			if _, err := n.givers[node].Give(t.Context(), id, chief, []fusion.Number{group}, "撤离"); err != nil {
@@ -134,7 +135,7 @@ func TestAnOrderAskedForAgainAtAnotherNodeSoundsOnce(t *testing.T) {
 			t.Errorf("the telephone hears %d packets of 150", got)
 		}
 		n.mu.Lock()
-		n.refuses = nil
+		n.recordErr = nil
 		n.mu.Unlock()
 		time.Sleep(5 * time.Second)
 		if r := n.list(id); r.Order != "撤离" || r.Unheard || len(n.written) != 1 || r.Message.IsZero() {
@@ -152,9 +153,9 @@ func TestAnOrderAskedForAgainAtAnotherNodeSoundsOnce(t *testing.T) {
 func TestRemindersDoNotMakeAnOrderSoundAgain(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNodes(t)
-		defer n.end()
-		n.refuses = errors.New("no quorum")
-		phone, _ := n.sit(t, group, talk.JoinOptions{Via: "phone"}, 10002)
+		defer n.close()
+		n.recordErr = errors.New("no quorum")
+		phone, _ := n.join(t, group, talk.JoinOptions{Via: "phone"}, 10002)
 		id := fusion.ID{7}
 		if _, err := n.givers["a"].Give(t.Context(), id, chief, []fusion.Number{group}, "撤离"); err != nil {
 			t.Fatal(err)
@@ -192,19 +193,19 @@ func TestRemindersDoNotMakeAnOrderSoundAgain(t *testing.T) {
 func TestTheListOfAnOrderGoesOnWhenItsNodeDies(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNodes(t)
-		defer n.end()
-		_, star := n.sit(t, group, talk.JoinOptions{}, 10002)
-		n.sit(t, group, talk.JoinOptions{}, 10003)
+		defer n.close()
+		_, phoneSeat := n.join(t, group, talk.JoinOptions{}, 10002)
+		n.join(t, group, talk.JoinOptions{}, 10003)
 		id := fusion.ID{7}
 		if _, err := n.givers["a"].Give(t.Context(), id, chief, []fusion.Number{group}, "撤离"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(4 * time.Second)
 		n.stop["a"]()
-		star.Request(talk.Request{ID: n.id(), Ordinary: true})
+		phoneSeat.Request(talk.Request{ID: n.newID(), Ordinary: true})
 		time.Sleep(2 * time.Second)
 		n.mu.Lock()
-		n.gone = "a"
+		n.deadNode = "a"
 		n.mu.Unlock()
 		time.Sleep(time.Minute)
 		r := n.list(id)
@@ -213,10 +214,10 @@ func TestTheListOfAnOrderGoesOnWhenItsNodeDies(t *testing.T) {
 		}
 		synctest.Wait()
 		if e := n.list(id).Called[1]; e.State != state.RollAnswered || e.How != state.RollByWord+"chief" {
-			t.Errorf("who was spoken with: %+v", e)
+			t.Errorf("the entry after Reached: %+v", e)
 		}
 		if err := n.givers["b"].Reached(id, chief, state.RollEntry{Unit: 10009}); fusion.FaultOf(err) != fusion.NotFound {
-			t.Errorf("who was not there: %v", err)
+			t.Errorf("Reached for a unit that isn't on the list: %v, want NotFound", err)
 		}
 		if r.Node != "b" || r.Answered() != 1 || r.Called[0].State != state.RollAnswered || r.Called[1].State != state.RollSilent || len(n.written) != 1 {
 			t.Errorf("%+v", r)
@@ -228,8 +229,8 @@ func TestTheListOfAnOrderGoesOnWhenItsNodeDies(t *testing.T) {
 func TestASignalThatBrokeOffSoundsAgain(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNodes(t)
-		defer n.end()
-		phone, _ := n.sit(t, group, talk.JoinOptions{}, 10002)
+		defer n.close()
+		phone, _ := n.join(t, group, talk.JoinOptions{}, 10002)
 		g := n.givers["b"]
 		// The other node dies after its signal began, so no end is heard.
 		id := fusion.ID{7}

@@ -23,7 +23,7 @@ type Talks interface {
 // Config configures a Giver.
 type Config struct {
 	Node    string
-	Confirm time.Duration // then everybody who hasn't confirmed is marked [1 min]
+	Confirm time.Duration // after this time, everybody who hasn't confirmed is marked [1 min]
 	Open    time.Duration // how long confirmations count [30 min]
 }
 
@@ -38,8 +38,8 @@ type Deps struct {
 	// Past returns the site's latest roll-calls.
 	Past func() ([]state.RollCall, error)
 	// Find returns one of them.
-	Find func(fusion.ID) (r state.RollCall, there bool, err error)
-	// Orphan reports whether that node has failed and this one keeps its lists.
+	Find func(fusion.ID) (r state.RollCall, found bool, err error)
+	// Orphan reports whether the given node has failed, and this node should take over its lists.
 	Orphan func(node string) bool
 	// Offline reports whether a unit has an account, but no connected page. It may be nil.
 	Offline func(unit fusion.Number) bool
@@ -67,9 +67,9 @@ type Giver struct {
 	running sync.WaitGroup
 	presses chan talk.FloorEvent
 
-	answers []answer // the site's latest, for orders that this node takes over later
-	signals map[fusion.ID]*heardSignal
-	heard   []fusion.ID // the keys of signals, the oldest first
+	answers     []answer // the site's latest, for orders that this node takes over later
+	signals     map[fusion.ID]*heardSignal
+	signalOrder []fusion.ID // the keys of signals, the oldest first
 }
 
 // maxPresses limits the presses that wait to be processed: everybody answers at once.
@@ -99,13 +99,13 @@ func (g *Giver) Run(ctx context.Context) error {
 	g.backlog = nil
 	g.mu.Unlock()
 	g.adopt(func(node string) bool { return node == g.cfg.Node })
-	look := time.NewTicker(adoptEvery)
-	defer look.Stop()
+	poll := time.NewTicker(adoptEvery)
+	defer poll.Stop()
 	for ctx.Err() == nil {
 		select {
 		case e := <-g.presses:
 			g.pressed(e)
-		case <-look.C:
+		case <-poll.C:
 			g.adopt(func(node string) bool { return node != g.cfg.Node && g.deps.Orphan(node) })
 		case <-ctx.Done():
 		}
@@ -120,8 +120,8 @@ func (g *Giver) Run(ctx context.Context) error {
 // adoptEvery is how often the Giver looks for orders of failed nodes.
 const adoptEvery = 3 * time.Second
 
-// adopt takes over the open orders of some nodes. Another site's order comes without a node.
-func (g *Giver) adopt(of func(node string) bool) {
+// adopt takes over the open orders of the nodes that shouldAdopt accepts. Another site's order has the node "".
+func (g *Giver) adopt(shouldAdopt func(node string) bool) {
 	past, err := g.deps.Past()
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -129,17 +129,17 @@ func (g *Giver) adopt(of func(node string) bool) {
 		g.deps.Log.WarnContext(g.ctx, "orders of before are not followed", "error", err)
 	}
 	for _, r := range past {
-		if r.Order == "" || r.End != 0 || g.orders[r.ID] != nil || !of(r.Node) {
+		if r.Order == "" || r.End != 0 || g.orders[r.ID] != nil || !shouldAdopt(r.Node) {
 			continue
 		}
-		groups, _ := g.reach(r.To())
+		groups, _ := g.expandPatches(r.To())
 		o := newOrder(r, groups...)
-		o.from, o.roll.Node, o.recorded = r.Node, g.cfg.Node, true
-		if now := g.deps.Now(); now.Before(o.since) {
-			o.since = now // that node's clock was ahead
+		o.previousNode, o.roll.Node, o.recorded = r.Node, g.cfg.Node, true
+		if now := g.deps.Now(); now.Before(o.answersFrom) {
+			o.answersFrom = now // that node's clock was ahead
 		}
-		if o.elsewhere && r.Node == "" {
-			g.takeUp(o)
+		if o.fromOtherSite && r.Node == "" {
+			g.adoptRemote(o)
 		}
 		o.by = switchboard.User{Name: r.By}
 		g.follow(o)
@@ -153,12 +153,12 @@ func (g *Giver) follow(o *order) {
 		o.applyAnswer(a)
 	}
 	ctx := g.ctx
-	open, over := context.WithCancel(ctx)
+	orderCtx, cancel := context.WithCancel(ctx)
 	for _, n := range o.groups {
-		g.running.Go(func() { g.remind(open, n, o) })
+		g.running.Go(func() { g.remind(orderCtx, n, o) })
 	}
 	g.running.Go(func() {
-		defer over()
+		defer cancel()
 		g.storeChanges(ctx, o)
 		g.mu.Lock()
 		if delete(g.orders, o.roll.ID); ctx.Err() != nil {
@@ -169,7 +169,7 @@ func (g *Giver) follow(o *order) {
 	if r := o.snapshot(); r.Message.IsZero() && r.End == 0 {
 		g.running.Go(func() {
 			for g.postMessage(ctx, o) {
-				if !jobs.Pause(open, storeRetryAfter) || o.snapshot().End != 0 {
+				if !jobs.Pause(orderCtx, storeRetryAfter) || o.snapshot().End != 0 {
 					return
 				}
 			}
@@ -181,13 +181,13 @@ func (g *Giver) follow(o *order) {
 // signal has begun. The same ID is the same order, also at another node or after its end: it doesn't sound
 // again unless its signal broke off.
 func (g *Giver) Give(ctx context.Context, id fusion.ID, by switchboard.User, to []fusion.Number, text string) (state.RollCall, error) {
-	if r, was := g.findGiven(ctx, id); was {
+	if r, given := g.findGiven(ctx, id); given {
 		return r, nil
 	}
 	if len(to) == 0 {
 		return state.RollCall{}, fusion.E(fusion.BadRequest, "group_missing", "an order names at least one group")
 	}
-	groups, each := g.reach(to)
+	groups, conversations := g.expandPatches(to)
 	called := g.present(groups, by.Unit)
 	called = append(called, g.absent(groups, by.Unit, called)...)
 	r := state.RollCall{ID: id, Group: to[0], Lines: 1, By: by.Name, Node: g.cfg.Node,
@@ -213,7 +213,7 @@ func (g *Giver) Give(ctx context.Context, id fusion.ID, by switchboard.User, to 
 	if g.deps.Exercise != nil {
 		o.exercise = g.deps.Exercise()
 	}
-	if err := g.signal(each, o); err != nil {
+	if err := g.signal(conversations, o); err != nil {
 		return r, err
 	}
 	o.by = by
@@ -221,14 +221,14 @@ func (g *Giver) Give(ctx context.Context, id fusion.ID, by switchboard.User, to 
 	return o.snapshot(), nil
 }
 
-// reach returns all groups that get an order, and one named group for each conversation among them.
-func (g *Giver) reach(to []fusion.Number) (all, each []fusion.Number) {
+// expandPatches returns all groups that get an order, and one addressed group for each conversation among them.
+func (g *Giver) expandPatches(to []fusion.Number) (all, conversations []fusion.Number) {
 	for _, n := range to {
 		if !slices.Contains(all, n) {
-			all, each = append(all, g.deps.Joined(n)...), append(each, n)
+			all, conversations = append(all, g.deps.Joined(n)...), append(conversations, n)
 		}
 	}
-	return all, each
+	return all, conversations
 }
 
 // findGiven finds an order that was given before, at any node. If the record can't tell, the order is given
@@ -240,12 +240,12 @@ func (g *Giver) findGiven(ctx context.Context, id fusion.ID) (state.RollCall, bo
 	if o != nil {
 		return o.snapshot(), true
 	}
-	r, there, err := g.deps.Find(id)
+	r, found, err := g.deps.Find(id)
 	if err != nil {
 		g.deps.Log.WarnContext(ctx, "whether an order was given before is not known", "order", id.String(),
 			"error", err)
 	}
-	return r, there && err == nil && r.Order != ""
+	return r, found && err == nil && r.Order != ""
 }
 
 // present lists everybody in the conversation, except the person who gives the order: people by their units,
@@ -259,7 +259,9 @@ func (g *Giver) present(groups []fusion.Number, by fusion.Number) (list []state.
 				e.Name, e.Net = s.Name, s.Net
 			}
 			known := slices.ContainsFunc(list, e.Same)
-			if s.Unit != 0 && s.Unit == by || s.Unit == 0 && (s.Name == speaker || s.Name == reminder) || known || len(list) == state.MaxRolled {
+			if s.Unit != 0 && s.Unit == by || // the person who gives the order
+				s.Unit == 0 && (s.Name == signalName || s.Name == reminderName) || // the legs that play its sounds
+				known || len(list) == state.MaxRolled {
 				continue
 			}
 			list = append(list, e)
@@ -269,11 +271,11 @@ func (g *Giver) present(groups []fusion.Number, by fusion.Number) (list []state.
 }
 
 // absent lists the members who aren't in the conversation, except the person who gives the order.
-func (g *Giver) absent(groups []fusion.Number, by fusion.Number, there []state.RollEntry) (list []state.RollEntry) {
+func (g *Giver) absent(groups []fusion.Number, by fusion.Number, present []state.RollEntry) (list []state.RollEntry) {
 	for _, n := range groups {
 		for _, u := range g.deps.Members(n) {
-			known := slices.ContainsFunc(slices.Concat(there, list), func(x state.RollEntry) bool { return x.Unit == u })
-			if u != by && !known && len(there)+len(list) < state.MaxRolled {
+			known := slices.ContainsFunc(slices.Concat(present, list), func(x state.RollEntry) bool { return x.Unit == u })
+			if u != by && !known && len(present)+len(list) < state.MaxRolled {
 				list = append(list, state.RollEntry{Unit: u, State: state.RollWaiting, Absent: true})
 			}
 		}
@@ -338,11 +340,11 @@ func (g *Giver) change(id fusion.ID, f func(*state.RollCall)) error {
 		o.update(f)
 		return nil
 	}
-	r, there, err := g.deps.Find(id)
+	r, found, err := g.deps.Find(id)
 	if err != nil {
 		return err
 	}
-	if !there || r.Order == "" {
+	if !found || r.Order == "" {
 		return fusion.E(fusion.NotFound, "order_unknown", "there is no such order")
 	}
 	if r.End != 0 {

@@ -45,15 +45,15 @@ func (l *leg) Deliver(*voice.Packet, []voice.Target) {
 	}
 }
 
-type tape struct{}
+type nopRecorder struct{}
 
-func (tape) Begin(talk.BurstInfo) talk.Recording { return tape{} }
-func (tape) Packet(*voice.Packet)                {}
-func (tape) End(string, time.Time)               {}
+func (nopRecorder) Begin(talk.BurstInfo) talk.Recording { return nopRecorder{} }
+func (nopRecorder) Packet(*voice.Packet)                {}
+func (nopRecorder) End(string, time.Time)               {}
 
 // site is a node with its conversations, and the latest state of each list.
 type site struct {
-	x        *talk.Exchange
+	exchange *talk.Exchange
 	giver    *order.Giver
 	mu       sync.Mutex
 	ids      byte
@@ -61,7 +61,7 @@ type site struct {
 	exercise string
 }
 
-func (s *site) id() fusion.ID {
+func (s *site) newID() fusion.ID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ids++
@@ -84,7 +84,7 @@ func (s *site) record(_ context.Context, r state.RollCall, _ bool) error {
 // run runs a giver until stop is called.
 func (s *site) run(t *testing.T) (stop func()) {
 	s.giver = order.New(order.Config{Node: "a"}, order.Deps{
-		Talks: s.x, NewID: s.id, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: s.record,
+		Talks: s.exchange, NewID: s.newID, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: s.record,
 		Joined: func(fusion.Number) []fusion.Number { return []fusion.Number{group, patched} },
 		Members: func(n fusion.Number) []fusion.Number {
 			return map[fusion.Number][]fusion.Number{group: {10001, 10002, 10004}, patched: {10004, 10005}}[n]
@@ -109,10 +109,10 @@ func (s *site) run(t *testing.T) (stop func()) {
 	return func() { cancel(); running.Wait() }
 }
 
-func (s *site) sit(t *testing.T, in fusion.Number, opt talk.JoinOptions, unit fusion.Number) (*leg, talk.Seat) {
+func (s *site) join(t *testing.T, in fusion.Number, opt talk.JoinOptions, unit fusion.Number) (*leg, talk.Seat) {
 	l := &leg{unit: unit}
 	opt.MayTalk = true
-	seat, err := s.x.Join(t.Context(), fusion.GroupTalk(in), l, opt)
+	seat, err := s.exchange.Join(t.Context(), fusion.GroupTalk(in), l, opt)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,20 +124,21 @@ func TestAnOrderIsHeardAtOnceAndWhoDoesNotConfirmIsListed(t *testing.T) {
 		s := &site{lists: make(map[fusion.ID]state.RollCall)}
 		sw := voice.New(voice.Config{}, voice.Deps{})
 		defer sw.Close()
-		s.x = talk.New(talk.Deps{Switch: sw, Recorder: tape{}, NewID: s.id, Log: slog.New(slog.DiscardHandler), Exercise: func() string { return "" },
+		s.exchange = talk.New(talk.Deps{Switch: sw, Recorder: nopRecorder{}, NewID: s.newID,
+			Log: slog.New(slog.DiscardHandler), Exercise: func() string { return "" },
 			Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 			Note:   func(e talk.FloorEvent) { s.giver.Pressed(e) }})
-		defer s.x.Close()
+		defer s.exchange.Close()
 		stop := s.run(t)
-		_, chief := s.sit(t, group, talk.JoinOptions{Name: "指挥长"}, 10001)
-		phone, star := s.sit(t, group, talk.JoinOptions{Name: "电话"}, 10002)
-		radio, key := s.sit(t, patched, talk.JoinOptions{Name: "一队电台", Net: "dmr/1"}, 0)
-		silent, _ := s.sit(t, patched, talk.JoinOptions{Name: "二队电台", Net: "dmr/2"}, 0)
-		reader, _ := s.sit(t, group, talk.JoinOptions{Name: "值班员"}, 10003)
-		if err := s.x.Patch(fusion.ID{1}, []fusion.Number{group, patched}); err != nil {
+		_, chief := s.join(t, group, talk.JoinOptions{Name: "指挥长"}, 10001)
+		phone, phoneSeat := s.join(t, group, talk.JoinOptions{Name: "电话"}, 10002)
+		radio, radioSeat := s.join(t, patched, talk.JoinOptions{Name: "一队电台", Net: "dmr/1"}, 0)
+		silent, _ := s.join(t, patched, talk.JoinOptions{Name: "二队电台", Net: "dmr/2"}, 0)
+		reader, _ := s.join(t, group, talk.JoinOptions{Name: "值班员"}, 10003)
+		if err := s.exchange.Patch(fusion.ID{1}, []fusion.Number{group, patched}); err != nil {
 			t.Fatal(err)
 		}
-		chief.Request(talk.Request{ID: s.id(), Ordinary: true}) // he is talking when he gives the order
+		chief.Request(talk.Request{ID: s.newID(), Ordinary: true}) // he is talking when he gives the order
 		time.Sleep(time.Second)
 		began, id := time.Now(), fusion.ID{7}
 		if _, err := s.giver.Give(t.Context(), id, switchboard.User{Name: "chief", Unit: 10001}, []fusion.Number{group}, "撤离"); err != nil {
@@ -150,15 +151,16 @@ func TestAnOrderIsHeardAtOnceAndWhoDoesNotConfirmIsListed(t *testing.T) {
 			}
 			l.mu.Unlock()
 		}
-		if st, _ := s.x.State(fusion.GroupTalk(group)); len(st.Alarms) > 0 || !st.Burst.IsZero() {
-			t.Errorf("afterwards: %+v", st)
+		if st, _ := s.exchange.State(fusion.GroupTalk(group)); len(st.Alarms) > 0 || !st.Burst.IsZero() {
+			t.Errorf("the signal has left an emergency or a burst behind: %+v", st)
 		}
-		star.Request(talk.Request{ID: s.id(), Ordinary: true})
-		key.Request(talk.Request{ID: s.id(), Ordinary: true}) // while the telephone has the floor
+		// The telephone and one radio net confirm by a press. Reading the message isn't enough.
+		phoneSeat.Request(talk.Request{ID: s.newID(), Ordinary: true})
+		radioSeat.Request(talk.Request{ID: s.newID(), Ordinary: true}) // while the telephone has the floor
 		s.giver.Signed(state.Receipt{Message: s.list(id).Message, Recipient: 10003, State: state.Read})
 		time.Sleep(time.Second)
-		_, late := s.sit(t, group, talk.JoinOptions{Name: "来迟的"}, 10004)
-		late.Request(talk.Request{ID: s.id(), Ordinary: true}) // he hasn't heard the order
+		_, late := s.join(t, group, talk.JoinOptions{Name: "来迟的"}, 10004)
+		late.Request(talk.Request{ID: s.newID(), Ordinary: true}) // he hasn't heard the order
 		time.Sleep(time.Second)
 		if n := s.list(id).Answered(); n != 2 {
 			t.Errorf("%d have confirmed: %+v", n, s.list(id).Called)
@@ -186,6 +188,7 @@ func TestAnOrderIsHeardAtOnceAndWhoDoesNotConfirmIsListed(t *testing.T) {
 		if r := s.list(id); r.Cause != state.RollStopped {
 			t.Errorf("ended: %+v", r)
 		}
+		// Giving the same order again after its end must not sound.
 		phone.mu.Lock()
 		heard := phone.heard
 		phone.mu.Unlock()
@@ -195,7 +198,7 @@ func TestAnOrderIsHeardAtOnceAndWhoDoesNotConfirmIsListed(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		if phone.mu.Lock(); phone.heard != heard {
-			t.Error("it sounds again")
+			t.Error("the repeated order sounded again")
 		}
 		phone.mu.Unlock()
 		stop()

@@ -14,36 +14,37 @@ import (
 
 // A telephone or a radio shows no text, so the signal is repeated there until the order is confirmed.
 const (
-	remindEvery = 30 * time.Second
-	remindFor   = 2 * time.Second
-	pauseFor    = 3 * time.Second // silence before a reminder, so that it interrupts nobody
+	remindEvery    = 30 * time.Second
+	reminderLength = 2 * time.Second
+	minSilence     = 3 * time.Second // silence before a reminder, so that it interrupts nobody
 )
 
 // remind repeats the signal in a group, in the pauses of speech, until ctx ends. Patches may change in the
 // meantime: in each conversation, only the first group of the order's list plays it.
 func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
-	const look = 500 * time.Millisecond
-	var quiet, since time.Duration
-	for range jobs.Every(ctx, look) {
+	const pollInterval = 500 * time.Millisecond
+	var quiet, sinceReminder time.Duration
+	for range jobs.Every(ctx, pollInterval) {
 		joined := g.deps.Joined(group)
-		if since += look; !o.first(group, joined) {
-			since = 0
+		if sinceReminder += pollInterval; !o.playsReminder(group, joined) {
+			sinceReminder = 0
 			continue
 		}
 		st, _ := g.deps.Talks.State(fusion.GroupTalk(group))
-		if quiet += look; !st.Burst.IsZero() || len(st.Queue) > 0 {
+		if quiet += pollInterval; !st.Burst.IsZero() || len(st.Queue) > 0 {
 			quiet = 0
 		}
-		if o.elsewhere && st.Talker == 0 && st.Name == reminder { // all sites of the group hear it, so one is enough
+		// Another site is playing the reminder. All sites of the group hear it, so ours isn't needed.
+		if o.fromOtherSite && st.Talker == 0 && st.Name == reminderName {
 			o.setReminder(nil, nil, g.seats(joined), g.deps.Now().Add(reactionTime))
-			since = 0
+			sinceReminder = 0
 		}
-		if since < remindEvery || quiet < pauseFor {
+		if sinceReminder < remindEvery || quiet < minSilence {
 			continue
 		}
 		if seats := g.seats(joined); o.waitsFor(seats) {
-			g.soundAgain(ctx, group, o, seats)
-			since = 0
+			g.playReminder(ctx, group, o, seats)
+			sinceReminder = 0
 		}
 	}
 }
@@ -57,12 +58,12 @@ func (g *Giver) seats(groups []fusion.Number) (all []talk.SeatState) {
 	return all
 }
 
-// soundAgain plays the reminder once. Unlike the signal it is no emergency, and stops as soon as somebody
+// playReminder plays the reminder once. Unlike the signal it is no emergency, and stops as soon as somebody
 // wants to talk.
-func (g *Giver) soundAgain(ctx context.Context, group fusion.Number, o *order, seats []talk.SeatState) {
-	m := &signalLeg{indications: make(chan talk.Indication, 16)}
-	options := talk.JoinOptions{Name: reminder, Via: "console", MayTalk: true, Mark: &o.exercise}
-	seat, err := g.deps.Talks.Join(ctx, fusion.GroupTalk(group), m, options)
+func (g *Giver) playReminder(ctx context.Context, group fusion.Number, o *order, seats []talk.SeatState) {
+	leg := &signalLeg{indications: make(chan talk.Indication, 16)}
+	options := talk.JoinOptions{Name: reminderName, Via: "console", MayTalk: true, Mark: &o.exercise}
+	seat, err := g.deps.Talks.Join(ctx, fusion.GroupTalk(group), leg, options)
 	if err != nil {
 		g.deps.Log.WarnContext(ctx, "an order isn't sounded again", "group", group.String(), "error", err)
 		return
@@ -71,7 +72,7 @@ func (g *Giver) soundAgain(ctx context.Context, group fusion.Number, o *order, s
 	id := g.deps.NewID()
 	seat.Request(talk.Request{ID: id, Precedence: fusion.Routine})
 	defer seat.Release()
-	if !m.granted(ctx, id, time.Second) {
+	if !leg.awaitGrant(ctx, id, time.Second) {
 		return // somebody has begun to talk
 	}
 	ctx, stop := context.WithCancel(ctx)
@@ -79,13 +80,13 @@ func (g *Giver) soundAgain(ctx context.Context, group fusion.Number, o *order, s
 	all := g.deps.Joined(group)
 	o.setReminder(all, stop, seats, g.deps.Now().Add(reactionTime))
 	defer o.setReminder(all, nil, nil, time.Time{})
-	if err := sound(ctx, seat, remindFor); err != nil && ctx.Err() == nil {
+	if err := playPattern(ctx, seat, reminderLength); err != nil && ctx.Err() == nil {
 		g.deps.Log.ErrorContext(ctx, "an order isn't sounded again", "group", group.String(), "error", err)
 	}
 }
 
-// first reports whether a group comes before the other groups of its conversation in the order's list.
-func (o *order) first(group fusion.Number, joined []fusion.Number) bool {
+// playsReminder reports whether a group comes before the others of its conversation in the order's list.
+func (o *order) playsReminder(group fusion.Number, joined []fusion.Number) bool {
 	i := slices.IndexFunc(o.groups, func(n fusion.Number) bool { return n == group || slices.Contains(joined, n) })
 	return o.groups[i] == group
 }
@@ -101,9 +102,10 @@ func (o *order) waitsFor(seats []talk.SeatState) bool {
 	})
 }
 
-// setReminder records which people hear the reminder, and how to stop it, or that it is over.
+// setReminder records how to stop the reminder in the groups (nil: it is over), and from when a press of
+// the seats that hear it counts.
 func (o *order) setReminder(groups []fusion.Number, stop context.CancelFunc, seats []talk.SeatState,
-	answers time.Time) {
+	answersFrom time.Time) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, n := range groups {
@@ -111,14 +113,14 @@ func (o *order) setReminder(groups []fusion.Number, stop context.CancelFunc, sea
 	}
 	for _, s := range seats {
 		if _, known := o.reminded[s.Unit]; !known && s.Unit != 0 {
-			o.reminded[s.Unit] = answers
+			o.reminded[s.Unit] = answersFrom
 		}
 	}
 }
 
-// giveWay stops the reminder in a group where somebody has pressed the key. A unit that heard only its
-// beginning hasn't heard the order.
-func (o *order) giveWay(group fusion.Number, at time.Time) {
+// interruptReminder stops the reminder in a group where somebody has pressed the key. A unit that heard only
+// its beginning hasn't heard the order.
+func (o *order) interruptReminder(group fusion.Number, at time.Time) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	stop := o.sounding[group]
@@ -126,13 +128,13 @@ func (o *order) giveWay(group fusion.Number, at time.Time) {
 		return
 	}
 	stop()
-	maps.DeleteFunc(o.reminded, func(_ fusion.Number, answers time.Time) bool { return at.Before(answers) })
+	maps.DeleteFunc(o.reminded, func(_ fusion.Number, answersFrom time.Time) bool { return at.Before(answersFrom) })
 }
 
-// heardLater reports whether somebody who was absent when the order was given had heard a reminder by then.
-func (o *order) heardLater(unit fusion.Number, at time.Time) bool {
+// heardReminder reports whether somebody who was absent when the order was given had heard a reminder by then.
+func (o *order) heardReminder(unit fusion.Number, at time.Time) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	answers, heard := o.reminded[unit]
-	return heard && !at.Before(answers)
+	answersFrom, heard := o.reminded[unit]
+	return heard && !at.Before(answersFrom)
 }

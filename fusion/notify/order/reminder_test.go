@@ -18,15 +18,17 @@ import (
 func newSite(t *testing.T) *site {
 	s := &site{lists: make(map[fusion.ID]state.RollCall)}
 	sw := voice.New(voice.Config{}, voice.Deps{})
-	s.x = talk.New(talk.Deps{Switch: sw, Recorder: tape{}, NewID: s.id, Log: slog.New(slog.DiscardHandler), Exercise: s.presentExercise,
+	s.exchange = talk.New(talk.Deps{Switch: sw, Recorder: nopRecorder{}, NewID: s.newID,
+		Log: slog.New(slog.DiscardHandler), Exercise: s.presentExercise,
 		Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 		Note:   func(e talk.FloorEvent) { s.giver.Pressed(e) }})
 	stop := s.run(t)
-	t.Cleanup(func() { stop(); s.x.Close(); sw.Close() })
+	t.Cleanup(func() { stop(); s.exchange.Close(); sw.Close() })
 	return s
 }
 
-func (l *leg) heardSince(t *testing.T, d time.Duration) int {
+// heardDuring waits for d, and returns the packets that came meanwhile. A reminder has 100.
+func (l *leg) heardDuring(t *testing.T, d time.Duration) int {
 	t.Helper()
 	before := l.count()
 	time.Sleep(d)
@@ -37,32 +39,32 @@ func (l *leg) heardSince(t *testing.T, d time.Duration) int {
 func TestATelephoneHearsTheOrderUntilItIsConfirmed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		_, chief := s.sit(t, group, talk.JoinOptions{Via: "console"}, 10001)
-		phone, star := s.sit(t, group, talk.JoinOptions{Via: "phone"}, 10002)
+		_, chief := s.join(t, group, talk.JoinOptions{Via: "console"}, 10001)
+		phone, phoneSeat := s.join(t, group, talk.JoinOptions{Via: "phone"}, 10002)
 		id := fusion.ID{7}
 		if _, err := s.giver.Give(t.Context(), id, switchboard.User{Name: "chief", Unit: 10001}, []fusion.Number{group}, "撤离"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(5 * time.Second)
-		if n := phone.heardSince(t, time.Minute); n < 100 || n > 200 {
-			t.Errorf("%d packets of one or two reminders", n)
+		if n := phone.heardDuring(t, time.Minute); n < 100 || n > 200 {
+			t.Errorf("%d packets, want those of one or two reminders", n)
 		}
-		chief.Request(talk.Request{ID: s.id(), Ordinary: true})
-		said, before := 0, phone.count()
-		for ; said < 40*50; said++ { // 40 s
-			chief.Push(&voice.Packet{Codec: codec.Opus, Payload: []byte{0}, Seq: uint16(said), Time: uint32(said) * 960, Arrived: time.Now()})
+		chief.Request(talk.Request{ID: s.newID(), Ordinary: true})
+		sent, before := 0, phone.count()
+		for ; sent < 40*50; sent++ { // 40 s
+			chief.Push(&voice.Packet{Codec: codec.Opus, Payload: []byte{0}, Seq: uint16(sent), Time: uint32(sent) * 960, Arrived: time.Now()})
 			time.Sleep(voice.FrameTime)
 		}
-		if n := phone.count() - before; n != said {
-			t.Errorf("%d packets while the chief says %d", n, said)
+		if n := phone.count() - before; n != sent {
+			t.Errorf("%d packets while the chief talks, want only his %d", n, sent)
 		}
 		chief.Release()
-		if n := phone.heardSince(t, 10*time.Second); n != 100 {
-			t.Errorf("%d packets in the pause after that", n)
+		if n := phone.heardDuring(t, 10*time.Second); n != 100 {
+			t.Errorf("%d packets in the pause after the speech, want one reminder", n)
 		}
-		star.Request(talk.Request{ID: s.id(), Ordinary: true})
-		star.Release()
-		if n := phone.heardSince(t, 2*time.Minute); n != 0 || s.list(id).Answered() != 1 {
+		phoneSeat.Request(talk.Request{ID: s.newID(), Ordinary: true})
+		phoneSeat.Release()
+		if n := phone.heardDuring(t, 2*time.Minute); n != 0 || s.list(id).Answered() != 1 {
 			t.Errorf("%d packets after it was confirmed: %+v", n, s.list(id))
 		}
 	})
@@ -72,12 +74,12 @@ func TestATelephoneHearsTheOrderUntilItIsConfirmed(t *testing.T) {
 func TestConsolesAreNotReminded(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		desktop, _ := s.sit(t, group, talk.JoinOptions{Via: "console"}, 10002)
+		desktop, _ := s.join(t, group, talk.JoinOptions{Via: "console"}, 10002)
 		if _, err := s.giver.Give(t.Context(), fusion.ID{7}, switchboard.User{Name: "chief", Unit: 10001}, []fusion.Number{group}, "撤离"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(5 * time.Second)
-		if n := desktop.heardSince(t, 2*time.Minute); n != 0 {
+		if n := desktop.heardDuring(t, 2*time.Minute); n != 0 {
 			t.Errorf("%d packets", n)
 		}
 	})
@@ -88,15 +90,15 @@ func TestConsolesAreNotReminded(t *testing.T) {
 func TestAReminderGivesWay(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		radio, _ := s.sit(t, group, talk.JoinOptions{Via: "radio", Net: "dmr/1", Name: "一队电台"}, 0)
-		_, chief := s.sit(t, group, talk.JoinOptions{Via: "console"}, 10001)
+		radio, _ := s.join(t, group, talk.JoinOptions{Via: "radio", Net: "dmr/1", Name: "一队电台"}, 0)
+		_, chief := s.join(t, group, talk.JoinOptions{Via: "console"}, 10001)
 		id := fusion.ID{7}
 		if _, err := s.giver.Give(t.Context(), id, switchboard.User{Name: "chief", Unit: 10001}, []fusion.Number{group}, "撤离"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(10 * time.Second)
-		_, late := s.sit(t, group, talk.JoinOptions{Via: "phone"}, 10004)
-		press := func(seat talk.Seat) { seat.Request(talk.Request{ID: s.id(), Ordinary: true}); seat.Release() }
+		_, late := s.join(t, group, talk.JoinOptions{Via: "phone"}, 10004)
+		press := func(seat talk.Seat) { seat.Request(talk.Request{ID: s.newID(), Ordinary: true}); seat.Release() }
 		press(late)
 		heard := radio.count()
 		for radio.count() < heard+50 { // one second of the reminder
@@ -105,11 +107,11 @@ func TestAReminderGivesWay(t *testing.T) {
 		if n := s.list(id).Answered(); n != 0 {
 			t.Errorf("%d have confirmed what they haven't heard", n)
 		}
-		chief.Request(talk.Request{ID: s.id(), Ordinary: true})
-		if n := radio.heardSince(t, 100*time.Millisecond); n > 2 {
+		chief.Request(talk.Request{ID: s.newID(), Ordinary: true})
+		if n := radio.heardDuring(t, 100*time.Millisecond); n > 2 {
 			t.Errorf("%d packets after the chief pressed the key", n)
 		}
-		if st, _ := s.x.State(fusion.GroupTalk(group)); st.Talker != 10001 {
+		if st, _ := s.exchange.State(fusion.GroupTalk(group)); st.Talker != 10001 {
 			t.Errorf("the chief doesn't get the floor: %+v", st)
 		}
 		chief.Release()
@@ -125,19 +127,19 @@ func TestAReminderGivesWay(t *testing.T) {
 func TestTheBeginningOfAReminderIsNotTheOrder(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		radio, _ := s.sit(t, group, talk.JoinOptions{Via: "radio", Net: "dmr/1", Name: "一队电台"}, 0)
-		_, chief := s.sit(t, group, talk.JoinOptions{Via: "console"}, 10001)
+		radio, _ := s.join(t, group, talk.JoinOptions{Via: "radio", Net: "dmr/1", Name: "一队电台"}, 0)
+		_, chief := s.join(t, group, talk.JoinOptions{Via: "console"}, 10001)
 		id := fusion.ID{7}
 		if _, err := s.giver.Give(t.Context(), id, switchboard.User{Name: "chief", Unit: 10001}, []fusion.Number{group}, "撤离"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(10 * time.Second)
-		_, late := s.sit(t, group, talk.JoinOptions{Via: "phone"}, 10004)
+		_, late := s.join(t, group, talk.JoinOptions{Via: "phone"}, 10004)
 		for heard := radio.count(); radio.count() < heard+10; {
 			time.Sleep(voice.FrameTime)
 		}
 		for _, seat := range []talk.Seat{chief, late} {
-			seat.Request(talk.Request{ID: s.id(), Ordinary: true})
+			seat.Request(talk.Request{ID: s.newID(), Ordinary: true})
 			time.Sleep(time.Second)
 			seat.Release()
 		}
@@ -151,17 +153,17 @@ func TestTheBeginningOfAReminderIsNotTheOrder(t *testing.T) {
 func TestPatchedGroupsAreReminded(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.sit(t, group, talk.JoinOptions{Via: "console"}, 10002)
-		radio, _ := s.sit(t, patched, talk.JoinOptions{Via: "radio", Net: "dmr/1", Name: "一队电台"}, 0)
-		if err := s.x.Patch(fusion.ID{1}, []fusion.Number{group, patched}); err != nil {
+		s.join(t, group, talk.JoinOptions{Via: "console"}, 10002)
+		radio, _ := s.join(t, patched, talk.JoinOptions{Via: "radio", Net: "dmr/1", Name: "一队电台"}, 0)
+		if err := s.exchange.Patch(fusion.ID{1}, []fusion.Number{group, patched}); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := s.giver.Give(t.Context(), fusion.ID{7}, switchboard.User{Name: "chief", Unit: 10001}, []fusion.Number{group}, "撤离"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(5 * time.Second)
-		if n := radio.heardSince(t, 40*time.Second); n != 100 {
-			t.Errorf("%d packets of a reminder", n)
+		if n := radio.heardDuring(t, 40*time.Second); n != 100 {
+			t.Errorf("%d packets, want one reminder", n)
 		}
 	})
 }

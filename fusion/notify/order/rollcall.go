@@ -51,10 +51,10 @@ type RollCaller struct {
 	cfg  RollCallConfig
 	deps RollCallDeps
 
-	mu     sync.Mutex      // held while a new roll-call is recorded, which may take long
-	ctx    context.Context // set by Run
-	rounds map[fusion.ID]*round
-	ending sync.WaitGroup
+	mu      sync.Mutex      // held while a new roll-call is recorded, which may take long
+	ctx     context.Context // set by Run
+	rounds  map[fusion.ID]*round
+	running sync.WaitGroup
 
 	// callsMu is never held for long, since it delays the switchboard's reports about all calls.
 	callsMu sync.Mutex
@@ -80,17 +80,17 @@ func (c *RollCaller) Run(ctx context.Context) error {
 	c.mu.Lock()
 	c.ctx = ctx
 	c.mu.Unlock()
-	c.endOld(ctx)
+	c.endInterrupted(ctx)
 	<-ctx.Done()
 	c.mu.Lock()
 	c.ctx = nil
 	c.mu.Unlock()
-	c.ending.Wait()
+	c.running.Wait()
 	return nil
 }
 
-// endOld ends the roll-calls that were in progress when this node crashed.
-func (c *RollCaller) endOld(ctx context.Context) {
+// endInterrupted ends the roll-calls that were in progress when this node crashed.
+func (c *RollCaller) endInterrupted(ctx context.Context) {
 	all, err := c.deps.Open()
 	for _, r := range all {
 		if r.End != 0 || r.Node != c.cfg.Node || r.Order != "" || err != nil {
@@ -132,11 +132,11 @@ func (c *RollCaller) Start(ctx context.Context, id fusion.ID, by switchboard.Use
 	if err := c.deps.Record(ctx, r, true); err != nil {
 		return r, err
 	}
-	running, stop := context.WithCancel(c.ctx)
+	roundCtx, stop := context.WithCancel(c.ctx)
 	x := &round{caller: c, by: by, stop: stop, roll: r, changed: make(chan struct{}, 1)}
 	c.rounds[id] = x
-	c.ending.Go(func() {
-		x.run(running)
+	c.running.Go(func() {
+		x.run(roundCtx)
 		stop()
 		c.mu.Lock()
 		delete(c.rounds, id)
@@ -162,23 +162,23 @@ func (c *RollCaller) Stop(id fusion.ID) error {
 func (c *RollCaller) follow(x switchboard.Call) {
 	c.callsMu.Lock()
 	defer c.callsMu.Unlock()
-	if to := c.calls[x.ID]; to != nil {
+	if statuses := c.calls[x.ID]; statuses != nil {
 		select {
-		case to <- x.Status:
+		case statuses <- x.Status:
 		default: // the channel has room for more changes than a call has
 		}
 	}
 }
 
-func (c *RollCaller) await(id fusion.ID) <-chan switchboard.Status {
+func (c *RollCaller) watchCall(id fusion.ID) <-chan switchboard.Status {
 	c.callsMu.Lock()
 	defer c.callsMu.Unlock()
-	to := make(chan switchboard.Status, 64)
-	c.calls[id] = to
-	return to
+	statuses := make(chan switchboard.Status, 64)
+	c.calls[id] = statuses
+	return statuses
 }
 
-func (c *RollCaller) forget(id fusion.ID) {
+func (c *RollCaller) unwatchCall(id fusion.ID) {
 	c.callsMu.Lock()
 	defer c.callsMu.Unlock()
 	delete(c.calls, id)

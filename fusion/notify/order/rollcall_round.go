@@ -47,23 +47,23 @@ func (x *round) end(why state.RollEnd) {
 }
 
 const (
-	stopGrace   = 5 * time.Second // for recording the end when the node stops
-	recordAgain = time.Second
+	stopGrace        = 5 * time.Second // for recording the end when the node stops
+	recordRetryPause = time.Second
 )
 
 // run calls all units, and then again those that didn't answer.
 func (x *round) run(ctx context.Context) {
-	over := make(chan struct{})
+	done := make(chan struct{})
 	var recording sync.WaitGroup
-	recording.Go(func() { x.record(ctx, over) })
+	recording.Go(func() { x.record(ctx, done) })
 	for try := 0; try < x.caller.cfg.Tries && ctx.Err() == nil; try++ {
 		x.callAll(ctx)
 	}
 	if ctx.Err() == nil {
 		x.end(state.RollDone)
 	}
-	x.end(state.RollBroken)
-	close(over)
+	x.end(state.RollBroken) // counts only if no other cause was set
+	close(done)
 	recording.Wait()
 }
 
@@ -91,7 +91,7 @@ func (x *round) callAll(ctx context.Context) {
 	calling.Wait()
 }
 
-func (x *round) note(i int, s state.RollState, f func(*state.RollEntry)) {
+func (x *round) setEntry(i int, s state.RollState, f func(*state.RollEntry)) {
 	at := x.caller.now()
 	x.change(func(r *state.RollCall) {
 		e := &r.Called[i]
@@ -104,45 +104,45 @@ func (x *round) note(i int, s state.RollState, f func(*state.RollEntry)) {
 
 // call calls one unit, gives it time to report, and hangs up.
 func (x *round) call(ctx context.Context, i int) {
-	id, was := x.caller.deps.NewID(), x.snapshot().Called[i]
-	told := x.caller.await(id)
-	defer x.caller.forget(id)
-	x.note(i, state.RollCalling, func(e *state.RollEntry) { e.Tries, e.Call = e.Tries+1, id })
+	id, entry := x.caller.deps.NewID(), x.snapshot().Called[i]
+	statuses := x.caller.watchCall(id)
+	defer x.caller.unwatchCall(id)
+	x.setEntry(i, state.RollCalling, func(e *state.RollEntry) { e.Tries, e.Call = e.Tries+1, id })
 	if _, err := x.caller.deps.Switchboard.Place(x.by,
-		switchboard.CallRequest{ID: id, To: was.Unit, Group: x.snapshot().Group}); err != nil {
-		x.caller.deps.Log.InfoContext(ctx, "a unit of a roll-call cannot be called", "unit", was.Unit.String(),
+		switchboard.CallRequest{ID: id, To: entry.Unit, Group: x.snapshot().Group}); err != nil {
+		x.caller.deps.Log.InfoContext(ctx, "a unit of a roll-call cannot be called", "unit", entry.Unit.String(),
 			"error", err)
-		x.note(i, state.RollSilent, nil)
+		x.setEntry(i, state.RollSilent, nil)
 		return
 	}
 	hang := func() {
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopGrace)
+		hangCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopGrace)
 		defer cancel()
-		_ = x.caller.deps.Switchboard.Hang(last, id, x.by) // the call may have ended already
+		_ = x.caller.deps.Switchboard.Hang(hangCtx, id, x.by) // the call may have ended already
 	}
-	var report <-chan time.Time
+	var reportEnds <-chan time.Time // nil until the call is answered
 	for {
 		select {
-		case s := <-told:
+		case s := <-statuses:
 			switch {
 			case s == switchboard.StatusEnded:
-				if report == nil {
-					x.note(i, state.RollSilent, nil)
+				if reportEnds == nil {
+					x.setEntry(i, state.RollSilent, nil)
 				}
 				return
-			case (s == switchboard.StatusAnswered || s == switchboard.StatusInGroup) && report == nil:
-				x.note(i, state.RollAnswered, nil)
+			case (s == switchboard.StatusAnswered || s == switchboard.StatusInGroup) && reportEnds == nil:
+				x.setEntry(i, state.RollAnswered, nil)
 				t := time.NewTimer(x.caller.cfg.Report)
 				defer t.Stop()
-				report = t.C
+				reportEnds = t.C
 			}
-		case <-report:
+		case <-reportEnds:
 			hang()
 			return
 		case <-ctx.Done():
 			hang()
-			if report == nil {
-				x.note(i, state.RollWaiting, nil)
+			if reportEnds == nil {
+				x.setEntry(i, state.RollWaiting, nil)
 			}
 			return
 		}
@@ -150,11 +150,11 @@ func (x *round) call(ctx context.Context, i int) {
 }
 
 // record records every change, and finally the end.
-func (x *round) record(ctx context.Context, over <-chan struct{}) {
+func (x *round) record(ctx context.Context, done <-chan struct{}) {
 	for ended := false; !ended; {
 		select {
 		case <-x.changed:
-		case <-over:
+		case <-done:
 			ended = true
 			x.change(func(r *state.RollCall) { r.End = x.caller.now() })
 		}
@@ -172,7 +172,7 @@ func (x *round) write(ctx context.Context, ended bool) {
 		if err == nil || !ended {
 			return
 		}
-		if !jobs.Pause(ctx, recordAgain) {
+		if !jobs.Pause(ctx, recordRetryPause) {
 			x.caller.deps.Log.Error("the end of a roll-call is not recorded", "error", err)
 			return
 		}

@@ -15,90 +15,93 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// board is a switchboard whose units answer after some seconds, or not at all.
-type board struct {
-	mu      sync.Mutex
-	told    func(switchboard.Call)
-	answers map[fusion.Number]int // the number of the call that a unit answers; 0: none
-	calls   map[fusion.Number]int
-	live    map[fusion.ID]switchboard.Call
-	most    int
+// fakeSwitchboard is a switchboard whose units answer after some seconds, or not at all.
+type fakeSwitchboard struct {
+	mu         sync.Mutex
+	subscriber func(switchboard.Call)
+	answers    map[fusion.Number]int // the number of the call that a unit answers; 0: none
+	calls      map[fusion.Number]int
+	active     map[fusion.ID]switchboard.Call
+	maxActive  int
 }
 
-func (b *board) Subscribe(f func(switchboard.Call)) func() { b.told = f; return func() {} }
+func (b *fakeSwitchboard) Subscribe(f func(switchboard.Call)) func() {
+	b.subscriber = f
+	return func() {}
+}
 
-func (b *board) Place(_ switchboard.User, p switchboard.CallRequest) (switchboard.Call, error) {
+func (b *fakeSwitchboard) Place(_ switchboard.User, p switchboard.CallRequest) (switchboard.Call, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, known := b.answers[p.To]; !known {
 		return switchboard.Call{}, fusion.E(fusion.BadRequest, "whom", "not a unit")
 	}
 	c := switchboard.Call{ID: p.ID, To: p.To, Status: switchboard.StatusDialling}
-	b.live[p.ID] = c
-	b.most = max(b.most, len(b.live))
+	b.active[p.ID] = c
+	b.maxActive = max(b.maxActive, len(b.active))
 	b.calls[p.To]++
 	if b.answers[p.To] == b.calls[p.To] {
-		time.AfterFunc(5*time.Second, func() { b.become(c, switchboard.StatusInGroup) })
+		time.AfterFunc(5*time.Second, func() { b.setStatus(c, switchboard.StatusInGroup) })
 	} else {
-		time.AfterFunc(45*time.Second, func() { b.become(c, switchboard.StatusEnded) })
+		time.AfterFunc(45*time.Second, func() { b.setStatus(c, switchboard.StatusEnded) })
 	}
 	return c, nil
 }
 
-func (b *board) become(c switchboard.Call, s switchboard.Status) {
+func (b *fakeSwitchboard) setStatus(c switchboard.Call, s switchboard.Status) {
 	b.mu.Lock()
-	_, there := b.live[c.ID]
+	_, ok := b.active[c.ID]
 	if s == switchboard.StatusEnded {
-		delete(b.live, c.ID)
+		delete(b.active, c.ID)
 	}
 	b.mu.Unlock()
-	if c.Status = s; there {
-		b.told(c)
+	if c.Status = s; ok {
+		b.subscriber(c)
 	}
 }
 
-func (b *board) Hang(_ context.Context, id fusion.ID, _ switchboard.User) error {
-	b.become(switchboard.Call{ID: id}, switchboard.StatusEnded)
+func (b *fakeSwitchboard) Hang(_ context.Context, id fusion.ID, _ switchboard.User) error {
+	b.setStatus(switchboard.Call{ID: id}, switchboard.StatusEnded)
 	return nil
 }
 
-// log keeps the latest state of each roll-call.
-type log struct {
-	mu   sync.Mutex
-	all  map[fusion.ID]state.RollCall
-	slow chan struct{} // if it isn't nil, recording a new roll-call waits for it
+// fakeRecord keeps the latest state of each roll-call.
+type fakeRecord struct {
+	mu      sync.Mutex
+	all     map[fusion.ID]state.RollCall
+	unblock chan struct{} // if it isn't nil, recording a new roll-call waits for it
 }
 
-func (l *log) record(_ context.Context, r state.RollCall, first bool) error {
-	if first && l.slow != nil {
-		<-l.slow
+func (rec *fakeRecord) record(_ context.Context, r state.RollCall, first bool) error {
+	if first && rec.unblock != nil {
+		<-rec.unblock
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.all[r.ID] = r
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	rec.all[r.ID] = r
 	return nil
 }
 
 // last returns the recorded state of a roll-call.
-func (l *log) last(id byte) state.RollCall {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.all[fusion.ID{id}]
+func (rec *fakeRecord) last(id byte) state.RollCall {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	return rec.all[fusion.ID{id}]
 }
 
-func (l *log) open() (out []state.RollCall, _ error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, r := range l.all {
+func (rec *fakeRecord) open() (out []state.RollCall, _ error) {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	for _, r := range rec.all {
 		out = append(out, r)
 	}
 	return out, nil
 }
 
-func caller(b *board, l *log) *order.RollCaller {
+func newRollCaller(b *fakeSwitchboard, rec *fakeRecord) *order.RollCaller {
 	n := byte(0)
 	var mu sync.Mutex
-	return order.NewRollCaller(order.RollCallConfig{Node: "a"}, order.RollCallDeps{Switchboard: b, Record: l.record, Open: l.open, Now: time.Now, Log: slog.New(slog.DiscardHandler), NewID: func() fusion.ID {
+	return order.NewRollCaller(order.RollCallConfig{Node: "a"}, order.RollCallDeps{Switchboard: b, Record: rec.record, Open: rec.open, Now: time.Now, Log: slog.New(slog.DiscardHandler), NewID: func() fusion.ID {
 		mu.Lock()
 		defer mu.Unlock()
 		n++
@@ -106,8 +109,8 @@ func caller(b *board, l *log) *order.RollCaller {
 	}})
 }
 
-func newBoard(answers map[fusion.Number]int) *board {
-	return &board{answers: answers, calls: make(map[fusion.Number]int), live: make(map[fusion.ID]switchboard.Call)}
+func newFakeSwitchboard(answers map[fusion.Number]int) *fakeSwitchboard {
+	return &fakeSwitchboard{answers: answers, calls: make(map[fusion.Number]int), active: make(map[fusion.ID]switchboard.Call)}
 }
 
 func TestTwentyTownshipsOnThreeLines(t *testing.T) {
@@ -119,8 +122,8 @@ func TestTwentyTownshipsOnThreeLines(t *testing.T) {
 			answers[units[i+1]] = 1
 		}
 		answers[10203], answers[10207] = 2, 0 // one unit answers the second call, one never answers
-		b, l := newBoard(answers), &log{all: make(map[fusion.ID]state.RollCall)}
-		c := caller(b, l)
+		b, rec := newFakeSwitchboard(answers), &fakeRecord{all: make(map[fusion.ID]state.RollCall)}
+		c := newRollCaller(b, rec)
 		ctx, stop := context.WithCancel(t.Context())
 		var running sync.WaitGroup
 		running.Go(func() { _ = c.Run(ctx) })
@@ -130,15 +133,15 @@ func TestTwentyTownshipsOnThreeLines(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := c.Start(ctx, fusion.ID{2}, switchboard.User{}, 10100, units, 3); fusion.ReasonOf(err) != "roll_call_under_way" {
-			t.Errorf("a second one at once: %v", err)
+			t.Errorf("a second roll-call at the same time: %v", err)
 		}
-		for l.last(1).End == 0 && time.Since(began) < time.Hour {
+		for rec.last(1).End == 0 && time.Since(began) < time.Hour {
 			time.Sleep(time.Second)
 			synctest.Wait()
 		}
-		r := l.last(1)
-		if r.Cause != state.RollDone || r.Answered() != 19 || b.most != 3 || time.Since(began) > 15*time.Minute {
-			t.Errorf("%s after %v on %d lines: %d of %d", r.Cause, time.Since(began), b.most, r.Answered(), len(r.Called))
+		r := rec.last(1)
+		if r.Cause != state.RollDone || r.Answered() != 19 || b.maxActive != 3 || time.Since(began) > 15*time.Minute {
+			t.Errorf("%s after %v on %d lines: %d of %d", r.Cause, time.Since(began), b.maxActive, r.Answered(), len(r.Called))
 		}
 		for _, e := range r.Called {
 			if e.Unit == 10207 && (e.State != state.RollSilent || e.Tries != 2) || e.Unit == 10203 && (e.State != state.RollAnswered || e.Tries != 2) {
@@ -152,16 +155,16 @@ func TestTwentyTownshipsOnThreeLines(t *testing.T) {
 
 func TestARollCallThatIsStoppedOrInterruptedSaysSo(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b, l := newBoard(map[fusion.Number]int{1: 1, 2: 0, 3: 0}), &log{all: make(map[fusion.ID]state.RollCall)}
+		b, rec := newFakeSwitchboard(map[fusion.Number]int{1: 1, 2: 0, 3: 0}), &fakeRecord{all: make(map[fusion.ID]state.RollCall)}
 		// Left by a crash.
-		l.all[fusion.ID{7}] = state.RollCall{ID: fusion.ID{7}, Node: "a", Called: []state.RollEntry{{Unit: 1, State: state.RollCalling}}}
-		c := caller(b, l)
+		rec.all[fusion.ID{7}] = state.RollCall{ID: fusion.ID{7}, Node: "a", Called: []state.RollEntry{{Unit: 1, State: state.RollCalling}}}
+		c := newRollCaller(b, rec)
 		ctx, stop := context.WithCancel(t.Context())
 		var running sync.WaitGroup
 		running.Go(func() { _ = c.Run(ctx) })
 		synctest.Wait()
-		if r := l.last(7); r.Cause != state.RollBroken || r.End == 0 || r.Called[0].State != state.RollWaiting {
-			t.Errorf("of before: %+v", r)
+		if r := rec.last(7); r.Cause != state.RollBroken || r.End == 0 || r.Called[0].State != state.RollWaiting {
+			t.Errorf("the roll-call that a crash left: %+v", r)
 		}
 		begin := func(id byte) {
 			if _, err := c.Start(ctx, fusion.ID{id}, switchboard.User{}, 10100, []fusion.Number{1, 2, 3}, 1); err != nil {
@@ -176,34 +179,35 @@ func TestARollCallThatIsStoppedOrInterruptedSaysSo(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		synctest.Wait()
-		if r := l.last(1); r.Cause != state.RollStopped || r.Called[0].State != state.RollAnswered || r.Called[1].State != state.RollWaiting || len(b.live) != 0 {
-			t.Errorf("stopped: %+v, %d calls are left", r, len(b.live))
+		if r := rec.last(1); r.Cause != state.RollStopped || r.Called[0].State != state.RollAnswered || r.Called[1].State != state.RollWaiting || len(b.active) != 0 {
+			t.Errorf("stopped: %+v, %d calls are left", r, len(b.active))
 		}
 		b.calls = make(map[fusion.Number]int)
 		begin(2)
 		stop()
 		running.Wait()
-		if r := l.last(2); r.Cause != state.RollBroken || r.End == 0 || len(b.live) != 0 {
-			t.Errorf("interrupted: %+v, %d calls are left", r, len(b.live))
+		if r := rec.last(2); r.Cause != state.RollBroken || r.End == 0 || len(b.active) != 0 {
+			t.Errorf("interrupted: %+v, %d calls are left", r, len(b.active))
 		}
 	})
 }
 
 func TestCallsAreToldOfWhileTheRecordTakesARollCall(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		b, l := newBoard(map[fusion.Number]int{1: 1}), &log{all: make(map[fusion.ID]state.RollCall), slow: make(chan struct{})}
-		c := caller(b, l)
+		b, rec := newFakeSwitchboard(map[fusion.Number]int{1: 1}),
+			&fakeRecord{all: make(map[fusion.ID]state.RollCall), unblock: make(chan struct{})}
+		c := newRollCaller(b, rec)
 		ctx, stop := context.WithCancel(t.Context())
 		var running sync.WaitGroup
 		running.Go(func() { _ = c.Run(ctx) })
 		synctest.Wait()
 		running.Go(func() { _, _ = c.Start(ctx, fusion.ID{1}, switchboard.User{}, 10100, []fusion.Number{1}, 1) })
 		synctest.Wait()
-		b.told(switchboard.Call{ID: fusion.ID{2}, Status: switchboard.StatusQueued}) // must not block
-		if len(l.all) != 0 {
+		b.subscriber(switchboard.Call{ID: fusion.ID{2}, Status: switchboard.StatusQueued}) // must not block
+		if len(rec.all) != 0 {
 			t.Error("the record has the roll-call already")
 		}
-		close(l.slow)
+		close(rec.unblock)
 		synctest.Wait()
 		stop()
 		running.Wait()

@@ -12,8 +12,9 @@ import (
 // A phone's page shows one order at a time, so a press there confirms only that one.
 
 const (
-	// samePress covers the events of one press, and another node that has recorded it already.
-	samePress = time.Second
+	// samePressWindow is how long a confirmation is attributed to the current press. One press has several
+	// events, and another node may have recorded it already.
+	samePressWindow = time.Second
 	// readPastEvery limits the reading of other nodes' lists while everybody answers at once.
 	readPastEvery = 250 * time.Millisecond
 )
@@ -28,7 +29,7 @@ func (g *Giver) onScreen(unit, group fusion.Number, at time.Time) fusion.ID {
 		if r.Order == "" || age < reactionTime || age > g.cfg.Open || !waitsFor(r, unit, at) {
 			return true
 		}
-		groups, _ := g.reach(r.To())
+		groups, _ := g.expandPatches(r.To())
 		return !slices.Contains(groups, group)
 	})
 	if len(shown) == 0 {
@@ -59,12 +60,12 @@ func (g *Giver) latestLists(now time.Time) []state.RollCall {
 // waitsFor reports whether a list lacked a unit's confirmation before a press.
 func waitsFor(r state.RollCall, unit fusion.Number, press time.Time) bool {
 	return slices.ContainsFunc(r.Called, func(e state.RollEntry) bool {
-		justNow := press.Sub(time.UnixMilli(int64(e.At))) < samePress
+		justNow := press.Sub(time.UnixMilli(int64(e.At))) < samePressWindow
 		return e.Unit == unit && e.Net == "" && (e.State != state.RollAnswered || justNow)
 	})
 }
 
-// realThenNewest is the order in which the page shows orders.
+// realThenNewest sorts orders as the page does: real ones before those of exercises, then the newest first.
 func realThenNewest(a, b state.RollCall) int {
 	return cmp.Or(cmp.Compare(min(len(a.Exercise), 1), min(len(b.Exercise), 1)), cmp.Compare(b.Start, a.Start))
 }

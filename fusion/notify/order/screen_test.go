@@ -18,9 +18,9 @@ func TestAPressAtAPageConfirmsOnlyTheOrderOnItsScreen(t *testing.T) {
 	for _, secondNode := range []string{"a", "b"} {
 		bubble.Test(t, func(t *testing.T) {
 			n := newNodes(t)
-			defer n.end()
-			_, page := n.sit(t, group, talk.JoinOptions{}, atPage)
-			_, telephone := n.sit(t, group, talk.JoinOptions{}, 10002)
+			defer n.close()
+			_, page := n.join(t, group, talk.JoinOptions{}, atPage)
+			_, telephone := n.join(t, group, talk.JoinOptions{}, 10002)
 			first, second := fusion.ID{1}, fusion.ID{2}
 			for i, node := range []string{"a", secondNode} {
 				_, err := n.givers[node].Give(t.Context(), fusion.ID{byte(i + 1)}, switchboard.User{Name: "chief"}, []fusion.Number{group}, "撤离")
@@ -31,7 +31,7 @@ func TestAPressAtAPageConfirmsOnlyTheOrderOnItsScreen(t *testing.T) {
 			}
 			press := func(s talk.Seat, want ...int) {
 				t.Helper()
-				s.Request(talk.Request{ID: n.id(), Ordinary: true})
+				s.Request(talk.Request{ID: n.newID(), Ordinary: true})
 				time.Sleep(time.Second)
 				s.Release()
 				time.Sleep(2 * time.Second)
@@ -50,22 +50,23 @@ func TestAnEmergencyCallConfirmsNoOrder(t *testing.T) {
 	for _, node := range []string{"a", "b"} {
 		bubble.Test(t, func(t *testing.T) {
 			n := newNodes(t)
-			defer n.end()
-			_, page := n.sit(t, group, talk.JoinOptions{MayEmergency: true}, atPage)
-			_, radio := n.sit(t, group, talk.JoinOptions{MayEmergency: true, Net: "dmr"}, 10002)
+			defer n.close()
+			_, page := n.join(t, group, talk.JoinOptions{MayEmergency: true}, atPage)
+			_, radio := n.join(t, group, talk.JoinOptions{MayEmergency: true, Net: "dmr"}, 10002)
 			id := fusion.ID{1}
 			if _, err := n.givers[node].Give(t.Context(), id, switchboard.User{Name: "chief"}, []fusion.Number{group}, "撤离"); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(10 * time.Second)
-			for want, emergency := range []bool{true, false} {
+			// Nobody has confirmed after the emergency calls, and both have after the ordinary presses.
+			for round, emergency := range []bool{true, false} {
 				for _, s := range []talk.Seat{page, radio} {
-					s.Request(talk.Request{ID: n.id(), Ordinary: true, Emergency: emergency})
+					s.Request(talk.Request{ID: n.newID(), Ordinary: true, Emergency: emergency})
 					time.Sleep(time.Second)
 					s.Release()
 					time.Sleep(2 * time.Second)
 				}
-				if got := n.list(id).Answered(); got != 2*want {
+				if got := n.list(id).Answered(); got != 2*round {
 					t.Errorf("order at node %s, emergency %t: %d have confirmed", node, emergency, got)
 				}
 			}

@@ -17,30 +17,32 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// joined records the conversations in which the signal sounds.
-type joined struct {
-	taken
-	mu sync.Mutex
-	in []fusion.Number
+const unknownGroup fusion.Number = 10199
+
+// recordingTalks records the conversations in which the signal sounds.
+type recordingTalks struct {
+	busyTalk
+	mu     sync.Mutex
+	joined []fusion.Number
 }
 
-func (j *joined) Join(_ context.Context, t fusion.Talk, _ talk.Leg, _ talk.JoinOptions) (talk.Seat, error) {
+func (j *recordingTalks) Join(_ context.Context, t fusion.Talk, _ talk.Leg, _ talk.JoinOptions) (talk.Seat, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if t.Group == 10199 {
+	if t.Group == unknownGroup {
 		return nil, fusion.E(fusion.NotFound, "group_unknown", "")
 	}
-	j.in = append(j.in, t.Group)
-	return taken{}, nil
+	j.joined = append(j.joined, t.Group)
+	return busyTalk{}, nil
 }
 
 func TestAnOrderToSeveralGroupsHasOneList(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s, talks := &site{lists: make(map[fusion.ID]state.RollCall)}, &joined{}
+		s, talks := &site{lists: make(map[fusion.ID]state.RollCall)}, &recordingTalks{}
 		var written []fusion.Number
 		const third fusion.Number = 10102
 		g := order.New(order.Config{Node: "a"}, order.Deps{
-			Talks: talks, NewID: s.id, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: s.record,
+			Talks: talks, NewID: s.newID, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: s.record,
 			Past: func() ([]state.RollCall, error) { return nil, nil },
 			Find: func(id fusion.ID) (state.RollCall, bool, error) { return s.list(id), !s.list(id).ID.IsZero(), nil },
 			Joined: func(n fusion.Number) []fusion.Number {
@@ -62,10 +64,11 @@ func TestAnOrderToSeveralGroupsHasOneList(t *testing.T) {
 		running.Go(func() { _ = g.Run(ctx) })
 		synctest.Wait()
 		chief := switchboard.User{Name: "chief", Unit: 10001}
-		if _, err := g.Give(ctx, fusion.ID{6}, chief, []fusion.Number{group, 10199}, "撤离"); fusion.FaultOf(err) != fusion.NotFound {
+		if _, err := g.Give(ctx, fusion.ID{6}, chief, []fusion.Number{group, unknownGroup},
+			"撤离"); fusion.FaultOf(err) != fusion.NotFound {
 			t.Errorf("an unknown group among them: %v", err)
 		}
-		talks.in = nil
+		talks.joined = nil
 		to := []fusion.Number{group, patched, third}
 		if _, err := g.Give(ctx, fusion.ID{7}, chief, to, "撤离"); err != nil {
 			t.Fatal(err)
@@ -76,8 +79,8 @@ func TestAnOrderToSeveralGroupsHasOneList(t *testing.T) {
 		}
 		synctest.Wait()
 		r := s.list(fusion.ID{7})
-		if !slices.Equal(talks.in, []fusion.Number{group, third}) || !slices.Equal(written, to) || !slices.Equal(r.To(), to) {
-			t.Errorf("it sounds in %v, is written to %v, and says %v", talks.in, written, r.To())
+		if !slices.Equal(talks.joined, []fusion.Number{group, third}) || !slices.Equal(written, to) || !slices.Equal(r.To(), to) {
+			t.Errorf("signal in %v, message to %v, list for %v", talks.joined, written, r.To())
 		}
 		if len(r.Called) != 3 || r.Answered() != 3 {
 			t.Errorf("%+v", r.Called)

@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	signalFor    = 3 * time.Second
-	floorTimeout = 5 * time.Second // after that, an emergency outranks the signal, and only the message is left
-	// The speakers' names on every display. They also tell the nodes a reminder from the signal.
-	speaker  = "撤离信号"
-	reminder = "撤离提醒"
+	signalLength = 3 * time.Second
+	floorTimeout = 5 * time.Second // if another emergency holds the floor that long, only the message is sent
+	// The talkers' names on every display. Nodes also use them to tell a reminder from the signal.
+	signalName   = "撤离信号"
+	reminderName = "撤离提醒"
 )
 
 // pattern is the signal: two alternating tones that pass every vocoder, and that nothing else on the air
@@ -34,29 +34,29 @@ func pattern() tone.Pattern {
 // it, and nobody takes it for the voice of the person who gave the order.
 type signalLeg struct{ indications chan talk.Indication }
 
-func (m *signalLeg) Unit() fusion.Number                   { return 0 }
-func (m *signalLeg) Format() codec.Params                  { return codec.Params{ID: codec.Opus} }
-func (m *signalLeg) Outlet() voice.Outlet                  { return m }
-func (m *signalLeg) SingleStream() bool                    { return true }
-func (m *signalLeg) Begin(voice.Info) (int, bool)          { return 0, false }
-func (m *signalLeg) End(voice.Info, int)                   {}
-func (m *signalLeg) Deliver(*voice.Packet, []voice.Target) {}
+func (leg *signalLeg) Unit() fusion.Number                   { return 0 }
+func (leg *signalLeg) Format() codec.Params                  { return codec.Params{ID: codec.Opus} }
+func (leg *signalLeg) Outlet() voice.Outlet                  { return leg }
+func (leg *signalLeg) SingleStream() bool                    { return true }
+func (leg *signalLeg) Begin(voice.Info) (int, bool)          { return 0, false }
+func (leg *signalLeg) End(voice.Info, int)                   {}
+func (leg *signalLeg) Deliver(*voice.Packet, []voice.Target) {}
 
 // Indicate implements talk.Leg.
-func (m *signalLeg) Indicate(i talk.Indication) {
+func (leg *signalLeg) Indicate(i talk.Indication) {
 	select {
-	case m.indications <- i:
+	case leg.indications <- i:
 	default: // only the answer to its request matters, which is among the first
 	}
 }
 
 // signal plays the signal in each conversation, or in none if one of them is unknown. g.mu is held.
 func (g *Giver) signal(groups []fusion.Number, o *order) error {
-	mouths, seats := make([]*signalLeg, len(groups)), make([]talk.Seat, 0, len(groups))
+	legs, seats := make([]*signalLeg, len(groups)), make([]talk.Seat, 0, len(groups))
 	for i, n := range groups {
-		mouths[i] = &signalLeg{indications: make(chan talk.Indication, 16)}
-		seat, err := g.deps.Talks.Join(g.ctx, fusion.GroupTalk(n), mouths[i], talk.JoinOptions{
-			Name: speaker, Via: "console", MayTalk: true, MayEmergency: true, Dispatcher: true, Mark: &o.exercise,
+		legs[i] = &signalLeg{indications: make(chan talk.Indication, 16)}
+		seat, err := g.deps.Talks.Join(g.ctx, fusion.GroupTalk(n), legs[i], talk.JoinOptions{
+			Name: signalName, Via: "console", MayTalk: true, MayEmergency: true, Dispatcher: true, Mark: &o.exercise,
 		})
 		if err != nil {
 			for _, s := range seats {
@@ -67,30 +67,30 @@ func (g *Giver) signal(groups []fusion.Number, o *order) error {
 		seats = append(seats, seat)
 	}
 	for i, n := range groups {
-		g.signalIn(n, o, mouths[i], seats[i])
+		g.signalIn(n, o, legs[i], seats[i])
 	}
 	return nil
 }
 
 // signalIn plays the signal in one conversation. If it fails, the order's list says so.
-func (g *Giver) signalIn(group fusion.Number, o *order, m *signalLeg, seat talk.Seat) {
+func (g *Giver) signalIn(group fusion.Number, o *order, leg *signalLeg, seat talk.Seat) {
 	ctx, id := g.ctx, signalID(o.roll.ID, group, group == o.roll.Group)
 	heard := g.signals[id]
 	g.running.Go(func() {
 		defer seat.Leave()
-		if heard != nil {
-			if awaitSignalEnd(ctx, heard.over) {
+		if heard != nil { // another node has begun this signal; repeat it only if it breaks off
+			if awaitSignalEnd(ctx, heard.done) {
 				return
 			}
 			id = id.Derive("again")
 		}
 		seat.Request(talk.Request{ID: id, Precedence: fusion.FlashOverride, Emergency: true})
-		if !m.granted(ctx, id, floorTimeout) {
+		if !leg.awaitGrant(ctx, id, floorTimeout) {
 			g.deps.Log.WarnContext(ctx, "the signal of an order does not get the floor", "group", group.String())
 			o.update(func(r *state.RollCall) { r.Unheard = true })
 			return
 		}
-		if err := sound(ctx, seat, signalFor); err != nil {
+		if err := playPattern(ctx, seat, signalLength); err != nil {
 			g.deps.Log.ErrorContext(ctx, "the signal of an order broke off", "error", err)
 			o.update(func(r *state.RollCall) { r.Unheard = true })
 		}
@@ -100,11 +100,11 @@ func (g *Giver) signalIn(group fusion.Number, o *order, m *signalLeg, seat talk.
 
 // awaitSignalEnd waits for the end of a signal that another node plays. If the end doesn't come in time, the
 // signal broke off with its node.
-func awaitSignalEnd(ctx context.Context, heard <-chan struct{}) bool {
-	timer := time.NewTimer(signalFor + time.Second)
+func awaitSignalEnd(ctx context.Context, done <-chan struct{}) bool {
+	timer := time.NewTimer(signalLength + time.Second)
 	defer timer.Stop()
 	select {
-	case <-heard:
+	case <-done:
 		return true
 	case <-ctx.Done():
 		return true
@@ -113,12 +113,12 @@ func awaitSignalEnd(ctx context.Context, heard <-chan struct{}) bool {
 	}
 }
 
-func (m *signalLeg) granted(ctx context.Context, id fusion.ID, in time.Duration) bool {
-	timer := time.NewTimer(in)
+func (leg *signalLeg) awaitGrant(ctx context.Context, id fusion.ID, timeout time.Duration) bool {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	for {
 		select {
-		case i := <-m.indications:
+		case i := <-leg.indications:
 			if i.Kind == talk.Granted && i.Request == id {
 				return true
 			}
@@ -130,7 +130,7 @@ func (m *signalLeg) granted(ctx context.Context, id fusion.ID, in time.Duration)
 	}
 }
 
-func sound(ctx context.Context, seat talk.Seat, length time.Duration) error {
+func playPattern(ctx context.Context, seat talk.Seat, length time.Duration) error {
 	enc, err := codec.NewEncoder(codec.Params{ID: codec.Opus, Bitrate: 24_000})
 	if err != nil {
 		return err

@@ -16,24 +16,24 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// taken is a conversation in which nobody gets the floor.
-type taken struct{ talk.Seat }
+// busyTalk is a conversation in which nobody gets the floor.
+type busyTalk struct{ talk.Seat }
 
-func (taken) Join(context.Context, fusion.Talk, talk.Leg, talk.JoinOptions) (talk.Seat, error) {
-	return taken{}, nil
+func (busyTalk) Join(context.Context, fusion.Talk, talk.Leg, talk.JoinOptions) (talk.Seat, error) {
+	return busyTalk{}, nil
 }
-func (taken) State(fusion.Talk) (talk.State, bool) {
+func (busyTalk) State(fusion.Talk) (talk.State, bool) {
 	return talk.State{Seats: []talk.SeatState{{Unit: 10002}}}, true
 }
-func (taken) Request(talk.Request) {}
-func (taken) Leave()               {}
+func (busyTalk) Request(talk.Request) {}
+func (busyTalk) Leave()               {}
 
-// The dispatcher must then give the order by voice.
+// If signal and message both fail, the list must say so: the dispatcher then has to give the order by voice.
 func TestAnOrderThatNobodyHearsSaysSo(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := &site{lists: make(map[fusion.ID]state.RollCall)}
 		g := order.New(order.Config{Node: "a"}, order.Deps{
-			Talks: taken{}, NewID: s.id, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: s.record, Past: func() ([]state.RollCall, error) { return nil, nil },
+			Talks: busyTalk{}, NewID: s.newID, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: s.record, Past: func() ([]state.RollCall, error) { return nil, nil },
 			Find: func(fusion.ID) (state.RollCall, bool, error) {
 				return state.RollCall{}, false, errors.New("the disk is full")
 			},

@@ -34,7 +34,7 @@ func (s Store) Joined(group fusion.Number) []fusion.Number {
 
 // Write posts an order as a flash message that must be signed for.
 func (s Store) Write(ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, text string) error {
-	if by.Unit == 0 { // the node that knew the unit is lost
+	if by.Unit == 0 { // an order taken over from another node has only the user's name
 		u, _ := state.Find(s.Record, (*state.View).User, by.Name)
 		by.Unit = u.Unit
 	}
@@ -75,7 +75,7 @@ func (s Store) Past() ([]state.RollCall, error) {
 }
 
 // Find returns one roll-call.
-func (s Store) Find(id fusion.ID) (r state.RollCall, there bool, err error) {
+func (s Store) Find(id fusion.ID) (r state.RollCall, found bool, err error) {
 	return state.Get(s.Record, (*state.View).RollCall, id)
 }
 
@@ -85,7 +85,7 @@ func (s Store) Save(ctx context.Context, r state.RollCall, first bool) error {
 	if first {
 		id = r.ID
 	}
-	// 0 if unknown: then the form that every node can read.
+	// On an error the version is 0, which gives the form that every node can read.
 	version, _ := state.Look(s.Record, (*state.View).ClusterVersion)
 	return s.Record.WriteAs(ctx, command.RollCallSet, id, r.By, "", r.At(version))
 }

@@ -20,7 +20,7 @@ const (
 	Notice  Kind = "notice" // a warning or a call list: package notify pushes it, and calls by its own rules
 )
 
-// Thing is something urgent, with the units that haven't shown that they know of it.
+// Thing is an urgent order, alert or message, with the units that haven't acknowledged it.
 type Thing struct {
 	ID    fusion.ID
 	Kind  Kind
@@ -40,28 +40,28 @@ const (
 
 // due lists what is urgent and came after since, the most urgent and oldest first.
 func due(v *state.View, since state.Millis) (list []Thing, err error) {
-	written := make(map[fusion.ID]bool) // messages that belong to an order
+	orderMessages := make(map[fusion.ID]bool)
 	for _, find := range []func(*state.View, state.Millis, map[fusion.ID]bool) ([]Thing, error){orders, alerts, messages} {
-		some, err := find(v, since, written)
+		things, err := find(v, since, orderMessages)
 		if err != nil {
 			return nil, err
 		}
-		slices.SortStableFunc(some, func(a, b Thing) int { return cmp.Compare(a.At, b.At) })
-		list = append(list, some...)
+		slices.SortStableFunc(things, func(a, b Thing) int { return cmp.Compare(a.At, b.At) })
+		list = append(list, things...)
 	}
 	return list, nil
 }
 
-func orders(v *state.View, since state.Millis, written map[fusion.ID]bool) (list []Thing, err error) {
+func orders(v *state.View, since state.Millis, orderMessages map[fusion.ID]bool) (list []Thing, err error) {
 	all, err := v.RollCalls(maxRollCalls)
 	for _, r := range all {
-		if written[r.Message] = true; r.Order == "" || r.End != 0 || r.Start < since {
+		if orderMessages[r.Message] = true; r.Order == "" || r.End != 0 || r.Start < since {
 			continue
 		}
 		x := Thing{ID: r.ID, Kind: Order, At: r.Start, Text: r.Order, Group: r.Group}
 		if m, err := v.Message(r.Message); err == nil {
 			x.Exercise = m.Exercise
-			if r.Site != 0 { // its user is unknown here
+			if r.Site != 0 { // another site's order, whose user is unknown here
 				x.From = m.From
 			}
 		} else if site, err := v.Site(); err == nil { // its message isn't written yet
@@ -87,24 +87,24 @@ func alerts(v *state.View, since state.Millis, _ map[fusion.ID]bool) (list []Thi
 			continue
 		}
 		x := Thing{ID: a.ID, Kind: Alert, At: a.Raised, Text: a.Text, From: a.Unit, Group: a.Group, Exercise: a.Exercise}
-		if x.Units, err = members(v, nil, a.Group); err == nil {
+		if x.Units, err = appendMembers(v, nil, a.Group); err == nil {
 			list = append(list, x)
 		}
 	}
 	return list, err
 }
 
-func messages(v *state.View, since state.Millis, written map[fusion.ID]bool) (list []Thing, err error) {
+func messages(v *state.View, since state.Millis, orderMessages map[fusion.ID]bool) (list []Thing, err error) {
 	all, err := v.Messages(state.MessageFilter{Since: since, Limit: maxMessages})
 	if err != nil {
 		return nil, err
 	}
 	for _, m := range all {
-		if m.Precedence > fusion.Flash || m.Expired || written[m.ID] {
+		if m.Precedence > fusion.Flash || m.Expired || orderMessages[m.ID] {
 			continue
 		}
 		x := Thing{ID: m.ID, Kind: Message, At: m.At, Text: m.Text, From: m.From, Exercise: m.Exercise}
-		if err := x.address(v, m); err != nil {
+		if err := x.addRecipients(v, m); err != nil {
 			return nil, err
 		}
 		list = append(list, x)
@@ -112,8 +112,8 @@ func messages(v *state.View, since state.Millis, written map[fusion.ID]bool) (li
 	return list, nil
 }
 
-// address lists the units that a message is for and hasn't reached yet.
-func (x *Thing) address(v *state.View, m state.Message) error {
+// addRecipients lists the units that a message is for and hasn't reached yet.
+func (x *Thing) addRecipients(v *state.View, m state.Message) error {
 	for _, to := range m.To {
 		kind, err := v.KindOf(to)
 		if err != nil {
@@ -124,7 +124,7 @@ func (x *Thing) address(v *state.View, m state.Message) error {
 			x.Units = append(x.Units, to)
 		case "group":
 			x.Group = cmp.Or(x.Group, to)
-			if x.Units, err = members(v, x.Units, to); err != nil {
+			if x.Units, err = appendMembers(v, x.Units, to); err != nil {
 				return err
 			}
 		}
@@ -139,7 +139,7 @@ func (x *Thing) address(v *state.View, m state.Message) error {
 	return nil
 }
 
-func members(v *state.View, list []fusion.Number, group fusion.Number) ([]fusion.Number, error) {
+func appendMembers(v *state.View, list []fusion.Number, group fusion.Number) ([]fusion.Number, error) {
 	all, err := v.Members(group)
 	for _, m := range all {
 		if !slices.Contains(list, m.Unit) {

@@ -41,11 +41,11 @@ type Deps struct {
 type Waker struct {
 	cfg         Config
 	deps        Deps
-	rung        map[fusion.ID]bool // calls of this node that may still be live
+	rung        map[fusion.ID]bool // calls of this node that may still be in progress
 	pushed      map[fusion.ID]state.Millis
 	silentSince map[fusion.Number]time.Time // since when a unit's page is silent
 	leaderSince time.Time                   // since when this node leads
-	failed      string                      // why the last call wasn't possible
+	lastFailure string                      // why the last call wasn't possible
 }
 
 // roundEvery is how soon a page that has gone silent is noticed.
@@ -68,12 +68,12 @@ func (w *Waker) Run(ctx context.Context) error {
 	return nil
 }
 
-// silent is a person to be reached for a thing.
-type silent struct {
-	thing Thing
-	unit  fusion.Number
-	call  switchboard.CallRequest
-	rings bool // there is a telephone, and it hasn't rung for this
+// target is a person with a silent page who must learn of an urgent thing.
+type target struct {
+	thing      Thing
+	unit       fusion.Number
+	call       switchboard.CallRequest
+	shouldRing bool // there is a telephone, and it hasn't rung for this
 }
 
 // round reaches everybody who is due.
@@ -87,20 +87,20 @@ func (w *Waker) round() {
 	if w.leaderSince.IsZero() {
 		w.leaderSince = now
 	}
-	list, err := state.Look(w.deps.Record, func(v *state.View) ([]silent, error) { return w.find(v, now) })
+	list, err := state.Look(w.deps.Record, func(v *state.View) ([]target, error) { return w.find(v, now) })
 	if err != nil {
 		return // the next round reads again
 	}
 	for id := range w.rung {
-		if _, live := w.deps.Call(id); !live {
+		if _, active := w.deps.Call(id); !active {
 			delete(w.rung, id)
 		}
 	}
 	for _, s := range list {
 		w.push(s, now)
-		long := now.Sub(time.UnixMilli(int64(s.thing.At))) >= w.cfg.After &&
+		waitedEnough := now.Sub(time.UnixMilli(int64(s.thing.At))) >= w.cfg.After &&
 			now.Sub(w.silentSince[s.unit]) >= w.cfg.After
-		if s.rings && long && len(w.rung) < w.cfg.Lines {
+		if s.shouldRing && waitedEnough && len(w.rung) < w.cfg.Lines {
 			w.ring(s)
 		}
 	}
@@ -108,7 +108,7 @@ func (w *Waker) round() {
 }
 
 // find lists those whose phone's page is silent.
-func (w *Waker) find(v *state.View, now time.Time) (list []silent, err error) {
+func (w *Waker) find(v *state.View, now time.Time) (list []target, err error) {
 	enrolled, err := v.PhoneUnits(state.MillisOf(now))
 	if err != nil || len(enrolled) == 0 {
 		return nil, err
@@ -129,8 +129,8 @@ func (w *Waker) find(v *state.View, now time.Time) (list []silent, err error) {
 			if n == x.From || !enrolled[n] || w.deps.Listening(n) {
 				continue
 			}
-			s := silent{thing: x, unit: n}
-			if s.call, s.rings, err = w.telephone(v, x, n); err != nil {
+			s := target{thing: x, unit: n}
+			if s.call, s.shouldRing, err = w.planCall(v, x, n); err != nil {
 				return nil, err
 			}
 			list = append(list, s)
@@ -139,8 +139,9 @@ func (w *Waker) find(v *state.View, now time.Time) (list []silent, err error) {
 	return list, nil
 }
 
-// telephone finds the telephone that rings for a thing, unless it has.
-func (w *Waker) telephone(v *state.View, x Thing, unit fusion.Number) (p switchboard.CallRequest, rings bool, err error) {
+// planCall makes the request to call a unit about a thing. shouldRing is false if the unit has no telephone
+// or group, or was called about it already.
+func (w *Waker) planCall(v *state.View, x Thing, unit fusion.Number) (p switchboard.CallRequest, shouldRing bool, err error) {
 	p = switchboard.CallRequest{ID: callID(x.ID, unit), Group: x.Group, Exercise: x.Exercise, Real: x.Exercise == ""}
 	used, err := v.Used(p.ID)
 	if err != nil || used {
@@ -166,8 +167,8 @@ func (w *Waker) telephone(v *state.View, x Thing, unit fusion.Number) (p switchb
 }
 
 // ring calls a telephone. A call that isn't possible now is tried again in the next round.
-func (w *Waker) ring(s silent) {
-	if _, live := w.deps.Call(s.call.ID); live {
+func (w *Waker) ring(s target) {
+	if _, active := w.deps.Call(s.call.ID); active {
 		return
 	}
 	_, err := w.deps.Place(switchboard.User{Name: "system", Unit: s.thing.From}, s.call)
@@ -177,14 +178,14 @@ func (w *Waker) ring(s silent) {
 			"for", string(s.thing.Kind))
 		return
 	}
-	if why := fusion.ReasonOf(err); why != w.failed {
-		w.failed = why
+	if why := fusion.ReasonOf(err); why != w.lastFailure {
+		w.lastFailure = why
 		w.deps.Log.Warn("a telephone can't ring for a silent page, trying on", "unit", s.unit.String(), "error", err)
 	}
 }
 
-// push sends a push message once. What came before this node led was pushed by the last leader.
-func (w *Waker) push(s silent, now time.Time) {
+// push sends a push message once. It skips things from before this node led: the last leader pushed those.
+func (w *Waker) push(s target, now time.Time) {
 	if w.deps.Push == nil || w.pushed[s.call.ID] != 0 || s.thing.At < state.MillisOf(w.leaderSince.Add(-2*roundEvery)) {
 		return
 	}

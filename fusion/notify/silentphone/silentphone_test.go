@@ -14,16 +14,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
-// site has li (10002) with a phone and a mobile number, and wang (10003) with neither, in group 10100.
+// site has li (10002) with an enrolled phone, and wang (10003) without one. Both have a mobile number, and
+// are in group 10100.
 type site struct {
 	t         *testing.T
-	m         *state.Machine
+	machine   *state.Machine
 	mem       *kv.Memory
-	n         byte
+	seq       byte
 	now       time.Time
 	listening bool
 	placed    []switchboard.CallRequest
-	live      map[fusion.ID]bool
+	active    map[fusion.ID]bool
 	pushed    []Kind
 }
 
@@ -36,7 +37,7 @@ func (s *site) doAs(id fusion.ID, t command.Type, payload any) fusion.ID {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	res, _, err := s.m.Apply(s.mem, cmd, uint64(s.n))
+	res, _, err := s.machine.Apply(s.mem, cmd, uint64(s.seq))
 	if err == nil {
 		err = res.Err()
 	}
@@ -48,12 +49,12 @@ func (s *site) doAs(id fusion.ID, t command.Type, payload any) fusion.ID {
 
 func (s *site) do(t command.Type, payload any) fusion.ID {
 	s.t.Helper()
-	s.n++
-	return s.doAs(fusion.ID{1, s.n}, t, payload)
+	s.seq++
+	return s.doAs(fusion.ID{1, s.seq}, t, payload)
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{t: t, m: state.New(), mem: kv.NewMemory(), now: time.UnixMilli(1_800_000_000_000), live: make(map[fusion.ID]bool)}
+	s := &site{t: t, machine: state.New(), mem: kv.NewMemory(), now: time.UnixMilli(1_800_000_000_000), active: make(map[fusion.ID]bool)}
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "x", Incarnation: 1, Trial: true})
 	for v := uint32(2); v <= state.ClusterVersion; v++ {
 		s.do(command.VersionRaise, state.VersionChange{Version: v})
@@ -73,21 +74,21 @@ func newSite(t *testing.T) *site {
 	return s
 }
 
-// node is a Waker that leads.
-func (s *site) node() *Waker {
+// newWaker makes the Waker of a node that leads.
+func (s *site) newWaker() *Waker {
 	return New(Config{Trunk: "out"}, Deps{
 		Record: s, Leads: func() bool { return true }, Listening: func(fusion.Number) bool { return s.listening }, Registered: func(fusion.Number) bool { return false },
 		Place: func(_ switchboard.User, p switchboard.CallRequest) (switchboard.Call, error) {
-			s.placed, s.live[p.ID] = append(s.placed, p), true
+			s.placed, s.active[p.ID] = append(s.placed, p), true
 			return switchboard.Call{}, nil
 		},
-		Call: func(id fusion.ID) (switchboard.Call, bool) { return switchboard.Call{}, s.live[id] },
+		Call: func(id fusion.ID) (switchboard.Call, bool) { return switchboard.Call{}, s.active[id] },
 		Push: func(_ fusion.Number, x Thing) { s.pushed = append(s.pushed, x.Kind) }, Now: func() time.Time { return s.now }, Log: slog.New(slog.DiscardHandler),
 	})
 }
 
-// after advances the clock, runs a round, and checks how many calls there were so far.
-func (s *site) after(w *Waker, d time.Duration, calls int, why string) {
+// wantCallsAfter advances the clock, runs a round, and checks how many calls there were so far.
+func (s *site) wantCallsAfter(w *Waker, d time.Duration, calls int, why string) {
 	s.t.Helper()
 	s.now = s.now.Add(d)
 	w.round()
@@ -102,70 +103,70 @@ func (s *site) flash(to ...fusion.Number) fusion.ID {
 
 func TestATelephoneRingsOnceForOneThing(t *testing.T) {
 	s := newSite(t)
-	w := s.node()
-	s.after(w, time.Second, 0, "nothing is urgent")
+	w := s.newWaker()
+	s.wantCallsAfter(w, time.Second, 0, "nothing is urgent")
 	s.flash(10100)
-	s.after(w, 5*time.Second, 0, "the page may still answer")
-	s.after(w, 20*time.Second, 1, "it is silent")
+	s.wantCallsAfter(w, 5*time.Second, 0, "the page may still answer")
+	s.wantCallsAfter(w, 20*time.Second, 1, "it is silent")
 	if p := s.placed[0]; p.Digits != "13900000002" || p.Trunk != "out" || p.Group != 10100 {
 		t.Errorf("called %+v", p)
 	}
-	s.after(w, 5*time.Second, 1, "it rings")
-	other := s.node()
-	s.after(other, 5*time.Second, 1, "the leader died while it rang")
-	clear(s.live)
+	s.wantCallsAfter(w, 5*time.Second, 1, "it rings")
+	other := s.newWaker()
+	s.wantCallsAfter(other, 5*time.Second, 1, "the leader died while it rang")
+	clear(s.active)
 	s.doAs(s.placed[0].ID, command.CallLog, state.CallRecord{ID: s.placed[0].ID, FromName: "zhang", ToDigits: "13900000002", Start: 1, End: 2, Result: "missed"})
-	s.after(w, 5*time.Second, 1, "nobody answered")
-	s.after(s.node(), 5*time.Second, 1, "another node leads")
+	s.wantCallsAfter(w, 5*time.Second, 1, "nobody answered")
+	s.wantCallsAfter(s.newWaker(), 5*time.Second, 1, "another node leads")
 	s.flash(10002)
-	s.after(w, 25*time.Second, 2, "something else came")
+	s.wantCallsAfter(w, 25*time.Second, 2, "something else came")
 	if s.placed[1].Group != 10100 {
-		t.Errorf("for a message to one person it joins %s", s.placed[1].Group)
+		t.Errorf("the call for a personal message joins %s, want the person's own group", s.placed[1].Group)
 	}
 }
 
 func TestNobodyWhoKnowsIsCalled(t *testing.T) {
 	s := newSite(t)
-	w := s.node()
+	w := s.newWaker()
 	id := s.flash(10002)
 	s.listening = true
-	s.after(w, time.Minute, 0, "the page is there")
+	s.wantCallsAfter(w, time.Minute, 0, "the page is there")
 	s.listening = false
 	s.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Delivered})
-	s.after(w, time.Minute, 0, "the page has received it")
+	s.wantCallsAfter(w, time.Minute, 0, "the page has received it")
 	s.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10002}, Text: "晚饭", Precedence: fusion.Immediate})
-	s.after(w, time.Minute, 0, "it isn't that urgent")
+	s.wantCallsAfter(w, time.Minute, 0, "it isn't that urgent")
 	order := state.RollCall{ID: fusion.ID{7}, Group: 10100, Lines: 1, By: "zhang", Start: state.MillisOf(s.now), Order: "撤离", Called: []state.RollEntry{{Unit: 10002, State: state.RollAnswered}}}
 	s.doAs(order.ID, command.RollCallSet, order)
-	s.after(w, time.Minute, 0, "the order is confirmed")
+	s.wantCallsAfter(w, time.Minute, 0, "the order is confirmed")
 	order.Called[0].State = state.RollSilent
 	s.do(command.RollCallSet, order)
-	s.after(w, 0, 1, "the order isn't confirmed")
+	s.wantCallsAfter(w, 0, 1, "the order isn't confirmed")
 	s.flash(10002)
-	s.after(w, time.Hour, 1, "too old")
+	s.wantCallsAfter(w, time.Hour, 1, "too old")
 }
 
 func TestAPageThatWasAwayForAMomentMakesNothingRing(t *testing.T) {
 	s := newSite(t)
-	w := s.node()
+	w := s.newWaker()
 	s.flash(10002)
 	for range 3 {
 		s.listening = true
-		s.after(w, time.Minute, 0, "the page is there")
+		s.wantCallsAfter(w, time.Minute, 0, "the page is there")
 		s.listening = false
-		s.after(w, 5*time.Second, 0, "it has just gone")
+		s.wantCallsAfter(w, 5*time.Second, 0, "it has just gone")
 	}
-	s.after(s.node(), 5*time.Second, 0, "another node leads, and sees it for the first time")
-	s.after(w, 20*time.Second, 1, "it stays away")
+	s.wantCallsAfter(s.newWaker(), 5*time.Second, 0, "another node leads, and sees it for the first time")
+	s.wantCallsAfter(w, 20*time.Second, 1, "it stays away")
 }
 
 func TestAPushMessageComesBeforeTheCall(t *testing.T) {
 	s := newSite(t)
-	w := s.node()
-	s.after(w, 0, 0, "nothing is urgent")
+	w := s.newWaker()
+	s.wantCallsAfter(w, 0, 0, "nothing is urgent")
 	s.do(command.AlertRaise, state.Alert{Unit: 10001, Group: 10100, Text: "滑坡", Raised: state.MillisOf(s.now)})
-	s.after(w, time.Second, 0, "only the message")
-	s.after(w, time.Minute, 1, "then the call")
+	s.wantCallsAfter(w, time.Second, 0, "only the message")
+	s.wantCallsAfter(w, time.Minute, 1, "then the call")
 	if !slices.Equal(s.pushed, []Kind{Alert}) {
 		t.Errorf("pushed %v", s.pushed)
 	}
