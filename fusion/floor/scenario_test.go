@@ -309,7 +309,8 @@ func TestPatchHasOneFloorAndParts(t *testing.T) {
 	if got := m.Hears(); !slices.Equal(got, []fusion.ID{seatID(zhang), seatID(li), seatID(wang)}) {
 		t.Fatalf("hear: %v", got)
 	}
-	p.handle(Input{Kind: Request, Seat: seatID(9), Burst: burstID(3), Precedence: fusion.Routine}).expect("queue_position_info→9 1/1")
+	p.handle(Input{Kind: Request, Seat: seatID(9), Burst: burstID(3), Precedence: fusion.Routine}).
+		expect("queue_position_info→9 1/1")
 	p.on(Request, li, 4).expect("queue_position_info→2 1/1") // one participant, one place
 
 	ms, out := m.Part(9, p.now, ca, cb)

@@ -62,7 +62,8 @@ func looksLikeGBK(text []byte) bool {
 		for i+1 < len(text) && text[i] >= 0xb0 && text[i] < 0xe0 && text[i+1] >= 0xa1 {
 			i += 2
 		}
-		if i == start || i < len(text) && (text[i] >= utf8.RuneSelf || isLatinLetter(text[i])) || start > 0 && isLatinLetter(text[start-1]) {
+		if i == start || i < len(text) && (text[i] >= utf8.RuneSelf || isLatinLetter(text[i])) ||
+			start > 0 && isLatinLetter(text[start-1]) {
 			return false
 		}
 		found = found || i-start >= 4

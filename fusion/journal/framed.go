@@ -129,7 +129,8 @@ func (f *framedReader) next() (frame, error) {
 	}
 	f.validOctets += int64(len(f.buf))
 	return frame{
-		seq: binary.BigEndian.Uint16(head[2:]), timestamp: binary.BigEndian.Uint32(head[4:]), offsetMillis: binary.BigEndian.Uint32(head[8:]),
-		payload: f.buf[frameHeaderSize:end],
+		seq: binary.BigEndian.Uint16(head[2:]), timestamp: binary.BigEndian.Uint32(head[4:]),
+		offsetMillis: binary.BigEndian.Uint32(head[8:]),
+		payload:      f.buf[frameHeaderSize:end],
 	}, nil
 }

@@ -37,7 +37,8 @@ func cutFrame(b []byte) (f frame, rest []byte, ok bool) {
 		return frame{}, nil, false
 	}
 	n := int(binary.BigEndian.Uint16(b))
-	f = frame{seq: binary.BigEndian.Uint16(b[2:]), timestamp: binary.BigEndian.Uint32(b[4:]), offsetMillis: binary.BigEndian.Uint32(b[8:])}
+	f = frame{seq: binary.BigEndian.Uint16(b[2:]), timestamp: binary.BigEndian.Uint32(b[4:]),
+		offsetMillis: binary.BigEndian.Uint32(b[8:])}
 	f.payload = b[frameHeaderSize : frameHeaderSize+n]
 	return f, b[frameHeaderSize+n:], true
 }

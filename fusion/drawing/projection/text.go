@@ -43,7 +43,8 @@ func ByText(text string) (Projection, error) {
 		return Projection{Name: d.name, Datum: d.warning()}, nil
 	}
 	p := Projection{Name: name, Datum: d.warning(), Flat: true, ellipsoid: d.ellipsoid,
-		Lon0: firstPresent(values, "centralmeridian", "longitudeofnaturalorigin", "longitudeofcenter"), East: firstPresent(values, "falseeasting"), north: firstPresent(values, "falsenorthing")}
+		Lon0: firstPresent(values, "centralmeridian", "longitudeofnaturalorigin", "longitudeofcenter"),
+		East: firstPresent(values, "falseeasting"), north: firstPresent(values, "falsenorthing")}
 	method := strings.ToLower(plainName.Replace(names["PROJECTION"] + names["METHOD"]))
 	if units := unit.FindAllStringSubmatch(text, -1); len(units) > 0 {
 		if metre, err := strconv.ParseFloat(units[len(units)-1][1], 64); err == nil && metre != 1 {
