@@ -37,8 +37,8 @@ func TestAPositionFromAClockThatWasAheadIsReplaced(t *testing.T) {
 	}
 }
 
-// After a clock was ahead, the site's stamps stand still in the future, so they can't tell which setting was the
-// later one.
+// After a clock was ahead, the site's stamps stand still in the future, so they can't tell which setting was
+// the later one.
 func TestAConferenceIsLedAtASiteWhoseClockWasAhead(t *testing.T) {
 	s, id := newMeeting(t)
 	s.upgradeTo(state.ClusterVersion)

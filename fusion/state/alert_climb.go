@@ -197,8 +197,8 @@ func (c *change) confirmCall(a Alert, from fusion.Site) Alert {
 	return a
 }
 
-// sendToAsked sends an alert to a site that was asked to take it. The group is left out, since that site may not
-// share it.
+// sendToAsked sends an alert to a site that was asked to take it. The group is left out, since that site may
+// not share it.
 func (c *change) sendToAsked(a Alert, s fusion.Site) {
 	above := []fusion.Site{s}
 	if a.Unit.Site() != s {

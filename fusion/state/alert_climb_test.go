@@ -16,8 +16,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// siteChain is a chain of sites that share a clock: 1 is the province, 2 the city, 3 the county. Each escalates
-// alerts by its own times, and links can be cut.
+// siteChain is a chain of sites that share a clock: 1 is the province, 2 the city, 3 the county. Each
+// escalates alerts by its own times, and links can be cut.
 type siteChain struct {
 	sites       []*site
 	now         int64
@@ -340,8 +340,8 @@ func TestASiteSpeaksForThoseBelowItThatAreNotKnownAbove(t *testing.T) {
 	if b.knows(1, id) {
 		t.Error("the province accepted an alert of a site that it has cut out")
 	}
-	// The city may raise alerts for a unit of an unknown site (9) and for its own, but not for the province's. The
-	// payloads have the CBOR keys of unitOp and alertOp.
+	// The city may raise alerts for a unit of an unknown site (9) and for its own, but not for the
+	// province's. The payloads have the CBOR keys of unitOp and alertOp.
 	for _, x := range []struct {
 		unit     fusion.Number
 		accepted bool

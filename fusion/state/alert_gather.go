@@ -110,8 +110,8 @@ func (a Alert) sameTextAndPlace(b Alert) bool {
 	return a.Text == b.Text && *a.Lat == *b.Lat && *a.Lon == *b.Lon
 }
 
-// replaceAlert opens a new alert in place of an old one. An alert's state only advances between sites, so one that
-// was taken can't be raised again under its own ID.
+// replaceAlert opens a new alert in place of an old one. An alert's state only advances between sites, so one
+// that was taken can't be raised again under its own ID.
 func (c *change) replaceAlert(old, a Alert, id fusion.ID) {
 	next := Alert{ID: id, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Pressed, Came: c.at(), Stage: soundStage, Exercise: a.Exercise,

@@ -13,8 +13,8 @@ const (
 	searchedAlerts = 200
 )
 
-// repeatCalls sends a new alert at once to the sites above that we had asked to take the one before it. They see the
-// old one end, and would believe that all is well until the new one has climbed.
+// repeatCalls sends a new alert at once to the sites above that we had asked to take the one before it. They
+// see the old one end, and would believe that all is well until the new one has climbed.
 func (c *change) repeatCalls(a, old Alert) {
 	self, calls := c.self().Number, len(a.Calls)
 	for _, x := range old.Calls {

@@ -15,7 +15,8 @@ func TestAUserKeepsWhatItHasArranged(t *testing.T) {
 	s.do(command.UnitSet, state.Unit{Number: 10001, Name: "张", Kind: state.PersonUnit})
 	s.refused("user_unknown", command.ArrangementSet, state.Arrangement{Name: "video", Text: "{}"})
 	s.do(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 10001, Roles: []fusion.Role{fusion.Dispatcher}}, Secret: &state.UserSecret{Password: passwordHash}})
-	s.do(command.ArrangementSet, state.Arrangement{User: "li", Name: "video", Text: "{}"}) // User is ignored: zhang gives the command
+	// User is ignored: zhang gives the command.
+	s.do(command.ArrangementSet, state.Arrangement{User: "li", Name: "video", Text: "{}"})
 	text := func(user string) string { return must[state.Arrangement](t)(s.view().Arrangement(user, "video")).Text }
 	if text("zhang") != "{}" || text("li") != "" {
 		t.Errorf("zhang has %q, li %q", text("zhang"), text("li"))

@@ -151,7 +151,8 @@ func kindOf(r kv.Source, n fusion.Number) string {
 	return ""
 }
 
-// checkNumberFor checks that a number is well-formed, and that it is free or belongs to the given kind of object.
+// checkNumberFor checks that a number is well-formed, and that it is free or belongs to the given kind of
+// object.
 func checkNumberFor(r kv.Source, n fusion.Number, kind string) error {
 	if err := checkNumber(n); err != nil && !(kind == "unit" && n.InBook()) {
 		return err

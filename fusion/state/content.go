@@ -67,8 +67,8 @@ func ContentsOf(o *op.Op) (map[string]int64, error) {
 	return names, nil
 }
 
-// fileIsHere reports whether a file is on this site's disks. Only then does the record have an entry for it, or a
-// reference.
+// fileIsHere reports whether a file is on this site's disks. Only then does the record have an entry for it,
+// or a reference.
 func fileIsHere(r kv.Source, hash string) bool {
 	return kv.Has(r, tFile.Named(hash)) || kv.Any(r, tFileRef.Named(hash))
 }

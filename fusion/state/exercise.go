@@ -146,7 +146,7 @@ func (c *change) closeExercise() {
 		c.Delete(currentExerciseKey())
 		c.exerciseToTerminals("", c.terminals())
 		c.saveExercise(x)
-		for _, k := range kv.Keys(c, tNotice.Named("o"), 0) { // the open notices: nobody is called for the exercise any more
+		for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), 0) { // nobody is called for the exercise any more
 			if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); n.Exercise == x.Name && c.Roomy() {
 				c.stopNotices([]fusion.ID{n.ID})
 			}

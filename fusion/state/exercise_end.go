@@ -141,8 +141,8 @@ func (c *change) inRealDanger(unit fusion.Number) bool {
 	})
 }
 
-// concernsRealDanger reports whether a message comes from a unit in real danger, or goes to such a unit alone.
-// A message that also goes to others may well belong to the exercise.
+// concernsRealDanger reports whether a message comes from a unit in real danger, or goes to such a unit
+// alone. A message that also goes to others may well belong to the exercise.
 func (c *change) concernsRealDanger(m Message) bool {
 	return c.inRealDanger(m.From) || len(m.To) == 1 && c.inRealDanger(m.To[0])
 }

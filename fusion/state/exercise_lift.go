@@ -57,8 +57,8 @@ func (c *change) cancelElsewhere(old Notice) cancelledWarning {
 // cancelledWarning is a warning that an exercise's end has cancelled.
 type cancelledWarning struct{ warning, cancellation fusion.ID }
 
-// listUnreached lists the people who got a warning by text or call as not reached by its cancellation. Otherwise the
-// cancellation would count only other sites, and look complete.
+// listUnreached lists the people who got a warning by text or call as not reached by its cancellation.
+// Otherwise the cancellation would count only other sites, and look complete.
 func (c *change) listUnreached(x cancelledWarning) {
 	n, err := c.notice(x.cancellation)
 	if err != nil {
@@ -66,7 +66,7 @@ func (c *change) listUnreached(x cancelledWarning) {
 	}
 	site := c.self().Number
 	var unreached []Recipient
-	kv.Each(c, listKey(x.warning, "r").Site(site), nil, false, func(_ kv.Key, r Recipient) bool {
+	kv.Each(c, listKey(x.warning, recipientTag).Site(site), nil, false, func(_ kv.Key, r Recipient) bool {
 		if r.Sent.At != 0 && (r.Sent.Means != ByPage || r.Texts+r.Calls > 0) {
 			unreached = append(unreached, Recipient{Site: site, Unit: r.Unit, Name: r.Name, Duty: r.Duty,
 				Division: r.Division, Why: GotEarlier, Listed: c.at(), Unreachable: GatewaysShut})

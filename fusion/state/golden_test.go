@@ -141,7 +141,8 @@ func goldenLog(t *testing.T) []command.Command {
 	}})
 	s.now += 200 * 24 * 3600 * 1000
 	for range 3 {
-		add(command.Expire, state.ExpireChange{Now: state.Millis(s.now), Messages: state.Millis(startTime + 60_000), Recordings: state.Millis(startTime + 20_000), Audit: state.Millis(startTime + 20_000)})
+		add(command.Expire, state.ExpireChange{Now: state.Millis(s.now), Messages: state.Millis(startTime + 60_000),
+			Recordings: state.Millis(startTime + 20_000), Audit: state.Millis(startTime + 20_000)})
 	}
 	add(command.EventsTrim, state.SeqKey{Seq: 30})
 	add(command.GroupDelete, state.NumberKey{Number: 10103})

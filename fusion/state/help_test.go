@@ -37,7 +37,8 @@ func (s *site) command(typ command.Type, payload any) command.Command {
 	s.t.Helper()
 	s.commandCount++
 	s.now += 1000
-	id := fusion.ID{0xff, byte(s.commandCount >> 24), byte(s.commandCount >> 16), byte(s.commandCount >> 8), byte(s.commandCount)}
+	id := fusion.ID{0xff, byte(s.commandCount >> 24), byte(s.commandCount >> 16), byte(s.commandCount >> 8),
+		byte(s.commandCount)}
 	cmd, err := command.New(typ, id, uint64(s.now)<<16, s.now, "zhang", payload)
 	if err != nil {
 		s.t.Fatal(err)

@@ -79,7 +79,8 @@ func TestWhatADeskBeginsIsFiledUnderItsIncident(t *testing.T) {
 	// An answered call may be about anything.
 	s.do(command.CallLog, state.CallRecord{FromName: "139", Position: 10200, By: "zhang", Start: state.Millis(s.now), Result: "answered"})
 	// A new roll-call must have the ID that the next command will get.
-	order := s.do(command.RollCallSet, state.RollCall{ID: fusion.ID{0xff, 0, 0, byte((s.commandCount + 1) >> 8), byte(s.commandCount + 1)}, Group: 10100, Lines: 1, By: "zhang", Start: 5, Order: "撤离",
+	order := s.do(command.RollCallSet, state.RollCall{ID: fusion.ID{0xff, 0, 0, byte((s.commandCount + 1) >> 8),
+		byte(s.commandCount + 1)}, Group: 10100, Lines: 1, By: "zhang", Start: 5, Order: "撤离",
 		Called: []state.RollEntry{{Unit: 10002, State: state.RollWaiting}}})
 	s.do(command.PatchSet, state.Patch{Name: "联合", Groups: []fusion.Number{10100, 10101}})
 	patched := s.entries()[0]

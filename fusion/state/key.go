@@ -128,5 +128,24 @@ const (
 	tNoticeList kv.Table = 0x92 // ID, then see recipient_list.go
 )
 
+// A tag follows the octet of a table that holds several kinds of record. These tags are used in several places.
+const (
+	memberSetTag       = "m" // in tEdit
+	memberWaitTag      = "p" // in tEdit
+	overlayTag         = "o" // in tEdit
+	editRequestTag     = "r" // in tEdit
+	importTag          = "i" // in tImport
+	lineageTag         = "l" // in tLineage
+	rivalReportTag     = "r" // in tLineage
+	unreportedTag      = "d" // in tNotice
+	openNoticeTag      = "o" // in tNotice
+	phoneCodeTag       = "c" // in tPhone
+	phoneInvitationTag = "i" // in tPhone
+	phoneTag           = "p" // in tPhone
+	openRunTag         = "o" // in tPlan
+	planTag            = "p" // in tPlan
+	waitingReportTag   = "w" // in tReport
+)
+
 func memberKey(group, unit fusion.Number) kv.Key      { return tMember.Of(group).Number(unit) }
 func receiptKey(m fusion.ID, to fusion.Number) kv.Key { return tReceipt.OfID(m).Number(to) }

@@ -50,7 +50,8 @@ func burstRef(id fusion.ID) string { return "burst " + id.String() }
 // OnItsWay reports whether the recording of a burst hasn't arrived from another site yet.
 func (b Burst) OnItsWay() bool { return b.Late && b.Arrived == 0 }
 
-// announcedKey is the key under which the burst is stored as its site described it, until its recording arrives.
+// announcedKey is the key under which the burst is stored as its site described it, until its recording
+// arrives.
 func announcedKey(id fusion.ID) kv.Key { return tAwait.Named("burst:").ID(id) }
 
 // covers reports whether b is our own recording, and as complete as the one that the burst's site announced.
@@ -154,7 +155,8 @@ func (c *change) awaitBurst(announced, stored Burst, exists bool) {
 		c.stopAwaiting(old.File, announced.ID)
 	}
 	c.Save(announcedKey(announced.ID), announced)
-	here := c.awaitFile(Content{Hash: announced.File, Size: announced.Size, From: announced.Talker.Site(), Precedence: announced.Precedence}, announced.ID)
+	here := c.awaitFile(Content{Hash: announced.File, Size: announced.Size, From: announced.Talker.Site(),
+		Precedence: announced.Precedence}, announced.ID)
 	if here {
 		c.arriveBurst(announced)
 		return

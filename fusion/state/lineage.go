@@ -150,7 +150,7 @@ func (l *Lineage) dismissOthers(at Millis) {
 	}
 }
 
-func lineageKey(s fusion.Site) kv.Key { return tLineage.Named("l").Site(s) }
+func lineageKey(s fusion.Site) kv.Key { return tLineage.Named(lineageTag).Site(s) }
 
 // lineageOf returns a site's lineage. Until one is stored, the highest incarnation that was heard is followed.
 func lineageOf(r kv.Source, s fusion.Site) Lineage {

@@ -34,7 +34,7 @@ type choiceOp struct {
 
 const rivalsRef = "rivals"
 
-func rivalReportKey(s fusion.Site) kv.Key { return tLineage.Named("r").Site(s) }
+func rivalReportKey(s fusion.Site) kv.Key { return tLineage.Named(rivalReportTag).Site(s) }
 
 // saveLineage stores a lineage, and tells the site if it has or had rivals.
 func (c *change) saveLineage(s fusion.Site, l Lineage) {
@@ -138,7 +138,7 @@ func (c *change) takeChoice(x choiceOp, o *op.Op, _ uint64) error {
 }
 
 func rivalReports(r kv.Source) []RivalReport {
-	return slices.DeleteFunc(kv.List[RivalReport](r, tLineage.Named("r")), func(x RivalReport) bool {
+	return slices.DeleteFunc(kv.List[RivalReport](r, tLineage.Named(rivalReportTag)), func(x RivalReport) bool {
 		p, _ := kv.Get[Peer](r, tPeer.OfSite(x.Site))
 		return len(x.Rivals) == 0 || !p.enrolled()
 	})
@@ -156,7 +156,7 @@ func (v *View) RivalReports() ([]RivalReport, error) {
 // Contested lists the enrolled sites of which we hear more than one incarnation.
 func (v *View) Contested() ([]fusion.Site, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []fusion.Site) {
-		kv.Each(r, tLineage.Named("l"), nil, false, func(k kv.Key, l Lineage) bool {
+		kv.Each(r, tLineage.Named(lineageTag), nil, false, func(k kv.Key, l Lineage) bool {
 			if len(l.Rivals()) > 0 {
 				out = append(out, k.LastSite())
 			}

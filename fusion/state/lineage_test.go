@@ -12,7 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// townCountyAndCopy returns a township, its county, and a copy of the county that the township hasn't heard yet.
+// townCountyAndCopy returns a township, its county, and a copy of the county that the township hasn't heard
+// yet.
 func townCountyAndCopy(t *testing.T) (town, county, clone *site) {
 	town, county = federated(t, 1, 2), federated(t, 2, 1)
 	share(town, 2)

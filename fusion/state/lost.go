@@ -43,8 +43,8 @@ func Means() []string {
 	return []string{"phone", "satphone", "radio", "shortwave", "beidou", "neighbour", "messenger"}
 }
 
-// markSiteLost stores that a site is lost. Whether it is really cut off is checked where the request comes in,
-// since the record doesn't know the links.
+// markSiteLost stores that a site is lost. Whether it is really cut off is checked where the request comes
+// in, since the record doesn't know the links.
 func (c *change) markSiteLost(l Lost) error {
 	c.target = siteName(l.Site)
 	p := c.peerOf(l.Site)

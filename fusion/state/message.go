@@ -207,7 +207,8 @@ func (c *change) indexMessage(m Message) {
 	c.index().Add(m.Seq, m.Text)
 }
 
-// createReceipts makes the receipts of the units and positions in To. A terminal makes none: its home site does.
+// createReceipts makes the receipts of the units and positions in To. A terminal makes none: its home site
+// does.
 func (c *change) createReceipts(m Message, kinds []string) {
 	if c.isTerminal() {
 		return

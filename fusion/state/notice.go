@@ -40,7 +40,8 @@ type Notice struct {
 	// Watched is the site below that distributes the notice and shows it to us, because somebody is overdue
 	// there. It is 0 if this site distributes it.
 	Watched fusion.Site `json:"watched,omitempty"`
-	// Escalated says that we have shown it to the parent site for that reason. That gets the later messages too.
+	// Escalated says that we have shown it to the parent site for that reason. That gets the later messages
+	// too.
 	Escalated bool `json:"escalated,omitempty"`
 
 	Replaces   []fusion.ID `json:"replaces,omitempty"` // the earlier messages, whose recipients get this one too

@@ -12,9 +12,10 @@ import (
 )
 
 func noticeKey(id fusion.ID) kv.Key     { return tNotice.Named("n").ID(id) }
-func openNoticeKey(id fusion.ID) kv.Key { return tNotice.Named("o").ID(id) }
+func openNoticeKey(id fusion.ID) kv.Key { return tNotice.Named(openNoticeTag).ID(id) }
 
-// identifierKey returns the prefix under which the messages that have an identifier, or refer to it, are indexed.
+// identifierKey returns the prefix under which the messages that have an identifier, or refer to it, are
+// indexed.
 func identifierKey(identifier string) kv.Key {
 	sum := sha256.Sum256([]byte(identifier))
 	return tNotice.Named("w").ID(fusion.ID(sum[:16]))
@@ -191,8 +192,8 @@ func (n *Notice) replaceBy(later Notice, at Millis) {
 	}
 }
 
-// titleCancellation gives a cancellation the colour of the warning that it ends, and a title that nobody takes
-// for a new warning.
+// titleCancellation gives a cancellation the colour of the warning that it ends, and a title that nobody
+// takes for a new warning.
 func (n *Notice) titleCancellation(earlier []Notice) {
 	if len(earlier) > 0 {
 		n.Colour = earlier[0].Colour

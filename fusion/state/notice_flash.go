@@ -19,8 +19,8 @@ type NoticeFlash struct {
 }
 
 // flashRoute is the sender and the group of such messages, for at most flashSharers sites. Those accept a
-// message only from a known unit, and show it to all dispatchers only in a shared group. The group exists here
-// too, so that answers are seen.
+// message only from a known unit, and show it to all dispatchers only in a shared group. The group exists
+// here too, so that answers are seen.
 type flashRoute struct {
 	Unit  fusion.Number `cbor:"1,keyasint,omitempty"`
 	Group fusion.Number `cbor:"2,keyasint,omitempty"`

@@ -34,7 +34,7 @@ func (c *change) warnNewcomers(enrolled fusion.Site) {
 // warningsForSitesBelow lists the warnings in force that this site passes on. The most severe come first, since
 // one command may have no room for all.
 func (c *change) warningsForSitesBelow() (list []Notice) {
-	for _, k := range kv.Keys(c, tNotice.Named("o"), 0) {
+	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), 0) {
 		if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); n.Kind.Warns() && n.Watched == 0 && !n.Audience.NamedOnly {
 			list = append(list, n)
 		}

@@ -20,10 +20,11 @@ func (v *View) NewerWarnings(ending Notice) ([]fusion.ID, error) {
 			old, _ := kv.Get[Notice](r, noticeKey(id))
 			ended = append(ended, old.hazards()...)
 		}
-		for _, k := range kv.Keys(r, tNotice.Named("o"), 0) {
+		for _, k := range kv.Keys(r, tNotice.Named(openNoticeTag), 0) {
 			n, _ := kv.Get[Notice](r, noticeKey(k.LastID()))
 			realOrSameExercise := n.Exercise == "" || n.Exercise == ending.Exercise
-			if n.Kind.Warns() && n.Watched == 0 && realOrSameExercise && n.cameAfter(ending) && mayShareHazard(ended, n.hazards()) {
+			if n.Kind.Warns() && n.Watched == 0 && realOrSameExercise && n.cameAfter(ending) &&
+				mayShareHazard(ended, n.hazards()) {
 				newer = append(newer, n.ID)
 			}
 		}

@@ -31,7 +31,7 @@ type OutletStep struct {
 const MaxOutletReferences = 256
 
 func outletKey(id fusion.ID, m Medium, via string) kv.Key {
-	return listKey(id, "l").Text(string(m)).Text("/").Text(via)
+	return listKey(id, outletTag).Text(string(m)).Text("/").Text(via)
 }
 
 func (c *change) stepOutlet(x OutletStep) error {

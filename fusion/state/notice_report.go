@@ -38,7 +38,7 @@ type evidenceOp struct {
 // MaxReported limits the recipients in one op.
 const MaxReported = 200
 
-func unreportedKey(id fusion.ID) kv.Key { return tNotice.Named("d").ID(id) }
+func unreportedKey(id fusion.ID) kv.Key { return tNotice.Named(unreportedTag).ID(id) }
 
 // reportTo makes a site above get the whole list, and all later changes.
 func (l *recipientList) reportTo(s fusion.Site) {
@@ -121,8 +121,8 @@ func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 // recipientChanges lists the recipients whose last change is after a number, in the order of their changes.
 func recipientChanges(r kv.Source, id fusion.ID, after uint64, limit int) []Recipient {
 	var keys []kv.Key
-	kv.Scan(r, listKey(id, "x"), changeKey(id, after+1), false, func(_ kv.Key, siteAndUnit []byte) bool {
-		keys = append(keys, append(listKey(id, "r"), siteAndUnit...))
+	kv.Scan(r, listKey(id, changeTag), changeKey(id, after+1), false, func(_ kv.Key, siteAndUnit []byte) bool {
+		keys = append(keys, append(listKey(id, recipientTag), siteAndUnit...))
 		return len(keys) < limit
 	})
 	out := make([]Recipient, len(keys))

@@ -56,7 +56,7 @@ func silentSites(r kv.Source, n Notice) []SentSite {
 		p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
 		list = append(list, SentSite{Site: s, Name: p.Name})
 	}
-	list = append(list, kv.List[SentSite](r, listKey(n.ID, "q"))...)
+	list = append(list, kv.List[SentSite](r, listKey(n.ID, silentSiteTag))...)
 	slices.SortStableFunc(list, func(a, b SentSite) int { return cmp.Compare(a.Site, b.Site) })
 	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
 	return slices.DeleteFunc(list, func(s SentSite) bool { return kv.Has(r, siteTallyKey(n.ID, s.Site)) })
@@ -65,7 +65,7 @@ func silentSites(r kv.Source, n Notice) []SentSite {
 // talliesForSitesAbove returns the tallies of all sites. A silent site gets one of version 0, which the first
 // release with notices ignores.
 func (c *change) talliesForSitesAbove(n Notice) []SiteTally {
-	list := kv.List[SiteTally](c, listKey(n.ID, "s"))
+	list := kv.List[SiteTally](c, listKey(n.ID, siteTallyTag))
 	for i := range list {
 		list[i].Tally = list[i].withoutObstacles()
 	}
@@ -79,7 +79,7 @@ func (c *change) talliesForSitesAbove(n Notice) []SiteTally {
 
 // takeSilent notes a site that a site below has sent the notice to.
 func (l *recipientList) takeSilent(s SentSite) {
-	k := listKey(l.notice.ID, "q").Site(s.Site)
+	k := listKey(l.notice.ID, silentSiteTag).Site(s.Site)
 	if l.change.obstaclesEnabled() && !s.Site.Terminal() && !kv.Has(l.change, k) {
 		l.change.Save(k, s)
 		l.progress.Changes++

@@ -8,8 +8,8 @@ import (
 const (
 	// stalledAfter is how long a site below may send nothing to its waiting recipients.
 	stalledAfter = Millis(45_000)
-	// shortList is the longest list that is sent without queueing. For it, stalledAfter counts from the notice's
-	// arrival, not from the site's last progress.
+	// shortList is the longest list that is sent without queueing. For it, stalledAfter counts from the
+	// notice's arrival, not from the site's last progress.
 	shortList = 20
 )
 
@@ -35,7 +35,7 @@ func (t Tally) Waiting() int { return t.Listed - t.Sent - t.Unreachable + t.Boun
 func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
 	return kv.Ask(v.r, func(r kv.Source) (stalled []StalledSite) {
 		self, _ := kv.Get[Site](r, tSite.Key())
-		for _, s := range kv.List[SiteTally](r, listKey(n.ID, "s")) {
+		for _, s := range kv.List[SiteTally](r, listKey(n.ID, siteTallyTag)) {
 			if s.Site == self.Number || s.Sent == s.Listed {
 				continue
 			}

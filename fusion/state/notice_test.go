@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// rainstorm returns a weather service's message for one county, sent the given number of minutes after startTime.
+// rainstorm returns a weather service's message for one county, sent the given number of minutes after
+// startTime.
 func rainstorm(kind warning.Kind, name string, minute int, refers ...string) state.Notice {
 	sent := time.UnixMilli(startTime).Add(time.Duration(minute) * time.Minute)
 	w := warning.Warning{ID: warning.ID{Sender: "气象台", Identifier: name, Sent: sent}, Kind: kind, Status: warning.Actual, Scope: warning.Public}
@@ -134,7 +135,8 @@ func TestOnlyOneNodeGetsACall(t *testing.T) {
 	id, other := s.warn(rainstorm(warning.Alert, "a", 0)), s.warn(rainstorm(warning.Alert, "b", 0))
 	s.listPeople(id, 3)
 	s.listPeople(other, 3)
-	// claim lets a node claim calls to people, given by their index in the list, and returns the calls that it holds.
+	// claim lets a node claim calls to people, given by their index in the list, and returns the calls that
+	// it holds.
 	claim := func(notice fusion.ID, node string, attempt, after byte, people ...fusion.Number) []state.NoticeCall {
 		x := state.Claims{Notice: notice, Node: node, Means: state.ByCall, Lines: 2}
 		for _, n := range people {

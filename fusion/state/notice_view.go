@@ -19,7 +19,7 @@ func (v *View) Notices(from, to Millis, before fusion.ID, limit int) ([]Notice, 
 }
 
 // OpenNotices lists the IDs of the notices that haven't ended.
-func (v *View) OpenNotices() ([]fusion.ID, error) { return v.noticeIDs(tNotice.Named("o")) }
+func (v *View) OpenNotices() ([]fusion.ID, error) { return v.noticeIDs(tNotice.Named(openNoticeTag)) }
 
 func (v *View) noticeIDs(prefix kv.Key) ([]fusion.ID, error) {
 	return kv.Ask(v.r, func(r kv.Source) (ids []fusion.ID) {
@@ -38,19 +38,19 @@ func (v *View) NoticeTally(id fusion.ID) (Tally, error) {
 
 // NoticeSites lists the tallies of the sites that have a notice. Sites that haven't reported yet are missing.
 func (v *View) NoticeSites(id fusion.ID) ([]SiteTally, error) {
-	return all[SiteTally](v, listKey(id, "s"))
+	return all[SiteTally](v, listKey(id, siteTallyTag))
 }
 
 // NoticeOutlets lists a notice's announcements and publications.
 func (v *View) NoticeOutlets(id fusion.ID) ([]NoticeOutlet, error) {
-	return all[NoticeOutlet](v, listKey(id, "l"))
+	return all[NoticeOutlet](v, listKey(id, outletTag))
 }
 
 // NoticePlaces counts a notice's recipients by the divisions of a level, within a larger division (empty:
 // anywhere). People whose own division is above that level are counted under it.
 func (v *View) NoticePlaces(id fusion.ID, level warning.Level, within warning.Division) ([]PlaceTally, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []PlaceTally) {
-		prefix := listKey(id, "p")
+		prefix := listKey(id, placeTallyTag)
 		kv.Each(r, prefix, nil, false, func(k kv.Key, t Tally) bool {
 			d := warning.Division(k[len(prefix):])
 			if t.Listed == 0 || within != "" && !within.Contains(d) {
@@ -74,7 +74,7 @@ func (v *View) Recipient(id fusion.ID, s fusion.Site, unit fusion.Number) (Recip
 // EachRecipient visits a notice's recipients by site and unit, from the given ones on, until visit returns false.
 func (v *View) EachRecipient(id fusion.ID, s fusion.Site, unit fusion.Number, visit func(Recipient) bool) error {
 	return v.try(func(r kv.Source) {
-		kv.Each(r, listKey(id, "r"), recipientKey(id, s, unit), false, func(_ kv.Key, x Recipient) bool { return visit(x) })
+		kv.Each(r, listKey(id, recipientTag), recipientKey(id, s, unit), false, func(_ kv.Key, x Recipient) bool { return visit(x) })
 	})
 }
 
@@ -88,7 +88,7 @@ func (v *View) NoticeCalls() ([]NoticeCall, error) { return all[NoticeCall](v, n
 
 // Unreported returns the notices with evidence that a site above lacks, and at most how many changes it lacks.
 func (v *View) Unreported() (map[fusion.ID]uint64, error) {
-	ids, err := v.noticeIDs(tNotice.Named("d"))
+	ids, err := v.noticeIDs(tNotice.Named(unreportedTag))
 	if err != nil {
 		return nil, err
 	}

@@ -140,7 +140,8 @@ func (c *change) setPeer(p Peer) error {
 	return nil
 }
 
-// sendOwnPlace sends our name and place in the tree to a newly enrolled site, whose copy of our card may be old.
+// sendOwnPlace sends our name and place in the tree to a newly enrolled site, whose copy of our card may be
+// old.
 func (c *change) sendOwnPlace(p Peer) {
 	if place := c.place(); place == (SitePlace{}) {
 		return

@@ -69,7 +69,7 @@ const (
 	sheetsAtOnce = 2000
 )
 
-func importKey(id fusion.ID) kv.Key { return tImport.Named("i").ID(id) }
+func importKey(id fusion.ID) kv.Key { return tImport.Named(importTag).ID(id) }
 func sheetKey(id fusion.ID) kv.Key  { return tImport.Named("s").ID(id) }
 
 func (c *change) stepImport(x ImportStep) error {
@@ -94,7 +94,7 @@ func (c *change) stepImport(x ImportStep) error {
 
 // trimImports makes room for another import.
 func (c *change) trimImports() error {
-	all := kv.List[PeopleImport](c, tImport.Named("i"))
+	all := kv.List[PeopleImport](c, tImport.Named(importTag))
 	if len(all) < MaxImports {
 		return nil
 	}
@@ -173,7 +173,7 @@ func (v *View) SheetsLeft(x SheetsPrinted) (bool, error) {
 
 // PeopleImports lists the imports, the newest first.
 func (v *View) PeopleImports() ([]PeopleImport, error) {
-	all, err := all[PeopleImport](v, tImport.Named("i"))
+	all, err := all[PeopleImport](v, tImport.Named(importTag))
 	slices.SortFunc(all, func(a, b PeopleImport) int { return cmp.Compare(b.At, a.At) })
 	return all, err
 }

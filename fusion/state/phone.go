@@ -59,7 +59,7 @@ type PhoneEnrolling struct {
 // MostPhonesOfUser limits the valid phones of one user.
 const MostPhonesOfUser = 16
 
-func phoneKey(id fusion.ID) kv.Key       { return tPhone.Named("p").ID(id) }
+func phoneKey(id fusion.ID) kv.Key       { return tPhone.Named(phoneTag).ID(id) }
 func phoneSecretKey(id fusion.ID) kv.Key { return tPhone.Named("s").ID(id) }
 
 // phonesOfKey returns the prefix of a user's phones. A user name can't contain a slash.
@@ -139,7 +139,7 @@ func phonesOf(r kv.Source, user string) []EnrolledPhone {
 
 // EnrolledPhones lists the phones, also some that have ended, by ID.
 func (v *View) EnrolledPhones() ([]EnrolledPhone, error) {
-	return all[EnrolledPhone](v, tPhone.Named("p"))
+	return all[EnrolledPhone](v, tPhone.Named(phoneTag))
 }
 
 // EnrolledPhone returns a phone.

@@ -42,8 +42,8 @@ const (
 	maxPhoneGroups      = 16
 )
 
-func phoneInvitationKey(id fusion.ID) kv.Key { return tPhone.Named("i").ID(id) }
-func phoneCodeKey(hash []byte) kv.Key        { return tPhone.Named("c").Text(string(hash)) }
+func phoneInvitationKey(id fusion.ID) kv.Key { return tPhone.Named(phoneInvitationTag).ID(id) }
+func phoneCodeKey(hash []byte) kv.Key        { return tPhone.Named(phoneCodeTag).Text(string(hash)) }
 
 // Ended returns when the invitation stopped being valid, or 0 if it is valid.
 func (i PhoneInvitation) Ended(now Millis) Millis {
@@ -114,7 +114,7 @@ func (c *change) savePhoneInvitation(i PhoneInvitation) {
 
 // trimPhoneInvitations makes room for another invitation.
 func (c *change) trimPhoneInvitations() error {
-	all := kv.List[PhoneInvitation](c, tPhone.Named("i"))
+	all := kv.List[PhoneInvitation](c, tPhone.Named(phoneInvitationTag))
 	ended := slices.DeleteFunc(slices.Clone(all), func(i PhoneInvitation) bool { return i.Ended(c.at()) == 0 })
 	if len(all)-len(ended) >= MaxPhoneInvitations {
 		return conflict("too_many_invitations", "%d invitations are valid: revoke one first", MaxPhoneInvitations)
@@ -128,7 +128,7 @@ func (c *change) trimPhoneInvitations() error {
 
 func (c *change) dropPhoneInvitation(id fusion.ID) {
 	keys := []kv.Key{phoneInvitationKey(id)}
-	kv.Scan(c, tPhone.Named("c"), nil, false, func(k kv.Key, value []byte) bool {
+	kv.Scan(c, tPhone.Named(phoneCodeTag), nil, false, func(k kv.Key, value []byte) bool {
 		if fusion.ID(value) == id {
 			keys = append(keys, slices.Clone(k))
 		}
@@ -176,7 +176,7 @@ func (i PhoneInvitation) Usable(now Millis) error {
 
 // PhoneInvitations lists the invitations, the newest first, including some that have ended.
 func (v *View) PhoneInvitations() ([]PhoneInvitation, error) {
-	all, err := all[PhoneInvitation](v, tPhone.Named("i"))
+	all, err := all[PhoneInvitation](v, tPhone.Named(phoneInvitationTag))
 	slices.SortStableFunc(all, func(a, b PhoneInvitation) int { return cmp.Compare(b.At, a.At) })
 	return all, err
 }

@@ -53,7 +53,7 @@ func activeUnitOf(r kv.Source, p EnrolledPhone, now Millis) fusion.Number {
 func (v *View) PhoneUnits(now Millis) (map[fusion.Number]bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.Number]bool {
 		out := make(map[fusion.Number]bool)
-		for _, p := range kv.List[EnrolledPhone](r, tPhone.Named("p")) {
+		for _, p := range kv.List[EnrolledPhone](r, tPhone.Named(phoneTag)) {
 			if n := activeUnitOf(r, p, now); n != 0 {
 				out[n] = true
 			}
@@ -65,7 +65,7 @@ func (v *View) PhoneUnits(now Millis) (map[fusion.Number]bool, error) {
 // PhoneSubscriptions lists where the valid phones of a unit get push messages.
 func (v *View) PhoneSubscriptions(unit fusion.Number, now Millis) ([]PhoneSubscription, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []PhoneSubscription) {
-		for _, p := range kv.List[EnrolledPhone](r, tPhone.Named("p")) {
+		for _, p := range kv.List[EnrolledPhone](r, tPhone.Named(phoneTag)) {
 			if s, there := kv.Get[PhoneSubscription](r, phonePushKey(p.ID)); there && activeUnitOf(r, p, now) == unit {
 				out = append(out, s)
 			}

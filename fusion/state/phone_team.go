@@ -131,7 +131,7 @@ func (c *change) endPhones(user string, phones []EnrolledPhone) error {
 			return err
 		}
 	}
-	for _, i := range kv.List[PhoneInvitation](c, tPhone.Named("i")) {
+	for _, i := range kv.List[PhoneInvitation](c, tPhone.Named(phoneInvitationTag)) {
 		if i.User != user {
 			continue
 		}
@@ -145,7 +145,7 @@ func (c *change) endPhones(user string, phones []EnrolledPhone) error {
 
 // phonesDue lists the phones whose time is over, and those that ended before until and can be forgotten.
 func phonesDue(r kv.Source, now, until Millis, limit int) (expired, old []EnrolledPhone) {
-	kv.Each(r, tPhone.Named("p"), nil, false, func(_ kv.Key, p EnrolledPhone) bool {
+	kv.Each(r, tPhone.Named(phoneTag), nil, false, func(_ kv.Key, p EnrolledPhone) bool {
 		switch ended := p.Ended(now); {
 		case ended != 0 && ended < until:
 			old = append(old, p)

@@ -89,7 +89,7 @@ const (
 // PlansSince is the cluster version that added plans and exercises.
 const PlansSince = 9
 
-func planKey(id fusion.ID) kv.Key         { return tPlan.Named("p").ID(id) }
+func planKey(id fusion.ID) kv.Key         { return tPlan.Named(planTag).ID(id) }
 func planVersionsKey(id fusion.ID) kv.Key { return tPlan.Named("v").ID(id) }
 
 // Check returns the refusal that the record would give for the content.
@@ -145,7 +145,7 @@ func (c *change) setPlan(x PlanChange) error {
 	if err := checkRevision(there, uint64(old.Version), uint64(x.Version), "plan"); err != nil {
 		return err
 	}
-	if !there && len(kv.Keys(c, tPlan.Named("p"), MaxPlans)) == MaxPlans {
+	if !there && len(kv.Keys(c, tPlan.Named(planTag), MaxPlans)) == MaxPlans {
 		return conflict("too_many_plans", "a site has at most %d plans: delete one", MaxPlans)
 	}
 	c.Save(planKey(p.ID), p)
@@ -170,7 +170,7 @@ func (c *change) deletePlan(k IDKey) error {
 }
 
 // Plans lists the newest version of each plan.
-func (v *View) Plans() ([]Plan, error) { return all[Plan](v, tPlan.Named("p")) }
+func (v *View) Plans() ([]Plan, error) { return all[Plan](v, tPlan.Named(planTag)) }
 
 // Plan returns the newest version of a plan.
 func (v *View) Plan(id fusion.ID) (Plan, error) {

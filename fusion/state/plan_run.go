@@ -50,7 +50,7 @@ const (
 
 func runKey(id fusion.ID) kv.Key        { return tPlan.Named("r").ID(id) }
 func runContentKey(id fusion.ID) kv.Key { return tPlan.Named("c").ID(id) }
-func openRunKey(id fusion.ID) kv.Key    { return tPlan.Named("o").ID(id) }
+func openRunKey(id fusion.ID) kv.Key    { return tPlan.Named(openRunTag).ID(id) }
 
 func checkNote(note string, limit int) error {
 	if len(note) > limit {
@@ -157,7 +157,7 @@ func (c *change) openRun(id fusion.ID) (PlanRun, error) {
 
 func openRuns(r kv.Source) []PlanRun {
 	out := []PlanRun{}
-	for _, k := range kv.Keys(r, tPlan.Named("o"), 0) {
+	for _, k := range kv.Keys(r, tPlan.Named(openRunTag), 0) {
 		x, _ := kv.Get[PlanRun](r, runKey(k.LastID()))
 		out = append(out, x)
 	}

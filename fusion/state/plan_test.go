@@ -46,7 +46,8 @@ func (s *site) doStep(run fusion.ID, n int, o state.StepOutcome) {
 func TestHigherLevelsIncludeTheLowerOnes(t *testing.T) {
 	announce := messageStep(4, "tell")
 	announce.Again = true
-	s, p := siteWithPlan(t, announce, messageStep(4, "iv"), messageStep(3, "iii"), messageStep(2, "ii"), messageStep(1, "i"), messageStep(state.AtEnd, "bye"))
+	s, p := siteWithPlan(t, announce, messageStep(4, "iv"), messageStep(3, "iii"), messageStep(2, "ii"),
+		messageStep(1, "i"), messageStep(state.AtEnd, "bye"))
 	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 3})
 	s.refused("plan_running", command.PlanStart, state.RunChange{ID: p, Level: 4})
 	s.wantSteps(run, "tell:waiting iv:waiting iii:waiting")

@@ -9,19 +9,29 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// All that belongs to a notice's list has keys that begin with the notice's ID.
+// All keys of a notice's list begin with the notice's ID and a tag. These tags are used in several places.
+const (
+	recipientTag  = "r" // site, unit → Recipient
+	changeTag     = "x" // number of a change → site and unit of its recipient
+	siteTallyTag  = "s" // site → SiteTally
+	placeTallyTag = "p" // division → Tally
+	silentSiteTag = "q" // site → SentSite
+	outletTag     = "l" // medium, name → NoticeOutlet
+)
 
 func listKey(id fusion.ID, kind string) kv.Key { return tNoticeList.OfID(id).Text(kind) }
 func progressKey(id fusion.ID) kv.Key          { return listKey(id, "m") }
-func changeKey(id fusion.ID, n uint64) kv.Key  { return listKey(id, "x").U64(n) }
+func changeKey(id fusion.ID, n uint64) kv.Key  { return listKey(id, changeTag).U64(n) }
 
-func siteTallyKey(id fusion.ID, s fusion.Site) kv.Key { return listKey(id, "s").Site(s) }
+func siteTallyKey(id fusion.ID, s fusion.Site) kv.Key { return listKey(id, siteTallyTag).Site(s) }
 
 func recipientKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
-	return listKey(id, "r").Site(s).Number(unit)
+	return listKey(id, recipientTag).Site(s).Number(unit)
 }
 
-func placeTallyKey(id fusion.ID, d warning.Division) kv.Key { return listKey(id, "p").Text(string(d)) }
+func placeTallyKey(id fusion.ID, d warning.Division) kv.Key {
+	return listKey(id, placeTallyTag).Text(string(d))
+}
 
 // MaxListed limits the recipients in one command.
 const MaxListed = 500
@@ -107,7 +117,7 @@ func (l *recipientList) put(old, r Recipient) {
 	r.Change = l.progress.Changes
 	key := recipientKey(id, r.Site, r.Unit)
 	l.change.Save(key, r)
-	l.change.Set(changeKey(id, r.Change), key[len(listKey(id, "r")):])
+	l.change.Set(changeKey(id, r.Change), key[len(listKey(id, recipientTag)):])
 	l.changed = append(l.changed, r)
 }
 

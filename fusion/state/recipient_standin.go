@@ -54,8 +54,8 @@ func (r *Recipient) agree(told bool, at Millis) bool {
 	return true
 }
 
-// answersStandIn reports whether a confirmation by a medium answers the request. A dispatcher sees the request
-// while speaking with the deputy.
+// answersStandIn reports whether a confirmation by a medium answers the request. A dispatcher sees the
+// request while speaking with the deputy.
 func (r Recipient) answersStandIn(m Medium) bool {
 	text := r.Last(ByText)
 	return m == ByOperator || m == ByText && text.StandIn && text.Outcome == AttemptSent

@@ -28,8 +28,8 @@ const (
 	Restored  = "restore"
 )
 
-// recoveredMark is set in the random bits of an incarnation that began after a lost quorum. Other sites see only
-// the number, and the mark tells them to stop following the nodes that the administrator has given up.
+// recoveredMark is set in the random bits of an incarnation that began after a lost quorum. Other sites see
+// only the number, and the mark tells them to stop following the nodes that the administrator has given up.
 const recoveredMark = 0xFF << 24
 
 // NextIncarnation returns the incarnation of a new or restored site. It never has the mark of a recovery.

@@ -100,9 +100,9 @@ type answerOp struct {
 	Note     string        `cbor:"4,keyasint,omitempty"`
 }
 
-func overlayKey(group fusion.Number) kv.Key { return tEdit.Named("o").Number(group) }
+func overlayKey(group fusion.Number) kv.Key { return tEdit.Named(overlayTag).Number(group) }
 func requestKey(group fusion.Number, s fusion.Site) kv.Key {
-	return tEdit.Named("r").Number(group).Site(s)
+	return tEdit.Named(editRequestTag).Number(group).Site(s)
 }
 
 func groupPayload(g Group) groupOp {
@@ -317,7 +317,7 @@ func (c *change) dropOverlay(group fusion.Number) {
 
 // dropRequests deletes some sites' requests for a group. If sites is nil, it deletes those of all sites.
 func (c *change) dropRequests(group fusion.Number, sites []fusion.Site) {
-	for _, r := range kv.List[GroupRequest](c, tEdit.Named("r").Number(group)) {
+	for _, r := range kv.List[GroupRequest](c, tEdit.Named(editRequestTag).Number(group)) {
 		if sites == nil || slices.Contains(sites, r.Site) {
 			c.Delete(requestKey(group, r.Site))
 			c.emitDeleted("request", group.String()+"/"+siteName(r.Site))
@@ -329,7 +329,7 @@ func (c *change) dropRequests(group fusion.Number, sites []fusion.Site) {
 func (v *View) Sharings() ([]GroupSharing, error) { return kv.Ask(v.r, sharings) }
 
 // Overlays lists the edits of other sites' groups that were made here.
-func (v *View) Overlays() ([]Overlay, error) { return all[Overlay](v, tEdit.Named("o")) }
+func (v *View) Overlays() ([]Overlay, error) { return all[Overlay](v, tEdit.Named(overlayTag)) }
 
 // Overlay returns the edit of a group.
 func (v *View) Overlay(group fusion.Number) (Overlay, error) {
@@ -338,5 +338,5 @@ func (v *View) Overlay(group fusion.Number) (Overlay, error) {
 
 // GroupRequests lists other sites' requests, including answered ones: the latest of each site for each group.
 func (v *View) GroupRequests() ([]GroupRequest, error) {
-	return all[GroupRequest](v, tEdit.Named("r"))
+	return all[GroupRequest](v, tEdit.Named(editRequestTag))
 }

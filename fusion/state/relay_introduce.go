@@ -15,7 +15,8 @@ const DeliverySince = 10
 type introduction struct {
 	Sites []fusion.Site `cbor:"1,keyasint"`
 	Next  fusion.Number `cbor:"2,keyasint,omitempty"` // the first member that is still to be sent
-	// Anew are newly enrolled sites. Units may be marked as sent to them, though nothing was sent before enrolment.
+	// Anew are newly enrolled sites. Units may be marked as sent to them, though nothing was sent before
+	// enrolment.
 	Anew []fusion.Site `cbor:"3,keyasint,omitempty"`
 }
 

@@ -31,7 +31,8 @@ type stamp struct {
 	Revision    uint64
 }
 
-// before puts the zero stamp first, then orders by the incarnation's counter (its upper 32 bits), then by revision.
+// before puts the zero stamp first, then orders by the incarnation's counter (its upper 32 bits), then by
+// revision.
 func (s stamp) before(t stamp) bool {
 	return s == (stamp{}) && t != s || ledger.Newer(t.Incarnation, s.Incarnation) ||
 		s.Incarnation>>32 == t.Incarnation>>32 && s.Revision < t.Revision
@@ -81,16 +82,16 @@ type goneOp struct {
 const maxTags = 64 // additions of one unit in one group, and removals without their addition
 
 func memberSetKey(group, unit fusion.Number) kv.Key {
-	return tEdit.Named("m").Number(group).Number(unit)
+	return tEdit.Named(memberSetTag).Number(group).Number(unit)
 }
 func memberWaitKey(unit, group fusion.Number) kv.Key {
-	return tEdit.Named("p").Number(unit).Number(group)
+	return tEdit.Named(memberWaitTag).Number(unit).Number(group)
 }
 func fullListStampKey(group fusion.Number) kv.Key { return tEdit.Named("f").Number(group) }
 
 // sharedGroup reports whether other sites know the members of a group.
 func (c *change) sharedGroup(group fusion.Number) bool {
-	return kv.Has(c, tCopy.Of(group)) || kv.Any(c, tShare.Of(group)) || kv.Any(c, tEdit.Named("m").Number(group)) // it was shared, and may be again
+	return kv.Has(c, tCopy.Of(group)) || kv.Any(c, tShare.Of(group)) || kv.Any(c, tEdit.Named(memberSetTag).Number(group)) // it was shared, and may be again
 }
 
 // shareMember records that a unit was added here. This replaces all known additions, and is sent to the other
@@ -209,7 +210,7 @@ func (c *change) applyFullList(x membersOp, from stamp) (stale bool) {
 	if !x.Whole {
 		return false
 	}
-	for _, k := range kv.Keys(c, tEdit.Named("m").Number(x.Group), 0) {
+	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(x.Group), 0) {
 		set, _ := kv.Get[memberSet](c, k)
 		set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return a.From.before(from) })
 		set.Gone = slices.DeleteFunc(set.Gone, func(g memberRemoval) bool { return g.From.before(from) })
@@ -222,7 +223,7 @@ func (c *change) applyFullList(x membersOp, from stamp) (stale bool) {
 
 // settleMembers calls settleMember for all units of a group that has just become known here.
 func (c *change) settleMembers(group fusion.Number) {
-	for _, k := range kv.Keys(c, tEdit.Named("m").Number(group), 0) {
+	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(group), 0) {
 		c.settleMember(group, k.LastNumber())
 	}
 }
@@ -324,7 +325,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 
 // settleUnit makes a unit that has just become known a member of its groups.
 func (c *change) settleUnit(unit fusion.Number) {
-	for _, k := range kv.Keys(c, tEdit.Named("p").Number(unit), 0) {
+	for _, k := range kv.Keys(c, tEdit.Named(memberWaitTag).Number(unit), 0) {
 		c.settleMember(k.LastNumber(), unit)
 	}
 }
@@ -344,7 +345,7 @@ func (c *change) sendFullMemberList(group fusion.Number, sites []fusion.Site) {
 		c.Save(k, memberSet{Adds: []memberAdd{add}})
 	}
 	x := membersOp{Group: group, Revision: c.nextSeq(), Whole: true}
-	kv.Each(c, tEdit.Named("m").Number(group), nil, false, func(k kv.Key, set memberSet) bool {
+	kv.Each(c, tEdit.Named(memberSetTag).Number(group), nil, false, func(k kv.Key, set memberSet) bool {
 		unit := k.LastNumber()
 		for _, a := range set.Adds {
 			x.Adds = append(x.Adds, addOp{Unit: unit, Tag: a.Tag, HLC: a.HLC, Talk: a.Talk, Priority: a.Priority})
@@ -377,7 +378,7 @@ func (c *change) forgetMemberSets(group fusion.Number) {
 	if kv.Has(c, tCopy.Of(group)) {
 		return
 	}
-	for _, k := range kv.Keys(c, tEdit.Named("m").Number(group), 0) {
+	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(group), 0) {
 		c.Delete(k)
 		c.Delete(memberWaitKey(k.LastNumber(), group))
 	}

@@ -166,7 +166,8 @@ func (c *change) sendMessage(m Message, sites []fusion.Site) {
 	o := op.Op{ID: m.ID, HLC: m.HLC, At: int64(m.At), Type: op.MessageSent, Precedence: uint8(m.Precedence), Lifetime: uint32(m.Lifetime),
 		Exercise: m.Exercise, By: m.By}
 	c.send(ledger.Letter{Op: o, Message: m.ID},
-		messageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.relayedAttachments(), Sign: m.Sign, Asked: asked, Long: m.long()}, sites)
+		messageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.relayedAttachments(),
+			Sign: m.Sign, Asked: asked, Long: m.long()}, sites)
 }
 
 // enrolledPeers returns the enrolled sites in a list, each once.

@@ -24,8 +24,8 @@ func peer(s fusion.Site) state.Peer {
 	return state.Peer{Site: s, Name: fmt.Sprint("站", s), CA: []byte{1}, Key: ed25519.PrivateKey(siteKey(s)).Public().(ed25519.PublicKey)}
 }
 
-// federated returns site N with units N0001 to N0003 and group N0100, which has enrolled the other sites. It is
-// at the current cluster version.
+// federated returns site N with units N0001 to N0003 and group N0100, which has enrolled the other sites. It
+// is at the current cluster version.
 func federated(t testing.TB, self fusion.Site, others ...fusion.Site) *site {
 	s := federatedV1(t, self, others...)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})

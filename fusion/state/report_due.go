@@ -164,8 +164,8 @@ func (t ReportTimes) after(now Millis) (next Millis) {
 	return next
 }
 
-// advanceAfterReport moves the regular deadline on. A report long before a time of the day is an extra one, and
-// doesn't move it.
+// advanceAfterReport moves the regular deadline on. A report long before a time of the day is an extra one,
+// and doesn't move it.
 func (ch *ReportChain) advanceAfterReport(now Millis) {
 	switch {
 	case ch.Final:

@@ -45,7 +45,7 @@ const (
 // senderKey keeps senders apart, so that nobody writes into the thread of another.
 func (r Report) senderKey(part string) kv.Key { return tReport.Named(part).Site(r.Site).Number(r.Unit) }
 func (r Report) threadKey() kv.Key            { return r.senderKey("t").ID(r.Thread) }
-func (r Report) waitingKey() kv.Key           { return r.senderKey("w").ID(r.ID) }
+func (r Report) waitingKey() kv.Key           { return r.senderKey(waitingReportTag).ID(r.ID) }
 
 // thread lists the sender's reports about the same incident, the newest first.
 func (c *change) thread(r Report) []Report {
@@ -67,7 +67,7 @@ func (c *change) checkIncoming(r Report) error {
 	if r.Site != 0 {
 		limit = maxWaitingOfSite
 	}
-	if len(kv.Keys(c, r.senderKey("w"), limit)) == limit {
+	if len(kv.Keys(c, r.senderKey(waitingReportTag), limit)) == limit {
 		return conflict("reports_waiting", "%d reports of this sender wait for a dispatcher; call the duty room", limit)
 	}
 	return nil

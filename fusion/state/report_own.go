@@ -63,8 +63,8 @@ func (c *change) draftReport(x ReportDrafting) error {
 	return nil
 }
 
-// noteLearned lets a draft say that the site knew earlier; it can't put the deadline off. An incident that has
-// only regular reports gets no deadline for a first one.
+// noteLearned lets a draft say that the site knew earlier; it can't put the deadline off. An incident that
+// has only regular reports gets no deadline for a first one.
 func (ch *ReportChain) noteLearned(learned Millis) {
 	if ch.Learned == 0 && ch.Times != nil {
 		return

@@ -157,12 +157,14 @@ func TestRegularReportsAreDueAtTheirTimes(t *testing.T) {
 	s.refused("bad_times", command.ReportTimes, state.ReportTiming{Title: "防台", Times: state.ReportTimes{At: []string{"25:00"}}})
 	id := s.do(command.ReportTimes, state.ReportTiming{Title: "防台", Times: state.ReportTimes{At: []string{"07:00", "18:00"}}})
 	next := state.ReportDrafting{Incident: id, Form: landslide(0)}
-	// Times count from 16:00. The reports are: an extra one, the one for 18:00 a bit early, the one for 07:00 late.
+	// Times count from 16:00. The reports are: an extra one, the one for 18:00 a bit early, the one for 07:00
+	// late.
 	for _, step := range []struct{ signedMinute, dueHour int64 }{{0, 2}, {2*60 - 20, 15}, {16 * 60, 26}} {
 		s.now = max(s.now, startTime+step.signedMinute*aMinute)
 		r := s.draftAndSign(next)
 		if due := s.chainOf(id).Due; due != state.Millis(startTime+step.dueHour*anHour) || r.Late != (step.dueHour == 26) {
-			t.Errorf("signed after %d minutes: next after %d, late %t", step.signedMinute, (int64(due)-startTime)/aMinute, r.Late)
+			t.Errorf("signed after %d minutes: next after %d, late %t", step.signedMinute,
+				(int64(due)-startTime)/aMinute, r.Late)
 		}
 	}
 	s.do(command.ReportTimes, state.ReportTiming{Incident: id, Times: state.ReportTimes{Every: 120}})

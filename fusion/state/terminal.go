@@ -105,7 +105,8 @@ func (c *change) terminalsReached(to []fusion.Number) []fusion.Number {
 // terminal is thin.
 func (c *change) mailTerminals(m Message) {
 	to := c.terminalsReached(m.To)
-	x := mailOp{Message: m.ID, From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.relayedAttachments(), Sign: m.Sign, Long: m.long()}
+	x := mailOp{Message: m.ID, From: m.From, Position: m.Position, To: m.To, Text: m.Text,
+		Attachments: m.relayedAttachments(), Sign: m.Sign, Long: m.long()}
 	for _, unit := range to {
 		if unit == m.From {
 			continue

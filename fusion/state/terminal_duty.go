@@ -51,8 +51,8 @@ func (c *change) postForPhone(m Message) error {
 	return c.acceptMessage(m, c.checkFiles)
 }
 
-// readdress replaces the recipients that can't get a message by the duty room, and returns the refusal for the
-// first of them. The message may be a call for help whose group has ended while it waited for a link.
+// readdress replaces the recipients that can't get a message by the duty room, and returns the refusal for
+// the first of them. The message may be a call for help whose group has ended while it waited for a link.
 func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 	var reached, missed []fusion.Number
 	for _, to := range m.To {
@@ -136,7 +136,8 @@ func (c *change) forDutyRoom(m Message, missed []fusion.Number) Message {
 	if len(missed) == 0 {
 		return m
 	}
-	// A group that still exists is named by number: its name may be hidden from the sender, and the desk knows it.
+	// A group that still exists is named by number: its name may be hidden from the sender, and the desk
+	// knows it.
 	name := cmp.Or(c.endedGroupName(missed[0]), missed[0].String())
 	if text := "【发往 " + name + " 未能送达，转值班室】" + m.Text; len(text) <= MaxText {
 		m.Text = text

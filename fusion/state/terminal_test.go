@@ -20,7 +20,8 @@ const fieldUnit = fusion.Number(10001)
 func terminalOf(t testing.TB, home *site, counter uint64) *site {
 	s := newSite(t)
 	s.commandCount = uint64(counter) << 40
-	home.do(command.PeerSet, state.Peer{Site: fieldUnit.Terminal(), Name: "山口", CA: []byte{1}, Key: peer(fieldUnit.Terminal()).Key, Revision: terminalRevision(home)})
+	home.do(command.PeerSet, state.Peer{Site: fieldUnit.Terminal(), Name: "山口", CA: []byte{1},
+		Key: peer(fieldUnit.Terminal()).Key, Revision: terminalRevision(home)})
 	s.do(command.SiteSet, state.Site{Number: fieldUnit.Terminal(), Name: "山口", Realm: "guantong", Incarnation: counter<<32 | 7})
 	s.do(command.UnitSet, state.Unit{Number: fieldUnit, Name: "山口", Kind: state.TerminalUnit})
 	s.do(command.PeerSet, peer(1))
@@ -298,7 +299,8 @@ func TestARevokedUnitsTerminalIsCutOut(t *testing.T) {
 	if _, err := home.view().Message(id); err == nil {
 		t.Fatal("a message of the revoked terminal was accepted")
 	}
-	home.refused("unit_revoked", command.PeerSet, state.Peer{Site: fieldUnit.Terminal(), Name: "山口", CA: []byte{1}, Key: peer(fieldUnit.Terminal()).Key, Revision: terminalRevision(home)})
+	home.refused("unit_revoked", command.PeerSet, state.Peer{Site: fieldUnit.Terminal(), Name: "山口", CA: []byte{1},
+		Key: peer(fieldUnit.Terminal()).Key, Revision: terminalRevision(home)})
 }
 
 func TestWhereATerminalIs(t *testing.T) {

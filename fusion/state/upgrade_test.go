@@ -56,7 +56,8 @@ func goldenBetween(t *testing.T) []command.Command {
 		State state.CarriageState `cbor:"2,keyasint"`
 	}{ownBurst, state.HeardThin}
 	unknownField := must[[]byte](t)(op.MarshalPayload(map[int]int{99: 1}))
-	// One op that this site can read; then an unknown field, an unknown version and an unknown type, which wait.
+	// One op that this site can read; then an unknown field, an unknown version and an unknown type, which
+	// wait.
 	for i, o := range []op.Op{
 		{Type: op.BurstHeard, Version: 1, Payload: must[[]byte](t)(op.MarshalPayload(heard))},
 		{Type: op.UnitDefined, Version: 1, Payload: unknownField},

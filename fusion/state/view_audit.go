@@ -88,8 +88,8 @@ func auditSince(r kv.Source, from Millis) uint64 {
 	return first
 }
 
-// auditWhile visits entries from seq on, forwards or back, until maxLateEntries entries in a row aren't wanted: no
-// wanted one can follow then.
+// auditWhile visits entries from seq on, forwards or back, until maxLateEntries entries in a row aren't
+// wanted: no wanted one can follow then.
 func auditWhile(r kv.Source, seq uint64, reverse bool, wanted func(Audit) (bool, error)) {
 	unwanted := 0
 	kv.Each(r, tAudit.Key(), tAudit.Seq(seq), reverse, func(_ kv.Key, a Audit) bool {

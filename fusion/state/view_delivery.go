@@ -14,7 +14,7 @@ func (v *View) MemberNumbers(group fusion.Number) ([]fusion.Number, error) {
 		for _, k := range kv.Keys(r, tMember.Of(group), 0) {
 			out = append(out, k.LastNumber())
 		}
-		kv.Each(r, tEdit.Named("m").Number(group), nil, false, func(k kv.Key, set memberSet) bool {
+		kv.Each(r, tEdit.Named(memberSetTag).Number(group), nil, false, func(k kv.Key, set memberSet) bool {
 			if unit := k.LastNumber(); len(set.Adds) > 0 && sharedBy(r, group, unit.Site()) {
 				out = append(out, unit)
 			}
