@@ -20,11 +20,11 @@ func (l *session) reportAbsent() {
 	if l.bridge.cfg.Holders == nil {
 		return
 	}
-	for at, g := range l.legs {
-		if at.lane != 0 || at.group.Site() != l.bridge.cfg.Self || l.bridge.cfg.Talks.Lanes(at.group) == 1 {
+	for key, g := range l.legs {
+		if key.lane != 0 || key.group.Site() != l.bridge.cfg.Self || l.bridge.cfg.Talks.Lanes(key.group) == 1 {
 			continue
 		}
-		away := slices.DeleteFunc(slices.Clone(l.bridge.cfg.Holders(at.group)), func(s fusion.Site) bool {
+		away := slices.DeleteFunc(slices.Clone(l.bridge.cfg.Holders(key.group)), func(s fusion.Site) bool {
 			return s == l.site || l.bridge.Hears(s)
 		})
 		slices.Sort(away)
@@ -41,39 +41,39 @@ func (g *leg) handleAbsent(st groupState) {
 	if g.lane != 0 || g.group.Site() != l.site {
 		return
 	}
-	was := *l.away.Load()
-	i := slices.IndexFunc(was, func(m absentSites) bool { return m.Group == g.group })
-	if i < 0 && len(st.Away) == 0 || i >= 0 && slices.Equal(was[i].Away, st.Away) {
-		return
+	old := *l.away.Load()
+	i := slices.IndexFunc(old, func(m absentSites) bool { return m.Group == g.group })
+	if i < 0 && len(st.Away) == 0 || i >= 0 && slices.Equal(old[i].Away, st.Away) {
+		return // no change
 	}
-	now := slices.DeleteFunc(slices.Clone(was), func(m absentSites) bool { return m.Group == g.group })
+	updated := slices.DeleteFunc(slices.Clone(old), func(m absentSites) bool { return m.Group == g.group })
 	if len(st.Away) > 0 {
-		now = append(now, absentSites{g.group, st.Away})
+		updated = append(updated, absentSites{g.group, st.Away})
 	}
-	l.away.Store(&now)
+	l.away.Store(&updated)
 	l.bridge.announceLinks()
 }
 
-// Misses lists the sites that a conference's home site doesn't hear, as that site says on any link. If the
-// home site itself isn't heard, only neighbours are.
+// Misses lists the sites that a conference's home site doesn't hear, as that site reports on any link. The
+// list is empty if the home site itself isn't heard.
 func (b *Bridge) Misses(group fusion.Number) []fusion.Site {
-	var said []absentSites
+	var reported []absentSites
 	b.mu.Lock()
 	for l := range b.sessions {
 		if l.site == group.Site() {
-			said = append(said, *l.away.Load()...)
+			reported = append(reported, *l.away.Load()...)
 		}
 	}
 	for _, list := range b.nodeLinks {
-		for _, w := range list {
-			if w.Site == group.Site() {
-				said = append(said, w.Away...)
+		for _, link := range list {
+			if link.Site == group.Site() {
+				reported = append(reported, link.Away...)
 			}
 		}
 	}
 	b.mu.Unlock()
-	if i := slices.IndexFunc(said, func(m absentSites) bool { return m.Group == group }); i >= 0 {
-		return slices.Clone(said[i].Away)
+	if i := slices.IndexFunc(reported, func(m absentSites) bool { return m.Group == group }); i >= 0 {
+		return slices.Clone(reported[i].Away)
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ type Decoder interface {
 type codec2ToOpus struct {
 	decoder Decoder
 	encoder codec.Encoder
-	pending []header // heads of the frames that the decoder has
+	pending []header // headers of the frames that are still in the decoder
 	packet  []byte
 }
 
@@ -40,13 +40,13 @@ func (l *session) decodeCodec2(s *incoming, h header, frame []byte) {
 		l.dropped.Add(1)
 		return
 	}
-	r := s.transcoder
-	if len(r.pending) >= maxDecoderLag || r.decoder.Put(frame) != nil {
-		r.pending = r.pending[:0]
+	transcoder := s.transcoder
+	if len(transcoder.pending) >= maxDecoderLag || transcoder.decoder.Put(frame) != nil {
+		transcoder.pending = transcoder.pending[:0]
 		l.dropped.Add(1)
 		return
 	}
-	r.pending = append(r.pending, h)
+	transcoder.pending = append(transcoder.pending, h)
 }
 
 func (l *session) openTranscoder(s *incoming) bool {
@@ -66,20 +66,20 @@ func (l *session) openTranscoder(s *incoming) bool {
 }
 
 // playDecoded plays a decoder's output.
-func (in *inbound) playDecoded(x *decodedSound, now time.Time) {
-	r := x.stream.transcoder
-	if r == nil || len(r.pending) == 0 {
+func (in *inbound) playDecoded(sound *decodedSound, now time.Time) {
+	transcoder := sound.stream.transcoder
+	if transcoder == nil || len(transcoder.pending) == 0 {
 		return
 	}
-	h := r.pending[0]
-	r.pending = r.pending[:copy(r.pending, r.pending[1:])]
-	b, err := r.encoder.Encode(r.packet[:0], x.pcm)
+	h := transcoder.pending[0]
+	transcoder.pending = transcoder.pending[:copy(transcoder.pending, transcoder.pending[1:])]
+	b, err := transcoder.encoder.Encode(transcoder.packet[:0], sound.pcm)
 	if err != nil {
 		return
 	}
-	r.packet = b
+	transcoder.packet = b
 	in.packet = voice.Packet{Codec: codec.Opus, Marker: h.marker, Seq: h.seq, Time: h.time, Payload: b, Arrived: now}
-	x.stream.push(&in.packet, now)
+	sound.stream.push(&in.packet, now)
 }
 
 // drop removes a stream.

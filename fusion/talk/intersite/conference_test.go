@@ -12,24 +12,24 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// meet makes two sites that hold a conference together.
-func meet(t *testing.T, p bearer.Profile) (a, b *site, link *end) {
+// conferencePair makes two sites that hold a conference together.
+func conferencePair(t *testing.T, p bearer.Profile) (a, b *site, link *linkEnd) {
 	a, b = newSite(t, t.Context(), 1), newSite(t, t.Context(), 2)
-	a.shares[2], b.shares[1] = []fusion.Number{assembly}, []fusion.Number{assembly}
-	link = join(a, b, p, 0)
+	a.shares[2], b.shares[1] = []fusion.Number{conference}, []fusion.Number{conference}
+	link = connect(a, b, p, 0)
 	time.Sleep(3 * time.Second)
 	return a, b, link
 }
 
-// chair returns a participant of the conference with an open microphone.
-func (s *site) chair(n uint16) *user {
-	u := s.sits(assembly, n)
-	u.loud = 20
+// participant returns a participant of the conference with an open microphone.
+func (s *site) participant(n uint16) *user {
+	u := s.userIn(conference, n)
+	u.level = 20
 	return u
 }
 
-// all returns how many packets were heard, and of how many turns.
-func (l *listener) all() (packets, turns int) {
+// totals returns how many packets were heard, and of how many turns.
+func (l *listener) totals() (packets, turns int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, seqs := range l.got {
@@ -38,7 +38,7 @@ func (l *listener) all() (packets, turns int) {
 	return packets, len(l.got)
 }
 
-func (l *listener) forget() {
+func (l *listener) reset() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	clear(l.got)
@@ -46,39 +46,41 @@ func (l *listener) forget() {
 
 func TestSeveralSpeakAtOnceAcrossALinkEachAsOneStream(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a, b, link := meet(t, wired())
-		one, two, far, silent := a.chair(1), a.chair(2), b.chair(1), b.chair(2)
+		a, b, link := conferencePair(t, wired())
+		one, two, far, silent := a.participant(1), a.participant(2), b.participant(1), b.participant(2)
 		for _, u := range []*user{one, two, far} {
-			defer u.speaks(200)()
+			defer u.sayInBackground(200)()
 		}
 		time.Sleep(9 * time.Second)
 		synctest.Wait()
-		for name, want := range map[*user][2]int{one: {400, 2}, far: {400, 2}, silent: {600, 3}} {
-			if packets, turns := name.all(); turns != want[1] || packets < want[0]-10 || packets > want[0] {
-				t.Errorf("%s heard %d packets of %d turns, not %v", name.unit, packets, turns, want)
+		for u, want := range map[*user][2]int{one: {400, 2}, far: {400, 2}, silent: {600, 3}} { // packets, turns
+			if packets, turns := u.totals(); turns != want[1] || packets < want[0]-10 || packets > want[0] {
+				t.Errorf("%s heard %d packets of %d turns, not %v", u.unit, packets, turns, want)
 			}
 		}
-		st, _ := b.x.State(fusion.GroupTalk(assembly))
+		st, _ := b.exchange.State(fusion.GroupTalk(conference))
 		if len(st.Seats) != 2 || st.Seats[0].Speaks {
 			t.Errorf("after they have spoken site 2 shows %+v", st.Seats)
 		}
-		link.quiet(true) // each goes on alone
+		// The link is cut, and each site goes on alone.
+		link.setCut(true)
 		time.Sleep(4 * time.Second)
-		silent.forget()
-		far.forget()
-		wait := one.speaks(50)
+		silent.reset()
+		far.reset()
+		wait := one.sayInBackground(50)
 		far.say(50)
 		wait()
-		if packets, turns := silent.all(); turns != 1 || packets != 50 {
+		if packets, turns := silent.totals(); turns != 1 || packets != 50 {
 			t.Errorf("cut off, site 2 hears %d packets of %d turns of its own", packets, turns)
 		}
 		time.Sleep(4 * time.Second)
-		link.quiet(false)
+		// The link returns.
+		link.setCut(false)
 		time.Sleep(3 * time.Second)
-		far.forget()
+		far.reset()
 		one.say(50)
 		time.Sleep(time.Second)
-		if packets, turns := far.all(); turns != 1 || packets < 45 {
+		if packets, turns := far.totals(); turns != 1 || packets < 45 {
 			t.Errorf("joined again, site 2 hears %d packets of %d turns", packets, turns)
 		}
 	})
@@ -89,51 +91,51 @@ func TestSeveralSpeakAtOnceAcrossALinkEachAsOneStream(t *testing.T) {
 func TestAThirdSiteThatIsCutOffIsMissedEverywhere(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		home, b, c := newSite(t, t.Context(), 1), newSite(t, t.Context(), 2), newSite(t, t.Context(), 3)
-		home.shares[2], home.shares[3] = []fusion.Number{assembly}, []fusion.Number{assembly}
-		b.shares[1], c.shares[1] = []fusion.Number{assembly}, []fusion.Number{assembly}
-		linked, stop := b.bridge(t.Context(), "n2", func(m []byte) {
-			time.AfterFunc(5*time.Millisecond, func() { b.b.Nodes().Hear("n2", m) })
+		home.shares[2], home.shares[3] = []fusion.Number{conference}, []fusion.Number{conference}
+		b.shares[1], c.shares[1] = []fusion.Number{conference}, []fusion.Number{conference}
+		linked, stop := b.startBridge(t.Context(), "n2", func(m []byte) {
+			time.AfterFunc(5*time.Millisecond, func() { b.bridge.Nodes().Hear("n2", m) })
 		})
 		defer stop()
 		synctest.Wait()
-		tie(home, b, home.b, linked, satellite(), 0)
-		link := join(home, c, satellite(), 0)
-		misses := func(when string, want ...fusion.Site) {
+		connectNodes(home, b, home.bridge, linked, satellite(), 0)
+		link := connect(home, c, satellite(), 0)
+		wantMissing := func(when string, want ...fusion.Site) {
 			t.Helper()
 			time.Sleep(4 * time.Second)
-			for name, node := range map[string]*intersite.Bridge{"the node with the link": linked, "another node": b.b} {
-				if got := node.Misses(assembly); !slices.Equal(got, want) {
+			for name, node := range map[string]*intersite.Bridge{"the node with the link": linked, "another node": b.bridge} {
+				if got := node.Misses(conference); !slices.Equal(got, want) {
 					t.Errorf("%s %s of site 2 misses %v, not %v", when, name, got, want)
 				}
 			}
 		}
-		misses("at first")
-		link.quiet(true)
-		misses("when site 3 is cut off", 3)
-		if got := home.b.Misses(assembly); len(got) > 0 {
+		wantMissing("at first")
+		link.setCut(true)
+		wantMissing("when site 3 is cut off", 3)
+		if got := home.bridge.Misses(conference); len(got) > 0 {
 			t.Errorf("the home site is told of %v", got)
 		}
-		link.quiet(false)
-		misses("when it is back")
+		link.setCut(false)
+		wantMissing("when it is back")
 	})
 }
 
 func TestAThinLinkCarriesTheSpeakersThatFit(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a, b, link := meet(t, satellite())
-		link.gives(40_000)
-		link.other.gives(40_000)
-		one, two, three, far := a.chair(1), a.chair(2), a.chair(3), b.chair(1)
-		sent, octets := link.took()
+		a, b, link := conferencePair(t, satellite())
+		link.setRate(40_000)
+		link.other.setRate(40_000)
+		one, two, three, far := a.participant(1), a.participant(2), a.participant(3), b.participant(1)
+		sent, octets := link.totalSent()
 		began := time.Now()
 		for _, u := range []*user{one, two, three} {
-			defer u.speaks(300)()
+			defer u.sayInBackground(300)()
 		}
 		time.Sleep(7 * time.Second)
-		packets, turns := far.all()
-		now, more := link.took()
-		rate := float64(more-octets) * 8 / time.Since(began).Seconds()
-		if turns == 0 || packets < 100 || rate > 41_000 || now == sent {
+		packets, turns := far.totals()
+		sentAfter, octetsAfter := link.totalSent()
+		rate := float64(octetsAfter-octets) * 8 / time.Since(began).Seconds()
+		if turns == 0 || packets < 100 || rate > 41_000 || sentAfter == sent {
 			t.Errorf("heard %d packets of %d turns by %.0f bit/s", packets, turns, rate)
 		}
 	})

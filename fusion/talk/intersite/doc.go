@@ -11,8 +11,8 @@
 //   - Nothing here waits for the other site, least of all a grant. A datagram without room is dropped.
 //   - A group's state is repeated until it is acknowledged, and while somebody talks. So a lost datagram
 //     only costs time.
-//   - Of several links to a neighbour, at whichever nodes, one carries: the fastest that answers. Another
-//     one replaces it when it is silent, and gives way when nobody talks on it.
+//   - Of several links to a neighbour, at whichever nodes, only the fastest that answers carries speech.
+//     If it falls silent, another takes over, and hands back once nobody talks on it.
 //   - What is sent stays within the link's present Profile.Live. Speech is coded at a lower rate if
 //     necessary. A burst that still doesn't fit isn't announced: each site goes on alone, and gets it later
 //     as a recording.

@@ -30,20 +30,20 @@ func newInbound() inbound {
 
 // incoming is one burst on its way in.
 type incoming struct {
-	leg        *leg
-	burst      fusion.ID
-	endedAt    time.Time // when it ended
-	held       []voice.Packet
-	rateWindow time.Time
-	count      int
-	transcoder *codec2ToOpus // for Codec2; nil: none has come
+	leg             *leg
+	burst           fusion.ID
+	endedAt         time.Time      // zero while the burst lasts
+	held            []voice.Packet // packets that wait for the floor to be granted here
+	rateWindow      time.Time
+	packetsInWindow int
+	transcoder      *codec2ToOpus // nil until a Codec2 frame arrives
 }
 
 // handleSpeech handles a datagram of speech.
 func (l *session) handleSpeech(d []byte, now time.Time) {
 	h, err := decodeSpeech(d, nil)
 	if err != nil {
-		l.broken.Add(1)
+		l.malformed.Add(1)
 		return
 	}
 	if !l.up {
@@ -64,10 +64,10 @@ func (l *session) handleSpeech(d []byte, now time.Time) {
 // feed handles the packets of a datagram.
 func (l *session) feed(s *incoming, d []byte, now time.Time) {
 	if now.Sub(s.rateWindow) >= time.Second || now.Before(s.rateWindow) {
-		s.rateWindow, s.count = now, 0
+		s.rateWindow, s.packetsInWindow = now, 0
 	}
 	_, _ = decodeSpeech(d, func(h header, payload []byte) { // the datagram was checked before
-		if s.count++; s.count > maxPacketRate {
+		if s.packetsInWindow++; s.packetsInWindow > maxPacketRate {
 			l.dropped.Add(1)
 			return
 		}
@@ -82,11 +82,11 @@ func (l *session) feed(s *incoming, d []byte, now time.Time) {
 
 func (s *incoming) push(p *voice.Packet, now time.Time) {
 	g := s.leg
-	h, there := g.guest.There()
+	h, announced := g.guest.There()
 	switch {
-	case there && h.Burst == s.burst && g.guest.Heard():
+	case announced && h.Burst == s.burst && g.guest.Heard():
 		g.seat.Push(p)
-	case there && h.Burst == s.burst: // the floor hasn't granted it here yet
+	case announced && h.Burst == s.burst: // the floor hasn't granted it here yet
 		if len(s.held) < earlyPackets {
 			c := *p
 			c.Payload = bytes.Clone(p.Payload)
@@ -104,6 +104,7 @@ func (in *inbound) begin(g *leg, id uint16, burst fusion.ID) {
 	}
 	now := g.session.bridge.cfg.Now()
 	for other, s := range in.streams {
+		// Drop this leg's unfinished streams, and any that ended more than tailFor ago.
 		if s.leg == g && s.endedAt.IsZero() || !s.endedAt.IsZero() && now.Sub(s.endedAt) > tailFor {
 			in.drop(other)
 		}
@@ -132,7 +133,7 @@ func (in *inbound) release(g *leg) {
 	}
 }
 
-// discard drops them, because the floor was given to another.
+// discard drops the packets that waited for the floor, because it was given to another talker.
 func (in *inbound) discard(g *leg) {
 	for _, s := range in.streams {
 		if s.leg == g {

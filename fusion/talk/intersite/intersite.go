@@ -36,8 +36,8 @@ type Talks interface {
 type Config struct {
 	Self fusion.Site
 	Node string // this node's ID
-	// Tells the other nodes of this site, in order, and doesn't block; nil: there are none. They receive it
-	// by Nodes.
+	// Tell sends a message to the other nodes of this site, in order and without blocking. They pass it to
+	// Nodes.Hear. It is nil if there are no other nodes.
 	Tell  func(message []byte)
 	Talks Talks
 	// The groups that are shared with a site. It is called once a second and must not block.
@@ -46,7 +46,7 @@ type Config struct {
 	// It is nil without conferences.
 	Holders func(group fusion.Number) []fusion.Site
 	Name    func(fusion.Site) string
-	Beside  Rider         // uses what speech leaves of the links; nil: nobody
+	Beside  Rider         // uses the bandwidth that speech leaves; may be nil
 	Beat    time.Duration // time between messages when nothing happens; default 500 ms
 	// A neighbour that wasn't heard for so long is gone; a little longer on a slow link; default 1.5 s.
 	Quiet time.Duration
@@ -98,14 +98,14 @@ func (b *Bridge) Run(ctx context.Context) error {
 }
 
 // Up uses a link until it ends, if its profile allows live speech. Before and after Run, it does nothing.
-func (b *Bridge) Up(k Link) {
+func (b *Bridge) Up(link Link) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	p := k.Profile()
+	p := link.Profile()
 	if b.ctx == nil || b.stopped || p.Live.Rate <= 0 {
 		return
 	}
-	l := newSession(b, k, p)
+	l := newSession(b, link, p)
 	b.lastNumber++
 	l.number = b.lastNumber
 	b.sessions[l] = true

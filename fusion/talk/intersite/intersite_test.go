@@ -16,32 +16,32 @@ func TestWhatIsSaidAtOneSiteIsHeardAtTheOther(t *testing.T) {
 	for _, p := range []bearer.Profile{wired(), satellite()} {
 		bubble.Test(t, func(t *testing.T) {
 			a, b, _ := pair(t, p, 0)
-			speaker, ear := a.user(1), b.user(1)
+			speaker, hearer := a.user(1), b.user(1)
 			time.Sleep(time.Second)
 			at := time.Now()
 			burst := speaker.press(fusion.Routine, false)
 			synctest.Wait()
-			in, ok := speaker.was(talk.Granted, burst)
+			in, ok := speaker.wasTold(talk.Granted, burst)
 			if !ok || !time.Now().Equal(at) {
-				t.Fatalf("%s: no grant at once: %+v", p.Name, speaker.told)
+				t.Fatalf("%s: no grant at once: %+v", p.Name, speaker.indications)
 			}
 			if in.Hearing != 1 {
-				t.Errorf("%s: %d hear", p.Name, in.Hearing)
+				t.Errorf("%s: the grant counts %d listeners, want 1", p.Name, in.Hearing)
 			}
 			speaker.say(50)
 			speaker.seat.Release()
 			time.Sleep(2 * time.Second)
-			got := ear.heard(burst)
+			got := hearer.heard(burst)
 			if len(got) != 50 || !slices.IsSorted(got) || len(slices.Compact(slices.Clone(got))) != 50 {
 				t.Errorf("%s: %d packets of 50: %v", p.Name, len(got), got)
 			}
-			if d, most := ear.at[burst].Sub(at), p.Delay+p.Live.Pack+10*time.Millisecond; d > most {
+			if d, most := hearer.firstHeardAt[burst].Sub(at), p.Delay+p.Live.Pack+10*time.Millisecond; d > most {
 				t.Errorf("%s: heard after %v", p.Name, d)
 			}
-			if c := b.causes(burst); !slices.Equal(c, []string{"released"}) {
+			if c := b.endCauses(burst); !slices.Equal(c, []string{"released"}) {
 				t.Errorf("%s: the burst ends there as %v", p.Name, c)
 			}
-			if in, ok := ear.was(talk.Taken, burst); !ok || in.Site != 1 || in.Talker != 10001 || in.Name != "10001" {
+			if in, ok := hearer.wasTold(talk.Taken, burst); !ok || in.Site != 1 || in.Talker != 10001 || in.Name != "10001" {
 				t.Errorf("%s: %+v", p.Name, in)
 			}
 		})
@@ -52,34 +52,34 @@ func TestOfTwoWhoPressAtOnceOneStays(t *testing.T) {
 	for _, p := range []bearer.Profile{wired(), satellite()} {
 		bubble.Test(t, func(t *testing.T) {
 			a, b, _ := pair(t, p, 0)
-			x, y := a.user(1), b.user(1)
-			bx, by := x.press(fusion.Routine, false), y.press(fusion.Routine, false)
-			defer y.speaks(100)()
-			x.say(100)
-			if _, ok := y.was(talk.Granted, by); !ok {
+			userA, userB := a.user(1), b.user(1)
+			burstA, burstB := userA.press(fusion.Routine, false), userB.press(fusion.Routine, false)
+			defer userB.sayInBackground(100)()
+			userA.say(100)
+			if _, ok := userB.wasTold(talk.Granted, burstB); !ok {
 				t.Fatal("the other site's unit was not granted at once")
 			}
-			in, ok := y.was(talk.Revoked, by)
+			in, ok := userB.wasTold(talk.Revoked, burstB)
 			if !ok || in.Cause != "other_site" {
-				t.Errorf("%s: the loser is told %+v", p.Name, y.told)
+				t.Errorf("%s: the loser is told %+v", p.Name, userB.indications)
 			}
-			if _, ok := x.was(talk.Revoked, bx); ok {
+			if _, ok := userA.wasTold(talk.Revoked, burstA); ok {
 				t.Errorf("%s: the home site's talker is revoked", p.Name)
 			}
-			if n := len(x.heard(by)); n > 0 {
+			if n := len(userA.heard(burstB)); n > 0 {
 				t.Errorf("%s: the winner's site hears %d packets of the loser", p.Name, n)
 			}
-			if n := len(y.heard(bx)); n < 80 {
+			if n := len(userB.heard(burstA)); n < 80 {
 				t.Errorf("%s: the loser's site hears %d packets of the winner", p.Name, n)
 			}
-			if c := b.causes(by); !slices.Equal(c, []string{"other_site"}) {
+			if c := b.endCauses(burstB); !slices.Equal(c, []string{"other_site"}) {
 				t.Errorf("%s: the loser's burst ends as %v", p.Name, c)
 			}
-			x.seat.Release()
+			userA.seat.Release()
 			time.Sleep(2 * time.Second)
 			for _, s := range []*site{a, b} {
-				if st, _ := s.x.State(fusion.GroupTalk(shared)); !st.Burst.IsZero() {
-					t.Errorf("%s: site %d: somebody is left: %+v", p.Name, s.number, st)
+				if st, _ := s.exchange.State(fusion.GroupTalk(shared)); !st.Burst.IsZero() {
+					t.Errorf("%s: site %d: the floor is still taken: %+v", p.Name, s.number, st)
 				}
 			}
 		})
@@ -89,27 +89,27 @@ func TestOfTwoWhoPressAtOnceOneStays(t *testing.T) {
 func TestAnEmergencyTakesTheFloorAtBothSites(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a, b, _ := pair(t, satellite(), 0)
-		x, y := a.user(1), b.user(1)
-		bx := x.press(fusion.Flash, false)
-		x.say(50)
-		by := y.press(fusion.Routine, true)
+		userA, userB := a.user(1), b.user(1)
+		burstA := userA.press(fusion.Flash, false)
+		userA.say(50)
+		burstB := userB.press(fusion.Routine, true)
 		synctest.Wait()
-		if _, ok := y.was(talk.Granted, by); !ok {
-			t.Fatalf("no grant at once: %+v", y.told)
+		if _, ok := userB.wasTold(talk.Granted, burstB); !ok {
+			t.Fatalf("no grant at once: %+v", userB.indications)
 		}
 		time.Sleep(satellite().Delay + 10*time.Millisecond)
-		if st, _ := a.x.State(fusion.GroupTalk(shared)); !st.Emergency || st.Burst != by || st.Talker != y.unit {
+		if st, _ := a.exchange.State(fusion.GroupTalk(shared)); !st.Emergency || st.Burst != burstB || st.Talker != userB.unit {
 			t.Errorf("the other site does not show it as an emergency as soon as it hears of it: %+v", st)
 		}
-		defer x.speaks(50)()
-		y.say(50)
-		if in, ok := x.was(talk.Revoked, bx); !ok || in.Cause != "other_site" {
-			t.Errorf("the home site's talker is told %+v", x.told)
+		defer userA.sayInBackground(50)()
+		userB.say(50)
+		if in, ok := userA.wasTold(talk.Revoked, burstA); !ok || in.Cause != "other_site" {
+			t.Errorf("the home site's talker is told %+v", userA.indications)
 		}
-		if in, ok := x.was(talk.Taken, by); !ok || !in.Emergency || len(x.heard(by)) < 20 {
-			t.Errorf("%+v, %d packets", in, len(x.heard(by)))
+		if in, ok := userA.wasTold(talk.Taken, burstB); !ok || !in.Emergency || len(userA.heard(burstB)) < 20 {
+			t.Errorf("%+v, %d packets", in, len(userA.heard(burstB)))
 		}
-		y.seat.Release()
+		userB.seat.Release()
 		time.Sleep(2 * time.Second)
 	})
 }
@@ -117,15 +117,15 @@ func TestAnEmergencyTakesTheFloorAtBothSites(t *testing.T) {
 func TestALinkThatDiesFreesTheFloorAndOneThatReturnsIsJoinedLate(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a, b, link := pair(t, wired(), 0)
-		x, y := a.user(1), b.user(1)
-		bx := x.press(fusion.Routine, false)
-		x.say(50)
-		link.quiet(true)
+		userA, userB := a.user(1), b.user(1)
+		burstA := userA.press(fusion.Routine, false)
+		userA.say(50)
+		link.setCut(true)
 		cut := time.Now()
-		defer x.speaks(400)()
+		defer userA.sayInBackground(400)()
 		for range 100 {
 			time.Sleep(50 * time.Millisecond)
-			if st, _ := b.x.State(fusion.GroupTalk(shared)); st.Burst.IsZero() {
+			if st, _ := b.exchange.State(fusion.GroupTalk(shared)); st.Burst.IsZero() {
 				break
 			}
 		}
@@ -133,30 +133,30 @@ func TestALinkThatDiesFreesTheFloorAndOneThatReturnsIsJoinedLate(t *testing.T) {
 			t.Errorf("the floor is free after %v", d)
 		}
 		time.Sleep(500 * time.Millisecond)
-		if c := b.causes(bx); !slices.Equal(c, []string{"link_lost"}) {
+		if c := b.endCauses(burstA); !slices.Equal(c, []string{"link_lost"}) {
 			t.Errorf("the burst ends there as %v", c)
 		}
-		by := y.press(fusion.Routine, false) // each goes on alone
+		burstB := userB.press(fusion.Routine, false) // each goes on alone
 		synctest.Wait()
-		if _, ok := y.was(talk.Granted, by); !ok {
+		if _, ok := userB.wasTold(talk.Granted, burstB); !ok {
 			t.Error("the site that was cut off is not granted")
 		}
-		y.say(10)
-		y.seat.Release()
-		n := len(y.heard(bx))
+		userB.say(10)
+		userB.seat.Release()
+		n := len(userB.heard(burstA))
 		back := time.Now()
-		link.quiet(false)
-		for len(y.heard(bx)) == n && time.Since(back) < 3*time.Second {
+		link.setCut(false)
+		for len(userB.heard(burstA)) == n && time.Since(back) < 3*time.Second {
 			time.Sleep(10 * time.Millisecond)
 		}
 		if d := time.Since(back); d > 800*time.Millisecond { // a beat and the delay
 			t.Errorf("heard again after %v", d)
 		}
 		time.Sleep(time.Second)
-		x.seat.Release()
+		userA.seat.Release()
 		time.Sleep(time.Second)
-		if c := b.causes(bx); !slices.Equal(c, []string{"link_lost", "released"}) {
-			t.Errorf("its pieces end there as %v", c)
+		if c := b.endCauses(burstA); !slices.Equal(c, []string{"link_lost", "released"}) {
+			t.Errorf("the two parts of the interrupted burst end at site 2 as %v", c)
 		}
 	})
 }
@@ -164,25 +164,25 @@ func TestALinkThatDiesFreesTheFloorAndOneThatReturnsIsJoinedLate(t *testing.T) {
 func TestALinkThatReturnsBetweenTwoTalkersLeavesOne(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a, b, link := pair(t, satellite(), 0)
-		link.quiet(true)
+		link.setCut(true)
 		time.Sleep(4 * time.Second)
-		x, y := a.user(1), b.user(1)
-		bx, by := x.press(fusion.Routine, false), y.press(fusion.Priority, false)
-		defer x.speaks(250)()
-		defer y.speaks(250)()
+		userA, userB := a.user(1), b.user(1)
+		burstA, burstB := userA.press(fusion.Routine, false), userB.press(fusion.Priority, false)
+		defer userA.sayInBackground(250)()
+		defer userB.sayInBackground(250)()
 		time.Sleep(time.Second)
-		link.quiet(false)
+		link.setCut(false)
 		time.Sleep(2 * time.Second)
-		if in, ok := x.was(talk.Revoked, bx); !ok || in.Cause != "other_site" {
-			t.Errorf("the less urgent one is told %+v", x.told)
+		if in, ok := userA.wasTold(talk.Revoked, burstA); !ok || in.Cause != "other_site" {
+			t.Errorf("the less urgent one is told %+v", userA.indications)
 		}
-		if _, ok := y.was(talk.Revoked, by); ok {
+		if _, ok := userB.wasTold(talk.Revoked, burstB); ok {
 			t.Error("the more urgent one is revoked")
 		}
-		if len(x.heard(by)) < 10 {
-			t.Errorf("%d packets are heard", len(x.heard(by)))
+		if len(userA.heard(burstB)) < 10 {
+			t.Errorf("%d packets are heard", len(userA.heard(burstB)))
 		}
-		y.seat.Release()
+		userB.seat.Release()
 		time.Sleep(3 * time.Second)
 	})
 }
@@ -191,20 +191,20 @@ func TestSpeechKeepsToTheBudget(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := satellite()
 		a, b, link := pair(t, p, 0)
-		x, y := a.user(1), b.user(1)
-		s0, o0 := link.took()
-		burst := x.press(fusion.Routine, false)
-		x.say(500)
-		x.seat.Release()
+		userA, userB := a.user(1), b.user(1)
+		sentBefore, octetsBefore := link.totalSent()
+		burst := userA.press(fusion.Routine, false)
+		userA.say(500)
+		userA.seat.Release()
 		time.Sleep(time.Second)
-		s1, o1 := link.took()
-		if speech := link.speech(); speech > 167 || s1-s0-speech > 60 {
-			t.Errorf("%d datagrams of speech for 10 s, and %d of words", speech, s1-s0-speech)
+		sentAfter, octetsAfter := link.totalSent()
+		if speech := link.speechDatagrams(); speech > 167 || sentAfter-sentBefore-speech > 60 {
+			t.Errorf("%d datagrams of speech for 10 s, and %d control messages", speech, sentAfter-sentBefore-speech)
 		}
-		if rate := int64(o1-o0) * 8 / 11; rate > p.Live.Rate {
+		if rate := int64(octetsAfter-octetsBefore) * 8 / 11; rate > p.Live.Rate {
 			t.Errorf("%d bit/s of %d", rate, p.Live.Rate)
 		}
-		if n := len(y.heard(burst)); n < 495 {
+		if n := len(userB.heard(burst)); n < 495 {
 			t.Errorf("%d packets of 500", n)
 		}
 	})
@@ -217,23 +217,23 @@ func TestWhoSharesAThinLinkGathersMore(t *testing.T) {
 		a, b, link := pair(t, satellite(), 0)
 		for _, s := range []*site{a, b} {
 			s.mu.Lock()
-			s.shares[3-s.number] = []fusion.Number{shared, shared + 1}
+			s.shares[3-s.number] = []fusion.Number{shared, shared + 1} // with the other site
 			s.mu.Unlock()
 		}
 		time.Sleep(2 * time.Second)
-		x, other := a.user(1), a.sits(shared+1, 2)
-		x.press(fusion.Routine, false)
-		before := link.speech()
-		x.say(300)
-		alone := link.speech() - before
+		userA, other := a.user(1), a.userIn(shared+1, 2)
+		userA.press(fusion.Routine, false)
+		before := link.speechDatagrams()
+		userA.say(300)
+		alone := link.speechDatagrams() - before
 		other.press(fusion.Routine, false)
 		time.Sleep(time.Second)
-		before = link.speech()
-		done := other.speaks(300)
-		x.say(300)
+		before = link.speechDatagrams()
+		done := other.sayInBackground(300)
+		userA.say(300)
 		done()
-		both := link.speech() - before
-		x.seat.Release()
+		both := link.speechDatagrams() - before
+		userA.seat.Release()
 		other.seat.Release()
 		time.Sleep(2 * time.Second)
 		if alone > 101 || alone < 99 || both > 124 {
@@ -245,18 +245,18 @@ func TestWhoSharesAThinLinkGathersMore(t *testing.T) {
 func TestWhatDoesNotFitIsNotAnnounced(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := satellite()
-		p.Live.Rate = 8_000 // 6 kbit/s with all overhead is more
+		p.Live.Rate = 8_000 // too little even for 6 kbit/s Opus with its overhead
 		a, b, _ := pair(t, p, 0)
-		x, y := a.user(1), b.user(1)
-		bx := x.press(fusion.Routine, false)
-		x.say(50)
-		by := y.press(fusion.Routine, false)
+		userA, userB := a.user(1), b.user(1)
+		burstA := userA.press(fusion.Routine, false)
+		userA.say(50)
+		burstB := userB.press(fusion.Routine, false)
 		synctest.Wait()
-		if _, ok := y.was(talk.Granted, by); !ok || len(y.heard(bx)) > 0 {
-			t.Errorf("each site goes on alone: %+v", y.told)
+		if _, ok := userB.wasTold(talk.Granted, burstB); !ok || len(userB.heard(burstA)) > 0 {
+			t.Errorf("site 2 should grant its own floor and hear nothing from site 1: %+v", userB.indications)
 		}
-		x.seat.Release()
-		y.seat.Release()
+		userA.seat.Release()
+		userB.seat.Release()
 		time.Sleep(time.Second)
 	})
 }
@@ -264,22 +264,22 @@ func TestWhatDoesNotFitIsNotAnnounced(t *testing.T) {
 func TestLossCostsPacketsAndNoTalker(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a, b, _ := pair(t, wired(), 0.3)
-		x, y := a.user(1), b.user(1)
+		userA, userB := a.user(1), b.user(1)
 		all := 0
 		for i := range 40 {
-			speaker, ear, other := x, y, b
+			speaker, hearer, other := userA, userB, b
 			if i%2 == 1 {
-				speaker, ear, other = y, x, a
+				speaker, hearer, other = userB, userA, a
 			}
 			burst := speaker.press(fusion.Routine, false)
 			speaker.say(50)
 			speaker.seat.Release()
 			time.Sleep(2500 * time.Millisecond)
-			n := len(ear.heard(burst))
+			n := len(hearer.heard(burst))
 			if all += n; n == 0 {
 				t.Errorf("nothing of burst %d is heard", i)
 			}
-			if c := other.causes(burst); len(c) != 1 {
+			if c := other.endCauses(burst); len(c) != 1 {
 				t.Errorf("burst %d ends as %v", i, c)
 			}
 		}
@@ -297,76 +297,78 @@ func TestTheHomeSitePassesOnWhatItHears(t *testing.T) {
 		a.shares[3] = []fusion.Number{shared}
 		a.mu.Unlock()
 		c.shares[1] = []fusion.Number{shared}
-		join(a, c, wired(), 0)
+		connect(a, c, wired(), 0)
 		time.Sleep(3 * time.Second)
-		x, y, z := a.user(1), b.user(1), c.user(1)
-		by := y.press(fusion.Routine, false)
-		y.say(50)
-		if len(x.heard(by)) < 45 || len(z.heard(by)) < 45 {
-			t.Errorf("%d and %d packets of 50", len(x.heard(by)), len(z.heard(by)))
+		userA, userB, userC := a.user(1), b.user(1), c.user(1)
+		burstB := userB.press(fusion.Routine, false)
+		userB.say(50)
+		if len(userA.heard(burstB)) < 45 || len(userC.heard(burstB)) < 45 {
+			t.Errorf("%d and %d packets of 50", len(userA.heard(burstB)), len(userC.heard(burstB)))
 		}
-		if in, ok := z.was(talk.Taken, by); !ok || in.Site != 2 {
-			t.Errorf("%+v", in)
+		if in, ok := userC.wasTold(talk.Taken, burstB); !ok || in.Site != 2 {
+			t.Errorf("site 3 is told %+v, want a talker of site 2", in)
 		}
-		bz := z.press(fusion.Routine, true)
-		z.say(50)
-		if in, ok := y.was(talk.Revoked, by); !ok || in.Cause != "other_site" {
-			t.Errorf("%+v", y.told)
+		// An emergency at site 3 takes the floor from site 2, also through the home site.
+		burstC := userC.press(fusion.Routine, true)
+		userC.say(50)
+		if in, ok := userB.wasTold(talk.Revoked, burstB); !ok || in.Cause != "other_site" {
+			t.Errorf("%+v", userB.indications)
 		}
-		if len(y.heard(bz)) < 40 || len(z.heard(bz)) > 0 {
-			t.Errorf("%d packets of the emergency, and %d that came back", len(y.heard(bz)), len(z.heard(bz)))
+		if len(userB.heard(burstC)) < 40 || len(userC.heard(burstC)) > 0 {
+			t.Errorf("%d packets of the emergency, and %d that came back", len(userB.heard(burstC)), len(userC.heard(burstC)))
 		}
-		z.seat.Release()
+		userC.seat.Release()
 		time.Sleep(2 * time.Second)
 	})
 }
 
 func TestOfTwoLinksTheQuickerOneCarriesAndTheOtherOneTakesOver(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a, b, sky := pair(t, satellite(), 0)
-		x, y := a.user(1), b.user(1)
-		by := func() [2]int {
-			sum, all := 0, a.b.Status()
+		a, b, satelliteLink := pair(t, satellite(), 0)
+		userA, userB := a.user(1), b.user(1)
+		groupsAndLinks := func() [2]int {
+			sum, all := 0, a.bridge.Status()
 			for _, st := range all {
 				sum += st.Groups
 			}
 			return [2]int{sum, len(all)}
 		}
-		first := x.press(fusion.Routine, false)
-		defer x.speaks(400)()
+		first := userA.press(fusion.Routine, false)
+		defer userA.sayInBackground(400)()
 		time.Sleep(time.Second)
-		wire := join(a, b, wired(), 0) // it comes up while somebody talks
+		wire := connect(a, b, wired(), 0) // it comes up while somebody talks
 		time.Sleep(2 * time.Second)
-		if n := len(y.heard(first)); n < 120 {
-			t.Errorf("%d packets are heard while the quicker one comes", n)
+		if n := len(userB.heard(first)); n < 120 {
+			t.Errorf("only %d packets are heard while the faster link comes up", n)
 		}
-		if c := b.causes(first); len(c) != 0 {
+		if c := b.endCauses(first); len(c) != 0 {
 			t.Errorf("the burst was broken: %v", c)
 		}
-		x.seat.Release()
+		userA.seat.Release()
 		time.Sleep(3 * time.Second)
-		if got := by(); got != [2]int{1, 2} {
+		if got := groupsAndLinks(); got != [2]int{1, 2} {
 			t.Errorf("%v groups and links: the slower one still carries", got)
 		}
-		if c := b.causes(first); !slices.Equal(c, []string{"released"}) {
+		if c := b.endCauses(first); !slices.Equal(c, []string{"released"}) {
 			t.Errorf("the burst ends as %v", c)
 		}
-		s0, _ := sky.took()
-		second := y.press(fusion.Routine, false)
-		y.say(50)
-		s1, _ := sky.took()
-		if n := len(x.heard(second)); n < 45 || s1-s0 > 5 {
-			t.Errorf("%d packets, and %d datagrams by the slower one", n, s1-s0)
+		sentBefore, _ := satelliteLink.totalSent()
+		second := userB.press(fusion.Routine, false)
+		userB.say(50)
+		sentAfter, _ := satelliteLink.totalSent()
+		if n := len(userA.heard(second)); n < 45 || sentAfter-sentBefore > 5 {
+			t.Errorf("%d packets, and %d datagrams by the slower one", n, sentAfter-sentBefore)
 		}
-		wire.quiet(true)
-		defer y.speaks(200)()
+		// The faster link fails, and the satellite takes over.
+		wire.setCut(true)
+		defer userB.sayInBackground(200)()
 		time.Sleep(3 * time.Second)
-		n := len(x.heard(second))
+		n := len(userA.heard(second))
 		time.Sleep(time.Second)
-		if len(x.heard(second)) < n+40 {
-			t.Errorf("%d packets in a second by the one that is left", len(x.heard(second))-n)
+		if len(userA.heard(second)) < n+40 {
+			t.Errorf("%d packets in a second by the one that is left", len(userA.heard(second))-n)
 		}
-		y.seat.Release()
+		userB.seat.Release()
 		time.Sleep(2 * time.Second)
 	})
 }
@@ -378,16 +380,16 @@ func TestAGroupThatIsNotSharedIsNotHeard(t *testing.T) {
 		b.shares[1] = nil // the group is no longer shared, but the other site doesn't know, or lies
 		b.mu.Unlock()
 		time.Sleep(2 * time.Second)
-		x, y := a.user(1), b.user(1)
-		burst := x.press(fusion.Routine, false)
-		x.say(50)
-		if len(y.heard(burst)) > 0 {
-			t.Error("it is heard")
+		userA, userB := a.user(1), b.user(1)
+		burst := userA.press(fusion.Routine, false)
+		userA.say(50)
+		if len(userB.heard(burst)) > 0 {
+			t.Error("a burst in the unshared group is heard")
 		}
-		if st := b.b.Status(); len(st) != 1 || st[0].Refused == 0 || st[0].Groups != 0 {
+		if st := b.bridge.Status(); len(st) != 1 || st[0].Refused == 0 || st[0].Groups != 0 {
 			t.Errorf("%+v", st)
 		}
-		x.seat.Release()
+		userA.seat.Release()
 		time.Sleep(time.Second)
 	})
 }
@@ -395,29 +397,29 @@ func TestAGroupThatIsNotSharedIsNotHeard(t *testing.T) {
 func TestADispatcherStopsAnotherSitesTalker(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a, b, _ := pair(t, wired(), 0)
-		x, y := a.user(1), b.user(1)
-		burst := x.press(fusion.Routine, false)
-		x.say(50)
-		if err := b.x.ForceClear(fusion.GroupTalk(shared), "chief"); err != nil {
+		userA, userB := a.user(1), b.user(1)
+		burst := userA.press(fusion.Routine, false)
+		userA.say(50)
+		if err := b.exchange.ForceClear(fusion.GroupTalk(shared), "chief"); err != nil {
 			t.Fatal(err)
 		}
-		x.say(5)
-		n := len(y.heard(burst))
-		x.say(150) // it is announced repeatedly
-		if len(y.heard(burst)) != n {
-			t.Error("it is heard again")
+		userA.say(5)
+		n := len(userB.heard(burst))
+		userA.say(150) // it is announced repeatedly
+		if len(userB.heard(burst)) != n {
+			t.Error("the force-cleared burst is heard again")
 		}
-		if _, ok := x.was(talk.Revoked, burst); ok {
-			t.Error("it is stopped at its own site too")
+		if _, ok := userA.wasTold(talk.Revoked, burst); ok {
+			t.Error("the burst was revoked at the talker's own site too")
 		}
-		x.seat.Release()
+		userA.seat.Release()
 		time.Sleep(time.Second)
-		next := x.press(fusion.Routine, false)
-		x.say(20)
-		if len(y.heard(next)) < 15 {
-			t.Error("the next one is not heard")
+		next := userA.press(fusion.Routine, false)
+		userA.say(20)
+		if len(userB.heard(next)) < 15 {
+			t.Error("the talker's next burst is not heard")
 		}
-		x.seat.Release()
+		userA.seat.Release()
 		time.Sleep(time.Second)
 	})
 }

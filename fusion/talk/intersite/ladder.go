@@ -19,7 +19,7 @@ var ladder = [...]codec.Params{
 	{ID: codec.Opus, Bitrate: 16_000},
 	{ID: codec.Opus, Bitrate: 24_000, Limit: true},
 	{ID: codec.Opus, Bitrate: 12_000, Limit: true},
-	// Hardly more than the next one if datagrams are expensive, but much clearer.
+	// Costs hardly more than the next rung if datagrams have much overhead, but is much clearer.
 	{ID: codec.Opus, Bitrate: 8_000, Limit: true},
 	{ID: codec.Opus, Bitrate: 6_000, Limit: true},
 	{ID: codec.Codec2, Bitrate: 2_400, Limit: true}, // only if both sites have the Codec2 programs
@@ -49,52 +49,52 @@ func (a rank) above(b rank) bool {
 // demand is what one burst needs of the link, and what it gets.
 type demand struct {
 	rank
-	age  int   // order of arrival
-	rate int64 // bit/s of its packets as they arrive
-	best int   // the best rung that it may get
-	rung int   // the rung that share gives it
+	arrival int   // order of arrival
+	rate    int64 // bit/s of its packets as they arrive
+	best    int   // the best rung that it may get
+	rung    int   // the result of assignRungs
 }
 
-// assignRungs gives each burst a rung. If not all fit even on the last rung, the least urgent aren't sent,
-// the latest of equals first. The others get the best rungs that fit. Less urgent ones step down first, and
-// of equals the one on the best rung. Last is the lowest rung that both sites can decode.
-func assignRungs(l bearer.Live, last int, all []*demand) {
-	slices.SortStableFunc(all, func(a, b *demand) int {
+// assignRungs gives each burst the best rung that fits, down to lastRung. Less urgent bursts step down first,
+// and among equals the one on the best rung. If not all fit even on lastRung, the least urgent aren't sent,
+// and among equals the latest. lastRung is the lowest rung that both sites can decode.
+func assignRungs(l bearer.Live, lastRung int, bursts []*demand) {
+	slices.SortStableFunc(bursts, func(a, b *demand) int {
 		switch {
 		case a.above(b.rank):
 			return -1
 		case b.above(a.rank):
 			return 1
 		}
-		return cmp.Compare(a.age, b.age)
+		return cmp.Compare(a.arrival, b.arrival)
 	})
-	goes := min(capacity(l, last), len(all))
-	for _, w := range all[goes:] {
-		w.rung = notLive
+	sendable := min(capacity(l, lastRung), len(bursts))
+	for _, d := range bursts[sendable:] {
+		d.rung = notLive
 	}
-	for _, w := range all[:goes] {
-		w.rung = w.best
+	for _, d := range bursts[:sendable] {
+		d.rung = d.best
 	}
-	for !fits(l, all[:goes]) && stepDown(last, all[:goes]) {
+	for !fits(l, bursts[:sendable]) && stepDown(lastRung, bursts[:sendable]) {
 	}
 }
 
 // maxStreams limits the bursts to a neighbour, whatever the link could carry.
 const maxStreams = 64
 
-// stepDown lowers one of the least urgent bursts. It returns false if none can be lowered. all must be
-// sorted.
-func stepDown(last int, all []*demand) bool {
+// stepDown lowers one of the least urgent bursts, and returns false if none can be lowered. The bursts must
+// be sorted, most urgent first.
+func stepDown(lastRung int, bursts []*demand) bool {
 	var found *demand
-	for _, w := range slices.Backward(all) {
-		if w.rung >= last {
+	for _, d := range slices.Backward(bursts) {
+		if d.rung >= lastRung {
 			continue
 		}
-		if found != nil && w.above(found.rank) {
+		if found != nil && d.above(found.rank) {
 			break
 		}
-		if found == nil || w.rung < found.rung {
-			found = w
+		if found == nil || d.rung < found.rung {
+			found = d
 		}
 	}
 	if found != nil {
@@ -104,25 +104,25 @@ func stepDown(last int, all []*demand) bool {
 }
 
 // fits reports whether the link can carry all bursts and the control messages.
-func fits(l bearer.Live, all []*demand) bool {
+func fits(l bearer.Live, bursts []*demand) bool {
 	left := l.Rate - controlRate(l)
-	for _, w := range all {
-		left -= w.cost(l)
+	for _, d := range bursts {
+		left -= d.cost(l)
 	}
 	return left >= 0
 }
 
 // capacity returns how many bursts fit on the last rung.
-func capacity(l bearer.Live, last int) int {
-	return int(min(max(l.Rate-controlRate(l), 0)/rungCost(l, last), maxStreams))
+func capacity(l bearer.Live, lastRung int) int {
+	return int(min(max(l.Rate-controlRate(l), 0)/rungCost(l, lastRung), maxStreams))
 }
 
 // cost returns the bit rate of a burst on its rung.
-func (w *demand) cost(l bearer.Live) int64 {
-	if w.rung == passThrough {
-		return streamRate(l, packTime(l, passThrough), max(w.rate, usualOpusRate))
+func (d *demand) cost(l bearer.Live) int64 {
+	if d.rung == passThrough {
+		return streamRate(l, packTime(l, passThrough), max(d.rate, usualOpusRate))
 	}
-	return rungCost(l, w.rung)
+	return rungCost(l, d.rung)
 }
 
 func rungCost(l bearer.Live, rung int) int64 {
@@ -141,15 +141,20 @@ func packTime(l bearer.Live, rung int) time.Duration {
 
 // controlRate returns the bit rate that is reserved for control messages: one a second about a burst on the
 // air.
-func controlRate(l bearer.Live) int64 { return int64(100+l.Overhead) * 8 }
+func controlRate(l bearer.Live) int64 { return int64(typicalControlSize+l.Overhead) * 8 }
 
-// streamRate returns the bit rate of a stream on the link. Its datagrams hold pack of speech, whose packets
-// have rate.
-func streamRate(l bearer.Live, pack time.Duration, rate int64) int64 {
-	packet := 1 + rate/8/packetsPerSecond
-	n := min(int64(pack/voice.FrameTime), maxPackets, (int64(l.Size)-speechHeaderSize)/packet)
+const (
+	typicalControlSize = 100     // octets
+	impossibleRate     = 1 << 40 // more bit/s than any link has
+)
+
+// streamRate returns a stream's bit rate on the link with all overhead, given the duration of speech in each
+// datagram and the codec's bit rate.
+func streamRate(l bearer.Live, perDatagram time.Duration, payloadRate int64) int64 {
+	packet := 1 + payloadRate/8/packetsPerSecond // octets, with one for the length
+	n := min(int64(perDatagram/voice.FrameTime), maxPackets, (int64(l.Size)-speechHeaderSize)/packet)
 	if n < 1 {
-		return 1 << 40 // a datagram can't hold even one packet
+		return impossibleRate // a datagram can't hold even one packet
 	}
 	return (speechHeaderSize + n*packet + int64(l.Overhead)) * 8 * packetsPerSecond / n
 }

@@ -22,15 +22,15 @@ func bearers() *rapid.Generator[bearer.Live] {
 	})
 }
 
-// TestSpeechIsSharedByUrgencyWithinTheBudget uses any bearer and any talkers.
+// TestSpeechIsSharedByUrgencyWithinTheBudget checks assignRungs with random bearers and bursts.
 func TestSpeechIsSharedByUrgencyWithinTheBudget(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := bearers().Draw(t, "bearer")
 		var all []*demand
 		for i := range rapid.IntRange(0, 12).Draw(t, "bursts") {
 			all = append(all, &demand{
-				rank: rank{rapid.IntRange(0, 9).Draw(t, "emergency") == 0, fusion.Precedence(rapid.IntRange(0, 4).Draw(t, "precedence"))},
-				age:  i, rate: rapid.Int64Range(0, 60_000).Draw(t, "takes"), best: rapid.IntRange(0, 1).Draw(t, "best"),
+				rank:    rank{rapid.IntRange(0, 9).Draw(t, "emergency") == 0, fusion.Precedence(rapid.IntRange(0, 4).Draw(t, "precedence"))},
+				arrival: i, rate: rapid.Int64Range(0, 60_000).Draw(t, "takes"), best: rapid.IntRange(0, 1).Draw(t, "best"),
 			})
 		}
 		last := rapid.SampledFrom([]int{lowestOpusRung, lowestRung}).Draw(t, "last")
@@ -38,7 +38,7 @@ func TestSpeechIsSharedByUrgencyWithinTheBudget(t *testing.T) {
 		sum := controlRate(l)
 		for i, w := range all {
 			if w.rung < w.best {
-				t.Fatalf("burst %d is better than it may be", w.age)
+				t.Fatalf("burst %d is better than it may be", w.arrival)
 			}
 			if w.rung < notLive {
 				sum += w.cost(l)
@@ -54,7 +54,7 @@ func TestSpeechIsSharedByUrgencyWithinTheBudget(t *testing.T) {
 				t.Fatalf("rung %d for %+v, and %d for the less urgent %+v", before.rung, before.rank, w.rung, w.rank)
 			}
 			if before.rung < notLive && w.rung == notLive && before.rung < last && fitsAllLowest(l, last, all[:i+1]) {
-				t.Fatal("one is off though there is room if others step down")
+				t.Fatal("a burst isn't sent, though it would fit if others stepped down")
 			}
 		}
 		if sum > l.Rate && sum > controlRate(l) {
@@ -74,21 +74,21 @@ func TestTheBudgetIsHard(t *testing.T) {
 		l := bearers().Draw(t, "bearer")
 		b := budget{live: l}
 		now := time.Unix(1, 0)
-		given, most := 0.0, b.maxBurst()
-		room := 2 * most // what may still be sent, which never exceeds its first value
+		sent, bucket := 0.0, b.bucketSize()
+		room := 2 * bucket // what may still be sent, which never exceeds its first value
 		for range rapid.IntRange(1, 300).Draw(t, "datagrams") {
 			if rapid.IntRange(0, 30).Draw(t, "rain") == 0 {
-				b.limit(bearers().Draw(t, "new"), now)
-				room = 2 * b.maxBurst() // computed again
+				b.setLimits(bearers().Draw(t, "new"), now)
+				room = 2 * b.bucketSize() // computed again
 			}
 			d := time.Duration(rapid.IntRange(0, 60).Draw(t, "ms")) * time.Millisecond
 			now = now.Add(d)
-			room = math.Min(room+float64(b.live.Rate)/8*d.Seconds(), 2*b.maxBurst())
+			room = math.Min(room+float64(b.live.Rate)/8*d.Seconds(), 2*b.bucketSize())
 			if size := rapid.IntRange(1, b.live.Size).Draw(t, "size"); b.take(now, size, rapid.Bool().Draw(t, "word")) {
 				cost := float64(size + b.live.Overhead)
-				given, room = given+cost, room-cost
+				sent, room = sent+cost, room-cost
 				if room < -1 {
-					t.Fatalf("%.0f octets too many after %.0f", -room, given)
+					t.Fatalf("%.0f octets too many after %.0f", -room, sent)
 				}
 			}
 		}
@@ -100,8 +100,8 @@ func TestTheBudgetIsHard(t *testing.T) {
 func TestOneNumberingWhateverTheCoding(t *testing.T) {
 	var n numbering
 	at := time.Unix(1, 0)
-	say := func(seq uint16, ticks uint32, marker bool) (uint16, uint32) {
-		return n.of(&voice.Packet{Codec: codec.Opus, Seq: seq, Time: ticks, Marker: marker, Arrived: at})
+	renumber := func(seq uint16, ticks uint32, marker bool) (uint16, uint32) {
+		return n.renumber(&voice.Packet{Codec: codec.Opus, Seq: seq, Time: ticks, Marker: marker, Arrived: at})
 	}
 	for _, step := range []struct {
 		after    time.Duration
@@ -123,7 +123,7 @@ func TestOneNumberingWhateverTheCoding(t *testing.T) {
 		{20 * time.Millisecond, 700, 9, true, 6, 26544 + 5760}, // and changes again
 	} {
 		at = at.Add(step.after)
-		if seq, ticks := say(step.seq, step.time, step.marker); seq != step.wantSeq || ticks != step.wantTime {
+		if seq, ticks := renumber(step.seq, step.time, step.marker); seq != step.wantSeq || ticks != step.wantTime {
 			t.Errorf("packet %d at %d goes out as %d at %d, want %d at %d", step.seq, step.time, seq, ticks, step.wantSeq, step.wantTime)
 		}
 	}

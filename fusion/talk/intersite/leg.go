@@ -26,13 +26,13 @@ type leg struct {
 	rung    atomic.Int32 // index in ladder of the coding that it gets; atomic, as the voice path reads it
 
 	// Speech from here.
-	current voice.Info // the burst on the air, if it goes to the neighbour
-	cause   string     // why there is none
-	hearing int
-	away    []fusion.Site // in a conference of ours: sites that aren't heard here
-	ours    stateRepeater
+	current   voice.Info    // the burst on the air, if it goes to the neighbour
+	cause     string        // why the last burst ended, while none is being sent
+	listeners int           // how many hear the group here
+	away      []fusion.Site // in a conference of ours: sites that aren't heard here
+	ours      stateRepeater
 
-	// Speech from there.
+	// Speech from the neighbour.
 	theirs     remoteState
 	rateWindow time.Time // when the count of its bursts began
 	bursts     int
@@ -115,7 +115,7 @@ func (g *leg) onAir(info voice.Info, cause string) {
 
 // updateState updates the group's state, which is what we tell the neighbour about the group.
 func (g *leg) updateState(cause string) {
-	st := groupState{Hearing: g.hearing, Cause: cmp.Or(cause, g.cause), Away: g.away}
+	st := groupState{Hearing: g.listeners, Cause: cmp.Or(cause, g.cause), Away: g.away}
 	if t := g.ours.state.Talk; t != nil {
 		st.Ended = t.Burst
 	} else {
@@ -123,7 +123,7 @@ func (g *leg) updateState(cause string) {
 	}
 	g.cause = st.Cause
 	if !g.current.Burst.IsZero() {
-		if stream, ok := g.session.out.carry(g.current, g); ok {
+		if stream, ok := g.session.out.admit(g.current, g); ok {
 			st.Ended, st.Cause, g.cause = fusion.ID{}, "", ""
 			st.Talk = &burstState{
 				Burst: g.current.Burst, Stream: stream, Unit: g.current.Talker, Name: label(g.current.Name),
@@ -137,19 +137,19 @@ func (g *leg) updateState(cause string) {
 
 // handleIndication handles what the floor here tells the neighbour.
 func (g *leg) handleIndication(i talk.Indication) {
-	var what floor.Type
+	var messageType floor.Type
 	switch i.Kind {
 	case talk.Granted:
-		what = floor.FloorGranted
+		messageType = floor.FloorGranted
 	case talk.Denied:
-		what = floor.FloorDeny
+		messageType = floor.FloorDeny
 		i.Burst = i.Request
 	case talk.Revoked:
-		what = floor.FloorRevoke
+		messageType = floor.FloorRevoke
 	case talk.Idle:
-		what = floor.FloorIdle
+		messageType = floor.FloorIdle
 	case talk.Taken:
-		what = floor.FloorTaken
+		messageType = floor.FloorTaken
 		g.updateUrgency(i)
 	case talk.Ended:
 		g.gone = true
@@ -157,16 +157,16 @@ func (g *leg) handleIndication(i talk.Indication) {
 	default:
 		return
 	}
-	if what == floor.FloorGranted && i.Burst != g.speaker.Burst {
+	if messageType == floor.FloorGranted && i.Burst != g.speaker.Burst {
 		g.seat.Over(i.Burst, floor.Released) // it ended before it was granted here
 	}
-	if g.guest.Told(what, i.Burst, i.Revoked) {
+	if g.guest.Told(messageType, i.Burst, i.Revoked) {
 		g.seat.Meet(g.speaker)
 	}
 	switch {
-	case what == floor.FloorGranted && g.guest.Heard():
+	case messageType == floor.FloorGranted && g.guest.Heard():
 		g.session.in.release(g)
-	case what == floor.FloorDeny:
+	case messageType == floor.FloorDeny:
 		g.session.in.discard(g)
 	}
 }
@@ -202,7 +202,7 @@ func (g *leg) handleState(st groupState) {
 	if st.Rev >= g.theirs.rev {
 		g.handleAbsent(st)
 	}
-	news, ended, cause := g.theirs.take(st)
+	isNew, ended, cause := g.theirs.update(st)
 	if !ended.IsZero() {
 		g.session.in.ended(g, ended)
 		g.speaker = talk.Speaker{}
@@ -211,7 +211,7 @@ func (g *leg) handleState(st groupState) {
 		}
 	}
 	t := st.Talk
-	if !news || t == nil {
+	if !isNew || t == nil {
 		return
 	}
 	site := t.Site
@@ -221,10 +221,12 @@ func (g *leg) handleState(st groupState) {
 	if t.Unit.Site() != cmp.Or(site, g.session.site) {
 		t.Unit = 0 // a site may name only its own units. Forwarded talkers are shown by name and site
 	}
-	g.speaker = talk.Speaker{Burst: t.Burst, Unit: t.Unit, Name: t.Name, Precedence: t.Precedence, Emergency: t.Emergency, Exercise: t.Exercise, Site: site, Net: t.Net}
-	ask := g.guest.Says(floor.Holding{Burst: t.Burst, Unit: t.Unit, Precedence: t.Precedence, Emergency: t.Emergency, Site: site})
+	g.speaker = talk.Speaker{Burst: t.Burst, Unit: t.Unit, Name: t.Name, Precedence: t.Precedence,
+		Emergency: t.Emergency, Exercise: t.Exercise, Site: site, Net: t.Net}
+	mustRequest := g.guest.Says(floor.Holding{Burst: t.Burst, Unit: t.Unit, Precedence: t.Precedence,
+		Emergency: t.Emergency, Site: site})
 	g.session.in.begin(g, t.Stream, t.Burst)
-	if ask {
+	if mustRequest {
 		g.seat.Meet(g.speaker)
 	}
 }

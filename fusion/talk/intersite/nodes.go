@@ -29,8 +29,8 @@ type linkInfo struct {
 }
 
 // before orders the links to a neighbour: the shortest delay first, then by bearer and node, then the newest.
-func (w linkInfo) before(o linkInfo) bool {
-	return cmp.Or(cmp.Compare(w.Delay, o.Delay), cmp.Compare(w.Bearer, o.Bearer), cmp.Compare(w.node, o.node), cmp.Compare(o.number, w.number)) < 0
+func (link linkInfo) before(other linkInfo) bool {
+	return cmp.Or(cmp.Compare(link.Delay, other.Delay), cmp.Compare(link.Bearer, other.Bearer), cmp.Compare(link.node, other.node), cmp.Compare(other.number, link.number)) < 0
 }
 
 // maxNodeLinks limits the links that another node may list.
@@ -63,7 +63,7 @@ func (b *Bridge) setNodeLinks(node string, list []linkInfo) {
 	}
 	b.mu.Unlock()
 	for _, l := range b.allSessions() {
-		l.post(event{})
+		l.post(event{}) // wakes the session, which checks which link is best
 	}
 }
 
@@ -93,13 +93,13 @@ func (b *Bridge) hasBetterLink(l *session) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	mine := l.info()
-	for o := range b.sessions {
-		if o != l && o.site == l.site && o.usable() && o.info().before(mine) {
+	for other := range b.sessions {
+		if other != l && other.site == l.site && other.usable() && other.info().before(mine) {
 			return true
 		}
 	}
 	for list := range maps.Values(b.nodeLinks) {
-		if slices.ContainsFunc(list, func(w linkInfo) bool { return w.Site == l.site && w.before(mine) }) {
+		if slices.ContainsFunc(list, func(link linkInfo) bool { return link.Site == l.site && link.before(mine) }) {
 			return true
 		}
 	}
@@ -116,7 +116,7 @@ func (b *Bridge) Hears(s fusion.Site) bool {
 		}
 	}
 	for list := range maps.Values(b.nodeLinks) {
-		if slices.ContainsFunc(list, func(w linkInfo) bool { return w.Site == s }) {
+		if slices.ContainsFunc(list, func(link linkInfo) bool { return link.Site == s }) {
 			return true
 		}
 	}
@@ -126,9 +126,9 @@ func (b *Bridge) Hears(s fusion.Site) bool {
 // linkChanged makes the other links to a neighbour, here and at other nodes, check whether they should carry
 // speech now.
 func (b *Bridge) linkChanged(l *session) {
-	for _, o := range b.allSessions() {
-		if o != l && o.site == l.site {
-			o.post(event{})
+	for _, other := range b.allSessions() {
+		if other != l && other.site == l.site {
+			other.post(event{})
 		}
 	}
 	b.announceLinks()
@@ -140,4 +140,4 @@ func (l *session) info() linkInfo {
 }
 
 // usable reports whether speech may use a link.
-func (l *session) usable() bool { return l.answers.Load() && !l.doubtful.Load() }
+func (l *session) usable() bool { return l.answers.Load() && !l.suspect.Load() }

@@ -10,30 +10,31 @@ import (
 // numbering gives a burst continuous numbers on the link. Where its coding changes, its own sequence numbers
 // and timestamps begin again, with a marker (voice.Packet).
 type numbering struct {
-	begun   bool
-	seqOff  uint16
-	timeOff uint32
-	last    header // the last packet as it was sent
-	at      time.Time
+	begun       bool
+	seqOff      uint16
+	timeOff     uint32
+	last        header // the last packet as it was sent
+	lastArrived time.Time
 }
 
 // maxSeqJump is how far a talker's own numbers may jump at a marker: by a pause in speaking, or by lost
 // packets.
 const maxSeqJump = 250
 
-// of returns a packet's numbers on the link.
-func (n *numbering) of(p *voice.Packet) (seq uint16, ticks uint32) {
-	passed := codec.Opus.Ticks(min(max(p.Arrived.Sub(n.at), voice.FrameTime), time.Hour))
+// renumber returns a packet's numbers on the link.
+func (n *numbering) renumber(p *voice.Packet) (seq uint16, ticks uint32) {
+	elapsed := codec.Opus.Ticks(min(max(p.Arrived.Sub(n.lastArrived), voice.FrameTime), time.Hour))
 	seq, ticks = p.Seq+n.seqOff, p.Time+n.timeOff
 	if n.begun && p.Marker {
-		gap, apart := int16(seq-n.last.seq), int32(ticks-n.last.time-passed)
-		if gap <= 0 || gap > maxSeqJump || apart > clockRate || apart < -clockRate {
-			n.seqOff, n.timeOff = n.last.seq+1-p.Seq, n.last.time+passed-p.Time
-			seq, ticks = n.last.seq+1, n.last.time+passed
+		gap, drift := int16(seq-n.last.seq), int32(ticks-n.last.time-elapsed)
+		// The numbers have restarted if they go back, jump too far, or are over a second off the clock.
+		if gap <= 0 || gap > maxSeqJump || drift > clockRate || drift < -clockRate {
+			n.seqOff, n.timeOff = n.last.seq+1-p.Seq, n.last.time+elapsed-p.Time
+			seq, ticks = n.last.seq+1, n.last.time+elapsed
 		}
 	}
 	if !n.begun || int16(seq-n.last.seq) > 0 {
-		n.begun, n.last.seq, n.last.time, n.at = true, seq, ticks, p.Arrived
+		n.begun, n.last.seq, n.last.time, n.lastArrived = true, seq, ticks, p.Arrived
 	}
 	return seq, ticks
 }

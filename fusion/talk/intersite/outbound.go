@@ -14,27 +14,27 @@ import (
 const (
 	maxUndecided = 50               // packets of a burst that wait until its first state is written
 	riseAfter    = 3 * time.Second  // how long there must have been more room before a burst uses it
-	maxRiseAfter = 60 * time.Second // the same, if the room was lost again soon each time
-	tooSoon      = 10 * time.Second
+	maxRiseAfter = 60 * time.Second // the upper limit, as that wait doubles after each failed step up
+	flapWindow   = 10 * time.Second // a step up has failed if it is undone within this time
 
 	settleEvery = 100 * time.Millisecond // how often the bursts' rungs are checked
 )
 
 // outbound is what goes to the neighbour. It is a voice.Outlet. Its lock is held only briefly.
 type outbound struct {
-	session *session
-	dropped atomic.Uint64
-	next    atomic.Int32 // the rung that another burst would get
+	session  *session
+	dropped  atomic.Uint64
+	nextRung atomic.Int32 // the rung that another burst would get
 
 	mu           sync.Mutex
 	budget       budget
 	lastRung     int    // the lowest rung that both sites can decode
-	stream       uint16 // number of the latest stream
+	lastStreamID uint16 // number of the latest stream
 	burstCount   int    // how many bursts there were so far
 	byID         map[uint16]*stream
 	bursts       map[fusion.ID]*stream
 	now          time.Time // time of the packet being sent
-	settled      time.Time
+	settledAt    time.Time
 	speechSentAt time.Time     // when speech was last sent
 	riseDelay    time.Duration // the current riseAfter, up to maxRiseAfter
 	roseAt       time.Time     // when a burst last stepped up
@@ -47,23 +47,23 @@ type outbound struct {
 
 // stream is one burst on its way out.
 type stream struct {
-	demand  // its rung is what there is room for
-	id      uint16
-	burst   fusion.ID
-	begun   bool // the conversation sends its packets
-	onAir   bool // the group's state names the burst
-	decided bool
-	wasSent bool      // it has been sent before
-	level   int       // its present rung, or notLive
-	offered time.Time // since when a better rung is available
-	leg     *leg      // the leg whose state names it
-	numbers numbering
-	pack    packer
-	waiting []voice.Packet
-	meter   meter
+	demand          // its rung is what there is room for
+	id              uint16
+	burst           fusion.ID
+	begun           bool // the conversation sends its packets
+	onAir           bool // the group's state names the burst
+	decided         bool // admit or leave was called, so packets no longer wait
+	wasSent         bool // it has been sent before
+	currentRung     int  // notLive while it isn't sent
+	betterRungSince time.Time
+	leg             *leg // the leg whose state names it
+	numbers         numbering
+	pack            packer
+	waiting         []voice.Packet
+	meter           meter
 }
 
-func (x *stream) carried() bool { return x.level < notLive }
+func (st *stream) carried() bool { return st.currentRung < notLive }
 
 func (s *outbound) init(l *session) {
 	s.session, s.budget = l, budget{live: l.live}
@@ -74,25 +74,25 @@ func (s *outbound) init(l *session) {
 
 // streamOf returns the stream of a burst, and makes it if necessary. s.mu is held.
 func (s *outbound) streamOf(info voice.Info) *stream {
-	x := s.bursts[info.Burst]
-	if x == nil {
-		for s.stream++; s.byID[s.stream] != nil || s.stream == 0; s.stream++ {
+	st := s.bursts[info.Burst]
+	if st == nil {
+		for s.lastStreamID++; s.byID[s.lastStreamID] != nil || s.lastStreamID == 0; s.lastStreamID++ {
 		}
 		s.burstCount++
-		x = &stream{id: s.stream, burst: info.Burst, level: notLive,
-			pack: packer{stream: s.stream, size: s.budget.live.Size, maxHeld: s.budget.live.Pack}}
-		x.age, x.rate = s.burstCount, s.lastRate
-		s.byID[x.id], s.bursts[info.Burst] = x, x
+		st = &stream{id: s.lastStreamID, burst: info.Burst, currentRung: notLive,
+			pack: packer{stream: s.lastStreamID, size: s.budget.live.Size, maxHeld: s.budget.live.Pack}}
+		st.arrival, st.rate = s.burstCount, s.lastRate
+		s.byID[st.id], s.bursts[info.Burst] = st, st
 	}
-	x.rank = rank{info.Emergency, info.Precedence}
-	return x
+	st.rank = rank{info.Emergency, info.Precedence}
+	return st
 }
 
 // removeIfUnused removes a stream that nobody needs. s.mu is held.
-func (s *outbound) removeIfUnused(x *stream) {
-	if x != nil && !x.begun && !x.onAir {
-		delete(s.byID, x.id)
-		delete(s.bursts, x.burst)
+func (s *outbound) removeIfUnused(st *stream) {
+	if st != nil && !st.begun && !st.onAir {
+		delete(s.byID, st.id)
+		delete(s.bursts, st.burst)
 	}
 }
 
@@ -100,28 +100,28 @@ func (s *outbound) removeIfUnused(x *stream) {
 func (s *outbound) begin(info voice.Info, rung int) uint16 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x := s.streamOf(info)
-	x.begun = true
+	st := s.streamOf(info)
+	st.begun = true
 	if rung != passThrough {
-		x.best = passThrough + 1
+		st.best = passThrough + 1
 	}
-	return x.id
+	return st.id
 }
 
 // end sends the last packets of a burst.
 func (s *outbound) end(id uint16) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if x := s.byID[id]; x != nil {
+	if st := s.byID[id]; st != nil {
 		s.now = s.session.bridge.cfg.Now()
-		if x.carried() {
-			x.pack.flush(s.sendSpeech)
+		if st.carried() {
+			st.pack.flush(s.sendSpeech)
 		}
-		x.begun = false
-		if x.meter.peak > 0 {
-			s.lastRate = max(x.meter.peak, usualOpusRate)
+		st.begun = false
+		if st.meter.peak > 0 {
+			s.lastRate = max(st.meter.peak, usualOpusRate)
 		}
-		s.removeIfUnused(x)
+		s.removeIfUnused(st)
 	}
 }
 
@@ -129,44 +129,44 @@ func (s *outbound) end(id uint16) {
 func (s *outbound) leave(burst fusion.ID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if x := s.bursts[burst]; x != nil {
-		x.onAir = false
-		if !x.decided {
-			x.decided, x.waiting = true, nil
+	if st := s.bursts[burst]; st != nil {
+		st.onAir = false
+		if !st.decided {
+			st.decided, st.waiting = true, nil
 		}
-		s.removeIfUnused(x)
+		s.removeIfUnused(st)
 	}
 }
 
-// carry decides whether a burst is sent to the neighbour. Others may have to make room for it.
-func (s *outbound) carry(info voice.Info, g *leg) (id uint16, ok bool) {
+// admit decides whether a burst is sent to the neighbour. Others may have to make room for it.
+func (s *outbound) admit(info voice.Info, g *leg) (id uint16, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.now = s.session.bridge.cfg.Now()
-	x := s.streamOf(info)
-	x.onAir, x.leg = true, g
+	st := s.streamOf(info)
+	st.onAir, st.leg = true, g
 	s.reassign(s.now)
-	if !x.decided && !x.carried() {
+	if !st.decided && !st.carried() {
 		s.dropped.Add(1)
 	}
-	x.decided = true
-	if x.carried() {
-		for i := range x.waiting {
-			s.put(x, &x.waiting[i])
+	st.decided = true
+	if st.carried() {
+		for i := range st.waiting {
+			s.put(st, &st.waiting[i])
 		}
 	}
-	x.waiting = nil
-	return x.id, x.carried()
+	st.waiting = nil
+	return st.id, st.carried()
 }
 
 // limit updates the bearer's limits.
 func (s *outbound) limit(l bearer.Live, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.budget.limit(l, now)
-	s.settled = time.Time{}
-	for _, x := range s.byID {
-		x.pack.size, x.pack.maxHeld = l.Size, s.packTime(x)
+	s.budget.setLimits(l, now)
+	s.settledAt = time.Time{}
+	for _, st := range s.byID {
+		st.pack.size, st.pack.maxHeld = l.Size, s.packTime(st)
 	}
 }
 
@@ -175,7 +175,7 @@ func (s *outbound) setLastRung(last int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if last != s.lastRung {
-		s.lastRung, s.settled = last, time.Time{}
+		s.lastRung, s.settledAt = last, time.Time{}
 	}
 }
 
@@ -189,7 +189,7 @@ func (s *outbound) live() (l bearer.Live, last int) {
 func (s *outbound) settle(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if d := now.Sub(s.settled); d >= settleEvery || d < 0 {
+	if d := now.Sub(s.settledAt); d >= settleEvery || d < 0 {
 		s.reassign(now)
 	}
 }
@@ -197,90 +197,91 @@ func (s *outbound) settle(now time.Time) {
 // reassign gives every burst on the air a rung. A lower one applies at once, a higher one only after a while.
 // s.mu is held.
 func (s *outbound) reassign(now time.Time) {
-	s.settled = now
-	more := &demand{rank: rank{precedence: fusion.Routine}, age: s.burstCount + 1, rate: s.lastRate}
-	all := []*demand{more}
-	for _, x := range s.byID {
-		if x.onAir {
-			all = append(all, &x.demand)
+	s.settledAt = now
+	extra := &demand{rank: rank{precedence: fusion.Routine}, arrival: s.burstCount + 1, rate: s.lastRate}
+	all := []*demand{extra}
+	for _, st := range s.byID {
+		if st.onAir {
+			all = append(all, &st.demand)
 		}
 	}
 	assignRungs(s.budget.live, s.lastRung, all[1:])
-	for _, x := range s.byID {
-		if x.onAir {
-			s.step(x, now)
+	for _, st := range s.byID {
+		if st.onAir {
+			s.step(st, now)
 		}
 	}
-	for _, x := range s.byID {
-		x.pack.maxHeld = s.packTime(x)
+	for _, st := range s.byID {
+		st.pack.maxHeld = s.packTime(st)
 	}
 	assignRungs(s.budget.live, s.lastRung, all) // the rung for one more burst
-	s.next.Store(int32(min(more.rung, s.lastRung)))
+	s.nextRung.Store(int32(min(extra.rung, s.lastRung)))
 }
 
 const (
-	// This much speech in a datagram is little enough; gathering more delays speech by as much.
+	// The shortest packing time that is tried. Longer ones save overhead, but delay speech.
 	shortPackTime = 60 * time.Millisecond
-	// Speech that isn't gathered longer must leave this part of the budget (1/20) to others.
+	// A shortened packing time must leave 1/spareShare of the budget to other traffic.
 	spareShare = 20
 )
 
 // packTime returns how much speech of a stream a datagram holds. A single stream gathers no more than
 // necessary. s.mu is held.
-func (s *outbound) packTime(x *stream) time.Duration {
+func (s *outbound) packTime(st *stream) time.Duration {
 	l := s.budget.live
-	most, d := packTime(l, x.level), shortPackTime
+	longest, d := packTime(l, st.currentRung), shortPackTime
 	for _, other := range s.byID {
-		if other != x && other.carried() {
-			return most
+		if other != st && other.carried() {
+			return longest
 		}
 	}
-	if x.level != passThrough {
-		return most
+	if st.currentRung != passThrough {
+		return longest
 	}
-	rate := max(x.rate, usualOpusRate)
-	for d < most && l.Rate-controlRate(l)-peakRate(streamRate(l, d, rate), d) < l.Rate/spareShare {
+	rate := max(st.rate, usualOpusRate)
+	for d < longest && l.Rate-controlRate(l)-peakRate(streamRate(l, d, rate), d) < l.Rate/spareShare {
 		d += voice.FrameTime
 	}
-	return min(d, most)
+	return min(d, longest)
 }
 
 // step moves a burst to the rung that it may have. s.mu is held.
-func (s *outbound) step(x *stream, now time.Time) {
-	was := x.level
+func (s *outbound) step(st *stream, now time.Time) {
+	was := st.currentRung
 	switch {
-	case x.rung == x.level:
-		x.offered = time.Time{}
-	case x.rung > x.level:
+	case st.rung == st.currentRung:
+		st.betterRungSince = time.Time{}
+	case st.rung > st.currentRung:
 		s.noteStepDown(now)
-		x.level, x.offered = x.rung, time.Time{}
-	case !x.wasSent: // a new burst
-		x.level = x.rung
-	case x.offered.IsZero():
-		x.offered = now
-	case now.Sub(x.offered) >= s.riseDelay:
-		x.level, x.offered, s.roseAt = x.rung, time.Time{}, now
+		st.currentRung, st.betterRungSince = st.rung, time.Time{}
+	case !st.wasSent: // a new burst
+		st.currentRung = st.rung
+	case st.betterRungSince.IsZero():
+		st.betterRungSince = now
+	case now.Sub(st.betterRungSince) >= s.riseDelay:
+		st.currentRung, st.betterRungSince, s.roseAt = st.rung, time.Time{}, now
 	}
-	if x.level == was {
+	if st.currentRung == was {
 		return
 	}
-	if x.carried() {
-		x.wasSent, x.pack.maxHeld = true, s.packTime(x)
+	if st.carried() {
+		st.wasSent, st.pack.maxHeld = true, s.packTime(st)
 		// A coded burst stays coded, because switching back would lose what waits for the encoder.
-		x.best = min(x.level, passThrough+1)
-		s.recoded = append(s.recoded, x.leg)
+		st.best = min(st.currentRung, passThrough+1)
+		s.recoded = append(s.recoded, st.leg)
 	}
-	if x.decided && (was == notLive) != (x.level == notLive) {
+	// Tell the neighbour if the burst has stopped being sent, or is sent again.
+	if st.decided && (was == notLive) != (st.currentRung == notLive) {
 		s.session.post(event{restate: true, cause: noRoom})
 	}
 }
 
-// noteStepDown notes that a burst steps down. If one had just stepped up, the next step up waits longer. A
-// bearer that tests whether the rain is over promises more than it has.
+// noteStepDown notes that a burst steps down. If one had just stepped up, the next step up waits longer,
+// since a bearer that probes for the end of rain fade reports a higher rate than it has.
 func (s *outbound) noteStepDown(now time.Time) {
 	switch since := now.Sub(s.roseAt); {
 	case s.roseAt.IsZero():
-	case since < tooSoon:
+	case since < flapWindow:
 		s.riseDelay = min(2*s.riseDelay, maxRiseAfter)
 	case since > maxRiseAfter:
 		s.riseDelay = riseAfter
@@ -297,9 +298,9 @@ func (s *outbound) takeRecoded() (legs map[*leg]int) {
 	}
 	legs = make(map[*leg]int)
 	for _, g := range s.recoded {
-		for _, x := range s.byID {
-			if x.leg == g && x.onAir && x.carried() {
-				legs[g] = x.level
+		for _, st := range s.byID {
+			if st.leg == g && st.onAir && st.carried() {
+				legs[g] = st.currentRung
 			}
 		}
 	}
@@ -315,27 +316,27 @@ func (s *outbound) Deliver(p *voice.Packet, to []voice.Target) {
 		s.now = p.Arrived
 	}
 	for _, t := range to {
-		x := s.byID[uint16(t.Handle)]
+		st := s.byID[uint16(t.Handle)]
 		switch {
-		case x == nil:
-		case x.carried():
-			s.put(x, p)
-		case !x.decided && len(x.waiting) < maxUndecided:
+		case st == nil:
+		case st.carried():
+			s.put(st, p)
+		case !st.decided && len(st.waiting) < maxUndecided:
 			c := *p
 			c.Payload = bytes.Clone(p.Payload)
-			x.waiting = append(x.waiting, c)
+			st.waiting = append(st.waiting, c)
 		}
 	}
 }
 
 // put handles a packet of a burst that is being sent. s.mu is held.
-func (s *outbound) put(x *stream, p *voice.Packet) {
-	if x.level == passThrough {
-		x.rate = max(x.rate, x.meter.add(p))
+func (s *outbound) put(st *stream, p *voice.Packet) {
+	if st.currentRung == passThrough {
+		st.rate = max(st.rate, st.meter.add(p))
 	}
 	numbered := *p
-	numbered.Seq, numbered.Time = x.numbers.of(p)
-	x.pack.add(&numbered, s.now, s.sendSpeech)
+	numbered.Seq, numbered.Time = st.numbers.renumber(p)
+	st.pack.add(&numbered, s.now, s.sendSpeech)
 }
 
 // sendSpeech sends a datagram of speech, if the budget allows it. s.mu is held.
@@ -346,14 +347,14 @@ func (s *outbound) sendSpeech(d []byte) {
 }
 
 // send sends a control message.
-func (s *outbound) send(d []byte, now time.Time, always bool) {
+func (s *outbound) send(d []byte, now time.Time, control bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.emit(d, now, always)
+	s.emit(d, now, control)
 }
 
-func (s *outbound) emit(d []byte, now time.Time, always bool) bool {
-	if !s.budget.take(now, len(d), always) || s.session.link.SendLive(d) != nil {
+func (s *outbound) emit(d []byte, now time.Time, control bool) bool {
+	if !s.budget.take(now, len(d), control) || s.session.link.SendLive(d) != nil {
 		s.dropped.Add(1)
 		return false
 	}
@@ -380,9 +381,9 @@ func (s *outbound) flush(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.now = now
-	for _, x := range s.byID {
-		if x.pack.stale(now) {
-			x.pack.flush(s.sendSpeech)
+	for _, st := range s.byID {
+		if st.pack.stale(now) {
+			st.pack.flush(s.sendSpeech)
 		}
 	}
 }
@@ -391,8 +392,8 @@ func (s *outbound) flush(now time.Time) {
 func (s *outbound) hasPartialDatagram() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, x := range s.byID {
-		if x.pack.packets > 0 {
+	for _, st := range s.byID {
+		if st.pack.packets > 0 {
 			return true
 		}
 	}
@@ -403,8 +404,8 @@ func (s *outbound) count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n := 0
-	for _, x := range s.byID {
-		if x.carried() {
+	for _, st := range s.byID {
+		if st.carried() {
 			n++
 		}
 	}

@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+// maxLengthSize is the size of the varint before a packet in a datagram, at most.
+const maxLengthSize = 2
+
 // packer gathers the packets of one stream into datagrams. Consecutive packets share a datagram until it has
 // enough speech, or no room.
 type packer struct {
@@ -20,16 +23,16 @@ type packer struct {
 	since   time.Time
 }
 
-// add adds a packet, and calls out with each datagram that is ready, at most two. A datagram is valid until
-// the call after the next.
-func (p *packer) add(v *voice.Packet, now time.Time, out func([]byte)) {
-	if len(v.Payload) == 0 || speechHeaderSize+2+len(v.Payload) > p.size || len(v.Payload) > maxPayload {
+// add adds a packet, and calls emit with each datagram that is ready, at most two. The datagram's buffer is
+// reused, so emit must not keep it.
+func (p *packer) add(v *voice.Packet, now time.Time, emit func([]byte)) {
+	if len(v.Payload) == 0 || speechHeaderSize+maxLengthSize+len(v.Payload) > p.size || len(v.Payload) > maxPayload {
 		return
 	}
 	d := packetDuration(v.Codec, v.Payload)
 	follows := v.Codec == p.next.codec && v.Seq == p.next.seq && v.Time == p.next.time && !v.Marker
-	if p.packets > 0 && (!follows || len(p.buf)+2+len(v.Payload) > p.size || p.packets == maxPackets) {
-		p.flush(out)
+	if p.packets > 0 && (!follows || len(p.buf)+maxLengthSize+len(v.Payload) > p.size || p.packets == maxPackets) {
+		p.flush(emit)
 	}
 	if p.packets == 0 {
 		p.buf = appendHeader(p.buf[:0],
@@ -41,17 +44,17 @@ func (p *packer) add(v *voice.Packet, now time.Time, out func([]byte)) {
 	p.held += d
 	p.next = header{codec: v.Codec, seq: v.Seq + 1, time: v.Time + codec.Opus.Ticks(d)}
 	if p.held >= p.maxHeld {
-		p.flush(out)
+		p.flush(emit)
 	}
 }
 
 // flush sends the datagram being filled.
-func (p *packer) flush(out func([]byte)) {
+func (p *packer) flush(emit func([]byte)) {
 	if p.packets == 0 {
 		return
 	}
 	p.packets, p.held = 0, 0
-	out(p.buf)
+	emit(p.buf)
 }
 
 // stale reports whether packets wait for others that should have come by now.

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/bearer"
 )
 
-// Rider uses what speech leaves of the links, for pictures. Its methods must not block for long. Up and Down
-// of a link are called in order.
+// Rider is a second protocol on the links, for pictures, which uses the bandwidth that speech leaves. Its
+// methods must not block for long. Up and Down of a link are called in order.
 type Rider interface {
 	// Up says that a link to a site can be used.
 	Up(site fusion.Site, lane *Lane)
@@ -36,7 +36,7 @@ const (
 	window = time.Second
 	// airtime is how long a datagram may take to be sent, because speech has to wait for one that has begun.
 	airtime = 10 * time.Millisecond
-	// minDatagram is the lowest limit in octets that this gives. Shorter datagrams would be mostly heads.
+	// minDatagram is the least size in octets that airtime may impose. Shorter ones would be mostly headers.
 	minDatagram = 200
 	// maxRiderBurst is how much may be sent at once, so that a busy processor doesn't waste room.
 	maxRiderBurst = 15 * time.Millisecond
@@ -53,7 +53,7 @@ func (a *Lane) Room() bearer.Live {
 	defer s.mu.Unlock()
 	now := s.session.bridge.cfg.Now()
 	if p.Live != s.budget.live {
-		s.budget.limit(p.Live, now)
+		s.budget.setLimits(p.Live, now)
 	}
 	l := p.Live
 	if l.Pictures > 0 {
@@ -61,8 +61,8 @@ func (a *Lane) Room() bearer.Live {
 	}
 	l.Rate = s.spareRate()
 	l.Size = min(l.Size, max(int(float64(p.Rate)/8*airtime.Seconds())-l.Overhead, minDatagram))
-	if one := int64(float64(l.Size+l.Overhead) * 8 / window.Seconds()); one > 0 {
-		l.Rate -= l.Rate % one // only complete datagrams fit into a window, which matters on slow links
+	if datagramRate := int64(float64(l.Size+l.Overhead) * 8 / window.Seconds()); datagramRate > 0 {
+		l.Rate -= l.Rate % datagramRate // only complete datagrams fit into a window, which matters on slow links
 	}
 	return l
 }
@@ -75,17 +75,17 @@ func (s *outbound) spareRate() int64 {
 // speechOctets returns how many octets speech and control messages may take in one window. s.mu is held.
 func (s *outbound) speechOctets() float64 {
 	l := s.budget.live
-	takes := controlRate(l)
-	for _, x := range s.byID {
-		if x.carried() {
-			rate := max(x.rate, usualOpusRate)
-			if x.level != passThrough {
-				rate = int64(ladder[x.level].Bitrate)
+	total := controlRate(l)
+	for _, st := range s.byID {
+		if st.carried() {
+			rate := max(st.rate, usualOpusRate)
+			if st.currentRung != passThrough {
+				rate = int64(ladder[st.currentRung].Bitrate)
 			}
-			takes += peakRate(streamRate(l, x.pack.maxHeld, rate), x.pack.maxHeld)
+			total += peakRate(streamRate(l, st.pack.maxHeld, rate), st.pack.maxHeld)
 		}
 	}
-	return float64(takes) / 8 * window.Seconds()
+	return float64(total) / 8 * window.Seconds()
 }
 
 // peakRate returns the bit rate of a stream in its fullest window, where datagrams count as a whole.
@@ -94,7 +94,7 @@ func peakRate(rate int64, pack time.Duration) int64 {
 }
 
 // Send sends a datagram of the rider. It returns false if there is no room now. The rider's control messages,
-// which must be few, are sent in advance like those of speech.
+// which must be few, may overdraw the budget like those of speech.
 func (a *Lane) Send(datagram []byte, control bool) bool {
 	s := a.out
 	s.mu.Lock()
@@ -117,8 +117,8 @@ func (a *Lane) Send(datagram []byte, control bool) bool {
 	if s.riderMaySendAt.After(now) || rate == 0 || float64(cost) > s.usage.leftForRider(now, l.Rate, s.speechOctets()) {
 		return false
 	}
-	if k, ok := s.session.link.(pictureSender); ok {
-		if !k.SendPictures(datagram) {
+	if sender, ok := s.session.link.(pictureSender); ok {
+		if !sender.SendPictures(datagram) {
 			return false
 		}
 	} else {
@@ -132,10 +132,10 @@ func (a *Lane) Send(datagram []byte, control bool) bool {
 	return true
 }
 
-// usageWindow records what was sent within the last window and up to one part more.
+// usageWindow is a ring of time slices that records what was sent within the last window plus one slice.
 type usageWindow struct {
 	slices  [windowSlices + 1]usageSlice
-	last    int64
+	current int64   // number of the present slice, counted from the Unix epoch
 	fullest float64 // the largest part of the budget that was used in any window
 }
 
@@ -148,65 +148,65 @@ const (
 	sliceLength  = window / windowSlices
 )
 
-// advance starts the parts up to now. The bearer allows rate bit/s.
+// advance starts the slices up to now. rate is what the bearer allows, in bit/s.
 func (t *usageWindow) advance(now time.Time, rate int64) {
 	at := now.UnixNano() / int64(sliceLength)
 	fresh := usageSlice{allowed: float64(rate) / 8 * sliceLength.Seconds()}
-	if d := at - t.last; d < 0 || d > windowSlices { // nothing was sent
+	if d := at - t.current; d < 0 || d > windowSlices { // nothing was sent
 		for i := range t.slices {
 			t.slices[i] = fresh
 		}
-		t.last = at
+		t.current = at
 	}
-	for ; t.last < at; t.last++ {
+	for ; t.current < at; t.current++ {
 		t.updateFullest()
-		t.slices[(t.last+1)%int64(len(t.slices))] = fresh
+		t.slices[(t.current+1)%int64(len(t.slices))] = fresh
 	}
 }
 
 // updateFullest updates fullest with the window that has ended.
 func (t *usageWindow) updateFullest() {
-	went, gave := 0.0, 0.0
+	sent, allowed := 0.0, 0.0
 	for i, p := range t.slices {
-		if int64(i) != (t.last+1)%int64(len(t.slices)) {
-			went, gave = went+p.sent, gave+p.allowed
+		if int64(i) != (t.current+1)%int64(len(t.slices)) { // all but the oldest slice
+			sent, allowed = sent+p.sent, allowed+p.allowed
 		}
 	}
-	if gave > 0 {
-		t.fullest = max(t.fullest, went/gave)
+	if allowed > 0 {
+		t.fullest = max(t.fullest, sent/allowed)
 	}
 }
 
 func (t *usageWindow) add(now time.Time, octets int, rate int64) {
 	t.advance(now, rate)
-	t.slices[t.last%int64(len(t.slices))].sent += float64(octets)
+	t.slices[t.current%int64(len(t.slices))].sent += float64(octets)
 }
 
 // addRider adds a datagram of the rider.
 func (t *usageWindow) addRider(now time.Time, octets int, rate int64) {
 	t.add(now, octets, rate)
-	t.slices[t.last%int64(len(t.slices))].byRider += float64(octets)
+	t.slices[t.current%int64(len(t.slices))].byRider += float64(octets)
 }
 
 // leftForRider returns how many octets the rider may still send in this window. Speech gets the larger of
 // what it may take and what it has taken. The total follows the lower of the past and present rates.
 func (t *usageWindow) leftForRider(now time.Time, rate int64, speech float64) float64 {
 	t.advance(now, rate)
-	said, beside, gave := 0.0, 0.0, 0.0
+	bySpeech, byRider, allowed := 0.0, 0.0, 0.0
 	for i, p := range t.slices {
-		said, beside = said+p.sent-p.byRider, beside+p.byRider
-		if int64(i) != (t.last+1)%int64(len(t.slices)) {
-			gave += p.allowed
+		bySpeech, byRider = bySpeech+p.sent-p.byRider, byRider+p.byRider
+		if int64(i) != (t.current+1)%int64(len(t.slices)) { // all but the oldest slice
+			allowed += p.allowed
 		}
 	}
-	return min(gave, float64(rate)/8*window.Seconds()) - beside - max(said, speech)
+	return min(allowed, float64(rate)/8*window.Seconds()) - byRider - max(bySpeech, speech)
 }
 
 // updateRider tells the rider whether it may use this link.
 func (l *session) updateRider() {
 	r := l.bridge.cfg.Beside
 	switch {
-	case r == nil || l.seated == (l.lane != nil):
+	case r == nil || l.seated == (l.lane != nil): // nothing to tell
 	case l.seated:
 		l.lane = &Lane{session: l, out: &l.out}
 		r.Up(l.site, l.lane)

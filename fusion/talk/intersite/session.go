@@ -20,11 +20,11 @@ const (
 	sharingCheckEvery = time.Second // how often the shared groups are read
 	maxDatagramRate   = 2000        // accepted from a neighbour in a second
 	maxReceiveQueue   = 64          // received datagrams that wait
-	// Below this rate in bit/s, no control messages are sent while speech shows that we are here.
+	// Below this rate in bit/s, no keepalives are sent while speech shows that we are here.
 	thinRate = 64_000
 )
 
-// groupLane is a position of the neighbour in a group. The lane is 0 except in conferences.
+// groupLane identifies one of the neighbour's legs in a group. The lane is 0 except in conferences.
 type groupLane struct {
 	group fusion.Number
 	lane  uint8
@@ -60,11 +60,11 @@ type session struct {
 	away     atomic.Pointer[[]absentSites] // what the neighbour says about its conferences
 
 	number           uint64
-	up               bool // the neighbour answers
-	seated           bool // and has seats in the groups
-	saidAside        bool // we have said that speech uses another link
-	theySaidAside    bool // the neighbour has said so
-	life             uint32
+	up               bool   // the neighbour answers
+	seated           bool   // the neighbour has seats in the groups through this link
+	weSaidStandby    bool   // we have said that speech uses another link
+	theySaidStandby  bool   // the neighbour has said so
+	life             uint32 // see newLife
 	theirLife        uint32
 	heardAt          time.Time
 	nextBeat         time.Time
@@ -79,15 +79,15 @@ type session struct {
 	lane *Lane // nil: the rider hasn't been told of this link
 
 	answers atomic.Bool // atomic, as Status reads it too
-	// It hasn't answered for a while: another link takes over, if there is one.
-	doubtful                 atomic.Bool
-	groups                   atomic.Int32
-	refused, dropped, broken atomic.Uint64
+	// The neighbour hasn't answered for a while: another link takes over, if there is one.
+	suspect                     atomic.Bool
+	groups                      atomic.Int32
+	refused, dropped, malformed atomic.Uint64
 }
 
-func newSession(b *Bridge, k Link, p bearer.Profile) *session {
+func newSession(b *Bridge, link Link, p bearer.Profile) *session {
 	l := &session{
-		bridge: b, link: k, site: k.Neighbour(), bearer: p.Name, live: p.Live, delay: p.Delay,
+		bridge: b, link: link, site: link.Neighbour(), bearer: p.Name, live: p.Live, delay: p.Delay,
 		wake: make(chan struct{}, 1), legs: make(map[groupLane]*leg), in: newInbound(),
 	}
 	l.shared.Store(&map[fusion.Number]bool{})
@@ -97,17 +97,17 @@ func newSession(b *Bridge, k Link, p bearer.Profile) *session {
 	return l
 }
 
-// aside reports whether speech uses another link to the neighbour. The site with the lower number chooses
+// standby reports whether speech uses another link to the neighbour. The site with the lower number chooses
 // among the links of all its nodes, and the other site follows.
-func (l *session) aside() bool {
+func (l *session) standby() bool {
 	if l.bridge.cfg.Self > l.site {
-		return l.theySaidAside
+		return l.theySaidStandby
 	}
-	aside := l.bridge.hasBetterLink(l)
-	if aside != l.saidAside {
-		l.saidAside, l.nextBeat = aside, time.Time{}
+	standby := l.bridge.hasBetterLink(l)
+	if standby != l.weSaidStandby {
+		l.weSaidStandby, l.nextBeat = standby, time.Time{}
 	}
-	return aside
+	return standby
 }
 
 // busy reports whether somebody talks on this link, or the end of a burst hasn't been told yet.
@@ -128,9 +128,9 @@ func (l *session) newLife() {
 
 func (l *session) shares(g fusion.Number) bool { return (*l.shared.Load())[g] }
 
-func (l *session) post(n event) {
+func (l *session) post(ev event) {
 	l.eventsMu.Lock()
-	l.events = append(l.events, n)
+	l.events = append(l.events, ev)
 	l.eventsMu.Unlock()
 	jobs.Poke(l.wake)
 }
@@ -143,10 +143,10 @@ func (l *session) run(ctx context.Context) {
 	defer cancel()
 	defer l.disconnect(floor.LinkLost)
 	in := make(chan []byte, maxReceiveQueue)
-	beside := make(chan []byte, maxRiderQueue)
-	reading.Go(func() { l.read(ctx, in, beside) })
+	toRider := make(chan []byte, maxRiderQueue)
+	reading.Go(func() { l.read(ctx, in, toRider) })
 	if l.bridge.cfg.Beside != nil {
-		reading.Go(func() { l.feedRider(ctx, beside) })
+		reading.Go(func() { l.feedRider(ctx, toRider) })
 	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -163,14 +163,14 @@ func (l *session) run(ctx context.Context) {
 		}
 		l.handleEvents()
 		now := l.bridge.cfg.Now()
-		l.watch(ctx, now)
+		l.checkLink(ctx, now)
 		l.recode()
 		l.sendDueControl(now)
-		timer.Reset(max(l.next(now).Sub(now), time.Millisecond))
+		timer.Reset(max(l.nextWakeup(now).Sub(now), time.Millisecond))
 	}
 }
 
-func (l *session) read(ctx context.Context, speech, beside chan<- []byte) {
+func (l *session) read(ctx context.Context, speech, toRider chan<- []byte) {
 	for {
 		d, err := l.link.ReceiveLive(ctx)
 		if err != nil {
@@ -178,7 +178,7 @@ func (l *session) read(ctx context.Context, speech, beside chan<- []byte) {
 		}
 		in := speech
 		if len(d) > 0 && d[0] >= firstRiderKind && l.bridge.cfg.Beside != nil {
-			in = beside
+			in = toRider
 		}
 		select {
 		case in <- d:
@@ -191,18 +191,19 @@ func (l *session) read(ctx context.Context, speech, beside chan<- []byte) {
 // silenceLimit returns how long the neighbour may be silent before it counts as gone.
 func (l *session) silenceLimit() time.Duration { return l.bridge.cfg.Quiet + l.delay/2 }
 
-// watch checks whether the neighbour is there, and which groups are shared with it.
-func (l *session) watch(ctx context.Context, now time.Time) {
+// checkLink checks whether the neighbour is there, and which groups are shared with it.
+func (l *session) checkLink(ctx context.Context, now time.Time) {
 	l.updateLimits(now)
 	if l.up && now.Sub(l.heardAt) > l.silenceLimit() {
 		l.bridge.cfg.Log.Warn("another site is not heard live any more", "site", l.site, "remote", l.link.Remote())
 		l.disconnect(floor.LinkLost)
 	}
-	if doubt := l.up && now.Sub(l.heardAt) > l.bridge.cfg.Quiet*2/3+l.delay/4; doubt != l.doubtful.Load() {
-		l.doubtful.Store(doubt)
+	if suspect := l.up && now.Sub(l.heardAt) > l.bridge.cfg.Quiet*2/3+l.delay/4; suspect != l.suspect.Load() {
+		l.suspect.Store(suspect)
 		l.bridge.linkChanged(l)
 	}
-	switch l.seated = l.up && (!l.aside() || l.seated && l.busy()); {
+	// A link that goes on standby keeps its seats until nobody talks on it.
+	switch l.seated = l.up && (!l.standby() || l.seated && l.busy()); {
 	case !l.seated && len(l.legs) > 0:
 		l.unseatAll(floor.LinkLost)
 	case l.seated && !l.nextSharingCheck.After(now):
@@ -231,13 +232,13 @@ func (l *session) recode() {
 	}
 	for _, g := range l.legs {
 		if g.current.Burst.IsZero() {
-			g.rung.Store(l.out.next.Load()) // for its next burst
+			g.rung.Store(l.out.nextRung.Load()) // for its next burst
 		}
 	}
 }
 
-// next returns when something must be done even if nothing happens.
-func (l *session) next(now time.Time) time.Time {
+// nextWakeup returns when something must be done even if nothing happens.
+func (l *session) nextWakeup(now time.Time) time.Time {
 	at := l.nextBeat
 	for _, g := range l.legs {
 		if g.ours.pending() && g.ours.next.Before(at) {
@@ -300,7 +301,7 @@ func (l *session) seat(ctx context.Context, at groupLane) {
 	g.seat = seat
 	l.legs[at] = g
 	st, _ := l.bridge.cfg.Talks.State(fusion.GroupTalk(n))
-	g.hearing = countListeners(st)
+	g.listeners = countListeners(st)
 	g.updateState("")
 }
 
@@ -320,7 +321,7 @@ func (l *session) connect(ctx context.Context) {
 	l.up, l.nextSharingCheck = true, time.Time{}
 	l.answers.Store(true)
 	l.bridge.cfg.Log.Info("another site is heard live", "site", l.site, "remote", l.link.Remote())
-	l.watch(ctx, l.bridge.cfg.Now())
+	l.checkLink(ctx, l.bridge.cfg.Now())
 	l.bridge.linkChanged(l)
 }
 
@@ -338,7 +339,7 @@ func (l *session) unseatAll(why floor.EndCause) {
 func (l *session) disconnect(why floor.EndCause) {
 	l.up, l.seated, l.theirLife = false, false, 0
 	l.answers.Store(false)
-	l.doubtful.Store(false)
+	l.suspect.Store(false)
 	l.unseatAll(why)
 	l.updateRider()
 	l.bridge.linkChanged(l)
@@ -351,28 +352,28 @@ func (l *session) disconnect(why floor.EndCause) {
 // handleEvents handles the posted events.
 func (l *session) handleEvents() {
 	l.eventsMu.Lock()
-	notes := l.events
+	events := l.events
 	l.events = nil
 	l.eventsMu.Unlock()
-	for _, n := range notes {
-		g := l.legs[groupLane{group: n.group}]
-		if n.leg != nil {
-			g = n.leg
+	for _, ev := range events {
+		g := l.legs[groupLane{group: ev.group}]
+		if ev.leg != nil {
+			g = ev.leg
 		}
 		switch {
-		case n.sound != nil:
-			l.in.playDecoded(n.sound, l.bridge.cfg.Now())
-		case n.restate:
-			l.restate(n.cause)
-		case n.group == 0: // only wakes the session
-		case g == nil || l.legs[g.key()] != g:
-		case n.hasHearing:
-			g.hearing = n.hearing
+		case ev.sound != nil:
+			l.in.playDecoded(ev.sound, l.bridge.cfg.Now())
+		case ev.restate:
+			l.restate(ev.cause)
+		case ev.group == 0: // only wakes the session
+		case g == nil || l.legs[g.key()] != g: // the leg has been dropped since
+		case ev.hasHearing:
+			g.listeners = ev.hearing
 			g.updateState(g.cause)
-		case n.onAir != nil:
-			g.onAir(*n.onAir, n.cause)
-		case n.indication != nil:
-			g.handleIndication(*n.indication)
+		case ev.onAir != nil:
+			g.onAir(*ev.onAir, ev.cause)
+		case ev.indication != nil:
+			g.handleIndication(*ev.indication)
 		}
 	}
 }
@@ -397,7 +398,7 @@ func (l *session) handleDatagram(ctx context.Context, d []byte) {
 		return
 	}
 	if len(d) == 0 {
-		l.broken.Add(1)
+		l.malformed.Add(1)
 		return
 	}
 	if d[0] != kindControl {
@@ -406,7 +407,7 @@ func (l *session) handleDatagram(ctx context.Context, d []byte) {
 	}
 	msg, err := decodeControl(d)
 	if err != nil {
-		l.broken.Add(1)
+		l.malformed.Add(1)
 		return
 	}
 	if l.theirLife != 0 && int32(msg.Life-l.theirLife) < 0 {
@@ -428,12 +429,12 @@ func (l *session) handleControl(ctx context.Context, msg controlMessage, now tim
 		last = lowestRung
 	}
 	l.out.setLastRung(last)
-	turned := l.theySaidAside != msg.Aside
-	l.theySaidAside = msg.Aside
+	standbyChanged := l.theySaidStandby != msg.Aside
+	l.theySaidStandby = msg.Aside
 	if l.theirLife = msg.Life; !l.up {
 		l.connect(ctx)
-	} else if turned {
-		l.watch(ctx, now) // seats must exist before its group states are handled
+	} else if standbyChanged {
+		l.checkLink(ctx, now) // seats must exist before its group states are handled
 	}
 	if msg.PeerLife == l.life {
 		for _, a := range msg.Acks {
@@ -442,29 +443,29 @@ func (l *session) handleControl(ctx context.Context, msg controlMessage, now tim
 			}
 		}
 	}
-	for _, x := range msg.Groups {
-		g := l.legs[groupLane{x.Group, x.Lane}]
+	for _, st := range msg.Groups {
+		g := l.legs[groupLane{st.Group, st.Lane}]
 		if g == nil {
 			l.refused.Add(1) // don't acknowledge: the sharing may not be known here yet
 			continue
 		}
-		if !g.withinRate(x, now) {
+		if !g.withinRate(st, now) {
 			l.refused.Add(1)
 			continue
 		}
-		l.acks = append(l.acks, ack{x.Group, x.Rev, x.Lane})
-		g.handleState(x)
+		l.acks = append(l.acks, ack{st.Group, st.Rev, st.Lane})
+		g.handleState(st)
 	}
 }
 
 // sendDueControl sends the group states and acknowledgements that are due.
 func (l *session) sendDueControl(now time.Time) {
-	again := 2*l.delay + 40*time.Millisecond
+	roundTrip := 2*l.delay + 40*time.Millisecond
 	var due []groupState
 	for _, g := range l.legs {
 		if g.ours.due(now) {
 			due = append(due, g.ours.state)
-			g.ours.noteSent(now, again)
+			g.ours.noteSent(now, roundTrip)
 		}
 	}
 	if at := l.out.lastSpeech().Add(l.bridge.cfg.Beat); l.live.Rate < thinRate && at.After(l.nextBeat) {
@@ -476,7 +477,7 @@ func (l *session) sendDueControl(now time.Time) {
 	l.nextBeat = now.Add(l.bridge.cfg.Beat)
 	acks := l.acks
 	l.acks = nil
-	l.sendControl(controlMessage{Life: l.life, PeerLife: l.theirLife, Groups: due, Acks: acks, Aside: l.saidAside,
+	l.sendControl(controlMessage{Life: l.life, PeerLife: l.theirLife, Groups: due, Acks: acks, Aside: l.weSaidStandby,
 		Codec2: l.bridge.cfg.Codec2 != nil}, now)
 }
 
@@ -516,7 +517,7 @@ func (l *session) status() Status {
 	s := Status{
 		Site: l.site, Bearer: l.bearer, Remote: l.link.Remote(), Live: l.answers.Load(), Groups: int(l.groups.Load()),
 		Sends: l.out.count(), Room: capacity(l.out.live()), Refused: l.refused.Load(),
-		Dropped: l.dropped.Load() + l.out.dropped.Load(), Bad: l.broken.Load(),
+		Dropped: l.dropped.Load() + l.out.dropped.Load(), Bad: l.malformed.Load(),
 		Fullest: l.out.fullest(),
 	}
 	return s

@@ -21,39 +21,42 @@ import (
 )
 
 const (
-	shared   = fusion.Number(10100)
-	assembly = fusion.Number(19001) // a conference group
+	shared     = fusion.Number(10100)
+	conference = fusion.Number(19001) // a conference group
+
+	opusTOC        = 0x48 // first octet of an Opus packet of 20 ms
+	firstRiderKind = 0x40 // the first octet of a rider's datagram is at least this
 )
 
 // listener is a leg that remembers what it has heard and was told.
 type listener struct {
-	unit fusion.Number
-	mu   sync.Mutex
-	told []talk.Indication
-	on   map[int]fusion.ID
-	next int
-	got  map[fusion.ID][]uint16 // sequence numbers, by burst
-	at   map[fusion.ID]time.Time
-	size []int // sizes of all packets in octets
+	unit          fusion.Number
+	mu            sync.Mutex
+	indications   []talk.Indication
+	burstByHandle map[int]fusion.ID
+	lastHandle    int
+	got           map[fusion.ID][]uint16 // sequence numbers, by burst
+	firstHeardAt  map[fusion.ID]time.Time
+	sizes         []int // sizes of all packets in octets
 }
 
 func (l *listener) Unit() fusion.Number  { return l.unit }
 func (l *listener) Format() codec.Params { return codec.Params{ID: codec.Opus} }
 func (l *listener) SingleStream() bool   { return false }
-func (l *listener) Outlet() voice.Outlet { return ears{} }
+func (l *listener) Outlet() voice.Outlet { return listenerOutlet{} }
 
 func (l *listener) Indicate(i talk.Indication) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.told = append(l.told, i)
+	l.indications = append(l.indications, i)
 }
 
 func (l *listener) Begin(info voice.Info) (int, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.next++
-	l.on[l.next] = info.Burst
-	return l.next, true
+	l.lastHandle++
+	l.burstByHandle[l.lastHandle] = info.Burst
+	return l.lastHandle, true
 }
 
 func (l *listener) End(voice.Info, int) {}
@@ -64,10 +67,10 @@ func (l *listener) heard(b fusion.ID) []uint16 {
 	return slices.Clone(l.got[b])
 }
 
-func (l *listener) was(k talk.Kind, b fusion.ID) (talk.Indication, bool) {
+func (l *listener) wasTold(k talk.Kind, b fusion.ID) (talk.Indication, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, i := range slices.Backward(l.told) {
+	for _, i := range slices.Backward(l.indications) {
 		if i.Kind == k && i.Burst == b {
 			return i, true
 		}
@@ -75,17 +78,17 @@ func (l *listener) was(k talk.Kind, b fusion.ID) (talk.Indication, bool) {
 	return talk.Indication{}, false
 }
 
-type ears struct{}
+type listenerOutlet struct{}
 
-func (ears) Deliver(p *voice.Packet, to []voice.Target) {
+func (listenerOutlet) Deliver(p *voice.Packet, to []voice.Target) {
 	for _, t := range to {
 		l := t.Sink.(*listener)
 		l.mu.Lock()
-		b := l.on[t.Handle]
+		b := l.burstByHandle[t.Handle]
 		l.got[b] = append(l.got[b], p.Seq)
-		l.size = append(l.size, len(p.Payload))
-		if _, ok := l.at[b]; !ok {
-			l.at[b] = time.Now()
+		l.sizes = append(l.sizes, len(p.Payload))
+		if _, ok := l.firstHeardAt[b]; !ok {
+			l.firstHeardAt[b] = time.Now()
 		}
 		l.mu.Unlock()
 	}
@@ -93,11 +96,11 @@ func (ears) Deliver(p *voice.Packet, to []voice.Target) {
 
 // site is a site with one node and its bridge.
 type site struct {
-	t      *testing.T
-	number fusion.Site
-	x      *talk.Exchange
-	b      *intersite.Bridge
-	codec2 func(heard func(pcm []int16)) (intersite.Decoder, error)
+	t        *testing.T
+	number   fusion.Site
+	exchange *talk.Exchange
+	bridge   *intersite.Bridge
+	codec2   func(heard func(pcm []int16)) (intersite.Decoder, error)
 
 	mu     sync.Mutex
 	ids    uint32
@@ -114,21 +117,21 @@ func (s *site) id() fusion.ID {
 }
 
 // Begin implements talk.Recorder.
-func (s *site) Begin(b talk.BurstInfo) talk.Recording { return &tape{s, b.Burst} }
+func (s *site) Begin(b talk.BurstInfo) talk.Recording { return &fakeRecording{s, b.Burst} }
 
-type tape struct {
-	s *site
-	b fusion.ID
+type fakeRecording struct {
+	site  *site
+	burst fusion.ID
 }
 
-func (tape) Packet(*voice.Packet) {}
-func (r *tape) End(cause string, _ time.Time) {
-	r.s.mu.Lock()
-	defer r.s.mu.Unlock()
-	r.s.ended[r.b] = append(r.s.ended[r.b], cause)
+func (fakeRecording) Packet(*voice.Packet) {}
+func (r *fakeRecording) End(cause string, _ time.Time) {
+	r.site.mu.Lock()
+	defer r.site.mu.Unlock()
+	r.site.ended[r.burst] = append(r.site.ended[r.burst], cause)
 }
 
-func (s *site) causes(b fusion.ID) []string {
+func (s *site) endCauses(b fusion.ID) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.ended[b])
@@ -138,12 +141,12 @@ func newSite(t *testing.T, ctx context.Context, number fusion.Site) *site {
 	return newSiteWith(t, ctx, number, voice.Deps{}, nil)
 }
 
-// newSiteBeside is newSite with a rider.
-func newSiteBeside(t *testing.T, number fusion.Site, rider intersite.Rider) *site {
+// newSiteWithRider is newSite with a rider.
+func newSiteWithRider(t *testing.T, number fusion.Site, rider intersite.Rider) *site {
 	s := newSite(t, t.Context(), number)
 	s.rider = rider
 	var stop func()
-	s.b, stop = s.bridge(t.Context(), "n2", nil)
+	s.bridge, stop = s.startBridge(t.Context(), "n2", nil)
 	t.Cleanup(stop)
 	synctest.Wait()
 	return s
@@ -153,28 +156,28 @@ func newSiteBeside(t *testing.T, number fusion.Site, rider intersite.Rider) *sit
 func newSiteWith(t *testing.T, ctx context.Context, number fusion.Site, d voice.Deps, codec2 func(heard func(pcm []int16)) (intersite.Decoder, error)) *site {
 	s := &site{t: t, number: number, codec2: codec2, ended: make(map[fusion.ID][]string), shares: make(map[fusion.Site][]fusion.Number)}
 	sw := voice.New(voice.Config{}, d)
-	s.x = talk.New(talk.Deps{
+	s.exchange = talk.New(talk.Deps{
 		Switch: sw, Recorder: s, NewID: s.id, Log: slog.New(slog.DiscardHandler), Site: number,
 		Groups: func(n fusion.Number) (talk.GroupConfig, bool) {
-			return talk.GroupConfig{Prec: fusion.Routine, Duplex: n == assembly}, true
+			return talk.GroupConfig{Prec: fusion.Routine, Duplex: n == conference}, true
 		},
 		Exercise: func() string { return "" }, Note: func(talk.FloorEvent) {},
 	})
 	var stop func()
-	s.b, stop = s.bridge(ctx, "n1", nil)
+	s.bridge, stop = s.startBridge(ctx, "n1", nil)
 	t.Cleanup(func() {
 		stop()
-		s.x.Close()
+		s.exchange.Close()
 		sw.Close()
 	})
 	synctest.Wait()
 	return s
 }
 
-// bridge runs a node's bridge. The second result stops it.
-func (s *site) bridge(ctx context.Context, node string, tell func([]byte)) (*intersite.Bridge, func()) {
+// startBridge runs a node's bridge. The second result stops it.
+func (s *site) startBridge(ctx context.Context, node string, tell func([]byte)) (*intersite.Bridge, func()) {
 	b := intersite.New(intersite.Config{
-		Self: s.number, Node: node, Tell: tell, Talks: s.x, Beside: s.rider, Codec2: s.codec2, Name: func(n fusion.Site) string { return fmt.Sprint("site ", n) },
+		Self: s.number, Node: node, Tell: tell, Talks: s.exchange, Beside: s.rider, Codec2: s.codec2, Name: func(n fusion.Site) string { return fmt.Sprint("site ", n) },
 		Shared: func(with fusion.Site) []fusion.Number {
 			s.mu.Lock()
 			defer s.mu.Unlock()
@@ -201,17 +204,17 @@ func (s *site) bridge(ctx context.Context, node string, tell func([]byte)) (*int
 // user is a participant of the group.
 type user struct {
 	*listener
-	s    *site
-	seat talk.Seat
-	seq  uint16
-	loud uint8 // in a conference: the level that the device reports
+	site  *site
+	seat  talk.Seat
+	seq   uint16
+	level uint8 // in a conference: the level that the device reports
 }
 
-func (s *site) user(n uint16) *user { return s.sits(shared, n) }
+func (s *site) user(n uint16) *user { return s.userIn(shared, n) }
 
-func (s *site) sits(group fusion.Number, n uint16) *user {
-	u := &user{s: s, listener: &listener{unit: fusion.NewNumber(s.number, n), on: make(map[int]fusion.ID), got: make(map[fusion.ID][]uint16), at: make(map[fusion.ID]time.Time)}}
-	seat, err := s.x.Join(s.t.Context(), fusion.GroupTalk(group), u.listener, talk.JoinOptions{Name: u.unit.String(), MayTalk: true, MayEmergency: true, Via: "console"})
+func (s *site) userIn(group fusion.Number, n uint16) *user {
+	u := &user{site: s, listener: &listener{unit: fusion.NewNumber(s.number, n), burstByHandle: make(map[int]fusion.ID), got: make(map[fusion.ID][]uint16), firstHeardAt: make(map[fusion.ID]time.Time)}}
+	seat, err := s.exchange.Join(s.t.Context(), fusion.GroupTalk(group), u.listener, talk.JoinOptions{Name: u.unit.String(), MayTalk: true, MayEmergency: true, Via: "console"})
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -221,7 +224,7 @@ func (s *site) sits(group fusion.Number, n uint16) *user {
 
 // press requests the floor and returns the burst's ID.
 func (u *user) press(p fusion.Precedence, emergency bool) fusion.ID {
-	id := u.s.id()
+	id := u.site.id()
 	u.seat.Request(talk.Request{ID: id, Precedence: p, Emergency: emergency})
 	return id
 }
@@ -230,13 +233,14 @@ func (u *user) press(p fusion.Precedence, emergency bool) fusion.ID {
 func (u *user) say(n int) {
 	for range n {
 		u.seq++
-		u.seat.Push(&voice.Packet{Codec: codec.Opus, Seq: u.seq, Time: uint32(u.seq) * 960, Payload: []byte{0x48, byte(u.seq), 3}, Arrived: time.Now(), Level: u.loud})
+		u.seat.Push(&voice.Packet{Codec: codec.Opus, Seq: u.seq, Time: uint32(u.seq) * 960,
+			Payload: []byte{opusTOC, byte(u.seq), 3}, Arrived: time.Now(), Level: u.level})
 		time.Sleep(20 * time.Millisecond)
 	}
 }
 
-// speaks is say in the background. The result waits for its end.
-func (u *user) speaks(n int) func() {
+// sayInBackground returns a function that waits until all n packets are sent.
+func (u *user) sayInBackground(n int) func() {
 	done := make(chan struct{})
 	go func() {
 		u.say(n)
@@ -245,52 +249,52 @@ func (u *user) speaks(n int) func() {
 	return func() { <-done }
 }
 
-// end is one end of a link.
-type end struct {
-	of, to  fusion.Site
-	other   *end
-	profile bearer.Profile
-	loss    float64
-	rng     *rand.Rand
-	in      chan []byte
-	done    chan struct{}
+// linkEnd is one end of a link.
+type linkEnd struct {
+	from, to fusion.Site
+	other    *linkEnd
+	profile  bearer.Profile
+	loss     float64
+	rng      *rand.Rand
+	in       chan []byte
+	done     chan struct{}
 
-	mu     sync.Mutex
-	silent bool
-	octets int
-	sent   int
-	spoken int // datagrams of speech
+	mu         sync.Mutex
+	cut        bool
+	octets     int
+	sent       int
+	speechSent int // datagrams of speech
 }
 
-func (e *end) Neighbour() fusion.Site { return e.to }
-func (e *end) Profile() bearer.Profile {
+func (e *linkEnd) Neighbour() fusion.Site { return e.to }
+func (e *linkEnd) Profile() bearer.Profile {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.profile
 }
 
-// gives changes what the link allows for speech in its direction.
-func (e *end) gives(rate int64) {
+// setRate changes what the link allows for speech in its direction.
+func (e *linkEnd) setRate(rate int64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.profile.Live.Rate = rate
 }
-func (e *end) Remote() string        { return "test" }
-func (e *end) Done() <-chan struct{} { return e.done }
+func (e *linkEnd) Remote() string        { return "test" }
+func (e *linkEnd) Done() <-chan struct{} { return e.done }
 
-func (e *end) SendLive(d []byte) error {
+func (e *linkEnd) SendLive(d []byte) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.sent++
-	if len(d) > 0 && d[0] > 1 && d[0] < 0x40 {
-		e.spoken++
+	if len(d) > 0 && d[0] > kindControl && d[0] < firstRiderKind {
+		e.speechSent++
 	}
-	if len(d) > 0 && d[0] >= 0x40 {
+	if len(d) > 0 && d[0] >= firstRiderKind {
 		e.octets += len(d) + e.profile.Live.Pictures
 	} else {
 		e.octets += len(d) + e.profile.Live.Overhead
 	}
-	if e.silent || e.rng.Float64() < e.loss {
+	if e.cut || e.rng.Float64() < e.loss {
 		return nil
 	}
 	d = slices.Clone(d)
@@ -303,7 +307,7 @@ func (e *end) SendLive(d []byte) error {
 	return nil
 }
 
-func (e *end) ReceiveLive(ctx context.Context) ([]byte, error) {
+func (e *linkEnd) ReceiveLive(ctx context.Context) ([]byte, error) {
 	select {
 	case d := <-e.in:
 		return d, nil
@@ -314,25 +318,24 @@ func (e *end) ReceiveLive(ctx context.Context) ([]byte, error) {
 	}
 }
 
-func (e *end) quiet(on bool) {
-	for _, x := range []*end{e, e.other} {
+func (e *linkEnd) setCut(on bool) {
+	for _, x := range []*linkEnd{e, e.other} {
 		x.mu.Lock()
-		x.silent = on
+		x.cut = on
 		x.mu.Unlock()
 	}
 }
 
-func (e *end) took() (sent, octets int) {
+func (e *linkEnd) totalSent() (sent, octets int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.sent, e.octets
 }
 
-// speech counts the datagrams of speech.
-func (e *end) speech() int {
+func (e *linkEnd) speechDatagrams() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.spoken
+	return e.speechSent
 }
 
 func wired() bearer.Profile {
@@ -343,13 +346,15 @@ func satellite() bearer.Profile {
 	return bearer.Profile{Name: "satellite", Delay: 280 * time.Millisecond, Live: bearer.Live{Rate: 64_000, Size: 600, Overhead: 44, Pack: 100 * time.Millisecond}}
 }
 
-// join connects two sites by a link.
-func join(a, b *site, p bearer.Profile, loss float64) *end { return tie(a, b, a.b, b.b, p, loss) }
+// connect makes a link between two sites, and returns a's end.
+func connect(a, b *site, p bearer.Profile, loss float64) *linkEnd {
+	return connectNodes(a, b, a.bridge, b.bridge, p, loss)
+}
 
-// tie is join for particular nodes of the sites.
-func tie(a, b *site, na, nb *intersite.Bridge, p bearer.Profile, loss float64) *end {
-	x := &end{of: a.number, to: b.number, profile: p, loss: loss, rng: rand.New(rand.NewPCG(1, uint64(a.number))), in: make(chan []byte, 256), done: make(chan struct{})}
-	y := &end{of: b.number, to: a.number, profile: p, loss: loss, rng: rand.New(rand.NewPCG(2, uint64(b.number))), in: make(chan []byte, 256), done: x.done}
+// connectNodes is connect for particular nodes of the sites.
+func connectNodes(a, b *site, na, nb *intersite.Bridge, p bearer.Profile, loss float64) *linkEnd {
+	x := &linkEnd{from: a.number, to: b.number, profile: p, loss: loss, rng: rand.New(rand.NewPCG(1, uint64(a.number))), in: make(chan []byte, 256), done: make(chan struct{})}
+	y := &linkEnd{from: b.number, to: a.number, profile: p, loss: loss, rng: rand.New(rand.NewPCG(2, uint64(b.number))), in: make(chan []byte, 256), done: x.done}
 	x.other, y.other = y, x
 	na.Up(x)
 	nb.Up(y)
@@ -357,18 +362,18 @@ func tie(a, b *site, na, nb *intersite.Bridge, p bearer.Profile, loss float64) *
 }
 
 // pair makes two sites that share the group, whose home is site 1, and waits until they are connected.
-func pair(t *testing.T, p bearer.Profile, loss float64) (a, b *site, link *end) {
+func pair(t *testing.T, p bearer.Profile, loss float64) (a, b *site, link *linkEnd) {
 	a, b = newSite(t, t.Context(), 1), newSite(t, t.Context(), 2)
 	return a, b, share(t, a, b, p, loss)
 }
 
 // share connects two sites that share the group, and waits until they hear each other.
-func share(t *testing.T, a, b *site, p bearer.Profile, loss float64) (link *end) {
+func share(t *testing.T, a, b *site, p bearer.Profile, loss float64) (link *linkEnd) {
 	a.shares[2], b.shares[1] = []fusion.Number{shared}, []fusion.Number{shared}
-	link = join(a, b, p, loss)
+	link = connect(a, b, p, loss)
 	time.Sleep(3 * time.Second)
 	for _, s := range []*site{a, b} {
-		if st := s.b.Status(); len(st) != 1 || !st[0].Live || st[0].Groups != 1 {
+		if st := s.bridge.Status(); len(st) != 1 || !st[0].Live || st[0].Groups != 1 {
 			t.Fatalf("site %d: %+v", s.number, st)
 		}
 	}

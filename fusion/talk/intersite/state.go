@@ -46,16 +46,16 @@ func (p *stateRepeater) pending() bool {
 // due reports whether the state must be sent now.
 func (p *stateRepeater) due(now time.Time) bool { return p.pending() && !p.next.After(now) }
 
-// noteSent notes that the state was sent. Again is how long an answer takes.
-func (p *stateRepeater) noteSent(now time.Time, again time.Duration) {
+// noteSent schedules the next repetition. interval is the round-trip time, and backs off after quickRepeats.
+func (p *stateRepeater) noteSent(now time.Time, interval time.Duration) {
 	p.tries++
 	switch {
 	case p.acked == p.state.Rev:
-		again = refreshEvery
+		interval = refreshEvery
 	case p.tries > quickRepeats:
-		again = min(maxRepeatEvery, again<<min(p.tries-quickRepeats, 6))
+		interval = min(maxRepeatEvery, interval<<min(p.tries-quickRepeats, 6))
 	}
-	p.next = now.Add(again)
+	p.next = now.Add(interval)
 }
 
 // ack handles an acknowledgement.
@@ -80,12 +80,12 @@ type remoteState struct {
 	talk *burstState
 }
 
-// take reports whether a state is new, and which burst it ends.
-func (h *remoteState) take(st groupState) (news bool, ended fusion.ID, cause string) {
+// update applies a state, and reports which burst it ends. A repeated state counts as new if it has a talker.
+func (h *remoteState) update(st groupState) (isNew bool, ended fusion.ID, cause string) {
 	if st.Rev < h.rev {
 		return false, ended, ""
 	}
-	news = st.Rev > h.rev || st.Talk != nil
+	isNew = st.Rev > h.rev || st.Talk != nil
 	if h.talk != nil && (st.Talk == nil || st.Talk.Burst != h.talk.Burst) {
 		ended = h.talk.Burst
 		if st.Ended == ended {
@@ -93,5 +93,5 @@ func (h *remoteState) take(st groupState) (news bool, ended fusion.ID, cause str
 		}
 	}
 	h.rev, h.talk = st.Rev, st.Talk
-	return news, ended, cause
+	return isNew, ended, cause
 }

@@ -31,6 +31,7 @@ const (
 	maxAway          = 64            // sites that are listed as not heard
 	maxName          = 100           // octets of a name
 	maxCause         = 32
+	maxListeners     = 1 << 20
 )
 
 // controlMessage is what a site tells another one about its groups.
@@ -94,7 +95,8 @@ func decodeControl(b []byte) (msg controlMessage, err error) {
 	}
 	for i := range msg.Groups {
 		g := &msg.Groups[i]
-		if len(g.Cause) > maxCause || g.Hearing < 0 || g.Hearing > 1<<20 || !g.Group.Valid() || len(g.Away) > maxAway {
+		if len(g.Cause) > maxCause || g.Hearing < 0 || g.Hearing > maxListeners || !g.Group.Valid() ||
+			len(g.Away) > maxAway {
 			return msg, fmt.Errorf("%w: of a group", errDatagram)
 		}
 		if t := g.Talk; t != nil && (t.Burst.IsZero() || !t.Precedence.Valid() || len(t.Exercise) > maxName) {
@@ -122,7 +124,7 @@ func appendHeader(b []byte, h header) []byte {
 		kind = kindCodec2
 	}
 	if h.marker {
-		kind++
+		kind++ // to kindMarked or kindCodec2Marked
 	}
 	b = binary.BigEndian.AppendUint16(append(b, kind), h.stream)
 	return binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint16(b, h.seq), h.time)
@@ -132,9 +134,9 @@ func appendPacket(b, payload []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(payload))), payload...)
 }
 
-// decodeSpeech decodes a speech datagram. It calls packet for each packet, with its own sequence number and
+// decodeSpeech decodes a speech datagram. It calls onPacket for each packet, with its own sequence number and
 // timestamp. The whole datagram is checked before the first call. The payloads share its memory.
-func decodeSpeech(b []byte, packet func(h header, payload []byte)) (header, error) {
+func decodeSpeech(b []byte, onPacket func(h header, payload []byte)) (header, error) {
 	if len(b) < speechHeaderSize || b[0] < kindSpeech || b[0] > kindCodec2Marked {
 		return header{}, errDatagram
 	}
@@ -145,7 +147,7 @@ func decodeSpeech(b []byte, packet func(h header, payload []byte)) (header, erro
 		h.codec = codec.Codec2
 	}
 	var payloads [maxPackets][]byte
-	var steps [maxPackets]uint32
+	var ticks [maxPackets]uint32
 	n := 0
 	for rest := b[speechHeaderSize:]; len(rest) > 0; n++ {
 		size, k := binary.Uvarint(rest)
@@ -157,14 +159,14 @@ func decodeSpeech(b []byte, packet func(h header, payload []byte)) (header, erro
 		if err != nil {
 			return h, fmt.Errorf("%w: %w", errDatagram, err)
 		}
-		payloads[n], steps[n], rest = p, h.codec.Ticks(d), rest[k+int(size):]
+		payloads[n], ticks[n], rest = p, h.codec.Ticks(d), rest[k+int(size):]
 	}
-	at := h
+	next := h
 	for i := range n {
-		if packet != nil {
-			packet(at, payloads[i])
+		if onPacket != nil {
+			onPacket(next, payloads[i])
 		}
-		at.marker, at.seq, at.time = false, at.seq+1, at.time+steps[i]
+		next.marker, next.seq, next.time = false, next.seq+1, next.time+ticks[i]
 	}
 	return h, nil
 }

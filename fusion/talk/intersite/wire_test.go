@@ -11,6 +11,9 @@ import (
 	"pgregory.net/rapid"
 )
 
+const opusTOC = 0x48 // first octet of an Opus packet of 20 ms
+
+// FuzzWords checks that a control message that decodes is valid and can be encoded again.
 func FuzzWords(f *testing.F) {
 	whole, err := encodeControl(controlMessage{Life: 7, PeerLife: 8, Acks: []ack{{10100, 3, 1}}, Groups: []groupState{
 		{Group: 10100, Rev: 1, Hearing: 3,
@@ -43,8 +46,8 @@ func FuzzWords(f *testing.F) {
 	})
 }
 
-// TestWordsInSeveralDatagramsSayAsMuch checks that what a site says about itself doesn't depend on how many
-// groups talk there.
+// TestWordsInSeveralDatagramsSayAsMuch checks that splitting a control message loses no group or
+// acknowledgement, and that both halves keep the fields about the sender.
 func TestWordsInSeveralDatagramsSayAsMuch(t *testing.T) {
 	for groups := range 4 {
 		msg := controlMessage{Life: 7, PeerLife: 8, Aside: true, Codec2: true, Groups: make([]groupState, groups),
@@ -64,17 +67,17 @@ func TestWordsInSeveralDatagramsSayAsMuch(t *testing.T) {
 
 func FuzzSpeech(f *testing.F) {
 	b := appendHeader(nil, header{marker: true, stream: 5, seq: 65535, time: 4294967295})
-	b = appendPacket(appendPacket(b, []byte{0x48, 1, 2}), []byte{0x48, 3})
+	b = appendPacket(appendPacket(b, []byte{opusTOC, 1, 2}), []byte{opusTOC, 3})
 	f.Add(b)
 	f.Add(b[:speechHeaderSize])
-	thin := appendHeader(nil, header{codec: codec.Codec2, marker: true, stream: 5})
-	f.Add(appendPacket(appendPacket(thin, []byte("123456")), []byte("abcdef")))
-	f.Add(appendPacket(thin, []byte("12345")))
+	codec2Header := appendHeader(nil, header{codec: codec.Codec2, marker: true, stream: 5})
+	f.Add(appendPacket(appendPacket(codec2Header, []byte("123456")), []byte("abcdef")))
+	f.Add(appendPacket(codec2Header, []byte("12345")))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		total := 0
 		h, err := decodeSpeech(b, func(_ header, p []byte) { total += len(p) })
 		if err != nil && total > 0 {
-			t.Error("packets of a datagram that is refused")
+			t.Error("packets were delivered from a malformed datagram")
 		}
 		if err == nil && (total > len(b) || h.stream == 0 && len(b) < speechHeaderSize) {
 			t.Errorf("%d octets of %d", total, len(b))
@@ -87,11 +90,11 @@ func TestPackedSpeechIsWhatWasSaid(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := packer{stream: 3, size: rapid.IntRange(60, 1200).Draw(t, "size"),
 			maxHeld: time.Duration(rapid.IntRange(20, 120).Draw(t, "pack")) * time.Millisecond}
-		type said struct {
+		type packet struct {
 			h       header
 			payload []byte
 		}
-		var in, out []said
+		var in, out []packet
 		unpack := func(d []byte) {
 			if len(d) > p.size {
 				t.Fatalf("a datagram of %d octets", len(d))
@@ -99,24 +102,24 @@ func TestPackedSpeechIsWhatWasSaid(t *testing.T) {
 			n := 0
 			_, err := decodeSpeech(d, func(h header, b []byte) {
 				n++
-				out = append(out, said{h, bytes.Clone(b)})
+				out = append(out, packet{h, bytes.Clone(b)})
 			})
 			if err != nil || time.Duration(n)*20*time.Millisecond > p.maxHeld+20*time.Millisecond {
 				t.Fatalf("%d packets, %v", n, err)
 			}
 		}
-		at := header{seq: uint16(rapid.IntRange(0, 65535).Draw(t, "seq")), time: rapid.Uint32().Draw(t, "time")}
+		next := header{seq: uint16(rapid.IntRange(0, 65535).Draw(t, "seq")), time: rapid.Uint32().Draw(t, "time")}
 		now := time.Time{}
 		for range rapid.IntRange(1, 60).Draw(t, "packets") {
 			marker := rapid.IntRange(0, 9).Draw(t, "marker") == 0
 			if rapid.IntRange(0, 9).Draw(t, "gap") == 0 {
-				at.seq, at.time = at.seq+3, at.time+2880
+				next.seq, next.time = next.seq+3, next.time+2880
 			}
-			payload := append([]byte{0x48}, bytes.Repeat([]byte{byte(at.seq)}, rapid.IntRange(0, 45).Draw(t, "octets"))...)
-			p.add(&voice.Packet{Codec: codec.Opus, Marker: marker, Seq: at.seq, Time: at.time, Payload: payload}, now, unpack)
-			in = append(in, said{header{codec: codec.Opus, marker: marker, stream: 3, seq: at.seq, time: at.time},
+			payload := append([]byte{opusTOC}, bytes.Repeat([]byte{byte(next.seq)}, rapid.IntRange(0, 45).Draw(t, "octets"))...)
+			p.add(&voice.Packet{Codec: codec.Opus, Marker: marker, Seq: next.seq, Time: next.time, Payload: payload}, now, unpack)
+			in = append(in, packet{header{codec: codec.Opus, marker: marker, stream: 3, seq: next.seq, time: next.time},
 				payload})
-			at.seq, at.time, now = at.seq+1, at.time+960, now.Add(20*time.Millisecond)
+			next.seq, next.time, now = next.seq+1, next.time+960, now.Add(20*time.Millisecond)
 		}
 		p.flush(unpack)
 		if len(in) != len(out) {
