@@ -5,60 +5,60 @@ import (
 	"time"
 )
 
-// lender is an origin whose pictures come from another switch.
-type lender struct {
+// borrowedOrigin is an origin whose pictures come from another switch.
+type borrowedOrigin struct {
 	*camera
-	most   []uint8
-	stills int
+	maxLayers []uint8
+	stills    int
 }
 
-func (l *lender) Most(layer uint8) { l.most = append(l.most, layer) }
-func (l *lender) Still()           { l.stills++ }
+func (origin *borrowedOrigin) Most(layer uint8) { origin.maxLayers = append(origin.maxLayers, layer) }
+func (origin *borrowedOrigin) Still()           { origin.stills++ }
 
-func newLender(t *testing.T) *lender {
-	l := &lender{camera: newCamera(t, 100)}
-	l.src.Remove()
-	l.log = nil
+func newBorrowedOrigin(t *testing.T) *borrowedOrigin {
+	origin := &borrowedOrigin{camera: newCamera(t, 100)}
+	origin.src.Remove()
+	origin.log = nil
 	var err error
-	if l.src, err = l.sw.Add(Info{ID: id, Codec: H264, Online: true}, l); err != nil {
+	if origin.src, err = origin.sw.Add(Info{ID: sourceID, Codec: H264, Online: true}, origin); err != nil {
 		t.Fatal(err)
 	}
-	return l
+	return origin
 }
 
 // Viewers here are told at which step the pictures arrive here, and the other switch is told which layer is
 // enough.
 func TestABorrowedSourceSaysHowItComes(t *testing.T) {
-	l := newLender(t)
-	e := &eye{}
-	v := l.watch(e)
+	origin := newBorrowedOrigin(t)
+	viewer := &fakeViewer{}
+	v := origin.watch(viewer)
 	v.Most(1)
-	l.run(time.Second)
+	origin.run(time.Second)
 	stills := Shown{Step: Stills, Every: 4 * time.Second, Why: LinkTooThin}
-	l.src.Above(stills)
-	if v.Shown() != stills || e.shown[len(e.shown)-1] != stills {
-		t.Errorf("%+v", e.shown)
+	origin.src.Above(stills)
+	if v.Shown() != stills || viewer.shown[len(viewer.shown)-1] != stills {
+		t.Errorf("the viewer was shown %+v, want upstream's stills last", viewer.shown)
 	}
-	l.src.Above(Shown{Layer: 2})
+	origin.src.Above(Shown{Layer: 2})
 	if s := v.Shown(); s.Step != Moving || s.Layer != 2 {
 		t.Errorf("%+v", s)
 	}
-	if n := len(l.most); n == 0 || l.most[n-1] != 1 {
-		t.Errorf("told %v", l.most)
+	if n := len(origin.maxLayers); n == 0 || origin.maxLayers[n-1] != 1 {
+		t.Errorf("upstream was asked for the layers %v, want 1 last", origin.maxLayers)
 	}
 }
 
 // If a camera connects to this node, it replaces the source that was borrowed from another node.
 func TestASourceOfOnesOwnTakesTheBorrowedPlace(t *testing.T) {
-	l := newLender(t)
-	e := &eye{}
-	l.watch(e)
-	if _, err := l.sw.Add(Info{ID: id, Online: true}, l); err == nil {
-		t.Error("borrowed twice")
+	origin := newBorrowedOrigin(t)
+	viewer := &fakeViewer{}
+	origin.watch(viewer)
+	if _, err := origin.sw.Add(Info{ID: sourceID, Online: true}, origin); err == nil {
+		t.Error("a second borrowed source with the same ID was accepted")
 	}
-	own, err := l.sw.Add(Info{ID: id, Online: true}, l.camera)
-	if err != nil || l.sw.Source(id) != own || e.ended != "removed" {
-		t.Errorf("%v, %q", err, e.ended)
+	own, err := origin.sw.Add(Info{ID: sourceID, Online: true}, origin.camera)
+	if err != nil || origin.sw.Source(sourceID) != own || viewer.ended != "removed" {
+		t.Errorf("%v, %q", err, viewer.ended)
 	}
 }
 
@@ -66,8 +66,8 @@ func TestASourceOfOnesOwnTakesTheBorrowedPlace(t *testing.T) {
 // its key frame makes a still that fits.
 func TestASmallerLayerIsTriedWhenTheWayIsThin(t *testing.T) {
 	c := newCamera(t, 0, 0, 4000)
-	e := &eye{}
-	v := c.watch(e)
+	viewer := &fakeViewer{}
+	v := c.watch(viewer)
 	c.run(5 * time.Second)
 	c.size[0] = 400
 	c.key[0] = true
@@ -82,21 +82,21 @@ func TestASmallerLayerIsTriedWhenTheWayIsThin(t *testing.T) {
 // A small picture on a video wall stays small when it is opened again, since the other switch begins with the
 // largest layer each time.
 func TestTheLargestLayerIsSaidAtEachStart(t *testing.T) {
-	l := newLender(t)
+	origin := newBorrowedOrigin(t)
 	for i := range 3 {
-		l.most = nil
-		v, err := l.sw.WatchUpTo(id, &eye{}, 0)
+		origin.maxLayers = nil
+		v, err := origin.sw.WatchUpTo(sourceID, &fakeViewer{}, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if l.run(time.Second); len(l.most) == 0 || l.most[len(l.most)-1] != 0 {
-			t.Errorf("time %d: told %v", i, l.most)
+		if origin.run(time.Second); len(origin.maxLayers) == 0 || origin.maxLayers[len(origin.maxLayers)-1] != 0 {
+			t.Errorf("start %d: upstream was asked for the layers %v, want 0 last", i, origin.maxLayers)
 		}
 		if i == 1 {
-			l.src.Fail("codec_changed")
+			origin.src.Fail("codec_changed")
 			continue
 		}
 		v.Close()
-		l.run(linger + time.Second)
+		origin.run(linger + time.Second)
 	}
 }

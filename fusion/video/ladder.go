@@ -48,17 +48,17 @@ func (s Shown) Name() string {
 	return s.Step.String()
 }
 
-// under returns what a viewer really gets of a source from another switch that arrives here at the step
-// above.
-func (s Shown) under(above Shown) Shown {
+// cappedBy returns what a viewer really gets if the source's pictures arrive from another switch at the step
+// upstream.
+func (s Shown) cappedBy(upstream Shown) Shown {
 	switch {
-	case above == Shown{}:
-	case above.Step > s.Step, above.Step == Nothing && above.Why != AsAsked:
-		return above
-	case above.Step == s.Step && s.Step == Stills:
-		s.Every = max(s.Every, above.Every)
-	case above.Step == s.Step && s.Step == Moving:
-		s.Layer, s.Slower, s.Why = above.Layer, s.Slower || above.Slower, max(s.Why, above.Why)
+	case upstream == Shown{}:
+	case upstream.Step > s.Step, upstream.Step == Nothing && upstream.Why != AsAsked:
+		return upstream
+	case upstream.Step == s.Step && s.Step == Stills:
+		s.Every = max(s.Every, upstream.Every)
+	case upstream.Step == s.Step && s.Step == Moving:
+		s.Layer, s.Slower, s.Why = upstream.Layer, s.Slower || upstream.Slower, max(s.Why, upstream.Why)
 	}
 	return s
 }
@@ -86,9 +86,9 @@ const unmeasured = 1
 
 // offer is what the ladder can choose from: the rate of each layer, and the size of a still.
 type offer struct {
-	bps     [MaxLayers]uint64 // 0: no packets arrive
-	reduced [MaxLayers]uint64 // the lowest rate with pictures left out; 0: not possible
-	still   int               // octets
+	bps       [MaxLayers]uint64 // 0: no packets arrive
+	reduced   [MaxLayers]uint64 // the lowest rate with pictures left out; 0: not possible
+	stillSize int               // octets
 }
 
 // ladder chooses a viewer's step. The caller gives it the time.
@@ -104,8 +104,8 @@ type ladder struct {
 
 // bestStep returns the best step for a limit. The present step matters only because its layer may exceed the
 // limit briefly.
-func bestStep(o offer, maxLayer uint8, limit uint64, was Shown) Shown {
-	lowest := -1
+func bestStep(o offer, maxLayer uint8, limit uint64, current Shown) Shown {
+	lowest := -1 // the smallest layer on offer, if any
 	for i := min(int(maxLayer), MaxLayers-1); i >= 0; i-- {
 		if o.bps[i] == 0 {
 			continue
@@ -114,7 +114,7 @@ func bestStep(o offer, maxLayer uint8, limit uint64, was Shown) Shown {
 			continue // a slow link begins with the smallest layer
 		}
 		pct := uint64(headroomPct)
-		if was.Step == Moving && int(was.Layer) == i && !was.Slower {
+		if current.Step == Moving && int(current.Layer) == i && !current.Slower {
 			pct = currentPct
 		}
 		if o.bps[i]*pct/100 <= limit {
@@ -129,21 +129,23 @@ func bestStep(o offer, maxLayer uint8, limit uint64, was Shown) Shown {
 	switch {
 	case lowest < 0:
 		return Shown{Step: Nothing, Why: NotYet}
-	case o.reduced[lowest] != 0 && o.reduced[lowest]*slowerPct(was)/100 <= limit:
+	case o.reduced[lowest] != 0 && o.reduced[lowest]*slowerPct(current)/100 <= limit:
 		return Shown{Layer: uint8(lowest), Slower: true, Why: LinkTooThin}
-	case o.still == 0 || limit == 0:
+	case o.stillSize == 0 || limit == 0:
 		return Shown{Step: Nothing, Why: LinkTooThin}
 	}
+	// Allow the time to send a still plus a quarter, rounded up to whole seconds.
 	every := max(minStillEvery,
-		time.Duration(float64(o.still*8)*1.25/float64(limit)*float64(time.Second)).Truncate(time.Second)+time.Second)
+		time.Duration(float64(o.stillSize*8)*1.25/float64(limit)*float64(time.Second)).Truncate(time.Second)+time.Second)
 	if every > maxStillEvery {
 		return Shown{Step: Nothing, Why: LinkTooThin}
 	}
 	return Shown{Step: Stills, Layer: uint8(lowest), Every: every, Why: LinkTooThin}
 }
 
-func slowerPct(was Shown) uint64 {
-	if was.Step == Moving {
+// slowerPct is headroomPct for a layer with pictures left out. Pictures that already move need no headroom.
+func slowerPct(current Shown) uint64 {
+	if current.Step == Moving {
 		return 100
 	}
 	return headroomPct
@@ -198,6 +200,7 @@ func (l *ladder) step(now time.Time, o offer, maxLayer uint8, limit uint64) Show
 		// A smaller layer has begun and needs less.
 		l.current, l.roomSince = to, time.Time{}
 	case l.current.Step == Stills && to.Step == Moving && !to.Slower && limit <= l.limitAtStepDown+l.limitAtStepDown/10:
+		// The limit has hardly risen, so the source sends less: no need to wait.
 		l.current, l.roomSince = to, time.Time{}
 	case l.current.Why != LinkTooThin: // the viewer had the best that there was
 		l.current, l.roomSince, l.wait = to, time.Time{}, stepUpAfter
@@ -212,6 +215,7 @@ func (l *ladder) step(now time.Time, o offer, maxLayer uint8, limit uint64) Show
 // awaitsSource reports whether moving pictures continue for a moment after the limit has dropped, while the
 // source reduces its rate. Otherwise they would stop just before they fit again.
 func (l *ladder) awaitsSource(now time.Time, o offer, to Shown, limit uint64) bool {
+	// Wait only on a drop from full motion to stills, and only if the source can plausibly get below the limit.
 	if l.current.Step != Moving || l.current.Slower || to.Step != Stills || l.began.Equal(now) ||
 		limit < minSourceRate || o.bps[l.current.Layer] > adaptExcess*limit {
 		l.adaptingSince = time.Time{}

@@ -56,7 +56,7 @@ type layer struct {
 	partial        *keyFrame
 	partialTime    uint32 // timestamp of the partial key frame
 	noPictureYet   bool   // the partial key frame has no coded picture yet
-	seen           bool
+	seen           bool   // a packet has arrived
 	next           uint16 // sequence number after the highest one so far
 	rate           meter
 	gop            gop
@@ -81,41 +81,41 @@ const (
 )
 
 // take keeps a packet and reports its flags. A late packet is only kept to be repeated.
-func (l *layer) take(c Codec, p *Packet, now time.Time) (m payloadFlags, f seqVerdict) {
-	m = flagsOf(c, p.Payload)
+func (l *layer) take(c Codec, p *Packet, now time.Time) (flags payloadFlags, verdict seqVerdict) {
+	flags = flagsOf(c, p.Payload)
 	if l.recent == nil {
 		l.recent = make([]keptPacket, keptPackets)
 	}
-	f = l.checkSeq(p.Seq, m)
-	if f == stray {
-		return m, f
+	verdict = l.checkSeq(p.Seq, flags)
+	if verdict == stray {
+		return flags, verdict
 	}
-	if f == restarted {
+	if verdict == restarted {
 		clear(l.recent)
 	}
 	l.recent[p.Seq%keptPackets].keep(p)
 	l.rate.add(now, len(p.Payload))
 	l.lastPacket = now
-	if f == late {
-		return m, f
+	if verdict == late {
+		return flags, verdict
 	}
 	gap := l.seen && p.Seq != l.next
-	l.collect(p, m, now, gap)
-	l.gop.note(p, m, gap, l.keyRequests, now)
+	l.collect(p, flags, now, gap)
+	l.gop.note(p, flags, gap, l.keyRequests, now)
 	l.seen, l.next = true, p.Seq+1
-	return m, f
+	return flags, verdict
 }
 
 // checkSeq judges a sequence number. One far from the others is accepted if a key frame begins there, or if
 // the next packet follows it (RFC 3550 appendix A.1).
-func (l *layer) checkSeq(seq uint16, m payloadFlags) seqVerdict {
+func (l *layer) checkSeq(seq uint16, flags payloadFlags) seqVerdict {
 	ahead := seq - l.next
 	switch {
 	case !l.seen || ahead < maxSeqJump:
 		return inOrder
 	case -ahead <= keptPackets:
 		return late
-	case m&startsKey != 0 || l.strayed && seq == l.stray+1:
+	case flags&startsKey != 0 || l.strayed && seq == l.stray+1:
 		l.strayed = false
 		return restarted
 	}
@@ -124,12 +124,12 @@ func (l *layer) checkSeq(seq uint16, m payloadFlags) seqVerdict {
 }
 
 // collect assembles a key frame from its packets.
-func (l *layer) collect(p *Packet, m payloadFlags, now time.Time, gap bool) {
+func (l *layer) collect(p *Packet, flags payloadFlags, now time.Time, gap bool) {
 	if l.partial != nil && (gap || p.Time != l.partialTime) {
 		l.partial = nil
 	}
 	if l.partial == nil {
-		if m&startsKey == 0 {
+		if flags&startsKey == 0 {
 			return
 		}
 		l.partial, l.partialTime, l.noPictureYet = l.newKeyFrame(now), p.Time, true
@@ -142,7 +142,7 @@ func (l *layer) collect(p *Packet, m payloadFlags, now time.Time, gap bool) {
 	}
 	k.data = append(k.data, p.Payload...)
 	k.packets = append(k.packets, piece{seq: p.Seq, time: p.Time, marker: p.Marker, end: len(k.data)})
-	if m&intra != 0 {
+	if flags&intra != 0 {
 		l.noPictureYet = false
 	}
 	if p.Marker {

@@ -8,10 +8,13 @@ const maxShifts = 64
 // viewer, and nobody asks for packets of older ones.
 const keptKeyFrames = 2
 
+// halfRange compares sequence numbers that wrap around: a-b < halfRange means that a is at or after b.
+const halfRange = 1 << 15
+
 // numbering gives a viewer continuous sequence numbers and timestamps, whichever layers it gets and whatever
 // is left out. Packets that were lost before the switch stay a gap.
 type numbering struct {
-	shifts [maxShifts]shift // a ring; the newest one is at n-1
+	shifts [maxShifts]shift // a ring; the newest one is at count-1
 	count  int
 	next   uint16 // the number after the highest one so far
 	time   uint32 // timestamp of the last packet
@@ -54,9 +57,9 @@ func (n *numbering) last() *shift { return &n.shifts[(n.count-1)%maxShifts] }
 // pass returns the viewer's number and timestamp of a packet that comes in order.
 func (n *numbering) pass(seq uint16, time uint32) (uint16, uint32) {
 	s := n.last()
-	out := seq + s.add
-	n.next, n.time = out+1, time+s.time
-	return out, n.time
+	viewerSeq := seq + s.add
+	n.next, n.time = viewerSeq+1, time+s.time
+	return viewerSeq, n.time
 }
 
 // late returns the viewer's number and timestamp of a late packet. It returns false if the viewer wasn't
@@ -65,8 +68,9 @@ func (n *numbering) late(layer uint8, seq uint16, time uint32) (uint16, uint32, 
 	end := n.next
 	for i := n.count - 1; i >= 0 && i >= n.count-maxShifts; i-- {
 		s := &n.shifts[i%maxShifts]
-		if out := seq + s.add; s.layer == layer && !s.kept && out-s.from < 1<<15 && end-out-1 < 1<<15 {
-			return out, time + s.time, true
+		if viewerSeq := seq + s.add; s.layer == layer && !s.kept &&
+			viewerSeq-s.from < halfRange && end-viewerSeq-1 < halfRange { // s.from <= viewerSeq < end
+			return viewerSeq, time + s.time, true
 		}
 		end = s.from
 	}
@@ -74,13 +78,13 @@ func (n *numbering) late(layer uint8, seq uint16, time uint32) (uint16, uint32, 
 }
 
 // find returns the packet that had one of the viewer's numbers.
-func (n *numbering) find(out uint16) (s shift, seq uint16, ok bool) {
-	if n.next-out-1 >= 1<<15 {
+func (n *numbering) find(viewerSeq uint16) (s shift, seq uint16, ok bool) {
+	if n.next-viewerSeq-1 >= halfRange { // not sent yet
 		return shift{}, 0, false
 	}
 	for i := n.count - 1; i >= 0 && i >= n.count-maxShifts; i-- {
-		if s := n.shifts[i%maxShifts]; out-s.from < 1<<15 {
-			return s, out - s.add, true
+		if s := n.shifts[i%maxShifts]; viewerSeq-s.from < halfRange {
+			return s, viewerSeq - s.add, true
 		}
 	}
 	return shift{}, 0, false

@@ -27,6 +27,15 @@ func flagsOf(c Codec, p []byte) payloadFlags {
 	return 0
 }
 
+// Fields of NAL unit headers.
+const (
+	h264TypeMask = 0x1f
+	h264RefMask  = 0x60 // nal_ref_idc
+	h265TypeMask = 0x3f
+	h265TIDMask  = 0x07 // the temporal sub-layer, plus 1
+	fuStartBit   = 0x80 // the first fragment of a unit
+)
+
 // NAL unit types of H.264 (ITU-T H.264 table 7-1) and packet types of RFC 6184.
 const (
 	h264IDR   = 5
@@ -40,28 +49,28 @@ func flagsOfH264(p []byte) payloadFlags {
 	if len(p) < 2 {
 		return 0
 	}
-	switch kind := p[0] & 0x1f; kind {
+	switch kind := p[0] & h264TypeMask; kind {
 	case h264STAPA:
-		return aggregate(p[1:], func(unit []byte) payloadFlags { return nalH264(unit[0]&0x1f, unit[0], true) })
+		return aggregate(p[1:], func(unit []byte) payloadFlags { return nalH264(unit[0]&h264TypeMask, unit[0], true) })
 	case h264FUA:
-		return nalH264(p[1]&0x1f, p[0], p[1]&0x80 != 0)
+		return nalH264(p[1]&h264TypeMask, p[0], p[1]&fuStartBit != 0)
 	default:
 		return nalH264(kind, p[0], true)
 	}
 }
 
 // aggregate combines the flags of several units in one packet, since parameter sets may follow a delimiter or
-// a message.
-func aggregate(p []byte, of func(unit []byte) payloadFlags) (m payloadFlags) {
+// an SEI message. Each unit is preceded by its size in two octets.
+func aggregate(p []byte, flagsOfUnit func(unit []byte) payloadFlags) (flags payloadFlags) {
 	for len(p) > 2 {
 		size := int(p[0])<<8 | int(p[1])
 		if size == 0 || size > len(p)-2 {
 			break
 		}
-		m |= of(p[2 : 2+size])
+		flags |= flagsOfUnit(p[2 : 2+size])
 		p = p[2+size:]
 	}
-	return m
+	return flags
 }
 
 // nalH264 returns the flags for a unit's type. head is the octet with its nal_ref_idc.
@@ -73,7 +82,7 @@ func nalH264(kind, head byte, first bool) payloadFlags {
 		return startsKey | intra | coded
 	case kind == h264IDR:
 		return intra | coded
-	case kind > 0 && kind < h264IDR && head&0x60 == 0:
+	case kind > 0 && kind < h264IDR && head&h264RefMask == 0:
 		return coded | droppable
 	case kind > 0 && kind < h264IDR:
 		return coded
@@ -95,17 +104,17 @@ func flagsOfH265(p []byte) payloadFlags {
 	if len(p) < 3 {
 		return 0
 	}
-	kind, first := p[0]>>1&0x3f, true
+	kind, first := p[0]>>1&h265TypeMask, true
 	switch kind {
 	case h265AP:
 		return aggregate(p[2:], func(unit []byte) payloadFlags {
 			if len(unit) < 2 {
 				return 0
 			}
-			return nalH265(unit[0]>>1&0x3f, unit[1], true)
+			return nalH265(unit[0]>>1&h265TypeMask, unit[1], true)
 		})
 	case h265FU:
-		kind, first = p[2]&0x3f, p[2]&0x80 != 0
+		kind, first = p[2]&h265TypeMask, p[2]&fuStartBit != 0
 	}
 	return nalH265(kind, p[1], first)
 }
@@ -120,7 +129,7 @@ func nalH265(kind, head byte, first bool) payloadFlags {
 		return startsKey | intra | coded
 	case kind >= h265BLA && kind <= h265CRA:
 		return intra | coded
-	case kind < h265BLA && (kind%2 == 0 || head&7 > 1):
+	case kind < h265BLA && (kind%2 == 0 || head&h265TIDMask > 1):
 		return coded | droppable
 	case kind < h265BLA:
 		return coded
@@ -128,34 +137,49 @@ func nalH265(kind, head byte, first bool) payloadFlags {
 	return 0
 }
 
+const (
+	// The first octet of VP8's payload descriptor.
+	vp8Extended      = 0x80
+	vp8Start         = 0x10
+	vp8PartitionMask = 0x07
+
+	// Its extension octet.
+	vp8HasPictureID = 0x80
+	vp8HasTL0Index  = 0x40
+	vp8HasTID       = 0x20
+	vp8HasKeyIndex  = 0x10
+
+	vp8InterFrame = 0x01 // in the first octet of the frame
+)
+
 // flagsOfVP8 reads the payload descriptor (RFC 7741 §4.2) and the first bit of the frame.
 func flagsOfVP8(p []byte) payloadFlags {
 	if len(p) < 2 {
 		return 0
 	}
-	at, m := 1, coded
-	first := p[0]&0x10 != 0 && p[0]&0x07 == 0
-	if p[0]&0x80 != 0 {
+	at, flags := 1, coded
+	first := p[0]&vp8Start != 0 && p[0]&vp8PartitionMask == 0
+	if p[0]&vp8Extended != 0 {
 		ext := p[1]
 		at++
-		if ext&0x80 != 0 {
+		if ext&vp8HasPictureID != 0 {
 			if at >= len(p) {
 				return 0
 			}
-			at += 1 + int(p[at]>>7)
+			at += 1 + int(p[at]>>7) // the ID has two octets if its top bit is set
 		}
-		if ext&0x40 != 0 {
+		if ext&vp8HasTL0Index != 0 {
 			at++
 		}
-		if ext&0x30 != 0 {
-			if ext&0x20 != 0 && at < len(p) && p[at]>>6 != 0 { // a temporal layer above the lowest one
-				m |= droppable
+		if ext&(vp8HasTID|vp8HasKeyIndex) != 0 {
+			if ext&vp8HasTID != 0 && at < len(p) && p[at]>>6 != 0 { // a temporal layer above the lowest one
+				flags |= droppable
 			}
 			at++
 		}
 	}
-	if first && at < len(p) && p[at]&1 == 0 {
+	if first && at < len(p) && p[at]&vp8InterFrame == 0 {
 		return startsKey | intra | coded
 	}
-	return m
+	return flags
 }

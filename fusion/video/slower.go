@@ -8,19 +8,19 @@ import "time"
 const (
 	// Longest standstill before a key frame; after 2 s the console shows that the picture stands still.
 	maxStandstill = 1800 * time.Millisecond
-	minMovingPart = 4                // at least this part of the time between two key frames has moving pictures
+	minMovingPart = 4                // pictures move for at least 1/minMovingPart of the time between key frames
 	maxGOP        = 10 * time.Second // longest time between two key frames
 	slowPct       = 90               // percent of the limit to use, since the rate varies
-	// Percent of a layer that pictures nobody needs must make up to be worth leaving out.
+	// Droppable pictures are worth leaving out only if they make up this percentage of a layer's rate.
 	droppablePct = 20
 )
 
 // gop is a group of pictures: a layer's pictures since the last key frame. Source.mu guards it.
 type gop struct {
 	began       time.Time
-	keyRequests int          // requests for key frames at its beginning
-	octets      int          // of the pictures that others need
-	key         int          // of those, the key frame's
+	keyRequests int // requests for key frames at its beginning
+	octets      int // size of its reference pictures
+	keyOctets   int
 	pictures    uint32       // pictures told apart so far, in all GOPs
 	kind        payloadFlags // flags of the current picture; 0: not known yet
 	time        uint32
@@ -28,15 +28,14 @@ type gop struct {
 
 	last          finishedGOP // the last complete GOP of a camera that makes key frames regularly
 	before        finishedGOP // the GOP before last
-	droppableRate meter       // rate of the pictures that nobody needs
-	seen          bool        // a packet has come
-	fromKeyFrame  bool        // this GOP began with a key frame
+	droppableRate meter
+	seen          bool // a packet has come
+	fromKeyFrame  bool // this GOP began with a key frame
 }
 
-// finishedGOP is a finished GOP.
 type finishedGOP struct {
-	lasted      time.Duration
-	octets, key int
+	lasted            time.Duration
+	octets, keyOctets int
 }
 
 // note takes a packet that came in order.
@@ -60,7 +59,7 @@ func (g *gop) note(p *Packet, flags payloadFlags, gap bool, keyRequests int, now
 		g.droppableRate.add(now, len(p.Payload))
 	}
 	if g.kind&startsKey != 0 {
-		g.key += len(p.Payload)
+		g.keyOctets += len(p.Payload)
 	}
 	if g.last.lasted > 0 && now.Sub(g.began) > 2*g.last.lasted {
 		g.last, g.before = finishedGOP{}, finishedGOP{} // the camera no longer makes key frames regularly
@@ -69,11 +68,11 @@ func (g *gop) note(p *Packet, flags payloadFlags, gap bool, keyRequests int, now
 
 // end finishes a GOP. If a key frame was requested during it, its length says nothing about the next one.
 func (g *gop) end(keyRequests int, now time.Time) {
-	over := finishedGOP{lasted: now.Sub(g.began), octets: g.octets, key: g.key}
-	if g.fromKeyFrame && g.keyRequests == keyRequests && over.lasted <= maxGOP {
-		g.last, g.before = over, g.last
+	finished := finishedGOP{lasted: now.Sub(g.began), octets: g.octets, keyOctets: g.keyOctets}
+	if g.fromKeyFrame && g.keyRequests == keyRequests && finished.lasted <= maxGOP {
+		g.last, g.before = finished, g.last
 	}
-	g.fromKeyFrame, g.began, g.keyRequests, g.octets, g.key = true, now, keyRequests, 0, 0
+	g.fromKeyFrame, g.began, g.keyRequests, g.octets, g.keyOctets = true, now, keyRequests, 0, 0
 }
 
 // steady reports whether key frames come by themselves and regularly.
@@ -83,19 +82,19 @@ func (g *gop) steady() bool {
 }
 
 // minRate returns the lowest useful rate with pictures left out, in bit/s, or 0 if none can be left out.
-func (g *gop) minRate(all uint64) (bps uint64) {
-	if g.droppableRate.bps < all && g.droppableRate.bps > all*droppablePct/100 {
-		bps = all - g.droppableRate.bps
+func (g *gop) minRate(fullRate uint64) (bps uint64) {
+	if g.droppableRate.bps < fullRate && g.droppableRate.bps > fullRate*droppablePct/100 {
+		bps = fullRate - g.droppableRate.bps
 	}
 	if !g.steady() {
 		return bps
 	}
-	w := g.last
-	moves := max(w.lasted/minMovingPart, w.lasted-maxStandstill)
-	octets := float64(w.key) + float64(w.octets-w.key)*moves.Seconds()/w.lasted.Seconds()
-	cut := uint64(octets * 8 / w.lasted.Seconds())
-	if bps == 0 || cut < bps {
-		return max(cut, 1)
+	last := g.last
+	movingTime := max(last.lasted/minMovingPart, last.lasted-maxStandstill)
+	octets := float64(last.keyOctets) + float64(last.octets-last.keyOctets)*movingTime.Seconds()/last.lasted.Seconds()
+	truncatedRate := uint64(octets * 8 / last.lasted.Seconds())
+	if bps == 0 || truncatedRate < bps {
+		return max(truncatedRate, 1)
 	}
 	return bps
 }
@@ -116,11 +115,11 @@ type frameDropper struct {
 // drops reports whether to leave out a packet for this viewer. gop.note must have seen the packet.
 func (s *frameDropper) drops(g *gop, slow bool, limit uint64) bool {
 	if g.kind == 0 && (slow || s.cut) {
-		return true // a message or a delimiter, which browsers don't need
+		return true // an SEI message or a delimiter, which browsers don't need
 	}
 	if s.picture != g.pictures {
 		s.picture = g.pictures
-		switch took := s.shown; {
+		switch previousShown := s.shown; {
 		case g.kind&startsKey != 0:
 			s.shown, s.cut = true, false
 		case s.cut:
@@ -129,7 +128,9 @@ func (s *frameDropper) drops(g *gop, slow bool, limit uint64) bool {
 			s.shown = true
 		default:
 			s.shown = g.kind&droppable == 0 && !g.spent(limit)
-			s.cut = !s.shown && g.kind&droppable == 0 || g.afterGap && (!s.shown || !took || s.dropped)
+			// Stop until the next key frame if a reference picture is left out. Do so too if packets were lost
+			// next to ones that are left out, since renumbering would hide that loss from the viewer.
+			s.cut = !s.shown && g.kind&droppable == 0 || g.afterGap && (!s.shown || !previousShown || s.dropped)
 			s.shown = s.shown && !s.cut
 		}
 	}

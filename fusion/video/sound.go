@@ -36,8 +36,8 @@ func (v *View) Listen(on bool) {
 	s := v.source
 	s.mu.Lock()
 	defer s.unlock()
-	_, can := v.sink.(Listener)
-	if v.listens = on && can && !v.ended; !v.ended {
+	_, isListener := v.sink.(Listener)
+	if v.listens = on && isListener && !v.ended; !v.ended {
 		s.updateListeners()
 	}
 }

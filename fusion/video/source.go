@@ -31,7 +31,7 @@ type Source struct {
 	videoSwitch *Switch
 	id          fusion.ID
 	origin      Origin
-	brought     bool // its pictures come unasked: the Origin is a Brought
+	alwaysOn    bool // the Origin is a Brought: it sends even without viewers
 	stats       *counters
 	heard       atomic.Bool // somebody listens; changed with mu held
 
@@ -39,11 +39,11 @@ type Source struct {
 	info           Info
 	removed        bool
 	running        bool
-	unwatched      time.Time // since when it has had no viewers
+	unwatchedSince time.Time // since when it has had no viewers
 	layers         [MaxLayers]layer
 	views          []*View
 	upstream       Shown       // for a source at another node or site (Borrowed): the step at which its pictures arrive
-	upstreamLayers int         // for the same: the largest layer that was asked for, plus 1
+	upstreamLayers int         // the largest layer requested from the other switch, plus 1; 0: none yet
 	batches        []batch     // reused for each packet
 	pendingCalls   []func()    // due calls of Origin and Sink, made by unlock
 	draining       bool        // an unlock is making those calls
@@ -63,10 +63,10 @@ func (s *Source) unlock() {
 	}
 	s.draining = true
 	for len(s.pendingCalls) > 0 {
-		f := s.pendingCalls[0]
+		verdict := s.pendingCalls[0]
 		s.pendingCalls = s.pendingCalls[1:]
 		s.mu.Unlock()
-		f()
+		verdict()
 		s.mu.Lock()
 	}
 	s.pendingCalls, s.draining = nil, false
@@ -89,32 +89,32 @@ func (s *Source) Info() Info {
 func (s *Source) Change(info Info) {
 	s.mu.Lock()
 	info.ID = s.id
-	coded := info.Codec != s.info.Codec
+	codecChanged := info.Codec != s.info.Codec
 	s.info = info
-	if coded {
+	if codecChanged {
 		s.dropKept()
-		s.dismissOtherCodecs()
+		s.endIncompatibleViews()
 	}
 	if !info.Online {
-		if s.brought {
+		if s.alwaysOn {
 			s.dropKept()
 		}
-		s.dismissAll("offline")
+		s.endAllViews("offline")
 	}
 	s.unlock()
 	s.videoSwitch.changed()
 }
 
-// dismissOtherCodecs ends the views that can't show the source's codec.
-func (s *Source) dismissOtherCodecs() {
+// endIncompatibleViews ends the views that can't show the source's codec.
+func (s *Source) endIncompatibleViews() {
 	for _, v := range slices.Clone(s.views) {
-		if !v.takes(s.info.Codec) {
-			s.dismiss(v, codecNotTaken)
+		if !v.accepts(s.info.Codec) {
+			s.endView(v, codecNotTaken)
 		}
 	}
 }
 
-// Above sets at which step the pictures of a Borrowed arrive here. No viewer gets more.
+// Above sets the step at which a Borrowed source's pictures arrive from upstream. No viewer gets more.
 func (s *Source) Above(step Shown) {
 	now := s.now()
 	s.mu.Lock()
@@ -142,7 +142,7 @@ func (s *Source) dropKept() {
 func (s *Source) Fail(reason string) {
 	s.mu.Lock()
 	defer s.unlock()
-	s.dismissAll(reason)
+	s.endAllViews(reason)
 	s.running = false
 }
 
@@ -154,7 +154,7 @@ func (s *Source) RemoveFor(reason string) {
 	s.videoSwitch.forget(s)
 	s.mu.Lock()
 	s.removed = true
-	s.dismissAll(reason)
+	s.endAllViews(reason)
 	s.stopOrigin()
 	s.unlock()
 	s.videoSwitch.changed()
@@ -166,19 +166,19 @@ func (s *Source) Push(p *Packet) {
 	now := s.now()
 	s.mu.Lock()
 	defer s.unlock()
-	if !s.running && !s.brought || len(p.Payload) == 0 || len(p.Payload) > MaxPayload || p.Layer >= MaxLayers {
+	if !s.running && !s.alwaysOn || len(p.Payload) == 0 || len(p.Payload) > MaxPayload || p.Layer >= MaxLayers {
 		s.stats.dropped.Add(1)
 		return
 	}
 	s.stats.packets.Add(1)
 	p.Codec = s.info.Codec
 	l := &s.layers[p.Layer]
-	fresh := !l.seen
-	m, f := l.take(s.info.Codec, p, now)
+	firstPacket := !l.seen
+	flags, verdict := l.take(s.info.Codec, p, now)
 	if !s.running {
 		return // kept for the next viewer
 	}
-	switch f {
+	switch verdict {
 	case stray:
 		s.stats.dropped.Add(1)
 		return
@@ -190,7 +190,7 @@ func (s *Source) Push(p *Packet) {
 			}
 		}
 	}
-	if fresh {
+	if firstPacket {
 		for _, v := range s.views {
 			s.adapt(v, now)
 		}
@@ -199,7 +199,7 @@ func (s *Source) Push(p *Packet) {
 		s.batches[i].to = s.batches[i].to[:0]
 	}
 	for _, v := range s.views {
-		if t, ok := v.target(p, m, f == late, now); ok {
+		if t, ok := v.target(p, flags, verdict == late, now); ok {
 			b := s.batch(v.outlet)
 			b.to = append(b.to, t)
 		}
@@ -233,20 +233,20 @@ func (s *Source) watch(v *View) error {
 	s.views = append(s.views, v)
 	if !s.running {
 		s.running, s.upstreamLayers = true, 0 // another switch begins with the largest layer
-		if !s.brought {
+		if !s.alwaysOn {
 			s.layers = [MaxLayers]layer{}
 		}
 		s.pendingCalls = append(s.pendingCalls, s.origin.Start)
 	}
-	s.unwatched = time.Time{}
-	s.dismissOtherCodecs() // the codec may have become known since Begin
+	s.unwatchedSince = time.Time{}
+	s.endIncompatibleViews() // the codec may have become known since Begin
 	s.adapt(v, now)
 	s.requestRates(now)
 	return nil
 }
 
-// dismiss ends a view.
-func (s *Source) dismiss(v *View, reason string) {
+// endView ends a view.
+func (s *Source) endView(v *View, reason string) {
 	if v.ended {
 		return
 	}
@@ -256,13 +256,13 @@ func (s *Source) dismiss(v *View, reason string) {
 	s.pendingCalls = append(s.pendingCalls, func() { v.sink.End(v.handle, reason) })
 	s.updateListeners()
 	if len(s.views) == 0 {
-		s.unwatched = s.now()
+		s.unwatchedSince = s.now()
 	}
 }
 
-func (s *Source) dismissAll(reason string) {
+func (s *Source) endAllViews(reason string) {
 	for _, v := range slices.Clone(s.views) {
-		s.dismiss(v, reason)
+		s.endView(v, reason)
 	}
 }
 
@@ -317,7 +317,7 @@ func (s *Source) offer() (o offer) {
 	}
 	for i := range s.layers {
 		if k := s.layers[i].key; k != nil {
-			o.still = len(k.data)
+			o.stillSize = len(k.data)
 			break
 		}
 	}
@@ -326,7 +326,7 @@ func (s *Source) offer() (o offer) {
 
 // step chooses a viewer's step. A viewer of one fixed layer gets it as soon as it is sent.
 func (s *Source) step(v *View, now time.Time) (to Shown) {
-	if v.fixedLayer == 0 {
+	if v.fixedLayer == noFixedLayer {
 		return v.ladder.step(now, s.offer(), s.topLayer(v.maxLayer), v.limit)
 	}
 	if to.Layer = v.fixedLayer - 1; v.limit == 0 || !s.layers[to.Layer].seen {
@@ -361,13 +361,13 @@ func (s *Source) adapt(v *View, now time.Time) {
 		}
 		v.step = to
 	}
-	said := to.under(s.upstream)
-	if v.fixedLayer != 0 {
-		said = s.upstream // the viewers behind it have steps of their own
+	effective := to.cappedBy(s.upstream)
+	if v.fixedLayer != noFixedLayer {
+		effective = s.upstream // the viewers behind it have steps of their own
 	}
-	if said != v.shown || !v.begun {
-		v.shown, v.begun = said, true
-		s.pendingCalls = append(s.pendingCalls, func() { v.sink.Show(v.handle, said) })
+	if effective != v.shown || !v.begun {
+		v.shown, v.begun = effective, true
+		s.pendingCalls = append(s.pendingCalls, func() { v.sink.Show(v.handle, effective) })
 	}
 	k := s.layers[to.Layer].key
 	switch to.Step {
@@ -379,16 +379,18 @@ func (s *Source) adapt(v *View, now time.Time) {
 			s.requestKeyFrame(to.Layer, now)
 		}
 	case Stills, Nothing:
-		wished := !v.stillRequestedAt.IsZero()
-		if fresh := k != nil && k != v.still; fresh && wished && k.at.After(v.stillRequestedAt) ||
-			fresh && to.Step == Stills && now.Sub(v.stillAt) >= to.Every {
+		stillRequested := !v.stillRequestedAt.IsZero()
+		// Send the kept key frame if it is newer than the viewer's request, or if the next still is due.
+		if unsent := k != nil && k != v.still; unsent && stillRequested && k.at.After(v.stillRequestedAt) ||
+			unsent && to.Step == Stills && now.Sub(v.stillAt) >= to.Every {
 			v.sendKeyFrame(to.Layer, k, now)
-		} else if wished {
+		} else if stillRequested {
 			s.requestKeyFrame(to.Layer, now)
 		}
 		if to.Step == Nothing {
 			return
 		}
+		// Shortly before the next still is due, make sure that a recent key frame exists.
 		if now.Sub(v.stillAt) >= to.Every-minKeyRequestEvery && (k == nil || now.Sub(k.at) > maxKeyAge) {
 			s.requestKeyFrame(to.Layer, now)
 		}
@@ -403,7 +405,7 @@ func (s *Source) tick(now time.Time) {
 	if !s.running {
 		return
 	}
-	if len(s.views) == 0 && !s.unwatched.IsZero() && now.Sub(s.unwatched) >= linger {
+	if len(s.views) == 0 && !s.unwatchedSince.IsZero() && now.Sub(s.unwatchedSince) >= linger {
 		s.stopOrigin()
 		return
 	}
@@ -413,6 +415,7 @@ func (s *Source) tick(now time.Time) {
 			continue // it is paused, and its rate is remembered
 		}
 		l.rate.roll(now)
+		// Forget a layer that has stopped, unless it was just resumed or upstream sends no moving pictures.
 		if l.seen && s.upstream.Step == Moving && now.Sub(l.lastPacket) > layerTimeout &&
 			now.Sub(l.resumedAt) > layerTimeout {
 			l.rate, l.seen = meter{}, false
@@ -432,10 +435,10 @@ func (s *Source) tick(now time.Time) {
 // packet counts for all layers.
 func (s *Source) requestRates(now time.Time) {
 	var need [MaxLayers]uint64
-	most := 0
+	layerCount := 0
 	for _, v := range s.views {
-		most = max(most, int(v.maxLayer)+1)
-		if v.fixedLayer != 0 {
+		layerCount = max(layerCount, int(v.maxLayer)+1)
+		if v.fixedLayer != noFixedLayer {
 			need[v.fixedLayer-1] = max(need[v.fixedLayer-1], v.limit)
 			continue
 		}
@@ -450,11 +453,11 @@ func (s *Source) requestRates(now time.Time) {
 		}
 		// A smaller layer may exist that nobody has wanted so far.
 		if v.step.Why == LinkTooThin && v.limit > 0 || v.step.Layer > v.maxLayer {
-			known := int(v.step.Layer)
+			tryBelow := int(v.step.Layer)
 			if v.step.Step == Nothing {
-				known = min(int(v.maxLayer)+1, MaxLayers)
+				tryBelow = min(int(v.maxLayer)+1, MaxLayers)
 			}
-			for i := range known {
+			for i := range tryBelow {
 				if l := &s.layers[i]; !l.seen && (l.absentAt.IsZero() || now.Sub(l.absentAt) > absentLayerRetry) {
 					need[i] = max(need[i], bps)
 				}
@@ -469,9 +472,9 @@ func (s *Source) requestRates(now time.Time) {
 			}
 		}
 	}
-	if b, ok := s.origin.(Borrowed); ok && most != 0 && most != s.upstreamLayers {
-		s.upstreamLayers = most
-		s.pendingCalls = append(s.pendingCalls, func() { b.Most(uint8(most - 1)) })
+	if b, ok := s.origin.(Borrowed); ok && layerCount != 0 && layerCount != s.upstreamLayers {
+		s.upstreamLayers = layerCount
+		s.pendingCalls = append(s.pendingCalls, func() { b.Most(uint8(layerCount - 1)) })
 	}
 	for i := range need {
 		l := &s.layers[i]

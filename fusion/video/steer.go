@@ -19,15 +19,15 @@ const (
 
 // reservation says who steers a camera.
 type reservation struct {
-	by    string
-	last  time.Time     // time of the last command
-	moves time.Duration // how long the movement may last from then on; 0: no movement
+	by           string
+	last         time.Time     // time of the last command
+	moveDuration time.Duration // how long the movement may last from then on; 0: no movement
 }
 
 var (
-	errOffline = fusion.E(fusion.CutOff, "source_offline", "the source has no pictures now")
-	errSilent  = fusion.E(fusion.CutOff, "camera_silent", "the camera did not answer")
-	errCannot  = fusion.E(fusion.BadRequest, "camera_cannot", "this source cannot do that")
+	errOffline     = fusion.E(fusion.CutOff, "source_offline", "the source has no pictures now")
+	errNoAnswer    = fusion.E(fusion.CutOff, "camera_silent", "the camera did not answer")
+	errUnsupported = fusion.E(fusion.BadRequest, "camera_cannot", "this source cannot do that")
 )
 
 // Steer steers the camera for c.By, for whom it stays reserved until HoldFor after the last command. began
@@ -38,22 +38,22 @@ func (s *Source) Steer(c Steer) (began bool, err error) {
 	if began, err = s.Point(c, func(err error) {
 		select {
 		case done <- err:
-		default: // then was called before
+		default: // an answer is already there
 		}
 	}); err != nil {
 		return began, err
 	}
-	late := time.NewTimer(refusalWait)
-	defer late.Stop()
+	timeout := time.NewTimer(refusalWait)
+	defer timeout.Stop()
 	select {
 	case err = <-done:
-	case <-late.C:
+	case <-timeout.C:
 	}
 	return began, err
 }
 
-// Point is Steer without the wait. then gets the camera's answer, unless Point returns an error.
-func (s *Source) Point(c Steer, then func(error)) (began bool, err error) {
+// Point is Steer without the wait. The callback gets the camera's answer, unless Point returns an error.
+func (s *Source) Point(c Steer, callback func(error)) (began bool, err error) {
 	if c.By == "" {
 		return false, fusion.E(fusion.BadRequest, "steered_by_nobody", "a command to a camera says whose it is")
 	}
@@ -62,7 +62,7 @@ func (s *Source) Point(c Steer, then func(error)) (began bool, err error) {
 	s.mu.Lock()
 	switch holder := s.holder(); {
 	case !can || s.info.Powers&Steers == 0:
-		err = errCannot
+		err = errUnsupported
 	case s.removed || !s.info.Online:
 		err = errOffline
 	case holder != "" && holder != c.By:
@@ -75,9 +75,9 @@ func (s *Source) Point(c Steer, then func(error)) (began bool, err error) {
 	began = s.reservation.by == ""
 	s.reservation = reservation{by: c.By, last: now}
 	if c.Preset == 0 && (c.Pan != 0 || c.Tilt != 0 || c.Zoom != 0) {
-		s.reservation.moves = cmp.Or(c.Lasts, LetGo)
+		s.reservation.moveDuration = cmp.Or(c.Lasts, LetGo)
 	}
-	s.pendingCalls = append(s.pendingCalls, func() { camera.Steer(c, then) })
+	s.pendingCalls = append(s.pendingCalls, func() { camera.Steer(c, callback) })
 	s.unlock()
 	if began {
 		s.videoSwitch.changed()
@@ -94,15 +94,15 @@ func (s *Source) expireSteering(now time.Time) {
 		return
 	}
 	idle := now.Sub(s.reservation.last)
-	if s.reservation.moves > 0 && idle >= s.reservation.moves {
-		s.reservation.moves = 0
+	if s.reservation.moveDuration > 0 && idle >= s.reservation.moveDuration {
+		s.reservation.moveDuration = 0
 		if camera, ok := s.origin.(Steerer); ok {
 			stop := Steer{By: s.reservation.by}
 			// If the camera can't be reached, it can't be stopped either.
 			s.pendingCalls = append(s.pendingCalls, func() { camera.Steer(stop, func(error) {}) })
 		}
 	}
-	if idle >= max(HoldFor, s.reservation.moves) {
+	if idle >= max(HoldFor, s.reservation.moveDuration) {
 		s.reservation = reservation{}
 		s.pendingCalls = append(s.pendingCalls, s.videoSwitch.changed)
 	}
@@ -112,9 +112,9 @@ func (s *Source) expireSteering(now time.Time) {
 func (s *Source) Presets() ([]Preset, error) {
 	camera, can := s.origin.(Steerer)
 	if !can || s.Info().Powers&Steers == 0 {
-		return nil, errCannot
+		return nil, errUnsupported
 	}
-	return await(context.Background(), s, func(then func([]Preset, error)) { then(camera.Presets(), nil) })
+	return await(context.Background(), s, func(callback func([]Preset, error)) { callback(camera.Presets(), nil) })
 }
 
 // Recordings lists what the device itself has recorded in a period. It waits for the device until ctx ends.
@@ -124,7 +124,7 @@ func (s *Source) Recordings(ctx context.Context, from, to time.Time) ([]Clip, er
 	if err != nil {
 		return nil, err
 	}
-	return await(ctx, s, func(then func([]Clip, error)) { a.Recordings(from, to, then) })
+	return await(ctx, s, func(callback func([]Clip, error)) { a.Recordings(from, to, callback) })
 }
 
 // Replay makes a source that plays a clip, and returns its ID. It waits for the device until ctx ends. An
@@ -134,16 +134,16 @@ func (s *Source) Replay(ctx context.Context, c Clip) (fusion.ID, error) {
 	if err != nil {
 		return fusion.ID{}, err
 	}
-	return await(ctx, s, func(then func(fusion.ID, error)) { a.Replay(c, then) })
+	return await(ctx, s, func(callback func(fusion.ID, error)) { a.Replay(c, callback) })
 }
 
 // Play sets a replay's speed and, if at isn't negative, its position (Player). An Origin must not call it.
 func (s *Source) Play(speed float64, at time.Duration) error {
 	p, can := s.origin.(Player)
 	if !can {
-		return errCannot
+		return errUnsupported
 	}
-	_, err := await(context.Background(), s, func(then func(struct{}, error)) { then(struct{}{}, p.Play(speed, at)) })
+	_, err := await(context.Background(), s, func(callback func(struct{}, error)) { callback(struct{}{}, p.Play(speed, at)) })
 	return err
 }
 
@@ -152,7 +152,7 @@ func (s *Source) archive() (Archive, error) {
 	info := s.Info()
 	switch {
 	case !can || info.Powers&Records == 0:
-		return nil, errCannot
+		return nil, errUnsupported
 	case !info.Online:
 		return nil, errOffline
 	}
@@ -160,10 +160,10 @@ func (s *Source) archive() (Archive, error) {
 }
 
 // await calls f in turn with the origin's other calls, and waits for its answer.
-func await[T any](ctx context.Context, s *Source, f func(then func(T, error))) (T, error) {
+func await[T any](ctx context.Context, s *Source, f func(callback func(T, error))) (T, error) {
 	type answer struct {
-		v   T
-		err error
+		value T
+		err   error
 	}
 	got := make(chan answer, 1)
 	s.mu.Lock()
@@ -171,16 +171,16 @@ func await[T any](ctx context.Context, s *Source, f func(then func(T, error))) (
 		f(func(v T, err error) {
 			select {
 			case got <- answer{v, err}:
-			default: // then was called before
+			default: // an answer is already there
 			}
 		})
 	})
 	s.unlock()
 	select {
 	case a := <-got:
-		return a.v, a.err
+		return a.value, a.err
 	case <-ctx.Done():
 		var none T
-		return none, errSilent
+		return none, errNoAnswer
 	}
 }

@@ -34,7 +34,7 @@ type Switch struct {
 	watchers jobs.Watchers[func()]
 }
 
-type counters struct{ packets, dropped, sent, again, kept, keys atomic.Uint64 }
+type counters struct{ packets, dropped, sent, resent, kept, keys atomic.Uint64 }
 
 // Stats are totals since the switch was made, and current numbers.
 type Stats struct {
@@ -93,7 +93,7 @@ func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
 		}
 	}
 	s := &Source{videoSwitch: sw, id: info.ID, origin: origin, stats: &sw.stats, info: info}
-	_, s.brought = origin.(Brought)
+	_, s.alwaysOn = origin.(Brought)
 	sw.mu.Lock()
 	_, taken := sw.sources[info.ID]
 	full := len(sw.sources) >= MaxSources
@@ -191,7 +191,7 @@ func (sw *Switch) addView(id fusion.ID, v *View) (*View, error) {
 	}
 	v.source, v.outlet, v.needsKey, v.since = s, v.sink.Outlet(), true, s.now()
 	info := s.Info()
-	if !v.takes(info.Codec) {
+	if !v.accepts(info.Codec) {
 		if o, can := s.origin.(Versatile); can && o.Recode() {
 			return nil, fusion.E(fusion.Busy, "codec_changed", "it is coded anew for this viewer: ask again")
 		}
@@ -211,7 +211,7 @@ func (sw *Switch) addView(id fusion.ID, v *View) (*View, error) {
 // Stats returns the counters.
 func (sw *Switch) Stats() Stats {
 	c := &sw.stats
-	st := Stats{Packets: c.packets.Load(), Dropped: c.dropped.Load(), Sent: c.sent.Load(), Again: c.again.Load(), Kept: c.kept.Load(), Keys: c.keys.Load()}
+	st := Stats{Packets: c.packets.Load(), Dropped: c.dropped.Load(), Sent: c.sent.Load(), Again: c.resent.Load(), Kept: c.kept.Load(), Keys: c.keys.Load()}
 	for _, s := range sw.all() {
 		s.mu.Lock()
 		st.Views += len(s.views)

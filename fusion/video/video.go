@@ -82,7 +82,7 @@ const (
 	Field   Kind = "field"   // 野外终端: a field terminal's camera
 )
 
-// CameraKinds returns the kinds of sources that are brought by devices.
+// CameraKinds returns the kinds of sources that are devices rather than consoles.
 func CameraKinds() []Kind { return []Kind{Fixed, Mobile, Body, Drone, Field} }
 
 // CameraID derives the ID of a site's source from its name, so it never changes.
@@ -135,7 +135,7 @@ type Borrowed interface {
 	Still()
 }
 
-// Brought is an Origin that sends all the time, since its pictures are brought to us. Its last key frame is
+// Brought is an Origin that pushes its pictures all the time, even without viewers. Its last key frame is
 // always kept, so that a new viewer needn't wait for the next one.
 type Brought interface {
 	Origin
@@ -152,8 +152,8 @@ type Timed interface {
 // methods.
 type Steerer interface {
 	// Steer moves the camera until the next call, goes to a preset, or changes one. It doesn't wait for the
-	// camera: then gets the result later. A lasting movement is repeated every second.
-	Steer(s Steer, then func(error))
+	// camera: the callback gets the result later. A lasting movement is repeated every second.
+	Steer(s Steer, callback func(error))
 	// Presets returns the positions that the camera has stored.
 	Presets() []Preset
 }
@@ -187,12 +187,12 @@ type Preset struct {
 // Archive is an Origin whose device has recordings of its own. Source.Recordings and Source.Replay call it,
 // in turn with its other methods.
 type Archive interface {
-	// Recordings lists the recordings of a period in order. It may take seconds. It calls then exactly once,
-	// also after an error.
-	Recordings(from, to time.Time, then func([]Clip, error))
-	// Replay makes a source that plays a clip. It is in the switch when then is called, and is removed at the
-	// end of the clip or without viewers.
-	Replay(c Clip, then func(fusion.ID, error))
+	// Recordings lists the recordings of a period in order. It may take seconds. It calls the callback exactly
+	// once, also after an error.
+	Recordings(from, to time.Time, callback func([]Clip, error))
+	// Replay makes a source that plays a clip. It is in the switch when the callback runs, and is removed at
+	// the end of the clip or without viewers.
+	Replay(c Clip, callback func(fusion.ID, error))
 }
 
 // Player is an Origin that plays a recording. Archive.Replay makes it.

@@ -8,60 +8,68 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// eye is a viewer that keeps what it gets.
-type eye struct {
-	got   []Target
-	what  []Packet
-	shown []Shown
-	ended string
+// The first octet of an H.264 packet.
+const (
+	nalSlice = 0x41
+	nalIDR   = 0x65
+	nalSPS   = 0x67
+	nalPPS   = 0x68
+)
+
+// fakeViewer is a viewer that keeps what it gets.
+type fakeViewer struct {
+	targets []Target
+	packets []Packet
+	shown   []Shown
+	ended   string
 }
 
-func (e *eye) Outlet() Outlet         { return e }
-func (e *eye) Begin(Info) (int, bool) { return 7, true }
-func (e *eye) Show(_ int, s Shown)    { e.shown = append(e.shown, s) }
-func (e *eye) End(_ int, why string)  { e.ended = why }
-func (e *eye) Deliver(p *Packet, to []Target) {
+func (v *fakeViewer) Outlet() Outlet         { return v }
+func (v *fakeViewer) Begin(Info) (int, bool) { return 7, true }
+func (v *fakeViewer) Show(_ int, s Shown)    { v.shown = append(v.shown, s) }
+func (v *fakeViewer) End(_ int, why string)  { v.ended = why }
+func (v *fakeViewer) Deliver(p *Packet, to []Target) {
 	for _, t := range to {
 		c := *p
 		c.Payload = append([]byte(nil), p.Payload...)
-		t.Sink.(*eye).got = append(t.Sink.(*eye).got, t)
-		t.Sink.(*eye).what = append(t.Sink.(*eye).what, c)
+		t.Sink.(*fakeViewer).targets = append(t.Sink.(*fakeViewer).targets, t)
+		t.Sink.(*fakeViewer).packets = append(t.Sink.(*fakeViewer).packets, c)
 	}
 }
 
 // camera is an origin with a clock of its own. It makes 10 pictures a second of four packets each, and a key
 // frame on request.
 type camera struct {
-	t     *testing.T
-	now   time.Time
-	sw    *Switch
-	src   *Source
-	seq   [MaxLayers]uint16
-	size  [MaxLayers]int // octets in a packet; 0: no such layer
-	key   [MaxLayers]bool
-	rate  [MaxLayers]uint64
-	log   []string
-	asked int
-	deaf  bool // it ignores requests for key frames
-	lost  func(layer int, seq uint16) bool
+	t                  *testing.T
+	now                time.Time
+	sw                 *Switch
+	src                *Source
+	seq                [MaxLayers]uint16
+	size               [MaxLayers]int  // octets in a packet; 0: no such layer
+	key                [MaxLayers]bool // the next picture is a key frame
+	rate               [MaxLayers]uint64
+	log                []string
+	keyRequests        int
+	ignoresKeyRequests bool
+	lost               func(layer int, seq uint16) bool
 }
 
 func (c *camera) Start() { c.log = append(c.log, "start") }
 func (c *camera) Stop()  { c.log = append(c.log, "stop") }
 func (c *camera) KeyFrame(layer uint8) {
-	c.key[layer] = !c.deaf
-	c.asked++
+	c.key[layer] = !c.ignoresKeyRequests
+	c.keyRequests++
 }
 func (c *camera) Rate(layer uint8, bps uint64) { c.rate[layer] = bps }
 
-var id = fusion.ID{1}
+var sourceID = fusion.ID{1}
 
 func newCamera(t *testing.T, size ...int) *camera {
 	c := &camera{t: t, now: time.Unix(1000, 0)}
 	copy(c.size[:], size)
 	c.sw = New(Deps{Now: func() time.Time { return c.now }})
 	var err error
-	if c.src, err = c.sw.Add(Info{ID: id, Name: "坝顶", Codec: H264, Online: true}, c); err != nil {
+	if c.src, err = c.sw.Add(Info{ID: sourceID, Name: "坝顶", Codec: H264, Online: true}, c); err != nil {
 		t.Fatal(err)
 	}
 	for i := range c.key {
@@ -70,8 +78,8 @@ func newCamera(t *testing.T, size ...int) *camera {
 	return c
 }
 
-func (c *camera) watch(e *eye) *View {
-	v, err := c.sw.Watch(id, e)
+func (c *camera) watch(viewer *fakeViewer) *View {
+	v, err := c.sw.Watch(sourceID, viewer)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -82,7 +90,7 @@ func (c *camera) watch(e *eye) *View {
 func (c *camera) run(d time.Duration) {
 	for end := c.now.Add(d); c.now.Before(end); c.now = c.now.Add(50 * time.Millisecond) {
 		if c.now.UnixMilli()%100 == 0 {
-			c.film()
+			c.sendPicture()
 		}
 		if c.now.UnixMilli()%250 == 0 {
 			c.sw.Tick()
@@ -90,7 +98,7 @@ func (c *camera) run(d time.Duration) {
 	}
 }
 
-func (c *camera) film() {
+func (c *camera) sendPicture() {
 	for i, size := range c.size {
 		if size == 0 || c.rate[i] == 0 {
 			continue
@@ -100,9 +108,9 @@ func (c *camera) film() {
 		}
 		for n := range 4 {
 			payload := make([]byte, size)
-			payload[0], payload[4] = 0x41, byte(c.seq[i])
+			payload[0], payload[4] = nalSlice, byte(c.seq[i])
 			if c.key[i] {
-				payload[0] = []byte{0x67, 0x68, 0x65, 0x65}[n]
+				payload[0] = []byte{nalSPS, nalPPS, nalIDR, nalIDR}[n]
 			}
 			p := Packet{Layer: uint8(i), Seq: c.seq[i], Time: uint32(c.now.UnixMilli() * 90), Marker: n == 3, Payload: payload}
 			c.seq[i]++
@@ -114,70 +122,70 @@ func (c *camera) film() {
 	}
 }
 
-// whole fails if the viewer's packets don't begin with a key frame or have a gap.
-func (e *eye) whole(t *testing.T) {
+// checkContinuous fails if the viewer's packets don't begin with a key frame or have a gap.
+func (v *fakeViewer) checkContinuous(t *testing.T) {
 	t.Helper()
-	if len(e.got) == 0 {
+	if len(v.targets) == 0 {
 		t.Fatal("nothing was seen")
 	}
-	if e.what[0].Payload[0] != 0x67 {
-		t.Errorf("begins with %x", e.what[0].Payload[0])
+	if v.packets[0].Payload[0] != nalSPS {
+		t.Errorf("begins with %x", v.packets[0].Payload[0])
 	}
-	for i := 1; i < len(e.got); i++ {
-		if e.got[i].Seq != e.got[i-1].Seq+1 {
-			t.Fatalf("after %d comes %d", e.got[i-1].Seq, e.got[i].Seq)
+	for i := 1; i < len(v.targets); i++ {
+		if v.targets[i].Seq != v.targets[i-1].Seq+1 {
+			t.Fatalf("after %d comes %d", v.targets[i-1].Seq, v.targets[i].Seq)
 		}
-		if e.got[i].Time-e.got[i-1].Time > 1<<31 {
-			t.Fatalf("time goes back from %d to %d", e.got[i-1].Time, e.got[i].Time)
+		if v.targets[i].Time-v.targets[i-1].Time > 1<<31 {
+			t.Fatalf("time goes back from %d to %d", v.targets[i-1].Time, v.targets[i].Time)
 		}
 	}
 }
 
 func TestAViewerBeginsWithAKeyFrame(t *testing.T) {
 	c := newCamera(t, 100)
-	first, second := &eye{}, &eye{}
+	first, second := &fakeViewer{}, &fakeViewer{}
 	c.watch(first)
 	c.run(2 * time.Second)
 	c.watch(second)
-	if len(second.got) != 4 {
-		t.Fatalf("the kept key frame has %d packets", len(second.got))
+	if len(second.targets) != 4 {
+		t.Fatalf("the kept key frame has %d packets", len(second.targets))
 	}
 	c.run(time.Second)
-	first.whole(t)
-	second.whole(t)
-	if len(first.got) != 120 || len(second.got) < 36 {
-		t.Errorf("%d and %d packets", len(first.got), len(second.got))
+	first.checkContinuous(t)
+	second.checkContinuous(t)
+	if len(first.targets) != 120 || len(second.targets) < 36 {
+		t.Errorf("%d and %d packets", len(first.targets), len(second.targets))
 	}
-	if c.asked > 2 {
-		t.Errorf("asked for %d key frames", c.asked)
+	if c.keyRequests > 2 {
+		t.Errorf("asked for %d key frames", c.keyRequests)
 	}
 }
 
 func TestASourceRestsWhenNobodyWatches(t *testing.T) {
 	c := newCamera(t, 100)
-	e := &eye{}
-	v := c.watch(e)
+	viewer := &fakeViewer{}
+	v := c.watch(viewer)
 	c.run(time.Second)
 	v.Close()
 	c.run(linger + time.Second)
-	if fmt.Sprint(c.log) != "[start stop]" || e.ended != "closed" {
-		t.Errorf("%v, %q", c.log, e.ended)
+	if fmt.Sprint(c.log) != "[start stop]" || viewer.ended != "closed" {
+		t.Errorf("%v, %q", c.log, viewer.ended)
 	}
-	again := &eye{}
+	again := &fakeViewer{}
 	c.key[0] = true
 	c.watch(again)
 	c.run(time.Second)
-	again.whole(t)
+	again.checkContinuous(t)
 }
 
 // The link to one viewer gets slower and recovers. It gets smaller pictures, a lower rate, stills, nothing,
 // and then everything again. Another viewer isn't affected.
 func TestTheLadder(t *testing.T) {
 	c := newCamera(t, 100, 400, 1200) // 32, 128 and 384 kbit/s
-	near, far := &eye{}, &eye{}
+	near, far := &fakeViewer{}, &fakeViewer{}
 	c.watch(near)
 	v := c.watch(far)
-	at := func(limit uint64, d time.Duration, want Step, layer uint8) {
+	checkStep := func(limit uint64, d time.Duration, want Step, layer uint8) {
 		t.Helper()
 		v.Limit(limit)
 		c.run(d)
@@ -185,30 +193,30 @@ func TestTheLadder(t *testing.T) {
 			t.Errorf("at %d bit/s: %+v, want %v of layer %d", limit, s, want, layer)
 		}
 	}
-	at(2_000_000, 5*time.Second, Moving, 2)
-	at(200_000, 2*time.Second, Moving, 1)
-	at(50_000, 2*time.Second, Moving, 0)
-	at(1_000, 5*time.Second, Stills, 0)
-	at(0, 2*time.Second, Nothing, 0)
-	at(200_000, 7*time.Second, Moving, 1)
-	at(2_000_000, 9*time.Second, Moving, 2)
+	checkStep(2_000_000, 5*time.Second, Moving, 2)
+	checkStep(200_000, 2*time.Second, Moving, 1)
+	checkStep(50_000, 2*time.Second, Moving, 0)
+	checkStep(1_000, 5*time.Second, Stills, 0)
+	checkStep(0, 2*time.Second, Nothing, 0)
+	checkStep(200_000, 7*time.Second, Moving, 1)
+	checkStep(2_000_000, 9*time.Second, Moving, 2)
 	for i, s := range far.shown {
 		if s.Step == Stills && far.shown[i-1].Step == Moving && i+1 < len(far.shown) && far.shown[i+1].Step == Moving {
-			t.Errorf("stills for a moment, while the source follows its way: %+v", far.shown)
+			t.Errorf("stills were shown for a moment while the source adapted its rate: %+v", far.shown)
 		}
 	}
-	near.whole(t)
-	far.whole(t)
-	if len(near.got) < 29*40 {
-		t.Errorf("the other viewer got %d packets", len(near.got))
+	near.checkContinuous(t)
+	far.checkContinuous(t)
+	if len(near.targets) < 29*40 {
+		t.Errorf("the other viewer got %d packets", len(near.targets))
 	}
 }
 
 // A layer that nobody has wanted so far is started when somebody does.
 func TestALargerLayerIsWoken(t *testing.T) {
 	c := newCamera(t, 100, 400, 1200)
-	e := &eye{}
-	v, err := c.sw.WatchUpTo(id, e, 0)
+	viewer := &fakeViewer{}
+	v, err := c.sw.WatchUpTo(sourceID, viewer, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -222,28 +230,28 @@ func TestALargerLayerIsWoken(t *testing.T) {
 	if s := v.Shown(); s.Layer != 2 || c.rate[0] != 0 {
 		t.Errorf("%+v at %d", s, c.rate)
 	}
-	e.whole(t)
+	viewer.checkContinuous(t)
 }
 
 // If a single layer doesn't fit and nobody needs more, the source reduces its rate.
 func TestASourceCodesThinner(t *testing.T) {
 	c := newCamera(t, 1000) // 320 kbit/s
-	e := &eye{}
-	c.watch(e).Limit(128_000)
+	viewer := &fakeViewer{}
+	c.watch(viewer).Limit(128_000)
 	c.run(10 * time.Second)
-	if s := e.shown[len(e.shown)-1]; s.Step != Moving || c.rate[0] > 128_000 {
-		t.Errorf("%+v at %d bit/s", e.shown, c.rate[0])
+	if s := viewer.shown[len(viewer.shown)-1]; s.Step != Moving || c.rate[0] > 128_000 {
+		t.Errorf("%+v at %d bit/s", viewer.shown, c.rate[0])
 	}
 }
 
 func TestALostPacketCanBeAskedFor(t *testing.T) {
 	c := newCamera(t, 100)
-	e := &eye{}
-	v := c.watch(e)
+	viewer := &fakeViewer{}
+	v := c.watch(viewer)
 	c.run(time.Second)
-	before := e.got[len(e.got)-3]
+	before := viewer.targets[len(viewer.targets)-3]
 	v.Lost(before.Seq, before.Seq+1000)
-	if last := e.got[len(e.got)-1]; last != before {
+	if last := viewer.targets[len(viewer.targets)-1]; last != before {
 		t.Errorf("got %+v again, want %+v", last, before)
 	}
 }
@@ -251,48 +259,48 @@ func TestALostPacketCanBeAskedFor(t *testing.T) {
 // An encoder that restarts numbers its packets anew. Viewers continue with its next key frame, without a gap.
 func TestASourceThatNumbersAnewIsSeen(t *testing.T) {
 	c := newCamera(t, 100)
-	e := &eye{}
-	c.watch(e)
+	viewer := &fakeViewer{}
+	c.watch(viewer)
 	for _, jump := range []uint16{40000, 20000, 5000, 1 << 15} {
 		c.run(time.Second)
 		c.seq[0] += jump
 		c.run(time.Second)
 	}
-	e.whole(t)
-	if len(e.got) < 8*40-8*8 {
-		t.Errorf("%d packets", len(e.got))
+	viewer.checkContinuous(t)
+	if len(viewer.targets) < 8*40-8*8 {
+		t.Errorf("%d packets", len(viewer.targets))
 	}
 }
 
 // Without a key frame nothing is shown, and viewers are told why.
 func TestWithoutAKeyFrameTheViewerIsTold(t *testing.T) {
 	c := newCamera(t, 100)
-	e := &eye{}
-	c.key[0], c.deaf = false, true
-	v := c.watch(e)
+	viewer := &fakeViewer{}
+	c.key[0], c.ignoresKeyRequests = false, true
+	v := c.watch(viewer)
 	c.run(time.Minute)
-	if s := v.Shown(); len(e.got) != 0 || s.Why != NoKeyFrame {
-		t.Errorf("%+v with %d packets", s, len(e.got))
+	if s := v.Shown(); len(viewer.targets) != 0 || s.Why != NoKeyFrame {
+		t.Errorf("%+v with %d packets", s, len(viewer.targets))
 	}
 	c.key[0] = true
 	c.run(time.Second)
-	if s := v.Shown(); len(e.got) == 0 || s.Why != AsAsked {
-		t.Errorf("%+v with %d packets", s, len(e.got))
+	if s := v.Shown(); len(viewer.targets) == 0 || s.Why != AsAsked {
+		t.Errorf("%+v with %d packets", s, len(viewer.targets))
 	}
 }
 
 // A single packet with an unrelated number has no effect.
 func TestAStrayPacketIsDropped(t *testing.T) {
 	c := newCamera(t, 100)
-	e := &eye{}
-	c.watch(e)
+	viewer := &fakeViewer{}
+	c.watch(viewer)
 	for range 5 {
 		c.run(time.Second)
-		c.src.Push(&Packet{Seq: c.seq[0] + 30000, Payload: []byte{0x41, 9}})
+		c.src.Push(&Packet{Seq: c.seq[0] + 30000, Payload: []byte{nalSlice, 9}})
 	}
-	e.whole(t)
-	if len(e.got) != 5*40 || c.sw.Stats().Dropped != 5 {
-		t.Errorf("%d packets, %+v", len(e.got), c.sw.Stats())
+	viewer.checkContinuous(t)
+	if len(viewer.targets) != 5*40 || c.sw.Stats().Dropped != 5 {
+		t.Errorf("%d packets, %+v", len(viewer.targets), c.sw.Stats())
 	}
 }
 
@@ -301,17 +309,17 @@ func TestAGapStaysAndIsFilled(t *testing.T) {
 	c := newCamera(t, 100)
 	var held *Packet
 	c.lost = func(_ int, seq uint16) bool { return seq == 21 }
-	e := &eye{}
-	c.watch(e)
+	viewer := &fakeViewer{}
+	c.watch(viewer)
 	c.run(time.Second)
-	late := Packet{Seq: 21, Time: 5, Payload: []byte{0x41, 9}}
+	late := Packet{Seq: 21, Time: 5, Payload: []byte{nalSlice, 9}}
 	held = &late
 	c.src.Push(held)
 	seen := map[uint16]bool{}
-	for _, g := range e.got {
+	for _, g := range viewer.targets {
 		seen[g.Seq] = true
 	}
-	first := e.got[0].Seq
+	first := viewer.targets[0].Seq
 	for i := range uint16(40) {
 		if !seen[first+i] {
 			t.Errorf("%d is missing", i)
@@ -322,13 +330,14 @@ func TestAGapStaysAndIsFilled(t *testing.T) {
 // GStreamer puts delimiter, parameter sets and messages into one packet. A viewer must begin with that
 // packet.
 func TestParametersAreFoundBehindADelimiter(t *testing.T) {
+	// Aggregation packets: a delimiter, SPS and PPS for H.264, then a delimiter and SPS for H.265.
 	packet := []byte{0x18, 0, 2, 0x09, 0x10, 0, 4, 0x67, 0x42, 0xc0, 0x0d, 0, 3, 0x68, 0xce, 0x3c}
-	if m := flagsOf(H264, packet); m != startsKey {
-		t.Errorf("H.264: %b", m)
+	if flags := flagsOf(H264, packet); flags != startsKey {
+		t.Errorf("H.264: %b", flags)
 	}
 	packet = []byte{48 << 1, 1, 0, 3, 35 << 1, 1, 0x10, 0, 3, 33 << 1, 1, 1}
-	if m := flagsOf(H265, packet); m != startsKey {
-		t.Errorf("H.265: %b", m)
+	if flags := flagsOf(H265, packet); flags != startsKey {
+		t.Errorf("H.265: %b", flags)
 	}
 }
 
@@ -352,8 +361,8 @@ func TestPicturesThatNobodyNeedsAreTold(t *testing.T) {
 		{"VP8: the lowest layer", VP8, []byte{0x90, 0xe0, 5, 7, 0x00, 1}, coded},
 		{"VP8: the one above", VP8, []byte{0x90, 0xe0, 5, 7, 0x40, 1}, coded | droppable},
 	} {
-		if m := flagsOf(x.codec, x.packet); m != x.want {
-			t.Errorf("%s: %b, want %b", x.name, m, x.want)
+		if flags := flagsOf(x.codec, x.packet); flags != x.want {
+			t.Errorf("%s: %b, want %b", x.name, flags, x.want)
 		}
 	}
 }
@@ -369,28 +378,27 @@ func FuzzLook(f *testing.F) {
 	})
 }
 
-// carrier is a camera that sends all the time.
-type carrier struct{ *camera }
+type alwaysOnCamera struct{ *camera }
 
-func (carrier) Brought() {}
+func (alwaysOnCamera) Brought() {}
 
 // TestWhatIsBroughtIsSeenAtOnce watches a source that sent before anybody watched, and again after it was
 // offline.
 func TestWhatIsBroughtIsSeenAtOnce(t *testing.T) {
 	c := newCamera(t, 1000)
-	src, err := c.sw.Add(Info{ID: fusion.ID{2}, Codec: H264, Online: true}, carrier{c})
+	src, err := c.sw.Add(Info{ID: fusion.ID{2}, Codec: H264, Online: true}, alwaysOnCamera{c})
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.src, c.rate[0] = src, 1<<40
 	c.run(2 * time.Second)
-	e := &eye{}
-	view, err := c.sw.Watch(fusion.ID{2}, e)
+	viewer := &fakeViewer{}
+	view, err := c.sw.Watch(fusion.ID{2}, viewer)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if e.whole(t); len(e.got) != 4 {
-		t.Errorf("%d packets came at once, want a key frame of 4", len(e.got))
+	if viewer.checkContinuous(t); len(viewer.targets) != 4 {
+		t.Errorf("%d packets came at once, want a key frame of 4", len(viewer.targets))
 	}
 	view.Close()
 	info := src.Info()
@@ -398,11 +406,11 @@ func TestWhatIsBroughtIsSeenAtOnce(t *testing.T) {
 	src.Change(info)
 	info.Online = true
 	src.Change(info)
-	late := &eye{}
+	late := &fakeViewer{}
 	if _, err := c.sw.Watch(fusion.ID{2}, late); err != nil {
 		t.Fatal(err)
 	}
-	if len(late.got) != 0 {
+	if len(late.targets) != 0 {
 		t.Error("an old picture is shown of a source that was away")
 	}
 }
@@ -411,34 +419,34 @@ func TestWhatIsBroughtIsSeenAtOnce(t *testing.T) {
 // key frames of its own.
 func TestOneViewerHasFewKeyFrames(t *testing.T) {
 	c := newCamera(t, 1000)
-	v := c.watch(&eye{})
+	v := c.watch(&fakeViewer{})
 	c.run(10 * time.Second)
-	beg := func() int {
-		before := c.asked
+	spamKeyRequests := func() int {
+		before := c.keyRequests
 		for range 250 {
 			v.KeyFrame()
 			c.run(100 * time.Millisecond)
 		}
-		return c.asked - before
+		return c.keyRequests - before
 	}
-	if n := beg(); n < 9 || n > 13 {
+	if n := spamKeyRequests(); n < 9 || n > 13 {
 		t.Errorf("%d key frames in 25 s", n)
 	}
 	v.Limit(20_000)
 	c.run(10 * time.Second)
-	stills := c.asked
+	stills := c.keyRequests
 	c.run(25 * time.Second)
-	stills = c.asked - stills
-	if n := beg(); v.Shown().Step != Stills || n > stills+1 {
-		t.Errorf("%d key frames in 25 s for %v, %d when nobody begs", n, v.Shown(), stills)
+	stills = c.keyRequests - stills
+	if n := spamKeyRequests(); v.Shown().Step != Stills || n > stills+1 {
+		t.Errorf("%d key frames in 25 s for %v, %d without the viewer's requests", n, v.Shown(), stills)
 	}
 }
 
 // A viewer of stills keeps only the last ones in memory, and can still ask for their packets.
 func TestAViewerOfStillsKeepsTheLastOnes(t *testing.T) {
 	c := newCamera(t, 1000)
-	e := &eye{}
-	v := c.watch(e)
+	viewer := &fakeViewer{}
+	v := c.watch(viewer)
 	c.run(2 * time.Second)
 	v.Limit(20_000)
 	c.run(2 * time.Minute)
@@ -451,20 +459,20 @@ func TestAViewerOfStillsKeepsTheLastOnes(t *testing.T) {
 	if held != 2 || v.numbers.count < 10 {
 		t.Errorf("%d pictures are held of %d", held, v.numbers.count)
 	}
-	sent := len(e.got)
+	sent := len(viewer.targets)
 	for _, back := range []int{1, 6, 20} { // of the last still, the one before it, and an old one
-		v.Lost(e.got[sent-back].Seq)
+		v.Lost(viewer.targets[sent-back].Seq)
 	}
-	if len(e.got) != sent+2 || e.got[sent] != e.got[sent-1] || e.got[sent+1] != e.got[sent-6] {
-		t.Errorf("%d packets came again", len(e.got)-sent)
+	if len(viewer.targets) != sent+2 || viewer.targets[sent] != viewer.targets[sent-1] || viewer.targets[sent+1] != viewer.targets[sent-6] {
+		t.Errorf("%d packets came again", len(viewer.targets)-sent)
 	}
 }
 
 // browser is a viewer that can only show H.264.
-type browser struct{ eye }
+type browser struct{ fakeViewer }
 
 func (*browser) Takes(c Codec) bool { return c == H264 }
-func (b *browser) Outlet() Outlet   { return &b.eye }
+func (b *browser) Outlet() Outlet   { return &b.fakeViewer }
 
 // Some cameras tell their codec only with the first picture. A viewer who can't show it is told then and at
 // each further attempt. Other viewers aren't affected.
@@ -473,22 +481,22 @@ func TestWhoCannotShowACodecIsTold(t *testing.T) {
 	info := c.src.Info()
 	info.Codec = 0
 	c.src.Change(info)
-	b, e := &browser{}, &eye{}
-	if _, err := c.sw.Watch(id, b); err != nil {
+	b, viewer := &browser{}, &fakeViewer{}
+	if _, err := c.sw.Watch(sourceID, b); err != nil {
 		t.Fatal(err)
 	}
-	c.watch(e)
+	c.watch(viewer)
 	info.Codec = H265
 	c.src.Change(info)
-	if b.ended != "codec_not_taken" || e.ended != "" {
-		t.Errorf("%q, %q", b.ended, e.ended)
+	if b.ended != "codec_not_taken" || viewer.ended != "" {
+		t.Errorf("%q, %q", b.ended, viewer.ended)
 	}
-	if _, err := c.sw.Watch(id, &browser{}); fusion.ReasonOf(err) != "codec_not_taken" {
+	if _, err := c.sw.Watch(sourceID, &browser{}); fusion.ReasonOf(err) != "codec_not_taken" {
 		t.Errorf("watched again: %v", err)
 	}
 	info.Codec = H264
 	c.src.Change(info)
-	if _, err := c.sw.Watch(id, &browser{}); err != nil {
+	if _, err := c.sw.Watch(sourceID, &browser{}); err != nil {
 		t.Error(err)
 	}
 }
@@ -496,10 +504,10 @@ func TestWhoCannotShowACodecIsTold(t *testing.T) {
 // versatile is the camera of a web page, which can change its codec once.
 type versatile struct {
 	Origin
-	asked int
+	recodes int
 }
 
-func (v *versatile) Recode() bool { v.asked++; return v.asked == 1 }
+func (v *versatile) Recode() bool { v.recodes++; return v.recodes == 1 }
 
 func TestAPageIsAskedToFilmInWhatAllCanShow(t *testing.T) {
 	c := newCamera(t, 100)
@@ -509,7 +517,7 @@ func TestAPageIsAskedToFilmInWhatAllCanShow(t *testing.T) {
 	info.Codec = VP8 // this browser can only show H.264
 	c.src.Change(info)
 	for _, want := range []string{"codec_changed", "codec_not_taken"} {
-		if _, err := c.sw.Watch(id, &browser{}); fusion.ReasonOf(err) != want {
+		if _, err := c.sw.Watch(sourceID, &browser{}); fusion.ReasonOf(err) != want {
 			t.Errorf("%v, not %s", err, want)
 		}
 	}
@@ -517,7 +525,7 @@ func TestAPageIsAskedToFilmInWhatAllCanShow(t *testing.T) {
 
 func TestASourceThatRestsKeepsNoPictures(t *testing.T) {
 	c := newCamera(t, 500)
-	v := c.watch(&eye{})
+	v := c.watch(&fakeViewer{})
 	c.run(2 * time.Second)
 	if c.src.layers[0].recent == nil || c.src.layers[0].key == nil {
 		t.Fatal("nothing was kept while it was watched")

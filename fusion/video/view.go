@@ -15,11 +15,11 @@ type View struct {
 	listens            bool   // it also gets the source's sound
 	limit              uint64 // bit/s
 	maxLayer           uint8  // the largest layer that it wants
-	fixedLayer         uint8  // the only layer that it gets, plus 1; 0: its ladder chooses
+	fixedLayer         uint8  // the only layer that it gets, plus 1; or noFixedLayer
 	ladder             ladder
-	step               Shown // the result of its own ladder
-	shown              Shown // what the sink was told: step, limited by Source.upstream
-	begun              bool
+	step               Shown     // the result of its own ladder
+	shown              Shown     // what the sink was told: step, limited by Source.upstream
+	begun              bool      // the sink's Show has been called
 	layer              uint8     // the layer that it gets
 	needsKey           bool      // it needs a key frame before anything can be shown
 	since              time.Time // when it began to watch
@@ -32,13 +32,16 @@ type View struct {
 	keyBudgetUsedUntil time.Time // until when it has used up its requests for key frames
 }
 
+// noFixedLayer means that the view's ladder chooses the layer.
+const noFixedLayer = 0
+
 // codecNotTaken is the reason given to a Choosy sink that can't show the codec.
 const codecNotTaken = "codec_not_taken"
 
-// takes reports whether the viewer can show a codec. An unknown codec counts as yes.
-func (v *View) takes(c Codec) bool {
-	choosy, is := v.sink.(Choosy)
-	return !is || c == 0 || choosy.Takes(c)
+// accepts reports whether the viewer can show a codec. An unknown codec counts as yes.
+func (v *View) accepts(c Codec) bool {
+	choosy, ok := v.sink.(Choosy)
+	return !ok || c == 0 || choosy.Takes(c)
 }
 
 // Limit sets how much the link to this viewer can carry for these pictures, in bit/s.
@@ -48,7 +51,7 @@ func (v *View) Limit(bps uint64) {
 	v.limit = bps
 	now := v.source.now()
 	v.source.adapt(v, now)
-	if v.fixedLayer != 0 {
+	if v.fixedLayer != noFixedLayer {
 		v.source.requestRates(now) // other viewers depend on it
 	}
 }
@@ -87,10 +90,10 @@ func (v *View) Lost(seqs ...uint16) {
 	if v.ended {
 		return
 	}
-	for _, out := range seqs {
-		if p, ok := v.findSent(out); ok {
-			v.source.stats.again.Add(1)
-			to := [1]Target{{Sink: v.sink, Handle: v.handle, Seq: out, Time: p.Time}}
+	for _, viewerSeq := range seqs {
+		if p, ok := v.findSent(viewerSeq); ok {
+			v.source.stats.resent.Add(1)
+			to := [1]Target{{Sink: v.sink, Handle: v.handle, Seq: viewerSeq, Time: p.Time}}
 			v.outlet.Deliver(&p, to[:])
 		}
 	}
@@ -125,12 +128,12 @@ func (v *View) Shown() Shown {
 func (v *View) Close() {
 	v.source.mu.Lock()
 	defer v.source.unlock()
-	v.source.dismiss(v, "closed")
+	v.source.endView(v, "closed")
 }
 
 // findSent finds a packet that the viewer was sent, with the viewer's timestamp.
-func (v *View) findSent(out uint16) (Packet, bool) {
-	s, seq, ok := v.numbers.find(out)
+func (v *View) findSent(viewerSeq uint16) (Packet, bool) {
+	s, seq, ok := v.numbers.find(viewerSeq)
 	if !ok {
 		return Packet{}, false
 	}
@@ -146,15 +149,15 @@ func (v *View) findSent(out uint16) (Packet, bool) {
 		p.Time += s.time
 		return p, true
 	}
-	h := v.source.layers[s.layer].findRecent(seq)
-	if h == nil {
+	kept := v.source.layers[s.layer].findRecent(seq)
+	if kept == nil {
 		return Packet{}, false
 	}
-	return Packet{Layer: s.layer, Marker: h.marker, Seq: seq, Time: h.time + s.time, Codec: h.codec, Payload: h.payload}, true
+	return Packet{Layer: s.layer, Marker: kept.marker, Seq: seq, Time: kept.time + s.time, Codec: kept.codec, Payload: kept.payload}, true
 }
 
 // target returns the viewer's numbers for a packet. ok is false if the viewer doesn't get it.
-func (v *View) target(p *Packet, m payloadFlags, late bool, now time.Time) (t Target, ok bool) {
+func (v *View) target(p *Packet, flags payloadFlags, late bool, now time.Time) (t Target, ok bool) {
 	t = Target{Sink: v.sink, Handle: v.handle}
 	if v.step.Step != Moving {
 		return t, false
@@ -166,13 +169,13 @@ func (v *View) target(p *Packet, m payloadFlags, late bool, now time.Time) (t Ta
 		return t, ok
 	}
 	if v.needsKey || p.Layer != v.layer {
-		if p.Layer != v.step.Layer || m&startsKey == 0 {
+		if p.Layer != v.step.Layer || flags&startsKey == 0 {
 			return t, false
 		}
 		v.numbers.begin(p.Layer, nil, p.Seq, p.Time, v.timestampGap(now))
 		v.layer, v.needsKey, v.dropper = p.Layer, false, frameDropper{}
 	}
-	// Until the smaller layer has begun.
+	// Pictures are also left out while the viewer waits for a smaller layer to begin.
 	slow := v.step.Slower || v.step.Layer < p.Layer && v.step.Why == LinkTooThin
 	if v.dropper.drops(&v.source.layers[p.Layer].gop, slow, v.limit) {
 		v.dropper.dropped = true
