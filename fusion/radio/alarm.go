@@ -9,13 +9,13 @@ type Alarmer interface {
 	Alarm(call Call, group fusion.Number)
 }
 
-// reportAlarm tells the gateway once of each emergency call: no dispatcher may be listening to its group.
+// reportAlarm tells the gateway once of each emergency call, in case no dispatcher is listening to its group.
 func (c *Channel) reportAlarm() {
-	m, before := c.machine, c.alarmed
+	m, wasAlarmed := c.machine, c.alarmed
 	c.alarmed = m.cfg.MayEmergency && m.call.Emergency &&
 		(m.rx == rxRequesting || m.rx == rxTalking || m.rx == rxRefused)
-	a, can := c.air.(Alarmer)
-	if !can || !c.alarmed || before {
+	a, ok := c.air.(Alarmer)
+	if !ok || !c.alarmed || wasAlarmed {
 		return
 	}
 	var group fusion.Number

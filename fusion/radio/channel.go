@@ -28,10 +28,10 @@ type Deps struct {
 }
 
 const (
-	joinEvery        = 2 * time.Second // how often a missing group is tried again
-	maxQueuedPackets = 400             // packets from the radio side that may wait for the channel's goroutine
-	maxKeptSpeech    = 3 * time.Second // how much speech is kept while the floor decides
-	maxFreeBuffers   = 64              // free buffers that are kept for reuse
+	joinRetryInterval = 2 * time.Second // how often a missing group is tried again
+	maxQueuedPackets  = 400             // packets from the radio side that may wait for the channel's goroutine
+	maxPendingSpeech  = 3 * time.Second // how much speech is kept while the floor decides
+	maxFreeBuffers    = 64              // free buffers that are kept for reuse
 )
 
 // Channel makes a half-duplex channel of a foreign system a leg of talk groups. Its gateway creates and runs
@@ -47,7 +47,7 @@ type Channel struct {
 
 	mu            sync.Mutex
 	events        []event
-	free          [][]byte
+	freeBuffers   [][]byte
 	queuedPackets int // how many events are speech
 	tracks        map[int]*track
 	lastHandle    int
@@ -55,16 +55,16 @@ type Channel struct {
 	wake          chan struct{}
 
 	// Only the goroutine of Run uses what follows.
-	machine    *Machine
-	seats      []talk.Seat // by route; nil: not joined
-	up         bool
-	work       []event
-	kept       []event // speech that waits for the floor
-	packet     voice.Packet
-	fresh      bool   // the next packet is the first of its burst
-	heardNet   string // the net on which somebody talks
-	txCommands chan txCommand
-	done       <-chan struct{} // closed when Run ends
+	machine       *Machine
+	seats         []talk.Seat // by route; nil: not joined
+	up            bool
+	eventBatch    []event
+	pendingSpeech []event // speech that waits for the floor
+	packet        voice.Packet
+	firstOfBurst  bool   // the next packet is the first of its burst
+	heardNet      string // the net on which somebody talks
+	txCommands    chan txCommand
+	done          <-chan struct{} // closed when Run ends
 
 	alarmed bool // the present call was reported as an emergency
 }
@@ -98,8 +98,8 @@ func (c *Channel) Carrier(call Call) { c.post(event{kind: onCarrier, call: call}
 // Gone says that the talker on the radio side has stopped.
 func (c *Channel) Gone() { c.post(event{kind: onCarrierGone}) }
 
-// Speech hands in the next packet heard there, in Config.Format. missing packets before it were lost. The
-// payload is copied.
+// Speech passes on the next packet from the radio side, in Config.Format. missing is the number of packets
+// lost before it. The payload is copied.
 func (c *Channel) Speech(payload []byte, missing int) {
 	c.post(event{kind: onRadioSpeech, payload: payload, missing: missing})
 }
@@ -128,8 +128,8 @@ func (c *Channel) postLocked(e event) {
 		}
 		c.queuedPackets++
 		var b []byte
-		if n := len(c.free); n > 0 {
-			b, c.free = c.free[n-1], c.free[:n-1]
+		if n := len(c.freeBuffers); n > 0 {
+			b, c.freeBuffers = c.freeBuffers[n-1], c.freeBuffers[:n-1]
 		}
 		e.payload = append(b[:0], e.payload...)
 	}
@@ -148,7 +148,7 @@ func (c *Channel) Run(ctx context.Context) error {
 	defer transmitter.Wait()
 	defer stop()
 	defer c.leave()
-	timer, join := time.NewTimer(0), time.NewTicker(joinEvery)
+	timer, join := time.NewTimer(0), time.NewTicker(joinRetryInterval)
 	defer timer.Stop()
 	defer join.Stop()
 	c.join(ctx)

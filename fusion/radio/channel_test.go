@@ -24,19 +24,21 @@ const (
 func TestEverySyllableIsHeardOnBothSides(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(20 * time.Millisecond)
-		w := newTown(t, e)
-		defer w.close()
-		r := w.radio("south", "s", radio.Config{Lead: 200 * time.Millisecond, Tail: 100 * time.Millisecond}, groupA)
-		r.takes = 80 * time.Millisecond
-		desk := w.console(10101, groupA)
+		node := newTestNode(t, e)
+		defer node.close()
+		r := node.radio("south", "s", radio.Config{Lead: 200 * time.Millisecond, Tail: 100 * time.Millisecond}, groupA)
+		r.keyDelay = 80 * time.Millisecond
+		desk := node.console(10101, groupA)
 		e.say("s", 7, 10, radio.Call{Unit: 460, Name: "张三"})
 		time.Sleep(time.Second)
 		if got := desk.heard(7); !slices.Equal(got, upTo(30)) {
 			t.Errorf("the desk heard %v", got)
 		}
-		if s := r.ch.State(); s.Bursts != 1 || s.Refused != 0 || s.Sent != 0 {
+		if s := r.channel.State(); s.Bursts != 1 || s.Refused != 0 || s.Sent != 0 {
 			t.Errorf("%+v", s)
 		}
+
+		// The other direction. Speech waits for the key delay and the lead time.
 		began := time.Now()
 		desk.say(10, false)
 		time.Sleep(time.Second)
@@ -46,7 +48,7 @@ func TestEverySyllableIsHeardOnBothSides(t *testing.T) {
 		if first := e.heard["s"][0].at.Sub(began); first < 280*time.Millisecond || first > 350*time.Millisecond {
 			t.Errorf("the first syllable came after %v", first)
 		}
-		if s := r.ch.State(); s.Sent != 1 || s.Sends != "" || r.on {
+		if s := r.channel.State(); s.Sent != 1 || s.Sends != "" || r.on {
 			t.Errorf("%+v, on the air: %v", s, r.on)
 		}
 	})
@@ -55,12 +57,12 @@ func TestEverySyllableIsHeardOnBothSides(t *testing.T) {
 func TestATalkerIsNamedAsTheySay(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
-		w.radio("south", "s", radio.Config{Unit: 10870}, groupA)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.radio("south", "s", radio.Config{Unit: 10870}, groupA)
 		go e.say("s", 7, 10, radio.Call{Unit: 460, Name: "张三"})
 		time.Sleep(300 * time.Millisecond)
-		s, _ := w.x.State(fusion.GroupTalk(groupA))
+		s, _ := node.exchange.State(fusion.GroupTalk(groupA))
 		if s.Name != "south · 张三 460" || s.Net != "s" || s.Talker != 10870 {
 			t.Errorf("%+v", s)
 		}
@@ -74,27 +76,27 @@ func TestATalkerIsNamedAsTheySay(t *testing.T) {
 func TestWhoIsRefusedIsNotHeardFurtherAndIsTold(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
-		r := w.radio("south", "s", radio.Config{Duplex: true}, groupA)
-		desk, other := w.console(10101, groupA), w.console(10102, groupA)
+		node := newTestNode(t, e)
+		defer node.close()
+		r := node.radio("south", "s", radio.Config{Duplex: true}, groupA)
+		desk, other := node.console(10101, groupA), node.console(10102, groupA)
 		go desk.say(10, false)
 		time.Sleep(100 * time.Millisecond)
 		e.say("s", 7, 30, radio.Call{})
 		time.Sleep(time.Second)
 		if got := other.heard(7); len(got) > 0 {
-			t.Errorf("heard %v", got)
+			t.Errorf("a console heard the refused radio: %v", got)
 		}
-		if !slices.Equal(r.told(), []string{radio.InQueue}) {
-			t.Errorf("told %q", r.told())
+		if !slices.Equal(r.refusals(), []string{radio.InQueue}) {
+			t.Errorf("refusals %q, want one for a busy floor", r.refusals())
 		}
 		if got := e.sent("s", 10101); !slices.Equal(got, upTo(30)) {
-			t.Errorf("they hear the one who talks: %v", got)
+			t.Errorf("the net heard %v of the floor's holder, want all", got)
 		}
 		e.say("s", 8, 5, radio.Call{})
 		time.Sleep(time.Second)
 		if got := other.heard(8); !slices.Equal(got, upTo(15)) {
-			t.Errorf("the next press: %v", got)
+			t.Errorf("a console heard %v of the radio's next burst, want all", got)
 		}
 	})
 }
@@ -102,21 +104,21 @@ func TestWhoIsRefusedIsNotHeardFurtherAndIsTold(t *testing.T) {
 func TestAnEmergencyIsOnTheAirAtOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
-		w.radio("south", "s", radio.Config{Lead: 60 * time.Millisecond}, groupA)
-		west := w.radio("west", "w", radio.Config{Lead: 60 * time.Millisecond, Duplex: true}, groupA)
-		desk, chief := w.console(10101, groupA), w.console(10102, groupA)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.radio("south", "s", radio.Config{Lead: 60 * time.Millisecond}, groupA)
+		west := node.radio("west", "w", radio.Config{Lead: 60 * time.Millisecond, Duplex: true}, groupA)
+		desk, chief := node.console(10101, groupA), node.console(10102, groupA)
 		go desk.say(30, false)
 		time.Sleep(time.Second)
 		began := time.Now()
 		go chief.say(10, true)
 		time.Sleep(2 * time.Second)
 		for _, net := range []string{"s", "w"} {
-			for _, p := range e.pieces(net) {
-				if p.who == 10102 {
+			for _, p := range e.frames(net) {
+				if p.talker == 10102 {
 					if d := p.at.Sub(began); d > 200*time.Millisecond {
-						t.Errorf("%s: after %v", net, d)
+						t.Errorf("net %s heard the emergency only after %v", net, d)
 					}
 					break
 				}
@@ -146,12 +148,12 @@ func TestAnEmergencyGoesBeforeATalkerWhoWaitsForTheRepeater(t *testing.T) {
 	for _, emergency := range []bool{false, true} {
 		bubble.Test(t, func(t *testing.T) {
 			e := newEther(0)
-			w := newTown(t, e)
-			defer w.close()
-			r := w.radio("south", "s", radio.Config{}, groupA)
-			desk, chief := w.console(10101, groupA), w.console(10102, groupA)
+			node := newTestNode(t, e)
+			defer node.close()
+			r := node.radio("south", "s", radio.Config{}, groupA)
+			desk, chief := node.console(10101, groupA), node.console(10102, groupA)
 			r.mu.Lock()
-			r.later = time.Now().Add(800 * time.Millisecond)
+			r.busyUntil = time.Now().Add(800 * time.Millisecond)
 			r.mu.Unlock()
 			go desk.say(20, false)
 			time.Sleep(100 * time.Millisecond)
@@ -164,13 +166,13 @@ func TestAnEmergencyGoesBeforeATalkerWhoWaitsForTheRepeater(t *testing.T) {
 				if got := e.sent("s", 10102); !slices.Equal(got, upTo(30)) {
 					t.Fatalf("heard %v of the emergency", got)
 				}
-				for _, p := range e.pieces("s") {
-					if p.who == 10102 && p.n == 0 && p.at.Sub(began) > 200*time.Millisecond {
+				for _, p := range e.frames("s") {
+					if p.talker == 10102 && p.seq == 0 && p.at.Sub(began) > 200*time.Millisecond {
 						t.Errorf("the emergency is heard after %v", p.at.Sub(began))
 					}
 				}
 			} else if got := e.sent("s", 10101); !slices.Equal(got, upTo(60)) {
-				t.Errorf("heard %v of who had to wait", got)
+				t.Errorf("the net heard %v of the talker who had to wait", got)
 			}
 		})
 	}
@@ -179,19 +181,19 @@ func TestAnEmergencyGoesBeforeATalkerWhoWaitsForTheRepeater(t *testing.T) {
 func TestAnEmergencyBelongsToTheRadioThatRaisedIt(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
-		w.radio("south", "s", radio.Config{Unit: 10870, MayEmergency: true}, groupA)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.radio("south", "s", radio.Config{Unit: 10870, MayEmergency: true}, groupA)
 		for _, call := range []radio.Call{{Unit: 460}, {Unit: 461, Emergency: true}, {Unit: 460}, {Unit: 461, Emergency: true}, {Unit: 461}} {
 			go e.say("s", 7, 10, call)
 			time.Sleep(300 * time.Millisecond)
-			if s, _ := w.x.State(fusion.GroupTalk(groupA)); s.Burst.IsZero() || s.Emergency != call.Emergency {
+			if s, _ := node.exchange.State(fusion.GroupTalk(groupA)); s.Burst.IsZero() || s.Emergency != call.Emergency {
 				t.Errorf("%+v is on the air as an emergency: %v", call, s.Emergency)
 			}
 			time.Sleep(time.Second)
 		}
-		if s, _ := w.x.State(fusion.GroupTalk(groupA)); !slices.Contains(s.Alarms, 10870) {
-			t.Error("the consoles forget the emergency with its call")
+		if s, _ := node.exchange.State(fusion.GroupTalk(groupA)); !slices.Contains(s.Alarms, 10870) {
+			t.Error("the group's alarm ended with the emergency call")
 		}
 	})
 }
@@ -214,13 +216,13 @@ func TestAliasBeginsWithTheNumber(t *testing.T) {
 func TestEverybodyElseHearsItOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(40 * time.Millisecond)
-		w := newTown(t, e)
-		defer w.close()
+		node := newTestNode(t, e)
+		defer node.close()
 		for _, net := range []string{"a", "b", "c"} {
-			w.radio(net+"1", net, radio.Config{}, groupA)
-			w.radio(net+"2", net, radio.Config{Duplex: true}, groupA)
+			node.radio(net+"1", net, radio.Config{}, groupA)
+			node.radio(net+"2", net, radio.Config{Duplex: true}, groupA)
 		}
-		desk := w.console(10101, groupA)
+		desk := node.console(10101, groupA)
 		for i, net := range []string{"a", "b", "c", "a"} {
 			who := 7 + i
 			e.say(net, who, 20, radio.Call{})
@@ -241,22 +243,24 @@ func TestEverybodyElseHearsItOnce(t *testing.T) {
 func TestAnotherGatewayOfTheNetTakesOverFromOneThatCannotSend(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
-		first, second := w.radio("a1", "a", radio.Config{}, groupA), w.radio("a2", "a", radio.Config{}, groupA)
-		first.fails, first.takes = true, 300*time.Millisecond
-		desk := w.console(10101, groupA)
+		node := newTestNode(t, e)
+		defer node.close()
+		first, second := node.radio("a1", "a", radio.Config{}, groupA), node.radio("a2", "a", radio.Config{}, groupA)
+		first.fails, first.keyDelay = true, 300*time.Millisecond
+		desk := node.console(10101, groupA)
 		desk.say(20, false)
 		time.Sleep(time.Second)
 		if got := e.sent("a", 10101); !slices.Equal(got, upTo(60)) {
 			t.Errorf("heard %v", got)
 		}
+
+		// Both gateways fail. The second recovers during the burst, and sends the rest.
 		second.mu.Lock()
 		second.fails = true
 		second.mu.Unlock()
 		go desk.say(50, false)
 		time.Sleep(time.Second)
-		if f, s := first.ch.State(), second.ch.State(); f.Failed < 1 || s.Failed != 1 || f.Sent > 0 || s.Sent != 1 {
+		if f, s := first.channel.State(), second.channel.State(); f.Failed < 1 || s.Failed != 1 || f.Sent > 0 || s.Sent != 1 {
 			t.Errorf("%+v, %+v", f, s)
 		}
 		second.mu.Lock()
@@ -274,10 +278,10 @@ func TestAnotherGatewayOfTheNetTakesOverFromOneThatCannotSend(t *testing.T) {
 func TestAChannelOfSeveralGroupsKeepsToOneForAnAnswer(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
-		w.radio("a", "a", radio.Config{Hang: 2 * time.Second}, groupA, groupB)
-		first, second := w.console(10101, groupA), w.console(10102, groupB)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.radio("a", "a", radio.Config{Hang: 2 * time.Second}, groupA, groupB)
+		first, second := node.console(10101, groupA), node.console(10102, groupB)
 		second.say(10, false)
 		time.Sleep(time.Second)
 		e.say("a", 7, 10, radio.Call{})
@@ -285,6 +289,8 @@ func TestAChannelOfSeveralGroupsKeepsToOneForAnAnswer(t *testing.T) {
 		if !slices.Equal(second.heard(7), upTo(30)) || len(first.heard(7)) > 0 {
 			t.Errorf("the answer is heard in another group: %v, %v", first.heard(7), second.heard(7))
 		}
+
+		// The more important group interrupts the other, which then resumes and gets the answer.
 		go second.say(50, false)
 		time.Sleep(time.Second)
 		first.say(10, false)
@@ -293,7 +299,7 @@ func TestAChannelOfSeveralGroupsKeepsToOneForAnAnswer(t *testing.T) {
 			t.Errorf("heard of the more important group: %v", got)
 		}
 		if got := e.sent("a", 10102); got[len(got)-1] != 149 || len(got) > 30+120 {
-			t.Errorf("heard of the other one: %v", got)
+			t.Errorf("heard of the less important group: %v", got)
 		}
 		e.say("a", 8, 10, radio.Call{})
 		time.Sleep(time.Second)
@@ -303,19 +309,19 @@ func TestAChannelOfSeveralGroupsKeepsToOneForAnAnswer(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		e.say("a", 9, 10, radio.Call{})
 		if len(first.heard(9)) != 30 {
-			t.Errorf("after a while the first group is meant: %v, %v", first.heard(9), second.heard(9))
+			t.Errorf("after the hang time a call should go to the first group: %v, %v", first.heard(9), second.heard(9))
 		}
 	})
 }
 
-// The gateway can't hear a radio while it sends. It hears a talker from the moment when it stops.
+// The gateway can't hear a radio while it sends. It hears the talker as soon as it stops sending.
 func TestWhoTalksOnAfterUsLosesNothingMore(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
-		w.radio("a", "a", radio.Config{}, groupA)
-		desk, other := w.console(10101, groupA), w.console(10102, groupA)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.radio("a", "a", radio.Config{}, groupA)
+		desk, other := node.console(10101, groupA), node.console(10102, groupA)
 		go desk.say(10, false)
 		time.Sleep(100 * time.Millisecond)
 		e.say("a", 7, 40, radio.Call{})
@@ -330,20 +336,20 @@ func TestWhoTalksOnAfterUsLosesNothingMore(t *testing.T) {
 func TestAGatewayThatIsPulledOutHearsNobodyAndIsHeardAgainLater(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
-		r := w.radio("a", "a", radio.Config{}, groupA)
-		desk := w.console(10101, groupA)
+		node := newTestNode(t, e)
+		defer node.close()
+		r := node.radio("a", "a", radio.Config{}, groupA)
+		desk := node.console(10101, groupA)
 		go desk.say(50, false)
 		time.Sleep(time.Second)
-		r.ch.Up(false)
+		r.channel.Up(false)
 		time.Sleep(100 * time.Millisecond)
-		s, _ := w.x.State(fusion.GroupTalk(groupA))
+		s, _ := node.exchange.State(fusion.GroupTalk(groupA))
 		if on := r.onAir(); on || !slices.Equal(s.Deaf, []string{"a"}) {
 			t.Errorf("on the air: %v, deaf: %v", on, s.Deaf)
 		}
 		e.say("a", 7, 5, radio.Call{})
-		r.ch.Up(true)
+		r.channel.Up(true)
 		time.Sleep(3 * time.Second)
 		if got := e.sent("a", 10101); len(got) < 100 || got[len(got)-1] != 149 {
 			t.Errorf("heard %v", got)
@@ -356,56 +362,56 @@ func TestAGatewayThatIsPulledOutHearsNobodyAndIsHeardAgainLater(t *testing.T) {
 	})
 }
 
-// lossy is an exchange that doesn't report the end of a burst.
-type lossy struct{ leg talk.Leg }
+// endlessTalks is an exchange that doesn't report the end of a burst.
+type endlessTalks struct{ leg talk.Leg }
 
-func (l *lossy) Join(_ context.Context, _ fusion.Talk, leg talk.Leg, _ talk.JoinOptions) (talk.Seat, error) {
+func (l *endlessTalks) Join(_ context.Context, _ fusion.Talk, leg talk.Leg, _ talk.JoinOptions) (talk.Seat, error) {
 	l.leg = leg
 	return l, nil
 }
-func (*lossy) Request(talk.Request) {}
-func (*lossy) Release()             {}
-func (*lossy) Push(*voice.Packet)   {}
-func (*lossy) Hold(bool)            {}
-func (*lossy) Leave()               {}
+func (*endlessTalks) Request(talk.Request) {}
+func (*endlessTalks) Release()             {}
+func (*endlessTalks) Push(*voice.Packet)   {}
+func (*endlessTalks) Hold(bool)            {}
+func (*endlessTalks) Leave()               {}
 
 func TestSilenceDoesNotHoldTheFrequency(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		e, x := newEther(0), &lossy{}
-		r := &rig{e: e, net: "s", name: "south"}
+		e, x := newEther(0), &endlessTalks{}
+		r := &rig{ether: e, net: "s", name: "south"}
 		var ids byte
 		newID := func() fusion.ID { ids++; return fusion.ID{ids} }
 		var err error
-		r.ch, err = radio.NewChannel(radio.Config{Name: "south", Format: codec.AMBE2, Frame: 60 * time.Millisecond, Lead: 200 * time.Millisecond, Routes: []radio.Route{{Group: groupA, Net: "s"}}},
+		r.channel, err = radio.NewChannel(radio.Config{Name: "south", Format: codec.AMBE2, Frame: 60 * time.Millisecond, Lead: 200 * time.Millisecond, Routes: []radio.Route{{Group: groupA, Net: "s"}}},
 			radio.Deps{Talks: x, Nets: radio.NewNets("n1"), NewID: newID, Log: slog.New(slog.DiscardHandler)}, r)
 		if err != nil {
 			t.Fatal(err)
 		}
 		ctx, stop := context.WithCancel(t.Context())
-		over := make(chan struct{})
-		go func() { defer close(over); _ = r.ch.Run(ctx) }()
-		defer func() { stop(); <-over }()
-		r.ch.Up(true)
+		done := make(chan struct{})
+		go func() { defer close(done); _ = r.channel.Run(ctx) }()
+		defer func() { stop(); <-done }()
+		r.channel.Up(true)
 		synctest.Wait()
 		h, _ := x.leg.Begin(voice.Info{Burst: fusion.ID{99}})
 		p := voice.Packet{Codec: codec.AMBE2, Marker: true}
 		speak := func() {
 			for i := range 200 {
 				p.Payload, p.Arrived = slices.Concat(frame(1, 3*i), frame(1, 3*i+1), frame(1, 3*i+2)), time.Now()
-				r.ch.Deliver(&p, []voice.Target{{Sink: x.leg, Handle: h}})
-				p.Seq, p.Time, p.Marker = p.Seq+1, p.Time+480, false
+				r.channel.Deliver(&p, []voice.Target{{Sink: x.leg, Handle: h}})
+				p.Seq, p.Time, p.Marker = p.Seq+1, p.Time+packetTicks, false
 				time.Sleep(60 * time.Millisecond)
 			}
 		}
 		for range 2 { // also after a pause
 			if speak(); !r.onAir() {
-				t.Fatal("who talks is cut off")
+				t.Fatal("the transmitter is off although speech comes")
 			}
 			if time.Sleep(10 * time.Second); r.onAir() {
-				t.Fatal("silence is on the air")
+				t.Fatal("the transmitter is still on after 10 s of silence")
 			}
 		}
-		if s := r.ch.State(); s.Sends != "" || s.Sent != 2 {
+		if s := r.channel.State(); s.Sends != "" || s.Sent != 2 {
 			t.Errorf("%+v", s)
 		}
 	})

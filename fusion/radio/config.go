@@ -83,7 +83,9 @@ func (c Config) Check() error {
 		}
 		groups[r.Group] = true
 	}
-	if f, ok := c.Format.Frames(); ok && c.Frame%f.Time != 0 || !ok && c.Format != codec.L16 || c.Frame > 120*time.Millisecond {
+	// The format is L16 or has fixed frames, of which Frame is a whole number.
+	if f, ok := c.Format.Frames(); ok && c.Frame%f.Time != 0 || !ok && c.Format != codec.L16 ||
+		c.Frame > 120*time.Millisecond {
 		return fmt.Errorf("%s in pieces of %v is not to be had", c.Format, c.Frame)
 	}
 	if c.Format == codec.L16 && c.Frame != 0 && c.Frame != 20*time.Millisecond {
@@ -100,7 +102,7 @@ type Call struct {
 	Emergency bool
 }
 
-// Who names the caller by its own claims, for people. It is empty if the caller gives none.
+// Who returns the name and number that the caller claims, for display. It is empty if the caller gives none.
 func (c Call) Who() string {
 	switch {
 	case c.Unit == 0:

@@ -19,70 +19,76 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+const (
+	frameOctets = 9    // of one vocoder frame; a packet has three
+	frameMark   = 0x55 // the first octet of a test's frame, which tells it from silence
+	packetTicks = 480  // 60 ms at 8 kHz
+)
+
 // ether simulates radio nets with people and our gateways on them. Speech is vocoder frames that pass
 // untouched; each frame tells who spoke it, and its number.
 type ether struct {
-	mu    sync.Mutex
-	delay time.Duration // until the others on the net hear it
-	on    map[string][]*rig
-	heard map[string][]piece // by net: what was sent to it
-	keyed map[string]int     // by net: gateways that transmit
-	talks map[string][]radio.Call
-	last  map[string]time.Time // when somebody last stopped talking
-	spoke map[int]string       // the net on which each person talks
-	twice []string             // nets on which two gateways transmitted at once
+	mu          sync.Mutex
+	delay       time.Duration // until the others on the net hear it
+	rigs        map[string][]*rig
+	heard       map[string][]heardFrame // by net: what was sent to it
+	keyed       map[string]int          // by net: gateways that transmit
+	calls       map[string][]radio.Call // by net: the people who talk now
+	lastTalkEnd map[string]time.Time    // when somebody last stopped talking
+	netOf       map[int]string          // the net on which each person talks
+	collisions  []string                // nets on which two gateways transmitted at once
 }
 
-// piece is one frame of speech, with the time when it was heard.
-type piece struct {
-	who, n int
-	at     time.Time
-	by     string
+// heardFrame is one frame of speech, with the time when it was heard.
+type heardFrame struct {
+	talker, seq int
+	at          time.Time
+	gateway     string
 }
 
 func newEther(delay time.Duration) *ether {
-	return &ether{delay: delay, on: make(map[string][]*rig), heard: make(map[string][]piece), keyed: make(map[string]int), talks: make(map[string][]radio.Call),
-		last: make(map[string]time.Time), spoke: make(map[int]string)}
+	return &ether{delay: delay, rigs: make(map[string][]*rig), heard: make(map[string][]heardFrame), keyed: make(map[string]int), calls: make(map[string][]radio.Call),
+		lastTalkEnd: make(map[string]time.Time), netOf: make(map[int]string)}
 }
 
 // rig is a gateway's transmitter and receiver on one net.
 type rig struct {
-	e      *ether
-	net    string
-	name   string
-	ch     *radio.Channel
-	duplex bool
+	ether   *ether
+	net     string
+	name    string
+	channel *radio.Channel
+	duplex  bool
 
-	mu      sync.Mutex
-	on      bool
-	fails   bool
-	takes   time.Duration // to start transmitting
-	later   time.Time     // until then the end of the last call goes out
-	to      []radio.Transmission
-	refused []string
+	mu            sync.Mutex
+	on            bool
+	fails         bool
+	keyDelay      time.Duration // to start transmitting
+	busyUntil     time.Time     // until then the end of the last call goes out
+	transmissions []radio.Transmission
+	refused       []string
 }
 
 func (r *rig) Key(t radio.Transmission) error {
-	time.Sleep(r.takes)
+	time.Sleep(r.keyDelay)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.fails {
 		return errors.New("no power")
 	}
-	if !t.Emergency && time.Now().Before(r.later) {
-		return radio.Later{At: r.later}
+	if !t.Emergency && time.Now().Before(r.busyUntil) {
+		return radio.Later{At: r.busyUntil}
 	}
-	r.to = append(r.to, t)
+	r.transmissions = append(r.transmissions, t)
 	if r.on {
 		return nil
 	}
 	r.on = true
-	r.e.mu.Lock()
-	defer r.e.mu.Unlock()
-	if r.e.keyed[r.net]++; r.e.keyed[r.net] > 1 {
-		r.e.twice = append(r.e.twice, r.net)
+	r.ether.mu.Lock()
+	defer r.ether.mu.Unlock()
+	if r.ether.keyed[r.net]++; r.ether.keyed[r.net] > 1 {
+		r.ether.collisions = append(r.ether.collisions, r.net)
 	}
-	r.e.carrier(r.net, r, true, radio.Call{})
+	r.ether.carrier(r.net, r, true, radio.Call{})
 	return nil
 }
 
@@ -93,19 +99,19 @@ func (r *rig) Unkey() {
 		return
 	}
 	r.on = false
-	r.e.mu.Lock()
-	defer r.e.mu.Unlock()
-	r.e.keyed[r.net]--
-	if talks := r.e.talks[r.net]; len(talks) > 0 && !r.duplex {
-		r.ch.Carrier(talks[0]) // its receiver works again
+	r.ether.mu.Lock()
+	defer r.ether.mu.Unlock()
+	r.ether.keyed[r.net]--
+	if calls := r.ether.calls[r.net]; len(calls) > 0 && !r.duplex {
+		r.channel.Carrier(calls[0]) // its receiver works again
 	}
-	r.e.carrier(r.net, r, false, radio.Call{})
+	r.ether.carrier(r.net, r, false, radio.Call{})
 }
 
 func (r *rig) Send(payload []byte) {
-	r.e.mu.Lock()
-	defer r.e.mu.Unlock()
-	r.e.speech(r.net, r, payload)
+	r.ether.mu.Lock()
+	defer r.ether.mu.Unlock()
+	r.ether.speech(r.net, r, payload)
 }
 
 func (r *rig) Refuse(why string) {
@@ -121,15 +127,15 @@ func (r *rig) onAir() bool {
 	return r.on
 }
 
-// told returns the causes for which talkers at the rig were refused.
-func (r *rig) told() []string {
+// refusals returns the causes for which talkers at the rig were refused.
+func (r *rig) refusals() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.refused)
 }
 
-// pieces returns what a net has heard.
-func (e *ether) pieces(net string) []piece {
+// frames returns what a net has heard.
+func (e *ether) frames(net string) []heardFrame {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return slices.Clone(e.heard[net])
@@ -150,17 +156,17 @@ func (r *rig) hears() bool {
 }
 
 // carrier tells the other rigs of a net that a carrier comes or goes. e.mu is held.
-func (e *ether) carrier(net string, but *rig, on bool, c radio.Call) {
-	for _, r := range e.on[net] {
-		if r == but {
+func (e *ether) carrier(net string, except *rig, on bool, c radio.Call) {
+	for _, r := range e.rigs[net] {
+		if r == except {
 			continue
 		}
 		time.AfterFunc(e.delay, func() {
 			switch {
 			case !on:
-				r.ch.Gone()
+				r.channel.Gone()
 			case r.hears():
-				r.ch.Carrier(c)
+				r.channel.Carrier(c)
 			}
 		})
 	}
@@ -168,139 +174,139 @@ func (e *ether) carrier(net string, but *rig, on bool, c radio.Call) {
 
 func (e *ether) speech(net string, from *rig, payload []byte) {
 	payload = slices.Clone(payload)
-	by := "person"
+	gateway := "person"
 	if from != nil {
-		by = from.name
-		for ; len(payload) >= 9 && from != nil; payload = payload[9:] {
-			if p, ok := read(payload); ok {
-				p.at, p.by = time.Now(), by
+		gateway = from.name
+		for ; len(payload) >= frameOctets && from != nil; payload = payload[frameOctets:] {
+			if p, ok := parseFrame(payload); ok {
+				p.at, p.gateway = time.Now(), gateway
 				e.heard[net] = append(e.heard[net], p)
 			}
 		}
 		return // other gateways hear a carrier without content; the test counts the bursts they make of it
 	}
-	for _, r := range e.on[net] {
+	for _, r := range e.rigs[net] {
 		time.AfterFunc(e.delay, func() {
 			if r.hears() {
-				r.ch.Speech(payload, 0)
+				r.channel.Speech(payload, 0)
 			}
 		})
 	}
 }
 
 // frame makes one vocoder frame.
-func frame(who, n int) []byte {
-	b := make([]byte, 9)
-	b[0] = 0x55
-	binary.BigEndian.PutUint32(b[1:], uint32(who))
+func frame(talker, n int) []byte {
+	b := make([]byte, frameOctets)
+	b[0] = frameMark
+	binary.BigEndian.PutUint32(b[1:], uint32(talker))
 	binary.BigEndian.PutUint32(b[5:], uint32(n))
 	return b
 }
 
-func read(b []byte) (p piece, ok bool) {
-	if b[0] != 0x55 {
+func parseFrame(b []byte) (p heardFrame, ok bool) {
+	if b[0] != frameMark {
 		return p, false
 	}
-	return piece{who: int(binary.BigEndian.Uint32(b[1:])), n: int(binary.BigEndian.Uint32(b[5:]))}, true
+	return heardFrame{talker: int(binary.BigEndian.Uint32(b[1:])), seq: int(binary.BigEndian.Uint32(b[5:]))}, true
 }
 
-// say lets a person talk on a net for a number of 60 ms frames.
-func (e *ether) say(net string, who, frames int, c radio.Call) {
+// say lets a person talk on a net for a number of 60 ms packets, of three frames each.
+func (e *ether) say(net string, talker, packets int, c radio.Call) {
 	e.mu.Lock()
-	e.talks[net] = append(e.talks[net], c)
-	e.spoke[who] = net
+	e.calls[net] = append(e.calls[net], c)
+	e.netOf[talker] = net
 	e.carrier(net, nil, true, c)
 	e.mu.Unlock()
-	for i := range frames {
+	for i := range packets {
 		time.Sleep(60 * time.Millisecond)
 		e.mu.Lock()
-		e.speech(net, nil, slices.Concat(frame(who, 3*i), frame(who, 3*i+1), frame(who, 3*i+2)))
+		e.speech(net, nil, slices.Concat(frame(talker, 3*i), frame(talker, 3*i+1), frame(talker, 3*i+2)))
 		e.mu.Unlock()
 	}
 	time.Sleep(5 * time.Millisecond)
 	e.mu.Lock()
-	e.talks[net] = slices.Delete(e.talks[net], 0, 1)
-	e.last[net] = time.Now()
+	e.calls[net] = slices.Delete(e.calls[net], 0, 1)
+	e.lastTalkEnd[net] = time.Now()
 	e.carrier(net, nil, false, c)
 	e.mu.Unlock()
 }
 
 // sent returns the numbers of a person's frames that a net heard.
-func (e *ether) sent(net string, who int) (list []int) {
+func (e *ether) sent(net string, talker int) (list []int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, p := range e.heard[net] {
-		if p.who == who {
-			list = append(list, p.n)
+		if p.talker == talker {
+			list = append(list, p.seq)
 		}
 	}
 	return list
 }
 
-// town is an exchange with people at consoles, whose speech is vocoder frames too.
-type town struct {
-	t    *testing.T
-	e    *ether
-	x    *talk.Exchange
-	sw   *voice.Switch
-	nets *radio.Nets
-	ids  atomic.Uint64
-	stop context.CancelFunc
-	wg   sync.WaitGroup
+// testNode is an exchange with people at consoles, whose speech is vocoder frames too.
+type testNode struct {
+	t           *testing.T
+	ether       *ether
+	exchange    *talk.Exchange
+	voiceSwitch *voice.Switch
+	nets        *radio.Nets
+	ids         atomic.Uint64
+	stop        context.CancelFunc
+	wg          sync.WaitGroup
 }
 
-func newTown(t *testing.T, e *ether) *town { return newTownWith(t, e, noRecorder{}) }
+func newTestNode(t *testing.T, e *ether) *testNode { return newTestNodeWith(t, e, noRecorder{}) }
 
-func newTownWith(t *testing.T, e *ether, rec talk.Recorder) *town {
-	w := &town{t: t, e: e, nets: radio.NewNets("n1")}
-	w.sw = voice.New(voice.Config{}, voice.Deps{})
-	w.x = talk.New(talk.Deps{
-		Switch: w.sw, Recorder: rec, Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
-		Exercise: func() string { return "" }, NewID: w.newID, Note: func(talk.FloorEvent) {}, Self: "n1", Site: 1, Log: slog.New(slog.DiscardHandler),
+func newTestNodeWith(t *testing.T, e *ether, rec talk.Recorder) *testNode {
+	n := &testNode{t: t, ether: e, nets: radio.NewNets("n1")}
+	n.voiceSwitch = voice.New(voice.Config{}, voice.Deps{})
+	n.exchange = talk.New(talk.Deps{
+		Switch: n.voiceSwitch, Recorder: rec, Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
+		Exercise: func() string { return "" }, NewID: n.newID, Note: func(talk.FloorEvent) {}, Self: "n1", Site: 1, Log: slog.New(slog.DiscardHandler),
 	})
-	return w
+	return n
 }
 
-func (w *town) newID() (id fusion.ID) {
-	binary.BigEndian.PutUint64(id[:], w.ids.Add(1))
+func (n *testNode) newID() (id fusion.ID) {
+	binary.BigEndian.PutUint64(id[:], n.ids.Add(1))
 	return id
 }
 
 // radio adds a gateway on a net.
-func (w *town) radio(name, net string, cfg radio.Config, group ...fusion.Number) *rig {
-	w.t.Helper()
-	r := &rig{e: w.e, net: net, name: name, duplex: cfg.Duplex}
+func (n *testNode) radio(name, net string, cfg radio.Config, group ...fusion.Number) *rig {
+	n.t.Helper()
+	r := &rig{ether: n.ether, net: net, name: name, duplex: cfg.Duplex}
 	cfg.Name, cfg.Format, cfg.Frame, cfg.MayEmergency = name, codec.AMBE2, 60*time.Millisecond, true
 	for i, g := range group {
 		cfg.Routes = append(cfg.Routes, radio.Route{Group: g, Net: net, Priority: uint8(10 - i)})
 	}
 	var err error
-	r.ch, err = radio.NewChannel(cfg, radio.Deps{Talks: w.x, Nets: w.nets, NewID: w.newID, Log: slog.New(slog.DiscardHandler)}, r)
+	r.channel, err = radio.NewChannel(cfg, radio.Deps{Talks: n.exchange, Nets: n.nets, NewID: n.newID, Log: slog.New(slog.DiscardHandler)}, r)
 	if err != nil {
-		w.t.Fatal(err)
+		n.t.Fatal(err)
 	}
-	w.e.mu.Lock()
-	w.e.on[net] = append(w.e.on[net], r)
-	w.e.mu.Unlock()
+	n.ether.mu.Lock()
+	n.ether.rigs[net] = append(n.ether.rigs[net], r)
+	n.ether.mu.Unlock()
 	ctx, stop := context.WithCancel(context.Background())
-	before := w.stop
-	w.stop = func() {
+	stopOthers := n.stop
+	n.stop = func() {
 		stop()
-		if before != nil {
-			before()
+		if stopOthers != nil {
+			stopOthers()
 		}
 	}
-	w.wg.Go(func() { _ = r.ch.Run(ctx) })
-	r.ch.Up(true)
+	n.wg.Go(func() { _ = r.channel.Run(ctx) })
+	r.channel.Up(true)
 	synctest.Wait()
 	return r
 }
 
-func (w *town) close() {
-	w.stop()
-	w.wg.Wait()
-	w.x.Close()
-	w.sw.Close()
+func (n *testNode) close() {
+	n.stop()
+	n.wg.Wait()
+	n.exchange.Close()
+	n.voiceSwitch.Close()
 }
 
 type noRecorder struct{}
@@ -311,21 +317,21 @@ func (noRecorder) End(string, time.Time)               {}
 
 // console is a person at a console.
 type console struct {
-	w    *town
+	node *testNode
 	unit fusion.Number
 	seat talk.Seat
 
-	mu   sync.Mutex
-	told []talk.Indication
-	got  []piece
+	mu          sync.Mutex
+	indications []talk.Indication
+	got         []heardFrame
 }
 
-func (w *town) console(unit, group fusion.Number) *console {
-	w.t.Helper()
-	c := &console{w: w, unit: unit}
+func (n *testNode) console(unit, group fusion.Number) *console {
+	n.t.Helper()
+	c := &console{node: n, unit: unit}
 	var err error
-	if c.seat, err = w.x.Join(context.Background(), fusion.GroupTalk(group), c, talk.JoinOptions{Name: unit.String(), MayTalk: true, MayEmergency: true}); err != nil {
-		w.t.Fatal(err)
+	if c.seat, err = n.exchange.Join(context.Background(), fusion.GroupTalk(group), c, talk.JoinOptions{Name: unit.String(), MayTalk: true, MayEmergency: true}); err != nil {
+		n.t.Fatal(err)
 	}
 	return c
 }
@@ -340,14 +346,14 @@ func (c *console) End(voice.Info, int)          {}
 func (c *console) Indicate(i talk.Indication) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.told = append(c.told, i)
+	c.indications = append(c.indications, i)
 }
 
 func (c *console) Deliver(p *voice.Packet, _ []voice.Target) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for b := p.Payload; len(b) >= 9; b = b[9:] {
-		if f, ok := read(b); ok {
+	for b := p.Payload; len(b) >= frameOctets; b = b[frameOctets:] {
+		if f, ok := parseFrame(b); ok {
 			f.at = time.Now()
 			c.got = append(c.got, f)
 		}
@@ -355,25 +361,25 @@ func (c *console) Deliver(p *voice.Packet, _ []voice.Target) {
 }
 
 // heard returns the numbers of a person's frames in the order of arrival.
-func (c *console) heard(who int) (list []int) {
+func (c *console) heard(talker int) (list []int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, p := range c.got {
-		if p.who == who {
-			list = append(list, p.n)
+		if p.talker == talker {
+			list = append(list, p.seq)
 		}
 	}
 	return list
 }
 
 // say sends a number of 60 ms packets.
-func (c *console) say(frames int, emergency bool) {
-	c.seat.Request(talk.Request{ID: c.w.newID(), Ordinary: true, Emergency: emergency})
+func (c *console) say(packets int, emergency bool) {
+	c.seat.Request(talk.Request{ID: c.node.newID(), Ordinary: true, Emergency: emergency})
 	p := voice.Packet{Codec: codec.AMBE2, Marker: true}
-	for i := range frames {
+	for i := range packets {
 		p.Payload, p.Arrived = slices.Concat(frame(int(c.unit), 3*i), frame(int(c.unit), 3*i+1), frame(int(c.unit), 3*i+2)), time.Now()
 		c.seat.Push(&p)
-		p.Seq, p.Time, p.Marker = p.Seq+1, p.Time+480, false
+		p.Seq, p.Time, p.Marker = p.Seq+1, p.Time+packetTicks, false
 		time.Sleep(60 * time.Millisecond)
 	}
 	c.seat.Release()

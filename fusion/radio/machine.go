@@ -10,7 +10,7 @@ import (
 // Act is a kind of Action.
 type Act uint8
 
-// Each comment names the fields of Action that count.
+// The kinds of Action. Each comment names the fields of Action that the kind uses.
 const (
 	Ask   Act = iota // request the floor of Route's group for Burst; Emergency
 	LetGo            // release the floor of Route's group, or cancel the request
@@ -83,30 +83,30 @@ type stream struct {
 // Machine decides for one channel. The caller passes the time in. Each method returns the actions to take,
 // which are valid until the next call. Deadline says when to call Tick. Calls must not be concurrent.
 type Machine struct {
-	cfg   Config
-	now   time.Time
-	acts  []Action
-	up    bool
-	count counts
+	cfg     Config
+	now     time.Time
+	actions []Action
+	up      bool
+	count   counts
 
 	rx            rxState
 	call          Call
 	route         int       // the route of the current or last talker
 	burst         fusion.ID // the ID of the floor request
 	talkerStopped bool      // the talker stopped before the floor answered
-	rxAt          time.Time // when the state changes by itself; zero: never
-	began         time.Time
+	rxDeadline    time.Time // when the state changes by itself; zero: never
+	carrierSince  time.Time
 	refusal       string // the cause why the talker isn't heard
 	newID         func() fusion.ID
 
-	tx       txState
-	streams  []stream
-	newest   int       // the ID of the latest stream
-	stream   int       // the stream that is sent
-	warm     bool      // the transmitter was already on the air when keyed for this stream
-	leadEnds time.Time // when speech gets through after keying
-	txAt     time.Time
-	unkeyed  time.Time // when we last stopped sending
+	tx           txState
+	streams      []stream
+	newestStream int       // the ID of the latest stream
+	stream       int       // the stream that is sent
+	alreadyKeyed bool      // the transmitter was already on the air when keyed for this stream
+	leadEnds     time.Time // when speech gets through after keying
+	txDeadline   time.Time // like rxDeadline, for tx
+	unkeyedAt    time.Time // when we last stopped sending
 
 	hangRoute int // the route that spoke last; it has the channel until hangUntil, for an answer
 	hangUntil time.Time
@@ -126,29 +126,29 @@ func NewMachine(cfg Config, newID func() fusion.ID) *Machine {
 		busy: make(map[string]bool), lastUsed: make(map[string]time.Time)}
 }
 
-// step begins an input at a time.
-func (m *Machine) step(now time.Time) {
+// beginInput sets the clock, and clears the actions of the previous input.
+func (m *Machine) beginInput(now time.Time) {
 	m.now = now
-	m.acts = m.acts[:0]
+	m.actions = m.actions[:0]
 }
 
-func (m *Machine) do(a Action) { m.acts = append(m.acts, a) }
+func (m *Machine) emit(a Action) { m.actions = append(m.actions, a) }
 
 // Up says whether the gateway can carry speech. If it can't, nobody there is heard and nothing is sent.
 func (m *Machine) Up(now time.Time, on bool) []Action {
-	m.step(now)
+	m.beginInput(now)
 	m.up = on
 	if !on {
 		if m.rx == rxRequesting || m.rx == rxTalking {
-			m.do(Action{Act: LetGo, Route: m.route})
+			m.emit(Action{Act: LetGo, Route: m.route})
 		}
 		m.resetRx()
 		if m.tx != txOff && m.tx != txUnkeying {
 			m.unkey()
 		}
 	}
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
 // Gate says what to do with speech from the radio side now, and which route it belongs to.
@@ -164,7 +164,7 @@ func (m *Machine) Gate() (Gate, int) {
 
 // Deadline returns when Tick must be called. Zero means not before the next input.
 func (m *Machine) Deadline() time.Time {
-	at := soonest(m.rxAt, m.txAt)
+	at := soonest(m.rxDeadline, m.txDeadline)
 	if m.tx == txOff { // a burst may wait for a time limit to pass
 		for i := range m.streams {
 			s := &m.streams[i]
@@ -191,17 +191,17 @@ func soonest(a, b time.Time) time.Time {
 
 // Tick handles timers that are due.
 func (m *Machine) Tick(now time.Time) []Action {
-	m.step(now)
-	if due(m.rxAt, now) {
-		m.rxAt = time.Time{}
+	m.beginInput(now)
+	if due(m.rxDeadline, now) {
+		m.rxDeadline = time.Time{}
 		m.classifyCarrier()
 	}
-	if due(m.txAt, now) {
-		m.txAt = time.Time{}
-		m.advance()
+	if due(m.txDeadline, now) {
+		m.txDeadline = time.Time{}
+		m.handleTxTimer()
 	}
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
 func due(at, now time.Time) bool { return !at.IsZero() && !now.Before(at) }

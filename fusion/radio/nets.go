@@ -13,12 +13,12 @@ import (
 type Nets struct {
 	self string
 
-	mu       sync.Mutex
-	holders  map[string]*netHolder           // by net
-	others   map[string]map[string]fusion.ID // by net and node: the burst being sent
-	channels map[*Channel]bool
-	shared   map[string]*sharedNet // by net: those that also carry data
-	share    func(net string, burst fusion.ID, sends bool)
+	mu            sync.Mutex
+	holders       map[string]*netHolder           // by net
+	remoteSenders map[string]map[string]fusion.ID // by net and node: the burst being sent
+	channels      map[*Channel]bool
+	shared        map[string]*sharedNet // by net: those that also carry data
+	share         func(net string, burst fusion.ID, sends bool)
 }
 
 // netHolder is a channel that is sending a burst to a net.
@@ -30,7 +30,7 @@ type netHolder struct {
 // NewNets makes the Nets of the node named self.
 func NewNets(self string) *Nets {
 	return &Nets{
-		self: self, holders: make(map[string]*netHolder), others: make(map[string]map[string]fusion.ID),
+		self: self, holders: make(map[string]*netHolder), remoteSenders: make(map[string]map[string]fusion.ID),
 		channels: make(map[*Channel]bool), shared: make(map[string]*sharedNet), share: func(string, fusion.ID, bool) {},
 	}
 }
@@ -48,18 +48,18 @@ func (n *Nets) Elsewhere(node, net string, burst fusion.ID, sends bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if sends {
-		if n.others[net] == nil {
-			n.others[net] = make(map[string]fusion.ID)
+		if n.remoteSenders[net] == nil {
+			n.remoteSenders[net] = make(map[string]fusion.ID)
 		}
-		n.others[net][node] = burst
-	} else if delete(n.others[net], node); len(n.others[net]) == 0 {
-		delete(n.others, net)
+		n.remoteSenders[net][node] = burst
+	} else if delete(n.remoteSenders[net], node); len(n.remoteSenders[net]) == 0 {
+		delete(n.remoteSenders, net)
 	}
 	h := n.holders[net]
 	if h != nil && sends && node < n.self {
 		h.channel.post(event{kind: onYield})
 	}
-	if h == nil && (sends || len(n.others[net]) == 0) {
+	if h == nil && (sends || len(n.remoteSenders[net]) == 0) {
 		n.notifyChannels(net, burst, sends, nil)
 	}
 	n.reconsider(net)
@@ -71,14 +71,14 @@ func (n *Nets) reserve(net string, burst fusion.ID, emergency bool, c *Channel) 
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	h := n.holders[net]
-	if h != nil && h.channel != c || h == nil && len(n.others[net]) > 0 {
+	if h != nil && h.channel != c || h == nil && len(n.remoteSenders[net]) > 0 {
 		return false
 	}
 	if h == nil || h.burst != burst {
 		if !emergency {
 			n.grantToData(net)
 		}
-		if n.yieldsTo(net, emergency) {
+		if n.yieldsToData(net, emergency) {
 			return false
 		}
 		n.holders[net] = &netHolder{c, burst}
@@ -97,10 +97,10 @@ func (n *Nets) release(net string, c *Channel) {
 		return
 	}
 	delete(n.holders, net)
-	if len(n.others[net]) == 0 {
+	if len(n.remoteSenders[net]) == 0 {
 		n.notifyChannels(net, h.burst, false, c)
 	}
-	for _, burst := range n.others[net] { // the other channels know already
+	for _, burst := range n.remoteSenders[net] { // the other channels know already
 		c.post(event{kind: onNetSending, net: net, burst: burst, on: true})
 	}
 	n.share(net, h.burst, false)
@@ -111,9 +111,9 @@ func (n *Nets) release(net string, c *Channel) {
 }
 
 // notifyChannels informs the other channels. n.mu is held.
-func (n *Nets) notifyChannels(net string, burst fusion.ID, on bool, but *Channel) {
+func (n *Nets) notifyChannels(net string, burst fusion.ID, on bool, except *Channel) {
 	for c := range n.channels {
-		if c != but {
+		if c != except {
 			c.post(event{kind: onNetSending, net: net, burst: burst, on: on})
 		}
 	}
@@ -126,7 +126,7 @@ func (n *Nets) add(c *Channel) {
 	for net, h := range n.holders {
 		c.post(event{kind: onNetSending, net: net, burst: h.burst, on: true})
 	}
-	for net, nodes := range n.others {
+	for net, nodes := range n.remoteSenders {
 		for _, burst := range nodes {
 			c.post(event{kind: onNetSending, net: net, burst: burst, on: true})
 		}
@@ -146,7 +146,7 @@ func (n *Nets) remove(c *Channel) {
 	defer n.mu.Unlock()
 	delete(n.channels, c)
 	for net, s := range n.shared {
-		if _, there := s.heard[c]; there {
+		if _, ok := s.heard[c]; ok {
 			delete(s.heard, c)
 			n.reconsider(net)
 		}

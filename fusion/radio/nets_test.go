@@ -14,8 +14,8 @@ import (
 func TestOfTwoNodesOneSendsToANet(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newEther(0)
-		w := newTown(t, e)
-		defer w.close()
+		node := newTestNode(t, e)
+		defer node.close()
 		one, two := radio.NewNets("n1"), radio.NewNets("n2")
 		one.Share(func(net string, burst fusion.ID, on bool) {
 			time.AfterFunc(10*time.Millisecond, func() { two.Elsewhere("n1", net, burst, on) })
@@ -23,11 +23,11 @@ func TestOfTwoNodesOneSendsToANet(t *testing.T) {
 		two.Share(func(net string, burst fusion.ID, on bool) {
 			time.AfterFunc(10*time.Millisecond, func() { one.Elsewhere("n2", net, burst, on) })
 		})
-		w.nets = two
-		second := w.radio("a2", "a", radio.Config{}, groupA)
-		w.nets = one
-		first := w.radio("a1", "a", radio.Config{}, groupA)
-		desk := w.console(10101, groupA)
+		node.nets = two
+		second := node.radio("a2", "a", radio.Config{}, groupA)
+		node.nets = one
+		first := node.radio("a1", "a", radio.Config{}, groupA)
+		desk := node.console(10101, groupA)
 		for round := range 3 {
 			go desk.say(20, false)
 			time.Sleep(600 * time.Millisecond)

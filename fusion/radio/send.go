@@ -14,31 +14,31 @@ const keyRetryAfter = 2 * time.Second
 // Begin says that a burst begins in a route's group. The caller chooses its ID. The transmitter is keyed when
 // the first speech comes.
 func (m *Machine) Begin(now time.Time, id, route int, info voice.Info) []Action {
-	m.step(now)
-	m.streams, m.newest = append(m.streams, stream{id: id, route: route, info: info}), id
+	m.beginInput(now)
+	m.streams, m.newestStream = append(m.streams, stream{id: id, route: route, info: info}), id
 	if m.rx == rxRefused && m.refusal != NoGroup && info.Net == m.cfg.Routes[m.route].Net && info.Net != "" {
 		m.rx, m.refusal = rxOwn, "" // another gateway brings the talker who was refused here
 	}
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
 // Speech says that the first speech of a burst has come.
 func (m *Machine) Speech(now time.Time, id int) []Action {
-	m.step(now)
+	m.beginInput(now)
 	if s := m.find(id); s != nil && !s.hasSpeech {
 		s.hasSpeech, s.since = true, now
 	}
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
 // End says that a burst is over and no more speech of it will come.
 func (m *Machine) End(now time.Time, id int) []Action {
-	m.step(now)
+	m.beginInput(now)
 	s := m.find(id)
 	if s == nil {
-		return m.acts
+		return m.actions
 	}
 	s.ended = now
 	if s.info.Net != "" {
@@ -47,11 +47,11 @@ func (m *Machine) End(now time.Time, id int) []Action {
 			m.classifyCarrier()
 		}
 	}
-	if m.sends(id) && m.tx == txSending {
+	if m.isSending(id) && m.tx == txSending {
 		m.drain()
 	}
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
 // noteSilent notes that a net has become silent. It keeps only this channel's own nets, since the number of
@@ -64,38 +64,38 @@ func (m *Machine) noteSilent(net string) {
 
 // Keyed says, after KeyUp, that the transmitter is on the air.
 func (m *Machine) Keyed(now time.Time) []Action {
-	m.step(now)
+	m.beginInput(now)
 	if m.tx == txKeying {
 		m.count.sent++
-		if !m.warm {
+		if !m.alreadyKeyed {
 			m.leadEnds = now.Add(m.cfg.Lead)
 		}
-		m.tx, m.txAt = txLead, m.leadEnds
+		m.tx, m.txDeadline = txLead, m.leadEnds
 		if !m.leadEnds.After(now) {
 			m.startSpeech()
 		}
 	}
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
 // KeyLater says, after KeyUp, that the transmitter can't come on before a given time. Until then an emergency
 // or a more important group may go first.
 func (m *Machine) KeyLater(now, until time.Time) []Action {
-	m.step(now)
+	m.beginInput(now)
 	if m.tx == txKeying {
-		m.txAt = until
+		m.txDeadline = until
 	}
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
 // KeyFailed says, after KeyUp, that the transmitter didn't come on. If another gateway has the net, we wait
 // until it is free. Otherwise the transmitter isn't tried again at once.
-func (m *Machine) KeyFailed(now time.Time, h keyFailure) []Action {
-	m.step(now)
-	if s := m.find(m.stream); h != netTaken && m.tx == txKeying {
-		if h == transmitterBroken {
+func (m *Machine) KeyFailed(now time.Time, failure keyFailure) []Action {
+	m.beginInput(now)
+	if s := m.find(m.stream); failure != netTaken && m.tx == txKeying {
+		if failure == transmitterBroken {
 			m.count.failed++
 		}
 		if s != nil {
@@ -103,13 +103,13 @@ func (m *Machine) KeyFailed(now time.Time, h keyFailure) []Action {
 		}
 	}
 	m.noteUnkeyed()
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
 // noteUnkeyed notes that we aren't on the air.
 func (m *Machine) noteUnkeyed() {
-	m.tx, m.txAt, m.unkeyed = txOff, time.Time{}, m.now
+	m.tx, m.txDeadline, m.unkeyedAt = txOff, time.Time{}, m.now
 	if m.rx == rxOwn || m.rx == rxMaybeEcho {
 		m.classifyCarrier()
 	}
@@ -117,69 +117,69 @@ func (m *Machine) noteUnkeyed() {
 
 // Yield takes the transmitter off the air because another sender has the net.
 func (m *Machine) Yield(now time.Time) []Action {
-	m.step(now)
+	m.beginInput(now)
 	if m.tx != txOff && m.tx != txUnkeying {
 		if s := m.find(m.stream); s != nil {
 			s.retryAt = now.Add(keyRetryAfter)
 		}
 		m.unkey()
 	}
-	return m.acts
+	return m.actions
 }
 
 // Starved says that a burst has brought no speech for a long time, although it hasn't ended. It is sent again
 // when speech comes.
 func (m *Machine) Starved(now time.Time, id int) []Action {
-	m.step(now)
+	m.beginInput(now)
 	if m.tx != txOff && m.tx != txUnkeying && m.stream == id {
 		if s := m.find(id); s != nil {
 			s.hasSpeech = false
 		}
 		m.unkey()
 	}
-	return m.acts
+	return m.actions
 }
 
 // Drained says, after LetOut, that all of a burst has been sent.
 func (m *Machine) Drained(now time.Time, id int) []Action {
-	m.step(now)
+	m.beginInput(now)
 	if m.tx == txDraining && m.stream == id {
 		if s := m.find(id); s != nil {
 			m.startHang(s.route)
 		}
 		m.remove(id)
-		m.tx, m.txAt = txTail, now.Add(m.cfg.Tail)
-		m.choose()
+		m.tx, m.txDeadline = txTail, now.Add(m.cfg.Tail)
+		m.chooseBurst()
 		if m.tx == txTail && m.cfg.Tail == 0 {
 			m.unkey()
 		}
 	}
-	return m.acts
+	return m.actions
 }
 
 // Unkeyed says, after KeyDown, that the transmitter is off the air.
 func (m *Machine) Unkeyed(now time.Time) []Action {
-	m.step(now)
+	m.beginInput(now)
 	if m.tx == txUnkeying {
 		m.noteUnkeyed()
 	}
-	m.choose()
-	return m.acts
+	m.chooseBurst()
+	return m.actions
 }
 
-// advance handles a timer of the transmitter.
-func (m *Machine) advance() {
+// handleTxTimer handles a timer of the transmitter.
+func (m *Machine) handleTxTimer() {
 	switch m.tx {
 	case txKeying:
 		if s := m.find(m.stream); s != nil {
-			m.key(s, m.warm)
+			m.key(s, m.alreadyKeyed)
 		} else {
 			m.unkey()
 		}
 	case txLead:
 		m.startSpeech()
 	case txTail:
-		m.choose()
+		m.chooseBurst()
 		if m.tx == txTail {
 			m.unkey()
 		}
@@ -187,14 +187,14 @@ func (m *Machine) advance() {
 }
 
 func (m *Machine) unkey() {
-	m.tx, m.txAt = txUnkeying, time.Time{}
-	m.do(Action{Act: KeyDown})
+	m.tx, m.txDeadline = txUnkeying, time.Time{}
+	m.emit(Action{Act: KeyDown})
 }
 
 // startSpeech starts the speech once it gets through.
 func (m *Machine) startSpeech() {
-	m.tx, m.txAt = txSending, time.Time{}
-	m.do(Action{Act: SpeakNow, Stream: m.stream})
+	m.tx, m.txDeadline = txSending, time.Time{}
+	m.emit(Action{Act: SpeakNow, Stream: m.stream})
 	if s := m.find(m.stream); s == nil || !s.ended.IsZero() {
 		m.drain()
 	}
@@ -202,20 +202,20 @@ func (m *Machine) startSpeech() {
 
 func (m *Machine) drain() {
 	m.tx = txDraining
-	m.do(Action{Act: LetOut, Stream: m.stream})
+	m.emit(Action{Act: LetOut, Stream: m.stream})
 }
 
-// choose keys the transmitter for the most important burst, unless that is being sent already.
-func (m *Machine) choose() {
+// chooseBurst keys the transmitter for the most important burst, unless that is being sent already.
+func (m *Machine) chooseBurst() {
 	m.dropEnded()
 	var best *stream
 	for i := range m.streams {
 		s := &m.streams[i]
-		if m.shouldSend(s) && (best == nil || m.above(s, best)) {
+		if m.shouldSend(s) && (best == nil || m.outranks(s, best)) {
 			best = s
 		}
 	}
-	if best == nil || m.sends(best.id) {
+	if best == nil || m.isSending(best.id) {
 		return
 	}
 	switch m.tx {
@@ -228,11 +228,11 @@ func (m *Machine) choose() {
 			m.key(best, true)
 		}
 	case txKeying, txLead, txSending, txDraining:
-		if m.tx == txKeying && m.txAt.IsZero() {
+		if m.tx == txKeying && m.txDeadline.IsZero() {
 			return // the transmitter's answer is due any moment
 		}
-		if now := m.find(m.stream); now == nil || m.above(best, now) && !sameTalker(now, best) {
-			m.key(best, m.tx != txKeying || m.warm)
+		if current := m.find(m.stream); current == nil || m.outranks(best, current) && !sameTalker(current, best) {
+			m.key(best, m.tx != txKeying || m.alreadyKeyed)
 		}
 	}
 }
@@ -244,9 +244,9 @@ func sameTalker(before, after *stream) bool {
 	return before.route == after.route && (a.Net != "" && a.Net == b.Net || a.Talker != 0 && a.Talker == b.Talker)
 }
 
-func (m *Machine) key(s *stream, warm bool) {
-	m.stream, m.warm, m.tx, m.txAt = s.id, warm, txKeying, time.Time{}
-	m.do(Action{Act: KeyUp, Stream: s.id, Route: s.route, Emergency: s.info.Emergency})
+func (m *Machine) key(s *stream, alreadyKeyed bool) {
+	m.stream, m.alreadyKeyed, m.tx, m.txDeadline = s.id, alreadyKeyed, txKeying, time.Time{}
+	m.emit(Action{Act: KeyUp, Stream: s.id, Route: s.route, Emergency: s.info.Emergency})
 }
 
 // shouldSend reports whether a burst should go to the radio side now. A burst that came from there never
@@ -259,14 +259,15 @@ func (m *Machine) shouldSend(s *stream) bool {
 // the burst ends, any gateway may take over.
 func (m *Machine) markServed(net string, burst fusion.ID, on bool) {
 	for i := range m.streams {
+		// A burst that has ended stays marked, so that it isn't sent a second time.
 		if s := &m.streams[i]; s.info.Burst == burst && m.cfg.Routes[s.route].Net == net && (on || s.ended.IsZero()) {
 			s.served = on
 		}
 	}
 }
 
-// above reports whether a goes before b. An emergency goes first, then the more important group.
-func (m *Machine) above(a, b *stream) bool {
+// outranks reports whether a goes before b. An emergency goes first, then the more important group.
+func (m *Machine) outranks(a, b *stream) bool {
 	if a.info.Emergency != b.info.Emergency {
 		return a.info.Emergency
 	}
@@ -279,6 +280,7 @@ func (m *Machine) canKey(s *stream) bool {
 	if m.sentByOthers[net] || m.busy[net] && !m.cfg.Duplex && !s.info.Emergency {
 		return false
 	}
+	// Except in an emergency, a simplex channel waits until the talker on the radio side has stopped.
 	return s.info.Emergency || (m.cfg.Duplex || m.rx == rxIdle || m.talkerStopped) && m.hangAllows(s)
 }
 
@@ -286,7 +288,7 @@ func (m *Machine) canKey(s *stream) bool {
 // comes first.
 func (m *Machine) waitingNet() (net string, emergency bool) {
 	for i := range m.streams {
-		if s := &m.streams[i]; m.shouldSend(s) && !m.sends(s.id) && m.sentByOthers[m.cfg.Routes[s.route].Net] &&
+		if s := &m.streams[i]; m.shouldSend(s) && !m.isSending(s.id) && m.sentByOthers[m.cfg.Routes[s.route].Net] &&
 			(net == "" || s.info.Emergency) {
 			net, emergency = m.cfg.Routes[s.route].Net, s.info.Emergency
 		}
@@ -301,8 +303,8 @@ func (m *Machine) hangAllows(s *stream) bool {
 		m.cfg.Routes[s.route].Priority > m.cfg.Routes[m.hangRoute].Priority
 }
 
-// sends reports whether the transmitter is sending a burst or about to.
-func (m *Machine) sends(id int) bool {
+// isSending reports whether the transmitter is sending a burst or about to.
+func (m *Machine) isSending(id int) bool {
 	return m.tx != txOff && m.tx != txTail && m.tx != txUnkeying && m.stream == id
 }
 
@@ -318,7 +320,7 @@ func (m *Machine) find(id int) *stream {
 // dropEnded drops ended bursts that waited too long or aren't for the radio side.
 func (m *Machine) dropEnded() {
 	m.streams = slices.DeleteFunc(m.streams, func(s stream) bool {
-		return !s.ended.IsZero() && !m.sends(s.id) && (!m.shouldSend(&s) || !m.now.Before(s.ended.Add(m.cfg.Wait)))
+		return !s.ended.IsZero() && !m.isSending(s.id) && (!m.shouldSend(&s) || !m.now.Before(s.ended.Add(m.cfg.Wait)))
 	})
 }
 

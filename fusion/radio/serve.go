@@ -11,12 +11,12 @@ import (
 // handleEvents handles the queued events in order.
 func (c *Channel) handleEvents() {
 	c.mu.Lock()
-	c.work, c.events = c.events, c.work[:0]
+	c.eventBatch, c.events = c.events, c.eventBatch[:0]
 	c.queuedPackets = 0
 	c.mu.Unlock()
-	for i := range c.work {
-		c.handle(&c.work[i])
-		c.work[i] = event{}
+	for i := range c.eventBatch {
+		c.handle(&c.eventBatch[i])
+		c.eventBatch[i] = event{}
 	}
 }
 
@@ -61,7 +61,7 @@ func (c *Channel) handle(e *event) {
 	}
 	c.reportToNets()
 	c.updateState(e)
-	// Last, so that whoever learns that the radio doesn't hear finds the failure in the State.
+	// This comes last, so that the State shows the failure by the time the groups are told of it.
 	if e.kind == onKeyed || e.kind == onKeyFailed && e.failure == transmitterBroken {
 		c.setTxWorks(e.kind == onKeyed)
 	}
@@ -132,7 +132,7 @@ func (c *Channel) act(acts []Action) {
 		case Flush:
 			c.flush(a.Route)
 		case Shut:
-			c.dropKept()
+			c.dropPendingSpeech()
 			if r, ok := c.air.(Refuser); ok {
 				r.Refuse(a.Cause)
 			}
@@ -143,7 +143,7 @@ func (c *Channel) act(acts []Action) {
 		}
 	}
 	if g, _ := c.machine.Gate(); g == Drop {
-		c.dropKept()
+		c.dropPendingSpeech()
 	}
 	c.dropStaleTracks()
 }
@@ -155,7 +155,7 @@ func (c *Channel) requestFloor(a Action) {
 			indication: talk.Indication{Kind: talk.Denied, Request: a.Burst, Cause: NoGroup}})
 		return
 	}
-	c.fresh = true
+	c.firstOfBurst = true
 	s.Request(talk.Request{ID: a.Burst, Ordinary: true, Emergency: a.Emergency,
 		Name: callerName(c.cfg.Name, c.machine.call)})
 }
@@ -166,11 +166,11 @@ func (c *Channel) handleRadioSpeech(e *event) {
 	case Pass:
 		c.push(route, e)
 	case Keep:
-		for len(c.kept) > 0 && e.at.Sub(c.kept[0].at) > maxKeptSpeech {
-			c.recycle(c.kept[0].payload)
-			c.kept = append(c.kept[:0], c.kept[1:]...)
+		for len(c.pendingSpeech) > 0 && e.at.Sub(c.pendingSpeech[0].at) > maxPendingSpeech {
+			c.recycle(c.pendingSpeech[0].payload)
+			c.pendingSpeech = append(c.pendingSpeech[:0], c.pendingSpeech[1:]...)
 		}
-		c.kept = append(c.kept, *e)
+		c.pendingSpeech = append(c.pendingSpeech, *e)
 		return
 	}
 	c.recycle(e.payload)
@@ -190,36 +190,36 @@ func (c *Channel) push(route int, e *event) {
 	ticks := c.cfg.Format.Ticks(d)
 	p.Seq += uint16(1 + e.missing)
 	p.Time += ticks * uint32(e.missing)
-	p.Marker, p.Payload, p.Arrived = c.fresh, e.payload, e.at
+	p.Marker, p.Payload, p.Arrived = c.firstOfBurst, e.payload, e.at
 	s.Push(p)
 	p.Time += ticks
-	c.fresh = false
+	c.firstOfBurst = false
 }
 
 // flush gives a group the speech that was kept for it.
 func (c *Channel) flush(route int) {
-	for i := range c.kept {
-		c.push(route, &c.kept[i])
-		c.recycle(c.kept[i].payload)
-		c.kept[i] = event{}
+	for i := range c.pendingSpeech {
+		c.push(route, &c.pendingSpeech[i])
+		c.recycle(c.pendingSpeech[i].payload)
+		c.pendingSpeech[i] = event{}
 	}
-	c.kept = c.kept[:0]
+	c.pendingSpeech = c.pendingSpeech[:0]
 }
 
-func (c *Channel) dropKept() {
-	for i := range c.kept {
-		c.recycle(c.kept[i].payload)
-		c.kept[i] = event{}
+func (c *Channel) dropPendingSpeech() {
+	for i := range c.pendingSpeech {
+		c.recycle(c.pendingSpeech[i].payload)
+		c.pendingSpeech[i] = event{}
 	}
-	c.kept = c.kept[:0]
+	c.pendingSpeech = c.pendingSpeech[:0]
 }
 
 // recycle returns a buffer for reuse.
 func (c *Channel) recycle(b []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.free) < maxFreeBuffers {
-		c.free = append(c.free, b)
+	if len(c.freeBuffers) < maxFreeBuffers {
+		c.freeBuffers = append(c.freeBuffers, b)
 	}
 }
 
@@ -230,15 +230,15 @@ func (c *Channel) keyUp(a Action) {
 		return
 	}
 	r := c.cfg.Routes[s.route]
-	c.command(txCommand{act: KeyUp, stream: s.id, to: Transmission{
+	c.command(txCommand{act: KeyUp, stream: s.id, transmission: Transmission{
 		Burst: s.info.Burst, Route: r, Talker: s.info.Talker, Name: s.info.Name, Precedence: s.info.Precedence, Emergency: s.info.Emergency,
 	}})
 }
 
 // command passes a command to the transmitter.
-func (c *Channel) command(o txCommand) {
+func (c *Channel) command(cmd txCommand) {
 	select {
-	case c.txCommands <- o:
+	case c.txCommands <- cmd:
 	case <-c.done:
 	}
 }
@@ -251,14 +251,14 @@ func (c *Channel) dropStaleTracks() {
 		return
 	}
 	for id := range c.tracks {
-		if c.machine.find(id) == nil && !c.pending(id) {
+		if c.machine.find(id) == nil && !c.beginQueued(id) {
 			delete(c.tracks, id)
 		}
 	}
 }
 
-// pending reports whether the event for a burst's beginning is still queued. c.mu is held.
-func (c *Channel) pending(id int) bool { return id > c.machine.newest }
+// beginQueued reports whether the event for a burst's beginning is still queued. c.mu is held.
+func (c *Channel) beginQueued(id int) bool { return id > c.machine.newestStream }
 
 // updateState updates the State.
 func (c *Channel) updateState(e *event) {

@@ -43,7 +43,7 @@ func newTrack(cfg Config) (*track, error) {
 	return &track{queue: &pcmQueue{player: p, wait: cfg.Wait + cfg.Lead}}, nil
 }
 
-// put takes a packet and reports whether it is the first one, or the first since forget.
+// put takes a packet and reports whether it is the first one, or the first since resetHasSpeech.
 func (t *track) put(p *voice.Packet) (first bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -52,14 +52,14 @@ func (t *track) put(p *voice.Packet) (first bool) {
 	return first
 }
 
-// newest returns when the last packet came.
-func (t *track) newest() time.Time {
+// lastPacketAt returns when the last packet came.
+func (t *track) lastPacketAt() time.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.last
 }
 
-func (t *track) forget() {
+func (t *track) resetHasSpeech() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.hasSpeech = false
@@ -96,46 +96,46 @@ type pcmQueue struct {
 	frame  [codec.FrameSamples]int16
 	wait   time.Duration // older speech is left out
 
-	kept     []voice.Packet // not given to the player yet
+	pending  []voice.Packet // not given to the player yet
 	begun    bool
-	late     time.Duration
+	delay    time.Duration // the part of the delay that isn't made up
 	draining bool
 }
 
 const maxCatchUp = time.Second
 
 func (s *pcmQueue) put(p *voice.Packet) {
-	if s.begun && s.late == 0 {
+	if s.begun && s.delay == 0 {
 		s.player.Put(p.Seq, p.Time, p.Payload, p.Arrived)
 		return
 	}
 	q := *p
 	q.Payload = slices.Clone(p.Payload)
-	s.kept = append(s.kept, q)
+	s.pending = append(s.pending, q)
 	old := 0
-	for !s.begun && p.Arrived.Sub(s.kept[old].Arrived) > s.wait {
+	for !s.begun && p.Arrived.Sub(s.pending[old].Arrived) > s.wait {
 		old++
 	}
-	s.kept = slices.Delete(s.kept, 0, old)
+	s.pending = slices.Delete(s.pending, 0, old)
 }
 
 func (s *pcmQueue) begin() {
-	if s.begun = true; len(s.kept) > 0 {
-		s.late = max(time.Since(s.kept[0].Arrived)-maxCatchUp, 0)
+	if s.begun = true; len(s.pending) > 0 {
+		s.delay = max(time.Since(s.pending[0].Arrived)-maxCatchUp, 0)
 	}
 }
 
 func (s *pcmQueue) drain()     { s.draining = true }
-func (s *pcmQueue) done() bool { return s.draining && len(s.kept) == 0 && s.player.Done() }
+func (s *pcmQueue) done() bool { return s.draining && len(s.pending) == 0 && s.player.Done() }
 
 func (s *pcmQueue) next(dst []byte, now time.Time) []byte {
 	given := 0
-	for ; given < len(s.kept) && !s.kept[given].Arrived.Add(s.late).After(now); given++ {
-		p := &s.kept[given]
-		s.player.Put(p.Seq, p.Time, p.Payload, p.Arrived.Add(s.late))
+	for ; given < len(s.pending) && !s.pending[given].Arrived.Add(s.delay).After(now); given++ {
+		p := &s.pending[given]
+		s.player.Put(p.Seq, p.Time, p.Payload, p.Arrived.Add(s.delay))
 	}
-	s.kept = slices.Delete(s.kept, 0, given)
-	if s.draining && len(s.kept) == 0 {
+	s.pending = slices.Delete(s.pending, 0, given)
+	if s.draining && len(s.pending) == 0 {
 		s.player.Drain()
 	}
 	s.player.Frame(now, &s.frame)
@@ -147,10 +147,10 @@ func (s *pcmQueue) next(dst []byte, now time.Time) []byte {
 
 // vocoderQueue queues a vocoder's speech, which can't be played faster. Its delay stays until the burst ends.
 type vocoderQueue struct {
-	format  codec.Frames
-	perSend int // frames given out at a time
-	cushion time.Duration
-	wait    int // frames that may wait
+	format    codec.Frames
+	perSend   int // frames given out at a time
+	prebuffer time.Duration
+	wait      int // frames that may wait
 
 	ring             []byte
 	first            int // index of the first frame in the ring
@@ -161,10 +161,10 @@ type vocoderQueue struct {
 	draining         bool
 }
 
-func newVocoderQueue(cut codec.Frames, cfg Config) *vocoderQueue {
-	room := int((cfg.Wait+cfg.Lead+time.Second)/cut.Time) + 1
-	return &vocoderQueue{format: cut, perSend: int(cfg.Frame / cut.Time), cushion: cfg.Frame,
-		wait: int((cfg.Wait + cfg.Lead) / cut.Time), ring: make([]byte, room*cut.Octets)}
+func newVocoderQueue(format codec.Frames, cfg Config) *vocoderQueue {
+	capacity := int((cfg.Wait+cfg.Lead+time.Second)/format.Time) + 1
+	return &vocoderQueue{format: format, perSend: int(cfg.Frame / format.Time), prebuffer: cfg.Frame,
+		wait: int((cfg.Wait + cfg.Lead) / format.Time), ring: make([]byte, capacity*format.Octets)}
 }
 
 // maxLostRun is how many missing packets in a row count as lost. After a larger gap the talker has begun
@@ -189,32 +189,32 @@ func (f *vocoderQueue) put(p *voice.Packet) {
 
 // add appends one frame. If the ring is full, the oldest one is dropped.
 func (f *vocoderQueue) add(b []byte) {
-	room := len(f.ring) / f.format.Octets
-	if f.count == room {
-		f.first, f.count = (f.first+1)%room, f.count-1
+	capacity := len(f.ring) / f.format.Octets
+	if f.count == capacity {
+		f.first, f.count = (f.first+1)%capacity, f.count-1
 	}
-	copy(f.ring[(f.first+f.count)%room*f.format.Octets:], b)
+	copy(f.ring[(f.first+f.count)%capacity*f.format.Octets:], b)
 	f.count++
 }
 
 func (f *vocoderQueue) begin() {
-	if newest := 2 * f.perSend; f.count > f.wait && f.count > newest {
-		f.first, f.count = (f.first+f.count-newest)%(len(f.ring)/f.format.Octets), newest
+	if keep := 2 * f.perSend; f.count > f.wait && f.count > keep {
+		f.first, f.count = (f.first+f.count-keep)%(len(f.ring)/f.format.Octets), keep
 	}
 }
 
 func (f *vocoderQueue) next(dst []byte, now time.Time) []byte {
-	room := len(f.ring) / f.format.Octets
-	// A small cushion, so that the next packet may come slightly later than this one did.
-	waits := now.Sub(f.since) < f.cushion && !f.draining
+	capacity := len(f.ring) / f.format.Octets
+	// Buffer a little at first, so that the next packet may come slightly later than this one did.
+	buffering := now.Sub(f.since) < f.prebuffer && !f.draining
 	for range f.perSend {
-		if f.count == 0 || waits {
+		if f.count == 0 || buffering {
 			dst = append(dst, f.format.Silence...)
 			continue
 		}
 		at := f.first * f.format.Octets
 		dst = append(dst, f.ring[at:at+f.format.Octets]...)
-		f.first, f.count = (f.first+1)%room, f.count-1
+		f.first, f.count = (f.first+1)%capacity, f.count-1
 	}
 	return dst
 }

@@ -42,7 +42,7 @@ func TestSpeechThatWaitedForDataIsHeardLateAndWhole(t *testing.T) {
 		}
 		t.Logf("%d of 1000 frames; the last came %v after it was said", heard, late)
 		if heard < 940 || late < 9*time.Second || late > 12*time.Second { // one second is made up
-			t.Error("it is not whole")
+			t.Error("frames are missing, or the delay isn't 9 to 12 s")
 		}
 	})
 }

@@ -19,24 +19,24 @@ const (
 
 // txCommand tells the transmitter what to do: KeyUp, SpeakNow, LetOut or KeyDown.
 type txCommand struct {
-	act    Act
-	stream int
-	to     Transmission
+	act          Act
+	stream       int
+	transmission Transmission
 }
 
 // transmitter is the state of what is on the air. Only the goroutine of transmit uses it.
 type transmitter struct {
-	channel  *Channel
-	on       bool
-	net      string
-	track    *track // the speech being sent; nil: silence
-	stream   int
-	draining bool // the burst has ended, and the rest of the track goes out
-	next     time.Time
-	activeAt time.Time // when there was last speech or a command
-	starved  bool      // the channel has been told that no speech comes
-	silence  []byte
-	buf      []byte
+	channel     *Channel
+	on          bool
+	net         string
+	track       *track // the speech being sent; nil: silence
+	stream      int
+	draining    bool // the burst has ended, and the rest of the track goes out
+	nextFrameAt time.Time
+	activeAt    time.Time // when there was last speech or a command
+	starved     bool      // the channel has been told that no speech comes
+	silence     []byte
+	buf         []byte
 }
 
 // transmit carries out the machine's commands and gives the Air its speech evenly, until ctx ends.
@@ -49,38 +49,38 @@ func (c *Channel) transmit(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case o := <-c.txCommands:
-			t.execute(o)
+		case cmd := <-c.txCommands:
+			t.execute(cmd)
 		case <-timer.C:
 			t.sendDue()
 		}
 		if t.on {
-			timer.Reset(time.Until(t.next))
+			timer.Reset(time.Until(t.nextFrameAt))
 		} else {
 			timer.Stop()
 		}
 	}
 }
 
-func (t *transmitter) execute(o txCommand) {
+func (t *transmitter) execute(cmd txCommand) {
 	t.activeAt, t.starved = time.Now(), false
-	switch o.act {
+	switch cmd.act {
 	case KeyUp:
-		t.key(o)
+		t.key(cmd)
 	case SpeakNow:
 		t.channel.mu.Lock()
-		t.track = t.channel.tracks[o.stream]
+		t.track = t.channel.tracks[cmd.stream]
 		t.channel.mu.Unlock()
 		if t.track != nil {
 			t.track.begin()
 		}
-		t.stream, t.draining = o.stream, false
+		t.stream, t.draining = cmd.stream, false
 	case LetOut:
-		if t.track != nil && t.stream == o.stream {
+		if t.track != nil && t.stream == cmd.stream {
 			t.track.drain()
 			t.draining = true
 		} else {
-			t.channel.post(event{kind: onDrained, stream: o.stream})
+			t.channel.post(event{kind: onDrained, stream: cmd.stream})
 		}
 	case KeyDown:
 		t.unkey()
@@ -88,39 +88,39 @@ func (t *transmitter) execute(o txCommand) {
 	}
 }
 
-func (t *transmitter) key(o txCommand) {
-	t.track, t.stream = nil, o.stream
+func (t *transmitter) key(cmd txCommand) {
+	t.track, t.stream = nil, cmd.stream
 	c := t.channel
-	if !c.deps.Nets.reserve(o.to.Route.Net, o.to.Burst, o.to.Emergency, c) {
+	if !c.deps.Nets.reserve(cmd.transmission.Route.Net, cmd.transmission.Burst, cmd.transmission.Emergency, c) {
 		t.unkey()
-		c.post(event{kind: onKeyFailed}) // another gateway sends there, or data
+		c.post(event{kind: onKeyFailed}) // another gateway or data has the net
 		return
 	}
-	if t.on && t.net != o.to.Route.Net {
+	if t.on && t.net != cmd.transmission.Route.Net {
 		c.deps.Nets.release(t.net, c)
 	}
-	t.net = o.to.Route.Net
-	err := c.air.Key(o.to)
+	t.net = cmd.transmission.Route.Net
+	err := c.air.Key(cmd.transmission)
 	if later := (Later{}); errors.As(err, &later) {
 		if !t.on {
-			t.on, t.next = true, time.Now() // keep the net reserved
+			t.on, t.nextFrameAt = true, time.Now() // keep the net reserved
 		}
 		c.post(event{kind: onKeyLater, until: later.At})
 		return
 	}
 	if err != nil {
-		h := nobodyThere
+		failure := nobodyThere
 		if !errors.Is(err, ErrNobody) {
-			h = transmitterBroken
+			failure = transmitterBroken
 			c.deps.Log.Warn("a radio's transmitter does not come on", "channel", c.cfg.Name, "error", err)
 		}
 		t.on = true // the transmitter may be on all the same, so take it off
 		t.unkey()
-		c.post(event{kind: onKeyFailed, failure: h})
+		c.post(event{kind: onKeyFailed, failure: failure})
 		return
 	}
 	if !t.on {
-		t.on, t.next = true, time.Now()
+		t.on, t.nextFrameAt = true, time.Now()
 	}
 	c.post(event{kind: onKeyed})
 }
@@ -144,7 +144,7 @@ const (
 // checkStarved checks that there is still something to send.
 func (t *transmitter) checkStarved(now time.Time) {
 	if t.track != nil {
-		if at := t.track.newest(); at.After(t.activeAt) {
+		if at := t.track.lastPacketAt(); at.After(t.activeAt) {
 			t.activeAt, t.starved = at, false
 		}
 	}
@@ -155,7 +155,7 @@ func (t *transmitter) checkStarved(now time.Time) {
 			"channel", t.channel.cfg.Name)
 		t.channel.post(event{kind: onStarved, stream: t.stream})
 		if t.track != nil {
-			t.track.forget() // after the event, so that new speech keys the transmitter again
+			t.track.resetHasSpeech() // after the event, so that new speech keys the transmitter again
 		}
 	}
 	if idle > deadAfter {
@@ -163,17 +163,17 @@ func (t *transmitter) checkStarved(now time.Time) {
 	}
 }
 
-// maxLateFrames is how many pieces are made up for after a delay of this machine. More are left out.
+// maxLateFrames is how many frames are sent to catch up after this goroutine was delayed. More are left out.
 const maxLateFrames = 5
 
-// sendDue gives the Air the pieces that are due.
+// sendDue gives the Air the frames that are due.
 func (t *transmitter) sendDue() {
-	now, every := time.Now(), t.channel.cfg.Frame
-	if now.Sub(t.next) > maxLateFrames*every {
-		t.next = now
+	now, interval := time.Now(), t.channel.cfg.Frame
+	if now.Sub(t.nextFrameAt) > maxLateFrames*interval {
+		t.nextFrameAt = now
 	}
 	t.checkStarved(now)
-	for t.on && !t.next.After(now) {
+	for t.on && !t.nextFrameAt.After(now) {
 		t.buf = t.buf[:0]
 		if t.track != nil {
 			t.buf = t.track.next(t.buf, now)
@@ -181,7 +181,7 @@ func (t *transmitter) sendDue() {
 			t.buf = append(t.buf, t.silentFrame()...)
 		}
 		t.channel.air.Send(t.buf)
-		t.next = t.next.Add(every)
+		t.nextFrameAt = t.nextFrameAt.Add(interval)
 		if t.track != nil && t.draining && t.track.done() {
 			t.track = nil
 			t.channel.post(event{kind: onDrained, stream: t.stream})
@@ -189,7 +189,7 @@ func (t *transmitter) sendDue() {
 	}
 }
 
-// silentFrame returns a piece of silence.
+// silentFrame returns a frame of silence.
 func (t *transmitter) silentFrame() []byte {
 	if t.silence == nil {
 		if f, ok := t.channel.cfg.Format.Frames(); ok {

@@ -18,9 +18,9 @@ const (
 	// silence, so it goes first, and the two don't collide.
 	pauseBeforeData = 3 * time.Second
 	// Ordinary data waits for a pause this long at most, and then goes between two talkers.
-	maxDataWait = 20 * time.Second
-	noiseAfter  = time.Minute            // a carrier that stays for longer is noise, not a talker
-	afterData   = 500 * time.Millisecond // after data's turn, waiting speech has this long to get on the air
+	maxDataWait     = 20 * time.Second
+	noiseAfter      = time.Minute            // a carrier that stays for longer is noise, not a talker
+	speechHeadStart = 500 * time.Millisecond // after data's turn, waiting speech has this long to get on the air
 )
 
 // Turn is data's time on a net. Until End, no channel of ours sends there, and nothing heard there counts as
@@ -64,8 +64,8 @@ func (s *sharedNet) due(c *dataRequest) time.Time {
 	at := c.since
 	if !c.urgent {
 		at = s.quietSince.Add(pauseBeforeData)
-		if late := c.since.Add(maxDataWait); late.Before(at) {
-			at = late
+		if deadline := c.since.Add(maxDataWait); deadline.Before(at) {
+			at = deadline
 		}
 	}
 	for _, since := range s.heard {
@@ -157,7 +157,7 @@ func (n *Nets) Busy(net string, on bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	s := n.sharedNet(net)
-	if on == !s.busySince.IsZero() {
+	if on == !s.busySince.IsZero() { // unchanged
 		return
 	}
 	if s.busySince = (time.Time{}); on {
@@ -201,9 +201,9 @@ func (t *Turn) End() {
 	}
 	s.turn = nil
 	if isClosed(t.speech) {
-		s.speechOnlyUntil = time.Now().Add(afterData)
+		s.speechOnlyUntil = time.Now().Add(speechHeadStart)
 	}
-	if len(n.others[t.net]) == 0 {
+	if len(n.remoteSenders[t.net]) == 0 {
 		n.notifyChannels(t.net, dataBurst, false, nil)
 	}
 	n.share(t.net, dataBurst, false)
@@ -236,7 +236,7 @@ func (n *Nets) grantToData(net string) {
 	if s == nil || len(s.requests) == 0 {
 		return
 	}
-	if c := s.next(time.Now()); c != nil && n.holders[net] == nil && s.turn == nil && len(n.others[net]) == 0 {
+	if c := s.next(time.Now()); c != nil && n.holders[net] == nil && s.turn == nil && len(n.remoteSenders[net]) == 0 {
 		s.requests = slices.DeleteFunc(s.requests, func(x *dataRequest) bool { return x == c })
 		c.granted = n.beginTurn(net)
 		c.wake()
@@ -245,9 +245,9 @@ func (n *Nets) grantToData(net string) {
 
 func (c *dataRequest) wake() { jobs.Poke(c.changed) }
 
-// yieldsTo reports whether speech must wait for data, which is on the air or due between two talkers. n.mu is
+// yieldsToData reports whether speech must wait for data, which is on the air or due between two talkers. n.mu is
 // held.
-func (n *Nets) yieldsTo(net string, emergency bool) bool {
+func (n *Nets) yieldsToData(net string, emergency bool) bool {
 	s := n.shared[net]
 	return s != nil && (s.turn != nil || !emergency && s.next(time.Now()) != nil)
 }

@@ -9,14 +9,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// recordedWithin is longer than a working record needs for an alert.
-const recordedWithin = 2 * time.Second
+// recordTimeout is how long an alert may wait for the record before it is announced anyway. A site with a
+// quorum is faster.
+const recordTimeout = 2 * time.Second
 
-// soundUnrecorded announces the alerts of other sites that wait here, as they do while the site has no quorum.
-func (r *Relay) soundUnrecorded(ctx context.Context) {
+// announceUnrecordedAlerts announces other sites' alerts that can't get into the record, as happens without a
+// quorum.
+func (r *Relay) announceUnrecordedAlerts(ctx context.Context) {
 	for r.cfg.Sound != nil && jobs.Pause(ctx, time.Second) {
 		r.mu.Lock()
-		ops := r.letters.Unrecorded(op.AlertChanged, r.cfg.Now().Add(-recordedWithin))
+		ops := r.letters.Unrecorded(op.AlertChanged, r.cfg.Now().Add(-recordTimeout))
 		r.mu.Unlock()
 		if len(ops) == 0 {
 			continue

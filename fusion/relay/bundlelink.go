@@ -34,7 +34,7 @@ type bundleLink struct {
 	relay   *Relay
 	border  queue.Border
 	reports reporter
-	sending sync.Mutex // guards SendBundle
+	sendMu  sync.Mutex // guards SendBundle
 }
 
 func (l *bundleLink) Profile() bearer.Profile {
@@ -43,24 +43,24 @@ func (l *bundleLink) Profile() bearer.Profile {
 	return p
 }
 
-func (l *bundleLink) put(b bearer.Bundle) error {
-	l.sending.Lock()
-	defer l.sending.Unlock()
+func (l *bundleLink) sendSerialised(b bearer.Bundle) error {
+	l.sendMu.Lock()
+	defer l.sendMu.Unlock()
 	return l.SendBundle(b)
 }
 
 func (l *bundleLink) send(x queue.Send) (err error) {
 	b := x.Bundle
 	if b.Answer == bearer.NoAnswer && bearer.IsForeign(l.Neighbour()) {
-		if b.Data, err = l.border.Export(b.Data, l.relay.node()); err != nil {
+		if b.Data, err = l.border.Export(b.Data, l.relay.nodeID()); err != nil {
 			return err // rather no link than an unprotected bundle
 		}
 	}
-	if err := l.put(b); err != nil || b.Answer == bearer.NoAnswer || !l.border.Reports {
+	if err := l.sendSerialised(b); err != nil || b.Answer == bearer.NoAnswer || !l.border.Reports {
 		return err
 	}
-	if report, due := l.reports.answered(b, l.relay.node(), l.relay.cfg.Now()); due {
-		return l.put(report)
+	if report, due := l.reports.answered(b, l.relay.nodeID(), l.relay.cfg.Now()); due {
+		return l.sendSerialised(report)
 	}
 	return nil
 }
@@ -87,16 +87,18 @@ func (l *bundleLink) handleReport(p bearer.Bundle) bool {
 	if err != nil {
 		return false // the queue will count it as malformed
 	}
-	if !b.Primary.Is(bundle.AdminRecord) || b.Primary.Destination.NodeID() != l.relay.node() {
+	if !b.Primary.Is(bundle.AdminRecord) || b.Primary.Destination.NodeID() != l.relay.nodeID() {
 		l.reports.noteRequest(p, b)
 		return false
 	}
-	l.relay.reported.add(b, l.relay.node(), l.relay.cfg.Now())
-	l.relay.running.Go(func() { // sending may wait for room, and that for what is received here
-		_ = l.put(bearer.Bundle{Answer: bearer.Taken, Transfer: p.Transfer}) // otherwise it is sent again
+	l.relay.reported.add(b, l.relay.nodeID(), l.relay.cfg.Now())
+	// In a goroutine, because sending may block until this link's receiver reads again.
+	l.relay.running.Go(func() {
+		// If this fails, the foreign node sends the report again.
+		_ = l.sendSerialised(bearer.Bundle{Answer: bearer.Taken, Transfer: p.Transfer})
 	})
 	return true
 }
 
-// node is the site's node ID.
-func (r *Relay) node() bundle.EID { return bundle.Site(r.cfg.Self) }
+// nodeID is the site's node ID.
+func (r *Relay) nodeID() bundle.EID { return bundle.Site(r.cfg.Self) }

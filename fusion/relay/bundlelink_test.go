@@ -22,31 +22,31 @@ import (
 
 // hub is a foreign node between two sites. It takes whole bundles and forwards them.
 type hub struct {
-	ends [2]*hubEnd
-	cut  int // it forwards in fragments of this many octets; 0: whole
+	ends         [2]*hubEnd
+	fragmentSize int // it forwards in fragments of this many octets; 0: whole
 	// It never confirms anything, and loses each bundle the first time and every second time after that.
-	oneWay bool
-	full   int  // so many bundles are answered "later" at first
-	torn   bool // it loses every third fragment, and others at each attempt
-	every  int  // it loses one bundle in so many; 0: none
-	byOne  bool // it handles bundles one by one
-	down   bool // it loses everything; guarded by mu
-	slow   bool // it is limited to 1 Mbit/s
-	direct bool // there is no node: the sites talk directly
+	oneWay         bool
+	refuseFirst    int  // so many bundles are answered "later" at first
+	losesFragments bool // it loses every third fragment, different ones at each attempt
+	loseEvery      int  // it loses one bundle in so many; 0: none
+	serial         bool // it handles bundles one by one
+	down           bool // it loses everything; guarded by mu
+	slow           bool // it is limited to 1 Mbit/s
+	direct         bool // there is no node: the sites talk directly
 	// It changes the primary block like ION: a CRC of 16 bits, and only 32 bits of the sequence number.
-	alters bool
+	altersLikeION bool
 
-	idle atomic.Bool // it doesn't forward to anybody yet
+	noRoutes atomic.Bool // it doesn't forward to anybody yet
 
-	mu   sync.Mutex
-	seen int
-	told map[bearer.Answer]int // answers from the sites
-	last []byte                // the last bundle that came
-	came map[bundle.ID]int     // how often each came
+	mu           sync.Mutex
+	seen         int
+	answerCounts map[bearer.Answer]int // answers from the sites
+	last         []byte                // the last bundle that came
+	attempts     map[bundle.ID]int     // how often each came
 }
 
-// taken counts the bundles that came.
-func (h *hub) taken() int {
+// bundlesSeen counts the bundles that came.
+func (h *hub) bundlesSeen() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.seen
@@ -54,17 +54,17 @@ func (h *hub) taken() int {
 
 // hubEnd is the link of one site with the hub.
 type hubEnd struct {
-	h       *hub
+	hub     *hub
 	carries fusion.Site
 	other   *hubEnd
 	number  uint64
 	events  chan bearer.Bundle
-	todo    chan bearer.Bundle // for byOne
+	backlog chan bearer.Bundle // for a serial hub
 	done    chan struct{}
 	once    sync.Once
 }
 
-func (p *pair) connectHub(h *hub) { h.connect(p.d[0], p.d[1]) }
+func (p *pair) connectHub(h *hub) { h.connect(p.relays[0], p.relays[1]) }
 
 func (h *hub) connect(sites ...*relay.Relay) {
 	h.open()
@@ -74,12 +74,12 @@ func (h *hub) connect(sites ...*relay.Relay) {
 }
 
 func (h *hub) open() {
-	h.told, h.came = make(map[bearer.Answer]int), make(map[bundle.ID]int)
+	h.answerCounts, h.attempts = make(map[bearer.Answer]int), make(map[bundle.ID]int)
 	for i := range h.ends {
-		h.ends[i] = &hubEnd{h: h, carries: fusion.Site(2 - i), events: make(chan bearer.Bundle, 4096), todo: make(chan bearer.Bundle, 4096), done: make(chan struct{})}
+		h.ends[i] = &hubEnd{hub: h, carries: fusion.Site(2 - i), events: make(chan bearer.Bundle, 4096), backlog: make(chan bearer.Bundle, 4096), done: make(chan struct{})}
 	}
 	for i, e := range h.ends {
-		if e.other = h.ends[1-i]; h.byOne {
+		if e.other = h.ends[1-i]; h.serial {
 			go e.work()
 		}
 	}
@@ -90,21 +90,21 @@ func (e *hubEnd) Clear() bool           { return true }
 func (e *hubEnd) Done() <-chan struct{} { return e.done }
 func (e *hubEnd) Close(string)          { e.once.Do(func() { close(e.done) }) }
 func (e *hubEnd) Neighbour() fusion.Site {
-	if e.h.direct {
+	if e.hub.direct {
 		return e.carries
 	}
 	return bearer.ForeignNeighbour("ipn:5001.0")
 }
 
 func (e *hubEnd) Carries() []fusion.Site {
-	if e.h.direct || e.h.idle.Load() {
+	if e.hub.direct || e.hub.noRoutes.Load() {
 		return nil
 	}
 	return []fusion.Site{e.carries}
 }
 
 func (e *hubEnd) Profile() bearer.Profile {
-	return bearer.Profile{Name: "hub", Rate: 1_000_000, Frame: 1 << 20, Lowest: fusion.Routine, OneWay: e.h.oneWay}
+	return bearer.Profile{Name: "hub", Rate: 1_000_000, Frame: 1 << 20, Lowest: fusion.Routine, OneWay: e.hub.oneWay}
 }
 
 func (e *hubEnd) SendBundle(p bearer.Bundle) error {
@@ -113,32 +113,32 @@ func (e *hubEnd) SendBundle(p bearer.Bundle) error {
 		return errors.New("over")
 	default:
 	}
-	h := e.h
+	h := e.hub
 	if h.slow {
 		time.Sleep(time.Duration(len(p.Data)) * 8 * time.Microsecond)
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if p.Answer != bearer.NoAnswer {
-		h.told[p.Answer]++
+		h.answerCounts[p.Answer]++
 		return nil
 	}
 	h.seen++
 	h.last = bytes.Clone(p.Data)
-	if h.byOne {
-		e.todo <- bearer.Bundle{Transfer: p.Transfer, Data: h.last}
+	if h.serial {
+		e.backlog <- bearer.Bundle{Transfer: p.Transfer, Data: h.last}
 		return nil
 	}
 	switch {
-	case h.seen <= h.full:
+	case h.seen <= h.refuseFirst:
 		e.events <- bearer.Bundle{Answer: bearer.Later, Transfer: p.Transfer}
 		return nil
 	case !h.oneWay:
 		e.events <- bearer.Bundle{Answer: bearer.Taken, Transfer: p.Transfer}
-	case h.every == 0 && h.attempt(h.last)%2 == 1:
+	case h.loseEvery == 0 && h.attempt(h.last)%2 == 1:
 		return nil
 	}
-	if h.down || h.every > 0 && h.seen%h.every == 0 {
+	if h.down || h.loseEvery > 0 && h.seen%h.loseEvery == 0 {
 		return nil
 	}
 	return e.other.deliver(h.last)
@@ -152,8 +152,8 @@ func (h *hub) attempt(data []byte) int {
 	}
 	// Acknowledgements are written anew each time.
 	id := bundle.ID{Source: b.Primary.Source, Created: bundle.Timestamp{Seq: b.Primary.Created.Seq}}
-	h.came[id]++
-	return h.came[id]
+	h.attempts[id]++
+	return h.attempts[id]
 }
 
 func everyThirdLost(fragments [][]byte, attempt int) (left [][]byte) {
@@ -169,11 +169,11 @@ func everyThirdLost(fragments [][]byte, attempt int) (left [][]byte) {
 func (e *hubEnd) work() {
 	for {
 		select {
-		case p := <-e.todo:
+		case p := <-e.backlog:
 			time.Sleep(50 * time.Millisecond)
-			e.h.mu.Lock()
+			e.hub.mu.Lock()
 			err := e.other.deliver(p.Data)
-			e.h.mu.Unlock()
+			e.hub.mu.Unlock()
 			if err != nil {
 				return
 			}
@@ -188,7 +188,7 @@ func (e *hubEnd) work() {
 func (h *hub) answers(k bearer.Answer) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.told[k]
+	return h.answerCounts[k]
 }
 
 func (h *hub) setDown(yes bool) {
@@ -199,7 +199,7 @@ func (h *hub) setDown(yes bool) {
 
 // deliver forwards a bundle to a site. The caller holds mu.
 func (e *hubEnd) deliver(data []byte) error {
-	if e.h.alters {
+	if e.hub.altersLikeION {
 		b, err := bundle.Decode(data, bundle.Limits{})
 		if err != nil {
 			return err
@@ -210,12 +210,12 @@ func (e *hubEnd) deliver(data []byte) error {
 		}
 	}
 	all := [][]byte{data}
-	if e.h.cut > 0 {
+	if e.hub.fragmentSize > 0 {
 		b, err := bundle.Decode(data, bundle.Limits{})
 		if err != nil {
 			return err
 		}
-		parts, err := b.Fragments(e.h.cut)
+		parts, err := b.Fragments(e.hub.fragmentSize)
 		if err != nil {
 			return err
 		}
@@ -228,8 +228,8 @@ func (e *hubEnd) deliver(data []byte) error {
 			all = append(all, raw)
 		}
 	}
-	if e.h.torn {
-		all = everyThirdLost(all, e.h.attempt(data))
+	if e.hub.losesFragments {
+		all = everyThirdLost(all, e.hub.attempt(data))
 	}
 	for _, raw := range all {
 		e.number++
@@ -249,12 +249,13 @@ func (e *hubEnd) ReceiveBundle(ctx context.Context) (bearer.Bundle, error) {
 	}
 }
 
+// wantAll checks that site 2 has n messages, and that site 1 has all acknowledgements through the hub.
 func (p *pair) wantAll(t *testing.T, n int) {
 	t.Helper()
-	if got := p.r[1].texts(t); len(got) != n {
+	if got := p.records[1].texts(t); len(got) != n {
 		t.Errorf("%d messages of %d", len(got), n)
 	}
-	st, err := p.d[0].Status()
+	st, err := p.relays[0].Status()
 	if err != nil || st[0].Waiting != 0 || len(st[0].Links) != 1 || !st[0].Links[0].Others {
 		t.Errorf("%+v, %v", st, err)
 	}
@@ -267,16 +268,16 @@ func TestANodeOfOthersCarriesBetweenTwoSites(t *testing.T) {
 		wait time.Duration
 	}{
 		{"whole bundles", &hub{}, 20 * time.Second},
-		{"it is full at first", &hub{full: 5}, 10 * time.Minute},
-		{"it cuts them", &hub{cut: 250}, 20 * time.Second},
+		{"it is full at first", &hub{refuseFirst: 5}, 10 * time.Minute},
+		{"it cuts them", &hub{fragmentSize: 250}, 20 * time.Second},
 		{"it says nothing, and loses much", &hub{oneWay: true}, time.Hour},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				p := start(t)
+				p := startPair(t)
 				p.connectHub(c.hub)
 				for i := range 30 {
-					p.r[0].do(t, command.MessagePost, post(i))
+					p.records[0].do(t, command.MessagePost, numberedMessage(i))
 				}
 				time.Sleep(c.wait)
 				p.wantAll(t, 30)
@@ -287,16 +288,16 @@ func TestANodeOfOthersCarriesBetweenTwoSites(t *testing.T) {
 
 func TestFlashPassesTwoHundredMessagesAtASlowNodeOfOthers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t), &hub{byOne: true}
+		p, h := startPair(t), &hub{serial: true}
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
 		for range 200 {
-			p.r[0].do(t, command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: strings.Repeat("汛情", 800), Precedence: fusion.Routine})
+			p.records[0].do(t, command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: strings.Repeat("汛情", 800), Precedence: fusion.Routine})
 		}
 		time.Sleep(time.Second)
-		flash := p.r[0].do(t, command.MessagePost, post(int(fusion.Flash)))
+		flash := p.records[0].do(t, command.MessagePost, numberedMessage(int(fusion.Flash)))
 		time.Sleep(1500 * time.Millisecond)
-		if got := p.r[1].texts(t); got[flash] == "" {
+		if got := p.records[1].texts(t); got[flash] == "" {
 			t.Errorf("flash waits behind %d others", len(got))
 		}
 		time.Sleep(time.Minute)
@@ -309,11 +310,11 @@ func TestFlashPassesTwoHundredMessagesAtASlowNodeOfOthers(t *testing.T) {
 
 func TestANodeOfOthersIsToldHowUrgentABundleIs(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t), &hub{}
+		p, h := startPair(t), &hub{}
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
-		p.r[1].setCutOff(true) // it doesn't acknowledge, so the last bundle is ours
-		p.r[0].do(t, command.MessagePost, post(int(fusion.Flash)))
+		p.records[1].setNoQuorum(true) // site 2 doesn't acknowledge, so the hub's last bundle is the message
+		p.records[0].do(t, command.MessagePost, numberedMessage(int(fusion.Flash)))
 		time.Sleep(time.Second)
 		h.mu.Lock()
 		last := h.last
@@ -322,6 +323,7 @@ func TestANodeOfOthersIsToldHowUrgentABundleIs(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		// The block is the CBOR array [1, 2, 160, 0]: see Bundle.SetQoS.
 		if q := b.First(bundle.QoSBlock); q == nil || !bytes.Equal(q.Data, []byte{0x84, 1, 2, 0x18, 160, 0}) || b.Precedence() != fusion.Flash {
 			t.Errorf("%+v", b.Blocks)
 		}
@@ -330,27 +332,27 @@ func TestANodeOfOthersIsToldHowUrgentABundleIs(t *testing.T) {
 
 func TestWhatIsNotInTheRecordIsNotAcknowledgedToANodeOfOthers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t), &hub{}
+		p, h := startPair(t), &hub{}
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
 		before := h.answers(bearer.Taken)
-		p.r[1].setCutOff(true)
-		p.r[0].do(t, command.MessagePost, post(1))
+		p.records[1].setNoQuorum(true)
+		p.records[0].do(t, command.MessagePost, numberedMessage(1))
 		time.Sleep(30 * time.Second)
 		if n := h.answers(bearer.Taken) - before; n != 0 {
-			t.Errorf("%d are acknowledged without a quorum", n)
+			t.Errorf("%d bundles are acknowledged without a quorum", n)
 		}
-		p.r[1].setCutOff(false)
+		p.records[1].setNoQuorum(false)
 		time.Sleep(30 * time.Second)
 		if n := h.answers(bearer.Taken) - before; n == 0 {
-			t.Error("nothing is acknowledged")
+			t.Error("nothing is acknowledged after the quorum is back")
 		}
 	})
 }
 
 func TestWhatANodeOfOthersSendsThatIsNoneOfOursIsRefused(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t), &hub{}
+		p, h := startPair(t), &hub{}
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
 		other, err := bundle.New(bundle.Primary{Destination: bundle.IPN(1, 7), Source: bundle.IPN(5001, 7), Lifetime: 1000}, []byte("hello")).Append(nil)
@@ -367,9 +369,9 @@ func TestWhatANodeOfOthersSendsThatIsNoneOfOursIsRefused(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		if n := h.answers(bearer.Refused); n != 2 {
-			t.Errorf("%d are refused", n)
+			t.Errorf("%d bundles are refused, want 2", n)
 		}
-		rejected, _ := p.d[0].Rejected()
+		rejected, _ := p.relays[0].Rejected()
 		if rejected["bundle_unknown"] != 1 || rejected["bundle_for_no_one"] != 1 {
 			t.Error(fmt.Sprint(rejected))
 		}

@@ -10,11 +10,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Selection chooses what of everything that a site is owed goes into an export.
+// Selection filters an export. Each method reports whether to include an item.
 type Selection interface {
 	Letter(x queue.Letter) bool               // a higher Mark replaces a lower one
 	Content(hash queue.Hash, size int64) bool // an attachment or a recording
-	// What we lack from that site: 0: nothing, otherwise a number that changes with it.
+	// Lacks is for the list of contents that we lack from that site. mark is its hash, or 0 if it is empty.
 	Lacks(mark uint64) bool
 }
 
@@ -25,14 +25,14 @@ func (selectAll) Letter(queue.Letter) bool       { return true }
 func (selectAll) Content(queue.Hash, int64) bool { return true }
 func (selectAll) Lacks(uint64) bool              { return true }
 
-// Export calls each with every bundle that a site is owed, to be carried there without a link. It stays owed
-// until it is acknowledged.
-func (r *Relay) Export(ctx context.Context, to fusion.Site, each func(bundle []byte) error) error {
-	return r.ExportSome(ctx, to, selectAll{}, each)
+// Export calls emit with every bundle that a site is owed, to be carried there without a link. A bundle stays
+// owed until it is acknowledged.
+func (r *Relay) Export(ctx context.Context, to fusion.Site, emit func(bundle []byte) error) error {
+	return r.ExportSome(ctx, to, selectAll{}, emit)
 }
 
 // ExportSome is Export for a selection.
-func (r *Relay) ExportSome(ctx context.Context, to fusion.Site, part Selection, each func(bundle []byte) error) error {
+func (r *Relay) ExportSome(ctx context.Context, to fusion.Site, selection Selection, emit func(bundle []byte) error) error {
 	if err := r.sync(); err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (r *Relay) ExportSome(ctx context.Context, to fusion.Site, part Selection, 
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if !part.Letter(x) {
+		if !selection.Letter(x) {
 			continue
 		}
 		k := x.Key
@@ -56,13 +56,13 @@ func (r *Relay) ExportSome(ctx context.Context, to fusion.Site, part Selection, 
 		data, err := r.letters.Bundle(k)
 		r.mu.Unlock()
 		if err == nil && data != nil {
-			err = each(data)
+			err = emit(data)
 		}
 		if err != nil {
 			return fmt.Errorf("export for site %d: %w", to, err)
 		}
 	}
-	if err := r.exportContents(ctx, to, keys, part, each); err != nil {
+	if err := r.exportContents(ctx, to, keys, selection, emit); err != nil {
 		return fmt.Errorf("export contents for site %d: %w", to, err)
 	}
 	return nil
@@ -70,8 +70,8 @@ func (r *Relay) ExportSome(ctx context.Context, to fusion.Site, part Selection, 
 
 // Imported is the result of an import.
 type Imported struct {
-	Taken    int            `json:"taken"` // new in the record
-	Known    int            `json:"known"`
+	Taken    int            `json:"taken"`              // new in the record
+	Known    int            `json:"known"`              // in the record already
 	Contents int            `json:"contents,omitempty"` // attachments and recordings that are complete now
 	Rejected map[string]int `json:"rejected,omitempty"` // by reason
 }
@@ -88,7 +88,7 @@ func (r *Relay) Import(ctx context.Context, from fusion.Site, bundles [][]byte) 
 	if err := r.sync(); err != nil {
 		return out, err
 	}
-	bundles, contents := r.importContents(bundles, &out)
+	bundles, contents := r.splitContents(bundles, &out)
 	for len(bundles) > 0 {
 		n, octets := 0, 0
 		for n < len(bundles) && n < state.MaxLetters && (n == 0 || octets+len(bundles[n]) <= importOctets) {
@@ -106,6 +106,7 @@ func (r *Relay) Import(ctx context.Context, from fusion.Site, bundles [][]byte) 
 	return out, nil
 }
 
+// importSome proposes a batch of letters until the record has all of them. Only the first try is counted.
 func (r *Relay) importSome(ctx context.Context, from fusion.Site, bundles [][]byte, out *Imported) error {
 	taken := 0
 	for try := range importTries {
@@ -125,11 +126,11 @@ func (r *Relay) importSome(ctx context.Context, from fusion.Site, bundles [][]by
 				taking.Letters = append(taking.Letters, x.Letter)
 			}
 		}
-		all := len(taking.Letters)
+		total := len(taking.Letters)
 		taking.Letters = r.keepSketches(taking.Letters)
 		if try == 0 {
-			if waits := all - len(taking.Letters); waits > 0 {
-				out.Rejected["sketch_not_kept"] += waits
+			if dropped := total - len(taking.Letters); dropped > 0 {
+				out.Rejected["sketch_not_kept"] += dropped
 			}
 			out.Known += known
 			taken = len(taking.Letters)

@@ -38,15 +38,15 @@ type missingContent struct {
 
 const (
 	exportPieceSize       = 256 << 10
-	maxExportOctets       = 4 << 30       // octets of contents in one export
-	maxMissingListed      = maxConsidered // missing contents in one list
-	contentBundleLifetime = 366 * 24 * 3600 * 1000
+	maxExportOctets       = 4 << 30                // octets of contents in one export
+	maxMissingListed      = maxConsidered          // missing contents in one list
+	contentBundleLifetime = 366 * 24 * 3600 * 1000 // ms
 	maxContentBundle      = exportPieceSize + 1<<10
 )
 
 // exportContents adds contents to an export: those that the exported ops name, and those that the site has
 // said it lacks. It also adds the list of what we lack from that site.
-func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue.Key, part Selection, each func([]byte) error) error {
+func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue.Key, selection Selection, emit func([]byte) error) error {
 	if r.cfg.Files == nil {
 		return nil
 	}
@@ -59,44 +59,44 @@ func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue
 		if err != nil {
 			return err
 		}
-		return each(data)
+		return emit(data)
 	}
-	if part.Lacks(hashOfList(lacks)) {
+	if selection.Lacks(hashOfList(lacks)) {
 		if err := write(contentPayload{Lacks: lacks}, 0); err != nil {
 			return err
 		}
 	}
-	list, err := r.namedBy(owed)
+	list, err := r.referencedBy(owed)
 	if err != nil {
 		return err
 	}
 	r.mu.Lock()
-	list = append(list, r.fetch.byHand[to]...)
+	list = append(list, r.fetch.lackedByPeers[to]...)
 	r.mu.Unlock()
 	done := make(map[queue.Hash]bool)
-	left, n := int64(maxExportOctets), uint64(0)
+	budget, n := int64(maxExportOctets), uint64(0)
 	for _, x := range list {
-		if done[x.Hash] || x.Size > left || !part.Content(x.Hash, x.Size) {
+		if done[x.Hash] || x.Size > budget || !selection.Content(x.Hash, x.Size) {
 			continue
 		}
 		done[x.Hash] = true
-		for at := int64(0); at < x.Size; {
-			data, err := r.readAt(ctx, nameOf(x.Hash), at, int(min(exportPieceSize, x.Size-at)))
+		for offset := int64(0); offset < x.Size; {
+			data, err := r.readAt(ctx, nameOf(x.Hash), offset, int(min(exportPieceSize, x.Size-offset)))
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
 			if err != nil { // skip it; the other site can go on from what was written
-				if fusion.FaultOf(err) != fusion.NotFound { // it isn't here any more, or not yet
-					r.log.WarnContext(ctx, "a content for another site cannot be read", "content", nameOf(x.Hash), "at", at, "error", err)
+				if fusion.FaultOf(err) != fusion.NotFound { // NotFound is normal: it was deleted, or hasn't come yet
+					r.log.WarnContext(ctx, "a content for another site cannot be read", "content", nameOf(x.Hash), "at", offset, "error", err)
 				}
 				break
 			}
 			n++
-			if err := write(contentPayload{Hash: x.Hash, Size: x.Size, Offset: at, Data: data}, n); err != nil {
+			if err := write(contentPayload{Hash: x.Hash, Size: x.Size, Offset: offset, Data: data}, n); err != nil {
 				return err
 			}
-			at += int64(len(data))
-			left -= int64(len(data))
+			offset += int64(len(data))
+			budget -= int64(len(data))
 		}
 	}
 	return nil
@@ -125,18 +125,18 @@ func (r *Relay) contentBundle(to fusion.Site, c contentPayload, n uint64) ([]byt
 	return bundle.New(p, payload).Append(nil)
 }
 
-// missingFrom lists what we lack from a site, as far as one bundle can say it.
-func (r *Relay) missingFrom(of fusion.Site) (list []missingContent, err error) {
-	var q missing
+// missingFrom lists the contents that we lack from a site, as many as fit into one bundle.
+func (r *Relay) missingFrom(site fusion.Site) (list []missingContent, err error) {
+	var q missingList
 	err = r.cfg.Record.View(func(v *state.View) error {
 		return v.EachContent(func(x state.Content) bool {
-			if x.From == of && !x.Gone {
+			if x.From == site && !x.Gone {
 				q.add(x)
 			}
 			return true
 		})
 	})
-	for _, x := range q.first() {
+	for _, x := range q.mostUrgent() {
 		if h, ok := hashOf(x.Hash); ok {
 			list = append(list, missingContent{h, x.Size})
 		}
@@ -144,8 +144,8 @@ func (r *Relay) missingFrom(of fusion.Site) (list []missingContent, err error) {
 	return list, err
 }
 
-// namedBy lists the contents that ops name, in order.
-func (r *Relay) namedBy(owed []queue.Key) (list []missingContent, err error) {
+// referencedBy lists the contents that ops refer to, in order.
+func (r *Relay) referencedBy(owed []queue.Key) (list []missingContent, err error) {
 	err = r.cfg.Record.View(func(v *state.View) error {
 		for _, k := range owed {
 			if k.Kind != op.OpLetter || k.Author != r.cfg.Self {
@@ -187,8 +187,8 @@ func (b *contentImport) close() error {
 	return errors.Join(errs...)
 }
 
-// isContents reports whether a bundle belongs to the content service, and decodes it.
-func isContents(data []byte) (c contentPayload, is bool, err error) {
+// decodeContentBundle reports whether a bundle belongs to the content service, and decodes it.
+func decodeContentBundle(data []byte) (c contentPayload, ok bool, err error) {
 	b, err := bundle.Decode(data, bundle.Limits{Octets: max(maxContentBundle, op.MaxLetter+1<<10)})
 	if err != nil || !b.Primary.Destination.IsIPN() || b.Primary.Destination.Service() != contentService {
 		return c, false, nil // malformed bundles are counted with the letters
@@ -201,16 +201,17 @@ func isContents(data []byte) (c contentPayload, is bool, err error) {
 	return c, true, err
 }
 
-// store stores octets that are missing and continue what is here. Fresh means that something was new.
-func (b *contentImport) store(from fusion.Site, c contentPayload) (fresh bool, err error) {
+// store appends a payload's new octets to their content, and reports whether there were any. A payload
+// without data is the sender's list of missing contents.
+func (b *contentImport) store(from fusion.Site, c contentPayload) (progressed bool, err error) {
 	if len(c.Data) == 0 {
 		b.relay.mu.Lock()
 		defer b.relay.mu.Unlock()
-		b.relay.fetch.byHand[from] = c.Lacks
+		b.relay.fetch.lackedByPeers[from] = c.Lacks
 		return false, nil
 	}
 	name := nameOf(c.Hash)
-	if x, there, err := b.relay.content(name); err != nil || !there || x.Size != c.Size {
+	if x, found, err := b.relay.awaitedContent(name); err != nil || !found || x.Size != c.Size {
 		return false, err
 	}
 	part := b.parts[c.Hash]
@@ -220,7 +221,7 @@ func (b *contentImport) store(from fusion.Site, c contentPayload) (fresh bool, e
 		}
 		if part, err = b.relay.cfg.Files.Receive(name, c.Size); err != nil {
 			if fusion.FaultOf(err) == fusion.Busy {
-				err = nil // a link is just bringing it
+				err = nil // a link is downloading it now
 			}
 			return false, err
 		}
@@ -238,16 +239,16 @@ func (b *contentImport) store(from fusion.Site, c contentPayload) (fresh bool, e
 	return true, errors.Join(err, part.Close())
 }
 
-func (r *Relay) content(name string) (x state.Content, there bool, err error) {
+func (r *Relay) awaitedContent(name string) (x state.Content, found bool, err error) {
 	return state.Get(r.cfg.Record, (*state.View).Content, name)
 }
 
-// importContents separates the contents from the other bundles of a file.
-func (r *Relay) importContents(bundles [][]byte, out *Imported) (letters [][]byte, contents []contentPayload) {
+// splitContents separates the contents from the other bundles of a file.
+func (r *Relay) splitContents(bundles [][]byte, out *Imported) (letters [][]byte, contents []contentPayload) {
 	for _, data := range bundles {
-		c, is, err := isContents(data)
+		c, ok, err := decodeContentBundle(data)
 		switch {
-		case !is:
+		case !ok:
 			letters = append(letters, data)
 		case err != nil || r.cfg.Files == nil:
 			out.Rejected["content_malformed"]++
@@ -262,21 +263,21 @@ func (r *Relay) importContents(bundles [][]byte, out *Imported) (letters [][]byt
 func (r *Relay) takeContents(ctx context.Context, from fusion.Site, contents []contentPayload, out *Imported) error {
 	b := &contentImport{relay: r, parts: make(map[queue.Hash]Part)}
 	touched := make(map[queue.Hash]bool)
-	var failed error
+	var storeErr error
 	for _, c := range contents {
-		fresh, err := b.store(from, c)
+		progressed, err := b.store(from, c)
 		if fusion.ReasonOf(err) == "hash_mismatch" {
 			out.Rejected["hash_mismatch"]++
 			continue
 		}
-		if failed = err; err != nil {
+		if storeErr = err; err != nil {
 			break
 		}
-		if fresh {
+		if progressed {
 			touched[c.Hash] = true
 		}
 	}
-	if err := errors.Join(failed, b.close()); err != nil {
+	if err := errors.Join(storeErr, b.close()); err != nil {
 		return err
 	}
 	for _, h := range slices.SortedFunc(maps.Keys(touched), func(a, b queue.Hash) int { return slices.Compare(a[:], b[:]) }) {

@@ -8,18 +8,18 @@ import (
 )
 
 func FuzzCarriedContents(f *testing.F) {
-	d := New(Config{Self: 1, Now: func() time.Time { return time.UnixMilli(1_800_000_000_000) }})
+	r := New(Config{Self: 1, Now: func() time.Time { return time.UnixMilli(1_800_000_000_000) }})
 	for i, c := range []contentPayload{{Hash: queue.Hash{1}, Size: 10, Offset: 5, Data: []byte("speech")[:5]},
 		{Lacks: []missingContent{{queue.Hash{2}, 9}}}, {}} {
-		data, err := d.contentBundle(2, c, uint64(i))
+		data, err := r.contentBundle(2, c, uint64(i))
 		if err != nil {
 			f.Fatal(err)
 		}
 		f.Add(data)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		c, is, err := isContents(data)
-		if is && err == nil && (c.Offset < 0 || c.Offset+int64(len(c.Data)) > c.Size) {
+		c, ok, err := decodeContentBundle(data)
+		if ok && err == nil && (c.Offset < 0 || c.Offset+int64(len(c.Data)) > c.Size) {
 			t.Fatalf("%+v", c)
 		}
 	})

@@ -44,26 +44,26 @@ type Part interface {
 const (
 	maxFetched         = 16 // contents that are fetched at once
 	progressEvery      = 5 * time.Second
-	retryAfter         = 30 * time.Second
+	fetchRetryAfter    = 30 * time.Second
 	mismatchRetryAfter = 10 * time.Minute
-	stalledFor         = time.Minute // how long another node may make no progress
+	stallTimeout       = time.Minute // how long another node may make no progress
 	readTimeout        = 20 * time.Second
-	// spokenGrace is how long a recording of another site isn't requested: a site that heard the burst live
+	// recordingGrace is how long a recording of another site isn't requested: a site that heard the burst live
 	// will soon have its own.
-	spokenGrace = 10 * time.Second
+	recordingGrace = 10 * time.Second
 )
 
-// fetchState is the state of the contents that this node fetches. What isn't guarded belongs to its
-// goroutine.
+// fetchState is the state of the contents that this node fetches. Fields that no lock guards belong to the
+// goroutine of fetchAll.
 type fetchState struct {
-	kick chan struct{}
+	wake chan struct{}
 
-	pieces  []queue.Piece          // guarded by Relay.mu
-	octets  int                    // their octets; guarded by Relay.mu
-	forward map[queue.Hash]forward // guarded by Relay.mu
-	here    map[string]bool        // contents whose arrival is being proposed; guarded by Relay.mu
+	pieces    []queue.Piece          // guarded by Relay.mu
+	octets    int                    // their octets; guarded by Relay.mu
+	forward   map[queue.Hash]forward // guarded by Relay.mu
+	proposing map[string]bool        // contents whose arrival is being proposed; guarded by Relay.mu
 	// What sites lack, according to files that were carried by hand; guarded by Relay.mu.
-	byHand map[fusion.Site][]missingContent
+	lackedByPeers map[fusion.Site][]missingContent
 
 	parts      map[queue.Hash]Part
 	retryAt    map[queue.Hash]time.Time // contents that couldn't be stored: not requested before this time
@@ -75,23 +75,23 @@ type fetchState struct {
 
 // stall is another node's progress with the contents of a site.
 type stall struct {
-	missing  int64     // missing octets, and one for each content
+	missing  int64     // missing octets, plus one for each content
 	since    time.Time // since when they haven't decreased
 	timedOut bool      // it took too long: this node fetches them too
 }
 
 func newFetchState() fetchState {
-	return fetchState{kick: make(chan struct{}, 1), forward: make(map[queue.Hash]forward), here: make(map[string]bool),
-		byHand: make(map[fusion.Site][]missingContent),
-		parts:  make(map[queue.Hash]Part), retryAt: make(map[queue.Hash]time.Time), stalls: make(map[fusion.Site]stall)}
+	return fetchState{wake: make(chan struct{}, 1), forward: make(map[queue.Hash]forward), proposing: make(map[string]bool),
+		lackedByPeers: make(map[fusion.Site][]missingContent),
+		parts:         make(map[queue.Hash]Part), retryAt: make(map[queue.Hash]time.Time), stalls: make(map[fusion.Site]stall)}
 }
 
-const prefix = "sha256:"
+const hashPrefix = "sha256:"
 
-func nameOf(h queue.Hash) string { return prefix + hex.EncodeToString(h[:]) }
+func nameOf(h queue.Hash) string { return hashPrefix + hex.EncodeToString(h[:]) }
 
 func hashOf(name string) (h queue.Hash, ok bool) {
-	b, err := hex.DecodeString(strings.TrimPrefix(name, prefix))
+	b, err := hex.DecodeString(strings.TrimPrefix(name, hashPrefix))
 	if err != nil || len(b) != len(h) {
 		return h, false
 	}
@@ -108,7 +108,7 @@ func (r *Relay) onContent(x queue.Output) {
 		r.fetch.pieces = append(r.fetch.pieces, x)
 		r.fetch.octets += len(x.Data)
 		r.noteProgress(x.Want.Hash)
-		jobs.Poke(r.fetch.kick)
+		jobs.Poke(r.fetch.wake)
 	case queue.Asked:
 		r.fetchForNeighbour(x.Want)
 	case queue.Lost:
@@ -153,7 +153,7 @@ func (r *Relay) readAt(ctx context.Context, name string, at int64, n int) ([]byt
 // isRecording reports whether a content is a recording.
 func (r *Relay) isRecording(name string) bool {
 	yes, err := state.Look(r.cfg.Record, func(v *state.View) (bool, error) { return v.Recording(name) })
-	return yes && err == nil // after an error, it isn't slowed down
+	return yes && err == nil // after an error, the content isn't throttled as a recording
 }
 
 // expected reports whether the record says that the site has a content, or soon will. Then it is worth asking
@@ -169,7 +169,7 @@ func (r *Relay) noteGone(w queue.Want) {
 	r.mu.Lock()
 	delete(r.fetch.forward, w.Hash)
 	r.mu.Unlock()
-	_, awaited, err := r.content(nameOf(w.Hash))
+	_, awaited, err := r.awaitedContent(nameOf(w.Hash))
 	if err == nil && awaited {
 		err = r.commit(r.runCtx(), &queue.Proposal{Type: command.ContentGone, Payload: state.ContentKey{Hash: nameOf(w.Hash)}})
 	}
@@ -201,7 +201,7 @@ func (r *Relay) fetchAll(ctx context.Context) {
 				r.stopFetching(h)
 			}
 			return
-		case <-r.fetch.kick:
+		case <-r.fetch.wake:
 			continue
 		case <-tick.C:
 		}
@@ -262,7 +262,7 @@ func (r *Relay) commitContent(h queue.Hash, part Part) error {
 // postpone postpones a content that couldn't be stored. One with a wrong hash would only come again with the
 // same error, so it waits longer.
 func (r *Relay) postpone(h queue.Hash, err error) {
-	wait := retryAfter
+	wait := fetchRetryAfter
 	if fusion.ReasonOf(err) == "hash_mismatch" {
 		wait = mismatchRetryAfter
 	}
@@ -287,14 +287,14 @@ func (r *Relay) requestMissing(ctx context.Context, proposing *sync.WaitGroup) e
 		return nil
 	}
 	maps.DeleteFunc(r.fetch.retryAt, func(_ queue.Hash, t time.Time) bool { return !now.Before(t) })
-	list, here, err := r.lacking()
+	list, unrecorded, err := r.fetchable()
 	if err != nil {
 		return err
 	}
-	for _, name := range here {
+	for _, name := range unrecorded {
 		r.mu.Lock()
-		busy := r.fetch.here[name]
-		r.fetch.here[name] = true
+		busy := r.fetch.proposing[name]
+		r.fetch.proposing[name] = true
 		r.mu.Unlock()
 		if !busy {
 			proposing.Go(func() { r.proposeHere(ctx, name) })
@@ -362,36 +362,36 @@ func (r *Relay) open(ctx context.Context, w *queue.Want) bool {
 	return true
 }
 
-// lacking lists what this node can fetch now: the most urgent first, then what has waited longest, then what
-// neighbours have requested. Here lists contents that are on the disk, but not in the record yet.
-func (r *Relay) lacking() (list []queue.Want, here []string, err error) {
+// fetchable lists what this node can fetch now: the most urgent first, then what has waited longest, then what
+// neighbours have requested. unrecorded lists contents that are on the disk, but not in the record yet.
+func (r *Relay) fetchable() (list []queue.Want, unrecorded []string, err error) {
 	a, err := r.awaited()
 	if err != nil {
 		return nil, nil, err
 	}
-	left := r.leftToOthers(a.missing)
-	var first []state.Content
-	for s, q := range a.of {
-		if !left[s] {
-			first = append(first, q.first()...)
+	delegated := r.leftToOthers(a.missing)
+	var candidates []state.Content
+	for s, q := range a.bySite {
+		if !delegated[s] {
+			candidates = append(candidates, q.mostUrgent()...)
 		}
 	}
-	slices.SortFunc(first, func(a, b state.Content) int { return cmp.Or(byUrgency(a, b), cmp.Compare(a.Hash, b.Hash)) })
+	slices.SortFunc(candidates, func(a, b state.Content) int { return cmp.Or(byUrgency(a, b), cmp.Compare(a.Hash, b.Hash)) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, x := range first {
+	for _, x := range candidates {
 		h, ok := hashOf(x.Hash)
 		w := queue.Want{Hash: h, Size: x.Size, From: x.From, Precedence: x.Precedence}
 		switch m := r.letters.Machine(); {
-		case !ok || !m.Reaches(x.From, x.Precedence):
-		case len(first) > maxFetched && !m.Brings(w): // nobody has it now, so another one takes its turn
-			r.fetch.retryAt[h] = r.cfg.Now().Add(retryAfter)
+		case !ok || !m.Reaches(x.From, x.Precedence): // no link can bring it
+		case len(candidates) > maxFetched && !m.Brings(w): // unavailable now: make room for other contents
+			r.fetch.retryAt[h] = r.cfg.Now().Add(fetchRetryAfter)
 		default:
 			list = append(list, w)
 		}
 	}
-	list = append(list, r.forwards(a.asked, left)...)
-	return list, a.here, nil
+	list = append(list, r.forwards(a.wantedByNeighbours, delegated)...)
+	return list, a.unrecorded, nil
 }
 
 // leftToOthers returns the sites whose contents are left to another node, as long as it makes progress.
@@ -399,25 +399,25 @@ func (r *Relay) leftToOthers(missing map[fusion.Site]int64) map[fusion.Site]bool
 	if r.cfg.Fetched == nil {
 		return nil
 	}
-	left, now := make(map[fusion.Site]bool), r.cfg.Now()
+	delegated, now := make(map[fusion.Site]bool), r.cfg.Now()
 	for _, s := range r.cfg.Fetched() {
 		if missing[s] == 0 {
 			continue
 		}
-		is, known := r.fetch.stalls[s]
-		if !known || missing[s] < is.missing {
-			is.since = now
+		st, known := r.fetch.stalls[s]
+		if !known || missing[s] < st.missing {
+			st.since = now
 		}
-		is.missing = missing[s]
-		is.timedOut = is.timedOut || now.Sub(is.since) >= stalledFor
-		r.fetch.stalls[s] = is
-		left[s] = !is.timedOut
+		st.missing = missing[s]
+		st.timedOut = st.timedOut || now.Sub(st.since) >= stallTimeout
+		r.fetch.stalls[s] = st
+		delegated[s] = !st.timedOut
 	}
 	maps.DeleteFunc(r.fetch.stalls, func(s fusion.Site, _ stall) bool {
-		_, still := left[s]
+		_, still := delegated[s]
 		return !still
 	})
-	return left
+	return delegated
 }
 
 // proposeHere notes in the record that a content has arrived. A majority of the nodes has it on disk then.
@@ -427,11 +427,11 @@ func (r *Relay) proposeHere(ctx context.Context, name string) {
 		r.log.WarnContext(ctx, "a content of another site is here, and not in the record", "content", name, "error", err)
 	}
 	r.mu.Lock()
-	delete(r.fetch.here, name)
+	delete(r.fetch.proposing, name)
 	r.mu.Unlock()
 }
 
-// progress returns how much has come, for the record. It does so only now and then.
+// progress returns the download progress to write to the record, at most once every progressEvery.
 func (r *Relay) progress(open []queue.Want) (x state.ContentProgress) {
 	now := r.cfg.Now()
 	if now.Sub(r.fetch.recordedAt) < progressEvery {

@@ -13,17 +13,17 @@ import (
 // maxConsidered is how many contents of one site are considered at a time. The others wait.
 const maxConsidered = 1000
 
-// missing lists the missing contents of one site. It keeps only the most urgent ones, and of these the
+// missingList lists the missing contents of one site. It keeps only the most urgent ones, and of these the
 // oldest.
-type missing []state.Content
+type missingList []state.Content
 
-func (q *missing) add(x state.Content) {
+func (q *missingList) add(x state.Content) {
 	if *q = append(*q, x); len(*q) >= 2*maxConsidered {
-		*q = q.first()
+		*q = q.mostUrgent()
 	}
 }
 
-func (q missing) first() missing {
+func (q missingList) mostUrgent() missingList {
 	slices.SortStableFunc(q, byUrgency)
 	return q[:min(len(q), maxConsidered)]
 }
@@ -34,20 +34,20 @@ func byUrgency(a, b state.Content) int {
 
 // awaited is what this site lacks from other sites, according to the record.
 type awaited struct {
-	of      map[fusion.Site]missing
-	missing map[fusion.Site]int64 // missing octets, and one for each content
-	here    []string              // on the disk, but not in the record yet
-	asked   map[queue.Hash]bool   // contents that neighbours wait for too
+	bySite             map[fusion.Site]missingList
+	missing            map[fusion.Site]int64 // missing octets, plus one for each content
+	unrecorded         []string              // on the disk, but not in the record yet
+	wantedByNeighbours map[queue.Hash]bool   // contents that neighbours wait for too
 }
 
-// scanShare limits the reading of this list to a twentieth of the time, in case a site has announced very
-// much.
+// scanShare limits scanning for missing contents to a twentieth of the time, in case a site has announced very
+// many.
 const scanShare = 20
 
 // awaited reads what is missing. Each site has its own queue, so that unavailable contents of one site don't
 // delay those of others.
 func (r *Relay) awaited() (awaited, error) {
-	a := awaited{of: make(map[fusion.Site]missing), missing: make(map[fusion.Site]int64), asked: make(map[queue.Hash]bool)}
+	a := awaited{bySite: make(map[fusion.Site]missingList), missing: make(map[fusion.Site]int64), wantedByNeighbours: make(map[queue.Hash]bool)}
 	r.mu.Lock()
 	forwards := maps.Clone(r.fetch.forward)
 	r.mu.Unlock()
@@ -58,18 +58,18 @@ func (r *Relay) awaited() (awaited, error) {
 			if !ok {
 				return true
 			}
-			if _, is := forwards[h]; is && !x.Gone {
-				a.asked[h] = true
+			if _, forwarded := forwards[h]; forwarded && !x.Gone {
+				a.wantedByNeighbours[h] = true
 			}
 			a.missing[x.From] += x.Size - x.Have + 1
-			if size, there := r.cfg.Files.Has(x.Hash); there && size == x.Size {
-				if len(a.here) < maxConsidered {
-					a.here = append(a.here, x.Hash)
+			if size, onDisk := r.cfg.Files.Has(x.Hash); onDisk && size == x.Size {
+				if len(a.unrecorded) < maxConsidered {
+					a.unrecorded = append(a.unrecorded, x.Hash)
 				}
-			} else if !x.Gone && !r.maybeHeard(x) && r.fetch.retryAt[h].IsZero() {
-				q := a.of[x.From]
+			} else if !x.Gone && !r.mayHaveOwnRecording(x) && r.fetch.retryAt[h].IsZero() {
+				q := a.bySite[x.From]
 				q.add(x)
-				a.of[x.From] = q
+				a.bySite[x.From] = q
 			}
 			return true
 		})
@@ -78,7 +78,8 @@ func (r *Relay) awaited() (awaited, error) {
 	return a, err
 }
 
-// maybeHeard reports whether a recording was announced so recently that our own may still be coming.
-func (r *Relay) maybeHeard(x state.Content) bool {
-	return x.Name == "" && r.cfg.Now().UnixMilli() < int64(x.Since)+spokenGrace.Milliseconds()
+// mayHaveOwnRecording reports whether a content is a recording (it has no name) that was announced so recently
+// that our own recording of the burst may still be coming.
+func (r *Relay) mayHaveOwnRecording(x state.Content) bool {
+	return x.Name == "" && r.cfg.Now().UnixMilli() < int64(x.Since)+recordingGrace.Milliseconds()
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// bring carries by hand what a site is owed.
-func (w *row) bring(from, to int) relay.Imported {
-	w.t.Helper()
+// carryByHand exports at one site and imports at another. Both are given by their indexes.
+func (row *siteRow) carryByHand(from, to int) relay.Imported {
+	row.t.Helper()
 	var file [][]byte
-	err := w.d[from].Export(w.t.Context(), fusion.Site(to+1), func(b []byte) error { file = append(file, b); return nil })
-	in, err2 := w.d[to].Import(w.t.Context(), fusion.Site(from+1), file)
+	err := row.relays[from].Export(row.t.Context(), fusion.Site(to+1), func(b []byte) error { file = append(file, b); return nil })
+	in, err2 := row.relays[to].Import(row.t.Context(), fusion.Site(from+1), file)
 	if err := errors.Join(err, err2); err != nil || len(in.Rejected) > 0 {
-		w.t.Fatalf("%+v, %v", in, err)
+		row.t.Fatalf("%+v, %v", in, err)
 	}
 	return in
 }
@@ -29,37 +29,39 @@ func (w *row) bring(from, to int) relay.Imported {
 // contents than are considered at a time.
 func TestContentsOfASiteThatIsNotReachedHoldUpNoOthers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		w := startRow(t, 3)
-		w.r[0].do(t, command.GroupShare, state.GroupSharing{Group: 10100, Sites: []fusion.Site{2}})
-		w.r[2].do(t, command.GroupSet, state.Group{Number: 30100, Name: "救援", Kind: state.TalkGroup})
-		w.r[2].do(t, command.GroupShare, state.GroupSharing{Group: 30100, Sites: []fusion.Site{2}})
-		const many = 1001
-		for n := 0; n < many; {
+		row := startRow(t, 3)
+		row.records[0].do(t, command.GroupShare, state.GroupSharing{Group: 10100, Sites: []fusion.Site{2}})
+		row.records[2].do(t, command.GroupSet, state.Group{Number: 30100, Name: "救援", Kind: state.TalkGroup})
+		row.records[2].do(t, command.GroupShare, state.GroupSharing{Group: 30100, Sites: []fusion.Site{2}})
+		// Site 2 learns of many contents that site 1 never delivers.
+		const count = 1001
+		for n := 0; n < count; {
 			m := state.Message{From: 10001, To: []fusion.Number{10100}, Precedence: fusion.Priority}
-			for ; n < many && len(m.Attachments) < state.MaxFiles; n++ {
+			for ; n < count && len(m.Attachments) < state.MaxFiles; n++ {
 				a := state.Attachment{Hash: fmt.Sprintf("sha256:%064x", n), Name: "照片.jpg", Type: "image/jpeg", Size: 1000}
-				w.r[0].do(t, command.FileStored, a)
+				row.records[0].do(t, command.FileStored, a)
 				m.Attachments = append(m.Attachments, a)
 			}
-			w.r[0].do(t, command.MessagePost, m)
+			row.records[0].do(t, command.MessagePost, m)
 		}
-		w.bring(0, 1)
-		_, name := w.photoOf(2, 30100, 50_000, fusion.Routine)
-		w.f[2].broken.Store(name, int64(0))
-		w.bring(2, 1)
-		if _, there := w.content(1, name); !there {
-			t.Fatal("nothing is lacking")
+		row.carryByHand(0, 1)
+		// Site 3's photo is unreadable at first, so site 2 has to request it.
+		_, name := row.sendPhotoFrom(2, 30100, 50_000, fusion.Routine)
+		row.disks[2].broken.Store(name, int64(0))
+		row.carryByHand(2, 1)
+		if _, awaited := row.content(1, name); !awaited {
+			t.Fatal("site 2 doesn't await the photo")
 		}
-		w.f[2].broken.Clear()
-		w.bring(1, 2)
-		if in := w.bring(2, 1); in.Contents != 1 {
+		row.disks[2].broken.Clear()
+		row.carryByHand(1, 2)
+		if in := row.carryByHand(2, 1); in.Contents != 1 {
 			t.Errorf("by hand: %+v", in)
 		}
-		_, name = w.photoOf(2, 30100, 50_001, fusion.Routine)
-		w.connect(1)
+		_, name = row.sendPhotoFrom(2, 30100, 50_001, fusion.Routine)
+		row.connect(1)
 		time.Sleep(10 * time.Second)
-		if _, here := w.f[1].Has(name); !here || !w.named(1, name) {
-			t.Error("by a link: it did not arrive")
+		if _, here := row.disks[1].Has(name); !here || !row.referenced(1, name) {
+			t.Error("the second photo didn't arrive by the link")
 		}
 	})
 }

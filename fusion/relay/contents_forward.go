@@ -9,18 +9,18 @@ import (
 )
 
 const (
-	maxForward = 16               // contents that are fetched for neighbours at once
-	forwardFor = 10 * time.Minute // how long, after a neighbour's request or the last progress
-	// parkedFor is how long a neighbour waits for a content. Then it is told "later", so that it can request
+	maxForward     = 16               // contents that are fetched for neighbours at once
+	forwardTimeout = 10 * time.Minute // counted from the neighbour's request or the last progress
+	// maxNeighbourWait is how long a neighbour waits for a content. Then it is told "later", so that it can request
 	// others while this one still comes here.
-	parkedFor = time.Minute
+	maxNeighbourWait = time.Minute
 )
 
 // forward is a content that a neighbour has requested and this site lacks.
 type forward struct {
-	want  queue.Want
-	until time.Time
-	asked time.Time // zero: the neighbour has been told "later"
+	want        queue.Want
+	until       time.Time
+	requestedAt time.Time // zero: the neighbour has been told "later"
 }
 
 // fetchForNeighbour starts fetching a content for a neighbour. The caller holds mu.
@@ -30,30 +30,31 @@ func (r *Relay) fetchForNeighbour(w queue.Want) {
 		return
 	}
 	now := r.cfg.Now()
-	r.fetch.forward[w.Hash] = forward{want: w, until: now.Add(forwardFor), asked: now}
-	jobs.Poke(r.fetch.kick)
+	r.fetch.forward[w.Hash] = forward{want: w, until: now.Add(forwardTimeout), requestedAt: now}
+	jobs.Poke(r.fetch.wake)
 }
 
 // noteProgress notes progress of a content. The caller holds mu.
 func (r *Relay) noteProgress(h queue.Hash) {
-	if f, is := r.fetch.forward[h]; is {
-		f.until = r.cfg.Now().Add(forwardFor)
+	if f, ok := r.fetch.forward[h]; ok {
+		f.until = r.cfg.Now().Add(forwardTimeout)
 		r.fetch.forward[h] = f
 	}
 }
 
 // forwards lists what is fetched for neighbours now, and tells them "later" if a content doesn't come. It
 // skips contents that another node of this site fetches for the site itself. The caller holds mu.
-func (r *Relay) forwards(ours map[queue.Hash]bool, left map[fusion.Site]bool) (list []queue.Want) {
+func (r *Relay) forwards(ours map[queue.Hash]bool, delegated map[fusion.Site]bool) (list []queue.Want) {
 	now := r.cfg.Now()
 	for h, f := range r.fetch.forward {
-		over := now.After(f.until) || ours[h] && left[f.want.From] || !r.fetch.retryAt[h].IsZero() ||
+		// Give up if it has timed out, another node fetches it, it was postponed, or no link brings it.
+		giveUp := now.After(f.until) || ours[h] && delegated[f.want.From] || !r.fetch.retryAt[h].IsZero() ||
 			!r.letters.Machine().Brings(f.want)
-		if over || !f.asked.IsZero() && now.Sub(f.asked) >= parkedFor {
-			f.asked = time.Time{}
+		if giveUp || !f.requestedAt.IsZero() && now.Sub(f.requestedAt) >= maxNeighbourWait {
+			f.requestedAt = time.Time{}
 			r.handleLocked(queue.NotNow{Hash: h})
 		}
-		if over {
+		if giveUp {
 			delete(r.fetch.forward, h)
 			continue
 		}

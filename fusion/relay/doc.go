@@ -9,6 +9,6 @@
 // One more goroutine fetches the contents (attachments and recordings) that this site lacks. It alone opens
 // and writes their files, so a slow disk delays only the links.
 //
-// Everything here can stop at any moment: the record has all that matters. See DESIGN.md, which begins with a
-// message's way. Package cmd imports it.
+// Everything here can stop at any moment: the record has all that matters. See DESIGN.md, which begins by
+// following one message. Package cmd imports this package.
 package relay

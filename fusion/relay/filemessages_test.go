@@ -26,18 +26,18 @@ func TestAnAttachmentCrossesEachLinkOfWholeBundles(t *testing.T) {
 	}{
 		"between two sites":                      {&hub{direct: true, slow: true}, 1_000_000, 20 * time.Second},
 		"through a node of others":               {&hub{slow: true}, 1_000_000, 20 * time.Second},
-		"in fragments":                           {&hub{slow: true, cut: 1200}, 300_000, 10 * time.Second},
-		"where nobody says what comes":           {&hub{slow: true, oneWay: true, every: 1 << 30}, 300_000, 10 * time.Second},
-		"where a tenth is lost, and nobody says": {&hub{slow: true, oneWay: true, every: 10}, 1_000_000, 2 * time.Minute},
+		"in fragments":                           {&hub{slow: true, fragmentSize: 1200}, 300_000, 10 * time.Second},
+		"where nobody says what comes":           {&hub{slow: true, oneWay: true, loseEvery: never}, 300_000, 10 * time.Second},
+		"where a tenth is lost, and nobody says": {&hub{slow: true, oneWay: true, loseEvery: 10}, 1_000_000, 2 * time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				w := startRow(t, 2)
-				c.hub.connect(w.d...)
-				_, name := w.photo(c.octets, fusion.Priority)
+				row := startRow(t, 2)
+				c.hub.connect(row.relays...)
+				_, name := row.sendPhoto(c.octets, fusion.Priority)
 				time.Sleep(c.within)
-				if _, ok := w.f[1].Has(name); !ok || !w.named(1, name) {
-					x, _ := w.content(1, name)
+				if _, ok := row.disks[1].Has(name); !ok || !row.referenced(1, name) {
+					x, _ := row.content(1, name)
 					t.Errorf("%d octets of %d after %s", x.Have, c.octets, c.within)
 				}
 			})
@@ -45,30 +45,30 @@ func TestAnAttachmentCrossesEachLinkOfWholeBundles(t *testing.T) {
 	}
 }
 
-// sending is a link to a hub that sends its bundles to another node of the site.
-type sending struct {
+// leaderLink is the leading node's link to a hub. Incoming bundles are diverted to another node of the site.
+type leaderLink struct {
 	*hubEnd
-	to chan bearer.Bundle
+	diverted chan bearer.Bundle
 }
 
-func (s sending) ReceiveBundle(ctx context.Context) (bearer.Bundle, error) {
+func (s leaderLink) ReceiveBundle(ctx context.Context) (bearer.Bundle, error) {
 	for {
 		p, err := s.hubEnd.ReceiveBundle(ctx)
 		if err != nil || p.Answer != bearer.NoAnswer {
 			return p, err
 		}
-		s.to <- p
+		s.diverted <- p
 	}
 }
 
-// receiving is that node's link.
-type receiving struct{ sending }
+// followerLink is that other node's link, which only receives.
+type followerLink struct{ leaderLink }
 
-func (receiving) Carries() []fusion.Site { return nil }
+func (followerLink) Carries() []fusion.Site { return nil }
 
-func (r receiving) ReceiveBundle(ctx context.Context) (bearer.Bundle, error) {
+func (r followerLink) ReceiveBundle(ctx context.Context) (bearer.Bundle, error) {
 	select {
-	case p := <-r.to:
+	case p := <-r.diverted:
 		return p, nil
 	case <-r.done:
 		return bearer.Bundle{}, errors.New("over")
@@ -82,26 +82,26 @@ func TestAttachmentPassesAnyNodeOfASite(t *testing.T) {
 	for i, name := range []string{"of the sender", "of the receiver"} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				w, h := startRow(t, 2), &hub{slow: true}
+				row, h := startRow(t, 2), &hub{slow: true}
 				self := fusion.Site(i + 1)
-				other := relay.New(relay.Config{Self: self, Key: siteKey(self), Texts: &w.texts, Record: w.r[i], Files: w.f[i], Pass: w.d[i].Passed})
+				other := relay.New(relay.Config{Self: self, Key: siteKey(self), Texts: &row.texts, Record: row.records[i], Files: row.disks[i], Pass: row.relays[i].Passed})
 				ctx, stop := context.WithCancel(t.Context())
-				over := make(chan error)
-				go func() { over <- other.Run(ctx, func(context.Context) {}) }()
+				done := make(chan error)
+				go func() { done <- other.Run(ctx, func(context.Context) {}) }()
 				synctest.Wait()
 				h.open()
-				leads := sending{h.ends[i], make(chan bearer.Bundle, 4096)}
-				w.d[1-i].UpBundles(h.ends[1-i])
-				w.d[i].UpBundles(leads)
-				other.UpBundles(receiving{leads})
-				_, photo := w.photo(1_000_000, fusion.Priority)
+				leader := leaderLink{h.ends[i], make(chan bearer.Bundle, 4096)}
+				row.relays[1-i].UpBundles(h.ends[1-i])
+				row.relays[i].UpBundles(leader)
+				other.UpBundles(followerLink{leader})
+				_, photo := row.sendPhoto(1_000_000, fusion.Priority)
 				time.Sleep(30 * time.Second)
-				if _, ok := w.f[1].Has(photo); !ok || !w.named(1, photo) {
-					x, _ := w.content(1, photo)
+				if _, ok := row.disks[1].Has(photo); !ok || !row.referenced(1, photo) {
+					x, _ := row.content(1, photo)
 					t.Errorf("%d octets have come", x.Have)
 				}
 				stop()
-				<-over
+				<-done
 			})
 		})
 	}
@@ -109,13 +109,13 @@ func TestAttachmentPassesAnyNodeOfASite(t *testing.T) {
 
 func TestFlashOvertakesAnAttachmentInBundles(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		w, h := startRow(t, 2), &hub{slow: true}
-		h.connect(w.d...)
-		w.photo(1_000_000, fusion.Priority)
+		row, h := startRow(t, 2), &hub{slow: true}
+		h.connect(row.relays...)
+		row.sendPhoto(1_000_000, fusion.Priority)
 		time.Sleep(4 * time.Second)
-		flash := w.r[0].do(t, command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "撤离", Precedence: fusion.Flash})
+		flash := row.records[0].do(t, command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "撤离", Precedence: fusion.Flash})
 		time.Sleep(500 * time.Millisecond)
-		if got := w.r[1].texts(t); got[flash] == "" {
+		if got := row.records[1].texts(t); got[flash] == "" {
 			t.Error("flash waits for a photo")
 		}
 	})
@@ -124,22 +124,22 @@ func TestFlashOvertakesAnAttachmentInBundles(t *testing.T) {
 func TestAnAttachmentInBundlesGoesOnAfterAnOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const size = 1_000_000
-		w, h := startRow(t, 2), &hub{slow: true}
-		h.connect(w.d...)
-		_, name := w.photo(size, fusion.Priority)
+		row, h := startRow(t, 2), &hub{slow: true}
+		h.connect(row.relays...)
+		_, name := row.sendPhoto(size, fusion.Priority)
 		time.Sleep(5 * time.Second)
-		before := h.taken()
+		before := h.bundlesSeen()
 		for _, e := range h.ends {
 			e.Close("test")
 		}
 		time.Sleep(3 * time.Minute)
 		again := &hub{slow: true}
-		again.connect(w.d...)
+		again.connect(row.relays...)
 		time.Sleep(10 * time.Second)
-		if _, ok := w.f[1].Has(name); !ok {
-			t.Error("it did not arrive")
+		if _, ok := row.disks[1].Has(name); !ok {
+			t.Error("the photo did not arrive")
 		}
-		if n := (before + again.taken()) * 32 << 10; n > 2*size {
+		if n := (before + again.bundlesSeen()) * 32 << 10; n > 2*size { // up to 32 KiB a bundle
 			t.Errorf("about %d octets were sent for %d", n, size)
 		}
 	})
@@ -147,23 +147,25 @@ func TestAnAttachmentInBundlesGoesOnAfterAnOutage(t *testing.T) {
 
 func TestAnAttachmentPassesFromALinkOfBundlesToOneOfFrames(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		w, h := startRow(t, 3), &hub{direct: true, slow: true}
-		h.connect(w.d[:2]...)
-		w.connect(1)
-		_, name := w.photo(300_000, fusion.Routine)
+		row, h := startRow(t, 3), &hub{direct: true, slow: true}
+		h.connect(row.relays[:2]...)
+		row.connect(1)
+		_, name := row.sendPhoto(300_000, fusion.Routine)
 		time.Sleep(time.Minute)
-		if _, ok := w.f[2].Has(name); !ok || !w.named(2, name) {
-			t.Error("it did not arrive")
+		if _, ok := row.disks[2].Has(name); !ok || !row.referenced(2, name) {
+			t.Error("the photo did not arrive")
 		}
 	})
 }
 
 func TestWhoIsNoSiteGetsNoContents(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t, atHub(queue.Border{})), &hub{}
+		p, h := startPair(t, hubBorder(queue.Border{})), &hub{}
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
-		raw, err := bundle.New(bundle.Primary{Destination: bundle.IPN(1, 3), Source: bundle.IPN(2, 3), Lifetime: 1000}, bytes.Repeat([]byte{1}, 100)).Append(nil)
+		const fileService = 3
+		raw, err := bundle.New(bundle.Primary{Destination: bundle.IPN(1, fileService), Source: bundle.IPN(2, fileService),
+			Lifetime: 1000}, bytes.Repeat([]byte{1}, 100)).Append(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -171,7 +173,7 @@ func TestWhoIsNoSiteGetsNoContents(t *testing.T) {
 		err = h.ends[0].deliver(raw)
 		h.mu.Unlock()
 		time.Sleep(time.Second)
-		if rejected, _ := p.d[0].Rejected(); err != nil || rejected["content_malformed"] != 1 {
+		if rejected, _ := p.relays[0].Rejected(); err != nil || rejected["content_malformed"] != 1 {
 			t.Errorf("%v, %v", rejected, err)
 		}
 	})

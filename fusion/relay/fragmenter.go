@@ -23,38 +23,38 @@ type fragmenter interface {
 	Window() int
 }
 
-// newFragmenter returns the fragmenter that suits the bearer: package post for a card that may send only now
-// and then, package link for a path that keeps the order.
+// newFragmenter returns the fragmenter that suits the bearer: package post for a Beidou card, which may send
+// only once in a period, and package link for a path that keeps the order.
 func newFragmenter(p bearer.Profile, caller bool, epoch uint32) fragmenter {
 	if p.Period > 0 {
 		return &cardFragmenter{post.New(post.Config{Packet: p.Frame, Period: p.Period, Delay: p.Delay}), p.Frame}
 	}
-	air := time.Duration(p.Frame) * 8 * time.Second / time.Duration(max(p.Rate, 1))
-	cfg := link.Config{Caller: caller, Epoch: epoch, HalfDuplex: p.HalfDuplex, Rate: p.Rate, RoundTrip: 2*p.Delay + air}
-	return &pathFragmenter{rate: p.Rate, packet: p.Frame, Machine: link.New(cfg)}
+	airTime := time.Duration(p.Frame) * 8 * time.Second / time.Duration(max(p.Rate, 1))
+	cfg := link.Config{Caller: caller, Epoch: epoch, HalfDuplex: p.HalfDuplex, Rate: p.Rate, RoundTrip: 2*p.Delay + airTime}
+	return &pathFragmenter{rate: p.Rate, packetSize: p.Frame, Machine: link.New(cfg)}
 }
 
 // cardFragmenter is a fragmenter for a device that stores and forwards.
 type cardFragmenter struct {
 	*post.Machine
-	packet int
+	packetSize int
 }
 
-func (c *cardFragmenter) Window() int { return c.packet }
+func (c *cardFragmenter) Window() int { return c.packetSize }
 
 // pathFragmenter is a fragmenter for a path that keeps the order. A packet is one frame of at most
 // link.FrameSize octets, or several frames, each after its length.
 type pathFragmenter struct {
 	*link.Machine
-	rate   int64
-	packet int
+	rate       int64
+	packetSize int
 }
 
 // turnOctets is how many octets may be on their way without an answer.
 const turnOctets = 16 * link.FrameSize
 
 func (p *pathFragmenter) Window() int                       { return turnOctets }
-func (p *pathFragmenter) Back()                             {} // the other end will ask for it
+func (p *pathFragmenter) Back()                             {} // the other end asks for missing frames
 func (p *pathFragmenter) More(level fusion.Precedence) bool { return p.level().Above(level) }
 
 func (p *pathFragmenter) Next(now time.Time) ([]byte, fusion.Precedence) {
@@ -72,16 +72,16 @@ func (p *pathFragmenter) level() fusion.Precedence {
 
 // pack returns the next packet, or nil.
 func (p *pathFragmenter) pack(now time.Time) []byte {
-	air := func(octets int) time.Duration {
+	airTime := func(octets int) time.Duration {
 		return time.Duration(octets) * 8 * time.Second / time.Duration(max(p.rate, 1))
 	}
 	first := p.Machine.Next(now, link.FrameSize)
-	if first == nil || p.packet <= 2*link.FrameSize+2 {
+	if first == nil || p.packetSize <= 2*link.FrameSize+2 { // too small for several frames with their lengths
 		return first
 	}
 	packet := append([]byte{byte(len(first))}, first...)
-	for room := p.packet - len(packet) - 1; room >= link.FrameSize; room = p.packet - len(packet) - 1 {
-		f := p.Machine.Next(now.Add(air(len(packet))), link.FrameSize)
+	for room := p.packetSize - len(packet) - 1; room >= link.FrameSize; room = p.packetSize - len(packet) - 1 {
+		f := p.Machine.Next(now.Add(airTime(len(packet))), link.FrameSize)
 		if f == nil {
 			break
 		}

@@ -11,24 +11,23 @@ import (
 	"github.com/guantong-net/guantong/transports/contract"
 )
 
-// packets is one end of a thin link in memory. It implements transports.ThinLink with a period, and can lose
+// thinPipe is one end of a thin link in memory. It implements transports.ThinLink with a period, and can lose
 // packets.
-type packets struct {
+type thinPipe struct {
 	neighbour fusion.Site
 	profile   transports.Profile
 	lose      func(packet []byte) bool
-	other     *packets
+	other     *thinPipe
 	in        chan []byte
 	turn      chan struct{} // holds one token while the device may send
 	done      chan struct{}
 	once      sync.Once
 }
 
-// newPackets returns both ends of a link between two sites. Lose reports which packets get lost. It may be
-// nil.
-func newPackets(a, b fusion.Site, p transports.Profile, lose func(packet []byte) bool) (atA, atB *packets) {
-	end := func(neighbour fusion.Site) *packets {
-		x := &packets{neighbour: neighbour, profile: p, lose: lose, in: make(chan []byte, 64), turn: make(chan struct{}, 1), done: make(chan struct{})}
+// newThinPipe returns both ends of a link between two sites. lose, if not nil, picks the packets that get lost.
+func newThinPipe(a, b fusion.Site, p transports.Profile, lose func(packet []byte) bool) (atA, atB *thinPipe) {
+	end := func(neighbour fusion.Site) *thinPipe {
+		x := &thinPipe{neighbour: neighbour, profile: p, lose: lose, in: make(chan []byte, 64), turn: make(chan struct{}, 1), done: make(chan struct{})}
 		x.turn <- struct{}{}
 		return x
 	}
@@ -38,22 +37,22 @@ func newPackets(a, b fusion.Site, p transports.Profile, lose func(packet []byte)
 }
 
 // Neighbour implements transports.ThinLink.
-func (x *packets) Neighbour() fusion.Site { return x.neighbour }
+func (x *thinPipe) Neighbour() fusion.Site { return x.neighbour }
 
 // Profile implements transports.ThinLink.
-func (x *packets) Profile() transports.Profile { return x.profile }
+func (x *thinPipe) Profile() transports.Profile { return x.profile }
 
 // Remote implements transports.ThinLink.
-func (x *packets) Remote() string { return "memory" }
+func (x *thinPipe) Remote() string { return "memory" }
 
 // Done implements transports.ThinLink.
-func (x *packets) Done() <-chan struct{} { return x.done }
+func (x *thinPipe) Done() <-chan struct{} { return x.done }
 
 // Close implements transports.ThinLink.
-func (x *packets) Close(string) { x.once.Do(func() { close(x.done) }) }
+func (x *thinPipe) Close(string) { x.once.Do(func() { close(x.done) }) }
 
 // SendPacket implements transports.ThinLink.
-func (x *packets) SendPacket(ctx context.Context, _ fusion.Precedence, packet []byte) error {
+func (x *thinPipe) SendPacket(ctx context.Context, _ fusion.Precedence, packet []byte) error {
 	if len(packet) == 0 || len(packet) > x.profile.Frame {
 		return transports.ErrTooLarge
 	}
@@ -72,13 +71,13 @@ func (x *packets) SendPacket(ctx context.Context, _ fusion.Precedence, packet []
 	case <-x.done:
 		return transports.ErrClosed
 	}
-	air := time.Duration(len(packet)) * 8 * time.Second / time.Duration(x.profile.Rate)
-	time.AfterFunc(max(x.profile.Period, air), func() { x.turn <- struct{}{} })
+	airTime := time.Duration(len(packet)) * 8 * time.Second / time.Duration(x.profile.Rate)
+	time.AfterFunc(max(x.profile.Period, airTime), func() { x.turn <- struct{}{} })
 	if x.lose != nil && x.lose(packet) {
 		return nil
 	}
 	packet = append([]byte(nil), packet...)
-	time.AfterFunc(air+x.profile.Delay, func() {
+	time.AfterFunc(airTime+x.profile.Delay, func() {
 		select {
 		case x.other.in <- packet:
 		default: // nobody receives
@@ -88,7 +87,7 @@ func (x *packets) SendPacket(ctx context.Context, _ fusion.Precedence, packet []
 }
 
 // ReceivePacket implements transports.ThinLink.
-func (x *packets) ReceivePacket(ctx context.Context) ([]byte, error) {
+func (x *thinPipe) ReceivePacket(ctx context.Context) ([]byte, error) {
 	select {
 	case p := <-x.in:
 		return p, nil
@@ -102,6 +101,6 @@ func (x *packets) ReceivePacket(ctx context.Context) ([]byte, error) {
 func TestContractWithPacketsInMemory(t *testing.T) {
 	contract.TestThin(t, func(*testing.T) (a, b transports.ThinLink) {
 		p := transports.Profile{Name: "beidou", Rate: 1 << 20, Frame: 78, Period: time.Millisecond, Lowest: fusion.Priority}
-		return newPackets(1, 2, p, nil)
+		return newThinPipe(1, 2, p, nil)
 	})
 }

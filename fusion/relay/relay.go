@@ -89,9 +89,9 @@ type Config struct {
 }
 
 const (
-	syncEvery      = time.Second           // without any other event: another node may have changed the record
+	syncEvery      = time.Second           // how often the record is read without an event: another node may have changed it
 	syncPause      = 20 * time.Millisecond // shortest time between two readings of the record
-	maxHeld        = 16 << 20              // received octets that aren't in the record; above that, links wait
+	maxHeldOctets  = 16 << 20              // received octets that aren't in the record; above that, links wait
 	proposeTimeout = 30 * time.Second
 )
 
@@ -108,13 +108,13 @@ type openLink struct {
 
 // Relay is the relay of one node. Safe for concurrent use.
 type Relay struct {
-	cfg      Config
-	log      *slog.Logger
-	kick     chan struct{} // there may be something to propose
-	room     chan struct{} // fewer received octets wait
-	running  sync.WaitGroup
-	fetch    fetchState
-	reported reports // status reports of foreign nodes on our bundles
+	cfg          Config
+	log          *slog.Logger
+	wakeProposer chan struct{} // there may be something to propose
+	room         chan struct{} // signals that fewer received octets wait
+	running      sync.WaitGroup
+	fetch        fetchState
+	reported     reports // status reports of foreign nodes on our bundles
 
 	mu       sync.Mutex
 	letters  *queue.Letters
@@ -131,14 +131,14 @@ func New(cfg Config) *Relay {
 	}
 	cfg.Texts, cfg.Log = cmp.Or(cfg.Texts, new(Texts)), cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Relay{
-		cfg: cfg, log: cfg.Log, kick: make(chan struct{}, 1), room: make(chan struct{}, 1),
+		cfg: cfg, log: cfg.Log, wakeProposer: make(chan struct{}, 1), room: make(chan struct{}, 1),
 		links: make(map[queue.LinkID]*openLink), fetch: newFetchState(),
 		letters: queue.NewLetters(queue.LettersConfig{Self: cfg.Self, Key: cfg.Key, Record: cfg.Record, Borders: cfg.Borders}),
 	}
 }
 
-// Run runs the relay until ctx ends, and then closes all links. It calls begun once it accepts links.
-func (r *Relay) Run(ctx context.Context, begun func(context.Context)) error {
+// Run runs the relay until ctx ends, and then closes all links. It calls ready once it accepts links.
+func (r *Relay) Run(ctx context.Context, ready func(context.Context)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer r.running.Wait()
 	defer cancel()
@@ -146,10 +146,10 @@ func (r *Relay) Run(ctx context.Context, begun func(context.Context)) error {
 	r.ctx = ctx
 	r.mu.Unlock()
 	defer r.closeAll()
-	r.running.Go(func() { r.follow(ctx) })
+	r.running.Go(func() { r.followRecord(ctx) })
 	r.running.Go(func() { r.fetchAll(ctx) })
-	r.running.Go(func() { r.soundUnrecorded(ctx) })
-	begun(ctx)
+	r.running.Go(func() { r.announceUnrecordedAlerts(ctx) })
+	ready(ctx)
 	r.propose(ctx)
 	return nil
 }
@@ -257,7 +257,7 @@ func (r *Relay) carryOut(out []queue.Output) {
 			}
 		}
 	}
-	jobs.Poke(r.kick)
+	jobs.Poke(r.wakeProposer)
 }
 
 // send asks for something to send whenever the link has room.
@@ -296,7 +296,7 @@ func (r *Relay) receive(ctx context.Context, c *openLink, l wideLink) {
 // waitForRoom waits while too many received octets aren't in the record yet. It returns false if the link has
 // ended.
 func (r *Relay) waitForRoom(c *openLink) bool {
-	for r.held() > maxHeld {
+	for r.held() > maxHeldOctets {
 		select {
 		case <-r.room:
 			jobs.Poke(r.room) // other links may wait too
@@ -314,8 +314,8 @@ func (r *Relay) held() int {
 	return r.letters.Held() + r.fetch.octets
 }
 
-// follow reads the record again whenever it has changed.
-func (r *Relay) follow(ctx context.Context) {
+// followRecord reads the record again whenever it has changed.
+func (r *Relay) followRecord(ctx context.Context) {
 	for {
 		r.updateProfiles()
 		last, err := state.Look(r.cfg.Record, (*state.View).LastEvent)
@@ -325,10 +325,10 @@ func (r *Relay) follow(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			r.log.WarnContext(ctx, "what other sites are owed cannot be read", "error", err)
 		}
-		waiting, cancel := context.WithTimeout(ctx, syncEvery)
-		err = r.cfg.Record.Wait(waiting, last)
+		waitCtx, cancel := context.WithTimeout(ctx, syncEvery)
+		err = r.cfg.Record.Wait(waitCtx, last)
 		if err != nil {
-			<-waiting.Done() // also if the record is closed, so as not to ask it all the time
+			<-waitCtx.Done() // if the record is closed, this avoids a busy loop
 		}
 		cancel()
 		if !jobs.Pause(ctx, syncPause) {
@@ -347,7 +347,7 @@ func (r *Relay) updateProfiles() {
 			c.profile = p
 			r.carryOut(r.letters.Handle(r.cfg.Now(), queue.Weather{Link: c.id, Rate: p.Rate, Delay: p.Delay}))
 		}
-		if l, is := c.anyLink.(*bundleLink); is && !slices.Equal(l.Carries(), c.carries) {
+		if l, ok := c.anyLink.(*bundleLink); ok && !slices.Equal(l.Carries(), c.carries) {
 			c.carries = l.Carries()
 			r.carryOut(r.letters.Handle(r.cfg.Now(), queue.Carries{Link: c.id, Sites: c.carries}))
 		}
@@ -370,12 +370,12 @@ func (r *Relay) sync() error {
 
 // propose brings into the record what is due, one command at a time for each neighbour.
 func (r *Relay) propose(ctx context.Context) {
-	var under sync.WaitGroup
-	defer under.Wait()
+	var inFlight sync.WaitGroup
+	defer inFlight.Wait()
 	for {
 		p, next := r.next()
 		if p != nil {
-			under.Go(func() { r.settle(ctx, p) })
+			inFlight.Go(func() { r.settle(ctx, p) })
 			continue
 		}
 		wait := syncEvery
@@ -387,7 +387,7 @@ func (r *Relay) propose(ctx context.Context) {
 		case <-ctx.Done():
 			timer.Stop()
 			return
-		case <-r.kick:
+		case <-r.wakeProposer:
 		case <-timer.C:
 			r.handle(r.tickInput())
 		}

@@ -29,13 +29,13 @@ func siteKey(s fusion.Site) op.Key {
 
 // record is a record in memory. It applies commands at once, unless it has no quorum.
 type record struct {
-	mu      sync.Mutex
-	site    fusion.Site
-	mem     *kv.Memory
-	machine *state.Machine
-	seq     uint64
-	changed chan struct{}
-	cutOff  bool
+	mu       sync.Mutex
+	site     fusion.Site
+	mem      *kv.Memory
+	machine  *state.Machine
+	seq      uint64
+	changed  chan struct{}
+	noQuorum bool
 }
 
 func newRecord(t *testing.T, self, other fusion.Site) *record {
@@ -83,7 +83,7 @@ func (r *record) Command(typ command.Type, id fusion.ID, by string, payload any)
 func (r *record) Propose(_ context.Context, cmd command.Command) (state.Result, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.cutOff {
+	if r.noQuorum {
 		return state.Result{}, fusion.E(fusion.CutOff, "no_leader", "no leader answers")
 	}
 	res, _, err := r.machine.Apply(r.mem, cmd, 1)
@@ -92,10 +92,10 @@ func (r *record) Propose(_ context.Context, cmd command.Command) (state.Result, 
 	return res, err
 }
 
-func (r *record) setCutOff(yes bool) {
+func (r *record) setNoQuorum(yes bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.cutOff = yes
+	r.noQuorum = yes
 }
 
 func (r *record) Wait(ctx context.Context, after uint64) error {
@@ -174,26 +174,26 @@ func (p *pipe) Receive(ctx context.Context) ([]byte, error) {
 
 // pair is two running sites.
 type pair struct {
-	r [2]*record
-	d [2]*relay.Relay
+	records [2]*record
+	relays  [2]*relay.Relay
 
-	sounded sync.Map // the alerts that were announced without the record, by their texts
+	announced sync.Map // the alerts that were announced without the record, by their texts
 }
 
-func start(t *testing.T, borders ...map[fusion.Site]queue.Border) *pair {
+func startPair(t *testing.T, borders ...map[fusion.Site]queue.Border) *pair {
 	p := &pair{}
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	for i := range 2 {
 		self, other := fusion.Site(i+1), fusion.Site(2-i)
-		p.r[i] = newRecord(t, self, other)
-		c := relay.Config{Self: self, Key: siteKey(self), Record: p.r[i]}
-		c.Sound = func(a state.Alert) { p.sounded.Store(a.Text, a) }
+		p.records[i] = newRecord(t, self, other)
+		c := relay.Config{Self: self, Key: siteKey(self), Record: p.records[i]}
+		c.Sound = func(a state.Alert) { p.announced.Store(a.Text, a) }
 		if len(borders) > 0 {
 			c.Borders = borders[i%len(borders)]
 		}
-		p.d[i] = relay.New(c)
-		running.Go(func() { _ = p.d[i].Run(ctx, func(context.Context) {}) })
+		p.relays[i] = relay.New(c)
+		running.Go(func() { _ = p.relays[i].Run(ctx, func(context.Context) {}) })
 	}
 	t.Cleanup(func() {
 		stop()
@@ -205,53 +205,53 @@ func start(t *testing.T, borders ...map[fusion.Site]queue.Border) *pair {
 
 func (p *pair) connect() *pipe {
 	a, b := newPipe(1, 2)
-	p.d[0].Up(a)
-	p.d[1].Up(b)
+	p.relays[0].Up(a)
+	p.relays[1].Up(b)
 	return a
 }
 
-func post(i int) state.Message {
+func numberedMessage(i int) state.Message {
 	return state.Message{From: 10001, To: []fusion.Number{10100}, Text: fmt.Sprint("第", i), Precedence: fusion.Precedence(i % 5)}
 }
 
 func TestAMessageCrossesAndWaitsWhileThereIsNoLink(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := startPair(t)
 		link := p.connect()
-		id := p.r[0].do(t, command.MessagePost, post(1))
+		id := p.records[0].do(t, command.MessagePost, numberedMessage(1))
 		time.Sleep(5 * time.Second)
-		if got := p.r[1].texts(t); got[id] != "第1" {
+		if got := p.records[1].texts(t); got[id] != "第1" {
 			t.Fatalf("%v", got)
 		}
 		link.Close("test")
 		time.Sleep(time.Second)
 		for i := range 20 {
-			p.r[0].do(t, command.MessagePost, post(i))
+			p.records[0].do(t, command.MessagePost, numberedMessage(i))
 		}
 		time.Sleep(time.Hour)
-		st, err := p.d[0].Status()
+		st, err := p.relays[0].Status()
 		if err != nil || len(st) != 1 || st[0].Waiting == 0 || len(st[0].Links) != 0 || st[0].Seen == 0 || st[0].Explained == "" {
 			t.Fatalf("%+v, %v", st, err)
 		}
 		p.connect()
 		time.Sleep(10 * time.Second)
-		if got := p.r[1].texts(t); len(got) != 21 {
+		if got := p.records[1].texts(t); len(got) != 21 {
 			t.Errorf("%d messages of 21", len(got))
 		}
-		st, err = p.d[0].Status()
+		st, err = p.relays[0].Status()
 		if err != nil || st[0].Waiting != 0 || len(st[0].Links) != 1 || !st[0].Links[0].Ready {
 			t.Errorf("%+v, %v", st, err)
 		}
 	})
 }
 
-// rainy is an end of a link that gets slower.
-type rainy struct {
+// variablePipe is an end of a link that gets slower.
+type variablePipe struct {
 	*pipe
 	rate atomic.Int64
 }
 
-func (r *rainy) Profile() bearer.Profile {
+func (r *variablePipe) Profile() bearer.Profile {
 	p := r.pipe.Profile()
 	p.Rate = r.rate.Load()
 	return p
@@ -259,16 +259,16 @@ func (r *rainy) Profile() bearer.Profile {
 
 func TestALinkThatSlowsDownIsReckonedSo(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := startPair(t)
 		a, b := newPipe(1, 2)
-		link := &rainy{pipe: a}
+		link := &variablePipe{pipe: a}
 		link.rate.Store(2_000_000)
-		p.d[0].Up(link)
-		p.d[1].Up(b)
+		p.relays[0].Up(link)
+		p.relays[1].Up(b)
 		for _, rate := range []int64{2_000_000, 128_000} {
 			link.rate.Store(rate)
 			time.Sleep(2 * time.Second)
-			if st, err := p.d[0].Status(); err != nil || len(st[0].Links) != 1 || st[0].Links[0].Rate != rate {
+			if st, err := p.relays[0].Status(); err != nil || len(st[0].Links) != 1 || st[0].Links[0].Rate != rate {
 				t.Errorf("at %d bit/s: %+v, %v", rate, st, err)
 			}
 		}
@@ -277,20 +277,20 @@ func TestALinkThatSlowsDownIsReckonedSo(t *testing.T) {
 
 func TestWhatComesInWaitsForAQuorumAndIsNotLost(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := startPair(t)
 		p.connect()
 		time.Sleep(5 * time.Second)
-		p.r[1].setCutOff(true)
+		p.records[1].setNoQuorum(true)
 		for i := range 10 {
-			p.r[0].do(t, command.MessagePost, post(i))
+			p.records[0].do(t, command.MessagePost, numberedMessage(i))
 		}
 		time.Sleep(time.Minute)
-		if got := p.r[1].texts(t); len(got) != 0 {
+		if got := p.records[1].texts(t); len(got) != 0 {
 			t.Fatalf("%v", got)
 		}
-		p.r[1].setCutOff(false)
+		p.records[1].setNoQuorum(false)
 		time.Sleep(time.Minute)
-		if got := p.r[1].texts(t); len(got) != 10 {
+		if got := p.records[1].texts(t); len(got) != 10 {
 			t.Errorf("%d messages of 10", len(got))
 		}
 	})
@@ -298,66 +298,66 @@ func TestWhatComesInWaitsForAQuorumAndIsNotLost(t *testing.T) {
 
 func TestAnotherSitesAlertSoundsWhileThereIsNoQuorum(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := startPair(t)
 		p.connect()
 		raise := func(text string) fusion.ID {
 			defer time.Sleep(5 * time.Second)
-			return p.r[0].do(t, command.AlertRaise, state.Alert{Unit: 10001, Group: 10100, Text: text})
+			return p.records[0].do(t, command.AlertRaise, state.Alert{Unit: 10001, Group: 10100, Text: text})
 		}
 		raise("recorded")
-		p.r[1].setCutOff(true)
-		p.r[0].do(t, command.MessagePost, post(1))
+		p.records[1].setNoQuorum(true)
+		p.records[0].do(t, command.MessagePost, numberedMessage(1))
 		id := raise("waiting")
-		if _, early := p.sounded.Load("recorded"); early {
-			t.Error("an alert that the record took is announced beside it")
+		if _, early := p.announced.Load("recorded"); early {
+			t.Error("Sound is called for an alert that is in the record")
 		}
-		got, _ := p.sounded.LoadAndDelete("waiting")
+		got, _ := p.announced.LoadAndDelete("waiting")
 		if a, _ := got.(state.Alert); a.ID != id || a.Unit != 10001 || a.By != "zhang@1" || a.Group != 10100 {
 			t.Fatalf("announced: %+v", got)
 		}
-		p.r[0].do(t, command.AlertAck, state.AlertChange{ID: id})
+		p.records[0].do(t, command.AlertAck, state.AlertChange{ID: id})
 		time.Sleep(5 * time.Second)
-		p.sounded.Clear()
+		p.announced.Clear()
 		time.Sleep(5 * time.Second)
-		if _, still := p.sounded.Load("waiting"); still {
-			t.Error("it is announced after it was taken")
+		if _, still := p.announced.Load("waiting"); still {
+			t.Error("the alert is still announced after a dispatcher took it")
 		}
 	})
 }
 
 func TestALinkOfASiteThatIsCutOutEnds(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := startPair(t)
 		link := p.connect()
 		time.Sleep(time.Second)
-		p.r[1].do(t, command.PeerCut, state.PeerKey{Site: 1})
+		p.records[1].do(t, command.PeerCut, state.PeerKey{Site: 1})
 		time.Sleep(time.Second)
 		select {
 		case <-link.Done():
 		default:
-			t.Error("it is still up")
+			t.Error("the link is still up")
 		}
 	})
 }
 
 func TestTwoSitesThatNeverHaveALinkGetAllByHandOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := startPair(t)
 		for i := range 30 {
-			p.r[0].do(t, command.MessagePost, post(i))
+			p.records[0].do(t, command.MessagePost, numberedMessage(i))
 		}
 		carry := func(from, to int) relay.Imported {
 			t.Helper()
 			var file [][]byte
-			if err := p.d[from].Export(t.Context(), fusion.Site(to+1), func(b []byte) error { file = append(file, b); return nil }); err != nil {
+			if err := p.relays[from].Export(t.Context(), fusion.Site(to+1), func(b []byte) error { file = append(file, b); return nil }); err != nil {
 				t.Fatal(err)
 			}
 			file = append(file, []byte("no bundle"))
-			in, err := p.d[to].Import(t.Context(), fusion.Site(from+1), file)
+			in, err := p.relays[to].Import(t.Context(), fusion.Site(from+1), file)
 			if err != nil {
 				t.Fatal(err)
 			}
-			again, err := p.d[to].Import(t.Context(), fusion.Site(from+1), file)
+			again, err := p.relays[to].Import(t.Context(), fusion.Site(from+1), file)
 			if err != nil || again.Taken != 0 || again.Known != in.Taken+in.Known {
 				t.Fatalf("first %+v, then %+v, %v", in, again, err)
 			}
@@ -369,11 +369,11 @@ func TestTwoSitesThatNeverHaveALinkGetAllByHandOnce(t *testing.T) {
 		if in := carry(0, 1); in.Taken < 31 {
 			t.Errorf("%+v", in)
 		}
-		if got := p.r[1].texts(t); len(got) != 30 {
+		if got := p.records[1].texts(t); len(got) != 30 {
 			t.Errorf("%d messages of 30", len(got))
 		}
 		carry(1, 0)
-		st, err := p.d[0].Status()
+		st, err := p.relays[0].Status()
 		if err != nil || st[0].Waiting != 0 || st[0].Acked == 0 {
 			t.Errorf("%+v, %v", st, err)
 		}

@@ -19,20 +19,20 @@ type NodeReport struct {
 }
 
 const (
-	maxReported = 4096 // our bundles whose reports are kept
-	maxReports  = 16   // reports for one bundle
-	maxAsked    = 1024 // bundles on one link that may still need a report
+	maxReported        = 4096 // our bundles whose reports are kept
+	maxReports         = 16   // reports for one bundle
+	maxPendingRequests = 1024 // bundles on one link that may still need a report
 
-	reportEvery = 100 * time.Millisecond // shortest time between two reports on a link
-	reportLife  = 24 * time.Hour
-	reportMark  = 1 << 62 // marks the numbers of bundles that are reports: nobody waits for their answers
+	reportEvery    = 100 * time.Millisecond // shortest time between two reports on a link
+	reportLifetime = 24 * time.Hour
+	reportMark     = 1 << 62 // marks the transfer numbers of reports: nobody waits for their answers
 )
 
 // reports keeps the latest status reports on our bundles.
 type reports struct {
-	mu    sync.Mutex
-	of    map[bundle.ID][]NodeReport
-	order []bundle.ID
+	mu       sync.Mutex
+	byBundle map[bundle.ID][]NodeReport
+	order    []bundle.ID
 }
 
 func (r *reports) add(b *bundle.Bundle, self bundle.EID, now time.Time) {
@@ -43,32 +43,32 @@ func (r *reports) add(b *bundle.Bundle, self bundle.EID, now time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	id := bundle.ID{Source: s.Source, Created: s.Created}
-	if r.of == nil {
-		r.of = make(map[bundle.ID][]NodeReport)
+	if r.byBundle == nil {
+		r.byBundle = make(map[bundle.ID][]NodeReport)
 	}
-	if _, there := r.of[id]; !there {
+	if _, ok := r.byBundle[id]; !ok {
 		if r.order = append(r.order, id); len(r.order) > maxReported {
-			delete(r.of, r.order[0])
+			delete(r.byBundle, r.order[0])
 			r.order = r.order[1:]
 		}
 	}
 	for _, x := range []struct {
-		what string
-		did  bundle.Assertion
+		what      string
+		assertion bundle.Assertion
 	}{{"received", s.Received}, {"forwarded", s.Forwarded}, {"delivered", s.Delivered}, {"deleted", s.Deleted}} {
-		if !x.did.Yes {
+		if !x.assertion.Yes {
 			continue
 		}
-		said := NodeReport{Node: b.Primary.Source.String(), What: x.what, At: state.MillisOf(now)}
-		if x.did.At != 0 {
-			said.At = state.MillisOf(x.did.At.Time())
+		report := NodeReport{Node: b.Primary.Source.String(), What: x.what, At: state.MillisOf(now)}
+		if x.assertion.At != 0 {
+			report.At = state.MillisOf(x.assertion.At.Time())
 		}
 		if s.Reason != bundle.ReasonNone {
-			said.Reason = s.Reason.String()
+			report.Reason = s.Reason.String()
 		}
-		same := func(o NodeReport) bool { return o.Node == said.Node && o.What == said.What }
-		if list := r.of[id]; len(list) < maxReports && !slices.ContainsFunc(list, same) {
-			r.of[id] = append(list, said)
+		same := func(o NodeReport) bool { return o.Node == report.Node && o.What == report.What }
+		if list := r.byBundle[id]; len(list) < maxReports && !slices.ContainsFunc(list, same) {
+			r.byBundle[id] = append(list, report)
 		}
 	}
 }
@@ -76,17 +76,17 @@ func (r *reports) add(b *bundle.Bundle, self bundle.EID, now time.Time) {
 func (r *reports) get(id bundle.ID) []NodeReport {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Clone(r.of[id])
+	return slices.Clone(r.byBundle[id])
 }
 
 // reporter answers requests for status reports on one link: one for each bundle, at most ten a second, and
 // never with more octets than came.
 type reporter struct {
-	mu     sync.Mutex
-	asked  map[uint64]*bundle.Bundle // by the transfer's number
-	budget int
-	last   time.Time
-	number uint64
+	mu         sync.Mutex
+	requests   map[uint64]*bundle.Bundle // by the transfer's number
+	budget     int                       // octets that reports may still use
+	lastSentAt time.Time
+	number     uint64
 }
 
 const asksForReport = bundle.ReportReception | bundle.ReportForwarding | bundle.ReportDelivery | bundle.ReportDeletion
@@ -99,11 +99,11 @@ func (r *reporter) noteRequest(p bearer.Bundle, b *bundle.Bundle) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.budget = min(r.budget+len(p.Data), 64<<10)
-	if r.asked == nil {
-		r.asked = make(map[uint64]*bundle.Bundle)
+	if r.requests == nil {
+		r.requests = make(map[uint64]*bundle.Bundle)
 	}
-	if len(r.asked) < maxAsked {
-		r.asked[p.Transfer] = b
+	if len(r.requests) < maxPendingRequests {
+		r.requests[p.Transfer] = b
 	}
 }
 
@@ -111,9 +111,9 @@ func (r *reporter) noteRequest(p bearer.Bundle, b *bundle.Bundle) {
 func (r *reporter) answered(p bearer.Bundle, self bundle.EID, now time.Time) (out bearer.Bundle, due bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	b := r.asked[p.Transfer]
-	delete(r.asked, p.Transfer)
-	if b == nil || p.Answer == bearer.Later || now.Sub(r.last) < reportEvery {
+	b := r.requests[p.Transfer]
+	delete(r.requests, p.Transfer)
+	if b == nil || p.Answer == bearer.Later || now.Sub(r.lastSentAt) < reportEvery {
 		return out, false
 	}
 	what, why := bundle.BundleFlags(bundle.WasReceived), bundle.ReasonNone
@@ -125,7 +125,7 @@ func (r *reporter) answered(p bearer.Bundle, self bundle.EID, now time.Time) (ou
 	}
 	r.number++
 	at := bundle.DTNTimeOf(now)
-	report := b.Report(what, why, self, bundle.Timestamp{Time: at, Seq: r.number}, at, uint64(reportLife.Milliseconds()))
+	report := b.Report(what, why, self, bundle.Timestamp{Time: at, Seq: r.number}, at, uint64(reportLifetime.Milliseconds()))
 	if report == nil {
 		return out, false
 	}
@@ -133,6 +133,6 @@ func (r *reporter) answered(p bearer.Bundle, self bundle.EID, now time.Time) (ou
 	if err != nil || len(data) > r.budget {
 		return out, false
 	}
-	r.budget, r.last = r.budget-len(data), now
+	r.budget, r.lastSentAt = r.budget-len(data), now
 	return bearer.Bundle{Transfer: reportMark | r.number, Data: data}, true
 }

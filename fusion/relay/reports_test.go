@@ -14,7 +14,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-func atHub(b queue.Border) map[fusion.Site]queue.Border {
+func hubBorder(b queue.Border) map[fusion.Site]queue.Border {
 	return map[fusion.Site]queue.Border{bearer.ForeignNeighbour("ipn:5001.0"): b}
 }
 
@@ -25,15 +25,15 @@ func TestBundlesGoThroughANodeOfOthersSignedAndSealed(t *testing.T) {
 		hub    *hub
 	}{
 		"signed": {queue.Border{Sign: sign}, &hub{}}, "sealed": {queue.Border{Seal: seal}, &hub{}},
-		"signed, and altered as by ION": {queue.Border{Sign: sign}, &hub{alters: true}}, "sealed, and altered as by ION": {queue.Border{Seal: seal}, &hub{alters: true}},
-		"both, and cut": {queue.Border{Sign: sign, Seal: seal, Reports: true}, &hub{cut: 250}},
+		"signed, and altered as by ION": {queue.Border{Sign: sign}, &hub{altersLikeION: true}}, "sealed, and altered as by ION": {queue.Border{Seal: seal}, &hub{altersLikeION: true}},
+		"both, and cut": {queue.Border{Sign: sign, Seal: seal, Reports: true}, &hub{fragmentSize: 250}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				p := start(t, atHub(c.border))
+				p := startPair(t, hubBorder(c.border))
 				p.connectHub(c.hub)
 				for i := range 10 {
-					p.r[0].do(t, command.MessagePost, post(i))
+					p.records[0].do(t, command.MessagePost, numberedMessage(i))
 				}
 				time.Sleep(20 * time.Second)
 				p.wantAll(t, 10)
@@ -53,12 +53,12 @@ func TestWhatIsNotSignedAsItsWayAsksForIsRefused(t *testing.T) {
 	for name, sender := range map[string]queue.Border{"security_missing": {}, "security_forged": wrong} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				p := start(t, atHub(sender), atHub(right))
+				p := startPair(t, hubBorder(sender), hubBorder(right))
 				p.connectHub(&hub{})
-				p.r[0].do(t, command.MessagePost, post(1))
+				p.records[0].do(t, command.MessagePost, numberedMessage(1))
 				time.Sleep(20 * time.Second)
-				rejected, _ := p.d[1].Rejected()
-				if got := p.r[1].texts(t); len(got) != 0 || len(rejected) == 0 {
+				rejected, _ := p.relays[1].Rejected()
+				if got := p.records[1].texts(t); len(got) != 0 || len(rejected) == 0 {
 					t.Errorf("taken: %v, rejected: %v", got, rejected)
 				}
 				if rejected[name] == 0 {
@@ -71,11 +71,11 @@ func TestWhatIsNotSignedAsItsWayAsksForIsRefused(t *testing.T) {
 
 func TestStatusReportsAreAskedForGivenAndShown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t, atHub(queue.Border{Reports: true})), &hub{}
+		p, h := startPair(t, hubBorder(queue.Border{Reports: true})), &hub{}
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
-		p.r[1].setCutOff(true) // its way is shown until it is acknowledged
-		id := p.r[0].do(t, command.MessagePost, post(1))
+		p.records[1].setNoQuorum(true) // Way describes a message only until it is acknowledged
+		id := p.records[0].do(t, command.MessagePost, numberedMessage(1))
 		time.Sleep(time.Second)
 		h.mu.Lock()
 		b, err := bundle.Decode(h.last, bundle.Limits{})
@@ -98,11 +98,11 @@ func TestStatusReportsAreAskedForGivenAndShown(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
-		w, there, err := p.d[0].Way(id, 2)
-		if err != nil || !there || len(w.Reports) != 1 || w.Reports[0].Node != "ipn:5001.0" || w.Reports[0].What != "forwarded" {
-			t.Errorf("%+v, %v, %v", w, there, err)
+		w, ok, err := p.relays[0].Way(id, 2)
+		if err != nil || !ok || len(w.Reports) != 1 || w.Reports[0].Node != "ipn:5001.0" || w.Reports[0].What != "forwarded" {
+			t.Errorf("%+v, %v, %v", w, ok, err)
 		}
-		p.r[1].setCutOff(false)
+		p.records[1].setNoQuorum(false)
 		time.Sleep(5 * time.Minute)
 		p.wantAll(t, 1)
 	})
@@ -111,7 +111,7 @@ func TestStatusReportsAreAskedForGivenAndShown(t *testing.T) {
 // TestNobodyIsFloodedWithReports has a foreign node request a report on each of many bundles.
 func TestNobodyIsFloodedWithReports(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t, atHub(queue.Border{Reports: true})), &hub{}
+		p, h := startPair(t, hubBorder(queue.Border{Reports: true})), &hub{}
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
 		h.mu.Lock()
@@ -139,7 +139,7 @@ func TestNobodyIsFloodedWithReports(t *testing.T) {
 			b, err := bundle.Decode(raw, bundle.Limits{})
 			return err == nil && b.Primary.Is(bundle.AdminRecord) && b.Primary.Destination == bundle.IPN(6000, 0)
 		}) {
-			t.Error("none of them is a report")
+			t.Error("the hub's last bundle isn't a status report")
 		}
 	})
 }

@@ -45,10 +45,10 @@ func (c ScheduledContact) span() (from, to time.Duration, err error) {
 }
 
 // CheckSchedule reports the invalid entries of a site's schedule.
-func CheckSchedule(list []ScheduledContact, here fusion.Site) (errs []error) {
+func CheckSchedule(list []ScheduledContact, self fusion.Site) (errs []error) {
 	for i, x := range list {
 		_, _, err := x.span()
-		if x.Site < 1 || x.Site > fusion.MaxSite || x.Site == here || x.Bearer == "" || x.Rate <= 0 || x.Delay < 0 {
+		if x.Site < 1 || x.Site > fusion.MaxSite || x.Site == self || x.Bearer == "" || x.Rate <= 0 || x.Delay < 0 {
 			err = errors.Join(err, errors.New("it needs another site, a bearer and a rate"))
 		}
 		if slices.ContainsFunc(x.Days, func(d int) bool { return d < 1 || d > 7 }) {
@@ -68,6 +68,7 @@ func contactsAfter(now time.Time, list []ScheduledContact) (out []queue.Contact)
 	for day := midnight.AddDate(0, 0, -1); day.Before(now.Add(planAhead)); day = day.AddDate(0, 0, 1) {
 		for _, c := range list {
 			from, to, err := c.span()
+			// Days counts from Monday = 1, time.Weekday from Sunday = 0.
 			if err != nil || len(c.Days) > 0 && !slices.Contains(c.Days, (int(day.Weekday())+6)%7+1) || !day.Add(to).After(now) {
 				continue
 			}
@@ -84,11 +85,11 @@ func (r *Relay) FollowSchedule(ctx context.Context, list []ScheduledContact) {
 	if len(list) == 0 {
 		return
 	}
-	var told []queue.Contact
+	var planned []queue.Contact
 	for range jobs.NowAndEvery(ctx, planEvery) {
-		if now := contactsAfter(time.Now(), list); !slices.Equal(now, told) {
-			r.Plan(now)
-			told = now
+		if contacts := contactsAfter(time.Now(), list); !slices.Equal(contacts, planned) {
+			r.Plan(contacts)
+			planned = contacts
 		}
 	}
 }

@@ -15,7 +15,7 @@ func TestContactsArePlannedByTheHourAndTheDay(t *testing.T) {
 	now := time.Date(2026, 12, 18, 0, 10, 0, 0, fusion.Beijing()) // a Friday
 	got := contactsAfter(now.UTC(), list)
 	if len(got) < 5 || got[0].Neighbour != 8 || !got[0].From.Before(now) || !got[0].To.Equal(now.Add(20*time.Minute)) {
-		t.Fatalf("what began before midnight is not there: %+v", got)
+		t.Fatalf("the contact that began before midnight is missing: %+v", got)
 	}
 	var monday []time.Time
 	for _, c := range got {
@@ -26,6 +26,8 @@ func TestContactsArePlannedByTheHourAndTheDay(t *testing.T) {
 	if len(monday) != 1 || !monday[0].Equal(time.Date(2026, 12, 21, 8, 0, 0, 0, fusion.Beijing())) {
 		t.Fatalf("%v", monday)
 	}
+
+	// CheckSchedule reports an invalid entry once.
 	list = append(list, ScheduledContact{Site: 1, Bearer: "vsat", From: "8", To: "09:00", Days: []int{0}})
 	if errs := CheckSchedule(list, 1); len(errs) != 1 {
 		t.Errorf("%v", errs)

@@ -15,12 +15,15 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// oneWay is a foreign node that never confirms anything, and loses nothing.
-func oneWay() *hub { return &hub{oneWay: true, every: 1 << 30} }
+// never is a value of hub.loseEvery that no test reaches. With 0, a one-way hub loses every other attempt.
+const never = 1 << 30
+
+// oneWayHub is a foreign node that never confirms anything, and loses nothing.
+func oneWayHub() *hub { return &hub{oneWay: true, loseEvery: never} }
 
 func (p *pair) wantTrouble(t *testing.T, when, want string) {
 	t.Helper()
-	st, err := p.d[0].Status()
+	st, err := p.relays[0].Status()
 	if err != nil || len(st[0].Links) != 1 || st[0].Links[0].Trouble != want {
 		t.Errorf("%s: %+v, %v", when, st, err)
 	}
@@ -28,11 +31,11 @@ func (p *pair) wantTrouble(t *testing.T, when, want string) {
 
 func TestSitesToWhichALinkLeadsOnlyLaterHearOfOneAnother(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t), &hub{}
-		h.idle.Store(true)
+		p, h := startPair(t), &hub{}
+		h.noRoutes.Store(true)
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
-		h.idle.Store(false)
+		h.noRoutes.Store(false)
 		time.Sleep(time.Minute)
 		p.wantTrouble(t, "without a message", "")
 	})
@@ -40,13 +43,13 @@ func TestSitesToWhichALinkLeadsOnlyLaterHearOfOneAnother(t *testing.T) {
 
 func TestWhatWasSentInAnOutageArrivesSoonAfterIt(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t), oneWay()
+		p, h := startPair(t), oneWayHub()
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
 		p.wantTrouble(t, "before", "")
 		h.setDown(true)
 		for i := range 20 {
-			p.r[0].do(t, command.MessagePost, post(i))
+			p.records[0].do(t, command.MessagePost, numberedMessage(i))
 		}
 		time.Sleep(3 * time.Minute)
 		p.wantTrouble(t, "in the outage", relay.Unanswered)
@@ -59,16 +62,16 @@ func TestWhatWasSentInAnOutageArrivesSoonAfterIt(t *testing.T) {
 
 func TestWhatIsHeardAfterALongOutageHasAllSentAgain(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t), oneWay()
+		p, h := startPair(t), oneWayHub()
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
 		h.setDown(true)
 		for i := range 20 {
-			p.r[0].do(t, command.MessagePost, post(i))
+			p.records[0].do(t, command.MessagePost, numberedMessage(i))
 		}
 		time.Sleep(time.Hour)
 		h.setDown(false)
-		p.r[1].do(t, command.MessagePost, state.Message{From: fusion.NewNumber(2, 1), To: []fusion.Number{10100}, Text: "恢复", Precedence: fusion.Flash})
+		p.records[1].do(t, command.MessagePost, state.Message{From: fusion.NewNumber(2, 1), To: []fusion.Number{10100}, Text: "恢复", Precedence: fusion.Flash})
 		time.Sleep(10 * time.Second)
 		p.wantAll(t, 21)
 	})
@@ -76,12 +79,12 @@ func TestWhatIsHeardAfterALongOutageHasAllSentAgain(t *testing.T) {
 
 func TestStatusReportsAreGivenWhereNobodySaysWhatComes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t, atHub(queue.Border{Reports: true})), oneWay()
+		p, h := startPair(t, hubBorder(queue.Border{Reports: true})), oneWayHub()
 		p.connectHub(h)
 		time.Sleep(10 * time.Second)
-		asks := bundle.New(bundle.Primary{Destination: bundle.IPN(1, 1), Source: bundle.IPN(5001, 7), ReportTo: bundle.IPN(6000, 0), Lifetime: 60_000, Created: bundle.Timestamp{Time: 1, Seq: 1},
+		request := bundle.New(bundle.Primary{Destination: bundle.IPN(1, 1), Source: bundle.IPN(5001, 7), ReportTo: bundle.IPN(6000, 0), Lifetime: 60_000, Created: bundle.Timestamp{Time: 1, Seq: 1},
 			Flags: bundle.ReportReception | bundle.ReportDeletion}, make([]byte, 300))
-		raw, err := asks.Append(nil)
+		raw, err := request.Append(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -101,15 +104,15 @@ func TestStatusReportsAreGivenWhereNobodySaysWhatComes(t *testing.T) {
 // TestFragmentsOfTwoAttemptsFitTogether loses fragments, so that no attempt brings a whole bundle.
 func TestFragmentsOfTwoAttemptsFitTogether(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p, h := start(t, atHub(queue.Border{Sign: bytes.Repeat([]byte{1}, 32), Seal: bytes.Repeat([]byte{2}, 32)})), oneWay()
-		h.cut, h.torn = 400, true
+		p, h := startPair(t, hubBorder(queue.Border{Sign: bytes.Repeat([]byte{1}, 32), Seal: bytes.Repeat([]byte{2}, 32)})), oneWayHub()
+		h.fragmentSize, h.losesFragments = 400, true
 		p.connectHub(h)
 		for range 20 {
-			p.r[0].do(t, command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: strings.Repeat("汛情", 500), Precedence: fusion.Routine})
+			p.records[0].do(t, command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: strings.Repeat("汛情", 500), Precedence: fusion.Routine})
 		}
 		time.Sleep(10 * time.Minute)
 		p.wantAll(t, 20)
-		if rejected, _ := p.d[1].Rejected(); len(rejected) > 0 {
+		if rejected, _ := p.relays[1].Rejected(); len(rejected) > 0 {
 			t.Errorf("rejected: %v", rejected)
 		}
 	})

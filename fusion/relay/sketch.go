@@ -12,8 +12,8 @@ import (
 // rate) can't be stored are left out, so that they don't delay others. Package queue tries them again, and
 // then tells the neighbour "later".
 func (r *Relay) commitLetters(ctx context.Context, p *queue.Proposal) error {
-	x, is := p.Payload.(state.RelayTaking)
-	if !is || len(x.Letters) == 0 {
+	x, ok := p.Payload.(state.RelayTaking)
+	if !ok || len(x.Letters) == 0 {
 		return r.commit(ctx, p)
 	}
 	if x.Letters = r.keepSketches(x.Letters); len(x.Letters) == 0 {
@@ -29,16 +29,16 @@ func (r *Relay) keepSketches(letters []state.RelayLetter) []state.RelayLetter {
 		return letters
 	}
 	kept := make([]state.RelayLetter, 0, len(letters))
-	var failed error
+	var lastErr error
 	for _, l := range letters {
 		if err := r.keepSketch(l); err != nil {
-			failed = err
+			lastErr = err
 			continue
 		}
 		kept = append(kept, l)
 	}
-	if failed != nil {
-		r.log.Warn("what a thin bearer brought of bursts waits", "letters", len(letters)-len(kept), "error", failed)
+	if lastErr != nil {
+		r.log.Warn("what a thin bearer brought of bursts waits", "letters", len(letters)-len(kept), "error", lastErr)
 	}
 	return kept
 }

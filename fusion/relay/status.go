@@ -38,13 +38,13 @@ type SiteStatus struct {
 	Cut     state.Millis  `json:"cut,omitempty"`
 	Via     []fusion.Site `json:"via,omitempty"`
 	Links   []LinkStatus  `json:"links"`
-	Seen    state.Millis  `json:"seen,omitempty"` // when this node last heard of it directly
-	Waiting int           `json:"waiting"`        // ops that it has not acknowledged
-	Octets  int64         `json:"octets"`         // octets of these ops
-	Queue   []queue.Queue `json:"queue"`          // ops by precedence, as this node has them queued
-	Acked   uint64        `json:"acked"`          // numbers that it has acknowledged, as ops or voids
-	Taken   uint64        `json:"taken"`          // how many of its numbers our record has
-	Blocked int           `json:"blocked,omitempty"`
+	Seen    state.Millis  `json:"seen,omitempty"`    // when this node last heard of it directly
+	Waiting int           `json:"waiting"`           // ops that it has not acknowledged
+	Octets  int64         `json:"octets"`            // octets of these ops
+	Queue   []queue.Queue `json:"queue"`             // ops by precedence, as this node has them queued
+	Acked   uint64        `json:"acked"`             // numbers that it has acknowledged, as ops or voids
+	Taken   uint64        `json:"taken"`             // how many of its numbers our record has
+	Blocked int           `json:"blocked,omitempty"` // its ops that wait for others before they can be applied
 	// Letters from other sites that pass through here to it.
 	OnTheWay  int    `json:"on_the_way,omitempty"`
 	Explained string `json:"explained,omitempty"` // how the most urgent waiting op is sent, and why
@@ -61,7 +61,7 @@ func (r *Relay) Status() ([]SiteStatus, error) {
 			return err
 		}
 		for _, p := range peers {
-			s, err := r.site(v, p)
+			s, err := r.siteStatus(v, p)
 			if err != nil {
 				return err
 			}
@@ -72,7 +72,7 @@ func (r *Relay) Status() ([]SiteStatus, error) {
 	return out, err
 }
 
-func (r *Relay) site(v *state.View, p state.Peer) (SiteStatus, error) {
+func (r *Relay) siteStatus(v *state.View, p state.Peer) (SiteStatus, error) {
 	s := SiteStatus{Site: p.Site, Name: p.Name, Code: p.Code, Parent: p.Parent, Cut: p.Cut, Via: p.Via, Links: []LinkStatus{},
 		Seen: state.MillisOf(r.letters.Machine().Seen(p.Site))}
 	streams, err := v.Streams(p.Site)
@@ -84,21 +84,21 @@ func (r *Relay) site(v *state.View, p state.Peer) (SiteStatus, error) {
 		s.Octets += st.Size
 		s.Acked += st.Acked.Count()
 	}
-	boxes, err := v.Inboxes(p.Site)
+	inboxes, err := v.Inboxes(p.Site)
 	if err != nil {
 		return s, err
 	}
-	for _, b := range boxes {
+	for _, b := range inboxes {
 		s.Taken += b.Taken.Count()
 	}
 	if s.Blocked, err = v.Blocked(p.Site); err != nil {
 		return s, err
 	}
-	on, err := v.Transits(p.Site, state.MaxLimit)
+	transits, err := v.Transits(p.Site, state.MaxLimit)
 	if err != nil {
 		return s, err
 	}
-	s.OnTheWay = len(on)
+	s.OnTheWay = len(transits)
 	queues, _ := r.letters.Machine().Waiting(p.Site)
 	s.Queue = slices.Clone(queues[:])
 	for _, l := range r.letters.Machine().Links() {

@@ -32,7 +32,7 @@ func (r *Relay) UpThin(l ThinLink) {
 	}
 	p := l.Profile()
 	s := &thinSession{relay: r, link: l, fragmenter: newFragmenter(p, r.cfg.Self < l.Neighbour(), rand.Uint32()|1),
-		transfers: make(map[uint64]thinTransfer), reportedFull: -1, result: make(chan error, 1),
+		transfers: make(map[uint64]thinTransfer), reportedFull: roomNotReported, result: make(chan error, 1),
 		codec: queue.NewThin(queue.ThinConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in,
 			Record: r.cfg.Record, Key: r.cfg.Key, Coder: r.cfg.Texts})}
 	p.Packet, p.Bundles = p.Frame, true
@@ -61,7 +61,7 @@ type Texts struct {
 	coder *text.Coder
 }
 
-func (c *Texts) use() (coder *text.Coder, release func()) {
+func (c *Texts) lock() (coder *text.Coder, release func()) {
 	c.mu.Lock()
 	if c.coder == nil {
 		c.coder = text.NewCoder()
@@ -71,20 +71,26 @@ func (c *Texts) use() (coder *text.Coder, release func()) {
 
 // Encode implements compact.Coder.
 func (c *Texts) Encode(words string) ([]byte, error) {
-	coder, release := c.use()
+	coder, release := c.lock()
 	defer release()
 	return coder.Encode(words)
 }
 
 // Decode implements compact.Coder.
 func (c *Texts) Decode(data []byte) (string, error) {
-	coder, release := c.use()
+	coder, release := c.lock()
 	defer release()
 	return coder.Decode(data)
 }
 
 // refusalPause is how long nothing is sent after the device has refused a packet.
 const refusalPause = time.Second
+
+// roomNotReported is reportedFull at the start and after each frame, when the Machine needs a new queue.Room.
+const roomNotReported = -1
+
+// untilNextEvent is the wait when no timer is needed.
+const untilNextEvent = time.Hour
 
 // thinTransfer is a transfer that the Machine has given to the link and that hasn't left it yet.
 type thinTransfer struct {
@@ -101,7 +107,7 @@ type thinSession struct {
 	fragmenter   fragmenter
 	received     uint64 // counts the frames that have arrived
 	transfers    map[uint64]thinTransfer
-	reportedFull int // the number of full levels that the Machine was last told; -1: it has sent a frame since
+	reportedFull int // the number of full levels that the Machine was last told
 
 	result      chan error // the result for the packet that is with the device
 	level       fusion.Precedence
@@ -149,10 +155,10 @@ func (s *thinSession) step(ctx context.Context) time.Duration {
 	}
 	now := time.Now()
 	if s.cancelSend != nil {
-		if s.fragmenter.More(s.level) {
+		if s.fragmenter.More(s.level) { // something more urgent waits
 			s.cancelSend()
 		}
-		return time.Hour
+		return untilNextEvent
 	}
 	if now.Before(s.pausedUntil) {
 		return s.pausedUntil.Sub(now)
@@ -162,25 +168,25 @@ func (s *thinSession) step(ctx context.Context) time.Duration {
 		ctx, cancel := context.WithCancel(ctx)
 		s.level, s.cancelSend = level, cancel
 		s.relay.running.Go(func() { s.result <- s.link.SendPacket(ctx, level, packet) })
-		return time.Hour
+		return untilNextEvent
 	}
 	due, ok := s.fragmenter.Due(now)
 	if !ok {
-		return time.Hour
+		return untilNextEvent
 	}
 	return max(due.Sub(now), time.Millisecond)
 }
 
 // reportRoom tells the Machine which levels have room. It returns false if the Machine knows already.
 func (s *thinSession) reportRoom() bool {
-	octets, most := 0, fusion.Routine+1
+	octets, mostUrgent := 0, fusion.Routine+1
 	for _, t := range s.transfers {
 		octets += t.octets
-		most = min(most, t.level)
+		mostUrgent = min(mostUrgent, t.level)
 	}
 	full := 0
-	if octets >= s.fragmenter.Window() {
-		full = int(fusion.Routine+1) - int(most)
+	if octets >= s.fragmenter.Window() { // only more urgent levels have room then
+		full = int(fusion.Routine+1) - int(mostUrgent)
 	}
 	if full == s.reportedFull {
 		return false
@@ -192,7 +198,7 @@ func (s *thinSession) reportRoom() bool {
 
 // enqueue passes on what the Machine sends.
 func (s *thinSession) enqueue(x queue.Send) {
-	s.reportedFull = -1
+	s.reportedFull = roomNotReported
 	b := x.Bundle
 	frame, err := s.codec.Out(s.relay.cfg.Now(), b.Data)
 	if errors.Is(err, queue.ErrSilent) {

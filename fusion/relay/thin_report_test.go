@@ -15,12 +15,12 @@ func TestAnIncidentReportCrossesBeidouWithItsFiguresFirst(t *testing.T) {
 	texts := new(relay.Texts)
 	bubble.Test(t, func(t *testing.T) {
 		p := startThin(t, texts)
-		county, city := p.r[0], p.r[1]
-		for _, site := range p.r {
+		county, city := p.records[0], p.records[1]
+		for _, site := range p.records {
 			site.do(t, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		}
 		county.do(t, command.SitePlaceSet, state.SitePlace{Code: "330324", Parent: 2})
-		p.tie(beidou, nil)
+		p.connectThin(beidou, nil)
 		time.Sleep(15 * time.Minute)
 		form := state.ReportForm{Kind: "11B37", Title: "山早村山体滑坡", Level: 2, Place: "岩坦镇山早村", Counts: map[string]int{"missing": 9, "trapped": 120},
 			Text: strings.Repeat("后山滑坡堵塞河道，水位上涨很快。", 6)}

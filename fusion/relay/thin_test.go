@@ -40,9 +40,9 @@ func startThin(t *testing.T, texts *relay.Texts) *pair {
 	var running sync.WaitGroup
 	for i := range 2 {
 		self, other := fusion.Site(i+1), fusion.Site(2-i)
-		p.r[i] = newRecord(t, self, other)
-		p.d[i] = relay.New(relay.Config{Self: self, Key: siteKey(self), Record: p.r[i], Box: boxKey(t, self), Texts: texts})
-		running.Go(func() { _ = p.d[i].Run(ctx, func(context.Context) {}) })
+		p.records[i] = newRecord(t, self, other)
+		p.relays[i] = relay.New(relay.Config{Self: self, Key: siteKey(self), Record: p.records[i], Box: boxKey(t, self), Texts: texts})
+		running.Go(func() { _ = p.relays[i].Run(ctx, func(context.Context) {}) })
 	}
 	t.Cleanup(func() {
 		stop()
@@ -52,15 +52,15 @@ func startThin(t *testing.T, texts *relay.Texts) *pair {
 	return p
 }
 
-// wire counts what crosses a thin link.
-type wire struct {
+// trafficMeter counts what crosses a thin link.
+type trafficMeter struct {
 	mu      sync.Mutex
 	packets int
 	octets  int
 	lose    func() bool
 }
 
-func (w *wire) cross(packet []byte) (lost bool) {
+func (w *trafficMeter) cross(packet []byte) (lost bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.packets++
@@ -68,17 +68,17 @@ func (w *wire) cross(packet []byte) (lost bool) {
 	return w.lose != nil && w.lose()
 }
 
-func (w *wire) count() (packets, octets int) {
+func (w *trafficMeter) count() (packets, octets int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.packets, w.octets
 }
 
-func (p *pair) tie(profile bearer.Profile, lose func() bool) *wire {
-	w := &wire{lose: lose}
-	a, b := newPackets(1, 2, profile, w.cross)
-	p.d[0].UpThin(a)
-	p.d[1].UpThin(b)
+func (p *pair) connectThin(profile bearer.Profile, lose func() bool) *trafficMeter {
+	w := &trafficMeter{lose: lose}
+	a, b := newThinPipe(1, 2, profile, w.cross)
+	p.relays[0].UpThin(a)
+	p.relays[1].UpThin(b)
 	return w
 }
 
@@ -88,29 +88,29 @@ func TestAMessageCrossesAThinBearerAndThenThereIsSilence(t *testing.T) {
 		t.Run(profile.Name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				p := startThin(t, texts)
-				w := p.tie(profile, nil)
+				w := p.connectThin(profile, nil)
 				time.Sleep(5 * time.Minute)
 				before, octets := w.count()
-				t.Logf("%d packets, %d octets to tell what a new site is told", before, octets)
-				words := "塌方已致道路中断，三十五人被困，请求直升机增援"
-				id := p.r[0].do(t, command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: words, Precedence: fusion.Flash})
+				t.Logf("%d packets, %d octets for a new site's definitions", before, octets)
+				text := "塌方已致道路中断，三十五人被困，请求直升机增援"
+				id := p.records[0].do(t, command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: text, Precedence: fusion.Flash})
 				began := time.Now()
-				for p.r[1].texts(t)[id] != words {
+				for p.records[1].texts(t)[id] != text {
 					if time.Sleep(time.Second); time.Since(began) > 3*time.Minute {
-						t.Fatal("it has not come")
+						t.Fatal("the message didn't arrive")
 					}
 				}
 				took := time.Since(began)
 				time.Sleep(5 * time.Minute)
-				st, err := p.d[0].Status()
+				st, err := p.relays[0].Status()
 				if err != nil || st[0].Waiting != 0 {
 					t.Errorf("%+v, %v", st, err)
 				}
 				packets, after := w.count()
-				t.Logf("there in %v, %d packets, %d octets in both directions", took, packets-before, after-octets)
+				t.Logf("delivered in %v, %d packets, %d octets in both directions", took, packets-before, after-octets)
 				time.Sleep(20 * time.Minute)
 				if still, _ := w.count(); still != packets {
-					t.Errorf("%d packets in twenty minutes with nothing to say", still-packets)
+					t.Errorf("%d packets in twenty idle minutes", still-packets)
 				}
 			})
 		})
@@ -123,18 +123,18 @@ func TestWhatIsLostOnAThinBearerIsSentAgainAndComesOnce(t *testing.T) {
 		t.Run(profile.Name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				p, rnd := startThin(t, texts), rand.New(rand.NewPCG(1, 2))
-				p.tie(profile, func() bool { return rnd.IntN(5) == 0 })
+				p.connectThin(profile, func() bool { return rnd.IntN(5) == 0 })
 				for i := range 4 {
-					m := post(i)
+					m := numberedMessage(i)
 					m.Precedence, m.Text = fusion.Precedence(i%3), strings.Repeat(m.Text, 1+8*i*i)
-					p.r[0].do(t, command.MessagePost, m)
+					p.records[0].do(t, command.MessagePost, m)
 				}
 				time.Sleep(30 * time.Minute)
-				if got := p.r[1].texts(t); len(got) != 4 {
+				if got := p.records[1].texts(t); len(got) != 4 {
 					t.Errorf("%d messages of 4", len(got))
 				}
 				time.Sleep(30 * time.Minute)
-				if st, err := p.d[0].Status(); err != nil || st[0].Waiting != 0 {
+				if st, err := p.relays[0].Status(); err != nil || st[0].Waiting != 0 {
 					t.Errorf("%+v, %v", st, err)
 				}
 			})
@@ -146,24 +146,24 @@ func TestACardIsSparedWhatHasArrivedByAWire(t *testing.T) {
 	texts := new(relay.Texts)
 	bubble.Test(t, func(t *testing.T) {
 		p := startThin(t, texts)
-		w := p.tie(beidou, nil)
+		w := p.connectThin(beidou, nil)
 		time.Sleep(5 * time.Minute)
-		m := post(1)
+		m := numberedMessage(1)
 		m.Precedence, m.Text = fusion.Priority, ""
 		for rnd := rand.New(rand.NewPCG(1, 2)); len(m.Text) < 3000; {
 			m.Text += string(rune('一' + rnd.IntN(5000))) // text that can't be compressed
 		}
-		id := p.r[0].do(t, command.MessagePost, m)
+		id := p.records[0].do(t, command.MessagePost, m)
 		time.Sleep(3 * time.Minute)
 		p.connect()
 		time.Sleep(time.Minute)
-		if p.r[1].texts(t)[id] != m.Text {
-			t.Fatal("it has not come by the wire")
+		if p.records[1].texts(t)[id] != m.Text {
+			t.Fatal("the message didn't arrive by the wire")
 		}
 		before, _ := w.count()
 		time.Sleep(20 * time.Minute)
 		if after, _ := w.count(); after-before > 5 { // the other end requests the rest a few times
-			t.Errorf("%d packets in twenty minutes after that", after-before)
+			t.Errorf("%d Beidou packets in the twenty minutes after delivery", after-before)
 		}
 	})
 }

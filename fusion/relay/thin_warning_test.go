@@ -18,13 +18,13 @@ func TestARedWarningCrossesBeidouAndItsTallyComesBack(t *testing.T) {
 	texts := new(relay.Texts)
 	bubble.Test(t, func(t *testing.T) {
 		p := startThin(t, texts)
-		county, city := p.r[0], p.r[1]
-		for _, site := range p.r {
+		county, city := p.records[0], p.records[1]
+		for _, site := range p.records {
 			site.do(t, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		}
 		city.do(t, command.SitePlaceSet, state.SitePlace{Code: "330300"})
 		county.do(t, command.SitePlaceSet, state.SitePlace{Code: "330324", Parent: 2})
-		p.tie(beidou, nil)
+		p.connectThin(beidou, nil)
 		time.Sleep(15 * time.Minute)
 		n, err := state.Look(city, func(v *state.View) (state.Notice, error) {
 			draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Issuer: "温州市气象台", Place: "永嘉县", Divisions: []string{"330324"}}

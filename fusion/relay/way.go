@@ -23,7 +23,7 @@ func (r *Relay) Contacts() []Contact {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var out []Contact
-	of := func(s fusion.Site) *Contact {
+	contactOf := func(s fusion.Site) *Contact {
 		i := slices.IndexFunc(out, func(c Contact) bool { return c.Site == s })
 		if i < 0 {
 			i = len(out)
@@ -33,7 +33,7 @@ func (r *Relay) Contacts() []Contact {
 	}
 	for s, at := range r.letters.Machine().Heard() {
 		if !bearer.IsForeign(s) {
-			of(s).Seen = state.MillisOf(at)
+			contactOf(s).Seen = state.MillisOf(at)
 		}
 	}
 	for _, l := range r.letters.Machine().Links() {
@@ -42,11 +42,11 @@ func (r *Relay) Contacts() []Contact {
 		case c == nil:
 		case bearer.IsForeign(l.Neighbour):
 			for _, to := range l.Carries {
-				x := of(to)
+				x := contactOf(to)
 				x.Links = append(x.Links, r.linkStatus(l, c, to))
 			}
 		default:
-			x := of(l.Neighbour)
+			x := contactOf(l.Neighbour)
 			x.Links = append(x.Links, r.linkStatus(l, c, l.Neighbour))
 		}
 	}
@@ -103,17 +103,17 @@ func (r *Relay) Way(message fusion.ID, to fusion.Site) (Way, bool, error) {
 		return Way{}, false, err
 	}
 	k := queue.Key{Dest: to, Kind: op.OpLetter, Author: r.cfg.Self, Incarnation: x.Incarnation, Seq: x.SequenceAt(to)}
-	found, ok := r.letters.Machine().Expect(k)
+	estimate, ok := r.letters.Machine().Expect(k)
 	if !ok {
 		return Way{}, false, nil
 	}
-	w := Way{Key: k, Handed: found.Handed, Reports: r.reported.get(queue.BundleID(&x, to))}
+	w := Way{Key: k, Handed: estimate.Handed, Reports: r.reported.get(queue.BundleID(&x, to))}
 	now := r.cfg.Now()
-	w.Hops = hops(now, found.Chosen)
-	if why, ok := r.letters.Machine().Explain(k); ok {
-		w.Explained = why.String()
+	w.Hops = hops(now, estimate.Chosen)
+	if decision, ok := r.letters.Machine().Explain(k); ok {
+		w.Explained = decision.String()
 		if len(w.Hops) > 0 {
-			w.Passed = hops(now, why.Others)
+			w.Passed = hops(now, decision.Others)
 		}
 	}
 	return w, true, nil
