@@ -19,10 +19,10 @@ func BenchmarkEncode100(b *testing.B) {
 
 func BenchmarkEncode100Again(b *testing.B) {
 	x := sample(bytes.Repeat([]byte("x"), 100))
-	var room []byte
+	var buf []byte
 	b.ReportAllocs()
 	for b.Loop() {
-		room, _ = x.Append(room[:0])
+		buf, _ = x.Append(buf[:0])
 	}
 }
 
@@ -80,7 +80,7 @@ func BenchmarkReassemble1MiB(b *testing.B) {
 	b.SetBytes(1 << 20)
 	b.ReportAllocs()
 	for b.Loop() {
-		a := bundle.NewReassembler(plenty)
+		a := bundle.NewReassembler(ampleLimits)
 		for _, p := range parts {
 			if _, err := a.Add(p, 0, 1000); err != nil {
 				b.Fatal(err)
@@ -94,8 +94,8 @@ func BenchmarkReassemble1MiB(b *testing.B) {
 func TestABundleIsSmallAndCheap(t *testing.T) {
 	payload, p := bytes.Repeat([]byte("x"), 100), sample(nil).Primary
 	raw := encode(t, bundle.New(p, payload))
-	if over := len(raw) - len(payload); over > 56 {
-		t.Errorf("%d octets around the payload", over)
+	if overhead := len(raw) - len(payload); overhead > 56 {
+		t.Errorf("%d octets around the payload", overhead)
 	}
 	if n := testing.AllocsPerRun(100, func() { _, _ = bundle.New(p, payload).Append(nil) }); n >= 10 {
 		t.Errorf("%g allocations to encode", n)

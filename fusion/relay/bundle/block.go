@@ -54,7 +54,7 @@ type Block struct {
 
 // block reads a canonical block.
 func (r *reader) block() Block {
-	from := r.at
+	from := r.pos
 	l := r.array()
 	b := Block{Type: BlockType(r.next(&l).uint()), Number: r.next(&l).uint()}
 	b.Flags = BlockFlags(r.next(&l).uint())

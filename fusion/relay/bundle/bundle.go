@@ -50,13 +50,13 @@ func (b *Bundle) Decode(raw []byte, limits Limits) error {
 	if len(raw) == 0 {
 		return refuse(ErrTruncated, "bundle of no octets")
 	}
-	if raw[0] != openArray {
+	if raw[0] != indefiniteArray {
 		return refuse(ErrNotBundle, "bundle begins with %#x", raw[0])
 	}
 	*b = Bundle{Blocks: b.Blocks[:0]}
-	r := reader{buf: raw, at: 1}
+	r := reader{buf: raw, pos: 1}
 	r.primary(&b.Primary)
-	for l := (list{open: true}); r.more(&l); {
+	for l := (list{indefinite: true}); r.more(&l); {
 		if len(b.Blocks) == maxBlocks {
 			r.fail(ErrTooLarge, "over %d blocks", maxBlocks)
 			break
@@ -116,7 +116,7 @@ func (b *Bundle) Append(dst []byte) ([]byte, error) {
 	if err := b.check(); err != nil {
 		return dst, refuse(ErrUnencodable, "%v", err)
 	}
-	dst = b.Primary.append(append(slices.Grow(dst, len(b.Payload())+256), openArray))
+	dst = b.Primary.append(append(slices.Grow(dst, len(b.Payload())+256), indefiniteArray))
 	for i := range b.Blocks {
 		dst = b.Blocks[i].append(dst)
 	}
@@ -165,7 +165,7 @@ func (b *Bundle) First(t BlockType) *Block {
 // one.
 func (b *Bundle) Add(c Block) uint64 {
 	if c.Number == 0 {
-		for c.Number = 2; b.Block(c.Number) != nil; {
+		for c.Number = PayloadNumber + 1; b.Block(c.Number) != nil; {
 			c.Number++
 		}
 	}

@@ -19,68 +19,81 @@ const (
 	majorSimple
 )
 
+// The additional information: the low five bits of an item's first octet. Values below infoUint8 are the
+// argument itself.
 const (
-	openArray = majorArray<<5 | 31 // an array of indefinite length
-	breakCode = majorSimple<<5 | 31
+	infoMask       = 31
+	infoFalse      = 20 // with majorSimple
+	infoTrue       = 21
+	infoUint8      = 24 // the argument follows in one octet
+	infoUint16     = 25
+	infoUint32     = 26
+	infoUint64     = 27
+	infoIndefinite = 31
+)
+
+const (
+	indefiniteArray = majorArray<<5 | infoIndefinite
+	breakCode       = majorSimple<<5 | infoIndefinite
 )
 
 // reader reads CBOR items from a slice. After the first error everything reads as zero.
 type reader struct {
 	buf []byte
-	at  int
+	pos int
 	err error
 }
 
 func (r *reader) fail(sentinel *fusion.Error, format string, args ...any) {
 	if r.err == nil {
-		r.err = refuse(sentinel, "octet %d: "+format, append([]any{r.at}, args...)...)
+		r.err = refuse(sentinel, "octet %d: "+format, append([]any{r.pos}, args...)...)
 	}
 }
 
-// head reads the head of an item (RFC 8949 §3). Open means an indefinite length or the break code.
-func (r *reader) head() (major byte, arg uint64, open bool) {
+// head reads the head of an item (RFC 8949 §3). indefinite is also set for the break code.
+func (r *reader) head() (major byte, arg uint64, indefinite bool) {
 	if r.err != nil {
 		return majorSimple, 0, false
 	}
-	if r.at >= len(r.buf) {
+	if r.pos >= len(r.buf) {
 		r.fail(ErrTruncated, "no item")
 		return majorSimple, 0, false
 	}
-	first := r.buf[r.at]
-	r.at++
-	major, info := first>>5, first&31
-	if info < 24 {
+	first := r.buf[r.pos]
+	r.pos++
+	major, info := first>>5, first&infoMask
+	if info < infoUint8 {
 		return major, uint64(info), false
 	}
-	if info == 31 {
+	if info == infoIndefinite {
 		return major, 0, true
 	}
-	size := 1 << (info - 24)
-	if info > 27 {
+	size := 1 << (info - infoUint8)
+	if info > infoUint64 {
 		r.fail(ErrMalformed, "additional information %d", info)
 		return majorSimple, 0, false
 	}
-	if len(r.buf)-r.at < size {
+	if len(r.buf)-r.pos < size {
 		r.fail(ErrTruncated, "a number")
 		return majorSimple, 0, false
 	}
-	for _, o := range r.buf[r.at : r.at+size] {
+	for _, o := range r.buf[r.pos : r.pos+size] {
 		arg = arg<<8 | uint64(o)
 	}
-	r.at += size
+	r.pos += size
 	return major, arg, false
 }
 
 // uint reads an unsigned integer.
 func (r *reader) uint() uint64 {
-	major, arg, open := r.head()
+	major, arg, indefinite := r.head()
 	switch {
 	case r.err != nil:
 		return 0
 	case major == majorNegative:
 		r.fail(ErrNegative, "a number")
 		return 0
-	case major != majorUint || open:
+	case major != majorUint || indefinite:
 		r.fail(ErrMalformed, "a number is wanted")
 		return 0
 	}
@@ -89,11 +102,11 @@ func (r *reader) uint() uint64 {
 
 // int reads an integer that fits 64 bits with its sign.
 func (r *reader) int() int64 {
-	major, arg, open := r.head()
+	major, arg, indefinite := r.head()
 	if r.err != nil {
 		return 0
 	}
-	if major > majorNegative || open || arg>>63 != 0 {
+	if major > majorNegative || indefinite || arg>>63 != 0 {
 		r.fail(ErrMalformed, "an integer is wanted")
 		return 0
 	}
@@ -105,11 +118,11 @@ func (r *reader) int() int64 {
 
 // bool reads true or false.
 func (r *reader) bool() bool {
-	major, arg, open := r.head()
-	if r.err == nil && (major != majorSimple || open || arg != 20 && arg != 21) {
+	major, arg, indefinite := r.head()
+	if r.err == nil && (major != majorSimple || indefinite || arg != infoFalse && arg != infoTrue) {
 		r.fail(ErrMalformed, "true or false is wanted")
 	}
-	return r.err == nil && arg == 21
+	return r.err == nil && arg == infoTrue
 }
 
 // bytes reads a byte string of definite length. It shares memory with the input, but has no spare capacity to
@@ -126,35 +139,35 @@ func (r *reader) text() []byte {
 }
 
 func (r *reader) string(want byte) []byte {
-	major, n, open := r.head()
+	major, n, indefinite := r.head()
 	switch {
 	case r.err != nil:
 		return nil
-	case major != want || open:
+	case major != want || indefinite:
 		r.fail(ErrMalformed, "a string of type %d is wanted", want)
 		return nil
-	case n > uint64(len(r.buf)-r.at):
+	case n > uint64(len(r.buf)-r.pos):
 		r.fail(ErrTruncated, "a string of %d", n)
 		return nil
 	}
-	from := r.at
-	r.at += int(n)
-	return r.buf[from:r.at:r.at]
+	from := r.pos
+	r.pos += int(n)
+	return r.buf[from:r.pos:r.pos]
 }
 
 // list is the state of an array that is being read.
 type list struct {
-	left uint64
-	open bool
+	left       uint64
+	indefinite bool
 }
 
 // array begins an array.
 func (r *reader) array() list {
-	major, n, open := r.head()
+	major, n, indefinite := r.head()
 	if r.err == nil && major != majorArray {
 		r.fail(ErrMalformed, "an array is wanted")
 	}
-	return list{n, open}
+	return list{n, indefinite}
 }
 
 // more reports whether the array has another item. If not, it consumes the array's end.
@@ -162,19 +175,19 @@ func (r *reader) more(l *list) bool {
 	if r.err != nil {
 		return false
 	}
-	if !l.open {
+	if !l.indefinite {
 		if l.left == 0 {
 			return false
 		}
 		l.left--
 		return true
 	}
-	if r.at >= len(r.buf) {
+	if r.pos >= len(r.buf) {
 		r.fail(ErrTruncated, "no end of an array")
 		return false
 	}
-	if r.buf[r.at] == breakCode {
-		r.at++
+	if r.buf[r.pos] == breakCode {
+		r.pos++
 		return false
 	}
 	return true
@@ -200,16 +213,16 @@ const maxDepth = 8
 
 // item skips one item of any kind and returns its octets.
 func (r *reader) item() []byte {
-	from := r.at
+	from := r.pos
 	r.skip(maxDepth)
 	if r.err != nil {
 		return nil
 	}
-	return r.buf[from:r.at:r.at]
+	return r.buf[from:r.pos:r.pos]
 }
 
 func (r *reader) skip(depth int) {
-	major, n, open := r.head()
+	major, n, indefinite := r.head()
 	if r.err != nil {
 		return
 	}
@@ -219,45 +232,45 @@ func (r *reader) skip(depth int) {
 	}
 	switch major {
 	case majorUint, majorNegative:
-		if open {
+		if indefinite {
 			r.fail(ErrMalformed, "a number without a length")
 		}
 	case majorBytes, majorText:
-		r.skipString(major, n, open)
+		r.skipString(major, n, indefinite)
 	case majorArray, majorMap:
 		if major == majorMap && n > 1<<62 {
 			r.fail(ErrTruncated, "a map of %d", n)
 		}
-		for l := (list{n << (major - majorArray), open}); r.more(&l); {
+		for l := (list{n << (major - majorArray), indefinite}); r.more(&l); { // a map has two items for each entry
 			r.skip(depth - 1)
 		}
 	case majorTag:
 		r.skip(depth - 1)
 	case majorSimple:
-		if open {
+		if indefinite {
 			r.fail(ErrMalformed, "an end without a beginning")
 		}
 	}
 }
 
-func (r *reader) skipString(major byte, n uint64, open bool) {
-	if open {
-		for l := (list{open: true}); r.more(&l); {
+func (r *reader) skipString(major byte, n uint64, indefinite bool) {
+	if indefinite {
+		for l := (list{indefinite: true}); r.more(&l); {
 			r.string(major)
 		}
 		return
 	}
-	if n > uint64(len(r.buf)-r.at) {
+	if n > uint64(len(r.buf)-r.pos) {
 		r.fail(ErrTruncated, "a string of %d", n)
 		return
 	}
-	r.at += int(n)
+	r.pos += int(n)
 }
 
 // done checks that the whole input was read.
 func (r *reader) done() error {
-	if r.err == nil && r.at != len(r.buf) {
-		r.fail(ErrTrailing, "%d more", len(r.buf)-r.at)
+	if r.err == nil && r.pos != len(r.buf) {
+		r.fail(ErrTrailing, "%d more", len(r.buf)-r.pos)
 	}
 	return r.err
 }
@@ -266,16 +279,16 @@ func (r *reader) done() error {
 func appendHead(dst []byte, major byte, n uint64) []byte {
 	m := major << 5
 	switch {
-	case n < 24:
+	case n < infoUint8:
 		return append(dst, m|byte(n))
 	case n <= 0xff:
-		return append(dst, m|24, byte(n))
+		return append(dst, m|infoUint8, byte(n))
 	case n <= 0xffff:
-		return binary.BigEndian.AppendUint16(append(dst, m|25), uint16(n))
+		return binary.BigEndian.AppendUint16(append(dst, m|infoUint16), uint16(n))
 	case n <= 0xffffffff:
-		return binary.BigEndian.AppendUint32(append(dst, m|26), uint32(n))
+		return binary.BigEndian.AppendUint32(append(dst, m|infoUint32), uint32(n))
 	default:
-		return binary.BigEndian.AppendUint64(append(dst, m|27), n)
+		return binary.BigEndian.AppendUint64(append(dst, m|infoUint64), n)
 	}
 }
 
@@ -296,7 +309,7 @@ func appendBytes(dst, b []byte) []byte {
 
 func appendBool(dst []byte, yes bool) []byte {
 	if yes {
-		return append(dst, majorSimple<<5|21)
+		return append(dst, majorSimple<<5|infoTrue)
 	}
-	return append(dst, majorSimple<<5|20)
+	return append(dst, majorSimple<<5|infoFalse)
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
-// shape is something that we write, with the result that an independent decoder must get.
+// shape is something that we write, with the result that an independent decoder must get. want is the JSON of
+// testdata/check.py. In it, h'…' is a byte string, and h..N any byte string of N octets.
 type shape struct {
 	name string
 	raw  []byte
@@ -23,8 +24,8 @@ type shape struct {
 }
 
 func bundleShapes(t *testing.T) []shape {
-	base := `[1,40],5000`
-	mk := func(p bundle.Primary, change ...func(b *bundle.Bundle)) []byte {
+	createdAndLifetime := `[1,40],5000`
+	build := func(p bundle.Primary, change ...func(b *bundle.Bundle)) []byte {
 		p.Created, p.Lifetime = bundle.Timestamp{Time: p.Created.Time + 1, Seq: 40}, 5000
 		b := bundle.New(p, []byte("hi"))
 		for _, c := range change {
@@ -45,33 +46,33 @@ func bundleShapes(t *testing.T) []shape {
 	}
 	plain := `,[1,1,0,0,"h'6869'"]]`
 	return []shape{
-		{"plain", mk(ipn), `[[7,0,0,` + eids + `,` + base + `]` + plain},
-		{"CRC-16", mk(with(bundle.CRC16, bundle.MustNotFragment)), `[[7,4,1,` + eids + `,` + base + `,"crc"],[1,1,0,1,"h'6869'","crc"]]`},
-		{"CRC-32C", mk(with(bundle.CRC32C, bundle.ReportDeletion)), `[[7,262144,2,` + eids + `,` + base + `,"crc"],[1,1,0,2,"h'6869'","crc"]]`},
+		{"plain", build(ipn), `[[7,0,0,` + eids + `,` + createdAndLifetime + `]` + plain},
+		{"CRC-16", build(with(bundle.CRC16, bundle.MustNotFragment)), `[[7,4,1,` + eids + `,` + createdAndLifetime + `,"crc"],[1,1,0,1,"h'6869'","crc"]]`},
+		{"CRC-32C", build(with(bundle.CRC32C, bundle.ReportDeletion)), `[[7,262144,2,` + eids + `,` + createdAndLifetime + `,"crc"],[1,1,0,2,"h'6869'","crc"]]`},
 		{
 			"other schemes",
-			mk(bundle.Primary{Destination: dtn, Source: bundle.IPNAt(977000, 5, 6)}),
-			`[[7,0,0,[1,"//county/ops"],[2,[977000,5,6]],[1,0],` + base + `]` + plain,
+			build(bundle.Primary{Destination: dtn, Source: bundle.IPNAt(977000, 5, 6)}),
+			`[[7,0,0,[1,"//county/ops"],[2,[977000,5,6]],[1,0],` + createdAndLifetime + `]` + plain,
 		},
 		{
-			"fragment", mk(with(bundle.CRC16, bundle.IsFragment), func(b *bundle.Bundle) { b.Primary.Offset, b.Primary.Total = 65536, 1<<32 }),
-			`[[7,1,1,` + eids + `,` + base + `,65536,4294967296,"crc"],[1,1,0,1,"h'6869'","crc"]]`,
+			"fragment", build(with(bundle.CRC16, bundle.IsFragment), func(b *bundle.Bundle) { b.Primary.Offset, b.Primary.Total = 65536, 1<<32 }),
+			`[[7,1,1,` + eids + `,` + createdAndLifetime + `,65536,4294967296,"crc"],[1,1,0,1,"h'6869'","crc"]]`,
 		},
-		{"previous node", mk(ipn, func(b *bundle.Bundle) { b.SetPreviousNode(bundle.Site(9)) }), `[[7,0,0,` + eids + `,` + base + `],[6,2,0,0,[[2,[9,0]]]]` + plain},
-		{"age", mk(ipn, func(b *bundle.Bundle) { b.SetAge(300) }), `[[7,0,0,` + eids + `,` + base + `],[7,2,1,0,[300]]` + plain},
-		{"hop count", mk(ipn, func(b *bundle.Bundle) { b.SetHops(30, 2) }), `[[7,0,0,` + eids + `,` + base + `],[10,2,1,0,[[30,2]]]` + plain},
-		{"precedence", mk(ipn, func(b *bundle.Bundle) { b.SetPrecedence(fusion.Flash) }), `[[7,0,0,` + eids + `,` + base + `],[214,2,1,0,[1]]` + plain},
+		{"previous node", build(ipn, func(b *bundle.Bundle) { b.SetPreviousNode(bundle.Site(9)) }), `[[7,0,0,` + eids + `,` + createdAndLifetime + `],[6,2,0,0,[[2,[9,0]]]]` + plain},
+		{"age", build(ipn, func(b *bundle.Bundle) { b.SetAge(300) }), `[[7,0,0,` + eids + `,` + createdAndLifetime + `],[7,2,1,0,[300]]` + plain},
+		{"hop count", build(ipn, func(b *bundle.Bundle) { b.SetHops(30, 2) }), `[[7,0,0,` + eids + `,` + createdAndLifetime + `],[10,2,1,0,[[30,2]]]` + plain},
+		{"precedence", build(ipn, func(b *bundle.Bundle) { b.SetPrecedence(fusion.Flash) }), `[[7,0,0,` + eids + `,` + createdAndLifetime + `],[214,2,1,0,[1]]` + plain},
 		{
-			"class of service", mk(ipn, func(b *bundle.Bundle) { b.SetQoS(fusion.Flash) }),
-			`[[7,0,0,` + eids + `,` + base + `],[193,2,1,0,[[1,2,160,0]]]` + plain,
+			"class of service", build(ipn, func(b *bundle.Bundle) { b.SetQoS(fusion.Flash) }),
+			`[[7,0,0,` + eids + `,` + createdAndLifetime + `],[193,2,1,0,[[1,2,160,0]]]` + plain,
 		},
 		{
-			"all at once", mk(ipn, func(b *bundle.Bundle) {
+			"all at once", build(ipn, func(b *bundle.Bundle) {
 				b.SetAge(1)
 				b.SetHops(3, 1)
 				b.Add(bundle.Block{Type: 99, Flags: bundle.DiscardIfUnknown, CRC: bundle.CRC32C, Data: []byte{1, 2}})
 			}),
-			`[[7,0,0,` + eids + `,` + base + `],[99,4,16,2,"h'0102'","crc"],[10,3,1,0,[[3,1]]],[7,2,1,0,[1]]` + plain,
+			`[[7,0,0,` + eids + `,` + createdAndLifetime + `],[99,4,16,2,"h'0102'","crc"],[10,3,1,0,[[3,1]]],[7,2,1,0,[1]]` + plain,
 		},
 	}
 }
@@ -110,13 +111,13 @@ func reportShapes() []shape {
 	}
 }
 
-// blur replaces signatures and ciphertexts by their length where the expectation does.
-func blur(got, want any) any {
+// maskSecrets replaces signatures and ciphertexts by their length where the expectation does.
+func maskSecrets(got, want any) any {
 	g, ok := got.([]any)
 	w, ok2 := want.([]any)
 	if ok && ok2 && len(g) == len(w) {
 		for i := range g {
-			g[i] = blur(g[i], w[i])
+			g[i] = maskSecrets(g[i], w[i])
 		}
 		return g
 	}
@@ -144,7 +145,7 @@ func TestAnIndependentDecoderReadsEveryShapeThatWeWrite(t *testing.T) {
 	}
 	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 	if len(lines) != len(shapes) {
-		t.Fatalf("%d answers to %d", len(lines), len(shapes))
+		t.Fatalf("the decoder printed %d lines for %d inputs", len(lines), len(shapes))
 	}
 	for i, s := range shapes {
 		var got, want any
@@ -154,7 +155,7 @@ func TestAnIndependentDecoderReadsEveryShapeThatWeWrite(t *testing.T) {
 		if err := json.Unmarshal([]byte(s.want), &want); err != nil {
 			t.Fatalf("%s: %v", s.name, err)
 		}
-		if !reflect.DeepEqual(blur(got, want), want) {
+		if !reflect.DeepEqual(maskSecrets(got, want), want) {
 			t.Errorf("%s: %s\nwant %s", s.name, lines[i], s.want)
 		}
 	}

@@ -52,18 +52,18 @@ func (c Confidentiality) Seal(b *Bundle, target uint64) error {
 		flags = Replicate // RFC 9172 §3.8
 	}
 	b.dropCRCs(targets)
-	by := b.Block(b.Add(Block{Type: ConfidentialityBlock, Flags: flags}))
-	to := b.Block(target)
-	out := aead.Seal(nil, c.Nonce[:], to.Data, b.covered(nil, scopeAll, target, by))
+	bcb := b.Block(b.Add(Block{Type: ConfidentialityBlock, Flags: flags}))
+	targetBlock := b.Block(target)
+	out := aead.Seal(nil, c.Nonce[:], targetBlock.Data, b.appendScope(nil, scopeAll, target, bcb))
 	n := len(out) - tagSize
-	to.Data = out[:n:n]
+	targetBlock.Data = out[:n:n]
 	s.results = [][]field{{bytesField(gcmTag, out[n:])}}
-	by.Data = s.append(nil)
+	bcb.Data = s.append(nil)
 	return nil
 }
 
 // gcm returns the cipher of a variant.
-func gcm(key []byte, variant uint64, nonce int) (cipher.AEAD, error) {
+func gcm(key []byte, variant uint64, nonceSize int) (cipher.AEAD, error) {
 	size := 32
 	if variant == aes128 {
 		size = 16
@@ -75,25 +75,25 @@ func gcm(key []byte, variant uint64, nonce int) (cipher.AEAD, error) {
 	if err != nil {
 		return nil, refuse(ErrKey, "%v", err)
 	}
-	aead, err := cipher.NewGCMWithNonceSize(block, nonce)
+	aead, err := cipher.NewGCMWithNonceSize(block, nonceSize)
 	if err != nil {
 		return nil, refuse(ErrKey, "%v", err)
 	}
 	return aead, nil
 }
 
-// open decrypts one target in place.
-func (b *Bundle) open(g guard, i int, keys Keys) Outcome {
+// decrypt decrypts one target in place.
+func (b *Bundle) decrypt(g securityBlock, i int, keys Keys) Outcome {
 	o := Outcome{Operation: Operation{Block: g.block, Service: ConfidentialityBlock, Target: g.targets[i], Source: g.source}}
 	if g.context != contextGCM {
 		o.Result = Unsupported
 		return o
 	}
-	nonce, err := octets(g.params, gcmIV)
-	variant, err2 := number(g.params, gcmVariant, aes256)
-	_, err3 := octets(g.params, gcmWrapped)
+	nonce, err := readBytesField(g.params, gcmIV)
+	variant, err2 := readUintField(g.params, gcmVariant, aes256)
+	_, err3 := readBytesField(g.params, gcmWrapped)
 	scope, err4 := g.scope(gcmScope)
-	tag, err5 := octets(g.results[i], gcmTag)
+	tag, err5 := readBytesField(g.results[i], gcmTag)
 	target := b.Block(o.Target)
 	switch {
 	case err != nil || err2 != nil || err3 != nil || err4 != nil || err5 != nil:
@@ -106,20 +106,20 @@ func (b *Bundle) open(g guard, i int, keys Keys) Outcome {
 		o.Result = Missing
 	default:
 		sealed := append(slices.Clip(target.Data), tag...) // without a result, the tag follows the ciphertext
-		o.Result = b.tryOpen(o.Operation, target, variant, nonce, sealed, scope, keys(o.Operation))
+		o.Result = b.tryDecrypt(o.Operation, target, variant, nonce, sealed, scope, keys(o.Operation))
 	}
 	return o
 }
 
-func (b *Bundle) tryOpen(op Operation, target *Block, variant uint64, nonce, sealed []byte, scope Scope, keys [][]byte) Result {
+func (b *Bundle) tryDecrypt(op Operation, target *Block, variant uint64, nonce, sealed []byte, scope Scope, keys [][]byte) Result {
 	result := NoKey
 	for _, key := range keys {
 		aead, err := gcm(key, variant, len(nonce))
 		if err != nil {
 			continue
 		}
-		if b.whateverCRC(scope, op.Target, func() bool {
-			plain, err := aead.Open([]byte{}, nonce, sealed, b.covered(nil, scope, op.Target, b.Block(op.Block)))
+		if b.passesWithAnyCRC(scope, op.Target, func() bool {
+			plain, err := aead.Open([]byte{}, nonce, sealed, b.appendScope(nil, scope, op.Target, b.Block(op.Block)))
 			if err == nil {
 				target.Data = plain
 			}
@@ -148,20 +148,20 @@ func (b *Bundle) Accept(keys Keys) ([]Outcome, error) {
 }
 
 func (b *Bundle) accept(kind BlockType, keys Keys) ([]Outcome, error) {
-	outcomes, err := b.outcomes(kind, keys)
+	outcomes, err := b.runOperations(kind, keys)
 	if err == nil {
-		b.settle(outcomes)
+		b.applyOutcomes(outcomes)
 	}
 	return outcomes, err
 }
 
-// outcomes carries out the operations of a kind, until one proves the whole bundle worthless.
-func (b *Bundle) outcomes(kind BlockType, keys Keys) ([]Outcome, error) {
-	all, err := b.guards()
+// runOperations carries out the operations of a kind. It stops at a forged payload or primary block.
+func (b *Bundle) runOperations(kind BlockType, keys Keys) ([]Outcome, error) {
+	all, err := b.securityBlocks()
 	if err != nil {
 		return nil, err
 	}
-	hidden := b.hidden()
+	encrypted := b.encryptedBlocks()
 	var outcomes []Outcome
 	for _, g := range all {
 		if g.kind != kind {
@@ -171,8 +171,8 @@ func (b *Bundle) outcomes(kind BlockType, keys Keys) ([]Outcome, error) {
 			var o Outcome
 			switch {
 			case kind == ConfidentialityBlock:
-				o = b.open(g, i, keys)
-			case hidden[t]:
+				o = b.decrypt(g, i, keys)
+			case encrypted[t]:
 				o = Outcome{Operation{Block: g.block, Service: kind, Target: t, Source: g.source}, Hidden}
 			default:
 				o = b.verify(g, i, keys)
@@ -186,8 +186,8 @@ func (b *Bundle) outcomes(kind BlockType, keys Keys) ([]Outcome, error) {
 	return outcomes, nil
 }
 
-// settle removes the operations that passed, and forged blocks.
-func (b *Bundle) settle(outcomes []Outcome) {
+// applyOutcomes removes the operations that passed, and forged blocks.
+func (b *Bundle) applyOutcomes(outcomes []Outcome) {
 	for _, o := range outcomes {
 		switch o.Result {
 		case Passed:

@@ -52,11 +52,11 @@ var crc16Table = func() (table [256]uint16) {
 	return table
 }()
 
-// noValue takes the place of the CRC while it is computed.
-var noValue [4]byte
+// zeroCRC takes the place of the CRC while it is computed.
+var zeroCRC [4]byte
 
-// check returns the CRC of consecutive parts, in network order.
-func (t CRCType) check(parts ...[]byte) (value [4]byte) {
+// compute returns the CRC of consecutive parts, in network order.
+func (t CRCType) compute(parts ...[]byte) (value [4]byte) {
 	if t == CRC16 {
 		sum := uint16(0xffff)
 		for _, p := range parts {
@@ -75,29 +75,29 @@ func (t CRCType) check(parts ...[]byte) (value [4]byte) {
 	return value
 }
 
-// appendCRC ends the block that began at from with its CRC. The CRC covers the block with zeros in its own
+// appendCRC ends the block in dst[start:] with its CRC. The CRC covers the block with zeros in its own
 // place, but with the head of that field (erratum 8043).
-func (t CRCType) appendCRC(dst []byte, from int) []byte {
+func (t CRCType) appendCRC(dst []byte, start int) []byte {
 	n := t.size()
 	if n == 0 {
 		return dst
 	}
 	dst = appendHead(dst, majorBytes, uint64(n))
 	at := len(dst)
-	dst = append(dst, noValue[:n]...)
-	value := t.check(dst[from:])
+	dst = append(dst, zeroCRC[:n]...)
+	value := t.compute(dst[start:])
 	copy(dst[at:], value[:n])
 	return dst
 }
 
-// crc reads the CRC of the block that began at from, and the end of its array, and checks it.
-func (r *reader) crc(t CRCType, l *list, from int) {
+// crc reads the CRC of the block at offset start, and the end of its array, and checks it.
+func (r *reader) crc(t CRCType, l *list, start int) {
 	if t == NoCRC {
 		r.end(l)
 		return
 	}
 	value := r.next(l).bytes()
-	at := r.at - len(value)
+	at := r.pos - len(value)
 	r.end(l)
 	if r.err != nil {
 		return
@@ -106,7 +106,7 @@ func (r *reader) crc(t CRCType, l *list, from int) {
 		r.fail(ErrMalformed, "a CRC of %d", len(value))
 		return
 	}
-	want := t.check(r.buf[from:at], noValue[:len(value)], r.buf[at+len(value):r.at])
+	want := t.compute(r.buf[start:at], zeroCRC[:len(value)], r.buf[at+len(value):r.pos])
 	if string(want[:len(value)]) != string(value) {
 		r.fail(ErrCRC, "%s", t)
 	}

@@ -9,7 +9,7 @@ import (
 // The CRC catalogues list these values for "123456789".
 func TestCheckValuesAreThoseOfTheCatalogue(t *testing.T) {
 	for crc, want := range map[CRCType]string{CRC16: "906e", CRC32C: "e3069283"} {
-		got := crc.check([]byte("1234"), nil, []byte("56789"))
+		got := crc.compute([]byte("1234"), nil, []byte("56789"))
 		if hex.EncodeToString(got[:crc.size()]) != want {
 			t.Errorf("%s: %x, want %s", crc, got, want)
 		}
@@ -24,9 +24,9 @@ func TestACheckValueDoesNotDependOnHowItIsCut(t *testing.T) {
 		for i := range text {
 			parts = append(parts, text[i:i+1])
 		}
-		want := crc.check(parts...)
+		want := crc.compute(parts...)
 		for at := range text {
-			if got := crc.check(text[:at], text[at:]); got != want {
+			if got := crc.compute(text[:at], text[at:]); got != want {
 				t.Fatalf("%s cut at %d: %x, want %x", crc, at, got, want)
 			}
 		}

@@ -11,9 +11,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 )
 
+// Parts of rfcPrimary, as CBOR in hex. A bundle is its blocks between 9f and ff.
+const (
+	primaryHead       = "88070000"             // an array of 8, version 7, no flags, no CRC
+	sourceAndReportTo = "82028202018202820201" // ipn:2.1 twice
+)
+
 func TestBadOctetsAreRefusedByName(t *testing.T) {
 	primary := func(fields string) string { return "9f" + fields + rfcPayload + "ff" }
-	const eids, rest = "820282010282028202018202820201", "820018281a000f4240"
+	const eids = "8202820102" + sourceAndReportTo // the destination is ipn:1.2
+	const times = "820018281a000f4240"            // creation timestamp and lifetime
 	for name, c := range map[string]struct {
 		raw  string
 		want error
@@ -21,30 +28,30 @@ func TestBadOctetsAreRefusedByName(t *testing.T) {
 		"nothing":                  {"", bundle.ErrTruncated},
 		"no array":                 {"00", bundle.ErrNotBundle},
 		"definite outer array":     {"82" + rfcPrimary + rfcPayload, bundle.ErrNotBundle},
-		"version 6":                {primary("88060000" + eids + rest), bundle.ErrNotBundle},
+		"version 6":                {primary("88060000" + eids + times), bundle.ErrNotBundle},
 		"something behind":         {rfcPlain + "00", bundle.ErrTrailing},
-		"negative lifetime":        {primary("88070000" + eids + "82001828" + "3a000f4240"), bundle.ErrNegative},
-		"negative time":            {primary("88070000" + eids + "822018281a000f4240"), bundle.ErrNegative},
-		"negative node":            {primary("88070000" + "8202822002" + "82028202018202820201" + rest), bundle.ErrNegative},
-		"fractional time":          {primary("88070000" + eids + "82f93c0018281a000f4240"), bundle.ErrMalformed},
-		"text for a number":        {primary("88076100" + "00" + eids + rest), bundle.ErrMalformed},
-		"CRC type 3":               {primary("89070003" + eids + rest + "420000"), bundle.ErrMalformed},
-		"CRC of the wrong size":    {primary("89070001" + eids + rest + "4400000000"), bundle.ErrMalformed},
-		"CRC wrong":                {primary("89070001" + eids + rest + "420000"), bundle.ErrCRC},
-		"CRC announced, missing":   {primary("88070001" + eids + rest), bundle.ErrMalformed},
-		"CRC not announced":        {primary("89070000" + eids + rest + "420000"), bundle.ErrMalformed},
+		"negative lifetime":        {primary(primaryHead + eids + "82001828" + "3a000f4240"), bundle.ErrNegative},
+		"negative time":            {primary(primaryHead + eids + "822018281a000f4240"), bundle.ErrNegative},
+		"negative node":            {primary(primaryHead + "8202822002" + sourceAndReportTo + times), bundle.ErrNegative},
+		"fractional time":          {primary(primaryHead + eids + "82f93c0018281a000f4240"), bundle.ErrMalformed},
+		"text for a number":        {primary("88076100" + "00" + eids + times), bundle.ErrMalformed},
+		"CRC type 3":               {primary("89070003" + eids + times + "420000"), bundle.ErrMalformed},
+		"CRC of the wrong size":    {primary("89070001" + eids + times + "4400000000"), bundle.ErrMalformed},
+		"CRC wrong":                {primary("89070001" + eids + times + "420000"), bundle.ErrCRC},
+		"CRC announced, missing":   {primary("88070001" + eids + times), bundle.ErrMalformed},
+		"CRC not announced":        {primary("89070000" + eids + times + "420000"), bundle.ErrMalformed},
 		"too few fields":           {primary("87070000" + eids + "82001828"), bundle.ErrMalformed},
-		"too many fields":          {primary("89070000" + eids + rest + "00"), bundle.ErrMalformed},
-		"reserved head":            {primary("88070000" + eids + "8200" + "1c"), bundle.ErrMalformed},
-		"unknown scheme":           {primary("88070000" + "8203820102" + "82028202018202820201" + rest), bundle.ErrScheme},
-		"this node":                {primary("88070000" + "8202821affffffff02" + "82028202018202820201" + rest), bundle.ErrLocalNode},
-		"this node, three":         {primary("88070000" + "820283001affffffff02" + "82028202018202820201" + rest), bundle.ErrLocalNode},
-		"node over 32 bits, three": {primary("88070000" + "820283001b000000010000000002" + "82028202018202820201" + rest), bundle.ErrMalformed},
-		"dtn number":               {primary("88070000" + "820105" + "82028202018202820201" + rest), bundle.ErrMalformed},
-		"dtn without a node":       {primary("88070000" + "82016161" + "82028202018202820201" + rest), bundle.ErrMalformed},
-		"dtn with a line break":    {primary("88070000" + "8201632f2f0a" + "82028202018202820201" + rest), bundle.ErrMalformed},
-		"dtn not UTF-8":            {primary("88070000" + "8201632f2fff" + "82028202018202820201" + rest), bundle.ErrMalformed},
-		"dtn too long":             {primary("88070000" + "8201790402" + "2f2f" + strings.Repeat("61", 1024) + "82028202018202820201" + rest), bundle.ErrTooLarge},
+		"too many fields":          {primary("89070000" + eids + times + "00"), bundle.ErrMalformed},
+		"reserved head":            {primary(primaryHead + eids + "8200" + "1c"), bundle.ErrMalformed},
+		"unknown scheme":           {primary(primaryHead + "8203820102" + sourceAndReportTo + times), bundle.ErrScheme},
+		"this node":                {primary(primaryHead + "8202821affffffff02" + sourceAndReportTo + times), bundle.ErrLocalNode},
+		"this node, three":         {primary(primaryHead + "820283001affffffff02" + sourceAndReportTo + times), bundle.ErrLocalNode},
+		"node over 32 bits, three": {primary(primaryHead + "820283001b000000010000000002" + sourceAndReportTo + times), bundle.ErrMalformed},
+		"dtn number":               {primary(primaryHead + "820105" + sourceAndReportTo + times), bundle.ErrMalformed},
+		"dtn without a node":       {primary(primaryHead + "82016161" + sourceAndReportTo + times), bundle.ErrMalformed},
+		"dtn with a line break":    {primary(primaryHead + "8201632f2f0a" + sourceAndReportTo + times), bundle.ErrMalformed},
+		"dtn not UTF-8":            {primary(primaryHead + "8201632f2fff" + sourceAndReportTo + times), bundle.ErrMalformed},
+		"dtn too long":             {primary(primaryHead + "8201790402" + "2f2f" + strings.Repeat("61", 1024) + sourceAndReportTo + times), bundle.ErrTooLarge},
 		"no payload":               {"9f" + rfcPrimary + "ff", bundle.ErrMalformed},
 		"no payload but a block":   {"9f" + rfcPrimary + rfcAge + "ff", bundle.ErrMalformed},
 		"payload not last":         {"9f" + rfcPrimary + rfcPayload + rfcAge + "ff", bundle.ErrMalformed},
@@ -59,10 +66,10 @@ func TestBadOctetsAreRefusedByName(t *testing.T) {
 		"data in pieces":           {"9f" + rfcPrimary + "85010100005f41004100ffff", bundle.ErrMalformed},
 		"data of 2^63":             {"9f" + rfcPrimary + "85010100005b800000000000000000ff", bundle.ErrTruncated},
 		"array of 2^64":            {"9f9bffffffffffffffff070000", bundle.ErrTruncated},
-		"fragment beyond its end":  {"9f8a070100" + eids + rest + "0a0b" + rfcPayload + "ff", bundle.ErrMalformed},
-		"fragment wraps":           {"9f8a070100" + eids + rest + "1bffffffffffffffff1bffffffffffffffff" + rfcPayload + "ff", bundle.ErrMalformed},
-		"fragment not to be one":   {"9f8a070500" + eids + rest + "001823" + rfcPayload + "ff", bundle.ErrMalformed},
-		"fragment from nobody":     {"9f8a070100" + "8202820102820100820100" + rest + "001823" + rfcPayload + "ff", bundle.ErrMalformed},
+		"fragment beyond its end":  {"9f8a070100" + eids + times + "0a0b" + rfcPayload + "ff", bundle.ErrMalformed},
+		"fragment wraps":           {"9f8a070100" + eids + times + "1bffffffffffffffff1bffffffffffffffff" + rfcPayload + "ff", bundle.ErrMalformed},
+		"fragment not to be one":   {"9f8a070500" + eids + times + "001823" + rfcPayload + "ff", bundle.ErrMalformed},
+		"fragment from nobody":     {"9f8a070100" + "8202820102820100820100" + times + "001823" + rfcPayload + "ff", bundle.ErrMalformed},
 	} {
 		_, err := bundle.Decode(unhex(t, c.raw), bundle.Limits{})
 		if !errors.Is(err, c.want) || fusion.FaultOf(err) != fusion.BadRequest {
@@ -125,7 +132,7 @@ func TestLiberalReading(t *testing.T) {
 	if got := encode(t, decode(t, unhex(t, long))); !bytes.Equal(got, unhex(t, rfcPlain)) {
 		t.Errorf("got  %x\nwant %s", got, rfcPlain)
 	}
-	named := "9f88070000" + "8201646e6f6e65" + "82028202018202820201" + "820018281a000f4240" + rfcPayload + "ff"
+	named := "9f88070000" + "8201646e6f6e65" + sourceAndReportTo + "820018281a000f4240" + rfcPayload + "ff"
 	if b := decode(t, unhex(t, named)); !b.Primary.Destination.IsNone() {
 		t.Error(b.Primary.Destination)
 	}
@@ -136,21 +143,21 @@ func TestLiberalReading(t *testing.T) {
 	// Unknown flags and blocks are kept.
 	flags := "9f8807" + "1b8000000000000000" + "00" + "820282010282028202018202820201" + "820018281a000f4240" +
 		"8519012c021880004101" + rfcPayload + "ff"
-	mustBe(t, decode(t, unhex(t, flags)), flags)
+	wantEncoding(t, decode(t, unhex(t, flags)), flags)
 }
 
 // The primary block must be forwarded as it came, or its signature would fail.
 func TestBothFormsOfAnIPNEndpointKeepTheirForm(t *testing.T) {
 	for _, eid := range []string{"8202820102", "820283000102", "8202821b000000050000000201", "820283050201"} {
 		raw := "9f88070000" + eid + eid + eid + "820018281a000f4240" + rfcPayload + "ff"
-		mustBe(t, decode(t, unhex(t, raw)), raw)
+		wantEncoding(t, decode(t, unhex(t, raw)), raw)
 	}
 }
 
 // Another implementation made this bundle, with CRC-16 on its primary block.
 func TestACRCOfAnotherImplementationHolds(t *testing.T) {
 	const raw = "9f89070001820282010282028202018202820201820118281a000f424042e4fe" + rfcPayload + "ff"
-	mustBe(t, decode(t, unhex(t, raw)), raw)
+	wantEncoding(t, decode(t, unhex(t, raw)), raw)
 }
 
 func TestURIs(t *testing.T) {
@@ -173,7 +180,7 @@ func TestURIs(t *testing.T) {
 		t.Error(node.NodeID(), err)
 	}
 	if !bundle.IPN(0, 0).IsNone() || bundle.IPN(0, 1).IsNone() {
-		t.Error("ipn:0.0 is nobody, and nothing else")
+		t.Error("IsNone should be true for ipn:0.0 and false for ipn:0.1")
 	}
 }
 

@@ -129,8 +129,8 @@ func (e EID) check() error {
 	return nil
 }
 
-// eid reads an endpoint ID. Odd means that it came in the form that we don't write ourselves.
-func (r *reader) eid() (e EID, odd bool) {
+// eid reads an endpoint ID. altForm reports that an ipn ID came in the form that we don't write ourselves.
+func (r *reader) eid() (e EID, altForm bool) {
 	l := r.array()
 	switch scheme := r.next(&l).uint(); {
 	case r.err != nil:
@@ -138,7 +138,7 @@ func (r *reader) eid() (e EID, odd bool) {
 	case scheme == schemeDTN:
 		e = r.next(&l).dtn()
 	case scheme == schemeIPN:
-		e, odd = r.next(&l).ipn()
+		e, altForm = r.next(&l).ipn()
 	default:
 		r.fail(ErrScheme, "scheme %d", scheme)
 	}
@@ -150,12 +150,12 @@ func (r *reader) eid() (e EID, odd bool) {
 		r.err = err
 		return EID{}, false
 	}
-	return e, odd
+	return e, altForm
 }
 
 // dtn reads the part after the scheme: a name, or 0 for none.
 func (r *reader) dtn() EID {
-	if r.err == nil && r.at < len(r.buf) && r.buf[r.at]>>5 == majorText {
+	if r.err == nil && r.pos < len(r.buf) && r.buf[r.pos]>>5 == majorText {
 		name := r.text()
 		if string(name) == "none" {
 			return EID{}
@@ -173,7 +173,7 @@ func (r *reader) dtn() EID {
 }
 
 // ipn reads the part after the scheme: [node, service] or [allocator, node, service] (RFC 9758 §6.1).
-func (r *reader) ipn() (e EID, odd bool) {
+func (r *reader) ipn() (e EID, altForm bool) {
 	l := r.array()
 	a, b := r.next(&l).uint(), r.next(&l).uint()
 	if !r.more(&l) {
@@ -188,9 +188,9 @@ func (r *reader) ipn() (e EID, odd bool) {
 	return e, e.Allocator() == 0
 }
 
-// appendEID writes e with two elements for the default allocator and three for others. If odd, it is the
-// reverse.
-func appendEID(dst []byte, e EID, odd bool) []byte {
+// appendEID writes an ipn ID with two elements for the default allocator and three for others. altForm
+// reverses that.
+func appendEID(dst []byte, e EID, altForm bool) []byte {
 	switch {
 	case e.scheme == schemeDTN:
 		dst = append(dst, majorArray<<5|2, schemeDTN)
@@ -199,7 +199,7 @@ func appendEID(dst []byte, e EID, odd bool) []byte {
 		return append(dst, majorArray<<5|2, schemeDTN, 0)
 	}
 	dst = append(dst, majorArray<<5|2, schemeIPN)
-	if (e.Allocator() != 0) != odd {
+	if (e.Allocator() != 0) != altForm {
 		dst = appendUint(appendUint(appendArray(dst, 3), uint64(e.Allocator())), uint64(e.Node()))
 	} else {
 		dst = appendUint(appendArray(dst, 2), e.node)

@@ -29,7 +29,7 @@ var (
 	ErrFull     = fusion.E(fusion.Full, "fragments_full", "no room for more fragments")
 )
 
-// A false source caused these.
+// Errors of security operations that are forged or conflict.
 var (
 	ErrForged               = fusion.E(fusion.NotAllowed, "security_forged", "signature or tag does not fit")
 	ErrConflictingOperation = fusion.E(fusion.Conflict, "security_conflict", "the target has this operation already, or cannot have it")

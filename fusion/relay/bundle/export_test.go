@@ -10,7 +10,7 @@ func (b *Bundle) Size() int {
 func (a *Reassembler) Octets() int { return a.octets }
 
 // Bundles returns how many incomplete bundles are kept.
-func (a *Reassembler) Bundles() int { return len(a.open) }
+func (a *Reassembler) Bundles() int { return len(a.incomplete) }
 
 // SetAge sets the bundle's age in milliseconds, as nodes without a clock do.
 func (b *Bundle) SetAge(ms uint64) { b.set(AgeBlock, Replicate, appendUint(nil, ms)) }

@@ -21,6 +21,7 @@ func (b *Bundle) Fragments(size int) ([]*Bundle, error) {
 			return nil, err
 		}
 		room := min(size-len(empty), len(rest))
+		// The payload's CBOR head has one octet in empty, but grows with the length.
 		for room > 0 && len(empty)+len(appendHead(nil, majorBytes, uint64(room)))-1+room > size {
 			room--
 		}

@@ -18,21 +18,21 @@ func seeds(f *testing.F) {
 	b = sample([]byte("x"))
 	b.SetAge(1)
 	b.SetHops(3, 1)
-	b.SetPreviousNode(here)
+	b.SetPreviousNode(ourNode)
 	b.SetPrecedence(fusion.Flash)
 	b.SetQoS(fusion.Flash)
 	b.Add(bundle.Block{Type: 400, Flags: bundle.DiscardIfUnknown | bundle.ReportIfUnknown, CRC: bundle.CRC32C})
 	f.Add(encode(f, b))
 	b.Primary.Flags = bundle.ReportDelivery | bundle.StatusTime
-	f.Add(encode(f, b.Report(bundle.WasDelivered, 0, here, bundle.Timestamp{Time: 1}, 2, 3)))
-	f.Add(encode(f, piece(1, 3, 9, 30)))
+	f.Add(encode(f, b.Report(bundle.WasDelivered, 0, ourNode, bundle.Timestamp{Time: 1}, 2, 3)))
+	f.Add(encode(f, fragmentOf(1, 3, 9, 30)))
 }
 
-// named checks that an error is one of this package's, by its reason.
-func named(t *testing.T, err error) {
+// wantKnownError checks that an error is one of this package's, by its reason.
+func wantKnownError(t *testing.T, err error) {
 	t.Helper()
 	if err != nil && fusion.ReasonOf(err) == "internal" {
-		t.Fatalf("no name: %v", err)
+		t.Fatalf("the error has no reason of this package: %v", err)
 	}
 }
 
@@ -40,7 +40,7 @@ func FuzzDecode(f *testing.F) {
 	seeds(f)
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		b, err := bundle.Decode(raw, bundle.Limits{Octets: 1 << 16})
-		named(t, err)
+		wantKnownError(t, err)
 		if err != nil {
 			return
 		}
@@ -49,32 +49,32 @@ func FuzzDecode(f *testing.F) {
 		if !same(again, b) || !bytes.Equal(encode(t, again), out) {
 			t.Fatalf("%x\nbecame %x", raw, out)
 		}
-		if len(out) > len(raw)+8 { // only the empty name for nobody can be shorter than our encoding
+		if len(out) > len(raw)+8 { // only the null endpoint can be shorter than our encoding
 			t.Fatalf("%d octets became %d", len(raw), len(out))
 		}
-		use(t, b)
+		forward(t, b)
 		encode(t, b)
 	})
 }
 
-// use does with a bundle what a forwarding node does.
-func use(t *testing.T, b *bundle.Bundle) {
+// forward does with a bundle what a forwarding node does.
+func forward(t *testing.T, b *bundle.Bundle) {
 	_, _, _, err := b.Hops()
-	named(t, err)
+	wantKnownError(t, err)
 	if !b.Precedence().Valid() {
 		t.Fatal(b.Precedence())
 	}
 	if b.Primary.Is(bundle.AdminRecord) {
 		_, _, err := bundle.ParseStatusReport(b.Payload())
-		named(t, err)
+		wantKnownError(t, err)
 	}
 	if parts, err := b.Fragments(b.Size() - len(b.Payload())/2); err == nil {
 		for _, p := range parts {
 			encode(t, p)
 		}
 	}
-	b.SetPreviousNode(here)
-	if r := b.Report(bundle.WasForwarded, 0, here, bundle.Timestamp{}, 5, 6); r != nil {
+	b.SetPreviousNode(ourNode)
+	if r := b.Report(bundle.WasForwarded, 0, ourNode, bundle.Timestamp{}, 5, 6); r != nil {
 		encode(t, r)
 	}
 }
@@ -86,24 +86,24 @@ func FuzzSecurity(f *testing.F) {
 		if err != nil {
 			return
 		}
-		keys := always(signKey, sealKey, sealKey[:16])
-		before, came := encode(t, b), bytes.Clone(raw)
+		keys := fixedKeys(signKey, sealKey, sealKey[:16])
+		before, original := encode(t, b), bytes.Clone(raw)
 		defer func() {
-			if !bytes.Equal(raw, came) {
-				t.Error("the octets that came were changed")
+			if !bytes.Equal(raw, original) {
+				t.Error("the input was modified")
 			}
 		}()
 		_, err = b.Verify(keys)
-		named(t, err)
+		wantKnownError(t, err)
 		if !bytes.Equal(encode(t, b), before) {
 			t.Fatal("Verify changed the bundle")
 		}
 		signed := b.Clone()
-		named(t, signing().Sign(signed, bundle.PayloadNumber))
-		named(t, sealing().Seal(signed, bundle.PayloadNumber))
+		wantKnownError(t, signing().Sign(signed, bundle.PayloadNumber))
+		wantKnownError(t, sealing().Seal(signed, bundle.PayloadNumber))
 		encode(t, signed)
 		all, err := b.Accept(keys)
-		named(t, err)
+		wantKnownError(t, err)
 		if err == nil {
 			left := encode(t, b)
 			if len(left) > len(before) {
@@ -115,7 +115,7 @@ func FuzzSecurity(f *testing.F) {
 }
 
 // Each group of four octets makes a fragment of a payload of at most 48 octets: start, length, source, and
-// whether its data is false. The result must equal that of a plain array, and memory must stay within its
+// whether its data is corrupt. The result must equal that of a plain array, and memory must stay within its
 // limits.
 func FuzzReassembly(f *testing.F) {
 	f.Add([]byte{0, 10, 0, 0, 10, 38, 0, 0})
@@ -130,41 +130,41 @@ func FuzzReassembly(f *testing.F) {
 			from := uint64(script[0]) % (total + 1)
 			to := min(from+uint64(script[1]), total)
 			source := uint32(script[2]%4) + 1
-			p := piece(source, from, to, total)
+			p := fragmentOf(source, from, to, total)
 			if have[source] == nil {
 				have[source] = new([total]bool)
 			}
 			known := have[source]
-			lies := script[3]&1 == 1 && to > from
-			if lies {
+			corrupt := script[3]&1 == 1 && to > from
+			if corrupt {
 				p.Payload()[0] ^= 0xff
 			}
 			whole, err := a.Add(p, 0, 1000)
 			if a.Octets() > hold.Octets || a.Bundles() > hold.Bundles {
 				t.Fatal(a.Octets(), a.Bundles())
 			}
-			if err == nil && lies && !known[from] {
-				return // false data that comes first is believed: only a signature can tell
+			if err == nil && corrupt && !known[from] {
+				return // corrupt data that comes first is accepted: only a signature can tell
 			}
-			check(t, known, p, whole, err, lies)
+			checkReassembly(t, known, p, whole, err, corrupt)
 		}
 	})
 }
 
-func check(t *testing.T, known *[48]bool, p, whole *bundle.Bundle, err error, lies bool) {
+func checkReassembly(t *testing.T, known *[48]bool, p, whole *bundle.Bundle, err error, corrupt bool) {
 	t.Helper()
 	switch {
 	case errors.Is(err, bundle.ErrFull):
 		return
 	case errors.Is(err, bundle.ErrOverlap):
-		if !lies || !known[p.Primary.Offset] {
-			t.Fatal("refused although it does not contradict")
+		if !corrupt || !known[p.Primary.Offset] {
+			t.Fatal("a fragment is refused although it contradicts no earlier one")
 		}
 		return
 	case err != nil:
 		t.Fatal(err)
-	case lies:
-		t.Fatal("taken although it contradicts")
+	case corrupt:
+		t.Fatal("a fragment is accepted although it contradicts an earlier one")
 	}
 	complete := true
 	for i := range known {
@@ -177,7 +177,7 @@ func check(t *testing.T, known *[48]bool, p, whole *bundle.Bundle, err error, li
 		t.Fatalf("complete %v, but %v", complete, whole)
 	}
 	if whole != nil {
-		if !bytes.Equal(whole.Payload(), piece(1, 0, 48, 48).Payload()) {
+		if !bytes.Equal(whole.Payload(), fragmentOf(1, 0, 48, 48).Payload()) {
 			t.Fatalf("%x", whole.Payload())
 		}
 		*known = [48]bool{}
@@ -185,12 +185,12 @@ func check(t *testing.T, known *[48]bool, p, whole *bundle.Bundle, err error, li
 }
 
 func FuzzStatusReport(f *testing.F) {
-	s := bundle.StatusReport{Source: here, Fragment: true, Offset: 1, Length: 2, Received: bundle.Assertion{Yes: true, At: 9}}
+	s := bundle.StatusReport{Source: ourNode, Fragment: true, Offset: 1, Length: 2, Received: bundle.Assertion{Yes: true, At: 9}}
 	f.Add(s.Append(nil))
 	f.Add([]byte{0x82, 4, 0x83, 1, 2, 3})
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		s, known, err := bundle.ParseStatusReport(raw)
-		named(t, err)
+		wantKnownError(t, err)
 		if err != nil || !known {
 			return
 		}
@@ -207,7 +207,7 @@ func FuzzEID(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, uri string) {
 		e, err := bundle.ParseEID(uri)
-		named(t, err)
+		wantKnownError(t, err)
 		if err == nil && e.String() != uri && uri != "dtn:none" && e.Allocator() != 0 {
 			t.Fatalf("%q became %q", uri, e)
 		}

@@ -37,14 +37,14 @@ const (
 	rfcAES256  = rfcAES128 + rfcAES128
 )
 
-func mustBe(t *testing.T, b *bundle.Bundle, want string) {
+func wantEncoding(t *testing.T, b *bundle.Bundle, want string) {
 	t.Helper()
 	if got := encode(t, b); !bytes.Equal(got, unhex(t, want)) {
 		t.Errorf("got  %x\nwant %x", got, unhex(t, want))
 	}
 }
 
-func passed(t *testing.T, all []bundle.Outcome, err error, want int) {
+func wantPassed(t *testing.T, all []bundle.Outcome, err error, want int) {
 	t.Helper()
 	n := 0
 	for _, o := range all {
@@ -59,48 +59,48 @@ func passed(t *testing.T, all []bundle.Outcome, err error, want int) {
 
 func TestRFC9173ExamplesReadAndWriteTheSame(t *testing.T) {
 	for _, example := range []string{rfcPlain, rfcSigned, rfcSealed, rfcTwoSources, rfcBoth} {
-		mustBe(t, decode(t, unhex(t, example)), example)
+		wantEncoding(t, decode(t, unhex(t, example)), example)
 	}
 	b := bundle.New(bundle.Primary{
 		Destination: bundle.IPN(1, 2), Source: bundle.IPN(2, 1), ReportTo: bundle.IPN(2, 1), Created: bundle.Timestamp{Seq: 40}, Lifetime: 1000000,
 	}, []byte("Ready to generate a 32-byte payload"))
-	mustBe(t, b, rfcPlain)
+	wantEncoding(t, b, rfcPlain)
 }
 
 func TestRFC9173ExampleOneSimpleIntegrity(t *testing.T) {
 	b, key := decode(t, unhex(t, rfcSigned)), unhex(t, rfcHMACKey)
-	all, err := b.Verify(always(key))
-	passed(t, all, err, 1)
-	mustBe(t, b, rfcSigned)
-	all, err = b.Accept(always(key))
-	passed(t, all, err, 1)
-	mustBe(t, b, rfcPlain)
+	all, err := b.Verify(fixedKeys(key))
+	wantPassed(t, all, err, 1)
+	wantEncoding(t, b, rfcSigned)
+	all, err = b.Accept(fixedKeys(key))
+	wantPassed(t, all, err, 1)
+	wantEncoding(t, b, rfcPlain)
 }
 
 func TestRFC9173ExampleTwoConfidentialityWithKeyWrap(t *testing.T) {
 	b := decode(t, unhex(t, rfcSealed))
-	all, err := b.Accept(always(unhex(t, rfcAES128)))
-	passed(t, all, err, 1)
-	mustBe(t, b, rfcPlain)
+	all, err := b.Accept(fixedKeys(unhex(t, rfcAES128)))
+	wantPassed(t, all, err, 1)
+	wantEncoding(t, b, rfcPlain)
 }
 
 func TestRFC9173ExampleThreeTwoSources(t *testing.T) {
 	b := decode(t, unhex(t, rfcTwoSources))
-	all, err := b.Verify(always(unhex(t, rfcHMACKey)))
-	passed(t, all, err, 2)
+	all, err := b.Verify(fixedKeys(unhex(t, rfcHMACKey)))
+	wantPassed(t, all, err, 2)
 	all, err = b.Accept(func(op bundle.Operation) [][]byte {
 		if op.Source == bundle.IPN(2, 1) {
 			return [][]byte{unhex(t, rfcAES128)}
 		}
 		return [][]byte{unhex(t, rfcHMACKey)}
 	})
-	passed(t, all, err, 3)
-	mustBe(t, b, "9f"+rfcPrimary+rfcAge+rfcPayload+"ff")
+	wantPassed(t, all, err, 3)
+	wantEncoding(t, b, "9f"+rfcPrimary+rfcAge+rfcPayload+"ff")
 }
 
 func TestRFC9173ExampleFourSignedAndSealed(t *testing.T) {
-	all, err := decode(t, unhex(t, rfcBoth)).Verify(always(unhex(t, rfcHMACKey)))
-	passed(t, all, err, 0)
+	all, err := decode(t, unhex(t, rfcBoth)).Verify(fixedKeys(unhex(t, rfcHMACKey)))
+	wantPassed(t, all, err, 0)
 	got := decode(t, unhex(t, rfcBoth))
 	all, err = got.Accept(func(op bundle.Operation) [][]byte {
 		if op.Service == bundle.ConfidentialityBlock {
@@ -108,6 +108,6 @@ func TestRFC9173ExampleFourSignedAndSealed(t *testing.T) {
 		}
 		return [][]byte{unhex(t, rfcHMACKey)}
 	})
-	passed(t, all, err, 3)
-	mustBe(t, got, rfcPlain)
+	wantPassed(t, all, err, 3)
+	wantEncoding(t, got, rfcPlain)
 }

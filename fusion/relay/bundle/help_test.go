@@ -44,8 +44,8 @@ func same(a, b *bundle.Bundle) bool {
 	})
 }
 
-// plenty is room for every fragment of the tests.
-var plenty = bundle.Hold{Payload: 16 << 20, Octets: 64 << 20, Bundles: 1024, Parts: 4096, WaitMS: 1 << 40}
+// ampleLimits has room for every fragment of the tests.
+var ampleLimits = bundle.Hold{Payload: 16 << 20, Octets: 64 << 20, Bundles: 1024, Parts: 4096, WaitMS: 1 << 40}
 
 // sample returns a bundle like those between sites.
 func sample(payload []byte) *bundle.Bundle {
@@ -55,7 +55,7 @@ func sample(payload []byte) *bundle.Bundle {
 	}, payload)
 }
 
-// always returns the same keys for every operation.
-func always(keys ...[]byte) bundle.Keys {
+// fixedKeys returns the same keys for every operation.
+func fixedKeys(keys ...[]byte) bundle.Keys {
 	return func(bundle.Operation) [][]byte { return keys }
 }

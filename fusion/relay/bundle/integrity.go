@@ -57,12 +57,12 @@ func (c Integrity) Sign(b *Bundle, targets ...uint64) error {
 	s := &security{targets: slices.Clone(targets), context: contextHMAC, source: c.Source,
 		params: []field{uintField(hmacVariant, uint64(HMAC256)), uintField(hmacScope, uint64(scopeAll))}}
 	b.dropCRCs(targets)
-	by := b.Block(b.Add(Block{Type: IntegrityBlock}))
+	bib := b.Block(b.Add(Block{Type: IntegrityBlock}))
 	for _, t := range targets {
-		sum := b.mac(hmac.New(sha256.New, c.Key), scopeAll, t, by, false)
+		sum := b.mac(hmac.New(sha256.New, c.Key), scopeAll, t, bib, false)
 		s.results = append(s.results, []field{bytesField(hmacResult, sum)})
 	}
-	by.Data = s.append(nil)
+	bib.Data = s.append(nil)
 	return nil
 }
 
@@ -78,13 +78,13 @@ func (b *Bundle) canSecure(kind BlockType, targets []uint64) error {
 	if len(targets) == 0 || len(targets) > maxOperations {
 		return refuse(ErrUnencodable, "%d targets", len(targets))
 	}
-	all, err := b.guards()
+	all, err := b.securityBlocks()
 	if err != nil {
 		return err
 	}
-	hidden := b.hidden()
+	encrypted := b.encryptedBlocks()
 	for i, t := range targets {
-		if !b.canTarget(kind, t) || hidden[t] || slices.Contains(targets[:i], t) {
+		if !b.canTarget(kind, t) || encrypted[t] || slices.Contains(targets[:i], t) {
 			return refuse(ErrConflictingOperation, "block %d", t)
 		}
 		for _, g := range all {
@@ -111,12 +111,13 @@ func (b *Bundle) dropCRCs(targets []uint64) {
 	}
 }
 
-// mac computes the signature over a target (RFC 9173 §3.7).
-func (b *Bundle) mac(h hash.Hash, scope Scope, target uint64, by *Block, quoted bool) []byte {
-	var room [256]byte
-	text := b.covered(room[:0], scope, target, by)
+// mac computes the signature over a target (RFC 9173 §3.7). asByteString wraps a primary block in a CBOR byte
+// string: we sign without that, but accept both.
+func (b *Bundle) mac(h hash.Hash, scope Scope, target uint64, bib *Block, asByteString bool) []byte {
+	var buf [256]byte
+	text := b.appendScope(buf[:0], scope, target, bib)
 	if target == PrimaryNumber {
-		if quoted {
+		if asByteString {
 			text = appendHead(text, majorBytes, uint64(len(b.Primary.append(nil))))
 		}
 		h.Write(b.Primary.append(text))
@@ -129,16 +130,16 @@ func (b *Bundle) mac(h hash.Hash, scope Scope, target uint64, by *Block, quoted 
 }
 
 // verify checks one signature.
-func (b *Bundle) verify(g guard, i int, keys Keys) Outcome {
+func (b *Bundle) verify(g securityBlock, i int, keys Keys) Outcome {
 	o := Outcome{Operation: Operation{Block: g.block, Service: IntegrityBlock, Target: g.targets[i], Source: g.source}}
 	if g.context != contextHMAC {
 		o.Result = Unsupported
 		return o
 	}
-	variant, err := number(g.params, hmacVariant, uint64(HMAC384))
-	_, err2 := octets(g.params, hmacWrapped)
+	variant, err := readUintField(g.params, hmacVariant, uint64(HMAC384))
+	_, err2 := readBytesField(g.params, hmacWrapped)
 	scope, err3 := g.scope(hmacScope)
-	want, err4 := octets(g.results[i], hmacResult)
+	want, err4 := readBytesField(g.results[i], hmacResult)
 	newHash, size := HMAC(min(variant, 255)).hash()
 	switch {
 	case err != nil || err2 != nil || err3 != nil || err4 != nil:
@@ -159,13 +160,15 @@ func (b *Bundle) tryMAC(op Operation, newHash func() hash.Hash, scope Scope, wan
 	if len(keys) == 0 {
 		return NoKey
 	}
-	by := b.Block(op.Block)
-	fits := func(quoted bool) bool {
+	bib := b.Block(op.Block)
+	matches := func(asByteString bool) bool {
 		return slices.ContainsFunc(keys, func(key []byte) bool {
-			return hmac.Equal(want, b.mac(hmac.New(newHash, key), scope, op.Target, by, quoted))
+			return hmac.Equal(want, b.mac(hmac.New(newHash, key), scope, op.Target, bib, asByteString))
 		})
 	}
-	if b.whateverCRC(scope, op.Target, func() bool { return fits(false) || op.Target == PrimaryNumber && fits(true) }) {
+	if b.passesWithAnyCRC(scope, op.Target, func() bool {
+		return matches(false) || op.Target == PrimaryNumber && matches(true)
+	}) {
 		return Passed
 	}
 	return Forged
@@ -178,8 +181,8 @@ func (b *Bundle) Verify(keys Keys) ([]Outcome, error) {
 	if b.Primary.Is(IsFragment) {
 		return nil, refuse(ErrFragment, "no security on fragments")
 	}
-	return b.outcomes(IntegrityBlock, keys)
+	return b.runOperations(IntegrityBlock, keys)
 }
 
-// fatal reports whether the whole bundle is worthless.
+// fatal reports whether the primary block or the payload is forged, so that the bundle must be discarded.
 func (o Outcome) fatal() bool { return o.Result == Forged && o.Target <= PayloadNumber }

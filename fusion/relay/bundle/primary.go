@@ -31,14 +31,14 @@ type Primary struct {
 	Offset      uint64 // fragment: where its payload begins in the whole one
 	Total       uint64 // fragment: octets of the whole payload
 
-	odd uint8 // endpoint IDs that came in the form of RFC 9758 that we don't write ourselves
+	altForm uint8 // endpoint IDs that came in the form of RFC 9758 that we don't write ourselves
 }
 
-// Bits of odd.
+// Bits of Primary.altForm.
 const (
-	oddDestination = 1 << iota
-	oddSource
-	oddReportTo
+	altDestination = 1 << iota
+	altSource
+	altReportTo
 )
 
 // Is reports whether all of the flags are set.
@@ -56,16 +56,16 @@ func (p *Primary) ID() ID { return ID{p.Source, p.Created} }
 
 // primary reads a primary block.
 func (r *reader) primary(p *Primary) {
-	from := r.at
+	from := r.pos
 	l := r.array()
 	if v := r.next(&l).uint(); r.err == nil && v != version {
 		r.fail(ErrNotBundle, "version %d", v)
 	}
 	p.Flags = BundleFlags(r.next(&l).uint())
 	p.CRC = r.next(&l).crcType()
-	p.Destination = r.next(&l).primaryEID(p, oddDestination)
-	p.Source = r.next(&l).primaryEID(p, oddSource)
-	p.ReportTo = r.next(&l).primaryEID(p, oddReportTo)
+	p.Destination = r.next(&l).primaryEID(p, altDestination)
+	p.Source = r.next(&l).primaryEID(p, altSource)
+	p.ReportTo = r.next(&l).primaryEID(p, altReportTo)
 	p.Created = r.next(&l).timestamp()
 	p.Lifetime = r.next(&l).uint()
 	if p.Is(IsFragment) {
@@ -75,9 +75,9 @@ func (r *reader) primary(p *Primary) {
 }
 
 func (r *reader) primaryEID(p *Primary, bit uint8) EID {
-	e, odd := r.eid()
-	if odd {
-		p.odd |= bit
+	e, altForm := r.eid()
+	if altForm {
+		p.altForm |= bit
 	}
 	return e
 }
@@ -119,9 +119,9 @@ func (p *Primary) append(dst []byte) []byte {
 	from := len(dst)
 	dst = appendUint(appendArray(dst, p.fields()), version)
 	dst = appendUint(appendUint(dst, uint64(p.Flags)), uint64(p.CRC))
-	dst = appendEID(dst, p.Destination, p.odd&oddDestination != 0)
-	dst = appendEID(dst, p.Source, p.odd&oddSource != 0)
-	dst = appendEID(dst, p.ReportTo, p.odd&oddReportTo != 0)
+	dst = appendEID(dst, p.Destination, p.altForm&altDestination != 0)
+	dst = appendEID(dst, p.Source, p.altForm&altSource != 0)
+	dst = appendEID(dst, p.ReportTo, p.altForm&altReportTo != 0)
 	dst = appendUint(appendTimestamp(dst, p.Created), p.Lifetime)
 	if p.Is(IsFragment) {
 		dst = appendUint(appendUint(dst, p.Offset), p.Total)

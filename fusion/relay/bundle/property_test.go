@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// number prefers values at which the encoding gets longer.
-func number() *rapid.Generator[uint64] {
+// anyNumber prefers values at which the encoding gets longer.
+func anyNumber() *rapid.Generator[uint64] {
 	return rapid.OneOf(rapid.SampledFrom([]uint64{0, 1, 23, 24, 255, 256, 65535, 65536, 1<<32 - 1, 1 << 32, math.MaxUint64}), rapid.Uint64())
 }
 
@@ -29,9 +29,9 @@ func anyEID() *rapid.Generator[bundle.EID] {
 			}
 			return e
 		case 2:
-			return bundle.IPNAt(rapid.Uint32().Draw(t, "allocator"), node, number().Draw(t, "service"))
+			return bundle.IPNAt(rapid.Uint32().Draw(t, "allocator"), node, anyNumber().Draw(t, "service"))
 		}
-		return bundle.IPN(node, number().Draw(t, "service"))
+		return bundle.IPN(node, anyNumber().Draw(t, "service"))
 	})
 }
 
@@ -40,18 +40,18 @@ func anyCRC() *rapid.Generator[bundle.CRCType] {
 }
 
 // anyBundle returns a bundle with any blocks, and with a source, so that it can be cut.
-func anyBundle(most int) *rapid.Generator[*bundle.Bundle] {
+func anyBundle(maxPayload int) *rapid.Generator[*bundle.Bundle] {
 	return rapid.Custom(func(t *rapid.T) *bundle.Bundle {
-		source := bundle.IPN(rapid.Uint32Range(1, 1676).Draw(t, "source"), number().Draw(t, "service"))
+		source := bundle.IPN(rapid.Uint32Range(1, 1676).Draw(t, "source"), anyNumber().Draw(t, "service"))
 		b := bundle.New(bundle.Primary{
-			Flags: bundle.BundleFlags(number().Draw(t, "flags")) &^ (bundle.IsFragment | bundle.MustNotFragment), CRC: anyCRC().Draw(t, "crc"),
+			Flags: bundle.BundleFlags(anyNumber().Draw(t, "flags")) &^ (bundle.IsFragment | bundle.MustNotFragment), CRC: anyCRC().Draw(t, "crc"),
 			Destination: anyEID().Draw(t, "to"), Source: source, ReportTo: anyEID().Draw(t, "report"),
-			Created:  bundle.Timestamp{Time: bundle.DTNTime(number().Draw(t, "time")), Seq: number().Draw(t, "seq")},
-			Lifetime: number().Draw(t, "lifetime"),
-		}, rapid.SliceOfN(rapid.Byte(), 0, most).Draw(t, "payload"))
+			Created:  bundle.Timestamp{Time: bundle.DTNTime(anyNumber().Draw(t, "time")), Seq: anyNumber().Draw(t, "seq")},
+			Lifetime: anyNumber().Draw(t, "lifetime"),
+		}, rapid.SliceOfN(rapid.Byte(), 0, maxPayload).Draw(t, "payload"))
 		if rapid.Bool().Draw(t, "travels") {
-			b.SetAge(number().Draw(t, "age"))
-			b.SetHops(uint8(rapid.IntRange(1, 255).Draw(t, "limit")), number().Draw(t, "hops"))
+			b.SetAge(anyNumber().Draw(t, "age"))
+			b.SetHops(uint8(rapid.IntRange(1, 255).Draw(t, "limit")), anyNumber().Draw(t, "hops"))
 			b.SetPreviousNode(anyEID().Draw(t, "previous"))
 			b.SetPrecedence(fusion.Precedence(rapid.IntRange(0, 4).Draw(t, "precedence")))
 		}
@@ -104,15 +104,15 @@ func TestWhatIsCutIsPutTogetherAgain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		least := b.Size() - len(b.Payload()) + 30
-		parts := cut(t, b, least+rapid.IntRange(1, 200).Draw(t, "size"))
+		minSize := b.Size() - len(b.Payload()) + 30
+		parts := mustFragment(t, b, minSize+rapid.IntRange(1, 200).Draw(t, "size"))
 		if rapid.Bool().Draw(t, "twice") {
-			parts = append(parts, cut(t, b, least+rapid.IntRange(1, 200).Draw(t, "other"))...)
+			parts = append(parts, mustFragment(t, b, minSize+rapid.IntRange(1, 200).Draw(t, "other"))...)
 		}
 		if rapid.Bool().Draw(t, "again") {
 			var smaller []*bundle.Bundle
 			for _, p := range parts {
-				smaller = append(smaller, cut(t, p, least+rapid.IntRange(1, 20).Draw(t, "smaller"))...)
+				smaller = append(smaller, mustFragment(t, p, minSize+rapid.IntRange(1, 20).Draw(t, "smaller"))...)
 			}
 			parts = smaller
 		}
@@ -120,7 +120,7 @@ func TestWhatIsCutIsPutTogetherAgain(t *testing.T) {
 			return
 		}
 		rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "order"), 0)).Shuffle(len(parts), func(i, j int) { parts[i], parts[j] = parts[j], parts[i] })
-		a := bundle.NewReassembler(plenty)
+		a := bundle.NewReassembler(ampleLimits)
 		for i, p := range parts {
 			wire, err := p.Append(nil)
 			if err != nil {
@@ -137,7 +137,7 @@ func TestWhatIsCutIsPutTogetherAgain(t *testing.T) {
 			if err != nil {
 				t.Fatal(i, err)
 			}
-			clear(wire)
+			clear(wire) // the Reassembler must have made a copy
 			if whole != nil {
 				if got, err := whole.Append(nil); err != nil || !bytes.Equal(got, raw) {
 					t.Fatalf("%x, %v\nwant %x", got, err, raw)
@@ -149,12 +149,12 @@ func TestWhatIsCutIsPutTogetherAgain(t *testing.T) {
 			}
 		}
 		if a.Bundles() > 0 {
-			t.Fatal("it is not whole")
+			t.Fatal("the bundle is incomplete after all fragments")
 		}
 	})
 }
 
-func cut(t *rapid.T, b *bundle.Bundle, size int) []*bundle.Bundle {
+func mustFragment(t *rapid.T, b *bundle.Bundle, size int) []*bundle.Bundle {
 	parts, err := b.Fragments(size)
 	if err != nil {
 		t.Fatal(err)
@@ -202,18 +202,18 @@ func TestWhatIsSecuredIsAcceptedAndWhatIsAlteredIsNot(t *testing.T) {
 			return [][]byte{other}
 		}
 		bad := b.Clone()
-		at := rapid.IntRange(0, 2).Draw(t, "at")
+		alteration := rapid.IntRange(0, 2).Draw(t, "at")
 		switch {
-		case at == 0:
+		case alteration == 0:
 			bad.Primary.Lifetime ^= 1
-		case at == 1 && len(bad.Payload()) > 0:
+		case alteration == 1 && len(bad.Payload()) > 0:
 			bad.Payload()[0] ^= 1
 		default:
 			last := bad.First(bundle.IntegrityBlock).Data
 			last[len(last)-1] ^= 1
 		}
 		if all, err := bad.Accept(keys); err == nil {
-			t.Fatalf("altered, and yet %v", all)
+			t.Fatalf("an altered bundle is accepted: %v", all)
 		}
 		if _, err := b.Verify(keys); err != nil {
 			t.Fatal(err)

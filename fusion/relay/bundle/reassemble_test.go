@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 )
 
-// piece returns a fragment of a payload whose octets are 0, 1, 2 and so on.
-func piece(source uint32, from, to, total uint64) *bundle.Bundle {
+// fragmentOf returns a fragment of a payload whose octets are 0, 1, 2 and so on.
+func fragmentOf(source uint32, from, to, total uint64) *bundle.Bundle {
 	data := make([]byte, 0, to-from)
 	for i := from; i < to; i++ {
 		data = append(data, byte(i))
@@ -23,7 +23,7 @@ func piece(source uint32, from, to, total uint64) *bundle.Bundle {
 }
 
 func TestFragmentsThatContradictEachOtherAreRefusedAndDoNoHarm(t *testing.T) {
-	a := bundle.NewReassembler(plenty)
+	a := bundle.NewReassembler(ampleLimits)
 	add := func(f *bundle.Bundle, want error) *bundle.Bundle {
 		t.Helper()
 		b, err := a.Add(f, 0, 1000)
@@ -32,26 +32,26 @@ func TestFragmentsThatContradictEachOtherAreRefusedAndDoNoHarm(t *testing.T) {
 		}
 		return b
 	}
-	add(piece(1, 10, 20, 40), nil)
-	add(piece(1, 25, 30, 40), nil)
-	lie := piece(1, 0, 40, 40)
-	lie.Payload()[27]++
+	add(fragmentOf(1, 10, 20, 40), nil)
+	add(fragmentOf(1, 25, 30, 40), nil)
+	corrupt := fragmentOf(1, 0, 40, 40)
+	corrupt.Payload()[27]++
 	held := a.Octets()
-	add(lie, bundle.ErrOverlap)
+	add(corrupt, bundle.ErrOverlap)
 	if a.Octets() != held {
-		t.Error("what was refused is held")
+		t.Error("a refused fragment takes memory")
 	}
-	longer := piece(1, 0, 10, 50)
+	longer := fragmentOf(1, 0, 10, 50)
 	add(longer, nil)
 	if a.Bundles() != 2 {
-		t.Error("another length is another bundle")
+		t.Error("a fragment with another total length doesn't begin another bundle")
 	}
-	got := add(piece(1, 5, 40, 40), nil)
+	got := add(fragmentOf(1, 5, 40, 40), nil)
 	if got != nil {
-		t.Fatal("the beginning is missing")
+		t.Fatal("the bundle is complete although its beginning is missing")
 	}
-	got = add(piece(1, 0, 12, 40), nil)
-	if got == nil || !bytes.Equal(got.Payload(), piece(1, 0, 40, 40).Payload()) || got.Primary.Is(bundle.IsFragment) {
+	got = add(fragmentOf(1, 0, 12, 40), nil)
+	if got == nil || !bytes.Equal(got.Payload(), fragmentOf(1, 0, 40, 40).Payload()) || got.Primary.Is(bundle.IsFragment) {
 		t.Fatalf("%+v", got)
 	}
 	add(sample(nil), bundle.ErrFragment)
@@ -67,36 +67,36 @@ func TestFragmentsAreHeldWithinBounds(t *testing.T) {
 		}
 		return err
 	}
-	if err := add(piece(1, 0, 10, 1001)); !errors.Is(err, bundle.ErrTooLarge) {
+	if err := add(fragmentOf(1, 0, 10, 1001)); !errors.Is(err, bundle.ErrTooLarge) {
 		t.Error(err)
 	}
 	for from := uint64(0); from < 6; from += 2 {
-		if err := add(piece(1, from, from+1, 100)); err != nil {
+		if err := add(fragmentOf(1, from, from+1, 100)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := add(piece(1, 6, 7, 100)); !errors.Is(err, bundle.ErrFull) {
-		t.Error("a fourth piece:", err)
+	if err := add(fragmentOf(1, 6, 7, 100)); !errors.Is(err, bundle.ErrFull) {
+		t.Error("a fourth gap: want ErrFull, got", err)
 	}
-	if err := add(piece(1, 0, 900, 950)); err != nil {
+	if err := add(fragmentOf(1, 0, 900, 950)); err != nil {
 		t.Error(err)
 	}
-	if err := add(piece(1, 0, 900, 951)); !errors.Is(err, bundle.ErrFull) || fusion.FaultOf(err) != fusion.Full {
-		t.Error("over the share of a source:", err)
+	if err := add(fragmentOf(1, 0, 900, 951)); !errors.Is(err, bundle.ErrFull) || fusion.FaultOf(err) != fusion.Full {
+		t.Error("over a source's share: want ErrFull, got", err)
 	}
-	if err := add(piece(2, 0, 900, 951)); err != nil {
-		t.Error("another source has its own share:", err)
+	if err := add(fragmentOf(2, 0, 900, 951)); err != nil {
+		t.Error("another source's fragment is refused:", err)
 	}
 	var err error
 	for source := uint32(3); err == nil && source < 9; source++ {
-		err = add(piece(source, 0, 900, 951))
+		err = add(fragmentOf(source, 0, 900, 951))
 	}
 	if !errors.Is(err, bundle.ErrFull) {
-		t.Error("over everything:", err)
+		t.Error("over the total limit: want ErrFull, got", err)
 	}
 	// Empty fragments cost something too.
 	for total := uint64(1); total < 20; total++ {
-		_ = add(piece(4, total, total, total))
+		_ = add(fragmentOf(4, total, total, total))
 	}
 	held := a.Bundles()
 	if a.Expire(999); held == 0 || a.Bundles() != held {
@@ -105,20 +105,20 @@ func TestFragmentsAreHeldWithinBounds(t *testing.T) {
 	if a.Expire(1000); a.Octets() != 0 || a.Bundles() != 0 {
 		t.Error(a.Octets(), a.Bundles())
 	}
-	if err := add(piece(1, 0, 900, 951)); err != nil {
-		t.Error("after that there is room again:", err)
+	if err := add(fragmentOf(1, 0, 900, 951)); err != nil {
+		t.Error("a fragment is refused after Expire made room:", err)
 	}
 }
 
 func TestAnEmptyPayloadAndFragmentsInOrderCostLittle(t *testing.T) {
 	a := bundle.NewReassembler(bundle.Hold{Payload: 100, Octets: 1 << 15, Bundles: 1, Parts: 1, WaitMS: 1000})
 	for i := range uint64(100) {
-		b, err := a.Add(piece(1, i, i+1, 100), 0, 1000)
+		b, err := a.Add(fragmentOf(1, i, i+1, 100), 0, 1000)
 		if err != nil || (b != nil) != (i == 99) {
 			t.Fatal(i, b, err)
 		}
 	}
-	if b, err := a.Add(piece(1, 0, 0, 0), 0, 1000); b == nil || err != nil || len(b.Payload()) != 0 {
+	if b, err := a.Add(fragmentOf(1, 0, 0, 0), 0, 1000); b == nil || err != nil || len(b.Payload()) != 0 {
 		t.Error(b, err)
 	}
 }
@@ -141,6 +141,8 @@ func TestWhatMustNotOrCannotBeCutIsNot(t *testing.T) {
 	if _, err := b.Fragments(90); !errors.Is(err, bundle.ErrFragment) {
 		t.Error(err)
 	}
+
+	// Fragments with hardly any room for payload are refused for a large bundle.
 	big := sample(make([]byte, 1<<17))
 	if _, err := big.Fragments(big.Size() - 1<<17 + 4 + 2); !errors.Is(err, bundle.ErrTooSmall) {
 		t.Error(err)
@@ -155,23 +157,24 @@ func TestSecurityOutlivesFragments(t *testing.T) {
 	b.SetPrecedence(fusion.Flash)
 	sign := bundle.Integrity{Source: bundle.Site(1675), Key: key}
 	seal := bundle.Confidentiality{Source: bundle.Site(1675), Key: other}
-	if err := errors.Join(sign.Sign(b, bundle.PrimaryNumber, 2), seal.Seal(b, bundle.PayloadNumber)); err != nil {
+	if err := errors.Join(sign.Sign(b, bundle.PrimaryNumber, precedenceNumber),
+		seal.Seal(b, bundle.PayloadNumber)); err != nil {
 		t.Fatal(err)
 	}
 	parts, err := b.Fragments(400)
 	if err != nil || len(parts) < 3 {
 		t.Fatal(len(parts), err)
 	}
-	a := bundle.NewReassembler(plenty)
+	a := bundle.NewReassembler(ampleLimits)
 	var whole *bundle.Bundle
 	for _, p := range slices.Backward(parts) {
 		if p.Precedence() != fusion.Flash || p.First(bundle.ConfidentialityBlock) == nil {
-			t.Error("precedence and seal go with every fragment")
+			t.Error("a fragment lacks the precedence or the confidentiality block")
 		}
-		if _, err := p.Verify(always(key)); !errors.Is(err, bundle.ErrFragment) {
+		if _, err := p.Verify(fixedKeys(key)); !errors.Is(err, bundle.ErrFragment) {
 			t.Error(err)
 		}
-		if _, err := p.Accept(always(key)); !errors.Is(err, bundle.ErrFragment) {
+		if _, err := p.Accept(fixedKeys(key)); !errors.Is(err, bundle.ErrFragment) {
 			t.Error(err)
 		}
 		if err := sign.Sign(p, bundle.PayloadNumber); !errors.Is(err, bundle.ErrFragment) {
@@ -187,7 +190,7 @@ func TestSecurityOutlivesFragments(t *testing.T) {
 		}
 		return [][]byte{key}
 	})
-	passed(t, all, err, 3)
+	wantPassed(t, all, err, 3)
 	if !bytes.Equal(whole.Payload(), bytes.Repeat([]byte("通"), 300)) {
 		t.Error("payload differs")
 	}

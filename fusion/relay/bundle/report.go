@@ -129,28 +129,27 @@ const (
 	WasDeleted   = ReportDeletion
 )
 
-// Report returns the status report that b requests for an event, or nil if it requests none. From is our node
-// ID, created the report's own timestamp, and at the time of the event, which is included only if b requests
-// times.
-func (b *Bundle) Report(what BundleFlags, why Reason, from EID, created Timestamp, at DTNTime, lifetime uint64) *Bundle {
+// Report returns the status report that b requests for an event, or nil if it requests none. self is our node
+// ID, and created the report's own timestamp. The event's time, at, is included only if b requests times.
+func (b *Bundle) Report(event BundleFlags, reason Reason, self EID, created Timestamp, at DTNTime, lifetime uint64) *Bundle {
 	p := &b.Primary
-	if !b.reportable() || !p.Is(what) {
+	if !b.reportable() || !p.Is(event) {
 		return nil
 	}
-	did := Assertion{Yes: true}
+	assertion := Assertion{Yes: true}
 	if p.Is(StatusTime) {
-		did.At = at
+		assertion.At = at
 	}
-	s := StatusReport{Reason: why, Source: p.Source, Created: p.Created}
-	switch what {
+	s := StatusReport{Reason: reason, Source: p.Source, Created: p.Created}
+	switch event {
 	case WasReceived:
-		s.Received = did
+		s.Received = assertion
 	case WasForwarded:
-		s.Forwarded = did
+		s.Forwarded = assertion
 	case WasDelivered:
-		s.Delivered = did
+		s.Delivered = assertion
 	case WasDeleted:
-		s.Deleted = did
+		s.Deleted = assertion
 	default:
 		return nil
 	}
@@ -158,7 +157,7 @@ func (b *Bundle) Report(what BundleFlags, why Reason, from EID, created Timestam
 		s.Fragment, s.Offset, s.Length = true, p.Offset, uint64(len(b.Payload()))
 	}
 	out := New(Primary{
-		Flags: AdminRecord, CRC: p.CRC, Destination: p.ReportTo, Source: from, Created: created, Lifetime: lifetime,
+		Flags: AdminRecord, CRC: p.CRC, Destination: p.ReportTo, Source: self, Created: created, Lifetime: lifetime,
 	}, s.Append(nil))
 	out.SetPrecedence(b.Precedence())
 	return out

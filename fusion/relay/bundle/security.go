@@ -37,7 +37,7 @@ type security struct {
 	targets []uint64
 	context int64
 	source  EID
-	odd     bool
+	altForm bool // how source was encoded: see appendEID
 	params  []field
 	results [][]field // for each target
 }
@@ -51,17 +51,17 @@ func parseSecurity(data []byte) (*security, error) {
 	s := &security{}
 	for l := r.array(); r.more(&l); {
 		s.targets = append(s.targets, r.uint())
-		r.bound(len(s.targets))
+		r.checkCount(len(s.targets))
 	}
 	s.context = r.int()
 	flags := r.uint()
-	s.source, s.odd = r.eid()
+	s.source, s.altForm = r.eid()
 	if flags&paramsPresent != 0 {
 		s.params = r.fields()
 	}
 	for l := r.array(); r.more(&l); {
 		s.results = append(s.results, r.fields())
-		r.bound(len(s.results))
+		r.checkCount(len(s.results))
 	}
 	if err := r.done(); err != nil {
 		return nil, refuse(ErrSecurity, "%v", err)
@@ -72,7 +72,7 @@ func parseSecurity(data []byte) (*security, error) {
 	return s, nil
 }
 
-func (r *reader) bound(n int) {
+func (r *reader) checkCount(n int) {
 	if n > maxOperations {
 		r.fail(ErrTooLarge, "over %d", maxOperations)
 	}
@@ -87,7 +87,7 @@ func (r *reader) fields() []field {
 		f.raw = r.next(&pair).item()
 		r.end(&pair)
 		all = append(all, f)
-		r.bound(len(all))
+		r.checkCount(len(all))
 	}
 	return all
 }
@@ -107,9 +107,9 @@ func (s *security) append(dst []byte) []byte {
 	}
 	dst = appendInt(dst, s.context)
 	if s.params == nil {
-		dst = appendEID(appendUint(dst, 0), s.source, s.odd)
+		dst = appendEID(appendUint(dst, 0), s.source, s.altForm)
 	} else {
-		dst = appendFields(appendEID(appendUint(dst, paramsPresent), s.source, s.odd), s.params)
+		dst = appendFields(appendEID(appendUint(dst, paramsPresent), s.source, s.altForm), s.params)
 	}
 	dst = appendArray(dst, len(s.results))
 	for _, fields := range s.results {
@@ -118,9 +118,9 @@ func (s *security) append(dst []byte) []byte {
 	return dst
 }
 
-// number reads a field that is an unsigned integer, or returns def if it is missing.
-func number(all []field, id, def uint64) (uint64, error) {
-	raw, err := one(all, id)
+// readUintField reads a field that is an unsigned integer, or returns def if it is missing.
+func readUintField(all []field, id, def uint64) (uint64, error) {
+	raw, err := findField(all, id)
 	if raw == nil || err != nil {
 		return def, err
 	}
@@ -132,9 +132,9 @@ func number(all []field, id, def uint64) (uint64, error) {
 	return n, nil
 }
 
-// octets reads a field that is a byte string, or returns nil if it is missing.
-func octets(all []field, id uint64) ([]byte, error) {
-	raw, err := one(all, id)
+// readBytesField reads a field that is a byte string, or returns nil if it is missing.
+func readBytesField(all []field, id uint64) ([]byte, error) {
+	raw, err := findField(all, id)
 	if raw == nil || err != nil {
 		return nil, err
 	}
@@ -146,8 +146,8 @@ func octets(all []field, id uint64) ([]byte, error) {
 	return b, nil
 }
 
-// one returns the field with an ID. There must not be two.
-func one(all []field, id uint64) (raw []byte, err error) {
+// findField returns the field with an ID. There must not be two.
+func findField(all []field, id uint64) (raw []byte, err error) {
 	for _, f := range all {
 		if f.id != id {
 			continue
@@ -162,7 +162,7 @@ func one(all []field, id uint64) (raw []byte, err error) {
 
 // scope reads the scope flags. An operation with unknown flags can't be checked.
 func (s *security) scope(id uint64) (Scope, error) {
-	n, err := number(s.params, id, uint64(scopeAll))
+	n, err := readUintField(s.params, id, uint64(scopeAll))
 	if err == nil && n > uint64(scopeAll) {
 		err = refuse(ErrSecurity, "scope %#x", n)
 	}
@@ -209,36 +209,37 @@ type Outcome struct {
 	Result Result
 }
 
-// guard is a decoded security block.
-type guard struct {
+// securityBlock is a decoded security block.
+type securityBlock struct {
 	block uint64
 	kind  BlockType
 	*security
 }
 
-// guards decodes all security blocks and checks that they don't conflict (RFC 9172 §3.2, §3.7–3.9).
-func (b *Bundle) guards() ([]guard, error) {
-	var all []guard
-	hidden := b.hidden()
+// securityBlocks decodes all security blocks and checks that they don't conflict (RFC 9172 §3.2, §3.7–3.9).
+func (b *Bundle) securityBlocks() ([]securityBlock, error) {
+	var all []securityBlock
+	encrypted := b.encryptedBlocks()
 	for i := range b.Blocks {
 		c := &b.Blocks[i]
 		if c.Type != IntegrityBlock && c.Type != ConfidentialityBlock {
 			continue
 		}
-		if c.Type == IntegrityBlock && hidden[c.Number] {
+		if c.Type == IntegrityBlock && encrypted[c.Number] {
 			continue
 		}
 		s, err := parseSecurity(c.Data)
 		if err != nil {
 			return nil, fmt.Errorf("block %d: %w", c.Number, err)
 		}
-		all = append(all, guard{c.Number, c.Type, s})
+		all = append(all, securityBlock{c.Number, c.Type, s})
 	}
 	return all, b.checkTargets(all)
 }
 
-// hidden returns the numbers of encrypted blocks. It ignores malformed security blocks, which guards reports.
-func (b *Bundle) hidden() map[uint64]bool {
+// encryptedBlocks returns the numbers of encrypted blocks. It ignores malformed security blocks, which
+// securityBlocks reports.
+func (b *Bundle) encryptedBlocks() map[uint64]bool {
 	all := map[uint64]bool{}
 	for i := range b.Blocks {
 		if b.Blocks[i].Type != ConfidentialityBlock {
@@ -255,7 +256,7 @@ func (b *Bundle) hidden() map[uint64]bool {
 	return all
 }
 
-func (b *Bundle) checkTargets(all []guard) error {
+func (b *Bundle) checkTargets(all []securityBlock) error {
 	type operation struct {
 		kind   BlockType
 		target uint64
@@ -268,7 +269,7 @@ func (b *Bundle) checkTargets(all []guard) error {
 				return refuse(ErrSecurity, "two operations of type %d on block %d", g.kind, t)
 			}
 			seen[op] = true
-			if !b.canTarget(g.kind, t) && (t == PrimaryNumber || b.Block(t) != nil) {
+			if !b.canTarget(g.kind, t) && (t == PrimaryNumber || b.Block(t) != nil) { // a removed target is no error
 				return refuse(ErrSecurity, "an operation of type %d on block %d", g.kind, t)
 			}
 		}
@@ -301,9 +302,9 @@ func (b *Bundle) dropOperations(target uint64) {
 			continue
 		}
 		if s, err := parseSecurity(c.Data); err == nil && s.drop(target) {
-			if gone := c.Number; !b.update(c, s) {
-				b.dropOperations(gone)
-				i = -1
+			if number := c.Number; !b.update(c, s) {
+				b.dropOperations(number)
+				i = -1 // the blocks have shifted: start over
 			}
 		}
 	}
@@ -333,9 +334,9 @@ func (b *Bundle) update(c *Block, s *security) bool {
 	return false
 }
 
-// covered writes what an operation covers besides its target's data: the scope flags and the parts that they
-// name (RFC 9173 §3.7, §4.7.2).
-func (b *Bundle) covered(dst []byte, scope Scope, target uint64, by *Block) []byte {
+// appendScope writes what an operation covers besides its target's data: the scope flags and the parts that
+// they name (RFC 9173 §3.7, §4.7.2).
+func (b *Bundle) appendScope(dst []byte, scope Scope, target uint64, securedBy *Block) []byte {
 	dst = appendUint(dst, uint64(scope))
 	if scope&ScopePrimary != 0 && target != PrimaryNumber {
 		dst = b.Primary.append(dst)
@@ -344,23 +345,23 @@ func (b *Bundle) covered(dst []byte, scope Scope, target uint64, by *Block) []by
 		dst = c.appendHeader(dst)
 	}
 	if scope&ScopeSecurity != 0 {
-		dst = by.appendHeader(dst)
+		dst = securedBy.appendHeader(dst)
 	}
 	return dst
 }
 
-// whateverCRC tries a check with the primary block as it came, then with each CRC type that it may have had
-// when it was signed. Nodes on the way, such as ION, add a CRC or change its type. This is safe, because a
-// CRC follows from the rest of the block.
-func (b *Bundle) whateverCRC(scope Scope, target uint64, passes func() bool) bool {
+// passesWithAnyCRC tries a check with the primary block as it came, then with each CRC type that it may have
+// had when it was signed. Nodes on the way, such as ION, add a CRC or change its type. This is safe, because
+// a CRC follows from the rest of the block.
+func (b *Bundle) passesWithAnyCRC(scope Scope, target uint64, passes func() bool) bool {
 	if passes() {
 		return true
 	}
-	came := b.Primary.CRC
-	defer func() { b.Primary.CRC = came }()
+	received := b.Primary.CRC
+	defer func() { b.Primary.CRC = received }()
 	for _, t := range [...]CRCType{NoCRC, CRC16, CRC32C} {
 		b.Primary.CRC = t
-		if covers := target == PrimaryNumber || scope&ScopePrimary != 0; covers && t != came && passes() {
+		if covers := target == PrimaryNumber || scope&ScopePrimary != 0; covers && t != received && passes() {
 			return true
 		}
 	}

@@ -9,22 +9,26 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 )
 
+// precedenceNumber is the precedence block's number in these tests: it is the first that is added.
+const precedenceNumber = 2
+
 var (
 	signKey = bytes.Repeat([]byte{1}, 32)
 	sealKey = bytes.Repeat([]byte{2}, 32)
-	here    = bundle.Site(1675)
+	ourNode = bundle.Site(1675)
 )
 
-func signing() bundle.Integrity { return bundle.Integrity{Source: here, Key: signKey} }
+func signing() bundle.Integrity { return bundle.Integrity{Source: ourNode, Key: signKey} }
 
-func sealing() bundle.Confidentiality { return bundle.Confidentiality{Source: here, Key: sealKey} }
+func sealing() bundle.Confidentiality { return bundle.Confidentiality{Source: ourNode, Key: sealKey} }
 
 // secured returns a bundle with a signed primary block and precedence and an encrypted payload.
 func secured(t testing.TB) *bundle.Bundle {
 	t.Helper()
 	b := sample([]byte("余震预警"))
 	b.SetPrecedence(fusion.Flash)
-	if err := errors.Join(signing().Sign(b, bundle.PrimaryNumber, 2), sealing().Seal(b, bundle.PayloadNumber)); err != nil {
+	if err := errors.Join(signing().Sign(b, bundle.PrimaryNumber, precedenceNumber),
+		sealing().Seal(b, bundle.PayloadNumber)); err != nil {
 		t.Fatal(err)
 	}
 	return decode(t, encode(t, b))
@@ -32,7 +36,7 @@ func secured(t testing.TB) *bundle.Bundle {
 
 func siteKeys(op bundle.Operation) [][]byte {
 	switch {
-	case op.Source != here:
+	case op.Source != ourNode:
 		return nil
 	case op.Service == bundle.ConfidentialityBlock:
 		return [][]byte{sealKey}
@@ -48,13 +52,13 @@ func results(all []bundle.Outcome) (list []bundle.Result) {
 }
 
 func TestWhoAltersASecuredBundleIsFoundOut(t *testing.T) {
-	foreign := func(b *bundle.Bundle) { b.Primary.Destination = bundle.Site(3) }
+	redirect := func(b *bundle.Bundle) { b.Primary.Destination = bundle.Site(3) }
 	for name, c := range map[string]struct {
 		change func(b *bundle.Bundle)
 		want   error
 	}{
 		"nothing":          {func(*bundle.Bundle) {}, nil},
-		"destination":      {foreign, bundle.ErrForged},
+		"destination":      {redirect, bundle.ErrForged},
 		"source":           {func(b *bundle.Bundle) { b.Primary.Source = bundle.Site(3) }, bundle.ErrForged},
 		"creation time":    {func(b *bundle.Bundle) { b.Primary.Created.Time++ }, bundle.ErrForged},
 		"sequence number":  {func(b *bundle.Bundle) { b.Primary.Created.Seq++ }, bundle.ErrForged},
@@ -66,7 +70,7 @@ func TestWhoAltersASecuredBundleIsFoundOut(t *testing.T) {
 		"payload's flags":  {func(b *bundle.Bundle) { b.Block(1).Flags ^= bundle.Replicate }, bundle.ErrForged},
 		"block's flags":    {func(b *bundle.Bundle) { b.First(bundle.ConfidentialityBlock).Flags = 0 }, bundle.ErrForged},
 		"block's number":   {func(b *bundle.Bundle) { b.First(bundle.ConfidentialityBlock).Number = 77 }, bundle.ErrForged},
-		"added blocks":     {func(b *bundle.Bundle) { b.SetAge(5); b.SetHops(9, 9); b.SetPreviousNode(here) }, nil},
+		"added blocks":     {func(b *bundle.Bundle) { b.SetAge(5); b.SetHops(9, 9); b.SetPreviousNode(ourNode) }, nil},
 		"a CRC on payload": {func(b *bundle.Bundle) { b.Block(1).CRC = bundle.CRC32C }, nil},
 		"unknown flags":    {func(b *bundle.Bundle) { b.Block(1).Flags |= 1 << 40 }, nil},
 	} {
@@ -77,7 +81,7 @@ func TestWhoAltersASecuredBundleIsFoundOut(t *testing.T) {
 		}
 	}
 	b := secured(t)
-	foreign(b)
+	redirect(b)
 	if all, err := b.Verify(siteKeys); !errors.Is(err, bundle.ErrForged) || fusion.FaultOf(err) != fusion.NotAllowed {
 		t.Error(all, err)
 	}
@@ -91,7 +95,8 @@ func TestARaisedPrecedenceIsTakenOut(t *testing.T) {
 	if err != nil || b.Precedence() != fusion.Routine || string(b.Payload()) != "余震预警" {
 		t.Fatal(results(all), err, b.Precedence())
 	}
-	if bundle.Covered(all, bundle.IntegrityBlock, 2, here) || !bundle.Covered(all, bundle.ConfidentialityBlock, 1, here) {
+	if bundle.Covered(all, bundle.IntegrityBlock, precedenceNumber, ourNode) ||
+		!bundle.Covered(all, bundle.ConfidentialityBlock, bundle.PayloadNumber, ourNode) {
 		t.Error(all)
 	}
 	encode(t, b)
@@ -100,15 +105,16 @@ func TestARaisedPrecedenceIsTakenOut(t *testing.T) {
 func TestOperationsWithoutAKeyAreLeftInPlace(t *testing.T) {
 	b := secured(t)
 	before := encode(t, b)
-	all, err := b.Accept(always())
+	all, err := b.Accept(fixedKeys())
 	if err != nil || !bytes.Equal(encode(t, b), before) {
 		t.Error(err)
 	}
 	for _, o := range all {
-		if o.Result != bundle.NoKey || o.Source != here {
+		if o.Result != bundle.NoKey || o.Source != ourNode {
 			t.Errorf("%+v", o)
 		}
 	}
+	// With only the signing key, the signatures are removed and the payload stays encrypted.
 	all, err = b.Accept(func(op bundle.Operation) [][]byte {
 		if op.Service == bundle.IntegrityBlock {
 			return [][]byte{signKey}
@@ -122,22 +128,24 @@ func TestOperationsWithoutAKeyAreLeftInPlace(t *testing.T) {
 		t.Error(results(all), err)
 	}
 	// A wrong key counts as forgery, not as a missing key.
-	if _, err := secured(t).Accept(always(bytes.Repeat([]byte{9}, 32))); !errors.Is(err, bundle.ErrForged) {
+	if _, err := secured(t).Accept(fixedKeys(bytes.Repeat([]byte{9}, 32))); !errors.Is(err, bundle.ErrForged) {
 		t.Error(err)
 	}
-	// A key of an impossible length counts as missing.
-	if all, err := secured(t).Accept(always([]byte("short"))); err == nil {
+	// A key of an impossible length doesn't pass either.
+	if all, err := secured(t).Accept(fixedKeys([]byte("short"))); err == nil {
 		t.Error(results(all))
 	}
 }
 
 func TestSecurityIsNotAddedWhereItMustNotBe(t *testing.T) {
-	mk := func() *bundle.Bundle {
+	newBundle := func() *bundle.Bundle {
 		b := sample([]byte("x"))
 		b.SetPrecedence(fusion.Flash)
 		return b
 	}
 	sign, seal := signing(), sealing()
+	// Targets are block numbers: 0 the primary block, 1 the payload, 2 the precedence, 3 the first security
+	// block.
 	for name, c := range map[string]struct {
 		do   func(b *bundle.Bundle) error
 		want error
@@ -155,41 +163,42 @@ func TestSecurityIsNotAddedWhereItMustNotBe(t *testing.T) {
 		"sign a signature":    {func(b *bundle.Bundle) error { return errors.Join(sign.Sign(b, 1), sign.Sign(b, 3)) }, bundle.ErrConflictingOperation},
 		"primary too late":    {func(b *bundle.Bundle) error { return errors.Join(seal.Seal(b, 1), sign.Sign(b, 0)) }, bundle.ErrOrder},
 	} {
-		if err := c.do(mk()); !errors.Is(err, c.want) {
+		if err := c.do(newBundle()); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v, want %v", name, err, c.want)
 		}
 	}
 }
 
-// with adds a security block to a small bundle.
-func with(t *testing.T, kind bundle.BlockType, data string) *bundle.Bundle {
+// withSecurityBlock adds a security block to a small bundle. data is CBOR in hex (RFC 9172 §3.6): targets,
+// context, flags, source, parameters if flag 1 is set, and results.
+func withSecurityBlock(t *testing.T, kind bundle.BlockType, data string) *bundle.Bundle {
 	b := sample([]byte("x"))
 	b.Add(bundle.Block{Type: kind, Data: unhex(t, data)})
 	return decode(t, encode(t, b))
 }
 
 func TestBadSecurityBlocks(t *testing.T) {
-	const tail, mac = "01" + "01" + "8202820301", "818182015820" + "0000000000000000000000000000000000000000000000000000000000000000"
+	const hmacHeader, mac = "01" + "01" + "8202820301", "818182015820" + "0000000000000000000000000000000000000000000000000000000000000000"
 	for name, c := range map[string]struct {
 		kind bundle.BlockType
 		data string
 		want error
 	}{
 		"empty":                {bundle.IntegrityBlock, "", bundle.ErrSecurity},
-		"no targets":           {bundle.IntegrityBlock, "80" + tail + "80" + "80", bundle.ErrSecurity},
-		"cut short":            {bundle.IntegrityBlock, "8101" + tail + "818201" + "05" + mac[:20], bundle.ErrSecurity},
-		"something behind":     {bundle.IntegrityBlock, "8101" + tail + "81820105" + mac + "00", bundle.ErrSecurity},
-		"results for nobody":   {bundle.IntegrityBlock, "8101" + tail + "81820105" + "80", bundle.ErrSecurity},
-		"one target twice":     {bundle.IntegrityBlock, "820101" + tail + "81820105" + "828080", bundle.ErrSecurity},
-		"signs itself":         {bundle.IntegrityBlock, "8102" + tail + "81820105" + mac, bundle.ErrSecurity},
-		"seals the primary":    {bundle.ConfidentialityBlock, "8100" + tail + "81820105" + mac, bundle.ErrSecurity},
-		"seals itself":         {bundle.ConfidentialityBlock, "8102" + tail + "81820105" + mac, bundle.ErrSecurity},
-		"65 targets":           {bundle.IntegrityBlock, "9841" + string(bytes.Repeat([]byte("05"), 65)) + tail + "80" + "80", bundle.ErrSecurity},
-		"nested too deep":      {bundle.IntegrityBlock, "8101" + tail + "818201" + "818181818181818181818100" + mac, bundle.ErrSecurity},
-		"negative target":      {bundle.IntegrityBlock, "8120" + tail + "80" + mac, bundle.ErrSecurity},
+		"no targets":           {bundle.IntegrityBlock, "80" + hmacHeader + "80" + "80", bundle.ErrSecurity},
+		"cut short":            {bundle.IntegrityBlock, "8101" + hmacHeader + "818201" + "05" + mac[:20], bundle.ErrSecurity},
+		"something behind":     {bundle.IntegrityBlock, "8101" + hmacHeader + "81820105" + mac + "00", bundle.ErrSecurity},
+		"results for nobody":   {bundle.IntegrityBlock, "8101" + hmacHeader + "81820105" + "80", bundle.ErrSecurity},
+		"one target twice":     {bundle.IntegrityBlock, "820101" + hmacHeader + "81820105" + "828080", bundle.ErrSecurity},
+		"signs itself":         {bundle.IntegrityBlock, "8102" + hmacHeader + "81820105" + mac, bundle.ErrSecurity},
+		"seals the primary":    {bundle.ConfidentialityBlock, "8100" + hmacHeader + "81820105" + mac, bundle.ErrSecurity},
+		"seals itself":         {bundle.ConfidentialityBlock, "8102" + hmacHeader + "81820105" + mac, bundle.ErrSecurity},
+		"65 targets":           {bundle.IntegrityBlock, "9841" + string(bytes.Repeat([]byte("05"), 65)) + hmacHeader + "80" + "80", bundle.ErrSecurity},
+		"nested too deep":      {bundle.IntegrityBlock, "8101" + hmacHeader + "818201" + "818181818181818181818100" + mac, bundle.ErrSecurity},
+		"negative target":      {bundle.IntegrityBlock, "8120" + hmacHeader + "80" + mac, bundle.ErrSecurity},
 		"context over 64 bits": {bundle.IntegrityBlock, "8101" + "3bffffffffffffffff" + "00" + "8202820301" + mac, bundle.ErrSecurity},
 	} {
-		b := with(t, c.kind, c.data)
+		b := withSecurityBlock(t, c.kind, c.data)
 		_, err := b.Verify(siteKeys)
 		_, err2 := b.Accept(siteKeys)
 		if !errors.Is(err, c.want) && !errors.Is(err2, c.want) {
@@ -230,7 +239,7 @@ func TestOperationsThatCannotBeCheckedSayWhy(t *testing.T) {
 		"sealed, target gone":     {bundle.ConfidentialityBlock, "8109" + "02" + "01" + source + "81" + iv + "8180", bundle.Missing},
 		"sealed for others":       {bundle.ConfidentialityBlock, "8101" + "02" + "01" + source + "81" + iv + "8180", bundle.NoKey},
 	} {
-		b := with(t, c.kind, c.data)
+		b := withSecurityBlock(t, c.kind, c.data)
 		before := encode(t, b)
 		all, err := b.Accept(siteKeys)
 		if err != nil || len(all) != 1 || all[0].Result != c.want {
@@ -256,7 +265,7 @@ func TestATagWithinTheCiphertextIsTaken(t *testing.T) {
 	n := len(c.Data)
 	tag := bytes.Clone(c.Data[n-16:])
 	b.Block(1).Data = append(b.Payload(), tag...)
-	c.Data = append(bytes.Clone(c.Data[:n-16-len("\x81\x82\x01\x50")]), 0x80)
+	c.Data = append(bytes.Clone(c.Data[:n-16-len("\x81\x82\x01\x50")]), 0x80) // no results: an empty array
 	if all, err := b.Accept(siteKeys); err != nil || string(b.Payload()) != "x" {
 		t.Error(results(all), err)
 	}
@@ -268,10 +277,10 @@ func TestASignatureOfAnOldKeyIsTaken(t *testing.T) {
 	if err := signing().Sign(b, bundle.PrimaryNumber); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.Verify(always(sealKey)); !errors.Is(err, bundle.ErrForged) {
+	if _, err := b.Verify(fixedKeys(sealKey)); !errors.Is(err, bundle.ErrForged) {
 		t.Error(err)
 	}
-	if all, err := b.Verify(always(sealKey, signKey)); err != nil || !bundle.Covered(all, bundle.IntegrityBlock, 0, here) {
+	if all, err := b.Verify(fixedKeys(sealKey, signKey)); err != nil || !bundle.Covered(all, bundle.IntegrityBlock, 0, ourNode) {
 		t.Error(all, err)
 	}
 }

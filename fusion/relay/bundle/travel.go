@@ -79,16 +79,21 @@ func (b *Bundle) SetPrecedence(p fusion.Precedence) {
 // precedence. Routine is bulk, priority is standard, and the rest is expedited, with gaps between the
 // ordinals. Flash and above goes by all routes.
 func (b *Bundle) SetQoS(p fusion.Precedence) {
+	const (
+		allRoutes = 1 // a flag
+		standard  = 1 // the classes; bulk is 0
+		expedited = 2
+	)
 	q := [4]uint64{}
 	switch p {
 	case fusion.FlashOverride:
-		q = [4]uint64{1, 2, 240}
+		q = [4]uint64{allRoutes, expedited, 240}
 	case fusion.Flash:
-		q = [4]uint64{1, 2, 160}
+		q = [4]uint64{allRoutes, expedited, 160}
 	case fusion.Immediate:
-		q = [4]uint64{0, 2}
+		q = [4]uint64{0, expedited}
 	case fusion.Priority:
-		q = [4]uint64{0, 1}
+		q = [4]uint64{0, standard}
 	}
 	data := appendArray(nil, len(q))
 	for _, n := range q {

@@ -17,7 +17,7 @@ func TestTimesConvert(t *testing.T) {
 		t.Error(got)
 	}
 	if bundle.DTNTimeOf(time.Date(1999, 1, 1, 0, 0, 0, 0, time.UTC)) != 0 || bundle.DTNTimeOf(time.Time{}) != 0 {
-		t.Error("before 2000 there is no time")
+		t.Error("times before 2000 don't become zero")
 	}
 	if y := bundle.DTNTime(math.MaxUint64).Time().Year(); y < 292_000_000 {
 		t.Error(y)
@@ -53,7 +53,7 @@ func TestPrecedenceTravels(t *testing.T) {
 	}
 	b := sample(nil)
 	if b.Precedence() != fusion.Routine {
-		t.Error("without a mark it is routine")
+		t.Error("a bundle without a precedence block isn't routine")
 	}
 	for _, unreadable := range [][]byte{nil, {5}, {0x20}, {0x1b, 1, 0, 0, 0, 0, 0, 0, 0}, {0, 0}, {0x61, 'x'}} {
 		b.SetPrecedence(fusion.Flash)
@@ -87,8 +87,10 @@ func TestARemovedBlockTakesItsSignatureAlong(t *testing.T) {
 	if !b.Remove(number) || b.Remove(number) || len(b.Blocks) != 3 {
 		t.Errorf("%d blocks", len(b.Blocks))
 	}
-	all, err := decode(t, encode(t, b)).Verify(always(key))
-	passed(t, all, err, 2)
+	all, err := decode(t, encode(t, b)).Verify(fixedKeys(key))
+	wantPassed(t, all, err, 2)
+
+	// A security block goes with its only target.
 	b = sample([]byte("x"))
 	number = b.Add(bundle.Block{Type: 400, Data: []byte{1}})
 	if err := sign.Sign(b, number); err != nil {
@@ -103,7 +105,7 @@ func TestStatusReports(t *testing.T) {
 	from, created := bundle.Site(9), bundle.Timestamp{Time: 77, Seq: 1}
 	b := sample([]byte("x"))
 	if got := b.Report(bundle.WasDeleted, bundle.ReasonExpired, from, created, 55, 1000); got != nil {
-		t.Error("nobody asked")
+		t.Error("a report is made although none was requested")
 	}
 	b.Primary.Flags = bundle.ReportDeletion | bundle.StatusTime
 	b.SetPrecedence(fusion.Flash)
@@ -118,23 +120,23 @@ func TestStatusReports(t *testing.T) {
 	if err != nil || !known || *s != want {
 		t.Errorf("%+v, %v", s, err)
 	}
-	for what, did := range map[bundle.BundleFlags]func(s *bundle.StatusReport) bool{
+	for event, asserted := range map[bundle.BundleFlags]func(s *bundle.StatusReport) bool{
 		bundle.WasReceived:  func(s *bundle.StatusReport) bool { return s.Received.Yes },
 		bundle.WasForwarded: func(s *bundle.StatusReport) bool { return s.Forwarded.Yes },
 		bundle.WasDelivered: func(s *bundle.StatusReport) bool { return s.Delivered.Yes },
 	} {
-		if b.Report(what, 0, from, created, 55, 1000) != nil {
-			t.Errorf("%#x was not asked for", what)
+		if b.Report(event, 0, from, created, 55, 1000) != nil {
+			t.Errorf("%#x was not asked for", event)
 		}
-		b.Primary.Flags |= what
-		s, _, err := bundle.ParseStatusReport(b.Report(what, 0, from, created, 55, 1000).Payload())
-		if err != nil || !did(s) {
+		b.Primary.Flags |= event
+		s, _, err := bundle.ParseStatusReport(b.Report(event, 0, from, created, 55, 1000).Payload())
+		if err != nil || !asserted(s) {
 			t.Errorf("%+v, %v", s, err)
 		}
 	}
 	r.Primary.Flags |= bundle.ReportDeletion
 	if r.Report(bundle.WasDeleted, 0, from, created, 55, 1000) != nil {
-		t.Error("no reports on reports")
+		t.Error("a report is made on a report")
 	}
 	b.Primary.Flags |= bundle.IsFragment
 	b.Primary.Offset, b.Primary.Total = 7, 8
@@ -150,20 +152,20 @@ func TestBadStatusReports(t *testing.T) {
 	for raw, want := range map[string]error{
 		"":   bundle.ErrTruncated,
 		"80": bundle.ErrMalformed,
-		"82018484" + "81f581f481f481f4" + "0082028202018209":     bundle.ErrTruncated,
-		"82018484" + "81f581f481f481f4" + "00820282020182090800": bundle.ErrTrailing,
-		"82018484" + "81f581f481f482f405" + "008202820201820908": bundle.ErrMalformed,
-		"82018484" + "81f581f481f481f6" + "008202820201820908":   bundle.ErrMalformed,
-		"82018484" + "81f581f481f481f4" + "208202820201820908":   bundle.ErrNegative,
-		"82018484" + "82f52081f481f481f4" + "008202820201820908": bundle.ErrNegative,
-		"82018584" + "81f581f481f481f4" + "00820282020182090805": bundle.ErrMalformed,
-		"82058181818181818181818100":                             bundle.ErrTooLarge,
+		"82018484" + "81f581f481f481f4" + "0082028202018209":     bundle.ErrTruncated, // the timestamp is cut short
+		"82018484" + "81f581f481f481f4" + "00820282020182090800": bundle.ErrTrailing,  // an octet too many
+		"82018484" + "81f581f481f482f405" + "008202820201820908": bundle.ErrMalformed, // a time for an event that didn't happen
+		"82018484" + "81f581f481f481f6" + "008202820201820908":   bundle.ErrMalformed, // null for a boolean
+		"82018484" + "81f581f481f481f4" + "208202820201820908":   bundle.ErrNegative,  // the reason
+		"82018484" + "82f52081f481f481f4" + "008202820201820908": bundle.ErrNegative,  // a time
+		"82018584" + "81f581f481f481f4" + "00820282020182090805": bundle.ErrMalformed, // an offset without a length
+		"82058181818181818181818100":                             bundle.ErrTooLarge,  // nested too deep
 	} {
 		if _, _, err := bundle.ParseStatusReport(unhex(t, raw)); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", raw, err, want)
 		}
 	}
 	if s, known, err := bundle.ParseStatusReport(unhex(t, "820483010203")); s != nil || known || err != nil {
-		t.Error("another kind of record is no error", known, err)
+		t.Error("another kind of record should be unknown, without an error:", known, err)
 	}
 }

@@ -13,10 +13,10 @@ import (
 // The rule for bundles leaves out what both ends know of the primary block: the version, the nodes, and the
 // upper bits of the time.
 const (
-	bundleTime  = 36                 // bits of the creation time in ms: within a year before or after now
-	bundleSeq   = 12                 // bits of the sequence number
-	bundleHours = 10                 // bits of the lifetime in hours
-	anyHours    = 1<<bundleHours - 1 // instead, 48 bits with the lifetime in ms follow
+	createdBits    = 36               // bits of the creation time in ms: within a year before or after now
+	createdSeqBits = 12               // bits of the sequence number
+	hoursBits      = 10               // bits of the lifetime in hours
+	lifetimeEscape = 1<<hoursBits - 1 // instead, 48 bits with the lifetime in ms follow
 )
 
 // services lists the service numbers that have a code.
@@ -32,7 +32,7 @@ func (c *Context) packBundle(b *bundle.Bundle) (frame []byte, ok bool) {
 	if p.Bad || b.Payload() == nil {
 		return nil, false
 	}
-	return slices.Concat([]byte{c.head(bundled, level)}, p.Data, b.Payload()), true
+	return slices.Concat([]byte{c.head(ruleBundle, level)}, p.Data, b.Payload()), true
 }
 
 func (c *Context) unpackBundle(now time.Time, level fusion.Precedence, rest []byte) (*bundle.Bundle, error) {
@@ -53,41 +53,41 @@ func (c *Context) primary(p *bits.Packer, x *bundle.Primary, now uint64) {
 	source, dest := x.Source.Service(), x.Destination.Service()
 	service(p, &source)
 	service(p, &dest)
-	toSource := x.ReportTo == bundle.Site(c.From)
-	p.Flag(&toSource)
+	reportToSource := x.ReportTo == bundle.Site(c.From)
+	p.Flag(&reportToSource)
 	crc32 := x.CRC == bundle.CRC32C
 	p.Flag(&crc32)
-	at := uint64(x.Created.Time) & (1<<bundleTime - 1)
-	p.Bits(&at, bundleTime)
-	p.Bits(&x.Created.Seq, bundleSeq)
+	at := uint64(x.Created.Time) & (1<<createdBits - 1)
+	p.Bits(&at, createdBits)
+	p.Bits(&x.Created.Seq, createdSeqBits)
 	const hour = 3600 * 1000
-	hours := min(x.Lifetime/hour, anyHours)
+	hours := min(x.Lifetime/hour, lifetimeEscape)
 	if x.Lifetime%hour != 0 {
-		hours = anyHours
+		hours = lifetimeEscape
 	}
-	p.Bits(&hours, bundleHours)
-	if hours == anyHours {
+	p.Bits(&hours, hoursBits)
+	if hours == lifetimeEscape {
 		p.Bits(&x.Lifetime, 48)
 	}
 	if !p.Reading {
 		return
 	}
 	x.Source, x.Destination = bundle.IPN(uint32(c.From), source), bundle.IPN(uint32(c.To), dest)
-	if toSource {
+	if reportToSource {
 		x.ReportTo = bundle.Site(c.From)
 	}
 	if x.CRC = bundle.CRC16; crc32 {
 		x.CRC = bundle.CRC32C
 	}
-	x.Created.Time = bundle.DTNTime(max(0, nearest(int64(now), at, bundleTime)))
-	if hours != anyHours {
+	x.Created.Time = bundle.DTNTime(max(0, nearest(int64(now), at, createdBits)))
+	if hours != lifetimeEscape {
 		x.Lifetime = hours * hour
 	}
 }
 
 // service reads or writes one of the four known service numbers.
 func service(p *bits.Packer, n *uint64) {
-	// Others come out changed, so the sender's check finds them.
+	// An unknown service decodes as another one. Sealer.Bundle notices that, and sends the bundle in full.
 	code := uint64(max(0, slices.Index(services[:], *n)))
 	p.Bits(&code, 2)
 	*n = services[code]

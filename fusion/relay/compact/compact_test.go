@@ -21,10 +21,10 @@ import (
 )
 
 const (
-	village  fusion.Site = 1676
-	county   fusion.Site = 12
-	villages             = 3<<32 | 0xdeadbeef // incarnations
-	countys              = 7<<32 | 0x12345678
+	village            fusion.Site = 1676
+	county             fusion.Site = 12
+	villageIncarnation             = 3<<32 | 0xdeadbeef
+	countyIncarnation              = 7<<32 | 0x12345678
 )
 
 var now = time.Date(2026, 8, 1, 5, 30, 0, 0, time.UTC)
@@ -55,31 +55,31 @@ type pair struct {
 	sealer *compact.Sealer
 }
 
-func newPair(t testing.TB, short bool) *pair {
+func newPair(t testing.TB, shortTag bool) *pair {
 	t.Helper()
 	out, _, err := compact.Keys(village, key(t, 1), county, key(t, 2).PublicKey().Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &pair{coder: text.NewCoder(), ctx: compact.Context{From: village, To: county, Incarnation: villages, Key: out, ShortTag: short,
+	p := &pair{coder: text.NewCoder(), ctx: compact.Context{From: village, To: county, Incarnation: villageIncarnation, Key: out, ShortTag: shortTag,
 		Station: fusion.NewNumber(village, 1), Desk: fusion.NewNumber(county, 100), By: "field"}}
 	p.sealer = compact.NewSealer(p.ctx, p.coder)
 	return p
 }
 
 func (p *pair) opener(taken op.Ranges) *compact.Opener {
-	return compact.NewOpener(p.ctx, countys, p.coder, taken)
+	return compact.NewOpener(p.ctx, countyIncarnation, p.coder, taken)
 }
 
-// born returns a message that was written for a thin bearer.
-func born(t testing.TB, seq uint64, m message, level fusion.Precedence) *op.Op {
+// thinMessageOp returns a message that was written for a thin bearer.
+func thinMessageOp(t testing.TB, seq uint64, m message, level fusion.Precedence) *op.Op {
 	t.Helper()
 	payload, err := command.Marshal(&m)
 	if err != nil {
 		t.Fatal(err)
 	}
 	at := now.Add(-time.Minute).UnixMilli()
-	o := &op.Op{ID: compact.ThinID(village, villages, county, seq), Origin: village, Incarnation: villages, HLC: uint64(clock.At(at)), At: at, Type: op.MessageSent, Version: 1,
+	o := &op.Op{ID: compact.ThinID(village, villageIncarnation, county, seq), Origin: village, Incarnation: villageIncarnation, HLC: uint64(clock.At(at)), At: at, Type: op.MessageSent, Version: 1,
 		Precedence: uint8(level), Audience: []op.Sequence{{Site: county, Seq: seq}}, By: "field", Payload: payload}
 	if level <= fusion.Flash {
 		o.Lifetime = 72 * 3600
@@ -95,27 +95,27 @@ func TestBothEndsHaveTheSameKeys(t *testing.T) {
 	}
 	out2, in2, err := compact.Keys(county, b, village, a.PublicKey().Bytes())
 	if err != nil || !bytes.Equal(out, in2) || !bytes.Equal(in, out2) || bytes.Equal(in, out) {
-		t.Fatal("the ends have other keys", err)
+		t.Fatal("the two ends' keys don't match, or both directions have the same", err)
 	}
 	if _, _, err := compact.Keys(village, a, county, make([]byte, 32)); err == nil {
-		t.Error("a key of small order was taken")
+		t.Error("a key of small order was accepted")
 	}
 	if _, _, err := compact.Keys(village, a, county, []byte("short")); err == nil {
-		t.Error("half a key was taken")
+		t.Error("a key that is too short was accepted")
 	}
 }
 
 func TestFramesAreSmall(t *testing.T) {
 	hundred := bytes.Repeat([]byte("x"), 100)
 	for _, c := range []struct {
-		name  string
-		short bool
-		want  int
-		frame func(t *testing.T, p *pair) (frame []byte, inside int)
+		name        string
+		shortTag    bool
+		maxOverhead int
+		frame       func(t *testing.T, p *pair) (frame []byte, payloadSize int)
 	}{
-		{"a message between two numbers", false, 17, func(t *testing.T, p *pair) ([]byte, int) { return p.says(t, 1676*10000+77, 12*10000+345) }},
-		{"with a tag of 4 octets", true, 13, func(t *testing.T, p *pair) ([]byte, int) { return p.says(t, 1676*10000+77, 12*10000+345) }},
-		{"a message of the station", false, 14, func(t *testing.T, p *pair) ([]byte, int) { return p.says(t, 1676*10000+1, 12*10000+100) }},
+		{"a message between two numbers", false, 17, func(t *testing.T, p *pair) ([]byte, int) { return p.roundTrip(t, 1676*10000+77, 12*10000+345) }},
+		{"with a tag of 4 octets", true, 13, func(t *testing.T, p *pair) ([]byte, int) { return p.roundTrip(t, 1676*10000+77, 12*10000+345) }},
+		{"a message of the station", false, 14, func(t *testing.T, p *pair) ([]byte, int) { return p.roundTrip(t, 1676*10000+1, 12*10000+100) }},
 		{"a bundle of 100 octets", false, 17, func(t *testing.T, p *pair) ([]byte, int) {
 			b := bundle.New(bundle.Primary{CRC: bundle.CRC32C, Destination: bundle.IPN(uint32(county), 1), Source: bundle.Site(village),
 				Created: bundle.Timestamp{Time: bundle.DTNTimeOf(now), Seq: 3}, Lifetime: 72 * 3600 * 1000}, hundred)
@@ -132,10 +132,10 @@ func TestFramesAreSmall(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			frame, inside := c.frame(t, newPair(t, c.short))
-			t.Logf("%d octets around %d", len(frame)-inside, inside)
-			if got := len(frame) - inside; got > c.want {
-				t.Errorf("%d octets around it, want %d", got, c.want)
+			frame, payloadSize := c.frame(t, newPair(t, c.shortTag))
+			t.Logf("%d octets of overhead for a payload of %d", len(frame)-payloadSize, payloadSize)
+			if got := len(frame) - payloadSize; got > c.maxOverhead {
+				t.Errorf("%d octets of overhead, want at most %d", got, c.maxOverhead)
 			}
 		})
 	}
@@ -154,11 +154,11 @@ func same(t testing.TB, a, b *bundle.Bundle) bool {
 	return bytes.Equal(x, y)
 }
 
-// says seals a flash message and checks that it can be opened.
-func (p *pair) says(t *testing.T, from, to fusion.Number) (frame []byte, inside int) {
+// roundTrip seals a flash message and checks that it can be opened.
+func (p *pair) roundTrip(t *testing.T, from, to fusion.Number) (frame []byte, payloadSize int) {
 	t.Helper()
 	words := "请求增派救援力量"
-	o := born(t, 500, message{From: from, To: []fusion.Number{to}, Text: words}, fusion.Flash)
+	o := thinMessageOp(t, 500, message{From: from, To: []fusion.Number{to}, Text: words}, fusion.Flash)
 	frame, err := p.sealer.Op(now, o, 480)
 	if err != nil {
 		t.Fatal(err)
@@ -177,30 +177,30 @@ func (p *pair) says(t *testing.T, from, to fusion.Number) (frame []byte, inside 
 func TestAnyOpIsExpandedWithoutLoss(t *testing.T) {
 	p := newPair(t, false)
 	rapid.Check(t, func(t *rapid.T) {
-		whole := rapid.Uint64Range(0, 1<<20).Draw(t, "whole")
-		seq := whole + rapid.Uint64Range(1, 5000).Draw(t, "seq")
-		o := &op.Op{Origin: village, Incarnation: villages, Type: op.MessageSent, Version: 1, Audience: []op.Sequence{{Site: county, Seq: seq}}, By: "field"}
+		ackedTo := rapid.Uint64Range(0, 1<<20).Draw(t, "whole")
+		seq := ackedTo + rapid.Uint64Range(1, 5000).Draw(t, "seq")
+		o := &op.Op{Origin: village, Incarnation: villageIncarnation, Type: op.MessageSent, Version: 1, Audience: []op.Sequence{{Site: county, Seq: seq}}, By: "field"}
 		o.At = (now.Unix() - rapid.Int64Range(-1000, 400000).Draw(t, "age")) * 1000
 		o.HLC = uint64(clock.At(o.At))
-		o.ID = compact.ThinID(village, villages, county, seq)
+		o.ID = compact.ThinID(village, villageIncarnation, county, seq)
 		o.Precedence = uint8(rapid.IntRange(0, 4).Draw(t, "level"))
 		o.Lifetime = rapid.SampledFrom([]uint32{0, 72 * 3600, 24 * 3600, 77}).Draw(t, "lifetime")
 		m := message{From: fusion.NewNumber(village, rapid.Uint16Range(0, 9999).Draw(t, "from")), To: []fusion.Number{fusion.NewNumber(county, rapid.Uint16Range(0, 9999).Draw(t, "to"))},
 			Text: rapid.SampledFrom([]string{"收到", "hello", strings.Repeat("水", 200), ""}).Draw(t, "text"), Sign: rapid.Bool().Draw(t, "sign")}
 		for range rapid.IntRange(0, 3).Draw(t, "oddities") {
-			odd(t, o, &m)
+			addIrregularity(t, o, &m)
 		}
 		payload, err := command.Marshal(&m)
 		if err != nil {
 			t.Fatal(err)
 		}
 		o.Payload = payload
-		frame, err := p.sealer.Op(now, o, whole)
+		frame, err := p.sealer.Op(now, o, ackedTo)
 		if err != nil {
 			t.Fatal(err)
 		}
 		skew := time.Duration(rapid.Int64Range(-86400, 86400).Draw(t, "skew")) * time.Second
-		got, err := p.opener(op.Span(1, whole+rapid.Uint64Range(0, min(seq-whole-1, 2000)).Draw(t, "here"))).Open(now.Add(skew), frame)
+		got, err := p.opener(op.Span(1, ackedTo+rapid.Uint64Range(0, min(seq-ackedTo-1, 2000)).Draw(t, "here"))).Open(now.Add(skew), frame)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -211,8 +211,8 @@ func TestAnyOpIsExpandedWithoutLoss(t *testing.T) {
 	})
 }
 
-// odd changes something that the short rules leave out.
-func odd(t *rapid.T, o *op.Op, m *message) {
+// addIrregularity changes something that the short rules leave out.
+func addIrregularity(t *rapid.T, o *op.Op, m *message) {
 	switch rapid.IntRange(0, 10).Draw(t, "odd") {
 	case 0:
 		o.ID = fusion.ID{9}
@@ -246,7 +246,7 @@ func TestAcknowledgementsAndVoidsAreExpandedWithoutLoss(t *testing.T) {
 		for _, n := range rapid.SliceOfN(rapid.Uint64Range(1, 300), 1, 20).Draw(t, "numbers") {
 			r = r.Add(n)
 		}
-		a := &op.Ack{By: village, ByIncarnation: villages, Origin: county, Incarnation: countys, Numbers: r}
+		a := &op.Ack{By: village, ByIncarnation: villageIncarnation, Origin: county, Incarnation: countyIncarnation, Numbers: r}
 		frame, err := p.sealer.Ack(a)
 		if err != nil {
 			t.Fatal(err)
@@ -254,7 +254,7 @@ func TestAcknowledgementsAndVoidsAreExpandedWithoutLoss(t *testing.T) {
 		if got, err := p.opener(nil).Open(now, frame); err != nil || !reflect.DeepEqual(got.Ack, a) {
 			t.Fatal(got.Ack, err)
 		}
-		v := &op.Void{Origin: village, Incarnation: villages, Dest: county, Numbers: r}
+		v := &op.Void{Origin: village, Incarnation: villageIncarnation, Dest: county, Numbers: r}
 		if frame, err = p.sealer.Void(v); err != nil {
 			t.Fatal(err)
 		}
@@ -298,7 +298,7 @@ func TestAMessageToATerminalIsSmall(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, coder := compact.Context{From: home, To: terminal, Incarnation: countys, Key: out}, text.NewCoder()
+	ctx, coder := compact.Context{From: home, To: terminal, Incarnation: countyIncarnation, Key: out}, text.NewCoder()
 	id := fusion.ID{1, 2, 3}
 	sum := sha256.Sum256(append(append([]byte("op\x00"), id[:]...), "mail "+id.String()+" to "+terminal.Unit().String()...))
 	payload, err := command.Marshal(map[int]any{1: id, 2: fusion.NewNumber(12, 1), 4: []fusion.Number{terminal.Unit()}, 5: "收到，坚守待援"})
@@ -306,7 +306,7 @@ func TestAMessageToATerminalIsSmall(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := now.UnixMilli() - 1234
-	o := &op.Op{ID: fusion.ID(sum[:16]), Origin: home, Incarnation: countys, HLC: uint64(clock.At(at)) + 3, At: at, Type: op.MailSent, Version: 1, Precedence: uint8(fusion.Flash), Lifetime: 72 * 3600,
+	o := &op.Op{ID: fusion.ID(sum[:16]), Origin: home, Incarnation: countyIncarnation, HLC: uint64(clock.At(at)) + 3, At: at, Type: op.MailSent, Version: 1, Precedence: uint8(fusion.Flash), Lifetime: 72 * 3600,
 		Audience: []op.Sequence{{Site: terminal, Seq: 9}}, By: "wang", Payload: payload}
 	frame, err := compact.NewSealer(ctx, coder).Op(now, o, 3)
 	if err != nil {
@@ -317,7 +317,7 @@ func TestAMessageToATerminalIsSmall(t *testing.T) {
 		t.Fatalf("%+v, %v", got.Op, err)
 	}
 	code, _ := coder.Encode("收到，坚守待援")
-	if around := len(frame) - len(code); around > 45 {
-		t.Errorf("%d octets are around the text", around)
+	if overhead := len(frame) - len(code); overhead > 45 {
+		t.Errorf("%d octets are around the text", overhead)
 	}
 }

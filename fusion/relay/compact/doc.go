@@ -7,9 +7,8 @@
 // was altered, opened before, or made for another pair, direction or incarnation. No input makes it panic or
 // exceed its limits.
 //
-// Below this package, link splits frames into fragments for slow byte paths, post into packets for cards that
-// may send only now and then, and cast sends to many receivers. Package text codes texts, and report codes
-// forms.
+// Below this package, link splits frames into fragments for slow byte paths, and post into packets for Beidou
+// cards, which may send only now and then. Package text codes texts, and report codes forms.
 //
-// The package does no I/O. Package relay uses it (relay.Thin). See DESIGN.md.
+// The package does no I/O. The relay uses it through queue.Thin. See DESIGN.md.
 package compact

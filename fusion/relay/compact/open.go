@@ -30,18 +30,18 @@ const maxBundles = 1024
 
 // Opener decodes frames of one direction. Not safe for concurrent use.
 type Opener struct {
-	ctx     Context
-	peer    uint64 // To's incarnation, whose numbers are acknowledged
-	coder   Coder
-	taken   op.Ranges
-	bundles map[bundle.ID]bool
-	order   []bundle.ID
+	ctx            Context
+	ownIncarnation uint64 // To's incarnation, whose numbers are acknowledged
+	coder          Coder
+	taken          op.Ranges
+	bundles        map[bundle.ID]bool
+	order          []bundle.ID
 }
 
-// NewOpener makes an Opener. Peer is our own incarnation (that of To). Taken is the numbers of From's
-// incarnation that are in our record.
-func NewOpener(ctx Context, peer uint64, coder Coder, taken op.Ranges) *Opener {
-	return &Opener{ctx: ctx, peer: peer, coder: coder, taken: taken, bundles: map[bundle.ID]bool{}}
+// NewOpener makes an Opener for the site ctx.To. taken has the numbers of ctx.From's incarnation that are in
+// our record.
+func NewOpener(ctx Context, ownIncarnation uint64, coder Coder, taken op.Ranges) *Opener {
+	return &Opener{ctx: ctx, ownIncarnation: ownIncarnation, coder: coder, taken: taken, bundles: map[bundle.ID]bool{}}
 }
 
 // Open decodes a frame. With ErrReplay it also returns the content, because its acknowledgement may have been
@@ -51,7 +51,7 @@ func (o *Opener) Open(now time.Time, frame []byte) (Content, error) {
 	if len(frame) > MaxFrame {
 		return Content{}, fmt.Errorf("a frame of %d octets: %w", len(frame), ErrTooLarge)
 	}
-	if len(frame) < 1+size || (frame[0]&1 == 1) != o.ctx.ShortTag {
+	if len(frame) < 1+size || (frame[0]&shortTagBit == shortTagBit) != o.ctx.ShortTag {
 		return Content{}, fmt.Errorf("%d octets, or a tag of another size: %w", len(frame), ErrMalformed)
 	}
 	body, tag := frame[:len(frame)-size], frame[len(frame)-size:]
@@ -62,19 +62,19 @@ func (o *Opener) Open(now time.Time, frame []byte) (Content, error) {
 	if !hmac.Equal(tag, o.ctx.Key.tag(body, c.canonical, size)) {
 		return Content{}, ErrForged
 	}
-	return c, o.first(&c)
+	return c, o.checkReplay(&c)
 }
 
 // expand decodes a frame without its tag. Acknowledgements need what only the Opener knows.
 func (o *Opener) expand(now time.Time, body []byte) (Content, error) {
-	if rule(body[0]>>4) == ack {
+	if rule(body[0]>>ruleShift) == ruleAck {
 		return o.readAck(body[1:])
 	}
 	return expand(&o.ctx, o.coder, now, o.taken.Whole(), body)
 }
 
-// first refuses what was opened before.
-func (o *Opener) first(c *Content) error {
+// checkReplay refuses what was opened before.
+func (o *Opener) checkReplay(c *Content) error {
 	switch {
 	case c.Op != nil && c.Op.Incarnation == o.ctx.Incarnation:
 		seq := c.Op.SequenceAt(o.ctx.To)
@@ -82,7 +82,7 @@ func (o *Opener) first(c *Content) error {
 			return ErrReplay
 		}
 		if o.taken = o.taken.Add(seq); len(o.taken) > op.MaxRanges {
-			o.taken = o.taken.Union(op.Span(1, o.taken[1].Low))
+			o.taken = o.taken.Union(op.Span(1, o.taken[1].Low)) // limit the memory: close the oldest gap
 		}
 	case c.Bundle != nil:
 		id := c.Bundle.Primary.ID()
@@ -101,26 +101,26 @@ func (o *Opener) first(c *Content) error {
 }
 
 // expand decodes a frame without its tag. Don't trust the result before the tag was checked.
-func expand(ctx *Context, coder Coder, now time.Time, whole uint64, body []byte) (c Content, err error) {
-	level := fusion.Precedence(body[0] >> 1 & 7)
+func expand(ctx *Context, coder Coder, now time.Time, ackedTo uint64, body []byte) (c Content, err error) {
+	level := fusion.Precedence(body[0] >> levelShift & levelMask)
 	if !level.Valid() {
 		return c, fmt.Errorf("precedence %d: %w", level, ErrMalformed)
 	}
 	rest := body[1:]
-	switch r := rule(body[0] >> 4); r {
-	case duty, text, wide, dutyForm, textForm:
-		c.Op, err = expandMessage(ctx, coder, now, whole, r, level, rest)
-	case recorded:
-		c.Op, err = expandRecorded(ctx, coder, now, whole, level, rest)
-	case wholeOp:
+	switch r := rule(body[0] >> ruleShift); r {
+	case ruleDuty, ruleText, ruleWide, ruleDutyForm, ruleTextForm:
+		c.Op, err = expandMessage(ctx, coder, now, ackedTo, r, level, rest)
+	case ruleRecorded:
+		c.Op, err = expandRecorded(ctx, coder, now, ackedTo, level, rest)
+	case ruleWholeOp:
 		c.Op = new(op.Op)
 		err = command.Unmarshal(rest, c.Op)
-	case void:
+	case ruleVoid:
 		c.Void = &op.Void{Origin: ctx.From, Incarnation: ctx.Incarnation, Dest: ctx.To}
 		c.Void.Numbers, err = readRanges(rest)
-	case bundled:
+	case ruleBundle:
 		c.Bundle, err = ctx.unpackBundle(now, level, rest)
-	case wholeRule:
+	case ruleWholeBundle:
 		c.Bundle, err = bundle.Decode(rest, bundle.Limits{Octets: MaxFrame})
 	default:
 		err = fmt.Errorf("rule %d", r)
@@ -152,23 +152,23 @@ func (c *Content) canonicalize(ctx *Context, level fusion.Precedence) (err error
 	return nil
 }
 
-func expandMessage(ctx *Context, coder Coder, now time.Time, whole uint64, r rule, level fusion.Precedence, rest []byte) (*op.Op, error) {
-	p := pass{Context: ctx, Packer: bits.Read(rest), now: now.Unix(), whole: whole}
+func expandMessage(ctx *Context, coder Coder, now time.Time, ackedTo uint64, r rule, level fusion.Precedence, rest []byte) (*op.Op, error) {
+	p := opCodec{Context: ctx, Packer: bits.Read(rest), now: now.Unix(), ackedTo: ackedTo}
 	p.message(r)
-	words := p.Rest()
-	if p.Bad || len(words) == 0 {
+	code := p.Rest()
+	if p.Bad || len(code) == 0 {
 		return nil, fmt.Errorf("fields of rule %d", r)
 	}
-	said, err := read(coder, r, words)
+	text, err := decodeText(coder, r, code)
 	if err != nil {
 		return nil, err
 	}
-	return p.complete(level, said)
+	return p.complete(level, text)
 }
 
-// read restores the text that write encoded.
-func read(coder Coder, r rule, code []byte) (string, error) {
-	if r != dutyForm && r != textForm {
+// decodeText reverses encodeText.
+func decodeText(coder Coder, r rule, code []byte) (string, error) {
+	if r != ruleDutyForm && r != ruleTextForm {
 		return coder.Decode(code)
 	}
 	f, err := report.Read(code, coder)
@@ -179,10 +179,10 @@ func read(coder Coder, r rule, code []byte) (string, error) {
 }
 
 func (o *Opener) readAck(rest []byte) (c Content, err error) {
-	if len(rest) < 2 || binary.BigEndian.Uint16(rest) != uint16(o.peer) {
+	if len(rest) < 2 || binary.BigEndian.Uint16(rest) != uint16(o.ownIncarnation) {
 		return c, fmt.Errorf("an acknowledgement of another incarnation: %w", ErrMalformed)
 	}
-	c.Ack = &op.Ack{By: o.ctx.From, Origin: o.ctx.To, Incarnation: o.peer, ByIncarnation: o.ctx.Incarnation}
+	c.Ack = &op.Ack{By: o.ctx.From, Origin: o.ctx.To, Incarnation: o.ownIncarnation, ByIncarnation: o.ctx.Incarnation}
 	if c.Ack.Numbers, err = readRanges(rest[2:]); err != nil {
 		return Content{}, fmt.Errorf("expand: %v: %w", err, ErrMalformed)
 	}
@@ -191,7 +191,7 @@ func (o *Opener) readAck(rest []byte) (c Content, err error) {
 
 // readRanges decodes a set of numbers. Only its one valid form is accepted.
 func readRanges(b []byte) (r op.Ranges, err error) {
-	before := uint64(0)
+	prevHigh := uint64(0)
 	for len(b) > 0 {
 		gap, n := binary.Uvarint(b)
 		if n <= 0 {
@@ -201,12 +201,14 @@ func readRanges(b []byte) (r op.Ranges, err error) {
 		if k <= 0 {
 			return nil, fmt.Errorf("ranges cut short")
 		}
-		if gap == 0 || gap == 1 && before > 0 || gap > math.MaxUint64-before || length > math.MaxUint64-before-gap || len(r) == op.MaxRanges {
+		// Ranges must neither touch nor overflow.
+		if gap == 0 || gap == 1 && prevHigh > 0 || gap > math.MaxUint64-prevHigh ||
+			length > math.MaxUint64-prevHigh-gap || len(r) == op.MaxRanges {
 			return nil, fmt.Errorf("ranges out of order")
 		}
-		low := before + gap
-		before = low + length
-		r, b = append(r, op.Range{Low: low, High: before}), b[n+k:]
+		low := prevHigh + gap
+		prevHigh = low + length
+		r, b = append(r, op.Range{Low: low, High: prevHigh}), b[n+k:]
 	}
 	if len(r) == 0 {
 		return nil, fmt.Errorf("no ranges")

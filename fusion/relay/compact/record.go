@@ -13,14 +13,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// said is how the rule recorded writes an op's payload.
-type said uint64
+// payloadFormat is how ruleRecorded writes an op's payload.
+type payloadFormat uint64
 
 const (
-	saidRaw  said = 0 // unchanged, after the op's type and version
-	saidText said = 1 // a message
-	saidForm said = 2 // a message whose text is that of a form
-	saidMail said = 3 // a message from a home site to a terminal
+	rawPayload  payloadFormat = 0 // unchanged, after the op's type and version
+	textPayload payloadFormat = 1 // a message
+	formPayload payloadFormat = 2 // a message whose text is that of a form
+	mailPayload payloadFormat = 3 // a message from a home site to a terminal
 )
 
 // mail is the payload of op.MailSent, version 1.
@@ -43,14 +43,15 @@ func mailID(message fusion.ID, to fusion.Site) fusion.ID {
 	return fusion.ID(sum[:16])
 }
 
-// recorded reads or writes the fields of any op from the record, with a time in ms and an ID from elsewhere.
-func (p *pass) recorded(how *said) {
-	bits.Field(p.Packer, how, 2)
+// recordedFields reads or writes the fields of ruleRecorded. Unlike the shorter rules, it keeps the time's
+// milliseconds and allows any ID.
+func (p *opCodec) recordedFields(format *payloadFormat) {
+	bits.Field(p.Packer, format, 2)
 	p.sequence()
-	p.stamps()
-	code := uint64(slices.Index(lifetimes[:], p.op.Lifetime)) & 3
+	p.timestamps()
+	code := uint64(slices.Index(lifetimes[:], p.op.Lifetime)) & escapeCode
 	p.Bits(&code, 2)
-	if code == 3 {
+	if code == escapeCode {
 		bits.Field(p.Packer, &p.op.Lifetime, 32)
 	} else if p.Reading {
 		p.op.Lifetime = lifetimes[code]
@@ -59,42 +60,42 @@ func (p *pass) recorded(how *said) {
 	if p.Flag(&noTime); p.Reading && noTime {
 		p.op.Flags = op.NoTime
 	}
-	p.unless(&p.op.By, p.By)
-	p.unless(&p.op.Exercise, "")
+	p.stringWithDefault(&p.op.By, p.By)
+	p.stringWithDefault(&p.op.Exercise, "")
 	p.audience()
-	if *how == saidRaw {
+	if *format == rawPayload {
 		bits.Field(p.Packer, &p.op.Type, 6)
 		bits.Field(p.Packer, &p.op.Version, 3)
 	} else {
-		p.spoken(*how)
+		p.messageHeader(*format)
 	}
-	p.identity(*how)
+	p.opID(*format)
 }
 
-// stamps reads or writes the op's time, and how much its HLC exceeds it.
-func (p *pass) stamps() {
+// timestamps reads or writes the op's time, and how much its HLC exceeds it.
+func (p *opCodec) timestamps() {
 	at := uint64(p.op.At) & (1<<milliBits - 1)
 	p.Bits(&at, milliBits)
 	if p.Reading {
 		p.op.At = nearest(p.now*1000, at, milliBits)
 	}
-	beyond := p.op.HLC - uint64(clock.At(p.op.At))
+	hlcOffset := p.op.HLC - uint64(clock.At(p.op.At))
 	width := uint64(0)
 	for _, w := range []uint64{8, 16, 64} {
-		if beyond != 0 && width == 0 && (w == 64 || beyond>>w == 0) {
+		if hlcOffset != 0 && width == 0 && (w == 64 || hlcOffset>>w == 0) {
 			width = w
 		}
 	}
 	code := uint64(slices.Index([]uint64{0, 8, 16, 64}, width)) & 3
 	p.Bits(&code, 2)
-	p.Bits(&beyond, []int{0, 8, 16, 64}[code])
+	p.Bits(&hlcOffset, []int{0, 8, 16, 64}[code])
 	if p.Reading {
-		p.op.HLC = uint64(clock.At(p.op.At)) + beyond
+		p.op.HLC = uint64(clock.At(p.op.At)) + hlcOffset
 	}
 }
 
-// unless reads or writes a text that usually has the same value.
-func (p *pass) unless(s *string, usual string) {
+// stringWithDefault reads or writes a text that usually has the same value.
+func (p *opCodec) stringWithDefault(s *string, usual string) {
 	same := *s == usual
 	if p.Flag(&same); same {
 		*s = usual
@@ -104,7 +105,7 @@ func (p *pass) unless(s *string, usual string) {
 }
 
 // audience reads or writes the op's numbers at sites other than the destination.
-func (p *pass) audience() {
+func (p *opCodec) audience() {
 	others := slices.DeleteFunc(slices.Clone(p.op.Audience), func(x op.Sequence) bool { return x.Site == p.To })
 	more := len(others) > 0
 	if p.Flag(&more); more {
@@ -124,10 +125,10 @@ func (p *pass) audience() {
 	}
 }
 
-// spoken reads or writes a message without its text.
-func (p *pass) spoken(how said) {
-	if how == saidMail {
-		p.octets(&p.about)
+// messageHeader reads or writes a message without its text.
+func (p *opCodec) messageHeader(format payloadFormat) {
+	if format == mailPayload {
+		p.rawID(&p.messageID)
 	}
 	p.Flag(&p.msg.Sign)
 	p.number(&p.msg.From)
@@ -135,10 +136,10 @@ func (p *pass) spoken(how said) {
 	if p.Flag(&position); position {
 		p.number(&p.msg.Position)
 	}
-	one := len(p.msg.To) == 1
-	p.Flag(&one)
+	single := len(p.msg.To) == 1
+	p.Flag(&single)
 	n := uint64(1)
-	if !one {
+	if !single {
 		n = uint64(len(p.msg.To))
 		p.Bits(&n, 6)
 	}
@@ -151,77 +152,77 @@ func (p *pass) spoken(how said) {
 }
 
 // number reads or writes a number. Those of the two sites are shortened.
-func (p *pass) number(n *fusion.Number) {
+func (p *opCodec) number(n *fusion.Number) {
 	sites := []fusion.Site{p.To.Home(), p.From.Home()}
-	which := uint64(slices.Index(sites, n.Site())) & 3
-	p.Bits(&which, 2)
+	code := uint64(slices.Index(sites, n.Site())) & escapeCode
+	p.Bits(&code, 2)
 	switch {
-	case which == 3:
+	case code == escapeCode:
 		bits.Field(p.Packer, n, 24)
-	case which > 1:
+	case code > 1:
 		p.Bad = true
 	default:
-		p.local(n, sites[which])
+		p.local(n, sites[code])
 	}
 }
 
-// identity reads or writes the op's ID, unless both ends can compute it.
-func (p *pass) identity(how said) {
+// opID reads or writes the op's ID, unless both ends can compute it.
+func (p *opCodec) opID(format payloadFormat) {
 	computed := ThinID(p.From, p.Incarnation, p.To, p.seq)
-	if how == saidMail {
-		computed = mailID(p.about, p.To)
+	if format == mailPayload {
+		computed = mailID(p.messageID, p.To)
 	}
 	same := p.op.ID == computed
 	if p.Flag(&same); same {
 		p.op.ID = computed
 		return
 	}
-	p.octets(&p.op.ID)
+	p.rawID(&p.op.ID)
 }
 
-func (p *pass) octets(id *fusion.ID) {
+func (p *opCodec) rawID(id *fusion.ID) {
 	for i := range id {
 		bits.Field(p.Packer, &id[i], 8)
 	}
 }
 
-// manners lists how an op's payload can be written, the shortest way first, and returns the message in it.
-func manners(o *op.Op) (list []said, msg message, about fusion.ID) {
+// payloadFormats lists the formats that may fit an op's payload, the shortest first, and returns its message.
+func payloadFormats(o *op.Op) (list []payloadFormat, msg message, messageID fusion.ID) {
 	switch {
 	case o.Version != 1:
 	case o.Type == op.MessageSent:
 		if command.Unmarshal(o.Payload, &msg) == nil && msg.Text != "" {
-			return []said{saidForm, saidText, saidRaw}, msg, about
+			return []payloadFormat{formPayload, textPayload, rawPayload}, msg, messageID
 		}
 	case o.Type == op.MailSent:
 		var m mail
 		if command.Unmarshal(o.Payload, &m) == nil && m.Text != "" {
-			return []said{saidMail, saidRaw}, message{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Sign: m.Sign}, m.Message
+			return []payloadFormat{mailPayload, rawPayload}, message{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Sign: m.Sign}, m.Message
 		}
 	}
-	return []said{saidRaw}, message{}, about
+	return []payloadFormat{rawPayload}, message{}, messageID
 }
 
 // completeRecorded makes an op from the fields that were read.
-func (p *pass) completeRecorded(level fusion.Precedence, how said, coder Coder, rest []byte) (*op.Op, error) {
+func (p *opCodec) completeRecorded(level fusion.Precedence, format payloadFormat, coder Coder, rest []byte) (*op.Op, error) {
 	o := p.op
 	o.Origin, o.Incarnation, o.Precedence = p.From, p.Incarnation, uint8(level)
-	if how == saidRaw {
+	if format == rawPayload {
 		o.Payload = slices.Clone(rest)
 		return &o, nil
 	}
-	r := text
-	if how == saidForm {
-		r = textForm
+	r := ruleText
+	if format == formPayload {
+		r = ruleTextForm
 	}
-	words, err := read(coder, r, rest)
+	text, err := decodeText(coder, r, rest)
 	if err != nil {
 		return nil, err
 	}
-	o.Version, p.msg.Text = 1, words
-	if how == saidMail {
+	o.Version, p.msg.Text = 1, text
+	if format == mailPayload {
 		o.Type = op.MailSent
-		o.Payload, err = command.Marshal(&mail{Message: p.about, From: p.msg.From, Position: p.msg.Position, To: p.msg.To, Text: words, Sign: p.msg.Sign})
+		o.Payload, err = command.Marshal(&mail{Message: p.messageID, From: p.msg.From, Position: p.msg.Position, To: p.msg.To, Text: text, Sign: p.msg.Sign})
 		return &o, err
 	}
 	o.Type = op.MessageSent
@@ -229,37 +230,39 @@ func (p *pass) completeRecorded(level fusion.Precedence, how said, coder Coder, 
 	return &o, err
 }
 
-// writeRecorded encodes an op by the rule recorded, without a tag. It returns nil if the op doesn't fit.
-func (s *Sealer) writeRecorded(now time.Time, o *op.Op, how said, msg message, about fusion.ID, whole uint64) ([]byte, error) {
-	p := pass{Context: &s.ctx, Packer: &bits.Packer{}, now: now.Unix(), whole: whole, op: *o, msg: msg, about: about, seq: o.SequenceAt(s.ctx.To)}
-	p.recorded(&how)
+// writeRecorded encodes an op by ruleRecorded, without a tag. It returns nil if the op doesn't fit.
+func (s *Sealer) writeRecorded(now time.Time, o *op.Op, format payloadFormat, msg message, messageID fusion.ID,
+	ackedTo uint64) ([]byte, error) {
+	p := opCodec{Context: &s.ctx, Packer: &bits.Packer{}, now: now.Unix(), ackedTo: ackedTo, op: *o, msg: msg,
+		messageID: messageID, seq: o.SequenceAt(s.ctx.To)}
+	p.recordedFields(&format)
 	if p.Bad {
 		return nil, nil
 	}
 	rest := o.Payload
-	if how != saidRaw {
-		r := text
-		if how == saidForm {
-			r = textForm
+	if format != rawPayload {
+		r := ruleText
+		if format == formPayload {
+			r = ruleTextForm
 		}
 		var err error
-		if rest, err = write(s.coder, r, msg.Text); err != nil && fusion.FaultOf(err) == fusion.BadRequest {
+		if rest, err = encodeText(s.coder, r, msg.Text); err != nil && fusion.FaultOf(err) == fusion.BadRequest {
 			return nil, nil
 		} else if err != nil {
 			return nil, err
 		}
 	}
-	return slices.Concat([]byte{s.ctx.head(recorded, o.Level())}, p.Data, rest), nil
+	return slices.Concat([]byte{s.ctx.head(ruleRecorded, o.Level())}, p.Data, rest), nil
 }
 
 // expandRecorded decodes what writeRecorded wrote.
-func expandRecorded(ctx *Context, coder Coder, now time.Time, whole uint64, level fusion.Precedence, rest []byte) (*op.Op, error) {
-	p := pass{Context: ctx, Packer: bits.Read(rest), now: now.Unix(), whole: whole}
-	how := saidRaw
-	p.recorded(&how)
+func expandRecorded(ctx *Context, coder Coder, now time.Time, ackedTo uint64, level fusion.Precedence, rest []byte) (*op.Op, error) {
+	p := opCodec{Context: ctx, Packer: bits.Read(rest), now: now.Unix(), ackedTo: ackedTo}
+	format := rawPayload
+	p.recordedFields(&format)
 	payload := p.Rest()
 	if p.Bad {
 		return nil, fmt.Errorf("fields of a record's op")
 	}
-	return p.completeRecorded(level, how, coder, payload)
+	return p.completeRecorded(level, format, coder, payload)
 }

@@ -31,25 +31,28 @@ func samples(t testing.TB, p *pair) map[string][]byte {
 			frames[name] = frame
 		}
 	}
-	here, there := fusion.NewNumber(village, 77), fusion.NewNumber(county, 345)
-	keep("duty")(p.sealer.Op(now, born(t, 1, message{From: p.ctx.Station, To: []fusion.Number{p.ctx.Desk}, Text: "收到"}, fusion.Routine), 0))
-	keep("text")(p.sealer.Op(now, born(t, 2, message{From: here, To: []fusion.Number{there}, Text: "道路中断，请绕行", Sign: true}, fusion.Flash), 0))
-	keep("duty form")(p.sealer.Op(now, born(t, 5, message{From: p.ctx.Station, To: []fusion.Number{p.ctx.Desk}, Text: firstReport}, fusion.Flash), 0))
-	keep("text form")(p.sealer.Op(now, born(t, 6, message{From: here, To: []fusion.Number{there}, Text: "【初报】地点330324 事件11B03 失联7"}, fusion.Flash), 0))
-	long := born(t, 3, message{From: here, To: []fusion.Number{there, there + 1}, Text: "请回复"}, fusion.Immediate)
+	sender, recipient := fusion.NewNumber(village, 77), fusion.NewNumber(county, 345)
+	keep("duty")(p.sealer.Op(now, thinMessageOp(t, 1, message{From: p.ctx.Station, To: []fusion.Number{p.ctx.Desk}, Text: "收到"}, fusion.Routine), 0))
+	keep("text")(p.sealer.Op(now, thinMessageOp(t, 2, message{From: sender, To: []fusion.Number{recipient}, Text: "道路中断，请绕行", Sign: true}, fusion.Flash), 0))
+	keep("duty form")(p.sealer.Op(now, thinMessageOp(t, 5, message{From: p.ctx.Station, To: []fusion.Number{p.ctx.Desk}, Text: firstReport}, fusion.Flash), 0))
+	keep("text form")(p.sealer.Op(now, thinMessageOp(t, 6, message{From: sender, To: []fusion.Number{recipient}, Text: "【初报】地点330324 事件11B03 失联7"}, fusion.Flash), 0))
+	long := thinMessageOp(t, 3, message{From: sender, To: []fusion.Number{recipient, recipient + 1}, Text: "请回复"},
+		fusion.Immediate)
 	long.ID, long.Exercise = fusion.ID{1, 2, 3}, "演练"
 	keep("recorded")(p.sealer.Op(now, long, 0))
-	old := born(t, 3, message{From: here, To: []fusion.Number{there, there + 1}, Text: "请回复"}, fusion.Immediate)
+	old := thinMessageOp(t, 3, message{From: sender, To: []fusion.Number{recipient, recipient + 1}, Text: "请回复"},
+		fusion.Immediate)
 	old.ID, old.Exercise, old.At = fusion.ID{1, 2, 3}, "演练", now.AddDate(0, -1, 0).UnixMilli()
 	old.HLC = uint64(clock.At(old.At))
 	keep("wide")(p.sealer.Op(now, old, 0))
-	other := born(t, 4, message{}, fusion.Priority)
+	other := thinMessageOp(t, 4, message{}, fusion.Priority)
 	other.Type, other.Payload = op.UnitDefined, []byte{0xa1, 0x01, 0x02}
 	keep("recorded raw")(p.sealer.Op(now, other, 0))
-	other.Type = 100
+	other.Type = 100 // too large for the six bits of ruleRecorded
 	keep("whole op")(p.sealer.Op(now, other, 0))
-	keep("ack")(p.sealer.Ack(&op.Ack{By: village, ByIncarnation: villages, Origin: county, Incarnation: countys, Numbers: op.Span(1, 40).Union(op.Span(42, 50))}))
-	keep("void")(p.sealer.Void(&op.Void{Origin: village, Incarnation: villages, Dest: county, Numbers: op.Span(7, 7)}))
+	keep("ack")(p.sealer.Ack(&op.Ack{By: village, ByIncarnation: villageIncarnation, Origin: county, Incarnation: countyIncarnation, Numbers: op.Span(1, 40).Union(op.Span(42, 50))}))
+	keep("void")(p.sealer.Void(&op.Void{Origin: village, Incarnation: villageIncarnation, Dest: county,
+		Numbers: op.Span(7, 7)}))
 	b := bundle.New(bundle.Primary{CRC: bundle.CRC16, Destination: bundle.IPN(uint32(county), 7), Source: bundle.IPN(uint32(village), 7), ReportTo: bundle.Site(village),
 		Created: bundle.Timestamp{Time: bundle.DTNTimeOf(now), Seq: 3}, Lifetime: 86400000}, []byte("payload"))
 	keep("bundle")(p.sealer.Bundle(now, b))
@@ -105,13 +108,13 @@ var golden = map[string]string{
 }
 
 func TestAnAlteredFrameIsRefused(t *testing.T) {
-	for _, short := range []bool{false, true} {
-		p := newPair(t, short)
+	for _, shortTag := range []bool{false, true} {
+		p := newPair(t, shortTag)
 		for name, frame := range samples(t, p) {
 			if _, err := p.opener(nil).Open(now, frame); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
-			if short && name != "text" && name != "ack" {
+			if shortTag && name != "text" && name != "ack" {
 				continue
 			}
 			for at := range frame {
@@ -150,7 +153,7 @@ func TestAReplayedFrameIsRefused(t *testing.T) {
 		}
 	}
 	if _, err := p.opener(op.Span(1, 10)).Open(now, frames["text"]); !errors.Is(err, compact.ErrReplay) {
-		t.Errorf("what is in the record was opened: %v", err)
+		t.Errorf("an op that is in the record: got %v, want ErrReplay", err)
 	}
 }
 
@@ -160,7 +163,7 @@ func TestAFrameOfAnotherPairDirectionOrIncarnationIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, back, err := compact.Keys(village, key(t, 1), county, key(t, 2).PublicKey().Bytes())
+	_, reverse, err := compact.Keys(village, key(t, 1), county, key(t, 2).PublicKey().Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +171,7 @@ func TestAFrameOfAnotherPairDirectionOrIncarnationIsRefused(t *testing.T) {
 		for why, change := range map[string]func(*compact.Context){
 			"another site's key":         func(c *compact.Context) { c.Key = out },
 			"another site's, reversed":   func(c *compact.Context) { c.Key = in },
-			"the other direction's key":  func(c *compact.Context) { c.Key = back },
+			"the other direction's key":  func(c *compact.Context) { c.Key = reverse },
 			"a tag of another size":      func(c *compact.Context) { c.ShortTag = true },
 			"a pair that is turned over": func(c *compact.Context) { c.From, c.To = c.To, c.From },
 		} {
@@ -177,14 +180,15 @@ func TestAFrameOfAnotherPairDirectionOrIncarnationIsRefused(t *testing.T) {
 			if name == "whole bundle" && ctx.From == p.ctx.To {
 				continue // the frame itself names both ends
 			}
-			if got, err := compact.NewOpener(ctx, countys, p.coder, nil).Open(now, frame); err == nil {
+			if got, err := compact.NewOpener(ctx, countyIncarnation, p.coder, nil).Open(now, frame); err == nil {
 				t.Errorf("%s with %s: %+v", name, why, got)
 			}
 		}
+		// Only frames that take no incarnation from the context open under another one.
 		ctx := p.ctx
 		ctx.Incarnation++
-		_, err := compact.NewOpener(ctx, countys+1, p.coder, nil).Open(now, frame)
-		if says := name == "whole op" || name == "bundle" || name == "whole bundle"; (err == nil) != says {
+		_, err := compact.NewOpener(ctx, countyIncarnation+1, p.coder, nil).Open(now, frame)
+		if selfContained := name == "whole op" || name == "bundle" || name == "whole bundle"; (err == nil) != selfContained {
 			t.Errorf("%s of another incarnation: %v", name, err)
 		}
 	}
@@ -192,7 +196,7 @@ func TestAFrameOfAnotherPairDirectionOrIncarnationIsRefused(t *testing.T) {
 
 func TestWhatIsNotOursIsNotSealed(t *testing.T) {
 	p := newPair(t, false)
-	o := born(t, 1, message{From: 1, To: []fusion.Number{2}, Text: "x"}, fusion.Routine)
+	o := thinMessageOp(t, 1, message{From: 1, To: []fusion.Number{2}, Text: "x"}, fusion.Routine)
 	o.Origin = county
 	if _, err := p.sealer.Op(now, o, 0); !errors.Is(err, compact.ErrNotOurs) {
 		t.Error(err)
@@ -200,7 +204,7 @@ func TestWhatIsNotOursIsNotSealed(t *testing.T) {
 	if _, err := p.sealer.Ack(&op.Ack{By: county, Origin: village, Numbers: op.Span(1, 1)}); !errors.Is(err, compact.ErrNotOurs) {
 		t.Error(err)
 	}
-	o = born(t, 1, message{From: 1, To: []fusion.Number{2}, Text: "x"}, fusion.Routine)
+	o = thinMessageOp(t, 1, message{From: 1, To: []fusion.Number{2}, Text: "x"}, fusion.Routine)
 	o.Payload = make([]byte, compact.MaxFrame)
 	if _, err := p.sealer.Op(now, o, 0); !errors.Is(err, compact.ErrTooLarge) {
 		t.Error(err)
@@ -208,19 +212,20 @@ func TestWhatIsNotOursIsNotSealed(t *testing.T) {
 }
 
 func TestAFirstReportFitsTheSmallestBeidouMessage(t *testing.T) {
+	const smallestBeidouMessage = 78 // octets
 	p := newPair(t, false)
 	for name, frame := range samples(t, p) {
-		if strings.HasSuffix(name, " form") && len(frame) > 78 {
+		if strings.HasSuffix(name, " form") && len(frame) > smallestBeidouMessage {
 			t.Errorf("%s: %d octets", name, len(frame))
 		}
 	}
-	o := born(t, 5, message{From: fusion.NewNumber(village, 77), To: []fusion.Number{fusion.NewNumber(county, 345)}, Text: firstReport}, fusion.Flash)
+	o := thinMessageOp(t, 5, message{From: fusion.NewNumber(village, 77), To: []fusion.Number{fusion.NewNumber(county, 345)}, Text: firstReport}, fusion.Flash)
 	frame, err := p.sealer.Op(now, o, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("%d octets, %d of UTF-8 in it", len(frame), len(firstReport))
-	if len(frame) > 78 {
+	if len(frame) > smallestBeidouMessage {
 		t.Errorf("%d octets", len(frame))
 	}
 	if got, err := p.opener(nil).Open(now, frame); err != nil || !reflect.DeepEqual(got.Op, o) {

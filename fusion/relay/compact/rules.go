@@ -16,33 +16,37 @@ import (
 type rule uint8
 
 const (
-	wholeOp   rule = 0 // any op, in its canonical form
-	duty      rule = 1 // a message between the context's two numbers
-	text      rule = 2 // a message from one site's number to one of the other site
-	wide      rule = 3 // any message without attachments
-	dutyForm  rule = 4 // duty, with a form of package report instead of its text
-	textForm  rule = 5 // text, with such a form
-	ack       rule = 6 // an acknowledgement
-	void      rule = 7 // numbers that will never come
-	bundled   rule = 8 // a bundle between the two sites
-	wholeRule rule = 9 // any bundle, encoded by RFC 9171
+	ruleWholeOp     rule = 0 // any op, in its canonical form
+	ruleDuty        rule = 1 // a message from Context.Station to Context.Desk
+	ruleText        rule = 2 // a message from one site's number to one of the other site
+	ruleWide        rule = 3 // any message without attachments
+	ruleDutyForm    rule = 4 // ruleDuty, with a form of package report instead of its text
+	ruleTextForm    rule = 5 // ruleText, with such a form
+	ruleAck         rule = 6 // an acknowledgement
+	ruleVoid        rule = 7 // numbers that will never come
+	ruleBundle      rule = 8 // a bundle between the two sites
+	ruleWholeBundle rule = 9 // any bundle, encoded by RFC 9171
 
-	recorded rule = 10 // any op from the record, for one site or several
-	// 14 marks relay.Thin's header before a frame, and 15 a packet of package post.
+	ruleRecorded rule = 10 // any op from the record, for one site or several
+	// 14 marks queue.Thin's header before a frame, and 15 a packet of package post.
 )
 
 // Fields that are sent in part. The rest is completed with the value closest to what the other end knows.
 const (
 	seqBits = 12 // of an op's number
-	// The receiver counts from so far before the last number without a gap, for repeated ops.
+	// The receiver's window begins this far before ackedTo, so that repeated ops decode too.
 	seqBehind = 1 << 10
-	seqAhead  = 1 << 11 // how far ahead the sender uses the short form
-	timeBits  = 20      // of a time in seconds: they cover six days before and after now
-	timeRange = 3 * 24 * 3600
+	seqAhead  = 1 << 11       // how far ahead the sender uses the short form
+	timeBits  = 20            // of a time in seconds: they cover six days before and after now
+	timeRange = 3 * 24 * 3600 // s: the sender uses the short form for times this close to now
 )
 
-// lifetimes lists the lifetimes that have a code, in seconds. The last code is for all others.
+// lifetimes lists the lifetimes that have a code, in seconds.
 var lifetimes = [...]uint32{0, 72 * 3600, 24 * 3600}
+
+// escapeCode is the two-bit code of a value that isn't in a list. As a mask, it makes that code of the -1
+// from slices.Index.
+const escapeCode = 3
 
 // message is the payload of op.MessageSent, version 1.
 type message struct {
@@ -81,25 +85,25 @@ func ThinID(origin fusion.Site, incarnation uint64, dest fusion.Site, seq uint64
 	return fusion.ID(sum[:16])
 }
 
-// pass holds an op while a rule reads or writes it.
-type pass struct {
+// opCodec holds an op while a rule reads or writes it.
+type opCodec struct {
 	*Context
 	*bits.Packer
-	now   int64  // s
-	whole uint64 // the receiver has all numbers up to this one, as far as this end knows
-	op    op.Op
-	msg   message
-	seq   uint64
+	now     int64  // Unix seconds
+	ackedTo uint64 // the receiver has all numbers up to this one, as far as this end knows
+	op      op.Op
+	msg     message
+	seq     uint64
 
-	about fusion.ID // the message in an op.MailSent
+	messageID fusion.ID // the message in an op.MailSent
 }
 
-// brief reads or writes the fields of the rules duty and text, without the unit numbers.
-func (p *pass) brief() {
+// shortFields reads or writes the fields of ruleDuty and ruleText, without the unit numbers.
+func (p *opCodec) shortFields() {
 	p.sequence()
 	at := uint64(p.op.At/1000) & (1<<timeBits - 1)
 	p.Bits(&at, timeBits)
-	code := uint64(slices.Index(lifetimes[:], p.op.Lifetime)) & 3
+	code := uint64(slices.Index(lifetimes[:], p.op.Lifetime)) & escapeCode
 	p.Bits(&code, 2)
 	p.Flag(&p.msg.Sign)
 	noTime := p.op.Flags&op.NoTime != 0
@@ -120,11 +124,11 @@ func (p *pass) brief() {
 }
 
 // sequence reads or writes the low bits of the op's number.
-func (p *pass) sequence() {
+func (p *opCodec) sequence() {
 	low := p.seq & (1<<seqBits - 1)
 	p.Bits(&low, seqBits)
 	if p.Reading {
-		from := p.whole + 1 - min(p.whole, seqBehind)
+		from := p.ackedTo + 1 - min(p.ackedTo, seqBehind)
 		p.seq = from + (low-from)&(1<<seqBits-1)
 	}
 }
@@ -140,7 +144,7 @@ func nearest(now int64, low uint64, width int) int64 {
 }
 
 // local reads or writes a number of a known site.
-func (p *pass) local(n *fusion.Number, s fusion.Site) {
+func (p *opCodec) local(n *fusion.Number, s fusion.Site) {
 	l := uint64(n.Local())
 	s = s.Home()
 	p.Bad = p.Bad || !p.Reading && n.Site() != s
@@ -149,8 +153,8 @@ func (p *pass) local(n *fusion.Number, s fusion.Site) {
 	*n = fusion.NewNumber(s, uint16(l))
 }
 
-// numbers reads or writes sender and recipient for the rules duty and text, and for their forms.
-func (p *pass) numbers(r rule) {
+// numbers reads or writes sender and recipient for ruleDuty and ruleText, and for their forms.
+func (p *opCodec) numbers(r rule) {
 	if p.Reading {
 		p.msg.From, p.msg.To = p.Station, []fusion.Number{p.Desk}
 	}
@@ -158,21 +162,21 @@ func (p *pass) numbers(r rule) {
 		p.Bad = true
 		return
 	}
-	if r == text || r == textForm {
+	if r == ruleText || r == ruleTextForm {
 		p.local(&p.msg.From, p.From)
 		p.local(&p.msg.To[0], p.To)
 	}
 }
 
-// full reads or writes the fields of the rule wide.
-func (p *pass) full() {
+// wideFields reads or writes the fields of ruleWide.
+func (p *opCodec) wideFields() {
 	bits.Field(p.Packer, &p.seq, 40)
 	at, counter := uint64(p.op.At), p.op.HLC&0xffff
 	p.Bits(&at, 44)
 	p.Bits(&counter, 16)
-	thin := p.op.ID == ThinID(p.From, p.Incarnation, p.To, p.seq)
-	p.Flag(&thin)
-	if !thin {
+	computedID := p.op.ID == ThinID(p.From, p.Incarnation, p.To, p.seq)
+	p.Flag(&computedID)
+	if !computedID {
 		for i := range p.op.ID {
 			bits.Field(p.Packer, &p.op.ID[i], 8)
 		}
@@ -189,7 +193,7 @@ func (p *pass) full() {
 	if p.Reading {
 		p.msg.To = make([]fusion.Number, n)
 		p.op.At, p.op.HLC = int64(at), uint64(clock.At(int64(at)))|counter
-		if thin {
+		if computedID {
 			p.op.ID = ThinID(p.From, p.Incarnation, p.To, p.seq)
 		}
 	}
@@ -199,18 +203,18 @@ func (p *pass) full() {
 }
 
 // message reads or writes the fields of a message by its rule.
-func (p *pass) message(r rule) {
-	if r == wide {
-		p.full()
+func (p *opCodec) message(r rule) {
+	if r == ruleWide {
+		p.wideFields()
 		return
 	}
 	p.numbers(r)
-	p.brief()
+	p.shortFields()
 }
 
 // complete makes an op from the fields that were read.
-func (p *pass) complete(level fusion.Precedence, words string) (*op.Op, error) {
-	p.msg.Text = words
+func (p *opCodec) complete(level fusion.Precedence, text string) (*op.Op, error) {
+	p.msg.Text = text
 	payload, err := command.Marshal(&p.msg)
 	if err != nil {
 		return nil, err

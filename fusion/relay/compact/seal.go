@@ -38,11 +38,19 @@ type Sealer struct {
 // NewSealer makes a Sealer.
 func NewSealer(ctx Context, coder Coder) *Sealer { return &Sealer{ctx, coder} }
 
+// A frame's first octet has the rule, the precedence, and a bit for the size of the tag.
+const (
+	ruleShift   = 4
+	levelShift  = 1
+	levelMask   = 7
+	shortTagBit = 1
+)
+
 // head returns the first octet of a frame.
 func (c *Context) head(r rule, level fusion.Precedence) byte {
-	b := byte(r)<<4 | byte(level)<<1
+	b := byte(r)<<ruleShift | byte(level)<<levelShift
 	if c.ShortTag {
-		b |= 1
+		b |= shortTagBit
 	}
 	return b
 }
@@ -55,8 +63,8 @@ func (s *Sealer) finish(frame, expanded []byte) ([]byte, error) {
 }
 
 // Op encodes an op by the rule that leaves out the most. The other end has acknowledged all numbers up to
-// whole.
-func (s *Sealer) Op(now time.Time, o *op.Op, whole uint64) ([]byte, error) {
+// ackedTo.
+func (s *Sealer) Op(now time.Time, o *op.Op, ackedTo uint64) ([]byte, error) {
 	if o.Origin != s.ctx.From || o.SequenceAt(s.ctx.To) == 0 {
 		return nil, ErrNotOurs
 	}
@@ -64,58 +72,60 @@ func (s *Sealer) Op(now time.Time, o *op.Op, whole uint64) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("write op: %w", err)
 	}
-	best, err := s.shortest(now, o, whole, expanded)
+	best, err := s.shortest(now, o, ackedTo, expanded)
 	if err != nil {
 		return nil, err
 	}
 	if best == nil {
-		best = append([]byte{s.ctx.head(wholeOp, o.Level())}, expanded...)
+		best = append([]byte{s.ctx.head(ruleWholeOp, o.Level())}, expanded...)
 	}
 	return s.finish(best, expanded)
 }
 
 // shortest encodes an op by the first rule that can restore it exactly, or returns nil if there is none.
-func (s *Sealer) shortest(now time.Time, o *op.Op, whole uint64, expanded []byte) ([]byte, error) {
+func (s *Sealer) shortest(now time.Time, o *op.Op, ackedTo uint64, expanded []byte) ([]byte, error) {
 	if o.Incarnation != s.ctx.Incarnation {
 		return nil, nil
 	}
-	try := func(frame []byte, err error) ([]byte, error) {
+	ifLossless := func(frame []byte, err error) ([]byte, error) {
 		if frame == nil || err != nil {
 			return nil, err
 		}
-		back, err := expand(&s.ctx, s.coder, now, whole, frame)
-		if err != nil || !bytes.Equal(back.canonical, expanded) {
+		decoded, err := expand(&s.ctx, s.coder, now, ackedTo, frame)
+		if err != nil || !bytes.Equal(decoded.canonical, expanded) {
 			return nil, nil // the op has something that the rule leaves out
 		}
 		return frame, nil
 	}
 	seq, age := o.SequenceAt(s.ctx.To), now.Unix()-o.At/1000
-	near := seq <= whole+seqAhead && seq+seqBehind > whole && age <= timeRange && age >= -timeRange
-	message := o.Type == op.MessageSent && o.Version == 1 && len(o.Audience) == 1
-	if near && message {
-		for _, r := range []rule{dutyForm, textForm, duty, text} {
-			if frame, err := try(s.byRule(now, r, o, whole)); frame != nil || err != nil {
+	// The short rules send only the low bits of the number and the time.
+	inWindow := seq <= ackedTo+seqAhead && seq+seqBehind > ackedTo && age <= timeRange && age >= -timeRange
+	isMessage := o.Type == op.MessageSent && o.Version == 1 && len(o.Audience) == 1
+	if inWindow && isMessage {
+		for _, r := range []rule{ruleDutyForm, ruleTextForm, ruleDuty, ruleText} {
+			if frame, err := ifLossless(s.byRule(now, r, o, ackedTo)); frame != nil || err != nil {
 				return frame, err
 			}
 		}
 	}
-	if near {
-		list, msg, about := manners(o)
-		for _, how := range list {
-			if frame, err := try(s.writeRecorded(now, o, how, msg, about, whole)); frame != nil || err != nil {
+	if inWindow {
+		formats, msg, messageID := payloadFormats(o)
+		for _, format := range formats {
+			if frame, err := ifLossless(s.writeRecorded(now, o, format, msg, messageID, ackedTo)); frame != nil || err != nil {
 				return frame, err
 			}
 		}
 	}
-	if message {
-		return try(s.byRule(now, wide, o, whole))
+	if isMessage {
+		return ifLossless(s.byRule(now, ruleWide, o, ackedTo))
 	}
 	return nil, nil
 }
 
 // byRule encodes an op by a rule, without a tag. It returns nil if the op doesn't fit.
-func (s *Sealer) byRule(now time.Time, r rule, o *op.Op, whole uint64) ([]byte, error) {
-	p := pass{Context: &s.ctx, Packer: &bits.Packer{}, now: now.Unix(), whole: whole, op: *o, seq: o.SequenceAt(s.ctx.To)}
+func (s *Sealer) byRule(now time.Time, r rule, o *op.Op, ackedTo uint64) ([]byte, error) {
+	p := opCodec{Context: &s.ctx, Packer: &bits.Packer{}, now: now.Unix(), ackedTo: ackedTo, op: *o,
+		seq: o.SequenceAt(s.ctx.To)}
 	if command.Unmarshal(o.Payload, &p.msg) != nil {
 		return nil, nil // for example, a message with attachments
 	}
@@ -123,19 +133,19 @@ func (s *Sealer) byRule(now time.Time, r rule, o *op.Op, whole uint64) ([]byte, 
 	if p.Bad {
 		return nil, nil
 	}
-	words, err := write(s.coder, r, p.msg.Text)
+	code, err := encodeText(s.coder, r, p.msg.Text)
 	if err != nil && fusion.FaultOf(err) == fusion.BadRequest {
 		return nil, nil
 	}
-	return append(append([]byte{s.ctx.head(r, o.Level())}, p.Data...), words...), err
+	return append(append([]byte{s.ctx.head(r, o.Level())}, p.Data...), code...), err
 }
 
-// write encodes a text in the way of its rule.
-func write(coder Coder, r rule, words string) ([]byte, error) {
-	if r != dutyForm && r != textForm {
-		return coder.Encode(words)
+// encodeText encodes a text as its rule asks: as a form, or compressed.
+func encodeText(coder Coder, r rule, text string) ([]byte, error) {
+	if r != ruleDutyForm && r != ruleTextForm {
+		return coder.Encode(text)
 	}
-	f, ok := report.Parse(words)
+	f, ok := report.Parse(text)
 	if !ok {
 		return nil, report.ErrForm
 	}
@@ -147,7 +157,7 @@ func (s *Sealer) Ack(a *op.Ack) ([]byte, error) {
 	if a.By != s.ctx.From || a.Origin != s.ctx.To || a.ByIncarnation != s.ctx.Incarnation {
 		return nil, ErrNotOurs
 	}
-	return s.ranges(ack, a, a.Incarnation, a.Numbers)
+	return s.ranges(ruleAck, a, a.Incarnation, a.Numbers)
 }
 
 // Void encodes the message that some numbers will never come.
@@ -155,7 +165,7 @@ func (s *Sealer) Void(v *op.Void) ([]byte, error) {
 	if v.Origin != s.ctx.From || v.Dest != s.ctx.To {
 		return nil, ErrNotOurs
 	}
-	return s.ranges(void, v, v.Incarnation, v.Numbers)
+	return s.ranges(ruleVoid, v, v.Incarnation, v.Numbers)
 }
 
 func (s *Sealer) ranges(r rule, content any, incarnation uint64, numbers op.Ranges) ([]byte, error) {
@@ -164,14 +174,14 @@ func (s *Sealer) ranges(r rule, content any, incarnation uint64, numbers op.Rang
 		return nil, fmt.Errorf("write ranges: %w", err)
 	}
 	frame := []byte{s.ctx.head(r, 0)}
-	if r == ack {
+	if r == ruleAck {
 		// To's incarnation: 16 bits distinguish it from the previous one.
 		frame = binary.BigEndian.AppendUint16(frame, uint16(incarnation))
 	}
-	before := uint64(0)
+	prevHigh := uint64(0)
 	for _, x := range numbers {
-		frame = binary.AppendUvarint(binary.AppendUvarint(frame, x.Low-before), x.High-x.Low)
-		before = x.High
+		frame = binary.AppendUvarint(binary.AppendUvarint(frame, x.Low-prevHigh), x.High-x.Low)
+		prevHigh = x.High
 	}
 	return s.finish(frame, expanded)
 }
@@ -183,12 +193,12 @@ func (s *Sealer) Bundle(now time.Time, b *bundle.Bundle) ([]byte, error) {
 		return nil, err
 	}
 	if frame, ok := s.ctx.packBundle(b); ok {
-		back, err := s.ctx.unpackBundle(now, b.Precedence(), frame[1:])
+		decoded, err := s.ctx.unpackBundle(now, b.Precedence(), frame[1:])
 		if err == nil {
-			if again, err := back.Append(nil); err == nil && bytes.Equal(again, expanded) {
+			if again, err := decoded.Append(nil); err == nil && bytes.Equal(again, expanded) {
 				return s.finish(frame, expanded)
 			}
 		}
 	}
-	return s.finish(append([]byte{s.ctx.head(wholeRule, b.Precedence())}, expanded...), expanded)
+	return s.finish(append([]byte{s.ctx.head(ruleWholeBundle, b.Precedence())}, expanded...), expanded)
 }

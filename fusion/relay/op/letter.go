@@ -42,7 +42,7 @@ type Letter struct {
 // domain is signed too, so that a signature made for something else never fits a letter.
 const domain = "guantong letter between sites/1"
 
-func (l *Letter) signed() []byte {
+func (l *Letter) signedText() []byte {
 	return append(append(append(make([]byte, 0, len(domain)+2+len(l.Body)), domain...), byte(l.Kind), byte(l.Algorithm)), l.Body...)
 }
 
@@ -73,7 +73,7 @@ func (k Key) Sign(message []byte) []byte { return ed25519.Sign(ed25519.PrivateKe
 // Seal signs and encodes a content. The same content and key always give the same octets.
 func Seal(c Content, key Signer) ([]byte, error) { return seal(c, Ed25519, nil, key) }
 
-func seal(c Content, how Algorithm, by []byte, key Signer) ([]byte, error) {
+func seal(c Content, algorithm Algorithm, voucher []byte, key Signer) ([]byte, error) {
 	if err := c.check(); err != nil {
 		return nil, err
 	}
@@ -81,8 +81,8 @@ func seal(c Content, how Algorithm, by []byte, key Signer) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("seal letter: %w", err)
 	}
-	l := Letter{Kind: c.kind(), Algorithm: how, Body: body}
-	l.Signature = append(by, key.Sign(append(l.signed(), by...))...)
+	l := Letter{Kind: c.kind(), Algorithm: algorithm, Body: body}
+	l.Signature = append(voucher, key.Sign(append(l.signedText(), voucher...))...)
 	return command.Marshal(&l)
 }
 
@@ -126,32 +126,35 @@ func Vouch(c Content, by fusion.Site, key Signer) ([]byte, error) {
 	return seal(c, Vouched, binary.BigEndian.AppendUint32(nil, uint32(by)), key)
 }
 
+// voucherSize is the size of the site number at the start of a vouched letter's Signature.
+const voucherSize = 4
+
 // Voucher returns the site that vouches for a letter, or 0 if the author signed it.
 func (l *Letter) Voucher() fusion.Site {
-	if l.Algorithm != Vouched || len(l.Signature) < 4 {
+	if l.Algorithm != Vouched || len(l.Signature) < voucherSize {
 		return 0
 	}
 	return fusion.Site(binary.BigEndian.Uint32(l.Signature))
 }
 
 // Open decodes a letter and checks that its author signed it, or a site that may vouch for the author. If
-// vouches is nil, no site may. Keys returns a site's public key, or nil if it isn't known.
-func Open(data []byte, keys func(fusion.Site) ed25519.PublicKey, vouches func(by, author fusion.Site) bool) (Content, error) {
+// mayVouch is nil, no site may. keyOf returns a site's public key, or nil if it isn't known.
+func Open(data []byte, keyOf func(fusion.Site) ed25519.PublicKey, mayVouch func(by, author fusion.Site) bool) (Content, error) {
 	l, c, err := Read(data)
 	if err != nil {
 		return nil, err
 	}
-	signer, signed, signature := c.author(), l.signed(), l.Signature
+	signer, signed, signature := c.author(), l.signedText(), l.Signature
 	switch by := l.Voucher(); {
 	case l.Algorithm == Ed25519:
 	case l.Algorithm != Vouched || by == 0:
 		return nil, refuse(ErrAlgorithm, "algorithm %d", l.Algorithm)
-	case vouches == nil || !vouches(by, signer):
+	case mayVouch == nil || !mayVouch(by, signer):
 		return nil, refuse(ErrVoucher, "site %d for site %d", by, signer)
 	default:
-		signer, signed, signature = by, append(signed, l.Signature[:4]...), l.Signature[4:]
+		signer, signed, signature = by, append(signed, l.Signature[:voucherSize]...), l.Signature[voucherSize:]
 	}
-	key := keys(signer)
+	key := keyOf(signer)
 	if len(key) != ed25519.PublicKeySize {
 		return nil, fmt.Errorf("site %d: %w", signer, ErrNoKey)
 	}

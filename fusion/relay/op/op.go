@@ -43,7 +43,7 @@ const (
 	SiteDescribed      Type = 30 // the sender's name, code and parent site
 	GroupRequested     Type = 31 // a change of a group that another site asks its home site for
 	RequestAnswered    Type = 32 // the home site's answer
-	UnitFixed          Type = 34 // a unit's position
+	UnitFixed          Type = 34 // a unit's location
 	ConferenceOpened   Type = 50 // a conference in a shared group began
 	ConferenceActed    Type = 51 // somebody acted in it, such as the chair
 	ConferenceAttended Type = 52 // participants came or left at the sending site
@@ -54,7 +54,7 @@ const (
 	SharersEnrolled Type = 84 // which of the other sites that share a home site's groups the sender has enrolled
 	SharersNamed    Type = 85 // the home site's answer: the names of those that it hasn't
 	OrderChanged    Type = 86 // an order was given or has ended, or people have confirmed it
-	MessageMissed   Type = 87 // the sender's people whom it can't show an urgent message
+	MessageMissed   Type = 87 // the people at the sending site to whom it can't show an urgent message
 	ExerciseTold    Type = 88 // to a field terminal: an exercise has begun or ended
 )
 
@@ -64,7 +64,8 @@ const (
 	MaxAudience = 64        // sites
 	MaxText     = 128       // octets of By and Exercise
 	MaxLetter   = MaxPayload + 8<<10
-	// Of a void or an acknowledgement. After an outage the urgent ops arrive first and leave many gaps.
+	// Ranges in a void or an acknowledgement. After an outage the urgent ops arrive first and leave many
+	// gaps.
 	MaxRanges = 16384
 )
 
@@ -87,12 +88,12 @@ type Op struct {
 	ID          fusion.ID // the request ID under which it was first accepted
 	Origin      fusion.Site
 	Incarnation uint64 // the origin's
-	HLC         uint64
-	At          int64 // the origin's wall clock, ms since 1970 UTC
+	HLC         uint64 // the origin's hybrid logical clock
+	At          int64  // the origin's wall clock, ms since 1970 UTC
 	Type        Type
-	Version     uint8 // version of the payload's format
-	Precedence  uint8 // a fusion.Precedence
-	Lifetime    uint32
+	Version     uint8  // version of the payload's format
+	Precedence  uint8  // a fusion.Precedence
+	Lifetime    uint32 // seconds from At; 0: no limit
 	Audience    []Sequence
 	Exercise    string // the exercise (演练) that it belongs to; empty: none
 	By          string // the user who caused it

@@ -58,7 +58,7 @@ func TestALetterOfAnotherHandIsRefused(t *testing.T) {
 	stranger.Origin = 9
 	data, _ := op.Seal(stranger, op.Key(key(9)))
 	if _, err := op.Open(data, keys, nil); !errors.Is(err, op.ErrNoKey) {
-		t.Errorf("a stranger's: %v", err)
+		t.Errorf("letter from an unknown site: got %v, want ErrNoKey", err)
 	}
 	good, _ := op.Seal(sample(), op.Key(key(1)))
 	for i := range good {
@@ -113,18 +113,18 @@ func TestRangesAreSets(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := anyRanges(t, "a"), anyRanges(t, "b")
 		union, minus := set(a.Union(b)), set(a.Minus(b))
-		ina, inb := set(a), set(b)
+		inA, inB := set(a), set(b)
 		for n := uint64(1); n <= 41; n++ {
-			if union[n] != (ina[n] || inb[n]) || minus[n] != (ina[n] && !inb[n]) || a.Has(n) != ina[n] {
+			if union[n] != (inA[n] || inB[n]) || minus[n] != (inA[n] && !inB[n]) || a.Has(n) != inA[n] {
 				t.Fatalf("%d: %v, %v, union %v, minus %v", n, a, b, a.Union(b), a.Minus(b))
 			}
 		}
-		if a.Count() != uint64(len(ina)) {
+		if a.Count() != uint64(len(inA)) {
 			t.Fatalf("%v counts %d", a, a.Count())
 		}
 		again := op.Ranges(nil).Union(a)
 		if !slices.Equal(again, a) {
-			t.Fatalf("not in its one form: %v, %v", a, again)
+			t.Fatalf("ranges %v are not normalised, want %v", a, again)
 		}
 	})
 }
@@ -156,7 +156,7 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		if _, err := op.Seal(c, op.Key(key(1))); err != nil {
-			t.Fatalf("read, and not sealed again: %v", err)
+			t.Fatalf("Seal refuses content that Read accepted: %v", err)
 		}
 	})
 }
@@ -166,21 +166,21 @@ func TestALetterIsVouchedForByWhoMay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	may := func(by, author fusion.Site) bool { return by == 2 && author == 1 }
-	if c, err := op.Open(data, keys, may); err != nil || c.(*op.Op).ID != sample().ID {
+	mayVouch := func(by, author fusion.Site) bool { return by == 2 && author == 1 }
+	if c, err := op.Open(data, keys, mayVouch); err != nil || c.(*op.Op).ID != sample().ID {
 		t.Errorf("%v, %v", c, err)
 	}
 	if _, err := op.Open(data, keys, nil); !errors.Is(err, op.ErrVoucher) {
-		t.Errorf("nobody may: %v", err)
+		t.Errorf("no site may vouch: got %v, want ErrVoucher", err)
 	}
 	forged, _ := op.Vouch(sample(), 2, op.Key(key(3)))
-	if _, err := op.Open(forged, keys, may); !errors.Is(err, op.ErrForged) {
-		t.Errorf("another one signed in its name: %v", err)
+	if _, err := op.Open(forged, keys, mayVouch); !errors.Is(err, op.ErrForged) {
+		t.Errorf("site 3 signed as voucher 2: got %v, want ErrForged", err)
 	}
 	for i := range data {
 		bad := slices.Clone(data)
 		bad[i] ^= 1
-		if c, err := op.Open(bad, keys, may); err == nil {
+		if c, err := op.Open(bad, keys, mayVouch); err == nil {
 			t.Fatalf("octet %d was altered, and it was taken: %+v", i, c)
 		}
 	}

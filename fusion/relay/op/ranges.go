@@ -55,6 +55,7 @@ func (r Ranges) Union(s Ranges) Ranges {
 			next = s[j]
 			j++
 		}
+		// Merge ranges that overlap or touch. The test for MaxUint64 keeps High+1 from overflowing.
 		if last := len(all) - 1; last >= 0 && (all[last].High == math.MaxUint64 || next.Low <= all[last].High+1) {
 			all[last].High = max(all[last].High, next.High)
 		} else {
@@ -68,15 +69,15 @@ func (r Ranges) Union(s Ranges) Ranges {
 func (r Ranges) Minus(s Ranges) Ranges {
 	var out Ranges
 	for _, x := range r {
-		low, over := x.Low, false
-		for j := s.find(x.Low); j < len(s) && s[j].Low <= x.High && !over; j++ {
+		low, covered := x.Low, false
+		for j := s.find(x.Low); j < len(s) && s[j].Low <= x.High && !covered; j++ {
 			if s[j].Low > low {
 				out = append(out, Range{Low: low, High: s[j].Low - 1})
 			}
-			over = s[j].High >= x.High
+			covered = s[j].High >= x.High
 			low = s[j].High + 1
 		}
-		if !over {
+		if !covered {
 			out = append(out, Range{Low: low, High: x.High})
 		}
 	}
@@ -121,12 +122,12 @@ func (r Ranges) check() error {
 	if len(r) > MaxRanges {
 		return refuse(ErrTooLarge, "%d ranges", len(r))
 	}
-	before := uint64(0)
+	prevHigh := uint64(0)
 	for i, x := range r {
-		if x.Low == 0 || x.Low > x.High || i > 0 && (before == math.MaxUint64 || x.Low <= before+1) {
+		if x.Low == 0 || x.Low > x.High || i > 0 && (prevHigh == math.MaxUint64 || x.Low <= prevHigh+1) {
 			return refuse(ErrMalformed, "ranges out of order")
 		}
-		before = x.High
+		prevHigh = x.High
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ type Packer struct {
 	Data    []byte
 	Bad     bool // a field was missing, or didn't fit
 
-	at int // bits
+	pos int // in bits
 }
 
 // Read makes a Packer that reads.
@@ -17,22 +17,22 @@ func (p *Packer) Bits(v *uint64, n int) {
 	if !p.Reading {
 		p.Bad = p.Bad || n < 64 && *v>>n != 0
 		for i := n - 1; i >= 0; i-- {
-			if p.at%8 == 0 {
+			if p.pos%8 == 0 {
 				p.Data = append(p.Data, 0)
 			}
-			p.Data[p.at/8] |= byte(*v>>i&1) << (7 - p.at%8)
-			p.at++
+			p.Data[p.pos/8] |= byte(*v>>i&1) << (7 - p.pos%8)
+			p.pos++
 		}
 		return
 	}
 	*v = 0
-	if p.at+n > 8*len(p.Data) {
+	if p.pos+n > 8*len(p.Data) {
 		p.Bad = true
 		return
 	}
 	for range n {
-		*v = *v<<1 | uint64(p.Data[p.at/8]>>(7-p.at%8)&1)
-		p.at++
+		*v = *v<<1 | uint64(p.Data[p.pos/8]>>(7-p.pos%8)&1)
+		p.pos++
 	}
 }
 
@@ -67,7 +67,7 @@ func (p *Packer) Octets(v *string) {
 
 // Rest returns the octets after the fields. The unused bits before them must be 0.
 func (p *Packer) Rest() []byte {
-	for p.Reading && p.at%8 != 0 {
+	for p.Reading && p.pos%8 != 0 {
 		x := uint64(0)
 		p.Bits(&x, 1)
 		p.Bad = p.Bad || x != 0
@@ -75,5 +75,5 @@ func (p *Packer) Rest() []byte {
 	if !p.Reading || p.Bad {
 		return nil
 	}
-	return p.Data[p.at/8:]
+	return p.Data[p.pos/8:]
 }

@@ -40,20 +40,20 @@ func TestWhatDoesNotFitIsBad(t *testing.T) {
 	w := &bits.Packer{}
 	v := uint64(8)
 	if w.Bits(&v, 3); !w.Bad {
-		t.Error("8 in three bits")
+		t.Error("writing 8 into three bits doesn't set Bad")
 	}
 	long := string(make([]byte, 256))
 	w = &bits.Packer{}
 	if w.Octets(&long); !w.Bad {
-		t.Error("a text of 256 octets")
+		t.Error("writing a text of 256 octets doesn't set Bad")
 	}
 	r := bits.Read([]byte{1})
 	if r.Bits(&v, 9); !r.Bad || v != 0 {
-		t.Error("nine bits of eight")
+		t.Error("reading nine bits from one octet doesn't set Bad")
 	}
 	r = bits.Read([]byte{0x81})
 	if r.Bits(&v, 1); r.Rest() != nil || !r.Bad {
-		t.Error("a bit that is left out, and not 0")
+		t.Error("a padding bit of 1 doesn't set Bad")
 	}
 }
 

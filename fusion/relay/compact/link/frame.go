@@ -13,9 +13,9 @@ const FrameSize = 32
 const MaxMessage = 64 << 10
 
 const (
-	slots        = 16
+	slots        = 16 // transfers that may be under way at once
 	crcSize      = 2
-	fragmentSize = FrameSize - crcSize - 2 // octets of every fragment but the last
+	fragmentSize = FrameSize - crcSize - 2 // octets of every fragment but the last; the header has 2
 	maxFragments = (MaxMessage + fragmentSize - 1) / fragmentSize
 	version      = 1
 
@@ -37,13 +37,13 @@ const (
 
 // Bits of a frame's first octet.
 const (
-	dataBit   = 0x80
-	overBit   = 0x40 // half duplex: the other end may send now
-	lastBit   = 0x20 // data: the message ends with this fragment
-	parityBit = 0x10 // data: distinguishes a transfer from the previous one in its slot
-	slotMask  = 0x0f
-	typeShift = 4
-	wantBit   = 0x01 // hello: an answer is wanted
+	dataBit        = 0x80
+	endsTurnBit    = 0x40 // half duplex: the other end may send now
+	lastBit        = 0x20 // data: the message ends with this fragment
+	parityBit      = 0x10 // data: distinguishes a transfer from the previous one in its slot
+	slotMask       = 0x0f
+	typeShift      = 4
+	wantsAnswerBit = 0x01 // hello: an answer is wanted
 )
 
 // transferID is a slot with the parity of its transfer.
@@ -66,19 +66,19 @@ func (e *entry) size() int {
 }
 
 // has reports whether the fragment at a distance from the base has arrived.
-func (e *entry) has(from int) bool {
-	bit := from - 1
-	return e.complete || from < 0 || bit >= 0 && bit/8 < len(e.bitmap) && e.bitmap[bit/8]&(1<<(bit%8)) != 0
+func (e *entry) has(distance int) bool {
+	bit := distance - 1
+	return e.complete || distance < 0 || bit >= 0 && bit/8 < len(e.bitmap) && e.bitmap[bit/8]&(1<<(bit%8)) != 0
 }
 
 // frame is one frame. Its kind decides which fields are used.
 type frame struct {
-	kind        kind
-	over        bool
-	own, known  uint32 // hello
-	wantsAnswer bool   // hello
-	polled      []transferID
-	entries     []entry
+	kind             kind
+	endsTurn         bool
+	epoch, peerEpoch uint32 // hello
+	wantsAnswer      bool   // hello
+	polled           []transferID
+	entries          []entry
 	transferID
 	last  bool
 	index uint8 // modulo 256
@@ -92,18 +92,18 @@ type checksumContext struct {
 	own, other uint32 // epochs; 0 in a hello, which announces them
 }
 
-// unwrapIndex returns the number closest to at whose lowest octet is low.
-func unwrapIndex(at int, low uint8) int { return at + int(int8(low-uint8(at))) }
+// unwrapIndex restores an index from its lowest octet, choosing the one closest to near.
+func unwrapIndex(near int, low uint8) int { return near + int(int8(low-uint8(near))) }
 
 // fragments returns how many fragments a message of that length has.
 func fragments(length int) int { return (length + fragmentSize - 1) / fragmentSize }
 
 // append appends the encoded frame to b.
-func (f *frame) append(b []byte, l checksumContext) []byte {
+func (f *frame) append(b []byte, session checksumContext) []byte {
 	from := len(b)
 	first := byte(0)
-	if f.over {
-		first |= overBit
+	if f.endsTurn {
+		first |= endsTurnBit
 	}
 	if f.kind == data {
 		first |= dataBit | f.parity<<4 | f.slot
@@ -117,11 +117,11 @@ func (f *frame) append(b []byte, l checksumContext) []byte {
 	case hello:
 		first |= version << 1
 		if f.wantsAnswer {
-			first |= wantBit
+			first |= wantsAnswerBit
 		}
-		b = binary.BigEndian.AppendUint32(append(b, first), f.own)
-		b = binary.BigEndian.AppendUint32(b, f.known)
-		l.own, l.other = 0, 0
+		b = binary.BigEndian.AppendUint32(append(b, first), f.epoch)
+		b = binary.BigEndian.AppendUint32(b, f.peerEpoch)
+		session.own, session.other = 0, 0
 	case poll:
 		b = append(b, first)
 		for _, p := range f.polled {
@@ -135,9 +135,10 @@ func (f *frame) append(b []byte, l checksumContext) []byte {
 			b = f.entries[i].append(b)
 		}
 	}
-	return binary.BigEndian.AppendUint16(b, checksum(b[from:], l))
+	return binary.BigEndian.AppendUint16(b, checksum(b[from:], session))
 }
 
+// append writes an entry. Its first octet has the parity (1 bit), the slot (4) and the bitmap's length (3).
 func (e *entry) append(b []byte) []byte {
 	head := e.parity<<7 | e.slot<<3
 	if e.complete {
@@ -147,19 +148,19 @@ func (e *entry) append(b []byte) []byte {
 }
 
 // parse decodes what append wrote. The frame's data shares memory with b.
-func parse(b []byte, l checksumContext) (f frame, ok bool) {
+func parse(b []byte, session checksumContext) (f frame, ok bool) {
 	if len(b) > FrameSize || len(b) < 1+crcSize {
 		return f, false
 	}
-	f.over = b[0]&overBit != 0
+	f.endsTurn = b[0]&endsTurnBit != 0
 	if f.kind = kind(b[0] >> typeShift & 3); b[0]&dataBit != 0 {
 		f.kind = data
 	}
 	if f.kind == hello {
-		l.own, l.other = 0, 0
+		session.own, session.other = 0, 0
 	}
 	body := b[:len(b)-crcSize]
-	if binary.BigEndian.Uint16(b[len(body):]) != checksum(body, l) {
+	if binary.BigEndian.Uint16(b[len(body):]) != checksum(body, session) {
 		return f, false
 	}
 	first, r := body[0], bits.Reader{Rest: body[1:], OK: true}
@@ -182,9 +183,9 @@ func parse(b []byte, l checksumContext) (f frame, ok bool) {
 }
 
 func (f *frame) hello(first byte, r *bits.Reader) {
-	f.wantsAnswer = first&wantBit != 0
-	f.own, f.known = binary.BigEndian.Uint32(r.Take(4)), binary.BigEndian.Uint32(r.Take(4))
-	r.OK = r.OK && first>>1&7 == version && f.own != 0
+	f.wantsAnswer = first&wantsAnswerBit != 0
+	f.epoch, f.peerEpoch = binary.BigEndian.Uint32(r.Take(4)), binary.BigEndian.Uint32(r.Take(4))
+	r.OK = r.OK && first>>1&7 == version && f.epoch != 0
 }
 
 func (f *frame) poll(r *bits.Reader) {
@@ -211,12 +212,12 @@ func readEntry(r *bits.Reader) (e entry) {
 }
 
 // checksum is CRC-16 (CCITT polynomial, initial value FFFF) over the checksumContext and the frame.
-func checksum(b []byte, l checksumContext) uint16 {
+func checksum(b []byte, session checksumContext) uint16 {
 	var head [9]byte
-	if l.caller {
+	if session.caller {
 		head[0] = 1
 	}
-	binary.BigEndian.PutUint32(head[1:], l.own)
-	binary.BigEndian.PutUint32(head[5:], l.other)
+	binary.BigEndian.PutUint32(head[1:], session.own)
+	binary.BigEndian.PutUint32(head[5:], session.other)
 	return bits.CRC16(bits.CRC16(0xffff, head[:]), b)
 }

@@ -23,8 +23,8 @@ func TestGoldenFrames(t *testing.T) {
 		frame frame
 		want  string
 	}{
-		"hello": {frame{kind: hello, own: 0x11223344, known: 0x55667788, wantsAnswer: true}, "031122334455667788f455"},
-		"poll":  {frame{kind: poll, over: true, polled: []transferID{{3, 1}, {4, 0}}}, "501304e68e"},
+		"hello": {frame{kind: hello, epoch: 0x11223344, peerEpoch: 0x55667788, wantsAnswer: true}, "031122334455667788f455"},
+		"poll":  {frame{kind: poll, endsTurn: true, polled: []transferID{{3, 1}, {4, 0}}}, "501304e68e"},
 		"report": {frame{kind: report,
 			entries: []entry{{transferID: transferID{1, 0}, complete: true},
 				{transferID: transferID{2, 1}, base: 200, bitmap: []byte{0x05}}}}, "200f91c805dfd0"},
@@ -56,14 +56,14 @@ func TestAnAlteredFrameOrOneOfAnotherLifeIsNoise(t *testing.T) {
 			{caller: true, own: session.own + 1, other: session.other},
 			{caller: true, own: session.own, other: session.other ^ 1<<31}} {
 			if _, ok := parse(raw, l); ok {
-				t.Fatalf("taken in %+v", l)
+				t.Fatalf("the frame is accepted in session %+v", l)
 			}
 		}
 		bad := bytes.Clone(raw)
 		bit := rapid.IntRange(0, 8*len(raw)-1).Draw(t, "bit")
 		bad[bit/8] ^= 1 << (bit % 8)
 		if got, ok := parse(bad, session); ok {
-			t.Fatalf("taken with bit %d altered: %+v", bit, got)
+			t.Fatalf("the frame is accepted with bit %d altered: %+v", bit, got)
 		}
 	})
 }
@@ -96,7 +96,7 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		now := time.Unix(0, 0)
 		m := New(Config{Caller: true, Epoch: 7})
-		h := frame{kind: hello, own: 9, known: 7}
+		h := frame{kind: hello, epoch: 9, peerEpoch: 7}
 		m.Receive(now, h.append(nil, checksumContext{own: 9, other: 7}))
 		id := uint64(0)
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {
@@ -108,7 +108,7 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 			}
 			best := levels
 			for _, o := range m.active {
-				if _, ok := o.ready(m.flight); ok {
+				if _, ok := o.ready(m.maxInFlight); ok {
 					best = min(best, int(o.level))
 				}
 			}
@@ -142,19 +142,19 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 func FuzzReceive(f *testing.F) {
 	for _, x := range []frame{{kind: poll, polled: []transferID{{3, 1}}},
 		{kind: report, entries: []entry{{transferID: transferID{0, 0}, base: 2, bitmap: []byte{1}}}},
-		{kind: data, index: 77, data: make([]byte, fragmentSize)}, {kind: hello, own: 9, known: 7, wantsAnswer: true}} {
+		{kind: data, index: 77, data: make([]byte, fragmentSize)}, {kind: hello, epoch: 9, peerEpoch: 7, wantsAnswer: true}} {
 		raw := x.append(nil, checksumContext{own: 9, other: 7})
 		f.Add(raw[:len(raw)-crcSize])
 	}
 	f.Fuzz(func(t *testing.T, octets []byte) {
 		all := octets
-		for _, half := range []bool{false, true} {
+		for _, halfDuplex := range []bool{false, true} {
 			octets = all[:min(len(all), 1000)]
 			now := time.Unix(0, 0)
-			m := New(Config{Caller: true, Epoch: 7, HalfDuplex: half})
-			h := frame{kind: hello, own: 9, known: 7}
+			m := New(Config{Caller: true, Epoch: 7, HalfDuplex: halfDuplex})
+			h := frame{kind: hello, epoch: 9, peerEpoch: 7}
 			m.Receive(now, h.append(nil, checksumContext{own: 9, other: 7}))
-			if err := m.Send(now, 1, 4, make([]byte, 300)); err != nil {
+			if err := m.Send(now, 1, fusion.Routine, make([]byte, 300)); err != nil {
 				t.Fatal(err)
 			}
 			for len(octets) > 0 {

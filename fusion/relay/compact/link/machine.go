@@ -11,7 +11,7 @@ import (
 type Config struct {
 	// Caller is set at exactly one of the two ends. That end begins when both want to send.
 	Caller bool
-	// Epoch identifies this life of the end. It is random, never 0, and changes with each start.
+	// Epoch identifies this run of the end. It is random, never 0, and changes with each start.
 	Epoch      uint32
 	HalfDuplex bool
 	Rate       int64 // bit/s; default 300
@@ -34,8 +34,8 @@ func (c *Config) defaults() {
 
 const (
 	levels               = int(fusion.Routine) + 1
-	reserved             = 4 // slots that only flash and above may take
-	maxMisses            = 3 // after so many attempts without an answer, only attempts are sent
+	reservedSlots        = 4 // slots that only flash and above may take
+	maxMisses            = 3 // after so many attempts without an answer, only hellos are sent
 	maxFlashBeforeReport = 4 // frames of flash that may go before a waiting report
 	shortFrame           = 8 // octets of a typical report
 	reportGap            = 8 // fragments after which a report is due
@@ -56,14 +56,14 @@ type Machine struct {
 	cfg   Config
 	stats Stats
 
-	peer             uint32 // the other end's epoch; 0: unknown
-	up               bool   // the other end knows our epoch
-	owesHello        bool   // the other end has asked for our epoch
-	helloAt          time.Time
-	misses           int // attempts since the other end was last heard
-	nonce            uint32
+	peerEpoch        uint32    // the other end's epoch; 0: unknown
+	up               bool      // the other end knows our epoch
+	owesHello        bool      // the other end has asked for our epoch
+	helloAt          time.Time // when the next hello may be sent
+	misses           int       // attempts since the other end was last heard
+	jitterSeed       uint32
 	seq              uint64 // counts the frames sent
-	pollSeq          uint64
+	pollSeq          uint64 // seq of the last poll
 	flashSinceReport int
 	order            uint64
 	octets           int // octets of unacknowledged messages
@@ -76,14 +76,14 @@ type Machine struct {
 	delivered        [][]byte
 	done             []uint64
 	turn             turn
-	flight           int // how many fragments of a message may be sent after the first unconfirmed one
+	maxInFlight      int // how many fragments of a message may be sent after the first unconfirmed one
 }
 
 // New makes an end of a link without messages.
 func New(cfg Config) *Machine {
 	cfg.defaults()
-	m := &Machine{cfg: cfg, nonce: cfg.Epoch}
-	m.flight = min(window, 2*reportGap+1+int(cfg.RoundTrip/m.airTime(FrameSize)))
+	m := &Machine{cfg: cfg, jitterSeed: cfg.Epoch}
+	m.maxInFlight = min(window, 2*reportGap+1+int(cfg.RoundTrip/m.airTime(FrameSize)))
 	return m
 }
 
@@ -110,14 +110,14 @@ func (m *Machine) Send(now time.Time, id uint64, level fusion.Precedence, messag
 	m.order++
 	o := &outgoing{id: id, level: level, order: m.order, data: message, fragments: make([]fragment, fragments(len(message)))}
 	m.queue[level] = append(m.queue[level], o)
-	if level <= fusion.Flash && m.misses >= maxMisses && m.helloAt.After(now) {
+	if level <= fusion.Flash && m.misses >= maxMisses && m.helloAt.After(now) { // flash doesn't wait for the back-off
 		m.helloAt = now
 	}
 	return nil
 }
 
-// Drop removes a message that isn't needed any more. It returns false if the message has begun: then it is
-// finished.
+// Drop removes a message that isn't needed any more. It returns false if sending has begun: the message is
+// then sent to its end.
 func (m *Machine) Drop(id uint64) bool {
 	for level, q := range m.queue {
 		if i := slices.IndexFunc(q, func(o *outgoing) bool { return o.id == id }); i >= 0 {
@@ -131,8 +131,8 @@ func (m *Machine) Drop(id uint64) bool {
 
 // Receive processes a frame from the path. It returns the messages that are complete now, in order.
 func (m *Machine) Receive(now time.Time, octets []byte) [][]byte {
-	f, ok := parse(octets, checksumContext{caller: !m.cfg.Caller, own: m.peer, other: m.cfg.Epoch})
-	if !ok || f.kind != hello && m.peer == 0 {
+	f, ok := parse(octets, checksumContext{caller: !m.cfg.Caller, own: m.peerEpoch, other: m.cfg.Epoch})
+	if !ok || f.kind != hello && m.peerEpoch == 0 {
 		m.stats.Noise++
 		return nil
 	}
@@ -150,7 +150,7 @@ func (m *Machine) Receive(now time.Time, octets []byte) [][]byte {
 			m.handleReport(now, &f)
 		}
 	}
-	m.updateTurn(now, f.over)
+	m.updateTurn(now, f.endsTurn)
 	return m.delivered
 }
 
@@ -194,7 +194,7 @@ func (m *Machine) Next(now time.Time, room int) []byte {
 	}
 	s.sent(now.Add(m.airTime(size)))
 	m.handOver(now, &f, size)
-	return f.append(make([]byte, 0, size), checksumContext{caller: m.cfg.Caller, own: m.cfg.Epoch, other: m.peer})
+	return f.append(make([]byte, 0, size), checksumContext{caller: m.cfg.Caller, own: m.cfg.Epoch, other: m.peerEpoch})
 }
 
 // airTime returns how long it takes to send octets.
@@ -215,23 +215,23 @@ func (m *Machine) answerTime() time.Duration {
 // they don't always collide.
 func (m *Machine) backoff() time.Duration {
 	d := min(m.answerTime()<<min(max(m.misses-1, 0), 8), maxBackoff)
-	m.nonce = m.nonce*1664525 + 1013904223
-	part := time.Duration(m.nonce>>24) * d / 1024
+	m.jitterSeed = m.jitterSeed*1664525 + 1013904223 // a linear congruential generator
+	jitter := time.Duration(m.jitterSeed>>24) * d / 1024
 	if !m.cfg.Caller {
-		part += m.airTime(2*FrameSize) + d/4
+		jitter += m.airTime(2*FrameSize) + d/4
 	}
-	return min(d, maxBackoff*2/3) + part
+	return min(d, maxBackoff*2/3) + jitter
 }
 
 // handleHello processes a hello.
 func (m *Machine) handleHello(now time.Time, f *frame) {
-	if f.own != m.peer {
-		m.peer, m.up = f.own, false
+	if f.epoch != m.peerEpoch {
+		m.peerEpoch, m.up = f.epoch, false
 		m.incoming = [slots]incoming{}
 		m.restart()
 	}
 	m.owesHello = m.owesHello || f.wantsAnswer
-	if m.up = f.known == m.cfg.Epoch; m.up {
+	if m.up = f.peerEpoch == m.cfg.Epoch; m.up {
 		m.noteHeard(now)
 	}
 }

@@ -7,17 +7,17 @@ import (
 
 // incoming is the transfer in one of the other end's slots.
 type incoming struct {
-	begun     bool
-	parity    uint8
-	complete  bool
-	data      []byte
-	arrived   []bool
-	count     int
-	end       int  // number of fragments; 0: not known yet
-	base      int  // the first missing fragment
-	fresh     int  // fragments since our last report
-	reportDue bool // a report is due
-	polled    bool // and was requested by a poll
+	begun      bool
+	parity     uint8
+	complete   bool
+	data       []byte
+	arrived    []bool
+	count      int
+	total      int // number of fragments; 0: not known yet
+	base       int // the first missing fragment
+	unreported int // fragments since our last report
+	reportDue  bool
+	polled     bool // the report was requested by a poll
 }
 
 // open returns the transfer with an ID. It ends the slot's previous transfer.
@@ -37,7 +37,8 @@ func (m *Machine) handleFragment(f *frame) {
 		in.reportDue = true // our report was lost
 		return
 	}
-	if in.end > 0 && (index >= in.end || f.last) || f.last && index < len(in.arrived)-1 || index >= maxFragments {
+	// Refuse a fragment that contradicts the message's known length, or exceeds the limit.
+	if in.total > 0 && (index >= in.total || f.last) || f.last && index < len(in.arrived)-1 || index >= maxFragments {
 		m.stats.Noise++
 		return
 	}
@@ -50,19 +51,19 @@ func (m *Machine) handleFragment(f *frame) {
 	copy(in.data[from:to], f.data)
 	in.arrived[index] = true
 	in.count++
-	in.fresh++
+	in.unreported++
 	if f.last {
-		in.end = index + 1
+		in.total = index + 1
 	}
 	for in.base < len(in.arrived) && in.arrived[in.base] {
 		in.base++
 	}
-	if in.count == in.end {
+	if in.count == in.total {
 		m.delivered = append(m.delivered, in.data)
 		*in = incoming{begun: true, parity: in.parity, complete: true, reportDue: true}
 		return
 	}
-	in.reportDue = in.reportDue || gap || in.fresh >= reportGap
+	in.reportDue = in.reportDue || gap || in.unreported >= reportGap
 }
 
 // handlePoll processes a poll.
@@ -90,7 +91,7 @@ func (m *Machine) reportDue() bool {
 func (m *Machine) report() pendingFrame {
 	f := frame{kind: report}
 	size := 1 + crcSize
-	var told []*incoming
+	var reported []*incoming
 	for i := range m.incoming {
 		in := &m.incoming[i]
 		if !in.reportDue {
@@ -100,15 +101,15 @@ func (m *Machine) report() pendingFrame {
 		if size += e.size(); size > FrameSize {
 			break
 		}
-		f.entries, told = append(f.entries, e), append(told, in)
+		f.entries, reported = append(f.entries, e), append(reported, in)
 		if in.polled {
 			f.kind = answer
 		}
 	}
 	return pendingFrame{f, func(time.Time) {
 		m.flashSinceReport = 0
-		for _, in := range told {
-			in.reportDue, in.polled, in.fresh = false, false, 0
+		for _, in := range reported {
+			in.reportDue, in.polled, in.unreported = false, false, 0
 		}
 	}}
 }

@@ -27,19 +27,19 @@ type outgoing struct {
 }
 
 // ready returns the next fragment to send. Ok is false if there is none, or if it must wait for a report.
-func (o *outgoing) ready(flight int) (index int, ok bool) {
+func (o *outgoing) ready(maxInFlight int) (index int, ok bool) {
 	for i := o.base; i < o.next; i++ {
 		if o.fragments[i].lost && !o.fragments[i].arrived {
 			return i, true
 		}
 	}
-	return o.next, o.next < len(o.fragments) && o.next < o.base+flight
+	return o.next, o.next < len(o.fragments) && o.next < o.base+maxInFlight
 }
 
-// pendingFrame is a frame, with a function to call when it is sent. Ends is when its last octet leaves.
+// pendingFrame is a frame, with a function to call when it is sent. sentAt is when its last octet leaves.
 type pendingFrame struct {
 	frame frame
-	sent  func(ends time.Time)
+	sent  func(sentAt time.Time)
 }
 
 // choose returns what is sent next.
@@ -53,16 +53,16 @@ func (m *Machine) choose(now time.Time) (pendingFrame, bool) {
 		}
 		return m.hello(now), true
 	}
-	reports, asks := m.reportDue(), len(m.overdue(now)) > 0
-	if !reports && !asks || m.flashSinceReport < maxFlashBeforeReport {
+	reportDue, pollDue := m.reportDue(), len(m.overdue(now)) > 0
+	if !reportDue && !pollDue || m.flashSinceReport < maxFlashBeforeReport {
 		if s, ok := m.fragment(fusion.Flash); ok {
 			return s, true
 		}
 	}
 	switch {
-	case reports:
+	case reportDue:
 		return m.report(), true
-	case asks:
+	case pollDue:
 		return m.poll(now), true
 	}
 	return m.fragment(fusion.Routine)
@@ -76,8 +76,8 @@ func (m *Machine) Due(now time.Time) (at time.Time, ok bool) {
 	switch t := &m.turn; {
 	case t.owner == theirs && t.deadline.After(at):
 		at = t.deadline
-	case t.owner == nobody && t.after.After(at):
-		at = t.after
+	case t.owner == nobody && t.notBefore.After(at):
+		at = t.notBefore
 	}
 	return at, true
 }
@@ -111,36 +111,37 @@ func later(a, b time.Time) time.Time {
 // hello returns a hello frame. It counts as an attempt to reach the other end, unless that end asked for it.
 func (m *Machine) hello(now time.Time) pendingFrame {
 	want := !m.up || m.misses >= maxMisses
-	return pendingFrame{frame{kind: hello, own: m.cfg.Epoch, known: m.peer, wantsAnswer: want}, func(ends time.Time) {
-		m.owesHello = false
-		if want {
-			m.attempt(ends)
-		}
-	}}
+	return pendingFrame{frame{kind: hello, epoch: m.cfg.Epoch, peerEpoch: m.peerEpoch, wantsAnswer: want},
+		func(sentAt time.Time) {
+			m.owesHello = false
+			if want {
+				m.attempt(sentAt)
+			}
+		}}
 }
 
 // attempt counts an attempt to reach the other end, and schedules the next one. In half duplex it is counted
 // when the turn is over.
-func (m *Machine) attempt(ends time.Time) {
+func (m *Machine) attempt(sentAt time.Time) {
 	if !m.cfg.HalfDuplex {
 		m.misses++
 	}
-	m.helloAt = ends.Add(m.backoff())
+	m.helloAt = sentAt.Add(m.backoff())
 }
 
 // fragment returns the most urgent fragment that can be sent, of a message with at least that precedence.
-func (m *Machine) fragment(floor fusion.Precedence) (pendingFrame, bool) {
+func (m *Machine) fragment(lowest fusion.Precedence) (pendingFrame, bool) {
 	if m.cfg.WholeMessages {
 		for _, o := range m.active {
-			if i, ok := o.ready(m.flight); ok && o.next > 0 && o.next < len(o.fragments) {
+			if i, ok := o.ready(m.maxInFlight); ok && o.next > 0 && o.next < len(o.fragments) {
 				return m.sendFragment(o, i), true
 			}
 		}
 	}
 	at := 0
-	for level := fusion.FlashOverride; level <= floor; level++ {
+	for level := fusion.FlashOverride; level <= lowest; level++ {
 		for ; at < len(m.active) && m.active[at].level == level; at++ {
-			if i, ok := m.active[at].ready(m.flight); ok {
+			if i, ok := m.active[at].ready(m.maxInFlight); ok {
 				return m.sendFragment(m.active[at], i), true
 			}
 		}
@@ -156,18 +157,18 @@ func (m *Machine) hasSlot(level fusion.Precedence) bool {
 	if level <= fusion.Flash {
 		return len(m.active) < slots
 	}
-	return len(m.active) < slots-reserved
+	return len(m.active) < slots-reservedSlots
 }
 
 func (m *Machine) sendFragment(o *outgoing, i int) pendingFrame {
 	f := frame{kind: data, last: i == len(o.fragments)-1, index: uint8(i), transferID: o.transfer}
-	waits := !slices.Contains(m.active, o)
-	if waits {
-		f.transferID = m.vacant()
+	isNew := !slices.Contains(m.active, o)
+	if isNew {
+		f.transferID = m.freeSlot()
 	}
 	f.data = o.data[i*fragmentSize : min((i+1)*fragmentSize, len(o.data))]
-	return pendingFrame{f, func(ends time.Time) {
-		if waits {
+	return pendingFrame{f, func(sentAt time.Time) {
+		if isNew {
 			m.begin(o, f.transferID)
 		}
 		m.seq++
@@ -179,15 +180,15 @@ func (m *Machine) sendFragment(o *outgoing, i int) pendingFrame {
 		}
 		x.latest, x.lost = m.seq, false
 		o.next = max(o.next, i+1)
-		o.pollAt = ends.Add(m.answerTime())
+		o.pollAt = sentAt.Add(m.answerTime())
 		if m.flashSinceReport++; !m.reportDue() {
 			m.flashSinceReport = 0
 		}
 	}}
 }
 
-// vacant returns the slot for a new message.
-func (m *Machine) vacant() transferID {
+// freeSlot returns the slot for a new message.
+func (m *Machine) freeSlot() transferID {
 	s := m.nextSlot
 	for m.used[s] {
 		s = (s + 1) % slots
@@ -211,23 +212,23 @@ func (m *Machine) begin(o *outgoing, p transferID) {
 // overdue returns the messages that have been sent and not reported on for too long.
 func (m *Machine) overdue(now time.Time) (due []*outgoing) {
 	for _, o := range m.active {
-		if _, more := o.ready(m.flight); !more && !now.Before(o.pollAt) {
+		if _, more := o.ready(m.maxInFlight); !more && !now.Before(o.pollAt) {
 			due = append(due, o)
 		}
 	}
 	return due
 }
 
-// poll asks how much of them has arrived.
+// poll returns a frame that asks how much of the overdue messages has arrived.
 func (m *Machine) poll(now time.Time) pendingFrame {
 	f, due := frame{kind: poll}, m.overdue(now)
 	for _, o := range due {
 		f.polled = append(f.polled, o.transfer)
 	}
-	return pendingFrame{f, func(ends time.Time) {
+	return pendingFrame{f, func(sentAt time.Time) {
 		m.seq++
 		m.pollSeq = m.seq
-		m.attempt(ends)
+		m.attempt(sentAt)
 		for _, o := range due {
 			o.pollAt = m.helloAt
 		}
@@ -244,15 +245,15 @@ func (m *Machine) pollAll(now time.Time) {
 
 // handleReport processes a report.
 func (m *Machine) handleReport(now time.Time, f *frame) {
-	// Missing fragments that were sent before this frame are lost, because the path keeps order.
-	high := uint64(0)
+	// Missing fragments with a frame number below lostBefore are lost, because the path keeps order.
+	lostBefore := uint64(0)
 	switch {
 	case m.cfg.HalfDuplex:
-		high = m.seq + 1 // nothing of ours was on its way while the other end was sending
+		lostBefore = m.seq + 1 // nothing of ours was on its way while the other end was sending
 	case f.kind == answer:
-		high = m.pollSeq
+		lostBefore = m.pollSeq
 	}
-	var spoken []*outgoing
+	var reported []*outgoing
 	var bases []int
 	for i := range f.entries {
 		e := &f.entries[i]
@@ -265,22 +266,22 @@ func (m *Machine) handleReport(now time.Time, f *frame) {
 		if !e.complete && base > o.next {
 			continue
 		}
-		high = max(high, o.markArrived(e, base))
+		lostBefore = max(lostBefore, o.markArrived(e, base))
 		if o.base == len(o.fragments) {
 			m.finish(at)
 			continue
 		}
-		spoken, bases = append(spoken, o), append(bases, base)
+		reported, bases = append(reported, o), append(bases, base)
 	}
-	for i, o := range spoken {
-		o.markLost(bases[i], high)
+	for i, o := range reported {
+		o.markLost(bases[i], lostBefore)
 		o.pollAt = now.Add(m.answerTime())
 	}
 }
 
 // markArrived marks the fragments that have arrived, and returns the latest frame that is known to have
 // arrived.
-func (o *outgoing) markArrived(e *entry, base int) (high uint64) {
+func (o *outgoing) markArrived(e *entry, base int) (latest uint64) {
 	for i := o.base; i < o.next; i++ {
 		x := &o.fragments[i]
 		if x.arrived || !e.has(i-base) {
@@ -288,20 +289,20 @@ func (o *outgoing) markArrived(e *entry, base int) (high uint64) {
 		}
 		x.arrived = true
 		if x.first == x.latest { // if it was sent twice, nobody knows which one arrived
-			high = max(high, x.latest)
+			latest = max(latest, x.latest)
 		}
 	}
 	for o.base < o.next && o.fragments[o.base].arrived {
 		o.base++
 	}
-	return high
+	return latest
 }
 
 // markLost marks fragments as lost if the entry lacks them although a later frame has arrived.
-func (o *outgoing) markLost(base int, high uint64) {
+func (o *outgoing) markLost(base int, lostBefore uint64) {
 	for i := o.base; i < min(o.next, base+window); i++ {
 		x := &o.fragments[i]
-		x.lost = x.lost || !x.arrived && x.latest < high
+		x.lost = x.lost || !x.arrived && x.latest < lostBefore
 	}
 }
 

@@ -13,11 +13,11 @@ const (
 
 // turn is the state of a half-duplex path.
 type turn struct {
-	owner    turnOwner
-	after    time.Time // nobody: we don't begin before this time
-	deadline time.Time // theirs: if they haven't sent by then, the turn is over
-	used     int       // octets that we have sent in our turn
-	spoke    bool      // the other end has sent something in its turn
+	owner     turnOwner
+	notBefore time.Time // while nobody has the turn: when we may begin
+	deadline  time.Time // while it is theirs: when it ends if they send nothing
+	used      int       // octets that we have sent in our turn
+	spoke     bool      // the other end has sent something in its turn
 }
 
 // mayTalk reports whether we may send a frame.
@@ -30,7 +30,7 @@ func (m *Machine) mayTalk(now time.Time) bool {
 		m.giveUp(now)
 	}
 	if t.owner == nobody {
-		if now.Before(t.after) {
+		if now.Before(t.notBefore) {
 			return false
 		}
 		t.used = 0
@@ -41,12 +41,12 @@ func (m *Machine) mayTalk(now time.Time) bool {
 // giveUp ends the other end's turn, because it didn't answer or didn't pass the turn back.
 func (m *Machine) giveUp(now time.Time) {
 	t := &m.turn
-	t.owner, t.after = nobody, now
+	t.owner, t.notBefore = nobody, now
 	if !t.spoke {
 		m.misses++
-		t.after = now.Add(m.backoff())
-		m.helloAt = t.after
-		m.pollAll(t.after)
+		t.notBefore = now.Add(m.backoff())
+		m.helloAt = t.notBefore
+		m.pollAll(t.notBefore)
 	}
 }
 
@@ -57,11 +57,11 @@ func (m *Machine) fallSilent(now time.Time) {
 	}
 }
 
-// freePath frees the path. The caller may begin first.
+// freePath frees the path. The end with Config.Caller may begin first.
 func (m *Machine) freePath(now time.Time) {
-	m.turn.owner, m.turn.after = nobody, now.Add(m.cfg.RoundTrip)
+	m.turn.owner, m.turn.notBefore = nobody, now.Add(m.cfg.RoundTrip)
 	if !m.cfg.Caller {
-		m.turn.after = m.turn.after.Add(m.airTime(2 * FrameSize))
+		m.turn.notBefore = m.turn.notBefore.Add(m.airTime(2 * FrameSize))
 	}
 }
 
@@ -71,27 +71,27 @@ func (m *Machine) handOver(now time.Time, f *frame, size int) {
 		return
 	}
 	t := &m.turn
-	ends := now.Add(m.airTime(size))
+	sentAt := now.Add(m.airTime(size))
 	t.owner, t.used = ours, t.used+size
-	_, more := m.choose(ends)
+	_, more := m.choose(sentAt)
 	if more && t.used+FrameSize <= turnOctets {
 		return
 	}
-	f.over = true
+	f.endsTurn = true
 	if m.Idle() && !f.wantsAnswer {
-		m.freePath(ends)
+		m.freePath(sentAt)
 		return
 	}
-	t.owner, t.spoke, t.deadline = theirs, false, ends.Add(m.cfg.RoundTrip+m.airTime(2*FrameSize))
+	t.owner, t.spoke, t.deadline = theirs, false, sentAt.Add(m.cfg.RoundTrip+m.airTime(2*FrameSize))
 }
 
 // updateTurn updates the turn after a frame from the other end.
-func (m *Machine) updateTurn(now time.Time, over bool) {
+func (m *Machine) updateTurn(now time.Time, endsTurn bool) {
 	if !m.cfg.HalfDuplex {
 		return
 	}
 	t := &m.turn
-	if over {
+	if endsTurn {
 		t.owner, t.used = ours, 0
 		m.reportAll()
 		return

@@ -36,7 +36,7 @@ type outgoing struct {
 	level          fusion.Precedence
 	order          uint64
 	data           []byte
-	size           int // octets of a piece; 0: the frame is not split
+	pieceSize      int // octets of a piece; 0: the frame is not split
 	frameID        frameID
 	unsent         []int // pieces to send
 	retransmission bool  // pieces of it were requested: the frame was sent before
@@ -63,11 +63,14 @@ type Machine struct {
 	lastPacket []packed // contents of the latest packet from Next
 }
 
+// wholeFrame is the index of a frame that isn't split.
+const wholeFrame = -1
+
 // packed is a part of an outgoing frame that is in a packet.
 type packed struct {
 	frame   *outgoing
-	index   int // the piece; -1: the whole frame
-	nackFor *partial
+	index   int      // the piece, or wholeFrame
+	nackFor *partial // set instead of frame for a request for missing pieces
 }
 
 // New makes an end without frames.
@@ -92,8 +95,8 @@ func (m *Machine) Send(_ time.Time, id uint64, level fusion.Precedence, frame []
 	m.order++
 	o := &outgoing{id: id, level: level, order: m.order, data: frame}
 	if len(frame) > m.cfg.Packet {
-		o.size = m.cfg.Packet - pieceHeaderSize
-		n := (len(frame) + o.size - 1) / o.size
+		o.pieceSize = m.cfg.Packet - pieceHeaderSize
+		n := (len(frame) + o.pieceSize - 1) / o.pieceSize
 		o.frameID = frameID{sumOf(frame), uint8(n - 1)}
 		for i := range n {
 			o.unsent = append(o.unsent, i)
@@ -114,15 +117,15 @@ func (m *Machine) queue(o *outgoing) {
 	m.waiting = slices.Insert(m.waiting, at, o)
 }
 
-// Drop removes a frame that isn't needed any more. It returns false if the frame was sent, or if so few
-// pieces are left that the other end would request them as often.
+// Drop removes a frame that isn't needed any more. It returns false if the frame was sent, or is so nearly
+// sent that finishing takes no more packets than the other end's requests for the rest would.
 func (m *Machine) Drop(id uint64) bool {
 	i := slices.IndexFunc(m.waiting, func(o *outgoing) bool { return o.id == id && !o.retransmission })
 	if i < 0 {
 		return false
 	}
 	o := m.waiting[i]
-	if n := len(o.unsent); o.size > 0 && n <= maxNacks && n <= int(o.frameID.last) {
+	if n := len(o.unsent); o.pieceSize > 0 && n <= maxNacks && n <= int(o.frameID.last) {
 		return false
 	}
 	m.octets -= len(o.data)
@@ -139,29 +142,29 @@ func (m *Machine) Next(now time.Time) (packet []byte, level fusion.Precedence) {
 		return m.nextNack(now), fusion.Immediate
 	}
 	o := m.waiting[0]
-	if o.size > 0 {
+	if o.pieceSize > 0 {
 		i := o.unsent[0]
 		m.markSent(packed{frame: o, index: i})
-		return appendPiece(o.frameID, i, o.data[i*o.size:min((i+1)*o.size, len(o.data))]), o.level
+		return appendPiece(o.frameID, i, o.data[i*o.pieceSize:min((i+1)*o.pieceSize, len(o.data))]), o.level
 	}
-	m.markSent(packed{frame: o, index: -1})
+	m.markSent(packed{frame: o, index: wholeFrame})
 	return m.fillPacket(now, o), o.level
 }
 
 // fillPacket adds other frames that fit into the same packet, the most urgent first.
 func (m *Machine) fillPacket(now time.Time, first *outgoing) []byte {
-	packet, room := []byte(nil), m.cfg.Packet-1-lengthOf(first.data)
+	packet, room := []byte(nil), m.cfg.Packet-1-sizeWithPrefix(first.data)
 	add := func(frame []byte) {
 		if packet == nil {
 			packet = appendFrame([]byte{kindMany}, first.data)
 		}
 		packet = appendFrame(packet, frame)
-		room -= lengthOf(frame)
+		room -= sizeWithPrefix(frame)
 	}
 	for _, o := range slices.Clone(m.waiting) {
-		if o.size == 0 && lengthOf(o.data) <= room {
+		if o.pieceSize == 0 && sizeWithPrefix(o.data) <= room {
 			add(o.data)
-			m.markSent(packed{frame: o, index: -1})
+			m.markSent(packed{frame: o, index: wholeFrame})
 		}
 	}
 	if p := m.dueForNack(now); p != nil && room > pieceHeaderSize+maxPieces/8 {
@@ -173,7 +176,7 @@ func (m *Machine) fillPacket(now time.Time, first *outgoing) []byte {
 	return packet
 }
 
-func lengthOf(frame []byte) int {
+func sizeWithPrefix(frame []byte) int {
 	return len(binary.AppendUvarint(nil, uint64(len(frame)))) + len(frame)
 }
 

@@ -14,8 +14,18 @@ const (
 	kindNack  = 0xf2 // a request for missing pieces
 )
 
-// pieceHeaderSize is the size of a piece's header: kind, sum, index, and the last index.
-const pieceHeaderSize = 5
+// A piece's header has the kind, the sum (2 octets), the index, and the last index.
+const (
+	pieceIndexOffset = 3
+	pieceLastOffset  = 4
+	pieceHeaderSize  = 5
+)
+
+// A nack's header has the kind, the sum, and the last index.
+const (
+	nackLastOffset = 3
+	nackHeaderSize = 4
+)
 
 const maxPieces = 256
 
@@ -28,34 +38,36 @@ type frameID struct {
 
 func sumOf(b []byte) uint16 { return bits.CRC16(0xffff, b) }
 
-func (n frameID) header(kind byte) []byte { return binary.BigEndian.AppendUint16([]byte{kind}, n.sum) }
+func (id frameID) header(kind byte) []byte {
+	return binary.BigEndian.AppendUint16([]byte{kind}, id.sum)
+}
 
 // appendPiece returns the packet of a piece.
-func appendPiece(n frameID, index int, data []byte) []byte {
-	return slices.Concat(n.header(kindPiece), []byte{byte(index), n.last}, data)
+func appendPiece(id frameID, index int, data []byte) []byte {
+	return slices.Concat(id.header(kindPiece), []byte{byte(index), id.last}, data)
 }
 
 // appendNack returns the request for missing pieces, with a bit for each piece.
-func appendNack(n frameID, missing []int) []byte {
-	there := make([]byte, missing[len(missing)-1]/8+1)
+func appendNack(id frameID, missing []int) []byte {
+	bitmap := make([]byte, missing[len(missing)-1]/8+1)
 	for _, i := range missing {
-		there[i/8] |= 1 << (i % 8)
+		bitmap[i/8] |= 1 << (i % 8)
 	}
-	return slices.Concat(n.header(kindNack), []byte{n.last}, there)
+	return slices.Concat(id.header(kindNack), []byte{id.last}, bitmap)
 }
 
 // parseNack decodes what appendNack wrote.
-func parseNack(b []byte) (n frameID, missing []int, ok bool) {
-	if len(b) < 5 {
-		return n, nil, false
+func parseNack(b []byte) (id frameID, missing []int, ok bool) {
+	if len(b) < nackHeaderSize+1 {
+		return id, nil, false
 	}
-	n = frameID{binary.BigEndian.Uint16(b[1:]), b[3]}
-	for i := range min(8*(len(b)-4), int(n.last)+1) {
-		if b[4+i/8]&(1<<(i%8)) != 0 {
+	id = frameID{binary.BigEndian.Uint16(b[1:]), b[nackLastOffset]}
+	for i := range min(8*(len(b)-nackHeaderSize), int(id.last)+1) {
+		if b[nackHeaderSize+i/8]&(1<<(i%8)) != 0 {
 			missing = append(missing, i)
 		}
 	}
-	return n, missing, true
+	return id, missing, true
 }
 
 // unpack returns the frames that share a packet. It stops at a truncated one.

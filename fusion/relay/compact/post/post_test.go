@@ -15,7 +15,7 @@ import (
 
 var start = time.Date(2026, 8, 1, 5, 30, 0, 0, time.UTC)
 
-var card = post.Config{Packet: 78, Period: time.Minute, Delay: 10 * time.Second}
+var beidouCard = post.Config{Packet: 78, Period: time.Minute, Delay: 10 * time.Second}
 
 // frame returns random octets like those of a frame of package compact: the first one is below 0xf0.
 func frame(size int, seed uint64) []byte {
@@ -36,7 +36,7 @@ func send(t testing.TB, m *post.Machine, id uint64, level fusion.Precedence, dat
 }
 
 func TestAFrameThatFitsIsThePacket(t *testing.T) {
-	a, b := post.New(card), post.New(card)
+	a, b := post.New(beidouCard), post.New(beidouCard)
 	want := frame(78, 1)
 	send(t, a, 7, fusion.Flash, want)
 	p, level := a.Next(start)
@@ -47,12 +47,12 @@ func TestAFrameThatFitsIsThePacket(t *testing.T) {
 		t.Errorf("%x", got)
 	}
 	if _, ok := a.Due(start); ok {
-		t.Error("there is nothing more to say")
+		t.Error("Due reports more to send")
 	}
 }
 
 func TestSmallFramesShareAPacket(t *testing.T) {
-	a, b := post.New(card), post.New(card)
+	a, b := post.New(beidouCard), post.New(beidouCard)
 	for i := range 3 {
 		send(t, a, uint64(i), fusion.Routine-fusion.Precedence(i), frame(20, uint64(i)))
 	}
@@ -62,12 +62,12 @@ func TestSmallFramesShareAPacket(t *testing.T) {
 	}
 	a.Back()
 	if again, _ := a.Next(start); !bytes.Equal(again, p) || len(a.Done()) != 3 {
-		t.Errorf("what did not go out is not what goes next: %x", again)
+		t.Errorf("after Back, Next returns another packet: %x", again)
 	}
 }
 
 func TestFlashOvertakesWhatIsHalfSent(t *testing.T) {
-	a, b := post.New(card), post.New(card)
+	a, b := post.New(beidouCard), post.New(beidouCard)
 	long, flash := frame(2000, 1), frame(60, 2)
 	send(t, a, 1, fusion.Routine, long)
 	var got [][]byte
@@ -95,43 +95,43 @@ func TestFlashOvertakesWhatIsHalfSent(t *testing.T) {
 }
 
 func TestWhatNeedNotGoOnMakesRoom(t *testing.T) {
-	m := post.New(card)
+	m := post.New(beidouCard)
 	send(t, m, 1, fusion.Priority, frame(2000, 1))
 	send(t, m, 2, fusion.Priority, frame(70, 2))
 	send(t, m, 3, fusion.Priority, frame(150, 3))
 	m.Next(start) // a piece of the first
 	if !m.Drop(1) || !m.Drop(2) || m.Drop(1) {
-		t.Error("what waits is not dropped once")
+		t.Error("Drop should succeed exactly once for a waiting frame")
 	}
 	m.Back()
 	m.Next(start)
 	if m.Drop(3) {
-		t.Error("the other end asks for the rest of what has nearly gone")
+		t.Error("a frame that is nearly sent is dropped")
 	}
 	m.Next(start)
 	m.Next(start)
 	if done := m.Done(); len(done) != 1 || done[0] != 3 {
-		t.Errorf("%v went", done)
+		t.Errorf("Done = %v, want only frame 3", done)
 	}
 }
 
 func TestOnlyMissingPiecesAreSentAgain(t *testing.T) {
-	a, b := post.New(card), post.New(card)
+	a, b := post.New(beidouCard), post.New(beidouCard)
 	long := frame(2000, 1)
 	send(t, a, 1, fusion.Routine, long)
 	now, n := start, 0
 	for p, _ := a.Next(now); p != nil; p, _ = a.Next(now) {
-		if n++; n != 5 && n != 28 {
+		if n++; n != 5 && n != 28 { // the fifth piece and the last are lost
 			b.Receive(now, p)
 		}
 		now = now.Add(time.Minute)
 	}
 	at, ok := b.Due(now)
 	if !ok || at.Sub(now) > 5*time.Minute {
-		t.Fatalf("nobody asks for what is missing: %v, %v", at, ok)
+		t.Fatalf("no request for the missing pieces is due: %v, %v", at, ok)
 	}
-	ask, _ := b.Next(at)
-	a.Receive(at, ask)
+	nack, _ := b.Next(at)
+	a.Receive(at, nack)
 	var got [][]byte
 	for range 2 {
 		p, _ := a.Next(at)
@@ -146,8 +146,8 @@ func TestOnlyMissingPiecesAreSentAgain(t *testing.T) {
 // path works.
 func TestFramesComeWholeOrNotAtAll(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		ends := [2]*post.Machine{post.New(card), post.New(card)}
-		lose := rapid.IntRange(0, 40).Draw(t, "lose")
+		ends := [2]*post.Machine{post.New(beidouCard), post.New(beidouCard)}
+		lossPercent := rapid.IntRange(0, 40).Draw(t, "lose")
 		rnd := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1))
 		sent := map[string]bool{}
 		for i := range rapid.IntRange(1, 8).Draw(t, "frames") {
@@ -157,8 +157,8 @@ func TestFramesComeWholeOrNotAtAll(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		now, came := start, map[string]bool{}
-		var air [][2][]byte // packets on their way to either end
+		now, received := start, map[string]bool{}
+		var inFlight [][2][]byte // packets on their way to either end
 		for range 600 {
 			now = now.Add(time.Minute)
 			for i, m := range ends {
@@ -166,39 +166,40 @@ func TestFramesComeWholeOrNotAtAll(t *testing.T) {
 				var both [2][]byte
 				if p != nil && rnd.IntN(8) == 0 {
 					m.Back()
-				} else if p != nil && rnd.IntN(100) >= lose {
+				} else if p != nil && rnd.IntN(100) >= lossPercent {
 					both[1-i] = p
 				}
-				air = append(air, both)
+				inFlight = append(inFlight, both)
 			}
-			for len(air) >= 6 { // the others stay on their way, so packets overtake one another
-				rnd.Shuffle(len(air), func(i, j int) { air[i], air[j] = air[j], air[i] })
+			for len(inFlight) >= 6 { // the others stay on their way, so packets overtake one another
+				rnd.Shuffle(len(inFlight), func(i, j int) { inFlight[i], inFlight[j] = inFlight[j], inFlight[i] })
 				for i, m := range ends {
-					for _, f := range m.Receive(now, air[0][i]) {
+					for _, f := range m.Receive(now, inFlight[0][i]) {
 						if i == 0 || !sent[string(f)] {
 							t.Fatalf("%x came, which nobody sent", f)
 						}
-						came[string(f)] = true
+						received[string(f)] = true
 					}
 				}
-				air = air[1:]
+				inFlight = inFlight[1:]
 			}
 		}
-		if lose == 0 && len(came) != len(sent) {
-			t.Errorf("%d of %d came over a path that loses nothing", len(came), len(sent))
+		if lossPercent == 0 && len(received) != len(sent) {
+			t.Errorf("%d of %d came over a path that loses nothing", len(received), len(sent))
 		}
 	})
 }
 
 func FuzzReceive(f *testing.F) {
-	a := post.New(card)
+	a := post.New(beidouCard)
 	_ = a.Send(start, 1, fusion.Flash, frame(300, 1))
 	p, _ := a.Next(start)
 	f.Add(p)
-	f.Add([]byte{0xf0, 3, 1, 2, 3, 1, 9})
-	f.Add([]byte{0xf2, 1, 2, 3, 0xff})
+	const kindMany, kindNack = 0xf0, 0xf2
+	f.Add([]byte{kindMany, 3, 1, 2, 3, 1, 9})
+	f.Add([]byte{kindNack, 1, 2, 3, 0xff})
 	f.Fuzz(func(t *testing.T, packet []byte) {
-		m := post.New(card)
+		m := post.New(beidouCard)
 		_ = m.Send(start, 1, fusion.Flash, frame(300, 1))
 		for range 6 {
 			m.Next(start)

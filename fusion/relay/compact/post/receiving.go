@@ -31,23 +31,23 @@ func (m *Machine) Receive(now time.Time, packet []byte) [][]byte {
 }
 
 // pieceTimeout returns how long the next piece may take: other frames may go before it.
-func (m *Machine) pieceTimeout(asks int) time.Duration {
-	return (4*m.cfg.Period + m.cfg.Delay + time.Second) << asks
+func (m *Machine) pieceTimeout(nacks int) time.Duration {
+	return (4*m.cfg.Period + m.cfg.Delay + time.Second) << nacks
 }
 
 // reassemble processes a piece, and returns the frame if it is complete.
 func (m *Machine) reassemble(now time.Time, b []byte) [][]byte {
-	if len(b) <= pieceHeaderSize || b[3] > b[4] || b[4] == 0 {
+	if len(b) <= pieceHeaderSize || b[pieceIndexOffset] > b[pieceLastOffset] || b[pieceLastOffset] == 0 {
 		return nil
 	}
-	n, index := frameID{binary.BigEndian.Uint16(b[1:]), b[4]}, int(b[3])
-	at := slices.IndexFunc(m.partials, func(p *partial) bool { return p.frameID == n })
+	id, index := frameID{binary.BigEndian.Uint16(b[1:]), b[pieceLastOffset]}, int(b[pieceIndexOffset])
+	at := slices.IndexFunc(m.partials, func(p *partial) bool { return p.frameID == id })
 	if at < 0 {
 		if len(m.partials) >= maxPartials {
 			m.partials = m.partials[1:]
 		}
 		at = len(m.partials)
-		m.partials = append(m.partials, &partial{frameID: n, pieces: make([][]byte, int(n.last)+1)})
+		m.partials = append(m.partials, &partial{frameID: id, pieces: make([][]byte, int(id.last)+1)})
 	}
 	p := m.partials[at]
 	p.nackAt = now.Add(m.pieceTimeout(p.nacks))
@@ -60,7 +60,7 @@ func (m *Machine) reassemble(now time.Time, b []byte) [][]byte {
 	}
 	m.partials = slices.Delete(m.partials, at, at+1)
 	frame := slices.Concat(p.pieces...)
-	if sumOf(frame) != n.sum || frame[0] >= kindMany {
+	if sumOf(frame) != id.sum || frame[0] >= kindMany {
 		return nil // it mixes pieces of two frames; the sender will repeat it
 	}
 	return [][]byte{frame}
@@ -84,7 +84,7 @@ func (m *Machine) nextNack(now time.Time) []byte {
 	}
 	var missing []int
 	for i, x := range p.pieces {
-		if x == nil && i < 8*(m.cfg.Packet-pieceHeaderSize) {
+		if x == nil && i < 8*(m.cfg.Packet-pieceHeaderSize) { // the bitmap must fit into a packet
 			missing = append(missing, i)
 		}
 	}
@@ -99,8 +99,8 @@ func (m *Machine) nextNack(now time.Time) []byte {
 
 // handleNack queues requested pieces again. It ignores frames that are still being sent for the first time.
 func (m *Machine) handleNack(b []byte) {
-	n, missing, ok := parseNack(b)
-	at := slices.IndexFunc(m.kept, func(o *outgoing) bool { return o.frameID == n })
+	id, missing, ok := parseNack(b)
+	at := slices.IndexFunc(m.kept, func(o *outgoing) bool { return o.frameID == id })
 	if !ok || len(missing) == 0 || at < 0 {
 		return
 	}

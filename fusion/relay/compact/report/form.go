@@ -30,7 +30,7 @@ const (
 	Affected
 	Moved
 	Collapsed // houses
-	counts
+	numCounts
 )
 
 // Supply identifies a service that may fail.
@@ -42,7 +42,7 @@ const (
 	Power
 	Road
 	Water
-	supplies
+	numSupplies
 )
 
 // State is the state of a supply.
@@ -73,9 +73,9 @@ type Form struct {
 	Place    int    // six digits of GB/T 2260
 	Event    string // event code from the federation's own table: one to five digits and capital letters
 	Located  bool
-	Lat, Lon int32 // position in 1/10000 degree, if Located
-	Counts   [counts]int
-	Supplies [supplies]State
+	Lat, Lon int32 // in 1/10000 degree, if Located
+	Counts   [numCounts]int
+	Supplies [numSupplies]State
 	Remark   string // everything else, as one line of text
 }
 
@@ -125,8 +125,8 @@ const eventDigits = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 // The words in a form's text.
 var (
 	stageNames  = [...]string{"初报", "续报", "终报"}
-	countNames  = [counts]string{"死亡", "失联", "受伤", "重伤", "被困", "受灾", "转移", "倒塌"}
-	supplyNames = [supplies]string{"通信", "供电", "道路", "供水"}
+	countNames  = [numCounts]string{"死亡", "失联", "受伤", "重伤", "被困", "受灾", "转移", "倒塌"}
+	supplyNames = [numSupplies]string{"通信", "供电", "道路", "供水"}
 	stateNames  = [...]string{"", "正常", "部分中断", "中断"}
 )
 

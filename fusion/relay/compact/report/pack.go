@@ -31,8 +31,8 @@ func (f *Form) Append(dst []byte, coder Coder) ([]byte, error) {
 	if f.Remark == "" {
 		return dst, nil
 	}
-	words, err := coder.Encode(f.Remark)
-	return append(dst, words...), err
+	remark, err := coder.Encode(f.Remark)
+	return append(dst, remark...), err
 }
 
 // Read decodes what Append wrote. Data must contain nothing else.
@@ -40,12 +40,12 @@ func Read(data []byte, coder Coder) (f Form, err error) {
 	f = New(0, 0, "")
 	p := bits.Read(data)
 	f.fields(p)
-	words := p.Rest()
+	remark := p.Rest()
 	if p.Bad {
 		return f, fmt.Errorf("fields: %w", ErrForm)
 	}
-	if len(words) > 0 {
-		if f.Remark, err = coder.Decode(words); err != nil {
+	if len(remark) > 0 {
+		if f.Remark, err = coder.Decode(remark); err != nil {
 			return f, fmt.Errorf("remark: %w", err)
 		}
 		if f.Remark == "" {
@@ -78,12 +78,12 @@ func (f *Form) fields(p *bits.Packer) {
 	for i := range f.Counts {
 		count(p, &f.Counts[i])
 	}
-	said := f.Supplies != [supplies]State{}
-	if p.Flag(&said); said {
+	hasSupplies := f.Supplies != [numSupplies]State{}
+	if p.Flag(&hasSupplies); hasSupplies {
 		for i := range f.Supplies {
 			bits.Field(p, &f.Supplies[i], 2)
 		}
-		p.Bad = p.Bad || f.Supplies == [supplies]State{} // only the shortest encoding is valid
+		p.Bad = p.Bad || f.Supplies == [numSupplies]State{} // only the shortest encoding is valid
 	}
 }
 

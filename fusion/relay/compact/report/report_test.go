@@ -96,7 +96,7 @@ func TestWhatIsNoFormIsRefused(t *testing.T) {
 		f := village()
 		change(&f)
 		if _, err := f.Append(nil, c); err == nil {
-			t.Errorf("%s: written", name)
+			t.Errorf("invalid form (%s) is accepted", name)
 		}
 	}
 	for _, s := range []string{"", "道路中断", "【初报】", "【初报】地点330324", "【初报】地点330324 事件11B03 死亡02", "【初报】地点330324 事件11B03 失联7 死亡2", "【初报】地点330324 事件11B03 天气好", "【初报】地点330324 事件11B03 坐标28.4515N", "【初报】地点330324 事件11B03  死亡1", "【初报】地点330324 事件11B03 死亡1 死亡2"} {
@@ -120,6 +120,7 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		again, err := x.Append(nil, c)
+		// Without a remark, a form has exactly one encoding.
 		if err != nil || len(again) > len(data) && x.Remark == "" || x.Remark == "" && !bytes.Equal(again, data) {
 			t.Fatalf("%x, then %x, %v", data, again, err)
 		}

@@ -71,11 +71,11 @@ func Parse(text string) (f Form, ok bool) {
 	words, remark, _ := strings.Cut(rest, " "+remarkName+" ")
 	f.Remark = remark
 	fields := strings.Split(words, " ")
-	if len(fields) < 2 || !f.parseHead(head) || !f.parseWhere(fields[0], fields[1]) {
+	if len(fields) < 2 || !f.parseHead(head) || !f.parsePlaceAndEvent(fields[0], fields[1]) {
 		return f, false
 	}
 	for fields = fields[2:]; len(fields) > 0; fields = fields[1:] {
-		if at, is := strings.CutPrefix(fields[0], "坐标"); is && len(fields) > 1 {
+		if at, found := strings.CutPrefix(fields[0], "坐标"); found && len(fields) > 1 {
 			lat, okLat := parseDegrees(at, "N", "S")
 			lon, okLon := parseDegrees(fields[1], "E", "W")
 			f.Lat, f.Lon, f.Located = lat, lon, okLat && okLon
@@ -101,17 +101,17 @@ func (f *Form) parseHead(head string) bool {
 	return true
 }
 
-func (f *Form) parseWhere(place, event string) bool {
-	digits, is := strings.CutPrefix(place, "地点")
-	code, too := strings.CutPrefix(event, "事件")
+func (f *Form) parsePlaceAndEvent(place, event string) bool {
+	digits, hasPlace := strings.CutPrefix(place, "地点")
+	code, hasEvent := strings.CutPrefix(event, "事件")
 	f.Place, _ = strconv.Atoi(digits)
 	f.Event = code
-	return is && too
+	return hasPlace && hasEvent
 }
 
 func (f *Form) parseCount(word string) bool {
 	for i, name := range countNames {
-		if digits, is := strings.CutPrefix(word, name); is {
+		if digits, found := strings.CutPrefix(word, name); found {
 			n, err := strconv.Atoi(digits)
 			f.Counts[i] = n
 			return err == nil
@@ -122,7 +122,7 @@ func (f *Form) parseCount(word string) bool {
 
 func (f *Form) parseSupply(word string) bool {
 	for i, name := range supplyNames {
-		if state, is := strings.CutPrefix(word, name); is {
+		if state, found := strings.CutPrefix(word, name); found {
 			at := slices.Index(stateNames[:], state)
 			f.Supplies[i] = State(max(at, 0))
 			return at > 0
@@ -133,13 +133,13 @@ func (f *Form) parseSupply(word string) bool {
 
 func parseDegrees(word, plus, minus string) (int32, bool) {
 	sign := int32(1)
-	digits, is := strings.CutSuffix(word, plus)
-	if !is {
-		digits, is = strings.CutSuffix(word, minus)
+	digits, found := strings.CutSuffix(word, plus)
+	if !found {
+		digits, found = strings.CutSuffix(word, minus)
 		sign = -1
 	}
-	whole, part, dot := strings.Cut(digits, ".")
+	whole, fraction, hasDot := strings.Cut(digits, ".")
 	a, err := strconv.ParseUint(whole, 10, 8)
-	b, err2 := strconv.ParseUint(part, 10, 16)
-	return sign * (int32(a)*10000 + int32(b)), is && dot && len(part) == 4 && err == nil && err2 == nil
+	b, err2 := strconv.ParseUint(fraction, 10, 16)
+	return sign * (int32(a)*10000 + int32(b)), found && hasDot && len(fraction) == 4 && err == nil && err2 == nil
 }

@@ -8,9 +8,9 @@ type encoder struct {
 	out       []byte
 }
 
-// newEncoder makes an encoder whose output begins with three given bits.
-func newEncoder(first uint32) *encoder {
-	return &encoder{low: first << 29, high: first<<29 | (1<<29 - 1)}
+// newEncoder makes an encoder whose output begins with the method's three bits.
+func newEncoder(method uint32) *encoder {
+	return &encoder{low: method << 29, high: method<<29 | (1<<29 - 1)}
 }
 
 // split divides the range for a bit whose probability of being 1 is p/4096.
@@ -43,7 +43,7 @@ func (e *encoder) finish() []byte {
 		}
 	}
 	end := len(e.out)
-	for end > 1 && e.out[end-1] == 0 && len(e.out)-end < slack {
+	for end > 1 && e.out[end-1] == 0 && len(e.out)-end < maxOmittedZeros {
 		end--
 	}
 	return slices.Clip(e.out[:end])
@@ -53,12 +53,12 @@ func (e *encoder) finish() []byte {
 type decoder struct {
 	low, high, code uint32
 	data            []byte
-	at              int
+	pos             int
 }
 
 func newDecoder(data []byte) *decoder {
-	first := uint32(data[0] >> 5)
-	d := &decoder{low: first << 29, high: first<<29 | (1<<29 - 1), data: data}
+	method := uint32(data[0] >> methodShift)
+	d := &decoder{low: method << 29, high: method<<29 | (1<<29 - 1), data: data}
 	for range 4 {
 		d.shift()
 	}
@@ -67,10 +67,10 @@ func newDecoder(data []byte) *decoder {
 
 func (d *decoder) shift() {
 	d.code <<= 8
-	if d.at < len(d.data) {
-		d.code |= uint32(d.data[d.at])
+	if d.pos < len(d.data) {
+		d.code |= uint32(d.data[d.pos])
 	}
-	d.at++
+	d.pos++
 }
 
 func (d *decoder) decode(p int32) (bit int32) {
@@ -86,12 +86,12 @@ func (d *decoder) decode(p int32) (bit int32) {
 	return bit
 }
 
-// beyond reports whether decoding went past the data: a complete text would have ended before.
-func (d *decoder) beyond() bool { return d.at > len(d.data)+4+slack }
+// pastEnd reports whether decoding went past the data: a complete text would have ended before.
+func (d *decoder) pastEnd() bool { return d.pos > len(d.data)+4+maxOmittedZeros }
 
-// slack is how many zeros an encoder may omit at the end. The limit keeps the decoder from running on after a
-// truncated text.
-const slack = 4
+// maxOmittedZeros is how many zeros an encoder may omit at the end. The limit keeps the decoder from running
+// on after a truncated text.
+const maxOmittedZeros = 4
 
 // atEnd reports whether all of the data was used.
-func (d *decoder) atEnd() bool { return d.at >= len(d.data) }
+func (d *decoder) atEnd() bool { return d.pos >= len(d.data) }

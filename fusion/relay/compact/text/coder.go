@@ -32,8 +32,9 @@ const (
 )
 
 const (
-	endOfText = 0x80 // no character begins with this octet
-	longText  = 256  // from this size in GB 18030 on, deflate may be better than the model
+	methodShift = 5
+	endOfText   = 0x80 // no character begins with this octet
+	longText    = 256  // from this size in GB 18030 on, deflate may be better than the model
 )
 
 // Reasons for refusing a text.
@@ -76,8 +77,8 @@ func (c *Coder) Encode(text string) ([]byte, error) {
 		return nil, ErrNotText
 	}
 	gb := c.charset.append(make([]byte, 0, len(text)+1), text)
-	best := append([]byte{plain << 5}, gb...)
-	if x, ok := c.mix(gb, len(best)); ok {
+	best := append([]byte{plain << methodShift}, gb...)
+	if x, ok := c.encodeWithModel(gb, len(best)); ok {
 		best = x
 	}
 	if len(gb) < longText {
@@ -100,17 +101,17 @@ func (c *Coder) Decode(data []byte) (string, error) {
 	}
 	var gb []byte
 	var err error
-	switch data[0] >> 5 {
+	switch data[0] >> methodShift {
 	case plain:
-		if gb = data[1:]; data[0] != plain<<5 {
+		if gb = data[1:]; data[0] != plain<<methodShift {
 			err = fmt.Errorf("bits that are not used: %w", ErrMalformed)
 		}
 	case mixing1:
-		gb, err = c.unmix(data)
+		gb, err = c.decodeWithModel(data)
 	case deflate:
 		gb, err = c.inflate(data)
 	default:
-		err = fmt.Errorf("coder %d: %w", data[0]>>5, ErrVersion)
+		err = fmt.Errorf("coder %d: %w", data[0]>>methodShift, ErrVersion)
 	}
 	if err != nil {
 		return "", err
@@ -122,8 +123,8 @@ func (c *Coder) Decode(data []byte) (string, error) {
 	return text, nil
 }
 
-// mix encodes with the model. Ok is false if the result isn't shorter than limit.
-func (c *Coder) mix(gb []byte, limit int) (out []byte, ok bool) {
+// encodeWithModel encodes with the model. Ok is false if the result isn't shorter than limit.
+func (c *Coder) encodeWithModel(gb []byte, limit int) (out []byte, ok bool) {
 	defer c.model.restore(&c.primed)
 	e := newEncoder(mixing1)
 	c.model.begin()
@@ -141,21 +142,21 @@ func (c *Coder) mix(gb []byte, limit int) (out []byte, ok bool) {
 	return out, len(out) < limit
 }
 
-func (c *Coder) unmix(data []byte) (gb []byte, err error) {
+func (c *Coder) decodeWithModel(data []byte) (gb []byte, err error) {
 	defer c.model.restore(&c.primed)
 	d := newDecoder(data)
 	c.model.begin()
 	for len(gb) <= MaxText {
-		o, first := byte(0), c.model.part == 1
+		o, atCharStart := byte(0), c.model.partialChar == 1
 		for range 8 {
 			bit := d.decode(c.model.predict())
 			c.model.update(bit)
 			o = o<<1 | byte(bit)
 		}
-		if d.beyond() {
+		if d.pastEnd() {
 			return nil, fmt.Errorf("cut short: %w", ErrMalformed)
 		}
-		if o == endOfText && first {
+		if o == endOfText && atCharStart {
 			if !d.atEnd() {
 				return nil, fmt.Errorf("octets behind the end: %w", ErrMalformed)
 			}
@@ -168,7 +169,7 @@ func (c *Coder) unmix(data []byte) (gb []byte, err error) {
 
 func (c *Coder) deflate(gb []byte) ([]byte, error) {
 	var out bytes.Buffer
-	out.WriteByte(deflate << 5)
+	out.WriteByte(deflate << methodShift)
 	w, err := flate.NewWriterDict(&out, flate.BestCompression, c.dictionary)
 	if err == nil {
 		_, err = w.Write(gb)
@@ -178,7 +179,7 @@ func (c *Coder) deflate(gb []byte) ([]byte, error) {
 }
 
 func (c *Coder) inflate(data []byte) ([]byte, error) {
-	if data[0] != deflate<<5 {
+	if data[0] != deflate<<methodShift {
 		return nil, fmt.Errorf("bits that are not used: %w", ErrMalformed)
 	}
 	in := bytes.NewReader(data[1:])

@@ -16,8 +16,8 @@ var twoOctets string
 const (
 	leads  = 126
 	trails = 190
-	// plane is the number of the four-octet code of U+10000.
-	plane = 189000
+	// supplementaryBase is the number of the four-octet code of U+10000.
+	supplementaryBase = 189000
 )
 
 // charset converts between UTF-8 and GB 18030, one to one.
@@ -38,13 +38,13 @@ func newCharset() *charset {
 		}
 		c.code[int(twoOctets[2*i])<<8|int(twoOctets[2*i+1])] = uint16(0x81+i/trails)<<8 | uint16(trail)
 	}
-	number, inside := 0, false
+	number, inRun := 0, false
 	for r := 0x80; r < 1<<16; r++ {
-		four := c.code[r] == 0 && (r < 0xd800 || r > 0xdfff)
-		if four && !inside {
+		needsFour := c.code[r] == 0 && (r < 0xd800 || r > 0xdfff) // surrogates have no code
+		if needsFour && !inRun {
 			c.runs = append(c.runs, run{r, number})
 		}
-		if inside = four; four {
+		if inRun = needsFour; needsFour {
 			number++
 		}
 	}
@@ -58,7 +58,7 @@ func (c *charset) append(dst []byte, text string) []byte {
 		case r < 0x80:
 			dst = append(dst, byte(r))
 		case r >= 1<<16:
-			dst = appendFour(dst, plane+int(r)-(1<<16))
+			dst = appendFourOctets(dst, supplementaryBase+int(r)-(1<<16))
 		case c.code[r] != 0:
 			dst = append(dst, byte(c.code[r]>>8), byte(c.code[r]))
 		default:
@@ -66,18 +66,19 @@ func (c *charset) append(dst []byte, text string) []byte {
 			if !exact {
 				i--
 			}
-			dst = appendFour(dst, c.runs[i].number+int(r)-c.runs[i].char)
+			dst = appendFourOctets(dst, c.runs[i].number+int(r)-c.runs[i].char)
 		}
 	}
 	return dst
 }
 
-func appendFour(dst []byte, n int) []byte {
+// appendFourOctets appends the four-octet code number n. Its octets range over 81–FE, 30–39, 81–FE and 30–39.
+func appendFourOctets(dst []byte, n int) []byte {
 	return append(dst, byte(0x81+n/12600), byte(0x30+n/1260%10), byte(0x81+n/10%126), byte(0x30+n%10))
 }
 
-// length returns how many octets the first character of gb has, or 0 if it is invalid.
-func length(gb []byte) int {
+// charLength returns how many octets the first character of gb has, or 0 if it is invalid.
+func charLength(gb []byte) int {
 	switch {
 	case len(gb) == 0 || gb[0] == 0x80 || gb[0] == 0xff:
 		return 0
@@ -97,7 +98,7 @@ func isDigit(b byte) bool { return b >= '0' && b <= '9' }
 func (c *charset) decode(gb []byte) (text string, ok bool) {
 	out := make([]byte, 0, 3*len(gb)/2)
 	for len(gb) > 0 {
-		n := length(gb)
+		n := charLength(gb)
 		r := c.char(gb, n)
 		if r < 0 {
 			return "", false
@@ -107,6 +108,7 @@ func (c *charset) decode(gb []byte) (text string, ok bool) {
 	return string(out), true
 }
 
+// char decodes the first character of gb, which has n octets. It returns -1 for an invalid one.
 func (c *charset) char(gb []byte, n int) rune {
 	switch n {
 	case 1:
@@ -119,15 +121,15 @@ func (c *charset) char(gb []byte, n int) rune {
 		i := 2 * (int(gb[0]-0x81)*trails + trail)
 		return rune(twoOctets[i])<<8 | rune(twoOctets[i+1])
 	case 4:
-		return c.four(((int(gb[0]-0x81)*10+int(gb[1]-'0'))*126+int(gb[2]-0x81))*10 + int(gb[3]-'0'))
+		return c.fourOctetChar(((int(gb[0]-0x81)*10+int(gb[1]-'0'))*126+int(gb[2]-0x81))*10 + int(gb[3]-'0'))
 	}
 	return -1
 }
 
-// four returns the character of a four-octet code, or -1 if it isn't assigned.
-func (c *charset) four(number int) rune {
-	if number >= plane {
-		if r := rune(number - plane + (1 << 16)); r <= utf8.MaxRune {
+// fourOctetChar returns the character of a four-octet code, or -1 if it isn't assigned.
+func (c *charset) fourOctetChar(number int) rune {
+	if number >= supplementaryBase {
+		if r := rune(number - supplementaryBase + (1 << 16)); r <= utf8.MaxRune {
 			return r
 		}
 		return -1

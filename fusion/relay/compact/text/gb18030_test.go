@@ -13,7 +13,7 @@ func TestEveryCharacterHasItsCode(t *testing.T) {
 	codes := map[string]rune{}
 	differ := 0
 	for r := rune(0); r <= utf8.MaxRune; r++ {
-		if r >= 0xd800 && r <= 0xdfff {
+		if r >= 0xd800 && r <= 0xdfff { // surrogates
 			continue
 		}
 		gb := c.append(nil, string(r))
@@ -26,7 +26,8 @@ func TestEveryCharacterHasItsCode(t *testing.T) {
 			}
 			codes[string(gb)] = r
 		}
-		// Package x/text maps private characters differently.
+		// Compare only a sample above U+FFFF, and no private characters: package x/text maps those
+		// differently.
 		if r >= 1<<16 && r&0xfff != 0 || r >= 0xe000 && r < 0xf900 {
 			continue
 		}

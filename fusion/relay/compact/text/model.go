@@ -1,8 +1,8 @@
 package text
 
-// model is version 1 of the model; any change in this file or in its training text needs a new version. It
-// predicts a text in GB 18030 bit by bit from what followed the same characters before, and computes with
-// integers only.
+// model is version 1 of the model; any change to its computation or its training text needs a new version. It
+// predicts a text in GB 18030 bit by bit from what followed the same characters before (context mixing), and
+// computes with integers only.
 type model struct {
 	squash  [4096]int16 // converts a stretched probability + 2048 to a probability of 12 bits
 	stretch [4096]int16 // the inverse of squash
@@ -10,19 +10,19 @@ type model struct {
 	used    int
 
 	learnt
-	undone []undo // table entries to restore after a text
+	undoLog []undo // table entries to restore after a text
 
 	// The position in the text.
-	chars [6]uint32 // the last characters, the latest first
-	part  uint32    // octets so far of the current character, after a leading 1; 1: none
-	bits  uint32    // bits so far of the current octet, after a leading 1
-	hash  [contexts]uint32
+	chars       [6]uint32 // the last characters, the latest first
+	partialChar uint32    // octets so far of the current character, after a leading 1; 1: none
+	bits        uint32    // bits so far of the current octet, after a leading 1
+	hash        [contexts]uint32
 
 	// The current prediction.
-	at  [contexts]int32 // slots of the contexts; -1: none
-	in  [inputs]int32
-	set [mixers]int
-	out [mixers]int32
+	slots     [contexts]int32 // slots of the contexts; -1: none
+	in        [inputs]int32
+	weightSet [mixers]int
+	out       [mixers]int32
 }
 
 // learnt is what a text changes besides the table.
@@ -41,16 +41,16 @@ const (
 	countMax  = 15
 	states    = (countMax + 1) * (countMax + 1)
 
-	firstWeight = 1 << 13 // 1 << 16 is 1.0
-	mixerRate   = 4
-	mapRate     = 7
-	doubt       = 3 // an opposite count above this is halved after each bit
+	firstWeight    = 1 << 13 // 1 << 16 is 1.0
+	mixerRate      = 4
+	mapRate        = 7
+	decayThreshold = 3 // an opposite count above this is halved after each bit
 )
 
 // slot counts how often a 0 and a 1 followed a context. Old counts fade.
 type slot struct {
 	key   uint32
-	state uint16 // 0: the slot is free
+	state uint16 // the counts of 0s and 1s, in the upper and lower four bits; 0: the slot is free
 }
 
 type undo struct {
@@ -62,7 +62,7 @@ type undo struct {
 // table, as if it hadn't seen the text.
 func newModel(lines [][]byte) *model {
 	m := &model{table: make([]slot, 1<<tableBits)}
-	m.tables()
+	m.buildTables()
 	for i := range m.maps {
 		for s := range states {
 			n0, n1 := s>>4, s&15
@@ -81,7 +81,7 @@ func newModel(lines [][]byte) *model {
 		m.used = 0
 		for _, l := range lines {
 			m.learn(l)
-			m.undone = m.undone[:0]
+			m.undoLog = m.undoLog[:0]
 		}
 	}
 	return m
@@ -105,18 +105,18 @@ func (m *model) octet(o byte) {
 
 // restore resets the model to its state after the training.
 func (m *model) restore(l *learnt) {
-	for i := len(m.undone) - 1; i >= 0; i-- {
-		u := m.undone[i]
+	for i := len(m.undoLog) - 1; i >= 0; i-- {
+		u := m.undoLog[i]
 		m.table[u.at] = u.old
 		if u.old.state == 0 {
 			m.used--
 		}
 	}
-	m.undone, m.learnt = m.undone[:0], *l
+	m.undoLog, m.learnt = m.undoLog[:0], *l
 }
 
-// tables computes squash by interpolation, and its inverse.
-func (m *model) tables() {
+// buildTables computes squash by interpolation, and its inverse.
+func (m *model) buildTables() {
 	t := [33]int32{1, 2, 3, 6, 10, 16, 27, 45, 73, 120, 194, 310, 488, 747, 1101, 1546, 2047, 2549, 2994, 3348, 3607, 3785, 3901, 3975, 4022, 4050, 4068, 4079, 4085, 4089, 4092, 4093, 4094}
 	for i := range m.squash {
 		d := int32(i) - 2048
@@ -136,7 +136,7 @@ func (m *model) tables() {
 
 // begin prepares the model for a new text.
 func (m *model) begin() {
-	m.chars, m.part, m.bits = [6]uint32{}, 1, 1
+	m.chars, m.partialChar, m.bits = [6]uint32{}, 1, 1
 	m.rehash()
 }
 
@@ -157,15 +157,15 @@ func class(c uint32) uint32 {
 	return 6
 }
 
-// norm maps all digits to one.
-func norm(c uint32) uint32 {
+// foldDigits maps all digits to one.
+func foldDigits(c uint32) uint32 {
 	if c >= '0' && c <= '9' {
 		return '0'
 	}
 	return c
 }
 
-func mix(h, v uint32) uint32 {
+func hashMix(h, v uint32) uint32 {
 	h = (h ^ v) * 0x9e3779b1
 	return h ^ h>>15
 }
@@ -179,32 +179,32 @@ func (m *model) rehash() {
 	}
 	n := [6]uint32{}
 	for i := range n {
-		n[i] = norm(c[i])
+		n[i] = foldDigits(c[i])
 	}
 	for i, h := range [contexts][]uint32{
-		{m.part},
-		{m.part, c[0]},
-		{m.part, c[0], c[1]},
-		{m.part, c[0], c[1], c[2]},
-		{m.part, c[0], c[1], c[2], c[3]},
-		{m.part, c[0], c[1], c[2], c[3], c[4], c[5]},
-		{m.part, c[1], c[2]},
-		{m.part, c[1]},
-		{m.part, kinds},
-		{m.part, n[0], n[1], n[2]},
-		{m.part, n[0], n[1], n[2], n[3], n[4], n[5]},
-		{uint32(octets(m.part)), class(c[0])},
+		{m.partialChar},
+		{m.partialChar, c[0]},
+		{m.partialChar, c[0], c[1]},
+		{m.partialChar, c[0], c[1], c[2]},
+		{m.partialChar, c[0], c[1], c[2], c[3]},
+		{m.partialChar, c[0], c[1], c[2], c[3], c[4], c[5]},
+		{m.partialChar, c[1], c[2]},
+		{m.partialChar, c[1]},
+		{m.partialChar, kinds},
+		{m.partialChar, n[0], n[1], n[2]},
+		{m.partialChar, n[0], n[1], n[2], n[3], n[4], n[5]},
+		{uint32(octets(m.partialChar)), class(c[0])},
 	} {
 		x := uint32(i) + 1
 		for _, v := range h {
-			x = mix(x, v)
+			x = hashMix(x, v)
 		}
 		m.hash[i] = x
 	}
 }
 
 // find returns the slot of a context, or the free slot for it.
-func (m *model) find(key uint32) (at int32, there bool) {
+func (m *model) find(key uint32) (at int32, found bool) {
 	i := key >> (32 - tableBits)
 	for m.table[i].state != 0 {
 		if m.table[i].key == key {
@@ -220,13 +220,13 @@ func (m *model) predict() int32 {
 	known := 0
 	for i := range contexts {
 		m.in[2*i], m.in[2*i+1] = 0, 0
-		at, there := m.find(mix(m.hash[i], m.bits))
-		if !there {
-			m.at[i] = -1
+		at, found := m.find(hashMix(m.hash[i], m.bits))
+		if !found {
+			m.slots[i] = -1
 			continue
 		}
-		m.at[i] = at
-		if i >= 1 && i <= 5 {
+		m.slots[i] = at
+		if i >= 1 && i <= 5 { // the contexts of the last 1 to 6 characters: see rehash
 			known++
 		}
 		s := m.table[at].state
@@ -235,24 +235,24 @@ func (m *model) predict() int32 {
 			m.in[2*i+1] = m.in[2*i]
 		}
 	}
-	m.in[2*contexts] = 256
-	return m.mixed(known)
+	m.in[2*contexts] = 256 // the bias
+	return m.mixPredictions(known)
 }
 
-// mixed combines the predictions of the contexts. Known is how many contexts of 1 to 6 characters have
-// occurred before.
-func (m *model) mixed(known int) int32 {
+// mixPredictions combines the predictions of the contexts. known is how many contexts of 1 to 6 characters
+// have occurred before.
+func (m *model) mixPredictions(known int) int32 {
 	trail, begun := 0, 0
-	if m.part > 1 {
+	if m.partialChar > 1 {
 		trail = 1
 	}
 	if m.bits > 1 {
 		begun = 1
 	}
-	m.set = [mixers]int{known*2 + trail, int(class(m.chars[0]))*4 + trail*2 + begun}
+	m.weightSet = [mixers]int{known*2 + trail, int(class(m.chars[0]))*4 + trail*2 + begun}
 	sum := int32(0)
 	for k := range m.weights {
-		w := m.weights[k][m.set[k]*inputs:][:inputs]
+		w := m.weights[k][m.weightSet[k]*inputs:][:inputs]
 		dot := int64(0)
 		for i, x := range m.in {
 			dot += int64(x) * int64(w[i])
@@ -267,7 +267,7 @@ func (m *model) mixed(known int) int32 {
 func (m *model) update(bit int32) {
 	for k := range m.weights {
 		err := (bit<<12 - int32(m.squash[m.out[k]+2048])) * mixerRate
-		w := m.weights[k][m.set[k]*inputs:][:inputs]
+		w := m.weights[k][m.weightSet[k]*inputs:][:inputs]
 		for i, x := range m.in {
 			w[i] = max(-1<<20, min(1<<20, w[i]+(x*err+1<<13)>>14))
 		}
@@ -280,18 +280,18 @@ func (m *model) update(bit int32) {
 
 // count records the bit in a context.
 func (m *model) count(i int, bit int32) {
-	key, at := mix(m.hash[i], m.bits), m.at[i]
+	key, at := hashMix(m.hash[i], m.bits), m.slots[i]
 	if at >= 0 {
 		p := &m.maps[i][m.table[at].state]
 		*p = uint16(int32(*p) + (bit*65535-int32(*p))>>mapRate)
 	} else {
-		var there bool
-		if at, there = m.find(key); !there && m.used >= tableFull {
+		var found bool
+		if at, found = m.find(key); !found && m.used >= tableFull {
 			return
 		}
 	}
 	old := m.table[at]
-	m.undone = append(m.undone, undo{at, old})
+	m.undoLog = append(m.undoLog, undo{at, old})
 	if old.state == 0 {
 		m.used++
 	}
@@ -299,8 +299,8 @@ func (m *model) count(i int, bit int32) {
 	if bit == 0 {
 		this, other = other, this
 	}
-	if this = min(this+1, countMax); other > doubt {
-		other = (other + doubt) / 2
+	if this = min(this+1, countMax); other > decayThreshold {
+		other = (other + decayThreshold) / 2
 	}
 	if bit == 0 {
 		this, other = other, this
@@ -315,37 +315,37 @@ func (m *model) advance(bit int32) {
 	}
 	octet := m.bits & 0xff
 	m.bits = 1
-	m.part = m.part<<8 | octet
-	if whole(m.part) {
+	m.partialChar = m.partialChar<<8 | octet
+	if isWholeChar(m.partialChar) {
 		copy(m.chars[1:], m.chars[:])
-		m.chars[0] = m.part &^ (1 << (8 * octets(m.part)))
-		m.part = 1
+		m.chars[0] = m.partialChar &^ (1 << (8 * octets(m.partialChar)))
+		m.partialChar = 1
 	}
 	m.rehash()
 }
 
 // octets returns how many octets the current character has so far.
-func octets(part uint32) int {
+func octets(partialChar uint32) int {
 	switch {
-	case part>>8 == 1:
+	case partialChar>>8 == 1:
 		return 1
-	case part>>16 == 1:
+	case partialChar>>16 == 1:
 		return 2
-	case part>>24 == 1:
+	case partialChar>>24 == 1:
 		return 3
 	}
 	return 4
 }
 
-// whole reports whether the octets are a complete character.
-func whole(part uint32) bool {
-	n := octets(part)
-	first := part >> (8 * (n - 1)) & 0xff
+// isWholeChar reports whether the octets are a complete character.
+func isWholeChar(partialChar uint32) bool {
+	n := octets(partialChar)
+	first := partialChar >> (8 * (n - 1)) & 0xff
 	switch n {
 	case 1:
 		return first <= 0x80 || first == 0xff
 	case 2:
-		second := part & 0xff
+		second := partialChar & 0xff
 		return second < '0' || second > '9'
 	}
 	return n == 4

@@ -58,7 +58,7 @@ func TestAnyTextIsReadAsItWasWritten(t *testing.T) {
 		}
 		again, err := c.Encode(text)
 		if err != nil || !bytes.Equal(again, out) {
-			t.Fatalf("another time %x, not %x", again, out)
+			t.Fatalf("a second Encode gives %x, not %x", again, out)
 		}
 	})
 }
@@ -76,7 +76,7 @@ func TestATextLeavesNothingBehind(t *testing.T) {
 		_, _ = c.Decode(raw)
 	}
 	if c.model.sum() != before {
-		t.Error("the model is not as it was")
+		t.Error("encoding or decoding has changed the model")
 	}
 }
 
@@ -135,7 +135,7 @@ func TestDeflateIsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("%d octets by coder %d", len(out), out[0]>>5)
+	t.Logf("%d octets by coder %d", len(out), out[0]>>methodShift)
 	raw, err := c.deflate(c.charset.append(nil, text))
 	if err != nil {
 		t.Fatal(err)
@@ -144,7 +144,7 @@ func TestDeflateIsRead(t *testing.T) {
 		t.Errorf("%d octets, %v", len(back), err)
 	}
 	if _, err := c.Decode(raw[:len(raw)-1]); err == nil {
-		t.Error("cut short, and read")
+		t.Error("a truncated text is accepted")
 	}
 }
 
@@ -167,7 +167,7 @@ func TestWhatIsNoTextIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, err := c.Decode(append(out, 1, 2, 3, 4, 5, 6)); err == nil {
-		t.Errorf("with octets behind it: %q", got)
+		t.Errorf("a text with trailing octets is accepted: %q", got)
 	}
 	if _, err := c.Decode(make([]byte, MaxEncoded+1)); !errors.Is(err, ErrTooLarge) {
 		t.Error(err)
