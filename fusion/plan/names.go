@@ -77,8 +77,9 @@ func Title(s state.RunStep) string {
 // Group returns the group that the run has opened under a title, or 0.
 func (n *Names) Group(title string) fusion.Number { return n.opened[normalise(title)] }
 
-// Find returns the groups, positions and units that a step names, each once, and the names that match nothing. A
-// name is tried as a group of the run, a role of the plan, a number, a name at the site, and a duty.
+// Find returns the groups, positions and units that a step names, each once, and the names that match
+// nothing. A name is tried as a group of the run, a role of the plan, a number, a name at the site, and a
+// duty.
 func (n *Names) Find(s state.Step) (found []fusion.Number, missing []string) {
 	for _, name := range s.To {
 		list := []string{name}
@@ -100,7 +101,8 @@ func (n *Names) Find(s state.Step) (found []fusion.Number, missing []string) {
 // Expand replaces the roles in a list by their entries.
 func Expand(roles []state.PlanRole, names []string) (out []string) {
 	for _, name := range names {
-		i := slices.IndexFunc(roles, func(r state.PlanRole) bool { return normalise(r.Name) == normalise(name) && len(r.To) > 0 })
+		i := slices.IndexFunc(roles,
+			func(r state.PlanRole) bool { return normalise(r.Name) == normalise(name) && len(r.To) > 0 })
 		if i < 0 {
 			out = append(out, name)
 		} else {
@@ -182,8 +184,8 @@ func distinct(list []fusion.Number) []fusion.Number {
 	})
 }
 
-// Unknown lists, for each step of a plan, the names that would match nothing if the plan started now. It skips
-// camera steps.
+// Unknown lists, for each step of a plan, the names that would match nothing if the plan started now. It
+// skips camera steps.
 func (n *Names) Unknown(steps []state.Step) [][]string {
 	out := make([][]string, len(steps))
 	for i, s := range steps {
@@ -199,7 +201,8 @@ func (n *Names) Unknown(steps []state.Step) [][]string {
 // opensBefore reports whether a step opens a group of this name before step i runs.
 func opensBefore(steps []state.Step, i int, name string) bool {
 	for j, s := range steps {
-		// A higher number is a lower level, whose steps the higher levels include. Steps at the end follow all others.
+		// A higher number is a lower level, whose steps the higher levels include. Steps at the end follow
+		// all others.
 		earlier := j < i && s.Level >= steps[i].Level || steps[i].Level == state.AtEnd
 		if s.Kind == state.GroupStep && normalise(s.Title) == normalise(name) && earlier {
 			return true

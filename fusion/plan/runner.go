@@ -77,8 +77,8 @@ func (r *Runner) Round(ctx context.Context) error {
 
 func (r *Runner) now() state.Millis { return state.MillisOf(r.deps.Now()) }
 
-// due reports whether a step's time has come. A step without a delay doesn't wait for the clock, since the clock
-// of the node that took the request may be ahead of ours.
+// due reports whether a step's time has come. A step without a delay doesn't wait for the clock, since the
+// clock of the node that took the request may be ahead of ours.
 func (r *Runner) due(s state.RunStep) bool {
 	return s.State == state.StepRunning || s.Step.After == 0 || s.Repeats != 0 || s.Due <= r.now()
 }
@@ -109,7 +109,8 @@ func (r *Runner) runStep(ctx context.Context, s state.RunStep) error {
 	return r.write(ctx, command.StepProgress, "system", change)
 }
 
-// isFinal reports whether an error ends a step. Without a quorum it never does: the step may have been committed.
+// isFinal reports whether an error ends a step. Without a quorum it never does: the step may have been
+// committed.
 func (r *Runner) isFinal(s state.RunStep, err error) bool {
 	switch fusion.FaultOf(err) {
 	case fusion.CutOff, fusion.Busy, fusion.Broken:

@@ -166,8 +166,8 @@ func (m *Machine) resetRx() {
 }
 
 // measureEcho learns how long our own speech takes to return by another gateway. If the carrier was a real
-// talker instead, no harm is done: people who talk right after us wait slightly longer for the floor, and lose
-// nothing.
+// talker instead, no harm is done: people who talk right after us wait slightly longer for the floor, and
+// lose nothing.
 func (m *Machine) measureEcho() {
 	if m.rx == rxIdle || m.talkerStopped {
 		return

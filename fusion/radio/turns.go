@@ -245,8 +245,8 @@ func (n *Nets) grantToData(net string) {
 
 func (c *dataRequest) wake() { jobs.Poke(c.changed) }
 
-// yieldsToData reports whether speech must wait for data, which is on the air or due between two talkers. n.mu is
-// held.
+// yieldsToData reports whether speech must wait for data, which is on the air or due between two talkers.
+// n.mu is held.
 func (n *Nets) yieldsToData(net string, emergency bool) bool {
 	s := n.shared[net]
 	return s != nil && (s.turn != nil || !emergency && s.next(time.Now()) != nil)

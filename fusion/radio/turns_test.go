@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// sendData sends one packet of data on a net, like a modem that keeps its turns short. It returns how long the
-// data waited.
+// sendData sends one packet of data on a net, like a modem that keeps its turns short. It returns how long
+// the data waited.
 func (n *testNode) sendData(net string, urgent bool, airTime time.Duration) (waited time.Duration) {
 	began := time.Now()
 	turn, err := n.nets.Turn(n.t.Context(), net, urgent)

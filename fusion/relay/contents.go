@@ -48,8 +48,8 @@ const (
 	mismatchRetryAfter = 10 * time.Minute
 	stallTimeout       = time.Minute // how long another node may make no progress
 	readTimeout        = 20 * time.Second
-	// recordingGrace is how long a recording of another site isn't requested: a site that heard the burst live
-	// will soon have its own.
+	// recordingGrace is how long a recording of another site isn't requested: a site that heard the burst
+	// live will soon have its own.
 	recordingGrace = 10 * time.Second
 )
 
@@ -362,8 +362,8 @@ func (r *Relay) open(ctx context.Context, w *queue.Want) bool {
 	return true
 }
 
-// fetchable lists what this node can fetch now: the most urgent first, then what has waited longest, then what
-// neighbours have requested. unrecorded lists contents that are on the disk, but not in the record yet.
+// fetchable lists what this node can fetch now: the most urgent first, then what has waited longest, then
+// what neighbours have requested. unrecorded lists contents that are on the disk, but not in the record yet.
 func (r *Relay) fetchable() (list []queue.Want, unrecorded []string, err error) {
 	a, err := r.awaited()
 	if err != nil {

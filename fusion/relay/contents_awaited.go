@@ -40,8 +40,8 @@ type awaited struct {
 	wantedByNeighbours map[queue.Hash]bool   // contents that neighbours wait for too
 }
 
-// scanShare limits scanning for missing contents to a twentieth of the time, in case a site has announced very
-// many.
+// scanShare limits scanning for missing contents to a twentieth of the time, in case a site has announced
+// very many.
 const scanShare = 20
 
 // awaited reads what is missing. Each site has its own queue, so that unavailable contents of one site don't
@@ -78,8 +78,8 @@ func (r *Relay) awaited() (awaited, error) {
 	return a, err
 }
 
-// mayHaveOwnRecording reports whether a content is a recording (it has no name) that was announced so recently
-// that our own recording of the burst may still be coming.
+// mayHaveOwnRecording reports whether a content is a recording (it has no name) that was announced so
+// recently that our own recording of the burst may still be coming.
 func (r *Relay) mayHaveOwnRecording(x state.Content) bool {
 	return x.Name == "" && r.cfg.Now().UnixMilli() < int64(x.Since)+recordingGrace.Milliseconds()
 }

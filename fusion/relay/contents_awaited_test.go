@@ -17,7 +17,8 @@ import (
 func (row *siteRow) carryByHand(from, to int) relay.Imported {
 	row.t.Helper()
 	var file [][]byte
-	err := row.relays[from].Export(row.t.Context(), fusion.Site(to+1), func(b []byte) error { file = append(file, b); return nil })
+	err := row.relays[from].Export(row.t.Context(), fusion.Site(to+1),
+		func(b []byte) error { file = append(file, b); return nil })
 	in, err2 := row.relays[to].Import(row.t.Context(), fusion.Site(from+1), file)
 	if err := errors.Join(err, err2); err != nil || len(in.Rejected) > 0 {
 		row.t.Fatalf("%+v, %v", in, err)

@@ -11,8 +11,8 @@ import (
 const (
 	maxForward     = 16               // contents that are fetched for neighbours at once
 	forwardTimeout = 10 * time.Minute // counted from the neighbour's request or the last progress
-	// maxNeighbourWait is how long a neighbour waits for a content. Then it is told "later", so that it can request
-	// others while this one still comes here.
+	// maxNeighbourWait is how long a neighbour waits for a content. Then it is told "later", so that it can
+	// request others while this one still comes here.
 	maxNeighbourWait = time.Minute
 )
 

@@ -58,7 +58,8 @@ func TestAttachmentsOfASiteThatIsAwayForLongComeAfterwardsAndHoldUpNoOthers(t *t
 	}
 }
 
-// TestALargeAttachmentComesThroughAThirdSiteByASlowLink uses attachments that take longer than forwardTimeout.
+// TestALargeAttachmentComesThroughAThirdSiteByASlowLink uses attachments that take longer than
+// forwardTimeout.
 func TestALargeAttachmentComesThroughAThirdSiteByASlowLink(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		row := startForwarding(t)

@@ -24,7 +24,8 @@ type thinPipe struct {
 	once      sync.Once
 }
 
-// newThinPipe returns both ends of a link between two sites. lose, if not nil, picks the packets that get lost.
+// newThinPipe returns both ends of a link between two sites. lose, if not nil, picks the packets that get
+// lost.
 func newThinPipe(a, b fusion.Site, p transports.Profile, lose func(packet []byte) bool) (atA, atB *thinPipe) {
 	end := func(neighbour fusion.Site) *thinPipe {
 		x := &thinPipe{neighbour: neighbour, profile: p, lose: lose, in: make(chan []byte, 64), turn: make(chan struct{}, 1), done: make(chan struct{})}

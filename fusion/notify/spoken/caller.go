@@ -59,7 +59,8 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 	sounds := callSounds{speech: speech, closing: c.deps.Voice.prompts.confirmed}
 	if err != nil && fusion.ReasonOf(err) == state.NoSpeech { // the telephone must still ring
 		speech, err = c.deps.Voice.withExerciseMark(c.deps.Voice.prompts.unspoken, call.Exercise != ""), nil
-		// A key press may not count as a confirmation here, so it is answered by the same sentence, not by 已确认.
+		// A key press may not count as a confirmation here, so it is answered by the same sentence, not by
+		// 已确认.
 		sounds = callSounds{speech: speech, closing: speech}
 		if call.Unspoken != nil {
 			call.Unspoken()

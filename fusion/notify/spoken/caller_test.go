@@ -45,7 +45,8 @@ func TestOnlyTheKeyConfirms(t *testing.T) {
 			s.board.Ended(l, switchboard.Normal)
 		}, notify.Answered, time.Second},
 		"an early key still hears all": {
-			func(s *site, l *line) { s.board.Keyed(l, '1') }, notify.Confirmed, chimeLength + time.Second + confirmedPromptLength,
+			func(s *site, l *line) { s.board.Keyed(l, '1') }, notify.Confirmed,
+			chimeLength + time.Second + confirmedPromptLength,
 		},
 		"the key and hanging up": {func(s *site, l *line) { s.board.Keyed(l, '1'); s.board.Ended(l, switchboard.Normal) }, notify.Confirmed, 0},
 		"once more": {

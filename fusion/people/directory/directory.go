@@ -119,9 +119,10 @@ func (c *cache) addConferenceSites(v *state.View, active map[fusion.Site]bool) e
 	return nil
 }
 
-// addSharedGroups adds the groups that are shared with each site. Our own groups go to all sites that share them. Copies
-// go to their home site only, because only that site knows who else shares them.
-func (c *cache) addSharedGroups(v *state.View, self fusion.Site, groups []state.Group, active map[fusion.Site]bool) (err error) {
+// addSharedGroups adds the groups that are shared with each site. Our own groups go to all sites that share
+// them. Copies go to their home site only, because only that site knows who else shares them.
+func (c *cache) addSharedGroups(v *state.View, self fusion.Site, groups []state.Group,
+	active map[fusion.Site]bool) (err error) {
 	for _, g := range groups {
 		with := []fusion.Site{g.Number.Site()}
 		if g.Number.Site() == self {

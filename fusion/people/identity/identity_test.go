@@ -113,7 +113,8 @@ func TestOneTimeCodes(t *testing.T) {
 
 func TestSessionsEnd(t *testing.T) {
 	now := time.Unix(1e9, 0)
-	sessions := identity.NewSessions(identity.SessionConfig{Now: func() time.Time { return now }, Rand: rand.Reader, PerUser: 2})
+	sessions := identity.NewSessions(identity.SessionConfig{Now: func() time.Time { return now },
+		Rand: rand.Reader, PerUser: 2})
 	open := func(user string, epoch uint64) (string, *identity.Session) {
 		token, s, err := sessions.Open(user, epoch)
 		if err != nil {

@@ -30,8 +30,8 @@ const (
 	Steer        Right = "steer"    // point cameras (云台)
 )
 
-// roleRights returns the rights of a role. The three administrator roles have no right in common (三员分立), and can
-// neither hear nor read what is said.
+// roleRights returns the rights of a role. The three administrator roles have no right in common (三员分立), and
+// can neither hear nor read what is said.
 func roleRights(r fusion.Role) []Right {
 	switch r {
 	case fusion.Dispatcher, fusion.Commander:

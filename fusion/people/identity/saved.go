@@ -22,8 +22,8 @@ type Saved struct {
 	Ended string `json:"ended,omitempty"`
 }
 
-// tombstone remembers a session that was ended on purpose. A session in a later epoch is still valid: its user
-// has given a password since. (A user's epoch rises with each change of password.)
+// tombstone remembers a session that was ended on purpose. A session in a later epoch is still valid: its
+// user has given a password since. (A user's epoch rises with each change of password.)
 type tombstone struct {
 	user    string
 	reason  string

@@ -9,15 +9,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
-// Mobile is the Via of an enrolled phone's page. It gets messages and speech like a console, but takes no calls.
+// Mobile is the Via of an enrolled phone's page. It gets messages and speech like a console, but takes no
+// calls.
 const Mobile = "mobile"
 
 // Entry says whether and how a unit can be reached.
 type Entry struct {
 	Unit   fusion.Number
 	Online bool
-	// Via is "console", "mobile", "phone", "radio", "beidou" or "satellite". If several apply, it is the oldest
-	// at this node, or else the oldest at any. If the unit is offline, it is the last one used.
+	// Via is "console", "mobile", "phone", "radio", "beidou" or "satellite". If several apply, it is the
+	// oldest at this node, or else the oldest at any. If the unit is offline, it is the last one used.
 	Via  string
 	Ways []string // every Via by which the unit is online now
 	// Node is the site's other node where the unit is online. It is empty for this node, or if the unit is

@@ -16,8 +16,8 @@ const (
 	// vacateAfter is how long dispatchers keep their position without a console. After a short break a page
 	// returns much sooner, also at another node.
 	vacateAfter = 10 * time.Second
-	// vacatedNote says "page disconnected, left automatically". The console knows this text, and leaves it out of
-	// the hand-over (positions/open.ts).
+	// vacatedNote says "page disconnected, left automatically". The console knows this text, and leaves it
+	// out of the hand-over (positions/open.ts).
 	vacatedNote = "页面已断开，自动离席"
 )
 

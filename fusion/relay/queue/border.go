@@ -40,8 +40,8 @@ func (x *Border) protect(b *bundle.Bundle, self bundle.EID) error {
 		b.Primary.ReportTo = self
 	}
 	if x.Seal != nil {
-		// ION writes CRC-16, and sites of older releases can decrypt only if the CRC type hasn't changed since
-		// encryption.
+		// ION writes CRC-16, and sites of older releases can decrypt only if the CRC type hasn't changed
+		// since encryption.
 		b.Primary.CRC = bundle.CRC16
 	}
 	if x.Sign != nil {

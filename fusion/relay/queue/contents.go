@@ -122,34 +122,34 @@ func (in Wants) apply(m *Machine) {
 			old.Precedence = w.Precedence
 		}
 	}
-	for h, w := range m.wants {
+	for h, d := range m.wants {
 		if !listed[h] {
-			m.cancelDownload(w)
+			m.cancelDownload(d)
 			delete(m.wants, h)
 		}
 	}
 }
 
 // cancelDownload tells a neighbour to send no more of a content.
-func (m *Machine) cancelDownload(w *download) {
-	if w.link == nil {
+func (m *Machine) cancelDownload(d *download) {
+	if d.link == nil {
 		return
 	}
-	if w.pull == nil { // a pull needs no stop: it ends after the requested octets
-		w.link.queueControl(&frame{kind: stopFrame, transfer: w.request})
+	if d.pull == nil { // a pull needs no stop: it ends after the requested octets
+		d.link.queueControl(&frame{kind: stopFrame, transfer: d.request})
 	}
-	w.endRequest()
+	d.endRequest()
 }
 
 // endRequest ends the request for a content on its link.
-func (w *download) endRequest() {
-	delete(w.link.downloads, w.request)
-	w.link, w.pull = nil, nil
+func (d *download) endRequest() {
+	delete(d.link.downloads, d.request)
+	d.link, d.pull = nil, nil
 }
 
 func (in Unwant) apply(m *Machine) {
-	if w := m.wants[in.Hash]; w != nil {
-		m.cancelDownload(w)
+	if d := m.wants[in.Hash]; d != nil {
+		m.cancelDownload(d)
 		delete(m.wants, in.Hash)
 	}
 }
@@ -161,39 +161,39 @@ func (m *Machine) startDownloads() {
 		return
 	}
 	var idle []*download
-	for _, w := range m.wants {
-		if w.link == nil && !w.complete {
-			idle = append(idle, w)
+	for _, d := range m.wants {
+		if d.link == nil && !d.complete {
+			idle = append(idle, d)
 		}
 	}
 	slices.SortFunc(idle, func(a, b *download) int {
 		return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(a.order, b.order))
 	})
-	for _, w := range idle {
-		if l := m.bestSource(w); l != nil {
+	for _, d := range idle {
+		if l := m.bestSource(d); l != nil {
 			l.lastNumber++
-			w.link, w.request = l, l.lastNumber
-			l.downloads[w.request] = w
+			d.link, d.request = l, l.lastNumber
+			l.downloads[d.request] = d
 			if l.profile.Bundles {
-				m.beginPull(w)
+				m.beginPull(d)
 				continue
 			}
-			l.queueControl(&frame{kind: requestFrame, transfer: w.request, hash: w.Hash, total: uint64(w.Size),
-				offset: uint64(w.Have), level: uint8(w.Precedence), site: w.From, hops: w.Hops})
+			l.queueControl(&frame{kind: requestFrame, transfer: d.request, hash: d.Hash, total: uint64(d.Size),
+				offset: uint64(d.Have), level: uint8(d.Precedence), site: d.From, hops: d.Hops})
 		}
 	}
 }
 
 // bestSource returns the best link for a content: one that leads to its owner, else to a site that forwards
 // for it; of these the fastest.
-func (m *Machine) bestSource(w *download) (best *link) {
+func (m *Machine) bestSource(d *download) (best *link) {
 	for _, l := range m.links {
-		if !m.canDownload(l, w.Want) || m.now.Before(w.retryAt[l.id]) ||
-			l.countDownloads(w.Precedence) >= requestsPerLevel {
+		if !m.canDownload(l, d.Want) || m.now.Before(d.retryAt[l.id]) ||
+			l.countDownloads(d.Precedence) >= requestsPerLevel {
 			continue
 		}
-		direct := l.neighbour == w.From
-		if best == nil || direct && best.neighbour != w.From || direct == (best.neighbour == w.From) && l.profile.Rate > best.profile.Rate {
+		direct := l.neighbour == d.From
+		if best == nil || direct && best.neighbour != d.From || direct == (best.neighbour == d.From) && l.profile.Rate > best.profile.Rate {
 			best = l
 		}
 	}
@@ -224,7 +224,8 @@ func (m *Machine) providerFor(l *link, to fusion.Site) fusion.Site {
 	return 0
 }
 
-// canDownload reports whether a content can come by a link. It is never requested from the site that wants it.
+// canDownload reports whether a content can come by a link. It is never requested from the site that wants
+// it.
 func (m *Machine) canDownload(l *link, w Want) bool {
 	return m.carriesFilesTo(l, w.From, w.Precedence) && m.providerFor(l, w.From) != w.For
 }
@@ -250,8 +251,8 @@ func (m *Machine) Brings(w Want) bool {
 }
 
 func (l *link) countDownloads(p fusion.Precedence) (n int) {
-	for _, w := range l.downloads {
-		if w.Precedence == p {
+	for _, d := range l.downloads {
+		if d.Precedence == p {
 			n++
 		}
 	}
@@ -273,9 +274,9 @@ func (m *Machine) handleRequest(l *link, f frame) {
 }
 
 func (l *link) findUpload(request uint64) *upload {
-	for _, s := range l.uploads {
-		if s.request == request {
-			return s
+	for _, u := range l.uploads {
+		if u.request == request {
+			return u
 		}
 	}
 	return nil
@@ -283,41 +284,41 @@ func (l *link) findUpload(request uint64) *upload {
 
 // nextUpload returns the content of a level whose next octets are ready to send, and reads ahead.
 func (m *Machine) nextUpload(l *link, p fusion.Precedence) *upload {
-	for _, s := range l.uploads {
-		if s.want.Precedence != p || s.parked || s.inBundles && len(l.unansweredChunks) >= maxFileMessages {
+	for _, u := range l.uploads {
+		if u.want.Precedence != p || u.parked || u.inBundles && len(l.unansweredChunks) >= maxFileMessages {
 			continue
 		}
 		// Refill the buffer once it is half empty.
-		if unread := s.end - s.offset - int64(len(s.buf)); unread > 0 && !s.reading && len(s.buf) < readOctets/2 {
-			s.reading = true
-			m.emit(Read{Link: l.id, Ask: s.request, Hash: s.want.Hash, From: s.want.From,
-				Offset: s.offset + int64(len(s.buf)), Length: int(min(unread, readOctets))})
+		if unread := u.end - u.offset - int64(len(u.buf)); unread > 0 && !u.reading && len(u.buf) < readOctets/2 {
+			u.reading = true
+			m.emit(Read{Link: l.id, Ask: u.request, Hash: u.want.Hash, From: u.want.From,
+				Offset: u.offset + int64(len(u.buf)), Length: int(min(unread, readOctets))})
 		}
-		if len(s.buf) == 0 {
+		if len(u.buf) == 0 {
 			return nil
 		}
-		if s.recording && m.now.Before(l.recordingPausedUntil) {
+		if u.recording && m.now.Before(l.recordingPausedUntil) {
 			continue
 		}
-		return s
+		return u
 	}
 	return nil
 }
 
 // nextChunkFrame returns the next frame of a content, or nil if it can't be written.
-func (m *Machine) nextChunkFrame(l *link, s *upload) *frame {
-	n := min(l.chunkSize(), len(s.buf))
-	f := &frame{kind: chunkFrame, transfer: s.request, data: s.buf[:n]}
-	if s.inBundles {
-		f = m.chunkInBundle(l, s, s.buf[:n])
+func (m *Machine) nextChunkFrame(l *link, u *upload) *frame {
+	n := min(l.chunkSize(), len(u.buf))
+	f := &frame{kind: chunkFrame, transfer: u.request, data: u.buf[:n]}
+	if u.inBundles {
+		f = m.chunkInBundle(l, u, u.buf[:n])
 	}
-	s.buf = s.buf[n:]
-	if s.recording && l.profile.Rate > 0 {
+	u.buf = u.buf[n:]
+	if u.recording && l.profile.Rate > 0 {
 		seconds := float64(n+frameOverhead) * 8 / (recordingShare * float64(l.profile.Rate))
 		l.recordingPausedUntil = m.now.Add(time.Duration(seconds * float64(time.Second)))
 	}
-	if s.offset += int64(n); s.offset == s.end || f == nil {
-		l.removeUpload(s)
+	if u.offset += int64(n); u.offset == u.end || f == nil {
+		l.removeUpload(u)
 	}
 	return f
 }
@@ -325,7 +326,7 @@ func (m *Machine) nextChunkFrame(l *link, s *upload) *frame {
 // Wake returns the earliest time at which a link may resume a paused recording; zero: none is paused.
 func (m *Machine) Wake() (at time.Time) {
 	for _, l := range m.links {
-		hasRecordingData := func(s *upload) bool { return s.recording && len(s.buf) > 0 }
+		hasRecordingData := func(u *upload) bool { return u.recording && len(u.buf) > 0 }
 		if l.hasRoom && m.now.Before(l.recordingPausedUntil) && (at.IsZero() || l.recordingPausedUntil.Before(at)) &&
 			slices.ContainsFunc(l.uploads, hasRecordingData) {
 			at = l.recordingPausedUntil
@@ -334,8 +335,8 @@ func (m *Machine) Wake() (at time.Time) {
 	return at
 }
 
-func (l *link) removeUpload(s *upload) {
-	l.uploads = slices.DeleteFunc(l.uploads, func(x *upload) bool { return x == s })
+func (l *link) removeUpload(u *upload) {
+	l.uploads = slices.DeleteFunc(l.uploads, func(x *upload) bool { return x == u })
 }
 
 func (in Octets) apply(m *Machine) {
@@ -343,42 +344,42 @@ func (in Octets) apply(m *Machine) {
 	if l == nil {
 		return
 	}
-	s := l.findUpload(in.Ask)
-	if s == nil {
+	u := l.findUpload(in.Ask)
+	if u == nil {
 		return // the request was withdrawn
 	}
-	s.reading, s.recording = false, in.Recording
+	u.reading, u.recording = false, in.Recording
 	switch {
 	case len(in.Data) > 0:
-		s.buf = append(s.buf, in.Data[:min(int64(len(in.Data)), s.end-s.offset-int64(len(s.buf)))]...)
-	case in.NotHere && !in.Gone && s.want.From != m.cfg.Self:
-		s.parked = true
-		m.emit(Asked{s.want})
+		u.buf = append(u.buf, in.Data[:min(int64(len(in.Data)), u.end-u.offset-int64(len(u.buf)))]...)
+	case in.NotHere && !in.Gone && u.want.From != m.cfg.Self:
+		u.parked = true
+		m.emit(Asked{u.want})
 	default:
-		m.sendUnavailable(l, s, in.Gone)
+		m.sendUnavailable(l, u, in.Gone)
 	}
 }
 
 // sendUnavailable tells the requester that a content isn't available now, or never again.
-func (m *Machine) sendUnavailable(l *link, s *upload, gone bool) {
-	l.removeUpload(s)
-	if s.inBundles {
-		m.sendFileMessage(l, s.want.For,
-			FileMessage{Kind: FileUnavailable, Hash: s.want.Hash, Size: s.want.Size, Level: s.want.Precedence,
+func (m *Machine) sendUnavailable(l *link, u *upload, gone bool) {
+	l.removeUpload(u)
+	if u.inBundles {
+		m.sendFileMessage(l, u.want.For,
+			FileMessage{Kind: FileUnavailable, Hash: u.want.Hash, Size: u.want.Size, Level: u.want.Precedence,
 				Gone: gone})
 		return
 	}
-	l.queueControl(&frame{kind: unavailableFrame, transfer: s.request, later: !gone})
+	l.queueControl(&frame{kind: unavailableFrame, transfer: u.request, later: !gone})
 }
 
 func (in Here) apply(m *Machine) {
 	for _, l := range m.links {
-		for _, s := range slices.Clone(l.uploads) {
-			if s.want.Hash != in.Hash || !s.parked {
+		for _, u := range slices.Clone(l.uploads) {
+			if u.want.Hash != in.Hash || !u.parked {
 				continue
 			}
-			if s.parked = false; in.Gone {
-				m.sendUnavailable(l, s, true)
+			if u.parked = false; in.Gone {
+				m.sendUnavailable(l, u, true)
 			}
 		}
 	}
@@ -386,9 +387,9 @@ func (in Here) apply(m *Machine) {
 
 func (in NotNow) apply(m *Machine) {
 	for _, l := range m.links {
-		for _, s := range slices.Clone(l.uploads) {
-			if s.want.Hash == in.Hash && s.parked {
-				m.sendUnavailable(l, s, false)
+		for _, u := range slices.Clone(l.uploads) {
+			if u.want.Hash == in.Hash && u.parked {
+				m.sendUnavailable(l, u, false)
 			}
 		}
 	}
@@ -396,47 +397,47 @@ func (in NotNow) apply(m *Machine) {
 
 // handleChunk handles octets of a content that a neighbour sent.
 func (m *Machine) handleChunk(l *link, f frame) {
-	w := l.downloads[f.transfer]
-	if w == nil {
+	d := l.downloads[f.transfer]
+	if d == nil {
 		return // the request was stopped while this was on its way
 	}
-	if len(f.data) == 0 || int64(len(f.data)) > w.Size-w.Have {
+	if len(f.data) == 0 || int64(len(f.data)) > d.Size-d.Have {
 		m.breakLink(l, "a piece that does not fit")
 		return
 	}
-	m.emit(Piece{Want: w.Want, Data: f.data})
-	if w.Have += int64(len(f.data)); w.Have == w.Size {
-		w.complete, w.link = true, nil
+	m.emit(Piece{Want: d.Want, Data: f.data})
+	if d.Have += int64(len(f.data)); d.Have == d.Size {
+		d.complete, d.link = true, nil
 		delete(l.downloads, f.transfer)
 	}
 }
 
 // handleUnavailable handles a neighbour's answer that it doesn't have a content.
 func (m *Machine) handleUnavailable(l *link, f frame) {
-	w := l.downloads[f.transfer]
-	if w != nil {
-		m.postponeDownload(w, !f.later, firstRefusalRetry)
+	d := l.downloads[f.transfer]
+	if d != nil {
+		m.postponeDownload(d, !f.later, shortRetry)
 	}
 }
 
 // postponeDownload ends a request that its link can't serve now or, if gone is set, ever. Other contents of
 // the same precedence then go first.
-func (m *Machine) postponeDownload(w *download, gone bool, wait time.Duration) {
-	l := w.link
-	w.endRequest()
+func (m *Machine) postponeDownload(d *download, gone bool, wait time.Duration) {
+	l := d.link
+	d.endRequest()
 	m.order++
-	w.order = m.order
-	w.retryAt[l.id] = m.now.Add(wait)
+	d.order = m.order
+	d.retryAt[l.id] = m.now.Add(wait)
 	if gone {
-		w.retryAt[l.id] = m.now.Add(maxRetry)
-		m.emit(Lost{w.Want})
+		d.retryAt[l.id] = m.now.Add(maxRetry)
+		m.emit(Lost{d.Want})
 	}
 }
 
 // releaseDownloads ends a link's requests, so that other links can take them over.
 func (l *link) releaseDownloads() {
-	for _, w := range l.downloads {
-		w.endRequest()
-		delete(w.retryAt, l.id)
+	for _, d := range l.downloads {
+		d.endRequest()
+		delete(d.retryAt, l.id)
 	}
 }

@@ -469,9 +469,9 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 	return q.out
 }
 
-// keepVital handles letters that were refused because the disk is full. It keeps the vital ones, which may use
-// the disk's reserve, and rejects the rest for now, since they would hold up alerts and warnings. If all are
-// vital, it does nothing and returns false.
+// keepVital handles letters that were refused because the disk is full. It keeps the vital ones, which may
+// use the disk's reserve, and rejects the rest for now, since they would hold up alerts and warnings. If all
+// are vital, it does nothing and returns false.
 func (q *Letters) keepVital(b *batch, refused []arrival) bool {
 	if !slices.ContainsFunc(refused, func(x arrival) bool { return !state.VitalLetter(x.content) }) {
 		return false

@@ -306,8 +306,8 @@ const (
 	rereadInterval    = time.Second // how often a destination with more of them is read
 )
 
-// mostUrgentTransits returns the letters from other sites to queue for a destination. The record sorts them by
-// author, so a flash may be the last.
+// mostUrgentTransits returns the letters from other sites to queue for a destination. The record sorts them
+// by author, so a flash may be the last.
 func (q *Letters) mostUrgentTransits(v *state.View, dest fusion.Site) ([]ledger.Transit, error) {
 	list, err := v.Transits(dest, math.MaxInt)
 	if err != nil || len(list) <= maxTransitLetters {
@@ -396,7 +396,8 @@ func (q *Letters) acknowledgeAll(neighbour fusion.Site) {
 			for _, b := range inboxes {
 				q.acknowledge(b, true, fusion.Immediate)
 			}
-			// Send an empty acknowledgement: the origin may remember us from before we were restored from a backup.
+			// Send an empty acknowledgement: the origin may remember us from before we were restored from a
+			// backup.
 			if err == nil && len(inboxes) == 0 {
 				k := Key{Dest: s, Kind: op.AckLetter, Author: q.cfg.Self}
 				q.feed(Withdraw{k})

@@ -28,12 +28,12 @@ const (
 	maxUnanswered    = 1024                    // unanswered transfers on a link, except flash and above
 	minFrame         = frameOverhead + 8       // smallest frame that can carry data
 
-	scanEvery         = time.Second      // how often due letters are looked for
-	firstRefusalRetry = 10 * time.Second // first wait after a neighbour said "later"
-	firstRetry        = time.Minute      // first wait for an acknowledgement before a letter is sent again
-	maxRetry          = time.Hour        // longest such wait
-	answerTimeout     = time.Minute      // after this, an unanswered letter goes by another link too
-	detourCost        = 2 * time.Second  // penalty for a path through another site when bearers are chosen
+	scanEvery     = time.Second      // how often due letters are looked for
+	shortRetry    = 10 * time.Second // first wait after a neighbour said "later", or after an error
+	firstRetry    = time.Minute      // first wait for an acknowledgement before a letter is sent again
+	maxRetry      = time.Hour        // longest such wait
+	answerTimeout = time.Minute      // after this, an unanswered letter goes by another link too
+	detourCost    = 2 * time.Second  // penalty for a path through another site when bearers are chosen
 )
 
 // queuedLetter is a letter and its state: queued, being sent, waiting to be sent again, or without a bearer.
@@ -434,8 +434,8 @@ func (m *Machine) enqueueAll(list []*queuedLetter) {
 	}
 }
 
-// detour sends a letter by a second link if only one fast link has it, and the neighbour there doesn't answer.
-// That neighbour may be broken, or drop letters silently.
+// detour sends a letter by a second link if only one fast link has it, and the neighbour there doesn't
+// answer. That neighbour may be broken, or drop letters silently.
 func (m *Machine) detour() {
 	var unanswered []*queuedLetter
 	for _, l := range m.links {

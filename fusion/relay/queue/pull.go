@@ -75,9 +75,9 @@ func (m *Machine) fileMessageFrame(l *link, to fusion.Site, x FileMessage) *fram
 }
 
 // chunkInBundle returns the frame with the next octets that a site has requested in a bundle.
-func (m *Machine) chunkInBundle(l *link, s *upload, data []byte) *frame {
-	out := m.fileMessageFrame(l, s.want.For,
-		FileMessage{Kind: FileChunk, Hash: s.want.Hash, Size: s.want.Size, Level: s.want.Precedence, Offset: s.offset,
+func (m *Machine) chunkInBundle(l *link, u *upload, data []byte) *frame {
+	out := m.fileMessageFrame(l, u.want.For,
+		FileMessage{Kind: FileChunk, Hash: u.want.Hash, Size: u.want.Size, Level: u.want.Precedence, Offset: u.offset,
 			Data: data})
 	if !l.profile.OneWay && out != nil {
 		l.unansweredChunks[l.lastNumber] = true
@@ -85,72 +85,72 @@ func (m *Machine) chunkInBundle(l *link, s *upload, data []byte) *frame {
 	return out
 }
 
-func (m *Machine) beginPull(w *download) {
-	w.pull = &pull{from: m.providerFor(w.link, w.From), requestedTo: w.Have, repeatedTo: w.Have, progressAt: m.now}
-	m.requestAhead(w)
+func (m *Machine) beginPull(d *download) {
+	d.pull = &pull{from: m.providerFor(d.link, d.From), requestedTo: d.Have, repeatedTo: d.Have, progressAt: m.now}
+	m.requestAhead(d)
 }
 
-func (m *Machine) requestAhead(w *download) {
-	window := w.link.window()
-	for p := w.pull; p.requestedTo < w.Size && p.requestedTo-w.Have < window; {
-		n := min(window/2, w.Size-p.requestedTo)
-		m.requestRange(w, p.requestedTo, n)
+func (m *Machine) requestAhead(d *download) {
+	window := d.link.window()
+	for p := d.pull; p.requestedTo < d.Size && p.requestedTo-d.Have < window; {
+		n := min(window/2, d.Size-p.requestedTo)
+		m.requestRange(d, p.requestedTo, n)
 		p.requestedTo += n
 	}
 }
 
-func (m *Machine) requestRange(w *download, at, n int64) {
-	m.sendFileMessage(w.link, w.pull.from,
-		FileMessage{Kind: FileRequest, Hash: w.Hash, Size: w.Size, Level: w.Precedence, Offset: at, Length: n,
-			Whose: w.From, Hops: w.Hops})
+func (m *Machine) requestRange(d *download, at, n int64) {
+	m.sendFileMessage(d.link, d.pull.from,
+		FileMessage{Kind: FileRequest, Hash: d.Hash, Size: d.Size, Level: d.Precedence, Offset: at, Length: n,
+			Whose: d.From, Hops: d.Hops})
 }
 
 // requestGaps requests what is missing between two offsets.
-func (m *Machine) requestGaps(w *download, from, to int64) {
-	for _, c := range append(slices.Clone(w.pull.outOfOrder), chunk{offset: to}) {
+func (m *Machine) requestGaps(d *download, from, to int64) {
+	for _, c := range append(slices.Clone(d.pull.outOfOrder), chunk{offset: to}) {
 		if gap := min(c.offset, to) - from; gap > 0 {
-			m.requestRange(w, from, gap)
+			m.requestRange(d, from, gap)
 		}
 		from = max(from, c.end())
 	}
-	w.pull.repeatedTo = max(w.pull.repeatedTo, to)
+	d.pull.repeatedTo = max(d.pull.repeatedTo, to)
 }
 
 // retryPulls repeats requests that have timed out. After pullTries repetitions the download is postponed.
 func (m *Machine) retryPulls() {
-	for _, w := range m.wants {
-		p := w.pull
+	for _, d := range m.wants {
+		p := d.pull
 		if p == nil {
 			continue
 		}
-		timeout := pullTimeout + 2*w.link.profile.Delay + w.link.profile.airTime(2*w.link.window())
+		timeout := pullTimeout + 2*d.link.profile.Delay + d.link.profile.airTime(2*d.link.window())
 		if m.now.Sub(p.progressAt) < timeout<<p.tries {
 			continue
 		}
 		if p.tries++; p.tries > pullTries {
-			w.unanswered++
-			m.postponeDownload(w, false, min(firstRefusalRetry<<min(w.unanswered, maxDoublings), nonUrgentRetry))
+			d.unanswered++
+			m.postponeDownload(d, false, min(shortRetry<<min(d.unanswered, maxDoublings), nonUrgentRetry))
 			continue
 		}
 		p.progressAt = m.now
-		m.requestGaps(w, w.Have, p.requestedTo)
+		m.requestGaps(d, d.Have, p.requestedTo)
 	}
 }
 
 func (in FileMessageIn) apply(m *Machine) {
-	w := m.wants[in.Message.Hash]
+	d := m.wants[in.Message.Hash]
 	switch {
 	case in.Message.Kind == FileRequest:
 		if !m.takeFileRequest(in.From, in.Message) {
 			m.passOnStray(in)
 		}
-	case w == nil || w.pull == nil || w.Size != in.Message.Size || in.From != w.pull.from:
+	case d == nil || d.pull == nil || d.Size != in.Message.Size || in.From != d.pull.from:
 		// The content has come by another link meanwhile, or the sender wasn't asked and could corrupt it.
 		m.passOnStray(in)
 	case in.Message.Kind == FileUnavailable:
-		m.postponeDownload(w, in.Message.Gone, firstRefusalRetry)
+		m.postponeDownload(d, in.Message.Gone, shortRetry)
 	case in.Message.Kind == FileChunk:
-		m.handlePulledChunk(w, chunk{in.Message.Offset, in.Message.Data})
+		m.handlePulledChunk(d, chunk{in.Message.Offset, in.Message.Data})
 	}
 }
 
@@ -162,35 +162,35 @@ func (m *Machine) passOnStray(in FileMessageIn) {
 }
 
 // handlePulledChunk handles a piece. Pieces behind a gap wait until it is closed.
-func (m *Machine) handlePulledChunk(w *download, c chunk) {
-	p := w.pull
+func (m *Machine) handlePulledChunk(d *download, c chunk) {
+	p := d.pull
 	i, duplicate := slices.BinarySearchFunc(p.outOfOrder, c.offset, func(x chunk, at int64) int {
 		return cmp.Compare(x.offset, at)
 	})
 	// Drop a piece that we have already, didn't request, or have no room for.
-	if duplicate || c.end() <= w.Have || c.end() > p.requestedTo || len(p.outOfOrder) >= maxOutOfOrder {
+	if duplicate || c.end() <= d.Have || c.end() > p.requestedTo || len(p.outOfOrder) >= maxOutOfOrder {
 		return
 	}
 	p.outOfOrder = slices.Insert(p.outOfOrder, i, c)
-	p.progressAt, p.tries, w.unanswered = m.now, 0, 0
-	for len(p.outOfOrder) > 0 && p.outOfOrder[0].offset <= w.Have {
+	p.progressAt, p.tries, d.unanswered = m.now, 0, 0
+	for len(p.outOfOrder) > 0 && p.outOfOrder[0].offset <= d.Have {
 		first := p.outOfOrder[0]
-		if p.outOfOrder = p.outOfOrder[1:]; first.end() <= w.Have {
+		if p.outOfOrder = p.outOfOrder[1:]; first.end() <= d.Have {
 			continue
 		}
-		data := first.data[w.Have-first.offset:]
-		m.emit(Piece{Want: w.Want, Data: data})
-		w.Have += int64(len(data))
+		data := first.data[d.Have-first.offset:]
+		m.emit(Piece{Want: d.Want, Data: data})
+		d.Have += int64(len(data))
 	}
-	if w.Have == w.Size {
-		w.complete = true
-		w.endRequest()
+	if d.Have == d.Size {
+		d.complete = true
+		d.endRequest()
 		return
 	}
-	if lostBefore := c.offset - reorderTolerance*int64(len(c.data)); lostBefore > max(p.repeatedTo, w.Have) {
-		m.requestGaps(w, max(p.repeatedTo, w.Have), lostBefore)
+	if lostBefore := c.offset - reorderTolerance*int64(len(c.data)); lostBefore > max(p.repeatedTo, d.Have) {
+		m.requestGaps(d, max(p.repeatedTo, d.Have), lostBefore)
 	}
-	m.requestAhead(w)
+	m.requestAhead(d)
 }
 
 // takeFileRequest handles a request that came in a bundle. The answer goes by the best link to the requester; it
@@ -201,21 +201,21 @@ func (m *Machine) takeFileRequest(from fusion.Site, x FileMessage) bool {
 		return false
 	}
 	w := Want{Hash: x.Hash, Size: x.Size, From: x.Whose, Precedence: x.Level, For: from, Hops: x.Hops + 1}
-	for _, s := range l.uploads {
+	for _, u := range l.uploads {
 		switch {
-		case !s.inBundles || s.want.Hash != x.Hash || s.want.For != from: // an unrelated upload
-		case x.Offset == s.end: // the request extends this upload
-			s.end += x.Length
+		case !u.inBundles || u.want.Hash != x.Hash || u.want.For != from: // an unrelated upload
+		case x.Offset == u.end: // the request extends this upload
+			u.end += x.Length
 			return true
-		case x.Offset >= s.offset && x.Offset+x.Length <= s.end: // this upload covers the request
+		case x.Offset >= u.offset && x.Offset+x.Length <= u.end: // this upload covers the request
 			return true
 		}
 	}
 	m.order++
-	s := &upload{request: m.order, want: w, offset: x.Offset, end: x.Offset + x.Length, inBundles: true}
-	l.uploads = append(l.uploads, s)
+	u := &upload{request: m.order, want: w, offset: x.Offset, end: x.Offset + x.Length, inBundles: true}
+	l.uploads = append(l.uploads, u)
 	if x.Hops >= maxHops || len(l.uploads) > maxUploads {
-		m.sendUnavailable(l, s, false)
+		m.sendUnavailable(l, u, false)
 	}
 	return true
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// A thin link (Packet > 0) stays up while its device is plugged in, even if a Beidou card sees no satellite or
-// the other station is off. So the time that it has been stalled counts against it when a bearer is chosen.
+// A thin link (Packet > 0) stays up while its device is plugged in, even if a Beidou card sees no satellite
+// or the other station is off. So the time that it has been stalled counts against it when a bearer is
+// chosen.
 
 // updateStall updates how long a thin link has been stalled, and reports whether that has changed. It grows
 // in doubling steps, because each change makes the Machine choose all letters' bearers again.

@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 )
 
-// cardUp brings up the link of a Beidou card that may send once a minute. It is slower than the radio (link 1),
-// and than cards with a lower ID.
+// cardUp brings up the link of a Beidou card that may send once a minute. It is slower than the radio (link
+// 1), and than cards with a lower ID.
 func cardUp(feed func(queue.Input) []queue.Send, id queue.LinkID) {
 	p := bearer.Profile{Name: string(rune('a' + id)), Rate: 1240, Delay: time.Duration(id) * 10 * time.Second, Period: time.Minute, Packet: 200,
 		Bundles: true, Lowest: fusion.Priority}

@@ -39,8 +39,8 @@ func (m *Machine) sendNext(l *link) {
 		}
 		p := fusion.Precedence(level)
 		if t == nil {
-			if s := m.nextUpload(l, p); s != nil {
-				if f := m.nextChunkFrame(l, s); f != nil {
+			if u := m.nextUpload(l, p); u != nil {
+				if f := m.nextChunkFrame(l, u); f != nil {
 					m.send(l, p, f)
 					return
 				}
@@ -92,7 +92,7 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 		data, err := m.cfg.Load(e.Key)
 		if err != nil {
 			m.unqueue(e)
-			e.retryAt = m.now.Add(firstRefusalRetry)
+			e.retryAt = m.now.Add(shortRetry)
 			continue
 		}
 		if data == nil {
@@ -262,8 +262,8 @@ func (in Received) apply(m *Machine) {
 	case unavailableFrame:
 		m.handleUnavailable(l, f)
 	case stopFrame:
-		if s := l.findUpload(f.transfer); s != nil {
-			l.removeUpload(s)
+		if u := l.findUpload(f.transfer); u != nil {
+			l.removeUpload(u)
 		}
 	}
 }
@@ -322,7 +322,7 @@ func (m *Machine) delayAfterRefusal(e *queuedLetter) time.Duration {
 		longest = min(longest, urgentRetry)
 	}
 	e.refusals++
-	return min(firstRefusalRetry<<min(e.refusals-1, maxDoublings), longest)
+	return min(shortRetry<<min(e.refusals-1, maxDoublings), longest)
 }
 
 // handleData handles a piece of a transfer.
