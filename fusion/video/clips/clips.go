@@ -19,14 +19,14 @@ import (
 
 // Times of a Runner.
 const (
-	lookEvery = 2 * time.Second
+	pollEvery = 2 * time.Second
 	// Time for a node that has recorded the source to answer, before the leader has it filmed.
-	grace     = 3 * time.Second
-	written   = 4 * time.Second  // after this long, filmed pictures are on disk
-	longest   = 90 * time.Second // how long a request may wait for its source, plus the length of the clip
-	stillSpan = 3 * time.Second  // how long to film for a still
-	again     = 30 * time.Second // pause after a failure
-	never     = 365 * 24 * time.Hour
+	leaderGrace   = 3 * time.Second
+	flushDelay    = 4 * time.Second  // after this long, filmed pictures are on disk
+	maxSourceWait = 90 * time.Second // how long a request may wait for its source, plus the length of the clip
+	stillSpan     = 3 * time.Second  // how long to film for a still
+	retryDelay    = 30 * time.Second // pause after a failure
+	never         = 365 * 24 * time.Hour
 )
 
 // Recordings are this node's recordings (recorder.Recorder).
@@ -42,14 +42,14 @@ type Deps struct {
 	Site       fusion.Site // our own site
 	Recordings Recordings
 	Live       func(fusion.ID) (info video.Info, online bool) // a source of this site, at any node
-	// This node answers the requests that no node can serve.
+	// Leads reports whether this node is the leader, which answers the requests that no node can serve.
 	Leads      func() bool
 	Requests   func() ([]state.PictureRequest, error)
 	Transcoder *Transcoder // nil: pictures stay as recorded
 	// Store stores a file, so that a message can refer to it.
 	Store func(ctx context.Context, name, kind string, r io.Reader) (state.Attachment, error)
 	// Reply answers a request and so closes it.
-	Reply func(ctx context.Context, q state.PictureRequest, x state.PictureReply) error
+	Reply func(ctx context.Context, q state.PictureRequest, reply state.PictureReply) error
 	Now   func() time.Time
 	Log   *slog.Logger
 }
@@ -59,9 +59,9 @@ type Runner struct {
 	deps Deps
 	wake chan struct{}
 
-	mu    sync.Mutex
-	films map[fusion.ID]film      // by request
-	later map[fusion.ID]time.Time // when to try failed requests again
+	mu      sync.Mutex
+	films   map[fusion.ID]film      // by request
+	retryAt map[fusion.ID]time.Time // when to try failed requests again
 }
 
 // film is the period in which a source is filmed for a request.
@@ -73,7 +73,7 @@ type film struct {
 // New makes a Runner.
 func New(d Deps) *Runner {
 	return &Runner{deps: d, wake: make(chan struct{}, 1), films: make(map[fusion.ID]film),
-		later: make(map[fusion.ID]time.Time)}
+		retryAt: make(map[fusion.ID]time.Time)}
 }
 
 // Wake says that there may be a new request. It doesn't block.
@@ -93,7 +93,7 @@ func (r *Runner) Films(source fusion.ID) bool {
 
 // Run serves requests until ctx ends.
 func (r *Runner) Run(ctx context.Context) error {
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(pollEvery)
 	defer tick.Stop()
 	for {
 		for r.Serve(ctx) {
@@ -109,7 +109,7 @@ func (r *Runner) Run(ctx context.Context) error {
 
 // Serve answers the most urgent request that can be answered now, and reports whether there was one.
 func (r *Runner) Serve(ctx context.Context) bool {
-	open, err := r.open()
+	open, err := r.openRequests()
 	if err != nil {
 		r.deps.Log.Error("requests for pictures are not read", "error", err)
 		return false
@@ -128,14 +128,14 @@ func (r *Runner) Serve(ctx context.Context) bool {
 			return true
 		}
 		r.deps.Log.Warn("pictures are not sent", "request", q.ID.String(), "error", err)
-		r.putOff(q.ID, patience(err))
+		r.postpone(q.ID, retryDelayAfter(err))
 	}
 	return false
 }
 
-// open returns our open requests, the most urgent first. It also forgets films and pauses of requests that
-// are closed.
-func (r *Runner) open() ([]state.PictureRequest, error) {
+// openRequests returns our open requests that aren't postponed, the most urgent first. It also forgets the
+// films and retry times of closed requests.
+func (r *Runner) openRequests() ([]state.PictureRequest, error) {
 	all, err := r.deps.Requests()
 	if err != nil {
 		return nil, err
@@ -153,29 +153,29 @@ func (r *Runner) open() ([]state.PictureRequest, error) {
 			delete(r.films, id)
 		}
 	}
-	for id := range r.later {
+	for id := range r.retryAt {
 		if !slices.ContainsFunc(all, func(q state.PictureRequest) bool { return q.ID == id }) {
-			delete(r.later, id)
+			delete(r.retryAt, id)
 		}
 	}
 	now := r.deps.Now()
-	return slices.DeleteFunc(all, func(q state.PictureRequest) bool { return now.Before(r.later[q.ID]) }), nil
+	return slices.DeleteFunc(all, func(q state.PictureRequest) bool { return now.Before(r.retryAt[q.ID]) }), nil
 }
 
-// patience returns how long to wait after a reply that failed. If the record refuses it, for example because
-// the group has been deleted, it will always do so.
-func patience(err error) time.Duration {
+// retryDelayAfter returns how long to wait after a reply that failed. If the record refuses it, for example
+// because the group has been deleted, it will always do so.
+func retryDelayAfter(err error) time.Duration {
 	switch fusion.FaultOf(err) {
 	case fusion.BadRequest, fusion.NotAllowed, fusion.NotFound:
 		return never
 	}
-	return again
+	return retryDelay
 }
 
-func (r *Runner) putOff(id fusion.ID, wait time.Duration) {
+func (r *Runner) postpone(id fusion.ID, wait time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.later[id] = r.deps.Now().Add(wait)
+	r.retryAt[id] = r.deps.Now().Add(wait)
 }
 
 func (r *Runner) forget(id fusion.ID) {
@@ -186,18 +186,19 @@ func (r *Runner) forget(id fusion.ID) {
 
 // fetch gets the pictures for a request. ready is false while they are still being filmed, or if another node
 // may have them.
-func (r *Runner) fetch(ctx context.Context, q state.PictureRequest) (x state.PictureReply, ready bool) {
+func (r *Runner) fetch(ctx context.Context, q state.PictureRequest) (reply state.PictureReply, ready bool) {
 	info, online := r.deps.Live(q.Source)
-	kept, recorded := r.deps.Recordings.Source(q.Source)
+	recordedInfo, recorded := r.deps.Recordings.Source(q.Source)
 	if !online {
-		info = kept
+		info = recordedInfo
 	}
+	// Another site gets pictures only for a group that may watch the source.
 	if (online || recorded) && q.Unit.Site() != r.deps.Site && !slices.Contains(info.Groups, q.Group) {
 		return state.PictureReply{Reason: "source_not_shown"}, true
 	}
 	from, to, wait := r.span(q, online)
 	if wait {
-		return x, false
+		return reply, false
 	}
 	reason := "nothing_recorded"
 	if !from.IsZero() {
@@ -206,18 +207,19 @@ func (r *Runner) fetch(ctx context.Context, q state.PictureRequest) (x state.Pic
 		case err == nil:
 			return state.PictureReply{Files: []state.Attachment{a}}, true
 		case ctx.Err() != nil:
-			return x, false
+			return reply, false
 		case errors.Is(err, errTooLarge):
 			return state.PictureReply{Reason: "clip_too_large"}, true
 		}
 		r.deps.Log.Warn("pictures are not cut", "request", q.ID.String(), "source", info.Name, "error", err)
-		r.putOff(q.ID, again)
+		r.postpone(q.ID, retryDelay)
 		if fusion.FaultOf(err) != fusion.NotFound {
 			reason = "clip_failed"
 		}
 	}
-	if !r.deps.Leads() || r.age(q) < longest+time.Duration(q.Seconds)*time.Second {
-		return x, false
+	// Only the leader gives up on a request, and only after it has waited long enough.
+	if !r.deps.Leads() || r.age(q) < maxSourceWait+time.Duration(q.Seconds)*time.Second {
+		return reply, false
 	}
 	if !online && !recorded {
 		return state.PictureReply{Reason: "source_offline"}, true
@@ -237,7 +239,7 @@ func (r *Runner) span(q state.PictureRequest, online bool) (from, to time.Time, 
 	f, filming := r.films[q.ID]
 	r.mu.Unlock()
 	if filming {
-		if now.Before(f.to.Add(written)) {
+		if now.Before(f.to.Add(flushDelay)) {
 			return from, to, true
 		}
 		if len(r.deps.Recordings.Spans(f.source, f.from, f.to)) > 0 {
@@ -245,20 +247,21 @@ func (r *Runner) span(q state.PictureRequest, online bool) (from, to time.Time, 
 		}
 		return time.Time{}, time.Time{}, false
 	}
+	// A request for 0 seconds is for a still.
 	if recording, _ := r.deps.Recordings.Recording(q.Source); q.Seconds == 0 && (recording || !online) {
 		from, to = r.newest(q.Source, now)
 	} else if q.Seconds > 0 {
 		from = time.UnixMilli(int64(min(q.From, q.At)))
 		to = from.Add(time.Duration(q.Seconds) * time.Second)
-		if recording && now.Before(to.Add(written)) {
+		if recording && now.Before(to.Add(flushDelay)) {
 			return from, to, true
 		}
 		if len(r.deps.Recordings.Spans(q.Source, from, to)) == 0 {
 			from = time.Time{}
 		}
 	}
-	if from.IsZero() && online && r.deps.Leads() && r.age(q) >= grace {
-		r.film(q, now)
+	if from.IsZero() && online && r.deps.Leads() && r.age(q) >= leaderGrace {
+		r.startFilming(q, now)
 		return from, to, true
 	}
 	return from, to, false
@@ -274,8 +277,8 @@ func (r *Runner) newest(source fusion.ID, now time.Time) (from, to time.Time) {
 	return to.Add(-time.Millisecond), to
 }
 
-// film starts to record a source for a request.
-func (r *Runner) film(q state.PictureRequest, now time.Time) {
+// startFilming starts to record a source for a request.
+func (r *Runner) startFilming(q state.PictureRequest, now time.Time) {
 	length := max(time.Duration(q.Seconds)*time.Second, stillSpan)
 	r.mu.Lock()
 	defer r.mu.Unlock()

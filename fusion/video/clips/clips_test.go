@@ -23,82 +23,82 @@ const began = 1_700_000_000_000
 
 var camera = fusion.ID{7}
 
-// dam is a site with one camera. The test sets its clock.
-type dam struct {
+// testSite is a site with one camera. The test sets its clock.
+type testSite struct {
 	t        *testing.T
 	runner   *clips.Runner
 	source   *video.Source
 	recorder *recorder.Recorder
 	stop     func()
 
-	mu       sync.Mutex
-	now      time.Time
-	always   bool
-	leads    bool
-	requests []state.PictureRequest
-	files    map[string][]byte
-	replies  map[fusion.ID]state.PictureReply
-	refuses  error // the error of Reply
-	tried    int
-	filmed   int
+	mu            sync.Mutex
+	now           time.Time
+	alwaysRecord  bool
+	leads         bool
+	requests      []state.PictureRequest
+	files         map[string][]byte
+	replies       map[fusion.ID]state.PictureReply
+	replyErr      error
+	replyAttempts int
+	filmed        int
 }
 
-type eye struct{}
+type nopOrigin struct{}
 
-func (eye) Start()             {}
-func (eye) Stop()              {}
-func (eye) KeyFrame(uint8)     {}
-func (eye) Rate(uint8, uint64) {}
+func (nopOrigin) Start()             {}
+func (nopOrigin) Stop()              {}
+func (nopOrigin) KeyFrame(uint8)     {}
+func (nopOrigin) Rate(uint8, uint64) {}
 
-func (d *dam) clock() time.Time {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.now
+func (s *testSite) clock() time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.now
 }
 
-func newDam(t *testing.T, always, small bool) *dam {
-	d := &dam{t: t, now: time.UnixMilli(began), always: always, leads: true, files: make(map[string][]byte), replies: make(map[fusion.ID]state.PictureReply)}
-	sw := video.New(video.Deps{Now: d.clock})
+func newTestSite(t *testing.T, alwaysRecord, transcode bool) *testSite {
+	s := &testSite{t: t, now: time.UnixMilli(began), alwaysRecord: alwaysRecord, leads: true, files: make(map[string][]byte), replies: make(map[fusion.ID]state.PictureReply)}
+	sw := video.New(video.Deps{Now: s.clock})
 	var err error
-	if d.recorder, err = recorder.Open(recorder.Config{Dir: t.TempDir(), Switch: sw, Now: d.clock, Always: func(i video.Info) bool { return d.always || d.runner.Films(i.ID) }}); err != nil {
+	if s.recorder, err = recorder.Open(recorder.Config{Dir: t.TempDir(), Switch: sw, Now: s.clock, Always: func(i video.Info) bool { return s.alwaysRecord || s.runner.Films(i.ID) }}); err != nil {
 		t.Fatal(err)
 	}
 	deps := clips.Deps{
-		Site: 2, Recordings: d.recorder, Leads: func() bool { return d.leads }, Now: d.clock, Log: slog.New(slog.DiscardHandler),
-		Live:     func(id fusion.ID) (i video.Info, on bool) { i = d.source.Info(); return i, i.Online && i.ID == id },
-		Requests: func() ([]state.PictureRequest, error) { return d.requests, nil },
+		Site: 2, Recordings: s.recorder, Leads: func() bool { return s.leads }, Now: s.clock, Log: slog.New(slog.DiscardHandler),
+		Live:     func(id fusion.ID) (i video.Info, on bool) { i = s.source.Info(); return i, i.Online && i.ID == id },
+		Requests: func() ([]state.PictureRequest, error) { return s.requests, nil },
 		Store: func(_ context.Context, name, kind string, r io.Reader) (state.Attachment, error) {
 			data, err := io.ReadAll(r)
-			d.files[name] = data
+			s.files[name] = data
 			return state.Attachment{Name: name, Type: kind, Size: int64(len(data))}, err
 		},
-		Reply: func(_ context.Context, q state.PictureRequest, x state.PictureReply) error {
-			if d.tried++; d.refuses != nil {
-				return d.refuses
+		Reply: func(_ context.Context, q state.PictureRequest, reply state.PictureReply) error {
+			if s.replyAttempts++; s.replyErr != nil {
+				return s.replyErr
 			}
-			d.replies[q.ID] = x
-			d.requests = nil
+			s.replies[q.ID] = reply
+			s.requests = nil
 			return nil
 		},
 	}
-	if small {
+	if transcode {
 		deps.Transcoder = clips.FindTranscoder()
 	}
-	d.runner = clips.New(deps)
-	if d.source, err = sw.Add(video.Info{ID: camera, Name: "坝顶 1/2", Codec: video.H264, Groups: []fusion.Number{10100}, Online: true}, eye{}); err != nil {
+	s.runner = clips.New(deps)
+	if s.source, err = sw.Add(video.Info{ID: camera, Name: "坝顶 1/2", Codec: video.H264, Groups: []fusion.Number{10100}, Online: true}, nopOrigin{}); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	over := make(chan error, 1)
-	go func() { over <- d.recorder.Run(ctx) }()
-	d.stop = sync.OnceFunc(func() {
+	done := make(chan error, 1)
+	go func() { done <- s.recorder.Run(ctx) }()
+	s.stop = sync.OnceFunc(func() {
 		cancel()
-		if err := <-over; err != nil {
+		if err := <-done; err != nil {
 			t.Error(err)
 		}
 	})
-	t.Cleanup(d.stop)
-	return d
+	t.Cleanup(s.stop)
+	return s
 }
 
 // pictures makes ten seconds of film with ffmpeg: ten pictures a second, with a key frame every two seconds.
@@ -109,8 +109,8 @@ func pictures(t *testing.T) (list [][]byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mark := []byte{0, 0, 0, 1, 9}
-	for _, p := range bytes.Split(out, mark)[1:] {
+	delimiter := []byte{0, 0, 0, 1, 9}
+	for _, p := range bytes.Split(out, delimiter)[1:] {
 		_, rest, _ := bytes.Cut(p, []byte{0, 0, 1})
 		list = append(list, append([]byte{0, 0, 0, 1}, rest...))
 	}
@@ -121,35 +121,35 @@ func pictures(t *testing.T) (list [][]byte) {
 }
 
 // shoot films ten seconds, once the source is being recorded.
-func (d *dam) shoot() {
-	list := pictures(d.t)
-	for on := false; !on; on, _ = d.recorder.Recording(camera) {
+func (s *testSite) shoot() {
+	list := pictures(s.t)
+	for on := false; !on; on, _ = s.recorder.Recording(camera) {
 		time.Sleep(time.Millisecond) // the recorder checks every second
 	}
 	pack := frame.NewPacker(video.H264)
 	for _, data := range list {
-		pack.Pack(0, frame.Picture{Time: uint32(d.filmed * 9000), Data: data}, d.source.Push)
-		d.filmed++
-		d.wait(100 * time.Millisecond)
+		pack.Pack(0, frame.Picture{Time: uint32(s.filmed * 9000), Data: data}, s.source.Push)
+		s.filmed++
+		s.advance(100 * time.Millisecond)
 	}
 }
 
-func (d *dam) wait(t time.Duration) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.now = d.now.Add(t)
+func (s *testSite) advance(t time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.now = s.now.Add(t)
 }
 
-func (d *dam) ask(id byte, seconds int, from int64) state.PictureRequest {
-	return state.PictureRequest{ID: fusion.ID{id}, Source: camera, Site: 2, Group: 10100, Unit: 10001, From: state.Millis(from), Seconds: seconds, At: state.Millis(d.clock().UnixMilli()), State: state.PicturesAsked, Precedence: fusion.Routine}
+func (s *testSite) newRequest(id byte, seconds int, from int64) state.PictureRequest {
+	return state.PictureRequest{ID: fusion.ID{id}, Source: camera, Site: 2, Group: 10100, Unit: 10001, From: state.Millis(from), Seconds: seconds, At: state.Millis(s.clock().UnixMilli()), State: state.PicturesAsked, Precedence: fusion.Routine}
 }
 
 // serve makes a request and returns the answer.
-func (d *dam) serve(q state.PictureRequest) (state.PictureReply, bool) {
-	d.requests = []state.PictureRequest{q}
-	d.runner.Serve(d.t.Context())
-	x, there := d.replies[q.ID]
-	return x, there
+func (s *testSite) serve(q state.PictureRequest) (state.PictureReply, bool) {
+	s.requests = []state.PictureRequest{q}
+	s.runner.Serve(s.t.Context())
+	reply, answered := s.replies[q.ID]
+	return reply, answered
 }
 
 // probe returns what ffprobe finds in a file: codec, width, height and number of pictures.
@@ -166,82 +166,85 @@ func probe(t *testing.T, data []byte) string {
 }
 
 func TestAClipIsCutFromWhatWasRecorded(t *testing.T) {
-	d := newDam(t, true, true)
-	d.shoot()
-	d.stop()
-	d.wait(time.Hour) // the link was down meanwhile
+	s := newTestSite(t, true, true)
+	s.shoot()
+	s.stop()
+	s.advance(time.Hour) // the link was down meanwhile
 	// Recordings have pieces of two seconds, which may begin with the second picture.
-	x, _ := d.serve(d.ask(1, 3, began+4500))
-	if len(x.Files) != 1 || x.Files[0].Name != "坝顶_1_2_20231115_061324.mp4" || x.Files[0].Type != "video/mp4" {
-		t.Fatalf("%+v", x)
+	reply, _ := s.serve(s.newRequest(1, 3, began+4500))
+	if len(reply.Files) != 1 || reply.Files[0].Name != "坝顶_1_2_20231115_061324.mp4" || reply.Files[0].Type != "video/mp4" {
+		t.Fatalf("%+v", reply)
 	}
-	if got := probe(t, d.files[x.Files[0].Name]); got != "h264,640,360,40" {
+	if got := probe(t, s.files[reply.Files[0].Name]); got != "h264,640,360,40" {
 		t.Errorf("the clip is %s", got)
 	}
-	d.source.Remove()
-	d.source.Change(video.Info{Name: "坝顶 1/2", Groups: []fusion.Number{10100}})
-	x, _ = d.serve(d.ask(2, 0, began))
-	if len(x.Files) != 1 || x.Files[0].Type != "image/jpeg" {
-		t.Fatalf("%+v", x)
+	// With the camera gone, a still comes from the recording.
+	s.source.Remove()
+	s.source.Change(video.Info{Name: "坝顶 1/2", Groups: []fusion.Number{10100}})
+	reply, _ = s.serve(s.newRequest(2, 0, began))
+	if len(reply.Files) != 1 || reply.Files[0].Type != "image/jpeg" {
+		t.Fatalf("%+v", reply)
 	}
-	if got := probe(t, d.files[x.Files[0].Name]); got != "mjpeg,960,540,1" {
+	if got := probe(t, s.files[reply.Files[0].Name]); got != "mjpeg,960,540,1" {
 		t.Errorf("the still is %s", got)
 	}
 }
 
 func TestWhatWasNotRecordedIsFilmedNow(t *testing.T) {
-	d := newDam(t, false, false)
-	q := d.ask(1, 5, began-5000)
-	if _, done := d.serve(q); done || d.runner.Films(camera) {
+	s := newTestSite(t, false, false)
+	q := s.newRequest(1, 5, began-5000)
+	if _, done := s.serve(q); done || s.runner.Films(camera) {
 		t.Fatal("the node that may have recorded it gets no time to answer")
 	}
-	d.wait(4 * time.Second)
-	if _, done := d.serve(q); done || !d.runner.Films(camera) {
-		t.Fatal("it is not filmed")
+	s.advance(4 * time.Second)
+	if _, done := s.serve(q); done || !s.runner.Films(camera) {
+		t.Fatal("the camera isn't filmed after the grace period")
 	}
-	d.shoot()
-	d.stop()
-	x, _ := d.serve(q)
-	if len(x.Files) != 1 || x.Files[0].Type != "video/mp4" {
-		t.Fatalf("%+v", x)
+	s.shoot()
+	s.stop()
+	reply, _ := s.serve(q)
+	if len(reply.Files) != 1 || reply.Files[0].Type != "video/mp4" {
+		t.Fatalf("%+v", reply)
 	}
-	if got := probe(t, d.files[x.Files[0].Name]); got != "h264,960,540,60" {
+	if got := probe(t, s.files[reply.Files[0].Name]); got != "h264,960,540,60" {
 		t.Errorf("the clip is %s", got)
 	}
-	if d.runner.Serve(t.Context()); d.runner.Films(camera) {
-		t.Error("it is filmed on and on")
+	if s.runner.Serve(t.Context()); s.runner.Films(camera) {
+		t.Error("the camera is still filmed after the request was answered")
 	}
 }
 
 func TestWhatCannotBeHadIsRefused(t *testing.T) {
-	d := newDam(t, false, false)
-	q := d.ask(1, 5, began)
+	s := newTestSite(t, false, false)
+	q := s.newRequest(1, 5, began)
 	q.Group = 10200
-	if x, _ := d.serve(q); x.Reason != "source_not_shown" {
-		t.Errorf("another group: %+v", x)
+	if reply, _ := s.serve(q); reply.Reason != "source_not_shown" {
+		t.Errorf("another group: %+v", reply)
 	}
-	d.refuses = fusion.E(fusion.NotAllowed, "unit_revoked", "")
+	// A reply that the record refuses is not tried again.
+	s.replyErr = fusion.E(fusion.NotAllowed, "unit_revoked", "")
 	q.ID = fusion.ID{3}
 	for range 3 {
-		d.serve(q)
-		d.wait(time.Hour)
+		s.serve(q)
+		s.advance(time.Hour)
 	}
-	if d.tried != 2 {
-		t.Errorf("a reply that the record refuses was tried %d times", d.tried-1)
+	if s.replyAttempts != 2 {
+		t.Errorf("a reply that the record refuses was tried %d times", s.replyAttempts-1)
 	}
-	d.refuses = nil
-	d.source.Change(video.Info{Name: "坝顶", Groups: []fusion.Number{10100}})
-	q = d.ask(2, 5, began)
-	if _, done := d.serve(q); done {
+	// A request for an offline camera is refused only by the leader, and only after a wait.
+	s.replyErr = nil
+	s.source.Change(video.Info{Name: "坝顶", Groups: []fusion.Number{10100}})
+	q = s.newRequest(2, 5, began)
+	if _, done := s.serve(q); done {
 		t.Error("refused at once")
 	}
-	d.wait(2 * time.Minute)
-	d.leads = false
-	if _, done := d.serve(q); done {
+	s.advance(2 * time.Minute)
+	s.leads = false
+	if _, done := s.serve(q); done {
 		t.Error("refused by a node that does not lead")
 	}
-	d.leads = true
-	if x, _ := d.serve(q); x.Reason != "source_offline" {
-		t.Errorf("offline: %+v", x)
+	s.leads = true
+	if reply, _ := s.serve(q); reply.Reason != "source_offline" {
+		t.Errorf("offline: %+v", reply)
 	}
 }

@@ -26,13 +26,13 @@ func (r *Runner) cut(ctx context.Context, q state.PictureRequest, info video.Inf
 	defer func() { _ = clip.Close() }()
 	name := fileName(info.Name, clip.From)
 	if r.deps.Transcoder != nil {
-		how, kind, end := r.deps.Transcoder.clip, "video/mp4", ".mp4"
+		transcode, mediaType, extension := r.deps.Transcoder.clip, "video/mp4", ".mp4"
 		if q.Seconds == 0 {
-			how, kind, end = r.deps.Transcoder.still, "image/jpeg", ".jpg"
+			transcode, mediaType, extension = r.deps.Transcoder.still, "image/jpeg", ".jpg"
 		}
-		data, err := how(ctx, clip)
-		if err == nil && (q.Seconds == 0 || int64(len(data)) < clip.Size()) {
-			return r.deps.Store(ctx, name+end, kind, bytes.NewReader(data))
+		data, err := transcode(ctx, clip)
+		if err == nil && (q.Seconds == 0 || int64(len(data)) < clip.Size()) { // a clip must have become smaller
+			return r.deps.Store(ctx, name+extension, mediaType, bytes.NewReader(data))
 		}
 		if err != nil {
 			r.deps.Log.Warn("pictures go as they were recorded", "source", info.Name, "error", err)

@@ -11,8 +11,8 @@ import (
 
 // Limits of the ffmpeg process.
 const (
-	helperTime   = 3 * time.Minute
-	helperOctets = 8 << 20 // of its output
+	ffmpegTimeout   = 3 * time.Minute
+	maxOutputOctets = 8 << 20
 )
 
 // niceness leaves ffmpeg a third of the processor time that one thread of the server gets. With much less, a
@@ -38,7 +38,10 @@ func FindTranscoder() *Transcoder {
 // clip returns an MP4 with at most 640 pixels of width, ten pictures a second and 160 kbit/s, including sound
 // if there is any. A minute takes 1.4 MB.
 func (s *Transcoder) clip(ctx context.Context, in io.Reader) ([]byte, error) {
-	return s.run(ctx, in, "-vf", "fps=10,scale='trunc(min(640,iw)/2)*2':-2", "-c:v", "libx264", "-preset", "veryfast", "-pix_fmt", "yuv420p", "-crf", "28", "-maxrate", "160k", "-bufsize", "320k", "-g", "50", "-c:a", "libopus", "-ac", "1", "-b:a", "16k",
+	return s.run(ctx, in, "-vf", "fps=10,scale='trunc(min(640,iw)/2)*2':-2",
+		"-c:v", "libx264", "-preset", "veryfast", "-pix_fmt", "yuv420p", "-crf", "28",
+		"-maxrate", "160k", "-bufsize", "320k", "-g", "50",
+		"-c:a", "libopus", "-ac", "1", "-b:a", "16k",
 		"-movflags", "frag_keyframe+empty_moov+default_base_moof", "-f", "mp4")
 }
 
@@ -47,31 +50,31 @@ func (s *Transcoder) still(ctx context.Context, in io.Reader) ([]byte, error) {
 	return s.run(ctx, in, "-an", "-frames:v", "1", "-vf", "scale='min(960,iw)':-2", "-c:v", "mjpeg", "-pix_fmt", "yuvj420p", "-q:v", "6", "-f", "image2pipe")
 }
 
-func (s *Transcoder) run(ctx context.Context, in io.Reader, how ...string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, helperTime)
+func (s *Transcoder) run(ctx context.Context, in io.Reader, outputArgs ...string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, ffmpegTimeout)
 	defer cancel()
-	args := append(append(s.program[1:len(s.program):len(s.program)], "-nostdin", "-hide_banner", "-loglevel", "error", "-threads", "1", "-i", "pipe:0", "-threads", "1"), how...)
+	args := append(append(s.program[1:len(s.program):len(s.program)], "-nostdin", "-hide_banner", "-loglevel", "error", "-threads", "1", "-i", "pipe:0", "-threads", "1"), outputArgs...)
 	cmd := exec.CommandContext(ctx, s.program[0], append(args, "pipe:1")...)
-	out, said := &bounded{most: helperOctets}, &bounded{most: 4 << 10}
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = in, out, said
+	out, stderr := &limitedBuffer{limit: maxOutputOctets}, &limitedBuffer{limit: 4 << 10}
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = in, out, stderr
 	cmd.WaitDelay = time.Second
 	if err := cmd.Run(); err != nil {
-		return nil, fmt.Errorf("ffmpeg: %w: %s", err, bytes.TrimSpace(said.data))
+		return nil, fmt.Errorf("ffmpeg: %w: %s", err, bytes.TrimSpace(stderr.data))
 	}
 	if len(out.data) == 0 {
-		return nil, fmt.Errorf("ffmpeg: nothing came: %s", bytes.TrimSpace(said.data))
+		return nil, fmt.Errorf("ffmpeg: nothing came: %s", bytes.TrimSpace(stderr.data))
 	}
 	return out.data, nil
 }
 
-// bounded keeps up to most octets, and fails if there are more.
-type bounded struct {
-	data []byte
-	most int
+// limitedBuffer fails a write that would take it beyond its limit.
+type limitedBuffer struct {
+	data  []byte
+	limit int
 }
 
-func (b *bounded) Write(p []byte) (int, error) {
-	if len(b.data)+len(p) > b.most {
+func (b *limitedBuffer) Write(p []byte) (int, error) {
+	if len(b.data)+len(p) > b.limit {
 		return 0, errTooLarge
 	}
 	b.data = append(b.data, p...)

@@ -15,25 +15,28 @@ type Fitter struct {
 	codec video.Codec
 	sets  [3][]byte // the last parameter sets: VPS, SPS, PPS
 
-	began bool
-	next  uint16 // next outgoing sequence number
-	in    uint16 // next expected incoming sequence number
-	shift uint32 // from the camera's clock to ours
-	time  uint32 // timestamp of the last outgoing picture
-	told  bool   // that picture has its parameter sets
-	again uint32 // ticks from the last picture to the next, if a new run begins; 0: none
-	keys  uint64 // key frames so far
-	keyed bool   // the current picture is a key frame
+	began      bool
+	next       uint16 // next outgoing sequence number
+	expected   uint16 // next expected incoming sequence number
+	shift      uint32 // from the camera's clock to ours
+	time       uint32 // timestamp of the last outgoing picture
+	hasSets    bool   // that picture has its parameter sets
+	restartGap uint32 // ticks from the last picture to the next, if a new run begins; 0: none
+	keys       uint64 // key frames so far
+	inKeyFrame bool   // the current picture is a key frame
 }
+
+// Indexes of Fitter.sets, in the order of the sets' NAL unit types.
+const noSlot, spsSlot = -1, 1
 
 // maxSet is the longest parameter set that is kept, in octets. Real ones have tens of octets.
 const maxSet = 512
 
-// A jump of more than jump sequence numbers counts as a restart of the camera, and one of more than leap
-// ticks as a change of its clock.
+// A larger jump in sequence numbers counts as a restart of the camera, and a larger one in timestamps as a
+// change of its clock.
 const (
-	jump = 2000
-	leap = 10 * video.ClockRate
+	maxSeqJump  = 2000
+	maxTimeJump = 10 * video.ClockRate
 )
 
 // NewFitter makes a fitter for a codec, with the parameter sets that are already known.
@@ -59,20 +62,20 @@ func (f *Fitter) Know(sets ...[]byte) {
 // Again says that the camera starts a new run, which is unrelated to the last one in its numbers and its
 // clock. after is the time since the last picture.
 func (f *Fitter) Again(after time.Duration) {
-	f.again = uint32(max(after, frameTime) * video.ClockRate / time.Second)
+	f.restartGap = uint32(max(after, frameTime) * video.ClockRate / time.Second)
 }
 
 // frameTime is the time between two pictures if the camera's clock doesn't tell it.
 const frameTime = time.Second / 25
 
-// Fit calls each with the packets that a packet becomes, in order. They are valid only during the call.
-func (f *Fitter) Fit(seq uint16, stamp uint32, marker bool, payload []byte, each func(*video.Packet)) {
+// Fit calls emit with the packets that a packet becomes, in order. They are valid only during the call.
+func (f *Fitter) Fit(seq uint16, stamp uint32, marker bool, payload []byte, emit func(*video.Packet)) {
 	if len(payload) == 0 || !f.place(seq, stamp) {
 		return
 	}
 	p := video.Packet{Time: stamp + f.shift, Marker: marker}
 	if !f.began || p.Time != f.time {
-		f.began, f.time, f.told, f.keyed = true, p.Time, false, false
+		f.began, f.time, f.hasSets, f.inKeyFrame = true, p.Time, false, false
 	}
 	send := func(b []byte, last bool) {
 		if len(b) > video.MaxPayload {
@@ -80,13 +83,13 @@ func (f *Fitter) Fit(seq uint16, stamp uint32, marker bool, payload []byte, each
 		}
 		p.Seq, p.Payload, p.Marker = f.next, b, marker && last
 		f.next++
-		each(&p)
+		emit(&p)
 	}
 	f.units(payload, f.learn)
-	if !f.keyed && f.key(payload) {
-		f.keyed = true
+	if !f.inKeyFrame && f.startsKeyFrame(payload) {
+		f.inKeyFrame = true
 		f.keys++
-		if b := f.setsPacket(); b != nil && !f.told {
+		if b := f.setsPacket(); b != nil && !f.hasSets {
 			send(b, false)
 		}
 	}
@@ -97,41 +100,43 @@ func (f *Fitter) Fit(seq uint16, stamp uint32, marker bool, payload []byte, each
 // number is taken.
 func (f *Fitter) place(seq uint16, stamp uint32) bool {
 	if !f.began {
-		f.in = seq + 1
+		f.expected = seq + 1
 		return true
 	}
-	ahead := int16(seq - f.in)
-	away := int32(stamp + f.shift - f.time)
+	ahead := int16(seq - f.expected)
+	timeDelta := int32(stamp + f.shift - f.time)
 	switch {
-	case f.again != 0:
+	case f.restartGap != 0:
 		f.next++ // the last picture of the old run is incomplete
-		f.shift, f.again = f.time+f.again-stamp, 0
-		f.in = seq + 1
+		f.shift, f.restartGap = f.time+f.restartGap-stamp, 0
+		f.expected = seq + 1
 		return true
-	case ahead < -jump || ahead > jump: // the camera has restarted by itself
+	case ahead < -maxSeqJump || ahead > maxSeqJump: // the camera has restarted by itself
 		f.next++
 	case ahead < 0:
 		return false
 	default:
 		f.next += uint16(ahead)
 	}
-	if away < -leap || away > leap {
+	if timeDelta < -maxTimeJump || timeDelta > maxTimeJump {
 		f.shift = f.time + uint32(frameTime*video.ClockRate/time.Second) - stamp
 	}
-	f.in = seq + 1
+	f.expected = seq + 1
 	return true
 }
 
-// key reports whether a key frame's coded pictures begin in a packet.
-func (f *Fitter) key(payload []byte) (is bool) {
+// startsKeyFrame reports whether a key frame's coded pictures begin in a packet.
+func (f *Fitter) startsKeyFrame(payload []byte) (found bool) {
 	if f.codec == video.VP8 {
-		return payload[0]&0x17 == 0x10 && len(payload) > vp8Head(payload) && payload[vp8Head(payload)]&1 == 0
+		return payload[0]&(vp8Start|vp8PartitionMask) == vp8Start && len(payload) > vp8DescriptorSize(payload) &&
+			payload[vp8DescriptorSize(payload)]&vp8InterFrame == 0
 	}
 	f.units(payload, func(unit []byte) {
 		kind := f.kind(unit)
-		is = is || f.codec == video.H264 && kind == 5 || f.codec == video.H265 && kind >= 16 && kind <= 21
+		found = found || f.codec == video.H264 && kind == h264IDR ||
+			f.codec == video.H265 && kind >= h265BLA && kind <= h265CRA
 	})
-	return is
+	return found
 }
 
 func (f *Fitter) kind(unit []byte) byte { return kindOf(f.codec, unit) }
@@ -141,20 +146,20 @@ func (f *Fitter) learn(unit []byte) {
 	if len(unit) < 2 || len(unit) > maxSet {
 		return
 	}
-	at := -1
+	slot := noSlot
 	switch kind := f.kind(unit); {
-	case f.codec == video.H264 && (kind == 7 || kind == 8):
-		at = int(kind) - 6
-	case f.codec == video.H265 && kind >= 32 && kind <= 34:
-		at = int(kind) - 32
+	case f.codec == video.H264 && (kind == h264SPS || kind == h264PPS):
+		slot = int(kind) - (h264SPS - spsSlot)
+	case f.codec == video.H265 && kind >= h265VPS && kind <= h265PPS:
+		slot = int(kind) - h265VPS
 	}
-	if at < 0 {
+	if slot < 0 {
 		return
 	}
-	if !bytes.Equal(f.sets[at], unit) {
-		f.sets[at] = bytes.Clone(unit)
+	if !bytes.Equal(f.sets[slot], unit) {
+		f.sets[slot] = bytes.Clone(unit)
 	}
-	f.told = f.told || at == 1 // the SPS, with which a key frame begins
+	f.hasSets = f.hasSets || slot == spsSlot // a key frame begins with the SPS
 }
 
 // setsPacket puts the parameter sets into one packet (RFC 6184 §5.7.1, RFC 7798 §4.4.2). It returns nil if
@@ -164,9 +169,9 @@ func (f *Fitter) setsPacket() []byte {
 	var sets [][]byte
 	switch f.codec {
 	case video.H264:
-		b, sets = []byte{24 | 3<<5}, f.sets[1:]
+		b, sets = []byte{h264STAPA | h264MaxRefIDC}, f.sets[spsSlot:]
 	case video.H265:
-		b, sets = []byte{48 << 1, 1}, f.sets[:]
+		b, sets = []byte{h265AP << 1, 1}, f.sets[:]
 	default:
 		return nil
 	}
@@ -180,10 +185,10 @@ func (f *Fitter) setsPacket() []byte {
 	return b
 }
 
-// units calls each with the whole units in a payload, and with the header of a unit whose first fragment it
-// is.
-func (f *Fitter) units(payload []byte, each func([]byte)) {
-	head, aggregate, fragment := shape(f.codec)
+// units calls emit with each whole NAL unit in a payload. For a unit's first fragment, it passes the unit's
+// header alone.
+func (f *Fitter) units(payload []byte, emit func([]byte)) {
+	head, aggregate, fragment := layout(f.codec)
 	if f.codec == video.VP8 || len(payload) <= head {
 		return
 	}
@@ -194,14 +199,14 @@ func (f *Fitter) units(payload []byte, each func([]byte)) {
 			if n == 0 || n > len(b)-2 {
 				return
 			}
-			each(b[2 : 2+n])
+			emit(b[2 : 2+n])
 			b = b[2+n:]
 		}
 	case fragment:
-		if payload[head]&0x80 != 0 {
-			each(headOf(f.codec, payload))
+		if payload[head]&fuStart != 0 {
+			emit(headOf(f.codec, payload))
 		}
 	default:
-		each(payload)
+		emit(payload)
 	}
 }

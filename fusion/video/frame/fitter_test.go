@@ -9,15 +9,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// stranger packs pictures like cameras that don't know our limits.
-func stranger(f *Fitter, units [][]byte, seq *uint16, stamp uint32, got func(*video.Packet)) {
+// sendUnsplit sends each NAL unit as one packet, like a camera that doesn't know our size limit.
+func sendUnsplit(f *Fitter, units [][]byte, seq *uint16, stamp uint32, got func(*video.Packet)) {
 	for i, u := range units {
 		f.Fit(*seq, stamp, i == len(units)-1, u, got)
 		*seq++
 	}
 }
 
-func unit(random *rand.Rand, head []byte, octets int) []byte {
+func randomUnit(random *rand.Rand, head []byte, octets int) []byte {
 	b := append([]byte(nil), head...)
 	for range octets {
 		b = append(b, byte(random.IntN(255)+1))
@@ -31,8 +31,8 @@ func TestStrangersPacketsFit(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range []struct {
 		codec      video.Codec
-		sets       [][]byte
-		key, other []byte
+		sets       [][]byte // parameter sets
+		key, other []byte   // NAL headers of a key frame and of another picture
 	}{
 		{video.H264, [][]byte{{0x67, 0x42, 0xc0, 0x1f}, {0x68, 0xce, 0x3c}}, []byte{0x65}, []byte{0x41}},
 		{video.H265, [][]byte{{0x40, 1, 7}, {0x42, 1, 8}, {0x44, 1, 9}}, []byte{0x26, 1}, []byte{0x02, 1}},
@@ -45,9 +45,9 @@ func TestStrangersPacketsFit(t *testing.T) {
 			if key {
 				head = c.key
 			}
-			units := [][]byte{unit(random, head, 10+random.IntN(6000)), unit(random, head, 1390+random.IntN(20))}
+			units := [][]byte{randomUnit(random, head, 10+random.IntN(6000)), randomUnit(random, head, 1390+random.IntN(20))}
 			var pics []Picture
-			stranger(fit, units, &seq, uint32(i*3600), func(p *video.Packet) {
+			sendUnsplit(fit, units, &seq, uint32(i*3600), func(p *video.Packet) {
 				if len(p.Payload) > video.MaxPayload {
 					t.Fatalf("%d octets", len(p.Payload))
 				}
@@ -85,6 +85,7 @@ func TestACameraThatBeginsAnewGoesOn(t *testing.T) {
 	fit.Fit(104, 3690, true, []byte{0x41, 1}, keep)
 	fit.Fit(103, 3690, true, []byte{0x41, 1}, keep) // late
 	fit.Fit(40000, 4_000_000_000, true, []byte{0x41, 1}, keep)
+	// Each restart or loss leaves a gap of one number, and the late packet is dropped.
 	want := []struct {
 		seq  uint16
 		time uint32
@@ -105,8 +106,8 @@ func FuzzFitter(f *testing.F) {
 	f.Add([]byte{0x18, 0, 2, 0x67, 1, 0, 9}, uint16(2), uint32(9), 0)
 	f.Add([]byte{0x60, 1, 0, 3, 0x42, 1, 1}, uint16(2), uint32(9), 1400)
 	f.Add([]byte{0xb0, 0xf0, 0x80}, uint16(2), uint32(9), 1400)
-	f.Fuzz(func(t *testing.T, head []byte, seq uint16, stamp uint32, more int) {
-		payload := append(head, make([]byte, min(max(more, 0), 1<<16))...)
+	f.Fuzz(func(t *testing.T, head []byte, seq uint16, stamp uint32, padding int) {
+		payload := append(head, make([]byte, min(max(padding, 0), 1<<16))...)
 		for _, c := range []video.Codec{video.H264, video.H265, video.VP8, 0} {
 			fit := NewFitter(c, []byte{0x67, 1}, []byte{0x68, 1})
 			for i := range uint16(3) {

@@ -36,8 +36,8 @@ func NewPacker(c video.Codec) *Packer {
 // carry.
 const packetSize = 1180
 
-// Pack calls each with the packets of a picture, numbered in order. They are valid only during the call.
-func (k *Packer) Pack(layer uint8, pic Picture, each func(*video.Packet)) {
+// Pack calls emit with the packets of a picture, numbered in order. They are valid only during the call.
+func (k *Packer) Pack(layer uint8, pic Picture, emit func(*video.Packet)) {
 	if len(pic.Data) == 0 || len(pic.Data) > MaxPicture {
 		return
 	}
@@ -53,7 +53,7 @@ func (k *Packer) Pack(layer uint8, pic Picture, each func(*video.Packet)) {
 	for i, part := range parts {
 		p := video.Packet{Layer: layer, Marker: i == len(parts)-1, Seq: k.seq, Time: pic.Time, Payload: part}
 		k.seq++
-		each(&p)
+		emit(&p)
 	}
 }
 
@@ -63,13 +63,13 @@ func (k *Packer) Skip() { k.seq++ }
 // Joiner reassembles pictures from the packets of one layer, in the order in which they arrive. It doesn't
 // keep the packets, and buffers at most MaxPicture octets. It is for one goroutine.
 type Joiner struct {
-	unpack unpacker
-	data   []byte
-	time   uint32
-	next   uint16
-	any    bool // a packet has come
-	open   bool // a picture is incomplete so far
-	spoilt bool
+	unpack  unpacker
+	data    []byte
+	time    uint32
+	next    uint16
+	started bool // a packet has come
+	open    bool // a picture is incomplete so far
+	damaged bool
 }
 
 // NewJoiner makes a joiner for a codec.
@@ -78,34 +78,34 @@ func NewJoiner(c video.Codec) *Joiner { return &Joiner{unpack: unpacker{codec: c
 // Push takes a packet and returns the picture that it completes. The caller may keep the picture's data. A
 // late packet is dropped, and its picture with it.
 func (j *Joiner) Push(p *video.Packet) (Picture, bool) {
-	if j.unpack.codec == 0 || j.any && p.Seq-j.next >= 1<<15 {
+	if j.unpack.codec == 0 || j.started && p.Seq-j.next >= 1<<15 { // an unknown codec, or a late packet
 		return Picture{}, false
 	}
-	gap := j.any && p.Seq != j.next
+	gap := j.started && p.Seq != j.next
 	if !j.open || p.Time != j.time {
 		j.data, j.time, j.open, j.unpack.open = nil, p.Time, true, false
-		j.spoilt = gap && !j.unpack.heads(p.Payload)
+		j.damaged = gap && !j.unpack.startsUnit(p.Payload)
 	} else if gap {
-		j.spoilt = true
+		j.damaged = true
 	}
-	j.any, j.next = true, p.Seq+1
+	j.started, j.next = true, p.Seq+1
 	j.add(p.Payload)
 	if !p.Marker {
 		return Picture{}, false
 	}
 	pic := Picture{Time: j.time, Data: j.data, Key: Key(j.unpack.codec, j.data)}
-	whole := !j.spoilt && len(j.data) > 0
-	j.data, j.open, j.spoilt = nil, false, false
+	whole := !j.damaged && len(j.data) > 0
+	j.data, j.open, j.damaged = nil, false, false
 	return pic, whole
 }
 
 // add appends a packet's payload, unless the picture is damaged or too large already.
 func (j *Joiner) add(payload []byte) {
-	if !j.spoilt {
+	if !j.damaged {
 		data, ok := j.unpack.add(j.data, payload)
-		j.data, j.spoilt = data, !ok || len(data) > MaxPicture
+		j.data, j.damaged = data, !ok || len(data) > MaxPicture
 	}
-	if j.spoilt {
+	if j.damaged {
 		j.data = nil
 	}
 }
@@ -113,12 +113,13 @@ func (j *Joiner) add(payload []byte) {
 // Key reports whether decoding can begin with a picture, since it needs no other one.
 func Key(c video.Codec, data []byte) bool {
 	if c == video.VP8 {
-		return len(data) > 0 && data[0]&1 == 0
+		return len(data) > 0 && data[0]&vp8InterFrame == 0
 	}
 	for unit := range Units(data) {
 		switch {
 		case len(unit) == 0:
-		case c == video.H264 && unit[0]&0x1f == 5, c == video.H265 && unit[0]>>1&0x3f >= 16 && unit[0]>>1&0x3f <= 21:
+		case c == video.H264 && unit[0]&h264TypeMask == h264IDR,
+			c == video.H265 && unit[0]>>1&h265TypeMask >= h265BLA && unit[0]>>1&h265TypeMask <= h265CRA:
 			return true
 		}
 	}

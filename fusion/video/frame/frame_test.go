@@ -8,6 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+const sliceHeader, idrHeader, spsHeader, ppsHeader = 0x41, 0x65, 0x67, 0x68 // of H.264 NAL units
+
 // picture makes a byte stream of units: a key frame with its parameter sets, or another picture.
 func picture(random *rand.Rand, key bool, octets int) []byte {
 	body := make([]byte, octets)
@@ -15,12 +17,13 @@ func picture(random *rand.Rand, key bool, octets int) []byte {
 		body[i] = byte(random.IntN(255) + 1)
 	}
 	if !key {
-		return slicesOf([]byte{0x41}, body)
+		return nalUnit([]byte{sliceHeader}, body)
 	}
-	return append(append(slicesOf([]byte{0x67}, []byte{0x42, 0xc0, 0x1f, 0xd9}), slicesOf([]byte{0x68}, []byte{0xce, 0x3c, 0x80})...), slicesOf([]byte{0x65}, body)...)
+	return append(append(nalUnit([]byte{spsHeader}, []byte{0x42, 0xc0, 0x1f, 0xd9}),
+		nalUnit([]byte{ppsHeader}, []byte{0xce, 0x3c, 0x80})...), nalUnit([]byte{idrHeader}, body)...)
 }
 
-func slicesOf(head, body []byte) []byte {
+func nalUnit(head, body []byte) []byte {
 	return append(append([]byte{0, 0, 0, 1}, head...), body...)
 }
 
@@ -89,7 +92,7 @@ func TestAPictureWithAHoleIsLeftOut(t *testing.T) {
 	}
 	for _, at := range whole {
 		if at%3 == 1 {
-			t.Errorf("picture %d has a hole", at)
+			t.Errorf("picture %d was returned although it lost a packet", at)
 		}
 	}
 }

@@ -13,13 +13,13 @@ func TestAStreamIsCutIntoItsPictures(t *testing.T) {
 	for i := range 60 {
 		p := picture(random, i%20 == 0, 1+random.IntN(3000))
 		for u := range Units(p) {
-			if kind := u[0] & 0x1f; kind == 1 || kind == 5 {
-				u[1] |= 0x80 // marks the first macroblock of the picture
+			if kind := u[0] & h264TypeMask; kind == h264Slice || kind == h264IDR {
+				u[1] |= firstSliceBit
 			}
 		}
 		want = append(want, p)
 		if i%3 == 0 {
-			stream = append(stream, 0, 0, 0, 1, 9, 0xf0)
+			stream = append(stream, 0, 0, 0, 1, h264Delimiter, 0xf0)
 		}
 		stream = append(stream, p...)
 	}
@@ -50,7 +50,7 @@ func FuzzSplitter(f *testing.F) {
 		s.Push(b[cut:], func(p []byte) { got = append(got, p) })
 		whole.Push(b, func(p []byte) { want = append(want, p) })
 		if !bytes.Equal(bytes.Join(got, nil), bytes.Join(want, nil)) {
-			t.Errorf("cut at %d: %x, else %x", cut, got, want)
+			t.Errorf("pushed in two parts, cut at %d: %x; pushed whole: %x", cut, got, want)
 		}
 	})
 }

@@ -15,10 +15,10 @@ const (
 	drainEvery = 250 * time.Millisecond
 	maxPending = 8 << 20 // octets of one source that may wait for a slow disk: half a minute at 2 Mbit/s
 	// The same for all sources together, so that a disk that hangs doesn't use up the node's memory.
-	maxWaiting      = 256 << 20
-	maxReusedBuffer = 1 << 20 // a larger buffer isn't reused
-	packetHead      = 8 + 4 + 2 + 1 + 1 + 2
-	soundCodec      = 0xff // marks sound in place of a packet's codec
+	maxPendingTotal  = 256 << 20
+	maxReusedBuffer  = 1 << 20               // a larger buffer isn't reused
+	packetHeaderSize = 8 + 4 + 2 + 1 + 1 + 2 // arrival time, RTP timestamp, sequence number, marker, codec, length
+	soundCodec       = 0xff                  // marks sound in place of a packet's codec
 )
 
 // capture is the recording of one source: a viewer that copies packets, and a goroutine that writes them.
@@ -27,11 +27,11 @@ type capture struct {
 	id       fusion.ID
 	info     video.Info
 	view     *video.View
-	fetch    *fetch // the fetch that the source is played for; nil: it shows the present
+	fetch    *fetch // set if the source replays a device's recording; nil if it is live
 	wake     chan struct{}
 
 	mu      sync.Mutex
-	pending []byte
+	pending []byte // packets for the writer, each after its header
 	ended   bool
 
 	// Only for the writer.
@@ -40,140 +40,141 @@ type capture struct {
 	cutter cutter
 }
 
-func newTake(r *Recorder, id fusion.ID) *capture {
+func newCapture(r *Recorder, id fusion.ID) *capture {
 	return &capture{recorder: r, id: id, wake: make(chan struct{}, 1)}
 }
 
 // Outlet implements video.Sink.
-func (t *capture) Outlet() video.Outlet { return t }
+func (c *capture) Outlet() video.Outlet { return c }
 
 // Begin implements video.Sink.
-func (t *capture) Begin(info video.Info) (int, bool) {
-	t.info = info
+func (c *capture) Begin(info video.Info) (int, bool) {
+	c.info = info
 	return 0, true
 }
 
 // Show implements video.Sink.
-func (t *capture) Show(int, video.Shown) {}
+func (c *capture) Show(int, video.Shown) {}
 
 // End implements video.Sink.
-func (t *capture) End(int, string) {
-	t.mu.Lock()
-	t.ended = true
-	t.mu.Unlock()
-	jobs.Poke(t.wake)
+func (c *capture) End(int, string) {
+	c.mu.Lock()
+	c.ended = true
+	c.mu.Unlock()
+	jobs.Poke(c.wake)
 }
 
 // Deliver implements video.Outlet.
-func (t *capture) Deliver(p *video.Packet, to []video.Target) {
-	now := uint64(t.recorder.steady())
-	t.mu.Lock()
-	defer t.mu.Unlock()
+func (c *capture) Deliver(p *video.Packet, to []video.Target) {
+	now := uint64(c.recorder.steady())
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	marker := byte(0)
 	if p.Marker {
 		marker = 1
 	}
-	for _, at := range to {
-		t.keep(now, at.Time, at.Seq, marker, byte(p.Codec), p.Payload)
+	for _, target := range to {
+		c.enqueue(now, target.Time, target.Seq, marker, byte(p.Codec), p.Payload)
 	}
 }
 
 // Hear implements video.Listener.
-func (t *capture) Hear(_ int, s *video.Sound) {
-	now := uint64(t.recorder.steady())
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.keep(now, s.Time, s.Seq, 0, soundCodec, s.Payload)
+func (c *capture) Hear(_ int, s *video.Sound) {
+	now := uint64(c.recorder.steady())
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.enqueue(now, s.Time, s.Seq, 0, soundCodec, s.Payload)
 }
 
-// keep copies a packet for the writer. mu is held.
-func (t *capture) keep(now uint64, at uint32, seq uint16, marker, codec byte, payload []byte) {
-	size := packetHead + len(payload)
-	if t.ended || len(t.pending)+size > maxPending || t.recorder.pendingOctets.Load() >= maxWaiting {
-		t.recorder.stats.dropped.Add(1)
+// enqueue copies a packet for the writer. mu is held.
+func (c *capture) enqueue(now uint64, timestamp uint32, seq uint16, marker, codec byte, payload []byte) {
+	size := packetHeaderSize + len(payload)
+	if c.ended || len(c.pending)+size > maxPending || c.recorder.pendingOctets.Load() >= maxPendingTotal {
+		c.recorder.stats.dropped.Add(1)
 		return
 	}
-	b := binary.BigEndian.AppendUint64(t.pending, now)
-	b = binary.BigEndian.AppendUint32(b, at)
+	b := binary.BigEndian.AppendUint64(c.pending, now)
+	b = binary.BigEndian.AppendUint32(b, timestamp)
 	b = binary.BigEndian.AppendUint16(b, seq)
 	b = binary.BigEndian.AppendUint16(append(b, marker, codec), uint16(len(payload)))
-	t.pending = append(b, payload...)
-	t.recorder.pendingOctets.Add(int64(size))
+	c.pending = append(b, payload...)
+	c.recorder.pendingOctets.Add(int64(size))
 }
 
-func (t *capture) close() { t.view.Close() }
+func (c *capture) close() { c.view.Close() }
 
 // run writes until the source ends.
-func (t *capture) run() {
-	defer t.recorder.over(t)
+func (c *capture) run() {
+	defer c.recorder.removeCapture(c)
 	tick := time.NewTicker(drainEvery)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
-		case <-t.wake:
+		case <-c.wake:
 		}
-		t.mu.Lock()
-		b, ended, now := t.pending, t.ended, t.recorder.steady() // b contains everything that came before now
-		t.pending, t.spare = t.spare[:0], nil
-		t.mu.Unlock()
-		t.drain(b)
-		t.recorder.pendingOctets.Add(-int64(len(b)))
+		c.mu.Lock()
+		b, ended, now := c.pending, c.ended, c.recorder.steady() // b contains everything that came before now
+		c.pending, c.spare = c.spare[:0], nil
+		c.mu.Unlock()
+		c.drain(b)
+		c.recorder.pendingOctets.Add(-int64(len(b)))
 		if cap(b) <= maxReusedBuffer {
-			t.spare = b
+			c.spare = b
 		}
 		if ended {
-			t.cutter.end()
+			c.cutter.end()
 			return
 		}
-		if t.fetch == nil {
-			t.cutter.flushIdle(now)
+		if c.fetch == nil {
+			c.cutter.flushIdle(now)
 		}
 	}
 }
 
-func (t *capture) drain(b []byte) {
+// drain parses what enqueue wrote, and passes the pictures and sound to the cutter.
+func (c *capture) drain(b []byte) {
 	for len(b) > 0 {
-		at := int64(binary.BigEndian.Uint64(b))
+		arrival := int64(binary.BigEndian.Uint64(b))
 		p := video.Packet{Time: binary.BigEndian.Uint32(b[8:]), Seq: binary.BigEndian.Uint16(b[12:]), Marker: b[14] != 0, Codec: video.Codec(b[15])}
 		n := int(binary.BigEndian.Uint16(b[16:]))
-		p.Payload, b = b[packetHead:packetHead+n], b[packetHead+n:]
+		p.Payload, b = b[packetHeaderSize:packetHeaderSize+n], b[packetHeaderSize+n:]
 		if p.Codec == soundCodec {
-			if t.fetch != nil {
-				at = t.fetch.now()
+			if c.fetch != nil {
+				arrival = c.fetch.now()
 			}
-			t.cutter.addSound(p.Payload, p.Time, at)
+			c.cutter.addSound(p.Payload, p.Time, arrival)
 			continue
 		}
-		if t.joiner == nil || p.Codec != t.info.Codec {
-			t.begin(p.Codec)
+		if c.joiner == nil || p.Codec != c.info.Codec {
+			c.begin(p.Codec)
 		}
-		pic, ok := t.joiner.Push(&p)
-		if ok && t.fetch != nil {
-			if at, ok = t.fetch.when(pic.Time); !ok {
+		pic, ok := c.joiner.Push(&p)
+		if ok && c.fetch != nil {
+			if arrival, ok = c.fetch.filmedAt(pic.Time); !ok {
 				continue
 			}
 		}
 		if ok {
-			t.cutter.add(pic, at)
+			c.cutter.add(pic, arrival)
 		} else if p.Marker {
-			t.recorder.stats.holes.Add(1)
+			c.recorder.stats.holes.Add(1)
 		}
 	}
 }
 
 // begin starts with the first packet of a codec.
-func (t *capture) begin(c video.Codec) {
-	t.cutter.end()
-	if src := t.recorder.cfg.Switch.Source(t.id); src != nil {
-		t.info = src.Info()
+func (c *capture) begin(codec video.Codec) {
+	c.cutter.end()
+	if src := c.recorder.cfg.Switch.Source(c.id); src != nil {
+		c.info = src.Info()
 	}
-	if t.fetch != nil {
-		t.info = t.fetch.of
+	if c.fetch != nil {
+		c.info = c.fetch.camera
 	}
-	t.info.Codec = c
-	t.joiner = frame.NewJoiner(c)
-	t.cutter = cutter{recorder: t.recorder, last: t.cutter.last, info: t.info, keyFrame: t.view.KeyFrame,
-		sound: t.cutter.sound || t.info.Powers&video.Sounds != 0, past: t.fetch != nil}
-	t.recorder.catalogue.describe(t.info)
+	c.info.Codec = codec
+	c.joiner = frame.NewJoiner(codec)
+	c.cutter = cutter{recorder: c.recorder, lastFilmEnd: c.cutter.lastFilmEnd, info: c.info, requestKeyFrame: c.view.KeyFrame,
+		sound: c.cutter.sound || c.info.Powers&video.Sounds != 0, fetched: c.fetch != nil}
+	c.recorder.catalogue.describe(c.info)
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// projector is a camera that shows the same ten seconds repeatedly while somebody watches.
-type projector struct {
+// loopingCamera is a camera that shows the same ten seconds repeatedly while somebody watches.
+type loopingCamera struct {
 	list []frame.Picture
 	pack *frame.Packer
 	src  *video.Source
@@ -29,11 +29,11 @@ type projector struct {
 	n    int
 }
 
-func (p *projector) Start()             { p.on.Store(true) }
-func (p *projector) Stop()              { p.on.Store(false) }
-func (p *projector) KeyFrame(uint8)     {}
-func (p *projector) Rate(uint8, uint64) {}
-func (p *projector) show(d time.Duration) {
+func (p *loopingCamera) Start()             { p.on.Store(true) }
+func (p *loopingCamera) Stop()              { p.on.Store(false) }
+func (p *loopingCamera) KeyFrame(uint8)     {}
+func (p *loopingCamera) Rate(uint8, uint64) {}
+func (p *loopingCamera) show(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		pic := p.list[p.n%len(p.list)]
 		pic.Time = uint32(p.n) * second / 10
@@ -47,19 +47,19 @@ func (p *projector) show(d time.Duration) {
 // TestSourcesAreRecordedWhenTheyShouldBe follows a source that is always recorded and one that is switched
 // on, through a restart and an absence.
 func TestSourcesAreRecordedWhenTheyShouldBe(t *testing.T) {
-	list, dir := film10(t, video.H264, "-bf", "0"), t.TempDir()
+	list, dir := tenSecondsOfVideo(t, video.H264, "-bf", "0"), t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
 		sw := video.New(video.Deps{})
-		cameras := make([]*projector, 3)
+		cameras := make([]*loopingCamera, 3)
 		for i := range cameras {
-			cameras[i] = &projector{list: list, pack: frame.NewPacker(video.H264)}
+			cameras[i] = &loopingCamera{list: list, pack: frame.NewPacker(video.H264)}
 			src, err := sw.Add(video.Info{ID: fusion.ID{byte(i + 1)}, Name: string(rune('a' + i)), Codec: video.H264, Online: true}, cameras[i])
 			if err != nil {
 				t.Fatal(err)
 			}
 			cameras[i].src = src
 		}
-		run := func(while func(*Recorder)) *Recorder {
+		run := func(during func(*Recorder)) *Recorder {
 			r, err := Open(Config{Dir: dir, Switch: sw, Always: func(i video.Info) bool { return i.Name == "a" }})
 			if err != nil {
 				t.Fatal(err)
@@ -67,7 +67,7 @@ func TestSourcesAreRecordedWhenTheyShouldBe(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			done := make(chan error, 1)
 			go func() { done <- r.Run(ctx) }()
-			while(r)
+			during(r)
 			cancel()
 			if err := <-done; err != nil {
 				t.Error(err)
@@ -83,7 +83,7 @@ func TestSourcesAreRecordedWhenTheyShouldBe(t *testing.T) {
 				synctest.Wait()
 			}
 		}
-		long := func(r *Recorder, i int) (d time.Duration) {
+		recordedFor := func(r *Recorder, i int) (d time.Duration) {
 			for _, s := range r.Spans(fusion.ID{byte(i)}, time.Unix(0, 0), time.Now().Add(time.Hour)) {
 				d += s.To.Sub(s.From)
 			}
@@ -114,7 +114,7 @@ func TestSourcesAreRecordedWhenTheyShouldBe(t *testing.T) {
 			show(20 * time.Second)
 		})
 		for i, want := range []time.Duration{100 * time.Second, 80 * time.Second, 0} {
-			if got := long(r, i+1); got != want {
+			if got := recordedFor(r, i+1); got != want {
 				t.Errorf("source %d was recorded for %s, want %s", i+1, got, want)
 			}
 		}
@@ -127,16 +127,16 @@ func TestSourcesAreRecordedWhenTheyShouldBe(t *testing.T) {
 	})
 }
 
-// slowly is a log that accepts an entry only when the test lets it.
-type slowly struct {
+// blockingLog is a log that accepts an entry only when the test lets it.
+type blockingLog struct {
 	slog.Handler
-	let chan struct{}
+	release chan struct{}
 }
 
-func (slowly) Enabled(context.Context, slog.Level) bool { return true }
+func (blockingLog) Enabled(context.Context, slog.Level) bool { return true }
 
-func (s slowly) Handle(context.Context, slog.Record) error {
-	<-s.let
+func (s blockingLog) Handle(context.Context, slog.Record) error {
+	<-s.release
 	return nil
 }
 
@@ -150,10 +150,10 @@ func TestRecordingDoesNotWaitForWhatACrashLeft(t *testing.T) {
 	}
 	bubble.Test(t, func(t *testing.T) {
 		sw := video.New(video.Deps{})
-		if _, err := sw.Add(video.Info{ID: id, Online: true}, &projector{}); err != nil {
+		if _, err := sw.Add(video.Info{ID: id, Online: true}, &loopingCamera{}); err != nil {
 			t.Fatal(err)
 		}
-		log := slowly{slog.DiscardHandler, make(chan struct{})}
+		log := blockingLog{slog.DiscardHandler, make(chan struct{})}
 		r, err := Open(Config{Dir: dir, Switch: sw, Always: func(video.Info) bool { return true }, Log: slog.New(log)})
 		if err != nil {
 			t.Fatal(err)
@@ -163,9 +163,9 @@ func TestRecordingDoesNotWaitForWhatACrashLeft(t *testing.T) {
 		go func() { done <- r.Run(ctx) }()
 		synctest.Wait()
 		if now, _ := r.Recording(id); !now {
-			t.Error("it is not recorded yet")
+			t.Error("recording hasn't begun while the repair is blocked")
 		}
-		close(log.let)
+		close(log.release)
 		<-r.catalogue.repaired
 		cancel()
 		if err := <-done; err != nil {
@@ -176,58 +176,58 @@ func TestRecordingDoesNotWaitForWhatACrashLeft(t *testing.T) {
 
 func TestWhatWaitsForTheDiskIsBoundedForAllTogether(t *testing.T) {
 	r := open(t, Config{})
-	one, to := newTake(r, fusion.ID{1}), []video.Target{{}}
-	one.Deliver(&video.Packet{Payload: []byte{1}}, to)
-	r.pendingOctets.Add(maxWaiting)
-	one.Deliver(&video.Packet{Payload: []byte{2}}, to)
-	if len(one.pending) != packetHead+1 || r.stats.dropped.Load() != 1 {
-		t.Errorf("%d octets wait", len(one.pending))
+	sink, to := newCapture(r, fusion.ID{1}), []video.Target{{}}
+	sink.Deliver(&video.Packet{Payload: []byte{1}}, to)
+	r.pendingOctets.Add(maxPendingTotal)
+	sink.Deliver(&video.Packet{Payload: []byte{2}}, to)
+	if len(sink.pending) != packetHeaderSize+1 || r.stats.dropped.Load() != 1 {
+		t.Errorf("%d octets wait", len(sink.pending))
 	}
 }
 
 // TestOurClockMayBeSetWhileACameraIsRecorded sets our clock back and forward during a recording. No time is
 // compressed, and later pictures get the new time.
 func TestOurClockMayBeSetWhileACameraIsRecorded(t *testing.T) {
-	list := film10(t, video.H264, "-bf", "0")
+	list := tenSecondsOfVideo(t, video.H264, "-bf", "0")
 	for _, step := range []time.Duration{-5 * time.Second, -10 * time.Minute, 10 * time.Minute} {
-		var since, put time.Duration
+		var since, clockOffset time.Duration
 		var seq uint16
-		r := open(t, Config{Now: func() time.Time { return at(0).Add(since + put) }, Steady: func() time.Duration { return since }})
-		one, pack := newTake(r, id), frame.NewPacker(video.H264)
-		one.Begin(video.Info{ID: id})
+		r := open(t, Config{Now: func() time.Time { return at(0).Add(since + clockOffset) }, Steady: func() time.Duration { return since }})
+		sink, pack := newCapture(r, id), frame.NewPacker(video.H264)
+		sink.Begin(video.Info{ID: id})
 		for n := range 300 { // 30 s
 			if n == 100 {
-				put = step
+				clockOffset = step
 			}
 			since = time.Duration(n) * time.Second / 10
 			pic := list[n%100]
 			pic.Time = uint32(n) * second / 10
 			pack.Pack(0, pic, func(p *video.Packet) {
 				p.Codec = video.H264
-				one.Deliver(p, []video.Target{{Time: p.Time, Seq: seq}})
+				sink.Deliver(p, []video.Target{{Time: p.Time, Seq: seq}})
 				seq++
 			})
-			one.drain(one.pending)
-			one.pending = nil
+			sink.drain(sink.pending)
+			sink.pending = nil
 		}
-		one.cutter.end()
+		sink.cutter.end()
 		spans := r.Spans(id, at(-1e6), at(1e6))
 		slices.SortFunc(spans, func(a, b Span) int { return cmp.Compare(a.Octets, b.Octets) })
 		if len(spans) != 2 {
-			t.Fatalf("%s: it has %+v", step, spans)
+			t.Fatalf("clock set by %s: spans are %+v, want two", step, spans)
 		}
 		for i, seconds := range []float64{10, 20} {
 			clip, err := r.Open(id, spans[i].From, spans[i].To)
 			if err != nil {
 				t.Fatal(err)
 			}
-			p := look(t, clip)
+			p := probeClip(t, clip)
 			if length, err := strconv.ParseFloat(p.Format.Duration, 64); err != nil || length < seconds-0.2 || length > seconds+0.2 || p.frames() != int(seconds*10) {
 				t.Errorf("%s: stretch %d has %+v", step, i, p)
 			}
 		}
 		if want := at(10).Add(step); spans[1].From.Sub(want).Abs() > 100*time.Millisecond {
-			t.Errorf("%s: it goes on at %s, want %s", step, spans[1].From, want)
+			t.Errorf("clock set by %s: the recording continues at %s, want %s", step, spans[1].From, want)
 		}
 	}
 }

@@ -20,7 +20,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// catalogue knows all films. Their names contain all that is needed, so reading the directories is enough.
+// catalogue knows all films (the MP4 files of recordings). Their names contain all that is needed, so reading
+// the directories is enough.
 type catalogue struct {
 	dir   string
 	vault sealed.Vault
@@ -31,8 +32,8 @@ type catalogue struct {
 	infos  map[fusion.ID]video.Info
 	loaded []*film // films whose fragments are in memory, the oldest first
 
-	parts    []string      // films that an earlier run left open; only for repair
-	repaired chan struct{} // closed when those films have their final names
+	unfinished []string      // films that an earlier run left open; only for repair
+	repaired   chan struct{} // closed when those films have their final names
 }
 
 const (
@@ -67,7 +68,7 @@ func (s *catalogue) read() (wanted []fusion.ID, err error) {
 			case name == infoFile:
 				s.readInfo(id)
 			case strings.HasSuffix(name, partSuffix):
-				s.parts = append(s.parts, filepath.Join(s.dir, d.Name(), name))
+				s.unfinished = append(s.unfinished, filepath.Join(s.dir, d.Name(), name))
 			default:
 				if m := parseName(name); m != nil {
 					if info, err := f.Info(); err == nil {
@@ -78,7 +79,7 @@ func (s *catalogue) read() (wanted []fusion.ID, err error) {
 			}
 		}
 	}
-	if len(s.parts) == 0 {
+	if len(s.unfinished) == 0 {
 		close(s.repaired)
 	}
 	return wanted, nil
@@ -86,13 +87,13 @@ func (s *catalogue) read() (wanted []fusion.ID, err error) {
 
 // parseName reads a film's name. It returns nil if it isn't one.
 func parseName(name string) *film {
-	rest, is := strings.CutSuffix(name, filmSuffix)
-	if !is {
+	rest, ok := strings.CutSuffix(name, filmSuffix)
+	if !ok {
 		return nil
 	}
 	m := &film{}
 	rest, m.protected = strings.CutSuffix(rest, keptSuffix)
-	if n, err := fmt.Sscanf(rest, "%d-%d-%s", &m.start, &m.end, &m.head); n != 3 || err != nil || m.name() != name {
+	if n, err := fmt.Sscanf(rest, "%d-%d-%s", &m.start, &m.end, &m.headChecksum); n != 3 || err != nil || m.name() != name {
 		return nil
 	}
 	return m
@@ -129,25 +130,25 @@ func (s *catalogue) remove(m *film) {
 // repair closes the films that a crash has left open. It reads all of them, which takes time; the catalogue
 // can be used meanwhile.
 func (s *catalogue) repair(ctx context.Context) {
-	if len(s.parts) == 0 {
+	if len(s.unfinished) == 0 {
 		return
 	}
 	defer close(s.repaired)
-	for _, part := range s.parts {
+	for _, part := range s.unfinished {
 		if ctx.Err() != nil {
 			return
 		}
-		if err := s.mendOne(part); err != nil {
+		if err := s.repairFilm(part); err != nil {
 			s.log.Error("a recording that was broken off cannot be read", "file", part, "error", err)
 			if err := os.Rename(part, part+".bad"); err != nil {
 				s.log.Error("it cannot be set aside", "file", part, "error", err)
 			}
 		}
 	}
-	s.parts = nil
+	s.unfinished = nil
 }
 
-func (s *catalogue) mendOne(part string) error {
+func (s *catalogue) repairFilm(part string) error {
 	m := &film{catalogue: s, live: true}
 	var err error
 	start := strings.TrimSuffix(filepath.Base(part), partSuffix)
@@ -161,21 +162,21 @@ func (s *catalogue) mendOne(part string) error {
 	if m.file, err = s.vault.Resume(part); err != nil {
 		return err
 	}
-	head, pieces, end, err := scan(m.file, true)
-	if errors.Is(err, errNoFilm) || err == nil && len(pieces) == 0 {
+	head, fragments, end, err := scan(m.file, true)
+	if errors.Is(err, errNoFilm) || err == nil && len(fragments) == 0 {
 		return errors.Join(m.file.Close(), os.Remove(part)) // it had only just begun
 	}
 	if err != nil {
 		return errors.Join(err, m.file.Close())
 	}
-	last := pieces[len(pieces)-1]
-	m.head, m.fragments, m.at, m.size = sumOf(head), pieces, end, end
+	last := fragments[len(fragments)-1]
+	m.headChecksum, m.fragments, m.at, m.size = checksumOf(head), fragments, end, end
 	m.end = m.start + (last.time+int64(last.span))*1000/second
 	s.add(m)
 	return m.finish()
 }
 
-// describe stores the description of a source for the time when it is gone.
+// describe stores a source's description, so that its recordings can be listed after it is gone.
 func (s *catalogue) describe(info video.Info) {
 	b, err := json.Marshal(info)
 	if err != nil {
@@ -227,8 +228,8 @@ func (s *catalogue) readInfo(id fusion.ID) {
 	}
 }
 
-// held returns the octets of all recordings, and of the protected ones.
-func (s *catalogue) held() (all, kept int64) {
+// totalSizes returns the octets of all recordings, and of the protected ones.
+func (s *catalogue) totalSizes() (all, kept int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, list := range s.films {

@@ -21,7 +21,7 @@ const maxGapMS = 5000
 // memory. The caller can continue with another clip where it ends.
 const MaxClip = 24 * time.Hour
 
-var errNothing = fusion.E(fusion.NotFound, "nothing_recorded", "there is no recording of this source and time")
+var errNothingRecorded = fusion.E(fusion.NotFound, "nothing_recorded", "there is no recording of this source and time")
 
 // Span is a stretch that was recorded without a gap and can be played as one.
 type Span struct {
@@ -77,12 +77,13 @@ func (r *Recorder) Spans(id fusion.ID, from, to time.Time) (list []Span) {
 		for i >= 0 && m.repeatsTime(list[i].To.UnixMilli()) {
 			i--
 		}
-		if i >= 0 && m.head == heads[i] && m.start-list[i].To.UnixMilli() <= maxGapMS && m.protected == list[i].Kept {
+		// Extend that span if the film has the same format and protection, and follows without a long gap.
+		if i >= 0 && m.headChecksum == heads[i] && m.start-list[i].To.UnixMilli() <= maxGapMS && m.protected == list[i].Kept {
 			l := &list[i]
 			l.To, l.Octets, l.Live = time.UnixMilli(m.end), l.Octets+m.size, m.live
 			continue
 		}
-		heads = append(heads, m.head)
+		heads = append(heads, m.headChecksum)
 		list = append(list, Span{Source: id, From: time.UnixMilli(m.start), To: time.UnixMilli(m.end), Octets: m.size,
 			Kept: m.protected, Live: m.live})
 	}
@@ -96,11 +97,11 @@ type Clip struct {
 	// size, or MaxClip.
 	From, To time.Time
 
-	vault sealed.Vault
-	head  []byte
-	parts []part
-	size  int64
-	at    int64
+	vault      sealed.Vault
+	head       []byte
+	parts      []part
+	size       int64
+	readOffset int64
 
 	open *sealed.File
 	path string
@@ -126,13 +127,13 @@ func (r *Recorder) Open(id fusion.ID, from, to time.Time) (*Clip, error) {
 		if m.end <= from.UnixMilli() || m.start >= end || len(c.parts) > 0 && m.repeatsTime(last) {
 			continue
 		}
-		if len(c.parts) > 0 && (m.head != c.parts[0].film.head || m.start-last > maxGapMS) {
+		if len(c.parts) > 0 && (m.headChecksum != c.parts[0].film.headChecksum || m.start-last > maxGapMS) {
 			break
 		}
 		if err := s.load(m); err != nil {
 			return nil, err
 		}
-		for _, p := range chosen(m, from.UnixMilli(), end, len(c.parts) == 0) {
+		for _, p := range fragmentsIn(m, from.UnixMilli(), end, len(c.parts) == 0) {
 			if len(c.parts) == 0 {
 				origin = m.start + p.time*1000/second
 				end = min(end, origin+MaxClip.Milliseconds())
@@ -142,7 +143,7 @@ func (r *Recorder) Open(id fusion.ID, from, to time.Time) (*Clip, error) {
 		}
 	}
 	if len(c.parts) == 0 {
-		return nil, errNothing
+		return nil, errNothingRecorded
 	}
 	c.parts[0].time = 0
 	c.From, c.To = time.UnixMilli(origin), time.UnixMilli(last)
@@ -161,9 +162,9 @@ func (s *catalogue) filmsFrom(id fusion.ID, at int64) []*film {
 	return list
 }
 
-// chosen returns the fragments of a film that overlap a period. The first fragment of a clip begins with a
-// key frame, if there is one before the period.
-func chosen(m *film, from, to int64, first bool) []fragment {
+// fragmentsIn returns the fragments of a film that overlap a period. The first fragment of a clip begins with
+// a key frame, if there is one before the period.
+func fragmentsIn(m *film, from, to int64, first bool) []fragment {
 	lo, hi := 0, 0
 	for i, p := range m.fragments {
 		at := m.start + p.time*1000/second
@@ -189,12 +190,12 @@ func (c *Clip) begin() error {
 	if c.head, err = readHead(f); err != nil {
 		return errors.Join(err, c.Close())
 	}
-	pieces := make([]fragment, len(c.parts))
+	fragments := make([]fragment, len(c.parts))
 	for i, p := range c.parts {
-		pieces[i] = p.fragment
-		pieces[i].time = p.time
+		fragments[i] = p.fragment
+		fragments[i].time = p.time
 	}
-	c.head = append(c.head, index(pieces)...)
+	c.head = append(c.head, index(fragments)...)
 	c.size = int64(len(c.head))
 	for i := range c.parts {
 		c.parts[i].at = c.size
@@ -218,7 +219,7 @@ func (c *Clip) file(m *film) (*sealed.File, error) {
 	}
 	f, err := open(path)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, errNothing
+		return nil, errNothingRecorded
 	}
 	c.open, c.path = f, path
 	return f, err
@@ -231,28 +232,28 @@ func (c *Clip) Size() int64 { return c.size }
 func (c *Clip) Seek(offset int64, whence int) (int64, error) {
 	switch whence {
 	case io.SeekCurrent:
-		offset += c.at
+		offset += c.readOffset
 	case io.SeekEnd:
 		offset += c.size
 	}
 	if offset < 0 {
 		return 0, os.ErrInvalid
 	}
-	c.at = offset
+	c.readOffset = offset
 	return offset, nil
 }
 
 // Read implements io.Reader.
 func (c *Clip) Read(b []byte) (int, error) {
-	if c.at >= c.size {
+	if c.readOffset >= c.size {
 		return 0, io.EOF
 	}
-	if c.at < int64(len(c.head)) {
-		n := copy(b, c.head[c.at:])
-		c.at += int64(n)
+	if c.readOffset < int64(len(c.head)) {
+		n := copy(b, c.head[c.readOffset:])
+		c.readOffset += int64(n)
 		return n, nil
 	}
-	i, found := slices.BinarySearchFunc(c.parts, c.at, func(p part, at int64) int { return cmp.Compare(p.at, at) })
+	i, found := slices.BinarySearchFunc(c.parts, c.readOffset, func(p part, at int64) int { return cmp.Compare(p.at, at) })
 	if !found {
 		i--
 	}
@@ -263,29 +264,30 @@ func (c *Clip) Read(b []byte) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	into := c.at - p.at
-	if _, err := f.Seek(p.fragment.at+into, io.SeekStart); err != nil {
+	offsetInFragment := c.readOffset - p.at
+	if _, err := f.Seek(p.fragment.at+offsetInFragment, io.SeekStart); err != nil {
 		return 0, err
 	}
-	b = b[:min(int64(len(b)), p.fragment.size-into)]
+	b = b[:min(int64(len(b)), p.fragment.size-offsetInFragment)]
 	n, err := f.Read(b)
-	patch(b[:n], into, numberAt, binary.BigEndian.AppendUint32(nil, uint32(i+1)))
-	patch(b[:n], into, timeAt, binary.BigEndian.AppendUint64(nil, uint64(p.time)))
+	// The stored fragment has its number and times within the film. Replace them by those within the clip.
+	patch(b[:n], offsetInFragment, numberAt, binary.BigEndian.AppendUint32(nil, uint32(i+1)))
+	patch(b[:n], offsetInFragment, timeAt, binary.BigEndian.AppendUint64(nil, uint64(p.time)))
 	if p.fragment.soundAt > 0 {
 		at := max(0, p.fragment.soundTime+soundTicks(p.time-p.fragment.time))
-		patch(b[:n], into, int64(p.fragment.soundAt), binary.BigEndian.AppendUint64(nil, uint64(at)))
+		patch(b[:n], offsetInFragment, int64(p.fragment.soundAt), binary.BigEndian.AppendUint64(nil, uint64(at)))
 	}
-	c.at += int64(n)
+	c.readOffset += int64(n)
 	if n > 0 {
 		err = nil
 	}
 	return n, err
 }
 
-// patch writes what belongs at offset at of a fragment into b, which was read from offset from on.
-func patch(b []byte, from, at int64, what []byte) {
-	for i, v := range what {
-		if j := at + int64(i) - from; j >= 0 && j < int64(len(b)) {
+// patch overwrites the part of b that a value overlaps. Both offsets count from the start of the fragment.
+func patch(b []byte, bufferOffset, valueOffset int64, value []byte) {
+	for i, v := range value {
+		if j := valueOffset + int64(i) - bufferOffset; j >= 0 && j < int64(len(b)) {
 			b[j] = v
 		}
 	}

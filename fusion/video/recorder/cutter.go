@@ -13,13 +13,13 @@ const (
 	second            = video.ClockRate
 	minFragment       = 2 * second // after this long a fragment ends with the next key frame
 	maxFragment       = 4 * second // after this long it ends without one
-	maxFragmentOctets = 8 << 20    // octets
+	maxFragmentOctets = 8 << 20
 	slack             = 2 * second // how far the camera's clock may differ from ours
 	slackMS           = slack * 1000 / second
-	still             = second / 25
-	flushAfterMS      = 1500      // after this long without a picture, in ms, the current fragment is written
-	maxKeyIntervalMS  = 10 * 1000 // ms without a key frame until one is requested
-	retryAfterMS      = 5000      // ms to wait after a failed write
+	frameTicks        = second / 25 // assumed duration of a picture whose successor is unknown
+	flushAfterMS      = 1500        // after this long without a picture, in ms, the current fragment is written
+	maxKeyIntervalMS  = 10 * 1000   // ms without a key frame until one is requested
+	retryAfterMS      = 5000        // ms to wait after a failed write
 )
 
 // sample is one picture of a fragment.
@@ -29,31 +29,31 @@ type sample struct {
 	data []byte // as in MP4: each unit with its length in front
 }
 
-// cutter makes fragments from pictures, and films from fragments. It is for one goroutine.
+// cutter makes MP4 fragments from pictures, and films (files) from fragments. It is for one goroutine.
 type cutter struct {
-	recorder *Recorder
-	info     video.Info
-	keyFrame func()
+	recorder        *Recorder
+	info            video.Info
+	requestKeyFrame func()
 	// An older recording from the camera's device: it gets its original times and is protected from deletion.
-	past bool
+	fetched bool
 
-	sets       []byte // the parameter sets in the film's head
-	head       []byte
-	film       *film
-	samples    []sample
-	size       int   // octets of samples
-	to         int64 // end of the last fragment
-	stamp      uint32
-	at         int64 // time of the last picture in the film
-	arrivedAt  int64 // the same by our clock, in ms
-	keyFrameAt int64 // when the last key frame came, in ms
-	retryAt    int64 // after a failure: when to try again, in ms
+	sets        []byte // the parameter sets in the film's head
+	head        []byte
+	film        *film
+	samples     []sample
+	size        int    // octets of samples
+	fragmentEnd int64  // end of the last fragment
+	stamp       uint32 // RTP timestamp of the last picture
+	at          int64  // time of the last picture in the film
+	arrivedAt   int64  // the same by our clock, in ms
+	keyFrameAt  int64  // when the last key frame came, in ms
+	retryAt     int64  // after a failure: when to try again, in ms
 	// End of the last film by our clock, in ms; the next film doesn't begin earlier, unless the clock was set
 	// back.
-	last int64
-	step int64 // value of Recorder.step at the start of the film, in ms
-	zero int64 // start of the film by the steady clock, in ms
-	late int64 // smallest delay of the film's pictures after their time in the film, in ms
+	lastFilmEnd int64
+	startOffset int64 // clockOffset at the start of the film, in ms
+	steadyStart int64 // start of the film by the steady clock, in ms
+	minDelay    int64 // smallest delay of the film's pictures after their time in the film, in ms
 
 	sound        bool // the source has a microphone
 	headSound    bool // the film's head has a track for sound
@@ -63,16 +63,17 @@ type cutter struct {
 	soundEnd     int64 // end of the last packet of sound
 }
 
-// add takes the next picture. came is its time by Recorder.steady.
-func (c *cutter) add(pic frame.Picture, came int64) {
-	if c.film != nil && came-c.arrivedAt > maxGapMS {
+// add takes the next picture. arrival is its time by Recorder.steady.
+func (c *cutter) add(pic frame.Picture, arrival int64) {
+	if c.film != nil && arrival-c.arrivedAt > maxGapMS {
 		c.end()
 	}
 	if pic.Key {
-		c.keyFrameAt = came
-		if c.film != nil && abs(c.clockOffset()-c.step) > slackMS {
+		c.keyFrameAt = arrival
+		if c.film != nil && abs(c.clockOffset()-c.startOffset) > slackMS {
 			c.end() // our clock was set: the next film gets the new time
 		}
+		// New parameter sets or a new sound track need a new MP4 header, and so a new film.
 		if sets := setsOf(c.info.Codec, pic.Data); len(sets) > 0 && (!bytes.Equal(sets, c.sets) || c.sound != c.headSound) {
 			c.end()
 			head, err := headOf(c.info.Codec, pic.Data, c.sound)
@@ -83,21 +84,22 @@ func (c *cutter) add(pic frame.Picture, came int64) {
 			}
 			c.sets, c.head, c.headSound = sets, head, c.sound
 		}
-	} else if c.keyFrameAt != 0 && came-c.keyFrameAt > maxKeyIntervalMS {
-		c.keyFrameAt = came
-		c.keyFrame()
+	} else if c.keyFrameAt != 0 && arrival-c.keyFrameAt > maxKeyIntervalMS {
+		c.keyFrameAt = arrival
+		c.requestKeyFrame()
 	}
-	if c.film == nil && (!pic.Key || c.sets == nil || came < c.retryAt || !c.begin(pic.Time, came, false)) {
+	// A film can begin only with a key frame whose parameter sets are known, and not right after a failure.
+	if c.film == nil && (!pic.Key || c.sets == nil || arrival < c.retryAt || !c.begin(pic.Time, arrival, false)) {
 		return
 	}
-	at := c.timeOf(pic.Time, came)
+	at := c.timeOf(pic.Time, arrival)
 	if len(c.samples) > 0 {
 		span := at - c.samples[0].at
 		if pic.Key && span >= minFragment || span >= maxFragment || c.size >= maxFragmentOctets {
 			c.write(at)
 			if pic.Key && c.film != nil && at >= int64(c.recorder.cfg.Film/time.Millisecond)*second/1000 {
 				c.end()
-				if !c.begin(pic.Time, came, true) {
+				if !c.begin(pic.Time, arrival, true) {
 					return
 				}
 				at = 0
@@ -114,32 +116,32 @@ func (c *cutter) add(pic frame.Picture, came int64) {
 // begin opens a film for the picture that has just come. If a film follows another one at once, it begins
 // where that ended, since its first picture may have been delayed on the way. If all pictures of that film
 // were late, the camera's clock runs slow, and the new film begins later.
-func (c *cutter) begin(stamp uint32, came int64, follows bool) bool {
-	step := c.clockOffset()
-	start := came + step
+func (c *cutter) begin(stamp uint32, arrival int64, follows bool) bool {
+	offset := c.clockOffset()
+	start := arrival + offset
 	switch {
 	case follows:
-		start = c.last + max(0, c.late)
-	case start < c.last && start >= c.last-slackMS:
-		start = c.last
+		start = c.lastFilmEnd + max(0, c.minDelay)
+	case start < c.lastFilmEnd && start >= c.lastFilmEnd-slackMS:
+		start = c.lastFilmEnd
 	}
-	f, err := c.recorder.newFilm(c.info, start, c.head, c.past)
+	f, err := c.recorder.newFilm(c.info, start, c.head, c.fetched)
 	if err != nil {
-		c.fail(err, came)
+		c.fail(err, arrival)
 		return false
 	}
-	c.step, c.zero, c.late = step, start-step, came+step-start
-	c.film, c.stamp, c.at, c.arrivedAt, c.to = f, stamp, 0, came, 0
+	c.startOffset, c.steadyStart, c.minDelay = offset, start-offset, arrival+offset-start
+	c.film, c.stamp, c.at, c.arrivedAt, c.fragmentEnd = f, stamp, 0, arrival, 0
 	c.soundSamples, c.soundAt, c.soundEnd = c.soundSamples[:0], 0, 0
 	return true
 }
 
 // clockOffset returns the difference between our clock and the time at which pictures come.
 func (c *cutter) clockOffset() int64 {
-	if c.past {
+	if c.fetched {
 		return 0
 	}
-	return c.recorder.step()
+	return c.recorder.clockOffset()
 }
 
 func abs(ms int64) int64 { return max(ms, -ms) }
@@ -151,21 +153,21 @@ func (c *cutter) fail(err error, now int64) {
 
 // timeOf returns a picture's time in the film. It follows the camera's clock as long as that is close to
 // ours.
-func (c *cutter) timeOf(stamp uint32, came int64) int64 {
+func (c *cutter) timeOf(stamp uint32, arrival int64) int64 {
 	at := c.at + int64(int32(stamp-c.stamp))
-	if wall := (came - c.zero) * second / 1000; at < wall-slack || at > wall+slack {
+	if wall := (arrival - c.steadyStart) * second / 1000; at < wall-slack || at > wall+slack {
 		at = max(wall, c.at+1)
 	}
 	at = max(at, 0)
-	c.stamp, c.at, c.arrivedAt = stamp, at, came
-	c.late = min(c.late, came-c.zero-at*1000/second)
+	c.stamp, c.at, c.arrivedAt = stamp, at, arrival
+	c.minDelay = min(c.minDelay, arrival-c.steadyStart-at*1000/second)
 	return at
 }
 
 // flushIdle writes the current fragment if no picture has come for a while.
 func (c *cutter) flushIdle(now int64) {
 	if len(c.samples) > 0 && now-c.arrivedAt > flushAfterMS {
-		c.write(c.samples[len(c.samples)-1].at + still)
+		c.write(c.samples[len(c.samples)-1].at + frameTicks)
 	}
 }
 
@@ -175,7 +177,7 @@ func (c *cutter) end() {
 		return
 	}
 	if n := len(c.samples); n > 0 {
-		c.write(c.samples[n-1].at + still)
+		c.write(c.samples[n-1].at + frameTicks)
 	}
 	if c.film != nil {
 		if err := c.film.finish(); err != nil {
@@ -187,7 +189,7 @@ func (c *cutter) end() {
 
 // write makes a fragment of the pictures up to a time, and writes it to disk.
 func (c *cutter) write(until int64) {
-	p, data := c.assemble(c.to, until, uint32(len(c.film.fragments)+1))
+	p, data := c.assemble(c.fragmentEnd, until, uint32(len(c.film.fragments)+1))
 	n := uint64(len(c.samples))
 	c.samples, c.size = c.samples[:0], 0
 	err := c.recorder.makeRoom(int64(len(data)))
@@ -195,15 +197,15 @@ func (c *cutter) write(until int64) {
 		err = c.film.append(p, data)
 	}
 	if err != nil {
-		if bad := c.film.finish(); bad != nil {
-			c.recorder.cfg.Log.Error("a recording waits for the next start", "error", bad)
+		if finishErr := c.film.finish(); finishErr != nil {
+			c.recorder.cfg.Log.Error("a recording waits for the next start", "error", finishErr)
 		}
 		c.film = nil
 		c.fail(err, c.arrivedAt)
 		return
 	}
-	c.to = p.time + int64(p.span)
-	c.last = c.film.start + c.to*1000/second
+	c.fragmentEnd = p.time + int64(p.span)
+	c.lastFilmEnd = c.film.start + c.fragmentEnd*1000/second
 	c.recorder.noteError(nil)
 	c.recorder.stats.pictures.Add(n)
 	c.recorder.stats.octets.Add(uint64(len(data)))

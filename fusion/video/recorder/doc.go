@@ -7,6 +7,8 @@
 //	rec.Spans(source, from, to)           // lists the recordings
 //	clip, _ := rec.Open(source, from, to) // returns a part of them as one MP4
 //
+// A film is one file of a recording: a fragmented MP4, five minutes long by default.
+//
 // Invariants:
 //   - The path of a packet only copies it into bounded memory. A slow disk costs pictures of the recording,
 //     which are counted, but never affects viewers.

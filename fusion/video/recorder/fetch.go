@@ -11,9 +11,9 @@ import (
 // fetch is a recording of a camera's own device that is being copied into ours. Recorder.mu guards the first
 // fields.
 type fetch struct {
-	source   fusion.ID  // the source that plays it; zero: the device hasn't answered yet
-	of       video.Info // the camera
-	from, to int64      // in ms since 1970
+	source   fusion.ID // the source that plays it; zero: the device hasn't answered yet
+	camera   video.Info
+	from, to int64 // in ms since 1970
 
 	// Only for the writer. The device sends faster than real time, so times follow its clock.
 	begun bool
@@ -22,38 +22,38 @@ type fetch struct {
 }
 
 const (
-	usualRate = 250_000 // assumed rate of a clip of unknown size, in octets a second: 2 Mbit/s
-	backwards = -10 * second
-	forwards  = 3600 * second // a longer pause means that the device's clock has jumped
+	usualRate   = 250_000 // assumed rate of a clip of unknown size, in octets a second: 2 Mbit/s
+	minTimeStep = -10 * second
+	maxTimeStep = 3600 * second // a longer pause means that the device's clock has jumped
 )
 
 var (
-	errFetching = fusion.E(fusion.Busy, "fetch_running", "another recording of this camera is being fetched")
-	errHaveIt   = fusion.E(fusion.Conflict, "recorded_already", "all of this is among the recordings")
+	errFetching        = fusion.E(fusion.Busy, "fetch_running", "another recording of this camera is being fetched")
+	errRecordedAlready = fusion.E(fusion.Conflict, "recorded_already", "all of this is among the recordings")
 )
 
 // Fetch copies a recording of the camera's own device into ours. It takes the first part of the period that
 // ours lack, and returns it. That part is protected from deletion, since it would be the oldest. Errors:
 // Conflict recorded_already, Busy fetch_running, Full kept_full, and those of Source.Replay.
 func (r *Recorder) Fetch(ctx context.Context, src *video.Source, c video.Clip) (video.Clip, error) {
-	of := src.Info()
+	camera := src.Info()
 	whole := c.To.Sub(c.From)
-	c.From, c.To = r.missing(of.ID, c.From, c.To)
+	c.From, c.To = r.missing(camera.ID, c.From, c.To)
 	if !c.From.Before(c.To) {
-		return c, errHaveIt
+		return c, errRecordedAlready
 	}
 	octets := int64(c.To.Sub(c.From).Seconds() * usualRate)
 	if c.Octets > 0 {
 		octets = int64(float64(c.Octets) * float64(c.To.Sub(c.From)) / float64(whole))
 	}
-	if _, kept := r.catalogue.held(); r.cfg.Kept > 0 && kept+octets > r.cfg.Kept {
+	if _, kept := r.catalogue.totalSizes(); r.cfg.Kept > 0 && kept+octets > r.cfg.Kept {
 		return c, errKeptFull
 	}
-	f := &fetch{of: of, from: c.From.UnixMilli(), to: c.To.UnixMilli()}
+	f := &fetch{camera: camera, from: c.From.UnixMilli(), to: c.To.UnixMilli()}
 	r.mu.Lock()
-	_, running := r.fetches[of.ID]
+	_, running := r.fetches[camera.ID]
 	if !running {
-		r.fetches[of.ID] = f
+		r.fetches[camera.ID] = f
 	}
 	r.mu.Unlock()
 	if running {
@@ -64,7 +64,7 @@ func (r *Recorder) Fetch(ctx context.Context, src *video.Source, c video.Clip) (
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err != nil {
-		delete(r.fetches, of.ID)
+		delete(r.fetches, camera.ID)
 		return c, err
 	}
 	f.source = id
@@ -89,22 +89,22 @@ func (r *Recorder) missing(id fusion.ID, from, to time.Time) (time.Time, time.Ti
 	return from, to
 }
 
-// fetching adds the sources that play such recordings to the wanted ones, and forgets finished fetches. r.mu
-// is held.
-func (r *Recorder) fetching(want map[fusion.ID]bool) {
-	for of, f := range r.fetches {
+// addFetchSources adds the replay sources of running fetches to want, and forgets finished fetches. r.mu is
+// held.
+func (r *Recorder) addFetchSources(want map[fusion.ID]bool) {
+	for camera, f := range r.fetches {
 		switch {
 		case f.source.IsZero():
 		case r.cfg.Switch.Source(f.source) != nil:
 			want[f.source] = true
 		case r.captures[f.source] == nil:
-			delete(r.fetches, of)
+			delete(r.fetches, camera)
 		}
 	}
 }
 
-// fetched returns the fetch that a source is played for, or nil. r.mu is held.
-func (r *Recorder) fetched(source fusion.ID) *fetch {
+// fetchFor returns the fetch that a source is played for, or nil. r.mu is held.
+func (r *Recorder) fetchFor(source fusion.ID) *fetch {
 	for _, f := range r.fetches {
 		if f.source == source {
 			return f
@@ -113,17 +113,17 @@ func (r *Recorder) fetched(source fusion.ID) *fetch {
 	return nil
 }
 
-// when returns the time at which a picture was filmed, in ms since 1970. It returns false for pictures after
-// the requested period, which the device may send as well.
-func (f *fetch) when(stamp uint32) (int64, bool) {
+// filmedAt returns the time at which a picture was filmed, in ms since 1970. It returns false for pictures
+// after the requested period, which the device may send as well.
+func (f *fetch) filmedAt(stamp uint32) (int64, bool) {
 	if !f.begun {
 		f.begun, f.stamp = true, stamp
 	}
-	on := int64(int32(stamp - f.stamp))
-	if on < backwards || on > forwards {
-		on = still
+	step := int64(int32(stamp - f.stamp))
+	if step < minTimeStep || step > maxTimeStep {
+		step = frameTicks
 	}
-	f.at, f.stamp = f.at+on, stamp
+	f.at, f.stamp = f.at+step, stamp
 	at := f.now()
 	return at, at < f.to
 }

@@ -29,27 +29,30 @@ type fragment struct {
 
 // A mark describes the fragment after it. It is a free box, which players skip.
 const (
-	markSize  = 8 + 4 + 8 + 4 + 4 + 4 + 4
-	markSound = markSize + 4 + 8 // for a fragment with sound
-	markMagic = "gtp1"
-	markKey   = 1
+	markSize          = 8 + 4 + 8 + 4 + 4 + 4 + 4 // box header, magic, time, span, flags, length, checksum
+	markSizeWithSound = markSize + 4 + 8          // then soundAt and soundTime
+	markMagic         = "gtp1"
+	keyFrameFlag      = 1
+
+	// Offsets in a mark.
+	markTypeAt, markTimeAt, markSpanAt, markFlagsAt, markLengthAt, markChecksumAt = 4, 12, 20, 24, 28, 32
 )
 
 func (p *fragment) markSize() int64 {
 	if p.soundAt > 0 {
-		return markSound
+		return markSizeWithSound
 	}
 	return markSize
 }
 
 func markOf(p fragment, data []byte) []byte {
-	b := binary.BigEndian.AppendUint32(make([]byte, 0, markSound), uint32(p.markSize()))
+	b := binary.BigEndian.AppendUint32(make([]byte, 0, markSizeWithSound), uint32(p.markSize()))
 	b = append(b, "free"+markMagic...)
 	b = binary.BigEndian.AppendUint64(b, uint64(p.time))
 	b = binary.BigEndian.AppendUint32(b, p.span)
 	flags := uint32(0)
 	if p.key {
-		flags = markKey
+		flags = keyFrameFlag
 	}
 	b = binary.BigEndian.AppendUint32(b, flags)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(data)))
@@ -63,33 +66,36 @@ func markOf(p fragment, data []byte) []byte {
 // readMark reads the mark at an offset, and returns the fragment after it and its checksum. b may be longer
 // than the mark.
 func readMark(b []byte, at int64) (p fragment, sum uint32, ok bool) {
-	if len(b) < markSize || string(b[4:12]) != "free"+markMagic {
+	if len(b) < markSize || string(b[markTypeAt:markTimeAt]) != "free"+markMagic {
 		return p, 0, false
 	}
 	size := int64(binary.BigEndian.Uint32(b))
 	switch {
-	case size == markSound && len(b) >= markSound:
+	case size == markSizeWithSound && len(b) >= markSizeWithSound:
 		p.soundAt, p.soundTime = binary.BigEndian.Uint32(b[markSize:]), int64(binary.BigEndian.Uint64(b[markSize+4:]))
 	case size != markSize:
 		return p, 0, false
 	}
 	p = fragment{soundAt: p.soundAt, soundTime: p.soundTime, at: at + size,
-		time: int64(binary.BigEndian.Uint64(b[12:])), span: binary.BigEndian.Uint32(b[20:]),
-		key: binary.BigEndian.Uint32(b[24:])&markKey != 0}
-	p.size = int64(binary.BigEndian.Uint32(b[28:]))
-	return p, binary.BigEndian.Uint32(b[32:]), p.time >= 0 && p.size > timeAt+8 && p.soundTime >= 0 && (p.soundAt == 0 || int64(p.soundAt)+8 < p.size)
+		time: int64(binary.BigEndian.Uint64(b[markTimeAt:])), span: binary.BigEndian.Uint32(b[markSpanAt:]),
+		key: binary.BigEndian.Uint32(b[markFlagsAt:])&keyFrameFlag != 0}
+	p.size = int64(binary.BigEndian.Uint32(b[markLengthAt:]))
+	// The 64-bit times that Clip.Read patches must lie inside the fragment.
+	return p, binary.BigEndian.Uint32(b[markChecksumAt:]),
+		p.time >= 0 && p.size > timeAt+8 && p.soundTime >= 0 && (p.soundAt == 0 || int64(p.soundAt)+8 < p.size)
 }
 
-// film is one file. catalogue.mu guards the first fields.
+// film is one MP4 file of a recording: a head (ftyp and moov), then fragments. catalogue.mu guards the first
+// fields.
 type film struct {
-	source    fusion.ID
-	start     int64  // in ms since 1970
-	end       int64  // the same; while it is being written, the end of its last fragment
-	head      string // checksum of its head; only films with the same head can be in one clip
-	size      int64  // octets on disk
-	protected bool
-	live      bool // it is being written
-	fragments []fragment
+	source       fusion.ID
+	start        int64  // in ms since 1970
+	end          int64  // the same; while it is being written, the end of its last fragment
+	headChecksum string // only films with the same head can be in one clip
+	size         int64  // octets on disk
+	protected    bool
+	live         bool // it is being written
+	fragments    []fragment
 
 	// Only for the writer.
 	catalogue *catalogue
@@ -109,7 +115,7 @@ func (m *film) name() string {
 	if m.live {
 		return fmt.Sprintf("%013d%s%s", m.start, kept, partSuffix)
 	}
-	return fmt.Sprintf("%013d-%013d-%s%s%s", m.start, m.end, m.head, kept, filmSuffix)
+	return fmt.Sprintf("%013d-%013d-%s%s%s", m.start, m.end, m.headChecksum, kept, filmSuffix)
 }
 
 const (
@@ -119,14 +125,14 @@ const (
 
 func (m *film) path() string { return filepath.Join(m.catalogue.dir, m.source.String(), m.name()) }
 
-func sumOf(head []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(head)) }
+func checksumOf(head []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(head)) }
 
 // newFilm begins a film of a source. Two films can't begin in the same millisecond.
 func (r *Recorder) newFilm(info video.Info, start int64, head []byte, kept bool) (*film, error) {
 	if err := r.makeRoom(int64(maxFragmentOctets)); err != nil {
 		return nil, err
 	}
-	m := &film{source: info.ID, start: start, end: start, head: sumOf(head), live: true, protected: kept,
+	m := &film{source: info.ID, start: start, end: start, headChecksum: checksumOf(head), live: true, protected: kept,
 		catalogue: &r.catalogue}
 	if err := os.MkdirAll(filepath.Dir(m.path()), 0o700); err != nil {
 		return nil, err
@@ -207,45 +213,45 @@ func (s *catalogue) sync(source fusion.ID) error {
 // maxHead is the longest head of a film, in octets.
 const maxHead = 16 << 10
 
-// scan finds the fragments of a film and returns where the good ones end. With sums it also checks their
-// checksums.
-func scan(f io.ReadSeeker, sums bool) (head []byte, pieces []fragment, end int64, err error) {
+// scan finds the fragments of a film and returns where the good ones end. If verify is true, it also checks
+// their checksums.
+func scan(f io.ReadSeeker, verify bool) (head []byte, fragments []fragment, end int64, err error) {
 	if head, err = readHead(f); err != nil {
 		return nil, nil, 0, err
 	}
-	var b [markSound]byte
+	var b [markSizeWithSound]byte
 	var data []byte
 	for end = int64(len(head)); ; {
 		if _, err := f.Seek(end, io.SeekStart); err != nil {
-			return head, pieces, end, err
+			return head, fragments, end, err
 		}
 		if _, err := io.ReadFull(f, b[:]); err != nil { // there is always more data after a mark
-			return head, pieces, end, atEnd(err)
+			return head, fragments, end, ignoreEOF(err)
 		}
 		p, sum, ok := readMark(b[:], end)
 		if !ok {
-			return head, pieces, end, nil
+			return head, fragments, end, nil
 		}
-		if sums {
+		if verify {
 			if _, err := f.Seek(p.at, io.SeekStart); err != nil {
-				return head, pieces, end, err
+				return head, fragments, end, err
 			}
 			if p.size > 4*maxFragmentOctets {
-				return head, pieces, end, nil
+				return head, fragments, end, nil
 			}
 			data = append(data[:0], make([]byte, p.size)...)
 			if _, err := io.ReadFull(f, data); err != nil {
-				return head, pieces, end, atEnd(err)
+				return head, fragments, end, ignoreEOF(err)
 			}
 			if crc32.ChecksumIEEE(data) != sum {
-				return head, pieces, end, nil
+				return head, fragments, end, nil
 			}
 		}
-		pieces, end = append(pieces, p), p.at+p.size
+		fragments, end = append(fragments, p), p.at+p.size
 	}
 }
 
-func atEnd(err error) error {
+func ignoreEOF(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return nil
 	}

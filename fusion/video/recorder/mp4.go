@@ -24,13 +24,28 @@ const (
 	timeAt   = 60
 )
 
+const (
+	videoTrack = 1
+
+	notASet, vps, sps, pps = -1, 0, 1, 2 // results of setKind
+
+	// NAL unit types.
+	h264TypeMask     = 0x1f
+	h264SPS, h264PPS = 7, 8
+	h265VPS, h265PPS = 32, 34
+
+	// The header of a VP8 key frame.
+	vp8WidthAt, vp8HeightAt, vp8HeaderSize = 6, 8, 10
+	vp8SizeMask                            = 0x3fff
+)
+
 // setsOf returns a key frame's parameter sets in a row, or its size for VP8.
 func setsOf(c video.Codec, data []byte) (sets []byte) {
 	if c == video.VP8 {
-		if len(data) < 10 {
+		if len(data) < vp8HeaderSize {
 			return nil
 		}
-		return bytes.Clone(data[6:10])
+		return bytes.Clone(data[vp8WidthAt:vp8HeaderSize])
 	}
 	for u := range frame.Units(data) {
 		if setKind(c, u) >= 0 {
@@ -40,16 +55,16 @@ func setsOf(c video.Codec, data []byte) (sets []byte) {
 	return sets
 }
 
-// setKind returns which parameter set a unit is: 0 for VPS, 1 for SPS, 2 for PPS, -1 for none.
+// setKind returns which parameter set a NAL unit is.
 func setKind(c video.Codec, unit []byte) int {
 	switch {
 	case len(unit) < 3:
-	case c == video.H264 && (unit[0]&0x1f == 7 || unit[0]&0x1f == 8):
-		return int(unit[0]&0x1f) - 6
-	case c == video.H265 && unit[0]>>1 >= 32 && unit[0]>>1 <= 34:
-		return int(unit[0]>>1) - 32
+	case c == video.H264 && (unit[0]&h264TypeMask == h264SPS || unit[0]&h264TypeMask == h264PPS):
+		return int(unit[0]&h264TypeMask) - (h264SPS - sps)
+	case c == video.H265 && unit[0]>>1 >= h265VPS && unit[0]>>1 <= h265PPS:
+		return int(unit[0]>>1) - h265VPS
 	}
-	return -1
+	return notASet
 }
 
 // headOf makes the head of a film (ftyp and moov) from its first key frame.
@@ -62,14 +77,15 @@ func headOf(c video.Codec, data []byte, sound bool) ([]byte, error) {
 			}
 		}
 	}
-	track := &fmp4.InitTrack{ID: 1, TimeScale: second}
+	track := &fmp4.InitTrack{ID: videoTrack, TimeScale: second}
 	switch {
-	case c == video.H264 && sets[1] != nil && sets[2] != nil:
-		track.Codec = &codecs.H264{SPS: sets[1], PPS: sets[2]}
-	case c == video.H265 && sets[0] != nil && sets[1] != nil && sets[2] != nil:
-		track.Codec = &codecs.H265{VPS: sets[0], SPS: sets[1], PPS: sets[2]}
-	case c == video.VP8 && len(data) >= 10:
-		track.Codec = &codecs.VP9{Width: int(binary.LittleEndian.Uint16(data[6:]) & 0x3fff), Height: int(binary.LittleEndian.Uint16(data[8:]) & 0x3fff), BitDepth: 8, ChromaSubsampling: 1}
+	case c == video.H264 && sets[sps] != nil && sets[pps] != nil:
+		track.Codec = &codecs.H264{SPS: sets[sps], PPS: sets[pps]}
+	case c == video.H265 && sets[vps] != nil && sets[sps] != nil && sets[pps] != nil:
+		track.Codec = &codecs.H265{VPS: sets[vps], SPS: sets[sps], PPS: sets[pps]}
+	case c == video.VP8 && len(data) >= vp8HeaderSize:
+		track.Codec = &codecs.VP9{Width: int(binary.LittleEndian.Uint16(data[vp8WidthAt:]) & vp8SizeMask),
+			Height: int(binary.LittleEndian.Uint16(data[vp8HeightAt:]) & vp8SizeMask), BitDepth: 8, ChromaSubsampling: 1}
 	default:
 		return nil, errCodec
 	}
@@ -102,22 +118,22 @@ func sampleOf(c video.Codec, data []byte) []byte {
 	return b
 }
 
-// assemble makes a fragment of the pictures, in decoding order, and of their sound. It begins at from or
-// later and ends at until.
+// assemble makes a fragment of the pictures, in decoding order, and of their sound. from is its earliest
+// start time and until its end time.
 func (c *cutter) assemble(from, until int64, number uint32) (fragment, []byte) {
-	shots := c.samples
-	times := make([]int64, len(shots))
-	for i := range shots {
-		times[i] = shots[i].at
+	samples := c.samples
+	times := make([]int64, len(samples))
+	for i := range samples {
+		times[i] = samples[i].at
 	}
-	slices.Sort(times)
+	slices.Sort(times) // decoding times are the presentation times in rising order
 	for i := range times {
 		times[i] = max(times[i], from)
 		from = times[i] + 1
 	}
 	until = max(until, from)
-	track := &fmp4.PartTrack{ID: 1, BaseTime: uint64(times[0])}
-	for i, s := range shots {
+	track := &fmp4.PartTrack{ID: videoTrack, BaseTime: uint64(times[0])}
+	for i, s := range samples {
 		next := until
 		if i+1 < len(times) {
 			next = times[i+1]
@@ -127,7 +143,7 @@ func (c *cutter) assemble(from, until int64, number uint32) (fragment, []byte) {
 		})
 	}
 	part := fmp4.Part{SequenceNumber: number, Tracks: []*fmp4.PartTrack{track}}
-	p := fragment{time: times[0], span: uint32(until - times[0]), key: shots[0].key}
+	p := fragment{time: times[0], span: uint32(until - times[0]), key: samples[0].key}
 	p.soundTime = c.takeSound(&part, until)
 	var b seekablebuffer.Buffer
 	if err := part.Marshal(&b); err != nil {
@@ -140,18 +156,19 @@ func (c *cutter) assemble(from, until int64, number uint32) (fragment, []byte) {
 }
 
 // index makes a sidx (ISO/IEC 14496-12 §8.16.3) for consecutive fragments.
-func index(pieces []fragment) []byte {
-	n := len(pieces)
-	b := binary.BigEndian.AppendUint32(make([]byte, 0, 40+12*n), uint32(40+12*n))
+func index(fragments []fragment) []byte {
+	n := len(fragments)
+	const headerSize, entrySize = 40, 12
+	b := binary.BigEndian.AppendUint32(make([]byte, 0, headerSize+entrySize*n), uint32(headerSize+entrySize*n))
 	b = append(b, "sidx\x01\x00\x00\x00"...)
-	b = binary.BigEndian.AppendUint32(b, 1) // track number
+	b = binary.BigEndian.AppendUint32(b, videoTrack)
 	b = binary.BigEndian.AppendUint32(b, second)
 	b = append(b, make([]byte, 16+2)...) // starts at time 0, directly after the index
 	b = binary.BigEndian.AppendUint16(b, uint16(n))
-	for i, p := range pieces {
+	for i, p := range fragments {
 		span := p.span
 		if i+1 < n {
-			span = uint32(pieces[i+1].time - p.time)
+			span = uint32(fragments[i+1].time - p.time)
 		}
 		b = binary.BigEndian.AppendUint32(b, uint32(p.size))
 		b = binary.BigEndian.AppendUint32(b, span)

@@ -25,61 +25,61 @@ func (r *Recorder) makeRoom(octets int64) error {
 	if r.cfg.Room == nil || r.cfg.Room(octets+pruneMargin) == nil {
 		return nil
 	}
-	r.making.Lock()
-	defer r.making.Unlock()
+	r.makeRoomMu.Lock()
+	defer r.makeRoomMu.Unlock()
 	if r.cfg.Room(octets+pruneMargin) == nil {
 		return nil // another camera has made room meanwhile
 	}
 	err, now := r.cfg.Room(octets), r.cfg.Now()
-	if err == nil && now.Sub(r.made).Abs() < pruneWait {
+	if err == nil && now.Sub(r.roomMadeAt).Abs() < pruneWait {
 		return nil
 	}
-	r.made = now
-	held, _ := r.catalogue.held()
-	r.prune(max(octets, min(pruneAtOnce, held/4)))
+	r.roomMadeAt = now
+	total, _ := r.catalogue.totalSizes()
+	r.prune(max(octets, min(pruneAtOnce, total/4)))
 	return r.cfg.Room(octets)
 }
 
 // prune deletes the films that are too old, then the oldest ones until the recordings are within their space,
 // and at least the given number of octets.
 func (r *Recorder) prune(octets int64) {
-	oldest := int64(0)
+	cutoff := int64(0)
 	if r.cfg.Age > 0 && (r.cfg.Trust == nil || r.cfg.Trust() == nil) {
-		oldest = r.cfg.Now().Add(-r.cfg.Age).UnixMilli()
+		cutoff = r.cfg.Now().Add(-r.cfg.Age).UnixMilli()
 	}
-	if r.remove(octets, oldest) > 0 && r.cfg.Freed != nil {
+	if r.deleteOldest(octets, cutoff) > 0 && r.cfg.Freed != nil {
 		r.cfg.Freed()
 	}
 }
 
-// remove does this and returns how many octets were deleted.
-func (r *Recorder) remove(octets, oldest int64) (gone int64) {
+// deleteOldest does prune's work, with the age limit as a cutoff time in ms. It returns the octets deleted.
+func (r *Recorder) deleteOldest(octets, cutoff int64) (deleted int64) {
 	s := &r.catalogue
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var all []*film
-	var held int64
+	var deletable []*film
+	var total int64
 	for _, list := range s.films {
 		for _, m := range list {
-			held += m.size
+			total += m.size
 			if !m.live && !m.protected {
-				all = append(all, m)
+				deletable = append(deletable, m)
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b *film) int { return cmp.Compare(a.end, b.end) })
-	for _, m := range all {
-		if m.end >= oldest && gone >= octets && (r.cfg.Space == 0 || held-gone <= r.cfg.Space) {
+	slices.SortFunc(deletable, func(a, b *film) int { return cmp.Compare(a.end, b.end) })
+	for _, m := range deletable {
+		if m.end >= cutoff && deleted >= octets && (r.cfg.Space == 0 || total-deleted <= r.cfg.Space) {
 			break
 		}
 		if err := os.Remove(m.path()); err != nil && !errors.Is(err, os.ErrNotExist) {
 			r.cfg.Log.Error("a recording cannot be removed", "error", err)
 			continue
 		}
-		gone += m.size
+		deleted += m.size
 		s.remove(m)
 	}
-	return gone
+	return deleted
 }
 
 var errKeptFull = fusion.E(fusion.Full, "kept_full", "what is kept on purpose has no more room: let something go first")
@@ -89,7 +89,7 @@ var errKeptFull = fusion.E(fusion.Full, "kept_full", "what is kept on purpose ha
 // NotFound nothing_recorded.
 func (r *Recorder) Keep(id fusion.ID, from, to time.Time, keep bool) error {
 	<-r.catalogue.repaired // the films may be among those that a crash has left open
-	_, kept := r.catalogue.held()
+	_, kept := r.catalogue.totalSizes()
 	s := &r.catalogue
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -105,7 +105,7 @@ func (r *Recorder) Keep(id fusion.ID, from, to time.Time, keep bool) error {
 	}
 	switch {
 	case len(list) == 0:
-		return errNothing
+		return errNothingRecorded
 	case keep && r.cfg.Kept > 0 && kept+more > r.cfg.Kept:
 		return errKeptFull
 	}

@@ -19,7 +19,7 @@ func TestRoomOnAFullDiskIsMadeOnce(t *testing.T) {
 	all.Add(cameras)
 	r = open(t, Config{Freed: func() { stale.Store(true) }, Room: func(n int64) error {
 		if stale.CompareAndSwap(true, false) {
-			held, _ := r.catalogue.held()
+			held, _ := r.catalogue.totalSizes()
 			free.Store(cameras*size - held)
 		}
 		full := free.Load() < n
@@ -44,7 +44,7 @@ func TestRoomOnAFullDiskIsMadeOnce(t *testing.T) {
 		})
 	}
 	done.Wait()
-	if left := len(r.catalogue.films[id]); left != cameras-3 {
+	if left := len(r.catalogue.films[id]); left != cameras-3 { // pruneAtOnce takes three films
 		t.Errorf("%d of %d films are left", left, cameras)
 	}
 }

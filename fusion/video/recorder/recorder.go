@@ -45,7 +45,7 @@ type Config struct {
 
 // Times of a Recorder.
 const (
-	lookEvery  = time.Second // how often to look for new sources
+	pollEvery  = time.Second // how often to look for new sources
 	pruneEvery = time.Minute
 	wantedFile = "wanted" // file in a source's directory that says that somebody wants it recorded
 )
@@ -58,14 +58,14 @@ type Recorder struct {
 	stats         counters
 	pendingOctets atomic.Int64 // octets of all captures that aren't written yet
 
-	making sync.Mutex // held while room is made
-	made   time.Time  // when room was last made
+	makeRoomMu sync.Mutex
+	roomMadeAt time.Time
 
 	mu       sync.Mutex
 	wanted   map[fusion.ID]bool // sources that somebody wants recorded
 	captures map[fusion.ID]*capture
 	fetches  map[fusion.ID]*fetch // by camera
-	broken   error                // why the last write failed
+	writeErr error                // why the last write failed
 }
 
 type counters struct{ pictures, octets, dropped, holes, failed atomic.Uint64 }
@@ -139,7 +139,7 @@ func (r *Recorder) Recording(id fusion.ID) (now, asked bool) {
 
 // clocks returns the time in ms since 1970 by a clock that was right when the recorder was opened and is
 // never set, and how far our own clock has been set forward since.
-func (r *Recorder) clocks() (steady, step int64) {
+func (r *Recorder) clocks() (steady, clockOffset int64) {
 	now := r.cfg.Now()
 	since := now.Sub(r.opened)
 	if r.cfg.Steady != nil {
@@ -154,9 +154,9 @@ func (r *Recorder) steady() int64 {
 	return now
 }
 
-func (r *Recorder) step() int64 {
-	_, step := r.clocks()
-	return step
+func (r *Recorder) clockOffset() int64 {
+	_, clockOffset := r.clocks()
+	return clockOffset
 }
 
 // Age returns how long recordings without protection are kept; 0: for ever.
@@ -166,10 +166,10 @@ func (r *Recorder) Age() time.Duration { return r.cfg.Age }
 func (r *Recorder) Stats() Stats {
 	c := &r.stats
 	st := Stats{Pictures: c.pictures.Load(), Octets: c.octets.Load(), Dropped: c.dropped.Load(), Holes: c.holes.Load(), Failed: c.failed.Load()}
-	st.Held, _ = r.catalogue.held()
+	st.Held, _ = r.catalogue.totalSizes()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	st.Active, st.Broken = len(r.captures), r.broken
+	st.Active, st.Broken = len(r.captures), r.writeErr
 	return st
 }
 
@@ -180,8 +180,8 @@ func (r *Recorder) Run(ctx context.Context) error {
 	defer r.stop()
 	writers.Go(func() { r.catalogue.repair(ctx) })
 	var pruned time.Time
-	for range jobs.NowAndEvery(ctx, lookEvery) {
-		r.follow(&writers)
+	for range jobs.NowAndEvery(ctx, pollEvery) {
+		r.syncCaptures(&writers)
 		if now := r.cfg.Now(); now.Sub(pruned) >= pruneEvery {
 			pruned = now
 			r.prune(0)
@@ -190,8 +190,8 @@ func (r *Recorder) Run(ctx context.Context) error {
 	return nil
 }
 
-// follow starts and ends recordings as needed.
-func (r *Recorder) follow(writers *sync.WaitGroup) {
+// syncCaptures starts and ends recordings as needed.
+func (r *Recorder) syncCaptures(writers *sync.WaitGroup) {
 	want := make(map[fusion.ID]bool)
 	if r.cfg.Always != nil {
 		for _, info := range r.cfg.Switch.List() {
@@ -204,36 +204,36 @@ func (r *Recorder) follow(writers *sync.WaitGroup) {
 		src := r.cfg.Switch.Source(id)
 		want[id] = src != nil && src.Info().Online
 	}
-	r.fetching(want)
-	var begin []fusion.ID
-	var end []*capture
-	for id, t := range r.captures {
+	r.addFetchSources(want)
+	var toStart []fusion.ID
+	var toStop []*capture
+	for id, c := range r.captures {
 		if !want[id] {
-			end = append(end, t)
+			toStop = append(toStop, c)
 		}
 	}
-	for id, is := range want {
-		if is && r.captures[id] == nil {
-			begin = append(begin, id)
+	for id, wanted := range want {
+		if wanted && r.captures[id] == nil {
+			toStart = append(toStart, id)
 		}
 	}
 	r.mu.Unlock()
-	for _, t := range end {
-		t.close()
+	for _, c := range toStop {
+		c.close()
 	}
-	for _, id := range begin {
-		t := newTake(r, id)
-		view, err := r.cfg.Switch.Watch(id, t)
+	for _, id := range toStart {
+		c := newCapture(r, id)
+		view, err := r.cfg.Switch.Watch(id, c)
 		if err != nil {
 			continue // the source has just gone
 		}
-		t.view = view
+		c.view = view
 		view.Listen(true)
 		r.mu.Lock()
-		t.fetch = r.fetched(id)
-		r.captures[id] = t
+		c.fetch = r.fetchFor(id)
+		r.captures[id] = c
 		r.mu.Unlock()
-		writers.Go(t.run)
+		writers.Go(c.run)
 	}
 }
 
@@ -241,24 +241,24 @@ func (r *Recorder) stop() {
 	r.mu.Lock()
 	all := slices.Collect(maps.Values(r.captures))
 	r.mu.Unlock()
-	for _, t := range all {
-		t.close()
+	for _, c := range all {
+		c.close()
 	}
 }
 
-func (r *Recorder) over(t *capture) {
+func (r *Recorder) removeCapture(c *capture) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.captures[t.id] == t {
-		delete(r.captures, t.id)
+	if r.captures[c.id] == c {
+		delete(r.captures, c.id)
 	}
 }
 
 // noteError notes whether recordings can be written. It logs only changes.
 func (r *Recorder) noteError(err error) {
 	r.mu.Lock()
-	before := r.broken
-	r.broken = err
+	before := r.writeErr
+	r.writeErr = err
 	r.mu.Unlock()
 	switch {
 	case err != nil:

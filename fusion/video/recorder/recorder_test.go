@@ -24,8 +24,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
-// film10 makes ten seconds of film with ffmpeg: ten pictures a second, with a key frame every two seconds.
-func film10(t *testing.T, codec video.Codec, options ...string) (list []frame.Picture) {
+// tenSecondsOfVideo uses ffmpeg to make ten pictures a second, with a key frame every two seconds.
+func tenSecondsOfVideo(t *testing.T, codec video.Codec, options ...string) (list []frame.Picture) {
 	t.Helper()
 	needs.Programs(t, "ffmpeg")
 	args := []string{"-hide_banner", "-loglevel", "error", "-nostdin", "-f", "lavfi", "-i", "testsrc=size=320x240:rate=10:duration=10", "-g", "20"}
@@ -35,18 +35,19 @@ func film10(t *testing.T, codec video.Codec, options ...string) (list []frame.Pi
 		video.VP8:  {"-c:v", "libvpx", "-deadline", "realtime", "-cpu-used", "8", "-f", "ivf"},
 	}[codec]
 	cmd := exec.CommandContext(t.Context(), "ffmpeg", append(append(append(args, coder...), options...), "-")...)
-	var why bytes.Buffer
-	cmd.Stderr = &why
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("ffmpeg: %v\n%s", err, &why)
+		t.Fatalf("ffmpeg: %v\n%s", err, &stderr)
 	}
 	if codec == video.VP8 {
-		for b := out[32:]; len(b) > 12; {
+		const ivfFileHeader, ivfFrameHeader = 32, 12 // octets
+		for b := out[ivfFileHeader:]; len(b) > ivfFrameHeader; {
 			n := binary.LittleEndian.Uint32(b)
-			pic := b[12 : 12+n]
+			pic := b[ivfFrameHeader : ivfFrameHeader+n]
 			list = append(list, frame.Picture{Time: uint32(len(list)) * second / 10, Key: frame.Key(codec, pic), Data: pic})
-			b = b[12+n:]
+			b = b[ivfFrameHeader+n:]
 		}
 		return list
 	}
@@ -114,7 +115,7 @@ func (p probe) frames() int {
 	return n
 }
 
-func look(t *testing.T, c *Clip) (p probe) {
+func probeClip(t *testing.T, c *Clip) (p probe) {
 	t.Helper()
 	needs.Programs(t, "ffprobe")
 	name := filepath.Join(t.TempDir(), "clip.mp4")
@@ -154,23 +155,23 @@ func TestWhatWasRecordedPlays(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := open(t, Config{Vault: c.vault})
-			cut := cutter{recorder: r, info: video.Info{ID: id, Codec: c.codec}, keyFrame: func() {}}
-			cut.record(film10(t, c.codec, c.options...), 0, 20)
+			cut := cutter{recorder: r, info: video.Info{ID: id, Codec: c.codec}, requestKeyFrame: func() {}}
+			cut.record(tenSecondsOfVideo(t, c.codec, c.options...), 0, 20)
 			clip, err := r.Open(id, at(0), at(1000)) // while it is being recorded
 			if err != nil {
 				t.Fatal(err)
 			}
-			if p := look(t, clip); p.frames() < 160 {
+			if p := probeClip(t, clip); p.frames() < 160 {
 				t.Errorf("while it is recorded, there are %+v", p)
 			}
 			cut.end()
 			if clip, err = r.Open(id, at(0), at(1000)); err != nil {
 				t.Fatal(err)
 			}
-			p := look(t, clip)
+			p := probeClip(t, clip)
 			length, _ := strconv.ParseFloat(p.Format.Duration, 64)
 			if p.frames() != 200 || p.Streams[0].Codec != c.name[:len(p.Streams[0].Codec)] || length < 19.8 || length > 20.3 {
-				t.Errorf("it has %+v, want 200 pictures in 20 s", p)
+				t.Errorf("the clip has %+v, want 200 pictures in 20 s", p)
 			}
 			if !clip.From.Equal(at(0)) {
 				t.Errorf("it begins at %s", clip.From)
@@ -182,8 +183,8 @@ func TestWhatWasRecordedPlays(t *testing.T) {
 // TestAnyStretchPlays plays a stretch that spans several films.
 func TestAnyStretchPlays(t *testing.T) {
 	r := open(t, Config{Film: 20 * time.Second})
-	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, keyFrame: func() {}}
-	list := film10(t, video.H264, "-bf", "0")
+	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}}
+	list := tenSecondsOfVideo(t, video.H264, "-bf", "0")
 	cut.record(list, 0, 50)
 	cut.record(list, 100, 10) // after a gap
 	cut.end()
@@ -202,9 +203,10 @@ func TestAnyStretchPlays(t *testing.T) {
 		t.Errorf("from %s to %s", clip.From.Sub(at(0)), clip.To.Sub(at(0)))
 	}
 	size := clip.Size()
-	if p := look(t, clip); p.frames() != 100 {
-		t.Errorf("it has %+v", p)
+	if p := probeClip(t, clip); p.frames() != 100 {
+		t.Errorf("the clip has %+v, want 100 pictures", p)
 	}
+	// Seeking gives the same octets as reading from the start.
 	if clip, err = r.Open(id, at(17), at(25)); err != nil {
 		t.Fatal(err)
 	}
@@ -217,7 +219,7 @@ func TestAnyStretchPlays(t *testing.T) {
 			t.Fatal(err)
 		}
 		if rest, err := io.ReadAll(clip); err != nil || !bytes.Equal(rest, whole[from:]) {
-			t.Errorf("from octet %d it is another one: %v", from, err)
+			t.Errorf("the content differs after a seek to octet %d: %v", from, err)
 		}
 	}
 	if err := clip.Close(); err != nil {
@@ -228,17 +230,17 @@ func TestAnyStretchPlays(t *testing.T) {
 // TestAPictureThatIsHeldUpMakesNoGap delays the first picture of each film. Then it uses a camera whose clock
 // runs slow.
 func TestAPictureThatIsHeldUpMakesNoGap(t *testing.T) {
-	list := film10(t, video.H264, "-bf", "0")
-	for _, slow := range []int64{0, 10} { // ms in ten seconds
+	list := tenSecondsOfVideo(t, video.H264, "-bf", "0")
+	for _, drift := range []int64{0, 10} { // ms in ten seconds
 		r := open(t, Config{Film: 10 * time.Second})
-		cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, keyFrame: func() {}}
+		cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}}
 		for n := range 600 { // one minute
-			pic, came := list[n%100], began+int64(n)*100+int64(n)*slow/100
+			pic, arrival := list[n%100], began+int64(n)*100+int64(n)*drift/100
 			if n > 0 && n%100 == 0 {
-				came += 300
+				arrival += 300
 			}
 			pic.Time = uint32(n) * second / 10
-			cut.add(pic, came)
+			cut.add(pic, arrival)
 		}
 		cut.end()
 		films := r.catalogue.films[id]
@@ -246,12 +248,12 @@ func TestAPictureThatIsHeldUpMakesNoGap(t *testing.T) {
 			t.Fatalf("there are %d films", len(films))
 		}
 		for i, m := range films[1:] {
-			if gap := m.start - films[i].end; gap < 0 || gap > slow {
-				t.Errorf("a clock that loses %d ms: before film %d nothing is recorded for %d ms", slow, i+2, gap)
+			if gap := m.start - films[i].end; gap < 0 || gap > drift {
+				t.Errorf("a clock that loses %d ms: before film %d nothing is recorded for %d ms", drift, i+2, gap)
 			}
 		}
-		if behind := began + 50_000 + 5*slow - films[5].start; behind < 0 || behind > 3*slow {
-			t.Errorf("a clock that loses %d ms: the last film is %d ms behind", slow, behind)
+		if behind := began + 50_000 + 5*drift - films[5].start; behind < 0 || behind > 3*drift {
+			t.Errorf("a clock that loses %d ms: the last film is %d ms behind", drift, behind)
 		}
 	}
 }
@@ -260,16 +262,16 @@ func TestAPictureThatIsHeldUpMakesNoGap(t *testing.T) {
 // a while.
 func TestAnotherSizeIsAnotherStretch(t *testing.T) {
 	r := open(t, Config{})
-	asked := 0
-	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, keyFrame: func() { asked++ }}
-	large, small := film10(t, video.H264, "-bf", "0"), film10(t, video.H264, "-bf", "0", "-s", "160x120")
+	keyRequests := 0
+	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() { keyRequests++ }}
+	large, small := tenSecondsOfVideo(t, video.H264, "-bf", "0"), tenSecondsOfVideo(t, video.H264, "-bf", "0", "-s", "160x120")
 	cut.record(large, 0, 10)
 	cut.record(small, 10, 10)
-	others := make([]frame.Picture, len(small))
-	for i := range others {
-		others[i] = frame.Picture{Time: small[i].Time, Data: small[1+i%19].Data}
+	nonKey := make([]frame.Picture, len(small))
+	for i := range nonKey {
+		nonKey[i] = frame.Picture{Time: small[i].Time, Data: small[1+i%19].Data}
 	}
-	cut.record(others, 20, 60) // no key frame for a minute
+	cut.record(nonKey, 20, 60) // no key frame for a minute
 	cut.end()
 	spans := r.Spans(id, at(0), at(1e6))
 	if len(spans) != 2 || !spans[1].From.Equal(at(10)) {
@@ -280,13 +282,13 @@ func TestAnotherSizeIsAnotherStretch(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := look(t, clip)
+		p := probeClip(t, clip)
 		if length, err := strconv.ParseFloat(p.Format.Duration, 64); err != nil || length < seconds-0.2 || length > seconds+0.2 {
 			t.Errorf("stretch %d has %+v, want %g s", i, p, seconds)
 		}
 	}
-	if asked < 4 {
-		t.Errorf("a key frame was asked for %d times", asked)
+	if keyRequests < 4 {
+		t.Errorf("a key frame was asked for %d times", keyRequests)
 	}
 }
 
@@ -294,8 +296,8 @@ func TestAnotherSizeIsAnotherStretch(t *testing.T) {
 func TestACrashCostsThePieceThatWasBeingMade(t *testing.T) {
 	dir := t.TempDir()
 	r := open(t, Config{Dir: dir})
-	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, keyFrame: func() {}}
-	cut.record(film10(t, video.H264, "-bf", "0"), 0, 20)
+	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}}
+	cut.record(tenSecondsOfVideo(t, video.H264, "-bf", "0"), 0, 20)
 	path := cut.film.path()
 	f, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
@@ -310,16 +312,16 @@ func TestACrashCostsThePieceThatWasBeingMade(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p := look(t, clip); p.frames() != 180 {
-		t.Errorf("there are %+v, want all but the last piece", p)
+	if p := probeClip(t, clip); p.frames() != 180 {
+		t.Errorf("the clip has %+v, want all but the last fragment", p)
 	}
 }
 
 // TestWhatIsBeingRecordedCanBeKept protects a recording while it is being made.
 func TestWhatIsBeingRecordedCanBeKept(t *testing.T) {
 	r := open(t, Config{Film: time.Minute, Now: func() time.Time { return at(300) }})
-	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, keyFrame: func() {}}
-	cut.record(film10(t, video.H264, "-bf", "0"), 0, 20)
+	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}}
+	cut.record(tenSecondsOfVideo(t, video.H264, "-bf", "0"), 0, 20)
 	if err := r.Keep(id, at(5), at(10), true); err != nil {
 		t.Fatal(err)
 	}
@@ -329,8 +331,8 @@ func TestWhatIsBeingRecordedCanBeKept(t *testing.T) {
 	}
 	cut.end()
 	for name, dir := range map[string]string{"closed": r.cfg.Dir, "left by a crash": crash} {
-		again := open(t, Config{Dir: dir})
-		if s := again.Spans(id, at(0), at(1e6)); len(s) != 1 || !s[0].Kept || s[0].To.Sub(s[0].From) < 18*time.Second {
+		reopened := open(t, Config{Dir: dir})
+		if s := reopened.Spans(id, at(0), at(1e6)); len(s) != 1 || !s[0].Kept || s[0].To.Sub(s[0].From) < 18*time.Second {
 			t.Errorf("%s: there are %+v", name, s)
 		}
 	}
@@ -346,20 +348,20 @@ func TestTheOldestGoesFirstAndWhatIsKeptStays(t *testing.T) {
 		}
 		return nil
 	}})
-	used = func() int64 { n, _ := r.catalogue.held(); return n }
-	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, keyFrame: func() {}}
-	list := film10(t, video.H264, "-bf", "0")
+	used = func() int64 { n, _ := r.catalogue.totalSizes(); return n }
+	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}}
+	list := tenSecondsOfVideo(t, video.H264, "-bf", "0")
 	cut.record(list, 0, 100)
 	cut.end()
-	one := r.catalogue.films[id][0].size
+	filmSize := r.catalogue.films[id][0].size
 	if err := r.Keep(id, at(0), at(10), true); err != nil {
 		t.Fatal(err)
 	}
-	r.cfg.Kept = one
+	r.cfg.Kept = filmSize
 	if err := r.Keep(id, at(30), at(35), true); fusion.ReasonOf(err) != "kept_full" {
 		t.Errorf("keeping more than there is room for says %v", err)
 	}
-	r.cfg.Space = 3*one + one/2
+	r.cfg.Space = 3*filmSize + filmSize/2
 	r.prune(0)
 	starts := func() (list []int64) {
 		for _, m := range r.catalogue.films[id] {
@@ -379,15 +381,15 @@ func TestTheOldestGoesFirstAndWhatIsKeptStays(t *testing.T) {
 	r.cfg.Age, r.cfg.Trust = time.Minute, func() error { return errors.New("somebody set the wrong year") }
 	r.prune(0)
 	if got := fmt.Sprint(starts()); got != "[0 100]" {
-		t.Errorf("by a clock that is not believed: %s are left", got)
+		t.Errorf("with an untrusted clock: %s are left", got)
 	}
 	r.cfg.Trust = nil
 	r.prune(0)
 	if got := fmt.Sprint(starts()); got != "[0]" {
 		t.Errorf("too old: %s are left", got)
 	}
-	again := open(t, Config{Dir: r.cfg.Dir})
-	if s := again.Spans(id, at(0), at(1e6)); len(s) != 1 || !s[0].Kept {
+	reopened := open(t, Config{Dir: r.cfg.Dir})
+	if s := reopened.Spans(id, at(0), at(1e6)); len(s) != 1 || !s[0].Kept {
 		t.Errorf("after a restart there are %+v", s)
 	}
 }
@@ -404,8 +406,8 @@ func FuzzScan(f *testing.F) {
 // TestACameraWhoseClockJumpsIsRecordedByOurs sets the camera's clock forward by an hour, then back by a day.
 func TestACameraWhoseClockJumpsIsRecordedByOurs(t *testing.T) {
 	r := open(t, Config{})
-	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, keyFrame: func() {}}
-	list := film10(t, video.H264, "-bf", "0")
+	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}}
+	list := tenSecondsOfVideo(t, video.H264, "-bf", "0")
 	for n := range 300 { // 30 s
 		pic := list[n%100]
 		pic.Time = uint32(n)*second/10 + []uint32{0, 3600 * second, 4_000_000_000}[n/100]
@@ -414,13 +416,13 @@ func TestACameraWhoseClockJumpsIsRecordedByOurs(t *testing.T) {
 	cut.end()
 	spans := r.Spans(id, at(-1e6), at(1e6))
 	if len(spans) != 1 || spans[0].From.Sub(at(0)).Abs() > time.Second || spans[0].To.Sub(at(30)).Abs() > 3*time.Second {
-		t.Fatalf("it has %+v", spans)
+		t.Fatalf("spans are %+v, want one of about 30 s", spans)
 	}
 	clip, err := r.Open(id, at(0), at(30))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p := look(t, clip); p.frames() != 300 {
+	if p := probeClip(t, clip); p.frames() != 300 {
 		t.Errorf("%d pictures", p.frames())
 	}
 }

@@ -25,9 +25,9 @@ const (
 // soundTicks converts ticks of pictures to ticks of sound.
 func soundTicks(ticks int64) int64 { return ticks * video.SoundClock / second }
 
-// addSound takes the next packet of sound. stamp is the microphone's own time, came the time by
+// addSound takes the next packet of sound. stamp is the microphone's own time, arrival the time by
 // Recorder.steady. If the film has no track for sound yet, one begins with the next key frame.
-func (c *cutter) addSound(data []byte, stamp uint32, came int64) {
+func (c *cutter) addSound(data []byte, stamp uint32, arrival int64) {
 	d, err := codec.OpusDuration(data)
 	if err != nil {
 		return
@@ -37,7 +37,7 @@ func (c *cutter) addSound(data []byte, stamp uint32, came int64) {
 		return
 	}
 	at := c.soundAt + int64(int32(stamp-c.soundStamp))
-	if wall := (came - c.zero) * (video.SoundClock / 1000); at < wall-soundSlack || at > wall+soundSlack {
+	if wall := (arrival - c.steadyStart) * (video.SoundClock / 1000); at < wall-soundSlack || at > wall+soundSlack {
 		at = wall
 	}
 	at = max(at, c.soundEnd)

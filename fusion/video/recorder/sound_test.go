@@ -13,7 +13,7 @@ import (
 // and spans two films.
 func TestSoundIsRecordedWithThePictures(t *testing.T) {
 	r := open(t, Config{Film: 20 * time.Second})
-	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, keyFrame: func() {}, sound: true}
+	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}, sound: true}
 	enc, err := codec.NewEncoder(codec.Params{ID: codec.Opus})
 	if err != nil {
 		t.Fatal(err)
@@ -22,7 +22,7 @@ func TestSoundIsRecordedWithThePictures(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	list := film10(t, video.H264, "-bf", "0")
+	list := tenSecondsOfVideo(t, video.H264, "-bf", "0")
 	for n := range 400 { // 40 s
 		pic := list[n%100]
 		pic.Time = uint32(n) * second / 10
@@ -39,13 +39,15 @@ func TestSoundIsRecordedWithThePictures(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := look(t, clip)
+		p := probeClip(t, clip)
 		if len(p.Streams) != 2 || p.Streams[1].Codec != "opus" {
-			t.Fatalf("%+v", p)
+			t.Fatalf("the clip has %+v, want a second track in Opus", p)
 		}
 		heard, _ := strconv.Atoi(p.Streams[1].Frames)
 		length, _ := strconv.ParseFloat(p.Format.Duration, 64)
-		if want := q.seconds * 49; float64(heard) < want-60 || float64(heard) > want+10 || length < q.seconds-0.3 || length > q.seconds+0.3 || p.frames() != int(q.seconds*10) {
+		// 49 of each second's 50 packets were recorded.
+		if want := q.seconds * 49; float64(heard) < want-60 || float64(heard) > want+10 ||
+			length < q.seconds-0.3 || length > q.seconds+0.3 || p.frames() != int(q.seconds*10) {
 			t.Errorf("from %g: %d packets of sound, %d pictures in %g s", q.from, heard, p.frames(), length)
 		}
 	}

@@ -42,20 +42,20 @@ func (c Coding) Heard(h *Helper) bool {
 
 // Feed passes sound to a source. Push and Close are for one goroutine.
 type Feed struct {
-	source  *video.Source
-	code    Coding
-	helper  *Helper
-	running *run // the running ffmpeg; nil: none
-	rested  time.Time
-	decoder codec.Decoder
-	pcm     []int16
+	source   *video.Source
+	coding   Coding
+	helper   *Helper
+	ffmpeg   *process  // nil while it isn't running
+	failedAt time.Time // when ffmpeg last failed
+	decoder  codec.Decoder
+	pcm      []int16
 
-	voice *voice
+	sender *opusSender
 }
 
 // NewFeed makes the feed of a source. Coding.Heard must be true for c.
 func NewFeed(s *video.Source, c Coding, h *Helper) (*Feed, error) {
-	f := &Feed{source: s, code: c, helper: h, voice: &voice{source: s}}
+	f := &Feed{source: s, coding: c, helper: h, sender: &opusSender{source: s}}
 	var err error
 	switch c {
 	case PCMA:
@@ -68,43 +68,43 @@ func NewFeed(s *video.Source, c Coding, h *Helper) (*Feed, error) {
 
 // Pass passes on an Opus packet with its own sequence number (RFC 7587), so that listeners can conceal lost
 // ones.
-func (f *Feed) Pass(seq uint16, at uint32, payload []byte) {
-	f.source.Hear(&video.Sound{Seq: seq, Time: at, Payload: payload})
+func (f *Feed) Pass(seq uint16, timestamp uint32, payload []byte) {
+	f.source.Hear(&video.Sound{Seq: seq, Time: timestamp, Payload: payload})
 }
 
-// pieceMost is how much G.711 is decoded at once, in octets.
-const pieceMost = codec.MaxPacketSamples / 2
+// maxG711Piece is how much G.711 is decoded at once, in octets.
+const maxG711Piece = codec.MaxPacketSamples / 2
 
 // Push takes the next piece. While nobody listens it does nothing.
 func (f *Feed) Push(payload []byte) {
 	if !f.source.Heard() {
 		f.pcm = f.pcm[:0]
-		f.rest()
+		f.stopFFmpeg()
 		return
 	}
-	switch f.code {
+	switch f.coding {
 	case Opus:
-		f.voice.packet(payload)
+		f.sender.send(payload)
 	case PCMA, PCMU:
 		for len(payload) > 0 {
-			n := min(len(payload), pieceMost)
+			n := min(len(payload), maxG711Piece)
 			var err error
 			if f.pcm, err = f.decoder.Decode(f.pcm, payload[:n]); err != nil {
 				return
 			}
 			payload = payload[n:]
 		}
-		f.pcm = f.voice.speak(f.pcm)
+		f.pcm = f.sender.encodeAndSend(f.pcm)
 	case AAC, MPEG:
-		f.help(payload)
+		f.pushToFFmpeg(payload)
 	}
 }
 
 // Close ends ffmpeg if it is running.
-func (f *Feed) Close() { f.rest() }
+func (f *Feed) Close() { f.stopFFmpeg() }
 
-// voice encodes and numbers the sound of a source. It is for one goroutine.
-type voice struct {
+// opusSender encodes and numbers the sound of a source. It is for one goroutine.
+type opusSender struct {
 	source  *video.Source
 	encoder codec.Encoder
 	seq     uint16
@@ -113,45 +113,45 @@ type voice struct {
 	buf     []byte
 }
 
-// pause is how late a packet may be before it counts as a new beginning.
-const pause = 200 * time.Millisecond
+// maxLateness is how late a packet may be before it counts as a new beginning.
+const maxLateness = 200 * time.Millisecond
 
-// packet sends an Opus packet that has no number of its own.
-func (v *voice) packet(payload []byte) {
+// send sends an Opus packet that has no number of its own.
+func (s *opusSender) send(payload []byte) {
 	d, err := codec.OpusDuration(payload)
 	if err != nil {
 		return
 	}
 	now := time.Now()
-	if late := now.Sub(v.due); !v.due.IsZero() && late > pause {
-		v.time += codec.Opus.Ticks(min(late, time.Hour))
-		v.due = now
-	} else if v.due.IsZero() {
-		v.due = now
+	if late := now.Sub(s.due); !s.due.IsZero() && late > maxLateness {
+		s.time += codec.Opus.Ticks(min(late, time.Hour))
+		s.due = now
+	} else if s.due.IsZero() {
+		s.due = now
 	}
-	v.source.Hear(&video.Sound{Seq: v.seq, Time: v.time, Payload: payload})
-	v.seq++
-	v.time += codec.Opus.Ticks(d)
-	v.due = v.due.Add(d)
+	s.source.Hear(&video.Sound{Seq: s.seq, Time: s.time, Payload: payload})
+	s.seq++
+	s.time += codec.Opus.Ticks(d)
+	s.due = s.due.Add(d)
 }
 
-// speak encodes whole frames and returns the rest.
-func (v *voice) speak(pcm []int16) []int16 {
+// encodeAndSend encodes whole frames and returns the rest.
+func (s *opusSender) encodeAndSend(pcm []int16) []int16 {
 	rest := pcm
 	for ; len(rest) >= codec.FrameSamples; rest = rest[codec.FrameSamples:] {
-		if v.encoder == nil {
+		if s.encoder == nil {
 			var err error
-			if v.encoder, err = codec.NewEncoder(codec.Params{ID: codec.Opus}); err != nil {
+			if s.encoder, err = codec.NewEncoder(codec.Params{ID: codec.Opus}); err != nil {
 				return pcm[:0]
 			}
 		}
-		b, err := v.encoder.Encode(v.buf[:0], rest[:codec.FrameSamples])
+		b, err := s.encoder.Encode(s.buf[:0], rest[:codec.FrameSamples])
 		if err != nil {
-			v.encoder = nil // start again with a new encoder
+			s.encoder = nil // start again with a new encoder
 			continue
 		}
-		v.buf = b
-		v.packet(b)
+		s.buf = b
+		s.send(b)
 	}
 	return append(pcm[:0], rest...)
 }

@@ -21,8 +21,8 @@ func (origin) KeyFrame(uint8)     {}
 func (origin) Rate(uint8, uint64) {}
 func (origin) Listen(on bool)     {}
 
-// ear is a viewer that listens.
-type ear struct {
+// fakeListener is a viewer that listens.
+type fakeListener struct {
 	t       *testing.T
 	decoder codec.Decoder
 
@@ -32,53 +32,53 @@ type ear struct {
 	gaps int
 }
 
-func (e *ear) Outlet() video.Outlet                  { return e }
-func (e *ear) Begin(video.Info) (int, bool)          { return 0, true }
-func (e *ear) Show(int, video.Shown)                 {}
-func (e *ear) End(int, string)                       {}
-func (e *ear) Deliver(*video.Packet, []video.Target) {}
-func (e *ear) Hear(_ int, s *video.Sound) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.last != nil && s.Seq != e.last.Seq+1 {
-		e.gaps++
+func (l *fakeListener) Outlet() video.Outlet                  { return l }
+func (l *fakeListener) Begin(video.Info) (int, bool)          { return 0, true }
+func (l *fakeListener) Show(int, video.Shown)                 {}
+func (l *fakeListener) End(int, string)                       {}
+func (l *fakeListener) Deliver(*video.Packet, []video.Target) {}
+func (l *fakeListener) Hear(_ int, s *video.Sound) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.last != nil && s.Seq != l.last.Seq+1 {
+		l.gaps++
 	}
-	e.last = &video.Sound{Seq: s.Seq, Time: s.Time}
-	pcm, err := e.decoder.Decode(e.pcm, s.Payload)
+	l.last = &video.Sound{Seq: s.Seq, Time: s.Time}
+	pcm, err := l.decoder.Decode(l.pcm, s.Payload)
 	if err != nil {
-		e.t.Error(err)
+		l.t.Error(err)
 	}
-	e.pcm = pcm
+	l.pcm = pcm
 }
 
-func (e *ear) heard() (samples int, loud bool) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for _, v := range e.pcm {
+func (l *fakeListener) heard() (samples int, loud bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, v := range l.pcm {
 		loud = loud || v > 3000
 	}
-	return len(e.pcm), loud
+	return len(l.pcm), loud
 }
 
-func listen_(t *testing.T) (*video.Source, *ear, *video.View) {
+func watchNewSource(t *testing.T) (*video.Source, *fakeListener, *video.View) {
 	t.Helper()
 	sw := video.New(video.Deps{})
 	src, err := sw.Add(video.Info{ID: fusion.ID{1}, Online: true}, origin{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := &ear{t: t}
-	if e.decoder, err = codec.NewDecoder(codec.Opus); err != nil {
+	l := &fakeListener{t: t}
+	if l.decoder, err = codec.NewDecoder(codec.Opus); err != nil {
 		t.Fatal(err)
 	}
-	view, err := sw.Watch(fusion.ID{1}, e)
+	view, err := sw.Watch(fusion.ID{1}, l)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return src, e, view
+	return src, l, view
 }
 
-// tone makes a second of a tone in one of ffmpeg's codecs.
+// tone makes two seconds of a tone in one of ffmpeg's codecs.
 func tone(t *testing.T, args ...string) []byte {
 	t.Helper()
 	needs.Programs(t, "ffmpeg")
@@ -91,7 +91,7 @@ func tone(t *testing.T, args ...string) []byte {
 }
 
 func TestNobodyHearsWhoHasNotAsked(t *testing.T) {
-	src, e, view := listen_(t)
+	src, l, view := watchNewSource(t)
 	f, err := NewFeed(src, PCMA, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -99,8 +99,8 @@ func TestNobodyHearsWhoHasNotAsked(t *testing.T) {
 	defer f.Close()
 	alaw := tone(t, "-ar", "8000", "-f", "alaw")
 	f.Push(alaw)
-	if n, _ := e.heard(); n != 0 {
-		t.Errorf("%d samples unasked", n)
+	if n, _ := l.heard(); n != 0 {
+		t.Errorf("%d samples arrived before Listen(true)", n)
 	}
 	view.Listen(true)
 	for len(alaw) > 0 { // the pieces aren't whole frames
@@ -108,19 +108,19 @@ func TestNobodyHearsWhoHasNotAsked(t *testing.T) {
 		f.Push(alaw[:n])
 		alaw = alaw[n:]
 	}
-	if n, loud := e.heard(); n < 31_000 || n > 32_000 || !loud || e.gaps > 0 {
-		t.Errorf("%d samples, loud %t, %d gaps", n, loud, e.gaps)
+	if n, loud := l.heard(); n < 31_000 || n > 32_000 || !loud || l.gaps > 0 {
+		t.Errorf("%d samples, loud %t, %d gaps", n, loud, l.gaps)
 	}
 	view.Listen(false)
-	before, _ := e.heard()
+	before, _ := l.heard()
 	f.Push(make([]byte, 1600))
-	if n, _ := e.heard(); n != before || src.Heard() {
-		t.Error("it is heard after that was over")
+	if n, _ := l.heard(); n != before || src.Heard() {
+		t.Error("sound is still passed on after Listen(false)")
 	}
 }
 
 // awaitRoom waits until ffmpeg can take a piece. It may be slow to start, and a full queue drops pieces.
-func awaitRoom(t *testing.T, r *run) {
+func awaitRoom(t *testing.T, r *process) {
 	t.Helper()
 	for deadline := time.Now().Add(30 * time.Second); len(r.in) == cap(r.in); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
@@ -135,9 +135,9 @@ func TestTheHelperDecodesAACAndMPEGAsItComes(t *testing.T) {
 	if h == nil {
 		t.Fatal("ffmpeg is not installed")
 	}
-	for code, args := range map[Coding][]string{AAC: {"-c:a", "aac", "-ar", "44100", "-f", "adts"}, MPEG: {"-c:a", "mp2", "-ar", "48000", "-f", "mp2"}} {
-		src, e, view := listen_(t)
-		f, err := NewFeed(src, code, h)
+	for coding, args := range map[Coding][]string{AAC: {"-c:a", "aac", "-ar", "44100", "-f", "adts"}, MPEG: {"-c:a", "mp2", "-ar", "48000", "-f", "mp2"}} {
+		src, l, view := watchNewSource(t)
+		f, err := NewFeed(src, coding, h)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -145,15 +145,15 @@ func TestTheHelperDecodesAACAndMPEGAsItComes(t *testing.T) {
 		stream := tone(t, args...)
 		for i := 0; i < len(stream); i += 300 {
 			f.Push(stream[i:min(i+300, len(stream))])
-			awaitRoom(t, f.running)
+			awaitRoom(t, f.ffmpeg)
 		}
 		for deadline := time.Now().Add(20 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-			if n, _ := e.heard(); n > 25_000 {
+			if n, _ := l.heard(); n > 25_000 {
 				break
 			}
 		}
-		if n, loud := e.heard(); n < 25_000 || !loud {
-			t.Errorf("%s: %d samples, loud %t", code, n, loud)
+		if n, loud := l.heard(); n < 25_000 || !loud {
+			t.Errorf("%s: %d samples, loud %t", coding, n, loud)
 		}
 		f.Close()
 	}
@@ -161,6 +161,6 @@ func TestTheHelperDecodesAACAndMPEGAsItComes(t *testing.T) {
 
 func TestSoundThatCannotBeDecodedIsSaid(t *testing.T) {
 	if AAC.Heard(nil) || !PCMU.Heard(nil) || !AAC.Heard(&Helper{}) {
-		t.Error("what can be heard is not told right")
+		t.Error("want G.711 to be convertible always, and AAC only with a helper")
 	}
 }

@@ -23,69 +23,68 @@ func FindHelper() *Helper {
 }
 
 const (
-	waiting   = 64              // pieces that may wait for ffmpeg
-	onceAgain = 5 * time.Second // pause after ffmpeg has failed
-	endIn     = time.Second     // how long ffmpeg may take to end before it is killed
+	queueSize    = 64              // pieces that may wait for ffmpeg
+	restartDelay = 5 * time.Second // pause after ffmpeg has failed
+	waitDelay    = time.Second     // how long ffmpeg may take to end before it is killed
 )
 
-// run is one running ffmpeg.
-type run struct {
+// process is one running ffmpeg.
+type process struct {
 	in   chan []byte
 	stop context.CancelFunc
 	done chan struct{}
 }
 
-// help gives a piece to ffmpeg, and starts it if necessary.
-func (f *Feed) help(piece []byte) {
-	if r := f.running; r != nil {
+// pushToFFmpeg gives a piece to ffmpeg, and starts it if necessary.
+func (f *Feed) pushToFFmpeg(piece []byte) {
+	if r := f.ffmpeg; r != nil {
 		select {
 		case <-r.done: // it has failed
-			f.running, f.rested = nil, time.Now()
+			f.ffmpeg, f.failedAt = nil, time.Now()
 		default:
 		}
 	}
-	if f.running == nil {
-		if f.helper == nil || time.Since(f.rested) < onceAgain {
+	if f.ffmpeg == nil {
+		if f.helper == nil || time.Since(f.failedAt) < restartDelay {
 			return
 		}
-		f.running = f.helper.start(f.code, f.voice)
+		f.ffmpeg = f.helper.start(f.coding, f.sender)
 	}
 	select {
-	case f.running.in <- append([]byte(nil), piece...):
+	case f.ffmpeg.in <- append([]byte(nil), piece...):
 	default:
 	}
 }
 
-// rest ends ffmpeg.
-func (f *Feed) rest() {
-	if f.running != nil {
-		f.running.stop()
-		<-f.running.done
-		f.running = nil
+func (f *Feed) stopFFmpeg() {
+	if f.ffmpeg != nil {
+		f.ffmpeg.stop()
+		<-f.ffmpeg.done
+		f.ffmpeg = nil
 	}
 }
 
-// start runs ffmpeg in a goroutine and sends its output to v.
-func (h *Helper) start(c Coding, v *voice) *run {
+// start runs ffmpeg in a goroutine and passes its output to the sender.
+func (h *Helper) start(c Coding, sender *opusSender) *process {
 	ctx, stop := context.WithCancel(context.Background())
-	r := &run{in: make(chan []byte, waiting), stop: stop, done: make(chan struct{})}
+	r := &process{in: make(chan []byte, queueSize), stop: stop, done: make(chan struct{})}
 	go func() {
 		defer close(r.done)
 		defer stop()
-		h.work(ctx, c, r.in, v)
+		h.runFFmpeg(ctx, c, r.in, sender)
 	}()
 	return r
 }
 
-// work runs ffmpeg until ctx ends or it fails. Its options make it decode each packet at once, so that
-// listeners stay close to the present.
-func (h *Helper) work(ctx context.Context, c Coding, in <-chan []byte, v *voice) {
-	ctx, end := context.WithCancel(ctx)
-	defer end()
+// runFFmpeg returns when ctx ends or ffmpeg fails. The options make it decode each packet at once, which
+// keeps the delay low.
+func (h *Helper) runFFmpeg(ctx context.Context, c Coding, in <-chan []byte, sender *opusSender) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	format := map[Coding]string{AAC: "aac", MPEG: "mp3"}[c]
 	cmd := exec.CommandContext(ctx, h.program, "-nostdin", "-hide_banner", "-loglevel", "quiet", "-threads", "1", "-fflags", "+nobuffer", "-flags", "low_delay", "-probesize", "32", "-analyzeduration", "0",
 		"-f", format, "-i", "pipe:0", "-vn", "-ac", "1", "-ar", "16000", "-flush_packets", "1", "-f", "s16le", "pipe:1")
-	cmd.WaitDelay = endIn
+	cmd.WaitDelay = waitDelay
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return
@@ -109,25 +108,25 @@ func (h *Helper) work(ctx context.Context, c Coding, in <-chan []byte, v *voice)
 			}
 		}
 	}()
-	listen(stdout, v)
-	end()          // it has closed its output and can't be used any more
+	forwardPCM(stdout, sender)
+	cancel()       // it has closed its output and can't be used any more
 	_ = cmd.Wait() // the process has ended or was killed; its status doesn't matter
 	<-fed
 }
 
-// listen reads samples until the end.
-func listen(r io.Reader, v *voice) {
+// forwardPCM reads samples until the end.
+func forwardPCM(r io.Reader, sender *opusSender) {
 	buf, pcm := make([]byte, 4*codec.FrameSamples), make([]int16, 0, 4*codec.FrameSamples)
-	for at := 0; ; {
-		n, err := r.Read(buf[at:])
-		n += at
+	for leftover := 0; ; {
+		n, err := r.Read(buf[leftover:])
+		n += leftover
 		for i := 0; i+1 < n; i += 2 {
 			pcm = append(pcm, int16(binary.LittleEndian.Uint16(buf[i:])))
 		}
-		if at = n % 2; at == 1 {
+		if leftover = n % 2; leftover == 1 { // half a sample waits for the next read
 			buf[0] = buf[n-1]
 		}
-		pcm = v.speak(pcm)
+		pcm = sender.encodeAndSend(pcm)
 		if err != nil {
 			return
 		}
