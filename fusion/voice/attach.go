@@ -6,11 +6,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// How old a burst may be for a new listener to count as in time: what was missed can be delivered at once or,
-// if other listeners hear the burst decoded, hasn't been played yet.
+// A listener who joins a burst up to this age isn't late. The missed packets can be delivered at once or, if
+// the burst is already being decoded for others, haven't been played yet.
 const (
-	shortAge  = 60 * time.Millisecond
-	playedAge = 20 * time.Millisecond
+	maxAgeDirect  = 60 * time.Millisecond
+	maxAgeDecoded = 20 * time.Millisecond
 )
 
 // Attach lets a sink hear the stream. With fromStart it gets the burst from its beginning, as far as that is
@@ -34,17 +34,17 @@ func (s *Stream) Attach(sink Sink, fromStart bool) bool {
 		m = &member{stream: s, sink: sink, outlet: outlet, format: format}
 		s.members[sink] = m
 		if single {
-			m.single = sw.earOf(sink)
+			m.single = sw.singleStreamOf(sink)
 		}
 	}
-	if !m.want {
-		m.want, m.fromStart = true, fromStart
+	if !m.attached {
+		m.attached, m.fromStart = true, fromStart
 	}
 	sw.mu.Unlock()
 	sw.settle(m)
 	sw.mu.Lock()
 	defer sw.mu.Unlock()
-	return m.want
+	return m.attached
 }
 
 // Detach ends the delivery to a sink. After the sink's End it gets no more packets. End is called before
@@ -56,7 +56,7 @@ func (s *Stream) Detach(sink Sink) {
 		s.sw.mu.Unlock()
 		return
 	}
-	m.want = false
+	m.attached = false
 	s.sw.mu.Unlock()
 	s.sw.settle(m)
 }
@@ -68,25 +68,25 @@ func (s *Stream) lateness(m *member) (preRoll, late bool) {
 	if !m.fromStart {
 		return false, false
 	}
-	inTime := shortAge
-	if s.live != nil && !s.passes(m.format) {
-		inTime = playedAge
+	maxAge := maxAgeDirect
+	if s.sharedFeed != nil && !s.passesThrough(m.format) {
+		maxAge = maxAgeDecoded
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	age := s.burst.age(s.sw.deps.Now())
-	late = m.single != nil && s.burst.whole() && age > inTime
+	late = m.single != nil && s.burst.hasStart() && age > maxAge
 	return !late, late
 }
 
-func (sw *Switch) earOf(sink Sink) *singleStream {
-	e := sw.singleStreams[sink]
-	if e == nil {
-		e = &singleStream{}
-		sw.singleStreams[sink] = e
+func (sw *Switch) singleStreamOf(sink Sink) *singleStream {
+	single := sw.singleStreams[sink]
+	if single == nil {
+		single = &singleStream{}
+		sw.singleStreams[sink] = single
 	}
-	e.refs++
-	return e
+	single.refs++
+	return single
 }
 
 // forget removes a member that no longer hears the stream. Switch.mu is held.
@@ -110,24 +110,24 @@ func (s *Stream) Close() {
 		return
 	}
 	sw := s.sw
-	s.lastWelcome()
+	s.flushPreRolls()
 	sw.mu.Lock()
 	s.draining = true
-	var over []*member
+	var ending []*member
 	for _, m := range s.members {
-		if m.own != nil || (s.live != nil && m.have && m.in != &s.direct) {
+		if m.privateFeed != nil || (s.sharedFeed != nil && m.begun && m.audience != &s.direct) {
 			continue // the last frames are still to come
 		}
-		m.want = false
-		over = append(over, m)
+		m.attached = false
+		ending = append(ending, m)
 	}
 	sw.retire(s)
 	sw.mu.Unlock()
-	sw.settleAll(over)
+	sw.settleAll(ending)
 }
 
-// lastWelcome delivers the pre-roll to sinks that were attached after the last packet.
-func (s *Stream) lastWelcome() {
+// flushPreRolls delivers the pre-roll to sinks that were attached after the last packet.
+func (s *Stream) flushPreRolls() {
 	s.mu.Lock()
 	s.pushing++
 	s.mu.Unlock()
@@ -136,10 +136,10 @@ func (s *Stream) lastWelcome() {
 	if f == nil {
 		return
 	}
-	now := &Packet{Arrived: s.sw.deps.Now()}
-	for i := range f.fresh {
-		if f.fresh[i].preRoll {
-			s.preRoll(&f.fresh[i], now)
+	now := &Packet{Arrived: s.sw.deps.Now()} // no payload: it only gives preRoll the time
+	for i := range f.newcomers {
+		if f.newcomers[i].preRoll {
+			s.preRoll(&f.newcomers[i], now)
 		}
 	}
 }
@@ -157,7 +157,7 @@ func (s *Stream) shut() bool {
 func (s *Stream) dismissAll(list []*member) []*member {
 	s.draining = true
 	for _, m := range s.members {
-		m.want = false
+		m.attached = false
 		list = append(list, m)
 	}
 	return list
@@ -167,7 +167,7 @@ func (s *Stream) dismissAll(list []*member) []*member {
 func (sw *Switch) retire(s *Stream) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.closed || s.retired || len(s.members) > 0 || s.live != nil || s.own > 0 || s.pushing > 0 {
+	if !s.closed || s.retired || len(s.members) > 0 || s.sharedFeed != nil || s.privateFeeds > 0 || s.pushing > 0 {
 		return
 	}
 	s.retired = true
@@ -177,5 +177,5 @@ func (sw *Switch) retire(s *Stream) {
 	close(s.done)
 }
 
-// passes reports whether a sink takes the stream's packets unchanged.
-func (s *Stream) passes(f codec.Params) bool { return f.ID == s.source && !f.Limit }
+// passesThrough reports whether a sink takes the stream's packets unchanged.
+func (s *Stream) passesThrough(f codec.Params) bool { return f.ID == s.source && !f.Limit }

@@ -25,99 +25,99 @@ func (s *nullSink) SingleStream() bool     { return s.single }
 func (s *nullSink) Begin(Info) (int, bool) { return 0, true }
 func (s *nullSink) End(Info, int)          {}
 
-// stopped is a clock that never ticks: the caller does.
-func stopped(time.Duration) (<-chan time.Time, func()) { return make(chan time.Time), func() {} }
+// stoppedTicker never ticks: the test calls Switch.tick itself.
+func stoppedTicker(time.Duration) (<-chan time.Time, func()) { return make(chan time.Time), func() {} }
 
-// room is a talker and listeners with a clock that is turned by hand.
-type room struct {
+// fixture is a talker and listeners with a clock that is turned by hand.
+type fixture struct {
 	sw      *Switch
-	s       *Stream
+	stream  *Stream
 	packets []*Packet
-	n       int
+	pushed  int
 	clock   atomic.Int64 // frames since the start
 }
 
-func newRoom(tb testing.TB, from codec.ID) *room {
-	r := &room{}
-	r.sw = New(Config{}, Deps{Ticker: stopped, Now: r.now})
-	tb.Cleanup(r.sw.Close)
-	r.s = r.sw.Open(info(1), from, nil, nil)
-	k := newTalker(tb, r.s)
+func newFixture(tb testing.TB, from codec.ID) *fixture {
+	f := &fixture{}
+	f.sw = New(Config{}, Deps{Ticker: stoppedTicker, Now: f.now})
+	tb.Cleanup(f.sw.Close)
+	f.stream = f.sw.Open(info(1), from, nil, nil)
+	k := newTalker(tb, f.stream)
 	pcm := voiceLike(time.Second, 1)
 	for i := range 50 {
-		r.packets = append(r.packets, k.packet(pcm[i*320:(i+1)*320], r.now()))
+		f.packets = append(f.packets, k.packet(pcm[i*320:(i+1)*320], f.now()))
 	}
-	return r
+	return f
 }
 
-func (r *room) now() time.Time {
-	return time.Unix(1000, 0).Add(time.Duration(r.clock.Load()) * FrameTime)
+func (f *fixture) now() time.Time {
+	return time.Unix(1000, 0).Add(time.Duration(f.clock.Load()) * FrameTime)
 }
 
-func (r *room) push() {
-	p := r.packets[r.n%len(r.packets)]
-	p.Seq, p.Time, p.Arrived = uint16(r.n), r.s.source.Ticks(FrameTime)*uint32(r.n), r.now()
-	r.n++
-	r.s.Push(p)
-	r.clock.Add(1)
+func (f *fixture) push() {
+	p := f.packets[f.pushed%len(f.packets)]
+	p.Seq, p.Time, p.Arrived = uint16(f.pushed), f.stream.source.Ticks(FrameTime)*uint32(f.pushed), f.now()
+	f.pushed++
+	f.stream.Push(p)
+	f.clock.Add(1)
 }
 
-func (r *room) attach(out Outlet, n int, id codec.ID, single bool) {
+func (f *fixture) attach(out Outlet, n int, id codec.ID, single bool) {
 	for range n {
-		r.s.Attach(&nullSink{out: out, format: codec.Params{ID: id}, single: single}, false)
+		f.stream.Attach(&nullSink{out: out, format: codec.Params{ID: id}, single: single}, false)
 	}
 }
 
 func TestThePathOfAPacketAllocatesNothing(t *testing.T) {
-	r := newRoom(t, codec.Opus)
+	f := newFixture(t, codec.Opus)
 	out := &nullOutlet{}
-	r.attach(out, 200, codec.Opus, false)
-	r.push()
-	if n := testing.AllocsPerRun(200, r.push); n != 0 {
+	f.attach(out, 200, codec.Opus, false)
+	f.push()
+	if n := testing.AllocsPerRun(200, f.push); n != 0 {
 		t.Errorf("%v allocations a packet to 200 browsers", n)
 	}
 	for _, id := range []codec.ID{codec.PCMA, codec.G722} {
-		r.attach(out, 20, id, true)
+		f.attach(out, 20, id, true)
 	}
-	both := func() {
-		r.push()
-		r.sw.tick(r.now())
+	pushAndTick := func() {
+		f.push()
+		f.sw.tick(f.now())
 	}
 	for range 300 {
-		both()
+		pushAndTick()
 	}
-	if n := testing.AllocsPerRun(300, both); n != 0 {
+	if n := testing.AllocsPerRun(300, pushAndTick); n != 0 {
 		t.Errorf("%v allocations a packet with telephones of two codecs", n)
 	}
 }
 
 func TestAMixAllocatesNothing(t *testing.T) {
-	r := newRoom(t, codec.PCMA)
+	f := newFixture(t, codec.PCMA)
 	out := &nullOutlet{}
 	sink := &nullSink{out: out, format: codec.Params{ID: codec.Opus}, single: true}
-	other := r.sw.Open(info(2), codec.PCMA, nil, nil)
-	r.s.Attach(sink, false)
+	other := f.sw.Open(info(2), codec.PCMA, nil, nil)
+	f.stream.Attach(sink, false)
 	other.Attach(sink, false)
-	both := func() {
-		other.Push(r.packets[0])
-		r.push()
-		r.sw.tick(r.now())
+	pushAndTick := func() {
+		other.Push(f.packets[0])
+		f.push()
+		f.sw.tick(f.now())
 	}
 	for range 300 {
-		both()
+		pushAndTick()
 	}
-	if n := testing.AllocsPerRun(300, both); n != 0 {
+	if n := testing.AllocsPerRun(300, pushAndTick); n != 0 {
 		t.Errorf("%v allocations a frame of a mix", n)
 	}
 }
 
 func BenchmarkPush200Passthrough(b *testing.B) {
-	r := newRoom(b, codec.Opus)
-	r.attach(&nullOutlet{}, 200, codec.Opus, false)
-	r.push()
+	f := newFixture(b, codec.Opus)
+	f.attach(&nullOutlet{}, 200, codec.Opus, false)
+	f.push()
 	b.ReportAllocs()
 	for b.Loop() {
-		r.push()
+		f.push()
 	}
 }
 
@@ -127,12 +127,12 @@ func BenchmarkTranscode(b *testing.B) {
 		from, to codec.ID
 	}{{"OpusToPCMA", codec.Opus, codec.PCMA}, {"PCMAToOpus", codec.PCMA, codec.Opus}, {"PCMAToG722", codec.PCMA, codec.G722}} {
 		b.Run(c.name, func(b *testing.B) {
-			r := newRoom(b, c.from)
-			r.attach(&nullOutlet{}, 200, c.to, true)
+			f := newFixture(b, c.from)
+			f.attach(&nullOutlet{}, 200, c.to, true)
 			b.ReportAllocs()
 			for b.Loop() {
-				r.push()
-				r.sw.tick(r.now())
+				f.push()
+				f.sw.tick(f.now())
 			}
 		})
 	}

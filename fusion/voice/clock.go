@@ -2,8 +2,8 @@ package voice
 
 import "time"
 
-// lateFrames is how many late ticks are made up for; more are skipped.
-const lateFrames = 5
+// maxLateTicks is how many late ticks are made up for; more are skipped.
+const maxLateTicks = 5
 
 // startClock starts the clock's goroutine if it isn't running. It ends with the last feed, or when the Switch
 // is closed. Switch.mu is held.
@@ -28,7 +28,7 @@ func (sw *Switch) run() {
 		case <-c:
 		}
 		now := sw.deps.Now()
-		if now.Sub(next) > lateFrames*FrameTime || next.Sub(now) > FrameTime {
+		if now.Sub(next) > maxLateTicks*FrameTime || next.Sub(now) > FrameTime {
 			next = now // the time was changed
 		}
 		for n := 0; !next.After(now.Add(FrameTime / 2)); n++ {
@@ -54,10 +54,10 @@ func (sw *Switch) tick(now time.Time) bool {
 	sw.ticking = true
 	feeds, mixes := sw.feeds, sw.mixes
 	for _, f := range feeds {
-		f.run = f.encodings
+		f.tickEncodings = f.encodings
 	}
 	for _, x := range mixes {
-		x.run = x.encodings
+		x.tickEncodings = x.encodings
 	}
 	sw.mu.Unlock()
 	for _, f := range feeds {
@@ -68,15 +68,15 @@ func (sw *Switch) tick(now time.Time) bool {
 	}
 	sw.mu.Lock()
 	sw.ticking = false
-	todo := sw.parked
+	toSettle := sw.parked
 	sw.parked = nil
 	for _, f := range feeds {
-		todo = sw.reap(f, todo)
+		toSettle = sw.reap(f, toSettle)
 	}
-	todo = append(todo, sw.stranded...)
-	sw.stranded = nil
+	toSettle = append(toSettle, sw.dismissed...)
+	sw.dismissed = nil
 	sw.mu.Unlock()
-	sw.settleAll(todo)
+	sw.settleAll(toSettle)
 	return true
 }
 
@@ -86,29 +86,29 @@ func (f *feed) serve(sw *Switch, now time.Time) {
 	if f.active {
 		sw.stats.frames.Add(1)
 	}
-	for _, e := range f.run {
+	for _, e := range f.tickEncodings {
 		e.send(sw, &f.pcm, f.active, now)
 	}
 }
 
 // reap moves a leg that has caught up to the shared feed, and dismisses the listeners of an ended stream.
 // Switch.mu is held.
-func (sw *Switch) reap(f *feed, todo []*member) []*member {
+func (sw *Switch) reap(f *feed, toSettle []*member) []*member {
 	switch {
 	case f.gone:
 	case f.ended && f.owner != nil:
-		f.owner.want = false
-		todo = append(todo, f.owner)
+		f.owner.attached = false
+		toSettle = append(toSettle, f.owner)
 	case f.ended:
 		for _, m := range f.stream.members {
-			if m.own == nil {
-				m.want = false
-				todo = append(todo, m)
+			if m.privateFeed == nil {
+				m.attached = false
+				toSettle = append(toSettle, m)
 			}
 		}
-	case f.caughtUp() && f.owner.own == f && !f.stream.draining:
-		f.owner.own = nil
+	case f.caughtUp() && f.owner.privateFeed == f && !f.stream.draining:
+		f.owner.privateFeed = nil
 		sw.move(f.owner, sw.route(f.owner))
 	}
-	return todo
+	return toSettle
 }

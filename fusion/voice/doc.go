@@ -12,7 +12,7 @@
 // What always holds:
 //
 //   - nothing here waits for a disk, for Raft or for a slow listener;
-//   - a packet's way allocates nothing;
+//   - passing a packet on allocates nothing;
 //   - after a gap the delay is back at its minimum within a second;
 //   - nothing is cut off at either end of a burst;
 //   - talkers never hear themselves;

@@ -14,7 +14,7 @@ const (
 // Early keeps the first packets of bursts whose announcement is still on its way. Not safe for concurrent
 // use.
 type Early[K comparable] struct {
-	Most   int // bursts
+	Most   int // the maximum number of bursts
 	bursts map[K]earlyBurst
 }
 
@@ -26,11 +26,11 @@ type earlyBurst struct {
 // Keep copies a packet. It returns false if there is no room for it.
 func (e *Early[K]) Keep(burst K, packet []byte, now time.Time) bool {
 	maps.DeleteFunc(e.bursts, func(_ K, b earlyBurst) bool { return now.Sub(b.since) > earlyFor })
-	b, there := e.bursts[burst]
-	if !there && len(e.bursts) >= e.Most || len(b.packets) >= earlyPackets {
+	b, known := e.bursts[burst]
+	if !known && len(e.bursts) >= e.Most || len(b.packets) >= earlyPackets {
 		return false
 	}
-	if !there {
+	if !known {
 		b.since = now
 	}
 	if e.bursts == nil {

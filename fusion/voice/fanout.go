@@ -5,21 +5,21 @@ import (
 	"sync/atomic"
 )
 
-// group has the members that hear the same packets. Switch.mu guards the list. Deliveries read the fanout,
-// which is replaced as a whole and never changed.
-type group struct {
+// audience is the set of members that get the same packets. Switch.mu guards the list. Deliveries read the
+// fanout, which is replaced as a whole and never changed.
+type audience struct {
 	members []*member
 	fan     atomic.Pointer[fanout]
-	empty   func() // called with Switch.mu held when the last member has left
+	onEmpty func() // called with Switch.mu held when the last member has left
 }
 
-// fanout is a group in the form that deliveries need.
+// fanout is a snapshot of an audience, in the form that deliveries need.
 type fanout struct {
-	batches []batch
-	fresh   []newcomer
+	batches   []batch
+	newcomers []newcomer
 }
 
-// newcomer is a member that gets its first packet from this group next.
+// newcomer is a member that hasn't had a packet in this audience yet.
 type newcomer struct {
 	member  *member
 	outlet  Outlet
@@ -32,31 +32,31 @@ type batch struct {
 	to     []Target
 }
 
-func (g *group) add(m *member) {
-	m.in, m.fresh = g, true
-	g.members = append(g.members, m)
-	g.publish()
+func (a *audience) add(m *member) {
+	m.audience, m.fresh = a, true
+	a.members = append(a.members, m)
+	a.publish()
 }
 
-// remove removes m, which may be in another group already.
-func (g *group) remove(m *member) {
-	if m.in == g {
-		m.in = nil
+// remove removes m, which may be in another audience already.
+func (a *audience) remove(m *member) {
+	if m.audience == a {
+		m.audience = nil
 	}
-	g.members = slices.DeleteFunc(g.members, func(o *member) bool { return o == m })
-	g.publish()
-	if len(g.members) == 0 && g.empty != nil {
-		g.empty()
+	a.members = slices.DeleteFunc(a.members, func(o *member) bool { return o == m })
+	a.publish()
+	if len(a.members) == 0 && a.onEmpty != nil {
+		a.onEmpty()
 	}
 }
 
-func (g *group) publish() {
+func (a *audience) publish() {
 	f := &fanout{}
 	index := make(map[Outlet]int)
-	for _, m := range g.members {
+	for _, m := range a.members {
 		t := Target{Sink: m.sink, Handle: m.handle}
 		if m.fresh {
-			f.fresh = append(f.fresh, newcomer{member: m, outlet: m.outlet, to: []Target{t}, preRoll: m.preRoll})
+			f.newcomers = append(f.newcomers, newcomer{member: m, outlet: m.outlet, to: []Target{t}, preRoll: m.preRoll})
 			continue
 		}
 		i, ok := index[m.outlet]
@@ -67,17 +67,17 @@ func (g *group) publish() {
 		}
 		f.batches[i].to = append(f.batches[i].to, t)
 	}
-	g.fan.Store(f)
+	a.fan.Store(f)
 }
 
-// settled notes that the newcomers of f have had their first packet.
-func (g *group) settled(f *fanout) {
-	for i := range f.fresh {
-		if m := f.fresh[i].member; m.in == g && m.handle == f.fresh[i].to[0].Handle {
+// promoteNewcomers notes that the newcomers of f have had their first packet.
+func (a *audience) promoteNewcomers(f *fanout) {
+	for i := range f.newcomers {
+		if m := f.newcomers[i].member; m.audience == a && m.handle == f.newcomers[i].to[0].Handle {
 			m.fresh, m.preRoll = false, false
 		}
 	}
-	g.publish()
+	a.publish()
 }
 
 // deliver sends p to all but newcomers, with one call for each outlet.
@@ -87,11 +87,11 @@ func (f *fanout) deliver(p *Packet) {
 	}
 }
 
-// deliverFresh sends p to newcomers, marked as the start of a new numbering.
-func (f *fanout) deliverFresh(p *Packet) {
+// deliverToNewcomers sends p to newcomers, marked as the start of a new numbering.
+func (f *fanout) deliverToNewcomers(p *Packet) {
 	first := *p
 	first.Marker = true
-	for i := range f.fresh {
-		f.fresh[i].outlet.Deliver(&first, f.fresh[i].to)
+	for i := range f.newcomers {
+		f.newcomers[i].outlet.Deliver(&first, f.newcomers[i].to)
 	}
 }

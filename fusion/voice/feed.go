@@ -20,31 +20,31 @@ const flushFrames = 2
 // drainFrames is the longest time that the end of a closed stream may take: 5 s.
 const drainFrames = 250
 
-// coded is PCM to be encoded: once for each format, however many listeners there are.
-type coded struct {
-	encodings []*encoding // replaced as a whole, under Switch.mu
-	run       []*encoding // those of the present tick
-	pcm       frame
-	active    bool // pcm is speech, or the silence after it
+// pcmSource is PCM to be encoded: once for each format, however many listeners there are.
+type pcmSource struct {
+	encodings     []*encoding // replaced as a whole, under Switch.mu
+	tickEncodings []*encoding // a snapshot for the present tick
+	pcm           frame
+	active        bool // pcm is speech, or the silence after it
 }
 
 // feed decodes a stream. The shared feed serves all listeners that need it. A private feed plays a burst from
 // its beginning to one late leg, until that has caught up. All but the lists belongs to the clock's
 // goroutine.
 type feed struct {
-	coded
+	pcmSource
 	stream *Stream
 	owner  *member // set for a private feed
 	mixes  int     // how many mixes use the feed; guarded by Switch.mu
 	gone   bool    // guarded by Switch.mu
 
-	player  *jitter.Player
-	cursor  uint64 // next packet of the burst
-	flush   int
-	frames  int
-	closing int
-	current bool // the player has everything in the burst
-	ended   bool
+	player         *jitter.Player
+	cursor         uint64 // next packet of the burst
+	flushLeft      int    // frames of silence still to send
+	frames         int
+	drainingFrames int
+	upToDate       bool // the player has everything in the burst
+	ended          bool
 }
 
 // openFeed starts to decode from the given packet on. Switch.mu is held.
@@ -55,27 +55,27 @@ func (sw *Switch) openFeed(s *Stream, from uint64, owner *member) *feed {
 	}
 	player, err := jitter.New(s.source, cfg)
 	if err != nil {
-		sw.uncoded("voice: a talker cannot be decoded", s.source, err)
+		sw.countCodecFailure("voice: a talker cannot be decoded", s.source, err)
 		return nil
 	}
 	f := &feed{stream: s, owner: owner, player: player, cursor: from}
 	sw.feeds = append(slices.Clone(sw.feeds), f)
 	if owner != nil {
-		s.own++
+		s.privateFeeds++
 	}
 	sw.startClock()
 	return f
 }
 
-// uncoded counts speech that can't be converted for a leg. Without an external vocoder that is expected for
-// DMR speech, so it isn't logged.
-func (sw *Switch) uncoded(what string, id codec.ID, err error) {
+// countCodecFailure counts speech that can't be converted for a leg. Without an external vocoder that is
+// expected for DMR speech, so it isn't logged.
+func (sw *Switch) countCodecFailure(message string, id codec.ID, err error) {
 	if errors.Is(err, codec.ErrNoVocoder) {
 		sw.stats.opaque.Add(1)
 		return
 	}
 	sw.stats.failed.Add(1)
-	sw.deps.Log.Error(what, "codec", id.String(), "error", err)
+	sw.deps.Log.Error(message, "codec", id.String(), "error", err)
 }
 
 // release closes a shared feed that nothing uses any more. Switch.mu is held.
@@ -93,11 +93,11 @@ func (sw *Switch) closeFeed(f *feed) {
 	f.player.Close()
 	sw.feeds = without(sw.feeds, f)
 	if f.owner != nil {
-		f.stream.own--
+		f.stream.privateFeeds--
 	} else {
-		f.stream.live = nil
+		f.stream.sharedFeed = nil
 		for _, m := range f.stream.members {
-			sw.strand(m)
+			sw.dismissIfDrained(m)
 		}
 	}
 	sw.retire(f.stream)
@@ -106,19 +106,20 @@ func (sw *Switch) closeFeed(f *feed) {
 // next makes the next frame.
 func (f *feed) next(now time.Time) {
 	closed := f.take()
-	if closed && f.current {
+	if closed && f.upToDate {
 		f.player.Drain()
-		f.closing++
+		f.drainingFrames++
 	}
 	f.frames++
 	f.active = f.player.Frame(now, &f.pcm) == jitter.Speech
 	if f.active {
-		f.flush = flushFrames
-	} else if f.flush > 0 {
-		f.flush--
+		f.flushLeft = flushFrames
+	} else if f.flushLeft > 0 {
+		f.flushLeft--
 		f.active = true
 	}
-	f.ended = closed && f.current && !f.active && f.player.Done() || f.closing > drainFrames
+	// The feed ends when a closed stream has been played out, or when that takes too long.
+	f.ended = closed && f.upToDate && !f.active && f.player.Done() || f.drainingFrames > drainFrames
 }
 
 // take moves packets from the burst to the player, as many as fit. It reports whether the stream is closed.
@@ -131,30 +132,31 @@ func (f *feed) take() (closed bool) {
 	}
 	f.cursor = max(f.cursor, s.burst.head)
 	for ; f.cursor < s.burst.tail && (f.player.Room() > 1 || f.owner == nil); f.cursor++ {
-		r := s.burst.record(f.cursor)
+		r := s.burst.packet(f.cursor)
 		f.player.Put(r.seq, r.stamp, s.burst.payload(r), r.arrived)
 	}
-	f.current = f.cursor == s.burst.tail
+	f.upToDate = f.cursor == s.burst.tail
 	if f.owner == nil {
-		s.last = f.player.Stats()
+		s.jitterStats = f.player.Stats()
 	}
 	return s.closed
 }
 
 // caughtUp reports whether a private feed is no longer late.
 func (f *feed) caughtUp() bool {
-	return f.owner != nil && f.current && f.frames > flushFrames && !f.player.Lagging()
+	return f.owner != nil && f.upToDate && f.frames > flushFrames && !f.player.Lagging()
 }
 
-// encoding encodes PCM in one format for all who take it. All but the group belongs to the clock's goroutine.
+// encoding encodes PCM in one format for all who take it. All but the audience belongs to the clock's
+// goroutine.
 type encoding struct {
-	params params
-	enc    codec.Encoder
-	group  group
-	step   uint32 // RTP clock ticks of a frame
-	idle   bool
-	packet Packet
-	buf    []byte
+	params   params
+	enc      codec.Encoder
+	audience audience
+	step     uint32 // RTP clock ticks of a frame
+	idle     bool
+	packet   Packet
+	buf      []byte
 }
 
 func newEncoding(coders codec.Coders, p params) (*encoding, error) {
@@ -186,12 +188,12 @@ func (e *encoding) send(sw *Switch, pcm *frame, active bool, now time.Time) {
 	e.packet.Seq++
 	e.packet.Marker, e.packet.Payload, e.packet.Arrived = e.idle, buf, now
 	e.idle = false
-	fan := e.group.fan.Load()
+	fan := e.audience.fan.Load()
 	fan.deliver(&e.packet)
-	if len(fan.fresh) > 0 {
-		fan.deliverFresh(&e.packet)
+	if len(fan.newcomers) > 0 {
+		fan.deliverToNewcomers(&e.packet)
 		sw.mu.Lock()
-		e.group.settled(fan)
+		e.audience.promoteNewcomers(fan)
 		sw.mu.Unlock()
 	}
 }

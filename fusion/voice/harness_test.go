@@ -12,17 +12,17 @@ import (
 
 // fakeOutlet keeps what is delivered, per sink.
 type fakeOutlet struct {
-	mu    sync.Mutex
-	calls int
-	seen  map[Sink][]Packet
-	once  func() // during the next delivery
+	mu            sync.Mutex
+	calls         int
+	seen          map[Sink][]Packet
+	onNextDeliver func()
 }
 
 func newFakeOutlet() *fakeOutlet { return &fakeOutlet{seen: make(map[Sink][]Packet)} }
 
 func (o *fakeOutlet) Deliver(p *Packet, to []Target) {
-	if f := o.once; f != nil {
-		o.once = nil
+	if f := o.onNextDeliver; f != nil {
+		o.onNextDeliver = nil
 		f()
 	}
 	o.mu.Lock()
@@ -57,7 +57,7 @@ type fakeSink struct {
 	ends   int
 	onEnd  func()
 
-	onBegin func() // while the sink is told
+	onBegin func() // called at the start of Begin
 }
 
 func newFakeSink(t testing.TB, out *fakeOutlet, id codec.ID, single bool) *fakeSink {
@@ -112,13 +112,13 @@ func (s *fakeSink) counts() (begins, ends int) {
 
 // talker cuts PCM into packets of one codec, 20 ms each.
 type talker struct {
-	t     testing.TB
-	s     *Stream
-	id    codec.ID
-	enc   codec.Encoder
-	seq   uint16
-	stamp uint32
-	first bool
+	t      testing.TB
+	stream *Stream
+	id     codec.ID
+	enc    codec.Encoder
+	seq    uint16
+	stamp  uint32
+	first  bool
 }
 
 func newTalker(t testing.TB, s *Stream) *talker {
@@ -127,7 +127,8 @@ func newTalker(t testing.TB, s *Stream) *talker {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &talker{t: t, s: s, id: s.Source(), enc: enc, seq: 65530, stamp: math.MaxUint32 - 2000, first: true}
+	// Both counters start just before they wrap around.
+	return &talker{t: t, stream: s, id: s.Source(), enc: enc, seq: 65530, stamp: math.MaxUint32 - 2000, first: true}
 }
 
 func (k *talker) packet(pcm []int16, arrived time.Time) *Packet {
@@ -145,7 +146,7 @@ func (k *talker) packet(pcm []int16, arrived time.Time) *Packet {
 // say pushes PCM in real time; under synctest that costs none.
 func (k *talker) say(pcm []int16) {
 	for ; len(pcm) >= codec.FrameSamples; pcm = pcm[codec.FrameSamples:] {
-		k.s.Push(k.packet(pcm[:codec.FrameSamples], time.Now()))
+		k.stream.Push(k.packet(pcm[:codec.FrameSamples], time.Now()))
 		time.Sleep(FrameTime)
 	}
 }
@@ -195,8 +196,8 @@ func rms(pcm []int16) float64 {
 }
 
 // align finds the shift at which got is most like want, and the correlation coefficient there.
-func align(want, got []int16, most int) (shift int, corr float64) {
-	for d := 0; d <= most && d < len(got); d++ {
+func align(want, got []int16, maxShift int) (shift int, corr float64) {
+	for d := 0; d <= maxShift && d < len(got); d++ {
 		n := min(len(want), len(got)-d)
 		var ab, aa, bb float64
 		for i := 0; i < n; i += 3 {

@@ -26,7 +26,7 @@ func TestALateTelephoneGetsTheBurstFromItsBeginningAndCatchesUp(t *testing.T) {
 				t.Fatal("not attached")
 			}
 			k.say(spoken[missed:])
-			if own := func() int { sw.mu.Lock(); defer sw.mu.Unlock(); return s.own }(); own != 0 {
+			if own := func() int { sw.mu.Lock(); defer sw.mu.Unlock(); return s.privateFeeds }(); own != 0 {
 				t.Errorf("%v: has not caught up after 4 s", to)
 			}
 			s.Close()
@@ -93,18 +93,18 @@ func TestALegThatAttachesAfterTheLastPacketStillHearsIt(t *testing.T) {
 		out := newFakeOutlet()
 		s := sw.Open(info(1), codec.Opus, nil, nil)
 		newTalker(t, s).say(voiceLike(100*time.Millisecond, 1))
-		browser, phone := newFakeSink(t, out, codec.Opus, false), newFakeSink(t, out, codec.PCMA, true)
+		browser, telephone := newFakeSink(t, out, codec.Opus, false), newFakeSink(t, out, codec.PCMA, true)
 		s.Attach(browser, true)
-		s.Attach(phone, true)
+		s.Attach(telephone, true)
 		s.Close()
 		<-s.Done()
 		if n := len(out.packets(browser)); n != 5 {
 			t.Errorf("browser heard %d packets of 5", n)
 		}
-		if n := len(out.packets(phone)); n < 5 {
+		if n := len(out.packets(telephone)); n < 5 {
 			t.Errorf("phone heard %d frames of 5", n)
 		}
-		for _, sink := range []*fakeSink{browser, phone} {
+		for _, sink := range []*fakeSink{browser, telephone} {
 			if b, e := sink.counts(); b != 1 || e != 1 {
 				t.Errorf("%d Begin, %d End", b, e)
 			}
@@ -115,7 +115,7 @@ func TestALegThatAttachesAfterTheLastPacketStillHearsIt(t *testing.T) {
 	})
 }
 
-// TestPacketsThatComeWhileALegIsToldOfTheBurstAreHeard: to tell a page takes a moment, and the talker does not wait for it.
+// A sink's Begin may take a moment, and the talker doesn't wait for it. Packets sent meanwhile must be heard.
 func TestPacketsThatComeWhileALegIsToldOfTheBurstAreHeard(t *testing.T) {
 	for name, leg := range map[string]struct {
 		id     codec.ID
@@ -150,7 +150,7 @@ func TestALegThatLeavesAndComesBackWhileAPacketIsOnItsWayHearsOn(t *testing.T) {
 		sink := newFakeSink(t, out, codec.Opus, false)
 		s.Attach(sink, true)
 		k.say(voiceLike(20*time.Millisecond, 1))
-		out.once = func() {
+		out.onNextDeliver = func() {
 			s.Detach(sink)
 			s.Attach(sink, false)
 		}
@@ -182,13 +182,14 @@ func TestTheBurstBufferIsBoundedAndKeepsTheNewest(t *testing.T) {
 		}
 		bytes := 0
 		for k := b.head; k < b.tail; k++ {
-			r := b.record(k)
+			r := b.packet(k)
 			p := b.payload(r)
 			bytes += len(p)
 			if r.seq != uint16(k) || p[0] != byte(k) || p[len(p)-1] != byte(k) {
 				t.Fatalf("record %d is overwritten", k)
 			}
 		}
+		// Once warmed up, the buffer must be at least half full or hold at least 2 s.
 		if bytes > burstBytes || (i > 300 && bytes < burstBytes/2 && b.age(start.Add(time.Duration(i)*FrameTime)) < 2*time.Second) {
 			t.Fatalf("%d bytes kept", bytes)
 		}
@@ -208,17 +209,17 @@ func TestNothingIsClippedOnAJitteryPath(t *testing.T) {
 			spoken := voiceLike(3*time.Second, uint64(jitter))
 			rng := rand.New(rand.NewPCG(4, uint64(jitter)))
 			start := time.Now()
-			type due struct {
+			type arrival struct {
 				p  *Packet
 				at time.Time
 			}
-			var path []due
+			var arrivals []arrival
 			for at := 0; at+codec.FrameSamples <= len(spoken); at += codec.FrameSamples {
 				when := start.Add(time.Duration(at/codec.FrameSamples)*FrameTime + time.Duration(rng.IntN(jitter+1))*time.Millisecond)
-				path = append(path, due{k.packet(spoken[at:at+codec.FrameSamples], when), when})
+				arrivals = append(arrivals, arrival{k.packet(spoken[at:at+codec.FrameSamples], when), when})
 			}
-			sort.SliceStable(path, func(i, j int) bool { return path[i].at.Before(path[j].at) })
-			for _, d := range path {
+			sort.SliceStable(arrivals, func(i, j int) bool { return arrivals[i].at.Before(arrivals[j].at) })
+			for _, d := range arrivals {
 				time.Sleep(time.Until(d.at))
 				s.Push(d.p)
 			}

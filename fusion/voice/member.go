@@ -10,18 +10,18 @@ type member struct {
 	format codec.Params
 	single *singleStream // set for a single-stream sink
 
-	want   bool // it should hear the stream
-	have   bool // Begin has been called and End has not
-	busy   bool // Begin or End is running
-	handle int
+	attached bool // it should hear the stream
+	begun    bool // Begin has been called and End has not
+	busy     bool // Begin or End is running
+	handle   int
 
-	fromStart bool   // it wants what it has missed
-	out       bool   // it gets no more packets, and its End is due
-	preRoll   bool   // it begins with the last packets of the burst
-	late      bool   // it came late and wants the burst from its beginning
-	own       *feed  // its private feed, until it has caught up
-	in        *group // the group that its packets come from; nil: none
-	fresh     bool   // the next packet is its first from that group
+	fromStart   bool      // it wants what it has missed
+	exited      bool      // it gets no more packets, and its End is due
+	preRoll     bool      // it begins with the last packets of the burst
+	late        bool      // it came late and wants the burst from its beginning
+	privateFeed *feed     // until it has caught up
+	audience    *audience // where its packets come from; may be nil
+	fresh       bool      // the next packet is its first in that audience
 }
 
 // singleStream is what a single-stream sink hears: one stream unchanged, or the mix of several.
@@ -30,25 +30,25 @@ type singleStream struct {
 	refs    int       // how many members use it
 }
 
-// settle calls Begin or End if what a sink has been told isn't what it should hear. No lock is held during
+// settle calls the sink's Begin or End until m.begun matches m.attached. No lock is held during
 // these calls, and there are never two at once for one sink and stream. End waits until no packet is being
 // delivered.
 func (sw *Switch) settle(m *member) {
 	sw.mu.Lock()
 	sw.settleLocked(m)
-	stranded := sw.stranded
-	sw.stranded = nil
+	stranded := sw.dismissed
+	sw.dismissed = nil
 	sw.mu.Unlock()
 	sw.settleAll(stranded)
 }
 
 func (sw *Switch) settleLocked(m *member) {
-	if m.want && m.out && !m.busy { // it was attached again before its End: it just continues
+	if m.attached && m.exited && !m.busy { // it was attached again before its End: it just continues
 		m.fromStart = false
 		sw.enter(m)
 	}
-	for m.want != m.have && !m.busy {
-		if m.want {
+	for m.attached != m.begun && !m.busy {
+		if m.attached {
 			sw.begin(m)
 			continue
 		}
@@ -58,7 +58,7 @@ func (sw *Switch) settleLocked(m *member) {
 		}
 		sw.end(m)
 	}
-	if !m.want && !m.have && !m.busy {
+	if !m.attached && !m.begun && !m.busy {
 		m.stream.forget(m)
 	}
 }
@@ -71,11 +71,11 @@ func (sw *Switch) begin(m *member) {
 	m.busy = false
 	if !ok {
 		sw.stats.refused.Add(1)
-		m.want = false
+		m.attached = false
 		return
 	}
-	m.handle, m.have = handle, true
-	if m.want {
+	m.handle, m.begun = handle, true
+	if m.attached {
 		sw.enter(m)
 	}
 }
@@ -85,7 +85,7 @@ func (sw *Switch) end(m *member) {
 	sw.mu.Unlock()
 	m.sink.End(m.stream.info, m.handle)
 	sw.mu.Lock()
-	m.busy, m.have, m.out = false, false, false
+	m.busy, m.begun, m.exited = false, false, false
 }
 
 // park leaves m to the goroutine that is delivering now, so that no packet follows its End.
@@ -106,7 +106,7 @@ func (sw *Switch) park(m *member) bool {
 
 // enter starts the delivery to a member, exit stops it.
 func (sw *Switch) enter(m *member) {
-	m.out = false
+	m.exited = false
 	m.preRoll, m.late = m.stream.lateness(m)
 	if m.single == nil {
 		sw.move(m, sw.route(m))
@@ -117,9 +117,9 @@ func (sw *Switch) enter(m *member) {
 }
 
 func (sw *Switch) exit(m *member) {
-	m.out = true
+	m.exited = true
 	sw.move(m, nil)
-	m.own = nil
+	m.privateFeed = nil
 	if m.single == nil {
 		return
 	}
@@ -136,10 +136,10 @@ func (e *singleStream) remove(m *member) {
 	}
 }
 
-// move puts a member into another group. It joins the new one first, so that a feed which both use stays
+// move puts a member into another audience. It joins the new one first, so that a feed which both use stays
 // open.
-func (sw *Switch) move(m *member, to *group) {
-	from := m.in
+func (sw *Switch) move(m *member, to *audience) {
+	from := m.audience
 	if from == to {
 		return
 	}

@@ -8,22 +8,22 @@ import (
 // mix adds the streams that single-stream sinks hear together. Sinks with the same set of streams share a
 // mix. Nothing needs to be subtracted for a talker, since its own stream is never delivered to it.
 type mix struct {
-	coded
-	streams []*Stream
-	feeds   []*feed // guarded by Switch.mu
-	inputs  []*feed // the same list for the clock's goroutine; never changed
-	mixer   Mixer
-	flush   int
+	pcmSource
+	streams   []*Stream
+	feeds     []*feed // guarded by Switch.mu
+	inputs    []*feed // the same list for the clock's goroutine; never changed
+	mixer     Mixer
+	flushLeft int
 }
 
 // mixOf finds or makes the mix for a sink. Streams that have ended are left out. Switch.mu is held.
-func (sw *Switch) mixOf(e *singleStream) *mix {
+func (sw *Switch) mixOf(single *singleStream) *mix {
 	var streams []*Stream
-	for _, m := range e.members {
-		if sw.liveFeed(m.stream, nil) != nil {
+	for _, m := range single.members {
+		if sw.sharedFeedOf(m.stream, nil) != nil {
 			streams = append(streams, m.stream)
 		} else {
-			sw.strand(m)
+			sw.dismissIfDrained(m)
 		}
 	}
 	for _, x := range sw.mixes {
@@ -33,8 +33,8 @@ func (sw *Switch) mixOf(e *singleStream) *mix {
 	}
 	x := &mix{streams: streams}
 	for _, s := range streams {
-		x.feeds = append(x.feeds, s.live)
-		s.live.mixes++
+		x.feeds = append(x.feeds, s.sharedFeed)
+		s.sharedFeed.mixes++
 	}
 	x.inputs = x.feeds
 	sw.mixes = append(slices.Clone(sw.mixes), x)
@@ -79,24 +79,24 @@ func (x *mix) next(feeds []*feed) {
 	}
 	x.mixer.Mix(&x.pcm)
 	if speech {
-		x.flush = flushFrames
-	} else if x.flush > 0 {
-		x.flush--
+		x.flushLeft = flushFrames
+	} else if x.flushLeft > 0 {
+		x.flushLeft--
 	}
-	x.active = speech || x.flush > 0
+	x.active = speech || x.flushLeft > 0
 }
 
 const (
-	ceiling = 30000 // of the peaks: 0.8 dB below full scale
-	knots   = 4     // the gain is set every 5 ms, and changes evenly in between
-	stretch = len(frame{}) / knots
+	ceiling     = 30000 // of the peaks: 0.8 dB below full scale
+	segments    = 4     // the gain is set every 5 ms, and changes evenly in between
+	segmentSize = len(frame{}) / segments
 )
 
 // Mixer adds frames and limits the sum softly, so that two talkers don't clip: the gain falls as fast as the
 // loudest peak requires, and returns over some 100 ms. The zero Mixer is ready. It is for one goroutine.
 type Mixer struct {
-	sum  [len(frame{})]int64
-	gain int64 // reduction at the end of the last frame, in Q16; 0: none
+	sum       [len(frame{})]int64
+	reduction int64 // of the gain at the end of the last frame, in Q16
 }
 
 // Add adds a frame.
@@ -109,29 +109,29 @@ func (m *Mixer) Add(pcm *frame) {
 // Mix writes the limited sum to dst and starts the next one.
 func (m *Mixer) Mix(dst *frame) {
 	const one = 1 << 16
-	var need [knots]int64 // the reduction that each stretch needs
+	var need [segments]int64 // the reduction that each segment needs
 	for k := range need {
 		peak := int64(0)
-		for _, s := range m.sum[k*stretch : (k+1)*stretch] {
+		for _, s := range m.sum[k*segmentSize : (k+1)*segmentSize] {
 			peak = max(peak, s, -s)
 		}
 		if peak > ceiling {
 			need[k] = one - ceiling*one/peak
 		}
 	}
-	from := max(m.gain, need[0])
+	from := max(m.reduction, need[0])
 	for k := range need {
 		to := max(need[k], from-one/20)
-		if k+1 < knots {
+		if k+1 < segments {
 			to = max(to, need[k+1])
 		}
-		for i := range stretch {
-			g := one - (from + (to-from)*int64(i)/int64(stretch))
-			dst[k*stretch+i] = int16(max(-32768, min(m.sum[k*stretch+i]*g>>16, 32767)))
+		for i := range segmentSize {
+			gain := one - (from + (to-from)*int64(i)/int64(segmentSize))
+			dst[k*segmentSize+i] = int16(max(-32768, min(m.sum[k*segmentSize+i]*gain>>16, 32767)))
 		}
 		from = to
 	}
-	m.gain = from
+	m.reduction = from
 	clear(m.sum[:])
 }
 
@@ -141,7 +141,7 @@ func (x *mix) serve(sw *Switch, now time.Time) {
 	if x.active {
 		sw.stats.mixed.Add(1)
 	}
-	for _, e := range x.run {
-		e.send(sw, &x.pcm, x.active, now)
+	for _, single := range x.tickEncodings {
+		single.send(sw, &x.pcm, x.active, now)
 	}
 }

@@ -54,7 +54,7 @@ func TestThreeInAConferenceHearTheOthersAndNotThemselves(t *testing.T) {
 			for i, k := range talkers {
 				pcm := tonePCM(hz[i], 2*time.Second)
 				s := k.packet(pcm[n*320:(n+1)*320], time.Now())
-				k.s.Push(s)
+				k.stream.Push(s)
 			}
 			time.Sleep(FrameTime)
 		}
@@ -99,8 +99,8 @@ func TestTwoWhoHearTheSameShareOneMixAndOneEncoding(t *testing.T) {
 		}
 		k, l := newTalker(t, one), newTalker(t, two)
 		for range 25 {
-			k.s.Push(k.packet(tonePCM(400, FrameTime), time.Now()))
-			l.s.Push(l.packet(tonePCM(700, FrameTime), time.Now()))
+			k.stream.Push(k.packet(tonePCM(400, FrameTime), time.Now()))
+			l.stream.Push(l.packet(tonePCM(700, FrameTime), time.Now()))
 			time.Sleep(FrameTime)
 		}
 		synctest.Wait() // the clock ticks at this very moment
@@ -108,10 +108,11 @@ func TestTwoWhoHearTheSameShareOneMixAndOneEncoding(t *testing.T) {
 		if st.Mixes != 1 || st.Encoded != st.Mixed {
 			t.Errorf("%+v", st)
 		}
+		// When one stream ends, the other passes through unchanged.
 		two.Close()
 		<-two.Done()
 		if st := sw.Stats(); st.Mixes != 0 || st.Transcodings != 0 {
-			t.Errorf("one left over should come untouched: %+v", st)
+			t.Errorf("the remaining stream is still mixed or decoded: %+v", st)
 		}
 		before := len(out.packets(a))
 		p := k.packet(tonePCM(400, FrameTime), time.Now())

@@ -8,32 +8,32 @@ import (
 
 // route chooses the packets for a member that hears only this stream: the talker's own, those of a private
 // feed that catches up, or those of the shared feed; nil if there are none. Switch.mu is held.
-func (sw *Switch) route(m *member) *group {
+func (sw *Switch) route(m *member) *audience {
 	s := m.stream
 	if m.late && !s.draining {
 		m.late = false
 		if !s.source.Opaque() { // external vocoders are few: a talker gets one, for all listeners
-			m.own = sw.openFeed(s, 0, m)
+			m.privateFeed = sw.openFeed(s, 0, m)
 		}
 	}
 	switch {
-	case m.own != nil:
-		own := m.own
-		g := sw.encode(&own.coded, m.format, func() { sw.closeFeed(own) })
+	case m.privateFeed != nil:
+		own := m.privateFeed
+		g := sw.audienceFor(&own.pcmSource, m.format, func() { sw.closeFeed(own) })
 		if g == nil {
-			m.own = nil
-			sw.strand(m)
+			m.privateFeed = nil
+			sw.dismissIfDrained(m)
 		}
 		return g
-	case s.passes(m.format) && !s.draining:
+	case s.passesThrough(m.format) && !s.draining:
 		return &s.direct
 	}
-	f := sw.liveFeed(s, m)
+	f := sw.sharedFeedOf(s, m)
 	if f == nil {
-		sw.strand(m)
+		sw.dismissIfDrained(m)
 		return nil
 	}
-	return sw.encode(&f.coded, m.format, func() { sw.release(f) })
+	return sw.audienceFor(&f.pcmSource, m.format, func() { sw.release(f) })
 }
 
 // reroute adapts to a change in the streams of a single-stream sink: one is delivered as it is, several are
@@ -48,11 +48,11 @@ func (sw *Switch) reroute(e *singleStream) {
 	}
 	x := sw.mixOf(e)
 	first := e.members[0]
-	sw.move(first, sw.encode(&x.coded, first.format, func() { sw.closeMix(x) }))
-	first.own, first.late = nil, false
+	sw.move(first, sw.audienceFor(&x.pcmSource, first.format, func() { sw.closeMix(x) }))
+	first.privateFeed, first.late = nil, false
 	for _, m := range e.members[1:] {
 		sw.move(m, nil)
-		m.own, m.late = nil, false
+		m.privateFeed, m.late = nil, false
 	}
 }
 
@@ -69,32 +69,32 @@ func (sw *Switch) Reformat(sink Sink) {
 		}
 		m.format = format
 		switch {
-		case !m.have || m.out || s.draining: // it begins with the new format, or is about to end
+		case !m.begun || m.exited || s.draining: // it begins with the new format, or is about to end
 		case m.single != nil:
 			sw.reroute(m.single)
 		default:
 			sw.move(m, sw.route(m))
 		}
 	}
-	stranded := sw.stranded
-	sw.stranded = nil
+	stranded := sw.dismissed
+	sw.dismissed = nil
 	sw.mu.Unlock()
 	sw.settleAll(stranded)
 }
 
-// strand dismisses a member whose stream is closed and has nothing left to send. It is settled once Switch.mu
-// is released.
-func (sw *Switch) strand(m *member) {
-	if m.stream.draining && m.own == nil {
-		m.want = false
-		sw.stranded = append(sw.stranded, m)
+// dismissIfDrained dismisses a member whose stream is closed and has nothing left to send. It is settled once
+// Switch.mu is released.
+func (sw *Switch) dismissIfDrained(m *member) {
+	if m.stream.draining && m.privateFeed == nil {
+		m.attached = false
+		sw.dismissed = append(sw.dismissed, m)
 	}
 }
 
-// liveFeed gives the stream's shared feed, and opens it when it is first needed.
-func (sw *Switch) liveFeed(s *Stream, m *member) *feed {
-	if s.live != nil || s.retired || s.draining {
-		return s.live
+// sharedFeedOf gives the stream's shared feed, and opens it when it is first needed.
+func (sw *Switch) sharedFeedOf(s *Stream, m *member) *feed {
+	if s.sharedFeed != nil || s.retired || s.draining {
+		return s.sharedFeed
 	}
 	s.mu.Lock()
 	from := s.burst.tail
@@ -102,35 +102,35 @@ func (sw *Switch) liveFeed(s *Stream, m *member) *feed {
 		from = s.burst.since(sw.deps.Now().Add(-sw.cfg.PreRoll))
 	}
 	s.mu.Unlock()
-	s.live = sw.openFeed(s, from, nil)
-	return s.live
+	s.sharedFeed = sw.openFeed(s, from, nil)
+	return s.sharedFeed
 }
 
-// encode gives the group that hears c in one format, and makes it when it is first needed. empty is called
-// when the last format of c is no longer used. The result is nil if the codec isn't available.
-func (sw *Switch) encode(c *coded, p params, empty func()) *group {
+// audienceFor gives the audience that hears c in one format, and makes it when it is first needed. onEmpty is
+// called when the last format of c is no longer used. The result is nil if the codec isn't available.
+func (sw *Switch) audienceFor(c *pcmSource, p params, onEmpty func()) *audience {
 	for _, e := range c.encodings {
 		if e.params == p {
-			return &e.group
+			return &e.audience
 		}
 	}
 	e, err := newEncoding(sw.deps.Coders, p)
 	if err != nil {
-		sw.uncoded("voice: a leg cannot be coded for", p.ID, err)
+		sw.countCodecFailure("voice: a leg cannot be coded for", p.ID, err)
 		if len(c.encodings) == 0 {
-			empty()
+			onEmpty()
 		}
 		return nil
 	}
-	e.group.empty = func() {
+	e.audience.onEmpty = func() {
 		c.encodings = without(c.encodings, e)
 		codec.Close(e.enc)
 		if len(c.encodings) == 0 {
-			empty()
+			onEmpty()
 		}
 	}
 	c.encodings = append(slices.Clone(c.encodings), e)
-	return &e.group
+	return &e.audience
 }
 
 // without copies a list without x.

@@ -19,21 +19,21 @@ type Stream struct {
 	done   chan struct{}
 
 	// Guarded by Switch.mu.
-	members  map[Sink]*member
-	direct   group // those who take the talker's packets unchanged
-	live     *feed // decodes for all others; nil while none is needed
-	own      int   // how many private feeds there are
-	draining bool
-	retired  bool
+	members      map[Sink]*member
+	direct       audience // those who take the talker's packets unchanged
+	sharedFeed   *feed    // decodes for all others; nil while none is needed
+	privateFeeds int
+	draining     bool
+	retired      bool
 
-	mu      sync.Mutex // held only for moments, and during no call to another package
-	closed  bool
-	pushing int
-	parked  []*member
-	burst   *burst
-	last    jitter.Stats // of the last shared feed
-	packets uint64
-	dropped uint64
+	mu          sync.Mutex // held only for moments, and during no call to another package
+	closed      bool
+	pushing     int       // deliveries in progress
+	parked      []*member // members whose End waits for those deliveries
+	burst       *burst
+	jitterStats jitter.Stats // of the last shared feed
+	packets     uint64
+	dropped     uint64
 }
 
 // StreamStats describe one stream.
@@ -87,7 +87,7 @@ func (s *Stream) Push(p *Packet) {
 	}
 	if f := s.direct.fan.Load(); f != nil {
 		f.deliver(p)
-		if len(f.fresh) > 0 {
+		if len(f.newcomers) > 0 {
 			s.deliverToNewcomers(f, p)
 		}
 	}
@@ -102,10 +102,10 @@ func (s *Stream) delivered() {
 	if s.pushing == 0 {
 		parked, s.parked = s.parked, nil
 	}
-	over := s.closed && s.pushing == 0
+	finished := s.closed && s.pushing == 0
 	s.mu.Unlock()
 	s.sw.settleAll(parked)
-	if over {
+	if finished {
 		s.sw.mu.Lock()
 		s.sw.retire(s)
 		s.sw.mu.Unlock()
@@ -129,8 +129,8 @@ func (s *Stream) admit(p *Packet) bool {
 
 // deliverToNewcomers delivers p to newcomers, after the pre-roll that they asked for.
 func (s *Stream) deliverToNewcomers(f *fanout, p *Packet) {
-	for i := range f.fresh {
-		n := &f.fresh[i]
+	for i := range f.newcomers {
+		n := &f.newcomers[i]
 		if !n.preRoll || !s.preRoll(n, p) {
 			first := *p
 			first.Marker = true
@@ -138,21 +138,21 @@ func (s *Stream) deliverToNewcomers(f *fanout, p *Packet) {
 		}
 	}
 	s.sw.mu.Lock()
-	s.direct.settled(f)
+	s.direct.promoteNewcomers(f)
 	s.sw.mu.Unlock()
 }
 
 // preRoll delivers the end of the burst to a newcomer, at most Config.PreRoll of it. It reports whether that
 // included more than the present packet.
-func (s *Stream) preRoll(to *newcomer, now *Packet) bool {
+func (s *Stream) preRoll(recipient *newcomer, current *Packet) bool {
 	var payload [codec.MaxPayload]byte
 	s.mu.Lock()
 	if s.burst == nil {
 		s.mu.Unlock()
 		return false
 	}
-	i := s.burst.since(now.Arrived.Add(-s.sw.cfg.PreRoll))
-	if i+1 == s.burst.tail && now.Payload != nil {
+	i := s.burst.since(current.Arrived.Add(-s.sw.cfg.PreRoll))
+	if i+1 == s.burst.tail && current.Payload != nil {
 		s.mu.Unlock()
 		return false
 	}
@@ -166,10 +166,10 @@ func (s *Stream) preRoll(to *newcomer, now *Packet) bool {
 			s.mu.Unlock()
 			return !first
 		}
-		r := *s.burst.record(i)
+		r := *s.burst.packet(i)
 		n := copy(payload[:], s.burst.payload(&r))
 		s.mu.Unlock()
-		to.outlet.Deliver(&Packet{Codec: s.source, Marker: first || r.marker, Seq: r.seq, Time: r.stamp, Payload: payload[:n], Arrived: r.arrived}, to.to)
+		recipient.outlet.Deliver(&Packet{Codec: s.source, Marker: first || r.marker, Seq: r.seq, Time: r.stamp, Payload: payload[:n], Arrived: r.arrived}, recipient.to)
 		i++
 	}
 }
@@ -180,7 +180,7 @@ func (s *Stream) Listeners() int {
 	defer s.sw.mu.Unlock()
 	n := 0
 	for _, m := range s.members {
-		if m.have && m.want {
+		if m.begun && m.attached {
 			n++
 		}
 	}
@@ -191,9 +191,9 @@ func (s *Stream) Listeners() int {
 func (s *Stream) Stats() StreamStats {
 	n := s.Listeners()
 	s.sw.mu.Lock()
-	decoded := s.live != nil
+	decoded := s.sharedFeed != nil
 	s.sw.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return StreamStats{Packets: s.packets, Dropped: s.dropped, Listeners: n, Decoded: decoded, Jitter: s.last}
+	return StreamStats{Packets: s.packets, Dropped: s.dropped, Listeners: n, Decoded: decoded, Jitter: s.jitterStats}
 }

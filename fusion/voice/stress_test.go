@@ -49,15 +49,15 @@ func TestBeginAndEndFrameEveryPacketUnderChurn(t *testing.T) {
 		}
 	}
 	sw.mu.Lock()
-	ears, mixes := len(sw.singleStreams), len(sw.mixes)
+	singles, mixes := len(sw.singleStreams), len(sw.mixes)
 	sw.mu.Unlock()
-	if ears != 0 || mixes != 0 {
-		t.Errorf("%d ears and %d mixes left over", ears, mixes)
+	if singles != 0 || mixes != 0 {
+		t.Errorf("%d single-stream sinks and %d mixes left over", singles, mixes)
 	}
 	sw.Close()
 }
 
-// fastTicker runs twenty times as fast as the clock on the wall, so that ticks meet everything else.
+// fastTicker ticks twenty times too fast, so that ticks often race with the other operations.
 func fastTicker(d time.Duration) (<-chan time.Time, func()) {
 	t := time.NewTicker(d / 20)
 	return t.C, t.Stop
@@ -90,7 +90,7 @@ func churn(t *testing.T, sw *Switch, sinks []*fakeSink, id codec.ID, rng *rand.R
 	select {
 	case <-s.Done():
 	case <-time.After(20 * time.Second):
-		t.Errorf("does not end: %+v", s.Stats())
+		t.Errorf("the closed stream does not end: %+v", s.Stats())
 	}
 }
 
@@ -100,7 +100,7 @@ func TestADetachFromInsideDeliverDoesNotLockUp(t *testing.T) {
 		defer sw.Close()
 		s := sw.Open(info(1), codec.PCMA, nil, nil)
 		for _, id := range []codec.ID{codec.PCMA, codec.G722} {
-			hang := &hangUp{s: s, id: id}
+			hang := &hangUp{stream: s, id: id}
 			s.Attach(hang, false)
 		}
 		newTalker(t, s).say(voiceLike(time.Second, 1))
@@ -114,9 +114,9 @@ func TestADetachFromInsideDeliverDoesNotLockUp(t *testing.T) {
 
 // hangUp is a leg whose socket fails with the first packet.
 type hangUp struct {
-	s    *Stream
-	id   codec.ID
-	ends int
+	stream *Stream
+	id     codec.ID
+	ends   int
 }
 
 func (h *hangUp) Outlet() Outlet            { return h }
@@ -124,7 +124,7 @@ func (h *hangUp) Format() codec.Params      { return codec.Params{ID: h.id} }
 func (h *hangUp) SingleStream() bool        { return true }
 func (h *hangUp) Begin(Info) (int, bool)    { return 0, true }
 func (h *hangUp) End(Info, int)             { h.ends++ }
-func (h *hangUp) Deliver(*Packet, []Target) { h.s.Detach(h) }
+func (h *hangUp) Deliver(*Packet, []Target) { h.stream.Detach(h) }
 
 func TestCloseEndsEverything(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
@@ -161,8 +161,10 @@ func TestBadPacketsAreCountedAndPassToNobody(t *testing.T) {
 	sink := newFakeSink(t, out, codec.Opus, false)
 	s.Attach(sink, false)
 	for _, p := range []*Packet{
-		{Codec: codec.Opus}, {Codec: codec.PCMA, Payload: make([]byte, 160)}, {Codec: codec.Opus, Payload: []byte{31<<3 | 3, 60}},
-		{Codec: codec.Opus, Payload: make([]byte, 5000)},
+		{Codec: codec.Opus},                                 // empty
+		{Codec: codec.PCMA, Payload: make([]byte, 160)},     // not the stream's codec
+		{Codec: codec.Opus, Payload: []byte{31<<3 | 3, 60}}, // claims 60 frames of 20 ms
+		{Codec: codec.Opus, Payload: make([]byte, 5000)},    // too large
 	} {
 		s.Push(p)
 	}

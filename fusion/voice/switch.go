@@ -17,7 +17,7 @@ const FrameTime = 20 * time.Millisecond
 // Config has the switch's limits. Zero values mean the defaults in brackets.
 type Config struct {
 	Burst   time.Duration // how much of a burst is kept for late listeners [3 s]
-	PreRoll time.Duration // how much of it a leg with slots gets at once [200 ms, which is also the most]
+	PreRoll time.Duration // how much of it a multi-stream leg gets at once [200 ms, also the maximum]
 	Jitter  jitter.Config // for streams that are decoded here
 }
 
@@ -76,7 +76,7 @@ type Switch struct {
 	running       bool      // the clock's goroutine runs
 	ticking       bool      // a tick is being delivered
 	parked        []*member // settled after the tick
-	stranded      []*member // settled when mu is released
+	dismissed     []*member // settled when mu is released
 
 	stats counters
 }

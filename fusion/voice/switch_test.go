@@ -135,16 +135,16 @@ func TestTheClockRunsOnlyWhileSomethingIsDecoded(t *testing.T) {
 		sink := newFakeSink(t, out, codec.PCMA, true)
 		running := func() bool { sw.mu.Lock(); defer sw.mu.Unlock(); return sw.running }
 		if running() {
-			t.Error("runs before anyone listens")
+			t.Error("the clock runs before anyone listens")
 		}
 		s.Attach(sink, false)
 		if !running() || sw.Stats().Transcodings != 1 {
-			t.Error("does not run for a leg of another codec")
+			t.Error("the clock does not run for a leg of another codec")
 		}
 		s.Detach(sink)
 		time.Sleep(2 * FrameTime)
 		if running() || sw.Stats().Transcodings != 0 {
-			t.Error("runs after the last such leg has left")
+			t.Error("the clock runs after the last such leg has left")
 		}
 		s.Close()
 		<-s.Done()
