@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-var all = []Params{{ID: Opus}, {ID: Opus, Bitrate: 12000, Limit: true}, {ID: PCMU}, {ID: PCMA}, {ID: G722}, {ID: L16}}
+var allParams = []Params{{ID: Opus}, {ID: Opus, Bitrate: 12000, Limit: true}, {ID: PCMU}, {ID: PCMA}, {ID: G722}, {ID: L16}}
 
 func TestEncodersAndDecodersAllocateNothing(t *testing.T) {
 	pcm := tone(440, 8000, FrameSamples, PCMRate)
-	for _, p := range all {
+	for _, p := range allParams {
 		t.Run(fmt.Sprint(p.ID, p.Bitrate), func(t *testing.T) {
 			enc, err := NewEncoder(p)
 			if err != nil {
@@ -52,8 +52,8 @@ func TestEncodersAndDecodersAllocateNothing(t *testing.T) {
 func TestEveryCodecKeepsSpeech(t *testing.T) {
 	pcm := speech(t, sentence)
 	// µ-law and A-law lose everything above 3.4 kHz. Their limits apply to the band that they carry.
-	least := map[ID]float64{Opus: 2, PCMU: 8, PCMA: 8, G722: 14, L16: 60}
-	for _, p := range all {
+	minSNR := map[ID]float64{Opus: 2, PCMU: 8, PCMA: 8, G722: 14, L16: 60}
+	for _, p := range allParams {
 		packets := encodeAll(t, p, pcm)
 		got := decodeAll(t, p.ID, packets)
 		if len(got) != len(pcm) {
@@ -61,8 +61,8 @@ func TestEveryCodecKeepsSpeech(t *testing.T) {
 		}
 		db, shift := segmentalSNR(pcm, got, 200)
 		t.Logf("%v %d bit/s: segmental SNR %.1f dB, delay %d samples", p.ID, p.Bitrate, db, shift)
-		if db < least[p.ID] {
-			t.Errorf("%v: segmental SNR %.1f dB, want %.0f", p.ID, db, least[p.ID])
+		if db < minSNR[p.ID] {
+			t.Errorf("%v: segmental SNR %.1f dB, want %.0f", p.ID, db, minSNR[p.ID])
 		}
 	}
 }
@@ -120,6 +120,7 @@ func TestOpusDurationFollowsTheTOC(t *testing.T) {
 		payload []byte
 		want    time.Duration // 0: malformed
 	}{
+		// The first octet is configuration<<3 | frame code. With code 3, the second has the frame count.
 		{[]byte{0 << 3}, ms(10)}, {[]byte{1 << 3}, ms(20)}, {[]byte{2 << 3}, ms(40)}, {[]byte{3 << 3}, ms(60)},
 		{[]byte{11<<3 | 1}, ms(120)}, {[]byte{12 << 3}, ms(10)}, {[]byte{15 << 3}, ms(20)},
 		{[]byte{16 << 3}, ms(2.5)}, {[]byte{31 << 3}, ms(20)}, {[]byte{31<<3 | 2}, ms(40)},
@@ -195,7 +196,7 @@ func TestInBandFECBringsTheLostPacketBack(t *testing.T) {
 	pcm := speech(t, sentence)
 	packets := encodeFEC(t, pcm)
 	whole := decodeAll(t, Opus, packets)
-	score := func(recover bool) float64 {
+	score := func(useFEC bool) float64 {
 		dec, err := newOpusDecoder()
 		if err != nil {
 			t.Fatal(err)
@@ -205,7 +206,7 @@ func TestInBandFECBringsTheLostPacketBack(t *testing.T) {
 		for i, p := range packets {
 			if i > 3 && i+1 < len(packets) && rng.IntN(5) == 0 {
 				at := len(out)
-				if recover {
+				if useFEC {
 					if out, err = dec.Recover(out, packets[i+1], FrameSamples); err != nil {
 						t.Fatal(err)
 					}
@@ -219,7 +220,7 @@ func TestInBandFECBringsTheLostPacketBack(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		return segments(want, got, 0)
+		return snrAtShift(want, got, 0)
 	}
 	plain, fec := score(false), score(true)
 	t.Logf("lost frames: %.1f dB concealed, %.1f dB from FEC", plain, fec)
@@ -274,7 +275,7 @@ func FuzzDecode(f *testing.F) {
 			d, derr := Duration(ID(id%7), payload)
 			got, err := dec.Decode(nil, payload)
 			if derr != nil && err == nil {
-				t.Fatalf("decoded, though its length is %v", derr)
+				t.Fatalf("Decode accepts a packet that Duration refuses: %v", derr)
 			}
 			if err == nil && len(got) != int(d*PCMRate/time.Second) {
 				t.Fatalf("%d samples, %v promised", len(got), d)
@@ -293,7 +294,7 @@ func FuzzDecode(f *testing.F) {
 
 func BenchmarkEncode(b *testing.B) {
 	pcm := tone(440, 8000, FrameSamples, PCMRate)
-	for _, p := range all {
+	for _, p := range allParams {
 		b.Run(fmt.Sprint(p.ID, p.Bitrate), func(b *testing.B) {
 			enc, err := NewEncoder(p)
 			if err != nil {
@@ -311,7 +312,7 @@ func BenchmarkEncode(b *testing.B) {
 }
 
 func BenchmarkDecode(b *testing.B) {
-	for _, p := range all {
+	for _, p := range allParams {
 		b.Run(fmt.Sprint(p.ID, p.Bitrate), func(b *testing.B) {
 			packets := encodeAll(b, p, tone(440, 8000, 20*FrameSamples, PCMRate))
 			dec, err := NewDecoder(p.ID)

@@ -16,9 +16,9 @@ func newConcealer(rate int) *concealer {
 	return &concealer{rate: rate, history: make([]int16, rate*40/1000), period: make([]int16, 0, rate*15/1000)}
 }
 
-// good adds decoded samples to the history. If a concealment precedes them and hasn't faded to silence, it
-// joins the two smoothly. After silence a syllable needs no joint.
-func (c *concealer) good(pcm []int16) {
+// addDecoded adds decoded samples to the history. If a concealment precedes them and hasn't faded to silence,
+// it cross-fades the two in place. After silence no cross-fade is needed.
+func (c *concealer) addDecoded(pcm []int16) {
 	if c.lost > 0 && c.gain > 0 {
 		n := min(len(pcm), c.rate*5/1000)
 		for i := range n {
@@ -39,8 +39,8 @@ func (c *concealer) remember(pcm []int16) {
 	copy(c.history[len(c.history)-len(pcm):], pcm)
 }
 
-// bad appends n samples for a loss.
-func (c *concealer) bad(dst []int16, n int) []int16 {
+// conceal appends n samples for a loss.
+func (c *concealer) conceal(dst []int16, n int) []int16 {
 	if c.lost == 0 {
 		c.start()
 	}

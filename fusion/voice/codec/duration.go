@@ -12,16 +12,17 @@ func OpusDuration(payload []byte) (time.Duration, error) {
 		return 0, ErrMalformed
 	}
 	frames := 0
-	switch payload[0] & 3 {
+	const frameCodeMask, frameCountMask = 3, 0x3f
+	switch payload[0] & frameCodeMask {
 	case 0:
 		frames = 1
 	case 1, 2:
 		frames = 2
-	case 3:
+	case 3: // the count is in the second octet
 		if len(payload) < 2 {
 			return 0, ErrMalformed
 		}
-		frames = int(payload[1] & 0x3f)
+		frames = int(payload[1] & frameCountMask)
 	}
 	d := opusFrame(payload[0]>>3) * time.Duration(frames)
 	if frames == 0 || d > 120*time.Millisecond {

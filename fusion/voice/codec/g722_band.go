@@ -1,7 +1,8 @@
 package codec
 
 // g722Band is the adaptive predictor of one band (ITU-T G.722 §3.5, §3.6), with two poles and six zeros. As
-// in the Recommendation, index 0 is the current sample and 1 the previous one.
+// in the Recommendation, index 0 is the current sample and 1 the previous one. The fields' names, the
+// fixed-point constants and the block names in capitals are the Recommendation's too.
 type g722Band struct {
 	s, sz   int32    // the prediction, and the zeros' part of it
 	nb, det int32    // logarithmic and linear scale factor

@@ -53,18 +53,18 @@ func fromBytes(raw []byte) []int16 {
 
 // segmentalSNR returns the mean signal-to-noise ratio in dB over the 20 ms frames that contain speech. The
 // value of each frame is limited to -10 to 60. shift is the delay that fits best in the first seconds.
-func segmentalSNR(want, got []int16, most int) (db float64, shift int) {
+func segmentalSNR(want, got []int16, maxShift int) (db float64, shift int) {
 	head := want[:min(len(want), 2*PCMRate)]
 	best := math.Inf(-1)
-	for d := 0; d <= most; d++ {
-		if s := segments(head, got, d); s > best {
+	for d := 0; d <= maxShift; d++ {
+		if s := snrAtShift(head, got, d); s > best {
 			best, shift = s, d
 		}
 	}
-	return segments(want, got, shift), shift
+	return snrAtShift(want, got, shift), shift
 }
 
-func segments(want, got []int16, shift int) float64 {
+func snrAtShift(want, got []int16, shift int) float64 {
 	sum, n := 0.0, 0
 	for at := 0; at+FrameSamples <= len(want) && at+shift+FrameSamples <= len(got); at += FrameSamples {
 		var signal, noise float64
@@ -73,7 +73,7 @@ func segments(want, got []int16, shift int) float64 {
 			signal, noise = signal+a*a, noise+(a-b)*(a-b)
 		}
 		if signal < 200*200*FrameSamples {
-			continue
+			continue // too quiet to be speech
 		}
 		sum += max(-10, min(10*math.Log10(signal/(noise+1)), 60))
 		n++

@@ -63,7 +63,7 @@ func NewDecoder(id ID) (Decoder, error) {
 	case G722:
 		return newG722Decoder(), nil
 	case L16:
-		return l16{hide: newConcealer(PCMRate)}, nil
+		return l16{concealer: newConcealer(PCMRate)}, nil
 	}
 	if id.Opaque() || id == Codec2 {
 		return nil, fmt.Errorf("new decoder for %s: %w", id, ErrNoVocoder)

@@ -66,7 +66,7 @@ func (e *opusEncoder) Encode(dst []byte, pcm []int16) (out []byte, err error) {
 	if len(pcm) != FrameSamples {
 		return dst, ErrFrameLength
 	}
-	defer guard(&err, "encode Opus")
+	defer recoverAsError(&err, "encode Opus")
 	at := len(dst)
 	out = dst
 	dst = slices.Grow(dst, maxOpusPacket)
@@ -77,9 +77,9 @@ func (e *opusEncoder) Encode(dst []byte, pcm []int16) (out []byte, err error) {
 	return dst[:at+n], nil
 }
 
-// guard turns a panic in the Opus library into an error. The library is young, and its input comes from
-// outside.
-func guard(err *error, op string) {
+// recoverAsError turns a panic in the Opus library into an error. The library is young, and its input comes
+// from outside.
+func recoverAsError(err *error, op string) {
 	if r := recover(); r != nil {
 		*err = fmt.Errorf("%s: library failed: %v: %w", op, r, ErrMalformed)
 	}
@@ -102,7 +102,7 @@ func (d *opusDecoder) Decode(dst []int16, payload []byte) (out []int16, err erro
 	if _, err := OpusDuration(payload); err != nil || len(payload) > MaxPayload {
 		return dst, ErrMalformed
 	}
-	defer guard(&err, "decode Opus")
+	defer recoverAsError(&err, "decode Opus")
 	at := len(dst)
 	out = dst
 	dst = slices.Grow(dst, MaxPacketSamples)
@@ -151,7 +151,7 @@ func (d *opusDecoder) Recover(dst []int16, next []byte, n int) (out []int16, err
 	if _, err := OpusDuration(next); err != nil || len(next) > MaxPayload {
 		return dst, ErrMalformed
 	}
-	defer guard(&err, "recover Opus")
+	defer recoverAsError(&err, "recover Opus")
 	out = dst
 	got, err := d.dec.DecodeWithFEC(next, d.float[:n], true)
 	if err != nil {

@@ -15,19 +15,19 @@ import (
 const sentence = "洪水已经越过堤坝，请三号救援队立即前往东门集合。收到请回答。"
 
 func TestG711IsExactlyWhatFFmpegSays(t *testing.T) {
-	all := make([]byte, 256)
-	for i := range all {
-		all[i] = byte(i)
+	allCodes := make([]byte, 256)
+	for i := range allCodes {
+		allCodes[i] = byte(i)
 	}
-	every := make([]int16, 65536)
-	for i := range every {
-		every[i] = int16(i - 32768)
+	allSamples := make([]int16, 65536)
+	for i := range allSamples {
+		allSamples[i] = int16(i - 32768)
 	}
 	for name, c := range map[string]struct {
 		table  *[256]int16
 		encode func(int16) byte
 	}{"mulaw": {ulawLinear, linearToUlaw}, "alaw": {alawLinear, linearToAlaw}} {
-		want := fromBytes(run(t, all, "ffmpeg", "-v", "error", "-f", name, "-ar", "8000", "-ac", "1", "-i", "-", "-f", "s16le", "-"))
+		want := fromBytes(run(t, allCodes, "ffmpeg", "-v", "error", "-f", name, "-ar", "8000", "-ac", "1", "-i", "-", "-f", "s16le", "-"))
 		for i, w := range want {
 			if c.table[i] != w {
 				t.Errorf("%s decode %#02x = %d, ffmpeg %d", name, i, c.table[i], w)
@@ -36,7 +36,7 @@ func TestG711IsExactlyWhatFFmpegSays(t *testing.T) {
 		// At the edge of an interval an encoder may choose either code. An error larger than half the wider
 		// gap is wrong.
 		levels := slices.Sorted(slices.Values(c.table[:]))
-		for _, s := range every {
+		for _, s := range allSamples {
 			got := c.table[c.encode(s)]
 			at, _ := slices.BinarySearch(levels, got)
 			gap := 0
@@ -89,11 +89,11 @@ func TestFFmpegDecodesOurG722(t *testing.T) {
 func TestOtherDecodersPlayOurOpus(t *testing.T) {
 	pcm := speech(t, sentence)
 	for _, c := range []struct {
-		p     Params
-		least float64
+		params Params
+		minSNR float64
 	}{{Params{ID: Opus, Bitrate: 24000}, 6}, {Params{ID: Opus, Bitrate: 12000}, 3}, {Params{ID: Opus, Bitrate: 12000, Limit: true}, 2}, {Params{ID: Opus, Bitrate: 6000, Limit: true}, -2}} {
-		name := fmt.Sprintf("%d limit %v", c.p.Bitrate, c.p.Limit)
-		packets := encodeAll(t, c.p, pcm)
+		name := fmt.Sprintf("%d limit %v", c.params.Bitrate, c.params.Limit)
+		packets := encodeAll(t, c.params, pcm)
 		ours := decodeAll(t, Opus, packets)
 		file := filepath.Join(t.TempDir(), "x.opus")
 		if err := os.WriteFile(file, ogg(packets), 0o600); err != nil {
@@ -105,18 +105,18 @@ func TestOtherDecodersPlayOurOpus(t *testing.T) {
 			"ffmpeg":  fromBytes(run(t, nil, "ffmpeg", "-v", "error", "-i", file, "-ar", "16000", "-ac", "1", "-f", "s16le", "-")),
 			"opusdec": opusdec(t, file),
 		}
-		for who, got := range heard {
+		for decoder, got := range heard {
 			db, shift := segmentalSNR(pcm, got, 200)
 			same, _ := segmentalSNR(ours, got, 60)
-			t.Logf("%s, decoded by %s: %.1f dB at shift %d; against our own decoder %.1f dB", name, who, db, shift, same)
-			if db < c.least {
-				t.Errorf("%s, decoded by %s: segmental SNR %.1f dB, want %.1f", name, who, db, c.least)
+			t.Logf("%s, decoded by %s: %.1f dB at shift %d; against our own decoder %.1f dB", name, decoder, db, shift, same)
+			if db < c.minSNR {
+				t.Errorf("%s, decoded by %s: segmental SNR %.1f dB, want %.1f", name, decoder, db, c.minSNR)
 			}
 		}
 		bits := 0
 		for _, p := range packets {
 			bits += 8 * len(p)
-			if c.p.Limit && len(p) > c.p.Bitrate/400+1 {
+			if c.params.Limit && len(p) > c.params.Bitrate/400+1 {
 				t.Fatalf("%s: a packet of %d bytes exceeds the limit", name, len(p))
 			}
 		}
@@ -154,28 +154,31 @@ func pionDecode(t *testing.T, packets [][]byte) []int16 {
 
 // ogg puts packets into an Ogg file as in RFC 7845, with one packet per page. That is enough for a decoder.
 func ogg(packets [][]byte) []byte {
+	const firstPage, lastPage = 2, 4
+	// Version 1, mono, no pre-skip, 16000 Hz, no gain.
 	head := append([]byte("OpusHead\x01\x01"), 0, 0, 0x80, 0x3e, 0, 0, 0, 0, 0)
 	tags := append([]byte("OpusTags"), 4, 0, 0, 0, 't', 'e', 's', 't', 0, 0, 0, 0)
-	out := page(nil, head, 2, 0, 0)
-	out = page(out, tags, 0, 0, 1)
+	out := appendOggPage(nil, head, firstPage, 0, 0)
+	out = appendOggPage(out, tags, 0, 0, 1)
 	for i, p := range packets {
 		flags := byte(0)
 		if i == len(packets)-1 {
-			flags = 4
+			flags = lastPage
 		}
-		out = page(out, p, flags, uint64(i+1)*960, uint32(i+2))
+		out = appendOggPage(out, p, flags, uint64(i+1)*960, uint32(i+2))
 	}
 	return out
 }
 
-func page(out, body []byte, flags byte, granule uint64, number uint32) []byte {
+func appendOggPage(out, body []byte, flags byte, granule uint64, number uint32) []byte {
+	const serialNumber, crcPolynomial, crcOffset = 77, 0x04c11db7, 22
 	at := len(out)
 	out = append(out, "OggS\x00"...)
 	out = append(out, flags)
 	out = binary.LittleEndian.AppendUint64(out, granule)
-	out = binary.LittleEndian.AppendUint32(out, 77)
+	out = binary.LittleEndian.AppendUint32(out, serialNumber)
 	out = binary.LittleEndian.AppendUint32(out, number)
-	out = append(out, 0, 0, 0, 0, byte(len(body)/255+1))
+	out = append(out, 0, 0, 0, 0, byte(len(body)/255+1)) // room for the CRC, then the number of segments
 	for n := len(body); n >= 0; n -= 255 {
 		out = append(out, byte(min(n, 255)))
 	}
@@ -185,12 +188,12 @@ func page(out, body []byte, flags byte, granule uint64, number uint32) []byte {
 		crc ^= uint32(b) << 24
 		for range 8 {
 			if crc&0x80000000 != 0 {
-				crc = crc<<1 ^ 0x04c11db7
+				crc = crc<<1 ^ crcPolynomial
 			} else {
 				crc <<= 1
 			}
 		}
 	}
-	binary.LittleEndian.PutUint32(out[at+22:], crc)
+	binary.LittleEndian.PutUint32(out[at+crcOffset:], crc)
 	return out
 }

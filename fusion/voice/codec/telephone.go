@@ -4,17 +4,17 @@ import "github.com/guantong-net/guantong/fusion/voice/dsp"
 
 // g711Encoder encodes PCMU or PCMA, at 8 kHz.
 type g711Encoder struct {
-	down *dsp.Resampler
-	code func(int16) byte
-	pcm  []int16
+	down     *dsp.Resampler
+	compress func(int16) byte
+	pcm      []int16
 }
 
-func newG711Encoder(code func(int16) byte) (*g711Encoder, error) {
+func newG711Encoder(compress func(int16) byte) (*g711Encoder, error) {
 	down, err := dsp.NewResampler(PCMRate, 8000)
 	if err != nil {
 		return nil, err
 	}
-	return &g711Encoder{down: down, code: code, pcm: make([]int16, 0, FrameSamples/2+1)}, nil
+	return &g711Encoder{down: down, compress: compress, pcm: make([]int16, 0, FrameSamples/2+1)}, nil
 }
 
 func (e *g711Encoder) Encode(dst []byte, pcm []int16) ([]byte, error) {
@@ -23,7 +23,7 @@ func (e *g711Encoder) Encode(dst []byte, pcm []int16) ([]byte, error) {
 	}
 	e.pcm = e.down.Append(e.pcm[:0], pcm)
 	for _, s := range e.pcm {
-		dst = append(dst, e.code(s))
+		dst = append(dst, e.compress(s))
 	}
 	return dst, nil
 }
@@ -31,10 +31,10 @@ func (e *g711Encoder) Encode(dst []byte, pcm []int16) ([]byte, error) {
 // g711Decoder decodes PCMU or PCMA. It conceals losses at 8 kHz, before the resampler, so that the transition
 // is smooth.
 type g711Decoder struct {
-	up    *dsp.Resampler
-	table *[256]int16
-	hide  *concealer
-	pcm   []int16
+	up        *dsp.Resampler
+	table     *[256]int16
+	concealer *concealer
+	pcm       []int16
 }
 
 func newG711Decoder(table *[256]int16) (*g711Decoder, error) {
@@ -42,7 +42,7 @@ func newG711Decoder(table *[256]int16) (*g711Decoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &g711Decoder{up: up, table: table, hide: newConcealer(8000), pcm: make([]int16, 0, MaxPacketSamples/2)}, nil
+	return &g711Decoder{up: up, table: table, concealer: newConcealer(8000), pcm: make([]int16, 0, MaxPacketSamples/2)}, nil
 }
 
 func (d *g711Decoder) Decode(dst []int16, payload []byte) ([]int16, error) {
@@ -53,14 +53,14 @@ func (d *g711Decoder) Decode(dst []int16, payload []byte) ([]int16, error) {
 	for _, b := range payload {
 		d.pcm = append(d.pcm, d.table[b])
 	}
-	d.hide.good(d.pcm)
+	d.concealer.addDecoded(d.pcm)
 	return d.up.Append(dst, d.pcm), nil
 }
 
 func (d *g711Decoder) Conceal(dst []int16, n int) []int16 {
 	for n = clampLoss(n); n > 0; {
 		m := min((n+1)/2, cap(d.pcm))
-		d.pcm = d.hide.bad(d.pcm[:0], m)
+		d.pcm = d.concealer.conceal(d.pcm[:0], m)
 		before := len(dst)
 		dst = d.up.Append(dst, d.pcm)
 		n -= max(len(dst)-before, 1)
@@ -69,7 +69,7 @@ func (d *g711Decoder) Conceal(dst []int16, n int) []int16 {
 }
 
 // l16 copies PCM in native byte order.
-type l16 struct{ hide *concealer }
+type l16 struct{ concealer *concealer }
 
 func (l16) Encode(dst []byte, pcm []int16) ([]byte, error) {
 	if len(pcm) != FrameSamples {
@@ -89,8 +89,8 @@ func (l l16) Decode(dst []int16, payload []byte) ([]int16, error) {
 	for i := 0; i < len(payload); i += 2 {
 		dst = append(dst, int16(nativeEndian.Uint16(payload[i:])))
 	}
-	l.hide.good(dst[start:])
+	l.concealer.addDecoded(dst[start:])
 	return dst, nil
 }
 
-func (l l16) Conceal(dst []int16, n int) []int16 { return l.hide.bad(dst, clampLoss(n)) }
+func (l l16) Conceal(dst []int16, n int) []int16 { return l.concealer.conceal(dst, clampLoss(n)) }

@@ -64,7 +64,7 @@ func TestAHelperThatDiesIsStartedAgain(t *testing.T) {
 	died := enc.helper
 	enc.mu.Unlock()
 	died.stop()
-	<-died.over
+	<-died.exited
 	for len(enc.out) > 0 {
 		<-enc.out
 	}
@@ -79,21 +79,22 @@ func TestThereIsABoundToHelpers(t *testing.T) {
 			codec.Close(d)
 		}
 	}()
-	for range most + 1 {
+	for range maxProcesses + 1 {
 		d, err := p.Decoder(func([]int16) {})
 		if err != nil {
 			t.Fatal(err)
 		}
 		all = append(all, d)
-		if err := d.Put(make([]byte, frameOctets)); (err != nil) != (len(all) > most) {
+		if err := d.Put(make([]byte, frameOctets)); (err != nil) != (len(all) > maxProcesses) {
 			t.Errorf("decoder %d: %v", len(all), err)
 		}
 	}
+	// Closing one decoder makes room for the one that was refused.
 	codec.Close(all[0])
-	<-all[0].helper.over
-	all[most].begun = time.Time{}
-	if err := all[most].Put(make([]byte, frameOctets)); err != nil {
-		t.Errorf("a place that is free again is not taken: %v", err)
+	<-all[0].helper.exited
+	all[maxProcesses].startedAt = time.Time{} // skip the restart delay
+	if err := all[maxProcesses].Put(make([]byte, frameOctets)); err != nil {
+		t.Errorf("the refused decoder doesn't start after another has exited: %v", err)
 	}
 }
 
@@ -113,11 +114,13 @@ func TestWithoutProgramsNothingElseChanges(t *testing.T) {
 
 func TestWhatIsNoRecordingIsRefused(t *testing.T) {
 	p := programs(t)
-	for _, file := range []string{"", "OggS", head + "12345678", "\xc0\xde\xc2\x01\x00\x08\x001234", head + string(make([]byte, 70_000))} {
+	// Empty, another format, a partial frame, another mode, too long.
+	for _, file := range []string{"", "OggS", fileHeader + "12345678", "\xc0\xde\xc2\x01\x00\x08\x001234", fileHeader + string(make([]byte, 70_000))} {
 		if _, err := p.Decode(t.Context(), []byte(file)); !errors.Is(err, codec.ErrMalformed) {
 			t.Errorf("%.10q: %v", file, err)
 		}
 	}
+	// Encode keeps only the first minute.
 	long := make([]int16, 70*codec.PCMRate)
 	file, err := p.Encode(t.Context(), long)
 	if err != nil || Length(len(file)) != MaxRecording {

@@ -35,8 +35,8 @@ func soundOf(pcm []int16) speech.Sound {
 	return out
 }
 
-// understood checks that every syllable was heard.
-func understood(t *testing.T, what string, ref speech.Sound, got []int16) {
+// checkIntelligible checks that every syllable was heard.
+func checkIntelligible(t *testing.T, what string, ref speech.Sound, got []int16) {
 	t.Helper()
 	v := hearing.Compare(ref, soundOf(got), hearing.Telephone())
 	t.Logf("%s: %s", what, v)
@@ -56,14 +56,14 @@ func TestRecordingsAreUnderstood(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if most := int(ref.Seconds()*1300/8*1.1) + 14; len(file) > most {
-			t.Errorf("%s: %d octets of %.1f s, at most %d", name, len(file), ref.Seconds(), most)
+		if maxSize := int(ref.Seconds()*1300/8*1.1) + 14; len(file) > maxSize {
+			t.Errorf("%s: %d octets of %.1f s, at most %d", name, len(file), ref.Seconds(), maxSize)
 		}
 		back, err := p.Decode(t.Context(), file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		understood(t, name, ref, back)
+		checkIntelligible(t, name, ref, back)
 	}
 }
 
@@ -73,8 +73,8 @@ func TestLiveSpeechIsUnderstood(t *testing.T) {
 	p := programs(t)
 	ref := load(t, "pilot")
 	pcm := pcmOf(ref)
-	came := make(chan []int16, len(pcm)/codec.FrameSamples+1)
-	dec, err := p.Decoder(func(pcm []int16) { came <- slices.Clone(pcm) })
+	decoded := make(chan []int16, len(pcm)/codec.FrameSamples+1)
+	dec, err := p.Decoder(func(pcm []int16) { decoded <- slices.Clone(pcm) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +86,7 @@ func TestLiveSpeechIsUnderstood(t *testing.T) {
 	defer codec.Close(enc)
 	start := time.Now()
 	enc.now = func() time.Time { return start }
-	enc.last = start
+	enc.lastCall = start
 	frames := 0
 	var heard []int16
 	for f := range slices.Chunk(pcm[:len(pcm)/codec.FrameSamples*codec.FrameSamples], codec.FrameSamples) {
@@ -99,12 +99,12 @@ func TestLiveSpeechIsUnderstood(t *testing.T) {
 				t.Fatal("the decoder does not take a frame")
 			}
 			if frames > 1 { // an incomplete frame stays in the resampler
-				heard = append(heard, <-came...)
+				heard = append(heard, <-decoded...)
 			}
 		}
 		awaitFrame(t, enc)
 	}
-	understood(t, "2400 bit/s", ref, heard)
+	checkIntelligible(t, "2400 bit/s", ref, heard)
 }
 
 // awaitFrame waits until the program has coded the frame that it got last.

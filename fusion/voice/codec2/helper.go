@@ -8,42 +8,42 @@ import (
 	"time"
 )
 
-// waiting is the queue of a helper, in pieces: one second of speech.
-const waiting = 50
+// queueSize is how many pieces may wait for a helper: one second of speech.
+const queueSize = 50
 
 // helper is a running c2enc or c2dec. It converts a stream of pieces.
 type helper struct {
-	in   chan []byte
-	over chan struct{} // closed when the program has ended
-	stop context.CancelFunc
+	in     chan []byte
+	exited chan struct{} // closed when the program has ended
+	stop   context.CancelFunc
 }
 
-// start runs a program if its limit allows. It doesn't wait. The helper's goroutine calls out with each piece
-// of size octets, which is valid until out returns.
-func start(places chan struct{}, program string, size int, out func([]byte)) (*helper, error) {
+// start runs a program, or fails with ErrBusy if the semaphore is full. The helper's goroutine calls emit
+// with each piece of output, which is valid until emit returns.
+func start(semaphore chan struct{}, program string, pieceSize int, emit func([]byte)) (*helper, error) {
 	select {
-	case places <- struct{}{}:
+	case semaphore <- struct{}{}:
 	default:
 		return nil, ErrBusy
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	h := &helper{in: make(chan []byte, waiting), over: make(chan struct{}), stop: stop}
+	h := &helper{in: make(chan []byte, queueSize), exited: make(chan struct{}), stop: stop}
 	go func() {
-		defer close(h.over)
-		defer func() { <-places }()
+		defer close(h.exited)
+		defer func() { <-semaphore }()
 		defer stop()
-		h.run(ctx, exec.CommandContext(ctx, program, liveMode, "-", "-"), size, out)
+		h.run(ctx, exec.CommandContext(ctx, program, liveMode, "-", "-"), pieceSize, emit)
 	}()
 	return h, nil
 }
 
 // run serves the program until it ends or ctx is cancelled.
-func (h *helper) run(ctx context.Context, cmd *exec.Cmd, size int, out func([]byte)) {
-	in, err := cmd.StdinPipe()
+func (h *helper) run(ctx context.Context, cmd *exec.Cmd, pieceSize int, emit func([]byte)) {
+	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return
 	}
-	from, err := cmd.StdoutPipe()
+	stdout, err := cmd.StdoutPipe()
 	if err != nil || cmd.Start() != nil {
 		return
 	}
@@ -51,18 +51,18 @@ func (h *helper) run(ctx context.Context, cmd *exec.Cmd, size int, out func([]by
 	ended := make(chan struct{})
 	reading.Go(func() {
 		defer close(ended)
-		piece := make([]byte, size)
+		piece := make([]byte, pieceSize)
 		for {
-			if _, err := io.ReadFull(from, piece); err != nil {
+			if _, err := io.ReadFull(stdout, piece); err != nil {
 				return
 			}
-			out(piece)
+			emit(piece)
 		}
 	})
 	for open := true; open; {
 		select {
 		case b := <-h.in:
-			_, err := in.Write(b)
+			_, err := stdin.Write(b)
 			open = err == nil
 		case <-ended:
 			open = false
@@ -75,10 +75,11 @@ func (h *helper) run(ctx context.Context, cmd *exec.Cmd, size int, out func([]by
 	_ = cmd.Wait() // the caller needn't know whether it was killed or crashed
 }
 
-// put takes ownership of a piece. If the queue is full, the piece is lost.
+// put takes ownership of a piece. If the queue is full, the piece is lost. It returns false only if the
+// program has ended.
 func (h *helper) put(b []byte) bool {
 	select {
-	case <-h.over:
+	case <-h.exited:
 		return false
 	default:
 	}
@@ -92,27 +93,27 @@ func (h *helper) put(b []byte) bool {
 // restartAfter is the minimum time between two starts of a helper.
 const restartAfter = time.Second
 
-// keeper keeps a helper running for one user.
-type keeper struct {
+// supervisor keeps a helper running for one encoder or decoder.
+type supervisor struct {
 	start func() (*helper, error)
 
-	mu     sync.Mutex
-	helper *helper
-	closed bool
-	begun  time.Time
+	mu        sync.Mutex
+	helper    *helper
+	closed    bool
+	startedAt time.Time
 }
 
 // put gives the helper a piece, and restarts the helper if it has died.
-func (k *keeper) put(b []byte) error {
+func (k *supervisor) put(b []byte) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.helper != nil && k.helper.put(b) {
 		return nil
 	}
-	if now := time.Now(); k.closed || now.Sub(k.begun) < restartAfter {
+	if now := time.Now(); k.closed || now.Sub(k.startedAt) < restartAfter {
 		return ErrAway
 	} else {
-		k.begun = now
+		k.startedAt = now
 	}
 	h, err := k.start()
 	if err != nil {
@@ -124,7 +125,7 @@ func (k *keeper) put(b []byte) error {
 }
 
 // Close ends the helper.
-func (k *keeper) Close() error {
+func (k *supervisor) Close() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.closed = true

@@ -9,18 +9,18 @@ import (
 )
 
 const (
-	behind = 4                      // frames that may wait to be sent; more would delay all that follow
-	pause  = 100 * time.Millisecond // after a pause like this, waiting frames are outdated
+	maxBacklog = 4                      // frames that may wait to be sent; more would delay all that follow
+	staleAfter = 100 * time.Millisecond // after a pause like this, waiting frames are outdated
 )
 
 // encoder encodes live speech. Each call returns an earlier frame, so that nobody waits for the program.
 type encoder struct {
-	*keeper
-	out  chan [frameOctets]byte
-	down *dsp.Resampler
-	pcm  []int16
-	last time.Time
-	now  func() time.Time
+	*supervisor
+	out      chan [frameOctets]byte
+	down     *dsp.Resampler
+	pcm      []int16
+	lastCall time.Time
+	now      func() time.Time
 }
 
 func (p *Programs) newEncoder() (*encoder, error) {
@@ -28,9 +28,9 @@ func (p *Programs) newEncoder() (*encoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &encoder{out: make(chan [frameOctets]byte, waiting), down: down, pcm: make([]int16, 0, 2*frameSamples), now: time.Now}
-	e.keeper = &keeper{start: func() (*helper, error) {
-		return start(p.encoding, p.encoder, frameOctets, func(b []byte) {
+	e := &encoder{out: make(chan [frameOctets]byte, queueSize), down: down, pcm: make([]int16, 0, 2*frameSamples), now: time.Now}
+	e.supervisor = &supervisor{start: func() (*helper, error) {
+		return start(p.encoderSlots, p.encoder, frameOctets, func(b []byte) {
 			select {
 			case e.out <- [frameOctets]byte(b):
 			default: // the encoder isn't used any more
@@ -46,11 +46,11 @@ func (e *encoder) Encode(dst []byte, pcm []int16) ([]byte, error) {
 		return dst, codec.ErrFrameLength
 	}
 	now := e.now()
-	keep := behind
-	if now.Sub(e.last) > pause {
+	keep := maxBacklog
+	if now.Sub(e.lastCall) > staleAfter {
 		keep = 0
 	}
-	e.last = now
+	e.lastCall = now
 	for len(e.out) > keep {
 		<-e.out
 	}
@@ -85,21 +85,21 @@ func samplesOf(dst []int16, b []byte) []int16 {
 }
 
 // Decoder decodes live speech to PCM.
-type Decoder struct{ *keeper }
+type Decoder struct{ *supervisor }
 
-// Decoder starts a decoder. Its goroutine calls heard with 20 ms at codec.PCMRate for each frame, valid until
-// heard returns.
-func (p *Programs) Decoder(heard func(pcm []int16)) (*Decoder, error) {
+// Decoder starts a decoder. Its goroutine calls onPCM with 20 ms at codec.PCMRate for each frame, valid until
+// onPCM returns.
+func (p *Programs) Decoder(onPCM func(pcm []int16)) (*Decoder, error) {
 	up, err := dsp.NewResampler(rate, codec.PCMRate)
 	if err != nil {
 		return nil, err
 	}
-	var fifo, low []int16
-	return &Decoder{&keeper{start: func() (*helper, error) {
-		return start(p.decoding, p.decoder, 2*frameSamples, func(b []byte) {
-			low = samplesOf(low[:0], b)
-			for fifo = up.Append(fifo, low); len(fifo) >= codec.FrameSamples; {
-				heard(fifo[:codec.FrameSamples])
+	var fifo, narrowband []int16
+	return &Decoder{&supervisor{start: func() (*helper, error) {
+		return start(p.decoderSlots, p.decoder, 2*frameSamples, func(b []byte) {
+			narrowband = samplesOf(narrowband[:0], b)
+			for fifo = up.Append(fifo, narrowband); len(fifo) >= codec.FrameSamples; {
+				onPCM(fifo[:codec.FrameSamples])
 				fifo = fifo[:copy(fifo, fifo[codec.FrameSamples:])]
 			}
 		})

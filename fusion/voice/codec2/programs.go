@@ -16,7 +16,7 @@ var (
 )
 
 const (
-	most         = 16   // processes at a time, for each of the two programs
+	maxProcesses = 16   // for each of the two programs
 	rate         = 8000 // Hz, of the programs' PCM: 16 bit, native byte order
 	liveMode     = "2400"
 	frameOctets  = 6 // in liveMode
@@ -25,8 +25,8 @@ const (
 
 // Programs are the installed helper programs. Safe for concurrent use.
 type Programs struct {
-	encoder, decoder   string // paths
-	encoding, decoding chan struct{}
+	encoder, decoder           string        // paths
+	encoderSlots, decoderSlots chan struct{} // semaphores
 }
 
 // Find looks for the programs. It fails with ErrAbsent if one is missing.
@@ -36,7 +36,8 @@ func Find() (*Programs, error) {
 	if err := errors.Join(err, err2); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrAbsent, err)
 	}
-	return &Programs{encoder: enc, decoder: dec, encoding: make(chan struct{}, most), decoding: make(chan struct{}, most)}, nil
+	return &Programs{encoder: enc, decoder: dec,
+		encoderSlots: make(chan struct{}, maxProcesses), decoderSlots: make(chan struct{}, maxProcesses)}, nil
 }
 
 // Coders adds a Codec2 encoder for live speech to other coders.

@@ -13,33 +13,33 @@ import (
 )
 
 const (
-	storedMode = "1300"
-	head       = "\xc0\xde\xc2\x01\x00\x04\x00" // the start of a .c2 file: Codec2, version 1.0, mode 1300, no flags
-	pieces     = 7                              // octets of a frame
-	frameTime  = 40 * time.Millisecond
+	storedMode        = "1300"
+	fileHeader        = "\xc0\xde\xc2\x01\x00\x04\x00" // of a .c2 file: version 1.0, mode 1300, no flags
+	storedFrameOctets = 7
+	frameTime         = 40 * time.Millisecond
 )
 
 // Type is the media type of a recording in Codec2. Its content is a .c2 file as written by c2enc.
 const Type = "audio/x-codec2"
 
 // HeadLength is the number of octets that Is needs.
-const HeadLength = len(head)
+const HeadLength = len(fileHeader)
 
 // MaxRecording is the longest recording that Encode makes.
 const MaxRecording = time.Minute
 
 // MaxOctets is the size of the longest recording.
-const MaxOctets = int64(len(head)) + int64(MaxRecording/frameTime)*pieces
+const MaxOctets = int64(len(fileHeader)) + int64(MaxRecording/frameTime)*storedFrameOctets
 
-// batchLimit is the maximum time for converting a recording.
-const batchLimit = 20 * time.Second
+// batchTimeout is the maximum time for converting a recording.
+const batchTimeout = 20 * time.Second
 
 // Is reports whether a file starts like a recording of this package.
-func Is(file []byte) bool { return bytes.HasPrefix(file, []byte(head)) }
+func Is(file []byte) bool { return bytes.HasPrefix(file, []byte(fileHeader)) }
 
 // Length returns the playing time of a recording of this size.
 func Length(octets int) time.Duration {
-	return time.Duration(max(octets-len(head), 0)/pieces) * frameTime
+	return time.Duration(max(octets-len(fileHeader), 0)/storedFrameOctets) * frameTime
 }
 
 // Encode makes a recording from PCM at codec.PCMRate. It uses the first minute only.
@@ -49,29 +49,29 @@ func (p *Programs) Encode(ctx context.Context, pcm []int16) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	low := down.Append(nil, pcm)
+	narrowband := down.Append(nil, pcm)
 	const frame = int(rate * frameTime / time.Second)
-	low = append(low, make([]int16, (frame-len(low)%frame)%frame)...)
-	out, err := batch(ctx, p.encoding, p.encoder, octetsOf(low))
+	narrowband = append(narrowband, make([]int16, (frame-len(narrowband)%frame)%frame)...) // pad to whole frames
+	out, err := batch(ctx, p.encoderSlots, p.encoder, octetsOf(narrowband))
 	if err != nil {
 		return nil, fmt.Errorf("code a recording: %w", err)
 	}
-	if len(out) != len(low)/frame*pieces {
-		return nil, fmt.Errorf("code a recording: %d octets of %d samples", len(out), len(low))
+	if len(out) != len(narrowband)/frame*storedFrameOctets {
+		return nil, fmt.Errorf("code a recording: %d octets of %d samples", len(out), len(narrowband))
 	}
-	return append([]byte(head), out...), nil
+	return append([]byte(fileHeader), out...), nil
 }
 
 // Decode returns a recording's PCM at codec.PCMRate. It fails with codec.ErrMalformed.
 func (p *Programs) Decode(ctx context.Context, file []byte) ([]int16, error) {
-	if !Is(file) || (len(file)-len(head))%pieces != 0 || Length(len(file)) > MaxRecording {
+	if !Is(file) || (len(file)-len(fileHeader))%storedFrameOctets != 0 || Length(len(file)) > MaxRecording {
 		return nil, codec.ErrMalformed
 	}
 	up, err := dsp.NewResampler(rate, codec.PCMRate)
 	if err != nil {
 		return nil, err
 	}
-	out, err := batch(ctx, p.decoding, p.decoder, file[len(head):])
+	out, err := batch(ctx, p.decoderSlots, p.decoder, file[len(fileHeader):])
 	if err != nil {
 		return nil, fmt.Errorf("decode a recording: %w", err)
 	}
@@ -79,12 +79,12 @@ func (p *Programs) Decode(ctx context.Context, file []byte) ([]int16, error) {
 }
 
 // batch runs a program on a whole recording. It waits if too many are running.
-func batch(ctx context.Context, places chan struct{}, program string, in []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, batchLimit)
+func batch(ctx context.Context, semaphore chan struct{}, program string, in []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, batchTimeout)
 	defer cancel()
 	select {
-	case places <- struct{}{}:
-		defer func() { <-places }()
+	case semaphore <- struct{}{}:
+		defer func() { <-semaphore }()
 	case <-ctx.Done():
 		return nil, errors.Join(ErrBusy, ctx.Err())
 	}

@@ -14,8 +14,8 @@ func sine(hz float64, n, rate int) []int16 {
 	return pcm
 }
 
-// project returns the RMS levels of the part of pcm at hz, and of the rest.
-func project(pcm []int16, hz float64, rate int) (at, rest float64) {
+// toneAndResidual returns the RMS levels of the part of pcm at hz, and of the rest.
+func toneAndResidual(pcm []int16, hz float64, rate int) (at, rest float64) {
 	var c, s, all float64
 	for i, v := range pcm {
 		x := float64(v) * hann(i, len(pcm))
@@ -48,7 +48,7 @@ func TestResamplerPassesTheBandAndStopsTheRest(t *testing.T) {
 			}
 			out := r.Append(nil, sine(hz, from/6, from))
 			out = out[len(out)/4:]
-			level, rest := project(out, hz, to)
+			level, rest := toneAndResidual(out, hz, to)
 			const want = 16000 / math.Sqrt2
 			switch {
 			case hz <= 0.425*float64(low):
@@ -92,7 +92,7 @@ func TestResamplingDoesNotDependOnHowTheStreamIsCut(t *testing.T) {
 		}
 	}
 	if _, err := NewResampler(11025, 16000); err == nil {
-		t.Error("11025 Hz is taken")
+		t.Error("the unsupported rate 11025 Hz is accepted")
 	}
 }
 
@@ -123,7 +123,7 @@ func TestShortenKeepsPitchAndLevel(t *testing.T) {
 	if f := float64(len(out)) / float64(len(in)); f > 0.95 || f < 0.7 {
 		t.Errorf("shortened to %.2f", f)
 	}
-	level, rest := project(out, 200, rate)
+	level, rest := toneAndResidual(out, 200, rate)
 	if level < 10000 || rest > level/8 {
 		t.Errorf("200 Hz at level %.0f, everything else %.0f", level, rest)
 	}

@@ -53,23 +53,24 @@ func gcd(a, b int) int {
 // 60 dB remain after the rounding of float32 sums and int16 samples.
 func (r *Resampler) design(low, high float64) {
 	const attenuation = 70.0
+	// The length n and beta follow Kaiser's formulas for this attenuation and transition width.
 	width := 0.13 * low / high
 	n := int(math.Ceil((attenuation-8)/(2.285*2*math.Pi*width))) + 1
 	r.taps = (n + r.up - 1) / r.up
 	n = r.taps * r.up
 	beta := 0.1102 * (attenuation - 8.7)
-	cut := 0.495 * low / high
-	proto, sum := make([]float64, n), 0.0
-	for i := range proto {
+	cutoff := 0.495 * low / high
+	prototype, sum := make([]float64, n), 0.0
+	for i := range prototype {
 		x := float64(i) - float64(n-1)/2
-		proto[i] = 2 * cut * sinc(2*cut*x) * kaiser(2*x/float64(n-1), beta)
-		sum += proto[i]
+		prototype[i] = 2 * cutoff * sinc(2*cutoff*x) * kaiser(2*x/float64(n-1), beta)
+		sum += prototype[i]
 	}
 	r.phases = make([][]float32, r.up)
 	for p := range r.phases {
 		r.phases[p] = make([]float32, r.taps)
 		for k := range r.taps {
-			r.phases[p][r.taps-1-k] = float32(proto[k*r.up+p] * float64(r.up) / sum)
+			r.phases[p][r.taps-1-k] = float32(prototype[k*r.up+p] * float64(r.up) / sum)
 		}
 	}
 }

@@ -3,15 +3,15 @@ package dsp
 // overlap is the length of the cross-fade: 10 ms at 16 kHz.
 const overlap = 160
 
-// Shorten removes between least and most samples from the front of x (16 kHz), in place, and returns the
+// Shorten removes between minCut and maxCut samples from the front of x (16 kHz), in place, and returns the
 // rest. It removes whole pitch periods and cross-fades over 10 ms, so the pitch stays the same (WSOLA with
-// the search at the joint). If x has fewer than least + 160 samples, it is returned unchanged.
-func Shorten(x []int16, least, most int) []int16 {
-	most = min(most, len(x)-overlap)
-	if most < least || least <= 0 {
+// the search at the joint). If x has fewer than minCut + 160 samples, it is returned unchanged.
+func Shorten(x []int16, minCut, maxCut int) []int16 {
+	maxCut = min(maxCut, len(x)-overlap)
+	if maxCut < minCut || minCut <= 0 {
 		return x
 	}
-	cut := bestLag(x, least, most)
+	cut := bestLag(x, minCut, maxCut)
 	for i := range overlap {
 		a, b := int32(x[i]), int32(x[cut+i])
 		x[cut+i] = int16((a*int32(overlap-i) + b*int32(i)) / overlap)
@@ -20,9 +20,9 @@ func Shorten(x []int16, least, most int) []int16 {
 }
 
 // bestLag returns the shift with the highest normalized correlation. For silence it returns the longest.
-func bestLag(x []int16, least, most int) int {
-	best, bestScore := most, float32(0)
-	for lag := least; lag <= most; lag++ {
+func bestLag(x []int16, minCut, maxCut int) int {
+	best, bestScore := maxCut, float32(0)
+	for lag := minCut; lag <= maxCut; lag++ {
 		var cross, power float32
 		for i := 0; i < overlap; i += 2 {
 			b := float32(x[lag+i])

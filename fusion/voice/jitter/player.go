@@ -62,29 +62,29 @@ const (
 
 // Player turns packets into frames.
 type Player struct {
-	cfg   Config
-	id    codec.ID
-	dec   codec.Decoder
-	epoch time.Time
-	line  timeline
-	seen  history
-	queue queue
+	cfg      Config
+	id       codec.ID
+	dec      codec.Decoder
+	epoch    time.Time
+	timeline timeline
+	seen     history
+	queue    queue
 
-	playing bool
-	begun   bool   // something has been played already
-	pos     int64  // position of the next sample to decode
-	seq     uint16 // sequence number of the last decoded packet
-	bridged int64  // samples already hidden of the gap before the first packet
-	hidden  int64  // samples hidden since the last packet
-	fifo    []int16
-	pace    int64 // minimum number of samples to remove from a frame
-	drain   bool
-	lagging bool // more than slack behind the target
-	stats   Stats
+	playing      bool
+	begun        bool   // something has been played already
+	pos          int64  // position of the next sample to decode
+	seq          uint16 // sequence number of the last decoded packet
+	gapConcealed int64  // samples already hidden of the gap before the first packet
+	concealed    int64  // samples hidden since the last packet
+	fifo         []int16
+	pace         int64 // minimum number of samples to remove from a frame
+	draining     bool
+	lagging      bool // more than slack behind the target
+	stats        Stats
 }
 
-// maxHide is the length of a concealment without new packets: 60 ms. It has faded to silence by then.
-const maxHide = codec.PCMRate * 60 / 1000
+// maxConceal is the length of a concealment without new packets: 60 ms. It has faded to silence by then.
+const maxConceal = codec.PCMRate * 60 / 1000
 
 // New makes a player for one stream of packets. It fails for an unknown codec.
 func New(id codec.ID, cfg Config) (*Player, error) {
@@ -93,7 +93,7 @@ func New(id codec.ID, cfg Config) (*Player, error) {
 	if err != nil {
 		return nil, fmt.Errorf("new jitter player: %w", err)
 	}
-	p := &Player{cfg: cfg, id: id, dec: dec, line: timeline{clock: int64(id.Clock())}}
+	p := &Player{cfg: cfg, id: id, dec: dec, timeline: timeline{clock: int64(id.Clock())}}
 	p.fifo = make([]int16, 0, 3*codec.MaxPacketSamples)
 	p.queue.init()
 	return p, nil
@@ -111,7 +111,7 @@ func (p *Player) Put(seq uint16, stamp uint32, payload []byte, arrived time.Time
 		p.epoch = arrived
 	}
 	arrival, length := samples(arrived.Sub(p.epoch)), samples(d)
-	at, resync := p.line.place(stamp, length, arrival)
+	at, resync := p.timeline.place(stamp, length, arrival)
 	if resync {
 		p.stats.Resyncs++
 		p.seen = history{}
@@ -120,13 +120,13 @@ func (p *Player) Put(seq uint16, stamp uint32, payload []byte, arrived time.Time
 		p.stats.Duplicate++
 		return
 	}
-	p.line.observe(at, length, arrival)
+	p.timeline.observe(at, length, arrival)
 	// This also applies in a pause, or the packet would be heard after later ones.
 	if p.begun && at+length <= p.pos {
 		p.stats.Late++
 		return
 	}
-	if p.queue.n == slots {
+	if p.queue.count == slots {
 		p.queue.pop()
 		p.stats.Overflow++
 	}
@@ -136,16 +136,16 @@ func (p *Player) Put(seq uint16, stamp uint32, payload []byte, arrived time.Time
 }
 
 // Drain says that no more packets will come. Done reports true after the waiting ones have been played.
-func (p *Player) Drain() { p.drain = true }
+func (p *Player) Drain() { p.draining = true }
 
 // Done reports whether everything has been played after Drain.
-func (p *Player) Done() bool { return p.drain && p.queue.n == 0 && len(p.fifo) == 0 }
+func (p *Player) Done() bool { return p.draining && p.queue.count == 0 && len(p.fifo) == 0 }
 
-// Close returns the decoder. The Player must not be used afterwards.
+// Close releases the decoder. The Player must not be used afterwards.
 func (p *Player) Close() { codec.Close(p.dec) }
 
 // Room returns how many more packets fit into the buffer.
-func (p *Player) Room() int { return slots - p.queue.n }
+func (p *Player) Room() int { return slots - p.queue.count }
 
 // Lagging reports whether the last frame was played more than 30 ms behind the target.
 func (p *Player) Lagging() bool { return p.lagging }
@@ -159,11 +159,11 @@ func (p *Player) Stats() Stats {
 
 // Delay returns how far the next sample to play is behind the fastest packet.
 func (p *Player) Delay(now time.Time) time.Duration {
-	return duration(samples(now.Sub(p.epoch)) - p.line.base() - (p.pos - int64(len(p.fifo))))
+	return duration(samples(now.Sub(p.epoch)) - p.timeline.base() - (p.pos - int64(len(p.fifo))))
 }
 
 func (p *Player) target() int64 {
-	return max(samples(p.cfg.Floor), min(p.line.percentile96(), samples(p.cfg.Max)))
+	return max(samples(p.cfg.Floor), min(p.timeline.percentile96(), samples(p.cfg.Max)))
 }
 
 // Frame fills dst with the next 20 ms. Call it once every 20 ms.
@@ -172,7 +172,7 @@ func (p *Player) Frame(now time.Time, dst *[codec.FrameSamples]int16) Kind {
 		clear(dst[:])
 		return Silent
 	}
-	due := samples(now.Sub(p.epoch)) - p.line.base() - p.target() // the position that should be playing now
+	due := samples(now.Sub(p.epoch)) - p.timeline.base() - p.target() // the position that should be playing now
 	if !p.playing && !p.resume(due) && len(p.fifo) == 0 {
 		clear(dst[:])
 		return Silent
@@ -192,14 +192,14 @@ func (p *Player) Frame(now time.Time, dst *[codec.FrameSamples]int16) Kind {
 
 // resume starts to play when the first waiting packet is due.
 func (p *Player) resume(due int64) bool {
-	if p.queue.n == 0 || (p.queue.first().at > due && !p.full()) {
+	if p.queue.count == 0 || (p.queue.first().at > due && !p.full()) {
 		return false
 	}
 	first := p.queue.first()
-	if p.begun && first.at-p.pos < jump {
+	if p.begun && first.at-p.pos < maxTimeJump {
 		p.stats.Lost += p.missing(first, first.at-p.pos)
 	}
-	p.playing, p.begun, p.pos, p.hidden, p.bridged = true, true, first.at, 0, 0
+	p.playing, p.begun, p.pos, p.concealed, p.gapConcealed = true, true, first.at, 0, 0
 	p.seq = first.seq - 1
 	return true
 }
@@ -212,11 +212,11 @@ func (p *Player) missing(first *slot, gap int64) uint64 {
 }
 
 // full reports whether waiting longer would lose packets.
-func (p *Player) full() bool { return p.queue.n == slots }
+func (p *Player) full() bool { return p.queue.count == slots }
 
 // skip drops the oldest packets if the lag is too great to catch up.
 func (p *Player) skip(due int64) {
-	for p.playing && p.queue.n > 1 && due-p.pos > samples(p.cfg.Lag) {
+	for p.playing && p.queue.count > 1 && due-p.pos > samples(p.cfg.Lag) {
 		p.queue.pop()
 		p.stats.Skipped++
 		first := p.queue.first()
@@ -227,8 +227,8 @@ func (p *Player) skip(due int64) {
 // fill decodes packets until the FIFO has n samples or no packet is left.
 func (p *Player) fill(n int) {
 	for p.playing && len(p.fifo) < n {
-		if p.queue.n == 0 {
-			p.starve(n)
+		if p.queue.count == 0 {
+			p.underflow(n)
 			return
 		}
 		p.step()
@@ -248,22 +248,22 @@ func (p *Player) step() {
 	case first.seq == p.seq+1 || gap > int64(codec.MaxPacketSamples)*4:
 		p.playing = false // the talker was silent; a long loss sounds the same
 	default:
-		p.bridge(first, gap)
+		p.concealGap(first, gap)
 	}
 }
 
-// bridge hides the gap before first, 20 ms at a time. For the last lost packet it uses the copy in first, if
-// the codec has one.
-func (p *Player) bridge(first *slot, gap int64) {
+// concealGap hides the gap before the first waiting packet, 20 ms at a time. For the last lost packet it uses
+// the FEC copy in the waiting one, if the codec has that.
+func (p *Player) concealGap(first *slot, gap int64) {
 	if rest := gap - first.length; rest > 0 {
 		n := min(rest, codec.FrameSamples)
-		p.hide(n)
+		p.conceal(n)
 		p.pos += n
-		p.bridged += n
+		p.gapConcealed += n
 		return
 	}
-	p.stats.Lost += max(1, p.missing(first, gap+p.bridged))
-	p.bridged = 0
+	p.stats.Lost += max(1, p.missing(first, gap+p.gapConcealed))
+	p.gapConcealed = 0
 	p.pos, p.seq = first.at, first.seq-1
 	if r, ok := p.dec.(codec.Recoverer); ok && gap == first.length {
 		at := len(p.fifo)
@@ -274,15 +274,15 @@ func (p *Player) bridge(first *slot, gap int64) {
 		}
 		p.fifo = p.fifo[:at]
 	}
-	p.hide(gap)
+	p.conceal(gap)
 }
 
-// hide appends n samples of concealment, and silence after that has faded.
-func (p *Player) hide(n int64) {
-	if soft := min(n, max(0, maxHide-p.hidden)); soft > 0 {
-		p.fifo = p.dec.Conceal(p.fifo, int(soft))
-		n -= soft
-		p.hidden += soft
+// conceal appends n samples of concealment, and silence after that has faded.
+func (p *Player) conceal(n int64) {
+	if audible := min(n, max(0, maxConceal-p.concealed)); audible > 0 {
+		p.fifo = p.dec.Conceal(p.fifo, int(audible))
+		n -= audible
+		p.concealed += audible
 	}
 	for range n {
 		p.fifo = append(p.fifo, 0)
@@ -295,35 +295,35 @@ func (p *Player) play(first *slot) {
 	if err != nil {
 		p.stats.Malformed++
 		p.fifo = p.fifo[:at]
-		p.hide(first.length)
+		p.conceal(first.length)
 	} else {
-		p.fifo, p.hidden = pcm, 0
+		p.fifo, p.concealed = pcm, 0
 	}
 	p.pos, p.seq = first.at+first.length, first.seq
 	p.queue.pop()
 }
 
-// starve fills up a frame when no packet is there. The position stays the same, since the packet may only be
-// late.
-func (p *Player) starve(n int) {
-	if p.drain || p.hidden >= maxHide {
+// underflow fills up a frame when no packet is there. The position stays the same, since the packet may only
+// be late.
+func (p *Player) underflow(n int) {
+	if p.draining || p.concealed >= maxConceal {
 		p.playing = false
 		return
 	}
-	if p.hidden == 0 {
+	if p.concealed == 0 {
 		p.stats.Underflows++
 	}
-	p.hide(int64(n - len(p.fifo)))
+	p.conceal(int64(n - len(p.fifo)))
 }
 
 const (
-	slack      = codec.PCMRate * 30 / 1000 // a lag below this is ignored: one and a half ticks
-	leastCut   = codec.PCMRate * 25 / 10000
-	steadyCut  = codec.FrameSamples / 2 // at most 1.5 times as fast
-	periods    = codec.PCMRate * 12 / 1000
-	quiet      = 40 * 40                // mean square below which a cut can't be heard
-	catchUpIn  = 40                     // frames in which to make up a lag: 0.8 s
-	catchUpPCM = 2 * codec.FrameSamples // samples that Shorten needs
+	slack          = codec.PCMRate * 30 / 1000  // a lag below this is ignored: one and a half ticks
+	minCut         = codec.PCMRate * 25 / 10000 // 2.5 ms
+	maxPace        = codec.FrameSamples / 2     // at most 1.5 times as fast
+	maxPitchPeriod = codec.PCMRate * 12 / 1000
+	quietPower     = 40 * 40                // mean square below which a cut can't be heard
+	catchUpFrames  = 40                     // frames in which to make up a lag: 0.8 s
+	catchUpPCM     = 2 * codec.FrameSamples // samples that Shorten needs
 )
 
 // catchUp shortens speech while playing lags. The greatest lag sets the pace, so that the lag is gone in time
@@ -332,22 +332,22 @@ func (p *Player) catchUp(due int64) {
 	lag := due - (p.pos - int64(len(p.fifo)))
 	p.lagging = lag >= slack
 	if !p.lagging {
-		p.pace = leastCut
+		p.pace = minCut
 		return
 	}
-	p.pace = max(p.pace, min(lag/catchUpIn, steadyCut))
-	if !p.playing || p.queue.n == 0 {
+	p.pace = max(p.pace, min(lag/catchUpFrames, maxPace))
+	if !p.playing || p.queue.count == 0 {
 		return
 	}
 	p.fill(catchUpPCM)
 	if len(p.fifo) < catchUpPCM {
 		return
 	}
-	least := p.pace
-	if dsp.Power(p.fifo[:catchUpPCM]) < quiet {
-		least = min(codec.FrameSamples, lag)
+	cut := p.pace
+	if dsp.Power(p.fifo[:catchUpPCM]) < quietPower {
+		cut = min(codec.FrameSamples, lag)
 	}
 	before := len(p.fifo)
-	p.fifo = dsp.Shorten(p.fifo, int(least), int(min(least+periods, codec.FrameSamples, max(lag, least))))
+	p.fifo = dsp.Shorten(p.fifo, int(cut), int(min(cut+maxPitchPeriod, codec.FrameSamples, max(lag, cut))))
 	p.stats.Shortened += duration(int64(before - len(p.fifo)))
 }

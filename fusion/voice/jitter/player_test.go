@@ -18,9 +18,9 @@ const firstSeq = 65500
 
 var start = time.Date(2026, 5, 12, 14, 28, 4, 0, time.UTC)
 
-// sent is one packet on its way. It has 20 ms of L16, and each sample is the packet's number, so that the
-// order can be checked.
-type sent struct {
+// testPacket is a packet with its arrival time. It has 20 ms of L16, and each sample is 1000 plus the
+// packet's number, so that the order can be checked.
+type testPacket struct {
 	seq     uint16
 	stamp   uint32
 	payload []byte
@@ -36,22 +36,22 @@ func numbered(n int) []byte {
 }
 
 // steady makes n packets, 20 ms apart, which arrive after the given delays.
-func steady(n int, delay func(i int) time.Duration) []sent {
-	out := make([]sent, n)
+func steady(n int, delay func(i int) time.Duration) []testPacket {
+	out := make([]testPacket, n)
 	for i := range out {
-		out[i] = sent{seq: uint16(firstSeq + i), stamp: uint32(math.MaxUint32-16000) + uint32(i*320), payload: numbered(i),
+		out[i] = testPacket{seq: uint16(firstSeq + i), stamp: uint32(math.MaxUint32-16000) + uint32(i*320), payload: numbered(i),
 			at: start.Add(time.Duration(i)*20*time.Millisecond + delay(i))}
 	}
 	return out
 }
 
-func none(int) time.Duration { return 0 }
+func noDelay(int) time.Duration { return 0 }
 
-// play adds the packets at their arrival times, and passes all frames to each, until 500 ms after the last
+// play adds the packets at their arrival times, and passes all frames to onFrame, until 500 ms after the last
 // packet.
-func play(t interface{ Helper() }, p *Player, packets []sent, each func(now time.Time, frame []int16, kind Kind)) {
+func play(t interface{ Helper() }, p *Player, packets []testPacket, onFrame func(now time.Time, frame []int16, kind Kind)) {
 	t.Helper()
-	packets = append([]sent(nil), packets...)
+	packets = append([]testPacket(nil), packets...)
 	sort.SliceStable(packets, func(i, j int) bool { return packets[i].at.Before(packets[j].at) })
 	end := packets[len(packets)-1].at.Add(500 * time.Millisecond)
 	var frame [codec.FrameSamples]int16
@@ -61,7 +61,7 @@ func play(t interface{ Helper() }, p *Player, packets []sent, each func(now time
 			packets = packets[1:]
 		}
 		kind := p.Frame(now, &frame)
-		each(now, frame[:], kind)
+		onFrame(now, frame[:], kind)
 	}
 }
 
@@ -97,7 +97,7 @@ func heard(samples []int16) (order []int, count map[int]int) {
 func TestASteadyStreamIsPlayedWholeAfterTheFloor(t *testing.T) {
 	p := newPlayer(t, codec.L16)
 	var out []int16
-	play(t, p, steady(100, none), func(_ time.Time, f []int16, _ Kind) { out = append(out, f...) })
+	play(t, p, steady(100, noDelay), func(_ time.Time, f []int16, _ Kind) { out = append(out, f...) })
 	order, count := heard(out)
 	if len(order) != 100 {
 		t.Fatalf("%d packets heard", len(order))
@@ -128,7 +128,7 @@ func TestReorderedAndDoublePacketsArePlayedOnceInOrder(t *testing.T) {
 		return 15 * time.Millisecond
 	})
 	for i := 0; i < 200; i += 7 {
-		packets = append(packets, sent{packets[i].seq, packets[i].stamp, packets[i].payload, packets[i].at.Add(3 * time.Millisecond)})
+		packets = append(packets, testPacket{packets[i].seq, packets[i].stamp, packets[i].payload, packets[i].at.Add(3 * time.Millisecond)})
 	}
 	p := newPlayer(t, codec.L16)
 	var out []int16
@@ -148,24 +148,24 @@ func TestReorderedAndDoublePacketsArePlayedOnceInOrder(t *testing.T) {
 
 func TestTheTargetFollowsTheJitter(t *testing.T) {
 	for _, c := range []struct {
-		jitter      time.Duration
-		least, most time.Duration
+		jitter               time.Duration // all three count milliseconds
+		minTarget, maxTarget time.Duration
 	}{{0, 20, 20}, {30, 20, 45}, {60, 45, 75}, {100, 80, 115}, {400, 120, 120}} {
 		rng := rand.New(rand.NewPCG(1, uint64(c.jitter)))
 		p := newPlayer(t, codec.L16)
-		lost := uint64(0)
+		lateInWarmUp := uint64(0)
 		packets := steady(500, func(int) time.Duration { return time.Duration(rng.Float64() * float64(c.jitter*time.Millisecond)) })
 		play(t, p, packets, func(now time.Time, _ []int16, _ Kind) {
 			if now.Sub(start) < 3*time.Second {
-				lost = p.Stats().Late
+				lateInWarmUp = p.Stats().Late
 			}
 		})
 		s := p.Stats()
-		t.Logf("jitter up to %d ms: target %v, late %d of 350 after 3 s, underflows %d", c.jitter, s.Target, s.Late-lost, s.Underflows)
-		if s.Target < c.least*time.Millisecond || s.Target > c.most*time.Millisecond {
+		t.Logf("jitter up to %d ms: target %v, late %d of 350 after 3 s, underflows %d", c.jitter, s.Target, s.Late-lateInWarmUp, s.Underflows)
+		if s.Target < c.minTarget*time.Millisecond || s.Target > c.maxTarget*time.Millisecond {
 			t.Errorf("jitter up to %d ms: target %v", c.jitter, s.Target)
 		}
-		if late := s.Late - lost; c.jitter <= 100 && late > 35 {
+		if late := s.Late - lateInWarmUp; c.jitter <= 100 && late > 35 {
 			t.Errorf("jitter up to %d ms: %d late after 3 s", c.jitter, late)
 		}
 	}
@@ -173,6 +173,7 @@ func TestTheTargetFollowsTheJitter(t *testing.T) {
 
 func TestAfterAStallTheDelayIsBackAtTheFloorWithinASecond(t *testing.T) {
 	for _, stall := range []int{100, 200, 300, 400} {
+		// The path stalls at packet 100, and then delivers the delayed packets all at once.
 		packets := steady(300, func(i int) time.Duration {
 			if late := 100*20 + stall - i*20; i >= 100 && late > 0 {
 				return time.Duration(late) * time.Millisecond
@@ -200,6 +201,7 @@ func TestAfterAStallTheDelayIsBackAtTheFloorWithinASecond(t *testing.T) {
 }
 
 func TestALagBeyondTheBoundIsSkipped(t *testing.T) {
+	// The path stalls for 900 ms at packet 100.
 	packets := steady(300, func(i int) time.Duration {
 		if late := 100*20 + 900 - i*20; i >= 100 && late > 0 {
 			return time.Duration(late) * time.Millisecond
@@ -219,7 +221,7 @@ func TestALagBeyondTheBoundIsSkipped(t *testing.T) {
 }
 
 func TestASilenceOfTheTalkerIsNoLoss(t *testing.T) {
-	packets := steady(200, none)
+	packets := steady(200, noDelay)
 	gap := func(i int) int { return i / 50 * 3000 } // ms of silence before every 50th packet
 	for i := range packets {
 		packets[i].stamp += uint32(gap(i) * 16)
@@ -241,7 +243,7 @@ func TestASilenceOfTheTalkerIsNoLoss(t *testing.T) {
 }
 
 func TestLossesAreCountedAndHidden(t *testing.T) {
-	packets := steady(300, none)
+	packets := steady(300, noDelay)
 	kept := packets[:0:0]
 	for i, q := range packets {
 		if i%10 != 9 {
@@ -263,7 +265,7 @@ func TestLossesAreCountedAndHidden(t *testing.T) {
 
 func TestATimestampThatJumpsCostsAtMostAJoint(t *testing.T) {
 	for _, how := range []string{"forward", "backward", "restart", "stand still"} {
-		packets := steady(200, none)
+		packets := steady(200, noDelay)
 		for i := 100; i < 200; i++ {
 			switch how {
 			case "forward":
@@ -316,7 +318,7 @@ func TestATalkersClockMayBeFastOrSlow(t *testing.T) {
 
 func TestDrainPlaysWhatWaits(t *testing.T) {
 	p := newPlayer(t, codec.L16)
-	for _, q := range steady(10, none) {
+	for _, q := range steady(10, noDelay) {
 		p.Put(q.seq, q.stamp, q.payload, start.Add(time.Duration(q.seq-firstSeq)*20*time.Millisecond))
 	}
 	p.Drain()
@@ -325,7 +327,7 @@ func TestDrainPlaysWhatWaits(t *testing.T) {
 	now := start.Add(200 * time.Millisecond)
 	for n := 0; !p.Done(); n++ {
 		if n > 50 {
-			t.Fatal("does not end")
+			t.Fatal("the player isn't done a second after Drain")
 		}
 		p.Frame(now, &frame)
 		out = append(out, frame[:]...)
@@ -388,7 +390,7 @@ func TestEveryPacketIsPlayedOrCounted(t *testing.T) {
 		loss := rapid.IntRange(0, 30).Draw(t, "loss %")
 		double := rapid.IntRange(0, 20).Draw(t, "double %")
 		rng := rand.New(rand.NewPCG(seed, 9))
-		var packets []sent
+		var packets []testPacket
 		unique := 0
 		for _, q := range steady(250, func(int) time.Duration { return time.Duration(rng.IntN(jitter+1)) * time.Millisecond }) {
 			if rng.IntN(100) < loss {
@@ -413,9 +415,9 @@ func TestEveryPacketIsPlayedOrCounted(t *testing.T) {
 			t.Fatalf("%d sent, %d of them twice: %+v", len(packets), len(packets)-unique, s)
 		}
 		// A cross-fade can hide a whole packet's number, but no more than shortening has removed.
-		gone := unique - len(order) - int(s.Late+s.Skipped+s.Overflow)
-		if allowed := int(s.Shortened/(5*time.Millisecond)) + int(s.Underflows); gone > allowed {
-			t.Fatalf("%d packets neither played nor counted: %+v", gone, s)
+		unaccounted := unique - len(order) - int(s.Late+s.Skipped+s.Overflow)
+		if allowed := int(s.Shortened/(5*time.Millisecond)) + int(s.Underflows); unaccounted > allowed {
+			t.Fatalf("%d packets neither played nor counted: %+v", unaccounted, s)
 		}
 		if !sort.IntsAreSorted(order) {
 			t.Fatalf("out of order: %v", order)
@@ -452,6 +454,7 @@ func FuzzPlayer(f *testing.F) {
 		}
 		now := start
 		var frame [codec.FrameSamples]int16
+		// Each packet: sequence number (2 octets), timestamp (4), ms until the next (1), length (1), payload.
 		for len(data) >= 8 {
 			n := min(int(data[7]), len(data)-8)
 			p.Put(binary.BigEndian.Uint16(data), binary.BigEndian.Uint32(data[2:]), data[8:8+n], now)

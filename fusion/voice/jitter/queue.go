@@ -14,8 +14,8 @@ type slot struct {
 // queue holds the waiting packets, sorted by position.
 type queue struct {
 	slots [slots]slot
-	order [slots]uint8 // the first n are in use, the others free
-	n     int
+	order [slots]uint8 // indexes into slots; order[:count] are in use, the others free
+	count int
 }
 
 func (q *queue) init() {
@@ -28,29 +28,34 @@ func (q *queue) first() *slot { return &q.slots[q.order[0]] }
 
 func (q *queue) pop() {
 	head := q.order[0]
-	copy(q.order[:q.n-1], q.order[1:q.n])
-	q.n--
-	q.order[q.n] = head
+	copy(q.order[:q.count-1], q.order[1:q.count])
+	q.count--
+	q.order[q.count] = head
 }
 
 // insert adds a packet at its position. It returns false if there is one already. The queue must not be full.
 func (q *queue) insert(seq uint16, at, length int64, payload []byte) bool {
-	i := q.n
+	i := q.count
 	for i > 0 && q.slots[q.order[i-1]].at > at {
 		i--
 	}
 	if i > 0 && q.slots[q.order[i-1]].at == at {
 		return false
 	}
-	free := q.order[q.n]
-	copy(q.order[i+1:q.n+1], q.order[i:q.n])
+	free := q.order[q.count]
+	copy(q.order[i+1:q.count+1], q.order[i:q.count])
 	q.order[i] = free
-	q.n++
+	q.count++
 	s := &q.slots[free]
 	s.seq, s.at, s.length = seq, at, length
 	s.payload = append(s.payload[:0], payload...)
 	return true
 }
+
+const (
+	historySize = 64 // the bits of history.seen
+	maxSeqJump  = 1024
+)
 
 // history remembers which of the last 64 sequence numbers have arrived.
 type history struct {
@@ -63,12 +68,12 @@ type history struct {
 func (h *history) add(seq uint16) bool {
 	d := int16(seq - h.newest)
 	switch {
-	case !h.started || d <= -64 || d >= 1024:
+	case !h.started || d <= -historySize || d >= maxSeqJump:
 		*h = history{started: true, newest: seq, seen: 1}
 		return true
 	case d > 0:
 		h.newest = seq
-		if d < 64 {
+		if d < historySize {
 			h.seen = h.seen<<d | 1
 		} else {
 			h.seen = 1

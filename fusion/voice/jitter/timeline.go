@@ -12,13 +12,13 @@ func samples(d time.Duration) int64 { return int64(d) * codec.PCMRate / int64(ti
 func duration(n int64) time.Duration { return time.Duration(n * int64(time.Second) / codec.PCMRate) }
 
 const (
-	// jump is the greatest difference between a timestamp and the packet's arrival: 1 s. Beyond it the talker
-	// must have started a new numbering.
-	jump = codec.PCMRate
+	// maxTimeJump is the greatest difference between a timestamp and the packet's arrival: 1 s. Beyond it the
+	// talker must have started a new numbering.
+	maxTimeJump = codec.PCMRate
 	// halfWindow is half of the time for which the fastest packet is remembered: 2 s.
 	halfWindow = 2 * codec.PCMRate
-	// bin is the width of a bin in the histogram: 5 ms.
-	bin = codec.PCMRate / 200
+	// binWidth is the width of a bin in the histogram: 5 ms.
+	binWidth = codec.PCMRate / 200
 )
 
 // timeline converts a talker's timestamps to positions, counted in samples, which never go back. It also
@@ -30,9 +30,9 @@ type timeline struct {
 	at      int64  // position of the newest packet
 	end     int64  // end of the last packet so far
 
-	low, lowBefore int64 // shortest delay in this half window and in the previous one
-	turn           int64 // when the half window ends
-	last           int64 // delay of the previous packet
+	minDelay, prevMinDelay int64 // in this half window and in the previous one
+	windowEnd              int64 // when the half window ends
+	lastDelay              int64
 
 	// bins is the histogram of the delays beyond the base, in steps of 5 ms. The weights add up to about 64
 	// times histogramAdd.
@@ -44,17 +44,17 @@ type timeline struct {
 const histogramAdd = 1 << 16
 
 // base returns the delay of the fastest packet.
-func (t *timeline) base() int64 { return min(t.low, t.lowBefore) }
+func (t *timeline) base() int64 { return min(t.minDelay, t.prevMinDelay) }
 
 // place returns the packet's position, and whether a new numbering starts there. arrival is in samples.
 func (t *timeline) place(stamp uint32, length, arrival int64) (at int64, resync bool) {
 	if !t.started {
 		t.started, t.stamp, t.at, t.end = true, stamp, arrival, arrival+length
-		t.turn = arrival + halfWindow
+		t.windowEnd = arrival + halfWindow
 		return arrival, false
 	}
 	at = t.at + int64(int32(stamp-t.stamp))*codec.PCMRate/t.clock
-	if late := arrival - at - t.base(); late > jump || late < -jump {
+	if late := arrival - at - t.base(); late > maxTimeJump || late < -maxTimeJump {
 		at, resync = max(arrival-t.base(), t.end), true
 	}
 	if at > t.at || resync {
@@ -68,12 +68,12 @@ func (t *timeline) place(stamp uint32, length, arrival int64) (at int64, resync 
 // than the one before by its own length. Only the first of them says something about the path.
 func (t *timeline) observe(at, length, arrival int64) {
 	delay := arrival - at
-	if arrival >= t.turn {
-		t.lowBefore, t.low, t.turn = t.low, delay, arrival+halfWindow
+	if arrival >= t.windowEnd {
+		t.prevMinDelay, t.minDelay, t.windowEnd = t.minDelay, delay, arrival+halfWindow
 	}
-	t.low = min(t.low, delay)
-	backToBack := delay <= t.last-length*3/4
-	t.last = delay
+	t.minDelay = min(t.minDelay, delay)
+	backToBack := delay <= t.lastDelay-length*3/4
+	t.lastDelay = delay
 	if backToBack {
 		return
 	}
@@ -82,7 +82,7 @@ func (t *timeline) observe(at, length, arrival int64) {
 		t.bins[i] -= t.bins[i] >> 6
 		t.total += t.bins[i]
 	}
-	i := min((delay-t.base())/bin, int64(len(t.bins)-1))
+	i := min((delay-t.base())/binWidth, int64(len(t.bins)-1))
 	t.bins[i] += histogramAdd
 	t.total += histogramAdd
 }
@@ -92,8 +92,8 @@ func (t *timeline) percentile96() int64 {
 	allowed, sum := t.total/25, uint32(0)
 	for i := len(t.bins) - 1; i >= 0; i-- {
 		if sum += t.bins[i]; sum > allowed {
-			return int64(i+1) * bin
+			return int64(i+1) * binWidth
 		}
 	}
-	return bin
+	return binWidth
 }

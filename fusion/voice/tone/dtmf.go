@@ -17,8 +17,8 @@ var (
 	columns = [4]float64{1209, 1336, 1477, 1633}
 )
 
-// DTMF returns a pattern that dials digits. Each sounds for on, and a pause of off follows. It fails for
-// other characters.
+// DTMF returns a pattern that dials digits, with the given durations of each tone and of the pause after it.
+// It fails for other characters.
 func DTMF(digits string, on, off time.Duration) (Pattern, error) {
 	var p Pattern
 	for _, d := range digits {
@@ -47,37 +47,37 @@ const (
 	block  = codec.PCMRate / 100 // the step of the analysis: 10 ms
 	window = 2 * block           // 20 ms, which gives a bandwidth of 50 Hz
 	// This many windows in a row must agree: 40 ms of signal at any alignment.
-	least     = 3
-	mostGap   = 2         // windows without the signal that don't end it yet
-	twist     = 6.31      // 8 dB between column and row, in either direction
-	minPower  = 203 * 203 // -38 dBm0 for the weaker tone
-	purity    = 0.75      // minimum share of the window's power in the two tones
-	secondGap = 4.0       // 6 dB between the strongest tone of a group and the next
-	offset    = 0.025     // between the accepted and the refused deviation of the frequency
+	minWindows    = 3
+	maxGapWindows = 2         // windows without the signal that don't end it yet
+	maxTwist      = 6.31      // 8 dB between column and row, in either direction
+	minPower      = 203 * 203 // -38 dBm0 for the weaker tone
+	purity        = 0.75      // minimum share of the window's power in the two tones
+	peakRatio     = 4.0       // 6 dB between the strongest tone of a group and the next
+	maxDeviation  = 0.025     // between the accepted and the refused deviation of the frequency
 )
 
 // Detector detects DTMF signals with Goertzel filters. It requires two pure tones and hardly anything else
 // for three windows in a row, which speech doesn't produce.
 type Detector struct {
-	ring    [window]float64
-	filled  int // samples since the last step
-	shape   [window]float64
-	omega   [8]float64
-	coeff   [8]float64
-	now     [8]complex128 // the filters' outputs for this window
-	before  [8]complex128 // the outputs for the previous window
-	last    byte          // the digit that the previous window looked like
-	current byte          // the digit being signalled, or 0
-	maybe   byte          // the digit in the last count windows
-	count   int
-	gap     int
+	ring        [window]float64
+	filled      int // samples since the last step
+	hann        [window]float64
+	omega       [8]float64 // the four rows, then the four columns
+	coeff       [8]float64
+	outputs     [8]complex128 // the filters' outputs for this window
+	prevOutputs [8]complex128
+	last        byte // the digit that the previous window looked like
+	current     byte // the digit being signalled, or 0
+	candidate   byte // the digit in the last count windows
+	count       int
+	gap         int
 }
 
 // NewDetector makes a detector.
 func NewDetector() *Detector {
 	d := &Detector{}
-	for i := range d.shape {
-		d.shape[i] = 0.5 - 0.5*math.Cos(2*math.Pi*(float64(i)+0.5)/window)
+	for i := range d.hann {
+		d.hann[i] = 0.5 - 0.5*math.Cos(2*math.Pi*(float64(i)+0.5)/window)
 	}
 	for i := range 4 {
 		d.omega[i], d.omega[4+i] = 2*math.Pi*rows[i]/codec.PCMRate, 2*math.Pi*columns[i]/codec.PCMRate
@@ -105,7 +105,7 @@ func (d *Detector) Feed(pcm []int16, events []Event) []Event {
 		d.filled += n
 		pcm = pcm[n:]
 		if d.filled == block {
-			events = d.judge(d.look(), events)
+			events = d.debounce(d.digitInWindow(), events)
 			copy(d.ring[:], d.ring[block:])
 			d.filled = 0
 		}
@@ -116,36 +116,36 @@ func (d *Detector) Feed(pcm []int16, events []Event) []Event {
 // Active returns the digit that is being signalled, or 0.
 func (d *Detector) Active() byte { return d.current }
 
-// judge updates the state with the digit of one window.
-func (d *Detector) judge(seen byte, events []Event) []Event {
-	if seen == d.maybe && seen != 0 {
+// debounce updates the state with the digit of one window.
+func (d *Detector) debounce(seen byte, events []Event) []Event {
+	if seen == d.candidate && seen != 0 {
 		d.count++
 	} else {
-		d.maybe, d.count = seen, 1
+		d.candidate, d.count = seen, 1
 	}
 	if d.current != 0 {
 		if seen == d.current {
 			d.gap = 0
 			return events
 		}
-		if d.gap++; d.gap <= mostGap {
+		if d.gap++; d.gap <= maxGapWindows {
 			return events
 		}
 		events = append(events, Event{Digit: d.current})
 		d.current = 0
 	}
-	if seen != 0 && d.count >= least {
+	if seen != 0 && d.count >= minWindows {
 		d.current, d.gap = seen, 0
 		events = append(events, Event{Digit: seen, Begin: true})
 	}
 	return events
 }
 
-// look returns the digit in the window, or 0. Between two successive windows the phases show the frequencies
-// to a few Hz. Other frequencies are refused, such as the gliding harmonics of a voice.
-func (d *Detector) look() byte {
-	d.before = d.now
-	digit, row, column := d.shapeOf()
+// digitInWindow returns 0 if there is none. Between two successive windows the phases show the frequencies to
+// a few Hz. Other frequencies are refused, such as the gliding harmonics of a voice.
+func (d *Detector) digitInWindow() byte {
+	d.prevOutputs = d.outputs
+	digit, row, column := d.digitByPower()
 	same := digit != 0 && digit == d.last
 	d.last = digit
 	if same && !(d.onFrequency(row) && d.onFrequency(4+column)) {
@@ -154,17 +154,17 @@ func (d *Detector) look() byte {
 	return digit
 }
 
-// shapeOf judges the window only by the power of its tones.
-func (d *Detector) shapeOf() (digit byte, row, column int) {
+// digitByPower judges the window only by the power of its tones.
+func (d *Detector) digitByPower() (digit byte, row, column int) {
 	var power [8]float64
 	for i := range d.coeff {
-		d.now[i] = d.goertzel(i)
-		re, im := real(d.now[i]), imag(d.now[i])
+		d.outputs[i] = d.goertzel(i)
+		re, im := real(d.outputs[i]), imag(d.outputs[i])
 		power[i] = re*re + im*im
 	}
 	total := 0.0
 	for i, s := range d.ring {
-		v := s * d.shape[i]
+		v := s * d.hann[i]
 		total += v * v
 	}
 	total /= window * 0.375 // the mean square of the Hann window
@@ -172,7 +172,7 @@ func (d *Detector) shapeOf() (digit byte, row, column int) {
 	r, c := power[row], power[4+column]
 	switch {
 	case r < minPower || c < minPower:
-	case c > r*twist || r > c*twist:
+	case c > r*maxTwist || r > c*maxTwist:
 	case !standsOut(power[:4], row) || !standsOut(power[4:], column):
 	case r+c < purity*total:
 	default:
@@ -186,7 +186,7 @@ func (d *Detector) shapeOf() (digit byte, row, column int) {
 func (d *Detector) goertzel(i int) complex128 {
 	var s1, s2 float64
 	for k, x := range d.ring {
-		s1, s2 = x*d.shape[k]+d.coeff[i]*s1-s2, s1
+		s1, s2 = x*d.hann[k]+d.coeff[i]*s1-s2, s1
 	}
 	const norm = math.Sqrt2 / (window * 0.5) // the mean of the Hann window is 0.5
 	return complex((s1-s2*math.Cos(d.omega[i]))*norm, s2*math.Sin(d.omega[i])*norm)
@@ -194,9 +194,9 @@ func (d *Detector) goertzel(i int) complex128 {
 
 // onFrequency checks whether the phase of filter i has turned in one step as its frequency requires.
 func (d *Detector) onFrequency(i int) bool {
-	turned := cmplx.Phase(d.now[i] * cmplx.Conj(d.before[i]))
+	turned := cmplx.Phase(d.outputs[i] * cmplx.Conj(d.prevOutputs[i]))
 	off := math.Remainder(turned-d.omega[i]*block, 2*math.Pi)
-	return math.Abs(off) < offset*d.omega[i]*block
+	return math.Abs(off) < maxDeviation*d.omega[i]*block
 }
 
 func strongest(p []float64) int {
@@ -211,7 +211,7 @@ func strongest(p []float64) int {
 
 func standsOut(p []float64, best int) bool {
 	for i := range p {
-		if i != best && p[i]*secondGap > p[best] {
+		if i != best && p[i]*peakRatio > p[best] {
 			return false
 		}
 	}
@@ -268,7 +268,7 @@ func (m *Muter) shift(dst []int16) []int16 {
 	switch {
 	case m.det.Active() != 0:
 		// Mute everything that led to the decision, and the block before it, where the signal may have begun.
-		for i := last - least - 1; i <= last; i++ {
+		for i := last - minWindows - 1; i <= last; i++ {
 			m.mute[i] = true
 		}
 		m.tail = 2

@@ -28,9 +28,9 @@ func beep(hz float64, ms int) Part {
 	return Part{For: time.Duration(ms) * time.Millisecond, Hz: [2]float64{hz}, Level: signalLevel}
 }
 
-func rest(ms int) Part { return Part{For: time.Duration(ms) * time.Millisecond} }
+func pause(ms int) Part { return Part{For: time.Duration(ms) * time.Millisecond} }
 
-func network(ms int) Part {
+func networkTone(ms int) Part {
 	return Part{For: time.Duration(ms) * time.Millisecond, Hz: [2]float64{450}, Level: -10}
 }
 
@@ -38,33 +38,33 @@ func network(ms int) Part {
 // Supplement 2).
 
 // RingBack (回铃音) is 1 s on, 4 s off.
-func RingBack() Pattern { return Pattern{Parts: []Part{network(1000), rest(4000)}, Repeat: true} }
+func RingBack() Pattern { return Pattern{Parts: []Part{networkTone(1000), pause(4000)}, Repeat: true} }
 
 // Waiting (呼叫等待音) is 0.4 s on, 4 s off.
-func Waiting() Pattern { return Pattern{Parts: []Part{network(400), rest(4000)}, Repeat: true} }
+func Waiting() Pattern { return Pattern{Parts: []Part{networkTone(400), pause(4000)}, Repeat: true} }
 
 // The floor's tones are our own. They differ in rhythm and in direction, so that they can be told apart in
 // noise.
 
 // Grant means: speak now. It is two quick rising beeps, 120 ms in all.
-func Grant() Pattern { return Pattern{Parts: []Part{beep(800, 50), rest(20), beep(1200, 50)}} }
+func Grant() Pattern { return Pattern{Parts: []Part{beep(800, 50), pause(20), beep(1200, 50)}} }
 
 // Deny means: no. It is one low falling pair.
-func Deny() Pattern { return Pattern{Parts: []Part{beep(480, 150), rest(50), beep(350, 250)}} }
+func Deny() Pattern { return Pattern{Parts: []Part{beep(480, 150), pause(50), beep(350, 250)}} }
 
 // Queued means: wait, you are in the queue. It is three even beeps.
 func Queued() Pattern {
-	return Pattern{Parts: []Part{beep(650, 80), rest(80), beep(650, 80), rest(80), beep(650, 80)}}
+	return Pattern{Parts: []Part{beep(650, 80), pause(80), beep(650, 80), pause(80), beep(650, 80)}}
 }
 
 // Revoked means: your time is up, or somebody more important talks. It is a quick falling triple.
 func Revoked() Pattern {
-	return Pattern{Parts: []Part{beep(1000, 70), rest(20), beep(700, 70), rest(20), beep(450, 140)}}
+	return Pattern{Parts: []Part{beep(1000, 70), pause(20), beep(700, 70), pause(20), beep(450, 140)}}
 }
 
 // Deaf means: you may speak, but nobody hears you. It is a falling warble, unlike all others.
 func Deaf() Pattern {
-	return Pattern{Parts: []Part{beep(900, 100), beep(600, 100), beep(900, 100), beep(600, 100), rest(100), beep(350, 300)}}
+	return Pattern{Parts: []Part{beep(900, 100), beep(600, 100), beep(900, 100), beep(600, 100), pause(100), beep(350, 300)}}
 }
 
 // Amplitude returns the peak of a sine with a level in dBm0. Full scale is +3.14 dBm0 (ITU-T G.711 §4).

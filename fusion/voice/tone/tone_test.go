@@ -40,8 +40,8 @@ func detect(pcm []int16) string {
 	return string(got)
 }
 
-// pair makes a signal of two tones with any frequencies and levels.
-func pair(low, high, lowLevel, highLevel float64, d time.Duration, shift int) []int16 {
+// dualTone makes a signal of two tones with any frequencies and levels.
+func dualTone(low, high, lowLevel, highLevel float64, d time.Duration, shift int) []int16 {
 	n := int(d) * codec.PCMRate / int(time.Second)
 	out := make([]int16, shift+n+2000)
 	for i := range n {
@@ -75,25 +75,25 @@ func TestDTMFKeepsToQ24(t *testing.T) {
 			}
 			const on = 60 * time.Millisecond
 			for _, off := range []float64{-1.5, 1.5} {
-				check("1.5 % off", pair(low*(1+off/100), high*(1-off/100), -9, -9, on, shift), want)
+				check("1.5 % off", dualTone(low*(1+off/100), high*(1-off/100), -9, -9, on, shift), want)
 			}
-			check("row 3.5 % off", pair(low*1.035, high, -9, -9, on, shift), "")
-			check("column 3.5 % off", pair(low, high*0.965, -9, -9, on, shift), "")
-			check("6 dB twist", pair(low, high, -14, -8, on, shift), want)
-			check("6 dB reverse twist", pair(low, high, -8, -14, on, shift), want)
-			check("12 dB twist", pair(low, high, -20, -8, on, shift), "")
-			check("faint", pair(low, high, -27, -27, on, shift), want)
-			check("23 ms", pair(low, high, -9, -9, 23*time.Millisecond, shift), "")
-			check("one tone", pair(low, high, -9, -90, on, shift), "")
+			check("row 3.5 % off", dualTone(low*1.035, high, -9, -9, on, shift), "")
+			check("column 3.5 % off", dualTone(low, high*0.965, -9, -9, on, shift), "")
+			check("6 dB twist", dualTone(low, high, -14, -8, on, shift), want)
+			check("6 dB reverse twist", dualTone(low, high, -8, -14, on, shift), want)
+			check("12 dB twist", dualTone(low, high, -20, -8, on, shift), "")
+			check("faint", dualTone(low, high, -27, -27, on, shift), want)
+			check("23 ms", dualTone(low, high, -9, -9, 23*time.Millisecond, shift), "")
+			check("one tone", dualTone(low, high, -9, -90, on, shift), "")
 		}
 	}
 }
 
 func TestADropoutDoesNotDoubleADigit(t *testing.T) {
-	pcm := pair(770, 1336, -9, -9, 200*time.Millisecond, 0)
-	clear(pcm[1600 : 1600+160])
+	pcm := dualTone(770, 1336, -9, -9, 200*time.Millisecond, 0)
+	clear(pcm[1600 : 1600+160]) // 10 ms in the middle
 	if got := detect(pcm); got != "5" {
-		t.Errorf("%q", got)
+		t.Errorf("detected %q, want a single 5", got)
 	}
 }
 
@@ -122,7 +122,7 @@ func TestDTMFIsFoundThroughG711AndNoise(t *testing.T) {
 		}
 	}
 	if got := detect(out); got != Digits {
-		t.Errorf("%q", got)
+		t.Errorf("detected %q, want every digit", got)
 	}
 }
 
@@ -216,12 +216,13 @@ func TestAWholePatternIsPlayedAndEnds(t *testing.T) {
 			t.Errorf("%s goes on for %d samples", name, n)
 		}
 	}
+	// Ring-back repeats: a tone at -10 dBm0, silence, and the tone again.
 	ring := pcmOf(RingBack(), 10*time.Second)
 	if a, b, c := Level(ring[1600:14400]), Level(ring[17000:79000]), Level(ring[82000:94000]); math.Abs(a+10) > 0.3 || b > -90 || math.Abs(c+10) > 0.3 {
 		t.Errorf("ring-back: %.1f, %.1f, %.1f dBm0", a, b, c)
 	}
 	if _, err := DTMF("12x", 1, 1); err == nil {
-		t.Error("x is dialled")
+		t.Error("DTMF accepts the character x")
 	}
 	if n := NewGenerator(Pattern{Repeat: true}).Read(make([]int16, 10)); n != 0 {
 		t.Error("an empty pattern plays")

@@ -19,7 +19,7 @@ type VoiceConfig struct {
 }
 
 func (c VoiceConfig) withDefaults() VoiceConfig {
-	set := func(d *time.Duration, v time.Duration) {
+	setDefault := func(d *time.Duration, v time.Duration) {
 		if *d <= 0 {
 			*d = v
 		}
@@ -28,35 +28,40 @@ func (c VoiceConfig) withDefaults() VoiceConfig {
 		c.Above = 9
 	}
 	c.Least = cmp.Or(c.Least, -45)
-	set(&c.Onset, 2*frameTime)
-	set(&c.Hang, 600*time.Millisecond)
-	set(&c.Roll, 200*time.Millisecond)
-	c.Roll = min(c.Roll, maxRoll*frameTime)
+	setDefault(&c.Onset, 2*frameTime)
+	setDefault(&c.Hang, 600*time.Millisecond)
+	setDefault(&c.Roll, 200*time.Millisecond)
+	c.Roll = min(c.Roll, maxPreRoll*frameTime)
 	return c
 }
 
 const (
-	frameTime = 20 * time.Millisecond
-	maxRoll   = 25 // frames
+	frameTime  = 20 * time.Millisecond
+	maxPreRoll = 25 // frames
 	// The estimate of the noise falls at once, but rises by 1.5 dB a second at most. So a long sentence
 	// doesn't count as noise.
 	noiseRise  = 1.5 * 0.02
 	speechRise = 0.5 * 0.02
+
+	// Levels in dBm0.
+	maxInitialNoise = -30
+	minNoise        = -70
+	silenceLevel    = -96
 )
 
 // Voice detects when somebody speaks, for telephones without a talk key. It compares the level with an
 // adaptive noise floor. It stays open for a while after speech, and also outputs the sound just before the
 // onset, so that the first syllable is complete.
 type Voice struct {
-	cfg   VoiceConfig
-	noise float64 // dBm0
-	known bool
-	on    bool
-	loud  int // frames with voice in a row
-	quiet int
-	roll  [maxRoll][codec.FrameSamples]int16
-	kept  int
-	next  int
+	cfg     VoiceConfig
+	noise   float64 // dBm0
+	known   bool
+	on      bool
+	loud    int // frames with voice in a row
+	quiet   int
+	preRoll [maxPreRoll][codec.FrameSamples]int16
+	kept    int
+	next    int
 }
 
 // NewVoice makes a voice detector.
@@ -71,7 +76,7 @@ func (v *Voice) Noise() float64 { return v.noise }
 // Hear takes only the level of a frame in dBm0, for callers that keep the frames themselves. It reports
 // whether somebody speaks.
 func (v *Voice) Hear(level float64) bool {
-	v.follow(level)
+	v.update(level)
 	return v.on
 }
 
@@ -79,7 +84,7 @@ func (v *Voice) Hear(level float64) bool {
 // with the one that opens the detector, and then each frame.
 func (v *Voice) Feed(dst []int16, frame *[codec.FrameSamples]int16) []int16 {
 	was := v.on
-	v.follow(Level(frame[:]))
+	v.update(Level(frame[:]))
 	switch {
 	case v.on && was:
 		return append(dst, frame[:]...)
@@ -91,15 +96,15 @@ func (v *Voice) Feed(dst []int16, frame *[codec.FrameSamples]int16) []int16 {
 	return dst
 }
 
-// follow updates the state with the level of one frame.
-func (v *Voice) follow(level float64) {
+// update updates the state with the level of one frame.
+func (v *Voice) update(level float64) {
 	if !v.known {
-		v.noise, v.known = min(level, -30), true
+		v.noise, v.known = min(level, maxInitialNoise), true
 	}
 	voice := level > v.cfg.Least && level > v.noise+v.cfg.Above
 	switch {
 	case level < v.noise:
-		v.noise = max(level, -70)
+		v.noise = max(level, minNoise)
 	case voice:
 		v.noise += speechRise
 	default:
@@ -119,14 +124,14 @@ func (v *Voice) follow(level float64) {
 }
 
 func (v *Voice) keep(frame *[codec.FrameSamples]int16) {
-	v.roll[v.next] = *frame
-	v.next = (v.next + 1) % maxRoll
+	v.preRoll[v.next] = *frame
+	v.next = (v.next + 1) % maxPreRoll
 	v.kept = min(v.kept+1, int(v.cfg.Roll/frameTime))
 }
 
 func (v *Voice) drain(dst []int16) []int16 {
 	for i := v.kept; i > 0; i-- {
-		dst = append(dst, v.roll[(v.next-i+maxRoll)%maxRoll][:]...)
+		dst = append(dst, v.preRoll[(v.next-i+maxPreRoll)%maxPreRoll][:]...)
 	}
 	v.kept = 0
 	return dst
@@ -142,8 +147,8 @@ func Level(pcm []int16) float64 {
 	}
 	sum := squares - total*total/float64(max(1, len(pcm)))
 	if sum <= 0 {
-		return -96
+		return silenceLevel
 	}
 	// A full-scale sine has an RMS of 32767/√2 and is +3.14 dBm0.
-	return max(-96, 10*math.Log10(2*sum/float64(len(pcm))/(32767*32767))+3.14)
+	return max(silenceLevel, 10*math.Log10(2*sum/float64(len(pcm))/(32767*32767))+3.14)
 }
