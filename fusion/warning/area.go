@@ -54,7 +54,7 @@ func (a Area) CoversDivision(d Division) Cover {
 	})
 }
 
-// CoversPosition says whether the area covers a position.
+// CoversPosition says whether the area covers a location.
 func (a Area) CoversPosition(p Point) Cover {
 	return a.cover(func(z Zone) Cover {
 		switch {
@@ -70,15 +70,15 @@ func (a Area) CoversPosition(p Point) Cover {
 	})
 }
 
-func (a Area) cover(of func(Zone) Cover) Cover {
+func (a Area) cover(zoneCover func(Zone) Cover) Cover {
 	if len(a) == 0 {
 		return Unknown
 	}
-	most := Outside
+	greatest := Outside
 	for _, z := range a {
-		most = max(most, of(z))
+		greatest = max(greatest, zoneCover(z))
 	}
-	return most
+	return greatest
 }
 
 // Divisions returns the divisions of all zones, sorted and each once.

@@ -79,7 +79,7 @@ func TestShapesCoverPositions(t *testing.T) {
 		}
 	}
 	if !star.Polygons[0].CrossesItself() || notched.Polygons[0].CrossesItself() || pacific.Polygons[0].CrossesItself() {
-		t.Error("only the star crosses itself")
+		t.Error("want CrossesItself to be true for the star only")
 	}
 }
 

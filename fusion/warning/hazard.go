@@ -19,7 +19,8 @@ var hazardNames = map[Hazard]string{
 	"11E02": "风暴潮", "11E06": "海浪",
 }
 
-// Weather sites have another list with four digits, in which the same numbers mean other hazards.
+// hazardCode doesn't match the four-digit codes of weather websites, where the same numbers mean other
+// hazards.
 var hazardCode = regexp.MustCompile(`^1[1-4][0-9A-Z]\d\d$`)
 
 // ParseHazard accepts any code of the national form, also one whose name we don't know.

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Notes tell a person what a reader or a writer mended, assumed or left out.
+// Notes tell a person what was repaired, assumed or left out when a warning was read or written.
 type Notes []string
 
 const maxNotes = 40

@@ -2,7 +2,7 @@ package warning
 
 import "math"
 
-// Point is a position in degrees of WGS 84.
+// Point is a location in degrees of WGS 84.
 type Point struct {
 	Lat float64 `json:"lat" cbor:"1,keyasint"`
 	Lon float64 `json:"lon" cbor:"2,keyasint"`

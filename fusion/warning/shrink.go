@@ -29,17 +29,18 @@ func (w Warning) Shrink(l Limits) (Warning, Notes) {
 		p.Texts = shrinkTexts(p, l, &notes)
 		w.Parts[i] = p
 	}
-	w.Note, w.Audience = cut(w.Note, l.Characters, &notes), cut(w.Audience, l.Characters, &notes)
+	w.Note, w.Audience = truncate(w.Note, l.Characters, &notes), truncate(w.Audience, l.Characters, &notes)
 	return w, notes
 }
 
 // mergeParts gives the areas and periods of all parts beyond the limit to the most severe of them.
 func mergeParts(parts []Part, limit int) []Part {
+	const noColourRank, allClearRank = Blue + 1, Blue + 2 // after the least severe colour
 	rank := func(p Part) Colour {
 		if p.AllClear {
-			return Blue + 2
+			return allClearRank
 		}
-		return cmp.Or(p.Colour, Blue+1)
+		return cmp.Or(p.Colour, noColourRank)
 	}
 	slices.SortStableFunc(parts, func(a, b Part) int { return cmp.Compare(rank(a), rank(b)) })
 	rest := parts[limit-1:]
@@ -66,24 +67,24 @@ func shrinkTexts(p Part, l Limits, notes *Notes) []Text {
 	}
 	for i, t := range texts {
 		for _, s := range []*string{&t.Language, &t.Event, &t.Issuer, &t.Headline, &t.Description, &t.Instruction, &t.Web} {
-			*s = cut(*s, l.Characters, notes)
+			*s = truncate(*s, l.Characters, notes)
 		}
 		t.Places = slices.Clone(t.Places[:min(len(t.Places), max(len(p.Area), 1))])
 		for j := range t.Places {
-			t.Places[j] = cut(t.Places[j], l.Characters, notes)
+			t.Places[j] = truncate(t.Places[j], l.Characters, notes)
 		}
 		t.Wordings = slices.Clone(t.Wordings[:min(len(t.Wordings), maxWordings)])
 		for j := range t.Wordings {
-			t.Wordings[j].Text = cut(t.Wordings[j].Text, l.Characters, notes)
+			t.Wordings[j].Text = truncate(t.Wordings[j].Text, l.Characters, notes)
 		}
 		texts[i] = t
 	}
 	return texts
 }
 
-const maxWordings = 8 // the national layout knows as many means
+const maxWordings = 8 // the national layout has this many means of delivery
 
-func cut(s string, characters int, notes *Notes) string {
+func truncate(s string, characters int, notes *Notes) string {
 	runes := []rune(s)
 	if len(runes) <= characters {
 		return s
@@ -92,24 +93,24 @@ func cut(s string, characters int, notes *Notes) string {
 	return string(runes[:characters-1]) + "…"
 }
 
-func (a Area) shrink(zones, points, divisions int, notes *Notes) Area {
+func (a Area) shrink(maxZones, maxPoints, maxDivisions int, notes *Notes) Area {
 	a = slices.Clone(a)
-	if a.sum(Zone.points) > points {
+	if a.sum(Zone.points) > maxPoints {
 		notes.Add("the area's shapes are too detailed, so boxes around them are used")
 		for i := range a {
 			a[i] = a[i].boxed()
 		}
 	}
-	if len(a) <= zones && a.sum(Zone.points) <= points && a.sum(Zone.codes) <= divisions {
+	if len(a) <= maxZones && a.sum(Zone.points) <= maxPoints && a.sum(Zone.codes) <= maxDivisions {
 		return a
 	}
 	notes.Add("the area has too many pieces, so a larger one is used")
-	return Area{a.merged(points, divisions)}
+	return Area{a.merged(maxPoints, maxDivisions)}
 }
 
-func (a Area) sum(of func(Zone) int) (n int) {
+func (a Area) sum(count func(Zone) int) (n int) {
 	for _, z := range a {
-		n += of(z)
+		n += count(z)
 	}
 	return n
 }
@@ -154,20 +155,21 @@ func (z *Zone) addBox(points []Point) {
 }
 
 // merged returns one zone that contains the whole area.
-func (a Area) merged(points, divisions int) Zone {
+func (a Area) merged(maxPoints, maxDivisions int) Zone {
 	all := Zone{Divisions: a.Divisions()}
 	for _, z := range a {
 		all.Polygons, all.Circles = append(all.Polygons, z.Polygons...), append(all.Circles, z.Circles...)
 		all.LostDivisions = all.LostDivisions || z.LostDivisions || len(z.Divisions) == 0
 		all.LostShapes = all.LostShapes || z.LostShapes || len(z.Lines) > 0 || z.points() == 0
 	}
-	for level := Village; len(all.Divisions) > divisions; level-- {
+	// Replace divisions by their parents until there are few enough.
+	for level := Village; len(all.Divisions) > maxDivisions; level-- {
 		for i, d := range all.Divisions {
 			all.Divisions[i] = d.At(level - 1)
 		}
 		all.Divisions = slices.Compact(all.Divisions)
 	}
-	if all.points() > points {
+	if all.points() > maxPoints {
 		corners := slices.Concat(all.Polygons...)
 		all.Polygons, all.Circles, all.LostShapes = nil, nil, all.LostShapes || len(all.Circles) > 0
 		all.addBox(corners)

@@ -35,14 +35,14 @@ func TestShrinkingLeavesNobodyOut(t *testing.T) {
 		limit := rapid.IntRange(1, 12).Draw(t, "limit")
 		small, _ := w.Shrink(warning.Limits{Parts: 1 + limit%2, Languages: 1, Characters: 9, Zones: limit, Points: 5 * limit, Divisions: limit})
 		p, d := point.Draw(t, "position"), division.Draw(t, "division")
-		reaches := func(w warning.Warning) (yes bool) {
+		mayCover := func(w warning.Warning) (yes bool) {
 			for _, part := range w.Parts {
 				yes = yes || part.Area.CoversPosition(p) != warning.Outside
 			}
 			return yes
 		}
-		if reaches(w) && !reaches(small) || w.Touches(d) && !small.Touches(d) {
-			t.Fatalf("%+v has become %+v", w, small)
+		if mayCover(w) && !mayCover(small) || w.Touches(d) && !small.Touches(d) {
+			t.Fatalf("shrinking lost part of the area: %+v has become %+v", w, small)
 		}
 	})
 }
@@ -52,7 +52,9 @@ func TestEveryBuiltInTemplateFitsOneTextMessage(t *testing.T) {
 	for _, h := range warning.Hazards() {
 		for c := warning.Red; c <= warning.Blue; c++ {
 			text := warning.BuiltIn(h, c).Fill("松阳县应急管理局", "松阳县象溪镇、裕溪乡", "7月1日8时30分")
-			if text.Short(59) != text.For(warning.SMS) || text.Instruction == unknown { // the rest is for 【演练】 and 收到请回复1
+			// Of a text message's 70 characters, the rest is for 【演练】 and 收到请回复1. Each hazard must also
+			// have advice of its own.
+			if text.Short(59) != text.For(warning.SMS) || text.Instruction == unknown {
 				t.Errorf("%s %s: %q", h, c, text.For(warning.SMS))
 			}
 		}

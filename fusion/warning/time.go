@@ -6,8 +6,21 @@ import (
 	"time"
 )
 
-// The parts are year, month, day, hour, minute, second, and the offset with its sign, hours and minutes.
 var timeForm = regexp.MustCompile(`(?i)^(\d{4})[-/](\d\d?)[-/](\d\d?)[T ](\d\d?):(\d\d)(?::(\d\d)(?:[.,]\d+)?)? ?(Z|([-+])(\d\d):?(\d\d)?)?$`)
+
+// The submatches of timeForm.
+const (
+	year = 1 + iota
+	month
+	day
+	hour
+	minute
+	second
+	zoneSuffix
+	offsetSign
+	offsetHours
+	offsetMinutes
+)
 
 // ParseTime reads a time as the formats of warnings and their careless writers spell it, to the second. A
 // time without an offset is in the zone given. If that is nil, such a time is refused.
@@ -20,18 +33,20 @@ func ParseTime(s string, zone *time.Location) (time.Time, bool) {
 	for i := range m {
 		n[i], _ = strconv.Atoi(m[i]) // a missing part is 0
 	}
-	offset := n[9]*3600 + n[10]*60
-	if m[8] == "-" {
+	offset := n[offsetHours]*3600 + n[offsetMinutes]*60
+	if m[offsetSign] == "-" {
 		offset = -offset
 	}
-	if m[7] != "" {
+	if m[zoneSuffix] != "" {
 		zone = time.FixedZone("", offset)
 	}
-	day := time.Date(n[1], time.Month(n[2]), n[3], 0, 0, 0, 0, time.UTC)
-	clock := n[4]*3600 + n[5]*60 + n[6] // 24:00:00 is the end of the day
-	if zone == nil || n[1] < 1970 || n[1] > 9998 || int(day.Month()) != n[2] || n[5] > 59 || n[6] > 59 || clock > 24*3600 ||
-		n[10] > 59 || max(offset, -offset) > 14*3600 {
+	date := time.Date(n[year], time.Month(n[month]), n[day], 0, 0, 0, 0, time.UTC)
+	secondOfDay := n[hour]*3600 + n[minute]*60 + n[second] // 24:00:00 is the end of the day
+	if zone == nil || n[year] < 1970 || n[year] > 9998 ||
+		int(date.Month()) != n[month] || // time.Date moves 30 February into March
+		n[minute] > 59 || n[second] > 59 || secondOfDay > 24*3600 ||
+		n[offsetMinutes] > 59 || max(offset, -offset) > 14*3600 {
 		return time.Time{}, false
 	}
-	return time.Date(n[1], time.Month(n[2]), n[3], n[4], n[5], n[6], 0, zone), true
+	return time.Date(n[year], time.Month(n[month]), n[day], n[hour], n[minute], n[second], 0, zone), true
 }

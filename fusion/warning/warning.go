@@ -89,13 +89,13 @@ func (w Warning) Lifts() bool {
 }
 
 // Colour returns the most severe colour of the parts that warn.
-func (w Warning) Colour() (most Colour) {
+func (w Warning) Colour() (worst Colour) {
 	for _, p := range w.Parts {
-		if !p.AllClear && p.Colour.Above(most) {
-			most = p.Colour
+		if !p.AllClear && p.Colour.Above(worst) {
+			worst = p.Colour
 		}
 	}
-	return most
+	return worst
 }
 
 // End returns when the last part is over, or zero if one is valid until it is cancelled.
@@ -125,7 +125,7 @@ func (p Part) Text() Text {
 	return p.Texts[max(0, slices.IndexFunc(p.Texts, func(t Text) bool { return strings.HasPrefix(t.Language, "zh") }))]
 }
 
-// Repeats reports whether two messages claim to be the same one. They may have come by different ways.
+// Repeats reports whether two messages claim to be the same one. They may have arrived by different routes.
 func (w Warning) Repeats(other Warning) bool {
 	return w.ID.sameName(other.ID) && w.ID.Sent.Equal(other.ID.Sent) && w.Kind == other.Kind && w.Status == other.Status
 }
@@ -139,11 +139,11 @@ func (w Warning) Replaces(earlier Warning) bool {
 	if w.ID.sameName(earlier.ID) { // some senders keep the identifier when they change a warning
 		return w.follows(earlier)
 	}
-	return w.Kind != Alert && slices.ContainsFunc(w.Refers, func(ref ID) bool { return w.reaches(ref, earlier) })
+	return w.Kind != Alert && slices.ContainsFunc(w.Refers, func(ref ID) bool { return w.refersTo(ref, earlier) })
 }
 
-// reaches reports whether one of the message's references means an earlier message.
-func (w Warning) reaches(ref ID, earlier Warning) bool {
+// refersTo reports whether one of the message's references means an earlier message.
+func (w Warning) refersTo(ref ID, earlier Warning) bool {
 	// Some senders spell their own name differently in references.
 	if ref.Sender != earlier.ID.Sender && w.ID.Sender != earlier.ID.Sender {
 		return false

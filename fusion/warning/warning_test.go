@@ -53,17 +53,17 @@ func TestARepetitionMayHaveAnotherTimeZone(t *testing.T) {
 	a, b := message(warning.Alert, "a", 0), message(warning.Alert, "a", 0)
 	b.ID.Sent = b.ID.Sent.UTC()
 	if !a.Repeats(b) || a.Repeats(message(warning.Alert, "a", 1)) {
-		t.Error("only the same instant makes a repetition")
+		t.Error("want a repetition for the same instant in another zone, and none for another instant")
 	}
 }
 
 func TestOnlyAnAllClearForEveryPartLifts(t *testing.T) {
 	w := message(warning.Update, "b", 5, "a")
 	if w.Parts = []warning.Part{{AllClear: true}, {}}; w.Lifts() {
-		t.Error("one part is still in danger")
+		t.Error("Lifts is true although one part is still in danger")
 	}
 	if w.Parts[1].AllClear = true; !w.Lifts() {
-		t.Error("all parts are clear")
+		t.Error("Lifts is false although all parts are clear")
 	}
 }
 
@@ -86,7 +86,7 @@ func TestHazardsAreFoundByCodeAndName(t *testing.T) {
 		t.Errorf("11b03 is %q", h)
 	}
 	if _, ok := warning.ParseHazard("0902"); ok {
-		t.Error("a weather site's code was accepted")
+		t.Error("a weather website's code was accepted")
 	}
 	for name, want := range map[string]warning.Hazard{"雷雨大风黄色预警信号": "11B20", "大风": "11B06", "海上大风": "", "": ""} {
 		if got := warning.HazardNamed(name); got != want {
@@ -98,7 +98,7 @@ func TestHazardsAreFoundByCodeAndName(t *testing.T) {
 func TestAWarningLastsUntilItsEventEnds(t *testing.T) {
 	p := warning.Period{Effective: at(0), Expires: at(10), EventEnds: at(30)}
 	if p.Over(at(29)) || !p.Over(at(30)) || (warning.Period{Effective: at(0)}).Over(at(59)) {
-		t.Errorf("it ends at %v", p.End())
+		t.Errorf("the period ends at %v; want the event's end, and no end for an open period", p.End())
 	}
 }
 
@@ -113,7 +113,7 @@ func TestShortTextsStayWholeIfTheyCan(t *testing.T) {
 	}
 	text.Wordings = []warning.Wording{{Means: warning.SMS, Text: "快撤"}, {Means: warning.Broadcast, Text: "各位村民"}}
 	if text.Short(70) != "快撤" || text.For(warning.Speaker, warning.Broadcast) != "各位村民" {
-		t.Error("the sender's wordings come first")
+		t.Error("the sender's own wordings were not preferred")
 	}
 }
 

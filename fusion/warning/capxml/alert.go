@@ -15,7 +15,7 @@ const maxReferences = 1000
 
 func (r *reader) alert(e *xmlfile.Element) (w warning.Warning, err error) {
 	r.checkOrder(e, alertOrder)
-	if w.Status, w.Kind, err = r.purpose(e); err != nil {
+	if w.Status, w.Kind, err = r.statusAndKind(e); err != nil {
 		return w, err
 	}
 	if w.ID, err = r.id(e); err != nil {
@@ -40,12 +40,12 @@ func (r *reader) alert(e *xmlfile.Element) (w warning.Warning, err error) {
 	return w, nil
 }
 
-func (r *reader) purpose(e *xmlfile.Element) (warning.Status, warning.Kind, error) {
-	status, err := r.requiredWord(e, "status", statuses)
+func (r *reader) statusAndKind(e *xmlfile.Element) (warning.Status, warning.Kind, error) {
+	status, err := r.requiredEnumValue(e, "status", statuses)
 	if err != nil {
 		return "", "", err
 	}
-	kind, err := r.requiredWord(e, "msgType", kinds)
+	kind, err := r.requiredEnumValue(e, "msgType", kinds)
 	switch {
 	case err != nil:
 		return "", "", err
@@ -58,11 +58,11 @@ func (r *reader) purpose(e *xmlfile.Element) (warning.Status, warning.Kind, erro
 }
 
 func (r *reader) id(e *xmlfile.Element) (warning.ID, error) {
-	sender, sent := e.Text("sender"), "sent"
+	sender, sentTag := e.Text("sender"), "sent"
 	if r.national {
-		sender, sent = cmp.Or(e.Text("senderCode"), sender), "sendTime"
+		sender, sentTag = cmp.Or(e.Text("senderCode"), sender), "sendTime"
 	}
-	id := warning.ID{Sender: r.name(sender), Identifier: r.name(e.Text("identifier"))}
+	id := warning.ID{Sender: r.cleanName(sender), Identifier: r.cleanName(e.Text("identifier"))}
 	if id.Sender == "" || id.Identifier == "" || max(len(id.Sender), len(id.Identifier)) > maxName {
 		return id, refuse("bad_warning", "<identifier> and <sender> must each have 1 to %d octets", maxName)
 	}
@@ -70,15 +70,15 @@ func (r *reader) id(e *xmlfile.Element) (warning.ID, error) {
 	if r.chinese = r.national || nationalID; r.chinese {
 		r.zone = warning.Beijing()
 	}
-	if id.Sent = r.time(sent, e.Text(sent)); id.Sent.IsZero() {
-		return id, refuse("bad_warning", "<%s> is %.40q, but must be a time with its zone, such as 2026-12-01T08:30:00+08:00", sent, e.Text(sent))
+	if id.Sent = r.time(sentTag, e.Text(sentTag)); id.Sent.IsZero() {
+		return id, refuse("bad_warning", "<%s> is %.40q, but must be a time with its zone, such as 2026-12-01T08:30:00+08:00", sentTag, e.Text(sentTag))
 	}
 	r.zone = id.Sent.Location()
 	return id, nil
 }
 
-// name cleans up an identifier or a sender. The national ones are digits, which people may type full-width.
-func (r *reader) name(s string) string {
+// cleanName cleans up an identifier or a sender. National ones are digits, which people may type full-width.
+func (r *reader) cleanName(s string) string {
 	if r.national {
 		return input.Plain(s)
 	}
@@ -94,7 +94,7 @@ func (r *reader) scope(e *xmlfile.Element) (warning.Scope, error) {
 		r.notes.Add("<scope> is missing or empty; it was read as Public")
 		return warning.Public, nil
 	}
-	scope, err := r.requiredWord(e, "scope", scopes)
+	scope, err := r.requiredEnumValue(e, "scope", scopes)
 	return warning.Scope(strings.ToLower(scope)), err
 }
 
@@ -103,7 +103,7 @@ var blankAtComma = regexp.MustCompile(` ?, ?`)
 func (r *reader) references(e *xmlfile.Element, w warning.Warning) ([]warning.ID, error) {
 	var entries []string
 	for _, child := range e.All("references") {
-		list := r.name(child.Text())
+		list := r.cleanName(child.Text())
 		if r.national {
 			list = strings.NewReplacer(",", " ", ";", " ").Replace(list)
 		}
@@ -118,6 +118,7 @@ func (r *reader) references(e *xmlfile.Element, w warning.Warning) ([]warning.ID
 		case !ok:
 			r.notes.Add("the reference %.80q is not sender,identifier,sent; it was left out", entry)
 		case ref.Identifier == w.ID.Identifier && ref.Sender == w.ID.Sender && !ref.Sent.IsZero() && !ref.Sent.Before(w.ID.Sent):
+			// With an earlier time or none, it could mean a previous message with the same identifier.
 			r.notes.Add("the message refers to itself; that reference was left out")
 		case !slices.ContainsFunc(refs, func(id warning.ID) bool { return id.Sender == ref.Sender && id.Identifier == ref.Identifier }):
 			refs = append(refs, ref)

@@ -54,7 +54,8 @@ func (f *file) readZIP(data []byte) error {
 
 // unpack returns at most one octet more than there is room for.
 func unpack(member *zip.File, room int) ([]byte, error) {
-	if member.Flags&1 != 0 {
+	const encryptedFlag = 1
+	if member.Flags&encryptedFlag != 0 {
 		return nil, refuse("bad_archive", "%.100q has a password", member.Name)
 	}
 	var text []byte

@@ -33,8 +33,8 @@ func (r *reader) area(info *xmlfile.Element) (area warning.Area, names []string,
 	return area, names, nil
 }
 
-// count counts a point or a code, and reports whether the file may have it.
-func (r *reader) count() bool {
+// countPlace counts a point or a code, and reports whether the file is still within maxPlaces.
+func (r *reader) countPlace() bool {
 	r.file.places++
 	return r.file.places <= maxPlaces
 }
@@ -48,7 +48,7 @@ func (r *reader) geocode(e *xmlfile.Element, z *warning.Zone) {
 		system, value, _ = strings.Cut(e.Text(), "=")
 		fallthrough
 	case !strings.EqualFold(system, divisionSystem):
-		if value != "" && r.count() {
+		if value != "" && r.countPlace() {
 			z.Codes = append(z.Codes, warning.Code{System: fusion.Shorten(system, maxName), Value: fusion.Shorten(value, maxText)})
 		}
 	default:

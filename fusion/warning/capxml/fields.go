@@ -29,10 +29,10 @@ func (r *reader) text(e *xmlfile.Element, name string) string {
 	return fusion.Shorten(s, maxText)
 }
 
-// word returns a child's word as the schema spells it, or "".
-func (r *reader) word(e *xmlfile.Element, name string, list []string) string {
+// enumValue returns the allowed value that a child element has, as the schema spells it, or "".
+func (r *reader) enumValue(e *xmlfile.Element, name string, allowed []string) string {
 	given := e.Text(name)
-	word := spelled(given, list)
+	word := canonical(given, allowed)
 	switch {
 	case given == "":
 		r.notes.Add("<%s> is missing or empty; it was read as unknown", name)
@@ -44,11 +44,11 @@ func (r *reader) word(e *xmlfile.Element, name string, list []string) string {
 	return word
 }
 
-// words returns the defined words of all children with a name, each once.
-func (r *reader) words(e *xmlfile.Element, name string, list []string) []string {
+// enumValues returns the allowed values of all children with a name, each once.
+func (r *reader) enumValues(e *xmlfile.Element, name string, allowed []string) []string {
 	var found []string
 	for _, child := range e.All(name) {
-		switch word := spelled(child.Text(), list); {
+		switch word := canonical(child.Text(), allowed); {
 		case word == "" && child.Text() != "":
 			r.notes.Add("<%s> %.40q is not defined; it was left out", name, child.Text())
 		case word != "" && !slices.Contains(found, word):
@@ -58,15 +58,15 @@ func (r *reader) words(e *xmlfile.Element, name string, list []string) []string 
 	return found
 }
 
-// requiredWord returns a word that must not be guessed.
-func (r *reader) requiredWord(e *xmlfile.Element, name string, list []string) (string, error) {
+// requiredEnumValue is enumValue for an element that must not be guessed.
+func (r *reader) requiredEnumValue(e *xmlfile.Element, name string, allowed []string) (string, error) {
 	if len(e.All(name)) > 1 {
 		return "", refuse("bad_warning", "the message has more than one <%s>", name)
 	}
-	if spelled(e.Text(name), list) == "" {
-		return "", refuse("bad_warning", "<%s> is %.40q, but must be one of %v", name, e.Text(name), list)
+	if canonical(e.Text(name), allowed) == "" {
+		return "", refuse("bad_warning", "<%s> is %.40q, but must be one of %v", name, e.Text(name), allowed)
 	}
-	return r.word(e, name, list), nil
+	return r.enumValue(e, name, allowed), nil
 }
 
 var capTime = regexp.MustCompile(`^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[-+]\d\d:\d\d$`)

@@ -25,8 +25,8 @@ func (r *reader) parts(alert *xmlfile.Element, w warning.Warning) ([]warning.Par
 		if err != nil {
 			return nil, err
 		}
-		switch i := slices.IndexFunc(parts, func(q warning.Part) bool { return translates(p, q) }); {
-		case p.Texts[0].For(warning.SMS, warning.Speaker, warning.Broadcast) == "":
+		switch i := slices.IndexFunc(parts, func(q warning.Part) bool { return isTranslation(p, q) }); {
+		case p.Texts[0].For(warning.SMS, warning.Speaker, warning.Broadcast) == "": // For falls back to any other text
 			r.notes.Add("an <info> has no text; it was left out")
 		case i >= 0:
 			parts[i].Hazard = cmp.Or(parts[i].Hazard, p.Hazard)
@@ -38,8 +38,8 @@ func (r *reader) parts(alert *xmlfile.Element, w warning.Warning) ([]warning.Par
 	return parts, nil
 }
 
-// translates reports whether p says the same as q, in a language that q lacks.
-func translates(p, q warning.Part) bool {
+// isTranslation reports whether p says the same as q, in a language that q lacks.
+func isTranslation(p, q warning.Part) bool {
 	return p.Colour == q.Colour && p.AllClear == q.AllClear && p.Urgency == q.Urgency && p.Certainty == q.Certainty &&
 		(p.Hazard == q.Hazard || p.Hazard == "" || q.Hazard == "") && p.Period.Equal(q.Period) &&
 		slices.Equal(p.Categories, q.Categories) && slices.Equal(p.Responses, q.Responses) &&
@@ -53,10 +53,10 @@ func (r *reader) part(alert, info *xmlfile.Element, w warning.Warning) (p warnin
 		Hazard:     r.hazard(info),
 		Colour:     r.colour(info),
 		Period:     r.period(info, w),
-		Urgency:    cmp.Or(r.word(info, "urgency", urgencies), "Unknown"),
+		Urgency:    cmp.Or(r.enumValue(info, "urgency", urgencies), "Unknown"),
 		Certainty:  r.certainty(info),
-		Categories: r.words(info, "category", categories),
-		Responses:  r.words(info, "responseType", responses),
+		Categories: r.enumValues(info, "category", categories),
+		Responses:  r.enumValues(info, "responseType", responses),
 	}
 	if i := slices.Index(p.Responses, allClear); i >= 0 {
 		p.AllClear, p.Responses = true, slices.Delete(p.Responses, i, i+1)
@@ -91,15 +91,15 @@ func (r *reader) hazard(info *xmlfile.Element) warning.Hazard {
 }
 
 func (r *reader) colour(info *xmlfile.Element) warning.Colour {
-	word := r.word(info, "severity", slices.Concat(severities, colours))
+	word := r.enumValue(info, "severity", slices.Concat(severities, colours))
 	return warning.Colour(max(0, slices.Index(severities, word), slices.Index(colours, word)))
 }
 
 func (r *reader) certainty(info *xmlfile.Element) string {
-	if spelled(info.Text("certainty"), []string{"VeryLikely"}) != "" { // of CAP 1.0 and the national layout
+	if canonical(info.Text("certainty"), []string{"VeryLikely"}) != "" { // of CAP 1.0 and the national layout
 		return "Likely"
 	}
-	return cmp.Or(r.word(info, "certainty", certainties), "Unknown")
+	return cmp.Or(r.enumValue(info, "certainty", certainties), "Unknown")
 }
 
 func (r *reader) period(info *xmlfile.Element, w warning.Warning) warning.Period {
@@ -168,13 +168,13 @@ func addWording(t *warning.Text, means, text string) {
 var languageTag = regexp.MustCompile(`^[a-zA-Z]{1,8}(-[a-zA-Z0-9]{1,8}){0,7}$`)
 
 func (r *reader) language(info *xmlfile.Element) string {
-	given, usual := info.Text("language"), "en-US"
+	given, fallback := info.Text("language"), "en-US"
 	if r.national {
-		usual = "zh-CN"
+		fallback = "zh-CN"
 	}
 	tag := strings.ReplaceAll(input.Compact(given), "_", "-")
 	if !languageTag.MatchString(tag) {
-		tag = usual
+		tag = fallback
 	}
 	if given != "" && tag != given {
 		r.notes.Add("<language> %.40q was read as %s", given, tag)

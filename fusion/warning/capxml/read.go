@@ -43,7 +43,7 @@ func Read(data []byte) ([]Result, error) {
 type file struct {
 	data    []byte
 	results []Result
-	places  int
+	places  int // counted towards maxPlaces
 }
 
 func refuse(reason, detail string, args ...any) error {
@@ -80,7 +80,8 @@ func (f *file) readXML(data []byte) error {
 	return nil
 }
 
-// findAlerts looks through any wrapper. One Chinese program names the root element after the status.
+// findAlerts finds the alerts inside any wrapper. It also recognises them by namespace or children, since one
+// Chinese program names the root element after the status.
 func findAlerts(e *xmlfile.Element) []*xmlfile.Element {
 	if e.Space == nationalSpace || e.Is("alert") && (strings.HasPrefix(e.Space, capFamily) || e.Child("identifier") != nil) ||
 		e.Child("senderCode") != nil && e.Child("identifier") != nil {
@@ -113,7 +114,7 @@ func (r *reader) format(alert *xmlfile.Element) string {
 func (r *reader) unwrap(wrapper *xmlfile.Element, w *warning.Warning) {
 	w.Original.Format += " in <" + fusion.Shorten(wrapper.Name, 40) + ">"
 	w.Original.Signed = w.Original.Signed || wrapper.Child("Signature") != nil
-	status := spelled(wrapper.Text("distributionStatus"), statuses)
+	status := canonical(wrapper.Text("distributionStatus"), statuses)
 	if w.Status == warning.Actual && (status == "Exercise" || status == "Test") {
 		w.Status = warning.Status(strings.ToLower(status))
 		r.notes.Add("the message says Actual, but its wrapper says %s; the wrapper counts", status)

@@ -88,7 +88,8 @@ func TestFaultsOfFeedsAreMendedAndNoted(t *testing.T) {
 		ring    = "[[{Lat:28.2 Lon:121.3} {Lat:28.2 Lon:121.7} {Lat:28.5 Lon:121.7} {Lat:28.2 Lon:121.3}]]"
 	)
 	shape := func(points string) string { return "<polygon>" + points + "</polygon>" }
-	for _, x := range []struct{ name, file, find, put, value, note string }{
+	// Each case edits a sample file, and looks for wantValue and wantNote in the output of show.
+	for _, x := range []struct{ name, file, find, replacement, wantValue, wantNote string }{
 		{"version 1.1", "cap", `cap:1.2`, `cap:1.1`, "Format:CAP 1.1", ""},
 		{"no namespace", "cap", ` xmlns="[^"]*"`, ``, "Colour:red", "is not that of CAP"},
 		{"line breaks around values", "cap", `>([^<\s][^<]*)<`, ">\n\t$1\n<", ring, ""},
@@ -133,16 +134,16 @@ func TestFaultsOfFeedsAreMendedAndNoted(t *testing.T) {
 		{"a root named after the status", "national", `(</?)alert`, `${1}actual`, "Hazard:11B03", ""},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			r := read(t, sample(t, x.file, x.find, x.put))
-			wantAll(t, show(r), x.value, x.note)
-			if x.note == "" && len(r.Notes) > 0 {
+			r := read(t, sample(t, x.file, x.find, x.replacement))
+			wantAll(t, show(r), x.wantValue, x.wantNote)
+			if x.wantNote == "" && len(r.Notes) > 0 {
 				t.Errorf("needless notes: %q", r.Notes)
 			}
 		})
 	}
 }
 
-func refusal(text string) error {
+func readError(text string) error {
 	results, err := capxml.Read([]byte(text))
 	if err != nil {
 		return err
@@ -151,7 +152,7 @@ func refusal(text string) error {
 }
 
 func TestWhatWouldBeAGuessIsRefused(t *testing.T) {
-	for _, x := range []struct{ find, put, reason string }{
+	for _, x := range []struct{ find, replacement, reason string }{
 		{`<status>Actual`, `<status>`, "bad_warning"},
 		{`<status>`, `<status>Test</status><status>`, "bad_warning"},
 		{`Update`, `Revise`, "bad_warning"},
@@ -169,8 +170,8 @@ func TestWhatWouldBeAGuessIsRefused(t *testing.T) {
 		{`<alert.*`, `<rss><channel/></rss>`, "warning_format"},
 		{`<alert`, `<!DOCTYPE alert><alert`, "xml_dtd"},
 	} {
-		if err := refusal(sample(t, "cap", x.find, x.put)); fusion.ReasonOf(err) != x.reason {
-			t.Errorf("%.40s: %v", x.put, err)
+		if err := readError(sample(t, "cap", x.find, x.replacement)); fusion.ReasonOf(err) != x.reason {
+			t.Errorf("%.40s: %v", x.replacement, err)
 		}
 	}
 }
@@ -182,7 +183,7 @@ func TestLanguagesShareAPartAndAreasDoNot(t *testing.T) {
 	parts := read(t, sample(t, "cap", `</alert>`, inland+english+"</alert>")).Warning.Parts
 	if len(parts) != 2 || len(parts[0].Texts) != 2 || parts[0].Texts[1].Headline != "Typhoon" || parts[0].Texts[1].Places[0] != "Coast" ||
 		parts[1].Area.CoversDivision("331003000000") != warning.Inside {
-		t.Errorf("%+v", parts)
+		t.Errorf("want English merged into the first part, and the inland area as a second: %+v", parts)
 	}
 }
 
@@ -230,7 +231,7 @@ func TestAnArchiveIsReadWithinItsLimits(t *testing.T) {
 		archive(t, "A.XML", "<alert>"):               "xml_cut_off",
 		archive(t, "A.XML", blanks, "B.XML", blanks): "warning_too_large",
 	} {
-		if err := refusal(text); fusion.ReasonOf(err) != reason {
+		if err := readError(text); fusion.ReasonOf(err) != reason {
 			t.Errorf("%v, not %s", err, reason)
 		}
 	}

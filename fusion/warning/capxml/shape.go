@@ -31,7 +31,7 @@ func (r *reader) polygon(text string, z *warning.Zone) {
 	case ok && !closed:
 		points = append(points, points[0])
 	}
-	if !ok || len(slices.Compact(slices.Clone(points))) < 4 {
+	if !ok || len(slices.Compact(slices.Clone(points))) < 4 { // three corners and the closing point
 		z.LostShapes = true
 		r.notes.Add("the polygon %.40q is not a list of three or more positions; the area may be larger than shown", text)
 		return
@@ -79,7 +79,7 @@ func (r *reader) points(text string, z *warning.Zone) ([]warning.Point, bool) {
 		}
 		for field := range strings.FieldsFuncSeq(pair, func(c rune) bool { return c == ',' }) {
 			n, err := strconv.ParseFloat(field, 64)
-			if err != nil || len(numbers)%2 == 0 && !r.count() {
+			if err != nil || len(numbers)%2 == 0 && !r.countPlace() {
 				return nil, false
 			}
 			numbers = append(numbers, n)
@@ -92,7 +92,8 @@ func (r *reader) points(text string, z *warning.Zone) ([]warning.Point, bool) {
 	for n := range slices.Chunk(numbers, 2) {
 		points, swapped = append(points, warning.Point{Lat: n[0], Lon: n[1]}), append(swapped, warning.Point{Lat: n[1], Lon: n[0]})
 	}
-	// West of 90° E, swapped coordinates are valid too, and lie in the Arctic.
+	// Swap if that puts a Chinese warning into China, or makes invalid points valid. Validity alone isn't
+	// enough: west of 90° E, coordinates in the wrong order are valid too, and lie in the Arctic.
 	chinese := r.chinese || len(z.Divisions) > 0
 	if chinese && all(swapped, inChina) || !all(points, warning.Point.Valid) && all(swapped, warning.Point.Valid) {
 		r.notes.Add("coordinates have the longitude first; they were swapped")
@@ -109,6 +110,6 @@ func (r *reader) points(text string, z *warning.Zone) ([]warning.Point, bool) {
 
 func inChina(p warning.Point) bool { return p.Lat >= 3 && p.Lat <= 54 && p.Lon >= 73 && p.Lon <= 136 }
 
-func all(points []warning.Point, are func(warning.Point) bool) bool {
-	return !slices.ContainsFunc(points, func(p warning.Point) bool { return !are(p) })
+func all(points []warning.Point, test func(warning.Point) bool) bool {
+	return !slices.ContainsFunc(points, func(p warning.Point) bool { return !test(p) })
 }

@@ -50,8 +50,8 @@ var (
 		expires senderName headline description instruction web contact parameter resource area`)
 )
 
-// spelled returns a word as the list spells it, or "".
-func spelled(word string, list []string) string {
+// canonical returns a word as the list spells it, or "" if it isn't in the list.
+func canonical(word string, list []string) string {
 	word = input.Compact(word)
 	if i := slices.IndexFunc(list, func(s string) bool { return strings.EqualFold(s, word) }); i >= 0 {
 		return list[i]
@@ -62,11 +62,11 @@ func spelled(word string, list []string) string {
 // categoryOf returns CAP's category for a national event code.
 func categoryOf(h warning.Hazard) string {
 	switch code := string(h); {
-	case code == "11B25":
+	case code == "11B25": // forest fire
 		return "Fire"
-	case code == "11B37":
+	case code == "11B37": // geological hazard
 		return "Geo"
-	case strings.HasPrefix(code, "11A"), strings.HasPrefix(code, "11B"), strings.HasPrefix(code, "11E"):
+	case strings.HasPrefix(code, "11A"), strings.HasPrefix(code, "11B"), strings.HasPrefix(code, "11E"): // flood, weather, sea
 		return "Met"
 	}
 	return "Other"

@@ -17,7 +17,7 @@ func Write(w warning.Warning) ([]byte, warning.Notes, error) {
 	var out writer
 	a := alertXML{
 		Identifier: out.name(w.ID.Identifier), Sender: out.name(w.ID.Sender), Sent: formatTime(w.ID.Sent),
-		Status: spelled(string(w.Status), statuses), MsgType: spelled(string(w.Kind), kinds), Scope: spelled(string(w.Scope), scopes),
+		Status: canonical(string(w.Status), statuses), MsgType: canonical(string(w.Kind), kinds), Scope: canonical(string(w.Scope), scopes),
 		Note: w.Note, References: out.references(w),
 	}
 	if slices.Contains([]string{a.Identifier, a.Sender, a.Sent, a.Status, a.MsgType, a.Scope}, "") {
