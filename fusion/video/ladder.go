@@ -215,7 +215,7 @@ func (l *ladder) step(now time.Time, o offer, maxLayer uint8, limit uint64) Show
 // awaitsSource reports whether moving pictures continue for a moment after the limit has dropped, while the
 // source reduces its rate. Otherwise they would stop just before they fit again.
 func (l *ladder) awaitsSource(now time.Time, o offer, to Shown, limit uint64) bool {
-	// Wait only on a drop from full motion to stills, and only if the source can plausibly get below the limit.
+	// Wait only on a drop from full motion to stills, and only if the source is likely to meet the limit.
 	if l.current.Step != Moving || l.current.Slower || to.Step != Stills || l.began.Equal(now) ||
 		limit < minSourceRate || o.bps[l.current.Layer] > adaptExcess*limit {
 		l.adaptingSince = time.Time{}

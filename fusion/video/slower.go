@@ -128,7 +128,7 @@ func (s *frameDropper) drops(g *gop, slow bool, limit uint64) bool {
 			s.shown = true
 		default:
 			s.shown = g.kind&droppable == 0 && !g.spent(limit)
-			// Stop until the next key frame if a reference picture is left out. Do so too if packets were lost
+			// Stop until the next key frame if a reference picture is left out, or if packets were lost
 			// next to ones that are left out, since renumbering would hide that loss from the viewer.
 			s.cut = !s.shown && g.kind&droppable == 0 || g.afterGap && (!s.shown || !previousShown || s.dropped)
 			s.shown = s.shown && !s.cut

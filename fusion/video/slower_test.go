@@ -15,7 +15,7 @@ const (
 	packetCountAt   = 7
 )
 
-// fixedRateCamera makes 25 pictures a second as configured, with a key frame every 2 s. It ignores all requests.
+// fixedRateCamera makes 25 pictures a second, by default with a key frame every 2 s. It ignores all requests.
 type fixedRateCamera struct {
 	t             *testing.T
 	now           time.Time

@@ -187,8 +187,8 @@ type Preset struct {
 // Archive is an Origin whose device has recordings of its own. Source.Recordings and Source.Replay call it,
 // in turn with its other methods.
 type Archive interface {
-	// Recordings lists the recordings of a period in order. It may take seconds. It calls the callback exactly
-	// once, also after an error.
+	// Recordings lists the recordings of a period in order. It may take seconds. It calls the callback
+	// exactly once, also after an error.
 	Recordings(from, to time.Time, callback func([]Clip, error))
 	// Replay makes a source that plays a clip. It is in the switch when the callback runs, and is removed at
 	// the end of the clip or without viewers.

@@ -463,7 +463,8 @@ func TestAViewerOfStillsKeepsTheLastOnes(t *testing.T) {
 	for _, back := range []int{1, 6, 20} { // of the last still, the one before it, and an old one
 		v.Lost(viewer.targets[sent-back].Seq)
 	}
-	if len(viewer.targets) != sent+2 || viewer.targets[sent] != viewer.targets[sent-1] || viewer.targets[sent+1] != viewer.targets[sent-6] {
+	if len(viewer.targets) != sent+2 || viewer.targets[sent] != viewer.targets[sent-1] ||
+		viewer.targets[sent+1] != viewer.targets[sent-6] {
 		t.Errorf("%d packets came again", len(viewer.targets)-sent)
 	}
 }

@@ -17,7 +17,7 @@ const (
 	lossSpan     = 200                    // number of datagrams over which loss is measured
 	repairDelay  = 100 * time.Millisecond // after the end of a block, time for its repair datagrams to arrive
 
-	// Datagram numbers have 16 bits on the wire and 32 here. They start at numberBase, far from wrapping around.
+	// Datagram numbers have 16 bits on the wire and 32 here, starting at numberBase to avoid wrapping around.
 	numberBase = 1 << 20
 )
 

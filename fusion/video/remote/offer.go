@@ -17,7 +17,7 @@ const (
 	listCheckEvery    = 100 * time.Millisecond // how often to check whether an update is needed
 	sharingCheckEvery = time.Second            // how often to check which groups are shared with whom
 	listEvery         = 10 * time.Second       // longest time between two updates
-	listPauseFactor   = 10                     // the pause after an update is at least this many times its duration
+	listPauseFactor   = 10                     // updates start at least this many times their duration apart
 )
 
 // listing says when the lists were last made, and for which groups. Only runListUpdates' goroutine uses it.
@@ -41,7 +41,7 @@ func (x *Exchange) updateLists() {
 		last.checkedAt = now
 		shared := make(map[fusion.Site][]fusion.Number)
 		for _, p := range x.allPeers() {
-			if p.neighbour.Site != 0 {
+			if p.neighbour.Site != ownSite {
 				shared[p.neighbour.Site] = x.cfg.Shared(p.neighbour.Site)
 			}
 		}
@@ -85,12 +85,13 @@ func (x *Exchange) makeLists(now time.Time) {
 	infos := x.cfg.Switch.List()
 	for _, p := range peers {
 		var shared []fusion.Number
-		if p.neighbour.Site != 0 {
+		if p.neighbour.Site != ownSite {
 			shared = x.cfg.Shared(p.neighbour.Site)
 		}
 		entries := make(map[fusion.ID][]byte)
 		for _, info := range infos {
-			if sender, isRemote := from[info.ID], x.isRemote(info.ID); x.mayOffer(p.neighbour, &info, shared, sender, isRemote) {
+			if sender, isRemote := from[info.ID], x.isRemote(info.ID); x.mayOffer(p.neighbour, &info, shared,
+				sender, isRemote) {
 				entries[info.ID] = encodeSource(info, p.ourSources.maxBody)
 			}
 		}
@@ -110,13 +111,13 @@ func (x *Exchange) isRemote(id fusion.ID) bool {
 // it shares. As with speech, only a group's home site passes on a third site's source, which prevents loops.
 func (x *Exchange) mayOffer(to Neighbour, info *video.Info, shared []fusion.Number, from Neighbour, isRemote bool) bool {
 	// Any other capability can be used only at the source's own node.
-	if info.Powers &= video.Steers | video.Records | video.Sounds | video.Plays; to.Site == 0 {
-		return !isRemote || from.Site != 0
+	if info.Powers &= video.Steers | video.Records | video.Sounds | video.Plays; to.Site == ownSite {
+		return !isRemote || from.Site != ownSite
 	}
 	info.Powers &= video.Sounds
 	info.SteeredBy = ""
 	info.Groups = intersect(slices.Concat(info.Groups, x.cfg.Shown(info.ID)), shared)
-	if info.Site != 0 {
+	if info.Site != ownSite {
 		info.Groups = slices.DeleteFunc(info.Groups, func(g fusion.Number) bool { return g.Site() != x.cfg.Self })
 	}
 	return len(info.Groups) > 0 && info.Site != to.Site && from.Site != to.Site

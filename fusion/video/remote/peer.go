@@ -71,7 +71,7 @@ type retransmission struct {
 
 func newPeer(x *Exchange, neighbour Neighbour) *peer {
 	limit := maxEntryToNode
-	if neighbour.Site != 0 {
+	if neighbour.Site != ownSite {
 		limit = maxEntryToSite
 	}
 	return &peer{exchange: x, neighbour: neighbour, ourSources: newSyncedList(limit), ourStreams: newSyncedList(limit),
@@ -508,7 +508,7 @@ func (p *peer) handleRequest(id fusion.ID, request *streamRequest) {
 		return
 	}
 	o = &outbound{peer: p, sourceID: id, stream: request.Stream, request: *request,
-		perLayer: request.PerLayer && p.neighbour.Site == 0, spanBegun: p.exchange.cfg.Now(),
+		perLayer: request.PerLayer && p.neighbour.Site == ownSite, spanBegun: p.exchange.cfg.Now(),
 		minBacklog: unmeasuredBacklog}
 	o.finished = p.lastNumbers[request.Stream] + 1
 	o.sent, o.blockStart, o.keyEnd, o.fresh = o.finished, o.finished, o.finished, true

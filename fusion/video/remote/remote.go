@@ -16,6 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+// ownSite stands for our own site in Neighbour.Site and video.Info.Site.
+const ownSite fusion.Site = 0
+
 // Neighbour identifies the other end: a node of this site, or another site.
 type Neighbour struct {
 	Node string

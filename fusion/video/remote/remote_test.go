@@ -116,8 +116,10 @@ var (
 
 // connect links two nodes in both directions.
 func connect(a, b *testNode, live bearer.Live, delay time.Duration, loss float64) (forward, back *fakeLink) {
-	forward = &fakeLink{from: a.identity, to: b.identity, receiver: b.exchange, live: live, delay: delay, loss: loss, rng: rand.New(rand.NewPCG(1, 1))}
-	back = &fakeLink{from: b.identity, to: a.identity, receiver: a.exchange, live: live, delay: delay, loss: loss, rng: rand.New(rand.NewPCG(2, 2))}
+	forward = &fakeLink{from: a.identity, to: b.identity, receiver: b.exchange, live: live, delay: delay,
+		loss: loss, rng: rand.New(rand.NewPCG(1, 1))}
+	back = &fakeLink{from: b.identity, to: a.identity, receiver: a.exchange, live: live, delay: delay,
+		loss: loss, rng: rand.New(rand.NewPCG(2, 2))}
 	a.exchange.Up(b.identity, forward)
 	b.exchange.Up(a.identity, back)
 	return forward, back

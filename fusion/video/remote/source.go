@@ -24,8 +24,8 @@ type remoteSource struct {
 	exchange *Exchange
 	id       fusion.ID
 	offers   map[*peer]video.Info
-	site     fusion.Site // the site it belongs to; 0: ours; offers that name another site are ignored
-	// The neighbour that sends the pictures if they are wanted. It is nil if no offering neighbour is reachable.
+	site     fusion.Site // the site it belongs to, or ownSite; offers that name another site are ignored
+	// The neighbour that sends the pictures if they are wanted; nil if no offering neighbour is reachable.
 	sender     *peer
 	lastSender *peer     // the last non-nil sender
 	lostAt     time.Time // when sender became nil
@@ -124,7 +124,7 @@ func (r *remoteSource) change(f func(), restart bool) {
 // Exchange.mu is held.
 func (r *remoteSource) requestLayers() {
 	r.request.PerLayer, r.request.Layers = false, layerRequests{}
-	if r.sender != nil && r.sender.neighbour.Site == 0 {
+	if r.sender != nil && r.sender.neighbour.Site == ownSite {
 		r.request.PerLayer, r.request.Layers = true, r.layers
 	}
 }
@@ -200,7 +200,7 @@ func (r *remoteSource) chooseSite() {
 	for _, info := range r.offers {
 		sites = append(sites, info.Site)
 	}
-	if len(sites) > 0 && (!slices.Contains(sites, r.site) || slices.Contains(sites, 0)) {
+	if len(sites) > 0 && (!slices.Contains(sites, r.site) || slices.Contains(sites, ownSite)) {
 		r.site = slices.Min(sites)
 	}
 }
@@ -217,9 +217,9 @@ func (r *remoteSource) rank(p *peer) int {
 	switch info := r.offers[p]; {
 	case !info.Online:
 		return rankOffline
-	case p.neighbour.Site != 0 && p.neighbour.Site == info.Site:
+	case p.neighbour.Site != ownSite && p.neighbour.Site == info.Site:
 		return rankOwningSite
-	case p.neighbour.Site != 0:
+	case p.neighbour.Site != ownSite:
 		return rankForwardingSite
 	}
 	return rankNode
@@ -259,7 +259,7 @@ func (x *Exchange) acceptOffer(p *peer, i item) (video.Info, bool) {
 		return video.Info{}, false
 	}
 	info := s.info(i.Key)
-	if p.neighbour.Site == 0 {
+	if p.neighbour.Site == ownSite {
 		return info, true
 	}
 	info.Site = cmp.Or(info.Site, p.neighbour.Site)
@@ -327,7 +327,7 @@ func (x *Exchange) updateSource(r *remoteSource) {
 	r.updateSwitch(info, upstream)
 }
 
-// updateSwitch updates the source in the switch. b.updateMu is held.
+// updateSwitch updates the source in the switch. r.updateMu is held.
 func (r *remoteSource) updateSwitch(info video.Info, upstream video.Shown) {
 	info.Codec = cmp.Or(video.Codec(r.codec.Load()), info.Codec)
 	sw := r.exchange.cfg.Switch
@@ -353,7 +353,7 @@ func sameInfo(a, b video.Info) bool {
 	return sameGroups && reflect.DeepEqual(a, b)
 }
 
-// removeLocked removes the source from the switch. b.updateMu is held.
+// removeLocked removes the source from the switch. r.updateMu is held.
 func (r *remoteSource) removeLocked() {
 	if r.source != nil {
 		r.source.Remove()

@@ -43,7 +43,7 @@ func (r *remoteSource) Presets() []video.Preset { return nil }
 // steer carries out a command from another node of our site. Another site can't steer cameras here.
 func (p *peer) steer(id fusion.ID, received steering) {
 	src := p.exchange.cfg.Switch.Source(id)
-	if p.neighbour.Site != 0 || src == nil || received.Do > uint8(video.Forget) {
+	if p.neighbour.Site != ownSite || src == nil || received.Do > uint8(video.Forget) {
 		return
 	}
 	cmd := video.Steer{Pan: speed(received.Pan), Tilt: speed(received.Tilt), Zoom: speed(received.Zoom),
