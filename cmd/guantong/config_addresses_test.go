@@ -108,8 +108,8 @@ func isRequired(t *testing.T, settings flatConfig, key string) bool {
 	return true
 }
 
-// startAndStop starts a server in this process, asks whether it is ready, and stops it. It returns what the server
-// printed before it named the console.
+// startAndStop starts a server in this process, checks that it is ready, and stops it. It returns what the
+// server printed before it named the console.
 func startAndStop(t *testing.T, file string) (output string) {
 	t.Helper()
 	url, output, stop := startServer(t, file)
@@ -118,8 +118,8 @@ func startAndStop(t *testing.T, file string) (output string) {
 	return output
 }
 
-// startServer starts a server in this process. It returns the address of the console, and what the server printed
-// before that.
+// startServer starts a server in this process. It returns the address of the console, and what the server
+// printed before that.
 func startServer(t *testing.T, file string) (url, output string, stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())

@@ -65,7 +65,7 @@ func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
 
 	var got wire.MessagePage
 	s.call("GET", "/messages", nil, &got)
-	// Newest first: the exercise's text to the duty room, then the late text, which was passed on and stays real.
+	// Newest first: the exercise's text to the duty room, then the late text, passed on and still real.
 	if m := got.Items; len(m) != 2 || !m[0].DutyRoom || m[0].PassedOn || m[0].Exercise != "防汛" ||
 		!m[1].PassedOn || m[1].Exercise != "" {
 		t.Errorf("%+v", m)
