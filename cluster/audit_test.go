@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// audited returns the audit entries of an action.
-func audited(t *testing.T, n *cluster.Node, action string) (out []state.Audit) {
+// auditEntries returns the audit entries of an action.
+func auditEntries(t *testing.T, n *cluster.Node, action string) (out []state.Audit) {
 	t.Helper()
 	err := n.View(func(v *state.View) error {
 		all, err := v.Audit(1, 10_000)

@@ -7,7 +7,8 @@ import (
 	"path/filepath"
 )
 
-// ballastFile occupies half a reserve of disk space. Other programs ignore the reserve, but can't take this.
+// ballastFile takes up half as much disk space as Config.Reserve. If other programs fill the disk, reserve
+// included, the node deletes this file to make room for urgent writes.
 const ballastFile = "ballast"
 
 func (n *Node) ballastPath() string { return filepath.Join(n.cfg.Dir, ballastFile) }
@@ -21,8 +22,8 @@ func (n *Node) ballastSize() int64 {
 	return info.Size()
 }
 
-// layBallast creates the ballast file if it is missing and twice the reserve is free.
-func (n *Node) layBallast() {
+// createBallast creates the ballast file if it is missing and twice the reserve is free.
+func (n *Node) createBallast() {
 	size := int64(n.guard.Reserve() / 2)
 	if !n.cfg.Serves || n.ballastSize() == size || n.guard.Check(int(n.guard.Reserve())) != nil {
 		return
@@ -33,7 +34,7 @@ func (n *Node) layBallast() {
 	}
 	n.guard.Forget()
 	if err != nil {
-		n.noBallast.Do(func() { n.log.Warn("the ballast file can't be created", "error", err) })
+		n.ballastWarning.Do(func() { n.log.Warn("the ballast file can't be created", "error", err) })
 	}
 }
 

@@ -31,7 +31,7 @@ func BenchmarkPropose(b *testing.B) {
 				b.Fatal(err)
 			}
 			defer func() { _ = n.Close() }()
-			furnish(b, n)
+			addFixtures(b, n)
 			text := strings.Repeat("a water level", 20)[:256]
 			b.ReportAllocs()
 			b.ResetTimer()

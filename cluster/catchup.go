@@ -13,14 +13,14 @@ import (
 // catchUp brings the state and the log in line with the latest snapshot before Raft starts, because Raft
 // replays the log only from there. It returns the snapshot that has to be loaded into the state, or nil if
 // the state is newer.
-func (n *Node) catchUp(snaps snapshots) (lacks *raft.SnapshotMeta, err error) {
+func (n *Node) catchUp(snaps snapshots) (toLoad *raft.SnapshotMeta, err error) {
 	list, err := snaps.List()
 	if err != nil {
 		return nil, fmt.Errorf("catch up: %w", err)
 	}
 	var damage error
 	for _, meta := range list {
-		lacks, err := n.lacks(snaps, meta)
+		needed, err := n.needsLoad(snaps, meta)
 		if errors.Is(err, errSnapshot) {
 			n.log.Error("a snapshot is damaged: the one before it counts", "snapshot", meta.ID, "error", err)
 			damage = errors.Join(damage, err)
@@ -29,37 +29,37 @@ func (n *Node) catchUp(snaps snapshots) (lacks *raft.SnapshotMeta, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if lacks {
-			return meta, n.joinLog(meta)
+		if needed {
+			return meta, n.alignLog(meta)
 		}
-		return nil, n.joinChecked(meta)
+		return nil, n.checkAndAlignLog(meta)
 	}
-	if err := n.joinChecked(new(raft.SnapshotMeta)); err != nil {
+	if err := n.checkAndAlignLog(new(raft.SnapshotMeta)); err != nil {
 		return nil, errors.Join(err, damage)
 	}
 	return nil, nil
 }
 
-// joinChecked brings the log in line with a snapshot that the state already includes. It fails if the log has
-// lost entries.
-func (n *Node) joinChecked(snap *raft.SnapshotMeta) error {
+// checkAndAlignLog is alignLog for a snapshot that the state already includes. It fails if the log has lost
+// entries.
+func (n *Node) checkAndAlignLog(snap *raft.SnapshotMeta) error {
 	if err := n.checkLog(snap.Index); err != nil {
 		return err
 	}
-	return n.joinLog(snap)
+	return n.alignLog(snap)
 }
 
-// lacks tells whether a snapshot has to be loaded because the state is older. A mark holds no state: the
-// state was synced when the mark was made, so it is older only if somebody restored old files. Then the log
-// is replayed.
-func (n *Node) lacks(snaps snapshots, meta *raft.SnapshotMeta) (bool, error) {
+// needsLoad reports whether a snapshot has to be loaded because the state is older. A mark (see markOnly) has
+// no content to load. The state was synced when the mark was made, so it is older only if somebody restored
+// old files. Then needsLoad replays the log.
+func (n *Node) needsLoad(snaps snapshots, meta *raft.SnapshotMeta) (bool, error) {
 	from := n.fsm.Applied() + 1
 	if from > meta.Index {
 		return false, nil
 	}
-	mark, applied, err := snaps.head(meta.ID)
+	mark, applied, err := snaps.header(meta.ID)
 	if err != nil || !mark && applied < from {
-		return false, err // the state doesn't count entries without commands
+		return false, err // the snapshot's index may be ahead only by entries without commands
 	}
 	if !mark {
 		return true, snaps.verify(meta.ID)
@@ -74,10 +74,10 @@ func (n *Node) lacks(snaps snapshots, meta *raft.SnapshotMeta) (bool, error) {
 	return false, n.replay(from, meta.Index)
 }
 
-// joinLog makes sure that the log continues where a snapshot ends. If the power failed while a snapshot was
+// alignLog makes sure that the log continues where a snapshot ends. If the power failed while a snapshot was
 // being installed, the old log is still there. It is removed if it ends earlier or disagrees at that entry:
 // it holds nothing that counts any more (Raft paper, figure 13).
-func (n *Node) joinLog(snap *raft.SnapshotMeta) error {
+func (n *Node) alignLog(snap *raft.SnapshotMeta) error {
 	first, err1 := n.raftlog.FirstIndex()
 	last, err2 := n.raftlog.LastIndex()
 	if err := errors.Join(err1, err2); err != nil || last == 0 {
@@ -87,8 +87,10 @@ func (n *Node) joinLog(snap *raft.SnapshotMeta) error {
 		return fmt.Errorf("%w: the log begins at %d, and the last good snapshot ends at %d", store.ErrDamaged, first, snap.Index)
 	}
 	var entry raft.Log
+	// Keep a log that reaches the snapshot and doesn't contradict it. An unreadable entry at the snapshot's
+	// index does no harm, because Raft doesn't read it.
 	if last >= snap.Index && (first > snap.Index || n.raftlog.GetLog(snap.Index, &entry) != nil || entry.Term == snap.Term) {
-		return nil // the snapshot covers an unreadable entry, and Raft doesn't read it
+		return nil
 	}
 	n.log.Warn("the log is from before the snapshot that was being installed: it is removed", "first", first, "last", last, "snapshot", snap.ID)
 	return n.raftlog.DeleteRange(first, last)

@@ -22,8 +22,8 @@ type hybridClock struct {
 func (n *Node) openClock() error {
 	n.clock.now = n.cfg.Now
 	return n.View(func(v *state.View) error {
-		high, err := v.LastHLC()
-		n.clock.hlc = clock.New(clock.Stamp(high))
+		highWater, err := v.LastHLC()
+		n.clock.hlc = clock.New(clock.Stamp(highWater))
 		if err != nil {
 			return err
 		}
@@ -47,7 +47,7 @@ func (h *hybridClock) observe(stamp uint64) {
 	}
 }
 
-func (h *hybridClock) counted() uint64 {
+func (h *hybridClock) aheadCount() uint64 {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.ahead

@@ -22,64 +22,65 @@ func (c commitment) request(t raft.Transport) *raft.AppendEntriesRequest {
 	}
 }
 
-// follow enables learn. The function last returns the index of the last entry in Raft's log.
-func (l *line) follow(last func() uint64) { l.last.Store(&last) }
+// setLastIndexFunc sets the function that returns the index of the last entry in Raft's log.
+func (l *gatedTransport) setLastIndexFunc(last func() uint64) { l.lastIndex.Store(&last) }
 
-// learn passes a commitment to Raft once Raft has the entry. If too many are waiting it is dropped: Raft
+// learnCommit passes a commitment to Raft once Raft has the entry. If too many are waiting it is dropped: Raft
 // learns the commit index from the leader anyway.
-func (l *line) learn(c commitment) {
+func (l *gatedTransport) learnCommit(c commitment) {
 	select {
-	case l.heard <- c:
+	case l.commits <- c:
 	default:
 	}
 }
 
 // Consumer implements raft.Transport.
-func (l *line) Consumer() <-chan raft.RPC { return l.out }
+func (l *gatedTransport) Consumer() <-chan raft.RPC { return l.out }
 
-// relay passes Raft the requests of other nodes, and the commitments from learn in between.
-func (l *line) relay() {
-	var next commitment  // the latest one that Raft wasn't told yet
-	reached := uint64(0) // the last entry that Raft has, or is being given now
+// forwardRPCs passes Raft the requests of other nodes, and the commitments from learnCommit in between.
+func (l *gatedTransport) forwardRPCs() {
+	var pending commitment // the latest one that Raft wasn't told yet
+	lastIndex := uint64(0) // the last entry that Raft has, or is being given now
 	in := l.Transport.Consumer()
 	for {
 		select {
 		case rpc := <-in:
-			if s, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok && l.refuse(rpc, s.Size) {
+			if s, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok && l.rejectIfNoSpace(rpc, s.Size) {
 				continue
 			}
-			brings := uint64(0) // read before the request is handed on, because Raft owns it afterwards
+			lastInRequest := uint64(0) // read before the request is handed on, because Raft owns it afterwards
 			if a, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && len(a.Entries) > 0 {
-				brings = a.Entries[len(a.Entries)-1].Index
+				lastInRequest = a.Entries[len(a.Entries)-1].Index
 			}
-			if !l.hand(rpc) {
+			if !l.deliver(rpc) {
 				return
 			}
-			if brings > 0 {
-				reached = brings
+			if lastInRequest > 0 {
+				lastIndex = lastInRequest
 			}
-		case c := <-l.heard:
-			if c.term > next.term || c.term == next.term && c.index > next.index {
-				next = c
+		case c := <-l.commits:
+			if c.term > pending.term || c.term == pending.term && c.index > pending.index {
+				pending = c
 			}
-			if last := l.last.Load(); last != nil {
-				reached = max(reached, (*last)())
+			if last := l.lastIndex.Load(); last != nil {
+				lastIndex = max(lastIndex, (*last)())
 			}
 		case <-l.done:
 			return
 		}
-		if next.index == 0 || reached < next.index || len(l.heard) > 0 {
+		// Wait if no commitment is pending, if Raft lacks its entry, or if another one is queued.
+		if pending.index == 0 || lastIndex < pending.index || len(l.commits) > 0 {
 			continue
 		}
-		if !l.hand(raft.RPC{Command: next.request(l.Transport), RespChan: make(chan raft.RPCResponse, 1)}) {
+		if !l.deliver(raft.RPC{Command: pending.request(l.Transport), RespChan: make(chan raft.RPCResponse, 1)}) {
 			return
 		}
-		next = commitment{}
+		pending = commitment{}
 	}
 }
 
-// hand passes a request to Raft. It returns false if the transport is closed.
-func (l *line) hand(rpc raft.RPC) bool {
+// deliver passes a request to Raft. It returns false if the transport is closed.
+func (l *gatedTransport) deliver(rpc raft.RPC) bool {
 	select {
 	case l.out <- rpc:
 		return true

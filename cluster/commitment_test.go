@@ -12,20 +12,20 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// The clock of the synctest bubble advances only while everybody waits, so waiting for the leader's next
-// round would show.
+// A follower must see its own command without waiting for the leader's next AppendEntries. The synctest clock
+// advances only while all goroutines wait, so such a wait would show as elapsed time.
 func TestProposerSeesItsCommandAtOnce(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		_, nodes := inMemory(t, dir)
+		_, nodes := openThreeNodes(t, dir)
 		defer runAll(t, nodes)()
 		eventually(t, "three voters of the latest version", func() bool {
 			return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 && nodes[2].Status().Version == state.ClusterVersion
 		})
-		furnish(t, nodes[0])
-		lead := leading(nodes, nil)
+		addFixtures(t, nodes[0])
+		leader := findLeader(nodes, nil)
 		for _, n := range nodes {
-			if n == lead {
+			if n == leader {
 				continue
 			}
 			took := time.Duration(0)
@@ -40,10 +40,10 @@ func TestProposerSeesItsCommandAtOnce(t *testing.T) {
 				}
 				took += time.Since(begun)
 			}
-			if got := count(t, n, false, "by "+n.Status().NodeID); got != 20 {
+			if got := countText(t, n, localRead, "by "+n.Status().NodeID); got != 20 {
 				t.Errorf("%s has %d of its own 20 messages", n.Status().NodeID, got)
 			}
-			if took > 20*time.Millisecond { // without the leader's hint each would take half a round
+			if took > 20*time.Millisecond { // without the leader's hint each would take half of Raft's CommitTimeout
 				t.Errorf("%s waited %v for 20 messages", n.Status().NodeID, took)
 			}
 		}
@@ -54,28 +54,28 @@ func TestProposerSeesItsCommandAtOnce(t *testing.T) {
 func TestCommitmentForAnotherLogIsIgnored(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		w, nodes := inMemory(t, dir)
+		w, nodes := openThreeNodes(t, dir)
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[0])
-		lead := leading(nodes, nil)
-		var other *cluster.Node
+		addFixtures(t, nodes[0])
+		leader := findLeader(nodes, nil)
+		var follower *cluster.Node
 		for _, n := range nodes {
-			if n != lead {
-				other = n
+			if n != leader {
+				follower = n
 			}
 		}
-		w.isolate(other.Status().NodeID, true)
-		propose(t, lead, command.MessagePost, message("not here yet"))
+		w.isolate(follower.Status().NodeID, true)
+		propose(t, leader, command.MessagePost, message("not here yet"))
 		synctest.Wait() // let requests finish that were under way at the cut
-		before, term := other.Applied(), lead.Progress().Term
-		other.Told(lead, lead.Progress().Last, term)
-		other.Told(lead, before-1, term-1)
+		before, term := follower.Applied(), leader.Progress().Term
+		follower.Told(leader, leader.Progress().Last, term)
+		follower.Told(leader, before-1, term-1)
 		synctest.Wait()
-		if after := other.Applied(); after != before {
-			t.Errorf("it applied %d, then %d", before, after)
+		if after := follower.Applied(); after != before {
+			t.Errorf("the follower's applied index moved from %d to %d", before, after)
 		}
-		w.isolate(other.Status().NodeID, false)
-		eventually(t, "it to catch up", func() bool { return count(t, other, false, "not here yet") == 1 })
+		w.isolate(follower.Status().NodeID, false)
+		eventually(t, "it to catch up", func() bool { return countText(t, follower, localRead, "not here yet") == 1 })
 	})
 }

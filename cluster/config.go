@@ -55,7 +55,7 @@ type Config struct {
 	Retention Retention
 	Watchdog  Watchdog
 
-	underLog func(raft.LogStore) raft.LogStore // tests: a disk that fails on demand
+	wrapLog  func(raft.LogStore) raft.LogStore // tests: a disk that fails on demand
 	loadStep func(string)                      // tests: is told each step of loading a snapshot
 	machine  *state.Machine                    // tests: a state machine of another version
 	uptime   func() time.Duration              // tests: uptime of a node whose wall clock jumps
@@ -109,16 +109,16 @@ func (c *Config) defaults() error {
 }
 
 // aloneTimeout is the election timeout of a node without others. It can be long, because such a node starts
-// its election at once (Node.stand).
+// its election at once (Node.startElection).
 const aloneTimeout = time.Second
 
 func (c *Config) raft(alone bool) *raft.Config {
 	r := raft.DefaultConfig()
 	r.LocalID = raft.ServerID(c.NodeID)
 	r.HeartbeatTimeout, r.ElectionTimeout, r.LeaderLeaseTimeout = c.Election, c.Election, c.Election*2/3
-	snapshots := 30 * time.Second
+	snapshotInterval := 30 * time.Second
 	if alone {
-		snapshots = 5 * time.Second // it writes only a mark, and the next start has less of the log to read
+		snapshotInterval = 5 * time.Second // its snapshots are cheap (see markOnly), and shorten the next start
 		r.HeartbeatTimeout, r.ElectionTimeout, r.LeaderLeaseTimeout = aloneTimeout, aloneTimeout, aloneTimeout
 	}
 	// Followers learn of a commit within this time; a shorter one costs CPU on an idle node.
@@ -128,7 +128,7 @@ func (c *Config) raft(alone bool) *raft.Config {
 	r.ShutdownOnRemove = false
 	r.NoSnapshotRestoreOnStart = true
 	r.NoLegacyTelemetry = true
-	r.SnapshotInterval = snapshots
+	r.SnapshotInterval = snapshotInterval
 	r.SnapshotThreshold = 8192
 	r.TrailingLogs = 10240
 	r.Logger = newHCLog(c.Logger)

@@ -52,8 +52,8 @@ func child(t *testing.T, role, dir string) *exec.Cmd {
 	return cmd
 }
 
-// furnishAgain creates what the messages need. It can run again on the same data.
-func furnishAgain(n *cluster.Node) error {
+// ensureFixtures creates what the messages need. It can run again on the same data.
+func ensureFixtures(n *cluster.Node) error {
 	for i, p := range []struct {
 		t command.Type
 		v any
@@ -85,7 +85,7 @@ func childWrites(dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := furnishAgain(n); err != nil {
+	if err := ensureFixtures(n); err != nil {
 		return err
 	}
 	errs := make(chan error, 16)
@@ -153,7 +153,7 @@ func killAfter(t *testing.T, p *os.Process, out io.Reader, count int, acked map[
 	defer watchdog.Stop()
 	lines := bufio.NewScanner(out)
 	for seen := 0; lines.Scan(); seen++ {
-		if len(lines.Text()) != 32 {
+		if len(lines.Text()) != 2*len(fusion.ID{}) {
 			continue // the kill cut the line off, so nobody saw the acknowledgement
 		}
 		id, err := fusion.ParseID(lines.Text())
@@ -237,20 +237,20 @@ func childFillsDisk(dir string) error {
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=384m"); err != nil {
 		return fmt.Errorf("mount tmpfs: %w", err)
 	}
-	cfg := cluster.Config{Dir: dir + "/node", Reserve: 192 << 20, WriteDeadline: slowDisk}
+	cfg := cluster.Config{Dir: dir + "/node", Reserve: 192 << 20, WriteDeadline: longWriteDeadline}
 	n, err := cluster.Open(context.Background(), cfg)
 	if err != nil {
 		return err
 	}
-	if err := furnishAgain(n); err != nil {
+	if err := ensureFixtures(n); err != nil {
 		return err
 	}
 	acked, err := writeUntilFull(n)
 	if err != nil {
 		return err
 	}
-	ballast := dir + "/ballast"
-	if err := os.WriteFile(ballast, make([]byte, 60<<20), 0o600); err != nil {
+	filler := dir + "/ballast"
+	if err := os.WriteFile(filler, make([]byte, 60<<20), 0o600); err != nil {
 		return err
 	}
 	if err := n.Close(); err != nil {
@@ -259,10 +259,10 @@ func childFillsDisk(dir string) error {
 	if n, err = cluster.Open(context.Background(), cfg); err != nil {
 		return fmt.Errorf("start on a full disk: %w", err)
 	}
-	if err := present(n, acked); err != nil {
+	if err := checkPresent(n, acked); err != nil {
 		return err
 	}
-	if err := os.Remove(ballast); err != nil {
+	if err := os.Remove(filler); err != nil {
 		return err
 	}
 	return n.Close()
@@ -287,7 +287,7 @@ func writeUntilFull(n *cluster.Node) ([]fusion.ID, error) {
 	}
 }
 
-func present(n *cluster.Node, acked []fusion.ID) error {
+func checkPresent(n *cluster.Node, acked []fusion.ID) error {
 	return n.View(func(v *state.View) error {
 		for _, id := range acked {
 			if _, err := v.Message(id); err != nil {

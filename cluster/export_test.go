@@ -15,7 +15,7 @@ import (
 
 // UnderLog wraps the LogStore between the log and the disk.
 func (c Config) UnderLog(f func(raft.LogStore) raft.LogStore) Config {
-	c.underLog = f
+	c.wrapLog = f
 	return c
 }
 
@@ -26,7 +26,7 @@ func (c Config) Uptime(f func() time.Duration) Config {
 }
 
 // Retain runs retention at once.
-func (n *Node) Retain() error { return n.retain(context.Background()) }
+func (n *Node) Retain() error { return n.applyRetention(context.Background()) }
 
 // TakeSnapshot makes Raft take a snapshot and trim its log at once.
 func (n *Node) TakeSnapshot() error {
@@ -39,7 +39,7 @@ func (n *Node) TakeSnapshot() error {
 }
 
 // ExpectOthers makes snapshots hold the whole state from now on, as if a node were joining.
-func (n *Node) ExpectOthers() *Node { n.steward.expecting.Store(true); return n }
+func (n *Node) ExpectOthers() *Node { n.membership.joinPending.Store(true); return n }
 
 // Applied returns the last index in the state.
 func (n *Node) Applied() uint64 { return n.fsm.Applied() }
@@ -74,16 +74,16 @@ func (n *Node) Log() (out []*raft.Log, err error) {
 }
 
 // Replay applies entries to an empty state in batches of the given size, and returns the state's hash.
-func Replay(dir string, entries []*raft.Log, together int) (sum []byte, err error) {
-	n, closeAll, err := openStill(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})
+func Replay(dir string, entries []*raft.Log, batchSize int) (sum []byte, err error) {
+	n, closeAll, err := openOffline(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})
 	if err != nil {
 		return nil, err
 	}
 	for len(entries) > 0 && err == nil {
-		batch := entries[:min(together, len(entries))]
+		batch := entries[:min(batchSize, len(entries))]
 		entries = entries[len(batch):]
 		for _, answer := range n.fsm.ApplyBatch(batch) {
-			if failed, is := answer.(error); is {
+			if failed, ok := answer.(error); ok {
 				err = failed
 			}
 		}
@@ -100,9 +100,9 @@ func Replay(dir string, entries []*raft.Log, together int) (sum []byte, err erro
 // LastLogged returns the index of the last entry in the node's log.
 func (n *Node) LastLogged() (uint64, error) { return n.raftlog.LastIndex() }
 
-// Told passes a commitment to a node.
-func (n *Node) Told(by *Node, index, term uint64) {
-	n.line.learn(commitment{leader: raft.ServerID(by.cfg.NodeID), address: by.cfg.Transport.LocalAddr(), index: index, term: term})
+// Told tells n that leader has committed the entry with this index and term.
+func (n *Node) Told(leader *Node, index, term uint64) {
+	n.transport.learnCommit(commitment{leader: raft.ServerID(leader.cfg.NodeID), address: leader.cfg.Transport.LocalAddr(), index: index, term: term})
 }
 
 // OnLoad calls f at each step of loading a snapshot.
@@ -111,17 +111,17 @@ func (c Config) OnLoad(f func(step string)) Config {
 	return c
 }
 
-// JoinLog writes entries with the given terms to an empty log, starting at an index, and joins the log with a
-// snapshot.
+// JoinLog writes entries with the given terms to an empty log, starting at index from. It calls alignLog with
+// snap, and returns the range of the log that is left.
 func JoinLog(dir string, from uint64, terms []uint64, snap Point) (first, last uint64, err error) {
-	n, closeAll, err := openStill(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})
+	n, closeAll, err := openOffline(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})
 	if err != nil {
 		return 0, 0, err
 	}
 	for i, term := range terms {
 		err = errors.Join(err, n.raftlog.StoreLog(&raft.Log{Index: from + uint64(i), Term: term}))
 	}
-	err = errors.Join(err, n.joinLog(&raft.SnapshotMeta{Index: snap.Index, Term: snap.Term}))
+	err = errors.Join(err, n.alignLog(&raft.SnapshotMeta{Index: snap.Index, Term: snap.Term}))
 	first, err1 := n.raftlog.FirstIndex()
 	last, err2 := n.raftlog.LastIndex()
 	return first, last, errors.Join(err, err1, err2, closeAll())

@@ -23,16 +23,16 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// failing is a LogStore whose disk fails on demand.
-type failing struct {
+// faultyLog is a LogStore whose disk fails on demand.
+type faultyLog struct {
 	raft.LogStore
 	disk disk.Switch
 }
 
-func (f *failing) StoreLogs(l []*raft.Log) error {
+func (f *faultyLog) StoreLogs(l []*raft.Log) error {
 	return f.disk.Do(func() error { return f.LogStore.StoreLogs(l) })
 }
-func (f *failing) IsMonotonic() bool { return true }
+func (f *faultyLog) IsMonotonic() bool { return true }
 
 // In virtual time only the hanging write misses the deadline, however slow the real disk is.
 func TestHangingDiskStopsTheNodeUntilItRestarts(t *testing.T) {
@@ -40,15 +40,15 @@ func TestHangingDiskStopsTheNodeUntilItRestarts(t *testing.T) {
 }
 
 func hangingDiskStopsTheNode(t *testing.T) {
-	f := &failing{}
+	f := &faultyLog{}
 	cfg := cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: 300 * time.Millisecond}
 	n, err := cluster.Open(t.Context(), cfg.UnderLog(func(l raft.LogStore) raft.LogStore { f.LogStore = l; return f }))
 	if err != nil {
 		t.Fatal(err)
 	}
-	furnish(t, n)
-	ran := make(chan error, 1)
-	go func() { ran <- n.Run(context.Background()) }()
+	addFixtures(t, n)
+	runErr := make(chan error, 1)
+	go func() { runErr <- n.Run(context.Background()) }()
 	f.disk.Hang()
 	cmd, err := n.Command(command.MessagePost, fusion.ID{}, "zhang", message("hangs"))
 	if err != nil {
@@ -56,18 +56,18 @@ func hangingDiskStopsTheNode(t *testing.T) {
 	}
 	begun := time.Now()
 	if _, err := n.Propose(t.Context(), cmd); err == nil {
-		t.Error("accepted by a disk that hangs")
+		t.Error("Propose succeeded while the disk hangs")
 	} else {
 		t.Logf("refused after %v: %v", time.Since(begun), err)
 	}
-	if err := <-ran; !errors.Is(err, raftlog.ErrDeadline) {
-		t.Errorf("Run gave %v", err)
+	if err := <-runErr; !errors.Is(err, raftlog.ErrDeadline) {
+		t.Errorf("Run returned %v, want ErrDeadline", err)
 	}
 	if _, err := n.Propose(t.Context(), cmd); fusion.ReasonOf(err) != "log_failed" {
-		t.Errorf("after it failed: %v", err)
+		t.Errorf("Propose after the failure: got %v, want log_failed", err)
 	}
 	if err := n.View(func(v *state.View) error { _, err := v.Unit(10001); return err }); err != nil {
-		t.Errorf("reads go on: %v", err)
+		t.Errorf("View must still work after the log has failed: %v", err)
 	}
 	f.disk.Heal()
 	if err := n.Close(); err != nil {
@@ -82,7 +82,7 @@ func hangingDiskStopsTheNode(t *testing.T) {
 func TestStateSurvivesATrimmedLog(t *testing.T) {
 	dir := t.TempDir()
 	n := open(t, dir)
-	furnish(t, n)
+	addFixtures(t, n)
 	for i := range 50 {
 		propose(t, n, command.MessagePost, message(fmt.Sprint(i)))
 	}
@@ -116,7 +116,7 @@ func messages(t *testing.T, n *cluster.Node) []state.Message {
 func TestALostStateIsRebuiltFromTheLogOrRefused(t *testing.T) {
 	dir := t.TempDir()
 	n := open(t, dir)
-	furnish(t, n)
+	addFixtures(t, n)
 	propose(t, n, command.MessagePost, message("one"))
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
@@ -128,6 +128,7 @@ func TestALostStateIsRebuiltFromTheLogOrRefused(t *testing.T) {
 	if got := len(messages(t, n)); got != 1 {
 		t.Fatalf("%d messages after the state was rebuilt from the log", got)
 	}
+	// Once a snapshot has trimmed the log, a lost state can't be rebuilt.
 	if err := n.TakeSnapshot(); err != nil {
 		t.Fatal(err)
 	}
@@ -138,14 +139,14 @@ func TestALostStateIsRebuiltFromTheLogOrRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := cluster.Open(t.Context(), configAt(dir)); !errors.Is(err, store.ErrDamaged) {
-		t.Fatalf("the state is gone and the log is cut: %v", err)
+		t.Fatalf("Open without a state and with a trimmed log: got %v, want ErrDamaged", err)
 	}
 }
 
 func TestALogThatLostEntriesIsRefused(t *testing.T) {
 	dir := t.TempDir()
 	n := open(t, dir)
-	furnish(t, n)
+	addFixtures(t, n)
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -168,11 +169,11 @@ func TestADirectoryServesOneNodeAtATime(t *testing.T) {
 func TestNodeWithAKeyStoresNoPlaintext(t *testing.T) {
 	dir := t.TempDir()
 	key := []byte("0123456789abcdef0123456789abcdef")
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: slowDisk, Key: key})
+	n, err := cluster.Open(t.Context(), cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: longWriteDeadline, Key: key})
 	if err != nil {
 		t.Fatal(err)
 	}
-	furnish(t, n)
+	addFixtures(t, n)
 	propose(t, n, command.MessagePost, message("机密：撤离路线 evacuation route"))
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
@@ -183,7 +184,7 @@ func TestNodeWithAKeyStoresNoPlaintext(t *testing.T) {
 		}
 		data, err := os.ReadFile(path)
 		if err == nil && (bytes.Contains(data, []byte("evacuation")) || bytes.Contains(data, []byte("抢险一队"))) {
-			t.Errorf("%s can be read", path)
+			t.Errorf("%s contains plaintext", path)
 		}
 		return err
 	})
@@ -197,7 +198,7 @@ func TestNodeWithAKeyStoresNoPlaintext(t *testing.T) {
 
 func TestRetentionIsProposedWhenDue(t *testing.T) {
 	n := open(t, t.TempDir())
-	furnish(t, n)
+	addFixtures(t, n)
 	m := message("short-lived")
 	m.Lifetime = 1
 	propose(t, n, command.MessagePost, m)
@@ -221,22 +222,23 @@ func TestRetentionIsProposedWhenDue(t *testing.T) {
 
 // The state still has what the damaged log has lost, so Refound can recover the node.
 func TestDamagedLogIsRefusedUntilRefound(t *testing.T) {
-	for _, rot := range []struct {
-		where string
-		at    func(log []byte, entry int) int
+	for _, damage := range []struct {
+		where  string
+		offset func(log []byte, entry int) int
 	}{
 		{"in an entry", func(_ []byte, entry int) int { return entry }},
 		{"between two entries", func(log []byte, entry int) int {
-			head := entry / 8 * 8 // the entry's frame begins with its type, 1, and its length
+			// Search backwards for the frame's header. It is aligned to 8 octets: the type, 1, then the length.
+			head := entry / 8 * 8
 			for ; !bytes.Equal(log[head:head+4], []byte{1, 0, 0, 0}) || log[head+4] == 0; head -= 8 {
 			}
 			return head
 		}},
 	} {
-		t.Run(rot.where, func(t *testing.T) {
+		t.Run(damage.where, func(t *testing.T) {
 			dir := t.TempDir()
 			n := open(t, dir)
-			furnish(t, n)
+			addFixtures(t, n)
 			for range 20 {
 				propose(t, n, command.MessagePost, message("rots away"))
 			}
@@ -251,7 +253,7 @@ func TestDamagedLogIsRefusedUntilRefound(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			data[rot.at(data, bytes.Index(data, []byte("rots away")))] ^= 1
+			data[damage.offset(data, bytes.Index(data, []byte("rots away")))] ^= 1
 			if err := os.WriteFile(files[0], data, 0o600); err != nil {
 				t.Fatal(err)
 			}

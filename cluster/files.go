@@ -22,10 +22,10 @@ type Files interface {
 	Has(name string) bool
 }
 
-// spread copies the files that a command names to a majority of the voters, so that the command's
+// spreadFiles copies the files that a command names to a majority of the voters, so that the command's
 // acknowledgement covers them.
-func (n *Node) spread(ctx context.Context, cmd command.Command) error {
-	names, err := n.named(cmd)
+func (n *Node) spreadFiles(ctx context.Context, cmd command.Command) error {
+	names, err := n.filesOf(cmd)
 	if err != nil || len(names) == 0 {
 		return err
 	}
@@ -39,7 +39,7 @@ func (n *Node) spread(ctx context.Context, cmd command.Command) error {
 	return nil
 }
 
-func (n *Node) named(cmd command.Command) ([]string, error) {
+func (n *Node) filesOf(cmd command.Command) ([]string, error) {
 	if n.cfg.Files == nil {
 		return nil, nil
 	}
@@ -54,7 +54,7 @@ func (n *Node) named(cmd command.Command) ([]string, error) {
 func (n *Node) votingPeers() (list []filesync.Peer, err error) {
 	f := n.raft.GetConfiguration()
 	if err := f.Error(); err != nil {
-		return nil, n.fault(err)
+		return nil, n.typedError(err)
 	}
 	for _, s := range f.Configuration().Servers {
 		if s.Suffrage == raft.Voter {
@@ -80,10 +80,10 @@ func (n *Node) OtherNodes() (list []filesync.Peer) {
 	return list
 }
 
-// local refuses to hold a command if one of its files is not on this node's disk: without the file it would
-// be incomplete.
-func (n *Node) local(cmd command.Command) error {
-	names, err := n.named(cmd)
+// checkFilesLocal fails if one of a command's files is not on this node's disk. The outbox must not hold such
+// a command, which would be incomplete.
+func (n *Node) checkFilesLocal(cmd command.Command) error {
+	names, err := n.filesOf(cmd)
 	for _, name := range names {
 		if !n.cfg.Files.Has(name) {
 			return fusion.E(fusion.CutOff, "files_not_here", "%s is on other nodes, and none of them can be reached", name)
@@ -95,8 +95,8 @@ func (n *Node) local(cmd command.Command) error {
 // HeldFiles returns the files named by commands in this node's outbox. The state doesn't name them yet, so
 // they must be kept for the outbox.
 func (n *Node) HeldFiles() (map[string]bool, error) {
-	if n.full != nil {
-		return nil, n.full // the outbox isn't open
+	if n.diskFullErr != nil {
+		return nil, n.diskFullErr // the outbox isn't open
 	}
 	if n.outbox == nil || n.Held() == 0 {
 		return map[string]bool{}, nil

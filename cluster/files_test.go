@@ -19,26 +19,26 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// disks records which files each node of a site has. The wire says which nodes can be reached.
+// disks records which files each node of a site has. The network says which nodes can be reached.
 type disks struct {
-	w  *wire
-	mu sync.Mutex
-	on map[string]map[string]bool // by node, then by file name
+	network *testNetwork
+	mu      sync.Mutex
+	files   map[string]map[string]bool // by node, then by file name
 }
 
 func (d *disks) put(node, name string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.on[node] == nil {
-		d.on[node] = make(map[string]bool)
+	if d.files[node] == nil {
+		d.files[node] = make(map[string]bool)
 	}
-	d.on[node][name] = true
+	d.files[node][name] = true
 }
 
 func (d *disks) has(node, name string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.on[node][name]
+	return d.files[node][name]
 }
 
 // nodeDisk is one node's view of disks. It implements cluster.Files.
@@ -51,27 +51,27 @@ func (d nodeDisk) Has(name string) bool { return d.has(d.self, name) }
 
 func (d nodeDisk) Spread(_ context.Context, names []string, voters []filesync.Peer) error {
 	for _, name := range names {
-		holders, answer := 0, 0
+		holders, reachable := 0, 0
 		var lacking []string
 		for _, v := range voters {
-			d.w.mu.Lock()
-			cut := v.Node != d.self && (d.w.cut[v.Node] || d.w.cut[d.self])
-			d.w.mu.Unlock()
+			d.network.mu.Lock()
+			cut := v.Node != d.self && (d.network.cut[v.Node] || d.network.cut[d.self])
+			d.network.mu.Unlock()
 			switch {
 			case cut:
 			case d.has(v.Node, name):
-				answer++
+				reachable++
 				holders++
 			default:
-				answer++
+				reachable++
 				lacking = append(lacking, v.Node)
 			}
 		}
 		need := len(voters)/2 + 1
-		if holders == 0 && answer == len(voters) {
+		if holders == 0 && reachable == len(voters) {
 			return fusion.E(fusion.NotFound, "file_nowhere", "%s", name)
 		}
-		if answer < need || holders == 0 {
+		if reachable < need || holders == 0 {
 			return fusion.E(fusion.CutOff, "files_not_spread", "%s", name)
 		}
 		for ; holders < need; holders++ {
@@ -101,14 +101,14 @@ func withFile(text string, a state.Attachment) state.Message {
 	return m
 }
 
-func hold(t *testing.T, n *cluster.Node, k command.Type, payload any) (held bool, err error) {
+func proposeOrHold(t *testing.T, n *cluster.Node, typ command.Type, payload any) (held bool, err error) {
 	t.Helper()
-	return holdAs(t, n, fusion.ID{}, k, payload)
+	return proposeOrHoldWithID(t, n, fusion.ID{}, typ, payload)
 }
 
-func holdAs(t *testing.T, n *cluster.Node, id fusion.ID, k command.Type, payload any) (held bool, err error) {
+func proposeOrHoldWithID(t *testing.T, n *cluster.Node, id fusion.ID, typ command.Type, payload any) (held bool, err error) {
 	t.Helper()
-	cmd, err := n.Command(k, id, "zhang", payload)
+	cmd, err := n.Command(typ, id, "zhang", payload)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,8 +121,8 @@ func holdAs(t *testing.T, n *cluster.Node, id fusion.ID, k command.Type, payload
 
 // siteWithFiles opens three voters that store the files named by commands.
 func siteWithFiles(t *testing.T, dir string) (*disks, []*cluster.Node) {
-	w := newWire()
-	d := &disks{w: w, on: make(map[string]map[string]bool)}
+	w := newTestNetwork()
+	d := &disks{network: w, files: make(map[string]map[string]bool)}
 	w.files = func(id string) cluster.Files { return nodeDisk{d, id} }
 	first := w.open(t, dir, 1)
 	return d, []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
@@ -134,12 +134,12 @@ func TestFilesReachAMajorityBeforeTheirCommand(t *testing.T) {
 		d, nodes := siteWithFiles(t, dir)
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[1])
+		addFixtures(t, nodes[1])
 		a := attachment("a")
 		d.put("node-2", a.Hash)
 		propose(t, nodes[1], command.FileStored, a)
 		if n := d.holders(a.Hash); n != 2 {
-			t.Fatalf("%d nodes have it", n)
+			t.Fatalf("%d nodes have the file, want 2", n)
 		}
 		propose(t, nodes[2], command.MessagePost, withFile("by a node that had nothing", a))
 		cmd, err := nodes[0].Command(command.FileStored, fusion.ID{}, "zhang", attachment("b"))
@@ -147,7 +147,7 @@ func TestFilesReachAMajorityBeforeTheirCommand(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := nodes[0].Propose(t.Context(), cmd); fusion.ReasonOf(err) != "file_nowhere" {
-			t.Errorf("a file that is nowhere: %v", err)
+			t.Errorf("a file that no node has: got %v, want file_nowhere", err)
 		}
 	})
 }
@@ -158,56 +158,56 @@ func TestIslandSendsFilesBeforeTheirCommands(t *testing.T) {
 		d, nodes := siteWithFiles(t, dir)
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[1])
-		cut := leading(nodes, nil)
-		id := cut.Status().NodeID
-		d.w.isolate(id, true)
+		addFixtures(t, nodes[1])
+		isolated := findLeader(nodes, nil)
+		id := isolated.Status().NodeID
+		d.network.isolate(id, true)
 		here, gone, elsewhere := attachment("a"), attachment("b"), attachment("c")
 		d.put(id, here.Hash)
 		d.put(id, gone.Hash)
 		for _, step := range []struct {
-			t command.Type
-			v any
+			typ     command.Type
+			payload any
 		}{{command.FileStored, here}, {command.FileStored, gone}, {command.MessagePost, withFile("whole", here)},
 			{command.MessagePost, withFile("its file is lost", gone)}, {command.MessagePost, message("plain")}} {
-			if held, err := hold(t, cut, step.t, step.v); !held || err != nil {
-				t.Fatalf("%v: held %t, %v", step.v, held, err)
+			if held, err := proposeOrHold(t, isolated, step.typ, step.payload); !held || err != nil {
+				t.Fatalf("%v: held %t, %v", step.payload, held, err)
 			}
 		}
-		if held, err := hold(t, cut, command.MessagePost, withFile("not here", elsewhere)); held || fusion.ReasonOf(err) != "files_not_here" {
-			t.Errorf("its file is not here: held %t, %v", held, err)
+		if held, err := proposeOrHold(t, isolated, command.MessagePost, withFile("not here", elsewhere)); held || fusion.ReasonOf(err) != "files_not_here" {
+			t.Errorf("a message whose file this node lacks: held %t, %v; want files_not_here", held, err)
 		}
-		if files, err := cut.HeldFiles(); err != nil || len(files) != 2 || !files[here.Hash] {
+		if files, err := isolated.HeldFiles(); err != nil || len(files) != 2 || !files[here.Hash] {
 			t.Errorf("held files: %v, %v", files, err)
 		}
 		d.mu.Lock()
-		delete(d.on[id], gone.Hash) // as if the disk had lost it
+		delete(d.files[id], gone.Hash) // as if the disk had lost it
 		d.mu.Unlock()
-		d.w.isolate(id, false)
-		eventually(t, "the outbox to be empty", func() bool { return cut.Held() == 0 })
+		d.network.isolate(id, false)
+		eventually(t, "the outbox to be empty", func() bool { return isolated.Held() == 0 })
 		for text, want := range map[string]int{"whole": 1, "its file is lost": 1, "plain": 1} {
-			if got := count(t, cut, true, text); got != want {
+			if got := countText(t, isolated, currentRead, text); got != want {
 				t.Errorf("%s: %d times", text, got)
 			}
 		}
 		if n := d.holders(here.Hash); n != 2 {
-			t.Errorf("%d nodes have it", n)
+			t.Errorf("%d nodes have the file, want 2", n)
 		}
-		if files, err := cut.HeldFiles(); err != nil || len(files) != 0 {
+		if files, err := isolated.HeldFiles(); err != nil || len(files) != 0 {
 			t.Errorf("held files: %v, %v", files, err)
 		}
 	})
 }
 
-// stubborn refuses to spread one file until it has been asked a number of times.
-type stubborn struct {
+// refusingDisk refuses to spread one file until it has been asked a number of times.
+type refusingDisk struct {
 	nodeDisk
-	name string
-	full *atomic.Int32 // remaining refusals
+	name     string
+	refusals *atomic.Int32 // how many are left
 }
 
-func (s stubborn) Spread(ctx context.Context, names []string, voters []filesync.Peer) error {
-	if names[0] == s.name && s.full.Add(-1) >= 0 {
+func (s refusingDisk) Spread(ctx context.Context, names []string, voters []filesync.Peer) error {
+	if names[0] == s.name && s.refusals.Add(-1) >= 0 {
 		return fusion.E(fusion.CutOff, "files_not_spread", "the other disks are full")
 	}
 	return s.nodeDisk.Spread(ctx, names, voters)
@@ -215,38 +215,41 @@ func (s stubborn) Spread(ctx context.Context, names []string, voters []filesync.
 
 func TestCommandWaitingForFilesDoesNotBlockOthers(t *testing.T) {
 	// Room may appear between the file's own command and the message that names it.
-	for _, more := range []int32{1, 2} {
+	for _, refusalsLeft := range []int32{1, 2} {
 		bubble.Test(t, func(t *testing.T) {
 			dir := t.TempDir()
-			w := newWire()
-			d := &disks{w: w, on: make(map[string]map[string]bool)}
-			large, full := attachment("a"), new(atomic.Int32)
-			full.Store(1 << 30)
-			w.files = func(id string) cluster.Files { return stubborn{nodeDisk{d, id}, large.Hash, full} }
+			w := newTestNetwork()
+			d := &disks{network: w, files: make(map[string]map[string]bool)}
+			large, refusals := attachment("a"), new(atomic.Int32)
+			refusals.Store(1 << 30)
+			w.files = func(id string) cluster.Files { return refusingDisk{nodeDisk{d, id}, large.Hash, refusals} }
 			first := w.open(t, dir, 1)
 			nodes := []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
 			defer runAll(t, nodes)()
 			eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-			furnish(t, nodes[1])
+			addFixtures(t, nodes[1])
 			d.put("node-2", large.Hash)
 			id := fusion.ID{7}
-			keep := func(as fusion.ID, k command.Type, payload any) {
+			mustHold := func(requestID fusion.ID, typ command.Type, payload any) {
 				t.Helper()
-				if held, err := holdAs(t, nodes[1], as, k, payload); !held || err != nil {
+				if held, err := proposeOrHoldWithID(t, nodes[1], requestID, typ, payload); !held || err != nil {
 					t.Fatalf("held %t, %v", held, err)
 				}
 			}
-			keep(fusion.ID{6}, command.FileStored, large)
-			keep(id, command.MessagePost, withFile("large", large))
+			// The file, its message and that message's receipt must wait. The last message must overtake them.
+			mustHold(fusion.ID{6}, command.FileStored, large)
+			mustHold(id, command.MessagePost, withFile("large", large))
 			w.isolate("node-2", true)
-			keep(fusion.ID{8}, command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Read})
-			keep(fusion.ID{9}, command.MessagePost, message("behind it"))
+			mustHold(fusion.ID{8}, command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Read})
+			mustHold(fusion.ID{9}, command.MessagePost, message("behind it"))
 			w.isolate("node-2", false)
-			eventually(t, "what is behind it", func() bool { return nodes[1].Held() == 3 && count(t, nodes[1], false, "behind it") == 1 })
-			full.Store(more)
+			eventually(t, "what is behind it", func() bool {
+				return nodes[1].Held() == 3 && countText(t, nodes[1], localRead, "behind it") == 1
+			})
+			refusals.Store(refusalsLeft)
 			eventually(t, "the outbox to be empty", func() bool { return nodes[1].Held() == 0 })
-			if got := count(t, nodes[1], true, "large"); got != 1 {
-				t.Errorf("%d times", got)
+			if got := countText(t, nodes[1], currentRead, "large"); got != 1 {
+				t.Errorf("the message with the file was applied %d times, want once", got)
 			}
 			err := nodes[1].ViewCurrent(t.Context(), func(v *state.View) error {
 				r, err := v.Receipt(id, 10002)
@@ -265,7 +268,7 @@ func TestCommandWaitingForFilesDoesNotBlockOthers(t *testing.T) {
 // A lone node has nobody to copy a file from, so the file must be on its own disk.
 func TestLoneNodeRefusesACommandWithAMissingFile(t *testing.T) {
 	dir := t.TempDir()
-	d := &disks{on: make(map[string]map[string]bool), w: newWire()}
+	d := &disks{files: make(map[string]map[string]bool), network: newTestNetwork()}
 	cfg := configAt(filepath.Join(dir, "alone"))
 	cfg.Files, cfg.Rand, cfg.Now = nodeDisk{d, "node-1"}, rand.Reader, time.Now
 	n, err := cluster.Open(t.Context(), cfg)

@@ -21,21 +21,21 @@ const metaApplied = "applied"
 // fsm applies the committed log to the state. It never skips an entry: if it can't apply one, it stops for
 // good. Raft calls it from one goroutine.
 type fsm struct {
-	machine *state.Machine
-	store   *store.Store
-	events  *eventLog
-	observe func(stamp uint64)
-	alone   func() bool      // whether no other node could need a snapshot
-	room    func(error) bool // waits until a full disk has room again; false if the node is closed first
-	version atomic.Uint32    // the site's cluster version, which limits what may be proposed
-	closed  <-chan struct{}  // of the node
-	loading sync.Mutex       // held while a snapshot is loaded, so that nothing is applied meanwhile
+	machine      *state.Machine
+	store        *store.Store
+	events       *eventLog
+	observeStamp func(stamp uint64)
+	alone        func() bool      // whether no other node could need a snapshot
+	awaitRoom    func(error) bool // waits until a full disk has room again; false if the node is closed first
+	version      atomic.Uint32    // the site's cluster version, which limits what may be proposed
+	closed       <-chan struct{}  // closed when the node is
+	loading      sync.Mutex       // held while a snapshot is loaded, so that nothing is applied meanwhile
 
-	mu      sync.Mutex
-	applied uint64
-	err     error
-	stopped chan struct{}
-	waiting chan struct{} // closed when applied grows; nil while nobody waits
+	mu             sync.Mutex
+	applied        uint64
+	err            error
+	stopped        chan struct{}
+	appliedChanged chan struct{} // closed when applied grows; nil while nobody waits
 }
 
 var errStopped = errors.New("cluster: the state is not applied any further")
@@ -59,7 +59,7 @@ func (f *fsm) applyRange(logs []*raft.Log, out []any) {
 		return
 	}
 	err := f.transact(logs, out)
-	for err != nil && fusion.FaultOf(err) == fusion.Full && f.room(err) {
+	for err != nil && fusion.FaultOf(err) == fusion.Full && f.awaitRoom(err) {
 		err = f.transact(logs, out)
 	}
 	// Everything before an unknown command is still applied.
@@ -82,7 +82,7 @@ func fill(out []any, err error) {
 
 func (f *fsm) transact(logs []*raft.Log, out []any) error {
 	var events []state.Event
-	raised := false
+	versionRaised := false
 	last := logs[len(logs)-1].Index
 	if last <= f.Applied() {
 		return nil // Raft replays entries at the start that the state already has
@@ -93,13 +93,13 @@ func (f *fsm) transact(logs []*raft.Log, out []any) error {
 			if l.Type != raft.LogCommand || l.Index <= f.Applied() {
 				continue
 			}
-			res, made, err := f.applyOne(tx, l)
+			res, newEvents, err := f.applyOne(tx, l)
 			if err != nil {
 				return err
 			}
 			out[i] = res.Result
-			events = append(events, made...)
-			raised = raised || res.raised
+			events = append(events, newEvents...)
+			versionRaised = versionRaised || res.versionRaised
 		}
 		return tx.SetMetaUint(metaApplied, last)
 	})
@@ -108,32 +108,32 @@ func (f *fsm) transact(logs []*raft.Log, out []any) error {
 	}
 	f.mu.Lock()
 	f.applied = last
-	f.moved()
+	f.wakeWaiters()
 	f.mu.Unlock()
 	f.events.post(events)
-	if raised {
+	if versionRaised {
 		return f.readVersion()
 	}
 	return nil
 }
 
-// applied is the result of one entry.
-type applied struct {
+// entryResult is the result of one entry.
+type entryResult struct {
 	state.Result
-	raised bool // the entry raised the cluster version
+	versionRaised bool // the entry raised the cluster version
 }
 
-func (f *fsm) applyOne(tx *store.Tx, l *raft.Log) (applied, []state.Event, error) {
+func (f *fsm) applyOne(tx *store.Tx, l *raft.Log) (entryResult, []state.Event, error) {
 	cmd, err := command.Decode(l.Data)
 	if errors.Is(err, command.ErrVersion) || errors.Is(err, command.ErrUnknownField) {
 		err = fmt.Errorf("%w: %w", state.ErrUnknownCommand, err)
 	}
 	if err != nil {
-		return applied{}, nil, fmt.Errorf("log entry %d: %w", l.Index, err)
+		return entryResult{}, nil, fmt.Errorf("log entry %d: %w", l.Index, err)
 	}
-	f.observe(cmd.HLC)
+	f.observeStamp(cmd.HLC)
 	res, events, err := f.machine.Apply(tx, cmd, l.Index)
-	return applied{res, cmd.Type == command.VersionRaise}, events, err
+	return entryResult{res, cmd.Type == command.VersionRaise}, events, err
 }
 
 // readVersion reads the cluster version from the state. If this program doesn't know that version yet, it
@@ -164,23 +164,23 @@ func (f *fsm) Applied() uint64 {
 	return f.applied
 }
 
-// moved wakes the goroutines that wait for an index. The caller holds mu.
-func (f *fsm) moved() {
-	if f.waiting != nil {
-		close(f.waiting)
-		f.waiting = nil
+// wakeWaiters wakes the goroutines that wait for an index. The caller holds mu.
+func (f *fsm) wakeWaiters() {
+	if f.appliedChanged != nil {
+		close(f.appliedChanged)
+		f.appliedChanged = nil
 	}
 }
 
-// reach waits until an index is applied.
-func (f *fsm) reach(ctx context.Context, index uint64) error {
+// awaitApplied waits until an index is applied.
+func (f *fsm) awaitApplied(ctx context.Context, index uint64) error {
 	for {
 		f.mu.Lock()
 		applied, err := f.applied, f.err
-		if f.waiting == nil {
-			f.waiting = make(chan struct{})
+		if f.appliedChanged == nil {
+			f.appliedChanged = make(chan struct{})
 		}
-		wait := f.waiting
+		wait := f.appliedChanged
 		f.mu.Unlock()
 		if err != nil || applied >= index {
 			return err

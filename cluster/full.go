@@ -17,10 +17,10 @@ import (
 // ErrRoomAgain means that a node that was opened on a full disk can now be opened for writing.
 var ErrRoomAgain = errors.New("cluster: the disk has room again")
 
-// openFull opens the node without writing anything, because the disk is full. It serves the state that it
-// has and refuses every command. Raft gets an empty log in memory and no members, so it never stands or votes.
+// openFull opens the node without writing anything, because the disk is full. It serves the state that it has
+// and refuses every command. Raft gets an empty log in memory and no members, so it takes no part in elections.
 func (n *Node) openFull(full error) (err error) {
-	n.full = full
+	n.diskFullErr = full
 	n.store, err = store.OpenReadOnly(store.Options{Dir: filepath.Join(n.cfg.Dir, "state"), Key: n.cfg.Key, Logger: n.log})
 	if err != nil {
 		return errors.Join(full, err)
@@ -28,15 +28,15 @@ func (n *Node) openFull(full error) (err error) {
 	if err := n.readState(); err != nil {
 		return err
 	}
-	if others, has := n.cfg.Transport.(io.Closer); has {
-		if err := others.Close(); err != nil {
+	if transport, ok := n.cfg.Transport.(io.Closer); ok {
+		if err := transport.Close(); err != nil {
 			return fmt.Errorf("close transport: %w", err)
 		}
 	}
 	memory := raft.NewInmemStore()
 	n.raftlog = raftlog.Wrap(memory, memory, n.cfg.WriteDeadline)
-	_, nowhere := raft.NewInmemTransport(raft.ServerAddress(n.cfg.NodeID))
-	n.raft, err = raft.NewRaft(n.cfg.raft(true), n.fsm, memory, memory, raft.NewDiscardSnapshotStore(), nowhere)
+	_, unconnected := raft.NewInmemTransport(raft.ServerAddress(n.cfg.NodeID))
+	n.raft, err = raft.NewRaft(n.cfg.raft(true), n.fsm, memory, memory, raft.NewDiscardSnapshotStore(), unconnected)
 	if err != nil {
 		return fmt.Errorf("open raft: %w", err)
 	}
@@ -46,7 +46,7 @@ func (n *Node) openFull(full error) (err error) {
 
 // runFull waits until half the reserve is free, which is enough to start with.
 func (n *Node) runFull(ctx context.Context) error {
-	for range jobs.Every(ctx, roomAgain) {
+	for range jobs.Every(ctx, spaceCheckEvery) {
 		select {
 		case <-n.done:
 			return nil

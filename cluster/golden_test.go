@@ -39,10 +39,10 @@ func TestTheGoldenLogsOfAllReleasesComeToTheSameState(t *testing.T) {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			entries, want := readGolden(t, name)
 			// The result must not depend on Raft's batches.
-			for _, together := range []int{1, 7, len(entries)} {
-				got, err := cluster.Replay(t.TempDir(), entries, together)
+			for _, batchSize := range []int{1, 7, len(entries)} {
+				got, err := cluster.Replay(t.TempDir(), entries, batchSize)
 				if err != nil || !bytes.Equal(got, want) {
-					t.Fatalf("%d at once: the state's hash is %x, was %x, %v", together, got, want, err)
+					t.Fatalf("%d at once: the state's hash is %x, was %x, %v", batchSize, got, want, err)
 				}
 			}
 		})
@@ -86,7 +86,7 @@ func readGolden(t *testing.T, name string) (entries []*raft.Log, want []byte) {
 func writeGolden(t *testing.T, name string) {
 	t.Helper()
 	n := open(t, t.TempDir())
-	live(t, n)
+	applyTypicalCommands(t, n)
 	var out strings.Builder
 	entries, err := n.Log()
 	if err != nil {
@@ -110,12 +110,11 @@ func writeGolden(t *testing.T, name string) {
 	}
 }
 
-// live makes a node apply typical commands: members, messages, refusals, repeats, a recovery, a raised
-// version.
-func live(t *testing.T, n *cluster.Node) {
+// applyTypicalCommands covers members, messages, refusals, repeats, a recovery and a raised version.
+func applyTypicalCommands(t *testing.T, n *cluster.Node) {
 	t.Helper()
-	furnish(t, n)
-	maybe := func(typ command.Type, payload any) fusion.ID { // refused commands are part of the log, too
+	addFixtures(t, n)
+	proposeTwice := func(typ command.Type, payload any) fusion.ID { // refused commands are part of the log, too
 		cmd, err := n.Command(typ, fusion.ID{}, "system", payload)
 		if err != nil {
 			t.Fatal(err)
@@ -131,20 +130,20 @@ func live(t *testing.T, n *cluster.Node) {
 	later := state.Millis(at + 3600_000)
 	for i, id := range []string{"node-1", "node-2", "node-3"} {
 		hash := bytes.Repeat([]byte{byte(i + 1)}, 32)
-		maybe(command.TokenAdd, state.JoinToken{Hash: hash, Expires: later})
-		maybe(command.TokenUse, state.TokenUse{Hash: hash, Node: id, Address: id + ":7400", Key: fmt.Sprint("pin", i)})
-		maybe(command.TokenUse, state.TokenUse{Hash: hash, Node: id + "b", Address: id + "b:7400"})
+		proposeTwice(command.TokenAdd, state.JoinToken{Hash: hash, Expires: later})
+		proposeTwice(command.TokenUse, state.TokenUse{Hash: hash, Node: id, Address: id + ":7400", Key: fmt.Sprint("pin", i)})
+		proposeTwice(command.TokenUse, state.TokenUse{Hash: hash, Node: id + "b", Address: id + "b:7400"})
 	}
 	for i := range 20 {
-		id := maybe(command.MessagePost, message(fmt.Sprint("第", i, "号大坝水位上涨")))
-		maybe(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Read})
+		id := proposeTwice(command.MessagePost, message(fmt.Sprint("第", i, "号大坝水位上涨")))
+		proposeTwice(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Read})
 	}
-	alert := maybe(command.AlertRaise, state.Alert{Unit: 10002, Group: 10100, Text: "塌方"})
-	maybe(command.AlertAck, state.AlertChange{ID: alert})
-	maybe(command.NodeWish, state.NodeWishChange{Node: "node-2", Wish: state.WishDrain})
-	maybe(command.Batch, state.BatchChange{Commands: []command.Command{}})
-	maybe(command.SiteRecover, state.Recovery{Incarnation: state.NextIncarnation(1, 0xfeed), Before: 1, Kind: state.Recovered, Node: "node-3", Index: 40, Term: 2})
-	maybe(command.VersionRaise, state.VersionChange{Version: 1})
-	maybe(command.AuditAdd, state.Audit{Action: "login", Target: "zhang", Result: "ok"})
-	maybe(command.Expire, state.ExpireChange{Now: later, Messages: state.Millis(at), Recordings: state.Millis(at), Audit: state.Millis(at)})
+	alert := proposeTwice(command.AlertRaise, state.Alert{Unit: 10002, Group: 10100, Text: "塌方"})
+	proposeTwice(command.AlertAck, state.AlertChange{ID: alert})
+	proposeTwice(command.NodeWish, state.NodeWishChange{Node: "node-2", Wish: state.WishDrain})
+	proposeTwice(command.Batch, state.BatchChange{Commands: []command.Command{}})
+	proposeTwice(command.SiteRecover, state.Recovery{Incarnation: state.NextIncarnation(1, 0xfeed), Before: 1, Kind: state.Recovered, Node: "node-3", Index: 40, Term: 2})
+	proposeTwice(command.VersionRaise, state.VersionChange{Version: 1})
+	proposeTwice(command.AuditAdd, state.Audit{Action: "login", Target: "zhang", Result: "ok"})
+	proposeTwice(command.Expire, state.ExpireChange{Now: later, Messages: state.Millis(at), Recordings: state.Millis(at), Audit: state.Millis(at)})
 }

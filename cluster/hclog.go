@@ -24,15 +24,15 @@ type sink struct{ log *slog.Logger }
 
 // Accept implements hclog.SinkAdapter. Raft's info messages are logged at debug level.
 func (s sink) Accept(name string, level hclog.Level, msg string, args ...any) {
-	to := slog.LevelDebug
+	slogLevel := slog.LevelDebug
 	switch level {
 	case hclog.Warn:
-		to = slog.LevelWarn
+		slogLevel = slog.LevelWarn
 		if msg == electionMessage {
-			to = slog.LevelInfo
+			slogLevel = slog.LevelInfo
 		}
 	case hclog.Error:
-		to = slog.LevelError
+		slogLevel = slog.LevelError
 	}
 	fields := []any{"part", name}
 	for _, a := range args {
@@ -41,5 +41,5 @@ func (s sink) Accept(name string, level hclog.Level, msg string, args ...any) {
 		}
 		fields = append(fields, a)
 	}
-	s.log.Log(context.Background(), to, msg, fields...)
+	s.log.Log(context.Background(), slogLevel, msg, fields...)
 }

@@ -20,14 +20,14 @@ func (n *Node) WatchHeld(f func(HeldNews)) (cancel func()) {
 	if o == nil {
 		return func() {}
 	}
-	return o.watch.Add(&o.mu, f)
+	return o.watchers.Add(&o.mu, f)
 }
 
-func (o *outbox) tell(news HeldNews) {
+func (o *outbox) notify(news HeldNews) {
 	o.mu.Lock()
-	fs := slices.Collect(o.watch.All)
+	watchers := slices.Collect(o.watchers.All)
 	o.mu.Unlock()
-	for _, f := range fs {
+	for _, f := range watchers {
 		f(news)
 	}
 }

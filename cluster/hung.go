@@ -15,9 +15,9 @@ import (
 // probeEvery is how often a failed disk is tested.
 const probeEvery = time.Second
 
-// awaitDisk waits until a failed disk answers again if no other node votes. To reopen the node now would
-// block on the disk and stop speech, too. With other voters it returns at once: they have the record, and
-// clients go to them.
+// awaitDisk waits until a failed disk works again, if this node is the only voter: reopening the node earlier
+// would block on the disk and stop speech, too. With other voters it returns at once, since they have the
+// record and clients move to them.
 func (n *Node) awaitDisk(ctx context.Context) {
 	if n.othersVote() {
 		return

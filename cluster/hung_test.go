@@ -17,9 +17,9 @@ import (
 func TestNodeThatCannotStoreATermIsSilentAndCloses(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		w, disks := newWire(), make(map[string]*failing)
+		w, disks := newTestNetwork(), make(map[string]*faultyLog)
 		w.configure = func(c *cluster.Config) {
-			f := &failing{}
+			f := &faultyLog{}
 			disks[c.NodeID] = f
 			*c = c.UnderLog(func(l raft.LogStore) raft.LogStore { f.LogStore = l; return f })
 		}
@@ -27,20 +27,20 @@ func TestNodeThatCannotStoreATermIsSilentAndCloses(t *testing.T) {
 		nodes := []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[0])
-		old := leading(nodes, nil)
-		var ill, well *cluster.Node
+		addFixtures(t, nodes[0])
+		oldLeader := findLeader(nodes, nil)
+		var faulty, healthy *cluster.Node
 		for _, n := range nodes {
 			switch {
-			case n == old:
-			case ill == nil:
-				ill = n
+			case n == oldLeader:
+			case faulty == nil:
+				faulty = n
 			default:
-				well = n
+				healthy = n
 			}
 		}
-		disk := disks[ill.Status().NodeID]
-		disk.disk.Hang()
+		hungLog := disks[faulty.Status().NodeID]
+		hungLog.disk.Hang()
 		post := func(by *cluster.Node, text string) error {
 			cmd, err := by.Command(command.MessagePost, fusion.ID{}, "zhang", message(text))
 			if err != nil {
@@ -52,36 +52,36 @@ func TestNodeThatCannotStoreATermIsSilentAndCloses(t *testing.T) {
 			}
 			return res.Err()
 		}
-		if err := post(old, "the log of one of three fails"); err != nil {
+		if err := post(oldLeader, "the log of one of three fails"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(3 * time.Second)
-		term := ill.Epoch()
-		if err := old.Handover(t.Context(), well.Status().NodeID); err != nil {
+		term := faulty.Epoch()
+		if err := oldLeader.Handover(t.Context(), healthy.Status().NodeID); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "another leader", func() bool { return well.Leads() && well.Epoch() > term })
-		if err := post(old, "under the new term"); err != nil {
+		eventually(t, "another leader", func() bool { return healthy.Leads() && healthy.Epoch() > term })
+		if err := post(oldLeader, "under the new term"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(5 * time.Second) // it keeps hearing of the new term
-		if ill.Epoch() != term || ill.Leads() {
-			t.Errorf("it uses term %d, which is on no disk of its own; it kept %d", ill.Epoch(), term)
+		if faulty.Epoch() != term || faulty.Leads() {
+			t.Errorf("the faulty node uses term %d, but has stored only term %d", faulty.Epoch(), term)
 		}
-		if got := count(t, well, true, "under the new term"); got != 1 {
-			t.Errorf("%d", got)
+		if got := countText(t, healthy, currentRead, "under the new term"); got != 1 {
+			t.Errorf("the new leader has the message %d times, want once", got)
 		}
-		if ill.Status().Fault == "" {
-			t.Error("it does not say that it failed")
+		if faulty.Status().Fault == "" {
+			t.Error("the faulty node's status shows no fault")
 		}
 		closed := make(chan error)
-		go func() { closed <- ill.Close() }()
+		go func() { closed <- faulty.Close() }()
 		time.Sleep(10 * time.Second)
-		disk.disk.Heal()
+		hungLog.disk.Heal()
 		select {
 		case <-closed:
 		case <-time.After(time.Minute):
-			t.Fatal("it does not end")
+			t.Fatal("Close didn't return")
 		}
 	})
 }

@@ -23,53 +23,53 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// album copies node-3's directory at each step of an installation, as a kill at that moment would leave it.
-type album struct {
-	t     *testing.T
-	node  string // its folder
-	dir   string
-	names []string
-	look  atomic.Pointer[func()] // called after each copy to check what the node serves
+// crashImages copies node-3's directory at each step of installing a snapshot, as a kill would leave it.
+type crashImages struct {
+	t         *testing.T
+	nodeDir   string
+	dir       string                 // holds the copies
+	names     []string               // the steps copied so far
+	afterCopy atomic.Pointer[func()] // called after each copy to check what the node serves
 }
 
-func (a *album) take(name string) {
+func (a *crashImages) take(name string) {
 	if slices.Contains(a.names, name) {
 		return
 	}
 	a.names = append(a.names, name)
-	if err := powercut.Copy(a.node, filepath.Join(a.dir, name)); err != nil {
+	if err := powercut.Copy(a.nodeDir, filepath.Join(a.dir, name)); err != nil {
 		a.t.Error(err)
 	}
-	if look := a.look.Load(); look != nil {
-		(*look)()
+	if afterCopy := a.afterCopy.Load(); afterCopy != nil {
+		(*afterCopy)()
 	}
 }
 
 // watchedLog reports the removal of the old log, which is the last step.
 type watchedLog struct {
 	raft.LogStore
-	album *album
+	crashImages *crashImages
 }
 
 func (w watchedLog) IsMonotonic() bool { return true }
 func (w watchedLog) DeleteRange(from, to uint64) error {
-	w.album.take("before the log is removed")
-	defer w.album.take("after the log is removed")
+	w.crashImages.take("before the log is removed")
+	defer w.crashImages.take("after the log is removed")
 	return w.LogStore.DeleteRange(from, to)
 }
 
-// watchedWay reports when half of a snapshot has been sent.
-type watchedWay struct {
+// watchedTransport reports when half of a snapshot has been sent.
+type watchedTransport struct {
 	raft.Transport
-	album *album
+	crashImages *crashImages
 }
 
-func (w watchedWay) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+func (w watchedTransport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	all, err := io.ReadAll(data)
 	if err != nil {
 		return err
 	}
-	half := func() ([]byte, error) { w.album.take("half of it sent"); return nil, io.EOF }
+	half := func() ([]byte, error) { w.crashImages.take("half of it sent"); return nil, io.EOF }
 	return w.Transport.InstallSnapshot(id, to, args, resp, io.MultiReader(bytes.NewReader(all[:len(all)/2]), readFunc(half), bytes.NewReader(all[len(all)/2:])))
 }
 
@@ -77,28 +77,29 @@ type readFunc func() ([]byte, error)
 
 func (f readFunc) Read([]byte) (int, error) { _, err := f(); return 0, err }
 
-// outdated is a site whose third node was away so long that it needs a snapshot.
-type outdated struct {
-	*wire
-	t     *testing.T
-	dir   string
-	nodes []*cluster.Node
-	album *album
+// laggingSite is a site whose third node was away so long that it needs a snapshot.
+type laggingSite struct {
+	*testNetwork
+	t           *testing.T
+	dir         string
+	nodes       []*cluster.Node
+	crashImages *crashImages
 }
 
-func newOutdated(t *testing.T, dir string) *outdated {
-	s := &outdated{wire: newWire(), t: t, dir: dir, album: &album{t: t, node: filepath.Join(dir, "node-3"), dir: filepath.Join(dir, "album")}}
+func newLaggingSite(t *testing.T, dir string) *laggingSite {
+	s := &laggingSite{testNetwork: newTestNetwork(), t: t, dir: dir,
+		crashImages: &crashImages{t: t, nodeDir: filepath.Join(dir, "node-3"), dir: filepath.Join(dir, "album")}}
 	s.configure = func(c *cluster.Config) {
-		c.Transport = watchedWay{c.Transport, s.album}
-		watched := c.NodeID == "node-3" && s.album.look.Load() != nil
+		c.Transport = watchedTransport{c.Transport, s.crashImages}
+		watched := c.NodeID == "node-3" && s.crashImages.afterCopy.Load() != nil
 		if watched {
-			*c = c.OnLoad(s.album.take)
+			*c = c.OnLoad(s.crashImages.take)
 		}
 		*c = c.UnderLog(func(l raft.LogStore) raft.LogStore {
 			if watched {
-				l = watchedLog{l, s.album}
+				l = watchedLog{l, s.crashImages}
 			}
-			return cutLog{l}
+			return trimmedLog{l}
 		})
 	}
 	first := s.open(t, dir, 1)
@@ -107,15 +108,15 @@ func newOutdated(t *testing.T, dir string) *outdated {
 }
 
 // fallBehind isolates node-3 while the others go on and trim what it missed from their logs.
-func (s *outdated) fallBehind(third *cluster.Node) {
+func (s *laggingSite) fallBehind(third *cluster.Node) {
 	propose(s.t, s.nodes[0], command.MessagePost, message("before"))
-	eventually(s.t, "node-3 to have it", func() bool { return count(s.t, third, false, "before") == 1 })
+	eventually(s.t, "node-3 to have it", func() bool { return countText(s.t, third, localRead, "before") == 1 })
 	if err := third.TakeSnapshot(); err != nil { // node-3 gets a snapshot of its own, and its log starts late
 		s.t.Fatal(err)
 	}
 	s.isolate("node-3", true)
 	time.Sleep(2 * time.Second) // in the bubble's time
-	eventually(s.t, "a leader", func() bool { return leading(s.nodes[:2], nil) != nil })
+	eventually(s.t, "a leader", func() bool { return findLeader(s.nodes[:2], nil) != nil })
 	for range 20 {
 		propose(s.t, s.nodes[0], command.MessagePost, message("while it was away"))
 	}
@@ -145,28 +146,28 @@ func run(t *testing.T, n *cluster.Node) (stop func()) {
 	}
 }
 
-// start starts node-3 from a copy of its disk, and waits until it has caught up.
-func (s *outdated) start(photo string, harm func(dir string) error) {
+// restartFrom starts node-3 from a copy of its disk, and waits until it has caught up.
+func (s *laggingSite) restartFrom(image string, damage func(dir string) error) {
 	s.t.Helper()
-	err := errors.Join(os.RemoveAll(s.album.node), powercut.Copy(filepath.Join(s.album.dir, photo), s.album.node))
-	if err == nil && harm != nil {
-		err = harm(s.album.node)
+	err := errors.Join(os.RemoveAll(s.crashImages.nodeDir), powercut.Copy(filepath.Join(s.crashImages.dir, image), s.crashImages.nodeDir))
+	if err == nil && damage != nil {
+		err = damage(s.crashImages.nodeDir)
 	}
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	n := s.open(s.t, s.dir, 3)
 	defer run(s.t, n)()
-	if count(s.t, n, false, "before") != 1 {
-		s.t.Errorf("%s: it has lost what it had", photo)
+	if countText(s.t, n, localRead, "before") != 1 {
+		s.t.Errorf("%s: node-3 lost its earlier state", image)
 	}
-	eventually(s.t, photo+": node-3 to catch up", func() bool { return count(s.t, n, false, "and after") == 1 })
-	if got := count(s.t, n, false, "while it was away"); got != 20 {
-		s.t.Errorf("%s: %d of 20 messages", photo, got)
+	eventually(s.t, image+": node-3 to catch up", func() bool { return countText(s.t, n, localRead, "and after") == 1 })
+	if got := countText(s.t, n, localRead, "while it was away"); got != 20 {
+		s.t.Errorf("%s: %d of 20 messages", image, got)
 	}
-	propose(s.t, n, command.MessagePost, message("it goes on "+photo)) // its log must take new entries
-	if count(s.t, n, false, "it goes on "+photo) == 0 {
-		s.t.Errorf("%s: it does not go on", photo)
+	propose(s.t, n, command.MessagePost, message("it goes on "+image)) // its log must take new entries
+	if countText(s.t, n, localRead, "it goes on "+image) == 0 {
+		s.t.Errorf("%s: node-3 doesn't apply new entries", image)
 	}
 }
 
@@ -175,35 +176,36 @@ func (s *outdated) start(photo string, harm func(dir string) error) {
 func TestKillDuringSnapshotInstallationLosesNothing(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		s := newOutdated(t, dir)
+		s := newLaggingSite(t, dir)
 		stop := runAll(t, s.nodes[:2])
 		defer stop()
 		third := s.nodes[2]
 		stopThird := run(t, third)
 		eventually(t, "three voters", func() bool { return voters(s.nodes[0]) == 3 && voters(third) == 3 })
-		furnish(t, s.nodes[0])
+		addFixtures(t, s.nodes[0])
 		s.fallBehind(third)
-		s.album.take("away")
+		s.crashImages.take("away")
 		stopThird()
 
+		// install starts node-3 from an image, takes a new image at each step, and returns the steps.
 		install := func(from string) (steps []string) {
-			s.album.names = nil
+			s.crashImages.names = nil
 			var n *cluster.Node
-			s.album.look.Store(new(func() {}))
-			if err := errors.Join(os.RemoveAll(s.album.node), powercut.Copy(filepath.Join(s.album.dir, from), s.album.node)); err != nil {
+			s.crashImages.afterCopy.Store(new(func() {}))
+			if err := errors.Join(os.RemoveAll(s.crashImages.nodeDir), powercut.Copy(filepath.Join(s.crashImages.dir, from), s.crashImages.nodeDir)); err != nil {
 				t.Fatal(err)
 			}
 			n = s.open(t, dir, 3)
-			s.album.look.Store(new(func() {
-				if count(t, n, false, "before") != 1 {
-					t.Errorf("%v: a reader finds a part of the state", s.album.names)
+			s.crashImages.afterCopy.Store(new(func() {
+				if countText(t, n, localRead, "before") != 1 {
+					t.Errorf("%v: a reader saw an incomplete state", s.crashImages.names)
 				}
 			}))
 			done := run(t, n)
-			eventually(t, "node-3 to catch up", func() bool { return count(t, n, false, "and after") == 1 })
+			eventually(t, "node-3 to catch up", func() bool { return countText(t, n, localRead, "and after") == 1 })
 			done()
-			s.album.look.Store(nil)
-			return s.album.names
+			s.crashImages.afterCopy.Store(nil)
+			return s.crashImages.names
 		}
 		steps := install("away")
 		want := []string{"half of it sent", "filled", "written", "synced", "renamed", "replaced", "closed", "removed", "before the log is removed", "after the log is removed"}
@@ -211,31 +213,32 @@ func TestKillDuringSnapshotInstallationLosesNothing(t *testing.T) {
 			t.Fatalf("steps %v", steps)
 		}
 		for _, name := range []string{"half of it sent", "written", "renamed", "closed", "before the log is removed", "after the log is removed"} {
-			s.start(name, nil)
-			if left, _ := filepath.Glob(filepath.Join(s.album.node, "*", "*.tmp")); len(left) > 0 {
+			s.restartFrom(name, nil)
+			if left, _ := filepath.Glob(filepath.Join(s.crashImages.nodeDir, "*", "*.tmp")); len(left) > 0 {
 				t.Errorf("%s: left behind: %v", name, left)
 			}
 		}
-		s.start("written", damageNewest)
-		s.start("written", spoilNewest)
-		s.start("written", halfLoad)
-		want = append(want[8:], want[1:8]...) // here the start loads the snapshot
+		s.restartFrom("written", truncateNewestSnapshot)
+		s.restartFrom("written", makeNewestSnapshotUnreadable)
+		s.restartFrom("written", markHalfLoaded)
+		// A node that loads the snapshot at its start receives nothing, and removes the log first.
+		want = append(want[8:], want[1:8]...)
 		if steps := install("synced"); !slices.Equal(steps, want) {
 			t.Fatalf("steps of a start %v", steps)
 		}
-		s.start("written", nil)
-		s.start("renamed", nil)
+		s.restartFrom("written", nil)
+		s.restartFrom("renamed", nil)
 	})
 }
 
-// damageNewest truncates the latest snapshot, as a memory card does that lies about fsync.
-func damageNewest(dir string) error {
+// truncateNewestSnapshot truncates the latest snapshot, as a memory card does that lies about fsync.
+func truncateNewestSnapshot(dir string) error {
 	newest, err := newestSnapshot(dir)
 	return errors.Join(err, os.Truncate(newest, 200))
 }
 
-// spoilNewest makes the latest snapshot openable but unreadable, as a bad sector does.
-func spoilNewest(dir string) error {
+// makeNewestSnapshotUnreadable makes the latest snapshot openable but unreadable, as a bad sector does.
+func makeNewestSnapshotUnreadable(dir string) error {
 	newest, err := newestSnapshot(dir)
 	return errors.Join(err, os.Remove(newest), os.Mkdir(newest, 0o700))
 }
@@ -257,8 +260,8 @@ func newestSnapshot(dir string) (string, error) {
 	return found[0], nil
 }
 
-// halfLoad leaves the state as an earlier release does if it is killed while loading a snapshot.
-func halfLoad(dir string) error {
+// markHalfLoaded leaves the state as an earlier release does if it is killed while loading a snapshot.
+func markHalfLoaded(dir string) error {
 	s, err := store.Open(store.Options{Dir: filepath.Join(dir, "state"), Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err
@@ -268,8 +271,8 @@ func halfLoad(dir string) error {
 
 func TestALogFromBeforeTheSnapshotIsRemoved(t *testing.T) {
 	for name, c := range map[string]struct {
-		from, first, last uint64
-		terms             []uint64
+		from, first, last uint64   // the log's first index before, and its range afterwards; 0 if it is removed
+		terms             []uint64 // of the log's entries
 		snap              cluster.Point
 	}{
 		"it ends before":     {from: 5, terms: []uint64{1, 1, 1}, snap: cluster.Point{Index: 20, Term: 2}},
@@ -285,20 +288,20 @@ func TestALogFromBeforeTheSnapshotIsRemoved(t *testing.T) {
 		}
 	}
 	if _, _, err := cluster.JoinLog(t.TempDir(), 9, []uint64{2}, cluster.Point{Index: 7, Term: 2}); !errors.Is(err, store.ErrDamaged) {
-		t.Errorf("a gap: %v", err)
+		t.Errorf("a gap between snapshot and log: got %v, want ErrDamaged", err)
 	}
 }
 
 func TestANodeWithoutRoomForASnapshotKeepsItsStateUntilThereIsRoom(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		s := &outdated{wire: newWire(), t: t, dir: dir}
+		s := &laggingSite{testNetwork: newTestNetwork(), t: t, dir: dir}
 		var free atomic.Uint64
 		free.Store(1 << 40)
 		var offered atomic.Int64
 		s.configure = func(c *cluster.Config) {
-			c.Transport = lying{c.Transport, new(atomic.Pointer[func([]byte) []byte]), &offered}
-			*c = c.UnderLog(func(l raft.LogStore) raft.LogStore { return cutLog{l} })
+			c.Transport = corruptingTransport{c.Transport, new(atomic.Pointer[func([]byte) []byte]), &offered}
+			*c = c.UnderLog(func(l raft.LogStore) raft.LogStore { return trimmedLog{l} })
 			if c.NodeID == "node-3" {
 				c.Free = func() (uint64, error) { return free.Load(), nil }
 			}
@@ -308,16 +311,16 @@ func TestANodeWithoutRoomForASnapshotKeepsItsStateUntilThereIsRoom(t *testing.T)
 		defer runAll(t, s.nodes)()
 		third := s.nodes[2]
 		eventually(t, "three voters", func() bool { return voters(first) == 3 && voters(third) == 3 })
-		furnish(t, first)
+		addFixtures(t, first)
 		s.fallBehind(third)
 		offered.Store(0)
-		free.Store(1<<20 + 500) // of a reserve of 1 MiB
+		free.Store(1<<20 + 500) // 500 octets above the reserve
 		s.isolate("node-3", false)
 		eventually(t, "the snapshot to be offered again and again", func() bool { return offered.Load() >= 3 })
-		if got := len(snapshotFiles(t, filepath.Join(dir, "node-3"))); got != 1 || count(t, third, false, "before") != 1 {
-			t.Errorf("%d snapshots, or it has lost what it had", got)
+		if got := len(snapshotFiles(t, filepath.Join(dir, "node-3"))); got != 1 || countText(t, third, localRead, "before") != 1 {
+			t.Errorf("node-3 must keep its state and its one snapshot; it has %d snapshots", got)
 		}
 		free.Store(1 << 40)
-		eventually(t, "node-3 to catch up", func() bool { return count(t, third, false, "and after") == 1 })
+		eventually(t, "node-3 to catch up", func() bool { return countText(t, third, localRead, "and after") == 1 })
 	})
 }

@@ -10,30 +10,31 @@ import (
 	"github.com/guantong-net/guantong/cluster/raftlog"
 )
 
-// line is the transport between Raft and the other nodes. It withholds a follower's acknowledgement until the
+// gatedTransport wraps Raft's transport to the other nodes. It withholds a follower's acknowledgement until the
 // entry is on this node's disk, too (see DESIGN.md). It also tells Raft early of commits, so that a follower
 // needn't wait for the next entry.
-type line struct {
+type gatedTransport struct {
 	raft.Transport
-	log   *raftlog.Log
-	room  func(octets int) error // whether the disk has room for so much
-	heard chan commitment
-	out   chan raft.RPC
-	last  atomic.Pointer[func() uint64] // index of this node's last entry
-	close sync.Once
-	done  chan struct{}
+	log        *raftlog.Log
+	checkSpace func(octets int) error
+	commits    chan commitment
+	out        chan raft.RPC
+	lastIndex  atomic.Pointer[func() uint64] // index of this node's last entry
+	closeOnce  sync.Once
+	done       chan struct{}
 }
 
-func newLine(t raft.Transport, log *raftlog.Log, room func(octets int) error) *line {
-	l := &line{Transport: t, log: log, room: room, heard: make(chan commitment, 64), out: make(chan raft.RPC), done: make(chan struct{})}
-	go l.relay()
+func newGatedTransport(t raft.Transport, log *raftlog.Log, checkSpace func(octets int) error) *gatedTransport {
+	l := &gatedTransport{Transport: t, log: log, checkSpace: checkSpace, commits: make(chan commitment, 64),
+		out: make(chan raft.RPC), done: make(chan struct{})}
+	go l.forwardRPCs()
 	return l
 }
 
-// refuse rejects a snapshot for which this node has no room, both as a file and as the state loaded from it.
+// rejectIfNoSpace rejects a snapshot unless the disk has room for both its file and the state loaded from it.
 // Raft itself would write the file first, fail, and receive it again and again.
-func (l *line) refuse(rpc raft.RPC, size int64) bool {
-	err := l.room(2 * int(size))
+func (l *gatedTransport) rejectIfNoSpace(rpc raft.RPC, size int64) bool {
+	err := l.checkSpace(2 * int(size))
 	if err == nil {
 		return false
 	}
@@ -46,7 +47,7 @@ func (l *line) refuse(rpc raft.RPC, size int64) bool {
 }
 
 // AppendEntries implements raft.Transport.
-func (l *line) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+func (l *gatedTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if err := l.Transport.AppendEntries(id, target, args, resp); err != nil || len(args.Entries) == 0 || !resp.Success {
 		return err
 	}
@@ -54,27 +55,27 @@ func (l *line) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *
 }
 
 // AppendEntriesPipeline implements raft.Transport.
-func (l *line) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
+func (l *gatedTransport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
 	inner, err := l.Transport.AppendEntriesPipeline(id, target)
 	if err != nil {
 		return nil, err
 	}
-	p := &heldPipeline{AppendPipeline: inner, out: make(chan raft.AppendFuture), done: make(chan struct{})}
+	p := &gatedPipeline{AppendPipeline: inner, out: make(chan raft.AppendFuture), done: make(chan struct{})}
 	go p.run(l.log)
 	return p, nil
 }
 
-// heldPipeline passes answers on in order, each after its entry is on this node's disk.
-type heldPipeline struct {
+// gatedPipeline passes answers on in order, each after its entry is on this node's disk.
+type gatedPipeline struct {
 	raft.AppendPipeline
-	out   chan raft.AppendFuture
-	close sync.Once
-	done  chan struct{}
+	out       chan raft.AppendFuture
+	closeOnce sync.Once
+	done      chan struct{}
 }
 
 // run keeps reading after the log has failed, though it passes nothing on any more: Raft would block on a
 // full pipeline.
-func (p *heldPipeline) run(log *raftlog.Log) {
+func (p *gatedPipeline) run(log *raftlog.Log) {
 	for {
 		select {
 		case f := <-p.AppendPipeline.Consumer():
@@ -93,31 +94,31 @@ func (p *heldPipeline) run(log *raftlog.Log) {
 }
 
 // Consumer implements raft.AppendPipeline.
-func (p *heldPipeline) Consumer() <-chan raft.AppendFuture { return p.out }
+func (p *gatedPipeline) Consumer() <-chan raft.AppendFuture { return p.out }
 
 // Close implements raft.AppendPipeline.
-func (p *heldPipeline) Close() error {
-	p.close.Do(func() { close(p.done) })
+func (p *gatedPipeline) Close() error {
+	p.closeOnce.Do(func() { close(p.done) })
 	return p.AppendPipeline.Close()
 }
 
 // RequestPreVote implements raft.WithPreVote. openRaft disables pre-votes if the transport below doesn't
 // support them.
-func (l *line) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+func (l *gatedTransport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	return l.Transport.(raft.WithPreVote).RequestPreVote(id, target, args, resp)
 }
 
 // Close implements raft.WithClose.
-func (l *line) Close() error {
-	l.close.Do(func() { close(l.done) })
+func (l *gatedTransport) Close() error {
+	l.closeOnce.Do(func() { close(l.done) })
 	if c, ok := l.Transport.(raft.WithClose); ok {
 		return c.Close()
 	}
 	return nil
 }
 
-// goAhead lets the log run ahead of the disk while this node leads several voters.
-func (n *Node) goAhead() {
+// enableAsyncWrites lets the log run ahead of the disk while this node leads several voters.
+func (n *Node) enableAsyncWrites() {
 	n.raftlog.GoAhead(func() bool {
 		if n.raft.State() != raft.Leader {
 			return false
@@ -132,9 +133,9 @@ func (n *Node) goAhead() {
 	})
 }
 
-// stepDown ends this node's leadership when its log has failed. With writes in the background Raft would
-// notice that only at the next entry.
-func (n *Node) stepDown() {
+// stepDownOnLogFailure ends this node's leadership when its log has failed. With writes in the background
+// Raft would notice that only at the next entry.
+func (n *Node) stepDownOnLogFailure() {
 	select {
 	case <-n.raftlog.Failed():
 		if n.Leads() { // otherwise Raft may be blocked by a term that can't be stored, and never answers

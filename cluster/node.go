@@ -27,35 +27,35 @@ var ErrClosed = errors.New("cluster: closed")
 
 // Node is one node of a site. Safe for concurrent use.
 type Node struct {
-	cfg     Config
-	log     *slog.Logger
-	guard   *store.Guard
-	store   *store.Store
-	raftlog *raftlog.Log
-	wal     io.Closer
-	raft    *raft.Raft
-	line    *line
-	machine *state.Machine
-	fsm     *fsm
-	events  *eventLog
-	pending chan struct{} // holds one token for each proposal under way
-	started time.Time
+	cfg       Config
+	log       *slog.Logger
+	guard     *store.Guard
+	store     *store.Store
+	raftlog   *raftlog.Log
+	wal       io.Closer
+	raft      *raft.Raft
+	transport *gatedTransport
+	machine   *state.Machine
+	fsm       *fsm
+	events    *eventLog
+	pending   chan struct{} // holds one token for each proposal under way
+	started   time.Time
 
-	clock     hybridClock
-	wall      wallClock
-	turn      turn
-	barriered atomic.Uint64 // the term in which everything of earlier terms is known to be applied
-	steward   steward
-	reign     leadership
-	outbox    *outbox
-	restoring atomic.Bool // a snapshot is being loaded while the node serves an older state
+	clock       hybridClock
+	wall        wallClock
+	tenure      tenure
+	barrierTerm atomic.Uint64 // the term in which everything of earlier terms is known to be applied
+	membership  membership
+	leadership  leadership
+	outbox      *outbox
+	restoring   atomic.Bool // a snapshot is being loaded while the node serves an older state
 
-	shares    shares
-	noBallast sync.Once // logs that the ballast file can't be created
-	full      error     // set if the node was opened without writing: see openFull
+	shares         shares
+	ballastWarning sync.Once // logs that the ballast file can't be created
+	diskFullErr    error     // set if the node was opened without writing: see openFull
 
-	closing sync.Once
-	done    chan struct{}
+	closeOnce sync.Once
+	done      chan struct{}
 }
 
 // Open opens the node in a directory. The first start creates a new site with this node as its only voter,
@@ -69,7 +69,7 @@ func Open(ctx context.Context, cfg Config) (*Node, error) {
 	}
 	n := &Node{cfg: cfg, log: cfg.Logger, machine: cfg.machineOrNew(), done: make(chan struct{}), started: cfg.Now(),
 		pending: make(chan struct{}, cfg.MaxPending), guard: store.NewGuard(cfg.Reserve, cfg.Free, cfg.Now)}
-	n.steward.wake = make(chan struct{}, 1)
+	n.membership.wake = make(chan struct{}, 1)
 	if err := n.open(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("open node: %w", err), n.Close())
 	}
@@ -78,7 +78,7 @@ func Open(ctx context.Context, cfg Config) (*Node, error) {
 
 func (n *Node) open(ctx context.Context) error {
 	if n.cfg.Serves {
-		if full := n.critical(); full != nil {
+		if full := n.checkCritical(); full != nil {
 			return n.openFull(full)
 		}
 	}
@@ -91,7 +91,7 @@ func (n *Node) open(ctx context.Context) error {
 		return fmt.Errorf("%w: log %w", store.ErrDamaged, err)
 	}
 	n.raftlog, n.wal, err = raftlog.Open(raftlog.Options{Dir: logs, Deadline: n.cfg.WriteDeadline,
-		Key: n.cfg.Key, Logger: newHCLog(n.log), Under: n.cfg.underLog})
+		Key: n.cfg.Key, Logger: newHCLog(n.log), Under: n.cfg.wrapLog})
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (n *Node) open(ctx context.Context) error {
 	if err != nil || !alone {
 		return err
 	}
-	return n.lead(ctx)
+	return n.awaitLeadership(ctx)
 }
 
 func (n *Node) openStore() error {
@@ -129,18 +129,18 @@ func (n *Node) readState() error {
 	if err := n.openClock(); err != nil {
 		return err
 	}
-	n.turn.next()
+	n.tenure.next()
 	n.fsm = &fsm{
-		observe: n.clock.observe, alone: n.alone, machine: n.machine, store: n.store, events: n.events, applied: applied,
-		room:    func(full error) bool { return n.awaitRoom(full, n.critical) },
-		stopped: make(chan struct{}), closed: n.done,
+		observeStamp: n.clock.observe, alone: n.alone, machine: n.machine, store: n.store, events: n.events, applied: applied,
+		awaitRoom: func(full error) bool { return n.awaitRoom(full, n.checkCritical) },
+		stopped:   make(chan struct{}), closed: n.done,
 	}
-	return n.islandOr(n.fsm.readVersion())
+	return n.ignoreIfOutdated(n.fsm.readVersion())
 }
 
-// islandOr ignores an error that only means that this program is older than its site. The node then serves
-// the state that it has, as an island that applies nothing, until it is upgraded.
-func (n *Node) islandOr(err error) error {
+// ignoreIfOutdated drops an error that only means that this program is older than its site. The node then
+// serves the state that it has, as an island that applies nothing, until it is upgraded.
+func (n *Node) ignoreIfOutdated(err error) error {
 	if n.fsm.outdated() {
 		return nil
 	}
@@ -159,18 +159,18 @@ func (n *Node) openRaft() (alone bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	lacks, err := n.catchUp(snaps)
+	toLoad, err := n.catchUp(snaps)
 	if err != nil {
 		return false, err
 	}
 	if err := n.readLog(snaps); err != nil {
 		return false, err
 	}
-	has, err := raft.HasExistingState(n.raftlog, n.raftlog, snaps)
+	hasState, err := raft.HasExistingState(n.raftlog, n.raftlog, snaps)
 	if err != nil {
 		return false, fmt.Errorf("open raft: %w", err)
 	}
-	if !has && !n.cfg.Join {
+	if !hasState && !n.cfg.Join {
 		if err := n.bootstrap(snaps, trans); err != nil {
 			return false, err
 		}
@@ -184,47 +184,48 @@ func (n *Node) openRaft() (alone bool, err error) {
 		return false, ErrNoTransport
 	}
 	conf := n.cfg.raft(n.cfg.Transport == nil)
-	if _, can := trans.(raft.WithPreVote); !can {
+	if _, ok := trans.(raft.WithPreVote); !ok {
 		conf.PreVoteDisabled = true
 	}
 	switch {
-	case lacks == nil:
+	case toLoad == nil:
 	case alone || n.fsm.Applied() == 0: // there is no old state to serve, or no other node that could lead meanwhile
-		if err := n.restore(snaps, lacks); err != nil {
+		if err := n.restore(snaps, toLoad); err != nil {
 			return false, err
 		}
 	default:
-		n.restoreLater(snaps, lacks)
+		n.restoreLater(snaps, toLoad)
 	}
-	n.line = newLine(trans, n.raftlog, n.guard.Check)
-	n.raft, err = raft.NewRaft(conf, n.fsm, n.raftlog, n.raftlog, snaps, n.line)
+	n.transport = newGatedTransport(trans, n.raftlog, n.guard.Check)
+	n.raft, err = raft.NewRaft(conf, n.fsm, n.raftlog, n.raftlog, snaps, n.transport)
 	if err != nil {
-		return false, errors.Join(fmt.Errorf("open raft: %w", err), n.line.Close())
+		return false, errors.Join(fmt.Errorf("open raft: %w", err), n.transport.Close())
 	}
 	n.raftlog.HoldTerm(n.done)
-	n.goAhead()
-	n.line.follow(n.raft.LastIndex)
-	go n.stepDown()
+	n.enableAsyncWrites()
+	n.transport.setLastIndexFunc(n.raft.LastIndex)
+	go n.stepDownOnLogFailure()
 	n.followLeaders()
 	if alone && self != nil {
-		n.stand(self)
+		n.startElection(self)
 	}
 	return alone, nil
 }
 
-// stand makes a lone node start its election at once, using the message with which a leader hands over. If
-// that fails, the election timeout starts it.
-func (n *Node) stand(self *raft.InmemTransport) {
-	id, here := raft.ServerID(n.cfg.NodeID), self.LocalAddr()
-	self.Connect(here, self)
-	ask := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: []byte(here)}}
-	if err := self.TimeoutNow(id, here, ask, new(raft.TimeoutNowResponse)); err != nil {
+// startElection makes a lone node start its election at once, using the message with which a leader hands
+// over. If that fails, the election timeout starts it.
+func (n *Node) startElection(self *raft.InmemTransport) {
+	id, addr := raft.ServerID(n.cfg.NodeID), self.LocalAddr()
+	self.Connect(addr, self)
+	request := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: []byte(addr)}}
+	if err := self.TimeoutNow(id, addr, request, new(raft.TimeoutNowResponse)); err != nil {
 		n.log.Warn("standing for election has to wait", "error", err)
 	}
 }
 
 func (n *Node) openSnapshots() (snapshots, error) {
-	files, err := raft.NewFileSnapshotStoreWithLogger(n.cfg.Dir, 2, newHCLog(n.log))
+	const retained = 2
+	files, err := raft.NewFileSnapshotStoreWithLogger(n.cfg.Dir, retained, newHCLog(n.log))
 	if err == nil {
 		err = removeUnfinished(n.cfg.Dir)
 	}
@@ -259,15 +260,15 @@ func (n *Node) voters(snaps raft.SnapshotStore, trans raft.Transport) (out []raf
 
 // alone reports whether the site has no other node, and none is about to join.
 func (n *Node) alone() bool {
-	if n.steward.expecting.Load() {
+	if n.membership.joinPending.Load() {
 		return false
 	}
 	f := n.raft.GetConfiguration()
 	return f.Error() == nil && len(f.Configuration().Servers) == 1
 }
 
-// lead waits until this node, which is the only voter, leads and has applied its log.
-func (n *Node) lead(ctx context.Context) error {
+// awaitLeadership waits until this node, which is the only voter, leads and has applied its log.
+func (n *Node) awaitLeadership(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	select {
@@ -282,7 +283,7 @@ func (n *Node) lead(ctx context.Context) error {
 	go func() { result <- barrier.Error() }()
 	select {
 	case err := <-result:
-		return errors.Join(err, n.islandOr(n.fsm.failed()))
+		return errors.Join(err, n.ignoreIfOutdated(n.fsm.failed()))
 	case <-ctx.Done():
 		return fmt.Errorf("lead: %w", ctx.Err())
 	}
@@ -292,23 +293,23 @@ func (n *Node) lead(ctx context.Context) error {
 // returns an error when the node can no longer serve because its log failed or the state can't be applied.
 // The caller then reopens the node, or goes on as an island.
 func (n *Node) Run(ctx context.Context) error {
-	if n.full != nil {
+	if n.diskFullErr != nil {
 		return n.runFull(ctx)
 	}
-	n.mindReserve()
+	n.resetReserve()
 	ticker := time.NewTicker(n.cfg.Retention.Every)
 	defer ticker.Stop()
-	var minding sync.WaitGroup
-	defer minding.Wait()
+	var workers sync.WaitGroup
+	defer workers.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if n.cfg.Peers != nil {
-		minding.Go(func() { n.mindNodes(ctx) })
+		workers.Go(func() { n.reconcileNodes(ctx) })
 	}
 	if n.outbox != nil {
-		minding.Go(func() { n.drainOutbox(ctx) })
+		workers.Go(func() { n.drainOutbox(ctx) })
 	}
-	minding.Go(func() { n.mindMemory(ctx) })
+	workers.Go(func() { n.releaseMemory(ctx) })
 	n.raiseAlone(ctx)
 	stopped := n.fsm.stopped
 	for {
@@ -327,8 +328,8 @@ func (n *Node) Run(ctx context.Context) error {
 			n.log.ErrorContext(ctx, "this node goes on as an island until it is upgraded", "error", n.fsm.failed())
 			stopped = nil
 		case <-ticker.C:
-			n.mindReserve()
-			if err := n.retain(ctx); err != nil {
+			n.resetReserve()
+			if err := n.applyRetention(ctx); err != nil {
 				n.log.WarnContext(ctx, "retention waits", "error", err)
 			}
 			n.raiseAlone(ctx)
@@ -339,8 +340,8 @@ func (n *Node) Run(ctx context.Context) error {
 // releaseEvery is how often the store is asked to give unneeded memory back.
 const releaseEvery = 5 * time.Second
 
-// mindMemory gives the memory of the store's tables back to the system until ctx ends.
-func (n *Node) mindMemory(ctx context.Context) {
+// releaseMemory gives the memory of the store's tables back to the system until ctx ends.
+func (n *Node) releaseMemory(ctx context.Context) {
 	ticker := time.NewTicker(releaseEvery)
 	defer ticker.Stop()
 	for {
@@ -361,8 +362,8 @@ func (n *Node) mindMemory(ctx context.Context) {
 // Close stops the node and hands leadership over first. Accepted commands are on the disk already.
 func (n *Node) Close() error {
 	var errs []error
-	n.closing.Do(func() {
-		if n.cfg.Peers != nil && n.raft != nil && n.serving() == nil {
+	n.closeOnce.Do(func() {
+		if n.cfg.Peers != nil && n.raft != nil && n.checkServing() == nil {
 			_ = n.Handover(context.Background(), "") // if it fails, the others elect a leader themselves
 		}
 		close(n.done)

@@ -14,11 +14,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// slowDisk is the write deadline of tests on the real clock: on a busy machine a flush may take seconds.
-const slowDisk = time.Minute
+// longWriteDeadline is for tests on the real clock: on a busy machine a flush may take seconds.
+const longWriteDeadline = time.Minute
 
 func configAt(dir string) cluster.Config {
-	return cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: slowDisk}
+	return cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: longWriteDeadline}
 }
 
 func open(t testing.TB, dir string) *cluster.Node {
@@ -51,7 +51,8 @@ func propose(t testing.TB, n *cluster.Node, typ command.Type, payload any) state
 	return res
 }
 
-func furnish(t testing.TB, n *cluster.Node) {
+// addFixtures creates the site, and the units and the group that test messages use.
+func addFixtures(t testing.TB, n *cluster.Node) {
 	t.Helper()
 	propose(t, n, command.SiteSet, state.Site{Number: 1, Name: "县指挥中心", Realm: "guantong", Incarnation: 1})
 	propose(t, n, command.UnitSet, state.Unit{Number: 10001, Name: "值班员", Kind: state.PersonUnit})
@@ -70,7 +71,7 @@ func TestAFreshNodeLeadsAtOnceAndAnswers(t *testing.T) {
 	if !n.Leads() || n.Leader() != "node-1" || n.Epoch() == 0 {
 		t.Errorf("status %+v", n.Status())
 	}
-	furnish(t, n)
+	addFixtures(t, n)
 	res := propose(t, n, command.MessagePost, message("大坝水位上涨，请立即转移"))
 	if res.Seq == 0 {
 		t.Error("no event")
@@ -90,7 +91,7 @@ func TestAFreshNodeLeadsAtOnceAndAnswers(t *testing.T) {
 func TestASecondStartFindsEverythingAndTheClockDoesNotGoBack(t *testing.T) {
 	dir := t.TempDir()
 	n := open(t, dir)
-	furnish(t, n)
+	addFixtures(t, n)
 	propose(t, n, command.MessagePost, message("one"))
 	before, _ := n.Stamp()
 	if err := n.Close(); err != nil {
@@ -100,7 +101,7 @@ func TestASecondStartFindsEverythingAndTheClockDoesNotGoBack(t *testing.T) {
 	n = open(t, dir)
 	t.Logf("second start took %v", time.Since(begun))
 	if after, _ := n.Stamp(); after <= before-1000 {
-		t.Errorf("stamp %v after %v", after, before)
+		t.Errorf("the clock went back: stamp %v after the restart, %v before", after, before)
 	}
 	err := n.View(func(v *state.View) error {
 		ms, err := v.Messages(state.MessageFilter{})
@@ -116,7 +117,7 @@ func TestASecondStartFindsEverythingAndTheClockDoesNotGoBack(t *testing.T) {
 
 func TestAProposalIsAppliedOncePerRequestID(t *testing.T) {
 	n := open(t, t.TempDir())
-	furnish(t, n)
+	addFixtures(t, n)
 	cmd, err := n.Command(command.MessagePost, fusion.ID{7}, "zhang", message("once"))
 	if err != nil {
 		t.Fatal(err)
@@ -133,7 +134,7 @@ func TestAProposalIsAppliedOncePerRequestID(t *testing.T) {
 
 func TestAWatchHasNoGapAndNoRepeat(t *testing.T) {
 	n := open(t, t.TempDir())
-	furnish(t, n)
+	addFixtures(t, n)
 	const posts = 600
 	go func() {
 		for i := range posts {
@@ -178,13 +179,13 @@ func TestAFullDiskRefusesWritesAndSaysSo(t *testing.T) {
 	var free, now atomic.Int64
 	free.Store(1 << 30)
 	now.Store(1_800_000_000)
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: slowDisk,
+	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: longWriteDeadline,
 		Free: func() (uint64, error) { return uint64(free.Load()), nil }, Now: func() time.Time { return time.Unix(now.Add(1), 0) }})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer n.Close()
-	furnish(t, n)
+	addFixtures(t, n)
 	free.Store(1 << 19)
 	cmd, err := n.Command(command.MessagePost, fusion.ID{}, "zhang", message("full"))
 	if err != nil {

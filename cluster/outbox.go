@@ -26,14 +26,14 @@ const (
 	outboxDir  = "outbox"
 )
 
-// outbox stores the commands that this node accepted without a quorum, in the order of the clock.
+// outbox stores the commands that this node accepted without a quorum, in the order of their clock stamps.
 type outbox struct {
 	store   *store.Store
 	held    atomic.Int64
 	refused atomic.Uint64
 
-	mu    sync.Mutex
-	watch jobs.Watchers[func(HeldNews)]
+	mu       sync.Mutex
+	watchers jobs.Watchers[func(HeldNews)]
 }
 
 // openOutbox opens the outbox, which may hold commands of an earlier run.
@@ -73,13 +73,13 @@ func (n *Node) ProposeOrHold(ctx context.Context, cmd command.Command) (res stat
 	if err != nil {
 		return res, false, err
 	}
-	if err = n.spread(ctx, cmd); err == nil {
-		res, err = n.route(ctx, data, n.patience())
+	if err = n.spreadFiles(ctx, cmd); err == nil {
+		res, err = n.route(ctx, data, n.leaderWait())
 	}
 	if fusion.FaultOf(err) != fusion.CutOff || err == nil {
 		return res, false, err
 	}
-	if err := n.local(cmd); err != nil {
+	if err := n.checkFilesLocal(cmd); err != nil {
 		return state.Result{}, false, err
 	}
 	if err := n.hold(cmd, data); err != nil {
@@ -88,9 +88,9 @@ func (n *Node) ProposeOrHold(ctx context.Context, cmd command.Command) (res stat
 	return state.Result{}, true, nil
 }
 
-// patience is how long a holdable command waits for a leader. It hardly waits if there has been none for a
-// while.
-func (n *Node) patience() time.Duration {
+// leaderWait is how long a holdable command waits for a leader. It is very short if there has been no leader
+// for a while.
+func (n *Node) leaderWait() time.Duration {
 	if n.Leader() == "" && n.Age() > holdAfter {
 		return retryEvery
 	}
@@ -103,7 +103,7 @@ func (n *Node) holdOutdated(cmd command.Command) error {
 	if err != nil {
 		return err
 	}
-	if err := n.local(cmd); err != nil {
+	if err := n.checkFilesLocal(cmd); err != nil {
 		return err
 	}
 	return n.hold(cmd, data)
@@ -114,27 +114,27 @@ func outboxKey(cmd command.Command) []byte {
 }
 
 func (n *Node) hold(cmd command.Command, data []byte) error {
-	if full := n.holdRoom(len(data)); full != nil && !n.presses(data) {
+	if full := n.checkOutboxSpace(len(data)); full != nil && !n.mayUseReserve(data) {
 		return full
 	}
-	key, fresh := outboxKey(cmd), false
+	key, isNew := outboxKey(cmd), false
 	err := n.outbox.store.Update(func(tx *store.Tx) error {
 		old, err := tx.Get(key)
-		fresh = old == nil
+		isNew = old == nil
 		return errors.Join(err, tx.Set(key, data))
 	})
 	if err != nil {
 		return fmt.Errorf("hold: %w", err)
 	}
-	if fresh {
+	if isNew {
 		n.outbox.held.Add(1)
-		n.outbox.tell(HeldNews{Command: cmd})
+		n.outbox.notify(HeldNews{Command: cmd})
 	}
 	return nil
 }
 
-// holdRoom returns nil if the outbox has room for another command of this size.
-func (n *Node) holdRoom(octets int) error {
+// checkOutboxSpace returns nil if the outbox has room for another command of this size.
+func (n *Node) checkOutboxSpace(octets int) error {
 	if n.outbox.held.Load() >= maxHeld {
 		return fusion.E(fusion.Full, "outbox_full", "%d commands are held already", maxHeld)
 	}
@@ -173,22 +173,22 @@ func (n *Node) drainOutbox(ctx context.Context) {
 // drainOnce proposes all held commands once. If a command's files can't be stored on enough disks, it stays,
 // and so do the commands that refer to it, because the site would refuse them. The others go ahead.
 func (n *Node) drainOnce(ctx context.Context) error {
-	var after []byte
-	var waits error
-	before := waiting{make(map[fusion.ID]bool), make(map[string]bool)}
+	var from []byte
+	var filesErr error
+	blocked := blockedSet{make(map[fusion.ID]bool), make(map[string]bool)}
 	for {
-		key, data, err := n.outbox.next(after)
+		key, data, err := n.outbox.next(from)
 		if err != nil || key == nil {
-			return errors.Join(err, waits)
+			return errors.Join(err, filesErr)
 		}
-		if before.buildsOn(data) {
-			after = append(key, 0)
-			before.add(data)
+		if blocked.blocks(data) {
+			from = append(key, 0) // the smallest key after this one
+			blocked.add(data)
 			continue
 		}
 		if err := n.deliver(ctx, data); errors.Is(err, errFilesWait) {
-			after, waits = append(key, 0), err
-			before.add(data)
+			from, filesErr = append(key, 0), err
+			blocked.add(data)
 			continue
 		} else if err != nil {
 			return err
@@ -200,30 +200,31 @@ func (n *Node) drainOnce(ctx context.Context) error {
 	}
 }
 
-// waiting holds the IDs and the files of held commands that have to stay for now.
-type waiting struct {
+// blockedSet holds the IDs and the files of held commands that have to stay for now.
+type blockedSet struct {
 	ids   map[fusion.ID]bool
 	files map[string]bool
 }
 
-func (w waiting) add(data []byte) {
-	cmd, files := namesIn(data)
+func (w blockedSet) add(data []byte) {
+	cmd, files := decodeWithFiles(data)
 	w.ids[cmd.ID] = true
 	for _, name := range files {
 		w.files[name] = true
 	}
 }
 
-// buildsOn tells whether a command refers to a waiting one, as a receipt refers to its message, or to one of
+// blocks reports whether a command refers to a blocked one, as a receipt refers to its message, or to one of
 // its files.
-func (w waiting) buildsOn(data []byte) bool {
+func (w blockedSet) blocks(data []byte) bool {
 	if len(w.ids) == 0 {
 		return false
 	}
-	cmd, files := namesIn(data)
+	cmd, files := decodeWithFiles(data)
 	if slices.ContainsFunc(files, func(name string) bool { return w.files[name] }) {
 		return true
 	}
+	// Look for a blocked ID at every offset of the payload; that works for all types of commands.
 	for rest := cmd.Payload; len(rest) >= len(fusion.ID{}); rest = rest[1:] {
 		if w.ids[fusion.ID(rest[:len(fusion.ID{})])] {
 			return true
@@ -232,8 +233,8 @@ func (w waiting) buildsOn(data []byte) bool {
 	return false
 }
 
-// namesIn decodes a held command and lists its files. It ignores an unreadable one, which deliver reports.
-func namesIn(data []byte) (cmd command.Command, files []string) {
+// decodeWithFiles decodes a held command and lists its files. It ignores errors, which deliver reports.
+func decodeWithFiles(data []byte) (cmd command.Command, files []string) {
 	cmd, err := command.Decode(data)
 	if err == nil {
 		files, _ = state.FilesOf(cmd)
@@ -272,7 +273,7 @@ func (n *Node) ProposeSaved(ctx context.Context, cmd command.Command) (state.Res
 }
 
 func (n *Node) spreadSaved(ctx context.Context, cmd command.Command) error {
-	err := n.spread(ctx, cmd)
+	err := n.spreadFiles(ctx, cmd)
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
 		n.log.ErrorContext(ctx, "what was accepted before names a file that is on no disk any more", "id", cmd.ID.String(), "error", err)
 		return nil
@@ -300,7 +301,7 @@ func (n *Node) deliver(ctx context.Context, data []byte) error {
 	}
 	res, err := n.route(ctx, data, n.cfg.Hold)
 	if f := fusion.FaultOf(err); err != nil && f != fusion.BadRequest && f != fusion.NotAllowed && f != fusion.Conflict {
-		return err
+		return err // not a final refusal: the command stays in the outbox
 	}
 	if err == nil {
 		err = res.Err()
@@ -308,15 +309,15 @@ func (n *Node) deliver(ctx context.Context, data []byte) error {
 	if err == nil {
 		return nil
 	}
-	cmd, bad := command.Decode(data)
+	cmd, decodeErr := command.Decode(data)
 	if err := n.raiseAgain(ctx, cmd); err != nil {
 		return err
 	}
 	n.outbox.refused.Add(1)
-	if bad == nil {
-		n.outbox.tell(HeldNews{Command: cmd, Refused: fusion.ReasonOf(err)})
+	if decodeErr == nil {
+		n.outbox.notify(HeldNews{Command: cmd, Refused: fusion.ReasonOf(err)})
 	}
-	n.log.ErrorContext(ctx, "what was held here was refused by the site", "id", cmd.ID.String(), "by", cmd.By, "error", errors.Join(err, bad))
+	n.log.ErrorContext(ctx, "what was held here was refused by the site", "id", cmd.ID.String(), "by", cmd.By, "error", errors.Join(err, decodeErr))
 	return n.Write(ctx, command.AuditAdd, fusion.ID{}, state.Audit{
 		By: cmd.By, Action: "outbox.refused", Target: cmd.ID.String(), Result: fusion.ReasonOf(err), From: n.cfg.NodeID, Detail: fmt.Sprintf("type %d", cmd.Type),
 	})

@@ -12,10 +12,10 @@ import (
 func TestAHeldAlertThatTheSiteRefusesIsRaisedAgain(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		w, nodes := inMemory(t, dir)
+		w, nodes := openThreeNodes(t, dir)
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[0])
+		addFixtures(t, nodes[0])
 		alone := nodes[2]
 		w.isolate(alone.Status().NodeID, true)
 		// An ID that isn't the request's is refused at every cluster version.

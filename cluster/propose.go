@@ -19,8 +19,8 @@ import (
 // enqueueTimeout is how long a proposal waits to get into Raft's queue.
 const enqueueTimeout = 5 * time.Second
 
-// closeLimit is how long a proposal still waits for its result when the node is closed.
-const closeLimit = time.Second
+// closeGrace is how long a proposal still waits for its result when the node is closed.
+const closeGrace = time.Second
 
 // NewID makes a request ID.
 func (n *Node) NewID() (fusion.ID, error) {
@@ -63,7 +63,7 @@ func (n *Node) Propose(ctx context.Context, cmd command.Command) (state.Result, 
 	if err != nil {
 		return state.Result{}, err
 	}
-	if err := n.spread(ctx, cmd); err != nil && !n.goesWithoutFiles(cmd, err) {
+	if err := n.spreadFiles(ctx, cmd); err != nil && !n.mayProposeWithoutFiles(cmd, err) {
 		return state.Result{}, err
 	}
 	if n.cfg.Peers == nil {
@@ -101,7 +101,7 @@ func (n *Node) apply(ctx context.Context, data []byte) (state.Result, error) {
 
 // applyAt is like apply and also returns the command's index in the log.
 func (n *Node) applyAt(ctx context.Context, data []byte) (state.Result, uint64, error) {
-	if err := n.room(data); err != nil {
+	if err := n.checkLeaderSpace(data); err != nil {
 		return state.Result{}, 0, err
 	}
 	select {
@@ -123,12 +123,12 @@ func (n *Node) applyAt(ctx context.Context, data []byte) (state.Result, uint64, 
 	case <-n.done: // Raft may be stuck because the disk can't store its term, and then it never answers
 		select {
 		case <-settled:
-		case <-time.After(closeLimit):
+		case <-time.After(closeGrace):
 			return state.Result{}, 0, fusion.E(fusion.CutOff, "outcome_unknown", "%v", ErrClosed)
 		}
 	}
 	if err := future.Error(); err != nil {
-		return state.Result{}, 0, n.fault(err)
+		return state.Result{}, 0, n.typedError(err)
 	}
 	switch r := future.Response().(type) {
 	case state.Result:
@@ -141,7 +141,7 @@ func (n *Node) applyAt(ctx context.Context, data []byte) (state.Result, uint64, 
 
 // prepare checks everything that can be checked before the log is involved, and encodes the command.
 func (n *Node) prepare(cmd *command.Command) ([]byte, error) {
-	if err := n.serving(); err != nil {
+	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
 	return n.encode(cmd)
@@ -161,8 +161,8 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 		}
 		return nil, err
 	}
-	if since, is := n.machine.Since(*cmd), n.fsm.version.Load(); since > is {
-		return nil, fusion.E(fusion.Busy, "not_all_upgraded", "it needs cluster version %d, the site is at %d: not every node knows it yet", since, is)
+	if needed, current := n.machine.Since(*cmd), n.fsm.version.Load(); needed > current {
+		return nil, fusion.E(fusion.Busy, "not_all_upgraded", "it needs cluster version %d, the site is at %d: not every node knows it yet", needed, current)
 	}
 	data, err := command.Encode(*cmd)
 	if err != nil {
@@ -171,15 +171,15 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 	return data, nil
 }
 
-// serving returns nil while the node can take proposals.
-func (n *Node) serving() error {
+// checkServing returns nil while the node can take proposals.
+func (n *Node) checkServing() error {
 	select {
 	case <-n.done:
 		return fusion.E(fusion.Broken, "closed", "%v", ErrClosed)
 	default:
 	}
-	if n.full != nil {
-		return n.full
+	if n.diskFullErr != nil {
+		return n.diskFullErr
 	}
 	if err := n.raftlog.Err(); err != nil {
 		return fusion.E(fusion.Broken, "log_failed", "%v", err)
@@ -193,8 +193,8 @@ func (n *Node) serving() error {
 	return nil
 }
 
-// fault turns Raft's errors into typed errors.
-func (n *Node) fault(err error) error {
+// typedError turns Raft's errors into typed errors.
+func (n *Node) typedError(err error) error {
 	switch {
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress):
 		return fusion.E(fusion.CutOff, "no_leader", "this node does not lead: %v", err)

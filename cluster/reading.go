@@ -9,20 +9,20 @@ import (
 
 // Reading is a consistent snapshot of the node's whole state and outbox. Keeping it open blocks nobody.
 type Reading struct {
-	at      Point
-	reading *store.Reading
-	outbox  *store.Reading // nil: the node has none
+	at     Point
+	state  *store.Reading
+	outbox *store.Reading // nil: the node has none
 }
 
 // Reading takes a snapshot. The caller must close it.
 func (n *Node) Reading() (*Reading, error) {
 	r := &Reading{}
 	if n.outbox != nil {
-		// First, so that a command delivered in between is in both; it is applied once.
+		// Snapshot the outbox first, so that a command delivered in between is in both. It is applied only once.
 		r.outbox = n.outbox.store.Snapshot()
 	}
-	r.reading = n.store.Snapshot()
-	err := r.reading.View(func(tx *store.Tx) (err error) {
+	r.state = n.store.Snapshot()
+	err := r.state.View(func(tx *store.Tx) (err error) {
 		r.at.Index, err = tx.MetaUint(metaApplied)
 		return err
 	})
@@ -36,7 +36,7 @@ func (n *Node) Reading() (*Reading, error) {
 
 // Close ends the Reading.
 func (r *Reading) Close() {
-	r.reading.Close()
+	r.state.Close()
 	if r.outbox != nil {
 		r.outbox.Close()
 	}
@@ -48,7 +48,7 @@ func (r *Reading) Point() (index, term uint64) { return r.at.Index, r.at.Term }
 
 // View answers queries from the snapshot.
 func (r *Reading) View(f func(*state.View) error) error {
-	return r.reading.View(func(tx *store.Tx) error { return f(state.NewView(tx)) })
+	return r.state.View(func(tx *store.Tx) error { return f(state.NewView(tx)) })
 }
 
 // EachFile visits the files that the state names, and those of commands in the outbox.
@@ -75,7 +75,7 @@ func (r *Reading) EachFile(visit func(hash string) error) (err error) {
 
 // Hash is a hash of all records. Nodes that applied the same log up to the same index have the same hash.
 func (r *Reading) Hash() (sum []byte, err error) {
-	err = r.reading.View(func(tx *store.Tx) error {
+	err = r.state.View(func(tx *store.Tx) error {
 		sum, err = state.Hash(tx)
 		return err
 	})
@@ -83,7 +83,7 @@ func (r *Reading) Hash() (sum []byte, err error) {
 }
 
 // Save writes the state in the format that Seed reads.
-func (r *Reading) Save(w io.Writer) error { return r.reading.Save(w) }
+func (r *Reading) Save(w io.Writer) error { return r.state.Save(w) }
 
 // SaveOutbox writes the outbox in the format that SeedOutbox reads. It reports whether the outbox holds
 // anything.

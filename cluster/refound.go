@@ -24,7 +24,7 @@ type Point struct{ Index, Term uint64 }
 // whole log, including entries that may never have had a quorum, and returns the last entry as the recovery
 // point. It can be repeated after a failure. Call Begin afterwards.
 func Refound(ctx context.Context, cfg Config) (Point, error) {
-	n, closeAll, err := openStill(cfg)
+	n, closeAll, err := openOffline(cfg)
 	if err != nil {
 		return Point{}, fmt.Errorf("refound: %w", err)
 	}
@@ -35,8 +35,8 @@ func Refound(ctx context.Context, cfg Config) (Point, error) {
 	return p, nil
 }
 
-// openStill opens a node's state and log without starting Raft.
-func openStill(cfg Config) (*Node, func() error, error) {
+// openOffline opens a node's state and log without starting Raft.
+func openOffline(cfg Config) (*Node, func() error, error) {
 	if err := cfg.defaults(); err != nil {
 		return nil, nil, err
 	}
@@ -52,7 +52,7 @@ func openStill(cfg Config) (*Node, func() error, error) {
 		return nil, nil, err
 	}
 	var err error
-	n.raftlog, n.wal, err = raftlog.Open(raftlog.Options{Dir: filepath.Join(cfg.Dir, "log"), Deadline: cfg.WriteDeadline, Key: cfg.Key, Logger: newHCLog(n.log), Under: cfg.underLog})
+	n.raftlog, n.wal, err = raftlog.Open(raftlog.Options{Dir: filepath.Join(cfg.Dir, "log"), Deadline: cfg.WriteDeadline, Key: cfg.Key, Logger: newHCLog(n.log), Under: cfg.wrapLog})
 	if err != nil {
 		return nil, nil, errors.Join(err, n.store.Close())
 	}
@@ -64,19 +64,19 @@ func (n *Node) refound(ctx context.Context) (Point, error) {
 	if err != nil {
 		return Point{}, err
 	}
-	if p, err := n.beyondLog(snaps); err != nil {
+	if p, err := n.stateEndIfLogLost(snaps); err != nil {
 		return p, err
 	} else if p.Index > 0 {
-		return p, n.cutTo(snaps, p)
+		return p, n.resetLogTo(snaps, p)
 	}
-	lacks, err := n.catchUp(snaps)
-	if err == nil && lacks != nil {
-		err = n.restore(snaps, lacks)
+	toLoad, err := n.catchUp(snaps)
+	if err == nil && toLoad != nil {
+		err = n.restore(snaps, toLoad)
 	}
 	if err != nil {
 		return Point{}, err
 	}
-	end, err := n.end(snaps)
+	end, err := n.lastPoint(snaps)
 	if err != nil {
 		return Point{}, err
 	}
@@ -86,12 +86,12 @@ func (n *Node) refound(ctx context.Context) (Point, error) {
 	if err := n.replayTo(ctx, end.Index); err != nil {
 		return Point{}, err
 	}
-	return end, n.cutTo(snaps, end)
+	return end, n.resetLogTo(snaps, end)
 }
 
-// beyondLog returns the point where the state ends if the log has lost entries that the state holds, and zero
-// otherwise. Recovery then relies on the state alone.
-func (n *Node) beyondLog(snaps raft.SnapshotStore) (p Point, err error) {
+// stateEndIfLogLost returns the point where the state ends if the log has lost entries that the state holds,
+// and zero otherwise. Recovery then relies on the state alone.
+func (n *Node) stateEndIfLogLost(snaps raft.SnapshotStore) (p Point, err error) {
 	list, err := snaps.List()
 	if err != nil {
 		return p, err
@@ -104,12 +104,12 @@ func (n *Node) beyondLog(snaps raft.SnapshotStore) (p Point, err error) {
 		return p, err
 	}
 	p.Index = n.fsm.Applied()
-	p.Term, err = n.raftlog.GetUint64(stableTerm)
+	p.Term, err = n.raftlog.GetUint64(currentTermKey)
 	return p, err
 }
 
-// end returns the last entry of the log, or of the snapshot if the log is empty.
-func (n *Node) end(snaps raft.SnapshotStore) (p Point, err error) {
+// lastPoint returns the last entry of the log, or of the snapshot if the log is empty.
+func (n *Node) lastPoint(snaps raft.SnapshotStore) (p Point, err error) {
 	list, err := snaps.List()
 	if err != nil {
 		return p, err
@@ -141,27 +141,28 @@ func (n *Node) replayTo(ctx context.Context, last uint64) error {
 	})
 }
 
-// cutTo replaces the log by a snapshot of the state at a point, with this node as the only voter. The
+// resetLogTo replaces the log by a snapshot of the state at a point, with this node as the only voter. The
 // snapshot is written first: from then on Raft ignores the old configuration.
-func (n *Node) cutTo(snaps raft.SnapshotStore, p Point) error {
+func (n *Node) resetLogTo(snaps raft.SnapshotStore, p Point) error {
 	if err := n.store.Sync(); err != nil {
 		return err
 	}
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(n.cfg.NodeID))
 	only := raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(n.cfg.NodeID), Address: trans.LocalAddr()}}}
-	sink, err := snaps.Create(raft.SnapshotVersionMax, p.Index, p.Term, only, 1, trans)
+	const configurationIndex = 1
+	sink, err := snaps.Create(raft.SnapshotVersionMax, p.Index, p.Term, only, configurationIndex, trans)
 	if err != nil {
 		return err
 	}
 	if err := (&snapshot{store: n.store, alone: true}).Persist(sink); err != nil {
 		return err
 	}
-	term, err := n.raftlog.GetUint64(stableTerm)
+	term, err := n.raftlog.GetUint64(currentTermKey)
 	if err != nil {
 		return err
 	}
 	if term < p.Term {
-		if err := n.raftlog.SetUint64(stableTerm, p.Term); err != nil {
+		if err := n.raftlog.SetUint64(currentTermKey, p.Term); err != nil {
 			return err
 		}
 	}
@@ -176,23 +177,23 @@ func (n *Node) cutTo(snaps raft.SnapshotStore, p Point) error {
 	return n.raftlog.DeleteRange(first, last)
 }
 
-// stableTerm is the key under which Raft stores its term.
-var stableTerm = []byte("CurrentTerm")
+// currentTermKey is the key under which Raft stores its term.
+var currentTermKey = []byte("CurrentTerm")
 
 // Seed puts a state written by Reading.Save into an empty directory and makes its node the only voter of the
 // site, starting at the point where the state was saved. An incomplete state is refused before anything is
 // written.
 func Seed(cfg Config, at Point, open func() (io.ReadCloser, error)) error {
-	if err := eachOf(open, store.Check); err != nil {
+	if err := withReader(open, store.Check); err != nil {
 		return fmt.Errorf("seed: %w", err)
 	}
-	n, closeAll, err := openStill(cfg)
+	n, closeAll, err := openOffline(cfg)
 	if err != nil {
 		return fmt.Errorf("seed: %w", err)
 	}
-	err = eachOf(open, n.store.Load)
+	err = withReader(open, n.store.Load)
 	if err == nil {
-		err = n.seeded(at)
+		err = n.finishSeed(at)
 	}
 	if err := errors.Join(err, closeAll()); err != nil {
 		return fmt.Errorf("seed: %w", err)
@@ -200,7 +201,7 @@ func Seed(cfg Config, at Point, open func() (io.ReadCloser, error)) error {
 	return nil
 }
 
-func eachOf(open func() (io.ReadCloser, error), f func(io.Reader) error) error {
+func withReader(open func() (io.ReadCloser, error), f func(io.Reader) error) error {
 	r, err := open()
 	if err != nil {
 		return err
@@ -208,7 +209,7 @@ func eachOf(open func() (io.ReadCloser, error), f func(io.Reader) error) error {
 	return errors.Join(f(r), r.Close())
 }
 
-func (n *Node) seeded(at Point) error {
+func (n *Node) finishSeed(at Point) error {
 	applied, _, err := readApplied(n.store)
 	if err != nil {
 		return err
@@ -220,7 +221,7 @@ func (n *Node) seeded(at Point) error {
 	if err != nil {
 		return err
 	}
-	return n.cutTo(snaps, at)
+	return n.resetLogTo(snaps, at)
 }
 
 // Begin starts the new incarnation of a site after Refound or Seed, with this node as its only voter. It can
@@ -231,14 +232,14 @@ func (n *Node) Begin(ctx context.Context, id fusion.ID, r state.Recovery) error 
 
 // SeedOutbox puts a saved outbox into the directory of a stopped node.
 func SeedOutbox(cfg Config, open func() (io.ReadCloser, error)) error {
-	if err := errors.Join(cfg.defaults(), eachOf(open, store.Check)); err != nil {
+	if err := errors.Join(cfg.defaults(), withReader(open, store.Check)); err != nil {
 		return fmt.Errorf("seed outbox: %w", err)
 	}
 	s, err := store.Open(store.Options{Dir: filepath.Join(cfg.Dir, outboxDir), Key: cfg.Key, SyncWrites: true, Logger: cfg.Logger})
 	if err != nil {
 		return fmt.Errorf("seed outbox: %w", err)
 	}
-	if err := errors.Join(eachOf(open, s.Load), s.Close()); err != nil {
+	if err := errors.Join(withReader(open, s.Load), s.Close()); err != nil {
 		return fmt.Errorf("seed outbox: %w", err)
 	}
 	return nil

@@ -18,23 +18,23 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// lostQuorum prepares the directories of three nodes. Node 3 was cut off before ten messages, a group and a
-// held message came. With cut, the other two trimmed their logs afterwards.
-func lostQuorum(t *testing.T, dir string, cut bool) {
+// prepareLostQuorum prepares the directories of three nodes. Node 3 was cut off before ten messages, a group and
+// a held message came. If trimLogs is set, the other two trim their logs afterwards.
+func prepareLostQuorum(t *testing.T, dir string, trimLogs bool) {
 	bubble.Test(t, func(t *testing.T) {
-		w, nodes := inMemory(t, dir)
+		w, nodes := openThreeNodes(t, dir)
 		stop := runAll(t, nodes)
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[0])
+		addFixtures(t, nodes[0])
 		propose(t, nodes[0], command.MessagePost, message("all have it"))
-		eventually(t, "all to have it", func() bool { return count(t, nodes[2], false, "all have it") == 1 })
+		eventually(t, "all to have it", func() bool { return countText(t, nodes[2], localRead, "all have it") == 1 })
 		w.isolate("node-3", true)
 		time.Sleep(2 * time.Second) // in the bubble's time
 		for i := range 10 {
 			propose(t, nodes[0], command.MessagePost, message(fmt.Sprint("only two have it ", i)))
 		}
 		propose(t, nodes[0], command.GroupSet, state.Group{Number: 10150, Name: "only two have it", Kind: state.TalkGroup})
-		if cut {
+		if trimLogs {
 			for _, n := range nodes[:2] {
 				if err := n.TakeSnapshot(); err != nil {
 					t.Fatal(err)
@@ -53,9 +53,9 @@ func lostQuorum(t *testing.T, dir string, cut bool) {
 	})
 }
 
-func recordOf(dir string, number int) cluster.Config {
+func nodeConfig(dir string, number int) cluster.Config {
 	id := fmt.Sprint("node-", number)
-	return cluster.Config{Dir: filepath.Join(dir, id), NodeID: id, Reserve: 1 << 20, WriteDeadline: slowDisk}
+	return cluster.Config{Dir: filepath.Join(dir, id), NodeID: id, Reserve: 1 << 20, WriteDeadline: longWriteDeadline}
 }
 
 // refound makes one node the whole site.
@@ -84,48 +84,48 @@ func refound(t *testing.T, cfg cluster.Config, before uint64) (*cluster.Node, cl
 
 func TestRecoveredSiteTakesCommandsFromFencedNodes(t *testing.T) {
 	dir := t.TempDir()
-	lostQuorum(t, dir, false)
-	n, point := refound(t, recordOf(dir, 3), 1)
+	prepareLostQuorum(t, dir, false)
+	n, point := refound(t, nodeConfig(dir, 3), 1)
 	defer n.Close()
-	if count(t, n, false, "all have it") != 1 {
-		t.Error("it lost what it had")
+	if countText(t, n, localRead, "all have it") != 1 {
+		t.Error("the recovered node lost its earlier state")
 	}
-	if a := audited(t, n, "site.recover"); len(a) != 1 || a[0].Result != "ok" {
+	if a := auditEntries(t, n, "site.recover"); len(a) != 1 || a[0].Result != "ok" {
 		t.Errorf("%+v", a)
 	}
 	for number := 1; number <= 2; number++ {
-		found, err := cluster.ReadSalvage(t.Context(), recordOf(dir, number), point, func(cmd command.Command) error {
+		found, err := cluster.ReadSalvage(t.Context(), nodeConfig(dir, number), point, func(cmd command.Command) error {
 			res, err := n.Propose(t.Context(), cmd)
 			return errors.Join(err, res.Err())
 		})
-		held := 2 - number
-		if err != nil || found.Commands-found.Held < 10 || found.Held != held || found.LostFrom != 0 {
+		wantHeld := 2 - number // only node-1 has a held message
+		if err != nil || found.Commands-found.Held < 10 || found.Held != wantHeld || found.LostFrom != 0 {
 			t.Fatalf("node-%d: %+v %v", number, found, err)
 		}
 		if !slices.ContainsFunc(found.Skipped, func(c command.Command) bool { return c.Type == command.GroupSet }) {
-			t.Errorf("node-%d: the group is passed over silently: %+v", number, found)
+			t.Errorf("node-%d: the group isn't reported as skipped: %+v", number, found)
 		}
 	}
 	for i := range 10 {
-		if got := count(t, n, true, fmt.Sprint("only two have it ", i)); got != 1 {
+		if got := countText(t, n, currentRead, fmt.Sprint("only two have it ", i)); got != 1 {
 			t.Errorf("message %d is there %d times", i, got)
 		}
 	}
-	if got := count(t, n, true, "held by node-1"); got != 1 {
+	if got := countText(t, n, currentRead, "held by node-1"); got != 1 {
 		t.Errorf("the held message is there %d times", got)
 	}
 	err := n.View(func(v *state.View) error { _, err := v.Group(10150); return err })
 	if fusion.FaultOf(err) != fusion.NotFound {
-		t.Errorf("a definition of the old incarnation was taken: %v", err)
+		t.Errorf("the old incarnation's group: got %v, want NotFound", err)
 	}
 }
 
 func TestSalvageReportsEntriesMissingFromTheLog(t *testing.T) {
 	dir := t.TempDir()
-	lostQuorum(t, dir, true)
-	n, point := refound(t, recordOf(dir, 3), 1)
+	prepareLostQuorum(t, dir, true)
+	n, point := refound(t, nodeConfig(dir, 3), 1)
 	defer n.Close()
-	found, err := cluster.ReadSalvage(t.Context(), recordOf(dir, 1), point, func(command.Command) error { return nil })
+	found, err := cluster.ReadSalvage(t.Context(), nodeConfig(dir, 1), point, func(command.Command) error { return nil })
 	if err != nil || found.LostFrom != point.Index+1 || found.LostTo != found.First-1 || found.LostTo < point.Index+9 {
 		t.Fatalf("after %d: %+v %v", point.Index, found, err)
 	}
@@ -134,16 +134,17 @@ func TestSalvageReportsEntriesMissingFromTheLog(t *testing.T) {
 // The entry at the recovery point differs from the site's.
 func TestSalvageProposesAllOfADivergedLog(t *testing.T) {
 	dir := t.TempDir()
-	lostQuorum(t, dir, false)
+	prepareLostQuorum(t, dir, false)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	all := 0
-	found, err := cluster.ReadSalvage(ctx, recordOf(dir, 1), cluster.Point{Index: 15, Term: 999}, func(command.Command) error { all++; return nil })
-	if err != nil || found.LostFrom != 0 || all < 12 {
-		t.Fatalf("%+v, %d, %v", found, all, err)
+	visited := 0
+	found, err := cluster.ReadSalvage(ctx, nodeConfig(dir, 1), cluster.Point{Index: 15, Term: 999}, func(command.Command) error { visited++; return nil })
+	if err != nil || found.LostFrom != 0 || visited < 12 {
+		t.Fatalf("%+v, %d, %v", found, visited, err)
 	}
+	// A cancelled context stops the salvage.
 	cancel()
-	if _, err := cluster.ReadSalvage(ctx, recordOf(dir, 1), cluster.Point{}, func(command.Command) error { return nil }); !errors.Is(err, context.Canceled) {
+	if _, err := cluster.ReadSalvage(ctx, nodeConfig(dir, 1), cluster.Point{}, func(command.Command) error { return nil }); !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
 }
@@ -151,7 +152,7 @@ func TestSalvageProposesAllOfADivergedLog(t *testing.T) {
 func TestSeededNodeContinuesFromTheSavedState(t *testing.T) {
 	for _, key := range [][]byte{nil, bytes.Repeat([]byte{3}, 32)} {
 		n := open(t, t.TempDir())
-		furnish(t, n)
+		addFixtures(t, n)
 		propose(t, n, command.MessagePost, message("saved"))
 		r, err := n.Reading()
 		if err != nil {
@@ -167,22 +168,22 @@ func TestSeededNodeContinuesFromTheSavedState(t *testing.T) {
 		}
 		index, term := r.Point()
 		r.Close()
-		cfg := cluster.Config{Dir: t.TempDir(), NodeID: "node-7", Reserve: 1 << 20, WriteDeadline: slowDisk, Key: key}
-		bad := saved.Bytes()[:saved.Len()-1]
-		if err := cluster.Seed(cfg, cluster.Point{Index: index, Term: term}, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(bad)), nil }); err == nil {
-			t.Fatal("a state that is cut was seeded")
+		cfg := cluster.Config{Dir: t.TempDir(), NodeID: "node-7", Reserve: 1 << 20, WriteDeadline: longWriteDeadline, Key: key}
+		truncated := saved.Bytes()[:saved.Len()-1]
+		if err := cluster.Seed(cfg, cluster.Point{Index: index, Term: term}, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(truncated)), nil }); err == nil {
+			t.Fatal("Seed accepted a truncated state")
 		}
 		if err := cluster.Seed(cfg, cluster.Point{Index: index - 1, Term: term}, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(saved.Bytes())), nil }); err == nil {
-			t.Fatal("a state that holds more than it is said to was seeded")
+			t.Fatal("Seed accepted a state that goes beyond the given point")
 		}
 		if err := cluster.Seed(cfg, cluster.Point{Index: index, Term: term}, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(saved.Bytes())), nil }); err != nil {
 			t.Fatal(err)
 		}
-		again, err := cluster.Open(t.Context(), cfg)
+		seeded, err := cluster.Open(t.Context(), cfg)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err = again.Reading()
+		r, err = seeded.Reading()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -190,17 +191,17 @@ func TestSeededNodeContinuesFromTheSavedState(t *testing.T) {
 			t.Errorf("%x and then %x, %v", before, after, err)
 		}
 		r.Close()
-		if again.Epoch() <= term-1 || len(messages(t, again)) != 1 {
-			t.Errorf("epoch %d after %d", again.Epoch(), term)
+		if seeded.Epoch() <= term-1 || len(messages(t, seeded)) != 1 {
+			t.Errorf("epoch %d after %d", seeded.Epoch(), term)
 		}
-		propose(t, again, command.MessagePost, message("goes on"))
-		if err := again.Close(); err != nil {
+		propose(t, seeded, command.MessagePost, message("goes on"))
+		if err := seeded.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if again, err = cluster.Open(t.Context(), cfg); err != nil || len(messages(t, again)) != 2 {
+		if seeded, err = cluster.Open(t.Context(), cfg); err != nil || len(messages(t, seeded)) != 2 {
 			t.Fatal(err)
 		}
-		if err := again.Close(); err != nil {
+		if err := seeded.Close(); err != nil {
 			t.Fatal(err)
 		}
 	}

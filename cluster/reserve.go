@@ -9,30 +9,31 @@ import (
 )
 
 const (
-	// One author's commands of one type may use this part of the reserve, and at least leastShare octets.
+	// The reserve is the last free disk space (Config.Reserve), which only urgent commands may use. One author's
+	// commands of one type may use 1/reserveShares of it, and at least minShare octets.
 	reserveShares = 64
-	leastShare    = 256 << 10
-	// aroundCommand is about what a command takes on the disk besides its payload, in octets.
-	aroundCommand = 1 << 10
+	minShare      = 256 << 10
+	// commandOverhead is about what a command takes on the disk besides its payload, in octets.
+	commandOverhead = 1 << 10
 )
 
-// presses reports whether an encoded command may use the reserve now.
-func (n *Node) presses(data []byte) bool {
+// mayUseReserve reports whether an encoded command may use the reserve now, and charges its author's share.
+func (n *Node) mayUseReserve(data []byte) bool {
 	cmd, err := command.Decode(data)
 	if err != nil {
 		return false
 	}
 	use := state.ReserveUseOf(cmd)
-	if use == state.NoReserve || n.critical() != nil {
+	if use == state.NoReserve || n.checkCritical() != nil {
 		return false
 	}
-	share := max(n.guard.Reserve()/reserveShares, leastShare)
-	return use == state.WholeReserve || n.shares.take(cmd, uint64(2*len(data)+aroundCommand), share)
+	share := max(n.guard.Reserve()/reserveShares, minShare)
+	return use == state.WholeReserve || n.shares.take(cmd, uint64(2*len(data)+commandOverhead), share)
 }
 
-// goesWithoutFiles reports whether a command is proposed although its files are on too few disks. Nodes take
-// no files into their reserve, and a warning matters more than its file. They fetch it when they have room.
-func (n *Node) goesWithoutFiles(cmd command.Command, cause error) bool {
+// mayProposeWithoutFiles reports whether a command is proposed although its files are on too few disks. Nodes
+// store no files in their reserve, and a warning matters more than its file. They fetch it when they have room.
+func (n *Node) mayProposeWithoutFiles(cmd command.Command, cause error) bool {
 	return cmd.Type == command.NoticeAdd && fusion.ReasonOf(cause) == "files_not_spread" && n.guard.Check(0) != nil
 }
 
@@ -69,8 +70,9 @@ func (s *shares) reset() {
 	s.used = nil
 }
 
-// critical returns an error if the disk is so full that badger could crash, even without the ballast.
-func (n *Node) critical() error {
+// checkCritical returns an error if the disk is so full that the database (badger) could crash. It first
+// deletes the ballast file to avoid that.
+func (n *Node) checkCritical() error {
 	full := n.guard.Critical()
 	if full == nil || !n.dropBallast() {
 		return full
@@ -78,10 +80,10 @@ func (n *Node) critical() error {
 	return n.guard.Critical()
 }
 
-// mindReserve makes the node ready for the next full disk, once there is room.
-func (n *Node) mindReserve() {
+// resetReserve makes the node ready for the next full disk, once there is room.
+func (n *Node) resetReserve() {
 	if n.guard.Check(0) == nil {
 		n.shares.reset()
 	}
-	n.layBallast()
+	n.createBallast()
 }

@@ -17,7 +17,7 @@ func TestOneAuthorCannotUseUpTheReserve(t *testing.T) {
 	free.Store(1 << 30)
 	now.Store(1_800_000_000)
 	n, err := cluster.Open(t.Context(), cluster.Config{
-		Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: slowDisk,
+		Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: longWriteDeadline,
 		Free: func() (uint64, error) { return uint64(free.Load()), nil },
 		Now:  func() time.Time { return time.Unix(now.Add(1), 0) },
 	})
@@ -25,8 +25,8 @@ func TestOneAuthorCannotUseUpTheReserve(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer n.Close()
-	furnish(t, n)
-	free.Store(1 << 19)
+	addFixtures(t, n)
+	free.Store(1 << 19) // half the reserve
 	raise := func(by string) error {
 		cmd, err := n.Command(command.AlertRaise, fusion.ID{}, by, state.Alert{Unit: 10001, Group: 10100})
 		if err == nil {
@@ -34,16 +34,16 @@ func TestOneAuthorCannotUseUpTheReserve(t *testing.T) {
 		}
 		return err
 	}
-	taken := 0
-	for ; taken < 300; taken++ {
+	accepted := 0
+	for ; accepted < 300; accepted++ {
 		if err = raise("zhang"); err != nil {
 			break
 		}
 	}
-	if taken < 100 || !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) {
-		t.Errorf("after %d alerts: %v", taken, err)
+	if accepted < 100 || !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) {
+		t.Errorf("after %d alerts: got %v, want disk_reserve after at least 100", accepted, err)
 	}
 	if err := errors.Join(raise("li"), raise("system")); err != nil {
-		t.Errorf("the alerts of others: %v", err)
+		t.Errorf("other authors' alerts were refused: %v", err)
 	}
 }

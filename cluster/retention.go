@@ -8,11 +8,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// retain proposes the removal of expired things if this node leads.
-func (n *Node) retain(ctx context.Context) error {
-	doubt := n.TrustClock() // followers check too, because they may lead next
-	if !n.Leads() || doubt != nil {
-		return doubt
+// applyRetention proposes the removal of expired things if this node leads.
+func (n *Node) applyRetention(ctx context.Context) error {
+	clockErr := n.TrustClock() // followers check too, because they may lead next
+	if !n.Leads() || clockErr != nil {
+		return clockErr
 	}
 	now := n.cfg.Now()
 	change := state.ExpireChange{
@@ -43,8 +43,8 @@ func (n *Node) retain(ctx context.Context) error {
 	return err
 }
 
-// trimTo returns the last event to remove, or 0 for none. It waits until a tenth more than the events to keep
-// has piled up.
+// trimTo returns the last event to remove, or 0 for none. It removes events in batches: only once there are
+// 10% more than Retention.Events.
 func (n *Node) trimTo(v *state.View) (uint64, error) {
 	last, err := v.LastEvent()
 	if err != nil {

@@ -15,39 +15,39 @@ import (
 )
 
 const (
-	// fullAgain is how long a leader with a full disk waits after failed hand-overs before it tries again.
-	// Meanwhile it refuses commands because its disk is full.
-	fullAgain = 5 * time.Second
-	// fullTries is how many hand-overs in a row may fail before that pause. A node that lags slightly
-	// succeeds at the second.
-	fullTries = 3
+	// handoverBackoff is how long a leader with a full disk waits after failed hand-overs before it tries again.
+	// Meanwhile it refuses commands.
+	handoverBackoff = 5 * time.Second
+	// maxHandoverFailures is how many hand-overs in a row may fail before that pause. A hand-over to a node that
+	// lags slightly succeeds at the second try.
+	maxHandoverFailures = 3
 )
 
-// room refuses a command if this node leads and its disk is full. Followers' disks don't matter. If another
-// voter has room, the error is no_leader, so that the proposer tries again: leadership is about to move
-// there.
-func (n *Node) room(data []byte) error {
+// checkLeaderSpace refuses a command if this node leads and its disk is full. Followers' disks don't matter. If
+// another voter has room, the error is no_leader, so that the proposer tries again: leadership is about to
+// move there.
+func (n *Node) checkLeaderSpace(data []byte) error {
 	full := n.guard.Check(2 * len(data))
 	if full == nil || !n.Leads() {
 		return nil // if this node doesn't lead, Raft refuses the proposal itself
 	}
-	if n.presses(data) {
+	if n.mayUseReserve(data) {
 		return nil
 	}
-	jobs.Poke(n.steward.wake)
-	if to, unknown := n.roomier(); to == "" && !unknown {
+	jobs.Poke(n.membership.wake)
+	if to, unknown := n.pickVoterWithSpace(); to == "" && !unknown {
 		return full
 	}
 	return fusion.E(fusion.CutOff, "no_leader", "this node's disk is full, and it hands leadership over: %v", full)
 }
 
-// guardRoom hands leadership over when this node's disk is down to its reserve and another voter's is not.
-func (n *Node) guardRoom(ctx context.Context) {
+// handOverIfFull hands leadership over when this node's disk is down to its reserve and another voter's is not.
+func (n *Node) handOverIfFull(ctx context.Context) {
 	full := n.guard.Check(0)
 	if full == nil || !n.Leads() {
 		return
 	}
-	to, _ := n.roomier()
+	to, _ := n.pickVoterWithSpace()
 	if to == "" {
 		return
 	}
@@ -56,20 +56,20 @@ func (n *Node) guardRoom(ctx context.Context) {
 	if errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 		return // the previous hand-over is still ending
 	}
-	if err != nil { // set only after failures: proposers keep trying until then
-		n.reign.mu.Lock()
-		n.reign.vain = to
-		if n.reign.missed++; n.reign.missed >= fullTries {
-			n.reign.full, n.reign.missed = n.cfg.Now(), 0
+	if err != nil { // until the backoff begins, proposers keep retrying
+		n.leadership.mu.Lock()
+		n.leadership.failedTarget = to
+		if n.leadership.failures++; n.leadership.failures >= maxHandoverFailures {
+			n.leadership.gaveUpAt, n.leadership.failures = n.cfg.Now(), 0
 		}
-		n.reign.mu.Unlock()
+		n.leadership.mu.Unlock()
 		n.log.WarnContext(ctx, "leadership was not handed over", "to", to, "error", err)
 		return
 	}
-	n.reign.mu.Lock()
-	n.reign.full, n.reign.missed, n.reign.vain = time.Time{}, 0, ""
-	n.reign.handed++
-	n.reign.mu.Unlock()
+	n.leadership.mu.Lock()
+	n.leadership.gaveUpAt, n.leadership.failures, n.leadership.failedTarget = time.Time{}, 0, ""
+	n.leadership.handovers++
+	n.leadership.mu.Unlock()
 	err = n.Write(ctx, command.AuditAdd, fusion.ID{}, state.Audit{
 		By: "system", Action: "node.full_disk", Target: n.cfg.NodeID, Result: "handed_over", From: n.cfg.NodeID, Detail: full.Error() + "; to " + to,
 	})
@@ -78,16 +78,16 @@ func (n *Node) guardRoom(ctx context.Context) {
 	}
 }
 
-// roomAgain is how often a node with a full disk checks for room.
-const roomAgain = 500 * time.Millisecond
+// spaceCheckEvery is how often a node with a full disk checks for room.
+const spaceCheckEvery = 500 * time.Millisecond
 
 // awaitRoom pauses the application of entries while the disk is so full that badger could crash. Speech and
 // reads go on. It returns false if the node is closed meanwhile.
-func (n *Node) awaitRoom(full error, enough func() error) bool {
+func (n *Node) awaitRoom(full error, checkSpace func() error) bool {
 	n.log.Error("nothing is applied until the disk has room again", "error", full)
-	tick := time.NewTicker(roomAgain)
+	tick := time.NewTicker(spaceCheckEvery)
 	defer tick.Stop()
-	for enough() != nil {
+	for checkSpace() != nil {
 		select {
 		case <-tick.C:
 		case <-n.done:
@@ -98,24 +98,25 @@ func (n *Node) awaitRoom(full error, enough func() error) bool {
 	return true
 }
 
-// roomier picks a voter that serves and has power and room, or none just after failed hand-overs. It avoids
-// the one where the last hand-over failed, and prefers those that are caught up. It reports unknown if a
-// voter that may have room hasn't answered yet, or not lately.
-func (n *Node) roomier() (id string, unknown bool) {
+// pickVoterWithSpace picks a voter that isn't drained and has power and disk space, or none during the backoff.
+// It avoids the target of the last failed hand-over, and prefers voters that are caught up. unknown is true if
+// a voter wasn't asked in this term yet, or has only just stopped answering.
+func (n *Node) pickVoterWithSpace() (id string, unknown bool) {
 	now, term := n.cfg.Now(), n.raft.CurrentTerm()
-	n.reign.mu.Lock()
-	failed, vain := !n.reign.full.IsZero() && now.Sub(n.reign.full) < fullAgain, n.reign.vain
-	n.reign.mu.Unlock()
+	n.leadership.mu.Lock()
+	backingOff, lastFailed := !n.leadership.gaveUpAt.IsZero() && now.Sub(n.leadership.gaveUpAt) < handoverBackoff,
+		n.leadership.failedTarget
+	n.leadership.mu.Unlock()
 	f := n.raft.GetConfiguration()
-	if failed || f.Error() != nil {
+	if backingOff || f.Error() != nil {
 		return "", false
 	}
 	nodes, err := n.Nodes()
 	if err != nil {
 		return "", false
 	}
-	n.steward.mu.Lock()
-	defer n.steward.mu.Unlock()
+	n.membership.mu.Lock()
+	defer n.membership.mu.Unlock()
 	best := 0
 	for _, s := range f.Configuration().Servers {
 		other := string(s.ID)
@@ -123,18 +124,18 @@ func (n *Node) roomier() (id string, unknown bool) {
 		if s.Suffrage != raft.Voter || other == n.cfg.NodeID || !serves {
 			continue
 		}
-		seen, rank := n.steward.seen[other], 1
+		answer, rank := n.membership.answers[other], 1
 		switch {
-		case seen.term != term, !seen.answered && now.Sub(seen.silent) < fullAgain:
+		case answer.term != term, !answer.answered && now.Sub(answer.silentSince) < handoverBackoff:
 			unknown = true
 			continue
-		case !seen.answered, seen.low, seen.full:
+		case !answer.answered, answer.lowBattery, answer.diskFull:
 			continue
 		}
-		if other != vain {
+		if other != lastFailed {
 			rank += 2
 		}
-		if !seen.since.IsZero() {
+		if !answer.caughtUpSince.IsZero() {
 			rank++
 		}
 		if rank > best {

@@ -24,7 +24,7 @@ func TestALeaderWithAFullDiskHandsOverToOneThatHasRoom(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
 		const reserve, plenty = 1 << 20, 1 << 30
-		w, free := newWire(), make(map[string]*atomic.Int64)
+		w, free := newTestNetwork(), make(map[string]*atomic.Int64)
 		w.configure = func(c *cluster.Config) {
 			room := new(atomic.Int64)
 			room.Store(plenty)
@@ -35,7 +35,7 @@ func TestALeaderWithAFullDiskHandsOverToOneThatHasRoom(t *testing.T) {
 		nodes := []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[0])
+		addFixtures(t, nodes[0])
 		time.Sleep(5 * time.Second) // so that all are known to be caught up
 		write := func(n *cluster.Node, text string) error {
 			cmd, err := n.Command(command.MessagePost, fusion.ID{}, "zhang", message(text))
@@ -46,7 +46,7 @@ func TestALeaderWithAFullDiskHandsOverToOneThatHasRoom(t *testing.T) {
 			return errors.Join(err, res.Err())
 		}
 		for round := range 2 { // in the second round only the third node has room
-			old := leading(nodes, nil)
+			old := findLeader(nodes, nil)
 			free[old.Status().NodeID].Store(reserve / 2)
 			time.Sleep(time.Second)
 			for i, n := range nodes {
@@ -54,10 +54,10 @@ func TestALeaderWithAFullDiskHandsOverToOneThatHasRoom(t *testing.T) {
 					t.Fatalf("round %d, by %s: %v", round, n.Status().NodeID, err)
 				}
 			}
-			if now := leading(nodes, nil); now == nil || now == old || free[now.Status().NodeID].Load() != plenty {
+			if now := findLeader(nodes, nil); now == nil || now == old || free[now.Status().NodeID].Load() != plenty {
 				t.Fatalf("round %d: %s leads", round, nodes[0].Leader())
 			}
-			if a := audited(t, nodes[0], "node.full_disk"); len(a) != round+1 || a[round].Target != old.Status().NodeID {
+			if a := auditEntries(t, nodes[0], "node.full_disk"); len(a) != round+1 || a[round].Target != old.Status().NodeID {
 				t.Errorf("audited: %+v", a)
 			}
 			time.Sleep(5 * time.Second)
@@ -87,10 +87,10 @@ func TestALeaderWithAFullDiskHandsOverToOneThatHasRoom(t *testing.T) {
 			}
 		}
 		if handedOver(nodes) != handed {
-			t.Error("it was handed over to one that is full too")
+			t.Error("leadership was handed over although all disks are full")
 		}
 		for id, room := range free {
-			if id != leading(nodes, nil).Status().NodeID {
+			if id != findLeader(nodes, nil).Status().NodeID {
 				room.Store(plenty)
 				break
 			}
@@ -101,17 +101,17 @@ func TestALeaderWithAFullDiskHandsOverToOneThatHasRoom(t *testing.T) {
 				t.Errorf("by %s, with room again: %v", n.Status().NodeID, err)
 			}
 		}
-		if got := count(t, nodes[0], true, "room again"); got != 3 {
+		if got := countText(t, nodes[0], currentRead, "room again"); got != 3 {
 			t.Errorf("%d of 3", got)
 		}
 	})
 }
 
-// fillable runs a site of three nodes. The disk of the node named in full is full.
-func fillable(t *testing.T, dir string, configure func(*cluster.Config)) (nodes []*cluster.Node, full *atomic.Value, stop func()) {
+// startFillableSite runs a site of three nodes. Storing a node's ID in full fills that node's disk.
+func startFillableSite(t *testing.T, dir string, configure func(*cluster.Config)) (nodes []*cluster.Node, full *atomic.Value, stop func()) {
 	full = new(atomic.Value)
 	full.Store("")
-	w := newWire()
+	w := newTestNetwork()
 	w.configure = func(c *cluster.Config) {
 		id := c.NodeID
 		c.Reserve, c.Free = 1<<20, func() (uint64, error) {
@@ -126,7 +126,7 @@ func fillable(t *testing.T, dir string, configure func(*cluster.Config)) (nodes 
 	nodes = []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
 	stop = runAll(t, nodes)
 	eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-	furnish(t, nodes[0])
+	addFixtures(t, nodes[0])
 	time.Sleep(5 * time.Second)
 	return nodes, full, stop
 }
@@ -136,10 +136,10 @@ func fillable(t *testing.T, dir string, configure func(*cluster.Config)) (nodes 
 func TestProposalOnAFullDiskGoesToTheNextLeader(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		nodes, full, stop := fillable(t, dir, func(*cluster.Config) {})
+		nodes, full, stop := startFillableSite(t, dir, func(*cluster.Config) {})
 		defer stop()
 		for range 6 {
-			old := leading(nodes, nil)
+			old := findLeader(nodes, nil)
 			full.Store(old.Status().NodeID)
 			time.Sleep(210 * time.Millisecond) // the result of a disk check is reused for 200 ms
 			for _, n := range nodes {
@@ -156,13 +156,13 @@ func TestProposalOnAFullDiskGoesToTheNextLeader(t *testing.T) {
 	})
 }
 
-// mute hides the progress of the other nodes while busy is set.
-type mute struct {
+// silentPeers hides the progress of the other nodes while busy is set.
+type silentPeers struct {
 	cluster.Peers
 	busy *atomic.Bool
 }
 
-func (m mute) Progress(ctx context.Context, id, address string) (forward.Progress, error) {
+func (m silentPeers) Progress(ctx context.Context, id, address string) (forward.Progress, error) {
 	if m.busy.Load() {
 		return forward.Progress{}, errors.New("no answer in time")
 	}
@@ -174,11 +174,11 @@ func TestProposalWaitsWhileOtherDisksAreUnknown(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
 		var busy atomic.Bool
-		nodes, full, stop := fillable(t, dir, func(c *cluster.Config) { c.Peers = mute{c.Peers, &busy} })
+		nodes, full, stop := startFillableSite(t, dir, func(c *cluster.Config) { c.Peers = silentPeers{c.Peers, &busy} })
 		defer stop()
 		busy.Store(true)
 		time.Sleep(time.Second)
-		old := leading(nodes, nil)
+		old := findLeader(nodes, nil)
 		full.Store(old.Status().NodeID)
 		time.Sleep(210 * time.Millisecond) // the result of a disk check is reused for 200 ms
 		time.AfterFunc(time.Second, func() { busy.Store(false) })
@@ -189,21 +189,21 @@ func TestProposalWaitsWhileOtherDisksAreUnknown(t *testing.T) {
 		if res, err := old.Propose(t.Context(), cmd); err != nil || res.Err() != nil {
 			t.Errorf("%v %v", res, err)
 		}
-		if leading(nodes, nil) == old {
-			t.Error("it was not handed over")
+		if findLeader(nodes, nil) == old {
+			t.Error("leadership wasn't handed over")
 		}
 	})
 }
 
-// fullBehind opens a lone node. arm makes its next disk check find room, so that a command is proposed, and
-// the given number of checks after that find none. waits gets a value when the node begins to wait for room.
-func fullBehind(t *testing.T) (n *cluster.Node, arm func(looks int), waits chan struct{}, post func() error) {
+// openWithScriptedDisk opens a lone node. After fillDisk the next disk check finds room, so that a command is
+// proposed, and the following fullChecks find none. waiting gets a value when the node begins to wait for room.
+func openWithScriptedDisk(t *testing.T) (n *cluster.Node, fillDisk func(fullChecks int), waiting chan struct{}, post func() error) {
 	t.Helper()
 	var mu sync.Mutex
 	seconds, script := 0, []uint64(nil)
-	waits = make(chan struct{}, 8)
-	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: slowDisk,
-		Logger: slog.New(told{slog.DiscardHandler, "nothing is applied until the disk has room again", waits}),
+	waiting = make(chan struct{}, 8)
+	n, err := cluster.Open(t.Context(), cluster.Config{Dir: t.TempDir(), Reserve: 1 << 20, WriteDeadline: longWriteDeadline,
+		Logger: slog.New(logSignal{slog.DiscardHandler, "nothing is applied until the disk has room again", waiting}),
 		Now: func() time.Time { // the time advances so that no check is reused
 			mu.Lock()
 			defer mu.Unlock()
@@ -224,13 +224,13 @@ func fullBehind(t *testing.T) (n *cluster.Node, arm func(looks int), waits chan 
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Close() })
-	furnish(t, n)
-	arm = func(looks int) {
+	addFixtures(t, n)
+	fillDisk = func(fullChecks int) {
 		mu.Lock()
 		defer mu.Unlock()
-		script = append([]uint64{1 << 30}, make([]uint64, looks)...)
+		script = append([]uint64{1 << 30}, make([]uint64, fullChecks)...)
 	}
-	return n, arm, waits, func() error {
+	return n, fillDisk, waiting, func() error {
 		cmd, err := n.Command(command.MessagePost, fusion.ID{}, "zhang", message("behind"))
 		if err == nil {
 			_, err = n.Propose(t.Context(), cmd)
@@ -239,16 +239,16 @@ func fullBehind(t *testing.T) (n *cluster.Node, arm func(looks int), waits chan 
 	}
 }
 
-// told is a log handler that signals when a certain line is logged.
-type told struct {
+// logSignal is a log handler that signals when a certain line is logged.
+type logSignal struct {
 	slog.Handler
 	line string
 	ch   chan struct{}
 }
 
-func (h told) Enabled(context.Context, slog.Level) bool { return true }
+func (h logSignal) Enabled(context.Context, slog.Level) bool { return true }
 
-func (h told) Handle(_ context.Context, r slog.Record) error {
+func (h logSignal) Handle(_ context.Context, r slog.Record) error {
 	if r.Message == h.line {
 		h.ch <- struct{}{}
 	}
@@ -256,15 +256,15 @@ func (h told) Handle(_ context.Context, r slog.Record) error {
 }
 
 func TestCommittedEntriesWaitForRoom(t *testing.T) {
-	n, arm, waits, post := fullBehind(t)
-	arm(3)
+	n, fillDisk, waiting, post := openWithScriptedDisk(t)
+	fillDisk(3)
 	for range 2 {
 		if err := post(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if len(waits) != 1 {
-		t.Errorf("it waited %d times", len(waits))
+	if len(waiting) != 1 {
+		t.Errorf("the node waited for room %d times, want once", len(waiting))
 	}
 	if s := n.Status(); s.Fault != "" {
 		t.Error(s.Fault)
@@ -272,15 +272,15 @@ func TestCommittedEntriesWaitForRoom(t *testing.T) {
 }
 
 func TestNodeThatWaitsForRoomCanClose(t *testing.T) {
-	n, arm, waits, post := fullBehind(t)
-	arm(1 << 20)
+	n, fillDisk, waiting, post := openWithScriptedDisk(t)
+	fillDisk(1 << 20)
 	answer := make(chan error, 1)
 	go func() { answer <- post() }()
-	<-waits
+	<-waiting
 	if err := n.Close(); err != nil {
 		t.Error(err)
 	}
 	if err := <-answer; err == nil {
-		t.Error("what was not applied was acknowledged")
+		t.Error("a command that wasn't applied was acknowledged")
 	}
 }

@@ -30,14 +30,14 @@ type Peers interface {
 // earlier.
 const retryEvery = 25 * time.Millisecond
 
-// turn is the period of one leader. Its context ends at the next change of leader.
-type turn struct {
+// tenure is the period of one leader. Its context ends at the next change of leader.
+type tenure struct {
 	mu  sync.Mutex
 	ctx context.Context
 	end context.CancelFunc
 }
 
-func (t *turn) next() {
+func (t *tenure) next() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.end != nil {
@@ -46,25 +46,25 @@ func (t *turn) next() {
 	t.ctx, t.end = context.WithCancel(context.Background())
 }
 
-func (t *turn) now() context.Context {
+func (t *tenure) current() context.Context {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.ctx
 }
 
-// followLeaders starts a new turn whenever Raft reports a change of leader.
+// followLeaders starts a new tenure whenever Raft reports a change of leader.
 func (n *Node) followLeaders() {
-	seen := make(chan raft.Observation, 16)
-	o := raft.NewObserver(seen, false, func(o *raft.Observation) bool {
-		_, is := o.Data.(raft.LeaderObservation)
-		return is
+	observations := make(chan raft.Observation, 16)
+	o := raft.NewObserver(observations, false, func(o *raft.Observation) bool {
+		_, ok := o.Data.(raft.LeaderObservation)
+		return ok
 	})
 	n.raft.RegisterObserver(o)
 	go func() {
 		for {
 			select {
-			case <-seen:
-				n.turn.next()
+			case <-observations:
+				n.tenure.next()
 			case <-n.done:
 				n.raft.DeregisterObserver(o)
 				return
@@ -75,55 +75,58 @@ func (n *Node) followLeaders() {
 
 // route sends an encoded command to the leader and waits if there is none. Retries are safe, because a
 // request ID is applied only once.
-func (n *Node) route(ctx context.Context, data []byte, hold time.Duration) (res state.Result, err error) {
-	here := false
-	err = n.withLeader(ctx, hold, func(ctx context.Context, id, address string) error {
-		if here = id == n.cfg.NodeID; here {
+func (n *Node) route(ctx context.Context, data []byte, timeout time.Duration) (res state.Result, err error) {
+	isLeader := false
+	err = n.withLeader(ctx, timeout, func(ctx context.Context, id, address string) error {
+		if isLeader = id == n.cfg.NodeID; isLeader {
 			res, err = n.apply(ctx, data)
 		} else {
-			res, err = n.askPeer(ctx, id, address, data)
+			res, err = n.forwardToLeader(ctx, id, address, data)
 		}
 		return err
 	})
+	// After forwarding, wait until the result is visible here: for the command's event if it has one, and
+	// otherwise, unless it was refused, for all that the leader has applied.
 	switch {
-	case err != nil || here:
-	case res.Seq > 0 && !n.events.reach(ctx, res.Seq, ownLimit), res.Seq == 0 && res.Reason == "" && !n.catchUpWithLeader(ctx):
+	case err != nil || isLeader:
+	case res.Seq > 0 && !n.events.awaitEvent(ctx, res.Seq, localApplyTimeout),
+		res.Seq == 0 && res.Reason == "" && !n.catchUpWithLeader(ctx):
 		err = fusion.E(fusion.Busy, "behind", "it is committed, but this node does not have it yet: ask again under the same request ID")
 	}
 	return res, err
 }
 
-// tellsPlace is the cluster version from which on every node supports Commit.
-const tellsPlace = 2
+// commitSinceVersion is the cluster version from which on every node supports Commit.
+const commitSinceVersion = 2
 
-// askPeer sends a command to the leader. If the leader returns the command's index, this node's Raft learns
-// at once that it is committed.
-func (n *Node) askPeer(ctx context.Context, id, address string, data []byte) (state.Result, error) {
-	if n.fsm.version.Load() < tellsPlace {
+// forwardToLeader sends a command to the leader. If the leader returns the command's index, this node's Raft
+// learns at once that it is committed.
+func (n *Node) forwardToLeader(ctx context.Context, id, address string, data []byte) (state.Result, error) {
+	if n.fsm.version.Load() < commitSinceVersion {
 		return n.cfg.Peers.Propose(ctx, id, address, data)
 	}
 	done, err := n.cfg.Peers.Commit(ctx, id, address, data)
 	if err == nil && done.Index > n.raft.CommitIndex() {
-		n.line.learn(commitment{leader: raft.ServerID(id), address: serverAddress(id, address), index: done.Index, term: done.Term})
+		n.transport.learnCommit(commitment{leader: raft.ServerID(id), address: serverAddress(id, address), index: done.Index, term: done.Term})
 	}
 	return done.Result, err
 }
 
-// catchUpWithLeader waits up to ownLimit until this node has applied what the leader has. A command that
-// changed nothing has no event to wait for, but the reason why it changed nothing must be visible here, too.
+// catchUpWithLeader waits up to localApplyTimeout until this node has applied what the leader has. A command
+// that changed nothing has no event to wait for, but the reason why it changed nothing must be visible here.
 func (n *Node) catchUpWithLeader(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, ownLimit)
+	ctx, cancel := context.WithTimeout(ctx, localApplyTimeout)
 	defer cancel()
-	index, err := n.current(ctx)
-	return err == nil && n.fsm.reach(ctx, index) == nil
+	index, err := n.readIndex(ctx)
+	return err == nil && n.fsm.awaitApplied(ctx, index) == nil
 }
 
-// ownLimit is how long a proposal waits until this node has applied it, too. If that takes longer the answer
-// is "behind", because this node would show an outdated state.
-const ownLimit = 2 * time.Second
+// localApplyTimeout is how long a proposal waits until this node has applied it, too. If that takes longer the
+// answer is "behind", because this node would show an outdated state.
+const localApplyTimeout = 2 * time.Second
 
-// reach waits until an event has been posted, so that a proposer sees its own change on this node.
-func (b *eventLog) reach(ctx context.Context, seq uint64, limit time.Duration) bool {
+// awaitEvent waits until an event has been posted, so that a proposer sees its own change on this node.
+func (b *eventLog) awaitEvent(ctx context.Context, seq uint64, limit time.Duration) bool {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	for {
@@ -143,76 +146,76 @@ func (b *eventLog) reach(ctx context.Context, seq uint64, limit time.Duration) b
 	}
 }
 
-// withLeader calls ask with the leader until it succeeds, fails for good, or hold is over.
-func (n *Node) withLeader(ctx context.Context, hold time.Duration, ask func(ctx context.Context, id, address string) error) error {
-	held, cancel := context.WithTimeout(ctx, hold)
+// withLeader calls ask with the leader until it succeeds, fails for good, or the timeout is over.
+func (n *Node) withLeader(ctx context.Context, timeout time.Duration, ask func(ctx context.Context, id, address string) error) error {
+	waitCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	unknown := false
+	maybeApplied := false
 	for {
-		turn := n.turn.now()
-		err := n.askLeader(held, turn, ask)
+		tenure := n.tenure.current()
+		err := n.askLeader(waitCtx, tenure, ask)
 		switch {
 		case err == nil:
 			return nil
 		case ctx.Err() != nil:
 			return fmt.Errorf("propose: %w", ctx.Err())
-		case n.serving() != nil:
-			return n.serving()
+		case n.checkServing() != nil:
+			return n.checkServing()
 		}
-		unknown = unknown || errors.Is(err, errUnknown) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
-		if !again(err, unknown) {
+		maybeApplied = maybeApplied || errors.Is(err, errOutcomeUnknown) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+		if !shouldRetry(err, maybeApplied) {
 			return err
 		}
 		timer := time.NewTimer(retryEvery)
 		select {
 		case <-timer.C:
-		case <-turn.Done():
-		case <-held.Done():
+		case <-tenure.Done():
+		case <-waitCtx.Done():
 		}
 		timer.Stop()
-		if held.Err() != nil {
-			return gaveUp(ctx, unknown, err)
+		if waitCtx.Err() != nil {
+			return timeoutError(ctx, maybeApplied, err)
 		}
 	}
 }
 
-func gaveUp(ctx context.Context, unknown bool, last error) error {
+func timeoutError(ctx context.Context, maybeApplied bool, last error) error {
 	switch {
 	case ctx.Err() != nil:
 		return fmt.Errorf("propose: %w", ctx.Err())
-	case unknown:
+	case maybeApplied:
 		return fusion.E(fusion.CutOff, "outcome_unknown", "no leader answers: %v", last)
 	}
 	return fusion.E(fusion.CutOff, "no_leader", "no leader answers: %v", last)
 }
 
 var (
-	errUnknown  = &fusion.Error{Fault: fusion.CutOff, Reason: "outcome_unknown"}
-	errNoLeader = &fusion.Error{Fault: fusion.CutOff, Reason: "no_leader"}
+	errOutcomeUnknown = &fusion.Error{Fault: fusion.CutOff, Reason: "outcome_unknown"}
+	errNoLeader       = &fusion.Error{Fault: fusion.CutOff, Reason: "no_leader"}
 )
 
-// again tells whether a retry may help. If an earlier attempt may have been carried out, a refusal for lack
-// of room doesn't settle the outcome, so it is retried, too.
-func again(err error, unknown bool) bool {
+// shouldRetry reports whether a retry may help. If an earlier attempt may have been carried out, a refusal for
+// lack of room doesn't settle the outcome, so it is retried, too.
+func shouldRetry(err error, maybeApplied bool) bool {
 	switch fusion.FaultOf(err) {
 	case fusion.CutOff, fusion.Broken:
 		return true
 	case fusion.Busy, fusion.Full:
-		return unknown
+		return maybeApplied
 	}
 	return false
 }
 
 // askLeader makes one attempt. It ends when the leader changes, because a dead leader never answers.
-func (n *Node) askLeader(ctx, turn context.Context, ask func(ctx context.Context, id, address string) error) error {
+func (n *Node) askLeader(ctx, tenure context.Context, ask func(ctx context.Context, id, address string) error) error {
 	address, id := n.raft.LeaderWithID()
 	if id == "" {
 		return errNoLeader
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if string(id) != n.cfg.NodeID { // Raft answers our own queue when we lose leadership
-		stop := context.AfterFunc(turn, cancel)
+	if string(id) != n.cfg.NodeID { // Raft itself fails local proposals when this node loses leadership
+		stop := context.AfterFunc(tenure, cancel)
 		defer stop()
 	}
 	_, at := addressOf(address)
@@ -227,16 +230,16 @@ func (n *Node) Index(context.Context) (uint64, error) {
 	if !n.Leads() || n.restoring.Load() {
 		return 0, errNoLeader
 	}
-	if n.barriered.Load() != term {
+	if n.barrierTerm.Load() != term {
 		// Entries that an earlier leader acknowledged are in our log, but perhaps not in our state yet.
 		if err := n.raft.Barrier(enqueueTimeout).Error(); err != nil {
-			return 0, n.fault(err)
+			return 0, n.typedError(err)
 		}
-		n.barriered.Store(term)
+		n.barrierTerm.Store(term)
 	}
 	index := n.fsm.Applied()
 	if err := n.raft.VerifyLeader().Error(); err != nil {
-		return 0, n.fault(err)
+		return 0, n.typedError(err)
 	}
 	if n.raft.CurrentTerm() != term {
 		return 0, errNoLeader
@@ -244,8 +247,8 @@ func (n *Node) Index(context.Context) (uint64, error) {
 	return index, nil
 }
 
-// current asks the leader which index a state must have applied to be current.
-func (n *Node) current(ctx context.Context) (index uint64, err error) {
+// readIndex asks the leader which index a state must have applied to be current.
+func (n *Node) readIndex(ctx context.Context) (index uint64, err error) {
 	err = n.withLeader(ctx, n.cfg.Hold, func(ctx context.Context, id, address string) error {
 		if id == n.cfg.NodeID || n.cfg.Peers == nil {
 			index, err = n.Index(ctx)
@@ -260,12 +263,12 @@ func (n *Node) current(ctx context.Context) (index uint64, err error) {
 // ViewCurrent answers queries like View, but linearizably: the state includes everything that any node
 // acknowledged before the call. It waits for a leader as Propose does, and needs a quorum.
 func (n *Node) ViewCurrent(ctx context.Context, f func(*state.View) error) error {
-	index, err := n.current(ctx)
+	index, err := n.readIndex(ctx)
 	if err != nil {
 		return err
 	}
-	if err := n.fsm.reach(ctx, index); err != nil {
-		return cmp.Or(n.serving(), err)
+	if err := n.fsm.awaitApplied(ctx, index); err != nil {
+		return cmp.Or(n.checkServing(), err)
 	}
 	return n.View(f)
 }

@@ -14,13 +14,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Salvage describes what a fenced node's disk holds that its site may lack, because the site went on without
-// it.
+// Salvage describes the commands on a fenced node's disk that its site may lack. A node is fenced when its site
+// was recovered without it.
 type Salvage struct {
-	First, Last uint64 // first and last entry of its log; 0 if it is empty
-	Commands    int    // passed to the callback; those in batches count one by one
-	Skipped     []command.Command
-	Held        int // of Commands, those from its outbox
+	First, Last uint64            // first and last entry of its log; 0 if it is empty
+	Commands    int               // passed to the callback; those in batches count one by one
+	Skipped     []command.Command // commands of class state.Defining, which aren't proposed again
+	Held        int               // of Commands, those from its outbox
 	// LostFrom and LostTo are entries that the state has applied but the log no longer holds, so they can't
 	// be proposed again; 0 if none.
 	LostFrom, LostTo uint64
@@ -32,23 +32,23 @@ const maxSkipped = 10_000
 // ReadSalvage reads the directory of a stopped, fenced node. It passes each command that has to be proposed
 // again to a callback: those of its log after the point where its site went on, then those of its outbox. If
 // the logs differ at that point, it passes the whole log, because the site ignores what it has.
-func ReadSalvage(ctx context.Context, cfg Config, after Point, each func(command.Command) error) (Salvage, error) {
+func ReadSalvage(ctx context.Context, cfg Config, after Point, visit func(command.Command) error) (Salvage, error) {
 	var s Salvage
-	n, closeAll, err := openStill(cfg)
+	n, closeAll, err := openOffline(cfg)
 	if err != nil {
 		return s, fmt.Errorf("salvage: %w", err)
 	}
-	err = n.salvage(ctx, after, &s, each)
+	err = n.salvage(ctx, after, &s, visit)
 	if err := errors.Join(err, closeAll()); err != nil {
 		return s, fmt.Errorf("salvage: %w", err)
 	}
-	if err := salvageOutbox(cfg, &s, each); err != nil {
+	if err := salvageOutbox(cfg, &s, visit); err != nil {
 		return s, fmt.Errorf("salvage the outbox: %w", err)
 	}
 	return s, nil
 }
 
-func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, each func(command.Command) error) (err error) {
+func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, visit func(command.Command) error) (err error) {
 	if s.First, err = n.raftlog.FirstIndex(); err != nil {
 		return err
 	}
@@ -56,10 +56,12 @@ func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, each func(c
 		return err
 	}
 	from := s.First
-	if n.agrees(after, s) {
+	if n.logMatchesAt(after, s) {
 		from = after.Index + 1
 	}
 	applied := n.fsm.Applied()
+	// Entries after the recovery point are lost if the log begins later, or is empty although the state has
+	// applied them.
 	if known := max(applied, s.Last); s.First > after.Index+1 || s.Last == 0 && known > after.Index {
 		s.LostFrom, s.LostTo = after.Index+1, s.First-1
 		if s.Last == 0 {
@@ -81,15 +83,15 @@ func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, each func(c
 		if err != nil {
 			return fmt.Errorf("log entry %d: %w", i, err)
 		}
-		if err := s.take(cmd, each); err != nil {
+		if err := s.add(cmd, visit); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// agrees tells whether the log has the site's entry at a point. If so, everything before it is the same, too.
-func (n *Node) agrees(at Point, s *Salvage) bool {
+// logMatchesAt reports whether the log has the site's entry at a point. If so, all earlier entries match too.
+func (n *Node) logMatchesAt(at Point, s *Salvage) bool {
 	if at.Index < s.First || at.Index > s.Last {
 		return false
 	}
@@ -97,7 +99,7 @@ func (n *Node) agrees(at Point, s *Salvage) bool {
 	return n.raftlog.GetLog(at.Index, &entry) == nil && entry.Term == at.Term
 }
 
-func (s *Salvage) take(cmd command.Command, each func(command.Command) error) error {
+func (s *Salvage) add(cmd command.Command, visit func(command.Command) error) error {
 	switch class := state.ClassOf(cmd.Type); {
 	case cmd.Type == command.Batch:
 		var b state.BatchChange
@@ -108,14 +110,14 @@ func (s *Salvage) take(cmd command.Command, each func(command.Command) error) er
 			if inner.Type == command.Batch {
 				continue // a batch within a batch is never applied
 			}
-			if err := s.take(inner, each); err != nil {
+			if err := s.add(inner, visit); err != nil {
 				return err
 			}
 		}
 		return nil
 	case class == state.Lasting || class == state.Holdable:
 		s.Commands++
-		return each(cmd)
+		return visit(cmd)
 	case class == state.Defining && len(s.Skipped) < maxSkipped:
 		cmd.Payload = nil
 		s.Skipped = append(s.Skipped, cmd)
@@ -123,16 +125,16 @@ func (s *Salvage) take(cmd command.Command, each func(command.Command) error) er
 	return nil
 }
 
-func salvageOutbox(cfg Config, s *Salvage, each func(command.Command) error) error {
+func salvageOutbox(cfg Config, s *Salvage, visit func(command.Command) error) error {
 	dir := filepath.Join(cfg.Dir, outboxDir)
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	box, err := store.Open(store.Options{Dir: dir, Key: cfg.Key, SyncWrites: true, Logger: cfg.Logger})
+	outboxStore, err := store.Open(store.Options{Dir: dir, Key: cfg.Key, SyncWrites: true, Logger: cfg.Logger})
 	if err != nil {
 		return err
 	}
-	err = box.View(func(tx *store.Tx) error {
+	err = outboxStore.View(func(tx *store.Tx) error {
 		return tx.Scan(nil, nil, false, func(_, data []byte) (bool, error) {
 			cmd, err := command.Decode(data)
 			if err != nil {
@@ -140,8 +142,8 @@ func salvageOutbox(cfg Config, s *Salvage, each func(command.Command) error) err
 			}
 			s.Commands++
 			s.Held++
-			return true, each(cmd)
+			return true, visit(cmd)
 		})
 	})
-	return errors.Join(err, box.Close())
+	return errors.Join(err, outboxStore.Close())
 }

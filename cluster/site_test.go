@@ -18,30 +18,30 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// wire is an in-memory network between the nodes of one site. Nodes can be cut off from it.
-type wire struct {
-	mu    sync.Mutex
-	nodes map[string]*cluster.Node
-	trans map[string]*raft.InmemTransport
-	cut   map[string]bool
+// testNetwork is an in-memory network between the nodes of one site. Nodes can be cut off from it.
+type testNetwork struct {
+	mu         sync.Mutex
+	nodes      map[string]*cluster.Node
+	transports map[string]*raft.InmemTransport
+	cut        map[string]bool
 
-	answers   time.Duration                 // limit for an answer
-	configure func(*cluster.Config)         // may be nil
-	files     func(id string) cluster.Files // nil: files are ignored
-	low       func(id string) bool          // nil: no node has a UPS
+	rpcTimeout time.Duration
+	configure  func(*cluster.Config)         // may be nil
+	files      func(id string) cluster.Files // nil: files are ignored
+	low        func(id string) bool          // nil: no node has a UPS
 }
 
 // peers is one node's view of the network. It implements cluster.Peers.
 type peers struct {
-	w    *wire
-	self string
+	network *testNetwork
+	self    string
 }
 
-// reach returns a node. If the way is cut, it waits until the caller's limit, as on a dead link.
+// reach returns a node. If the link is cut, it blocks until a timeout, as a dead link would.
 func (p peers) reach(ctx context.Context, id string) (*cluster.Node, error) {
-	p.w.mu.Lock()
-	n, cut := p.w.nodes[id], p.w.cut[id] || p.w.cut[p.self]
-	p.w.mu.Unlock()
+	p.network.mu.Lock()
+	n, cut := p.network.nodes[id], p.network.cut[id] || p.network.cut[p.self]
+	p.network.mu.Unlock()
 	if n != nil && !cut {
 		return n, nil
 	}
@@ -67,7 +67,7 @@ func (p peers) Commit(ctx context.Context, id, _ string, data []byte) (forward.C
 	}
 	done, err := n.CommitHere(ctx, cmd)
 	if _, lost := p.reach(ctx, id); lost != nil {
-		return forward.Committed{}, lost // the way was cut meanwhile, so the answer is lost
+		return forward.Committed{}, lost // the link was cut meanwhile, so the answer is lost
 	}
 	return done, err
 }
@@ -89,12 +89,12 @@ func (p peers) Progress(ctx context.Context, id, _ string) (forward.Progress, er
 }
 
 // isolate cuts a node off, or reconnects it.
-func (w *wire) isolate(id string, cut bool) {
+func (w *testNetwork) isolate(id string, cut bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.cut[id] = cut
-	for a, from := range w.trans {
-		for b, to := range w.trans {
+	for a, from := range w.transports {
+		for b, to := range w.transports {
 			switch {
 			case a == b:
 			case w.cut[a] || w.cut[b]:
@@ -106,18 +106,18 @@ func (w *wire) isolate(id string, cut bool) {
 	}
 }
 
-func newWire() *wire {
-	return &wire{answers: 200 * time.Millisecond, nodes: map[string]*cluster.Node{}, trans: map[string]*raft.InmemTransport{}, cut: map[string]bool{}}
+func newTestNetwork() *testNetwork {
+	return &testNetwork{rpcTimeout: 200 * time.Millisecond, nodes: map[string]*cluster.Node{}, transports: map[string]*raft.InmemTransport{}, cut: map[string]bool{}}
 }
 
 // open opens a node. The first one creates the site, the others wait to be added.
-func (w *wire) open(t *testing.T, dir string, number int) *cluster.Node {
+func (w *testNetwork) open(t *testing.T, dir string, number int) *cluster.Node {
 	t.Helper()
 	id := fmt.Sprint("node-", number)
-	_, trans := raft.NewInmemTransportWithTimeout(raft.ServerAddress(id+"@"+id), w.answers)
-	w.trans[id] = trans
+	_, transports := raft.NewInmemTransportWithTimeout(raft.ServerAddress(id+"@"+id), w.rpcTimeout)
+	w.transports[id] = transports
 	w.isolate(id, false)
-	cfg := cluster.Config{Dir: filepath.Join(dir, id), NodeID: id, Reserve: 1 << 20, Transport: trans, Peers: peers{w, id}, Join: number > 1}
+	cfg := cluster.Config{Dir: filepath.Join(dir, id), NodeID: id, Reserve: 1 << 20, Transport: transports, Peers: peers{w, id}, Join: number > 1}
 	if w.configure != nil {
 		w.configure(&cfg)
 	}
@@ -138,7 +138,7 @@ func (w *wire) open(t *testing.T, dir string, number int) *cluster.Node {
 }
 
 // join opens a node and adds it to the site with a join token.
-func (w *wire) join(t *testing.T, dir string, by *cluster.Node, number int) *cluster.Node {
+func (w *testNetwork) join(t *testing.T, dir string, by *cluster.Node, number int) *cluster.Node {
 	t.Helper()
 	n := w.open(t, dir, number)
 	id, hash := n.Status().NodeID, make([]byte, 32)
@@ -149,10 +149,10 @@ func (w *wire) join(t *testing.T, dir string, by *cluster.Node, number int) *clu
 	return n
 }
 
-// inMemory opens three nodes of one site.
-func inMemory(t *testing.T, dir string) (*wire, []*cluster.Node) {
+// openThreeNodes opens three nodes of one site.
+func openThreeNodes(t *testing.T, dir string) (*testNetwork, []*cluster.Node) {
 	t.Helper()
-	w := newWire()
+	w := newTestNetwork()
 	first := w.open(t, dir, 1)
 	return w, []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
 }
@@ -197,19 +197,26 @@ func voters(n *cluster.Node) (count int) {
 	return count
 }
 
-func leading(nodes []*cluster.Node, but *cluster.Node) *cluster.Node {
+func findLeader(nodes []*cluster.Node, except *cluster.Node) *cluster.Node {
 	for _, n := range nodes {
-		if n != but && n.Leads() {
+		if n != except && n.Leads() {
 			return n
 		}
 	}
 	return nil
 }
 
-func count(t *testing.T, n *cluster.Node, current bool, text string) int {
+// The kinds of reads for countText.
+const (
+	localRead   = false // View
+	currentRead = true  // ViewCurrent
+)
+
+// countText returns how many messages with this text a node has.
+func countText(t *testing.T, n *cluster.Node, linearizable bool, text string) int {
 	t.Helper()
 	found := 0
-	look := func(v *state.View) error {
+	query := func(v *state.View) error {
 		ms, err := v.Messages(state.MessageFilter{Limit: 500})
 		for _, m := range ms {
 			if m.Text == text {
@@ -218,10 +225,10 @@ func count(t *testing.T, n *cluster.Node, current bool, text string) int {
 		}
 		return err
 	}
-	err := n.View(look)
-	if current {
+	err := n.View(query)
+	if linearizable {
 		found = 0
-		err = n.ViewCurrent(t.Context(), look)
+		err = n.ViewCurrent(t.Context(), query)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -232,20 +239,20 @@ func count(t *testing.T, n *cluster.Node, current bool, text string) int {
 func TestAPartitionedLeaderLosesNothingAndItsOutboxIsAppliedOnce(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		w, nodes := inMemory(t, dir)
+		w, nodes := openThreeNodes(t, dir)
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[1]) // at a node that doesn't lead
+		addFixtures(t, nodes[1]) // at a node that doesn't lead
 		for round := range 8 {
-			old := leading(nodes, nil)
+			old := findLeader(nodes, nil)
 			if old == nil {
-				eventually(t, "a leader", func() bool { old = leading(nodes, nil); return old != nil })
+				eventually(t, "a leader", func() bool { old = findLeader(nodes, nil); return old != nil })
 			}
 			id := old.Status().NodeID
 			w.isolate(id, true)
 			text := fmt.Sprint("held ", round)
-			var told []cluster.HeldNews
-			stop := old.WatchHeld(func(h cluster.HeldNews) { told = append(told, h) })
+			var news []cluster.HeldNews
+			stop := old.WatchHeld(func(h cluster.HeldNews) { news = append(news, h) })
 			cmd, err := old.Command(command.MessagePost, fusion.ID{}, "zhang", message(text))
 			if err != nil {
 				t.Fatal(err)
@@ -256,25 +263,28 @@ func TestAPartitionedLeaderLosesNothingAndItsOutboxIsAppliedOnce(t *testing.T) {
 			stop()
 			var kept []fusion.ID
 			if err := old.EachHeld(func(c command.Command) bool { kept = append(kept, c.ID); return true }); err != nil || len(kept) != 1 || kept[0] != cmd.ID {
-				t.Fatalf("round %d: keeps %v, %v", round, kept, err)
+				t.Fatalf("round %d: EachHeld gave %v, %v", round, kept, err)
 			}
-			if len(told) != 1 || told[0].Command.ID != cmd.ID || told[0].Refused != "" {
-				t.Fatalf("round %d: told %+v", round, told)
+			if len(news) != 1 || news[0].Command.ID != cmd.ID || news[0].Refused != "" {
+				t.Fatalf("round %d: WatchHeld gave %+v", round, news)
 			}
-			if m, err := state.MessageOf(told[0].Command); err != nil || m.Text != text || m.By != "zhang" || m.ID != cmd.ID {
+			if m, err := state.MessageOf(news[0].Command); err != nil || m.Text != text || m.By != "zhang" || m.ID != cmd.ID {
 				t.Fatalf("round %d: %+v, %v", round, m, err)
 			}
 			if err := old.ViewCurrent(t.Context(), func(*state.View) error { return nil }); fusion.FaultOf(err) != fusion.CutOff {
-				t.Fatalf("a node without quorum reads what is current: %v", err)
+				t.Fatalf("ViewCurrent without a quorum: got %v, want CutOff", err)
 			}
-			var now *cluster.Node
-			eventually(t, "another leader", func() bool { now = leading(nodes, old); return now != nil && now.Leader() == now.Status().NodeID })
-			mine := fmt.Sprint("majority ", round)
-			propose(t, now, command.MessagePost, message(mine))
+			var newLeader *cluster.Node
+			eventually(t, "another leader", func() bool {
+				newLeader = findLeader(nodes, old)
+				return newLeader != nil && newLeader.Leader() == newLeader.Status().NodeID
+			})
+			majorityText := fmt.Sprint("majority ", round)
+			propose(t, newLeader, command.MessagePost, message(majorityText))
 			w.isolate(id, false)
 			eventually(t, "the outbox to be empty", func() bool { return old.Held() == 0 })
 			for _, n := range nodes {
-				if got := [2]int{count(t, n, true, text), count(t, n, true, mine)}; got != [2]int{1, 1} {
+				if got := [2]int{countText(t, n, currentRead, text), countText(t, n, currentRead, majorityText)}; got != [2]int{1, 1} {
 					t.Fatalf("round %d: %s has %v", round, n.Status().NodeID, got)
 				}
 			}
@@ -286,10 +296,10 @@ func TestAPartitionedLeaderLosesNothingAndItsOutboxIsAppliedOnce(t *testing.T) {
 func TestOutboxHoldsAtOnceAfterALongTimeWithoutLeader(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		w, nodes := inMemory(t, dir)
+		w, nodes := openThreeNodes(t, dir)
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[0])
+		addFixtures(t, nodes[0])
 		for _, alone := range nodes { // including the leader
 			w.isolate(alone.Status().NodeID, true)
 			time.Sleep(10 * time.Second)
@@ -304,12 +314,12 @@ func TestOutboxHoldsAtOnceAfterALongTimeWithoutLeader(t *testing.T) {
 				}
 			}
 			if took := time.Since(begun); took > 500*time.Millisecond {
-				t.Errorf("five took %v", took)
+				t.Errorf("holding five messages took %v", took)
 			}
 			w.isolate(alone.Status().NodeID, false)
 			eventually(t, "the outbox to be empty", func() bool { return alone.Held() == 0 })
 		}
-		if got := count(t, nodes[0], true, "at once"); got != 15 {
+		if got := countText(t, nodes[0], currentRead, "at once"); got != 15 {
 			t.Errorf("%d of 15", got)
 		}
 	})
@@ -318,11 +328,11 @@ func TestOutboxHoldsAtOnceAfterALongTimeWithoutLeader(t *testing.T) {
 func TestNewNodeGetsTheWholeStateOfALoneSite(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		w := newWire()
+		w := newTestNetwork()
 		first := w.open(t, dir, 1)
-		furnish(t, first)
+		addFixtures(t, first)
 		propose(t, first, command.MessagePost, message("before anybody came"))
-		// Only a mark, and the log is trimmed: the new node can't get the message from either.
+		// A lone node's snapshot has no content and trims the log, so neither holds the message for a new node.
 		if err := first.TakeSnapshot(); err != nil {
 			t.Fatal(err)
 		}
@@ -330,7 +340,7 @@ func TestNewNodeGetsTheWholeStateOfALoneSite(t *testing.T) {
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[2]) == 3 })
 		for _, n := range nodes {
-			if got := count(t, n, true, "before anybody came"); got != 1 {
+			if got := countText(t, n, currentRead, "before anybody came"); got != 1 {
 				t.Errorf("%s has it %d times", n.Status().NodeID, got)
 			}
 		}
@@ -346,11 +356,11 @@ func TestNewNodeGetsTheWholeStateOfALoneSite(t *testing.T) {
 func TestUnchangedResultIsAnsweredFromACurrentState(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		_, nodes := inMemory(t, dir)
+		_, nodes := openThreeNodes(t, dir)
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, nodes[0])
-		leader := leading(nodes, nil)
+		addFixtures(t, nodes[0])
+		leader := findLeader(nodes, nil)
 		for round := range 20 {
 			sent := message(fmt.Sprint(round))
 			id, to := fusion.ID{byte(round + 1)}, sent.To[0]

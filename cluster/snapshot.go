@@ -45,7 +45,7 @@ func (f *fsm) restore(r io.ReadCloser) error {
 	if err != nil || head != wholeState {
 		return errors.Join(errNoState, err)
 	}
-	if err := f.store.Load(untilClosed{in, f.closed}); errors.Is(err, store.ErrDamaged) {
+	if err := f.store.Load(abortableReader{in, f.closed}); errors.Is(err, store.ErrDamaged) {
 		return f.stop(err)
 	} else if err != nil {
 		return err
@@ -55,28 +55,28 @@ func (f *fsm) restore(r io.ReadCloser) error {
 		return f.stop(err)
 	}
 	if err := f.store.View(func(tx *store.Tx) error {
-		high, err := state.NewView(tx).LastHLC()
-		f.observe(high)
+		highWater, err := state.NewView(tx).LastHLC()
+		f.observeStamp(highWater)
 		return err
 	}); err != nil {
 		return f.stop(err)
 	}
 	f.mu.Lock()
 	f.applied = applied
-	f.moved()
+	f.wakeWaiters()
 	f.mu.Unlock()
 	f.events.reset(last)
 	return f.readVersion()
 }
 
-// untilClosed aborts a long load when the node is closed.
-type untilClosed struct {
+// abortableReader aborts a long load when the node is closed.
+type abortableReader struct {
 	io.Reader
 	closed <-chan struct{}
 }
 
 // Read implements io.Reader.
-func (r untilClosed) Read(p []byte) (int, error) {
+func (r abortableReader) Read(p []byte) (int, error) {
 	select {
 	case <-r.closed:
 		return 0, ErrClosed

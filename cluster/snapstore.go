@@ -19,8 +19,8 @@ import (
 )
 
 // snapshots wraps Raft's snapshot files. It encrypts them if there is a key, and decrypts them for other
-// nodes, which have keys of their own. It checks that a snapshot is complete before it counts, and before it
-// is read.
+// nodes, which have keys of their own. It checks that a snapshot is complete before it is accepted, and before
+// it is read.
 type snapshots struct {
 	raft.SnapshotStore
 	key     []byte
@@ -28,8 +28,8 @@ type snapshots struct {
 	damaged *sync.Map // IDs of damaged snapshots
 }
 
-// unfinished is the suffix of a snapshot that Raft is still writing.
-const unfinished = ".tmp"
+// unfinishedSuffix is the suffix of a snapshot that Raft is still writing.
+const unfinishedSuffix = ".tmp"
 
 // removeUnfinished removes snapshots that were being written when the node stopped. Raft ignores them but
 // never deletes them.
@@ -37,7 +37,7 @@ func removeUnfinished(dir string) error {
 	dir = filepath.Join(dir, "snapshots")
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		if strings.HasSuffix(e.Name(), unfinished) {
+		if strings.HasSuffix(e.Name(), unfinishedSuffix) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
 		}
 	}
@@ -53,8 +53,8 @@ func (s snapshots) List() ([]*raft.SnapshotMeta, error) {
 	}), err
 }
 
-// sealedSnapshot is the purpose that encrypted snapshots are bound to.
-const sealedSnapshot = "raft snapshot"
+// snapshotPurpose is the purpose that encrypted snapshots are bound to.
+const snapshotPurpose = "raft snapshot"
 
 // Create implements raft.SnapshotStore.
 func (s snapshots) Create(version raft.SnapshotVersion, index, term uint64, conf raft.Configuration, confIndex uint64, trans raft.Transport) (raft.SnapshotSink, error) {
@@ -64,7 +64,7 @@ func (s snapshots) Create(version raft.SnapshotVersion, index, term uint64, conf
 	}
 	sink := &snapSink{SnapshotSink: inner, out: inner}
 	if len(s.key) > 0 {
-		if sink.seal, err = sealed.NewWriter(inner, s.key, sealedSnapshot, s.random); err != nil {
+		if sink.seal, err = sealed.NewWriter(inner, s.key, snapshotPurpose, s.random); err != nil {
 			return nil, errors.Join(err, inner.Cancel())
 		}
 		sink.out = sink.seal
@@ -87,15 +87,15 @@ func (s snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 func (s snapshots) verify(id string) error {
 	_, body, err := s.open(id)
 	if err != nil {
-		return s.judge(id, err)
+		return s.markIfDamaged(id, err)
 	}
 	err = checkSnapshot(body, true)
-	return s.judge(id, errors.Join(err, body.Close()))
+	return s.markIfDamaged(id, errors.Join(err, body.Close()))
 }
 
-// judge marks a snapshot as damaged unless it just can't be opened at the moment. Bad sectors only show when
-// it is read.
-func (s snapshots) judge(id string, err error) error {
+// markIfDamaged marks a snapshot as damaged after an error, unless an existing file merely failed to open. That
+// may be temporary, whereas bad sectors show only on reading.
+func (s snapshots) markIfDamaged(id string, err error) error {
 	if path, ok := errors.AsType[*fs.PathError](err); err == nil || ok && path.Op == "open" && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -103,12 +103,12 @@ func (s snapshots) judge(id string, err error) error {
 	return fmt.Errorf("%w: %s: %w", errSnapshot, id, err)
 }
 
-// head reads the beginning of a snapshot: whether it is a mark, and if not, the last entry that its state has
-// applied.
-func (s snapshots) head(id string) (mark bool, applied uint64, err error) {
+// header reads the beginning of a snapshot: whether it is a mark without content (see markOnly), and if not,
+// the last entry that its state has applied.
+func (s snapshots) header(id string) (mark bool, applied uint64, err error) {
 	_, body, err := s.open(id)
 	if err != nil {
-		return false, 0, s.judge(id, err)
+		return false, 0, s.markIfDamaged(id, err)
 	}
 	defer body.Close()
 	in := bufio.NewReader(body)
@@ -121,7 +121,7 @@ func (s snapshots) head(id string) (mark bool, applied uint64, err error) {
 	case err == nil:
 		err = errNoState
 	}
-	return false, applied, s.judge(id, err)
+	return false, applied, s.markIfDamaged(id, err)
 }
 
 func (s snapshots) open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
@@ -130,18 +130,18 @@ func (s snapshots) open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 		return meta, body, err
 	}
 	plain := *meta
-	r, err := sealed.NewReader(body, s.key, sealedSnapshot)
+	r, err := sealed.NewReader(body, s.key, snapshotPurpose)
 	if err == nil {
 		plain.Size, err = sealed.PlainSize(meta.Size)
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, body.Close())
 	}
-	return &plain, opened{r, body}, nil
+	return &plain, decryptedFile{r, body}, nil
 }
 
-// opened reads the decrypted stream and closes the file below it.
-type opened struct {
+// decryptedFile reads the decrypted stream and closes the file below it.
+type decryptedFile struct {
 	io.Reader
 	io.Closer
 }
@@ -149,37 +149,37 @@ type opened struct {
 // snapSink encrypts a snapshot while it is written, and checks it if it comes from another node.
 type snapSink struct {
 	raft.SnapshotSink
-	out   io.Writer
-	seal  *sealed.Writer
-	own   bool // made by this node
-	check *io.PipeWriter
-	whole chan error
+	out         io.Writer
+	seal        *sealed.Writer
+	own         bool // made by this node
+	checkPipe   *io.PipeWriter
+	checkResult chan error
 }
 
 // Write implements io.Writer.
 func (s *snapSink) Write(p []byte) (int, error) {
-	if !s.own && s.check == nil {
+	if !s.own && s.checkPipe == nil {
 		r, w := io.Pipe()
-		s.check, s.whole = w, make(chan error, 1)
+		s.checkPipe, s.checkResult = w, make(chan error, 1)
 		go func() {
 			err := checkSnapshot(r, false)
 			_ = r.CloseWithError(err) // the writer gets the reason
-			s.whole <- err
+			s.checkResult <- err
 		}()
 	}
-	if s.check != nil {
-		if n, err := s.check.Write(p); err != nil {
+	if s.checkPipe != nil {
+		if n, err := s.checkPipe.Write(p); err != nil {
 			return n, err
 		}
 	}
 	return s.out.Write(p)
 }
 
-// Close implements raft.SnapshotSink. The snapshot counts from now on if it is complete.
+// Close implements raft.SnapshotSink. It keeps the snapshot only if it is complete.
 func (s *snapSink) Close() error {
 	var err error
-	if s.check != nil {
-		err = errors.Join(s.check.Close(), <-s.whole)
+	if s.checkPipe != nil {
+		err = errors.Join(s.checkPipe.Close(), <-s.checkResult)
 	} else if !s.own {
 		err = errNoState
 	}
@@ -194,10 +194,10 @@ func (s *snapSink) Close() error {
 
 // Cancel implements raft.SnapshotSink.
 func (s *snapSink) Cancel() error {
-	if s.check != nil {
-		_ = s.check.CloseWithError(io.ErrUnexpectedEOF)
-		<-s.whole
-		s.check = nil
+	if s.checkPipe != nil {
+		_ = s.checkPipe.CloseWithError(io.ErrUnexpectedEOF)
+		<-s.checkResult
+		s.checkPipe = nil
 	}
 	return s.SnapshotSink.Cancel()
 }
@@ -208,11 +208,11 @@ var errNoState = fmt.Errorf("%w: the snapshot holds no state", store.ErrDamaged)
 // it.
 func checkSnapshot(r io.Reader, own bool) error {
 	in := bufio.NewReaderSize(r, 64<<10)
-	head, err := in.ReadString('\n')
+	header, err := in.ReadString('\n')
 	switch {
-	case head == wholeState:
+	case header == wholeState:
 		err = store.Check(in)
-	case head == markOnly && own:
+	case header == markOnly && own:
 		return nil
 	case err == nil || errors.Is(err, io.EOF):
 		err = errNoState

@@ -21,20 +21,20 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// lying is a transport that alters snapshots on their way.
-type lying struct {
+// corruptingTransport is a transport that alters snapshots on their way.
+type corruptingTransport struct {
 	raft.Transport
-	harm *atomic.Pointer[func([]byte) []byte]
-	sent *atomic.Int64
+	corrupt *atomic.Pointer[func([]byte) []byte]
+	sent    *atomic.Int64
 }
 
-func (l lying) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	if harm := l.harm.Load(); harm != nil {
+func (l corruptingTransport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	if corrupt := l.corrupt.Load(); corrupt != nil {
 		all, err := io.ReadAll(data)
 		if err != nil {
 			return err
 		}
-		all = (*harm)(all)
+		all = (*corrupt)(all)
 		args.Size = int64(len(all))
 		data = bytes.NewReader(all)
 	}
@@ -42,50 +42,51 @@ func (l lying) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, args *ra
 	return l.Transport.InstallSnapshot(id, to, args, resp, data)
 }
 
-// cutLog hides trimmed entries. The write-ahead log itself still returns them while they are in the same
+// trimmedLog hides trimmed entries. The write-ahead log itself still returns them while they are in the same
 // segment.
-type cutLog struct{ raft.LogStore }
+type trimmedLog struct{ raft.LogStore }
 
-func (c cutLog) GetLog(index uint64, l *raft.Log) error {
+func (c trimmedLog) GetLog(index uint64, l *raft.Log) error {
 	if first, err := c.FirstIndex(); err != nil || index < first {
 		return raft.ErrLogNotFound // Raft compares it with ==
 	}
 	return c.LogStore.GetLog(index, l)
 }
-func (c cutLog) IsMonotonic() bool { return true }
+func (c trimmedLog) IsMonotonic() bool { return true }
 
 // Whatever a leader sends, only a complete snapshot may replace the state. Each node encrypts with its own
 // key.
 func TestDamagedSnapshotFromTheLeaderIsRefused(t *testing.T) {
 	dir := t.TempDir()
-	harms := map[string]func([]byte) []byte{
+	const headerLen = len("guantong snapshot state 1\n")
+	corruptions := map[string]func([]byte) []byte{
 		"an octet altered": func(b []byte) []byte { b[len(b)/2] ^= 1; return b },
 		"cut":              func(b []byte) []byte { return b[:len(b)-40] },
 		"rubbish behind":   func(b []byte) []byte { return append(b, 'x') },
 		"a mark":           func([]byte) []byte { return []byte("guantong snapshot mark 1\n") },
 		"nothing":          func([]byte) []byte { return nil },
-		"another version":  func(b []byte) []byte { return append([]byte("guantong snapshot state 2\n"), b[26:]...) },
+		"another version":  func(b []byte) []byte { return append([]byte("guantong snapshot state 2\n"), b[headerLen:]...) },
 		"lengths that lie": func(b []byte) []byte { copy(b[60:], "\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff"); return b },
 	}
 	bubble.Test(t, func(t *testing.T) {
-		var harm atomic.Pointer[func([]byte) []byte]
+		var corrupt atomic.Pointer[func([]byte) []byte]
 		var sent atomic.Int64
-		w := newWire()
+		w := newTestNetwork()
 		w.configure = func(c *cluster.Config) {
 			c.Key = bytes.Repeat([]byte(c.NodeID[len(c.NodeID)-1:]), 32)
-			c.Transport = lying{c.Transport, &harm, &sent}
-			*c = c.UnderLog(func(l raft.LogStore) raft.LogStore { return cutLog{l} })
+			c.Transport = corruptingTransport{c.Transport, &corrupt, &sent}
+			*c = c.UnderLog(func(l raft.LogStore) raft.LogStore { return trimmedLog{l} })
 		}
 		first := w.open(t, dir, 1)
 		nodes := []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
 		defer runAll(t, nodes)()
 		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-		furnish(t, first)
+		addFixtures(t, first)
 		propose(t, first, command.MessagePost, message("before"))
-		eventually(t, "node-3 to have it", func() bool { return count(t, nodes[2], false, "before") == 1 })
+		eventually(t, "node-3 to have it", func() bool { return countText(t, nodes[2], localRead, "before") == 1 })
 		w.isolate("node-3", true)
 		time.Sleep(2 * time.Second) // in the bubble's time
-		eventually(t, "a leader", func() bool { return leading(nodes[:2], nil) != nil })
+		eventually(t, "a leader", func() bool { return findLeader(nodes[:2], nil) != nil })
 		propose(t, nodes[0], command.MessagePost, message("evacuation route while it was away"))
 		for range 20 {
 			propose(t, nodes[0], command.MessagePost, message("more"))
@@ -96,30 +97,30 @@ func TestDamagedSnapshotFromTheLeaderIsRefused(t *testing.T) {
 			}
 		}
 		propose(t, nodes[0], command.MessagePost, message("and after"))
-		nothing := harms["nothing"]
-		harm.Store(&nothing)
+		empty := corruptions["nothing"]
+		corrupt.Store(&empty)
 		w.isolate("node-3", false)
-		for name, f := range harms {
-			harm.Store(&f)
+		for name, f := range corruptions {
+			corrupt.Store(&f)
 			before := sent.Load()
 			eventually(t, "a snapshot to be sent, and another one: "+name, func() bool { return sent.Load() >= before+2 })
-			if got := count(t, nodes[2], false, "before"); got != 1 || nodes[2].Applied() == 0 {
-				t.Fatalf("%s: it has lost what it had", name)
+			if got := countText(t, nodes[2], localRead, "before"); got != 1 || nodes[2].Applied() == 0 {
+				t.Fatalf("%s: node-3 lost its earlier state", name)
 			}
 			if f := nodes[2].Status().Fault; strings.Contains(f, "state_stopped") {
-				t.Fatalf("%s: it has stopped: %s", name, f)
+				t.Fatalf("%s: node-3 has stopped: %s", name, f)
 			}
 		}
-		harm.Store(nil)
-		eventually(t, "node-3 to catch up", func() bool { return count(t, nodes[2], false, "and after") == 1 })
-		if count(t, nodes[2], false, "evacuation route while it was away") != 1 {
+		corrupt.Store(nil)
+		eventually(t, "node-3 to catch up", func() bool { return countText(t, nodes[2], localRead, "and after") == 1 })
+		if countText(t, nodes[2], localRead, "evacuation route while it was away") != 1 {
 			t.Error("the snapshot's state is not there")
 		}
 	})
-	nothingReadable(t, dir, "evacuation route")
+	checkNoPlaintext(t, dir, "evacuation route")
 }
 
-func nothingReadable(t *testing.T, dir, text string) {
+func checkNoPlaintext(t *testing.T, dir, text string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -127,7 +128,7 @@ func nothingReadable(t *testing.T, dir, text string) {
 		}
 		data, err := os.ReadFile(path)
 		if bytes.Contains(data, []byte(text)) {
-			t.Errorf("%s can be read", path)
+			t.Errorf("%s contains plaintext", path)
 		}
 		return err
 	})
@@ -148,7 +149,7 @@ func snapshotFiles(t *testing.T, dir string) []string {
 
 // The state is lost, and the snapshot was its only other copy.
 func TestDamagedSnapshotOnDiskStopsTheStart(t *testing.T) {
-	for name, harm := range map[string]func([]byte) []byte{
+	for name, corrupt := range map[string]func([]byte) []byte{
 		"an octet": func(b []byte) []byte { b[len(b)/2] ^= 1; return b },
 		"cut":      func(b []byte) []byte { return b[:len(b)/2] },
 		"whole":    func(b []byte) []byte { return b },
@@ -156,12 +157,12 @@ func TestDamagedSnapshotOnDiskStopsTheStart(t *testing.T) {
 		for _, key := range [][]byte{nil, bytes.Repeat([]byte{7}, 32)} {
 			t.Run(fmt.Sprint(name, " sealed ", key != nil), func(t *testing.T) {
 				dir := t.TempDir()
-				cfg := cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: slowDisk, Key: key}
+				cfg := cluster.Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: longWriteDeadline, Key: key}
 				n, err := cluster.Open(t.Context(), cfg)
 				if err != nil {
 					t.Fatal(err)
 				}
-				furnish(t, n)
+				addFixtures(t, n)
 				propose(t, n, command.MessagePost, message("one"))
 				if err := errors.Join(n.ExpectOthers().TakeSnapshot(), n.Close()); err != nil {
 					t.Fatal(err)
@@ -169,7 +170,7 @@ func TestDamagedSnapshotOnDiskStopsTheStart(t *testing.T) {
 				for _, f := range snapshotFiles(t, dir) {
 					b, err := os.ReadFile(f)
 					if err == nil {
-						err = os.WriteFile(f, harm(b), 0o600)
+						err = os.WriteFile(f, corrupt(b), 0o600)
 					}
 					if err != nil {
 						t.Fatal(err)
@@ -217,7 +218,7 @@ func FuzzCheckSnapshot(f *testing.F) {
 	f.Add([]byte("guantong snapshot state 1\nguantong state sha256 1\n\xff\xff\xff\xff\x7f"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if err := cluster.CheckSnapshot(bytes.NewReader(data), false); err == nil && !bytes.HasPrefix(data, []byte("guantong snapshot state 1\n")) {
-			t.Error("taken")
+			t.Error("a snapshot without the header was accepted")
 		}
 	})
 }

@@ -57,20 +57,20 @@ func (n *Node) Status() Status {
 	s := Status{
 		NodeID: n.cfg.NodeID, Role: roles[n.raft.State()], Leader: n.Leader(), Epoch: n.Epoch(),
 		LastIndex: n.raft.LastIndex(), Committed: n.raft.CommitIndex(), Applied: n.fsm.Applied(), LastEvent: n.events.latest(),
-		Pending: len(n.pending), Reserve: n.guard.Reserve(), StateSize: n.store.Size(), ClockAhead: n.clock.counted(), ClockJump: n.wall.doubted(),
+		Pending: len(n.pending), Reserve: n.guard.Reserve(), StateSize: n.store.Size(), ClockAhead: n.clock.aheadCount(), ClockJump: n.wall.jumpedWhileRunning(),
 	}
 	s.Age, s.Held = n.Age().Milliseconds(), n.Held()
 	s.Version, s.Knows = n.fsm.version.Load(), n.machine.Version()
 	disk := n.raftlog.Latency()
 	s.FsyncP50, s.FsyncP99, s.Appends = millis(disk.P50), millis(disk.P99), disk.Samples
-	n.reign.mu.Lock()
-	s.HandedOver = n.reign.handed
-	n.reign.mu.Unlock()
+	n.leadership.mu.Lock()
+	s.HandedOver = n.leadership.handovers
+	n.leadership.mu.Unlock()
 	s.Nodes, _ = n.Nodes() // an unreadable state shows in Fault
 	s.DiskFree, _ = n.guard.Free()
 	s.Ballast = n.ballastSize()
-	s.DiskFull = n.full != nil || s.DiskFree+uint64(s.Ballast) < s.Reserve/4
-	if err := n.serving(); err != nil {
+	s.DiskFull = n.diskFullErr != nil || s.DiskFree+uint64(s.Ballast) < s.Reserve/4
+	if err := n.checkServing(); err != nil {
 		s.Fault = err.Error()
 	} else if err := n.guard.Check(0); err != nil {
 		s.Fault = err.Error()
@@ -97,16 +97,15 @@ func (b *eventLog) latest() uint64 {
 }
 
 const (
-	leaderAwaited  = 5 * time.Second
-	leaderLookedAt = 50 * time.Millisecond
+	awaitLeaderTimeout = 5 * time.Second
+	awaitLeaderPoll    = 50 * time.Millisecond
 )
 
-// AwaitLeader waits for a short time until this node knows a leader. Otherwise it may be the one that is cut
-// off.
+// AwaitLeader waits briefly until this node knows a leader. An error means that this node may be cut off.
 func (n *Node) AwaitLeader(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, leaderAwaited)
+	ctx, cancel := context.WithTimeout(ctx, awaitLeaderTimeout)
 	defer cancel()
-	for range jobs.NowAndEvery(ctx, leaderLookedAt) {
+	for range jobs.NowAndEvery(ctx, awaitLeaderPoll) {
 		if n.Leader() != "" {
 			return nil
 		}

@@ -18,40 +18,39 @@ import (
 )
 
 const (
-	mindEvery   = 500 * time.Millisecond
-	askLimit    = 700 * time.Millisecond
-	lagBound    = 256             // a node this many entries behind counts as caught up
-	caughtUpFor = 2 * time.Second // how long it must stay caught up before it votes
-	changeLimit = 10 * time.Second
+	reconcileEvery      = 500 * time.Millisecond
+	progressTimeout     = 700 * time.Millisecond
+	maxLag              = 256             // a node this many entries behind counts as caught up
+	caughtUpFor         = 2 * time.Second // how long it must stay caught up before it votes
+	configChangeTimeout = 10 * time.Second
 )
 
-// steward is what the leader knows about the other nodes.
-type steward struct {
-	expecting atomic.Bool   // a node is joining, so snapshots must hold the whole state
-	wake      chan struct{} // wakes mindNodes at once, because this node's disk is full
+// membership is what the leader knows about the other nodes.
+type membership struct {
+	joinPending atomic.Bool   // a node is joining, so snapshots must hold the whole state
+	wake        chan struct{} // wakes reconcileNodes at once, because this node's disk is full
 
-	mu   sync.Mutex
-	seen map[string]lastAnswer
+	mu      sync.Mutex
+	answers map[string]lastAnswer
 }
 
 // lastAnswer is the last answer of a node, or the lack of one.
 type lastAnswer struct {
-	term     uint64 // this node's term when it asked; answers from earlier terms may be outdated
-	answered bool
-	silent   time.Time // since when it doesn't answer; zero while it does
-	lag      uint64
-	low      bool      // its battery is nearly empty
-	full     bool      // its disk is at or near its reserve
-	since    time.Time // since when it is caught up; zero while it isn't
-	knows    uint32    // the highest cluster version that its program knows, from its last answer
-	fsync    time.Duration
-	appends  uint64
+	term          uint64 // this node's term when it asked; answers from earlier terms may be outdated
+	answered      bool
+	silentSince   time.Time // zero while it answers
+	lag           uint64
+	lowBattery    bool
+	diskFull      bool      // its disk is at or near its reserve
+	caughtUpSince time.Time // zero while it lags
+	maxVersion    uint32    // the highest cluster version that its program knows, from its last answer
+	fsync         time.Duration
+	appends       uint64
 }
 
-// mindNodes keeps Raft's configuration and the list of nodes in the state in line with each other while this
-// node leads.
-func (n *Node) mindNodes(ctx context.Context) {
-	ticker := time.NewTicker(mindEvery)
+// reconcileNodes keeps Raft's configuration and the state's list of nodes in line while this node leads.
+func (n *Node) reconcileNodes(ctx context.Context) {
+	ticker := time.NewTicker(reconcileEvery)
 	defer ticker.Stop()
 	for {
 		select {
@@ -60,34 +59,35 @@ func (n *Node) mindNodes(ctx context.Context) {
 		case <-n.done:
 			return
 		case <-ticker.C:
-		case <-n.steward.wake:
+		case <-n.membership.wake:
 		}
-		n.guardRoom(ctx)
-		if n.guardDisk(ctx); !n.Leads() {
+		n.handOverIfFull(ctx)
+		if n.handOverIfSlow(ctx); !n.Leads() {
 			continue
 		}
-		if err := n.mindOnce(ctx); err != nil && ctx.Err() == nil {
+		if err := n.reconcileOnce(ctx); err != nil && ctx.Err() == nil {
 			n.log.WarnContext(ctx, "the site's nodes cannot be brought in order", "error", err)
 		}
 	}
 }
 
-// mindOnce asks every node for its progress and takes the steps that are due. It takes several at once,
-// because two new voters belong together.
-func (n *Node) mindOnce(ctx context.Context) error {
+// reconcileOnce asks every node for its progress and makes the membership changes that are due. It makes
+// several in a row, because voters are added in pairs.
+func (n *Node) reconcileOnce(ctx context.Context) error {
 	if n.fsm.outdated() || n.restoring.Load() {
 		return n.Handover(ctx, "") // a leader that applies nothing can't answer anybody
 	}
-	if err := n.announce(); err != nil {
+	if err := n.updateOwnAddress(); err != nil {
 		return err
 	}
-	for range 4 {
-		site, err := n.site()
+	const maxSteps = 4
+	for range maxSteps {
+		site, err := n.memberView()
 		if err != nil {
 			return err
 		}
-		n.look(ctx, site.Servers)
-		site.Ready, site.Low = n.ready(), n.low()
+		n.pollProgress(ctx, site.Servers)
+		site.Ready, site.Low = n.readyNodes(), n.lowBatteryNodes()
 		step := member.Next(site)
 		if step.Deed == member.Nothing {
 			return n.raiseVersion(ctx, site.Servers)
@@ -99,9 +99,9 @@ func (n *Node) mindOnce(ctx context.Context) error {
 	return nil
 }
 
-// announce corrects this node's address in Raft's configuration: a site's first node has no address while it
-// is alone.
-func (n *Node) announce() error {
+// updateOwnAddress corrects this node's address in Raft's configuration: a site's first node has no address
+// while it is alone.
+func (n *Node) updateOwnAddress() error {
 	want := n.cfg.Transport.LocalAddr()
 	f := n.raft.GetConfiguration()
 	if err := f.Error(); err != nil {
@@ -109,13 +109,13 @@ func (n *Node) announce() error {
 	}
 	for _, s := range f.Configuration().Servers {
 		if s.ID == raft.ServerID(n.cfg.NodeID) && s.Suffrage == raft.Voter && s.Address != want {
-			return n.raft.AddVoter(s.ID, want, 0, changeLimit).Error()
+			return n.raft.AddVoter(s.ID, want, 0, configChangeTimeout).Error()
 		}
 	}
 	return nil
 }
 
-func (n *Node) site() (member.Site, error) {
+func (n *Node) memberView() (member.Site, error) {
 	s := member.Site{Self: n.cfg.NodeID}
 	f := n.raft.GetConfiguration()
 	if err := f.Error(); err != nil {
@@ -132,70 +132,70 @@ func (n *Node) site() (member.Site, error) {
 	return s, err
 }
 
-// look asks all other nodes for their progress at once.
-func (n *Node) look(ctx context.Context, servers []member.Server) {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+// pollProgress asks all other nodes for their progress at once.
+func (n *Node) pollProgress(ctx context.Context, servers []member.Server) {
+	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 	defer cancel()
-	var asked sync.WaitGroup
+	var polls sync.WaitGroup
 	for _, v := range servers {
 		if v.ID == n.cfg.NodeID {
 			continue
 		}
-		asked.Go(func() {
+		polls.Go(func() {
 			last, term := n.raft.CommitIndex(), n.raft.CurrentTerm()
 			p, err := n.cfg.Peers.Progress(ctx, v.ID, v.Address)
-			n.steward.note(v.ID, lastAnswer{
-				term: term, answered: err == nil, lag: last - min(p.Last, last), low: p.Low, full: p.Full,
-				knows: p.Knows, fsync: time.Duration(p.Fsync) * time.Microsecond, appends: p.Appends,
+			n.membership.recordAnswer(v.ID, lastAnswer{
+				term: term, answered: err == nil, lag: last - min(p.Last, last), lowBattery: p.Low, diskFull: p.Full,
+				maxVersion: p.Knows, fsync: time.Duration(p.Fsync) * time.Microsecond, appends: p.Appends,
 			}, n.cfg.Now())
 		})
 	}
-	asked.Wait()
+	polls.Wait()
 }
 
-func (s *steward) note(id string, is lastAnswer, now time.Time) {
+func (s *membership) recordAnswer(id string, latest lastAnswer, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.seen == nil {
-		s.seen = make(map[string]lastAnswer)
+	if s.answers == nil {
+		s.answers = make(map[string]lastAnswer)
 	}
-	was := s.seen[id]
-	if !is.answered {
-		is.knows = was.knows
+	previous := s.answers[id]
+	if !latest.answered {
+		latest.maxVersion = previous.maxVersion
 	}
-	if was.term != is.term {
-		was = lastAnswer{}
+	if previous.term != latest.term {
+		previous = lastAnswer{}
 	}
-	if !is.answered {
-		is.silent = cmp.Or(was.silent, now)
+	if !latest.answered {
+		latest.silentSince = cmp.Or(previous.silentSince, now)
 	}
-	if is.answered && is.lag <= lagBound {
-		is.since = cmp.Or(was.since, now)
+	if latest.answered && latest.lag <= maxLag {
+		latest.caughtUpSince = cmp.Or(previous.caughtUpSince, now)
 	}
-	s.seen[id] = is
+	s.answers[id] = latest
 }
 
-// ready returns the nodes that answer and have stayed caught up for a while.
-func (n *Node) ready() map[string]bool {
+// readyNodes returns the nodes that answer and have stayed caught up for a while.
+func (n *Node) readyNodes() map[string]bool {
 	now := n.cfg.Now()
 	out := map[string]bool{n.cfg.NodeID: true}
-	n.steward.mu.Lock()
-	defer n.steward.mu.Unlock()
-	for id, s := range n.steward.seen {
-		if !s.since.IsZero() && now.Sub(s.since) >= caughtUpFor {
+	n.membership.mu.Lock()
+	defer n.membership.mu.Unlock()
+	for id, s := range n.membership.answers {
+		if !s.caughtUpSince.IsZero() && now.Sub(s.caughtUpSince) >= caughtUpFor {
 			out[id] = true
 		}
 	}
 	return out
 }
 
-// low returns the nodes whose battery is nearly empty.
-func (n *Node) low() map[string]bool {
+// lowBatteryNodes returns the nodes whose battery is nearly empty.
+func (n *Node) lowBatteryNodes() map[string]bool {
 	out := map[string]bool{n.cfg.NodeID: n.cfg.Low != nil && n.cfg.Low()}
-	n.steward.mu.Lock()
-	defer n.steward.mu.Unlock()
-	for id, s := range n.steward.seen {
-		out[id] = s.low
+	n.membership.mu.Lock()
+	defer n.membership.mu.Unlock()
+	for id, s := range n.membership.answers {
+		out[id] = s.lowBattery
 	}
 	return out
 }
@@ -208,13 +208,13 @@ func (n *Node) carryOut(ctx context.Context, site member.Site, step member.Step)
 	case member.Promote:
 		for _, v := range site.Servers {
 			if v.ID == step.Node {
-				return n.raft.AddVoter(id, serverAddress(v.ID, v.Address), 0, changeLimit).Error()
+				return n.raft.AddVoter(id, serverAddress(v.ID, v.Address), 0, configChangeTimeout).Error()
 			}
 		}
 	case member.Demote:
-		return n.raft.DemoteVoter(id, 0, changeLimit).Error()
+		return n.raft.DemoteVoter(id, 0, configChangeTimeout).Error()
 	case member.Drop:
-		return n.raft.RemoveServer(id, 0, changeLimit).Error()
+		return n.raft.RemoveServer(id, 0, configChangeTimeout).Error()
 	case member.Record:
 		return n.recordNode(ctx, site, step)
 	case member.HandOver:
@@ -223,18 +223,18 @@ func (n *Node) carryOut(ctx context.Context, site member.Site, step member.Step)
 	return nil
 }
 
-// addNode adds a node without a vote. A site that was alone has only marks as snapshots, so it first takes
+// addNode adds a node without a vote. A lone node's snapshots have no content (see markOnly), so it first takes
 // one of the whole state, which the new node may need.
 func (n *Node) addNode(site member.Site, id string) error {
-	if !n.steward.expecting.Swap(true) {
+	if !n.membership.joinPending.Swap(true) {
 		if err := n.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
-			n.steward.expecting.Store(false)
+			n.membership.joinPending.Store(false)
 			return err
 		}
 	}
 	for _, node := range site.Nodes {
 		if node.ID == id {
-			return n.raft.AddNonvoter(raft.ServerID(id), serverAddress(id, node.Address), 0, changeLimit).Error()
+			return n.raft.AddNonvoter(raft.ServerID(id), serverAddress(id, node.Address), 0, configChangeTimeout).Error()
 		}
 	}
 	return nil
@@ -242,9 +242,9 @@ func (n *Node) addNode(site member.Site, id string) error {
 
 func (n *Node) recordNode(ctx context.Context, site member.Site, step member.Step) error {
 	node := state.Node{ID: step.Node, Role: step.Role}
-	for _, was := range site.Nodes {
-		if was.ID == step.Node {
-			node.Revision, node.Address = was.Revision, was.Address
+	for _, previous := range site.Nodes {
+		if previous.ID == step.Node {
+			node.Revision, node.Address = previous.Revision, previous.Address
 		}
 	}
 	for _, v := range site.Servers {
@@ -268,7 +268,7 @@ func (n *Node) Handover(_ context.Context, to string) error {
 			voters++
 		}
 		if string(s.ID) == to {
-			return n.handed(n.raft.LeadershipTransferToServer(s.ID, s.Address))
+			return n.handoverError(n.raft.LeadershipTransferToServer(s.ID, s.Address))
 		}
 	}
 	if to != "" {
@@ -277,10 +277,10 @@ func (n *Node) Handover(_ context.Context, to string) error {
 	if voters < 2 {
 		return nil
 	}
-	return n.handed(n.raft.LeadershipTransfer())
+	return n.handoverError(n.raft.LeadershipTransfer())
 }
 
-func (n *Node) handed(f raft.Future) error {
+func (n *Node) handoverError(f raft.Future) error {
 	if err := f.Error(); err != nil {
 		return fusion.E(fusion.CutOff, "handover_failed", "%v", err)
 	}
@@ -299,12 +299,12 @@ func (n *Node) Nodes() ([]NodeStatus, error) {
 	for _, node := range nodes {
 		s := NodeStatus{Node: node, Leader: node.ID == leader, Why: member.Why(node, nodes)}
 		if leads && node.ID != n.cfg.NodeID {
-			n.steward.mu.Lock()
-			if seen, ok := n.steward.seen[node.ID]; ok && node.Role != state.NodeRemoved {
-				s.Answers, s.Lag, s.Low = &seen.answered, &seen.lag, seen.low
-				s.FsyncP99 = millis(seen.fsync)
+			n.membership.mu.Lock()
+			if answer, ok := n.membership.answers[node.ID]; ok && node.Role != state.NodeRemoved {
+				s.Answers, s.Lag, s.Low = &answer.answered, &answer.lag, answer.lowBattery
+				s.FsyncP99 = millis(answer.fsync)
 			}
-			n.steward.mu.Unlock()
+			n.membership.mu.Unlock()
 		}
 		out = append(out, s)
 	}

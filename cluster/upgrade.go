@@ -13,13 +13,13 @@ import (
 // is down and was never asked blocks this, because it may come back with an old program.
 func (n *Node) raiseVersion(ctx context.Context, servers []member.Server) error {
 	common := n.machine.Version()
-	n.steward.mu.Lock()
+	n.membership.mu.Lock()
 	for _, s := range servers {
 		if s.ID != n.cfg.NodeID {
-			common = min(common, n.steward.seen[s.ID].knows)
+			common = min(common, n.membership.answers[s.ID].maxVersion)
 		}
 	}
-	n.steward.mu.Unlock()
+	n.membership.mu.Unlock()
 	if common <= n.fsm.version.Load() {
 		return nil
 	}
@@ -29,7 +29,7 @@ func (n *Node) raiseVersion(ctx context.Context, servers []member.Server) error 
 
 // raiseAlone raises the version in a site of one node, which has nobody to ask.
 func (n *Node) raiseAlone(ctx context.Context) {
-	if n.cfg.Peers != nil || n.serving() != nil || !n.Leads() {
+	if n.cfg.Peers != nil || n.checkServing() != nil || !n.Leads() {
 		return
 	}
 	if err := n.raiseVersion(ctx, nil); err != nil {

@@ -13,44 +13,46 @@ import (
 )
 
 const (
-	wallFile  = "clock.json"
-	wallTrust = 7 * day   // the clock is doubted if it is off by more
-	wallSaved = time.Hour // how often the file is written
+	wallFile      = "clock.json"
+	maxClockJump  = 7 * day   // the clock is doubted if it is off by more
+	wallSaveEvery = time.Hour // how often the file is written
 )
 
 // wallClock decides whether old things may be deleted by the wall clock. If somebody sets a wrong year,
-// everything looks expired. So a clock that jumped is believed only after the node has run with it for a day.
+// everything looks expired. So a clock that jumped is trusted only after the node has run with it for a day.
 type wallClock struct {
-	mu       sync.Mutex
-	file     string
-	believed moment
-	claimed  moment        // the first time after a jump; zero if there was none
-	waited   time.Duration // how long the node ran with the jumped clock in earlier runs
-	saved    time.Duration // uptime at which the file was last written
+	mu      sync.Mutex
+	file    string
+	trusted moment
+	jump    moment        // the first reading after a jump; zero if there was none
+	waited  time.Duration // how long the node ran with the jumped clock in earlier runs
+	savedAt time.Duration // uptime at which the file was last written
 }
 
 // moment is a reading of the wall clock, and the node's uptime at that moment.
 type moment struct {
-	wall time.Time
-	up   time.Duration
+	wall   time.Time
+	uptime time.Duration
 }
 
-// jumped returns how far the wall clock moved ahead relative to the monotonic clock.
-func (m moment) jumped(now moment) time.Duration { return now.wall.Sub(m.wall) - (now.up - m.up) }
+// driftUntil returns how far the wall clock moved ahead relative to the monotonic clock.
+func (m moment) driftUntil(now moment) time.Duration {
+	return now.wall.Sub(m.wall) - (now.uptime - m.uptime)
+}
 
-// wallState is the content of the file. It keeps a doubt, and the time already waited, across restarts.
+// wallState is the content of the file. It keeps the trusted time, and the time already waited, across restarts.
 type wallState struct {
 	Believed time.Time     `json:"believed"`
 	Waited   time.Duration `json:"waited"`
 }
 
-// openWall starts with the last believed time from the file. Without a file it takes the time of the last
+// openWall starts with the last trusted time from the file. Without a file it takes the time of the last
 // event, and on an empty node the clock itself.
 func (n *Node) openWall(v *state.View) error {
 	w := &n.wall
 	w.file = filepath.Join(n.cfg.Dir, wallFile)
 	now := n.moment()
-	w.believed = now
+	w.trusted = now
 	seq, err := v.LastEvent()
 	if err != nil {
 		return err
@@ -60,22 +62,22 @@ func (n *Node) openWall(v *state.View) error {
 		return err
 	}
 	if last > 0 {
-		w.believed.wall = time.UnixMilli(int64(last))
+		w.trusted.wall = time.UnixMilli(int64(last))
 	}
 	var s wallState
 	if b, err := os.ReadFile(w.file); err == nil && json.Unmarshal(b, &s) == nil && !s.Believed.IsZero() {
-		w.believed.wall, w.waited = s.Believed, s.Waited
+		w.trusted.wall, w.waited = s.Believed, s.Waited
 	}
-	w.judge(now)
+	w.update(now)
 	return nil
 }
 
 func (n *Node) moment() moment {
 	now := n.cfg.Now()
 	if n.cfg.uptime != nil {
-		return moment{wall: now.Round(0), up: n.cfg.uptime()}
+		return moment{wall: now.Round(0), uptime: n.cfg.uptime()}
 	}
-	return moment{wall: now.Round(0), up: now.Sub(n.started)}
+	return moment{wall: now.Round(0), uptime: now.Sub(n.started)}
 }
 
 // TrustClock returns an error while nothing may be deleted by age: the wall clock jumped ahead by more than a
@@ -85,56 +87,57 @@ func (n *Node) TrustClock() error {
 	w := &n.wall
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	ahead := w.judge(now)
+	ahead := w.update(now)
 	if err := w.save(now); err != nil {
 		n.log.Warn("which time was believed last is not written down", "error", err)
 	}
-	if ahead <= wallTrust {
+	if ahead <= maxClockJump {
 		return nil
 	}
 	return fmt.Errorf("cluster: the clock has gone ahead by %d days, to %s: is that right? Nothing is removed by its age until the node has run with it for a day",
 		int(ahead/day), now.wall.UTC().Format(time.DateTime))
 }
 
-// judge returns how far the clock is ahead of the believed time.
-func (w *wallClock) judge(now moment) time.Duration {
-	off := w.believed.jumped(now)
-	if off.Abs() <= wallTrust {
-		w.claimed, w.waited = moment{}, 0
-		return off
+// update notes a jump of the clock, and accepts it after a day. It returns how far the clock is ahead of the
+// trusted time.
+func (w *wallClock) update(now moment) time.Duration {
+	drift := w.trusted.driftUntil(now)
+	if drift.Abs() <= maxClockJump {
+		w.jump, w.waited = moment{}, 0
+		return drift
 	}
 	switch {
-	case w.claimed.wall.IsZero():
-		w.claimed = now
-	case w.claimed.jumped(now).Abs() > wallTrust: // it jumped again, so the day starts anew
-		w.claimed, w.waited = now, 0
+	case w.jump.wall.IsZero():
+		w.jump = now
+	case w.jump.driftUntil(now).Abs() > maxClockJump: // it jumped again, so the day starts anew
+		w.jump, w.waited = now, 0
 	}
-	if w.waited+now.up-w.claimed.up < day {
-		return off
+	if w.waited+now.uptime-w.jump.uptime < day {
+		return drift
 	}
-	w.believed, w.claimed, w.waited = now, moment{}, 0
+	w.trusted, w.jump, w.waited = now, moment{}, 0
 	return 0
 }
 
-// doubted reports whether the clock jumped ahead while the node was running. A jump after a long power-off is
-// normal for vehicles.
-func (w *wallClock) doubted() bool {
+// jumpedWhileRunning reports whether the clock jumped ahead while the node was running. A jump after a long
+// power-off is normal for vehicles.
+func (w *wallClock) jumpedWhileRunning() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.claimed.up > w.believed.up && w.believed.jumped(w.claimed) > 0
+	return w.jump.uptime > w.trusted.uptime && w.trusted.driftUntil(w.jump) > 0
 }
 
 // save writes the file once an hour. It syncs the new file before renaming it: with a torn file the next
 // start would fall back to the time of the last event, which may be in the wrong year. An outdated file does
 // no harm.
 func (w *wallClock) save(now moment) error {
-	if w.saved != 0 && now.up-w.saved < wallSaved {
+	if w.savedAt != 0 && now.uptime-w.savedAt < wallSaveEvery {
 		return nil
 	}
-	w.saved = max(now.up, 1)
+	w.savedAt = max(now.uptime, 1) // 0 means never saved
 	s := wallState{Believed: now.wall, Waited: w.waited}
-	if !w.claimed.wall.IsZero() {
-		s = wallState{Believed: w.believed.wall.Add(now.up - w.believed.up), Waited: w.waited + now.up - w.claimed.up}
+	if !w.jump.wall.IsZero() {
+		s = wallState{Believed: w.trusted.wall.Add(now.uptime - w.trusted.uptime), Waited: w.waited + now.uptime - w.jump.uptime}
 	}
 	b, err := json.Marshal(s)
 	if err != nil {

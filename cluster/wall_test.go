@@ -8,20 +8,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// shakyClock is a wall clock that people change, and an uptime that only grows.
-type shakyClock struct {
-	wall time.Time
-	up   time.Duration
+// fakeClock is a wall clock that people change, and an uptime that only grows.
+type fakeClock struct {
+	wall   time.Time
+	uptime time.Duration
 }
 
-func (c *shakyClock) pass(d time.Duration) { c.wall, c.up = c.wall.Add(d), c.up+d }
+func (c *fakeClock) advance(d time.Duration) { c.wall, c.uptime = c.wall.Add(d), c.uptime+d }
 
-func (c *shakyClock) open(t *testing.T, dir string) *cluster.Node {
+func (c *fakeClock) open(t *testing.T, dir string) *cluster.Node {
 	t.Helper()
-	c.up = 0
+	c.uptime = 0
 	cfg := configAt(dir)
 	cfg.Now = func() time.Time { return c.wall }
-	n, err := cluster.Open(t.Context(), cfg.Uptime(func() time.Duration { return c.up }))
+	n, err := cluster.Open(t.Context(), cfg.Uptime(func() time.Duration { return c.uptime }))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,58 +30,60 @@ func (c *shakyClock) open(t *testing.T, dir string) *cluster.Node {
 }
 
 func TestAWrongYearRemovesNothingForADay(t *testing.T) {
-	c, dir := &shakyClock{wall: time.Date(2026, 5, 12, 8, 0, 0, 0, time.UTC)}, t.TempDir()
+	c, dir := &fakeClock{wall: time.Date(2026, 5, 12, 8, 0, 0, 0, time.UTC)}, t.TempDir()
 	n := c.open(t, dir)
-	furnish(t, n)
+	addFixtures(t, n)
 	propose(t, n, command.MessagePost, message("stays"))
-	kept := func(when string, want int, trusted bool) {
+	checkRetention := func(when string, wantMessages int, trusted bool) {
 		t.Helper()
 		if err := n.Retain(); (err == nil) != trusted {
 			t.Errorf("%s: %v", when, err)
 		}
-		if got := len(messages(t, n)); got != want {
+		if got := len(messages(t, n)); got != wantMessages {
 			t.Errorf("%s: %d messages", when, got)
 		}
 	}
-	c.pass(48 * time.Hour)
-	kept("two days up", 1, true)
+	c.advance(48 * time.Hour)
+	checkRetention("two days up", 1, true)
 
 	c.wall = c.wall.AddDate(1, 0, 0)
-	c.pass(time.Minute)
+	c.advance(time.Minute)
 	propose(t, n, command.MessagePost, message("of the wrong year"))
-	kept("a wrong year", 2, false)
+	checkRetention("a wrong year", 2, false)
 	if !n.Status().ClockJump {
-		t.Error("nobody is told")
+		t.Error("the status doesn't report the clock's jump")
 	}
-	c.pass(2 * time.Hour)
-	kept("after a while", 2, false)
+	c.advance(2 * time.Hour)
+	checkRetention("after a while", 2, false)
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
 	n = c.open(t, dir)
-	kept("a new start", 2, false)
+	checkRetention("a new start", 2, false)
 
 	c.wall = c.wall.AddDate(-1, 0, 0)
-	kept("set right", 2, true)
+	checkRetention("set right", 2, true)
 	c.wall = c.wall.AddDate(1, 0, 0)
-	kept("wrong again", 2, false)
-	c.pass(23 * time.Hour)
-	kept("not yet a day", 2, false)
+	checkRetention("wrong again", 2, false)
+	c.advance(23 * time.Hour)
+	checkRetention("not yet a day", 2, false)
+	// Each further jump restarts the day of waiting.
 	c.wall = c.wall.AddDate(1, 0, 0)
-	c.pass(2 * time.Hour)
-	kept("another year", 2, false)
+	c.advance(2 * time.Hour)
+	checkRetention("another year", 2, false)
 	c.wall = c.wall.AddDate(-1, 0, 0)
-	c.pass(time.Hour)
-	kept("back to the first one", 2, false)
-	c.pass(24 * time.Hour)
-	kept("a day of it", 1, true)
+	c.advance(time.Hour)
+	checkRetention("back to the first one", 2, false)
+	c.advance(24 * time.Hour)
+	checkRetention("a day of it", 1, true)
 }
 
 func TestNodeOffForLongExpiresDataAfterADayOfRunning(t *testing.T) {
-	c, dir := &shakyClock{wall: time.Date(2026, 5, 12, 8, 0, 0, 0, time.UTC)}, t.TempDir()
+	c, dir := &fakeClock{wall: time.Date(2026, 5, 12, 8, 0, 0, 0, time.UTC)}, t.TempDir()
 	n := c.open(t, dir)
-	furnish(t, n)
+	addFixtures(t, n)
 	propose(t, n, command.MessagePost, message("old"))
+	// A vehicle's node runs for 10 hours once a year. Those add up to a day 4 hours into the third trip.
 	for trip := 1; trip <= 3; trip++ {
 		if err := n.Close(); err != nil {
 			t.Fatal(err)
@@ -94,9 +96,9 @@ func TestNodeOffForLongExpiresDataAfterADayOfRunning(t *testing.T) {
 				t.Errorf("trip %d, hour %d: %v", trip, hours, err)
 			}
 			if n.Status().ClockJump {
-				t.Errorf("trip %d, hour %d: people are told of a jump", trip, hours)
+				t.Errorf("trip %d, hour %d: the status reports a clock jump", trip, hours)
 			}
-			c.pass(2 * time.Hour)
+			c.advance(2 * time.Hour)
 		}
 	}
 	if got := len(messages(t, n)); got != 0 {
@@ -106,10 +108,10 @@ func TestNodeOffForLongExpiresDataAfterADayOfRunning(t *testing.T) {
 
 // Its wall clock starts in 1970, long before the oldest request IDs that the site remembers.
 func TestNodeWithAnEmptyClockBatteryCanWrite(t *testing.T) {
-	c, dir := &shakyClock{wall: time.Date(2026, 5, 12, 8, 0, 0, 0, time.UTC)}, t.TempDir()
+	c, dir := &fakeClock{wall: time.Date(2026, 5, 12, 8, 0, 0, 0, time.UTC)}, t.TempDir()
 	n := c.open(t, dir)
-	furnish(t, n)
-	c.pass(40 * 24 * time.Hour)
+	addFixtures(t, n)
+	c.advance(40 * 24 * time.Hour)
 	propose(t, n, command.MessagePost, message("before"))
 	if err := n.Retain(); err != nil {
 		t.Fatal(err)

@@ -7,9 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// recent is how many of the latest events stay in memory at least; up to twice as many do. Slower watchers
-// read the store.
-const recent = 1024
+// minCachedEvents is how many of the latest events stay in memory at least; up to twice as many do. Slower
+// watchers read the store.
+const minCachedEvents = 1024
 
 // eventLog holds the latest events and wakes the watchers.
 type eventLog struct {
@@ -28,8 +28,8 @@ func (b *eventLog) post(events []state.Event) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.ring = append(b.ring, events...)
-	if len(b.ring) > 2*recent {
-		kept := copy(b.ring, b.ring[len(b.ring)-recent:])
+	if len(b.ring) > 2*minCachedEvents {
+		kept := copy(b.ring, b.ring[len(b.ring)-minCachedEvents:])
 		clear(b.ring[kept:])
 		b.ring = b.ring[:kept]
 	}

@@ -24,8 +24,8 @@ type Watchdog struct {
 }
 
 const (
-	// slowAtLeast is how many writes must have been slow: in a quiet minute a single hiccup is the p99.
-	slowAtLeast = 3
+	// minSlowWrites is how many writes must have been slow: in a quiet minute a single hiccup is the p99.
+	minSlowWrites = 3
 	// slowFor is how long the disk must stay slow. If all disks of one hypervisor become slow at once, the
 	// leader notices first.
 	slowFor = 5 * time.Second
@@ -39,85 +39,85 @@ func (w *Watchdog) defaults() {
 
 // leadership is the time for which this node has led, and the state of its hand-overs.
 type leadership struct {
-	mu     sync.Mutex
-	since  time.Time // zero while it does not lead
-	tried  time.Time // when it last tried to hand over
-	slow   time.Time // since when its disk is slow; zero while it isn't
-	handed uint64
-	full   time.Time // when it last gave up a hand-over for a full disk
-	missed int       // failed hand-overs for a full disk, in a row
-	vain   string    // the node that the last of them went to
+	mu           sync.Mutex
+	since        time.Time // zero while it does not lead
+	lastAttempt  time.Time // when it last tried to hand over
+	slowSince    time.Time // since when its disk is slow; zero while it isn't
+	handovers    uint64
+	gaveUpAt     time.Time // when it last gave up a hand-over for a full disk
+	failures     int       // failed hand-overs for a full disk, in a row
+	failedTarget string    // the node that the last of them went to
 }
 
-// leads records whether the node leads, and returns for how long it has led without trying to hand over.
-func (r *leadership) leads(leads bool, now time.Time) time.Duration {
+// trackLeading records whether the node leads, and returns for how long it has without trying to hand over.
+func (r *leadership) trackLeading(leads bool, now time.Time) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case !leads:
-		r.since, r.tried, r.slow = time.Time{}, time.Time{}, time.Time{}
+		r.since, r.lastAttempt, r.slowSince = time.Time{}, time.Time{}, time.Time{}
 		return 0
 	case r.since.IsZero():
 		r.since = now
 	}
-	if r.tried.After(r.since) {
-		return now.Sub(r.tried)
+	if r.lastAttempt.After(r.since) {
+		return now.Sub(r.lastAttempt)
 	}
 	return now.Sub(r.since)
 }
 
-// drags records whether the disk is slow, and returns for how long it has been.
-func (r *leadership) drags(slow bool, now time.Time) time.Duration {
+// trackSlowDisk records whether the disk is slow, and returns for how long it has been.
+func (r *leadership) trackSlowDisk(slow bool, now time.Time) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case !slow:
-		r.slow = time.Time{}
+		r.slowSince = time.Time{}
 		return 0
-	case r.slow.IsZero():
-		r.slow = now
+	case r.slowSince.IsZero():
+		r.slowSince = now
 	}
-	return now.Sub(r.slow)
+	return now.Sub(r.slowSince)
 }
 
-// guardDisk hands leadership over when this node's disk is slow and another voter's is not.
-func (n *Node) guardDisk(ctx context.Context) {
+// handOverIfSlow hands leadership over when this node's disk is slow and another voter's is not.
+func (n *Node) handOverIfSlow(ctx context.Context) {
 	w := n.cfg.Watchdog
-	if n.reign.leads(n.Leads(), n.cfg.Now()) < w.HoldOff || w.Limit < 0 {
+	if n.leadership.trackLeading(n.Leads(), n.cfg.Now()) < w.HoldOff || w.Limit < 0 {
 		return
 	}
-	mine := n.raftlog.Latency()
-	slow := mine.Samples >= w.Samples && mine.P99 > w.Limit && n.raftlog.Slower(w.Limit) >= slowAtLeast
-	if n.reign.drags(slow, n.cfg.Now()) < slowFor {
+	own := n.raftlog.Latency()
+	slow := own.Samples >= w.Samples && own.P99 > w.Limit && n.raftlog.Slower(w.Limit) >= minSlowWrites
+	if n.leadership.trackSlowDisk(slow, n.cfg.Now()) < slowFor {
 		return
 	}
-	to, theirs := n.better(mine)
+	to, theirP99 := n.pickFasterVoter(own)
 	if to == "" {
 		return
 	}
-	n.reign.mu.Lock()
-	n.reign.tried = n.cfg.Now()
-	n.reign.mu.Unlock()
-	n.log.WarnContext(ctx, "this node's disk is slow: leadership is handed over", "to", to, "fsync_p99", mine.P99, "limit", w.Limit, "its_fsync_p99", theirs)
+	n.leadership.mu.Lock()
+	n.leadership.lastAttempt = n.cfg.Now()
+	n.leadership.mu.Unlock()
+	n.log.WarnContext(ctx, "this node's disk is slow: leadership is handed over", "to", to, "fsync_p99", own.P99, "limit", w.Limit, "its_fsync_p99", theirP99)
 	if err := n.Handover(ctx, to); err != nil {
 		n.log.WarnContext(ctx, "leadership was not handed over", "to", to, "error", err)
 		return
 	}
-	n.reign.mu.Lock()
-	n.reign.handed++
-	n.reign.mu.Unlock()
+	n.leadership.mu.Lock()
+	n.leadership.handovers++
+	n.leadership.mu.Unlock()
 	err := n.Write(ctx, command.AuditAdd, fusion.ID{}, state.Audit{
 		By: "system", Action: "node.slow_disk", Target: n.cfg.NodeID, Result: "handed_over", From: n.cfg.NodeID,
-		Detail: "fsync p99 " + mine.P99.String() + ", limit " + w.Limit.String() + "; to " + to + ", whose p99 is " + theirs.String(),
+		Detail: "fsync p99 " + own.P99.String() + ", limit " + w.Limit.String() + "; to " + to + ", whose p99 is " + theirP99.String(),
 	})
 	if err != nil && ctx.Err() == nil {
 		n.log.ErrorContext(ctx, "a hand-over was not audited", "error", err)
 	}
 }
 
-// better picks the voter with the fastest disk that serves, has power and is caught up. Its disk must take
-// less than half as long as this one's, or leadership would move back and forth between equal nodes.
-func (n *Node) better(mine raftlog.Latency) (id string, p99 time.Duration) {
+// pickFasterVoter picks the voter with the fastest disk that isn't drained, has power and is caught up. Its disk
+// must take less than half as long as this one's, or leadership would move back and forth between equal nodes.
+func (n *Node) pickFasterVoter(own raftlog.Latency) (id string, p99 time.Duration) {
 	f := n.raft.GetConfiguration()
 	if f.Error() != nil {
 		return "", 0
@@ -126,23 +126,24 @@ func (n *Node) better(mine raftlog.Latency) (id string, p99 time.Duration) {
 	if err != nil {
 		return "", 0
 	}
-	ready := n.ready()
-	n.steward.mu.Lock()
-	defer n.steward.mu.Unlock()
-	var found []raft.ServerID
+	ready := n.readyNodes()
+	n.membership.mu.Lock()
+	defer n.membership.mu.Unlock()
+	var candidates []raft.ServerID
 	for _, s := range f.Configuration().Servers {
-		seen := n.steward.seen[string(s.ID)]
+		answer := n.membership.answers[string(s.ID)]
 		serves := slices.ContainsFunc(nodes, func(v NodeStatus) bool { return v.ID == string(s.ID) && v.Wish == state.WishServe })
-		if s.Suffrage == raft.Voter && string(s.ID) != n.cfg.NodeID && serves && ready[string(s.ID)] && seen.answered && !seen.low && !seen.full &&
-			seen.appends >= uint64(n.cfg.Watchdog.Samples) && seen.fsync < mine.P99/2 {
-			found = append(found, s.ID)
+		if s.Suffrage == raft.Voter && string(s.ID) != n.cfg.NodeID && serves && ready[string(s.ID)] &&
+			answer.answered && !answer.lowBattery && !answer.diskFull &&
+			answer.appends >= uint64(n.cfg.Watchdog.Samples) && answer.fsync < own.P99/2 {
+			candidates = append(candidates, s.ID)
 		}
 	}
-	if len(found) == 0 {
+	if len(candidates) == 0 {
 		return "", 0
 	}
-	best := slices.MinFunc(found, func(a, b raft.ServerID) int {
-		return cmp.Compare(n.steward.seen[string(a)].fsync, n.steward.seen[string(b)].fsync)
+	best := slices.MinFunc(candidates, func(a, b raft.ServerID) int {
+		return cmp.Compare(n.membership.answers[string(a)].fsync, n.membership.answers[string(b)].fsync)
 	})
-	return string(best), n.steward.seen[string(best)].fsync
+	return string(best), n.membership.answers[string(best)].fsync
 }
