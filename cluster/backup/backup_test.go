@@ -22,26 +22,26 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// record is both source and target of a backup, in memory.
-type record struct {
+// fakeSite is both source and target of a backup, in memory.
+type fakeSite struct {
 	state, outbox string
 	files         map[string]string // by hash
 	lost          string            // a hash that the state names, but the node doesn't have
 	dir           string
-	read          int // number of files that were opened
-	stop          int // fail after this many files
-	put           map[string]string
+	filesOpened   int
+	failAfter     int               // number of files; 0: never fail
+	restored      map[string]string // content by hash or name
 }
 
-var errPower = errors.New("the power went")
+var errPowerCut = errors.New("the power went")
 
 func hashOf(s string) string {
 	sum := sha256.Sum256([]byte(s))
 	return "sha256:" + hex.EncodeToString(sum[:])
 }
 
-func newRecord(t *testing.T, files int) *record {
-	r := &record{state: "all that was decided", outbox: "held", files: map[string]string{}, dir: t.TempDir(), put: map[string]string{}}
+func newFakeSite(t *testing.T, files int) *fakeSite {
+	r := &fakeSite{state: "all that was decided", outbox: "held", files: map[string]string{}, dir: t.TempDir(), restored: map[string]string{}}
 	for i := range files {
 		text := strings.Repeat(fmt.Sprint("recording ", i, " "), 10_000)
 		r.files[hashOf(text)] = text
@@ -52,14 +52,14 @@ func newRecord(t *testing.T, files int) *record {
 	return r
 }
 
-func (r *record) Point() (uint64, uint64) { return 42, 3 }
-func (r *record) Close()                  {}
-func (r *record) Save(w io.Writer) error  { _, err := io.WriteString(w, r.state); return err }
-func (r *record) SaveOutbox(w io.Writer) (bool, error) {
+func (r *fakeSite) Point() (uint64, uint64) { return 42, 3 }
+func (r *fakeSite) Close()                  {}
+func (r *fakeSite) Save(w io.Writer) error  { _, err := io.WriteString(w, r.state); return err }
+func (r *fakeSite) SaveOutbox(w io.Writer) (bool, error) {
 	_, err := io.WriteString(w, r.outbox)
 	return r.outbox != "", err
 }
-func (r *record) EachFile(visit func(string) error) error {
+func (r *fakeSite) EachFile(visit func(string) error) error {
 	names := slices.Sorted(maps.Keys(r.files))
 	if r.lost != "" {
 		names = append(names, r.lost)
@@ -72,15 +72,15 @@ func (r *record) EachFile(visit func(string) error) error {
 	return nil
 }
 
-func (r *record) source() backup.Source {
+func (r *fakeSite) source() backup.Source {
 	return backup.Source{
 		About:   backup.About{Site: 1, SiteName: "县指挥中心", Node: "node-1"},
 		Reading: func() (backup.Reading, error) { return r, nil },
 		Extra:   func() ([]string, error) { return []string{"keys/ca.pem", "keys/gone"}, nil },
 		Open:    func(name string) (io.ReadCloser, error) { return os.Open(filepath.Join(r.dir, name)) },
 		File: func(hash string) (io.ReadCloser, error) {
-			if r.read++; r.stop != 0 && r.read > r.stop {
-				return nil, errPower
+			if r.filesOpened++; r.failAfter != 0 && r.filesOpened > r.failAfter {
+				return nil, errPowerCut
 			}
 			text, ok := r.files[hash]
 			if !ok {
@@ -91,34 +91,34 @@ func (r *record) source() backup.Source {
 	}
 }
 
-func (r *record) HasFile(hash string) bool { return r.put[hash] != "" }
-func (r *record) File(hash string, in io.Reader) error {
-	if r.read++; r.stop != 0 && r.read > r.stop {
-		return errPower
+func (r *fakeSite) HasFile(hash string) bool { return r.restored[hash] != "" }
+func (r *fakeSite) File(hash string, in io.Reader) error {
+	if r.filesOpened++; r.failAfter != 0 && r.filesOpened > r.failAfter {
+		return errPowerCut
 	}
-	return r.take(hash, in)
+	return r.restore(hash, in)
 }
-func (r *record) Extra(name string, in io.Reader) error { return r.take(name, in) }
-func (r *record) take(name string, in io.Reader) error {
+func (r *fakeSite) Extra(name string, in io.Reader) error { return r.restore(name, in) }
+func (r *fakeSite) restore(name string, in io.Reader) error {
 	b, err := io.ReadAll(in)
 	if err == nil {
-		r.put[name] = string(b)
+		r.restored[name] = string(b)
 	}
 	return err
 }
-func (r *record) State(_ backup.About, open func() (io.ReadCloser, error)) error {
+func (r *fakeSite) State(_ backup.About, open func() (io.ReadCloser, error)) error {
 	in, err := open()
 	if err != nil {
 		return err
 	}
-	return errors.Join(r.take("state", in), in.Close())
+	return errors.Join(r.restore("state", in), in.Close())
 }
-func (r *record) Outbox(open func() (io.ReadCloser, error)) error {
+func (r *fakeSite) Outbox(open func() (io.ReadCloser, error)) error {
 	in, err := open()
 	if err != nil {
 		return err
 	}
-	return errors.Join(r.take("outbox", in), in.Close())
+	return errors.Join(r.restore("outbox", in), in.Close())
 }
 
 func options(dir string, key []byte) backup.Options {
@@ -129,7 +129,7 @@ var key = bytes.Repeat([]byte{9}, 32)
 
 func TestAStreamHoldsAWholeBackup(t *testing.T) {
 	for _, key := range [][]byte{nil, key} {
-		r := newRecord(t, 5)
+		r := newFakeSite(t, 5)
 		r.state = r.files[slices.Sorted(maps.Keys(r.files))[0]] // two entries with the same content
 		var stream bytes.Buffer
 		opt := options(filepath.Join(t.TempDir(), "under way"), key)
@@ -143,9 +143,9 @@ func TestAStreamHoldsAWholeBackup(t *testing.T) {
 		if err := backup.Unpack(&stream, options(dir, key)); err != nil {
 			t.Fatal(err)
 		}
-		to := &record{put: map[string]string{}}
+		to := &fakeSite{restored: map[string]string{}}
 		res, err := backup.Read(t.Context(), options(dir, key), to)
-		if err != nil || res.Files != 5 || res.About != wrote.About || to.put["state"] != r.state || to.put["keys/ca.pem"] != "CA" {
+		if err != nil || res.Files != 5 || res.About != wrote.About || to.restored["state"] != r.state || to.restored["keys/ca.pem"] != "CA" {
 			t.Errorf("%+v %v", res, err)
 		}
 		for _, cut := range []int{0, 100, len(whole) / 2, len(whole) - 3000} {
@@ -185,7 +185,7 @@ func FuzzUnpack(f *testing.F) {
 
 func TestRestoreReturnsEverythingAndListsMissingFiles(t *testing.T) {
 	for _, key := range [][]byte{nil, key} {
-		r, dir := newRecord(t, 5), filepath.Join(t.TempDir(), "b")
+		r, dir := newFakeSite(t, 5), filepath.Join(t.TempDir(), "b")
 		r.lost = hashOf("never came to this node")
 		res, err := backup.Write(t.Context(), options(dir, key), r.source())
 		if err != nil || res.Files != 5 || res.Missing != 1 || !slices.Equal(res.Lacks, []string{r.lost}) || res.About.Index != 42 {
@@ -194,23 +194,23 @@ func TestRestoreReturnsEverythingAndListsMissingFiles(t *testing.T) {
 		if _, err := backup.Check(t.Context(), options(dir, key)); err != nil {
 			t.Fatal(err)
 		}
-		to := &record{put: map[string]string{}}
+		to := &fakeSite{restored: map[string]string{}}
 		res, err = backup.Read(t.Context(), options(dir, key), to)
-		if err != nil || res.Missing != 1 || to.put["state"] != r.state || to.put["outbox"] != "held" || to.put["keys/ca.pem"] != "CA" || len(to.put) != 8 {
+		if err != nil || res.Missing != 1 || to.restored["state"] != r.state || to.restored["outbox"] != "held" || to.restored["keys/ca.pem"] != "CA" || len(to.restored) != 8 {
 			t.Fatalf("%+v %v", res, err)
 		}
 		for h, text := range r.files {
-			if to.put[h] != text {
-				t.Errorf("%s came back otherwise", h)
+			if to.restored[h] != text {
+				t.Errorf("%s was restored with different content", h)
 			}
 		}
 		if key != nil {
-			nothingReadable(t, dir, "recording 1", "decided", "指挥", strings.TrimPrefix(hashOf("CA"), "sha256:"))
+			checkNoPlaintext(t, dir, "recording 1", "decided", "指挥", strings.TrimPrefix(hashOf("CA"), "sha256:"))
 		}
 	}
 }
 
-func nothingReadable(t *testing.T, dir string, texts ...string) {
+func checkNoPlaintext(t *testing.T, dir string, texts ...string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -219,7 +219,7 @@ func nothingReadable(t *testing.T, dir string, texts ...string) {
 		b, err := os.ReadFile(path)
 		for _, text := range texts {
 			if bytes.Contains(b, []byte(text)) || strings.Contains(path, text) {
-				t.Errorf("%s can be read", path)
+				t.Errorf("%s reveals plaintext", path)
 			}
 		}
 		return err
@@ -230,15 +230,15 @@ func nothingReadable(t *testing.T, dir string, texts ...string) {
 }
 
 func TestInterruptedBackupContinuesAndKeepsTheOldOne(t *testing.T) {
-	r, dir := newRecord(t, 6), t.TempDir()
-	r.stop = 3
-	if _, err := backup.Write(t.Context(), options(dir, nil), r.source()); !errors.Is(err, errPower) {
+	r, dir := newFakeSite(t, 6), t.TempDir()
+	r.failAfter = 3
+	if _, err := backup.Write(t.Context(), options(dir, nil), r.source()); !errors.Is(err, errPowerCut) {
 		t.Fatal(err)
 	}
 	if _, err := backup.Open(options(dir, nil)); !errors.Is(err, backup.ErrNone) {
-		t.Fatalf("half a backup is taken for one: %v", err)
+		t.Fatalf("Open of an unfinished backup: got %v, want ErrNone", err)
 	}
-	r.stop = 0
+	r.failAfter = 0
 	if res, err := backup.Write(t.Context(), options(dir, nil), r.source()); err != nil || res.Reused != 3 {
 		t.Fatalf("%+v %v", res, err)
 	}
@@ -246,24 +246,24 @@ func TestInterruptedBackupContinuesAndKeepsTheOldOne(t *testing.T) {
 	// be readable.
 	old := maps.Clone(r.files)
 	delete(r.files, slices.Sorted(maps.Keys(old))[0])
-	r.files[hashOf("new")], r.state, r.read, r.stop = "new", "decided since", 0, 2
-	if _, err := backup.Write(t.Context(), options(dir, nil), r.source()); !errors.Is(err, errPower) {
+	r.files[hashOf("new")], r.state, r.filesOpened, r.failAfter = "new", "decided since", 0, 2
+	if _, err := backup.Write(t.Context(), options(dir, nil), r.source()); !errors.Is(err, errPowerCut) {
 		t.Fatal(err)
 	}
-	to := &record{put: map[string]string{}}
-	if _, err := backup.Read(t.Context(), options(dir, nil), to); err != nil || to.put["state"] != "all that was decided" {
+	to := &fakeSite{restored: map[string]string{}}
+	if _, err := backup.Read(t.Context(), options(dir, nil), to); err != nil || to.restored["state"] != "all that was decided" {
 		t.Fatalf("%v", err)
 	}
-	r.stop = 0
+	r.failAfter = 0
 	if res, err := backup.Write(t.Context(), options(dir, nil), r.source()); err != nil || res.Reused < 5 {
 		t.Fatalf("%+v %v", res, err)
 	}
-	to = &record{put: map[string]string{}}
-	if _, err := backup.Read(t.Context(), options(dir, nil), to); err != nil || to.put["state"] != "decided since" || to.put[hashOf("new")] != "new" || len(to.put) != 9 {
-		t.Fatalf("%v %d", err, len(to.put))
+	to = &fakeSite{restored: map[string]string{}}
+	if _, err := backup.Read(t.Context(), options(dir, nil), to); err != nil || to.restored["state"] != "decided since" || to.restored[hashOf("new")] != "new" || len(to.restored) != 9 {
+		t.Fatalf("%v %d", err, len(to.restored))
 	}
 	if n := objects(t, dir); len(n) != 9 {
-		t.Errorf("%d objects: what nothing names is still there", len(n))
+		t.Errorf("%d objects, want 9: unreferenced ones must be removed", len(n))
 	}
 }
 
@@ -277,21 +277,22 @@ func objects(t *testing.T, dir string) (out []string) {
 }
 
 func TestInterruptedRestoreContinues(t *testing.T) {
-	r, dir := newRecord(t, 6), t.TempDir()
+	r, dir := newFakeSite(t, 6), t.TempDir()
 	if _, err := backup.Write(t.Context(), options(dir, nil), r.source()); err != nil {
 		t.Fatal(err)
 	}
-	to := &record{put: map[string]string{}, stop: 4}
-	if _, err := backup.Read(t.Context(), options(dir, nil), to); !errors.Is(err, errPower) || to.put["state"] != "" {
+	to := &fakeSite{restored: map[string]string{}, failAfter: 4}
+	if _, err := backup.Read(t.Context(), options(dir, nil), to); !errors.Is(err, errPowerCut) || to.restored["state"] != "" {
 		t.Fatalf("%v", err)
 	}
-	to.stop = 0
-	if res, err := backup.Read(t.Context(), options(dir, nil), to); err != nil || res.Reused != 4 || to.put["state"] == "" {
+	to.failAfter = 0
+	if res, err := backup.Read(t.Context(), options(dir, nil), to); err != nil || res.Reused != 4 || to.restored["state"] == "" {
 		t.Fatalf("%+v %v", res, err)
 	}
-	over, stop := context.WithCancel(t.Context())
+	// A cancelled context stops a restore.
+	cancelled, stop := context.WithCancel(t.Context())
 	stop()
-	if _, err := backup.Read(over, options(dir, nil), &record{put: map[string]string{}}); !errors.Is(err, context.Canceled) {
+	if _, err := backup.Read(cancelled, options(dir, nil), &fakeSite{restored: map[string]string{}}); !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
 }
@@ -299,7 +300,7 @@ func TestInterruptedRestoreContinues(t *testing.T) {
 // The test damages every object in every way.
 func TestDamagedEntriesAreNamedAndNotRestored(t *testing.T) {
 	for _, key := range [][]byte{nil, key} {
-		r, dir := newRecord(t, 2), t.TempDir()
+		r, dir := newFakeSite(t, 2), t.TempDir()
 		if _, err := backup.Write(t.Context(), options(dir, key), r.source()); err != nil {
 			t.Fatal(err)
 		}
@@ -319,14 +320,16 @@ func TestDamagedEntriesAreNamedAndNotRestored(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				to := &record{put: map[string]string{}}
+				to := &fakeSite{restored: map[string]string{}}
 				_, err = backup.Read(t.Context(), options(dir, key), to)
-				if err == nil || to.put["state"] != "" && !strings.HasSuffix(path, "manifest") || !errors.Is(err, backup.ErrDamaged) && !strings.HasSuffix(path, "manifest") {
+				// Read must fail. For a damaged object it must also return ErrDamaged, and restore no state.
+				if err == nil || to.restored["state"] != "" && !strings.HasSuffix(path, "manifest") ||
+					!errors.Is(err, backup.ErrDamaged) && !strings.HasSuffix(path, "manifest") {
 					t.Errorf("%s, %s: %v", filepath.Base(path), what, err)
 				}
-				for name, text := range to.put {
-					if want, is := r.files[name]; is && want != text {
-						t.Errorf("%s was restored from what was %s", name, what)
+				for name, text := range to.restored {
+					if want, ok := r.files[name]; ok && want != text {
+						t.Errorf("%s was restored from a damaged object (%s)", name, what)
 					}
 				}
 				if err := os.WriteFile(path, whole, 0o600); err != nil {
@@ -341,7 +344,7 @@ func TestDamagedEntriesAreNamedAndNotRestored(t *testing.T) {
 }
 
 func TestForeignDirectoriesAndWrongKeysAreRefused(t *testing.T) {
-	r, dir := newRecord(t, 1), t.TempDir()
+	r, dir := newFakeSite(t, 1), t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "photo.jpg"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -356,10 +359,11 @@ func TestForeignDirectoriesAndWrongKeysAreRefused(t *testing.T) {
 		if _, err := backup.Write(t.Context(), options(dir, other), r.source()); err == nil {
 			t.Error("a backup is continued under another key")
 		}
-		if _, err := backup.Read(t.Context(), options(dir, other), &record{put: map[string]string{}}); err == nil {
+		if _, err := backup.Read(t.Context(), options(dir, other), &fakeSite{restored: map[string]string{}}); err == nil {
 			t.Error("a backup is read with another key")
 		}
 	}
+	// A full disk is refused too.
 	full := options(t.TempDir(), nil)
 	full.Room = func(int64) error { return fusion.E(fusion.Full, "disk_reserve", "") }
 	if _, err := backup.Write(t.Context(), full, r.source()); fusion.FaultOf(err) != fusion.Full {
@@ -368,7 +372,7 @@ func TestForeignDirectoriesAndWrongKeysAreRefused(t *testing.T) {
 }
 
 func TestBackupNeedsItsOwnDirectoryOrDisk(t *testing.T) {
-	dir, r := t.TempDir(), newRecord(t, 2)
+	dir, r := t.TempDir(), newFakeSite(t, 2)
 	found := filepath.Join(dir, "lost+found")
 	if err := os.Mkdir(found, 0o000); err != nil {
 		t.Fatal(err)
@@ -390,7 +394,7 @@ func TestBackupNeedsItsOwnDirectoryOrDisk(t *testing.T) {
 }
 
 func TestDamagedFileOfTheNodeFailsTheBackup(t *testing.T) {
-	r := newRecord(t, 1)
+	r := newFakeSite(t, 1)
 	h := slices.Sorted(maps.Keys(r.files))[0]
 	r.files[h] += "x"
 	if _, err := backup.Write(t.Context(), options(t.TempDir(), nil), r.source()); err == nil || !strings.Contains(err.Error(), h) {
@@ -400,7 +404,7 @@ func TestDamagedFileOfTheNodeFailsTheBackup(t *testing.T) {
 
 // The damaged file has the content of another one, which the backup has already.
 func TestDamagedFileLeavesOtherFilesInTheBackup(t *testing.T) {
-	r, dir := newRecord(t, 2), t.TempDir()
+	r, dir := newFakeSite(t, 2), t.TempDir()
 	if _, err := backup.Write(t.Context(), options(dir, nil), r.source()); err != nil {
 		t.Fatal(err)
 	}
@@ -409,13 +413,13 @@ func TestDamagedFileLeavesOtherFilesInTheBackup(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := backup.Check(t.Context(), options(dir, nil)); err != nil {
-		t.Errorf("the backup before: %v", err)
+		t.Errorf("the previous backup is damaged: %v", err)
 	}
 }
 
 func TestFileThatIsDamagedLaterStaysGoodInTheBackup(t *testing.T) {
 	for _, key := range [][]byte{nil, key} {
-		r, dir := newRecord(t, 1), t.TempDir()
+		r, dir := newFakeSite(t, 1), t.TempDir()
 		h := slices.Collect(maps.Keys(r.files))[0]
 		for _, text := range []string{r.files[h], r.files[h][:5]} {
 			r.files[h] = text
@@ -439,9 +443,9 @@ func FuzzManifest(f *testing.F) {
 		if err := os.WriteFile(filepath.Join(dir, "manifest"), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		to := &record{put: map[string]string{}}
+		to := &fakeSite{restored: map[string]string{}}
 		if _, err := backup.Read(t.Context(), options(dir, nil), to); err == nil {
-			t.Error("restored from nothing")
+			t.Error("Read succeeded for a backup without objects")
 		}
 	})
 }

@@ -61,8 +61,8 @@ type manifestEnd struct {
 }
 
 const (
-	maxLine = 16 << 10
-	prefix  = "sha256:"
+	maxLine    = 16 << 10
+	hashPrefix = "sha256:"
 )
 
 // ErrDamaged means that a backup is damaged. The error names the entry.
@@ -80,7 +80,7 @@ func damaged(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrDamaged, fmt.Sprintf(format, args...))
 }
 
-// check refuses entries that no backup has, because their names become paths.
+// check validates an entry. That matters because its name becomes a path.
 func (e Entry) check() error {
 	ok := e.Size >= 0
 	switch e.Kind {
@@ -100,7 +100,7 @@ func (e Entry) check() error {
 }
 
 func isHash(h string) bool {
-	digits, ok := strings.CutPrefix(h, prefix)
+	digits, ok := strings.CutPrefix(h, hashPrefix)
 	return ok && len(digits) == 64 && strings.Trim(digits, "0123456789abcdef") == ""
 }
 
@@ -135,14 +135,14 @@ func (m *manifestWriter) close() error {
 	if err := m.out.Flush(); err != nil {
 		return err
 	}
-	if err := m.line(manifestEnd{Entries: m.entries, Hash: prefix + hex.EncodeToString(m.sum.Sum(nil))}); err != nil {
+	if err := m.line(manifestEnd{Entries: m.entries, Hash: hashPrefix + hex.EncodeToString(m.sum.Sum(nil))}); err != nil {
 		return err
 	}
 	return m.out.Flush()
 }
 
-// readManifest returns what the backup describes and calls visit for each entry. The manifest is complete
-// only if it returns no error.
+// readManifest returns the backup's description and calls visit for each entry. The entries are known to be
+// intact only once it has returned without an error.
 func readManifest(r io.Reader, visit func(Entry) error) (About, error) {
 	in := bufio.NewScanner(r)
 	in.Buffer(make([]byte, 0, maxLine), maxLine)
@@ -169,7 +169,7 @@ func readManifest(r io.Reader, visit func(Entry) error) (About, error) {
 			return about, damaged("line %d of the manifest cannot be read", entries+2)
 		}
 		if line.ManifestHash != "" {
-			if line.ManifestHash != prefix+hex.EncodeToString(sum.Sum(nil)) || line.Entries != entries || in.Scan() {
+			if line.ManifestHash != hashPrefix+hex.EncodeToString(sum.Sum(nil)) || line.Entries != entries || in.Scan() {
 				return about, damaged("the manifest was altered")
 			}
 			return about, in.Err()

@@ -23,10 +23,10 @@ type Target interface {
 }
 
 // Open reads and checks the manifest of a backup, but none of its objects.
-func Open(opt Options) (Result, error) { return each(opt, func(Entry) error { return nil }) }
+func Open(opt Options) (Result, error) { return walkManifest(opt, func(Entry) error { return nil }) }
 
-// each calls visit for the entries of a manifest and returns their totals.
-func each(opt Options, visit func(Entry) error) (res Result, err error) {
+// walkManifest calls visit for the entries of a manifest and returns their totals.
+func walkManifest(opt Options, visit func(Entry) error) (res Result, err error) {
 	b := backupDir{dir: opt.Dir, key: opt.Key, random: opt.Random}
 	r, err := b.open(filepath.Join(opt.Dir, manifestName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -41,7 +41,7 @@ func each(opt Options, visit func(Entry) error) (res Result, err error) {
 			res.Files++
 		case Missing:
 			res.Missing++
-			if len(res.Lacks) < maxLacks {
+			if len(res.Lacks) < maxListedMissing {
 				res.Lacks = append(res.Lacks, e.Name)
 			}
 		}
@@ -53,7 +53,7 @@ func each(opt Options, visit func(Entry) error) (res Result, err error) {
 
 // Check compares everything in a backup with its hash.
 func Check(ctx context.Context, opt Options) (Result, error) {
-	return run(ctx, opt, func(b backupDir, e Entry) error {
+	return walkObjects(ctx, opt, func(b backupDir, e Entry) error {
 		return b.read(e, func(r io.Reader) error {
 			_, err := io.Copy(io.Discard, r)
 			return err
@@ -66,7 +66,7 @@ func Check(ctx context.Context, opt Options) (Result, error) {
 func Read(ctx context.Context, opt Options, to Target) (Result, error) {
 	var state, outbox *Entry
 	reused := 0
-	res, err := run(ctx, opt, func(b backupDir, e Entry) error {
+	res, err := walkObjects(ctx, opt, func(b backupDir, e Entry) error {
 		switch e.Kind {
 		case File:
 			if to.HasFile(e.Name) {
@@ -95,24 +95,24 @@ func Read(ctx context.Context, opt Options, to Target) (Result, error) {
 	}
 	b := backupDir{dir: opt.Dir, key: opt.Key, random: opt.Random}
 	if outbox != nil {
-		if err := to.Outbox(func() (io.ReadCloser, error) { return b.open(b.place(outbox.Hash)) }); err != nil {
+		if err := to.Outbox(func() (io.ReadCloser, error) { return b.open(b.objectPath(outbox.Hash)) }); err != nil {
 			return res, fmt.Errorf("restore the outbox: %w", err)
 		}
 	}
-	if err := to.State(res.About, func() (io.ReadCloser, error) { return b.open(b.place(state.Hash)) }); err != nil {
+	if err := to.State(res.About, func() (io.ReadCloser, error) { return b.open(b.objectPath(state.Hash)) }); err != nil {
 		return res, fmt.Errorf("restore the state: %w", err)
 	}
 	return res, nil
 }
 
-// run calls visit for the entries of a backup whose manifest is complete.
-func run(ctx context.Context, opt Options, visit func(backupDir, Entry) error) (Result, error) {
+// walkObjects checks the whole manifest, then calls visit for each entry with an object, and reports progress.
+func walkObjects(ctx context.Context, opt Options, visit func(backupDir, Entry) error) (Result, error) {
 	if _, err := Open(opt); err != nil {
 		return Result{}, err
 	}
 	b := backupDir{dir: opt.Dir, key: opt.Key, random: opt.Random}
-	var seen Progress
-	return each(opt, func(e Entry) error {
+	var progress Progress
+	return walkManifest(opt, func(e Entry) error {
 		if err := ctx.Err(); err != nil || e.Kind == Missing {
 			return err
 		}
@@ -125,11 +125,11 @@ func run(ctx context.Context, opt Options, visit func(backupDir, Entry) error) (
 			return err
 		}
 		if slices.Contains([]Kind{File, State}, e.Kind) {
-			seen.Files++
+			progress.Files++
 		}
-		seen.Octets += e.Size
+		progress.Octets += e.Size
 		if opt.Note != nil {
-			opt.Note(seen)
+			opt.Note(progress)
 		}
 		return nil
 	})

@@ -62,7 +62,7 @@ func Unpack(in io.Reader, opt Options) error {
 		if err != nil {
 			return fmt.Errorf("%w: the stream: %w", ErrDamaged, err)
 		}
-		if h.Typeflag != tar.TypeReg || !belongs(h.Name) {
+		if h.Typeflag != tar.TypeReg || !isBackupName(h.Name) {
 			return damaged("the stream holds %q, which is no part of a backup", h.Name)
 		}
 		if opt.Room != nil {
@@ -79,8 +79,8 @@ func Unpack(in io.Reader, opt Options) error {
 	}
 }
 
-// belongs tells whether a backup can hold a file with this name, because names become paths.
-func belongs(name string) bool {
+// isBackupName reports whether name is that of the manifest or an object. That matters: names become paths.
+func isBackupName(name string) bool {
 	if name == manifestName {
 		return true
 	}

@@ -58,23 +58,23 @@ type Result struct {
 	Lacks []string `json:"lacks,omitempty"` // the first hashes of the missing files
 }
 
-const maxLacks = 100
+const maxListedMissing = 100
 
-// writing is a backup that is being written.
-type writing struct {
+// writer is a backup that is being written.
+type writer struct {
 	backupDir
-	opt      Options
-	source   Source
-	manifest *manifestWriter
-	result   Result
-	named    map[string]bool // objects that the new manifest names
+	opt        Options
+	source     Source
+	manifest   *manifestWriter
+	result     Result
+	referenced map[string]bool // objects that the new manifest names
 }
 
 // Write makes a backup. It continues an interrupted one, and updates an older one in the same directory.
 func Write(ctx context.Context, opt Options, source Source) (Result, error) {
-	w := &writing{backupDir: backupDir{dir: opt.Dir, key: opt.Key, random: opt.Random}, opt: opt, source: source, named: make(map[string]bool)}
+	w := &writer{backupDir: backupDir{dir: opt.Dir, key: opt.Key, random: opt.Random}, opt: opt, source: source, referenced: make(map[string]bool)}
 	if opt.Stream != nil {
-		w.away = &streamWriter{out: tar.NewWriter(opt.Stream), sent: make(map[string]bool)}
+		w.stream = &streamWriter{out: tar.NewWriter(opt.Stream), sent: make(map[string]bool)}
 	}
 	if err := w.prepare(); err != nil {
 		return Result{}, fmt.Errorf("backup: %w", err)
@@ -91,7 +91,7 @@ func Write(ctx context.Context, opt Options, source Source) (Result, error) {
 		if w.manifest, err = newManifest(out, w.result.About); err != nil {
 			return err
 		}
-		if err := w.all(ctx, reading); err != nil {
+		if err := w.writeAll(ctx, reading); err != nil {
 			return err
 		}
 		return w.manifest.close()
@@ -99,8 +99,8 @@ func Write(ctx context.Context, opt Options, source Source) (Result, error) {
 	if err != nil {
 		return w.result, fmt.Errorf("backup: %w", err)
 	}
-	if w.away != nil {
-		err = errors.Join(w.leave(path, filepath.Join(w.dir, manifestName)), w.away.out.Close())
+	if w.stream != nil {
+		err = errors.Join(w.sendToStream(path, filepath.Join(w.dir, manifestName)), w.stream.out.Close())
 	} else {
 		err = errors.Join(os.Rename(path, filepath.Join(w.dir, manifestName)), osdir.Sync(w.dir), w.sweep())
 	}
@@ -111,20 +111,20 @@ func Write(ctx context.Context, opt Options, source Source) (Result, error) {
 }
 
 // prepare creates the directory. It refuses one that holds anything else.
-func (w *writing) prepare() error {
+func (w *writer) prepare() error {
 	found, err := osdir.Read(w.dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	for _, f := range found {
-		if name := f.Name(); name != manifestName && name != objectDir && name != scratch {
+		if name := f.Name(); name != manifestName && name != objectDir && name != scratchDir {
 			return fmt.Errorf("%s holds %s, which is no part of a backup: name a directory of its own", w.dir, name)
 		}
 	}
-	if err := os.RemoveAll(filepath.Join(w.dir, scratch)); err != nil {
+	if err := os.RemoveAll(filepath.Join(w.dir, scratchDir)); err != nil {
 		return err
 	}
-	for _, d := range []string{w.dir, filepath.Join(w.dir, objectDir), filepath.Join(w.dir, scratch)} {
+	for _, d := range []string{w.dir, filepath.Join(w.dir, objectDir), filepath.Join(w.dir, scratchDir)} {
 		if err := os.MkdirAll(d, 0o700); err != nil {
 			return err
 		}
@@ -132,42 +132,43 @@ func (w *writing) prepare() error {
 	if _, err := os.Stat(filepath.Join(w.dir, manifestName)); err != nil {
 		return nil
 	}
+	// A damaged backup may be overwritten, but not one that is sealed with another key.
 	if _, err := Open(Options{Dir: w.dir, Key: w.key}); err != nil && (!errors.Is(err, ErrDamaged) || errors.Is(err, sealed.ErrSealed)) {
 		return fmt.Errorf("the backup that is there: %w", err)
 	}
 	return nil
 }
 
-// all writes all objects and lists them in the manifest.
-func (w *writing) all(ctx context.Context, reading Reading) error {
-	if err := w.object(State, string(State), reading.Save); err != nil {
+// writeAll writes all objects and lists them in the manifest.
+func (w *writer) writeAll(ctx context.Context, reading Reading) error {
+	if err := w.writeObject(State, string(State), reading.Save); err != nil {
 		return err
 	}
 	held := false
-	err := w.object(Outbox, string(Outbox), func(out io.Writer) (err error) {
+	err := w.writeObject(Outbox, string(Outbox), func(out io.Writer) (err error) {
 		held, err = reading.SaveOutbox(out)
 		if err == nil && !held {
-			err = errNothing
+			err = errEmptyOutbox
 		}
 		return err
 	})
-	if err != nil && !errors.Is(err, errNothing) {
+	if err != nil && !errors.Is(err, errEmptyOutbox) {
 		return err
 	}
-	if err := w.extras(); err != nil {
+	if err := w.writeExtras(); err != nil {
 		return err
 	}
 	return reading.EachFile(func(hash string) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		return w.file(hash)
+		return w.writeFile(hash)
 	})
 }
 
-var errNothing = errors.New("nothing to write")
+var errEmptyOutbox = errors.New("nothing to write")
 
-func (w *writing) object(kind Kind, name string, write func(io.Writer) error) error {
+func (w *writer) writeObject(kind Kind, name string, write func(io.Writer) error) error {
 	if err := w.opt.Room(0); err != nil {
 		return err
 	}
@@ -175,12 +176,12 @@ func (w *writing) object(kind Kind, name string, write func(io.Writer) error) er
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", kind, name, err)
 	}
-	w.named[w.place(hash)] = true
+	w.referenced[w.objectPath(hash)] = true
 	w.result.Octets += size
 	return w.manifest.add(Entry{Kind: kind, Name: name, Size: size, Hash: hash})
 }
 
-func (w *writing) extras() error {
+func (w *writer) writeExtras() error {
 	names, err := w.source.Extra()
 	if err != nil {
 		return err
@@ -188,12 +189,12 @@ func (w *writing) extras() error {
 	for _, name := range names {
 		f, err := w.source.Open(name)
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // it went meanwhile
+			continue // it was deleted meanwhile
 		}
 		if err != nil {
 			return err
 		}
-		err = w.object(Extra, name, func(out io.Writer) error {
+		err = w.writeObject(Extra, name, func(out io.Writer) error {
 			_, err := io.Copy(out, f)
 			return err
 		})
@@ -204,12 +205,12 @@ func (w *writing) extras() error {
 	return nil
 }
 
-// file backs up one file, unless the backup has it already.
-func (w *writing) file(hash string) error {
+// writeFile backs up one file, unless the backup has it already.
+func (w *writer) writeFile(hash string) error {
 	r, err := w.source.File(hash)
 	if fusion.FaultOf(err) == fusion.NotFound && err != nil {
 		w.result.Missing++
-		if len(w.result.Lacks) < maxLacks {
+		if len(w.result.Lacks) < maxListedMissing {
 			w.result.Lacks = append(w.result.Lacks, hash)
 		}
 		return w.manifest.add(Entry{Kind: Missing, Name: hash})
@@ -221,7 +222,7 @@ func (w *writing) file(hash string) error {
 	if err := errors.Join(err, r.Close()); err != nil {
 		return fmt.Errorf("file %s: %w", hash, err)
 	}
-	w.named[w.place(hash)] = true
+	w.referenced[w.objectPath(hash)] = true
 	w.result.Files++
 	w.result.Octets += size
 	if w.opt.Note != nil {
@@ -230,7 +231,7 @@ func (w *writing) file(hash string) error {
 	return w.manifest.add(Entry{Kind: File, Name: hash, Size: size, Hash: hash})
 }
 
-func (w *writing) copy(hash string, r io.Reader) (size int64, err error) {
+func (w *writer) copy(hash string, r io.Reader) (size int64, err error) {
 	if w.has(hash) {
 		w.result.Reused++
 		return w.sizeOf(hash, r)
@@ -246,26 +247,26 @@ func (w *writing) copy(hash string, r io.Reader) (size int64, err error) {
 
 // sizeOf returns the size of a file that the backup has already. If the node's copy was damaged since, it
 // measures the one in the backup.
-func (w *writing) sizeOf(hash string, r io.Reader) (int64, error) {
+func (w *writer) sizeOf(hash string, r io.Reader) (int64, error) {
 	size, err := measure(hash, r)
-	if err == nil || w.away != nil {
+	if err == nil || w.stream != nil {
 		return size, err
 	}
-	own, failed := w.open(w.place(hash))
-	if failed != nil {
-		return 0, errors.Join(err, failed)
+	stored, openErr := w.open(w.objectPath(hash))
+	if openErr != nil {
+		return 0, errors.Join(err, openErr)
 	}
-	size, err = measure(hash, own)
-	return size, errors.Join(err, own.Close())
+	size, err = measure(hash, stored)
+	return size, errors.Join(err, stored.Close())
 }
 
 // sweep removes objects that the new manifest doesn't name, and temporary files.
-func (w *writing) sweep() error {
+func (w *writer) sweep() error {
 	err := osdir.WalkDir(filepath.Join(w.dir, objectDir), func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || w.named[path] {
+		if err != nil || d.IsDir() || w.referenced[path] {
 			return err
 		}
 		return os.Remove(path)
 	})
-	return errors.Join(err, os.RemoveAll(filepath.Join(w.dir, scratch)))
+	return errors.Join(err, os.RemoveAll(filepath.Join(w.dir, scratchDir)))
 }

@@ -23,19 +23,19 @@ type Peer struct{ Node, Address string }
 type Dial func(ctx context.Context, address, node string) (net.Conn, error)
 
 const (
-	askLimit = 2 * time.Second // to reach a node and get a quick answer
-	maxIdle  = 4               // idle connections that are kept per node
+	queryTimeout = 2 * time.Second // to reach a node and get a quick answer
+	maxIdle      = 4               // idle connections that are kept per node
 )
 
 // client sends requests to other nodes. It is safe for concurrent use.
 type client struct {
-	dial Dial
-	pace *pace
+	dial    Dial
+	limiter *sendLimiter
 
 	pushed, fetched atomic.Int64 // octets
 
 	mu     sync.Mutex
-	spare  map[Peer][]*link
+	idle   map[Peer][]*link
 	closed bool
 }
 
@@ -45,12 +45,12 @@ type link struct {
 	in *bufio.Reader
 }
 
-// borrow returns an idle connection to a node, or a new one. fresh tells which; with anew it is always new.
-func (c *client) borrow(ctx context.Context, to Peer, anew bool) (l *link, fresh bool, err error) {
+// borrow returns an idle connection to a node, or dials a new one. fresh reports whether it is new.
+func (c *client) borrow(ctx context.Context, to Peer, forceNew bool) (l *link, fresh bool, err error) {
 	c.mu.Lock()
-	if n := len(c.spare[to]); n > 0 && !anew {
-		l = c.spare[to][n-1]
-		c.spare[to] = c.spare[to][:n-1]
+	if n := len(c.idle[to]); n > 0 && !forceNew {
+		l = c.idle[to][n-1]
+		c.idle[to] = c.idle[to][:n-1]
 	}
 	c.mu.Unlock()
 	if l != nil {
@@ -67,14 +67,14 @@ func (c *client) borrow(ctx context.Context, to Peer, anew bool) (l *link, fresh
 func (c *client) giveBack(to Peer, l *link) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closed || len(c.spare[to]) >= maxIdle || l.SetDeadline(time.Time{}) != nil {
+	if c.closed || len(c.idle[to]) >= maxIdle || l.SetDeadline(time.Time{}) != nil {
 		_ = l.Close()
 		return
 	}
-	if c.spare == nil {
-		c.spare = make(map[Peer][]*link)
+	if c.idle == nil {
+		c.idle = make(map[Peer][]*link)
 	}
-	c.spare[to] = append(c.spare[to], l)
+	c.idle[to] = append(c.idle[to], l)
 }
 
 // close closes all idle connections.
@@ -82,45 +82,45 @@ func (c *client) close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closed = true
-	for _, links := range c.spare {
+	for _, links := range c.idle {
 		for _, l := range links {
 			_ = l.Close()
 		}
 	}
-	c.spare = nil
+	c.idle = nil
 }
 
 // do sends a request. If an idle connection has died meanwhile, it tries again over a new one, which is safe
-// because all requests can be repeated. after reads what follows the answer.
-func (c *client) do(ctx context.Context, to Peer, r request, after func(*link, answer) error) error {
+// because all requests can be repeated. readBody, if set, handles the answer and the data that follows it.
+func (c *client) do(ctx context.Context, to Peer, r request, readBody func(*link, answer) error) error {
 	l, fresh, err := c.borrow(ctx, to, false)
 	if err != nil {
 		return err
 	}
-	err = c.exchange(ctx, to, l, r, after)
+	err = c.exchange(ctx, to, l, r, readBody)
 	if err == nil || fresh || ctx.Err() != nil || !errors.Is(err, errLink) {
 		return err
 	}
 	if l, _, err = c.borrow(ctx, to, true); err != nil {
 		return err
 	}
-	return c.exchange(ctx, to, l, r, after)
+	return c.exchange(ctx, to, l, r, readBody)
 }
 
 // errLink means that a connection broke before the answer came.
 var errLink = &fusion.Error{Fault: fusion.CutOff, Reason: "node_silent"}
 
-func (c *client) exchange(ctx context.Context, to Peer, l *link, r request, after func(*link, answer) error) error {
+func (c *client) exchange(ctx context.Context, to Peer, l *link, r request, readBody func(*link, answer) error) error {
 	stop := context.AfterFunc(ctx, func() { _ = l.Close() })
-	a, err := l.ask(r)
-	clean := err == nil
-	if clean {
-		if err = a.err(); err == nil && after != nil {
-			err = after(l, a)
-			clean = err == nil
+	a, err := l.roundTrip(r)
+	reusable := err == nil
+	if reusable {
+		if err = a.err(); err == nil && readBody != nil {
+			err = readBody(l, a)
+			reusable = err == nil
 		}
 	}
-	if stop() && clean {
+	if stop() && reusable {
 		c.giveBack(to, l)
 	} else {
 		_ = l.Close()
@@ -131,8 +131,8 @@ func (c *client) exchange(ctx context.Context, to Peer, l *link, r request, afte
 	return err
 }
 
-func (l *link) ask(r request) (a answer, err error) {
-	if err = l.SetDeadline(time.Now().Add(takeLimit)); err == nil {
+func (l *link) roundTrip(r request) (a answer, err error) {
+	if err = l.SetDeadline(time.Now().Add(frameTimeout)); err == nil {
 		if err = writeFrame(l, r); err == nil {
 			err = readFrame(l.in, &a)
 		}
@@ -143,9 +143,10 @@ func (l *link) ask(r request) (a answer, err error) {
 	return a, nil
 }
 
-// have returns the sizes of files on a node, -1 for those that it lacks.
+// have returns the sizes of files on a node, with sizeMissing for those that it lacks. If touch is set, the
+// node protects the files from pruning.
 func (c *client) have(ctx context.Context, to Peer, names []string, touch bool) (sizes []int64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	err = c.do(ctx, to, request{Kind: askHave, Names: names, Touch: touch}, func(_ *link, a answer) error {
 		if len(a.Sizes) != len(names) {
@@ -159,7 +160,7 @@ func (c *client) have(ctx context.Context, to Peer, names []string, touch bool) 
 
 // copies returns which recordings of bursts a node has.
 func (c *client) copies(ctx context.Context, to Peer, ids []fusion.ID) (copies []journal.Held, err error) {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	err = c.do(ctx, to, request{Kind: askCopies, Bursts: ids}, func(_ *link, a answer) error {
 		if len(a.Copies) != len(ids) {
@@ -173,25 +174,27 @@ func (c *client) copies(ctx context.Context, to Peer, ids []fusion.ID) (copies [
 
 // ping returns nil if a node answers.
 func (c *client) ping(ctx context.Context, to Peer) error {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	return c.do(ctx, to, request{Kind: askNothing}, nil)
+	return c.do(ctx, to, request{Kind: askPing}, nil)
 }
 
 // fetch writes a range of a file to w, at most MaxRange octets, and returns the size of the whole file.
 func (c *client) fetch(ctx context.Context, from Peer, name string, offset, length int64, background bool, w io.Writer) (size int64, err error) {
 	length = min(length, MaxRange)
-	return c.fetchBy(ctx, from, request{Kind: askFetch, Names: []string{name}, Offset: offset, Length: length, Background: background}, w)
+	return c.fetchRange(ctx, from, request{Kind: askFetch, Names: []string{name}, Offset: offset, Length: length, Background: background}, w)
 }
 
-func (c *client) fetchBy(ctx context.Context, from Peer, r request, w io.Writer) (size int64, err error) {
+func (c *client) fetchRange(ctx context.Context, from Peer, r request, w io.Writer) (size int64, err error) {
 	offset, length := r.Offset, r.Length
 	err = c.do(ctx, from, r, func(l *link, a answer) error {
-		if a.Length < 0 || a.Length > length || a.Size < 0 || offset+a.Length > a.Size || a.Length == 0 && length > 0 && offset < a.Size {
+		// The range must lie within the request and the file, and may be empty only at the file's end.
+		if a.Length < 0 || a.Length > length || a.Size < 0 || offset+a.Length > a.Size ||
+			a.Length == 0 && length > 0 && offset < a.Size {
 			return fmt.Errorf("%w: %d octets at %d of %d", frame.ErrInvalid, a.Length, offset, a.Size)
 		}
 		size = a.Size
-		err := take(l, l.in, w, a.Length)
+		err := receive(l, l.in, w, a.Length)
 		if err == nil {
 			c.fetched.Add(a.Length)
 		}
@@ -200,9 +203,9 @@ func (c *client) fetchBy(ctx context.Context, from Peer, r request, w io.Writer)
 	return size, err
 }
 
-// push copies a file to a node. After nil the node has it, synced.
+// push copies a file to a node. If it returns nil, the file is synced to that node's disk.
 func (c *client) push(ctx context.Context, to Peer, store Store, name string) error {
-	f, size, err := open(store.OpenFile, name)
+	f, size, err := openWithSize(store.OpenFile, name)
 	if err != nil {
 		return err
 	}
@@ -217,11 +220,11 @@ func (c *client) push(ctx context.Context, to Peer, store Store, name string) er
 		if _, err := f.Seek(a.Offset, io.SeekStart); err != nil {
 			return err
 		}
-		if err := c.pace.send(ctx, l, f, size-a.Offset, false); err != nil {
-			return l.why(err)
+		if err := c.limiter.send(ctx, l, f, size-a.Offset, false); err != nil {
+			return l.refusalOr(err)
 		}
 		c.pushed.Add(size - a.Offset)
-		if err := l.SetReadDeadline(time.Now().Add(syncLimit)); err != nil {
+		if err := l.SetReadDeadline(time.Now().Add(syncTimeout)); err != nil {
 			return err
 		}
 		var end answer
@@ -232,11 +235,11 @@ func (c *client) push(ctx context.Context, to Peer, store Store, name string) er
 	})
 }
 
-// syncLimit is how long a node may take to sync the end of a file.
-const syncLimit = 15 * time.Second
+// syncTimeout is how long a node may take to sync the end of a file.
+const syncTimeout = 15 * time.Second
 
-// why returns the node's reason for rejecting a file, if it sent one, or else err.
-func (l *link) why(err error) error {
+// refusalOr returns the node's reason for rejecting a file, if it sent one, or else err.
+func (l *link) refusalOr(err error) error {
 	var a answer
 	if l.SetReadDeadline(time.Now().Add(time.Second)) == nil && readFrame(l.in, &a) == nil && a.err() != nil {
 		return a.err()

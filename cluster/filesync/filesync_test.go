@@ -32,18 +32,18 @@ type site struct {
 	down map[string]bool
 }
 
-// watched is a store that reports when the transfer of a file begins.
-type watched struct {
+// watchedStore is a store that reports when the transfer of a file begins.
+type watchedStore struct {
 	*files.Store
-	mu    sync.Mutex
-	begun func(name string)
+	mu        sync.Mutex
+	onReceive func(name string)
 }
 
-func (w *watched) Receive(name string, size int64) (*files.Part, error) {
+func (w *watchedStore) Receive(name string, size int64) (*files.Part, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.begun != nil {
-		w.begun(name)
+	if w.onReceive != nil {
+		w.onReceive(name)
 	}
 	return w.Store.Receive(name, size)
 }
@@ -51,12 +51,12 @@ func (w *watched) Receive(name string, size int64) (*files.Part, error) {
 // node is a node with its store and the files that its state names.
 type node struct {
 	*Keeper
-	id     string
-	store  *files.Store
-	watch  *watched
-	calls  chan net.Conn
-	closed chan struct{}
-	conns  []net.Conn // guarded by site.mu
+	id       string
+	store    *files.Store
+	watch    *watchedStore
+	incoming chan net.Conn
+	closed   chan struct{}
+	conns    []net.Conn // guarded by site.mu
 
 	mu     sync.Mutex
 	record map[string]Worth
@@ -80,7 +80,7 @@ func (n *node) Worth(name string) (Worth, bool, error) {
 	return w, ok, nil
 }
 
-func (n *node) names(name string, w Worth) {
+func (n *node) addToRecord(name string, w Worth) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.record[name] = w
@@ -89,7 +89,7 @@ func (n *node) names(name string, w Worth) {
 // Accept, Close and Addr make the node a listener for its own connections.
 func (n *node) Accept() (net.Conn, error) {
 	select {
-	case c := <-n.calls:
+	case c := <-n.incoming:
 		return c, nil
 	case <-n.closed:
 		return nil, net.ErrClosed
@@ -98,8 +98,8 @@ func (n *node) Accept() (net.Conn, error) {
 func (n *node) Close() error   { close(n.closed); return nil }
 func (n *node) Addr() net.Addr { return &net.TCPAddr{} }
 
-// newSite starts nodes that serve until the test ends. With run they also fetch missing files.
-func newSite(t *testing.T, dir string, count int, run bool) *site {
+// newSite starts nodes that serve until the test ends. If fetchMissing is set, their Keepers run too.
+func newSite(t *testing.T, dir string, count int, fetchMissing bool) *site {
 	ctx, cancel := context.WithCancel(t.Context())
 	s := &site{t: t, ctx: ctx, down: make(map[string]bool)}
 	var all sync.WaitGroup
@@ -115,11 +115,11 @@ func newSite(t *testing.T, dir string, count int, run bool) *site {
 	}
 	for _, n := range s.nodes {
 		all.Go(func() { _ = n.Serve(ctx, n) })
-		if run {
+		if fetchMissing {
 			all.Go(func() { _ = n.Run(ctx) })
 		}
 	}
-	if run {
+	if fetchMissing {
 		synctest.Wait() // else a node's first survey may see the test's files, and fetch some of them
 	}
 	return s
@@ -131,15 +131,15 @@ func (s *site) add(dir, id string) *node {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	n := &node{id: id, store: store, watch: &watched{Store: store}, calls: make(chan net.Conn), closed: make(chan struct{}), record: make(map[string]Worth)}
+	n := &node{id: id, store: store, watch: &watchedStore{Store: store}, incoming: make(chan net.Conn), closed: make(chan struct{}), record: make(map[string]Worth)}
 	n.Keeper = New(Config{Node: id, Store: n.watch, Record: n, Peers: func() []Peer { return s.peers(id) }, Dial: s.dial(id)})
 	s.nodes = append(s.nodes, n)
 	return n
 }
 
-func (s *site) peers(but string) (list []Peer) {
+func (s *site) peers(except string) (list []Peer) {
 	for _, n := range s.nodes {
-		if n.id != but {
+		if n.id != except {
 			list = append(list, Peer{n.id, n.id})
 		}
 	}
@@ -156,7 +156,7 @@ func (s *site) dial(from string) Dial {
 		}
 		here, there := net.Pipe()
 		select {
-		case s.nodes[i].calls <- there:
+		case s.nodes[i].incoming <- there:
 		case <-s.ctx.Done():
 			return nil, s.ctx.Err()
 		}
@@ -209,7 +209,7 @@ func (s *site) holders(name string) (n int) {
 	return n
 }
 
-func refused(t *testing.T, err error, reason string) {
+func wantReason(t *testing.T, err error, reason string) {
 	t.Helper()
 	if err == nil || fusion.ReasonOf(err) != reason {
 		t.Errorf("got %v, want %s", err, reason)
@@ -241,16 +241,18 @@ func TestSpreadCopiesAFileToAMajority(t *testing.T) {
 		if err := s.nodes[2].Spread(t.Context(), []string{name}, s.voters()); err != nil || s.holders(name) != 3 {
 			t.Fatalf("%d nodes have it, %v", s.holders(name), err)
 		}
+		// Without a majority, Spread fails quickly.
 		s.cut("node-2", true)
 		other := put(t, s.nodes[2], noise(10, 2))
 		begun := time.Now()
-		refused(t, s.nodes[2].Spread(t.Context(), []string{name, other}, s.voters()), "files_not_spread")
+		wantReason(t, s.nodes[2].Spread(t.Context(), []string{name, other}, s.voters()), "files_not_spread")
 		if took := time.Since(begun); took > 3*time.Second {
 			t.Errorf("it took %s to find out that there is no majority", took)
 		}
+		// Two more cases: a file that no node has, and a site of one voter.
 		s.cut("node-1", false)
 		s.cut("node-2", false)
-		refused(t, s.nodes[0].Spread(t.Context(), []string{nameOf([]byte("nobody's"))}, s.voters()), "file_nowhere")
+		wantReason(t, s.nodes[0].Spread(t.Context(), []string{nameOf([]byte("nobody's"))}, s.voters()), "file_nowhere")
 		if err := s.nodes[0].Spread(t.Context(), []string{name}, []Peer{{"node-1", ""}}); err != nil {
 			t.Errorf("a node that is alone: %v", err)
 		}
@@ -271,7 +273,7 @@ func TestInterruptedPushContinues(t *testing.T) {
 			t.Fatal(err)
 		}
 		done := make(chan error, 1)
-		// The file is arriving on another way, so Spread has to wait.
+		// Another transfer of the file is under way, so Spread has to wait. It then sends only the rest.
 		go func() { done <- s.nodes[0].Spread(t.Context(), []string{name}, s.voters()) }()
 		time.Sleep(time.Second)
 		_ = part.Close()
@@ -294,24 +296,24 @@ func TestFlaggedAndNewestFilesAreFetchedFirst(t *testing.T) {
 			name := put(t, s.nodes[i%2], noise(1<<20, byte(10+i)))
 			names = append(names, name)
 			for _, n := range s.nodes {
-				n.names(name, Worth{Keep: i == 0, At: int64(i)})
+				n.addToRecord(name, Worth{Keep: i == 0, At: int64(i)})
 			}
 		}
 		lost := nameOf([]byte("on no disk"))
-		s.nodes[2].names(lost, Worth{At: 100})
+		s.nodes[2].addToRecord(lost, Worth{At: 100})
 		s.nodes[2].Survey()
 		time.Sleep(10 * time.Second)
 		if st := s.nodes[2].Stats(); st.Lacking != 7 || st.Nowhere != 7 || !slices.Equal(st.Silent, []string{"node-1", "node-2"}) {
 			t.Fatalf("cut off: %+v", st)
 		}
-		here := make(map[int][]bool) // which files were there when a transfer began
+		presentAtStart := make(map[int][]bool) // which files were there when a transfer began
 		s.nodes[2].watch.mu.Lock()
-		s.nodes[2].watch.begun = func(name string) {
-			was := make([]bool, len(names))
+		s.nodes[2].watch.onReceive = func(name string) {
+			present := make([]bool, len(names))
 			for i, other := range names {
-				_, was[i] = s.nodes[2].store.Has(other)
+				_, present[i] = s.nodes[2].store.Has(other)
 			}
-			here[slices.Index(names, name)] = was
+			presentAtStart[slices.Index(names, name)] = present
 		}
 		s.nodes[2].watch.mu.Unlock()
 		s.cut("node-3", false)
@@ -319,9 +321,9 @@ func TestFlaggedAndNewestFilesAreFetchedFirst(t *testing.T) {
 		s.nodes[2].watch.mu.Lock()
 		// Two files are transferred at a time, and files on a node that hasn't answered yet are skipped. So a
 		// transfer may begin while at most one of the more important files of the same node is missing.
-		for i, dearer := range map[int][2]int{2: {0, 4}, 1: {3, 5}} {
-			if was := here[i]; len(was) == 0 || !was[dearer[0]] && !was[dearer[1]] {
-				t.Errorf("%d began to come when of %v there were %v", i, dearer, was)
+		for i, moreImportant := range map[int][2]int{2: {0, 4}, 1: {3, 5}} {
+			if present := presentAtStart[i]; len(present) == 0 || !present[moreImportant[0]] && !present[moreImportant[1]] {
+				t.Errorf("file %d was fetched before both of %v; present then: %v", i, moreImportant, present)
 			}
 		}
 		s.nodes[2].watch.mu.Unlock()
@@ -333,7 +335,7 @@ func TestFlaggedAndNewestFilesAreFetchedFirst(t *testing.T) {
 		s.nodes[2].mu.Unlock()
 		time.Sleep(longestWait + time.Second)
 		if st := s.nodes[2].Stats(); st.Lacking != 0 {
-			t.Errorf("what nothing names is still wanted: %+v", st)
+			t.Errorf("a file that left the record is still wanted: %+v", st)
 		}
 	})
 }
@@ -346,7 +348,7 @@ func TestFetchContinuesFromAnotherNode(t *testing.T) {
 		name := put(t, s.nodes[0], data)
 		put(t, s.nodes[1], data)
 		time.Sleep(2 * time.Second)
-		s.nodes[2].names(name, Worth{})
+		s.nodes[2].addToRecord(name, Worth{})
 		s.nodes[2].Want(name, Worth{})
 		time.Sleep(time.Second) // a part of it has arrived
 		before := s.nodes[2].Stats().Came
@@ -356,7 +358,7 @@ func TestFetchContinuesFromAnotherNode(t *testing.T) {
 		s.cut("node-2", true)
 		time.Sleep(10 * time.Second)
 		if _, here := s.nodes[2].store.Has(name); !here {
-			t.Fatalf("not here: %+v", s.nodes[2].Stats())
+			t.Fatalf("the file didn't arrive: %+v", s.nodes[2].Stats())
 		}
 		if came := s.nodes[2].Stats().Came; before == 0 || came > int64(len(data))+2*MaxRange {
 			t.Errorf("%d octets came, %d before the first cut", came, before)
@@ -371,10 +373,10 @@ func TestDamagedFileIsFetchedFromAnotherNode(t *testing.T) {
 		s := newSite(t, dir, 3, true)
 		data := noise(100_000, 5)
 		name := put(t, s.nodes[1], data)
-		rotten := put(t, s.nodes[0], noise(100_000, 6))
-		swap(t, filepath.Join(dir, "node-1"), rotten, name)
+		damaged := put(t, s.nodes[0], noise(100_000, 6))
+		misnameFile(t, filepath.Join(dir, "node-1"), damaged, name)
 		time.Sleep(2 * time.Second)
-		s.nodes[2].names(name, Worth{})
+		s.nodes[2].addToRecord(name, Worth{})
 		s.nodes[2].Want(name, Worth{})
 		time.Sleep(20 * time.Second)
 		f, err := s.nodes[2].Open(t.Context(), name)
@@ -411,8 +413,8 @@ func TestOpenReadsMissingFilesFromOtherNodes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, remotely := f.(*remote); !remotely {
-			t.Errorf("a large one was waited for")
+		if _, isRemote := f.(*remoteFile); !isRemote {
+			t.Errorf("Open fetched the large file completely instead of reading ranges")
 		}
 		end, err := f.Seek(-1000, io.SeekEnd)
 		if err != nil || end != int64(len(large))-1000 {
@@ -427,15 +429,15 @@ func TestOpenReadsMissingFilesFromOtherNodes(t *testing.T) {
 		if _, err := io.CopyN(io.Discard, f, 1<<20); err != nil {
 			t.Fatal(err)
 		}
-		s.cut(f.(*remote).from[0].Node, true) // reading must continue with the other node
+		s.cut(f.(*remoteFile).holders[0].Node, true) // reading must continue with the other node
 		if got, err := io.ReadAll(f); err != nil || !bytes.Equal(got, large[1<<20:]) {
 			t.Errorf("after its node died: %d octets, %v", len(got), err)
 		}
 		_, err = s.nodes[2].Open(t.Context(), nameOf([]byte("nobody's")))
-		refused(t, err, "file_unknown")
+		wantReason(t, err, "file_unknown")
 		time.Sleep(time.Minute)
 		if _, here := s.nodes[2].store.Has(nameOf(large)); !here {
-			t.Error("it did not come in the background")
+			t.Error("the large file wasn't fetched in the background")
 		}
 	})
 }
@@ -450,18 +452,18 @@ func TestResumeUsesPartsOnOtherNodes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		half := len(data) * 2 / 3
-		if _, err := before.Write(data[:half]); err != nil {
+		received := len(data) * 2 / 3
+		if _, err := before.Write(data[:received]); err != nil {
 			t.Fatal(err)
 		}
 		part, err := s.nodes[1].store.Receive(name, int64(len(data)))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := s.nodes[1].Resume(t.Context(), name, part); err != nil || part.Offset() != int64(half) {
-			t.Fatalf("%d octets of %d, %v", part.Offset(), half, err)
+		if err := s.nodes[1].Resume(t.Context(), name, part); err != nil || part.Offset() != int64(received) {
+			t.Fatalf("%d octets of %d, %v", part.Offset(), received, err)
 		}
-		if _, err := part.Write(data[half:]); err != nil {
+		if _, err := part.Write(data[received:]); err != nil {
 			t.Fatal(err)
 		}
 		if err := errors.Join(part.Commit(), part.Close(), before.Close()); err != nil {

@@ -28,8 +28,8 @@ type Store interface {
 	Walk(visit func(name string, size int64, at time.Time) bool) error
 }
 
-// Worth decides the order in which missing files are fetched: urgent ones first, then flagged ones, and the
-// newest first among these.
+// Worth decides the order in which missing files are fetched: Urgent ones first, then those with Keep, and
+// the newest first among equals.
 type Worth struct {
 	Urgent bool // somebody is opening it, or it belongs to a flash message
 	Keep   bool
@@ -64,11 +64,11 @@ type Keeper struct {
 	client *client
 	server *Server
 
-	wake      chan struct{} // the list of missing files has changed
-	surveyDue chan struct{} // a survey is due
-	mu        sync.Mutex
-	want      wants
-	seen      map[string]time.Time // when a node last answered
+	wake       chan struct{} // the list of missing files has changed
+	surveyDue  chan struct{} // a survey is due
+	mu         sync.Mutex
+	want       wantList
+	lastAnswer map[string]time.Time // by node
 }
 
 // New returns a Keeper.
@@ -80,11 +80,11 @@ func New(cfg Config) *Keeper {
 		cfg.Now = time.Now
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	p := newPace(cfg.Rate)
+	p := newSendLimiter(cfg.Rate)
 	return &Keeper{
-		cfg: cfg, store: cfg.Store, client: &client{dial: cfg.Dial, pace: p}, wake: make(chan struct{}, 1),
-		surveyDue: make(chan struct{}, 1), seen: make(map[string]time.Time),
-		server: &Server{store: cfg.Store, bursts: cfg.Bursts, pace: p, log: cfg.Log},
+		cfg: cfg, store: cfg.Store, client: &client{dial: cfg.Dial, limiter: p}, wake: make(chan struct{}, 1),
+		surveyDue: make(chan struct{}, 1), lastAnswer: make(map[string]time.Time),
+		server: &Server{store: cfg.Store, bursts: cfg.Bursts, limiter: p, log: cfg.Log},
 	}
 }
 
@@ -93,13 +93,13 @@ func (k *Keeper) Serve(ctx context.Context, l net.Listener) error { return k.ser
 
 // Run fetches missing files and watches which nodes answer, until ctx ends.
 func (k *Keeper) Run(ctx context.Context) error {
-	var all sync.WaitGroup
-	all.Go(func() { k.watchPeers(ctx) })
-	all.Go(func() { k.survey(ctx) })
+	var running sync.WaitGroup
+	running.Go(func() { k.watchPeers(ctx) })
+	running.Go(func() { k.survey(ctx) })
 	for range workers {
-		all.Go(func() { k.work(ctx) })
+		running.Go(func() { k.work(ctx) })
 	}
-	all.Wait()
+	running.Wait()
 	k.client.close()
 	return nil
 }
@@ -112,25 +112,25 @@ const (
 // watchPeers pings every node regularly.
 func (k *Keeper) watchPeers(ctx context.Context) {
 	for range jobs.NowAndEvery(ctx, pingEvery) {
-		var asking sync.WaitGroup
+		var queries sync.WaitGroup
 		for _, p := range k.cfg.Peers() {
-			asking.Go(func() {
+			queries.Go(func() {
 				if k.client.ping(ctx, p) == nil {
 					k.noteAnswer(p.Node)
 				}
 			})
 		}
-		asking.Wait()
+		queries.Wait()
 	}
 }
 
 func (k *Keeper) noteAnswer(node string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	_, before := k.seen[node]
-	alive := before && k.cfg.Now().Sub(k.seen[node]) < aliveFor
-	k.seen[node] = k.cfg.Now()
-	if !alive { // it may have files that no other node had
+	_, known := k.lastAnswer[node]
+	wasAlive := known && k.cfg.Now().Sub(k.lastAnswer[node]) < aliveFor
+	k.lastAnswer[node] = k.cfg.Now()
+	if !wasAlive { // it may have files that no other node had
 		k.retryNow()
 	}
 }
@@ -142,12 +142,12 @@ func (k *Keeper) Alive(node string) bool {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	last, ok := k.seen[node]
+	last, ok := k.lastAnswer[node]
 	return ok && k.cfg.Now().Sub(last) < aliveFor
 }
 
-// alive lists the other nodes that answer.
-func (k *Keeper) alive() (list []Peer) {
+// alivePeers lists the other nodes that answer.
+func (k *Keeper) alivePeers() (list []Peer) {
 	for _, p := range k.cfg.Peers() {
 		if k.Alive(p.Node) {
 			list = append(list, p)
@@ -160,9 +160,9 @@ func (k *Keeper) alive() (list []Peer) {
 func (k *Keeper) locate(ctx context.Context, names []string) map[string][]Peer {
 	found := make(map[string][]Peer)
 	var mu sync.Mutex
-	var asking sync.WaitGroup
-	for _, p := range k.alive() {
-		asking.Go(func() {
+	var queries sync.WaitGroup
+	for _, p := range k.alivePeers() {
+		queries.Go(func() {
 			sizes, err := k.client.have(ctx, p, names, false)
 			if err != nil {
 				return
@@ -176,7 +176,7 @@ func (k *Keeper) locate(ctx context.Context, names []string) map[string][]Peer {
 			}
 		})
 	}
-	asking.Wait()
+	queries.Wait()
 	return found
 }
 
@@ -207,34 +207,34 @@ func (k *Keeper) get(ctx context.Context, from Peer, name string, background boo
 
 func (k *Keeper) fill(ctx context.Context, from Peer, part *files.Part, name string, size int64, background bool) error {
 	for part.Offset() < size {
-		said, err := k.client.fetch(ctx, from, name, part.Offset(), MaxRange, background, part)
+		reported, err := k.client.fetch(ctx, from, name, part.Offset(), MaxRange, background, part)
 		if err != nil {
 			return err
 		}
-		if said != size {
-			return fusion.E(fusion.Broken, "other_size", "node %s says that %s has %d octets, and now %d", from.Node, name, size, said)
+		if reported != size {
+			return fusion.E(fusion.Broken, "other_size", "node %s says that %s has %d octets, and now %d", from.Node, name, size, reported)
 		}
 	}
 	return part.Commit()
 }
 
-// Resume continues a file from another site with the part that other nodes have received, because one of them
-// may have had the link before. The hash is checked only when the file is complete.
+// Resume fills part, an incomplete file from another site, with what other nodes have received of it: one of
+// them may have had the link to that site before. The hash is checked only when the file is complete.
 func (k *Keeper) Resume(ctx context.Context, name string, part *files.Part) error {
-	ctx, cancel := context.WithTimeout(ctx, resumeLimit)
+	ctx, cancel := context.WithTimeout(ctx, resumeTimeout)
 	defer cancel()
-	for _, p := range k.alive() {
-		var most int64
+	for _, p := range k.alivePeers() {
+		var available int64
 		err := k.client.do(ctx, p, request{Kind: askParts, Names: []string{name}}, func(_ *link, a answer) error {
 			if len(a.Sizes) != 1 {
 				return fmt.Errorf("%w: %d sizes of a content", frame.ErrInvalid, len(a.Sizes))
 			}
-			most = min(a.Sizes[0], part.Size())
+			available = min(a.Sizes[0], part.Size())
 			return nil
 		})
-		for err == nil && part.Offset() < most {
-			r := request{Kind: fetchPart, Names: []string{name}, Offset: part.Offset(), Length: min(most-part.Offset(), MaxRange)}
-			_, err = k.client.fetchBy(ctx, p, r, part)
+		for err == nil && part.Offset() < available {
+			r := request{Kind: askFetchPart, Names: []string{name}, Offset: part.Offset(), Length: min(available-part.Offset(), MaxRange)}
+			_, err = k.client.fetchRange(ctx, p, r, part)
 		}
 		if err != nil && ctx.Err() != nil {
 			return err
@@ -243,16 +243,16 @@ func (k *Keeper) Resume(ctx context.Context, name string, part *files.Part) erro
 	return nil
 }
 
-// resumeLimit is how long Resume may take for one file.
-const resumeLimit = 30 * time.Second
+// resumeTimeout is how long Resume may take for one file.
+const resumeTimeout = 30 * time.Second
 
 // Copies asks every other node that answers what it has of a burst. The result is keyed by node.
 func (k *Keeper) Copies(ctx context.Context, id fusion.ID) map[string]journal.Held {
 	out := make(map[string]journal.Held)
 	var mu sync.Mutex
-	var asking sync.WaitGroup
-	for _, p := range k.alive() {
-		asking.Go(func() {
+	var queries sync.WaitGroup
+	for _, p := range k.alivePeers() {
+		queries.Go(func() {
 			got, err := k.client.copies(ctx, p, []fusion.ID{id})
 			if err != nil {
 				return
@@ -262,6 +262,6 @@ func (k *Keeper) Copies(ctx context.Context, id fusion.ID) map[string]journal.He
 			out[p.Node] = got[0]
 		})
 	}
-	asking.Wait()
+	queries.Wait()
 	return out
 }

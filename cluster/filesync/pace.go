@@ -10,25 +10,25 @@ import (
 )
 
 const (
-	piece      = 32 << 10         // octets that are sent at once
-	pieceLimit = 10 * time.Second // for one piece to be accepted; after that the node counts as dead
+	chunkSize    = 32 << 10         // octets that are sent at once
+	chunkTimeout = 10 * time.Second // for one chunk to be accepted; after that the node counts as dead
 )
 
 // DefaultRate is how much a node sends to the others, in octets per second: about a seventh of gigabit
 // Ethernet.
 const DefaultRate = 16 << 20
 
-// pace limits the rate at which this node sends. Background transfers get at most half of it.
-type pace struct{ all, background *rate.Limiter }
+// sendLimiter limits the rate at which this node sends. Background transfers get at most half of it.
+type sendLimiter struct{ all, background *rate.Limiter }
 
-func newPace(octetsPerSecond int) *pace {
-	return &pace{
-		all:        rate.NewLimiter(rate.Limit(octetsPerSecond), max(piece, octetsPerSecond/20)),
-		background: rate.NewLimiter(rate.Limit(octetsPerSecond)/2, max(piece, octetsPerSecond/40)),
+func newSendLimiter(octetsPerSecond int) *sendLimiter {
+	return &sendLimiter{
+		all:        rate.NewLimiter(rate.Limit(octetsPerSecond), max(chunkSize, octetsPerSecond/20)),
+		background: rate.NewLimiter(rate.Limit(octetsPerSecond)/2, max(chunkSize, octetsPerSecond/40)),
 	}
 }
 
-func (p *pace) wait(ctx context.Context, n int, background bool) error {
+func (p *sendLimiter) wait(ctx context.Context, n int, background bool) error {
 	if background {
 		if err := p.background.WaitN(ctx, n); err != nil {
 			return err
@@ -38,17 +38,17 @@ func (p *pace) wait(ctx context.Context, n int, background bool) error {
 }
 
 // send sends n octets of r at the permitted rate.
-func (p *pace) send(ctx context.Context, conn net.Conn, r io.Reader, n int64, background bool) error {
-	buf := make([]byte, piece)
+func (p *sendLimiter) send(ctx context.Context, conn net.Conn, r io.Reader, n int64, background bool) error {
+	buf := make([]byte, chunkSize)
 	for n > 0 {
-		b := buf[:min(n, piece)]
+		b := buf[:min(n, chunkSize)]
 		if _, err := io.ReadFull(r, b); err != nil {
 			return err
 		}
 		if err := p.wait(ctx, len(b), background); err != nil {
 			return err
 		}
-		if err := conn.SetWriteDeadline(time.Now().Add(pieceLimit)); err != nil {
+		if err := conn.SetWriteDeadline(time.Now().Add(chunkTimeout)); err != nil {
 			return err
 		}
 		if _, err := conn.Write(b); err != nil {
@@ -59,18 +59,18 @@ func (p *pace) send(ctx context.Context, conn net.Conn, r io.Reader, n int64, ba
 	return nil
 }
 
-// take reads n octets into w. It gives up if the other node stops sending.
-func take(conn net.Conn, r io.Reader, w io.Writer, n int64) error {
-	buf := make([]byte, piece)
+// receive reads n octets into w. It gives up if the other node stops sending.
+func receive(conn net.Conn, r io.Reader, w io.Writer, n int64) error {
+	buf := make([]byte, chunkSize)
 	for n > 0 {
-		if err := conn.SetReadDeadline(time.Now().Add(pieceLimit)); err != nil {
+		if err := conn.SetReadDeadline(time.Now().Add(chunkTimeout)); err != nil {
 			return err
 		}
-		k, err := r.Read(buf[:min(n, piece)])
-		if _, bad := w.Write(buf[:k]); bad != nil {
-			return bad
+		read, err := r.Read(buf[:min(n, chunkSize)])
+		if _, writeErr := w.Write(buf[:read]); writeErr != nil {
+			return writeErr
 		}
-		if n -= int64(k); err != nil && n > 0 {
+		if n -= int64(read); err != nil && n > 0 {
 			if err == io.EOF {
 				err = io.ErrUnexpectedEOF
 			}

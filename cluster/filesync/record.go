@@ -11,21 +11,21 @@ func (c Recorded) EachFile(visit func(string) error) error {
 }
 
 // Worth implements Catalogue.
-func (c Recorded) Worth(name string) (w Worth, there bool, err error) {
+func (c Recorded) Worth(name string) (w Worth, found bool, err error) {
 	err = c.View(func(v *state.View) error {
 		x, ok, err := v.FileWorth(name)
-		w, there = worthOf(x), ok
+		w, found = worthOf(x), ok
 		return err
 	})
-	return w, there, err
+	return w, found, err
 }
 
 // Follow fetches the files that an event of the record names, if they aren't here.
 func (k *Keeper) Follow(r state.Record, e state.Event) {
 	names, w := state.FilesIn(e)
 	for _, name := range names {
-		// No node has a file that is still to come from another site.
-		if _, coming, err := state.Get(r, (*state.View).Content, name); !coming || err != nil {
+		// Skip a file that is still on its way from another site: no node has it yet.
+		if _, inTransit, err := state.Get(r, (*state.View).Content, name); !inTransit || err != nil {
 			k.Want(name, worthOf(w))
 		}
 	}

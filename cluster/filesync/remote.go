@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	smallFile = 8 << 20 // files up to this size are fetched completely before they are opened
-	readAhead = 256 << 10
-	readLimit = 20 * time.Second
+	smallFile   = 8 << 20 // files up to this size are fetched completely before they are opened
+	readAhead   = 256 << 10
+	readTimeout = 20 * time.Second
 )
 
 // Open opens a file wherever it is. If it isn't here, a small file is fetched first, so that its hash is
@@ -29,60 +29,60 @@ func (k *Keeper) Open(ctx context.Context, name string) (io.ReadSeekCloser, erro
 	}
 	holders := k.locate(ctx, []string{name})[name]
 	for i, from := range holders {
-		sizes, failed := k.client.have(ctx, from, []string{name}, false)
-		if failed != nil || sizes[0] < 0 {
+		sizes, haveErr := k.client.have(ctx, from, []string{name}, false)
+		if haveErr != nil || sizes[0] < 0 {
 			continue
 		}
-		if sizes[0] <= smallFile && k.fetched(ctx, from, name) {
+		if sizes[0] <= smallFile && k.tryFetch(ctx, from, name) {
 			return k.store.OpenFile(name)
 		}
 		k.Want(name, Worth{Urgent: true, At: k.cfg.Now().UnixMilli()})
-		return &remote{keeper: k, ctx: context.WithoutCancel(ctx), from: holders[i:], name: name, size: sizes[0]}, nil
+		return &remoteFile{keeper: k, ctx: context.WithoutCancel(ctx), holders: holders[i:], name: name, size: sizes[0]}, nil
 	}
 	return nil, err
 }
 
-// fetched fetches a file and reports whether it is here now.
-func (k *Keeper) fetched(ctx context.Context, from Peer, name string) bool {
+// tryFetch fetches a file and reports whether it is here now.
+func (k *Keeper) tryFetch(ctx context.Context, from Peer, name string) bool {
 	err := k.get(ctx, from, name, false)
 	return err == nil || fusion.ReasonOf(err) == "file_here"
 }
 
-// remote reads a file from other nodes. Use it from one goroutine.
-type remote struct {
-	keeper *Keeper
-	ctx    context.Context
-	from   []Peer // nodes that have the file; the first one is asked
-	name   string
-	size   int64
-	at     int64
-	buf    bytes.Buffer // data that follows at
+// remoteFile reads a file from other nodes. Use it from one goroutine.
+type remoteFile struct {
+	keeper  *Keeper
+	ctx     context.Context
+	holders []Peer // nodes that have the file; the first one is asked
+	name    string
+	size    int64
+	pos     int64
+	buf     bytes.Buffer // read-ahead data, from pos on
 }
 
 // Read implements io.Reader. If the node that it reads from dies, it continues with another one.
-func (r *remote) Read(b []byte) (int, error) {
-	if r.at >= r.size {
+func (r *remoteFile) Read(b []byte) (int, error) {
+	if r.pos >= r.size {
 		return 0, io.EOF
 	}
 	var err error
-	for r.buf.Len() == 0 && len(r.from) > 0 {
+	for r.buf.Len() == 0 && len(r.holders) > 0 {
 		if err = r.fill(); err != nil {
 			r.buf.Reset()
-			r.from = r.from[1:]
+			r.holders = r.holders[1:]
 		}
 	}
 	if r.buf.Len() == 0 {
 		return 0, errors.Join(err, errLink)
 	}
 	n, err := r.buf.Read(b)
-	r.at += int64(n)
+	r.pos += int64(n)
 	return n, err
 }
 
-func (r *remote) fill() error {
-	ctx, cancel := context.WithTimeout(r.ctx, readLimit)
+func (r *remoteFile) fill() error {
+	ctx, cancel := context.WithTimeout(r.ctx, readTimeout)
 	defer cancel()
-	size, err := r.keeper.client.fetch(ctx, r.from[0], r.name, r.at, readAhead, false, &r.buf)
+	size, err := r.keeper.client.fetch(ctx, r.holders[0], r.name, r.pos, readAhead, false, &r.buf)
 	if err == nil && size != r.size {
 		err = fusion.E(fusion.Broken, "other_size", "%s has changed its size", r.name)
 	}
@@ -90,25 +90,25 @@ func (r *remote) fill() error {
 }
 
 // Seek implements io.Seeker.
-func (r *remote) Seek(offset int64, whence int) (int64, error) {
+func (r *remoteFile) Seek(offset int64, whence int) (int64, error) {
 	switch whence {
 	case io.SeekCurrent:
-		offset += r.at
+		offset += r.pos
 	case io.SeekEnd:
 		offset += r.size
 	}
 	if offset < 0 {
-		return r.at, fusion.E(fusion.BadRequest, "bad_range", "before the beginning of %s", r.name)
+		return r.pos, fusion.E(fusion.BadRequest, "bad_range", "before the beginning of %s", r.name)
 	}
-	if offset != r.at {
+	if offset != r.pos {
 		r.buf.Reset()
 	}
-	r.at = offset
+	r.pos = offset
 	return offset, nil
 }
 
 // Close implements io.Closer.
-func (r *remote) Close() error {
+func (r *remoteFile) Close() error {
 	r.buf.Reset()
 	return nil
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
-// Resumer receives files from other sites. If another node had the link before, what it received is taken
-// over, but only once, because that part may be the damaged one.
+// Resumer receives files from other sites. If another node had the link before, the transfer continues from
+// that node's partial file. Only the first attempt does so, because that partial file may be damaged.
 type Resumer struct {
 	Store  *files.Store
 	Keeper *Keeper
@@ -22,7 +22,7 @@ type Resumer struct {
 // Receive begins or continues a file.
 func (c *Resumer) Receive(name string, size int64) (*files.Part, error) {
 	p, err := c.Store.Receive(name, size)
-	if err != nil || !c.first(name) {
+	if err != nil || !c.isFirstAttempt(name) {
 		return p, err
 	}
 	// After any other error the other site sends the rest.
@@ -35,9 +35,9 @@ func (c *Resumer) Receive(name string, size int64) (*files.Part, error) {
 // maxResumed limits how many files are remembered in Resumer.resumed.
 const maxResumed = 10_000
 
-// first reports whether a file is received for the first time since the start. It forgets all files when
-// there are too many.
-func (c *Resumer) first(name string) bool {
+// isFirstAttempt reports whether a file is received for the first time since the start. It forgets all files
+// when there are too many.
+func (c *Resumer) isFirstAttempt(name string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.resumed[name] {

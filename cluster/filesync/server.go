@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	maxConns  = 64               // connections from other nodes at the same time
-	idleLimit = time.Minute      // between two requests on a connection
-	takeLimit = 10 * time.Second // for sending one frame
+	maxConns     = 64               // connections from other nodes at the same time
+	idleTimeout  = time.Minute      // between two requests on a connection
+	frameTimeout = 10 * time.Second // for sending one frame
 )
 
 // Bursts knows which recordings this node has of bursts that aren't indexed. Package journal implements it.
@@ -31,30 +31,30 @@ type Bursts interface {
 
 // Server answers other nodes.
 type Server struct {
-	store  Store
-	bursts Bursts // may be nil
-	pace   *pace
-	log    *slog.Logger
+	store   Store
+	bursts  Bursts // may be nil
+	limiter *sendLimiter
+	log     *slog.Logger
 
-	bad    atomic.Uint64
-	served atomic.Int64
-	taken  atomic.Int64
+	badFrames      atomic.Uint64
+	octetsSent     atomic.Int64
+	octetsReceived atomic.Int64
 }
 
 // Serve answers connections until ctx ends.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	var conns sync.WaitGroup
 	defer conns.Wait()
-	room := make(chan struct{}, maxConns)
+	slots := make(chan struct{}, maxConns)
 	return jobs.Accept(ctx, l, "nodes", func(conn net.Conn) {
 		select {
-		case room <- struct{}{}:
+		case slots <- struct{}{}:
 		default:
 			_ = conn.Close()
 			return
 		}
 		conns.Go(func() {
-			defer func() { <-room }()
+			defer func() { <-slots }()
 			s.serve(ctx, conn)
 		})
 	})
@@ -66,7 +66,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	in := bufio.NewReader(conn)
 	for ctx.Err() == nil {
-		if conn.SetReadDeadline(time.Now().Add(idleLimit)) != nil {
+		if conn.SetReadDeadline(time.Now().Add(idleTimeout)) != nil {
 			return
 		}
 		var r request
@@ -78,7 +78,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 			err = s.answer(ctx, conn, in, r)
 		}
 		if errors.Is(err, frame.ErrInvalid) {
-			s.bad.Add(1)
+			s.badFrames.Add(1)
 			s.log.Warn("a node sent what cannot be read", "from", conn.RemoteAddr().String(), "error", err)
 		}
 		if err != nil {
@@ -90,13 +90,13 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 // answer handles one request. An error closes the connection.
 func (s *Server) answer(ctx context.Context, conn net.Conn, in io.Reader, r request) error {
 	switch r.Kind {
-	case askNothing:
+	case askPing:
 		return reply(conn, answer{})
 	case askHave:
 		return reply(conn, s.have(r))
 	case askFetch:
 		return s.fetch(ctx, conn, r, s.store.OpenFile)
-	case fetchPart:
+	case askFetchPart:
 		return s.fetch(ctx, conn, r, s.store.OpenPart)
 	case askParts:
 		return reply(conn, s.parts(r))
@@ -109,22 +109,22 @@ func (s *Server) answer(ctx context.Context, conn net.Conn, in io.Reader, r requ
 }
 
 func reply(conn net.Conn, a answer) error {
-	if err := conn.SetWriteDeadline(time.Now().Add(takeLimit)); err != nil {
+	if err := conn.SetWriteDeadline(time.Now().Add(frameTimeout)); err != nil {
 		return err
 	}
 	return writeFrame(conn, a)
 }
 
 func (s *Server) have(r request) answer {
-	look := s.store.Has
+	stat := s.store.Has
 	if r.Touch {
-		look = s.store.Touch
+		stat = s.store.Touch
 	}
 	a := answer{Sizes: make([]int64, len(r.Names))}
 	for i, name := range r.Names {
-		size, ok := look(name)
+		size, ok := stat(name)
 		if !ok {
-			size = -1
+			size = sizeMissing
 		}
 		a.Sizes[i] = size
 	}
@@ -145,8 +145,8 @@ func (s *Server) copies(r request) answer {
 func (s *Server) parts(r request) answer {
 	a := answer{Sizes: make([]int64, len(r.Names))}
 	for i, name := range r.Names {
-		a.Sizes[i] = -1
-		if f, size, err := open(s.store.OpenPart, name); err == nil {
+		a.Sizes[i] = sizeMissing
+		if f, size, err := openWithSize(s.store.OpenPart, name); err == nil {
 			a.Sizes[i] = size
 			_ = f.Close() // it was only read
 		}
@@ -155,8 +155,8 @@ func (s *Server) parts(r request) answer {
 }
 
 // fetch sends a range of a file, as far as the file goes.
-func (s *Server) fetch(ctx context.Context, conn net.Conn, r request, from func(string) (*sealed.File, error)) error {
-	f, size, err := open(from, r.Names[0])
+func (s *Server) fetch(ctx context.Context, conn net.Conn, r request, openFile func(string) (*sealed.File, error)) error {
+	f, size, err := openWithSize(openFile, r.Names[0])
 	if err == nil && r.Offset > size {
 		err = errors.Join(fusion.E(fusion.BadRequest, "bad_range", "the content ends at %d", size), f.Close())
 	}
@@ -171,12 +171,12 @@ func (s *Server) fetch(ctx context.Context, conn net.Conn, r request, from func(
 	if err := reply(conn, answer{Size: size, Length: n}); err != nil {
 		return err
 	}
-	s.served.Add(n)
-	return s.pace.send(ctx, conn, f, n, r.Background)
+	s.octetsSent.Add(n)
+	return s.limiter.send(ctx, conn, f, n, r.Background)
 }
 
-func open(from func(string) (*sealed.File, error), name string) (*sealed.File, int64, error) {
-	f, err := from(name)
+func openWithSize(openFile func(string) (*sealed.File, error), name string) (*sealed.File, int64, error) {
+	f, err := openFile(name)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -198,23 +198,23 @@ func (s *Server) push(conn net.Conn, in io.Reader, r request) error {
 		return reply(conn, refusal(err))
 	}
 	defer func() { _ = p.Close() }()
-	at := p.Offset()
-	if at == r.Size { // everything had arrived, but it was interrupted before the end
+	offset := p.Offset()
+	if offset == r.Size { // everything had arrived, but it was interrupted before the end
 		if err := p.Commit(); err != nil {
 			return reply(conn, refusal(err))
 		}
 		return reply(conn, answer{Offset: r.Size})
 	}
-	if err := reply(conn, answer{Offset: at}); err != nil {
+	if err := reply(conn, answer{Offset: offset}); err != nil {
 		return err
 	}
-	err = take(conn, in, p, r.Size-at)
+	err = receive(conn, in, p, r.Size-offset)
 	if err == nil {
 		err = p.Commit()
 	}
 	if err == nil {
-		s.taken.Add(r.Size - at)
+		s.octetsReceived.Add(r.Size - offset)
 		return reply(conn, answer{})
 	}
-	return errors.Join(err, reply(conn, refusal(err))) // the rest on this connection isn't a frame
+	return errors.Join(err, reply(conn, refusal(err))) // close the connection: unread file data may follow
 }

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	busyAgain = 100 * time.Millisecond // when a file that arrives on another way is checked again
-	busyTries = 300
+	busyRetryEvery = 100 * time.Millisecond // while another transfer of the same file is under way
+	busyTries      = 300
 )
 
 // Spread returns nil once each file is on the disks of a majority of the voters, which promise to keep it for
@@ -38,10 +38,10 @@ func (k *Keeper) spread(ctx context.Context, names []string, voters []Peer) erro
 			if err = k.spreadOne(ctx, name, voters, have, i); fusion.ReasonOf(err) != "file_busy" {
 				break
 			}
-			if err := pause(ctx, busyAgain); err != nil {
+			if err := pause(ctx, busyRetryEvery); err != nil {
 				return err
 			}
-			if try%2 == 1 {
+			if try%2 == 1 { // the other transfer may have finished
 				have = k.askVoters(ctx, names, voters)
 			}
 		}
@@ -72,23 +72,23 @@ func (k *Keeper) askVoters(ctx context.Context, names []string, voters []Peer) s
 		defer mu.Unlock()
 		have[node] = sizes
 	}
-	var asking sync.WaitGroup
+	var queries sync.WaitGroup
 	for _, v := range voters {
 		if v.Node == k.cfg.Node {
 			note(v.Node, k.server.have(request{Names: names, Touch: true}).Sizes)
 			continue
 		}
-		asking.Go(func() {
+		queries.Go(func() {
 			if sizes, err := k.client.have(ctx, v, names, true); err == nil {
 				note(v.Node, sizes)
 			}
 		})
 	}
-	asking.Wait()
+	queries.Wait()
 	return have
 }
 
-// spreadOne copies a file to as many voters as a majority still lacks.
+// spreadOne copies a file to as many voters as a majority still lacks. i is the file's index in have's lists.
 func (k *Keeper) spreadOne(ctx context.Context, name string, voters []Peer, have sizesByVoter, i int) error {
 	need := len(voters)/2 + 1
 	var holders, lacking []Peer
@@ -111,7 +111,7 @@ func (k *Keeper) spreadOne(ctx context.Context, name string, voters []Peer, have
 	got := len(holders)
 	lacking = slices.DeleteFunc(lacking, func(p Peer) bool {
 		if p.Node == k.cfg.Node {
-			got++ // bring has fetched it
+			got++ // ensureLocal has fetched it
 		}
 		return p.Node == k.cfg.Node
 	})
@@ -119,12 +119,12 @@ func (k *Keeper) spreadOne(ctx context.Context, name string, voters []Peer, have
 }
 
 // ensureLocal makes sure that the file is on this node, from which it is pushed.
-func (k *Keeper) ensureLocal(ctx context.Context, name string, holders []Peer, all bool) error {
+func (k *Keeper) ensureLocal(ctx context.Context, name string, holders []Peer, allAnswered bool) error {
 	if _, here := k.store.Touch(name); here {
 		return nil
 	}
 	err := error(fusion.E(fusion.CutOff, "files_not_spread", "%s is not here, and who has it cannot be reached", name))
-	if len(holders) == 0 && all {
+	if len(holders) == 0 && allAnswered {
 		return fusion.E(fusion.NotFound, "file_nowhere", "no node has %s", name)
 	}
 	for _, from := range holders {
@@ -138,13 +138,13 @@ func (k *Keeper) ensureLocal(ctx context.Context, name string, holders []Peer, a
 // pushTo copies a file to the needed number of nodes at the same time. If some fail, it tries the remaining
 // ones.
 func (k *Keeper) pushTo(ctx context.Context, name string, need int, lacking []Peer) error {
-	var last error
+	var lastErr error
 	for need > 0 {
 		if len(lacking) < need {
-			if fusion.ReasonOf(last) == "file_busy" {
-				return last
+			if fusion.ReasonOf(lastErr) == "file_busy" {
+				return lastErr
 			}
-			return fusion.E(fusion.CutOff, "files_not_spread", "%s is on too few disks: %v", name, last)
+			return fusion.E(fusion.CutOff, "files_not_spread", "%s is on too few disks: %v", name, lastErr)
 		}
 		results := make(chan error, need)
 		for _, to := range lacking[:need] {
@@ -155,7 +155,7 @@ func (k *Keeper) pushTo(ctx context.Context, name string, need int, lacking []Pe
 			if err := <-results; err == nil {
 				need--
 			} else {
-				last = err
+				lastErr = err
 			}
 		}
 		if ctx.Err() != nil {

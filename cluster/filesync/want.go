@@ -16,28 +16,28 @@ const (
 	surveyEvery = 10 * time.Minute
 	firstWait   = 2 * time.Second // until a file that nobody has is tried again; doubled each time
 	longestWait = 5 * time.Minute
-	batch       = 64 // files that are located with one request
+	locateBatch = 64 // files that are located with one request
 )
 
-// wants is the list of files that this node lacks. Guarded by Keeper.mu.
-type wants struct {
-	list    map[string]*wanted
-	surveys int // number of surveys that have begun
-	returns int // how often a node has begun to answer
-	more    int // missing files that don't fit the list
-	fetched int
-	failed  int
-	why     string // reason of the last failure, until a transfer succeeds
+// wantList is the list of files that this node lacks. Guarded by Keeper.mu.
+type wantList struct {
+	list        map[string]*wantedFile
+	surveys     int // number of surveys that have begun
+	peerReturns int // how often a silent node has begun to answer
+	overflow    int // missing files that don't fit the list
+	fetched     int
+	failed      int
+	lastError   string // reason of the last failure, until a transfer succeeds
 }
 
-type wanted struct {
+type wantedFile struct {
 	name string
 	Worth
-	survey  int // the last survey that had begun when it was added
-	busy    bool
-	retryAt time.Time // not before this time
-	wait    time.Duration
-	nowhere bool // no answering node has it
+	survey   int // the last survey that had begun when it was added
+	fetching bool
+	retryAt  time.Time // not before this time
+	backoff  time.Duration
+	nowhere  bool // no answering node has it
 }
 
 // Stats says how complete this node's files are.
@@ -63,8 +63,8 @@ func (k *Keeper) Stats() Stats {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	s := Stats{Lacking: len(k.want.list) + k.want.more, Fetched: k.want.fetched, Failed: k.want.failed, Why: k.want.why, Silent: silent,
-		Sent: k.client.pushed.Load() + k.server.served.Load(), Came: k.client.fetched.Load() + k.server.taken.Load(), Refused: k.server.bad.Load()}
+	s := Stats{Lacking: len(k.want.list) + k.want.overflow, Fetched: k.want.fetched, Failed: k.want.failed, Why: k.want.lastError, Silent: silent,
+		Sent: k.client.pushed.Load() + k.server.octetsSent.Load(), Came: k.client.fetched.Load() + k.server.octetsReceived.Load(), Refused: k.server.badFrames.Load()}
 	for _, w := range k.want.list {
 		if w.nowhere {
 			s.Nowhere++
@@ -88,35 +88,35 @@ func (k *Keeper) Want(name string, worth Worth) {
 // survey adds it. The caller holds k.mu.
 func (k *Keeper) add(name string, worth Worth) {
 	if k.want.list == nil {
-		k.want.list = make(map[string]*wanted)
+		k.want.list = make(map[string]*wantedFile)
 	}
 	if w := k.want.list[name]; w != nil {
-		w.raise(worth)
-		w.retryAt, w.wait = time.Time{}, 0
+		w.raiseWorth(worth)
+		w.retryAt, w.backoff = time.Time{}, 0
 		return
 	}
-	w := &wanted{name: name, Worth: worth, survey: k.want.surveys}
+	w := &wantedFile{name: name, Worth: worth, survey: k.want.surveys}
 	k.want.list[name] = w
 	if len(k.want.list) <= maxWanted {
 		return
 	}
 	least := w
 	for _, x := range k.want.list {
-		if !x.busy && order(least, x) < 0 {
+		if !x.fetching && byKeepOrder(least, x) < 0 {
 			least = x
 		}
 	}
 	delete(k.want.list, least.name)
-	k.want.more++
+	k.want.overflow++
 }
 
 func (k *Keeper) wakeUp() { jobs.Poke(k.wake) }
 
 // retryNow makes all postponed files due at once, because a node has returned. k.mu is held.
 func (k *Keeper) retryNow() {
-	k.want.returns++
+	k.want.peerReturns++
 	for _, w := range k.want.list {
-		w.retryAt, w.wait = time.Time{}, 0
+		w.retryAt, w.backoff = time.Time{}, 0
 	}
 	k.wakeUp()
 }
@@ -161,44 +161,44 @@ func (k *Keeper) surveyOnce() error {
 	}); err != nil {
 		return err
 	}
-	return k.putRight(lacking)
+	return k.applySurvey(lacking)
 }
 
-// putRight updates the list after a survey. If it can't hold all files, it gets the most important ones.
-func (k *Keeper) putRight(lacking []string) error {
-	files := make([]*wanted, 0, len(lacking))
+// applySurvey updates the list after a survey. If it can't hold all files, it gets the most important ones.
+func (k *Keeper) applySurvey(lacking []string) error {
+	files := make([]*wantedFile, 0, len(lacking))
 	for _, name := range lacking {
-		w, named, err := k.cfg.Record.Worth(name)
+		w, referenced, err := k.cfg.Record.Worth(name)
 		if err != nil {
 			return err
 		}
-		if _, came := k.store.Has(name); named && !came {
-			files = append(files, &wanted{name: name, Worth: w, survey: k.want.surveys})
+		if _, arrived := k.store.Has(name); referenced && !arrived {
+			files = append(files, &wantedFile{name: name, Worth: w, survey: k.want.surveys})
 		}
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	list := make(map[string]*wanted)
+	list := make(map[string]*wantedFile)
 	for name, w := range k.want.list {
-		if w.busy || w.survey == k.want.surveys { // the survey may have missed a file that was added meanwhile
+		if w.fetching || w.survey == k.want.surveys { // the survey may have missed a file that was added meanwhile
 			list[name] = w
 		}
 	}
 	for i, w := range files {
 		if old := k.want.list[w.name]; old != nil {
-			old.raise(w.Worth)
+			old.raiseWorth(w.Worth)
 			files[i] = old
 		}
 	}
-	slices.SortFunc(files, order)
-	k.want.more = 0
+	slices.SortFunc(files, byKeepOrder)
+	k.want.overflow = 0
 	for _, w := range files {
 		switch {
 		case list[w.name] != nil:
 		case len(list) < maxWanted:
 			list[w.name] = w
 		default:
-			k.want.more++
+			k.want.overflow++
 		}
 	}
 	k.want.list = list
@@ -206,8 +206,8 @@ func (k *Keeper) putRight(lacking []string) error {
 	return nil
 }
 
-// raise sets the importance, unless the file was more important before.
-func (w *wanted) raise(to Worth) {
+// raiseWorth sets the importance, unless the file was more important before.
+func (w *wantedFile) raiseWorth(to Worth) {
 	if byImportance(to, w.Worth) < 0 {
 		w.Worth = to
 	}
@@ -215,7 +215,7 @@ func (w *wanted) raise(to Worth) {
 
 // byImportance orders files by importance.
 func byImportance(a, b Worth) int {
-	first := func(a, b bool) int {
+	trueFirst := func(a, b bool) int {
 		switch {
 		case a == b:
 			return 0
@@ -224,11 +224,11 @@ func byImportance(a, b Worth) int {
 		}
 		return 1
 	}
-	return cmp.Or(first(a.Urgent, b.Urgent), first(a.Keep, b.Keep), cmp.Compare(b.At, a.At))
+	return cmp.Or(trueFirst(a.Urgent, b.Urgent), trueFirst(a.Keep, b.Keep), cmp.Compare(b.At, a.At))
 }
 
-// order decides which files stay on a full list: those that some node has, and of these the most important.
-func order(a, b *wanted) int {
+// byKeepOrder decides which files stay on a full list: the most important of those that some node has.
+func byKeepOrder(a, b *wantedFile) int {
 	if a.nowhere != b.nowhere {
 		if b.nowhere {
 			return -1
@@ -240,15 +240,15 @@ func order(a, b *wanted) int {
 
 // next returns the most important file that is due, and others that may follow and can be located with the
 // same request. If none is due, it returns how long to wait.
-func (k *Keeper) next() (w *wanted, others []string, wait time.Duration) {
+func (k *Keeper) next() (w *wantedFile, others []string, wait time.Duration) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	now := k.cfg.Now()
-	var due []*wanted
+	var due []*wantedFile
 	wait = surveyEvery
 	for _, c := range k.want.list {
 		switch {
-		case c.busy:
+		case c.fetching:
 		case c.retryAt.After(now):
 			wait = min(wait, c.retryAt.Sub(now))
 		default:
@@ -258,13 +258,13 @@ func (k *Keeper) next() (w *wanted, others []string, wait time.Duration) {
 	if len(due) == 0 {
 		return nil, nil, wait
 	}
-	slices.SortFunc(due, func(a, b *wanted) int {
+	slices.SortFunc(due, func(a, b *wantedFile) int {
 		return cmp.Or(byImportance(a.Worth, b.Worth), cmp.Compare(a.name, b.name))
 	})
-	for _, c := range due[1:min(len(due), batch)] {
+	for _, c := range due[1:min(len(due), locateBatch)] {
 		others = append(others, c.name)
 	}
-	due[0].busy = true
+	due[0].fetching = true
 	return due[0], others, 0
 }
 
@@ -291,15 +291,16 @@ func (k *Keeper) work(ctx context.Context) {
 
 // fetchOne fetches a file from the first node that delivers it. Files that nobody has are postponed,
 // including those among the others.
-func (k *Keeper) fetchOne(ctx context.Context, w *wanted, others []string) {
+func (k *Keeper) fetchOne(ctx context.Context, w *wantedFile, others []string) {
 	err := error(fusion.E(fusion.Conflict, "file_here", ""))
 	nowhere := false
 	k.mu.Lock()
-	returns := k.want.returns // a node that returns after this may not be asked, so nothing is postponed then
+	// If a node comes back after this point, locate may miss it. No file is postponed in that case.
+	peerReturns := k.want.peerReturns
 	k.mu.Unlock()
 	if _, here := k.store.Has(w.name); !here {
 		found := k.locate(ctx, append([]string{w.name}, others...))
-		k.putOff(others, found, returns)
+		k.postponeNotFound(others, found, peerReturns)
 		err = fusion.E(fusion.NotFound, "file_nowhere", "no node that answers has %s", w.name)
 		nowhere = len(found[w.name]) == 0
 		for _, from := range found[w.name] {
@@ -311,58 +312,58 @@ func (k *Keeper) fetchOne(ctx context.Context, w *wanted, others []string) {
 	if ctx.Err() != nil {
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		w.busy = false
+		w.fetching = false
 		return
 	}
-	k.settle(ctx, w, returns, nowhere, err)
+	k.recordAttempt(ctx, w, peerReturns, nowhere, err)
 }
 
-func (k *Keeper) putOff(others []string, found map[string][]Peer, returns int) {
+func (k *Keeper) postponeNotFound(others []string, found map[string][]Peer, peerReturns int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if returns != k.want.returns {
+	if peerReturns != k.want.peerReturns {
 		return
 	}
 	for _, name := range others {
-		if w := k.want.list[name]; w != nil && !w.busy && len(found[name]) == 0 {
+		if w := k.want.list[name]; w != nil && !w.fetching && len(found[name]) == 0 {
 			w.postpone(k.cfg.Now(), true)
 		}
 	}
 }
 
-// postpone postpones a file, longer each time.
-func (w *wanted) postpone(now time.Time, nowhere bool) {
+// postpone delays the next attempt, with exponential backoff.
+func (w *wantedFile) postpone(now time.Time, nowhere bool) {
 	w.nowhere = nowhere
-	w.wait = min(max(firstWait, 2*w.wait), longestWait)
-	w.retryAt = now.Add(w.wait)
+	w.backoff = min(max(firstWait, 2*w.backoff), longestWait)
+	w.retryAt = now.Add(w.backoff)
 }
 
-// settle records the result of an attempt.
-func (k *Keeper) settle(ctx context.Context, w *wanted, returns int, nowhere bool, err error) {
-	_, named, unread := k.cfg.Record.Worth(w.name)
+// recordAttempt records the result of an attempt.
+func (k *Keeper) recordAttempt(ctx context.Context, w *wantedFile, peerReturns int, nowhere bool, err error) {
+	_, referenced, lookupErr := k.cfg.Record.Worth(w.name)
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	w.busy = false
+	w.fetching = false
 	switch reason := fusion.ReasonOf(err); {
 	case err == nil, reason == "file_here":
 		delete(k.want.list, w.name)
 		if err == nil {
 			k.want.fetched++
-			k.want.why = ""
+			k.want.lastError = ""
 		}
-	case unread == nil && !named: // retention has deleted it meanwhile
+	case lookupErr == nil && !referenced: // retention has deleted it meanwhile
 		delete(k.want.list, w.name)
-	case nowhere && returns != k.want.returns: // it stays due
+	case nowhere && peerReturns != k.want.peerReturns: // a node came back meanwhile, so try again at once
 	default:
 		w.postpone(k.cfg.Now(), nowhere)
 		if reason != "file_busy" && !nowhere {
 			k.want.failed++
-			k.want.why = err.Error()
+			k.want.lastError = err.Error()
 			k.cfg.Log.WarnContext(ctx, "a file was not fetched", "file", w.name, "error", err)
 		}
 	}
-	if len(k.want.list) == 0 && k.want.more > 0 {
-		k.want.more = 0
+	if len(k.want.list) == 0 && k.want.overflow > 0 {
+		k.want.overflow = 0
 		k.Survey() // adds the files that didn't fit the list
 	}
 }

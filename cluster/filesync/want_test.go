@@ -9,7 +9,7 @@ func TestUrgentFileGoesFirstOnAFullList(t *testing.T) {
 	n := newSite(t, t.TempDir(), 1, false).nodes[0]
 	for i := range maxWanted + 5 {
 		name := nameOf(fmt.Append(nil, "old ", i))
-		n.names(name, Worth{Keep: true, At: int64(i)})
+		n.addToRecord(name, Worth{Keep: true, At: int64(i)})
 		n.Want(name, Worth{Keep: true, At: int64(i)})
 	}
 	urgent, routine := nameOf([]byte("urgent")), nameOf([]byte("routine"))
@@ -19,7 +19,7 @@ func TestUrgentFileGoesFirstOnAFullList(t *testing.T) {
 		if w == nil || w.name != urgent {
 			t.Fatalf("%s: %+v goes first", when, w)
 		}
-		w.busy = false
+		w.fetching = false
 		if s := n.Stats(); len(n.want.list) != maxWanted || s.Lacking != maxWanted+7 {
 			t.Errorf("%s: %d on the list, %d lacking", when, len(n.want.list), s.Lacking)
 		}
@@ -27,18 +27,19 @@ func TestUrgentFileGoesFirstOnAFullList(t *testing.T) {
 	n.Want(urgent, Worth{Urgent: true, At: 1})
 	n.Want(routine, Worth{At: 1 << 40})
 	expect("it is wanted")
-	n.names(urgent, Worth{At: 1}) // somebody opens it: the record doesn't know that
-	n.names(routine, Worth{At: 1 << 40})
+	n.addToRecord(urgent, Worth{At: 1}) // the record doesn't know that it is urgent because somebody is opening it
+	n.addToRecord(routine, Worth{At: 1 << 40})
 	if err := n.surveyOnce(); err != nil {
 		t.Fatal(err)
 	}
 	expect("after a survey")
+	// On a full list, even a routine file displaces those that no node has.
 	for _, w := range n.want.list {
 		w.nowhere = true
 	}
 	n.Want(routine, Worth{At: 1 << 40})
 	if n.want.list[routine] == nil {
-		t.Error("a new file waits for files that nobody has")
+		t.Error("the routine file isn't on the list")
 	}
 }
 
@@ -50,10 +51,10 @@ func TestSurveyKeepsFilesThatAreWantedMeanwhile(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.Want(name, Worth{})
-	if err := n.putRight(nil); err != nil || n.want.list[name] == nil {
-		t.Error("forgotten", err)
+	if err := n.applySurvey(nil); err != nil || n.want.list[name] == nil {
+		t.Error("the survey dropped a file that was wanted while it ran", err)
 	}
 	if err := n.surveyOnce(); err != nil || n.want.list[name] != nil {
-		t.Error("kept though nothing names it", err)
+		t.Error("the next survey kept a file that isn't in the record", err)
 	}
 }

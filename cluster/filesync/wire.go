@@ -18,17 +18,20 @@ const (
 	MaxRange = 4 << 20
 )
 
+// sizeMissing stands in answer.Sizes for a file that the node lacks.
+const sizeMissing = -1
+
 // kind is the type of a request.
 type kind uint8
 
 const (
-	askNothing kind = 1 // are you there?
-	askHave    kind = 2 // Names → Sizes, -1 for what it lacks; Touch keeps what it has from being pruned
-	askFetch   kind = 3 // Names[0], Offset, Length → Size, Length, followed by that many octets
-	askPush    kind = 4 // Names[0], Size → Offset; then the octets from there, if any, and a second answer
-	askCopies  kind = 5 // Bursts → Copies
-	askParts   kind = 6 // Names → sizes of incomplete files, -1 for none
-	fetchPart  kind = 7 // like askFetch, for an incomplete file
+	askPing      kind = 1 // → an empty answer
+	askHave      kind = 2 // Names → Sizes; Touch protects the files from pruning
+	askFetch     kind = 3 // Names[0], Offset, Length → Size, Length, followed by that many octets
+	askPush      kind = 4 // Names[0], Size → Offset; then the octets from there, if any, and a second answer
+	askCopies    kind = 5 // Bursts → Copies
+	askParts     kind = 6 // Names → Sizes of incomplete files
+	askFetchPart kind = 7 // like askFetch, for an incomplete file
 )
 
 // Requests and answers are CBOR after a length of four octets, big-endian. A connection carries one request
@@ -56,11 +59,11 @@ type answer struct {
 }
 
 func (r request) check() error {
-	one := r.Kind == askFetch || r.Kind == askPush || r.Kind == fetchPart
+	needsOneName := r.Kind == askFetch || r.Kind == askPush || r.Kind == askFetchPart
 	switch {
 	case len(r.Names) > MaxNames || len(r.Bursts) > MaxNames:
 		return fmt.Errorf("%w: it asks after too much", frame.ErrInvalid)
-	case one && len(r.Names) != 1:
+	case needsOneName && len(r.Names) != 1:
 		return fmt.Errorf("%w: it names %d contents", frame.ErrInvalid, len(r.Names))
 	case r.Size < 0 || r.Offset < 0 || r.Length < 0:
 		return fmt.Errorf("%w: less than nothing", frame.ErrInvalid)

@@ -16,14 +16,15 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// swap stores the content of one file under the name of another, as if the disk had damaged it.
-func swap(t *testing.T, dir, from, to string) {
+// misnameFile stores the content of one file under the name of another, as if the disk had damaged it.
+func misnameFile(t *testing.T, dir, from, to string) {
 	t.Helper()
-	place := func(name string) string { return filepath.Join(dir, "content", name[7:9], name[7:]) }
-	if err := os.MkdirAll(filepath.Dir(place(to)), 0o700); err != nil {
+	const prefix = len("sha256:")
+	path := func(name string) string { return filepath.Join(dir, "content", name[prefix:prefix+2], name[prefix:]) }
+	if err := os.MkdirAll(filepath.Dir(path(to)), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Rename(place(from), place(to)); err != nil {
+	if err := os.Rename(path(from), path(to)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -39,7 +40,7 @@ func FuzzFrames(f *testing.F) {
 		}
 		f.Add(b.Bytes())
 	}
-	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0})
+	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0}) // a length far beyond maxFrame
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var r request
 		if readFrame(bytes.NewReader(data), &r) == nil && r.check() == nil {
@@ -62,6 +63,7 @@ func TestInvalidRequestsCloseOnlyTheirConnection(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t, dir, 2, false)
 		name := put(t, s.nodes[0], []byte("harmless"))
+		// Malformed requests close the connection without an answer.
 		for _, r := range []request{
 			{Kind: askFetch}, {Kind: askPush, Names: []string{"a", "b"}}, {Kind: askFetch, Names: []string{name}, Offset: -1},
 			{Kind: askHave, Names: make([]string, MaxNames+1)},
@@ -74,6 +76,7 @@ func TestInvalidRequestsCloseOnlyTheirConnection(t *testing.T) {
 				t.Errorf("%+v was answered", r)
 			}
 		}
+		// Well-formed requests that can't be served are refused with a reason.
 		for reason, r := range map[string]request{
 			"unknown_request": {Kind: 99}, "bad_range": {Kind: askFetch, Names: []string{name}, Offset: 9}, "file_unknown": {Kind: askFetch, Names: []string{nameOf(nil)}},
 			"bad_hash": {Kind: askPush, Names: []string{"sha256:../../x"}, Size: 1}, "bad_size": {Kind: askPush, Names: []string{nameOf(nil)}, Size: 1 << 50},
@@ -87,16 +90,18 @@ func TestInvalidRequestsCloseOnlyTheirConnection(t *testing.T) {
 				t.Errorf("%+v: %+v, %v, want %s", r, a, err, reason)
 			}
 		}
+		// An oversized frame is the fifth malformed request.
 		c := s.connect(t)
 		if _, err := c.Write([]byte(strings.Repeat("\xff", 4))); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		if bad := s.nodes[0].server.bad.Load(); bad != 5 {
+		if bad := s.nodes[0].server.badFrames.Load(); bad != 5 {
 			t.Errorf("%d malformed requests counted", bad)
 		}
+		// An idle connection is closed too.
 		idle := s.connect(t)
-		time.Sleep(idleLimit + time.Second)
+		time.Sleep(idleTimeout + time.Second)
 		if n, err := idle.Read(make([]byte, 1)); n != 0 || err == nil {
 			t.Error("an idle connection is kept")
 		}
@@ -120,7 +125,10 @@ func TestInvalidAnswersAreRefused(t *testing.T) {
 		s := newSite(t, dir, 1, false)
 		name := nameOf([]byte("wanted"))
 		for what, a := range map[string]answer{
-			"more than was asked for": {Size: 6, Length: MaxRange + 1}, "nothing of something": {Size: 6}, "beyond the end": {Size: 3, Length: 6}, "less than nothing": {Size: -1, Length: -1},
+			"more than was asked for": {Size: 6, Length: MaxRange + 1},
+			"nothing of something":    {Size: 6}, // an empty range before the file's end
+			"beyond the end":          {Size: 3, Length: 6},
+			"less than nothing":       {Size: -1, Length: -1},
 		} {
 			here, there := net.Pipe()
 			go func() {
@@ -128,17 +136,18 @@ func TestInvalidAnswersAreRefused(t *testing.T) {
 				_ = readFrame(there, &r)
 				_ = writeFrame(there, a)
 			}()
-			c := &client{pace: newPace(DefaultRate), dial: func(context.Context, string, string) (net.Conn, error) { return here, nil }}
+			c := &client{limiter: newSendLimiter(DefaultRate), dial: func(context.Context, string, string) (net.Conn, error) { return here, nil }}
 			var got bytes.Buffer
 			if _, err := c.fetch(t.Context(), Peer{"liar", ""}, name, 0, 6, false, &got); err == nil || got.Len() > 0 {
 				t.Errorf("%s: %q, %v", what, got.String(), err)
 			}
 			_ = there.Close()
 		}
+		// A request to a node that never answers times out.
 		silent, _ := net.Pipe()
-		c := &client{pace: newPace(DefaultRate), dial: func(context.Context, string, string) (net.Conn, error) { return silent, nil }}
+		c := &client{limiter: newSendLimiter(DefaultRate), dial: func(context.Context, string, string) (net.Conn, error) { return silent, nil }}
 		begun := time.Now()
-		if _, err := c.have(t.Context(), Peer{"silent", ""}, []string{name}, false); err == nil || time.Since(begun) > askLimit {
+		if _, err := c.have(t.Context(), Peer{"silent", ""}, []string{name}, false); err == nil || time.Since(begun) > queryTimeout {
 			t.Errorf("a silent node: %v after %s", err, time.Since(begun))
 		}
 		_ = s

@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	lifetime = 3 * time.Second        // the kernel removes the address after this time without renewal
-	every    = 500 * time.Millisecond // how often the leader is checked
-	renew    = time.Second
+	lifetime   = 3 * time.Second        // the kernel removes the address after this time without renewal
+	checkEvery = 500 * time.Millisecond // how often the leader is checked
+	renewEvery = time.Second
 )
 
-// tellings says when the neighbours are told after an address was taken. Several times, because the previous
-// node may still have it.
-var tellings = [...]time.Duration{0, 500 * time.Millisecond, time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second}
+// announceAfter lists when a newly acquired address is announced on the LAN. That is done several times,
+// because the previous node may still have it.
+var announceAfter = [...]time.Duration{0, 500 * time.Millisecond, time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second}
 
 // Address is an IP address on a network device.
 type Address struct {
@@ -32,7 +32,8 @@ func Parse(s string) (Address, error) {
 	if len(f) == 3 && f[1] == "dev" {
 		f = []string{f[0], f[2]}
 	}
-	if len(f) != 2 || len(f[1]) > 15 {
+	const maxDeviceName = 15 // IFNAMSIZ, less the final NUL
+	if len(f) != 2 || len(f[1]) > maxDeviceName {
 		return Address{}, fmt.Errorf("floating: %q is not ADDRESS/BITS DEVICE", s)
 	}
 	p, err := netip.ParsePrefix(f[0])
@@ -49,7 +50,7 @@ func Parse(s string) (Address, error) {
 type Kernel interface {
 	Add(a Address, lifetime time.Duration) error // also renews it
 	Remove(a Address) error                      // no error if it isn't there
-	Announce(a Address) error                    // tells the neighbours
+	Announce(a Address) error                    // tells the other hosts on the LAN
 }
 
 // Holder holds the address while its node leads.
@@ -59,11 +60,11 @@ type Holder struct {
 	kernel  Kernel
 	log     *slog.Logger
 
-	held    bool
-	took    time.Time
-	renewed time.Time
-	told    int
-	failed  string
+	held          bool
+	acquiredAt    time.Time
+	renewedAt     time.Time
+	announcements int
+	lastError     string
 }
 
 // New returns a Holder, which does nothing before Run.
@@ -74,7 +75,7 @@ func New(a Address, leads func() bool, k Kernel, log *slog.Logger) *Holder {
 // Run holds the address while the node leads. When ctx ends, it gives the address up.
 func (h *Holder) Run(ctx context.Context) error {
 	h.drop() // an earlier process may have left it
-	tick := time.NewTicker(every)
+	tick := time.NewTicker(checkEvery)
 	defer tick.Stop()
 	for {
 		h.Step(time.Now())
@@ -96,25 +97,25 @@ func (h *Holder) Step(now time.Time) {
 		}
 		return
 	}
-	if h.held && now.Sub(h.renewed) >= lifetime { // it could not be renewed, or this process stood still
+	if h.held && now.Sub(h.renewedAt) >= lifetime { // it could not be renewed, or this process was suspended
 		h.drop()
 		h.log.Warn("the floating address has expired", "address", h.address.Prefix.String(), "device", h.address.Device)
 	}
-	if !h.held || now.Sub(h.renewed) >= renew || now.Before(h.renewed) {
+	if !h.held || now.Sub(h.renewedAt) >= renewEvery || now.Before(h.renewedAt) {
 		if err := h.kernel.Add(h.address, lifetime); err != nil {
-			h.fail(err)
+			h.logOnce(err)
 			return
 		}
-		h.renewed = now
+		h.renewedAt = now
 	}
 	if !h.held {
-		h.held, h.took, h.told, h.failed = true, now, 0, ""
+		h.held, h.acquiredAt, h.announcements, h.lastError = true, now, 0, ""
 		h.log.Info("the floating address is here", "address", h.address.Prefix.String(), "device", h.address.Device)
 	}
-	if h.told < len(tellings) && now.Sub(h.took) >= tellings[h.told] {
-		h.told++
+	if h.announcements < len(announceAfter) && now.Sub(h.acquiredAt) >= announceAfter[h.announcements] {
+		h.announcements++
 		if err := h.kernel.Announce(h.address); err != nil {
-			h.fail(err)
+			h.logOnce(err)
 		}
 	}
 }
@@ -123,14 +124,14 @@ func (h *Holder) Step(now time.Time) {
 func (h *Holder) drop() {
 	h.held = false
 	if err := h.kernel.Remove(h.address); err != nil {
-		h.fail(err)
+		h.logOnce(err)
 	}
 }
 
-// fail logs an error once.
-func (h *Holder) fail(err error) {
-	if err.Error() != h.failed {
-		h.failed = err.Error()
+// logOnce logs an error unless it repeats the last one.
+func (h *Holder) logOnce(err error) {
+	if err.Error() != h.lastError {
+		h.lastError = err.Error()
 		h.log.Error("the floating address does not follow the leader", "address", h.address.Prefix.String(), "error", err)
 	}
 }

@@ -13,22 +13,22 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// wire is a kernel that removes addresses after their lifetime, as Linux does.
-type wire struct {
-	until time.Time
-	told  int
-	fail  error
+// fakeKernel removes an address after its lifetime, as Linux does.
+type fakeKernel struct {
+	expires       time.Time
+	announcements int
+	addErr        error
 }
 
-func (w *wire) Add(_ floating.Address, life time.Duration) error {
-	if w.fail == nil {
-		w.until = time.Now().Add(life)
+func (k *fakeKernel) Add(_ floating.Address, life time.Duration) error {
+	if k.addErr == nil {
+		k.expires = time.Now().Add(life)
 	}
-	return w.fail
+	return k.addErr
 }
-func (w *wire) Remove(floating.Address) error   { w.until = time.Time{}; return nil }
-func (w *wire) Announce(floating.Address) error { w.told++; return nil }
-func (w *wire) has() bool                       { return time.Now().Before(w.until) }
+func (k *fakeKernel) Remove(floating.Address) error   { k.expires = time.Time{}; return nil }
+func (k *fakeKernel) Announce(floating.Address) error { k.announcements++; return nil }
+func (k *fakeKernel) has() bool                       { return time.Now().Before(k.expires) }
 
 func address(t *testing.T) floating.Address {
 	t.Helper()
@@ -42,78 +42,79 @@ func address(t *testing.T) floating.Address {
 func TestTheAddressFollowsTheLeader(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var leads atomic.Bool
-		w := &wire{}
-		h := floating.New(address(t), leads.Load, w, slog.New(slog.DiscardHandler))
+		k := &fakeKernel{}
+		h := floating.New(address(t), leads.Load, k, slog.New(slog.DiscardHandler))
 		ctx, stop := context.WithCancel(t.Context())
-		over := make(chan error)
-		go func() { over <- h.Run(ctx) }()
+		done := make(chan error)
+		go func() { done <- h.Run(ctx) }()
 		time.Sleep(5 * time.Second)
 		synctest.Wait()
-		if w.has() || w.told > 0 {
-			t.Error("it has the address and does not lead")
+		if k.has() || k.announcements > 0 {
+			t.Error("a follower has or announces the address")
 		}
 		leads.Store(true)
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		if !w.has() || w.told != 6 {
-			t.Errorf("it leads: has %t, told %d times", w.has(), w.told)
+		if !k.has() || k.announcements != 6 {
+			t.Errorf("leader has the address: %t, with %d announcements; want true, 6", k.has(), k.announcements)
 		}
 		leads.Store(false)
 		time.Sleep(600 * time.Millisecond)
 		synctest.Wait()
-		if w.has() {
-			t.Error("it leads no more and keeps the address")
+		if k.has() {
+			t.Error("the node keeps the address after losing leadership")
 		}
 		leads.Store(true)
 		time.Sleep(time.Second)
 		stop()
-		if err := <-over; err != nil || w.has() {
-			t.Error("it stopped and keeps the address", err)
+		if err := <-done; err != nil || k.has() {
+			t.Error("the node keeps the address after Run has returned", err)
 		}
 	})
 }
 
 func TestHangingProcessLosesTheAddress(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		w := &wire{}
-		h := floating.New(address(t), func() bool { return true }, w, slog.New(slog.DiscardHandler))
+		k := &fakeKernel{}
+		h := floating.New(address(t), func() bool { return true }, k, slog.New(slog.DiscardHandler))
 		h.Step(time.Now()) // and never again
 		time.Sleep(3500 * time.Millisecond)
-		if w.has() {
+		if k.has() {
 			t.Error("the address stays with a process that does nothing")
 		}
-		w.fail = errors.New("operation not permitted")
-		other := floating.New(address(t), func() bool { return true }, w, slog.New(slog.DiscardHandler))
-		if other.Step(time.Now()); other.Held() || w.told != 1 {
+		// If the kernel refuses the address, it is neither held nor announced.
+		k.addErr = errors.New("operation not permitted")
+		other := floating.New(address(t), func() bool { return true }, k, slog.New(slog.DiscardHandler))
+		if other.Step(time.Now()); other.Held() || k.announcements != 1 {
 			t.Error("an address that was refused is announced")
 		}
 	})
 }
 
-// After the address has expired, the neighbours must be told when it is back.
+// An address that has expired must be announced again when it is back.
 func TestAddressThatIsNotRenewedIsNotHeld(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		w := &wire{}
-		h := floating.New(address(t), func() bool { return true }, w, slog.New(slog.DiscardHandler))
+		k := &fakeKernel{}
+		h := floating.New(address(t), func() bool { return true }, k, slog.New(slog.DiscardHandler))
 		steps := func(d time.Duration) {
 			for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
-				if h.Step(time.Now()); h.Held() != w.has() {
-					t.Fatalf("held %t, the kernel has it %t", h.Held(), w.has())
+				if h.Step(time.Now()); h.Held() != k.has() {
+					t.Fatalf("held %t, the kernel has it %t", h.Held(), k.has())
 				}
 			}
 		}
 		steps(20 * time.Second)
-		w.fail = errors.New("no such device")
+		k.addErr = errors.New("no such device")
 		steps(10 * time.Second)
 		if h.Held() {
 			t.Error("held without renewal")
 		}
-		w.fail = nil
+		k.addErr = nil
 		steps(20 * time.Second)
-		time.Sleep(10 * time.Second) // the process stands still
+		time.Sleep(10 * time.Second) // the process is suspended
 		steps(20 * time.Second)
-		if !h.Held() || w.told != 18 {
-			t.Errorf("held %t, told %d times", h.Held(), w.told)
+		if !h.Held() || k.announcements != 18 {
+			t.Errorf("held %t, %d announcements; want true, and 6 for each of 3 acquisitions", h.Held(), k.announcements)
 		}
 	})
 }

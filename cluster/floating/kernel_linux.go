@@ -11,6 +11,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+const (
+	nlmsgTypeOffset  = 4 // in struct nlmsghdr
+	nlmsgFlagsOffset = 6
+	macLen           = 6
+	minEthernetFrame = 60 // octets, without the checksum
+	protocolICMPv6   = 58
+)
+
 // System is this machine's kernel, used through netlink (rtnetlink(7)) and packet sockets (packet(7)).
 type System struct{}
 
@@ -26,10 +34,10 @@ func (System) Add(a Address, lifetime time.Duration) error {
 		cache = binary.NativeEndian.AppendUint32(cache, v)
 	}
 	m := addressMessage(unix.RTM_NEWADDR, unix.NLM_F_CREATE|unix.NLM_F_REPLACE, a, dev.Index)
-	m = attribute(m, unix.IFA_CACHEINFO, cache)
+	m = appendAttribute(m, unix.IFA_CACHEINFO, cache)
 	// No duplicate address detection, because the previous node may still have it for a moment.
 	if a.Prefix.Addr().Is6() {
-		m = attribute(m, unix.IFA_FLAGS, binary.NativeEndian.AppendUint32(nil, unix.IFA_F_NODAD))
+		m = appendAttribute(m, unix.IFA_FLAGS, binary.NativeEndian.AppendUint32(nil, unix.IFA_F_NODAD))
 	}
 	return netlink(m)
 }
@@ -54,16 +62,16 @@ func addressMessage(kind, flags uint16, a Address, device int) []byte {
 		family = unix.AF_INET6
 	}
 	m := make([]byte, unix.SizeofNlMsghdr, 128)
-	binary.NativeEndian.PutUint16(m[4:], kind)
-	binary.NativeEndian.PutUint16(m[6:], unix.NLM_F_REQUEST|unix.NLM_F_ACK|flags)
+	binary.NativeEndian.PutUint16(m[nlmsgTypeOffset:], kind)
+	binary.NativeEndian.PutUint16(m[nlmsgFlagsOffset:], unix.NLM_F_REQUEST|unix.NLM_F_ACK|flags)
 	m = append(m, family, byte(a.Prefix.Bits()), 0, unix.RT_SCOPE_UNIVERSE)
 	m = binary.NativeEndian.AppendUint32(m, uint32(device))
 	ip := a.Prefix.Addr().AsSlice()
-	return attribute(attribute(m, unix.IFA_LOCAL, ip), unix.IFA_ADDRESS, ip)
+	return appendAttribute(appendAttribute(m, unix.IFA_LOCAL, ip), unix.IFA_ADDRESS, ip)
 }
 
-// attribute appends an attribute, padded to four octets.
-func attribute(m []byte, kind uint16, data []byte) []byte {
+// appendAttribute appends an attribute, padded to four octets.
+func appendAttribute(m []byte, kind uint16, data []byte) []byte {
 	m = binary.NativeEndian.AppendUint16(m, uint16(unix.SizeofRtAttr+len(data)))
 	m = binary.NativeEndian.AppendUint16(m, kind)
 	m = append(m, data...)
@@ -92,7 +100,8 @@ func netlink(m []byte) error {
 	if err != nil {
 		return fmt.Errorf("floating: netlink: %w", err)
 	}
-	if n < unix.SizeofNlMsghdr+4 || binary.NativeEndian.Uint16(buf[4:]) != unix.NLMSG_ERROR {
+	// The acknowledgement is an NLMSG_ERROR whose 4-octet code is 0, or a negated errno.
+	if n < unix.SizeofNlMsghdr+4 || binary.NativeEndian.Uint16(buf[nlmsgTypeOffset:]) != unix.NLMSG_ERROR {
 		return errors.New("floating: netlink: no acknowledgement")
 	}
 	if code := int32(binary.NativeEndian.Uint32(buf[unix.SizeofNlMsghdr:])); code != 0 {
@@ -107,8 +116,8 @@ func (System) Announce(a Address) error {
 	if err != nil {
 		return fmt.Errorf("floating: %s: %w", a.Device, err)
 	}
-	if len(dev.HardwareAddr) != 6 {
-		return nil // the device has no neighbours
+	if len(dev.HardwareAddr) != macLen {
+		return nil // not an Ethernet device
 	}
 	frame, kind := []byte(nil), uint16(unix.ETH_P_ARP)
 	if a.Prefix.Addr().Is6() {
@@ -121,8 +130,8 @@ func (System) Announce(a Address) error {
 		return fmt.Errorf("floating: packet socket: %w", err)
 	}
 	defer func() { _ = unix.Close(s) }()
-	to := &unix.SockaddrLinklayer{Ifindex: dev.Index, Protocol: kind<<8 | kind>>8, Halen: 6}
-	copy(to.Addr[:], frame[:6])
+	to := &unix.SockaddrLinklayer{Ifindex: dev.Index, Protocol: kind<<8 | kind>>8, Halen: macLen} // htons(kind)
+	copy(to.Addr[:], frame[:macLen])
 	if err := unix.Sendto(s, frame, 0, to); err != nil {
 		return fmt.Errorf("floating: announce: %w", err)
 	}
@@ -132,29 +141,41 @@ func (System) Announce(a Address) error {
 // gratuitousARP is a broadcast ARP request for the node's own address (RFC 5227 §3).
 func gratuitousARP(mac net.HardwareAddr, ip netip.Addr) []byte {
 	f := append([]byte{0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF}, mac...)
-	f = append(f, 0x08, 0x06, 0, 1, 0x08, 0, 6, 4, 0, 1)
-	f = append(append(f, mac...), ip.AsSlice()...)
-	f = append(append(f, 0, 0, 0, 0, 0, 0), ip.AsSlice()...)
-	return append(f, make([]byte, 60-len(f))...)
+	f = append(f,
+		0x08, 0x06, // EtherType: ARP
+		0, 1, // hardware type: Ethernet
+		0x08, 0, // protocol type: IPv4
+		macLen, 4, // lengths of the addresses
+		0, 1, // operation: request
+	)
+	f = append(append(f, mac...), ip.AsSlice()...)           // sender
+	f = append(append(f, 0, 0, 0, 0, 0, 0), ip.AsSlice()...) // target
+	return append(f, make([]byte, minEthernetFrame-len(f))...)
 }
 
 // advertisement is an unsolicited neighbour advertisement to all nodes. It overrides what they have cached
 // (RFC 4861 §4.4).
 func advertisement(mac net.HardwareAddr, ip netip.Addr) []byte {
-	all := netip.MustParseAddr("ff02::1")
-	body := append([]byte{136, 0, 0, 0, 0x20, 0, 0, 0}, ip.AsSlice()...)
-	body = append(append(body, 2, 1), mac...) // target link-layer address
-	sum := checksum(ip, all, body)
+	allNodes := netip.MustParseAddr("ff02::1")
+	const typeAdvertisement, flagOverride, optionTargetMAC = 136, 0x20, 2
+	body := append([]byte{typeAdvertisement, 0, 0, 0, flagOverride, 0, 0, 0}, ip.AsSlice()...)
+	body = append(append(body, optionTargetMAC, 1), mac...) // the option's length is in units of 8 octets
+	sum := checksum(ip, allNodes, body)
 	body[2], body[3] = byte(sum>>8), byte(sum)
-	f := append([]byte{0x33, 0x33, 0, 0, 0, 1}, mac...)
-	f = append(f, 0x86, 0xDD, 0x60, 0, 0, 0, 0, byte(len(body)), 58, 255)
-	f = append(append(f, ip.AsSlice()...), all.AsSlice()...)
+	f := append([]byte{0x33, 0x33, 0, 0, 0, 1}, mac...) // to the multicast MAC address of allNodes
+	f = append(f,
+		0x86, 0xDD, // EtherType: IPv6
+		0x60, 0, 0, 0, // version 6, no traffic class or flow label
+		0, byte(len(body)), // payload length
+		protocolICMPv6, 255, // next header, hop limit
+	)
+	f = append(append(f, ip.AsSlice()...), allNodes.AsSlice()...)
 	return append(f, body...)
 }
 
 // checksum is the ICMPv6 checksum with its pseudo-header (RFC 8200 §8.1).
 func checksum(from, to netip.Addr, body []byte) uint16 {
-	data := append(append(from.AsSlice(), to.AsSlice()...), 0, 0, 0, byte(len(body)), 0, 0, 0, 58)
+	data := append(append(from.AsSlice(), to.AsSlice()...), 0, 0, 0, byte(len(body)), 0, 0, 0, protocolICMPv6)
 	data = append(data, body...)
 	var sum uint32
 	for i := 0; i+1 < len(data); i += 2 {

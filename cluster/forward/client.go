@@ -17,12 +17,12 @@ import (
 type Dial func(ctx context.Context, address, node string) (net.Conn, error)
 
 const (
-	callLimit  = 5 * time.Second // for one answer; after that the connection counts as dead
-	writeLimit = 5 * time.Second
-	queued     = 256 // frames that may wait to be written
+	callTimeout     = 5 * time.Second // for one answer; after that the connection counts as dead
+	writeTimeout    = 5 * time.Second
+	maxQueuedFrames = 256
 )
 
-// errSilent is the cause if a node didn't answer within callLimit.
+// errSilent is the cause if a node didn't answer within callTimeout.
 var errSilent = errors.New("forward: no answer")
 
 // Client sends requests to other nodes. It is safe for concurrent use.
@@ -43,7 +43,7 @@ func (c *Client) Close() error {
 	defer c.mu.Unlock()
 	c.closed = true
 	for _, l := range c.links {
-		l.end()
+		l.cancel()
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func (c *Client) Progress(ctx context.Context, node, address string) (Progress, 
 }
 
 func (c *Client) ask(ctx context.Context, node, address string, k kind, body []byte, into any) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, callLimit, errSilent)
+	ctx, cancel := context.WithTimeoutCause(ctx, callTimeout, errSilent)
 	defer cancel()
 	l, err := c.link(ctx, node, address)
 	if err != nil {
@@ -99,6 +99,7 @@ func (c *Client) ask(ctx context.Context, node, address string, k kind, body []b
 	if err := a.err(); err != nil {
 		return err
 	}
+	// The Progress of a later version may have more fields.
 	if err := command.Unmarshal(a.Body, into); err != nil && !(k == askProgress && errors.Is(err, command.ErrUnknownField)) {
 		return fusion.E(fusion.CutOff, "outcome_unknown", "the answer cannot be read: %v", err)
 	}
@@ -115,32 +116,32 @@ func (c *Client) link(ctx context.Context, node, address string) (*link, error) 
 	}
 	l := c.links[key]
 	if l == nil {
-		l = &link{ready: make(chan struct{}), waiting: make(map[uint64]chan answer), out: make(chan []byte, queued)}
-		l.dead, l.end = context.WithCancel(context.WithoutCancel(ctx))
+		l = &link{ready: make(chan struct{}), waiting: make(map[uint64]chan answer), out: make(chan []byte, maxQueuedFrames)}
+		l.ctx, l.cancel = context.WithCancel(context.WithoutCancel(ctx))
 		c.links[key] = l
 		go c.connect(l, key, node, address)
 	}
 	c.mu.Unlock()
 	select {
 	case <-l.ready:
-		return l, l.failed
+		return l, l.dialErr
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
 func (c *Client) connect(l *link, key, node, address string) {
-	conn, err := c.dial(l.dead, address, node)
-	l.failed = err
+	conn, err := c.dial(l.ctx, address, node)
+	l.dialErr = err
 	close(l.ready)
 	if err == nil {
-		stop := context.AfterFunc(l.dead, func() { _ = conn.Close() })
+		stop := context.AfterFunc(l.ctx, func() { _ = conn.Close() })
 		go l.write(conn)
 		l.read(conn)
 		stop()
 		_ = conn.Close()
 	}
-	l.end()
+	l.cancel()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.links[key] == l {
@@ -150,56 +151,56 @@ func (c *Client) connect(l *link, key, node, address string) {
 
 // link is a connection to another node.
 type link struct {
-	ready  chan struct{} // closed when the connection is open or has failed
-	failed error
-	dead   context.Context
-	end    context.CancelFunc
-	out    chan []byte
+	ready   chan struct{} // closed when the connection is open or has failed
+	dialErr error
+	ctx     context.Context // ends with the connection
+	cancel  context.CancelFunc
+	out     chan []byte
 
 	mu      sync.Mutex
 	seq     uint64
-	waiting map[uint64]chan answer
+	waiting map[uint64]chan answer // by the request's Seq
 }
 
 func (l *link) call(ctx context.Context, k kind, body []byte) (answer, error) {
-	got := make(chan answer, 1)
+	reply := make(chan answer, 1)
 	l.mu.Lock()
 	l.seq++
 	seq := l.seq
-	l.waiting[seq] = got
+	l.waiting[seq] = reply
 	l.mu.Unlock()
 	defer func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		delete(l.waiting, seq)
 	}()
-	frame, err := appendFrame(request{Seq: seq, Kind: k, Body: body})
+	frame, err := encodeFrame(request{Seq: seq, Kind: k, Body: body})
 	if err != nil {
 		return answer{}, fusion.E(fusion.BadRequest, "bad_command", "%v", err)
 	}
 	select {
 	case l.out <- frame:
-	case <-l.dead.Done():
+	case <-l.ctx.Done():
 		return answer{}, fusion.E(fusion.CutOff, "no_leader", "the connection to the leader ended")
 	case <-ctx.Done():
 		return answer{}, fusion.E(fusion.CutOff, "no_leader", "%v", ctx.Err())
 	}
 	select {
-	case a := <-got:
+	case a := <-reply:
 		return a, nil
-	case <-l.dead.Done():
+	case <-l.ctx.Done():
 		return answer{}, fusion.E(fusion.CutOff, "outcome_unknown", "the connection to the leader ended")
 	case <-ctx.Done():
 		if context.Cause(ctx) == errSilent {
-			l.end()
+			l.cancel()
 		}
 		return answer{}, fusion.E(fusion.CutOff, "outcome_unknown", "%v", ctx.Err())
 	}
 }
 
 func (l *link) write(conn net.Conn) {
-	defer l.end()
-	pump(l.dead, conn, l.out)
+	defer l.cancel()
+	writeFrames(l.ctx, conn, l.out)
 }
 
 func (l *link) read(conn net.Conn) {
@@ -210,22 +211,22 @@ func (l *link) read(conn net.Conn) {
 			return
 		}
 		l.mu.Lock()
-		got := l.waiting[a.Seq]
+		reply := l.waiting[a.Seq]
 		delete(l.waiting, a.Seq)
 		l.mu.Unlock()
-		if got != nil {
-			got <- a
+		if reply != nil {
+			reply <- a
 		}
 	}
 }
 
-// pump writes frames. It flushes only when no more are waiting.
-func pump(ctx context.Context, conn net.Conn, frames <-chan []byte) {
+// writeFrames writes frames. It flushes only when no more are waiting.
+func writeFrames(ctx context.Context, conn net.Conn, frames <-chan []byte) {
 	out := bufio.NewWriterSize(conn, 64<<10)
 	for {
 		select {
 		case f := <-frames:
-			if conn.SetWriteDeadline(time.Now().Add(writeLimit)) != nil {
+			if conn.SetWriteDeadline(time.Now().Add(writeTimeout)) != nil {
 				return
 			}
 			if _, err := out.Write(f); err != nil {

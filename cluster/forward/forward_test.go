@@ -17,16 +17,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// leader is a node that returns a command's stamp as the sequence number, or an error, or hangs.
-type leader struct {
-	err   error
-	hang  chan struct{}
-	asked func() // is called before it hangs
+// fakeLeader is a node that returns a command's stamp as the sequence number, or an error, or hangs.
+type fakeLeader struct {
+	err        error
+	hang       chan struct{}
+	beforeHang func()
 }
 
-func (l leader) ProposeHere(ctx context.Context, cmd command.Command) (state.Result, error) {
+func (l fakeLeader) ProposeHere(ctx context.Context, cmd command.Command) (state.Result, error) {
 	if l.hang != nil {
-		l.asked()
+		l.beforeHang()
 		select {
 		case <-l.hang:
 		case <-ctx.Done():
@@ -35,23 +35,25 @@ func (l leader) ProposeHere(ctx context.Context, cmd command.Command) (state.Res
 	return state.Result{Seq: cmd.HLC}, l.err
 }
 
-func (l leader) CommitHere(ctx context.Context, cmd command.Command) (forward.Committed, error) {
+func (l fakeLeader) CommitHere(ctx context.Context, cmd command.Command) (forward.Committed, error) {
 	res, err := l.ProposeHere(ctx, cmd)
 	return forward.Committed{Result: res, Index: 7, Term: 3}, err
 }
 
-func (l leader) ProposeSaved(ctx context.Context, cmd command.Command) (state.Result, error) {
+func (l fakeLeader) ProposeSaved(ctx context.Context, cmd command.Command) (state.Result, error) {
 	res, err := l.ProposeHere(ctx, cmd)
-	res.Seq += 1000
+	res.Seq += 1000 // shows the test which method was called
 	return res, err
 }
 
-func (l leader) Index(context.Context) (uint64, error) { return 42, l.err }
+func (l fakeLeader) Index(context.Context) (uint64, error) { return 42, l.err }
 
-func (l leader) Progress() forward.Progress { return forward.Progress{Applied: 1, Last: 2, Term: 3} }
+func (l fakeLeader) Progress() forward.Progress {
+	return forward.Progress{Applied: 1, Last: 2, Term: 3}
+}
 
 // serve starts a server and returns it with a client and its address.
-func serve(t testing.TB, l leader) (*forward.Server, *forward.Client, string) {
+func serve(t testing.TB, l fakeLeader) (*forward.Server, *forward.Client, string) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -87,42 +89,42 @@ func encoded(t testing.TB, hlc uint64) []byte {
 }
 
 func TestManyRequestsShareAConnectionAndGetTheirOwnAnswers(t *testing.T) {
-	_, c, at := serve(t, leader{})
-	var asking sync.WaitGroup
+	_, c, addr := serve(t, fakeLeader{})
+	var requests sync.WaitGroup
 	for i := range uint64(500) {
-		asking.Go(func() {
-			res, err := c.Propose(t.Context(), "node-1", at, encoded(t, i+1))
+		requests.Go(func() {
+			res, err := c.Propose(t.Context(), "node-1", addr, encoded(t, i+1))
 			if err != nil || res.Seq != i+1 {
 				t.Errorf("%d: %+v %v", i, res, err)
 			}
 		})
 	}
-	asking.Wait()
-	if res, err := c.Route(t.Context(), "", at, encoded(t, 5)); err != nil || res.Seq != 1005 {
+	requests.Wait()
+	if res, err := c.Route(t.Context(), "", addr, encoded(t, 5)); err != nil || res.Seq != 1005 {
 		t.Error(res, err)
 	}
-	if done, err := c.Commit(t.Context(), "node-1", at, encoded(t, 9)); err != nil || done.Result.Seq != 9 || done.Index != 7 || done.Term != 3 {
+	if done, err := c.Commit(t.Context(), "node-1", addr, encoded(t, 9)); err != nil || done.Result.Seq != 9 || done.Index != 7 || done.Term != 3 {
 		t.Error(done, err)
 	}
-	if index, err := c.Index(t.Context(), "node-1", at); err != nil || index != 42 {
+	if index, err := c.Index(t.Context(), "node-1", addr); err != nil || index != 42 {
 		t.Error(index, err)
 	}
-	if p, err := c.Progress(t.Context(), "node-1", at); err != nil || p.Last != 2 {
+	if p, err := c.Progress(t.Context(), "node-1", addr); err != nil || p.Last != 2 {
 		t.Error(p, err)
 	}
 }
 
 func TestARefusalKeepsItsFaultAndReason(t *testing.T) {
-	_, c, at := serve(t, leader{err: fusion.E(fusion.Full, "disk_reserve", "12 octets free")})
-	_, err := c.Propose(t.Context(), "node-1", at, encoded(t, 1))
+	_, c, addr := serve(t, fakeLeader{err: fusion.E(fusion.Full, "disk_reserve", "12 octets free")})
+	_, err := c.Propose(t.Context(), "node-1", addr, encoded(t, 1))
 	if !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) {
 		t.Error(err)
 	}
 }
 
 func TestALongRefusalIsShortenedBetweenCharacters(t *testing.T) {
-	_, c, at := serve(t, leader{err: fusion.E(fusion.Full, "disk_reserve", "%s", strings.Repeat("满", 200))})
-	_, err := c.Propose(t.Context(), "node-1", at, encoded(t, 1))
+	_, c, addr := serve(t, fakeLeader{err: fusion.E(fusion.Full, "disk_reserve", "%s", strings.Repeat("满", 200))})
+	_, err := c.Propose(t.Context(), "node-1", addr, encoded(t, 1))
 	if !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) {
 		t.Error(err)
 	}
@@ -133,10 +135,10 @@ func TestUnreachableNodeMeansNotProposed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	at := l.Addr().String()
-	_, c, _ := serve(t, leader{})
+	addr := l.Addr().String()
+	_, c, _ := serve(t, fakeLeader{})
 	_ = l.Close() // only now, or that server could get the port
-	if _, err := c.Propose(t.Context(), "node-1", at, encoded(t, 1)); fusion.ReasonOf(err) != "no_leader" {
+	if _, err := c.Propose(t.Context(), "node-1", addr, encoded(t, 1)); fusion.ReasonOf(err) != "no_leader" {
 		t.Error(err)
 	}
 }
@@ -146,30 +148,34 @@ func TestMissingAnswerMeansOutcomeUnknown(t *testing.T) {
 	defer close(hang)
 	ctx, giveUp := context.WithCancel(t.Context())
 	defer giveUp()
-	_, c, at := serve(t, leader{hang: hang, asked: giveUp}) // a command that wasn't sent yet has a known outcome
-	if _, err := c.Propose(ctx, "node-1", at, encoded(t, 1)); fusion.ReasonOf(err) != "outcome_unknown" {
+	// Cancel only once the server has the command: before that, the outcome would be known.
+	_, c, addr := serve(t, fakeLeader{hang: hang, beforeHang: giveUp})
+	if _, err := c.Propose(ctx, "node-1", addr, encoded(t, 1)); fusion.ReasonOf(err) != "outcome_unknown" {
 		t.Error(err)
 	}
 }
 
 func TestMalformedFramesCloseTheConnection(t *testing.T) {
-	s, c, at := serve(t, leader{})
-	for _, nonsense := range [][]byte{
-		binary.BigEndian.AppendUint32(nil, 1<<31), {0, 0, 0, 0}, {0, 0, 0, 2, 0xff, 0xff}, {0, 0, 0, 1, 0xa0},
+	s, c, addr := serve(t, fakeLeader{})
+	for _, data := range [][]byte{
+		binary.BigEndian.AppendUint32(nil, 1<<31), // too long
+		{0, 0, 0, 0},             // empty
+		{0, 0, 0, 2, 0xff, 0xff}, // invalid CBOR
+		{0, 0, 0, 1, 0xa0},       // an empty map: well-formed, but no known request
 	} {
-		conn, err := net.Dial("tcp", at)
+		conn, err := net.Dial("tcp", addr)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, _ = conn.Write(nonsense)
+		_, _ = conn.Write(data)
 		_ = conn.SetReadDeadline(time.Now().Add(20 * time.Second))
 		_, _ = conn.Read(make([]byte, 256)) // closed, or answered that there is no such request
 		_ = conn.Close()
 	}
 	if got := s.Malformed(); got != 3 {
-		t.Errorf("%d counted", got)
+		t.Errorf("Malformed = %d, want 3", got)
 	}
-	if _, err := c.Index(t.Context(), "node-1", at); err != nil {
+	if _, err := c.Index(t.Context(), "node-1", addr); err != nil {
 		t.Error(err)
 	}
 }

@@ -20,8 +20,9 @@ func TestProgressOfALaterVersionIsReadable(t *testing.T) {
 		if readFrame(there, &r) != nil {
 			return
 		}
+		// Keys 1 to 4 are Applied, Last, Term and Knows.
 		body, _ := command.Marshal(map[int]any{1: 5, 2: 7, 3: 1, 4: 9, 99: "of a later version"})
-		frame, _ := appendFrame(answer{Seq: r.Seq, Body: body})
+		frame, _ := encodeFrame(answer{Seq: r.Seq, Body: body})
 		_, _ = there.Write(frame)
 	}()
 	if p, err := c.Progress(t.Context(), "node-2", ""); err != nil || p.Last != 7 || p.Knows != 9 {
@@ -31,17 +32,17 @@ func TestProgressOfALaterVersionIsReadable(t *testing.T) {
 
 func FuzzReadFrame(f *testing.F) {
 	for _, v := range []any{request{Seq: 1, Kind: askPropose, Body: []byte("x")}, answer{Seq: 1, Reason: "busy", Body: []byte{1}}} {
-		frame, err := appendFrame(v)
+		frame, err := encodeFrame(v)
 		if err != nil {
 			f.Fatal(err)
 		}
 		f.Add(frame)
 	}
-	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0})
+	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0}) // a length far beyond MaxFrame
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var r request
 		if readFrame(bytes.NewReader(data), &r) == nil {
-			frame, err := appendFrame(r)
+			frame, err := encodeFrame(r)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -31,22 +31,22 @@ type Node interface {
 }
 
 const (
-	atOnce     = 1024 // requests of one connection at a time; more have to wait
-	serveLimit = 10 * time.Second
+	maxInFlight  = 1024 // requests of one connection at a time; more have to wait
+	serveTimeout = 10 * time.Second
 )
 
 // Server answers the requests of other nodes.
 type Server struct {
-	node Node
-	log  *slog.Logger
-	bad  atomic.Uint64
+	node      Node
+	log       *slog.Logger
+	malformed atomic.Uint64
 }
 
 // NewServer returns a Server for a node.
 func NewServer(node Node, log *slog.Logger) *Server { return &Server{node: node, log: log} }
 
 // Malformed counts connections that were closed because of an unreadable frame.
-func (s *Server) Malformed() uint64 { return s.bad.Load() }
+func (s *Server) Malformed() uint64 { return s.malformed.Load() }
 
 // Serve answers connections until ctx ends.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
@@ -61,34 +61,34 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
-	out := make(chan []byte, queued)
-	var busy sync.WaitGroup
-	busy.Go(func() { defer cancel(); pump(ctx, conn, out) })
-	room := make(chan struct{}, atOnce)
+	out := make(chan []byte, maxQueuedFrames)
+	var running sync.WaitGroup
+	running.Go(func() { defer cancel(); writeFrames(ctx, conn, out) })
+	slots := make(chan struct{}, maxInFlight)
 	in := bufio.NewReader(conn)
 	for ctx.Err() == nil {
 		var r request
 		if err := readFrame(in, &r); err != nil {
 			if errors.Is(err, frame.ErrInvalid) {
-				s.bad.Add(1)
+				s.malformed.Add(1)
 				s.log.Warn("a node sent what cannot be read", "from", conn.RemoteAddr().String(), "error", err)
 			}
 			break
 		}
-		room <- struct{}{}
-		busy.Go(func() {
-			defer func() { <-room }()
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
 			s.reply(ctx, r, out)
 		})
 	}
 	cancel()
-	busy.Wait()
+	running.Wait()
 }
 
 func (s *Server) reply(ctx context.Context, r request, out chan<- []byte) {
-	call, cancel := context.WithTimeout(ctx, serveLimit)
+	callCtx, cancel := context.WithTimeout(ctx, serveTimeout)
 	defer cancel()
-	framed, err := appendFrame(s.answer(call, r))
+	framed, err := encodeFrame(s.answer(callCtx, r))
 	if err != nil {
 		s.log.Error("answer to a node", "error", err)
 		return

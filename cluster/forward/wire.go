@@ -58,7 +58,7 @@ type Committed struct {
 	Term   uint64       `cbor:"3,keyasint,omitempty"` // of the entry and of the leader that reports it
 }
 
-func appendFrame(v any) ([]byte, error) { return frame.Encode(v, MaxFrame) }
+func encodeFrame(v any) ([]byte, error) { return frame.Encode(v, MaxFrame) }
 
 func readFrame(r io.Reader, v any) error { return frame.Read(r, v, MaxFrame) }
 

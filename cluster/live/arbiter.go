@@ -2,8 +2,8 @@ package live
 
 import "time"
 
-// chooseArbiter decides who arbitrates for this node: the leader if it is heard. Without one for a while it
-// is the lowest-named node that is heard, once that node claims it. The caller holds l.mu.
+// chooseArbiter decides which node grants the floor for this node: the leader, if its heartbeats arrive. After
+// a while without one it is the lowest-named node that is heard, once that claims it. The caller holds l.mu.
 func (l *Link) chooseArbiter(now time.Time) {
 	best := l.leader(now)
 	switch {
@@ -33,15 +33,17 @@ func (l *Link) chooseArbiter(now time.Time) {
 // be heard.
 const staleLeaderWait = 5 * time.Second
 
-// maxRound is the highest round in one Raft term.
-const maxRound = 1<<8 - 1
+const (
+	roundBits = 8 // the low bits of an epoch; the others are the Raft term
+	maxRound  = 1<<roundBits - 1
+)
 
-// epoch numbers an arbiter's period. It is made of term and round. The highest one counts. Nobody
-// follows a lower one again, because messages sent under it may still arrive.
-func (a Arbiter) epoch() uint64 { return a.Term<<8 | a.Round }
+// epoch numbers an arbiter's period by term and round. The highest epoch wins. No node returns to a lower one,
+// because messages sent under it may still arrive.
+func (a Arbiter) epoch() uint64 { return a.Term<<roundBits | a.Round }
 
 func arbiterOf(node string, epoch uint64, island bool) Arbiter {
-	return Arbiter{Node: node, Term: epoch >> 8, Round: epoch & maxRound, Island: island}
+	return Arbiter{Node: node, Term: epoch >> roundBits, Round: epoch & maxRound, Island: island}
 }
 
 // leader returns the heard node with the highest epoch that arbitrates as the leader.
@@ -64,20 +66,20 @@ func (l *Link) leaderEpoch(now time.Time) uint64 {
 	if !l.leads {
 		return 0
 	}
-	mine, last := l.term<<8, uint64(0)
+	mine, highest := l.term<<roundBits, uint64(0)
 	if a := l.arbiter; a.Node == l.cfg.Self && !a.Island {
 		mine = max(mine, a.epoch())
 	} else {
-		last = l.followedEpoch
+		highest = l.followedEpoch
 	}
-	last = max(last, l.highestEpoch(now))
+	highest = max(highest, l.highestEpoch(now))
 	switch {
-	case last < mine || last == mine && l.arbiter.Node == l.cfg.Self:
+	case highest < mine || highest == mine && l.arbiter.Node == l.cfg.Self:
 		return mine
-	case last>>8 <= l.term:
-		return min(last+1, l.term<<8|maxRound)
+	case highest>>roundBits <= l.term:
+		return min(highest+1, l.term<<roundBits|maxRound)
 	case !l.leaderlessSince.IsZero() && now.Sub(l.leaderlessSince) > staleLeaderWait:
-		return last + 1 // nobody else leads: the site was restored, and its terms started again
+		return highest + 1 // nobody else leads: the site was restored, and its terms started again
 	}
 	return 0
 }
@@ -86,36 +88,36 @@ func (l *Link) leaderEpoch(now time.Time) uint64 {
 // doesn't claim to arbitrate for another timeout, it probably hears a leader that we don't hear, so it is
 // skipped.
 func (l *Link) island(now time.Time) Arbiter {
-	last := l.highestEpoch(now)
+	highest := l.highestEpoch(now)
 	switch {
-	case last <= l.followedEpoch:
+	case highest <= l.followedEpoch:
 		l.outdatedSince = time.Time{}
 	case l.outdatedSince.IsZero():
 		l.outdatedSince = now
 	}
-	without := now.Sub(l.leaderlessSince)
-	if without < l.cfg.Island || now.Sub(l.begun) < l.cfg.Lost {
+	leaderlessFor := now.Sub(l.leaderlessSince)
+	if leaderlessFor < l.cfg.Island || now.Sub(l.startedAt) < l.cfg.Lost {
 		return Arbiter{}
 	}
-	lowest, says := l.cfg.Self, uint64(0)
+	lowest, lowestClaim := l.cfg.Self, uint64(0)
 	for id, p := range l.peers {
 		claim := p.epoch
 		if p.leads {
 			claim = 0
 		}
-		if l.heard(p, now) && id < lowest && (claim > 0 || without < 2*l.cfg.Island) {
-			lowest, says = id, claim
+		if l.heard(p, now) && id < lowest && (claim > 0 || leaderlessFor < 2*l.cfg.Island) {
+			lowest, lowestClaim = id, claim
 		}
 	}
 	switch {
-	case lowest == l.cfg.Self && l.arbiter.Island && l.arbiter.Node == l.cfg.Self && l.followedEpoch >= last:
-		return l.arbiter
+	case lowest == l.cfg.Self && l.arbiter.Island && l.arbiter.Node == l.cfg.Self && l.followedEpoch >= highest:
+		return l.arbiter // this node is the island's arbiter already
 	case lowest == l.cfg.Self && now.Sub(l.outdatedSince) < l.cfg.Island:
 		return Arbiter{} // a node returned that follows a later arbiter, which may be heard in a moment
 	case lowest == l.cfg.Self:
-		return arbiterOf(l.cfg.Self, max(l.followedEpoch, last)+1, true)
-	case says > 0 && says >= l.followedEpoch:
-		return arbiterOf(lowest, says, true)
+		return arbiterOf(l.cfg.Self, max(l.followedEpoch, highest)+1, true)
+	case lowestClaim > 0 && lowestClaim >= l.followedEpoch:
+		return arbiterOf(lowest, lowestClaim, true)
 	}
 	return Arbiter{}
 }

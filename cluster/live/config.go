@@ -35,7 +35,7 @@ type Config struct {
 	Frame    func(node string, frame []byte)  // gets speech frames, valid until it returns; called concurrently
 	Pictures func(node string, frame []byte)  // the same for picture frames
 	Arbiter  func(a Arbiter, silent []string) // gets a new arbiter, and the nodes that are up but silent
-	Rand     io.Reader                        // for association numbers; default crypto/rand
+	Rand     io.Reader                        // for the IDs of associations (see peer); default crypto/rand
 	Now      func() time.Time                 // default time.Now
 	Log      *slog.Logger                     // default: discards
 	Beat     time.Duration                    // between heartbeats; default 100 ms
@@ -78,9 +78,9 @@ type Arbiter struct {
 // Handler handles the messages of a topic. All handlers' methods are called one at a time and in order. They
 // must not block.
 type Handler interface {
-	// Up says that a node is up. Everything said before is void, so send it what it must know.
+	// Up reports that a node is up. It has discarded this node's earlier messages, so send it the full state.
 	Up(node string)
-	// Down says that a node is gone, or was for so long that everything it said is void.
+	// Down reports that a node is gone, or was unreachable for too long. Discard the state that it has sent.
 	Down(node string)
 	// Hear passes one message. The handler may keep it.
 	Hear(node string, message []byte)

@@ -21,92 +21,95 @@ import (
 )
 
 const (
-	election  = 400 * time.Millisecond // heartbeat and election timeout of the simulated Raft
-	aftermath = 3 * time.Second        // how long after a fault a node may still rely on outdated information
-	members   = 3
-	clients   = 2 // at each node
-	held      = 600 * time.Millisecond
+	electionTimeout = 400 * time.Millisecond // heartbeat and election timeout of the simulated Raft
+	settleTime      = 3 * time.Second        // how long after a fault a node may still rely on outdated information
+	nodeCount       = 3
+	clientsPerNode  = 2
+	maxHoldTime     = 600 * time.Millisecond
 )
 
-var squad = fusion.GroupTalk(10001)
+// idTail is where the counter begins in the hex form of a test ID. The trace shows only that part.
+const idTail = 24
 
-// city is a site whose nodes run real floors over the real link, with a simulated Raft. Elections take time,
-// may fail, and are noticed late by nodes that are cut off.
-type city struct {
+var testGroup = fusion.GroupTalk(10001)
+
+// simulation is a site whose nodes run real floors over the real link, with a simulated Raft. Elections take
+// time, may fail, and are noticed late by nodes that are cut off.
+type simulation struct {
 	t   *testing.T
 	net *network
 	rng *rand.Rand
-	end context.Context
+	ctx context.Context
 
-	mu    sync.Mutex
-	halls [members]*hall
-	ids   uint32
-	holds []hold
-	taken map[fusion.ID]bool // bursts whose talkers lost the floor at an unknown time
-	asked map[*client]want
-	lost  string // a request that nobody answered
-	story []string
-	begun time.Time
+	mu      sync.Mutex
+	nodes   [nodeCount]*simNode
+	ids     uint32
+	holds   []hold
+	revoked map[fusion.ID]bool // bursts whose talkers lost the floor at an unknown time
+	pending map[*client]floorRequest
+	lost    string // a request that nobody answered
+	trace   []string
+	begun   time.Time
 }
 
-// hall is one node of the city.
-type hall struct {
-	c  *city
-	id string
+// simNode is one node of the simulation.
+type simNode struct {
+	sim *simulation
+	id  string
 
 	*node
-	x  *talk.Exchange
-	sw *voice.Switch
+	exchange *talk.Exchange
+	voice    *voice.Switch
 
-	// Guarded by city.mu.
-	alive   bool
-	stands  time.Time // until then the process hangs
-	stood   time.Time // since when it hangs because of a fault
-	harmed  bool
-	whole   time.Time // when its last fault ended
-	term    uint64
-	leads   bool
-	contact time.Time // the last contact with a leader
-	index   int       // of its log; a node that is behind can't be elected
-	patient time.Duration
-	life    int // number of its starts
+	// Guarded by simulation.mu.
+	alive         bool
+	hungUntil     time.Time
+	hungSince     time.Time // set only by faults, not by hiccups
+	faulty        bool
+	healedAt      time.Time // when its last fault ended
+	term          uint64
+	leads         bool
+	contact       time.Time     // the last contact with a leader
+	index         int           // of its log; a node that is behind can't be elected
+	campaignAfter time.Duration // time without a leader until it starts an election
+	generation    int           // number of its starts
 }
 
 // hold is one time that a client held the floor, as the client saw it.
 type hold struct {
-	at       int // node
-	from, to time.Time
-	burst    fusion.ID
+	nodeIndex int
+	from, to  time.Time
+	burst     fusion.ID
 }
 
-func (c *city) tell(format string, args ...any) {
-	c.story = append(c.story, fmt.Sprintf("%7.3f ", time.Since(c.begun).Seconds())+fmt.Sprintf(format, args...))
+func (c *simulation) tracef(format string, args ...any) {
+	c.trace = append(c.trace, fmt.Sprintf("%7.3f ", time.Since(c.begun).Seconds())+fmt.Sprintf(format, args...))
 }
 
-func (c *city) id() fusion.ID {
+func (c *simulation) id() fusion.ID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ids++
 	return fusion.ID{0: 7, 12: byte(c.ids >> 24), 13: byte(c.ids >> 16), 14: byte(c.ids >> 8), 15: byte(c.ids)}
 }
 
-// number returns a random number in [0, n).
-func (c *city) number(n int) int {
+// randomInt returns a random number in [0, n).
+func (c *simulation) randomInt(n int) int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.rng.IntN(n)
 }
 
-func (c *city) draw(most time.Duration) time.Duration {
-	return time.Duration(c.number(int(most/time.Millisecond)+1)) * time.Millisecond
+func (c *simulation) randomDuration(limit time.Duration) time.Duration {
+	return time.Duration(c.randomInt(int(limit/time.Millisecond)+1)) * time.Millisecond
 }
 
-// wait blocks while the node's process hangs.
-func (h *hall) wait() {
+// waitIfHung blocks while the node's process hangs.
+func (h *simNode) waitIfHung() {
 	for {
-		h.c.mu.Lock()
-		d := time.Until(h.stands)
-		h.c.mu.Unlock()
+		h.sim.mu.Lock()
+		d := time.Until(h.hungUntil)
+		h.sim.mu.Unlock()
 		if d <= 0 {
 			return
 		}
@@ -114,239 +117,243 @@ func (h *hall) wait() {
 	}
 }
 
-// finds adds to the story that this node found another one up or down.
-func (h *hall) finds(node, how string) {
-	h.c.mu.Lock()
-	defer h.c.mu.Unlock()
-	h.c.tell("%s: %s is %s", h.id, node, how)
+// tracePeer notes in the trace that this node found another one up or down.
+func (h *simNode) tracePeer(node, how string) {
+	h.sim.mu.Lock()
+	defer h.sim.mu.Unlock()
+	h.sim.tracef("%s: %s is %s", h.id, node, how)
 }
 
-// words connects the exchange of one life of a node to the link of that life, so that nobody hears a dead
-// one.
-type words struct {
-	h *hall
-	n *node
-	x *talk.Exchange
+// topicAdapter connects a node's exchange to its link. Each start makes a new one, so that the exchange of a
+// killed process can't send on its successor's link.
+type topicAdapter struct {
+	host     *simNode
+	node     *node
+	exchange *talk.Exchange
 }
 
-func (w *words) Up(n string)   { w.h.wait(); w.h.finds(n, "up"); w.x.Up(n) }
-func (w *words) Down(n string) { w.h.wait(); w.h.finds(n, "down"); w.x.Down(n) }
-func (w *words) Hear(n string, b []byte) {
-	w.h.wait()
-	w.x.Hear(n, b)
+func (w *topicAdapter) Up(n string) { w.host.waitIfHung(); w.host.tracePeer(n, "up"); w.exchange.Up(n) }
+func (w *topicAdapter) Down(n string) {
+	w.host.waitIfHung()
+	w.host.tracePeer(n, "down")
+	w.exchange.Down(n)
+}
+func (w *topicAdapter) Hear(n string, b []byte) {
+	w.host.waitIfHung()
+	w.exchange.Hear(n, b)
 }
 
-func (w *words) Send(n string, b []byte)  { w.n.say.Send(n, b) }
-func (w *words) Broadcast(b []byte)       { w.n.say.Broadcast(b) }
-func (w *words) Frame(n string, b []byte) { w.n.link.SendFrame(n, b) }
+func (w *topicAdapter) Send(n string, b []byte)  { w.node.topic.Send(n, b) }
+func (w *topicAdapter) Broadcast(b []byte)       { w.node.topic.Broadcast(b) }
+func (w *topicAdapter) Frame(n string, b []byte) { w.node.link.SendFrame(n, b) }
 
-type mute struct{}
+type noRecorder struct{}
 
-func (mute) Begin(talk.BurstInfo) talk.Recording { return mute{} }
-func (mute) Packet(*voice.Packet)                {}
-func (mute) End(string, time.Time)               {}
+func (noRecorder) Begin(talk.BurstInfo) talk.Recording { return noRecorder{} }
+func (noRecorder) Packet(*voice.Packet)                {}
+func (noRecorder) End(string, time.Time)               {}
 
 // start starts a node without any memory.
-func (c *city) start(i int) {
-	h := c.halls[i]
+func (c *simulation) start(i int) {
+	h := c.nodes[i]
 	ctx, cancel := context.WithCancel(c.net.ctx)
 	n := &node{id: h.id, frames: make(map[string]int), stop: cancel, done: make(chan struct{})}
-	w := &words{h: h, n: n}
-	h.sw = voice.New(voice.Config{}, voice.Deps{})
-	h.x = talk.New(talk.Deps{
-		Switch: h.sw, Recorder: mute{}, NewID: c.id, Log: slog.New(teller{h}), Self: h.id, Nodes: w,
+	w := &topicAdapter{host: h, node: n}
+	h.voice = voice.New(voice.Config{}, voice.Deps{})
+	h.exchange = talk.New(talk.Deps{
+		Switch: h.voice, Recorder: noRecorder{}, NewID: c.id, Log: slog.New(traceHandler{h}), Self: h.id, Nodes: w,
 		Groups:   func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 		Exercise: func() string { return "" }, Note: func(talk.FloorEvent) {},
 	})
-	w.x = h.x
-	p := &port{n: c.net, id: h.id, in: make(chan live.Path)}
+	w.exchange = h.exchange
+	p := &port{network: c.net, id: h.id, in: make(chan live.Path)}
 	c.net.mu.Lock()
 	c.net.ports[h.id] = p
 	c.net.mu.Unlock()
 	n.link = live.New(live.Config{
 		Self: h.id, Port: p, Nodes: func() map[string]string { return map[string]string{"n1": "", "n2": "", "n3": ""} },
 		Standing: func() (uint64, bool) {
-			h.wait()
+			h.waitIfHung()
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			return h.term, h.leads
 		},
 		Arbiter: func(a live.Arbiter, silent []string) {
-			h.wait()
+			h.waitIfHung()
 			c.mu.Lock()
-			c.tell("%s: %s arbitrates, term %d.%d, island %v", h.id, a.Node, a.Term, a.Round, a.Island)
+			c.tracef("%s: %s arbitrates, term %d.%d, island %v", h.id, a.Node, a.Term, a.Round, a.Island)
 			c.mu.Unlock()
-			w.x.Arbitrate(talk.Arbiter{Node: a.Node, Term: a.Term, Round: a.Round, Island: a.Island, Silent: silent})
+			w.exchange.Arbitrate(talk.Arbiter{Node: a.Node, Term: a.Term, Round: a.Round, Island: a.Island, Silent: silent})
 		},
 	})
 	h.node = n
-	n.say = n.link.Topic("talk", w)
+	n.topic = n.link.Topic("talk", w)
 	go func() {
 		_ = n.link.Run(ctx)
 		close(n.done)
 	}()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	h.alive, h.leads, h.contact, h.patient = true, false, time.Now(), election
-	h.life++
-	c.tell("%s starts", h.id)
+	h.alive, h.leads, h.contact, h.campaignAfter = true, false, time.Now(), electionTimeout
+	h.generation++
+	c.tracef("%s starts", h.id)
 }
 
-// teller adds a node's log to the story.
-type teller struct{ h *hall }
+// traceHandler adds a node's log to the trace.
+type traceHandler struct{ host *simNode }
 
-func (teller) Enabled(context.Context, slog.Level) bool { return true }
-func (t teller) WithAttrs([]slog.Attr) slog.Handler     { return t }
-func (t teller) WithGroup(string) slog.Handler          { return t }
-func (t teller) Handle(_ context.Context, r slog.Record) error {
+func (traceHandler) Enabled(context.Context, slog.Level) bool { return true }
+func (t traceHandler) WithAttrs([]slog.Attr) slog.Handler     { return t }
+func (t traceHandler) WithGroup(string) slog.Handler          { return t }
+func (t traceHandler) Handle(_ context.Context, r slog.Record) error {
 	line := r.Message
 	r.Attrs(func(a slog.Attr) bool { line += " " + a.String(); return true })
-	t.h.c.mu.Lock()
-	defer t.h.c.mu.Unlock()
-	t.h.c.tell("%s: %s", t.h.id, line)
+	t.host.sim.mu.Lock()
+	defer t.host.sim.mu.Unlock()
+	t.host.sim.tracef("%s: %s", t.host.id, line)
 	return nil
 }
 
-// die kills a node like kill -9.
-func (c *city) die(i int) {
-	h := c.halls[i]
+// kill kills a node like kill -9.
+func (c *simulation) kill(i int) {
+	h := c.nodes[i]
 	c.mu.Lock()
 	h.alive, h.leads = false, false
 	c.mu.Unlock()
 	c.net.kill(h.node)
-	h.x.Close()
-	h.sw.Close()
+	h.exchange.Close()
+	h.voice.Close()
 }
 
 // hears reports whether Raft messages get from one node to another now. The caller holds c.mu.
-func (c *city) hears(a, b *hall) bool {
+func (c *simulation) hears(a, b *simNode) bool {
 	now := time.Now()
-	return a == b || a.alive && b.alive && !now.Before(a.stands) && !now.Before(b.stands) && !c.net.broken(a.id, b.id)
+	return a == b || a.alive && b.alive && !now.Before(a.hungUntil) && !now.Before(b.hungUntil) && !c.net.isCut(a.id, b.id)
 }
 
-// raft runs the simulated elections until ctx ends.
-func (c *city) raft() {
-	for c.end.Err() == nil {
+// runRaft runs the simulated elections until ctx ends.
+func (c *simulation) runRaft() {
+	for c.ctx.Err() == nil {
 		time.Sleep(10 * time.Millisecond)
 		c.mu.Lock()
-		for _, h := range c.halls {
-			c.vote(h, time.Now())
+		for _, h := range c.nodes {
+			c.stepRaft(h, time.Now())
 		}
 		c.mu.Unlock()
 	}
 }
 
-func (c *city) vote(h *hall, now time.Time) {
-	if !h.alive || now.Before(h.stands) {
+func (c *simulation) stepRaft(h *simNode, now time.Time) {
+	if !h.alive || now.Before(h.hungUntil) {
 		return
 	}
-	with, led := 0, false
-	for _, o := range c.halls {
+	reachable, hasLeader := 0, false
+	for _, o := range c.nodes {
 		if !c.hears(h, o) {
 			continue
 		}
-		with++
+		reachable++
 		if o.term > h.term {
 			h.term, h.leads = o.term, false
 		}
-		led = led || o != h && o.leads && o.term >= h.term
+		hasLeader = hasLeader || o != h && o.leads && o.term >= h.term
 	}
 	switch {
-	case led:
+	case hasLeader:
 		h.contact, h.leads = now, false
-	case h.leads && with >= 2:
+	case h.leads && reachable >= 2:
 		h.contact = now
 		h.index++
-		for _, o := range c.halls {
+		for _, o := range c.nodes {
 			if c.hears(h, o) {
 				o.index = h.index
 			}
 		}
-	case h.leads && now.Sub(h.contact) > election/2:
+	case h.leads && now.Sub(h.contact) > electionTimeout/2:
 		h.leads = false
-		c.tell("%s leads no more", h.id)
+		c.tracef("%s leads no more", h.id)
 	}
-	if h.leads || led || with < 2 || now.Sub(h.contact) < h.patient {
+	if h.leads || hasLeader || reachable < 2 || now.Sub(h.contact) < h.campaignAfter {
 		return
 	}
-	for _, o := range c.halls {
-		if o != h && c.hears(h, o) && (now.Sub(o.contact) < election || o.index > h.index) {
+	for _, o := range c.nodes {
+		if o != h && c.hears(h, o) && (now.Sub(o.contact) < electionTimeout || o.index > h.index) {
 			return // it still has a leader, or its log is ahead
 		}
 	}
 	h.term++
-	h.contact, h.patient = now, election+time.Duration(c.rng.IntN(int(election)))
-	if h.leads = c.rng.IntN(3) > 0; h.leads {
-		c.tell("%s leads, term %d", h.id, h.term)
+	h.contact, h.campaignAfter = now, electionTimeout+time.Duration(c.rng.IntN(int(electionTimeout)))
+	if h.leads = c.rng.IntN(3) > 0; h.leads { // a third of the elections fail
+		c.tracef("%s leads, term %d", h.id, h.term)
 	} else {
-		c.tell("%s is not elected, term %d", h.id, h.term)
+		c.tracef("%s is not elected, term %d", h.id, h.term)
 	}
 }
 
-// citizen is the leg of a client. It passes on what the floor says.
-type citizen struct {
-	h    *hall
-	unit fusion.Number
-	told chan talk.Indication
+// clientLeg is the leg of a client. It passes on what the floor says.
+type clientLeg struct {
+	host        *simNode
+	unit        fusion.Number
+	indications chan talk.Indication
 }
 
-func (z *citizen) Unit() fusion.Number          { return z.unit }
-func (z *citizen) Format() codec.Params         { return codec.Params{ID: codec.Opus} }
-func (z *citizen) SingleStream() bool           { return false }
-func (z *citizen) Outlet() voice.Outlet         { return nil }
-func (z *citizen) Begin(voice.Info) (int, bool) { return 0, false }
-func (z *citizen) End(voice.Info, int)          {}
+func (z *clientLeg) Unit() fusion.Number          { return z.unit }
+func (z *clientLeg) Format() codec.Params         { return codec.Params{ID: codec.Opus} }
+func (z *clientLeg) SingleStream() bool           { return false }
+func (z *clientLeg) Outlet() voice.Outlet         { return nil }
+func (z *clientLeg) Begin(voice.Info) (int, bool) { return 0, false }
+func (z *clientLeg) End(voice.Info, int)          {}
 
-func (z *citizen) Indicate(i talk.Indication) {
-	z.h.c.mu.Lock()
-	z.h.c.tell("%s: %s is told %s %s %s", z.h.id, z.unit, i.Kind, i.Burst.String()[24:], i.Cause)
+func (z *clientLeg) Indicate(i talk.Indication) {
+	z.host.sim.mu.Lock()
+	z.host.sim.tracef("%s: %s is told %s %s %s", z.host.id, z.unit, i.Kind, i.Burst.String()[idTail:], i.Cause)
 	if i.Kind == talk.Revoked {
-		z.h.c.taken[i.Burst] = true
+		z.host.sim.revoked[i.Burst] = true
 	}
-	for k, w := range z.h.c.asked {
+	for k, w := range z.host.sim.pending {
 		if w.id == i.Request && i.Kind == talk.Granted || w.id == i.Burst && i.Kind == talk.Revoked {
-			z.h.c.asked[k] = want{w.id, w.since, i.Kind == talk.Granted}
+			z.host.sim.pending[k] = floorRequest{w.id, w.since, i.Kind == talk.Granted}
 		}
 	}
-	z.h.c.mu.Unlock()
-	z.told <- i
+	z.host.sim.mu.Unlock()
+	z.indications <- i
 }
 
 // client is a talker. Like the Go client, it moves to another node if its own is dead or silent.
 type client struct {
-	c      *city
-	unit   fusion.Number
-	at     int
-	life   int       // life of the node when the client joined
-	resume fusion.ID // the burst in which its node died
-	z      *citizen
-	seat   talk.Seat
+	sim        *simulation
+	unit       fusion.Number
+	nodeIndex  int
+	generation int       // of the node when the client joined
+	resume     fusion.ID // the burst in which its node died
+	leg        *clientLeg
+	seat       talk.Seat
 }
 
-// deaf is how long a node is silent until its clients give it up.
-const deaf = 800 * time.Millisecond
+// clientTimeout is how long a node is silent until its clients give it up.
+const clientTimeout = 800 * time.Millisecond
 
 // work presses the key again and again until the test ends.
 func (k *client) work() {
-	for k.c.end.Err() == nil {
+	for k.sim.ctx.Err() == nil {
 		if !k.join() {
-			k.at = (k.at + 1) % members
+			k.nodeIndex = (k.nodeIndex + 1) % nodeCount
 			time.Sleep(10 * time.Millisecond)
 			continue
 		}
-		for k.c.end.Err() == nil && k.press() {
-			time.Sleep(k.c.draw(240 * time.Millisecond))
+		for k.sim.ctx.Err() == nil && k.press() {
+			time.Sleep(k.sim.randomDuration(240 * time.Millisecond))
 		}
-		k.c.forget(k)
-		go k.c.leave(k.z.h, k.life, k.seat)
+		k.sim.removePending(k)
+		go k.sim.leave(k.leg.host, k.generation, k.seat)
 	}
 }
 
 // leave ends a seat whose connection is closed, once its node can notice that.
-func (c *city) leave(h *hall, life int, s talk.Seat) {
-	h.wait()
+func (c *simulation) leave(h *simNode, generation int, s talk.Seat) {
+	h.waitIfHung()
 	c.mu.Lock()
-	same := h.alive && h.life == life
+	same := h.alive && h.generation == generation
 	c.mu.Unlock()
 	if same {
 		s.Leave()
@@ -354,104 +361,105 @@ func (c *city) leave(h *hall, life int, s talk.Seat) {
 }
 
 func (k *client) join() bool {
-	h := k.c.halls[k.at]
-	if k.c.gone(h) {
+	h := k.sim.nodes[k.nodeIndex]
+	if k.sim.gone(h) {
 		return false
 	}
-	h.wait()
-	k.c.mu.Lock()
-	up, x := h.alive, h.x
-	k.life = h.life
-	k.c.mu.Unlock()
+	h.waitIfHung()
+	k.sim.mu.Lock()
+	up, exchange := h.alive, h.exchange
+	k.generation = h.generation
+	k.sim.mu.Unlock()
 	if !up {
 		return false
 	}
-	k.z = &citizen{h: h, unit: k.unit, told: make(chan talk.Indication, 4096)}
+	k.leg = &clientLeg{host: h, unit: k.unit, indications: make(chan talk.Indication, 4096)}
 	var err error
-	k.seat, err = x.Join(context.Background(), squad, k.z, talk.JoinOptions{Name: k.unit.String(), MayTalk: true, Via: "console"})
+	k.seat, err = exchange.Join(context.Background(), testGroup, k.leg, talk.JoinOptions{Name: k.unit.String(), MayTalk: true, Via: "console"})
 	return err == nil
 }
 
 // gone reports whether a node is dead, or has hung for longer than its clients wait.
-func (c *city) gone(h *hall) bool {
+func (c *simulation) gone(h *simNode) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return !h.alive || h.harmed && time.Now().Before(h.stands) && time.Since(h.stood) > deaf
+	return !h.alive || h.faulty && time.Now().Before(h.hungUntil) && time.Since(h.hungSince) > clientTimeout
 }
 
-// reaches reports whether the node still is the process that the client joined.
-func (k *client) reaches() bool {
-	h := k.c.halls[k.at]
-	if k.c.gone(h) {
+// nodeStillUp reports whether the node still is the process that the client joined.
+func (k *client) nodeStillUp() bool {
+	h := k.sim.nodes[k.nodeIndex]
+	if k.sim.gone(h) {
 		return false
 	}
-	k.c.mu.Lock()
-	defer k.c.mu.Unlock()
-	return h.life == k.life
+	k.sim.mu.Lock()
+	defer k.sim.mu.Unlock()
+	return h.generation == k.generation
 }
 
 // press requests the floor once and holds it if it is granted. It returns false if the seat is useless now.
 func (k *client) press() bool {
-	id := k.c.id()
-	k.c.asks(k, id)
-	k.z.h.wait()
+	id := k.sim.id()
+	k.sim.addPending(k, id)
+	k.leg.host.waitIfHung()
 	k.seat.Request(talk.Request{ID: id, Precedence: fusion.Routine, Resume: k.resume})
 	k.resume = fusion.ID{}
-	late, look := time.NewTimer(6*time.Second), time.NewTicker(20*time.Millisecond)
-	defer late.Stop()
-	defer look.Stop()
+	timeout, poll := time.NewTimer(6*time.Second), time.NewTicker(20*time.Millisecond)
+	defer timeout.Stop()
+	defer poll.Stop()
 	for {
 		select {
-		case i := <-k.z.told:
+		case i := <-k.leg.indications:
 			switch {
 			case i.Kind == talk.Ended:
 				return false
 			case i.Kind == talk.Granted && i.Request == id:
-				return k.keep(id)
+				return k.holdFloor(id)
 			case i.Kind == talk.Denied && i.Request == id:
-				k.c.forget(k)
+				k.sim.removePending(k)
 				return true
 			}
-		case <-look.C:
-			if !k.reaches() {
+		case <-poll.C:
+			if !k.nodeStillUp() {
 				return false
 			}
-		case <-late.C:
+		case <-timeout.C:
 			return false
 		}
 	}
 }
 
-func (k *client) keep(id fusion.ID) bool {
-	c, one := k.c, hold{at: k.at, from: time.Now(), burst: id}
-	apart := c.harmedSince(k.at, one.from)
-	over, look := time.NewTimer(c.draw(held)), time.NewTicker(20*time.Millisecond)
-	defer over.Stop()
-	defer look.Stop()
+func (k *client) holdFloor(id fusion.ID) bool {
+	c, one := k.sim, hold{nodeIndex: k.nodeIndex, from: time.Now(), burst: id}
+	nearFault := c.faultySince(k.nodeIndex, one.from)
+	release, poll := time.NewTimer(c.randomDuration(maxHoldTime)), time.NewTicker(20*time.Millisecond)
+	defer release.Stop()
+	defer poll.Stop()
 	for open := true; open; {
 		select {
-		case i := <-k.z.told:
+		case i := <-k.leg.indications:
 			open = i.Kind != talk.Revoked && i.Kind != talk.Ended
-		case <-look.C:
-			if !k.reaches() {
+		case <-poll.C:
+			if !k.nodeStillUp() {
 				k.resume = id
 				return false
 			}
-		case <-over.C:
+		case <-release.C:
 			open = false
 		}
 	}
-	k.z.h.wait()
+	k.leg.host.waitIfHung()
 	one.to = time.Now()
-	if !k.reaches() {
+	if !k.nodeStillUp() {
 		return false
 	}
 	c.mu.Lock()
-	c.tell("%s: %s releases %s", k.z.h.id, k.unit, id.String()[24:])
+	c.tracef("%s: %s releases %s", k.leg.host.id, k.unit, id.String()[idTail:])
 	c.mu.Unlock()
 	k.seat.Release()
-	c.forget(k)
-	if !apart && !c.harmedSince(k.at, one.from) {
+	c.removePending(k)
+	// Only holds far from a fault of their node must be exclusive.
+	if !nearFault && !c.faultySince(k.nodeIndex, one.from) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.holds = append(c.holds, one)
@@ -459,121 +467,123 @@ func (k *client) keep(id fusion.ID) bool {
 	return true
 }
 
-// asks records a request, forget removes it.
-func (c *city) asks(k *client, id fusion.ID) {
+// addPending records a client's request until removePending.
+func (c *simulation) addPending(k *client, id fusion.ID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !k.resume.IsZero() {
-		c.tell("n%d: %s asks to go on with %s by %s", k.at+1, k.unit, k.resume.String()[24:], id.String()[24:])
+		c.tracef("n%d: %s asks to go on with %s by %s",
+			k.nodeIndex+1, k.unit, k.resume.String()[idTail:], id.String()[idTail:])
 	}
-	c.asked[k] = want{id, time.Now(), false}
+	c.pending[k] = floorRequest{id, time.Now(), false}
 }
 
-func (c *city) forget(k *client) {
+func (c *simulation) removePending(k *client) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.asked, k)
+	delete(c.pending, k)
 }
 
-// want is a pending request.
-type want struct {
+// floorRequest is a pending request.
+type floorRequest struct {
 	id      fusion.ID
 	since   time.Time
 	granted bool
 }
 
-// patience is how long a floor may be idle while somebody wants it and the site has a leader.
-const patience = 1500 * time.Millisecond
+// maxIdle is how long a floor may be idle while somebody wants it and the site has a leader.
+const maxIdle = 1500 * time.Millisecond
 
 // watch looks for requests that nobody answers although the floor is free.
-func (c *city) watch() {
-	var free, led time.Time
-	for c.end.Err() == nil {
+func (c *simulation) watch() {
+	var busyAt, unstableAt time.Time // when the floor was last in use or unwanted; when there last wasn't one leader
+	for c.ctx.Err() == nil {
 		time.Sleep(20 * time.Millisecond)
 		c.mu.Lock()
-		now, talks, wants, leaders := time.Now(), false, "", 0
-		for k, w := range c.asked {
-			talks = talks || w.granted
-			if h := c.halls[k.at]; !w.granted && now.Sub(w.since) > patience && !h.harmed {
-				wants = fmt.Sprintf("%s at n%d wants %s since %.3f", k.unit, k.at+1, w.id.String()[24:], w.since.Sub(c.begun).Seconds())
+		now, granted, starved, leaders := time.Now(), false, "", 0
+		for k, w := range c.pending {
+			granted = granted || w.granted
+			if h := c.nodes[k.nodeIndex]; !w.granted && now.Sub(w.since) > maxIdle && !h.faulty {
+				starved = fmt.Sprintf("%s at n%d wants %s since %.3f",
+					k.unit, k.nodeIndex+1, w.id.String()[idTail:], w.since.Sub(c.begun).Seconds())
 			}
 		}
-		for _, h := range c.halls {
-			if h.leads && !h.harmed {
+		for _, h := range c.nodes {
+			if h.leads && !h.faulty {
 				leaders++
 			}
 		}
-		if talks || wants == "" {
-			free = now
+		if granted || starved == "" {
+			busyAt = now
 		}
 		if leaders != 1 {
-			led = now
+			unstableAt = now
 		}
-		if now.Sub(free) > patience && now.Sub(led) > patience && c.lost == "" {
-			c.lost = fmt.Sprintf("%.3f: nobody talks: from %.3f: %s", now.Sub(c.begun).Seconds(), free.Sub(c.begun).Seconds(), wants)
+		if now.Sub(busyAt) > maxIdle && now.Sub(unstableAt) > maxIdle && c.lost == "" {
+			c.lost = fmt.Sprintf("%.3f: nobody talks: from %.3f: %s", now.Sub(c.begun).Seconds(), busyAt.Sub(c.begun).Seconds(), starved)
 		}
 		c.mu.Unlock()
 	}
 }
 
-func (c *city) harmedSince(at int, then time.Time) bool {
+func (c *simulation) faultySince(at int, then time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	h := c.halls[at]
-	return h.harmed || h.whole.Add(aftermath).After(then)
+	h := c.nodes[at]
+	return h.faulty || h.healedAt.Add(settleTime).After(then)
 }
 
-// harm causes one fault and ends it again.
-func (c *city) harm() {
-	i := c.number(members)
-	o := (i + 1 + c.number(members-1)) % members
-	lasts := 200*time.Millisecond + c.draw(3300*time.Millisecond)
-	h, which := c.halls[i], []int{i}
-	kind := []string{"kill", "stop", "cut", "isolate"}[c.number(4)]
+// injectFault causes one fault and ends it again.
+func (c *simulation) injectFault() {
+	i := c.randomInt(nodeCount)
+	o := (i + 1 + c.randomInt(nodeCount-1)) % nodeCount
+	duration := 200*time.Millisecond + c.randomDuration(3300*time.Millisecond)
+	h, affected := c.nodes[i], []int{i}
+	kind := []string{"kill", "stop", "cut", "isolate"}[c.randomInt(4)]
 	if kind == "cut" {
-		which = append(which, o)
+		affected = append(affected, o)
 	}
 	c.mu.Lock()
-	c.tell("%s %s (%s) for %v", kind, h.id, c.halls[o].id, lasts)
-	for _, w := range which {
-		c.halls[w].harmed = true
+	c.tracef("%s %s (%s) for %v", kind, h.id, c.nodes[o].id, duration)
+	for _, w := range affected {
+		c.nodes[w].faulty = true
 	}
 	if kind == "stop" {
-		h.stood, h.stands = time.Now(), time.Now().Add(lasts)
+		h.hungSince, h.hungUntil = time.Now(), time.Now().Add(duration)
 	}
 	c.mu.Unlock()
 	cut := func(on bool) {
-		for w := range members {
+		for w := range nodeCount {
 			if w != i && (kind == "isolate" || kind == "cut" && w == o) {
-				c.net.set(h.id, c.halls[w].id, on)
+				c.net.setCut(h.id, c.nodes[w].id, on)
 			}
 		}
 	}
 	cut(true)
 	if kind == "kill" {
-		c.die(i)
+		c.kill(i)
 	}
-	time.Sleep(lasts)
+	time.Sleep(duration)
 	cut(false)
 	if kind == "kill" {
 		c.start(i)
 	}
-	c.gather()
+	c.awaitLeader()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, w := range which {
-		c.halls[w].harmed, c.halls[w].whole = false, time.Now()
+	for _, w := range affected {
+		c.nodes[w].faulty, c.nodes[w].healedAt = false, time.Now()
 	}
-	c.tell("whole again")
+	c.tracef("whole again")
 }
 
-// gather waits until Raft has one leader that all nodes hear.
-func (c *city) gather() {
+// awaitLeader waits until Raft has one leader that all nodes hear.
+func (c *simulation) awaitLeader() {
 	for {
 		time.Sleep(20 * time.Millisecond)
 		c.mu.Lock()
 		leaders, good := 0, true
-		for _, h := range c.halls {
+		for _, h := range c.nodes {
 			good = good && h.alive && time.Since(h.contact) < 100*time.Millisecond
 			if h.leads {
 				leaders++
@@ -587,46 +597,47 @@ func (c *city) gather() {
 }
 
 // hiccup suspends nodes briefly, as on a busy machine. That doesn't count as a fault.
-func (c *city) hiccup(most time.Duration) {
-	for c.end.Err() == nil {
-		time.Sleep(c.draw(600 * time.Millisecond))
-		h, d := c.halls[c.number(members)], c.draw(most)
+func (c *simulation) hiccup(limit time.Duration) {
+	for c.ctx.Err() == nil {
+		time.Sleep(c.randomDuration(600 * time.Millisecond))
+		h, d := c.nodes[c.randomInt(nodeCount)], c.randomDuration(limit)
 		c.mu.Lock()
-		if until := time.Now().Add(d); until.After(h.stands) {
-			h.stands = until
+		if until := time.Now().Add(d); until.After(h.hungUntil) {
+			h.hungUntil = until
 		}
 		c.mu.Unlock()
 	}
 }
 
 var (
-	errTwo  = errors.New("two had the floor")
-	errVoid = errors.New("a request was lost")
+	errTwoHolders  = errors.New("two had the floor")
+	errLostRequest = errors.New("a request was lost")
 )
 
-// judge looks for two talkers who had the floor at the same time.
-func (c *city) judge() error {
+// check returns an error for a lost request, or for two talkers who had the floor at the same time.
+func (c *simulation) check() error {
 	if c.lost != "" {
-		return fmt.Errorf("%w: %s", errVoid, c.lost)
+		return fmt.Errorf("%w: %s", errLostRequest, c.lost)
 	}
 	slices.SortFunc(c.holds, func(a, b hold) int { return a.from.Compare(b.from) })
 	for i, a := range c.holds {
 		for _, b := range c.holds[i+1:] {
-			if b.from.Before(a.to) && b.from.Before(b.to) && !c.taken[a.burst] {
+			if b.from.Before(a.to) && b.from.Before(b.to) && !c.revoked[a.burst] {
 				at := func(t time.Time) float64 { return t.Sub(c.begun).Seconds() }
-				return fmt.Errorf("%w: %v at n%d from %.3f to %.3f, %v at n%d from %.3f to %.3f", errTwo, a.burst, a.at+1, at(a.from), at(a.to), b.burst, b.at+1, at(b.from), at(b.to))
+				return fmt.Errorf("%w: %v at n%d from %.3f to %.3f, %v at n%d from %.3f to %.3f", errTwoHolders,
+					a.burst, a.nodeIndex+1, at(a.from), at(a.to), b.burst, b.nodeIndex+1, at(b.from), at(b.to))
 			}
 		}
 	}
 	return nil
 }
 
-// around returns the lines of the story near an error.
-func (c *city) around(err error) string {
+// traceAround returns the lines of the trace near the time that an error names.
+func (c *simulation) traceAround(err error) string {
 	var from float64
 	_, _ = fmt.Sscanf(err.Error()[strings.Index(err.Error(), "from ")+5:], "%f", &from)
 	var out []string
-	for _, line := range c.story {
+	for _, line := range c.trace {
 		var at float64
 		if _, e := fmt.Sscanf(line, "%f", &at); e == nil && at > from-5 && at < from+1.5 {
 			out = append(out, line)
@@ -635,37 +646,38 @@ func (c *city) around(err error) string {
 	return strings.Join(out, "\n")
 }
 
-// run runs a city with faults for a while.
-func run(t *testing.T, seed uint64, lasts, hiccups time.Duration) *city {
+// simulate runs a simulation with random faults.
+func simulate(t *testing.T, seed uint64, duration, maxHiccup time.Duration) *simulation {
 	ctx, stop := context.WithCancel(t.Context())
-	c := &city{t: t, net: newNetwork(t, seed), rng: rand.New(rand.NewPCG(seed, 2)), end: ctx, begun: time.Now(), taken: make(map[fusion.ID]bool), asked: make(map[*client]want)}
-	for i := range c.halls {
-		c.halls[i] = &hall{c: c, id: fmt.Sprintf("n%d", i+1), term: 1}
+	c := &simulation{t: t, net: newNetwork(t, seed), rng: rand.New(rand.NewPCG(seed, 2)), ctx: ctx, begun: time.Now(),
+		revoked: make(map[fusion.ID]bool), pending: make(map[*client]floorRequest)}
+	for i := range c.nodes {
+		c.nodes[i] = &simNode{sim: c, id: fmt.Sprintf("n%d", i+1), term: 1}
 		c.start(i)
 	}
 	var all sync.WaitGroup
-	all.Go(c.raft)
-	c.gather()
+	all.Go(c.runRaft)
+	c.awaitLeader()
 	time.Sleep(time.Second)
-	for i := range members {
-		for k := range clients {
-			one := &client{c: c, unit: fusion.Number(10101 + 10*i + k), at: i}
+	for i := range nodeCount {
+		for k := range clientsPerNode {
+			one := &client{sim: c, unit: fusion.Number(10101 + 10*i + k), nodeIndex: i}
 			all.Go(one.work)
 		}
 	}
 	all.Go(c.watch)
-	if hiccups > 0 {
-		all.Go(func() { c.hiccup(hiccups) })
+	if maxHiccup > 0 {
+		all.Go(func() { c.hiccup(maxHiccup) })
 	}
-	for time.Since(c.begun) < lasts {
-		time.Sleep(500*time.Millisecond + c.draw(2*time.Second))
-		c.harm()
+	for time.Since(c.begun) < duration {
+		time.Sleep(500*time.Millisecond + c.randomDuration(2*time.Second))
+		c.injectFault()
 	}
 	time.Sleep(2 * time.Second)
 	stop()
 	all.Wait()
-	for i := range members {
-		c.die(i)
+	for i := range nodeCount {
+		c.kill(i)
 	}
 	time.Sleep(5 * time.Second)
 	return c
@@ -674,13 +686,13 @@ func run(t *testing.T, seed uint64, lasts, hiccups time.Duration) *city {
 func TestFloorHasOneHolderDuringFaults(t *testing.T) {
 	for seed := range uint64(10) {
 		var err error
-		var c *city
+		var c *simulation
 		bubble.Test(t, func(t *testing.T) {
-			c = run(t, seed, time.Minute, 250*time.Millisecond)
-			err = c.judge()
+			c = simulate(t, seed, time.Minute, 250*time.Millisecond)
+			err = c.check()
 		})
 		if err != nil {
-			t.Errorf("seed %d: %v\n%s", seed, err, c.around(err))
+			t.Errorf("seed %d: %v\n%s", seed, err, c.traceAround(err))
 			return
 		}
 		t.Logf("seed %d: %d holds", seed, len(c.holds))

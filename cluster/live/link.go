@@ -24,8 +24,8 @@ type Link struct {
 	term            uint64    // this node's term when it was last checked
 	leads           bool
 	followedEpoch   uint64 // the epoch of the arbiter that this node followed last
-	begun           time.Time
-	boot            uint64 // random number of this process's life, sent in its heartbeats
+	startedAt       time.Time
+	bootID          uint64 // random; lets the receivers of heartbeats notice a restart
 	beats           uint64 // heartbeats sent so far
 
 	inbox   inbox
@@ -37,8 +37,8 @@ func New(cfg Config) *Link {
 	cfg.defaults()
 	l := &Link{cfg: cfg, topics: make(map[string]Handler), peers: make(map[string]*peer), inbox: inbox{wake: make(chan struct{}, 1)}}
 	l.routes.Store(&map[string]route{})
-	l.begun, l.boot = cfg.Now(), l.randomNumber()
-	l.leaderlessSince = l.begun
+	l.startedAt, l.bootID = cfg.Now(), l.randomNumber()
+	l.leaderlessSince = l.startedAt
 	return l
 }
 
@@ -124,14 +124,14 @@ func (l *Link) accept(ctx context.Context, running *sync.WaitGroup) {
 
 // tick dials nodes without a path, resends unacknowledged messages, and updates who is up. Every second tick
 // sends heartbeats.
-func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, beats bool) {
+func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, sendBeats bool) {
 	term, leads := l.cfg.Standing()
 	nodes := l.cfg.Nodes()
 	now := l.cfg.Now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if term != l.term || leads != l.leads {
-		l.term, l.leads, beats = term, leads, true
+		l.term, l.leads, sendBeats = term, leads, true
 	}
 	for id, address := range nodes {
 		if id != l.cfg.Self {
@@ -147,7 +147,7 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, beats bool) {
 		}
 		// Only the node with the lower name dials, so that there aren't two paths. It also dials if a path is
 		// silent: the other process may have restarted, which QUIC would notice only after seconds.
-		if !l.works(p, now) && !p.dialing && known && l.cfg.Self < id && !now.Before(p.retry) && ctx.Err() == nil {
+		if !l.pathAlive(p, now) && !p.dialing && known && l.cfg.Self < id && !now.Before(p.redialAt) && ctx.Err() == nil {
 			p.dialing = true
 			address := p.address
 			running.Go(func() { l.dial(ctx, running, p, address) })
@@ -157,28 +157,28 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, beats bool) {
 	l.chooseArbiter(now)
 	for _, p := range l.peers {
 		l.resend(p, now)
-		if beats {
+		if sendBeats {
 			l.beat(p, now)
 		}
 	}
 }
 
-// works reports whether there is a path to p that is heard, or too new to be.
-func (l *Link) works(p *peer, now time.Time) bool {
+// pathAlive reports whether there is a path to p that brought a heartbeat recently, or has just been opened.
+func (l *Link) pathAlive(p *peer, now time.Time) bool {
 	return p.path != nil && (now.Sub(p.heardDirectly) <= l.cfg.Lost || now.Sub(p.opened) <= l.cfg.Lost)
 }
 
-const redial = 200 * time.Millisecond
+const redialDelay = 200 * time.Millisecond
 
 func (l *Link) dial(ctx context.Context, running *sync.WaitGroup, p *peer, address string) {
-	limit, cancel := context.WithTimeout(ctx, 2*time.Second)
-	path, err := l.cfg.Port.Dial(limit, address, p.id)
+	dialCtx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	path, err := l.cfg.Port.Dial(dialCtx, address, p.id)
 	cancel()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p.dialing = false
 	if err != nil {
-		p.retry = l.cfg.Now().Add(redial)
+		p.redialAt = l.cfg.Now().Add(redialDelay)
 		l.cfg.Log.Debug("a node is not reached", "node", p.id, "error", err)
 		return
 	}
@@ -195,14 +195,14 @@ func (l *Link) adoptPath(ctx context.Context, running *sync.WaitGroup, p *peer, 
 	if p.path != nil {
 		p.path.close("replaced")
 	}
-	r := newPathQueues(ctx, path)
-	p.path, p.opened, p.heardDirectly, p.hearsUs = r, l.cfg.Now(), time.Time{}, false
+	queues := newPathQueues(ctx, path)
+	p.path, p.opened, p.heardDirectly, p.hearsUs = queues, l.cfg.Now(), time.Time{}, false
 	running.Go(func() {
-		r.serve(l)
+		queues.serve(l)
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if p.path == r {
-			p.path, p.retry = nil, l.cfg.Now().Add(redial)
+		if p.path == queues {
+			p.path, p.redialAt = nil, l.cfg.Now().Add(redialDelay)
 			l.reroute(l.cfg.Now())
 		}
 	})
@@ -213,7 +213,7 @@ func (l *Link) adoptPath(ctx context.Context, running *sync.WaitGroup, p *peer, 
 func (l *Link) peer(id string) *peer {
 	p := l.peers[id]
 	if p == nil {
-		p = &peer{id: id, mine: l.randomNumber()}
+		p = &peer{id: id, localID: l.randomNumber()}
 		l.peers[id] = p
 	}
 	return p

@@ -21,46 +21,46 @@ type network struct {
 	ports map[string]*port
 	cut   map[[2]string]bool
 	loss  float64
-	late  map[[2]string]time.Duration
+	delay map[[2]string]time.Duration
 	rng   *rand.Rand
 	ctx   context.Context
 }
 
 type port struct {
-	n    *network
-	id   string
-	in   chan live.Path
-	ends []*end
+	network *network
+	id      string
+	in      chan live.Path
+	ends    []*pathEnd
 }
 
 var errGone = errors.New("gone")
 
-func (n *network) broken(a, b string) bool {
+func (n *network) isCut(a, b string) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.cut[[2]string{a, b}] || n.cut[[2]string{b, a}]
 }
 
-func (n *network) set(a, b string, cut bool) {
+func (n *network) setCut(a, b string, cut bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.cut[[2]string{a, b}] = cut
 }
 
-// slow sets the delay of the path between two nodes.
-func (n *network) slow(a, b string, late time.Duration) {
+// setDelay sets the delay of the path between two nodes.
+func (n *network) setDelay(a, b string, delay time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.late[[2]string{a, b}], n.late[[2]string{b, a}] = late, late
+	n.delay[[2]string{a, b}], n.delay[[2]string{b, a}] = delay, delay
 }
 
-func (n *network) takes(a, b string) time.Duration {
+func (n *network) delayOf(a, b string) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.late[[2]string{a, b}]
+	return n.delay[[2]string{a, b}]
 }
 
-func (n *network) loses() bool {
+func (n *network) losesDatagram() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.loss > 0 && n.rng.Float64() < n.loss
@@ -68,16 +68,16 @@ func (n *network) loses() bool {
 
 // Dial implements live.Port.
 func (p *port) Dial(ctx context.Context, _, node string) (live.Path, error) {
-	p.n.mu.Lock()
-	to := p.n.ports[node]
-	p.n.mu.Unlock()
-	if to == nil || p.n.broken(p.id, node) {
+	p.network.mu.Lock()
+	to := p.network.ports[node]
+	p.network.mu.Unlock()
+	if to == nil || p.network.isCut(p.id, node) {
 		return nil, errGone
 	}
-	a, b := newEnds(p.n, p.id, node)
-	p.n.mu.Lock()
+	a, b := newEnds(p.network, p.id, node)
+	p.network.mu.Lock()
 	p.ends, to.ends = append(p.ends, a), append(to.ends, b)
-	p.n.mu.Unlock()
+	p.network.mu.Unlock()
 	select {
 	case to.in <- b:
 		return a, nil
@@ -96,93 +96,93 @@ func (p *port) Accept(ctx context.Context) (live.Path, error) {
 	}
 }
 
-// end is one end of a path.
-type end struct {
-	n        *network
-	me, peer string
-	pipe     net.Conn
-	loose    chan []byte
-	other    *end
-	gone     bool // its process is dead and the other end doesn't know; guarded by network.mu
-	over     context.Context
-	close    context.CancelFunc
+// pathEnd is one end of a path.
+type pathEnd struct {
+	network   *network
+	me, peer  string
+	pipe      net.Conn
+	datagrams chan []byte
+	other     *pathEnd
+	gone      bool // its process is dead and the other end doesn't know; guarded by network.mu
+	ctx       context.Context
+	cancel    context.CancelFunc
 }
 
-func newEnds(n *network, a, b string) (*end, *end) {
+func newEnds(n *network, a, b string) (*pathEnd, *pathEnd) {
 	x, y := net.Pipe()
 	ctx, cancel := context.WithCancel(n.ctx)
-	ea := &end{n: n, me: a, peer: b, pipe: x, loose: make(chan []byte, 1024), over: ctx, close: cancel}
-	eb := &end{n: n, me: b, peer: a, pipe: y, loose: make(chan []byte, 1024), over: ctx, close: cancel}
+	ea := &pathEnd{network: n, me: a, peer: b, pipe: x, datagrams: make(chan []byte, 1024), ctx: ctx, cancel: cancel}
+	eb := &pathEnd{network: n, me: b, peer: a, pipe: y, datagrams: make(chan []byte, 1024), ctx: ctx, cancel: cancel}
 	ea.other, eb.other = eb, ea
 	return ea, eb
 }
 
-func (e *end) Node() string { return e.peer }
+func (e *pathEnd) Node() string { return e.peer }
 
-func (e *end) Read(b []byte) (int, error) { return e.pipe.Read(b) }
+func (e *pathEnd) Read(b []byte) (int, error) { return e.pipe.Read(b) }
 
-func (e *end) Write(b []byte) (int, error) {
-	for e.n.broken(e.me, e.peer) {
+func (e *pathEnd) Write(b []byte) (int, error) {
+	for e.network.isCut(e.me, e.peer) {
 		select {
-		case <-e.over.Done():
+		case <-e.ctx.Done():
 			return 0, io.ErrClosedPipe
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
-	time.Sleep(e.n.takes(e.me, e.peer))
+	time.Sleep(e.network.delayOf(e.me, e.peer))
 	return e.pipe.Write(b)
 }
 
 // Ready implements live.Path.
-func (e *end) Ready() error { return nil }
+func (e *pathEnd) Ready() error { return nil }
 
-func (e *end) SendDatagram(b []byte) error {
-	if e.over.Err() != nil {
+func (e *pathEnd) SendDatagram(b []byte) error {
+	if e.ctx.Err() != nil {
 		return errGone
 	}
-	e.n.mu.Lock()
+	e.network.mu.Lock()
 	gone := e.gone || e.other.gone
-	e.n.mu.Unlock()
-	if gone || e.n.broken(e.me, e.peer) || e.n.loses() {
+	e.network.mu.Unlock()
+	if gone || e.network.isCut(e.me, e.peer) || e.network.losesDatagram() {
 		return nil
 	}
-	time.Sleep(e.n.takes(e.me, e.peer))
+	time.Sleep(e.network.delayOf(e.me, e.peer))
 	select {
-	case e.other.loose <- append([]byte(nil), b...):
+	case e.other.datagrams <- append([]byte(nil), b...):
 	default:
 	}
 	return nil
 }
 
-func (e *end) ReceiveDatagram(ctx context.Context) ([]byte, error) {
+func (e *pathEnd) ReceiveDatagram(ctx context.Context) ([]byte, error) {
 	select {
-	case b := <-e.loose:
+	case b := <-e.datagrams:
 		return b, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
-	case <-e.over.Done():
+	case <-e.ctx.Done():
 		return nil, errGone
 	}
 }
 
-func (e *end) Close(string) error {
-	e.n.mu.Lock()
+func (e *pathEnd) Close(string) error {
+	e.network.mu.Lock()
 	gone := e.gone
-	e.n.mu.Unlock()
+	e.network.mu.Unlock()
 	if gone {
 		return nil
 	}
-	e.close()
+	e.cancel()
 	return errors.Join(e.pipe.Close(), e.other.pipe.Close())
 }
 
 // node is a node of the test's site. It records what it is told.
 type node struct {
-	id   string
-	link *live.Link
-	say  *live.Topic
-	stop context.CancelFunc
-	done chan struct{}
+	id    string
+	link  *live.Link
+	topic *live.Topic
+	stop  context.CancelFunc
+	done  chan struct{}
 
 	mu      sync.Mutex
 	events  []string
@@ -202,7 +202,7 @@ func (n *node) note(s string) {
 	n.events = append(n.events, s)
 }
 
-func (n *node) take() []string {
+func (n *node) takeEvents() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	list := n.events
@@ -210,19 +210,19 @@ func (n *node) take() []string {
 	return list
 }
 
-func (n *node) stand(term uint64, leads bool) {
+func (n *node) setRaftState(term uint64, leads bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.term, n.leads = term, leads
 }
 
-func (n *node) arbitrates() live.Arbiter {
+func (n *node) currentArbiter() live.Arbiter {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.arbiter
 }
 
-func (n *node) heard(from string) int {
+func (n *node) framesFrom(from string) int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.frames[from]
@@ -231,13 +231,13 @@ func (n *node) heard(from string) int {
 // newNetwork returns a network without nodes.
 func newNetwork(t *testing.T, seed uint64) *network {
 	t.Logf("seed %d", seed)
-	return &network{ports: make(map[string]*port), cut: make(map[[2]string]bool), late: make(map[[2]string]time.Duration), rng: rand.New(rand.NewPCG(seed, 1)), ctx: t.Context()}
+	return &network{ports: make(map[string]*port), cut: make(map[[2]string]bool), delay: make(map[[2]string]time.Duration), rng: rand.New(rand.NewPCG(seed, 1)), ctx: t.Context()}
 }
 
 func (net *network) start(id string, size int) *node {
 	ctx, cancel := context.WithCancel(net.ctx)
 	n := &node{id: id, frames: make(map[string]int), stop: cancel, done: make(chan struct{})}
-	p := &port{n: net, id: id, in: make(chan live.Path)}
+	p := &port{network: net, id: id, in: make(chan live.Path)}
 	net.mu.Lock()
 	net.ports[id] = p
 	net.mu.Unlock()
@@ -266,7 +266,7 @@ func (net *network) start(id string, size int) *node {
 			n.arbiter = a
 		},
 	})
-	n.say = n.link.Topic("say", n)
+	n.topic = n.link.Topic("say", n)
 	go func() {
 		_ = n.link.Run(ctx)
 		close(n.done)

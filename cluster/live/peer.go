@@ -18,28 +18,29 @@ type peer struct {
 	path        *pathQueues // the latest one, or nil
 	opened      time.Time   // when the path was opened
 	dialing     bool
-	retry       time.Time
+	redialAt    time.Time
 
 	heardDirectly time.Time // last heartbeat on the direct path
 	hearsUs       bool      // the other node hears us on that path
-	heardAt       time.Time // last heartbeat on any way
+	heardAt       time.Time // last heartbeat, direct or relayed
 
-	// An association is one conversation between the two nodes. Each end has a random number for it, and
-	// takes a new one if it gives the association up.
-	mine, theirs  uint64
-	up            bool
-	sent          uint64
-	unacked       []unackedMessage
-	unackedOctets int
-	progressAt    time.Time // when unacked last got shorter or was sent again
-	received      uint64
+	// An association is a session between the two nodes, within which messages are numbered. Each end has a
+	// random ID for it, and takes a new one if it gives the association up.
+	localID, remoteID uint64
+	up                bool
+	sent              uint64 // Seq of the last message sent
+	unacked           []unackedMessage
+	unackedOctets     int
+	progressAt        time.Time // when unacked last got shorter or was sent again
+	received          uint64    // Seq of the last message received in order
 
+	// From the node's last heartbeat; see beat.
 	leads         bool
-	epoch         uint64 // leads and epoch: as in beat
+	epoch         uint64
 	followedEpoch uint64
 	hears         []string
 
-	boot, beats uint64 // of the last heartbeat
+	bootID, beats uint64 // of the last heartbeat
 }
 
 // unackedMessage is a message that hasn't been acknowledged yet.
@@ -51,13 +52,14 @@ type unackedMessage struct {
 // post sends a message and keeps it until it is acknowledged. The caller holds l.mu.
 func (l *Link) post(p *peer, topic string, body []byte) {
 	p.sent++
-	frame := frameOf(kindMessage, message{Mine: p.mine, Theirs: p.theirs, Seq: p.sent, Topic: topic, Body: body})
+	frame := encodeFrame(kindMessage, message{Mine: p.localID, Theirs: p.remoteID, Seq: p.sent, Topic: topic, Body: body})
 	if len(p.unacked) == 0 {
 		p.progressAt = l.cfg.Now()
 	}
 	p.unacked = append(p.unacked, unackedMessage{p.sent, frame})
 	p.unackedOctets += len(frame)
-	if len(p.unacked) > maxUnacked || p.unackedOctets > maxUnackedBytes || len(frame) > maxFrame-256 {
+	const relayHeadroom = 256 // octets for the header of a relayed frame
+	if len(p.unacked) > maxUnacked || p.unackedOctets > maxUnackedBytes || len(frame) > maxFrame-relayHeadroom {
 		l.cfg.Log.Error("a node does not take what it is sent",
 			"node", p.id, "messages", len(p.unacked), "octets", p.unackedOctets)
 		l.drop(p)
@@ -91,7 +93,7 @@ func (p *peer) acknowledge(seq uint64, now time.Time) {
 
 // handleBeat handles a heartbeat of p that came directly or through another node. The caller holds l.mu.
 func (l *Link) handleBeat(p *peer, b beat, direct bool, now time.Time) {
-	if b.Boot != 0 && b.Boot == p.boot && b.Count <= p.beats {
+	if b.Boot != 0 && b.Boot == p.bootID && b.Count <= p.beats {
 		// An old heartbeat: a stream that was blocked by a cut delivers it late. The latest one still counts
 		// for the direct path, even if a third node delivered it first. Otherwise a repaired path would never
 		// be used again.
@@ -100,20 +102,20 @@ func (l *Link) handleBeat(p *peer, b beat, direct bool, now time.Time) {
 		}
 		return
 	}
-	p.boot, p.beats = b.Boot, b.Count
+	p.bootID, p.beats = b.Boot, b.Count
 	p.heardAt = now
 	p.leads, p.epoch, p.followedEpoch, p.hears = b.Leads, b.Epoch, b.Followed, b.Hears
 	if direct {
 		p.heardDirectly, p.hearsUs = now, b.HearsYou
 	}
-	if b.Mine != p.theirs {
+	if b.Mine != p.remoteID {
 		if p.up {
 			l.down(p)
 		}
 		p.restart(b.Mine)
 	}
-	if b.Theirs != p.mine {
-		return // it doesn't know our number yet, or means an association that we gave up
+	if b.Theirs != p.localID {
+		return // the peer doesn't know our ID yet, or means an association that we gave up
 	}
 	p.acknowledge(b.Ack, now)
 	if !p.up {
@@ -123,9 +125,9 @@ func (l *Link) handleBeat(p *peer, b beat, direct bool, now time.Time) {
 	}
 }
 
-// restart starts an association with the other end's number.
-func (p *peer) restart(theirs uint64) {
-	p.theirs, p.sent, p.received, p.unacked, p.unackedOctets = theirs, 0, 0, nil, 0
+// restart starts an association with the other end's ID.
+func (p *peer) restart(remoteID uint64) {
+	p.remoteID, p.sent, p.received, p.unacked, p.unackedOctets = remoteID, 0, 0, nil, 0
 }
 
 // dropIfLost drops a node that hasn't been heard for too long.
@@ -135,13 +137,13 @@ func (l *Link) dropIfLost(p *peer, now time.Time) {
 	}
 }
 
-// drop gives up an association. The other end notices our new number.
+// drop gives up an association. The other end notices our new ID.
 func (l *Link) drop(p *peer) {
 	if p.up {
 		l.down(p)
 	}
-	p.mine = l.randomNumber()
-	p.restart(p.theirs)
+	p.localID = l.randomNumber()
+	p.restart(p.remoteID)
 }
 
 func (l *Link) down(p *peer) {
@@ -150,9 +152,9 @@ func (l *Link) down(p *peer) {
 	l.inbox.put(event{kind: nodeDown, node: p.id})
 }
 
-// handleMessage handles a message of p that came on any way. The caller holds l.mu.
+// handleMessage handles a message of p, direct or relayed. The caller holds l.mu.
 func (l *Link) handleMessage(p *peer, m message) {
-	if !p.up || m.Mine != p.theirs || m.Theirs != p.mine || m.Seq != p.received+1 {
+	if !p.up || m.Mine != p.remoteID || m.Theirs != p.localID || m.Seq != p.received+1 {
 		return // from another association, a duplicate, or out of order; the sender repeats missing ones
 	}
 	if l.inbox.full() {

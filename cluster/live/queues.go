@@ -17,7 +17,7 @@ const (
 	streamQueue   = 2048
 	datagramQueue = 512
 	pictureQueue  = 2048
-	bufferSize    = MaxFrame + 3 + 2*maxName
+	bufferSize    = MaxFrame + 3 + 2*maxName // a relayed frame also has its type, and two names with their lengths
 )
 
 // pathQueues serves one path. Outgoing frames wait in queues, so that no sender waits for the other end.
@@ -39,62 +39,62 @@ type buffer struct {
 }
 
 func newPathQueues(ctx context.Context, path Path) *pathQueues {
-	r := &pathQueues{path: path, ordered: make(chan []byte, streamQueue), speech: make(chan *buffer, datagramQueue),
+	q := &pathQueues{path: path, ordered: make(chan []byte, streamQueue), speech: make(chan *buffer, datagramQueue),
 		pictures: make(chan *buffer, pictureQueue)}
-	r.ctx, r.cancel = context.WithCancel(ctx)
-	r.pool.New = func() any { return new(buffer) }
-	return r
+	q.ctx, q.cancel = context.WithCancel(ctx)
+	q.pool.New = func() any { return new(buffer) }
+	return q
 }
 
-func (r *pathQueues) close(reason string) {
-	r.cancel()
-	_ = r.path.Close(reason)
+func (q *pathQueues) close(reason string) {
+	q.cancel()
+	_ = q.path.Close(reason)
 }
 
 // serve carries frames in both directions until the path is closed.
-func (r *pathQueues) serve(l *Link) {
+func (q *pathQueues) serve(l *Link) {
 	var parts sync.WaitGroup
 	defer parts.Wait()
-	defer r.close("over")
-	parts.Go(r.writeStream)
-	parts.Go(r.writeDatagrams)
-	parts.Go(func() { r.readDatagrams(l) })
+	defer q.close("over")
+	parts.Go(q.writeStream)
+	parts.Go(q.writeDatagrams)
+	parts.Go(func() { q.readDatagrams(l) })
 	for {
-		frame, err := readFrame(r.path)
+		frame, err := readFrame(q.path)
 		if err != nil {
 			return
 		}
-		l.receive(r, frame, true)
+		l.receive(q, frame, true)
 	}
 }
 
-func (r *pathQueues) writeStream() {
-	defer r.close("over")
+func (q *pathQueues) writeStream() {
+	defer q.close("over")
 	// The other end sees the stream only with its first octet.
-	if writeFrame(r.path, []byte{kindHello}) != nil {
+	if writeFrame(q.path, []byte{kindHello}) != nil {
 		return
 	}
 	for {
 		select {
-		case frame := <-r.ordered:
-			if writeFrame(r.path, frame) != nil {
+		case frame := <-q.ordered:
+			if writeFrame(q.path, frame) != nil {
 				return
 			}
-		case <-r.ctx.Done():
+		case <-q.ctx.Done():
 			return
 		}
 	}
 }
 
-func (r *pathQueues) writeDatagrams() {
-	defer r.close("over")
-	for r.path.Ready() == nil {
-		d := r.next()
+func (q *pathQueues) writeDatagrams() {
+	defer q.close("over")
+	for q.path.Ready() == nil {
+		d := q.next()
 		if d == nil {
 			return
 		}
-		err := r.path.SendDatagram(d.data[:d.size])
-		r.pool.Put(d)
+		err := q.path.SendDatagram(d.data[:d.size])
+		q.pool.Put(d)
 		if err != nil {
 			return
 		}
@@ -103,89 +103,89 @@ func (r *pathQueues) writeDatagrams() {
 
 // next returns the next datagram: speech that isn't too old, then pictures. It returns nil if the path is
 // closed.
-func (r *pathQueues) next() *buffer {
+func (q *pathQueues) next() *buffer {
 	for {
 		var d *buffer
 		select {
-		case d = <-r.speech:
+		case d = <-q.speech:
 		default:
 			select {
-			case d = <-r.speech:
-			case d = <-r.pictures:
+			case d = <-q.speech:
+			case d = <-q.pictures:
 				return d
-			case <-r.ctx.Done():
+			case <-q.ctx.Done():
 				return nil
 			}
 		}
 		if time.Since(d.queuedAt) <= maxSpeechDelay {
 			return d
 		}
-		r.pool.Put(d)
+		q.pool.Put(d)
 	}
 }
 
-func (r *pathQueues) readDatagrams(l *Link) {
-	defer r.close("over")
+func (q *pathQueues) readDatagrams(l *Link) {
+	defer q.close("over")
 	for {
-		frame, err := r.path.ReceiveDatagram(r.ctx)
+		frame, err := q.path.ReceiveDatagram(q.ctx)
 		if err != nil {
 			return
 		}
 		if len(frame) > 0 {
-			l.receive(r, frame, false)
+			l.receive(q, frame, false)
 		}
 	}
 }
 
-// stream queues a frame for the stream. It returns false if the queue is full; messages are sent again later.
-func (r *pathQueues) stream(frame []byte) bool {
+// queueStream queues a frame for the stream. It returns false if the queue is full; messages are resent later.
+func (q *pathQueues) queueStream(frame []byte) bool {
 	select {
-	case r.ordered <- frame:
+	case q.ordered <- frame:
 		return true
 	default:
 		return false
 	}
 }
 
-// beat sends a heartbeat in a datagram and, if nothing is queued there, also on the stream. The datagram
+// queueBeat sends a heartbeat in a datagram and, if nothing is queued there, also on the stream. The datagram
 // isn't delayed by a missing message, and the stream gets through when a bad link loses datagrams. The
 // receiver ignores the second copy.
-func (r *pathQueues) beat(frame []byte) {
-	r.datagram(frame, false)
-	if len(r.ordered) == 0 {
-		r.stream(frame)
+func (q *pathQueues) queueBeat(frame []byte) {
+	q.queueDatagram(frame, false)
+	if len(q.ordered) == 0 {
+		q.queueStream(frame)
 	}
 }
 
-// datagram queues a complete frame. picture puts it into the queue for pictures.
-func (r *pathQueues) datagram(frame []byte, picture bool) bool {
+// queueDatagram queues a complete frame: with the pictures if picture is set, otherwise with speech.
+func (q *pathQueues) queueDatagram(frame []byte, picture bool) bool {
 	if len(frame) > bufferSize {
 		return false
 	}
-	d := r.pool.Get().(*buffer)
+	d := q.pool.Get().(*buffer)
 	d.size = copy(d.data[:], frame)
-	return r.queue(picture, d)
+	return q.enqueue(picture, d)
 }
 
 // frame queues a speech or picture frame.
-func (r *pathQueues) frame(kind byte, frame []byte) bool {
-	d := r.pool.Get().(*buffer)
+func (q *pathQueues) frame(kind byte, frame []byte) bool {
+	d := q.pool.Get().(*buffer)
 	d.data[0] = kind
 	d.size = 1 + copy(d.data[1:], frame)
-	return r.queue(kind == kindPicture, d)
+	return q.enqueue(kind == kindPicture, d)
 }
 
-func (r *pathQueues) queue(picture bool, d *buffer) bool {
-	d.queuedAt = time.Now()
-	to := r.speech
+func (q *pathQueues) enqueue(picture bool, buf *buffer) bool {
+	buf.queuedAt = time.Now()
+	to := q.speech
 	if picture {
-		to = r.pictures
+		to = q.pictures
 	}
 	select {
-	case to <- d:
+	case to <- buf:
 		return true
 	default:
-		r.pool.Put(d)
+		q.pool.Put(buf)
 		return false
 	}
 }

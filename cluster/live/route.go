@@ -58,12 +58,12 @@ func (l *Link) forward(to string, frame []byte, ordered bool) bool {
 		return false
 	}
 	if r.relay {
-		frame = relayed(to, l.cfg.Self, frame)
+		frame = wrapRelayed(to, l.cfg.Self, frame)
 	}
 	if ordered {
-		return r.path.stream(frame)
+		return r.path.queueStream(frame)
 	}
-	return r.path.datagram(frame, false)
+	return r.path.queueDatagram(frame, false)
 }
 
 // SendFrame sends a speech frame to a node, soon or not at all. It doesn't block, and copies the frame.
@@ -83,7 +83,7 @@ func (l *Link) send(kind byte, node string, frame []byte) {
 		return
 	}
 	inner := append(make([]byte, 0, 1+len(frame)), kind)
-	r.path.datagram(relayed(node, l.cfg.Self, append(inner, frame...)), kind == kindPicture)
+	r.path.queueDatagram(wrapRelayed(node, l.cfg.Self, append(inner, frame...)), kind == kindPicture)
 }
 
 // beatAll sends a heartbeat to all nodes. The caller holds l.mu.
@@ -96,10 +96,10 @@ func (l *Link) beatAll(now time.Time) {
 // beat sends a heartbeat to p on the direct path, and also through another node while that path doesn't work.
 // The caller holds l.mu.
 func (l *Link) beat(p *peer, now time.Time) {
-	b := beat{Mine: p.mine, Theirs: p.theirs, Ack: p.received, Followed: l.followedEpoch,
+	b := beat{Mine: p.localID, Theirs: p.remoteID, Ack: p.received, Followed: l.followedEpoch,
 		HearsYou: p.path != nil && now.Sub(p.heardDirectly) <= l.cfg.Quiet}
 	l.beats++
-	b.Boot, b.Count = l.boot, l.beats
+	b.Boot, b.Count = l.bootID, l.beats
 	// A former leader stops claiming to arbitrate, though it keeps the floors for now.
 	if a := l.arbiter; a.Node == l.cfg.Self && (a.Island || l.leads) {
 		b.Epoch, b.Leads = a.epoch(), !a.Island
@@ -109,12 +109,12 @@ func (l *Link) beat(p *peer, now time.Time) {
 			b.Hears = append(b.Hears, id)
 		}
 	}
-	frame := frameOf(kindBeat, b)
+	frame := encodeFrame(kindBeat, b)
 	if p.path != nil {
-		p.path.beat(frame)
+		p.path.queueBeat(frame)
 	}
 	if r, ok := (*l.routes.Load())[p.id]; ok && r.relay {
-		r.path.beat(relayed(p.id, l.cfg.Self, frame))
+		r.path.queueBeat(wrapRelayed(p.id, l.cfg.Self, frame))
 	}
 }
 
@@ -145,9 +145,9 @@ func (l *Link) relayFrame(to string, frame []byte, ordered, picture bool) {
 	case !ok || r.relay:
 		l.countStray(nil)
 	case ordered:
-		r.path.stream(frame)
+		r.path.queueStream(frame)
 	default:
-		r.path.datagram(frame, picture)
+		r.path.queueDatagram(frame, picture)
 	}
 }
 
@@ -169,10 +169,11 @@ func (l *Link) handleFrame(node string, frame []byte, direct bool) {
 		if p == nil {
 			return // not a node of the site, and without a path
 		}
+		// Remember the peer's state, to see what the heartbeat changes.
 		now, up, leads, epoch, followed := l.cfg.Now(), p.up, p.leads, p.epoch, p.followedEpoch
-		routed := p.direct(now, l.cfg.Quiet)
+		wasDirect := p.direct(now, l.cfg.Quiet)
 		l.handleBeat(p, b, direct, now)
-		if routed != p.direct(now, l.cfg.Quiet) {
+		if wasDirect != p.direct(now, l.cfg.Quiet) {
 			l.reroute(now)
 		}
 		if up != p.up || leads != p.leads || epoch != p.epoch || followed != p.followedEpoch {

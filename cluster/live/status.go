@@ -11,7 +11,7 @@ type PeerStatus struct {
 	Up     bool   `json:"up"`
 	Direct bool   `json:"direct"`             // on the path between the two nodes
 	Via    string `json:"via,omitempty"`      // otherwise through this node
-	Heard  int64  `json:"heard_ms,omitempty"` // since the last heartbeat on any way; 0 if there was none
+	Heard  int64  `json:"heard_ms,omitempty"` // since the last heartbeat, direct or relayed; 0 if there was none
 	Held   int    `json:"held"`               // messages that it hasn't acknowledged
 }
 

@@ -17,22 +17,23 @@ const (
 	kindBeat    = 'b' // in a datagram and on the stream
 	kindVoice   = 'v' // in a datagram
 	kindPicture = 'p' // in a datagram, after all others
-	kindRelay   = 'r' // as the frame inside
+	kindRelay   = 'r' // on the stream or in a datagram, like the frame that it wraps
 )
 
 const (
 	maxFrame = 8 << 20
 	maxName  = 64
-	maxHears = 16
+	maxHears = 16 // entries of beat.Hears
 )
 
 // ErrFrame means that a frame is invalid.
 var ErrFrame = errors.New("live: bad frame")
 
-// beat is a heartbeat: the association's numbers, what was received, and the sender's view of the site.
+// beat is a heartbeat: the IDs of the association (see peer), what was received, and the sender's view of the
+// site.
 type beat struct {
-	Mine     uint64   `cbor:"1,keyasint"`            // the sender's number for this association
-	Theirs   uint64   `cbor:"2,keyasint"`            // the receiver's number as the sender knows it; 0: not yet
+	Mine     uint64   `cbor:"1,keyasint"`            // the sender's ID for this association
+	Theirs   uint64   `cbor:"2,keyasint"`            // the receiver's ID as the sender knows it; 0: not yet
 	Ack      uint64   `cbor:"3,keyasint"`            // the last message received in order
 	Epoch    uint64   `cbor:"4,keyasint,omitempty"`  // the epoch in which the sender arbitrates; 0: it doesn't
 	Leads    bool     `cbor:"5,keyasint,omitempty"`  // the sender arbitrates as the Raft leader
@@ -52,7 +53,7 @@ type message struct {
 	Body   []byte `cbor:"5,keyasint"`
 }
 
-func frameOf(kind byte, v any) []byte {
+func encodeFrame(kind byte, v any) []byte {
 	body, err := command.Marshal(v)
 	if err != nil {
 		return nil // can't happen with these types
@@ -60,7 +61,7 @@ func frameOf(kind byte, v any) []byte {
 	return append([]byte{kind}, body...)
 }
 
-// decodeFrame reads what frameOf wrote.
+// decodeFrame reads what encodeFrame wrote.
 func decodeFrame(frame []byte, v any) error {
 	if err := command.UnmarshalLoose(frame[1:], v); err != nil {
 		return fmt.Errorf("%w: %w", ErrFrame, err)
@@ -71,8 +72,8 @@ func decodeFrame(frame []byte, v any) error {
 	return nil
 }
 
-// relayed wraps a frame that another node has to forward.
-func relayed(to, from string, inner []byte) []byte {
+// wrapRelayed wraps a frame that another node has to forward.
+func wrapRelayed(to, from string, inner []byte) []byte {
 	b := make([]byte, 0, 3+len(to)+len(from)+len(inner))
 	b = append(b, kindRelay, byte(len(to)))
 	b = append(b, to...)
@@ -81,7 +82,7 @@ func relayed(to, from string, inner []byte) []byte {
 	return append(b, inner...)
 }
 
-// parseRelayed unwraps a frame that relayed made.
+// parseRelayed is the inverse of wrapRelayed.
 func parseRelayed(frame []byte) (to, from string, inner []byte, err error) {
 	rest := frame[1:]
 	for _, name := range []*string{&to, &from} {
