@@ -59,7 +59,7 @@ type PhoneEnrolling struct {
 // MostPhonesOfUser limits the valid phones of one user.
 const MostPhonesOfUser = 16
 
-func phoneKey(id fusion.ID) kv.Key       { return tPhone.Named("p").ID(id) }
+func phoneKey(id fusion.ID) kv.Key       { return tPhone.Named(phoneTag).ID(id) }
 func phoneSecretKey(id fusion.ID) kv.Key { return tPhone.Named("s").ID(id) }
 
 // phonesOfKey returns the prefix of a user's phones. A user name can't contain a slash.
@@ -104,7 +104,7 @@ func (c *change) enrolPhone(x PhoneEnrolling) error {
 	c.Set(phonesOfKey(p.User).ID(p.ID), kv.Present)
 	i.Used++
 	c.savePhoneInvitation(i)
-	c.object, c.target, c.cmd.By = true, u.Name, u.Name
+	c.madeObject, c.target, c.cmd.By = true, u.Name, u.Name
 	c.savePhone(p)
 	return nil
 }
@@ -139,7 +139,7 @@ func phonesOf(r kv.Source, user string) []EnrolledPhone {
 
 // EnrolledPhones lists the phones, also some that have ended, by ID.
 func (v *View) EnrolledPhones() ([]EnrolledPhone, error) {
-	return all[EnrolledPhone](v, tPhone.Named("p"))
+	return all[EnrolledPhone](v, tPhone.Named(phoneTag))
 }
 
 // EnrolledPhone returns a phone.

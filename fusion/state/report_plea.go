@@ -26,12 +26,12 @@ func (c *change) announcePlea(r Report, written Millis) {
 		DutyRoom: true, Exercise: r.Exercise, Written: written, Plea: &Plea{}}
 	readers := c.dutyReaders(r.Unit)
 	m.To = slices.Compact(slices.Sorted(slices.Values(readers[:min(len(readers), MaxRecipients)])))
-	kinds, err := c.checkSender(m)
+	kinds, err := c.checkParties(m)
 	if err != nil || len(m.To) == 0 {
 		return // the report waits until the site has a dispatcher
 	}
 	c.numberMessage(&m)
 	c.indexMessage(m)
 	c.saveMessage(m)
-	c.accept(m, kinds)
+	c.createReceipts(m, kinds)
 }

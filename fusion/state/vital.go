@@ -19,7 +19,7 @@ const (
 // ReserveUseOf decides about a command. The reserve is for calls for help, warnings, flash messages, orders
 // and revocations, for the plans that issue them, and for commands that make room.
 func ReserveUseOf(cmd command.Command) ReserveUse {
-	switch cmd.Type { // these two hold others, which decide
+	switch cmd.Type { // these two contain other commands or ops, which decide
 	case command.Batch:
 		return batchReserveUse(cmd)
 	case command.RelayTake:

@@ -11,7 +11,7 @@ import (
 )
 
 func TestAPasswordsResetMayUseTheReserveButANewUserMayNot(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	for revision, want := range map[uint64]state.ReserveUse{0: state.NoReserve, 7: state.WholeReserve} {
 		change := state.UserChange{User: state.User{Name: "zhang", Revision: revision}, Secret: &state.UserSecret{}}
 		if got := state.ReserveUseOf(s.command(command.UserSet, change)); got != want {
@@ -21,7 +21,7 @@ func TestAPasswordsResetMayUseTheReserveButANewUserMayNot(t *testing.T) {
 }
 
 func TestTypedCallsForHelpAndTheEndOfAnExerciseMayUseTheReserve(t *testing.T) {
-	s := furnished(t)
+	s := sampleSite(t)
 	text := func(text string, to fusion.Number) command.Command {
 		m := state.Message{From: 10001, To: []fusion.Number{to}, Text: text, Precedence: fusion.Routine}
 		return s.command(command.MessagePost, m)

@@ -28,13 +28,13 @@ func (g *Giver) listNewcomers(o *order, units []fusion.Number) {
 	o.update(func(r *state.RollCall) {
 		for _, unit := range units {
 			listed := slices.ContainsFunc(r.Called, func(e state.RollEntry) bool { return e.Unit == unit })
-			ours := !o.elsewhere || unit.Site() == r.Called[0].Unit.Site() // that list has only this site's people
+			ours := !o.fromOtherSite || unit.Site() == r.Called[0].Unit.Site() // that list has only this site's people
 			if !listed && ours && unit != o.by.Unit && len(r.Called) < state.MaxRolled {
 				r.Called = append(r.Called, state.RollEntry{Unit: unit, State: state.RollWaiting, Absent: true})
 			}
 		}
 		if g.deps.Now().UnixMilli()-int64(r.Start) >= g.cfg.Confirm.Milliseconds() {
-			g.unconfirmed(r)
+			g.markUnconfirmed(r)
 		}
 	})
 	g.mu.Lock()

@@ -33,7 +33,7 @@ type (
 	// Octets answers a Read. NotHere: this site doesn't have the content. Gone: and it never will.
 	Octets struct {
 		Link          LinkID
-		Ask           uint64
+		Ask           uint64 // the request's number, from Read
 		Data          []byte
 		Recording     bool // a recording leaves most of the link to others
 		NotHere, Gone bool
@@ -49,7 +49,7 @@ type (
 	// Read requests octets of a content that a neighbour wants. It is answered by Octets.
 	Read struct {
 		Link   LinkID
-		Ask    uint64
+		Ask    uint64 // the request's number
 		Hash   Hash
 		From   fusion.Site // the site that owns it
 		Offset int64
@@ -73,7 +73,7 @@ func (Lost) output()  {}
 
 const (
 	requestsPerLevel = 2         // contents of one level that are requested from a neighbour at once
-	maxServed        = 32        // contents that a neighbour may request at once
+	maxUploads       = 32        // contents that a neighbour may request at once
 	readOctets       = 128 << 10 // octets that are read at once
 
 	// A recording's share of a link's rate. With all overhead that is below 30 %, so that live speech and new
@@ -84,11 +84,11 @@ const (
 // download is a Want and its progress.
 type download struct {
 	Want
-	order    uint64
-	link     *link // the link that it was requested on; nil: none
-	request  uint64
-	complete bool // complete, and waits for Unwant
-	retryAt  map[LinkID]time.Time
+	order    uint64               // its place in the queue: lower goes first
+	link     *link                // the link that it was requested on; nil: none
+	request  uint64               // the request's number on that link
+	complete bool                 // complete, and waits for Unwant
+	retryAt  map[LinkID]time.Time // a link isn't asked again before its time
 
 	pull       *pull // its progress on a link of whole bundles; nil: it wasn't requested there
 	unanswered int   // consecutive requests there without an answer
@@ -101,19 +101,19 @@ type upload struct {
 	offset    int64  // the next octet to be sent
 	end       int64  // the offset after the last one
 	buf       []byte // octets from offset on
-	reading   bool
-	parked    bool // it isn't here yet
-	recording bool // it is a recording
-	inBundles bool // it goes in bundles, to want.For
+	reading   bool   // a Read is unanswered
+	parked    bool   // this site must fetch the content first
+	recording bool   // it may use only recordingShare of the link
+	inBundles bool   // it goes in bundles, to want.For
 }
 
 func (in Wants) apply(m *Machine) {
-	named := make(map[Hash]bool, len(in.List))
+	listed := make(map[Hash]bool, len(in.List))
 	for _, w := range in.List {
 		if w.Have >= w.Size {
 			continue // there is nothing to ask for
 		}
-		named[w.Hash] = true
+		listed[w.Hash] = true
 		old := m.wants[w.Hash]
 		if old == nil {
 			m.order++
@@ -122,34 +122,34 @@ func (in Wants) apply(m *Machine) {
 			old.Precedence = w.Precedence
 		}
 	}
-	for h, w := range m.wants {
-		if !named[h] {
-			m.cancelDownload(w)
+	for h, d := range m.wants {
+		if !listed[h] {
+			m.cancelDownload(d)
 			delete(m.wants, h)
 		}
 	}
 }
 
 // cancelDownload tells a neighbour to send no more of a content.
-func (m *Machine) cancelDownload(w *download) {
-	if w.link == nil {
+func (m *Machine) cancelDownload(d *download) {
+	if d.link == nil {
 		return
 	}
-	if w.pull == nil { // in bundles, it ends by itself after the requested octets
-		w.link.queueControl(&frame{kind: stopFrame, transfer: w.request})
+	if d.pull == nil { // a pull needs no stop: it ends after the requested octets
+		d.link.queueControl(&frame{kind: stopFrame, transfer: d.request})
 	}
-	w.endRequest()
+	d.endRequest()
 }
 
 // endRequest ends the request for a content on its link.
-func (w *download) endRequest() {
-	delete(w.link.downloads, w.request)
-	w.link, w.pull = nil, nil
+func (d *download) endRequest() {
+	delete(d.link.downloads, d.request)
+	d.link, d.pull = nil, nil
 }
 
 func (in Unwant) apply(m *Machine) {
-	if w := m.wants[in.Hash]; w != nil {
-		m.cancelDownload(w)
+	if d := m.wants[in.Hash]; d != nil {
+		m.cancelDownload(d)
 		delete(m.wants, in.Hash)
 	}
 }
@@ -161,39 +161,39 @@ func (m *Machine) startDownloads() {
 		return
 	}
 	var idle []*download
-	for _, w := range m.wants {
-		if w.link == nil && !w.complete {
-			idle = append(idle, w)
+	for _, d := range m.wants {
+		if d.link == nil && !d.complete {
+			idle = append(idle, d)
 		}
 	}
 	slices.SortFunc(idle, func(a, b *download) int {
 		return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(a.order, b.order))
 	})
-	for _, w := range idle {
-		if l := m.bestSource(w); l != nil {
+	for _, d := range idle {
+		if l := m.bestSource(d); l != nil {
 			l.lastNumber++
-			w.link, w.request = l, l.lastNumber
-			l.downloads[w.request] = w
+			d.link, d.request = l, l.lastNumber
+			l.downloads[d.request] = d
 			if l.profile.Bundles {
-				m.beginPull(w)
+				m.beginPull(d)
 				continue
 			}
-			l.queueControl(&frame{kind: requestFrame, transfer: w.request, hash: w.Hash, total: uint64(w.Size),
-				offset: uint64(w.Have), level: uint8(w.Precedence), site: w.From, hops: w.Hops})
+			l.queueControl(&frame{kind: requestFrame, transfer: d.request, hash: d.Hash, total: uint64(d.Size),
+				offset: uint64(d.Have), level: uint8(d.Precedence), site: d.From, hops: d.Hops})
 		}
 	}
 }
 
 // bestSource returns the best link for a content: one that leads to its owner, else to a site that forwards
 // for it; of these the fastest.
-func (m *Machine) bestSource(w *download) (best *link) {
+func (m *Machine) bestSource(d *download) (best *link) {
 	for _, l := range m.links {
-		if !m.canBring(l, w.Want) || m.now.Before(w.retryAt[l.id]) ||
-			l.countDownloads(w.Precedence) >= requestsPerLevel {
+		if !m.canDownload(l, d.Want) || m.now.Before(d.retryAt[l.id]) ||
+			l.countDownloads(d.Precedence) >= requestsPerLevel {
 			continue
 		}
-		direct := l.neighbour == w.From
-		if best == nil || direct && best.neighbour != w.From || direct == (best.neighbour == w.From) && l.profile.Rate > best.profile.Rate {
+		direct := l.neighbour == d.From
+		if best == nil || direct && best.neighbour != d.From || direct == (best.neighbour == d.From) && l.profile.Rate > best.profile.Rate {
 			best = l
 		}
 	}
@@ -202,11 +202,11 @@ func (m *Machine) bestSource(w *download) (best *link) {
 
 // carriesFilesTo reports whether a link leads to a site and carries contents of a precedence.
 func (m *Machine) carriesFilesTo(l *link, to fusion.Site, p fusion.Precedence) bool {
-	able := !l.profile.OneWay
+	carriesFiles := !l.profile.OneWay
 	if l.profile.Bundles {
-		able = l.profile.Packet == 0 && m.cfg.WriteFileMessage != nil
+		carriesFiles = l.profile.Packet == 0 && m.cfg.WriteFileMessage != nil // thin bearers carry no contents
 	}
-	return able && l.ready && p <= l.profile.Lowest && m.providerFor(l, to) != 0
+	return carriesFiles && l.ready && p <= l.profile.Lowest && m.providerFor(l, to) != 0
 }
 
 // providerFor returns the site behind a link that can provide another site's contents: that site itself, or
@@ -224,8 +224,9 @@ func (m *Machine) providerFor(l *link, to fusion.Site) fusion.Site {
 	return 0
 }
 
-// canBring reports whether a content can come by a link. It is never requested from the site that wants it.
-func (m *Machine) canBring(l *link, w Want) bool {
+// canDownload reports whether a content can come by a link. It is never requested from the site that wants
+// it.
+func (m *Machine) canDownload(l *link, w Want) bool {
 	return m.carriesFilesTo(l, w.From, w.Precedence) && m.providerFor(l, w.From) != w.For
 }
 
@@ -237,21 +238,21 @@ func (m *Machine) Reaches(site fusion.Site, p fusion.Precedence) bool {
 // Brings reports whether a content can come now: a link leads to its owner without going through the
 // requester, and the neighbour there hasn't just said "later".
 func (m *Machine) Brings(w Want) bool {
-	var later map[LinkID]time.Time
+	var retryAt map[LinkID]time.Time
 	if old := m.wants[w.Hash]; old != nil {
 		if old.link != nil || old.complete {
 			return true
 		}
-		later = old.retryAt
+		retryAt = old.retryAt
 	}
 	return slices.ContainsFunc(m.links, func(l *link) bool {
-		return m.canBring(l, w) && !m.now.Before(later[l.id])
+		return m.canDownload(l, w) && !m.now.Before(retryAt[l.id])
 	})
 }
 
 func (l *link) countDownloads(p fusion.Precedence) (n int) {
-	for _, w := range l.downloads {
-		if w.Precedence == p {
+	for _, d := range l.downloads {
+		if d.Precedence == p {
 			n++
 		}
 	}
@@ -265,17 +266,17 @@ func (m *Machine) handleRequest(l *link, f frame) {
 		m.breakLink(l, "a request that cannot be")
 		return
 	}
-	if len(l.uploads) >= maxServed || f.hops >= maxHops {
+	if len(l.uploads) >= maxUploads || f.hops >= maxHops {
 		l.queueControl(&frame{kind: unavailableFrame, transfer: f.transfer, later: true})
 		return
 	}
 	l.uploads = append(l.uploads, &upload{request: f.transfer, want: w, offset: int64(f.offset), end: w.Size})
 }
 
-func (l *link) findUpload(ask uint64) *upload {
-	for _, s := range l.uploads {
-		if s.request == ask {
-			return s
+func (l *link) findUpload(request uint64) *upload {
+	for _, u := range l.uploads {
+		if u.request == request {
+			return u
 		}
 	}
 	return nil
@@ -283,58 +284,59 @@ func (l *link) findUpload(ask uint64) *upload {
 
 // nextUpload returns the content of a level whose next octets are ready to send, and reads ahead.
 func (m *Machine) nextUpload(l *link, p fusion.Precedence) *upload {
-	for _, s := range l.uploads {
-		if s.want.Precedence != p || s.parked || s.inBundles && len(l.unansweredChunks) >= maxFileMessages {
+	for _, u := range l.uploads {
+		if u.want.Precedence != p || u.parked || u.inBundles && len(l.unansweredChunks) >= maxFileMessages {
 			continue
 		}
-		if rest := s.end - s.offset - int64(len(s.buf)); rest > 0 && !s.reading && len(s.buf) < readOctets/2 {
-			s.reading = true
-			m.emit(Read{Link: l.id, Ask: s.request, Hash: s.want.Hash, From: s.want.From,
-				Offset: s.offset + int64(len(s.buf)), Length: int(min(rest, readOctets))})
+		// Refill the buffer once it is half empty.
+		if unread := u.end - u.offset - int64(len(u.buf)); unread > 0 && !u.reading && len(u.buf) < readOctets/2 {
+			u.reading = true
+			m.emit(Read{Link: l.id, Ask: u.request, Hash: u.want.Hash, From: u.want.From,
+				Offset: u.offset + int64(len(u.buf)), Length: int(min(unread, readOctets))})
 		}
-		if len(s.buf) == 0 {
+		if len(u.buf) == 0 {
 			return nil
 		}
-		if s.recording && m.now.Before(l.recordingPausedUntil) {
+		if u.recording && m.now.Before(l.recordingPausedUntil) {
 			continue
 		}
-		return s
+		return u
 	}
 	return nil
 }
 
 // nextChunkFrame returns the next frame of a content, or nil if it can't be written.
-func (m *Machine) nextChunkFrame(l *link, s *upload) *frame {
-	n := min(l.chunkSize(), len(s.buf))
-	f := &frame{kind: chunkFrame, transfer: s.request, data: s.buf[:n]}
-	if s.inBundles {
-		f = m.chunkInBundle(l, s, s.buf[:n])
+func (m *Machine) nextChunkFrame(l *link, u *upload) *frame {
+	n := min(l.chunkSize(), len(u.buf))
+	f := &frame{kind: chunkFrame, transfer: u.request, data: u.buf[:n]}
+	if u.inBundles {
+		f = m.chunkInBundle(l, u, u.buf[:n])
 	}
-	s.buf = s.buf[n:]
-	if s.recording && l.profile.Rate > 0 {
+	u.buf = u.buf[n:]
+	if u.recording && l.profile.Rate > 0 {
 		seconds := float64(n+frameOverhead) * 8 / (recordingShare * float64(l.profile.Rate))
 		l.recordingPausedUntil = m.now.Add(time.Duration(seconds * float64(time.Second)))
 	}
-	if s.offset += int64(n); s.offset == s.end || f == nil {
-		l.removeUpload(s)
+	if u.offset += int64(n); u.offset == u.end || f == nil {
+		l.removeUpload(u)
 	}
 	return f
 }
 
-// Wake returns when the next link may go on with a recording; zero: none waits for that.
+// Wake returns the earliest time at which a link may resume a paused recording; zero: none is paused.
 func (m *Machine) Wake() (at time.Time) {
 	for _, l := range m.links {
-		waits := func(s *upload) bool { return s.recording && len(s.buf) > 0 }
+		hasRecordingData := func(u *upload) bool { return u.recording && len(u.buf) > 0 }
 		if l.hasRoom && m.now.Before(l.recordingPausedUntil) && (at.IsZero() || l.recordingPausedUntil.Before(at)) &&
-			slices.ContainsFunc(l.uploads, waits) {
+			slices.ContainsFunc(l.uploads, hasRecordingData) {
 			at = l.recordingPausedUntil
 		}
 	}
 	return at
 }
 
-func (l *link) removeUpload(s *upload) {
-	l.uploads = slices.DeleteFunc(l.uploads, func(x *upload) bool { return x == s })
+func (l *link) removeUpload(u *upload) {
+	l.uploads = slices.DeleteFunc(l.uploads, func(x *upload) bool { return x == u })
 }
 
 func (in Octets) apply(m *Machine) {
@@ -342,42 +344,42 @@ func (in Octets) apply(m *Machine) {
 	if l == nil {
 		return
 	}
-	s := l.findUpload(in.Ask)
-	if s == nil {
+	u := l.findUpload(in.Ask)
+	if u == nil {
 		return // the request was withdrawn
 	}
-	s.reading, s.recording = false, in.Recording
+	u.reading, u.recording = false, in.Recording
 	switch {
 	case len(in.Data) > 0:
-		s.buf = append(s.buf, in.Data[:min(int64(len(in.Data)), s.end-s.offset-int64(len(s.buf)))]...)
-	case in.NotHere && !in.Gone && s.want.From != m.cfg.Self:
-		s.parked = true
-		m.emit(Asked{s.want})
+		u.buf = append(u.buf, in.Data[:min(int64(len(in.Data)), u.end-u.offset-int64(len(u.buf)))]...)
+	case in.NotHere && !in.Gone && u.want.From != m.cfg.Self:
+		u.parked = true
+		m.emit(Asked{u.want})
 	default:
-		m.sendUnavailable(l, s, in.Gone)
+		m.sendUnavailable(l, u, in.Gone)
 	}
 }
 
 // sendUnavailable tells the requester that a content isn't available now, or never again.
-func (m *Machine) sendUnavailable(l *link, s *upload, gone bool) {
-	l.removeUpload(s)
-	if s.inBundles {
-		m.sendFileMessage(l, s.want.For,
-			FileMessage{Kind: FileUnavailable, Hash: s.want.Hash, Size: s.want.Size, Level: s.want.Precedence,
+func (m *Machine) sendUnavailable(l *link, u *upload, gone bool) {
+	l.removeUpload(u)
+	if u.inBundles {
+		m.sendFileMessage(l, u.want.For,
+			FileMessage{Kind: FileUnavailable, Hash: u.want.Hash, Size: u.want.Size, Level: u.want.Precedence,
 				Gone: gone})
 		return
 	}
-	l.queueControl(&frame{kind: unavailableFrame, transfer: s.request, later: !gone})
+	l.queueControl(&frame{kind: unavailableFrame, transfer: u.request, later: !gone})
 }
 
 func (in Here) apply(m *Machine) {
 	for _, l := range m.links {
-		for _, s := range slices.Clone(l.uploads) {
-			if s.want.Hash != in.Hash || !s.parked {
+		for _, u := range slices.Clone(l.uploads) {
+			if u.want.Hash != in.Hash || !u.parked {
 				continue
 			}
-			if s.parked = false; in.Gone {
-				m.sendUnavailable(l, s, true)
+			if u.parked = false; in.Gone {
+				m.sendUnavailable(l, u, true)
 			}
 		}
 	}
@@ -385,9 +387,9 @@ func (in Here) apply(m *Machine) {
 
 func (in NotNow) apply(m *Machine) {
 	for _, l := range m.links {
-		for _, s := range slices.Clone(l.uploads) {
-			if s.want.Hash == in.Hash && s.parked {
-				m.sendUnavailable(l, s, false)
+		for _, u := range slices.Clone(l.uploads) {
+			if u.want.Hash == in.Hash && u.parked {
+				m.sendUnavailable(l, u, false)
 			}
 		}
 	}
@@ -395,47 +397,47 @@ func (in NotNow) apply(m *Machine) {
 
 // handleChunk handles octets of a content that a neighbour sent.
 func (m *Machine) handleChunk(l *link, f frame) {
-	w := l.downloads[f.transfer]
-	if w == nil {
+	d := l.downloads[f.transfer]
+	if d == nil {
 		return // the request was stopped while this was on its way
 	}
-	if len(f.data) == 0 || int64(len(f.data)) > w.Size-w.Have {
+	if len(f.data) == 0 || int64(len(f.data)) > d.Size-d.Have {
 		m.breakLink(l, "a piece that does not fit")
 		return
 	}
-	m.emit(Piece{Want: w.Want, Data: f.data})
-	if w.Have += int64(len(f.data)); w.Have == w.Size {
-		w.complete, w.link = true, nil
+	m.emit(Piece{Want: d.Want, Data: f.data})
+	if d.Have += int64(len(f.data)); d.Have == d.Size {
+		d.complete, d.link = true, nil
 		delete(l.downloads, f.transfer)
 	}
 }
 
 // handleUnavailable handles a neighbour's answer that it doesn't have a content.
 func (m *Machine) handleUnavailable(l *link, f frame) {
-	w := l.downloads[f.transfer]
-	if w != nil {
-		m.postponeDownload(w, !f.later, laterRetry)
+	d := l.downloads[f.transfer]
+	if d != nil {
+		m.postponeDownload(d, !f.later, shortRetry)
 	}
 }
 
-// postponeDownload lets a content rest that its link doesn't bring now, or never. Others of its level then go
-// first.
-func (m *Machine) postponeDownload(w *download, gone bool, rest time.Duration) {
-	l := w.link
-	w.endRequest()
+// postponeDownload ends a request that its link can't serve now or, if gone is set, ever. Other contents of
+// the same precedence then go first.
+func (m *Machine) postponeDownload(d *download, gone bool, wait time.Duration) {
+	l := d.link
+	d.endRequest()
 	m.order++
-	w.order = m.order
-	w.retryAt[l.id] = m.now.Add(rest)
+	d.order = m.order
+	d.retryAt[l.id] = m.now.Add(wait)
 	if gone {
-		w.retryAt[l.id] = m.now.Add(maxRetry)
-		m.emit(Lost{w.Want})
+		d.retryAt[l.id] = m.now.Add(maxRetry)
+		m.emit(Lost{d.Want})
 	}
 }
 
-// releaseDownloads frees what was requested on a link for other links.
+// releaseDownloads ends a link's requests, so that other links can take them over.
 func (l *link) releaseDownloads() {
-	for _, w := range l.downloads {
-		w.endRequest()
-		delete(w.retryAt, l.id)
+	for _, d := range l.downloads {
+		d.endRequest()
+		delete(d.retryAt, l.id)
 	}
 }
