@@ -23,6 +23,9 @@ func (c *change) stepStale(s RunStep) bool {
 // fills the command, its other waiting steps are cancelled when they are due: the end must never be refused.
 func (c *change) closeSteps(r PlanRun) {
 	for _, s := range kv.List[RunStep](c, runStepsKey(r.ID)) {
+		if s.Step.Again && s.Step.Kind == MessageStep && c.Roomy() {
+			c.stopCalling(s) // it tells of the old level, and might arrive after the new one
+		}
 		if c.Roomy() && !s.Closed && s.State != StepRunning && r.levelOver(s) && c.closeStep(r, &s) {
 			c.saveStep(s)
 		}
@@ -81,6 +84,28 @@ func (c *change) stopNotices(ids []fusion.ID) {
 func (c *change) stopCalling(s RunStep) {
 	if !s.Result.Notice.IsZero() {
 		c.stopNotices([]fusion.ID{s.Result.Notice})
+	}
+}
+
+// recentRuns is how many earlier runs are searched for calls that still go on.
+const recentRuns = 32
+
+// stopTellingOfEnd ends the texts and calls which say that an earlier run of the same plan is over.
+func (c *change) stopTellingOfEnd(started PlanRun) {
+	var earlier []fusion.ID
+	kv.Scan(c, tRunTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
+		earlier = append(earlier, k.LastID())
+		return len(earlier) < recentRuns
+	})
+	for _, id := range earlier {
+		if r, _ := kv.Get[PlanRun](c, runKey(id)); r.Plan != started.Plan || r.Exercise != started.Exercise {
+			continue
+		}
+		for _, s := range kv.List[RunStep](c, runStepsKey(id)) {
+			if s.Step.Level == AtEnd && c.Roomy() {
+				c.stopCalling(s)
+			}
+		}
 	}
 }
 

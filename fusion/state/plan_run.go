@@ -81,6 +81,7 @@ func (c *change) startPlan(x RunChange) error {
 	}
 	r := PlanRun{ID: c.cmd.ID, Plan: p.ID, Version: p.Version, Name: p.Content.Name, Started: c.at(), Exercise: site.Exercise}
 	c.madeObject = true
+	c.stopTellingOfEnd(r)
 	c.Save(runContentKey(r.ID), p.Content)
 	c.Set(openRunKey(r.ID), kv.Present)
 	c.Set(tRunTime.At(int64(r.Started), r.ID), kv.Present)

@@ -176,3 +176,26 @@ func TestRetentionDeletesOnlyRunsAndExercisesThatHaveEnded(t *testing.T) {
 	}
 	_ = must[[]state.Event](t)(s.view().Events(0, state.MaxLimit)) // every kind of event can be read again
 }
+
+func TestNobodyIsCalledAboutAnOldLevelOrAnOldEnd(t *testing.T) {
+	announce := messageStep(4, "tell")
+	announce.Again = true
+	s, p := siteWithPlan(t, announce, messageStep(4, "iv"), messageStep(state.AtEnd, "bye"))
+	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
+	callFor := func(step int) fusion.ID {
+		list := s.do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "通报",
+			Audience: state.Audience{Units: []fusion.Number{10001}, NamedOnly: true}})
+		s.doStep(run, step, state.StepOutcome{Notice: list})
+		return list
+	}
+	level, other := callFor(1), callFor(2)
+	s.do(command.RunLevel, state.RunChange{ID: run, Level: 3})
+	if s.notice(level).Open() || !s.notice(other).Open() {
+		t.Errorf("the old level's list is %+v, another step's %+v", s.notice(level), s.notice(other))
+	}
+	s.do(command.RunLevel, state.RunChange{ID: run, Level: state.AtEnd})
+	end := callFor(4)
+	if s.do(command.PlanStart, state.RunChange{ID: p, Level: 4}); s.notice(end).Open() {
+		t.Error("people are still told that the response has ended")
+	}
+}
