@@ -110,7 +110,7 @@ func (c *change) markOfIncident(o IncidentOpening) string {
 		r, there := kv.Get[CallRecord](c, tCall.OfID(id))
 		actual = o.RealCall || there && r.Exercise == ""
 	case OrderItem:
-		r, there := kv.Get[RollCall](c, tRollCall.OfID(id))
+		r, there := findRollCall(c, id)
 		actual = there && r.Exercise == ""
 	}
 	if actual {

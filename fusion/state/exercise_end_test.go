@@ -133,3 +133,17 @@ func TestAnAlertThatWasPressedBeforeAnExerciseBeganIsReal(t *testing.T) {
 		}
 	}
 }
+
+func TestAnIncidentThatIsOpenedFromARealOrderIsRealDuringAnExercise(t *testing.T) {
+	s, _ := siteWithPlan(t, messageStep(4, "a"))
+	order := state.RollCall{ID: fusion.ID{0xEE}, Group: 10100, Lines: 1, Start: 1, Order: "撤离",
+		Called: []state.RollEntry{{Unit: 10001}}}
+	cmd := s.command(command.RollCallSet, order)
+	cmd.ID = order.ID
+	s.apply(cmd)
+	s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	id := s.do(command.IncidentOpen, state.IncidentOpening{Title: "决口", Kind: state.OrderItem, Key: order.ID.String()})
+	if mark := must[state.Incident](t)(s.view().Incident(id)).Exercise; mark != "" {
+		t.Errorf("the incident has the mark %q", mark)
+	}
+}
