@@ -88,3 +88,14 @@ func TestTheDeputyIsLeftAloneOnceTheHeadConfirms(t *testing.T) {
 		}
 	})
 }
+
+func TestADeputyWhoSaysMoreThanReceivedCoversNobody(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, n, id := warnHeadAndDeputy(t, nil)
+		confirmed, err := n.Replied(t.Context(), mobile(deputy), "收到，我在住院，请找别人")
+		s.runUntil(16 * time.Minute)
+		if r := s.recipient(id, head); confirmed || err != nil || !r.Late() {
+			t.Errorf("confirmed %v, error %v; the head is %+v", confirmed, err, r)
+		}
+	})
+}

@@ -48,7 +48,7 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 		if err != nil {
 			return nil, err
 		}
-		found, err := confirmations(v, units)
+		found, err := confirmations(v, units, text)
 		for i, f := range found {
 			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
 		}
@@ -82,7 +82,7 @@ type sentText struct {
 
 // confirmations returns a confirmation for each unit whose latest text belongs to an open notice. A second
 // reply doesn't confirm an earlier text, because the mobile network may have repeated the first reply.
-func confirmations(v *state.View, units []fusion.Number) (found []state.Finding, err error) {
+func confirmations(v *state.View, units []fusion.Number, reply string) (found []state.Finding, err error) {
 	open, err1 := v.OpenNotices()
 	recent, err2 := v.Notices(0, 0, fusion.ID{}, recentNotices)
 	if err := cmp.Or(err1, err2); err != nil {
@@ -101,6 +101,9 @@ func confirmations(v *state.View, units []fusion.Number) (found []state.Finding,
 		}
 		if u, _ := v.Unit(unit); u.Revoked || len(texts) == 0 {
 			continue
+		}
+		if texts[0].to.StandIn.Open && !OnlyAcknowledges(reply) {
+			continue // the deputy may be declining, so a dispatcher must read it
 		}
 		if t := texts[0]; slices.Contains(open, t.notice) {
 			found = append(found, state.Finding{Notice: t.notice, Unit: unit, What: state.FoundConfirmed,
