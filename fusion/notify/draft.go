@@ -93,15 +93,24 @@ func (w Writer) Extend(id fusion.ID, ends state.Millis) (state.Notice, error) {
 	return n, nil
 }
 
-// extended puts the new end into a text. The wordings are dropped, since they would repeat the old warning.
+// extended puts the new end into a text. The words stay, since some people haven't got the warning itself.
 func extended(t warning.Text, until time.Time) warning.Text {
-	title, _, _ := strings.Cut(t.Title(), state.ExtendedMark)
-	t.Headline = title + state.ExtendedMark + spokenTime(until) + "）"
-	t.Wordings = nil
+	end := state.ExtendedMark + spokenTime(until) + "）"
+	wordings := make([]warning.Wording, 0, 2)
 	for _, means := range []warning.Means{warning.SMS, warning.Speaker} {
-		t.Wordings = append(t.Wordings, warning.Wording{Means: means, Text: t.Headline + t.Instruction})
+		words := withoutExtension(t.For(means))
+		if words == t.For() && !strings.Contains(words, "预警") { // a bare description may not name the warning
+			words = withoutExtension(t.Title()) + "：" + words
+		}
+		wordings = append(wordings, warning.Wording{Means: means, Text: words + end})
 	}
+	t.Headline, t.Wordings = withoutExtension(t.Title())+end, wordings
 	return t
+}
+
+func withoutExtension(text string) string {
+	text, _, _ = strings.Cut(text, state.ExtendedMark)
+	return text
 }
 
 func spokenTime(t time.Time) string { return t.In(warning.Beijing()).Format("1月2日15时04分") }

@@ -44,6 +44,10 @@ func namedShort(n state.Notice, p warning.Part, characters int) string {
 	hasSMSWording := slices.ContainsFunc(t.Wordings, func(w warning.Wording) bool { return w.Means == warning.SMS })
 	lifted := p.AllClear || n.Kind == state.WarningCancelled
 	text := t.Short(characters)
+	if n.Kind == state.WarningExtended && utf8.RuneCountInString(t.For(warning.SMS)) > characters {
+		t.Wordings = []warning.Wording{{Means: warning.SMS, Text: withoutExtension(t.For(warning.SMS))}}
+		text = t.Short(characters) // what to do matters more than the new end
+	}
 	if hasSMSWording || lifted || hazard == "" || colour == "" || hasName(text) || characters < OneSMS/2 {
 		return text
 	}
