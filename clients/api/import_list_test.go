@@ -65,6 +65,8 @@ func TestListsAsPeopleMakeThem(t *testing.T) {
 			"号码,姓名,手机\n3001,江河,13900002222\n", "2 change replaces", "13001 江河"},
 		{"a namesake without an organisation", "姓名,单位,手机\n孟川,玉岩镇,13900001111\n",
 			"姓名,手机\n孟川,13900002222\n", "2 change mobile_replaced", "12006 孟川 玉岩镇"},
+		{"another division", "姓名,区划代码\n孟川,331124101\n", "姓名,区划代码\n孟川,331124102\n",
+			"2 change division_replaced", "12006 孟川"},
 		{"another duty", "姓名,职务\n孟川,镇长\n", "姓名,职务\n孟川,河长\n", "2 change duty_replaced", "12006 孟川"},
 		{"a further duty", "姓名,职务\n孟川,镇长\n", "姓名,职务\n孟川,镇长兼河长\n", "2 change", "12006 孟川"},
 		{"a further duty as a heading", "姓名,职务\n孟川,镇长\n", "行政责任人,手机\n孟川,\n", "2 change", "12006 孟川"},

@@ -33,6 +33,9 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, x *Person) error {
 		if now.Division, err = ReadDivision(cell); err != nil {
 			return err
 		}
+		if old.Division != "" && now.Division != old.Division {
+			p.warn("division_replaced", "the division %q is replaced", string(old.Division))
+		}
 	}
 	if p.from == 0 && now.Duty == old.Duty && now.Division == old.Division && slices.Equal(now.Mobiles, old.Mobiles) || now.Empty() {
 		return nil

@@ -2,6 +2,7 @@ package roster
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -141,11 +142,19 @@ func (l *layout) dropStrangersTelephones() {
 		}
 		role := roleBefore(l.labels[i])
 		if served[l.owners[i]] && (role != "" && role != l.roles[l.owners[i]] ||
-			role == "" && c != Landline && l.columns[i-1] == noColumn && l.labels[i-1] != "") {
+			role == "" && c != Landline && l.mayNameSomebody(i-1)) {
 			l.columns[i] = noColumn
 		}
 		served[l.owners[i]] = true
 	}
+}
+
+// contactHead is a heading for another way to reach the same person.
+var contactHead = regexp.MustCompile(`(?i)传真|宅电|(住宅|家庭)电话|邮箱|邮件|邮编|mail|虚拟网|短号|内线|微信|qq|钉|地址|住址`)
+
+// mayNameSomebody reports whether a column has an unknown heading under which another person may stand.
+func (l *layout) mayNameSomebody(at int) bool {
+	return l.columns[at] == noColumn && l.labels[at] != "" && !contactHead.MatchString(l.labels[at])
 }
 
 // hasShortNumbers reports whether a column is 短号 beside a telephone, where it mostly means an operator's group plan.

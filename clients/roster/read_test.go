@@ -114,6 +114,7 @@ func TestEverybodyIsImportedOrNamedAsLeftOut(t *testing.T) {
 			"测试甲 …1, 测试乙 户主 …2, 测试表", "note 3 危险区住户名单（2026年） ×2"},
 		{"a person with a duty in each row", "姓名,职务,手机\n测试甲,镇长,…1\n测试甲,河长,…1\n测试甲,镇长,…1\n",
 			"测试甲 镇长、河长 …1", "repeated 3 测试甲 ×2"},
+		{"a fax between two telephones", "姓名,办公电话,传真,手机,邮箱,手机2\n测试甲,,,…1,,…2\n", "测试甲 …1;…2", ""},
 		{"short numbers", "姓名,手机\n测试甲,…1(660001)\n测试乙,…2/660002\n", "测试甲 …1, 测试乙 …2", "short_number B2 660001 ×2"},
 		{"two names in a cell", book("表", "姓名,职务,手机\n测试甲↵测试乙,镇长↵副镇长,…1↵…2\n测试丙、测试丁,委员,"),
 			"测试甲 镇长 …1 split, 测试乙 副镇长 …2 split, 测试丙 委员 split, 测试丁 委员 split", ""},
