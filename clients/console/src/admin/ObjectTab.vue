@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, defineAsyncComponent, ref } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { folded, fullNumber, inBook } from '../record/find'
 import { fieldsOf, saveContact } from '../people/edit'
@@ -19,8 +19,8 @@ import type { Kind, Row } from './kinds'
 import { dialled } from './kinds'
 import ObjectForm from './ObjectForm.vue'
 import type { Credential } from './sheets'
+import InviteDialog from '../phone/invite/InviteDialog.vue'
 
-const InviteDialog = defineAsyncComponent(() => import('../phone/invite/InviteDialog.vue'))
 const props = defineProps<{ kind: Kind }>()
 const emit = defineEmits<{ credentials: [Credential[]] }>()
 const { t, te } = useI18n()

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import Icon from '../ui/Icon.vue'
-import { computed, defineAsyncComponent, onMounted, ref, shallowRef, watch } from 'vue'
+import { computed, onMounted, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import CallBoard from '../calls/CallBoard.vue'
 import { useFloor } from '../floor/store'
@@ -21,8 +21,7 @@ import GroupFilter from './GroupFilter.vue'
 import OrderPanel from './OrderPanel.vue'
 import { shown } from './shown'
 import TemporaryDialog from './TemporaryDialog.vue'
-
-const InviteDialog = defineAsyncComponent(() => import('../phone/invite/InviteDialog.vue'))
+import InviteDialog from '../phone/invite/InviteDialog.vue'
 
 const record = useRecord()
 const floor = useFloor()

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, defineAsyncComponent, onMounted, ref } from 'vue'
+import { computed, onMounted, ref } from 'vue'
 import { inBook } from '../record/find'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
@@ -10,8 +10,8 @@ import { lookUp, treeOf, within } from './book'
 import ReachButtons from './ReachButtons.vue'
 import StateOf from './StateOf.vue'
 import { usePeople } from './store'
+import InviteDialog from '../phone/invite/InviteDialog.vue'
 
-const InviteDialog = defineAsyncComponent(() => import('../phone/invite/InviteDialog.vue'))
 const people = usePeople()
 const session = useSession()
 const text = ref('')

@@ -23,7 +23,8 @@ export const zh = {
     another: '再邀请', open: '可用的邀请', show: '显示二维码', withdraw: '撤销邀请',
     withdraw_sure: '撤销给 {whom} 的邀请？已登记的手机不受影响。', enrolled: '已登记的手机（{n}）',
     nobody: '还没有手机登记', since: '{at} 登记', until: '{at} 到期', revoke: '停用',
-    revoke_sure: '停用 {whom} 的这部手机？它会立即退出，须重新扫码才能使用。',
+    revoke_sure: '停用 {whom} 的这部手机？它会立即退出，须重新扫码才能使用。'
+      + '扫队伍二维码加入、又没有其他登录方式的人会一并停用，以后的撤离令和消息不再计入此人，请另行通知。',
   },
 }
 
@@ -57,6 +58,7 @@ export const en: typeof zh = {
     open: 'Invitations that can be used', show: 'Show the QR code', withdraw: 'Revoke',
     withdraw_sure: 'Revoke the invitation for {whom}? Phones that have enrolled stay.',
     enrolled: 'Enrolled phones ({n})', nobody: 'No phone has enrolled yet', since: 'since {at}', until: 'until {at}',
-    revoke: 'Revoke', revoke_sure: 'Revoke this phone of {whom}? It is logged out at once and must scan a new code.',
+    revoke: 'Revoke', revoke_sure: 'Revoke this phone of {whom}? It is logged out at once and must scan a new code. '
+      + 'Somebody who has only a team’s code is revoked with it, and is left out of later orders and messages.',
   },
 }
