@@ -30,7 +30,7 @@ const unread = useUnread()
 const messages = computed(() => unread.messages)
 const sent = followSent(() => messages.value.filter((m) => m.from === account.unit).map((m) => m.id))
 /** The phone knows a position only by the person who wrote from it. */
-const nameOf = (n: Num) => feed.nameOf(messages.value.find((m) => m.position === n)?.from ?? n)
+const nameOf = (n: Num) => feed.nameOf(messages.value.find((m) => m.from_position === n)?.from ?? n)
 /** The groups of a message, unless it went to the chosen one. */
 function elsewhere(m: Message): string {
   if (m.to.includes(radio.group)) return ''

@@ -27,7 +27,7 @@ export const useCompose = defineStore('compose', () => {
   const to = computed<Num[]>(() => (radio.group ? [radio.group] : []))
   const { answered, decline } = useAnswer(() => !!text.value || !!recording.value)
   /** An answer goes to the asker's position, so that it is read after a change of shift too. */
-  const wordsTo = () => (answered.value ? [answered.value.position || answered.value.from] : to.value)
+  const wordsTo = () => (answered.value ? [answered.value.from_position || answered.value.from] : to.value)
   function note(value: string): void { text.value = value; localStorage.setItem(DRAFT, value) }
 
   /** True when the phone has it on its disk. */

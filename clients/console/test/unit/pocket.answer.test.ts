@@ -18,7 +18,8 @@ it("answers a personal message at its sender's position, but readdresses no text
     await compose.send()
   }
   compose.note('大家')
-  useFeed().messages.set('q', { id: 'q', from: 10002, position: 10901, to: [10001], at: Date.now(), hlc: 1 } as Message)
+  const question = { id: 'q', from: 10002, from_position: 10901, to: [10001], at: Date.now(), hlc: 1 }
+  useFeed().messages.set('q', question as Message)
   await send('大家小心')
   await send('我在二楼')
   compose.decline()
