@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { useSites } from '../sites/store'
 import Icon from '../ui/Icon.vue'
 import { now, span, stamp } from '../ui/time'
 import type { Notice, Recipient } from '../wire/types'
@@ -67,7 +68,7 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
           </button>
           <button class="small grow" data-testid="board-confirm" @click="emit('open', r, false)">{{ $t('warnings.board.confirm') }}</button>
         </div>
-        <small v-else-if="!settled(r) && r.site !== session.site?.number" class="dim">{{ $t('warnings.board.other_site', { site: r.site }) }}</small>
+        <small v-else-if="!settled(r) && r.site !== session.site?.number" class="dim">{{ $t('warnings.board.other_site', { site: useSites().nameOf(r.site) }) }}</small>
       </article>
     </div>
     <PageTurner :number="number" :more="!!page?.next" @back="back" @forward="forward" />
