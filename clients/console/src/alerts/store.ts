@@ -41,12 +41,17 @@ export const useAlerts = defineStore('alerts', () => {
   /** Takes an alert. This desk falls silent at once, even if the server can't record it yet. */
   async function ack(a: Alert): Promise<void> {
     silenced.set(a.id, urgency(a))
+    hear(a)
     try { await post(`/alerts/${a.id}/ack`, { position: session.position?.number ?? 0 }) } catch (err) {
       // The alert was held by a node that this page has left, so the site never heard of it. A person has
       // seen it now.
       if (err instanceof WireError && err.reason === 'alert_unknown') record.alerts.delete(a.id)
       throw err
     }
+  }
+  /** The sender is told that a dispatcher has the alert, and goes on to speak in its group. */
+  function hear({ group }: Alert): void {
+    if (group && record.groups.has(group) && !floor.use(String(group)).listen) void floor.listen(String(group), true)
   }
   const clear = (a: Alert, result: string) => post(`/alerts/${a.id}/clear`, { result })
 

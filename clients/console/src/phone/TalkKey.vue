@@ -27,7 +27,9 @@ const word = computed(() => {
   const t = words.value.talk
   if (voice.silent && v.state !== 'idle') return t.silent
   switch (v.state) {
-    case 'granted': return emergency.value ? t.emergency : v.hearing > 0 ? t.go : t.alone
+    case 'granted':
+      if (emergency.value) return v.hearing > 0 ? t.emergency : t.emergency_alone
+      return v.hearing > 0 ? t.go : t.alone
     case 'requesting': return t.ask
     case 'queued': return t.queued(v.place)
     case 'denied': return causeOf(v.cause)

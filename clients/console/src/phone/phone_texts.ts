@@ -28,6 +28,7 @@ export const zh = {
   talk: {
     hold: '按住讲话', tap: '点一下讲话', again: '点一下结束', go: '请讲话', alone: '请讲话（现在无人收听，会录音）', ask: '正在申请…',
     queued: (n: number) => (n ? `排队第 ${n} 位，请继续按住` : '排队中，请继续按住'), emergency: '紧急呼叫，请讲话',
+    emergency_alone: '紧急呼叫，请讲话（现在无人收听，会录音）',
     silent: '话筒没有声音', left: (n: number) => `还可讲 ${n} 秒`, aria: '讲话键', choose: '选择通话组', quiet: '无人讲话', says: '正在讲话', from: (group: string) => `来自 ${group}`,
     hear: (n: number) => `${n} 人能听到`, to: (group: string) => `对 ${group}`,
     reply: (group: string) => `回复 ${group}`, missed: (n: number) => `收听错过的 ${n} 段讲话`, replay: '重听上一段', playing: '正在播放，点一下停止', none: '还没有讲话录音', sound: '点这里打开声音',
@@ -148,6 +149,7 @@ export const en: typeof zh = {
   talk: {
     hold: 'Hold to talk', tap: 'Tap to talk', again: 'Tap to end', go: 'Talk now', alone: 'Talk now (nobody hears; it is recorded)', ask: 'Asking…',
     queued: (n) => (n ? `Number ${n} in the queue, keep holding` : 'In the queue, keep holding'), emergency: 'Emergency call, talk now',
+    emergency_alone: 'Emergency call, talk now (nobody is listening; it is recorded)',
     silent: 'No sound from the microphone', left: (n) => `${n} s left`, aria: 'Talk key', choose: 'Choose a group', quiet: 'Nobody talks', says: 'is talking',
     from: (group) => `in ${group}`, hear: (n) => `${n} can hear you`, to: (group) => `to ${group}`,
     reply: (group) => `Answer ${group}`, missed: (n) => `Hear ${n} that you missed`, replay: 'Say again', playing: 'Playing, tap to stop',

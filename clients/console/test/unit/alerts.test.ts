@@ -5,6 +5,7 @@ import AlertStrip from '../../src/alerts/AlertStrip.vue'
 import { useAlerts } from '../../src/alerts/store'
 import { askedSites, personAndSite } from '../../src/alerts/way'
 import EmergencyButton from '../../src/floor/EmergencyButton.vue'
+import { useFloor } from '../../src/floor/store'
 import { i18n } from '../../src/i18n'
 import { useMessages } from '../../src/messages/store'
 import { useRecord } from '../../src/record/store'
@@ -12,7 +13,7 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { useSites } from '../../src/sites/store'
 import { useStatus } from '../../src/status/store'
-import type { Alert, Me, SiteInfo } from '../../src/wire/types'
+import type { Alert, Group, Me, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
 describe('an alert passed to other sites', () => {
@@ -46,6 +47,13 @@ describe('an alert at the desk', () => {
     hide = show(AlertStrip)
   })
   afterEach(() => { hide(); vi.unstubAllGlobals() })
+
+  it('is heard in its group by the desk that takes it, whose talk key stays where it was', async () => {
+    useRecord().groups.set(10100, { number: 10100 } as Group)
+    await useAlerts().ack({ ...raised, group: 10100 })
+    expect(useFloor().use('10100')).toMatchObject({ listen: true, selected: false })
+    await useFloor().listen('10100', false)
+  })
 
   it('can be answered by a message if it comes from a phone without a group', async () => {
     useRecord().alerts.set('a', { ...raised, device: 'phone 1' })
