@@ -68,7 +68,9 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
           </button>
           <button class="small grow" data-testid="board-confirm" @click="emit('open', r, false)">{{ $t('warnings.board.confirm') }}</button>
         </div>
-        <small v-else-if="!settled(r) && r.site !== session.site?.number" class="dim">{{ $t('warnings.board.other_site', { site: useSites().nameOf(r.site) }) }}</small>
+        <small v-else-if="!settled(r) && r.site !== session.site?.number" class="dim">
+          {{ $t('warnings.board.other_site', { site: useSites().nameOf(r.site) }) }}
+        </small>
       </article>
     </div>
     <PageTurner :number="number" :more="!!page?.next" @back="back" @forward="forward" />
