@@ -75,7 +75,7 @@ function speak(e: PointerEvent) {
     </div>
     <p v-if="compose.full" class="bad" role="alert">{{ words.write.full }}</p>
     <div v-if="reports" class="reports"><button v-for="k in words.write.kinds" :key="k" @click="report(k)">{{ k }}</button></div>
-    <p v-if="asker" class="row" data-testid="answering">
+    <p v-if="asker" class="answering" data-testid="answering">
       <b class="warn">{{ words.write.answering(asker) }}</b>
       <button @click="compose.decline()">{{ words.write.instead(recipient) }}</button>
     </p>
