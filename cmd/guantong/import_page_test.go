@@ -76,7 +76,7 @@ func TestTheChecksOfListsAndMapsNameWhatTheyLeaveOut(t *testing.T) {
 	for _, text := range []string{"C（电话） 列 第 2 行 “660001”", "F（备注） 列 第 2 行 “备用13900000003”"} {
 		awaitText(t, b, `[data-testid="import-omitted"]`, text)
 	}
-	awaitText(t, b, `[data-testid="import-preview"]`, "测试乙13900000002")
+	awaitText(t, b, `[data-testid="import-preview"]`, "测试乙巡查员13900000002")
 	chooseFile(t, b, "import-file", "各乡镇.xlsx", townshipsWorkbook(t))
 	for _, text := range []string{"测试丙13900000004", "测试丁13900000005"} {
 		awaitText(t, b, `[data-testid="import-preview"]`, text)
