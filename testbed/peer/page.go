@@ -97,10 +97,16 @@ func (p *Page) Type(ctx context.Context, id, text string) error {
 	return p.driver.typeInto(ctx, id, text)
 }
 
-// untilStill is a promise that resolves when the page has drawn an element and accepts clicks on it.
+// untilStill is a promise that resolves when the page has drawn an element and accepts clicks on it. It must
+// see that in two frames in a row: in an element's first frame, this callback runs before the page marks it.
 const untilStill = `new Promise(done => {
 	const next = f => document.hidden ? setTimeout(f, 20) : requestAnimationFrame(f)
-	const look = () => { const e = document.querySelector(%q); e && !e.closest('[data-still]') ? done(true) : next(look) }
+	let wasReady = false
+	const look = () => {
+		const e = document.querySelector(%q), ready = e && !e.closest('[data-still]')
+		ready && wasReady ? done(true) : next(look)
+		wasReady = ready
+	}
 	next(() => next(look))
 })`
 
