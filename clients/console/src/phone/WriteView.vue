@@ -76,7 +76,7 @@ function speak(e: PointerEvent) {
     <p v-if="compose.full" class="bad" role="alert">{{ words.write.full }}</p>
     <div v-if="reports" class="reports"><button v-for="k in words.write.kinds" :key="k" @click="report(k)">{{ k }}</button></div>
     <p v-if="asker" class="answering" data-testid="answering">
-      <b class="warn">{{ words.write.answering(asker) }}</b>
+      <b class="warn">{{ words.write.answering(asker) }}{{ compose.alone ? '' : words.write.copy_to(recipient) }}</b>
       <button @click="compose.decline()">{{ words.write.instead(recipient) }}</button>
     </p>
     <form class="compose" @submit.prevent="compose.send()">

@@ -1,10 +1,12 @@
 import { defineStore } from 'pinia'
-import { computed, ref } from 'vue'
+import { ref } from 'vue'
 import type { Place } from '../map/geo'
 import { useVoice } from '../voice/store'
 import type { Num } from '../wire/types'
+import { useAccount } from './account'
 import { useAnswer } from './answer'
 import { record } from './note'
+import { dutyRoom } from './origin'
 import type { Kept } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { useRadio } from './radio'
@@ -23,11 +25,12 @@ export const useCompose = defineStore('compose', () => {
   const original = ref(false)
   const full = ref(false)
   const recording = ref<{ stop: () => Promise<Kept | undefined> }>()
-  /** Empty without a group: the site then gives it to the duty room. */
-  const to = computed<Num[]>(() => (radio.group ? [radio.group] : []))
-  const { answered, decline } = useAnswer(() => !!text.value || !!recording.value)
-  /** An answer goes to the asker's position, so that it is read after a change of shift too. */
-  const wordsTo = () => (answered.value ? [answered.value.from_position || answered.value.from] : to.value)
+  const { answered, alone, decline } = useAnswer(() => !!text.value || !!recording.value)
+  function recipients(): Num[] {
+    if (!answered.value) return radio.group ? [radio.group] : [] // without recipients the duty room gets it
+    const asker = answered.value.from_position || answered.value.from // a position outlasts a change of shift
+    return alone.value ? [asker] : [asker, radio.group || dutyRoom(useAccount().unit)]
+  }
   function note(value: string): void { text.value = value; localStorage.setItem(DRAFT, value) }
 
   /** True when the phone has it on its disk. */
@@ -42,11 +45,11 @@ export const useCompose = defineStore('compose', () => {
   }
   async function send(): Promise<void> {
     const what = text.value.trim()
-    if (what && await keep(wordsTo(), what, [], false) && text.value.trim() === what) note('')
+    if (what && await keep(recipients(), what, [], false) && text.value.trim() === what) note('')
   }
   async function report(kind: string, place?: Place): Promise<void> {
     const what = [`【${kind}】${text.value.trim()}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
-    if (await keep(wordsTo(), what, [], false)) note('')
+    if (await keep(recipients(), what, [], false)) note('')
   }
   async function photos(files: Iterable<File>): Promise<void> {
     for (const f of files) {
@@ -56,8 +59,9 @@ export const useCompose = defineStore('compose', () => {
     }
   }
   async function photo(file: Kept): Promise<boolean> {
-    const kept = await keep(to.value, words.value.write.photo_text, [file], true)
-    if (kept && original.value) await keep(to.value, words.value.write.original_text, [file], false, true)
+    const to = recipients()
+    const kept = await keep(to, words.value.write.photo_text, [file], true)
+    if (kept && original.value) await keep(to, words.value.write.original_text, [file], false, true)
     return kept
   }
 
@@ -66,10 +70,10 @@ export const useCompose = defineStore('compose', () => {
     if (track && !recording.value) recording.value = record(track, words.value.write.note)
   }
   async function spoke(): Promise<void> {
-    const [mine, recipients] = [recording.value, wordsTo()]
+    const [mine, to] = [recording.value, recipients()]
     recording.value = undefined
     const file = await mine?.stop()
-    if (file) await keep(recipients, words.value.write.voice_text, [file], false)
+    if (file) await keep(to, words.value.write.voice_text, [file], false)
   }
-  return { text, original, full, recording, answered, decline, note, send, report, photos, photo, speak, spoke }
+  return { text, original, full, recording, answered, alone, decline, note, send, report, photos, photo, speak, spoke }
 })
