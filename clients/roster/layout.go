@@ -142,7 +142,7 @@ func (l *layout) dropStrangersTelephones() {
 		}
 		role := roleBefore(l.labels[i])
 		if served[l.owners[i]] && (role != "" && role != l.roles[l.owners[i]] ||
-			role == "" && c != Landline && l.mayNameSomebody(i-1)) {
+			role == "" && c != Landline && l.followsStranger(i)) {
 			l.columns[i] = noColumn
 		}
 		served[l.owners[i]] = true
@@ -152,9 +152,24 @@ func (l *layout) dropStrangersTelephones() {
 // contactHead is a heading for another way to reach the same person.
 var contactHead = regexp.MustCompile(`(?i)传真|宅电|(住宅|家庭)电话|邮箱|邮件|邮编|mail|虚拟网|短号|内线|微信|qq|钉|地址|住址`)
 
-// mayNameSomebody reports whether a column has an unknown heading under which another person may stand.
-func (l *layout) mayNameSomebody(at int) bool {
-	return l.columns[at] == noColumn && l.labels[at] != "" && !contactHead.MatchString(l.labels[at])
+// personHead is a heading under which another person stands.
+var personHead = regexp.MustCompile(`[家亲]属|配偶|子女|父母|邻居|秘书|司机|领导|干部|[AB]角|(人|员|姓名)$`)
+
+// followsStranger reports whether another person may stand between a telephone's column and the one before it.
+// Any unknown heading may be a person's, except after an office telephone, where the mobile is still to come.
+func (l *layout) followsStranger(at int) bool {
+	unknown, hasOwn := false, false
+	for i := at - 1; i >= 0 && l.columns[i] != Name && !hasOwn; i-- {
+		switch c, label := l.columns[i], l.labels[i]; {
+		case c.telephone():
+			hasOwn = c != Landline
+		case c == noColumn && personHead.MatchString(label):
+			return true
+		case c == noColumn && label != "" && !contactHead.MatchString(label):
+			unknown = true
+		}
+	}
+	return unknown && hasOwn
 }
 
 // hasShortNumbers reports whether a column is 短号 beside a telephone, where it mostly means an operator's group plan.
