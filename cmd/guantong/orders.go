@@ -18,6 +18,7 @@ func (s *server) openOrders() {
 		Talks: s.talks, NewID: newID, Now: time.Now, Log: s.log, Exercise: s.directory.Exercise,
 		Past: store.Past, Find: store.Find, Record: store.Save, Joined: store.Joined, Members: store.Members, Write: store.Write,
 		Orphan:  func(node string) bool { return s.node.Leads() && !s.nodeAlive(node) },
+		UnitOf:  store.UnitOf,
 		AtPage:  s.atConsole,
 		Offline: func(unit fusion.Number) bool { return !s.presence.Of(unit).HasPage() && store.HasAccount(unit) },
 	})

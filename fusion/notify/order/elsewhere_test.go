@@ -39,13 +39,18 @@ func TestAPressConfirmsAnotherSitesOrderOnlyIfItsSignalWasHeardHere(t *testing.T
 			}
 			phoneSeat.Request(talk.Request{ID: s.newID(), Ordinary: true})
 			phoneSeat.Release()
+			var members []state.RollEntry
+			for _, unit := range []fusion.Number{10002, 10001, 10004, 10005} {
+				members = append(members, state.RollEntry{Unit: unit, State: state.RollWaiting, Absent: true})
+			}
 			_ = s.record(t.Context(), state.RollCall{ID: id, Site: 2, Group: group, Start: start, Order: "撤离",
-				Message: state.OrderMessageID(id), Called: []state.RollEntry{{Unit: 10002, State: state.RollWaiting, Absent: true}}}, true)
+				Message: state.OrderMessageID(id), Called: members}, true)
 			time.Sleep(5 * time.Second)
 			synctest.Wait()
 			r := s.list(id)
 			// If the signal was heard, the telephone is present and has confirmed, and the radio net is added.
-			if r.Node != "a" || (r.Answered() == 1) != heard || r.Called[0].Absent == heard || (len(r.Called) == 2) != heard {
+			netAdded := len(r.Called) == len(members)+1
+			if r.Node != "a" || (r.Answered() == 1) != heard || r.Called[0].Absent == heard || netAdded != heard {
 				t.Errorf("heard %v: %+v", heard, r)
 			}
 		})

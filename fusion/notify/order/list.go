@@ -90,8 +90,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 	defer retry.Stop()
 	poll := time.NewTicker(adoptEvery)
 	defer poll.Stop()
-	members := make(map[fusion.Number]bool)
-	g.newMembers(o, members)
+	members := g.accountedFor(o)
 	for {
 		select {
 		case <-ctx.Done():

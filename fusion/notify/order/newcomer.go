@@ -7,6 +7,19 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// accountedFor returns the people on an order's list, and the one who gave it. The groups' present members would
+// be too many: somebody may have joined while no node kept the list.
+func (g *Giver) accountedFor(o *order) map[fusion.Number]bool {
+	units := map[fusion.Number]bool{o.by.Unit: true}
+	if g.deps.UnitOf != nil { // an order from another node has only the user's name
+		units[g.deps.UnitOf(o.by.Name)] = true
+	}
+	for _, e := range o.snapshot().Called {
+		units[e.Unit] = true
+	}
+	return units
+}
+
 // newMembers returns the members of an order's groups who aren't in known, and adds them there.
 func (g *Giver) newMembers(o *order, known map[fusion.Number]bool) (joined []fusion.Number) {
 	for _, group := range o.groups {
@@ -29,7 +42,7 @@ func (g *Giver) listNewcomers(o *order, units []fusion.Number) {
 		for _, unit := range units {
 			listed := slices.ContainsFunc(r.Called, func(e state.RollEntry) bool { return e.Unit == unit })
 			ours := !o.fromOtherSite || unit.Site() == r.Called[0].Unit.Site() // that list has only this site's people
-			if !listed && ours && unit != o.by.Unit && len(r.Called) < state.MaxRolled {
+			if !listed && ours && len(r.Called) < state.MaxRolled {
 				r.Called = append(r.Called, state.RollEntry{Unit: unit, State: state.RollWaiting, Absent: true})
 			}
 		}

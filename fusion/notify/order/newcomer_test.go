@@ -7,6 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
@@ -27,6 +28,27 @@ func TestAMemberWhoJoinsDuringAnOrderIsListed(t *testing.T) {
 		added := s.list(id).Called[len(given.Called):]
 		if len(added) != 2 || added[0].State != state.RollSilent || added[1].State != state.RollAnswered {
 			t.Errorf("the newcomers are listed as %+v", added)
+		}
+	})
+}
+
+func TestAMemberWhoJoinsWhileAnOrdersNodeIsDeadIsListed(t *testing.T) {
+	const newcomer fusion.Number = 10007
+	bubble.Test(t, func(t *testing.T) {
+		n, id := newNodes(t), fusion.ID{7}
+		defer n.close()
+		n.join(t, group, talk.JoinOptions{}, 10002)
+		if _, err := n.givers["a"].Give(t.Context(), id, chief, []fusion.Number{group}, "撤离"); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(10 * time.Second)
+		n.stop["a"]()
+		n.mu.Lock()
+		n.deadNode, n.joined = "a", []fusion.Number{newcomer}
+		n.mu.Unlock()
+		time.Sleep(20 * time.Second)
+		if r := n.list(id); r.Node != "b" || len(r.Called) != 2 || r.Called[1].Unit != newcomer {
+			t.Errorf("the list is %+v", r)
 		}
 	})
 }

@@ -49,9 +49,13 @@ func (n *nodes) record(ctx context.Context, r state.RollCall, first bool) error 
 func (n *nodes) start(t *testing.T, name string) {
 	g := order.New(order.Config{Node: name}, order.Deps{
 		Talks: n.exchange, NewID: n.newID, Now: time.Now, Log: slog.New(slog.DiscardHandler), Record: n.record,
-		Joined:  func(g fusion.Number) []fusion.Number { return []fusion.Number{g} },
-		Members: func(fusion.Number) []fusion.Number { return nil },
-		AtPage:  func(unit fusion.Number) bool { return unit == atPage },
+		Joined: func(g fusion.Number) []fusion.Number { return []fusion.Number{g} },
+		Members: func(fusion.Number) []fusion.Number {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			return n.joined
+		},
+		AtPage: func(unit fusion.Number) bool { return unit == atPage },
 		Write: func(_ context.Context, id fusion.ID, _ switchboard.User, _ []fusion.Number, _ string) error {
 			n.mu.Lock()
 			defer n.mu.Unlock()

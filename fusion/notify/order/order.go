@@ -32,7 +32,9 @@ type Deps struct {
 	Talks   Talks
 	Joined  func(group fusion.Number) []fusion.Number // all groups of its conversation, including itself
 	Members func(group fusion.Number) []fusion.Number // its members, present or not
-	Record  func(ctx context.Context, r state.RollCall, first bool) error
+	// UnitOf returns the unit of a user. It may be nil.
+	UnitOf func(user string) fusion.Number
+	Record func(ctx context.Context, r state.RollCall, first bool) error
 	// Write posts a message that must be signed for, once for each ID.
 	Write func(ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, text string) error
 	// Past returns the site's latest roll-calls.

@@ -93,6 +93,7 @@ func (s *site) run(t *testing.T) (stop func()) {
 			members := append([]fusion.Number{10001, 10002, 10004}, s.joined...)
 			return map[fusion.Number][]fusion.Number{group: members, patched: {10004, 10005}}[n]
 		},
+		UnitOf:   func(user string) fusion.Number { return map[string]fusion.Number{"chief": 10001}[user] },
 		Orphan:   func(node string) bool { return node == "" },
 		Exercise: s.presentExercise,
 		Write:    func(context.Context, fusion.ID, switchboard.User, []fusion.Number, string) error { return nil },

@@ -89,3 +89,9 @@ func (s Store) Save(ctx context.Context, r state.RollCall, first bool) error {
 	version, _ := state.Look(s.Record, (*state.View).ClusterVersion)
 	return s.Record.WriteAs(ctx, command.RollCallSet, id, r.By, "", r.At(version))
 }
+
+// UnitOf returns a user's unit, or 0 if the user is unknown.
+func (s Store) UnitOf(user string) fusion.Number {
+	u, _ := state.Find(s.Record, (*state.View).User, user)
+	return u.Unit
+}
